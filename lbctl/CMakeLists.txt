@@ -76,13 +76,21 @@ target_link_libraries(lbctl_views PUBLIC lbctl_problems)
 # Configurations: checked, compared, and what backends must know of them.
 add_library(lbctl_config STATIC
     config/check.c
-    config/file.c
-    config/decisions.c
+    config/comparison.c
     config/diff.c
+    config/diff_active.c
+    config/diff_checks.c
+    config/diff_nodes.c
+    config/diff_overrides.c
+    config/diff_pools.c
+    config/diff_services.c
     config/diff_values.c
+    config/diff_vips.c
+    config/file.c
     config/free_vips.c
     config/names.c
-    config/neighbours.c)
+    config/neighbours.c
+    config/running_pool.c)
 target_link_libraries(lbctl_config PUBLIC lbctl_views holdfast_next_hop)
 
 # The commands that change something, or wait for a change.

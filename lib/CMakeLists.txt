@@ -39,6 +39,7 @@ add_library(holdfast STATIC
     config/config.c
     config/digest.c
     config/edit.c
+    config/effective.c
     config/fault.c
     config/learn.c
     config/locate.c
@@ -50,6 +51,7 @@ add_library(holdfast STATIC
     config/similar_key.c
     config/sorting.c
     config/unseen.c
+    config/value_text.c
     config/values.c
     discovery/feed_status.c
     discovery/found.c

@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "lbctl/config/check.h"
-#include "lbctl/config/decisions.h"
 #include "lbctl/config/diff.h"
 #include "lbctl/config/file.h"
 #include "lbctl/asking/gather.h"
@@ -17,6 +16,7 @@
 #include "lbctl/views/view.h"
 #include "lib/config/certificate.h"
 #include "lib/config/show.h"
+#include "lib/config/values.h"
 #include "lib/cluster/keys.h"
 #include "lib/base/log.h"
 #include "lib/discovery/member_file.h"
@@ -124,7 +124,7 @@ static void find_config(const struct hf_context *context, char *path, size_t siz
 	hf_cluster_free(c);
 }
 
-/* Without them, a comparison with what is in force would have all learned services removed. */
+/* Warns of the entries that nodes would leave out. */
 static const struct hf_config *learn_files(const struct hf_config *config)
 {
 	for (uint32_t i = 0; hf_config_followed(config, i); i++)
@@ -273,8 +273,11 @@ static void show_changes(const struct hf_changes *changes)
 		const struct hf_change *c = &changes->list[i];
 
 		hf_table_add(t, hf_cell_plain(c->what));
-		hf_table_add(t, hf_cell_text(c->flows ? HF_BAD : HF_PLAIN, "%lu",
-					     (unsigned long)c->flows));
+		if (c->are_flows_known)
+			hf_table_add(t, hf_cell_text(c->flows ? HF_BAD : HF_PLAIN, "%lu",
+						     (unsigned long)c->flows));
+		else
+			hf_table_add(t, hf_cell_plain("?"));
 		hf_table_add(t, hf_cell_plain(c->text));
 	}
 	if (changes->count)
@@ -287,30 +290,12 @@ static json_t *json_of_changes(const struct hf_changes *changes)
 {
 	json_t *list = json_array();
 
-	for (uint32_t i = 0; i < changes->count; i++)
+	HF_EACH_IN (c, changes->list, changes->count)
 		json_array_append_new(list,
-				      json_pack("{s:s, s:s, s:I}", "what", changes->list[i].what,
-						"change", changes->list[i].text, "flows",
-						(json_int_t)changes->list[i].flows));
+				      json_pack("{s:s, s:s, s:I, s:b}", "what", c->what, "change",
+						c->text, "flows", (json_int_t)c->flows,
+						"flows_known", c->are_flows_known));
 	return list;
-}
-
-/* Compares the configurations key by key. Nodes with an older version do not send theirs. */
-static void compare_values(struct hf_changes *changes, const struct hf_node *n, const char *path)
-{
-	struct hf_config_values now, next = { NULL, 0 };
-	FILE *file = fopen(path, "re");
-
-	if (hf_node_values(n, &now) < 0)
-		hf_warning("%s does not tell its configuration: only services, pools and backends "
-			   "are compared",
-			   n->name);
-	else if (file && hf_config_values_read(file, &next) == 0)
-		hf_changes_of_values(changes, &now, &next);
-	if (file)
-		fclose(file);
-	hf_config_values_free(&now);
-	hf_config_values_free(&next);
 }
 
 static int end_diff(const struct hf_context *context, struct hf_changes *changes,
@@ -328,22 +313,17 @@ static int end_diff(const struct hf_context *context, struct hf_changes *changes
 
 static int compare_with_running(const struct hf_context *context, const struct hf_config *config)
 {
-	struct hf_cluster *c =
-		hf_gather(context->instance, HF_PART_SERVICES | HF_DECISIONS_PARTS, context->node);
+	struct hf_cluster *c = hf_gather(context->instance, HF_DIFF_PARTS, context->node);
 	const struct hf_node *n = hf_cluster_local(c);
 	struct hf_changes changes = { .count = 0 };
 	int code = HF_EXIT_UNKNOWN;
 
 	if (context->node)
 		n = c->count ? &c->nodes[0] : NULL;
-	if (!n || !n->backends || !n->services) {
+	if (!n || !n->backends || !n->services)
 		hf_error("lbnode does not answer, so what is in force is not known");
-	} else {
-		hf_changes_find(&changes, c, n, config);
-		compare_values(&changes, n, context->words[0]);
-		hf_changes_of_decisions(&changes, n, config);
+	else if (hf_changes_of_config(&changes, c, n, config))
 		code = end_diff(context, &changes, show_changes);
-	}
 	hf_cluster_free(c);
 	return code;
 }

@@ -5,11 +5,16 @@
 
 #include "lbctl/asking/cluster.h"
 #include "lib/config/config.h"
-#include "lib/config/values.h"
+
+#define HF_DIFF_PARTS \
+	(HF_PART_FACTS | HF_PART_WRITTEN | HF_PART_SERVICES | HF_PART_BACKENDS | HF_PART_OVERRIDES)
+
+#define HF_FLOWS_UNKNOWN UINT64_MAX /* for hf_change_add() */
 
 struct hf_change {
-	const char *what; /* "service", "pool", "backend", "key", "decision" */
-	uint64_t flows;	  /* affected flows, on all nodes */
+	const char *what; /* "service", "pool", "backend", "key", "check", "vip", "decision" */
+	uint64_t flows;	  /* affected flows, on all nodes; 0 if they are not known */
+	bool are_flows_known;
 	char *text;
 };
 
@@ -20,19 +25,15 @@ struct hf_changes {
 
 /* The following functions append to `changes`, which must be zeroed at first. */
 
-/* Adds changes of services, pools and backends. The node must have answered HF_PART_SERVICES and
- * HF_PART_BACKENDS. Flows are counted on all nodes of the cluster. */
-void hf_changes_find(struct hf_changes *changes, const struct hf_cluster *cluster,
-		     const struct hf_node *node, const struct hf_config *config);
-/* Adds changes of all other keys. */
-void hf_changes_of_values(struct hf_changes *changes, const struct hf_config_values *now,
-			  const struct hf_config_values *next);
+/* Adds all that `next` would change on the node: services, pools, backends, the effective values of
+ * all other keys, and the consequences. The node must have been asked for HF_DIFF_PARTS. Flows are
+ * counted on all nodes of the cluster. `next` need not have learned its service files. Returns
+ * false, and adds nothing, if the node has not sent its services and backends, or memory is short.
+ */
+bool hf_changes_of_config(struct hf_changes *changes, const struct hf_cluster *cluster,
+			  const struct hf_node *node, const struct hf_config *next);
 /* Adds keys that differ between the nodes that have answered, except for their `node` sections. */
 void hf_changes_between_nodes(struct hf_changes *changes, const struct hf_cluster *cluster);
-
-/* Reads the node's current configuration from its answer (HF_PART_WRITTEN). Returns 0, or a
- * negative errno if there is no answer or it is invalid. The caller frees the values. */
-int hf_node_values(const struct hf_node *node, struct hf_config_values *values);
 
 __attribute__((format(printf, 4, 5))) void hf_change_add(struct hf_changes *changes,
 							 const char *what, uint64_t flows,

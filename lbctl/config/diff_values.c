@@ -1,162 +1,123 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Compares configurations key by key, as they are written in the file. */
-#include <errno.h>
+/*
+ * Compares configurations key by key, by their effective values (lib/config/effective.h). Of a
+ * section or an entry that only one side has, only the written keys are reported.
+ *
+ * If this version can't load a node's file, which may have newer keys, texts are compared as
+ * written.
+ */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "lbctl/config/diff.h"
+#include "lbctl/config/comparison.h"
 #include "lbctl/memory.h"
+#include "lib/base/log.h"
+#include "lib/config/effective.h"
 
-/* Whether diff.c already reports changes of this key: those of services and backends, with the
- * number of affected flows. */
-static bool is_told(const char *path)
+static bool has_suffix(const char *path, const char *suffix)
 {
-	const char *key = strrchr(path, '.');
+	const size_t length = strlen(path), suffix_length = strlen(suffix);
 
-	if (strncmp(path, "services[", 9) == 0)
-		return key && strcmp(key, ".stateless") != 0 && strcmp(key, ".mptcp") != 0 &&
-		       strcmp(key, ".vip_nodes") != 0 && !strstr(path, "].allow") &&
-		       !strstr(path, "].deny");
-	if (key && (strcmp(key, ".backup") == 0 || strcmp(key, ".check") == 0 ||
-		    strcmp(key, ".drained") == 0))
-		return false;
-	return strncmp(path, "pools[", 6) == 0 &&
-	       (strstr(path, "].backends[") || (key && strcmp(key, ".name") == 0));
+	return length >= suffix_length && strcmp(path + length - suffix_length, suffix) == 0;
 }
 
-void hf_changes_of_values(struct hf_changes *changes, const struct hf_config_values *now,
-			  const struct hf_config_values *next)
+/* Whether another part of the comparison reports changes of this key, with their flows. */
+static bool is_reported_elsewhere(const char *path)
+{
+	static const struct {
+		const char *prefix, *suffix;
+	} keys[] = {
+		{ "services[", "].address" },
+		{ "services[", "].port" },
+		{ "services[", "].protocol" },
+		{ "services[", "].pool" },
+		{ "pools[", "].name" },
+		{ "pools[", "].address" },
+		{ "pools[", "].weight" },
+		{ "pools[", "].check (VIP)" },
+		{ "pools[", "].backends (order)" },
+	};
+
+	HF_EACH_IN (key, keys, sizeof(keys) / sizeof(*keys))
+		if (strncmp(path, key->prefix, strlen(key->prefix)) == 0 &&
+		    has_suffix(path, key->suffix))
+			return true;
+	return strstr(path, "].backends[") && has_suffix(path, "].encapsulation");
+}
+
+/* Either value may be NULL. */
+static void diff_value(struct hf_changes *changes, const struct hf_config_value *now,
+		       const struct hf_config_value *next)
+{
+	const bool are_defaults = (!now || now->is_default) && (!next || next->is_default);
+
+	if (now && next) {
+		/* The default is the name of the host that loads the file, and not of this one. */
+		if (strcmp(now->text, next->text) == 0 ||
+		    (are_defaults && strcmp(now->path, "node.name") == 0))
+			return;
+		hf_change_add(changes, "key", HF_FLOWS_UNKNOWN, "~ %s: %s instead of %s%s",
+			      now->path, next->text, now->text,
+			      are_defaults ? ", because its default changes" : "");
+	} else if (!are_defaults) {
+		hf_change_add(changes, "key", HF_FLOWS_UNKNOWN, "%c %s: %s", now ? '-' : '+',
+			      (now ?: next)->path, (now ?: next)->text);
+	}
+}
+
+static void diff_value_lists(struct hf_changes *changes, const struct hf_config_values *now,
+			     const struct hf_config_values *next)
 {
 	for (uint32_t i = 0, k = 0; i < now->count || k < next->count;) {
 		const struct hf_config_value *a = i < now->count ? &now->list[i] : NULL;
 		const struct hf_config_value *b = k < next->count ? &next->list[k] : NULL;
-		int order = !a ? 1 : !b ? -1 : strcmp(a->path, b->path);
+		const int order = !a ? 1 : !b ? -1 : strcmp(a->path, b->path);
 		const struct hf_config_value *either = order <= 0 ? a : b;
 
 		i += order <= 0;
 		k += order >= 0;
-		if (!either || is_told(either->path))
-			continue;
-		if (order < 0)
-			hf_change_add(changes, "key", 0, "- %s: %s", a->path, a->text);
-		else if (order > 0)
-			hf_change_add(changes, "key", 0, "+ %s: %s", b->path, b->text);
-		else if (strcmp(a->text, b->text) != 0)
-			hf_change_add(changes, "key", 0, "~ %s: %s instead of %s", a->path, b->text,
-				      a->text);
+		if (either && !is_reported_elsewhere(either->path))
+			diff_value(changes, order <= 0 ? a : NULL, order >= 0 ? b : NULL);
 	}
 }
 
-/* A node's values, sorted by path. Those before `at` have been compared. */
-struct values_reader {
-	const char *node;
-	struct hf_config_values values;
-	uint32_t at;
-	const char *text; /* value at the current path; NULL: not set */
-};
-
-static const char *find_next_path(const struct values_reader *readers, uint32_t count)
+/* Returns whether the text was read. The caller frees the values in any case. */
+static bool read_written(const void *text, size_t length, struct hf_config_values *values)
 {
-	const char *first = NULL;
+	FILE *file = length ? fmemopen((void *)text, length, "r") : NULL;
+	const bool is_read = file && hf_config_values_read(file, values) == 0;
 
-	for (uint32_t i = 0; i < count; i++) {
-		const struct values_reader *r = &readers[i];
-
-		if (r->at < r->values.count &&
-		    (!first || strcmp(r->values.list[r->at].path, first) < 0))
-			first = r->values.list[r->at].path;
-	}
-	return first;
+	if (file)
+		fclose(file);
+	return is_read;
 }
 
-static bool is_equal(const char *a, const char *b)
+bool hf_node_written(const struct hf_node *n, struct hf_config_values *values)
 {
-	return a == b || (a && b && strcmp(a, b) == 0);
+	return n->written && read_written(n->written->text.data, n->written->text.len, values);
 }
 
-/* Returns a text such as "300 on lb1, lb2; not set on lb3". The caller frees it. */
-static char *name_readers(const struct values_reader *readers, uint32_t count)
+void hf_diff_values(const struct hf_comparison *c)
 {
-	char *text = NULL;
+	struct hf_config_values now = { NULL, 0 }, next = { NULL, 0 };
+	bool is_read;
 
-	for (uint32_t i = 0; i < count; i++) {
-		uint32_t first = 0;
-
-		while (!is_equal(readers[first].text, readers[i].text))
-			first++;
-		if (first < i)
-			continue;
-		hf_append_text(&text, "%s%s on %s", i ? "; " : "",
-			       readers[i].text ? readers[i].text : "not set", readers[i].node);
-		for (uint32_t k = i + 1; k < count; k++)
-			if (is_equal(readers[k].text, readers[i].text))
-				hf_append_text(&text, ", %s", readers[k].node);
-	}
-	return text;
-}
-
-static bool is_nodes_own(const char *path)
-{
-	return strncmp(path, "node.", 5) == 0 || strcmp(path, "bgp.local_as") == 0 ||
-	       strcmp(path, "metrics.address") == 0 || strncmp(path, "cluster.seeds", 13) == 0;
-}
-
-static void compare_path(struct hf_changes *changes, struct values_reader *readers, uint32_t count,
-			 const char *path)
-{
-	/* `lbctl join` writes this default out, although the first node's file may not. */
-	const char *usual = strcmp(path, "cluster.name") == 0 ? HF_CONFIG_CLUSTER_DEFAULT : NULL;
-	bool differs = false;
-	char *camps;
-
-	for (uint32_t i = 0; i < count; i++) {
-		struct values_reader *r = &readers[i];
-		bool has = r->at < r->values.count && strcmp(r->values.list[r->at].path, path) == 0;
-
-		r->text = has ? r->values.list[r->at].text : NULL;
-		differs |= !is_equal(r->text ?: usual, readers[0].text ?: usual);
-	}
-	if (differs && !is_nodes_own(path)) {
-		camps = name_readers(readers, count);
-		hf_change_add(changes, "key", 0, "%s: %s", path, camps);
-		free(camps);
-	}
-	for (uint32_t i = 0; i < count; i++)
-		readers[i].at += readers[i].text != NULL;
-}
-
-void hf_changes_between_nodes(struct hf_changes *changes, const struct hf_cluster *c)
-{
-	struct values_reader *readers = hf_allocate(c->count, sizeof(*readers));
-	uint32_t count = 0;
-	const char *path;
-
-	for (uint32_t i = 0; i < c->count; i++) {
-		readers[count].node = c->nodes[i].name;
-		if (hf_node_values(&c->nodes[i], &readers[count].values) == 0)
-			count++;
-	}
-	while ((path = find_next_path(readers, count)))
-		compare_path(changes, readers, count, path);
-	for (uint32_t i = 0; i < count; i++)
-		hf_config_values_free(&readers[i].values);
-	free(readers);
-}
-
-int hf_node_values(const struct hf_node *n, struct hf_config_values *values)
-{
-	FILE *text = n->written && n->written->text.len
-			     ? fmemopen(n->written->text.data, n->written->text.len, "r")
-			     : NULL;
-	int err;
-
-	*values = (struct hf_config_values){ NULL, 0 };
-	if (!text)
-		return -ENOENT;
-	err = hf_config_values_read(text, values);
-	fclose(text);
-	if (err)
-		hf_config_values_free(values);
-	return err;
+	if (c->former)
+		is_read = hf_config_effective_values(c->former, &c->edit, &now) == 0 &&
+			  hf_config_effective_values(c->next, NULL, &next) == 0;
+	else
+		is_read = hf_node_written(c->node, &now) &&
+			  read_written(c->next->text, c->next->text_length, &next);
+	if (!is_read)
+		hf_warning("%s does not tell its configuration: only services, pools and backends "
+			   "are compared",
+			   c->node->name);
+	else if (!c->former)
+		hf_warning("this version can't load the configuration of %s: keys are compared as "
+			   "written, without defaults or consequences",
+			   c->node->name);
+	if (is_read)
+		diff_value_lists(c->changes, &now, &next);
+	hf_config_values_free(&now);
+	hf_config_values_free(&next);
 }

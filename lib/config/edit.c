@@ -108,6 +108,15 @@ void hf_config_edit_free(struct hf_config_edit *e)
 	free(e->changed);
 }
 
+const struct hf_config_pool *hf_config_edit_successor(const struct hf_config_edit *e,
+						      const struct hf_config_pool *former)
+{
+	for (uint32_t i = 0; i < e->next->pool_count; i++)
+		if (e->former_pool[i] == former)
+			return &e->next->pools[i];
+	return NULL;
+}
+
 const struct hf_config_backend *hf_config_same_backend(const struct hf_config_pool *from,
 						       const struct hf_config_backend *backend,
 						       const struct hf_config_pool *to)

@@ -29,6 +29,10 @@ int hf_config_edit_init(struct hf_config_edit *edit, const struct hf_config *for
 			const struct hf_config *next);
 void hf_config_edit_free(struct hf_config_edit *edit);
 
+/* Returns the first pool that is the same as this one of the former configuration, or NULL. */
+const struct hf_config_pool *hf_config_edit_successor(const struct hf_config_edit *edit,
+						      const struct hf_config_pool *former);
+
 /* Returns the backend of `to` that is the same as this one of `from`, or NULL. It works in both
  * directions. */
 const struct hf_config_backend *hf_config_same_backend(const struct hf_config_pool *from,

@@ -14,29 +14,24 @@
 struct values_reading {
 	struct hf_config_values *values;
 	char path[PATH_SIZE];
-	uint32_t room;
 	int err;
 };
 
-static void add_value(struct values_reading *r, const char *text)
+int hf_config_values_add(struct hf_config_values *v, const char *path, const char *text,
+			 bool is_default)
 {
-	struct hf_config_values *v = r->values;
+	struct hf_config_value *added;
 
-	if (v->count == r->room) {
-		uint32_t room = r->room ? 2 * r->room : 64;
-		void *list = realloc(v->list, room * sizeof(*v->list));
+	if (!(v->count & (v->count - 1))) { /* the list is full at each power of two */
+		void *list = reallocarray(v->list, v->count ? 2 * v->count : 1, sizeof(*v->list));
 
-		if (!list) {
-			r->err = -ENOMEM;
-			return;
-		}
+		if (!list)
+			return -ENOMEM;
 		v->list = list;
-		r->room = room;
 	}
-	v->list[v->count] = (struct hf_config_value){ strdup(r->path), strdup(text) };
-	if (!v->list[v->count].path || !v->list[v->count].text)
-		r->err = -ENOMEM;
-	v->count++;
+	added = &v->list[v->count++];
+	*added = (struct hf_config_value){ strdup(path), strdup(text), is_default };
+	return added->path && added->text ? 0 : -ENOMEM;
 }
 
 static const char *text_of(const struct hf_written *w)
@@ -72,7 +67,7 @@ static void add_texts(struct values_reading *r, const struct hf_written *list)
 	for (uint32_t i = 0; i < list->count; i++)
 		fprintf(out, "%s%s", i ? ", " : "", text_of(list->entries[i]));
 	fclose(out);
-	add_value(r, text);
+	r->err = hf_config_values_add(r->values, r->path, text, false);
 	free(text);
 }
 
@@ -94,7 +89,7 @@ static void visit(struct values_reading *r, const struct hf_written *w)
 	} else if (w->type == HF_WRITTEN_LIST) {
 		add_texts(r, w);
 	} else if (!w->is_null) {
-		add_value(r, w->text);
+		r->err = hf_config_values_add(r->values, r->path, w->text, false);
 	}
 }
 
@@ -102,6 +97,12 @@ static int by_path(const void *a, const void *b)
 {
 	return strcmp(((const struct hf_config_value *)a)->path,
 		      ((const struct hf_config_value *)b)->path);
+}
+
+void hf_config_values_sort(struct hf_config_values *values)
+{
+	if (values->count)
+		qsort(values->list, values->count, sizeof(*values->list), by_path);
 }
 
 int hf_config_values_read(FILE *from, struct hf_config_values *values)
@@ -118,8 +119,8 @@ int hf_config_values_read(FILE *from, struct hf_config_values *values)
 		visit(&r, root);
 	hf_written_free(root);
 	free(text.bytes);
-	if (!r.err && values->count)
-		qsort(values->list, values->count, sizeof(*values->list), by_path);
+	if (!r.err)
+		hf_config_values_sort(values);
 	return r.err;
 }
 

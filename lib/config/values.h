@@ -14,6 +14,7 @@
 
 struct hf_config_value {
 	char *path, *text; /* of a list of texts: "a, b" */
+	bool is_default;   /* the file does not have the key (effective.h) */
 };
 
 struct hf_config_values {
@@ -25,6 +26,11 @@ struct hf_config_values {
  * errno. The caller frees the values in any case. */
 int hf_config_values_read(FILE *from, struct hf_config_values *values);
 void hf_config_values_free(struct hf_config_values *values);
+
+/* Appends copies of the texts. Returns 0 or -ENOMEM. Sort the list after the last value. */
+int hf_config_values_add(struct hf_config_values *values, const char *path, const char *text,
+			 bool is_default);
+void hf_config_values_sort(struct hf_config_values *values);
 
 /* Writes "LINE PATH VALUE" for each section, list and text. Those of learned service files follow,
  * with paths that begin with "service_files[N].". Returns 0 or -ENOMEM. */

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbctl/config/comparison.h"
+
+#include <string.h>
+
+#include "lib/base/log.h"
+
+const struct hf_config *hf_node_config(const struct hf_node *n)
+{
+	struct hf_config text = { .text = NULL };
+	const struct hf_config *config = NULL;
+
+	if (!n->written || !n->written->text.len)
+		return NULL;
+	text.text = (char *)n->written->text.data;
+	text.text_length = n->written->text.len;
+	snprintf(text.node.name, sizeof(text.node.name), "%s", n->name);
+	return hf_config_load_again(&text, &config) == 0 ? config : NULL;
+}
+
+static void learn_followed_files(const struct hf_config *config)
+{
+	for (uint32_t i = 0; config && hf_config_followed(config, i); i++)
+		hf_config_learn(config, i, NULL, 0);
+}
+
+bool hf_comparison_create(struct hf_comparison *c, struct hf_changes *changes,
+			  const struct hf_cluster *cluster, const struct hf_node *node,
+			  const struct hf_config *next)
+{
+	int err;
+
+	*c = (struct hf_comparison){ changes, cluster, node, .former = hf_node_config(node) };
+	err = hf_config_load_again(next, &c->next);
+	learn_followed_files(c->former);
+	learn_followed_files(c->next);
+	if (!err && c->former)
+		err = hf_config_edit_init(&c->edit, c->former, c->next);
+	if (err)
+		hf_error("can't compare the configurations: %s", strerror(-err));
+	return !err;
+}
+
+void hf_comparison_destroy(struct hf_comparison *c)
+{
+	hf_config_edit_free(&c->edit);
+	hf_config_free(c->former);
+	hf_config_free(c->next);
+}
+
+uint64_t hf_count_flows(const struct hf_comparison *c, const char *pool, const char *backend)
+{
+	const bool is_complete =
+		!c->cluster->only[0] && hf_cluster_is_told(c->cluster, HF_PART_BACKENDS);
+	uint64_t sum = 0;
+
+	HF_EACH_NODE (n, c->cluster)
+		HF_EACH (b, n->backends, backends)
+			if (strcmp(b->pool, pool) == 0 &&
+			    (!backend || strcmp(b->name, backend) == 0))
+				sum += b->pins;
+	return sum || is_complete ? sum : HF_FLOWS_UNKNOWN;
+}
+
+const struct hf_config_pool *hf_pool_by_name(const struct hf_config *config, const char *name)
+{
+	for (uint32_t p = 0; config && p < config->pool_count; p++)
+		if (strcmp(config->pools[p].name, name) == 0)
+			return &config->pools[p];
+	return NULL;
+}
+
+const struct hf_config_pool *hf_pool_of_service(const struct hf_config *config,
+						const struct hf_config_service *service)
+{
+	for (uint32_t i = 0; config && i < config->service_count; i++)
+		if (hf_config_is_same_service(&config->services[i], service))
+			return &config->pools[config->services[i].pool];
+	return NULL;
+}
+
+const struct hf_config_pool *hf_next_pool(const struct hf_comparison *c, const char *name)
+{
+	const struct hf_config_pool *former = hf_pool_by_name(c->former, name);
+
+	return former ? hf_config_edit_successor(&c->edit, former) : hf_pool_by_name(c->next, name);
+}

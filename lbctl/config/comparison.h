@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Shared by the parts of hf_changes_of_config(). Each part compares one subject of a node's state
+ * with the next configuration, and appends to `changes`.
+ */
+#ifndef HF_LBCTL_CONFIG_COMPARISON_H
+#define HF_LBCTL_CONFIG_COMPARISON_H
+
+#include "lbctl/config/diff.h"
+#include "lib/config/edit.h"
+#include "lib/config/values.h"
+
+struct hf_comparison {
+	struct hf_changes *changes;
+	const struct hf_cluster *cluster; /* flows are counted on all its nodes */
+	const struct hf_node *node;
+	/* Both have learned the local service files. `former` is NULL, and `edit` is empty, if the
+	 * node does not send its configuration, or this version can't load it. */
+	const struct hf_config *former, *next;
+	struct hf_config_edit edit;
+};
+
+/* The backends that the node has in one pool now, without removed ones. */
+struct hf_running_pool {
+	const char *name;
+	const struct hf_config_pool *config; /* NULL: unknown, or the pool is new */
+	const Holdfast__BackendState **list;
+	uint32_t count;
+};
+
+/* comparison.c: returns false after logging an error. Destroy the comparison in both cases. */
+bool hf_comparison_create(struct hf_comparison *c, struct hf_changes *changes,
+			  const struct hf_cluster *cluster, const struct hf_node *node,
+			  const struct hf_config *next);
+void hf_comparison_destroy(struct hf_comparison *c);
+
+/* Returns the configuration in force, without service files, or NULL. The caller frees it. */
+const struct hf_config *hf_node_config(const struct hf_node *node);
+
+/* Counts the flows of a backend, or of the whole pool if `backend` is NULL. Returns
+ * HF_FLOWS_UNKNOWN instead of 0 if a node was not asked, or has not answered. */
+uint64_t hf_count_flows(const struct hf_comparison *c, const char *pool, const char *backend);
+
+/* These return NULL if there is no such pool or service. `config` may be NULL. */
+const struct hf_config_pool *hf_pool_by_name(const struct hf_config *config, const char *name);
+const struct hf_config_pool *hf_pool_of_service(const struct hf_config *config,
+						const struct hf_config_service *service);
+/* Returns what the running pool of this name is in the next configuration; NULL: it is removed. */
+const struct hf_config_pool *hf_next_pool(const struct hf_comparison *c, const char *name);
+
+/* running_pool.c: return a pool by its present name, or by what it is in the next configuration.
+ * The caller frees `list`. */
+struct hf_running_pool hf_running_pool_named(const struct hf_comparison *c, const char *name);
+struct hf_running_pool hf_running_pool_of(const struct hf_comparison *c,
+					  const struct hf_config_pool *next);
+
+/* Returns the index of the member that is the same as a backend of `next` (lib/config/edit.h), or
+ * now->count if the backend is new. */
+uint32_t hf_running_pool_find(const struct hf_running_pool *now, const struct hf_config_pool *next,
+			      const struct hf_config_backend *backend);
+/* Returns the listed backend of `next` that is the same as this member, or NULL. */
+const struct hf_config_backend *hf_running_pool_successor(const struct hf_running_pool *now,
+							  const struct hf_config_pool *next,
+							  const Holdfast__BackendState *member);
+/* Whether a source has reported the member, and `next` has the same source. */
+bool hf_running_pool_rediscovers(const struct hf_running_pool *now,
+				 const struct hf_config_pool *next,
+				 const Holdfast__BackendState *member);
+/* Whether `next` has a source whose members are not known yet. */
+bool hf_running_pool_gets_source(const struct hf_running_pool *now,
+				 const struct hf_config_pool *next);
+/* Returns UP, DOWN, DRAINED or DISABLED for a backend of `next`. A new one is assumed to be up. */
+enum hf_usable_state hf_running_pool_predict(const struct hf_running_pool *now,
+					     const struct hf_config_pool *next,
+					     const struct hf_config_backend *backend);
+
+/* diff_services.c: writes a service without its pool, such as "203.0.113.10 port 80 tcp". */
+#define HF_SERVICE_TEXT 96
+char *hf_service_text(const struct hf_config_service *service, char text[HF_SERVICE_TEXT]);
+
+/* diff_values.c: reads the node's keys as written. The caller frees the values in any case. */
+bool hf_node_written(const struct hf_node *node, struct hf_config_values *values);
+
+/* The parts, each in the file of its name. The last four need `former`. */
+void hf_diff_services(const struct hf_comparison *c);
+void hf_diff_pools(const struct hf_comparison *c);
+void hf_diff_values(const struct hf_comparison *c);
+void hf_diff_checks(const struct hf_comparison *c);
+void hf_diff_vips(const struct hf_comparison *c);
+void hf_diff_overrides(const struct hf_comparison *c);
+void hf_diff_active(const struct hf_comparison *c);
+
+#endif

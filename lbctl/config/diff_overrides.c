@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Reports operators' overrides that move, that no longer apply, or that a new pool would lack. */
+#include <string.h>
+
+#include "lbctl/asking/override_text.h"
+#include "lbctl/config/comparison.h"
+#include "lbctl/memory.h"
+#include "lib/base/format.h"
+
+#define WHAT "decision"
+
+/* Where an override's servers are after the edit. */
+struct successors {
+	const char *target;
+	bool has_target;
+	char *others; /* separated by commas; NULL: none */
+};
+
+static void add_successor(void *context, const char *target)
+{
+	struct successors *s = context;
+
+	if (strcmp(target, s->target) == 0)
+		s->has_target = true;
+	else
+		hf_append_text(&s->others, "%s%s", s->others ? ", " : "", target);
+}
+
+static void diff_override(struct hf_changes *changes, const struct hf_config_edit *edit,
+			  const Holdfast__OverrideState *o)
+{
+	const uint64_t before = hf_config_server_of(edit->former, o->target);
+	const uint64_t after = hf_config_server_of(edit->next, o->target);
+	struct successors s = { .target = o->target };
+
+	hf_config_edit_follow(edit, o->target, add_successor, &s);
+	if (s.others)
+		hf_change_add(changes, WHAT, 0, "~ %s: its override %s %s (%s)", o->target,
+			      s.has_target ? "also applies to" : "moves to", s.others,
+			      HF_OVERRIDE_DESCRIBED(o));
+	else if (before && !s.has_target)
+		hf_change_add(changes, WHAT, 0,
+			      "- %s: its override no longer applies, because %s (%s)", o->target,
+			      after ? "another server gets that name" : "it is no longer listed",
+			      HF_OVERRIDE_DESCRIBED(o));
+	else if (before && before != after)
+		hf_change_add(changes, WHAT, 0, "~ %s: its override moves to its new address (%s)",
+			      o->target, HF_OVERRIDE_DESCRIBED(o));
+	else if (!before && after && o->unknown)
+		hf_change_add(changes, WHAT, 0, "+ %s: its earlier override applies again (%s)",
+			      o->target, HF_OVERRIDE_DESCRIBED(o));
+	free(s.others);
+}
+
+/* Whether the override's target names this backend of this pool. */
+static bool is_target(const Holdfast__OverrideState *o, const char *pool, const char *backend)
+{
+	return strcmp(o->target, HF_FORMAT("%s/%s", pool, backend)) == 0 ||
+	       strcmp(o->target, HF_FORMAT("+/%s", backend)) == 0;
+}
+
+/* Returns the name that a member of `from` would have in another pool; NULL: it is not in it. */
+static const char *name_in_pool(const struct hf_running_pool *from, const Holdfast__BackendState *b,
+				const struct hf_config_pool *pool)
+{
+	const struct hf_config_backend *same = hf_running_pool_successor(from, pool, b);
+
+	if (same)
+		return strcmp(HF_ADDRESS(&same->address), b->address) == 0 ? same->name : NULL;
+	return hf_running_pool_rediscovers(from, pool, b) ? b->name : NULL;
+}
+
+static bool has_like_override(const struct hf_node *n, const Holdfast__OverrideState *like,
+			      const char *pool, const char *backend)
+{
+	HF_EACH (o, n->overrides, overrides)
+		if (is_target(o, pool, backend) && strcmp(o->action, like->action) == 0 &&
+		    o->weight == like->weight)
+			return true;
+	return false;
+}
+
+/* Adds the overrides of `origin` that do not reach the same servers in the pool `next`. */
+static void diff_split(const struct hf_comparison *c, const struct hf_config_pool *origin,
+		       const struct hf_config_pool *next)
+{
+	const struct hf_running_pool from = hf_running_pool_named(c, origin->name);
+
+	for (uint32_t i = 0; i < from.count; i++) {
+		const Holdfast__BackendState *b = from.list[i];
+		const char *name = name_in_pool(&from, b, next);
+
+		HF_EACH (o, c->node->overrides, overrides)
+			if (name && is_target(o, b->pool, b->name) &&
+			    !has_like_override(c->node, o, next->name, name))
+				hf_change_add(
+					c->changes, WHAT, 0,
+					"~ %s: its override does not apply to %s/%s, which is "
+					"the same server (%s)",
+					o->target, next->name, name, HF_OVERRIDE_DESCRIBED(o));
+	}
+	free(from.list);
+}
+
+static bool may_have_overrides(const struct hf_node *n, const char *pool)
+{
+	const char *prefix = HF_FORMAT("%s/", pool);
+
+	HF_EACH (o, n->overrides, overrides)
+		if (o->target[0] == '+' || strncmp(o->target, prefix, strlen(prefix)) == 0)
+			return true;
+	return false;
+}
+
+/* A pool may get clients of another pool's servers if it is new, or takes a service from it. */
+static void diff_splits(const struct hf_comparison *c, uint32_t pool)
+{
+	const struct hf_config_pool *same = c->edit.former_pool[pool];
+	HF_SCOPED bool *gives = hf_allocate(c->former->pool_count, sizeof(*gives));
+
+	HF_EACH_IN (s, c->next->services, c->next->service_count) {
+		const struct hf_config_pool *origin =
+			s->pool == pool ? hf_pool_of_service(c->former, s) : NULL;
+
+		if (origin && origin != same)
+			gives[origin - c->former->pools] = true;
+	}
+	for (uint32_t p = 0; p < c->former->pool_count; p++)
+		if ((!same || gives[p]) && may_have_overrides(c->node, c->former->pools[p].name))
+			diff_split(c, &c->former->pools[p], &c->next->pools[pool]);
+}
+
+void hf_diff_overrides(const struct hf_comparison *c)
+{
+	if (!c->node->overrides || !c->node->overrides->n_overrides)
+		return;
+	HF_EACH (o, c->node->overrides, overrides)
+		if (hf_config_edit_touches(&c->edit, o->target))
+			diff_override(c->changes, &c->edit, o);
+	for (uint32_t p = 0; p < c->next->pool_count; p++)
+		diff_splits(c, p);
+}

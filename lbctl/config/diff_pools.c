@@ -1,0 +1,251 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Reports pools and backends that are added, removed or changed, and the slots that would move. */
+#include <string.h>
+
+#include "lbctl/config/comparison.h"
+#include "lbctl/memory.h"
+#include "lib/base/format.h"
+#include "lib/cluster/maglev.h"
+
+static bool is_spare_backup(const Holdfast__BackendState *b)
+{
+	return b->backup && !b->weight && hf_backend_is(b, HF_USABLE_UP);
+}
+
+static bool is_undrained(const struct hf_running_pool *m, const struct hf_config_pool *pool,
+			 const struct hf_config_backend *next, const Holdfast__BackendState *now)
+{
+	return hf_backend_is(now, HF_USABLE_DRAINED) &&
+	       hf_running_pool_predict(m, pool, next) == HF_USABLE_UP;
+}
+
+/* Writes the listed backups that could serve to `next`, or the other listed backends. Returns their
+ * number. */
+static uint32_t list_listed(const struct hf_running_pool *m, const struct hf_config_pool *pool,
+			    bool are_backups, struct hf_maglev_member *next)
+{
+	uint32_t count = 0;
+
+	for (uint32_t b = 0; b < pool->backend_count; b++) {
+		const struct hf_config_backend *backend = &pool->backends[b];
+		uint32_t i, weight = backend->weight;
+
+		if (backend->is_backup != are_backups || backend->is_drained)
+			continue;
+		i = hf_running_pool_find(m, pool, backend);
+		/* Backends that are down, or whose weight was overridden or reported, keep their
+		 * present weight. */
+		if (i < m->count && m->list[i]->configured_weight == weight &&
+		    !is_spare_backup(m->list[i]) && !is_undrained(m, pool, backend, m->list[i]))
+			weight = m->list[i]->weight;
+		if (weight)
+			next[count++] = (struct hf_maglev_member){
+				backend->name, weight,
+				(uint16_t)(i < m->count ? i + 1 : m->count + b + 1)
+			};
+	}
+	return count;
+}
+
+/* Writes the members that the pool's table would have to `next`. Returns their number. */
+static uint32_t list_next(const struct hf_running_pool *m, const struct hf_config_pool *pool,
+			  struct hf_maglev_member *next)
+{
+	uint32_t count = list_listed(m, pool, false, next);
+
+	/* Members from a file or DNS stay. */
+	for (uint32_t i = 0; i < m->count; i++)
+		if (m->list[i]->weight && hf_running_pool_rediscovers(m, pool, m->list[i]))
+			next[count++] =
+				(struct hf_maglev_member){ m->list[i]->name, m->list[i]->weight,
+							   (uint16_t)(i + 1) };
+	if (count < pool->min_backends)
+		count += list_listed(m, pool, true, next + count);
+	return count;
+}
+
+/* Returns the percentage of slots that would get another backend. 0: none, or it is unknown. */
+static double count_moved_slots(const struct hf_running_pool *m, const struct hf_config_pool *pool)
+{
+	struct hf_maglev_member *now = hf_allocate(m->count, sizeof(*now));
+	struct hf_maglev_member *next = hf_allocate(pool->backend_count + m->count, sizeof(*next));
+	uint16_t *slots = hf_allocate(2UL * pool->table_size, sizeof(*slots));
+	uint32_t now_count = 0, next_count = list_next(m, pool, next), moved = 0;
+
+	for (uint32_t i = 0; i < m->count; i++)
+		if (m->list[i]->weight)
+			now[now_count++] =
+				(struct hf_maglev_member){ m->list[i]->name, m->list[i]->weight,
+							   (uint16_t)(i + 1) };
+	if (now_count && next_count && !hf_maglev_fill(now, now_count, slots, pool->table_size) &&
+	    !hf_maglev_fill(next, next_count, slots + pool->table_size, pool->table_size))
+		for (uint32_t k = 0; k < pool->table_size; k++)
+			moved += slots[k] != slots[pool->table_size + k];
+	free(slots);
+	free(next);
+	free(now);
+	return 100.0 * moved / pool->table_size;
+}
+
+static const char *name_tunnel(const struct hf_comparison *c, const struct hf_config_pool *pool,
+			       const struct hf_config_backend *backend)
+{
+	const bool is_node = hf_cluster_node_at(c->cluster, HF_ADDRESS(&backend->address));
+	const enum hf_config_encapsulation kind = hf_config_kind(pool, backend);
+
+	return hf_config_encapsulation_name(
+		kind == HF_CONFIG_DIRECT && is_node ? hf_config_tunnel(pool) : kind);
+}
+
+static bool is_gue(const char *tunnel)
+{
+	return strcmp(tunnel, hf_config_encapsulation_name(HF_CONFIG_GUE)) == 0;
+}
+
+/* Flows belong to an address and a tunnel. Direct routing counts as IPIP. */
+static bool is_same_tunnel(const struct hf_comparison *c, const Holdfast__BackendState *now,
+			   const struct hf_config_pool *pool, const char *tunnel)
+{
+	const struct hf_config_pool *former = hf_pool_by_name(c->former, now->pool);
+
+	if (is_gue(tunnel) != is_gue(now->encapsulation))
+		return false;
+	return !is_gue(tunnel) || !former || former->gue_port == pool->gue_port;
+}
+
+static void diff_endpoint(const struct hf_comparison *c, const struct hf_config_pool *pool,
+			  const struct hf_config_backend *next, const Holdfast__BackendState *now)
+{
+	const char *tunnel = name_tunnel(c, pool, next), *address = HF_ADDRESS(&next->address);
+
+	if (strcmp(now->address, address) != 0)
+		hf_change_add(c->changes, "backend", hf_count_flows(c, now->pool, now->name),
+			      "~ %s/%s at %s instead of %s, whose flows drain", pool->name,
+			      next->name, address, now->address);
+	else if (!is_same_tunnel(c, now, pool, tunnel))
+		hf_change_add(c->changes, "backend", hf_count_flows(c, now->pool, now->name),
+			      "~ %s/%s by %s instead of %s: the flows of the former tunnel drain",
+			      pool->name, next->name,
+			      strcmp(now->encapsulation, tunnel) ? tunnel : "another GUE port",
+			      now->encapsulation);
+	else if (strcmp(now->encapsulation, tunnel) != 0)
+		hf_change_add(c->changes, "backend", 0, "~ %s/%s encapsulation %s instead of %s",
+			      pool->name, next->name, tunnel, now->encapsulation);
+	else if (strcmp(now->name, next->name) != 0)
+		hf_change_add(c->changes, "backend", 0,
+			      "~ %s/%s is renamed to %s/%s; its flows stay", now->pool, now->name,
+			      pool->name, next->name);
+}
+
+static void diff_backend(const struct hf_comparison *c, const struct hf_running_pool *m,
+			 const struct hf_config_pool *pool, const struct hf_config_backend *next)
+{
+	const uint32_t i = hf_running_pool_find(m, pool, next);
+
+	if (i == m->count) {
+		hf_change_add(c->changes, "backend", 0, "+ %s/%s at %s, weight %u", pool->name,
+			      next->name, HF_ADDRESS(&next->address), next->weight);
+		return;
+	}
+	diff_endpoint(c, pool, next, m->list[i]);
+	if (m->list[i]->configured_weight != next->weight)
+		hf_change_add(c->changes, "backend", 0, "~ %s/%s weight %u instead of %u",
+			      pool->name, next->name, next->weight, m->list[i]->configured_weight);
+}
+
+static bool has_stateless_service(const struct hf_config *config, const struct hf_config_pool *pool)
+{
+	HF_EACH_IN (s, config->services, config->service_count)
+		if (s->stateless && &config->pools[s->pool] == pool)
+			return true;
+	return false;
+}
+
+static void diff_slots(const struct hf_comparison *c, const struct hf_running_pool *m,
+		       const struct hf_config_pool *pool)
+{
+	const double moved = count_moved_slots(m, pool);
+	const uint64_t flows = hf_count_flows(c, m->name, NULL);
+	const bool is_stateless = has_stateless_service(c->next, pool);
+
+	if (moved > 0)
+		hf_change_add(c->changes, "pool", is_stateless ? HF_FLOWS_UNKNOWN : 0,
+			      "~ %s: %.1f %% of its slots change, so that share of new flows gets "
+			      "another backend; its %sflows stay%s",
+			      pool->name, moved,
+			      flows == HF_FLOWS_UNKNOWN ? ""
+							: HF_FORMAT("%lu ", (unsigned long)flows),
+			      is_stateless ? ", except those of stateless services" : "");
+}
+
+static void diff_pool(const struct hf_comparison *c, const struct hf_config_pool *pool)
+{
+	const struct hf_running_pool m = hf_running_pool_of(c, pool);
+
+	if (strcmp(m.name, pool->name) != 0)
+		hf_change_add(c->changes, "pool", 0, "~ %s is renamed to %s", m.name, pool->name);
+	HF_EACH_IN (backend, pool->backends, pool->backend_count)
+		diff_backend(c, &m, pool, backend);
+	if (!pool->has_one_active && !hf_running_pool_gets_source(&m, pool))
+		diff_slots(c, &m, pool);
+	free(m.list);
+}
+
+/* Returns a pool of the next configuration that has the member's server and tunnel, or NULL. */
+static const struct hf_config_pool *find_other_pool(const struct hf_comparison *c,
+						    const struct hf_running_pool *m,
+						    const Holdfast__BackendState *b)
+{
+	HF_EACH_IN (pool, c->next->pools, c->next->pool_count) {
+		const struct hf_config_backend *same = hf_running_pool_successor(m, pool, b);
+
+		if (same && strcmp(HF_ADDRESS(&same->address), b->address) == 0 &&
+		    is_same_tunnel(c, b, pool, name_tunnel(c, pool, same)))
+			return pool;
+	}
+	return NULL;
+}
+
+static void diff_left_backend(const struct hf_comparison *c, const struct hf_running_pool *m,
+			      const struct hf_config_pool *next, const Holdfast__BackendState *b)
+{
+	const struct hf_config_pool *other = find_other_pool(c, m, b);
+
+	if (other)
+		hf_change_add(c->changes, "backend", 0,
+			      "- %s/%s: its flows stay, because pool %s has the same server",
+			      b->pool, b->name, other->name);
+	else
+		hf_change_add(c->changes, "backend", hf_count_flows(c, b->pool, b->name),
+			      "- %s/%s: its flows drain, for %u s at most%s", b->pool, b->name,
+			      c->next->timeouts.drain_ms / 1000,
+			      next && hf_config_has_source(&next->discover)
+				      ? ", unless the pool's source reports it"
+				      : "");
+}
+
+static void diff_left_backends(const struct hf_comparison *c, const char *pool)
+{
+	const struct hf_running_pool m = hf_running_pool_named(c, pool);
+	const struct hf_config_pool *next = hf_next_pool(c, pool);
+
+	for (uint32_t i = 0; i < m.count; i++)
+		if (!next || (!hf_running_pool_successor(&m, next, m.list[i]) &&
+			      !hf_running_pool_rediscovers(&m, next, m.list[i])))
+			diff_left_backend(c, &m, next, m.list[i]);
+	free(m.list);
+}
+
+void hf_diff_pools(const struct hf_comparison *c)
+{
+	const char *previous = ""; /* a node sends the backends of each pool together */
+
+	HF_EACH_IN (pool, c->next->pools, c->next->pool_count)
+		diff_pool(c, pool);
+	HF_EACH (b, c->node->backends, backends) {
+		if (strcmp(b->pool, previous) == 0 || hf_backend_is(b, HF_USABLE_REMOVED))
+			continue;
+		diff_left_backends(c, b->pool);
+		previous = b->pool;
+	}
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Reports services that are added, removed, or get another pool. */
+#include <stdio.h>
+#include <string.h>
+
+#include "lbctl/asking/sums.h"
+#include "lbctl/config/comparison.h"
+#include "lbctl/memory.h"
+
+static char *write_service(const char *vips, const char *protocol, const char *ports,
+			   char text[HF_SERVICE_TEXT])
+{
+	snprintf(text, HF_SERVICE_TEXT, "%s port %s %s", vips, ports, protocol);
+	return text;
+}
+
+char *hf_service_text(const struct hf_config_service *s, char text[HF_SERVICE_TEXT])
+{
+	char vips[HF_ADDRESS_TEXT], protocol[HF_PROTOCOL_TEXT], ports[HF_PORTS_TEXT];
+
+	return write_service(hf_vips_format(&s->vips, vips),
+			     hf_protocol_format(s->protocol, protocol),
+			     hf_ports_format(s->port, s->last_port, ports), text);
+}
+
+static char *write_present(const Holdfast__ServiceState *s, char text[HF_SERVICE_TEXT])
+{
+	char ports[HF_PORTS_TEXT];
+
+	return write_service(s->address, s->protocol, hf_service_ports(s, ports), text);
+}
+
+/* Adds the removal of a service. Flows are only counted by backend, so the number is that of the
+ * whole pool. */
+static void diff_left_service(const struct hf_comparison *c, const Holdfast__ServiceState *s)
+{
+	char text[HF_SERVICE_TEXT];
+	struct hf_prefix vips;
+	bool has_others = false;
+
+	hf_prefix_parse(s->address, &vips);
+	HF_EACH_IN (other, c->next->services, c->next->service_count)
+		has_others |= hf_prefix_equal(&other->vips, &vips);
+	hf_change_add(
+		c->changes, "service", hf_count_flows(c, s->pool, NULL),
+		"- %s: new connections are refused, and open ones in pool %s end after %u s%s",
+		write_present(s, text), s->pool, c->next->timeouts.drain_ms / 1000,
+		has_others ? "" : "; then the address is withdrawn");
+}
+
+/* Compares a configured service with the present ones, and marks the one that stays in `stays`. */
+static void diff_service(const struct hf_comparison *c, bool *stays,
+			 const struct hf_config_service *next)
+{
+	const Holdfast__Services *list = c->node->services;
+	const struct hf_config_pool *pool = &c->next->pools[next->pool];
+	const Holdfast__ServiceState *now = NULL;
+	char text[HF_SERVICE_TEXT], present[HF_SERVICE_TEXT];
+
+	hf_service_text(next, text);
+	for (size_t i = 0; i < list->n_services && !now; i++) {
+		if (strcmp(write_present(list->services[i], present), text) != 0)
+			continue;
+		now = list->services[i];
+		stays[i] = true;
+	}
+	if (!now)
+		hf_change_add(c->changes, "service", 0, "+ %s, pool %s", text, pool->name);
+	else if (strcmp(now->pool, pool->name) != 0)
+		hf_change_add(c->changes, "service", next->stateless ? HF_FLOWS_UNKNOWN : 0,
+			      "~ %s: pool %s instead of %s; %s", text, pool->name, now->pool,
+			      next->stateless ? "it is stateless, so its flows follow that pool"
+					      : "flows stay where they are");
+}
+
+void hf_diff_services(const struct hf_comparison *c)
+{
+	const Holdfast__Services *list = c->node->services;
+	HF_SCOPED bool *stays = hf_allocate(list->n_services, sizeof(*stays));
+
+	HF_EACH_IN (service, c->next->services, c->next->service_count)
+		diff_service(c, stays, service);
+	for (size_t i = 0; i < list->n_services; i++)
+		if (!stays[i])
+			diff_left_service(c, list->services[i]);
+}

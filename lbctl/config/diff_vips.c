@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Reports VIPs that keep a service, but lose an announcement or the backends that they need. The
+ * rules for backends are those of lbnode/announce/core/lease.c and bgp/core/announce.c. */
+#include <string.h>
+
+#include "lbctl/config/comparison.h"
+#include "lbctl/memory.h"
+#include "lib/base/format.h"
+
+#define VIPS(prefix) hf_vips_format(prefix, (char[HF_ADDRESS_TEXT]){ "" })
+
+enum announce_method { BY_BGP = 1 << 0, BY_ARP = 1 << 1, BY_NEXT_HOPS = 1 << 2 };
+
+enum pool_shortage { SHORTAGE_NONE, SHORTAGE_TOO_FEW, SHORTAGE_NONE_USABLE, SHORTAGE_NONE_OPEN };
+
+struct backend_counts {
+	uint32_t open; /* not disabled */
+	uint32_t usable, usable_backups;
+};
+
+static unsigned int find_methods(const struct hf_config *config, const struct hf_prefix *vips)
+{
+	const struct hf_config_steady *steady = &config->bgp.steady;
+	const struct hf_prefix *hops =
+		vips->address.family == 4 ? &steady->prefix_ipv4 : &steady->prefix_ipv6;
+	const bool by_arp = config->by_arp && hf_prefix_is_host(vips) &&
+			    hf_config_range_of(config, &vips->address)->by_arp;
+
+	return (config->bgp.local_as ? BY_BGP : 0) | (by_arp ? BY_ARP : 0) |
+	       (hops->address.family && !config->bgp.local_as ? BY_NEXT_HOPS : 0);
+}
+
+static const char *name_methods(unsigned int methods)
+{
+	static const char *const names[] = {
+		[BY_BGP] = "BGP",
+		[BY_ARP] = "ARP",
+		[BY_BGP | BY_ARP] = "BGP and ARP",
+		[BY_NEXT_HOPS] = "next hops",
+		[BY_NEXT_HOPS | BY_ARP] = "next hops and ARP",
+	};
+
+	return names[methods];
+}
+
+/* Flows are only counted by backend, so the number is that of all the VIP's pools. */
+static uint64_t count_vip_flows(const struct hf_comparison *c, const struct hf_prefix *vips)
+{
+	HF_SCOPED bool *is_counted = hf_allocate(c->former->pool_count, sizeof(*is_counted));
+	uint64_t sum = 0;
+	bool is_known = true;
+
+	HF_EACH_IN (s, c->former->services, c->former->service_count) {
+		uint64_t flows;
+
+		if (is_counted[s->pool] || !hf_prefix_equal(&s->vips, vips))
+			continue;
+		is_counted[s->pool] = true;
+		flows = hf_count_flows(c, c->former->pools[s->pool].name, NULL);
+		is_known &= flows != HF_FLOWS_UNKNOWN;
+		sum += flows == HF_FLOWS_UNKNOWN ? 0 : flows;
+	}
+	return sum || is_known ? sum : HF_FLOWS_UNKNOWN;
+}
+
+static void diff_methods(const struct hf_comparison *c, const struct hf_prefix *vips)
+{
+	const unsigned int now = find_methods(c->former, vips), next = find_methods(c->next, vips);
+
+	if (now && !next)
+		hf_change_add(c->changes, "vip", count_vip_flows(c, vips),
+			      "- %s would be withdrawn: it is no longer announced by %s",
+			      VIPS(vips), name_methods(now));
+	else if (now & ~next)
+		hf_change_add(c->changes, "vip", HF_FLOWS_UNKNOWN,
+			      "~ %s would be withdrawn from %s, and announced by %s", VIPS(vips),
+			      name_methods(now & ~next), name_methods(next));
+}
+
+static void count_backend(struct backend_counts *n, enum hf_usable_state state, bool is_backup)
+{
+	n->open += state != HF_USABLE_DISABLED;
+	n->usable += state == HF_USABLE_UP;
+	n->usable_backups += state == HF_USABLE_UP && is_backup;
+}
+
+static enum hf_usable_state state_of_member(const Holdfast__BackendState *b)
+{
+	if (hf_backend_is(b, HF_USABLE_DISABLED))
+		return HF_USABLE_DISABLED;
+	return hf_backend_is(b, HF_USABLE_UP) || hf_backend_is(b, HF_USABLE_STARTING)
+		       ? HF_USABLE_UP
+		       : HF_USABLE_DOWN;
+}
+
+/* Returns what the running pool would lack with the configuration `pool`, and frees its list. */
+static enum pool_shortage find_shortage(struct hf_running_pool now,
+					const struct hf_config_pool *pool)
+{
+	const bool is_unknown = hf_running_pool_gets_source(&now, pool);
+	struct backend_counts n = { 0 };
+
+	HF_EACH_IN (backend, pool->backends, pool->backend_count)
+		count_backend(&n, hf_running_pool_predict(&now, pool, backend), backend->is_backup);
+	for (uint32_t i = 0; i < now.count; i++)
+		if (hf_running_pool_rediscovers(&now, pool, now.list[i]))
+			count_backend(&n, state_of_member(now.list[i]), now.list[i]->backup);
+	free(now.list);
+	if (is_unknown || n.usable_backups || n.usable >= pool->min_backends)
+		return SHORTAGE_NONE;
+	return n.usable ? SHORTAGE_TOO_FEW : n.open ? SHORTAGE_NONE_USABLE : SHORTAGE_NONE_OPEN;
+}
+
+/* Only BGP withdraws a VIP for a lack of backends. */
+static bool withdraws(const struct hf_config *config, enum pool_shortage shortage)
+{
+	return config->bgp.local_as && shortage != SHORTAGE_NONE &&
+	       (shortage != SHORTAGE_NONE_USABLE ||
+		config->bgp.on_all_down == HF_CONFIG_ON_ALL_DOWN_WITHDRAW);
+}
+
+/* The greatest shortage among a VIP's pools. One that withdraws the VIP counts first. */
+struct vip_shortage {
+	const struct hf_config_pool *pool; /* NULL: no service has the VIP */
+	enum pool_shortage kind;
+	bool is_withdrawn;
+};
+
+static struct vip_shortage find_vip_shortage(const struct hf_config *config,
+					     const enum pool_shortage *of_pools,
+					     const struct hf_prefix *vips)
+{
+	struct vip_shortage worst = { .pool = NULL };
+
+	HF_EACH_IN (s, config->services, config->service_count) {
+		const struct vip_shortage found = { &config->pools[s->pool], of_pools[s->pool],
+						    withdraws(config, of_pools[s->pool]) };
+
+		if (hf_prefix_equal(&s->vips, vips) &&
+		    (!worst.pool || found.is_withdrawn > worst.is_withdrawn ||
+		     (found.is_withdrawn == worst.is_withdrawn && found.kind > worst.kind)))
+			worst = found;
+	}
+	return worst;
+}
+
+static void diff_shortage(const struct hf_comparison *c, const struct hf_prefix *vips,
+			  const struct vip_shortage *now, const struct vip_shortage *next)
+{
+	const char *lack = next->kind == SHORTAGE_TOO_FEW
+				   ? HF_FORMAT("fewer usable backends than its min_backends of %u",
+					       next->pool->min_backends)
+				   : "no usable backend";
+
+	if (next->is_withdrawn && !now->is_withdrawn)
+		hf_change_add(c->changes, "vip", count_vip_flows(c, vips),
+			      "- %s would be withdrawn: pool %s would have %s", VIPS(vips),
+			      next->pool->name, lack);
+	else if (next->kind > SHORTAGE_TOO_FEW && now->kind <= SHORTAGE_TOO_FEW)
+		hf_change_add(c->changes, "vip", HF_FLOWS_UNKNOWN, "~ %s: pool %s would have %s",
+			      VIPS(vips), next->pool->name, lack);
+}
+
+static bool is_first_of_vip(const struct hf_config *config, const struct hf_config_service *service)
+{
+	const struct hf_config_service *first = config->services;
+
+	while (!hf_prefix_equal(&first->vips, &service->vips))
+		first++;
+	return first == service;
+}
+
+void hf_diff_vips(const struct hf_comparison *c)
+{
+	const struct hf_config *former = c->former, *next = c->next;
+	HF_SCOPED enum pool_shortage *before = hf_allocate(former->pool_count, sizeof(*before));
+	HF_SCOPED enum pool_shortage *after = hf_allocate(next->pool_count, sizeof(*after));
+
+	for (uint32_t p = 0; p < former->pool_count; p++)
+		before[p] = find_shortage(hf_running_pool_named(c, former->pools[p].name),
+					  &former->pools[p]);
+	for (uint32_t p = 0; p < next->pool_count; p++)
+		after[p] = find_shortage(hf_running_pool_of(c, &next->pools[p]), &next->pools[p]);
+	HF_EACH_IN (s, former->services, former->service_count) {
+		struct vip_shortage now, then;
+
+		if (!is_first_of_vip(former, s))
+			continue;
+		now = find_vip_shortage(former, before, &s->vips);
+		then = find_vip_shortage(next, after, &s->vips);
+		if (!then.pool) /* diff_services.c reports it */
+			continue;
+		diff_methods(c, &s->vips);
+		diff_shortage(c, &s->vips, &now, &then);
+	}
+}

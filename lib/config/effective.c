@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Walks the schema, the loaded configuration and its parsed text side by side. */
+#include "lib/config/effective.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/base/format.h"
+#include "lib/config/value_text.h"
+
+struct schema_walk {
+	const struct hf_config *config;
+	const struct hf_config_edit *edit; /* or NULL */
+	const struct hf_config_pool *pool; /* that is being walked, or NULL */
+	struct hf_config_values *values;
+	FILE *out; /* collects one text at a time */
+	char *buffer;
+	size_t length;
+	int err;
+};
+
+/* A section or an entry of a list. */
+struct walk_position {
+	const char *path, *schema_path;
+	const void *section;
+	const struct hf_written *w; /* NULL: the file does not have it */
+};
+
+/* Returns what was printed to walk->out since the last call. The next print overwrites it. */
+static const char *finish_text(struct schema_walk *walk)
+{
+	if (fputc('\0', walk->out) == EOF || fflush(walk->out) != 0) {
+		walk->err = -ENOMEM;
+		return "";
+	}
+	rewind(walk->out);
+	return walk->buffer;
+}
+
+/* Adds what was printed to walk->out as a value, unless that is nothing. */
+static void add_printed(struct schema_walk *walk, const char *path, bool is_default)
+{
+	const char *text = finish_text(walk);
+
+	if (text[0] && !walk->err)
+		walk->err = hf_config_values_add(walk->values, path, text, is_default);
+}
+
+/* Returns the pool as it is after the edit; without an edit, or if it is removed, as it is. */
+static const struct hf_config_pool *pool_after_edit(const struct schema_walk *walk,
+						    const struct hf_config_pool *pool)
+{
+	return (walk->edit ? hf_config_edit_successor(walk->edit, pool) : NULL) ?: pool;
+}
+
+static void print_service_name(FILE *out, const struct hf_config_service *s)
+{
+	char vips[HF_ADDRESS_TEXT], ports[HF_PORTS_TEXT], protocol[HF_PROTOCOL_TEXT];
+
+	fprintf(out, "%s %s %s", hf_vips_format(&s->vips, vips),
+		hf_ports_format(s->port, s->last_port, ports),
+		hf_protocol_format(s->protocol, protocol));
+}
+
+static void print_backend_name(struct schema_walk *walk, const struct hf_config_backend *backend)
+{
+	const struct hf_config_pool *next = pool_after_edit(walk, walk->pool);
+
+	if (next != walk->pool)
+		backend = hf_config_same_backend(walk->pool, backend, next);
+	if (backend)
+		fputs(backend->name, walk->out);
+}
+
+/* Returns the name of a list's entry, which by default is the value of its first key. An empty
+ * name means that the edit removes the entry. */
+static const char *name_entry(struct schema_walk *walk, const struct hf_config_key *keys,
+			      const struct walk_position *entry)
+{
+	const struct hf_key_value first = { walk->config,   walk->pool,
+					    keys,	    "",
+					    entry->section, hf_written_get(entry->w, keys->name) };
+
+	if (keys == hf_config_service_keys)
+		print_service_name(walk->out, entry->section);
+	else if (keys == hf_config_pool_keys)
+		fputs(pool_after_edit(walk, entry->section)->name, walk->out);
+	else if (keys == hf_config_backend_keys)
+		print_backend_name(walk, entry->section);
+	else
+		walk->err = walk->err ?: hf_key_value_print(walk->out, &first);
+	return finish_text(walk);
+}
+
+/* The order of services selects the check's VIP, and the order of backends the active one. */
+static void add_pool_orders(struct schema_walk *walk, const char *path)
+{
+	const struct hf_config_pool *pool = walk->pool;
+
+	if (pool->check.vip.family)
+		fputs(HF_ADDRESS(&pool->check.vip), walk->out);
+	add_printed(walk, HF_FORMAT("%s.check (VIP)", path), true);
+	for (uint32_t i = 0; pool->has_one_active && i < pool->backend_count; i++)
+		fprintf(walk->out, "%s%s", i ? ", " : "", pool->backends[i].name);
+	add_printed(walk, HF_FORMAT("%s.backends (order)", path), true);
+}
+
+/* Of VIP ranges that overlap, the first one counts. */
+static void add_range_order(struct schema_walk *walk, const char *path,
+			    const struct hf_config_vip_range *range)
+{
+	const char *separator = "";
+
+	for (const struct hf_config_vip_range *r = walk->config->vip_ranges; r < range; r++) {
+		if (!hf_address_range_has(&r->addresses, &range->addresses.first) &&
+		    !hf_address_range_has(&range->addresses, &r->addresses.first))
+			continue;
+		fputs(separator, walk->out);
+		hf_address_range_print(walk->out, &r->addresses);
+		separator = ", ";
+	}
+	add_printed(walk, HF_FORMAT("%s (preceded by)", path), false);
+}
+
+static void walk_section(struct schema_walk *walk, const struct hf_config_key *keys,
+			 const struct walk_position *at);
+
+static void walk_entry(struct schema_walk *walk, const struct hf_config_key *keys,
+		       struct walk_position entry)
+{
+	const char *name = name_entry(walk, keys, &entry);
+	char path[HF_FORMAT_SIZE];
+
+	if (!name[0])
+		return;
+	entry.path = hf_format(path, "%s[%s]", entry.path, name);
+	if (keys == hf_config_pool_keys) {
+		walk->pool = entry.section;
+		add_pool_orders(walk, path);
+	} else if (strcmp(entry.schema_path, "vip_ranges") == 0) {
+		add_range_order(walk, path, entry.section);
+	}
+	walk_section(walk, keys, &entry);
+	if (keys == hf_config_pool_keys)
+		walk->pool = NULL;
+}
+
+/* Learned entries follow those of the file, so they are not reached. */
+static void walk_list(struct schema_walk *walk, const struct hf_config_key *key,
+		      const struct walk_position *list)
+{
+	const char *entries = key->is_array ? list->section : *(const char *const *)list->section;
+
+	for (uint32_t i = 0; list->w && i < list->w->count; i++)
+		walk_entry(walk, key->keys,
+			   (struct walk_position){ list->path, list->schema_path,
+						   entries + i * key->entry_size,
+						   list->w->entries[i] });
+}
+
+static void walk_key(struct schema_walk *walk, const struct hf_config_key *key,
+		     const struct walk_position *at)
+{
+	const char *dot = at->path[0] ? "." : "";
+	const struct walk_position inner = {
+		HF_FORMAT("%s%s%s", at->path, dot, key->name),
+		HF_FORMAT("%s%s%s", at->schema_path, dot, key->name),
+		(const char *)at->section + key->at,
+		hf_written_get(at->w, key->name),
+	};
+	const struct hf_key_value value = { walk->config,      walk->pool,  key,
+					    inner.schema_path, at->section, inner.w };
+
+	if (key->kind == HF_KEY_SECTION) {
+		walk_section(walk, key->keys, &inner);
+	} else if (key->kind == HF_KEY_LIST) {
+		walk_list(walk, key, &inner);
+	} else {
+		walk->err = hf_key_value_print(walk->out, &value);
+		add_printed(walk, inner.path, !inner.w);
+	}
+}
+
+static void walk_section(struct schema_walk *walk, const struct hf_config_key *keys,
+			 const struct walk_position *at)
+{
+	if (!at->w && keys->is_required)
+		return;
+	for (const struct hf_config_key *key = keys; key->name && !walk->err; key++)
+		walk_key(walk, key, at);
+}
+
+int hf_config_effective_values(const struct hf_config *config, const struct hf_config_edit *edit,
+			       struct hf_config_values *values)
+{
+	struct hf_config_error error;
+	const struct hf_config_text text = { "", config->text, config->text_length, &error, false };
+	struct schema_walk walk = { .config = config, .edit = edit, .values = values };
+	struct hf_written *root = NULL;
+
+	*values = (struct hf_config_values){ NULL, 0 };
+	walk.out = open_memstream(&walk.buffer, &walk.length);
+	if (!walk.out)
+		return -ENOMEM;
+	walk.err = hf_written_read(&text, &root);
+	walk_section(&walk, hf_config_keys, &(struct walk_position){ "", "", config, root });
+	hf_written_free(root);
+	fclose(walk.out);
+	free(walk.buffer);
+	if (!walk.err)
+		hf_config_values_sort(values);
+	return walk.err;
+}
