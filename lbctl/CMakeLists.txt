@@ -12,6 +12,7 @@ add_library(lbctl_asking STATIC
     asking/logs.c
     asking/override_text.c
     asking/rates.c
+    asking/revisions.c
     asking/sent_vips.c
     asking/sums.c
     asking/takeover.c
@@ -53,6 +54,7 @@ add_library(lbctl_views STATIC
     views/explain.c
     views/explain_view.c
     views/flows.c
+    views/history.c
     views/nodes.c
     views/overrides.c
     views/pcapng.c
@@ -96,10 +98,12 @@ target_link_libraries(lbctl_config PUBLIC lbctl_views holdfast_next_hop)
 # The commands that change something, or wait for a change.
 add_library(lbctl_changes STATIC
     changes/apply.c
+    changes/apply_summary.c
     changes/canary.c
     changes/canary_evidence.c
     changes/canary_probes.c
     changes/change.c
+    changes/confirm.c
     changes/connections.c
     changes/drain.c
     changes/drain_node.c
@@ -111,6 +115,7 @@ add_library(lbctl_changes STATIC
     changes/reach.c
     changes/reload.c
     changes/rollback.c
+    changes/rollback_compat.c
     changes/targets.c
     changes/wait.c)
 target_link_libraries(lbctl_changes PUBLIC lbctl_config)

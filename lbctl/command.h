@@ -35,8 +35,9 @@ struct hf_context {
 	const char *hold; /* NULL: none */
 	uint32_t for_s, timeout_s, confirm_s;
 	const char *canary;
-	uint32_t count; /* 0: the command's own default */
-	bool as_daemon; /* for `syncd --status` and `lbbgp --status` (daemon_status.c) */
+	const char *revision; /* --to */
+	uint32_t count;	      /* 0: the command's own default */
+	bool as_daemon;	      /* for `syncd --status` and `lbbgp --status` (daemon_status.c) */
 	bool json, follow, all, syn, drops, force, offline, strict;
 	const char *file; /* --write */
 	const char *id;	  /* a connection ID, in hex */
@@ -87,6 +88,7 @@ int hf_command_replace(const struct hf_context *context);
 int hf_command_reset(const struct hf_context *context);
 int hf_command_confirm(const struct hf_context *context);
 int hf_command_rollback(const struct hf_context *context);
+int hf_command_history(const struct hf_context *context);
 int hf_command_check(const struct hf_context *context);
 int hf_command_diff(const struct hf_context *context);
 int hf_command_import(const struct hf_context *context);

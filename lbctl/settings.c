@@ -42,6 +42,7 @@ const struct hf_setting hf_settings[] = {
 	{ "timeout", "SECONDS", NULL, SETS(NUMBER, timeout_s), 0 },
 	{ "tls-cert", "FILE", NULL, SETS(TEXT, tls_cert), 0 },
 	{ "tls-key", "FILE", NULL, SETS(TEXT, tls_key), 0 },
+	{ "to", "REVISION", NULL, SETS(TEXT, revision), 0 },
 	{ "token-file", "FILE", NULL, SETS(TEXT, token_file), 0 },
 	{ "vip", "ADDRESS:PORT", NULL, SETS(WORDS, vips), 0 },
 	{ "write", "FILE", NULL, SETS(TEXT, file), 'w' },

@@ -294,22 +294,26 @@ target_link_libraries(lbnode_own_backend PUBLIC lbnode_homes)
 
 # The state machine of the configuration. Without I/O.
 add_library(lbnode_config_core STATIC
-    config/core/applied.c
+    config/core/compat.c
+    config/core/journal.c
+    config/core/merge.c
     config/core/node_membership.c
-    config/core/following.c
+    config/core/revisions.c
     config/core/rollout.c
-    config/core/ruling.c)
+    config/core/tick.c)
 target_link_libraries(lbnode_config_core PUBLIC holdfast messages)
 
 # Puts configurations in force, and takes them back.
 add_library(lbnode_config STATIC
     config/catch_up.c
     config/changes.c
+    config/file_watch.c
+    config/journal_file.c
     config/messages.c
     config/node_addresses.c
     config/reload_daemons.c
-    config/record_file.c
     config/reload.c
+    config/restore.c
     config/staging.c
     config/rollback_file.c)
 target_link_libraries(lbnode_config PUBLIC lbnode_own_backend lbnode_config_core)
@@ -327,6 +331,7 @@ add_library(lbnode_control STATIC
     control/explain_frame.c
     control/explainer.c
     control/facts.c
+    control/history_answers.c
     control/keeping.c
     control/learning.c
     control/naming.c

@@ -22,7 +22,8 @@ static void on_reload_signal(void *context)
 {
 	struct hf_parts *p = context;
 
-	hf_changes_reload(p->changes, &(struct hf_reload_order){ .change = 0 }, NULL, NULL);
+	hf_changes_reload(p->changes, &(struct hf_reload_request){ .author = "a signal" }, NULL,
+			  NULL);
 }
 
 static void stop_loop(void *context)

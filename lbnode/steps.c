@@ -71,7 +71,8 @@ static struct hf_parts *make_parts(const char *config_path, const char *instance
 	return p;
 }
 
-int hf_steps_run(const char *config_path, const char *instance, char obstacle[HF_CARD_TEXT])
+int hf_steps_run(const char *config_path, const char *load_path, const char *instance,
+		 char obstacle[HF_CARD_TEXT])
 {
 	struct hf_parts *p = make_parts(config_path, instance);
 	size_t opened = 0, started = 0;
@@ -80,7 +81,7 @@ int hf_steps_run(const char *config_path, const char *instance, char obstacle[HF
 	if (!p)
 		return -ENOMEM;
 	memcpy(p->interfaces.trial.obstacle, obstacle, HF_CARD_TEXT);
-	err = hf_load_config(config_path, &p->lbnode.config);
+	err = hf_load_config(load_path, &p->lbnode.config);
 	if (!err)
 		err = hf_reload_learn_at_start(&p->reload, &p->lbnode);
 	if (!err && !hf_reload_has_clients(p->lbnode.config))

@@ -24,7 +24,9 @@ extern const struct hf_start_step hf_open_steps[], hf_loop_steps[];
 void hf_steps_end_grace(struct hf_parts *parts);
 
 /* Returns 0 after a signal to stop, or a negative errno, logged. `obstacle`: why native XDP can't
- * be used, or "". It is written for -ERESTART. */
-int hf_steps_run(const char *config_path, const char *instance, char obstacle[HF_CARD_TEXT]);
+ * be used, or "". It is written for -ERESTART. `load_path` is the file to start with. It differs
+ * from `config_path` if that must not be loaded (lbnode/config/rollback_file.h). */
+int hf_steps_run(const char *config_path, const char *load_path, const char *instance,
+		 char obstacle[HF_CARD_TEXT]);
 
 #endif

@@ -52,6 +52,8 @@ add_library(holdfast STATIC
     config/sorting.c
     config/unseen.c
     config/value_text.c
+    config/summary.c
+    config/text_digest.c
     config/values.c
     discovery/feed_status.c
     discovery/found.c

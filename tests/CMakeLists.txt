@@ -163,7 +163,6 @@ hf_test(unit feed_services feed_core)
 hf_test(unit address_range holdfast)
 hf_test(unit plan/address_notice lbnode_plan_core)
 hf_test(unit config/staging config_file lbnode_config)
-hf_test(unit config/applied lbnode_config_core)
 hf_test(unit metallb lbctl_import)
 hf_test(unit slices feed_core)
 hf_test(unit watch feed_core)
@@ -259,8 +258,8 @@ set_source_files_properties(sim/flows/xdp.c PROPERTIES COMPILE_OPTIONS "-w;-Wno-
 set(host_results ${PROJECT_SOURCE_DIR}/lbhost/report/baseline.c ${PROJECT_SOURCE_DIR}/lbhost/report/results.c)
 add_executable(sim_passive sim/passive/main.c sim/passive/node.c sim/passive/servers.c ${host_results})
 target_link_libraries(sim_passive PRIVATE sync_core lbnode_passive_core seed m)
-add_executable(sim_state sim/state/cases.c sim/state/commands.c sim/state/faults.c sim/state/layout.c sim/state/main.c
-               sim/state/node.c sim/state/verdict.c sim/state/world.c)
+add_executable(sim_state sim/state/cases.c sim/state/commands.c sim/state/config_commands.c sim/state/faults.c
+               sim/state/layout.c sim/state/main.c sim/state/node.c sim/state/verdict.c sim/state/world.c)
 target_link_libraries(sim_state PRIVATE sim lbnode_announce_core lbnode_config_core)
 add_executable(sim_failover sim/failover/faults.c sim/failover/main.c sim/failover/node.c sim/failover/world.c)
 target_link_libraries(sim_failover PRIVATE sim lbnode_announce_core)

@@ -5,14 +5,16 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
+#include <unistd.h>
 
+#include "lbctl/asking/revisions.h"
+#include "lbctl/changes/apply_summary.h"
 #include "lbctl/changes/change.h"
 #include "lbctl/config/check.h"
 #include "lbctl/config/decisions.h"
 #include "lbctl/config/file.h"
 #include "lbctl/memory.h"
 #include "lib/base/log.h"
-#include "lib/config/digest.h"
 #include "lib/config/sections.h"
 
 #define PIECE (HF_QUESTION_MAX - 64)
@@ -103,40 +105,57 @@ int hf_command_apply(const struct hf_context *context)
 	if (config && (c.force || hf_vips_are_free(config, all))) {
 		pick_shared(config->text, config->text_length, &applied);
 		c.applied = &applied;
-		status = apply_and_report(&c, config);
+		applied.is_summarized = !c.json && isatty(STDOUT_FILENO);
+		status = applied.is_summarized ? hf_apply_and_summarize(&c, config)
+					       : apply_and_report(&c, config);
 	}
 	free(applied.text);
 	hf_config_free(config);
 	return status;
 }
 
-/* Returns a node whose shared sections have this digest, or NULL. */
-static const struct hf_node *find_source(const struct hf_cluster *all, uint64_t digest)
+/* Returns a copy of the node's configuration in force, or NULL. */
+static char *copy_written(const struct hf_node *n)
 {
+	if (!n->written || !n->written->text.len)
+		return NULL;
+	return strndup((const char *)n->written->text.data, n->written->text.len);
+}
+
+/* `name` is that of a node, or a digest as "UNORDERED" or "UNORDERED-ORDERED", in hex. Returns the
+ * text, which the caller frees, or NULL. */
+static char *find_text(const char *instance, const struct hf_cluster *all, const char *name)
+{
+	const struct hf_node *named = hf_cluster_node(all, name);
+	char *rest, *text = NULL;
+	struct hf_shared_digest digest = { .unordered = strtoull(name, &rest, 16) };
+
+	if (named)
+		return copy_written(named);
+	if (*rest == '-')
+		digest.ordered = strtoull(rest + 1, NULL, 16);
 	HF_EACH_NODE (n, all)
-		if (n->written && hf_config_shared_digest((const char *)n->written->text.data,
-							  n->written->text.len) == digest)
-			return n;
-	return NULL;
+		if (digest.unordered && n->lbnode && !text)
+			text = hf_revision_fetch_text(instance, n, digest);
+	return text;
 }
 
 int hf_command_catch_up(const struct hf_context *context)
 {
-	HF_SCOPED_CLUSTER *all = hf_gather_patiently(context->instance, HF_PART_WRITTEN, NULL);
-	const struct hf_node *source =
-		hf_cluster_node(all, context->words[0])
-			?: find_source(all, strtoull(context->words[0], NULL, 16));
-	struct hf_applied applied;
+	HF_SCOPED_CLUSTER *all =
+		hf_gather_patiently(context->instance, HF_PART_FACTS | HF_PART_WRITTEN, NULL);
+	HF_SCOPED char *text = find_text(context->instance, all, context->words[0]);
+	struct hf_applied applied = { .text = NULL };
 	struct hf_context c = *context;
 	int status;
 
-	if (!source || !source->written || !source->written->text.len) {
+	if (!text) {
 		hf_error("no node that answers has the name or the configuration \"%.80s\"; see "
 			 "`lbctl nodes`",
 			 c.words[0]);
 		return HF_EXIT_FAILED;
 	}
-	pick_shared((const char *)source->written->text.data, source->written->text.len, &applied);
+	pick_shared(text, strlen(text), &applied);
 	c.applied = &applied;
 	c.node = HF_HERE;
 	status = hf_command_reload(&c);

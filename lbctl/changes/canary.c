@@ -97,6 +97,7 @@ static bool renew_timer(const struct canary_watch *w, int64_t *deadline_ms)
 		return false;
 	reload.change = w->all->change;
 	reload.confirm_s = HF_CANARY_CONFIRM_S;
+	reload.is_canary = true;
 	hf_address_question(w->canary, &q);
 	hf_ask_lbnode(&q, "reload", &reload.base);
 	is_renewed = !hf_change_ask(w->all, &q);

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbctl/changes/change.h"
 
+#include <sodium.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lbctl/asking/gather.h"
 #include "lbctl/memory.h"
@@ -99,6 +101,16 @@ void hf_change_tell(const struct hf_context *c, bool done, const char *about, co
 		hf_error("%s: %s", name, text);
 }
 
+void hf_change_warn(const struct hf_node *node, const Holdfast__Done *answer)
+{
+	if (answer && answer->warning[0])
+		hf_warning("%s: %s", node->name, answer->warning);
+	if (answer && answer->keep_error[0])
+		hf_warning("%s can't keep it in /var/lib/holdfast: %s; if it restarts before "
+			   "others hear of this, they will not follow",
+			   node->name, answer->keep_error);
+}
+
 bool hf_change_at(const struct hf_context *c, const struct hf_node *node, Holdfast__Program program,
 		  const char *name, const ProtobufCMessage *body, const char *done)
 {
@@ -119,10 +131,7 @@ bool hf_change_at(const struct hf_context *c, const struct hf_node *node, Holdfa
 			       error);
 	else
 		hf_change_tell(c, !error, node->name, "%s", error ? error : done);
-	if (answer && answer->keep_error[0])
-		hf_warning("%s can't keep it in /var/lib/holdfast: %s; if it restarts before "
-			   "others hear of this, they will not follow",
-			   node->name, answer->keep_error);
+	hf_change_warn(node, answer);
 	hf_ask_free(&q, 1);
 	return !error;
 }
@@ -157,4 +166,24 @@ int hf_change_nodes(const struct hf_context *c, unsigned int parts,
 	if (!all->count)
 		hf_change_tell(c, false, c->node, HF_NO_SUCH_NODE);
 	return all->count && change(c, all) ? HF_EXIT_FINE : HF_EXIT_FAILED;
+}
+
+uint64_t hf_change_find_latest(const struct hf_cluster *all)
+{
+	uint64_t latest = 0;
+
+	HF_EACH_NODE (n, all)
+		if (n->lbnode && n->lbnode->changes)
+			latest = MAX(latest, n->lbnode->changes->latest);
+	return latest;
+}
+
+uint64_t hf_change_id_after(uint64_t latest)
+{
+	return hf_change_after(latest, hf_stamp_of_wall(), randombytes_random());
+}
+
+uint64_t hf_change_make_id(const struct hf_context *c, const struct hf_cluster *all)
+{
+	return c->node ? 0 : hf_change_id_after(hf_change_find_latest(all));
 }

@@ -45,17 +45,21 @@ bool hf_change_sees_all(const struct hf_context *context, const struct hf_cluste
 int hf_change_nodes(const struct hf_context *context, unsigned int parts,
 		    bool (*change)(const struct hf_context *context, const struct hf_cluster *all));
 
-/* Returns the id of a new change of these nodes' configuration; 0 with --node or --here. */
+/* Returns the greatest id of a revision that any of these nodes knows (lib/cluster/change_id.h). */
+uint64_t hf_change_find_latest(const struct hf_cluster *all);
+/* These return the id of a new revision. The second returns 0 with --node or --here. */
+uint64_t hf_change_id_after(uint64_t latest);
 uint64_t hf_change_make_id(const struct hf_context *context, const struct hf_cluster *all);
-/* Prints the result, and returns whether it is done. */
-bool hf_change_roll_back(const struct hf_context *context, const struct hf_node *node,
-			 const struct hf_rollback_target *target, const char *reason);
+
+/* Prints what a daemon of this node has added to its answer, which may be NULL. */
+void hf_change_warn(const struct hf_node *node, const Holdfast__Done *answer);
 
 /* The shared sections of the file that `lbctl apply` puts on all nodes. */
 struct hf_applied {
 	char *text;
 	size_t length;
 	uint8_t hash[32];
+	bool is_summarized; /* the caller prints the result, so only errors are printed before */
 };
 
 /* Sends context->applied to the node, for a trial. Prints only errors. */

@@ -8,6 +8,7 @@
 #include "lbctl/changes/canary.h"
 #include "lbctl/changes/change.h"
 #include "lbctl/changes/reach.h"
+#include "lbctl/changes/rollback.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/status.h"
 #include "lib/base/log.h"
@@ -36,6 +37,8 @@ static uint32_t ask_readers(const struct hf_context *c, const struct hf_node *n,
 	body.announces = step == ANNOUNCED_RELOAD || (step == RELOAD && c->confirm_s && c->change &&
 						      n->lbnode && n->lbnode->changes);
 	body.change = c->change;
+	body.author = (char *)c->by;
+	body.is_canary = step == CANARY_RELOAD;
 	if (c->applied)
 		body.staged = (ProtobufCBinaryData){ sizeof(c->applied->hash),
 						     (uint8_t *)c->applied->hash };
@@ -62,6 +65,7 @@ static bool tell_reader(const struct hf_context *c, struct hf_question_to *q, co
 			c, !error,
 			HF_FORMAT("%s: %s", q->about->name, hf_program_find(q->program)->name),
 			"%s", error ? error : done);
+	hf_change_warn(q->about, hf_answer_body(q, "done"));
 	return !error;
 }
 
@@ -95,6 +99,11 @@ static bool try_nodes(const struct hf_context *c, const struct hf_cluster *clust
 	return all_can;
 }
 
+static bool is_summarized(const struct hf_context *c)
+{
+	return c->applied && c->applied->is_summarized;
+}
+
 static bool reload_node(const struct hf_context *c, const struct hf_node *n, enum reload_step step)
 {
 	struct hf_question_to questions[PROGRAMS];
@@ -103,7 +112,7 @@ static bool reload_node(const struct hf_context *c, const struct hf_node *n, enu
 
 	for (uint32_t i = 0; i < count && done; i++) {
 		hf_change_ask(c, &questions[i]);
-		done = tell_reader(c, &questions[i], "reloaded");
+		done = tell_reader(c, &questions[i], is_summarized(c) ? NULL : "reloaded");
 		hf_ask_free(&questions[i], 1);
 	}
 	return done;
@@ -112,9 +121,12 @@ static bool reload_node(const struct hf_context *c, const struct hf_node *n, enu
 /* With --node the change has no id here, and the node takes its own. */
 static bool roll_back_node(const struct hf_context *c, const struct hf_node *n, const char *reason)
 {
-	const struct hf_rollback_target target = { c->change, c->change, .undoes = true };
+	Holdfast__Rollback request = HOLDFAST__ROLLBACK__INIT;
 
-	return hf_change_roll_back(c, n, &target, reason);
+	request.change = c->change;
+	if (c->change)
+		request.way = HOLDFAST__ROLLBACK_WAY__ROLLBACK_UNDO;
+	return hf_rollback_send(c, n, request, reason);
 }
 
 /* Stops the canary's timer. With --confirm, another reload replaces it by the operator's. */
@@ -125,7 +137,7 @@ static bool approve_canary(const struct hf_context *c, const struct hf_node *n)
 	Holdfast__Reload reload = HOLDFAST__RELOAD__INIT;
 	bool done;
 
-	confirm.author = (char *)c->by;
+	confirm.author = reload.author = (char *)c->by;
 	confirm.change = reload.change = c->change;
 	reload.confirm_s = c->confirm_s;
 	hf_address_question(n, &q);
@@ -227,7 +239,7 @@ static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *al
 			return false;
 		}
 	}
-	if (done && c->confirm_s)
+	if (done && c->confirm_s && !is_summarized(c))
 		hf_notice("run `lbctl confirm` within %u s, or all nodes are rolled back",
 			  c->confirm_s);
 	return done;

@@ -1,180 +1,245 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* lbctl rollback and lbctl confirm: find the cluster's last change, and tell all nodes what becomes
- * of it. Each node knows whether it is part of that change (lbnode/config/core/rollout.h). */
-#include <sodium.h>
-#include <sys/param.h>
+/* lbctl rollback: finds the revision to return to, and gives all nodes the same request. Each node
+ * knows what that means for its file (lbnode/config/core/merge.h). */
+#include "lbctl/changes/rollback.h"
 
-#include "lbctl/changes/change.h"
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "lbctl/asking/revisions.h"
 #include "lbctl/changes/reach.h"
 #include "lbctl/memory.h"
+#include "lib/base/format.h"
 #include "lib/base/log.h"
-#include "lib/config/digest.h"
+#include "lib/base/time.h"
+#include "lib/cluster/revision_kinds.h"
 
-/* NULL: it does not answer, or is of release 0.3.0 or older. */
-static const Holdfast__ChangeState *changes_of(const struct hf_node *n)
+#define FETCH_MS 8000 /* how long nodes may take to fetch a text that they have never had */
+#define POLL_MS	 200
+
+bool hf_rollback_send(const struct hf_context *c, const struct hf_node *n,
+		      Holdfast__Rollback request, const char *reason)
 {
-	return n->lbnode ? n->lbnode->changes : NULL;
+	request.author = (char *)c->by;
+	request.reason = (char *)reason;
+	return hf_change_at(c, n, HOLDFAST__PROGRAM__PROGRAM_LBNODE, "rollback", &request.base,
+			    c->revision ? HF_FORMAT("rolled back to revision %s", c->revision)
+					: "rolled back to the previous configuration");
 }
 
-static uint64_t find_latest(const struct hf_cluster *all)
+void hf_rollback_warn_of_missed(const struct hf_cluster *all)
 {
-	uint64_t latest = 0;
+	HF_SCOPED char *missed = hf_reach_find_missed(all);
 
+	if (!missed)
+		return;
+	hf_warning("not reached: %s; nodes that have the change undo it when they return", missed);
+	hf_reach_warn_if_alone(all);
+}
+
+/* These return the first such node, or NULL. */
+static const struct hf_node *find_older(const struct hf_cluster *all)
+{
 	HF_EACH_NODE (n, all)
-		if (changes_of(n))
-			latest = MAX(latest, changes_of(n)->latest);
-	return latest;
+		if (n->lbnode && !hf_node_has_history(n))
+			return n;
+	return NULL;
 }
 
-uint64_t hf_change_make_id(const struct hf_context *c, const struct hf_cluster *all)
+static const struct hf_node *find_own_edit(const struct hf_cluster *all)
 {
-	return c->node ? 0 : hf_change_after(find_latest(all), randombytes_random());
+	HF_EACH_NODE (n, all)
+		if (hf_node_has_history(n) && n->lbnode->changes->has_own_edit)
+			return n;
+	return NULL;
 }
 
-bool hf_change_roll_back(const struct hf_context *c, const struct hf_node *n,
-			 const struct hf_rollback_target *target, const char *reason)
+static const struct hf_node *find_behind(const struct hf_cluster *all)
 {
-	Holdfast__Rollback body = HOLDFAST__ROLLBACK__INIT;
-
-	body.author = (char *)c->by;
-	body.reason = (char *)reason;
-	body.change = target->change;
-	body.signature = target->signature;
-	if (target->is_known)
-		body.way = target->undoes ? HOLDFAST__ROLLBACK_WAY__ROLLBACK_UNDO
-					  : HOLDFAST__ROLLBACK_WAY__ROLLBACK_REDO;
-	return hf_change_at(c, n, HOLDFAST__PROGRAM__PROGRAM_LBNODE, "rollback", &body.base,
-			    "rolled back to the previous configuration");
+	HF_EACH_NODE (n, all)
+		if (hf_node_has_history(n) && n->lbnode->changes->is_behind)
+			return n;
+	return NULL;
 }
 
-static struct hf_rollback_target choose_target(const struct hf_cluster *all)
+/* Undoes each node's own last edit. If some have edited their own sections, only those do. */
+static bool roll_back_each_node(const struct hf_context *c, const struct hf_cluster *all)
 {
-	struct hf_rollback_target target = { .is_known = false };
+	const bool is_own_edit = !c->node && find_own_edit(all);
+	Holdfast__Rollback request = HOLDFAST__ROLLBACK__INIT;
+	bool done = true;
+
+	request.change = hf_change_make_id(c, all);
+	HF_EACH_NODE (n, all)
+		if (!is_own_edit || !hf_node_has_history(n) || n->lbnode->changes->has_own_edit)
+			done &= hf_rollback_send(c, n, request, c->reason);
+		else
+			hf_change_tell(c, true, n->name,
+				       "left as it is: the last change did not change it");
+	return done;
+}
+
+static bool do_nodes_differ(const struct hf_cluster *all)
+{
+	const Holdfast__NodeFacts *first = NULL;
 
 	HF_EACH_NODE (n, all) {
-		const Holdfast__ChangeState *s = changes_of(n);
-
-		if (s)
-			hf_rollback_consider(&target, s->change, s->signature, s->is_undone,
-					     s->needs_source, s->trial);
-	}
-	return target;
-}
-
-/* An older node does not know what has changed it. It is left alone if it has the shared sections
- * that the others return to. */
-static bool is_there_already(const struct hf_cluster *all, const struct hf_node *old,
-			     const struct hf_rollback_target *target)
-{
-	const uint64_t own =
-		old->written ? hf_config_shared_digest((const char *)old->written->text.data,
-						       old->written->text.len)
-			     : 0;
-
-	HF_EACH_NODE (n, all)
-		if (own && changes_of(n) && changes_of(n)->change == target->change &&
-		    changes_of(n)->former == own && changes_of(n)->shared != own)
+		if (!hf_node_has_history(n))
+			continue;
+		first = first ?: n->lbnode;
+		if (n->lbnode->config != first->config || n->lbnode->shared != first->shared)
 			return true;
+	}
 	return false;
 }
 
-static bool is_older(const struct hf_node *n)
+/* The caller frees the result. */
+static struct hf_cluster *wait_for_fetches(const struct hf_context *c)
 {
-	return n->lbnode && !changes_of(n);
+	const int64_t deadline = hf_now().ms + FETCH_MS;
+	struct hf_cluster *all = hf_gather_patiently(c->instance, HF_PART_FACTS, NULL);
+
+	while (find_behind(all) && hf_now().ms < deadline) {
+		hf_cluster_free(all);
+		usleep(POLL_MS * 1000);
+		all = hf_gather_patiently(c->instance, HF_PART_FACTS, NULL);
+	}
+	return all;
 }
 
-/* They come first. Once a newer node has rolled back, they would catch up with it, and then undo
- * that. */
-static bool roll_back_older_nodes(const struct hf_context *c, const struct hf_cluster *all,
-				  const struct hf_rollback_target *target)
+/* Nodes that were reloaded one by one with different edits have made several revisions. A plain
+ * rollback undoes only the last one, which is not what its operator expects. */
+static bool check_result(const struct hf_context *c, const struct hf_cluster *before,
+			 const Holdfast__History *h)
 {
+	HF_SCOPED_CLUSTER *now = wait_for_fetches(c);
+	const struct hf_node *behind = find_behind(now);
+	const char *split = "the nodes now have different configurations; `lbctl history` lists "
+			    "the revisions for `lbctl rollback --to REVISION`";
+
+	if (behind) {
+		hf_change_tell(c, false, behind->name,
+			       "it has not found that configuration on any node, and keeps trying; "
+			       "`lbctl apply FILE` puts it back");
+		return false;
+	}
+	if (do_nodes_differ(before) || !do_nodes_differ(now))
+		return true;
+	if (!c->revision && h->entries[0]->revision->is_local) {
+		hf_change_tell(c, false, "all nodes", "%s", split);
+		return false;
+	}
+	hf_warning("%s", split);
+	return true;
+}
+
+/* If no node that can be asked has the text, it prints an error. */
+static bool has_source(const struct hf_context *c, const Holdfast__History *h, uint64_t target)
+{
+	const Holdfast__HistoryEntry *e = hf_revision_at(h, target);
+
+	while (e && e->revision->kind == HF_REVISION_ROLLBACK && e->target < target)
+		e = hf_revision_at(h, target = e->target);
+	if (!e || e->is_stored)
+		return true;
+	hf_change_tell(c, false, HF_FORMAT("revision %s", HF_REVISION(h, e)),
+		       "nothing was changed, because no node that can be asked has its file; "
+		       "`lbctl apply FILE` puts it back");
+	return false;
+}
+
+/* If the latest revision is this rollback, it is repeated, so that nodes that have failed retry. */
+static bool roll_back_to(const struct hf_context *c, const struct hf_cluster *all,
+			 const Holdfast__History *h, uint64_t target)
+{
+	const Holdfast__Revision *last = h->entries[0]->revision;
+	const bool is_repeated = c->revision && last->kind == HF_REVISION_ROLLBACK &&
+				 last->target == target && last->id == h->head &&
+				 !h->entries[0]->has_failed;
+	Holdfast__Rollback request = HOLDFAST__ROLLBACK__INIT;
 	bool done = true;
 
+	if (!has_source(c, h, target))
+		return false;
+	request.way = HOLDFAST__ROLLBACK_WAY__ROLLBACK_TO;
+	request.target = target;
+	request.parent = is_repeated ? last->parent : MAX(h->head, hf_change_find_latest(all));
+	request.change = is_repeated ? last->id : hf_change_id_after(request.parent);
 	HF_EACH_NODE (n, all)
-		if (is_older(n) && is_there_already(all, n, target))
-			hf_change_tell(c, true, n->name,
-				       "left as it is: it has the previous configuration");
-		else if (is_older(n))
-			done &= hf_change_roll_back(c, n, target, c->reason);
-	return done;
+		done &= hf_rollback_send(c, n, request, c->reason);
+	hf_rollback_warn_of_missed(all);
+	return done && check_result(c, all, h);
 }
 
-/* If not, it prints why. */
-static bool can_roll_back(const struct hf_context *c, const struct hf_cluster *all,
-			  const struct hf_rollback_target *target, const char *missed)
+static bool roll_back_to_named(const struct hf_context *c, const struct hf_cluster *all,
+			       const Holdfast__History *h)
 {
-	bool has_source = !target->is_known || target->has_source;
+	const Holdfast__HistoryEntry *wanted = hf_revision_by_name(h, c->revision);
+	const char *about = HF_FORMAT("revision %.40s", c->revision);
 
-	if (missed && find_latest(all) > target->change) {
-		hf_change_tell(
-			c, false, missed,
-			"the last change was made there, and changed no node that can be asked; "
-			"`lbctl rollback --node NAME` undoes an earlier one");
+	if (!wanted) {
+		hf_change_tell(c, false, about,
+			       "there is no such revision; `lbctl history` lists them");
 		return false;
 	}
-	HF_EACH_NODE (n, all)
-		has_source |= is_older(n);
-	if (!has_source)
-		hf_change_tell(
-			c, false, all->nodes[0].name,
-			"nothing was changed, because all nodes that can be asked were away while "
-			"the "
-			"previous configuration was in force; `lbctl apply FILE` puts it back");
-	return has_source;
+	if (wanted == h->entries[0] && !wanted->has_failed) {
+		hf_change_tell(c, true, about, "it is in force already");
+		return true;
+	}
+	return roll_back_to(c, all, h, wanted->target);
 }
 
-static bool roll_back_nodes(const struct hf_context *c, const struct hf_cluster *all)
+static bool undo_last_change(const struct hf_context *c, const struct hf_cluster *all,
+			     const Holdfast__History *h)
 {
-	struct hf_rollback_target target = { .is_known = false };
-	HF_SCOPED char *missed = c->node ? NULL : hf_reach_find_missed(all);
-	bool done;
+	const Holdfast__HistoryEntry *target = hf_revision_at(h, h->undo_target);
+	const struct hf_node *edited = find_own_edit(all);
 
-	if (!c->node)
-		target = choose_target(all);
-	if (!can_roll_back(c, all, &target, missed))
+	if (!h->undo_change)
+		return roll_back_each_node(c, all);
+	if (edited && target) {
+		hf_change_tell(
+			c, false, edited->name,
+			"nothing was changed, because its own sections were edited after the "
+			"cluster's last change; `lbctl rollback --to %s` undoes that change, "
+			"and `lbctl rollback --node %s` the edit",
+			HF_REVISION(h, target), edited->name);
 		return false;
-	if (!target.is_known)
-		target.change = hf_change_make_id(c, all);
-	if (target.is_known && !target.undoes)
-		hf_warning("the last change had been rolled back already, so this makes it again");
-	done = roll_back_older_nodes(c, all, &target);
-	HF_EACH_NODE (n, all)
-		if (!is_older(n))
-			done &= hf_change_roll_back(c, n, &target, c->reason);
-	if (missed && target.is_known) {
-		hf_warning("not reached: %s; nodes that have the change undo it when they return",
-			   missed);
-		hf_reach_warn_if_alone(all);
 	}
-	return done;
+	if (h->is_redo)
+		hf_warning(HF_ROLLBACK_REDOES);
+	return roll_back_to(c, all, h, h->undo_target);
+}
+
+static bool roll_back_cluster(const struct hf_context *c, const struct hf_cluster *all)
+{
+	const struct hf_node *older = find_older(all);
+	HF_SCOPED_HISTORY *history = older ? NULL : hf_revisions_ask(c->instance, all);
+
+	if (older && !c->revision)
+		return hf_rollback_mixed_cluster(c, all);
+	if (history)
+		return c->revision ? roll_back_to_named(c, all, history)
+				   : undo_last_change(c, all, history);
+	if (older)
+		hf_change_tell(c, false, older->name,
+			       "nothing was changed, because version %s keeps no history; upgrade "
+			       "it, or run `lbctl rollback` without --to",
+			       hf_node_version(older));
+	else
+		hf_change_tell(
+			c, false, "all nodes",
+			"nothing was changed, because no lbnode answers; see `lbctl status`");
+	return false;
 }
 
 int hf_command_rollback(const struct hf_context *c)
 {
-	return hf_change_nodes(c, c->node ? 0 : HF_PART_WRITTEN, roll_back_nodes);
-}
-
-static bool confirm_nodes(const struct hf_context *c, const struct hf_cluster *all)
-{
-	Holdfast__Confirm body = HOLDFAST__CONFIRM__INIT;
-	HF_SCOPED char *missed = c->node ? NULL : hf_reach_find_missed(all);
-	bool done = true;
-
-	body.author = (char *)c->by;
-	HF_EACH_NODE (n, all)
-		if (changes_of(n) && !c->node)
-			body.change = MAX(body.change, changes_of(n)->trial);
-	HF_EACH_NODE (n, all)
-		done &= hf_change_at(c, n, HOLDFAST__PROGRAM__PROGRAM_LBNODE, "confirm", &body.base,
-				     "confirmed");
-	if (missed && body.change)
-		hf_warning("not reached: %s; nodes that roll back meanwhile take the change again "
-			   "when they return",
-			   missed);
-	return done;
-}
-
-int hf_command_confirm(const struct hf_context *c)
-{
-	return hf_change_nodes(c, 0, confirm_nodes);
+	if (c->node && c->revision) {
+		hf_error("--to is for all nodes, and can't be combined with --node or --here");
+		return HF_EXIT_WRONG;
+	}
+	if (c->node)
+		return hf_change_nodes(c, 0, roll_back_each_node);
+	return hf_change_nodes(c, HF_PART_WRITTEN, roll_back_cluster);
 }

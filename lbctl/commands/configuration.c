@@ -70,14 +70,25 @@ const struct hf_command hf_configuration_commands[] = {
 		.synonyms = "undo revert",
 		.run = hf_command_rollback,
 		.options = HF_OPTIONS(
+			HF_OPTION_THAT("to", "Return to this revision of `lbctl history`"),
 			HF_OPTION_THAT("node", "Undo the last change of this node alone"),
 			HF_OPTION_THAT("here", "Undo the last change of the local node alone"),
 			HF_CHANGE_OPTIONS),
 		.summary = "Undo the last apply or reload",
 		.details = "All nodes return to the previous configuration, and their files are "
-			   "restored. A second rollback undoes the first. Drains and other "
-			   "overrides stay as they are.",
-		.examples = "lbctl rollback --reason \"too slow\"",
+			   "restored. A second rollback undoes the first, unless it has --to. "
+			   "Drains and other overrides stay as they are.",
+		.examples = "lbctl rollback --reason \"too slow\"\n"
+			    "lbctl rollback --to 12",
+	},
+	{
+		.name = "history",
+		.synonyms = "revisions changes",
+		.run = hf_command_history,
+		.options = HF_OPTIONS(HF_VIEW_OPTIONS),
+		.summary = "List the revisions of the configuration",
+		.details = "Each apply, reload or rollback that has changed a value is a revision. "
+			   "`lbctl rollback --to REVISION` returns to one.",
 	},
 	{
 		.name = "reload",

@@ -82,6 +82,10 @@ static void find_complaints(struct hf_problems *problems, const struct hf_node *
 		hf_problem_add(problems, HOLDFAST__PROBLEM__RELOAD_REFUSED, HF_FAULT, n,
 			       HF_ON_NODE(n, "lbctl check"), "the last reload was refused: %s",
 			       f->reload_error);
+	else if (f->changes && f->changes->file_differs[0])
+		hf_problem_add(problems, HOLDFAST__PROBLEM__FILE_DIFFERS, HF_DOUBT, n,
+			       HF_ON_NODE(n, "lbctl diff %s", f->config_path), "%s %s",
+			       f->config_path, f->changes->file_differs);
 	if (f->service_faults)
 		hf_problem_add(
 			problems, HOLDFAST__PROBLEM__SERVICES_LEFT_OUT, HF_DOUBT, n,

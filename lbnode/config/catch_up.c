@@ -36,12 +36,12 @@ static void on_lbctl_ended(uv_process_t *process, int64_t status, int signal)
 }
 
 /* It gets no more of the environment, so that it can't speak to systemd in this process's name. */
-void hf_catch_up_run(struct hf_catch_up *c, uv_loop_t *loop, const char *instance, uint64_t digest,
-		     bool is_quiet)
+void hf_catch_up_run(struct hf_catch_up *c, uv_loop_t *loop, const char *instance,
+		     struct hf_shared_digest digest, bool is_quiet)
 {
-	const char *arguments[] = {
-		"lbctl", "--instance", instance, "catch-up", HF_FORMAT("%016" PRIx64, digest), NULL
-	};
+	const char *name =
+		HF_FORMAT("%016" PRIx64 "-%016" PRIx64, digest.unordered, digest.ordered);
+	const char *arguments[] = { "lbctl", "--instance", instance, "catch-up", name, NULL };
 	const char *environment[] = { HF_FORMAT("PATH=%s", getenv("PATH") ?: "/usr/sbin"), NULL };
 	uv_stdio_container_t stdio[3] = { [2] = { .flags = is_quiet ? UV_IGNORE : UV_INHERIT_FD,
 						  .data.fd = 2 } };

@@ -7,15 +7,17 @@
 #include <stdint.h>
 #include <uv.h>
 
+#include "lib/config/text_digest.h"
+
 /* All zero at first. */
 struct hf_catch_up {
-	uv_process_t *lbctl; /* NULL: it does not run */
-	uint64_t digest;     /* that it fetches */
+	uv_process_t *lbctl;		/* NULL: it does not run */
+	struct hf_shared_digest digest; /* that it fetches */
 };
 
 /* Does nothing while it still runs. `is_quiet`: its errors are not logged again. */
 void hf_catch_up_run(struct hf_catch_up *catch_up, uv_loop_t *loop, const char *instance,
-		     uint64_t digest, bool is_quiet);
+		     struct hf_shared_digest digest, bool is_quiet);
 void hf_catch_up_stop(struct hf_catch_up *catch_up);
 
 #endif

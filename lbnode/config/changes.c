@@ -8,9 +8,12 @@
 #include "lbnode/announce/readiness.h"
 #include "lbnode/bpf/maps/counters.h"
 #include "lbnode/config/catch_up.h"
-#include "lbnode/config/reload_daemons.h"
-#include "lbnode/config/record_file.h"
+#include "lbnode/config/core/compat.h"
+#include "lbnode/config/file_watch.h"
+#include "lbnode/config/journal_file.h"
 #include "lbnode/config/reload.h"
+#include "lbnode/config/reload_daemons.h"
+#include "lbnode/config/restore.h"
 #include "lbnode/config/rollback_file.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/keep/history.h"
@@ -19,37 +22,41 @@
 #include "lbnode/lbnode.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/base/log.h"
-#include "lib/config/digest.h"
 
 #define REQUESTS_MAX 16 /* further ones are refused */
-#define LOOK_MS	     1000
+#define POLL_MS	     1000
 #define CLIENTS_MS   10000 /* after its last packet, a node has no clients */
 
 struct request {
-	enum { RELOAD, CONFIRM, ROLLBACK, FOLLOW /* the machine's own way back */ } kind;
-	struct hf_asker asker; /* without answer(): nobody waits */
-	struct hf_reload_order order;
+	enum { RELOAD, CONFIRM, ROLLBACK, FOLLOW /* the core's own goal */ } kind;
+	struct hf_asker asker;		 /* without answer(): nobody waits */
+	struct hf_reload_request reload; /* other kinds use its revision and its author */
 	bool is_staged;
+	bool restores_goal; /* otherwise the file counts as edited */
 	Holdfast__RollbackWay way;
-	uint64_t signature;
-	char author[HF_OVERRIDE_TEXT_MAX + 1], reason[HF_OVERRIDE_TEXT_MAX + 1];
+	uint64_t signature, target, parent;
+	char reason[HF_OVERRIDE_TEXT_MAX + 1];
 };
 
 struct hf_changes {
 	struct hf_changes_needs needs;
 	struct hf_rollout rollout;
+	struct hf_compat compat;
+	struct hf_journal saved;
 	struct request queue[REQUESTS_MAX];
 	uint32_t count;
 	bool is_busy;		       /* with the first request */
-	bool has_new_way;	       /* which has made the way back */
-	enum hf_unrecorded unrecorded; /* until the record is on disk */
+	bool has_secured;	       /* which has written the rollback file */
+	struct hf_restored restored;   /* by that request */
+	enum hf_unrecorded unrecorded; /* until the journal is on disk */
 	struct hf_staging staging;
-	struct hf_rollback_file way_back;
+	struct hf_rollback_file rollback_file;
 	uv_work_t work;
+	struct hf_file_watch watch;
 	struct hf_catch_up catch_up;
 	struct hf_daemon_reloads others;
 	struct hf_lost_decision loss;
-	struct hf_ms looked, had_clients;
+	struct hf_ms polled, had_clients;
 	uint64_t forwarded;
 	bool misses_node;
 };
@@ -61,129 +68,171 @@ static void post_notice(void *changes, struct hf_notice notice)
 	hf_health_post(c->needs.health, notice, hf_now());
 }
 
-/* The board goes first: a record must not be ahead of the rulings that it has followed. */
-static void save_record(void *changes, const struct hf_change_record *record)
+/* The board goes first: a journal must not be ahead of the revisions that it names. */
+static void save_journal(void *changes, const struct hf_journal *journal)
 {
-	const struct hf_changes_needs *n = &((struct hf_changes *)changes)->needs;
+	struct hf_changes *c = changes;
+	const struct hf_changes_needs *n = &c->needs;
 
 	hf_notices_save(n->lbnode->instance, hf_health_board(n->health));
-	hf_record_file_save(n->lbnode->instance, record);
+	hf_journal_file_save(n->lbnode->instance, &c->rollout, &c->saved);
+	c->saved = *journal;
 }
 
-static void drop_way_back(void *changes)
+static void drop_rollback_file(void *changes)
 {
 	const struct hf_changes_needs *n = &((struct hf_changes *)changes)->needs;
 
 	hf_rollback_file_drop(n->lbnode->instance, n->lbnode->config_path);
 }
 
-static void tell_news(void *changes, enum hf_rollout_news news)
+static void log_event(void *changes, enum hf_rollout_event event)
 {
 	struct hf_changes *c = changes;
 
-	hf_messages_log(news, &c->rollout, c->needs.lbnode->instance, &c->loss);
+	hf_messages_log(event, &c->rollout, &c->loss);
 }
 
-static struct hf_text_digests digest_text(const struct hf_changes_needs *n)
+static void export_revision(void *changes, const struct hf_revision *revision)
 {
-	return hf_text_digests_make(n->lbnode->config->text, n->lbnode->config->text_length,
-				    n->reload->shared);
+	hf_compat_export(&((struct hf_changes *)changes)->rollout, revision);
 }
 
 static void end_request(struct hf_changes *c, const char *error, const char *remark)
 {
 	const struct request done = c->queue[0];
+	char warning[HF_WARNING_SIZE];
 
-	if (error[0] && c->has_new_way)
-		drop_way_back(c);
+	if (error[0] && c->has_secured)
+		drop_rollback_file(c);
 	if (done.is_staged)
-		hf_staging_end(&c->staging, error[0]);
-	c->is_busy = c->has_new_way = false;
+		c->restored.has_kept_edits = hf_staging_end(&c->staging, error[0]);
+	hf_messages_warn_of_file(c->needs.lbnode->config_path, &c->restored, warning);
+	c->restored = (struct hf_restored){ .has_kept_edits = false };
+	c->is_busy = c->has_secured = false;
 	memmove(c->queue, c->queue + 1, --c->count * sizeof(c->queue[0]));
 	if (done.asker.answer)
-		done.asker.answer(&done.asker, error, remark);
+		done.asker.answer(&done.asker, &(struct hf_outcome){ error, remark, warning });
 }
 
 static void note_unrecorded(struct hf_changes *c, enum hf_unrecorded what)
 {
 	if (what != c->unrecorded)
-		hf_record_file_note(c->needs.lbnode->instance, what);
+		hf_journal_file_note(c->needs.lbnode->instance, what);
 	c->unrecorded = what;
 }
 
-static void on_reloaded(void *changes, const char *error);
+static void save_text(const struct hf_changes *c, bool was_unconfirmed)
+{
+	const struct hf_lbnode *lbnode = c->needs.lbnode;
+
+	hf_history_save(lbnode->instance, lbnode->config, was_unconfirmed);
+	if (!hf_journal_find_bytes(&c->saved, c->needs.reload->digest.bytes))
+		hf_journal_text_save(lbnode->instance, lbnode->config->text,
+				     lbnode->config->text_length);
+}
+
+static void record_reload(struct hf_changes *c, const struct request *q)
+{
+	const struct hf_reload *reload = c->needs.reload;
+
+	save_text(c, q->kind == RELOAD && hf_journal_is_unconfirmed(&c->rollout.journal));
+	if (c->restored.copy_path[0])
+		hf_file_watch_reject(&c->watch, &reload->digest);
+	else
+		hf_file_watch_loaded(&c->watch, &reload->digest);
+	if (q->restores_goal)
+		hf_rollout_restored(&c->rollout, &reload->digest);
+	else
+		hf_rollout_reloaded(&c->rollout, &q->reload, &reload->digest, reload->summary,
+				    hf_now());
+	/* An operator has decided again. */
+	if (q->asker.answer && !q->reload.catches_up)
+		c->loss.until.ms = 0;
+}
+
+static void on_reloaded(void *changes, const char *error)
+{
+	struct hf_changes *c = changes;
+
+	if (!error[0])
+		record_reload(c, &c->queue[0]);
+	else if (c->queue[0].restores_goal)
+		hf_rollout_failed(&c->rollout, false, hf_now());
+	end_request(c, error, "");
+}
 
 static void commit_and_reload(struct hf_changes *c)
 {
 	const char *error;
 
-	if (c->queue[0].order.is_applied)
-		note_unrecorded(c, HF_UNRECORDED_APPLY);
+	if (c->queue[0].reload.is_applied)
+		note_unrecorded(c, HF_UNRECORDED_WRITE);
 	error = c->queue[0].is_staged ? hf_staging_commit(&c->staging) : "";
 	if (error[0])
 		end_request(c, error, "");
 	else
-		hf_reload_begin(c->needs.reload, on_reloaded, c);
+		hf_reload_begin(c->needs.reload, c->needs.lbnode->config_path, on_reloaded, c);
 }
 
-static void secure_way_back(uv_work_t *work)
+static void secure_rollback_file(uv_work_t *work)
 {
-	hf_rollback_file_secure(&((struct hf_changes *)work->data)->way_back);
+	hf_rollback_file_secure(&((struct hf_changes *)work->data)->rollback_file);
 }
 
-static void on_way_back_secured(uv_work_t *work, int status)
+static void on_rollback_file_secured(uv_work_t *work, int status)
 {
 	struct hf_changes *c = work->data;
 
 	(void)status;
-	hf_rollback_file_free(&c->way_back);
+	hf_rollback_file_free(&c->rollback_file);
 	if (!c->needs.lbnode->is_running)
-		drop_way_back(c);
-	else if (c->way_back.error[0])
-		end_request(c, c->way_back.error, "");
+		drop_rollback_file(c);
+	else if (c->rollback_file.error[0])
+		end_request(c, c->rollback_file.error, "");
 	else
 		commit_and_reload(c);
 }
 
 static void begin_reload(struct hf_changes *c, struct request *q)
 {
-	const struct hf_changes_needs *n = &c->needs;
+	const struct hf_lbnode *lbnode = c->needs.lbnode;
 
-	c->has_new_way =
-		hf_rollout_admit(&c->rollout, &q->order, q->is_staged ? c->staging.digest : 0);
-	if (!c->has_new_way) {
+	c->has_secured =
+		hf_rollout_admit(&c->rollout, &q->reload, q->is_staged ? &c->staging.digest : NULL);
+	if (!c->has_secured) {
 		commit_and_reload(c);
 		return;
 	}
-	hf_rollback_file_prepare(&c->way_back, n->lbnode->instance, n->lbnode->config_path,
-				 n->lbnode->config, q->order.confirm_s);
-	uv_queue_work(n->lbnode->loop, &c->work, secure_way_back, on_way_back_secured);
+	hf_rollback_file_prepare(&c->rollback_file, lbnode->instance, lbnode->config_path,
+				 lbnode->config, q->reload.confirm_s);
+	uv_queue_work(lbnode->loop, &c->work, secure_rollback_file, on_rollback_file_secured);
 }
 
-static void go_back(struct hf_changes *c, const struct request *q)
+/* Restores the core's goal, or else the text before the one in force. */
+static void restore_and_reload(struct hf_changes *c, struct request *q, bool restores_goal)
 {
-	const struct hf_change_record *record = &c->rollout.record;
-	const struct hf_changes_needs *n = &c->needs;
+	const struct hf_lbnode *lbnode = c->needs.lbnode;
 	const uint64_t before = hf_log_last();
 	int err;
 
-	if (!q->order.goes_back)
-		note_unrecorded(c, HF_UNRECORDED_ROLLBACK);
-	err = hf_rollback_file_take(n->lbnode->instance, n->lbnode->config_path,
-				    record->is_on_trial, record->former_text);
+	q->restores_goal = restores_goal;
+	if (restores_goal)
+		note_unrecorded(c,
+				q->kind == ROLLBACK ? HF_UNRECORDED_ROLLBACK : HF_UNRECORDED_WRITE);
+	err = restores_goal ? hf_restore_goal(lbnode, &c->rollout, &c->restored)
+			    : hf_restore_previous(lbnode, &c->restored);
 	if (err) {
-		if (!q->order.goes_back)
-			hf_rollout_stayed(&c->rollout, err == -ENOSPC || err == -EDQUOT, hf_now());
+		if (restores_goal)
+			hf_rollout_failed(&c->rollout, err == -ENOSPC || err == -EDQUOT, hf_now());
 		end_request(c, hf_log_error_since(before), "");
 		return;
 	}
-	hf_warning("%s, by %s%s%s",
-		   record->is_undone && q->kind != ROLLBACK
-			   ? "took the last change again"
-			   : "rolled back to the previous configuration",
-		   q->author, q->reason[0] ? ": " : "", q->reason);
-	hf_daemon_reloads_start(&c->others, n->lbnode->loop, n->lbnode->instance);
-	hf_reload_begin(n->reload, on_reloaded, c);
+	hf_messages_log_restore(restores_goal ? &c->rollout : NULL, q->reload.author, q->reason);
+	hf_daemon_reloads_start(&c->others, lbnode->loop, lbnode->instance);
+	hf_reload_begin(c->needs.reload,
+			c->restored.copy_path[0] ? c->restored.copy_path : lbnode->config_path,
+			on_reloaded, c);
 }
 
 static struct hf_ms staged_at(const struct hf_changes *c)
@@ -191,48 +240,69 @@ static struct hf_ms staged_at(const struct hf_changes *c)
 	return c->staging.state == HF_STAGING_PASSED ? c->staging.passed_at : HF_MS(0);
 }
 
-/* Returns whether this node must go back. */
-static bool turn_machine(struct hf_changes *c)
+/* Returns whether this node must restore its goal. */
+static bool tick_core(struct hf_changes *c, struct hf_ms staged)
 {
 	struct hf_rollout *r = &c->rollout;
-	const enum hf_rollout_step step = hf_rollout_turn(r, staged_at(c), hf_now());
+	const enum hf_rollout_step step = hf_rollout_tick(r, staged, hf_now());
 
 	/* What is no longer wanted would count as a change of this node alone. */
-	if (c->catch_up.digest != r->wanted && c->catch_up.digest != r->text.shared)
+	if (!hf_shared_equal(c->catch_up.digest, r->goal.digest))
 		hf_catch_up_stop(&c->catch_up);
 	if (step == HF_ROLLOUT_FETCH)
 		hf_catch_up_run(&c->catch_up, c->needs.lbnode->loop, c->needs.lbnode->instance,
-				r->wanted, !hf_rollout_is_catching_up(r));
-	return step == HF_ROLLOUT_GO_BACK;
+				r->goal.digest, !hf_rollout_is_catching_up(r));
+	return step == HF_ROLLOUT_RESTORE;
+}
+
+/* Returns whether a node that need not change has had its part in the rollback already. */
+static bool post_rollback(struct hf_changes *c, const struct request *q)
+{
+	struct hf_rollout *r = &c->rollout;
+	const struct hf_rollback_request request = { q->reload.revision, q->parent, q->target,
+						     q->reload.author, q->reason };
+
+	if (q->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_OWN) {
+		hf_rollout_drop_unconfirmed(r);
+		return true;
+	}
+	if (q->way != HOLDFAST__ROLLBACK_WAY__ROLLBACK_TO)
+		return hf_compat_roll_back(r, q->reload.revision, q->signature,
+					   q->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_UNDO,
+					   q->reload.author, q->reason);
+	hf_rollout_roll_back(r, &request);
+	return r->restored_for == request.revision;
 }
 
 static void begin_rollback(struct hf_changes *c, struct request *q)
 {
-	q->order.goes_back = q->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_OWN;
-	if (!q->order.goes_back &&
-	    !hf_rollout_rule(&c->rollout, q->order.change, q->signature,
-			     q->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_UNDO))
-		end_request(c, "", "left as it is: the last change did not change it");
-	else if (q->order.goes_back || turn_machine(c))
-		go_back(c, q);
+	bool has_followed;
+
+	if (q->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_OWN &&
+	    !hf_journal_is_unconfirmed(&c->rollout.journal)) {
+		restore_and_reload(c, q, false);
+		return;
+	}
+	has_followed = post_rollback(c, q);
+	if (tick_core(c, HF_MS(0)))
+		restore_and_reload(c, q, true);
+	else if (c->rollout.is_behind)
+		end_request(c, "", "fetches the previous configuration from another node");
 	else
 		end_request(c, "",
-			    c->rollout.record.has_skipped
-				    ? "fetches the previous configuration from another node"
-				    : "");
+			    has_followed ? "" : "left as it is: the last change did not change it");
 }
 
 /* A node that had rolled back alone takes the change again. */
 static void begin_confirm(struct hf_changes *c, struct request *q)
 {
-	if (!hf_rollout_confirm(&c->rollout, q->order.change)) {
+	if (!hf_rollout_confirm(&c->rollout, q->reload.revision)) {
 		end_request(c, "there is nothing to confirm here", "");
 		return;
 	}
-	hf_notice("configuration confirmed by %s", q->author);
-	snprintf(q->reason, sizeof(q->reason), "it had been rolled back here, but is confirmed");
-	if (turn_machine(c))
-		go_back(c, q);
+	hf_notice("configuration confirmed by %s", q->reload.author);
+	if (tick_core(c, HF_MS(0)))
+		restore_and_reload(c, q, true);
 	else
 		end_request(c, "", "");
 }
@@ -250,37 +320,8 @@ static void begin_requests(struct hf_changes *c)
 		else if (q->kind == ROLLBACK)
 			begin_rollback(c, q);
 		else
-			go_back(c, q);
+			restore_and_reload(c, q, true);
 	}
-}
-
-static void on_reloaded(void *changes, const char *error)
-{
-	struct hf_changes *c = changes;
-	const struct request *q = &c->queue[0];
-	const struct hf_changes_needs *n = &c->needs;
-
-	if (!error[0])
-		hf_history_save(n->lbnode->instance, n->lbnode->config,
-				q->kind == RELOAD && c->rollout.record.is_on_trial);
-	if (q->kind == RELOAD || q->order.goes_back) {
-		if (!error[0])
-			hf_rollout_reloaded(&c->rollout, &q->order, digest_text(n), hf_now());
-	} else if (error[0]) {
-		hf_rollout_stayed(&c->rollout, false, hf_now());
-	} else {
-		hf_rollout_went_back(&c->rollout, digest_text(n));
-	}
-	/* An operator has decided again. */
-	if (!error[0] && q->asker.answer && !q->order.catches_up)
-		c->loss.until.ms = 0;
-	end_request(c, error, "");
-}
-
-static void refuse_request(const struct hf_asker *asker, const char *error)
-{
-	if (asker->answer)
-		asker->answer(asker, error, "");
 }
 
 static void add_request(struct hf_changes *c, const struct request *q,
@@ -290,19 +331,19 @@ static void add_request(struct hf_changes *c, const struct request *q,
 
 	if (!error[0] && staged)
 		error = hf_staging_claim(&c->staging, *staged);
-	if (error[0]) {
-		refuse_request(&q->asker, error);
-		return;
+	if (!error[0]) {
+		c->queue[c->count++] = *q;
+		begin_requests(c);
+	} else if (q->asker.answer) {
+		q->asker.answer(&q->asker, &(struct hf_outcome){ error, "", "" });
 	}
-	c->queue[c->count++] = *q;
-	begin_requests(c);
 }
 
 /* Signals share a reload that has not begun yet. */
-void hf_changes_reload(struct hf_changes *c, const struct hf_reload_order *order,
+void hf_changes_reload(struct hf_changes *c, const struct hf_reload_request *request,
 		       const ProtobufCBinaryData *staged, const struct hf_asker *asker)
 {
-	struct request q = { .kind = RELOAD, .order = *order, .is_staged = staged };
+	struct request q = { .kind = RELOAD, .reload = *request, .is_staged = staged };
 
 	if (asker)
 		q.asker = *asker;
@@ -314,49 +355,49 @@ void hf_changes_reload(struct hf_changes *c, const struct hf_reload_order *order
 void hf_changes_confirm(struct hf_changes *c, const Holdfast__Confirm *request,
 			const struct hf_asker *asker)
 {
-	struct request q = { CONFIRM, *asker, .order.change = request->change };
+	struct request q = { CONFIRM, *asker, .reload.revision = request->change };
 
-	snprintf(q.author, sizeof(q.author), "%s", request->author);
+	snprintf(q.reload.author, sizeof(q.reload.author), "%s", request->author);
 	add_request(c, &q, NULL);
 }
 
 void hf_changes_roll_back(struct hf_changes *c, const Holdfast__Rollback *request,
 			  const struct hf_asker *asker)
 {
-	struct request q = { ROLLBACK, *asker, .order.change = request->change, .way = request->way,
-			     .signature = request->signature };
+	struct request q = { ROLLBACK,
+			     *asker,
+			     .reload.revision = request->change,
+			     .way = request->way,
+			     .signature = request->signature,
+			     .target = request->target,
+			     .parent = request->parent };
 
-	snprintf(q.author, sizeof(q.author), "%s", request->author);
+	snprintf(q.reload.author, sizeof(q.reload.author), "%s", request->author);
 	snprintf(q.reason, sizeof(q.reason), "%s", request->reason);
 	add_request(c, &q, NULL);
 }
 
-static void follow_machine(struct hf_changes *c)
+static void watch_file(struct hf_changes *c, struct hf_ms now)
 {
-	const struct hf_rollout *r = &c->rollout;
-	const struct hf_change_ruling ruling =
-		hf_ruling_read(r->peers.poster.board, r->record.change);
-	struct request q = { .kind = FOLLOW, .author = "lbnode" };
+	const struct hf_text_digest *running = &c->needs.reload->digest;
 
-	snprintf(q.reason, sizeof(q.reason), "%s",
-		 ruling.state == HF_RULING_UNDONE ? "an operator has rolled the change back"
-		 : ruling.state == HF_RULING_DONE ? "an operator has kept the change"
-						  : "the new one was not confirmed in time");
-	add_request(c, &q, NULL);
+	hf_file_watch_tick(&c->watch, now);
+	if (hf_merge_rejects(&c->rollout.history, running, &c->watch.file))
+		hf_file_watch_reject(&c->watch, running);
 }
 
-static void look_around(struct hf_changes *c, struct hf_ms now)
+static void poll_activity(struct hf_changes *c, struct hf_ms now)
 {
 	const uint64_t forwarded = hf_dataplane_count(c->needs.dataplane, HF_COUNT_FORWARDED);
 
-	c->looked = now;
+	c->polled = now;
 	if (forwarded != c->forwarded)
 		c->had_clients = now;
 	c->forwarded = forwarded;
 	c->misses_node = hf_node_membership_may_miss(&c->rollout.peers);
 }
 
-static void keep_company(struct hf_changes *c, struct hf_ms now)
+static void update_peers(struct hf_changes *c, struct hf_ms now)
 {
 	const struct hf_changes_needs *n = &c->needs;
 	const struct hf_sync_status *sync = n->sync;
@@ -373,15 +414,20 @@ void hf_changes_tick(struct hf_changes *c)
 {
 	const struct hf_ms now = hf_now();
 
-	if (now.ms - c->looked.ms >= LOOK_MS)
-		look_around(c, now);
-	keep_company(c, now);
+	if (now.ms - c->polled.ms >= POLL_MS)
+		poll_activity(c, now);
+	update_peers(c, now);
 	hf_messages_check_overrides(hf_health_last_loss(c->needs.health), &c->loss);
 	if (c->unrecorded && !c->is_busy && hf_state_outcome(hf_state_mark()) == 0)
 		note_unrecorded(c, HF_UNRECORDED_NONE);
 	begin_requests(c);
-	if (!c->is_busy && turn_machine(c))
-		follow_machine(c);
+	if (!c->is_busy) {
+		hf_compat_tick(&c->compat, &c->rollout, now);
+		watch_file(c, now);
+	}
+	if (!c->is_busy && tick_core(c, staged_at(c)))
+		add_request(c, &(struct request){ .kind = FOLLOW, .reload.author = "lbnode" },
+			    NULL);
 	hf_readiness_set_behind(c->needs.readiness, hf_rollout_is_catching_up(&c->rollout));
 }
 
@@ -396,35 +442,38 @@ struct hf_changes *hf_changes_new(const struct hf_changes_needs *needs)
 	return c;
 }
 
-/* The digests of the text that was in force when lbnode last ran; all 0 if that is unknown. */
-static struct hf_text_digests digest_last_run(const struct hf_changes_needs *n)
+/* Says how the text in force differs from that of lbnode's last run. */
+static void summarize_start(const struct hf_lbnode *lbnode, char summary[HF_SUMMARY_SIZE])
 {
-	struct hf_text_digests digests = { .bytes = 0 };
+	const struct hf_config *config = lbnode->config;
 	size_t length;
-	char *text = (char *)hf_history_text(n->lbnode->instance, &length);
+	char *last = (char *)hf_history_text(lbnode->instance, &length);
 
-	if (text)
-		digests = hf_text_digests_make(text, length, n->reload->shared);
-	if (text && digests.bytes != digest_text(n).bytes)
-		digests.shared = hf_config_shared_digest(text, length);
-	free(text);
-	return digests;
+	summary[0] = '\0';
+	if (last && (length != config->text_length || memcmp(last, config->text, length) != 0))
+		hf_config_summarize(last, length, config->text, config->text_length, summary);
+	free(last);
 }
 
 void hf_changes_begin(struct hf_changes *c)
 {
 	const struct hf_changes_needs *n = &c->needs;
-	const struct hf_rollout_calls calls = { save_record, drop_way_back, tell_news, c };
+	const struct hf_rollout_calls calls = { save_journal, drop_rollback_file, log_event,
+						export_revision, c };
 	const struct hf_poster poster = { hf_health_board(n->health), post_notice, c };
-	const struct hf_change_record stored = hf_record_file_load(n->lbnode->instance);
-	const struct hf_text_digests before = digest_last_run(n);
-	uint64_t seed;
+	const char *instance = n->lbnode->instance;
+	char summary[HF_SUMMARY_SIZE];
 
-	c->unrecorded = stored.unrecorded;
-	randombytes_buf(&seed, sizeof(seed));
-	hf_history_save(n->lbnode->instance, n->lbnode->config, false);
-	hf_rollout_start(&c->rollout, &calls, poster, &stored, before, digest_text(n), seed,
-			 hf_now());
+	c->saved = hf_journal_file_load(instance);
+	c->unrecorded = hf_journal_file_read_note(instance);
+	hf_rollout_init(&c->rollout, &calls, poster, &c->saved,
+			hf_health_stamp(n->health, hf_now()), hf_now());
+	if (!c->saved.count)
+		hf_journal_file_migrate(instance, &c->rollout);
+	summarize_start(n->lbnode, summary);
+	save_text(c, false);
+	hf_rollout_start(&c->rollout, &n->reload->digest, summary, c->unrecorded);
+	hf_file_watch_init(&c->watch, n->lbnode, &n->reload->digest);
 }
 
 void hf_changes_stop(struct hf_changes *c)
@@ -460,6 +509,11 @@ struct hf_staging *hf_changes_staging(struct hf_changes *c)
 const struct hf_rollout *hf_changes_rollout(const struct hf_changes *c)
 {
 	return &c->rollout;
+}
+
+const char *hf_changes_describe_file(const struct hf_changes *c)
+{
+	return c->is_busy ? "" : hf_file_watch_describe(&c->watch, &c->needs.reload->digest);
 }
 
 const struct hf_lost_decision *hf_changes_loss(const struct hf_changes *c)

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * This folder changes the configuration. Start with core/rollout.h, the state machine that decides.
+ * This folder changes the configuration. Start with core/merge.h, the rule that says which text a
+ * node runs, and core/rollout.h.
  *
- * This file runs it: it takes operators' requests one at a time, and does what the machine asks
- * for. reload.h puts the file in force, staging.h brings the sections of `lbctl apply`, way_back.h
- * restores the former file, and catch_up.h fetches one that this node has missed.
+ * This file runs them: it takes operators' requests one at a time, and loads what the core asks
+ * for. reload.h puts the file in force, staging.h brings the sections of `lbctl apply`,
+ * rollback_file.h restores a former file, and catch_up.h fetches one that this node has missed.
  */
 #ifndef HF_LBNODE_CHANGES_H
 #define HF_LBNODE_CHANGES_H
@@ -25,10 +26,16 @@ struct hf_changes_needs {
 	const struct hf_sync_status *sync;
 };
 
-/* Who waits for a request. It is answered once, perhaps at once. `error` is "" if it is done, and
- * `remark` is "" if that has had the usual effect. */
+/* No text is NULL. */
+struct hf_outcome {
+	const char *error;   /* "": it is done */
+	const char *remark;  /* "": that has had the usual effect */
+	const char *warning; /* what else the operator must know */
+};
+
+/* Who waits for a request. It is answered once, perhaps at once. */
 struct hf_asker {
-	void (*answer)(const struct hf_asker *asker, const char *error, const char *remark);
+	void (*answer)(const struct hf_asker *asker, const struct hf_outcome *outcome);
 	void *context;
 	struct hf_later later;
 };
@@ -45,7 +52,7 @@ void hf_changes_tick(struct hf_changes *changes);
 
 /* `staged` is the hash of the sections that are to replace the file's, or NULL. `asker` may be
  * NULL. */
-void hf_changes_reload(struct hf_changes *changes, const struct hf_reload_order *order,
+void hf_changes_reload(struct hf_changes *changes, const struct hf_reload_request *request,
 		       const ProtobufCBinaryData *staged, const struct hf_asker *asker);
 void hf_changes_confirm(struct hf_changes *changes, const Holdfast__Confirm *request,
 			const struct hf_asker *asker);
@@ -59,6 +66,8 @@ bool hf_changes_misses_node(const struct hf_changes *changes);
 
 struct hf_staging *hf_changes_staging(struct hf_changes *changes);
 const struct hf_rollout *hf_changes_rollout(const struct hf_changes *changes);
+/* As hf_file_watch_describe(). */
+const char *hf_changes_describe_file(const struct hf_changes *changes);
 /* Returns NULL if no decision has lost lately. */
 const struct hf_lost_decision *hf_changes_loss(const struct hf_changes *changes);
 

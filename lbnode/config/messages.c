@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/config/messages.h"
 
-#include "lbnode/keep/state_file.h"
+#include <stdlib.h>
+#include <string.h>
+
+#include "lbnode/config/rollback_file.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 
@@ -15,50 +18,94 @@ static void report_loss(struct hf_lost_decision *loss, const char *text, const c
 	hf_warning("%s; see `%s`", loss->text, loss->remedy);
 }
 
-void hf_messages_log(enum hf_rollout_news news, const struct hf_rollout *r, const char *instance,
+void hf_messages_log(enum hf_rollout_event event, const struct hf_rollout *r,
 		     struct hf_lost_decision *loss)
 {
-	const char *compare =
-		HF_FORMAT("lbctl diff " HF_STATE_DIRECTORY "/%s.before.yaml", instance);
-
-	switch (news) {
-	case HF_NEWS_ON_TRIAL:
+	switch (event) {
+	case HF_CONFIG_EVENT_UNCONFIRMED:
 		hf_notice("rolling back in %u s unless this configuration is confirmed",
 			  (uint32_t)((hf_rollout_left_ms(r, hf_now()) + 999) / 1000));
 		return;
-	case HF_NEWS_CONFIRMED_ELSEWHERE:
+	case HF_CONFIG_EVENT_CONFIRMED_ELSEWHERE:
 		hf_notice("configuration confirmed on another node");
 		return;
-	case HF_NEWS_BEHIND:
+	case HF_CONFIG_EVENT_BEHIND:
 		hf_notice("this node has missed an `lbctl apply`, and catches up");
 		return;
-	case HF_NEWS_EDITED:
+	case HF_CONFIG_EVENT_EDITED:
 		hf_warning("this node has missed an `lbctl apply`, but keeps its file, which was "
 			   "edited by hand; see `lbctl diff`");
 		return;
-	case HF_NEWS_STILL_BEHIND:
+	case HF_CONFIG_EVENT_STILL_BEHIND:
 		hf_warning(
 			"this node can't catch up, and keeps its file for now; see `lbctl diff`");
 		return;
-	case HF_NEWS_LOST:
+	case HF_CONFIG_EVENT_LOST:
 		report_loss(loss,
 			    "the last `lbctl apply` here has lost against a later one, which was "
 			    "made on nodes that had not heard of it",
-			    compare);
+			    "lbctl history");
 		return;
-	case HF_NEWS_OVERRULED:
+	case HF_CONFIG_EVENT_OVERRULED:
 		report_loss(loss,
-			    "the last `lbctl apply` here was made while this node heard no other, "
+			    "the last change here was made while this node heard no other, "
 			    "and has lost against the configuration of those that kept running",
-			    compare);
+			    "lbctl history");
 		return;
-	case HF_NEWS_HAS_OVERRULED:
+	case HF_CONFIG_EVENT_HAS_OVERRULED:
 		report_loss(loss,
 			    "another node has changed its configuration while it heard no other; "
 			    "that change is dropped, and the running configuration stays",
-			    "lbctl events");
+			    "lbctl history");
 		return;
 	}
+}
+
+static const char *explain_restore(const struct hf_rollout *r)
+{
+	const struct hf_revision *own = hf_revisions_find(&r->history, r->journal.list[0].revision);
+
+	if (own && own->is_undone)
+		return "an operator has rolled the change back";
+	if (own && own->state == HF_REVISION_OVERRULED)
+		return "other nodes have refused the change";
+	if (own && own->state != HF_REVISION_FINAL)
+		return "the new one was not confirmed in time";
+	return "an operator has kept the change";
+}
+
+void hf_messages_log_restore(const struct hf_rollout *r, const char *author, const char *reason)
+{
+	const bool goes_back = !r || r->goal.revision < r->journal.list[0].revision;
+
+	if (r && !reason[0] && strcmp(author, "lbnode") == 0)
+		reason =
+			r->goal.is_missed && !goes_back ? "it had missed that" : explain_restore(r);
+	hf_warning("%s, by %s%s%s",
+		   goes_back ? "rolled back to the previous configuration"
+			     : "took the last change again",
+		   author, reason[0] ? ": " : "", reason);
+}
+
+void hf_messages_warn_of_file(const char *config_path, const struct hf_restored *restored,
+			      char warning[HF_WARNING_SIZE])
+{
+	char path[PATH_MAX];
+
+	warning[0] = '\0';
+	if (restored->has_kept_edits)
+		snprintf(warning, HF_WARNING_SIZE,
+			 "its file had edits that were never loaded; they are kept in "
+			 "%.500s" HF_UNLOADED_SUFFIX,
+			 realpath(config_path, path) ?: config_path);
+	if (restored->copy_path[0])
+		snprintf(warning, HF_WARNING_SIZE,
+			 "%.500s is read-only, and still has the change; lbnode runs its copy of "
+			 "the "
+			 "former file until you restore that, and run `lbctl reload`",
+			 config_path);
+	if (warning[0])
+		hf_warning("%s", warning);
 }
 
 static const char *describe_override(const struct hf_override *o)

@@ -20,7 +20,6 @@
 #include "lbnode/sync/sync_client.h"
 #include "lib/base/log.h"
 #include "lib/config/budget.h"
-#include "lib/config/digest.h"
 #include "lib/daemon/fixed_keys.h"
 #include "lib/daemon/signals.h"
 
@@ -43,7 +42,7 @@ void hf_reload_open(struct hf_reload *r, const struct hf_reload_needs *needs)
 
 	r->needs = *needs;
 	r->taken = hf_now();
-	r->shared = hf_config_shared_digest(config->text, config->text_length);
+	r->digest = hf_text_digest_make(config->text, config->text_length);
 }
 
 void hf_reload_close(struct hf_reload *r)
@@ -172,7 +171,7 @@ static void end_reload(struct hf_reload *r, int err)
 		hf_error("reload refused; the running configuration stays in force");
 	} else {
 		r->taken = hf_now();
-		r->shared = r->next_shared;
+		r->digest = r->next_digest;
 		hf_planner_log(r->needs.planner, "reloaded");
 	}
 	r->is_on = false;
@@ -221,6 +220,19 @@ static void on_reload_chosen(void *context)
 	end_change(r, err);
 }
 
+static void digest_next(struct hf_reload *r)
+{
+	const struct hf_config *now = r->needs.lbnode->config, *next = r->next;
+
+	r->next_digest = r->digest.bytes == hf_text_digest_bytes(next->text, next->text_length)
+				 ? r->digest
+				 : hf_text_digest_make(next->text, next->text_length);
+	r->summary[0] = '\0';
+	if (hf_text_edit(&r->digest, &r->next_digest))
+		hf_config_summarize(now->text, now->text_length, next->text, next->text_length,
+				    r->summary);
+}
+
 static void read_service_files(uv_work_t *work)
 {
 	struct hf_reload *r = work->data;
@@ -232,7 +244,7 @@ static void read_service_files(uv_work_t *work)
 	if (r->work_err)
 		return;
 	if (r->is_on)
-		r->next_shared = hf_config_shared_digest(r->next->text, r->next->text_length);
+		digest_next(r);
 	hf_budget_set_held(r->next, r->held);
 	r->work_err = hf_history_learn(lbnode->instance, r->next, lbnode->config);
 }
@@ -328,12 +340,13 @@ static void begin_change(void *context)
 	r->is_on = true;
 	r->log = hf_log_last();
 	hf_notify_reloading();
-	hf_ahead_read(r->needs.ahead, lbnode->config_path, on_file_read, r);
+	hf_ahead_read(r->needs.ahead, r->path, on_file_read, r);
 }
 
-void hf_reload_begin(struct hf_reload *r, void (*ended)(void *context, const char *error),
-		     void *context)
+void hf_reload_begin(struct hf_reload *r, const char *path,
+		     void (*ended)(void *context, const char *error), void *context)
 {
+	r->path = path;
 	r->ended = ended;
 	r->context = context;
 	r->is_wanted = true;

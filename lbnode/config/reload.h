@@ -18,6 +18,8 @@
 
 #include "lbnode/config/node_addresses.h"
 #include "lib/base/time.h"
+#include "lib/config/summary.h"
+#include "lib/config/text_digest.h"
 
 struct hf_config;
 
@@ -39,13 +41,15 @@ struct hf_reload {
 	bool is_on;
 	uint64_t log; /* the last line before it */
 	/* While it is on: */
+	const char *path;
 	const struct hf_config *next;
-	uint64_t next_shared;
+	struct hf_text_digest next_digest;
 	struct hf_plan *plan; /* whose choices are being made in advance */
 	/* Of the last one: */
-	char error[512];    /* why it was refused; "": it was not, or there was none */
-	struct hf_ms taken; /* when a configuration was put in force */
-	uint64_t shared;    /* the digest of its sections that `lbctl apply` copies */
+	char error[512];	       /* why it was refused; "": it was not, or there was none */
+	struct hf_ms taken;	       /* when a configuration was put in force */
+	struct hf_text_digest digest;  /* of that one */
+	char summary[HF_SUMMARY_SIZE]; /* how it differs from the one before it */
 	/* Called at its end. */
 	void (*ended)(void *context, const char *error);
 	void *context;
@@ -73,9 +77,9 @@ int hf_reload_start(struct hf_reload *reload);
 void hf_reload_stop(struct hf_reload *reload);
 
 /* Begins a reload, now or soon. ended() gets why it was refused, or ""; but never within this call.
- */
-void hf_reload_begin(struct hf_reload *reload, void (*ended)(void *context, const char *error),
-		     void *context);
+ * `path` must stay valid until then. */
+void hf_reload_begin(struct hf_reload *reload, const char *path,
+		     void (*ended)(void *context, const char *error), void *context);
 
 /* Returns whether this configuration, and the keys that it names, could be taken. If not, it logs
  * why. */

@@ -7,16 +7,18 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbnode/config/core/rollout.h"
+#include "lbnode/config/file_watch.h"
 #include "lbnode/keep/history.h"
 #include "lbnode/keep/state_file.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 #include "lib/base/replace_file.h"
+#include "lib/base/text_file.h"
 
 #define UNCONFIRMED "unconfirmed"
 #define HAS_DRAFT   "\nbeside the file\n"
 #define DISK_S	    3
+#define FILE_MAX    (64 << 20)
 
 struct paths {
 	char file[PATH_MAX], draft[PATH_MAX + 32];
@@ -61,14 +63,14 @@ static void refuse(struct hf_rollback_file *w, const char *place, int err)
 }
 
 /* Writes the text beside the file, and then the state file `marker`. */
-static void write_way(struct hf_rollback_file *w, const char *ending, const char *marker,
-		      struct paths *p)
+static void write_files(struct hf_rollback_file *w, const char *ending, const char *marker,
+			struct paths *p)
 {
 	const struct hf_new_file file = { w->text, w->length, .mode = 0644 };
-	const char *seconds = HF_FORMAT("%u" HAS_DRAFT, w->confirm_s);
 	int err = find_paths(w->config_path, ending, p) ?: hf_write_draft(p->file, p->draft, &file);
+	const char *seconds = HF_FORMAT("%u%s", w->confirm_s, err ? "\n" : HAS_DRAFT);
 
-	if (err) {
+	if (err && !hf_is_read_only(err)) {
 		refuse(w, HF_FORMAT("the folder of %s", w->config_path), err);
 		return;
 	}
@@ -84,7 +86,7 @@ void hf_rollback_file_try(struct hf_rollback_file *w)
 	const char *name = HF_FORMAT("try-%d", gettid());
 	struct paths p = { .draft = "" };
 
-	write_way(w, name, name, &p);
+	write_files(w, name, name, &p);
 	unlink(p.draft);
 	hf_state_remove(w->instance, name);
 }
@@ -94,7 +96,7 @@ void hf_rollback_file_secure(struct hf_rollback_file *w)
 	struct paths p;
 
 	if (w->text)
-		write_way(w, "rollback", UNCONFIRMED, &p);
+		write_files(w, "rollback", UNCONFIRMED, &p);
 }
 
 void hf_rollback_file_drop(const char *instance, const char *config_path)
@@ -106,88 +108,130 @@ void hf_rollback_file_drop(const char *instance, const char *config_path)
 	hf_state_remove(instance, UNCONFIRMED);
 }
 
+/* Returns hf_text_digest.bytes, or 0. */
+static uint64_t digest_bytes(const char *path)
+{
+	uint64_t bytes = 0;
+	char *text;
+
+	if (hf_text_file_read(path, FILE_MAX, &text) == 0) {
+		bytes = hf_text_digest_bytes(text, strlen(text));
+		free(text);
+	}
+	return bytes;
+}
+
 /* A later version may have kept a text that this version refuses. */
-static int check_draft(const char *draft, uint64_t expected)
+static int check_draft(const char *draft)
 {
 	const struct hf_config *config = NULL;
 	struct hf_config_error error;
-	int err = hf_config_load(draft, &config, &error);
+	const int err = hf_config_load(draft, &config, &error);
 
-	if (err) {
+	if (err)
 		hf_error("the former configuration is not valid any more, and this one stays: %s",
 			 error.text);
-	} else if (expected &&
-		   hf_text_digests_make(config->text, config->text_length, 0).bytes != expected) {
-		hf_error("the configuration before the last change was not kept, and this one "
-			 "stays; "
-			 "restore the file by other means, and run `lbctl reload`");
-		err = -ESTALE;
-	}
 	hf_config_free(config);
 	return err;
 }
 
-static int report_failure(const char *instance, const char *config_path, int err)
+static int report_failure(const char *config_path, int err)
 {
-	hf_error("%s can't be replaced: %s; the former one is " HF_STATE_DIRECTORY
-		 "/%s.before.yaml: copy it there, and `lbctl reload`",
-		 config_path, strerror(-err), instance);
+	if (!hf_is_read_only(err))
+		hf_error("%s can't be replaced: %s; mend that, and run `lbctl history`",
+			 config_path, strerror(-err));
 	return err;
 }
 
-static int draft_from_history(const char *instance, const struct paths *p)
+static int write_draft(const struct hf_restore *r, const struct paths *p)
 {
-	struct hf_new_file file = { .mode = 0644 };
-	uint8_t *text = hf_history_text_before(instance, &file.length);
+	const struct hf_new_file file = { r->text, r->length, .mode = 0644 };
 	int err;
 
-	if (!text) {
-		hf_error("there is no former configuration: this one has been in force all the "
-			 "time");
+	if (!r->text) {
+		hf_error("the former configuration was not kept, and this one stays; restore the "
+			 "file by other means, and run `lbctl reload`");
 		return -ENOENT;
 	}
-	file.bytes = text;
 	err = hf_write_draft(p->file, p->draft, &file);
-	free(text);
-	return err ? report_failure(instance, p->file, err) : 0;
+	return err ? report_failure(p->file, err) : 0;
 }
 
-int hf_rollback_file_take(const char *instance, const char *config_path, bool is_on_trial,
-			  uint64_t expected)
+/* A link needs no room on the disk. */
+static bool keep_unloaded_edits(const struct hf_restore *r, const char *path)
+{
+	const uint64_t bytes = digest_bytes(path);
+	char copy[PATH_MAX + sizeof(HF_UNLOADED_SUFFIX)];
+
+	if (!r->running || bytes == r->running || bytes == r->bytes)
+		return false;
+	snprintf(copy, sizeof(copy), "%s" HF_UNLOADED_SUFFIX, path);
+	unlink(copy);
+	return link(path, copy) == 0;
+}
+
+int hf_rollback_file_restore(struct hf_restore *r)
 {
 	struct paths p;
-	int err = find_paths(config_path, "rollback", &p);
+	int err = find_paths(r->config_path, "rollback", &p);
+	const bool is_secured = !err && digest_bytes(p.draft) == r->bytes;
 
+	if (!err && !is_secured)
+		err = find_paths(r->config_path, "restored", &p);
 	if (err)
-		return report_failure(instance, config_path, err);
-	if (!is_on_trial || access(p.draft, F_OK) < 0)
-		err = draft_from_history(instance, &p);
-	if (!err)
-		err = check_draft(p.draft, expected);
-	if (!err && rename(p.draft, p.file) < 0)
-		err = report_failure(instance, config_path, -errno);
+		return report_failure(r->config_path, err);
+	err = (is_secured ? 0 : write_draft(r, &p)) ?: check_draft(p.draft);
+	if (!err) {
+		r->has_kept_edits = keep_unloaded_edits(r, p.file);
+		err = rename(p.draft, p.file) < 0 ? report_failure(p.file, -errno) : 0;
+	}
 	if (!err)
 		hf_sync_directory_of(p.file);
-	else if (!is_on_trial)
+	else if (!is_secured)
 		unlink(p.draft);
 	return err;
 }
 
-void hf_rollback_file_take_at_start(const char *instance, const char *config_path)
+static int restore_unconfirmed(const char *instance, const char *config_path, bool has_draft)
+{
+	struct hf_restore restore = { .config_path = config_path };
+	struct paths p;
+	char *text = NULL;
+	int err = find_paths(config_path, "rollback", &p);
+
+	if (!has_draft) {
+		restore.text = text = (char *)hf_history_text_before(instance, &restore.length);
+		restore.bytes = text ? hf_text_digest_bytes(text, restore.length) : 0;
+	} else if (!err) {
+		restore.bytes = digest_bytes(p.draft);
+	}
+	/* Without the draft, the wait had just ended. */
+	err = restore.bytes ? hf_rollback_file_restore(&restore) : -ENOENT;
+	free(text);
+	return err;
+}
+
+void hf_rollback_file_restore_at_start(const char *instance, const char *config_path,
+				       char path[PATH_MAX])
 {
 	size_t length;
 	char *marker = hf_state_load(instance, UNCONFIRMED, &length);
-	const bool is_on_trial = marker && atoi(marker),
-		   has_draft = marker && strstr(marker, HAS_DRAFT);
-	struct paths p;
+	const bool is_unconfirmed = marker && atoi(marker);
+	const int err = is_unconfirmed ? restore_unconfirmed(instance, config_path,
+							     strstr(marker, HAS_DRAFT))
+				       : -ENOENT;
 
 	free(marker);
-	if (!is_on_trial || find_paths(config_path, "rollback", &p) < 0)
-		return;
-	/* Without the draft, the trial had just ended. */
-	if ((!has_draft || access(p.draft, F_OK) == 0) &&
-	    hf_rollback_file_take(instance, config_path, has_draft, 0) == 0)
+	snprintf(path, PATH_MAX, "%s", config_path);
+	if (hf_is_read_only(err)) {
+		hf_history_path_before(instance, path);
+		hf_file_reject_at_start(instance, config_path, path);
+	} else {
+		hf_file_avoid_rejected(instance, path);
+	}
+	if (!err || hf_is_read_only(err))
 		hf_warning("restarted before its configuration was confirmed, so the former one is "
 			   "in force");
-	hf_rollback_file_drop(instance, config_path);
+	if (is_unconfirmed)
+		hf_rollback_file_drop(instance, config_path);
 }

@@ -1,16 +1,23 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Puts the former text back into the configuration file.
+ * Puts a former text back into the configuration file.
  *
- * Before a trial, the text in force is written beside that file, as .FILE.rollback. So a rollback
- * is a rename, and a confirmation a removal, and neither needs room on a disk. INSTANCE.unconfirmed
- * says that a start must take that way. It has the trial's seconds, and a second line which older
- * releases ignore and do not write: they go back to INSTANCE.before.yaml.
+ * Before a change that needs a confirmation, the text in force is written beside that file, as
+ * .FILE.rollback. So a rollback is a rename, and a confirmation a removal, and neither needs room
+ * on a disk. INSTANCE.unconfirmed says that a start must roll back. It has the timer's seconds, and
+ * a second line if that file was written. Without it, the former text is INSTANCE.before.yaml. If
+ * the file's folder is read-only, lbnode runs the former text and leaves the file as it is.
  */
 #ifndef HF_LBNODE_ROLLBACK_FILE_H
 #define HF_LBNODE_ROLLBACK_FILE_H
 
+#include <errno.h>
+#include <limits.h>
+
 #include "lib/config/config.h"
+
+/* After the name of the configuration file: its copy, if it had edits that were never loaded. */
+#define HF_UNLOADED_SUFFIX ".unloaded"
 
 /* All zero at first. */
 struct hf_rollback_file {
@@ -18,29 +25,42 @@ struct hf_rollback_file {
 	char *text;
 	size_t length;
 	uint32_t confirm_s;
-	char error[512]; /* why there is no way back; "": there is one */
+	char error[512]; /* why no rollback can be promised; "": it can */
 };
 
 /* Copies the text of `config`, for a thread to write. */
-void hf_rollback_file_prepare(struct hf_rollback_file *way, const char *instance,
+void hf_rollback_file_prepare(struct hf_rollback_file *file, const char *instance,
 			      const char *config_path, const struct hf_config *config,
 			      uint32_t confirm_s);
-void hf_rollback_file_free(struct hf_rollback_file *way);
+void hf_rollback_file_free(struct hf_rollback_file *file);
 
 /* These two wait for the disk, so they are for a thread. The first one leaves no file behind. */
-void hf_rollback_file_try(struct hf_rollback_file *way);
-void hf_rollback_file_secure(struct hf_rollback_file *way);
+void hf_rollback_file_try(struct hf_rollback_file *file);
+void hf_rollback_file_secure(struct hf_rollback_file *file);
 
-/* Ends a trial. It does nothing if there is none. */
+/* Ends the wait for a confirmation. It does nothing if there is none. */
 void hf_rollback_file_drop(const char *instance, const char *config_path);
 
-/* Replaces the file by the way back of a trial, or else by the text before the one in force. That
- * must have the digest `expected` (hf_text_digests.bytes), unless it is 0. Returns 0 or a negative
- * errno, logged. */
-int hf_rollback_file_take(const char *instance, const char *config_path, bool is_on_trial,
-			  uint64_t expected);
+struct hf_restore {
+	const char *config_path;
+	const char *text; /* NULL: only .FILE.rollback can have it */
+	size_t length;
+	uint64_t bytes;	     /* hf_text_digest.bytes of that text */
+	uint64_t running;    /* the same of the text in force; 0: unknown */
+	bool has_kept_edits; /* the result: a file that differed from that one was copied */
+};
 
-/* The same, if lbnode ended during a trial. To be called before the configuration is loaded. */
-void hf_rollback_file_take_at_start(const char *instance, const char *config_path);
+/* Replaces the configuration file. Returns 0 or a negative errno, which is logged unless
+ * hf_is_read_only(). */
+int hf_rollback_file_restore(struct hf_restore *restore);
+
+static inline bool hf_is_read_only(int err)
+{
+	return err == -EROFS || err == -EACCES || err == -EPERM || err == -EBUSY;
+}
+
+/* Restores the file if lbnode has ended before a confirmation, and writes the path to load. */
+void hf_rollback_file_restore_at_start(const char *instance, const char *config_path,
+				       char path[PATH_MAX]);
 
 #endif

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lbnode/config/rollback_file.h"
 #include "lib/base/replace_file.h"
 #include "lib/config/sections.h"
 
@@ -52,8 +53,36 @@ const char *hf_staging_begin(struct hf_staging *s, const char *config_path,
 	return "";
 }
 
-int hf_staging_load(const struct hf_staging *s, const struct hf_config **config,
-		    struct hf_config_error *error)
+static bool has_staged_sections(const struct hf_staging *s, const struct hf_config *file)
+{
+	char *text = NULL;
+	size_t length = 0;
+	FILE *out = open_memstream(&text, &length);
+	bool is_same;
+
+	if (!out)
+		return false;
+	hf_sections_write(out, file->text, file->text_length, HF_SECTIONS_SHARED);
+	is_same = fclose(out) == 0 && length == s->length && memcmp(text, s->text, length) == 0;
+	free(text);
+	return is_same;
+}
+
+/* Edits of the node's own sections are not lost, since the new file gets them. */
+static bool would_lose_edits(const struct hf_staging *s, const struct hf_config *file,
+			     const struct hf_text_digest *running)
+{
+	struct hf_text_digest digest;
+
+	if (hf_text_digest_bytes(file->text, file->text_length) == running->bytes ||
+	    has_staged_sections(s, file))
+		return false;
+	digest = hf_text_digest_make(file->text, file->text_length);
+	return digest.own == running->own || !hf_shared_equal(digest.shared, running->shared);
+}
+
+int hf_staging_load(struct hf_staging *s, const struct hf_text_digest *running,
+		    const struct hf_config **config, struct hf_config_error *error)
 {
 	const struct hf_config *own;
 	char *text = NULL;
@@ -63,6 +92,7 @@ int hf_staging_load(const struct hf_staging *s, const struct hf_config **config,
 
 	if (err)
 		return err;
+	s->has_unloaded_edits = would_lose_edits(s, own, running);
 	out = open_memstream(&text, &length);
 	if (out) {
 		hf_sections_write(out, own->text, own->text_length, HF_SECTIONS_OWN);
@@ -183,12 +213,18 @@ const char *hf_staging_commit(struct hf_staging *s)
 	return "";
 }
 
-void hf_staging_end(struct hf_staging *s, bool is_refused)
+bool hf_staging_end(struct hf_staging *s, bool is_refused)
 {
+	char copy[PATH_MAX + sizeof(HF_UNLOADED_SUFFIX)];
+	bool is_kept;
+
+	snprintf(copy, sizeof(copy), "%s" HF_UNLOADED_SUFFIX, s->path);
+	is_kept = !is_refused && s->has_unloaded_edits && rename(s->next, copy) == 0;
 	if (is_refused && s->state == HF_STAGING_SWAPPED)
 		swap_files(s);
 	else
 		unlink(s->next);
 	hf_sync_directory_of(s->path);
 	s->state = HF_STAGING_OPEN;
+	return is_kept;
 }

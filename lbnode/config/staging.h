@@ -14,6 +14,7 @@
 
 #include "lib/base/time.h"
 #include "lib/config/config.h"
+#include "lib/config/text_digest.h"
 #include "proto/control.pb-c.h"
 
 struct hf_staging {
@@ -21,8 +22,9 @@ struct hf_staging {
 	size_t length;
 	uint8_t hash[crypto_generichash_BYTES]; /* of the text, since its trial has begun */
 	enum { HF_STAGING_OPEN, HF_STAGING_PASSED, HF_STAGING_BUSY, HF_STAGING_SWAPPED } state;
-	uint64_t digest;	/* of the shared sections that have passed, */
-	struct hf_ms passed_at; /* and when */
+	struct hf_shared_digest digest; /* of the shared sections that have passed, */
+	struct hf_ms passed_at;		/* and when */
+	bool has_unloaded_edits;	/* FILE has some, which FILE.next lacks */
 	char path[PATH_MAX], next[PATH_MAX + 8];
 };
 
@@ -35,9 +37,10 @@ const char *hf_staging_add(struct hf_staging *staging, const Holdfast__Stage *pi
 const char *hf_staging_begin(struct hf_staging *staging, const char *config_path,
 			     ProtobufCBinaryData hash);
 
-/* Writes FILE.next and loads it, as hf_config_load() does. It may run in another thread. */
-int hf_staging_load(const struct hf_staging *staging, const struct hf_config **config,
-		    struct hf_config_error *error);
+/* Writes FILE.next and loads it, as hf_config_load() does. `running` is the text in force. It
+ * may run in another thread. */
+int hf_staging_load(struct hf_staging *staging, const struct hf_text_digest *running,
+		    const struct hf_config **config, struct hf_config_error *error);
 
 const char *hf_staging_judge(const struct hf_config *now, const struct hf_config *next);
 
@@ -46,7 +49,8 @@ const char *hf_staging_claim(struct hf_staging *staging, ProtobufCBinaryData has
 /* Puts it in place. */
 const char *hf_staging_commit(struct hf_staging *staging);
 
-/* To be called after the reload. If that was refused, the former file returns. */
-void hf_staging_end(struct hf_staging *staging, bool is_refused);
+/* To be called after the reload. If that was refused, the former file returns. Otherwise
+ * it is kept if it had edits that were never loaded, and the result is true. */
+bool hf_staging_end(struct hf_staging *staging, bool is_refused);
 
 #endif

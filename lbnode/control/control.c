@@ -6,6 +6,7 @@
 
 #include "lbnode/config/changes.h"
 #include "lbnode/control/explainer.h"
+#include "lbnode/control/history_answers.h"
 #include "lbnode/control/keeping.h"
 #include "lbnode/control/overrides.h"
 #include "lbnode/control/reload_answers.h"
@@ -70,7 +71,9 @@ static bool take_command(void *context, struct hf_connection *from, const Protob
 	case HOLDFAST__TO_NODE__BODY_SERVICES:
 		return hf_answer_services(&n->services, message->services->from, from);
 	case HOLDFAST__TO_NODE__BODY_WRITTEN:
-		return hf_facts_answer_written(n->lbnode->instance, message->written->from, from);
+		return hf_answer_written(n->changes, n->lbnode->instance, message->written, from);
+	case HOLDFAST__TO_NODE__BODY_HISTORY:
+		return hf_answer_history(n->changes, from);
 	case HOLDFAST__TO_NODE__BODY_LOG:
 		return hf_facts_answer_log(message->log->after, from);
 	case HOLDFAST__TO_NODE__BODY_RELOAD:

@@ -11,6 +11,7 @@
 #include "lbnode/announce/core/steady.h"
 #include "lbnode/announce/readiness.h"
 #include "lbnode/config/changes.h"
+#include "lbnode/config/core/compat.h"
 #include "lbnode/config/reload.h"
 #include "lbnode/control/scratch.h"
 #include "lbnode/control/source_problems.h"
@@ -19,7 +20,6 @@
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/keep/feed_file.h"
-#include "lbnode/keep/history.h"
 #include "lbnode/keep/state_file.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/interfaces.h"
@@ -39,7 +39,6 @@
 #include "lib/version.h"
 #include "proto/control.pb-c.h"
 
-#define TEXT_MAX   (HF_PACKET_MAX - 4096) /* bytes; the rest is for the message's other fields */
 #define SETUP_MAX  24
 #define RECENT_MS  5000 /* by then, all nodes have a change */
 #define MISSED_MAX 64
@@ -122,16 +121,21 @@ static void fill_changes(const struct hf_facts_needs *n, Holdfast__NodeFacts *fa
 	const struct hf_rollout *r = hf_changes_rollout(n->changes);
 	const struct hf_lost_decision *loss = hf_changes_loss(n->changes);
 	Holdfast__ChangeState *to = facts->changes = HF_NEW(change_state);
+	Holdfast__ChangeRecord record = HOLDFAST__CHANGE_RECORD__INIT;
 	struct hf_missed_peer missed;
 
 	facts->confirm_ms = hf_rollout_left_ms(r, hf_now());
-	to->change = r->record.change;
-	to->signature = r->record.signature;
-	to->is_undone = r->record.is_undone;
-	to->needs_source = hf_change_needs_source(&r->record);
-	to->former = r->record.former_shared;
-	to->shared = r->text.shared;
-	to->trial = r->trial;
+	hf_compat_write_record(r, &record);
+	to->change = record.change;
+	to->signature = record.signature;
+	to->is_undone = record.is_undone;
+	to->former = record.former_shared;
+	to->shared = record.shared;
+	to->trial = r->journal.unconfirmed;
+	to->has_history = true;
+	to->is_behind = r->is_behind;
+	to->has_own_edit = hf_rollout_has_own_edit(r);
+	to->file_differs = (char *)hf_changes_describe_file(n->changes);
 	to->latest = hf_rollout_latest(r);
 	to->has_forgotten = hf_node_membership_has_forgotten_any(&r->peers);
 	for (uint64_t cursor = 0; to->n_missed < MISSED_MAX &&
@@ -156,7 +160,8 @@ static void fill_settings(const struct hf_facts_needs *n, Holdfast__NodeFacts *t
 	to->config_path = (char *)n->lbnode->config_path;
 	to->clock_s = (uint64_t)time(NULL);
 	to->config = hf_config_digest(n->lbnode->config);
-	to->shared = may_settings_differ(n->lbnode->config) ? 0 : n->reload->shared;
+	to->shared =
+		may_settings_differ(n->lbnode->config) ? 0 : n->reload->digest.shared.unordered;
 	to->tables = plan->digest;
 	to->services = plan->config->service_count;
 	to->reloaded_ms = hf_now().ms - n->reload->taken.ms;
@@ -420,23 +425,6 @@ bool hf_facts_answer(const struct hf_facts_needs *n, struct hf_connection *to)
 	fill_lacks(n->forwarding, &body);
 	fill_setup_problems(n, &body);
 	return hf_connection_send(to, HF_ANSWER(FACTS, facts, &body)) == 0;
-}
-
-bool hf_facts_answer_written(const char *instance, uint32_t from, struct hf_connection *to)
-{
-	Holdfast__Written body = HOLDFAST__WRITTEN__INIT;
-	size_t length = 0;
-	uint8_t *text = hf_history_text(instance, &length);
-	bool is_sent;
-
-	if (text && from < length) {
-		body.text.data = text + from;
-		body.text.len = length - from < TEXT_MAX ? length - from : TEXT_MAX;
-		body.next = from + body.text.len < length ? from + (uint32_t)body.text.len : 0;
-	}
-	is_sent = hf_connection_send(to, HF_ANSWER(WRITTEN, written, &body)) == 0;
-	free(text);
-	return is_sent;
 }
 
 bool hf_facts_answer_log(uint64_t after, struct hf_connection *to)

@@ -25,8 +25,6 @@ struct hf_facts_needs {
 };
 
 bool hf_facts_answer(const struct hf_facts_needs *needs, struct hf_connection *to);
-/* The text of the configuration in force, from this byte on, as much as fits. */
-bool hf_facts_answer_written(const char *instance, uint32_t from, struct hf_connection *to);
 /* The log's lines after this one, as many as fit. */
 bool hf_facts_answer_log(uint64_t after, struct hf_connection *to);
 

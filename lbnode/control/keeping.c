@@ -144,11 +144,13 @@ bool hf_keeping_answer_spread(struct hf_keeping *k, const Holdfast__Spread *spre
 	return hf_keeping_answer_decided(k, NULL, 0, to);
 }
 
-void hf_keeping_answer_done(struct hf_keeping *k, const char *remark, struct hf_later to)
+void hf_keeping_answer_done(struct hf_keeping *k, const char *remark, const char *warning,
+			    struct hf_later to)
 {
 	Holdfast__Done body = HOLDFAST__DONE__INIT;
 
 	body.remark = (char *)remark;
+	body.warning = (char *)warning;
 	if (!hold_answer(k, HF_ANSWER(DONE, done, &body), to, DONE_MS))
 		hf_later_answer(&to, HF_ANSWER(DONE, done, &body));
 }

@@ -37,6 +37,7 @@ bool hf_keeping_answer_spread(struct hf_keeping *keeping, const Holdfast__Spread
 			      struct hf_connection *to);
 /* Saves the board, and then answers with a Done. That has no error if the board can't be
  * written, since the configuration file is on disk already. */
-void hf_keeping_answer_done(struct hf_keeping *keeping, const char *remark, struct hf_later to);
+void hf_keeping_answer_done(struct hf_keeping *keeping, const char *remark, const char *warning,
+			    struct hf_later to);
 
 #endif

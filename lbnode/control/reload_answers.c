@@ -13,7 +13,6 @@
 #include "lib/base/log.h"
 #include "lib/cluster/change_id.h"
 #include "lib/config/config.h"
-#include "lib/config/digest.h"
 
 static bool send_done(struct hf_connection *to, const char *error)
 {
@@ -29,15 +28,16 @@ bool hf_stage_answer(const struct hf_reload_answers_needs *n, const Holdfast__St
 	return send_done(to, hf_staging_add(hf_changes_staging(n->changes), piece));
 }
 
-static void answer_change(const struct hf_asker *asker, const char *error, const char *remark)
+static void answer_change(const struct hf_asker *asker, const struct hf_outcome *outcome)
 {
 	Holdfast__Done body = HOLDFAST__DONE__INIT;
 
-	body.error = (char *)error;
-	if (error[0])
+	body.error = (char *)outcome->error;
+	if (outcome->error[0])
 		hf_later_answer(&asker->later, HF_ANSWER(DONE, done, &body));
 	else
-		hf_keeping_answer_done(asker->context, remark, asker->later);
+		hf_keeping_answer_done(asker->context, outcome->remark, outcome->warning,
+				       asker->later);
 }
 
 static struct hf_asker make_asker(struct hf_keeping *keeping, const struct hf_connection *to)
@@ -48,14 +48,15 @@ static struct hf_asker make_asker(struct hf_keeping *keeping, const struct hf_co
 bool hf_reload_answer(const struct hf_reload_answers_needs *n, const Holdfast__Reload *request,
 		      struct hf_connection *to)
 {
-	const struct hf_reload_order order = { request->change, request->confirm_s,
-					       .announces =
-						       request->announces && request->staged.len };
+	struct hf_reload_request reload = { request->change, request->confirm_s,
+					    .announces = request->announces && request->staged.len,
+					    .is_canary = request->is_canary && request->confirm_s };
 	const struct hf_asker asker = make_asker(n->keeping, to);
 
 	if (request->change > HF_CHANGE_ID_MAX)
 		return false;
-	hf_changes_reload(n->changes, &order, request->staged.len ? &request->staged : NULL,
+	snprintf(reload.author, sizeof(reload.author), "%s", request->author);
+	hf_changes_reload(n->changes, &reload, request->staged.len ? &request->staged : NULL,
 			  &asker);
 	return true;
 }
@@ -76,7 +77,9 @@ bool hf_rollback_answer(const struct hf_reload_answers_needs *n, const Holdfast_
 {
 	const struct hf_asker asker = make_asker(n->keeping, to);
 
-	if (request->change > HF_CHANGE_ID_MAX)
+	if (request->change > HF_CHANGE_ID_MAX ||
+	    (request->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_TO &&
+	     request->parent >= request->change))
 		return false;
 	hf_changes_roll_back(n->changes, request, &asker);
 	return true;
@@ -84,26 +87,27 @@ bool hf_rollback_answer(const struct hf_reload_answers_needs *n, const Holdfast_
 
 struct trial {
 	const struct hf_reload_answers_needs *needs;
-	struct hf_staging *staging;	  /* NULL: the file is tried as it is */
-	struct hf_rollback_file way_back; /* without a text if none is needed */
+	struct hf_staging *staging;	       /* NULL: the file is tried as it is */
+	struct hf_rollback_file rollback_file; /* without a text if none is needed */
 	struct hf_later answer;
 	uv_work_t work;
 	const struct hf_config *config; /* NULL: it is not valid */
 	struct hf_config_error error;
-	uint64_t digest; /* of the staged sections */
+	struct hf_text_digest running;
+	struct hf_shared_digest digest; /* of the staged sections */
 };
 
 static void read_trial(uv_work_t *work)
 {
 	struct trial *t = work->data;
 
-	if (t->staging ? hf_staging_load(t->staging, &t->config, &t->error)
+	if (t->staging ? hf_staging_load(t->staging, &t->running, &t->config, &t->error)
 		       : hf_config_load(t->needs->lbnode->config_path, &t->config, &t->error))
 		t->config = NULL;
 	if (t->config && t->staging)
-		t->digest = hf_config_shared_digest(t->config->text, t->config->text_length);
-	if (t->config && t->way_back.text)
-		hf_rollback_file_try(&t->way_back);
+		t->digest = hf_text_digest_make(t->config->text, t->config->text_length).shared;
+	if (t->config && t->rollback_file.text)
+		hf_rollback_file_try(&t->rollback_file);
 }
 
 /* Returns why the file can't be taken, or "". */
@@ -118,7 +122,7 @@ static const char *judge_trial(const struct trial *t)
 		error = hf_staging_judge(t->needs->lbnode->config, t->config);
 	if (!error[0] && !hf_reload_could_take(t->needs->reload, t->config))
 		error = hf_log_error_since(before);
-	return error[0] ? error : t->way_back.error;
+	return error[0] ? error : t->rollback_file.error;
 }
 
 static void on_trial_read(uv_work_t *work, int status)
@@ -136,7 +140,7 @@ static void on_trial_read(uv_work_t *work, int status)
 		}
 		hf_later_answer(&t->answer, HF_ANSWER(DONE, done, &body));
 	}
-	hf_rollback_file_free(&t->way_back);
+	hf_rollback_file_free(&t->rollback_file);
 	hf_config_free(t->config);
 	free(t);
 }
@@ -155,10 +159,12 @@ bool hf_trial_answer(const struct hf_reload_answers_needs *n, const Holdfast__Re
 		return send_done(to, error);
 	}
 	t->needs = n;
+	t->running = n->reload->digest;
 	t->staging = request->staged.len ? staging : NULL;
 	if (request->confirm_s || (t->staging && request->change))
-		hf_rollback_file_prepare(&t->way_back, n->lbnode->instance, n->lbnode->config_path,
-					 n->lbnode->config, request->confirm_s);
+		hf_rollback_file_prepare(&t->rollback_file, n->lbnode->instance,
+					 n->lbnode->config_path, n->lbnode->config,
+					 request->confirm_s);
 	t->answer = hf_connection_later(to);
 	t->work.data = t;
 	uv_queue_work(n->lbnode->loop, &t->work, read_trial, on_trial_read);

@@ -91,6 +91,11 @@ void hf_history_save(const char *instance, const struct hf_config *config, bool 
 	hf_history_save_learned(instance, config);
 }
 
+void hf_history_path_before(const char *instance, char path[PATH_MAX])
+{
+	snprintf(path, PATH_MAX, HF_STATE_DIRECTORY "/%s." BEFORE, instance);
+}
+
 uint8_t *hf_history_text(const char *instance, size_t *length)
 {
 	return hf_state_load(instance, IN_FORCE, length);

@@ -2,11 +2,12 @@
 /*
  * Copies of the configuration file: of the one in force, and of the one before it. A node that
  * starts again with an empty flow table builds its former tables from them, so that each slot knows
- * its previous backend. To roll back, the second copy replaces the file.
+ * its previous backend. `lbctl rollback --node` restores the second copy.
  */
 #ifndef HF_LBNODE_HISTORY_H
 #define HF_LBNODE_HISTORY_H
 
+#include <limits.h>
 #include <stdint.h>
 
 #include "lib/base/time.h"
@@ -39,6 +40,8 @@ const struct hf_config *hf_history_load(const char *instance);
 /* The same for the one before it, if it was in force until less than `within` ago. What only that
  * one has would still drain. */
 const struct hf_config *hf_history_load_before(const char *instance, struct hf_ms within);
+
+void hf_history_path_before(const char *instance, char path[PATH_MAX]);
 
 /* Return the text in force, and the one before it. The caller frees them. NULL: there is none. */
 uint8_t *hf_history_text(const char *instance, size_t *length);

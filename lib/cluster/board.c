@@ -41,6 +41,7 @@ struct hf_board {
 	struct entry *chain[HF_BOARD_GROUPS][CHAINS];
 	unsigned char chain_key[crypto_shorthash_KEYBYTES];
 	uint64_t digest[HF_BOARD_GROUPS];
+	uint64_t kind_digest[UINT8_MAX + 1];
 	uint32_t count;
 	/* The number of notices of each author, by open addressing. A cell whose count is 0 is
 	 * free. */
@@ -187,6 +188,7 @@ static void take_out(struct hf_board *b, struct entry **at)
 	uint32_t *by_author = count_of(b, e->notice.author);
 
 	b->digest[hf_board_group(e->bytes, e->notice.key_length)] -= e->digest;
+	b->kind_digest[e->bytes[0]] -= e->digest;
 	b->count--;
 	if (by_author && *by_author)
 		--*by_author;
@@ -217,6 +219,7 @@ enum hf_posted hf_board_post(struct hf_board *b, const struct hf_notice *notice)
 	if (by_author)
 		++*by_author;
 	b->digest[hf_board_group(e->bytes, e->notice.key_length)] += e->digest;
+	b->kind_digest[e->bytes[0]] += e->digest;
 	return HF_POSTED;
 }
 
@@ -279,6 +282,11 @@ uint32_t hf_board_group(const uint8_t *key, size_t length)
 uint32_t hf_board_count(const struct hf_board *b)
 {
 	return b->count;
+}
+
+uint64_t hf_board_kind_digest(const struct hf_board *b, enum hf_notice_kind kind)
+{
+	return b->kind_digest[kind];
 }
 
 uint64_t hf_board_digest(const struct hf_board *b)

@@ -86,8 +86,9 @@ uint32_t hf_board_expire(struct hf_board *board, struct hf_stamp now);
 uint32_t hf_board_group(const uint8_t *key, size_t length);
 
 uint32_t hf_board_count(const struct hf_board *board);
-/* Digests of the board, and of a group: the same for equal ones, 0 for empty ones. */
+/* Digests of the board, of a group and of a kind: the same for equal ones, 0 for empty ones. */
 uint64_t hf_board_digest(const struct hf_board *board);
 uint64_t hf_board_group_digest(const struct hf_board *board, uint32_t group);
+uint64_t hf_board_kind_digest(const struct hf_board *board, enum hf_notice_kind kind);
 
 #endif

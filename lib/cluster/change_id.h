@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The id of a change of the configuration. It has a serial number, which is greater than those of
- * all changes that its author knew, and 16 random bits. So a greater id is a later change, whatever
- * the clocks say. No change has the id 0.
+ * The id of a revision of the configuration: a serial number and 16 random bits. The serial number
+ * is the time as a stamp, raised above those of all revisions that the author knew. So a revision
+ * follows all that its author knew, and clocks only order the others. No revision has the id 0.
  */
 #ifndef HF_CHANGE_ID_H
 #define HF_CHANGE_ID_H
 
-#include <stdbool.h>
 #include <stdint.h>
+
+#include "lib/cluster/stamp.h"
 
 #define HF_CHANGE_ID_BYTES 6
 #define HF_CHANGE_ID_MAX   ((UINT64_C(1) << 8 * HF_CHANGE_ID_BYTES) - 1)
@@ -18,34 +19,12 @@ static inline uint32_t hf_change_serial(uint64_t change)
 	return change >> 16;
 }
 
-static inline uint64_t hf_change_after(uint64_t latest, uint16_t chance)
+/* With a time of 0, the id directly follows `latest`. */
+static inline uint64_t hf_change_after(uint64_t latest, struct hf_stamp now, uint16_t random)
 {
-	return (uint64_t)(hf_change_serial(latest) + 1 ?: 1) << 16 | chance;
-}
+	const uint32_t next = hf_change_serial(latest) + 1 ?: 1;
 
-/* What `lbctl rollback` is for. All zero at first. */
-struct hf_rollback_target {
-	bool is_known; /* false: no node has a record, so each undoes its own last change */
-	uint64_t change, signature;
-	bool undoes;	 /* false: all of its nodes have undone it, so it is made again */
-	bool has_source; /* one of its nodes has the text to return to */
-};
-
-/* Takes one node's last change, and the trial that runs there, or 0. */
-static inline void hf_rollback_consider(struct hf_rollback_target *target, uint64_t change,
-					uint64_t signature, bool is_undone, bool needs_source,
-					uint64_t trial)
-{
-	if (trial > change) {
-		change = trial;
-		signature = is_undone = needs_source = 0;
-	}
-	if (change > target->change)
-		*target = (struct hf_rollback_target){ true, change, .signature = signature };
-	if (change != target->change)
-		return;
-	target->undoes |= !is_undone;
-	target->has_source |= !needs_source;
+	return (uint64_t)(next > now.tenths ? next : now.tenths) << 16 | random;
 }
 
 #endif

@@ -16,8 +16,9 @@
  *  a preferred backend    decision     an operator, or   never                  yes; outranked if
  *                                      the next to serve                        `preempt: false`
  *  V drain of a VIP       decision     an operator       by its undrain         yes
- *  c applied order        decision     an operator       never                  yes
- *  e ruling on a change   decision     an operator       32 changes later       yes
+ *  R revision             decision     an operator       64 revisions later     yes
+ *  c order, for 0.4.0     decision     an operator       never                  yes
+ *  e ruling, for 0.4.0    decision     an operator       when its key is reused yes
  *  m member               decision     that node, or     by a tombstone         yes
  *                                      an operator
  *  v verdict              observation  any checker       after 7 days           as a private guess
@@ -52,8 +53,9 @@ enum hf_notice_kind {
 	HF_NOTICE_HOLD = 'h',	      /* the same */
 	HF_NOTICE_PREFERRED = 'a',    /* lbnode/health/core/active.h */
 	HF_NOTICE_VIP_DRAIN = 'V',    /* lbnode/announce/core/vip_drain.h */
-	HF_NOTICE_APPLIED = 'c',      /* lbnode/config/core/applied.h */
-	HF_NOTICE_RULING = 'e',	      /* lbnode/config/core/ruling.h */
+	HF_NOTICE_REVISION = 'R',     /* lbnode/config/core/revisions.h */
+	HF_NOTICE_APPLIED = 'c',      /* lbnode/config/core/compat.c */
+	HF_NOTICE_RULING = 'e',	      /* the same */
 	HF_NOTICE_MEMBER = 'm',	      /* lbnode/config/core/node_membership.h */
 	HF_NOTICE_VERDICT = 'v',      /* lbnode/health/core/agreement.h */
 	HF_NOTICE_OPINION = 'o',      /* the same */
@@ -104,10 +106,10 @@ static inline enum hf_notice_class hf_notice_class_of(uint8_t kind)
 }
 
 /*
- * Except for verdicts, a version is a time in ms since 1970, raised above that of the notice which
- * it replaces. A decision raises it by a whole step. What nodes do to a decision by themselves,
- * such as correcting its dates or ending it when its time is up, stays within that step. So it
- * never outranks the next decision.
+ * Except for verdicts and revisions, a version is a time in ms since 1970, raised above that of the
+ * notice which it replaces. A decision raises it by a whole step. What nodes do to a decision by
+ * themselves, such as correcting its dates or ending it when its time is up, stays within that
+ * step. So it never outranks the next decision.
  */
 #define HF_VERSION_STEP 16
 

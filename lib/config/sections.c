@@ -33,11 +33,8 @@ static bool has_prefix(const char *line, const char *end, const char *prefix)
 	return (size_t)(end - line) >= strlen(prefix) && memcmp(line, prefix, strlen(prefix)) == 0;
 }
 
-static unsigned int find_kind(const yaml_event_t *key)
+unsigned int hf_sections_kind_of(const char *name)
 {
-	const char *name =
-		key->type == YAML_SCALAR_EVENT ? (const char *)key->data.scalar.value : "";
-
 	if (strcmp(name, "cluster") == 0)
 		return HF_SECTIONS_CLUSTER;
 	if (strcmp(name, "node") == 0)
@@ -45,6 +42,12 @@ static unsigned int find_kind(const yaml_event_t *key)
 	if (strcmp(name, "bgp") == 0 || strcmp(name, "metrics") == 0 || strcmp(name, "tables") == 0)
 		return HF_SECTIONS_HOST;
 	return HF_SECTIONS_SHARED;
+}
+
+static unsigned int find_kind(const yaml_event_t *key)
+{
+	return hf_sections_kind_of(
+		key->type == YAML_SCALAR_EVENT ? (const char *)key->data.scalar.value : "");
 }
 
 /* The parser counts characters, not bytes. Marks must come in their order. */

@@ -22,6 +22,9 @@ enum hf_sections {
 /* The most that `lbctl apply` and `lbctl join` send: 65,535 backends take some 5 MB. */
 #define HF_SECTIONS_MAX (8 << 20)
 
+/* Returns the kind of the section with this top-level key. */
+unsigned int hf_sections_kind_of(const char *name);
+
 /* Writes the sections of these kinds, which may be none. Returns the kinds that the text has. */
 unsigned int hf_sections_write(FILE *out, const char *text, size_t length, unsigned int kinds);
 

@@ -109,6 +109,7 @@ static enum hf_caller needed_by_lbnode(const Holdfast__ToNode *m)
 	case HOLDFAST__TO_NODE__BODY_LOG:
 	case HOLDFAST__TO_NODE__BODY_EXPLAIN:
 	case HOLDFAST__TO_NODE__BODY_PAST:
+	case HOLDFAST__TO_NODE__BODY_HISTORY:
 	case HOLDFAST__TO_NODE__BODY_WRITTEN: /* keys are not in the configuration */
 		return HF_CALLER_READER;
 	case HOLDFAST__TO_NODE__BODY_DRAIN:

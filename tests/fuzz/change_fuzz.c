@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Any bytes as the notices by which nodes agree on the configuration: an order, a ruling and a
- * member, each after its length. Whatever they say, a node comes to rest.
+ * Any bytes as the notices by which nodes agree on the configuration: an order, a ruling, a
+ * revision and a member, each after its length. Whatever they say, a node comes to rest.
  */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
-#include "lbnode/config/core/rollout.h"
+#include "lbnode/config/core/compat.h"
 
 #define SELF	  1
 #define PEER	  2
-#define TURNS	  12
+#define TICKS	  12
 #define OWN_TEXT  UINT64_C(0x4141414141414141)
 #define LAST_TEXT UINT64_C(0x4242424242424242)
 
@@ -19,6 +19,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 
 static struct hf_board *board;
 static struct hf_rollout rollout;
+static struct hf_compat compat;
 
 static void post(void *context, struct hf_notice notice)
 {
@@ -32,10 +33,10 @@ static void post(void *context, struct hf_notice notice)
 	hf_board_post(board, &notice);
 }
 
-static void save_nothing(void *context, const struct hf_change_record *record)
+static void save_nothing(void *context, const struct hf_journal *journal)
 {
 	(void)context;
-	(void)record;
+	(void)journal;
 }
 
 static void drop_nothing(void *context)
@@ -43,15 +44,21 @@ static void drop_nothing(void *context)
 	(void)context;
 }
 
-static void tell_nothing(void *context, enum hf_rollout_news news)
+static void notify_nobody(void *context, enum hf_rollout_event event)
 {
 	(void)context;
-	(void)news;
+	(void)event;
 }
 
-static struct hf_text_digests digest_text(uint64_t text)
+static void export_revision(void *context, const struct hf_revision *revision)
 {
-	return (struct hf_text_digests){ text, text, text };
+	(void)context;
+	hf_compat_export(&rollout, revision);
+}
+
+static struct hf_text_digest digest_text(uint64_t text)
+{
+	return (struct hf_text_digest){ text, { text, text }, .lines = text };
 }
 
 /* Returns how many bytes it has taken. */
@@ -66,43 +73,65 @@ static size_t hear(const uint8_t *key, uint8_t key_length, const uint8_t *bytes,
 	return 1 + taken;
 }
 
-static void turn(struct hf_ms now)
+/* A revision is valid only under the key of its id, which its first field has. */
+static size_t hear_revision(const uint8_t *bytes, size_t length)
+{
+	uint8_t key[9] = { HF_NOTICE_REVISION };
+
+	if (length >= 10)
+		memcpy(key + 1, bytes + 2, 8);
+	return hear(key, sizeof(key), bytes, length);
+}
+
+static void tick(struct hf_ms now)
 {
 	struct hf_missed_peer missed;
 
 	hf_node_membership_tick(&rollout.peers, "self", true, HF_STAMP(1000), now);
-	if (hf_rollout_turn(&rollout, HF_MS(0), now) == HF_ROLLOUT_GO_BACK)
-		hf_rollout_went_back(&rollout, digest_text(rollout.record.former_text));
+	hf_compat_tick(&compat, &rollout, now);
+	if (hf_rollout_tick(&rollout, HF_MS(0), now) == HF_ROLLOUT_RESTORE) {
+		const struct hf_text_digest text = rollout.goal.stored->text;
+
+		hf_rollout_restored(&rollout, &text);
+	}
 	for (uint64_t cursor = 0; hf_node_membership_next_missed(&rollout.peers, &cursor, &missed);)
 		if (strchr(missed.name, '\n'))
 			abort();
 }
 
+/* The node has last run release 0.4.0. Its change has the first place among the rulings. */
+static void start_node(void)
+{
+	const Holdfast__ChangeRecord record = { .change = 32 << 16, .text = OWN_TEXT };
+	const struct hf_text_digest own = digest_text(OWN_TEXT), last = digest_text(LAST_TEXT);
+	const struct hf_rollout_calls calls = { save_nothing, drop_nothing, notify_nobody,
+						export_revision, NULL };
+
+	board = hf_board_new(1);
+	compat = (struct hf_compat){ .digest = 0 };
+	hf_rollout_init(&rollout, &calls, (struct hf_poster){ board, post, NULL },
+			&(struct hf_journal){ .count = 0 }, HF_STAMP(1000), HF_MS(1000));
+	hf_compat_read_record(&rollout, &record, &last, &own, "");
+	hf_rollout_start(&rollout, &own, "", HF_UNRECORDED_NONE);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
-	/* Its change has the first place among the rulings. */
-	const struct hf_change_record record = { .change = 32 << 16,
-						 .text = OWN_TEXT,
-						 .shared = OWN_TEXT,
-						 .former_text = LAST_TEXT,
-						 .former_shared = LAST_TEXT };
-	const struct hf_rollout_calls calls = { save_nothing, drop_nothing, tell_nothing, NULL };
 	const uint64_t peer = PEER;
 	uint64_t at_rest = 0;
 	size_t at = 0;
 
-	board = hf_board_new(1);
-	hf_rollout_start(&rollout, &calls, (struct hf_poster){ board, post, NULL }, &record,
-			 digest_text(OWN_TEXT), digest_text(OWN_TEXT), 1, HF_MS(1000));
+	start_node();
 	hf_node_membership_update(&rollout.peers, SELF, &peer, 1, HF_MS(30000));
 	at += hear((const uint8_t[]){ HF_NOTICE_APPLIED }, 1, bytes + at, length - at);
 	at += hear((const uint8_t[]){ HF_NOTICE_RULING, 0 }, 2, bytes + at, length - at);
+	at += hear_revision(bytes + at, length - at);
 	hear((const uint8_t[9]){ HF_NOTICE_MEMBER, 3 }, 9, bytes + at, length - at);
-	/* The longest trial ends between the first turns. */
-	turn(HF_MS(30000));
-	for (int i = 1; i <= TURNS; i++) {
+	/* The longest timer ends between the first ticks. */
+	tick(HF_MS(30000));
+	for (int i = 1; i <= TICKS; i++) {
 		at_rest = hf_board_digest(board);
-		turn(HF_MS((INT64_C(1) << 43) + i * 2000));
+		tick(HF_MS((INT64_C(1) << 43) * i));
 	}
 	if (at_rest != hf_board_digest(board))
 		abort();

@@ -76,11 +76,11 @@ static struct hf_known_peer *track_peer(struct hf_node_membership *c, uint64_t i
 }
 
 void hf_node_membership_init(struct hf_node_membership *c, struct hf_poster poster,
-			     struct hf_ms now)
+			     struct hf_stamp stamp, struct hf_ms now)
 {
-	*c = (struct hf_node_membership){ .poster = poster,
-					  .self = HF_UNNAMED_AUTHOR,
-					  .started = now };
+	*c = (struct hf_node_membership){
+		.poster = poster, .self = HF_UNNAMED_AUTHOR, .started = now, .stamp = stamp
+	};
 }
 
 static bool is_among(const uint64_t *ids, uint32_t count, uint64_t id)
@@ -141,6 +141,7 @@ void hf_node_membership_tick(struct hf_node_membership *c, const char *name, boo
 	const enum member_state own = state_of_member(c, c->self);
 
 	c->is_in_service = is_in_service;
+	c->stamp = stamp;
 	/* The others must judge the changes of a forgotten node before it is a member again. */
 	if (c->heard && own != MEMBER && (own != FORGOTTEN || hears_node_besides(c, 0, now)))
 		post_member(c, c->self, MEMBER, name, HF_STAMP(0));

@@ -54,14 +54,15 @@ struct hf_node_membership {
 	struct hf_known_peer peer[HF_PEERS_TRACKED];
 	uint32_t count, heard;
 	struct hf_ms started, tidied;
-	bool has_met;	     /* another node, since the start */
-	bool is_in_service;  /* it reaches a backend, or has clients */
-	bool has_just_begun; /* when it last met others, it had not served on its own */
-	uint64_t changes;    /* how often a node has come or gone */
+	struct hf_stamp stamp; /* of the last tick */
+	bool has_met;	       /* another node, since the start */
+	bool is_in_service;    /* it reaches a backend, or has clients */
+	bool has_just_begun;   /* when it last met others, it had not served on its own */
+	uint64_t changes;      /* how often a node has come or gone */
 };
 
 void hf_node_membership_init(struct hf_node_membership *peers, struct hf_poster poster,
-			     struct hf_ms now);
+			     struct hf_stamp stamp, struct hf_ms now);
 
 /* Takes the ids of the other nodes that live, and have an lbnode. */
 void hf_node_membership_update(struct hf_node_membership *peers, uint64_t self,

@@ -1,446 +1,401 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/config/core/rollout.h"
 
-#include <ctype.h>
-#include <sodium.h>
-#include <string.h>
+#include <stdio.h>
 #include <sys/param.h>
 
-#include "lbnode/config/core/following.h"
+#include "lbnode/config/core/internal.h"
 #include "lib/base/mix.h"
 #include "lib/cluster/change_id.h"
 
-#define GO_BACK_AGAIN_MS 10000
-
-static uint64_t hash_bytes(const char *bytes, size_t length)
-{
-	static const unsigned char key[crypto_shorthash_KEYBYTES] = "holdfast change";
-	uint64_t hash;
-
-	crypto_shorthash((unsigned char *)&hash, (const unsigned char *)bytes, length, key);
-	return hash | 1;
-}
-
-/* Comments are left out of `lines`: templates put the host's name and the time there. */
-struct hf_text_digests hf_text_digests_make(const char *text, size_t length, uint64_t shared)
-{
-	struct hf_text_digests digests = { hash_bytes(text, length), .shared = shared };
-	const char *const end = text + length;
-
-	for (const char *line = text, *next; line < end; line = next) {
-		next = memchr(line, '\n', end - line) ?: end;
-		while (line < next && isspace((unsigned char)*line))
-			line++;
-		if (line < next && *line != '#')
-			digests.lines += hash_bytes(line, next - line);
-		next += next < end;
-	}
-	return digests;
-}
-
 void hf_rollout_save(struct hf_rollout *r)
 {
-	r->calls.save(r->calls.context, &r->record);
+	r->calls.save(r->calls.context, &r->journal);
+}
+
+void hf_rollout_refresh(struct hf_rollout *r)
+{
+	const struct hf_board *board = r->peers.poster.board;
+
+	if (r->history_digest == hf_board_kind_digest(board, HF_NOTICE_REVISION))
+		return;
+	r->history_digest = hf_board_kind_digest(board, HF_NOTICE_REVISION);
+	hf_revisions_read(&r->history, board);
+	r->changed.ms = 0; /* the next tick has the time */
+}
+
+void hf_rollout_post(struct hf_rollout *r, struct hf_revision revision)
+{
+	hf_revision_post(&r->peers.poster, &revision);
+	hf_rollout_refresh(r);
+	r->calls.posted(r->calls.context, &revision);
+}
+
+void hf_rollout_advance(struct hf_rollout *r, uint64_t id, enum hf_revision_state state)
+{
+	const struct hf_revision *known = hf_revisions_find(&r->history, id);
+	struct hf_revision revision;
+
+	if (!known || known->state >= state)
+		return;
+	revision = *known;
+	revision.state = state;
+	revision.is_canary &= state != HF_REVISION_FINAL;
+	hf_rollout_post(r, revision);
+}
+
+void hf_rollout_stop_timer(struct hf_rollout *r)
+{
+	r->journal.unconfirmed = 0;
+	r->calls.drop_rollback_file(r->calls.context);
 }
 
 uint64_t hf_rollout_latest(const struct hf_rollout *r)
 {
-	const uint64_t ruled = hf_ruling_find_latest(r->peers.poster.board).change;
-	struct hf_applied_order order;
+	uint64_t latest = MAX(hf_revisions_head(&r->history), r->foreign_id);
 
-	hf_applied_read(r->peers.poster.board, &order);
-	return MAX(MAX(ruled, order.change), r->record.change);
+	for (uint32_t i = 0; i < r->journal.count; i++)
+		if (r->journal.list[i].revision != HF_REVISION_UNKNOWN)
+			latest = MAX(latest, r->journal.list[i].revision);
+	return latest;
 }
 
-static uint64_t make_change_id(struct hf_rollout *r)
+struct hf_revision hf_rollout_make_revision(const struct hf_rollout *r, uint64_t id,
+					    const char *author)
 {
-	return hf_change_after(hf_rollout_latest(r), hf_mix(++r->chance));
+	struct hf_revision made = { id, .state = HF_REVISION_FINAL, .node = r->peers.self,
+				    .number = 1, .time = r->peers.stamp };
+
+	HF_EACH_REVISION (known, &r->history) {
+		made.parent = MAX(made.parent, known->id < id ? known->id : 0);
+		made.number = MAX(made.number, known->number + (known->edit != 0));
+	}
+	snprintf(made.author, sizeof(made.author), "%s", author);
+	return made;
 }
 
-static struct hf_change_ruling read_ruling(const struct hf_rollout *r, uint64_t change)
+bool hf_rollout_admit(const struct hf_rollout *r, struct hf_reload_request *q,
+		      const struct hf_shared_digest *staged)
 {
-	return hf_ruling_read(r->peers.poster.board, change);
+	const struct hf_revision *goal = hf_revisions_find(&r->history, r->goal.revision);
+
+	q->catches_up = staged && !q->revision && !q->confirm_s && !q->announces && r->is_behind &&
+			hf_shared_equal(*staged, r->goal.digest);
+	if (q->catches_up) {
+		q->revision = r->goal.revision;
+		if (goal && goal->state == HF_REVISION_UNCONFIRMED &&
+		    !hf_revisions_restore(&r->history, goal->id))
+			q->confirm_s = goal->confirm_s;
+	}
+	q->is_applied = q->catches_up || (staged && q->revision);
+	return q->confirm_s && !hf_journal_is_unconfirmed(&r->journal);
 }
 
-/* Posts an operator's ruling, unless another node has done so. */
-static void post_ruling(struct hf_rollout *r, struct hf_change_ruling ruling)
+/* Returns the head if loading this text is the same change, as when nodes are reloaded one by one.
+ * Otherwise it returns NULL. */
+static const struct hf_revision *find_same_change(const struct hf_rollout *r,
+						  const struct hf_text_digest *text)
 {
-	const struct hf_change_ruling now = read_ruling(r, ruling.change);
+	const struct hf_revision *head = r->history.list;
+	const struct hf_journal_entry *own = r->journal.list;
 
-	if (now.state != ruling.state || now.confirm_s != ruling.confirm_s ||
-	    (ruling.digest && !now.digest))
-		hf_ruling_post(&r->peers.poster, &ruling);
+	if (!r->history.count || head->state != HF_REVISION_FINAL)
+		return NULL;
+	if (head->kind != HF_REVISION_RELOAD)
+		return hf_shared_equal(head->digest, text->shared) &&
+				       !hf_shared_equal(own->text.shared, text->shared)
+			       ? head
+			       : NULL;
+	return head->id != own->revision &&
+			       hf_revision_matches(head, hf_text_edit(&own->text, text),
+						   text->shared)
+		       ? head
+		       : NULL;
 }
 
-/* It names no isolation, so it can't be overruled. */
-static void rule_done(struct hf_rollout *r, uint64_t change)
+/* Nodes that load the same edit at the same moment choose the same id, unless it has a timer. */
+static uint64_t choose_id(const struct hf_rollout *r, const struct hf_reload_request *q,
+			  const struct hf_text_digest *text)
 {
-	post_ruling(r, (struct hf_change_ruling){ change, .state = HF_RULING_DONE });
+	const uint64_t edit = hf_text_edit(&r->journal.list[0].text, text);
+	const struct hf_revision *same = find_same_change(r, text);
+
+	if (same && !q->confirm_s && !q->is_applied)
+		return same->id;
+	return q->revision
+		       ?: hf_change_after(hf_rollout_latest(r), HF_STAMP(0),
+					  hf_mix(edit + (q->confirm_s ? r->peers.self : 0)));
 }
 
-/* The order of an apply may come before the apply itself. */
-static bool is_skipping(const struct hf_rollout *r, struct hf_text_digests text)
+static void post_reload(struct hf_rollout *r, uint64_t id, const struct hf_reload_request *q,
+			const struct hf_text_digest *text, const char *summary)
 {
-	return r->ranked && (r->ranked != text.shared || r->text.shared != r->accepted.digest[1]);
+	const struct hf_revision *known = hf_revisions_find(&r->history, id);
+	const struct hf_text_digest *before = &r->journal.list[0].text;
+	struct hf_revision made = known ? *known : hf_rollout_make_revision(r, id, q->author);
+
+	if (!known || (!made.edit && hf_text_edit(before, text))) {
+		made.digest = text->shared;
+		made.former = r->is_behind && r->goal.is_missed ? r->goal.digest : before->shared;
+		made.edit = hf_text_edit(before, text);
+		snprintf(made.summary, sizeof(made.summary), "%s", summary);
+	}
+	if (!known) {
+		made.state = HF_REVISION_UNCONFIRMED;
+		made.is_local = !q->revision;
+	}
+	if (q->announces && made.kind == HF_REVISION_RELOAD) {
+		made.kind = HF_REVISION_APPLY;
+		made.isolation = hf_node_membership_isolation(&r->peers);
+	}
+	made.state = MAX(made.state, q->confirm_s ? HF_REVISION_UNCONFIRMED : HF_REVISION_FINAL);
+	made.confirm_s = q->confirm_s;
+	made.is_canary = q->is_canary;
+	hf_rollout_post(r, made);
 }
 
-/* Takes the text as that of a new change. During a trial, the way back stays the confirmed text. */
-static void begin_change(struct hf_rollout *r, uint64_t change, uint64_t signature,
-			 struct hf_text_digests text)
+/* An apply that changes nothing is a revision only if absent nodes would not get its values. */
+static bool is_applied_already(const struct hf_rollout *r, const struct hf_text_digest *text)
 {
-	const struct hf_change_record last = r->record;
+	const struct hf_revision *head = r->history.list;
 
-	r->record = (struct hf_change_record){
-		.change = change,
-		.signature = signature,
-		.text = text.bytes,
-		.shared = text.shared,
-		.former_text = last.is_on_trial ? last.former_text : r->text.bytes,
-		.former_shared = last.is_on_trial ? last.former_shared : r->text.shared,
-		.has_skipped =
-			last.is_on_trial ? last.has_skipped : !signature && is_skipping(r, text),
-		.is_applied = last.is_applied && text.shared == r->text.shared,
-		.former_is_applied = last.is_on_trial ? last.former_is_applied : last.is_applied,
-		.reached = last.reached,
-	};
-	r->text = text;
+	return r->history.count && head->kind == HF_REVISION_APPLY &&
+	       head->state == HF_REVISION_FINAL && hf_shared_equal(head->digest, text->shared);
 }
 
-static uint64_t sign_edit(struct hf_text_digests from, struct hf_text_digests to)
+/* Comments are no change. An edit of the node's own sections is one only if all nodes were asked to
+ * reload, or if it ends the wait for a confirmation. */
+static bool is_change(const struct hf_rollout *r, const struct hf_reload_request *q,
+		      const struct hf_text_digest *text)
 {
-	return hf_mix(to.lines - from.lines) | 1;
+	const struct hf_text_digest *before = &r->journal.list[0].text;
+
+	return !hf_shared_equal(before->shared, text->shared) ||
+	       (before->own != text->own &&
+		(q->revision || q->confirm_s || hf_journal_is_unconfirmed(&r->journal)));
 }
 
-static void swap_texts(struct hf_rollout *r, struct hf_text_digests text)
+static void push_text(struct hf_rollout *r, uint64_t id, const struct hf_text_digest *text,
+		      bool is_applied)
 {
-	struct hf_change_record *own = &r->record;
-	const bool was_applied = own->is_applied;
+	const struct hf_revision *revision = hf_revisions_find(&r->history, id);
+	const struct hf_journal_entry *known = hf_journal_find(&r->journal, id);
+	struct hf_journal_entry entry = { id, *text, .is_applied = is_applied };
 
-	own->is_applied = own->former_is_applied;
-	own->former_is_applied = was_applied;
-	own->former_text = own->text;
-	own->former_shared = own->shared;
-	own->text = text.bytes;
-	own->shared = text.shared;
-	own->is_undone = !own->is_undone;
-	own->is_on_trial = own->is_confirmed_here = false;
-	r->text = text;
+	if (known)
+		entry.missed = known->missed;
+	else if (revision && r->is_behind && id == r->goal.revision)
+		entry.missed = revision->former;
+	hf_journal_push(&r->journal, entry);
+	r->is_behind = false;
 }
 
-/* The file has gone back, but neither the record nor the ruling has reached the disk. An amendment
- * outranks no ruling that has been made since. */
-static void recall_rollback(struct hf_rollout *r, struct hf_text_digests text)
+static void update_text(struct hf_rollout *r, const struct hf_text_digest *text)
 {
-	struct hf_change_ruling ruling = read_ruling(r, r->record.change);
-
-	swap_texts(r, text);
-	if (ruling.state && ruling.version <= r->record.ruled)
-		hf_ruling_amend(&r->peers.poster, &ruling,
-				r->record.is_undone ? HF_RULING_UNDONE : HF_RULING_DONE);
+	if (r->journal.list[0].text.own != text->own)
+		r->journal.own_edit_at = hf_revisions_head(&r->history);
+	r->journal.list[0].text = *text;
 }
 
-void hf_rollout_start(struct hf_rollout *r, const struct hf_rollout_calls *calls,
-		      struct hf_poster poster, const struct hf_change_record *stored,
-		      struct hf_text_digests before, struct hf_text_digests text, uint64_t seed,
-		      struct hf_ms now)
+/* A change replaces one that waits for its confirmation, so a rollback skips both. */
+static uint64_t record_change(struct hf_rollout *r, struct hf_reload_request q,
+			      const struct hf_text_digest *text, const char *summary)
 {
-	struct hf_change_record *own = &r->record;
+	const struct hf_journal_entry before = r->journal.list[0];
+	const bool keeps_values = hf_shared_equal(before.text.shared, text->shared);
+	uint64_t id;
 
-	*r = (struct hf_rollout){
-		.calls = *calls, .record = *stored, .text = text, .chance = seed
-	};
-	hf_node_membership_init(&r->peers, poster, now);
-	hf_applied_read(poster.board, &r->accepted);
-	if (own->is_on_trial && own->former_text == text.bytes)
-		swap_texts(r, text);
-	else if (own->unrecorded == HF_UNRECORDED_ROLLBACK && own->former_text == text.bytes)
-		recall_rollback(r, text);
-	own->is_on_trial = false;
-	own->unrecorded = HF_UNRECORDED_NONE;
-	if (own->text != text.bytes && before.bytes && before.bytes != text.bytes) {
-		r->text = before;
-		begin_change(r, make_change_id(r), sign_edit(before, text), text);
-		rule_done(r, own->change);
-		own->was_found = true;
-		own->is_applied |= stored->unrecorded == HF_UNRECORDED_APPLY;
-	} else if (own->text != text.bytes) {
-		/* An older release has made the last change, or a power cut has lost its record. */
-		*own = (struct hf_change_record){ .text = text.bytes,
-						  .shared = text.shared,
-						  .reached = stored->reached };
-		own->was_found = own->is_applied = stored->unrecorded == HF_UNRECORDED_APPLY;
+	if (hf_journal_is_unconfirmed(&r->journal)) {
+		q.announces |= q.revision && q.revision != before.revision && keeps_values &&
+			       before.is_applied && !q.is_canary;
+		hf_journal_pop(&r->journal);
+	}
+	id = choose_id(r, &q, text);
+	post_reload(r, id, &q, text, summary);
+	push_text(r, id, text, q.is_applied || (keeps_values && before.is_applied));
+	return id;
+}
+
+/* Returns the revision that the request has made or joined, or 0. */
+static uint64_t record_reload(struct hf_rollout *r, const struct hf_reload_request *q,
+			      const struct hf_text_digest *text, const char *summary)
+{
+	uint64_t id;
+
+	if (q->catches_up) {
+		if (q->confirm_s && hf_journal_is_unconfirmed(&r->journal))
+			hf_journal_pop(&r->journal);
+		push_text(r, q->revision, text, true);
+		return q->revision;
+	}
+	if (is_change(r, q, text) ||
+	    (hf_journal_is_unconfirmed(&r->journal) && (q->confirm_s || q->is_applied)))
+		return record_change(r, *q, text, summary);
+	update_text(r, text);
+	r->journal.list[0].is_applied |= q->is_applied;
+	if (q->revision && !q->confirm_s && !q->is_applied)
+		hf_rollout_advance(r, r->journal.unconfirmed, HF_REVISION_FINAL);
+	if (!q->confirm_s && (!q->announces || is_applied_already(r, text)))
+		return q->revision;
+	id = choose_id(r, q, text);
+	post_reload(r, id, q, text, "");
+	return id;
+}
+
+void hf_rollout_reloaded(struct hf_rollout *r, const struct hf_reload_request *q,
+			 const struct hf_text_digest *text, const char *summary, struct hf_ms now)
+{
+	uint64_t id;
+
+	hf_rollout_refresh(r);
+	id = record_reload(r, q, text, summary);
+	if (q->confirm_s) {
+		r->journal.unconfirmed = id;
+		r->timeout.ms = now.ms + q->confirm_s * INT64_C(1000);
+		r->calls.notify(r->calls.context, HF_CONFIG_EVENT_UNCONFIRMED);
+	} else if (id || q->catches_up) {
+		hf_rollout_stop_timer(r);
 	}
 	hf_rollout_save(r);
 }
 
-bool hf_rollout_admit(const struct hf_rollout *r, struct hf_reload_order *order, uint64_t staged)
+void hf_rollout_restored(struct hf_rollout *r, const struct hf_text_digest *text)
 {
-	const bool is_trial = staged == r->latest.digest && staged != r->ranked;
-
-	order->catches_up = !order->change && !order->confirm_s && !order->announces && staged &&
-			    (staged == r->wanted || staged == r->ranked);
-	if (order->catches_up) {
-		order->change = is_trial ? r->latest.change : r->accepted.change;
-		order->confirm_s = is_trial ? r->latest.confirm_s : 0;
-	}
-	order->is_applied = order->catches_up || (staged && order->change);
-	return order->confirm_s && !r->record.is_on_trial;
-}
-
-static void end_trial(struct hf_rollout *r)
-{
-	r->trial = 0;
-	r->record.is_on_trial = false;
-	r->calls.drop_way_back(r->calls.context);
-}
-
-static void note_catch_up(struct hf_rollout *r)
-{
-	const struct hf_applied_order *order = &r->accepted;
-
-	if (order->change != r->record.change)
-		return;
-	r->record.is_undone = order->is_undone;
-	r->record.has_skipped = r->record.former_shared != order->digest[1];
-}
-
-/* A reload of all nodes without a trial also confirms the one before it. An apply replaces it. */
-static bool confirms_trial(const struct hf_rollout *r, const struct hf_reload_order *order)
-{
-	return r->trial && order->change && order->change != r->trial && !order->confirm_s &&
-	       !order->goes_back && !order->is_applied;
-}
-
-/* Services are reloaded for many reasons, and one that finds the same file decides nothing. */
-static bool leaves_trial_running(const struct hf_rollout *r, const struct hf_reload_order *order,
-				 struct hf_text_digests text)
-{
-	return r->trial && text.bytes == r->text.bytes && !order->change && !order->confirm_s &&
-	       !order->announces && !order->goes_back;
-}
-
-static void rule_on_reload(struct hf_rollout *r, const struct hf_reload_order *order,
-			   uint64_t change)
-{
-	struct hf_change_ruling trial = { change, HF_RULING_ON_TRIAL,
-					  .confirm_s = order->confirm_s };
-
-	if (order->announces) {
-		trial.isolation = hf_node_membership_isolation(&r->peers);
-		trial.digest = r->text.shared;
-		trial.former = r->record.change == change ? r->record.former_shared : 0;
-	}
-	if (order->confirm_s)
-		post_ruling(r, trial);
-	else
-		rule_done(r, change);
-}
-
-void hf_rollout_reloaded(struct hf_rollout *r, const struct hf_reload_order *order,
-			 struct hf_text_digests text, struct hf_ms now)
-{
-	const struct hf_change_record last = r->record;
-	const uint64_t change = order->change ?: make_change_id(r);
-	const bool is_changed = text.bytes != r->text.bytes || last.is_on_trial;
-	const bool is_continued = last.is_unannounced && last.is_on_trial && order->change &&
-				  text.shared == last.shared;
-
-	if (leaves_trial_running(r, order, text))
-		return;
-	r->record.is_on_trial &= !order->goes_back;
-	if (confirms_trial(r, order))
-		rule_done(r, r->trial);
-	if (is_changed) {
-		begin_change(r, change, order->change ? 0 : sign_edit(r->text, text), text);
-		r->record.is_unannounced =
-			order->confirm_s && (order->announces || order->catches_up || is_continued);
-	}
-	r->record.is_applied |= order->is_applied;
-	if (order->catches_up && order->change)
-		note_catch_up(r);
-	else if (is_changed || order->confirm_s)
-		rule_on_reload(r, order, change);
-	if ((order->announces || is_continued) && !order->confirm_s)
-		hf_following_announce(r, change);
-	r->record.is_on_trial = is_changed && order->confirm_s;
-	if (!r->record.is_on_trial)
-		end_trial(r);
-	if (order->confirm_s) {
-		r->trial = change;
-		r->trial_until.ms = now.ms + order->confirm_s * INT64_C(1000);
-		r->calls.tell(r->calls.context, HF_NEWS_ON_TRIAL);
-	}
+	r->restored_for = hf_revisions_head(&r->history);
+	push_text(r, r->goal.revision, text, r->goal.is_missed || r->goal.stored->is_applied);
+	hf_rollout_stop_timer(r);
 	hf_rollout_save(r);
 }
 
-bool hf_rollout_confirm(struct hf_rollout *r, uint64_t change)
+bool hf_rollout_confirm(struct hf_rollout *r, uint64_t id)
 {
-	struct hf_change_record *own = &r->record;
+	const uint64_t own = r->journal.unconfirmed;
+	const struct hf_revision *revision;
 
-	if (!change && !r->trial)
+	if (!id && !own)
 		return false;
-	if (change || (own->change == r->trial && own->signature))
-		rule_done(r, change ?: r->trial);
-	/* Nodes that were reloaded one by one have a change each. */
-	if (change && r->trial)
-		rule_done(r, r->trial);
-	own->is_confirmed_here |= own->change == r->trial;
-	r->is_asked = change && change == own->change;
-	end_trial(r);
+	hf_rollout_refresh(r);
+	hf_rollout_advance(r, id, HF_REVISION_FINAL);
+	/* Nodes that were reloaded one by one have a timer and a revision each. */
+	revision = hf_revisions_find(&r->history, own);
+	if (revision && revision->is_local)
+		hf_rollout_advance(r, own, HF_REVISION_FINAL);
+	else if (!id)
+		r->journal.kept = own;
+	hf_rollout_stop_timer(r);
 	hf_rollout_save(r);
 	return true;
 }
 
-bool hf_rollout_rule(struct hf_rollout *r, uint64_t change, uint64_t signature, bool undoes)
+static void post_rollback(struct hf_rollout *r, const struct hf_rollback_request *q)
 {
-	struct hf_change_ruling ruling = { change, undoes ? HF_RULING_UNDONE : HF_RULING_DONE,
-					   .isolation = hf_node_membership_isolation(&r->peers) };
-	struct hf_change_record *own = &r->record;
+	struct hf_revision made = hf_rollout_make_revision(r, q->revision, q->author);
 
-	post_ruling(r, ruling);
-	if (own->change != change && (!signature || own->signature != signature))
-		return false;
-	ruling.change = own->change;
-	/* This node may have turned without a ruling, at its start. */
-	if (own->is_undone != undoes && read_ruling(r, own->change).version <= own->ruled)
-		hf_ruling_post(&r->peers.poster, &ruling);
-	post_ruling(r, ruling);
-	r->is_asked = !undoes;
-	own->ruled = r->go_back_again.ms = 0;
-	return true;
+	made.kind = HF_REVISION_ROLLBACK;
+	made.parent = MAX(made.parent, q->parent);
+	made.target = q->target;
+	made.digest = hf_revisions_digest_at(&r->history, q->target);
+	made.former = r->journal.list[0].text.shared;
+	made.edit = hf_mix(q->target) | 1;
+	made.isolation = hf_node_membership_isolation(&r->peers);
+	snprintf(made.summary, sizeof(made.summary), "%s", q->reason);
+	hf_rollout_post(r, made);
 }
 
-static void note_ruled(struct hf_rollout *r)
+void hf_rollout_roll_back(struct hf_rollout *r, const struct hf_rollback_request *q)
 {
-	r->record.ruled = read_ruling(r, r->record.change).version;
+	hf_rollout_refresh(r);
+	if (!hf_revisions_find(&r->history, q->revision))
+		post_rollback(r, q);
+	r->retry_at.ms = 0;
+}
+
+void hf_rollout_drop_unconfirmed(struct hf_rollout *r)
+{
+	const struct hf_revision *revision;
+
+	hf_rollout_refresh(r);
+	revision = hf_revisions_find(&r->history, r->journal.unconfirmed);
+	r->journal.dropped = r->journal.unconfirmed;
+	if (revision && (revision->is_canary || revision->is_local))
+		hf_rollout_advance(r, revision->id, HF_REVISION_EXPIRED);
+	r->retry_at.ms = 0;
 	hf_rollout_save(r);
 }
 
-/* The text that it had before is not the one that the cluster returns to. */
-static void catch_up_again(struct hf_change_record *own)
+void hf_rollout_init(struct hf_rollout *r, const struct hf_rollout_calls *calls,
+		     struct hf_poster poster, const struct hf_journal *stored,
+		     struct hf_stamp stamp, struct hf_ms now)
 {
-	own->reached.version = own->reached.change = 0;
+	*r = (struct hf_rollout){ .calls = *calls, .journal = *stored };
+	hf_node_membership_init(&r->peers, poster, stamp, now);
+	hf_rollout_refresh(r);
 }
 
-/* Only nodes that an operator has asked do this. One that learns of the confirmation much later
- * could outrank what has been applied since. */
-static void announce_if_asked(struct hf_rollout *r)
+/* The file has gone back, but perhaps no disk has the revision that says so. */
+static void repeat_rollback(struct hf_rollout *r, struct hf_journal_entry restored)
 {
-	if (r->is_asked && r->record.is_unannounced && !r->record.is_undone)
-		hf_following_announce(r, r->record.change);
-	r->is_asked = false;
+	const struct hf_rollback_request q = {
+		hf_change_after(hf_rollout_latest(r), HF_STAMP(0), hf_mix(restored.revision)),
+		.target = restored.revision,
+		.author = "lbnode",
+		.reason = "a full disk or a power cut had kept it from being recorded",
+	};
+
+	if (hf_merge_goal(&r->history, &r->journal).revision != restored.revision)
+		post_rollback(r, &q);
+	hf_journal_push(&r->journal, restored);
 }
 
-/* A ruling that has come meanwhile is followed in the next turn. */
-void hf_rollout_went_back(struct hf_rollout *r, struct hf_text_digests text)
+static void record_found_text(struct hf_rollout *r, const struct hf_text_digest *text,
+			      const char *summary, enum hf_unrecorded unrecorded)
 {
-	swap_texts(r, text);
-	end_trial(r);
-	if (r->record.has_skipped && r->record.is_undone)
-		catch_up_again(&r->record);
-	announce_if_asked(r);
+	const struct hf_journal_entry *known = hf_journal_find_bytes(&r->journal, text->bytes);
+	const struct hf_reload_request start = { .author = "a start of lbnode" };
+
+	if (!is_change(r, &start, text)) {
+		update_text(r, text);
+	} else if (unrecorded == HF_UNRECORDED_ROLLBACK && known) {
+		repeat_rollback(r, *known);
+	} else {
+		if (unrecorded)
+			push_text(r, HF_REVISION_UNKNOWN, text, true);
+		else
+			record_change(r, start, text, summary);
+		r->journal.list[0].is_unplaced = true;
+	}
+}
+
+void hf_rollout_start(struct hf_rollout *r, const struct hf_text_digest *text, const char *summary,
+		      enum hf_unrecorded unrecorded)
+{
+	struct hf_journal *j = &r->journal;
+
+	if (hf_journal_is_unconfirmed(j) && j->list[1].text.bytes == text->bytes) {
+		hf_journal_push(j, j->list[1]);
+		hf_rollout_drop_unconfirmed(r);
+	} else if (hf_journal_is_unconfirmed(j)) {
+		j->kept = j->unconfirmed;
+	}
+	j->unconfirmed = 0;
+	if (j->count) {
+		record_found_text(r, text, summary, unrecorded);
+	} else {
+		push_text(r, 0, text, false);
+		j->list[0].is_unplaced = true;
+	}
 	hf_rollout_save(r);
 }
 
-void hf_rollout_stayed(struct hf_rollout *r, bool may_pass, struct hf_ms now)
+bool hf_rollout_has_own_edit(const struct hf_rollout *r)
 {
-	r->go_back_again.ms = now.ms + GO_BACK_AGAIN_MS;
-	if (may_pass)
-		return;
-	end_trial(r);
-	note_ruled(r);
-}
+	const struct hf_journal *j = &r->journal;
 
-/* Also a node that has restarted, or was confirmed alone, sees to it that a trial has an end. */
-static void watch_trial(struct hf_rollout *r, struct hf_ms now)
-{
-	const uint64_t change = r->trial ?: r->record.change;
-	struct hf_change_ruling ruling = read_ruling(r, change);
-	const bool is_kept = change == r->record.change && r->record.is_confirmed_here;
-
-	if (ruling.state == HF_RULING_ON_TRIAL && !r->trial && r->watched != change)
-		r->trial_until.ms = now.ms + ruling.confirm_s * INT64_C(1000) + HF_LAPSE_MS;
-	r->watched = r->trial ? 0 : change;
-	if (ruling.state == HF_RULING_ON_TRIAL && now.ms >= r->trial_until.ms) {
-		hf_ruling_amend(&r->peers.poster, &ruling,
-				is_kept ? HF_RULING_DONE : HF_RULING_LAPSED);
-		r->is_asked = is_kept;
-	}
-	if (r->trial && ruling.state == HF_RULING_DONE) {
-		end_trial(r);
-		hf_rollout_save(r);
-		r->calls.tell(r->calls.context, HF_NEWS_CONFIRMED_ELSEWHERE);
-	} else if (!r->record.is_on_trial &&
-		   (hf_ruling_undoes(&ruling) || now.ms >= r->trial_until.ms)) {
-		r->trial = 0;
-	}
-}
-
-static bool is_to_be_undone(const struct hf_change_record *own,
-			    const struct hf_change_ruling *ruling)
-{
-	if (ruling->state == HF_RULING_ON_TRIAL ||
-	    (ruling->state == HF_RULING_LAPSED && own->is_confirmed_here))
-		return own->is_undone;
-	return hf_ruling_undoes(ruling);
-}
-
-/* Judges a rollback that its author has made alone. It only returns to what the cluster has had, so
- * it needs less evidence than a new file. Returns false if it is not followed, or not yet. */
-static bool judge_ruling(struct hf_rollout *r, struct hf_change_ruling *ruling, struct hf_ms now)
-{
-	const bool was_never_heard = ruling->isolation == HF_ISOLATION_SINCE_START;
-
-	if (ruling->isolation == HF_ISOLATION_NONE || ruling->author == r->peers.self ||
-	    ruling->state == HF_RULING_ON_TRIAL)
-		return true;
-	if (!r->peers.heard)
-		return false;
-	if (is_to_be_undone(&r->record, ruling) == r->record.is_undone ||
-	    hf_node_membership_accepts(
-		    &r->peers, ruling->author,
-		    was_never_heard ? HF_ISOLATION_SINCE_START : HF_ISOLATION_IN_SERVICE, now)) {
-		hf_ruling_amend(&r->peers.poster, ruling, ruling->state);
-		return true;
-	}
-	post_ruling(r, (struct hf_change_ruling){ ruling->change,
-						  .state = r->record.is_undone ? HF_RULING_UNDONE
-									       : HF_RULING_DONE });
-	r->calls.tell(r->calls.context, HF_NEWS_HAS_OVERRULED);
-	return false;
-}
-
-/* Returns whether this node must go back. Its own timer needs no ruling, which a board may lack. */
-static bool follow_ruling(struct hf_rollout *r, struct hf_ms now)
-{
-	struct hf_change_record *own = &r->record;
-	struct hf_change_ruling ruling = read_ruling(r, own->change);
-
-	if (own->is_on_trial && now.ms >= r->trial_until.ms)
-		return true;
-	if (ruling.version <= own->ruled || !judge_ruling(r, &ruling, now))
-		return false;
-	if (is_to_be_undone(own, &ruling) != own->is_undone) {
-		if (!hf_change_needs_source(own))
-			return true;
-		own->is_undone = !own->is_undone;
-		catch_up_again(own);
-	}
-	note_ruled(r);
-	return false;
-}
-
-enum hf_rollout_step hf_rollout_turn(struct hf_rollout *r, struct hf_ms staged_at, struct hf_ms now)
-{
-	watch_trial(r, now);
-	if (!follow_ruling(r, now))
-		announce_if_asked(r);
-	else if (now.ms >= r->go_back_again.ms)
-		return HF_ROLLOUT_GO_BACK;
-	return hf_following_turn(r, staged_at, now) ? HF_ROLLOUT_FETCH : HF_ROLLOUT_REST;
+	return j->list[0].text.own != j->list[0].own &&
+	       j->own_edit_at >= hf_revisions_plan_undo(&r->history).change;
 }
 
 uint64_t hf_rollout_left_ms(const struct hf_rollout *r, struct hf_ms now)
 {
-	return r->trial ? MAX(r->trial_until.ms - now.ms, 1) : 0;
+	return r->journal.unconfirmed ? MAX(r->timeout.ms - now.ms, 1) : 0;
 }

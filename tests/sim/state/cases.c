@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Schedules whose outcome is more definite than the general rule. Each ends with that rule, too. */
-#include "lib/cluster/change_id.h"
 #include "tests/sim/state/world.h"
 
 static struct node *const a = &world.node[0], *const b = &world.node[1], *const c = &world.node[2];
@@ -38,7 +37,7 @@ static void a_rollback_undoes_one_change(void)
 {
 	const uint64_t applied = command_apply(a, 0);
 
-	a->file = 7;
+	a->file.text = 7;
 	command_reload(a);
 	command_rollback(b);
 	wait_s(3);
@@ -76,34 +75,38 @@ static void a_node_that_hears_of_an_apply_first_can_roll_it_back_alone(void)
 	expect_text(b, FIRST_TEXT);
 }
 
-/* Release 0.3.0 posts an order without its change. */
-static void an_apply_that_an_older_node_has_announced_is_rolled_back(void)
+static void a_comment_is_no_change(void)
 {
-	const uint64_t former = command_apply(a, 0);
-	const struct hf_reload_order reload = { .change = hf_change_after(a->rollout.record.change,
-									  1) };
-	struct hf_applied_order order;
-
-	wait_s(1);
+	command_apply(a, 0);
 	EACH_NODE (n)
-		node_reload(n, reload, 7);
-	hf_applied_read(hf_health_board(a->health), &order);
-	hf_applied_add(&order, former, 7);
-	order.version = order.change = 0;
-	hf_applied_post(&a->rollout.peers.poster, &order);
-	wait_s(1);
+		reload_comment(n);
 	command_rollback(a);
-	wait_s(3);
-	expect_text_on_all(former);
-	hf_applied_read(hf_health_board(a->health), &order);
-	if (order.digest[0] != former)
-		sim_break(world.sim, "an older node that was away would not follow");
+	expect_text_on_all(FIRST_TEXT);
+}
+
+static void reloads_node_by_node_are_one_change(void)
+{
+	reload_own_edit(b);
+	reload_one_by_one(2000);
+	command_rollback(a);
+	expect_text_on_all(FIRST_TEXT);
+}
+
+static void a_reinstalled_node_follows_a_rollback(void)
+{
+	command_apply(a, 0);
+	wait_s(1);
+	switch_off(c);
+	command_rollback(a);
+	reinstall(c);
+	boot_and_wait(c);
+	expect_text_on_all(FIRST_TEXT);
 }
 
 static void a_reload_of_the_same_file_confirms_nothing(void)
 {
 	command_apply(a, 5);
-	node_reload(b, (struct hf_reload_order){ .change = 0 }, 0);
+	node_reload(b, (struct hf_reload_request){ .revision = 0 }, 0);
 	wait_s(7);
 	expect_text_on_all(FIRST_TEXT);
 }
@@ -127,7 +130,7 @@ static void a_file_that_was_restored_by_hand_stays(void)
 
 	wait_s(1);
 	switch_off(b);
-	b->file = former;
+	b->file.text = former;
 	boot_and_wait(b);
 	expect_text(b, former);
 	expect_text(a, applied);
@@ -295,7 +298,9 @@ static const struct {
 	CASE(a_rollback_reaches_a_node_that_was_off, 3),
 	CASE(a_node_that_has_caught_up_is_rolled_back_with_the_others, 3),
 	CASE(a_node_that_hears_of_an_apply_first_can_roll_it_back_alone, 2),
-	CASE(an_apply_that_an_older_node_has_announced_is_rolled_back, 2),
+	CASE(a_comment_is_no_change, 2),
+	CASE(reloads_node_by_node_are_one_change, 3),
+	CASE(a_reinstalled_node_follows_a_rollback, 3),
 	CASE(a_reload_of_the_same_file_confirms_nothing, 2),
 	CASE(a_rollback_on_a_full_disk_survives_a_power_cut, 2),
 	CASE(a_file_that_was_restored_by_hand_stays, 2),

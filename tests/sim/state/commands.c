@@ -1,15 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Operators' commands, in the steps that lbctl takes (lbctl/changes), and the record of what they
  * have decided. */
-#include <sys/param.h>
-
 #include "lbnode/health/core/active.h"
-#include "lib/cluster/change_id.h"
 #include "tests/sim/state/world.h"
-
-#define EACH_ASKED(n, at) \
-	EACH_NODE (n)     \
-		if (can_ask(at, n))
 
 static void add_decisions(struct decisions *to, const struct decisions *more)
 {
@@ -116,7 +109,8 @@ bool command_activate(struct node *at, uint32_t server)
 
 /* A node that hears no other is told that its change may not stay. A command that has failed on a
  * node promises nothing, but may still take effect. */
-static void decide_text(const struct node *at, uint64_t text, const char *command, bool has_failed)
+struct decision *decide_text(const struct node *at, uint64_t text, const char *command,
+			     bool has_failed)
 {
 	struct decision *d = record_decision(CONFIG);
 	bool has_company = false;
@@ -133,138 +127,5 @@ static void decide_text(const struct node *at, uint64_t text, const char *comman
 	sim_note(world.sim, "%s: decision %td: %s to text %lu%s", at->host->name,
 		 d - world.decision, command, (unsigned long)text,
 		 d->is_binding ? "" : ", not binding");
-}
-
-static uint64_t find_latest(const struct node *at)
-{
-	uint64_t latest = 0;
-
-	EACH_ASKED (n, at)
-		latest = MAX(latest, hf_rollout_latest(&n->rollout));
-	return latest;
-}
-
-static struct change *find_change(uint64_t id)
-{
-	for (uint32_t i = 0; i < world.change_count; i++)
-		if (world.change[i].id == id)
-			return &world.change[i];
-	return NULL;
-}
-
-static uint64_t settled_text(const struct node *n)
-{
-	return n->rollout.ranked ?: n->way_back ?: n->text;
-}
-
-static bool passes_trial(const struct node *at)
-{
-	EACH_ASKED (n, at)
-		if (n->is_etc_full || n->is_full)
-			return false;
-	return true;
-}
-
-uint64_t command_apply(struct node *at, uint32_t confirm_s)
-{
-	struct hf_reload_order order = { hf_change_after(find_latest(at), draw(65536)), confirm_s,
-					 .announces = true };
-	struct change *change = &world.change[world.change_count];
-
-	if (!passes_trial(at))
-		return 0;
-	*change = (struct change){ order.change, .after = ++world.last_text };
-	world.change_count++;
-	sim_note(world.sim, "%s: apply %lu as change %lx, --confirm %u", at->host->name,
-		 (unsigned long)change->after, (unsigned long)change->id, confirm_s);
-	EACH_ASKED (n, at) {
-		n->staged_at = now_at(n).ms;
-		change->before = change->before ?: settled_text(n);
-	}
-	if (!confirm_s)
-		decide_text(at, change->after, "apply", false);
-	EACH_NODE (n) {
-		if (!n->staged_at)
-			continue;
-		n->staged_at = 0;
-		if (!node_reload(n, order, change->after))
-			sim_break(world.sim, "%s refuses a file that has passed its trial",
-				  n->host->name);
-		node_flush(n);
-		order.announces = confirm_s;
-		run_for(world.apply_ms);
-	}
-	return change->after;
-}
-
-void command_reload(struct node *at)
-{
-	const struct hf_reload_order order = { .change = hf_change_after(find_latest(at),
-									 draw(65536)) };
-
-	EACH_ASKED (n, at) {
-		node_reload(n, order, 0);
-		node_flush(n);
-	}
-}
-
-void command_confirm(struct node *at)
-{
-	uint64_t trial = 0;
-
-	EACH_ASKED (n, at)
-		trial = MAX(trial, n->rollout.trial);
-	if (!trial)
-		return;
-	EACH_ASKED (n, at) {
-		hf_rollout_confirm(&n->rollout, trial);
-		node_turn_rollout(n);
-	}
-	if (find_change(trial))
-		decide_text(at, find_change(trial)->after, "confirm", false);
-}
-
-/* Its `is_known` is false if lbctl refuses. */
-static struct hf_rollback_target find_rollback_target(const struct node *at)
-{
-	struct hf_rollback_target target = { .is_known = false };
-	bool misses_node = false;
-
-	EACH_NODE (n) {
-		const struct hf_change_record *own = &n->rollout.record;
-
-		if (can_ask(at, n))
-			hf_rollback_consider(&target, own->change, own->signature, own->is_undone,
-					     hf_change_needs_source(own), n->rollout.trial);
-		else
-			misses_node = true;
-	}
-	target.is_known &= target.has_source && (!misses_node || find_latest(at) <= target.change);
-	return target;
-}
-
-void command_rollback(struct node *at)
-{
-	const struct hf_rollback_target target = find_rollback_target(at);
-	struct change *change = find_change(target.change);
-	bool has_failed = false;
-
-	if (!target.is_known)
-		return;
-	sim_note(world.sim, "%s: %s change %lx", at->host->name, target.undoes ? "undo" : "redo",
-		 (unsigned long)target.change);
-	EACH_ASKED (n, at)
-		if (change && !target.undoes && n->rollout.record.change == change->id)
-			change->before = settled_text(n);
-	EACH_ASKED (n, at) {
-		if (!hf_rollout_rule(&n->rollout, target.change, target.signature, target.undoes))
-			continue;
-		node_turn_rollout(n);
-		has_failed |= n->rollout.go_back_again.ms != 0;
-	}
-	if (!change)
-		return;
-	decide_text(at, target.undoes ? change->before : change->after, "rollback", has_failed);
-	if (target.undoes)
-		world.decision[world.decision_count - 1].undone = change->after;
+	return d;
 }

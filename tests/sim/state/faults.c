@@ -4,6 +4,7 @@
 #include "tests/sim/state/world.h"
 
 #define LONG_S	     (300 * 86400) /* an override that outlasts all absences and wrong clocks */
+#define SPARE	     16		   /* decisions, for judge() */
 #define ABSENCE	     (40 * DAY)
 #define SKIPPED_MOST (600U * DAY)
 
@@ -27,11 +28,28 @@ static void set_clock(struct node *n, int32_t error)
 	n->clock_error = error;
 }
 
+static void draw_routine_work(struct node *n)
+{
+	const uint32_t kind = draw(7);
+
+	if (kind == 0)
+		reload_comment(n);
+	else if (kind == 1)
+		reload_own_edit(n);
+	else if (kind == 2 && world.change_count)
+		command_rollback_to(n, &world.change[draw(world.change_count)]);
+	else if (kind == 3 && is_cluster_whole())
+		command_canary(n, true, draw(2));
+	else if (kind > 3 && world.reloads &&
+		 (world.reloads == RELOADS_AT_ANY_TIME || is_cluster_whole()))
+		reload_one_by_one(draw(3) * 400);
+}
+
 static void draw_command(struct node *n)
 {
 	static const uint32_t seconds[] = { 0, 0, 5, 20, LONG_S };
 
-	switch (draw(14)) {
+	switch (draw(18)) {
 	case 0:
 	case 1:
 		command_apply(n, 0);
@@ -55,6 +73,9 @@ static void draw_command(struct node *n)
 	case 8:
 		command_drain_vip(n, draw(2));
 		return;
+	case 9 ... 12:
+		draw_routine_work(n);
+		return;
 	default:
 		command_override(n, draw(WEB_BACKENDS), draw(HF_OVERRIDE_WEIGHT + 1),
 				 seconds[draw(5)]);
@@ -65,7 +86,7 @@ static bool is_on_other_disk(const struct node *n, uint32_t decision)
 {
 	EACH_NODE (other)
 		if (other != n && other->disk.known.has[decision] &&
-		    (other->disk.in_force == n->disk.in_force ||
+		    (other->disk.in_force.text == n->disk.in_force.text ||
 		     !names_backend(&world.decision[decision])))
 			return true;
 	return false;
@@ -77,7 +98,6 @@ void reinstall(struct node *n)
 		if (n->disk.known.has[i] && !is_on_other_disk(n, i))
 			return;
 	sim_note(world.sim, "%s: its disk is emptied", n->host->name);
-	n->was_reinstalled = true;
 	hf_board_delete(n->disk.board);
 	n->disk = (struct kept){ .board = NULL };
 	for (uint32_t subject = 0; subject <= CONFIG; subject++)
@@ -169,24 +189,10 @@ void draw_event(void)
 
 	if (draw(5) >= 2)
 		draw_fault(n);
-	else if (is_up(n) && world.decision_count < DECISIONS_MOST - 2 &&
-		 world.change_count < DECISIONS_MOST - 2) /* judge() needs two */
+	else if (is_up(n) && world.decision_count < DECISIONS_MOST - SPARE &&
+		 world.change_count < DECISIONS_MOST - SPARE)
 		draw_command(n);
 	run_for(draw(4) ? draw(6000) : draw(200));
-}
-
-/* A node that has lost its record of changes may miss a rollback. `lbctl status` then says that
- * nodes differ, and an operator runs `lbctl catch-up`. */
-static void catch_up_reinstalled_nodes(void)
-{
-	const struct node *source = &world.node[0];
-
-	EACH_NODE (n)
-		if (!n->was_reinstalled)
-			source = n;
-	EACH_NODE (n)
-		if (n->was_reinstalled && n->text != source->text)
-			node_reload(n, (struct hf_reload_order){ .change = 0 }, source->text);
 }
 
 void calm_down(void)
@@ -201,7 +207,5 @@ void calm_down(void)
 	}
 	run_for(15000);
 	skip_time(HF_HEALTH_CLOCK_SETTLES / 1000 * SECOND);
-	run_for(35000);
-	catch_up_reinstalled_nodes();
-	run_for(10000);
+	run_for(45000);
 }

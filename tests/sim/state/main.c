@@ -24,6 +24,7 @@ static bool simulate(unsigned long seed, uint32_t nodes, double minutes)
 	world.has_clients = draw(4);
 	world.apply_ms = draw(3) * 100;
 	world.edits = draw(NEW_ADDRESSES + 1);
+	world.reloads = draw(RELOADS_AT_ANY_TIME + 1);
 	while (world.sim->now.us < (int64_t)(minutes * 60e6) && !world.sim->broken[0])
 		draw_event();
 	world.has_clients = true;

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/base/mix.h"
 #include "tests/sim/state/world.h"
 
 #define SYNCED_MS 300 /* after syncd is ready: backends list their connections */
@@ -18,9 +19,35 @@ static struct hf_stamp wall_of(const struct node *n)
 	return HF_STAMP(true_time().tenths + n->clock_error);
 }
 
-static struct hf_text_digests digest_text(uint64_t text)
+/* The digest of the bytes is the file itself, so a journal is also the store of its texts. */
+static struct hf_text_digest digest_file(struct file file)
 {
-	return (struct hf_text_digests){ text, text, text };
+	struct hf_text_digest digest = { .shared = { file.text, hf_mix(file.text) },
+					 .own = hf_mix(file.own + 1),
+					 .lines = hf_mix(file.text) + file.own };
+
+	memcpy(&digest.bytes, &file, sizeof(file));
+	return digest;
+}
+
+static struct file load_stored(const struct hf_journal_entry *entry)
+{
+	struct file file;
+
+	memcpy(&file, &entry->text.bytes, sizeof(file));
+	return file;
+}
+
+bool has_stored(const struct hf_journal *journal, uint64_t text)
+{
+	return hf_journal_find_values(journal, digest_file((struct file){ .text = text }).shared);
+}
+
+static uint64_t find_edit(struct file from, struct file to)
+{
+	const struct hf_text_digest before = digest_file(from), after = digest_file(to);
+
+	return hf_text_edit(&before, &after);
 }
 
 static struct hf_board *copy_board(const struct hf_board *from)
@@ -44,13 +71,13 @@ static void write_board(struct node *n)
 static void write_files(struct node *n, uint32_t count)
 {
 	if (count > 0)
-		n->disk.before = n->saved.before;
-	if (count > 1)
 		n->disk.in_force = n->saved.in_force;
+	if (count > 1)
+		n->disk.rejected = n->saved.rejected;
 	if (count > 2)
 		write_board(n);
 	if (count > 3)
-		n->disk.record = n->saved.record;
+		n->disk.journal = n->saved.journal;
 }
 
 bool node_flush(struct node *n)
@@ -58,6 +85,7 @@ bool node_flush(struct node *n)
 	if (n->is_full)
 		return false;
 	write_files(n, 4);
+	n->disk.unrecorded = HF_UNRECORDED_NONE;
 	n->is_dirty = false;
 	return true;
 }
@@ -104,22 +132,32 @@ static void post_to_board(void *node, struct hf_notice notice)
 	hf_health_post(n->health, notice, now_at(n));
 }
 
-static void save_record(void *node, const struct hf_change_record *record)
+static void save_journal(void *node, const struct hf_journal *journal)
 {
 	struct node *n = node;
 
-	n->saved.record = *record;
+	n->saved.journal = *journal;
 	n->is_dirty = true;
 }
 
-static void drop_way_back(void *node)
+static void drop_rollback_file(void *node)
 {
-	((struct node *)node)->way_back = 0;
+	((struct node *)node)->rollback_file.text = 0;
 }
 
-static void tell_news(void *node, enum hf_rollout_news news)
+static void note_event(void *node, enum hf_rollout_event event)
 {
-	sim_note(world.sim, "%s: news %d", ((struct node *)node)->host->name, news);
+	sim_note(world.sim, "%s: event %d", ((struct node *)node)->host->name, event);
+}
+
+static void export_revision(void *node, const struct hf_revision *r)
+{
+	struct node *n = node;
+
+	sim_note(world.sim, "%s: posts revision %lx: kind %d, state %d, text %lu, target %lx",
+		 n->host->name, (unsigned long)r->id, r->kind, r->state,
+		 (unsigned long)r->digest.unordered, (unsigned long)r->target);
+	hf_compat_export(&n->rollout, r);
 }
 
 static void weigh(struct node *n)
@@ -131,26 +169,27 @@ static void weigh(struct node *n)
 		n->usable[server_of(&n->planned[i].member)] = n->planned[i];
 }
 
-static void put_file_in_force(struct node *n, bool was_on_trial)
+static struct hf_text_digest put_in_force(struct node *n, struct file file)
 {
 	struct layout *former = n->layout;
 
-	n->layout = layout_new(n->file);
+	n->layout = layout_new(file.text);
 	hf_health_configure(n->health, n->layout->members, now_at(n));
 	layout_delete(former);
 	weigh(n);
 	n->is_dirty = true;
-	if (n->saved.in_force && n->saved.in_force != n->file && !was_on_trial)
-		n->saved.before = n->saved.in_force;
-	n->text = n->saved.in_force = n->file;
+	n->saved.in_force = file;
+	n->saved.rejected *= find_edit(file, n->file) != 0;
+	n->text = file.text;
 	sim_note(world.sim, "%s: has text %lu", n->host->name, (unsigned long)n->text);
+	return digest_file(file);
 }
 
-static void start_health(struct node *n)
+static void start_health(struct node *n, struct file file)
 {
 	static const struct hf_health_output output = { start_probe, give_up_probe, post_to_syncd,
 							note_change };
-	struct layout *next = layout_new(n->file);
+	struct layout *next = layout_new(file.text);
 	const struct hf_notice *notice;
 
 	n->health = hf_health_new(&output, n, draw(UINT32_MAX), wall_of(n), now_at(n));
@@ -159,18 +198,34 @@ static void start_health(struct node *n)
 		hf_health_restore(n->health, notice, &next->config, now_at(n));
 	layout_delete(next);
 	layout_delete(n->layout);
-	n->layout = n->disk.in_force ? layout_new(n->disk.in_force) : NULL;
+	n->layout = n->disk.in_force.text ? layout_new(n->disk.in_force.text) : NULL;
 	hf_health_restore_members(n->health, n->layout ? n->layout->members : NULL);
-	put_file_in_force(n, false);
+	put_in_force(n, file);
 	hf_health_set_connected(n->health, true, now_at(n));
 	for (uint64_t cursor = 0; (notice = hf_board_next(hf_health_board(n->health), &cursor));)
 		post_to_syncd(n, notice);
 }
 
+static void start_rollout(struct node *n)
+{
+	const struct hf_rollout_calls calls = { save_journal, drop_rollback_file, note_event,
+						export_revision, n };
+	const struct hf_poster poster = { hf_health_board(n->health), post_to_board, n };
+	const struct hf_text_digest text = digest_file(n->saved.in_force);
+
+	n->compat = (struct hf_compat){ .digest = 0 };
+	hf_rollout_init(&n->rollout, &calls, poster, &n->disk.journal,
+			hf_health_stamp(n->health, now_at(n)), now_at(n));
+	hf_rollout_start(&n->rollout, &text, "", n->disk.unrecorded);
+}
+
+static bool is_file_rejected(const struct node *n)
+{
+	return n->disk.rejected && n->disk.rejected == find_edit(n->disk.in_force, n->file);
+}
+
 void node_boot(struct node *n)
 {
-	const struct hf_rollout_calls calls = { save_record, drop_way_back, tell_news, n };
-
 	if (is_up(n))
 		return;
 	n->host->wall_error = (int32_t)world.skipped + n->clock_error;
@@ -180,13 +235,11 @@ void node_boot(struct node *n)
 	n->has_had_clients = n->is_draining = false;
 	n->checker_count = n->fetched_at = n->ready_at = 0;
 	memset(n->answer_at, 0, sizeof(n->answer_at));
-	n->file = n->way_back ?: n->file;
-	n->way_back = 0;
-	start_health(n);
-	hf_rollout_start(&n->rollout, &calls,
-			 (struct hf_poster){ hf_health_board(n->health), post_to_board, n },
-			 &n->disk.record, digest_text(n->disk.in_force), digest_text(n->text),
-			 draw(UINT32_MAX), now_at(n));
+	if (n->rollback_file.text)
+		n->file = n->rollback_file;
+	n->rollback_file.text = 0;
+	start_health(n, is_file_rejected(n) ? n->disk.in_force : n->file);
+	start_rollout(n);
 }
 
 void node_cut_power(struct node *n)
@@ -232,61 +285,81 @@ void node_shut_down(struct node *n)
 	node_cut_power(n);
 }
 
-bool node_reload(struct node *n, struct hf_reload_order order, uint64_t staged)
+bool node_reload(struct node *n, struct hf_reload_request request, uint64_t staged)
 {
-	const bool needs_way_back = hf_rollout_admit(&n->rollout, &order, staged);
+	const struct hf_shared_digest digest = digest_file((struct file){ .text = staged }).shared;
+	const bool secures = hf_rollout_admit(&n->rollout, &request, staged ? &digest : NULL);
+	struct hf_text_digest text;
 
-	if ((n->is_etc_full && staged) || (needs_way_back && (n->is_etc_full || !node_flush(n))))
+	if ((n->is_etc_full && staged) || (secures && (n->is_etc_full || !node_flush(n))))
 		return false;
-	if (needs_way_back)
-		n->way_back = n->text;
-	if (order.is_applied)
-		n->disk.record.unrecorded = HF_UNRECORDED_APPLY;
-	n->file = staged ?: n->file;
-	put_file_in_force(n, n->rollout.record.is_on_trial);
-	hf_rollout_reloaded(&n->rollout, &order, digest_text(n->text), now_at(n));
+	if (secures)
+		n->rollback_file = n->saved.in_force;
+	if (request.is_applied)
+		n->disk.unrecorded = HF_UNRECORDED_WRITE;
+	n->file.text = staged ?: n->file.text;
+	text = put_in_force(n, n->file);
+	hf_rollout_reloaded(&n->rollout, &request, &text, "", now_at(n));
 	return true;
 }
 
-static void go_back(struct node *n)
+/* Renaming the rollback file needs no room on the disk. */
+static bool restore_goal(struct node *n, bool is_asked)
 {
-	const uint64_t former = n->way_back ?: n->saved.before;
-	const uint64_t expected = n->rollout.record.former_text;
+	struct file file = load_stored(n->rollout.goal.stored);
+	struct hf_text_digest text;
 
-	if (!former || (expected && former != expected) || (n->is_etc_full && !n->way_back)) {
-		sim_note(world.sim, "%s: can't go back", n->host->name);
-		hf_rollout_stayed(&n->rollout, n->is_etc_full, now_at(n));
-		return;
+	if (!n->rollout.is_whole_file)
+		file.own = n->saved.in_force.own;
+	n->disk.unrecorded = is_asked ? HF_UNRECORDED_ROLLBACK : HF_UNRECORDED_WRITE;
+	n->is_dirty = true;
+	if (n->is_etc_full && memcmp(&file, &n->rollback_file, sizeof(file)) != 0) {
+		sim_note(world.sim, "%s: can't write its file", n->host->name);
+		hf_rollout_failed(&n->rollout, true, now_at(n));
+		return false;
 	}
-	n->disk.record.unrecorded = HF_UNRECORDED_ROLLBACK;
-	n->file = former;
-	put_file_in_force(n, false);
-	hf_rollout_went_back(&n->rollout, digest_text(n->text));
+	n->file = file;
+	text = put_in_force(n, file);
+	hf_rollout_restored(&n->rollout, &text);
+	return true;
 }
 
-void node_turn_rollout(struct node *n)
+bool node_tick_rollout(struct node *n, bool is_asked)
 {
 	const enum hf_rollout_step step =
-		hf_rollout_turn(&n->rollout, HF_MS(n->staged_at), now_at(n));
+		hf_rollout_tick(&n->rollout, HF_MS(n->staged_at), now_at(n));
 
-	if (n->fetched != n->rollout.wanted)
+	if (!hf_shared_equal(n->fetched, n->rollout.goal.digest))
 		n->fetched_at = 0;
-	if (step == HF_ROLLOUT_GO_BACK)
-		go_back(n);
 	if (step == HF_ROLLOUT_FETCH && !n->fetched_at) {
-		n->fetched = n->rollout.wanted;
+		n->fetched = n->rollout.goal.digest;
 		n->fetched_at = now_at(n).ms + 50 + draw(300);
 	}
+	return step != HF_ROLLOUT_RESTORE || restore_goal(n, is_asked);
 }
 
 static void end_fetch(struct node *n)
 {
 	n->fetched_at = 0;
 	EACH_NODE (source)
-		if (can_ask(n, source) && source->text == n->fetched) {
-			node_reload(n, (struct hf_reload_order){ .change = 0 }, n->fetched);
+		if (can_ask(n, source) &&
+		    has_stored(&source->rollout.journal, n->fetched.unordered)) {
+			node_reload(n, (struct hf_reload_request){ .revision = 0 },
+				    n->fetched.unordered);
 			return;
 		}
+}
+
+static void watch_file(struct node *n)
+{
+	const struct hf_text_digest running = digest_file(n->saved.in_force);
+	const struct hf_text_digest file = digest_file(n->file);
+
+	if (n->saved.rejected == hf_text_edit(&running, &file) ||
+	    !hf_merge_rejects(&n->rollout.history, &running, &file))
+		return;
+	n->saved.rejected = hf_text_edit(&running, &file);
+	n->is_dirty = true;
 }
 
 static void follow_members(struct node *n)
@@ -384,7 +457,9 @@ void node_tick(struct node *n)
 				hf_health_stamp(n->health, now_at(n)), now_at(n));
 	if (n->fetched_at && now_at(n).ms >= n->fetched_at)
 		end_fetch(n);
-	node_turn_rollout(n);
+	hf_compat_tick(&n->compat, &n->rollout, now_at(n));
+	watch_file(n);
+	node_tick_rollout(n, false);
 	if (n->is_dirty && !draw(4))
 		node_flush(n);
 	if (!n->is_dirty)

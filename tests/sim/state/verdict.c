@@ -10,7 +10,7 @@
 
 void expect_text(const struct node *n, uint64_t text)
 {
-	if (n->text != text || n->file != text)
+	if (n->text != text || n->file.text != text)
 		sim_break(world.sim, "%s has text %lu instead of %lu", n->host->name,
 			  (unsigned long)n->text, (unsigned long)text);
 }
@@ -112,18 +112,90 @@ static void judge_subject(uint32_t subject)
 	}
 }
 
-static void judge_config(void)
+static bool is_decided(uint64_t text)
 {
-	const uint64_t text = world.node[0].text;
-
-	EACH_NODE (n)
-		expect_text(n, text);
 	for (const struct decision *d = world.decision; d < world.decision + world.decision_count;
 	     d++)
 		if (d->subject == CONFIG && d->text == text && !find_replacement(d))
-			return;
-	sim_break(world.sim, "text %lu is in force, although it was replaced, or never confirmed",
-		  (unsigned long)text);
+			return true;
+	return false;
+}
+
+static bool has_reloaded(const struct node *n, uint64_t text)
+{
+	for (const struct change *c = world.change; c < world.change + world.change_count; c++)
+		if (c->after == text && c->is_loaded_by[n - world.node])
+			return true;
+	return false;
+}
+
+static void judge_config(void)
+{
+	EACH_NODE (n) {
+		expect_text(n, world.may_nodes_differ ? n->text : world.node[0].text);
+		if (n->file.own != n->own)
+			sim_break(world.sim, "%s has lost an edit of its own sections",
+				  n->host->name);
+		if (!is_decided(n->text) && !(world.may_nodes_differ && has_reloaded(n, n->text)))
+			sim_break(world.sim,
+				  "text %lu is in force on %s, although it was replaced, or never "
+				  "confirmed",
+				  (unsigned long)n->text, n->host->name);
+	}
+}
+
+static struct node *draw_node(void)
+{
+	return &world.node[draw(world.sim->count)];
+}
+
+static void expect_text_soon(uint64_t text)
+{
+	run_for(2000);
+	EACH_NODE (n)
+		expect_text(n, text);
+}
+
+/* A reload on one node changes no other, and a restart does not load what a canary has rejected. */
+static void judge_single_node(uint64_t text)
+{
+	struct node *one = draw_node(), *restarted = draw_node();
+
+	one->file.text = ++world.last_text;
+	node_reload(one, (struct hf_reload_request){ .revision = 0 }, 0);
+	run_for(4000);
+	EACH_NODE (n)
+		expect_text(n, n == one ? world.last_text : text);
+	command_canary(draw_node(), true, true);
+	text = world.last_text;
+	command_canary(draw_node(), false, false);
+	node_shut_down(restarted);
+	node_boot(restarted);
+	run_for(8000);
+	EACH_NODE (n)
+		n->file.text = text;
+	expect_text_soon(text);
+}
+
+/* Whatever history the faults have left, routine work has its exact effect. */
+static void judge_routine_work(void)
+{
+	const uint64_t applied = command_apply(draw_node(), 0);
+	const struct change *first = &world.change[world.change_count - 1];
+	uint64_t reloaded;
+
+	expect_text_soon(applied);
+	reloaded = reload_one_by_one(draw(3) * 400);
+	reload_comment(draw_node());
+	command_rollback(draw_node());
+	expect_text_soon(applied);
+	command_rollback(draw_node());
+	expect_text_soon(reloaded);
+	for (int i = 0; i < 2; i++) {
+		command_rollback_to(draw_node(), first);
+		expect_text_soon(applied);
+	}
+	judge_single_node(applied);
 }
 
 static void judge_backends(void)
@@ -210,6 +282,10 @@ static void judge_edits(void)
 void judge(void)
 {
 	judge_config();
+	if (world.may_nodes_differ) {
+		expect_text_soon(command_apply(draw_node(), 0));
+		run_for(5000);
+	}
 	for (uint32_t subject = 0; subject < CONFIG; subject++)
 		judge_subject(subject);
 	judge_backends();
@@ -220,4 +296,6 @@ void judge(void)
 	judge_return();
 	if (world.edits && !world.sim->broken[0])
 		judge_edits();
+	if (!world.sim->broken[0])
+		judge_routine_work();
 }

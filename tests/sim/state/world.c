@@ -38,7 +38,7 @@ void world_begin(uint64_t seed, uint32_t nodes)
 	}
 	EACH_NODE (n) {
 		n->host = &world.sim->nodes[n - world.node];
-		n->file = FIRST_TEXT;
+		n->file.text = FIRST_TEXT;
 		node_boot(n);
 	}
 	run_for(12000);
@@ -78,6 +78,19 @@ static bool reaches(const struct node *from, const struct node *to)
 bool can_ask(const struct node *from, const struct node *to)
 {
 	return reaches(from, to) && (from == to || hf_live_other(from->host->sync, to->host->id));
+}
+
+bool is_cluster_whole(void)
+{
+	EACH_NODE (n)
+		EACH_NODE (other) {
+			const struct hf_us met = n->met[other - world.node];
+
+			if (!can_ask(n, other) || n->is_full || n->text != other->text ||
+			    met.us == HF_NEVER || world.sim->now.us - met.us < TOLD_AFTER.us)
+				return false;
+		}
+	return true;
 }
 
 static void let_nodes_talk(struct node *n)

@@ -2,8 +2,8 @@
 /*
  * What operators decide, in a simulated cluster. Each node runs syncd's core, health's, and the
  * state machine of the configuration, as they are. Its disks and its wall clock are models, and so
- * are the backends and lbctl. A configuration file is a number, from which its pools follow
- * (layout.c).
+ * are the backends and lbctl. The shared values of a configuration file are a number, its text,
+ * from which its pools follow (layout.c).
  *
  * The rule is that of lib/cluster/notice_kinds.h. verdict.c checks it against a record of all
  * decisions, which knows nothing of versions or clocks: only who had heard of which.
@@ -12,7 +12,7 @@
 #define HF_TESTS_SIM_STATE_WORLD_H
 
 #include "lbnode/announce/core/vip_drain.h"
-#include "lbnode/config/core/rollout.h"
+#include "lbnode/config/core/compat.h"
 #include "lbnode/health/core/health.h"
 #include "tests/sim/sim.h"
 
@@ -52,9 +52,21 @@ static inline bool names_backend(const struct decision *d)
 	return d->subject <= BACKEND_HOLD;
 }
 
+/* A configuration file. */
+struct file {
+	uint32_t text; /* 0: there is no file */
+	uint16_t comment, own;
+};
+
+/* When files are edited, and reloaded node by node. Only during a fault may that leave nodes with
+ * different texts. */
+enum reloads { NO_RELOADS, RELOADS_WITHOUT_FAULTS, RELOADS_AT_ANY_TIME };
+
 /* A change of the configuration, as its operator sees it. */
 struct change {
-	uint64_t id, before, after;
+	uint64_t id, before, after; /* `id` is 0 if each node has chosen its own */
+	bool is_apply;
+	bool is_loaded_by[NODES_MOST]; /* of a reload */
 };
 
 /* What the texts of one run differ in, besides the pools' names, their tunnels and their order. Any
@@ -73,8 +85,10 @@ struct layout {
 
 /* What lbnode keeps in /var/lib/holdfast. */
 struct kept {
-	uint64_t in_force, before;
-	struct hf_change_record record;
+	struct file in_force;
+	struct hf_journal journal;
+	enum hf_unrecorded unrecorded;
+	uint64_t rejected; /* an edit that a start does not load */
 	struct hf_board *board;
 	struct decisions known;
 };
@@ -83,19 +97,21 @@ struct node {
 	struct sim_node *host;
 	/* The machine: */
 	int32_t clock_error;
-	bool was_reinstalled;
-	bool is_unplugged;	 /* from nodes, backends and clients */
-	bool is_full;		 /* /var/lib/holdfast */
-	bool is_etc_full;	 /* where its configuration file is */
-	uint64_t file, way_back; /* that file, and the text beside it during a trial */
+	bool is_unplugged;		 /* from nodes, backends and clients */
+	bool is_full;			 /* /var/lib/holdfast */
+	bool is_etc_full;		 /* where its configuration file is */
+	struct file file, rollback_file; /* the second is beside the first while a timer runs */
+	uint16_t own;			 /* what an operator has last put into its own sections */
 	struct kept disk;
 	/* lbnode, while it runs: */
 	struct hf_health *health;
 	struct layout *layout; /* of `text` */
 	struct hf_rollout rollout;
+	struct hf_compat compat;
 	struct kept saved; /* without its board, which is health's */
 	bool is_dirty, has_news, has_changed, has_had_clients, is_draining;
-	uint64_t text, fetched;
+	uint64_t text; /* saved.in_force.text */
+	struct hf_shared_digest fetched;
 	int64_t answer_at[BACKENDS], fetched_at, ready_at, staged_at; /* ms; 0: none */
 	uint64_t checkers[NODES_MOST];
 	uint32_t checker_count;
@@ -112,6 +128,8 @@ extern struct world {
 	bool is_alive[BACKENDS];
 	bool has_clients;
 	enum edits edits;
+	enum reloads reloads;
+	bool may_nodes_differ; /* files were edited during a fault */
 	struct decision decision[DECISIONS_MOST];
 	uint32_t decision_count;
 	struct change change[DECISIONS_MOST];
@@ -123,6 +141,10 @@ extern struct world {
 
 #define EACH_NODE(n) \
 	for (struct node * (n) = world.node; (n) < world.node + world.sim->count; (n)++)
+
+#define EACH_ASKED(n, at) \
+	EACH_NODE (n)     \
+		if (can_ask(at, n))
 
 /* world.c */
 extern const struct hf_prefix vip;
@@ -136,6 +158,9 @@ struct hf_stamp true_time(void);
 bool is_up(const struct node *n);
 /* Whether lbctl on one node can ask the other. */
 bool can_ask(const struct node *from, const struct node *to);
+
+/* Whether all nodes are up, have room on their disks, and have heard each other for a while. */
+bool is_cluster_whole(void);
 
 /* layout.c */
 struct layout *layout_new(uint64_t text);
@@ -153,8 +178,10 @@ void node_tick(struct node *n);
 /* Waits for the disk. Returns whether all is on it. */
 bool node_flush(struct node *n);
 /* Returns false if it refuses. `staged`: the text that the request brings, or 0. */
-bool node_reload(struct node *n, struct hf_reload_order order, uint64_t staged);
-void node_turn_rollout(struct node *n);
+bool node_reload(struct node *n, struct hf_reload_request request, uint64_t staged);
+/* Returns false if the node could not write its file. */
+bool node_tick_rollout(struct node *n, bool is_asked_to_roll_back);
+bool has_stored(const struct hf_journal *journal, uint64_t text);
 /* Returns the index of db's active backend on this node, or BACKENDS. */
 uint32_t node_active(const struct node *n);
 
@@ -166,12 +193,26 @@ void command_hold(struct node *at, enum subject subject, bool drains);
 void command_drain_vip(struct node *at, bool drains);
 /* Returns false if it refuses. */
 bool command_activate(struct node *at, uint32_t server);
-/* Returns the new text, or 0 if the command was refused. It has --force. */
-uint64_t command_apply(struct node *at, uint32_t confirm_s);
+
+/* commands.c, for config_commands.c: records that all nodes which `at` can ask have got a text. */
+struct decision *decide_text(const struct node *at, uint64_t text, const char *command,
+			     bool has_failed);
+
+/* config_commands.c. Those that return a text return 0 if the command was refused. */
+uint64_t command_apply(struct node *at, uint32_t confirm_s); /* with --force */
+/* Tries a new text on `at` alone, by an apply or by a reload of all nodes' edited files. */
+uint64_t command_canary(struct node *at, bool is_apply, bool passes);
 /* Reloads all nodes' files as they are. */
 void command_reload(struct node *at);
 void command_confirm(struct node *at);
 void command_rollback(struct node *at);
+/* Does nothing if the history lacks that change, or it has failed. */
+void command_rollback_to(struct node *at, const struct change *change);
+/* These are what configuration management does. The first edits all files, even of nodes that are
+ * off, and reloads the nodes one by one. */
+uint64_t reload_one_by_one(uint32_t pause_ms);
+void reload_comment(struct node *n);
+void reload_own_edit(struct node *n);
 
 /* faults.c */
 void unplug(struct node *n);

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbctl/changes/apply_summary.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "lbctl/asking/revisions.h"
+#include "lbctl/changes/change.h"
+#include "lbctl/config/diff.h"
+#include "lbctl/config/file.h"
+#include "lbctl/memory.h"
+#include "lbctl/views/table.h"
+#include "lib/config/sections.h"
+
+#define CHANGES_SHOWN 40
+
+static bool has_values(const struct hf_node *n, struct hf_shared_digest digest)
+{
+	return n->written &&
+	       hf_shared_equal(hf_text_digest_make((const char *)n->written->text.data,
+						   n->written->text.len)
+				       .shared,
+			       digest);
+}
+
+/* Returns a node on which the file changes a value, this one if possible; or NULL. */
+static const struct hf_node *find_changed(const struct hf_cluster *all,
+					  struct hf_shared_digest digest)
+{
+	const struct hf_node *changed = NULL;
+
+	HF_EACH_NODE (n, all)
+		if (n->written && (!changed || n->local) && !has_values(n, digest))
+			changed = n;
+	return changed;
+}
+
+static uint32_t count_nodes_with(const struct hf_cluster *all, struct hf_shared_digest digest)
+{
+	uint32_t count = 0;
+
+	HF_EACH_NODE (n, all)
+		count += has_values(n, digest);
+	return count;
+}
+
+static void compare_with_node(struct hf_changes *changes, const struct hf_cluster *all,
+			      const struct hf_node *n, const struct hf_applied *applied)
+{
+	HF_SCOPED char *own =
+		hf_pick_sections(n->written->text.data, n->written->text.len, HF_SECTIONS_OWN);
+	const struct hf_config *next =
+		hf_load_sections(n->name, applied->text, applied->length, own);
+
+	if (next)
+		hf_changes_of_config(changes, all, n, next);
+	hf_config_free(next);
+}
+
+static void show_changes(const struct hf_changes *changes)
+{
+	HF_EACH_IN (change, changes->list, MIN(changes->count, CHANGES_SHOWN))
+		printf("  %s: %s\n", change->what, change->text);
+	if (changes->count > CHANGES_SHOWN)
+		printf("  and %u more changes\n", changes->count - CHANGES_SHOWN);
+}
+
+static void show_success(const struct hf_context *c, const struct hf_cluster *now, uint32_t count)
+{
+	HF_SCOPED_HISTORY *history = hf_revisions_ask(c->instance, now);
+
+	printf("%sapplied%s on %u of %u node%s", hf_colour(HF_GOOD), hf_colour(HF_PLAIN), count,
+	       now->count, now->count == 1 ? "" : "s");
+	if (history && history->n_entries > 1)
+		printf(" as revision %s", HF_REVISION(history, history->entries[0]));
+	if (c->confirm_s)
+		printf("; run `lbctl confirm` within %u s, or it is rolled back\n", c->confirm_s);
+	else if (c->node)
+		printf("; `lbctl rollback --node %s` undoes it\n", now->nodes[0].name);
+	else
+		printf("; `lbctl rollback` undoes it\n");
+}
+
+/* The verdict goes by what the nodes run now. `changes` is NULL if the file had no new value. */
+static void show_result(const struct hf_context *c, int status, struct hf_shared_digest digest,
+			const struct hf_changes *changes)
+{
+	HF_SCOPED_CLUSTER *now =
+		hf_gather_patiently(c->instance, HF_PART_FACTS | HF_PART_WRITTEN, c->node);
+	const uint32_t count = count_nodes_with(now, digest);
+
+	if (changes && count && (status == HF_EXIT_FINE || c->force))
+		show_changes(changes);
+	if (status != HF_EXIT_FINE)
+		printf("%sfailed%s: %u of %u nodes run this file; see `lbctl status`\n",
+		       hf_colour(HF_BAD), hf_colour(HF_PLAIN), count, now->count);
+	else if (changes || c->confirm_s)
+		show_success(c, now, count);
+	else
+		printf("no value has changed: it was in force already\n");
+}
+
+int hf_apply_and_summarize(const struct hf_context *c, const struct hf_config *config)
+{
+	HF_SCOPED_CLUSTER *before = hf_gather(c->instance, HF_DIFF_PARTS, c->node);
+	const struct hf_shared_digest digest =
+		hf_text_digest_make(config->text, config->text_length).shared;
+	const struct hf_node *changed = find_changed(before, digest);
+	struct hf_changes changes = { .count = 0 };
+	int status;
+
+	if (changed)
+		compare_with_node(&changes, before, changed, c->applied);
+	status = hf_command_reload(c);
+	show_result(c, status, digest, changed ? &changes : NULL);
+	hf_changes_free(&changes);
+	return status;
+}

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* lbctl confirm: tells all nodes to keep the latest revision whose timer runs. */
+#include <sys/param.h>
+
+#include "lbctl/changes/change.h"
+#include "lbctl/changes/reach.h"
+#include "lbctl/memory.h"
+#include "lib/base/log.h"
+
+static bool confirm_nodes(const struct hf_context *c, const struct hf_cluster *all)
+{
+	Holdfast__Confirm body = HOLDFAST__CONFIRM__INIT;
+	HF_SCOPED char *missed = c->node ? NULL : hf_reach_find_missed(all);
+	bool done = true;
+
+	body.author = (char *)c->by;
+	HF_EACH_NODE (n, all)
+		if (n->lbnode && n->lbnode->changes && !c->node)
+			body.change = MAX(body.change, n->lbnode->changes->trial);
+	HF_EACH_NODE (n, all)
+		done &= hf_change_at(c, n, HOLDFAST__PROGRAM__PROGRAM_LBNODE, "confirm", &body.base,
+				     "confirmed");
+	if (missed && body.change)
+		hf_warning("not reached: %s; nodes that roll back meanwhile take the change again "
+			   "when they return",
+			   missed);
+	return done;
+}
+
+int hf_command_confirm(const struct hf_context *c)
+{
+	return hf_change_nodes(c, 0, confirm_nodes);
+}

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/*
+ * lbctl rollback in a cluster that has a node of release 0.4.0 or older. Such nodes have no
+ * history. They know only their own last change, and are told to undo that or to make it again.
+ * Later nodes translate this (lbnode/config/core/compat.h).
+ */
+#include "lbctl/changes/rollback.h"
+#include "lbctl/changes/reach.h"
+#include "lbctl/memory.h"
+#include "lib/base/log.h"
+#include "lib/config/digest.h"
+
+struct last_change {
+	uint64_t id; /* 0: no node has a record, so each undoes its own last change */
+	uint64_t signature;
+	bool undoes;	 /* false: all of its nodes have undone it, so it is made again */
+	bool has_source; /* one of its nodes has the text to return to */
+};
+
+/* NULL: it does not answer, or is of release 0.3.0 or older. */
+static const Holdfast__ChangeState *changes_of(const struct hf_node *n)
+{
+	return n->lbnode ? n->lbnode->changes : NULL;
+}
+
+static struct last_change find_last_change(const struct hf_cluster *all)
+{
+	struct last_change last = { .id = 0 };
+
+	HF_EACH_NODE (n, all) {
+		const Holdfast__ChangeState *s = changes_of(n);
+		Holdfast__ChangeState own = s ? *s : (Holdfast__ChangeState){ .change = 0 };
+
+		if (own.trial > own.change)
+			own = (Holdfast__ChangeState){ .change = own.trial };
+		if (own.change > last.id)
+			last = (struct last_change){ own.change, .signature = own.signature };
+		last.undoes |= own.change == last.id && !own.is_undone;
+		last.has_source |= own.change == last.id && !own.needs_source;
+	}
+	return last;
+}
+
+/* A node of release 0.3.0 does not know what has changed it. It is left alone if it has the shared
+ * sections that the others return to. */
+static bool is_there_already(const struct hf_cluster *all, const struct hf_node *old,
+			     uint64_t change)
+{
+	const uint64_t own =
+		old->written ? hf_config_shared_digest((const char *)old->written->text.data,
+						       old->written->text.len)
+			     : 0;
+
+	HF_EACH_NODE (n, all)
+		if (own && changes_of(n) && changes_of(n)->change == change &&
+		    changes_of(n)->former == own && changes_of(n)->shared != own)
+			return true;
+	return false;
+}
+
+static bool has_no_record(const struct hf_node *n)
+{
+	return n->lbnode && !changes_of(n);
+}
+
+/* Nodes without a record come first. Once another node has rolled back, they would catch up with
+ * it, and then undo that. */
+static bool send_to_nodes(const struct hf_context *c, const struct hf_cluster *all,
+			  const Holdfast__Rollback *request)
+{
+	bool done = true;
+
+	HF_EACH_NODE (n, all)
+		if (has_no_record(n) && is_there_already(all, n, request->change))
+			hf_change_tell(c, true, n->name,
+				       "left as it is: it has the previous configuration");
+		else if (has_no_record(n))
+			done &= hf_rollback_send(c, n, *request, c->reason);
+	HF_EACH_NODE (n, all)
+		if (!has_no_record(n))
+			done &= hf_rollback_send(c, n, *request, c->reason);
+	return done;
+}
+
+/* If not, it prints why. */
+static bool can_roll_back(const struct hf_context *c, const struct hf_cluster *all,
+			  const struct last_change *last, const char *missed)
+{
+	bool has_source = !last->id || last->has_source;
+
+	if (missed && hf_change_find_latest(all) > last->id) {
+		hf_change_tell(
+			c, false, missed,
+			"the last change was made there, and changed no node that can be asked; "
+			"`lbctl rollback --node NAME` undoes an earlier one");
+		return false;
+	}
+	HF_EACH_NODE (n, all)
+		has_source |= has_no_record(n);
+	if (!has_source)
+		hf_change_tell(c, false, all->nodes[0].name,
+			       "nothing was changed, because all nodes that can be asked were away "
+			       "while the previous configuration was in force; `lbctl apply FILE` "
+			       "puts it back");
+	return has_source;
+}
+
+bool hf_rollback_mixed_cluster(const struct hf_context *c, const struct hf_cluster *all)
+{
+	const struct last_change last = find_last_change(all);
+	HF_SCOPED char *missed = hf_reach_find_missed(all);
+	Holdfast__Rollback request = HOLDFAST__ROLLBACK__INIT;
+	bool done;
+
+	if (!can_roll_back(c, all, &last, missed))
+		return false;
+	request.change = last.id ?: hf_change_make_id(c, all);
+	request.signature = last.signature;
+	if (last.id)
+		request.way = last.undoes ? HOLDFAST__ROLLBACK_WAY__ROLLBACK_UNDO
+					  : HOLDFAST__ROLLBACK_WAY__ROLLBACK_REDO;
+	if (last.id && !last.undoes)
+		hf_warning(HF_ROLLBACK_REDOES);
+	done = send_to_nodes(c, all, &request);
+	if (last.id)
+		hf_rollback_warn_of_missed(all);
+	return done;
+}

@@ -1,0 +1,498 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/config/core/compat.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "lbnode/config/core/internal.h"
+#include "lib/base/mix.h"
+#include "lib/cluster/change_id.h"
+
+#define DIGEST_SIZE  sizeof(uint64_t)
+#define TRAILER_SIZE (HF_CHANGE_ID_BYTES + 1)
+#define ORDER_MAX    (HF_NOTICE_BODY_MAX / DIGEST_SIZE - 1)
+#define SERIALS	     32
+#define RULING_KEYS  256
+/* A request of lbctl, or its revision, may follow the notice that an older node has made of it. */
+#define IMPORT_DELAY_MS 1000
+#define AUTHOR		"an older release"
+
+enum order_flags {
+	ISOLATION = 3,
+	IS_UNDONE = 1 << 2, /* the first two digests have changed places */
+	OVERRULES = 1 << 3, /* the order was posted again, in place of a lone node's */
+	IS_EXPORTED = 1 << 4,
+};
+
+enum ruling_state { NO_RULING, UNCONFIRMED, DONE, EXPIRED, UNDONE };
+
+struct order {
+	uint64_t version, author; /* version 0: there is none */
+	uint64_t digest[ORDER_MAX + 1];
+	uint32_t count;
+	uint64_t change;
+	uint8_t flags;
+};
+
+struct ruling {
+	Holdfast__Ruling body;
+	uint64_t author;
+};
+
+static const uint8_t order_key[] = { HF_NOTICE_APPLIED };
+
+static struct order read_order(const struct hf_rollout *r)
+{
+	const struct hf_notice *n = hf_board_find(r->peers.poster.board, order_key, 1);
+	struct order order = { .version = 0 };
+	const uint8_t *trailer;
+
+	if (!n || n->body_length < DIGEST_SIZE)
+		return order;
+	order = (struct order){ n->version, n->author, .count = n->body_length / DIGEST_SIZE };
+	memcpy(order.digest, n->body, order.count * DIGEST_SIZE);
+	if (n->body_length % DIGEST_SIZE != TRAILER_SIZE)
+		return order;
+	trailer = n->body + order.count * DIGEST_SIZE;
+	for (int i = 0; i < HF_CHANGE_ID_BYTES; i++)
+		order.change = order.change << 8 | *trailer++;
+	order.flags = *trailer;
+	return order;
+}
+
+static void post_order(const struct hf_rollout *r, const struct order *order)
+{
+	size_t length = MIN(order->count, ORDER_MAX) * DIGEST_SIZE;
+	uint8_t body[HF_NOTICE_BODY_MAX];
+
+	memcpy(body, order->digest, length);
+	for (int i = HF_CHANGE_ID_BYTES; i-- > 0;)
+		body[length++] = order->change >> 8 * i;
+	body[length++] = order->flags | IS_EXPORTED;
+	r->peers.poster.post(r->peers.poster.context,
+			     (struct hf_notice){ order_key, body, 1, length,
+						 .version = order->version,
+						 .author = order->author });
+}
+
+static bool order_has(const struct order *order, uint64_t digest)
+{
+	for (uint32_t i = 0; i < order->count; i++)
+		if (order->digest[i] == digest)
+			return true;
+	return false;
+}
+
+static void append_digest(struct order *order, uint64_t digest)
+{
+	if (order->count < ORDER_MAX && !order_has(order, digest))
+		order->digest[order->count++] = digest;
+}
+
+static uint8_t ruling_key_of(uint64_t change)
+{
+	return hf_change_serial(change) % SERIALS + SERIALS * (change % (RULING_KEYS / SERIALS));
+}
+
+static struct ruling read_ruling_at(const struct hf_rollout *r, uint8_t index)
+{
+	const uint8_t key[] = { HF_NOTICE_RULING, index };
+	const struct hf_notice *n = hf_board_find(r->peers.poster.board, key, sizeof(key));
+	Holdfast__Ruling *body = n ? holdfast__ruling__unpack(NULL, n->body_length, n->body) : NULL;
+	struct ruling ruling = { .body = HOLDFAST__RULING__INIT };
+
+	if (body && body->state <= UNDONE && body->change <= HF_CHANGE_ID_MAX)
+		ruling = (struct ruling){ *body, n->author };
+	holdfast__ruling__free_unpacked(body, NULL);
+	return ruling;
+}
+
+static Holdfast__Ruling read_ruling(const struct hf_rollout *r, uint64_t change)
+{
+	const Holdfast__Ruling found = read_ruling_at(r, ruling_key_of(change)).body;
+
+	return change && found.change == change ? found : (Holdfast__Ruling)HOLDFAST__RULING__INIT;
+}
+
+/* Exporting */
+
+static enum ruling_state state_for_ruling(const struct hf_rollout *r, const struct hf_revision *v)
+{
+	if (v->is_undone)
+		return UNDONE;
+	if (v->state == HF_REVISION_FINAL || hf_revisions_restore(&r->history, v->id))
+		return DONE;
+	if (v->state == HF_REVISION_UNCONFIRMED)
+		return UNCONFIRMED;
+	return v->state == HF_REVISION_EXPIRED ? EXPIRED : UNDONE;
+}
+
+static void export_ruling(const struct hf_rollout *r, const struct hf_revision *v)
+{
+	const uint8_t key[] = { HF_NOTICE_RULING, ruling_key_of(v->id) };
+	const Holdfast__Ruling known = read_ruling(r, v->id);
+	Holdfast__Ruling body = HOLDFAST__RULING__INIT;
+	uint8_t bytes[HF_NOTICE_BODY_MAX];
+
+	body.change = v->id;
+	body.state = state_for_ruling(r, v);
+	body.is_exported = true;
+	if (body.state == UNCONFIRMED)
+		body.confirm_s = v->confirm_s;
+	if (body.state == UNCONFIRMED && v->kind == HF_REVISION_APPLY) {
+		body.digest = v->digest.unordered;
+		body.former = v->former.unordered;
+		body.isolation = v->isolation;
+	}
+	if (known.state == body.state && known.confirm_s == body.confirm_s &&
+	    known.digest == body.digest)
+		return;
+	r->peers.poster.post(r->peers.poster.context,
+			     (struct hf_notice){ key, bytes, sizeof(key),
+						 holdfast__ruling__pack(&body, bytes),
+						 .version = 0 });
+}
+
+static void export_new_order(const struct hf_rollout *r, const struct hf_revision *v)
+{
+	const struct order known = read_order(r);
+	struct order order = { .change = v->id, .flags = v->is_accepted ? 0 : v->isolation };
+
+	if (known.digest[0] == v->digest.unordered || known.change > v->id || !v->digest.unordered)
+		return;
+	append_digest(&order, v->digest.unordered);
+	append_digest(&order, v->former.unordered);
+	for (uint32_t i = 0; i < known.count; i++)
+		append_digest(&order, known.digest[i]);
+	post_order(r, &order);
+}
+
+/* Does to the order what 0.4.0 does when its apply is undone, or made again. */
+static void align_order(const struct hf_rollout *r)
+{
+	struct order order = read_order(r);
+	const enum ruling_state state = read_ruling(r, order.change).state;
+	const uint64_t first = order.digest[0];
+
+	if (!state || order.count < 2 || (state >= EXPIRED) == !!(order.flags & IS_UNDONE))
+		return;
+	order.digest[0] = order.digest[1];
+	order.digest[1] = first;
+	order.flags = (order.flags & IS_UNDONE) ^ IS_UNDONE;
+	order.version++;
+	post_order(r, &order);
+}
+
+/* Returns whether the rollback has undone an apply, or has made one again. */
+static bool export_rollback(const struct hf_rollout *r, const struct hf_revision *rollback)
+{
+	bool concerns_apply = false;
+
+	for (uint32_t i = r->history.count; i-- > 0;) {
+		const struct hf_revision *v = &r->history.list[i];
+		const enum ruling_state known = read_ruling(r, v->id).state;
+
+		if (v->kind == HF_REVISION_ROLLBACK || known == state_for_ruling(r, v) ||
+		    (!known && v->id < rollback->target))
+			continue;
+		export_ruling(r, v);
+		concerns_apply |= v->kind == HF_REVISION_APPLY;
+	}
+	return concerns_apply;
+}
+
+void hf_compat_export(struct hf_rollout *r, const struct hf_revision *posted)
+{
+	const struct hf_revision *v = hf_revisions_find(&r->history, posted->id);
+	bool changes_order;
+
+	if (!v)
+		return;
+	changes_order = v->kind == HF_REVISION_APPLY;
+	if (v->kind == HF_REVISION_ROLLBACK)
+		changes_order = export_rollback(r, v);
+	else
+		export_ruling(r, v);
+	align_order(r);
+	if (changes_order && state_for_ruling(r, v) == DONE)
+		export_new_order(r, v);
+}
+
+/* Requests */
+
+/* Returns the entry of the latest revision that has changed this node, or NULL. */
+static const struct hf_journal_entry *find_last_change(const struct hf_journal *j)
+{
+	const struct hf_journal_entry *last = NULL;
+
+	for (const struct hf_journal_entry *e = j->list; e < j->list + MIN(j->count, 2); e++)
+		if (e->revision != HF_REVISION_UNKNOWN && e->revision > (last ? last->revision : 0))
+			last = e;
+	return last;
+}
+
+static uint64_t sign_last_change(const struct hf_rollout *r)
+{
+	const struct hf_journal_entry *last = find_last_change(&r->journal), *e = r->journal.list;
+	const struct hf_revision *v = last ? hf_revisions_find(&r->history, last->revision) : NULL;
+
+	if (!v || !v->is_local || r->journal.count < 2)
+		return 0;
+	return hf_mix(last->text.lines - e[last == e].text.lines) | 1;
+}
+
+static void set_undone(struct hf_rollout *r, uint64_t change, bool undoes, const char *author,
+		       const char *reason)
+{
+	const struct hf_revision *v = hf_revisions_find(&r->history, change);
+	const uint64_t target = undoes ? change - 1 : change;
+	const struct hf_rollback_request request = {
+		hf_change_after(hf_rollout_latest(r), HF_STAMP(0), hf_mix(target)),
+		.target = target,
+		.author = author,
+		.reason = reason,
+	};
+
+	if (!v || (state_for_ruling(r, v) >= EXPIRED) == undoes)
+		return;
+	if (v->is_canary && undoes)
+		hf_rollout_advance(r, change, HF_REVISION_EXPIRED);
+	else
+		hf_rollout_roll_back(r, &request);
+}
+
+bool hf_compat_roll_back(struct hf_rollout *r, uint64_t change, uint64_t signature, bool undoes,
+			 const char *author, const char *reason)
+{
+	hf_rollout_refresh(r);
+	if (signature && signature == sign_last_change(r))
+		change = find_last_change(&r->journal)->revision;
+	set_undone(r, change, undoes, author, reason);
+	r->retry_at.ms = 0;
+	return hf_journal_find(&r->journal, change);
+}
+
+/* Importing */
+
+static struct hf_revision make_apply(const struct hf_rollout *r, uint64_t id, uint64_t digest,
+				     uint64_t former)
+{
+	const struct hf_revision *known = hf_revisions_find(&r->history, id);
+	struct hf_revision made = known ? *known : hf_rollout_make_revision(r, id, AUTHOR);
+
+	made.kind = HF_REVISION_APPLY;
+	made.is_canary = false;
+	if (!known || !made.edit) {
+		made.digest = (struct hf_shared_digest){ digest, 0 };
+		made.former = (struct hf_shared_digest){ former, 0 };
+		made.edit = former ? digest - former : 0;
+	}
+	return made;
+}
+
+/* An order of 0.3.0, and one that overrules, may name no change. */
+static uint64_t find_change_of(const struct hf_rollout *r, const struct order *order)
+{
+	const struct hf_revision *head = r->history.list;
+	const uint64_t ms = MAX(order->version, HF_STAMP_EPOCH_MS) - HF_STAMP_EPOCH_MS;
+
+	if (order->change)
+		return order->change;
+	if (r->history.count && head->digest.unordered == order->digest[0])
+		return head->id;
+	return hf_change_after(0, HF_STAMP(ms / (1000 / HF_STAMPS_SECOND)), order->digest[0]);
+}
+
+static void import_overruling(struct hf_rollout *r, const struct order *order)
+{
+	const struct hf_revision *head = r->history.list;
+
+	if (r->history.count && head->isolation && !head->is_accepted &&
+	    head->digest.unordered != order->digest[0])
+		hf_rollout_advance(r, head->id, HF_REVISION_OVERRULED);
+}
+
+static void import_order(struct hf_rollout *r)
+{
+	const struct order order = read_order(r);
+	const bool is_undone = order.flags & IS_UNDONE;
+	const uint64_t id = find_change_of(r, &order);
+	const struct hf_revision *known = hf_revisions_find(&r->history, id);
+	struct hf_revision made;
+
+	if (!order.version || order.flags & IS_EXPORTED)
+		return;
+	r->journal.list[0].is_applied |=
+		order_has(&order, r->journal.list[0].text.shared.unordered);
+	if (!known || known->kind == HF_REVISION_RELOAD) {
+		made = make_apply(r, id, order.digest[is_undone], order.digest[!is_undone]);
+		made.state = MAX(made.state, HF_REVISION_FINAL);
+		made.node = order.author;
+		made.isolation = order.flags & ISOLATION;
+		hf_revision_post(&r->peers.poster, &made);
+		hf_rollout_refresh(r);
+		if (is_undone && id == hf_revisions_head(&r->history))
+			set_undone(r, id, true, AUTHOR, "");
+	}
+	if (order.flags & OVERRULES)
+		import_overruling(r, &order);
+}
+
+static struct ruling find_latest_ruling(const struct hf_rollout *r)
+{
+	struct ruling latest = { .body = HOLDFAST__RULING__INIT };
+
+	for (int index = 0; index < RULING_KEYS; index++) {
+		const struct ruling one = read_ruling_at(r, index);
+
+		if (one.body.change > latest.body.change)
+			latest = one;
+	}
+	return latest;
+}
+
+static void import_unconfirmed_apply(struct hf_rollout *r, const struct ruling *ruling)
+{
+	const Holdfast__Ruling *body = &ruling->body;
+	struct hf_revision made = make_apply(r, body->change, body->digest, body->former);
+
+	if (!hf_revisions_find(&r->history, body->change))
+		made.state = HF_REVISION_UNCONFIRMED;
+	made.confirm_s = body->confirm_s;
+	made.node = ruling->author;
+	made.isolation = MIN(body->isolation, HF_ISOLATION_SINCE_START);
+	hf_revision_post(&r->peers.poster, &made);
+	hf_rollout_refresh(r);
+}
+
+/* The lbctl of those releases decides only about the latest change. */
+static void import_ruling(struct hf_rollout *r)
+{
+	const struct ruling latest = find_latest_ruling(r);
+	const uint64_t change = latest.body.change;
+	const enum ruling_state state = latest.body.state;
+
+	r->foreign_id = change;
+	if (latest.body.is_exported)
+		return;
+	if (state == UNCONFIRMED && latest.body.digest)
+		import_unconfirmed_apply(r, &latest);
+	if (state == DONE || state == EXPIRED)
+		hf_rollout_advance(r, change,
+				   state == DONE ? HF_REVISION_FINAL : HF_REVISION_EXPIRED);
+	if (state == DONE || state == UNDONE)
+		set_undone(r, change, state == UNDONE, AUTHOR, "");
+}
+
+static uint64_t digest_notices(const struct hf_rollout *r)
+{
+	const struct hf_board *board = r->peers.poster.board;
+
+	return hf_board_kind_digest(board, HF_NOTICE_APPLIED) +
+	       hf_board_kind_digest(board, HF_NOTICE_RULING);
+}
+
+void hf_compat_tick(struct hf_compat *c, struct hf_rollout *r, struct hf_ms now)
+{
+	if (c->digest != digest_notices(r)) {
+		c->digest = digest_notices(r);
+		c->import_at.ms = now.ms + IMPORT_DELAY_MS;
+		hf_rollout_refresh(r);
+		import_order(r); /* at once, since a node that is behind must not serve */
+	}
+	if (!c->import_at.ms || now.ms < c->import_at.ms)
+		return;
+	c->import_at.ms = 0;
+	hf_rollout_refresh(r);
+	import_ruling(r);
+}
+
+/* Records */
+
+void hf_compat_write_record(const struct hf_rollout *r, Holdfast__ChangeRecord *to)
+{
+	const struct hf_journal *j = &r->journal;
+	const struct hf_journal_entry *own = j->list, *last = find_last_change(j);
+	const struct hf_journal_entry former = j->count > 1 ? own[1] : (struct hf_journal_entry){};
+	const struct order order = read_order(r);
+
+	to->change = last ? last->revision : 0;
+	to->signature = sign_last_change(r);
+	to->is_undone = last && last != own;
+	to->is_on_trial = hf_journal_is_unconfirmed(j);
+	to->has_skipped =
+		own->missed.unordered && own->missed.unordered != former.text.shared.unordered;
+	to->text = own->text.bytes;
+	to->shared = own->text.shared.unordered;
+	to->is_applied = own->is_applied;
+	to->former_text = former.text.bytes;
+	to->former_shared = former.text.shared.unordered;
+	to->former_is_applied = former.is_applied;
+	if (r->is_behind)
+		return;
+	to->reached_version = order.version;
+	to->reached_change = order.change;
+	to->reached_digest = order.digest[0];
+}
+
+/* Returns the id of the node's last change. Without a record, it follows the order if the node has
+ * had that. */
+static uint64_t find_recorded_id(const struct hf_rollout *r, const Holdfast__ChangeRecord *record,
+				 uint64_t edit)
+{
+	const struct order order = read_order(r);
+	const bool has_reached = order.version && record->reached_version >= order.version;
+
+	if (record->change && record->change <= HF_CHANGE_ID_MAX)
+		return record->change;
+	if (has_reached && order.digest[0] == record->shared)
+		return find_change_of(r, &order);
+	return hf_change_after(has_reached ? find_change_of(r, &order) : 0, HF_STAMP(0),
+			       hf_mix(edit));
+}
+
+static void import_change(struct hf_rollout *r, const Holdfast__ChangeRecord *record,
+			  const struct hf_journal_entry *from, const struct hf_journal_entry *to,
+			  const char *summary)
+{
+	struct hf_revision made = hf_rollout_make_revision(r, to->revision, AUTHOR);
+
+	made.kind = record->is_unannounced ? HF_REVISION_APPLY : HF_REVISION_RELOAD;
+	made.state = record->is_on_trial ? HF_REVISION_UNCONFIRMED : HF_REVISION_FINAL;
+	made.confirm_s = read_ruling(r, made.id).confirm_s;
+	made.is_local = record->signature;
+	made.digest = to->text.shared;
+	made.former = from->text.shared;
+	made.edit = hf_text_edit(&from->text, &to->text);
+	snprintf(made.summary, sizeof(made.summary), "%s", record->is_undone ? "" : summary);
+	if (!hf_revisions_find(&r->history, made.id))
+		hf_revision_post(&r->peers.poster, &made);
+	hf_rollout_refresh(r);
+}
+
+void hf_compat_read_record(struct hf_rollout *r, const Holdfast__ChangeRecord *stored,
+			   const struct hf_text_digest *before, const struct hf_text_digest *last,
+			   const char *summary)
+{
+	/* Release 0.3.0 leaves a record of 0.4.0 as it is, so that may be outdated. */
+	Holdfast__ChangeRecord record =
+		stored->text == last->bytes ? *stored : (Holdfast__ChangeRecord){ .change = 0 };
+	struct hf_journal_entry former = { 0, *before, .is_applied = record.former_is_applied };
+	struct hf_journal_entry own = { 0, *last, .is_applied = record.is_applied };
+	struct hf_journal_entry *from = record.is_undone ? &own : &former;
+	struct hf_journal_entry *to = record.is_undone ? &former : &own;
+
+	record.reached_version = stored->reached_version;
+	record.shared = last->shared.unordered;
+	if (before->bytes) {
+		to->revision = find_recorded_id(r, &record, hf_text_edit(&from->text, &to->text));
+		from->revision = to->revision - 1;
+		import_change(r, &record, from, to, summary);
+		hf_journal_push(&r->journal, former);
+	}
+	hf_journal_push(&r->journal, own);
+	r->journal.unconfirmed = record.is_on_trial ? own.revision : 0;
+	if (record.is_undone)
+		set_undone(r, to->revision, true, AUTHOR, "");
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/config/core/journal.h"
+
+#include <string.h>
+
+const struct hf_journal_entry *hf_journal_find(const struct hf_journal *j, uint64_t revision)
+{
+	for (uint32_t i = 0; i < j->count; i++)
+		if (j->list[i].revision == revision)
+			return &j->list[i];
+	return NULL;
+}
+
+const struct hf_journal_entry *hf_journal_find_bytes(const struct hf_journal *j, uint64_t bytes)
+{
+	for (uint32_t i = 0; i < j->count; i++)
+		if (j->list[i].text.bytes == bytes)
+			return &j->list[i];
+	return NULL;
+}
+
+const struct hf_journal_entry *hf_journal_find_values(const struct hf_journal *j,
+						      struct hf_shared_digest digest)
+{
+	for (uint32_t i = 0; i < j->count; i++)
+		if (hf_shared_equal(j->list[i].text.shared, digest))
+			return &j->list[i];
+	return NULL;
+}
+
+void hf_journal_push(struct hf_journal *j, struct hf_journal_entry entry)
+{
+	const struct hf_journal_entry *same = hf_journal_find(j, entry.revision);
+
+	if (!same && j->count < HF_JOURNAL_MAX)
+		j->count++;
+	memmove(j->list + 1, j->list, (same ? same - j->list : j->count - 1) * sizeof(entry));
+	j->list[0] = entry;
+	j->list[0].own = entry.text.own;
+}
+
+void hf_journal_pop(struct hf_journal *j)
+{
+	memmove(j->list, j->list + 1, --j->count * sizeof(j->list[0]));
+}

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The one rule that says which text a node is to run, as pure functions of the cluster's history
+ * and the node's journal:
+ *
+ * **A node runs the latest revision that counts and that is for it.** A revision counts unless a
+ * rollback has undone it, or it was not confirmed, or it was overruled. An apply is for all nodes.
+ * A reload is for those that have loaded it.
+ */
+#ifndef HF_LBNODE_CONFIG_MERGE_H
+#define HF_LBNODE_CONFIG_MERGE_H
+
+#include "lbnode/config/core/journal.h"
+#include "lbnode/config/core/revisions.h"
+
+struct hf_goal {
+	uint64_t revision;
+	struct hf_shared_digest digest;
+	/* The node's text with these values; NULL: it must fetch them. */
+	const struct hf_journal_entry *stored;
+	bool is_missed; /* the node has never had this revision */
+};
+
+/* The journal has at least one entry. The result points into it. */
+struct hf_goal hf_merge_goal(const struct hf_revisions *history, const struct hf_journal *journal);
+
+/* Why a node keeps its file, although its goal is a revision that it has missed. */
+enum hf_exemption {
+	HF_EXEMPT_NOT,
+	HF_EXEMPT_EDITED,  /* no other node is known to have had these values */
+	HF_EXEMPT_CURRENT, /* a later reload has returned to these values */
+};
+
+enum hf_exemption hf_merge_exemption(const struct hf_revisions *history,
+				     const struct hf_journal *journal, const struct hf_goal *goal);
+
+/* Returns the revision that has made the values which the node has found at a start, or NULL. */
+const struct hf_revision *hf_merge_find_origin(const struct hf_revisions *history,
+					       const struct hf_journal *journal,
+					       const struct hf_journal_entry *found);
+
+/* Whether the latest revision that has made this edit is a canary that has not passed. */
+bool hf_merge_rejects(const struct hf_revisions *history, const struct hf_text_digest *running,
+		      const struct hf_text_digest *file);
+
+#endif

@@ -1,0 +1,266 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/config/core/revisions.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "lib/base/text.h"
+#include "lib/cluster/change_id.h"
+
+#define KEY_LENGTH  9
+#define PRUNED_LIFE (60 * HF_STAMPS_SECOND) /* time enough for all nodes to hear of its end */
+#define PRUNE_FROM  (HF_REVISIONS_MAX - HF_REVISIONS_KEPT)
+
+void hf_shared_digest_pack(struct hf_shared_digest digest, Holdfast__SharedDigest *to)
+{
+	holdfast__shared_digest__init(to);
+	to->unordered = digest.unordered;
+	to->ordered = digest.ordered;
+}
+
+struct hf_shared_digest hf_shared_digest_unpack(const Holdfast__SharedDigest *from)
+{
+	return (struct hf_shared_digest){ from ? from->unordered : 0, from ? from->ordered : 0 };
+}
+
+void hf_revision_pack(const struct hf_revision *r, Holdfast__Revision *to,
+		      Holdfast__SharedDigest digests[2])
+{
+	holdfast__revision__init(to);
+	hf_shared_digest_pack(r->digest, to->digest = &digests[0]);
+	hf_shared_digest_pack(r->former, to->former = &digests[1]);
+	to->id = r->id;
+	to->parent = r->parent;
+	to->target = r->target;
+	to->kind = r->kind;
+	to->state = r->state;
+	to->edit = r->edit;
+	to->confirm_s = r->confirm_s;
+	to->is_canary = r->is_canary;
+	to->is_local = r->is_local;
+	to->isolation = r->isolation;
+	to->is_accepted = r->is_accepted;
+	to->number = r->number;
+	to->time = r->time.tenths;
+	to->author = (char *)r->author;
+	to->summary = (char *)r->summary;
+}
+
+static void unpack_revision(const Holdfast__Revision *from, uint64_t node, struct hf_revision *r)
+{
+	*r = (struct hf_revision){
+		.id = from->id,
+		.parent = from->parent,
+		.target = from->target,
+		.kind = from->kind,
+		.state = from->state,
+		.digest = hf_shared_digest_unpack(from->digest),
+		.former = hf_shared_digest_unpack(from->former),
+		.edit = from->edit,
+		.confirm_s = from->confirm_s,
+		.is_canary = from->is_canary,
+		.is_local = from->is_local,
+		.node = node,
+		.isolation = MIN(from->isolation, HF_ISOLATION_SINCE_START),
+		.is_accepted = from->is_accepted,
+		.number = from->number,
+		.time = HF_STAMP(from->time),
+	};
+	snprintf(r->author, sizeof(r->author), "%s", from->author);
+	snprintf(r->summary, sizeof(r->summary), "%s", from->summary);
+	hf_text_calm(r->author);
+	hf_text_calm(r->summary);
+}
+
+static void write_key(uint8_t key[KEY_LENGTH], uint64_t id)
+{
+	key[0] = HF_NOTICE_REVISION;
+	memcpy(key + 1, &id, sizeof(id));
+}
+
+/* Returns false if the notice is of another kind, invalid, or pruned. */
+static bool read_revision(const struct hf_notice *n, struct hf_revision *r)
+{
+	Holdfast__Revision *body;
+	bool is_valid;
+
+	if (n->key[0] != HF_NOTICE_REVISION || n->key_length != KEY_LENGTH || n->expires.tenths)
+		return false;
+	body = holdfast__revision__unpack(NULL, n->body_length, n->body);
+	is_valid = body && memcmp(n->key + 1, &body->id, sizeof(body->id)) == 0 &&
+		   body->id <= HF_CHANGE_ID_MAX && body->parent < body->id &&
+		   body->kind <= HF_REVISION_ROLLBACK && body->state <= HF_REVISION_OVERRULED;
+	if (is_valid)
+		unpack_revision(body, n->author, r);
+	holdfast__revision__free_unpacked(body, NULL);
+	return is_valid;
+}
+
+void hf_revision_post(const struct hf_poster *poster, const struct hf_revision *r)
+{
+	const uint64_t progress = r->state << 5 | r->kind << 3 | !r->is_canary << 2 |
+				  (r->edit != 0) << 1 | r->is_accepted;
+	uint8_t key[KEY_LENGTH], bytes[HF_NOTICE_BODY_MAX];
+	Holdfast__SharedDigest digests[2];
+	Holdfast__Revision body;
+
+	write_key(key, r->id);
+	hf_revision_pack(r, &body, digests);
+	poster->post(poster->context,
+		     (struct hf_notice){ key, bytes, sizeof(key),
+					 holdfast__revision__pack(&body, bytes),
+					 .version = 1 + progress, .author = r->node });
+}
+
+static void insert_revision(struct hf_revisions *h, const struct hf_revision *r)
+{
+	uint32_t at = 0;
+
+	while (at < h->count && h->list[at].id > r->id)
+		at++;
+	if (at == HF_REVISIONS_MAX)
+		return;
+	h->count = MIN(h->count + 1, HF_REVISIONS_MAX);
+	memmove(h->list + at + 1, h->list + at, (h->count - at - 1) * sizeof(*r));
+	h->list[at] = *r;
+}
+
+void hf_revisions_read(struct hf_revisions *h, const struct hf_board *board)
+{
+	const struct hf_notice *n;
+	struct hf_revision r;
+
+	h->count = 0;
+	for (uint64_t cursor = 0; (n = hf_board_next(board, &cursor));)
+		if (read_revision(n, &r))
+			insert_revision(h, &r);
+	/* Only later revisions can undo one, and these are marked by then. */
+	for (uint32_t i = 0; i < h->count; i++)
+		h->list[i].is_undone = hf_revisions_undo(h, h->list[i].id);
+}
+
+static void expire_revision(const struct hf_poster *poster, uint64_t id, struct hf_stamp now)
+{
+	uint8_t key[KEY_LENGTH];
+	const struct hf_notice *n;
+
+	write_key(key, id);
+	n = hf_board_find(poster->board, key, sizeof(key));
+	if (n && !n->expires.tenths)
+		poster->post(poster->context,
+			     (struct hf_notice){ key, NULL, sizeof(key), 0,
+						 HF_STAMP(now.tenths + PRUNED_LIFE), n->version,
+						 n->author });
+}
+
+void hf_revisions_prune(const struct hf_revisions *h, const struct hf_poster *poster,
+			struct hf_stamp now)
+{
+	uint32_t changes = 0;
+
+	for (uint32_t i = 0; i < h->count; i++) {
+		if (changes >= HF_REVISIONS_KEPT || i >= PRUNE_FROM)
+			expire_revision(poster, h->list[i].id, now);
+		changes += h->list[i].edit != 0;
+	}
+}
+
+const struct hf_revision *hf_revisions_find(const struct hf_revisions *h, uint64_t id)
+{
+	HF_EACH_REVISION (r, h)
+		if (r->id == id)
+			return r;
+	return NULL;
+}
+
+uint64_t hf_revisions_head(const struct hf_revisions *h)
+{
+	return h->count ? h->list[0].id : 0;
+}
+
+bool hf_revisions_undo(const struct hf_revisions *h, uint64_t id)
+{
+	HF_EACH_REVISION (r, h)
+		if (hf_revision_is_active_rollback(r) && r->target < id && id <= r->parent)
+			return true;
+	return false;
+}
+
+bool hf_revisions_restore(const struct hf_revisions *h, uint64_t id)
+{
+	HF_EACH_REVISION (r, h)
+		if (hf_revision_is_active_rollback(r) && r->target == id)
+			return true;
+	return false;
+}
+
+struct hf_shared_digest hf_revisions_digest_at(const struct hf_revisions *h, uint64_t point)
+{
+	struct hf_shared_digest digest = { 0, 0 };
+
+	HF_EACH_REVISION (r, h) {
+		if (r->id == point)
+			return r->digest;
+		if (r->id > point)
+			digest = r->former;
+	}
+	return digest;
+}
+
+bool hf_revision_matches(const struct hf_revision *r, uint64_t edit, struct hf_shared_digest digest)
+{
+	return r->edit == edit ||
+	       (hf_shared_equal(r->digest, digest) && !hf_shared_equal(r->former, digest));
+}
+
+static bool is_same_change(const struct hf_revision *later, const struct hf_revision *r)
+{
+	if (later->kind != r->kind || later->state != r->state || r->kind == HF_REVISION_APPLY)
+		return false;
+	if (r->kind == HF_REVISION_ROLLBACK)
+		return later->target == r->target;
+	return hf_revision_matches(later, r->edit, r->digest);
+}
+
+const struct hf_revision *hf_revisions_next_change(const struct hf_revisions *h,
+						   const struct hf_revision *from,
+						   const struct hf_revision **first)
+{
+	const struct hf_revision *latest = NULL;
+
+	for (const struct hf_revision *r = from; r < h->list + h->count; r++) {
+		if (!r->edit)
+			continue;
+		if (latest && !is_same_change(latest, r))
+			break;
+		latest = latest ?: r;
+		*first = r;
+	}
+	return latest;
+}
+
+/* Returns the point just before a change. A rollback there is replaced by its own target, so that
+ * no chain of rollbacks leads beyond the revisions that are kept. */
+static uint64_t find_point_before(const struct hf_revisions *h, const struct hf_revision *change)
+{
+	const struct hf_revision *r = hf_revisions_find(h, change->parent);
+
+	if (!r || hf_revision_has_failed(r) || change->kind != HF_REVISION_ROLLBACK)
+		return change->id - 1;
+	return r->kind == HF_REVISION_ROLLBACK && r->target < change->target ? r->target : r->id;
+}
+
+struct hf_undo hf_revisions_plan_undo(const struct hf_revisions *h)
+{
+	const struct hf_revision *first = NULL, *r = hf_revisions_next_change(h, h->list, &first);
+
+	while (r && r->state == HF_REVISION_OVERRULED)
+		r = hf_revisions_next_change(h, first + 1, &first);
+	if (!r)
+		return (struct hf_undo){ .change = 0 };
+	if (r->state == HF_REVISION_EXPIRED)
+		return (struct hf_undo){ r->id, r->id, .is_redo = true };
+	return (struct hf_undo){ r->id, find_point_before(h, first),
+				 .is_redo = r->kind == HF_REVISION_ROLLBACK };
+}

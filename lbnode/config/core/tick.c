@@ -1,0 +1,257 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* The part of rollout.h that reacts to time and to gossip. */
+#include <sys/param.h>
+
+#include "lbnode/config/core/internal.h"
+
+#define QUICK_TRIES    5
+#define QUICK_RETRY_MS 1000
+#define SLOW_RETRY_MS  30000
+#define DISK_RETRY_MS  10000
+/* For each node: how long `lbctl apply` may take until it has come to this one. */
+#define APPLY_MS 5000
+/* How long after its timeout nodes that run no timer for a revision let it expire. */
+#define GRACE_MS 5000
+/* After so long without a change, a node assumes that it has heard of all revisions. */
+#define STABLE_MS 3000
+
+static void notify(struct hf_rollout *r, enum hf_rollout_event event)
+{
+	r->calls.notify(r->calls.context, event);
+}
+
+static bool is_stable(const struct hf_rollout *r, struct hf_ms now)
+{
+	return r->peers.heard && now.ms - r->changed.ms >= STABLE_MS;
+}
+
+static void check_changes(struct hf_rollout *r, struct hf_ms now)
+{
+	if (r->changed.ms && r->peer_changes == r->peers.changes)
+		return;
+	r->changed = now;
+	r->peer_changes = r->peers.changes;
+	r->tries = r->retry_at.ms = 0;
+	hf_revisions_prune(&r->history, &r->peers.poster, r->peers.stamp);
+}
+
+/* If this node has made a change while it was alone, too, it has no better claim than its own. A
+ * rollback only returns to what the cluster has had, so it needs less evidence than a new file. */
+static bool accepts(const struct hf_rollout *r, const struct hf_revision *lone, struct hf_ms now)
+{
+	enum hf_isolation isolation = lone->isolation;
+
+	if (hf_shared_equal(lone->digest, r->journal.list[0].text.shared))
+		return true;
+	HF_EACH_REVISION (own, &r->history)
+		if (own->node == r->peers.self && own->id > lone->parent &&
+		    own->isolation >= isolation)
+			return true;
+	if (lone->kind == HF_REVISION_ROLLBACK && isolation == HF_ISOLATION_CUT_OFF)
+		isolation = HF_ISOLATION_IN_SERVICE;
+	return hf_node_membership_accepts(&r->peers, lone->node, isolation, now);
+}
+
+static const struct hf_revision *find_unjudged(const struct hf_rollout *r)
+{
+	HF_EACH_REVISION (lone, &r->history)
+		if (lone->isolation && !lone->is_accepted && lone->state != HF_REVISION_OVERRULED &&
+		    lone->node != r->peers.self)
+			return lone;
+	return NULL;
+}
+
+/* Accepts or overrules the next revision that another node has made alone. */
+static void judge_lone_revision(struct hf_rollout *r, struct hf_ms now)
+{
+	const struct hf_revision *lone = find_unjudged(r);
+	struct hf_revision judged;
+
+	if (!lone || !r->peers.heard)
+		return;
+	judged = *lone;
+	judged.is_accepted = accepts(r, lone, now);
+	if (!judged.is_accepted) {
+		judged.state = HF_REVISION_OVERRULED;
+		notify(r, HF_CONFIG_EVENT_HAS_OVERRULED);
+	}
+	hf_rollout_post(r, judged);
+}
+
+/* Also nodes that have restarted, or were confirmed alone, see to it that the head's wait ends. If
+ * no node has let it expire at its timeout, all were confirmed one by one. */
+static void check_head_timeout(struct hf_rollout *r, struct hf_ms now)
+{
+	const struct hf_revision *head = r->history.list;
+	const bool is_kept = head->id == r->journal.kept;
+
+	if (!r->history.count || head->state != HF_REVISION_UNCONFIRMED || head->is_canary)
+		return;
+	if (r->timed_head != head->id)
+		r->head_timeout.ms = now.ms + head->confirm_s * INT64_C(1000);
+	if (head->id == r->journal.unconfirmed)
+		r->head_timeout = r->timeout;
+	r->timed_head = head->id;
+	if (now.ms >= r->head_timeout.ms + (is_kept ? GRACE_MS / 2 : GRACE_MS))
+		hf_rollout_advance(r, head->id, is_kept ? HF_REVISION_FINAL : HF_REVISION_EXPIRED);
+}
+
+/* Ends this node's timer, unless it must restore its file first. */
+static void check_own_timeout(struct hf_rollout *r, struct hf_ms now)
+{
+	const uint64_t id = r->journal.unconfirmed;
+	const struct hf_revision *revision;
+
+	if (!id)
+		return;
+	if (now.ms >= r->timeout.ms)
+		hf_rollout_advance(r, id, HF_REVISION_EXPIRED);
+	revision = hf_revisions_find(&r->history, id);
+	if (revision && revision->state == HF_REVISION_UNCONFIRMED && !revision->is_undone &&
+	    id != r->journal.dropped && !hf_revisions_restore(&r->history, id))
+		return;
+	if (hf_journal_is_unconfirmed(&r->journal) &&
+	    hf_merge_goal(&r->history, &r->journal).revision != id)
+		return;
+	if (revision && revision->state == HF_REVISION_FINAL)
+		notify(r, HF_CONFIG_EVENT_CONFIRMED_ELSEWHERE);
+	hf_rollout_stop_timer(r);
+	hf_rollout_save(r);
+}
+
+/* A reinstalled node, or one whose file was edited while it was off, may have the values of a
+ * revision. It then shares that revision's fate. */
+static void place_found_text(struct hf_rollout *r, struct hf_journal_entry *found, struct hf_ms now)
+{
+	const struct hf_revision *origin = hf_merge_find_origin(&r->history, &r->journal, found);
+
+	if (!origin && !is_stable(r, now))
+		return;
+	if (!found->revision)
+		r->journal.joined_at = hf_revisions_head(&r->history);
+	if (origin) {
+		found->revision = origin->id;
+		found->missed = origin->former;
+	}
+	found->is_unplaced = false;
+	hf_rollout_save(r);
+}
+
+static bool has_reached_goal(const struct hf_rollout *r)
+{
+	const struct hf_journal *j = &r->journal;
+
+	if (r->goal.is_missed)
+		return hf_shared_equal(r->goal.digest, j->list[0].text.shared) &&
+		       !hf_journal_is_unconfirmed(j);
+	return r->goal.stored == j->list;
+}
+
+/* The node records its own text for the revision, so that a rollback returns to that. */
+static void keep_own_text(struct hf_rollout *r, enum hf_exemption exemption)
+{
+	struct hf_journal_entry entry = r->journal.list[0];
+
+	if (exemption == HF_EXEMPT_EDITED)
+		notify(r, HF_CONFIG_EVENT_EDITED);
+	entry.revision = r->goal.revision;
+	entry.is_unplaced = false;
+	hf_journal_push(&r->journal, entry);
+	hf_rollout_save(r);
+}
+
+static void report_cause(struct hf_rollout *r)
+{
+	const struct hf_revision *own = hf_revisions_find(&r->history, r->journal.list[0].revision);
+	const struct hf_revision *goal = hf_revisions_find(&r->history, r->goal.revision);
+	const struct hf_revision *head = r->history.list;
+
+	if ((own && own->state == HF_REVISION_OVERRULED) ||
+	    (r->history.count && head->state == HF_REVISION_OVERRULED &&
+	     head->node == r->peers.self))
+		notify(r, HF_CONFIG_EVENT_OVERRULED);
+	else if (own && goal && own->kind == HF_REVISION_APPLY && own->id < goal->id &&
+		 own->id > goal->parent && r->goal.is_missed)
+		notify(r, HF_CONFIG_EVENT_LOST);
+	else if (r->goal.is_missed)
+		notify(r, HF_CONFIG_EVENT_BEHIND);
+}
+
+/* The text just before the one in force returns as a whole. An older one, or one from before an
+ * edit of the node's own sections, would bring back own sections that nobody has asked for. */
+static enum hf_rollout_step choose_step(struct hf_rollout *r)
+{
+	const struct hf_revision *revision = hf_revisions_find(&r->history, r->goal.revision);
+	const struct hf_journal_entry *own = r->journal.list, *stored = r->goal.stored;
+
+	/* Only a reload secures the text in force for a timer. */
+	if (!stored ||
+	    (r->goal.is_missed && revision && revision->state == HF_REVISION_UNCONFIRMED))
+		return r->peers.heard || stored ? HF_ROLLOUT_FETCH : HF_ROLLOUT_IDLE;
+	r->is_whole_file = stored->text.own == own->text.own ||
+			   (stored == own + 1 && own->text.own == own->own);
+	return HF_ROLLOUT_RESTORE;
+}
+
+static bool awaits_apply(const struct hf_rollout *r, struct hf_ms staged_at, struct hf_ms now)
+{
+	return r->goal.is_missed && staged_at.ms &&
+	       now.ms - MAX(staged_at.ms, r->changed.ms) < APPLY_MS * (r->peers.heard + 1);
+}
+
+static enum hf_rollout_step try_to_reach_goal(struct hf_rollout *r, struct hf_ms now)
+{
+	const enum hf_rollout_step step = choose_step(r);
+
+	if (step == HF_ROLLOUT_IDLE || now.ms < r->retry_at.ms)
+		return HF_ROLLOUT_IDLE;
+	if (!r->tries)
+		report_cause(r);
+	if (r->tries++ == QUICK_TRIES && step == HF_ROLLOUT_FETCH)
+		notify(r, HF_CONFIG_EVENT_STILL_BEHIND);
+	r->retry_at.ms = now.ms + (r->tries <= QUICK_TRIES ? QUICK_RETRY_MS : SLOW_RETRY_MS);
+	return step;
+}
+
+enum hf_rollout_step hf_rollout_tick(struct hf_rollout *r, struct hf_ms staged_at, struct hf_ms now)
+{
+	const struct hf_journal *j = &r->journal;
+	enum hf_exemption exemption;
+
+	hf_rollout_refresh(r);
+	judge_lone_revision(r, now);
+	check_head_timeout(r, now);
+	check_own_timeout(r, now);
+	check_changes(r, now);
+	for (uint32_t i = 0; i < j->count; i++)
+		if (j->list[i].is_unplaced)
+			place_found_text(r, &r->journal.list[i], now);
+	r->goal = hf_merge_goal(&r->history, j);
+	r->is_behind = !has_reached_goal(r) &&
+		       !(j->list[0].is_unplaced && j->list[0].revision == HF_REVISION_UNKNOWN);
+	if (!r->is_behind || (r->peers.heard && find_unjudged(r)) ||
+	    awaits_apply(r, staged_at, now))
+		return HF_ROLLOUT_IDLE;
+	exemption = hf_merge_exemption(&r->history, j, &r->goal);
+	if (!exemption)
+		return try_to_reach_goal(r, now);
+	r->is_behind = false;
+	if (is_stable(r, now))
+		keep_own_text(r, exemption);
+	return HF_ROLLOUT_IDLE;
+}
+
+void hf_rollout_failed(struct hf_rollout *r, bool is_transient, struct hf_ms now)
+{
+	r->retry_at.ms = is_transient ? now.ms + DISK_RETRY_MS : INT64_MAX;
+	if (is_transient || !r->journal.unconfirmed)
+		return;
+	hf_rollout_stop_timer(r);
+	hf_rollout_save(r);
+}
+
+bool hf_rollout_is_catching_up(const struct hf_rollout *r)
+{
+	return r->is_behind && r->goal.is_missed && r->peers.heard && r->tries <= QUICK_TRIES &&
+	       r->retry_at.ms != INT64_MAX;
+}

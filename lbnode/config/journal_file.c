@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/config/journal_file.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "lbnode/config/core/compat.h"
+#include "lbnode/keep/history.h"
+#include "lbnode/keep/state_file.h"
+#include "lib/base/format.h"
+
+#define CHANGE	   "change"
+#define REACHED	   "applied" /* of release 0.3.0: the version of the order, as text */
+#define GOING_BACK "going-back"
+#define APPLYING   "applying"
+#define TEXT	   "text-%016" PRIx64
+#define RECORD_MAX 4096
+
+void hf_journal_text_save(const char *instance, const char *text, size_t length)
+{
+	hf_state_save(instance, HF_FORMAT(TEXT, hf_text_digest_bytes(text, length)), text, length);
+}
+
+char *hf_journal_text_load(const char *instance, uint64_t bytes, size_t *length)
+{
+	char *text = hf_state_load(instance, HF_FORMAT(TEXT, bytes), length);
+
+	if (text && hf_text_digest_bytes(text, *length) == bytes)
+		return text;
+	free(text);
+	return NULL;
+}
+
+void hf_journal_text_path(const char *instance, uint64_t bytes, char path[PATH_MAX])
+{
+	snprintf(path, PATH_MAX, HF_STATE_DIRECTORY "/%s." TEXT, instance, bytes);
+}
+
+struct packed_entry {
+	Holdfast__JournalEntry body;
+	Holdfast__SharedDigest shared, missed;
+};
+
+static Holdfast__JournalEntry *pack_entry(const struct hf_journal_entry *e, struct packed_entry *to)
+{
+	holdfast__journal_entry__init(&to->body);
+	hf_shared_digest_pack(e->text.shared, to->body.shared = &to->shared);
+	hf_shared_digest_pack(e->missed, to->body.missed = &to->missed);
+	to->body.revision = e->revision;
+	to->body.bytes = e->text.bytes;
+	to->body.text_own = e->text.own;
+	to->body.lines = e->text.lines;
+	to->body.own = e->own;
+	to->body.is_applied = e->is_applied;
+	to->body.is_unplaced = e->is_unplaced;
+	return &to->body;
+}
+
+void hf_journal_file_save(const char *instance, const struct hf_rollout *r,
+			  const struct hf_journal *former)
+{
+	const struct hf_journal *j = &r->journal;
+	Holdfast__ChangeRecord record = HOLDFAST__CHANGE_RECORD__INIT;
+	Holdfast__Journal body = HOLDFAST__JOURNAL__INIT;
+	Holdfast__JournalEntry *entries[HF_JOURNAL_MAX];
+	struct packed_entry packed[HF_JOURNAL_MAX];
+	uint8_t bytes[RECORD_MAX];
+
+	for (uint32_t i = 0; i < j->count; i++)
+		entries[i] = pack_entry(&j->list[i], &packed[i]);
+	body.entries = entries;
+	body.n_entries = j->count;
+	body.unconfirmed = j->unconfirmed;
+	body.kept = j->kept;
+	body.dropped = j->dropped;
+	body.own_edit_at = j->own_edit_at;
+	body.joined_at = j->joined_at;
+	record.journal = &body;
+	hf_compat_write_record(r, &record);
+	hf_state_save(instance, CHANGE, bytes, holdfast__change_record__pack(&record, bytes));
+	if (record.reached_digest) {
+		const char *reached = HF_FORMAT("%" PRIu64 "\n", record.reached_version);
+
+		hf_state_save(instance, REACHED, reached, strlen(reached));
+	}
+	for (uint32_t i = 0; i < former->count; i++)
+		if (!hf_journal_find_bytes(j, former->list[i].text.bytes))
+			hf_state_remove(instance, HF_FORMAT(TEXT, former->list[i].text.bytes));
+}
+
+/* The caller frees it. NULL: it is missing or invalid. */
+static Holdfast__ChangeRecord *load_record(const char *instance)
+{
+	size_t length;
+	uint8_t *bytes = hf_state_load(instance, CHANGE, &length);
+	Holdfast__ChangeRecord *record =
+		bytes ? holdfast__change_record__unpack(NULL, length, bytes) : NULL;
+
+	free(bytes);
+	return record;
+}
+
+static struct hf_journal_entry unpack_entry(const Holdfast__JournalEntry *e)
+{
+	return (struct hf_journal_entry){
+		.revision = e->revision,
+		.text = { e->bytes, hf_shared_digest_unpack(e->shared), e->text_own, e->lines },
+		.missed = hf_shared_digest_unpack(e->missed),
+		.own = e->own,
+		.is_applied = e->is_applied,
+		.is_unplaced = e->is_unplaced,
+	};
+}
+
+struct hf_journal hf_journal_file_load(const char *instance)
+{
+	Holdfast__ChangeRecord *record = load_record(instance);
+	const Holdfast__Journal *body = record ? record->journal : NULL;
+	struct hf_journal j = { .count = 0 };
+
+	if (body)
+		j = (struct hf_journal){ .count = MIN(body->n_entries, HF_JOURNAL_MAX),
+					 .unconfirmed = body->unconfirmed,
+					 .kept = body->kept,
+					 .dropped = body->dropped,
+					 .own_edit_at = body->own_edit_at,
+					 .joined_at = body->joined_at };
+	for (uint32_t i = 0; i < j.count; i++)
+		j.list[i] = unpack_entry(body->entries[i]);
+	holdfast__change_record__free_unpacked(record, NULL);
+	return j;
+}
+
+static uint64_t load_reached_version(const char *instance)
+{
+	size_t length;
+	char *text = hf_state_load(instance, REACHED, &length);
+	const uint64_t version = text ? strtoull(text, NULL, 10) : 0;
+
+	free(text);
+	return version;
+}
+
+/* `text` may be NULL. */
+static struct hf_text_digest migrate_text(const char *instance, const char *text, size_t length)
+{
+	if (!text)
+		return (struct hf_text_digest){ .bytes = 0 };
+	hf_journal_text_save(instance, text, length);
+	return hf_text_digest_make(text, length);
+}
+
+void hf_journal_file_migrate(const char *instance, struct hf_rollout *r)
+{
+	Holdfast__ChangeRecord none = HOLDFAST__CHANGE_RECORD__INIT;
+	Holdfast__ChangeRecord *stored = load_record(instance), *record = stored ?: &none;
+	size_t last_length = 0, before_length = 0;
+	char *last = (char *)hf_history_text(instance, &last_length);
+	char *before = last ? (char *)hf_history_text_before(instance, &before_length) : NULL;
+	const struct hf_text_digest last_digest = migrate_text(instance, last, last_length);
+	const struct hf_text_digest before_digest = migrate_text(instance, before, before_length);
+	char summary[HF_SUMMARY_SIZE] = "";
+
+	record->reached_version = MAX(record->reached_version, load_reached_version(instance));
+	if (before)
+		hf_config_summarize(before, before_length, last, last_length, summary);
+	if (last)
+		hf_compat_read_record(r, record, &before_digest, &last_digest, summary);
+	holdfast__change_record__free_unpacked(stored, NULL);
+	free(last);
+	free(before);
+}
+
+void hf_journal_file_note(const char *instance, enum hf_unrecorded what)
+{
+	if (what != HF_UNRECORDED_ROLLBACK)
+		hf_state_remove(instance, GOING_BACK);
+	if (what != HF_UNRECORDED_WRITE)
+		hf_state_remove(instance, APPLYING);
+	if (what != HF_UNRECORDED_NONE)
+		hf_state_save(instance, what == HF_UNRECORDED_WRITE ? APPLYING : GOING_BACK, "", 0);
+}
+
+enum hf_unrecorded hf_journal_file_read_note(const char *instance)
+{
+	if (hf_state_is_on_disk(instance, GOING_BACK))
+		return HF_UNRECORDED_ROLLBACK;
+	return hf_state_is_on_disk(instance, APPLYING) ? HF_UNRECORDED_WRITE : HF_UNRECORDED_NONE;
+}

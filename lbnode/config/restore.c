@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/config/restore.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "lbnode/config/journal_file.h"
+#include "lbnode/config/rollback_file.h"
+#include "lbnode/keep/history.h"
+#include "lbnode/lbnode.h"
+#include "lib/base/log.h"
+#include "lib/config/sections.h"
+
+/* Returns the own sections of the text in force, and the shared ones of `stored`; or NULL. */
+static char *combine_sections(const struct hf_config *running, const char *stored, size_t *length)
+{
+	const size_t stored_length = *length;
+	char *text = NULL;
+	FILE *out = open_memstream(&text, length);
+
+	if (!out)
+		return NULL;
+	hf_sections_write(out, running->text, running->text_length, HF_SECTIONS_OWN);
+	hf_sections_write(out, stored, stored_length, HF_SECTIONS_SHARED);
+	if (fclose(out) == 0)
+		return text;
+	free(text);
+	return NULL;
+}
+
+/* Without a text, `bytes` says which one is wanted. */
+static int write_text(const struct hf_lbnode *lbnode, const char *text, size_t length,
+		      uint64_t bytes, struct hf_restored *restored)
+{
+	struct hf_restore restore = {
+		lbnode->config_path,
+		text,
+		length,
+		.bytes = text ? hf_text_digest_bytes(text, length) : bytes,
+		.running = hf_text_digest_bytes(lbnode->config->text, lbnode->config->text_length),
+	};
+	const int err = hf_rollback_file_restore(&restore);
+
+	restored->has_kept_edits = !err && restore.has_kept_edits;
+	return err;
+}
+
+static int report_read_only(const struct hf_lbnode *lbnode, const char *copy, int err)
+{
+	if (hf_is_read_only(err))
+		hf_error(
+			"%s can't be replaced: %s; the former one is %s: copy it there, and `lbctl "
+			"reload`",
+			lbnode->config_path, strerror(-err), copy);
+	return err;
+}
+
+int hf_restore_goal(const struct hf_lbnode *lbnode, const struct hf_rollout *r,
+		    struct hf_restored *restored)
+{
+	const uint64_t bytes = r->goal.stored->text.bytes;
+	size_t length = 0;
+	char *stored = hf_journal_text_load(lbnode->instance, bytes, &length);
+	char *combined = stored && !r->is_whole_file
+				 ? combine_sections(lbnode->config, stored, &length)
+				 : NULL;
+	const int err =
+		write_text(lbnode, r->is_whole_file ? stored : combined, length, bytes, restored);
+	char copy[PATH_MAX];
+
+	free(stored);
+	free(combined);
+	hf_journal_text_path(lbnode->instance, bytes, copy);
+	if (!hf_is_read_only(err) || !hf_journal_is_unconfirmed(&r->journal))
+		return report_read_only(lbnode, copy, err);
+	memcpy(restored->copy_path, copy, sizeof(copy));
+	return 0;
+}
+
+int hf_restore_previous(const struct hf_lbnode *lbnode, struct hf_restored *restored)
+{
+	size_t length;
+	char *text = (char *)hf_history_text_before(lbnode->instance, &length);
+	char copy[PATH_MAX];
+	int err;
+
+	if (!text) {
+		hf_error("there is no former configuration: this one has been in force all the "
+			 "time");
+		return -ENOENT;
+	}
+	err = write_text(lbnode, text, length, 0, restored);
+	free(text);
+	hf_history_path_before(lbnode->instance, copy);
+	return report_read_only(lbnode, copy, err);
+}

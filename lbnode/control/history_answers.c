@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/control/history_answers.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "lbnode/config/journal_file.h"
+#include "lbnode/control/answer.h"
+#include "lbnode/keep/history.h"
+#include "lib/socket/seqpacket.h"
+
+#define TEXT_MAX (HF_PACKET_MAX - 4096) /* bytes; the rest is for the message's other fields */
+
+struct packed_entry {
+	Holdfast__HistoryEntry body;
+	Holdfast__Revision revision;
+	Holdfast__SharedDigest digests[2];
+};
+
+/* Whether the node has a text of the revisions from `first` to `r`, or one with their values. */
+static bool is_stored(const struct hf_journal *j, uint64_t first, const struct hf_revision *r)
+{
+	for (uint32_t i = 0; i < j->count; i++)
+		if (j->list[i].revision >= first && j->list[i].revision <= r->id)
+			return true;
+	return hf_journal_find_values(j, r->digest);
+}
+
+static Holdfast__HistoryEntry *pack_entry(const struct hf_revision *r, struct packed_entry *to)
+{
+	holdfast__history_entry__init(&to->body);
+	hf_revision_pack(r, to->body.revision = &to->revision, to->digests);
+	to->body.target = r->kind == HF_REVISION_ROLLBACK ? r->target : r->id;
+	to->body.is_undone = r->is_undone;
+	to->body.has_failed = hf_revision_has_failed(r);
+	return &to->body;
+}
+
+bool hf_answer_history(const struct hf_changes *changes, struct hf_connection *to)
+{
+	const struct hf_rollout *rollout = hf_changes_rollout(changes);
+	const struct hf_revisions *h = &rollout->history;
+	const struct hf_undo undo = hf_revisions_plan_undo(h);
+	const struct hf_revision *first = NULL, *r = hf_revisions_next_change(h, h->list, &first);
+	struct hf_revision initial = { .state = HF_REVISION_FINAL,
+				       .digest = rollout->journal.list[0].text.shared };
+	struct packed_entry packed[HF_REVISIONS_KEPT + 1];
+	Holdfast__HistoryEntry *entries[HF_REVISIONS_KEPT + 1];
+	Holdfast__History body = HOLDFAST__HISTORY__INIT;
+	uint32_t count = 0;
+
+	for (; r && count < HF_REVISIONS_KEPT; r = hf_revisions_next_change(h, first + 1, &first)) {
+		entries[count] = pack_entry(r, &packed[count]);
+		entries[count]->is_stored = is_stored(&rollout->journal, first->id, r);
+		packed[count++].revision.number = first->number;
+		initial.id = first->id - 1;
+		initial.digest = first->former;
+		initial.number = first->number - 1;
+	}
+	entries[count] = pack_entry(&initial, &packed[count]);
+	entries[count]->is_stored = is_stored(&rollout->journal, 0, &initial);
+	body.entries = entries;
+	body.n_entries = count + 1;
+	body.head = hf_revisions_head(h);
+	body.undo_change = undo.change;
+	body.undo_target = undo.target;
+	body.is_redo = undo.is_redo;
+	return hf_connection_send(to, HF_ANSWER(HISTORY, history, &body)) == 0;
+}
+
+static uint8_t *load_text(const struct hf_changes *changes, const char *instance,
+			  const Holdfast__SharedDigest *digest, size_t *length)
+{
+	const struct hf_journal *j = &hf_changes_rollout(changes)->journal;
+	const struct hf_journal_entry *e =
+		digest ? hf_journal_find_values(j, hf_shared_digest_unpack(digest)) : j->list;
+
+	if (e == j->list)
+		return hf_history_text(instance, length);
+	return e ? (uint8_t *)hf_journal_text_load(instance, e->text.bytes, length) : NULL;
+}
+
+bool hf_answer_written(const struct hf_changes *changes, const char *instance,
+		       const Holdfast__WrittenAsk *ask, struct hf_connection *to)
+{
+	Holdfast__Written body = HOLDFAST__WRITTEN__INIT;
+	size_t length = 0;
+	uint8_t *text = load_text(changes, instance, ask->digest, &length);
+	bool is_sent;
+
+	if (text && ask->from < length) {
+		body.text.data = text + ask->from;
+		body.text.len = MIN(length - ask->from, TEXT_MAX);
+		body.next = ask->from + body.text.len < length ? ask->from + (uint32_t)body.text.len
+							       : 0;
+	}
+	is_sent = hf_connection_send(to, HF_ANSWER(WRITTEN, written, &body)) == 0;
+	free(text);
+	return is_sent;
+}
