@@ -122,8 +122,8 @@ static char *copy_written(const struct hf_node *n)
 	return strndup((const char *)n->written->text.data, n->written->text.len);
 }
 
-/* `name` is that of a node, or a digest as "UNORDERED" or "UNORDERED-ORDERED", in hex. Returns the
- * text, which the caller frees, or NULL. */
+/* `name` is that of a node, or a digest in hex. lbnode writes "UNORDERED-ORDERED", and
+ * releases up to 0.4.0 "UNORDERED". Returns the text, which the caller frees, or NULL. */
 static char *find_text(const char *instance, const struct hf_cluster *all, const char *name)
 {
 	const struct hf_node *named = hf_cluster_node(all, name);
@@ -156,6 +156,7 @@ int hf_command_catch_up(const struct hf_context *context)
 		return HF_EXIT_FAILED;
 	}
 	pick_shared(text, strlen(text), &applied);
+	applied.is_fetched = !hf_cluster_node(all, c.words[0]) && strchr(c.words[0], '-');
 	c.applied = &applied;
 	c.node = HF_HERE;
 	status = hf_command_reload(&c);

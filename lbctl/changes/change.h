@@ -59,6 +59,7 @@ struct hf_applied {
 	char *text;
 	size_t length;
 	uint8_t hash[32];
+	bool is_fetched;    /* lbnode has asked for them */
 	bool is_summarized; /* the caller prints the result, so only errors are printed before */
 };
 

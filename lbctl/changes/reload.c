@@ -39,6 +39,7 @@ static uint32_t ask_readers(const struct hf_context *c, const struct hf_node *n,
 	body.change = c->change;
 	body.author = (char *)c->by;
 	body.is_canary = step == CANARY_RELOAD;
+	body.is_fetched = c->applied && c->applied->is_fetched;
 	if (c->applied)
 		body.staged = (ProtobufCBinaryData){ sizeof(c->applied->hash),
 						     (uint8_t *)c->applied->hash };

@@ -200,6 +200,10 @@ static void begin_reload(struct hf_changes *c, struct request *q)
 
 	c->has_secured =
 		hf_rollout_admit(&c->rollout, &q->reload, q->is_staged ? &c->staging.digest : NULL);
+	if (q->reload.is_fetched && !q->reload.catches_up) {
+		end_request(c, "this node no longer needs that configuration", "");
+		return;
+	}
 	if (!c->has_secured) {
 		commit_and_reload(c);
 		return;

@@ -50,7 +50,8 @@ bool hf_reload_answer(const struct hf_reload_answers_needs *n, const Holdfast__R
 {
 	struct hf_reload_request reload = { request->change, request->confirm_s,
 					    .announces = request->announces && request->staged.len,
-					    .is_canary = request->is_canary && request->confirm_s };
+					    .is_canary = request->is_canary && request->confirm_s,
+					    .is_fetched = request->is_fetched };
 	const struct hf_asker asker = make_asker(n->keeping, to);
 
 	if (request->change > HF_CHANGE_ID_MAX)

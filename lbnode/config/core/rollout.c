@@ -366,16 +366,23 @@ static void record_found_text(struct hf_rollout *r, const struct hf_text_digest 
 	}
 }
 
+/* A start restores the former file unless the change was confirmed, which a full disk may hide. */
+static bool has_kept_unconfirmed(const struct hf_journal *j, const struct hf_text_digest *text)
+{
+	return hf_shared_equal(j->list[0].text.shared, text->shared) &&
+	       hf_text_edit(&j->list[1].text, text);
+}
+
 void hf_rollout_start(struct hf_rollout *r, const struct hf_text_digest *text, const char *summary,
 		      enum hf_unrecorded unrecorded)
 {
 	struct hf_journal *j = &r->journal;
 
-	if (hf_journal_is_unconfirmed(j) && j->list[1].text.bytes == text->bytes) {
+	if (hf_journal_is_unconfirmed(j) && has_kept_unconfirmed(j, text)) {
+		j->kept = j->unconfirmed;
+	} else if (hf_journal_is_unconfirmed(j)) {
 		hf_journal_push(j, j->list[1]);
 		hf_rollout_drop_unconfirmed(r);
-	} else if (hf_journal_is_unconfirmed(j)) {
-		j->kept = j->unconfirmed;
 	}
 	j->unconfirmed = 0;
 	if (j->count) {

@@ -35,6 +35,7 @@ struct hf_reload_request {
 	uint32_t confirm_s; /* 0: it needs no confirmation */
 	bool announces;	    /* nodes that were away are to catch up with it */
 	bool is_canary;
+	bool is_fetched; /* for HF_ROLLOUT_FETCH; the caller refuses it unless it `catches_up` */
 	char author[HF_AUTHOR_SIZE];
 	/* Set by hf_rollout_admit(): */
 	bool is_applied, catches_up;

@@ -138,7 +138,6 @@ uint64_t command_canary(struct node *at, bool is_apply, bool passes)
 		else
 			n->file.text = change->after;
 	}
-	change->is_loaded_by[at - world.node] = true;
 	reload_after_trial(at, request, is_apply ? change->after : 0);
 	run_for(CANARY_WATCH_MS);
 	if (passes) {
@@ -178,6 +177,14 @@ void command_confirm(struct node *at)
 		decide_text(at, find_change(r)->after, "confirm", false);
 }
 
+bool was_reloaded(uint64_t text)
+{
+	for (const struct change *c = world.change; c < world.change + world.change_count; c++)
+		if (c->after == text && c->is_reload)
+			return true;
+	return false;
+}
+
 static bool has_source(const struct node *at, uint64_t text)
 {
 	EACH_ASKED (n, at)
@@ -186,7 +193,7 @@ static bool has_source(const struct node *at, uint64_t text)
 	return false;
 }
 
-/* `undone` is as in struct decision. A rollback to a canary is only for that node. */
+/* `undone` is as in struct decision. A rollback to a reload is only for the nodes that had it. */
 static void roll_back(struct node *at, uint64_t target, uint64_t text, uint64_t undone)
 {
 	const struct hf_rollback_request request = { make_id(at), find_latest(at), target, "", "" };
@@ -199,6 +206,7 @@ static void roll_back(struct node *at, uint64_t target, uint64_t text, uint64_t 
 		return;
 	sim_note(world.sim, "%s: rollback to %lx", at->host->name, (unsigned long)target);
 	world.may_nodes_differ |= has_failed;
+	has_failed |= world.may_nodes_differ && was_reloaded(text);
 	change = record_change(at, request.revision, text);
 	if (head->state == HF_REVISION_UNCONFIRMED)
 		change->before = head->digest.unordered;
@@ -226,6 +234,8 @@ void command_rollback_to(struct node *at, const struct change *change)
 {
 	const struct hf_revision *r = hf_revisions_find(find_history(at), change->id);
 
+	if (find_history(at)->list[0].target == change->id)
+		return; /* lbctl only repeats that revision */
 	if (r && change->is_apply && r->state == HF_REVISION_FINAL)
 		roll_back(at, r->id, change->after, 0);
 }
@@ -239,12 +249,12 @@ uint64_t reload_one_by_one(uint32_t pause_ms)
 	while (first < world.node + world.sim->count - 1 && !is_up(first))
 		first++;
 	change = record_change(first, 0, ++world.last_text);
+	change->is_reload = true;
 	world.may_nodes_differ |= !is_whole;
 	decide_text(first, change->after, "reload one by one", !is_whole);
 	EACH_NODE (n) {
 		if (n->is_etc_full)
 			continue;
-		change->is_loaded_by[n - world.node] = true;
 		n->file.text = change->after;
 		if (!is_up(n))
 			continue;

@@ -291,6 +291,8 @@ bool node_reload(struct node *n, struct hf_reload_request request, uint64_t stag
 	const bool secures = hf_rollout_admit(&n->rollout, &request, staged ? &digest : NULL);
 	struct hf_text_digest text;
 
+	if (request.is_fetched && !request.catches_up)
+		return false;
 	if ((n->is_etc_full && staged) || (secures && (n->is_etc_full || !node_flush(n))))
 		return false;
 	if (secures)
@@ -344,7 +346,7 @@ static void end_fetch(struct node *n)
 	EACH_NODE (source)
 		if (can_ask(n, source) &&
 		    has_stored(&source->rollout.journal, n->fetched.unordered)) {
-			node_reload(n, (struct hf_reload_request){ .revision = 0 },
+			node_reload(n, (struct hf_reload_request){ .is_fetched = true },
 				    n->fetched.unordered);
 			return;
 		}

@@ -121,14 +121,6 @@ static bool is_decided(uint64_t text)
 	return false;
 }
 
-static bool has_reloaded(const struct node *n, uint64_t text)
-{
-	for (const struct change *c = world.change; c < world.change + world.change_count; c++)
-		if (c->after == text && c->is_loaded_by[n - world.node])
-			return true;
-	return false;
-}
-
 static void judge_config(void)
 {
 	EACH_NODE (n) {
@@ -136,7 +128,7 @@ static void judge_config(void)
 		if (n->file.own != n->own)
 			sim_break(world.sim, "%s has lost an edit of its own sections",
 				  n->host->name);
-		if (!is_decided(n->text) && !(world.may_nodes_differ && has_reloaded(n, n->text)))
+		if (!is_decided(n->text) && !(world.may_nodes_differ && was_reloaded(n->text)))
 			sim_break(world.sim,
 				  "text %lu is in force on %s, although it was replaced, or never "
 				  "confirmed",

@@ -65,8 +65,7 @@ enum reloads { NO_RELOADS, RELOADS_WITHOUT_FAULTS, RELOADS_AT_ANY_TIME };
 /* A change of the configuration, as its operator sees it. */
 struct change {
 	uint64_t id, before, after; /* `id` is 0 if each node has chosen its own */
-	bool is_apply;
-	bool is_loaded_by[NODES_MOST]; /* of a reload */
+	bool is_apply, is_reload;
 };
 
 /* What the texts of one run differ in, besides the pools' names, their tunnels and their order. Any
@@ -211,6 +210,7 @@ void command_rollback_to(struct node *at, const struct change *change);
 /* These are what configuration management does. The first edits all files, even of nodes that are
  * off, and reloads the nodes one by one. */
 uint64_t reload_one_by_one(uint32_t pause_ms);
+bool was_reloaded(uint64_t text); /* in that way */
 void reload_comment(struct node *n);
 void reload_own_edit(struct node *n);
 
