@@ -80,6 +80,8 @@ lab_test(objections ${here}/objections)
 lab_test(standby ${here}/standby)
 lab_test(failover ${here}/failover)
 lab_test(decisions ${here}/decisions)
+lab_test(history ${here}/history)
+lab_test(mixed_history ${here}/mixed-history)
 lab_test(diagnoses ${here}/diagnoses)
 lab_test(direct ${here}/direct)
 lab_test(hooks ${here}/hooks)
@@ -112,5 +114,5 @@ lab_test(chaos_of_releases ${chaos} --former --events "former_lbhost hosts_downg
 lab_test(chaos_of_more_lists ${chaos} --events "without_list_crash list_garbage list_lies")
 
 # These build former releases first. Without history there are none.
-set_tests_properties(lab.upgrade lab.chaos_of_releases PROPERTIES SKIP_RETURN_CODE 77)
+set_tests_properties(lab.upgrade lab.chaos_of_releases lab.mixed_history PROPERTIES SKIP_RETURN_CODE 77)
 start_longest_first()

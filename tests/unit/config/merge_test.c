@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* The history of revisions, and the rule that says which of them a node runs. */
+#include <sys/param.h>
+
+#include "lbnode/config/core/merge.h"
+#include "lib/base/mix.h"
+#include "tests/unit/unit.h"
+
+#define FIRST 100 /* the values that all nodes begin with */
+
+static struct hf_board *board;
+static struct hf_revisions history;
+static struct hf_journal journal;
+
+static struct hf_text_digest text_of(uint64_t values)
+{
+	return (struct hf_text_digest){ values, .shared = { values, hf_mix(values) } };
+}
+
+static void post_to_board(void *context, struct hf_notice notice)
+{
+	hf_board_post(context, &notice);
+}
+
+static void post(struct hf_revision revision)
+{
+	hf_revision_post(&(struct hf_poster){ board, post_to_board, board }, &revision);
+	hf_revisions_read(&history, board);
+}
+
+static struct hf_revision make_change(uint64_t id, enum hf_revision_kind kind, uint64_t from,
+				      uint64_t to)
+{
+	const struct hf_text_digest before = text_of(from), after = text_of(to);
+
+	return (struct hf_revision){ id,
+				     .parent = MIN(hf_revisions_head(&history), id - 1),
+				     .kind = kind,
+				     .state = HF_REVISION_FINAL,
+				     .digest = after.shared,
+				     .former = before.shared,
+				     .edit = hf_text_edit(&before, &after) };
+}
+
+static void post_rollback(uint64_t id, uint64_t parent, uint64_t target)
+{
+	post((struct hf_revision){ id, parent, target, HF_REVISION_ROLLBACK, HF_REVISION_FINAL,
+				   .edit = 1 });
+}
+
+static void load(uint64_t revision, uint64_t values)
+{
+	hf_journal_push(&journal, (struct hf_journal_entry){ revision, .text = text_of(values) });
+}
+
+static uint64_t goal_values(void)
+{
+	return hf_merge_goal(&history, &journal).digest.unordered;
+}
+
+static int set_up(void **state)
+{
+	(void)state;
+	board = hf_board_new(1);
+	history.count = 0;
+	journal = (struct hf_journal){ .count = 0 };
+	load(0, FIRST);
+	return 0;
+}
+
+static int tear_down(void **state)
+{
+	(void)state;
+	hf_board_delete(board);
+	return 0;
+}
+
+static void an_apply_is_for_all_nodes(void **state)
+{
+	(void)state;
+	post(make_change(10, HF_REVISION_APPLY, FIRST, 101));
+	assert_int_equal(goal_values(), 101);
+	assert_null(hf_merge_goal(&history, &journal).stored);
+}
+
+static void a_reload_is_for_the_nodes_that_have_loaded_it(void **state)
+{
+	(void)state;
+	post(make_change(10, HF_REVISION_RELOAD, FIRST, 101));
+	assert_int_equal(goal_values(), FIRST);
+	load(10, 101);
+	assert_int_equal(goal_values(), 101);
+}
+
+static void the_order_of_gossip_does_not_matter(void **state)
+{
+	struct hf_revision expired = make_change(20, HF_REVISION_APPLY, FIRST, 102);
+	struct hf_revision unconfirmed = expired;
+
+	(void)state;
+	expired.state = HF_REVISION_EXPIRED;
+	unconfirmed.state = HF_REVISION_UNCONFIRMED;
+	post(expired);
+	post(unconfirmed);
+	post(make_change(10, HF_REVISION_APPLY, FIRST, 101));
+	assert_int_equal(hf_revisions_head(&history), 20);
+	assert_int_equal(goal_values(), 101);
+}
+
+static void a_second_rollback_undoes_the_first(void **state)
+{
+	(void)state;
+	post(make_change(10, HF_REVISION_APPLY, FIRST, 101));
+	load(10, 101);
+	assert_false(hf_revisions_plan_undo(&history).is_redo);
+	post_rollback(20, 10, hf_revisions_plan_undo(&history).target);
+	assert_int_equal(goal_values(), FIRST);
+	assert_true(hf_revisions_plan_undo(&history).is_redo);
+	post_rollback(30, 20, hf_revisions_plan_undo(&history).target);
+	assert_int_equal(goal_values(), 101);
+}
+
+static void a_rollback_undoes_only_what_its_author_knew(void **state)
+{
+	(void)state;
+	post(make_change(10, HF_REVISION_APPLY, FIRST, 101));
+	post_rollback(30, 10, 9);
+	post(make_change(20, HF_REVISION_APPLY, 101, 102));
+	assert_int_equal(goal_values(), 102);
+}
+
+static void equal_reloads_are_one_change(void **state)
+{
+	(void)state;
+	post(make_change(10, HF_REVISION_APPLY, FIRST, 101));
+	post(make_change(20, HF_REVISION_RELOAD, 101, 102));
+	post(make_change(30, HF_REVISION_RELOAD, 101, 102));
+	assert_int_equal(hf_revisions_plan_undo(&history).target, 19);
+}
+
+static void a_file_that_was_edited_by_hand_is_kept(void **state)
+{
+	struct hf_goal goal;
+
+	(void)state;
+	post(make_change(10, HF_REVISION_APPLY, FIRST, 101));
+	goal = hf_merge_goal(&history, &journal);
+	assert_int_equal(hf_merge_exemption(&history, &journal, &goal), HF_EXEMPT_NOT);
+	load(0, 777);
+	assert_int_equal(hf_merge_exemption(&history, &journal, &goal), HF_EXEMPT_EDITED);
+}
+
+static void a_reinstalled_node_is_placed_by_its_values(void **state)
+{
+	(void)state;
+	post(make_change(10, HF_REVISION_APPLY, FIRST, 101));
+	post(make_change(20, HF_REVISION_RELOAD, 101, 102));
+	assert_null(hf_merge_find_origin(&history, &journal, journal.list));
+	load(0, 102);
+	assert_int_equal(hf_merge_find_origin(&history, &journal, journal.list)->id, 20);
+}
+
+static void a_failed_canary_rejects_its_edit_until_it_is_loaded_again(void **state)
+{
+	const struct hf_text_digest running = text_of(FIRST), file = text_of(101);
+	const struct hf_text_digest other = text_of(102);
+	struct hf_revision canary = make_change(10, HF_REVISION_RELOAD, FIRST, 101);
+
+	(void)state;
+	canary.state = HF_REVISION_EXPIRED;
+	canary.is_canary = true;
+	post(canary);
+	assert_true(hf_merge_rejects(&history, &running, &file));
+	assert_false(hf_merge_rejects(&history, &running, &other));
+	post(make_change(20, HF_REVISION_RELOAD, FIRST, 101));
+	assert_false(hf_merge_rejects(&history, &running, &file));
+}
+
+static void old_revisions_are_pruned(void **state)
+{
+	(void)state;
+	for (uint64_t i = 1; i <= HF_REVISIONS_KEPT + 5; i++)
+		post(make_change(i, HF_REVISION_APPLY, FIRST + i - 1, FIRST + i));
+	hf_revisions_prune(&history, &(struct hf_poster){ board, post_to_board, board },
+			   HF_STAMP(1000));
+	hf_revisions_read(&history, board);
+	assert_int_equal(history.count, HF_REVISIONS_KEPT);
+	assert_int_equal(goal_values(), FIRST + HF_REVISIONS_KEPT + 5);
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(an_apply_is_for_all_nodes),
+		TEST(a_reload_is_for_the_nodes_that_have_loaded_it),
+		TEST(the_order_of_gossip_does_not_matter),
+		TEST(a_second_rollback_undoes_the_first),
+		TEST(a_rollback_undoes_only_what_its_author_knew),
+		TEST(equal_reloads_are_one_change),
+		TEST(a_file_that_was_edited_by_hand_is_kept),
+		TEST(a_reinstalled_node_is_placed_by_its_values),
+		TEST(a_failed_canary_rejects_its_edit_until_it_is_loaded_again),
+		TEST(old_revisions_are_pruned),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
