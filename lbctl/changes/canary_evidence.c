@@ -73,6 +73,23 @@ static const Holdfast__BackendState *find_former(const struct hf_node *before,
 	return similar;
 }
 
+/* The same, but it tries the backend at *next first, since most keep their order. */
+static const Holdfast__BackendState *find_next_former(const struct hf_node *before,
+						      const struct hf_node *now,
+						      const Holdfast__BackendState *b, size_t *next)
+{
+	Holdfast__BackendState *const *list = before->backends->backends;
+	const size_t count = before->backends->n_backends;
+
+	for (size_t tried = 0; tried < count; tried++) {
+		const Holdfast__BackendState *former = list[(*next)++ % count];
+
+		if (strcmp(former->pool, b->pool) == 0 && strcmp(former->address, b->address) == 0)
+			return former;
+	}
+	return find_former(before, now, b);
+}
+
 /* Releases up to 0.4.0 show only regular checks, and not whether these have changed. */
 static enum check_result read_old_result(const Holdfast__BackendState *b,
 					 const Holdfast__BackendState *former)
@@ -173,9 +190,11 @@ static void evaluate_pool(struct hf_evidence_report *r, const struct hf_node *be
 			  size_t count)
 {
 	struct pool_tally t = { .failed = NULL };
+	size_t next = list - now->backends->backends;
 
 	for (size_t i = 0; i < count; i++) {
-		const Holdfast__BackendState *b = list[i], *former = find_former(before, now, b);
+		const Holdfast__BackendState *b = list[i],
+					     *former = find_next_former(before, now, b, &next);
 		const enum check_result result = read_result(b, former);
 
 		if (is_taken_out(b->state))

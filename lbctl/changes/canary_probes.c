@@ -103,8 +103,7 @@ static void probe_round(struct hf_canary_probes *p, const char *instance,
 		const Holdfast__ServiceState *s = now->services->services[i];
 		enum hf_probe_outcome outcome;
 
-		if (p->outcomes[i] == HF_OUTCOME_ANSWERED ||
-		    !hf_evidence_needs_probe(before, now, s))
+		if (p->outcomes[i] == HF_OUTCOME_ANSWERED || !s->total)
 			continue;
 		outcome = probe_service(instance, now, s);
 		p->outcomes[i] = MAX(p->outcomes[i], outcome);
@@ -116,15 +115,20 @@ static void probe_round(struct hf_canary_probes *p, const char *instance,
 void hf_canary_probe(struct hf_canary_probes *p, const char *instance, const struct hf_node *before,
 		     const struct hf_node *now, struct hf_evidence_report *report)
 {
+	Holdfast__ServiceState *const *services = now->services->services;
+
 	/* Service files may add or remove services meanwhile. */
 	if (p->count != now->services->n_services) {
 		free(p->outcomes);
 		p->count = now->services->n_services;
 		p->outcomes = hf_allocate(p->count, sizeof(*p->outcomes));
 	}
+	for (size_t i = 0; i < p->count; i++)
+		if (services[i]->total && p->outcomes[i] != HF_OUTCOME_ANSWERED &&
+		    !hf_evidence_needs_probe(before, now, services[i]))
+			p->outcomes[i] = HF_OUTCOME_ANSWERED;
 	probe_round(p, instance, before, now);
 	for (size_t i = 0; i < p->count; i++)
-		if (hf_evidence_needs_probe(before, now, now->services->services[i]))
-			hf_evidence_of_probe(report, now->services->services[i], p->outcomes[i],
-					     p->has_control);
+		if (services[i]->total)
+			hf_evidence_of_probe(report, services[i], p->outcomes[i], p->has_control);
 }
