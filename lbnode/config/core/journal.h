@@ -29,7 +29,7 @@ struct hf_journal {
 	uint64_t kept;	      /* an unconfirmed revision that was confirmed for this node alone */
 	uint64_t dropped;     /* one that this node has left alone, as by a restart */
 	uint64_t own_edit_at; /* the head when the node's own sections were last edited */
-	uint64_t joined_at;   /* the head when a new or reinstalled node first met the others */
+	uint64_t joined_at;   /* the id after the head when the node first met others; 0: not yet */
 };
 
 /* Returns NULL if there is none. */

@@ -54,57 +54,82 @@ static struct hf_goal make_missed_goal(const struct hf_journal *j, uint64_t revi
 				 .is_missed = true };
 }
 
+/* Returns the latest revision after the entry that counts and is for the node, or NULL. */
+static const struct hf_revision *find_missed(const struct hf_revisions *h,
+					     const struct hf_journal *j,
+					     const struct hf_journal_entry *e)
+{
+	HF_EACH_REVISION (r, h)
+		if ((!e || r->id > e->revision) && r->kind != HF_REVISION_ROLLBACK &&
+		    counts(h, j, r) &&
+		    (r->kind == HF_REVISION_APPLY || !e || has_inherited(h, j, r)))
+			return r;
+	return NULL;
+}
+
+/* Whether other nodes have reloaded the entry's values after this revision. */
+static bool is_current(const struct hf_revisions *h, const struct hf_journal *j,
+		       const struct hf_journal_entry *e, uint64_t after)
+{
+	HF_EACH_REVISION (r, h)
+		if (r->id > after && r->kind == HF_REVISION_RELOAD && counts(h, j, r) &&
+		    hf_shared_equal(r->digest, e->text.shared))
+			return true;
+	return false;
+}
+
+/* Whether no other node is known to have had the entry's values. */
+static bool is_edited_by_hand(const struct hf_revisions *h, const struct hf_journal_entry *e)
+{
+	HF_EACH_REVISION (r, h)
+		if ((r->kind == HF_REVISION_APPLY && hf_shared_equal(r->digest, e->text.shared)) ||
+		    (r->id > e->revision && hf_shared_equal(r->former, e->text.shared)))
+			return false;
+	return !e->is_applied;
+}
+
+/* Returns the values that the cluster has while no apply or reload counts. */
+static struct hf_shared_digest find_initial_values(const struct hf_revisions *h)
+{
+	HF_EACH_REVISION (r, h)
+		if (hf_revision_is_active_rollback(r))
+			return hf_revisions_digest_at(h, r->target);
+	return hf_revisions_digest_at(h, 0);
+}
+
 struct hf_goal hf_merge_goal(const struct hf_revisions *h, const struct hf_journal *j)
 {
 	const struct hf_journal_entry *e = find_entry(h, j);
+	const struct hf_revision *missed = find_missed(h, j, e);
+	uint64_t skipped = 0;
 
-	HF_EACH_REVISION (r, h) {
-		if (e && e->revision >= r->id)
-			break;
-		if (r->kind != HF_REVISION_ROLLBACK && counts(h, j, r) &&
-		    (r->kind == HF_REVISION_APPLY || !e || has_inherited(h, j, r)))
-			return make_missed_goal(j, r->id, r->digest);
+	if (!e && !missed && h->count)
+		return make_missed_goal(j, 0, find_initial_values(h));
+	if (missed && !(e && is_current(h, j, e, missed->id))) {
+		if (!e || !is_edited_by_hand(h, e) ||
+		    hf_shared_equal(missed->digest, e->text.shared))
+			return make_missed_goal(j, missed->id, missed->digest);
+		skipped = missed->id;
 	}
-	if (!e && h->count)
-		return make_missed_goal(j, 0, hf_revisions_digest_at(h, 0));
 	e = e ?: j->list;
-	return (struct hf_goal){ e->revision, e->text.shared, .stored = e };
-}
-
-enum hf_exemption hf_merge_exemption(const struct hf_revisions *h, const struct hf_journal *j,
-				     const struct hf_goal *goal)
-{
-	const struct hf_journal_entry *own = j->list;
-	bool is_outdated = own->is_applied;
-
-	if (!goal->is_missed || own != find_entry(h, j))
-		return HF_EXEMPT_NOT;
-	HF_EACH_REVISION (r, h) {
-		const bool is_equal = hf_shared_equal(r->digest, own->text.shared);
-
-		if (is_equal && r->id > goal->revision && r->kind == HF_REVISION_RELOAD &&
-		    counts(h, j, r))
-			return HF_EXEMPT_CURRENT;
-		is_outdated |=
-			(is_equal && r->kind == HF_REVISION_APPLY) ||
-			(r->id > own->revision && hf_shared_equal(r->former, own->text.shared));
-	}
-	return is_outdated ? HF_EXEMPT_NOT : HF_EXEMPT_EDITED;
+	return (struct hf_goal){ e->revision, e->text.shared, .stored = e, .skipped = skipped };
 }
 
 const struct hf_revision *hf_merge_find_origin(const struct hf_revisions *h,
 					       const struct hf_journal *j,
 					       const struct hf_journal_entry *found)
 {
+	bool is_older = false; /* than the revisions so far */
+
 	for (uint32_t i = h->count; i-- > 0;) {
 		const struct hf_revision *r = &h->list[i];
 
 		if (r->id <= found->revision || r->kind == HF_REVISION_ROLLBACK ||
 		    hf_journal_find(j, r->id))
 			continue;
-		if (hf_shared_equal(r->former, found->text.shared))
-			return NULL;
-		if (hf_shared_equal(r->digest, found->text.shared))
+		is_older |= hf_shared_equal(r->former, found->text.shared);
+		if (hf_shared_equal(r->digest, found->text.shared) &&
+		    (!is_older || (r->kind == HF_REVISION_APPLY && r->is_undone)))
 			return r;
 	}
 	return NULL;

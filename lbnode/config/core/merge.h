@@ -5,7 +5,7 @@
  *
  * **A node runs the latest revision that counts and that is for it.** A revision counts unless a
  * rollback has undone it, or it was not confirmed, or it was overruled. An apply is for all nodes.
- * A reload is for those that have loaded it.
+ * A reload is for those that have loaded it. A node keeps values that were edited by hand.
  */
 #ifndef HF_LBNODE_CONFIG_MERGE_H
 #define HF_LBNODE_CONFIG_MERGE_H
@@ -18,23 +18,16 @@ struct hf_goal {
 	struct hf_shared_digest digest;
 	/* The node's text with these values; NULL: it must fetch them. */
 	const struct hf_journal_entry *stored;
-	bool is_missed; /* the node has never had this revision */
+	bool is_missed;	  /* the node has never had this revision */
+	uint64_t skipped; /* a later revision that it leaves out, to keep its edit; 0: none */
 };
 
 /* The journal has at least one entry. The result points into it. */
 struct hf_goal hf_merge_goal(const struct hf_revisions *history, const struct hf_journal *journal);
 
-/* Why a node keeps its file, although its goal is a revision that it has missed. */
-enum hf_exemption {
-	HF_EXEMPT_NOT,
-	HF_EXEMPT_EDITED,  /* no other node is known to have had these values */
-	HF_EXEMPT_CURRENT, /* a later reload has returned to these values */
-};
-
-enum hf_exemption hf_merge_exemption(const struct hf_revisions *history,
-				     const struct hf_journal *journal, const struct hf_goal *goal);
-
-/* Returns the revision that has made the values which the node has found at a start, or NULL. */
+/* Returns the revision that has made the values which the node has found at a start, or NULL.
+ * Values that were there before a revision have only returned with it, unless that is an apply
+ * which the cluster has undone since. */
 const struct hf_revision *hf_merge_find_origin(const struct hf_revisions *history,
 					       const struct hf_journal *journal,
 					       const struct hf_journal_entry *found);

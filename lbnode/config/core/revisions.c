@@ -246,7 +246,10 @@ static uint64_t find_point_before(const struct hf_revisions *h, const struct hf_
 {
 	const struct hf_revision *r = hf_revisions_find(h, change->parent);
 
-	if (!r || hf_revision_has_failed(r) || change->kind != HF_REVISION_ROLLBACK)
+	if (!r || change->kind != HF_REVISION_ROLLBACK || r->state == HF_REVISION_OVERRULED)
+		return change->id - 1;
+	/* Unless it had expired before the rollback, nodes were running it. */
+	if (r->state == HF_REVISION_EXPIRED && !hf_shared_equal(r->digest, change->former))
 		return change->id - 1;
 	return r->kind == HF_REVISION_ROLLBACK && r->target < change->target ? r->target : r->id;
 }

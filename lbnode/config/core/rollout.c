@@ -182,10 +182,12 @@ static void push_text(struct hf_rollout *r, uint64_t id, const struct hf_text_di
 	const struct hf_journal_entry *known = hf_journal_find(&r->journal, id);
 	struct hf_journal_entry entry = { id, *text, .is_applied = is_applied };
 
-	if (known)
+	if (known) {
 		entry.missed = known->missed;
-	else if (revision && r->is_behind && id == r->goal.revision)
+		entry.is_unplaced = known->is_unplaced;
+	} else if (revision && r->is_behind && id == r->goal.revision) {
 		entry.missed = revision->former;
+	}
 	hf_journal_push(&r->journal, entry);
 	r->is_behind = false;
 }
@@ -233,6 +235,7 @@ static uint64_t record_reload(struct hf_rollout *r, const struct hf_reload_reque
 		return record_change(r, *q, text, summary);
 	update_text(r, text);
 	r->journal.list[0].is_applied |= q->is_applied;
+	r->journal.list[0].is_unplaced &= !q->revision;
 	if (q->revision && !q->confirm_s && !q->is_applied)
 		hf_rollout_advance(r, r->journal.unconfirmed, HF_REVISION_FINAL);
 	if (!q->confirm_s && (!q->announces || is_applied_already(r, text)))
@@ -350,13 +353,14 @@ static void repeat_rollback(struct hf_rollout *r, struct hf_journal_entry restor
 static void record_found_text(struct hf_rollout *r, const struct hf_text_digest *text,
 			      const char *summary, enum hf_unrecorded unrecorded)
 {
-	const struct hf_journal_entry *known = hf_journal_find_bytes(&r->journal, text->bytes);
+	const struct hf_journal_entry *known = hf_journal_find_values(&r->journal, text->shared);
 	const struct hf_reload_request start = { .author = "a start of lbnode" };
 
 	if (!is_change(r, &start, text)) {
 		update_text(r, text);
 	} else if (unrecorded == HF_UNRECORDED_ROLLBACK && known) {
 		repeat_rollback(r, *known);
+		update_text(r, text);
 	} else {
 		if (unrecorded)
 			push_text(r, HF_REVISION_UNKNOWN, text, true);
@@ -378,7 +382,7 @@ void hf_rollout_start(struct hf_rollout *r, const struct hf_text_digest *text, c
 {
 	struct hf_journal *j = &r->journal;
 
-	if (hf_journal_is_unconfirmed(j) && has_kept_unconfirmed(j, text)) {
+	if (hf_journal_is_unconfirmed(j) && !unrecorded && has_kept_unconfirmed(j, text)) {
 		j->kept = j->unconfirmed;
 	} else if (hf_journal_is_unconfirmed(j)) {
 		hf_journal_push(j, j->list[1]);

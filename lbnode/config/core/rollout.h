@@ -82,9 +82,10 @@ struct hf_rollout {
 	uint64_t timed_head;
 	/* Reaching the goal: */
 	struct hf_goal goal;
-	bool is_behind;	       /* the node is to load the goal */
-	bool is_whole_file;    /* also its own sections, and not only the shared ones */
-	uint64_t restored_for; /* the head when the node last restored a text */
+	bool is_behind;		/* the node is to load the goal */
+	bool is_whole_file;	/* also its own sections, and not only the shared ones */
+	uint64_t restored_for;	/* the head when the node last restored a text */
+	uint64_t reported_skip; /* goal.skipped, when it was last reported */
 	uint32_t tries;
 	struct hf_ms retry_at;
 };

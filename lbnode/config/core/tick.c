@@ -120,20 +120,23 @@ static void check_own_timeout(struct hf_rollout *r, struct hf_ms now)
 }
 
 /* A reinstalled node, or one whose file was edited while it was off, may have the values of a
- * revision. It then shares that revision's fate. */
+ * revision. It then shares that revision's fate. A node may hear of the origin of its first text
+ * at any time, since those that it meets first may not know it either. */
 static void place_found_text(struct hf_rollout *r, struct hf_journal_entry *found, struct hf_ms now)
 {
-	const struct hf_revision *origin = hf_merge_find_origin(&r->history, &r->journal, found);
+	struct hf_journal *j = &r->journal;
+	const struct hf_revision *origin = hf_merge_find_origin(&r->history, j, found);
+	const bool is_first = !found->revision;
 
-	if (!origin && !is_stable(r, now))
+	if (!origin && (!is_stable(r, now) || (is_first && j->joined_at)))
 		return;
-	if (!found->revision)
-		r->journal.joined_at = hf_revisions_head(&r->history);
+	if (is_first && !j->joined_at)
+		j->joined_at = hf_revisions_head(&r->history) + 1;
 	if (origin) {
 		found->revision = origin->id;
 		found->missed = origin->former;
 	}
-	found->is_unplaced = false;
+	found->is_unplaced = !found->revision;
 	hf_rollout_save(r);
 }
 
@@ -147,17 +150,13 @@ static bool has_reached_goal(const struct hf_rollout *r)
 	return r->goal.stored == j->list;
 }
 
-/* The node records its own text for the revision, so that a rollback returns to that. */
-static void keep_own_text(struct hf_rollout *r, enum hf_exemption exemption)
+static void report_skipped(struct hf_rollout *r, struct hf_ms now)
 {
-	struct hf_journal_entry entry = r->journal.list[0];
-
-	if (exemption == HF_EXEMPT_EDITED)
+	if (r->goal.skipped == r->reported_skip || !is_stable(r, now))
+		return;
+	r->reported_skip = r->goal.skipped;
+	if (r->goal.skipped)
 		notify(r, HF_CONFIG_EVENT_EDITED);
-	entry.revision = r->goal.revision;
-	entry.is_unplaced = false;
-	hf_journal_push(&r->journal, entry);
-	hf_rollout_save(r);
 }
 
 static void report_cause(struct hf_rollout *r)
@@ -189,7 +188,8 @@ static enum hf_rollout_step choose_step(struct hf_rollout *r)
 	    (r->goal.is_missed && revision && revision->state == HF_REVISION_UNCONFIRMED))
 		return r->peers.heard || stored ? HF_ROLLOUT_FETCH : HF_ROLLOUT_IDLE;
 	r->is_whole_file = stored->text.own == own->text.own ||
-			   (stored == own + 1 && own->text.own == own->own);
+			   (stored == own + 1 && own->text.own == own->own &&
+			    own->revision != HF_REVISION_UNKNOWN);
 	return HF_ROLLOUT_RESTORE;
 }
 
@@ -216,7 +216,6 @@ static enum hf_rollout_step try_to_reach_goal(struct hf_rollout *r, struct hf_ms
 enum hf_rollout_step hf_rollout_tick(struct hf_rollout *r, struct hf_ms staged_at, struct hf_ms now)
 {
 	const struct hf_journal *j = &r->journal;
-	enum hf_exemption exemption;
 
 	hf_rollout_refresh(r);
 	judge_lone_revision(r, now);
@@ -227,18 +226,13 @@ enum hf_rollout_step hf_rollout_tick(struct hf_rollout *r, struct hf_ms staged_a
 		if (j->list[i].is_unplaced)
 			place_found_text(r, &r->journal.list[i], now);
 	r->goal = hf_merge_goal(&r->history, j);
+	report_skipped(r, now);
 	r->is_behind = !has_reached_goal(r) &&
 		       !(j->list[0].is_unplaced && j->list[0].revision == HF_REVISION_UNKNOWN);
 	if (!r->is_behind || (r->peers.heard && find_unjudged(r)) ||
 	    awaits_apply(r, staged_at, now))
 		return HF_ROLLOUT_IDLE;
-	exemption = hf_merge_exemption(&r->history, j, &r->goal);
-	if (!exemption)
-		return try_to_reach_goal(r, now);
-	r->is_behind = false;
-	if (is_stable(r, now))
-		keep_own_text(r, exemption);
-	return HF_ROLLOUT_IDLE;
+	return try_to_reach_goal(r, now);
 }
 
 void hf_rollout_failed(struct hf_rollout *r, bool is_transient, struct hf_ms now)

@@ -172,15 +172,23 @@ void command_confirm(struct node *at)
 		hf_rollout_confirm(&n->rollout, id);
 		node_tick_rollout(n, false);
 	}
-	r = &(struct hf_revision){ .id = id, .kind = HF_REVISION_APPLY };
-	if (find_change(r))
-		decide_text(at, find_change(r)->after, "confirm", false);
+	r = hf_revisions_find(find_history(at), id);
+	if (r && find_change(r))
+		decide_text(at, find_change(r)->after, "confirm", r->isolation && !r->is_accepted);
 }
 
 bool was_reloaded(uint64_t text)
 {
 	for (const struct change *c = world.change; c < world.change + world.change_count; c++)
 		if (c->after == text && c->is_reload)
+			return true;
+	return false;
+}
+
+static bool is_overruled(const struct hf_revisions *history, uint64_t text)
+{
+	HF_EACH_REVISION (r, history)
+		if (r->state == HF_REVISION_OVERRULED && r->digest.unordered == text)
 			return true;
 	return false;
 }
@@ -206,6 +214,7 @@ static void roll_back(struct node *at, uint64_t target, uint64_t text, uint64_t 
 		return;
 	sim_note(world.sim, "%s: rollback to %lx", at->host->name, (unsigned long)target);
 	world.may_nodes_differ |= has_failed;
+	has_failed |= is_overruled(find_history(at), text);
 	has_failed |= world.may_nodes_differ && was_reloaded(text);
 	change = record_change(at, request.revision, text);
 	if (head->state == HF_REVISION_UNCONFIRMED)
@@ -226,6 +235,10 @@ void command_rollback(struct node *at)
 
 	if (change && last->state == HF_REVISION_EXPIRED)
 		roll_back(at, undo.target, change->after, 0);
+	else if (change && last->kind == HF_REVISION_ROLLBACK && change->after != at->text)
+		/* Another change, which that rollback did not know, is in force. */
+		roll_back(at, undo.target, hf_revisions_digest_at(history, undo.target).unordered,
+			  at->text);
 	else if (change)
 		roll_back(at, undo.target, change->before, change->after);
 }

@@ -39,7 +39,8 @@ static bool is_undone(const struct decision *d)
 {
 	for (const struct decision *later = d; later < world.decision + world.decision_count;
 	     later++)
-		if (later->undone && replaces(later, d))
+		if (later->undone == d->text && d->subject == CONFIG &&
+		    later->replaces.has[d - world.decision])
 			return true;
 	return false;
 }

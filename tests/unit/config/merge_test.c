@@ -140,14 +140,11 @@ static void equal_reloads_are_one_change(void **state)
 
 static void a_file_that_was_edited_by_hand_is_kept(void **state)
 {
-	struct hf_goal goal;
-
 	(void)state;
 	post(make_change(10, HF_REVISION_APPLY, FIRST, 101));
-	goal = hf_merge_goal(&history, &journal);
-	assert_int_equal(hf_merge_exemption(&history, &journal, &goal), HF_EXEMPT_NOT);
 	load(0, 777);
-	assert_int_equal(hf_merge_exemption(&history, &journal, &goal), HF_EXEMPT_EDITED);
+	assert_int_equal(goal_values(), 777);
+	assert_int_equal(hf_merge_goal(&history, &journal).skipped, 10);
 }
 
 static void a_reinstalled_node_is_placed_by_its_values(void **state)
@@ -185,7 +182,7 @@ static void old_revisions_are_pruned(void **state)
 			   HF_STAMP(1000));
 	hf_revisions_read(&history, board);
 	assert_int_equal(history.count, HF_REVISIONS_KEPT);
-	assert_int_equal(goal_values(), FIRST + HF_REVISIONS_KEPT + 5);
+	assert_int_equal(hf_revisions_head(&history), HF_REVISIONS_KEPT + 5);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
