@@ -5,6 +5,7 @@
  */
 #include "lbctl/changes/canary.h"
 
+#include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
 
@@ -54,17 +55,59 @@ static bool has_answered(const struct hf_node *n)
 	return n && n->services && n->backends;
 }
 
+static bool is_same_config(const struct hf_node *a, const struct hf_node *b)
+{
+	return a->lbnode && b->lbnode && a->lbnode->config == b->lbnode->config;
+}
+
+/* Returns the node whose former state shows what is new. That is the canary, unless it had the
+ * change already, as after an interrupted command. */
+static const struct hf_node *find_baseline(const struct canary_watch *w, const struct hf_node *now)
+{
+	const struct hf_node *own = hf_cluster_node(w->before->cluster, w->canary->name);
+
+	if (!own || !now || !is_same_config(own, now))
+		return own;
+	HF_EACH_NODE (other, w->before->cluster)
+		if (has_answered(other) && other->lbnode && !other->lbnode->draining &&
+		    !is_same_config(other, now))
+			return other;
+	return own;
+}
+
+/* A failed canary gets its former file back, so a second reload would not test the others' files.
+ */
+static void check_rejected_files(struct canary_watch *w, const struct hf_node *now)
+{
+	const Holdfast__ChangeState *tried = now->lbnode ? now->lbnode->changes : NULL;
+
+	HF_EACH_NODE (n, w->before->cluster) {
+		const Holdfast__ChangeState *s = n->lbnode ? n->lbnode->changes : NULL;
+
+		if (s && tried && s->rejected_edit && s->rejected_edit != tried->trial_edit &&
+		    strcmp(n->name, now->name) != 0)
+			hf_evidence_note(
+				&w->report.fault,
+				"the file of %s has a change that has failed before, and that "
+				"the canary does not test; correct it, or run `lbctl apply`",
+				n->name);
+	}
+}
+
 static void collect_evidence(struct canary_watch *w, const struct hf_cluster *cluster)
 {
-	const struct hf_node *before = hf_cluster_node(w->before->cluster, w->canary->name);
 	const struct hf_node *now = hf_cluster_node(cluster, w->canary->name);
+	const struct hf_node *before = find_baseline(w, now);
 
 	if (!has_answered(before) || !has_answered(now)) {
 		hf_evidence_note(&w->report.missing,
 				 "its lbnode has not listed its services and backends");
 		return;
 	}
+	if (!w->all->applied)
+		check_rejected_files(w, now);
 	hf_evidence_of_checks(&w->report, before, now);
+	w->probes.cluster = cluster;
 	hf_canary_probe(&w->probes, w->all->instance, before, now, &w->report);
 }
 

@@ -245,10 +245,13 @@ void hf_evidence_of_checks(struct hf_evidence_report *r, const struct hf_node *b
 	}
 }
 
-static bool has_server(const struct hf_node *n, const char *pool, const char *address)
+/* Whether the pool reaches this server by the same tunnel. */
+static bool has_server(const struct hf_node *n, const char *pool,
+		       const Holdfast__BackendState *like)
 {
 	HF_EACH (b, n->backends, backends)
-		if (strcmp(b->pool, pool) == 0 && strcmp(b->address, address) == 0)
+		if (strcmp(b->pool, pool) == 0 && strcmp(b->address, like->address) == 0 &&
+		    (b->endpoint == like->endpoint || !b->endpoint || !like->endpoint))
 			return true;
 	return false;
 }
@@ -261,7 +264,7 @@ bool hf_evidence_needs_probe(const struct hf_node *before, const struct hf_node 
 	if (!former || !s->total)
 		return s->total;
 	HF_EACH (b, now->backends, backends)
-		if (strcmp(b->pool, s->pool) == 0 && has_server(before, former->pool, b->address))
+		if (strcmp(b->pool, s->pool) == 0 && has_server(before, former->pool, b))
 			return false;
 	return true;
 }

@@ -78,19 +78,37 @@ static enum hf_probe_outcome probe_service(const char *instance, const struct hf
 	return best;
 }
 
-/* Probes a service from before the change, of the same family, and if possible of the same pool. */
+static bool is_same_family(const Holdfast__ServiceState *a, const Holdfast__ServiceState *b)
+{
+	return !strchr(a->address, ':') == !strchr(b->address, ':');
+}
+
+/* Probes one of the node's services from before the change, of the same family, and if possible of
+ * the same pool. */
 static bool probe_control(const char *instance, const struct hf_node *before,
-			  const struct hf_node *now, const Holdfast__ServiceState *silent)
+			  const struct hf_node *n, const Holdfast__ServiceState *silent)
 {
 	const Holdfast__ServiceState *control = NULL;
 
-	HF_EACH (s, now->services, services)
-		if (strcmp(s->protocol, "tcp") == 0 && s->usable &&
-		    !strchr(s->address, ':') == !strchr(silent->address, ':') &&
+	HF_EACH (s, n->services, services)
+		if (strcmp(s->protocol, "tcp") == 0 && s->usable && is_same_family(s, silent) &&
 		    (!control || strcmp(s->pool, silent->pool) == 0) &&
-		    !hf_evidence_needs_probe(before, now, s))
+		    !hf_evidence_needs_probe(before, n, s))
 			control = s;
-	return control && probe_service(instance, now, control) >= HF_OUTCOME_REFUSED;
+	return control && probe_service(instance, n, control) >= HF_OUTCOME_REFUSED;
+}
+
+/* If the change concerns all services, only another node can show that routers allow probes. */
+static bool probe_controls(const struct hf_canary_probes *p, const char *instance,
+			   const struct hf_node *before, const struct hf_node *now,
+			   const Holdfast__ServiceState *silent)
+{
+	if (probe_control(instance, before, now, silent))
+		return true;
+	HF_EACH_NODE (other, p->cluster)
+		if (other != now && other->services && other->backends)
+			return probe_control(instance, other, other, silent);
+	return false;
 }
 
 static void probe_round(struct hf_canary_probes *p, const char *instance,
@@ -108,7 +126,7 @@ static void probe_round(struct hf_canary_probes *p, const char *instance,
 		outcome = probe_service(instance, now, s);
 		p->outcomes[i] = MAX(p->outcomes[i], outcome);
 		if (outcome == HF_OUTCOME_SILENT && !p->has_control)
-			p->has_control = probe_control(instance, before, now, s);
+			p->has_control = probe_controls(p, instance, before, now, s);
 	}
 }
 

@@ -10,7 +10,8 @@
 
 /* Must be zeroed before use. The caller frees `outcomes`. */
 struct hf_canary_probes {
-	enum hf_probe_outcome *outcomes; /* for each service of the canary */
+	const struct hf_cluster *cluster; /* the canary's, as it is now; set before each call */
+	enum hf_probe_outcome *outcomes;  /* for each service of the canary */
 	size_t count, next;
 	bool has_control; /* as in hf_evidence_of_probe() */
 };

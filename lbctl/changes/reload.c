@@ -5,6 +5,7 @@
  * and the others only if this causes no new problem. `lbctl apply` takes the same steps, with
  * sections that it sends to the nodes.
  */
+#include "lbctl/asking/revisions.h"
 #include "lbctl/changes/canary.h"
 #include "lbctl/changes/change.h"
 #include "lbctl/changes/reach.h"
@@ -125,6 +126,7 @@ static bool roll_back_node(const struct hf_context *c, const struct hf_node *n, 
 	Holdfast__Rollback request = HOLDFAST__ROLLBACK__INIT;
 
 	request.change = c->change;
+	request.aborts = c->change;
 	if (c->change)
 		request.way = HOLDFAST__ROLLBACK_WAY__ROLLBACK_UNDO;
 	return hf_rollback_send(c, n, request, reason);
@@ -152,6 +154,16 @@ static bool approve_canary(const struct hf_context *c, const struct hf_node *n)
 	return done;
 }
 
+/* Whether the canary no longer waits for the verdict on this change, because of a later one. */
+static bool is_superseded(const struct hf_context *c, const struct hf_node *canary)
+{
+	HF_SCOPED_CLUSTER *now = hf_gather_patiently(c->instance, HF_PART_FACTS, canary->name);
+	const Holdfast__ChangeState *s =
+		now->count && hf_node_has_history(now->nodes) ? now->nodes->lbnode->changes : NULL;
+
+	return s && c->change && s->trial != c->change && s->latest > c->change;
+}
+
 /* Reloads one node, and rolls it back if the cluster has a new fault. */
 static bool try_canary(const struct hf_context *c, const struct hf_node *n)
 {
@@ -168,6 +180,12 @@ static bool try_canary(const struct hf_context *c, const struct hf_node *n)
 	if (done)
 		fault = hf_canary_watch(&all, n, &before, &deadline);
 	hf_status_close(&before);
+	if (done && hf_now().ms < deadline && is_superseded(c, n)) {
+		hf_change_tell(c, false, n->name,
+			       "another command has replaced or undone the canary's change, so no "
+			       "other node gets it; see `lbctl history`");
+		return false;
+	}
 	if (fault)
 		hf_change_tell(c, false, n->name, "%s", fault);
 	/* Later, the canary may have rolled back, and a second rollback would undo that. */

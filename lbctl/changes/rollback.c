@@ -197,6 +197,12 @@ static bool undo_last_change(const struct hf_context *c, const struct hf_cluster
 
 	if (!h->undo_change)
 		return roll_back_each_node(c, all);
+	if (h->is_redo && h->entries[0]->revision->is_canary) {
+		hf_change_tell(c, false, HF_FORMAT("revision %s", HF_REVISION(h, h->entries[0])),
+			       "nothing was changed, because its canary has failed, and is rolled "
+			       "back already; see `lbctl history`");
+		return false;
+	}
 	if (edited && target) {
 		hf_change_tell(
 			c, false, edited->name,

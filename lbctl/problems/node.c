@@ -92,7 +92,13 @@ static void find_complaints(struct hf_problems *problems, const struct hf_node *
 			HF_ON_NODE(n, "lbctl check"),
 			"service files or lists of clients have errors (%u); not in force: %s",
 			f->service_faults, f->service_fault);
-	if (f->confirm_ms)
+	if (f->confirm_ms && f->changes && f->changes->is_canary)
+		hf_problem_add(problems, HOLDFAST__PROBLEM__CONFIG_ON_TRIAL, HF_MAINTENANCE, n,
+			       "lbctl history",
+			       "the configuration is not confirmed: the node is a canary, and is "
+			       "rolled back in %s unless it passes",
+			       HF_DURATION(f->confirm_ms / 1000));
+	else if (f->confirm_ms)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__CONFIG_ON_TRIAL, HF_MAINTENANCE, n,
 			       "lbctl confirm",
 			       "the configuration is not confirmed: it is rolled back in %s, or at "

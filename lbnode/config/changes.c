@@ -35,6 +35,7 @@ struct request {
 	bool restores_goal; /* otherwise the file counts as edited */
 	Holdfast__RollbackWay way;
 	uint64_t signature, target, parent;
+	bool aborts;
 	char reason[HF_OVERRIDE_TEXT_MAX + 1];
 };
 
@@ -48,6 +49,7 @@ struct hf_changes {
 	bool is_busy;		       /* with the first request */
 	bool has_secured;	       /* which has written the rollback file */
 	struct hf_restored restored;   /* by that request */
+	bool has_untold_edits;	       /* the last request has kept some, and had nobody to tell */
 	enum hf_unrecorded unrecorded; /* until the journal is on disk */
 	struct hf_staging staging;
 	struct hf_rollback_file rollback_file;
@@ -107,6 +109,8 @@ static void end_request(struct hf_changes *c, const char *error, const char *rem
 		drop_rollback_file(c);
 	if (done.is_staged)
 		c->restored.has_kept_edits = hf_staging_end(&c->staging, error[0]);
+	c->restored.has_kept_edits |= c->has_untold_edits && done.kind == ROLLBACK && !remark[0];
+	c->has_untold_edits = c->restored.has_kept_edits && !done.asker.answer;
 	hf_messages_warn_of_file(c->needs.lbnode->config_path, &c->restored, warning);
 	c->restored = (struct hf_restored){ .has_kept_edits = false };
 	c->is_busy = c->has_secured = false;
@@ -270,6 +274,10 @@ static bool post_rollback(struct hf_changes *c, const struct request *q)
 		hf_rollout_drop_unconfirmed(r);
 		return true;
 	}
+	if (q->aborts) {
+		hf_rollout_abort(r, q->reload.revision);
+		return hf_journal_find(&r->journal, q->reload.revision);
+	}
 	if (q->way != HOLDFAST__ROLLBACK_WAY__ROLLBACK_TO)
 		return hf_compat_roll_back(r, q->reload.revision, q->signature,
 					   q->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_UNDO,
@@ -374,7 +382,8 @@ void hf_changes_roll_back(struct hf_changes *c, const Holdfast__Rollback *reques
 			     .way = request->way,
 			     .signature = request->signature,
 			     .target = request->target,
-			     .parent = request->parent };
+			     .parent = request->parent,
+			     .aborts = request->aborts };
 
 	snprintf(q.reload.author, sizeof(q.reload.author), "%s", request->author);
 	snprintf(q.reason, sizeof(q.reason), "%s", request->reason);
@@ -518,6 +527,13 @@ const struct hf_rollout *hf_changes_rollout(const struct hf_changes *c)
 const char *hf_changes_describe_file(const struct hf_changes *c)
 {
 	return c->is_busy ? "" : hf_file_watch_describe(&c->watch, &c->needs.reload->digest);
+}
+
+uint64_t hf_changes_rejected_edit(const struct hf_changes *c)
+{
+	const uint64_t edit = hf_text_edit(&c->needs.reload->digest, &c->watch.file);
+
+	return edit == c->watch.rejected ? edit : 0;
 }
 
 const struct hf_lost_decision *hf_changes_loss(const struct hf_changes *c)

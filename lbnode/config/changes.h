@@ -68,6 +68,8 @@ struct hf_staging *hf_changes_staging(struct hf_changes *changes);
 const struct hf_rollout *hf_changes_rollout(const struct hf_changes *changes);
 /* As hf_file_watch_describe(). */
 const char *hf_changes_describe_file(const struct hf_changes *changes);
+/* Returns the edit in the file if a start would ignore it, or else 0. */
+uint64_t hf_changes_rejected_edit(const struct hf_changes *changes);
 /* Returns NULL if no decision has lost lately. */
 const struct hf_lost_decision *hf_changes_loss(const struct hf_changes *changes);
 

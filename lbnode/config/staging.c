@@ -198,6 +198,8 @@ static int swap_files(const struct hf_staging *s)
 
 const char *hf_staging_claim(struct hf_staging *s, ProtobufCBinaryData hash)
 {
+	if (s->length && !has_hash(s, hash))
+		return RIVAL;
 	if (s->state != HF_STAGING_PASSED || !has_hash(s, hash))
 		return "the new file has not passed its trial here";
 	s->state = HF_STAGING_BUSY;

@@ -216,6 +216,7 @@ static void fill_backend(const struct hf_backend_answers_needs *n, const struct 
 		evidence.had_lbhost && hf_settling_host(n->settling, id)->port && !evidence.error;
 	to->pool_state = (char *)hf_pool_state_name(pool->state);
 	to->encapsulation = (char *)hf_config_encapsulation_name(u->member.encapsulation);
+	to->endpoint = u->member.identity;
 	to->off_link = hf_forwarding_is_off_link(n->forwarding, id);
 	to->answers_arp =
 		u->member.encapsulation == HF_CONFIG_DIRECT && n->direct->backend[id].answers_vip;

@@ -120,6 +120,7 @@ static void fill_changes(const struct hf_facts_needs *n, Holdfast__NodeFacts *fa
 {
 	const struct hf_rollout *r = hf_changes_rollout(n->changes);
 	const struct hf_lost_decision *loss = hf_changes_loss(n->changes);
+	const struct hf_revision *trial = hf_revisions_find(&r->history, r->journal.unconfirmed);
 	Holdfast__ChangeState *to = facts->changes = HF_NEW(change_state);
 	Holdfast__ChangeRecord record = HOLDFAST__CHANGE_RECORD__INIT;
 	struct hf_missed_peer missed;
@@ -132,6 +133,9 @@ static void fill_changes(const struct hf_facts_needs *n, Holdfast__NodeFacts *fa
 	to->former = record.former_shared;
 	to->shared = record.shared;
 	to->trial = r->journal.unconfirmed;
+	to->is_canary = trial && trial->is_canary;
+	to->trial_edit = trial ? trial->edit : 0;
+	to->rejected_edit = hf_changes_rejected_edit(n->changes);
 	to->has_history = true;
 	to->is_behind = r->is_behind;
 	to->has_own_edit = hf_rollout_has_own_edit(r);

@@ -26,6 +26,14 @@ static bool is_stored(const struct hf_journal *j, uint64_t first, const struct h
 	return hf_journal_find_values(j, r->digest);
 }
 
+/* Whether a later change has ended its wait for a confirmation. */
+static bool is_abandoned(const struct hf_rollout *rollout, const struct hf_revision *r)
+{
+	return r->state == HF_REVISION_UNCONFIRMED && r != rollout->history.list &&
+	       r->id != rollout->journal.unconfirmed &&
+	       !hf_revisions_restore(&rollout->history, r->id);
+}
+
 static Holdfast__HistoryEntry *pack_entry(const struct hf_revision *r, struct packed_entry *to)
 {
 	holdfast__history_entry__init(&to->body);
@@ -52,6 +60,7 @@ bool hf_answer_history(const struct hf_changes *changes, struct hf_connection *t
 	for (; r && count < HF_REVISIONS_KEPT; r = hf_revisions_next_change(h, first + 1, &first)) {
 		entries[count] = pack_entry(r, &packed[count]);
 		entries[count]->is_stored = is_stored(&rollout->journal, first->id, r);
+		entries[count]->has_failed |= is_abandoned(rollout, r);
 		packed[count++].revision.number = first->number;
 		initial.id = first->id - 1;
 		initial.digest = first->former;

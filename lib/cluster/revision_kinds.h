@@ -14,7 +14,7 @@ enum hf_revision_state {
 	HF_REVISION_UNCONFIRMED,
 	HF_REVISION_EXPIRED, /* it was not confirmed in time, or its canary has failed */
 	HF_REVISION_FINAL,
-	HF_REVISION_OVERRULED, /* its author was alone, and other nodes have refused it */
+	HF_REVISION_OVERRULED, /* other nodes have refused it, as when its author was alone */
 };
 
 #endif

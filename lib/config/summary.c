@@ -5,6 +5,7 @@
 
 #include "lib/base/format.h"
 #include "lib/base/text.h"
+#include "lib/config/text_digest.h"
 #include "lib/config/values.h"
 
 #define TEXT_MAX  (512 << 10) /* a reload waits for the comparison */
@@ -86,6 +87,13 @@ static bool read_values(const char *text, size_t length, struct hf_config_values
 	return is_read;
 }
 
+/* For texts that have the same values. */
+static bool is_reordered(const char *from, size_t from_length, const char *to, size_t to_length)
+{
+	return !hf_shared_equal(hf_text_digest_make(from, from_length).shared,
+				hf_text_digest_make(to, to_length).shared);
+}
+
 void hf_config_summarize(const char *from, size_t from_length, const char *to, size_t to_length,
 			 char summary[HF_SUMMARY_SIZE])
 {
@@ -93,8 +101,11 @@ void hf_config_summarize(const char *from, size_t from_length, const char *to, s
 	struct summary s = { .text = summary };
 
 	summary[0] = '\0';
-	if (read_values(from, from_length, &before) && read_values(to, to_length, &after))
+	if (read_values(from, from_length, &before) && read_values(to, to_length, &after)) {
 		compare_values(&s, &before, &after);
+		if (!summary[0] && is_reordered(from, from_length, to, to_length))
+			add_item(&s, "the order of a list");
+	}
 	if (s.omitted)
 		snprintf(summary + strlen(summary), MORE_SIZE, "; %u more", s.omitted);
 	hf_text_calm(summary);

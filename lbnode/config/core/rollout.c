@@ -204,6 +204,7 @@ static uint64_t record_change(struct hf_rollout *r, struct hf_reload_request q,
 			      const struct hf_text_digest *text, const char *summary)
 {
 	const struct hf_journal_entry before = r->journal.list[0];
+	const struct hf_revision *replaced = hf_revisions_find(&r->history, before.revision);
 	const bool keeps_values = hf_shared_equal(before.text.shared, text->shared);
 	uint64_t id;
 
@@ -211,6 +212,8 @@ static uint64_t record_change(struct hf_rollout *r, struct hf_reload_request q,
 		q.announces |= q.revision && q.revision != before.revision && keeps_values &&
 			       before.is_applied && !q.is_canary;
 		hf_journal_pop(&r->journal);
+		if (replaced && keeps_values)
+			summary = replaced->summary;
 	}
 	id = choose_id(r, &q, text);
 	post_reload(r, id, &q, text, summary);
@@ -310,6 +313,18 @@ void hf_rollout_roll_back(struct hf_rollout *r, const struct hf_rollback_request
 	hf_rollout_refresh(r);
 	if (!hf_revisions_find(&r->history, q->revision))
 		post_rollback(r, q);
+	r->retry_at.ms = 0;
+}
+
+void hf_rollout_abort(struct hf_rollout *r, uint64_t id)
+{
+	const struct hf_revision *revision;
+
+	hf_rollout_refresh(r);
+	revision = hf_revisions_find(&r->history, id);
+	if (revision)
+		hf_rollout_advance(
+			r, id, revision->is_canary ? HF_REVISION_EXPIRED : HF_REVISION_OVERRULED);
 	r->retry_at.ms = 0;
 }
 

@@ -131,6 +131,8 @@ void hf_rollout_failed(struct hf_rollout *rollout, bool is_transient, struct hf_
 /* `revision` 0: for this node only. Returns false if there is nothing to confirm. */
 bool hf_rollout_confirm(struct hf_rollout *rollout, uint64_t revision);
 void hf_rollout_roll_back(struct hf_rollout *rollout, const struct hf_rollback_request *request);
+/* The command that has made this revision gives it up. Other operators' revisions stay. */
+void hf_rollout_abort(struct hf_rollout *rollout, uint64_t revision);
 /* Leaves the revision whose timer runs, on this node alone. A canary has failed then. */
 void hf_rollout_drop_unconfirmed(struct hf_rollout *rollout);
 

@@ -165,8 +165,8 @@ static void report_cause(struct hf_rollout *r)
 	const struct hf_revision *goal = hf_revisions_find(&r->history, r->goal.revision);
 	const struct hf_revision *head = r->history.list;
 
-	if ((own && own->state == HF_REVISION_OVERRULED) ||
-	    (r->history.count && head->state == HF_REVISION_OVERRULED &&
+	if ((own && own->state == HF_REVISION_OVERRULED && own->isolation) ||
+	    (r->history.count && head->state == HF_REVISION_OVERRULED && head->isolation &&
 	     head->node == r->peers.self))
 		notify(r, HF_CONFIG_EVENT_OVERRULED);
 	else if (own && goal && own->kind == HF_REVISION_APPLY && own->id < goal->id &&

@@ -144,7 +144,7 @@ uint64_t command_canary(struct node *at, bool is_apply, bool passes)
 		pass_canary(at, change, is_apply);
 		return change->after;
 	}
-	hf_compat_roll_back(&at->rollout, change->id, 0, true, "", "");
+	hf_rollout_abort(&at->rollout, change->id);
 	node_tick_rollout(at, true);
 	node_flush(at);
 	EACH_NODE (n)
@@ -206,15 +206,12 @@ static void roll_back(struct node *at, uint64_t target, uint64_t text, uint64_t 
 {
 	const struct hf_rollback_request request = { make_id(at), find_latest(at), target, "", "" };
 	const struct hf_revision *head = find_history(at)->list;
-	const struct hf_revision *restored = hf_revisions_find(find_history(at), target);
-	bool has_failed = restored && restored->is_canary;
+	bool has_failed = is_overruled(find_history(at), text);
 	struct change *change;
 
 	if (!has_source(at, text))
 		return;
 	sim_note(world.sim, "%s: rollback to %lx", at->host->name, (unsigned long)target);
-	world.may_nodes_differ |= has_failed;
-	has_failed |= is_overruled(find_history(at), text);
 	has_failed |= world.may_nodes_differ && was_reloaded(text);
 	change = record_change(at, request.revision, text);
 	if (head->state == HF_REVISION_UNCONFIRMED)
@@ -233,13 +230,15 @@ void command_rollback(struct node *at)
 	const struct hf_revision *last = hf_revisions_find(history, undo.change);
 	const struct change *change = last ? find_change(last) : NULL;
 
-	if (change && last->state == HF_REVISION_EXPIRED)
+	if (!change || (last->state == HF_REVISION_EXPIRED && last->is_canary))
+		return;
+	if (last->state == HF_REVISION_EXPIRED)
 		roll_back(at, undo.target, change->after, 0);
-	else if (change && last->kind == HF_REVISION_ROLLBACK && change->after != at->text)
+	else if (last->kind == HF_REVISION_ROLLBACK && change->after != at->text)
 		/* Another change, which that rollback did not know, is in force. */
 		roll_back(at, undo.target, hf_revisions_digest_at(history, undo.target).unordered,
 			  at->text);
-	else if (change)
+	else
 		roll_back(at, undo.target, change->before, change->after);
 }
 

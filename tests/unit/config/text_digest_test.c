@@ -67,6 +67,9 @@ static void a_summary_names_what_has_changed(void **state)
 	(void)state;
 	hf_config_summarize(from, strlen(from), to, strlen(to), summary);
 	assert_string_equal(summary, "pools[web].backends[two] removed; timeouts.udp: 30 -> 60");
+	to = POOL(TWO "," ONE) "timeouts: {udp: 30}\n";
+	hf_config_summarize(from, strlen(from), to, strlen(to), summary);
+	assert_string_equal(summary, "the order of a list");
 	hf_config_summarize(from, strlen(from), "[", 1, summary);
 	assert_string_equal(summary, "");
 }
