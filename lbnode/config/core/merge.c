@@ -91,10 +91,12 @@ static bool is_edited_by_hand(const struct hf_revisions *h, const struct hf_jour
 /* Returns the values that the cluster has while no apply or reload counts. */
 static struct hf_shared_digest find_initial_values(const struct hf_revisions *h)
 {
+	uint64_t earliest = UINT64_MAX;
+
 	HF_EACH_REVISION (r, h)
-		if (hf_revision_is_active_rollback(r))
-			return hf_revisions_digest_at(h, r->target);
-	return hf_revisions_digest_at(h, 0);
+		if (hf_revision_is_active_rollback(r) && r->target < earliest)
+			earliest = r->target;
+	return hf_revisions_digest_at(h, earliest == UINT64_MAX ? 0 : earliest);
 }
 
 struct hf_goal hf_merge_goal(const struct hf_revisions *h, const struct hf_journal *j)

@@ -92,8 +92,25 @@ static bool is_on_other_disk(const struct node *n, uint32_t decision)
 	return false;
 }
 
+/* Whether the node has the only copy of the last applied text, which others may have to fetch. */
+static bool has_only_copy(const struct node *n)
+{
+	uint64_t text = 0;
+
+	for (const struct decision *d = world.decision; d < world.decision + world.decision_count;
+	     d++)
+		if (d->subject == CONFIG && !was_reloaded(d->text))
+			text = d->text;
+	EACH_NODE (other)
+		if (other != n && has_stored(&other->disk.journal, text))
+			return false;
+	return has_stored(&n->disk.journal, text);
+}
+
 void reinstall(struct node *n)
 {
+	if (has_only_copy(n))
+		return;
 	for (uint32_t i = 0; i < world.decision_count; i++)
 		if (n->disk.known.has[i] && !is_on_other_disk(n, i))
 			return;
