@@ -503,7 +503,7 @@ endfunction()
 if(CMAKE_C_COMPILER_ID MATCHES Clang)
     set(lib ${PROJECT_SOURCE_DIR}/lib)
     file(GLOB config ${lib}/config/*.c)
-    list(FILTER config EXCLUDE REGEX "(certificate|digest|sections|show)\\.c$")
+    list(FILTER config EXCLUDE REGEX "(certificate|digest|sections|show|summary)\\.c$")
     list(APPEND config ${lib}/discovery/found.c)
     list(APPEND config ${lib}/net/address.c ${lib}/net/address_range.c ${lib}/cluster/maglev.c ${lib}/net/protocol.c
          ${lib}/base/spelling.c ${lib}/base/text.c)
@@ -541,6 +541,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${PROJECT_SOURCE_DIR}/lbnode/passive/core/capacity.c ${PROJECT_SOURCE_DIR}/lbnode/passive/core/cause.c
             ${PROJECT_SOURCE_DIR}/lbnode/passive/core/evidence.c ${PROJECT_SOURCE_DIR}/lbnode/passive/core/finding.c
             ${lib}/backend/host_fault.c ${lib}/backend/service_report.c ${lib}/net/address.c ${lib}/base/text.c)
+    file(GLOB rollout ${PROJECT_SOURCE_DIR}/lbnode/config/core/*.c)
     set(seeds ${stored}/lib/default.notices,${stored}/lib/bgp/default.drained)
     hf_fuzz(kept ${seeds},${CMAKE_CURRENT_SOURCE_DIR}/fuzz/holds.notices,${CMAKE_CURRENT_SOURCE_DIR}/fuzz/decisions.drained
             ${health}/core/agreement.c ${health}/core/check.c ${health}/core/health.c ${health}/core/override.c ${health}/core/sight.c ${health}/core/suspicion.c ${health}/core/usable.c
@@ -549,14 +550,14 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${health}/core/checkers.c ${health}/core/fallback.c ${health}/core/removed_members.c ${health}/core/removed_notice.c ${health}/core/slow_start.c ${health}/core/verification.c
             ${discovery}/core/members.c ${discovery}/core/predecessors.c ${discovery}/core/removed.c ${lib}/config/digest.c ${lib}/config/sections.c
             ${PROJECT_SOURCE_DIR}/lbnode/keep/notices_file.c ${PROJECT_SOURCE_DIR}/lbnode/keep/state_file.c
-            ${PROJECT_SOURCE_DIR}/lbnode/config/record_file.c ${PROJECT_SOURCE_DIR}/lbnode/discovery/core/identity.c
+            ${PROJECT_SOURCE_DIR}/lbnode/config/journal_file.c ${PROJECT_SOURCE_DIR}/lbnode/discovery/core/identity.c
+            ${PROJECT_SOURCE_DIR}/lbnode/keep/history.c ${rollout} ${lib}/config/summary.c ${lib}/config/text_digest.c
             ${config}
             ${PROJECT_SOURCE_DIR}/bgp/files.c ${PROJECT_SOURCE_DIR}/bgp/core/announce.c
             ${lib}/socket/last_words.c ${lib}/socket/program.c
             ${lib}/cluster/board.c ${lib}/base/lateness.c ${lib}/base/log.c ${lib}/cluster/record.c ${lib}/cluster/stamp.c
             ${lib}/base/replace_file.c ${lib}/base/text_file.c ${lib}/base/time.c)
     target_link_options(kept_fuzz PRIVATE -Wl,--wrap=open,--wrap=fopen)
-    file(GLOB rollout ${PROJECT_SOURCE_DIR}/lbnode/config/core/*.c)
     hf_fuzz(change ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/one.change ${rollout} ${lib}/cluster/board.c ${lib}/cluster/stamp.c
             ${lib}/base/text.c ${lib}/base/time.c)
     hf_fuzz(ruleset ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/nft.ruleset ${PROJECT_SOURCE_DIR}/lbhost/doctor/ruleset.c ${lib}/base/text.c)

@@ -144,7 +144,7 @@ int hf_command_catch_up(const struct hf_context *context)
 {
 	HF_SCOPED_CLUSTER *all =
 		hf_gather_patiently(context->instance, HF_PART_FACTS | HF_PART_WRITTEN, NULL);
-	HF_SCOPED char *text = find_text(context->instance, all, context->words[0]);
+	char *text = find_text(context->instance, all, context->words[0]);
 	struct hf_applied applied = { .text = NULL };
 	struct hf_context c = *context;
 	int status;
@@ -156,6 +156,7 @@ int hf_command_catch_up(const struct hf_context *context)
 		return HF_EXIT_FAILED;
 	}
 	pick_shared(text, strlen(text), &applied);
+	free(text);
 	applied.is_fetched = !hf_cluster_node(all, c.words[0]) && strchr(c.words[0], '-');
 	c.applied = &applied;
 	c.node = HF_HERE;

@@ -10,6 +10,7 @@
 #include "lbnode/keep/history.h"
 #include "lbnode/keep/state_file.h"
 #include "lib/base/format.h"
+#include "lib/cluster/change_id.h"
 
 #define CHANGE	   "change"
 #define REACHED	   "applied" /* of release 0.3.0: the version of the order, as text */
@@ -114,6 +115,15 @@ static struct hf_journal_entry unpack_entry(const Holdfast__JournalEntry *e)
 	};
 }
 
+static bool has_valid_ids(const struct hf_journal *j)
+{
+	for (uint32_t i = 0; i < j->count; i++)
+		if (j->list[i].revision > HF_CHANGE_ID_MAX &&
+		    j->list[i].revision != HF_REVISION_UNKNOWN)
+			return false;
+	return j->unconfirmed <= HF_CHANGE_ID_MAX;
+}
+
 struct hf_journal hf_journal_file_load(const char *instance)
 {
 	Holdfast__ChangeRecord *record = load_record(instance);
@@ -130,7 +140,7 @@ struct hf_journal hf_journal_file_load(const char *instance)
 	for (uint32_t i = 0; i < j.count; i++)
 		j.list[i] = unpack_entry(body->entries[i]);
 	holdfast__change_record__free_unpacked(record, NULL);
-	return j;
+	return has_valid_ids(&j) ? j : (struct hf_journal){ .count = 0 };
 }
 
 static uint64_t load_reached_version(const char *instance)

@@ -11,7 +11,8 @@
 /* Also removes the texts that `former` had, and that the rollout's journal no longer has. */
 void hf_journal_file_save(const char *instance, const struct hf_rollout *rollout,
 			  const struct hf_journal *former);
-/* Returns an empty journal if there is none, or if an older release has written the file. */
+/* Returns an empty journal if there is no valid one, or if an older release has written the file.
+ */
 struct hf_journal hf_journal_file_load(const char *instance);
 /* Makes the journal from what such a release has stored, before the text in force is replaced. */
 void hf_journal_file_migrate(const char *instance, struct hf_rollout *rollout);

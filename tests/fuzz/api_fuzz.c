@@ -42,6 +42,12 @@ void hf_ask(const char *instance, struct hf_question_to *questions, uint32_t cou
 	must(!count);
 }
 
+void hf_ask_free(struct hf_question_to *questions, uint32_t count)
+{
+	(void)questions;
+	must(!count);
+}
+
 void hf_ask_lbnode(struct hf_question_to *question, const char *name, const ProtobufCMessage *body)
 {
 	(void)question;

@@ -16,7 +16,7 @@
 
 #include "bgp/core/announce.h"
 #include "bgp/files.h"
-#include "lbnode/config/record_file.h"
+#include "lbnode/config/journal_file.h"
 #include "lbnode/health/core/health.h"
 #include "lbnode/keep/notices_file.h"
 #include "lib/cluster/change_id.h"
@@ -131,7 +131,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	must(write(kept, bytes, length) == (ssize_t)length);
 	read_notices();
 	read_drains();
-	must(hf_record_file_load("fuzz").change <= HF_CHANGE_ID_MAX);
+	must(hf_journal_file_load("fuzz").unconfirmed <= HF_CHANGE_ID_MAX);
 	hf_lease_noted("fuzz");
 	must(!strchr(hf_last_words_find(HOLDFAST__PROGRAM__PROGRAM_SYNCD, "fuzz", words), '\n'));
 	close(kept);

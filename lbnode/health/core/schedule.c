@@ -259,12 +259,15 @@ static void run_extra_probes(struct hf_health *h, struct hf_ms now)
 {
 	uint32_t running = 0;
 
-	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
+	for (uint32_t i = 0; i < h->count; i++) {
+		struct hf_health_target *t = &h->targets[i];
+
 		if (has_extra_probe(t) && now.ms >= t->until.ms)
 			time_out_probe(h, t, now);
 		running += has_extra_probe(t);
 	}
-	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
+	for (uint32_t i = 0; i < h->count; i++) {
+		struct hf_health_target *t = &h->targets[i];
 		const struct hf_ms due = hf_verification_next_probe(t);
 
 		if (now.ms < due.ms) {
