@@ -393,10 +393,14 @@ void hf_changes_roll_back(struct hf_changes *c, const Holdfast__Rollback *reques
 static void watch_file(struct hf_changes *c, struct hf_ms now)
 {
 	const struct hf_text_digest *running = &c->needs.reload->digest;
+	enum hf_edit_verdict verdict;
 
 	hf_file_watch_tick(&c->watch, now);
-	if (hf_merge_rejects(&c->rollout.history, running, &c->watch.file))
+	verdict = hf_merge_judge_edit(&c->rollout.history, running, &c->watch.file);
+	if (verdict == HF_EDIT_REJECTED)
 		hf_file_watch_reject(&c->watch, running);
+	else if (verdict == HF_EDIT_ACCEPTED)
+		hf_file_watch_accept(&c->watch);
 }
 
 static void poll_activity(struct hf_changes *c, struct hf_ms now)

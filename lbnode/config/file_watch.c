@@ -118,6 +118,11 @@ void hf_file_watch_reject(struct hf_file_watch *w, const struct hf_text_digest *
 	set_rejected(w, hf_text_edit(running, &w->file));
 }
 
+void hf_file_watch_accept(struct hf_file_watch *w)
+{
+	set_rejected(w, 0);
+}
+
 const char *hf_file_watch_describe(const struct hf_file_watch *w,
 				   const struct hf_text_digest *running)
 {
@@ -127,8 +132,7 @@ const char *hf_file_watch_describe(const struct hf_file_watch *w,
 		return "can't be read, so a restart of lbnode would fail";
 	if (hf_text_edit(running, &w->file) == w->rejected)
 		return "has a change that has not passed its canary or was not confirmed; a "
-		       "restart "
-		       "ignores it, but a reload would load it";
+		       "restart ignores it, but a reload would load it";
 	return "has edits that are not loaded; the next reload or restart loads them";
 }
 

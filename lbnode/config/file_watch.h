@@ -34,6 +34,8 @@ void hf_file_watch_tick(struct hf_file_watch *watch, struct hf_ms now);
 void hf_file_watch_loaded(struct hf_file_watch *watch, const struct hf_text_digest *running);
 /* No start is to load the file as it is now. */
 void hf_file_watch_reject(struct hf_file_watch *watch, const struct hf_text_digest *running);
+/* A start is to load it after all. */
+void hf_file_watch_accept(struct hf_file_watch *watch);
 
 /* Says for `lbctl status` how the file differs from the text in force; "": no value does. */
 const char *hf_file_watch_describe(const struct hf_file_watch *watch,

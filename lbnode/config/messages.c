@@ -101,8 +101,7 @@ void hf_messages_warn_of_file(const char *config_path, const struct hf_restored 
 	if (restored->copy_path[0])
 		snprintf(warning, HF_WARNING_SIZE,
 			 "%.500s is read-only, and still has the change; lbnode runs its copy of "
-			 "the "
-			 "former file until you restore that, and run `lbctl reload`",
+			 "the former file until you restore that, and run `lbctl reload`",
 			 config_path);
 	if (warning[0])
 		hf_warning("%s", warning);

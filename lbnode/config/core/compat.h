@@ -3,9 +3,9 @@
  * Translates between the history of revisions and what releases up to 0.4.0 gossip, store and ask.
  * No I/O. Nothing else in lbnode knows their model, which has:
  *
- * - The **order**, a notice with the key 'c'. Its body has unordered digests of 8 bytes: that of
- * the last apply, and then of those that it has replaced. From 0.4.0 on, the id of that apply
- * follows in 6 bytes, and a byte of flags.
+ * - The **order**, a notice with the key 'c'. Its body has unordered digests of 8 bytes: that
+ *   of the last apply, and then of those that it has replaced. From 0.4.0 on, the id of that
+ *   apply follows in 6 bytes, and a byte of flags.
  * - A **ruling** on each change, which says whether it is unconfirmed, done or undone. The key is
  *   'e' and one byte that follows from the id. The body is a Ruling of proto/change.proto.
  * - Each node's **record** of its last change, a ChangeRecord.

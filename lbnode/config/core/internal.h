@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* What the two halves of rollout.h share: rollout.c handles requests, and tick.c time and gossip.
- */
+/* Shared by rollout.c, which handles requests, and tick.c, which handles time and gossip. */
 #ifndef HF_LBNODE_CONFIG_INTERNAL_H
 #define HF_LBNODE_CONFIG_INTERNAL_H
 

@@ -137,13 +137,19 @@ const struct hf_revision *hf_merge_find_origin(const struct hf_revisions *h,
 	return NULL;
 }
 
-bool hf_merge_rejects(const struct hf_revisions *h, const struct hf_text_digest *running,
-		      const struct hf_text_digest *file)
+enum hf_edit_verdict hf_merge_judge_edit(const struct hf_revisions *h,
+					 const struct hf_text_digest *running,
+					 const struct hf_text_digest *file)
 {
 	const uint64_t edit = hf_text_edit(running, file);
 
-	HF_EACH_REVISION (r, h)
-		if (edit && hf_revision_matches(r, edit, file->shared))
-			return r->is_canary;
-	return false;
+	HF_EACH_REVISION (r, h) {
+		if (!edit || !hf_revision_matches(r, edit, file->shared))
+			continue;
+		if (r->is_canary)
+			return HF_EDIT_REJECTED;
+		return r->state == HF_REVISION_FINAL && !r->is_undone ? HF_EDIT_ACCEPTED
+								      : HF_EDIT_UNKNOWN;
+	}
+	return HF_EDIT_UNKNOWN;
 }

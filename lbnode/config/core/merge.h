@@ -32,8 +32,15 @@ const struct hf_revision *hf_merge_find_origin(const struct hf_revisions *histor
 					       const struct hf_journal *journal,
 					       const struct hf_journal_entry *found);
 
-/* Whether the latest revision that has made this edit is a canary that has not passed. */
-bool hf_merge_rejects(const struct hf_revisions *history, const struct hf_text_digest *running,
-		      const struct hf_text_digest *file);
+/* What the latest revision that has made an edit says about it. */
+enum hf_edit_verdict {
+	HF_EDIT_UNKNOWN,
+	HF_EDIT_REJECTED, /* it is a canary that has not passed */
+	HF_EDIT_ACCEPTED, /* it is final, and was not undone */
+};
+
+enum hf_edit_verdict hf_merge_judge_edit(const struct hf_revisions *history,
+					 const struct hf_text_digest *running,
+					 const struct hf_text_digest *file);
 
 #endif

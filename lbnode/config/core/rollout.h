@@ -50,11 +50,10 @@ enum hf_rollout_event {
 	HF_CONFIG_EVENT_UNCONFIRMED,
 	HF_CONFIG_EVENT_CONFIRMED_ELSEWHERE,
 	HF_CONFIG_EVENT_BEHIND,
-	HF_CONFIG_EVENT_EDITED,	      /* the node is behind, but keeps its file */
-	HF_CONFIG_EVENT_STILL_BEHIND, /* it has tried several times */
-	HF_CONFIG_EVENT_LOST,	      /* its apply has lost against a later revision */
-	HF_CONFIG_EVENT_OVERRULED, /* it has made a change while it was alone, which others refuse
-				    */
+	HF_CONFIG_EVENT_EDITED,	       /* the node is behind, but keeps its file */
+	HF_CONFIG_EVENT_STILL_BEHIND,  /* it has tried several times */
+	HF_CONFIG_EVENT_LOST,	       /* its apply has lost against a later revision */
+	HF_CONFIG_EVENT_OVERRULED,     /* others refuse a change that it has made alone */
 	HF_CONFIG_EVENT_HAS_OVERRULED, /* such a change of another node */
 };
 
@@ -93,8 +92,7 @@ struct hf_rollout {
 /* What the caller is to do next. */
 enum hf_rollout_step {
 	HF_ROLLOUT_IDLE,
-	/* Write goal.stored to the file, and reload. Then call hf_rollout_restored() or _failed().
-	 */
+	/* Write goal.stored to the file, reload, and call hf_rollout_restored() or _failed(). */
 	HF_ROLLOUT_RESTORE,
 	/* Fetch the shared sections goal.digest, and ask for a reload with them. */
 	HF_ROLLOUT_FETCH,

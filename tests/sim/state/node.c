@@ -358,7 +358,7 @@ static void watch_file(struct node *n)
 	const struct hf_text_digest file = digest_file(n->file);
 
 	if (n->saved.rejected == hf_text_edit(&running, &file) ||
-	    !hf_merge_rejects(&n->rollout.history, &running, &file))
+	    hf_merge_judge_edit(&n->rollout.history, &running, &file) != HF_EDIT_REJECTED)
 		return;
 	n->saved.rejected = hf_text_edit(&running, &file);
 	n->is_dirty = true;

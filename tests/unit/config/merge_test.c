@@ -167,10 +167,10 @@ static void a_failed_canary_rejects_its_edit_until_it_is_loaded_again(void **sta
 	canary.state = HF_REVISION_EXPIRED;
 	canary.is_canary = true;
 	post(canary);
-	assert_true(hf_merge_rejects(&history, &running, &file));
-	assert_false(hf_merge_rejects(&history, &running, &other));
+	assert_int_equal(hf_merge_judge_edit(&history, &running, &file), HF_EDIT_REJECTED);
+	assert_int_equal(hf_merge_judge_edit(&history, &running, &other), HF_EDIT_UNKNOWN);
 	post(make_change(20, HF_REVISION_RELOAD, FIRST, 101));
-	assert_false(hf_merge_rejects(&history, &running, &file));
+	assert_int_equal(hf_merge_judge_edit(&history, &running, &file), HF_EDIT_ACCEPTED);
 }
 
 static void old_revisions_are_pruned(void **state)
