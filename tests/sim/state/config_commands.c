@@ -214,7 +214,7 @@ static void roll_back(struct node *at, uint64_t target, uint64_t text, uint64_t 
 	sim_note(world.sim, "%s: rollback to %lx", at->host->name, (unsigned long)target);
 	has_failed |= world.may_nodes_differ && was_reloaded(text);
 	change = record_change(at, request.revision, text);
-	if (head->state == HF_REVISION_UNCONFIRMED)
+	if (head->state == HF_REVISION_UNCONFIRMED && head->id != at->rollout.journal.dropped)
 		change->before = head->digest.unordered;
 	EACH_ASKED (n, at) {
 		hf_rollout_roll_back(&n->rollout, &request);
@@ -234,8 +234,9 @@ void command_rollback(struct node *at)
 		return;
 	if (last->state == HF_REVISION_EXPIRED)
 		roll_back(at, undo.target, change->after, 0);
-	else if (last->kind == HF_REVISION_ROLLBACK && change->after != at->text)
-		/* Another change, which that rollback did not know, is in force. */
+	else if (last->kind == HF_REVISION_ROLLBACK &&
+		 (change->after != at->text || change->before == change->after))
+		/* That rollback has had no effect, because its author did not know all. */
 		roll_back(at, undo.target, hf_revisions_digest_at(history, undo.target).unordered,
 			  at->text);
 	else
