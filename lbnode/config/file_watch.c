@@ -33,16 +33,6 @@ static struct hf_text_digest digest_file(const char *path, const struct hf_text_
 	return digest;
 }
 
-static uint64_t load_rejected(const char *instance)
-{
-	size_t length;
-	char *text = hf_state_load(instance, REJECTED, &length);
-	const uint64_t edit = text ? strtoull(text, NULL, 16) : 0;
-
-	free(text);
-	return edit;
-}
-
 static void save_rejected(const char *instance, uint64_t edit)
 {
 	const char *text = HF_FORMAT("%016" PRIx64 "\n", edit);
@@ -64,7 +54,8 @@ void hf_file_watch_init(struct hf_file_watch *w, const struct hf_lbnode *lbnode,
 			const struct hf_text_digest *running)
 {
 	*w = (struct hf_file_watch){ lbnode, digest_file(lbnode->config_path, running),
-				     .rejected = load_rejected(lbnode->instance) };
+				     .rejected =
+					     hf_state_load_number(lbnode->instance, REJECTED, 16) };
 	w->work.data = w;
 	if (!hf_text_edit(running, &w->file))
 		set_rejected(w, 0);
@@ -147,7 +138,7 @@ static uint64_t find_edit(const char *from_path, const char *to_path)
 void hf_file_avoid_rejected(const char *instance, char path[PATH_MAX])
 {
 	const char *in_force = HF_FORMAT(HF_STATE_DIRECTORY "/%s.yaml", instance);
-	const uint64_t rejected = load_rejected(instance);
+	const uint64_t rejected = hf_state_load_number(instance, REJECTED, 16);
 
 	if (!rejected || find_edit(in_force, path) != rejected)
 		return;

@@ -143,16 +143,6 @@ struct hf_journal hf_journal_file_load(const char *instance)
 	return has_valid_ids(&j) ? j : (struct hf_journal){ .count = 0 };
 }
 
-static uint64_t load_reached_version(const char *instance)
-{
-	size_t length;
-	char *text = hf_state_load(instance, REACHED, &length);
-	const uint64_t version = text ? strtoull(text, NULL, 10) : 0;
-
-	free(text);
-	return version;
-}
-
 /* `text` may be NULL. */
 static struct hf_text_digest migrate_text(const char *instance, const char *text, size_t length)
 {
@@ -171,9 +161,10 @@ void hf_journal_file_migrate(const char *instance, struct hf_rollout *r)
 	char *before = last ? (char *)hf_history_text_before(instance, &before_length) : NULL;
 	const struct hf_text_digest last_digest = migrate_text(instance, last, last_length);
 	const struct hf_text_digest before_digest = migrate_text(instance, before, before_length);
+	const uint64_t reached = hf_state_load_number(instance, REACHED, 10);
 	char summary[HF_SUMMARY_SIZE] = "";
 
-	record->reached_version = MAX(record->reached_version, load_reached_version(instance));
+	record->reached_version = MAX(record->reached_version, reached);
 	if (before)
 		hf_config_summarize(before, before_length, last, last_length, summary);
 	if (last)

@@ -332,3 +332,13 @@ void *hf_state_load(const char *instance, const char *what, size_t *length)
 	*length = status.st_size;
 	return bytes;
 }
+
+uint64_t hf_state_load_number(const char *instance, const char *name, int base)
+{
+	size_t length;
+	char *text = hf_state_load(instance, name, &length);
+	const uint64_t number = text ? strtoull(text, NULL, base) : 0;
+
+	free(text);
+	return number;
+}

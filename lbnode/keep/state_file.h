@@ -48,5 +48,7 @@ bool hf_state_is_on_disk(const char *instance, const char *what);
 /* Returns what was last saved under that name, also if it is not on disk yet, followed by a 0 byte.
  * The caller frees it. NULL: there is nothing usable. */
 void *hf_state_load(const char *instance, const char *what, size_t *length);
+/* Returns the number that the file has as text, or 0. */
+uint64_t hf_state_load_number(const char *instance, const char *name, int base);
 
 #endif
