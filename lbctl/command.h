@@ -46,6 +46,7 @@ struct hf_context {
 	struct hf_words vips, backends;
 	const struct hf_applied *applied; /* NULL: nodes reload their files as they are */
 	uint64_t change;		  /* the id of that change (lib/cluster/change_id.h) */
+	bool reaches_several;		  /* nodes, with that change */
 	char **words;			  /* arguments after the command's name */
 	int word_count;
 };

@@ -45,6 +45,15 @@ char *hf_reach_find_missed(const struct hf_cluster *cluster)
 	return names;
 }
 
+bool hf_reach_has_several(const struct hf_cluster *cluster)
+{
+	uint32_t count = 0;
+
+	HF_EACH_NODE (n, cluster)
+		count += n->lbnode != NULL;
+	return count > 1;
+}
+
 void hf_reach_warn_if_alone(const struct hf_cluster *cluster)
 {
 	HF_EACH_NODE (n, cluster)

@@ -31,6 +31,9 @@ char *hf_reach_find_unlisted(const struct hf_cluster *cluster);
 /* The same, after the nodes that are listed as dead or as having left. */
 char *hf_reach_find_missed(const struct hf_cluster *cluster);
 
+/* Whether the lbnodes of at least two nodes have answered. */
+bool hf_reach_has_several(const struct hf_cluster *cluster);
+
 /* For a change of the configuration that has missed nodes. */
 void hf_reach_warn_if_alone(const struct hf_cluster *cluster);
 

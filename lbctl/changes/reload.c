@@ -39,6 +39,7 @@ static uint32_t ask_readers(const struct hf_context *c, const struct hf_node *n,
 						      n->lbnode && n->lbnode->changes);
 	body.change = c->change;
 	body.author = (char *)c->by;
+	body.reaches_others = c->reaches_several;
 	body.is_canary = step == CANARY_RELOAD;
 	body.is_fetched = c->applied && c->applied->is_fetched;
 	if (c->applied)
@@ -303,6 +304,7 @@ static bool make_change(const struct hf_context *context, const struct hf_cluste
 	struct hf_context c = *context;
 	bool done;
 
+	c.reaches_several = hf_reach_has_several(all);
 	c.change = hf_change_make_id(context, all);
 	done = may_leave_out_unlisted(&c, all) && reload_nodes(&c, all);
 	if (done && !c.node)

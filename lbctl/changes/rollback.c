@@ -163,6 +163,7 @@ static bool roll_back_to(const struct hf_context *c, const struct hf_cluster *al
 		return false;
 	request.way = HOLDFAST__ROLLBACK_WAY__ROLLBACK_TO;
 	request.target = target;
+	request.reaches_others = hf_reach_has_several(all);
 	request.parent = is_repeated ? last->parent : MAX(h->head, hf_change_find_latest(all));
 	request.change = is_repeated ? last->id : hf_change_id_after(request.parent);
 	HF_EACH_NODE (n, all)

@@ -267,8 +267,9 @@ static bool tick_core(struct hf_changes *c, struct hf_ms staged)
 static bool post_rollback(struct hf_changes *c, const struct request *q)
 {
 	struct hf_rollout *r = &c->rollout;
-	const struct hf_rollback_request request = { q->reload.revision, q->parent, q->target,
-						     q->reload.author, q->reason };
+	const struct hf_rollback_request request = { q->reload.revision, q->parent,
+						     q->target,		 q->reload.author,
+						     q->reason,		 q->reload.reaches_others };
 
 	if (q->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_OWN) {
 		hf_rollout_drop_unconfirmed(r);
@@ -379,6 +380,7 @@ void hf_changes_roll_back(struct hf_changes *c, const Holdfast__Rollback *reques
 	struct request q = { ROLLBACK,
 			     *asker,
 			     .reload.revision = request->change,
+			     .reload.reaches_others = request->reaches_others,
 			     .way = request->way,
 			     .signature = request->signature,
 			     .target = request->target,

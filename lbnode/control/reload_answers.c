@@ -48,9 +48,11 @@ static struct hf_asker make_asker(struct hf_keeping *keeping, const struct hf_co
 bool hf_reload_answer(const struct hf_reload_answers_needs *n, const Holdfast__Reload *request,
 		      struct hf_connection *to)
 {
-	struct hf_reload_request reload = { request->change, request->confirm_s,
+	struct hf_reload_request reload = { request->change,
+					    request->confirm_s,
 					    .announces = request->announces && request->staged.len,
 					    .is_canary = request->is_canary && request->confirm_s,
+					    .reaches_others = request->reaches_others,
 					    .is_fetched = request->is_fetched };
 	const struct hf_asker asker = make_asker(n->keeping, to);
 

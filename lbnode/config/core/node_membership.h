@@ -6,10 +6,10 @@
  * each change says how isolated its author was, and the nodes that meet it later judge by their own
  * past:
  *
- *                the author was   in company   alone, in service   cut off, or alone all the time
+ *                the author was   with others  alone, in service   cut off, or alone all the time
  *   this node has just started     follows         follows               follows
  *             ran alone            follows         follows               overrules
- *             had other company    follows         overrules             overrules
+ *             ran with others      follows         overrules             overrules
  *
  * No node follows one that was alone, and that an operator has forgotten.
  *

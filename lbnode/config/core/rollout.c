@@ -146,7 +146,8 @@ static void post_reload(struct hf_rollout *r, uint64_t id, const struct hf_reloa
 	}
 	if (q->announces && made.kind == HF_REVISION_RELOAD) {
 		made.kind = HF_REVISION_APPLY;
-		made.isolation = hf_node_membership_isolation(&r->peers);
+		if (!q->reaches_others)
+			made.isolation = hf_node_membership_isolation(&r->peers);
 	}
 	made.state = MAX(made.state, q->confirm_s ? HF_REVISION_UNCONFIRMED : HF_REVISION_FINAL);
 	made.confirm_s = q->confirm_s;
@@ -303,7 +304,8 @@ static void post_rollback(struct hf_rollout *r, const struct hf_rollback_request
 	made.digest = hf_revisions_digest_at(&r->history, q->target);
 	made.former = r->journal.list[0].text.shared;
 	made.edit = hf_mix(q->target) | 1;
-	made.isolation = hf_node_membership_isolation(&r->peers);
+	if (!q->reaches_others)
+		made.isolation = hf_node_membership_isolation(&r->peers);
 	snprintf(made.summary, sizeof(made.summary), "%s", q->reason);
 	hf_rollout_post(r, made);
 }
@@ -350,7 +352,8 @@ void hf_rollout_init(struct hf_rollout *r, const struct hf_rollout_calls *calls,
 	hf_rollout_refresh(r);
 }
 
-/* The file has gone back, but perhaps no disk has the revision that says so. */
+/* The file has gone back, but perhaps no disk has the revision that says so. A rollback that made
+ * a change again is not repeated: its copy would precede the rollbacks that undo it. */
 static void repeat_rollback(struct hf_rollout *r, struct hf_journal_entry restored)
 {
 	const struct hf_rollback_request q = {
@@ -373,7 +376,8 @@ static void record_found_text(struct hf_rollout *r, const struct hf_text_digest 
 
 	if (!is_change(r, &start, text)) {
 		update_text(r, text);
-	} else if (unrecorded == HF_UNRECORDED_ROLLBACK && known) {
+	} else if (unrecorded == HF_UNRECORDED_ROLLBACK && known &&
+		   known->revision < r->journal.list[0].revision) {
 		repeat_rollback(r, *known);
 		update_text(r, text);
 	} else {

@@ -35,6 +35,7 @@ struct hf_reload_request {
 	uint32_t confirm_s; /* 0: it needs no confirmation */
 	bool announces;	    /* nodes that were away are to catch up with it */
 	bool is_canary;
+	bool reaches_others; /* its command does, even if this lbnode has not heard them yet */
 	bool is_fetched; /* for HF_ROLLOUT_FETCH; the caller refuses it unless it `catches_up` */
 	char author[HF_AUTHOR_SIZE];
 	/* Set by hf_rollout_admit(): */
@@ -44,6 +45,7 @@ struct hf_reload_request {
 struct hf_rollback_request {
 	uint64_t revision, parent, target; /* as in struct hf_revision */
 	const char *author, *reason;
+	bool reaches_others; /* as in struct hf_reload_request */
 };
 
 enum hf_rollout_event {

@@ -78,7 +78,11 @@ static void reload_after_trial(struct node *n, struct hf_reload_request request,
 static void apply_to_staged(struct change *change, uint32_t confirm_s)
 {
 	struct hf_reload_request request = { change->id, confirm_s, .announces = true };
+	uint32_t staged = 0;
 
+	EACH_NODE (n)
+		staged += n->staged_at != 0;
+	request.reaches_others = staged > 1;
 	change->is_apply = true;
 	EACH_NODE (n) {
 		if (!n->staged_at)
@@ -202,11 +206,14 @@ static bool has_source(const struct node *at, uint64_t text)
 }
 
 /* `undone` is as in struct decision. A rollback to a reload is only for the nodes that had it. */
-static void roll_back(struct node *at, uint64_t target, uint64_t text, uint64_t undone)
+static void roll_back(struct node *at, uint64_t target, uint64_t text, uint64_t undone,
+		      bool is_certain)
 {
-	const struct hf_rollback_request request = { make_id(at), find_latest(at), target, "", "" };
+	struct hf_rollback_request request = {
+		make_id(at), find_latest(at), target, "", "", false
+	};
 	const struct hf_revision *head = find_history(at)->list;
-	bool has_failed = is_overruled(find_history(at), text);
+	bool has_failed = !is_certain || is_overruled(find_history(at), text);
 	struct change *change;
 
 	if (!has_source(at, text))
@@ -216,6 +223,8 @@ static void roll_back(struct node *at, uint64_t target, uint64_t text, uint64_t 
 	change = record_change(at, request.revision, text);
 	if (head->state == HF_REVISION_UNCONFIRMED && head->id != at->rollout.journal.dropped)
 		change->before = head->digest.unordered;
+	EACH_ASKED (n, at)
+		request.reaches_others |= n != at;
 	EACH_ASKED (n, at) {
 		hf_rollout_roll_back(&n->rollout, &request);
 		has_failed |= !node_tick_rollout(n, true);
@@ -233,14 +242,14 @@ void command_rollback(struct node *at)
 	if (!change || (last->state == HF_REVISION_EXPIRED && last->is_canary))
 		return;
 	if (last->state == HF_REVISION_EXPIRED)
-		roll_back(at, undo.target, change->after, 0);
+		roll_back(at, undo.target, change->after, 0, true);
 	else if (last->kind == HF_REVISION_ROLLBACK &&
 		 (change->after != at->text || change->before == change->after))
-		/* That rollback has had no effect, because its author did not know all. */
+		/* That rollback has had no effect here, so the record can't tell the result. */
 		roll_back(at, undo.target, hf_revisions_digest_at(history, undo.target).unordered,
-			  at->text);
+			  change->after, false);
 	else
-		roll_back(at, undo.target, change->before, change->after);
+		roll_back(at, undo.target, change->before, change->after, true);
 }
 
 void command_rollback_to(struct node *at, const struct change *change)
@@ -250,7 +259,7 @@ void command_rollback_to(struct node *at, const struct change *change)
 	if (find_history(at)->list[0].target == change->id)
 		return; /* lbctl only repeats that revision */
 	if (r && change->is_apply && r->state == HF_REVISION_FINAL)
-		roll_back(at, r->id, change->after, 0);
+		roll_back(at, r->id, change->after, 0, true);
 }
 
 uint64_t reload_one_by_one(uint32_t pause_ms)

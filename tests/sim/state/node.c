@@ -238,6 +238,8 @@ void node_boot(struct node *n)
 	if (n->rollback_file.text)
 		n->file = n->rollback_file;
 	n->rollback_file.text = 0;
+	n->is_own_in_revision |= n->disk.in_force.text && n->disk.in_force.text != n->file.text &&
+				 n->disk.in_force.own != n->file.own && !n->disk.unrecorded;
 	start_health(n, is_file_rejected(n) ? n->disk.in_force : n->file);
 	start_rollout(n);
 }

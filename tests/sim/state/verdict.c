@@ -39,8 +39,7 @@ static bool is_undone(const struct decision *d)
 {
 	for (const struct decision *later = d; later < world.decision + world.decision_count;
 	     later++)
-		if (later->undone == d->text && d->subject == CONFIG &&
-		    later->replaces.has[d - world.decision])
+		if (later->undone == d->text && d->subject == CONFIG)
 			return true;
 	return false;
 }
@@ -126,7 +125,7 @@ static void judge_config(void)
 {
 	EACH_NODE (n) {
 		expect_text(n, world.may_nodes_differ ? n->text : world.node[0].text);
-		if (n->file.own != n->own)
+		if (n->file.own != n->own && !n->is_own_in_revision)
 			sim_break(world.sim, "%s has lost an edit of its own sections",
 				  n->host->name);
 		if (!is_decided(n->text) && !(world.may_nodes_differ && was_reloaded(n->text)))

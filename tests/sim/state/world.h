@@ -101,6 +101,7 @@ struct node {
 	bool is_etc_full;		 /* where its configuration file is */
 	struct file file, rollback_file; /* the second is beside the first while a timer runs */
 	uint16_t own;			 /* what an operator has last put into its own sections */
+	bool is_own_in_revision;	 /* a start has found that together with another text */
 	struct kept disk;
 	/* lbnode, while it runs: */
 	struct hf_health *health;
