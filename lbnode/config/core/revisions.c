@@ -126,6 +126,18 @@ static void insert_revision(struct hf_revisions *h, const struct hf_revision *r)
 	h->list[at] = *r;
 }
 
+/* A node's copy of a rollback counts only while the original is lost. */
+static bool has_original(const struct hf_revisions *h, const struct hf_revision *copy)
+{
+	if (copy->kind != HF_REVISION_ROLLBACK || !copy->is_local)
+		return false;
+	HF_EACH_REVISION (r, h)
+		if (r->kind == HF_REVISION_ROLLBACK && !r->is_local && r->target < copy->parent &&
+		    r->parent >= copy->parent)
+			return true;
+	return false;
+}
+
 void hf_revisions_read(struct hf_revisions *h, const struct hf_board *board)
 {
 	const struct hf_notice *n;
@@ -137,7 +149,8 @@ void hf_revisions_read(struct hf_revisions *h, const struct hf_board *board)
 			insert_revision(h, &r);
 	/* Only later revisions can undo one, and these are marked by then. */
 	for (uint32_t i = 0; i < h->count; i++)
-		h->list[i].is_undone = hf_revisions_undo(h, h->list[i].id);
+		h->list[i].is_undone =
+			hf_revisions_undo(h, h->list[i].id) || has_original(h, &h->list[i]);
 }
 
 static void expire_revision(const struct hf_poster *poster, uint64_t id, struct hf_stamp now)

@@ -29,9 +29,9 @@ struct hf_revision {
 	struct hf_shared_digest digest, former; /* on the node that has posted it */
 	uint64_t edit;				/* hf_text_edit(); 0: it has changed no value */
 	uint32_t confirm_s;
-	bool is_canary;		     /* only the canary has loaded it, and has not passed */
-	bool is_local;		     /* it was asked of one node */
-	uint64_t node;		     /* that has posted it */
+	bool is_canary; /* only the canary has loaded it, and has not passed */
+	bool is_local;	/* it was asked of one node, or is its copy of a lost rollback */
+	uint64_t node;	/* that has posted it */
 	enum hf_isolation isolation; /* of that node */
 	bool is_accepted;	     /* by another node, despite that isolation */
 	/* For people: */

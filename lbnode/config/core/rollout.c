@@ -294,13 +294,14 @@ bool hf_rollout_confirm(struct hf_rollout *r, uint64_t id)
 	return true;
 }
 
-static void post_rollback(struct hf_rollout *r, const struct hf_rollback_request *q)
+static void post_rollback(struct hf_rollout *r, const struct hf_rollback_request *q, bool is_copy)
 {
 	struct hf_revision made = hf_rollout_make_revision(r, q->revision, q->author);
 
 	made.kind = HF_REVISION_ROLLBACK;
 	made.parent = MAX(made.parent, q->parent);
 	made.target = q->target;
+	made.is_local = is_copy;
 	made.digest = hf_revisions_digest_at(&r->history, q->target);
 	made.former = r->journal.list[0].text.shared;
 	made.edit = hf_mix(q->target) | 1;
@@ -314,7 +315,7 @@ void hf_rollout_roll_back(struct hf_rollout *r, const struct hf_rollback_request
 {
 	hf_rollout_refresh(r);
 	if (!hf_revisions_find(&r->history, q->revision))
-		post_rollback(r, q);
+		post_rollback(r, q, false);
 	r->retry_at.ms = 0;
 }
 
@@ -364,7 +365,7 @@ static void repeat_rollback(struct hf_rollout *r, struct hf_journal_entry restor
 	};
 
 	if (hf_merge_goal(&r->history, &r->journal).revision != restored.revision)
-		post_rollback(r, &q);
+		post_rollback(r, &q, true);
 	hf_journal_push(&r->journal, restored);
 }
 

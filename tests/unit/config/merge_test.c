@@ -129,6 +129,18 @@ static void a_rollback_undoes_only_what_its_author_knew(void **state)
 	assert_int_equal(goal_values(), 102);
 }
 
+static void a_copy_of_a_rollback_yields_to_the_original(void **state)
+{
+	(void)state;
+	post(make_change(10, HF_REVISION_APPLY, FIRST, 101));
+	post((struct hf_revision){ 11, 10, 0, HF_REVISION_ROLLBACK, HF_REVISION_FINAL, .edit = 1,
+				   .is_local = true });
+	assert_int_equal(goal_values(), FIRST);
+	post_rollback(20, 10, 9);
+	post_rollback(30, 20, 19);
+	assert_int_equal(goal_values(), 101);
+}
+
 static void equal_reloads_are_one_change(void **state)
 {
 	(void)state;
@@ -195,6 +207,7 @@ int main(void)
 		TEST(the_order_of_gossip_does_not_matter),
 		TEST(a_second_rollback_undoes_the_first),
 		TEST(a_rollback_undoes_only_what_its_author_knew),
+		TEST(a_copy_of_a_rollback_yields_to_the_original),
 		TEST(equal_reloads_are_one_change),
 		TEST(a_file_that_was_edited_by_hand_is_kept),
 		TEST(a_reinstalled_node_is_placed_by_its_values),
