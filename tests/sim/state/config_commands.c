@@ -197,6 +197,19 @@ static bool is_overruled(const struct hf_revisions *history, uint64_t text)
 	return false;
 }
 
+/* Returns the text of the revision whose file lbctl asks for, or 0. */
+static uint64_t find_text_at(const struct hf_revisions *history, uint64_t target)
+{
+	HF_EACH_REVISION (r, history) {
+		if (r->id > target || (r->id < target && hf_revision_has_failed(r)))
+			continue;
+		if (r->kind != HF_REVISION_ROLLBACK)
+			return r->digest.unordered;
+		target = r->target;
+	}
+	return 0;
+}
+
 static bool has_source(const struct node *at, uint64_t text)
 {
 	EACH_ASKED (n, at)
@@ -216,7 +229,8 @@ static void roll_back(struct node *at, uint64_t target, uint64_t text, uint64_t 
 	bool has_failed = !is_certain || is_overruled(find_history(at), text);
 	struct change *change;
 
-	if (!has_source(at, text))
+	if (!has_source(at, text) ||
+	    !has_source(at, find_text_at(find_history(at), target) ?: text))
 		return;
 	sim_note(world.sim, "%s: rollback to %lx", at->host->name, (unsigned long)target);
 	has_failed |= world.may_nodes_differ && was_reloaded(text);
