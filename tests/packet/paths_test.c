@@ -33,6 +33,10 @@ static const char config[] =
 		      "  - {name: p, table_size: 307, backends: [{name: a, address: 192.0.2.1}, "
 		      "{name: b, address: '2001:db8::2'}, {name: c, address: 192.0.2.3}]}\n";
 
+/* A round has the same tables, and begins with full rate limits. It is too short to use up their
+ * bursts, however fast the machine is. */
+#define CASES_PER_ROUND 50
+
 #define BACKENDS 3 /* the next id is nobody's */
 
 enum path { COLD, WARM, GENERAL, OPTIONS, QUOTED };
@@ -283,8 +287,10 @@ static void all_paths_agree(void **state)
 	for (int i = 0; i < CASES; i++) {
 		struct state s;
 
-		if (i % 50 == 0)
+		if (i % CASES_PER_ROUND == 0) {
 			generate_tables();
+			harness_forgive(&h);
+		}
 		s = generate_state();
 		compare_paths(&s, i);
 	}
