@@ -253,6 +253,16 @@ const struct hf_revision *hf_revisions_next_change(const struct hf_revisions *h,
 	return latest;
 }
 
+/* Whether the revision is a rollback that has undone all revisions since its target. One that its
+ * author did not know stays in force. */
+static bool has_returned_to_target(const struct hf_revisions *h, const struct hf_revision *r)
+{
+	const struct hf_revision *previous = r + 1;
+
+	return r->kind == HF_REVISION_ROLLBACK &&
+	       (previous == h->list + h->count || previous->id <= r->parent);
+}
+
 /* Returns the point just before a change. A rollback there is replaced by its own target, so that
  * no chain of rollbacks leads beyond the revisions that are kept. */
 static uint64_t find_point_before(const struct hf_revisions *h, const struct hf_revision *change)
@@ -264,7 +274,7 @@ static uint64_t find_point_before(const struct hf_revisions *h, const struct hf_
 	/* Unless it had expired before the rollback, nodes were running it. */
 	if (r->state == HF_REVISION_EXPIRED && !hf_shared_equal(r->digest, change->former))
 		return change->id - 1;
-	return r->kind == HF_REVISION_ROLLBACK && r->target < change->target ? r->target : r->id;
+	return has_returned_to_target(h, r) && r->target < change->target ? r->target : r->id;
 }
 
 struct hf_undo hf_revisions_plan_undo(const struct hf_revisions *h)

@@ -129,6 +129,18 @@ static void a_rollback_undoes_only_what_its_author_knew(void **state)
 	assert_int_equal(goal_values(), 102);
 }
 
+static void returning_to_a_rollback_keeps_what_it_did_not_undo(void **state)
+{
+	(void)state;
+	post(make_change(10, HF_REVISION_APPLY, FIRST, 101));
+	post_rollback(30, 10, 9);
+	post(make_change(20, HF_REVISION_APPLY, 101, 102));
+	post_rollback(40, 30, 10);
+	assert_int_equal(goal_values(), 101);
+	post_rollback(50, 40, hf_revisions_plan_undo(&history).target);
+	assert_int_equal(goal_values(), 102);
+}
+
 static void a_copy_of_a_rollback_yields_to_the_original(void **state)
 {
 	(void)state;
@@ -207,6 +219,7 @@ int main(void)
 		TEST(the_order_of_gossip_does_not_matter),
 		TEST(a_second_rollback_undoes_the_first),
 		TEST(a_rollback_undoes_only_what_its_author_knew),
+		TEST(returning_to_a_rollback_keeps_what_it_did_not_undo),
 		TEST(a_copy_of_a_rollback_yields_to_the_original),
 		TEST(equal_reloads_are_one_change),
 		TEST(a_file_that_was_edited_by_hand_is_kept),
