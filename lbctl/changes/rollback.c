@@ -46,20 +46,28 @@ static const struct hf_node *find_older(const struct hf_cluster *all)
 	return NULL;
 }
 
-static const struct hf_node *find_own_edit(const struct hf_cluster *all)
-{
-	HF_EACH_NODE (n, all)
-		if (hf_node_has_history(n) && n->lbnode->changes->has_own_edit)
-			return n;
-	return NULL;
-}
-
 static const struct hf_node *find_behind(const struct hf_cluster *all)
 {
 	HF_EACH_NODE (n, all)
 		if (hf_node_has_history(n) && n->lbnode->changes->is_behind)
 			return n;
 	return NULL;
+}
+
+static bool has_own_edit(const struct hf_node *n)
+{
+	return hf_node_has_history(n) && n->lbnode->changes->has_own_edit;
+}
+
+/* Returns a node whose own sections were edited, or NULL. Other nodes precede the local one. */
+static const struct hf_node *find_own_edit(const struct hf_cluster *all)
+{
+	const struct hf_node *found = NULL;
+
+	HF_EACH_NODE (n, all)
+		if (has_own_edit(n) && (!found || found->local))
+			found = n;
+	return found;
 }
 
 /* Undoes each node's own last edit. If some have edited their own sections, only those do. */
@@ -71,7 +79,7 @@ static bool roll_back_each_node(const struct hf_context *c, const struct hf_clus
 
 	request.change = hf_change_make_id(c, all);
 	HF_EACH_NODE (n, all)
-		if (!is_own_edit || !hf_node_has_history(n) || n->lbnode->changes->has_own_edit)
+		if (!is_own_edit || !hf_node_has_history(n) || has_own_edit(n))
 			done &= hf_rollback_send(c, n, request, c->reason);
 		else
 			hf_change_tell(c, true, n->name,
@@ -198,6 +206,14 @@ static bool undo_last_change(const struct hf_context *c, const struct hf_cluster
 
 	if (!h->undo_change)
 		return roll_back_each_node(c, all);
+	if (edited && edited->local) {
+		hf_warning(
+			"this undoes the edit of %s's own sections, and keeps the cluster's last "
+			"change; `lbctl history` lists the revisions for `lbctl rollback --to "
+			"REVISION`",
+			edited->name);
+		return roll_back_each_node(c, all);
+	}
 	if (h->is_redo && h->entries[0]->revision->is_canary) {
 		hf_change_tell(c, false, HF_FORMAT("revision %s", HF_REVISION(h, h->entries[0])),
 			       "nothing was changed, because its canary has failed, and is rolled "
