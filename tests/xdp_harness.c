@@ -413,6 +413,7 @@ static struct lb_bpf *load(uint32_t buckets, uint32_t backends)
 		memset(&bpf->bss->pin_ranges, 0, sizeof(bpf->bss->pin_ranges));
 		memset(bpf->bss->askable.of_pool, 0, sizeof(bpf->bss->askable.of_pool));
 		bpf->bss->pool_tries_until = bpf->bss->oversized_until = 0;
+		bpf->bss->unreported_until = 0;
 		memset(bpf->bss->unlisted, 0, sizeof(bpf->bss->unlisted));
 		memset(bpf->bss->senders, 0, sizeof(bpf->bss->senders));
 		memset(bpf->bss->tunnel_sources, 0, sizeof(bpf->bss->tunnel_sources));

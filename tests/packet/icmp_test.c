@@ -472,18 +472,50 @@ static void too_big_is_told(void **state)
 	}
 }
 
-/* The agent fragments it, too, but a sender that heeds the answer needs no slow path. */
-static void too_big_is_told_without_df(void **state)
+static void big_without_df(struct frame *f, uint8_t client)
+{
+	big(f, false, 0, client, 1500);
+	f->bytes[f->l3 + 6] = 0;
+	frame_finish(f);
+}
+
+/* An error would fail the next call of a connected socket, although its datagram arrives. */
+static void fragmented_packets_are_not_told(void **state)
+{
+	struct frame f;
+
+	(void)state;
+	h.bpf->bss->longest_too_big = 0;
+	big_without_df(&f, 3);
+	expect_dropped(&h, &f, HF_COUNT_FRAGMENTED);
+	assert_int_equal(h.bpf->bss->longest_too_big, 0); /* nor does status report a few */
+}
+
+static void senders_are_told_while_lbnode_is_away(void **state)
 {
 	struct frame f, answer;
 
 	(void)state;
-	big(&f, false, 0, 3, 1500);
-	f.bytes[f.l3 + 6] = 0;
-	frame_finish(&f);
-	assert_int_equal(harness_counter(&h, HF_COUNT_FRAGMENTED), 0);
+	big_without_df(&f, 3);
+	h.bpf->bss->lbnode_seen_ms = verdict_us() / 1000 - 1000;
 	expect_answered(&h, &f, HF_COUNT_TOO_BIG_TOLD, &answer);
-	assert_int_equal(harness_counter(&h, HF_COUNT_FRAGMENTED), 1);
+	h.bpf->bss->lbnode_seen_ms = 0;
+}
+
+/* It fills the ring, so it comes last. */
+static void senders_are_told_once_a_packet_is_dropped(void **state)
+{
+	uint64_t fragmented;
+	uint32_t count = 0;
+	struct frame f;
+
+	(void)state;
+	big_without_df(&f, 6);
+	do
+		fragmented = harness_counter(&h, HF_COUNT_FRAGMENTED);
+	while (verdict_run(&h, &f) != XDP_TX && ++count < 10000);
+	assert_in_range(count, 300, 1000);
+	assert_int_equal(harness_counter(&h, HF_COUNT_FRAGMENTED), fragmented);
 }
 
 static void too_big_and_not_told(void **state)
@@ -499,12 +531,14 @@ static void too_big_and_not_told(void **state)
 	expect_dropped(&h, &f, HF_COUNT_DROP_TOO_BIG); /* no ICMP about ICMP */
 
 	/* A first fragment is answered, the others are not. */
+	h.bpf->bss->lbnode_seen_ms = verdict_us() / 1000 - 1000;
 	big(&f, false, 0, 4, 1500);
 	frame_fragment4(&f, 31, 0, true);
 	assert_int_equal(verdict_run(&h, &f), XDP_TX);
 	assert_int_equal(harness_counter(&h, HF_COUNT_TOO_BIG_TOLD), told + 1);
 	frame_fragment4(&f, 31, 200, true);
 	expect_dropped(&h, &f, HF_COUNT_FRAGMENTED);
+	h.bpf->bss->lbnode_seen_ms = 0;
 
 	/* One client's share. */
 	began = verdict_us();
@@ -530,8 +564,10 @@ int main(void)
 		cmocka_unit_test(errors_are_limited),
 		cmocka_unit_test(errors_from_nowhere),
 		cmocka_unit_test(too_big_is_told),
-		cmocka_unit_test(too_big_is_told_without_df),
+		cmocka_unit_test(fragmented_packets_are_not_told),
+		cmocka_unit_test(senders_are_told_while_lbnode_is_away),
 		cmocka_unit_test(too_big_and_not_told),
+		cmocka_unit_test(senders_are_told_once_a_packet_is_dropped),
 	};
 
 	return cmocka_run_group_tests_name("icmp", tests, begin, end);

@@ -39,6 +39,10 @@
 #define HF_LIMIT_OVERSIZED_US	 200
 #define HF_LIMIT_OVERSIZED_BURST 320
 
+/* Up to 50 of them per second are not reported to operators. */
+#define HF_LIMIT_UNREPORTED_US	  20000
+#define HF_LIMIT_UNREPORTED_BURST 50
+
 #define HF_LIMIT_STRAYS_US    1000
 #define HF_LIMIT_STRAYS_BURST 4096
 

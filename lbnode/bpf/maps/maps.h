@@ -97,6 +97,7 @@ __u32 strays_until = 0; /* an epoch: strays have been dropped shortly before it 
 /* The times up to which the whole node has used a rate (limit.h). */
 __u64 pool_tries_until = 0;
 __u64 oversized_until = 0;
+__u64 unreported_until = 0;
 
 /* trace.bpf.c shares this variable, which has a map of its own. */
 struct hf_trace_gate tracing SEC(".data.trace");
@@ -339,6 +340,11 @@ HF_INLINE __u64 hf_coarse_us(void)
 HF_INLINE __u32 hf_clock_ms(void)
 {
 	return bpf_ktime_get_ns() / 1000000;
+}
+
+HF_INLINE bool hf_is_lbnode_away_for(__s32 ms)
+{
+	return lbnode_seen_ms && (__s32)(hf_clock_ms() - lbnode_seen_ms) > ms;
 }
 
 HF_INLINE __u32 hf_token_window(void)

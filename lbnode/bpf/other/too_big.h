@@ -6,14 +6,18 @@
  * bytes in all (RFC 1812 section 4.3.2.3), or 1,280 (RFC 4443 section 3.2).
  *
  * An IPv4 packet without "don't fragment" must still arrive (RFC 791). BPF can't make two packets
- * out of one, so lbnode gets a copy, and runs the data plane on its fragments. The sender is
- * answered all the same: most heed that, and their packets then need no such detour.
+ * out of one, so lbnode gets a copy, and runs the data plane on its fragments. Its sender gets no
+ * answer, which would fail a connected socket's next call. Beyond lbnode's rate the packet is
+ * dropped and answered, and most senders then send smaller ones.
  */
 #ifndef HF_LBNODE_BPF_TOO_BIG_H
 #define HF_LBNODE_BPF_TOO_BIG_H
 
 #include "lbnode/bpf/other/answer.h"
 #include "lbnode/bpf/other/fragment.h"
+
+/* If lbnode has missed four turns, it may never read a copy. */
+#define HF_LBNODE_LATE_MS 200
 
 #define HF_IPV6_MTU_MIN 1280
 #define HF_QUOTE4	548  /* + 20 + 8 = 576 */
@@ -122,6 +126,17 @@ __attribute__((noinline)) int hf_have_fragmented(hf_context *ctx)
 	return hf_copy_oversized(ctx, s, HF_OVERSIZED_MAX);
 }
 
+/* For lbnode, which reports senders whose packets keep being too big. */
+HF_INLINE void hf_note_too_big(const struct hf_packet *p, bool is_fragmented)
+{
+	if (is_fragmented &&
+	    !hf_limit_rate(&unreported_until, HF_LIMIT_UNREPORTED_US, HF_LIMIT_UNREPORTED_BURST))
+		return;
+	if (p->length > longest_too_big)
+		longest_too_big = p->length;
+	too_big_sender = is_fragmented ? 0 : hf_address_hash(p->source);
+}
+
 /* Handles a packet that is larger than s->fits. An ICMP error gets no answer either. */
 HF_INLINE struct hf_outcome hf_answer_too_big(hf_context *ctx)
 {
@@ -132,11 +147,10 @@ HF_INLINE struct hf_outcome hf_answer_too_big(hf_context *ctx)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	if (hf_is_icmp(&s->packet))
 		return hf_drop(HF_COUNT_DROP_TOO_BIG);
-	if (s->packet.length > longest_too_big)
-		longest_too_big = s->packet.length;
 	is_fragmented = hf_have_fragmented(ctx);
-	too_big_sender = is_fragmented ? 0 : hf_address_hash(s->packet.source);
-	if (!hf_is_worth_an_answer(s) ||
+	hf_note_too_big(&s->packet, is_fragmented);
+	if ((is_fragmented && !hf_is_lbnode_away_for(HF_LBNODE_LATE_MS)) ||
+	    !hf_is_worth_an_answer(s) ||
 	    hf_limit(s->packet.source, s->packet.family, HF_LIMITED_ANSWERS))
 		return hf_end_by(XDP_DROP,
 				 is_fragmented ? HF_COUNT_FRAGMENTED : HF_COUNT_DROP_TOO_BIG);

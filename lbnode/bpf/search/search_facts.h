@@ -97,11 +97,6 @@ HF_INLINE void hf_note_failed_search(const struct hf_seen *s)
 		*(volatile __u64 *)last = now;
 }
 
-HF_INLINE bool hf_is_lbnode_away_for(__s32 ms)
-{
-	return lbnode_seen_ms && (__s32)(hf_clock_ms() - lbnode_seen_ms) > ms;
-}
-
 /* QUIC's long headers are those of a handshake (RFC 9000 section 17.2): they begin a flow. */
 HF_INLINE bool hf_begins_quic(hf_context *ctx, const struct hf_packet *p)
 {
