@@ -426,6 +426,7 @@ hf_test(packet host_sockets host PkgConfig::MNL)
 target_sources(host_sockets_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/lists/sockets.c ${PROJECT_SOURCE_DIR}/lbhost/lists/translations.c)
 hf_test(packet cookie host verdict)
 hf_test(packet settled host verdict lbnode_homes_core lbnode_dataplane)
+hf_test(packet fragment_search host verdict lbnode_flows_core)
 add_library(talk STATIC packet/talk.c ${PROJECT_SOURCE_DIR}/lbhost/claims/claim.c)
 target_link_libraries(talk PUBLIC host verdict)
 hf_test(packet claim talk)
@@ -447,8 +448,8 @@ set_tests_properties(packet.fuzz packet.host_fuzz PROPERTIES LABELS packet TIMEO
 
 # The same tests again, through the programs for tc. Those that are left out are about XDP itself.
 hf_test(unit objects xdp_harness)
-foreach(name claim cookie direct filter flow forward fragment hostile icmp jumbo last_chance limit paths quic recent
-             refused_claim reject second_chance services settled shared_end still_breaks subflow trace vip_probe fuzz
+foreach(name claim cookie direct filter flow forward fragment fragment_search hostile icmp jumbo last_chance limit paths
+             quic recent refused_claim reject second_chance services settled shared_end still_breaks subflow trace vip_probe fuzz
              decapsulate host_bound host_cookie host_hot host_port host_watch host_fuzz)
     if(name STREQUAL fuzz)
         add_test(NAME packet.tc.fuzz COMMAND nice $<TARGET_FILE:xdp_fuzz> 2 100000)

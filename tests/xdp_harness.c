@@ -585,7 +585,7 @@ void harness_set_host(struct harness *h, uint16_t id, bool returns, bool lists)
 	harness_set_host_facts(
 		h, id,
 		(struct hf_host_facts){ .visible = lists ? UINT32_MAX : 0,
-					.returns = returns ? HF_RETURNS_ERRORS_TOO : 0,
+					.returns = returns ? HF_RETURNS_FRAGMENTS_TOO : 0,
 					.lists = lists,
 					.reports = lists });
 }

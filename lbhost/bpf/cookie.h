@@ -63,9 +63,9 @@ __attribute__((noinline)) int hf_take_cookie(hf_context *ctx, const struct hf_tu
 	struct tcphdr *tcp;
 
 	if (!at || !options || at->inner > HF_INNER_OFFSET_MAX ||
-	    hf_parse_inner(ctx, at, &inner) != HF_PARSED_FLOW || inner.protocol != IPPROTO_TCP ||
-	    !(inner.tcp_flags & HF_TCP_ACK) || !hf_is_for_a_vip(&inner, true) ||
-	    !hf_load_options(ctx, &inner, options))
+	    hf_parse_inner_segment(ctx, at, &inner) != HF_PARSED_FLOW ||
+	    inner.protocol != IPPROTO_TCP || !(inner.tcp_flags & HF_TCP_ACK) ||
+	    !hf_is_for_a_vip(&inner, true) || !hf_load_options(ctx, &inner, options))
 		return 0;
 	place = hf_read_timestamp(options, HF_TSECR_AT, &echo);
 	plain = echo - hf_cookie_of(&inner);

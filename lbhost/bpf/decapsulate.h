@@ -253,6 +253,27 @@ __attribute__((noinline)) int hf_parse_inner(hf_context *ctx, const struct hf_tu
 	return parsed;
 }
 
+/* Reads the ports of a first fragment. Returns an enum hf_parsed. Not static, as above. */
+__attribute__((noinline)) int hf_parse_inner_ports(hf_context *ctx, struct hf_packet *inner)
+{
+	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
+
+	return inner ? hf_parse_first_fragment(inner, hf_l3(inner, data), end)
+		     : HF_PARSED_MALFORMED;
+}
+
+/* As hf_parse_inner(), but the first fragment of a TCP segment counts as a whole one. */
+HF_INLINE enum hf_parsed hf_parse_inner_segment(hf_context *ctx, const struct hf_tunnel_at *at,
+						struct hf_packet *inner)
+{
+	const enum hf_parsed parsed = hf_parse_inner(ctx, at, inner);
+
+	if (parsed != HF_PARSED_FRAGMENT || inner->fragment_offset ||
+	    inner->protocol != IPPROTO_TCP)
+		return parsed;
+	return hf_parse_inner_ports(ctx, inner) == HF_PARSED_FLOW ? HF_PARSED_FLOW : parsed;
+}
+
 #define HF_HOST_GOOD HF_HOST_COUNTER_END
 
 /*
@@ -268,7 +289,7 @@ __attribute__((noinline)) int hf_check_inner(hf_context *ctx, const struct hf_tu
 
 	if (!at || at->inner > HF_INNER_OFFSET_MAX)
 		return HF_HOST_DROP_MALFORMED;
-	parsed = hf_parse_inner(ctx, at, &inner);
+	parsed = hf_parse_inner_segment(ctx, at, &inner);
 	if (parsed == HF_PARSED_MALFORMED)
 		return HF_HOST_DROP_MALFORMED;
 	if (hf_is_nested(&inner, parsed))

@@ -161,7 +161,7 @@ __attribute__((noinline)) int hf_find_connection(hf_context *ctx, const struct h
 
 	if (!at || !claim || at->inner > HF_INNER_OFFSET_MAX)
 		return HF_SEEN_BEGINNING;
-	parsed = hf_parse_inner(ctx, at, &inner);
+	parsed = hf_parse_inner_segment(ctx, at, &inner);
 	if (parsed == HF_PARSED_OTHER)
 		return HF_SEEN_OTHER;
 	if (parsed != HF_PARSED_FLOW || inner.protocol != IPPROTO_TCP ||

@@ -4,6 +4,7 @@
 #define HF_LBHOST_BPF_RECEIVE_H
 
 #include "lbhost/bpf/cookie.h"
+#include "lbhost/bpf/fragments.h"
 #include "lbhost/bpf/last_chance.h"
 #include "lbhost/bpf/send_back.h"
 
@@ -46,7 +47,9 @@ HF_INLINE bool hf_is_unknown_here(hf_context *ctx, const struct hf_tunnel_at *at
 {
 	const int seen = hf_find_connection(ctx, at);
 
-	return (seen == HF_SEEN_OTHER ? hf_look_for_quoted(ctx, at) : seen) == HF_SEEN_NOTHING;
+	if (seen == HF_SEEN_OTHER)
+		return hf_look_for_quoted(ctx, at) == HF_SEEN_NOTHING;
+	return hf_returns_datagram(ctx, at, seen == HF_SEEN_NOTHING);
 }
 
 /* A node's IPIP may belong to an overlay network, but GUE on this port is Holdfast's. */

@@ -91,7 +91,7 @@ HF_INLINE bool hf_answer_probe(hf_context *ctx, const struct hf_tunnel_at *at)
 		return true;
 	probe->offset |= report_bits;
 	probe->changes = service_changes;
-	probe->host_version = HF_RETURNS_ERRORS_TOO;
+	probe->host_version = HF_RETURNS_FRAGMENTS_TOO;
 	probe->ticket = ticket;
 	return true;
 }

@@ -158,6 +158,7 @@ struct hf_watch {
 #define HF_HOST_SERVICES_MAX   4096
 #define HF_HOST_ASKERS_MAX     65536
 #define HF_HOST_TRIALS_MAX     1024
+#define HF_HOST_DATAGRAM_CELLS 4096
 #define HF_HOST_CLAIM_CELLS    4096
 
 #endif

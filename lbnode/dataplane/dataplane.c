@@ -330,7 +330,7 @@ bool hf_dataplane_knows_datagram(struct hf_dataplane *dp, uint64_t datagram)
 {
 	struct hf_fragment note;
 
-	return hf_growing_map_get(&dp->fragments, &datagram, &note) == 0;
+	return hf_growing_map_get(&dp->fragments, &datagram, &note) == 0 && !note.queued_fits;
 }
 
 void hf_dataplane_run_held(struct hf_dataplane *dp, const struct hf_held *fragment)

@@ -23,7 +23,12 @@
 #define HF_RETURNED_TTL_LEAST 160
 
 /* What a backend sends back. The numbers are also the versions of probes. */
-enum hf_returns { HF_RETURNS_NOTHING, HF_RETURNS_TCP, HF_RETURNS_ERRORS_TOO };
+enum hf_returns {
+	HF_RETURNS_NOTHING,
+	HF_RETURNS_TCP,
+	HF_RETURNS_ERRORS_TOO,
+	HF_RETURNS_FRAGMENTS_TOO,
+};
 
 /* Whether lbhost can see the sockets of a service's connections. It can't behind NAT. These are
  * bits: it may have seen both kinds. */

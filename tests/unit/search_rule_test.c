@@ -127,14 +127,13 @@ static void choose_tcp_packet(void)
 	choose_suspect();
 	f.continues_tcp = true;
 	f.met = HF_MET_FLOW + choose(&of_flow, 3);
-	f.is_reset = f.met == HF_MET_FLOW && choose(&of_flow, 2);
-	from = choose(&of_flow, f.met == HF_MET_FIRST_FRAGMENT ? 2 : 3);
+	f.is_reset = f.met != HF_MET_ICMP && choose(&of_flow, 2);
+	from = choose(&of_flow, 3);
 	if (from == FROM_NODE)
 		choose_envelope();
 	if (from == FROM_BACKEND)
 		f.returned_by = CHOICE + choose(&of_flow, STRANGER);
-	f.was_returned =
-		f.returned_by || (f.hops && f.met != HF_MET_FIRST_FRAGMENT && choose(&of_flow, 2));
+	f.was_returned = f.returned_by || (f.hops && choose(&of_flow, 2));
 	hf_tries_order(&f.tries, f.pin, &f.slot,
 		       &(struct hf_suspects){ .named = f.named, .former = f.former.id },
 		       f.home.member_state == HF_IS_DOWN);
@@ -200,7 +199,7 @@ static void require(bool holds, const char *claim)
 /* A wrong backend would answer it with a reset. */
 static bool is_segment(void)
 {
-	return f.continues_tcp && f.met == HF_MET_FLOW && !f.is_reset;
+	return f.continues_tcp && f.met != HF_MET_ICMP && !f.is_reset;
 }
 
 static void check_try(void)

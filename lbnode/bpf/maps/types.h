@@ -476,7 +476,10 @@ struct hf_fragment {
 	__u64 seen_us; /* hf_coarse_us() */
 	__u16 backend;
 	__u16 peer; /* 0: none */
-	__u16 reserved[2];
+	/* Not 0: the first fragment has gone nowhere yet. lbnode is splitting it to this size. */
+	__u16 queued_fits;
+	__u8 ttl; /* of the tunnel to the backend, as in struct hf_outer */
+	__u8 reserved;
 };
 
 /* A packet that can't be forwarded yet: a fragment that arrived before its datagram's first one, or

@@ -6,6 +6,10 @@
  * exists, or when the time is up (lbnode/flows/core/held.h). The Maglev paper (NSDI 2016, section
  * 4.3) and nfqlb do the same.
  *
+ * While a flow is searched for, the first fragment passes several nodes or backends. The others
+ * must not overtake it, since they find no note there. So all fragments of a datagram take one
+ * network path, and queue behind the first one if lbnode has to split that (too_big.h).
+ *
  * An attacker can't cause more notes than the map has room for, and a note is valid for no longer
  * than hosts wait for the rest of a datagram.
  */
@@ -73,11 +77,28 @@ HF_INLINE struct hf_outcome hf_hold(hf_context *ctx, const struct hf_seen *s,
 	return hf_end_by(XDP_DROP, held_as);
 }
 
-HF_INLINE void hf_note_datagram(__u64 datagram, __u16 backend, __u16 peer)
+HF_INLINE void hf_note_datagram(const struct hf_seen *s, struct hf_fragment note)
 {
-	struct hf_fragment note = { .seen_us = hf_coarse_us(), .backend = backend, .peer = peer };
+	note.seen_us = hf_coarse_us();
+	hf_growing_update(fragments, &s->datagram, &note);
+}
 
-	hf_growing_update(fragments, &datagram, &note);
+/* The note of the packet's datagram, or NULL. A stale one is deleted, since lbnode would take it
+ * for a new one. */
+HF_INLINE const struct hf_fragment *hf_find_note(const struct hf_seen *s)
+{
+	const struct hf_fragment *note = hf_growing_lookup(fragments, &s->datagram);
+
+	if (!note || hf_coarse_us() - note->seen_us <= HF_DATAGRAM_US)
+		return note;
+	hf_growing_delete(fragments, &s->datagram);
+	return NULL;
+}
+
+/* Whether the first fragment has gone to a backend that keeps it. */
+HF_INLINE bool hf_is_placed(const struct hf_fragment *note)
+{
+	return note && note->backend && !note->peer && !note->ttl;
 }
 
 HF_INLINE struct hf_outcome hf_take_first_fragment(hf_context *ctx, struct hf_seen *s)
@@ -93,45 +114,37 @@ HF_INLINE struct hf_outcome hf_take_first_fragment(hf_context *ctx, struct hf_se
 		return hf_hand_over(HF_IS_UNKNOWN);
 	if (closes_other_ports)
 		return hf_drop(HF_COUNT_DROP_NO_SERVICE);
-	hf_note_datagram(s->datagram, HF_NO_BACKEND, 0); /* the kernel gets the rest, too */
+	/* The kernel gets the rest, too. */
+	hf_note_datagram(s, (struct hf_fragment){ .backend = HF_NO_BACKEND });
 	return hf_pass();
 }
 
-HF_INLINE struct hf_outcome hf_take_other_fragment(hf_context *ctx, struct hf_seen *s, bool is_held)
+HF_INLINE struct hf_outcome hf_place_fragment(hf_context *ctx, const struct hf_seen *s,
+					      const struct hf_fragment *note)
 {
-	struct hf_fragment *note = hf_growing_lookup(fragments, &s->datagram);
-	struct hf_flow f = { .packet = &s->packet };
-	const struct hf_backend *backend;
+	const struct hf_flow f = { .packet = &s->packet, .backend_id = note->backend };
+	const struct hf_backend *backend = hf_find_backend(f.backend_id);
+	struct hf_inner inner = hf_inner_of(&s->packet, s->datagram);
 
-	/* Delete a stale note. lbnode would take it for a new one. */
-	if (note && hf_coarse_us() - note->seen_us > HF_DATAGRAM_US) {
-		hf_growing_delete(fragments, &s->datagram);
-		note = NULL;
-	}
-	if (!note)
-		return is_held ? hf_drop(HF_COUNT_DROP_FRAGMENT)
-			       : hf_hold(ctx, s, HF_COUNT_FRAGMENTS_HELD, HF_COUNT_DROP_FRAGMENT);
-	if (note->peer) {
-		hf_note_other_fragment(s);
-		return hf_hand_over(HF_IS_UNKNOWN);
-	}
-	f.backend_id = note->backend;
-	if (f.backend_id == HF_NO_BACKEND)
-		return hf_pass();
-	backend = hf_find_backend(f.backend_id);
 	if (!backend)
 		return hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	hf_account_to_backend(f.backend_id, &f);
 	hf_count(HF_COUNT_FRAGMENTS_PLACED);
-	return hf_forward(ctx, &s->packet, backend, s->datagram);
+	inner.ttl = note->ttl;
+	return hf_transmit(ctx, &inner, backend, backend->encapsulation, NULL);
 }
 
-/* A part of a first fragment must go where the rest of that datagram has gone already. */
-HF_INLINE bool hf_has_noted_backend(const struct hf_seen *s)
+HF_INLINE struct hf_outcome hf_take_other_fragment(hf_context *ctx, struct hf_seen *s, bool is_held)
 {
-	const struct hf_fragment *note = hf_growing_lookup(fragments, &s->datagram);
+	const struct hf_fragment *note = hf_find_note(s);
 
-	return note && note->backend;
+	if (is_held && (!note || note->queued_fits))
+		return hf_drop(HF_COUNT_DROP_FRAGMENT);
+	if (!note || note->queued_fits || note->peer) {
+		hf_note_other_fragment(s);
+		return hf_hand_over(HF_IS_UNKNOWN);
+	}
+	return note->backend ? hf_place_fragment(ctx, s, note) : hf_pass();
 }
 
 /* `is_held`: lbnode has held or made the fragment, which is now either forwarded or dropped. The
@@ -152,9 +165,25 @@ HF_INLINE struct hf_outcome hf_take_fragment(hf_context *ctx, bool is_held)
 	if (p->fragment_offset * 8 + p->length - p->l4_offset > HF_DATAGRAM_MAX)
 		return hf_drop(HF_COUNT_DROP_MALFORMED);
 	s->datagram = hf_datagram(p);
-	if (p->fragment_offset || (is_held && hf_has_noted_backend(s)))
+	/* A part of a first fragment must go where the rest of that datagram has gone already. */
+	if (p->fragment_offset || (is_held && hf_is_placed(hf_find_note(s))))
 		return hf_take_other_fragment(ctx, s, is_held);
 	return hf_take_first_fragment(ctx, s);
+}
+
+/* Finds the datagram of a fragment that has come out of a tunnel, and the flow of a first one.
+ * False: it is malformed. */
+HF_INLINE bool hf_classify_fragment(hf_context *ctx, struct hf_seen *s)
+{
+	s->datagram = hf_datagram(&s->packet);
+	if (s->packet.fragment_offset) {
+		hf_note_other_fragment(s);
+		return true;
+	}
+	if (!hf_has_flow(hf_read_first_fragment(ctx)))
+		return false;
+	hf_find_flow(&s->packet, HF_MET_FIRST_FRAGMENT);
+	return true;
 }
 
 #endif

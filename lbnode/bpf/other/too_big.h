@@ -99,6 +99,13 @@ HF_INLINE bool hf_copy_oversized(hf_context *ctx, const struct hf_seen *s, __u32
 	return true;
 }
 
+HF_INLINE bool hf_queue_for_lbnode(hf_context *ctx, const struct hf_seen *s)
+{
+	if (s->packet.l2_length + s->packet.length <= HF_OVERSIZED_USUAL)
+		return hf_copy_oversized(ctx, s, HF_OVERSIZED_USUAL);
+	return hf_copy_oversized(ctx, s, HF_OVERSIZED_MAX);
+}
+
 /* The fragments of a whole packet must not follow an earlier datagram that had the same id. */
 HF_INLINE void hf_forget_datagram(struct hf_seen *s, const struct iphdr *ip)
 {
@@ -121,9 +128,21 @@ __attribute__((noinline)) int hf_have_fragmented(hf_context *ctx)
 		return false;
 	if (!(ip.frag_off & bpf_htons(HF_IPV4_FRAGMENT)))
 		hf_forget_datagram(s, &ip);
-	if (s->packet.l2_length + s->packet.length <= HF_OVERSIZED_USUAL)
-		return hf_copy_oversized(ctx, s, HF_OVERSIZED_USUAL);
-	return hf_copy_oversized(ctx, s, HF_OVERSIZED_MAX);
+	else if (!s->packet.fragment_offset && !hf_is_placed(hf_find_note(s)))
+		hf_note_datagram(s, (struct hf_fragment){ .queued_fits = s->fits });
+	return hf_queue_for_lbnode(ctx, s);
+}
+
+/* Gives lbnode a fragment whose datagram's first one is there already. `fits`: as for that one.
+ * Not static, as above. */
+__attribute__((noinline)) int hf_queue_behind_first(hf_context *ctx, __u32 fits)
+{
+	struct hf_seen *s = hf_current_packet();
+
+	if (!s)
+		return false;
+	s->fits = fits;
+	return hf_queue_for_lbnode(ctx, s);
 }
 
 /* For lbnode, which reports senders whose packets keep being too big. */

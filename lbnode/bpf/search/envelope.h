@@ -90,15 +90,7 @@ HF_INLINE bool hf_classify_packet(hf_context *ctx, struct hf_seen *s)
 		hf_find_flow(&s->packet, HF_MET_FLOW);
 		return true;
 	case HF_PARSED_FRAGMENT:
-		s->datagram = hf_datagram(&s->packet);
-		if (s->packet.fragment_offset) {
-			hf_note_other_fragment(s);
-			return true;
-		}
-		if (!hf_has_flow(hf_read_first_fragment(ctx)))
-			return false;
-		hf_find_flow(&s->packet, HF_MET_FIRST_FRAGMENT);
-		return true;
+		return hf_classify_fragment(ctx, s);
 	default:
 		return false;
 	}

@@ -9,6 +9,7 @@
 
 #include "lbnode/bpf/maps/limit.h"
 #include "lbnode/bpf/hot/classify.h"
+#include "lbnode/bpf/other/fragment.h"
 #include "lib/packet/returns.h"
 
 /* The protocol of the packet in a tunnel without private data; anything else if there is some. */
@@ -85,6 +86,37 @@ HF_INLINE bool hf_report_probe(const struct hf_return_probe *at, __u32 host)
 	       bpf_ringbuf_output(&claims, &probe, sizeof(probe), 0) == 0;
 }
 
+/* Finds the flow of a returned packet. False: backends don't return such packets. */
+HF_INLINE bool hf_classify_returned(hf_context *ctx, struct hf_seen *s, enum hf_parsed parsed)
+{
+	const struct hf_packet *p = &s->packet;
+
+	switch (parsed) {
+	case HF_PARSED_FLOW:
+		return hf_find_flow(p, HF_MET_FLOW) && !(p->tcp_flags & HF_TCP_SYN);
+	case HF_PARSED_FRAGMENT:
+		return hf_classify_fragment(ctx, s) && s->digest && !(p->tcp_flags & HF_TCP_SYN);
+	case HF_PARSED_OTHER:
+		return hf_is_icmp(p) && hf_find_quoted_flow(ctx) && s->digest;
+	default:
+		return false;
+	}
+}
+
+/* A later fragment comes back behind the first one, which has moved the note on. If that one was
+ * lost or dropped, the note still names `host`, which would return the fragment for ever. */
+HF_INLINE struct hf_outcome hf_take_returned_fragment(const struct hf_seen *s, __u32 host)
+{
+	const struct hf_fragment *note = hf_find_note(s);
+	const struct hf_backend *tried;
+
+	if (!note || !hf_was_noted(s->datagram, host))
+		return hf_drop(HF_COUNT_DROP_TUNNEL);
+	tried = note->ttl ? hf_find_backend(note->backend) : NULL;
+	return tried && hf_address_hash(tried->address) == host ? hf_drop(HF_COUNT_DROP_FRAGMENT)
+								: hf_hand_over(HF_IS_UNKNOWN);
+}
+
 /* Returns HF_GOES_ON for a probe: it is this node's own, so it is neither counted nor traced. */
 HF_INLINE struct hf_outcome hf_take_returned(hf_context *ctx)
 {
@@ -106,17 +138,17 @@ HF_INLINE struct hf_outcome hf_take_returned(hf_context *ctx)
 	probe = hf_probe_in(hf_l3(p, (void *)(long)ctx->data), holds, (void *)(long)ctx->data_end);
 	if (probe && parsed == HF_PARSED_FLOW && !p->destination_port)
 		return hf_report_probe(probe, host) ? hf_go_on() : hf_drop(HF_COUNT_DROP_TUNNEL);
-	if (!(parsed == HF_PARSED_FLOW
-		      ? !(p->tcp_flags & HF_TCP_SYN) && hf_find_flow(p, HF_MET_FLOW)
-		      : parsed == HF_PARSED_OTHER && hf_is_icmp(p) && hf_find_quoted_flow(ctx) &&
-				s->digest))
+	if (!hf_classify_returned(ctx, s, parsed))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
+	if (s->met == HF_MET_OTHER_FRAGMENT)
+		return hf_take_returned_fragment(s, host);
 	service = hf_service_of(s);
 	if (!service || s->flow_protocol != IPPROTO_TCP || service->is_stateless)
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	s->returned_by = host;
 	s->was_returned = true;
-	return hf_hand_over(hf_choose_reader(service, p, false));
+	return hf_hand_over(s->met == HF_MET_FIRST_FRAGMENT ? HF_IS_UNKNOWN
+							    : hf_choose_reader(service, p, false));
 }
 
 #endif

@@ -28,6 +28,7 @@
  *     one that is, the packet goes back there.
  *
  * A node remembers nothing between steps. Whoever has sent the packet shows how far it has come.
+ * A first fragment takes the same steps, and the others follow it (other/fragment.h).
  *
  * THREE PACKETS
  *
@@ -141,6 +142,13 @@ struct hf_search_step {
 	__u64 pin;				 /* what is left of the flow's pin */
 };
 
+/* Whether it is a segment, whole or its first fragment, that a wrong backend answers with a reset.
+ */
+HF_INLINE bool hf_risks_reset(const struct hf_search_facts *f)
+{
+	return f->continues_tcp && f->met != HF_MET_ICMP && !f->is_reset;
+}
+
 HF_INLINE bool hf_is_returned_by_pin(const struct hf_search_facts *f)
 {
 	return f->returned_by && f->returned_by == f->pinned.host;
@@ -180,7 +188,7 @@ HF_INLINE bool hf_can_deny(const struct hf_backend_facts *backend)
  * lasts some seconds at most. */
 HF_INLINE bool hf_misses_backends(const struct hf_search_facts *f)
 {
-	return f->continues_tcp && f->met == HF_MET_FLOW && !f->is_reset && f->rest.is_incomplete;
+	return hf_risks_reset(f) && f->rest.is_incomplete;
 }
 
 /* Step 1: backends. */
@@ -207,13 +215,16 @@ HF_INLINE bool hf_may_hide_newer_connection(const struct hf_search_facts *f)
  */
 HF_INLINE bool hf_tries_backends(const struct hf_search_facts *f)
 {
-	if (!f->continues_tcp || f->met == HF_MET_FIRST_FRAGMENT || f->has_come_back)
+	if (!f->continues_tcp || f->has_come_back)
 		return false;
+	/* The hot path does this for whole packets, and sees no fragment. */
+	if (!f->hops && f->met == HF_MET_FIRST_FRAGMENT && hf_can_deny(&f->pinned))
+		return true;
 	if (!f->hops)
 		return f->was_returned || !f->pin ||
 		       hf_pin_needs_search(f->pin, f->pinned.is_absent) ||
 		       hf_may_hide_newer_connection(f);
-	if (f->met != HF_MET_FLOW || f->is_reset || f->has_just_failed)
+	if (!hf_risks_reset(f) || f->has_just_failed)
 		return false;
 	if (f->pin)
 		return hf_can_deny(&f->pinned) || f->pinned.is_absent;
@@ -222,12 +233,15 @@ HF_INLINE bool hf_tries_backends(const struct hf_search_facts *f)
 
 /* Whether a flow without a pin is pinned to the backend that is tried, and its owners are asked. A
  * list makes both unnecessary. If the return is lost or late, the guess stays, so the backend must
- * be able to deny it. Owners are asked all the same, because the backend may be dead. */
+ * be able to deny it. Owners are asked all the same, because the backend may be dead. A fragment
+ * makes no pin, since the connection's end may pass another node. */
 HF_INLINE enum hf_guess hf_guess_for_try(const struct hf_search_facts *f,
 					 const struct hf_backend_facts *tried)
 {
-	if ((tried->lists && f->has_homes) || f->met != HF_MET_FLOW || f->is_reset)
+	if ((tried->lists && f->has_homes) || !hf_risks_reset(f))
 		return HF_GUESS_NOTHING;
+	if (f->met == HF_MET_FIRST_FRAGMENT)
+		return HF_ONLY_ASK;
 	if (tried->id == f->named)
 		return HF_GUESS_NOW;
 	return tried->sees_sockets ? HF_GUESS_AND_ASK : HF_ONLY_ASK;
@@ -253,7 +267,7 @@ HF_INLINE bool hf_is_explained_by_hidden_socket(const struct hf_search_facts *f)
 /* Not if a hidden socket explains the return, since each of its packets would come here. */
 HF_INLINE bool hf_tries_rest(const struct hf_search_facts *f)
 {
-	return f->rest.next && f->returned_by && f->met == HF_MET_FLOW && !f->is_reset &&
+	return f->rest.next && f->returned_by && hf_risks_reset(f) &&
 	       !hf_is_explained_by_hidden_socket(f) && !hf_is_pinned_without_returns(f);
 }
 
@@ -265,7 +279,7 @@ HF_INLINE bool hf_search_backends(const struct hf_search_facts *f, struct hf_sea
 	if (!f->returned_by && hf_tries_are_risky(&f->tries, f->pin, &f->slot))
 		return false;
 	step->is_returned_by_pin = hf_is_returned_by_pin(f);
-	if (step->is_returned_by_pin && f->met == HF_MET_FLOW) {
+	if (step->is_returned_by_pin && f->met != HF_MET_ICMP) {
 		step->pin = hf_pin_after_return(f->pin);
 		step->asks_owners = step->pin && !f->has_homes;
 	}
@@ -329,7 +343,7 @@ HF_INLINE bool hf_doubts_pin(const struct hf_search_facts *f)
  * Until checks and gossip agree again, no backend may reset a connection that another one has. */
 HF_INLINE bool hf_is_too_early_to_give_up(const struct hf_search_facts *f)
 {
-	return f->is_backend && f->have_nodes_changed && f->met == HF_MET_FLOW &&
+	return f->is_backend && f->have_nodes_changed && f->met != HF_MET_ICMP &&
 	       f->continues_tcp && f->has_homes;
 }
 

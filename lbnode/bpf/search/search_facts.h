@@ -106,14 +106,10 @@ HF_INLINE bool hf_begins_quic(hf_context *ctx, const struct hf_packet *p)
 	return first && (*first & 0xc0) == 0xc0;
 }
 
-/* Whether the packet begins its flow, although it looks like one from the middle. Routers hash
- * fragments by their addresses alone. So the first fragment of a flow that is pinned on another
- * node may arrive here at any time. Unless it is TCP, other nodes are asked about it if its slot
- * has ever had another backend. */
+/* Whether the packet begins its flow, although it looks like one from the middle. */
 HF_INLINE bool hf_begins_flow(hf_context *ctx, const struct hf_seen *s,
 			      const struct hf_service *service)
 {
-	const struct hf_slot *slot;
 	__u32 doubts;
 
 	if (s->flow_protocol == IPPROTO_TCP || s->met == HF_MET_ICMP)
@@ -123,8 +119,7 @@ HF_INLINE bool hf_begins_flow(hf_context *ctx, const struct hf_seen *s,
 	if (s->met == HF_MET_FLOW)
 		return doubts == HF_DOUBT_IS_NAMED ||
 		       (s->flow_protocol == IPPROTO_UDP && hf_begins_quic(ctx, &s->packet));
-	slot = hf_find_slot(service, s->chooser);
-	return !slot || (!(doubts & ~HF_DOUBT_IS_NAMED) && slot->previous == HF_NO_BACKEND);
+	return !(doubts & ~HF_DOUBT_IS_NAMED); /* as in hf_decide_unpinned() */
 }
 
 /* The flow's home before its service got another table; HF_NO_BACKEND: there was no such change. */
@@ -144,6 +139,15 @@ __attribute__((noinline)) __u32 hf_former_home(void)
 	return slot ? slot->home : HF_NO_BACKEND;
 }
 
+/* Whether the backend's lbhost is too old to return the packet, although it returns whole ones. */
+HF_INLINE bool hf_keeps_fragment(const struct hf_backend *backend)
+{
+	const struct hf_seen *s = hf_current_packet();
+
+	return s && s->met == HF_MET_FIRST_FRAGMENT && backend->returns &&
+	       backend->returns < HF_RETURNS_FRAGMENTS_TOO;
+}
+
 /* The backend's host, as struct hf_tries has it. */
 __attribute__((noinline)) __u32 hf_returning_host(__u16 pool, __u16 id)
 {
@@ -151,7 +155,7 @@ __attribute__((noinline)) __u32 hf_returning_host(__u16 pool, __u16 id)
 	const struct hf_backend *backend = id ? hf_find_backend_for(&service, id) : NULL;
 	const struct hf_seen *s = hf_current_packet();
 
-	if (!s || !backend || !backend->nexthop ||
+	if (!s || !backend || !backend->nexthop || hf_keeps_fragment(backend) ||
 	    backend->returns < (s->met == HF_MET_ICMP ? HF_RETURNS_ERRORS_TOO : HF_RETURNS_TCP))
 		return 0;
 	return hf_address_hash(backend->address);
@@ -170,7 +174,7 @@ __attribute__((noinline)) int hf_read_backend_facts(struct hf_backend_facts *fac
 	facts->host = backend->returns ? hf_returning_host(service->pool, id) : 0;
 	facts->member_state = hf_find_member_state(service, backend, id);
 	facts->has_next_hop = backend->nexthop;
-	facts->sees_sockets = hf_sees_sockets(backend, service);
+	facts->sees_sockets = hf_sees_sockets(backend, service) && !hf_keeps_fragment(backend);
 	facts->is_absent = hf_is_absent(service, backend, id);
 	facts->lists = backend->lists;
 	facts->has_stopped = backend->has_stopped;
@@ -201,7 +205,8 @@ __attribute__((noinline)) int hf_read_askable(struct hf_search_facts *f,
 	const struct hf_backend *backend = hf_find_backend(id);
 	__u32 host;
 
-	if (!f || !service || !backend || hf_is_direct(backend->encapsulation))
+	if (!f || !service || !backend || hf_is_direct(backend->encapsulation) ||
+	    hf_keeps_fragment(backend))
 		return 0;
 	if (!backend->returns || !backend->nexthop) {
 		f->rest.is_incomplete |= hf_find_member_state(service, backend, id) < HF_IS_DOWN;

@@ -35,6 +35,27 @@ HF_INLINE __u8 hf_envelope_flags(const struct hf_seen *s)
 	}
 }
 
+/* All fragments of a datagram get the same outer headers, so that they stay in order. */
+HF_INLINE struct hf_inner hf_inner_of_seen(const struct hf_seen *s)
+{
+	return hf_inner_of(&s->packet, s->met == HF_MET_FIRST_FRAGMENT ? s->datagram : s->digest);
+}
+
+/* Notes where the other fragments go, and which backend may return them. Not static: the verifier
+ * looks at it once. */
+__attribute__((noinline)) int hf_note_first_fragment(__u16 peer, __u16 id, __u8 ttl)
+{
+	const struct hf_seen *s = hf_current_packet();
+	const struct hf_backend *tried;
+
+	if (!s)
+		return 0;
+	hf_note_datagram(s, (struct hf_fragment){ .backend = id, .peer = peer, .ttl = ttl });
+	if (ttl && (tried = hf_find_backend(id)))
+		hf_note_sender(s->datagram, hf_address_hash(tried->address));
+	return 0;
+}
+
 /* Backends without a tunnel have no lbhost that would make clients send smaller packets. And an
  * ICMP error goes back to the frame's sender, which must be a router, not a backend or a node. */
 HF_INLINE bool hf_goes_bare(const struct hf_backend *node, const struct hf_seen *s)
@@ -47,7 +68,7 @@ HF_INLINE struct hf_outcome hf_send_to_peer(hf_context *ctx, const struct hf_clu
 					    const struct hf_seen *s, const struct hf_target *to)
 {
 	const struct hf_backend *node = &c->peer[to->peer & (HF_MAX_PEERS - 1)];
-	struct hf_inner inner = hf_inner_of(&s->packet, s->digest);
+	struct hf_inner inner = hf_inner_of_seen(s);
 	struct hf_option option = {};
 	struct hf_envelope envelope = {
 		.version = HF_ENVELOPE_VERSION,
@@ -66,6 +87,8 @@ HF_INLINE struct hf_outcome hf_send_to_peer(hf_context *ctx, const struct hf_clu
 	__builtin_memcpy(&option, &envelope, sizeof(envelope));
 	inner.option_words = HF_ENVELOPE_WORDS;
 	inner.ttl = to->ttl;
+	if (s->met == HF_MET_FIRST_FRAGMENT)
+		hf_note_first_fragment(to->peer, HF_NO_BACKEND, 0);
 	hf_count(s->hops ? HF_COUNT_ENVELOPES_SENT_ON : HF_COUNT_SECOND_CHANCES);
 	if (hf_goes_bare(node, s)) {
 		inner.option_words = 0;
@@ -85,8 +108,6 @@ HF_INLINE void hf_account_unknown(const struct hf_seen *s, const struct hf_servi
 	if (!s->was_returned)
 		hf_account_to_service(service->id, &f);
 	hf_account_to_backend(backend, &f);
-	if (s->met == HF_MET_FIRST_FRAGMENT)
-		hf_note_datagram(s->datagram, backend, 0);
 	if (s->met == HF_MET_ICMP)
 		hf_count(HF_COUNT_ICMP_ERRORS);
 }
@@ -94,7 +115,7 @@ HF_INLINE void hf_account_unknown(const struct hf_seen *s, const struct hf_servi
 HF_INLINE struct hf_outcome hf_send_to_backend(hf_context *ctx, const struct hf_seen *s,
 					       const struct hf_target *to)
 {
-	struct hf_inner inner = hf_inner_of(&s->packet, s->digest);
+	struct hf_inner inner = hf_inner_of_seen(s);
 	const struct hf_backend *backend = hf_find_backend(to->backend);
 	const struct hf_service *service = hf_service_of(s);
 	struct hf_option option = {};
@@ -105,6 +126,8 @@ HF_INLINE struct hf_outcome hf_send_to_backend(hf_context *ctx, const struct hf_
 							: hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	if (service && !to->is_unlikely)
 		hf_account_unknown(s, service, to->backend);
+	if (s->met == HF_MET_FIRST_FRAGMENT)
+		hf_note_first_fragment(0, to->backend, to->ttl);
 	encapsulation = backend->encapsulation;
 	inner.ttl = to->ttl;
 	if (to->is_guess)

@@ -10,6 +10,7 @@
 #ifndef HF_LBNODE_BPF_UNKNOWN_H
 #define HF_LBNODE_BPF_UNKNOWN_H
 
+#include "lbnode/bpf/other/too_big.h"
 #include "lbnode/bpf/search/relayed.h"
 #include "lbnode/bpf/search/search_facts.h"
 #include "lbnode/bpf/search/target.h"
@@ -44,20 +45,22 @@ HF_INLINE struct hf_outcome hf_check_unknown(const struct hf_seen *s)
 	return hf_check_flow(table, &s->packet);
 }
 
-/* The packet goes where its datagram's first fragment went. That comes later if another node
- * has had to fragment it again. */
+/* The packet goes where its datagram's first fragment went, or waits for that one. */
 HF_INLINE struct hf_outcome hf_follow_first(hf_context *ctx, const struct hf_seen *s,
 					    struct hf_target *to)
 {
-	struct hf_fragment *note = hf_growing_lookup(fragments, &s->datagram);
+	const struct hf_fragment *note = hf_find_note(s);
 
 	if (!note)
 		return hf_hold(ctx, s, HF_COUNT_FRAGMENTS_HELD, HF_COUNT_DROP_FRAGMENT);
-	if (hf_coarse_us() - note->seen_us > HF_DATAGRAM_US)
-		return hf_drop(HF_COUNT_DROP_FRAGMENT);
+	if (note->queued_fits)
+		return hf_queue_behind_first(ctx, note->queued_fits)
+			       ? hf_end_by(XDP_DROP, HF_COUNT_FRAGMENTS_HELD)
+			       : hf_drop(HF_COUNT_DROP_FRAGMENT);
 	if (s->hops < HF_HOPS_MAX)
 		to->peer = note->peer;
 	to->backend = note->backend;
+	to->ttl = note->ttl;
 	if (!to->peer)
 		hf_count(HF_COUNT_FRAGMENTS_PLACED);
 	return hf_go_on();
@@ -204,10 +207,8 @@ HF_INLINE struct hf_outcome hf_take_step(const struct hf_seen *s, const struct h
 	case HF_SEARCH_ASK_PEER:
 		if (!s->hops && !hf_ask_within_limits(s, service))
 			break;
-		if (s->returned_by && s->met == HF_MET_FLOW && !f->is_reset)
+		if (s->returned_by && hf_risks_reset(f))
 			hf_note_failed_search(s);
-		if (s->met == HF_MET_FIRST_FRAGMENT)
-			hf_note_datagram(s->datagram, HF_NO_BACKEND, f->peer);
 		return hf_pass_to_node(f->peer, step, to);
 	case HF_SEARCH_SEND_BACK:
 		return hf_pass_to_node(f->origin, step, to);

@@ -69,9 +69,9 @@ static uint32_t read_header(const struct hf_oversized *p, union header *h)
 {
 	uint32_t header, total, field;
 
-	if (p->l2_length > HF_L2_LENGTH_MAX || p->length < p->l2_length + sizeof(*h))
+	if (p->l2_length > HF_L2_LENGTH_MAX || p->length < p->l2_length + sizeof(h->ip))
 		return 0;
-	memcpy(h, p->frame + p->l2_length, sizeof(*h));
+	memcpy(h, p->frame + p->l2_length, MIN(sizeof(*h), p->length - p->l2_length));
 	header = h->ip.ihl * 4;
 	total = bpf_ntohs(h->ip.tot_len);
 	field = bpf_ntohs(h->ip.frag_off);

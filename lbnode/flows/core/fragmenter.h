@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Fragments an IPv4 packet that does not fit its tunnel, as a router does (RFC 791 section 3.2).
- * The packet may be a fragment itself. No I/O. */
+ * The packet may be a fragment itself, or small enough to stay as it is. No I/O. */
 #ifndef HF_LBNODE_FLOWS_FRAGMENTER_H
 #define HF_LBNODE_FLOWS_FRAGMENTER_H
 

@@ -227,7 +227,8 @@ void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe
 	if (has_started || changes != h->changes)
 		h->list_at.ms = 0;
 	hosts->progress += !h->returns;
-	h->returns = probe->host_version ? HF_RETURNS_ERRORS_TOO : HF_RETURNS_TCP;
+	h->returns = probe->host_version ? MIN(probe->host_version, HF_RETURNS_FRAGMENTS_TOO)
+					 : HF_RETURNS_TCP;
 	/* If it can, a list says this, together with the services that are not hidden. */
 	h->hides |= probe->sockets == HF_SOCKETS_HIDDEN && (h->error || !probe->list_port);
 	h->is_lost = h->is_absent = h->is_silent = false;
@@ -273,7 +274,7 @@ bool hf_hosts_take_list(struct hf_hosts *hosts, uint16_t id, struct hf_list_requ
 	if (!h->port || h->is_listing || now.ms < h->rested_at.ms ||
 	    (!is_urgent && now.ms < MAX(next_list_at(h), hosts->lists_free_at.ms)))
 		return false;
-	*r = (struct hf_list_request){ .version = h->returns,
+	*r = (struct hf_list_request){ .version = MIN(h->returns, HF_RETURNS_ERRORS_TOO),
 				       .wants_cost = true,
 				       .ticket = h->ticket };
 	/* Old enough to be shared with other nodes, but not the same as last time. */

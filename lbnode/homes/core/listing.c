@@ -67,7 +67,7 @@ static bool remember_connection(struct hf_listing *l, struct hf_listed entry, ui
 	const uint32_t before = l->list.count;
 
 	/* Its client has moved on to a connection at the slot's home. */
-	if (home != l->backend && l->settled->hosts.host[home].returns == HF_RETURNS_ERRORS_TOO &&
+	if (home != l->backend && l->settled->hosts.host[home].returns >= HF_RETURNS_ERRORS_TOO &&
 	    hf_list_compare(&l->list, &entry, &l->settled->hosts.host[home].list) == HF_RIVAL_NEWER)
 		return ++l->needed <= l->quota;
 	if (!needs_pin && l->list.count >= l->quota + l->needed) {

@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
+/*
+ * Only the first fragment of a TCP segment shows whether this host has its connection. If that one
+ * is returned, its datagram is noted, and the other fragments are returned, too. Nodes send them in
+ * order. One that comes too early, or whose note is overwritten, stays here, and its client repeats
+ * the segment.
+ */
+#ifndef HF_LBHOST_BPF_FRAGMENTS_H
+#define HF_LBHOST_BPF_FRAGMENTS_H
+
+#include "lbhost/bpf/decapsulate.h"
+
+#define HF_GOLDEN_RATIO 0x9e3779b97f4a7c15ULL
+
+/* By a part of hf_datagram_tag(): that tag. */
+HF_MAP(ARRAY, __u64, HF_HOST_DATAGRAM_CELLS) returned_datagrams SEC(".maps");
+
+/* A hash of the fields that identify a datagram (RFC 791 section 3.2). It is never 0. */
+HF_INLINE __u64 hf_datagram_tag(const struct hf_packet *p)
+{
+	__u64 hash = p->fragment_id;
+
+	for (int i = 0; i < 4; i++) {
+		hash = (hash ^ hash >> 32) * HF_GOLDEN_RATIO;
+		hash ^= (__u64)p->source[i] << 32 | p->destination[i];
+	}
+	return hash * HF_GOLDEN_RATIO | 1;
+}
+
+/* Saves whole TCP packets a second parse. */
+HF_INLINE bool hf_may_be_fragment(hf_context *ctx, const struct hf_tunnel_at *at)
+{
+	const struct iphdr *ip = hf_bytes_at(hf_behind((void *)(long)ctx->data, at->inner),
+					     sizeof(*ip), (void *)(long)ctx->data_end);
+
+	if (!ip)
+		return false;
+	return at->protocol == IPPROTO_IPIP ? ip->frag_off & bpf_htons(HF_IPV4_FRAGMENT)
+					    : ((const struct ipv6hdr *)ip)->nexthdr != IPPROTO_TCP;
+}
+
+/* Returns whether the inner packet goes back. `is_unknown`: its ports show a connection that this
+ * host lacks. Not static, so that it has a stack frame of its own. */
+__attribute__((noinline)) int hf_returns_datagram(hf_context *ctx, const struct hf_tunnel_at *at,
+						  __u32 is_unknown)
+{
+	struct hf_packet inner = { .l4_offset = 0 };
+	__u64 tag, *note;
+
+	if (!at || !hf_may_be_fragment(ctx, at) ||
+	    hf_parse_inner(ctx, at, &inner) != HF_PARSED_FRAGMENT || inner.protocol != IPPROTO_TCP)
+		return is_unknown;
+	tag = hf_datagram_tag(&inner);
+	note = bpf_map_lookup_elem(&returned_datagrams,
+				   &(__u32){ (tag >> 32) % HF_HOST_DATAGRAM_CELLS });
+	if (!note)
+		return false;
+	if (inner.fragment_offset)
+		return *note == tag;
+	if (is_unknown || *note == tag)
+		*note = is_unknown ? tag : 0;
+	return is_unknown;
+}
+
+#endif
