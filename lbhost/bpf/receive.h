@@ -52,6 +52,26 @@ HF_INLINE bool hf_is_unknown_here(hf_context *ctx, const struct hf_tunnel_at *at
 	return hf_returns_datagram(ctx, at, seen == HF_SEEN_NOTHING);
 }
 
+HF_INLINE int hf_return_unknown(hf_context *ctx, const struct hf_tunnel *t)
+{
+	hf_count(HF_HOST_RETURNED);
+	return hf_send_back(ctx, &t->outer);
+}
+
+/* Whether the outer header is as nodes write it. The kernel's own tunnels count IPv4's id up, and
+ * give IPv6 an option that limits nesting (RFC 2473 section 4.1.1). */
+HF_INLINE bool hf_is_of_balancer(hf_context *ctx, const struct hf_tunnel *t)
+{
+	const struct iphdr *ip = hf_bytes_at(hf_l3(&t->outer, (void *)(long)ctx->data), sizeof(*ip),
+					     (void *)(long)ctx->data_end);
+
+	if (t->is_gue)
+		return true;
+	if (t->outer.family == 6)
+		return t->outer.l4_offset == sizeof(struct ipv6hdr);
+	return ip && !ip->id && ip->frag_off == bpf_htons(HF_IPV4_DF);
+}
+
 /* A node's IPIP may belong to an overlay network, but GUE on this port is Holdfast's. */
 HF_INLINE int hf_leave_other(const struct hf_tunnel *t, enum hf_cargo cargo)
 {
@@ -87,15 +107,17 @@ HF_INLINE int hf_take_inner(hf_context *ctx, const struct hf_tunnel *t)
 	if (when == HF_RETURN_PROBE)
 		return hf_send_probe_back(ctx, &t->outer);
 	found = hf_read_cargo(ctx, t, false);
+	/* Nodes also search a host that has left their pool, and may have other VIPs by now. */
+	if (found == HF_CARGO_OTHER && when == HF_RETURN_IF_UNKNOWN && hf_is_of_balancer(ctx, t) &&
+	    hf_is_unknown_here(ctx, &at))
+		return hf_return_unknown(ctx, t);
 	if (found != HF_CARGO_FOR_VIP)
 		return hf_leave_other(t, found);
 	found = hf_check_inner(ctx, &at);
 	if (found != HF_HOST_GOOD)
 		return hf_drop(found);
-	if (when == HF_RETURN_IF_UNKNOWN && hf_is_unknown_here(ctx, &at)) {
-		hf_count(HF_HOST_RETURNED);
-		return hf_send_back(ctx, &t->outer);
-	}
+	if (when == HF_RETURN_IF_UNKNOWN && hf_is_unknown_here(ctx, &at))
+		return hf_return_unknown(ctx, t);
 	if (t->option_words && (onward = hf_clear_onward()))
 		says = hf_read_option(ctx, t, onward);
 	seen = hf_handle_gue_option(ctx, t, &at, says, onward);

@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <string.h>
 
-#include "lib/packet/base.h"
+#include "lib/packet/returns.h"
 #include "tests/packet/host.h"
 #include "tests/unit/unit.h"
 
@@ -31,6 +31,57 @@ static void all_combinations(void **state)
 			host_unwraps(&f, &inner, HF_HOST_DECAPSULATED_GUE);
 		}
 	}
+}
+
+static void ask_for_return(struct frame *f, uint16_t id)
+{
+	if (f->bytes[f->l3] >> 4 == 6) {
+		f->bytes[f->l3 + 7] = HF_RETURN_TTL;
+		return;
+	}
+	f->bytes[f->l3 + 4] = id >> 8;
+	f->bytes[f->l3 + 5] = id;
+	f->bytes[f->l3 + 8] = HF_RETURN_TTL;
+	frame_finish_ip(f);
+}
+
+/* As on a server that has left its pool, and has other VIPs now. */
+static void a_search_for_a_missing_vip_is_returned(void **state)
+{
+	struct frame inner, f;
+
+	(void)state;
+	frame_flow(&inner, IPPROTO_TCP, CLIENT4, 5, "203.0.113.99", 80, HF_TCP_ACK, 9);
+	for (int i = 0; i < 4; i++) {
+		const char *node = i & 1 ? NODE4 : NODE6, *backend = i & 1 ? BACKEND4 : BACKEND6;
+
+		if (i & 2)
+			host_gue(&f, &inner, node, backend, 0);
+		else
+			host_ipip(&f, &inner, node, backend);
+		ask_for_return(&f, 0);
+		assert_int_equal(host_inward(&f), XDP_TX);
+	}
+}
+
+/* Many of them are set up with `ttl 255`. */
+static void the_kernels_tunnels_are_not_returned(void **state)
+{
+	struct frame inner, f;
+
+	(void)state;
+	frame_flow(&inner, IPPROTO_TCP, CLIENT4, 5, "10.244.0.5", 80, HF_TCP_ACK, 9);
+	host_ipip(&f, &inner, NODE4, BACKEND4);
+	ask_for_return(&f, 4711);
+	host_leaves_alone(&f);
+	frame_ethernet(&f);
+	frame_ipv6(&f, NODE6, BACKEND6);
+	frame_ipv6_extension(&f, IPPROTO_DSTOPTS, 0);
+	f.bytes[f.l4] = IPPROTO_IPIP;
+	frame_append(&f, inner.bytes + inner.l3, inner.length - inner.l3);
+	frame_finish_ip(&f);
+	ask_for_return(&f, 0);
+	host_leaves_alone(&f);
 }
 
 static void other_inner_packets(void **state)
@@ -381,6 +432,8 @@ int main(void)
 		cmocka_unit_test(tunnels_of_others_are_left_alone),
 		cmocka_unit_test(a_vip_may_be_on_any_device),
 		cmocka_unit_test(all_combinations),
+		cmocka_unit_test(a_search_for_a_missing_vip_is_returned),
+		cmocka_unit_test(the_kernels_tunnels_are_not_returned),
 		cmocka_unit_test(other_inner_packets),
 		cmocka_unit_test(tags_stay),
 		cmocka_unit_test(only_allowed_sources),
