@@ -4,14 +4,14 @@
 #ifndef HF_LBHOST_BPF_CONNTRACK_H
 #define HF_LBHOST_BPF_CONNTRACK_H
 
-#include <linux/netfilter/nf_conntrack_common.h>
-#include <linux/netfilter/nf_conntrack_tcp.h>
 #include "lbhost/bpf/socket.h"
+#include "lbhost/bpf/tracked.h"
 #include <bpf/bpf_core_read.h>
 
 /* The kernel's own types, reduced to the fields that are needed here (CO-RE). */
 struct ip_ct_tcp_state {
 	__u32 td_end, td_maxwin;
+	__u8 flags;
 } __attribute__((preserve_access_index));
 struct ip_ct_tcp {
 	struct ip_ct_tcp_state seen[2]; /* of the client, and of the server */
@@ -83,51 +83,21 @@ HF_INLINE struct nf_conn *hf_find_translation(void *ctx, bool is_tc, const struc
 	return NULL;
 }
 
+#define HF_TRACKED_BYTES 48 /* of the kernel's struct ip_ct_tcp, which hold these fields */
+
 /* The verifier of Linux 6.1 knows only the first member of a union, so TCP's is copied out. */
-HF_INLINE __u8 hf_tracked_state(const struct nf_conn *ct)
+HF_INLINE struct hf_tracked hf_read_tracked(const struct nf_conn *ct)
 {
-	return BPF_CORE_READ(ct, proto.tcp.state);
-}
+	__u64 copy[HF_TRACKED_BYTES / sizeof(__u64)];
+	const struct ip_ct_tcp *tcp = (const void *)copy;
 
-/* After the handshake, and before TIME_WAIT. */
-HF_INLINE bool hf_is_tracked_as_open(__u8 state)
-{
-	return state >= TCP_CONNTRACK_ESTABLISHED && state <= TCP_CONNTRACK_LAST_ACK;
-}
-
-/*
- * Behind the NAT, a SYN may meet an old socket, which answers with an ACK of its own numbers. The
- * client then resets that socket, and repeats its SYN (RFC 9293 section 3.5.1). Unless the reset
- * arrives here, each SYN meets the same socket again.
- */
-HF_INLINE bool hf_resets_old_socket(__u8 state, const struct tcphdr *tcp)
-{
-	return state == TCP_CONNTRACK_SYN_SENT && tcp->rst;
-}
-
-/* As hf_fits_socket(). Windows are not followed while a flow table forwards the connection, and are
- * not known for a while afterwards. */
-HF_INLINE bool hf_fits_translation(const struct nf_conn *ct, __u8 state, const struct tcphdr *tcp)
-{
-	struct hf_tcp_end end = {
-		.phase = hf_is_tracked_as_open(state) ? HF_TCP_OPEN : HF_TCP_CLOSED,
-		.receive_next = BPF_CORE_READ(ct, proto.tcp.seen[0].td_end),
-		.sent_early = HF_WINDOW_UNSCALED, /* at most */
+	bpf_core_read(copy, sizeof(copy), &ct->proto.tcp);
+	return (struct hf_tracked){
+		.client = { tcp->seen[0].td_end, tcp->seen[0].td_maxwin, tcp->seen[0].flags },
+		.server = { tcp->seen[1].td_end, tcp->seen[1].td_maxwin, tcp->seen[1].flags },
+		.status = ct->status,
+		.state = tcp->state,
 	};
-
-	/* Each read is a call, and most packets need only the first. */
-	if (end.phase == HF_TCP_OPEN && hf_is_in_window(&end, bpf_ntohl(tcp->seq)))
-		return true;
-	if (hf_resets_old_socket(state, tcp))
-		return true;
-	if (state == TCP_CONNTRACK_SYN_RECV)
-		end.phase = HF_TCP_HALF_OPEN;
-	end.send_next = BPF_CORE_READ(ct, proto.tcp.seen[1].td_end);
-	end.receive_window = BPF_CORE_READ(ct, proto.tcp.seen[1].td_maxwin);
-	if (ct->status & IPS_OFFLOAD || !end.receive_window ||
-	    !BPF_CORE_READ(ct, proto.tcp.seen[0].td_maxwin))
-		end.receive_window = HF_WINDOW_UNKNOWN;
-	return hf_segment_fits(&end, hf_numbers_of(tcp));
 }
 
 #endif

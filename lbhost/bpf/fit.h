@@ -4,7 +4,8 @@
  * client may have given that one up, and opened another one from the same port. Or it has repeated
  * its SYN, which then reached two backends, and has taken the other one's answer.
  *
- * No maps and no I/O: sockets, connection tracking and the simulator all supply the same facts.
+ * This is the table in docs/internals/hosts.md, "Which packets a host keeps". No maps and no I/O:
+ * sockets (socket.h), connection tracking (tracked.h) and the simulator all supply the same facts.
  */
 #ifndef HF_LBHOST_BPF_FIT_H
 #define HF_LBHOST_BPF_FIT_H
@@ -15,9 +16,11 @@
 #define HF_WINDOW_UNKNOWN  (1U << 31) /* any sequence number fits */
 
 enum hf_tcp_phase {
+	HF_TCP_ABSENT,	  /* there is no socket */
 	HF_TCP_HALF_OPEN, /* the client has not acknowledged the SYN-ACK */
 	HF_TCP_OPEN,
-	HF_TCP_CLOSED, /* it only waits for the client's FIN, or for its retransmission */
+	HF_TCP_CLOSED,	  /* it only waits for the client's FIN, or for its retransmission */
+	HF_TCP_UNCERTAIN, /* behind NAT: the entry shows no connection, but a socket may remain */
 };
 
 /* This host's end of a connection. Numbers are in host order. */
@@ -25,13 +28,27 @@ struct hf_tcp_end {
 	enum hf_tcp_phase phase;
 	__u32 receive_next, receive_window;
 	__u32 send_next;
-	__u32 sent_early; /* bytes sent while half open, as with Fast Open (RFC 7413) */
+	__u32 unacknowledged; /* bytes at most; while half open, those of Fast Open (RFC 7413) */
+	bool is_strict; /* both windows are known, and a segment outside them causes a reset */
+	bool may_lag;	/* the numbers are those of some earlier time */
 };
 
 struct hf_tcp_numbers {
 	__u32 sequence, acknowledgement;
-	bool has_ack;
+	bool has_ack, is_reset;
 };
+
+/* Whether lists name the connection. */
+HF_INLINE bool hf_is_listed_phase(enum hf_tcp_phase phase)
+{
+	return phase == HF_TCP_HALF_OPEN || phase == HF_TCP_OPEN;
+}
+
+/* Whether an ICMP error about the connection is kept. */
+HF_INLINE bool hf_takes_errors(enum hf_tcp_phase phase)
+{
+	return hf_is_listed_phase(phase) || phase == HF_TCP_CLOSED;
+}
 
 /* Retransmissions lie up to a window behind the next byte. */
 HF_INLINE bool hf_is_in_window(const struct hf_tcp_end *end, __u32 sequence)
@@ -55,14 +72,51 @@ HF_INLINE bool hf_is_late_segment(const struct hf_tcp_end *end, struct hf_tcp_nu
 	       received_since * (sent_since + 1) < 1ULL << 46;
 }
 
+HF_INLINE __u64 hf_sequence_distance(__u32 a, __u32 b)
+{
+	return a - b < 1U << 31 ? a - b : b - a;
+}
+
+/* The same for numbers that may have moved either way, with the same probability. */
+HF_INLINE bool hf_is_near_segment(const struct hf_tcp_end *end, struct hf_tcp_numbers segment)
+{
+	const __u64 received = hf_sequence_distance(end->receive_next, segment.sequence);
+	const __u64 sent = hf_sequence_distance(end->send_next, segment.acknowledgement);
+
+	return segment.has_ack && (received + 1) * (sent + 1) < 1ULL << 44;
+}
+
+HF_INLINE bool hf_is_in_both_windows(const struct hf_tcp_end *end, struct hf_tcp_numbers segment)
+{
+	return hf_is_in_window(end, segment.sequence) &&
+	       (!segment.has_ack ||
+		end->send_next - segment.acknowledgement <= end->unacknowledged);
+}
+
+HF_INLINE bool hf_fits_open(const struct hf_tcp_end *end, struct hf_tcp_numbers segment)
+{
+	if (end->is_strict ? hf_is_in_both_windows(end, segment)
+			   : hf_is_in_window(end, segment.sequence))
+		return true;
+	return hf_is_late_segment(end, segment) ||
+	       (end->may_lag && hf_is_near_segment(end, segment));
+}
+
 HF_INLINE bool hf_segment_fits(const struct hf_tcp_end *end, struct hf_tcp_numbers segment)
 {
-	if (end->phase == HF_TCP_CLOSED)
-		return end->receive_next - segment.sequence <= 1;
-	if (end->phase == HF_TCP_HALF_OPEN && segment.has_ack &&
-	    end->send_next - segment.acknowledgement > end->sent_early)
+	switch (end->phase) {
+	case HF_TCP_OPEN:
+		return hf_fits_open(end, segment);
+	case HF_TCP_HALF_OPEN:
+		return hf_is_in_both_windows(end, segment);
+	case HF_TCP_CLOSED:
+		return end->receive_next - segment.sequence <= 1 ||
+		       (segment.has_ack && segment.acknowledgement == end->send_next);
+	case HF_TCP_UNCERTAIN:
+		return segment.is_reset || (end->is_strict && hf_is_in_both_windows(end, segment));
+	default:
 		return false;
-	return hf_is_in_window(end, segment.sequence) || hf_is_late_segment(end, segment);
+	}
 }
 
 #endif

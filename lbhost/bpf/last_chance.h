@@ -83,22 +83,20 @@ __attribute__((noinline)) int hf_see(hf_context *ctx, const struct hf_packet *p,
 /* The same behind NAT. Not static, so that it has a stack frame of its own. */
 __attribute__((noinline)) int hf_see_translated(hf_context *ctx, const struct hf_packet *p)
 {
-	enum hf_seen seen = HF_SEEN_NOTHING;
+	struct nf_conn *ct = p ? hf_find_translation(ctx, HF_HOOK_IS_TC, p) : NULL;
+	struct hf_tracked tracked;
 	const struct tcphdr *tcp;
-	struct nf_conn *ct;
-	__u8 state;
+	struct hf_tcp_end end;
 
-	if (!p)
-		return seen;
-	ct = hf_find_translation(ctx, HF_HOOK_IS_TC, p);
 	if (!ct)
-		return seen;
-	state = hf_tracked_state(ct);
-	tcp = hf_find_tcp_header(ctx, p);
-	if (!tcp || hf_fits_translation(ct, state, tcp))
-		seen = hf_is_tracked_as_open(state) ? HF_SEEN_CONNECTION : HF_SEEN_BEGINNING;
+		return HF_SEEN_NOTHING;
+	tracked = hf_read_tracked(ct);
 	bpf_ct_release(ct);
-	return seen;
+	end = hf_tracked_end(&tracked);
+	tcp = hf_find_tcp_header(ctx, p);
+	if (tcp ? !hf_segment_fits(&end, hf_numbers_of(tcp)) : !hf_takes_errors(end.phase))
+		return HF_SEEN_NOTHING;
+	return end.phase == HF_TCP_OPEN ? HF_SEEN_CONNECTION : HF_SEEN_BEGINNING;
 }
 
 /* The flow that a claim is about: the connection's ports and addresses. */

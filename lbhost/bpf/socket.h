@@ -18,7 +18,7 @@ struct tcp_timewait_sock {
 	__u32 tw_ts_offset;
 } __attribute__((preserve_access_index));
 struct sock_common {
-	__u32 skc_tw_rcv_nxt;
+	__u32 skc_tw_rcv_nxt, skc_tw_snd_nxt;
 } __attribute__((preserve_access_index));
 
 /* Gives the namespaces in which connections are looked for, by number: 0 is the host's own,
@@ -68,7 +68,7 @@ HF_INLINE __u32 hf_tuple_size(const struct hf_packet *p)
 HF_INLINE struct hf_tcp_numbers hf_numbers_of(const struct tcphdr *segment)
 {
 	return (struct hf_tcp_numbers){ bpf_ntohl(segment->seq), bpf_ntohl(segment->ack_seq),
-					segment->ack };
+					segment->ack, segment->rst };
 }
 
 /* With Fast Open, a half-open connection has a full socket. */
@@ -80,7 +80,7 @@ HF_INLINE struct hf_tcp_end hf_read_full_socket(const struct tcp_sock *tcp)
 		.receive_window =
 			tcp->rcv_wnd > tcp->window_clamp ? tcp->rcv_wnd : tcp->window_clamp,
 		.send_next = tcp->snd_nxt,
-		.sent_early = tcp->snd_nxt - tcp->snd_una,
+		.unacknowledged = tcp->snd_nxt - tcp->snd_una,
 	};
 }
 
@@ -100,7 +100,8 @@ HF_INLINE bool hf_fits_socket(struct bpf_sock *sk, const struct tcphdr *segment)
 	else if (sk->state != BPF_TCP_TIME_WAIT)
 		return true; /* the handshake of an MPTCP subflow, which the kernel does not show */
 	else if ((ending = (struct sock_common *)bpf_skc_to_tcp_timewait_sock(sk)))
-		end = (struct hf_tcp_end){ HF_TCP_CLOSED, .receive_next = ending->skc_tw_rcv_nxt };
+		end = (struct hf_tcp_end){ HF_TCP_CLOSED, .receive_next = ending->skc_tw_rcv_nxt,
+					   .send_next = ending->skc_tw_snd_nxt };
 	else
 		return false;
 	return hf_segment_fits(&end, hf_numbers_of(segment));

@@ -82,7 +82,7 @@ static struct packet next_packet(uint32_t client, uint8_t tcp_flags)
 
 	return (struct packet){ client,
 				is_udp(client) ? 0 : tcp_flags,
-				{ c->sequence, c->acknowledgement, tcp_flags & HF_TCP_ACK },
+				{ c->sequence, c->acknowledgement, tcp_flags & HF_TCP_ACK, false },
 				0 };
 }
 
