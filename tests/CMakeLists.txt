@@ -248,7 +248,7 @@ add_executable(sim_health sim/health.c)
 target_link_libraries(sim_health PRIVATE sim lbnode_health_core)
 add_library(flow_world OBJECT sim/flows/backends.c sim/flows/clients.c sim/flows/gossip.c sim/flows/kernel.c
             sim/flows/network.c sim/flows/nodes.c sim/flows/trace.c sim/flows/verdict.c sim/flows/world.c
-            sim/flows/boards.c sim/flows/excuses.c sim/flows/faults.c sim/flows/xdp.c ${PROJECT_SOURCE_DIR}/lbhost/lists/translations.c)
+            sim/flows/boards.c sim/flows/conntrack.c sim/flows/excuses.c sim/flows/faults.c sim/flows/xdp.c ${PROJECT_SOURCE_DIR}/lbhost/lists/translations.c)
 target_link_libraries(flow_world PUBLIC sim frame lbnode_flows m -Wl,--wrap=hf_now)
 add_executable(sim_flows sim/flows/main.c)
 target_link_libraries(sim_flows PRIVATE flow_world)

@@ -133,14 +133,19 @@ int holdfast_split(struct __sk_buff *skb)
 SEC("tc")
 int holdfast_out(struct __sk_buff *skb)
 {
+	int tcp_flags;
+
 	if (skb->mark == HF_HOST_TRIAL_MARK) {
 		skb->mark = 0;
 		return bpf_redirect(skb->ifindex, BPF_F_INGRESS);
 	}
 	if (ports_are_mapped)
 		hf_map_port(skb, true);
-	if (hf_watch_outward(skb) & (HF_TCP_SYN | HF_TCP_RST) && hf_take_answer(skb) == TC_ACT_SHOT)
+	tcp_flags = hf_watch_outward(skb);
+	if (tcp_flags & (HF_TCP_SYN | HF_TCP_RST) && hf_take_answer(skb) == TC_ACT_SHOT)
 		return TC_ACT_SHOT;
+	if (tcp_flags & (HF_TCP_FIN | HF_TCP_RST) && has_translations)
+		hf_report_own_end(skb);
 	if (cookie.bits)
 		hf_give_cookie(skb);
 	return TC_ACT_UNSPEC;

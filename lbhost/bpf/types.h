@@ -121,6 +121,13 @@ struct hf_host_claim {
 
 _Static_assert(sizeof(struct hf_host_claim) == 92, "no padding");
 
+/* A connection that this host has closed, or its client has reset (ends.h). */
+struct hf_host_end {
+	__u32 client[4], server[4];
+	__be16 client_port, server_port;
+	__u32 family;
+};
+
 /* A new connection that is watched (watch.h). Times are ms of CLOCK_MONOTONIC; 0: not yet. Each
  * field has one writer, so that both directions can run at once. */
 struct hf_watched {

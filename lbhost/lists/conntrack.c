@@ -2,12 +2,11 @@
 #include "lbhost/lists/conntrack.h"
 
 #include <netinet/in.h>
-#include <linux/netfilter/nf_conntrack_common.h>
-#include <linux/netfilter/nf_conntrack_tcp.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
 #include <string.h>
 
+#include "lbhost/bpf/tracked.h"
 #include "lib/kernel/ask_kernel.h"
 #include "lib/kernel/ipv4_setting.h"
 
@@ -77,40 +76,68 @@ static uint32_t guess_idle_ms(const struct conntrack_dump *dump, uint8_t state, 
 	return whole_s - left_s < INT32_MAX / 1000 ? (whole_s - left_s - 1) * 1000 : INT32_MAX;
 }
 
-/* As hf_is_translated() in bpf/conntrack.h. */
-static bool leads_elsewhere(const struct nlmsghdr *message, const struct hf_address *vip)
+static enum hf_translation_state classify_entry(const struct hf_tracked *tracked)
 {
-	const struct nlattr *reply = find_nested(find_top(message, CTA_TUPLE_REPLY), CTA_TUPLE_IP);
-	const struct hf_address server = read_tuple_address(reply, CTA_IP_V4_SRC, CTA_IP_V6_SRC);
+	if (tracked->state != TCP_CONNTRACK_ESTABLISHED)
+		return HF_TRANSLATION_OTHER;
+	return hf_awaits_acknowledgement(tracked) ? HF_TRANSLATION_UNACKNOWLEDGED
+						  : HF_TRANSLATION_ESTABLISHED;
+}
 
-	return read_big_endian(find_top(message, CTA_STATUS)) & IPS_DST_NAT ||
-	       !hf_address_equal(&server, vip);
+/* The first byte of a struct nf_ct_tcp_flags. */
+static uint8_t read_side_flags(const struct nlattr *tcp, uint16_t type)
+{
+	return read_big_endian(find_nested(tcp, type)) >> 8;
+}
+
+/* Lacks the numbers. A connection in a flow table is reported without its state and timeout. */
+static struct hf_tracked read_tracked(const struct nlmsghdr *message, const struct nlattr *tcp)
+{
+	return (struct hf_tracked){
+		.client.flags = read_side_flags(tcp, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL),
+		.server.flags = read_side_flags(tcp, CTA_PROTOINFO_TCP_FLAGS_REPLY),
+		.status = read_big_endian(find_top(message, CTA_STATUS)),
+		.state = tcp ? read_big_endian(find_nested(tcp, CTA_PROTOINFO_TCP_STATE))
+			     : TCP_CONNTRACK_ESTABLISHED,
+	};
+}
+
+static void read_addresses(const struct nlmsghdr *message, struct hf_socket *c)
+{
+	const struct nlattr *request = find_top(message, CTA_TUPLE_ORIG);
+	const struct nlattr *reply = find_top(message, CTA_TUPLE_REPLY);
+	const struct nlattr *addresses = find_nested(request, CTA_TUPLE_IP);
+	const struct nlattr *ports = find_nested(request, CTA_TUPLE_PROTO);
+
+	c->peer = read_tuple_address(addresses, CTA_IP_V4_SRC, CTA_IP_V6_SRC);
+	c->own = read_tuple_address(addresses, CTA_IP_V4_DST, CTA_IP_V6_DST);
+	c->peer_port = read_big_endian(find_nested(ports, CTA_PROTO_SRC_PORT));
+	c->port = read_big_endian(find_nested(ports, CTA_PROTO_DST_PORT));
+	c->translated.server =
+		read_tuple_address(find_nested(reply, CTA_TUPLE_IP), CTA_IP_V4_SRC, CTA_IP_V6_SRC);
+	c->translated.server_port = read_big_endian(
+		find_nested(find_nested(reply, CTA_TUPLE_PROTO), CTA_PROTO_SRC_PORT));
 }
 
 static int take_tracked(const struct nlmsghdr *message, void *context)
 {
 	const struct conntrack_dump *dump = context;
-	const struct nlattr *tuple = find_top(message, CTA_TUPLE_ORIG);
-	const struct nlattr *addresses = find_nested(tuple, CTA_TUPLE_IP);
-	const struct nlattr *ports = find_nested(tuple, CTA_TUPLE_PROTO);
+	const struct nlattr *ports =
+		find_nested(find_top(message, CTA_TUPLE_ORIG), CTA_TUPLE_PROTO);
 	const struct nlattr *tcp = find_nested(find_top(message, CTA_PROTOINFO), CTA_PROTOINFO_TCP);
-	/* A connection in a flow table is reported without its state and timeout. */
-	const uint8_t state = tcp ? read_big_endian(find_nested(tcp, CTA_PROTOINFO_TCP_STATE))
-				  : TCP_CONNTRACK_ESTABLISHED;
-	const struct hf_socket c = {
-		.peer = read_tuple_address(addresses, CTA_IP_V4_SRC, CTA_IP_V6_SRC),
-		.own = read_tuple_address(addresses, CTA_IP_V4_DST, CTA_IP_V6_DST),
-		.peer_port = read_big_endian(find_nested(ports, CTA_PROTO_SRC_PORT)),
-		.port = read_big_endian(find_nested(ports, CTA_PROTO_DST_PORT)),
-		.is_established = state == TCP_CONNTRACK_ESTABLISHED,
-		.is_closed = state < TCP_CONNTRACK_SYN_RECV || state > TCP_CONNTRACK_LAST_ACK,
-		.idle_ms = tcp ? guess_idle_ms(dump, state,
-					       read_big_endian(find_top(message, CTA_TIMEOUT)))
-			       : 0,
+	const uint32_t left_s = tcp ? read_big_endian(find_top(message, CTA_TIMEOUT)) : UINT32_MAX;
+	const struct hf_tracked tracked = read_tracked(message, tcp);
+	struct hf_socket c = {
+		.is_unlisted = !hf_is_listed_phase(hf_tracked_phase(&tracked)),
+		.translated.state = classify_entry(&tracked),
+		.idle_ms = guess_idle_ms(dump, tracked.state, left_s),
 	};
 
-	if (read_big_endian(find_nested(ports, CTA_PROTO_NUM)) != IPPROTO_TCP ||
-	    !leads_elsewhere(message, &c.own) || !dump->take)
+	if (read_big_endian(find_nested(ports, CTA_PROTO_NUM)) != IPPROTO_TCP || !dump->take)
+		return MNL_CB_OK;
+	read_addresses(message, &c);
+	/* As hf_is_translated() in bpf/conntrack.h. */
+	if (!(tracked.status & IPS_DST_NAT) && hf_address_equal(&c.translated.server, &c.own))
 		return MNL_CB_OK;
 	return dump->take(dump->context, &c) ? MNL_CB_OK : MNL_CB_ERROR;
 }

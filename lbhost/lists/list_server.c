@@ -152,6 +152,8 @@ static void on_list_made(uv_work_t *work, int status)
 			"tcp_diag`",
 			strerror(-list->err));
 	s->last_error = list->err;
+	if (s->nat.known.count) /* they may be older than the BPF programs */
+		s->host->bpf->bss->has_translations = true;
 	release_list(s->latest);
 	s->latest = list;
 	uv_timer_start(&s->pause, on_pause_over, hf_now().ms - list->began.ms + 1, 0);
@@ -166,7 +168,36 @@ static void begin_list(struct hf_list_server *s)
 	if (!s->next)
 		return;
 	*s->next = (struct shared_list){ .began = hf_now(), .users = 1 };
+	hf_ends_apply(&s->ends, &s->nat);
 	uv_queue_work(s->listener.loop, &s->work, make_list, on_list_made);
+}
+
+static void on_ends_readable(uv_poll_t *poll, int status, int events)
+{
+	struct hf_list_server *s = poll->data;
+
+	(void)status;
+	(void)events;
+	if (s->next)
+		hf_ends_read(&s->ends);
+	else
+		hf_ends_apply(&s->ends, &s->nat);
+}
+
+static void follow_ends(struct hf_list_server *s, uv_loop_t *loop)
+{
+	const int fd = hf_ends_open(&s->ends, bpf_map__fd(s->host->bpf->maps.ends));
+
+	if (fd < 0) {
+		hf_warning(
+			"can't map the BPF programs' ring: %s; closed connections behind NAT may "
+			"delay a drain",
+			strerror(-fd));
+		return;
+	}
+	uv_poll_init(loop, &s->ends_poll, fd);
+	s->ends_poll.data = s;
+	uv_poll_start(&s->ends_poll, UV_READABLE, on_ends_readable);
 }
 
 static void serve_requests(struct hf_list_server *s)
@@ -326,6 +357,7 @@ void hf_list_server_start(struct hf_list_server *s, uv_loop_t *loop, struct hf_h
 
 	s->host = host;
 	uv_random(NULL, NULL, &s->nat.seed, sizeof(s->nat.seed), 0, NULL);
+	follow_ends(s, loop);
 	uv_tcp_init(loop, &s->listener);
 	uv_timer_init(loop, &s->pause);
 	s->listener.data = s->pause.data = s->work.data = s;
@@ -358,6 +390,9 @@ void hf_list_server_stop(struct hf_list_server *s)
 	for (struct list_request *r = LIST_FIRST(&s->requests); r; r = LIST_NEXT(r, link))
 		close_request(r);
 	release_list(s->latest);
+	if (s->ends.ring)
+		uv_close((uv_handle_t *)&s->ends_poll, NULL);
+	hf_ends_close(&s->ends);
 	if (!s->next)
 		hf_translations_clear(&s->nat);
 }

@@ -181,17 +181,16 @@ static bool write_connection(void *context, const struct hf_socket *c)
 	entry.flow.destination_port = htons(hf_host_vip_port(s, &c->own, c->port));
 	memcpy(entry.flow.source, c->peer.word, sizeof(c->peer.word));
 	memcpy(entry.flow.destination, c->own.word, sizeof(c->own.word));
-	if (dump->nat && !hf_translations_note(dump->nat, &entry, c->is_established))
+	if (dump->nat && !hf_translations_note(dump->nat, &entry, &c->translated))
 		return false;
-	return c->is_closed || write_list_entry(dump->out, &entry);
+	return c->is_unlisted || write_list_entry(dump->out, &entry);
 }
 
 static int write_translations(struct socket_dump *dump)
 {
 	int err;
 
-	if (!hf_translations_begin(dump->nat, hf_now()))
-		return -ENOMEM;
+	hf_translations_begin(dump->nat, hf_now());
 	err = hf_conntrack_list(write_connection, dump);
 	if (err)
 		return err;

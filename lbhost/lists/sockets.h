@@ -18,9 +18,10 @@ struct hf_socket {
 	struct hf_address own, peer;
 	uint16_t port, peer_port;
 	bool is_half_open, is_ipv6_only;
-	bool is_established, is_closed; /* only behind NAT */
-	uint32_t queued;		/* bytes that are not read; of a listener: connections, */
-	uint32_t queue_max;		/* and their limit */
+	bool is_unlisted;		 /* only behind NAT, */
+	struct hf_translated translated; /* as this is */
+	uint32_t queued;		 /* bytes that are not read; of a listener: connections, */
+	uint32_t queue_max;		 /* and their limit */
 	/* Since the client's last packet, its last data, and the host's; UINT32_MAX: never. */
 	uint32_t idle_ms, received_ms, sent_ms;
 	uint32_t inode; /* 0: no process has accepted it */

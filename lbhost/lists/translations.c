@@ -7,20 +7,37 @@
 
 #include "lib/base/mix.h"
 
-/* A busy host may not see each reset, whose entry lasts only 10 s. So untracked connections are
- * limited to this many more than were ever tracked at once. The oldest go first. */
+/* A server may vanish without a FIN. So untracked connections are limited to this many more than
+ * were ever tracked at once. The oldest go first. */
 #define UNTRACKED_SPARE 4096
 
 struct translated_flow {
 	uint32_t source[4], destination[4], ports, family;
 };
 
+enum { TO_VIP, TO_SERVER, FORMS };
+
 struct hf_translation {
-	struct translated_flow flow;
+	struct translated_flow flow[FORMS];
 	struct hf_ms tracked_at; /* for the last time */
 	uint32_t idle_ms;	 /* then */
-	bool is_in_dump;
+	bool is_in_dump, has_ended;
 };
+
+static struct translated_flow translated_flow_of(const struct hf_packet *p)
+{
+	struct translated_flow flow = { .ports = p->ports, .family = p->family };
+
+	memcpy(flow.source, p->source, sizeof(flow.source));
+	memcpy(flow.destination, p->destination, sizeof(flow.destination));
+	return flow;
+}
+
+static bool has_flow(const struct hf_translation *one, const struct translated_flow *flow)
+{
+	return !memcmp(&one->flow[TO_VIP], flow, sizeof(*flow)) ||
+	       !memcmp(&one->flow[TO_SERVER], flow, sizeof(*flow));
+}
 
 static uint32_t *find_place(const struct hf_translations *t, const struct translated_flow *flow)
 {
@@ -31,9 +48,46 @@ static uint32_t *find_place(const struct hf_translations *t, const struct transl
 	for (;; at++) {
 		uint32_t *place = &t->index[at % t->index_size];
 
-		if (!*place || !memcmp(&t->known.all[*place - 1].flow, flow, sizeof(*flow)))
+		if (!*place || has_flow(&t->known.all[*place - 1], flow))
 			return place;
 	}
+}
+
+static struct hf_translation *find_known(const struct hf_translations *t,
+					 const struct translated_flow *flow)
+{
+	const uint32_t number = t->index ? *find_place(t, flow) : 0;
+
+	return number ? &t->known.all[number - 1] : NULL;
+}
+
+/* Replaces `known` by `next`. False: there is no memory. */
+static bool remember_next(struct hf_translations *t)
+{
+	const uint32_t size = 2 * FORMS * t->next.count + 1;
+	uint32_t *index = calloc(size, sizeof(*index));
+
+	if (!index)
+		return false;
+	free(t->index);
+	free(t->known.all);
+	t->index = index;
+	t->index_size = size;
+	t->known = t->next;
+	t->next = (struct hf_translation_array){ .count = 0 };
+	for (uint32_t i = 0; i < t->known.count; i++) {
+		struct hf_translation *one = &t->known.all[i];
+		uint32_t *place = find_place(t, &one->flow[TO_VIP]);
+
+		one->has_ended = *place; /* a dump may name an entry twice */
+		if (one->has_ended)
+			continue;
+		*place = i + 1;
+		place = find_place(t, &one->flow[TO_SERVER]);
+		if (!*place)
+			*place = i + 1;
+	}
+	return true;
 }
 
 static bool append_translation(struct hf_translation_array *to, const struct hf_translation *one)
@@ -51,49 +105,53 @@ static bool append_translation(struct hf_translation_array *to, const struct hf_
 	return true;
 }
 
-bool hf_translations_begin(struct hf_translations *t, struct hf_ms now)
+void hf_translations_begin(struct hf_translations *t, struct hf_ms now)
 {
 	t->now = now;
 	t->next.count = 0;
-	t->index_size = 2 * t->known.count + 1;
-	free(t->index);
-	t->index = calloc(t->index_size, sizeof(*t->index));
-	for (uint32_t i = 0; t->index && i < t->known.count; i++) {
-		uint32_t *place = find_place(t, &t->known.all[i].flow);
-
-		t->known.all[i].is_in_dump = *place; /* a dump may name an entry twice */
-		if (!*place)
-			*place = i + 1;
-	}
-	return t->index;
+	for (uint32_t i = 0; i < t->known.count; i++)
+		t->known.all[i].is_in_dump = false;
 }
 
 bool hf_translations_note(struct hf_translations *t, const struct hf_list_entry *e,
-			  bool is_established)
+			  const struct hf_translated *translated)
 {
-	struct hf_translation one = { { .ports = e->flow.ports, .family = e->flow.family },
-				      t->now,
-				      .idle_ms = e->value };
-	uint32_t known;
+	struct hf_translation one = { .tracked_at = t->now, .idle_ms = e->value }, *known;
+	struct hf_packet behind = e->flow;
 
-	memcpy(one.flow.source, e->flow.source, sizeof(one.flow.source));
-	memcpy(one.flow.destination, e->flow.destination, sizeof(one.flow.destination));
-	known = *find_place(t, &one.flow);
+	memcpy(behind.destination, translated->server.word, sizeof(behind.destination));
+	behind.destination_port = htons(translated->server_port);
+	one.flow[TO_VIP] = translated_flow_of(&e->flow);
+	one.flow[TO_SERVER] = translated_flow_of(&behind);
+	known = find_known(t, &one.flow[TO_VIP]);
 	if (known)
-		t->known.all[known - 1].is_in_dump = true;
-	return !is_established || append_translation(&t->next, &one);
+		known->is_in_dump = true;
+	if (translated->state == HF_TRANSLATION_OTHER ||
+	    (translated->state == HF_TRANSLATION_UNACKNOWLEDGED && (!known || known->has_ended)))
+		return true;
+	return append_translation(&t->next, &one);
+}
+
+void hf_translations_note_end(struct hf_translations *t, const struct hf_packet *p)
+{
+	const struct translated_flow flow = translated_flow_of(p);
+	struct hf_translation *known = find_known(t, &flow);
+
+	if (known)
+		known->has_ended = true;
 }
 
 static struct hf_list_entry entry_of_untracked(const struct hf_translation *one, struct hf_ms now)
 {
+	const struct translated_flow *flow = &one->flow[TO_VIP];
 	struct hf_list_entry e = {
 		HF_ENTRY_CONNECTION,
-		{ .ports = one->flow.ports, .protocol = IPPROTO_TCP, .family = one->flow.family },
+		{ .ports = flow->ports, .protocol = IPPROTO_TCP, .family = flow->family },
 		MIN(one->idle_ms + now.ms - one->tracked_at.ms, INT32_MAX)
 	};
 
-	memcpy(e.flow.source, one->flow.source, sizeof(e.flow.source));
-	memcpy(e.flow.destination, one->flow.destination, sizeof(e.flow.destination));
+	memcpy(e.flow.source, flow->source, sizeof(e.flow.source));
+	memcpy(e.flow.destination, flow->destination, sizeof(e.flow.destination));
 	return e;
 }
 
@@ -109,16 +167,14 @@ bool hf_translations_end(struct hf_translations *t,
 		const struct hf_translation *one = &t->known.all[i];
 		struct hf_list_entry entry;
 
-		if (one->is_in_dump || t->now.ms - one->tracked_at.ms > HF_UNTRACKED_MS)
+		if (one->is_in_dump || one->has_ended ||
+		    t->now.ms - one->tracked_at.ms > HF_UNTRACKED_MS)
 			continue;
 		entry = entry_of_untracked(one, t->now);
 		if (!append_translation(&t->next, one) || !take(context, &entry))
 			return false;
 	}
-	free(t->known.all);
-	t->known = t->next;
-	t->next = (struct hf_translation_array){ .count = 0 };
-	return true;
+	return remember_next(t);
 }
 
 void hf_translations_clear(struct hf_translations *t)

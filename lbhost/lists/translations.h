@@ -4,15 +4,33 @@
  *
  * An entry of connection tracking can expire, or be flushed, while its connection lives. Linux then
  * picks the connection up again with its next packet, if that still comes here. So a connection
- * stays in the list until it is seen to close, or for HF_UNTRACKED_MS after its entry has vanished.
+ * stays in the list until it is seen to end, or for HF_UNTRACKED_MS after its entry has vanished.
+ * An entry shows an end for as little as 10 s, and not at all if it is deleted. So the FINs and
+ * resets themselves count, too (ends.h).
  */
 #ifndef HF_LBHOST_TRANSLATIONS_H
 #define HF_LBHOST_TRANSLATIONS_H
 
 #include "lib/backend/connection_list.h"
 #include "lib/base/time.h"
+#include "lib/net/address.h"
 
 #define HF_UNTRACKED_MS 7200000 /* the nodes' default for timeouts.tcp_established */
+
+enum hf_translation_state {
+	HF_TRANSLATION_OTHER, /* it is being opened or closed */
+	HF_TRANSLATION_ESTABLISHED,
+	/* The same, with data on their way. A reset behind such data leaves the entry established,
+	 * so it may have ended before any dump has named it. If not, its next packet is due. */
+	HF_TRANSLATION_UNACKNOWLEDGED,
+};
+
+/* What an entry of connection tracking says besides its client's view. */
+struct hf_translated {
+	enum hf_translation_state state;
+	struct hf_address server;
+	uint16_t server_port;
+};
 
 struct hf_translation_array {
 	struct hf_translation *all;
@@ -23,7 +41,7 @@ struct hf_translation_array {
 struct hf_translations {
 	uint64_t seed; /* random, because clients choose their addresses */
 	struct hf_translation_array known, next;
-	uint32_t *index; /* into `known`, plus 1; open addressing */
+	uint32_t *index; /* into `known`, plus 1, by both forms of a flow; open addressing */
 	uint32_t index_size;
 	uint32_t most_tracked; /* at once; it bounds the untracked ones */
 	struct hf_ms now;
@@ -31,13 +49,17 @@ struct hf_translations {
 
 /* Call these three in turn for each dump of the kernel's table. A dump that fails needs no end.
  * False: there is no memory, or take() has returned false. */
-bool hf_translations_begin(struct hf_translations *translations, struct hf_ms now);
+void hf_translations_begin(struct hf_translations *translations, struct hf_ms now);
 bool hf_translations_note(struct hf_translations *translations, const struct hf_list_entry *entry,
-			  bool is_established);
+			  const struct hf_translated *translated);
 /* Calls take() for each connection that the dump lacked, and that may still live. */
 bool hf_translations_end(struct hf_translations *translations,
 			 bool (*take)(void *context, const struct hf_list_entry *entry),
 			 void *context);
+
+/* Call this between dumps. `flow` leads from the client to the VIP or, if NAT has lost its entry,
+ * to the server. */
+void hf_translations_note_end(struct hf_translations *translations, const struct hf_packet *flow);
 
 void hf_translations_clear(struct hf_translations *translations);
 

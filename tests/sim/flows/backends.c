@@ -59,14 +59,6 @@ static void change_penalty(struct backend *h)
 		h->share = h->share == 0 ? 1 : MAX(h->share + 1, HF_PENALTY_PARTS);
 }
 
-void flush_conntrack(uint16_t b)
-{
-	struct backend *h = &w.backend[b];
-
-	for (struct socket *s = h->socket; h->kind == BEHIND_NAT && s < h->socket + CLIENTS; s++)
-		s->is_untracked |= s->connection && s->end.phase == HF_TCP_OPEN;
-}
-
 /* A backend that is also a node dies with it. Checks notice that after 2 s, and probes after 5. An
  * agent that starts before that counts its own probes. */
 static void follow_node(uint16_t b)
@@ -107,6 +99,12 @@ static bool is_down_anywhere(uint16_t b)
 	return down >> b & 1;
 }
 
+static void close_socket(struct backend *h, struct socket *s)
+{
+	s->closed = w.turn;
+	report_end(h, s);
+}
+
 void run_backend(uint16_t b)
 {
 	struct backend *h = &w.backend[b];
@@ -123,7 +121,7 @@ void run_backend(uint16_t b)
 	if (happens(100)) /* dead sockets time out */
 		for (uint32_t i = 0; i < CLIENTS; i++)
 			if (w.client[i].at != b && !h->socket[i].closed)
-				h->socket[i].closed = w.turn;
+				close_socket(h, &h->socket[i]);
 }
 
 uint32_t accept_syn(uint16_t b, const struct packet *syn)
@@ -148,18 +146,25 @@ uint32_t accept_syn(uint16_t b, const struct packet *syn)
 	return first;
 }
 
+void drop_syn(uint16_t b, uint32_t client)
+{
+	if (w.backend[b].kind == BEHIND_NAT)
+		w.backend[b].socket[client].end.phase = HF_TCP_ABSENT;
+}
+
 void take_packet(uint16_t b, const struct packet *packet)
 {
 	struct socket *s = &w.backend[b].socket[packet->client];
 
 	s->active = w.turn;
+	s->was_picked_up |= s->is_untracked;
 	s->is_untracked = false;
 	s->end.phase = HF_TCP_OPEN;
 	s->end.receive_next = w.client[packet->client].sequence;
 	if (packet->tcp_flags & (HF_TCP_FIN | HF_TCP_RST) &&
 	    !w.client[packet->client].is_half_closed) {
-		s->closed = w.turn;
-		s->end.phase = HF_TCP_CLOSED;
+		close_socket(&w.backend[b], s);
+		s->end.phase = packet->tcp_flags & HF_TCP_RST ? HF_TCP_UNCERTAIN : HF_TCP_CLOSED;
 	}
 }
 
@@ -167,11 +172,11 @@ void take_packet(uint16_t b, const struct packet *packet)
 bool keeps_packet(uint16_t b, const struct packet *packet)
 {
 	const struct socket *s = &w.backend[b].socket[packet->client];
+	const struct hf_tcp_end end = visible_end(&w.backend[b], s);
 
 	if (w.backend[b].version == HF_RETURNS_NOTHING || packet->tcp_flags & HF_TCP_SYN)
 		return true;
-	return s->connection && s->tuple == w.client[packet->client].tuple && !s->closed &&
-	       !s->is_hidden && !s->is_untracked && hf_segment_fits(&s->end, packet->numbers);
+	return s->tuple == w.client[packet->client].tuple && hf_segment_fits(&end, packet->numbers);
 }
 
 /* A packet that it has kept may fit an earlier connection's socket by chance. The kernel drops that
@@ -217,37 +222,18 @@ static bool fails_by_chance(const struct backend *h, uint32_t once_in)
 static void give_sockets(struct fetch *f, struct backend *h, enum hf_entry_kind kind)
 {
 	for (uint32_t i = 0; i < CLIENTS; i++) {
-		struct socket *s = &h->socket[i];
+		struct socket then = h->socket[i], *s = &then;
 
-		if (s->connection && s->opened <= f->taken &&
-		    (!s->closed || s->closed > f->taken) && !s->is_hidden && !s->is_untracked) {
+		if (s->closed > f->taken) {
+			s->closed = 0;
+			s->end.phase = s->end.phase == HF_TCP_ABSENT ? HF_TCP_ABSENT : HF_TCP_OPEN;
+		}
+		if (s->opened <= f->taken && hf_is_listed_phase(visible_end(h, s).phase)) {
 			give_entry(f, kind, s->tuple, MAX(f->taken - s->active, 0) * TURN_MS);
 		} else if (h->lists && i % SERVICES == 0) {
 			give_entry(f, HF_ENTRY_OF_VERSION_1, w.client[i].tuple, 0);
 		}
 	}
-}
-
-static bool give_untracked(void *listing, const struct hf_list_entry *entry)
-{
-	hf_listing_take(listing, entry);
-	return true;
-}
-
-static void give_translations(struct fetch *f, struct backend *h)
-{
-	hf_translations_begin(&h->nat, NOW);
-	for (struct socket *s = h->socket; s < h->socket + CLIENTS; s++) {
-		const struct hf_list_entry entry = { HF_ENTRY_CONNECTION, flow_of(s->tuple),
-						     (w.turn - s->active) * TURN_MS };
-		const bool is_open = s->end.phase == HF_TCP_OPEN && !s->closed;
-
-		if (!s->connection || s->is_untracked)
-			continue;
-		hf_translations_note(&h->nat, &entry, is_open);
-		s->was_listed |= is_open;
-	}
-	hf_translations_end(&h->nat, give_untracked, &f->listing);
 }
 
 /* Returns 0 or a negative errno. A list that lies is of version 1. */
@@ -265,7 +251,7 @@ static int give_list(struct fetch *f, struct backend *h)
 		give_entry(f, HF_ENTRY_SERVICE, i, h->sockets_of[i]);
 	give_sockets(f, h, is_new ? HF_ENTRY_CONNECTION : HF_ENTRY_OF_VERSION_1);
 	if (h->kind == BEHIND_NAT)
-		give_translations(f, h);
+		give_translations(&f->listing, h);
 	for (uint32_t tuple = TUPLES; h->lists == LISTS_ENDLESS; tuple += SERVICES)
 		if (!give_entry(f, HF_ENTRY_OF_VERSION_1, tuple, 0) || tuple > TUPLES + ENDLESS)
 			return -EDQUOT;

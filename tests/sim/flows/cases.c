@@ -298,15 +298,18 @@ static void late_packets_during_drain(void)
 	}
 }
 
-/* The repeated SYN reaches another backend, so two of them have a socket. */
-static void lost_syn_ack_during_drain(void)
+static void repeat_syns_during_drain(bool are_dropped)
 {
 	connect_all();
 	close_all(HF_TCP_FIN);
 	run_calmly(15);
-	for (uint32_t i = 0; i < CLIENTS; i++)
-		if (!is_udp(i))
-			connect_client(i, false); /* half of them by Fast Open */
+	for (uint32_t i = 0; i < CLIENTS; i++) {
+		if (is_udp(i))
+			continue;
+		connect_client(i, false); /* half of them by Fast Open */
+		if (are_dropped)
+			drop_syn(w.client[i].at, i);
+	}
 	w.serving &= ~FIRST_BACKEND;
 	run_calmly(1);
 	for (uint32_t i = 0; i < CLIENTS; i++)
@@ -321,6 +324,18 @@ static void lost_syn_ack_during_drain(void)
 		send_on_all();
 		run_calmly(1);
 	}
+}
+
+/* The repeated SYN reaches another backend, so two of them have a socket. */
+static void lost_syn_ack_during_drain(void)
+{
+	repeat_syns_during_drain(false);
+}
+
+/* The first backend has only an entry of connection tracking. */
+static void stalled_server_during_drain(void)
+{
+	repeat_syns_during_drain(true);
 }
 
 /* A node that has just booted gets packets, but reaches neither other nodes nor all backends. */
@@ -418,6 +433,7 @@ static const struct schedule {
 	{ CASE(conntrack_lost) },
 	{ CASE(late_packets_during_drain) },
 	{ CASE(lost_syn_ack_during_drain) },
+	{ CASE(stalled_server_during_drain) },
 	{ CASE(routes_lost_after_reboot) },
 	{ CASE(route_to_backend_lost) },
 	{ CASE(second_pool_keeps_changing), .has_second_pool = true },

@@ -82,7 +82,8 @@ static struct packet next_packet(uint32_t client, uint8_t tcp_flags)
 
 	return (struct packet){ client,
 				is_udp(client) ? 0 : tcp_flags,
-				{ c->sequence, c->acknowledgement, tcp_flags & HF_TCP_ACK, false },
+				{ c->sequence, c->acknowledgement, tcp_flags & HF_TCP_ACK,
+				  tcp_flags & HF_TCP_RST },
 				0 };
 }
 
@@ -211,7 +212,7 @@ void send_data(uint32_t client)
 		send_late_packet(client);
 	if (!c->shared_by && !is_starting)
 		c->shared_by = w.turn + SHARING_TURNS;
-	c->sequence += 1000;
+	c->sequence += c->state == OPEN ? 1000 : 0; /* the handshake's ACK has no data */
 	c->state = OPEN;
 	c->next = w.turn + 1 + below(SECONDS(is_starting ? 1 : habit_of(client)->pause));
 }
@@ -298,5 +299,7 @@ void run_clients(void)
 			send_data(i);
 		else
 			close_connection(i, draw_last_packet());
+		if (c->state == SYN_LOST && c->connection % 2) /* or its SYN-ACK is lost */
+			drop_syn(c->at, i);
 	}
 }

@@ -3,7 +3,7 @@
 #ifndef HF_TESTS_SIM_FLOWS_WORLD_H
 #define HF_TESTS_SIM_FLOWS_WORLD_H
 
-#include "lbhost/bpf/fit.h"
+#include "lbhost/bpf/tracked.h"
 #include "lbhost/lists/translations.h"
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
@@ -43,7 +43,8 @@ struct socket {
 	int64_t opened, active, closed; /* turns; 0: not yet */
 	struct hf_tcp_end end;
 	bool is_hidden;
-	bool is_untracked; /* behind NAT, whose entry is lost */
+	bool is_untracked;  /* behind NAT, whose entry is lost */
+	bool was_picked_up; /* and was made again */
 	bool was_listed;
 };
 
@@ -227,9 +228,9 @@ uint16_t carry_packet(struct node *n, const struct packet *packet);
 /* backends.c */
 void start_lbhost(uint16_t b, enum hf_returns version);
 void reboot_backend(uint16_t b);
-void flush_conntrack(uint16_t b);
 void run_backend(uint16_t b);
 uint32_t accept_syn(uint16_t b, const struct packet *syn); /* returns the number to acknowledge */
+void drop_syn(uint16_t b, uint32_t client); /* after all, if the server is behind NAT */
 void take_packet(uint16_t b, const struct packet *packet);
 bool keeps_packet(uint16_t b, const struct packet *packet);
 bool ignores_packet(uint16_t b, const struct packet *packet);
@@ -255,6 +256,14 @@ void connect_to_syncd(struct node *n);
 bool has_record(const struct client *c);
 void restart_syncds(void);
 void run_gossip(void);
+
+/* conntrack.c */
+void flush_conntrack(uint16_t b);
+/* The socket's end as lbhost sees it, which is by its entry if it is behind NAT. */
+struct hf_tcp_end visible_end(const struct backend *h, const struct socket *s);
+void report_end(struct backend *h, const struct socket *s);
+/* Gives the listing those connections that the backend remembers without an entry. */
+void give_translations(struct hf_listing *listing, struct backend *h);
 
 /* boards.c */
 struct hf_board_access access_board(struct node *n);
