@@ -248,7 +248,8 @@ add_executable(sim_health sim/health.c)
 target_link_libraries(sim_health PRIVATE sim lbnode_health_core)
 add_library(flow_world OBJECT sim/flows/backends.c sim/flows/clients.c sim/flows/gossip.c sim/flows/kernel.c
             sim/flows/network.c sim/flows/nodes.c sim/flows/trace.c sim/flows/verdict.c sim/flows/world.c
-            sim/flows/boards.c sim/flows/conntrack.c sim/flows/excuses.c sim/flows/faults.c sim/flows/xdp.c ${PROJECT_SOURCE_DIR}/lbhost/lists/translations.c)
+            sim/flows/boards.c sim/flows/conntrack.c sim/flows/excuses.c sim/flows/faults.c sim/flows/xdp.c
+            ${PROJECT_SOURCE_DIR}/lbhost/lists/translations.c)
 target_link_libraries(flow_world PUBLIC sim frame lbnode_flows m -Wl,--wrap=hf_now)
 add_executable(sim_flows sim/flows/main.c)
 target_link_libraries(sim_flows PRIVATE flow_world)
@@ -424,6 +425,9 @@ target_sources(host_setup_test PRIVATE
                ${PROJECT_SOURCE_DIR}/lbhost/vips.c)
 hf_test(packet host_sockets host PkgConfig::MNL)
 target_sources(host_sockets_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/lists/sockets.c ${PROJECT_SOURCE_DIR}/lbhost/lists/translations.c)
+hf_test(packet host_table host seed PkgConfig::MNL)
+target_sources(host_table_test PRIVATE packet/container.c ${PROJECT_SOURCE_DIR}/lbhost/lists/ends.c
+               ${PROJECT_SOURCE_DIR}/lbhost/lists/sockets.c ${PROJECT_SOURCE_DIR}/lbhost/lists/translations.c)
 hf_test(packet cookie host verdict)
 hf_test(packet settled host verdict lbnode_homes_core lbnode_dataplane)
 hf_test(packet fragment_search host verdict lbnode_flows_core)
@@ -450,7 +454,7 @@ set_tests_properties(packet.fuzz packet.host_fuzz PROPERTIES LABELS packet TIMEO
 hf_test(unit objects xdp_harness)
 foreach(name claim cookie direct filter flow forward fragment fragment_search hostile icmp jumbo last_chance limit paths
              quic recent refused_claim reject second_chance services settled shared_end still_breaks subflow trace vip_probe fuzz
-             decapsulate host_bound host_cookie host_hot host_port host_watch host_fuzz)
+             decapsulate host_bound host_cookie host_hot host_port host_table host_watch host_fuzz)
     if(name STREQUAL fuzz)
         add_test(NAME packet.tc.fuzz COMMAND nice $<TARGET_FILE:xdp_fuzz> 2 100000)
     elseif(name STREQUAL host_fuzz)
