@@ -6,7 +6,9 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "lib/base/text.h"
 #include "lib/base/time.h"
@@ -26,12 +28,23 @@ static struct hf_log_line kept[KEPT];
 static uint64_t last, started;
 static _Thread_local char own_error[HF_LOG_TEXT];
 
+/* A process whose output is redirected still inherits the variable (systemd.exec(5)). */
+static bool is_stderr_journal(void)
+{
+	const char *stream = getenv("JOURNAL_STREAM");
+	uintmax_t device, inode;
+	struct stat file;
+
+	return stream && sscanf(stream, "%ju:%ju", &device, &inode) == 2 &&
+	       fstat(STDERR_FILENO, &file) == 0 && file.st_dev == device && file.st_ino == inode;
+}
+
 void hf_log_open(const char *program, enum hf_log_level level)
 {
 	log_to.program = program;
 	log_to.level = level;
 	started = hf_wall_clock();
-	log_to.journal = getenv("JOURNAL_STREAM") != NULL;
+	log_to.journal = is_stderr_journal();
 	log_to.times = getenv("HF_LOG_TIMES") != NULL;
 }
 
