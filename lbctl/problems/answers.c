@@ -17,9 +17,9 @@
 #define LEAST 10 /* fewer connections prove nothing */
 #define TIMES 4	 /* how much worse than the others a backend must be */
 
-#define LOOK_AT_THE_WAY_BACK                                                                \
-	"Check the path from the backend to clients: its default route, its firewall, and " \
-	"routers that filter by source."
+#define LOOK_AT_THE_WAY_BACK                                                            \
+	"Check the path from the backend to clients: its default route, its firewall, " \
+	"stateful firewalls such as its hypervisor's, and routers that filter by source."
 
 /* Whether no backend of the pool answers. During a flood, the pool's real clients still get
  * answers, if it has any clients. */

@@ -92,7 +92,8 @@ static void look_at_backlog(struct examination *e, const struct hf_prefix *vips,
 		    backlog.unaccepted, backlog.port);
 	if (backlog.unconfirmed >= WAITING_LEAST)
 		say(e, DOUBTFUL, text,
-		    "Check this host's firewall, and routers that filter by source.",
+		    "Check this host's firewall, stateful firewalls such as its hypervisor's, and "
+		    "routers that filter by source.",
 		    "%u clients do not get its answers, or are a SYN flood", backlog.unconfirmed);
 }
 

@@ -172,9 +172,11 @@ static void explain_result(struct hf_cause *out, const struct hf_service_report 
 		explain_refused(out, s);
 	} else if (result == HF_RESULT_UNCONFIRMED) {
 		add_words(out,
-			  "its answers leave the host, but do not arrive: a router drops them");
-		advise(out, "Let routers and firewalls pass packets from the VIP; look for filters "
-			    "by source (uRPF).");
+			  "its answers leave the host, but do not arrive: a router drops them, "
+			  "or a stateful firewall, such as its hypervisor's");
+		advise(out, "Let packets from the VIP pass filters by source (uRPF), and stateful "
+			    "firewalls, which see no SYN for them (Proxmox VE: "
+			    "`nf_conntrack_allow_invalid: 1`).");
 	} else if (result != HF_RESULT_DROPPED) {
 		explain_silence(out, s, result);
 	} else if (!explain_vip(out, s)) {
@@ -332,7 +334,8 @@ static const char *where_to_look(const char *cause, bool is_tunnelled, const str
 	if (strcmp(cause, HF_CAUSE_CLIENTS) == 0)
 		return is_tunnelled
 			       ? ", though its checks through the tunnel are good: look at its "
-				 "default route, its firewall, and routers that filter by source"
+				 "default route, its firewall, stateful firewalls on the path, and "
+				 "routers that filter by source"
 			       : ", though its own address answers checks: look at lbhost, its "
 				 "--allow, and the VIP on the loopback device";
 	/* Any other failure shows that packets get through the tunnel. */

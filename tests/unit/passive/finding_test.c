@@ -122,6 +122,7 @@ static void a_failure_everywhere_needs_real_clients(void **state)
 	must_find(HF_HARM_NONE, "", "");
 	fill(own, HF_RESULT_UNCONFIRMED, true);
 	must_find(HF_HARM_CERTAIN, "a router drops them", "uRPF");
+	must_find(HF_HARM_CERTAIN, "a stateful firewall", "nf_conntrack_allow_invalid: 1`).");
 	own->service[0].facts = 0;
 	must_find(HF_HARM_POSSIBLE, "a router drops them", "");
 	fill(own, HF_RESULT_ABANDONED, false); /* it has never answered, and may not be meant to */
