@@ -343,8 +343,11 @@ static void look_at_losses(struct hf_interfaces *all)
 	bool is_first = !all->losses_next.ms;
 
 	for (uint32_t i = 0; i < all->count; i++) {
-		note_loss(&all->losses[i].unsent, hf_ethtool_xdp_errors(all->names[i]), is_first);
-		note_loss(&all->losses[i].missed, hf_ethtool_missed(all->names[i]), is_first);
+		const char *name = all->names[i];
+
+		if (all->mode[i] == HF_CONFIG_XDP_NATIVE)
+			note_loss(&all->losses[i].unsent, hf_ethtool_xdp_errors(name), is_first);
+		note_loss(&all->losses[i].missed, hf_ethtool_missed(name), is_first);
 	}
 	all->losses_next.ms = hf_now().ms + LOSSES_MS;
 }

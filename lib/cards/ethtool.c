@@ -30,14 +30,12 @@ uint32_t hf_interface_mtu(const char *interface)
 }
 
 /* Such counters are, for veth: xdp_tx_errors, xdp_xmit_errors; virtio_net: xdp_tx_drops; mlx5:
- * xdp_tx_full, xdp_tx_err; ena: xdp_..._err; vmxnet3: ring full. Packets that a program drops
+ * xdp_tx_full, xdp_tx_err; ena: xdp_..._err; vmxnet3: xdp xmit err. Packets that a program drops
  * itself are counted as xdp_drop or xdp_drops. */
 bool hf_ethtool_is_xdp_error(const char *name)
 {
 	const char *xdp = strstr(name, "xdp");
 
-	if (strstr(name, "ring full"))
-		return true;
 	return xdp && (strstr(xdp, "err") || strstr(xdp, "full") || strstr(xdp, "tx_drop"));
 }
 
