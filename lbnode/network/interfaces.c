@@ -329,10 +329,10 @@ static bool repair_one(struct hf_interfaces *all, uint32_t i, int *err)
 }
 
 /* If a driver has begun to count again, its whole count is new. What it counted before this lbnode
- * started is not. */
+ * started is not. `now` is negative if the counter could not be read. */
 static void note_loss(struct hf_loss *loss, int64_t now, bool is_first)
 {
-	uint64_t sum = now > 0 ? now : 0;
+	uint64_t sum = now >= 0 ? (uint64_t)now : loss->sum;
 
 	loss->lately = is_first ? 0 : (uint32_t)(sum - (sum >= loss->sum ? loss->sum : 0));
 	loss->sum = sum;

@@ -7,13 +7,13 @@
 #include <linux/sockios.h>
 #include <net/if.h>
 #include <netpacket/packet.h>
-#include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/socket.h>
 
 #include "lib/kernel/interface_up.h"
 
-#define COUNTERS_MAX 65536
+#define ANSWER_SIZE ((size_t)4 << 20) /* for 131,000 names: more than any card is known to have */
 
 bool hf_ethtool(const char *interface, void *command)
 {
@@ -48,53 +48,82 @@ static uint32_t count_names(const char *interface, enum ethtool_stringset set)
 	} sets = { .info = { .cmd = ETHTOOL_GSSET_INFO, .sset_mask = 1ULL << set } };
 	uint32_t *count = sets.info.data;
 
-	return hf_ethtool(interface, &sets) && sets.info.sset_mask && *count <= COUNTERS_MAX
-		       ? *count
-		       : 0;
+	return hf_ethtool(interface, &sets) && sets.info.sset_mask ? *count : 0;
+}
+
+/*
+ * Older kernels write as many names or values as the driver has at that moment, whatever room the
+ * request declares. So each answer gets room for the most, followed by inaccessible pages, at which
+ * the request would fail. Only pages that are written take memory. Returns NULL on failure.
+ */
+static void *map_answer(void)
+{
+	void *answer = mmap(NULL, 2 * ANSWER_SIZE, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+
+	if (answer == MAP_FAILED)
+		return NULL;
+	if (mprotect(answer, ANSWER_SIZE, PROT_READ | PROT_WRITE) == 0)
+		return answer;
+	munmap(answer, 2 * ANSWER_SIZE);
+	return NULL;
+}
+
+static void unmap_answer(void *answer)
+{
+	if (answer)
+		munmap(answer, 2 * ANSWER_SIZE);
+}
+
+/* Returns false if the set is empty, or has changed meanwhile. */
+static bool read_names(const char *interface, enum ethtool_stringset set,
+		       struct ethtool_gstrings *names)
+{
+	const uint32_t count = count_names(interface, set);
+
+	*names = (struct ethtool_gstrings){ ETHTOOL_GSTRINGS, set, count };
+	return count && hf_ethtool(interface, names) && names->len == count;
+}
+
+static bool read_values(const char *interface, uint32_t count, struct ethtool_stats *values)
+{
+	*values = (struct ethtool_stats){ ETHTOOL_GSTATS, count };
+	return hf_ethtool(interface, values) && values->n_stats == count;
 }
 
 int64_t hf_ethtool_xdp_errors(const char *interface)
 {
-	uint32_t count = count_names(interface, ETH_SS_STATS);
-	struct ethtool_gstrings *names =
-		calloc(1, sizeof(*names) + (size_t)count * ETH_GSTRING_LEN + 1);
-	struct ethtool_stats *values = calloc(1, sizeof(*values) + count * sizeof(uint64_t));
+	struct ethtool_gstrings *names = map_answer();
+	struct ethtool_stats *values = map_answer();
 	int64_t sum = -1;
 
-	if (count && names && values) {
-		*names = (struct ethtool_gstrings){ ETHTOOL_GSTRINGS, ETH_SS_STATS, count };
-		*values = (struct ethtool_stats){ ETHTOOL_GSTATS, count };
-		if (hf_ethtool(interface, names) && hf_ethtool(interface, values))
-			sum = 0;
-	}
-	for (uint32_t i = 0; i < count && sum >= 0; i++) {
+	if (names && values && read_names(interface, ETH_SS_STATS, names) &&
+	    read_values(interface, names->len, values))
+		sum = 0;
+	for (uint32_t i = 0; sum >= 0 && i < names->len; i++) {
 		char name[ETH_GSTRING_LEN + 1] = "";
 
 		memcpy(name, names->data + (size_t)i * ETH_GSTRING_LEN, ETH_GSTRING_LEN);
 		if (hf_ethtool_is_xdp_error(name))
 			sum += (int64_t)values->data[i];
 	}
-	free(names);
-	free(values);
+	unmap_answer(names);
+	unmap_answer(values);
 	return sum;
 }
 
 bool hf_ethtool_private_flag(const char *interface, const char *flag)
 {
-	uint32_t count = count_names(interface, ETH_SS_PRIV_FLAGS);
-	struct ethtool_gstrings *names =
-		calloc(1, sizeof(*names) + (size_t)count * ETH_GSTRING_LEN + 1);
+	struct ethtool_gstrings *names = map_answer();
 	struct ethtool_value flags = { .cmd = ETHTOOL_GPFLAGS };
 	bool is_set = false;
 
-	if (names)
-		*names = (struct ethtool_gstrings){ ETHTOOL_GSTRINGS, ETH_SS_PRIV_FLAGS, count };
-	if (count && names && hf_ethtool(interface, names) && hf_ethtool(interface, &flags))
-		for (uint32_t i = 0; i < count && i < 32; i++)
+	if (names && read_names(interface, ETH_SS_PRIV_FLAGS, names) &&
+	    hf_ethtool(interface, &flags))
+		for (uint32_t i = 0; i < names->len && i < 32; i++)
 			is_set |= (flags.data >> i & 1) &&
 				  strncmp((char *)names->data + (size_t)i * ETH_GSTRING_LEN, flag,
 					  ETH_GSTRING_LEN) == 0;
-	free(names);
+	unmap_answer(names);
 	return is_set;
 }
 
