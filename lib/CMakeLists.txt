@@ -78,6 +78,7 @@ add_dependencies(holdfast version)
 add_library(holdfast_next_hop STATIC
     cards/card.c
     cards/other_cards.c
+    cards/veth.c
     cards/xdp_features.c
     kernel/ask_kernel.c
     kernel/next_hop.c

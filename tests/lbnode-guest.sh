@@ -5,7 +5,7 @@ DEADLINE_S=60
 
 cat >/etc/holdfast.yaml <<END
 cluster: {insecure: true}
-node: {name: lb1, interfaces: [eth0]}
+node: {name: lb1, interfaces: [eth0], xdp_mode: native}
 tables: {flows: 1000}
 services: [{address: 203.0.113.10, port: 80, protocol: tcp, pool: web}]
 pools: [{name: web, backends: [{name: a, address: 192.0.2.21, weight: 100}, {name: b, address: 192.0.2.22, weight: 100}]}]

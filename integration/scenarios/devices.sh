@@ -68,6 +68,7 @@ expect_log "lbnode reports the device" lb1 lbnode "can't send packets that XDP r
 ping_all() { local vip; for vip in "${VIPS[@]}"; do client ping -c 20 -i 0.01 -w 2 "$vip"; done; }
 names_driver() { ping_all || true; has lb1 status 'has_problem("lb1"; "INTERFACE_SEND_ERRORS")'; }
 expect_within 30 "a driver that can't send is named" names_driver
+sed -i 's/^node:$/&\n    xdp_mode: native/' "$RUN/lb1/holdfast.yaml" # auto would choose tc now
 restart_lbnode lb1 KILL
 expect "the kernel still sends for it after a restart" sends_by_kernel
 expect "explain knows the device" knows_device

@@ -74,16 +74,15 @@ bool hf_hook_choice_confirm(struct hf_interfaces *all, uint32_t order[HF_XDP_TRI
 }
 
 /* An uplink with a drawback is better than one that does not forward. */
-static bool tolerate_any(const char *instance, const char *interface)
-{
-	(void)instance;
-	(void)interface;
-	return true;
-}
-
 bool hf_hook_choice_suits(struct hf_interfaces *all, const char *name)
 {
-	const struct hf_xdp_wish wish = { all->instance, &name, 1, true, tolerate_any };
+	const struct hf_xdp_wish wish = {
+		.instance = all->instance,
+		.interfaces = &name,
+		.count = 1,
+		.redirects = true,
+		.is_addition = true,
+	};
 	struct hf_xdp_trial trial = { .count = 0 };
 
 	if (all->is_hook_named || all->wanted == HF_CONFIG_XDP_TC)

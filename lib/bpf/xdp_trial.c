@@ -67,15 +67,22 @@ static bool is_vacant(const char *interface)
 	return ifindex && !hf_xdp_is_on(ifindex);
 }
 
+static bool is_tolerated(const struct hf_xdp_wish *wish, const char *interface)
+{
+	if (wish->is_addition)
+		return true;
+	return (hf_xdp_is_held(wish->instance, interface) ||
+		(wish->tolerates && wish->tolerates(wish->instance, interface))) &&
+	       !hf_card_sending_fails(wish->interfaces, wish->count);
+}
+
 static void judge_interface(struct hf_xdp_trial *trial, const struct hf_xdp_wish *wish,
 			    const char *interface)
 {
 	const bool is_held = hf_xdp_is_held(wish->instance, interface);
-	const bool is_tolerated =
-		is_held || (wish->tolerates && wish->tolerates(wish->instance, interface));
 
 	hf_card_find_drawback(interface, wish->redirects,
-			      is_tolerated ? trial->drawback : trial->obstacle);
+			      is_tolerated(wish, interface) ? trial->drawback : trial->obstacle);
 	hf_card_each(interface, look_for_defect, trial);
 	if (!is_held && !is_vacant(interface))
 		note_obstacle(trial, interface, "has another XDP program");

@@ -23,7 +23,8 @@ struct hf_xdp_wish {
 	const char *instance;
 	const char *const *interfaces;
 	uint32_t count;
-	bool redirects; /* the program sends packets from one of them to another */
+	bool redirects;	  /* the program sends packets from one of them to another */
+	bool is_addition; /* to a program that runs natively: a drawback is no obstacle */
 	/* Whether an interface that has no program yet gets one despite a drawback; NULL: no. */
 	bool (*tolerates)(const char *instance, const char *interface);
 };
@@ -39,7 +40,8 @@ struct hf_xdp_trial {
 	char drawback[HF_CARD_TEXT]; /* despite which it is used; "": none */
 };
 
-/* The first step. A drawback is no obstacle where the instance runs in native XDP already. */
+/* The first step. A drawback is no obstacle where the instance runs in native XDP already,
+ * unless it fails to send there. */
 void hf_xdp_trial_foresee(struct hf_xdp_trial *trial, const struct hf_xdp_wish *wish);
 
 /* The second step. Pins the links for hf_xdp_attach() to take over. Returns false if there is an

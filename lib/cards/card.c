@@ -12,7 +12,9 @@
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 #include "lib/cards/ethtool.h"
+#include "lib/cards/veth.h"
 #include "lib/cards/xdp_features.h"
+#include "lib/kernel/ask_kernel.h"
 
 static bool is_driver(const struct hf_card *card, const char *name)
 {
@@ -106,6 +108,8 @@ static void read_xdp_features(struct hf_card *card)
 	card->reports_xdp = hf_xdp_features(if_nametoindex(card->interface), &features);
 	card->has_xdp = features & HF_XDP_BASIC;
 	card->has_jumbo_xdp = features & HF_XDP_RECEIVES_JUMBO;
+	if (is_driver(card, "veth"))
+		hf_veth_read(card, features);
 }
 
 void hf_card_each(const char *interface, void (*take)(void *context, const char *card),
@@ -162,6 +166,23 @@ bool hf_card_any(const char *interface, bool (*test)(const struct hf_card *card)
 
 	hf_card_each(interface, test_card, &search);
 	return search.is_found;
+}
+
+bool hf_card_sending_fails(const char *const *interfaces, uint32_t count)
+{
+	uint32_t present = 0, unable = 0;
+
+	for (uint32_t i = 0; i < count; i++) {
+		if (!hf_ask_ifindex(interfaces[i]))
+			continue;
+		present++;
+		if (!hf_card_any(interfaces[i], hf_card_cannot_send))
+			continue;
+		if (hf_card_any(interfaces[i], hf_card_has_lost_frames))
+			return true;
+		unable++;
+	}
+	return present && unable == present;
 }
 
 struct drawback_search {

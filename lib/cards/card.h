@@ -25,6 +25,10 @@ bool hf_card_is_in_bond(const struct hf_card *card);
 /* Whether the test holds for one of the interface's cards. */
 bool hf_card_any(const char *interface, bool (*test)(const struct hf_card *card));
 
+/* Whether native XDP fails on a machine with these interfaces, because none of them can send, or
+ * one that can't has lost frames. An idle veth beside a working card does no harm. */
+bool hf_card_sending_fails(const char *const *interfaces, uint32_t count);
+
 /* hf_card_xdp_drawback() for all of the interface's cards. `text` is unchanged if there is none. */
 bool hf_card_find_drawback(const char *interface, bool redirects, char text[HF_CARD_TEXT]);
 

@@ -25,7 +25,8 @@ static const struct driver {
 	bool depends_on_host; /* the hypervisor's offloads decide */
 
 	/* What it does then. */
-	bool keeps_running;	   /* it takes a first program without a restart of the card */
+	bool needs_peer;    /* it sends only if its other end has GRO or a program (veth.h) */
+	bool keeps_running; /* it takes a first program without a restart of the card */
 	bool is_not_worth_restart; /* a virtual card, whose users expect no loss of the link */
 	uint32_t exchanges_since;  /* the first kernel in which later programs cause no restart */
 	bool sends_by_processor;   /* redirects use the queue with the CPU's number, if there is one
@@ -49,7 +50,7 @@ static const struct driver {
 	{ .name = "igc", .mtu = 1500, .exchanges_since = 6015 },
 	{ .name = "ixgbe", .mtu = 3046, .features = "lro off" },
 	{ .name = "mlx5_core", .features = "lro off rx-gro-hw off", .sends_by_processor = true },
-	{ .name = "veth", .keeps_running = true },
+	{ .name = "veth", .needs_peer = true, .keeps_running = true },
 	{ .name = "virtio_net",
 	  .mtu = 3506,
 	  .until = 6003,
@@ -167,6 +168,27 @@ const char *hf_card_xdp_defect(const struct hf_card *card)
 						    : NULL;
 }
 
+static bool is_unconfirmed(const struct hf_card *card)
+{
+	return find_driver(card)->needs_peer && !card->veth.is_confirmed;
+}
+
+/* The kernel misses GRO at the peer before Linux 6.3, and later if it was turned on while the peer
+ * was down. So the counters have a say. */
+bool hf_card_cannot_send(const struct hf_card *card)
+{
+	if (!is_unconfirmed(card))
+		return false;
+	if (card->reports_xdp)
+		return card->veth.has_failed || !card->veth.has_sent;
+	return card->veth.has_failed && !card->veth.has_sent;
+}
+
+bool hf_card_has_lost_frames(const struct hf_card *card)
+{
+	return hf_card_cannot_send(card) && card->veth.has_failed;
+}
+
 bool hf_card_truncates(const struct hf_card *card)
 {
 	const uint32_t most = find_driver(card)->redirect_mtu;
@@ -219,6 +241,9 @@ bool hf_card_xdp_drawback(const struct hf_card *card, bool redirects, char text[
 			text, card,
 			HF_FORMAT("has a driver (%s) that is not known to run native XDP safely",
 				  card->driver));
+	if (is_unconfirmed(card))
+		return describe(text, card,
+				"is a veth whose other end is not known to take packets from XDP");
 	if (hf_card_may_restart_again(card))
 		return describe(text, card,
 				"loses its link for each new XDP program, and so at each restart");

@@ -28,6 +28,10 @@ struct hf_card {
 	bool shares_bond; /* with other cards that send at the same time */
 	bool reports_xdp; /* the kernel reports the next two */
 	bool has_xdp, has_jumbo_xdp;
+	struct {
+		bool is_confirmed;	   /* the kernel says that its peer takes XDP's frames */
+		bool has_sent, has_failed; /* by its counters; read only without a confirmation */
+	} veth;
 };
 
 /* Writes the command after which the driver accepts a native XDP program. Returns false if none is
@@ -52,6 +56,11 @@ uint32_t hf_card_dropping_processors(const struct hf_card *card);
 /* Why a native program would not work although the driver takes it, or NULL. The text continues a
  * sentence that begins with the interface. */
 const char *hf_card_xdp_defect(const struct hf_card *card);
+
+/* Whether it is a veth that is known to drop all that a native program sends. */
+bool hf_card_cannot_send(const struct hf_card *card);
+/* Whether that has happened already. */
+bool hf_card_has_lost_frames(const struct hf_card *card);
 
 /* Whether the driver sends only the beginning of a jumbo frame that XDP redirects to it. */
 bool hf_card_truncates(const struct hf_card *card);

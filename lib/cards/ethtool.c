@@ -90,7 +90,7 @@ static bool read_values(const char *interface, uint32_t count, struct ethtool_st
 	return hf_ethtool(interface, values) && values->n_stats == count;
 }
 
-int64_t hf_ethtool_xdp_errors(const char *interface)
+int64_t hf_ethtool_sum(const char *interface, bool (*is_wanted)(const char *name))
 {
 	struct ethtool_gstrings *names = map_answer();
 	struct ethtool_stats *values = map_answer();
@@ -103,12 +103,17 @@ int64_t hf_ethtool_xdp_errors(const char *interface)
 		char name[ETH_GSTRING_LEN + 1] = "";
 
 		memcpy(name, names->data + (size_t)i * ETH_GSTRING_LEN, ETH_GSTRING_LEN);
-		if (hf_ethtool_is_xdp_error(name))
+		if (is_wanted(name))
 			sum += (int64_t)values->data[i];
 	}
 	unmap_answer(names);
 	unmap_answer(values);
 	return sum;
+}
+
+int64_t hf_ethtool_xdp_errors(const char *interface)
+{
+	return hf_ethtool_sum(interface, hf_ethtool_is_xdp_error);
 }
 
 bool hf_ethtool_private_flag(const char *interface, const char *flag)

@@ -150,6 +150,10 @@ static const struct {
 	{ CARD("i40e", 6001, .queues = 32, .processors = 32, .shares_bond = true), NULL },
 	{ CARD("ice", 6001, FEW_QUEUES, .shares_bond = true), NULL },
 	{ CARD("virtio_net", 6001, .mtu = 1500), NULL },
+	{ CARD("veth", 6012, WITH_XDP, .veth.is_confirmed = true), NULL },
+	{ CARD("veth", 6012, WITH_XDP), "other end" },
+	{ CARD("veth", 6001, .veth.is_confirmed = true), NULL },
+	{ CARD("veth", 6001, .mtu = 1500), "other end" },
 	{ CARD("vmxnet3", 6001, .mtu = 1500), "refuses" },
 	{ CARD("vmxnet3", 6012, WITH_XDP, .mtu = 1500), "link down" },
 	{ CARD("e1000e", 6012, .reports_xdp = true), "refuses" },
@@ -181,6 +185,31 @@ static void a_second_interface_needs_queues_too(void **state)
 	assert_true(hf_card_xdp_drawback(&card, true, text));
 }
 
+static void a_veth_is_judged_by_the_kernel_and_its_counters(void **state)
+{
+	static const struct {
+		struct hf_card card;
+		bool cannot_send, has_lost;
+	} rows[] = {
+		{ CARD("igb", 6012, WITH_XDP), false, false },
+		{ CARD("veth", 6012, WITH_XDP, .veth.is_confirmed = true), false, false },
+		{ CARD("veth", 6012, WITH_XDP), true, false },
+		{ CARD("veth", 6012, WITH_XDP, .veth.has_sent = true), false, false },
+		{ CARD("veth", 6012, WITH_XDP, .veth.has_sent = true, .veth.has_failed = true),
+		  true, true },
+		{ CARD("veth", 6001, .mtu = 1500), false, false },
+		{ CARD("veth", 6001, .veth.has_failed = true), true, true },
+		{ CARD("veth", 6001, .veth.has_sent = true, .veth.has_failed = true), false,
+		  false },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
+		if (hf_card_cannot_send(&rows[i].card) != rows[i].cannot_send ||
+		    hf_card_has_lost_frames(&rows[i].card) != rows[i].has_lost)
+			fail_msg("row %zu", i);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -192,6 +221,7 @@ int main(void)
 		cmocka_unit_test(processors_without_a_queue),
 		cmocka_unit_test(native_xdp_only_where_it_is_harmless),
 		cmocka_unit_test(a_second_interface_needs_queues_too),
+		cmocka_unit_test(a_veth_is_judged_by_the_kernel_and_its_counters),
 	};
 
 	return cmocka_run_group_tests_name("card", tests, NULL, NULL);

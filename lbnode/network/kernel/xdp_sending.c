@@ -4,6 +4,7 @@
 #include <bpf/libbpf.h>
 #include <linux/if_link.h>
 
+#include "lib/cards/card.h"
 #include "lib/cards/xdp_features.h"
 
 /* Most drivers create queues for redirected frames only if the device has a program of its own. */
@@ -14,12 +15,19 @@ static bool has_native_program(uint32_t ifindex)
 	return bpf_xdp_query(ifindex, 0, &query) == 0 && query.attach_mode == XDP_ATTACHED_DRV;
 }
 
+static bool cannot_send(uint32_t ifindex)
+{
+	char name[IF_NAMESIZE];
+
+	return if_indextoname(ifindex, name) && hf_card_any(name, hf_card_cannot_send);
+}
+
 bool hf_xdp_sends(uint32_t ifindex, bool jumbo)
 {
 	const uint64_t needed = HF_XDP_SENDS | (jumbo ? HF_XDP_SENDS_JUMBO : 0);
 	uint64_t features;
 
 	if (!hf_xdp_features(ifindex, &features))
-		return has_native_program(ifindex);
+		return has_native_program(ifindex) && !cannot_send(ifindex);
 	return (features & needed) == needed;
 }

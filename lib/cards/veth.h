@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * A veth takes any native XDP program. But it drops what that program sends, unless its peer has
+ * GRO or a native program, too. The peer of a container's veth is out of reach, so this reads what
+ * the container's own end shows.
+ */
+#ifndef HF_VETH_H
+#define HF_VETH_H
+
+#include "lib/cards/drivers.h"
+
+/* Fills `card->veth`, after the card's other fields. `features` are those of xdp_features.h. */
+void hf_veth_read(struct hf_card *card, uint64_t features);
+
+#endif
