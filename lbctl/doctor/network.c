@@ -108,6 +108,11 @@ static void look_at_interface(struct hf_findings *findings, const Holdfast__Inte
 	else if (strcmp(mode, "tc") == 0)
 		hf_finding_add(findings, HF_HEALTH_GOOD, interface, "", "driver %s, tc%s%s",
 			       driver.driver, state->why_tc[0] ? ", because " : "", state->why_tc);
+	else if (state->cannot_send)
+		hf_finding_add(
+			findings, HF_HEALTH_BAD, interface,
+			"Set node.xdp_mode to tc, and restart lbnode.",
+			"driver veth, XDP native, but its other end takes no packets from XDP");
 	else
 		hf_finding_add(findings, generic ? HF_HEALTH_DOUBTFUL : HF_HEALTH_GOOD, interface,
 			       generic ? "Remove node.xdp_mode, and restart lbnode." : "",

@@ -16,11 +16,27 @@
 #define MISSED_LEAST	10 /* in 10 s */
 #define TUNNEL_ROOM	60 /* bytes, enough for any outer header */
 
+/* A command, as a format for the configuration's path. */
+#define USE_TC_FOR(mode) \
+	"sed -i 's/xdp_mode: *" mode "/xdp_mode: tc/' %s && systemctl restart lbnode"
+
+static void add_veth_that_drops(struct hf_problems *problems, const struct hf_node *n,
+				const char *interface)
+{
+	hf_problem_add(problems, HOLDFAST__PROBLEM__INTERFACE_SEND_ERRORS, HF_FAULT, n,
+		       HF_ON_NODE(n, USE_TC_FOR("native"), n->lbnode->config_path),
+		       "%s is a veth whose other end takes no packets from native XDP, so answers "
+		       "to pings and ICMP errors are lost",
+		       interface);
+}
+
 /* Reports packets that are lost before or after the XDP program, so that it can't count them. */
 static void find_losses(struct hf_problems *problems, const struct hf_node *n,
 			const Holdfast__InterfaceState *interface)
 {
-	if (interface->send_errors)
+	if (interface->cannot_send)
+		add_veth_that_drops(problems, n, interface->name);
+	else if (interface->send_errors)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__INTERFACE_SEND_ERRORS, HF_FAULT, n,
 			       HF_ON_NODE(n, "ethtool -S %s | grep xdp", interface->name),
 			       "the driver of %s could not send %u packets within 10 s: does it "
@@ -29,10 +45,7 @@ static void find_losses(struct hf_problems *problems, const struct hf_node *n,
 			       interface->name, interface->send_errors);
 	if (interface->drops_joined)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__INTERFACE_DROPS_JOINED, HF_DOUBT, n,
-			       HF_ON_NODE(n,
-					  "sed -i 's/xdp_mode: *generic/xdp_mode: tc/' %s && "
-					  "systemctl restart lbnode",
-					  n->lbnode->config_path),
+			       HF_ON_NODE(n, USE_TC_FOR("generic"), n->lbnode->config_path),
 			       "uploads are slow, because generic XDP on %s drops segments that "
 			       "the kernel has joined",
 			       interface->name);

@@ -72,6 +72,8 @@ static void look_at_card(void *context, const char *name)
 		tell_fault(context, BAD, HF_HOST_CARD_HIDES_PACKETS, name);
 	if (hf_card_tag_trouble(&card, false, command))
 		tell_fault(context, BAD, HF_HOST_CARD_STRIPS_TAGS, name);
+	if (hf_card_has_lost_frames(&card))
+		tell_fault(context, BAD, HF_HOST_VETH_CANNOT_SEND, name);
 }
 
 /* With br_netfilter, a bridge applies NAT to the outer packet, and then no more to the inner one.

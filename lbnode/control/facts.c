@@ -88,6 +88,7 @@ static void fill_interfaces(const struct hf_interfaces *all, Holdfast__NodeFacts
 		out->name = all->names[i];
 		out->why_tc = (char *)all->trial.obstacle;
 		out->drops_joined = hf_now().ms < all->losses[i].joined_until.ms;
+		out->cannot_send = all->losses[i].cannot_send;
 		out->send_errors = all->losses[i].unsent.lately;
 		out->missed = all->losses[i].missed.lately;
 		if (hf_interfaces_is_on(all, i))

@@ -338,6 +338,16 @@ static void note_loss(struct hf_loss *loss, int64_t now, bool is_first)
 	loss->sum = sum;
 }
 
+static void look_at_veths(struct hf_interfaces *all)
+{
+	const bool fails = all->wanted == HF_CONFIG_XDP_NATIVE &&
+			   hf_card_sending_fails((const char *const *)all->names, all->own_count);
+
+	for (uint32_t i = 0; i < all->own_count; i++)
+		all->losses[i].cannot_send =
+			fails && hf_card_any(all->names[i], hf_card_cannot_send);
+}
+
 static void look_at_losses(struct hf_interfaces *all)
 {
 	bool is_first = !all->losses_next.ms;
@@ -349,6 +359,7 @@ static void look_at_losses(struct hf_interfaces *all)
 			note_loss(&all->losses[i].unsent, hf_ethtool_xdp_errors(name), is_first);
 		note_loss(&all->losses[i].missed, hf_ethtool_missed(name), is_first);
 	}
+	look_at_veths(all);
 	all->losses_next.ms = hf_now().ms + LOSSES_MS;
 }
 

@@ -32,6 +32,7 @@ struct hf_interface_losses {
 	struct hf_loss unsent;	   /* packets that the driver could not send for the program */
 	struct hf_loss missed;	   /* packets that arrived while the interface had no room */
 	struct hf_ms joined_until; /* until then, report that generic XDP drops joined segments */
+	bool cannot_send;	   /* it is a veth that drops all that the program sends */
 };
 
 struct hf_netlink;

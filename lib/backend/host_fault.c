@@ -53,6 +53,11 @@ static const struct {
 		"in a tunnel",
 		{ "ip link set ", " mtu 1500" },
 	},
+	[HF_HOST_VETH_CANNOT_SEND] = {
+		"its other end takes no packets from XDP, so those that lbhost returns to nodes are "
+		"lost",
+		{ "systemctl restart lbhost" },
+	},
 };
 
 bool hf_host_fault_is_known(const struct hf_host_fault *fault)

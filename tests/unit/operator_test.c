@@ -456,6 +456,8 @@ static void a_nodes_fault_is_told_of_that_node(void **state)
 	must_tell("a", "lost 1200 packets");
 	a.interface.send_errors = 12;
 	must_tell("a", "the driver of eth0 could not send 12 packets");
+	a.interface.cannot_send = true;
+	must_tell("a", "eth0 is a veth whose other end takes no packets");
 
 	a.lbnode.pins = 90;
 	a.lbnode.pins_room = 100;
