@@ -112,18 +112,31 @@ static void read_xdp_features(struct hf_card *card)
 		hf_veth_read(card, features);
 }
 
+/* Calls `take` for the interfaces whose links in sysfs match. Returns false if none does. */
+static bool take_lowers(const char *pattern, void (*take)(void *context, const char *card),
+			void *context)
+{
+	glob_t lowers;
+	const bool found = glob(pattern, 0, NULL, &lowers) == 0;
+
+	for (size_t i = 0; found && i < lowers.gl_pathc; i++)
+		take(context, strstr(lowers.gl_pathv[i], "lower_") + strlen("lower_"));
+	globfree(&lowers);
+	return found;
+}
+
 void hf_card_each(const char *interface, void (*take)(void *context, const char *card),
 		  void *context)
 {
-	glob_t members;
+	char driver[HF_CARD_DRIVER];
 
-	if (glob(HF_FORMAT("/sys/class/net/%s/bonding/../lower_*", interface), 0, NULL, &members) ==
-	    0)
-		for (size_t i = 0; i < members.gl_pathc; i++)
-			take(context, strstr(members.gl_pathv[i], "lower_") + strlen("lower_"));
-	else
-		take(context, interface);
-	globfree(&members);
+	if (take_lowers(HF_FORMAT("/sys/class/net/%s/bonding/../lower_*", interface), take,
+			context))
+		return;
+	take(context, interface);
+	read_driver(interface, driver);
+	if (strcmp(driver, "hv_netvsc") == 0)
+		take_lowers(HF_FORMAT("/sys/class/net/%s/lower_*", interface), take, context);
 }
 
 void hf_card_read(struct hf_card *card, const char *interface)

@@ -13,7 +13,7 @@
 #define HF_VLAN_DRIVER "802.1Q VLAN Support" /* the name of VLAN devices' driver */
 
 /* Calls `take` for each card that receives an interface's packets: the members of a bond, or the
- * interface itself. */
+ * interface itself. Hyper-V's driver passes its program on to a virtual function, which follows. */
 void hf_card_each(const char *interface, void (*take)(void *context, const char *card),
 		  void *context);
 
