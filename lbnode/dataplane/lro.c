@@ -36,15 +36,40 @@ void hf_lro_turn_off(const char *instance, const char *interface)
 	hf_card_each(interface, turn_off, (void *)instance);
 }
 
+static bool is_noted(const char *instance, const char *card)
+{
+	return hf_interface_change_is_noted(instance, "lro", if_nametoindex(card));
+}
+
 static void keep_off(void *instance, const char *card)
 {
-	if (hf_interface_change_is_noted(instance, "lro", if_nametoindex(card)))
+	if (is_noted(instance, card))
 		turn_off(instance, card);
 }
 
 void hf_lro_keep_off(const char *instance, const char *interface)
 {
 	hf_card_each(interface, keep_off, (void *)instance);
+}
+
+struct note_search {
+	const char *instance;
+	bool is_found;
+};
+
+static void look_for_note(void *context, const char *card)
+{
+	struct note_search *search = context;
+
+	search->is_found |= is_noted(search->instance, card);
+}
+
+bool hf_lro_was_turned_off(const char *instance, const char *interface)
+{
+	struct note_search search = { instance, false };
+
+	hf_card_each(interface, look_for_note, &search);
+	return search.is_found;
 }
 
 static void turn_on(const char *card)

@@ -4,10 +4,15 @@
 #ifndef HF_LBNODE_LRO_H
 #define HF_LBNODE_LRO_H
 
+#include <stdbool.h>
+
 /* Turns it off on the interface's cards, which is logged. */
 void hf_lro_turn_off(const char *instance, const char *interface);
 /* The same where the instance has done that before, and another program has undone it. */
 void hf_lro_keep_off(const char *instance, const char *interface);
+
+/* Whether the instance has turned it off on one of the interface's cards since the boot. */
+bool hf_lro_was_turned_off(const char *instance, const char *interface);
 
 /* Turns it on again where the instance has turned it off. */
 void hf_lro_restore(const char *instance);

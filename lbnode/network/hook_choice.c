@@ -8,11 +8,13 @@
 #include <unistd.h>
 
 #include "lbnode/dataplane/hooks.h"
+#include "lbnode/dataplane/lro.h"
 #include "lbnode/keep/history.h"
 #include "lbnode/keep/state_file.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 #include "lib/bpf/xdp_backoff.h"
+#include "lib/bpf/xdp_link.h"
 
 #define NATIVE_FILE "native"
 
@@ -49,12 +51,24 @@ static struct hf_xdp_wish make_wish(const struct hf_interfaces *all)
 	};
 }
 
+/* Drivers refuse native XDP while LRO is on, and a start in tc turns LRO off until the next boot.
+ * Later starts must not choose another hook because of that. */
+static void look_at_lro(struct hf_interfaces *all)
+{
+	for (uint32_t i = 0; i < all->own_count && !all->trial.obstacle[0]; i++)
+		if (hf_lro_was_turned_off(all->instance, all->names[i]) &&
+		    !hf_xdp_is_held(all->instance, all->names[i]))
+			hf_xdp_trial_abort(&all->trial, all->names[i],
+					   "had LRO, with which drivers refuse native XDP");
+}
+
 int hf_hook_choice_make(struct hf_interfaces *all)
 {
 	const struct hf_xdp_wish wish = make_wish(all);
 
 	if (all->wanted == HF_CONFIG_XDP_AUTO) {
 		hf_xdp_trial_foresee(&all->trial, &wish);
+		look_at_lro(all);
 		all->wanted = all->trial.obstacle[0] ? HF_CONFIG_XDP_TC : HF_CONFIG_XDP_NATIVE;
 	}
 	if (all->trial.obstacle[0])

@@ -90,6 +90,12 @@ static void judge_interface(struct hf_xdp_trial *trial, const struct hf_xdp_wish
 		note_obstacle(trial, interface, "can't try native XDP while it is in generic mode");
 }
 
+static void give_up(struct hf_xdp_trial *trial)
+{
+	trial->drawback[0] = '\0';
+	hf_xdp_trial_close(trial);
+}
+
 void hf_xdp_trial_foresee(struct hf_xdp_trial *trial, const struct hf_xdp_wish *wish)
 {
 	const char *const *names = wish->interfaces;
@@ -101,10 +107,14 @@ void hf_xdp_trial_foresee(struct hf_xdp_trial *trial, const struct hf_xdp_wish *
 	for (uint32_t i = 0; i < wish->count && !trial->obstacle[0]; i++)
 		if (is_vacant(names[i]) && !hf_card_any(names[i], hf_card_is_asked_late))
 			ask_driver(trial, names[i]);
-	if (trial->obstacle[0]) {
-		trial->drawback[0] = '\0';
-		hf_xdp_trial_close(trial);
-	}
+	if (trial->obstacle[0])
+		give_up(trial);
+}
+
+void hf_xdp_trial_abort(struct hf_xdp_trial *trial, const char *interface, const char *obstacle)
+{
+	note_obstacle(trial, interface, obstacle);
+	give_up(trial);
 }
 
 enum turn { TURN_REFUSES, TURN_KEEPS_RUNNING, TURN_RESTARTS };

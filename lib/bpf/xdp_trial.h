@@ -44,6 +44,10 @@ struct hf_xdp_trial {
  * unless it fails to send there. */
 void hf_xdp_trial_foresee(struct hf_xdp_trial *trial, const struct hf_xdp_wish *wish);
 
+/* Ends the trial for the caller's own reason, which continues a sentence that begins with the
+ * interface. */
+void hf_xdp_trial_abort(struct hf_xdp_trial *trial, const char *interface, const char *obstacle);
+
 /* The second step. Pins the links for hf_xdp_attach() to take over. Returns false if there is an
  * obstacle. */
 bool hf_xdp_trial_finish(struct hf_xdp_trial *trial, const struct hf_xdp_wish *wish);
