@@ -20,7 +20,10 @@ void hf_native_note_set(const char *instance, bool stays)
 		unlink(path);
 		return;
 	}
-	mkdir(DIRECTORY, 0755);
+	/* systemd or a volume provides the directory wherever it outlasts a container. */
+	if (mkdir(DIRECTORY, 0755) == 0)
+		hf_warning("after a reboot lbhost will work from tc, unless " DIRECTORY " is kept; "
+			   "in a container, add `-v holdfast-host:" DIRECTORY "`");
 	if (mknod(path, S_IFREG | 0644, 0) < 0 && errno != EEXIST)
 		hf_warning("can't create %s: %s; after a reboot lbhost will work from tc", path,
 			   strerror(errno));
