@@ -62,6 +62,7 @@ struct memory {
 	bool pinned;
 	time_t noted;
 	bool has_lost_id; /* to a later datagram */
+	bool is_too_big;  /* its first fragment, so the others may queue behind that */
 };
 
 static void *flows, *datagrams;
@@ -466,7 +467,7 @@ static const char *check_follower(struct fuzz *f, uint32_t verdict)
 
 	if (verdict == XDP_DROP)
 		return d->noted && time(NULL) - d->noted < NOTE_SECONDS && d->backend >= 0 &&
-				       !d->has_lost_id && f->answer.length < 1400
+				       !d->has_lost_id && !d->is_too_big && f->answer.length < 1400
 			       ? "dropped, though its first one has come"
 			       : NULL;
 	if (!d->noted)
@@ -488,6 +489,7 @@ static void note(struct fuzz *f)
 
 	d->noted = time(NULL);
 	d->has_lost_id = false;
+	d->is_too_big = f->answer.verdict != ORACLE_PASS && !f->answer.fits;
 	d->backend =
 		f->answer.verdict == ORACLE_PASS ? 0 : recall(&flows, &f->answer.flow)->backend;
 }

@@ -255,6 +255,13 @@ static void fragments_reach_another_node_behind_their_first_one(void **state)
 	}
 }
 
+static void a_backend_gets_fragments_in_order_too(void **state)
+{
+	(void)state;
+	make_pieces(4, IPPROTO_UDP, 1480);
+	assert_int_equal(deliver(0), A);
+}
+
 static void a_change_long_ago_costs_no_second_chance(void **state)
 {
 	(void)state;
@@ -275,6 +282,7 @@ int main(void)
 		T(a_fragment_whose_first_one_is_lost_does_not_circle),
 		T(an_older_lbhost_is_not_tried),
 		T(fragments_reach_another_node_behind_their_first_one),
+		T(a_backend_gets_fragments_in_order_too),
 		T(a_change_long_ago_costs_no_second_chance),
 	};
 

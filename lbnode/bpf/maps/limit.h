@@ -34,8 +34,8 @@
 #define HF_LIMIT_NODE_US    4
 #define HF_LIMIT_NODE_BURST 65536
 
-/* Packets that lbnode fragments: 5,000 per second for all CPUs. A burst fills half of the ring.
- */
+/* Packets that lbnode fragments: 5,000 per second for all CPUs. A burst fills half of the ring,
+ * and the fragments that queue behind them fill the rest. */
 #define HF_LIMIT_OVERSIZED_US	 200
 #define HF_LIMIT_OVERSIZED_BURST 320
 

@@ -7,8 +7,9 @@
  * 4.3) and nfqlb do the same.
  *
  * While a flow is searched for, the first fragment passes several nodes or backends. The others
- * must not overtake it, since they find no note there. So all fragments of a datagram take one
- * network path, and queue behind the first one if lbnode has to split that (too_big.h).
+ * must not overtake it, since they find no note there. Linux also gives a datagram up if 64 other
+ * fragments of its source come in between. So all fragments of a datagram take one network path,
+ * and queue behind the first one if lbnode has to split that (too_big.h).
  *
  * An attacker can't cause more notes than the map has room for, and a note is valid for no longer
  * than hosts wait for the rest of a datagram.

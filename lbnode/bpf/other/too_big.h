@@ -128,7 +128,7 @@ __attribute__((noinline)) int hf_have_fragmented(hf_context *ctx)
 		return false;
 	if (!(ip.frag_off & bpf_htons(HF_IPV4_FRAGMENT)))
 		hf_forget_datagram(s, &ip);
-	else if (!s->packet.fragment_offset && !hf_is_placed(hf_find_note(s)))
+	else if (!s->packet.fragment_offset)
 		hf_note_datagram(s, (struct hf_fragment){ .queued_fits = s->fits });
 	return hf_queue_for_lbnode(ctx, s);
 }

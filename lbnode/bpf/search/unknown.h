@@ -53,6 +53,8 @@ HF_INLINE struct hf_outcome hf_follow_first(hf_context *ctx, const struct hf_see
 
 	if (!note)
 		return hf_hold(ctx, s, HF_COUNT_FRAGMENTS_HELD, HF_COUNT_DROP_FRAGMENT);
+	if (note->queued_fits && s->packet.length > note->queued_fits)
+		return hf_tell_too_big(note->queued_fits);
 	if (note->queued_fits)
 		return hf_queue_behind_first(ctx, note->queued_fits)
 			       ? hf_end_by(XDP_DROP, HF_COUNT_FRAGMENTS_HELD)
