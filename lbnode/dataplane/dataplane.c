@@ -199,8 +199,10 @@ void hf_dataplane_close(struct hf_dataplane *dp)
 {
 	if (!dp)
 		return;
-	if (dp->bpf)
+	if (dp->bpf) {
 		hf_dataplane_end_turn(dp); /* a program in force keeps forwarding */
+		dp->bpf->bss->lacks_fragmenter = true;
+	}
 	hf_attachment_close(&dp->attachment);
 	hf_old_table_close(&dp->old);
 	hf_kernel_table_unmap(dp->flows, sizeof(*dp->flows) * dp->buckets);
@@ -423,6 +425,7 @@ void hf_dataplane_end_turn(struct hf_dataplane *dp)
 
 	__atomic_store_n(&dp->bpf->data->epoch, next ? next : 1, __ATOMIC_RELEASE);
 	dp->bpf->bss->lbnode_seen_ms = hf_now().ms;
+	dp->bpf->bss->lacks_fragmenter = dp->resender.fd < 0;
 	if (dp->has_new_tables && dp->attachment.is_in_force)
 		hf_table_pins_prune(dp->attachment.instance, &dp->tables);
 	dp->has_new_tables &= !dp->attachment.is_in_force;

@@ -500,6 +500,9 @@ static void senders_are_told_while_lbnode_is_away(void **state)
 	h.bpf->bss->lbnode_seen_ms = verdict_us() / 1000 - 1000;
 	expect_answered(&h, &f, HF_COUNT_TOO_BIG_TOLD, &answer);
 	h.bpf->bss->lbnode_seen_ms = 0;
+	h.bpf->bss->lacks_fragmenter = true;
+	expect_answered(&h, &f, HF_COUNT_TOO_BIG_TOLD, &answer);
+	h.bpf->bss->lacks_fragmenter = false;
 }
 
 /* It fills the ring, so it comes last. */

@@ -86,6 +86,8 @@ __u32 too_big_sender = 0;
 __u64 nodes_changed_ns = 0;
 /* Some node may run a release that never sends a packet back to its origin. */
 bool has_older_peers = false;
+/* lbnode has stopped, or can't send the fragments that it makes. */
+bool lacks_fragmenter = false;
 /* When lbnode last ended a turn, as hf_clock_ms(); 0: never. */
 __u32 lbnode_seen_ms = 0;
 

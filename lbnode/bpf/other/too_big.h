@@ -121,7 +121,7 @@ __attribute__((noinline)) int hf_have_fragmented(hf_context *ctx)
 	struct hf_seen *s = hf_current_packet();
 	struct iphdr ip = {};
 
-	if (!s || s->packet.family != 4 ||
+	if (!s || s->packet.family != 4 || lacks_fragmenter ||
 	    hf_load_bytes(ctx, s->packet.l2_length, &ip, sizeof(ip)) ||
 	    ip.frag_off & bpf_htons(HF_IPV4_DF) ||
 	    hf_limit_rate(&oversized_until, HF_LIMIT_OVERSIZED_US, HF_LIMIT_OVERSIZED_BURST))
