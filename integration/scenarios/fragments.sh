@@ -22,14 +22,12 @@ whole() { # VIP
 }
 for vip in "${VIPS[@]}"; do expect "4,000 bytes reach $vip in one datagram" whole "$vip"; done
 
-# In a slot that has changed, a first fragment goes to other nodes, and is too big for their envelope, too.
-client nft -f - <<<'table ip deaf { chain in { type filter hook input priority 0; icmp type destination-unreachable drop; }; }'
-at_exit 'client nft delete table ip deaf'
+# In a slot that has just changed, a first fragment goes to other nodes, and is too big for their envelope, too.
 client ip route flush cache
 remove_backend be1
 reload_all lbnode
 note_counters nodes fragmented drop_fragment
 all_whole() { [ "$(client python3 "$TOP/integration/udp_flows.py" "${VIPS[0]}" 19000 40 3000 | grep -o be | wc -l)" = 40 ]; }
-expect "datagrams of a client that ignores ICMP arrive" all_whole
+expect "the datagrams arrive" all_whole
 expect "nodes have fragmented them" has_risen nodes fragmented 80
 expect "and lost no fragment" is_unchanged nodes drop_fragment

@@ -77,7 +77,7 @@ HF_INLINE __u64 hf_sequence_distance(__u32 a, __u32 b)
 	return a - b < 1U << 31 ? a - b : b - a;
 }
 
-/* The same for numbers that may have moved either way, with the same probability. */
+/* As hf_is_late_segment(), for numbers that may have moved either way. */
 HF_INLINE bool hf_is_near_segment(const struct hf_tcp_end *end, struct hf_tcp_numbers segment)
 {
 	const __u64 received = hf_sequence_distance(end->receive_next, segment.sequence);

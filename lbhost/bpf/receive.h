@@ -60,7 +60,7 @@ HF_INLINE int hf_return_unknown(hf_context *ctx, const struct hf_tunnel *t)
 
 /* Whether the outer header is as nodes write it. The kernel's own tunnels count IPv4's id up, and
  * give IPv6 an option that limits nesting (RFC 2473 section 4.1.1). */
-HF_INLINE bool hf_is_of_balancer(hf_context *ctx, const struct hf_tunnel *t)
+HF_INLINE bool hf_is_node_tunnel(hf_context *ctx, const struct hf_tunnel *t)
 {
 	const struct iphdr *ip = hf_bytes_at(hf_l3(&t->outer, (void *)(long)ctx->data), sizeof(*ip),
 					     (void *)(long)ctx->data_end);
@@ -108,7 +108,7 @@ HF_INLINE int hf_take_inner(hf_context *ctx, const struct hf_tunnel *t)
 		return hf_send_probe_back(ctx, &t->outer);
 	found = hf_read_cargo(ctx, t, false);
 	/* Nodes also search a host that has left their pool, and may have other VIPs by now. */
-	if (found == HF_CARGO_OTHER && when == HF_RETURN_IF_UNKNOWN && hf_is_of_balancer(ctx, t) &&
+	if (found == HF_CARGO_OTHER && when == HF_RETURN_IF_UNKNOWN && hf_is_node_tunnel(ctx, t) &&
 	    hf_is_unknown_here(ctx, &at))
 		return hf_return_unknown(ctx, t);
 	if (found != HF_CARGO_FOR_VIP)

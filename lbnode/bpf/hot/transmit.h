@@ -57,12 +57,4 @@ HF_INLINE struct hf_outcome hf_transmit(hf_context *ctx, const struct hf_inner *
 	return hf_leave_by(ctx, nexthop);
 }
 
-HF_INLINE struct hf_outcome hf_forward(hf_context *ctx, const struct hf_packet *p,
-				       const struct hf_backend *backend, __u64 digest)
-{
-	const struct hf_inner in = hf_inner_of(p, digest);
-
-	return hf_transmit(ctx, &in, backend, backend->encapsulation, NULL);
-}
-
 #endif

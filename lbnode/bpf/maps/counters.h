@@ -43,7 +43,7 @@
 	X(FLOWS_UNPINNED, "packets of flows without a pin, because the flow table was full there") \
 	X(PINS_DISPLACED, "weak or silent pins that a newer flow replaced")                        \
 	X(FRAGMENTS_PLACED, "fragments forwarded to where their datagram's first fragment went")   \
-	X(FRAGMENTS_HELD, "fragments held until their datagram's first fragment arrives")          \
+	X(FRAGMENTS_HELD, "fragments held until their datagram's first fragment is forwarded")     \
 	X(DROP_MALFORMED,                                                                          \
 	  "packets with inconsistent lengths, a bad IPv4 checksum or invalid TCP flags")           \
 	X(DROP_SOURCE,                                                                             \

@@ -166,7 +166,7 @@ HF_INLINE struct hf_outcome hf_take_fragment(hf_context *ctx, bool is_held)
 	if (p->fragment_offset * 8 + p->length - p->l4_offset > HF_DATAGRAM_MAX)
 		return hf_drop(HF_COUNT_DROP_MALFORMED);
 	s->datagram = hf_datagram(p);
-	/* A part of a first fragment must go where the rest of that datagram has gone already. */
+	/* A part of a repeated first fragment must go where the datagram has gone already. */
 	if (p->fragment_offset || (is_held && hf_is_placed(hf_find_note(s))))
 		return hf_take_other_fragment(ctx, s, is_held);
 	return hf_take_first_fragment(ctx, s);
