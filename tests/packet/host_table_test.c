@@ -9,6 +9,7 @@
  * - It keeps none that is answered by a reset, unless the connection was here and has ended.
  * - It lists an established connection, and none that has neither a socket nor an entry.
  */
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -59,10 +60,18 @@ static uint32_t below(uint32_t n)
 }
 
 /* Prints a line if the environment's HF_FLOW names the client's port. */
-#define TRACE(format, ...)                                                                    \
-	(getenv("HF_FLOW") && strtoul(getenv("HF_FLOW"), NULL, 10) == client.flow.client_port \
-		 ? fprintf(stderr, format "\n", __VA_ARGS__)                                  \
-		 : 0)
+__attribute__((format(printf, 1, 2))) static void trace(const char *format, ...)
+{
+	const char *port = getenv("HF_FLOW");
+	va_list arguments;
+
+	if (!port || strtoul(port, NULL, 10) != client.flow.client_port)
+		return;
+	va_start(arguments, format);
+	vfprintf(stderr, format, arguments);
+	va_end(arguments);
+	fputc('\n', stderr);
+}
 
 static void require(bool holds, const char *claim)
 {
@@ -89,8 +98,10 @@ static void send_segment(uint8_t flags, uint32_t sequence, uint32_t length)
 /* Linux begins just beyond the last connection's numbers if that was in TIME_WAIT. */
 static void begin_connection(void)
 {
+	static const uint32_t steps[] = { 65537, 65537, 1000000007, -300000007 };
+
 	client.connection = 0;
-	client.unacknowledged = below(2) ? client.next + 65537 : below(UINT32_MAX);
+	client.unacknowledged = client.next + steps[below(4)];
 	client.next = client.unacknowledged + 1;
 	client.state = SYN_SENT;
 	client.is_elsewhere = client.has_sent_fin = false;
@@ -187,7 +198,7 @@ static uint8_t carry_answers(bool are_lost)
 		flags |= tcp.th_flags;
 		if (tcp.syn)
 			server.connection = ntohl(tcp.seq);
-		TRACE("    answer %#x, numbers %u and %u", tcp.th_flags, ntohl(tcp.seq),
+		trace("    answer %#x, numbers %u and %u", tcp.th_flags, ntohl(tcp.seq),
 		      ntohl(tcp.ack_seq));
 		/* What NAT has not translated comes from another port. */
 		if (!are_lost && tcp.source == htons(client.flow.port) && below(5))
@@ -230,8 +241,11 @@ static void check_verdict(const struct segment *s, bool kept, bool is_accepted, 
 			  bool has_socket)
 {
 	const bool is_live = has_connection_here() && s->connection == client.connection;
+	/* An earlier connection's reset may end the present one in the stack, and need not. */
+	const bool is_present = !s->connection || s->connection == server.connection;
+	const bool opens_or_resets = is_present && s->flags & (HF_TCP_SYN | HF_TCP_RST);
 
-	if (is_accepted && !is_reset && (is_live || s->flags & (HF_TCP_SYN | HF_TCP_RST)))
+	if (is_accepted && !is_reset && (is_live || opens_or_resets))
 		require(kept, "a packet that the stack accepts is kept");
 	if (is_reset && (s->is_elsewhere || (is_live && has_socket)))
 		require(!kept, "a packet that the stack resets is returned");
@@ -248,7 +262,7 @@ static void arrive(const struct segment *s, bool is_stalled)
 
 	make_frame(&f, s);
 	kept = is_kept(&f);
-	TRACE("connection %u%s sends %#x, numbers %u and %u, %u bytes, to state %u: %s",
+	trace("connection %u%s sends %#x, numbers %u and %u, %u bytes, to state %u: %s",
 	      s->connection, s->is_elsewhere ? " elsewhere" : "", s->flags, s->sequence,
 	      s->acknowledgement, s->length, (unsigned)before.state, kept ? "kept" : "returned");
 	if (!kept && s->is_elsewhere)
@@ -267,11 +281,18 @@ static void arrive(const struct segment *s, bool is_stalled)
 		check_verdict(s, kept, is_accepted, answers & HF_TCP_RST, after.state);
 }
 
-/* The server's numbers follow a clock. No network is so fast that those of two connections lie
- * within one window, but this test is. */
+/*
+ * Whether another connection's numbers may fit this host's by chance, which the table allows for.
+ * The kernel draws the server's, so the seed could not prevent that. They also follow a clock, and
+ * this test is so fast that those of two connections lie within one window.
+ */
 static bool is_too_similar(const struct segment *s)
 {
-	return s->connection && server.connection - s->connection - 1 < 2 * UINT16_MAX;
+	const uint32_t behind = server.connection - s->connection;
+
+	if (s->is_elsewhere)
+		return behind + (1U << 18) < 3U << 29;
+	return s->connection && behind - 1 < 2 * UINT16_MAX;
 }
 
 /* Mostly one of the oldest. */
@@ -336,7 +357,7 @@ static void check_list(void)
 
 static void lose_entry(void)
 {
-	TRACE("%s", "conntrack is flushed");
+	trace("conntrack is flushed");
 	container_flush_conntrack();
 	server.is_untracked = client.flow.port == NAT_PORT;
 	require(!container_lists(&client.flow) || container_view(&client.flow).state,
