@@ -5,6 +5,7 @@
 #include <linux/ethtool.h>
 #include <linux/sockios.h>
 #include <sched.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -21,7 +22,8 @@ int hf_interface_call(const char *name, unsigned long call, struct ifreq *reques
 
 	if (call != SIOCETHTOOL || info->cmd != ETHTOOL_GDRVINFO)
 		return -EOPNOTSUPP;
-	strcpy(info->driver, strcmp(name, "upper") == 0 ? upper_driver : lower_driver);
+	snprintf(info->driver, sizeof(info->driver), "%s",
+		 strcmp(name, "upper") == 0 ? upper_driver : lower_driver);
 	return 0;
 }
 

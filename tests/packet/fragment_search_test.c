@@ -161,7 +161,7 @@ static void a_segment_is_found_at_any_backend(void **state)
 {
 	(void)state;
 	for (int family = 4; family <= 6; family += 2)
-		for (uint8_t owner = A; owner <= C; owner++) {
+		for (int owner = A; owner <= C; owner++) {
 			make_pieces(family, IPPROTO_TCP, 1000);
 			assert_int_equal(deliver(owner), owner);
 		}
@@ -170,7 +170,7 @@ static void a_segment_is_found_at_any_backend(void **state)
 static void it_is_found_if_lbnode_must_split_it(void **state)
 {
 	(void)state;
-	for (uint8_t owner = A; owner <= C; owner++) {
+	for (int owner = A; owner <= C; owner++) {
 		make_pieces(4, IPPROTO_TCP, 1480);
 		assert_int_equal(deliver(owner), owner);
 	}

@@ -27,7 +27,8 @@ int hf_interface_call(const char *name, unsigned long call, struct ifreq *reques
 	} else if (names->cmd == ETHTOOL_GSTRINGS) {
 		names->len = counts.names;
 		for (size_t i = 0; i < counts.names; i++)
-			strcpy((char *)names->data + i * ETH_GSTRING_LEN, "tx_xdp_err");
+			memcpy(names->data + i * ETH_GSTRING_LEN, "tx_xdp_err",
+			       sizeof("tx_xdp_err"));
 	} else if (values->cmd == ETHTOOL_GSTATS) {
 		values->n_stats = counts.values;
 		for (size_t i = 0; i < counts.values; i++)
