@@ -6,7 +6,7 @@
 static void errors_are_told_from_what_a_program_drops(void **state)
 {
 	static const char *const errors[] = {
-		"  xdp xmit err", /* vmxnet3 */
+		"  xdp xmit err",	    /* vmxnet3 */
 		"rx_queue_0_xdp_tx_errors", /* veth */
 		"tx_queue_0_xdp_xmit_errors",
 		"rx_queue_1_xdp_redirect_errors",
