@@ -22,15 +22,9 @@ static int take_max_mtu(const struct nlmsghdr *message, void *max_mtu)
  * no such trace. */
 static bool has_program_at_peer(const char *interface)
 {
-	char room[128] __attribute__((aligned(8))) = { 0 };
-	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
 	uint32_t max_mtu = 0;
 
-	request->nlmsg_type = RTM_GETLINK;
-	request->nlmsg_flags = NLM_F_REQUEST;
-	mnl_nlmsg_put_extra_header(request, sizeof(struct ifinfomsg));
-	mnl_attr_put_strz(request, IFLA_IFNAME, interface);
-	hf_ask_kernel(NETLINK_ROUTE, request, take_max_mtu, &max_mtu);
+	hf_ask_link(interface, take_max_mtu, &max_mtu);
 	return max_mtu && max_mtu != ETH_MAX_MTU;
 }
 

@@ -48,6 +48,19 @@ int hf_ask_kernel(int bus, const struct nlmsghdr *request, mnl_cb_t take, void *
 	return err;
 }
 
+int hf_ask_link(const char *name, mnl_cb_t take, void *context)
+{
+	char room[64] __attribute__((aligned(8))) = { 0 };
+	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
+
+	request->nlmsg_type = RTM_GETLINK;
+	request->nlmsg_flags = NLM_F_REQUEST;
+	mnl_nlmsg_put_extra_header(request, sizeof(struct ifinfomsg));
+	if (!mnl_attr_put_strz_check(request, sizeof(room), IFLA_IFNAME, name))
+		return -ENAMETOOLONG;
+	return hf_ask_kernel(NETLINK_ROUTE, request, take, context);
+}
+
 static int take_ifindex(const struct nlmsghdr *answer, void *ifindex)
 {
 	const struct ifinfomsg *link = mnl_nlmsg_get_payload(answer);
@@ -58,15 +71,9 @@ static int take_ifindex(const struct nlmsghdr *answer, void *ifindex)
 
 uint32_t hf_ask_ifindex(const char *name)
 {
-	char room[64] __attribute__((aligned(8))) = { 0 };
-	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
 	uint32_t ifindex = 0;
 
-	request->nlmsg_type = RTM_GETLINK;
-	request->nlmsg_flags = NLM_F_REQUEST;
-	mnl_nlmsg_put_extra_header(request, sizeof(struct ifinfomsg));
-	if (mnl_attr_put_strz_check(request, sizeof(room), IFLA_IFNAME, name))
-		hf_ask_kernel(NETLINK_ROUTE, request, take_ifindex, &ifindex);
+	hf_ask_link(name, take_ifindex, &ifindex);
 	return ifindex;
 }
 

@@ -20,6 +20,8 @@ int hf_ask_kernel(int bus, const struct nlmsghdr *request, mnl_cb_t take, void *
  * meanwhile. After an error, the rest of a dump is still to be read. */
 int hf_ask_socket(struct mnl_socket *kernel, const struct nlmsghdr *request, mnl_cb_t take,
 		  void *context);
+/* As hf_ask_kernel(), with an RTM_GETLINK request for one interface. */
+int hf_ask_link(const char *name, mnl_cb_t take, void *context);
 
 /* These sort attributes by type, and skip types above `max`. */
 void hf_attributes(const struct nlmsghdr *message, size_t header, const struct nlattr **table,
