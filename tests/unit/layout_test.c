@@ -22,15 +22,16 @@
 
 static FILE *out;
 
-/* Bit fields, too: the bytes of a structure in which only this field has all its bits set. */
-#define NAMED_FIELD(type, field, name)                                 \
-	do {                                                           \
-		static struct type ones, alone;                        \
-		memset(&ones, 0xff, sizeof(ones));                     \
-		alone.field = ones.field;                              \
-		describe_field(#type "." name, &alone, sizeof(alone)); \
+/* Bit fields, too: the bytes of a structure in which only this field has all its bits set. `name`
+ * is the field's name in the golden file, which stays when the field is renamed. */
+#define NAMED_FIELD(type, field, name)                       \
+	do {                                                 \
+		static struct type ones, alone;              \
+		memset(&ones, 0xff, sizeof(ones));           \
+		alone.field = ones.field;                    \
+		describe_field(name, &alone, sizeof(alone)); \
 	} while (0)
-#define FIELD(type, field) NAMED_FIELD(type, field, #field)
+#define FIELD(type, field) NAMED_FIELD(type, field, #type "." #field)
 
 static void describe_field(const char *name, const void *bytes, size_t size)
 {
@@ -48,22 +49,22 @@ static void describe_backends(void)
 {
 	FIELD(hf_backend, address[0]);
 	FIELD(hf_backend, source[0]);
-	FIELD(hf_backend, entropy);
+	NAMED_FIELD(hf_backend, entropy, "hf_backend.entropy");
 	FIELD(hf_backend, checksum);
 	FIELD(hf_backend, nexthop);
 	FIELD(hf_backend, gue_port);
 	FIELD(hf_backend, encapsulation);
-	NAMED_FIELD(hf_backend, member_state, "standing");
+	NAMED_FIELD(hf_backend, member_state, "hf_backend.standing");
 	FIELD(hf_backend, identity);
-	FIELD(hf_backend, is_divided);
-	FIELD(hf_backend, answers);
-	FIELD(hf_backend, returns);
-	FIELD(hf_backend, lists);
-	FIELD(hf_backend, hides);
-	FIELD(hf_backend, visible);
+	NAMED_FIELD(hf_backend, is_divided, "hf_backend.is_divided");
+	NAMED_FIELD(hf_backend, answers, "hf_backend.answers");
+	NAMED_FIELD(hf_backend, returns, "hf_backend.returns");
+	NAMED_FIELD(hf_backend, lists, "hf_backend.lists");
+	NAMED_FIELD(hf_backend, hides, "hf_backend.hides");
+	NAMED_FIELD(hf_backend, visible, "hf_backend.visible");
 	FIELD(hf_cluster, own_address[0]);
 	FIELD(hf_cluster, by_address[0]);
-	FIELD(hf_cluster, peer[0].entropy);
+	NAMED_FIELD(hf_cluster, peer[0].entropy, "hf_cluster.peer[0].entropy");
 	FIELD(hf_cluster, shard[0].candidate[0]);
 	fprintf(out, "encapsulations %d %d %d %d\n", HF_ENCAP_IPIP_OVER_IPV4,
 		HF_ENCAP_IPIP_OVER_IPV6, HF_ENCAP_GUE_OVER_IPV4, HF_ENCAP_GUE_OVER_IPV6);
@@ -75,25 +76,25 @@ static void describe_services(void)
 {
 	FIELD(hf_slot, backend);
 	FIELD(hf_slot, previous);
-	FIELD(hf_slot, doubt);
+	NAMED_FIELD(hf_slot, doubt, "hf_slot.doubt");
 	FIELD(hf_slot, home);
 	FIELD(hf_service, address[0]);
 	FIELD(hf_service, port);
 	FIELD(hf_service, last_port);
 	FIELD(hf_service, protocol);
-	FIELD(hf_service, look);
+	NAMED_FIELD(hf_service, look, "hf_service.look");
 	FIELD(hf_service, client_bits);
 	FIELD(hf_service, family);
 	FIELD(hf_service, is_stateless);
 	FIELD(hf_service, has_last_chance);
-	FIELD(hf_service, is_leaving);
+	NAMED_FIELD(hf_service, is_leaving, "hf_service.is_leaving");
 	FIELD(hf_service, rejects);
-	FIELD(hf_service, has_names);
+	NAMED_FIELD(hf_service, has_names, "hf_service.has_names");
 	FIELD(hf_service, id);
 	FIELD(hf_service, pool);
 	FIELD(hf_service, table_size);
 	FIELD(hf_service, vip_bits);
-	FIELD(hf_service_table, look[0].family);
+	NAMED_FIELD(hf_service_table, look[0].family, "hf_service_table.look[0].family");
 	FIELD(hf_service_table, has_vip[0]);
 	FIELD(hf_service_table, cell[0].id);
 	FIELD(hf_layout, buckets);
@@ -156,8 +157,8 @@ static void describe_marks(void)
 	const enum hf_offer_kind kinds[] = { HF_OFFER_RECORD, HF_OFFER_EXCEPTION, HF_OFFER_ANSWER };
 	struct hf_sharing sharing;
 
-	FIELD(hf_marks, mark[1].print);
-	FIELD(hf_marks, mark[1].when);
+	NAMED_FIELD(hf_marks, mark[1].print, "hf_marks.mark[1].print");
+	NAMED_FIELD(hf_marks, mark[1].when, "hf_marks.mark[1].when");
 	sharing = (struct hf_sharing){ buckets,		marks, counters,
 				       HF_PAGE_BUCKETS, NULL,  .context = NULL };
 	for (uint64_t i = 0; i < 3; i++) {
