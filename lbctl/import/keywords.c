@@ -132,38 +132,38 @@ static const char *take_value(const struct hf_keyword *k, void *field, const str
 	const char *wrong = NULL;
 
 	switch (k->kind) {
-	case HF_TAKES_NOTHING:
+	case HF_ARG_NOTHING:
 		if (field)
 			*(bool *)field = true;
 		return NULL;
-	case HF_TAKES_TEXT:
+	case HF_ARG_TEXT:
 		wrong = s->word_count > 1 ? NULL : "a value";
 		break;
-	case HF_TAKES_CHOICE:
+	case HF_ARG_CHOICE:
 		wrong = hf_import_is_choice(k->choices, value) ? NULL : k->choices;
 		break;
-	case HF_TAKES_ADDRESS:
+	case HF_ARG_ADDRESS:
 		wrong = hf_address_parse(value, &address) == 0 ? NULL : "an address";
 		break;
-	case HF_TAKES_BOOLEAN:
+	case HF_ARG_BOOLEAN:
 		return s->word_count < 2 || hf_import_is_choice("true on yes false off no", value)
 			       ? NULL
 			       : "true or false";
-	case HF_TAKES_NUMBER:
+	case HF_ARG_NUMBER:
 		if (!hf_import_number(value, k->least, k->most, &number))
 			return "a number in range";
 		break;
-	case HF_TAKES_TIME:
+	case HF_ARG_TIME:
 		if (!hf_import_time(value, k->least, &number))
 			return k->least ? "a time above 0 seconds" : "a time in seconds";
 		break;
-	case HF_TAKES_ANY:
-	case HF_TAKES_BLOCK:
+	case HF_ARG_ANY:
+	case HF_ARG_BLOCK:
 		return NULL;
 	}
 	if (wrong || !field)
 		return wrong;
-	if (k->kind == HF_TAKES_NUMBER || k->kind == HF_TAKES_TIME)
+	if (k->kind == HF_ARG_NUMBER || k->kind == HF_ARG_TIME)
 		*(uint32_t *)field = number;
 	else
 		*(const char **)field = value;
@@ -174,7 +174,7 @@ static void take_keyword(struct hf_import *import, const struct hf_keyword *k, v
 			 const struct hf_statement *s)
 {
 	void *field = k->at ? (char *)target + k->at - 1 : NULL;
-	bool needs_block = k->kind == HF_TAKES_BLOCK;
+	bool needs_block = k->kind == HF_ARG_BLOCK;
 	const char *wrong;
 
 	if (s->has_block != needs_block) {
@@ -191,7 +191,7 @@ static void take_keyword(struct hf_import *import, const struct hf_keyword *k, v
 			       "%s%s%s: %s", s->words[0], s->word_count > 1 ? " " : "",
 			       hf_import_value(s), k->lost ? k->lost : k->changed);
 	if (k->take)
-		k->take(import, k->kind == HF_TAKES_ANY && field ? field : target, s);
+		k->take(import, k->kind == HF_ARG_ANY && field ? field : target, s);
 }
 
 void hf_import_unknown(struct hf_import *import, const struct hf_statement *s)

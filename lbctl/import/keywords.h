@@ -8,20 +8,20 @@
 
 /* The value of a keyword, and the type of its field. Like keepalived, ignores further words. */
 enum hf_keyword_kind {
-	HF_TAKES_NOTHING, /* bool */
-	HF_TAKES_TEXT,	  /* const char * */
-	HF_TAKES_CHOICE,  /* const char *, one of `choices` */
-	HF_TAKES_NUMBER,  /* uint32_t, `least` to `most` */
-	HF_TAKES_TIME,	  /* seconds; uint32_t, milliseconds; not 0 if `least` is not 0 */
-	HF_TAKES_BOOLEAN, /* the value may be missing; no field */
-	HF_TAKES_ADDRESS, /* const char * */
-	HF_TAKES_ANY,	  /* take() parses it; with a field, that is its target */
-	HF_TAKES_BLOCK,	  /* take() parses the block */
+	HF_ARG_NOTHING, /* bool */
+	HF_ARG_TEXT,	/* const char * */
+	HF_ARG_CHOICE,	/* const char *, one of `choices` */
+	HF_ARG_NUMBER,	/* uint32_t, `least` to `most` */
+	HF_ARG_TIME,	/* seconds; uint32_t, milliseconds; not 0 if `least` is not 0 */
+	HF_ARG_BOOLEAN, /* the value may be missing; no field */
+	HF_ARG_ADDRESS, /* const char * */
+	HF_ARG_ANY,	/* take() parses it; with a field, that is its target */
+	HF_ARG_BLOCK,	/* take() parses the block */
 };
 
 /* These begin a row. */
-#define HF_KEYWORD(word, takes) .name = (word), .kind = HF_TAKES_##takes
-#define HF_FIELD(type, member)	.at = offsetof(struct type, member) + 1
+#define HF_KEYWORD(word, argument) .name = (word), .kind = HF_ARG_##argument
+#define HF_FIELD(type, member)	   .at = offsetof(struct type, member) + 1
 
 /* The last row of a table has no name. Its `also` may have further keywords, which the block shares
  * with others. They set fields of the target, or of the part at that row's `at`. */
@@ -99,7 +99,7 @@ const char *hf_import_find_address(const char *text, const char *address);
  */
 struct hf_place hf_import_place_in(struct hf_place block, const char *keywords, const char *value);
 
-/* Parses seconds as milliseconds. `least` is as for HF_TAKES_TIME. */
+/* Parses seconds as milliseconds. `least` is as for HF_ARG_TIME. */
 bool hf_import_time(const char *text, uint32_t least, uint32_t *ms);
 
 /* Returns the statement's second word, or "". */
