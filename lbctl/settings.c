@@ -15,8 +15,8 @@ const struct hf_setting hf_settings[] = {
 	{ "here", NULL, "Ask only the local node, even if some of its daemons do not run",
 	  SETS(HERE, node), 0 },
 	{ "json", NULL, "Print JSON, with every detail", SETS(FLAG, json), 0 },
-	{ "by", "NAME", "Author recorded with the change (default: you)", SETS(SAID, by), 0 },
-	{ "reason", "TEXT", "Reason recorded with the change", SETS(SAID, reason), 0 },
+	{ "by", "NAME", "Author recorded with the change (default: you)", SETS(ANNOTATION, by), 0 },
+	{ "reason", "TEXT", "Reason recorded with the change", SETS(ANNOTATION, reason), 0 },
 	{ "pool", "NAME", "Show only this pool", SETS(TEXT, pool), 0 },
 	{ "backend", "NAME", "Show only this backend", SETS(TEXT, backend), 0 },
 	{ "confirm", "SECONDS", "Roll back after SECONDS, unless you run `lbctl confirm`",
@@ -113,7 +113,7 @@ bool hf_setting_take(struct hf_context *context, const struct hf_setting *s, con
 			snprintf(why, HF_SETTING_WHY, "%s must be a number, not \"%.60s\"", s->name,
 				 text);
 		return !why[0];
-	case HF_SETTING_SAID:
+	case HF_SETTING_ANNOTATION:
 		check_said(s, text, why);
 		break;
 	case HF_SETTING_TEXT:

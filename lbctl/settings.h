@@ -21,7 +21,7 @@ struct hf_setting {
 		HF_SETTING_NUMBER,
 		HF_SETTING_TEXT,
 		HF_SETTING_WORDS,
-		HF_SETTING_SAID, /* text of up to HF_SAID_MAX characters, for daemons */
+		HF_SETTING_ANNOTATION, /* text of up to HF_SAID_MAX characters, for daemons */
 		HF_SETTING_HERE
 	} kind;
 	char letter; /* 0: none */

@@ -98,7 +98,7 @@ static json_t *describe_option(const struct hf_option *option)
 		[HF_SETTING_FLAG] = "boolean",
 		[HF_SETTING_NUMBER] = "integer",
 		[HF_SETTING_TEXT] = "string",
-		[HF_SETTING_SAID] = "string",
+		[HF_SETTING_ANNOTATION] = "string",
 	};
 	const struct hf_setting *s = hf_setting_find(option->name);
 
