@@ -203,7 +203,7 @@ static void fill_backend(const struct hf_backend_answers_needs *n, const struct 
 	to->configured_weight = u->member.weight;
 	to->one_active = pool->config->has_one_active;
 	to->preferred =
-		u->is_preferred && hf_active_is_chosen(hf_health_board(n->health), pool->config);
+		u->is_preferred && hf_active_is_explicit(hf_health_board(n->health), pool->config);
 	to->one_primary = pool->config->role == HF_CONFIG_ROLE_PRIMARY;
 	to->other_role = u->has_other_role;
 	to->fallback = u->is_fallback;

@@ -10,26 +10,26 @@
 
 /* The notice's body. */
 struct preference {
-	uint64_t identity, address, name;
+	uint64_t identity, address_hash, name_hash;
 	uint8_t is_default;
 } __attribute__((packed));
 
 /* How well a member fits a preference. */
-enum match { NO_MATCH, SAME_NAME, SAME_ADDRESS, SAME_IN_ALL };
+enum match { NO_MATCH, SAME_NAME, SAME_ADDRESS, EXACT_MATCH };
 
 static uint64_t hash_name(const char *name)
 {
 	return hf_health_key(name, 0);
 }
 
-static struct preference prefer(const struct hf_pool_member *member, bool is_default)
+static struct preference make_preference(const struct hf_pool_member *member, bool is_default)
 {
 	return (struct preference){ member->identity, hf_server_hash(&member->address),
 				    hash_name(member->name), is_default };
 }
 
-static void write_preference(struct hf_health_notice *out, const char *pool,
-			     const struct preference *preference, uint64_t version)
+static void build_preference_entry(struct hf_health_notice *out, const char *pool,
+				   const struct preference *preference, uint64_t version)
 {
 	const uint64_t key = hash_name(pool);
 
@@ -43,26 +43,26 @@ static void write_preference(struct hf_health_notice *out, const char *pool,
 					  .version = version };
 }
 
-void hf_active_write(struct hf_health_notice *out, const char *pool,
-		     const struct hf_pool_member *member)
+void hf_active_build_entry(struct hf_health_notice *out, const char *pool,
+			   const struct hf_pool_member *member)
 {
-	const struct preference preference = prefer(member, false);
+	const struct preference preference = make_preference(member, false);
 
-	write_preference(out, pool, &preference, 0);
+	build_preference_entry(out, pool, &preference, 0);
 }
 
-bool hf_is_active_notice(const struct hf_notice *n)
+bool hf_is_active_notice(const struct hf_notice *entry)
 {
-	return n->key_length == KEY_LENGTH && n->key[0] == HF_NOTICE_PREFERRED &&
-	       n->body_length >= sizeof(uint64_t);
+	return entry->key_length == KEY_LENGTH && entry->key[0] == HF_NOTICE_PREFERRED &&
+	       entry->body_length >= sizeof(uint64_t);
 }
 
 const struct hf_notice *hf_active_notice_of(const struct hf_board *board, const char *pool)
 {
-	struct hf_health_notice wanted;
+	struct hf_health_notice buf;
 
-	write_preference(&wanted, pool, &(struct preference){ 0 }, 0);
-	return hf_board_find(board, wanted.key, KEY_LENGTH);
+	build_preference_entry(&buf, pool, &(struct preference){ 0 }, 0);
+	return hf_board_find(board, buf.key, KEY_LENGTH);
 }
 
 static uint64_t read_version(const struct hf_board *board, const char *pool)
@@ -84,21 +84,21 @@ static struct preference read_preference(const struct hf_board *board,
 	return preference.is_default && pool->preempts ? (struct preference){ 0 } : preference;
 }
 
-static enum match match(const struct preference *p, const struct hf_pool_member *member)
+static enum match match_member(const struct preference *p, const struct hf_pool_member *member)
 {
-	const struct preference own = prefer(member, false);
+	const struct preference candidate = make_preference(member, false);
 
 	if (!p->identity)
 		return NO_MATCH;
-	if (own.identity == p->identity && own.name == p->name)
-		return SAME_IN_ALL;
-	if (own.identity == p->identity || own.address == p->address)
+	if (candidate.identity == p->identity && candidate.name_hash == p->name_hash)
+		return EXACT_MATCH;
+	if (candidate.identity == p->identity || candidate.address_hash == p->address_hash)
 		return SAME_ADDRESS;
-	return own.name == p->name ? SAME_NAME : NO_MATCH;
+	return candidate.name_hash == p->name_hash ? SAME_NAME : NO_MATCH;
 }
 
-static const struct hf_pool_member *find_member(const struct preference *p,
-						const struct hf_pool_members *pool)
+static const struct hf_pool_member *find_matching_member(const struct preference *p,
+							 const struct hf_pool_members *pool)
 {
 	const struct hf_pool_member *found = NULL;
 
@@ -106,42 +106,43 @@ static const struct hf_pool_member *find_member(const struct preference *p,
 		const struct hf_pool_member *m = &pool->member[i];
 
 		if ((!m->is_removed || m->removal.may_fall_back) &&
-		    match(p, m) > (found ? match(p, found) : NO_MATCH))
+		    match_member(p, m) > (found ? match_member(p, found) : NO_MATCH))
 			found = m;
 	}
 	return found;
 }
 
-static const struct hf_usable *find_usable(const struct preference *p,
-					   const struct hf_usable *usable, uint32_t count)
+static const struct hf_usable *find_matching_usable(const struct preference *p,
+						    const struct hf_usable *usable, uint32_t count)
 {
 	const struct hf_usable *found = NULL;
 
 	for (const struct hf_usable *u = usable; u < usable + count; u++)
-		if (match(p, &u->member) > (found ? match(p, &found->member) : NO_MATCH))
+		if (match_member(p, &u->member) >
+		    (found ? match_member(p, &found->member) : NO_MATCH))
 			found = u;
 	return found;
 }
 
-const struct hf_pool_member *hf_active_find(const struct hf_board *board,
-					    const struct hf_pool_members *pool)
+const struct hf_pool_member *hf_active_find_preferred(const struct hf_board *board,
+						      const struct hf_pool_members *pool)
 {
 	const struct preference preference = read_preference(board, pool->config);
 
-	return find_member(&preference, pool);
+	return find_matching_member(&preference, pool);
 }
 
-bool hf_active_is_chosen(const struct hf_board *board, const struct hf_config_pool *pool)
+bool hf_active_is_explicit(const struct hf_board *board, const struct hf_config_pool *pool)
 {
 	return !read_preference(board, pool).is_default;
 }
 
-static bool keeps_active(const struct hf_config_pool *pool)
+static bool has_sticky_active(const struct hf_config_pool *pool)
 {
 	return pool->has_one_active && !pool->preempts;
 }
 
-bool hf_active_yields_to_living(const struct hf_notice *notice, const struct hf_config *config)
+bool hf_active_yields_to_live_entry(const struct hf_notice *notice, const struct hf_config *config)
 {
 	if (!hf_is_active_notice(notice))
 		return false;
@@ -149,20 +150,20 @@ bool hf_active_yields_to_living(const struct hf_notice *notice, const struct hf_
 		const uint64_t key = hash_name(config->pools[i].name);
 
 		if (memcmp(&key, notice->key + 1, sizeof(key)) == 0)
-			return keeps_active(&config->pools[i]);
+			return has_sticky_active(&config->pools[i]);
 	}
 	return true;
 }
 
-bool hf_active_renew(struct hf_health_notice *out, const struct hf_board *board,
-		     const struct hf_config_pool *pool)
+bool hf_active_build_renewal(struct hf_health_notice *out, const struct hf_board *board,
+			     const struct hf_config_pool *pool)
 {
 	const uint64_t version = read_version(board, pool->name);
 	const struct preference preference = read_preference(board, pool);
 
-	if (!keeps_active(pool) || version >= HF_STAMP_EPOCH_MS)
+	if (!has_sticky_active(pool) || version >= HF_STAMP_EPOCH_MS)
 		return false;
-	write_preference(out, pool->name, &preference, HF_STAMP_EPOCH_MS + version);
+	build_preference_entry(out, pool->name, &preference, HF_STAMP_EPOCH_MS + version);
 	return true;
 }
 
@@ -175,19 +176,19 @@ static const struct hf_usable *find_active(const struct hf_usable *usable, uint3
 }
 
 /* If the first backend is not the active one, hf_active_find_successor() decides. */
-bool hf_active_record(struct hf_health_notice *out, const struct hf_board *board,
-		      const struct hf_config_pool *pool, const struct hf_usable *usable,
-		      uint32_t count)
+bool hf_active_build_for_current(struct hf_health_notice *out, const struct hf_board *board,
+				 const struct hf_config_pool *pool, const struct hf_usable *usable,
+				 uint32_t count)
 {
 	struct preference preference = read_preference(board, pool);
-	const struct hf_usable *named = find_usable(&preference, usable, count);
+	const struct hf_usable *preferred = find_matching_usable(&preference, usable, count);
 	const struct hf_usable *active = find_active(usable, count);
 
-	if (!keeps_active(pool) || !active || active != (named ?: usable) ||
-	    match(&preference, &active->member) == SAME_IN_ALL)
+	if (!has_sticky_active(pool) || !active || active != (preferred ?: usable) ||
+	    match_member(&preference, &active->member) == EXACT_MATCH)
 		return false;
-	preference = prefer(&active->member, !named || preference.is_default);
-	write_preference(out, pool->name, &preference, read_version(board, pool->name) + 1);
+	preference = make_preference(&active->member, !preferred || preference.is_default);
+	build_preference_entry(out, pool->name, &preference, read_version(board, pool->name) + 1);
 	return true;
 }
 
@@ -201,42 +202,43 @@ static uint64_t version_above(uint64_t a, uint64_t b)
 }
 
 /* Whether another node has followed the edit already, or has decided since. */
-static bool is_up_to_date(const struct hf_board *board, const struct hf_config_pool *former,
+static bool is_up_to_date(const struct hf_board *board, const struct hf_config_pool *old,
 			  const struct hf_pool_members *next)
 {
-	const struct preference present = read_preference(board, next->config);
-	const struct hf_pool_member *member = find_member(&present, next);
+	const struct preference current = read_preference(board, next->config);
+	const struct hf_pool_member *member = find_matching_member(&current, next);
 	const uint64_t version = hf_version_outranked(read_version(board, next->config->name));
 
 	if (member != next->member && version <= 1)
 		return false;
-	if (strcmp(former->name, next->config->name) == 0)
-		return member && match(&present, member) == SAME_IN_ALL;
+	if (strcmp(old->name, next->config->name) == 0)
+		return member && match_member(&current, member) == EXACT_MATCH;
 	return (member || !next->count) &&
-	       version > hf_version_outranked(read_version(board, former->name));
+	       version > hf_version_outranked(read_version(board, old->name));
 }
 
-bool hf_active_follow_edit(struct hf_health_notice *out, const struct hf_board *board,
-			   const struct hf_pool_members *former, const struct hf_pool_members *next)
+bool hf_active_build_after_edit(struct hf_health_notice *out, const struct hf_board *board,
+				const struct hf_pool_members *old,
+				const struct hf_pool_members *next)
 {
-	struct preference preference = read_preference(board, former->config);
-	const struct hf_pool_member *member = find_member(&preference, former);
+	struct preference preference = read_preference(board, old->config);
+	const struct hf_pool_member *member = find_matching_member(&preference, old);
 
-	if (!former->config->has_one_active || !next->config->has_one_active ||
-	    is_up_to_date(board, former->config, next))
+	if (!old->config->has_one_active || !next->config->has_one_active ||
+	    is_up_to_date(board, old->config, next))
 		return false;
 	if (member)
-		preference = prefer(member, preference.is_default);
-	else if (!preference.identity && former->config->backend_count && !next->config->preempts)
-		preference = prefer(former->member, true);
-	member = find_member(&preference, next);
+		preference = make_preference(member, preference.is_default);
+	else if (!preference.identity && old->config->backend_count && !next->config->preempts)
+		preference = make_preference(old->member, true);
+	member = find_matching_member(&preference, next);
 	if (member)
-		preference = prefer(member, preference.is_default);
-	else if (!preference.identity || strcmp(former->config->name, next->config->name) == 0)
+		preference = make_preference(member, preference.is_default);
+	else if (!preference.identity || strcmp(old->config->name, next->config->name) == 0)
 		return false; /* but a renamed pool may not have discovered it yet */
-	write_preference(out, next->config->name, &preference,
-			 version_above(read_version(board, former->config->name),
-				       read_version(board, next->config->name)));
+	build_preference_entry(out, next->config->name, &preference,
+			       version_above(read_version(board, old->config->name),
+					     read_version(board, next->config->name)));
 	return true;
 }
 
@@ -246,10 +248,12 @@ const struct hf_usable *hf_active_find_successor(const struct hf_board *board,
 						 const struct hf_usable *usable, uint32_t count)
 {
 	const struct preference preference = read_preference(board, pool);
-	const struct hf_usable *preferred = find_usable(&preference, usable, count) ?: usable;
+	const struct hf_usable *preferred =
+		find_matching_usable(&preference, usable, count) ?: usable;
 	const struct hf_usable *active = find_active(usable, count);
 
-	if (!keeps_active(pool) || !active || hf_usable_is_up(preferred) || preferred->is_doubted)
+	if (!has_sticky_active(pool) || !active || hf_usable_is_up(preferred) ||
+	    preferred->is_doubted)
 		return NULL;
 	/* One that has just joined may be about to pass. But of primaries, only one passes. */
 	if (hf_usable_awaits_check(preferred) && pool->role != HF_CONFIG_ROLE_PRIMARY)

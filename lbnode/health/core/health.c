@@ -216,7 +216,7 @@ void hf_health_prefer(struct hf_health *h, const char *pool, const struct hf_poo
 {
 	struct hf_health_notice notice;
 
-	hf_active_write(&notice, pool, member);
+	hf_active_build_entry(&notice, pool, member);
 	hf_health_post(h, notice.notice, now);
 	h->overridden = now;
 }
@@ -230,7 +230,7 @@ void hf_health_keep_active(struct hf_health *h, const struct hf_config_pool *poo
 
 	if (successor)
 		hf_health_prefer(h, pool->name, &successor->member, now);
-	else if (has_clients && hf_active_renew(&notice, h->board, pool))
+	else if (has_clients && hf_active_build_renewal(&notice, h->board, pool))
 		hf_health_post(h, notice.notice, now);
 }
 
@@ -239,7 +239,7 @@ void hf_health_record_active(struct hf_health *h, const struct hf_config_pool *p
 {
 	struct hf_health_notice notice;
 
-	if (hf_active_record(&notice, h->board, pool, usable, count))
+	if (hf_active_build_for_current(&notice, h->board, pool, usable, count))
 		hf_health_post(h, notice.notice, now);
 }
 
@@ -312,7 +312,7 @@ enum hf_pool_state hf_health_weigh(struct hf_health *h, const struct hf_all_memb
 {
 	const struct hf_pool_members *pool = &members->pools[p];
 	const struct hf_pool_member *preferred =
-		pool->config->has_one_active ? hf_active_find(h->board, pool) : NULL;
+		pool->config->has_one_active ? hf_active_find_preferred(h->board, pool) : NULL;
 	enum hf_pool_state state;
 
 	for (uint32_t i = 0; i < hf_members_total(pool); i++) {

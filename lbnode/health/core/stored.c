@@ -23,7 +23,7 @@ void hf_health_restore(struct hf_health *h, const struct hf_notice *stored,
 		hf_board_post(h->guesses, stored);
 	if (class == HF_PASSING_OBSERVATION)
 		return;
-	if (class == HF_OBSERVATION || hf_active_yields_to_living(stored, config))
+	if (class == HF_OBSERVATION || hf_active_yields_to_live_entry(stored, config))
 		notice.version = hf_version_outranked(notice.version);
 	hf_health_take(h, &notice, 1, now);
 }

@@ -336,9 +336,9 @@ static int move_decisions(struct hf_health *h, const struct hf_all_members *memb
 		const struct hf_config_pool *former = edit->former_pool[p];
 
 		if (former &&
-		    hf_active_follow_edit(&notice, h->board,
-					  &h->members->pools[former - edit->former->pools],
-					  &members->pools[p]))
+		    hf_active_build_after_edit(&notice, h->board,
+					       &h->members->pools[former - edit->former->pools],
+					       &members->pools[p]))
 			hf_health_post(h, notice.notice, now);
 	}
 	return hf_renames_apply(h, edit, now);
