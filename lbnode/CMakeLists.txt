@@ -76,11 +76,11 @@ add_library(lbnode_health_core STATIC
     health/core/fallback.c
     health/core/health.c
     health/core/holds.c
-    health/core/island.c
+    health/core/split_brain.c
     health/core/override.c
     health/core/pending.c
     health/core/pool_silence.c
-    health/core/proof.c
+    health/core/failover_delay.c
     health/core/removed_members.c
     health/core/removed_notice.c
     health/core/renames.c
@@ -88,7 +88,7 @@ add_library(lbnode_health_core STATIC
     health/core/sight.c
     health/core/slow_start.c
     health/core/stored.c
-    health/core/suspicion.c
+    health/core/fast_fail.c
     health/core/targets.c
     health/core/usable.c
     health/core/verification.c

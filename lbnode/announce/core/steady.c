@@ -253,7 +253,7 @@ static bool is_in_safe_hands(const struct hf_hop *hop)
 
 static bool has_missed_holder(const struct hf_hop *hop)
 {
-	return hop->is_vip && !hop->is_held && hf_presence_is_missed(hop->rival_presence);
+	return hop->is_vip && !hop->is_held && hf_presence_is_absent(hop->rival_presence);
 }
 
 static bool is_watched_by_other(const struct hf_steady *s, const struct hf_hop *hop)

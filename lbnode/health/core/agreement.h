@@ -19,7 +19,7 @@
  * `since`, and one opinion is enough to raise it.
  *
  * A verdict is **tentative** if it may keep new connections away, but may not end any. The first
- * checker that has proof (proof.h) posts it again without that mark.
+ * checker that has proof (failover_delay.h) posts it again without that mark.
  *
  * The cause of a verdict decides whether a drained or removed backend keeps its flows. If such a
  * backend begins to fail in another way, checkers post that as opinions, too, and a majority

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "lbnode/health/core/active.h"
+#include "lbnode/health/core/failover_delay.h"
 #include "lbnode/health/core/internal.h"
-#include "lbnode/health/core/proof.h"
 
 struct hf_health *hf_health_new(const struct hf_health_output *output, void *context, uint64_t seed,
 				struct hf_stamp stamp, struct hf_ms now)
@@ -271,7 +271,8 @@ static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key
 	*is_doubted = true;
 	verdict.incarnation++;
 	verdict.since = t->turned;
-	verdict.is_tentative = hf_pool_silence_covers(t) || hf_proof_is_doubtful(t, &h->sight);
+	verdict.is_tentative =
+		hf_pool_silence_covers(t) || hf_failover_delay_may_be_isolated(t, &h->sight);
 	memcpy(verdict.cause, t->cause, sizeof(verdict.cause));
 	return verdict;
 }

@@ -28,7 +28,7 @@
 
 struct hf_health;
 
-/* What the failures since a backend's last passed check have shown (proof.h). */
+/* What the failures since a backend's last passed check have shown (failover_delay.h). */
 struct hf_proof {
 	bool is_silent;
 	struct hf_ms silent_since;
@@ -91,13 +91,13 @@ struct hf_health_target {
 	/* Since when other checkers have had the time to find the same as this node. */
 	struct hf_stamp turned;
 	char cause[HF_CAUSE_MAX + 1]; /* of the last failure */
-	struct hf_ms suspect_until;   /* the node on its host has gone (suspicion.h), */
+	struct hf_ms suspect_until;   /* the node on its host has gone (fast_fail.h), */
 	bool has_node_died;	      /* and not just left */
 	struct hf_proof proof;
 	/* It was found down while this node may have been cut off. That holds for this node alone,
 	 * until a probe fails after this time. 0: not so. */
 	struct hf_ms doubted_until;
-	bool awaits_clients; /* the same, until clients come (island.c) */
+	bool awaits_clients; /* the same, until clients come (split_brain.c) */
 	struct hf_pending pending;
 	struct hf_verification verification;
 	bool is_out; /* drained or disabled */
@@ -184,7 +184,7 @@ void hf_health_restore_members(struct hf_health *health, const struct hf_all_mem
 /* Sets the ids of the nodes that check, this one (`self`) among them, as syncd reports them. */
 void hf_health_set_nodes(struct hf_health *health, uint64_t self, const uint64_t *nodes,
 			 uint32_t count, struct hf_ms now);
-/* Takes a change in the presence of the node with this address (suspicion.h). */
+/* Takes a change in the presence of the node with this address (fast_fail.h). */
 void hf_health_follow_node(struct hf_health *health, const struct hf_address *host,
 			   enum hf_presence presence, struct hf_ms now);
 /* Sets whether gossip suspects all other nodes, or has lost them (sight.h). */

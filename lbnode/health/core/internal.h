@@ -51,7 +51,7 @@ struct hf_health {
 	struct hf_sight sight;
 	struct hf_ms clearer;	  /* when a failure may count that has no witness yet */
 	bool awaits_proof;	  /* for a silent target */
-	bool awaits_clients;	  /* a target may (island.c) */
+	bool awaits_clients;	  /* a target may (split_brain.c) */
 	struct hf_ms had_clients; /* last */
 	bool has_requests;	  /* for checkers, on the board at the last tick */
 	bool connected;
@@ -107,7 +107,7 @@ bool hf_decisions_take(struct hf_health *h, const struct hf_notice *notice, stru
 void hf_decisions_follow_time(struct hf_health *h, struct hf_ms now);
 void hf_decisions_follow_leap(struct hf_health *h, struct hf_stamp from, struct hf_ms now);
 
-/* island.c */
+/* split_brain.c */
 void hf_island_take_failure(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 void hf_island_hear_clients(struct hf_health *h, struct hf_ms now);
 
@@ -130,7 +130,7 @@ bool hf_pending_handle_pass(struct hf_health *h, struct hf_health_target *t, str
 bool hf_pool_silence_covers(const struct hf_health_target *t);
 /* To be called when a probe of the target begins. Has other servers probed if it is silent. */
 void hf_pool_silence_poll(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now);
-/* To be called after hf_proof_take_failure(). */
+/* To be called after hf_failover_delay_on_failure(). */
 void hf_pool_silence_handle_failure(struct hf_health *h, struct hf_health_target *t,
 				    struct hf_ms now);
 /* To be called for any answer, whether it passes the check or not. */
@@ -184,8 +184,9 @@ void hf_verification_handle_result(struct hf_health *h, struct hf_health_target 
 enum hf_withheld {
 	HF_NOT_WITHHELD,
 	HF_WITHHELD_FOR_RECHECK, /* this node was cut off, so the backend must fail again */
-	HF_WITHHELD_FOR_PROOF,	 /* failover_delay has not passed (proof.h) */
-	HF_WITHHELD_FOR_CLIENTS, /* the active server may serve beyond a partition (island.c) */
+	HF_WITHHELD_FOR_PROOF,	 /* failover_delay has not passed (failover_delay.h) */
+	/* The active server may serve beyond a partition (split_brain.c). */
+	HF_WITHHELD_FOR_CLIENTS,
 	HF_WITHHELD_FOR_WITNESS, /* this node may be cut off (sight.h) */
 	HF_WITHHELD_FOR_GOSSIP,	 /* syncd may be about to report that this node is cut off */
 };

@@ -13,7 +13,7 @@ enum hf_presence {
 	HF_PRESENCE_DEAD,    /* it fell silent */
 };
 
-static inline bool hf_presence_is_missed(enum hf_presence presence)
+static inline bool hf_presence_is_absent(enum hf_presence presence)
 {
 	return presence != HF_PRESENCE_UNKNOWN && presence != HF_PRESENCE_ALIVE;
 }

@@ -15,14 +15,15 @@
  */
 #include <sys/param.h>
 
+#include "lbnode/health/core/failover_delay.h"
 #include "lbnode/health/core/internal.h"
-#include "lbnode/health/core/proof.h"
 
-#define SILENCE_MAX_MS 15000
-#define POLL_APART_MS  100 /* for all silent servers of a pool together */
-#define WITNESSES_MAX  8
-#define SAMPLE_MAX     64    /* members among which witnesses are chosen */
-#define SAMPLE_STRIDE  65537 /* a prime, so that the sample covers all racks of a long list */
+#define SILENCE_MAX_MS	      15000
+#define REFERENCE_INTERVAL_MS 100 /* for all silent servers of a pool together */
+#define REFERENCES_MAX	      8
+#define SAMPLE_MAX	      64 /* members among which witnesses are chosen */
+/* A prime, so that the sample covers all racks of a long list. */
+#define SAMPLE_STRIDE 65537
 
 bool hf_pool_silence_covers(const struct hf_health_target *t)
 {
@@ -45,18 +46,18 @@ static bool may_answer(const struct hf_health *h, const struct hf_health_target 
 }
 
 /* Finds other servers of the target's pool that were not silent before. Returns their number. */
-static uint32_t find_witnesses(const struct hf_health *h, const struct hf_health_target *t,
-			       struct hf_health_target *witnesses[WITNESSES_MAX])
+static uint32_t find_references(const struct hf_health *h, const struct hf_health_target *t,
+				struct hf_health_target *references[REFERENCES_MAX])
 {
 	const struct hf_pool_members *pool = t->pool_health->members;
 	uint32_t count = 0;
 
-	for (uint64_t i = 0; i < MIN(pool->count, SAMPLE_MAX) && count < WITNESSES_MAX; i++) {
+	for (uint64_t i = 0; i < MIN(pool->count, SAMPLE_MAX) && count < REFERENCES_MAX; i++) {
 		struct hf_health_target *other =
 			find_member_target(h, pool, i * SAMPLE_STRIDE % pool->count);
 
 		if (other && other != t && may_answer(h, other))
-			witnesses[count++] = other;
+			references[count++] = other;
 	}
 	return count;
 }
@@ -70,19 +71,19 @@ static bool may_probe_early(const struct hf_health_target *t)
 
 void hf_pool_silence_poll(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now)
 {
-	struct hf_health_target *witnesses[WITNESSES_MAX];
+	struct hf_health_target *references[REFERENCES_MAX];
 
 	if (!hf_pool_silence_covers(t) || now.ms < t->pool_health->next_poll.ms)
 		return;
-	t->pool_health->next_poll.ms = now.ms + POLL_APART_MS;
-	for (uint32_t i = find_witnesses(h, t, witnesses); i-- > 0;) {
-		struct hf_health_target *witness = witnesses[i];
+	t->pool_health->next_poll.ms = now.ms + REFERENCE_INTERVAL_MS;
+	for (uint32_t i = find_references(h, t, references); i-- > 0;) {
+		struct hf_health_target *reference = references[i];
 
-		witness->witness_until.ms = now.ms + 2 * (int64_t)hf_check_period(&t->rules);
-		if (!witness->mine)
-			hf_voting_consider(h, witness, now);
-		else if (may_probe_early(witness))
-			witness->check.next = now;
+		reference->witness_until.ms = now.ms + 2 * (int64_t)hf_check_period(&t->rules);
+		if (!reference->mine)
+			hf_voting_consider(h, reference, now);
+		else if (may_probe_early(reference))
+			reference->check.next = now;
 	}
 	hf_schedule_wake(h, now);
 }
@@ -93,13 +94,13 @@ static bool has_timed_out(const struct hf_health *h, const struct hf_health_targ
 			  struct hf_ms now)
 {
 	return (t->pool->fails_closed || t->pool_health->has_unchecked) && !h->sight.nodes_before &&
-	       hf_proof_has_lasted(t, &h->sight, SILENCE_MAX_MS, now);
+	       hf_failover_delay_is_silent_for(t, &h->sight, SILENCE_MAX_MS, now);
 }
 
 void hf_pool_silence_handle_failure(struct hf_health *h, struct hf_health_target *t,
 				    struct hf_ms now)
 {
-	struct hf_health_target *witnesses[WITNESSES_MAX];
+	struct hf_health_target *references[REFERENCES_MAX];
 	struct hf_pool_health *pool = t->pool_health;
 
 	if (!hf_pool_silence_covers(t))
@@ -107,13 +108,14 @@ void hf_pool_silence_handle_failure(struct hf_health *h, struct hf_health_target
 	t->proof.last_probe = t->check.started;
 	t->proof.is_conclusive = t->proof.is_proven &&
 				 (pool->answered.ms >= t->proof.last_probe.ms ||
-				  has_timed_out(h, t, now) || !find_witnesses(h, t, witnesses));
+				  has_timed_out(h, t, now) || !find_references(h, t, references));
 	pool->awaits_answer |= pool->answered.ms < t->proof.last_probe.ms;
 	if (pool->answered.ms < t->proof.last_probe.ms)
 		hf_pool_silence_poll(h, t, now);
 }
 
-static void restart_silence(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+static void restart_failover_delay(struct hf_health *h, struct hf_health_target *t,
+				   struct hf_ms now)
 {
 	t->proof.is_proven = false;
 	t->proof.silent_since = t->check.next = now;
@@ -137,7 +139,7 @@ void hf_pool_silence_handle_answer(struct hf_health *h, const struct hf_health_t
 		    last_answer.ms >= t->proof.last_probe.ms)
 			continue;
 		if (was_silent)
-			restart_silence(h, t, now);
+			restart_failover_delay(h, t, now);
 		t->proof.is_conclusive = t->proof.is_proven;
 		hf_voting_consider(h, t, now);
 		h->output.changed(h->context);

@@ -4,9 +4,9 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "lbnode/health/core/failover_delay.h"
+#include "lbnode/health/core/fast_fail.h"
 #include "lbnode/health/core/internal.h"
-#include "lbnode/health/core/proof.h"
-#include "lbnode/health/core/suspicion.h"
 #include "lib/base/format.h"
 #include "lib/base/lateness.h"
 
@@ -87,7 +87,7 @@ static bool needs_full_intervals(const struct hf_health_target *t)
 static bool count_failed_probe(struct hf_health *h, struct hf_health_target *t, const char *cause,
 			       struct hf_ms now)
 {
-	const bool was_held_back = t->doubted_until.ms || hf_proof_is_pending(t);
+	const bool was_held_back = t->doubted_until.ms || hf_failover_delay_is_running(t);
 	const bool was_covered = hf_pool_silence_covers(t);
 	struct hf_check_rules rules;
 	bool has_turned, has_reached_fall;
@@ -95,26 +95,26 @@ static bool count_failed_probe(struct hf_health *h, struct hf_health_target *t, 
 	h->counters.failures++;
 	h->counters.unable += strncmp(cause, HF_CAUSE_UNABLE, strlen(HF_CAUSE_UNABLE)) == 0;
 	snprintf(t->cause, sizeof(t->cause), "%s", cause);
-	hf_proof_take_failure(t, &h->sight, now);
+	hf_failover_delay_on_failure(t, &h->sight, now);
 	hf_pool_silence_handle_failure(h, t, now);
-	h->awaits_proof |= hf_proof_is_pending(t);
+	h->awaits_proof |= hf_failover_delay_is_running(t);
 
-	rules = hf_suspicion_rules(t, now);
+	rules = hf_fast_fail_rules(t, now);
 	if (needs_full_intervals(t))
 		rules.timeout = 0; /* no time is set aside for the last answer (check.h) */
 	has_reached_fall = hf_check_would_be_down(&t->check, &rules);
-	if (has_reached_fall && hf_proof_keeps_up(t, &h->sight, now))
+	if (has_reached_fall && hf_failover_delay_must_stay_up(t, &h->sight, now))
 		rules.fall = UINT32_MAX;
 	has_turned = hf_check_ended(&t->check, &rules, false, now, hf_health_chance(h));
 	if (has_reached_fall)
-		hf_proof_schedule(t, &h->sight, now);
+		hf_failover_delay_schedule_probe(t, &h->sight, now);
 
 	hf_island_take_failure(h, t, now);
 	if (now.ms >= t->doubted_until.ms)
 		t->doubted_until.ms = 0;
 	else if (has_reached_fall)
 		t->check.next.ms = MIN(t->check.next.ms, t->doubted_until.ms);
-	return has_turned || (was_held_back && !hf_proof_is_pending(t)) ||
+	return has_turned || (was_held_back && !hf_failover_delay_is_running(t)) ||
 	       (was_covered && !hf_pool_silence_covers(t));
 }
 
@@ -211,7 +211,8 @@ static void time_out_probe(struct hf_health *h, struct hf_health_target *t, stru
 {
 	const struct hf_unfinished u = h->output.give_up(h->context, t - h->targets);
 
-	if (u.is_accepted && !t->verification.is_extra_probe && hf_suspicion_clear(t, now))
+	if (u.is_accepted && !t->verification.is_extra_probe &&
+	    hf_fast_fail_discard_short_probe(t, now))
 		return;
 	conclude(h, t, false,
 		 HF_FORMAT("%s within %u ms%s%s",
@@ -250,7 +251,7 @@ static void judge_target(struct hf_health *h, struct hf_health_target *t, bool m
 		begin_probe(h, t, false, now);
 		hf_pool_silence_poll(h, t, now);
 	}
-	h->awaits_proof |= hf_proof_is_pending(t);
+	h->awaits_proof |= hf_failover_delay_is_running(t);
 	hf_schedule_wake(h, t->probe && !has_extra_probe(t) ? t->until
 							    : HF_MS(MAX(t->check.next.ms, now.ms)));
 }

@@ -4,9 +4,9 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "lbnode/health/core/failover_delay.h"
+#include "lbnode/health/core/fast_fail.h"
 #include "lbnode/health/core/internal.h"
-#include "lbnode/health/core/proof.h"
-#include "lbnode/health/core/suspicion.h"
 
 /* In ms: how soon a new checker probes a backend that has not passed since it joined. */
 #define FIRST_WITHIN 1000
@@ -152,7 +152,7 @@ enum hf_withheld hf_voting_withheld(const struct hf_health *h, const struct hf_h
 		return HF_NOT_WITHHELD;
 	if (t->doubted_until.ms)
 		return HF_WITHHELD_FOR_RECHECK;
-	if (t->pool->has_one_active && hf_proof_is_pending(t))
+	if (t->pool->has_one_active && hf_failover_delay_is_running(t))
 		return HF_WITHHELD_FOR_PROOF;
 	if (is_seconded(h, t))
 		return HF_NOT_WITHHELD;
@@ -224,7 +224,7 @@ static void post_verdict(struct hf_health *h, struct hf_health_target *t, const 
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
 	/* With one active server, the opinions have waited for proof. */
-	const bool is_tentative = !t->pool->has_one_active && hf_proof_is_lacking(t);
+	const bool is_tentative = !t->pool->has_one_active && hf_failover_delay_is_unconfirmed(t);
 	struct hf_health_notice notice;
 
 	if (hf_verdict_write(&notice, h->board, t->key, checkers, count, is_tentative, stamp))
@@ -403,7 +403,7 @@ void hf_health_follow_node(struct hf_health *h, const struct hf_address *host,
 			continue;
 		if (presence == HF_PRESENCE_ALIVE)
 			forget_silence(h, t, now);
-		hf_suspicion_follow(t, presence, now);
+		hf_fast_fail_on_node_presence(t, presence, now);
 		needs_witness = presence == HF_PRESENCE_LEFT || presence == HF_PRESENCE_DEAD;
 		hf_schedule_wake(h, now);
 	}

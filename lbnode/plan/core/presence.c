@@ -52,7 +52,7 @@ enum hf_presence hf_presences_at(const struct hf_presences *all, const struct hf
 bool hf_presences_are_all_missed(const struct hf_presences *all)
 {
 	for (uint32_t i = 0; i < all->count; i++)
-		if (!hf_presence_is_missed(all->node[i].presence))
+		if (!hf_presence_is_absent(all->node[i].presence))
 			return false;
 	return all->count;
 }

@@ -9,25 +9,25 @@
  *	is dead		is down after one failed probe, whose TCP handshake gets little time
  *	is back		is checked as usual
  *
- * Resets, and a change of the active server, still wait for proof (proof.h).
+ * Resets, and a change of the active server, still wait for proof (failover_delay.h).
  */
-#ifndef HF_LBNODE_HEALTH_SUSPICION_H
-#define HF_LBNODE_HEALTH_SUSPICION_H
+#ifndef HF_LBNODE_HEALTH_FAST_FAIL_H
+#define HF_LBNODE_HEALTH_FAST_FAIL_H
 
 #include "lbnode/health/core/health.h"
 
 /* Takes news of the node on the target's host. It may shorten the probe that is under way. */
-void hf_suspicion_follow(struct hf_health_target *target, enum hf_presence presence,
-			 struct hf_ms now);
+void hf_fast_fail_on_node_presence(struct hf_health_target *target, enum hf_presence presence,
+				   struct hf_ms now);
 
 /* The time-out of the target's next probe, in ms. */
 uint32_t hf_suspicion_patience(const struct hf_health_target *target, struct hf_ms now);
 
 /* The rules by which the result of the last probe counts. */
-struct hf_check_rules hf_suspicion_rules(const struct hf_health_target *target, struct hf_ms now);
+struct hf_check_rules hf_fast_fail_rules(const struct hf_health_target *target, struct hf_ms now);
 
 /* To be called for a probe that timed out after its handshake. Returns whether it had less than the
  * usual time. Then it does not count, and an ordinary probe is due. */
-bool hf_suspicion_clear(struct hf_health_target *target, struct hf_ms now);
+bool hf_fast_fail_discard_short_probe(struct hf_health_target *target, struct hf_ms now);
 
 #endif

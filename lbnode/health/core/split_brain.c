@@ -13,9 +13,9 @@
 
 #include "lbnode/health/core/internal.h"
 
-#define HEALING_MS 1000 /* in which hosts find each other again after a partition */
+#define PARTITION_HEAL_MS 1000 /* in which hosts find each other again after a partition */
 
-static bool may_serve_elsewhere(const struct hf_health *h, const struct hf_health_target *t)
+static bool may_serve_beyond_partition(const struct hf_health *h, const struct hf_health_target *t)
 {
 	return t->pool->has_one_active && t->proof.is_silent && t->suspect_until.ms &&
 	       t->has_node_died && h->node_count <= HF_CHECKERS &&
@@ -23,18 +23,19 @@ static bool may_serve_elsewhere(const struct hf_health *h, const struct hf_healt
 }
 
 /* The partition may just have healed, so the server must fail once more. */
-static void stop_waiting(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+static void stop_waiting_for_clients(struct hf_health *h, struct hf_health_target *t,
+				     struct hf_ms now)
 {
 	t->awaits_clients = false;
-	hf_voting_probe_again(h, t, MIN(t->pool->failover_delay_ms, HEALING_MS), now);
+	hf_voting_probe_again(h, t, MIN(t->pool->failover_delay_ms, PARTITION_HEAL_MS), now);
 }
 
 void hf_island_take_failure(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	if (may_serve_elsewhere(h, t))
+	if (may_serve_beyond_partition(h, t))
 		t->awaits_clients = h->awaits_clients = true;
 	else if (t->awaits_clients)
-		stop_waiting(h, t, now);
+		stop_waiting_for_clients(h, t, now);
 }
 
 void hf_island_hear_clients(struct hf_health *h, struct hf_ms now)
@@ -42,6 +43,6 @@ void hf_island_hear_clients(struct hf_health *h, struct hf_ms now)
 	h->had_clients = now;
 	for (uint32_t i = 0; h->awaits_clients && i < h->count; i++)
 		if (h->targets[i].awaits_clients)
-			stop_waiting(h, &h->targets[i], now);
+			stop_waiting_for_clients(h, &h->targets[i], now);
 	h->awaits_clients = false;
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/health/core/suspicion.h"
+#include "lbnode/health/core/fast_fail.h"
 
 #include <string.h>
 #include <sys/param.h>
 
-#include "lbnode/health/core/proof.h"
+#include "lbnode/health/core/failover_delay.h"
 
-#define SUSPECT_INTERVALS 3
+#define FAST_FAIL_INTERVALS 3
 /* In ms: the longest time-out of hf_health_checks_only_host(). */
 #define HOST_PATIENCE 1000
 /* In ms: how much longer than the last probe a TCP handshake may take on the host of a dead node.
@@ -30,11 +30,11 @@ static bool begins_with_handshake(const struct hf_health_target *t)
 
 uint32_t hf_suspicion_patience(const struct hf_health_target *t, struct hf_ms now)
 {
-	const uint32_t usual = find_usual_patience(t);
+	const uint32_t normal = find_usual_patience(t);
 
 	if (now.ms >= t->suspect_until.ms || !t->has_node_died || !begins_with_handshake(t))
-		return usual;
-	return MIN(usual, (t->check.failed ? 0 : t->took.ms) + SUSPECT_PATIENCE);
+		return normal;
+	return MIN(normal, (t->check.failed ? 0 : t->took.ms) + SUSPECT_PATIENCE);
 }
 
 static void shorten_probe(struct hf_health_target *t, struct hf_ms now)
@@ -47,11 +47,12 @@ static void shorten_probe(struct hf_health_target *t, struct hf_ms now)
 	t->patience = patience;
 }
 
-void hf_suspicion_follow(struct hf_health_target *t, enum hf_presence presence, struct hf_ms now)
+void hf_fast_fail_on_node_presence(struct hf_health_target *t, enum hf_presence presence,
+				   struct hf_ms now)
 {
-	if (!hf_presence_is_missed(presence)) {
+	if (!hf_presence_is_absent(presence)) {
 		t->suspect_until.ms = 0;
-		if (hf_proof_is_pending(t))
+		if (hf_failover_delay_is_running(t))
 			t->check.next = now;
 		return;
 	}
@@ -61,7 +62,7 @@ void hf_suspicion_follow(struct hf_health_target *t, enum hf_presence presence, 
 	if (presence == HF_PRESENCE_SUSPECT)
 		return;
 	t->has_node_died = presence == HF_PRESENCE_DEAD;
-	t->suspect_until.ms = now.ms + SUSPECT_INTERVALS * (int64_t)hf_check_period(&t->rules);
+	t->suspect_until.ms = now.ms + FAST_FAIL_INTERVALS * (int64_t)hf_check_period(&t->rules);
 	if (hf_config_fails_over(t->pool))
 		t->suspect_until.ms += t->pool->failover_delay_ms;
 	shorten_probe(t, now);
@@ -73,7 +74,7 @@ static bool is_unreachable(const char *cause)
 	       strncmp(cause, HF_CAUSE_SILENT, strlen(HF_CAUSE_SILENT)) == 0;
 }
 
-struct hf_check_rules hf_suspicion_rules(const struct hf_health_target *t, struct hf_ms now)
+struct hf_check_rules hf_fast_fail_rules(const struct hf_health_target *t, struct hf_ms now)
 {
 	struct hf_check_rules rules = t->rules;
 
@@ -84,7 +85,7 @@ struct hf_check_rules hf_suspicion_rules(const struct hf_health_target *t, struc
 	return rules;
 }
 
-bool hf_suspicion_clear(struct hf_health_target *t, struct hf_ms now)
+bool hf_fast_fail_discard_short_probe(struct hf_health_target *t, struct hf_ms now)
 {
 	if (t->patience >= find_usual_patience(t))
 		return false;

@@ -10,35 +10,37 @@
  * connections avoid it, but that verdict is tentative (agreement.h) and resets nothing.
  * pool_silence.c adds a condition for servers that fall silent together.
  */
-#ifndef HF_LBNODE_HEALTH_PROOF_H
-#define HF_LBNODE_HEALTH_PROOF_H
+#ifndef HF_LBNODE_HEALTH_FAILOVER_DELAY_H
+#define HF_LBNODE_HEALTH_FAILOVER_DELAY_H
 
 #include "lbnode/health/core/health.h"
 
 /* Takes a failed probe, whose cause and duration are in the target. */
-void hf_proof_take_failure(struct hf_health_target *target, struct hf_sight *sight,
-			   struct hf_ms now);
+void hf_failover_delay_on_failure(struct hf_health_target *target, struct hf_sight *isolation,
+				  struct hf_ms now);
 
 /* Whether the probe that has just failed shows that the target has been silent for `ms`. */
-bool hf_proof_has_lasted(const struct hf_health_target *target, const struct hf_sight *sight,
-			 uint32_t ms, struct hf_ms now);
+bool hf_failover_delay_is_silent_for(const struct hf_health_target *target,
+				     const struct hf_sight *isolation, uint32_t ms,
+				     struct hf_ms now);
 
 /* Whether the target's pool needs proof, and this node has none. */
-bool hf_proof_is_lacking(const struct hf_health_target *target);
+bool hf_failover_delay_is_unconfirmed(const struct hf_health_target *target);
 
 /* Whether the target is silent, and only time can tell whether it is down. */
-bool hf_proof_is_pending(const struct hf_health_target *target);
+bool hf_failover_delay_is_running(const struct hf_health_target *target);
 
 /* Whether this node may have been deaf without knowing it yet. Gossip loses other nodes one by one,
  * which can take longer than the proof. */
-bool hf_proof_is_doubtful(const struct hf_health_target *target, const struct hf_sight *sight);
+bool hf_failover_delay_may_be_isolated(const struct hf_health_target *target,
+				       const struct hf_sight *isolation);
 
 /* Whether the target must stay up after this failure, whatever `fall` says. */
-bool hf_proof_keeps_up(const struct hf_health_target *target, const struct hf_sight *sight,
-		       struct hf_ms now);
+bool hf_failover_delay_must_stay_up(const struct hf_health_target *target,
+				    const struct hf_sight *isolation, struct hf_ms now);
 
 /* To be called once `fall` probes have failed. Moves the next one to when it could bring proof. */
-void hf_proof_schedule(struct hf_health_target *target, const struct hf_sight *sight,
-		       struct hf_ms now);
+void hf_failover_delay_schedule_probe(struct hf_health_target *target,
+				      const struct hf_sight *isolation, struct hf_ms now);
 
 #endif
