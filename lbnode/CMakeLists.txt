@@ -85,7 +85,7 @@ add_library(lbnode_health_core STATIC
     health/core/removed_notice.c
     health/core/renames.c
     health/core/schedule.c
-    health/core/sight.c
+    health/core/self_isolation.c
     health/core/slow_start.c
     health/core/stored.c
     health/core/fast_fail.c

@@ -10,26 +10,26 @@
 
 /* A command does not say whether it got an answer. If it uses the network, it may also fail at once
  * because this node has none. */
-static bool may_be_silence(const struct hf_health_target *t, const struct hf_sight *isolation,
-			   struct hf_ms now)
+static bool may_be_silence(const struct hf_health_target *t,
+			   const struct hf_self_isolation *isolation, struct hf_ms now)
 {
 	const enum hf_failure failure = hf_failure_of(t->cause);
 
 	if (failure != HF_FAILURE_COMMAND)
 		return failure == HF_FAILURE_SILENCE;
 	return now.ms - t->check.started.ms >= SLOW_FAILURE_MS || t->proof.is_silent ||
-	       (!t->is_own && isolation->nodes == 1);
+	       (!t->is_own && isolation->node_count == 1);
 }
 
 /* Time in which this node was deaf does not count. */
 static struct hf_ms find_silence_start(const struct hf_health_target *t,
-				       const struct hf_sight *isolation)
+				       const struct hf_self_isolation *isolation)
 {
-	return HF_MS(MAX(t->proof.silent_since.ms, isolation->hears_since.ms));
+	return HF_MS(MAX(t->proof.silent_since.ms, isolation->connected_since.ms));
 }
 
 static struct hf_ms find_delay_end(const struct hf_health_target *t,
-				   const struct hf_sight *isolation)
+				   const struct hf_self_isolation *isolation)
 {
 	return HF_MS(find_silence_start(t, isolation).ms + t->pool->failover_delay_ms);
 }
@@ -41,13 +41,13 @@ static bool was_silent_until(const struct hf_health_target *t, struct hf_ms time
 }
 
 bool hf_failover_delay_is_silent_for(const struct hf_health_target *t,
-				     const struct hf_sight *isolation, uint32_t ms,
+				     const struct hf_self_isolation *isolation, uint32_t ms,
 				     struct hf_ms now)
 {
 	return was_silent_until(t, HF_MS(find_silence_start(t, isolation).ms + ms), now);
 }
 
-void hf_failover_delay_on_failure(struct hf_health_target *t, struct hf_sight *isolation,
+void hf_failover_delay_on_failure(struct hf_health_target *t, struct hf_self_isolation *isolation,
 				  struct hf_ms now)
 {
 	struct hf_proof *state = &t->proof;
@@ -63,10 +63,10 @@ void hf_failover_delay_on_failure(struct hf_health_target *t, struct hf_sight *i
 			.silent_since = HF_MS(now.ms - t->took.ms),
 		};
 	if (!state->is_proven)
-		hf_sight_take_silence(isolation, state->silent_since,
-				      hf_failover_delay_is_running(t), now);
+		hf_self_isolation_on_no_answer(isolation, state->silent_since,
+					       hf_failover_delay_is_running(t), now);
 	state->is_proven |=
-		!isolation->is_deaf && was_silent_until(t, find_delay_end(t, isolation), now);
+		!isolation->is_isolated && was_silent_until(t, find_delay_end(t, isolation), now);
 }
 
 bool hf_failover_delay_is_unconfirmed(const struct hf_health_target *t)
@@ -80,23 +80,23 @@ bool hf_failover_delay_is_running(const struct hf_health_target *t)
 }
 
 bool hf_failover_delay_may_be_isolated(const struct hf_health_target *t,
-				       const struct hf_sight *isolation)
+				       const struct hf_self_isolation *isolation)
 {
-	return hf_config_fails_over(t->pool) && t->proof.is_silent && isolation->nodes > 1 &&
-	       isolation->heard.ms < t->proof.silent_since.ms;
+	return hf_config_fails_over(t->pool) && t->proof.is_silent && isolation->node_count > 1 &&
+	       isolation->last_received.ms < t->proof.silent_since.ms;
 }
 
 /* A deaf node never gets proof. In the end it finds the backend down for itself, so that it does
  * not show as up what it can't reach. */
 bool hf_failover_delay_must_stay_up(const struct hf_health_target *t,
-				    const struct hf_sight *isolation, struct hf_ms now)
+				    const struct hf_self_isolation *isolation, struct hf_ms now)
 {
 	return t->pool->has_one_active && hf_failover_delay_is_running(t) &&
 	       !was_silent_until(t, find_delay_end(t, isolation), now);
 }
 
-void hf_failover_delay_schedule_probe(struct hf_health_target *t, const struct hf_sight *isolation,
-				      struct hf_ms now)
+void hf_failover_delay_schedule_probe(struct hf_health_target *t,
+				      const struct hf_self_isolation *isolation, struct hf_ms now)
 {
 	/* The next probe may be a little shorter than the last one. */
 	const int64_t due = find_delay_end(t, isolation).ms - t->took.ms / 3;

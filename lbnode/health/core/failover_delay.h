@@ -4,7 +4,8 @@
  * connections, or making another server the active one. No I/O. tests/sim/failover checks the rule:
  *
  *	A backend that answers, and fails its check, is proven down. A silent one is proven down
- *	when it has been silent for `failover_delay` while this node heard others (sight.h).
+ *	when it has been silent for `failover_delay` while this node heard others
+ *(self_isolation.h).
  *
  * Until then, a pool with one active server does not find it down. Any other pool does, so that new
  * connections avoid it, but that verdict is tentative (agreement.h) and resets nothing.
@@ -16,12 +17,12 @@
 #include "lbnode/health/core/health.h"
 
 /* Takes a failed probe, whose cause and duration are in the target. */
-void hf_failover_delay_on_failure(struct hf_health_target *target, struct hf_sight *isolation,
-				  struct hf_ms now);
+void hf_failover_delay_on_failure(struct hf_health_target *target,
+				  struct hf_self_isolation *isolation, struct hf_ms now);
 
 /* Whether the probe that has just failed shows that the target has been silent for `ms`. */
 bool hf_failover_delay_is_silent_for(const struct hf_health_target *target,
-				     const struct hf_sight *isolation, uint32_t ms,
+				     const struct hf_self_isolation *isolation, uint32_t ms,
 				     struct hf_ms now);
 
 /* Whether the target's pool needs proof, and this node has none. */
@@ -33,14 +34,14 @@ bool hf_failover_delay_is_running(const struct hf_health_target *target);
 /* Whether this node may have been deaf without knowing it yet. Gossip loses other nodes one by one,
  * which can take longer than the proof. */
 bool hf_failover_delay_may_be_isolated(const struct hf_health_target *target,
-				       const struct hf_sight *isolation);
+				       const struct hf_self_isolation *isolation);
 
 /* Whether the target must stay up after this failure, whatever `fall` says. */
 bool hf_failover_delay_must_stay_up(const struct hf_health_target *target,
-				    const struct hf_sight *isolation, struct hf_ms now);
+				    const struct hf_self_isolation *isolation, struct hf_ms now);
 
 /* To be called once `fall` probes have failed. Moves the next one to when it could bring proof. */
 void hf_failover_delay_schedule_probe(struct hf_health_target *target,
-				      const struct hf_sight *isolation, struct hf_ms now);
+				      const struct hf_self_isolation *isolation, struct hf_ms now);
 
 #endif

@@ -29,7 +29,7 @@ struct hf_health *hf_health_new(const struct hf_health_output *output, void *con
 	h->again.tenths = UINT32_MAX;
 	h->self = h->nodes[0] = HF_UNNAMED_AUTHOR;
 	h->node_count = 1;
-	h->sight = hf_sight_begin(now);
+	h->sight = hf_self_isolation_init(now);
 	h->clearer.ms = HF_NEVER;
 	h->alone_at.ms = HF_NEVER;
 	h->tidied = h->deadline = now;
@@ -101,7 +101,7 @@ bool hf_health_finds_up(const struct hf_health_target *t)
 
 bool hf_health_is_isolated(const struct hf_health *h)
 {
-	return h->sight.nodes_before && h->sight.nodes == 1;
+	return h->sight.nodes_before_loss && h->sight.node_count == 1;
 }
 
 bool hf_health_dissents(const struct hf_health_target *t, const struct hf_verdict *verdict,

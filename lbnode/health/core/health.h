@@ -13,7 +13,7 @@
 #include "lbnode/health/core/agreement.h"
 #include "lbnode/health/core/check.h"
 #include "lbnode/health/core/node_presence.h"
-#include "lbnode/health/core/sight.h"
+#include "lbnode/health/core/self_isolation.h"
 #include "lbnode/health/core/usable.h"
 #include "lib/base/time.h"
 #include "lib/cluster/board.h"
@@ -187,7 +187,7 @@ void hf_health_set_nodes(struct hf_health *health, uint64_t self, const uint64_t
 /* Takes a change in the presence of the node with this address (fast_fail.h). */
 void hf_health_follow_node(struct hf_health *health, const struct hf_address *host,
 			   enum hf_presence presence, struct hf_ms now);
-/* Sets whether gossip suspects all other nodes, or has lost them (sight.h). */
+/* Sets whether gossip suspects all other nodes, or has lost them (self_isolation.h). */
 void hf_health_suspect_all_nodes(struct hf_health *health, bool are_suspect, struct hf_ms now);
 /* Sets whether a target is this machine. Its answers do not show that the network works. */
 void hf_health_set_own(struct hf_health *health, uint32_t target, bool is_own, struct hf_ms now);
@@ -228,7 +228,8 @@ void hf_health_lost(struct hf_health *health, uint32_t target, struct hf_ms now)
 
 /* Whether this node, which checks it, finds the backend up. */
 bool hf_health_finds_up(const struct hf_health_target *target);
-/* Whether this node has lost all other nodes, and no backend has answered since (sight.h). */
+/* Whether this node has lost all other nodes, and no backend has answered since
+ * (self_isolation.h). */
 bool hf_health_is_isolated(const struct hf_health *health);
 /* Whether this node's check fails although the backend is up, so that this node may not reach it.
  * This reads the verdict itself, because a plan follows it only a moment later. */

@@ -48,7 +48,7 @@ struct hf_health {
 	uint64_t self;
 	uint64_t nodes[HF_HEALTH_NODES_MAX];
 	uint32_t node_count;
-	struct hf_sight sight;
+	struct hf_self_isolation sight;
 	struct hf_ms clearer;	  /* when a failure may count that has no witness yet */
 	bool awaits_proof;	  /* for a silent target */
 	bool awaits_clients;	  /* a target may (split_brain.c) */
@@ -187,7 +187,7 @@ enum hf_withheld {
 	HF_WITHHELD_FOR_PROOF,	 /* failover_delay has not passed (failover_delay.h) */
 	/* The active server may serve beyond a partition (split_brain.c). */
 	HF_WITHHELD_FOR_CLIENTS,
-	HF_WITHHELD_FOR_WITNESS, /* this node may be cut off (sight.h) */
+	HF_WITHHELD_FOR_WITNESS, /* this node may be cut off (self_isolation.h) */
 	HF_WITHHELD_FOR_GOSSIP,	 /* syncd may be about to report that this node is cut off */
 };
 

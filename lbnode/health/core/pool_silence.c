@@ -93,7 +93,8 @@ void hf_pool_silence_poll(struct hf_health *h, const struct hf_health_target *t,
 static bool has_timed_out(const struct hf_health *h, const struct hf_health_target *t,
 			  struct hf_ms now)
 {
-	return (t->pool->fails_closed || t->pool_health->has_unchecked) && !h->sight.nodes_before &&
+	return (t->pool->fails_closed || t->pool_health->has_unchecked) &&
+	       !h->sight.nodes_before_loss &&
 	       hf_failover_delay_is_silent_for(t, &h->sight, SILENCE_MAX_MS, now);
 }
 

@@ -49,7 +49,7 @@ static struct hf_stamp counts_from(const struct hf_health *h, const struct hf_he
 				   struct hf_ms now)
 {
 	if (hf_voting_withheld(h, t, now) == HF_WITHHELD_FOR_GOSSIP)
-		now.ms = t->check.failing.ms + HF_SIGHT_NODES_LOST_AFTER;
+		now.ms = t->check.failing.ms + HF_NODE_LOSS_DETECTION_MS;
 	return hf_health_stamp(h, now);
 }
 

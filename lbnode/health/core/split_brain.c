@@ -2,9 +2,10 @@
 /*
  * Keeps a few standbys that are cut off together from deposing the active server.
  *
- * They are each other's witnesses (sight.h). But a server that is a node may still have the VIP and
- * all clients, and their verdict would reset its connections when the partition heals. So they find
- * it down only for themselves, until clients come to one of them. They serve those at once.
+ * They are each other's witnesses (self_isolation.h). But a server that is a node may still have
+ * the VIP and all clients, and their verdict would reset its connections when the partition heals.
+ * So they find it down only for themselves, until clients come to one of them. They serve those at
+ * once.
  *
  * With more nodes than checkers, clients may arrive at a node that needs the verdict to serve them.
  * So many nodes don't wait.

@@ -41,8 +41,8 @@ struct hf_usable {
 	struct hf_stamp joined; /* when its source added it (slow_start.c); 0: not lately */
 	struct hf_override override;
 	struct hf_reported_weight reported;
-	bool is_doubted;	/* the verdict is this node's own, without a witness (sight.h) */
-	bool is_on_trial;	/* it is down, but has a small share (agreement.h) */
+	bool is_doubted;  /* the verdict is this node's own, without a witness (self_isolation.h) */
+	bool is_on_trial; /* it is down, but has a small share (agreement.h) */
 	bool is_preferred;	/* as the pool's one active backend */
 	bool has_returned;	/* from a drain, and no check has passed since */
 	bool may_fall_back;	/* it is removed, and its source has dropped it lately */

@@ -87,7 +87,7 @@ static void follow_verdict(struct hf_health *h, struct hf_health_target *t, stru
 
 static void await_witness(struct hf_health *h, struct hf_ms failing, struct hf_ms now)
 {
-	int64_t clearer = failing.ms + HF_SIGHT_NODES_LOST_AFTER;
+	int64_t clearer = failing.ms + HF_NODE_LOSS_DETECTION_MS;
 
 	if (clearer > now.ms && clearer < h->clearer.ms)
 		h->clearer.ms = clearer;
@@ -95,12 +95,14 @@ static void await_witness(struct hf_health *h, struct hf_ms failing, struct hf_m
 }
 
 /* If all backends that this node checks are dead, none of them can show that its network works
- * (sight.h). So after it has lost other nodes it checks a few more, until one answers. It does the
- * same in a pool with a silent server (pool_silence.c), and for a backend that is pending. */
+ * (self_isolation.h). So after it has lost other nodes it checks a few more, until one answers. It
+ * does the same in a pool with a silent server (pool_silence.c), and for a backend that is
+ * pending. */
 static bool is_witness(const struct hf_health *h, const struct hf_health_target *t,
 		       struct hf_ms now)
 {
-	return (h->sight.nodes_before && t->is_first_witness) || now.ms < t->witness_until.ms ||
+	return (h->sight.nodes_before_loss && t->is_first_witness) ||
+	       now.ms < t->witness_until.ms ||
 	       (t->pending.reason && !hf_health_checks_only_host(t));
 }
 
@@ -158,10 +160,11 @@ enum hf_withheld hf_voting_withheld(const struct hf_health *h, const struct hf_h
 		return HF_NOT_WITHHELD;
 	if (t->awaits_clients)
 		return HF_WITHHELD_FOR_CLIENTS;
-	if (checks_itself(t) || !hf_sight_must_wait(&h->sight, t->check.failing, now))
+	if (checks_itself(t) || !hf_self_isolation_must_wait(&h->sight, t->check.failing, now))
 		return HF_NOT_WITHHELD;
-	return hf_sight_is_in_doubt(&h->sight, t->check.failing) ? HF_WITHHELD_FOR_WITNESS
-								 : HF_WITHHELD_FOR_GOSSIP;
+	return hf_self_isolation_may_be_cut_off(&h->sight, t->check.failing)
+		       ? HF_WITHHELD_FOR_WITNESS
+		       : HF_WITHHELD_FOR_GOSSIP;
 }
 
 static void post_opinion(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now)
@@ -355,8 +358,8 @@ static void begin_anew(struct hf_health *h, struct hf_ms since, struct hf_ms now
 
 static void count_nodes(struct hf_health *h, struct hf_ms now)
 {
-	if (hf_sight_set_nodes(&h->sight, h->node_count, now))
-		begin_anew(h, h->sight.answered, now);
+	if (hf_self_isolation_set_node_count(&h->sight, h->node_count, now))
+		begin_anew(h, h->sight.last_backend_reply, now);
 	hf_voting_consider_all(h, now);
 }
 
@@ -384,7 +387,7 @@ void hf_health_set_nodes(struct hf_health *h, uint64_t self, const uint64_t *nod
  * itself, begin_anew() forgets all failures together. */
 static void forget_silence(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	if (!t->mine || !t->proof.is_silent || h->sight.nodes_before ||
+	if (!t->mine || !t->proof.is_silent || h->sight.nodes_before_loss ||
 	    !hf_withheld_counts_here(hf_voting_withheld(h, t, now)))
 		return;
 	hf_targets_cancel_probe(h, t);
@@ -448,7 +451,7 @@ void hf_voting_probe_again(struct hf_health *h, struct hf_health_target *t, uint
 
 static void hear_host(struct hf_health *h, bool is_neighbour, struct hf_ms now)
 {
-	if (!hf_sight_hear(&h->sight, is_neighbour, now))
+	if (!hf_self_isolation_on_receive(&h->sight, is_neighbour, now))
 		return;
 	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++)
 		if (t->proof.is_silent && !hf_check_is_up(&t->check) && fails_without_verdict(h, t))
@@ -457,12 +460,12 @@ static void hear_host(struct hf_health *h, bool is_neighbour, struct hf_ms now)
 
 bool hf_health_needs_neighbours(const struct hf_health *h)
 {
-	return h->awaits_proof && hf_sight_is_alone(&h->sight);
+	return h->awaits_proof && hf_self_isolation_is_alone(&h->sight);
 }
 
 void hf_health_suspect_all_nodes(struct hf_health *h, bool are_suspect, struct hf_ms now)
 {
-	hf_sight_set_suspicion(&h->sight, are_suspect, now);
+	hf_self_isolation_set_all_suspect(&h->sight, are_suspect, now);
 }
 
 void hf_health_hear_neighbour(struct hf_health *h, struct hf_ms now)
@@ -473,10 +476,10 @@ void hf_health_hear_neighbour(struct hf_health *h, struct hf_ms now)
 /* This node's network works. */
 void hf_voting_take_witness(struct hf_health *h, struct hf_ms now)
 {
-	const struct hf_ms answered = h->sight.answered;
+	const struct hf_ms answered = h->sight.last_backend_reply;
 
 	hear_host(h, false, now);
-	if (!hf_sight_answered(&h->sight, now))
+	if (!hf_self_isolation_on_backend_reply(&h->sight, now))
 		return;
 	begin_anew(h, answered, now);
 	hf_voting_consider_all(h, now);
@@ -502,7 +505,7 @@ void hf_health_hear_clients(struct hf_health *h, bool is_backend, struct hf_ms n
 	hf_island_hear_clients(h, now);
 	if (!is_backend)
 		return;
-	was_cut_off = hf_sight_answered(&h->sight, now);
+	was_cut_off = hf_self_isolation_on_backend_reply(&h->sight, now);
 	hear_host(h, false, now);
 	if (was_cut_off) {
 		doubt_failures(h, now);

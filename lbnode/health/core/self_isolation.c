@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/health/core/self_isolation.h"
+
+#define NEIGHBOUR_PATIENCE 1000 /* ms; it is asked several times meanwhile */
+
+struct hf_self_isolation hf_self_isolation_init(struct hf_ms now)
+{
+	return (struct hf_self_isolation){ .node_count = 1,
+					   .nodes_before_loss = 2,
+					   .last_backend_reply = now };
+}
+
+static bool clear_cut_off(struct hf_self_isolation *s)
+{
+	bool was_cut_off = s->nodes_before_loss;
+
+	s->nodes_before_loss = 0;
+	return was_cut_off;
+}
+
+static bool clear_isolated(struct hf_self_isolation *s, struct hf_ms now)
+{
+	if (!s->is_isolated)
+		return false;
+	s->is_isolated = s->has_neighbour = false;
+	s->connected_since = now;
+	return true;
+}
+
+bool hf_self_isolation_on_receive(struct hf_self_isolation *s, bool is_neighbour, struct hf_ms now)
+{
+	const bool was_isolated = clear_isolated(s, now);
+
+	s->last_received = now;
+	s->has_neighbour |= is_neighbour;
+	return was_isolated;
+}
+
+bool hf_self_isolation_is_alone(const struct hf_self_isolation *s)
+{
+	return s->node_count == 1 || s->suspects_all_nodes;
+}
+
+/* A node that has no neighbour hears only a client or a backend now and then. So unless a neighbour
+ * has answered, a quiet second counts as deafness only once. */
+void hf_self_isolation_on_no_answer(struct hf_self_isolation *s, struct hf_ms since,
+				    bool probes_neighbours, struct hf_ms now)
+{
+	const bool misses_neighbour = probes_neighbours &&
+				      (s->has_neighbour || !s->may_lack_neighbour) &&
+				      now.ms - s->last_received.ms > NEIGHBOUR_PATIENCE;
+
+	if (!hf_self_isolation_is_alone(s))
+		return;
+	s->is_isolated |= s->last_received.ms < since.ms || misses_neighbour;
+	s->may_lack_neighbour |= misses_neighbour;
+}
+
+static void clear_isolated_if_nodes_answer(struct hf_self_isolation *s, struct hf_ms now)
+{
+	if (hf_self_isolation_is_alone(s))
+		return;
+	clear_isolated(s, now);
+	s->may_lack_neighbour = false;
+}
+
+void hf_self_isolation_set_all_suspect(struct hf_self_isolation *s, bool suspects_all_nodes,
+				       struct hf_ms now)
+{
+	s->suspects_all_nodes = suspects_all_nodes;
+	clear_isolated_if_nodes_answer(s, now);
+}
+
+bool hf_self_isolation_set_node_count(struct hf_self_isolation *s, uint32_t node_count,
+				      struct hf_ms now)
+{
+	uint32_t old_count = s->node_count;
+
+	s->node_count = node_count;
+	clear_isolated_if_nodes_answer(s, now);
+	if (node_count == 1 && old_count > 1)
+		s->is_isolated = true;
+	if (node_count < old_count && s->nodes_before_loss < old_count)
+		s->nodes_before_loss = old_count;
+	return node_count >= s->nodes_before_loss && clear_cut_off(s);
+}
+
+bool hf_self_isolation_on_backend_reply(struct hf_self_isolation *s, struct hf_ms now)
+{
+	s->last_backend_reply = now;
+	return clear_cut_off(s);
+}
+
+bool hf_self_isolation_may_be_cut_off(const struct hf_self_isolation *s, struct hf_ms failing_since)
+{
+	return s->nodes_before_loss ||
+	       (s->node_count == 1 && s->last_backend_reply.ms <= failing_since.ms);
+}
+
+bool hf_self_isolation_must_wait(const struct hf_self_isolation *s, struct hf_ms failing_since,
+				 struct hf_ms now)
+{
+	return hf_self_isolation_may_be_cut_off(s, failing_since) ||
+	       (s->last_backend_reply.ms <= failing_since.ms &&
+		now.ms - failing_since.ms < HF_NODE_LOSS_DETECTION_MS);
+}
