@@ -70,7 +70,7 @@ add_library(lbnode_health_core STATIC
     health/core/backend_state.c
     health/core/check.c
     health/core/checkers.c
-    health/core/decisions.c
+    health/core/override_lifecycle.c
     health/core/excerpt.c
     health/core/failure.c
     health/core/fallback.c
@@ -83,7 +83,7 @@ add_library(lbnode_health_core STATIC
     health/core/failover_delay.c
     health/core/removed_members.c
     health/core/removed_notice.c
-    health/core/renames.c
+    health/core/override_renames.c
     health/core/schedule.c
     health/core/self_isolation.c
     health/core/slow_start.c

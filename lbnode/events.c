@@ -125,7 +125,7 @@ static void on_turn(uv_timer_t *timer)
 	hf_notices_learn(&p->notice_turn);
 	hf_settling_turn(p->settling);
 	hf_notices_spread_backends(&p->notice_turn);
-	hf_auto_drain_turn(&drainer, hf_planner_plan(p->planner), p->forwarding);
+	hf_auto_drain_tick(&drainer, hf_planner_plan(p->planner), p->forwarding);
 	hf_passive_turn(p->passive);
 	if (hf_readiness_has_forwarded(&p->readiness))
 		hf_checks_hear_clients(&p->checks);

@@ -91,7 +91,7 @@ static const char *activate(const struct hf_plan *plan, struct hf_health *health
 		if (!u || !pool->config->has_one_active)
 			continue;
 		latest = hf_health_find_override(health, pool->config->name, &u->member);
-		if (!hf_usable_is_up(u) || hf_override_takes_out(&latest))
+		if (!hf_usable_is_up(u) || hf_override_is_drain_or_disable(&latest))
 			return "it is not up; `lbctl backends` says why";
 		hf_health_prefer(health, pool->config->name, &u->member, hf_now());
 		add_decided(decided,
@@ -110,8 +110,8 @@ static void add_displaced(struct decided *d, const struct hf_health *health, con
 	struct hf_override_parts parts;
 
 	if (notice && d->displaced_count < DISPLACED_MAX &&
-	    hf_override_read_parts(notice, &parts) &&
-	    hf_override_holds(&parts.decision, hf_health_stamp(health, hf_now())))
+	    hf_override_decode_parts(notice, &parts) &&
+	    hf_override_is_in_force(&parts.decision, hf_health_stamp(health, hf_now())))
 		d->displaced[d->displaced_count++] = parts.decision;
 }
 
@@ -175,7 +175,7 @@ static const char *refuse_unknown(const struct hf_health *health, const struct h
 
 	if (o->action != HF_OVERRIDE_NONE || (o->hold[0] && !notice))
 		return "there is no such backend; `lbctl backends` lists them";
-	if (o->hold[0] && hf_override_read(notice, &present) && present.is_moved)
+	if (o->hold[0] && hf_override_decode(notice, &present) && present.is_moved)
 		return "an edit has renamed it, and its holds with it; `lbctl overrides` lists "
 		       "them";
 	return NULL;
@@ -210,7 +210,7 @@ static const char *set_override(const struct hf_plan *plan, struct hf_health *he
 static const char *decide(const struct hf_plan *plan, struct hf_health *health,
 			  const Holdfast__OverrideSet *set, struct decided *decided)
 {
-	if (!hf_override_target_is_good(set->target) &&
+	if (!hf_override_target_is_valid(set->target) &&
 	    !(set->hold[0] && hf_hold_node_of(set->target)))
 		return "the backend must be named POOL/BACKEND, or +/BACKEND for all pools";
 	if (strcmp(set->action, "activate") == 0)
@@ -272,7 +272,7 @@ bool hf_overrides_answer(const struct hf_plan *plan, const struct hf_health *hea
 
 	while (body.n_overrides < PAGE &&
 	       (notice = hf_board_next(hf_health_board(health), &cursor)))
-		if (hf_override_read(notice, o) && is_listed(plan, o) && index++ >= from)
+		if (hf_override_decode(notice, o) && is_listed(plan, o) && index++ >= from)
 			hf_overrides_fill(plan, health, o++,
 					  HF_APPEND(&body, overrides, HF_NEW(override_state)));
 	body.next = body.n_overrides == PAGE ? from + PAGE : 0;

@@ -8,68 +8,69 @@
 #include "lbnode/health/checking.h"
 #include "lib/base/log.h"
 
-static struct hf_override find_override(const struct hf_drainer *by,
+static struct hf_override find_override(const struct hf_drainer *drainer,
 					const struct hf_plan_pool *pool, const struct hf_usable *u)
 {
-	return hf_override_find(hf_health_board(by->checking->health), pool->config->name,
+	return hf_override_find(hf_health_board(drainer->runner->health), pool->config->name,
 				u->member.name);
 }
 
-static void post_drain(const struct hf_drainer *by, const struct hf_plan_pool *pool,
-		       const struct hf_usable *u, struct hf_override o, uint32_t life)
+static void publish_drain(const struct hf_drainer *drainer, const struct hf_plan_pool *pool,
+			  const struct hf_usable *u, struct hf_override o, uint32_t ttl)
 {
-	if (life)
-		o.expires.tenths = hf_health_stamp(by->checking->health, hf_now()).tenths + life;
+	if (ttl)
+		o.expires.tenths = hf_health_stamp(drainer->runner->health, hf_now()).tenths + ttl;
 	snprintf(o.target, sizeof(o.target), "%s/%s", pool->config->name, u->member.name);
-	snprintf(o.author, sizeof(o.author), "%s", by->node);
-	if (hf_health_override(by->checking->health, &o, hf_now()) < 0)
+	snprintf(o.author, sizeof(o.author), "%s", drainer->node);
+	if (hf_health_override(drainer->runner->health, &o, hf_now()) < 0)
 		hf_error("can't drain or undrain backend %s; see `lbctl overrides`", o.target);
-	hf_checking_settle(by->checking);
+	hf_checking_settle(drainer->runner);
 }
 
-void hf_auto_drain_begin(const struct hf_drainer *by, const struct hf_plan_pool *pool,
-			 const struct hf_usable *u, const char *reason, uint32_t life)
+void hf_auto_drain_start(const struct hf_drainer *drainer, const struct hf_plan_pool *pool,
+			 const struct hf_usable *u, const char *reason, uint32_t ttl)
 {
 	struct hf_override o = { .action = HF_OVERRIDE_DRAIN, .is_automatic = true };
-	const struct hf_override present = find_override(by, pool, u);
+	const struct hf_override current = find_override(drainer, pool, u);
 
 	snprintf(o.reason, sizeof(o.reason), "%s", reason);
 	/* A hold does not count, because it may end before this drain. */
-	if (!hf_backend_is_taken_out(&u->member, &present))
-		post_drain(by, pool, u, o, life);
+	if (!hf_backend_is_taken_out(&u->member, &current))
+		publish_drain(drainer, pool, u, o, ttl);
 }
 
-void hf_auto_drain_end(const struct hf_drainer *by, const struct hf_plan_pool *pool,
+void hf_auto_drain_end(const struct hf_drainer *drainer, const struct hf_plan_pool *pool,
 		       const struct hf_usable *u, const char *reason)
 {
-	struct hf_override o = find_override(by, pool, u);
+	struct hf_override o = find_override(drainer, pool, u);
 
 	if (o.action != HF_OVERRIDE_DRAIN || !o.is_automatic || strcmp(o.reason, reason) != 0)
 		return;
 	o.action = HF_OVERRIDE_NONE;
-	post_drain(by, pool, u, o, 0);
+	publish_drain(drainer, pool, u, o, 0);
 }
 
 /* The last backend serves for as long as it can. */
-static bool has_other_backend(const struct hf_plan_pool *pool, const struct hf_usable *leaving)
+static bool has_other_backend_up(const struct hf_plan_pool *pool, const struct hf_usable *stopping)
 {
 	for (const struct hf_usable *u = pool->backends; u < pool->backends + pool->backend_count;
 	     u++)
-		if (u != leaving && hf_usable_is_up(u))
+		if (u != stopping && hf_usable_is_up(u))
 			return true;
 	return false;
 }
 
-static void follow_backend(const struct hf_drainer *by, const struct hf_plan_pool *pool,
-			   const struct hf_usable *u, const struct hf_backend_host *host)
+static void update_shutdown_drain(const struct hf_drainer *drainer, const struct hf_plan_pool *pool,
+				  const struct hf_usable *u, const struct hf_backend_host *host)
 {
 	if (!host->leaves)
-		hf_auto_drain_end(by, pool, u, HF_DRAIN_SHUTTING_DOWN);
-	else if (has_other_backend(pool, u))
-		hf_auto_drain_begin(by, pool, u, HF_DRAIN_SHUTTING_DOWN, HF_LEAVING_LIFE);
+		hf_auto_drain_end(drainer, pool, u, HF_DRAIN_SHUTTING_DOWN);
+	else if (has_other_backend_up(pool, u))
+		hf_auto_drain_start(drainer, pool, u, HF_DRAIN_SHUTTING_DOWN,
+				    HF_SHUTDOWN_DRAIN_TTL);
 }
 
-void hf_auto_drain_turn(const struct hf_drainer *by, const struct hf_plan *plan,
+void hf_auto_drain_tick(const struct hf_drainer *drainer, const struct hf_plan *plan,
 			struct hf_forwarding *f)
 {
 	struct hf_hosts *hosts = &f->pools->settled.hosts;
@@ -83,7 +84,7 @@ void hf_auto_drain_turn(const struct hf_drainer *by, const struct hf_plan *plan,
 			const uint16_t id = hf_backends_id(f->backends, u->member.identity);
 
 			if (hosts->host[id].has_turned)
-				follow_backend(by, pool, u, &hosts->host[id]);
+				update_shutdown_drain(drainer, pool, u, &hosts->host[id]);
 		}
 	hf_hosts_clear_turns(hosts, f->backends->end);
 }

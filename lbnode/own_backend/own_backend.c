@@ -267,8 +267,8 @@ static void follow_drain(struct hf_own_backend *o, const struct hf_plan_pool *po
 	if (!n->readiness->draining)
 		hf_auto_drain_end(&by, pool, u, HF_DRAIN_WITH_NODE);
 	else if (!o->was_draining)
-		hf_auto_drain_begin(&by, pool, u, HF_DRAIN_WITH_NODE,
-				    n->readiness->drain.is_leaving ? HF_LEAVING_LIFE : 0);
+		hf_auto_drain_start(&by, pool, u, HF_DRAIN_WITH_NODE,
+				    n->readiness->drain.is_leaving ? HF_SHUTDOWN_DRAIN_TTL : 0);
 }
 
 /* Whether this machine has lost the address of its backend, as it does while its network restarts.

@@ -26,5 +26,5 @@ struct hf_backend_status hf_backend_state_of(const struct hf_backend_facts *f)
 bool hf_backend_is_taken_out(const struct hf_pool_member *member,
 			     const struct hf_override *override)
 {
-	return member->is_drained || hf_override_takes_out(override);
+	return member->is_drained || hf_override_is_drain_or_disable(override);
 }

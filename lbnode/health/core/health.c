@@ -44,7 +44,7 @@ void hf_health_delete(struct hf_health *h)
 	hf_board_delete(h->guesses);
 	free(h->targets);
 	free(h->pools);
-	free(h->holds.all);
+	free(h->holds.items);
 	free(h);
 }
 
@@ -147,7 +147,7 @@ void hf_health_set_clock(struct hf_health *h, struct hf_stamp clock, struct hf_m
 	if (llabs((int64_t)clock.tenths - former.tenths) <= HF_HEALTH_LEAP)
 		return;
 	h->leaped = now;
-	hf_decisions_follow_leap(h, is_first ? clock : former, now);
+	hf_overrides_on_clock_jump(h, is_first ? clock : former, now);
 	hf_voting_follow_leap(h, former, now);
 	h->output.changed(h->context);
 }
@@ -158,7 +158,7 @@ static bool merge_notice(struct hf_health *h, const struct hf_notice *notice, st
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
 
 	if (hf_is_override_notice(notice))
-		return hf_notice_is_credible(notice, stamp) && hf_decisions_take(h, notice, now);
+		return hf_notice_is_credible(notice, stamp) && hf_overrides_merge(h, notice, now);
 	return hf_notice_is_current(notice, stamp) && hf_board_post(h->board, notice) == HF_POSTED;
 }
 

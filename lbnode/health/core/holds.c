@@ -15,7 +15,7 @@ static uint32_t lower_bound(const struct hf_holds *holds, const char *target, co
 
 	while (low < high) {
 		const uint32_t middle = (low + high) / 2;
-		const struct hf_override *o = &holds->all[middle].shown;
+		const struct hf_override *o = &holds->items[middle].current;
 
 		if ((strcmp(o->target, target) ?: strcmp(o->hold, name)) < 0)
 			low = middle + 1;
@@ -27,33 +27,34 @@ static uint32_t lower_bound(const struct hf_holds *holds, const char *target, co
 
 static bool has_target(const struct hf_holds *holds, uint32_t i, const char *target)
 {
-	return i < holds->count && strcmp(holds->all[i].shown.target, target) == 0;
+	return i < holds->count && strcmp(holds->items[i].current.target, target) == 0;
 }
 
 int hf_holds_update(struct hf_holds *holds, const struct hf_board *board, const char *target,
 		    const char *name)
 {
 	const struct hf_notice *notice = hf_hold_notice_of(board, target, name);
-	const uint32_t at = lower_bound(holds, target, name);
-	struct hf_hold *all = holds->all;
+	const uint32_t index = lower_bound(holds, target, name);
+	struct hf_hold *items = holds->items;
 	struct hf_override_parts parts;
 
-	if (has_target(holds, at, target) && strcmp(all[at].shown.hold, name) == 0)
-		memmove(all + at, all + at + 1, (--holds->count - at) * sizeof(*all));
-	if (!notice || !hf_override_read_parts(notice, &parts) ||
-	    (!parts.decision.action && !parts.former.action))
+	if (has_target(holds, index, target) && strcmp(items[index].current.hold, name) == 0)
+		memmove(items + index, items + index + 1,
+			(--holds->count - index) * sizeof(*items));
+	if (!notice || !hf_override_decode_parts(notice, &parts) ||
+	    (!parts.decision.action && !parts.displaced.action))
 		return 0;
-	all = realloc(all, (holds->count + 1) * sizeof(*all));
-	if (!all)
+	items = realloc(items, (holds->count + 1) * sizeof(*items));
+	if (!items)
 		return -ENOMEM;
-	memmove(all + at + 1, all + at, (holds->count++ - at) * sizeof(*all));
-	all[at] = (struct hf_hold){ parts.decision, parts.former };
-	holds->all = all;
+	memmove(items + index + 1, items + index, (holds->count++ - index) * sizeof(*items));
+	items[index] = (struct hf_hold){ parts.decision, parts.displaced };
+	holds->items = items;
 	return 0;
 }
 
 /* Either may be NULL. */
-static const struct hf_override *choose_hold(const struct hf_override *a,
+static const struct hf_override *select_hold(const struct hf_override *a,
 					     const struct hf_override *b)
 {
 	if (!a || !b)
@@ -69,11 +70,11 @@ const struct hf_override *hf_holds_find(const struct hf_holds *holds, const char
 	const struct hf_override *found = NULL;
 
 	for (uint32_t i = lower_bound(holds, target, ""); has_target(holds, i, target); i++) {
-		const struct hf_override *hold =
-			hf_override_select(&holds->all[i].shown, &holds->all[i].former, server);
+		const struct hf_override *hold = hf_override_select(
+			&holds->items[i].current, &holds->items[i].displaced, server);
 
 		if (hold->action)
-			found = choose_hold(found, hold);
+			found = select_hold(found, hold);
 	}
 	return found;
 }
@@ -83,12 +84,13 @@ struct hf_override hf_holds_find_override(const struct hf_holds *holds,
 					  const struct hf_pool_member *member)
 {
 	const uint64_t server = hf_server_hash(&member->address);
-	const struct hf_override plain = hf_override_find_for(board, pool, member->name, server);
+	const struct hf_override override =
+		hf_override_find_for_server(board, pool, member->name, server);
 	const struct hf_override *hold;
 
-	if (!holds->count || (hf_override_takes_out(&plain) && !plain.is_automatic))
-		return plain;
-	hold = choose_hold(hf_holds_find(holds, HF_FORMAT("%s/%s", pool, member->name), server),
+	if (!holds->count || (hf_override_is_drain_or_disable(&override) && !override.is_automatic))
+		return override;
+	hold = select_hold(hf_holds_find(holds, HF_FORMAT("%s/%s", pool, member->name), server),
 			   hf_holds_find(holds, HF_FORMAT("+/%s", member->name), server));
-	return hold ? *hold : plain;
+	return hold ? *hold : override;
 }

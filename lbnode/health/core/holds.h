@@ -9,12 +9,12 @@
 
 /* At least one of the two is in force. */
 struct hf_hold {
-	struct hf_override shown, former; /* as for hf_override_select() */
+	struct hf_override current, displaced; /* as for hf_override_select() */
 };
 
 /* All zero at first. The owner frees `all`. */
 struct hf_holds {
-	struct hf_hold *all;
+	struct hf_hold *items;
 	uint32_t count;
 };
 

@@ -3,8 +3,8 @@
  * What the files behind health.h share:
  *
  *   health.c    the clock, the notice board, and the weights that follow from it
- *   decisions.c how overrides are made, merged and ended
- *   renames.c   how they follow their servers through an edit
+ *   override_lifecycle.c how overrides are made, merged and ended
+ *   override_renames.c   how they follow their servers through an edit
  *   stored.c    what becomes of the notices from before a start
  *   targets.c   which backends have checks, and what they keep when the members change
  *   checkers.c  which nodes check a backend
@@ -96,16 +96,16 @@ void hf_checkers_handle_notice(struct hf_health *h, const struct hf_notice *noti
 /* To be called every second. */
 void hf_checkers_tick(struct hf_health *h, struct hf_ms now);
 
-/* decisions.c */
+/* override_lifecycle.c */
 /* Posts these parts in place of `former`, which may be NULL. Returns 0 or a negative errno. */
-int hf_decisions_post(struct hf_health *h, const struct hf_override_parts *parts,
-		      const struct hf_notice *former, uint64_t author, struct hf_ms now);
+int hf_overrides_publish(struct hf_health *h, const struct hf_override_parts *parts,
+			 const struct hf_notice *former, uint64_t author, struct hf_ms now);
 /* Tells the first targets of the overrides that have ended lately. */
-void hf_decisions_replay_ends(struct hf_health *h, struct hf_ms now);
+void hf_overrides_replay_ended(struct hf_health *h, struct hf_ms now);
 /* Takes the notice of an override. Returns whether it is new. */
-bool hf_decisions_take(struct hf_health *h, const struct hf_notice *notice, struct hf_ms now);
-void hf_decisions_follow_time(struct hf_health *h, struct hf_ms now);
-void hf_decisions_follow_leap(struct hf_health *h, struct hf_stamp from, struct hf_ms now);
+bool hf_overrides_merge(struct hf_health *h, const struct hf_notice *notice, struct hf_ms now);
+void hf_overrides_tick(struct hf_health *h, struct hf_ms now);
+void hf_overrides_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct hf_ms now);
 
 /* split_brain.c */
 void hf_island_take_failure(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
@@ -143,7 +143,7 @@ bool hf_removed_may_fall_back(const struct hf_health_target *t, struct hf_ms now
 void hf_removed_handle_plan(struct hf_health *h, const struct hf_pool_members *pool,
 			    const struct hf_usable *usable, struct hf_ms now);
 
-/* renames.c */
+/* override_renames.c */
 /* Returns 0, -ENOMEM, or -ENOSPC if the board has no room. */
 int hf_renames_apply(struct hf_health *h, const struct hf_config_edit *edit, struct hf_ms now);
 

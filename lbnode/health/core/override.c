@@ -12,7 +12,7 @@
 
 #define ALL_POOLS "+"
 /* In stamps: how long the end of an automatic drain is remembered. */
-#define DRAIN_END_LIFE (30U * 86400 * HF_STAMPS_SECOND)
+#define DRAIN_TOMBSTONE_TTL (30U * 86400 * HF_STAMPS_SECOND)
 
 const char *hf_override_action_name(enum hf_override_action action)
 {
@@ -21,7 +21,7 @@ const char *hf_override_action_name(enum hf_override_action action)
 	return names[action];
 }
 
-bool hf_override_target_is_good(const char *target)
+bool hf_override_target_is_valid(const char *target)
 {
 	size_t pool = strcspn(target, "/");
 
@@ -31,7 +31,7 @@ bool hf_override_target_is_good(const char *target)
 	       hf_text_is_name(target + pool + 1, strlen(target + pool + 1));
 }
 
-static bool is_text(const char *text)
+static bool is_printable_ascii(const char *text)
 {
 	if (strlen(text) > HF_OVERRIDE_TEXT_MAX)
 		return false;
@@ -52,49 +52,50 @@ static bool is_valid_hold(const struct hf_override *o)
 
 	return hf_hold_name_is_valid(o->hold) && !o->is_automatic &&
 	       o->action <= HF_OVERRIDE_DRAIN &&
-	       (node ? is_text(node) && !strchr(node, '/') : hf_override_target_is_good(o->target));
+	       (node ? is_printable_ascii(node) && !strchr(node, '/')
+		     : hf_override_target_is_valid(o->target));
 }
 
 bool hf_override_is_valid(const struct hf_override *o)
 {
-	return (o->hold[0] ? is_valid_hold(o) : hf_override_target_is_good(o->target)) &&
+	return (o->hold[0] ? is_valid_hold(o) : hf_override_target_is_valid(o->target)) &&
 	       hf_override_text_is_valid(o->author) && hf_override_text_is_valid(o->reason) &&
 	       o->action >= HF_OVERRIDE_NONE && o->action <= HF_OVERRIDE_WEIGHT &&
 	       (o->action != HF_OVERRIDE_WEIGHT ||
 		(o->weight >= 1 && o->weight <= HF_MAGLEV_WEIGHT_MAX));
 }
 
-bool hf_override_holds(const struct hf_override *o, struct hf_stamp now)
+bool hf_override_is_in_force(const struct hf_override *o, struct hf_stamp now)
 {
 	return o->action != HF_OVERRIDE_NONE &&
 	       (!o->expires.tenths || o->expires.tenths > now.tenths);
 }
 
-bool hf_override_takes_out(const struct hf_override *o)
+bool hf_override_is_drain_or_disable(const struct hf_override *o)
 {
 	return o->action == HF_OVERRIDE_DRAIN || o->action == HF_OVERRIDE_DISABLE;
 }
 
 /* A weight does not say that a machine which is about to stop is to serve. */
-static bool hides_weight(const struct hf_override *drain, const struct hf_override *weight)
+static bool drain_beats_weight(const struct hf_override *drain, const struct hf_override *weight)
 {
-	return drain->is_automatic && hf_override_takes_out(drain) &&
+	return drain->is_automatic && hf_override_is_drain_or_disable(drain) &&
 	       weight->action == HF_OVERRIDE_WEIGHT;
 }
 
-bool hf_override_outranks(const struct hf_override *a, const struct hf_override *b)
+bool hf_override_has_priority(const struct hf_override *a, const struct hf_override *b)
 {
-	if (a->is_automatic != b->is_automatic && hf_override_takes_out(a) &&
-	    hf_override_takes_out(b))
+	if (a->is_automatic != b->is_automatic && hf_override_is_drain_or_disable(a) &&
+	    hf_override_is_drain_or_disable(b))
 		return b->is_automatic;
-	if (hides_weight(a, b) || hides_weight(b, a))
+	if (drain_beats_weight(a, b) || drain_beats_weight(b, a))
 		return a->is_automatic;
 	return a->version > b->version;
 }
 
-bool hf_is_override_notice(const struct hf_notice *n)
+bool hf_is_override_notice(const struct hf_notice *entry)
 {
-	return n->key[0] == HF_NOTICE_OVERRIDE || n->key[0] == HF_NOTICE_HOLD;
+	return entry->key[0] == HF_NOTICE_OVERRIDE || entry->key[0] == HF_NOTICE_HOLD;
 }
 
 /* Where the target begins in a key of this kind. */
@@ -129,28 +130,30 @@ const struct hf_notice *hf_override_notice_of(const struct hf_board *board, cons
 }
 
 /* Returns the part that is in force, or else the tombstone that says that none is; or NULL. */
-static const struct hf_override *find_shown(const struct hf_override_parts *p, struct hf_stamp now)
+static const struct hf_override *find_effective_part(const struct hf_override_parts *p,
+						     struct hf_stamp now)
 {
 	const struct hf_override *decision = &p->decision, *drain = &p->drain;
-	const bool counts =
-		decision->action == HF_OVERRIDE_NONE || hf_override_holds(decision, now);
+	const bool is_decision_current =
+		decision->action == HF_OVERRIDE_NONE || hf_override_is_in_force(decision, now);
 
-	if (hf_override_holds(drain, now) &&
-	    (counts ? hf_override_outranks(drain, decision) : drain->version > decision->version))
+	if (hf_override_is_in_force(drain, now) &&
+	    (is_decision_current ? hf_override_has_priority(drain, decision)
+				 : drain->version > decision->version))
 		return drain;
-	return counts && decision->version ? decision : NULL;
+	return is_decision_current && decision->version ? decision : NULL;
 }
 
 static struct hf_stamp find_expiry(const struct hf_override_parts *p,
-				   const struct hf_override *shown)
+				   const struct hf_override *effective)
 {
 	const uint64_t drain_began = (p->drain.set_at - HF_STAMP_EPOCH_MS) / 1000;
 
-	if (shown && shown->action != HF_OVERRIDE_NONE)
-		return shown->expires;
+	if (effective && effective->action != HF_OVERRIDE_NONE)
+		return effective->expires;
 	if (p->decision.version)
 		return p->decision.forget_at;
-	return HF_STAMP(drain_began * HF_STAMPS_SECOND + DRAIN_END_LIFE);
+	return HF_STAMP(drain_began * HF_STAMPS_SECOND + DRAIN_TOMBSTONE_TTL);
 }
 
 /* The message of one part, and room for the ASCII texts that it points to. */
@@ -159,7 +162,7 @@ struct part_message {
 	char author[HF_OVERRIDE_TEXT_MAX + 1], reason[HF_OVERRIDE_TEXT_MAX + 1];
 };
 
-static void write_texts(struct part_message *part, const char *author, const char *reason)
+static void set_texts(struct part_message *part, const char *author, const char *reason)
 {
 	Holdfast__Override *to = &part->message;
 
@@ -167,12 +170,12 @@ static void write_texts(struct part_message *part, const char *author, const cha
 	hf_text_to_ascii(part->reason, reason);
 	to->author = part->author;
 	to->reason = part->reason;
-	to->author_utf8 = is_text(author) ? "" : (char *)author;
-	to->reason_utf8 = is_text(reason) ? "" : (char *)reason;
+	to->author_utf8 = is_printable_ascii(author) ? "" : (char *)author;
+	to->reason_utf8 = is_printable_ascii(reason) ? "" : (char *)reason;
 }
 
 /* Makes room in a notice that would be too long with two forms of each text. */
-static void shorten_stand_ins(Holdfast__Override *part)
+static void shorten_ascii_texts(Holdfast__Override *part)
 {
 	if (part->author_utf8[0])
 		part->author = "?";
@@ -180,12 +183,12 @@ static void shorten_stand_ins(Holdfast__Override *part)
 		part->reason = "?";
 }
 
-static void write_part(struct part_message *part, const struct hf_override *o)
+static void encode_part(struct part_message *part, const struct hf_override *o)
 {
 	Holdfast__Override *to = &part->message;
 
 	holdfast__override__init(to);
-	write_texts(part, o->author, o->reason);
+	set_texts(part, o->author, o->reason);
 	to->action = (Holdfast__OverrideAction)o->action;
 	to->weight = o->action == HF_OVERRIDE_WEIGHT ? o->weight : 0;
 	to->version = o->version;
@@ -200,77 +203,78 @@ static void write_part(struct part_message *part, const struct hf_override *o)
 	to->forget_at = o->forget_at.tenths;
 }
 
-static bool fits(const Holdfast__Override *body)
+static bool fits_in_entry(const Holdfast__Override *body)
 {
 	return holdfast__override__get_packed_size(body) <= HF_NOTICE_BODY_MAX;
 }
 
 /* Adds as much of the former decision as there is room for. */
-static void add_former(Holdfast__Override *body, struct part_message *part,
-		       const struct hf_override *former)
+static void add_displaced(Holdfast__Override *body, struct part_message *part,
+			  const struct hf_override *displaced)
 {
-	write_part(part, former);
+	encode_part(part, displaced);
 	body->former = &part->message;
-	if (!fits(body))
-		write_texts(part, former->author, "");
-	if (!fits(body))
-		write_texts(part, "", "");
-	if (!fits(body))
+	if (!fits_in_entry(body))
+		set_texts(part, displaced->author, "");
+	if (!fits_in_entry(body))
+		set_texts(part, "", "");
+	if (!fits_in_entry(body))
 		body->former = NULL;
 }
 
-bool hf_override_write(struct hf_override_notice *out, const struct hf_override_parts *parts,
-		       struct hf_stamp now)
+bool hf_override_encode(struct hf_override_notice *out, const struct hf_override_parts *parts,
+			struct hf_stamp now)
 {
-	const struct hf_override *both[] = { &parts->decision, &parts->drain };
-	const struct hf_override *shown = find_shown(parts, now), *any = hf_override_any(parts);
-	struct part_message outer = { .message = HOLDFAST__OVERRIDE__INIT }, hidden[2], former;
+	const struct hf_override *candidates[] = { &parts->decision, &parts->drain };
+	const struct hf_override *effective = find_effective_part(parts, now),
+				 *any = hf_override_any_part(parts);
+	struct part_message outer = { .message = HOLDFAST__OVERRIDE__INIT }, hidden[2], displaced;
 	Holdfast__Override *body = &outer.message, *list[2];
 
-	if (shown)
-		write_part(&outer, shown);
+	if (effective)
+		encode_part(&outer, effective);
 	body->hold = (char *)any->hold;
 	body->behind = list;
 	for (int i = 0; i < 2; i++) {
-		if (both[i] == shown || !both[i]->version)
+		if (candidates[i] == effective || !candidates[i]->version)
 			continue;
-		write_part(&hidden[i], both[i]);
+		encode_part(&hidden[i], candidates[i]);
 		list[body->n_behind++] = &hidden[i].message;
 	}
-	for (size_t i = 0; i <= body->n_behind && !fits(body); i++)
-		shorten_stand_ins(i < body->n_behind ? list[i] : body);
-	if (parts->former.version)
-		add_former(body, &former, &parts->former);
-	if (!fits(body))
+	for (size_t i = 0; i <= body->n_behind && !fits_in_entry(body); i++)
+		shorten_ascii_texts(i < body->n_behind ? list[i] : body);
+	if (parts->displaced.version)
+		add_displaced(body, &displaced, &parts->displaced);
+	if (!fits_in_entry(body))
 		return false;
 	out->notice = (struct hf_notice){
 		.key = out->key,
 		.key_length = write_override_key(out->key, any->target, any->hold),
 		.body = out->body,
 		.body_length = holdfast__override__pack(body, out->body),
-		.expires = find_expiry(parts, shown),
+		.expires = find_expiry(parts, effective),
 	};
 	return true;
 }
 
-static bool has_key(const struct hf_notice *n, const struct hf_override *o)
+static bool entry_key_matches(const struct hf_notice *entry, const struct hf_override *o)
 {
 	uint8_t key[HF_NOTICE_KEY_MAX];
 
-	return write_override_key(key, o->target, o->hold) == n->key_length &&
-	       memcmp(key, n->key, n->key_length) == 0;
+	return write_override_key(key, o->target, o->hold) == entry->key_length &&
+	       memcmp(key, entry->key, entry->key_length) == 0;
 }
 
 /* A text that this release can't show must not make it ignore the override. */
-static const char *choose_text(const char *utf8, const char *ascii)
+static const char *select_text(const char *utf8, const char *ascii)
 {
 	return utf8[0] && hf_override_text_is_valid(utf8) ? utf8 : ascii;
 }
 
-static bool read_part(const struct hf_notice *n, const Holdfast__Override *from,
-		      struct hf_override *o)
+static bool decode_part(const struct hf_notice *entry, const Holdfast__Override *from,
+			struct hf_override *o)
 {
-	const uint16_t offset = target_offset(n->key[0]);
+	const uint16_t offset = target_offset(entry->key[0]);
 
 	*o = (struct hf_override){ .action = (enum hf_override_action)from->action,
 				   .weight = from->weight,
@@ -283,46 +287,47 @@ static bool read_part(const struct hf_notice *n, const Holdfast__Override *from,
 				   .server = from->server,
 				   .is_moved = from->moved,
 				   .forget_at = { from->forget_at } };
-	snprintf(o->target, sizeof(o->target), "%.*s", n->key_length - offset, n->key + offset);
+	snprintf(o->target, sizeof(o->target), "%.*s", entry->key_length - offset,
+		 entry->key + offset);
 	snprintf(o->hold, sizeof(o->hold), "%s", from->hold);
-	snprintf(o->author, sizeof(o->author), "%s", choose_text(from->author_utf8, from->author));
-	snprintf(o->reason, sizeof(o->reason), "%s", choose_text(from->reason_utf8, from->reason));
+	snprintf(o->author, sizeof(o->author), "%s", select_text(from->author_utf8, from->author));
+	snprintf(o->reason, sizeof(o->reason), "%s", select_text(from->reason_utf8, from->reason));
 	/* The board limits the version of a notice, and so those within it. */
-	return hf_override_is_valid(o) && has_key(n, o) && o->set_at < INT64_MAX / 2 &&
-	       (!n->version || o->version <= n->version);
+	return hf_override_is_valid(o) && entry_key_matches(entry, o) &&
+	       o->set_at < INT64_MAX / 2 && (!entry->version || o->version <= entry->version);
 }
 
 /* Returns the notice's body, which the caller frees; or NULL. One of an older release gets the
  * fields that it lacks. */
-static Holdfast__Override *unpack_override(const struct hf_notice *n)
+static Holdfast__Override *unpack_override(const struct hf_notice *entry)
 {
 	Holdfast__Override *body;
 
-	if (!hf_is_override_notice(n) || n->key_length <= target_offset(n->key[0]) ||
-	    n->key_length > target_offset(n->key[0]) + HF_OVERRIDE_TARGET_MAX)
+	if (!hf_is_override_notice(entry) || entry->key_length <= target_offset(entry->key[0]) ||
+	    entry->key_length > target_offset(entry->key[0]) + HF_OVERRIDE_TARGET_MAX)
 		return NULL;
-	body = holdfast__override__unpack(NULL, n->body_length, n->body);
+	body = holdfast__override__unpack(NULL, entry->body_length, entry->body);
 	if (!body || body->version || body->n_behind)
 		return body;
-	body->version = body->set_at = n->version;
-	body->expires = n->expires.tenths;
+	body->version = body->set_at = entry->version;
+	body->expires = entry->expires.tenths;
 	body->automatic = strcmp(body->reason, HF_DRAIN_WITH_NODE) == 0 ||
 			  strcmp(body->reason, HF_DRAIN_SHUTTING_DOWN) == 0;
 	return body;
 }
 
-bool hf_override_read(const struct hf_notice *n, struct hf_override *o)
+bool hf_override_decode(const struct hf_notice *entry, struct hf_override *o)
 {
-	Holdfast__Override *body = unpack_override(n);
-	const bool is_valid = body && read_part(n, body, o);
+	Holdfast__Override *body = unpack_override(entry);
+	const bool is_valid = body && decode_part(entry, body, o);
 
 	holdfast__override__free_unpacked(body, NULL);
 	return is_valid;
 }
 
-bool hf_override_read_parts(const struct hf_notice *n, struct hf_override_parts *parts)
+bool hf_override_decode_parts(const struct hf_notice *entry, struct hf_override_parts *parts)
 {
-	Holdfast__Override *body = unpack_override(n);
+	Holdfast__Override *body = unpack_override(entry);
 	bool is_valid = true;
 
 	if (!body)
@@ -332,36 +337,37 @@ bool hf_override_read_parts(const struct hf_notice *n, struct hf_override_parts 
 		const Holdfast__Override *part = i < body->n_behind ? body->behind[i] : body;
 
 		if (part->version)
-			is_valid = read_part(n, part,
-					     part->automatic ? &parts->drain : &parts->decision);
+			is_valid = decode_part(entry, part,
+					       part->automatic ? &parts->drain : &parts->decision);
 	}
 	if (body->former && is_valid)
-		is_valid = read_part(n, body->former, &parts->former);
+		is_valid = decode_part(entry, body->former, &parts->displaced);
 	holdfast__override__free_unpacked(body, NULL);
 	return is_valid && (parts->decision.version || parts->drain.version);
 }
 
-const struct hf_override *hf_override_select(const struct hf_override *shown,
-					     const struct hf_override *former, uint64_t server)
+const struct hf_override *hf_override_select(const struct hf_override *effective,
+					     const struct hf_override *displaced, uint64_t server)
 {
-	return former->version && former->server == server && shown->server != server ? former
-										      : shown;
+	return displaced->version && displaced->server == server && effective->server != server
+		       ? displaced
+		       : effective;
 }
 
 /* False: the board has no valid override of that target. `server` may be 0. */
-static bool read_target(const struct hf_board *board, const char *pool, const char *backend,
-			uint64_t server, struct hf_override *o)
+static bool find_override_of_target(const struct hf_board *board, const char *pool,
+				    const char *backend, uint64_t server, struct hf_override *o)
 {
 	char target[HF_OVERRIDE_TARGET_MAX + 1];
 	struct hf_override_parts parts;
-	const struct hf_notice *n;
+	const struct hf_notice *entry;
 
 	snprintf(target, sizeof(target), "%s/%s", pool, backend);
-	n = hf_override_notice_of(board, target);
-	if (!n || !hf_override_read(n, o))
+	entry = hf_override_notice_of(board, target);
+	if (!entry || !hf_override_decode(entry, o))
 		return false;
-	if (server && server != o->server && hf_override_read_parts(n, &parts))
-		*o = *hf_override_select(o, &parts.former, server);
+	if (server && server != o->server && hf_override_decode_parts(entry, &parts))
+		*o = *hf_override_select(o, &parts.displaced, server);
 	return true;
 }
 
@@ -370,31 +376,32 @@ struct hf_stamp hf_override_last_ended(const struct hf_board *board, const char 
 {
 	const char *const pools[] = { pool, ALL_POOLS };
 	uint64_t last = HF_STAMP_EPOCH_MS;
-	struct hf_override one;
+	struct hf_override candidate;
 
 	for (int i = 0; i < 2; i++)
-		if (read_target(board, pools[i], backend, 0, &one) &&
-		    one.action == HF_OVERRIDE_NONE && one.set_at > last)
-			last = one.set_at;
+		if (find_override_of_target(board, pools[i], backend, 0, &candidate) &&
+		    candidate.action == HF_OVERRIDE_NONE && candidate.set_at > last)
+			last = candidate.set_at;
 	return HF_STAMP((last - HF_STAMP_EPOCH_MS) / (1000 / HF_STAMPS_SECOND));
 }
 
-struct hf_override hf_override_find_for(const struct hf_board *board, const char *pool,
-					const char *backend, uint64_t server)
+struct hf_override hf_override_find_for_server(const struct hf_board *board, const char *pool,
+					       const char *backend, uint64_t server)
 {
 	const char *const pools[] = { pool, ALL_POOLS };
-	struct hf_override best = { .action = HF_OVERRIDE_NONE }, one;
+	struct hf_override best = { .action = HF_OVERRIDE_NONE }, candidate;
 
 	for (int i = 0; i < 2; i++)
 		/* One that was taken back does not affect the other one. */
-		if (read_target(board, pools[i], backend, server, &one) &&
-		    one.action != HF_OVERRIDE_NONE && hf_override_outranks(&one, &best))
-			best = one;
+		if (find_override_of_target(board, pools[i], backend, server, &candidate) &&
+		    candidate.action != HF_OVERRIDE_NONE &&
+		    hf_override_has_priority(&candidate, &best))
+			best = candidate;
 	return best;
 }
 
 struct hf_override hf_override_find(const struct hf_board *board, const char *pool,
 				    const char *backend)
 {
-	return hf_override_find_for(board, pool, backend, 0);
+	return hf_override_find_for_server(board, pool, backend, 0);
 }

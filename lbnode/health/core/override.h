@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Overrides: operators' orders about a backend, beyond the configuration. They are notices on the
- * board, so all nodes know them. This file reads and writes them, and decisions.c has the rules by
- * which they change. No I/O.
+ * board, so all nodes know them. This file reads and writes them, and override_lifecycle.c has the
+ * rules by which they change. No I/O.
  *
  * A notice's key is 'w' and "POOL/BACKEND", or "+/BACKEND" for all pools that have a backend of
  * that name. If both are there for a backend, the newer one counts. An operator takes an override
@@ -45,7 +45,8 @@ struct hf_override {
 	uint64_t version;	 /* orders it among those of its backend; 0: there is none */
 	uint64_t replaces;	 /* the version that its author knew; 1: none; 0: unknown */
 	uint64_t server;	 /* hf_config_server_of() its target; 0: unknown */
-	bool is_moved; /* to another target; it stays for nodes that lack that edit (renames.c) */
+	/* To another target; it stays for nodes that lack that edit (override_renames.c). */
+	bool is_moved;
 	bool is_automatic;
 	bool is_forced;		   /* a node's hold, as by `lbctl drain node --force` */
 	struct hf_stamp forget_at; /* when the tombstone of a hold leaves the board; 0: never */
@@ -58,12 +59,13 @@ struct hf_override {
 /* All that one notice says of its target. */
 struct hf_override_parts {
 	struct hf_override decision, drain;
-	/* The decision about the server from which an edit has taken this target (renames.c). */
-	struct hf_override former;
+	/* The decision about the server from which an edit has taken this target
+	 * (override_renames.c). */
+	struct hf_override displaced;
 };
 
 /* Returns a part that is there, for the target and the hold's name. */
-static inline const struct hf_override *hf_override_any(const struct hf_override_parts *parts)
+static inline const struct hf_override *hf_override_any_part(const struct hf_override_parts *parts)
 {
 	return parts->decision.version ? &parts->decision : &parts->drain;
 }
@@ -76,26 +78,26 @@ struct hf_override_notice {
 };
 
 /* Whether a target is well formed: "POOL/BACKEND" or "+/BACKEND". There may be no such backend. */
-bool hf_override_target_is_good(const char *target);
+bool hf_override_target_is_valid(const char *target);
 /* Whether the text may be an author or a reason. */
 bool hf_override_text_is_valid(const char *text);
 bool hf_override_is_valid(const struct hf_override *override);
 
 /* Whether it has an action, and its time is not up. */
-bool hf_override_holds(const struct hf_override *override, struct hf_stamp now);
+bool hf_override_is_in_force(const struct hf_override *override, struct hf_stamp now);
 
 /* Whether it is a drain or a disable. */
-bool hf_override_takes_out(const struct hf_override *override);
+bool hf_override_is_drain_or_disable(const struct hf_override *override);
 
 /* Writes the notice as it must be at `now`. It still lacks its author and version. Returns false if
  * the texts are too long. */
-bool hf_override_write(struct hf_override_notice *out, const struct hf_override_parts *parts,
-		       struct hf_stamp now);
+bool hf_override_encode(struct hf_override_notice *out, const struct hf_override_parts *parts,
+			struct hf_stamp now);
 
 /* Read a notice: its parts, or the one that is in force. They return false if it is not an
  * override, or not well formed. */
-bool hf_override_read_parts(const struct hf_notice *notice, struct hf_override_parts *parts);
-bool hf_override_read(const struct hf_notice *notice, struct hf_override *override);
+bool hf_override_decode_parts(const struct hf_notice *notice, struct hf_override_parts *parts);
+bool hf_override_decode(const struct hf_notice *notice, struct hf_override *override);
 
 bool hf_is_override_notice(const struct hf_notice *notice);
 
@@ -105,18 +107,18 @@ const struct hf_notice *hf_hold_notice_of(const struct hf_board *board, const ch
 					  const char *hold);
 
 /* Whether `a` counts rather than `b`. Both are of one backend, and neither is a hold. */
-bool hf_override_outranks(const struct hf_override *a, const struct hf_override *b);
+bool hf_override_has_priority(const struct hf_override *a, const struct hf_override *b);
 
 /* Returns `former` if that is about the server with this hash, and `shown` is not; else `shown`. */
-const struct hf_override *hf_override_select(const struct hf_override *shown,
-					     const struct hf_override *former, uint64_t server);
+const struct hf_override *hf_override_select(const struct hf_override *effective,
+					     const struct hf_override *displaced, uint64_t server);
 
 /* Return the override in force for a pool's backend, apart from holds. Its action is
  * HF_OVERRIDE_NONE if there is none. The first goes by the name alone. */
 struct hf_override hf_override_find(const struct hf_board *board, const char *pool,
 				    const char *backend);
-struct hf_override hf_override_find_for(const struct hf_board *board, const char *pool,
-					const char *backend, uint64_t server);
+struct hf_override hf_override_find_for_server(const struct hf_board *board, const char *pool,
+					       const char *backend, uint64_t server);
 
 /* When an operator has last taken an override of the backend back, or undrained it; 0: never. */
 struct hf_stamp hf_override_last_ended(const struct hf_board *board, const char *pool,

@@ -291,7 +291,7 @@ static void tidy(struct hf_health *h, struct hf_ms now)
 		h->tidied = now;
 		h->clearer.ms = HF_NEVER;
 		hf_stored_end_guesses(h, now);
-		hf_decisions_follow_time(h, now);
+		hf_overrides_tick(h, now);
 		if (hf_board_expire(h->board, stamp))
 			h->output.changed(h->context);
 		hf_checkers_tick(h, now);

@@ -362,7 +362,7 @@ int hf_health_configure(struct hf_health *h, const struct hf_all_members *member
 	for (uint32_t i = 0; i < h->count; i++)
 		hf_pending_handle_list(h, &h->targets[i], now);
 	if (is_first)
-		hf_decisions_replay_ends(h, now);
+		hf_overrides_replay_ended(h, now);
 	for (uint32_t p = 0; p < members->config->pool_count; p++)
 		hf_slow_start_handle_list(h, &members->pools[p], now);
 	hf_voting_consider_all(h, now);

@@ -266,7 +266,7 @@ static void follow_drain(struct node *n)
 		return;
 	own = hf_override_find(hf_health_board(n->health), n->layout->pools[0].name,
 			       n->layout->names[backend]);
-	if (n->is_draining ? hf_override_takes_out(&own) : !own.is_automatic)
+	if (n->is_draining ? hf_override_is_drain_or_disable(&own) : !own.is_automatic)
 		return;
 	write_target(n->layout, backend, drain.target);
 	if (n->is_draining) {

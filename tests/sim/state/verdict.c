@@ -78,7 +78,7 @@ static const struct decision *find_decision(const struct node *n, uint32_t subje
 		write_target(n->layout, subject == BACKEND_HOLD ? HELD_BACKEND : subject, target);
 	notice = hf_hold_notice_of(hf_health_board(n->health), target,
 				   subject < WEB_BACKENDS ? "" : "deploy");
-	if (!notice || !hf_override_read_parts(notice, &parts) || !parts.decision.version)
+	if (!notice || !hf_override_decode_parts(notice, &parts) || !parts.decision.version)
 		return &world.decision[subject];
 	return &world.decision[atoi(parts.decision.reason)];
 }

@@ -295,9 +295,9 @@ static void bad_ones_are_refused(void **state)
 	}
 	o = (struct hf_override){ HF_OVERRIDE_WEIGHT, .target = "web/be1" };
 	assert_int_equal(hf_health_override(a, &o, now), -EINVAL);
-	assert_false(hf_override_read(&garbage, &o));
+	assert_false(hf_override_decode(&garbage, &o));
 	garbage.body_length = 0;
-	assert_true(hf_override_read(&garbage, &o));
+	assert_true(hf_override_decode(&garbage, &o));
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)

@@ -1,0 +1,338 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/*
+ * How overrides are made, merged and ended, by the rule of lib/cluster/notice_kinds.h.
+ *
+ * The board keeps the newest notice of a target, which may be that of an automatic drain. If a node
+ * knows a later decision than the one in that notice, it puts its own in.
+ *
+ * An override whose time is up by the cluster's clock is not in force. But the clock may be wrong,
+ * so the override becomes a tombstone only when this node has seen its end come, or when the clock
+ * has settled. If the clock jumps, overrides keep their ages.
+ */
+#include <errno.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "lbnode/health/core/internal.h"
+#include "lib/base/format.h"
+
+/* By how much nodes raise the version of a decision. Both stay within HF_VERSION_STEP. */
+#define VERSION_BUMP_REDATED 1
+#define VERSION_BUMP_EXPIRED (HF_VERSION_STEP / 2)
+
+/* Deployments may give each hold another name, and their tombstones must not fill the board. Beyond
+ * this number, those that are older than ENDED_HOLD_TTL stamps are forgotten. */
+#define ENDED_HOLDS_MAX 4096
+#define ENDED_HOLD_TTL	(7 * 86400 * HF_STAMPS_SECOND)
+#define TOMBSTONE_GRACE (3600 * HF_STAMPS_SECOND)
+
+#define CLOCK_JUMP_MS ((uint64_t)HF_HEALTH_LEAP * STAMP_MS)
+
+/* When the override was set, or has run out. */
+static struct hf_stamp find_last_change(const struct hf_override *o, struct hf_stamp stamp)
+{
+	if (o->expires.tenths && o->expires.tenths <= stamp.tenths)
+		return o->expires;
+	return HF_STAMP((MAX(o->set_at, HF_STAMP_EPOCH_MS) - HF_STAMP_EPOCH_MS) / STAMP_MS);
+}
+
+/* To be called when the board has got a notice with these parts. Returns 0 or -ENOMEM. */
+static int on_override_changed(struct hf_health *h, const struct hf_override_parts *parts,
+			       struct hf_ms now)
+{
+	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	const struct hf_stamp changed =
+		HF_STAMP(MAX(find_last_change(&parts->decision, stamp).tenths,
+			     find_last_change(&parts->drain, stamp).tenths));
+	const struct hf_override *any = hf_override_any_part(parts);
+	const int err =
+		any->hold[0] ? hf_holds_update(&h->holds, h->board, any->target, any->hold) : 0;
+
+	h->latest_version =
+		MAX(h->latest_version, MAX(parts->decision.version, parts->drain.version));
+	if (!hf_hold_node_of(any->target))
+		hf_pending_handle_override(h, any, changed, now);
+	return err;
+}
+
+void hf_overrides_replay_ended(struct hf_health *h, struct hf_ms now)
+{
+	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	struct hf_override_parts parts;
+	const struct hf_notice *entry;
+
+	for (uint64_t cursor = 0; (entry = hf_board_next(h->board, &cursor));)
+		if (hf_override_decode_parts(entry, &parts) &&
+		    !hf_override_any_part(&parts)->action &&
+		    hf_stamp_age(find_last_change(hf_override_any_part(&parts), stamp), stamp)
+				    .tenths < HF_JOINED_LIFE)
+			on_override_changed(h, &parts, now);
+}
+
+/* Nodes that correct a notice in the same way post the same bytes. */
+int hf_overrides_publish(struct hf_health *h, const struct hf_override_parts *parts,
+			 const struct hf_notice *former, uint64_t author, struct hf_ms now)
+{
+	struct hf_override_notice buf;
+
+	if (!hf_override_encode(&buf, parts, hf_health_stamp(h, now)))
+		return -EINVAL;
+	buf.notice.author = author;
+	buf.notice.version = MAX(MAX(parts->decision.version, parts->drain.version),
+				 former ? former->version + 1 : 0);
+	if (hf_health_emit(h, &buf.notice) == HF_POSTED_FULL)
+		return -ENOSPC;
+	h->overridden = now;
+	h->output.changed(h->context);
+	return on_override_changed(h, parts, now);
+}
+
+/* Whether both may be about one server: in one pool and in all, or before and after an edit. */
+static bool may_affect_same_server(const struct hf_override *a, const struct hf_override *b)
+{
+	const char *x = strchr(a->target, '/'), *y = strchr(b->target, '/');
+
+	return strcmp(a->hold, b->hold) == 0 && (strcmp(x ?: a->target, y ?: b->target) == 0 ||
+						 (a->server && a->server == b->server));
+}
+
+static uint64_t stored_version(const struct hf_board *board, const char *target, const char *hold)
+{
+	const struct hf_notice *entry = hf_hold_notice_of(board, target, hold);
+
+	return entry ? entry->version : 0;
+}
+
+/* Returns the greatest version among the notices that this override must outrank. Its time alone
+ * outranks those of the past, so the board is searched only if some version is ahead of it. */
+static uint64_t find_last_version(const struct hf_health *h, const struct hf_override *o)
+{
+	const char *backend = strchr(o->target, '/');
+	uint64_t last = stored_version(h->board, o->target, o->hold);
+	struct hf_override_parts parts;
+	const struct hf_notice *entry;
+
+	if (backend)
+		last = MAX(last, stored_version(h->board, HF_FORMAT("+%s", backend), o->hold));
+	if (o->target[0] != '+' && h->latest_version <= o->set_at)
+		return last;
+	for (uint64_t cursor = 0; (entry = hf_board_next(h->board, &cursor));)
+		if (entry->version > last && entry->version + HF_VERSION_STEP > o->set_at &&
+		    hf_override_decode_parts(entry, &parts) &&
+		    may_affect_same_server(o, hf_override_any_part(&parts)))
+			last = entry->version;
+	return last;
+}
+
+int hf_health_override(struct hf_health *h, const struct hf_override *override, struct hf_ms now)
+{
+	struct hf_override_parts parts;
+	struct hf_override dated = *override;
+	const struct hf_notice *old;
+
+	if (!hf_override_is_valid(override))
+		return -EINVAL;
+	old = hf_hold_notice_of(h->board, dated.target, dated.hold);
+	if (!old || !hf_override_decode_parts(old, &parts))
+		memset(&parts, 0, sizeof(parts));
+	dated.server = h->members ? hf_config_server_of(h->members->config, dated.target) : 0;
+	dated.is_moved = false;
+	dated.set_at = hf_health_version_now(h, now);
+	dated.version = hf_version_after(find_last_version(h, &dated), dated.set_at);
+	/* A hold that is repeated goes on, and its flows get no more time. */
+	if (dated.hold[0] && dated.action &&
+	    hf_override_is_in_force(&parts.decision, hf_health_stamp(h, now))) {
+		dated.set_at = parts.decision.set_at;
+		dated.is_forced |= parts.decision.is_forced;
+	}
+	dated.replaces = MAX(parts.decision.version, 1);
+	if (dated.is_automatic)
+		parts.drain = dated;
+	else if (dated.action == HF_OVERRIDE_WEIGHT)
+		parts.decision = dated;
+	else
+		parts = (struct hf_override_parts){ .decision = dated,
+						    .displaced = parts.displaced };
+	return hf_overrides_publish(h, &parts, old, h->self, now);
+}
+
+/* Whether the notice shows another part than it should by now. */
+static bool is_outdated(const struct hf_notice *entry, const struct hf_override_parts *parts,
+			struct hf_stamp stamp)
+{
+	struct hf_override_notice expected;
+	struct hf_override effective, expected_part;
+
+	return hf_override_encode(&expected, parts, stamp) &&
+	       hf_override_decode(entry, &effective) &&
+	       hf_override_decode(&expected.notice, &expected_part) &&
+	       (effective.action != expected_part.action ||
+		effective.is_automatic != expected_part.is_automatic ||
+		entry->expires.tenths != expected.notice.expires.tenths);
+}
+
+/* Whether `later` has another effect than `own`, and its author did not know `own`. */
+static bool is_overwritten_unseen(const struct hf_override *own, const struct hf_override *later)
+{
+	return later->replaces && later->replaces + HF_VERSION_STEP <= own->version &&
+	       later->version >= own->version + HF_VERSION_STEP &&
+	       (later->action != own->action || later->weight != own->weight);
+}
+
+/* A notice that shows too little is corrected only by the next review. Otherwise nodes whose clocks
+ * differ would answer each other without a pause. */
+bool hf_overrides_merge(struct hf_health *h, const struct hf_notice *notice, struct hf_ms now)
+{
+	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	const struct hf_notice *stored = hf_board_find(h->board, notice->key, notice->key_length);
+	struct hf_override_parts local, received, *newer, *older;
+	bool is_new;
+
+	if (!hf_override_decode_parts(notice, &received))
+		return hf_board_post(h->board, notice) == HF_POSTED;
+	if (!stored || !hf_override_decode_parts(stored, &local))
+		local = received;
+	if (hf_override_is_in_force(&local.decision, stamp) &&
+	    is_overwritten_unseen(&local.decision, &received.decision))
+		h->loss = (struct hf_override_loss){ h->loss.count + 1, local.decision,
+						     received.decision };
+	is_new = hf_board_post(h->board, notice) == HF_POSTED;
+	stored = hf_board_find(h->board, notice->key, notice->key_length);
+	newer = is_new ? &received : &local;
+	older = is_new ? &local : &received;
+	if (stored && older->decision.version > newer->decision.version) {
+		newer->decision = older->decision;
+		newer->displaced = older->displaced;
+		hf_overrides_publish(h, newer, stored, stored->author, now);
+	} else if (stored && !hf_notice_is_current(stored, stamp) &&
+		   is_outdated(stored, newer, stamp)) {
+		hf_overrides_publish(h, newer, stored, stored->author, now);
+	} else if (is_new) {
+		on_override_changed(h, newer, now);
+	}
+	return is_new;
+}
+
+const struct hf_override_loss *hf_health_last_loss(const struct hf_health *h)
+{
+	return &h->loss;
+}
+
+const struct hf_override *hf_health_node_hold(const struct hf_health *h, const char *node)
+{
+	return hf_holds_find(&h->holds, HF_FORMAT(HF_HOLD_NODE "%s", node), 0);
+}
+
+struct hf_override hf_health_find_override(const struct hf_health *h, const char *pool,
+					   const struct hf_pool_member *member)
+{
+	return hf_holds_find_override(&h->holds, h->board, pool, member);
+}
+
+static bool is_dated_in_future(const struct hf_override *o, struct hf_stamp stamp)
+{
+	return o->set_at > hf_stamp_to_ms(stamp) + CLOCK_JUMP_MS;
+}
+
+static void redate(struct hf_override *o, int64_t by_stamps)
+{
+	o->set_at = MAX((int64_t)o->set_at + by_stamps * STAMP_MS, (int64_t)HF_STAMP_EPOCH_MS);
+	if (o->expires.tenths)
+		o->expires.tenths = MIN(MAX(o->expires.tenths + by_stamps, 1), UINT32_MAX);
+	o->version += VERSION_BUMP_REDATED;
+}
+
+/* What this node has seen of the cluster's clock since it last looked at the overrides. */
+struct step {
+	struct hf_stamp from, to;
+	bool is_jump;	       /* no time has passed */
+	bool is_clock_trusted; /* there is no more reason to doubt the clock */
+};
+
+/* An override that was ahead of the former clock was dated by another, so the leap says nothing
+ * about its age. */
+static bool adjust_for_jump(struct hf_override *o, const struct step *step)
+{
+	const bool is_affected = step->to.tenths > step->from.tenths
+					 ? hf_override_is_in_force(o, step->from)
+					 : is_dated_in_future(o, step->to);
+
+	if (!is_affected || is_dated_in_future(o, step->from))
+		return false;
+	redate(o, (int64_t)step->to.tenths - step->from.tenths);
+	return true;
+}
+
+static bool adjust_for_elapsed_time(struct hf_override *o, const struct step *step)
+{
+	if (step->is_clock_trusted && is_dated_in_future(o, step->to)) {
+		redate(o, -(int64_t)(o->set_at - hf_stamp_to_ms(step->to)) / STAMP_MS);
+		return true;
+	}
+	if (o->action == HF_OVERRIDE_NONE || hf_override_is_in_force(o, step->to) ||
+	    !(step->is_clock_trusted || hf_override_is_in_force(o, step->from)))
+		return false;
+	o->action = HF_OVERRIDE_NONE;
+	o->version += VERSION_BUMP_EXPIRED;
+	return true;
+}
+
+static bool is_ended_hold(const struct hf_override *o)
+{
+	return o->hold[0] && o->action == HF_OVERRIDE_NONE && !o->forget_at.tenths;
+}
+
+/* The tombstone stays a little longer, so that this reaches all nodes. */
+static bool schedule_tombstone_removal(struct hf_override *o, const struct step *step)
+{
+	if (!is_ended_hold(o) || !step->is_clock_trusted ||
+	    hf_stamp_age(find_last_change(o, step->to), step->to).tenths < ENDED_HOLD_TTL)
+		return false;
+	o->forget_at.tenths = step->to.tenths + TOMBSTONE_GRACE;
+	o->version += VERSION_BUMP_REDATED;
+	return true;
+}
+
+static void review_overrides(struct hf_health *h, const struct step *step, struct hf_ms now)
+{
+	bool (*adjust)(struct hf_override *, const struct step *) =
+		step->is_jump ? adjust_for_jump : adjust_for_elapsed_time;
+	struct hf_override_parts parts;
+	const struct hf_notice *entry;
+	uint32_t ended_holds = 0;
+
+	/* A notice that is replaced keeps its place in this walk. */
+	for (uint64_t cursor = 0; (entry = hf_board_next(h->board, &cursor));) {
+		bool has_changed;
+
+		if (!hf_override_decode_parts(entry, &parts))
+			continue;
+		has_changed = adjust(&parts.decision, step);
+		has_changed |= adjust(&parts.drain, step);
+		has_changed |= adjust(&parts.displaced, step);
+		if (h->ended_holds > ENDED_HOLDS_MAX)
+			has_changed |= schedule_tombstone_removal(&parts.decision, step);
+		ended_holds += is_ended_hold(&parts.decision);
+		if (has_changed || is_outdated(entry, &parts, step->to))
+			hf_overrides_publish(h, &parts, entry, entry->author, now);
+	}
+	h->reviewed = step->to;
+	h->ended_holds = ended_holds;
+}
+
+void hf_overrides_tick(struct hf_health *h, struct hf_ms now)
+{
+	const struct step step = {
+		.from = h->reviewed,
+		.to = hf_health_stamp(h, now),
+		.is_clock_trusted = now.ms - h->leaped.ms >= HF_HEALTH_CLOCK_SETTLES &&
+				    !hf_health_is_isolated(h),
+	};
+
+	review_overrides(h, &step, now);
+}
+
+void hf_overrides_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct hf_ms now)
+{
+	review_overrides(h, &(struct step){ from, hf_health_stamp(h, now), .is_jump = true }, now);
+}

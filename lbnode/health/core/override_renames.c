@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/*
+ * Lets overrides and holds follow their servers through an edit (lib/config/edit.h).
+ *
+ * Each node does this when it loads the edit, which may be days after the others. So all steps can
+ * be repeated, and none outranks a later decision (notice_kinds.h):
+ *
+ *	- An override is copied to its server's new target, and so is a tombstone.
+ *	- It stays in force under its former target, for nodes that have not loaded the edit.
+ *	- If another server gets that name, it becomes the notice's `former` part. That counts only
+ *	  for its own server, and is restored if a rollback brings that server back.
+ *	- It records the address of its server. If the target gets that address only by this edit,
+ *	  another node has made or moved it after the edit, and it stays as it is.
+ *
+ * A rollback is an edit like any other.
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "lbnode/health/core/internal.h"
+
+/* Two servers may swap their names, so all updates are collected before the first is posted. */
+struct override_update {
+	struct hf_override override;
+	uint64_t replaced_version; /* the version that its target had */
+	bool is_copy;
+	bool is_reassigned; /* its target may have stood for another server */
+};
+
+struct rename_context {
+	struct hf_health *health;
+	const struct hf_config_edit *edit;
+	struct override_update *updates;
+	uint32_t count;
+	int err;
+	/* The override that is being followed: */
+	const struct hf_override *source;
+	bool keeps_target, is_copied;
+};
+
+/* Returns the part of the board's notice that `like` would replace. */
+static struct hf_override *read_matching_part(const struct hf_board *board,
+					      const struct hf_override *pattern,
+					      struct hf_override_parts *parts)
+{
+	const struct hf_notice *notice = hf_hold_notice_of(board, pattern->target, pattern->hold);
+
+	if (!notice || !hf_override_decode_parts(notice, parts))
+		memset(parts, 0, sizeof(*parts));
+	return pattern->is_automatic ? &parts->drain : &parts->decision;
+}
+
+static void add_update(struct rename_context *r, const struct override_update *update)
+{
+	struct override_update *updates = realloc(r->updates, (r->count + 1) * sizeof(*updates));
+
+	if (!updates) {
+		r->err = -ENOMEM;
+		return;
+	}
+	r->updates = updates;
+	r->updates[r->count++] = *update;
+}
+
+static bool have_same_backend_name(const char *a, const char *b)
+{
+	return strcmp(strchr(a, '/'), strchr(b, '/')) == 0;
+}
+
+/* Whether the target has this copy already, or a later decision about the same server. */
+static bool is_superseded(const struct rename_context *r, const struct hf_override *copy,
+			  const struct hf_override *current)
+{
+	const uint64_t server =
+		current->server ?: hf_config_server_of(r->edit->former, copy->target);
+
+	return (!server || server == copy->server ||
+		have_same_backend_name(copy->target, r->source->target)) &&
+	       current->version >= copy->version + current->is_moved;
+}
+
+static void copy_to_target(void *context, const char *target)
+{
+	struct rename_context *r = context;
+	struct override_update update = { *r->source, .is_copy = true, .is_reassigned = true };
+	struct hf_override *copy = &update.override;
+	const struct hf_override *current;
+	struct hf_override_parts parts;
+
+	if (strcmp(target, r->source->target) == 0) {
+		r->keeps_target = true;
+		return;
+	}
+	r->is_copied = true;
+	snprintf(copy->target, sizeof(copy->target), "%s", target);
+	copy->server = hf_config_server_of(r->edit->next, target);
+	copy->is_moved = false;
+	copy->replaces = 0;
+	current = read_matching_part(r->health->board, copy, &parts);
+	update.replaced_version = current->version;
+	if (!is_superseded(r, copy, current))
+		add_update(r, &update);
+}
+
+/* Whether an override whose target is new in this edit is about the server that gets this target.
+ * One that has not moved has waited for a backend of its name. */
+static bool is_for_new_target(const struct rename_context *r, const struct hf_override *o,
+			      uint64_t server)
+{
+	const struct hf_config_backend *origin = hf_config_edit_origin(r->edit, o->target);
+
+	return !o->is_moved || (origin && (o->server == server ||
+					   strcmp(origin->name, strchr(o->target, '/') + 1) == 0));
+}
+
+/* Returns what a target that passes to `server` is to have, unless it gets a copy. */
+static struct hf_override override_for_new_server(const struct rename_context *r,
+						  const struct hf_override *o,
+						  const struct hf_override *displaced,
+						  uint64_t server)
+{
+	struct hf_override ended = *o;
+
+	if (!o->is_automatic && displaced->version && displaced->server == server &&
+	    !hf_config_edit_origin(r->edit, o->target))
+		return *displaced;
+	ended.action = HF_OVERRIDE_NONE;
+	return ended;
+}
+
+static void plan_updates(struct rename_context *r, const struct hf_override *o,
+			 const struct hf_override *displaced)
+{
+	const uint64_t old_server = hf_config_server_of(r->edit->former, o->target);
+	const uint64_t new_server = hf_config_server_of(r->edit->next, o->target);
+	struct override_update update = { *o, o->version, .is_copy = false };
+
+	if (old_server && new_server && old_server != new_server && o->server == new_server)
+		return;
+	r->source = o;
+	r->is_copied = false;
+	r->keeps_target = !old_server && is_for_new_target(r, o, new_server);
+	hf_config_edit_follow(r->edit, o->target, copy_to_target, r);
+	if (new_server && !r->keeps_target)
+		update.override = override_for_new_server(r, o, displaced, new_server);
+	update.is_reassigned = !r->keeps_target;
+	update.override.server = new_server ?: o->server;
+	update.override.is_moved = !new_server && (o->is_moved || r->is_copied);
+	if (update.override.action != o->action || update.override.is_moved != o->is_moved ||
+	    (update.override.server != o->server && (o->server || old_server != new_server)))
+		add_update(r, &update);
+}
+
+static void collect_updates(struct rename_context *r)
+{
+	struct hf_override_parts parts;
+	const struct hf_notice *entry;
+
+	for (uint64_t cursor = 0; (entry = hf_board_next(r->health->board, &cursor));) {
+		if (!hf_override_decode_parts(entry, &parts) ||
+		    !hf_config_edit_touches(r->edit, hf_override_any_part(&parts)->target))
+			continue;
+		if (parts.decision.version)
+			plan_updates(r, &parts.decision, &parts.displaced);
+		if (parts.drain.version)
+			plan_updates(r, &parts.drain, &parts.displaced);
+	}
+}
+
+/* To be called before the update replaces the decision in `parts`. */
+static void save_displaced(const struct rename_context *r, const struct override_update *update,
+			   struct hf_override_parts *parts)
+{
+	const struct hf_override *o = &update->override;
+	const uint64_t old_server = hf_config_server_of(r->edit->former, o->target);
+
+	if (o->is_automatic || parts->decision.server == o->server)
+		return;
+	if (!update->is_reassigned || !old_server || old_server == o->server) {
+		parts->displaced.version = 0;
+		return;
+	}
+	parts->displaced = parts->decision;
+	parts->displaced.version = parts->decision.version ?: 1;
+	parts->displaced.server = old_server;
+	memcpy(parts->displaced.hold, o->hold, sizeof(o->hold));
+}
+
+static int publish_update(const struct rename_context *r, const struct override_update *update,
+			  struct hf_ms now)
+{
+	struct hf_health *h = r->health;
+	const struct hf_override *o = &update->override;
+	const struct hf_notice *old_entry = hf_hold_notice_of(h->board, o->target, o->hold);
+	struct hf_override_parts parts;
+	struct hf_override *current = read_matching_part(h->board, o, &parts);
+	const uint64_t version = MAX(current->version, o->version) + 1;
+
+	/* Another update of this edit has come first. */
+	if (current->version != update->replaced_version &&
+	    (!update->is_copy || current->version > o->version))
+		return 0;
+	save_displaced(r, update, &parts);
+	*current = *o;
+	current->version = version;
+	return hf_overrides_publish(h, &parts, old_entry, h->self, now);
+}
+
+int hf_renames_apply(struct hf_health *h, const struct hf_config_edit *edit, struct hf_ms now)
+{
+	struct rename_context r = { .health = h, .edit = edit };
+
+	if (edit->changed_count)
+		collect_updates(&r);
+	for (uint32_t i = 0; i < r.count && !r.err; i++)
+		if (r.updates[i].is_copy)
+			r.err = publish_update(&r, &r.updates[i], now);
+	for (uint32_t i = 0; i < r.count && !r.err; i++)
+		if (!r.updates[i].is_copy)
+			r.err = publish_update(&r, &r.updates[i], now);
+	free(r.updates);
+	return r.err;
+}
