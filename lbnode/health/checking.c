@@ -122,7 +122,7 @@ static struct hf_unfinished cancel_probe(void *context, uint32_t target)
 {
 	struct hf_checking *c = context;
 	struct hf_checking_slot *slot = &c->slots[hf_health_target(c->health, target)->probe];
-	const struct hf_unfinished unfinished = hf_probe_give_up(slot->probe);
+	const struct hf_unfinished unfinished = hf_probe_cancel(slot->probe);
 
 	slot->probe = NULL;
 	return unfinished;
@@ -180,7 +180,7 @@ static void on_check_turn(uv_timer_t *timer)
 	struct hf_checking *c = timer->data;
 
 	c->is_settling = true;
-	hf_prober_settle(c->prober, take_check_turn, c);
+	hf_prober_flush(c->prober, take_check_turn, c);
 }
 
 void hf_checking_settle(struct hf_checking *c)
@@ -207,7 +207,7 @@ void hf_checking_stop(struct hf_checking *c)
 	uv_close((uv_handle_t *)&c->timer, NULL);
 	for (uint32_t i = 0; i < SLOTS; i++)
 		if (c->slots[i].probe)
-			hf_probe_give_up(c->slots[i].probe);
+			hf_probe_cancel(c->slots[i].probe);
 	hf_prober_delete(c->prober);
 	c->prober = NULL;
 }

@@ -68,7 +68,7 @@ static bool read_certificate(const struct hf_config_pool *pool, struct hf_certif
 
 	if (hf_certificate_read(&pool->check, certificate, why, sizeof(why)) < 0)
 		hf_error("pool %s: %s", pool->name, why);
-	else if (certificate->chain && !hf_probe_tls_accepts(certificate))
+	else if (certificate->chain && !hf_probe_tls_can_load(certificate))
 		hf_error("pool %s: the certificate %s or its key is damaged, or they do not belong "
 			 "together; compare `openssl x509 -pubkey` with `openssl pkey -pubout`",
 			 pool->name, pool->check.cert_file);

@@ -20,27 +20,27 @@ void hf_excerpt_add(struct hf_excerpt *e, const char *bytes, size_t length)
 {
 	for (size_t i = 0; i < length; i++) {
 		if (!bytes[i] || isspace((unsigned char)bytes[i])) {
-			e->needs_blank = e->length;
+			e->needs_space = e->length;
 			continue;
 		}
-		if (e->needs_blank)
+		if (e->needs_space)
 			append_byte(e, ' ');
-		e->needs_blank = false;
+		e->needs_space = false;
 		append_byte(e, bytes[i]);
 	}
 }
 
 const char *hf_excerpt_format(const struct hf_excerpt *e, char text[HF_EXCERPT_TEXT])
 {
-	size_t at = MIN(e->length, HF_EXCERPT_HEAD);
-	char *end = mempcpy(text, e->head, at);
+	size_t pos = MIN(e->length, HF_EXCERPT_HEAD);
+	char *end = mempcpy(text, e->head, pos);
 
-	if (e->length - at > HF_EXCERPT_TAIL) {
+	if (e->length - pos > HF_EXCERPT_TAIL) {
 		end = stpcpy(end, HF_EXCERPT_GAP);
-		at = e->length - HF_EXCERPT_TAIL;
+		pos = e->length - HF_EXCERPT_TAIL;
 	}
-	while (at < e->length)
-		*end++ = e->tail[at++ % HF_EXCERPT_TAIL];
+	while (pos < e->length)
+		*end++ = e->tail[pos++ % HF_EXCERPT_TAIL];
 	*end = '\0';
 	hf_text_calm(text);
 	return text;

@@ -17,7 +17,7 @@ struct hf_excerpt {
 	char head[HF_EXCERPT_HEAD];
 	char tail[HF_EXCERPT_TAIL]; /* a ring */
 	size_t length;		    /* of the whole line */
-	bool needs_blank;	    /* before the next word */
+	bool needs_space;	    /* before the next word */
 };
 
 void hf_excerpt_add(struct hf_excerpt *excerpt, const char *bytes, size_t length);

@@ -29,7 +29,7 @@ void hf_prober_delete(struct hf_prober *prober)
 	if (!prober)
 		return;
 	hf_child_stop(prober->child);
-	hf_probe_http_finish(prober);
+	hf_probe_http_free(prober);
 	free(prober);
 }
 
@@ -57,11 +57,11 @@ int hf_probe_mark_socket(int fd, uint32_t mark)
 {
 	/* Small enough to fit into any network's MTU with any tunnel's header. UDP sockets refuse
 	 * the option, and don't need it. */
-	const int segment = 1200, ttl = HF_CHECK_TTL;
+	const int mss = 1200, ttl = HF_CHECK_TTL;
 
 	if (!mark)
 		return 0;
-	setsockopt(fd, IPPROTO_TCP, TCP_MAXSEG, &segment, sizeof(segment));
+	setsockopt(fd, IPPROTO_TCP, TCP_MAXSEG, &mss, sizeof(mss));
 	setsockopt(fd, IPPROTO_IP, IP_TTL, &ttl, sizeof(ttl));
 	setsockopt(fd, IPPROTO_IPV6, IPV6_UNICAST_HOPS, &ttl, sizeof(ttl));
 	return setsockopt(fd, SOL_SOCKET, SO_MARK, &mark, sizeof(mark));
@@ -80,7 +80,7 @@ static int open_probe_socket(const struct hf_probe_target *target, int type)
 
 static struct hf_probe *start_kind(const struct hf_probe_kind *kind, struct hf_prober *prober,
 				   const struct hf_probe_target *target, int socket,
-				   hf_probe_done done, void *context)
+				   hf_probe_done_fn done, void *context)
 {
 	struct hf_probe *probe = kind->start(prober, target, socket);
 
@@ -88,36 +88,38 @@ static struct hf_probe *start_kind(const struct hf_probe_kind *kind, struct hf_p
 		return NULL;
 	probe->kind = kind;
 	probe->target = target;
-	probe->connection = -1;
+	probe->socket_copy = -1;
 	probe->weight = (struct hf_reported_weight){ .is_known = false };
 	probe->done = done;
 	probe->context = context;
 	return probe;
 }
 
-struct hf_probe *hf_probe_start_here(struct hf_prober *prober, const struct hf_probe_target *target,
-				     int socket, hf_probe_done done, void *context)
+struct hf_probe *hf_probe_start_in_process(struct hf_prober *prober,
+					   const struct hf_probe_target *target, int socket,
+					   hf_probe_done_fn done, void *context)
 {
 	return start_kind(kind_of(target->check->type), prober, target, socket, done, context);
 }
 
 struct hf_probe *hf_probe_start(struct hf_prober *prober, const struct hf_probe_target *target,
-				hf_probe_done done, void *context)
+				hf_probe_done_fn done, void *context)
 {
 	const struct hf_probe_kind *kind =
 		target->known_failure ? &hf_probe_lbhost : kind_of(target->check->type);
-	int fd = kind->socket ? open_probe_socket(target, kind->socket) : -1, connection = -1;
+	int fd = kind->socket_type ? open_probe_socket(target, kind->socket_type) : -1,
+	    connection = -1;
 	struct hf_probe *probe;
 
-	if (kind->socket && fd < 0)
+	if (kind->socket_type && fd < 0)
 		return NULL;
-	if (kind->reads_answers && kind->socket == SOCK_STREAM)
+	if (kind->reads_answers && kind->socket_type == SOCK_STREAM)
 		connection = fcntl(fd, F_DUPFD_CLOEXEC, 0);
 	if (prober->program && kind->reads_answers)
-		kind = &hf_probe_elsewhere;
+		kind = &hf_probe_in_child;
 	probe = start_kind(kind, prober, target, fd, done, context);
 	if (probe)
-		probe->connection = connection;
+		probe->socket_copy = connection;
 	else if (connection >= 0)
 		close(connection);
 	return probe;
@@ -125,32 +127,32 @@ struct hf_probe *hf_probe_start(struct hf_prober *prober, const struct hf_probe_
 
 static void end_probe(struct hf_probe *probe)
 {
-	if (probe->connection >= 0)
-		close(probe->connection);
+	if (probe->socket_copy >= 0)
+		close(probe->socket_copy);
 	probe->kind->end(probe);
 }
 
-struct hf_unfinished hf_probe_give_up(struct hf_probe *probe)
+struct hf_unfinished hf_probe_cancel(struct hf_probe *probe)
 {
-	struct hf_unfinished unfinished = { .output = "" };
+	struct hf_unfinished progress = { .output = "" };
 	struct tcp_info info = { .tcpi_state = 0 };
 	socklen_t size = sizeof(info);
 
-	getsockopt(probe->connection, IPPROTO_TCP, TCP_INFO, &info, &size);
-	unfinished.is_accepted = info.tcpi_state == TCP_ESTABLISHED;
+	getsockopt(probe->socket_copy, IPPROTO_TCP, TCP_INFO, &info, &size);
+	progress.is_accepted = info.tcpi_state == TCP_ESTABLISHED;
 	if (probe->kind->read_output)
-		probe->kind->read_output(probe, unfinished.output);
+		probe->kind->read_output(probe, progress.output);
 	end_probe(probe);
-	return unfinished;
+	return progress;
 }
 
-void hf_probe_answer(struct hf_probe *probe, bool good, const char *cause)
+void hf_probe_complete(struct hf_probe *probe, bool passed, const char *cause)
 {
-	probe->done(probe->context, good, cause, probe->weight);
+	probe->done(probe->context, passed, cause, probe->weight);
 	end_probe(probe);
 }
 
-bool hf_probe_is_own_fault(int err)
+bool hf_probe_is_local_error(int err)
 {
 	return err == EADDRNOTAVAIL || err == EAGAIN || err == ENOBUFS || err == ENOMEM ||
 	       err == EPERM;

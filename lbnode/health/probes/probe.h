@@ -33,8 +33,8 @@ struct hf_probe_target {
  * not good, and is valid during the call. If a result is not good and has no cause, the probe was
  * lost through this node's own fault, which says nothing about the backend. `weight` is what an
  * HTTP answer reports. */
-typedef void (*hf_probe_done)(void *context, bool good, const char *cause,
-			      struct hf_reported_weight weight);
+typedef void (*hf_probe_done_fn)(void *context, bool passed, const char *cause,
+				 struct hf_reported_weight weight);
 
 struct hf_prober; /* what all probes of a loop share */
 struct hf_probe;
@@ -49,18 +49,18 @@ void hf_prober_delete(struct hf_prober *prober);
 /* Begins a probe. Returns NULL if this node lacks sockets or memory, which is not the backend's
  * fault. */
 struct hf_probe *hf_probe_start(struct hf_prober *prober, const struct hf_probe_target *target,
-				hf_probe_done done, void *context);
+				hf_probe_done_fn done, void *context);
 
 /* Makes a socket send through the tunnel of `mark`, unless that is 0, in a way that backends can
  * tell from clients. Returns as setsockopt(2). */
 int hf_probe_mark_socket(int fd, uint32_t mark);
 
 /* Ends a probe that is under way, without a call of done(). */
-struct hf_unfinished hf_probe_give_up(struct hf_probe *probe);
+struct hf_unfinished hf_probe_cancel(struct hf_probe *probe);
 
 /* Calls `settled` when the results of all answers that have arrived by now are there, maybe at
  * once. No probe may be judged as unanswered before that, since the other process may not have run
  * lately. Only one such call may be open. */
-void hf_prober_settle(struct hf_prober *prober, void (*settled)(void *context), void *context);
+void hf_prober_flush(struct hf_prober *prober, void (*on_flushed)(void *context), void *context);
 
 #endif

@@ -11,23 +11,24 @@
 #include "lib/base/format.h"
 #include "lib/daemon/handle.h"
 
-struct command {
+struct command_probe {
 	struct hf_probe probe;
 	struct hf_supervisor supervisor;
 	uv_poll_t poll;
 	char program[HF_CAUSE_MAX];
-	bool over; /* it has ended or was given up: no result is reported */
+	bool is_ended; /* it has ended or was given up: no result is reported */
 };
 
 static void read_command_output(const struct hf_probe *probe, char text[HF_EXCERPT_TEXT])
 {
 	/* The supervisor may still be writing. */
-	const struct hf_excerpt copy = ((const struct command *)probe)->supervisor.result->output;
+	const struct hf_excerpt copy =
+		((const struct command_probe *)probe)->supervisor.result->output;
 
 	hf_excerpt_format(&copy, text);
 }
 
-static void report_command(struct command *c)
+static void report_command_result(struct command_probe *c)
 {
 	const struct hf_command_result *r = c->supervisor.result;
 	const bool was_killed = WIFSIGNALED(r->status);
@@ -35,13 +36,13 @@ static void report_command(struct command *c)
 
 	read_command_output(&c->probe, output);
 	if (r->error)
-		hf_probe_answer(
+		hf_probe_complete(
 			&c->probe, false,
 			HF_FORMAT(HF_CAUSE_UNABLE " %s: %s", c->program, strerror(r->error)));
 	else if (!r->has_ended) /* somebody has killed the supervisor */
-		hf_probe_answer(&c->probe, false, NULL);
+		hf_probe_complete(&c->probe, false, NULL);
 	else
-		hf_probe_answer(
+		hf_probe_complete(
 			&c->probe, r->status == 0,
 			HF_FORMAT("%s %d%s%s",
 				  was_killed ? "the command was ended by signal" : HF_CAUSE_EXIT,
@@ -51,17 +52,17 @@ static void report_command(struct command *c)
 
 static void on_supervisor_ended(uv_poll_t *poll, int status, int events)
 {
-	struct command *c = poll->data;
+	struct command_probe *c = poll->data;
 
 	(void)status;
 	(void)events;
-	if (!c->over)
-		report_command(c);
+	if (!c->is_ended)
+		report_command_result(c);
 	uv_close((uv_handle_t *)poll, hf_handle_free_data);
 	hf_supervisor_reap(&c->supervisor);
 }
 
-static bool spawn(struct command *c, const struct hf_probe_target *t)
+static bool spawn_check_command(struct command_probe *c, const struct hf_probe_target *t)
 {
 	char pool[96], backend[96], address[64 + HF_ADDRESS_TEXT], port[32];
 	char *environment[] = {
@@ -84,10 +85,10 @@ static bool spawn(struct command *c, const struct hf_probe_target *t)
 static struct hf_probe *start_command(struct hf_prober *prober,
 				      const struct hf_probe_target *target, int socket)
 {
-	struct command *c = calloc(1, sizeof(*c));
+	struct command_probe *c = calloc(1, sizeof(*c));
 
 	(void)socket;
-	if (!c || !spawn(c, target)) {
+	if (!c || !spawn_check_command(c, target)) {
 		free(c);
 		return NULL;
 	}
@@ -99,9 +100,9 @@ static struct hf_probe *start_command(struct hf_prober *prober,
 
 static void end_command(struct hf_probe *probe)
 {
-	struct command *c = (struct command *)probe;
+	struct command_probe *c = (struct command_probe *)probe;
 
-	c->over = true;
+	c->is_ended = true;
 	hf_supervisor_cancel(&c->supervisor);
 }
 

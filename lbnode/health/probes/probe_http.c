@@ -26,12 +26,12 @@ struct http {
 	CURL *easy;
 	int socket; /* -1: libcurl has it */
 	struct curl_slist *connect_to;
-	char *body;	  /* its first HF_PROBE_ANSWER_MAX bytes; NULL: the check names no text */
-	size_t header;	  /* how many bytes of it were read */
-	size_t length;	  /* how many bytes of the body were read */
-	bool is_enough;	  /* the result is known, although the answer goes on */
-	size_t discarded; /* bytes since then */
-	uv_timer_t patience; /* for the rest of the answer */
+	char *body; /* its first HF_PROBE_ANSWER_MAX bytes; NULL: the check names no text */
+	size_t header_length; /* how many bytes of it were read */
+	size_t body_length;   /* how many bytes of the body were read */
+	bool is_reported;     /* the result is known, although the answer goes on */
+	size_t discarded;     /* bytes since then */
+	uv_timer_t patience;  /* for the rest of the answer */
 	LIST_ENTRY(http) link;
 	struct hf_curl_field weight, encoding;
 	char error[CURL_ERROR_SIZE];
@@ -45,7 +45,7 @@ static bool is_complete(const struct http *h, CURLcode result)
 
 	curl_easy_getinfo(h->easy, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &length);
 	return result == CURLE_OK ||
-	       (result == CURLE_RECV_ERROR && h->length && length < 0 && !h->encoding.count);
+	       (result == CURLE_RECV_ERROR && h->body_length && length < 0 && !h->encoding.count);
 }
 
 static bool check_response(const struct http *h, CURLcode result, char *cause, size_t size)
@@ -58,7 +58,7 @@ static bool check_response(const struct http *h, CURLcode result, char *cause, s
 		snprintf(cause, size, "%s", strerror((int)err));
 		return false;
 	}
-	if (h->header > HF_PROBE_ANSWER_MAX) {
+	if (h->header_length > HF_PROBE_ANSWER_MAX) {
 		snprintf(cause, size, "the answer's header is longer than %d KiB",
 			 HF_PROBE_ANSWER_MAX / 1024);
 		return false;
@@ -73,19 +73,19 @@ static bool check_response(const struct http *h, CURLcode result, char *cause, s
 		return false;
 	}
 	snprintf(cause, size, HF_CAUSE_BODY "%s",
-		 h->length < HF_PROBE_ANSWER_MAX ? "" : "; only its first 64 KiB are read");
-	return !check->body || memmem(h->body, h->length, check->body, strlen(check->body));
+		 h->body_length < HF_PROBE_ANSWER_MAX ? "" : "; only its first 64 KiB are read");
+	return !check->body || memmem(h->body, h->body_length, check->body, strlen(check->body));
 }
 
 static void report_response(struct http *h, CURLcode result)
 {
 	char cause[CURL_ERROR_SIZE];
-	const bool good = check_response(h, result, cause, sizeof(cause));
+	const bool passed = check_response(h, result, cause, sizeof(cause));
 
 	/* Two such headers contradict each other, or are a list, which is no weight. */
-	if (good && h->probe.target->check->reads_weight && h->weight.count == 1)
+	if (passed && h->probe.target->check->reads_weight && h->weight.count == 1)
 		h->probe.weight = hf_weight_parse(h->weight.value);
-	hf_probe_answer(&h->probe, good, cause);
+	hf_probe_complete(&h->probe, passed, cause);
 }
 
 static void close_http(struct http *h)
@@ -110,59 +110,60 @@ static void on_patience_over(uv_timer_t *timer)
 /* The probe's target is gone after this. */
 static void report_early(struct http *h)
 {
-	h->is_enough = true;
+	h->is_reported = true;
 	uv_timer_start(&h->patience, on_patience_over, h->probe.target->check->timeout_ms, 0);
 	report_response(h, CURLE_OK);
 }
 
-static void take_answer(CURL *easy, CURLcode result)
+static void on_transfer_done(CURL *easy, CURLcode result)
 {
 	struct http *h;
 
 	curl_easy_getinfo(easy, CURLINFO_PRIVATE, (char **)&h);
-	if (h->is_enough)
+	if (h->is_reported)
 		close_http(h);
 	else
 		report_response(h, result);
 }
 
 /* Some servers know no HEAD, so a probe sends GET. Returning 0 ends the transfer. */
-static size_t take_body(char *bytes, size_t size, size_t count, void *context)
+static size_t on_body_data(char *bytes, size_t size, size_t count, void *context)
 {
 	struct http *h = context;
-	size_t room = HF_PROBE_ANSWER_MAX - h->length, length = size * count;
-	size_t taken = length < room ? length : room;
+	size_t space = HF_PROBE_ANSWER_MAX - h->body_length, length = size * count;
+	size_t stored = length < space ? length : space;
 
-	if (h->is_enough) {
+	if (h->is_reported) {
 		h->discarded += length;
 		return h->discarded <= DISCARDED_MAX ? length : 0;
 	}
 	if (h->body)
-		memcpy(h->body + h->length, bytes, taken);
-	h->length += taken;
-	if (h->length == HF_PROBE_ANSWER_MAX)
+		memcpy(h->body + h->body_length, bytes, stored);
+	h->body_length += stored;
+	if (h->body_length == HF_PROBE_ANSWER_MAX)
 		report_early(h);
 	return length;
 }
 
 /* Called for each line of the header. An empty line ends the header, but after a 1xx status another
  * one follows. Returning 0 ends the transfer. */
-static size_t take_header(char *bytes, size_t size, size_t count, void *context)
+static size_t on_header_line(char *bytes, size_t size, size_t count, void *context)
 {
 	struct http *h = context;
 	long status = 0;
 
-	h->header += size * count;
+	h->header_length += size * count;
 	hf_curl_field_read(&h->weight, HF_WEIGHT_HEADER, bytes, size * count);
 	hf_curl_field_read(&h->encoding, "Transfer-Encoding", bytes, size * count);
 	curl_easy_getinfo(h->easy, CURLINFO_RESPONSE_CODE, &status);
-	if (!h->body && !h->is_enough && status >= 200 && (bytes[0] == '\r' || bytes[0] == '\n'))
+	if (!h->body && !h->is_reported && status >= 200 && (bytes[0] == '\r' || bytes[0] == '\n'))
 		report_early(h);
-	return h->header <= HF_PROBE_ANSWER_MAX ? size * count : 0;
+	return h->header_length <= HF_PROBE_ANSWER_MAX ? size * count : 0;
 }
 
 /* libcurl asks for one socket, since it knows only one address, and closes it. */
-static curl_socket_t hand_socket(void *context, curlsocktype purpose, struct curl_sockaddr *address)
+static curl_socket_t provide_socket(void *context, curlsocktype purpose,
+				    struct curl_sockaddr *address)
 {
 	struct http *h = context;
 	int fd = h->socket;
@@ -173,7 +174,7 @@ static curl_socket_t hand_socket(void *context, curlsocktype purpose, struct cur
 	return fd;
 }
 
-static void write_address(const struct hf_address *address, char out[HF_ADDRESS_TEXT + 2])
+static void format_url_host(const struct hf_address *address, char out[HF_ADDRESS_TEXT + 2])
 {
 	char text[HF_ADDRESS_TEXT];
 
@@ -185,19 +186,21 @@ static void write_address(const struct hf_address *address, char out[HF_ADDRESS_
 static bool set_target(struct http *h, const struct hf_probe_target *t)
 {
 	const struct hf_config_check *check = t->check;
-	char name[HF_ADDRESS_TEXT + 2], address[HF_ADDRESS_TEXT + 2], to[HF_ADDRESS_TEXT + 16];
+	char name[HF_ADDRESS_TEXT + 2], address[HF_ADDRESS_TEXT + 2],
+		connect_to[HF_ADDRESS_TEXT + 16];
 	char url[2048], port[16];
-	const char *host = check->host ? check->host : name, *after;
+	const char *host = check->host ? check->host : name, *bracket;
 
-	write_address(t->vip ? t->vip : &t->address, name);
-	after = strrchr(host, ']');
-	write_address(&t->address, address);
+	format_url_host(t->vip ? t->vip : &t->address, name);
+	bracket = strrchr(host, ']');
+	format_url_host(&t->address, address);
 	snprintf(port, sizeof(port), ":%u", t->port);
 	snprintf(url, sizeof(url), "%s://%s%s%s",
 		 check->type == HF_CONFIG_CHECK_HTTPS ? "https" : "http", host,
-		 strchr(after ? after : host, ':') ? "" : port, check->path ? check->path : "/");
-	snprintf(to, sizeof(to), "::%s:%u", address, t->port);
-	h->connect_to = curl_slist_append(NULL, to);
+		 strchr(bracket ? bracket : host, ':') ? "" : port,
+		 check->path ? check->path : "/");
+	snprintf(connect_to, sizeof(connect_to), "::%s:%u", address, t->port);
+	h->connect_to = curl_slist_append(NULL, connect_to);
 	return h->connect_to && curl_easy_setopt(h->easy, CURLOPT_URL, url) == CURLE_OK &&
 	       curl_easy_setopt(h->easy, CURLOPT_CONNECT_TO, h->connect_to) == CURLE_OK;
 }
@@ -211,11 +214,11 @@ static void set_options(struct http *h)
 	hf_probe_tls_set_options(easy, &h->probe.target->certificate);
 	curl_easy_setopt(easy, CURLOPT_USERAGENT, "holdfast/" HF_VERSION);
 	curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, h->error);
-	curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, take_body);
+	curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, on_body_data);
 	curl_easy_setopt(easy, CURLOPT_WRITEDATA, h);
-	curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, take_header);
+	curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, on_header_line);
 	curl_easy_setopt(easy, CURLOPT_HEADERDATA, h);
-	curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, hand_socket);
+	curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, provide_socket);
 	curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, h);
 }
 
@@ -223,28 +226,28 @@ static void end_http(struct hf_probe *probe)
 {
 	struct http *h = (struct http *)probe;
 
-	if (!h->is_enough)
+	if (!h->is_reported)
 		close_http(h);
 }
 
-void hf_probe_http_finish(struct hf_prober *prober)
+void hf_probe_http_free(struct hf_prober *prober)
 {
 	while (!LIST_EMPTY(&prober->transfers))
 		close_http(LIST_FIRST(&prober->transfers));
 	hf_curl_loop_delete(prober->curl);
 }
 
-bool hf_probe_http_prepare(struct hf_prober *prober)
+bool hf_probe_http_init(struct hf_prober *prober)
 {
 	if (!prober->curl)
-		prober->curl = hf_curl_loop_new(prober->loop, take_answer);
+		prober->curl = hf_curl_loop_new(prober->loop, on_transfer_done);
 	return prober->curl;
 }
 
 static struct hf_probe *start_http(struct hf_prober *prober, const struct hf_probe_target *target,
 				   int socket)
 {
-	struct http *h = hf_probe_http_prepare(prober) ? calloc(1, sizeof(*h)) : NULL;
+	struct http *h = hf_probe_http_init(prober) ? calloc(1, sizeof(*h)) : NULL;
 
 	if (!h) {
 		close(socket);

@@ -15,7 +15,7 @@ static void report_lbhost(uv_timer_t *timer)
 {
 	struct lbhost_probe *p = timer->data;
 
-	hf_probe_answer(&p->probe, !p->failure, p->failure);
+	hf_probe_complete(&p->probe, !p->failure, p->failure);
 }
 
 static struct hf_probe *start_lbhost_probe(struct hf_prober *prober,

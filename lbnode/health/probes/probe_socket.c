@@ -21,19 +21,19 @@
 #include "lib/daemon/handle.h"
 #include "lib/net/sockaddr.h"
 
-#define DATAGRAM 4096
+#define DATAGRAM_MAX 4096
 
 struct socket_probe {
 	struct hf_probe probe;
 	uv_poll_t poll;
-	uv_timer_t refusal; /* instead of `poll`: reports `error` later */
+	uv_timer_t error_timer; /* instead of `poll`: reports `error` later */
 	int fd;
 	int error;   /* errno of connect(2) or send(2), which failed at once; 0: they did not */
 	uint16_t id; /* of the DNS question */
 };
 
-static bool is_expected(const struct socket_probe *s, const uint8_t *answer, size_t length,
-			const char **cause)
+static bool contains_expected(const struct socket_probe *s, const uint8_t *answer, size_t length,
+			      const char **cause)
 {
 	const struct hf_config_check *check = s->probe.target->check;
 
@@ -52,8 +52,8 @@ static bool has_record(ns_msg *message, uint32_t type)
 	return ns_msg_getflag(*message, ns_f_tc);
 }
 
-static bool is_dns_answer(const struct socket_probe *s, const uint8_t *answer, size_t length,
-			  const char **cause)
+static bool is_valid_dns_answer(const struct socket_probe *s, const uint8_t *answer, size_t length,
+				const char **cause)
 {
 	static const char *const names[] = { "no error",	 "it says format error",
 					     "it says SERVFAIL", "it says NXDOMAIN",
@@ -77,8 +77,8 @@ static bool is_dns_answer(const struct socket_probe *s, const uint8_t *answer, s
 static void on_reply(uv_poll_t *poll, int status, int events)
 {
 	struct socket_probe *s = poll->data;
-	bool is_dns = s->probe.target->check->type == HF_CONFIG_CHECK_DNS, good = false;
-	uint8_t answer[DATAGRAM];
+	bool is_dns = s->probe.target->check->type == HF_CONFIG_CHECK_DNS, passed = false;
+	uint8_t answer[DATAGRAM_MAX];
 	ssize_t length = recv(s->fd, answer, sizeof(answer), 0);
 	const char *cause = strerror(errno);
 
@@ -87,9 +87,9 @@ static void on_reply(uv_poll_t *poll, int status, int events)
 	if (length < 0 && (errno == EAGAIN || errno == EINTR))
 		return;
 	if (length >= 0)
-		good = is_dns ? is_dns_answer(s, answer, length, &cause)
-			      : is_expected(s, answer, length, &cause);
-	hf_probe_answer(&s->probe, good, cause);
+		passed = is_dns ? is_valid_dns_answer(s, answer, length, &cause)
+				: contains_expected(s, answer, length, &cause);
+	hf_probe_complete(&s->probe, passed, cause);
 }
 
 static void on_tcp_connected(uv_poll_t *poll, int status, int events)
@@ -100,33 +100,33 @@ static void on_tcp_connected(uv_poll_t *poll, int status, int events)
 	(void)status;
 	(void)events;
 	getsockopt(s->fd, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){ sizeof(error) });
-	hf_probe_answer(&s->probe, !error, error ? strerror(error) : NULL);
+	hf_probe_complete(&s->probe, !error, error ? strerror(error) : NULL);
 }
 
-static void on_socket_refusal(uv_timer_t *timer)
+static void on_error_timer(uv_timer_t *timer)
 {
 	struct socket_probe *s = timer->data;
 
-	hf_probe_answer(&s->probe, false, strerror(s->error));
+	hf_probe_complete(&s->probe, false, strerror(s->error));
 }
 
-static int ask_dns(struct socket_probe *s, const char *name, int type)
+static int send_dns_query(struct socket_probe *s, const char *name, int type)
 {
 	struct __res_state resolver = { .options = RES_RECURSE };
-	uint8_t question[NS_PACKETSZ];
-	int length = res_nmkquery(&resolver, ns_o_query, name, ns_c_in, type, NULL, 0, NULL,
-				  question, sizeof(question));
+	uint8_t query[NS_PACKETSZ];
+	int length = res_nmkquery(&resolver, ns_o_query, name, ns_c_in, type, NULL, 0, NULL, query,
+				  sizeof(query));
 
 	if (length < NS_HFIXEDSZ)
 		return -EINVAL;
-	s->id = ns_get16(question);
-	return send(s->fd, question, length, 0) < 0 ? -errno : 0;
+	s->id = ns_get16(query);
+	return send(s->fd, query, length, 0) < 0 ? -errno : 0;
 }
 
 static int send_probe(struct socket_probe *s, const struct hf_config_check *check)
 {
 	if (check->type == HF_CONFIG_CHECK_DNS)
-		return ask_dns(s, check->query, check->record ? (int)check->record : ns_t_a);
+		return send_dns_query(s, check->query, check->record ? (int)check->record : ns_t_a);
 	return send(s->fd, check->send, check->send_length, 0) < 0 ? -errno : 0;
 }
 
@@ -140,12 +140,12 @@ static struct hf_probe *start_socket_probe(struct hf_prober *prober,
 	const socklen_t length = hf_sockaddr_set(&address, &target->address, target->port);
 	int err = s && connect(socket, (struct sockaddr *)&address, length) < 0 ? -errno : 0;
 
-	if (!s || (err && hf_probe_is_own_fault(-err))) {
+	if (!s || (err && hf_probe_is_local_error(-err))) {
 		close(socket);
 		free(s);
 		return NULL;
 	}
-	s->poll.data = s->refusal.data = s;
+	s->poll.data = s->error_timer.data = s;
 	s->fd = socket;
 	if (is_tcp)
 		s->error = err == -EINPROGRESS ? 0 : -err;
@@ -157,8 +157,8 @@ static struct hf_probe *start_socket_probe(struct hf_prober *prober,
 			      is_tcp ? on_tcp_connected : on_reply);
 		return &s->probe;
 	}
-	uv_timer_init(prober->loop, &s->refusal);
-	uv_timer_start(&s->refusal, on_socket_refusal, 0, 0);
+	uv_timer_init(prober->loop, &s->error_timer);
+	uv_timer_start(&s->error_timer, on_error_timer, 0, 0);
 	return &s->probe;
 }
 
@@ -171,7 +171,7 @@ static void end_socket_probe(struct hf_probe *probe)
 		uv_poll_stop(&s->poll);
 	setsockopt(s->fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
 	close(s->fd);
-	uv_close(s->error ? (uv_handle_t *)&s->refusal : (uv_handle_t *)&s->poll,
+	uv_close(s->error ? (uv_handle_t *)&s->error_timer : (uv_handle_t *)&s->poll,
 		 hf_handle_free_data);
 }
 

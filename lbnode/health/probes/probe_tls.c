@@ -27,7 +27,7 @@ void hf_probe_tls_set_options(CURL *easy, const struct hf_certificate *certifica
 	set_pem(easy, CURLOPT_SSLKEY_BLOB, certificate->key);
 }
 
-static int refuse_answers(void *context, curl_socket_t socket, curlsocktype purpose)
+static int shut_down_reading(void *context, curl_socket_t socket, curlsocktype purpose)
 {
 	(void)context;
 	(void)purpose;
@@ -36,7 +36,7 @@ static int refuse_answers(void *context, curl_socket_t socket, curlsocktype purp
 
 /* libcurl loads a certificate only for a handshake. So this begins one with a Unix socket of its
  * own, where it fails at once. The error shows how far it has come. */
-bool hf_probe_tls_accepts(const struct hf_certificate *certificate)
+bool hf_probe_tls_can_load(const struct hf_certificate *certificate)
 {
 	HF_CLOSED int listener = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	struct sockaddr_un name = { .sun_family = AF_UNIX }; /* the kernel chooses it */
@@ -51,7 +51,7 @@ bool hf_probe_tls_accepts(const struct hf_certificate *certificate)
 	hf_probe_tls_set_options(easy, certificate);
 	curl_easy_setopt(easy, CURLOPT_URL, "https://localhost/");
 	curl_easy_setopt(easy, CURLOPT_ABSTRACT_UNIX_SOCKET, name.sun_path + 1);
-	curl_easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, refuse_answers);
+	curl_easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, shut_down_reading);
 	curl_easy_setopt(easy, CURLOPT_PROXY, "");
 	curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
 	curl_easy_setopt(easy, CURLOPT_TIMEOUT, 2L);

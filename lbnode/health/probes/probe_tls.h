@@ -15,6 +15,6 @@
 void hf_probe_tls_set_options(CURL *easy, const struct hf_certificate *certificate);
 
 /* Whether checks can present this certificate. If not, they would all fail. Sends nothing. */
-bool hf_probe_tls_accepts(const struct hf_certificate *certificate);
+bool hf_probe_tls_can_load(const struct hf_certificate *certificate);
 
 #endif

@@ -23,7 +23,7 @@ struct job {
 
 static struct hf_prober *prober;
 static LIST_HEAD(, job) jobs;
-static uv_timer_t settling;
+static uv_timer_t flush_timer;
 
 static void end_job(struct job *job)
 {
@@ -33,7 +33,7 @@ static void end_job(struct job *job)
 }
 
 /* Reports the result to lbnode, and ends the job. `cause` NULL: the probe was lost. */
-static void on_job_done(void *context, bool good, const char *cause,
+static void on_job_done(void *context, bool passed, const char *cause,
 			struct hf_reported_weight weight)
 {
 	struct job *job = context;
@@ -41,7 +41,7 @@ static void on_job_done(void *context, bool good, const char *cause,
 	Holdfast__FromProber message = HOLDFAST__FROM_PROBER__INIT;
 
 	result.number = job->message->probe->number;
-	result.is_good = good;
+	result.is_good = passed;
 	result.cause = (char *)(cause ? cause : "");
 	result.has_weight = weight.is_known;
 	result.weight = weight.value;
@@ -98,7 +98,7 @@ static void fill_job(struct job *job)
 }
 
 /* Takes over the message. */
-static void begin_job(Holdfast__ToProber *message, int socket)
+static void start_job(Holdfast__ToProber *message, int socket)
 {
 	struct job *job = calloc(1, sizeof(*job));
 
@@ -107,24 +107,24 @@ static void begin_job(Holdfast__ToProber *message, int socket)
 	job->message = message;
 	LIST_INSERT_HEAD(&jobs, job, link);
 	fill_job(job);
-	job->probe = hf_probe_start_here(prober, &job->target, socket, on_job_done, job);
+	job->probe = hf_probe_start_in_process(prober, &job->target, socket, on_job_done, job);
 	if (!job->probe)
 		on_job_done(job, false, NULL, (struct hf_reported_weight){ .is_known = false });
 }
 
-static void give_up_job(uint32_t number)
+static void cancel_job(uint32_t id)
 {
 	struct job *job = LIST_FIRST(&jobs);
 
-	while (job && job->message->probe->number != number)
+	while (job && job->message->probe->number != id)
 		job = LIST_NEXT(job, link);
 	if (!job)
 		return; /* its result is on the way */
-	hf_probe_give_up(job->probe);
+	hf_probe_cancel(job->probe);
 	end_job(job);
 }
 
-static void on_settled(uv_timer_t *timer)
+static void on_flush_timer(uv_timer_t *timer)
 {
 	Holdfast__FromProber message = HOLDFAST__FROM_PROBER__INIT;
 
@@ -134,7 +134,7 @@ static void on_settled(uv_timer_t *timer)
 	hf_child_report(&message.base);
 }
 
-static void on_order(uv_poll_t *poll, int status, int events)
+static void on_request(uv_poll_t *poll, int status, int events)
 {
 	ProtobufCMessage *base;
 	Holdfast__ToProber *message;
@@ -151,28 +151,28 @@ static void on_order(uv_poll_t *poll, int status, int events)
 		_exit(EXIT_SUCCESS);
 	message = (Holdfast__ToProber *)base;
 	if (message->what_case == HOLDFAST__TO_PROBER__WHAT_PROBE) {
-		begin_job(message, socket);
+		start_job(message, socket);
 		return;
 	}
 	if (message->what_case == HOLDFAST__TO_PROBER__WHAT_GIVE_UP)
-		give_up_job(message->give_up);
+		cancel_job(message->give_up);
 	else /* after the other sockets of this turn of the loop */
-		uv_timer_start(&settling, on_settled, 0, 0);
+		uv_timer_start(&flush_timer, on_flush_timer, 0, 0);
 	protobuf_c_message_free_unpacked(base, NULL);
 }
 
 int hf_prober_main(void)
 {
 	uv_loop_t loop;
-	uv_poll_t orders;
+	uv_poll_t requests;
 
 	uv_loop_init(&loop);
 	prober = hf_prober_new(&loop, NULL);
-	if (!prober || !hf_probe_http_prepare(prober) ||
+	if (!prober || !hf_probe_http_init(prober) ||
 	    hf_child_begin(HF_PROBER_NAME, &loop, (const char *[]){ NULL }) < 0)
 		return EXIT_FAILURE;
-	uv_timer_init(&loop, &settling);
-	uv_poll_init(&loop, &orders, HF_CHILD_PARENT);
-	uv_poll_start(&orders, UV_READABLE, on_order);
+	uv_timer_init(&loop, &flush_timer);
+	uv_poll_init(&loop, &requests, HF_CHILD_PARENT);
+	uv_poll_start(&requests, UV_READABLE, on_request);
 	return uv_run(&loop, UV_RUN_DEFAULT);
 }

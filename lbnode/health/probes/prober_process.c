@@ -10,54 +10,54 @@
 #include "lib/daemon/child.h"
 #include "proto/probe.pb-c.h"
 
-#define AGAIN_MS 1000 /* the least time from one start of the process to the next */
+#define RESTART_INTERVAL_MS 1000 /* the least time from one start of the process to the next */
 
 /* A probe that the process makes. */
 struct hf_remote_probe {
 	struct hf_probe probe;
 	struct hf_prober *prober; /* NULL: its process knows nothing of the probe any more */
-	uint32_t number;
+	uint32_t id;
 	LIST_ENTRY(hf_remote_probe) link;
 };
 
-static void forget_probe(struct hf_remote_probe *e)
+static void detach_probe(struct hf_remote_probe *remote)
 {
-	LIST_REMOVE(e, link);
-	e->prober = NULL;
+	LIST_REMOVE(remote, link);
+	remote->prober = NULL;
 }
 
-static void be_settled(struct hf_prober *p)
+static void finish_flush(struct hf_prober *p)
 {
-	void (*settled)(void *context) = p->settled;
+	void (*on_flushed)(void *context) = p->on_flushed;
 
-	p->settled = NULL;
-	if (settled)
-		settled(p->context);
+	p->on_flushed = NULL;
+	if (on_flushed)
+		on_flushed(p->context);
 }
 
-static void take_result(const struct hf_prober *p, const Holdfast__ProbeResult *result)
+static void handle_result(const struct hf_prober *p, const Holdfast__ProbeResult *result)
 {
-	struct hf_remote_probe *e = LIST_FIRST(&p->probes);
+	struct hf_remote_probe *remote = LIST_FIRST(&p->probes);
 
-	while (e && e->number != result->number)
-		e = LIST_NEXT(e, link);
-	if (!e)
+	while (remote && remote->id != result->number)
+		remote = LIST_NEXT(remote, link);
+	if (!remote)
 		return; /* it was given up meanwhile */
-	forget_probe(e);
+	detach_probe(remote);
 	if (result->has_weight && result->weight <= HF_REPORTED_WEIGHT_MAX)
-		e->probe.weight = (struct hf_reported_weight){ true, result->weight };
-	hf_probe_answer(&e->probe, result->is_good, result->cause[0] ? result->cause : NULL);
+		remote->probe.weight = (struct hf_reported_weight){ true, result->weight };
+	hf_probe_complete(&remote->probe, result->is_good, result->cause[0] ? result->cause : NULL);
 }
 
-static void on_result(void *context, const ProtobufCMessage *base)
+static void on_child_message(void *context, const ProtobufCMessage *base)
 {
 	struct hf_prober *p = context;
 	const Holdfast__FromProber *message = (const Holdfast__FromProber *)base;
 
 	if (message->what_case == HOLDFAST__FROM_PROBER__WHAT_RESULT)
-		take_result(p, message->result);
+		handle_result(p, message->result);
 	else if (message->what_case == HOLDFAST__FROM_PROBER__WHAT_SETTLED)
-		be_settled(p);
+		finish_flush(p);
 }
 
 static void on_prober_ended(void *context)
@@ -66,24 +66,24 @@ static void on_prober_ended(void *context)
 
 	p->child = NULL;
 	while (!LIST_EMPTY(&p->probes)) {
-		struct hf_remote_probe *e = LIST_FIRST(&p->probes);
+		struct hf_remote_probe *remote = LIST_FIRST(&p->probes);
 
-		forget_probe(e);
-		hf_probe_answer(&e->probe, false, NULL);
+		detach_probe(remote);
+		hf_probe_complete(&remote->probe, false, NULL);
 	}
-	be_settled(p);
+	finish_flush(p);
 }
 
 /* Starts the process if it does not run, and may be started again. Returns whether it runs. */
-static bool start_prober(struct hf_prober *p)
+static bool ensure_child_running(struct hf_prober *p)
 {
-	static const struct hf_child_calls calls = { HF_PROBER_NAME,
-						     &holdfast__from_prober__descriptor, on_result,
-						     on_prober_ended };
+	static const struct hf_child_calls callbacks = { HF_PROBER_NAME,
+							 &holdfast__from_prober__descriptor,
+							 on_child_message, on_prober_ended };
 
-	if (!p->child && hf_now().ms >= p->started.ms + AGAIN_MS) {
-		p->started = hf_now();
-		p->child = hf_child_start(p->loop, p->program, &calls, p);
+	if (!p->child && hf_now().ms >= p->child_started_at.ms + RESTART_INTERVAL_MS) {
+		p->child_started_at = hf_now();
+		p->child = hf_child_start(p->loop, p->program, &callbacks, p);
 	}
 	return p->child;
 }
@@ -99,13 +99,13 @@ static char *text_or_empty(const char *text)
 	return (char *)(text ? text : "");
 }
 
-static int hand_over_probe(struct hf_prober *p, const struct hf_probe_target *t, int socket)
+static int send_probe_request(struct hf_prober *p, const struct hf_probe_target *t, int socket)
 {
 	const struct hf_config_check *check = t->check;
 	Holdfast__Probe probe = HOLDFAST__PROBE__INIT;
 	Holdfast__ToProber message = HOLDFAST__TO_PROBER__INIT;
 
-	probe.number = ++p->last;
+	probe.number = ++p->last_probe_id;
 	probe.type = check->type;
 	probe.address = address_bytes(&t->address);
 	probe.port = t->port;
@@ -128,57 +128,58 @@ static int hand_over_probe(struct hf_prober *p, const struct hf_probe_target *t,
 	return hf_child_tell(p->child, &message.base, socket);
 }
 
-static struct hf_probe *start_elsewhere(struct hf_prober *p, const struct hf_probe_target *target,
-					int socket)
+static struct hf_probe *start_in_child(struct hf_prober *p, const struct hf_probe_target *target,
+				       int socket)
 {
-	struct hf_remote_probe *e = malloc(sizeof(*e));
-	const bool is_sent = start_prober(p) && e && hand_over_probe(p, target, socket) == 0;
+	struct hf_remote_probe *remote = malloc(sizeof(*remote));
+	const bool is_sent =
+		ensure_child_running(p) && remote && send_probe_request(p, target, socket) == 0;
 
 	close(socket);
 	if (!is_sent) {
-		free(e);
+		free(remote);
 		return NULL;
 	}
-	*e = (struct hf_remote_probe){ .prober = p, .number = p->last };
-	LIST_INSERT_HEAD(&p->probes, e, link);
-	return &e->probe;
+	*remote = (struct hf_remote_probe){ .prober = p, .id = p->last_probe_id };
+	LIST_INSERT_HEAD(&p->probes, remote, link);
+	return &remote->probe;
 }
 
 /* Sends an order. If that fails, the process is ended, since its probes would otherwise go on for
  * ever. */
-static void give_order(const struct hf_prober *p, const Holdfast__ToProber *message)
+static void send_request(const struct hf_prober *p, const Holdfast__ToProber *message)
 {
 	if (hf_child_tell(p->child, &message->base, -1) < 0)
 		hf_child_end(p->child);
 }
 
-static void end_elsewhere(struct hf_probe *probe)
+static void end_in_child(struct hf_probe *probe)
 {
-	struct hf_remote_probe *e = (struct hf_remote_probe *)probe;
+	struct hf_remote_probe *remote = (struct hf_remote_probe *)probe;
 	Holdfast__ToProber message = HOLDFAST__TO_PROBER__INIT;
 
-	if (e->prober) {
+	if (remote->prober) {
 		message.what_case = HOLDFAST__TO_PROBER__WHAT_GIVE_UP;
-		message.give_up = e->number;
-		give_order(e->prober, &message);
-		forget_probe(e);
+		message.give_up = remote->id;
+		send_request(remote->prober, &message);
+		detach_probe(remote);
 	}
-	free(e);
+	free(remote);
 }
 
-void hf_prober_settle(struct hf_prober *p, void (*settled)(void *context), void *context)
+void hf_prober_flush(struct hf_prober *p, void (*on_flushed)(void *context), void *context)
 {
 	Holdfast__ToProber message = HOLDFAST__TO_PROBER__INIT;
 
 	if (LIST_EMPTY(&p->probes)) {
-		settled(context);
+		on_flushed(context);
 		return;
 	}
 	message.what_case = HOLDFAST__TO_PROBER__WHAT_SETTLE;
 	message.settle = true;
-	p->settled = settled;
+	p->on_flushed = on_flushed;
 	p->context = context;
-	give_order(p, &message);
+	send_request(p, &message);
 }
 
-const struct hf_probe_kind hf_probe_elsewhere = { start_elsewhere, end_elsewhere, 0, false, NULL };
+const struct hf_probe_kind hf_probe_in_child = { start_in_child, end_in_child, 0, false, NULL };

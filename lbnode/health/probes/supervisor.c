@@ -19,17 +19,17 @@
 #include "lib/base/format.h"
 #include "lib/config/config.h"
 
-#define NAME	  "lbnode-command"
-#define PIPE_SIZE 65536
-#define PROC_TEXT 4096
+#define PROCESS_NAME  "lbnode-command"
+#define PIPE_SIZE     65536
+#define PROC_TEXT_MAX 4096
 
 /* The supervisor's descriptors that its children do not inherit. */
-enum { PARENT, OUTPUT, CHILDREN, WATCHED };
+enum { FD_PARENT, FD_OUTPUT, FD_SIGCHLD, FD_COUNT };
 
-static char *read_proc_file(const char *path, char text[PROC_TEXT])
+static char *read_proc_file(const char *path, char text[PROC_TEXT_MAX])
 {
 	HF_CLOSED int fd = open(path, O_RDONLY | O_CLOEXEC);
-	const ssize_t length = fd < 0 ? 0 : read(fd, text, PROC_TEXT - 1);
+	const ssize_t length = fd < 0 ? 0 : read(fd, text, PROC_TEXT_MAX - 1);
 
 	text[length < 0 ? 0 : length] = '\0';
 	return text;
@@ -39,8 +39,8 @@ static char *read_proc_file(const char *path, char text[PROC_TEXT])
 static bool kill_as_its_user(pid_t pid)
 {
 	static const char key[] = "\nUid:";
-	const uid_t own = geteuid();
-	char status[PROC_TEXT];
+	const uid_t own_uid = geteuid();
+	char status[PROC_TEXT_MAX];
 	const char *line;
 	bool is_killed;
 
@@ -50,7 +50,7 @@ static bool kill_as_its_user(pid_t pid)
 	if (!line || seteuid(strtoul(line + strlen(key), NULL, 10)) < 0)
 		return false;
 	is_killed = kill(pid, SIGKILL) == 0;
-	return seteuid(own) == 0 && is_killed;
+	return seteuid(own_uid) == 0 && is_killed;
 }
 
 static bool is_own_child(pid_t pid)
@@ -63,7 +63,7 @@ static bool is_own_child(pid_t pid)
 /* Returns whether it has killed any. Their children then take their place. */
 static bool kill_children(void)
 {
-	char text[PROC_TEXT], *next = read_proc_file("/proc/thread-self/children", text);
+	char text[PROC_TEXT_MAX], *next = read_proc_file("/proc/thread-self/children", text);
 	bool has_killed = false;
 
 	/* The last number may be cut off. */
@@ -116,7 +116,7 @@ static bool redirect_streams(int input, int output)
 }
 
 /* Replaces all descriptors of lbnode. Returns one for /dev/null, or -1 with errno set. */
-static int open_descriptors(int parent, struct pollfd watched[WATCHED])
+static int open_descriptors(int parent, struct pollfd watched[FD_COUNT])
 {
 	int null, output[2];
 	sigset_t child;
@@ -124,17 +124,17 @@ static int open_descriptors(int parent, struct pollfd watched[WATCHED])
 	if (dup2(parent, STDIN_FILENO) < 0)
 		return -1;
 	closefrom(STDERR_FILENO + 1);
-	watched[PARENT].fd = fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0);
+	watched[FD_PARENT].fd = fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0);
 	sigemptyset(&child);
 	sigaddset(&child, SIGCHLD);
-	watched[CHILDREN].fd = signalfd(-1, &child, SFD_CLOEXEC);
+	watched[FD_SIGCHLD].fd = signalfd(-1, &child, SFD_CLOEXEC);
 	null = open("/dev/null", O_RDWR | O_CLOEXEC);
-	if (watched[PARENT].fd < 0 || watched[CHILDREN].fd < 0 || null < 0 ||
+	if (watched[FD_PARENT].fd < 0 || watched[FD_SIGCHLD].fd < 0 || null < 0 ||
 	    pipe2(output, O_CLOEXEC) < 0 || !redirect_streams(null, output[1]))
 		return -1;
 	fchmod(output[1], 0622); /* a command may open /dev/stderr as another user */
 	close(output[1]);
-	watched[OUTPUT].fd = output[0];
+	watched[FD_OUTPUT].fd = output[0];
 	return null;
 }
 
@@ -163,25 +163,26 @@ static void reap_children(pid_t command, struct hf_command_result *result)
 }
 
 /* Returns when the command has ended, or is to be killed. */
-static void await_command(pid_t command, struct pollfd watched[WATCHED],
+static void await_command(pid_t command, struct pollfd watched[FD_COUNT],
 			  struct hf_command_result *result)
 {
 	struct signalfd_siginfo signal;
 
-	while (!result->has_ended && poll(watched, WATCHED, -1) > 0 && !watched[PARENT].revents) {
-		if (watched[CHILDREN].revents &&
-		    read(watched[CHILDREN].fd, &signal, sizeof(signal)) > 0)
+	while (!result->has_ended && poll(watched, FD_COUNT, -1) > 0 &&
+	       !watched[FD_PARENT].revents) {
+		if (watched[FD_SIGCHLD].revents &&
+		    read(watched[FD_SIGCHLD].fd, &signal, sizeof(signal)) > 0)
 			reap_children(command, result);
-		collect_output(&watched[OUTPUT], &result->output);
+		collect_output(&watched[FD_OUTPUT], &result->output);
 	}
 }
 
 static void supervise(int parent, char *const *arguments, char *const *environment,
 		      struct hf_command_result *result)
 {
-	struct pollfd watched[WATCHED] = { { .events = POLLIN },
-					   { .events = POLLIN },
-					   { .events = POLLIN } };
+	struct pollfd watched[FD_COUNT] = { { .events = POLLIN },
+					    { .events = POLLIN },
+					    { .events = POLLIN } };
 	const int null = open_descriptors(parent, watched);
 	pid_t child;
 
@@ -189,32 +190,32 @@ static void supervise(int parent, char *const *arguments, char *const *environme
 		result->error = errno;
 		return;
 	}
-	prctl(PR_SET_NAME, NAME);
+	prctl(PR_SET_NAME, PROCESS_NAME);
 	prctl(PR_SET_CHILD_SUBREAPER, 1);
 	prctl(PR_SET_THP_DISABLE, 0, 0, 0, 0); /* the command may start a server */
 	signal(SIGCHLD, SIG_DFL);
 	result->error = spawn_command(&child, arguments, environment);
 	if (result->error)
 		return;
-	redirect_streams(watched[OUTPUT].fd, null);
+	redirect_streams(watched[FD_OUTPUT].fd, null);
 	await_command(child, watched, result);
 	if (!result->has_ended)
 		kill_descendants(child);
-	else if (watched[OUTPUT].fd >= 0) /* what it has left behind must not die of SIGPIPE */
+	else if (watched[FD_OUTPUT].fd >= 0) /* what it has left behind must not die of SIGPIPE */
 		spawn_program(&child, (char *[]){ (char[]){ "/bin/cat" }, NULL }, environment);
 }
 
 /* The child must not run lbnode's signal handlers, so all its signals stay blocked. */
 static pid_t fork_without_signals(void)
 {
-	sigset_t all, before;
+	sigset_t all, old_mask;
 	pid_t pid;
 
 	sigfillset(&all);
-	pthread_sigmask(SIG_SETMASK, &all, &before);
+	pthread_sigmask(SIG_SETMASK, &all, &old_mask);
 	pid = fork();
 	if (pid)
-		pthread_sigmask(SIG_SETMASK, &before, NULL);
+		pthread_sigmask(SIG_SETMASK, &old_mask, NULL);
 	return pid;
 }
 

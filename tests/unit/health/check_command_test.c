@@ -99,7 +99,7 @@ static void a_command_that_hangs_shows_its_output_too(void **state)
 
 	(void)state;
 	read_pipe();
-	assert_string_equal(hf_probe_give_up(probe).output, "waiting");
+	assert_string_equal(hf_probe_cancel(probe).output, "waiting");
 	uv_run(&loop, UV_RUN_DEFAULT);
 }
 
@@ -109,7 +109,7 @@ static void must_end(const char *wrapper)
 		"/bin/sh", HF_FORMAT("%s sh -c 'echo $$ >pipe; exec sleep 60'; sleep 60", wrapper));
 	const int pid = read_pipe();
 
-	hf_probe_give_up(probe);
+	hf_probe_cancel(probe);
 	uv_run(&loop, UV_RUN_DEFAULT);
 	assert_string_equal(result, "");
 	if (access(HF_FORMAT("/proc/%d", pid), F_OK) == 0)

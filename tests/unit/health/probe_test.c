@@ -227,7 +227,7 @@ static void look(const struct hf_config_check *check, uint16_t at, int patience)
 	while (!heard.told && !late)
 		uv_run(&loop, UV_RUN_ONCE);
 	if (!heard.told)
-		hf_probe_give_up(probe);
+		hf_probe_cancel(probe);
 	uv_close((uv_handle_t *)&timer, NULL);
 	for (int i = 0; i < 3; i++)
 		uv_run(&loop, UV_RUN_NOWAIT);
@@ -419,7 +419,7 @@ static const char *read_certificate(const char *cert_file, const char *key_file)
 	hf_certificate_clear(&certificate);
 	if (hf_certificate_read(&check, &certificate, why, sizeof(why)) < 0)
 		return why;
-	return hf_probe_tls_accepts(&certificate) ? "accepted" : "refused";
+	return hf_probe_tls_can_load(&certificate) ? "accepted" : "refused";
 }
 
 static void https_with_a_client_certificate(void **state)
@@ -569,7 +569,7 @@ static void answers_come_before_the_turn(void **state)
 	while (!is_stopped)
 		uv_run(&loop, UV_RUN_ONCE);
 	assert_false(heard.told);
-	hf_prober_settle(prober, note_settled, &settled);
+	hf_prober_flush(prober, note_settled, &settled);
 	kill(sleeper, SIGCONT);
 	sleeper = 0;
 	while (!settled)
