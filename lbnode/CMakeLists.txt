@@ -68,7 +68,7 @@ add_library(lbnode_health_core STATIC
     health/core/active.c
     health/core/agreement.c
     health/core/backend_state.c
-    health/core/check.c
+    health/core/rise_fall.c
     health/core/checkers.c
     health/core/override_lifecycle.c
     health/core/excerpt.c
@@ -112,8 +112,8 @@ target_link_libraries(lbnode_health_probes PUBLIC lbnode_health_core holdfast_cu
 # Checks on the event loop, and automatic drains.
 add_library(lbnode_health STATIC
     health/auto_drain.c
-    health/checking.c
-    health/checks.c)
+    health/runner.c
+    health/setup.c)
 target_link_libraries(lbnode_health PUBLIC lbnode_keep lbnode_health_probes lbnode_forwarding lbnode_sync)
 
 # What is to be in force: ids, weights, tables. Without I/O.

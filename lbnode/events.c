@@ -106,7 +106,7 @@ static void do_slow_work(struct hf_parts *p)
 	hf_interfaces_repair(&p->interfaces);
 	restore_kernel_state(p);
 	hf_planner_tick(p->planner, has_flows, p);
-	hf_checks_find_own(&p->checks.checking, p->forwarding);
+	hf_health_setup_mark_local_backends(&p->checks.runner, p->forwarding);
 	hf_own_backend_turn(&p->own_backend);
 	report_to_feed(p);
 }
@@ -115,7 +115,7 @@ static void on_turn(uv_timer_t *timer)
 {
 	HF_STEP("doing periodic work");
 	struct hf_parts *p = timer->data;
-	const struct hf_drainer drainer = { &p->checks.checking, p->lbnode.config->node.name };
+	const struct hf_drainer drainer = { &p->checks.runner, p->lbnode.config->node.name };
 
 	hf_readiness_step_in(&p->readiness);
 	if (hf_readiness_update_drain(&p->readiness))
@@ -128,12 +128,12 @@ static void on_turn(uv_timer_t *timer)
 	hf_auto_drain_tick(&drainer, hf_planner_plan(p->planner), p->forwarding);
 	hf_passive_turn(p->passive);
 	if (hf_readiness_has_forwarded(&p->readiness))
-		hf_checks_hear_clients(&p->checks);
+		hf_health_setup_on_client_traffic(&p->checks);
 	hf_neighbours_turn(&p->steadying, hf_changes_misses_node(p->changes));
 	/* A node that has just started may not know the cluster's verdicts yet. */
 	if (p->readiness.synced)
-		hf_checks_keep_successors(&p->checks, hf_planner_plan(p->planner),
-					  hf_readiness_has_had_clients(&p->readiness));
+		hf_health_setup_update_active(&p->checks, hf_planner_plan(p->planner),
+					      hf_readiness_has_had_clients(&p->readiness));
 	if (p->readiness.draining)
 		hf_readiness_quiet(&p->readiness);
 	hf_vip_probes_turn(&p->vip_probes);
@@ -185,7 +185,7 @@ static void on_syncd_connected(void *context, bool connected)
 		hf_steadying_follow_nodes(&p->steadying);
 	}
 	hf_health_set_connected(p->health, connected, hf_now());
-	hf_checking_settle(&p->checks.checking);
+	hf_check_runner_reschedule(&p->checks.runner);
 }
 
 static void on_nodes(void *context, struct hf_stamp clock, uint64_t self, const uint64_t *nodes,
@@ -197,7 +197,7 @@ static void on_nodes(void *context, struct hf_stamp clock, uint64_t self, const 
 	hf_dataplane_set_node_count(p->dataplane, count);
 	hf_health_set_nodes(p->health, self, nodes, count, hf_now());
 	hf_settling_set_nodes(p->settling, self, nodes, count);
-	hf_checking_settle(&p->checks.checking);
+	hf_check_runner_reschedule(&p->checks.runner);
 }
 
 static void on_board(void *context, struct hf_stamp clock, const struct hf_notice *notices,
@@ -209,7 +209,7 @@ static void on_board(void *context, struct hf_stamp clock, const struct hf_notic
 	hf_health_take(p->health, notices, count, hf_now());
 	for (uint32_t i = 0; i < count; i++)
 		hf_silence_take(&p->vip_probes.silence, &notices[i], hf_now());
-	hf_checking_settle(&p->checks.checking);
+	hf_check_runner_reschedule(&p->checks.runner);
 }
 
 static void suspect_backends(struct hf_parts *p)
@@ -235,7 +235,7 @@ static void on_cluster(void *context, const struct hf_cluster_news *news)
 	hf_presences_update(&p->presences, news);
 	hf_steadying_follow_nodes(&p->steadying);
 	suspect_backends(p);
-	hf_checking_settle(&p->checks.checking);
+	hf_check_runner_reschedule(&p->checks.runner);
 }
 
 static void on_unknown(void *context, const struct hf_question *question, bool all)
@@ -287,7 +287,7 @@ void hf_on_configured(void *context)
 	struct hf_parts *p = context;
 
 	hf_flows_set_timeouts(&p->flows, p->lbnode.config);
-	hf_checks_set_tunnel(&p->checks);
+	hf_health_setup_update_tunnel(&p->checks);
 	hf_steadying_configure(&p->steadying);
 	hf_announcing_configure(&p->announcing);
 }

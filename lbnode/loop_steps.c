@@ -94,7 +94,7 @@ static int start_steadying(struct hf_parts *p)
 		.presences = &p->presences,
 		.lease = &p->lease,
 		.readiness = &p->readiness,
-		.checking = &p->checks.checking,
+		.checking = &p->checks.runner,
 		.direct = &p->direct,
 	};
 
@@ -164,13 +164,13 @@ static void stop_metrics(struct hf_parts *p)
 
 static int start_checks(struct hf_parts *p)
 {
-	hf_checks_start(&p->checks, p->forwarding);
+	hf_health_setup_start(&p->checks, p->forwarding);
 	return 0;
 }
 
 static void stop_checks(struct hf_parts *p)
 {
-	hf_checks_stop(&p->checks);
+	hf_health_setup_stop(&p->checks);
 }
 
 static int start_service_probes(struct hf_parts *p)
@@ -310,7 +310,7 @@ static int start_control(struct hf_parts *p)
 		.planner = p->planner,
 		.forwarding = p->forwarding,
 		.reload = &p->reload,
-		.checking = &p->checks.checking,
+		.checking = &p->checks.runner,
 		.changes = p->changes,
 		.draining = wire_draining(p),
 		.backends = wire_backend_answers(p),
@@ -377,7 +377,7 @@ static int start_own_backend(struct hf_parts *p)
 		.settling = p->settling,
 		.interfaces = &p->interfaces,
 		.steadying = &p->steadying,
-		.checking = &p->checks.checking,
+		.checking = &p->checks.runner,
 	};
 
 	hf_own_backend_init(&p->own_backend, &needs);

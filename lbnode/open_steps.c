@@ -105,22 +105,22 @@ static struct hf_certificate find_certificate(void *context, const struct hf_con
 
 static int open_checks(struct hf_parts *p)
 {
-	const struct hf_checks_needs needs = {
+	const struct hf_health_setup_deps needs = {
 		.lbnode = &p->lbnode,
 		.sync = &p->sync,
-		.changed = hf_on_health_changed,
+		.on_change = hf_on_health_changed,
 		.find_certificate = find_certificate,
 		.context = p,
 	};
-	const int err = hf_checks_open(&p->checks, &needs);
+	const int err = hf_health_setup_init(&p->checks, &needs);
 
-	p->health = p->checks.checking.health;
+	p->health = p->checks.runner.health;
 	return err;
 }
 
 static void close_checks(struct hf_parts *p)
 {
-	hf_checks_close(&p->checks);
+	hf_health_setup_free(&p->checks);
 }
 
 static int open_interfaces(struct hf_parts *p)
@@ -264,7 +264,7 @@ static int open_planner(struct hf_parts *p)
 	const struct hf_planner_needs needs = {
 		.lbnode = &p->lbnode,
 		.forwarding = p->forwarding,
-		.checking = &p->checks.checking,
+		.checking = &p->checks.runner,
 		.ahead = p->ahead,
 		.sync = &p->sync.status,
 		.applied = hf_on_plan_applied,

@@ -15,7 +15,7 @@
 #include "lbnode/control/service_probes.h"
 #include "lbnode/flows/flows.h"
 #include "lbnode/flows/notice_turn.h"
-#include "lbnode/health/checks.h"
+#include "lbnode/health/setup.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/direct.h"
 #include "lbnode/network/interfaces.h"
@@ -57,7 +57,7 @@ struct hf_parts {
 	struct hf_presences presences;
 
 	/* Backends: */
-	struct hf_checks checks;
+	struct hf_health_setup checks;
 	struct hf_health *health; /* of the checks */
 	struct hf_passive *passive;
 	struct hf_own_backend own_backend;

@@ -7,7 +7,7 @@
 #include "lib/base/format.h"
 #include "lib/config/digest.h"
 
-/* Whether a backend's own port replaces that of the check (lbnode/health/checking.c). */
+/* Whether a backend's own port replaces that of the check (lbnode/health/runner.c). */
 static bool uses_backend_ports(const struct hf_config_pool *pool)
 {
 	if (pool->check.names_port || pool->check.through == HF_CONFIG_THROUGH_TUNNEL)

@@ -4,7 +4,7 @@
 #include <arpa/inet.h>
 
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/health/checking.h"
+#include "lbnode/health/runner.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/interfaces.h"
 #include "lbnode/network/kernel/netlink.h"
@@ -70,14 +70,14 @@ static bool may_carry_clients(const struct hf_steady *steady, uint32_t ifindex)
 static void receive_frame(void *context, uint32_t ifindex)
 {
 	struct hf_steadying *s = context;
-	struct hf_checking *checking = s->needs.checking;
+	struct hf_check_runner *checking = s->needs.checking;
 
 	if (!hf_hearing_take_frame(&s->steady.hearing, ifindex, hf_now()) ||
 	    !hf_health_needs_neighbours(checking->health) ||
 	    !may_carry_clients(&s->steady, ifindex))
 		return;
 	hf_health_hear_neighbour(checking->health, hf_now());
-	hf_checking_settle(checking);
+	hf_check_runner_reschedule(checking);
 }
 
 void hf_neighbours_start(struct hf_steadying *s)

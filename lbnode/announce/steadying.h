@@ -18,7 +18,7 @@ struct hf_steadying_needs {
 	const struct hf_presences *presences;
 	const struct hf_lease_client *lease;
 	struct hf_readiness *readiness;
-	struct hf_checking *checking;
+	struct hf_check_runner *checking;
 	struct hf_direct *direct; /* it shares the segment's socket */
 };
 

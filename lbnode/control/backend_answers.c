@@ -32,7 +32,9 @@ static uint32_t seconds_to_next_try(const struct hf_health_target *t, const stru
 {
 	if (u->state != HF_USABLE_DOWN || u->is_on_trial)
 		return 0;
-	return t->check.next.ms > hf_now().ms ? (t->check.next.ms - hf_now().ms) / 1000 + 1 : 1;
+	return t->check.next_probe.ms > hf_now().ms
+		       ? (t->check.next_probe.ms - hf_now().ms) / 1000 + 1
+		       : 1;
 }
 
 static Holdfast__CheckVerification *fill_verification(const struct hf_health_target *t, uint32_t at)
@@ -79,22 +81,22 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 				 t->mine && !hf_health_finds_up(t) ? t->cause : to->cause, NULL,
 				 pool, evidence);
 		to->cause = page.causes[at].text;
-		to->remedy = t->mine && t->check.state == HF_CHECK_RISING
+		to->remedy = t->mine && t->check.state == HF_RISE_FALL_RISING
 				     ? "Wait: its checks pass again."
 				     : page.causes[at].remedy;
 	}
 	if (!t->mine)
 		return;
-	to->check = (char *)hf_check_state_name(t->check.state);
+	to->check = (char *)hf_rise_fall_state_name(t->check.state);
 	to->check_passed = t->has_passed && !hf_health_checks_only_host(t);
 	to->check_cause = (char *)t->cause;
-	if (t->check.failed) {
+	if (t->check.failures) {
 		hf_cause_explain(&page.own_causes[at], t->cause, NULL, pool, evidence);
 		to->check_cause = page.own_causes[at].text;
 		if (!to->remedy[0] && !hf_health_finds_up(t))
 			to->remedy = page.own_causes[at].remedy;
 	}
-	to->failed_checks = t->check.failed;
+	to->failed_checks = t->check.failures;
 	to->dissents = hf_health_dissents(t, &u->verdict, stamp);
 	to->next_try_s = seconds_to_next_try(t, u);
 }

@@ -17,7 +17,7 @@
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/dataplane/tap.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/health/checking.h"
+#include "lbnode/health/runner.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/plan/planner.h"
 #include "lib/socket/server.h"

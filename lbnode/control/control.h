@@ -23,7 +23,7 @@ struct hf_control_needs {
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
 	const struct hf_reload *reload;
-	struct hf_checking *checking;
+	struct hf_check_runner *checking;
 	struct hf_changes *changes;
 	/* These are only passed on: */
 	struct hf_draining_needs draining;

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "lbnode/control/answer.h"
-#include "lbnode/health/checking.h"
+#include "lbnode/health/runner.h"
 #include "lbnode/keep/notices_file.h"
 #include "lbnode/keep/state_file.h"
 #include "lbnode/lbnode.h"
@@ -138,7 +138,7 @@ bool hf_keeping_answer_spread(struct hf_keeping *k, const Holdfast__Spread *spre
 		if (!kept || kept->version < notice.version)
 			refusal.error = "it has no room for more notices";
 	}
-	hf_checking_settle(k->checking);
+	hf_check_runner_reschedule(k->checking);
 	if (refusal.error[0])
 		return hf_connection_send(to, HF_ANSWER(RESULT, result, &refusal)) == 0;
 	return hf_keeping_answer_decided(k, NULL, 0, to);
@@ -156,7 +156,7 @@ void hf_keeping_answer_done(struct hf_keeping *k, const char *remark, const char
 }
 
 void hf_keeping_start(struct hf_keeping *k, const struct hf_lbnode *lbnode,
-		      struct hf_checking *checking)
+		      struct hf_check_runner *checking)
 {
 	k->lbnode = lbnode;
 	k->checking = checking;

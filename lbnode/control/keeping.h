@@ -16,13 +16,13 @@
 
 struct hf_keeping {
 	const struct hf_lbnode *lbnode;
-	struct hf_checking *checking; /* whose health has the board */
+	struct hf_check_runner *checking; /* whose health has the board */
 	TAILQ_HEAD(, hf_held_answer) held;
 	uv_timer_t timer;
 };
 
 void hf_keeping_start(struct hf_keeping *keeping, const struct hf_lbnode *lbnode,
-		      struct hf_checking *checking);
+		      struct hf_check_runner *checking);
 void hf_keeping_stop(struct hf_keeping *keeping);
 
 /* Saves the board, and then answers with a Result that has these notices. The first function takes

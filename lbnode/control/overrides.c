@@ -8,8 +8,8 @@
 #include "lbnode/control/answer.h"
 #include "lbnode/control/keeping.h"
 #include "lbnode/control/scratch.h"
-#include "lbnode/health/checking.h"
 #include "lbnode/health/core/active.h"
+#include "lbnode/health/runner.h"
 #include "lbnode/plan/core/plan.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
@@ -237,7 +237,7 @@ void hf_overrides_fill(const struct hf_plan *plan, const struct hf_health *healt
 	to->unknown = !is_target_known(plan, o->target);
 }
 
-bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_checking *checking,
+bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner *checking,
 			     struct hf_keeping *keeping, const Holdfast__OverrideSet *set,
 			     struct hf_connection *to)
 {
@@ -245,7 +245,7 @@ bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_checking *che
 	struct decided decided = { .count = 0 };
 	const char *error = decide(plan, checking->health, set, &decided);
 
-	hf_checking_settle(checking);
+	hf_check_runner_reschedule(checking);
 	for (uint32_t i = 0; !error && i < decided.displaced_count; i++)
 		hf_overrides_fill(plan, checking->health, &decided.displaced[i],
 				  HF_APPEND(&body, displaced, HF_NEW(override_state)));

@@ -8,13 +8,13 @@
 #include "lib/socket/server.h"
 #include "proto/control.pb-c.h"
 
-struct hf_checking;
+struct hf_check_runner;
 struct hf_health;
 struct hf_keeping;
 struct hf_plan;
 
 /* Sets one. The answer says why it was refused, or comes when it is on disk. */
-bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_checking *checking,
+bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner *checking,
 			     struct hf_keeping *keeping, const Holdfast__OverrideSet *set,
 			     struct hf_connection *to);
 /* A page of those in force, beginning with the one of this index. */

@@ -8,7 +8,7 @@
 #include "lbnode/control/naming.h"
 #include "lbnode/control/scratch.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/health/checks.h"
+#include "lbnode/health/setup.h"
 #include "lbnode/plan/planner.h"
 #include "lbnode/reach/vip_probes.h"
 
@@ -27,7 +27,7 @@ static void on_session_end(uv_timer_t *timer)
 
 	close_sockets(g);
 	g->session = 0;
-	hf_checks_release_tunnel(g->needs.checks);
+	hf_health_setup_release_tunnel(g->needs.checks);
 }
 
 static void connect_backends(struct hf_probing *g, const struct hf_plan_pool *pool, uint32_t from,
@@ -55,7 +55,7 @@ static void begin_session(struct hf_probing *g, const Holdfast__ProbeAsk *ask,
 
 	close_sockets(g);
 	if (!g->session)
-		hf_checks_acquire_tunnel(g->needs.checks);
+		hf_health_setup_acquire_tunnel(g->needs.checks);
 	g->session = ask->session;
 	g->routers_sent = 0;
 	if (!ask->from)

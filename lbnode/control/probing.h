@@ -16,7 +16,7 @@ struct hf_probing_needs {
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
 	struct hf_vip_probes *vip_probes;
-	struct hf_checks *checks; /* which have the tunnels */
+	struct hf_health_setup *checks; /* which have the tunnels */
 };
 
 /* Its fields are probing.c's own. */

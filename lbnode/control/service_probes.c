@@ -6,7 +6,7 @@
 
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/health/checks.h"
+#include "lbnode/health/setup.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/plan/planner.h"
@@ -21,9 +21,9 @@
 static void set_tunnel(struct hf_service_probes *p, bool is_needed)
 {
 	if (is_needed && !p->has_tunnel)
-		hf_checks_acquire_tunnel(p->needs.checks);
+		hf_health_setup_acquire_tunnel(p->needs.checks);
 	else if (!is_needed && p->has_tunnel)
-		hf_checks_release_tunnel(p->needs.checks);
+		hf_health_setup_release_tunnel(p->needs.checks);
 	p->has_tunnel = is_needed;
 }
 

@@ -12,7 +12,7 @@ struct hf_service_probes_needs {
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
 	const struct hf_flows *flows;
-	struct hf_checks *checks; /* which have the tunnels */
+	struct hf_health_setup *checks; /* which have the tunnels */
 };
 
 /* All zero at first. Its fields are private. */

@@ -7,15 +7,15 @@
 #include "lbnode/bpf/probe_types.h"
 #include "lbnode/dataplane/probe_tunnel.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/health/checks.h"
 #include "lbnode/health/probes/probe.h"
+#include "lbnode/health/setup.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/reach/vip_probes.h"
 #include "lib/net/sockaddr.h"
 
 /* The socket connects to a stand-in, which the tunnel's program replaces by the VIP. Returns an
  * errno. */
-static int connect_through(const struct hf_checks *c, uint32_t number,
+static int connect_through(const struct hf_health_setup *c, uint32_t number,
 			   const struct hf_pool_member *member, const struct hf_probe_goal *goal,
 			   int *fd)
 {
@@ -53,7 +53,7 @@ void hf_tunnel_probe_close(struct hf_tunnel_probe *p)
 	p->socket = -1;
 }
 
-struct hf_tunnel_probe hf_tunnel_probe_open(const struct hf_checks *checks, uint32_t number,
+struct hf_tunnel_probe hf_tunnel_probe_open(const struct hf_health_setup *checks, uint32_t number,
 					    const struct hf_pool_member *member,
 					    const struct hf_probe_goal *goal)
 {

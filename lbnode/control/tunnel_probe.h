@@ -5,7 +5,7 @@
 
 #include "lbnode/control/core/service_verdict.h"
 
-struct hf_checks;
+struct hf_health_setup;
 struct hf_pool_member;
 struct hf_probe_goal;
 
@@ -19,8 +19,8 @@ struct hf_tunnel_probe {
 	int error;  /* 0: the backend has answered; EINPROGRESS: not yet; or another errno */
 };
 
-/* The caller must have called hf_checks_acquire_tunnel(). */
-struct hf_tunnel_probe hf_tunnel_probe_open(const struct hf_checks *checks, uint32_t number,
+/* The caller must have called hf_health_setup_acquire_tunnel(). */
+struct hf_tunnel_probe hf_tunnel_probe_open(const struct hf_health_setup *checks, uint32_t number,
 					    const struct hf_pool_member *member,
 					    const struct hf_probe_goal *goal);
 /* Returns the result so far. For HF_CONNECT_NOT_SENT, probe->error has the reason. */

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "lbnode/announce/core/vip_drain.h"
-#include "lbnode/health/checking.h"
+#include "lbnode/health/runner.h"
 #include "lbnode/lbnode.h"
 
 static bool parse_vips(const Holdfast__DecideVip *request, struct hf_prefix *vips)

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/health/checking.h"
+#include "lbnode/health/runner.h"
 #include "lib/base/log.h"
 
 static struct hf_override find_override(const struct hf_drainer *drainer,
@@ -24,7 +24,7 @@ static void publish_drain(const struct hf_drainer *drainer, const struct hf_plan
 	snprintf(o.author, sizeof(o.author), "%s", drainer->node);
 	if (hf_health_override(drainer->runner->health, &o, hf_now()) < 0)
 		hf_error("can't drain or undrain backend %s; see `lbctl overrides`", o.target);
-	hf_checking_settle(drainer->runner);
+	hf_check_runner_reschedule(drainer->runner);
 }
 
 void hf_auto_drain_start(const struct hf_drainer *drainer, const struct hf_plan_pool *pool,

@@ -12,7 +12,7 @@
 struct hf_forwarding;
 
 struct hf_drainer {
-	struct hf_checking *runner;
+	struct hf_check_runner *runner;
 	const char *node; /* this node's name, as the author of its drains */
 };
 

@@ -12,7 +12,7 @@
 #include "lbnode/announce/steadying.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/auto_drain.h"
-#include "lbnode/health/checking.h"
+#include "lbnode/health/runner.h"
 #include "lbnode/homes/settling.h"
 #include "lbnode/keep/state_file.h"
 #include "lbnode/lbnode.h"

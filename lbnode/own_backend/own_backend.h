@@ -26,7 +26,7 @@ struct hf_own_backend_needs {
 	const struct hf_settling *settling;
 	struct hf_interfaces *interfaces;
 	struct hf_steadying *steadying;
-	struct hf_checking *checking;
+	struct hf_check_runner *checking;
 };
 
 /* Texts are NULL or allocated. */

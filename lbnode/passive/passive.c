@@ -187,7 +187,7 @@ static bool is_suspect(const struct hf_passive *s, const struct hf_plan_pool *po
 	const struct hf_health_target *t = hf_health_find(s->needs.health, key_of_member(pool, u));
 	const struct hf_penalty *first;
 
-	if (u->state == HF_USABLE_DOWN || (t && t->mine && t->check.failed) ||
+	if (u->state == HF_USABLE_DOWN || (t && t->mine && t->check.failures) ||
 	    hf_penalties_of(&s->penalties, key_of_member(pool, u), &first))
 		return true;
 	return u->weight && pool->config->passive != HF_CONFIG_PASSIVE_OFF &&

@@ -8,7 +8,7 @@
 #include "lbnode/discovery/core/removed.h"
 #include "lbnode/discovery/discovery.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/health/checks.h"
+#include "lbnode/health/setup.h"
 #include "lbnode/keep/notices_file.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/plan/ahead.h"
@@ -91,7 +91,7 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 	if (err)
 		return err;
 	hf_node_tunnels_give(members, planner->health, &planner->needs.forwarding->cluster);
-	err = hf_checking_configure(planner->needs.checking, members);
+	err = hf_check_runner_configure(planner->needs.checking, members);
 	if (err)
 		return err;
 	plan = hf_plan_new(members, planner->health, hf_now());
@@ -107,7 +107,7 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 	hf_all_members_delete(planner->members);
 	planner->members = members;
 	planner->planned = hf_now();
-	hf_checks_find_own(planner->needs.checking, planner->needs.forwarding);
+	hf_health_setup_mark_local_backends(planner->needs.checking, planner->needs.forwarding);
 	return 0;
 }
 
@@ -119,7 +119,7 @@ static int try_discovery(struct hf_planner *planner, const struct hf_all_members
 	int err = members ? apply_members(planner, members, former) : -ENOMEM;
 
 	if (err) {
-		hf_checking_configure(planner->needs.checking, former);
+		hf_check_runner_configure(planner->needs.checking, former);
 		hf_all_members_delete(members);
 	}
 	for (uint32_t i = 0; i < config->pool_count && !err; i++)
@@ -192,7 +192,7 @@ static void on_gathered(uv_timer_t *timer)
 		plan_again(planner);
 	planner->members_changed = false;
 	hf_notices_save(planner->needs.lbnode->instance, hf_health_board(planner->health));
-	hf_checking_settle(planner->needs.checking);
+	hf_check_runner_reschedule(planner->needs.checking);
 }
 
 void hf_planner_plan_soon(void *context)

@@ -18,7 +18,7 @@ struct hf_planner;
 struct hf_planner_needs {
 	const struct hf_lbnode *lbnode;
 	struct hf_forwarding *forwarding;
-	struct hf_checking *checking;
+	struct hf_check_runner *checking;
 	struct hf_ahead *ahead;
 	const struct hf_sync_status *sync;
 	/* A plan has been put in force. */

@@ -73,11 +73,11 @@ static uint32_t begin_no_probe(void *context, uint32_t target)
 	return false;
 }
 
-static struct hf_unfinished end_no_probe(void *context, uint32_t target)
+static struct hf_probe_progress end_no_probe(void *context, uint32_t target)
 {
 	(void)context;
 	(void)target;
-	return (struct hf_unfinished){ .is_accepted = false };
+	return (struct hf_probe_progress){ .is_accepted = false };
 }
 
 static void post_nothing(void *context, const struct hf_notice *notice)

@@ -101,10 +101,10 @@ static uint32_t start_probe(void *context, uint32_t target)
 	return true;
 }
 
-static struct hf_unfinished give_up(void *context, uint32_t target)
+static struct hf_probe_progress give_up(void *context, uint32_t target)
 {
 	((struct checker *)context)->pending[target].at = 0;
-	return (struct hf_unfinished){ .is_accepted = false };
+	return (struct hf_probe_progress){ .is_accepted = false };
 }
 
 static void post(void *context, const struct hf_notice *notice)

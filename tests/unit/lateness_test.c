@@ -52,11 +52,11 @@ static uint32_t probe(void *context, uint32_t target)
 	return probing = true;
 }
 
-static struct hf_unfinished give_up(void *context, uint32_t target)
+static struct hf_probe_progress give_up(void *context, uint32_t target)
 {
 	(void)context;
 	(void)target;
-	return (struct hf_unfinished){ .is_accepted = probing = false };
+	return (struct hf_probe_progress){ .is_accepted = probing = false };
 }
 
 static void post(void *context, const struct hf_notice *notice)
@@ -87,7 +87,7 @@ static struct hf_health *probe_begins(void)
 
 static bool is_up(const struct hf_health *h)
 {
-	return hf_check_is_up(&hf_health_target(h, 0)->check);
+	return hf_rise_fall_is_up(&hf_health_target(h, 0)->check);
 }
 
 /* The answer came at once, but this process was stopped: its timer runs before it reads. */

@@ -17,7 +17,7 @@ static bool may_be_silence(const struct hf_health_target *t,
 
 	if (failure != HF_FAILURE_COMMAND)
 		return failure == HF_FAILURE_SILENCE;
-	return now.ms - t->check.started.ms >= SLOW_FAILURE_MS || t->proof.is_silent ||
+	return now.ms - t->check.probe_started.ms >= SLOW_FAILURE_MS || t->proof.is_silent ||
 	       (!t->is_own && isolation->node_count == 1);
 }
 
@@ -104,6 +104,6 @@ void hf_failover_delay_schedule_probe(struct hf_health_target *t,
 	if (!hf_failover_delay_is_running(t) ||
 	    was_silent_until(t, find_delay_end(t, isolation), now))
 		return;
-	if (due < t->check.next.ms + t->took.ms)
-		t->check.next.ms = MAX(due, now.ms);
+	if (due < t->check.next_probe.ms + t->took.ms)
+		t->check.next_probe.ms = MAX(due, now.ms);
 }

@@ -34,7 +34,7 @@ uint32_t hf_suspicion_patience(const struct hf_health_target *t, struct hf_ms no
 
 	if (now.ms >= t->suspect_until.ms || !t->has_node_died || !begins_with_handshake(t))
 		return normal;
-	return MIN(normal, (t->check.failed ? 0 : t->took.ms) + SUSPECT_PATIENCE);
+	return MIN(normal, (t->check.failures ? 0 : t->took.ms) + SUSPECT_PATIENCE);
 }
 
 static void shorten_probe(struct hf_health_target *t, struct hf_ms now)
@@ -53,16 +53,17 @@ void hf_fast_fail_on_node_presence(struct hf_health_target *t, enum hf_presence 
 	if (!hf_presence_is_absent(presence)) {
 		t->suspect_until.ms = 0;
 		if (hf_failover_delay_is_running(t))
-			t->check.next = now;
+			t->check.next_probe = now;
 		return;
 	}
 	/* A mere suspicion must not hurry a backend through `fall` or `rise`. */
-	if (presence != HF_PRESENCE_SUSPECT || t->check.state == HF_CHECK_UP)
-		t->check.next = now;
+	if (presence != HF_PRESENCE_SUSPECT || t->check.state == HF_RISE_FALL_UP)
+		t->check.next_probe = now;
 	if (presence == HF_PRESENCE_SUSPECT)
 		return;
 	t->has_node_died = presence == HF_PRESENCE_DEAD;
-	t->suspect_until.ms = now.ms + FAST_FAIL_INTERVALS * (int64_t)hf_check_period(&t->rules);
+	t->suspect_until.ms =
+		now.ms + FAST_FAIL_INTERVALS * (int64_t)hf_rise_fall_max_period(&t->rules);
 	if (hf_config_fails_over(t->pool))
 		t->suspect_until.ms += t->pool->failover_delay_ms;
 	shorten_probe(t, now);
@@ -74,9 +75,9 @@ static bool is_unreachable(const char *cause)
 	       strncmp(cause, HF_CAUSE_SILENT, strlen(HF_CAUSE_SILENT)) == 0;
 }
 
-struct hf_check_rules hf_fast_fail_rules(const struct hf_health_target *t, struct hf_ms now)
+struct hf_rise_fall_rules hf_fast_fail_rules(const struct hf_health_target *t, struct hf_ms now)
 {
-	struct hf_check_rules rules = t->rules;
+	struct hf_rise_fall_rules rules = t->rules;
 
 	if (now.ms >= t->suspect_until.ms)
 		return rules;
@@ -91,6 +92,6 @@ bool hf_fast_fail_discard_short_probe(struct hf_health_target *t, struct hf_ms n
 		return false;
 	t->has_node_died = false;
 	t->probe = 0;
-	t->check.next = now;
+	t->check.next_probe = now;
 	return true;
 }

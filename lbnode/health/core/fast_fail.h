@@ -24,7 +24,8 @@ void hf_fast_fail_on_node_presence(struct hf_health_target *target, enum hf_pres
 uint32_t hf_suspicion_patience(const struct hf_health_target *target, struct hf_ms now);
 
 /* The rules by which the result of the last probe counts. */
-struct hf_check_rules hf_fast_fail_rules(const struct hf_health_target *target, struct hf_ms now);
+struct hf_rise_fall_rules hf_fast_fail_rules(const struct hf_health_target *target,
+					     struct hf_ms now);
 
 /* To be called for a probe that timed out after its handshake. Returns whether it had less than the
  * usual time. Then it does not count, and an ordinary probe is due. */

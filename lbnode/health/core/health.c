@@ -96,7 +96,7 @@ bool hf_health_notice_lasts(const struct hf_notice *notice, struct hf_stamp stam
 
 bool hf_health_finds_up(const struct hf_health_target *t)
 {
-	return hf_check_is_up(&t->check);
+	return hf_rise_fall_is_up(&t->check);
 }
 
 bool hf_health_is_isolated(const struct hf_health *h)
@@ -108,7 +108,8 @@ bool hf_health_dissents(const struct hf_health_target *t, const struct hf_verdic
 			struct hf_stamp stamp)
 {
 	const uint32_t checks = t->rules.fall > t->rules.rise ? t->rules.fall : t->rules.rise;
-	const uint32_t patience = checks * hf_check_period(&t->rules) / STAMP_MS + HF_STAMPS_SECOND;
+	const uint32_t patience =
+		checks * hf_rise_fall_max_period(&t->rules) / STAMP_MS + HF_STAMPS_SECOND;
 
 	return hf_health_finds_up(t) != hf_verdict_is_up(verdict) &&
 	       hf_stamp_age(t->turned, stamp).tenths > patience &&
@@ -120,7 +121,7 @@ bool hf_health_dissents(const struct hf_health_target *t, const struct hf_verdic
 static bool has_just_failed(const struct hf_health_target *t, struct hf_stamp stamp)
 {
 	return hf_stamp_age(t->turned, stamp).tenths <=
-	       hf_check_period(&t->rules) * HF_STAMPS_SECOND / 1000 + HF_STAMPS_SECOND;
+	       hf_rise_fall_max_period(&t->rules) * HF_STAMPS_SECOND / 1000 + HF_STAMPS_SECOND;
 }
 
 bool hf_health_fails_only_here(const struct hf_health *h, const struct hf_health_target *t,

@@ -11,8 +11,8 @@
 #define HF_LBNODE_HEALTH_HEALTH_H
 
 #include "lbnode/health/core/agreement.h"
-#include "lbnode/health/core/check.h"
 #include "lbnode/health/core/node_presence.h"
+#include "lbnode/health/core/rise_fall.h"
 #include "lbnode/health/core/self_isolation.h"
 #include "lbnode/health/core/usable.h"
 #include "lib/base/time.h"
@@ -75,7 +75,7 @@ struct hf_health_target {
 	const struct hf_config_pool *pool;
 	const struct hf_pool_member *member;
 	struct hf_pool_health *pool_health;
-	struct hf_check_rules rules;
+	struct hf_rise_fall_rules rules;
 	bool mine;	    /* this node checks it */
 	bool is_own;	    /* it is this machine */
 	bool has_passed;    /* a probe since this node has begun to check it */
@@ -86,7 +86,7 @@ struct hf_health_target {
 	struct hf_ms until; /* when it fails for lack of an answer, */
 	uint32_t patience;  /* so many ms after it began */
 	struct hf_ms took;  /* the last probe, until its answer or its end */
-	struct hf_check check;
+	struct hf_rise_fall check;
 	uint32_t incarnation; /* of the last verdict that this node has followed */
 	/* Since when other checkers have had the time to find the same as this node. */
 	struct hf_stamp turned;
@@ -131,7 +131,7 @@ struct hf_health_output {
 	 * it, or 0 if this node can't begin one, which is not the backend's fault. */
 	uint32_t (*probe)(void *context, uint32_t target);
 	/* Ends a probe that is under way. */
-	struct hf_unfinished (*give_up)(void *context, uint32_t target);
+	struct hf_probe_progress (*give_up)(void *context, uint32_t target);
 	/* Sends a notice to all nodes. */
 	void (*post)(void *context, const struct hf_notice *notice);
 	/* A verdict, a weight or a decision has changed. */

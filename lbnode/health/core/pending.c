@@ -25,7 +25,7 @@
 static void probe_at_once(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	hf_targets_cancel_probe(h, t);
-	t->check.next = now;
+	t->check.next_probe = now;
 	t->urgent_until.ms = now.ms + URGENT_MS;
 	hf_schedule_wake(h, now);
 }
@@ -117,7 +117,7 @@ void hf_pending_handle_list(struct hf_health *h, struct hf_health_target *t, str
  * can't check it, if they are of an older release. */
 static bool is_verdict_due(const struct hf_health_target *t, struct hf_stamp stamp)
 {
-	const uint64_t checks_ms = (t->rules.fall + 1ULL) * hf_check_period(&t->rules);
+	const uint64_t checks_ms = (t->rules.fall + 1ULL) * hf_rise_fall_max_period(&t->rules);
 
 	return hf_stamp_age(t->pending.since, stamp).tenths >
 	       (checks_ms + t->pool->failover_delay_ms) / STAMP_MS + LISTS_APART + VERDICT_DELAY;
@@ -132,7 +132,7 @@ void hf_pending_update(struct hf_health *h, struct hf_health_target *t, struct h
 		return;
 	verdict = hf_verdict_read(h->board, t->key);
 	if (hf_verdict_is_up(&verdict) && !is_recent(&verdict, t->pending.since, stamp) &&
-	    ((t->mine && t->check.failed) || !is_verdict_due(t, stamp)))
+	    ((t->mine && t->check.failures) || !is_verdict_due(t, stamp)))
 		return;
 	t->pending.reason = HF_REASON_NONE;
 	h->output.changed(h->context);

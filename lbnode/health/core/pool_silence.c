@@ -65,8 +65,8 @@ static uint32_t find_references(const struct hf_health *h, const struct hf_healt
 /* An extra probe must not hurry a backend through `fall` or `rise`. */
 static bool may_probe_early(const struct hf_health_target *t)
 {
-	return t->check.state == HF_CHECK_UP ||
-	       (t->check.state == HF_CHECK_DOWN && !t->proof.is_silent);
+	return t->check.state == HF_RISE_FALL_UP ||
+	       (t->check.state == HF_RISE_FALL_DOWN && !t->proof.is_silent);
 }
 
 void hf_pool_silence_poll(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now)
@@ -79,11 +79,12 @@ void hf_pool_silence_poll(struct hf_health *h, const struct hf_health_target *t,
 	for (uint32_t i = find_references(h, t, references); i-- > 0;) {
 		struct hf_health_target *reference = references[i];
 
-		reference->witness_until.ms = now.ms + 2 * (int64_t)hf_check_period(&t->rules);
+		reference->witness_until.ms =
+			now.ms + 2 * (int64_t)hf_rise_fall_max_period(&t->rules);
 		if (!reference->mine)
 			hf_voting_consider(h, reference, now);
 		else if (may_probe_early(reference))
-			reference->check.next = now;
+			reference->check.next_probe = now;
 	}
 	hf_schedule_wake(h, now);
 }
@@ -106,7 +107,7 @@ void hf_pool_silence_handle_failure(struct hf_health *h, struct hf_health_target
 
 	if (!hf_pool_silence_covers(t))
 		return;
-	t->proof.last_probe = t->check.started;
+	t->proof.last_probe = t->check.probe_started;
 	t->proof.is_conclusive = t->proof.is_proven &&
 				 (pool->answered.ms >= t->proof.last_probe.ms ||
 				  has_timed_out(h, t, now) || !find_references(h, t, references));
@@ -119,7 +120,7 @@ static void restart_failover_delay(struct hf_health *h, struct hf_health_target 
 				   struct hf_ms now)
 {
 	t->proof.is_proven = false;
-	t->proof.silent_since = t->check.next = now;
+	t->proof.silent_since = t->check.next_probe = now;
 	hf_schedule_wake(h, now);
 }
 

@@ -65,7 +65,7 @@ void hf_removed_handle_plan(struct hf_health *h, const struct hf_pool_members *p
  * so it has replaced this one only when its checks would have found it down. */
 static void update_former_primary(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	const int64_t checks_ms = (t->rules.fall + 1LL) * hf_check_period(&t->rules);
+	const int64_t checks_ms = (t->rules.fall + 1LL) * hf_rise_fall_max_period(&t->rules);
 
 	if (t->is_former_primary || !t->replaced_since.ms ||
 	    now.ms - t->replaced_since.ms < checks_ms + t->pool->failover_delay_ms)

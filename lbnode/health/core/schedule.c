@@ -49,7 +49,7 @@ static struct hf_stamp counts_from(const struct hf_health *h, const struct hf_he
 				   struct hf_ms now)
 {
 	if (hf_voting_withheld(h, t, now) == HF_WITHHELD_FOR_GOSSIP)
-		now.ms = t->check.failing.ms + HF_NODE_LOSS_DETECTION_MS;
+		now.ms = t->check.failing_since.ms + HF_NODE_LOSS_DETECTION_MS;
 	return hf_health_stamp(h, now);
 }
 
@@ -71,9 +71,10 @@ static bool count_pass(struct hf_health *h, struct hf_health_target *t, struct h
 	t->proof = (struct hf_proof){ 0 };
 	t->doubted_until.ms = 0;
 	t->awaits_clients = false;
-	if (!hf_check_is_up(&t->check) && is_one_success_enough(h, t))
-		hf_check_await(&t->check, &t->rules);
-	return hf_check_ended(&t->check, &t->rules, true, now, hf_health_chance(h)) || was_pending;
+	if (!hf_rise_fall_is_up(&t->check) && is_one_success_enough(h, t))
+		hf_rise_fall_arm_rise(&t->check, &t->rules);
+	return hf_rise_fall_record_result(&t->check, &t->rules, true, now, hf_health_chance(h)) ||
+	       was_pending;
 }
 
 /* An active server's own check stands for a track script, whose time-out is usually its interval.
@@ -89,7 +90,7 @@ static bool count_failed_probe(struct hf_health *h, struct hf_health_target *t, 
 {
 	const bool was_held_back = t->doubted_until.ms || hf_failover_delay_is_running(t);
 	const bool was_covered = hf_pool_silence_covers(t);
-	struct hf_check_rules rules;
+	struct hf_rise_fall_rules rules;
 	bool has_turned, has_reached_fall;
 
 	h->counters.failures++;
@@ -101,11 +102,11 @@ static bool count_failed_probe(struct hf_health *h, struct hf_health_target *t, 
 
 	rules = hf_fast_fail_rules(t, now);
 	if (needs_full_intervals(t))
-		rules.timeout = 0; /* no time is set aside for the last answer (check.h) */
-	has_reached_fall = hf_check_would_be_down(&t->check, &rules);
+		rules.timeout = 0; /* no time is set aside for the last answer (rise_fall.h) */
+	has_reached_fall = hf_rise_fall_is_down_on_failure(&t->check, &rules);
 	if (has_reached_fall && hf_failover_delay_must_stay_up(t, &h->sight, now))
 		rules.fall = UINT32_MAX;
-	has_turned = hf_check_ended(&t->check, &rules, false, now, hf_health_chance(h));
+	has_turned = hf_rise_fall_record_result(&t->check, &rules, false, now, hf_health_chance(h));
 	if (has_reached_fall)
 		hf_failover_delay_schedule_probe(t, &h->sight, now);
 
@@ -113,7 +114,7 @@ static bool count_failed_probe(struct hf_health *h, struct hf_health_target *t, 
 	if (now.ms >= t->doubted_until.ms)
 		t->doubted_until.ms = 0;
 	else if (has_reached_fall)
-		t->check.next.ms = MIN(t->check.next.ms, t->doubted_until.ms);
+		t->check.next_probe.ms = MIN(t->check.next_probe.ms, t->doubted_until.ms);
 	return has_turned || (was_held_back && !hf_failover_delay_is_running(t)) ||
 	       (was_covered && !hf_pool_silence_covers(t));
 }
@@ -139,7 +140,7 @@ static void conclude(struct hf_health *h, struct hf_health_target *t, bool good,
 		hf_voting_take_witness(h, now);
 	if (!t->proof.is_silent && (good || hf_failure_of(cause) != HF_FAILURE_UNCHECKED))
 		hf_pool_silence_handle_answer(h, t, was_silent, now);
-	hf_schedule_wake(h, t->check.next);
+	hf_schedule_wake(h, t->check.next_probe);
 }
 
 /* That a host answers says nothing about a service that its node has checked, so it stays as it
@@ -148,7 +149,7 @@ static void conclude_by_host(struct hf_health *h, struct hf_health_target *t, st
 {
 	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
 
-	if (hf_check_is_up(&t->check) || hf_verdict_is_up(&verdict) ||
+	if (hf_rise_fall_is_up(&t->check) || hf_verdict_is_up(&verdict) ||
 	    !hf_self_checker_read(h->board, t->key)) {
 		conclude(h, t, true, NULL, now);
 		return;
@@ -179,12 +180,12 @@ static void try_again(struct hf_health *h, struct hf_health_target *t, struct hf
 		return;
 	}
 	if (now.ms < t->urgent_until.ms) {
-		t->check.next.ms = now.ms + URGENT_RETRY;
+		t->check.next_probe.ms = now.ms + URGENT_RETRY;
 	} else {
 		h->counters.unable++;
-		t->check.next.ms = now.ms + RETRY + hf_health_chance(h) % RETRY;
+		t->check.next_probe.ms = now.ms + RETRY + hf_health_chance(h) % RETRY;
 	}
-	hf_schedule_wake(h, t->check.next);
+	hf_schedule_wake(h, t->check.next_probe);
 }
 
 void hf_health_lost(struct hf_health *h, uint32_t target, struct hf_ms now)
@@ -209,7 +210,7 @@ static void miss_probe(struct hf_health *h, struct hf_health_target *t, struct h
 
 static void time_out_probe(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	const struct hf_unfinished u = h->output.give_up(h->context, t - h->targets);
+	const struct hf_probe_progress u = h->output.give_up(h->context, t - h->targets);
 
 	if (u.is_accepted && !t->verification.is_extra_probe &&
 	    hf_fast_fail_discard_short_probe(t, now))
@@ -244,16 +245,17 @@ static void judge_target(struct hf_health *h, struct hf_health_target *t, bool m
 {
 	if (t->probe && now.ms >= t->until.ms)
 		time_out_probe(h, t, now);
-	if (may_begin && has_extra_probe(t) && now.ms >= t->check.next.ms)
+	if (may_begin && has_extra_probe(t) && now.ms >= t->check.next_probe.ms)
 		hf_targets_cancel_probe(h, t);
-	if (may_begin && !t->probe && now.ms >= t->check.next.ms) {
-		t->check.started = now;
+	if (may_begin && !t->probe && now.ms >= t->check.next_probe.ms) {
+		t->check.probe_started = now;
 		begin_probe(h, t, false, now);
 		hf_pool_silence_poll(h, t, now);
 	}
 	h->awaits_proof |= hf_failover_delay_is_running(t);
-	hf_schedule_wake(h, t->probe && !has_extra_probe(t) ? t->until
-							    : HF_MS(MAX(t->check.next.ms, now.ms)));
+	hf_schedule_wake(h, t->probe && !has_extra_probe(t)
+				    ? t->until
+				    : HF_MS(MAX(t->check.next_probe.ms, now.ms)));
 }
 
 static void run_extra_probes(struct hf_health *h, struct hf_ms now)

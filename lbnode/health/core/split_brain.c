@@ -20,7 +20,7 @@ static bool may_serve_beyond_partition(const struct hf_health *h, const struct h
 {
 	return t->pool->has_one_active && t->proof.is_silent && t->suspect_until.ms &&
 	       t->has_node_died && h->node_count <= HF_CHECKERS &&
-	       h->had_clients.ms <= t->check.failing.ms;
+	       h->had_clients.ms <= t->check.failing_since.ms;
 }
 
 /* The partition may just have healed, so the server must fail once more. */

@@ -92,10 +92,10 @@ static void inherit_check(struct hf_health *h, struct hf_health_target *t,
 	t->doubted_until = former->doubted_until;
 	t->witness_until = former->witness_until;
 	t->incarnation = former->incarnation;
-	hf_check_begin(&t->check, &t->rules, hf_check_is_up(&former->check), now,
-		       hf_health_chance(h));
-	t->check.failed = former->check.failed;
-	t->check.failing = former->check.failing;
+	hf_rise_fall_init(&t->check, &t->rules, hf_rise_fall_is_up(&former->check), now,
+			  hf_health_chance(h));
+	t->check.failures = former->check.failures;
+	t->check.failing_since = former->check.failing_since;
 	/* Else frequent changes of other pools would keep a backend from ever reaching `fall`. */
 	if (memcmp(&t->rules, &former->rules, sizeof(t->rules)) != 0)
 		return;

@@ -19,7 +19,7 @@ static bool checks_itself(const struct hf_health_target *t)
 /* This node's plan may rest on its own failed checks, which are about to be forgotten. */
 static void forget_failures(struct hf_health *h, const struct hf_health_target *t)
 {
-	if (t->mine && !hf_check_is_up(&t->check))
+	if (t->mine && !hf_rise_fall_is_up(&t->check))
 		h->output.changed(h->context);
 }
 
@@ -29,19 +29,20 @@ static void begin_check(struct hf_health *h, struct hf_health_target *t, struct 
 	struct hf_verdict verdict = hf_verdict_read(h->board, t->key), guess;
 
 	forget_failures(h, t);
-	hf_check_begin(&t->check, &t->rules, hf_verdict_is_up(&verdict), now, hf_health_chance(h));
+	hf_rise_fall_init(&t->check, &t->rules, hf_verdict_is_up(&verdict), now,
+			  hf_health_chance(h));
 	if (hf_stored_guess_down(h, t, &guess))
-		hf_check_doubt(&t->check, &t->rules, now);
+		hf_rise_fall_arm_fall(&t->check, &t->rules, now);
 	if (hf_verdict_is_awaited(&verdict))
-		t->check.next.ms = now.ms + hf_health_chance(h) % FIRST_WITHIN;
+		t->check.next_probe.ms = now.ms + hf_health_chance(h) % FIRST_WITHIN;
 	if (now.ms < t->suspect_until.ms || now.ms < t->urgent_until.ms || checks_itself(t) ||
 	    hf_verdict_is_unchecked(&verdict))
-		t->check.next = now;
+		t->check.next_probe = now;
 	t->has_passed = false;
 	t->proof = (struct hf_proof){ 0 };
 	t->doubted_until.ms = 0;
 	t->awaits_clients = false;
-	hf_schedule_wake(h, t->check.next);
+	hf_schedule_wake(h, t->check.next_probe);
 }
 
 static void end_check(struct hf_health *h, struct hf_health_target *t)
@@ -61,7 +62,7 @@ static void look_again(struct hf_health *h, struct hf_health_target *t,
 		return;
 	hf_targets_cancel_probe(h, t);
 	t->is_outdated = true;
-	t->check.next = now;
+	t->check.next_probe = now;
 	hf_schedule_wake(h, now);
 }
 
@@ -71,15 +72,15 @@ static void follow_verdict(struct hf_health *h, struct hf_health_target *t, stru
 {
 	struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
 
-	if (!hf_check_is_up(&t->check) && hf_verdict_is_up(&verdict)) {
-		if (!t->check.failed)
+	if (!hf_rise_fall_is_up(&t->check) && hf_verdict_is_up(&verdict)) {
+		if (!t->check.failures)
 			begin_check(h, t, now);
 		else if (t->incarnation != verdict.incarnation)
 			look_again(h, t, &verdict, now);
 	}
 	/* Only a passed check may contradict the others, not the assumption that a check begins
 	 * with. If they have found this very host dead, the check must pass again. */
-	if (hf_check_is_up(&t->check) && !hf_verdict_is_up(&verdict) &&
+	if (hf_rise_fall_is_up(&t->check) && !hf_verdict_is_up(&verdict) &&
 	    (!t->has_passed || (checks_itself(t) && t->incarnation != verdict.incarnation)))
 		begin_check(h, t, now);
 	t->incarnation = verdict.incarnation;
@@ -150,7 +151,7 @@ static bool is_seconded(const struct hf_health *h, const struct hf_health_target
 enum hf_withheld hf_voting_withheld(const struct hf_health *h, const struct hf_health_target *t,
 				    struct hf_ms now)
 {
-	if (hf_check_is_up(&t->check))
+	if (hf_rise_fall_is_up(&t->check))
 		return HF_NOT_WITHHELD;
 	if (t->doubted_until.ms)
 		return HF_WITHHELD_FOR_RECHECK;
@@ -160,9 +161,10 @@ enum hf_withheld hf_voting_withheld(const struct hf_health *h, const struct hf_h
 		return HF_NOT_WITHHELD;
 	if (t->awaits_clients)
 		return HF_WITHHELD_FOR_CLIENTS;
-	if (checks_itself(t) || !hf_self_isolation_must_wait(&h->sight, t->check.failing, now))
+	if (checks_itself(t) ||
+	    !hf_self_isolation_must_wait(&h->sight, t->check.failing_since, now))
 		return HF_NOT_WITHHELD;
-	return hf_self_isolation_may_be_cut_off(&h->sight, t->check.failing)
+	return hf_self_isolation_may_be_cut_off(&h->sight, t->check.failing_since)
 		       ? HF_WITHHELD_FOR_WITNESS
 		       : HF_WITHHELD_FOR_GOSSIP;
 }
@@ -296,7 +298,7 @@ void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct 
 	if (mine && !t->mine)
 		begin_check(h, t, now);
 	if (mine && !t->mine && !is_checker) { /* a witness, for which failures may be waiting */
-		t->check.next = now;
+		t->check.next_probe = now;
 		hf_schedule_wake(h, now);
 	}
 	if (!mine && t->mine)
@@ -308,7 +310,7 @@ void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct 
 		return;
 	withheld = hf_voting_withheld(h, t, now);
 	if (withheld == HF_WITHHELD_FOR_WITNESS || withheld == HF_WITHHELD_FOR_GOSSIP)
-		await_witness(h, t->check.failing, now);
+		await_witness(h, t->check.failing_since, now);
 	if (withheld)
 		return;
 	post_opinion(h, t, now);
@@ -348,7 +350,8 @@ static void begin_anew(struct hf_health *h, struct hf_ms since, struct hf_ms now
 	for (uint32_t i = 0; i < h->count; i++) {
 		struct hf_health_target *t = &h->targets[i];
 
-		if (!t->mine || t->check.state == HF_CHECK_UP || t->check.failing.ms < since.ms)
+		if (!t->mine || t->check.state == HF_RISE_FALL_UP ||
+		    t->check.failing_since.ms < since.ms)
 			continue;
 		hf_targets_cancel_probe(h, t);
 		begin_check(h, t, now);
@@ -392,7 +395,7 @@ static void forget_silence(struct hf_health *h, struct hf_health_target *t, stru
 		return;
 	hf_targets_cancel_probe(h, t);
 	begin_check(h, t, now);
-	t->check.next = now;
+	t->check.next_probe = now;
 }
 
 /* If the node has gone, a few others are probed at once, too, since a failure needs a witness. */
@@ -412,7 +415,7 @@ void hf_health_follow_node(struct hf_health *h, const struct hf_address *host,
 	}
 	for (uint32_t i = 0; needs_witness && i < h->count; i++)
 		if (h->targets[i].is_first_witness)
-			h->targets[i].check.next = now;
+			h->targets[i].check.next_probe = now;
 }
 
 void hf_health_set_own(struct hf_health *h, uint32_t target, bool is_own, struct hf_ms now)
@@ -432,7 +435,7 @@ static bool fails_without_verdict(const struct hf_health *h, const struct hf_hea
 {
 	struct hf_verdict verdict;
 
-	if (!t->mine || !t->check.failed)
+	if (!t->mine || !t->check.failures)
 		return false;
 	verdict = hf_verdict_read(h->board, t->key);
 	return hf_verdict_is_up(&verdict) || verdict.is_tentative;
@@ -445,7 +448,7 @@ void hf_voting_probe_again(struct hf_health *h, struct hf_health_target *t, uint
 {
 	hf_targets_cancel_probe(h, t);
 	t->doubted_until.ms = MAX(t->doubted_until.ms, now.ms + wait_ms);
-	t->check.next = now;
+	t->check.next_probe = now;
 	hf_schedule_wake(h, now);
 }
 
@@ -454,7 +457,8 @@ static void hear_host(struct hf_health *h, bool is_neighbour, struct hf_ms now)
 	if (!hf_self_isolation_on_receive(&h->sight, is_neighbour, now))
 		return;
 	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++)
-		if (t->proof.is_silent && !hf_check_is_up(&t->check) && fails_without_verdict(h, t))
+		if (t->proof.is_silent && !hf_rise_fall_is_up(&t->check) &&
+		    fails_without_verdict(h, t))
 			hf_voting_probe_again(h, t, 0, now);
 }
 

@@ -132,9 +132,9 @@ static void end_probe(struct hf_probe *probe)
 	probe->kind->end(probe);
 }
 
-struct hf_unfinished hf_probe_cancel(struct hf_probe *probe)
+struct hf_probe_progress hf_probe_cancel(struct hf_probe *probe)
 {
-	struct hf_unfinished progress = { .output = "" };
+	struct hf_probe_progress progress = { .output = "" };
 	struct tcp_info info = { .tcpi_state = 0 };
 	socklen_t size = sizeof(info);
 

@@ -10,7 +10,7 @@
 
 #include <uv.h>
 
-#include "lbnode/health/core/check.h"
+#include "lbnode/health/core/rise_fall.h"
 #include "lbnode/health/core/weights.h"
 #include "lib/config/certificate.h"
 #include "lib/config/config.h"
@@ -56,7 +56,7 @@ struct hf_probe *hf_probe_start(struct hf_prober *prober, const struct hf_probe_
 int hf_probe_mark_socket(int fd, uint32_t mark);
 
 /* Ends a probe that is under way, without a call of done(). */
-struct hf_unfinished hf_probe_cancel(struct hf_probe *probe);
+struct hf_probe_progress hf_probe_cancel(struct hf_probe *probe);
 
 /* Calls `settled` when the results of all answers that have arrived by now are there, maybe at
  * once. No probe may be judged as unanswered before that, since the other process may not have run

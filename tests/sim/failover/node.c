@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* What lbnode does around its cores (lbnode/health/checks.c, steadying.c and neighbours.c). */
+/* What lbnode does around its cores (lbnode/health/setup.c, steadying.c and neighbours.c). */
 #include <stdlib.h>
 #include <string.h>
 
@@ -19,10 +19,10 @@ static uint32_t start_probe(void *node, uint32_t target)
 	return 1;
 }
 
-static struct hf_unfinished give_up_probe(void *node, uint32_t target)
+static struct hf_probe_progress give_up_probe(void *node, uint32_t target)
 {
 	((struct node *)node)->sends_probe_at[server_of_target(node, target)] = 0;
-	return (struct hf_unfinished){ .is_accepted = false };
+	return (struct hf_probe_progress){ .is_accepted = false };
 }
 
 static void post_to_syncd(void *node, const struct hf_notice *notice)

@@ -19,11 +19,11 @@ static uint32_t start_probe(void *node, uint32_t target)
 	return 1;
 }
 
-static struct hf_unfinished cancel_probe(void *node, uint32_t target)
+static struct hf_probe_progress cancel_probe(void *node, uint32_t target)
 {
 	(void)node;
 	(void)target;
-	return (struct hf_unfinished){ .is_accepted = false };
+	return (struct hf_probe_progress){ .is_accepted = false };
 }
 
 static void answer_probes(struct node *n)

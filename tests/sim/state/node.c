@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* One machine: what lbnode does around its cores (lbnode/config/changes.c, health/checks.c), with
+/* One machine: what lbnode does around its cores (lbnode/config/changes.c, health/setup.c), with
  * files that a power cut or a full disk keeps from being written. */
 #include <stdlib.h>
 #include <string.h>
@@ -104,10 +104,10 @@ static uint32_t start_probe(void *node, uint32_t target)
 	return 1;
 }
 
-static struct hf_unfinished give_up_probe(void *node, uint32_t target)
+static struct hf_probe_progress give_up_probe(void *node, uint32_t target)
 {
 	((struct node *)node)->answer_at[backend_of(node, target)] = 0;
-	return (struct hf_unfinished){ .is_accepted = false };
+	return (struct hf_probe_progress){ .is_accepted = false };
 }
 
 static void post_to_syncd(void *node, const struct hf_notice *notice)

@@ -5,29 +5,29 @@
 #include <string.h>
 
 #include "lbnode/health/core/agreement.h"
-#include "lbnode/health/core/check.h"
 #include "lbnode/health/core/health.h"
+#include "lbnode/health/core/rise_fall.h"
 #include "lib/cluster/record.h"
 #include "syncd/core/random.h"
 #include "tests/unit/unit.h"
 
-static const struct hf_check_rules rules = { 2000, 1000, 3, 2 };
+static const struct hf_rise_fall_rules rules = { 2000, 1000, 3, 2 };
 
 /* A probe for each letter, 'x' failing. The states that it goes through, a letter each. */
 static const char *states_of(const char *answers, bool up)
 {
 	static const char letters[] = "ufdr";
 	static char seen[32];
-	struct hf_check check;
+	struct hf_rise_fall check;
 
-	hf_check_begin(&check, &rules, up, HF_MS(0), 0);
+	hf_rise_fall_init(&check, &rules, up, HF_MS(0), 0);
 	for (size_t i = 0; i < strlen(answers); i++) {
-		bool was = hf_check_is_up(&check), told;
+		bool was = hf_rise_fall_is_up(&check), told;
 
-		check.started = check.next;
-		told = hf_check_ended(&check, &rules, answers[i] != 'x', HF_MS(check.next.ms + 10),
-				      0);
-		assert_int_equal(told, was != hf_check_is_up(&check));
+		check.probe_started = check.next_probe;
+		told = hf_rise_fall_record_result(&check, &rules, answers[i] != 'x',
+						  HF_MS(check.next_probe.ms + 10), 0);
+		assert_int_equal(told, was != hf_rise_fall_is_up(&check));
 		seen[i] = letters[check.state];
 	}
 	seen[strlen(answers)] = '\0';
@@ -46,16 +46,16 @@ static void checks_count_in_a_row(void **state)
 
 static void failures_count_until_a_success(void **state)
 {
-	struct hf_check check;
+	struct hf_rise_fall check;
 
 	(void)state;
-	hf_check_begin(&check, &rules, true, HF_MS(0), 0);
+	hf_rise_fall_init(&check, &rules, true, HF_MS(0), 0);
 	for (uint32_t i = 1; i < 6; i++) {
-		hf_check_ended(&check, &rules, false, HF_MS(0), 0);
-		assert_int_equal(check.failed, i);
+		hf_rise_fall_record_result(&check, &rules, false, HF_MS(0), 0);
+		assert_int_equal(check.failures, i);
 	}
-	hf_check_ended(&check, &rules, true, HF_MS(0), 0);
-	assert_int_equal(check.failed, 0);
+	hf_rise_fall_record_result(&check, &rules, true, HF_MS(0), 0);
+	assert_int_equal(check.failures, 0);
 }
 
 /* From the last success on, whatever chance and however late each failure is known. */
@@ -66,33 +66,34 @@ static void down_within_fall_intervals(void **state)
 	(void)state;
 	hf_random_seed(&random, 1);
 	for (int i = 0; i < 100000; i++) {
-		struct hf_check_rules r = { 100 + hf_random_below(&random, 5000), 0,
-					    2 + hf_random_below(&random, 5), 2 };
-		struct hf_check check;
+		struct hf_rise_fall_rules r = { 100 + hf_random_below(&random, 5000), 0,
+						2 + hf_random_below(&random, 5), 2 };
+		struct hf_rise_fall check;
 		int64_t died;
 
 		/* Longer ones can't be told from each other in time. */
 		r.timeout = 1 + hf_random_below(&random, r.interval * (r.fall - 1) / r.fall);
-		hf_check_begin(&check, &r, true, HF_MS(0), hf_random_next(&random) >> 33);
-		check.started = check.next;
-		died = check.next.ms + 1;
-		hf_check_ended(&check, &r, true, HF_MS(died), hf_random_next(&random) >> 33);
+		hf_rise_fall_init(&check, &r, true, HF_MS(0), hf_random_next(&random) >> 33);
+		check.probe_started = check.next_probe;
+		died = check.next_probe.ms + 1;
+		hf_rise_fall_record_result(&check, &r, true, HF_MS(died),
+					   hf_random_next(&random) >> 33);
 		for (uint32_t f = 0; f < r.fall; f++) {
-			int64_t start = check.next.ms;
+			int64_t start = check.next_probe.ms;
 
-			assert_true(hf_check_is_up(&check));
-			check.started = HF_MS(start);
-			hf_check_ended(&check, &r, false, HF_MS(start + r.timeout),
-				       hf_random_next(&random) >> 33);
+			assert_true(hf_rise_fall_is_up(&check));
+			check.probe_started = HF_MS(start);
+			hf_rise_fall_record_result(&check, &r, false, HF_MS(start + r.timeout),
+						   hf_random_next(&random) >> 33);
 			if (f == r.fall - 1 &&
 			    start + r.timeout - died > (int64_t)r.fall * r.interval)
 				fail_msg("interval %u, timeout %u, fall %u: %ld ms", r.interval,
 					 r.timeout, r.fall, (long)(start + r.timeout - died));
 		}
-		assert_false(hf_check_is_up(&check));
+		assert_false(hf_rise_fall_is_up(&check));
 		/* And it goes on, not more often than its interval less a tenth. */
-		assert_in_range(check.next.ms - check.started.ms, r.interval - r.interval / 10,
-				r.interval);
+		assert_in_range(check.next_probe.ms - check.probe_started.ms,
+				r.interval - r.interval / 10, r.interval);
 	}
 }
 
@@ -321,11 +322,11 @@ static bool is_up_after(struct hf_health *h, struct hf_ms *now, int seconds)
 
 static bool is_accepted; /* the connection of a probe that gets no answer */
 
-static struct hf_unfinished give_up(void *context, uint32_t target)
+static struct hf_probe_progress give_up(void *context, uint32_t target)
 {
 	(void)context;
 	(void)target;
-	return (struct hf_unfinished){ .is_accepted = is_accepted };
+	return (struct hf_probe_progress){ .is_accepted = is_accepted };
 }
 
 static void run_for(struct hf_health *h, struct hf_ms *now, int ms)
@@ -653,7 +654,7 @@ static void an_overloaded_node_checks_backends_in_turn(void **state)
 			hf_health_ended(h, i, true, NULL, now);
 	}
 	for (int i = 0; i < 1000; i++)
-		assert_true(hf_health_target(h, i)->check.started.ms);
+		assert_true(hf_health_target(h, i)->check.probe_started.ms);
 	hf_health_delete(h);
 }
 
@@ -895,16 +896,16 @@ static void a_checker_has_time_to_follow_the_others(void **state)
 
 static void a_timeout_may_be_longer_than_the_interval(void **state)
 {
-	const struct hf_check_rules patient = { 2000, 10000, 3, 2 };
-	struct hf_check check;
+	const struct hf_rise_fall_rules patient = { 2000, 10000, 3, 2 };
+	struct hf_rise_fall check;
 
 	(void)state;
-	hf_check_begin(&check, &patient, true, HF_MS(0), 0);
-	hf_check_ended(&check, &patient, true, HF_MS(3000), 0);
-	assert_int_equal(check.next.ms, 3000);
-	check.started = check.next;
-	hf_check_ended(&check, &patient, false, HF_MS(3001), 0);
-	assert_int_equal(check.next.ms, 5000);
+	hf_rise_fall_init(&check, &patient, true, HF_MS(0), 0);
+	hf_rise_fall_record_result(&check, &patient, true, HF_MS(3000), 0);
+	assert_int_equal(check.next_probe.ms, 3000);
+	check.probe_started = check.next_probe;
+	hf_rise_fall_record_result(&check, &patient, false, HF_MS(3001), 0);
+	assert_int_equal(check.next_probe.ms, 5000);
 }
 
 int main(void)

@@ -26,11 +26,11 @@ static uint32_t probe(void *context, uint32_t target)
 	return target + 1;
 }
 
-static struct hf_unfinished give_up(void *context, uint32_t target)
+static struct hf_probe_progress give_up(void *context, uint32_t target)
 {
 	(void)context;
 	(void)target;
-	return (struct hf_unfinished){ .is_accepted = is_accepted };
+	return (struct hf_probe_progress){ .is_accepted = is_accepted };
 }
 
 static void post(void *context, const struct hf_notice *notice)

@@ -1,0 +1,234 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/health/runner.h"
+
+#include <errno.h>
+#include <sodium.h>
+#include <stdlib.h>
+
+#include "lbnode/health/core/failure.h"
+#include "lib/base/step.h"
+#include "lib/base/time.h"
+#include "lib/cluster/stamp.h"
+
+/* The least time between two turns, in ms, so that many targets don't cause many turns. */
+#define MIN_TICK_INTERVAL_MS 5
+#define MAX_PROBES	     32768
+
+static void on_probe_result(void *context, bool passed, const char *cause,
+			    struct hf_reported_weight weight)
+{
+	struct hf_running_probe *running = context;
+	struct hf_check_runner *runner = running->runner;
+
+	running->probe = NULL;
+	if (passed)
+		hf_health_take_weight(runner->health, running->target, weight, hf_now());
+	if (passed || cause)
+		hf_health_ended(runner->health, running->target, passed, cause, hf_now());
+	else
+		hf_health_lost(runner->health, running->target, hf_now());
+	hf_check_runner_reschedule(runner);
+}
+
+/* Returns the address that a probe's socket is connected to. Nothing is sent there, but it needs a
+ * route. It is the backend's own address, unless that is NULL, or the VIP has another family; then
+ * it is an address that nobody has (RFC 7600, RFC 6666). */
+static struct hf_address select_connect_address(const struct hf_address *backend,
+						const struct hf_address *vip)
+{
+	struct hf_address unassigned = { .family = vip->family };
+
+	if (backend && backend->family == vip->family)
+		return *backend;
+	hf_address_parse(vip->family == 4 ? "192.0.0.8" : "100::1", &unassigned);
+	return unassigned;
+}
+
+/* A pool with a check of its own leaves kube-proxy to that. */
+static const char *find_known_failure(const struct hf_config_check *check,
+				      enum hf_lbhost_state lbhost)
+{
+	if (lbhost == HF_LBHOST_SILENT)
+		return HF_CAUSE_SILENT " from lbhost through the tunnel";
+	if (lbhost == HF_LBHOST_PROXY_UNHEALTHY && check->type == HF_CONFIG_CHECK_LBHOST)
+		return HF_CAUSE_NO_PROXY;
+	return NULL;
+}
+
+/* This machine's own packets can't take a tunnel to itself. So its probes go straight to the VIP,
+ * but without lbhost they go nowhere.  */
+static bool fill_probe_target(const struct hf_check_runner *runner,
+			      const struct hf_health_target *t, struct hf_probe_target *to)
+{
+	static const struct hf_config_check tcp_check = { .type = HF_CONFIG_CHECK_TCP };
+	const struct hf_config_check *check = &t->pool->check;
+	const enum hf_checked_host host =
+		runner->callbacks.locate_backend(runner->callbacks.context, t->member);
+
+	*to = (struct hf_probe_target){
+		.check = check,
+		.pool = t->pool->name,
+		.backend = t->member->name,
+		.address = t->member->address,
+		.port = check->port,
+		.certificate =
+			runner->callbacks.find_certificate(runner->callbacks.context, t->pool),
+	};
+	if (hf_health_checks_only_host(t)) {
+		to->check = &tcp_check;
+		to->port = check->node_port;
+		return true;
+	}
+	if (check->needs_lbhost) {
+		const enum hf_lbhost_state lbhost =
+			runner->callbacks.get_lbhost_state(runner->callbacks.context, t->member);
+
+		if (lbhost == HF_LBHOST_UNKNOWN)
+			return false;
+		to->known_failure = find_known_failure(check, lbhost);
+	}
+	if (check->through == HF_CONFIG_THROUGH_TUNNEL) {
+		to->vip = &check->vip;
+		to->address = check->vip;
+	}
+	if (check->through != HF_CONFIG_THROUGH_TUNNEL || host == HF_HOST_OWN) {
+		if (t->member->port && !check->names_port)
+			to->port = t->member->port;
+		return true;
+	}
+	to->address = select_connect_address(host == HF_HOST_OTHER ? &t->member->address : NULL,
+					     &check->vip);
+	to->mark = runner->callbacks.get_tunnel_mark(runner->callbacks.context,
+						     runner->last_probe_id, t->pool, t->member);
+	return to->mark;
+}
+
+/* Numbers are given in turn, since a closed socket may still send with the mark of its number. */
+static uint32_t start_probe(void *context, uint32_t target)
+{
+	struct hf_check_runner *runner = context;
+	const struct hf_health_target *t = hf_health_target(runner->health, target);
+	struct hf_running_probe *running;
+	struct hf_probe_target to;
+	uint32_t tries = 0;
+
+	do {
+		runner->last_probe_id = runner->last_probe_id % (MAX_PROBES - 1) + 1;
+		running = &runner->probes[runner->last_probe_id];
+	} while (running->probe && ++tries < MAX_PROBES);
+	if (running->probe || !fill_probe_target(runner, t, &to))
+		return 0;
+	*running = (struct hf_running_probe){
+		runner, target, hf_probe_start(runner->prober, &to, on_probe_result, running)
+	};
+	return running->probe ? runner->last_probe_id : 0;
+}
+
+static struct hf_probe_progress cancel_probe(void *context, uint32_t target)
+{
+	struct hf_check_runner *runner = context;
+	struct hf_running_probe *running =
+		&runner->probes[hf_health_target(runner->health, target)->probe];
+	const struct hf_probe_progress progress = hf_probe_cancel(running->probe);
+
+	running->probe = NULL;
+	return progress;
+}
+
+static void forward_publish(void *context, const struct hf_notice *notice)
+{
+	struct hf_check_runner *runner = context;
+
+	runner->callbacks.publish(runner->callbacks.context, notice);
+}
+
+static void forward_change(void *context)
+{
+	struct hf_check_runner *runner = context;
+
+	runner->callbacks.on_change(runner->callbacks.context);
+}
+
+int hf_check_runner_init(struct hf_check_runner *runner, uv_loop_t *loop,
+			 const struct hf_check_runner_callbacks *callbacks)
+{
+	static const struct hf_health_output output = { start_probe, cancel_probe, forward_publish,
+							forward_change };
+	uint64_t seed;
+
+	randombytes_buf(&seed, sizeof(seed));
+	runner->callbacks = *callbacks;
+	runner->loop = loop;
+	runner->prober = hf_prober_new(loop, "/proc/self/exe");
+	runner->health = hf_health_new(&output, runner, seed, hf_stamp_of_wall(), hf_now());
+	runner->probes = calloc(MAX_PROBES, sizeof(*runner->probes));
+	return runner->prober && runner->health && runner->probes ? 0 : -ENOMEM;
+}
+
+void hf_check_runner_free(struct hf_check_runner *runner)
+{
+	hf_prober_delete(runner->prober);
+	hf_health_delete(runner->health);
+	free(runner->probes);
+}
+
+static void run_health_tick(void *context)
+{
+	struct hf_check_runner *runner = context;
+
+	runner->is_flushing = false;
+	hf_health_turn(runner->health, hf_now());
+	hf_check_runner_reschedule(runner);
+}
+
+/* If the prober's process was not run, the turn is late as well, and health gives answers more
+ * time. */
+static void on_tick_timer(uv_timer_t *timer)
+{
+	HF_STEP("starting health checks");
+	struct hf_check_runner *runner = timer->data;
+
+	runner->is_flushing = true;
+	hf_prober_flush(runner->prober, run_health_tick, runner);
+}
+
+void hf_check_runner_reschedule(struct hf_check_runner *runner)
+{
+	int64_t wait = hf_health_deadline(runner->health).ms - hf_now().ms;
+
+	if (runner->running && !runner->is_flushing)
+		uv_timer_start(&runner->timer, on_tick_timer,
+			       wait < MIN_TICK_INTERVAL_MS ? MIN_TICK_INTERVAL_MS : wait, 0);
+}
+
+void hf_check_runner_start(struct hf_check_runner *runner)
+{
+	uv_timer_init(runner->loop, &runner->timer);
+	runner->timer.data = runner;
+	runner->running = true;
+	hf_check_runner_reschedule(runner);
+}
+
+void hf_check_runner_stop(struct hf_check_runner *runner)
+{
+	if (!runner->running)
+		return;
+	runner->running = false;
+	uv_close((uv_handle_t *)&runner->timer, NULL);
+	for (uint32_t i = 0; i < MAX_PROBES; i++)
+		if (runner->probes[i].probe)
+			hf_probe_cancel(runner->probes[i].probe);
+	hf_prober_delete(runner->prober);
+	runner->prober = NULL;
+}
+
+int hf_check_runner_configure(struct hf_check_runner *runner, const struct hf_all_members *members)
+{
+	int err = hf_health_configure(runner->health, members, hf_now());
+
+	/* Slot 0 is not used. */
+	for (uint32_t i = 0; i < hf_health_target_count(runner->health); i++)
+		runner->probes[hf_health_target(runner->health, i)->probe].target = i;
+	hf_check_runner_reschedule(runner);
+	return err;
+}

@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/health/setup.h"
+
+#include "lbnode/dataplane/probe_tunnel.h"
+#include "lbnode/forwarding/forwarding.h"
+#include "lbnode/keep/notices_file.h"
+#include "lbnode/lbnode.h"
+#include "lbnode/plan/core/backends.h"
+#include "lbnode/plan/core/plan.h"
+#include "lbnode/sync/sync_client.h"
+#include "lib/base/time.h"
+
+static void post_notice(void *context, const struct hf_notice *notice)
+{
+	const struct hf_health_setup *setup = context;
+
+	hf_sync_client_post(setup->needs.sync, notice);
+}
+
+static void on_health_changed(void *context)
+{
+	const struct hf_health_setup *setup = context;
+
+	setup->needs.on_change(setup->needs.context);
+}
+
+static uint32_t get_tunnel_mark(void *context, uint32_t probe_id, const struct hf_config_pool *pool,
+				const struct hf_pool_member *member)
+{
+	const struct hf_health_setup *setup = context;
+	uint16_t id = hf_backends_id(setup->forwarding->backends, member->identity);
+
+	return setup->tunnel ? hf_probe_tunnel_mark(setup->tunnel, probe_id, id, &pool->check.vip)
+			     : 0;
+}
+
+static enum hf_checked_host locate_backend(void *context, const struct hf_pool_member *member)
+{
+	const struct hf_health_setup *setup = context;
+	const uint16_t id = hf_backends_id(setup->forwarding->backends, member->identity);
+	const bool is_probed = hf_pools_vip_to_probe(setup->forwarding->pools, id);
+
+	if (!hf_forwarding_is_own(setup->forwarding, id))
+		return HF_HOST_OTHER;
+	return is_probed && !hf_backends_record(setup->forwarding->backends, id)->host.returns
+		       ? HF_HOST_OWN_UNREADY
+		       : HF_HOST_OWN;
+}
+
+static enum hf_lbhost_state get_lbhost_state(void *context, const struct hf_pool_member *member)
+{
+	const struct hf_health_setup *setup = context;
+	const struct hf_hosts *hosts = &setup->forwarding->pools->settled.hosts;
+	const uint16_t id = hf_backends_id(setup->forwarding->backends, member->identity);
+
+	if (hosts->host[id].returns)
+		return hosts->host[id].lacks_proxy ? HF_LBHOST_PROXY_UNHEALTHY : HF_LBHOST_ANSWERS;
+	return !id || hf_hosts_is_new(hosts, id, hf_now()) ? HF_LBHOST_UNKNOWN : HF_LBHOST_SILENT;
+}
+
+static struct hf_certificate find_certificate(void *context, const struct hf_config_pool *pool)
+{
+	const struct hf_health_setup *setup = context;
+
+	return setup->needs.find_certificate(setup->needs.context, pool);
+}
+
+static void restore_stored_entry(void *context, const struct hf_notice *notice)
+{
+	const struct hf_health_setup *setup = context;
+
+	hf_health_restore(setup->runner.health, notice, setup->needs.lbnode->config, hf_now());
+}
+
+int hf_health_setup_init(struct hf_health_setup *setup, const struct hf_health_setup_deps *needs)
+{
+	const struct hf_check_runner_callbacks callbacks = {
+		post_notice,	on_health_changed, get_tunnel_mark,
+		locate_backend, get_lbhost_state,  find_certificate,
+		setup
+	};
+	int err;
+
+	setup->needs = *needs;
+	err = hf_check_runner_init(&setup->runner, needs->lbnode->loop, &callbacks);
+	if (!err)
+		hf_notices_load(needs->lbnode->instance, restore_stored_entry, setup);
+	return err;
+}
+
+void hf_health_setup_free(struct hf_health_setup *setup)
+{
+	hf_check_runner_free(&setup->runner);
+}
+
+void hf_health_setup_update_tunnel(struct hf_health_setup *setup)
+{
+	const struct hf_config *config = setup->needs.lbnode->config;
+	bool needed = setup->tunnel_users;
+
+	for (uint32_t i = 0; i < config->pool_count; i++)
+		needed |= config->pools[i].check.type &&
+			  config->pools[i].check.through == HF_CONFIG_THROUGH_TUNNEL;
+	if (!needed) {
+		hf_probe_tunnel_close(setup->tunnel);
+		setup->tunnel = NULL;
+	} else if (!setup->tunnel) {
+		hf_probe_tunnel_open(&setup->tunnel, setup->needs.lbnode->instance,
+				     setup->forwarding->dataplane);
+	}
+}
+
+void hf_health_setup_acquire_tunnel(struct hf_health_setup *setup)
+{
+	setup->tunnel_users++;
+	hf_health_setup_update_tunnel(setup);
+}
+
+void hf_health_setup_release_tunnel(struct hf_health_setup *setup)
+{
+	setup->tunnel_users--;
+	hf_health_setup_update_tunnel(setup);
+}
+
+void hf_health_setup_mark_local_backends(struct hf_check_runner *runner,
+					 const struct hf_forwarding *f)
+{
+	struct hf_health *health = runner->health;
+
+	for (uint32_t i = 0; i < hf_health_target_count(health); i++) {
+		const uint64_t identity = hf_health_target(health, i)->member->identity;
+		const bool is_local =
+			f->backend_interface &&
+			hf_forwarding_is_own(f, hf_backends_id(f->backends, identity));
+
+		hf_health_set_own(health, i, is_local, hf_now());
+	}
+	hf_check_runner_reschedule(runner);
+}
+
+void hf_health_setup_on_client_traffic(struct hf_health_setup *setup)
+{
+	hf_health_hear_clients(setup->runner.health, setup->forwarding->backend_interface,
+			       hf_now());
+	hf_check_runner_reschedule(&setup->runner);
+}
+
+void hf_health_setup_update_active(struct hf_health_setup *setup, const struct hf_plan *plan,
+				   bool has_had_clients)
+{
+	const struct hf_sync_status *sync = &setup->needs.sync->status;
+	const bool do_nodes_agree = !sync->others || sync->common_tables == plan->digest;
+
+	for (const struct hf_plan_pool *pool = plan->pools;
+	     pool < plan->pools + plan->config->pool_count; pool++) {
+		if (!pool->config->has_one_active)
+			continue;
+		hf_health_keep_active(setup->runner.health, pool->config, pool->backends,
+				      pool->backend_count, has_had_clients, hf_now());
+		if (do_nodes_agree)
+			hf_health_record_active(setup->runner.health, pool->config, pool->backends,
+						pool->backend_count, hf_now());
+	}
+}
+
+void hf_health_setup_start(struct hf_health_setup *setup, const struct hf_forwarding *forwarding)
+{
+	setup->forwarding = forwarding;
+	hf_check_runner_start(&setup->runner);
+	hf_health_setup_update_tunnel(setup);
+}
+
+void hf_health_setup_stop(struct hf_health_setup *setup)
+{
+	hf_check_runner_stop(&setup->runner);
+	hf_probe_tunnel_close(setup->tunnel);
+	setup->tunnel = NULL;
+}
