@@ -82,12 +82,12 @@ add_library(lbnode_health_core STATIC
     health/core/pool_silence.c
     health/core/failover_delay.c
     health/core/removed_members.c
-    health/core/removed_notice.c
+    health/core/removed_kv.c
     health/core/override_renames.c
     health/core/schedule.c
     health/core/self_isolation.c
     health/core/slow_start.c
-    health/core/stored.c
+    health/core/restore.c
     health/core/fast_fail.c
     health/core/targets.c
     health/core/usable.c

@@ -206,7 +206,7 @@ static void on_board(void *context, struct hf_stamp clock, const struct hf_notic
 	struct hf_parts *p = context;
 
 	hf_health_set_clock(p->health, clock, hf_now());
-	hf_health_take(p->health, notices, count, hf_now());
+	hf_health_merge_entries(p->health, notices, count, hf_now());
 	for (uint32_t i = 0; i < count; i++)
 		hf_silence_take(&p->vip_probes.silence, &notices[i], hf_now());
 	hf_check_runner_reschedule(&p->checks.runner);
@@ -214,13 +214,13 @@ static void on_board(void *context, struct hf_stamp clock, const struct hf_notic
 
 static void suspect_backends(struct hf_parts *p)
 {
-	hf_health_suspect_all_nodes(p->health, hf_presences_are_all_missed(&p->presences),
-				    hf_now());
+	hf_health_set_all_nodes_suspect(p->health, hf_presences_are_all_missed(&p->presences),
+					hf_now());
 	for (uint32_t i = 0; i < p->presences.count; i++) {
 		const struct hf_node_presence *n = &p->presences.node[i];
 
 		if (n->has_changed)
-			hf_health_follow_node(p->health, &n->address, n->presence, hf_now());
+			hf_health_on_node_presence(p->health, &n->address, n->presence, hf_now());
 	}
 }
 

@@ -26,8 +26,8 @@ static bool is_way_silent(const struct hf_announcing_needs *n, uint16_t id,
 
 	if (!check)
 		return hf_uplink_is_silent(uplink);
-	if (hf_health_finds_up(check) || !n->lbnode->config->cluster.seed_count ||
-	    !hf_health_is_isolated(n->health))
+	if (hf_health_is_locally_up(check) || !n->lbnode->config->cluster.seed_count ||
+	    !hf_health_has_lost_cluster(n->health))
 		return false;
 	return uplink ? !uplink->was_answered : !hf_path_probes_heard(n->path_probes, id);
 }
@@ -37,9 +37,9 @@ static struct hf_lease_way check_backend(void *context, const struct hf_config_p
 {
 	const struct hf_announcing_needs *n = context;
 	const uint64_t key = hf_health_key(pool->name, member->identity);
-	const struct hf_health_target *t = hf_health_find(n->health, key);
+	const struct hf_health_target *t = hf_health_find_target(n->health, key);
 	const uint16_t id = hf_backends_id(n->backends, member->identity);
-	const bool is_checked = t && t->mine;
+	const bool is_checked = t && t->is_checked_here;
 
 	return (struct hf_lease_way){
 		.is_reached = hf_forwarding_reaches(n->forwarding, id),

@@ -73,10 +73,10 @@ static void receive_frame(void *context, uint32_t ifindex)
 	struct hf_check_runner *checking = s->needs.checking;
 
 	if (!hf_hearing_take_frame(&s->steady.hearing, ifindex, hf_now()) ||
-	    !hf_health_needs_neighbours(checking->health) ||
+	    !hf_health_needs_neighbour_probes(checking->health) ||
 	    !may_carry_clients(&s->steady, ifindex))
 		return;
-	hf_health_hear_neighbour(checking->health, hf_now());
+	hf_health_on_neighbour_reply(checking->health, hf_now());
 	hf_check_runner_reschedule(checking);
 }
 
@@ -117,7 +117,7 @@ void hf_neighbours_find_routers(struct hf_steadying *s)
 
 void hf_neighbours_turn(struct hf_steadying *s, bool misses_node)
 {
-	const bool are_needed = hf_health_needs_neighbours(s->needs.checking->health);
+	const bool are_needed = hf_health_needs_neighbour_probes(s->needs.checking->health);
 	struct hf_hearing *hearing = &s->steady.hearing;
 
 	hearing->misses_node = misses_node;

@@ -149,7 +149,7 @@ static void log_drain(bool draining, const char *author, const char *reason)
 static bool update_drain(struct hf_readiness *r, const char *author, const char *reason)
 {
 	const struct hf_override *hold =
-		hf_health_node_hold(r->needs.health, r->needs.lbnode->config->node.name);
+		hf_health_find_node_hold(r->needs.health, r->needs.lbnode->config->node.name);
 	const bool draining = hold || r->has_plain_drain;
 
 	r->drain = hold ? drain_of_hold(hold) : r->plain;

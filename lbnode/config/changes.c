@@ -67,7 +67,7 @@ static void post_notice(void *changes, struct hf_notice notice)
 {
 	const struct hf_changes *c = changes;
 
-	hf_health_post(c->needs.health, notice, hf_now());
+	hf_health_publish(c->needs.health, notice, hf_now());
 }
 
 /* The board goes first: a journal must not be ahead of the revisions that it names. */
@@ -422,10 +422,10 @@ static void update_peers(struct hf_changes *c, struct hf_ms now)
 	const struct hf_sync_status *sync = n->sync;
 	const bool has_clients = c->had_clients.ms && now.ms - c->had_clients.ms < CLIENTS_MS;
 
-	hf_node_membership_update(&c->rollout.peers, hf_health_self(n->health), sync->heard,
+	hf_node_membership_update(&c->rollout.peers, hf_health_self_id(n->health), sync->heard,
 				  sync->heard_count, now);
 	hf_node_membership_tick(&c->rollout.peers, n->lbnode->config->node.name,
-				has_clients || !hf_health_is_isolated(n->health),
+				has_clients || !hf_health_has_lost_cluster(n->health),
 				hf_health_stamp(n->health, now), now);
 }
 
@@ -436,7 +436,7 @@ void hf_changes_tick(struct hf_changes *c)
 	if (now.ms - c->polled.ms >= POLL_MS)
 		poll_activity(c, now);
 	update_peers(c, now);
-	hf_messages_check_overrides(hf_health_last_loss(c->needs.health), &c->loss);
+	hf_messages_check_overrides(hf_health_last_conflict(c->needs.health), &c->loss);
 	if (c->unrecorded && !c->is_busy && hf_state_outcome(hf_state_mark()) == 0)
 		note_unrecorded(c, HF_UNRECORDED_NONE);
 	begin_requests(c);

@@ -112,7 +112,8 @@ static const char *describe_override(const struct hf_override *o)
 	return o->action == HF_OVERRIDE_NONE ? "undrain" : hf_override_action_name(o->action);
 }
 
-void hf_messages_check_overrides(const struct hf_override_loss *last, struct hf_lost_decision *loss)
+void hf_messages_check_overrides(const struct hf_override_conflict *last,
+				 struct hf_lost_decision *loss)
 {
 	if (last->count == loss->overrides)
 		return;

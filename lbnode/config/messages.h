@@ -27,7 +27,7 @@ void hf_messages_warn_of_file(const char *config_path, const struct hf_restored 
 			      char warning[HF_WARNING_SIZE]);
 
 /* Reports an override that has lost, if there is a new one. */
-void hf_messages_check_overrides(const struct hf_override_loss *last,
+void hf_messages_check_overrides(const struct hf_override_conflict *last,
 				 struct hf_lost_decision *loss);
 
 #endif

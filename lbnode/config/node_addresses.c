@@ -61,9 +61,9 @@ static void post_own_addresses(struct hf_health *health, struct hf_ms now)
 	if (getifaddrs(&all) < 0)
 		return;
 	describe_host(&own, all);
-	if (hf_address_notice_finish(&own, hf_health_self(health), hf_health_board(health),
+	if (hf_address_notice_finish(&own, hf_health_self_id(health), hf_health_board(health),
 				     hf_health_stamp(health, now), &notice))
-		hf_health_post(health, notice, now);
+		hf_health_publish(health, notice, now);
 }
 
 static bool is_node_address(const struct hf_node_addresses *all, const struct hf_address *address)

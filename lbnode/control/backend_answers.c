@@ -45,11 +45,11 @@ static Holdfast__CheckVerification *fill_verification(const struct hf_health_tar
 	holdfast__check_verification__init(to);
 	to->digest = hf_health_check_digest(t);
 	to->passed = v->state == HF_VERIFICATION_PASSED;
-	to->awaited = v->state == HF_VERIFICATION_AWAITED;
+	to->awaited = v->state == HF_VERIFICATION_PENDING;
 	to->failures = v->failures;
 	to->cause = (char *)v->cause;
 	to->other_role = hf_failure_suits_other_role(v->cause, t->pool);
-	to->is_remote = hf_health_checks_only_host(t);
+	to->is_remote = hf_health_probes_host_only(t);
 	to->fall = t->rules.fall;
 	to->timeout_ms = t->rules.timeout;
 	return to;
@@ -61,7 +61,7 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 {
 	Holdfast__BackendState *to = &page.states[at];
 	const struct hf_health_target *t =
-		hf_health_find(health, hf_health_key(pool->name, u->member.identity));
+		hf_health_find_target(health, hf_health_key(pool->name, u->member.identity));
 	struct hf_stamp stamp = hf_health_stamp(health, hf_now());
 
 	to->checked = t != NULL;
@@ -78,26 +78,27 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 	to->cause = (char *)u->verdict.cause;
 	if (!to->verdict_up && !u->has_other_role) {
 		hf_cause_explain(&page.causes[at],
-				 t->mine && !hf_health_finds_up(t) ? t->cause : to->cause, NULL,
-				 pool, evidence);
+				 t->is_checked_here && !hf_health_is_locally_up(t) ? t->cause
+										   : to->cause,
+				 NULL, pool, evidence);
 		to->cause = page.causes[at].text;
-		to->remedy = t->mine && t->check.state == HF_RISE_FALL_RISING
+		to->remedy = t->is_checked_here && t->check.state == HF_RISE_FALL_RISING
 				     ? "Wait: its checks pass again."
 				     : page.causes[at].remedy;
 	}
-	if (!t->mine)
+	if (!t->is_checked_here)
 		return;
 	to->check = (char *)hf_rise_fall_state_name(t->check.state);
-	to->check_passed = t->has_passed && !hf_health_checks_only_host(t);
+	to->check_passed = t->has_passed && !hf_health_probes_host_only(t);
 	to->check_cause = (char *)t->cause;
 	if (t->check.failures) {
 		hf_cause_explain(&page.own_causes[at], t->cause, NULL, pool, evidence);
 		to->check_cause = page.own_causes[at].text;
-		if (!to->remedy[0] && !hf_health_finds_up(t))
+		if (!to->remedy[0] && !hf_health_is_locally_up(t))
 			to->remedy = page.own_causes[at].remedy;
 	}
 	to->failed_checks = t->check.failures;
-	to->dissents = hf_health_dissents(t, &u->verdict, stamp);
+	to->dissents = hf_health_disagrees_with_verdict(t, &u->verdict, stamp);
 	to->next_try_s = seconds_to_next_try(t, u);
 }
 
@@ -284,7 +285,7 @@ bool hf_answer_backends(const struct hf_backend_answers_needs *n, uint32_t from,
 		body.next = 0;
 	body.probes = counters->probes;
 	body.failures = counters->failures;
-	body.unable = counters->unable;
+	body.unable = counters->not_run;
 	body.opinions = counters->opinions;
 	body.verdicts = counters->verdicts;
 	body.plans = hf_planner_count(n->planner);

@@ -175,7 +175,7 @@ static void fill_settings(const struct hf_facts_needs *n, Holdfast__NodeFacts *t
 	to->service_fault = (char *)n->lbnode->config->learned.faults[0].text;
 	to->has_just_learned =
 		(n->lbnode->config->service_file_count && is_recent(n->reload->learned)) ||
-		is_recent(hf_health_last_override(n->health));
+		is_recent(hf_health_last_override_time(n->health));
 	fill_changes(n, to);
 	to->bgp = n->lbnode->config->bgp.local_as != 0;
 	add_tunnel_source(&n->lbnode->config->node.source_ipv4, to);

@@ -133,7 +133,7 @@ bool hf_keeping_answer_spread(struct hf_keeping *k, const Holdfast__Spread *spre
 
 		if (!hf_notice_read(spread->notices[i], &notice))
 			return false;
-		hf_health_take(health, &notice, 1, hf_now());
+		hf_health_merge_entries(health, &notice, 1, hf_now());
 		kept = hf_board_find(hf_health_board(health), notice.key, notice.key_length);
 		if (!kept || kept->version < notice.version)
 			refusal.error = "it has no room for more notices";

@@ -97,10 +97,10 @@ struct subject {
 /* NULL: this node does not check it. */
 static const struct hf_health_target *own_check(const struct subject *s)
 {
-	const struct hf_health_target *t = hf_health_find(
+	const struct hf_health_target *t = hf_health_find_target(
 		s->needs->health, hf_health_key(s->pool->name, s->backend->member.identity));
 
-	return t && t->mine ? t : NULL;
+	return t && t->is_checked_here ? t : NULL;
 }
 
 enum quantity {
@@ -147,7 +147,8 @@ static int64_t measure_backend(const struct subject *s, enum quantity quantity)
 		return penalties_of(s).count ? (int64_t)penalties_of(s).count : -1;
 	case DISSENT:
 		t = own_check(s);
-		return t ? hf_health_finds_up(t) != hf_verdict_is_up(&s->backend->verdict) : -1;
+		return t ? hf_health_is_locally_up(t) != hf_verdict_is_up(&s->backend->verdict)
+			 : -1;
 	case FLOWS:
 		return hf_settling_flows_of(n->settling, s->id);
 	case LISTED:
@@ -165,7 +166,7 @@ static int64_t measure_backend(const struct subject *s, enum quantity quantity)
 		return hf_dataplane_backend_traffic(n->dataplane, s->id).bytes;
 	case CHECK_MS:
 		t = own_check(s);
-		return t ? t->took.ms : -1;
+		return t ? t->probe_duration.ms : -1;
 	}
 	return -1;
 }
@@ -366,7 +367,7 @@ static void put_health(const struct hf_health_counters *c, uint64_t plans, FILE 
 	hf_metric(out, "holdfast_checks_failed_total", HF_METRIC_COUNTER,
 		  "checks of backends that failed", c->failures);
 	hf_metric(out, "holdfast_checks_unable_total", HF_METRIC_COUNTER,
-		  "checks that this node could not make", c->unable);
+		  "checks that this node could not make", c->not_run);
 	hf_metric(out, "holdfast_verdicts_total", HF_METRIC_COUNTER,
 		  "verdicts that this node issued or repeated", c->verdicts);
 	hf_metric(out, "holdfast_plans_total", HF_METRIC_COUNTER,

@@ -93,7 +93,7 @@ static const char *activate(const struct hf_plan *plan, struct hf_health *health
 		latest = hf_health_find_override(health, pool->config->name, &u->member);
 		if (!hf_usable_is_up(u) || hf_override_is_drain_or_disable(&latest))
 			return "it is not up; `lbctl backends` says why";
-		hf_health_prefer(health, pool->config->name, &u->member, hf_now());
+		hf_health_set_preferred(health, pool->config->name, &u->member, hf_now());
 		add_decided(decided,
 			    hf_active_notice_of(hf_health_board(health), pool->config->name));
 		hf_notice("backend %s of pool %s is preferred, by %.120s%s%.120s", u->member.name,
@@ -195,7 +195,7 @@ static const char *set_override(const struct hf_plan *plan, struct hf_health *he
 	if (error)
 		return error;
 	find_displaced(decided, plan, health, &o);
-	err = hf_health_override(health, &o, hf_now());
+	err = hf_health_set_override(health, &o, hf_now());
 	if (err == -EINVAL)
 		return "weights are 1 to 65535";
 	if (err)

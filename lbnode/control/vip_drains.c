@@ -43,7 +43,7 @@ bool hf_vip_drains_answer(struct hf_keeping *keeping, const Holdfast__DecideVip 
 	    (request->drained || !hf_vip_drain_notice_of(board, &vips)))
 		return hf_keeping_answer_decided(keeping, NULL, 0, to);
 	hf_vip_drain_write(&written, &vips, request->drained);
-	hf_health_post(health, written.notice, hf_now());
+	hf_health_publish(health, written.notice, hf_now());
 	decided = hf_vip_drain_notice_of(board, &vips);
 	return hf_keeping_answer_decided(keeping, &decided, decided ? 1 : 0, to);
 }

@@ -16,7 +16,7 @@
 
 static void post_notice(void *health, struct hf_notice notice)
 {
-	hf_health_post(health, notice, hf_now());
+	hf_health_publish(health, notice, hf_now());
 }
 
 static void learn_drains(struct hf_notice_turn *n, const struct hf_board_access *access)
@@ -43,7 +43,7 @@ static void learn_drains(struct hf_notice_turn *n, const struct hf_board_access 
 struct hf_board_access hf_access_board(struct hf_health *health)
 {
 	return (struct hf_board_access){ .board = hf_health_board(health),
-					 .self = hf_health_self(health),
+					 .self = hf_health_self_id(health),
 					 .stamp = hf_health_stamp(health, hf_now()),
 					 .now = hf_now(),
 					 .post = post_notice,

@@ -22,7 +22,7 @@ static void publish_drain(const struct hf_drainer *drainer, const struct hf_plan
 		o.expires.tenths = hf_health_stamp(drainer->runner->health, hf_now()).tenths + ttl;
 	snprintf(o.target, sizeof(o.target), "%s/%s", pool->config->name, u->member.name);
 	snprintf(o.author, sizeof(o.author), "%s", drainer->node);
-	if (hf_health_override(drainer->runner->health, &o, hf_now()) < 0)
+	if (hf_health_set_override(drainer->runner->health, &o, hf_now()) < 0)
 		hf_error("can't drain or undrain backend %s; see `lbctl overrides`", o.target);
 	hf_check_runner_reschedule(drainer->runner);
 }

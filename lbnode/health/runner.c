@@ -22,11 +22,11 @@ static void on_probe_result(void *context, bool passed, const char *cause,
 
 	running->probe = NULL;
 	if (passed)
-		hf_health_take_weight(runner->health, running->target, weight, hf_now());
+		hf_health_on_reported_weight(runner->health, running->target, weight, hf_now());
 	if (passed || cause)
-		hf_health_ended(runner->health, running->target, passed, cause, hf_now());
+		hf_health_on_probe_result(runner->health, running->target, passed, cause, hf_now());
 	else
-		hf_health_lost(runner->health, running->target, hf_now());
+		hf_health_on_probe_lost(runner->health, running->target, hf_now());
 	hf_check_runner_reschedule(runner);
 }
 
@@ -74,7 +74,7 @@ static bool fill_probe_target(const struct hf_check_runner *runner,
 		.certificate =
 			runner->callbacks.find_certificate(runner->callbacks.context, t->pool),
 	};
-	if (hf_health_checks_only_host(t)) {
+	if (hf_health_probes_host_only(t)) {
 		to->check = &tcp_check;
 		to->port = check->node_port;
 		return true;
@@ -128,7 +128,7 @@ static struct hf_probe_progress cancel_probe(void *context, uint32_t target)
 {
 	struct hf_check_runner *runner = context;
 	struct hf_running_probe *running =
-		&runner->probes[hf_health_target(runner->health, target)->probe];
+		&runner->probes[hf_health_target(runner->health, target)->probe_id];
 	const struct hf_probe_progress progress = hf_probe_cancel(running->probe);
 
 	running->probe = NULL;
@@ -152,8 +152,8 @@ static void forward_change(void *context)
 int hf_check_runner_init(struct hf_check_runner *runner, uv_loop_t *loop,
 			 const struct hf_check_runner_callbacks *callbacks)
 {
-	static const struct hf_health_output output = { start_probe, cancel_probe, forward_publish,
-							forward_change };
+	static const struct hf_health_callbacks output = { start_probe, cancel_probe,
+							   forward_publish, forward_change };
 	uint64_t seed;
 
 	randombytes_buf(&seed, sizeof(seed));
@@ -177,7 +177,7 @@ static void run_health_tick(void *context)
 	struct hf_check_runner *runner = context;
 
 	runner->is_flushing = false;
-	hf_health_turn(runner->health, hf_now());
+	hf_health_tick(runner->health, hf_now());
 	hf_check_runner_reschedule(runner);
 }
 
@@ -228,7 +228,7 @@ int hf_check_runner_configure(struct hf_check_runner *runner, const struct hf_al
 
 	/* Slot 0 is not used. */
 	for (uint32_t i = 0; i < hf_health_target_count(runner->health); i++)
-		runner->probes[hf_health_target(runner->health, i)->probe].target = i;
+		runner->probes[hf_health_target(runner->health, i)->probe_id].target = i;
 	hf_check_runner_reschedule(runner);
 	return err;
 }

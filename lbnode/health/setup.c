@@ -69,7 +69,8 @@ static void restore_stored_entry(void *context, const struct hf_notice *notice)
 {
 	const struct hf_health_setup *setup = context;
 
-	hf_health_restore(setup->runner.health, notice, setup->needs.lbnode->config, hf_now());
+	hf_health_restore_entry(setup->runner.health, notice, setup->needs.lbnode->config,
+				hf_now());
 }
 
 int hf_health_setup_init(struct hf_health_setup *setup, const struct hf_health_setup_deps *needs)
@@ -133,15 +134,15 @@ void hf_health_setup_mark_local_backends(struct hf_check_runner *runner,
 			f->backend_interface &&
 			hf_forwarding_is_own(f, hf_backends_id(f->backends, identity));
 
-		hf_health_set_own(health, i, is_local, hf_now());
+		hf_health_set_local(health, i, is_local, hf_now());
 	}
 	hf_check_runner_reschedule(runner);
 }
 
 void hf_health_setup_on_client_traffic(struct hf_health_setup *setup)
 {
-	hf_health_hear_clients(setup->runner.health, setup->forwarding->backend_interface,
-			       hf_now());
+	hf_health_on_client_traffic(setup->runner.health, setup->forwarding->backend_interface,
+				    hf_now());
 	hf_check_runner_reschedule(&setup->runner);
 }
 
@@ -155,8 +156,8 @@ void hf_health_setup_update_active(struct hf_health_setup *setup, const struct h
 	     pool < plan->pools + plan->config->pool_count; pool++) {
 		if (!pool->config->has_one_active)
 			continue;
-		hf_health_keep_active(setup->runner.health, pool->config, pool->backends,
-				      pool->backend_count, has_had_clients, hf_now());
+		hf_health_update_preferred(setup->runner.health, pool->config, pool->backends,
+					   pool->backend_count, has_had_clients, hf_now());
 		if (do_nodes_agree)
 			hf_health_record_active(setup->runner.health, pool->config, pool->backends,
 						pool->backend_count, hf_now());

@@ -184,10 +184,11 @@ static bool is_suspect(const struct hf_passive *s, const struct hf_plan_pool *po
 	const uint16_t id = id_of_member(s, u);
 	const struct hf_backend_host *host = hf_settling_host(s->needs.settling, id);
 	const struct hf_connections *last = &s->needs.answers->heard[id].last;
-	const struct hf_health_target *t = hf_health_find(s->needs.health, key_of_member(pool, u));
+	const struct hf_health_target *t =
+		hf_health_find_target(s->needs.health, key_of_member(pool, u));
 	const struct hf_penalty *first;
 
-	if (u->state == HF_USABLE_DOWN || (t && t->mine && t->check.failures) ||
+	if (u->state == HF_USABLE_DOWN || (t && t->is_checked_here && t->check.failures) ||
 	    hf_penalties_of(&s->penalties, key_of_member(pool, u), &first))
 		return true;
 	return u->weight && pool->config->passive != HF_CONFIG_PASSIVE_OFF &&

@@ -78,10 +78,10 @@ static void claim_member(struct hf_health *health, const struct hf_config_pool *
 	const uint64_t key = hf_health_key(pool->name, m->identity);
 	struct hf_health_notice claim;
 
-	if (hf_self_checker_read(hf_health_board(health), key) == hf_health_self(health))
+	if (hf_self_checker_read(hf_health_board(health), key) == hf_health_self_id(health))
 		return;
 	hf_self_checker_write(&claim, key);
-	hf_health_post(health, claim.notice, hf_now());
+	hf_health_publish(health, claim.notice, hf_now());
 }
 
 bool hf_node_tunnels_review(const struct hf_all_members *members, struct hf_health *health,

@@ -186,7 +186,7 @@ static void on_gathered(uv_timer_t *timer)
 	if (hf_ahead_must_wait(planner->needs.ahead, hf_planner_plan_soon, planner))
 		return;
 	if (planner->members_changed ||
-	    hf_health_lacks_removed(planner->health, planner->members, hf_now()))
+	    hf_health_has_unknown_removed(planner->health, planner->members, hf_now()))
 		apply_discovery(planner, planner->members);
 	else
 		plan_again(planner);
@@ -224,12 +224,12 @@ static void update_differences(struct hf_planner *planner)
 		planner->members->pools[i].may_differ = differs[i];
 }
 
-void hf_planner_tick(struct hf_planner *planner, hf_has_flows has_flows, void *context)
+void hf_planner_tick(struct hf_planner *planner, hf_has_flows_fn has_flows, void *context)
 {
 	if (hf_node_tunnels_review(planner->members, planner->health,
 				   &planner->needs.forwarding->cluster, planner->needs.sync->ready))
 		on_members_changed(planner);
-	hf_health_review_removed(planner->health, planner->members, has_flows, context, hf_now());
+	hf_health_update_removed(planner->health, planner->members, has_flows, context, hf_now());
 	update_differences(planner);
 }
 

@@ -45,7 +45,7 @@ int hf_planner_configure_first(struct hf_planner *planner, const struct hf_confi
 void hf_planner_plan_soon(void *planner);
 /* To be called every second. Follows which backends are nodes (node_tunnels.h), which removed ones
  * have flows, and which pools differ between nodes. */
-void hf_planner_tick(struct hf_planner *planner, hf_has_flows has_flows, void *context);
+void hf_planner_tick(struct hf_planner *planner, hf_has_flows_fn has_flows, void *context);
 
 /* The plan in force, valid until the event loop continues; and how many have been in force. */
 const struct hf_plan *hf_planner_plan(const struct hf_planner *planner);

@@ -95,18 +95,18 @@ static void take_notice(void *health, const struct hf_notice *notice)
 {
 	static const struct hf_config config;
 
-	hf_health_restore(health, notice, &config, HF_MS(1000));
-	hf_health_take(health, notice, 1, HF_MS(1000));
+	hf_health_restore_entry(health, notice, &config, HF_MS(1000));
+	hf_health_merge_entries(health, notice, 1, HF_MS(1000));
 }
 
 static void read_notices(void)
 {
-	static const struct hf_health_output output = { begin_no_probe, end_no_probe, post_nothing,
-							note_change };
+	static const struct hf_health_callbacks output = { begin_no_probe, end_no_probe,
+							   post_nothing, note_change };
 	struct hf_health *health = hf_health_new(&output, NULL, 1, HF_STAMP(1000), HF_MS(1000));
 
 	hf_notices_load("fuzz", take_notice, health);
-	hf_health_turn(health, HF_MS(5000));
+	hf_health_tick(health, HF_MS(5000));
 	hf_health_delete(health);
 }
 

@@ -128,7 +128,7 @@ static void note(struct sim_node *node, const struct hf_notice *notice)
 
 static void begin(struct checker *c)
 {
-	static const struct hf_health_output output = { start_probe, give_up, post, changed };
+	static const struct hf_health_callbacks output = { start_probe, give_up, post, changed };
 
 	hf_health_delete(c->health);
 	memset(c->pending, 0, sizeof(c->pending));
@@ -193,7 +193,7 @@ static void follow_board(struct checker *c)
 	while (count < 256 && (notice = hf_board_next(board, &cursor)))
 		copy_notice(&copies[count++], notice);
 	for (uint32_t i = 0; i < count; i++)
-		hf_health_take(c->health, &copies[i].notice, 1, HF_MS(ms()));
+		hf_health_merge_entries(c->health, &copies[i].notice, 1, HF_MS(ms()));
 }
 
 /* Each answer reports another. */
@@ -216,11 +216,11 @@ static void tick(struct checker *c)
 		if (!c->pending[t].at || ms() < c->pending[t].at)
 			continue;
 		c->pending[t].at = 0;
-		hf_health_take_weight(c->health, t, any_weight(), HF_MS(ms()));
-		hf_health_ended(c->health, t, true, NULL, HF_MS(ms()));
+		hf_health_on_reported_weight(c->health, t, any_weight(), HF_MS(ms()));
+		hf_health_on_probe_result(c->health, t, true, NULL, HF_MS(ms()));
 	}
 	if (ms() >= hf_health_deadline(c->health).ms)
-		hf_health_turn(c->health, HF_MS(ms()));
+		hf_health_tick(c->health, HF_MS(ms()));
 }
 
 static bool is_up_at(const struct checker *c, uint32_t backend)

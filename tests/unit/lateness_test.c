@@ -72,7 +72,7 @@ static void changed(void *context)
 
 static struct hf_health *probe_begins(void)
 {
-	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
 	struct hf_health *h = hf_health_new(&calls, NULL, 1, HF_STAMP(1000000), now);
 
 	assert_non_null(h);
@@ -80,7 +80,7 @@ static struct hf_health *probe_begins(void)
 	probing = false;
 	while (!probing) {
 		now.ms = hf_health_deadline(h).ms;
-		hf_health_turn(h, now);
+		hf_health_tick(h, now);
 	}
 	return h;
 }
@@ -100,9 +100,9 @@ static void an_answer_that_lies_unread(void **state)
 	for (size_t i = 0; i < sizeof(stops) / sizeof(stops[0]); i++) {
 		h = probe_begins();
 		now.ms += stops[i];
-		hf_health_turn(h, now);
+		hf_health_tick(h, now);
 		assert_true(probing);
-		hf_health_ended(h, 0, true, NULL, now);
+		hf_health_on_probe_result(h, 0, true, NULL, now);
 		assert_true(is_up(h));
 		hf_health_delete(h);
 	}
@@ -115,10 +115,10 @@ static void a_silence_that_lasts(void **state)
 
 	(void)state;
 	now.ms += 500;
-	hf_health_turn(h, now);
+	hf_health_tick(h, now);
 	assert_true(is_up(h));
 	now.ms = hf_health_deadline(h).ms;
-	hf_health_turn(h, now);
+	hf_health_tick(h, now);
 	assert_false(is_up(h));
 	hf_health_delete(h);
 }

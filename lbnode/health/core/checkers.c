@@ -58,10 +58,10 @@ static void answer_request(struct hf_health *h, uint64_t member, struct hf_ms no
 
 	if (hf_targets_find(h, member)) {
 		if (lack)
-			hf_health_post_about(h, key, "", 0, MEMBER_NOTICE_LIFE, now);
+			hf_health_publish_member_entry(h, key, "", 0, MEMBER_NOTICE_LIFE, now);
 	} else if (h->is_configured && !hf_health_notice_lasts(lack, hf_health_stamp(h, now)) &&
 		   is_checker(h, member)) {
-		hf_health_post_about(h, key, "\1", 1, MEMBER_NOTICE_LIFE, now);
+		hf_health_publish_member_entry(h, key, "\1", 1, MEMBER_NOTICE_LIFE, now);
 	}
 }
 
@@ -93,7 +93,7 @@ static uint32_t list_requests(const struct hf_health *h, uint64_t keys[2 * MEMBE
 /* `count` requests are on the board. */
 static void post_requests(struct hf_health *h, uint32_t count, struct hf_ms now)
 {
-	for (uint32_t i = 0; i < h->count; i++) {
+	for (uint32_t i = 0; i < h->target_count; i++) {
 		const struct hf_health_target *t = &h->targets[i];
 		const struct hf_member_key key = { HF_NOTICE_REQUEST, t->key, 0 };
 		const struct hf_notice *posted;
@@ -104,7 +104,7 @@ static void post_requests(struct hf_health *h, uint32_t count, struct hf_ms now)
 		if (hf_health_notice_lasts(posted, hf_health_stamp(h, now)) ||
 		    (!posted && count++ >= MEMBER_NOTICES_MAX))
 			continue;
-		hf_health_post_about(h, key, "", 0, MEMBER_NOTICE_LIFE, now);
+		hf_health_publish_member_entry(h, key, "", 0, MEMBER_NOTICE_LIFE, now);
 	}
 }
 

@@ -17,15 +17,15 @@ static bool may_be_silence(const struct hf_health_target *t,
 
 	if (failure != HF_FAILURE_COMMAND)
 		return failure == HF_FAILURE_SILENCE;
-	return now.ms - t->check.probe_started.ms >= SLOW_FAILURE_MS || t->proof.is_silent ||
-	       (!t->is_own && isolation->node_count == 1);
+	return now.ms - t->check.probe_started.ms >= SLOW_FAILURE_MS || t->failover.is_silent ||
+	       (!t->is_local && isolation->node_count == 1);
 }
 
 /* Time in which this node was deaf does not count. */
 static struct hf_ms find_silence_start(const struct hf_health_target *t,
 				       const struct hf_self_isolation *isolation)
 {
-	return HF_MS(MAX(t->proof.silent_since.ms, isolation->connected_since.ms));
+	return HF_MS(MAX(t->failover.silent_since.ms, isolation->connected_since.ms));
 }
 
 static struct hf_ms find_delay_end(const struct hf_health_target *t,
@@ -37,7 +37,7 @@ static struct hf_ms find_delay_end(const struct hf_health_target *t,
 /* TCP doubles its pauses, so the backend may have returned in a probe's second half. */
 static bool was_silent_until(const struct hf_health_target *t, struct hf_ms time, struct hf_ms now)
 {
-	return now.ms - t->took.ms / 2 >= time.ms;
+	return now.ms - t->probe_duration.ms / 2 >= time.ms;
 }
 
 bool hf_failover_delay_is_silent_for(const struct hf_health_target *t,
@@ -50,40 +50,41 @@ bool hf_failover_delay_is_silent_for(const struct hf_health_target *t,
 void hf_failover_delay_on_failure(struct hf_health_target *t, struct hf_self_isolation *isolation,
 				  struct hf_ms now)
 {
-	struct hf_proof *state = &t->proof;
+	struct hf_failover_delay *state = &t->failover;
 
 	if (!may_be_silence(t, isolation, now)) {
 		state->is_silent = false;
-		state->is_proven |= hf_failure_of(t->cause) != HF_FAILURE_UNCHECKED;
+		state->is_confirmed |= hf_failure_of(t->cause) != HF_FAILURE_UNCHECKED;
 		return;
 	}
 	if (!state->is_silent)
-		*state = (struct hf_proof){
+		*state = (struct hf_failover_delay){
 			.is_silent = true,
-			.silent_since = HF_MS(now.ms - t->took.ms),
+			.silent_since = HF_MS(now.ms - t->probe_duration.ms),
 		};
-	if (!state->is_proven)
+	if (!state->is_confirmed)
 		hf_self_isolation_on_no_answer(isolation, state->silent_since,
 					       hf_failover_delay_is_running(t), now);
-	state->is_proven |=
+	state->is_confirmed |=
 		!isolation->is_isolated && was_silent_until(t, find_delay_end(t, isolation), now);
 }
 
 bool hf_failover_delay_is_unconfirmed(const struct hf_health_target *t)
 {
-	return hf_config_fails_over(t->pool) && !t->proof.is_proven;
+	return hf_config_fails_over(t->pool) && !t->failover.is_confirmed;
 }
 
 bool hf_failover_delay_is_running(const struct hf_health_target *t)
 {
-	return t->proof.is_silent && hf_failover_delay_is_unconfirmed(t);
+	return t->failover.is_silent && hf_failover_delay_is_unconfirmed(t);
 }
 
 bool hf_failover_delay_may_be_isolated(const struct hf_health_target *t,
 				       const struct hf_self_isolation *isolation)
 {
-	return hf_config_fails_over(t->pool) && t->proof.is_silent && isolation->node_count > 1 &&
-	       isolation->last_received.ms < t->proof.silent_since.ms;
+	return hf_config_fails_over(t->pool) && t->failover.is_silent &&
+	       isolation->node_count > 1 &&
+	       isolation->last_received.ms < t->failover.silent_since.ms;
 }
 
 /* A deaf node never gets proof. In the end it finds the backend down for itself, so that it does
@@ -99,11 +100,11 @@ void hf_failover_delay_schedule_probe(struct hf_health_target *t,
 				      const struct hf_self_isolation *isolation, struct hf_ms now)
 {
 	/* The next probe may be a little shorter than the last one. */
-	const int64_t due = find_delay_end(t, isolation).ms - t->took.ms / 3;
+	const int64_t due = find_delay_end(t, isolation).ms - t->probe_duration.ms / 3;
 
 	if (!hf_failover_delay_is_running(t) ||
 	    was_silent_until(t, find_delay_end(t, isolation), now))
 		return;
-	if (due < t->check.next_probe.ms + t->took.ms)
+	if (due < t->check.next_probe.ms + t->probe_duration.ms)
 		t->check.next_probe.ms = MAX(due, now.ms);
 }

@@ -7,7 +7,7 @@
 #include "lbnode/health/core/failover_delay.h"
 
 #define FAST_FAIL_INTERVALS 3
-/* In ms: the longest time-out of hf_health_checks_only_host(). */
+/* In ms: the longest time-out of hf_health_probes_host_only(). */
 #define HOST_PATIENCE 1000
 /* In ms: how much longer than the last probe a TCP handshake may take on the host of a dead node.
  */
@@ -15,7 +15,7 @@
 
 static uint32_t find_usual_patience(const struct hf_health_target *t)
 {
-	return hf_health_checks_only_host(t) ? MIN(t->rules.timeout, HOST_PATIENCE)
+	return hf_health_probes_host_only(t) ? MIN(t->rules.timeout, HOST_PATIENCE)
 					     : t->rules.timeout;
 }
 
@@ -24,7 +24,7 @@ static bool begins_with_handshake(const struct hf_health_target *t)
 {
 	const enum hf_config_check_type type = t->pool->check.type;
 
-	return hf_health_checks_only_host(t) || type == HF_CONFIG_CHECK_TCP ||
+	return hf_health_probes_host_only(t) || type == HF_CONFIG_CHECK_TCP ||
 	       type == HF_CONFIG_CHECK_HTTP || type == HF_CONFIG_CHECK_HTTPS;
 }
 
@@ -32,18 +32,18 @@ uint32_t hf_suspicion_patience(const struct hf_health_target *t, struct hf_ms no
 {
 	const uint32_t normal = find_usual_patience(t);
 
-	if (now.ms >= t->suspect_until.ms || !t->has_node_died || !begins_with_handshake(t))
+	if (now.ms >= t->fast_fail_until.ms || !t->has_node_died || !begins_with_handshake(t))
 		return normal;
-	return MIN(normal, (t->check.failures ? 0 : t->took.ms) + SUSPECT_PATIENCE);
+	return MIN(normal, (t->check.failures ? 0 : t->probe_duration.ms) + SUSPECT_PATIENCE);
 }
 
 static void shorten_probe(struct hf_health_target *t, struct hf_ms now)
 {
 	const uint32_t patience = hf_suspicion_patience(t, now);
 
-	if (!t->probe || t->verification.is_extra_probe || patience >= t->patience)
+	if (!t->probe_id || t->verification.is_extra_probe || patience >= t->patience)
 		return;
-	t->until.ms -= t->patience - patience;
+	t->probe_deadline.ms -= t->patience - patience;
 	t->patience = patience;
 }
 
@@ -51,7 +51,7 @@ void hf_fast_fail_on_node_presence(struct hf_health_target *t, enum hf_presence 
 				   struct hf_ms now)
 {
 	if (!hf_presence_is_absent(presence)) {
-		t->suspect_until.ms = 0;
+		t->fast_fail_until.ms = 0;
 		if (hf_failover_delay_is_running(t))
 			t->check.next_probe = now;
 		return;
@@ -62,10 +62,10 @@ void hf_fast_fail_on_node_presence(struct hf_health_target *t, enum hf_presence 
 	if (presence == HF_PRESENCE_SUSPECT)
 		return;
 	t->has_node_died = presence == HF_PRESENCE_DEAD;
-	t->suspect_until.ms =
+	t->fast_fail_until.ms =
 		now.ms + FAST_FAIL_INTERVALS * (int64_t)hf_rise_fall_max_period(&t->rules);
 	if (hf_config_fails_over(t->pool))
-		t->suspect_until.ms += t->pool->failover_delay_ms;
+		t->fast_fail_until.ms += t->pool->failover_delay_ms;
 	shorten_probe(t, now);
 }
 
@@ -79,7 +79,7 @@ struct hf_rise_fall_rules hf_fast_fail_rules(const struct hf_health_target *t, s
 {
 	struct hf_rise_fall_rules rules = t->rules;
 
-	if (now.ms >= t->suspect_until.ms)
+	if (now.ms >= t->fast_fail_until.ms)
 		return rules;
 	if (t->has_node_died || (begins_with_handshake(t) && is_unreachable(t->cause)))
 		rules.fall = 1;
@@ -91,7 +91,7 @@ bool hf_fast_fail_discard_short_probe(struct hf_health_target *t, struct hf_ms n
 	if (t->patience >= find_usual_patience(t))
 		return false;
 	t->has_node_died = false;
-	t->probe = 0;
+	t->probe_id = 0;
 	t->check.next_probe = now;
 	return true;
 }

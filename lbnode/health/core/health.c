@@ -8,31 +8,31 @@
 #include "lbnode/health/core/failover_delay.h"
 #include "lbnode/health/core/internal.h"
 
-struct hf_health *hf_health_new(const struct hf_health_output *output, void *context, uint64_t seed,
-				struct hf_stamp stamp, struct hf_ms now)
+struct hf_health *hf_health_new(const struct hf_health_callbacks *callbacks, void *context,
+				uint64_t seed, struct hf_stamp stamp, struct hf_ms now)
 {
 	struct hf_health *h = calloc(1, sizeof(*h));
 
 	if (!h)
 		return NULL;
 	h->board = hf_board_new(seed);
-	h->guesses = hf_board_new(seed);
-	if (!h->board || !h->guesses) {
+	h->restored_verdicts = hf_board_new(seed);
+	if (!h->board || !h->restored_verdicts) {
 		hf_health_delete(h);
 		return NULL;
 	}
-	h->output = *output;
+	h->callbacks = *callbacks;
 	h->context = context;
 	h->chance = seed;
-	h->stamp_base = h->reviewed = stamp;
-	h->stamp_at = h->started = h->leaped = now;
-	h->again.tenths = UINT32_MAX;
+	h->stamp_base = h->overrides_reviewed_at = stamp;
+	h->stamp_at = h->started_at = h->clock_jumped_at = now;
+	h->next_weight_change.tenths = UINT32_MAX;
 	h->self = h->nodes[0] = HF_UNNAMED_AUTHOR;
 	h->node_count = 1;
-	h->sight = hf_self_isolation_init(now);
-	h->clearer.ms = HF_NEVER;
+	h->isolation = hf_self_isolation_init(now);
+	h->withheld_deadline.ms = HF_NEVER;
 	h->alone_at.ms = HF_NEVER;
-	h->tidied = h->deadline = now;
+	h->last_housekeeping = h->deadline = now;
 	return h;
 }
 
@@ -41,7 +41,7 @@ void hf_health_delete(struct hf_health *h)
 	if (!h)
 		return;
 	hf_board_delete(h->board);
-	hf_board_delete(h->guesses);
+	hf_board_delete(h->restored_verdicts);
 	free(h->targets);
 	free(h->pools);
 	free(h->holds.items);
@@ -66,27 +66,27 @@ uint64_t hf_health_version_now(const struct hf_health *h, struct hf_ms now)
 	return hf_stamp_to_ms(hf_health_stamp(h, now)) + (now.ms - h->stamp_at.ms) % STAMP_MS;
 }
 
-enum hf_posted hf_health_emit(struct hf_health *h, const struct hf_notice *notice)
+enum hf_posted hf_health_put_and_send(struct hf_health *h, const struct hf_notice *notice)
 {
-	enum hf_posted posted = hf_board_post(h->board, notice);
+	enum hf_posted result = hf_board_post(h->board, notice);
 
-	if (posted == HF_POSTED)
-		h->output.post(h->context, notice);
-	return posted;
+	if (result == HF_POSTED)
+		h->callbacks.publish(h->context, notice);
+	return result;
 }
 
-void hf_health_post_about(struct hf_health *h, struct hf_member_key key, const void *body,
-			  uint16_t length, uint32_t life, struct hf_ms now)
+void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_key key, const void *body,
+				    uint16_t length, uint32_t ttl, struct hf_ms now)
 {
 	const struct hf_notice notice = {
 		.key = (const uint8_t *)&key,
 		.key_length = hf_member_key_length(&key),
 		.body = body,
 		.body_length = length,
-		.expires = HF_STAMP(hf_health_stamp(h, now).tenths + life),
+		.expires = HF_STAMP(hf_health_stamp(h, now).tenths + ttl),
 	};
 
-	hf_health_post(h, notice, now);
+	hf_health_publish(h, notice, now);
 }
 
 bool hf_health_notice_lasts(const struct hf_notice *notice, struct hf_stamp stamp)
@@ -94,25 +94,25 @@ bool hf_health_notice_lasts(const struct hf_notice *notice, struct hf_stamp stam
 	return notice && notice->expires.tenths > stamp.tenths + MEMBER_NOTICE_LIFE / 2;
 }
 
-bool hf_health_finds_up(const struct hf_health_target *t)
+bool hf_health_is_locally_up(const struct hf_health_target *t)
 {
 	return hf_rise_fall_is_up(&t->check);
 }
 
-bool hf_health_is_isolated(const struct hf_health *h)
+bool hf_health_has_lost_cluster(const struct hf_health *h)
 {
-	return h->sight.nodes_before_loss && h->sight.node_count == 1;
+	return h->isolation.nodes_before_loss && h->isolation.node_count == 1;
 }
 
-bool hf_health_dissents(const struct hf_health_target *t, const struct hf_verdict *verdict,
-			struct hf_stamp stamp)
+bool hf_health_disagrees_with_verdict(const struct hf_health_target *t,
+				      const struct hf_verdict *verdict, struct hf_stamp stamp)
 {
 	const uint32_t checks = t->rules.fall > t->rules.rise ? t->rules.fall : t->rules.rise;
 	const uint32_t patience =
 		checks * hf_rise_fall_max_period(&t->rules) / STAMP_MS + HF_STAMPS_SECOND;
 
-	return hf_health_finds_up(t) != hf_verdict_is_up(verdict) &&
-	       hf_stamp_age(t->turned, stamp).tenths > patience &&
+	return hf_health_is_locally_up(t) != hf_verdict_is_up(verdict) &&
+	       hf_stamp_age(t->result_since, stamp).tenths > patience &&
 	       hf_stamp_age(verdict->since, stamp).tenths > patience;
 }
 
@@ -120,7 +120,7 @@ bool hf_health_dissents(const struct hf_health_target *t, const struct hf_verdic
  * fail within an interval, and there is a verdict soon. Until then the VIP stays announced. */
 static bool has_just_failed(const struct hf_health_target *t, struct hf_stamp stamp)
 {
-	return hf_stamp_age(t->turned, stamp).tenths <=
+	return hf_stamp_age(t->result_since, stamp).tenths <=
 	       hf_rise_fall_max_period(&t->rules) * HF_STAMPS_SECOND / 1000 + HF_STAMPS_SECOND;
 }
 
@@ -129,7 +129,7 @@ bool hf_health_fails_only_here(const struct hf_health *h, const struct hf_health
 {
 	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
 
-	return hf_verdict_is_up(&verdict) && !hf_health_finds_up(t) &&
+	return hf_verdict_is_up(&verdict) && !hf_health_is_locally_up(t) &&
 	       !has_just_failed(t, hf_health_stamp(h, now));
 }
 
@@ -137,7 +137,7 @@ bool hf_health_fails_only_here(const struct hf_health *h, const struct hf_health
  * wrong this node's own clock was, by which nothing was dated. */
 void hf_health_set_clock(struct hf_health *h, struct hf_stamp clock, struct hf_ms now)
 {
-	const struct hf_stamp former = hf_health_stamp(h, now);
+	const struct hf_stamp old = hf_health_stamp(h, now);
 	const bool is_first = !h->has_cluster_clock;
 
 	if (!clock.tenths)
@@ -145,12 +145,12 @@ void hf_health_set_clock(struct hf_health *h, struct hf_stamp clock, struct hf_m
 	h->stamp_base = clock;
 	h->stamp_at = now;
 	h->has_cluster_clock = true;
-	if (llabs((int64_t)clock.tenths - former.tenths) <= HF_HEALTH_LEAP)
+	if (llabs((int64_t)clock.tenths - old.tenths) <= HF_HEALTH_CLOCK_JUMP)
 		return;
-	h->leaped = now;
-	hf_overrides_on_clock_jump(h, is_first ? clock : former, now);
-	hf_voting_follow_leap(h, former, now);
-	h->output.changed(h->context);
+	h->clock_jumped_at = now;
+	hf_overrides_on_clock_jump(h, is_first ? clock : old, now);
+	hf_voting_on_clock_jump(h, old, now);
+	h->callbacks.on_change(h->context);
 }
 
 /* Returns whether it is new. An override that has expired still replaces those before it. */
@@ -163,76 +163,77 @@ static bool merge_notice(struct hf_health *h, const struct hf_notice *notice, st
 	return hf_notice_is_current(notice, stamp) && hf_board_post(h->board, notice) == HF_POSTED;
 }
 
-void hf_health_take(struct hf_health *h, const struct hf_notice *notices, uint32_t count,
-		    struct hf_ms now)
+void hf_health_merge_entries(struct hf_health *h, const struct hf_notice *notices, uint32_t count,
+			     struct hf_ms now)
 {
 	struct hf_health_target *t;
 	bool changed = false;
 	uint64_t key;
 
-	for (const struct hf_notice *n = notices; n < notices + count; n++) {
-		const bool is_new_removal = n->key_length && n->key[0] == HF_NOTICE_REMOVED &&
-					    !hf_board_find(h->board, n->key, n->key_length);
+	for (const struct hf_notice *entry = notices; entry < notices + count; entry++) {
+		const bool is_new_removal = entry->key_length &&
+					    entry->key[0] == HF_NOTICE_REMOVED &&
+					    !hf_board_find(h->board, entry->key, entry->key_length);
 
-		if (!merge_notice(h, n, now))
+		if (!merge_notice(h, entry, now))
 			continue;
-		changed |= hf_notice_class_of(n->key[0]) == HF_DECISION || hf_is_weight_notice(n) ||
-			   hf_notice_is_trial(n) || n->key[0] == HF_NOTICE_SLOW_START ||
-			   is_new_removal;
-		hf_checkers_handle_notice(h, n, now);
-		if (hf_is_override_notice(n) || hf_is_active_notice(n))
-			h->overridden = now;
-		if (!hf_health_notice_key(n, &key))
+		changed |= hf_notice_class_of(entry->key[0]) == HF_DECISION ||
+			   hf_is_weight_notice(entry) || hf_notice_is_trial(entry) ||
+			   entry->key[0] == HF_NOTICE_SLOW_START || is_new_removal;
+		hf_checkers_handle_notice(h, entry, now);
+		if (hf_is_override_notice(entry) || hf_is_active_notice(entry))
+			h->last_override_time = now;
+		if (!hf_health_notice_key(entry, &key))
 			continue;
 		changed = true;
 		t = hf_targets_find(h, key);
 		if (t)
-			hf_voting_consider(h, t, now);
+			hf_voting_update(h, t, now);
 	}
 	if (changed)
-		h->output.changed(h->context);
+		h->callbacks.on_change(h->context);
 }
 
-uint64_t hf_health_self(const struct hf_health *h)
+uint64_t hf_health_self_id(const struct hf_health *h)
 {
 	return h->self;
 }
 
-void hf_health_post(struct hf_health *h, struct hf_notice notice, struct hf_ms now)
+void hf_health_publish(struct hf_health *h, struct hf_notice notice, struct hf_ms now)
 {
-	const struct hf_notice *before = hf_board_find(h->board, notice.key, notice.key_length);
+	const struct hf_notice *old = hf_board_find(h->board, notice.key, notice.key_length);
 
 	if (!notice.version) {
 		notice.author = h->self;
-		notice.version = hf_version_after(before ? before->version : 0,
-						  hf_health_version_now(h, now));
+		notice.version =
+			hf_version_after(old ? old->version : 0, hf_health_version_now(h, now));
 	}
-	if (hf_health_emit(h, &notice) == HF_POSTED &&
+	if (hf_health_put_and_send(h, &notice) == HF_POSTED &&
 	    hf_notice_class_of(notice.key[0]) == HF_DECISION)
-		h->output.changed(h->context);
+		h->callbacks.on_change(h->context);
 }
 
-void hf_health_prefer(struct hf_health *h, const char *pool, const struct hf_pool_member *member,
-		      struct hf_ms now)
+void hf_health_set_preferred(struct hf_health *h, const char *pool,
+			     const struct hf_pool_member *member, struct hf_ms now)
 {
 	struct hf_health_notice notice;
 
 	hf_active_build_entry(&notice, pool, member);
-	hf_health_post(h, notice.notice, now);
-	h->overridden = now;
+	hf_health_publish(h, notice.notice, now);
+	h->last_override_time = now;
 }
 
-void hf_health_keep_active(struct hf_health *h, const struct hf_config_pool *pool,
-			   const struct hf_usable *usable, uint32_t count, bool has_clients,
-			   struct hf_ms now)
+void hf_health_update_preferred(struct hf_health *h, const struct hf_config_pool *pool,
+				const struct hf_usable *usable, uint32_t count, bool has_clients,
+				struct hf_ms now)
 {
 	const struct hf_usable *successor = hf_active_find_successor(h->board, pool, usable, count);
 	struct hf_health_notice notice;
 
 	if (successor)
-		hf_health_prefer(h, pool->name, &successor->member, now);
+		hf_health_set_preferred(h, pool->name, &successor->member, now);
 	else if (has_clients && hf_active_build_renewal(&notice, h->board, pool))
-		hf_health_post(h, notice.notice, now);
+		hf_health_publish(h, notice.notice, now);
 }
 
 void hf_health_record_active(struct hf_health *h, const struct hf_config_pool *pool,
@@ -241,39 +242,40 @@ void hf_health_record_active(struct hf_health *h, const struct hf_config_pool *p
 	struct hf_health_notice notice;
 
 	if (hf_active_build_for_current(&notice, h->board, pool, usable, count))
-		hf_health_post(h, notice.notice, now);
+		hf_health_publish(h, notice.notice, now);
 }
 
-struct hf_ms hf_health_last_override(const struct hf_health *h)
+struct hf_ms hf_health_last_override_time(const struct hf_health *h)
 {
-	return h->overridden;
+	return h->last_override_time;
 }
 
 /* Returns the verdict that the cluster has agreed on. If this node withholds a failure, returns its
  * own result instead, and sets *is_doubted. The same holds for a guess from before the start
- * (stored.c). */
-static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key, bool *is_doubted,
-					 struct hf_ms now)
+ * (restore.c). */
+static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key,
+					 bool *is_local_verdict, struct hf_ms now)
 {
 	const struct hf_health_target *t = hf_targets_find(h, key);
 	struct hf_verdict verdict = hf_verdict_read(h->board, key);
-	struct hf_verdict guess;
+	struct hf_verdict restored;
 
 	if (t && t->pending.reason == HF_REASON_ADDED)
 		return hf_verdict_unchecked(&verdict, t->pending.since);
-	if (!t || !t->mine)
+	if (!t || !t->is_checked_here)
 		return verdict;
-	if (!t->has_passed && hf_stored_guess_down(h, t, &guess)) {
-		*is_doubted = true;
-		return guess;
+	if (!t->has_passed && hf_restore_was_down(h, t, &restored)) {
+		*is_local_verdict = true;
+		return restored;
 	}
-	if (!hf_verdict_is_up(&verdict) || !hf_withheld_counts_here(hf_voting_withheld(h, t, now)))
+	if (!hf_verdict_is_up(&verdict) ||
+	    !hf_withheld_is_down_locally(hf_voting_withhold_reason(h, t, now)))
 		return verdict;
-	*is_doubted = true;
+	*is_local_verdict = true;
 	verdict.incarnation++;
-	verdict.since = t->turned;
-	verdict.is_tentative =
-		hf_pool_silence_covers(t) || hf_failover_delay_may_be_isolated(t, &h->sight);
+	verdict.since = t->result_since;
+	verdict.is_tentative = hf_pool_silence_is_suspected(t) ||
+			       hf_failover_delay_may_be_isolated(t, &h->isolation);
 	memcpy(verdict.cause, t->cause, sizeof(verdict.cause));
 	return verdict;
 }
@@ -288,8 +290,8 @@ static void fill_usable(const struct hf_health *h, const struct hf_pool_members 
 	*u = (struct hf_usable){
 		.has_returned = t && t->pending.reason == HF_REASON_RETURNED,
 		.may_fall_back =
-			t && pool->member[i].is_removed && hf_removed_may_fall_back(t, now),
-		.is_former_primary = t && pool->member[i].is_removed && t->is_former_primary,
+			t && pool->member[i].is_removed && hf_removed_can_be_fallback(t, now),
+		.is_former_primary = t && pool->member[i].is_removed && t->is_replaced_primary,
 		.was_fallback = t && t->is_fallback,
 		.joined = hf_slow_start_read(h, pool->config, key),
 		.override = hf_health_find_override(h, pool->config->name, &pool->member[i]),
@@ -302,15 +304,16 @@ static void fill_usable(const struct hf_health *h, const struct hf_pool_members 
 }
 
 /* Whether all nodes agree that it is up, but this node's own check fails. */
-static bool is_cut_off(const struct hf_health *h, uint64_t key, const struct hf_usable *u)
+static bool fails_only_locally(const struct hf_health *h, uint64_t key, const struct hf_usable *u)
 {
 	const struct hf_health_target *t = hf_targets_find(h, key);
 
-	return hf_usable_is_up(u) && t && t->mine && !hf_health_finds_up(t);
+	return hf_usable_is_up(u) && t && t->is_checked_here && !hf_health_is_locally_up(t);
 }
 
-enum hf_pool_state hf_health_weigh(struct hf_health *h, const struct hf_all_members *members,
-				   uint32_t p, struct hf_usable *usable, struct hf_ms now)
+enum hf_pool_state hf_health_compute_weights(struct hf_health *h,
+					     const struct hf_all_members *members, uint32_t p,
+					     struct hf_usable *usable, struct hf_ms now)
 {
 	const struct hf_pool_members *pool = &members->pools[p];
 	const struct hf_pool_member *preferred =
@@ -322,13 +325,13 @@ enum hf_pool_state hf_health_weigh(struct hf_health *h, const struct hf_all_memb
 		usable[i].is_preferred = &pool->member[i] == preferred;
 	}
 	state = hf_usable_weigh(usable, pool, members->config->timeouts.drain_ms,
-				hf_health_stamp(h, now), &h->again);
+				hf_health_stamp(h, now), &h->next_weight_change);
 	for (uint32_t i = 0; i < hf_members_total(pool); i++)
-		usable[i].cut_off =
-			is_cut_off(h, hf_health_key(pool->config->name, usable[i].member.identity),
-				   &usable[i]);
-	hf_removed_handle_plan(h, pool, usable, now);
-	hf_schedule_wake_again(h, hf_health_stamp(h, now), now);
+		usable[i].cut_off = fails_only_locally(
+			h, hf_health_key(pool->config->name, usable[i].member.identity),
+			&usable[i]);
+	hf_removed_on_weights_computed(h, pool, usable, now);
+	hf_schedule_wake_for_weights(h, hf_health_stamp(h, now), now);
 	return state;
 }
 
@@ -339,7 +342,7 @@ const struct hf_board *hf_health_board(const struct hf_health *h)
 
 uint32_t hf_health_target_count(const struct hf_health *h)
 {
-	return h->count;
+	return h->target_count;
 }
 
 const struct hf_health_target *hf_health_target(const struct hf_health *h, uint32_t target)
@@ -347,7 +350,7 @@ const struct hf_health_target *hf_health_target(const struct hf_health *h, uint3
 	return &h->targets[target];
 }
 
-const struct hf_health_target *hf_health_find(const struct hf_health *h, uint64_t key)
+const struct hf_health_target *hf_health_find_target(const struct hf_health *h, uint64_t key)
 {
 	return hf_targets_find(h, key);
 }

@@ -5,7 +5,7 @@
  *   health.c    the clock, the notice board, and the weights that follow from it
  *   override_lifecycle.c how overrides are made, merged and ended
  *   override_renames.c   how they follow their servers through an edit
- *   stored.c    what becomes of the notices from before a start
+ *   restore.c    what becomes of the notices from before a start
  *   targets.c   which backends have checks, and what they keep when the members change
  *   checkers.c  which nodes check a backend
  *   voting.c    when this node checks one, and when it posts an opinion or a verdict
@@ -23,56 +23,56 @@
 #include "lbnode/health/core/member_notice.h"
 #include "lib/config/edit.h"
 
-#define STAMP_MS  (1000 / HF_STAMPS_SECOND)
-#define LEFT_MAX  1024
-#define WITNESSES 16
+#define STAMP_MS		 (1000 / HF_STAMPS_SECOND)
+#define DEPARTURES_MAX		 1024
+#define REFERENCE_CANDIDATES_MAX 16
 
 /* Of the notices about removed members, and of requests for checkers. */
 #define MEMBER_NOTICE_LIFE (30 * HF_STAMPS_SECOND)
 #define MEMBER_NOTICES_MAX 1024
 
 /* When a member left its pool. */
-struct left {
+struct departure {
 	uint64_t key;
 	struct hf_stamp at;
 };
 
 struct hf_health {
-	struct hf_health_output output;
+	struct hf_health_callbacks callbacks;
 	void *context;
 	struct hf_board *board;
-	struct hf_board *guesses; /* the verdicts that were stored */
+	struct hf_board *restored_verdicts; /* the verdicts that were stored */
 	struct hf_holds holds;
 	uint32_t ended_holds;	 /* on the board, at the last review */
 	uint64_t latest_version; /* of all overrides and holds */
 	uint64_t self;
 	uint64_t nodes[HF_HEALTH_NODES_MAX];
 	uint32_t node_count;
-	struct hf_self_isolation sight;
-	struct hf_ms clearer;	  /* when a failure may count that has no witness yet */
-	bool awaits_proof;	  /* for a silent target */
-	bool awaits_clients;	  /* a target may (split_brain.c) */
-	struct hf_ms had_clients; /* last */
-	bool has_requests;	  /* for checkers, on the board at the last tick */
-	bool connected;
+	struct hf_self_isolation isolation;
+	struct hf_ms withheld_deadline;	  /* when a failure may count that has no witness yet */
+	bool has_failover_delay;	  /* for a silent target */
+	bool awaits_clients;		  /* a target may (split_brain.c) */
+	struct hf_ms last_client_traffic; /* last */
+	bool has_requests;		  /* for checkers, on the board at the last tick */
+	bool is_syncd_connected;
 	struct hf_ms alone_at; /* when it counts as alone if syncd stays away; HF_NEVER: not due */
 	const struct hf_all_members *members; /* NULL: none were set yet */
 	struct hf_health_target *targets;     /* sorted by key */
-	uint32_t count;
+	uint32_t target_count;
 	struct hf_pool_health *pools;
-	bool is_configured;	    /* hf_health_configure() has made its targets */
-	uint32_t next_target;	    /* where the next turn begins */
-	struct left left[LEFT_MAX]; /* the last ones, in a ring */
-	uint32_t next_left;
+	bool is_configured;   /* hf_health_configure() has made its targets */
+	uint32_t next_target; /* where the next turn begins */
+	struct departure departures[DEPARTURES_MAX]; /* the last ones, in a ring */
+	uint32_t next_departure;
 	struct hf_stamp stamp_base; /* the cluster's clock at stamp_at */
 	struct hf_ms stamp_at;
-	bool has_cluster_clock;	      /* until then it has its own wall clock */
-	struct hf_ms started, leaped; /* this node, and that clock */
-	struct hf_stamp reviewed;     /* when overrides were last looked through */
-	struct hf_stamp again;	      /* when time alone changes weights; UINT32_MAX: never */
-	struct hf_ms reloaded;	      /* when the configuration last changed; 0: never */
-	struct hf_ms deadline, tidied, overridden;
-	struct hf_override_loss loss;
+	bool has_cluster_clock;			  /* until then it has its own wall clock */
+	struct hf_ms started_at, clock_jumped_at; /* this node, and that clock */
+	struct hf_stamp overrides_reviewed_at;	  /* when overrides were last looked through */
+	struct hf_stamp next_weight_change; /* when time alone changes weights; UINT32_MAX: never */
+	struct hf_ms reloaded_at;	    /* when the configuration last changed; 0: never */
+	struct hf_ms deadline, last_housekeeping, last_override_time;
+	struct hf_override_conflict conflict;
 	uint64_t chance;
 	struct hf_health_counters counters;
 };
@@ -80,10 +80,10 @@ struct hf_health {
 /* health.c */
 uint32_t hf_health_chance(struct hf_health *h);
 uint64_t hf_health_version_now(const struct hf_health *h, struct hf_ms now);
-enum hf_posted hf_health_emit(struct hf_health *h, const struct hf_notice *notice);
+enum hf_posted hf_health_put_and_send(struct hf_health *h, const struct hf_notice *notice);
 /* Posts a notice about a member, which expires after `life` stamps. */
-void hf_health_post_about(struct hf_health *h, struct hf_member_key key, const void *body,
-			  uint16_t length, uint32_t life, struct hf_ms now);
+void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_key key, const void *body,
+				    uint16_t length, uint32_t ttl, struct hf_ms now);
 /* Whether half of MEMBER_NOTICE_LIFE is left. `notice` may be NULL. */
 bool hf_health_notice_lasts(const struct hf_notice *notice, struct hf_stamp stamp);
 
@@ -99,7 +99,7 @@ void hf_checkers_tick(struct hf_health *h, struct hf_ms now);
 /* override_lifecycle.c */
 /* Posts these parts in place of `former`, which may be NULL. Returns 0 or a negative errno. */
 int hf_overrides_publish(struct hf_health *h, const struct hf_override_parts *parts,
-			 const struct hf_notice *former, uint64_t author, struct hf_ms now);
+			 const struct hf_notice *old, uint64_t author, struct hf_ms now);
 /* Tells the first targets of the overrides that have ended lately. */
 void hf_overrides_replay_ended(struct hf_health *h, struct hf_ms now);
 /* Takes the notice of an override. Returns whether it is new. */
@@ -108,18 +108,18 @@ void hf_overrides_tick(struct hf_health *h, struct hf_ms now);
 void hf_overrides_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct hf_ms now);
 
 /* split_brain.c */
-void hf_island_take_failure(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
-void hf_island_hear_clients(struct hf_health *h, struct hf_ms now);
+void hf_split_brain_on_failure(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
+void hf_split_brain_on_client_traffic(struct hf_health *h, struct hf_ms now);
 
 /* pending.c */
 /* To be called for a target that has joined its pool. */
-void hf_pending_add(struct hf_health *h, struct hf_health_target *t, bool is_checker,
-		    struct hf_ms now);
+void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is_checker,
+			struct hf_ms now);
 /* To be called when this override of a backend was set or ended, at `changed`. */
 void hf_pending_handle_override(struct hf_health *h, const struct hf_override *o,
 				struct hf_stamp changed, struct hf_ms now);
 /* To be called for each target when the members have been set. */
-void hf_pending_handle_list(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
+void hf_pending_on_members_set(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 /* Ends the wait if the target's verdict has become recent enough. */
 void hf_pending_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 /* Returns whether the probe that has just passed ends the wait. */
@@ -127,9 +127,10 @@ bool hf_pending_handle_pass(struct hf_health *h, struct hf_health_target *t, str
 
 /* pool_silence.c */
 /* Whether the target is silent, and all other servers of its pool may be, too. */
-bool hf_pool_silence_covers(const struct hf_health_target *t);
+bool hf_pool_silence_is_suspected(const struct hf_health_target *t);
 /* To be called when a probe of the target begins. Has other servers probed if it is silent. */
-void hf_pool_silence_poll(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now);
+void hf_pool_silence_probe_references(struct hf_health *h, const struct hf_health_target *t,
+				      struct hf_ms now);
 /* To be called after hf_failover_delay_on_failure(). */
 void hf_pool_silence_handle_failure(struct hf_health *h, struct hf_health_target *t,
 				    struct hf_ms now);
@@ -138,78 +139,80 @@ void hf_pool_silence_handle_answer(struct hf_health *h, const struct hf_health_t
 				   bool was_silent, struct hf_ms now);
 
 /* removed_members.c */
-bool hf_removed_may_fall_back(const struct hf_health_target *t, struct hf_ms now);
+bool hf_removed_can_be_fallback(const struct hf_health_target *t, struct hf_ms now);
 /* To be called when the pool has been weighed. */
-void hf_removed_handle_plan(struct hf_health *h, const struct hf_pool_members *pool,
-			    const struct hf_usable *usable, struct hf_ms now);
+void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_members *pool,
+				    const struct hf_usable *usable, struct hf_ms now);
 
 /* override_renames.c */
 /* Returns 0, -ENOMEM, or -ENOSPC if the board has no room. */
-int hf_renames_apply(struct hf_health *h, const struct hf_config_edit *edit, struct hf_ms now);
+int hf_override_renames_apply(struct hf_health *h, const struct hf_config_edit *edit,
+			      struct hf_ms now);
 
 /* slow_start.c */
 /* Returns when the member's slow start began, or 0. */
 struct hf_stamp hf_slow_start_read(const struct hf_health *h, const struct hf_config_pool *pool,
 				   uint64_t member);
 /* To be called for each pool when the members have been set. */
-void hf_slow_start_handle_list(struct hf_health *h, const struct hf_pool_members *pool,
-			       struct hf_ms now);
+void hf_slow_start_on_members_set(struct hf_health *h, const struct hf_pool_members *pool,
+				  struct hf_ms now);
 void hf_slow_start_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 
-/* stored.c */
+/* restore.c */
 /* Whether the target was down before the start, and the board has no verdict. Then it sets *guess.
  */
-bool hf_stored_guess_down(const struct hf_health *h, const struct hf_health_target *t,
-			  struct hf_verdict *guess);
-void hf_stored_end_guesses(struct hf_health *h, struct hf_ms now);
+bool hf_restore_was_down(const struct hf_health *h, const struct hf_health_target *t,
+			 struct hf_verdict *restored);
+void hf_restore_expire_verdicts(struct hf_health *h, struct hf_ms now);
 
 /* targets.c */
 void hf_targets_cancel_probe(struct hf_health *h, struct hf_health_target *t);
-struct hf_stamp hf_targets_left_at(const struct hf_health *h, uint64_t key);
+struct hf_stamp hf_targets_departure_time(const struct hf_health *h, uint64_t key);
 struct hf_health_target *hf_targets_find(const struct hf_health *h, uint64_t key);
 bool hf_targets_is_checked(const struct hf_pool_members *pool, uint32_t i);
 
 /* verification.c */
 /* To be called for each new target, after it has inherited from `former`, which may be NULL. */
 void hf_verification_init(struct hf_health *h, struct hf_health_target *t,
-			  struct hf_health_target *former, struct hf_ms now);
+			  struct hf_health_target *old, struct hf_ms now);
 /* Returns when the next extra probe is due, or HF_NEVER. */
 struct hf_ms hf_verification_next_probe(const struct hf_health_target *t);
 void hf_verification_postpone(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 /* To be called for each probe's result. */
-void hf_verification_handle_result(struct hf_health *h, struct hf_health_target *t, bool good,
+void hf_verification_handle_result(struct hf_health *h, struct hf_health_target *t, bool passed,
 				   const char *cause, struct hf_ms now);
 
 /* Why a node that has found a backend down does not report that to the other nodes yet. */
-enum hf_withheld {
+enum hf_withhold_reason {
 	HF_NOT_WITHHELD,
-	HF_WITHHELD_FOR_RECHECK, /* this node was cut off, so the backend must fail again */
-	HF_WITHHELD_FOR_PROOF,	 /* failover_delay has not passed (failover_delay.h) */
+	HF_WITHHELD_FOR_RECHECK,	/* this node was cut off, so the backend must fail again */
+	HF_WITHHELD_FOR_FAILOVER_DELAY, /* failover_delay has not passed (failover_delay.h) */
 	/* The active server may serve beyond a partition (split_brain.c). */
 	HF_WITHHELD_FOR_CLIENTS,
-	HF_WITHHELD_FOR_WITNESS, /* this node may be cut off (self_isolation.h) */
-	HF_WITHHELD_FOR_GOSSIP,	 /* syncd may be about to report that this node is cut off */
+	HF_WITHHELD_FOR_CONNECTIVITY, /* this node may be cut off (self_isolation.h) */
+	HF_WITHHELD_FOR_GOSSIP,	      /* syncd may be about to report that this node is cut off */
 };
 
 /* Whether the backend is down in this node's own plan meanwhile. */
-static inline bool hf_withheld_counts_here(enum hf_withheld withheld)
+static inline bool hf_withheld_is_down_locally(enum hf_withhold_reason withheld)
 {
 	return withheld != HF_NOT_WITHHELD && withheld != HF_WITHHELD_FOR_GOSSIP;
 }
 
 /* voting.c */
-enum hf_withheld hf_voting_withheld(const struct hf_health *h, const struct hf_health_target *t,
-				    struct hf_ms now);
-void hf_voting_probe_again(struct hf_health *h, struct hf_health_target *t, uint32_t wait_ms,
-			   struct hf_ms now);
-void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
-void hf_voting_consider_all(struct hf_health *h, struct hf_ms now);
-void hf_voting_follow_leap(struct hf_health *h, struct hf_stamp from, struct hf_ms now);
-void hf_voting_be_alone(struct hf_health *h, struct hf_ms now);
-void hf_voting_take_witness(struct hf_health *h, struct hf_ms now);
+enum hf_withhold_reason hf_voting_withhold_reason(const struct hf_health *h,
+						  const struct hf_health_target *t,
+						  struct hf_ms now);
+void hf_voting_require_recheck(struct hf_health *h, struct hf_health_target *t, uint32_t wait_ms,
+			       struct hf_ms now);
+void hf_voting_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
+void hf_voting_update_all(struct hf_health *h, struct hf_ms now);
+void hf_voting_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct hf_ms now);
+void hf_voting_set_alone(struct hf_health *h, struct hf_ms now);
+void hf_voting_confirm_connectivity(struct hf_health *h, struct hf_ms now);
 
 /* schedule.c */
-void hf_schedule_wake(struct hf_health *h, struct hf_ms at);
-void hf_schedule_wake_again(struct hf_health *h, struct hf_stamp stamp, struct hf_ms now);
+void hf_schedule_wake_at(struct hf_health *h, struct hf_ms at);
+void hf_schedule_wake_for_weights(struct hf_health *h, struct hf_stamp stamp, struct hf_ms now);
 
 #endif

@@ -26,7 +26,7 @@
 #define ENDED_HOLD_TTL	(7 * 86400 * HF_STAMPS_SECOND)
 #define TOMBSTONE_GRACE (3600 * HF_STAMPS_SECOND)
 
-#define CLOCK_JUMP_MS ((uint64_t)HF_HEALTH_LEAP * STAMP_MS)
+#define CLOCK_JUMP_MS ((uint64_t)HF_HEALTH_CLOCK_JUMP * STAMP_MS)
 
 /* When the override was set, or has run out. */
 static struct hf_stamp find_last_change(const struct hf_override *o, struct hf_stamp stamp)
@@ -71,19 +71,19 @@ void hf_overrides_replay_ended(struct hf_health *h, struct hf_ms now)
 
 /* Nodes that correct a notice in the same way post the same bytes. */
 int hf_overrides_publish(struct hf_health *h, const struct hf_override_parts *parts,
-			 const struct hf_notice *former, uint64_t author, struct hf_ms now)
+			 const struct hf_notice *old, uint64_t author, struct hf_ms now)
 {
 	struct hf_override_notice buf;
 
 	if (!hf_override_encode(&buf, parts, hf_health_stamp(h, now)))
 		return -EINVAL;
 	buf.notice.author = author;
-	buf.notice.version = MAX(MAX(parts->decision.version, parts->drain.version),
-				 former ? former->version + 1 : 0);
-	if (hf_health_emit(h, &buf.notice) == HF_POSTED_FULL)
+	buf.notice.version =
+		MAX(MAX(parts->decision.version, parts->drain.version), old ? old->version + 1 : 0);
+	if (hf_health_put_and_send(h, &buf.notice) == HF_POSTED_FULL)
 		return -ENOSPC;
-	h->overridden = now;
-	h->output.changed(h->context);
+	h->last_override_time = now;
+	h->callbacks.on_change(h->context);
 	return on_override_changed(h, parts, now);
 }
 
@@ -124,7 +124,8 @@ static uint64_t find_last_version(const struct hf_health *h, const struct hf_ove
 	return last;
 }
 
-int hf_health_override(struct hf_health *h, const struct hf_override *override, struct hf_ms now)
+int hf_health_set_override(struct hf_health *h, const struct hf_override *override,
+			   struct hf_ms now)
 {
 	struct hf_override_parts parts;
 	struct hf_override dated = *override;
@@ -194,8 +195,8 @@ bool hf_overrides_merge(struct hf_health *h, const struct hf_notice *notice, str
 		local = received;
 	if (hf_override_is_in_force(&local.decision, stamp) &&
 	    is_overwritten_unseen(&local.decision, &received.decision))
-		h->loss = (struct hf_override_loss){ h->loss.count + 1, local.decision,
-						     received.decision };
+		h->conflict = (struct hf_override_conflict){ h->conflict.count + 1, local.decision,
+							     received.decision };
 	is_new = hf_board_post(h->board, notice) == HF_POSTED;
 	stored = hf_board_find(h->board, notice->key, notice->key_length);
 	newer = is_new ? &received : &local;
@@ -213,12 +214,12 @@ bool hf_overrides_merge(struct hf_health *h, const struct hf_notice *notice, str
 	return is_new;
 }
 
-const struct hf_override_loss *hf_health_last_loss(const struct hf_health *h)
+const struct hf_override_conflict *hf_health_last_conflict(const struct hf_health *h)
 {
-	return &h->loss;
+	return &h->conflict;
 }
 
-const struct hf_override *hf_health_node_hold(const struct hf_health *h, const char *node)
+const struct hf_override *hf_health_find_node_hold(const struct hf_health *h, const char *node)
 {
 	return hf_holds_find(&h->holds, HF_FORMAT(HF_HOLD_NODE "%s", node), 0);
 }
@@ -316,17 +317,17 @@ static void review_overrides(struct hf_health *h, const struct step *step, struc
 		if (has_changed || is_outdated(entry, &parts, step->to))
 			hf_overrides_publish(h, &parts, entry, entry->author, now);
 	}
-	h->reviewed = step->to;
+	h->overrides_reviewed_at = step->to;
 	h->ended_holds = ended_holds;
 }
 
 void hf_overrides_tick(struct hf_health *h, struct hf_ms now)
 {
 	const struct step step = {
-		.from = h->reviewed,
+		.from = h->overrides_reviewed_at,
 		.to = hf_health_stamp(h, now),
-		.is_clock_trusted = now.ms - h->leaped.ms >= HF_HEALTH_CLOCK_SETTLES &&
-				    !hf_health_is_isolated(h),
+		.is_clock_trusted = now.ms - h->clock_jumped_at.ms >= HF_HEALTH_CLOCK_TRUST_MS &&
+				    !hf_health_has_lost_cluster(h),
 	};
 
 	review_overrides(h, &step, now);

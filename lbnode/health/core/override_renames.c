@@ -209,7 +209,8 @@ static int publish_update(const struct rename_context *r, const struct override_
 	return hf_overrides_publish(h, &parts, old_entry, h->self, now);
 }
 
-int hf_renames_apply(struct hf_health *h, const struct hf_config_edit *edit, struct hf_ms now)
+int hf_override_renames_apply(struct hf_health *h, const struct hf_config_edit *edit,
+			      struct hf_ms now)
 {
 	struct rename_context r = { .health = h, .edit = edit };
 

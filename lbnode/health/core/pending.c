@@ -16,74 +16,75 @@
 #include "lbnode/health/core/internal.h"
 
 /* In stamps: how much sooner than this node another one may have loaded the same list. */
-#define LISTS_APART (5 * HF_STAMPS_SECOND)
+#define LIST_LOAD_SKEW (5 * HF_STAMPS_SECOND)
 /* In stamps: for a witness, and for gossip. */
 #define VERDICT_DELAY (3 * HF_STAMPS_SECOND)
 /* In ms: for how long the first probe is tried again quickly, while its tunnel is being set up. */
-#define URGENT_MS 3000
+#define FAST_RETRY_MS 3000
 
 static void probe_at_once(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	hf_targets_cancel_probe(h, t);
 	t->check.next_probe = now;
-	t->urgent_until.ms = now.ms + URGENT_MS;
-	hf_schedule_wake(h, now);
+	t->fast_retry_until.ms = now.ms + FAST_RETRY_MS;
+	hf_schedule_wake_at(h, now);
 }
 
 /* A verdict from the future was dated by a wrong clock, and may be of any age. */
-static bool is_recent(const struct hf_verdict *verdict, struct hf_stamp since,
-		      struct hf_stamp stamp)
+static bool is_verdict_recent(const struct hf_verdict *verdict, struct hf_stamp since,
+			      struct hf_stamp stamp)
 {
 	return hf_verdict_is_posted_since(verdict, since) &&
-	       !hf_verdict_is_posted_since(verdict, HF_STAMP(stamp.tenths + 2 * HF_HEALTH_LEAP));
+	       !hf_verdict_is_posted_since(verdict,
+					   HF_STAMP(stamp.tenths + 2 * HF_HEALTH_CLOCK_JUMP));
 }
 
-void hf_pending_add(struct hf_health *h, struct hf_health_target *t, bool is_checker,
-		    struct hf_ms now)
+void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is_checker,
+			struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
-	const struct hf_stamp left = hf_targets_left_at(h, t->key);
+	const struct hf_stamp departed = hf_targets_departure_time(h, t->key);
 	const struct hf_stamp since = HF_STAMP(
-		MAX(left.tenths + 1, hf_stamp_before(stamp, HF_AGE(HF_JOINED_LIFE)).tenths));
+		MAX(departed.tenths + 1, hf_stamp_before(stamp, HF_AGE(HF_JOINED_LIFE)).tenths));
 	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
 	/* A server that was checked while it restarted needs one pass, like any other new one. */
-	const bool has_failed_while_removed = t->is_listed_again && !hf_verdict_is_up(&verdict) &&
-					      !hf_verdict_is_awaited(&verdict);
+	const bool has_failed_while_removed =
+		t->is_relisted && !hf_verdict_is_up(&verdict) && !hf_verdict_is_awaited(&verdict);
 	struct hf_health_notice notice;
 
-	t->urgent_until.ms = now.ms + URGENT_MS;
-	if (is_recent(&verdict, since, stamp) && !has_failed_while_removed)
+	t->fast_retry_until.ms = now.ms + FAST_RETRY_MS;
+	if (is_verdict_recent(&verdict, since, stamp) && !has_failed_while_removed)
 		return;
 	/* A verdict that it is down is outdated if nobody has checked it under this key since. */
 	if (hf_verdict_is_up(&verdict) ? is_checker
-				       : left.tenths || t->has_new_key || t->is_listed_again) {
+				       : departed.tenths || t->has_new_key || t->is_relisted) {
 		hf_verdict_await(&notice, h->board, t->key, stamp);
-		hf_health_emit(h, &notice.notice);
+		hf_health_put_and_send(h, &notice.notice);
 	} else {
 		t->pending = (struct hf_pending){ HF_REASON_ADDED, stamp };
 	}
 }
 
-static void update_target(struct hf_health *h, struct hf_health_target *t, struct hf_stamp since,
-			  struct hf_ms now)
+static void update_service_state(struct hf_health *h, struct hf_health_target *t,
+				 struct hf_stamp since, struct hf_ms now)
 {
 	const struct hf_override override = hf_health_find_override(h, t->pool->name, t->member);
-	const bool was_out = t->is_out;
+	const bool was_out_of_service = t->is_out_of_service;
 
-	t->is_out = hf_backend_is_taken_out(t->member, &override);
-	if (t->is_out && !was_out)
-		t->out_since = hf_health_stamp(h, now);
-	if (t->is_out || !was_out)
+	t->is_out_of_service = hf_backend_is_taken_out(t->member, &override);
+	if (t->is_out_of_service && !was_out_of_service)
+		t->out_of_service_since = hf_health_stamp(h, now);
+	if (t->is_out_of_service || !was_out_of_service)
 		return;
 	t->pending = (struct hf_pending){ HF_REASON_RETURNED, since };
 	probe_at_once(h, t, now);
-	hf_voting_consider(h, t, now);
+	hf_voting_update(h, t, now);
 }
 
 /* Whether a drain may have ended shortly before this node's start, so that it has not seen that. */
 static bool is_just_before_start(const struct hf_health *h, struct hf_stamp changed)
 {
-	const struct hf_stamp start = hf_health_stamp(h, h->started);
+	const struct hf_stamp start = hf_health_stamp(h, h->started_at);
 
 	return changed.tenths <= start.tenths &&
 	       hf_stamp_age(changed, start).tenths < HF_JOINED_LIFE;
@@ -92,25 +93,27 @@ static bool is_just_before_start(const struct hf_health *h, struct hf_stamp chan
 void hf_pending_handle_override(struct hf_health *h, const struct hf_override *o,
 				struct hf_stamp changed, struct hf_ms now)
 {
-	const uint32_t latest = hf_health_stamp(h, now).tenths + HF_HEALTH_LEAP;
-	const bool is_missed = !o->action && is_just_before_start(h, changed);
+	const uint32_t latest = hf_health_stamp(h, now).tenths + HF_HEALTH_CLOCK_JUMP;
+	const bool was_end_missed = !o->action && is_just_before_start(h, changed);
 	const char *backend = strchr(o->target, '/') + 1;
 
-	for (uint32_t i = 0; i < h->count; i++) {
+	for (uint32_t i = 0; i < h->target_count; i++) {
 		struct hf_health_target *t = &h->targets[i];
 
 		if (strcmp(t->member->name, backend) != 0)
 			continue;
-		t->is_out |= is_missed && !t->has_passed;
-		update_target(h, t, HF_STAMP(MIN(changed.tenths, latest)), now);
+		t->is_out_of_service |= was_end_missed && !t->has_passed;
+		update_service_state(h, t, HF_STAMP(MIN(changed.tenths, latest)), now);
 	}
 }
 
-void hf_pending_handle_list(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+void hf_pending_on_members_set(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	const struct hf_stamp since = hf_stamp_before(hf_health_stamp(h, now), HF_AGE(LISTS_APART));
+	const struct hf_stamp since =
+		hf_stamp_before(hf_health_stamp(h, now), HF_AGE(LIST_LOAD_SKEW));
 
-	update_target(h, t, HF_STAMP(MAX(since.tenths, t->out_since.tenths + 1)), now);
+	update_service_state(h, t, HF_STAMP(MAX(since.tenths, t->out_of_service_since.tenths + 1)),
+			     now);
 }
 
 /* Whether the checkers would have found the backend down by now. This ends the wait of a node that
@@ -120,7 +123,7 @@ static bool is_verdict_due(const struct hf_health_target *t, struct hf_stamp sta
 	const uint64_t checks_ms = (t->rules.fall + 1ULL) * hf_rise_fall_max_period(&t->rules);
 
 	return hf_stamp_age(t->pending.since, stamp).tenths >
-	       (checks_ms + t->pool->failover_delay_ms) / STAMP_MS + LISTS_APART + VERDICT_DELAY;
+	       (checks_ms + t->pool->failover_delay_ms) / STAMP_MS + LIST_LOAD_SKEW + VERDICT_DELAY;
 }
 
 void hf_pending_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
@@ -131,11 +134,11 @@ void hf_pending_update(struct hf_health *h, struct hf_health_target *t, struct h
 	if (!t->pending.reason)
 		return;
 	verdict = hf_verdict_read(h->board, t->key);
-	if (hf_verdict_is_up(&verdict) && !is_recent(&verdict, t->pending.since, stamp) &&
-	    ((t->mine && t->check.failures) || !is_verdict_due(t, stamp)))
+	if (hf_verdict_is_up(&verdict) && !is_verdict_recent(&verdict, t->pending.since, stamp) &&
+	    ((t->is_checked_here && t->check.failures) || !is_verdict_due(t, stamp)))
 		return;
 	t->pending.reason = HF_REASON_NONE;
-	h->output.changed(h->context);
+	h->callbacks.on_change(h->context);
 }
 
 bool hf_pending_handle_pass(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
@@ -143,11 +146,11 @@ bool hf_pending_handle_pass(struct hf_health *h, struct hf_health_target *t, str
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
 	struct hf_health_notice notice;
 
-	if (!t->pending.reason || hf_health_checks_only_host(t))
+	if (!t->pending.reason || hf_health_probes_host_only(t))
 		return false;
 	hf_verdict_repeat(&notice, h->board, t->key,
 			  HF_STAMP(MAX(stamp.tenths, t->pending.since.tenths)));
-	hf_health_emit(h, &notice.notice);
+	hf_health_put_and_send(h, &notice.notice);
 	t->pending.reason = HF_REASON_NONE;
 	return true;
 }

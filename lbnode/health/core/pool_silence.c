@@ -25,9 +25,10 @@
 /* A prime, so that the sample covers all racks of a long list. */
 #define SAMPLE_STRIDE 65537
 
-bool hf_pool_silence_covers(const struct hf_health_target *t)
+bool hf_pool_silence_is_suspected(const struct hf_health_target *t)
 {
-	return hf_config_fails_over(t->pool) && t->proof.is_silent && !t->proof.is_conclusive;
+	return hf_config_fails_over(t->pool) && t->failover.is_silent &&
+	       !t->failover.is_pool_outage_excluded;
 }
 
 static struct hf_health_target *find_member_target(const struct hf_health *h,
@@ -66,27 +67,28 @@ static uint32_t find_references(const struct hf_health *h, const struct hf_healt
 static bool may_probe_early(const struct hf_health_target *t)
 {
 	return t->check.state == HF_RISE_FALL_UP ||
-	       (t->check.state == HF_RISE_FALL_DOWN && !t->proof.is_silent);
+	       (t->check.state == HF_RISE_FALL_DOWN && !t->failover.is_silent);
 }
 
-void hf_pool_silence_poll(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now)
+void hf_pool_silence_probe_references(struct hf_health *h, const struct hf_health_target *t,
+				      struct hf_ms now)
 {
 	struct hf_health_target *references[REFERENCES_MAX];
 
-	if (!hf_pool_silence_covers(t) || now.ms < t->pool_health->next_poll.ms)
+	if (!hf_pool_silence_is_suspected(t) || now.ms < t->pool_health->next_reference_poll.ms)
 		return;
-	t->pool_health->next_poll.ms = now.ms + REFERENCE_INTERVAL_MS;
+	t->pool_health->next_reference_poll.ms = now.ms + REFERENCE_INTERVAL_MS;
 	for (uint32_t i = find_references(h, t, references); i-- > 0;) {
 		struct hf_health_target *reference = references[i];
 
-		reference->witness_until.ms =
+		reference->reference_until.ms =
 			now.ms + 2 * (int64_t)hf_rise_fall_max_period(&t->rules);
-		if (!reference->mine)
-			hf_voting_consider(h, reference, now);
+		if (!reference->is_checked_here)
+			hf_voting_update(h, reference, now);
 		else if (may_probe_early(reference))
 			reference->check.next_probe = now;
 	}
-	hf_schedule_wake(h, now);
+	hf_schedule_wake_at(h, now);
 }
 
 /* A pool that fails open goes on using silent servers, so a timeout would only let the first one
@@ -95,8 +97,8 @@ static bool has_timed_out(const struct hf_health *h, const struct hf_health_targ
 			  struct hf_ms now)
 {
 	return (t->pool->fails_closed || t->pool_health->has_unchecked) &&
-	       !h->sight.nodes_before_loss &&
-	       hf_failover_delay_is_silent_for(t, &h->sight, SILENCE_MAX_MS, now);
+	       !h->isolation.nodes_before_loss &&
+	       hf_failover_delay_is_silent_for(t, &h->isolation, SILENCE_MAX_MS, now);
 }
 
 void hf_pool_silence_handle_failure(struct hf_health *h, struct hf_health_target *t,
@@ -105,45 +107,46 @@ void hf_pool_silence_handle_failure(struct hf_health *h, struct hf_health_target
 	struct hf_health_target *references[REFERENCES_MAX];
 	struct hf_pool_health *pool = t->pool_health;
 
-	if (!hf_pool_silence_covers(t))
+	if (!hf_pool_silence_is_suspected(t))
 		return;
-	t->proof.last_probe = t->check.probe_started;
-	t->proof.is_conclusive = t->proof.is_proven &&
-				 (pool->answered.ms >= t->proof.last_probe.ms ||
-				  has_timed_out(h, t, now) || !find_references(h, t, references));
-	pool->awaits_answer |= pool->answered.ms < t->proof.last_probe.ms;
-	if (pool->answered.ms < t->proof.last_probe.ms)
-		hf_pool_silence_poll(h, t, now);
+	t->failover.last_unanswered_probe = t->check.probe_started;
+	t->failover.is_pool_outage_excluded =
+		t->failover.is_confirmed &&
+		(pool->last_answer.ms >= t->failover.last_unanswered_probe.ms ||
+		 has_timed_out(h, t, now) || !find_references(h, t, references));
+	pool->awaits_answer |= pool->last_answer.ms < t->failover.last_unanswered_probe.ms;
+	if (pool->last_answer.ms < t->failover.last_unanswered_probe.ms)
+		hf_pool_silence_probe_references(h, t, now);
 }
 
 static void restart_failover_delay(struct hf_health *h, struct hf_health_target *t,
 				   struct hf_ms now)
 {
-	t->proof.is_proven = false;
-	t->proof.silent_since = t->check.next_probe = now;
-	hf_schedule_wake(h, now);
+	t->failover.is_confirmed = false;
+	t->failover.silent_since = t->check.next_probe = now;
+	hf_schedule_wake_at(h, now);
 }
 
 void hf_pool_silence_handle_answer(struct hf_health *h, const struct hf_health_target *answering,
 				   bool was_silent, struct hf_ms now)
 {
 	struct hf_pool_health *pool = answering->pool_health;
-	const struct hf_ms last_answer = pool->answered;
+	const struct hf_ms last_answer = pool->last_answer;
 
-	pool->answered = now;
+	pool->last_answer = now;
 	if (!pool->awaits_answer)
 		return;
 	pool->awaits_answer = false;
 	for (uint32_t i = 0; i < hf_members_total(pool->members); i++) {
 		struct hf_health_target *t = find_member_target(h, pool->members, i);
 
-		if (!t || !t->mine || !hf_pool_silence_covers(t) ||
-		    last_answer.ms >= t->proof.last_probe.ms)
+		if (!t || !t->is_checked_here || !hf_pool_silence_is_suspected(t) ||
+		    last_answer.ms >= t->failover.last_unanswered_probe.ms)
 			continue;
 		if (was_silent)
 			restart_failover_delay(h, t, now);
-		t->proof.is_conclusive = t->proof.is_proven;
-		hf_voting_consider(h, t, now);
-		h->output.changed(h->context);
+		t->failover.is_pool_outage_excluded = t->failover.is_confirmed;
+		hf_voting_update(h, t, now);
+		h->callbacks.on_change(h->context);
 	}
 }

@@ -1,29 +1,31 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Which removed members (lbnode/discovery/core/removed.h) still matter, and how nodes tell each
- * other of them (removed_notice.h). One that no node needs is neither checked nor shown.
+ * other of them (removed_kv.h). One that no node needs is neither checked nor shown.
  */
 #include <string.h>
 #include <sys/param.h>
 
 #include "lbnode/discovery/core/removed.h"
 #include "lbnode/health/core/internal.h"
-#include "lbnode/health/core/removed_notice.h"
+#include "lbnode/health/core/removed_kv.h"
 
-#define COUNTED_MS 10000 /* after a removal; until then its last flows may be in no count */
-#define LINGER_MS  60000 /* after a member was last needed, or last served as a fallback */
+#define FLOW_COUNT_LAG_MS                                                                \
+	10000		/* after a removal; until then its last flows may be in no count \
+			 */
+#define LINGER_MS 60000 /* after a member was last needed, or last served as a fallback */
 /* In stamps: how much later a fallback must end here for that to be posted at once. */
-#define SAME_END (20 * HF_STAMPS_SECOND)
+#define FALLBACK_END_TOLERANCE (20 * HF_STAMPS_SECOND)
 
 static bool is_needed_here(const struct hf_health_target *t, const struct hf_pool_member *m,
 			   struct hf_ms now)
 {
-	return m->removal.has_flows || (t && hf_removed_may_fall_back(t, now));
+	return m->removal.has_flows || (t && hf_removed_can_be_fallback(t, now));
 }
 
-bool hf_removed_may_fall_back(const struct hf_health_target *t, struct hf_ms now)
+bool hf_removed_can_be_fallback(const struct hf_health_target *t, struct hf_ms now)
 {
-	return t->member->removal.may_fall_back && !t->is_former_primary &&
+	return t->member->removal.may_fall_back && !t->is_replaced_primary &&
 	       now.ms < t->fallback_until.ms;
 }
 
@@ -37,8 +39,8 @@ static bool has_listed_primary(const struct hf_usable *usable, const struct hf_p
 	return false;
 }
 
-void hf_removed_handle_plan(struct hf_health *h, const struct hf_pool_members *pool,
-			    const struct hf_usable *usable, struct hf_ms now)
+void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_members *pool,
+				    const struct hf_usable *usable, struct hf_ms now)
 {
 	const bool is_replaced = pool->removed_count && has_listed_primary(usable, pool);
 
@@ -50,7 +52,7 @@ void hf_removed_handle_plan(struct hf_health *h, const struct hf_pool_members *p
 		t = hf_targets_find(h, hf_health_key(pool->config->name, u->member.identity));
 		if (!t)
 			continue;
-		t->may_fall_back = u->may_fall_back;
+		t->can_be_fallback = u->may_fall_back;
 		t->is_fallback = u->is_fallback;
 		if (!is_replaced || !u->member.removal.is_dropped ||
 		    !hf_verdict_is_up(&u->verdict) ||
@@ -63,15 +65,16 @@ void hf_removed_handle_plan(struct hf_health *h, const struct hf_pool_members *p
 
 /* If the list names the primary, the check may pass on any server. A new one counts as up at first,
  * so it has replaced this one only when its checks would have found it down. */
-static void update_former_primary(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+static void update_replaced_primary(struct hf_health *h, struct hf_health_target *t,
+				    struct hf_ms now)
 {
 	const int64_t checks_ms = (t->rules.fall + 1LL) * hf_rise_fall_max_period(&t->rules);
 
-	if (t->is_former_primary || !t->replaced_since.ms ||
+	if (t->is_replaced_primary || !t->replaced_since.ms ||
 	    now.ms - t->replaced_since.ms < checks_ms + t->pool->failover_delay_ms)
 		return;
-	t->is_former_primary = true;
-	h->output.changed(h->context);
+	t->is_replaced_primary = true;
+	h->callbacks.on_change(h->context);
 }
 
 bool hf_health_needs_removed(const struct hf_health *h, const char *pool,
@@ -82,55 +85,56 @@ bool hf_health_needs_removed(const struct hf_health *h, const char *pool,
 	return is_needed_here(hf_targets_find(h, key), m, now) || hf_checkers_are_requested(h, key);
 }
 
-static struct hf_ms read_fallback_end(const struct hf_health *h, const struct hf_removed_body *body,
-				      struct hf_ms now)
+static struct hf_ms read_fallback_end(const struct hf_health *h,
+				      const struct hf_removed_kv_body *body, struct hf_ms now)
 {
-	const int64_t left = hf_stamp_age(hf_health_stamp(h, now), body->fallback_until).tenths;
+	const int64_t remaining =
+		hf_stamp_age(hf_health_stamp(h, now), body->fallback_until).tenths;
 
-	return HF_MS(left ? now.ms + MIN(left * STAMP_MS, HF_FALLBACK_MS) : 0);
+	return HF_MS(remaining ? now.ms + MIN(remaining * STAMP_MS, HF_FALLBACK_MS) : 0);
 }
 
 /* Nodes may have seen a removal at different times, or not at all. The latest end counts. */
 static void update_fallback(struct hf_health *h, struct hf_health_target *t,
-			    const struct hf_removed_body *posted, struct hf_ms now)
+			    const struct hf_removed_kv_body *published, struct hf_ms now)
 {
 	if (t->is_fallback)
 		t->fallback_until.ms = MAX(t->fallback_until.ms, now.ms + LINGER_MS);
-	t->fallback_until.ms = MAX(t->fallback_until.ms, read_fallback_end(h, posted, now).ms);
-	if (t->may_fall_back != hf_removed_may_fall_back(t, now))
-		h->output.changed(h->context);
+	t->fallback_until.ms = MAX(t->fallback_until.ms, read_fallback_end(h, published, now).ms);
+	if (t->can_be_fallback != hf_removed_can_be_fallback(t, now))
+		h->callbacks.on_change(h->context);
 }
 
 /* `room` is how many new notices may still be posted. */
-static void review_member(struct hf_health *h, const char *pool, struct hf_pool_member *m,
-			  uint32_t *room, struct hf_ms now)
+static void update_removed_member(struct hf_health *h, const char *pool, struct hf_pool_member *m,
+				  uint32_t *quota, struct hf_ms now)
 {
 	const struct hf_member_key key = { HF_NOTICE_REMOVED, hf_health_key(pool, m->identity), 0 };
 	const struct hf_notice *notice = hf_member_notice_find(h->board, key);
 	struct hf_health_target *t = hf_targets_find(h, key.member);
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
-	struct hf_removed_body posted, own;
+	struct hf_removed_kv_body published, body;
 	struct hf_stamp end = HF_STAMP(0);
 
-	if (!notice || !hf_removed_read(notice, &posted))
-		posted.fallback_until = HF_STAMP(0);
+	if (!notice || !hf_removed_kv_decode(notice, &published))
+		published.fallback_until = HF_STAMP(0);
 	if (t) {
-		update_former_primary(h, t, now);
-		update_fallback(h, t, &posted, now);
+		update_replaced_primary(h, t, now);
+		update_fallback(h, t, &published, now);
 	}
 	if (notice || is_needed_here(t, m, now))
 		m->removal.keep_until.ms = MAX(m->removal.keep_until.ms, now.ms + LINGER_MS);
-	if (!is_needed_here(t, m, now) || (!notice && !*room))
+	if (!is_needed_here(t, m, now) || (!notice && !*quota))
 		return;
-	if (t && hf_removed_may_fall_back(t, now))
+	if (t && hf_removed_can_be_fallback(t, now))
 		end.tenths = stamp.tenths + (t->fallback_until.ms - now.ms) / STAMP_MS;
 	if (hf_health_notice_lasts(notice, stamp) &&
-	    end.tenths <= posted.fallback_until.tenths + SAME_END)
+	    end.tenths <= published.fallback_until.tenths + FALLBACK_END_TOLERANCE)
 		return;
-	*room -= !notice;
-	hf_removed_write(&own, pool, m, end);
-	own.is_in_use = t && t->is_fallback;
-	hf_health_post_about(h, key, &own, sizeof(own), MEMBER_NOTICE_LIFE, now);
+	*quota -= !notice;
+	hf_removed_kv_encode(&body, pool, m, end);
+	body.is_in_use = t && t->is_fallback;
+	hf_health_publish_member_entry(h, key, &body, sizeof(body), MEMBER_NOTICE_LIFE, now);
 }
 
 static struct hf_pool_members *find_pool(const struct hf_all_members *members, const char *name)
@@ -142,20 +146,20 @@ static struct hf_pool_members *find_pool(const struct hf_all_members *members, c
 }
 
 /* Returns the pool that lacks the member which the notice describes, and sets *m; or NULL. */
-static struct hf_pool_members *find_lacking_pool(const struct hf_health *h,
-						 const struct hf_all_members *members,
-						 const struct hf_notice *notice,
-						 struct hf_pool_member *m, struct hf_ms now)
+static struct hf_pool_members *find_pool_missing_member(const struct hf_health *h,
+							const struct hf_all_members *members,
+							const struct hf_notice *notice,
+							struct hf_pool_member *m, struct hf_ms now)
 {
 	struct hf_pool_members *pool;
-	struct hf_removed_body body;
+	struct hf_removed_kv_body body;
 
-	if (members->config->is_for_kubernetes || !hf_removed_read(notice, &body))
+	if (members->config->is_for_kubernetes || !hf_removed_kv_decode(notice, &body))
 		return NULL;
 	pool = find_pool(members, body.pool);
 	if (!pool)
 		return NULL;
-	*m = hf_removed_to_member(&body, pool->config);
+	*m = hf_removed_kv_to_member(&body, pool->config);
 	m->removal.at = now;
 	m->removal.keep_until.ms = now.ms + LINGER_MS;
 	m->removal.fallback_until = read_fallback_end(h, &body, now);
@@ -174,7 +178,8 @@ int hf_health_add_removed(const struct hf_health *h, struct hf_all_members *memb
 	int err = 0;
 
 	for (uint64_t cursor = 0; !err && (notice = hf_board_next(h->board, &cursor));) {
-		struct hf_pool_members *pool = find_lacking_pool(h, members, notice, &m, now);
+		struct hf_pool_members *pool =
+			find_pool_missing_member(h, members, notice, &m, now);
 
 		if (!pool)
 			continue;
@@ -187,8 +192,8 @@ int hf_health_add_removed(const struct hf_health *h, struct hf_all_members *memb
 	return err;
 }
 
-bool hf_health_lacks_removed(const struct hf_health *h, const struct hf_all_members *members,
-			     struct hf_ms now)
+bool hf_health_has_unknown_removed(const struct hf_health *h, const struct hf_all_members *members,
+				   struct hf_ms now)
 {
 	const struct hf_notice *notice;
 	struct hf_pool_member m;
@@ -197,26 +202,26 @@ bool hf_health_lacks_removed(const struct hf_health *h, const struct hf_all_memb
 	for (uint64_t cursor = 0; (notice = hf_board_next(h->board, &cursor));)
 		if (hf_member_key_read(notice, HF_NOTICE_REMOVED, &key) &&
 		    !hf_targets_find(h, key.member) &&
-		    find_lacking_pool(h, members, notice, &m, now))
+		    find_pool_missing_member(h, members, notice, &m, now))
 			return true;
 	return false;
 }
 
 /* Returns how many more notices of removed members the board may get. */
-static uint32_t find_room(const struct hf_health *h)
+static uint32_t remaining_entry_quota(const struct hf_health *h)
 {
 	const struct hf_notice *notice;
-	uint32_t room = MEMBER_NOTICES_MAX;
+	uint32_t quota = MEMBER_NOTICES_MAX;
 
-	for (uint64_t cursor = 0; room && (notice = hf_board_next(h->board, &cursor));)
-		room -= notice->key[0] == HF_NOTICE_REMOVED;
-	return room;
+	for (uint64_t cursor = 0; quota && (notice = hf_board_next(h->board, &cursor));)
+		quota -= notice->key[0] == HF_NOTICE_REMOVED;
+	return quota;
 }
 
-void hf_health_review_removed(struct hf_health *h, struct hf_all_members *members,
-			      hf_has_flows has_flows, void *context, struct hf_ms now)
+void hf_health_update_removed(struct hf_health *h, struct hf_all_members *members,
+			      hf_has_flows_fn has_flows, void *context, struct hf_ms now)
 {
-	uint32_t room = find_room(h);
+	uint32_t quota = remaining_entry_quota(h);
 
 	for (uint32_t p = 0; p < members->config->pool_count; p++) {
 		const struct hf_pool_members *pool = &members->pools[p];
@@ -224,10 +229,10 @@ void hf_health_review_removed(struct hf_health *h, struct hf_all_members *member
 		for (uint32_t i = pool->count; i < hf_members_total(pool); i++) {
 			struct hf_pool_member *m = &pool->member[i];
 
-			m->removal.has_flows =
-				(m->removal.has_flows && now.ms - m->removal.at.ms < COUNTED_MS) ||
-				has_flows(context, pool->config, m);
-			review_member(h, pool->config->name, m, &room, now);
+			m->removal.has_flows = (m->removal.has_flows &&
+						now.ms - m->removal.at.ms < FLOW_COUNT_LAG_MS) ||
+					       has_flows(context, pool->config, m);
+			update_removed_member(h, pool->config->name, m, &quota, now);
 		}
 	}
 }

@@ -12,29 +12,30 @@
 
 /* In ms: how often opinions and verdicts are looked through for those that must be repeated; and
  * how long, at least, the next probe waits if this node could not make one. */
-#define TIDY_EVERY   1000
-#define RETRY	     1000
-#define URGENT_RETRY 50
+#define HOUSEKEEPING_MS	       1000
+#define RETRY_MS	       1000
+#define FAST_RETRY_INTERVAL_MS 50
 
 /* In ms. A node that is so late was not just busy, and has heard nobody meanwhile. */
-#define FROZEN 1000
+#define FROZEN_MS 1000
 
 /* Thousands may be due at once, and libcurl's cost grows with the square of those under way. */
-#define PROBES_A_TURN 128
+#define PROBES_PER_TICK 128
 /* Under way at a time (verification.c). They must leave room for regular ones. */
 #define EXTRA_PROBES_MAX 128
 
-void hf_schedule_wake(struct hf_health *h, struct hf_ms at)
+void hf_schedule_wake_at(struct hf_health *h, struct hf_ms at)
 {
 	if (at.ms < h->deadline.ms)
 		h->deadline = at;
 }
 
-void hf_schedule_wake_again(struct hf_health *h, struct hf_stamp stamp, struct hf_ms now)
+void hf_schedule_wake_for_weights(struct hf_health *h, struct hf_stamp stamp, struct hf_ms now)
 {
-	if (h->again.tenths != UINT32_MAX)
-		hf_schedule_wake(
-			h, HF_MS(now.ms + (int64_t)(h->again.tenths - stamp.tenths) * STAMP_MS));
+	if (h->next_weight_change.tenths != UINT32_MAX)
+		hf_schedule_wake_at(
+			h, HF_MS(now.ms + (int64_t)(h->next_weight_change.tenths - stamp.tenths) *
+						  STAMP_MS));
 }
 
 static bool is_one_success_enough(const struct hf_health *h, const struct hf_health_target *t)
@@ -45,31 +46,31 @@ static bool is_one_success_enough(const struct hf_health *h, const struct hf_hea
 }
 
 /* No verdict can follow a failure while checkers wait for a witness. */
-static struct hf_stamp counts_from(const struct hf_health *h, const struct hf_health_target *t,
-				   struct hf_ms now)
+static struct hf_stamp result_start_time(const struct hf_health *h,
+					 const struct hf_health_target *t, struct hf_ms now)
 {
-	if (hf_voting_withheld(h, t, now) == HF_WITHHELD_FOR_GOSSIP)
+	if (hf_voting_withhold_reason(h, t, now) == HF_WITHHELD_FOR_GOSSIP)
 		now.ms = t->check.failing_since.ms + HF_NODE_LOSS_DETECTION_MS;
 	return hf_health_stamp(h, now);
 }
 
 /* A replica that says that it is one shows, too, that this node's network works. */
-static bool has_answered(bool good, const char *cause)
+static bool has_answered(bool passed, const char *cause)
 {
-	return good || strncmp(cause, HF_CAUSE_STATUS, strlen(HF_CAUSE_STATUS)) == 0;
+	return passed || strncmp(cause, HF_CAUSE_STATUS, strlen(HF_CAUSE_STATUS)) == 0;
 }
 
 /* These two return whether the result may change this node's opinion. */
 static bool count_pass(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	const bool was_pending = hf_pending_handle_pass(h, t, now);
-	struct hf_verdict guess;
+	struct hf_verdict restored;
 
-	if (!t->has_passed && hf_stored_guess_down(h, t, &guess))
-		h->output.changed(h->context);
+	if (!t->has_passed && hf_restore_was_down(h, t, &restored))
+		h->callbacks.on_change(h->context);
 	t->has_passed = true;
-	t->proof = (struct hf_proof){ 0 };
-	t->doubted_until.ms = 0;
+	t->failover = (struct hf_failover_delay){ 0 };
+	t->recheck_until.ms = 0;
 	t->awaits_clients = false;
 	if (!hf_rise_fall_is_up(&t->check) && is_one_success_enough(h, t))
 		hf_rise_fall_arm_rise(&t->check, &t->rules);
@@ -81,273 +82,276 @@ static bool count_pass(struct hf_health *h, struct hf_health_target *t, struct h
  * If probes came sooner, `fall: 2` would depose the server within a millisecond. */
 static bool needs_full_intervals(const struct hf_health_target *t)
 {
-	return t->is_own && t->pool->has_one_active &&
+	return t->is_local && t->pool->has_one_active &&
 	       t->pool->check.through == HF_CONFIG_THROUGH_LOCAL;
 }
 
-static bool count_failed_probe(struct hf_health *h, struct hf_health_target *t, const char *cause,
-			       struct hf_ms now)
+static bool count_failure(struct hf_health *h, struct hf_health_target *t, const char *cause,
+			  struct hf_ms now)
 {
-	const bool was_held_back = t->doubted_until.ms || hf_failover_delay_is_running(t);
-	const bool was_covered = hf_pool_silence_covers(t);
+	const bool was_withheld = t->recheck_until.ms || hf_failover_delay_is_running(t);
+	const bool was_pool_silent = hf_pool_silence_is_suspected(t);
 	struct hf_rise_fall_rules rules;
-	bool has_turned, has_reached_fall;
+	bool has_flipped, has_reached_fall;
 
 	h->counters.failures++;
-	h->counters.unable += strncmp(cause, HF_CAUSE_UNABLE, strlen(HF_CAUSE_UNABLE)) == 0;
+	h->counters.not_run += strncmp(cause, HF_CAUSE_UNABLE, strlen(HF_CAUSE_UNABLE)) == 0;
 	snprintf(t->cause, sizeof(t->cause), "%s", cause);
-	hf_failover_delay_on_failure(t, &h->sight, now);
+	hf_failover_delay_on_failure(t, &h->isolation, now);
 	hf_pool_silence_handle_failure(h, t, now);
-	h->awaits_proof |= hf_failover_delay_is_running(t);
+	h->has_failover_delay |= hf_failover_delay_is_running(t);
 
 	rules = hf_fast_fail_rules(t, now);
 	if (needs_full_intervals(t))
 		rules.timeout = 0; /* no time is set aside for the last answer (rise_fall.h) */
 	has_reached_fall = hf_rise_fall_is_down_on_failure(&t->check, &rules);
-	if (has_reached_fall && hf_failover_delay_must_stay_up(t, &h->sight, now))
+	if (has_reached_fall && hf_failover_delay_must_stay_up(t, &h->isolation, now))
 		rules.fall = UINT32_MAX;
-	has_turned = hf_rise_fall_record_result(&t->check, &rules, false, now, hf_health_chance(h));
+	has_flipped =
+		hf_rise_fall_record_result(&t->check, &rules, false, now, hf_health_chance(h));
 	if (has_reached_fall)
-		hf_failover_delay_schedule_probe(t, &h->sight, now);
+		hf_failover_delay_schedule_probe(t, &h->isolation, now);
 
-	hf_island_take_failure(h, t, now);
-	if (now.ms >= t->doubted_until.ms)
-		t->doubted_until.ms = 0;
+	hf_split_brain_on_failure(h, t, now);
+	if (now.ms >= t->recheck_until.ms)
+		t->recheck_until.ms = 0;
 	else if (has_reached_fall)
-		t->check.next_probe.ms = MIN(t->check.next_probe.ms, t->doubted_until.ms);
-	return has_turned || (was_held_back && !hf_failover_delay_is_running(t)) ||
-	       (was_covered && !hf_pool_silence_covers(t));
+		t->check.next_probe.ms = MIN(t->check.next_probe.ms, t->recheck_until.ms);
+	return has_flipped || (was_withheld && !hf_failover_delay_is_running(t)) ||
+	       (was_pool_silent && !hf_pool_silence_is_suspected(t));
 }
 
-static void conclude(struct hf_health *h, struct hf_health_target *t, bool good, const char *cause,
-		     struct hf_ms now)
+static void finish_probe(struct hf_health *h, struct hf_health_target *t, bool passed,
+			 const char *cause, struct hf_ms now)
 {
-	const bool was_silent = t->proof.is_silent;
+	const bool was_silent = t->failover.is_silent;
 
-	t->probe = 0;
-	hf_verification_handle_result(h, t, good, cause, now);
+	t->probe_id = 0;
+	hf_verification_handle_result(h, t, passed, cause, now);
 	if (t->verification.is_extra_probe)
 		return;
-	t->took.ms = now.ms - (t->until.ms - t->patience);
-	t->is_outdated = false;
-	t->urgent_until.ms = 0;
-	if (good ? count_pass(h, t, now) : count_failed_probe(h, t, cause, now)) {
-		t->turned = counts_from(h, t, now);
-		hf_voting_consider(h, t, now);
-		h->output.changed(h->context);
+	t->probe_duration.ms = now.ms - (t->probe_deadline.ms - t->patience);
+	t->is_result_stale = false;
+	t->fast_retry_until.ms = 0;
+	if (passed ? count_pass(h, t, now) : count_failure(h, t, cause, now)) {
+		t->result_since = result_start_time(h, t, now);
+		hf_voting_update(h, t, now);
+		h->callbacks.on_change(h->context);
 	}
-	if (has_answered(good, cause) && !t->is_own)
-		hf_voting_take_witness(h, now);
-	if (!t->proof.is_silent && (good || hf_failure_of(cause) != HF_FAILURE_UNCHECKED))
+	if (has_answered(passed, cause) && !t->is_local)
+		hf_voting_confirm_connectivity(h, now);
+	if (!t->failover.is_silent && (passed || hf_failure_of(cause) != HF_FAILURE_UNCHECKED))
 		hf_pool_silence_handle_answer(h, t, was_silent, now);
-	hf_schedule_wake(h, t->check.next_probe);
+	hf_schedule_wake_at(h, t->check.next_probe);
 }
 
 /* That a host answers says nothing about a service that its node has checked, so it stays as it
  * is. Before any node has, that is all that can be known. */
-static void conclude_by_host(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+static void finish_host_probe(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
 
 	if (hf_rise_fall_is_up(&t->check) || hf_verdict_is_up(&verdict) ||
 	    !hf_self_checker_read(h->board, t->key)) {
-		conclude(h, t, true, NULL, now);
+		finish_probe(h, t, true, NULL, now);
 		return;
 	}
-	conclude(h, t, false, HF_CAUSE_NODE_AWAY, now);
-	hf_voting_take_witness(h, now);
+	finish_probe(h, t, false, HF_CAUSE_NODE_AWAY, now);
+	hf_voting_confirm_connectivity(h, now);
 }
 
-void hf_health_ended(struct hf_health *h, uint32_t target, bool good, const char *cause,
-		     struct hf_ms now)
+void hf_health_on_probe_result(struct hf_health *h, uint32_t target, bool passed, const char *cause,
+			       struct hf_ms now)
 {
-	struct hf_health_target *t = target < h->count ? &h->targets[target] : NULL;
+	struct hf_health_target *t = target < h->target_count ? &h->targets[target] : NULL;
 
-	if (!t || !t->probe)
+	if (!t || !t->probe_id)
 		return;
-	if (hf_health_checks_only_host(t) && (good || strcmp(cause, HF_CAUSE_REFUSED) == 0))
-		conclude_by_host(h, t, now);
+	if (hf_health_probes_host_only(t) && (passed || strcmp(cause, HF_CAUSE_REFUSED) == 0))
+		finish_host_probe(h, t, now);
 	else
-		conclude(h, t, good, cause, now);
+		finish_probe(h, t, passed, cause, now);
 }
 
 /* The next probes are spread, since too many at once may have been the reason. */
-static void try_again(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+static void retry_probe_later(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	t->probe = 0;
+	t->probe_id = 0;
 	if (t->verification.is_extra_probe) {
 		hf_verification_postpone(h, t, now);
 		return;
 	}
-	if (now.ms < t->urgent_until.ms) {
-		t->check.next_probe.ms = now.ms + URGENT_RETRY;
+	if (now.ms < t->fast_retry_until.ms) {
+		t->check.next_probe.ms = now.ms + FAST_RETRY_INTERVAL_MS;
 	} else {
-		h->counters.unable++;
-		t->check.next_probe.ms = now.ms + RETRY + hf_health_chance(h) % RETRY;
+		h->counters.not_run++;
+		t->check.next_probe.ms = now.ms + RETRY_MS + hf_health_chance(h) % RETRY_MS;
 	}
-	hf_schedule_wake(h, t->check.next_probe);
+	hf_schedule_wake_at(h, t->check.next_probe);
 }
 
-void hf_health_lost(struct hf_health *h, uint32_t target, struct hf_ms now)
+void hf_health_on_probe_lost(struct hf_health *h, uint32_t target, struct hf_ms now)
 {
-	if (target < h->count && h->targets[target].probe)
-		try_again(h, &h->targets[target], now);
+	if (target < h->target_count && h->targets[target].probe_id)
+		retry_probe_later(h, &h->targets[target], now);
 }
 
 /* A command that can't be run counts as a failed check. If this node lacks something else, such as
  * sockets, that says nothing about the backend. */
-static void miss_probe(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+static void handle_start_failure(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	char cause[HF_CAUSE_MAX];
 
-	if (t->pool->check.type != HF_CONFIG_CHECK_COMMAND || hf_health_checks_only_host(t)) {
-		try_again(h, t, now);
+	if (t->pool->check.type != HF_CONFIG_CHECK_COMMAND || hf_health_probes_host_only(t)) {
+		retry_probe_later(h, t, now);
 		return;
 	}
 	snprintf(cause, sizeof(cause), HF_CAUSE_UNABLE " %s", t->pool->check.command[0]);
-	conclude(h, t, false, cause, now);
+	finish_probe(h, t, false, cause, now);
 }
 
 static void time_out_probe(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	const struct hf_probe_progress u = h->output.give_up(h->context, t - h->targets);
+	const struct hf_probe_progress progress =
+		h->callbacks.cancel_probe(h->context, t - h->targets);
 
-	if (u.is_accepted && !t->verification.is_extra_probe &&
+	if (progress.is_accepted && !t->verification.is_extra_probe &&
 	    hf_fast_fail_discard_short_probe(t, now))
 		return;
-	conclude(h, t, false,
-		 HF_FORMAT("%s within %u ms%s%s",
-			   u.is_accepted ? HF_CAUSE_STALLED : HF_CAUSE_SILENT, t->patience,
-			   u.output[0] ? ": " : "", u.output),
-		 now);
+	finish_probe(h, t, false,
+		     HF_FORMAT("%s within %u ms%s%s",
+			       progress.is_accepted ? HF_CAUSE_STALLED : HF_CAUSE_SILENT,
+			       t->patience, progress.output[0] ? ": " : "", progress.output),
+		     now);
 }
 
-static void begin_probe(struct hf_health *h, struct hf_health_target *t, bool is_extra,
+static void start_probe(struct hf_health *h, struct hf_health_target *t, bool is_extra,
 			struct hf_ms now)
 {
 	h->counters.probes++;
 	t->verification.is_extra_probe = is_extra;
 	t->verification.is_stale_probe = false;
 	t->patience = hf_suspicion_patience(t, now);
-	t->until.ms = now.ms + t->patience;
-	t->probe = h->output.probe(h->context, t - h->targets);
-	if (!t->probe)
-		miss_probe(h, t, now);
+	t->probe_deadline.ms = now.ms + t->patience;
+	t->probe_id = h->callbacks.start_probe(h->context, t - h->targets);
+	if (!t->probe_id)
+		handle_start_failure(h, t, now);
 }
 
 static bool has_extra_probe(const struct hf_health_target *t)
 {
-	return t->probe && t->verification.is_extra_probe;
+	return t->probe_id && t->verification.is_extra_probe;
 }
 
-static void judge_target(struct hf_health *h, struct hf_health_target *t, bool may_begin,
-			 struct hf_ms now)
+static void tick_target(struct hf_health *h, struct hf_health_target *t, bool may_start,
+			struct hf_ms now)
 {
-	if (t->probe && now.ms >= t->until.ms)
+	if (t->probe_id && now.ms >= t->probe_deadline.ms)
 		time_out_probe(h, t, now);
-	if (may_begin && has_extra_probe(t) && now.ms >= t->check.next_probe.ms)
+	if (may_start && has_extra_probe(t) && now.ms >= t->check.next_probe.ms)
 		hf_targets_cancel_probe(h, t);
-	if (may_begin && !t->probe && now.ms >= t->check.next_probe.ms) {
+	if (may_start && !t->probe_id && now.ms >= t->check.next_probe.ms) {
 		t->check.probe_started = now;
-		begin_probe(h, t, false, now);
-		hf_pool_silence_poll(h, t, now);
+		start_probe(h, t, false, now);
+		hf_pool_silence_probe_references(h, t, now);
 	}
-	h->awaits_proof |= hf_failover_delay_is_running(t);
-	hf_schedule_wake(h, t->probe && !has_extra_probe(t)
-				    ? t->until
-				    : HF_MS(MAX(t->check.next_probe.ms, now.ms)));
+	h->has_failover_delay |= hf_failover_delay_is_running(t);
+	hf_schedule_wake_at(h, t->probe_id && !has_extra_probe(t)
+				       ? t->probe_deadline
+				       : HF_MS(MAX(t->check.next_probe.ms, now.ms)));
 }
 
 static void run_extra_probes(struct hf_health *h, struct hf_ms now)
 {
 	uint32_t running = 0;
 
-	for (uint32_t i = 0; i < h->count; i++) {
+	for (uint32_t i = 0; i < h->target_count; i++) {
 		struct hf_health_target *t = &h->targets[i];
 
-		if (has_extra_probe(t) && now.ms >= t->until.ms)
+		if (has_extra_probe(t) && now.ms >= t->probe_deadline.ms)
 			time_out_probe(h, t, now);
 		running += has_extra_probe(t);
 	}
-	for (uint32_t i = 0; i < h->count; i++) {
+	for (uint32_t i = 0; i < h->target_count; i++) {
 		struct hf_health_target *t = &h->targets[i];
 		const struct hf_ms due = hf_verification_next_probe(t);
 
 		if (now.ms < due.ms) {
-			hf_schedule_wake(h, due);
-		} else if (!t->probe && running < EXTRA_PROBES_MAX) {
-			begin_probe(h, t, true, now);
+			hf_schedule_wake_at(h, due);
+		} else if (!t->probe_id && running < EXTRA_PROBES_MAX) {
+			start_probe(h, t, true, now);
 			running++;
 		}
 		if (has_extra_probe(t))
-			hf_schedule_wake(h, t->until);
+			hf_schedule_wake_at(h, t->probe_deadline);
 	}
 }
 
 /* Repeats opinions and verdicts, and removes notices that have expired. */
-static void tidy(struct hf_health *h, struct hf_ms now)
+static void do_housekeeping(struct hf_health *h, struct hf_ms now)
 {
 	struct hf_stamp stamp = hf_health_stamp(h, now);
 
-	if (now.ms - h->tidied.ms >= TIDY_EVERY || now.ms >= h->clearer.ms) {
-		h->tidied = now;
-		h->clearer.ms = HF_NEVER;
-		hf_stored_end_guesses(h, now);
+	if (now.ms - h->last_housekeeping.ms >= HOUSEKEEPING_MS ||
+	    now.ms >= h->withheld_deadline.ms) {
+		h->last_housekeeping = now;
+		h->withheld_deadline.ms = HF_NEVER;
+		hf_restore_expire_verdicts(h, now);
 		hf_overrides_tick(h, now);
 		if (hf_board_expire(h->board, stamp))
-			h->output.changed(h->context);
+			h->callbacks.on_change(h->context);
 		hf_checkers_tick(h, now);
-		hf_voting_consider_all(h, now);
+		hf_voting_update_all(h, now);
 	}
-	hf_schedule_wake(h, HF_MS(h->tidied.ms + TIDY_EVERY));
-	hf_schedule_wake(h, h->clearer);
-	if (stamp.tenths >= h->again.tenths) {
-		h->again.tenths = UINT32_MAX;
-		h->output.changed(h->context);
+	hf_schedule_wake_at(h, HF_MS(h->last_housekeeping.ms + HOUSEKEEPING_MS));
+	hf_schedule_wake_at(h, h->withheld_deadline);
+	if (stamp.tenths >= h->next_weight_change.tenths) {
+		h->next_weight_change.tenths = UINT32_MAX;
+		h->callbacks.on_change(h->context);
 	}
-	hf_schedule_wake_again(h, stamp, now);
+	hf_schedule_wake_for_weights(h, stamp, now);
 }
 
 /* If this turn is late, answers may be late because of this node itself, so they get more time. */
-static void excuse(struct hf_health *h, struct hf_ms now)
+static void extend_deadlines_if_late(struct hf_health *h, struct hf_ms now)
 {
 	const struct hf_ms due = h->deadline;
 
 	if (!hf_is_late(due, now))
 		return;
 	h->alone_at = hf_lateness_move(h->alone_at, due, now);
-	for (uint32_t i = 0; i < h->count; i++) {
+	for (uint32_t i = 0; i < h->target_count; i++) {
 		struct hf_health_target *t = &h->targets[i];
 
-		if (t->probe)
-			t->until = hf_lateness_move(t->until, due, now);
-		if (now.ms - due.ms >= FROZEN)
-			t->proof.silent_since.ms += now.ms - due.ms;
+		if (t->probe_id)
+			t->probe_deadline = hf_lateness_move(t->probe_deadline, due, now);
+		if (now.ms - due.ms >= FROZEN_MS)
+			t->failover.silent_since.ms += now.ms - due.ms;
 	}
 }
 
-void hf_health_turn(struct hf_health *h, struct hf_ms now)
+void hf_health_tick(struct hf_health *h, struct hf_ms now)
 {
-	const uint64_t most = h->counters.probes + PROBES_A_TURN;
+	const uint64_t most = h->counters.probes + PROBES_PER_TICK;
 	const uint32_t first = h->next_target;
 
-	excuse(h, now);
+	extend_deadlines_if_late(h, now);
 	h->deadline.ms = HF_NEVER;
-	h->awaits_proof = false;
+	h->has_failover_delay = false;
 	if (now.ms >= h->alone_at.ms)
-		hf_voting_be_alone(h, now);
-	hf_schedule_wake(h, h->alone_at);
-	for (uint32_t i = 0; i < h->count; i++) {
-		const uint32_t at = (first + i) % h->count;
-		const bool may_begin = h->counters.probes < most;
+		hf_voting_set_alone(h, now);
+	hf_schedule_wake_at(h, h->alone_at);
+	for (uint32_t i = 0; i < h->target_count; i++) {
+		const uint32_t index = (first + i) % h->target_count;
+		const bool may_start = h->counters.probes < most;
 
-		if (h->targets[at].mine)
-			judge_target(h, &h->targets[at], may_begin, now);
-		if (may_begin)
-			h->next_target = at + 1;
+		if (h->targets[index].is_checked_here)
+			tick_target(h, &h->targets[index], may_start, now);
+		if (may_start)
+			h->next_target = index + 1;
 	}
 	run_extra_probes(h, now);
-	tidy(h, now);
+	do_housekeeping(h, now);
 }
 
 struct hf_ms hf_health_deadline(const struct hf_health *h)

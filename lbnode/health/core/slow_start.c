@@ -32,48 +32,48 @@ struct hf_stamp hf_slow_start_read(const struct hf_health *h, const struct hf_co
 	return start;
 }
 
-static void post_start(struct hf_health *h, const struct hf_config_pool *pool, uint64_t member,
-		       bool is_removed, struct hf_ms now)
+static void publish_start(struct hf_health *h, const struct hf_config_pool *pool, uint64_t member,
+			  bool is_removed, struct hf_ms now)
 {
 	const struct hf_stamp start = hf_health_stamp(h, now);
 
-	hf_health_post_about(h, (struct hf_member_key){ HF_NOTICE_SLOW_START, member, 0 }, &start,
-			     is_removed ? 0 : sizeof(start),
-			     pool->slow_start_ms / STAMP_MS + LAG_MAX, now);
+	hf_health_publish_member_entry(h, (struct hf_member_key){ HF_NOTICE_SLOW_START, member, 0 },
+				       &start, is_removed ? 0 : sizeof(start),
+				       pool->slow_start_ms / STAMP_MS + LAG_MAX, now);
 }
 
 /* A registry that recovers lists its members again one by one, although none has restarted. */
-static bool has_just_served(const struct hf_health *h, const struct hf_health_target *t,
-			    struct hf_ms now)
+static bool has_served_recently(const struct hf_health *h, const struct hf_health_target *t,
+				struct hf_ms now)
 {
 	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
 
-	return t->unlisted_use.ms && now.ms - t->unlisted_use.ms < RECOVERY_MS &&
+	return t->last_unlisted_use.ms && now.ms - t->last_unlisted_use.ms < RECOVERY_MS &&
 	       hf_verdict_is_up(&verdict);
 }
 
-static void handle_change(struct hf_health *h, const struct hf_config_pool *pool,
-			  const struct hf_pool_member *m, struct hf_ms now)
+static void on_member_added_or_removed(struct hf_health *h, const struct hf_config_pool *pool,
+				       const struct hf_pool_member *m, struct hf_ms now)
 {
 	const uint64_t key = hf_health_key(pool->name, m->identity);
-	const bool is_posted = hf_slow_start_read(h, pool, key).tenths;
+	const bool is_published = hf_slow_start_read(h, pool, key).tenths;
 	struct hf_health_target *t = hf_targets_find(h, key);
 
-	if (m->is_removed ? !is_posted : is_posted || (t && has_just_served(h, t, now)))
+	if (m->is_removed ? !is_published : is_published || (t && has_served_recently(h, t, now)))
 		return;
-	if (!is_posted && hf_board_count(h->board) >= BOARD_COUNT_MAX)
+	if (!is_published && hf_board_count(h->board) >= BOARD_COUNT_MAX)
 		return;
-	post_start(h, pool, key, m->is_removed, now);
+	publish_start(h, pool, key, m->is_removed, now);
 	if (t)
 		t->awaits_slow_start = !m->is_removed;
 }
 
-void hf_slow_start_handle_list(struct hf_health *h, const struct hf_pool_members *pool,
-			       struct hf_ms now)
+void hf_slow_start_on_members_set(struct hf_health *h, const struct hf_pool_members *pool,
+				  struct hf_ms now)
 {
 	for (uint32_t i = 0; has_slow_starts(pool->config) && i < hf_members_total(pool); i++)
 		if (pool->member[i].has_just_changed)
-			handle_change(h, pool->config, &pool->member[i], now);
+			on_member_added_or_removed(h, pool->config, &pool->member[i], now);
 }
 
 /* A registry may list a server long before it passes its check. */
@@ -87,6 +87,6 @@ void hf_slow_start_update(struct hf_health *h, struct hf_health_target *t, struc
 	if (!hf_verdict_is_up(&verdict))
 		return;
 	t->awaits_slow_start = false;
-	post_start(h, t->pool, t->key, false, now);
-	h->output.changed(h->context);
+	publish_start(h, t->pool, t->key, false, now);
+	h->callbacks.on_change(h->context);
 }

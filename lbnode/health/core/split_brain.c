@@ -18,9 +18,9 @@
 
 static bool may_serve_beyond_partition(const struct hf_health *h, const struct hf_health_target *t)
 {
-	return t->pool->has_one_active && t->proof.is_silent && t->suspect_until.ms &&
+	return t->pool->has_one_active && t->failover.is_silent && t->fast_fail_until.ms &&
 	       t->has_node_died && h->node_count <= HF_CHECKERS &&
-	       h->had_clients.ms <= t->check.failing_since.ms;
+	       h->last_client_traffic.ms <= t->check.failing_since.ms;
 }
 
 /* The partition may just have healed, so the server must fail once more. */
@@ -28,10 +28,10 @@ static void stop_waiting_for_clients(struct hf_health *h, struct hf_health_targe
 				     struct hf_ms now)
 {
 	t->awaits_clients = false;
-	hf_voting_probe_again(h, t, MIN(t->pool->failover_delay_ms, PARTITION_HEAL_MS), now);
+	hf_voting_require_recheck(h, t, MIN(t->pool->failover_delay_ms, PARTITION_HEAL_MS), now);
 }
 
-void hf_island_take_failure(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+void hf_split_brain_on_failure(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	if (may_serve_beyond_partition(h, t))
 		t->awaits_clients = h->awaits_clients = true;
@@ -39,10 +39,10 @@ void hf_island_take_failure(struct hf_health *h, struct hf_health_target *t, str
 		stop_waiting_for_clients(h, t, now);
 }
 
-void hf_island_hear_clients(struct hf_health *h, struct hf_ms now)
+void hf_split_brain_on_client_traffic(struct hf_health *h, struct hf_ms now)
 {
-	h->had_clients = now;
-	for (uint32_t i = 0; h->awaits_clients && i < h->count; i++)
+	h->last_client_traffic = now;
+	for (uint32_t i = 0; h->awaits_clients && i < h->target_count; i++)
 		if (h->targets[i].awaits_clients)
 			stop_waiting_for_clients(h, &h->targets[i], now);
 	h->awaits_clients = false;

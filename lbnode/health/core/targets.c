@@ -11,22 +11,22 @@
 
 void hf_targets_cancel_probe(struct hf_health *h, struct hf_health_target *t)
 {
-	if (t->probe)
-		h->output.give_up(h->context, t - h->targets);
-	t->probe = 0;
+	if (t->probe_id)
+		h->callbacks.cancel_probe(h->context, t - h->targets);
+	t->probe_id = 0;
 }
 
-struct hf_stamp hf_targets_left_at(const struct hf_health *h, uint64_t key)
+struct hf_stamp hf_targets_departure_time(const struct hf_health *h, uint64_t key)
 {
 	struct hf_stamp last = HF_STAMP(0);
 
-	for (uint32_t i = 0; i < LEFT_MAX; i++)
-		if (h->left[i].key == key && h->left[i].at.tenths > last.tenths)
-			last = h->left[i].at;
+	for (uint32_t i = 0; i < DEPARTURES_MAX; i++)
+		if (h->departures[i].key == key && h->departures[i].at.tenths > last.tenths)
+			last = h->departures[i].at;
 	return last;
 }
 
-static int order_targets(const void *a, const void *b)
+static int compare_targets(const void *a, const void *b)
 {
 	const struct hf_health_target *left = a, *right = b;
 
@@ -35,80 +35,81 @@ static int order_targets(const void *a, const void *b)
 
 struct hf_health_target *hf_targets_find(const struct hf_health *h, uint64_t key)
 {
-	const struct hf_health_target wanted = { .key = key };
+	const struct hf_health_target needle = { .key = key };
 
-	return h->count ? bsearch(&wanted, h->targets, h->count, sizeof(wanted), order_targets)
-			: NULL;
+	return h->target_count ? bsearch(&needle, h->targets, h->target_count, sizeof(needle),
+					 compare_targets)
+			       : NULL;
 }
 
 /* Returns the target of the member's server from before the members were set again, or NULL.
  * `former_pool` may be NULL. */
-static struct hf_health_target *find_former(const struct hf_health *h,
-					    const struct hf_config_pool *pool,
-					    const struct hf_config_pool *former_pool,
-					    const struct hf_pool_member *member)
+static struct hf_health_target *find_old_target(const struct hf_health *h,
+						const struct hf_config_pool *pool,
+						const struct hf_config_pool *old_pool,
+						const struct hf_pool_member *member)
 {
 	struct hf_health_target *same =
 		hf_targets_find(h, hf_health_key(pool->name, member->identity));
 	uint64_t identity;
 
-	if (same || !former_pool)
+	if (same || !old_pool)
 		return same;
-	identity = hf_identity(&member->address, former_pool->encapsulation, former_pool->gue_port);
-	return hf_targets_find(h, hf_health_key(former_pool->name, identity));
+	identity = hf_identity(&member->address, old_pool->encapsulation, old_pool->gue_port);
+	return hf_targets_find(h, hf_health_key(old_pool->name, identity));
 }
 
 /* Takes over what holds for a server whatever its pool's name and tunnel are. */
-static void inherit_server(struct hf_health_target *t, const struct hf_health_target *former)
+static void inherit_server_state(struct hf_health_target *t, const struct hf_health_target *old)
 {
-	t->is_own = former->is_own;
-	t->is_out = former->is_out;
-	t->out_since = former->out_since;
-	t->pending = former->pending;
-	t->urgent_until = former->urgent_until;
-	t->pool_health->answered = former->pool_health->answered;
-	t->pool_health->awaits_answer = former->pool_health->awaits_answer;
-	t->is_fallback = former->is_fallback && t->member->is_removed;
-	t->awaits_slow_start = former->awaits_slow_start && !t->member->is_removed;
-	t->is_dormant = former->is_dormant;
+	t->is_local = old->is_local;
+	t->is_out_of_service = old->is_out_of_service;
+	t->out_of_service_since = old->out_of_service_since;
+	t->pending = old->pending;
+	t->fast_retry_until = old->fast_retry_until;
+	t->pool_health->last_answer = old->pool_health->last_answer;
+	t->pool_health->awaits_answer = old->pool_health->awaits_answer;
+	t->is_fallback = old->is_fallback && t->member->is_removed;
+	t->awaits_slow_start = old->awaits_slow_start && !t->member->is_removed;
+	t->is_unneeded = old->is_unneeded;
 	if (!t->member->is_removed)
 		return;
-	t->fallback_until.ms = MAX(t->fallback_until.ms, former->fallback_until.ms);
-	t->replaced_since = former->replaced_since;
-	t->is_former_primary = former->is_former_primary;
+	t->fallback_until.ms = MAX(t->fallback_until.ms, old->fallback_until.ms);
+	t->replaced_since = old->replaced_since;
+	t->is_replaced_primary = old->is_replaced_primary;
 }
 
-static void inherit_check(struct hf_health *h, struct hf_health_target *t,
-			  struct hf_health_target *former, struct hf_ms now)
+static void inherit_check_state(struct hf_health *h, struct hf_health_target *t,
+				struct hf_health_target *old, struct hf_ms now)
 {
-	t->mine = true;
-	memcpy(t->cause, former->cause, sizeof(t->cause));
-	t->turned = former->turned;
-	t->has_passed = former->has_passed;
-	t->is_outdated = former->is_outdated;
-	t->suspect_until = former->suspect_until;
-	t->has_node_died = former->has_node_died;
-	t->proof = former->proof;
-	t->doubted_until = former->doubted_until;
-	t->witness_until = former->witness_until;
-	t->incarnation = former->incarnation;
-	hf_rise_fall_init(&t->check, &t->rules, hf_rise_fall_is_up(&former->check), now,
+	t->is_checked_here = true;
+	memcpy(t->cause, old->cause, sizeof(t->cause));
+	t->result_since = old->result_since;
+	t->has_passed = old->has_passed;
+	t->is_result_stale = old->is_result_stale;
+	t->fast_fail_until = old->fast_fail_until;
+	t->has_node_died = old->has_node_died;
+	t->failover = old->failover;
+	t->recheck_until = old->recheck_until;
+	t->reference_until = old->reference_until;
+	t->incarnation = old->incarnation;
+	hf_rise_fall_init(&t->check, &t->rules, hf_rise_fall_is_up(&old->check), now,
 			  hf_health_chance(h));
-	t->check.failures = former->check.failures;
-	t->check.failing_since = former->check.failing_since;
+	t->check.failures = old->check.failures;
+	t->check.failing_since = old->check.failing_since;
 	/* Else frequent changes of other pools would keep a backend from ever reaching `fall`. */
-	if (memcmp(&t->rules, &former->rules, sizeof(t->rules)) != 0)
+	if (memcmp(&t->rules, &old->rules, sizeof(t->rules)) != 0)
 		return;
-	t->check = former->check;
-	t->took = former->took;
-	if (former->verification.is_extra_probe)
+	t->check = old->check;
+	t->probe_duration = old->probe_duration;
+	if (old->verification.is_extra_probe)
 		return;
-	if (t->pool->check.through != former->pool->check.through)
+	if (t->pool->check.through != old->pool->check.through)
 		return; /* its tunnel may be gone */
-	t->probe = former->probe;
-	t->until = former->until;
-	t->patience = former->patience;
-	former->probe = 0;
+	t->probe_id = old->probe_id;
+	t->probe_deadline = old->probe_deadline;
+	t->patience = old->patience;
+	old->probe_id = 0;
 }
 
 bool hf_targets_is_checked(const struct hf_pool_members *pool, uint32_t i)
@@ -124,9 +125,9 @@ static bool is_verdict_up(const struct hf_health *h, uint64_t key)
 }
 
 /* Whether the target was listed, or served as a fallback. `former` may be NULL. */
-static bool was_in_pool(const struct hf_health_target *former)
+static bool was_in_pool(const struct hf_health_target *old)
 {
-	return former && (!former->member->is_removed || former->is_fallback);
+	return old && (!old->member->is_removed || old->is_fallback);
 }
 
 /* Whether the target serves although its source does not report it now. */
@@ -137,18 +138,17 @@ static bool is_used_unlisted(const struct hf_health_target *t)
 
 /* Whether a pool has a backend that was there before, and can serve. If not, new ones must serve at
  * once. In a pool that does not fail open, any backend that was there before is enough. */
-static bool has_living(const struct hf_health *h, const struct hf_pool_members *pool,
-		       const struct hf_config_pool *former_pool)
+static bool has_serving_old_backend(const struct hf_health *h, const struct hf_pool_members *pool,
+				    const struct hf_config_pool *old_pool)
 {
 	for (const struct hf_pool_member *m = pool->member; m < pool->member + pool->count; m++) {
-		const struct hf_health_target *former =
-			find_former(h, pool->config, former_pool, m);
+		const struct hf_health_target *old = find_old_target(h, pool->config, old_pool, m);
 		const struct hf_override override =
 			hf_health_find_override(h, pool->config->name, m);
 
-		if (was_in_pool(former) &&
+		if (was_in_pool(old) &&
 		    (pool->config->fails_closed ||
-		     (is_verdict_up(h, former->key) && !hf_backend_is_taken_out(m, &override))))
+		     (is_verdict_up(h, old->key) && !hf_backend_is_taken_out(m, &override))))
 			return true;
 	}
 	return false;
@@ -166,65 +166,65 @@ static bool must_pass_first(const struct hf_health *h, const struct hf_pool_memb
 /* Whether the i-th member was added to the file while lbnode did not run. Other nodes may have been
  * using it for long, so this node waits for a check by itself. */
 static bool is_added_at_start(const struct hf_health *h, const struct hf_config_pool *pool,
-			      const struct hf_config_pool *former_pool, uint32_t i)
+			      const struct hf_config_pool *old_pool, uint32_t i)
 {
-	if (h->is_configured || !former_pool || i >= pool->backend_count)
+	if (h->is_configured || !old_pool || i >= pool->backend_count)
 		return false;
-	for (uint32_t k = 0; k < former_pool->backend_count; k++)
-		if (hf_address_equal(
-			    &former_pool->backends[(i + k) % former_pool->backend_count].address,
-			    &pool->backends[i].address))
+	for (uint32_t k = 0; k < old_pool->backend_count; k++)
+		if (hf_address_equal(&old_pool->backends[(i + k) % old_pool->backend_count].address,
+				     &pool->backends[i].address))
 			return false;
 	return true;
 }
 
 /* Under a new key, a server that was up serves on, and one that was down must pass a check. */
-static void inherit(struct hf_health *h, struct hf_health_target *t,
-		    struct hf_health_target *former, struct hf_ms now)
+static void inherit_target(struct hf_health *h, struct hf_health_target *t,
+			   struct hf_health_target *old, struct hf_ms now)
 {
-	inherit_server(t, former);
-	t->has_new_key = t->key != former->key;
+	inherit_server_state(t, old);
+	t->has_new_key = t->key != old->key;
 	if (t->has_new_key && t->member->is_removed)
-		t->fallback_until = is_verdict_up(h, former->key) ? t->fallback_until : HF_MS(0);
+		t->fallback_until = is_verdict_up(h, old->key) ? t->fallback_until : HF_MS(0);
 	else if (t->has_new_key)
-		t->has_joined = !is_verdict_up(h, former->key) || !is_verdict_up(h, t->key);
-	else if (former->mine)
-		inherit_check(h, t, former, now);
+		t->has_joined = !is_verdict_up(h, old->key) || !is_verdict_up(h, t->key);
+	else if (old->is_checked_here)
+		inherit_check_state(h, t, old, now);
 }
 
 /* Whether the i-th member, which has no former target, was listed with another address before. */
 static bool has_new_address(const struct hf_config_pool *pool,
-			    const struct hf_config_pool *former_pool, uint32_t i)
+			    const struct hf_config_pool *old_pool, uint32_t i)
 {
-	return former_pool && former_pool->check.type && i < pool->backend_count &&
-	       hf_config_same_backend(pool, &pool->backends[i], former_pool);
+	return old_pool && old_pool->check.type && i < pool->backend_count &&
+	       hf_config_same_backend(pool, &pool->backends[i], old_pool);
 }
 
 /* The i-th member has joined the pool. `lives`: the pool has another backend that can serve. */
-static void init_joined(struct hf_health *h, struct hf_health_target *t,
-			const struct hf_config_pool *former_pool, bool lives, struct hf_ms now)
+static void init_joined_target(struct hf_health *h, struct hf_health_target *t,
+			       const struct hf_config_pool *old_pool, bool has_other_backend,
+			       struct hf_ms now)
 {
 	const struct hf_pool_members *pool = t->pool_health->members;
 	const uint32_t i = t->member - pool->member;
 
-	if (is_added_at_start(h, pool->config, former_pool, i)) {
+	if (is_added_at_start(h, pool->config, old_pool, i)) {
 		t->pending = (struct hf_pending){ HF_REASON_ADDED, hf_health_stamp(h, now) };
 		return;
 	}
-	t->has_new_key = h->is_configured && has_new_address(pool->config, former_pool, i);
-	t->has_joined = lives || must_pass_first(h, pool, i) ||
-			((t->has_new_key || t->is_listed_again) && !is_verdict_up(h, t->key));
+	t->has_new_key = h->is_configured && has_new_address(pool->config, old_pool, i);
+	t->has_joined = has_other_backend || must_pass_first(h, pool, i) ||
+			((t->has_new_key || t->is_relisted) && !is_verdict_up(h, t->key));
 }
 
 /* Returns how many targets the pool has. */
 static uint32_t fill_targets(struct hf_health *h, struct hf_pool_health *pool_health,
-			     const struct hf_config_pool *former_pool,
+			     const struct hf_config_pool *old_pool,
 			     struct hf_health_target *targets, struct hf_ms now)
 {
 	const struct hf_pool_members *pool = pool_health->members;
 	const struct hf_config_check *check = &pool->config->check;
-	const bool lives = check->type && has_living(h, pool, former_pool);
-	struct hf_health_target *t = targets, *former;
+	const bool has_other_backend = check->type && has_serving_old_backend(h, pool, old_pool);
+	struct hf_health_target *t = targets, *old;
 
 	for (uint32_t i = 0; i < hf_members_total(pool); i++) {
 		const struct hf_pool_member *member = &pool->member[i];
@@ -242,22 +242,23 @@ static uint32_t fill_targets(struct hf_health *h, struct hf_pool_health *pool_he
 			.is_fallback = member->removal.is_in_use_elsewhere,
 			.fallback_until = member->removal.fallback_until,
 		};
-		former = find_former(h, pool->config, former_pool, member);
-		t->is_listed_again = former && !was_in_pool(former) && !member->is_removed;
-		if (former)
-			t->unlisted_use = is_used_unlisted(former) ? now : former->unlisted_use;
-		if (former && !t->is_listed_again)
-			inherit(h, t, former, now);
+		old = find_old_target(h, pool->config, old_pool, member);
+		t->is_relisted = old && !was_in_pool(old) && !member->is_removed;
+		if (old)
+			t->last_unlisted_use = is_used_unlisted(old) ? now : old->last_unlisted_use;
+		if (old && !t->is_relisted)
+			inherit_target(h, t, old, now);
 		else if (!member->is_removed)
-			init_joined(h, t, former_pool, lives, now);
-		hf_verification_init(h, t++, former, now);
+			init_joined_target(h, t, old_pool, has_other_backend, now);
+		hf_verification_init(h, t++, old, now);
 	}
 	return t - targets;
 }
 
 /* Members without a check count as up. If a verdict or an opinion outlived the check, it would
  * count again as soon as the member gets a new one, until that has a result. */
-static void lift_verdicts(struct hf_health *h, const struct hf_pool_members *pool, struct hf_ms now)
+static void clear_unchecked_verdicts(struct hf_health *h, const struct hf_pool_members *pool,
+				     struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
 	struct hf_health_notice notice;
@@ -268,31 +269,33 @@ static void lift_verdicts(struct hf_health *h, const struct hf_pool_members *poo
 		if (hf_targets_is_checked(pool, i))
 			continue;
 		if (hf_verdict_lift(&notice, h->board, key, stamp))
-			hf_health_emit(h, &notice.notice);
+			hf_health_put_and_send(h, &notice.notice);
 		if (hf_opinion_write(&notice, h->board, key, h->self, true, "", stamp,
 				     hf_health_version_now(h, now)))
-			hf_health_emit(h, &notice.notice);
+			hf_health_put_and_send(h, &notice.notice);
 	}
 }
 
 /* Notes which members are no longer listed among the new targets. */
-static void note_left(struct hf_health *h, const struct hf_health_target *targets, uint32_t count,
-		      struct hf_stamp stamp)
+static void record_departures(struct hf_health *h, const struct hf_health_target *targets,
+			      uint32_t count, struct hf_stamp stamp)
 {
-	for (const struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
+	for (const struct hf_health_target *t = h->targets; t < h->targets + h->target_count; t++) {
 		const struct hf_health_target *next =
-			count ? bsearch(t, targets, count, sizeof(*targets), order_targets) : NULL;
+			count ? bsearch(t, targets, count, sizeof(*targets), compare_targets)
+			      : NULL;
 
 		if (!t->member->is_removed && (!next || next->member->is_removed))
-			h->left[h->next_left++ % LEFT_MAX] = (struct left){ t->key, stamp };
+			h->departures[h->next_departure++ % DEPARTURES_MAX] =
+				(struct departure){ t->key, stamp };
 	}
 }
 
-static void choose_witnesses(struct hf_health_target *targets, uint32_t count)
+static void select_reference_candidates(struct hf_health_target *targets, uint32_t count)
 {
-	for (uint32_t i = 0, chosen = 0; i < count && chosen < WITNESSES; i++) {
-		targets[i].is_first_witness = !targets[i].member->is_removed;
-		chosen += targets[i].is_first_witness;
+	for (uint32_t i = 0, chosen = 0; i < count && chosen < REFERENCE_CANDIDATES_MAX; i++) {
+		targets[i].is_reference_candidate = !targets[i].member->is_removed;
+		chosen += targets[i].is_reference_candidate;
 	}
 }
 
@@ -312,36 +315,35 @@ static int replace_targets(struct hf_health *h, const struct hf_all_members *mem
 		count += fill_targets(h, &pools[p], edit ? edit->former_pool[p] : NULL,
 				      targets + count, now);
 	}
-	for (uint32_t i = 0; i < h->count; i++)
+	for (uint32_t i = 0; i < h->target_count; i++)
 		hf_targets_cancel_probe(h, &h->targets[i]);
 	if (count)
-		qsort(targets, count, sizeof(*targets), order_targets);
-	choose_witnesses(targets, count);
-	note_left(h, targets, count, hf_health_stamp(h, now));
+		qsort(targets, count, sizeof(*targets), compare_targets);
+	select_reference_candidates(targets, count);
+	record_departures(h, targets, count, hf_health_stamp(h, now));
 	free(h->targets);
 	free(h->pools);
 	h->targets = targets;
 	h->pools = pools;
-	h->count = count;
+	h->target_count = count;
 	h->is_configured = targets;
 	return targets ? 0 : -ENOMEM;
 }
 
-static int move_decisions(struct hf_health *h, const struct hf_all_members *members,
-			  const struct hf_config_edit *edit, struct hf_ms now)
+static int apply_edit_to_decisions(struct hf_health *h, const struct hf_all_members *members,
+				   const struct hf_config_edit *edit, struct hf_ms now)
 {
 	struct hf_health_notice notice;
 
 	for (uint32_t p = 0; p < members->config->pool_count; p++) {
-		const struct hf_config_pool *former = edit->former_pool[p];
+		const struct hf_config_pool *old = edit->former_pool[p];
 
-		if (former &&
-		    hf_active_build_after_edit(&notice, h->board,
-					       &h->members->pools[former - edit->former->pools],
-					       &members->pools[p]))
-			hf_health_post(h, notice.notice, now);
+		if (old && hf_active_build_after_edit(&notice, h->board,
+						      &h->members->pools[old - edit->former->pools],
+						      &members->pools[p]))
+			hf_health_publish(h, notice.notice, now);
 	}
-	return hf_renames_apply(h, edit, now);
+	return hf_override_renames_apply(h, edit, now);
 }
 
 int hf_health_configure(struct hf_health *h, const struct hf_all_members *members, struct hf_ms now)
@@ -352,22 +354,22 @@ int hf_health_configure(struct hf_health *h, const struct hf_all_members *member
 	int err = is_edited ? hf_config_edit_init(&edit, h->members->config, members->config) : 0;
 
 	if (is_edited && !is_first)
-		h->reloaded = now;
+		h->reloaded_at = now;
 	if (!err && is_edited)
-		err = move_decisions(h, members, &edit, now);
+		err = apply_edit_to_decisions(h, members, &edit, now);
 	err = replace_targets(h, members, is_edited && !err ? &edit : NULL, now) ?: err;
 	hf_config_edit_free(&edit);
 	h->members = members;
 	h->deadline = now;
-	for (uint32_t i = 0; i < h->count; i++)
-		hf_pending_handle_list(h, &h->targets[i], now);
+	for (uint32_t i = 0; i < h->target_count; i++)
+		hf_pending_on_members_set(h, &h->targets[i], now);
 	if (is_first)
 		hf_overrides_replay_ended(h, now);
 	for (uint32_t p = 0; p < members->config->pool_count; p++)
-		hf_slow_start_handle_list(h, &members->pools[p], now);
-	hf_voting_consider_all(h, now);
+		hf_slow_start_on_members_set(h, &members->pools[p], now);
+	hf_voting_update_all(h, now);
 	for (uint32_t p = 0; p < members->config->pool_count; p++)
-		lift_verdicts(h, &members->pools[p], now);
+		clear_unchecked_verdicts(h, &members->pools[p], now);
 	return err;
 }
 

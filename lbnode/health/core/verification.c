@@ -13,10 +13,10 @@
 #include "lib/config/digest.h"
 
 /* All in ms. */
-#define FIRST_WITHIN  1000  /* first probes are spread */
-#define RETRY_AFTER   1000  /* a failure */
-#define RETRY_FOR     20000 /* as long as a canary waits */
-#define DISCOVERY_LAG 30000 /* members that appear so soon may be due to the reload */
+#define FIRST_PROBE_SPREAD_MS 1000  /* first probes are spread */
+#define RETRY_INTERVAL_MS     1000  /* a failure */
+#define RETRY_DURATION_MS     20000 /* as long as a canary waits */
+#define DISCOVERY_LAG_MS      30000 /* members that appear so soon may be due to the reload */
 
 uint64_t hf_health_check_digest(const struct hf_health_target *t)
 {
@@ -28,27 +28,27 @@ uint64_t hf_health_check_digest(const struct hf_health_target *t)
 }
 
 void hf_verification_init(struct hf_health *h, struct hf_health_target *t,
-			  struct hf_health_target *former, struct hf_ms now)
+			  struct hf_health_target *old, struct hf_ms now)
 {
-	const bool follows_reload = h->reloaded.ms && now.ms - h->reloaded.ms < DISCOVERY_LAG;
+	const bool is_after_reload =
+		h->reloaded_at.ms && now.ms - h->reloaded_at.ms < DISCOVERY_LAG_MS;
 
 	if (t->member->is_removed)
 		return;
-	if (former && !t->is_listed_again &&
-	    hf_health_check_digest(former) == hf_health_check_digest(t)) {
-		t->verification = former->verification;
-		if (former->probe && former->verification.is_extra_probe) {
-			t->probe = former->probe;
-			t->until = former->until;
-			t->patience = former->patience;
-			former->probe = 0;
+	if (old && !t->is_relisted && hf_health_check_digest(old) == hf_health_check_digest(t)) {
+		t->verification = old->verification;
+		if (old->probe_id && old->verification.is_extra_probe) {
+			t->probe_id = old->probe_id;
+			t->probe_deadline = old->probe_deadline;
+			t->patience = old->patience;
+			old->probe_id = 0;
 		}
-	} else if (follows_reload) {
+	} else if (is_after_reload) {
 		t->verification = (struct hf_verification){
-			.state = HF_VERIFICATION_AWAITED,
-			.next = HF_MS(now.ms + t->key % FIRST_WITHIN),
-			.until = HF_MS(now.ms + RETRY_FOR),
-			.is_stale_probe = t->probe,
+			.state = HF_VERIFICATION_PENDING,
+			.next_probe = HF_MS(now.ms + t->key % FIRST_PROBE_SPREAD_MS),
+			.retry_until = HF_MS(now.ms + RETRY_DURATION_MS),
+			.is_stale_probe = t->probe_id,
 		};
 	}
 }
@@ -56,29 +56,30 @@ void hf_verification_init(struct hf_health *h, struct hf_health_target *t,
 struct hf_ms hf_verification_next_probe(const struct hf_health_target *t)
 {
 	const struct hf_verification *v = &t->verification;
-	const bool is_retried = v->state == HF_VERIFICATION_FAILED && v->next.ms < v->until.ms;
+	const bool is_retried =
+		v->state == HF_VERIFICATION_FAILED && v->next_probe.ms < v->retry_until.ms;
 
-	if (hf_health_checks_only_host(t) || (v->state != HF_VERIFICATION_AWAITED && !is_retried))
+	if (hf_health_probes_host_only(t) || (v->state != HF_VERIFICATION_PENDING && !is_retried))
 		return HF_MS(HF_NEVER);
-	return v->next;
+	return v->next_probe;
 }
 
 void hf_verification_postpone(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	t->verification.next.ms = now.ms + RETRY_AFTER;
-	hf_schedule_wake(h, now); /* another extra probe may have waited for room */
+	t->verification.next_probe.ms = now.ms + RETRY_INTERVAL_MS;
+	hf_schedule_wake_at(h, now); /* another extra probe may have waited for room */
 }
 
-void hf_verification_handle_result(struct hf_health *h, struct hf_health_target *t, bool good,
+void hf_verification_handle_result(struct hf_health *h, struct hf_health_target *t, bool passed,
 				   const char *cause, struct hf_ms now)
 {
 	struct hf_verification *v = &t->verification;
 
 	if (v->state == HF_VERIFICATION_NONE || v->state == HF_VERIFICATION_PASSED ||
-	    v->is_stale_probe || hf_health_checks_only_host(t))
+	    v->is_stale_probe || hf_health_probes_host_only(t))
 		return;
-	v->state = good ? HF_VERIFICATION_PASSED : HF_VERIFICATION_FAILED;
-	v->failures += !good;
-	snprintf(v->cause, sizeof(v->cause), "%s", good ? "" : cause);
+	v->state = passed ? HF_VERIFICATION_PASSED : HF_VERIFICATION_FAILED;
+	v->failures += !passed;
+	snprintf(v->cause, sizeof(v->cause), "%s", passed ? "" : cause);
 	hf_verification_postpone(h, t, now);
 }

@@ -13,14 +13,14 @@
 
 static bool checks_itself(const struct hf_health_target *t)
 {
-	return t->pool->check.through == HF_CONFIG_THROUGH_LOCAL && t->is_own;
+	return t->pool->check.through == HF_CONFIG_THROUGH_LOCAL && t->is_local;
 }
 
 /* This node's plan may rest on its own failed checks, which are about to be forgotten. */
 static void forget_failures(struct hf_health *h, const struct hf_health_target *t)
 {
-	if (t->mine && !hf_rise_fall_is_up(&t->check))
-		h->output.changed(h->context);
+	if (t->is_checked_here && !hf_rise_fall_is_up(&t->check))
+		h->callbacks.on_change(h->context);
 }
 
 /* Begins to check a target, in the state that the cluster has agreed on. */
@@ -31,25 +31,25 @@ static void begin_check(struct hf_health *h, struct hf_health_target *t, struct 
 	forget_failures(h, t);
 	hf_rise_fall_init(&t->check, &t->rules, hf_verdict_is_up(&verdict), now,
 			  hf_health_chance(h));
-	if (hf_stored_guess_down(h, t, &guess))
+	if (hf_restore_was_down(h, t, &guess))
 		hf_rise_fall_arm_fall(&t->check, &t->rules, now);
 	if (hf_verdict_is_awaited(&verdict))
 		t->check.next_probe.ms = now.ms + hf_health_chance(h) % FIRST_WITHIN;
-	if (now.ms < t->suspect_until.ms || now.ms < t->urgent_until.ms || checks_itself(t) ||
+	if (now.ms < t->fast_fail_until.ms || now.ms < t->fast_retry_until.ms || checks_itself(t) ||
 	    hf_verdict_is_unchecked(&verdict))
 		t->check.next_probe = now;
 	t->has_passed = false;
-	t->proof = (struct hf_proof){ 0 };
-	t->doubted_until.ms = 0;
+	t->failover = (struct hf_failover_delay){ 0 };
+	t->recheck_until.ms = 0;
 	t->awaits_clients = false;
-	hf_schedule_wake(h, t->check.next_probe);
+	hf_schedule_wake_at(h, t->check.next_probe);
 }
 
 static void end_check(struct hf_health *h, struct hf_health_target *t)
 {
 	forget_failures(h, t);
 	hf_targets_cancel_probe(h, t);
-	t->mine = false;
+	t->is_checked_here = false;
 }
 
 /* One checker is enough to bring in a backend that has joined. The others are a majority, so their
@@ -57,13 +57,13 @@ static void end_check(struct hf_health *h, struct hf_health_target *t)
 static void look_again(struct hf_health *h, struct hf_health_target *t,
 		       const struct hf_verdict *verdict, struct hf_ms now)
 {
-	t->turned = hf_health_stamp(h, now);
+	t->result_since = hf_health_stamp(h, now);
 	if (verdict->since.tenths)
 		return;
 	hf_targets_cancel_probe(h, t);
-	t->is_outdated = true;
+	t->is_result_stale = true;
 	t->check.next_probe = now;
-	hf_schedule_wake(h, now);
+	hf_schedule_wake_at(h, now);
 }
 
 /* If other checkers have seen the backend answer, this one agrees, unless it has seen a failure
@@ -90,9 +90,9 @@ static void await_witness(struct hf_health *h, struct hf_ms failing, struct hf_m
 {
 	int64_t clearer = failing.ms + HF_NODE_LOSS_DETECTION_MS;
 
-	if (clearer > now.ms && clearer < h->clearer.ms)
-		h->clearer.ms = clearer;
-	hf_schedule_wake(h, h->clearer);
+	if (clearer > now.ms && clearer < h->withheld_deadline.ms)
+		h->withheld_deadline.ms = clearer;
+	hf_schedule_wake_at(h, h->withheld_deadline);
 }
 
 /* If all backends that this node checks are dead, none of them can show that its network works
@@ -102,9 +102,9 @@ static void await_witness(struct hf_health *h, struct hf_ms failing, struct hf_m
 static bool is_witness(const struct hf_health *h, const struct hf_health_target *t,
 		       struct hf_ms now)
 {
-	return (h->sight.nodes_before_loss && t->is_first_witness) ||
-	       now.ms < t->witness_until.ms ||
-	       (t->pending.reason && !hf_health_checks_only_host(t));
+	return (h->isolation.nodes_before_loss && t->is_reference_candidate) ||
+	       now.ms < t->reference_until.ms ||
+	       (t->pending.reason && !hf_health_probes_host_only(t));
 }
 
 static uint32_t find_checkers(const struct hf_health *h, const struct hf_health_target *t,
@@ -114,7 +114,7 @@ static uint32_t find_checkers(const struct hf_health *h, const struct hf_health_
 		checkers[0] = h->self;
 		return 1;
 	}
-	checkers[0] = hf_health_checks_only_host(t) ? hf_self_checker_read(h->board, t->key) : 0;
+	checkers[0] = hf_health_probes_host_only(t) ? hf_self_checker_read(h->board, t->key) : 0;
 	for (uint32_t i = 0; checkers[0] && i < h->node_count; i++)
 		if (h->nodes[i] == checkers[0])
 			return 1;
@@ -125,10 +125,11 @@ static void claim_own_check(struct hf_health *h, const struct hf_health_target *
 {
 	struct hf_health_notice notice;
 
-	if (!checks_itself(t) || !h->connected || hf_self_checker_read(h->board, t->key) == h->self)
+	if (!checks_itself(t) || !h->is_syncd_connected ||
+	    hf_self_checker_read(h->board, t->key) == h->self)
 		return;
 	hf_self_checker_write(&notice, t->key);
-	hf_health_post(h, notice.notice, now);
+	hf_health_publish(h, notice.notice, now);
 }
 
 /* Whether this node has proof, and another checker, which had a witness, agrees. A standby that is
@@ -137,7 +138,7 @@ static bool is_seconded(const struct hf_health *h, const struct hf_health_target
 {
 	uint64_t checkers[HF_CHECKERS];
 
-	if (!hf_config_fails_over(t->pool) || !t->proof.is_proven)
+	if (!hf_config_fails_over(t->pool) || !t->failover.is_confirmed)
 		return false;
 	for (uint32_t i = find_checkers(h, t, checkers); i-- > 0;) {
 		const struct hf_opinion opinion = hf_opinion_read(h->board, t->key, checkers[i]);
@@ -148,24 +149,25 @@ static bool is_seconded(const struct hf_health *h, const struct hf_health_target
 	return false;
 }
 
-enum hf_withheld hf_voting_withheld(const struct hf_health *h, const struct hf_health_target *t,
-				    struct hf_ms now)
+enum hf_withhold_reason hf_voting_withhold_reason(const struct hf_health *h,
+						  const struct hf_health_target *t,
+						  struct hf_ms now)
 {
 	if (hf_rise_fall_is_up(&t->check))
 		return HF_NOT_WITHHELD;
-	if (t->doubted_until.ms)
+	if (t->recheck_until.ms)
 		return HF_WITHHELD_FOR_RECHECK;
 	if (t->pool->has_one_active && hf_failover_delay_is_running(t))
-		return HF_WITHHELD_FOR_PROOF;
+		return HF_WITHHELD_FOR_FAILOVER_DELAY;
 	if (is_seconded(h, t))
 		return HF_NOT_WITHHELD;
 	if (t->awaits_clients)
 		return HF_WITHHELD_FOR_CLIENTS;
 	if (checks_itself(t) ||
-	    !hf_self_isolation_must_wait(&h->sight, t->check.failing_since, now))
+	    !hf_self_isolation_must_wait(&h->isolation, t->check.failing_since, now))
 		return HF_NOT_WITHHELD;
-	return hf_self_isolation_may_be_cut_off(&h->sight, t->check.failing_since)
-		       ? HF_WITHHELD_FOR_WITNESS
+	return hf_self_isolation_may_be_cut_off(&h->isolation, t->check.failing_since)
+		       ? HF_WITHHELD_FOR_CONNECTIVITY
 		       : HF_WITHHELD_FOR_GOSSIP;
 }
 
@@ -174,18 +176,18 @@ static void post_opinion(struct hf_health *h, const struct hf_health_target *t, 
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
 	struct hf_health_notice notice;
 
-	if (!t->is_outdated &&
-	    hf_opinion_write(&notice, h->board, t->key, h->self, hf_health_finds_up(t), t->cause,
-			     stamp, hf_health_version_now(h, now))) {
-		if (!hf_health_finds_up(t) && hf_pool_silence_covers(t))
+	if (!t->is_result_stale &&
+	    hf_opinion_write(&notice, h->board, t->key, h->self, hf_health_is_locally_up(t),
+			     t->cause, stamp, hf_health_version_now(h, now))) {
+		if (!hf_health_is_locally_up(t) && hf_pool_silence_is_suspected(t))
 			hf_mark_tentative(&notice);
 		h->counters.opinions++;
-		hf_health_emit(h, &notice.notice);
+		hf_health_put_and_send(h, &notice.notice);
 	}
-	if (!hf_health_finds_up(t) &&
+	if (!hf_health_is_locally_up(t) &&
 	    hf_verdict_explain(&notice, h->board, t->key, t->cause, stamp)) {
-		hf_health_emit(h, &notice.notice);
-		h->output.changed(h->context);
+		hf_health_put_and_send(h, &notice.notice);
+		h->callbacks.on_change(h->context);
 	}
 }
 
@@ -198,7 +200,8 @@ static bool leaves_alive(const char *cause, const struct hf_config_pool *pool)
 
 static bool has_proof(const struct hf_health_target *t)
 {
-	return !hf_health_finds_up(t) && t->proof.is_proven && !hf_pool_silence_covers(t);
+	return !hf_health_is_locally_up(t) && t->failover.is_confirmed &&
+	       !hf_pool_silence_is_suspected(t);
 }
 
 /* Whether this node knows more about a backend that is down than its verdict says: it has proof, or
@@ -219,9 +222,9 @@ static void emit_verdict(struct hf_health *h, struct hf_health_target *t,
 			 const struct hf_notice *verdict, struct hf_ms now)
 {
 	h->counters.verdicts++;
-	hf_health_emit(h, verdict);
+	hf_health_put_and_send(h, verdict);
 	follow_verdict(h, t, now);
-	h->output.changed(h->context);
+	h->callbacks.on_change(h->context);
 }
 
 static void post_verdict(struct hf_health *h, struct hf_health_target *t, const uint64_t *checkers,
@@ -248,11 +251,12 @@ static void revise_cause(struct hf_health *h, struct hf_health_target *t, const 
 	struct hf_health_notice notice;
 
 	if (!has_proof(t) || t->pool->role != HF_CONFIG_ROLE_ANY || t->pool->check.needs_lbhost ||
-	    !(t->is_out || t->member->is_removed || hf_checkers_are_requested(h, t->key)))
+	    !(t->is_out_of_service || t->member->is_removed ||
+	      hf_checkers_are_requested(h, t->key)))
 		return;
 	if (hf_opinion_revise(&notice, h->board, t->key, h->self, t->cause, stamp,
 			      hf_health_version_now(h, now)))
-		hf_health_emit(h, &notice.notice);
+		hf_health_put_and_send(h, &notice.notice);
 	if (hf_verdict_needs_revision(h->board, t->key, checkers, count, t->cause) &&
 	    hf_verdict_confirm(&notice, h->board, t->key, t->cause, stamp))
 		emit_verdict(h, t, &notice.notice, now);
@@ -262,25 +266,25 @@ static void revise_cause(struct hf_health *h, struct hf_health_target *t, const 
  * and go would fill the board. */
 static bool update_dormancy(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	const bool was_dormant = t->is_dormant;
+	const bool was_dormant = t->is_unneeded;
 	struct hf_health_notice notice;
 
-	t->is_dormant =
+	t->is_unneeded =
 		t->member->is_removed && !hf_health_needs_removed(h, t->pool->name, t->member, now);
-	if (!t->is_dormant || was_dormant)
-		return t->is_dormant;
+	if (!t->is_unneeded || was_dormant)
+		return t->is_unneeded;
 	end_check(h, t);
 	if (hf_verdict_expire_soon(&notice, h->board, t->key, hf_health_stamp(h, now)))
-		hf_health_emit(h, &notice.notice);
+		hf_health_put_and_send(h, &notice.notice);
 	return true;
 }
 
 /* Decides whether this node checks the target, and posts its opinion and the verdict if needed. */
-void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+void hf_voting_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	uint64_t checkers[HF_CHECKERS];
 	bool is_checker = false, mine;
-	enum hf_withheld withheld;
+	enum hf_withhold_reason withheld;
 	uint32_t count;
 
 	if (update_dormancy(h, t, now))
@@ -290,26 +294,27 @@ void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct 
 	for (uint32_t i = 0; i < count; i++)
 		is_checker |= checkers[i] == h->self;
 	if (t->has_joined)
-		hf_pending_add(h, t, is_checker, now);
+		hf_pending_on_join(h, t, is_checker, now);
 	t->has_joined = false;
 	hf_pending_update(h, t, now);
 	hf_slow_start_update(h, t, now);
 	mine = is_checker || is_witness(h, t, now);
-	if (mine && !t->mine)
+	if (mine && !t->is_checked_here)
 		begin_check(h, t, now);
-	if (mine && !t->mine && !is_checker) { /* a witness, for which failures may be waiting */
+	/* A witness, for which failures may be waiting. */
+	if (mine && !t->is_checked_here && !is_checker) {
 		t->check.next_probe = now;
-		hf_schedule_wake(h, now);
+		hf_schedule_wake_at(h, now);
 	}
-	if (!mine && t->mine)
+	if (!mine && t->is_checked_here)
 		end_check(h, t);
-	t->mine = mine;
+	t->is_checked_here = mine;
 	if (mine)
 		follow_verdict(h, t, now);
 	if (!is_checker)
 		return;
-	withheld = hf_voting_withheld(h, t, now);
-	if (withheld == HF_WITHHELD_FOR_WITNESS || withheld == HF_WITHHELD_FOR_GOSSIP)
+	withheld = hf_voting_withhold_reason(h, t, now);
+	if (withheld == HF_WITHHELD_FOR_CONNECTIVITY || withheld == HF_WITHHELD_FOR_GOSSIP)
 		await_witness(h, t->check.failing_since, now);
 	if (withheld)
 		return;
@@ -318,55 +323,55 @@ void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct 
 	revise_cause(h, t, checkers, count, now);
 }
 
-void hf_voting_consider_all(struct hf_health *h, struct hf_ms now)
+void hf_voting_update_all(struct hf_health *h, struct hf_ms now)
 {
-	for (uint32_t i = 0; i < h->count; i++)
-		hf_voting_consider(h, &h->targets[i], now);
+	for (uint32_t i = 0; i < h->target_count; i++)
+		hf_voting_update(h, &h->targets[i], now);
 }
 
 /* Verdicts are dated by the former clock. By the new one they may have expired, or not be credible,
  * so they are posted again. */
-void hf_voting_follow_leap(struct hf_health *h, struct hf_stamp from, struct hf_ms now)
+void hf_voting_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct hf_ms now)
 {
 	const struct hf_stamp to = hf_health_stamp(h, now);
-	struct hf_health_notice *again = calloc(h->count + 1, sizeof(*again));
+	struct hf_health_notice *again = calloc(h->target_count + 1, sizeof(*again));
 	uint32_t count = 0;
 
-	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
-		t->turned = hf_stamp_before(to, hf_stamp_age(t->turned, from));
+	for (struct hf_health_target *t = h->targets; t < h->targets + h->target_count; t++) {
+		t->result_since = hf_stamp_before(to, hf_stamp_age(t->result_since, from));
 		t->pending.since = hf_stamp_before(to, hf_stamp_age(t->pending.since, from));
 		if (again && hf_verdict_redate(&again[count], h->board, t->key, from, to))
 			count++;
 	}
 	hf_board_expire(h->board, to);
 	for (uint32_t i = 0; i < count; i++)
-		hf_health_emit(h, &again[i].notice);
+		hf_health_put_and_send(h, &again[i].notice);
 	free(again);
 }
 
 /* This node was cut off, so checks that have failed since then say nothing about backends. */
 static void begin_anew(struct hf_health *h, struct hf_ms since, struct hf_ms now)
 {
-	for (uint32_t i = 0; i < h->count; i++) {
+	for (uint32_t i = 0; i < h->target_count; i++) {
 		struct hf_health_target *t = &h->targets[i];
 
-		if (!t->mine || t->check.state == HF_RISE_FALL_UP ||
+		if (!t->is_checked_here || t->check.state == HF_RISE_FALL_UP ||
 		    t->check.failing_since.ms < since.ms)
 			continue;
 		hf_targets_cancel_probe(h, t);
 		begin_check(h, t, now);
 	}
-	h->output.changed(h->context);
+	h->callbacks.on_change(h->context);
 }
 
 static void count_nodes(struct hf_health *h, struct hf_ms now)
 {
-	if (hf_self_isolation_set_node_count(&h->sight, h->node_count, now))
-		begin_anew(h, h->sight.last_backend_reply, now);
-	hf_voting_consider_all(h, now);
+	if (hf_self_isolation_set_node_count(&h->isolation, h->node_count, now))
+		begin_anew(h, h->isolation.last_backend_reply, now);
+	hf_voting_update_all(h, now);
 }
 
-void hf_voting_be_alone(struct hf_health *h, struct hf_ms now)
+void hf_voting_set_alone(struct hf_health *h, struct hf_ms now)
 {
 	h->alone_at.ms = HF_NEVER;
 	h->nodes[0] = h->self;
@@ -383,15 +388,15 @@ void hf_health_set_nodes(struct hf_health *h, uint64_t self, const uint64_t *nod
 	if (h->node_count)
 		count_nodes(h, now);
 	else
-		hf_voting_be_alone(h, now);
+		hf_voting_set_alone(h, now);
 }
 
 /* The target's node is back, so its silence may have been a partition. If this node was cut off
  * itself, begin_anew() forgets all failures together. */
 static void forget_silence(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	if (!t->mine || !t->proof.is_silent || h->sight.nodes_before_loss ||
-	    !hf_withheld_counts_here(hf_voting_withheld(h, t, now)))
+	if (!t->is_checked_here || !t->failover.is_silent || h->isolation.nodes_before_loss ||
+	    !hf_withheld_is_down_locally(hf_voting_withhold_reason(h, t, now)))
 		return;
 	hf_targets_cancel_probe(h, t);
 	begin_check(h, t, now);
@@ -399,35 +404,35 @@ static void forget_silence(struct hf_health *h, struct hf_health_target *t, stru
 }
 
 /* If the node has gone, a few others are probed at once, too, since a failure needs a witness. */
-void hf_health_follow_node(struct hf_health *h, const struct hf_address *host,
-			   enum hf_presence presence, struct hf_ms now)
+void hf_health_on_node_presence(struct hf_health *h, const struct hf_address *host,
+				enum hf_presence presence, struct hf_ms now)
 {
 	bool needs_witness = false;
 
-	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
+	for (struct hf_health_target *t = h->targets; t < h->targets + h->target_count; t++) {
 		if (!hf_address_equal(&t->member->address, host))
 			continue;
 		if (presence == HF_PRESENCE_ALIVE)
 			forget_silence(h, t, now);
 		hf_fast_fail_on_node_presence(t, presence, now);
 		needs_witness = presence == HF_PRESENCE_LEFT || presence == HF_PRESENCE_DEAD;
-		hf_schedule_wake(h, now);
+		hf_schedule_wake_at(h, now);
 	}
-	for (uint32_t i = 0; needs_witness && i < h->count; i++)
-		if (h->targets[i].is_first_witness)
+	for (uint32_t i = 0; needs_witness && i < h->target_count; i++)
+		if (h->targets[i].is_reference_candidate)
 			h->targets[i].check.next_probe = now;
 }
 
-void hf_health_set_own(struct hf_health *h, uint32_t target, bool is_own, struct hf_ms now)
+void hf_health_set_local(struct hf_health *h, uint32_t target, bool is_own, struct hf_ms now)
 {
 	struct hf_health_target *t = &h->targets[target];
 
-	if (t->is_own == is_own)
+	if (t->is_local == is_own)
 		return;
-	t->is_own = is_own;
+	t->is_local = is_own;
 	if (t->pool->check.through == HF_CONFIG_THROUGH_LOCAL)
 		end_check(h, t); /* so that it begins anew, with the other kind of probe */
-	hf_voting_consider(h, t, now);
+	hf_voting_update(h, t, now);
 }
 
 /* Whether this node finds the target down, or is about to, and the cluster does not. */
@@ -435,7 +440,7 @@ static bool fails_without_verdict(const struct hf_health *h, const struct hf_hea
 {
 	struct hf_verdict verdict;
 
-	if (!t->mine || !t->check.failures)
+	if (!t->is_checked_here || !t->check.failures)
 		return false;
 	verdict = hf_verdict_read(h->board, t->key);
 	return hf_verdict_is_up(&verdict) || verdict.is_tentative;
@@ -443,105 +448,105 @@ static bool fails_without_verdict(const struct hf_health *h, const struct hf_hea
 
 /* The target's failures so far are not evidence. If they have taken it down, new connections keep
  * away from it, but the cluster is told only if it still fails in `wait_ms`. */
-void hf_voting_probe_again(struct hf_health *h, struct hf_health_target *t, uint32_t wait_ms,
-			   struct hf_ms now)
+void hf_voting_require_recheck(struct hf_health *h, struct hf_health_target *t, uint32_t wait_ms,
+			       struct hf_ms now)
 {
 	hf_targets_cancel_probe(h, t);
-	t->doubted_until.ms = MAX(t->doubted_until.ms, now.ms + wait_ms);
+	t->recheck_until.ms = MAX(t->recheck_until.ms, now.ms + wait_ms);
 	t->check.next_probe = now;
-	hf_schedule_wake(h, now);
+	hf_schedule_wake_at(h, now);
 }
 
 static void hear_host(struct hf_health *h, bool is_neighbour, struct hf_ms now)
 {
-	if (!hf_self_isolation_on_receive(&h->sight, is_neighbour, now))
+	if (!hf_self_isolation_on_receive(&h->isolation, is_neighbour, now))
 		return;
-	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++)
-		if (t->proof.is_silent && !hf_rise_fall_is_up(&t->check) &&
+	for (struct hf_health_target *t = h->targets; t < h->targets + h->target_count; t++)
+		if (t->failover.is_silent && !hf_rise_fall_is_up(&t->check) &&
 		    fails_without_verdict(h, t))
-			hf_voting_probe_again(h, t, 0, now);
+			hf_voting_require_recheck(h, t, 0, now);
 }
 
-bool hf_health_needs_neighbours(const struct hf_health *h)
+bool hf_health_needs_neighbour_probes(const struct hf_health *h)
 {
-	return h->awaits_proof && hf_self_isolation_is_alone(&h->sight);
+	return h->has_failover_delay && hf_self_isolation_is_alone(&h->isolation);
 }
 
-void hf_health_suspect_all_nodes(struct hf_health *h, bool are_suspect, struct hf_ms now)
+void hf_health_set_all_nodes_suspect(struct hf_health *h, bool are_suspect, struct hf_ms now)
 {
-	hf_self_isolation_set_all_suspect(&h->sight, are_suspect, now);
+	hf_self_isolation_set_all_suspect(&h->isolation, are_suspect, now);
 }
 
-void hf_health_hear_neighbour(struct hf_health *h, struct hf_ms now)
+void hf_health_on_neighbour_reply(struct hf_health *h, struct hf_ms now)
 {
 	hear_host(h, true, now);
 }
 
 /* This node's network works. */
-void hf_voting_take_witness(struct hf_health *h, struct hf_ms now)
+void hf_voting_confirm_connectivity(struct hf_health *h, struct hf_ms now)
 {
-	const struct hf_ms answered = h->sight.last_backend_reply;
+	const struct hf_ms answered = h->isolation.last_backend_reply;
 
 	hear_host(h, false, now);
-	if (!hf_self_isolation_on_backend_reply(&h->sight, now))
+	if (!hf_self_isolation_on_backend_reply(&h->isolation, now))
 		return;
 	begin_anew(h, answered, now);
-	hf_voting_consider_all(h, now);
+	hf_voting_update_all(h, now);
 }
 
 /* Unlike after a backend's answer, checks do not begin as passed. A node that has just lost its
  * peer hears clients as soon as it has taken the VIP, and must not send them to that peer again. */
 static void doubt_failures(struct hf_health *h, struct hf_ms now)
 {
-	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
-		if (t->is_own || !fails_without_verdict(h, t))
+	for (struct hf_health_target *t = h->targets; t < h->targets + h->target_count; t++) {
+		if (t->is_local || !fails_without_verdict(h, t))
 			continue;
 		t->check.streak = 0;
-		hf_voting_probe_again(
+		hf_voting_require_recheck(
 			h, t, hf_config_fails_over(t->pool) ? t->pool->failover_delay_ms : 0, now);
 	}
 }
 
-void hf_health_hear_clients(struct hf_health *h, bool is_backend, struct hf_ms now)
+void hf_health_on_client_traffic(struct hf_health *h, bool is_backend, struct hf_ms now)
 {
 	bool was_cut_off;
 
-	hf_island_hear_clients(h, now);
+	hf_split_brain_on_client_traffic(h, now);
 	if (!is_backend)
 		return;
-	was_cut_off = hf_self_isolation_on_backend_reply(&h->sight, now);
+	was_cut_off = hf_self_isolation_on_backend_reply(&h->isolation, now);
 	hear_host(h, false, now);
 	if (was_cut_off) {
 		doubt_failures(h, now);
-		h->output.changed(h->context);
+		h->callbacks.on_change(h->context);
 	}
-	if (was_cut_off || h->clearer.ms != HF_NEVER)
-		hf_voting_consider_all(h, now);
+	if (was_cut_off || h->withheld_deadline.ms != HF_NEVER)
+		hf_voting_update_all(h, now);
 }
 
 void hf_health_set_connected(struct hf_health *h, bool connected, struct hf_ms now)
 {
-	if (connected == h->connected)
+	if (connected == h->is_syncd_connected)
 		return;
-	h->connected = connected;
-	h->alone_at.ms = connected ? HF_NEVER : now.ms + HF_HEALTH_ALONE_AFTER;
-	hf_schedule_wake(h, h->alone_at);
+	h->is_syncd_connected = connected;
+	h->alone_at.ms = connected ? HF_NEVER : now.ms + HF_HEALTH_SYNCD_TIMEOUT_MS;
+	hf_schedule_wake_at(h, h->alone_at);
 }
 
-void hf_health_take_weight(struct hf_health *h, uint32_t target, struct hf_reported_weight weight,
-			   struct hf_ms now)
+void hf_health_on_reported_weight(struct hf_health *h, uint32_t target,
+				  struct hf_reported_weight weight, struct hf_ms now)
 {
-	const struct hf_health_target *t = target < h->count ? &h->targets[target] : NULL;
+	const struct hf_health_target *t = target < h->target_count ? &h->targets[target] : NULL;
 	uint64_t checkers[HF_CHECKERS];
 	struct hf_health_notice notice;
 	uint32_t count;
 
-	if (!t || !t->probe || !t->pool->check.reads_weight)
+	if (!t || !t->probe_id || !t->pool->check.reads_weight)
 		return;
 	count = find_checkers(h, t, checkers);
 	if (hf_weight_poster(h->board, t->key, checkers, count) == h->self &&
 	    hf_weight_write(&notice, h->board, t->key, h->self, weight, hf_health_stamp(h, now),
 			    hf_health_version_now(h, now)) &&
-	    hf_health_emit(h, &notice.notice) == HF_POSTED)
-		h->output.changed(h->context);
+	    hf_health_put_and_send(h, &notice.notice) == HF_POSTED)
+		h->callbacks.on_change(h->context);
 }

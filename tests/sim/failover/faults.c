@@ -193,7 +193,8 @@ static void activate_standby(void)
 	world.active = !world.active;
 	world.may_switch = true;
 	sim_note(world.sim, "%s: activate db%u", n->gossip->name, world.active);
-	hf_health_prefer(n->health, n->file->pool.name, &n->plan[world.active].member, now_ms());
+	hf_health_set_preferred(n->health, n->file->pool.name, &n->plan[world.active].member,
+				now_ms());
 	run_for(1000);
 	world.may_switch = false;
 }

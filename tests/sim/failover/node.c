@@ -64,14 +64,14 @@ void node_reload(struct node *n, const struct file *file)
 	n->file = file;
 	n->needs_plan = true;
 	for (uint32_t t = 0; t < SERVERS; t++)
-		hf_health_set_own(n->health, t, &world.server[server_of_target(n, t)] == n->host,
-				  now_ms());
+		hf_health_set_local(n->health, t, &world.server[server_of_target(n, t)] == n->host,
+				    now_ms());
 }
 
 void node_boot(struct node *n)
 {
-	static const struct hf_health_output checks = { start_probe, give_up_probe, post_to_syncd,
-							note_change };
+	static const struct hf_health_callbacks checks = { start_probe, give_up_probe,
+							   post_to_syncd, note_change };
 	static const struct hf_steady_output segment = { hold_vip, release_vip, send_frame };
 
 	sim_start(world.sim, n->gossip->index);
@@ -101,8 +101,8 @@ void node_receive(struct node *n, const struct node *from, enum hf_neighbour_kin
 		  bool is_answer)
 {
 	hf_hearing_take_frame(&n->steady.hearing, IFINDEX, now_ms());
-	if (hf_health_needs_neighbours(n->health))
-		hf_health_hear_neighbour(n->health, now_ms());
+	if (hf_health_needs_neighbour_probes(n->health))
+		hf_health_on_neighbour_reply(n->health, now_ms());
 	if (!from)
 		return;
 	if (kind == HF_NEIGHBOUR_CLAIM)
@@ -146,8 +146,8 @@ static void follow_members(struct node *n)
 	bool has_changed = false;
 
 	hf_presences_update(&n->presences, news);
-	hf_health_suspect_all_nodes(n->health, hf_presences_are_all_missed(&n->presences),
-				    now_ms());
+	hf_health_set_all_nodes_suspect(n->health, hf_presences_are_all_missed(&n->presences),
+					now_ms());
 	if (hf_lease_take_speakers(&n->speakers, news) < 0)
 		abort();
 	if (!hop->is_held && hop->rival_at.ms)
@@ -157,8 +157,8 @@ static void follow_members(struct node *n)
 
 		has_changed |= other->has_changed;
 		if (other->has_changed)
-			hf_health_follow_node(n->health, &other->address, other->presence,
-					      now_ms());
+			hf_health_on_node_presence(n->health, &other->address, other->presence,
+						   now_ms());
 	}
 	for (uint32_t i = 0; i < n->speakers.count; i++)
 		ids[i] = n->speakers.speaker[i].id;
@@ -176,7 +176,7 @@ static void follow_board(struct node *n)
 	for (uint64_t at = 0; (notice = hf_board_next(hf_sync_board(n->gossip->sync), &at));)
 		hf_board_post(copy, notice);
 	for (uint64_t at = 0; (notice = hf_board_next(copy, &at));)
-		hf_health_take(n->health, notice, 1, now_ms());
+		hf_health_merge_entries(n->health, notice, 1, now_ms());
 	hf_board_delete(copy);
 }
 
@@ -192,7 +192,7 @@ static void send_probes(struct node *n)
 		if (server != n->host && !can_talk(server, n->host))
 			continue;
 		*sends_at = 0;
-		hf_health_ended(n->health, t, true, NULL, now_ms());
+		hf_health_on_probe_result(n->health, t, true, NULL, now_ms());
 	}
 }
 
@@ -202,8 +202,8 @@ static void make_plan(struct node *n)
 
 	n->needs_plan = false;
 	memcpy(before, n->plan, sizeof(before));
-	hf_health_weigh(n->health, n->file->members, 0, planned, now_ms());
-	hf_health_keep_active(n->health, &n->file->pool, planned, SERVERS, true, now_ms());
+	hf_health_compute_weights(n->health, n->file->members, 0, planned, now_ms());
+	hf_health_update_preferred(n->health, &n->file->pool, planned, SERVERS, true, now_ms());
 	if (world.node[0].file == world.node[world.sim->count - 1].file)
 		hf_health_record_active(n->health, &n->file->pool, planned, SERVERS, now_ms());
 	for (uint32_t i = 0; i < SERVERS; i++)
@@ -226,17 +226,17 @@ void node_tick(struct node *n)
 	const bool is_server = n->host >= world.server && n->host < world.server + SERVERS;
 
 	if (now_ms().ms >= hf_health_deadline(n->health).ms)
-		hf_health_turn(n->health, now_ms());
+		hf_health_tick(n->health, now_ms());
 	hf_health_set_clock(n->health,
 			    hf_sync_clock(n->gossip->sync, sim_local(n->gossip, world.sim->now)),
 			    now_ms());
 	if (world.gets_clients == n && !n->host->is_deaf)
-		hf_health_hear_clients(n->health, is_server, now_ms());
+		hf_health_on_client_traffic(n->health, is_server, now_ms());
 	follow_members(n);
 	if (n->has_news)
 		follow_board(n);
 	send_probes(n);
-	if (hf_health_needs_neighbours(n->health))
+	if (hf_health_needs_neighbour_probes(n->health))
 		hf_hearing_test(&n->steady.hearing, IFINDEX, now_ms());
 	if (n->needs_plan)
 		make_plan(n);

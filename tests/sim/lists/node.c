@@ -32,9 +32,9 @@ static void answer_probes(struct node *n)
 		const enum condition condition = server_of_target(n, t)->condition;
 
 		if (condition != SILENT)
-			hf_health_ended(n->health, t, condition == HEALTHY,
-					condition == REFUSING ? HF_CAUSE_REFUSED : "status 503",
-					now_ms());
+			hf_health_on_probe_result(
+				n->health, t, condition == HEALTHY,
+				condition == REFUSING ? HF_CAUSE_REFUSED : "status 503", now_ms());
 	}
 }
 
@@ -134,7 +134,7 @@ static void follow_board(struct node *n)
 	for (uint64_t at = 0; (notice = hf_board_next(hf_sync_board(n->gossip->sync), &at));)
 		hf_board_post(copy, notice);
 	for (uint64_t at = 0; (notice = hf_board_next(copy, &at));)
-		hf_health_take(n->health, notice, 1, now_ms());
+		hf_health_merge_entries(n->health, notice, 1, now_ms());
 	hf_board_delete(copy);
 }
 
@@ -154,8 +154,8 @@ void node_stop(struct node *n)
 
 void node_start(struct node *n)
 {
-	static const struct hf_health_output output = { start_probe, cancel_probe, post_to_syncd,
-							note_change };
+	static const struct hf_health_callbacks output = { start_probe, cancel_probe, post_to_syncd,
+							   note_change };
 	uint64_t ids[NODES_MAX];
 
 	node_stop(n);
@@ -186,7 +186,7 @@ static void do_slow_work(struct node *n)
 		differs |= other->plan->digest != n->plan->digest;
 	n->differs_since = differs ? n->differs_since ?: now_ms().ms : 0;
 	n->members->pools->may_differ = differs && now_ms().ms - n->differs_since >= DIFFER_MS;
-	hf_health_review_removed(n->health, n->members, has_flows, NULL, now_ms());
+	hf_health_update_removed(n->health, n->members, has_flows, NULL, now_ms());
 }
 
 /* Each turn runs when it is due, since one that is late would give probes more time. */
@@ -196,7 +196,7 @@ static void run_turns(struct node *n)
 
 	for (; hf_health_deadline(n->health).ms <= now_ms().ms && at.ms <= now_ms().ms; at.ms++) {
 		at.ms = MAX(at.ms, hf_health_deadline(n->health).ms);
-		hf_health_turn(n->health, at);
+		hf_health_tick(n->health, at);
 	}
 }
 
@@ -211,7 +211,7 @@ void node_tick(struct node *n)
 	answer_probes(n);
 	if ((now_ms().ms / TICK_MS + n->gossip->index) % (1000 / TICK_MS) == 0)
 		do_slow_work(n);
-	if (n->needs_plan && hf_health_lacks_removed(n->health, n->members, now_ms()))
+	if (n->needs_plan && hf_health_has_unknown_removed(n->health, n->members, now_ms()))
 		make_members(n, false);
 	if (n->needs_plan)
 		make_plan(n);

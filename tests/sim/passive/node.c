@@ -157,15 +157,15 @@ static void turn_node(void)
 {
 	const uint32_t serving = hf_usable_count_serving(usable, members.count, false);
 
-	hf_health_turn(health, run.now);
+	hf_health_tick(health, run.now);
 	for (uint32_t t = 0; t < members.count; t++)
 		if (probing & 1 << t)
-			hf_health_ended(
+			hf_health_on_probe_result(
 				health, t,
 				!is_gone(hf_health_target(health, t)->member - member, MAIN),
 				HF_CAUSE_REFUSED, run.now);
 	probing = 0;
-	hf_health_weigh(health, &all, 0, usable, run.now);
+	hf_health_compute_weights(health, &all, 0, usable, run.now);
 	run.outcome.udp_moves += hf_usable_count_serving(usable, members.count, false) < serving;
 	/* It learns of trouble from its next probe, and fetches the report after that. */
 	if (run.now.ms % 1000 != 900)
@@ -180,9 +180,9 @@ static void turn_node(void)
 
 struct outcome simulate(const struct cell *cell, enum hf_config_passive passive, uint64_t seed)
 {
-	static const struct hf_health_output calls = { .probe = begin_probe,
-						       .post = ignore_notice,
-						       .changed = ignore_change };
+	static const struct hf_health_callbacks calls = { .start_probe = begin_probe,
+							  .publish = ignore_notice,
+							  .on_change = ignore_change };
 
 	run = (struct run){ *cell, .now.ms = START_MS };
 	hf_random_seed(&run.random, seed);

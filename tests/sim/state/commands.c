@@ -33,7 +33,7 @@ static void spread(struct node *at, const struct hf_notice *made, struct decisio
 {
 	EACH_ASKED (n, at) {
 		if (n != at)
-			hf_health_take(n->health, made, 1, now_at(n));
+			hf_health_merge_entries(n->health, made, 1, now_at(n));
 		if (d)
 			learn_decision(n, d);
 		if (node_flush(n) && d && (n->text == at->text || !names_backend(d)))
@@ -48,7 +48,7 @@ static void post_override(struct node *at, struct decision *d)
 
 	snprintf(o->reason, sizeof(o->reason), "%td", d - world.decision);
 	d->replaces = at->saved.known;
-	hf_health_override(at->health, o, now_at(at));
+	hf_health_set_override(at->health, o, now_at(at));
 	spread(at, hf_hold_notice_of(hf_health_board(at->health), o->target, o->hold), d);
 	sim_note(world.sim, "%s: decision %s: %s %s %s for %u s", at->host->name, o->reason,
 		 hf_override_action_name(o->action), o->target, o->hold, d->seconds);
@@ -88,7 +88,7 @@ void command_drain_vip(struct node *at, bool drains)
 
 	d->replaces = at->saved.known;
 	hf_vip_drain_write(&written, &vip, drains);
-	hf_health_post(at->health, written.notice, now_at(at));
+	hf_health_publish(at->health, written.notice, now_at(at));
 	d->vip_drain = hf_vip_drain_read(board, &vip);
 	spread(at, hf_vip_drain_notice_of(board, &vip), d);
 	sim_note(world.sim, "%s: decision %td: %s the VIP", at->host->name, d - world.decision,
@@ -101,7 +101,7 @@ bool command_activate(struct node *at, uint32_t server)
 
 	if (!hf_usable_is_up(&at->usable[server]))
 		return false;
-	hf_health_prefer(at->health, pool, &at->usable[server].member, now_at(at));
+	hf_health_set_preferred(at->health, pool, &at->usable[server].member, now_at(at));
 	spread(at, hf_active_notice_of(hf_health_board(at->health), pool), NULL);
 	sim_note(world.sim, "%s: activate backend %u", at->host->name, server);
 	return true;

@@ -129,7 +129,7 @@ static void post_to_board(void *node, struct hf_notice notice)
 {
 	struct node *n = node;
 
-	hf_health_post(n->health, notice, now_at(n));
+	hf_health_publish(n->health, notice, now_at(n));
 }
 
 static void save_journal(void *node, const struct hf_journal *journal)
@@ -163,8 +163,9 @@ static void export_revision(void *node, const struct hf_revision *r)
 static void weigh(struct node *n)
 {
 	n->has_changed = false;
-	hf_health_weigh(n->health, n->layout->members, 0, n->planned, now_at(n));
-	hf_health_weigh(n->health, n->layout->members, 1, n->planned + WEB_BACKENDS, now_at(n));
+	hf_health_compute_weights(n->health, n->layout->members, 0, n->planned, now_at(n));
+	hf_health_compute_weights(n->health, n->layout->members, 1, n->planned + WEB_BACKENDS,
+				  now_at(n));
 	for (uint32_t i = 0; i < BACKENDS; i++)
 		n->usable[server_of(&n->planned[i].member)] = n->planned[i];
 }
@@ -187,15 +188,15 @@ static struct hf_text_digest put_in_force(struct node *n, struct file file)
 
 static void start_health(struct node *n, struct file file)
 {
-	static const struct hf_health_output output = { start_probe, give_up_probe, post_to_syncd,
-							note_change };
+	static const struct hf_health_callbacks output = { start_probe, give_up_probe,
+							   post_to_syncd, note_change };
 	struct layout *next = layout_new(file.text);
 	const struct hf_notice *notice;
 
 	n->health = hf_health_new(&output, n, draw(UINT32_MAX), wall_of(n), now_at(n));
 	for (uint64_t cursor = 0;
 	     n->disk.board && (notice = hf_board_next(n->disk.board, &cursor));)
-		hf_health_restore(n->health, notice, &next->config, now_at(n));
+		hf_health_restore_entry(n->health, notice, &next->config, now_at(n));
 	layout_delete(next);
 	layout_delete(n->layout);
 	n->layout = n->disk.in_force.text ? layout_new(n->disk.in_force.text) : NULL;
@@ -273,7 +274,7 @@ static void follow_drain(struct node *n)
 		drain.action = HF_OVERRIDE_DRAIN;
 		drain.expires.tenths = hf_health_stamp(n->health, now_at(n)).tenths + 60 * SECOND;
 	}
-	hf_health_override(n->health, &drain, now_at(n));
+	hf_health_set_override(n->health, &drain, now_at(n));
 }
 
 void node_shut_down(struct node *n)
@@ -385,7 +386,7 @@ static void follow_members(struct node *n)
 		n->checker_count = count;
 		hf_health_set_nodes(n->health, n->host->id, checkers, count, now_at(n));
 	}
-	hf_node_membership_update(&n->rollout.peers, hf_health_self(n->health), heard,
+	hf_node_membership_update(&n->rollout.peers, hf_health_self_id(n->health), heard,
 				  sync->members.live_count, now_at(n));
 	if (!n->ready_at && sync->self->facts.ready)
 		n->ready_at = now_at(n).ms;
@@ -399,7 +400,7 @@ static void follow_board(struct node *n)
 
 	n->has_news = false;
 	for (uint64_t cursor = 0; (notice = hf_board_next(copy, &cursor));)
-		hf_health_take(n->health, notice, 1, now_at(n));
+		hf_health_merge_entries(n->health, notice, 1, now_at(n));
 	hf_board_delete(copy);
 }
 
@@ -413,10 +414,10 @@ static void run_checks(struct node *n)
 		if (!*answer_at || now.ms < *answer_at)
 			continue;
 		*answer_at = 0;
-		hf_health_ended(n->health, target, true, NULL, now);
+		hf_health_on_probe_result(n->health, target, true, NULL, now);
 	}
 	if (now.ms >= hf_health_deadline(n->health).ms)
-		hf_health_turn(n->health, now);
+		hf_health_tick(n->health, now);
 }
 
 static bool do_nodes_agree(const struct node *n)
@@ -438,8 +439,8 @@ static void plan(struct node *n)
 	n->has_had_clients |= is_synced && world.has_clients && !n->is_unplugged;
 	if (!is_synced)
 		return;
-	hf_health_keep_active(n->health, db, n->planned + WEB_BACKENDS, db->backend_count,
-			      n->has_had_clients, now_at(n));
+	hf_health_update_preferred(n->health, db, n->planned + WEB_BACKENDS, db->backend_count,
+				   n->has_had_clients, now_at(n));
 	if (do_nodes_agree(n))
 		hf_health_record_active(n->health, db, n->planned + WEB_BACKENDS, db->backend_count,
 					now_at(n));
@@ -457,7 +458,8 @@ void node_tick(struct node *n)
 		follow_board(n);
 	run_checks(n);
 	plan(n);
-	hf_node_membership_tick(&n->rollout.peers, n->host->name, !hf_health_is_isolated(n->health),
+	hf_node_membership_tick(&n->rollout.peers, n->host->name,
+				!hf_health_has_lost_cluster(n->health),
 				hf_health_stamp(n->health, now_at(n)), now_at(n));
 	if (n->fetched_at && now_at(n).ms >= n->fetched_at)
 		end_fetch(n);

@@ -64,7 +64,7 @@ static void deliver(const struct hf_board *from, int to)
 	const struct hf_notice *notice;
 
 	for (uint64_t cursor = 0; (notice = hf_board_next(from, &cursor));)
-		hf_health_take(nodes[to].health, notice, 1, now);
+		hf_health_merge_entries(nodes[to].health, notice, 1, now);
 }
 
 static void send_notices(int from)
@@ -85,15 +85,15 @@ static void answer_probes(struct hf_health *h, uint32_t lost)
 		const enum server_condition condition = server == lost ? SILENT : servers[server];
 
 		if (condition != SILENT)
-			hf_health_ended(h, t, condition == HEALTHY,
-					condition == REFUSING ? HF_CAUSE_REFUSED : "status 503",
-					now);
+			hf_health_on_probe_result(
+				h, t, condition == HEALTHY,
+				condition == REFUSING ? HF_CAUSE_REFUSED : "status 503", now);
 	}
 }
 
 static void plan(struct node *n)
 {
-	hf_health_weigh(n->health, n->members, 0, n->usable, now);
+	hf_health_compute_weights(n->health, n->members, 0, n->usable, now);
 }
 
 static bool has_different_files(void)
@@ -138,13 +138,14 @@ static void run_node(int i)
 
 	if (!is_blocked[i])
 		answer_probes(n->health, lost_server[i]);
-	hf_health_turn(n->health, now);
+	hf_health_tick(n->health, now);
 	if (now.ms % 1000 == 0)
-		hf_health_review_removed(n->health, n->members, find_flows, NULL, now);
-	if (hf_health_lacks_removed(n->health, n->members, now))
+		hf_health_update_removed(n->health, n->members, find_flows, NULL, now);
+	if (hf_health_has_unknown_removed(n->health, n->members, now))
 		make_members(n, true);
 	plan(n);
-	hf_health_keep_active(n->health, n->config->pools, n->usable, count_in_pool(n), true, now);
+	hf_health_update_preferred(n->health, n->config->pools, n->usable, count_in_pool(n), true,
+				   now);
 	if (!has_different_files())
 		hf_health_record_active(n->health, n->config->pools, n->usable, count_in_pool(n),
 					now);
@@ -216,8 +217,8 @@ void node_return(int node)
 
 static void create_health(int i)
 {
-	static const struct hf_health_output output = { start_probe, cancel_probe, post_notice,
-							ignore_change };
+	static const struct hf_health_callbacks output = { start_probe, cancel_probe, post_notice,
+							   ignore_change };
 
 	nodes[i].health = hf_health_new(&output, &nodes[i], i,
 					HF_STAMP(1000000 + (now.ms - 1000) / 100), now);
@@ -237,7 +238,7 @@ void node_restart(int node)
 
 	create_health(node);
 	for (uint64_t cursor = 0; (notice = hf_board_next(hf_health_board(former), &cursor));)
-		hf_health_restore(n->health, notice, n->config, now);
+		hf_health_restore_entry(n->health, notice, n->config, now);
 	hf_health_delete(former);
 	make_members(n, false);
 	join_cluster(node);
@@ -288,7 +289,7 @@ struct hf_ms cluster_now(void)
 void node_override(int node, const char *target, struct hf_override override)
 {
 	snprintf(override.target, sizeof(override.target), "%s", target);
-	assert_int_equal(hf_health_override(nodes[node].health, &override, now), 0);
+	assert_int_equal(hf_health_set_override(nodes[node].health, &override, now), 0);
 	send_notices(node);
 }
 

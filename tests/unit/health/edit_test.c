@@ -182,7 +182,7 @@ static void an_activated_server_stays_active(void **state)
 {
 	(void)state;
 	cluster_start(DB(ABC));
-	hf_health_prefer(node_health(0), "db", &node_backend(0, "b")->member, cluster_now());
+	hf_health_set_preferred(node_health(0), "db", &node_backend(0, "b")->member, cluster_now());
 	cluster_run(100);
 	roll_out(POOL("orders", ONE_ACTIVE, ABC), ~S(2));
 	roll_out(POOL("orders", ONE_ACTIVE "encapsulation: gue, ", ABC), ~S(2));
@@ -251,11 +251,11 @@ static void a_reload_does_not_forget_that_a_pool_is_silent(void **state)
 	cluster_start(pool);
 	servers[1] = servers[2] = SILENT;
 	cluster_run(5000);
-	answered = hf_health_target(node_health(0), 0)->pool_health->answered;
+	answered = hf_health_target(node_health(0), 0)->pool_health->last_answer;
 	cluster_reload(pool);
 	health = hf_health_target(node_health(0), 0)->pool_health;
 	assert_true(health->awaits_answer);
-	assert_int_equal(health->answered.ms, answered.ms);
+	assert_int_equal(health->last_answer.ms, answered.ms);
 	cluster_stop(state);
 }
 

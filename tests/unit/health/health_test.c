@@ -266,7 +266,7 @@ static void changed(void *context)
  * again. */
 static void verdicts_end_with_the_check(void **state)
 {
-	static const struct hf_health_output calls = { .post = post, .changed = changed };
+	static const struct hf_health_callbacks calls = { .publish = post, .on_change = changed };
 	struct hf_config_pool checked = { .name = "web",
 					  .check = { HF_CONFIG_CHECK_TCP, .interval_ms = 1000 } };
 	const struct hf_config config = { .pools = &checked, .pool_count = 1 };
@@ -284,7 +284,7 @@ static void verdicts_end_with_the_check(void **state)
 	assert_true(hf_opinion_write(&n, board, key, 1, false, "refused", HF_STAMP(100), 10000));
 	hf_board_post(board, &n.notice);
 	assert_true(hf_verdict_write(&n, board, key, three, 1, false, HF_STAMP(100)));
-	hf_health_take(h, &n.notice, 1, HF_MS(0));
+	hf_health_merge_entries(h, &n.notice, 1, HF_MS(0));
 	assert_int_equal(hf_health_configure(h, &all, HF_MS(0)), 0);
 	v = hf_verdict_read(hf_health_board(h), key);
 	assert_false(hf_verdict_is_up(&v));
@@ -313,8 +313,8 @@ static bool is_up_after(struct hf_health *h, struct hf_ms *now, int seconds)
 
 	for (int i = 0; i < seconds * 10; i++) {
 		now->ms += 100;
-		hf_health_turn(h, *now);
-		hf_health_ended(h, 0, true, NULL, *now);
+		hf_health_tick(h, *now);
+		hf_health_on_probe_result(h, 0, true, NULL, *now);
 	}
 	v = hf_verdict_read(hf_health_board(h), hf_health_key("web", 5));
 	return hf_verdict_is_up(&v);
@@ -332,7 +332,7 @@ static struct hf_probe_progress give_up(void *context, uint32_t target)
 static void run_for(struct hf_health *h, struct hf_ms *now, int ms)
 {
 	now->ms += ms;
-	hf_health_turn(h, *now);
+	hf_health_tick(h, *now);
 }
 
 /* One backend, with a check. */
@@ -348,7 +348,7 @@ static const struct hf_all_members all = { &one_pool, &in_pool };
 
 static void checks_are_timed(void **state)
 {
-	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
 	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
@@ -357,11 +357,11 @@ static void checks_are_timed(void **state)
 	assert_int_equal(hf_health_configure(h, &all, now), 0);
 	run_for(h, &now, 1000);
 	now.ms += 40;
-	hf_health_ended(h, 0, true, NULL, now);
-	assert_int_equal(hf_health_target(h, 0)->took.ms, 40);
+	hf_health_on_probe_result(h, 0, true, NULL, now);
+	assert_int_equal(hf_health_target(h, 0)->probe_duration.ms, 40);
 	run_for(h, &now, 1100);
 	run_for(h, &now, 500);
-	assert_int_equal(hf_health_target(h, 0)->took.ms, 500);
+	assert_int_equal(hf_health_target(h, 0)->probe_duration.ms, 500);
 	hf_health_delete(h);
 }
 
@@ -369,7 +369,7 @@ static void pass_or_fail(struct hf_health *h, struct hf_ms *now, int times, cons
 {
 	for (int i = 0; i < times; i++) {
 		run_for(h, now, 1000);
-		hf_health_ended(h, 0, !cause, cause, *now);
+		hf_health_on_probe_result(h, 0, !cause, cause, *now);
 	}
 }
 
@@ -387,12 +387,12 @@ static void copy_board(const struct hf_health *from, struct hf_health *to, struc
 	uint64_t cursor = 0;
 
 	while ((notice = hf_board_next(hf_health_board(from), &cursor)))
-		hf_health_take(to, notice, 1, now);
+		hf_health_merge_entries(to, notice, 1, now);
 }
 
 static void only_the_backend_itself_calls_a_local_check_passed(void **state)
 {
-	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
 	static const uint64_t nodes[] = { 10, 20 };
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
@@ -406,12 +406,12 @@ static void only_the_backend_itself_calls_a_local_check_passed(void **state)
 		hf_health_set_nodes(i ? other : own, nodes[i], nodes, 2, now);
 		assert_int_equal(hf_health_configure(i ? other : own, &all, now), 0);
 	}
-	hf_health_set_own(own, 0, true, now);
+	hf_health_set_local(own, 0, true, now);
 	pass_or_fail(own, &now, 3, "the command ended with 1");
 	assert_false(is_verdict_up(own)); /* although that is only one opinion of two */
 	copy_board(own, other, now);
 	run_for(other, &now, 1000);
-	assert_false(hf_health_target(other, 0)->mine);
+	assert_false(hf_health_target(other, 0)->is_checked_here);
 
 	hf_health_set_nodes(other, nodes[1], &nodes[1], 1, now);
 	pass_or_fail(other, &now, 5, HF_CAUSE_REFUSED); /* so its kernel answers */
@@ -426,7 +426,7 @@ static void only_the_backend_itself_calls_a_local_check_passed(void **state)
 /* In a busy cluster, the members change more often than a probe times out. */
 static void probes_outlast_changes(void **state)
 {
-	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
 	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
@@ -437,7 +437,7 @@ static void probes_outlast_changes(void **state)
 		run_for(h, &now, 0);
 		run_for(h, &now, 100);
 	}
-	assert_false(hf_health_finds_up(hf_health_target(h, 0)));
+	assert_false(hf_health_is_locally_up(hf_health_target(h, 0)));
 	assert_in_range(hf_health_counters(h)->probes, 4, 7);
 	hf_health_delete(h);
 }
@@ -445,7 +445,7 @@ static void probes_outlast_changes(void **state)
 /* Another node checks the backend, too, and finds it up. It may only be slower. */
 static void a_node_dissents_once_others_had_their_time(void **state)
 {
-	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
 	static const struct hf_verdict verdict = { 0 };
 	const uint64_t nodes[] = { 7, 8 };
 	struct hf_ms now = HF_MS(0);
@@ -457,14 +457,14 @@ static void a_node_dissents_once_others_had_their_time(void **state)
 	hf_health_set_nodes(h, 7, nodes, 2, now);
 	assert_int_equal(hf_health_configure(h, &all, now), 0);
 	t = hf_health_target(h, 0);
-	while (hf_health_finds_up(t) && now.ms < 10000)
+	while (hf_health_is_locally_up(t) && now.ms < 10000)
 		run_for(h, &now, 100);
 	assert_string_equal(t->cause, "no answer within 500 ms");
-	assert_false(hf_health_dissents(t, &verdict, hf_health_stamp(h, now)));
+	assert_false(hf_health_disagrees_with_verdict(t, &verdict, hf_health_stamp(h, now)));
 	is_accepted = true;
 	for (int i = 0; i < 50; i++)
 		run_for(h, &now, 100);
-	assert_true(hf_health_dissents(t, &verdict, hf_health_stamp(h, now)));
+	assert_true(hf_health_disagrees_with_verdict(t, &verdict, hf_health_stamp(h, now)));
 	assert_true(hf_health_fails_only_here(h, t, now));
 	assert_string_equal(t->cause, "accepts connections, but does not answer within 500 ms");
 	is_accepted = false;
@@ -474,7 +474,7 @@ static void a_node_dissents_once_others_had_their_time(void **state)
 /* What this node lost by its own fault is no failure of the backend, however often. */
 static void lost_probes_say_nothing(void **state)
 {
-	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
 	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
@@ -483,11 +483,11 @@ static void lost_probes_say_nothing(void **state)
 	assert_int_equal(hf_health_configure(h, &all, now), 0);
 	for (int i = 0; i < 200; i++) {
 		run_for(h, &now, 100);
-		hf_health_lost(h, 0, now);
+		hf_health_on_probe_lost(h, 0, now);
 	}
-	assert_in_range(hf_health_counters(h)->unable, 10, 20);
+	assert_in_range(hf_health_counters(h)->not_run, 10, 20);
 	assert_int_equal(hf_health_counters(h)->failures, 0);
-	assert_true(hf_health_finds_up(hf_health_target(h, 0)));
+	assert_true(hf_health_is_locally_up(hf_health_target(h, 0)));
 	hf_health_delete(h);
 }
 
@@ -523,14 +523,14 @@ static bool is_down(struct hf_health *h, struct hf_ms now)
 {
 	struct hf_usable usable;
 
-	hf_health_weigh(h, &all, 0, &usable, now);
+	hf_health_compute_weights(h, &all, 0, &usable, now);
 	return usable.state == HF_USABLE_DOWN;
 }
 
 /* A node that lacks sockets knows nothing; a command that is not there is a failure. */
 static void what_can_not_be_run_fails(void **state)
 {
-	static const struct hf_health_output calls = { can_not_probe, give_up, post, changed };
+	static const struct hf_health_callbacks calls = { can_not_probe, give_up, post, changed };
 	static char *command[] = { "/missing" };
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
@@ -554,7 +554,7 @@ static void what_can_not_be_run_fails(void **state)
 /* In a pool that serves it waits for its first passed check; `rise` is for those that went down. */
 static void a_backend_that_joins_is_checked_first(void **state)
 {
-	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
 	struct hf_pool_member two[] = { { .name = "be1", .identity = 5 },
 					{ .name = "be2", .identity = 6 } };
 	struct hf_pool_members both = { &checked, two, .count = 2 };
@@ -568,26 +568,27 @@ static void a_backend_that_joins_is_checked_first(void **state)
 	(void)state;
 	/* All are new. */
 	assert_int_equal(hf_health_configure(h, &grown, now), 0);
-	hf_health_weigh(h, &grown, 0, usable, now);
+	hf_health_compute_weights(h, &grown, 0, usable, now);
 	assert_int_equal(usable[1].state, HF_USABLE_UP);
 	assert_int_equal(hf_health_configure(h, &all, now), 0);
 	assert_true(is_up_after(h, &now, 3));
 	assert_int_equal(posted, 0);
 	assert_int_equal(hf_health_configure(h, &grown, now), 0);
-	hf_health_weigh(h, &grown, 0, usable, now);
+	hf_health_compute_weights(h, &grown, 0, usable, now);
 	assert_int_equal(usable[0].state, HF_USABLE_UP);
 	assert_int_equal(usable[1].state, HF_USABLE_PENDING);
 	assert_string_equal(usable[1].verdict.cause, "not checked yet");
 	run_for(h, &now, 1000);
-	hf_health_ended(h, (uint32_t)(hf_health_find(h, key) - hf_health_target(h, 0)), true, NULL,
-			now);
-	hf_health_weigh(h, &grown, 0, usable, now);
+	hf_health_on_probe_result(
+		h, (uint32_t)(hf_health_find_target(h, key) - hf_health_target(h, 0)), true, NULL,
+		now);
+	hf_health_compute_weights(h, &grown, 0, usable, now);
 	assert_int_equal(usable[1].state, HF_USABLE_UP);
 	/* It leaves, and may have died when it comes back. */
 	assert_int_equal(hf_health_configure(h, &all, now), 0);
 	run_for(h, &now, 5000);
 	assert_int_equal(hf_health_configure(h, &grown, now), 0);
-	hf_health_weigh(h, &grown, 0, usable, now);
+	hf_health_compute_weights(h, &grown, 0, usable, now);
 	assert_int_equal(usable[1].state, HF_USABLE_PENDING);
 	hf_health_delete(h);
 }
@@ -595,7 +596,7 @@ static void a_backend_that_joins_is_checked_first(void **state)
 /* It acts on what it finds, but tells nobody; and all is forgotten when the other node is back. */
 static void a_node_that_is_cut_off_keeps_its_findings(void **state)
 {
-	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
 	static const uint64_t both[] = { 1, 2 };
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
@@ -634,8 +635,8 @@ static void ignore_notice(void *context, const struct hf_notice *notice)
 /* Turns come so seldom that the first backends are due again before the last ones had theirs. */
 static void an_overloaded_node_checks_backends_in_turn(void **state)
 {
-	static const struct hf_health_output calls = { count_probe, give_up, ignore_notice,
-						       changed };
+	static const struct hf_health_callbacks calls = { count_probe, give_up, ignore_notice,
+							  changed };
 	static struct hf_pool_member many[1000];
 	struct hf_pool_members pool = { &checked, many, .count = 1000 };
 	const struct hf_all_members members = { &one_pool, &pool };
@@ -651,7 +652,7 @@ static void an_overloaded_node_checks_backends_in_turn(void **state)
 		run_for(h, &now, 2000);
 		assert_int_equal(probes, 128 * turn);
 		for (int i = 0; i < 1000; i++)
-			hf_health_ended(h, i, true, NULL, now);
+			hf_health_on_probe_result(h, i, true, NULL, now);
 	}
 	for (int i = 0; i < 1000; i++)
 		assert_true(hf_health_target(h, i)->check.probe_started.ms);
@@ -660,8 +661,8 @@ static void an_overloaded_node_checks_backends_in_turn(void **state)
 
 static void a_node_that_has_lost_others_looks_for_a_witness(void **state)
 {
-	static const struct hf_health_output calls = { count_probe, give_up, ignore_notice,
-						       changed };
+	static const struct hf_health_callbacks calls = { count_probe, give_up, ignore_notice,
+							  changed };
 	uint64_t nodes[] = { 1, 2, 3, 4, 5 }, checkers[HF_CHECKERS], self = 1 + 2 + 3 + 4;
 	struct hf_ms now = HF_MS(0);
 	int probes = 0;
@@ -718,7 +719,7 @@ static void opinions_from_before_a_return_do_not_count(void **state)
 /* After a reload; at its start a node must not take down what serves on the others. */
 static void a_pool_that_fails_closed_checks_new_backends_first(void **state)
 {
-	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
 	static const struct hf_config no_pools;
 	const struct hf_all_members nobody = { .config = &no_pools };
 	int posted = 0;
@@ -746,7 +747,7 @@ static void a_pool_that_fails_closed_checks_new_backends_first(void **state)
 /* Otherwise this node would withdraw its VIPs until its plan has followed. */
 static void a_verdict_of_others_is_no_failure_of_this_node(void **state)
 {
-	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
 	int posted = 0;
 	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(1000), HF_MS(0));
 	const struct hf_health_target *t;
@@ -756,8 +757,8 @@ static void a_verdict_of_others_is_no_failure_of_this_node(void **state)
 	assert_int_equal(hf_health_configure(h, &all, HF_MS(0)), 0);
 	t = hf_health_target(h, 0);
 	hf_verdict_await(&down, hf_health_board(h), t->key, HF_STAMP(1000));
-	hf_health_take(h, &down.notice, 1, HF_MS(0));
-	assert_false(hf_health_finds_up(t));
+	hf_health_merge_entries(h, &down.notice, 1, HF_MS(0));
+	assert_false(hf_health_is_locally_up(t));
 	assert_false(hf_health_fails_only_here(h, t, HF_MS(0)));
 	hf_health_delete(h);
 }
@@ -790,16 +791,16 @@ static uint32_t weight_after(struct hf_health *h, struct hf_ms *now, const char 
 
 	for (int i = 0; i < seconds * 10; i++) {
 		run_for(h, now, 100);
-		hf_health_take_weight(h, 0, hf_weight_parse(text), *now);
-		hf_health_ended(h, 0, true, NULL, *now);
+		hf_health_on_reported_weight(h, 0, hf_weight_parse(text), *now);
+		hf_health_on_probe_result(h, 0, true, NULL, *now);
 	}
-	hf_health_weigh(h, &all, 0, &usable, *now);
+	hf_health_compute_weights(h, &all, 0, &usable, *now);
 	return usable.weight;
 }
 
 static void reported_weights_change_seldom(void **state)
 {
-	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
 	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
@@ -840,13 +841,13 @@ static void fail_for(struct hf_health *h, struct hf_ms *now, const char *cause, 
 {
 	for (int i = 0; i < ms; i += 100) {
 		run_for(h, now, 100);
-		hf_health_ended(h, 0, false, cause, *now);
+		hf_health_on_probe_result(h, 0, false, cause, *now);
 	}
 }
 
 static void an_answer_with_a_bad_status_is_a_witness(void **state)
 {
-	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
 	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
@@ -863,7 +864,7 @@ static void an_answer_with_a_bad_status_is_a_witness(void **state)
 /* A node that disagrees for long withdraws the VIPs, if this is the only backend that serves. */
 static void a_checker_has_time_to_follow_the_others(void **state)
 {
-	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
 	static const uint64_t both[] = { 1, 2 };
 	const uint64_t key = hf_health_key("web", 5);
 	const struct hf_health_target *t;
@@ -878,19 +879,20 @@ static void a_checker_has_time_to_follow_the_others(void **state)
 	t = hf_health_target(h, 0);
 	while (!posted)
 		fail_for(h, &now, HF_CAUSE_REFUSED, 100);
-	assert_in_range(hf_stamp_age(t->turned, hf_health_stamp(h, now)).tenths, 0, 1);
-	assert_true(hf_opinion_write(&n, hf_health_board(h), key, 2, false, "", t->turned, 1));
-	hf_health_take(h, &n.notice, 1, now);
+	assert_in_range(hf_stamp_age(t->result_since, hf_health_stamp(h, now)).tenths, 0, 1);
+	assert_true(
+		hf_opinion_write(&n, hf_health_board(h), key, 2, false, "", t->result_since, 1));
+	hf_health_merge_entries(h, &n.notice, 1, now);
 	fail_for(h, &now, HF_CAUSE_REFUSED, 10000);
 	assert_true(hf_opinion_write(&n, hf_health_board(h), key, 2, true, "",
 				     hf_health_stamp(h, now), 2));
-	hf_health_take(h, &n.notice, 1, now);
+	hf_health_merge_entries(h, &n.notice, 1, now);
 	assert_true(hf_verdict_lift(&n, hf_health_board(h), key, hf_health_stamp(h, now)));
-	hf_health_take(h, &n.notice, 1, now);
-	assert_int_equal(t->turned.tenths, hf_health_stamp(h, now).tenths);
+	hf_health_merge_entries(h, &n.notice, 1, now);
+	assert_int_equal(t->result_since.tenths, hf_health_stamp(h, now).tenths);
 	run_for(h, &now, 1000);
-	hf_health_ended(h, 0, true, NULL, now);
-	assert_true(hf_health_finds_up(t));
+	hf_health_on_probe_result(h, 0, true, NULL, now);
+	assert_true(hf_health_is_locally_up(t));
 	hf_health_delete(h);
 }
 

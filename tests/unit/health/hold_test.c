@@ -71,10 +71,10 @@ static void a_hold_with_a_time_ends_by_itself(void **state)
 	cluster_start(POOL);
 	hold.expires.tenths = hf_health_stamp(node_health(0), cluster_now()).tenths + 20;
 	node_override(0, "node:lb2", hold);
-	assert_string_equal(hf_health_node_hold(node_health(1), "lb2")->hold, "deploy");
-	assert_null(hf_health_node_hold(node_health(1), "lb"));
+	assert_string_equal(hf_health_find_node_hold(node_health(1), "lb2")->hold, "deploy");
+	assert_null(hf_health_find_node_hold(node_health(1), "lb"));
 	cluster_run(3500);
-	assert_null(hf_health_node_hold(node_health(1), "lb2"));
+	assert_null(hf_health_find_node_hold(node_health(1), "lb2"));
 }
 
 /* Returns how many notices are left, a month after so many holds have ended. */
@@ -89,7 +89,7 @@ static uint32_t count_tombstones(uint32_t holds)
 		set_hold(0, "web/a", HF_FORMAT("build-%u", i), HF_OVERRIDE_NONE);
 	now = cluster_now();
 	for (int day = 0; day < 30; day++, now.ms += DAY * 100LL)
-		hf_health_turn(node_health(0), now);
+		hf_health_tick(node_health(0), now);
 	count = hf_board_count(hf_health_board(node_health(0)));
 	cluster_stop(NULL);
 	return count;

@@ -31,7 +31,8 @@ static void ignore(void *context)
 
 static struct hf_health *start_node(uint32_t clock)
 {
-	static const struct hf_health_output output = { .post = count_post, .changed = ignore };
+	static const struct hf_health_callbacks output = { .publish = count_post,
+							   .on_change = ignore };
 	struct hf_health *h = hf_health_new(&output, NULL, 1, HF_STAMP(clock), now);
 
 	hf_health_set_clock(h, HF_STAMP(clock), now);
@@ -59,8 +60,8 @@ static void pass(uint32_t seconds)
 {
 	for (uint32_t i = 0; i < seconds; i++) {
 		now.ms += 1000;
-		hf_health_turn(a, now);
-		hf_health_turn(b, now);
+		hf_health_tick(a, now);
+		hf_health_tick(b, now);
 	}
 }
 
@@ -74,7 +75,7 @@ static void tell(const struct hf_health *from, struct hf_health *to)
 	const struct hf_notice *n;
 
 	for (uint64_t cursor = 0; (n = hf_board_next(hf_health_board(from), &cursor));)
-		hf_health_take(to, n, 1, now);
+		hf_health_merge_entries(to, n, 1, now);
 }
 
 static void gossip(void)
@@ -89,7 +90,7 @@ static void set(struct hf_health *h, const char *target, struct hf_override o, u
 {
 	snprintf(o.target, sizeof(o.target), "%s", target);
 	o.expires.tenths = seconds ? hf_health_stamp(h, now).tenths + seconds * SECOND : 0;
-	assert_int_equal(hf_health_override(h, &o, now), 0);
+	assert_int_equal(hf_health_set_override(h, &o, now), 0);
 }
 
 static const struct hf_override none, drain = { .action = HF_OVERRIDE_DRAIN },
@@ -121,7 +122,7 @@ static void the_later_one_counts_whatever_the_clock_says(void **state)
 	set(b, "+/be1", none, 0);
 	assert_both_have(HF_OVERRIDE_WEIGHT); /* that of one pool alone was not taken back */
 	assert_int_equal(action_in(a, "dns"), HF_OVERRIDE_NONE);
-	assert_int_equal(hf_health_last_loss(a)->count + hf_health_last_loss(b)->count, 0);
+	assert_int_equal(hf_health_last_conflict(a)->count + hf_health_last_conflict(b)->count, 0);
 }
 
 static void a_reason_in_any_language_has_a_form_for_older_releases(void **state)
@@ -200,7 +201,7 @@ static void take_from_0_3(struct hf_health *h, Holdfast__OverrideAction action, 
 	body.action = action;
 	body.reason = (char *)reason;
 	n.body_length = holdfast__override__pack(&body, bytes);
-	hf_health_take(h, &n, 1, now);
+	hf_health_merge_entries(h, &n, 1, now);
 }
 
 static void an_older_node_that_reboots_erases_no_weight(void **state)
@@ -245,7 +246,7 @@ static void a_start_with_a_wrong_clock_ends_none(void **state)
 	set(a, "web/be1", drain, 3600);
 	hf_health_delete(b);
 	b = start_node(START + 3 * DAY);
-	hf_health_restore(b, hf_override_notice_of(hf_health_board(a), "web/be1"), NULL, now);
+	hf_health_restore_entry(b, hf_override_notice_of(hf_health_board(a), "web/be1"), NULL, now);
 	pass(60);
 	assert_int_equal(action_in(b, "web"), HF_OVERRIDE_NONE);
 	leap(b, -3 * DAY);
@@ -259,8 +260,8 @@ static void one_that_has_lost_is_reported(void **state)
 	pass(1);
 	set(b, "web/be1", weight, 0);
 	assert_both_have(HF_OVERRIDE_WEIGHT);
-	assert_int_equal(hf_health_last_loss(a)->lost.action, HF_OVERRIDE_DRAIN);
-	assert_int_equal(hf_health_last_loss(b)->count, 0);
+	assert_int_equal(hf_health_last_conflict(a)->lost.action, HF_OVERRIDE_DRAIN);
+	assert_int_equal(hf_health_last_conflict(b)->count, 0);
 }
 
 /* Who drains a backend must not be told that it is drained if no node will hear of it. */
@@ -273,7 +274,7 @@ static void none_is_lost_on_a_full_board(void **state)
 	(void)state;
 	while (taken <= HF_BOARD_MAX && !err) {
 		snprintf(o.target, sizeof(o.target), "web/be%u", taken);
-		err = hf_health_override(a, &o, now);
+		err = hf_health_set_override(a, &o, now);
 		taken += !err;
 	}
 	assert_int_equal(err, -ENOSPC);
@@ -291,10 +292,10 @@ static void bad_ones_are_refused(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(targets) / sizeof(targets[0]); i++) {
 		snprintf(o.target, sizeof(o.target), "%s", targets[i]);
-		assert_int_equal(hf_health_override(a, &o, now), -EINVAL);
+		assert_int_equal(hf_health_set_override(a, &o, now), -EINVAL);
 	}
 	o = (struct hf_override){ HF_OVERRIDE_WEIGHT, .target = "web/be1" };
-	assert_int_equal(hf_health_override(a, &o, now), -EINVAL);
+	assert_int_equal(hf_health_set_override(a, &o, now), -EINVAL);
 	assert_false(hf_override_decode(&garbage, &o));
 	garbage.body_length = 0;
 	assert_true(hf_override_decode(&garbage, &o));

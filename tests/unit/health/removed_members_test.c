@@ -3,7 +3,7 @@
 #include <sodium.h>
 
 #include "lbnode/health/core/member_notice.h"
-#include "lbnode/health/core/removed_notice.h"
+#include "lbnode/health/core/removed_kv.h"
 #include "tests/unit/health/cluster.h"
 #include "tests/unit/unit.h"
 
@@ -331,7 +331,7 @@ static void a_damaged_notice_is_refused_or_valid(void **state)
 	(void)state;
 	randombytes_buf_deterministic(chance, sizeof(chance), seed);
 	for (size_t i = 0; i < sizeof(chance) / sizeof(chance[0]); i++) {
-		struct hf_removed_body body, read;
+		struct hf_removed_kv_body body, read;
 		const struct hf_notice notice = {
 			.key = (const uint8_t *)&key,
 			.key_length = hf_member_key_length(&key),
@@ -341,14 +341,14 @@ static void a_damaged_notice_is_refused_or_valid(void **state)
 		};
 		struct hf_pool_member m;
 
-		hf_removed_write(&body, "web", &member, HF_STAMP(0));
+		hf_removed_kv_encode(&body, "web", &member, HF_STAMP(0));
 		for (size_t at = chance[i][1], n = 0; at < sizeof(body) && n <= chance[i][2] % 70U;
 		     n++)
 			((uint8_t *)&body)[at++] = chance[i][3];
-		if (!hf_removed_read(&notice, &read))
+		if (!hf_removed_kv_decode(&notice, &read))
 			continue;
 		valid++;
-		m = hf_removed_to_member(&read, &pool);
+		m = hf_removed_kv_to_member(&read, &pool);
 		assert_true(hf_address_is_routable(&m.address) && m.weight && m.is_removed);
 		assert_in_range(strnlen(m.name, sizeof(m.name)), 1, HF_CONFIG_NAME_MAX);
 	}

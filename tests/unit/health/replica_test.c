@@ -82,16 +82,17 @@ static void step(void)
 	w.now.ms += STEP_MS;
 	for (struct letter *l = w.letters; l < w.letters + sizeof(w.letters) / sizeof(*l); l++)
 		if (l->due && l->due <= w.now.ms) {
-			hf_health_take(w.node[l->to], &l->copy.notice, 1, w.now);
+			hf_health_merge_entries(w.node[l->to], &l->copy.notice, 1, w.now);
 			l->due = 0;
 		}
 	for (struct hf_health **h = w.node; h < w.node + NODES; h++) {
-		hf_health_turn(*h, w.now);
+		hf_health_tick(*h, w.now);
 		for (uint32_t t = 0; t < hf_health_target_count(*h); t++) {
 			const bool is_primary =
 				hf_health_target(*h, t)->member == &servers[PRIMARY];
 
-			hf_health_ended(*h, t, is_primary || w.replica_passes, "status 503", w.now);
+			hf_health_on_probe_result(*h, t, is_primary || w.replica_passes,
+						  "status 503", w.now);
 		}
 	}
 }
@@ -105,7 +106,7 @@ static void run_for(uint32_t ms)
 /* It has no stored verdicts. The nodes' clocks are a tenth of a second apart. */
 static void start_node(int n, const struct hf_all_members *all)
 {
-	static const struct hf_health_output output = { probe, NULL, post, changed };
+	static const struct hf_health_callbacks output = { probe, NULL, post, changed };
 
 	hf_health_delete(w.node[n]);
 	w.node[n] = hf_health_new(&output, &w.node[n], hf_random_next(&w.random),
@@ -126,7 +127,7 @@ static bool serves_on(int n)
 {
 	struct hf_usable usable[SERVERS];
 
-	hf_health_weigh(w.node[n], &checked, 0, usable, w.now);
+	hf_health_compute_weights(w.node[n], &checked, 0, usable, w.now);
 	return usable[REPLICA].weight;
 }
 

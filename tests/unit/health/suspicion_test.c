@@ -47,31 +47,31 @@ static void changed(void *context)
 static void run_for(int ms)
 {
 	for (const int64_t until = now.ms + ms; now.ms < until; now.ms += 10)
-		hf_health_turn(health, now);
+		hf_health_tick(health, now);
 }
 
 /* Ends the next probe. `cause` NULL: it passes. */
 static void answer(const char *cause)
 {
-	while (!hf_health_target(health, 0)->probe)
+	while (!hf_health_target(health, 0)->probe_id)
 		run_for(10);
-	hf_health_ended(health, 0, !cause, cause, now);
+	hf_health_on_probe_result(health, 0, !cause, cause, now);
 }
 
 static bool is_up(void)
 {
-	return hf_health_finds_up(hf_health_target(health, 0));
+	return hf_health_is_locally_up(hf_health_target(health, 0));
 }
 
 static void tell(enum hf_presence presence)
 {
-	hf_health_follow_node(health, &member.address, presence, now);
+	hf_health_on_node_presence(health, &member.address, presence, now);
 	run_for(10);
 }
 
 static int begin(void **state)
 {
-	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
 
 	(void)state;
 	now = HF_MS(0);
@@ -104,8 +104,8 @@ static void a_silent_backend_is_down_as_soon_as_its_node_is_dead(void **state)
 static void run_with_router_for(int ms)
 {
 	for (int passed = 0; passed < ms; passed += 100) {
-		if (hf_health_needs_neighbours(health))
-			hf_health_hear_neighbour(health, now);
+		if (hf_health_needs_neighbour_probes(health))
+			hf_health_on_neighbour_reply(health, now);
 		run_for(100);
 	}
 }
@@ -119,7 +119,7 @@ static void a_switch_over_waits_although_the_node_is_dead(void **state)
 	assert_true(is_up());
 	run_with_router_for(800);
 	assert_false(is_up());
-	assert_true(hf_health_target(health, 0)->proof.is_proven);
+	assert_true(hf_health_target(health, 0)->failover.is_confirmed);
 }
 
 static void an_active_server_checks_itself_at_full_intervals(void **state)
@@ -129,7 +129,7 @@ static void an_active_server_checks_itself_at_full_intervals(void **state)
 	(void)state;
 	pool.has_one_active = true;
 	pool.check.through = HF_CONFIG_THROUGH_LOCAL;
-	hf_health_set_own(health, 0, true, now);
+	hf_health_set_local(health, 0, true, now);
 	answer(HF_CAUSE_REFUSED);
 	first = now;
 	answer(HF_CAUSE_REFUSED);
@@ -145,7 +145,7 @@ static void a_deaf_node_gets_no_proof(void **state)
 	run_for(20000);
 	assert_false(is_up());
 	run_with_router_for(2900);
-	assert_false(hf_health_target(health, 0)->proof.is_proven);
+	assert_false(hf_health_target(health, 0)->failover.is_confirmed);
 }
 
 /* A switch's ports go down one by one, and gossip takes seconds to call all other nodes dead. */
@@ -158,10 +158,10 @@ static void a_node_that_loses_its_port_a_moment_later_gets_no_proof(void **state
 	hf_health_set_nodes(health, 1, nodes, 3, now);
 	tell(HF_PRESENCE_DEAD);
 	run_for(500);
-	hf_health_hear_clients(health, true, now);
-	hf_health_suspect_all_nodes(health, true, now);
+	hf_health_on_client_traffic(health, true, now);
+	hf_health_set_all_nodes_suspect(health, true, now);
 	run_for(10000);
-	assert_false(hf_health_target(health, 0)->proof.is_proven);
+	assert_false(hf_health_target(health, 0)->failover.is_confirmed);
 }
 
 static void an_answer_that_fails_the_check_needs_no_time(void **state)
@@ -211,7 +211,7 @@ static void suspicion_ends_and_spares_other_hosts(void **state)
 	tell(HF_PRESENCE_DEAD);
 	for (int i = 0; i < 5; i++)
 		answer(NULL);
-	hf_health_follow_node(health, &elsewhere, HF_PRESENCE_DEAD, now);
+	hf_health_on_node_presence(health, &elsewhere, HF_PRESENCE_DEAD, now);
 	answer(HF_CAUSE_REFUSED);
 	assert_true(is_up());
 }

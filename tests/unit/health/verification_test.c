@@ -20,7 +20,7 @@ static void every_node_tries_a_changed_check_at_once(void **state)
 		node_reload(node, POOL("80", "1"));
 		assert_int_equal(state_on(node), HF_VERIFICATION_NONE);
 		node_reload(node, POOL("81", "1"));
-		assert_int_equal(state_on(node), HF_VERIFICATION_AWAITED);
+		assert_int_equal(state_on(node), HF_VERIFICATION_PENDING);
 		cluster_run(1100);
 		assert_int_equal(state_on(node), HF_VERIFICATION_PASSED);
 	}

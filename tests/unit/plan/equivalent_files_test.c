@@ -134,8 +134,8 @@ static void find_outcome(struct outcome *o, const struct hf_all_members *members
 		for (uint32_t s = 0; s < SLOTS; s++)
 			o->slot[p][s] =
 				choices[s] ? pool->backends[choices[s] - 1].member.name[1] : 0;
-		hf_health_keep_active(health, pool->config, pool->backends, BACKENDS, true,
-				      HF_MS(0));
+		hf_health_update_preferred(health, pool->config, pool->backends, BACKENDS, true,
+					   HF_MS(0));
 	}
 	hf_plan_delete(plan);
 }
@@ -146,7 +146,7 @@ static void decide(struct hf_health *health)
 		struct hf_override o = { 1 + property(p, 0, 3, 3), .weight = 7 };
 
 		snprintf(o.target, sizeof(o.target), "p%u/b%u", p, property(p, 0, 4, BACKENDS));
-		assert_int_equal(hf_health_override(health, &o, HF_MS(0)), 0);
+		assert_int_equal(hf_health_set_override(health, &o, HF_MS(0)), 0);
 	}
 }
 
@@ -163,8 +163,8 @@ static void ignore_change(void *context)
 
 static void try_spellings(void)
 {
-	static const struct hf_health_output output = { .post = ignore_notice,
-							.changed = ignore_change };
+	static const struct hf_health_callbacks output = { .publish = ignore_notice,
+							   .on_change = ignore_change };
 	struct hf_health *health = hf_health_new(&output, NULL, 1, HF_STAMP(1000), HF_MS(0));
 	struct hf_all_members *members = load_any_spelling();
 	struct outcome first, other;

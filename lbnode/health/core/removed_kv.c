@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/health/core/removed_notice.h"
+#include "lbnode/health/core/removed_kv.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -8,23 +8,23 @@
 #include "lbnode/health/core/member_notice.h"
 #include "lib/base/text.h"
 
-void hf_removed_write(struct hf_removed_body *body, const char *pool,
-		      const struct hf_pool_member *m, struct hf_stamp fallback_until)
+void hf_removed_kv_encode(struct hf_removed_kv_body *body, const char *pool,
+			  const struct hf_pool_member *m, struct hf_stamp fallback_until)
 {
-	*body = (struct hf_removed_body){ .identity = m->identity,
-					  .check = m->removal.check,
-					  .fallback_until = fallback_until,
-					  .weight = m->weight,
-					  .port = m->port,
-					  .family = m->address.family,
-					  .is_unchecked = m->is_unchecked,
-					  .is_dropped = m->removal.is_dropped };
+	*body = (struct hf_removed_kv_body){ .identity = m->identity,
+					     .check_digest = m->removal.check,
+					     .fallback_until = fallback_until,
+					     .weight = m->weight,
+					     .port = m->port,
+					     .family = m->address.family,
+					     .is_unchecked = m->is_unchecked,
+					     .is_dropped = m->removal.is_dropped };
 	memcpy(body->address, m->address.word, sizeof(body->address));
 	snprintf(body->pool, sizeof(body->pool), "%s", pool);
 	snprintf(body->name, sizeof(body->name), "%s", m->name);
 }
 
-static struct hf_address read_address(const struct hf_removed_body *body)
+static struct hf_address read_address(const struct hf_removed_kv_body *body)
 {
 	struct hf_address address = { .family = body->family };
 
@@ -37,7 +37,7 @@ static bool is_name(const char name[HF_CONFIG_NAME_MAX + 1])
 	return !name[HF_CONFIG_NAME_MAX] && hf_text_is_name(name, strlen(name));
 }
 
-bool hf_removed_read(const struct hf_notice *notice, struct hf_removed_body *body)
+bool hf_removed_kv_decode(const struct hf_notice *notice, struct hf_removed_kv_body *body)
 {
 	struct hf_member_key key;
 	struct hf_address address;
@@ -53,19 +53,19 @@ bool hf_removed_read(const struct hf_notice *notice, struct hf_removed_body *bod
 	       is_name(body->name) && key.member == hf_health_key(body->pool, body->identity);
 }
 
-struct hf_pool_member hf_removed_to_member(const struct hf_removed_body *body,
-					   const struct hf_config_pool *pool)
+struct hf_pool_member hf_removed_kv_to_member(const struct hf_removed_kv_body *body,
+					      const struct hf_config_pool *pool)
 {
-	struct hf_found found = { .address = read_address(body), .weight = body->weight };
+	struct hf_found endpoint = { .address = read_address(body), .weight = body->weight };
 	struct hf_pool_member m;
 
-	memcpy(found.name, body->name, sizeof(found.name));
-	m = hf_member_of_found(pool, &found);
+	memcpy(endpoint.name, body->name, sizeof(endpoint.name));
+	m = hf_member_of_found(pool, &endpoint);
 	m.identity = body->identity;
 	m.port = body->port;
 	m.is_unchecked = body->is_unchecked;
 	m.is_removed = true;
-	m.removal.check = body->check;
+	m.removal.check = body->check_digest;
 	m.removal.is_in_use_elsewhere = body->is_in_use;
 	m.removal.is_dropped = body->is_dropped;
 	m.removal.may_fall_back =

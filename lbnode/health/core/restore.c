@@ -9,10 +9,10 @@
 #include "lbnode/health/core/active.h"
 #include "lbnode/health/core/internal.h"
 
-#define GUESSES_MS 60000 /* after the start; checks have found out by then */
+#define RESTORED_VERDICT_MS 60000 /* after the start; checks have found out by then */
 
-void hf_health_restore(struct hf_health *h, const struct hf_notice *stored,
-		       const struct hf_config *config, struct hf_ms now)
+void hf_health_restore_entry(struct hf_health *h, const struct hf_notice *stored,
+			     const struct hf_config *config, struct hf_ms now)
 {
 	const enum hf_notice_class class = hf_notice_class_of(stored->key[0]);
 	struct hf_notice notice = *stored;
@@ -20,26 +20,27 @@ void hf_health_restore(struct hf_health *h, const struct hf_notice *stored,
 	if (class != HF_DECISION && !hf_notice_is_current(stored, hf_health_stamp(h, now)))
 		return;
 	if (stored->key[0] == HF_NOTICE_VERDICT)
-		hf_board_post(h->guesses, stored);
+		hf_board_post(h->restored_verdicts, stored);
 	if (class == HF_PASSING_OBSERVATION)
 		return;
 	if (class == HF_OBSERVATION || hf_active_yields_to_live_entry(stored, config))
 		notice.version = hf_version_outranked(notice.version);
-	hf_health_take(h, &notice, 1, now);
+	hf_health_merge_entries(h, &notice, 1, now);
 }
 
-bool hf_stored_guess_down(const struct hf_health *h, const struct hf_health_target *t,
-			  struct hf_verdict *guess)
+bool hf_restore_was_down(const struct hf_health *h, const struct hf_health_target *t,
+			 struct hf_verdict *restored)
 {
-	if (!hf_board_count(h->guesses) || hf_verdict_read(h->board, t->key).incarnation)
+	if (!hf_board_count(h->restored_verdicts) || hf_verdict_read(h->board, t->key).incarnation)
 		return false;
-	*guess = hf_verdict_read(h->guesses, t->key);
-	return !hf_verdict_is_up(guess);
+	*restored = hf_verdict_read(h->restored_verdicts, t->key);
+	return !hf_verdict_is_up(restored);
 }
 
-void hf_stored_end_guesses(struct hf_health *h, struct hf_ms now)
+void hf_restore_expire_verdicts(struct hf_health *h, struct hf_ms now)
 {
-	if (now.ms - h->started.ms >= GUESSES_MS && hf_board_count(h->guesses) &&
-	    hf_board_expire(h->guesses, HF_STAMP(UINT32_MAX)))
-		h->output.changed(h->context);
+	if (now.ms - h->started_at.ms >= RESTORED_VERDICT_MS &&
+	    hf_board_count(h->restored_verdicts) &&
+	    hf_board_expire(h->restored_verdicts, HF_STAMP(UINT32_MAX)))
+		h->callbacks.on_change(h->context);
 }

@@ -4,16 +4,16 @@
  * their checks. It also describes the member, for nodes that have started since. No I/O.
  *
  * The key is HF_NOTICE_REMOVED and the member's key. The body, of which a later release may add to
- * the end, is struct hf_removed_body.
+ * the end, is struct hf_removed_kv_body.
  */
-#ifndef HF_LBNODE_HEALTH_REMOVED_NOTICE_H
-#define HF_LBNODE_HEALTH_REMOVED_NOTICE_H
+#ifndef HF_LBNODE_HEALTH_REMOVED_KV_H
+#define HF_LBNODE_HEALTH_REMOVED_KV_H
 
 #include "lbnode/discovery/core/members.h"
 #include "lib/cluster/board.h"
 
-struct hf_removed_body {
-	uint64_t identity, check;
+struct hf_removed_kv_body {
+	uint64_t identity, check_digest;
 	struct hf_stamp fallback_until; /* 0: it is not a fallback */
 	uint32_t address[4];
 	uint16_t weight, port;
@@ -22,12 +22,12 @@ struct hf_removed_body {
 	char pool[HF_CONFIG_NAME_MAX + 1], name[HF_CONFIG_NAME_MAX + 1];
 } __attribute__((packed));
 
-void hf_removed_write(struct hf_removed_body *body, const char *pool,
-		      const struct hf_pool_member *member, struct hf_stamp fallback_until);
+void hf_removed_kv_encode(struct hf_removed_kv_body *body, const char *pool,
+			  const struct hf_pool_member *member, struct hf_stamp fallback_until);
 /* Returns false if the notice is of another kind, or invalid. */
-bool hf_removed_read(const struct hf_notice *notice, struct hf_removed_body *body);
+bool hf_removed_kv_decode(const struct hf_notice *notice, struct hf_removed_kv_body *body);
 /* Returns the member that the body describes, without the times of its removal. */
-struct hf_pool_member hf_removed_to_member(const struct hf_removed_body *body,
-					   const struct hf_config_pool *pool);
+struct hf_pool_member hf_removed_kv_to_member(const struct hf_removed_kv_body *body,
+					      const struct hf_config_pool *pool);
 
 #endif
