@@ -93,7 +93,7 @@ add_library(lbnode_health_core STATIC
     health/core/usable.c
     health/core/verification.c
     health/core/voting.c
-    health/core/weights.c)
+    health/core/reported_weight.c)
 target_link_libraries(lbnode_health_core PUBLIC lbnode_discovery_core messages)
 
 # One check of a backend.

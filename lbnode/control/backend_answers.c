@@ -30,7 +30,7 @@ static struct {
 
 static uint32_t seconds_to_next_try(const struct hf_health_target *t, const struct hf_usable *u)
 {
-	if (u->state != HF_USABLE_DOWN || u->is_on_trial)
+	if (u->state != HF_USABLE_DOWN || u->is_half_open)
 		return 0;
 	return t->check.next_probe.ms > hf_now().ms
 		       ? (t->check.next_probe.ms - hf_now().ms) / 1000 + 1
@@ -185,7 +185,7 @@ static void fill_arrivals(const struct hf_backend_answers_needs *n, const struct
 				       [HF_ARRIVALS_SEEN] = "yes",
 				       [HF_ARRIVALS_NONE] = "no" };
 
-	if (hf_usable_is_out(u) && hf_changes_misses_node(n->changes))
+	if (hf_usable_is_out_of_service(u) && hf_changes_misses_node(n->changes))
 		to->gets_clients = words[hf_passive_ask_arrivals(n->passive, u)];
 }
 
@@ -215,7 +215,7 @@ static void fill_backend(const struct hf_backend_answers_needs *n, const struct 
 		to->removed_s = (hf_now().ms - u->member.removal.at.ms) / 1000;
 	to->backup = u->member.is_backup;
 	to->reported_weight = u->reported.value;
-	to->on_trial = u->is_on_trial;
+	to->on_trial = u->is_half_open;
 	to->reports =
 		evidence.had_lbhost && hf_settling_host(n->settling, id)->port && !evidence.error;
 	to->pool_state = (char *)hf_pool_state_name(pool->state);

@@ -35,7 +35,7 @@ void hf_auto_drain_start(const struct hf_drainer *drainer, const struct hf_plan_
 
 	snprintf(o.reason, sizeof(o.reason), "%s", reason);
 	/* A hold does not count, because it may end before this drain. */
-	if (!hf_backend_is_taken_out(&u->member, &current))
+	if (!hf_backend_is_drained_or_disabled(&u->member, &current))
 		publish_drain(drainer, pool, u, o, ttl);
 }
 

@@ -379,7 +379,7 @@ static bool takes_new_flows(const struct hf_own_backend *o)
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
 		const struct hf_usable *own = find_own(o, &plan->pools[i]);
 
-		if (own && own->weight && !hf_usable_is_out(own))
+		if (own && own->weight && !hf_usable_is_out_of_service(own))
 			return true;
 	}
 	return false;

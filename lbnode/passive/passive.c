@@ -78,7 +78,7 @@ static void add_peers(struct hf_passive *s, enum peer_rank rank)
 		const uint16_t id = id_of_member(s, u);
 		const struct hf_backend_host *host = hf_settling_host(s->needs.settling, id);
 
-		if (u->weight && !u->is_on_trial && host->port && host->report_port &&
+		if (u->weight && !u->is_half_open && host->port && host->report_port &&
 		    rank == (has_penalty(s, u)	 ? PENALISED
 			     : host->is_troubled ? TROUBLED
 						 : UNTROUBLED))

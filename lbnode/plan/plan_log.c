@@ -9,7 +9,7 @@
 static void log_removed(const struct hf_config_pool *pool, const struct hf_usable *before,
 			const struct hf_usable *now)
 {
-	if (now->is_reset && !before->is_reset && now->is_former_primary)
+	if (now->is_reset && !before->is_reset && now->is_replaced_primary)
 		hf_warning("removed backend %s of pool %s is no longer the primary; its "
 			   "connections are reset",
 			   now->member.name, pool->name);
@@ -28,9 +28,9 @@ static void log_backend(const struct hf_config_pool *pool, const struct hf_usabl
 
 	if (pool->has_one_active && now->weight && !before->weight)
 		hf_notice("backend %s of pool %s is active", name, pool->name);
-	if (now->is_on_trial && !before->is_on_trial)
+	if (now->is_half_open && !before->is_half_open)
 		hf_notice("backend %s of pool %s is tried with a small share", name, pool->name);
-	else if (before->is_on_trial && !now->is_on_trial && now->state == HF_USABLE_DOWN)
+	else if (before->is_half_open && !now->is_half_open && now->state == HF_USABLE_DOWN)
 		hf_notice("backend %s of pool %s stays down after its trial", name, pool->name);
 	if (now->state == HF_USABLE_REMOVED)
 		log_removed(pool, before, now);
@@ -46,7 +46,7 @@ static void log_backend(const struct hf_config_pool *pool, const struct hf_usabl
 		return;
 	case HF_USABLE_STARTING:
 		hf_notice("backend %s of pool %s is up again, at first with %u of its weight of %u",
-			  name, pool->name, now->weight, now->full);
+			  name, pool->name, now->weight, now->full_weight);
 		return;
 	case HF_USABLE_UP:
 		hf_notice("backend %s of pool %s is up at full weight", name, pool->name);

@@ -61,9 +61,9 @@ enum hf_notice_kind {
 	HF_NOTICE_OPINION = 'o',      /* the same */
 	HF_NOTICE_TRIAL = 't',	      /* the same */
 	HF_NOTICE_SELF_CHECKER = 's', /* the same */
-	HF_NOTICE_WEIGHT = 'r',	      /* lbnode/health/core/weights.h */
+	HF_NOTICE_WEIGHT = 'r',	      /* lbnode/health/core/reported_weight.h */
 	HF_NOTICE_SLOW_START = 'j',   /* lbnode/health/core/slow_start.c */
-	HF_NOTICE_REMOVED = 'x',      /* lbnode/health/core/removed_notice.h */
+	HF_NOTICE_REMOVED = 'x',      /* lbnode/health/core/removed_kv.h */
 	HF_NOTICE_REQUEST = 'q',      /* lbnode/health/core/checkers.c */
 	HF_NOTICE_LACK = 'l',	      /* the same */
 	HF_NOTICE_DRAIN = 'd',	      /* lbnode/plan/core/drain_notice.h */

@@ -161,7 +161,7 @@ static void one_that_is_cut_off_keeps_its_flows(void **state)
 
 	(void)state;
 	for (uint32_t pool = 0; pool < 2; pool++)
-		h.plan->pools[pool].backends[2].cut_off = true;
+		h.plan->pools[pool].backends[2].fails_only_locally = true;
 	harness_plan(&h, 0);
 	look(IPPROTO_TCP, now.tcp);
 	look(IPPROTO_UDP, now.udp);

@@ -239,7 +239,7 @@ static bool weights_agree(uint32_t backend)
 	for (const struct checker *c = world.checkers; c < world.checkers + world.sim->count; c++) {
 		if (c->node->condition != SIM_UP || !c->health)
 			continue;
-		weight = hf_weight_read(hf_health_board(c->health), key).value;
+		weight = hf_reported_weight_read(hf_health_board(c->health), key).value;
 		least = weight < least ? weight : least;
 		most = weight > most ? weight : most;
 	}

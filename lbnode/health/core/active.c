@@ -253,7 +253,7 @@ const struct hf_usable *hf_active_find_successor(const struct hf_board *board,
 	const struct hf_usable *active = find_active(usable, count);
 
 	if (!has_sticky_active(pool) || !active || hf_usable_is_up(preferred) ||
-	    preferred->is_doubted)
+	    preferred->is_local_verdict)
 		return NULL;
 	/* One that has just joined may be about to pass. But of primaries, only one passes. */
 	if (hf_usable_awaits_check(preferred) && pool->role != HF_CONFIG_ROLE_PRIMARY)

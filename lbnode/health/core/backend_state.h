@@ -41,11 +41,11 @@ enum hf_backend_reason {
 	HF_REASON_LIST, /* its pool's list calls it drained, or lacks it */
 };
 
-struct hf_backend_facts {
+struct hf_backend_state_inputs {
 	const struct hf_pool_member *member;
 	const struct hf_override *override;
 	const struct hf_verdict *verdict;
-	bool has_returned;    /* from a drain, and no check has passed since */
+	bool is_undrained;    /* from a drain, and no check has passed since */
 	bool has_alternative; /* another backend of its pool is up */
 	bool is_fallback;     /* it is removed, but in use (fallback.h) */
 };
@@ -55,10 +55,10 @@ struct hf_backend_status {
 	enum hf_backend_reason reason;
 };
 
-struct hf_backend_status hf_backend_state_of(const struct hf_backend_facts *facts);
+struct hf_backend_status hf_backend_derive_state(const struct hf_backend_state_inputs *inputs);
 
 /* Whether the backend is DRAINED or DISABLED. */
-bool hf_backend_is_taken_out(const struct hf_pool_member *member,
-			     const struct hf_override *override);
+bool hf_backend_is_drained_or_disabled(const struct hf_pool_member *member,
+				       const struct hf_override *override);
 
 #endif

@@ -26,14 +26,14 @@ static bool needs_fallback(const struct hf_usable *usable, const struct hf_pool_
 
 	for (uint32_t i = 0; i < pool->count; i++) {
 		const struct hf_usable *u = &usable[i];
-		const bool counts = is_usable(u, pool->config) && !u->member.is_backup;
+		const bool is_counted = is_usable(u, pool->config) && !u->member.is_backup;
 
-		count += counts;
+		count += is_counted;
 		has_backup |= hf_usable_is_up(u) && u->member.is_backup;
 		if (i < pool->config->backend_count)
-			has_configured |= counts;
+			has_configured |= is_counted;
 		else
-			has_only_drained &= hf_usable_is_out(u);
+			has_only_drained &= hf_usable_is_out_of_service(u);
 	}
 	if (has_only_drained && has_backup)
 		return false;
@@ -45,8 +45,8 @@ static bool needs_fallback(const struct hf_usable *usable, const struct hf_pool_
 
 bool hf_fallback_can_serve(const struct hf_usable *u)
 {
-	return u->may_fall_back && !hf_backend_is_taken_out(&u->member, &u->override) &&
-	       hf_verdict_is_up(&u->verdict) && !u->has_returned;
+	return u->can_be_fallback && !hf_backend_is_drained_or_disabled(&u->member, &u->override) &&
+	       hf_verdict_is_up(&u->verdict) && !u->is_undrained;
 }
 
 /* Members in use come first, by address. So nodes agree even if their last lists differ. */

@@ -251,7 +251,7 @@ struct hf_ms hf_health_last_override_time(const struct hf_health *h)
 }
 
 /* Returns the verdict that the cluster has agreed on. If this node withholds a failure, returns its
- * own result instead, and sets *is_doubted. The same holds for a guess from before the start
+ * own result instead, and sets *is_local_verdict. The same holds for a guess from before the start
  * (restore.c). */
 static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key,
 					 bool *is_local_verdict, struct hf_ms now)
@@ -288,19 +288,19 @@ static void fill_usable(const struct hf_health *h, const struct hf_pool_members 
 	const struct hf_health_target *t = hf_targets_find(h, key);
 
 	*u = (struct hf_usable){
-		.has_returned = t && t->pending.reason == HF_REASON_RETURNED,
-		.may_fall_back =
+		.is_undrained = t && t->pending.reason == HF_REASON_RETURNED,
+		.can_be_fallback =
 			t && pool->member[i].is_removed && hf_removed_can_be_fallback(t, now),
-		.is_former_primary = t && pool->member[i].is_removed && t->is_replaced_primary,
+		.is_replaced_primary = t && pool->member[i].is_removed && t->is_replaced_primary,
 		.was_fallback = t && t->is_fallback,
-		.joined = hf_slow_start_read(h, pool->config, key),
+		.joined_at = hf_slow_start_read(h, pool->config, key),
 		.override = hf_health_find_override(h, pool->config->name, &pool->member[i]),
 	};
 	if (hf_targets_is_checked(pool, i))
-		u->verdict = current_verdict(h, key, &u->is_doubted, now);
-	u->is_on_trial = hf_verdict_is_on_trial(h->board, key, &u->verdict);
+		u->verdict = current_verdict(h, key, &u->is_local_verdict, now);
+	u->is_half_open = hf_verdict_is_on_trial(h->board, key, &u->verdict);
 	if (hf_targets_is_checked(pool, i) && pool->config->check.reads_weight)
-		u->reported = hf_weight_read(h->board, key);
+		u->reported = hf_reported_weight_read(h->board, key);
 }
 
 /* Whether all nodes agree that it is up, but this node's own check fails. */
@@ -324,10 +324,10 @@ enum hf_pool_state hf_health_compute_weights(struct hf_health *h,
 		fill_usable(h, pool, i, &usable[i], now);
 		usable[i].is_preferred = &pool->member[i] == preferred;
 	}
-	state = hf_usable_weigh(usable, pool, members->config->timeouts.drain_ms,
-				hf_health_stamp(h, now), &h->next_weight_change);
+	state = hf_usable_compute_weights(usable, pool, members->config->timeouts.drain_ms,
+					  hf_health_stamp(h, now), &h->next_weight_change);
 	for (uint32_t i = 0; i < hf_members_total(pool); i++)
-		usable[i].cut_off = fails_only_locally(
+		usable[i].fails_only_locally = fails_only_locally(
 			h, hf_health_key(pool->config->name, usable[i].member.identity),
 			&usable[i]);
 	hf_removed_on_weights_computed(h, pool, usable, now);

@@ -71,7 +71,7 @@ static void update_service_state(struct hf_health *h, struct hf_health_target *t
 	const struct hf_override override = hf_health_find_override(h, t->pool->name, t->member);
 	const bool was_out_of_service = t->is_out_of_service;
 
-	t->is_out_of_service = hf_backend_is_taken_out(t->member, &override);
+	t->is_out_of_service = hf_backend_is_drained_or_disabled(t->member, &override);
 	if (t->is_out_of_service && !was_out_of_service)
 		t->out_of_service_since = hf_health_stamp(h, now);
 	if (t->is_out_of_service || !was_out_of_service)

@@ -52,11 +52,11 @@ void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_me
 		t = hf_targets_find(h, hf_health_key(pool->config->name, u->member.identity));
 		if (!t)
 			continue;
-		t->can_be_fallback = u->may_fall_back;
+		t->can_be_fallback = u->can_be_fallback;
 		t->is_fallback = u->is_fallback;
 		if (!is_replaced || !u->member.removal.is_dropped ||
 		    !hf_verdict_is_up(&u->verdict) ||
-		    hf_backend_is_taken_out(&u->member, &u->override))
+		    hf_backend_is_drained_or_disabled(&u->member, &u->override))
 			t->replaced_since.ms = 0;
 		else if (!t->replaced_since.ms)
 			t->replaced_since = now;

@@ -146,9 +146,9 @@ static bool has_serving_old_backend(const struct hf_health *h, const struct hf_p
 		const struct hf_override override =
 			hf_health_find_override(h, pool->config->name, m);
 
-		if (was_in_pool(old) &&
-		    (pool->config->fails_closed ||
-		     (is_verdict_up(h, old->key) && !hf_backend_is_taken_out(m, &override))))
+		if (was_in_pool(old) && (pool->config->fails_closed ||
+					 (is_verdict_up(h, old->key) &&
+					  !hf_backend_is_drained_or_disabled(m, &override))))
 			return true;
 	}
 	return false;

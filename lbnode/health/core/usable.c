@@ -8,12 +8,12 @@
 #include "lbnode/health/core/fallback.h"
 #include "lib/cluster/maglev.h"
 
-#define STEPS 10 /* of a slow start */
+#define SLOW_START_STEPS 10 /* of a slow start */
 /* A member that a member file drains keeps its flows as long as the file lists it. Half of
  * HF_NEVER, so that a time can be added. */
-#define WHILE_LISTED HF_MS(HF_NEVER / 2)
+#define DRAIN_UNLIMITED HF_MS(HF_NEVER / 2)
 
-bool hf_usable_is_out(const struct hf_usable *u)
+bool hf_usable_is_out_of_service(const struct hf_usable *u)
 {
 	return u->state == HF_USABLE_DRAINED || u->state == HF_USABLE_DISABLED ||
 	       u->state == HF_USABLE_REMOVED;
@@ -24,7 +24,7 @@ bool hf_usable_is_up(const struct hf_usable *u)
 	return u->state == HF_USABLE_UP || u->state == HF_USABLE_STARTING;
 }
 
-bool hf_usable_is_idle(const struct hf_usable *u)
+bool hf_usable_is_unused(const struct hf_usable *u)
 {
 	return !u->weight && !u->is_spare && u->state != HF_USABLE_PENDING;
 }
@@ -39,7 +39,7 @@ uint32_t hf_usable_count_serving(const struct hf_usable *usable, uint32_t count,
 	uint32_t serving = 0;
 
 	for (uint32_t i = 0; i < count; i++)
-		serving += usable[i].weight && !usable[i].is_on_trial &&
+		serving += usable[i].weight && !usable[i].is_half_open &&
 			   usable[i].member.is_backup == are_backups;
 	return serving;
 }
@@ -51,12 +51,12 @@ uint32_t hf_usable_count_in_pool(const struct hf_usable *usable, uint32_t total)
 	return total;
 }
 
-bool hf_usable_can_lose(const struct hf_usable *usable, uint32_t count, uint32_t more)
+bool hf_usable_can_lose(const struct hf_usable *usable, uint32_t count, uint32_t extra_down)
 {
-	uint32_t candidates = 0, down = more;
+	uint32_t candidates = 0, down = extra_down;
 
 	for (uint32_t i = 0; i < count; i++) {
-		candidates += !hf_usable_is_out(&usable[i]);
+		candidates += !hf_usable_is_out_of_service(&usable[i]);
 		down += usable[i].state == HF_USABLE_DOWN;
 	}
 	return 2 * down <= candidates;
@@ -64,13 +64,13 @@ bool hf_usable_can_lose(const struct hf_usable *usable, uint32_t count, uint32_t
 
 bool hf_usable_has_failed_over(const struct hf_usable *usable, uint32_t count)
 {
-	uint32_t failed = 0, left = 0;
+	uint32_t failed = 0, remaining = 0;
 
 	for (uint32_t i = 0; i < count; i++) {
 		failed += usable[i].is_reset && !usable[i].is_spare;
-		left += !usable[i].is_reset;
+		remaining += !usable[i].is_reset;
 	}
-	return failed && left <= 1;
+	return failed && remaining <= 1;
 }
 
 static bool is_same_verdict(const struct hf_verdict *a, const struct hf_verdict *b)
@@ -90,11 +90,12 @@ static bool is_same_override(const struct hf_override *a, const struct hf_overri
 
 bool hf_usable_equal(const struct hf_usable *a, const struct hf_usable *b)
 {
-	return a->state == b->state && a->reason == b->reason && a->full == b->full &&
-	       a->weight == b->weight && a->cut_off == b->cut_off && a->is_reset == b->is_reset &&
-	       a->has_stopped == b->has_stopped && a->is_preferred == b->is_preferred &&
-	       a->is_doubted == b->is_doubted && a->is_on_trial == b->is_on_trial &&
-	       a->index == b->index && a->may_fall_back == b->may_fall_back &&
+	return a->state == b->state && a->reason == b->reason && a->full_weight == b->full_weight &&
+	       a->weight == b->weight && a->fails_only_locally == b->fails_only_locally &&
+	       a->is_reset == b->is_reset && a->has_stopped == b->has_stopped &&
+	       a->is_preferred == b->is_preferred && a->is_local_verdict == b->is_local_verdict &&
+	       a->is_half_open == b->is_half_open && a->index == b->index &&
+	       a->can_be_fallback == b->can_be_fallback &&
 	       a->reported.is_known == b->reported.is_known &&
 	       a->reported.value == b->reported.value &&
 	       is_same_verdict(&a->verdict, &b->verdict) &&
@@ -102,22 +103,23 @@ bool hf_usable_equal(const struct hf_usable *a, const struct hf_usable *b)
 }
 
 /* The rest of the drain, by the cluster's clock, so that it ends at the same time on all nodes. */
-static struct hf_ms drain_left(const struct hf_usable *u, uint32_t drain_ms, struct hf_stamp stamp)
+static struct hf_ms remaining_drain_time(const struct hf_usable *u, uint32_t drain_ms,
+					 struct hf_stamp stamp)
 {
 	const int64_t left = (int64_t)(u->override.set_at + drain_ms - hf_stamp_to_ms(stamp));
 
 	if (u->reason == HF_REASON_LIST)
-		return WHILE_LISTED;
+		return DRAIN_UNLIMITED;
 	return HF_MS(u->state == HF_USABLE_DRAINED && left > 0 ? left : 0);
 }
 
 /* Returns the part of the weight that a slow start allows: tenths of it, rounded up. */
-static uint32_t started(struct hf_usable *u, uint32_t weight, uint32_t slow_start_ms,
-			struct hf_stamp stamp, struct hf_stamp *again)
+static uint32_t apply_slow_start(struct hf_usable *u, uint32_t weight, uint32_t slow_start_ms,
+				 struct hf_stamp stamp, struct hf_stamp *next_change)
 {
-	uint32_t step = slow_start_ms * HF_STAMPS_SECOND / 1000 / STEPS, age, tenths;
+	uint32_t step = slow_start_ms * HF_STAMPS_SECOND / 1000 / SLOW_START_STEPS, age, tenths;
 	const struct hf_stamp start = HF_STAMP(
-		MAX(u->verdict.incarnation ? u->verdict.since.tenths : 0, u->joined.tenths));
+		MAX(u->verdict.incarnation ? u->verdict.since.tenths : 0, u->joined_at.tenths));
 
 	/* A start that lies far ahead is from a clock that has been set back. */
 	if (!slow_start_ms || !start.tenths || start.tenths > stamp.tenths + 60 * HF_STAMPS_SECOND)
@@ -126,12 +128,12 @@ static uint32_t started(struct hf_usable *u, uint32_t weight, uint32_t slow_star
 		step = 1;
 	age = hf_stamp_age(start, stamp).tenths;
 	tenths = age / step + 1;
-	if (tenths >= STEPS)
+	if (tenths >= SLOW_START_STEPS)
 		return weight;
-	if (start.tenths + tenths * step < again->tenths)
-		again->tenths = start.tenths + tenths * step;
+	if (start.tenths + tenths * step < next_change->tenths)
+		next_change->tenths = start.tenths + tenths * step;
 	u->state = HF_USABLE_STARTING;
-	return (weight * tenths + STEPS - 1) / STEPS;
+	return (weight * tenths + SLOW_START_STEPS - 1) / SLOW_START_STEPS;
 }
 
 /* Returns whether any backend is up. */
@@ -140,13 +142,13 @@ static bool set_states(struct hf_usable *usable, uint32_t count, bool has_altern
 	bool is_any_up = false;
 
 	for (struct hf_usable *u = usable; u < usable + count; u++) {
-		const struct hf_backend_facts facts = { &u->member,	 &u->override,
-							&u->verdict,	 u->has_returned,
-							has_alternative, u->is_fallback };
-		const struct hf_backend_status found = hf_backend_state_of(&facts);
+		const struct hf_backend_state_inputs inputs = { &u->member,	 &u->override,
+								&u->verdict,	 u->is_undrained,
+								has_alternative, u->is_fallback };
+		const struct hf_backend_status status = hf_backend_derive_state(&inputs);
 
-		u->state = found.state;
-		u->reason = found.reason;
+		u->state = status.state;
+		u->reason = status.reason;
 		is_any_up |= u->state == HF_USABLE_UP;
 	}
 	return is_any_up;
@@ -155,7 +157,7 @@ static bool set_states(struct hf_usable *usable, uint32_t count, bool has_altern
 /* What the backends that are up report. */
 struct reported_sums {
 	uint64_t reported, configured; /* weights of those that report more than 0 */
-	bool is_any_willing;	       /* not all of them report 0 */
+	bool is_any_nonzero;	       /* not all of them report 0 */
 };
 
 static struct reported_sums sum_reported(const struct hf_usable *usable, uint32_t count)
@@ -165,7 +167,7 @@ static struct reported_sums sum_reported(const struct hf_usable *usable, uint32_
 	for (const struct hf_usable *u = usable; u < usable + count; u++) {
 		if (u->state != HF_USABLE_UP)
 			continue;
-		sums.is_any_willing |= !u->reported.is_known || u->reported.value ||
+		sums.is_any_nonzero |= !u->reported.is_known || u->reported.value ||
 				       u->override.action == HF_OVERRIDE_WEIGHT;
 		sums.reported += u->reported.value;
 		sums.configured += u->reported.value ? u->member.weight : 0;
@@ -175,13 +177,13 @@ static struct reported_sums sum_reported(const struct hf_usable *usable, uint32_
 
 /* Backends may report on any scale, so the weight of one that reports nothing is converted to
  * theirs: with 100 beside 2 and 3 it would get nearly all flows. */
-static uint32_t full_weight(const struct hf_usable *u, const struct reported_sums *sums)
+static uint32_t compute_full_weight(const struct hf_usable *u, const struct reported_sums *sums)
 {
 	uint64_t scaled;
 
 	if (u->override.action == HF_OVERRIDE_WEIGHT)
 		return u->override.weight;
-	if (u->reported.is_known && sums->is_any_willing)
+	if (u->reported.is_known && sums->is_any_nonzero)
 		return u->reported.value;
 	if (!sums->configured)
 		return u->member.weight;
@@ -190,20 +192,21 @@ static uint32_t full_weight(const struct hf_usable *u, const struct reported_sum
 }
 
 /* Gives weights to those that are up. */
-static void weigh_members(struct hf_usable *usable, const struct hf_pool_members *pool,
-			  struct hf_stamp stamp, struct hf_stamp *again)
+static void set_weights_of_up(struct hf_usable *usable, const struct hf_pool_members *pool,
+			      struct hf_stamp stamp, struct hf_stamp *next_change)
 {
 	const struct reported_sums sums = sum_reported(usable, pool->count);
 
 	for (struct hf_usable *u = usable; u < usable + pool->count; u++) {
-		u->full = full_weight(u, &sums);
-		u->weight = u->state == HF_USABLE_UP
-				    ? started(u, u->full, pool->config->slow_start_ms, stamp, again)
-				    : 0;
+		u->full_weight = compute_full_weight(u, &sums);
+		u->weight = u->state == HF_USABLE_UP ? apply_slow_start(u, u->full_weight,
+									pool->config->slow_start_ms,
+									stamp, next_change)
+						     : 0;
 	}
 }
 
-static int order_stamps(const void *a, const void *b)
+static int compare_stamps(const void *a, const void *b)
 {
 	uint32_t left = *(const uint32_t *)a, right = *(const uint32_t *)b;
 
@@ -215,7 +218,7 @@ static uint32_t most_at_once(uint32_t *since, uint32_t count)
 {
 	uint32_t most = 0, first = 0;
 
-	qsort(since, count, sizeof(*since), order_stamps);
+	qsort(since, count, sizeof(*since), compare_stamps);
 	for (uint32_t last = 0; last < count; last++) {
 		while (since[last] - since[first] > HF_PANIC_WINDOW)
 			first++;
@@ -232,7 +235,7 @@ static bool is_in_panic(const struct hf_usable *usable, const struct hf_pool_mem
 	bool panics;
 
 	for (uint32_t i = 0; since && i < pool->count; i++) {
-		if (hf_usable_is_out(&usable[i]) || usable[i].member.is_backup)
+		if (hf_usable_is_out_of_service(&usable[i]) || usable[i].member.is_backup)
 			continue;
 		candidates++;
 		/* One that has joined did not go down. */
@@ -253,7 +256,8 @@ static bool needs_backups(const struct hf_usable *usable, const struct hf_pool_m
 	return !others || others < pool->config->min_backends;
 }
 
-static enum hf_pool_state judge(const struct hf_usable *usable, const struct hf_pool_members *pool)
+static enum hf_pool_state evaluate_pool_state(const struct hf_usable *usable,
+					      const struct hf_pool_members *pool)
 {
 	uint32_t candidates = 0, down = 0;
 
@@ -261,7 +265,7 @@ static enum hf_pool_state judge(const struct hf_usable *usable, const struct hf_
 	    (needs_backups(usable, pool) && hf_usable_count_serving(usable, pool->count, true)))
 		return HF_POOL_NORMAL;
 	for (uint32_t i = 0; i < pool->count; i++) {
-		candidates += !hf_usable_is_out(&usable[i]);
+		candidates += !hf_usable_is_out_of_service(&usable[i]);
 		down += usable[i].state == HF_USABLE_DOWN;
 	}
 	if (candidates && down == candidates)
@@ -270,71 +274,71 @@ static enum hf_pool_state judge(const struct hf_usable *usable, const struct hf_
 }
 
 /* What there is against a backend that is down. */
-enum evidence {
-	NO_WITNESS, /* this node alone, which may be cut off, finds it down */
-	NO_CHECK,   /* the check can't be run */
-	NO_PROXY,   /* it serves until its rules are stale */
-	FAILED,
-	REFUSED, /* it refuses connections */
-	NOT_DOWN,
+enum down_evidence {
+	EVIDENCE_LOCAL_ONLY,	  /* this node alone, which may be cut off, finds it down */
+	EVIDENCE_CHECK_NOT_RUN,	  /* the check can't be run */
+	EVIDENCE_PROXY_UNHEALTHY, /* it serves until its rules are stale */
+	EVIDENCE_FAILED,
+	EVIDENCE_REFUSED, /* it refuses connections */
+	EVIDENCE_NOT_DOWN,
 };
 
-static enum evidence evidence_against(const struct hf_usable *u)
+static enum down_evidence evidence_against(const struct hf_usable *u)
 {
 	if (hf_verdict_is_up(&u->verdict))
-		return NOT_DOWN;
-	if (u->is_doubted)
-		return NO_WITNESS;
+		return EVIDENCE_NOT_DOWN;
+	if (u->is_local_verdict)
+		return EVIDENCE_LOCAL_ONLY;
 	if (strncmp(u->verdict.cause, HF_CAUSE_UNABLE, strlen(HF_CAUSE_UNABLE)) == 0)
-		return NO_CHECK;
+		return EVIDENCE_CHECK_NOT_RUN;
 	if (hf_failure_of(u->verdict.cause) == HF_FAILURE_NO_PROXY)
-		return NO_PROXY;
-	return hf_verdict_is_refusal(&u->verdict) ? REFUSED : FAILED;
+		return EVIDENCE_PROXY_UNHEALTHY;
+	return hf_verdict_is_refusal(&u->verdict) ? EVIDENCE_REFUSED : EVIDENCE_FAILED;
 }
 
 /* Uses backends that are down, because the pool's state is not normal. */
-static void use_anyway(struct hf_usable *usable, uint32_t count, enum hf_pool_state state)
+static void use_down_backends(struct hf_usable *usable, uint32_t count, enum hf_pool_state state)
 {
-	enum evidence most = NOT_DOWN;
+	enum down_evidence most = EVIDENCE_NOT_DOWN;
 
 	for (uint32_t i = 0; i < count; i++)
 		if (usable[i].state == HF_USABLE_DOWN && evidence_against(&usable[i]) < most)
 			most = evidence_against(&usable[i]);
 	if (state == HF_POOL_PANIC)
-		most = FAILED;
+		most = EVIDENCE_FAILED;
 	for (uint32_t i = 0; i < count; i++) {
-		usable[i].is_on_trial = false;
+		usable[i].is_half_open = false;
 		if (usable[i].state == HF_USABLE_DOWN && evidence_against(&usable[i]) <= most)
-			usable[i].weight = usable[i].full;
+			usable[i].weight = usable[i].full_weight;
 	}
 }
 
-static bool may_be_well(const struct hf_usable *u)
+static bool is_tentatively_down(const struct hf_usable *u)
 {
 	return u->state == HF_USABLE_DOWN && u->verdict.is_tentative;
 }
 
 /* A pool without a serving backend refuses packets, which resets connections. So it goes on using
  * those whose verdict is tentative. */
-static void keep_last_backends(struct hf_usable *usable, uint32_t count)
+static void use_tentative_if_none_serves(struct hf_usable *usable, uint32_t count)
 {
 	for (uint32_t i = 0; i < count; i++)
 		if (usable[i].weight)
 			return;
 	for (struct hf_usable *u = usable; u < usable + count; u++)
-		if (may_be_well(u))
-			u->weight = u->full;
+		if (is_tentatively_down(u))
+			u->weight = u->full_weight;
 }
 
 /* A tentative verdict deposes no server. Without `preempt`, nor does a check that is still to come,
  * as after the active server has got another address. */
 static bool may_be_active(const struct hf_usable *u, const struct hf_config_pool *pool)
 {
-	return u->weight || may_be_well(u) ||
+	return u->weight || is_tentatively_down(u) ||
 	       (u->is_preferred && !pool->preempts && hf_usable_awaits_check(u));
 }
 
-static void keep_one_active(struct hf_usable *usable, const struct hf_pool_members *pool)
+static void select_one_active(struct hf_usable *usable, const struct hf_pool_members *pool)
 {
 	const struct hf_usable *active = NULL;
 	const uint32_t count = pool->count;
@@ -346,14 +350,15 @@ static void keep_one_active(struct hf_usable *usable, const struct hf_pool_membe
 		if (!active || u != active)
 			u->weight = 0;
 		else if (!u->weight)
-			u->weight = u->full;
+			u->weight = u->full_weight;
 }
 
 static bool has_really_failed(const struct hf_usable *u)
 {
-	const enum evidence evidence = evidence_against(u);
+	const enum down_evidence evidence = evidence_against(u);
 
-	return (evidence == FAILED || evidence == REFUSED) && !hf_verdict_is_awaited(&u->verdict);
+	return (evidence == EVIDENCE_FAILED || evidence == EVIDENCE_REFUSED) &&
+	       !hf_verdict_is_awaited(&u->verdict);
 }
 
 /* A server that shuts down gracefully may close its port or fail its check, and still finish its
@@ -371,13 +376,13 @@ static bool must_reset(const struct hf_usable *u, const struct hf_config_pool *p
 {
 	if (pool->on_down != HF_CONFIG_ON_DOWN_RESET || u->weight)
 		return false;
-	if (u->is_spare || u->is_former_primary)
+	if (u->is_spare || u->is_replaced_primary)
 		return pool->has_one_active;
 	return has_really_failed(u) && !u->verdict.is_tentative && !may_be_finishing(u, pool);
 }
 
 /* Whether the failed check of a drained or removed backend shows that its server has stopped. */
-static bool shows_stop(const struct hf_usable *u, const struct hf_config_pool *pool)
+static bool has_server_stopped(const struct hf_usable *u, const struct hf_config_pool *pool)
 {
 	const enum hf_failure failure = hf_failure_of(u->verdict.cause);
 
@@ -390,7 +395,7 @@ static bool shows_stop(const struct hf_usable *u, const struct hf_config_pool *p
 
 /* A server that shuts down gracefully may fail its check by an HTTP status, and still serve its
  * flows. If no other backend passes the check, the check itself may be wrong. */
-static void find_stopped(struct hf_usable *usable, uint32_t count,
+static void mark_stopped(struct hf_usable *usable, uint32_t count,
 			 const struct hf_config_pool *pool)
 {
 	bool is_any_up = false;
@@ -398,11 +403,11 @@ static void find_stopped(struct hf_usable *usable, uint32_t count,
 	for (const struct hf_usable *u = usable; u < usable + count; u++)
 		is_any_up |= u->weight && hf_usable_is_up(u);
 	for (struct hf_usable *u = usable; u < usable + count; u++)
-		u->has_stopped = is_any_up && has_really_failed(u) && shows_stop(u, pool);
+		u->has_stopped = is_any_up && has_really_failed(u) && has_server_stopped(u, pool);
 }
 
 /* If several fail the check of replicas, nothing tells which of them is the primary. */
-static void find_other_roles(struct hf_usable *usable, const struct hf_pool_members *pool)
+static void mark_other_roles(struct hf_usable *usable, const struct hf_pool_members *pool)
 {
 	uint32_t count = 0;
 
@@ -417,42 +422,45 @@ static void find_other_roles(struct hf_usable *usable, const struct hf_pool_memb
 }
 
 /* The first pool->count entries are the listed members and the fallbacks in use. */
-static enum hf_pool_state weigh_pool(struct hf_usable *usable, const struct hf_pool_members *pool,
-				     uint32_t drain_ms, struct hf_stamp stamp,
-				     struct hf_stamp *again)
+static enum hf_pool_state compute_pool_weights(struct hf_usable *usable,
+					       const struct hf_pool_members *pool,
+					       uint32_t drain_ms, struct hf_stamp stamp,
+					       struct hf_stamp *next_change)
 {
 	enum hf_pool_state state;
-	bool are_spare;
+	bool are_backups_spare;
 
 	if (!set_states(usable, pool->count, true))
 		set_states(usable, pool->count, false);
 	for (struct hf_usable *u = usable; u < usable + pool->count; u++) {
-		u->drain_left = drain_left(u, drain_ms, stamp);
-		u->is_on_trial &= u->state == HF_USABLE_DOWN;
+		u->drain_left = remaining_drain_time(u, drain_ms, stamp);
+		u->is_half_open &= u->state == HF_USABLE_DOWN;
 	}
-	weigh_members(usable, pool, stamp, again);
-	state = judge(usable, pool);
+	set_weights_of_up(usable, pool, stamp, next_change);
+	state = evaluate_pool_state(usable, pool);
 	if (state != HF_POOL_NORMAL)
-		use_anyway(usable, pool->count, state);
+		use_down_backends(usable, pool->count, state);
 	if (pool->config->has_one_active)
-		keep_one_active(usable, pool);
+		select_one_active(usable, pool);
 	else
-		keep_last_backends(usable, pool->count);
-	are_spare = !needs_backups(usable, pool);
+		use_tentative_if_none_serves(usable, pool->count);
+	are_backups_spare = !needs_backups(usable, pool);
 	for (struct hf_usable *u = usable; u < usable + pool->count; u++) {
-		if (u->is_on_trial)
-			u->weight = (u->full + HF_TRIAL_PARTS - 1) / HF_TRIAL_PARTS;
-		if (u->member.is_backup && are_spare)
+		if (u->is_half_open)
+			u->weight =
+				(u->full_weight + HF_HALF_OPEN_DIVISOR - 1) / HF_HALF_OPEN_DIVISOR;
+		if (u->member.is_backup && are_backups_spare)
 			u->weight = 0;
 		u->is_spare = !u->weight && hf_usable_is_up(u);
 		u->is_reset = must_reset(u, pool->config);
 	}
-	find_other_roles(usable, pool);
+	mark_other_roles(usable, pool);
 	return state;
 }
 
-enum hf_pool_state hf_usable_weigh(struct hf_usable *usable, const struct hf_pool_members *pool,
-				   uint32_t drain_ms, struct hf_stamp stamp, struct hf_stamp *again)
+enum hf_pool_state hf_usable_compute_weights(struct hf_usable *usable,
+					     const struct hf_pool_members *pool, uint32_t drain_ms,
+					     struct hf_stamp stamp, struct hf_stamp *next_change)
 {
 	const uint32_t total = hf_members_total(pool);
 	struct hf_pool_members in_use = *pool;
@@ -466,9 +474,9 @@ enum hf_pool_state hf_usable_weigh(struct hf_usable *usable, const struct hf_poo
 		set_states(usable, total, true);
 		in_use.count += hf_fallback_select(usable, pool);
 	}
-	state = weigh_pool(usable, &in_use, drain_ms, stamp, again);
+	state = compute_pool_weights(usable, &in_use, drain_ms, stamp, next_change);
 	for (uint32_t i = in_use.count; i < total; i++)
 		usable[i].is_reset = must_reset(&usable[i], pool->config);
-	find_stopped(usable, total, pool->config);
+	mark_stopped(usable, total, pool->config);
 	return state;
 }

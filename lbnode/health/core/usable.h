@@ -19,41 +19,43 @@
  * With **one active** backend, only the preferred one of those that could serve has a weight, or
  * else the first (active.h). The others are spare.
  *
- * A backend's weight is an operator's, or else the one that it reports (weights.h), or else the
- * configured one. A backend that has come back, or that a source has added, begins with a tenth of
- * its weight, and has all of it after `slow_start`.
+ * A backend's weight is an operator's, or else the one that it reports (reported_weight.h), or else
+ * the configured one. A backend that has come back, or that a source has added, begins with a tenth
+ * of its weight, and has all of it after `slow_start`.
  */
 #ifndef HF_LBNODE_HEALTH_USABLE_H
 #define HF_LBNODE_HEALTH_USABLE_H
 
 #include "lbnode/health/core/backend_state.h"
-#include "lbnode/health/core/weights.h"
+#include "lbnode/health/core/reported_weight.h"
 #include "lib/base/time.h"
 
-#define HF_TRIAL_PARTS	10  /* a backend on trial has one of so many parts of its weight */
-#define HF_PANIC_WINDOW 100 /* stamps */
+#define HF_HALF_OPEN_DIVISOR 10	 /* a backend on trial has one of so many parts of its weight */
+#define HF_PANIC_WINDOW	     100 /* stamps */
 
 /* A member of a pool, as it serves now. */
 struct hf_usable {
 	struct hf_pool_member member;
 	uint32_t index; /* among its pool's members */
 	struct hf_verdict verdict;
-	struct hf_stamp joined; /* when its source added it (slow_start.c); 0: not lately */
+	struct hf_stamp joined_at; /* when its source added it (slow_start.c); 0: not lately */
 	struct hf_override override;
 	struct hf_reported_weight reported;
-	bool is_doubted;  /* the verdict is this node's own, without a witness (self_isolation.h) */
-	bool is_on_trial; /* it is down, but has a small share (agreement.h) */
-	bool is_preferred;	/* as the pool's one active backend */
-	bool has_returned;	/* from a drain, and no check has passed since */
-	bool may_fall_back;	/* it is removed, and its source has dropped it lately */
-	bool is_fallback;	/* it serves for that reason, */
-	bool was_fallback;	/* or did so in the last plan */
-	bool is_former_primary; /* it is removed, and a listed server has replaced it */
+	/* The verdict is this node's own, without a witness (self_isolation.h). */
+	bool is_local_verdict;
+	bool is_half_open;	  /* it is down, but has a small share (agreement.h) */
+	bool is_preferred;	  /* as the pool's one active backend */
+	bool is_undrained;	  /* from a drain, and no check has passed since */
+	bool can_be_fallback;	  /* it is removed, and its source has dropped it lately */
+	bool is_fallback;	  /* it serves for that reason, */
+	bool was_fallback;	  /* or did so in the last plan */
+	bool is_replaced_primary; /* it is removed, and a listed server has replaced it */
 	enum hf_usable_state state;
 	enum hf_backend_reason reason;
-	uint32_t full;	     /* the weight that it has when it is up */
-	uint32_t weight;     /* the weight that it has now; 0: it gets no new flows */
-	bool cut_off;	     /* all nodes agree that it is up, but this node's own check fails */
+	uint32_t full_weight; /* the weight that it has when it is up */
+	uint32_t weight;      /* the weight that it has now; 0: it gets no new flows */
+	/* All nodes agree that it is up, but this node's own check fails. */
+	bool fails_only_locally;
 	bool is_spare;	     /* it is up without a weight: a backup, a standby, or it reports 0 */
 	bool is_reset;	     /* its pool ends its connections, since it is down or stands by */
 	bool has_stopped;    /* it is out, and its check gets no answer, so UDP flows leave it */
@@ -63,25 +65,25 @@ struct hf_usable {
 
 /*
  * Sets member, state and weights of usable[0..hf_members_total(pool)-1]. The caller has filled in
- * their verdicts, is_doubted, trials, overrides, reported weights, is_preferred, has_returned,
- * `joined`, may_fall_back, was_fallback and is_former_primary. `stamp` is the cluster's clock,
- * `drain_ms` how long a drain lasts.
+ * their verdicts, is_local_verdict, trials, overrides, reported weights, is_preferred,
+ * is_undrained, `joined`, can_be_fallback, was_fallback and is_replaced_primary. `stamp` is the
+ * cluster's clock, `drain_ms` how long a drain lasts.
  *
  * The entries may get another order. Removed members that are not in use come last.
  *
  * Weights may change by time alone. If so, and if that is before *again, *again becomes the stamp
  * at which to call this again.
  */
-enum hf_pool_state hf_usable_weigh(struct hf_usable *usable, const struct hf_pool_members *pool,
-				   uint32_t drain_ms, struct hf_stamp stamp,
-				   struct hf_stamp *again);
+enum hf_pool_state hf_usable_compute_weights(struct hf_usable *usable,
+					     const struct hf_pool_members *pool, uint32_t drain_ms,
+					     struct hf_stamp stamp, struct hf_stamp *next_change);
 
 /* Returns how many entries come before the removed members that are not in use. */
 uint32_t hf_usable_count_in_pool(const struct hf_usable *usable, uint32_t total);
 
 /* Whether half of the pool is still up if `more` of its backends go down. Those that were taken out
  * don't count. */
-bool hf_usable_can_lose(const struct hf_usable *usable, uint32_t count, uint32_t more);
+bool hf_usable_can_lose(const struct hf_usable *usable, uint32_t count, uint32_t extra_down);
 
 /* Whether a backend's connections are reset because it is down, and at most one backend is left
  * that may have any. A mere standby does not count: this node may not know yet that it is active.
@@ -89,11 +91,11 @@ bool hf_usable_can_lose(const struct hf_usable *usable, uint32_t count, uint32_t
 bool hf_usable_has_failed_over(const struct hf_usable *usable, uint32_t count);
 
 /* Whether it was taken out: drained, disabled or removed. */
-bool hf_usable_is_out(const struct hf_usable *usable);
+bool hf_usable_is_out_of_service(const struct hf_usable *usable);
 
 /* Whether its pool has no use for it. A spare or pending one has no weight either, but keeps all
  * its flows. */
-bool hf_usable_is_idle(const struct hf_usable *usable);
+bool hf_usable_is_unused(const struct hf_usable *usable);
 
 /* Whether only the lack of a new check keeps it from being up. */
 bool hf_usable_awaits_check(const struct hf_usable *usable);

@@ -544,9 +544,9 @@ void hf_health_on_reported_weight(struct hf_health *h, uint32_t target,
 	if (!t || !t->probe_id || !t->pool->check.reads_weight)
 		return;
 	count = find_checkers(h, t, checkers);
-	if (hf_weight_poster(h->board, t->key, checkers, count) == h->self &&
-	    hf_weight_write(&notice, h->board, t->key, h->self, weight, hf_health_stamp(h, now),
-			    hf_health_version_now(h, now)) &&
+	if (hf_reported_weight_publisher(h->board, t->key, checkers, count) == h->self &&
+	    hf_reported_weight_build(&notice, h->board, t->key, h->self, weight,
+				     hf_health_stamp(h, now), hf_health_version_now(h, now)) &&
 	    hf_health_put_and_send(h, &notice.notice) == HF_POSTED)
 		h->callbacks.on_change(h->context);
 }

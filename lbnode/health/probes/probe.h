@@ -10,8 +10,8 @@
 
 #include <uv.h>
 
+#include "lbnode/health/core/reported_weight.h"
 #include "lbnode/health/core/rise_fall.h"
-#include "lbnode/health/core/weights.h"
 #include "lib/config/certificate.h"
 #include "lib/config/config.h"
 

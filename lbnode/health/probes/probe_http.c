@@ -84,7 +84,7 @@ static void report_response(struct http *h, CURLcode result)
 
 	/* Two such headers contradict each other, or are a list, which is no weight. */
 	if (passed && h->probe.target->check->reads_weight && h->weight.count == 1)
-		h->probe.weight = hf_weight_parse(h->weight.value);
+		h->probe.weight = hf_reported_weight_parse(h->weight.value);
 	hf_probe_complete(&h->probe, passed, cause);
 }
 

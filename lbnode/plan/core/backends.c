@@ -153,8 +153,8 @@ static int serve(struct hf_backends *b, const struct hf_config_pool *pool,
 	if (id == HF_NO_BACKEND)
 		return -ENOSPC;
 	/* It is not idle if one of its pools can use it. */
-	record->idle =
-		hf_usable_is_idle(usable) && (record->state != HF_BACKEND_SERVING || record->idle);
+	record->idle = hf_usable_is_unused(usable) &&
+		       (record->state != HF_BACKEND_SERVING || record->idle);
 	record->state = HF_BACKEND_SERVING;
 	return 0;
 }
@@ -205,12 +205,12 @@ static int apply_pool(struct hf_backends *b, const struct hf_plan_pool *pool, en
 	int err = 0;
 
 	for (; u < pool->backends + pool->backend_count && !err; u++)
-		if (hf_usable_is_out(u))
+		if (hf_usable_is_out_of_service(u))
 			err = round == OUT ? drain_backend(b, pool->config, u, now) : 0;
 		else if (round == NEW || (round == KNOWN && hf_backends_id(b, u->member.identity)))
 			err = serve(b, pool->config, u);
 	for (; round == REMOVED && u < pool->backends + hf_plan_total(pool); u++)
-		if (u->may_fall_back)
+		if (u->can_be_fallback)
 			reserve_backend(b, pool->config, &u->member);
 	return err;
 }

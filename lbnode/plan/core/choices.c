@@ -23,17 +23,17 @@ static uint32_t find_scale(const struct hf_plan_pool *pool)
 
 	for (const struct hf_usable *u = pool->backends; u < pool->backends + pool->backend_count;
 	     u++) {
-		if (u->weight > HF_MAGLEV_WEIGHT_MAX / HF_TRIAL_PARTS)
+		if (u->weight > HF_MAGLEV_WEIGHT_MAX / HF_HALF_OPEN_DIVISOR)
 			return 1;
-		if (u->is_on_trial && u->weight && u->full < HF_TRIAL_PARTS)
-			scale = HF_TRIAL_PARTS;
+		if (u->is_half_open && u->weight && u->full_weight < HF_HALF_OPEN_DIVISOR)
+			scale = HF_HALF_OPEN_DIVISOR;
 	}
 	return scale;
 }
 
 static uint32_t scale_weight(const struct hf_usable *u, uint32_t scale)
 {
-	return u->is_on_trial && u->weight && scale > 1 ? u->full : u->weight * scale;
+	return u->is_half_open && u->weight && scale > 1 ? u->full_weight : u->weight * scale;
 }
 
 int hf_choose_members(uint16_t *members, const struct hf_plan_pool *pool)

@@ -101,13 +101,13 @@ static struct hf_membership membership_of(const struct hf_usable *usable, struct
 	if (usable->is_reset) {
 		m.member_state = HF_HAS_LEFT;
 		m.until = now;
-	} else if (hf_usable_is_out(usable)) {
+	} else if (hf_usable_is_out_of_service(usable)) {
 		m.member_state = usable->drain_left.ms > 0 ? HF_LEAVES : HF_HAS_LEFT;
 		m.until.ms = now.ms + usable->drain_left.ms;
 		m.lacks_server = usable->has_stopped;
-	} else if (hf_usable_is_idle(usable)) {
+	} else if (hf_usable_is_unused(usable)) {
 		m.member_state = HF_IS_DOWN;
-	} else if (usable->cut_off) {
+	} else if (usable->fails_only_locally) {
 		m.member_state = HF_CUT_OFF;
 	}
 	return m;

@@ -19,8 +19,9 @@ static bool plan_pool(struct hf_plan *plan, const struct hf_all_members *members
 	pool->backends = calloc(total + 1, sizeof(*pool->backends));
 	if (!pool->backends)
 		return false;
-	pool->state = health ? hf_health_compute_weights(health, members, i, pool->backends, now)
-			     : hf_usable_weigh(pool->backends, from, 0, HF_STAMP(0), &never);
+	pool->state =
+		health ? hf_health_compute_weights(health, members, i, pool->backends, now)
+		       : hf_usable_compute_weights(pool->backends, from, 0, HF_STAMP(0), &never);
 	pool->backend_count = hf_usable_count_in_pool(pool->backends, total);
 	pool->removed_count = total - pool->backend_count;
 	return true;

@@ -216,7 +216,8 @@ static void make_plan(struct node *n)
 			n->steady.hop[0].active_node = world.node[i].gossip->id;
 		if (!hf_usable_equal(u, &before[i]))
 			sim_note(world.sim, "%s: db%u is %s%s%s, weight %u", n->gossip->name, i,
-				 hf_usable_state_name(u->state), u->is_doubted ? ", doubted" : "",
+				 hf_usable_state_name(u->state),
+				 u->is_local_verdict ? ", doubted" : "",
 				 u->is_reset ? ", reset" : "", u->weight);
 	}
 }

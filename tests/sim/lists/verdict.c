@@ -95,7 +95,8 @@ static void check_server(const struct node *n, uint32_t at)
 		check_removed(n, at, u);
 		check_fallback(n, at, serves);
 	} else if (is_usable(n, at)) {
-		require(serves && u->weight == u->full, n, at, "is usable, but lacks its weight");
+		require(serves && u->weight == u->full_weight, n, at,
+			"is usable, but lacks its weight");
 	} else if (n->list.drained >> at & 1) {
 		require(!serves, n, at, "is drained, but serves");
 	} else {

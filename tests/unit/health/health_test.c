@@ -777,10 +777,10 @@ static void reported_weights_are_rounded(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++)
-		assert_false(hf_weight_parse(bad[i]).is_known);
+		assert_false(hf_reported_weight_parse(bad[i]).is_known);
 	for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++) {
-		assert_true(hf_weight_parse(good[i].text).is_known);
-		assert_int_equal(hf_weight_parse(good[i].text).value, good[i].value);
+		assert_true(hf_reported_weight_parse(good[i].text).is_known);
+		assert_int_equal(hf_reported_weight_parse(good[i].text).value, good[i].value);
 	}
 }
 
@@ -791,7 +791,7 @@ static uint32_t weight_after(struct hf_health *h, struct hf_ms *now, const char 
 
 	for (int i = 0; i < seconds * 10; i++) {
 		run_for(h, now, 100);
-		hf_health_on_reported_weight(h, 0, hf_weight_parse(text), *now);
+		hf_health_on_reported_weight(h, 0, hf_reported_weight_parse(text), *now);
 		hf_health_on_probe_result(h, 0, true, NULL, *now);
 	}
 	hf_health_compute_weights(h, &all, 0, &usable, *now);
@@ -830,10 +830,10 @@ static void a_checker_that_fails_leaves_the_weight_to_the_next(void **state)
 
 	(void)state;
 	board = hf_board_new(1);
-	assert_int_equal(hf_weight_poster(board, 5, three, 3), three[0]);
+	assert_int_equal(hf_reported_weight_publisher(board, 5, three, 3), three[0]);
 	assert_true(hf_opinion_write(&n, board, 5, three[0], false, "no answer", HF_STAMP(100), 1));
 	hf_board_post(board, &n.notice);
-	assert_int_equal(hf_weight_poster(board, 5, three, 3), three[1]);
+	assert_int_equal(hf_reported_weight_publisher(board, 5, three, 3), three[1]);
 	hf_board_delete(board);
 }
 

@@ -38,7 +38,7 @@ static enum hf_pool_state weigh(uint32_t stamp)
 {
 	struct hf_stamp again = HF_STAMP(UINT32_MAX);
 
-	return hf_usable_weigh(usable, &members, 0, HF_STAMP(stamp), &again);
+	return hf_usable_compute_weights(usable, &members, 0, HF_STAMP(stamp), &again);
 }
 
 static void the_dead_do_not_serve(void **state)
@@ -119,7 +119,7 @@ static void those_that_the_cluster_found_dead_stay_out(void **state)
 	all_up();
 	for (int i = 0; i < 10; i++) {
 		down(i, 1000);
-		usable[i].is_doubted = i > 1;
+		usable[i].is_local_verdict = i > 1;
 	}
 	assert_int_equal(weigh(9000), HF_POOL_FAIL_OPEN);
 	assert_int_equal(serving(), 8);
@@ -173,20 +173,20 @@ static void slow_starts(void **state)
 	all_up();
 	pool.slow_start_ms = 30000;
 	usable[0].verdict = (struct hf_verdict){ .incarnation = 2, .since = HF_STAMP(1000) };
-	hf_usable_weigh(usable, &members, 0, HF_STAMP(1000), &again);
+	hf_usable_compute_weights(usable, &members, 0, HF_STAMP(1000), &again);
 	assert_int_equal(usable[0].weight, 10);
 	assert_int_equal(usable[0].state, HF_USABLE_STARTING);
 	assert_int_equal(usable[1].weight, 100);
 	assert_int_equal(again.tenths, 1030);
-	hf_usable_weigh(usable, &members, 0, HF_STAMP(1151), &again);
+	hf_usable_compute_weights(usable, &members, 0, HF_STAMP(1151), &again);
 	assert_int_equal(usable[0].weight, 60);
 	again.tenths = UINT32_MAX;
-	hf_usable_weigh(usable, &members, 0, HF_STAMP(1300), &again);
+	hf_usable_compute_weights(usable, &members, 0, HF_STAMP(1300), &again);
 	assert_int_equal(usable[0].weight, 100);
 	assert_int_equal(usable[0].state, HF_USABLE_UP);
 	assert_int_equal(again.tenths, UINT32_MAX);
 	/* A clock that was set back, or another's that is ahead. */
-	hf_usable_weigh(usable, &members, 0, HF_STAMP(900), &again);
+	hf_usable_compute_weights(usable, &members, 0, HF_STAMP(900), &again);
 	assert_int_equal(usable[0].weight, 10);
 }
 
@@ -201,12 +201,13 @@ static void drains_end_at_the_same_time_everywhere(void **state)
 	usable[0].override = (struct hf_override){ HF_OVERRIDE_DRAIN, .set_at = now - 2000 };
 	usable[1].override = (struct hf_override){ HF_OVERRIDE_DRAIN, .set_at = now - 6000 };
 	usable[2].override = (struct hf_override){ HF_OVERRIDE_DISABLE, .set_at = now };
-	hf_usable_weigh(usable, &members, 5000, HF_STAMP(1000), &again);
+	hf_usable_compute_weights(usable, &members, 5000, HF_STAMP(1000), &again);
 	assert_int_equal(usable[0].drain_left.ms, 3000);
 	assert_int_equal(usable[1].drain_left.ms, 0);
 	assert_int_equal(usable[2].drain_left.ms, 0);
-	assert_true(hf_usable_is_out(&usable[0]) && hf_usable_is_out(&usable[2]));
-	assert_false(hf_usable_is_out(&usable[3]));
+	assert_true(hf_usable_is_out_of_service(&usable[0]) &&
+		    hf_usable_is_out_of_service(&usable[2]));
+	assert_false(hf_usable_is_out_of_service(&usable[3]));
 }
 
 static void a_pool_that_fails_closed_uses_none(void **state)
@@ -230,7 +231,7 @@ static void only_a_failed_check_resets_connections(void **state)
 	assert_false(usable[0].is_reset);
 	pool.on_down = HF_CONFIG_ON_DOWN_RESET;
 	usable[1].override.action = usable[5].override.action = HF_OVERRIDE_DRAIN;
-	usable[2].is_doubted = true;
+	usable[2].is_local_verdict = true;
 	usable[3].verdict.since.tenths = 0; /* it has joined */
 	strcpy(usable[4].verdict.cause, HF_CAUSE_UNABLE " /missing");
 	weigh(9000);
@@ -259,7 +260,7 @@ static void backups_serve_while_too_few_others_do(void **state)
 	weigh(2000);
 	assert_int_equal(serving(), 2);
 	assert_int_equal(usable[3].state, HF_USABLE_UP);
-	assert_false(hf_usable_is_idle(&usable[3]));
+	assert_false(hf_usable_is_unused(&usable[3]));
 	usable[1].override.action = HF_OVERRIDE_DRAIN;
 	assert_int_equal(weigh(2000), HF_POOL_NORMAL);
 	assert_int_equal(serving(), 1 + 6);
@@ -308,7 +309,7 @@ static void reported_weights_count_less_than_overrides_and_verdicts(void **state
 	weigh(2000);
 	for (int i = 0; i < 8; i++)
 		assert_int_equal(usable[i].weight, ((uint32_t[]){ 2, 6, 0, 0, 7, 4, 2, 1 })[i]);
-	assert_false(hf_usable_is_idle(&usable[2]));
+	assert_false(hf_usable_is_unused(&usable[2]));
 }
 
 static void a_pool_serves_although_all_report_0(void **state)
@@ -365,7 +366,7 @@ static void a_node_that_was_deaf_does_not_refuse_the_primarys_clients(void **sta
 		pool.has_one_active = has_one_active;
 		for (int i = 0; i < 10; i++)
 			down(i, 1000);
-		usable[3].is_doubted = usable[3].verdict.is_tentative = true;
+		usable[3].is_local_verdict = usable[3].verdict.is_tentative = true;
 		weigh(2000);
 		assert_int_equal(serving(), 1);
 		assert_int_equal(usable[3].weight, 100);

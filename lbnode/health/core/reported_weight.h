@@ -9,14 +9,14 @@
  * A notice's key is 'r' and the member's key. Its body has two numbers of 4 bytes: the stamp of the
  * last change, and the weight, which is missing if the backend no longer reports one.
  */
-#ifndef HF_LBNODE_HEALTH_WEIGHTS_H
-#define HF_LBNODE_HEALTH_WEIGHTS_H
+#ifndef HF_LBNODE_HEALTH_REPORTED_WEIGHT_H
+#define HF_LBNODE_HEALTH_REPORTED_WEIGHT_H
 
 #include "lbnode/health/core/agreement.h"
 
-#define HF_WEIGHT_HEADER       "X-Load-Balancing-Endpoint-Weight"
-#define HF_REPORTED_WEIGHT_MAX 1000
-#define HF_WEIGHT_STAYS	       100 /* stamps: the least time between two changes */
+#define HF_WEIGHT_HEADER	  "X-Load-Balancing-Endpoint-Weight"
+#define HF_REPORTED_WEIGHT_MAX	  1000
+#define HF_WEIGHT_CHANGE_INTERVAL 100 /* stamps: the least time between two changes */
 
 struct hf_reported_weight {
 	bool is_known;	/* false: there is none, or it is not valid */
@@ -25,21 +25,21 @@ struct hf_reported_weight {
 
 /* Reads the header's value: a decimal number up to HF_REPORTED_WEIGHT_MAX, which may have a
  * fraction. Rounds it to a whole number of two significant digits, but never down to 0. */
-struct hf_reported_weight hf_weight_parse(const char *text);
+struct hf_reported_weight hf_reported_weight_parse(const char *text);
 
 /* Returns the weight that is in force for the member of that key (hf_health_key()). */
-struct hf_reported_weight hf_weight_read(const struct hf_board *board, uint64_t key);
+struct hf_reported_weight hf_reported_weight_read(const struct hf_board *board, uint64_t key);
 
 /* Returns which of the checkers posts the weight: the first that does not find the backend down. 0:
  * none. */
-uint64_t hf_weight_poster(const struct hf_board *board, uint64_t key, const uint64_t *checkers,
-			  uint32_t count);
+uint64_t hf_reported_weight_publisher(const struct hf_board *board, uint64_t key,
+				      const uint64_t *checkers, uint32_t count);
 
 /* Writes the notice for a weight that the node `self` has just seen. `version` is the cluster's
  * clock in ms. Returns false if nothing is to be posted now. */
-bool hf_weight_write(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
-		     uint64_t self, struct hf_reported_weight seen, struct hf_stamp stamp,
-		     uint64_t version);
+bool hf_reported_weight_build(struct hf_health_notice *out, const struct hf_board *board,
+			      uint64_t key, uint64_t self, struct hf_reported_weight reported,
+			      struct hf_stamp stamp, uint64_t version);
 
 bool hf_is_weight_notice(const struct hf_notice *notice);
 

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/health/core/reported_weight.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define WEIGHT_KEY_LENGTH 9
+#define DIGITS		  "0123456789"
+
+/* In stamps: how long a notice is valid, and after which time it is posted again. */
+#define WEIGHT_TTL     (86400U * 10)
+#define WEIGHT_REFRESH (3600U * 10)
+/* On a fuller board no more backends get a weight, so that verdicts always have room. */
+#define NOTICES_MAX (HF_BOARD_MAX / 4)
+
+struct hf_reported_weight hf_reported_weight_parse(const char *text)
+{
+	const struct hf_reported_weight none = { .is_known = false };
+	const char *end = text + strspn(text, DIGITS);
+	const double number = strtod(text, NULL);
+	uint32_t step = number < 100 ? 1 : 10, value;
+
+	if (end == text)
+		return none;
+	if (*end == '.')
+		end += 1 + strspn(end + 1, DIGITS);
+	if (*end || number > HF_REPORTED_WEIGHT_MAX)
+		return none;
+	value = (uint32_t)(number + step / 2.0) / step * step;
+	return (struct hf_reported_weight){ true, value || number == 0 ? value : 1 };
+}
+
+static const struct hf_notice *find_weight_entry(const struct hf_board *board, uint64_t key,
+						 uint8_t bytes[WEIGHT_KEY_LENGTH])
+{
+	bytes[0] = HF_NOTICE_WEIGHT;
+	memcpy(bytes + 1, &key, sizeof(key));
+	return hf_board_find(board, bytes, WEIGHT_KEY_LENGTH);
+}
+
+struct hf_reported_weight hf_reported_weight_read(const struct hf_board *board, uint64_t key)
+{
+	uint8_t bytes[WEIGHT_KEY_LENGTH];
+	const struct hf_notice *entry = find_weight_entry(board, key, bytes);
+	uint32_t value = UINT32_MAX;
+
+	if (entry && entry->body_length >= 8)
+		memcpy(&value, entry->body + 4, 4);
+	return value <= HF_REPORTED_WEIGHT_MAX ? (struct hf_reported_weight){ true, value }
+					       : (struct hf_reported_weight){ false, 0 };
+}
+
+uint64_t hf_reported_weight_publisher(const struct hf_board *board, uint64_t key,
+				      const uint64_t *checkers, uint32_t count)
+{
+	for (uint32_t i = 0; i < count; i++) {
+		const struct hf_opinion opinion = hf_opinion_read(board, key, checkers[i]);
+
+		if (!opinion.known || opinion.up)
+			return checkers[i];
+	}
+	return 0;
+}
+
+/* Whether it differs by a tenth or more. */
+static bool is_significant_change(struct hf_reported_weight from, struct hf_reported_weight to)
+{
+	const uint32_t difference =
+		from.value > to.value ? from.value - to.value : to.value - from.value;
+
+	return from.is_known != to.is_known || (difference && 10 * difference >= from.value);
+}
+
+bool hf_reported_weight_build(struct hf_health_notice *out, const struct hf_board *board,
+			      uint64_t key, uint64_t self, struct hf_reported_weight reported,
+			      struct hf_stamp stamp, uint64_t version)
+{
+	const struct hf_notice *old = find_weight_entry(board, key, out->key);
+	struct hf_reported_weight weight = hf_reported_weight_read(board, key);
+	struct hf_stamp since = HF_STAMP(0);
+
+	if (!old && hf_board_count(board) >= NOTICES_MAX)
+		return false;
+	if (old && old->body_length >= 4)
+		memcpy(&since, old->body, 4);
+	if (is_significant_change(weight, reported) &&
+	    (!old || hf_stamp_age(since, stamp).tenths >= HF_WEIGHT_CHANGE_INTERVAL)) {
+		weight = reported;
+		since = stamp;
+	} else if (!old || !weight.is_known ||
+		   old->expires.tenths > stamp.tenths + WEIGHT_TTL - WEIGHT_REFRESH) {
+		return false;
+	}
+	memcpy(out->body, &since, 4);
+	memcpy(out->body + 4, &weight.value, 4);
+	out->notice = (struct hf_notice){
+		.key = out->key,
+		.key_length = WEIGHT_KEY_LENGTH,
+		.body = out->body,
+		.body_length = weight.is_known ? 8 : 4,
+		.expires = HF_STAMP(stamp.tenths + WEIGHT_TTL),
+		.version = old && old->version >= version ? old->version + 1 : version,
+		.author = self,
+	};
+	return true;
+}
+
+bool hf_is_weight_notice(const struct hf_notice *notice)
+{
+	return notice->key[0] == HF_NOTICE_WEIGHT && notice->key_length == WEIGHT_KEY_LENGTH;
+}
