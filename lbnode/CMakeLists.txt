@@ -66,7 +66,7 @@ target_link_libraries(lbnode_dataplane PUBLIC lbnode_plan_core holdfast_bpf lb_b
 # How backends are: checks, opinions, verdicts, overrides. Without I/O.
 add_library(lbnode_health_core STATIC
     health/core/active.c
-    health/core/agreement.c
+    health/core/verdict.c
     health/core/backend_state.c
     health/core/rise_fall.c
     health/core/checkers.c

@@ -48,7 +48,7 @@ static Holdfast__CheckVerification *fill_verification(const struct hf_health_tar
 	to->awaited = v->state == HF_VERIFICATION_PENDING;
 	to->failures = v->failures;
 	to->cause = (char *)v->cause;
-	to->other_role = hf_failure_suits_other_role(v->cause, t->pool);
+	to->other_role = hf_failure_indicates_other_role(v->cause, t->pool);
 	to->is_remote = hf_health_probes_host_only(t);
 	to->fall = t->rules.fall;
 	to->timeout_ms = t->rules.timeout;
@@ -73,7 +73,7 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 	to->verdict_up = hf_verdict_is_up(&u->verdict);
 	to->verdict_passed = u->verdict.incarnation;
 	if (to->verdict_passed)
-		to->verdict_s = hf_stamp_age(hf_verdict_began(&u->verdict), stamp).tenths /
+		to->verdict_s = hf_stamp_age(hf_verdict_start_time(&u->verdict), stamp).tenths /
 				HF_STAMPS_SECOND;
 	to->cause = (char *)u->verdict.cause;
 	if (!to->verdict_up && !u->has_other_role) {

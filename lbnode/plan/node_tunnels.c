@@ -80,7 +80,7 @@ static void claim_member(struct hf_health *health, const struct hf_config_pool *
 
 	if (hf_self_checker_read(hf_health_board(health), key) == hf_health_self_id(health))
 		return;
-	hf_self_checker_write(&claim, key);
+	hf_self_checker_build(&claim, key);
 	hf_health_publish(health, claim.notice, hf_now());
 }
 

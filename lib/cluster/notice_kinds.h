@@ -57,7 +57,7 @@ enum hf_notice_kind {
 	HF_NOTICE_APPLIED = 'c',      /* lbnode/config/core/compat.c */
 	HF_NOTICE_RULING = 'e',	      /* the same */
 	HF_NOTICE_MEMBER = 'm',	      /* lbnode/config/core/node_membership.h */
-	HF_NOTICE_VERDICT = 'v',      /* lbnode/health/core/agreement.h */
+	HF_NOTICE_VERDICT = 'v',      /* lbnode/health/core/verdict.h */
 	HF_NOTICE_OPINION = 'o',      /* the same */
 	HF_NOTICE_TRIAL = 't',	      /* the same */
 	HF_NOTICE_SELF_CHECKER = 's', /* the same */

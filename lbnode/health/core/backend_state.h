@@ -28,8 +28,8 @@
 #define HF_LBNODE_HEALTH_BACKEND_STATE_H
 
 #include "lbnode/discovery/core/members.h"
-#include "lbnode/health/core/agreement.h"
 #include "lbnode/health/core/override.h"
+#include "lbnode/health/core/verdict.h"
 #include "proto/state.h"
 
 enum hf_backend_reason {

@@ -19,7 +19,7 @@ bool hf_checkers_are_requested(const struct hf_health *h, uint64_t key)
 	       hf_member_notice_find(h->board, (struct hf_member_key){ HF_NOTICE_REMOVED, key, 0 });
 }
 
-static const struct hf_notice *find_lack(const struct hf_health *h, uint64_t key, uint64_t node)
+static const struct hf_notice *find_refusal(const struct hf_health *h, uint64_t key, uint64_t node)
 {
 	const struct hf_notice *notice = hf_member_notice_find(
 		h->board, (struct hf_member_key){ HF_NOTICE_LACK, key, node });
@@ -28,24 +28,25 @@ static const struct hf_notice *find_lack(const struct hf_health *h, uint64_t key
 }
 
 /* This node always counts, whatever it has posted. */
-uint32_t hf_checkers_choose(const struct hf_health *h, uint64_t key, uint64_t checkers[HF_CHECKERS])
+uint32_t hf_checkers_select(const struct hf_health *h, uint64_t key,
+			    uint64_t checkers[HF_CHECKERS_MAX])
 {
 	uint64_t nodes[HF_HEALTH_NODES_MAX];
 	uint32_t count = 0;
 
 	if (!h->has_requests || !hf_checkers_are_requested(h, key))
-		return hf_checkers(h->nodes, h->node_count, key, checkers);
+		return hf_checkers_by_score(h->nodes, h->node_count, key, checkers);
 	for (uint32_t i = 0; i < h->node_count; i++)
-		if (h->nodes[i] == h->self || !find_lack(h, key, h->nodes[i]))
+		if (h->nodes[i] == h->self || !find_refusal(h, key, h->nodes[i]))
 			nodes[count++] = h->nodes[i];
-	return hf_checkers(nodes, count, key, checkers);
+	return hf_checkers_by_score(nodes, count, key, checkers);
 }
 
 static bool is_checker(const struct hf_health *h, uint64_t key)
 {
-	uint64_t checkers[HF_CHECKERS];
+	uint64_t checkers[HF_CHECKERS_MAX];
 
-	for (uint32_t i = hf_checkers_choose(h, key, checkers); i-- > 0;)
+	for (uint32_t i = hf_checkers_select(h, key, checkers); i-- > 0;)
 		if (checkers[i] == h->self)
 			return true;
 	return false;
@@ -54,12 +55,12 @@ static bool is_checker(const struct hf_health *h, uint64_t key)
 static void answer_request(struct hf_health *h, uint64_t member, struct hf_ms now)
 {
 	const struct hf_member_key key = { HF_NOTICE_LACK, member, h->self };
-	const struct hf_notice *lack = find_lack(h, member, h->self);
+	const struct hf_notice *refusal = find_refusal(h, member, h->self);
 
 	if (hf_targets_find(h, member)) {
-		if (lack)
+		if (refusal)
 			hf_health_publish_member_entry(h, key, "", 0, MEMBER_NOTICE_LIFE, now);
-	} else if (h->is_configured && !hf_health_notice_lasts(lack, hf_health_stamp(h, now)) &&
+	} else if (h->is_configured && !hf_health_notice_lasts(refusal, hf_health_stamp(h, now)) &&
 		   is_checker(h, member)) {
 		hf_health_publish_member_entry(h, key, "\1", 1, MEMBER_NOTICE_LIFE, now);
 	}
@@ -70,7 +71,7 @@ void hf_checkers_handle_notice(struct hf_health *h, const struct hf_notice *noti
 {
 	struct hf_member_key key;
 
-	if (hf_member_key_read(notice, HF_NOTICE_LACK, &key) &&
+	if (hf_member_key_parse(notice, HF_NOTICE_LACK, &key) &&
 	    hf_checkers_are_requested(h, key.member))
 		answer_request(h, key.member, now);
 }
@@ -84,25 +85,25 @@ static uint32_t list_requests(const struct hf_health *h, uint64_t keys[2 * MEMBE
 
 	for (uint64_t cursor = 0;
 	     count < 2 * MEMBER_NOTICES_MAX && (notice = hf_board_next(h->board, &cursor));)
-		if (hf_member_key_read(notice, HF_NOTICE_REQUEST, &key) ||
-		    hf_member_key_read(notice, HF_NOTICE_REMOVED, &key))
+		if (hf_member_key_parse(notice, HF_NOTICE_REQUEST, &key) ||
+		    hf_member_key_parse(notice, HF_NOTICE_REMOVED, &key))
 			keys[count++] = key.member;
 	return count;
 }
 
 /* `count` requests are on the board. */
-static void post_requests(struct hf_health *h, uint32_t count, struct hf_ms now)
+static void publish_requests(struct hf_health *h, uint32_t count, struct hf_ms now)
 {
 	for (uint32_t i = 0; i < h->target_count; i++) {
 		const struct hf_health_target *t = &h->targets[i];
 		const struct hf_member_key key = { HF_NOTICE_REQUEST, t->key, 0 };
-		const struct hf_notice *posted;
+		const struct hf_notice *existing;
 
 		if (!t->pool_health->members->may_differ || t->member->is_removed)
 			continue;
-		posted = hf_member_notice_find(h->board, key);
-		if (hf_health_notice_lasts(posted, hf_health_stamp(h, now)) ||
-		    (!posted && count++ >= MEMBER_NOTICES_MAX))
+		existing = hf_member_notice_find(h->board, key);
+		if (hf_health_notice_lasts(existing, hf_health_stamp(h, now)) ||
+		    (!existing && count++ >= MEMBER_NOTICES_MAX))
 			continue;
 		hf_health_publish_member_entry(h, key, "", 0, MEMBER_NOTICE_LIFE, now);
 	}
@@ -116,5 +117,5 @@ void hf_checkers_tick(struct hf_health *h, struct hf_ms now)
 	h->has_requests = count;
 	for (uint32_t i = 0; i < count; i++)
 		answer_request(h, keys[i], now);
-	post_requests(h, count, now);
+	publish_requests(h, count, now);
 }

@@ -13,7 +13,7 @@
 static bool may_be_silence(const struct hf_health_target *t,
 			   const struct hf_self_isolation *isolation, struct hf_ms now)
 {
-	const enum hf_failure failure = hf_failure_of(t->cause);
+	const enum hf_failure failure = hf_failure_classify(t->cause);
 
 	if (failure != HF_FAILURE_COMMAND)
 		return failure == HF_FAILURE_SILENCE;
@@ -54,7 +54,7 @@ void hf_failover_delay_on_failure(struct hf_health_target *t, struct hf_self_iso
 
 	if (!may_be_silence(t, isolation, now)) {
 		state->is_silent = false;
-		state->is_confirmed |= hf_failure_of(t->cause) != HF_FAILURE_UNCHECKED;
+		state->is_confirmed |= hf_failure_classify(t->cause) != HF_FAILURE_UNCHECKED;
 		return;
 	}
 	if (!state->is_silent)

@@ -8,7 +8,7 @@
  *(self_isolation.h).
  *
  * Until then, a pool with one active server does not find it down. Any other pool does, so that new
- * connections avoid it, but that verdict is tentative (agreement.h) and resets nothing.
+ * connections avoid it, but that verdict is tentative (verdict.h) and resets nothing.
  * pool_silence.c adds a condition for servers that fall silent together.
  */
 #ifndef HF_LBNODE_HEALTH_FAILOVER_DELAY_H

@@ -5,12 +5,12 @@
 #include <string.h>
 
 static const struct {
-	const char *beginning;
+	const char *prefix;
 	enum hf_failure failure;
 } causes[] = {
 	{ HF_CAUSE_SILENT, HF_FAILURE_SILENCE },      { HF_CAUSE_STALLED, HF_FAILURE_SILENCE },
-	{ HF_CAUSE_REFUSED, HF_FAILURE_REFUSAL },     { HF_CAUSE_STATUS, HF_FAILURE_ANSWER },
-	{ HF_CAUSE_BODY, HF_FAILURE_ANSWER },	      { HF_CAUSE_REPLY, HF_FAILURE_ANSWER },
+	{ HF_CAUSE_REFUSED, HF_FAILURE_REFUSAL },     { HF_CAUSE_STATUS, HF_FAILURE_BAD_ANSWER },
+	{ HF_CAUSE_BODY, HF_FAILURE_BAD_ANSWER },     { HF_CAUSE_REPLY, HF_FAILURE_BAD_ANSWER },
 	{ HF_CAUSE_EXIT, HF_FAILURE_COMMAND },	      { HF_CAUSE_UNABLE, HF_FAILURE_UNCHECKED },
 	{ HF_CAUSE_NODE_AWAY, HF_FAILURE_UNCHECKED }, { HF_CAUSE_NO_PROXY, HF_FAILURE_NO_PROXY },
 };
@@ -19,10 +19,10 @@ static const int network_errors[] = {
 	EHOSTUNREACH, ENETUNREACH, EHOSTDOWN, ENETDOWN, ETIMEDOUT, EADDRNOTAVAIL,
 };
 
-enum hf_failure hf_failure_of(const char *cause)
+enum hf_failure hf_failure_classify(const char *cause)
 {
 	for (size_t i = 0; i < sizeof(causes) / sizeof(causes[0]); i++)
-		if (strncmp(cause, causes[i].beginning, strlen(causes[i].beginning)) == 0)
+		if (strncmp(cause, causes[i].prefix, strlen(causes[i].prefix)) == 0)
 			return causes[i].failure;
 	for (size_t i = 0; i < sizeof(network_errors) / sizeof(network_errors[0]); i++)
 		if (strcmp(cause, strerror(network_errors[i])) == 0)
@@ -31,13 +31,13 @@ enum hf_failure hf_failure_of(const char *cause)
 }
 
 /* A TCP check can tell roles apart only by a port that one of them opens. */
-bool hf_failure_suits_other_role(const char *cause, const struct hf_config_pool *pool)
+bool hf_failure_indicates_other_role(const char *cause, const struct hf_config_pool *pool)
 {
 	enum hf_failure failure;
 
 	if (pool->role == HF_CONFIG_ROLE_ANY)
 		return false;
-	failure = hf_failure_of(cause);
-	return failure == HF_FAILURE_ANSWER || failure == HF_FAILURE_COMMAND ||
+	failure = hf_failure_classify(cause);
+	return failure == HF_FAILURE_BAD_ANSWER || failure == HF_FAILURE_COMMAND ||
 	       (failure == HF_FAILURE_REFUSAL && pool->check.type == HF_CONFIG_CHECK_TCP);
 }

@@ -18,18 +18,18 @@
 #define HF_CAUSE_NO_PROXY  "its kube-proxy is no longer healthy"
 
 enum hf_failure {
-	HF_FAILURE_SILENCE,   /* nothing came back, or the network has no path */
-	HF_FAILURE_REFUSAL,   /* its port is closed */
-	HF_FAILURE_ANSWER,    /* its service has answered, but not as the check demands */
-	HF_FAILURE_COMMAND,   /* an exit status, which can stand for any of these */
-	HF_FAILURE_UNCHECKED, /* the check has not run */
-	HF_FAILURE_NO_PROXY,  /* a worker's rules go stale, but may still work */
+	HF_FAILURE_SILENCE,    /* nothing came back, or the network has no path */
+	HF_FAILURE_REFUSAL,    /* its port is closed */
+	HF_FAILURE_BAD_ANSWER, /* its service has answered, but not as the check demands */
+	HF_FAILURE_COMMAND,    /* an exit status, which can stand for any of these */
+	HF_FAILURE_UNCHECKED,  /* the check has not run */
+	HF_FAILURE_NO_PROXY,   /* a worker's rules go stale, but may still work */
 	HF_FAILURE_OTHER,
 };
 
-enum hf_failure hf_failure_of(const char *cause);
+enum hf_failure hf_failure_classify(const char *cause);
 
 /* Whether a healthy server fails in this way if it lacks the role that the pool asks for. */
-bool hf_failure_suits_other_role(const char *cause, const struct hf_config_pool *pool);
+bool hf_failure_indicates_other_role(const char *cause, const struct hf_config_pool *pool);
 
 #endif

@@ -261,7 +261,7 @@ static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key
 	struct hf_verdict restored;
 
 	if (t && t->pending.reason == HF_REASON_ADDED)
-		return hf_verdict_unchecked(&verdict, t->pending.since);
+		return hf_verdict_make_unchecked(&verdict, t->pending.since);
 	if (!t || !t->is_checked_here)
 		return verdict;
 	if (!t->has_passed && hf_restore_was_down(h, t, &restored)) {
@@ -298,7 +298,7 @@ static void fill_usable(const struct hf_health *h, const struct hf_pool_members 
 	};
 	if (hf_targets_is_checked(pool, i))
 		u->verdict = current_verdict(h, key, &u->is_local_verdict, now);
-	u->is_half_open = hf_verdict_is_on_trial(h->board, key, &u->verdict);
+	u->is_half_open = hf_verdict_is_half_open(h->board, key, &u->verdict);
 	if (hf_targets_is_checked(pool, i) && pool->config->check.reads_weight)
 		u->reported = hf_reported_weight_read(h->board, key);
 }

@@ -10,11 +10,11 @@
 #ifndef HF_LBNODE_HEALTH_HEALTH_H
 #define HF_LBNODE_HEALTH_HEALTH_H
 
-#include "lbnode/health/core/agreement.h"
 #include "lbnode/health/core/node_presence.h"
 #include "lbnode/health/core/rise_fall.h"
 #include "lbnode/health/core/self_isolation.h"
 #include "lbnode/health/core/usable.h"
+#include "lbnode/health/core/verdict.h"
 #include "lib/base/time.h"
 #include "lib/cluster/board.h"
 
@@ -192,7 +192,8 @@ void hf_health_on_node_presence(struct hf_health *health, const struct hf_addres
 /* Sets whether gossip suspects all other nodes, or has lost them (self_isolation.h). */
 void hf_health_set_all_nodes_suspect(struct hf_health *health, bool are_suspect, struct hf_ms now);
 /* Sets whether a target is this machine. Its answers do not show that the network works. */
-void hf_health_set_local(struct hf_health *health, uint32_t target, bool is_own, struct hf_ms now);
+void hf_health_set_local(struct hf_health *health, uint32_t target, bool is_local,
+			 struct hf_ms now);
 /* Notes that clients' packets have just arrived. On a node that is a backend they show that, and
  * there may be no other backend left that could. */
 void hf_health_on_client_traffic(struct hf_health *health, bool is_backend, struct hf_ms now);

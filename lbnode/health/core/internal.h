@@ -20,7 +20,7 @@
 
 #include "lbnode/health/core/health.h"
 #include "lbnode/health/core/holds.h"
-#include "lbnode/health/core/member_notice.h"
+#include "lbnode/health/core/member_kv.h"
 #include "lib/config/edit.h"
 
 #define STAMP_MS		 (1000 / HF_STAMPS_SECOND)
@@ -88,8 +88,8 @@ void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_key ke
 bool hf_health_notice_lasts(const struct hf_notice *notice, struct hf_stamp stamp);
 
 /* checkers.c */
-uint32_t hf_checkers_choose(const struct hf_health *h, uint64_t key,
-			    uint64_t checkers[HF_CHECKERS]);
+uint32_t hf_checkers_select(const struct hf_health *h, uint64_t key,
+			    uint64_t checkers[HF_CHECKERS_MAX]);
 bool hf_checkers_are_requested(const struct hf_health *h, uint64_t key);
 void hf_checkers_handle_notice(struct hf_health *h, const struct hf_notice *notice,
 			       struct hf_ms now);

@@ -65,7 +65,7 @@ void hf_overrides_replay_ended(struct hf_health *h, struct hf_ms now)
 		if (hf_override_decode_parts(entry, &parts) &&
 		    !hf_override_any_part(&parts)->action &&
 		    hf_stamp_age(find_last_change(hf_override_any_part(&parts), stamp), stamp)
-				    .tenths < HF_JOINED_LIFE)
+				    .tenths < HF_JOINED_VERDICT_TTL)
 			on_override_changed(h, &parts, now);
 }
 

@@ -8,7 +8,7 @@
  * that sees it pass posts its verdict again, for the nodes that can't check it. The verdict itself
  * does not change, so `fall`, `rise` and slow starts go on as usual.
  *
- * The checkers of a backend that was added also post a verdict that it has joined (agreement.h).
+ * The checkers of a backend that was added also post a verdict that it has joined (verdict.h).
  */
 #include <string.h>
 #include <sys/param.h>
@@ -34,9 +34,9 @@ static void probe_at_once(struct hf_health *h, struct hf_health_target *t, struc
 static bool is_verdict_recent(const struct hf_verdict *verdict, struct hf_stamp since,
 			      struct hf_stamp stamp)
 {
-	return hf_verdict_is_posted_since(verdict, since) &&
-	       !hf_verdict_is_posted_since(verdict,
-					   HF_STAMP(stamp.tenths + 2 * HF_HEALTH_CLOCK_JUMP));
+	return hf_verdict_is_published_since(verdict, since) &&
+	       !hf_verdict_is_published_since(verdict,
+					      HF_STAMP(stamp.tenths + 2 * HF_HEALTH_CLOCK_JUMP));
 }
 
 void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is_checker,
@@ -44,12 +44,12 @@ void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
 	const struct hf_stamp departed = hf_targets_departure_time(h, t->key);
-	const struct hf_stamp since = HF_STAMP(
-		MAX(departed.tenths + 1, hf_stamp_before(stamp, HF_AGE(HF_JOINED_LIFE)).tenths));
+	const struct hf_stamp since = HF_STAMP(MAX(
+		departed.tenths + 1, hf_stamp_before(stamp, HF_AGE(HF_JOINED_VERDICT_TTL)).tenths));
 	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
 	/* A server that was checked while it restarted needs one pass, like any other new one. */
-	const bool has_failed_while_removed =
-		t->is_relisted && !hf_verdict_is_up(&verdict) && !hf_verdict_is_awaited(&verdict);
+	const bool has_failed_while_removed = t->is_relisted && !hf_verdict_is_up(&verdict) &&
+					      !hf_verdict_awaits_first_pass(&verdict);
 	struct hf_health_notice notice;
 
 	t->fast_retry_until.ms = now.ms + FAST_RETRY_MS;
@@ -58,7 +58,7 @@ void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is
 	/* A verdict that it is down is outdated if nobody has checked it under this key since. */
 	if (hf_verdict_is_up(&verdict) ? is_checker
 				       : departed.tenths || t->has_new_key || t->is_relisted) {
-		hf_verdict_await(&notice, h->board, t->key, stamp);
+		hf_verdict_build_joined(&notice, h->board, t->key, stamp);
 		hf_health_put_and_send(h, &notice.notice);
 	} else {
 		t->pending = (struct hf_pending){ HF_REASON_ADDED, stamp };
@@ -87,7 +87,7 @@ static bool is_just_before_start(const struct hf_health *h, struct hf_stamp chan
 	const struct hf_stamp start = hf_health_stamp(h, h->started_at);
 
 	return changed.tenths <= start.tenths &&
-	       hf_stamp_age(changed, start).tenths < HF_JOINED_LIFE;
+	       hf_stamp_age(changed, start).tenths < HF_JOINED_VERDICT_TTL;
 }
 
 void hf_pending_handle_override(struct hf_health *h, const struct hf_override *o,
@@ -148,8 +148,8 @@ bool hf_pending_handle_pass(struct hf_health *h, struct hf_health_target *t, str
 
 	if (!t->pending.reason || hf_health_probes_host_only(t))
 		return false;
-	hf_verdict_repeat(&notice, h->board, t->key,
-			  HF_STAMP(MAX(stamp.tenths, t->pending.since.tenths)));
+	hf_verdict_build_refresh(&notice, h->board, t->key,
+				 HF_STAMP(MAX(stamp.tenths, t->pending.since.tenths)));
 	hf_health_put_and_send(h, &notice.notice);
 	t->pending.reason = HF_REASON_NONE;
 	return true;

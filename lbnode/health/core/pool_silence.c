@@ -6,7 +6,7 @@
  *	A silent server is reset or replaced only if another server of its pool answers
  *	meanwhile, or if all the others were dead before.
  *
- * Until then its verdict is tentative (agreement.h). When the first server answers again,
+ * Until then its verdict is tentative (verdict.h). When the first server answers again,
  * the others get a new `failover_delay`. After SILENCE_MAX_MS, a pool that would not use its
  * silent servers anyway resets their connections, so that clients stop waiting.
  *
@@ -43,7 +43,7 @@ static bool may_answer(const struct hf_health *h, const struct hf_health_target 
 	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
 
 	return hf_verdict_is_up(&verdict) || verdict.is_tentative ||
-	       hf_failure_of(verdict.cause) != HF_FAILURE_SILENCE;
+	       hf_failure_classify(verdict.cause) != HF_FAILURE_SILENCE;
 }
 
 /* Finds other servers of the target's pool that were not silent before. Returns their number. */

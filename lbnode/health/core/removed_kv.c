@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbnode/health/core/agreement.h"
-#include "lbnode/health/core/member_notice.h"
+#include "lbnode/health/core/member_kv.h"
+#include "lbnode/health/core/verdict.h"
 #include "lib/base/text.h"
 
 void hf_removed_kv_encode(struct hf_removed_kv_body *body, const char *pool,
@@ -42,7 +42,7 @@ bool hf_removed_kv_decode(const struct hf_notice *notice, struct hf_removed_kv_b
 	struct hf_member_key key;
 	struct hf_address address;
 
-	if (!hf_member_key_read(notice, HF_NOTICE_REMOVED, &key) ||
+	if (!hf_member_key_parse(notice, HF_NOTICE_REMOVED, &key) ||
 	    notice->body_length < sizeof(*body))
 		return false;
 	memcpy(body, notice->body, sizeof(*body));

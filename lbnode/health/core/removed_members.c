@@ -200,7 +200,7 @@ bool hf_health_has_unknown_removed(const struct hf_health *h, const struct hf_al
 	struct hf_member_key key;
 
 	for (uint64_t cursor = 0; (notice = hf_board_next(h->board, &cursor));)
-		if (hf_member_key_read(notice, HF_NOTICE_REMOVED, &key) &&
+		if (hf_member_key_parse(notice, HF_NOTICE_REMOVED, &key) &&
 		    !hf_targets_find(h, key.member) &&
 		    find_pool_missing_member(h, members, notice, &m, now))
 			return true;

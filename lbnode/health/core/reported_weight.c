@@ -56,7 +56,7 @@ uint64_t hf_reported_weight_publisher(const struct hf_board *board, uint64_t key
 	for (uint32_t i = 0; i < count; i++) {
 		const struct hf_opinion opinion = hf_opinion_read(board, key, checkers[i]);
 
-		if (!opinion.known || opinion.up)
+		if (!opinion.exists || opinion.up)
 			return checkers[i];
 	}
 	return 0;

@@ -12,7 +12,7 @@
 #ifndef HF_LBNODE_HEALTH_REPORTED_WEIGHT_H
 #define HF_LBNODE_HEALTH_REPORTED_WEIGHT_H
 
-#include "lbnode/health/core/agreement.h"
+#include "lbnode/health/core/verdict.h"
 
 #define HF_WEIGHT_HEADER	  "X-Load-Balancing-Endpoint-Weight"
 #define HF_REPORTED_WEIGHT_MAX	  1000

@@ -42,7 +42,7 @@ static bool is_one_success_enough(const struct hf_health *h, const struct hf_hea
 {
 	struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
 
-	return hf_verdict_is_awaited(&verdict) || hf_verdict_is_up(&verdict);
+	return hf_verdict_awaits_first_pass(&verdict) || hf_verdict_is_up(&verdict);
 }
 
 /* No verdict can follow a failure while checkers wait for a witness. */
@@ -140,7 +140,8 @@ static void finish_probe(struct hf_health *h, struct hf_health_target *t, bool p
 	}
 	if (has_answered(passed, cause) && !t->is_local)
 		hf_voting_confirm_connectivity(h, now);
-	if (!t->failover.is_silent && (passed || hf_failure_of(cause) != HF_FAILURE_UNCHECKED))
+	if (!t->failover.is_silent &&
+	    (passed || hf_failure_classify(cause) != HF_FAILURE_UNCHECKED))
 		hf_pool_silence_handle_answer(h, t, was_silent, now);
 	hf_schedule_wake_at(h, t->check.next_probe);
 }

@@ -19,7 +19,7 @@
 static bool may_serve_beyond_partition(const struct hf_health *h, const struct hf_health_target *t)
 {
 	return t->pool->has_one_active && t->failover.is_silent && t->fast_fail_until.ms &&
-	       t->has_node_died && h->node_count <= HF_CHECKERS &&
+	       t->has_node_died && h->node_count <= HF_CHECKERS_MAX &&
 	       h->last_client_traffic.ms <= t->check.failing_since.ms;
 }
 

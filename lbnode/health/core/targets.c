@@ -268,7 +268,7 @@ static void clear_unchecked_verdicts(struct hf_health *h, const struct hf_pool_m
 
 		if (hf_targets_is_checked(pool, i))
 			continue;
-		if (hf_verdict_lift(&notice, h->board, key, stamp))
+		if (hf_verdict_build_forced_up(&notice, h->board, key, stamp))
 			hf_health_put_and_send(h, &notice.notice);
 		if (hf_opinion_write(&notice, h->board, key, h->self, true, "", stamp,
 				     hf_health_version_now(h, now)))

@@ -239,7 +239,8 @@ static bool is_in_panic(const struct hf_usable *usable, const struct hf_pool_mem
 			continue;
 		candidates++;
 		/* One that has joined did not go down. */
-		if (usable[i].state != HF_USABLE_DOWN || hf_verdict_is_awaited(&usable[i].verdict))
+		if (usable[i].state != HF_USABLE_DOWN ||
+		    hf_verdict_awaits_first_pass(&usable[i].verdict))
 			continue;
 		since[down++] = usable[i].verdict.since.tenths;
 	}
@@ -291,7 +292,7 @@ static enum down_evidence evidence_against(const struct hf_usable *u)
 		return EVIDENCE_LOCAL_ONLY;
 	if (strncmp(u->verdict.cause, HF_CAUSE_UNABLE, strlen(HF_CAUSE_UNABLE)) == 0)
 		return EVIDENCE_CHECK_NOT_RUN;
-	if (hf_failure_of(u->verdict.cause) == HF_FAILURE_NO_PROXY)
+	if (hf_failure_classify(u->verdict.cause) == HF_FAILURE_NO_PROXY)
 		return EVIDENCE_PROXY_UNHEALTHY;
 	return hf_verdict_is_refusal(&u->verdict) ? EVIDENCE_REFUSED : EVIDENCE_FAILED;
 }
@@ -358,7 +359,7 @@ static bool has_really_failed(const struct hf_usable *u)
 	const enum down_evidence evidence = evidence_against(u);
 
 	return (evidence == EVIDENCE_FAILED || evidence == EVIDENCE_REFUSED) &&
-	       !hf_verdict_is_awaited(&u->verdict);
+	       !hf_verdict_awaits_first_pass(&u->verdict);
 }
 
 /* A server that shuts down gracefully may close its port or fail its check, and still finish its
@@ -366,7 +367,7 @@ static bool has_really_failed(const struct hf_usable *u)
 static bool may_be_finishing(const struct hf_usable *u, const struct hf_config_pool *pool)
 {
 	return u->member.is_removed && pool->role != HF_CONFIG_ROLE_PRIMARY &&
-	       hf_failure_of(u->verdict.cause) != HF_FAILURE_SILENCE;
+	       hf_failure_classify(u->verdict.cause) != HF_FAILURE_SILENCE;
 }
 
 /* A reset can't be taken back, so it needs a check that has really failed. A drain is no reason to
@@ -384,7 +385,7 @@ static bool must_reset(const struct hf_usable *u, const struct hf_config_pool *p
 /* Whether the failed check of a drained or removed backend shows that its server has stopped. */
 static bool has_server_stopped(const struct hf_usable *u, const struct hf_config_pool *pool)
 {
-	const enum hf_failure failure = hf_failure_of(u->verdict.cause);
+	const enum hf_failure failure = hf_failure_classify(u->verdict.cause);
 
 	if (u->state == HF_USABLE_DRAINED)
 		return strncmp(u->verdict.cause, HF_CAUSE_STATUS, strlen(HF_CAUSE_STATUS)) != 0;
@@ -413,7 +414,7 @@ static void mark_other_roles(struct hf_usable *usable, const struct hf_pool_memb
 
 	for (struct hf_usable *u = usable; u < usable + pool->count; u++) {
 		u->has_other_role = u->state == HF_USABLE_DOWN &&
-				    hf_failure_suits_other_role(u->verdict.cause, pool->config);
+				    hf_failure_indicates_other_role(u->verdict.cause, pool->config);
 		count += u->has_other_role;
 	}
 	if (pool->config->role == HF_CONFIG_ROLE_REPLICA && count > 1)

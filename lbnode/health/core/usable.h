@@ -43,7 +43,7 @@ struct hf_usable {
 	struct hf_reported_weight reported;
 	/* The verdict is this node's own, without a witness (self_isolation.h). */
 	bool is_local_verdict;
-	bool is_half_open;	  /* it is down, but has a small share (agreement.h) */
+	bool is_half_open;	  /* it is down, but has a small share (verdict.h) */
 	bool is_preferred;	  /* as the pool's one active backend */
 	bool is_undrained;	  /* from a drain, and no check has passed since */
 	bool can_be_fallback;	  /* it is removed, and its source has dropped it lately */

@@ -9,34 +9,34 @@
 #include "lbnode/health/core/internal.h"
 
 /* In ms: how soon a new checker probes a backend that has not passed since it joined. */
-#define FIRST_WITHIN 1000
+#define FIRST_PROBE_SPREAD_MS 1000
 
-static bool checks_itself(const struct hf_health_target *t)
+static bool is_self_checked(const struct hf_health_target *t)
 {
 	return t->pool->check.through == HF_CONFIG_THROUGH_LOCAL && t->is_local;
 }
 
 /* This node's plan may rest on its own failed checks, which are about to be forgotten. */
-static void forget_failures(struct hf_health *h, const struct hf_health_target *t)
+static void notify_if_locally_down(struct hf_health *h, const struct hf_health_target *t)
 {
 	if (t->is_checked_here && !hf_rise_fall_is_up(&t->check))
 		h->callbacks.on_change(h->context);
 }
 
 /* Begins to check a target, in the state that the cluster has agreed on. */
-static void begin_check(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+static void start_checking(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	struct hf_verdict verdict = hf_verdict_read(h->board, t->key), guess;
+	struct hf_verdict verdict = hf_verdict_read(h->board, t->key), restored;
 
-	forget_failures(h, t);
+	notify_if_locally_down(h, t);
 	hf_rise_fall_init(&t->check, &t->rules, hf_verdict_is_up(&verdict), now,
 			  hf_health_chance(h));
-	if (hf_restore_was_down(h, t, &guess))
+	if (hf_restore_was_down(h, t, &restored))
 		hf_rise_fall_arm_fall(&t->check, &t->rules, now);
-	if (hf_verdict_is_awaited(&verdict))
-		t->check.next_probe.ms = now.ms + hf_health_chance(h) % FIRST_WITHIN;
-	if (now.ms < t->fast_fail_until.ms || now.ms < t->fast_retry_until.ms || checks_itself(t) ||
-	    hf_verdict_is_unchecked(&verdict))
+	if (hf_verdict_awaits_first_pass(&verdict))
+		t->check.next_probe.ms = now.ms + hf_health_chance(h) % FIRST_PROBE_SPREAD_MS;
+	if (now.ms < t->fast_fail_until.ms || now.ms < t->fast_retry_until.ms ||
+	    is_self_checked(t) || hf_verdict_is_unchecked(&verdict))
 		t->check.next_probe = now;
 	t->has_passed = false;
 	t->failover = (struct hf_failover_delay){ 0 };
@@ -45,17 +45,17 @@ static void begin_check(struct hf_health *h, struct hf_health_target *t, struct 
 	hf_schedule_wake_at(h, t->check.next_probe);
 }
 
-static void end_check(struct hf_health *h, struct hf_health_target *t)
+static void stop_checking(struct hf_health *h, struct hf_health_target *t)
 {
-	forget_failures(h, t);
+	notify_if_locally_down(h, t);
 	hf_targets_cancel_probe(h, t);
 	t->is_checked_here = false;
 }
 
 /* One checker is enough to bring in a backend that has joined. The others are a majority, so their
  * failures from before that must not take it out again. */
-static void look_again(struct hf_health *h, struct hf_health_target *t,
-		       const struct hf_verdict *verdict, struct hf_ms now)
+static void recheck_after_up_verdict(struct hf_health *h, struct hf_health_target *t,
+				     const struct hf_verdict *verdict, struct hf_ms now)
 {
 	t->result_since = hf_health_stamp(h, now);
 	if (verdict->since.tenths)
@@ -68,30 +68,31 @@ static void look_again(struct hf_health *h, struct hf_health_target *t,
 
 /* If other checkers have seen the backend answer, this one agrees, unless it has seen a failure
  * since its last success. Then it may only be slower, and gets the time to look again. */
-static void follow_verdict(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+static void align_with_verdict(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
 
 	if (!hf_rise_fall_is_up(&t->check) && hf_verdict_is_up(&verdict)) {
 		if (!t->check.failures)
-			begin_check(h, t, now);
+			start_checking(h, t, now);
 		else if (t->incarnation != verdict.incarnation)
-			look_again(h, t, &verdict, now);
+			recheck_after_up_verdict(h, t, &verdict, now);
 	}
 	/* Only a passed check may contradict the others, not the assumption that a check begins
 	 * with. If they have found this very host dead, the check must pass again. */
 	if (hf_rise_fall_is_up(&t->check) && !hf_verdict_is_up(&verdict) &&
-	    (!t->has_passed || (checks_itself(t) && t->incarnation != verdict.incarnation)))
-		begin_check(h, t, now);
+	    (!t->has_passed || (is_self_checked(t) && t->incarnation != verdict.incarnation)))
+		start_checking(h, t, now);
 	t->incarnation = verdict.incarnation;
 }
 
-static void await_witness(struct hf_health *h, struct hf_ms failing, struct hf_ms now)
+static void schedule_withheld_review(struct hf_health *h, struct hf_ms failing_since,
+				     struct hf_ms now)
 {
-	int64_t clearer = failing.ms + HF_NODE_LOSS_DETECTION_MS;
+	int64_t deadline = failing_since.ms + HF_NODE_LOSS_DETECTION_MS;
 
-	if (clearer > now.ms && clearer < h->withheld_deadline.ms)
-		h->withheld_deadline.ms = clearer;
+	if (deadline > now.ms && deadline < h->withheld_deadline.ms)
+		h->withheld_deadline.ms = deadline;
 	hf_schedule_wake_at(h, h->withheld_deadline);
 }
 
@@ -99,8 +100,8 @@ static void await_witness(struct hf_health *h, struct hf_ms failing, struct hf_m
  * (self_isolation.h). So after it has lost other nodes it checks a few more, until one answers. It
  * does the same in a pool with a silent server (pool_silence.c), and for a backend that is
  * pending. */
-static bool is_witness(const struct hf_health *h, const struct hf_health_target *t,
-		       struct hf_ms now)
+static bool needs_probe_as_non_checker(const struct hf_health *h, const struct hf_health_target *t,
+				       struct hf_ms now)
 {
 	return (h->isolation.nodes_before_loss && t->is_reference_candidate) ||
 	       now.ms < t->reference_until.ms ||
@@ -108,9 +109,9 @@ static bool is_witness(const struct hf_health *h, const struct hf_health_target 
 }
 
 static uint32_t find_checkers(const struct hf_health *h, const struct hf_health_target *t,
-			      uint64_t checkers[HF_CHECKERS])
+			      uint64_t checkers[HF_CHECKERS_MAX])
 {
-	if (checks_itself(t)) {
+	if (is_self_checked(t)) {
 		checkers[0] = h->self;
 		return 1;
 	}
@@ -118,32 +119,34 @@ static uint32_t find_checkers(const struct hf_health *h, const struct hf_health_
 	for (uint32_t i = 0; checkers[0] && i < h->node_count; i++)
 		if (h->nodes[i] == checkers[0])
 			return 1;
-	return hf_checkers_choose(h, t->key, checkers);
+	return hf_checkers_select(h, t->key, checkers);
 }
 
-static void claim_own_check(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now)
+static void publish_self_checker(struct hf_health *h, const struct hf_health_target *t,
+				 struct hf_ms now)
 {
 	struct hf_health_notice notice;
 
-	if (!checks_itself(t) || !h->is_syncd_connected ||
+	if (!is_self_checked(t) || !h->is_syncd_connected ||
 	    hf_self_checker_read(h->board, t->key) == h->self)
 		return;
-	hf_self_checker_write(&notice, t->key);
+	hf_self_checker_build(&notice, t->key);
 	hf_health_publish(h, notice.notice, now);
 }
 
 /* Whether this node has proof, and another checker, which had a witness, agrees. A standby that is
  * a node may have none of its own: no other backend is left, and a third node has the clients. */
-static bool is_seconded(const struct hf_health *h, const struct hf_health_target *t)
+static bool is_confirmed_by_other_checker(const struct hf_health *h,
+					  const struct hf_health_target *t)
 {
-	uint64_t checkers[HF_CHECKERS];
+	uint64_t checkers[HF_CHECKERS_MAX];
 
 	if (!hf_config_fails_over(t->pool) || !t->failover.is_confirmed)
 		return false;
 	for (uint32_t i = find_checkers(h, t, checkers); i-- > 0;) {
 		const struct hf_opinion opinion = hf_opinion_read(h->board, t->key, checkers[i]);
 
-		if (checkers[i] != h->self && opinion.known && !opinion.up)
+		if (checkers[i] != h->self && opinion.exists && !opinion.up)
 			return true;
 	}
 	return false;
@@ -159,11 +162,11 @@ enum hf_withhold_reason hf_voting_withhold_reason(const struct hf_health *h,
 		return HF_WITHHELD_FOR_RECHECK;
 	if (t->pool->has_one_active && hf_failover_delay_is_running(t))
 		return HF_WITHHELD_FOR_FAILOVER_DELAY;
-	if (is_seconded(h, t))
+	if (is_confirmed_by_other_checker(h, t))
 		return HF_NOT_WITHHELD;
 	if (t->awaits_clients)
 		return HF_WITHHELD_FOR_CLIENTS;
-	if (checks_itself(t) ||
+	if (is_self_checked(t) ||
 	    !hf_self_isolation_must_wait(&h->isolation, t->check.failing_since, now))
 		return HF_NOT_WITHHELD;
 	return hf_self_isolation_may_be_cut_off(&h->isolation, t->check.failing_since)
@@ -180,25 +183,25 @@ static void post_opinion(struct hf_health *h, const struct hf_health_target *t, 
 	    hf_opinion_write(&notice, h->board, t->key, h->self, hf_health_is_locally_up(t),
 			     t->cause, stamp, hf_health_version_now(h, now))) {
 		if (!hf_health_is_locally_up(t) && hf_pool_silence_is_suspected(t))
-			hf_mark_tentative(&notice);
+			hf_health_kv_mark_tentative(&notice);
 		h->counters.opinions++;
 		hf_health_put_and_send(h, &notice.notice);
 	}
 	if (!hf_health_is_locally_up(t) &&
-	    hf_verdict_explain(&notice, h->board, t->key, t->cause, stamp)) {
+	    hf_verdict_build_first_failure(&notice, h->board, t->key, t->cause, stamp)) {
 		hf_health_put_and_send(h, &notice.notice);
 		h->callbacks.on_change(h->context);
 	}
 }
 
 /* Whether a backend that fails for this cause is alive all the same. */
-static bool leaves_alive(const char *cause, const struct hf_config_pool *pool)
+static bool is_alive_despite_failure(const char *cause, const struct hf_config_pool *pool)
 {
-	return hf_failure_suits_other_role(cause, pool) ||
-	       hf_failure_of(cause) == HF_FAILURE_NO_PROXY;
+	return hf_failure_indicates_other_role(cause, pool) ||
+	       hf_failure_classify(cause) == HF_FAILURE_NO_PROXY;
 }
 
-static bool has_proof(const struct hf_health_target *t)
+static bool is_confirmed_down(const struct hf_health_target *t)
 {
 	return !hf_health_is_locally_up(t) && t->failover.is_confirmed &&
 	       !hf_pool_silence_is_suspected(t);
@@ -207,50 +210,54 @@ static bool has_proof(const struct hf_health_target *t)
 /* Whether this node knows more about a backend that is down than its verdict says: it has proof, or
  * the backend has died or returned since. Only the first checker reports the latter, so that two
  * can't contradict each other for ever. */
-static bool can_confirm(const struct hf_health *h, const struct hf_health_target *t, bool is_first)
+static bool should_update_down_verdict(const struct hf_health *h, const struct hf_health_target *t,
+				       bool is_first_checker)
 {
 	struct hf_verdict verdict;
 
-	if (!has_proof(t))
+	if (!is_confirmed_down(t))
 		return false;
 	verdict = hf_verdict_read(h->board, t->key);
-	return verdict.is_tentative || (is_first && leaves_alive(t->cause, t->pool) !=
-							    leaves_alive(verdict.cause, t->pool));
+	return verdict.is_tentative ||
+	       (is_first_checker && is_alive_despite_failure(t->cause, t->pool) !=
+					    is_alive_despite_failure(verdict.cause, t->pool));
 }
 
-static void emit_verdict(struct hf_health *h, struct hf_health_target *t,
-			 const struct hf_notice *verdict, struct hf_ms now)
+static void publish_verdict(struct hf_health *h, struct hf_health_target *t,
+			    const struct hf_notice *verdict, struct hf_ms now)
 {
 	h->counters.verdicts++;
 	hf_health_put_and_send(h, verdict);
-	follow_verdict(h, t, now);
+	align_with_verdict(h, t, now);
 	h->callbacks.on_change(h->context);
 }
 
-static void post_verdict(struct hf_health *h, struct hf_health_target *t, const uint64_t *checkers,
-			 uint32_t count, struct hf_ms now)
+static void update_verdict(struct hf_health *h, struct hf_health_target *t,
+			   const uint64_t *checkers, uint32_t count, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
 	/* With one active server, the opinions have waited for proof. */
 	const bool is_tentative = !t->pool->has_one_active && hf_failover_delay_is_unconfirmed(t);
 	struct hf_health_notice notice;
 
-	if (hf_verdict_write(&notice, h->board, t->key, checkers, count, is_tentative, stamp))
-		emit_verdict(h, t, &notice.notice, now);
-	if (can_confirm(h, t, checkers[0] == h->self) &&
-	    hf_verdict_confirm(&notice, h->board, t->key, t->cause, stamp))
-		emit_verdict(h, t, &notice.notice, now);
+	if (hf_verdict_build_from_votes(&notice, h->board, t->key, checkers, count, is_tentative,
+					stamp))
+		publish_verdict(h, t, &notice.notice, now);
+	if (should_update_down_verdict(h, t, checkers[0] == h->self) &&
+	    hf_verdict_build_confirmed(&notice, h->board, t->key, t->cause, stamp))
+		publish_verdict(h, t, &notice.notice, now);
 }
 
 /* A server that shuts down first fails its check, and then stops answering. Where a failure may be
- * normal, can_confirm() follows that. */
+ * normal, should_update_down_verdict() follows that. */
 static void revise_cause(struct hf_health *h, struct hf_health_target *t, const uint64_t *checkers,
 			 uint32_t count, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
 	struct hf_health_notice notice;
 
-	if (!has_proof(t) || t->pool->role != HF_CONFIG_ROLE_ANY || t->pool->check.needs_lbhost ||
+	if (!is_confirmed_down(t) || t->pool->role != HF_CONFIG_ROLE_ANY ||
+	    t->pool->check.needs_lbhost ||
 	    !(t->is_out_of_service || t->member->is_removed ||
 	      hf_checkers_are_requested(h, t->key)))
 		return;
@@ -258,23 +265,23 @@ static void revise_cause(struct hf_health *h, struct hf_health_target *t, const 
 			      hf_health_version_now(h, now)))
 		hf_health_put_and_send(h, &notice.notice);
 	if (hf_verdict_needs_revision(h->board, t->key, checkers, count, t->cause) &&
-	    hf_verdict_confirm(&notice, h->board, t->key, t->cause, stamp))
-		emit_verdict(h, t, &notice.notice, now);
+	    hf_verdict_build_confirmed(&notice, h->board, t->key, t->cause, stamp))
+		publish_verdict(h, t, &notice.notice, now);
 }
 
 /* Returns whether no node needs the target any more. Its verdict then ends, or servers that come
  * and go would fill the board. */
-static bool update_dormancy(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+static bool update_unneeded(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	const bool was_dormant = t->is_unneeded;
+	const bool was_unneeded = t->is_unneeded;
 	struct hf_health_notice notice;
 
 	t->is_unneeded =
 		t->member->is_removed && !hf_health_needs_removed(h, t->pool->name, t->member, now);
-	if (!t->is_unneeded || was_dormant)
+	if (!t->is_unneeded || was_unneeded)
 		return t->is_unneeded;
-	end_check(h, t);
-	if (hf_verdict_expire_soon(&notice, h->board, t->key, hf_health_stamp(h, now)))
+	stop_checking(h, t);
+	if (hf_verdict_build_expiring(&notice, h->board, t->key, hf_health_stamp(h, now)))
 		hf_health_put_and_send(h, &notice.notice);
 	return true;
 }
@@ -282,15 +289,15 @@ static bool update_dormancy(struct hf_health *h, struct hf_health_target *t, str
 /* Decides whether this node checks the target, and posts its opinion and the verdict if needed. */
 void hf_voting_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	uint64_t checkers[HF_CHECKERS];
-	bool is_checker = false, mine;
+	uint64_t checkers[HF_CHECKERS_MAX];
+	bool is_checker = false, should_check;
 	enum hf_withhold_reason withheld;
 	uint32_t count;
 
-	if (update_dormancy(h, t, now))
+	if (update_unneeded(h, t, now))
 		return;
 	count = find_checkers(h, t, checkers);
-	claim_own_check(h, t, now);
+	publish_self_checker(h, t, now);
 	for (uint32_t i = 0; i < count; i++)
 		is_checker |= checkers[i] == h->self;
 	if (t->has_joined)
@@ -298,28 +305,28 @@ void hf_voting_update(struct hf_health *h, struct hf_health_target *t, struct hf
 	t->has_joined = false;
 	hf_pending_update(h, t, now);
 	hf_slow_start_update(h, t, now);
-	mine = is_checker || is_witness(h, t, now);
-	if (mine && !t->is_checked_here)
-		begin_check(h, t, now);
+	should_check = is_checker || needs_probe_as_non_checker(h, t, now);
+	if (should_check && !t->is_checked_here)
+		start_checking(h, t, now);
 	/* A witness, for which failures may be waiting. */
-	if (mine && !t->is_checked_here && !is_checker) {
+	if (should_check && !t->is_checked_here && !is_checker) {
 		t->check.next_probe = now;
 		hf_schedule_wake_at(h, now);
 	}
-	if (!mine && t->is_checked_here)
-		end_check(h, t);
-	t->is_checked_here = mine;
-	if (mine)
-		follow_verdict(h, t, now);
+	if (!should_check && t->is_checked_here)
+		stop_checking(h, t);
+	t->is_checked_here = should_check;
+	if (should_check)
+		align_with_verdict(h, t, now);
 	if (!is_checker)
 		return;
 	withheld = hf_voting_withhold_reason(h, t, now);
 	if (withheld == HF_WITHHELD_FOR_CONNECTIVITY || withheld == HF_WITHHELD_FOR_GOSSIP)
-		await_witness(h, t->check.failing_since, now);
+		schedule_withheld_review(h, t->check.failing_since, now);
 	if (withheld)
 		return;
 	post_opinion(h, t, now);
-	post_verdict(h, t, checkers, count, now);
+	update_verdict(h, t, checkers, count, now);
 	revise_cause(h, t, checkers, count, now);
 }
 
@@ -334,23 +341,24 @@ void hf_voting_update_all(struct hf_health *h, struct hf_ms now)
 void hf_voting_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct hf_ms now)
 {
 	const struct hf_stamp to = hf_health_stamp(h, now);
-	struct hf_health_notice *again = calloc(h->target_count + 1, sizeof(*again));
+	struct hf_health_notice *redated = calloc(h->target_count + 1, sizeof(*redated));
 	uint32_t count = 0;
 
 	for (struct hf_health_target *t = h->targets; t < h->targets + h->target_count; t++) {
 		t->result_since = hf_stamp_before(to, hf_stamp_age(t->result_since, from));
 		t->pending.since = hf_stamp_before(to, hf_stamp_age(t->pending.since, from));
-		if (again && hf_verdict_redate(&again[count], h->board, t->key, from, to))
+		if (redated &&
+		    hf_verdict_build_redated(&redated[count], h->board, t->key, from, to))
 			count++;
 	}
 	hf_board_expire(h->board, to);
 	for (uint32_t i = 0; i < count; i++)
-		hf_health_put_and_send(h, &again[i].notice);
-	free(again);
+		hf_health_put_and_send(h, &redated[i].notice);
+	free(redated);
 }
 
 /* This node was cut off, so checks that have failed since then say nothing about backends. */
-static void begin_anew(struct hf_health *h, struct hf_ms since, struct hf_ms now)
+static void discard_failures_since(struct hf_health *h, struct hf_ms since, struct hf_ms now)
 {
 	for (uint32_t i = 0; i < h->target_count; i++) {
 		struct hf_health_target *t = &h->targets[i];
@@ -359,15 +367,15 @@ static void begin_anew(struct hf_health *h, struct hf_ms since, struct hf_ms now
 		    t->check.failing_since.ms < since.ms)
 			continue;
 		hf_targets_cancel_probe(h, t);
-		begin_check(h, t, now);
+		start_checking(h, t, now);
 	}
 	h->callbacks.on_change(h->context);
 }
 
-static void count_nodes(struct hf_health *h, struct hf_ms now)
+static void on_node_count_change(struct hf_health *h, struct hf_ms now)
 {
 	if (hf_self_isolation_set_node_count(&h->isolation, h->node_count, now))
-		begin_anew(h, h->isolation.last_backend_reply, now);
+		discard_failures_since(h, h->isolation.last_backend_reply, now);
 	hf_voting_update_all(h, now);
 }
 
@@ -376,7 +384,7 @@ void hf_voting_set_alone(struct hf_health *h, struct hf_ms now)
 	h->alone_at.ms = HF_NEVER;
 	h->nodes[0] = h->self;
 	h->node_count = 1;
-	count_nodes(h, now);
+	on_node_count_change(h, now);
 }
 
 void hf_health_set_nodes(struct hf_health *h, uint64_t self, const uint64_t *nodes, uint32_t count,
@@ -386,20 +394,20 @@ void hf_health_set_nodes(struct hf_health *h, uint64_t self, const uint64_t *nod
 	h->node_count = count < HF_HEALTH_NODES_MAX ? count : HF_HEALTH_NODES_MAX;
 	memcpy(h->nodes, nodes, h->node_count * sizeof(*nodes));
 	if (h->node_count)
-		count_nodes(h, now);
+		on_node_count_change(h, now);
 	else
 		hf_voting_set_alone(h, now);
 }
 
 /* The target's node is back, so its silence may have been a partition. If this node was cut off
- * itself, begin_anew() forgets all failures together. */
-static void forget_silence(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+ * itself, discard_failures_since() forgets all failures together. */
+static void discard_silence(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	if (!t->is_checked_here || !t->failover.is_silent || h->isolation.nodes_before_loss ||
 	    !hf_withheld_is_down_locally(hf_voting_withhold_reason(h, t, now)))
 		return;
 	hf_targets_cancel_probe(h, t);
-	begin_check(h, t, now);
+	start_checking(h, t, now);
 	t->check.next_probe = now;
 }
 
@@ -407,31 +415,31 @@ static void forget_silence(struct hf_health *h, struct hf_health_target *t, stru
 void hf_health_on_node_presence(struct hf_health *h, const struct hf_address *host,
 				enum hf_presence presence, struct hf_ms now)
 {
-	bool needs_witness = false;
+	bool needs_references = false;
 
 	for (struct hf_health_target *t = h->targets; t < h->targets + h->target_count; t++) {
 		if (!hf_address_equal(&t->member->address, host))
 			continue;
 		if (presence == HF_PRESENCE_ALIVE)
-			forget_silence(h, t, now);
+			discard_silence(h, t, now);
 		hf_fast_fail_on_node_presence(t, presence, now);
-		needs_witness = presence == HF_PRESENCE_LEFT || presence == HF_PRESENCE_DEAD;
+		needs_references = presence == HF_PRESENCE_LEFT || presence == HF_PRESENCE_DEAD;
 		hf_schedule_wake_at(h, now);
 	}
-	for (uint32_t i = 0; needs_witness && i < h->target_count; i++)
+	for (uint32_t i = 0; needs_references && i < h->target_count; i++)
 		if (h->targets[i].is_reference_candidate)
 			h->targets[i].check.next_probe = now;
 }
 
-void hf_health_set_local(struct hf_health *h, uint32_t target, bool is_own, struct hf_ms now)
+void hf_health_set_local(struct hf_health *h, uint32_t target, bool is_local, struct hf_ms now)
 {
 	struct hf_health_target *t = &h->targets[target];
 
-	if (t->is_local == is_own)
+	if (t->is_local == is_local)
 		return;
-	t->is_local = is_own;
+	t->is_local = is_local;
 	if (t->pool->check.through == HF_CONFIG_THROUGH_LOCAL)
-		end_check(h, t); /* so that it begins anew, with the other kind of probe */
+		stop_checking(h, t); /* so that it begins anew, with the other kind of probe */
 	hf_voting_update(h, t, now);
 }
 
@@ -457,7 +465,7 @@ void hf_voting_require_recheck(struct hf_health *h, struct hf_health_target *t, 
 	hf_schedule_wake_at(h, now);
 }
 
-static void hear_host(struct hf_health *h, bool is_neighbour, struct hf_ms now)
+static void on_packet_from_host(struct hf_health *h, bool is_neighbour, struct hf_ms now)
 {
 	if (!hf_self_isolation_on_receive(&h->isolation, is_neighbour, now))
 		return;
@@ -479,24 +487,24 @@ void hf_health_set_all_nodes_suspect(struct hf_health *h, bool are_suspect, stru
 
 void hf_health_on_neighbour_reply(struct hf_health *h, struct hf_ms now)
 {
-	hear_host(h, true, now);
+	on_packet_from_host(h, true, now);
 }
 
 /* This node's network works. */
 void hf_voting_confirm_connectivity(struct hf_health *h, struct hf_ms now)
 {
-	const struct hf_ms answered = h->isolation.last_backend_reply;
+	const struct hf_ms last_reply = h->isolation.last_backend_reply;
 
-	hear_host(h, false, now);
+	on_packet_from_host(h, false, now);
 	if (!hf_self_isolation_on_backend_reply(&h->isolation, now))
 		return;
-	begin_anew(h, answered, now);
+	discard_failures_since(h, last_reply, now);
 	hf_voting_update_all(h, now);
 }
 
 /* Unlike after a backend's answer, checks do not begin as passed. A node that has just lost its
  * peer hears clients as soon as it has taken the VIP, and must not send them to that peer again. */
-static void doubt_failures(struct hf_health *h, struct hf_ms now)
+static void recheck_failures(struct hf_health *h, struct hf_ms now)
 {
 	for (struct hf_health_target *t = h->targets; t < h->targets + h->target_count; t++) {
 		if (t->is_local || !fails_without_verdict(h, t))
@@ -515,9 +523,9 @@ void hf_health_on_client_traffic(struct hf_health *h, bool is_backend, struct hf
 	if (!is_backend)
 		return;
 	was_cut_off = hf_self_isolation_on_backend_reply(&h->isolation, now);
-	hear_host(h, false, now);
+	on_packet_from_host(h, false, now);
 	if (was_cut_off) {
-		doubt_failures(h, now);
+		recheck_failures(h, now);
 		h->callbacks.on_change(h->context);
 	}
 	if (was_cut_off || h->withheld_deadline.ms != HF_NEVER)
@@ -537,7 +545,7 @@ void hf_health_on_reported_weight(struct hf_health *h, uint32_t target,
 				  struct hf_reported_weight weight, struct hf_ms now)
 {
 	const struct hf_health_target *t = target < h->target_count ? &h->targets[target] : NULL;
-	uint64_t checkers[HF_CHECKERS];
+	uint64_t checkers[HF_CHECKERS_MAX];
 	struct hf_health_notice notice;
 	uint32_t count;
 

@@ -3,7 +3,7 @@
 #ifndef HF_LBNODE_HEALTH_CAUSE_H
 #define HF_LBNODE_HEALTH_CAUSE_H
 
-#include "lbnode/health/core/agreement.h"
+#include "lbnode/health/core/verdict.h"
 #include "lbnode/passive/core/finding.h"
 
 /* Causes for a backend whose checks pass, but whose clients are not served. */

@@ -136,7 +136,7 @@ static void lose_standby(void)
 static void cut_off_standbys(void)
 {
 	if (!world.pool.has_one_active || world.server != world.host ||
-	    world.sim->count > HF_CHECKERS + 1)
+	    world.sim->count > HF_CHECKERS_MAX + 1)
 		return;
 	sim_note(world.sim, "all standbys are cut off");
 	EACH_NODE (n)

@@ -129,7 +129,7 @@ void check_forgotten(void)
 						      hf_health_key("web", u->member.identity))
 							.expires.tenths <=
 						hf_health_stamp(n->health, now_ms()).tenths +
-							HF_JOINED_LIFE,
+							HF_JOINED_VERDICT_TTL,
 				n, i, "has no flows, but its verdict stays for days");
 		}
 	}

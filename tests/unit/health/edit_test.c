@@ -203,7 +203,7 @@ static void a_former_failure_of_its_new_address_deposes_no_server(void **state)
 	cluster_reload(DB(AT("a", 1) AT("b", 2)));
 	servers[4] = HEALTHY;
 	node_return(0);
-	cluster_run(HF_JOINED_LIFE * 100);
+	cluster_run(HF_JOINED_VERDICT_TTL * 100);
 	roll_out(DB(AT("a", 4) AT("b", 2)), S(2));
 	assert_serving(S(4));
 }

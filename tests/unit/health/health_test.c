@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbnode/health/core/agreement.h"
 #include "lbnode/health/core/health.h"
 #include "lbnode/health/core/rise_fall.h"
+#include "lbnode/health/core/verdict.h"
 #include "lib/cluster/record.h"
 #include "syncd/core/random.h"
 #include "tests/unit/unit.h"
@@ -109,8 +109,8 @@ static void checkers_are_spread(void **state)
 		nodes[i] = hf_random_next(&random);
 	memcpy(less, nodes, sizeof(less));
 	for (uint64_t key = 1; key <= 7000; key++) {
-		assert_int_equal(hf_checkers(nodes, 7, key, before), 3);
-		assert_int_equal(hf_checkers(less, 6, key, after), 3);
+		assert_int_equal(hf_checkers_by_score(nodes, 7, key, before), 3);
+		assert_int_equal(hf_checkers_by_score(less, 6, key, after), 3);
 		for (int i = 0; i < 3; i++)
 			for (int n = 0; n < 7; n++)
 				share[n] += before[i] == nodes[n];
@@ -123,8 +123,8 @@ static void checkers_are_spread(void **state)
 	assert_int_equal(moved, 0);
 	for (int n = 0; n < 7; n++)
 		assert_in_range(share[n], 2700, 3300);
-	assert_int_equal(hf_checkers(nodes, 2, 5, before), 2);
-	assert_int_equal(hf_checkers(nodes, 0, 5, before), 0);
+	assert_int_equal(hf_checkers_by_score(nodes, 2, 5, before), 2);
+	assert_int_equal(hf_checkers_by_score(nodes, 0, 5, before), 0);
 }
 
 /* What nodes 1 to 3 say, one board for all. */
@@ -146,7 +146,7 @@ static bool settle(uint32_t nodes, uint32_t stamp)
 {
 	struct hf_health_notice n;
 
-	if (!hf_verdict_write(&n, board, 77, three, nodes, false, HF_STAMP(stamp)))
+	if (!hf_verdict_build_from_votes(&n, board, 77, three, nodes, false, HF_STAMP(stamp)))
 		return false;
 	assert_int_equal(hf_board_post(board, &n.notice), HF_POSTED);
 	return true;
@@ -232,8 +232,8 @@ static void verdicts_merge(void **state)
 	board = hf_board_new(1);
 	say(1, false, 100);
 	say(2, false, 100);
-	assert_true(hf_verdict_write(&a, board, 77, three, 3, false, HF_STAMP(100)));
-	assert_true(hf_verdict_write(&b, board, 77, three, 3, false, HF_STAMP(103)));
+	assert_true(hf_verdict_build_from_votes(&a, board, 77, three, 3, false, HF_STAMP(100)));
+	assert_true(hf_verdict_build_from_votes(&b, board, 77, three, 3, false, HF_STAMP(103)));
 	hf_board_post(board, &a.notice);
 	hf_board_post(board, &b.notice);
 	hf_board_post(other, &b.notice);
@@ -242,8 +242,8 @@ static void verdicts_merge(void **state)
 	assert_int_equal(v.incarnation, 1);
 	assert_int_equal(hf_verdict_read(other, 77).since.tenths, v.since.tenths);
 	/* It lives on as long as somebody checks. */
-	assert_false(settle(3, 100 + HF_VERDICT_AGAIN));
-	assert_true(settle(3, 104 + HF_VERDICT_AGAIN));
+	assert_false(settle(3, 100 + HF_VERDICT_REFRESH));
+	assert_true(settle(3, 104 + HF_VERDICT_REFRESH));
 	v = hf_verdict_read(board, 77);
 	assert_int_equal(v.incarnation, 1);
 	assert_int_equal(v.since.tenths, 103);
@@ -283,7 +283,7 @@ static void verdicts_end_with_the_check(void **state)
 	board = hf_board_new(1);
 	assert_true(hf_opinion_write(&n, board, key, 1, false, "refused", HF_STAMP(100), 10000));
 	hf_board_post(board, &n.notice);
-	assert_true(hf_verdict_write(&n, board, key, three, 1, false, HF_STAMP(100)));
+	assert_true(hf_verdict_build_from_votes(&n, board, key, three, 1, false, HF_STAMP(100)));
 	hf_health_merge_entries(h, &n.notice, 1, HF_MS(0));
 	assert_int_equal(hf_health_configure(h, &all, HF_MS(0)), 0);
 	v = hf_verdict_read(hf_health_board(h), key);
@@ -499,11 +499,11 @@ static void an_older_nodes_trial_is_followed(void **state)
 	struct hf_board *notices = hf_board_new(1);
 
 	(void)state;
-	assert_false(hf_verdict_is_on_trial(notices, 5, &down));
+	assert_false(hf_verdict_is_half_open(notices, 5, &down));
 	hf_board_post(notices,
 		      &(struct hf_notice){ key, body, sizeof(key), sizeof(body), .version = 1 });
-	assert_true(hf_verdict_is_on_trial(notices, 5, &down));
-	assert_false(hf_verdict_is_on_trial(notices, 5, &later));
+	assert_true(hf_verdict_is_half_open(notices, 5, &down));
+	assert_false(hf_verdict_is_half_open(notices, 5, &later));
 	hf_board_delete(notices);
 }
 
@@ -663,13 +663,13 @@ static void a_node_that_has_lost_others_looks_for_a_witness(void **state)
 {
 	static const struct hf_health_callbacks calls = { count_probe, give_up, ignore_notice,
 							  changed };
-	uint64_t nodes[] = { 1, 2, 3, 4, 5 }, checkers[HF_CHECKERS], self = 1 + 2 + 3 + 4;
+	uint64_t nodes[] = { 1, 2, 3, 4, 5 }, checkers[HF_CHECKERS_MAX], self = 1 + 2 + 3 + 4;
 	struct hf_ms now = HF_MS(0);
 	int probes = 0;
 	struct hf_health *h = hf_health_new(&calls, &probes, 1, HF_STAMP(100), now);
 
 	(void)state;
-	assert_int_equal(hf_checkers(nodes, 4, hf_health_key("web", 5), checkers), 3);
+	assert_int_equal(hf_checkers_by_score(nodes, 4, hf_health_key("web", 5), checkers), 3);
 	self -= checkers[0] + checkers[1] + checkers[2];
 	assert_int_equal(hf_health_configure(h, &all, now), 0);
 	hf_health_set_nodes(h, self, nodes, 5, now);
@@ -697,21 +697,24 @@ static void opinions_from_before_a_return_do_not_count(void **state)
 
 	(void)state;
 	board = hf_board_new(1);
-	hf_verdict_await(&n, board, key, HF_STAMP(1000));
+	hf_verdict_build_joined(&n, board, key, HF_STAMP(1000));
 	post_health(&n);
 	assert_true(hf_opinion_write(&n, board, key, 2, true, "", HF_STAMP(1010), 1));
 	post_health(&n);
-	assert_true(hf_verdict_write(&n, board, key, checkers, 3, false, HF_STAMP(1010)));
+	assert_true(
+		hf_verdict_build_from_votes(&n, board, key, checkers, 3, false, HF_STAMP(1010)));
 	post_health(&n);
 	joined = hf_verdict_read(board, key);
-	assert_int_equal(hf_verdict_began(&joined).tenths, 1010);
+	assert_int_equal(hf_verdict_start_time(&joined).tenths, 1010);
 	/* It leaves, and returns after five seconds. */
-	hf_verdict_await(&n, board, key, HF_STAMP(1100));
+	hf_verdict_build_joined(&n, board, key, HF_STAMP(1100));
 	post_health(&n);
-	assert_false(hf_verdict_write(&n, board, key, checkers, 3, false, HF_STAMP(1101)));
+	assert_false(
+		hf_verdict_build_from_votes(&n, board, key, checkers, 3, false, HF_STAMP(1101)));
 	assert_true(hf_opinion_write(&n, board, key, 2, true, "", HF_STAMP(1102), 2));
 	post_health(&n);
-	assert_true(hf_verdict_write(&n, board, key, checkers, 3, false, HF_STAMP(1102)));
+	assert_true(
+		hf_verdict_build_from_votes(&n, board, key, checkers, 3, false, HF_STAMP(1102)));
 	hf_board_delete(board);
 	board = NULL;
 }
@@ -756,7 +759,7 @@ static void a_verdict_of_others_is_no_failure_of_this_node(void **state)
 	(void)state;
 	assert_int_equal(hf_health_configure(h, &all, HF_MS(0)), 0);
 	t = hf_health_target(h, 0);
-	hf_verdict_await(&down, hf_health_board(h), t->key, HF_STAMP(1000));
+	hf_verdict_build_joined(&down, hf_health_board(h), t->key, HF_STAMP(1000));
 	hf_health_merge_entries(h, &down.notice, 1, HF_MS(0));
 	assert_false(hf_health_is_locally_up(t));
 	assert_false(hf_health_fails_only_here(h, t, HF_MS(0)));
@@ -887,7 +890,8 @@ static void a_checker_has_time_to_follow_the_others(void **state)
 	assert_true(hf_opinion_write(&n, hf_health_board(h), key, 2, true, "",
 				     hf_health_stamp(h, now), 2));
 	hf_health_merge_entries(h, &n.notice, 1, now);
-	assert_true(hf_verdict_lift(&n, hf_health_board(h), key, hf_health_stamp(h, now)));
+	assert_true(
+		hf_verdict_build_forced_up(&n, hf_health_board(h), key, hf_health_stamp(h, now)));
 	hf_health_merge_entries(h, &n.notice, 1, now);
 	assert_int_equal(t->result_since.tenths, hf_health_stamp(h, now).tenths);
 	run_for(h, &now, 1000);

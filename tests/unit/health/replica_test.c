@@ -221,7 +221,7 @@ static bool remove_check(void)
 		const struct hf_opinion opinion =
 			hf_opinion_read(hf_health_board(w.node[0]), key, ids[n]);
 
-		if (opinion.known && !opinion.up)
+		if (opinion.exists && !opinion.up)
 			return false;
 	}
 	return true;

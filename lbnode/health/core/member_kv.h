@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Notices whose key is a kind, a member's key (hf_health_key()), and perhaps a node's id. */
-#ifndef HF_LBNODE_HEALTH_MEMBER_NOTICE_H
-#define HF_LBNODE_HEALTH_MEMBER_NOTICE_H
+#ifndef HF_LBNODE_HEALTH_MEMBER_KV_H
+#define HF_LBNODE_HEALTH_MEMBER_KV_H
 
 #include <stddef.h>
 #include <string.h>
@@ -20,8 +20,8 @@ static inline uint16_t hf_member_key_length(const struct hf_member_key *key)
 }
 
 /* Returns false if the notice is not of this kind. */
-static inline bool hf_member_key_read(const struct hf_notice *notice, uint8_t kind,
-				      struct hf_member_key *key)
+static inline bool hf_member_key_parse(const struct hf_notice *notice, uint8_t kind,
+				       struct hf_member_key *key)
 {
 	*key = (struct hf_member_key){ 0 };
 	if (notice->key[0] != kind || notice->key_length > sizeof(*key))

@@ -30,22 +30,22 @@
  *
  * Stamps are tenths of a second of the cluster's clock (lib/cluster/record.h).
  */
-#ifndef HF_LBNODE_HEALTH_AGREEMENT_H
-#define HF_LBNODE_HEALTH_AGREEMENT_H
+#ifndef HF_LBNODE_HEALTH_VERDICT_H
+#define HF_LBNODE_HEALTH_VERDICT_H
 
 #include "lbnode/health/core/failure.h"
 #include "lib/cluster/board.h"
 
-#define HF_CHECKERS  3
-#define HF_CAUSE_MAX 184 /* older releases read the first 80 bytes */
+#define HF_CHECKERS_MAX 3
+#define HF_CAUSE_MAX	184 /* older releases read the first 80 bytes */
 
 /* In stamps: how long each is valid, and after which time it is posted again. */
-#define HF_OPINION_LIFE	 300
-#define HF_OPINION_AGAIN 100
-#define HF_VERDICT_LIFE	 (7U * 86400 * 10)
-#define HF_VERDICT_AGAIN (86400U * 10)
+#define HF_OPINION_LIFE	   300
+#define HF_OPINION_AGAIN   100
+#define HF_VERDICT_TTL	   (7U * 86400 * 10)
+#define HF_VERDICT_REFRESH (86400U * 10)
 /* Of a backend that has joined and is up. */
-#define HF_JOINED_LIFE (600U * 10)
+#define HF_JOINED_VERDICT_TTL (600U * 10)
 
 struct hf_verdict {
 	uint32_t incarnation;
@@ -61,7 +61,7 @@ static inline bool hf_verdict_is_up(const struct hf_verdict *verdict)
 }
 
 /* Whether the backend has joined its pool, and no check has passed yet. */
-static inline bool hf_verdict_is_awaited(const struct hf_verdict *verdict)
+static inline bool hf_verdict_awaits_first_pass(const struct hf_verdict *verdict)
 {
 	return !hf_verdict_is_up(verdict) && !verdict->since.tenths;
 }
@@ -69,19 +69,19 @@ static inline bool hf_verdict_is_awaited(const struct hf_verdict *verdict)
 /* Whether the backend has joined its pool, and no check has passed or failed yet. */
 bool hf_verdict_is_unchecked(const struct hf_verdict *verdict);
 /* Returns such a verdict, which outranks `former`. */
-struct hf_verdict hf_verdict_unchecked(const struct hf_verdict *former, struct hf_stamp stamp);
+struct hf_verdict hf_verdict_make_unchecked(const struct hf_verdict *old, struct hf_stamp stamp);
 
 /* Whether the verdict is on the board, and was posted at that time or later. */
-bool hf_verdict_is_posted_since(const struct hf_verdict *verdict, struct hf_stamp since);
+bool hf_verdict_is_published_since(const struct hf_verdict *verdict, struct hf_stamp since);
 
 /* Returns the stamp of the last change or, for a backend that has only joined, of the verdict. */
-struct hf_stamp hf_verdict_began(const struct hf_verdict *verdict);
+struct hf_stamp hf_verdict_start_time(const struct hf_verdict *verdict);
 
 /* Whether the backend refuses connections, so that it can't serve, whatever a check asks for. */
 bool hf_verdict_is_refusal(const struct hf_verdict *verdict);
 
 struct hf_opinion {
-	bool known; /* false: the checker has none */
+	bool exists; /* false: the checker has none */
 	bool up;
 	bool is_tentative; /* so is the verdict that follows from it */
 	struct hf_stamp expires;
@@ -94,9 +94,9 @@ struct hf_opinion {
 uint64_t hf_health_key(const char *pool, uint64_t identity);
 
 /* Fills `out` with the ids of the nodes that check a backend. Returns how many there are: fewer
- * than HF_CHECKERS only if there are fewer nodes. */
-uint32_t hf_checkers(const uint64_t *nodes, uint32_t count, uint64_t key,
-		     uint64_t out[HF_CHECKERS]);
+ * than HF_CHECKERS_MAX only if there are fewer nodes. */
+uint32_t hf_checkers_by_score(const uint64_t *nodes, uint32_t count, uint64_t key,
+			      uint64_t out[HF_CHECKERS_MAX]);
 
 /* Read from the board. What is not there is all 0. */
 struct hf_verdict hf_verdict_read(const struct hf_board *board, uint64_t key);
@@ -105,8 +105,8 @@ struct hf_opinion hf_opinion_read(const struct hf_board *board, uint64_t key, ui
 /* Nodes of release c0cc5437 pass a verdict for a penalty, and later post that the backend is on
  * trial. This node follows them, so that all have the same tables. */
 bool hf_notice_is_trial(const struct hf_notice *notice);
-bool hf_verdict_is_on_trial(const struct hf_board *board, uint64_t key,
-			    const struct hf_verdict *verdict);
+bool hf_verdict_is_half_open(const struct hf_board *board, uint64_t key,
+			     const struct hf_verdict *verdict);
 
 /* A notice, and room for the key and body that it points to. */
 struct hf_health_notice {
@@ -119,7 +119,7 @@ struct hf_health_notice {
  * direct routing it gets a tunnel, and as the one active server it holds the VIP. Reading returns
  * that node's id, or 0. The written notice still lacks its author and version. */
 uint64_t hf_self_checker_read(const struct hf_board *board, uint64_t key);
-void hf_self_checker_write(struct hf_health_notice *out, uint64_t key);
+void hf_self_checker_build(struct hf_health_notice *out, uint64_t key);
 
 /* Writes the opinion of the node `self`; `cause` tells why the backend is down. `version` is the
  * cluster's clock in ms, and is raised above the former opinion's. Returns false if nothing needs
@@ -137,46 +137,46 @@ bool hf_verdict_needs_revision(const struct hf_board *board, uint64_t key, const
 			       uint32_t count, const char *cause);
 
 /* Marks an opinion or a verdict that has just been written, and says that the backend is down. */
-void hf_mark_tentative(struct hf_health_notice *out);
+void hf_health_kv_mark_tentative(struct hf_health_notice *out);
 
 /* Writes the verdict that follows from the opinions of these checkers. Returns false if nothing
  * needs to be posted: the verdict stays, and does not expire soon. `is_tentative` is for a new
  * verdict that the backend is down. */
-bool hf_verdict_write(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
-		      const uint64_t *checkers, uint32_t count, bool is_tentative,
-		      struct hf_stamp stamp);
+bool hf_verdict_build_from_votes(struct hf_health_notice *out, const struct hf_board *board,
+				 uint64_t key, const uint64_t *checkers, uint32_t count,
+				 bool is_tentative, struct hf_stamp stamp);
 
 /* Writes the verdict again with this cause, and not as a tentative one. Returns false if the
  * backend is up. */
-bool hf_verdict_confirm(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
-			const char *cause, struct hf_stamp stamp);
+bool hf_verdict_build_confirmed(struct hf_health_notice *out, const struct hf_board *board,
+				uint64_t key, const char *cause, struct hf_stamp stamp);
 
 /* Writes that a backend has joined its pool, so that it serves after its first passed check. */
-void hf_verdict_await(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
-		      struct hf_stamp stamp);
+void hf_verdict_build_joined(struct hf_health_notice *out, const struct hf_board *board,
+			     uint64_t key, struct hf_stamp stamp);
 
 /* Writes the verdict again with this stamp. That tells other nodes that a check has just passed. */
-void hf_verdict_repeat(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
-		       struct hf_stamp stamp);
+void hf_verdict_build_refresh(struct hf_health_notice *out, const struct hf_board *board,
+			      uint64_t key, struct hf_stamp stamp);
 
 /* Writes why a backend that has joined does not serve yet. Returns false if that is known. */
-bool hf_verdict_explain(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
-			const char *cause, struct hf_stamp stamp);
+bool hf_verdict_build_first_failure(struct hf_health_notice *out, const struct hf_board *board,
+				    uint64_t key, const char *cause, struct hf_stamp stamp);
 
 /* Writes that a backend is up because nobody checks it any more. Returns false if it was not
  * down. */
-bool hf_verdict_lift(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
-		     struct hf_stamp stamp);
+bool hf_verdict_build_forced_up(struct hf_health_notice *out, const struct hf_board *board,
+				uint64_t key, struct hf_stamp stamp);
 
 /* Writes the verdict again so that it expires within seconds, unless a checker renews it. Returns
  * false if it expires within minutes anyway. */
-bool hf_verdict_expire_soon(struct hf_health_notice *out, const struct hf_board *board,
-			    uint64_t key, struct hf_stamp stamp);
+bool hf_verdict_build_expiring(struct hf_health_notice *out, const struct hf_board *board,
+			       uint64_t key, struct hf_stamp stamp);
 
 /* Writes the verdict again, with the same age, because the clock has jumped. Returns false if there
  * is none. */
-bool hf_verdict_redate(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
-		       struct hf_stamp from, struct hf_stamp to);
+bool hf_verdict_build_redated(struct hf_health_notice *out, const struct hf_board *board,
+			      uint64_t key, struct hf_stamp from, struct hf_stamp to);
 
 /* Whether a notice is an opinion or a verdict. If so, *key is the key of the member it is about. */
 bool hf_health_notice_key(const struct hf_notice *notice, uint64_t *key);

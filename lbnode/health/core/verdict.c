@@ -1,0 +1,477 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/health/core/verdict.h"
+
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "lib/base/text.h"
+
+/* A notice's key begins with its kind and the member's key. An opinion's ends with the checker's
+ * id. */
+#define VERDICT_KEY_LENGTH 9
+#define OPINION_KEY	   17
+
+static const char not_checked[] = "not checked yet";
+/* It follows the cause of a verdict or an opinion. Older releases read no further than its NUL. */
+static const uint8_t tentative_mark[2] = { 0, 1 };
+
+static uint64_t hash(const void *bytes, size_t length)
+{
+	static const unsigned char key[crypto_shorthash_KEYBYTES] = "holdfast health";
+	uint64_t result;
+
+	crypto_shorthash((unsigned char *)&result, bytes, length, key);
+	return result;
+}
+
+uint64_t hf_health_key(const char *pool, uint64_t identity)
+{
+	unsigned char text[8 + 64];
+	size_t length = strnlen(pool, 64);
+
+	memcpy(text, &identity, 8);
+	memcpy(text + 8, pool, length);
+	return hash(text, 8 + length);
+}
+
+static uint64_t rendezvous_score(uint64_t node, uint64_t key)
+{
+	const uint64_t both[2] = { node, key };
+
+	return hash(both, sizeof(both));
+}
+
+uint32_t hf_checkers_by_score(const uint64_t *nodes, uint32_t count, uint64_t key,
+			      uint64_t out[HF_CHECKERS_MAX])
+{
+	/* The last one has dropped out. */
+	uint64_t scores[HF_CHECKERS_MAX + 1], best[HF_CHECKERS_MAX + 1];
+	uint32_t found = 0;
+
+	for (uint32_t i = 0; i < count; i++) {
+		uint64_t node_score = rendezvous_score(nodes[i], key);
+		uint32_t at = found < HF_CHECKERS_MAX ? found++ : HF_CHECKERS_MAX;
+
+		for (; at && node_score > scores[at - 1]; at--) {
+			scores[at] = scores[at - 1];
+			best[at] = best[at - 1];
+		}
+		scores[at] = node_score;
+		best[at] = nodes[i];
+	}
+	memcpy(out, best, found * sizeof(*out));
+	return found;
+}
+
+static uint16_t write_opinion_key(uint8_t out[OPINION_KEY], char kind, uint64_t key,
+				  uint64_t checker)
+{
+	out[0] = kind;
+	memcpy(out + 1, &key, 8);
+	if (kind != HF_NOTICE_OPINION)
+		return VERDICT_KEY_LENGTH;
+	memcpy(out + 9, &checker, 8);
+	return OPINION_KEY;
+}
+
+static const struct hf_notice *find_opinion(const struct hf_board *board, char kind, uint64_t key,
+					    uint64_t checker)
+{
+	uint8_t bytes[OPINION_KEY];
+
+	return hf_board_find(board, bytes, write_opinion_key(bytes, kind, key, checker));
+}
+
+uint64_t hf_self_checker_read(const struct hf_board *board, uint64_t key)
+{
+	const struct hf_notice *entry = find_opinion(board, HF_NOTICE_SELF_CHECKER, key, 0);
+
+	return entry ? entry->author : 0;
+}
+
+void hf_self_checker_build(struct hf_health_notice *out, uint64_t key)
+{
+	memset(out, 0, sizeof(*out));
+	out->notice.key = out->key;
+	out->notice.key_length = write_opinion_key(out->key, HF_NOTICE_SELF_CHECKER, key, 0);
+	out->notice.body = out->body;
+}
+
+/* The text comes from another node and is shown in terminals, so it must be printable. */
+static void read_cause(char *cause, const struct hf_notice *entry, uint16_t offset)
+{
+	snprintf(cause, HF_CAUSE_MAX + 1, "%.*s", entry->body_length - offset,
+		 entry->body + offset);
+	hf_text_calm(cause);
+}
+
+static bool has_tentative_mark(const struct hf_notice *entry, uint16_t offset)
+{
+	return memmem(entry->body + offset, entry->body_length - offset, tentative_mark,
+		      sizeof(tentative_mark));
+}
+
+void hf_health_kv_mark_tentative(struct hf_health_notice *out)
+{
+	memcpy(out->body + out->notice.body_length, tentative_mark, sizeof(tentative_mark));
+	out->notice.body_length += sizeof(tentative_mark);
+}
+
+/* Body: since when (4 bytes), cause, perhaps tentative_mark. Version: incarnation, and the stamp
+ * when it was posted. */
+struct hf_verdict hf_verdict_read(const struct hf_board *board, uint64_t key)
+{
+	const struct hf_notice *entry = find_opinion(board, HF_NOTICE_VERDICT, key, 0);
+	struct hf_verdict verdict = { 0 };
+
+	if (!entry || entry->body_length < 4)
+		return verdict;
+	verdict.incarnation = entry->version >> 32;
+	verdict.expires.tenths = entry->expires.tenths;
+	memcpy(&verdict.since, entry->body, 4);
+	read_cause(verdict.cause, entry, 4);
+	verdict.is_tentative = has_tentative_mark(entry, 4);
+	return verdict;
+}
+
+/* Body: 1 while it lasts (1 byte), the stamp of its beginning or end (4 bytes). */
+bool hf_notice_is_trial(const struct hf_notice *entry)
+{
+	return entry->key_length == VERDICT_KEY_LENGTH && entry->key[0] == HF_NOTICE_TRIAL &&
+	       entry->body_length >= 5;
+}
+
+bool hf_verdict_is_half_open(const struct hf_board *board, uint64_t key,
+			     const struct hf_verdict *verdict)
+{
+	const struct hf_notice *entry =
+		hf_verdict_is_up(verdict) ? NULL : find_opinion(board, HF_NOTICE_TRIAL, key, 0);
+	struct hf_stamp since;
+
+	if (!entry || !hf_notice_is_trial(entry))
+		return false;
+	memcpy(&since, entry->body + 1, sizeof(since));
+	return entry->body[0] && since.tenths > verdict->since.tenths;
+}
+
+bool hf_verdict_is_unchecked(const struct hf_verdict *verdict)
+{
+	return hf_verdict_awaits_first_pass(verdict) && strcmp(verdict->cause, not_checked) == 0;
+}
+
+bool hf_verdict_is_refusal(const struct hf_verdict *verdict)
+{
+	return !hf_verdict_is_up(verdict) && strcmp(verdict->cause, HF_CAUSE_REFUSED) == 0;
+}
+
+/* Body: 1 for up or 0 for down (1 byte), cause, perhaps tentative_mark; or nothing, once the
+ * checker has taken it back. */
+struct hf_opinion hf_opinion_read(const struct hf_board *board, uint64_t key, uint64_t checker)
+{
+	const struct hf_notice *entry = find_opinion(board, HF_NOTICE_OPINION, key, checker);
+	struct hf_opinion opinion = { 0 };
+
+	if (!entry)
+		return opinion;
+	opinion.version = entry->version;
+	if (entry->body_length < 1)
+		return opinion;
+	opinion.exists = true;
+	opinion.up = entry->body[0];
+	opinion.expires.tenths = entry->expires.tenths;
+	read_cause(opinion.cause, entry, 1);
+	opinion.is_tentative = has_tentative_mark(entry, 1);
+	return opinion;
+}
+
+/* When the verdict came about. A time in the future is from a wrong clock, and is ignored. */
+static struct hf_stamp find_verdict_start(const struct hf_verdict *verdict, struct hf_stamp stamp)
+{
+	const struct hf_stamp start = hf_verdict_awaits_first_pass(verdict)
+					      ? HF_STAMP(verdict->expires.tenths - HF_VERDICT_TTL)
+					      : verdict->since;
+
+	return start.tenths <= stamp.tenths ? start : HF_STAMP(0);
+}
+
+/* Like hf_opinion_read(), but ignores dissent that is older than the verdict. A verdict can arrive
+ * before the opinions that led to it, and their predecessors must not overturn it. */
+static struct hf_opinion current_opinion(const struct hf_board *board, uint64_t key,
+					 uint64_t checker, const struct hf_verdict *verdict,
+					 struct hf_stamp stamp)
+{
+	struct hf_opinion opinion = hf_opinion_read(board, key, checker);
+
+	if (opinion.up != hf_verdict_is_up(verdict) &&
+	    opinion.expires.tenths < find_verdict_start(verdict, stamp).tenths + HF_OPINION_LIFE)
+		opinion.exists = false;
+	return opinion;
+}
+
+static void finish_entry(struct hf_health_notice *out, uint16_t key_length, uint16_t cause_offset,
+			 const char *cause)
+{
+	size_t length = strnlen(cause, HF_CAUSE_MAX);
+
+	memcpy(out->body + cause_offset, cause, length);
+	out->notice.key = out->key;
+	out->notice.key_length = key_length;
+	out->notice.body = out->body;
+	out->notice.body_length = cause_offset + length;
+}
+
+static bool is_fresh(const struct hf_opinion *opinion, struct hf_stamp stamp)
+{
+	return opinion->expires.tenths > stamp.tenths + HF_OPINION_LIFE - HF_OPINION_AGAIN;
+}
+
+/* Writes all but the body. */
+static void begin_opinion(struct hf_health_notice *out, const struct hf_opinion *old, uint64_t self,
+			  struct hf_stamp stamp, uint64_t version)
+{
+	memset(out, 0, sizeof(*out));
+	out->notice.version = version > old->version ? version : old->version + 1;
+	out->notice.author = self;
+	out->notice.expires = HF_STAMP(stamp.tenths + HF_OPINION_LIFE);
+}
+
+bool hf_opinion_write(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
+		      uint64_t self, bool up, const char *cause, struct hf_stamp stamp,
+		      uint64_t version)
+{
+	struct hf_verdict verdict = hf_verdict_read(board, key);
+	bool disagrees = up != hf_verdict_is_up(&verdict);
+	/* Older releases count outdated dissent, so that is taken back, too. */
+	struct hf_opinion own_vote = disagrees ? current_opinion(board, key, self, &verdict, stamp)
+					       : hf_opinion_read(board, key, self);
+
+	/* A checker that agrees with the verdict posts nothing, except to take back an earlier
+	 * opinion that differed. It does not post the opposite opinion: a node that receives the
+	 * next verdict before the opinions behind it would count that one. */
+	if (!disagrees && (!own_vote.exists || own_vote.up == up))
+		return false;
+	if (own_vote.exists && own_vote.up == up && is_fresh(&own_vote, stamp))
+		return false;
+	begin_opinion(out, &own_vote, self, stamp, version);
+	out->body[0] = up;
+	finish_entry(out, write_opinion_key(out->key, HF_NOTICE_OPINION, key, self), disagrees,
+		     up || !disagrees ? "" : cause);
+	return true;
+}
+
+static bool is_same_failure(const char *a, const char *b)
+{
+	return hf_failure_classify(a) == hf_failure_classify(b);
+}
+
+bool hf_opinion_revise(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
+		       uint64_t self, const char *cause, struct hf_stamp stamp, uint64_t version)
+{
+	const struct hf_verdict verdict = hf_verdict_read(board, key);
+	const struct hf_opinion own_vote = hf_opinion_read(board, key, self);
+	const bool has_voted_down = own_vote.exists && !own_vote.up;
+	const bool is_outdated = has_voted_down && !is_same_failure(own_vote.cause, cause);
+	const bool is_due = !is_same_failure(verdict.cause, cause) &&
+			    !(has_voted_down && is_fresh(&own_vote, stamp));
+
+	if (hf_verdict_is_up(&verdict) || (!is_outdated && !is_due))
+		return false;
+	begin_opinion(out, &own_vote, self, stamp, version);
+	finish_entry(out, write_opinion_key(out->key, HF_NOTICE_OPINION, key, self), 1, cause);
+	return true;
+}
+
+bool hf_verdict_needs_revision(const struct hf_board *board, uint64_t key, const uint64_t *checkers,
+			       uint32_t count, const char *cause)
+{
+	const struct hf_verdict verdict = hf_verdict_read(board, key);
+	uint32_t same_cause_votes = 0;
+
+	if (hf_verdict_is_up(&verdict) || is_same_failure(verdict.cause, cause))
+		return false;
+	for (uint32_t i = 0; i < count; i++) {
+		const struct hf_opinion opinion = hf_opinion_read(board, key, checkers[i]);
+
+		same_cause_votes +=
+			opinion.exists && !opinion.up && is_same_failure(opinion.cause, cause);
+	}
+	return 2 * same_cause_votes > count;
+}
+
+/* That a backend has joined matters only while other nodes may learn of it. */
+static uint32_t verdict_ttl(const struct hf_verdict *verdict)
+{
+	return verdict->since.tenths || !hf_verdict_is_up(verdict) ? HF_VERDICT_TTL
+								   : HF_JOINED_VERDICT_TTL;
+}
+
+static struct hf_stamp published_at(const struct hf_verdict *verdict)
+{
+	return HF_STAMP(verdict->expires.tenths - verdict_ttl(verdict));
+}
+
+struct hf_stamp hf_verdict_start_time(const struct hf_verdict *verdict)
+{
+	return verdict->since.tenths ? verdict->since : published_at(verdict);
+}
+
+static void build_verdict_entry(struct hf_health_notice *out, uint64_t key,
+				const struct hf_verdict *verdict, const char *cause,
+				struct hf_stamp stamp)
+{
+	memset(out, 0, sizeof(*out));
+	out->notice.version = (uint64_t)verdict->incarnation << 32 | stamp.tenths;
+	out->notice.expires = HF_STAMP(stamp.tenths + verdict_ttl(verdict));
+	memcpy(out->body, &verdict->since, 4);
+	finish_entry(out, write_opinion_key(out->key, HF_NOTICE_VERDICT, key, 0), 4, cause);
+	if (verdict->is_tentative && !hf_verdict_is_up(verdict))
+		hf_health_kv_mark_tentative(out);
+}
+
+bool hf_verdict_build_from_votes(struct hf_health_notice *out, const struct hf_board *board,
+				 uint64_t key, const uint64_t *checkers, uint32_t count,
+				 bool is_tentative, struct hf_stamp stamp)
+{
+	struct hf_verdict verdict = hf_verdict_read(board, key);
+	/* The clock of the verdict's author may be a little ahead. */
+	const struct hf_stamp latest = HF_STAMP(stamp.tenths + HF_STAMPS_SECOND);
+	const char *cause = verdict.cause;
+	struct hf_opinion opinion[HF_CHECKERS_MAX];
+	bool awaits_first_pass = hf_verdict_awaits_first_pass(&verdict), flips;
+	uint32_t opposing_votes = 0;
+
+	for (uint32_t i = 0; i < count; i++) {
+		opinion[i] = current_opinion(board, key, checkers[i], &verdict, latest);
+		if (!opinion[i].exists || opinion[i].up == hf_verdict_is_up(&verdict))
+			continue;
+		opposing_votes++;
+		cause = opinion[i].cause;
+		is_tentative |= opinion[i].is_tentative;
+	}
+	flips = 2 * opposing_votes > count || (awaits_first_pass && opposing_votes);
+	if (!flips && (!verdict.incarnation || verdict_ttl(&verdict) == HF_JOINED_VERDICT_TTL ||
+		       verdict.expires.tenths > stamp.tenths + HF_VERDICT_TTL - HF_VERDICT_REFRESH))
+		return false;
+	if (flips) {
+		verdict.incarnation++;
+		verdict.since = awaits_first_pass ? HF_STAMP(0) : stamp;
+		verdict.is_tentative = is_tentative;
+	}
+	build_verdict_entry(out, key, &verdict, cause, stamp);
+	return true;
+}
+
+bool hf_verdict_build_confirmed(struct hf_health_notice *out, const struct hf_board *board,
+				uint64_t key, const char *cause, struct hf_stamp stamp)
+{
+	const struct hf_notice *old = find_opinion(board, HF_NOTICE_VERDICT, key, 0);
+	struct hf_verdict verdict = hf_verdict_read(board, key);
+
+	if (!old || hf_verdict_is_up(&verdict))
+		return false;
+	verdict.is_tentative = false;
+	build_verdict_entry(out, key, &verdict, cause, stamp);
+	if (out->notice.version <= old->version)
+		out->notice.version = old->version + 1;
+	return true;
+}
+
+bool hf_verdict_is_published_since(const struct hf_verdict *verdict, struct hf_stamp since)
+{
+	return verdict->expires.tenths && published_at(verdict).tenths >= since.tenths;
+}
+
+struct hf_verdict hf_verdict_make_unchecked(const struct hf_verdict *old, struct hf_stamp stamp)
+{
+	struct hf_verdict verdict = {
+		.incarnation = old->incarnation + (hf_verdict_is_up(old) ? 1 : 2),
+		.expires = HF_STAMP(stamp.tenths + HF_VERDICT_TTL),
+	};
+
+	memcpy(verdict.cause, not_checked, sizeof(not_checked));
+	return verdict;
+}
+
+void hf_verdict_build_joined(struct hf_health_notice *out, const struct hf_board *board,
+			     uint64_t key, struct hf_stamp stamp)
+{
+	const struct hf_verdict old = hf_verdict_read(board, key);
+	const struct hf_verdict verdict = hf_verdict_make_unchecked(&old, stamp);
+
+	build_verdict_entry(out, key, &verdict, verdict.cause, stamp);
+}
+
+void hf_verdict_build_refresh(struct hf_health_notice *out, const struct hf_board *board,
+			      uint64_t key, struct hf_stamp stamp)
+{
+	const struct hf_verdict verdict = hf_verdict_read(board, key);
+
+	build_verdict_entry(out, key, &verdict, verdict.cause, stamp);
+}
+
+bool hf_verdict_build_first_failure(struct hf_health_notice *out, const struct hf_board *board,
+				    uint64_t key, const char *cause, struct hf_stamp stamp)
+{
+	struct hf_verdict verdict = hf_verdict_read(board, key);
+
+	if (!hf_verdict_is_unchecked(&verdict) || !cause[0])
+		return false;
+	/* A check can fail within the tenth of a second in which the backend has joined. */
+	build_verdict_entry(out, key, &verdict, cause,
+			    HF_STAMP(MAX(stamp.tenths, published_at(&verdict).tenths + 1)));
+	return true;
+}
+
+bool hf_verdict_build_forced_up(struct hf_health_notice *out, const struct hf_board *board,
+				uint64_t key, struct hf_stamp stamp)
+{
+	struct hf_verdict verdict = hf_verdict_read(board, key);
+
+	if (hf_verdict_is_up(&verdict))
+		return false;
+	verdict.incarnation++;
+	verdict.since = stamp;
+	build_verdict_entry(out, key, &verdict, "", stamp);
+	return true;
+}
+
+bool hf_verdict_build_expiring(struct hf_health_notice *out, const struct hf_board *board,
+			       uint64_t key, struct hf_stamp stamp)
+{
+	const struct hf_notice *old = find_opinion(board, HF_NOTICE_VERDICT, key, 0);
+	const struct hf_verdict verdict = hf_verdict_read(board, key);
+
+	if (!old || verdict.expires.tenths <= stamp.tenths + HF_JOINED_VERDICT_TTL)
+		return false;
+	build_verdict_entry(out, key, &verdict, verdict.cause, stamp);
+	out->notice.version = MAX(out->notice.version, old->version + 1);
+	out->notice.expires.tenths = stamp.tenths + HF_OPINION_AGAIN;
+	return true;
+}
+
+bool hf_verdict_build_redated(struct hf_health_notice *out, const struct hf_board *board,
+			      uint64_t key, struct hf_stamp from, struct hf_stamp to)
+{
+	struct hf_verdict verdict = hf_verdict_read(board, key);
+
+	if (!verdict.incarnation)
+		return false;
+	if (verdict.since.tenths)
+		verdict.since.tenths =
+			hf_stamp_before(to, hf_stamp_age(verdict.since, from)).tenths ?: 1;
+	build_verdict_entry(out, key, &verdict, verdict.cause, to);
+	return true;
+}
+
+bool hf_health_notice_key(const struct hf_notice *notice, uint64_t *key)
+{
+	bool is_verdict =
+		notice->key[0] == HF_NOTICE_VERDICT && notice->key_length == VERDICT_KEY_LENGTH;
+	bool opinion = notice->key[0] == HF_NOTICE_OPINION && notice->key_length == OPINION_KEY;
+
+	if (is_verdict || opinion)
+		memcpy(key, notice->key + 1, 8);
+	return is_verdict || opinion;
+}
