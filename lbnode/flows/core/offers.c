@@ -17,22 +17,22 @@
 /* An older one has not come straight from the node that refreshes it. */
 #define LATE_AGE HF_AGE(HF_SILENT_AGE.tenths + 5 * HF_STAMPS_SECOND)
 
-static enum hf_held_pin classify_pin(const struct hf_sharing *s, struct hf_cell cell)
+static enum hf_existing_pin classify_pin(const struct hf_sharing *s, struct hf_cell cell)
 {
 	const enum hf_pin_state state = hf_pin_state(cell.pin);
 	const enum hf_pin_origin origin = hf_cell_note(s, cell).origin;
 
 	if (state == HF_PIN_GUESS || state == HF_PIN_UDP_NEW)
-		return HF_HELD_GUESS;
+		return HF_EXISTING_TENTATIVE;
 	if (hf_pin_is_over(cell.pin))
-		return HF_HELD_OVER;
+		return HF_EXISTING_CLOSED;
 	if (state == HF_PIN_EMBRYONIC)
-		return HF_HELD_OPENING;
+		return HF_EXISTING_OPENING;
 	if ((cell.pin & HF_PIN_IDLE_MASK) == HF_PIN_IDLE_NEW)
-		return HF_HELD_NEW;
+		return HF_EXISTING_NEW;
 	if (origin >= HF_ORIGIN_RECORD && cell.pin & HF_PIN_IDLE_MASK)
-		return origin == HF_ORIGIN_LIST ? HF_HELD_LISTED : HF_HELD_RECORD;
-	return hf_pin_is_silent(cell.pin) ? HF_HELD_SILENT : HF_HELD_ACTIVE;
+		return origin == HF_ORIGIN_LIST ? HF_EXISTING_LISTED : HF_EXISTING_RECORD;
+	return hf_pin_is_silent(cell.pin) ? HF_EXISTING_SILENT : HF_EXISTING_ACTIVE;
 }
 
 /* Whether the pin is of a connection that began here, and has no record yet. */
@@ -49,16 +49,16 @@ static const struct {
 	enum hf_pin_origin origin;
 	enum hf_export_due due;
 } offered[HF_OFFER_KINDS] = {
-	[HF_OFFER_GUESS] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_LOCAL, HF_DUE_AGAIN },
+	[HF_OFFER_TENTATIVE] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_LOCAL, HF_DUE_AGAIN },
 	[HF_OFFER_NEW_FLOW] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_RECORD, HF_DUE_NOTHING },
 	[HF_OFFER_RECORD] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_RECORD, HF_DUE_NOTHING },
 	[HF_OFFER_SILENT_RECORD] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_RECORD, HF_DUE_NOTHING },
 	[HF_OFFER_CLOSED] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_RECORD, HF_DUE_NOTHING },
-	[HF_OFFER_ANSWER] = { 0, HF_ORIGIN_LOCAL, HF_DUE_AGAIN },
+	[HF_OFFER_REPLY] = { 0, HF_ORIGIN_LOCAL, HF_DUE_AGAIN },
 	[HF_OFFER_CORRECTION] = { 0, HF_ORIGIN_LOCAL, HF_DUE_AGAIN },
 	[HF_OFFER_CLAIM] = { 0, HF_ORIGIN_LOCAL, HF_DUE_FIRST },
 	[HF_OFFER_EXCEPTION] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_LIST, HF_DUE_NOTHING },
-	[HF_OFFER_FOR_RECORD] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_LOCAL, HF_DUE_AGAIN },
+	[HF_OFFER_TO_EXPORT] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_LOCAL, HF_DUE_AGAIN },
 	[HF_OFFER_AT_CHOICE] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_LOCAL, HF_DUE_AGAIN },
 };
 
@@ -97,7 +97,7 @@ static bool take_offer(struct hf_sharing *s, const struct hf_offer *o, struct hf
 		hf_cell_set_note(s, cell, origin,
 				 hf_pin_is_over(next) ? HF_DUE_NOTHING : offered[o->kind].due);
 	else
-		s->counters[HF_SHARING_RECORDS_NO_ROOM] += o->kind != HF_OFFER_GUESS;
+		s->counters[HF_SHARING_RECORDS_NO_ROOM] += o->kind != HF_OFFER_TENTATIVE;
 	return cell.at;
 }
 
@@ -119,8 +119,8 @@ static bool take_and_tell(struct hf_sharing *s, const struct hf_offer *o, struct
 bool hf_sharing_offer(struct hf_sharing *s, const struct hf_offer *o)
 {
 	const struct hf_cell cell = hf_cell_find(s, o->digest);
-	const enum hf_held_pin held = cell.at ? classify_pin(s, cell) : HF_HELD_NONE;
-	const enum hf_ruling ruling =
+	const enum hf_existing_pin held = cell.at ? classify_pin(s, cell) : HF_EXISTING_NONE;
+	const enum hf_pin_action ruling =
 		hf_arbitrate(held, o->kind, hf_pin_backend(cell.pin) == o->backend, o->rival);
 
 	/* Such a record is about an earlier connection, however often it is delivered. */
@@ -128,17 +128,17 @@ bool hf_sharing_offer(struct hf_sharing *s, const struct hf_offer *o)
 	    awaits_first_export(s, cell))
 		return false;
 	/* The first record of a silent pin would lose against that of an earlier connection. */
-	if (ruling == HF_WATCH && s->open && awaits_first_export(s, cell))
+	if (ruling == HF_PIN_WATCH && s->open && awaits_first_export(s, cell))
 		return false;
-	if (ruling == HF_TAKE)
+	if (ruling == HF_PIN_SWAP_IN)
 		return take_and_tell(s, o, cell);
 	if (!cell.at)
 		return false;
-	if (ruling == HF_REMOVE)
+	if (ruling == HF_PIN_REMOVE)
 		remove_pin(s, cell);
-	else if (ruling == HF_RENEW)
+	else if (ruling == HF_PIN_RENEW)
 		hf_pin_swap(cell.at, cell.pin, hf_pin_with_idle(cell.pin, offered[o->kind].idle));
-	else if (ruling == HF_WATCH)
+	else if (ruling == HF_PIN_WATCH)
 		hf_cell_watch(cell);
 	return false;
 }
@@ -197,7 +197,8 @@ void hf_sharing_keep(struct hf_sharing *s, const struct hf_record *record, struc
 		return;
 	/* This node does not know the new flow's backend yet. Without a pin, it asks others. */
 	if (cell.at && !named && kind == HF_OFFER_NEW_FLOW &&
-	    hf_arbitrate(classify_pin(s, cell), kind, false, HF_RIVAL_UNKNOWN) == HF_TAKE)
+	    hf_arbitrate(classify_pin(s, cell), kind, false, HF_PINNED_LIST_UNKNOWN) ==
+		    HF_PIN_SWAP_IN)
 		remove_pin(s, cell);
 	if (!named)
 		s->early[s->early_count++ % HF_EARLY_MAX] =
@@ -244,8 +245,8 @@ bool hf_sharing_learn(struct hf_sharing *s, uint64_t digest, uint16_t backend,
 	};
 
 	/* As a pin of this node, whose record is refreshed although the flow is silent. */
-	hf_sharing_offer(s, &(struct hf_offer){ HF_OFFER_FOR_RECORD, digest, backend, state,
-						HF_RIVAL_UNKNOWN });
+	hf_sharing_offer(s, &(struct hf_offer){ HF_OFFER_TO_EXPORT, digest, backend, state,
+						HF_PINNED_LIST_UNKNOWN });
 	return !s->open || s->output->export(s->context, &record, HF_SILENT_AGE);
 }
 
@@ -256,13 +257,14 @@ void hf_sharing_told(struct hf_sharing *s, const struct hf_record *record, bool 
 	if (hf_record_is_end(record) &&
 	    hf_pin_is_over(hf_sharing_pin_of(s, hf_record_digest(record))))
 		return;
-	offer_record(s, guessed ? HF_OFFER_CORRECTION : HF_OFFER_ANSWER, record);
+	offer_record(s, guessed ? HF_OFFER_CORRECTION : HF_OFFER_REPLY, record);
 }
 
 void hf_sharing_guess(struct hf_sharing *s, uint64_t digest, uint16_t backend,
 		      enum hf_pin_state state)
 {
-	const struct hf_offer o = { HF_OFFER_GUESS, digest, backend, state, HF_RIVAL_UNKNOWN };
+	const struct hf_offer o = { HF_OFFER_TENTATIVE, digest, backend, state,
+				    HF_PINNED_LIST_UNKNOWN };
 
 	s->counters[HF_SHARING_FLOWS_GUESSED] += hf_sharing_offer(s, &o);
 }
@@ -273,7 +275,7 @@ void hf_sharing_claimed(struct hf_sharing *s, uint64_t digest, uint16_t backend,
 {
 	const bool is_here = hf_sharing_pin_of(s, digest);
 	const struct hf_offer o = { is_here ? HF_OFFER_CLAIM : HF_OFFER_RECORD, digest, backend,
-				    HF_PIN_ESTABLISHED, HF_RIVAL_UNKNOWN };
+				    HF_PIN_ESTABLISHED, HF_PINNED_LIST_UNKNOWN };
 	const bool is_taken = backend && hf_sharing_offer(s, &o);
 	const struct hf_cell cell = hf_cell_find(s, digest);
 

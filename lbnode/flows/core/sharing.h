@@ -184,7 +184,7 @@ struct hf_offer {
 	uint64_t digest;
 	uint16_t backend;
 	enum hf_pin_state state;
-	enum hf_rival rival;
+	enum hf_pinned_list rival;
 };
 
 /* Carries out the arbiter's ruling. Returns whether the offer has become the flow's pin. */

@@ -61,14 +61,15 @@ static int64_t active_at(const struct hf_list *list, const struct hf_listed *ent
 	return entry->idle == HF_IDLE_UNKNOWN ? INT64_MIN : list->taken.ms - entry->idle;
 }
 
-enum hf_rival hf_list_compare(const struct hf_list *list, const struct hf_listed *entry,
-			      const struct hf_list *other)
+enum hf_pinned_list hf_list_compare(const struct hf_list *list, const struct hf_listed *entry,
+				    const struct hf_list *other)
 {
 	const struct hf_listed *rival = hf_list_find(other, entry->digest);
 
 	if (!rival || rival->offer == HF_OFFER_MISSING - HF_OFFER_EXCEPTION)
-		return HF_RIVAL_LACKS;
+		return HF_PINNED_LIST_LACKS;
 	if (rival->idle == HF_IDLE_UNKNOWN && entry->idle == HF_IDLE_UNKNOWN)
-		return HF_RIVAL_UNKNOWN;
-	return active_at(other, rival) < active_at(list, entry) ? HF_RIVAL_OLDER : HF_RIVAL_NEWER;
+		return HF_PINNED_LIST_UNKNOWN;
+	return active_at(other, rival) < active_at(list, entry) ? HF_PINNED_LIST_OLDER
+								: HF_PINNED_LIST_NEWER;
 }

@@ -41,7 +41,7 @@ bool hf_list_add(struct hf_list *list, struct hf_listed entry);
 
 /* What `other` says about a connection of `list`. A known time beats an unknown one, and `other`
  * wins a tie. */
-enum hf_rival hf_list_compare(const struct hf_list *list, const struct hf_listed *entry,
-			      const struct hf_list *other);
+enum hf_pinned_list hf_list_compare(const struct hf_list *list, const struct hf_listed *entry,
+				    const struct hf_list *other);
 
 #endif

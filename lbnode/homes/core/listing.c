@@ -52,7 +52,7 @@ static enum hf_offer_kind judge_connection(const struct hf_listing *l, uint16_t 
 	const struct hf_settled *p = l->settled;
 
 	if (!hf_homes_are_kept(&p->pool[pool]) || (has_moved && !slot->home))
-		return HF_OFFER_FOR_RECORD;
+		return HF_OFFER_TO_EXPORT;
 	if (l->backend != slot->backend || has_moved)
 		return HF_OFFER_EXCEPTION;
 	return l->backend == slot->home && p->modes[pool] == HF_POOL_SETTLES ? HF_OFFER_AT_HOME
@@ -63,12 +63,13 @@ static enum hf_offer_kind judge_connection(const struct hf_listing *l, uint16_t 
 static bool remember_connection(struct hf_listing *l, struct hf_listed entry, uint16_t home)
 {
 	const enum hf_offer_kind kind = HF_OFFER_EXCEPTION + entry.offer;
-	const bool needs_pin = kind == HF_OFFER_EXCEPTION || kind == HF_OFFER_FOR_RECORD;
+	const bool needs_pin = kind == HF_OFFER_EXCEPTION || kind == HF_OFFER_TO_EXPORT;
 	const uint32_t before = l->list.count;
 
 	/* Its client has moved on to a connection at the slot's home. */
 	if (home != l->backend && l->settled->hosts.host[home].returns >= HF_RETURNS_ERRORS_TOO &&
-	    hf_list_compare(&l->list, &entry, &l->settled->hosts.host[home].list) == HF_RIVAL_NEWER)
+	    hf_list_compare(&l->list, &entry, &l->settled->hosts.host[home].list) ==
+		    HF_PINNED_LIST_NEWER)
 		return ++l->needed <= l->quota;
 	if (!needs_pin && l->list.count >= l->quota + l->needed) {
 		l->result.unpinned++;
@@ -143,13 +144,13 @@ bool hf_listing_refutes(const struct hf_backend_host *own, const struct hf_backe
 			uint64_t digest, struct hf_ms then)
 {
 	const struct hf_listed *entry = hf_list_find(&own->list, digest >> 8);
-	enum hf_rival rival;
+	enum hf_pinned_list rival;
 
 	if (!entry || entry->offer == HF_OFFER_MISSING - HF_OFFER_EXCEPTION ||
 	    (!other->lists && !other->error) || other->hides || other->list.taken.ms <= then.ms)
 		return false;
 	rival = hf_list_compare(&own->list, entry, &other->list);
-	return rival == HF_RIVAL_LACKS || rival == HF_RIVAL_OLDER;
+	return rival == HF_PINNED_LIST_LACKS || rival == HF_PINNED_LIST_OLDER;
 }
 
 /* Whether the latest connection with the entry's ports began after the list was taken. */
@@ -181,19 +182,19 @@ static bool owes_list(const struct hf_settled *p, uint16_t backend, const struct
 }
 
 /* What the last list of the backend `held` says about an entry of another backend's list. */
-static enum hf_rival ask_rival(const struct hf_listing *l, uint16_t held,
-			       const struct hf_list *list, const struct hf_listed *entry)
+static enum hf_pinned_list ask_rival(const struct hf_listing *l, uint16_t held,
+				     const struct hf_list *list, const struct hf_listed *entry)
 {
 	const struct hf_backend_host *rival = &l->settled->hosts.host[held];
-	const enum hf_rival answer = hf_list_compare(list, entry, &rival->list);
+	const enum hf_pinned_list answer = hf_list_compare(list, entry, &rival->list);
 
-	if (answer != HF_RIVAL_NEWER && is_younger_than(l, entry, &rival->list))
-		return HF_RIVAL_UNKNOWN;
+	if (answer != HF_PINNED_LIST_NEWER && is_younger_than(l, entry, &rival->list))
+		return HF_PINNED_LIST_UNKNOWN;
 	/* A list from before the last change may be older than the connection, too. */
-	if (answer == HF_RIVAL_LACKS &&
+	if (answer == HF_PINNED_LIST_LACKS &&
 	    !(rival->lists && rival->was_visible >> entry->service & 1 &&
 	      !rival->has_hidden_at_home && !owes_list(l->settled, held, entry)))
-		return HF_RIVAL_UNKNOWN;
+		return HF_PINNED_LIST_UNKNOWN;
 	return answer;
 }
 
@@ -203,7 +204,7 @@ static uint16_t offer_listed(const struct hf_listing *l, uint16_t backend,
 			     enum hf_offer_kind kind)
 {
 	struct hf_offer o = { kind, (uint64_t)entry->digest << 8, backend, HF_PIN_ESTABLISHED,
-			      HF_RIVAL_UNKNOWN };
+			      HF_PINNED_LIST_UNKNOWN };
 	const uint16_t held = hf_pin_backend(hf_sharing_pin_of(l->sharing, o.digest));
 
 	if (held && held != backend)
@@ -229,7 +230,7 @@ static void offer_named(struct hf_listing *l)
 			kind = HF_OFFER_AT_CHOICE;
 		pinned = offer_listed(l, l->backend, &l->list, e, kind);
 		l->result.unpinned += !pinned;
-		if (kind == HF_OFFER_EXCEPTION || kind == HF_OFFER_FOR_RECORD) {
+		if (kind == HF_OFFER_EXCEPTION || kind == HF_OFFER_TO_EXPORT) {
 			l->result.lacks_pin |= !pinned || (pinned != l->backend &&
 							   owes_list(l->settled, pinned, e));
 			l->result.is_disputed |= pinned != l->backend;
@@ -250,7 +251,7 @@ static void offer_lacking(struct hf_listing *l, const struct hf_list *before)
 			continue;
 		missing.offer = HF_OFFER_MISSING - HF_OFFER_EXCEPTION;
 		if (before->ticket != l->list.ticket || l->request.only_services)
-			offer_listed(l, l->backend, before, e, HF_OFFER_FOR_RECORD);
+			offer_listed(l, l->backend, before, e, HF_OFFER_TO_EXPORT);
 		else if (e->offer == missing.offer && !is_younger_than(l, e, before))
 			offer_listed(l, l->backend, before, e, HF_OFFER_ENDED);
 		else if (offer_listed(l, l->backend, before, e, HF_OFFER_MISSING))
@@ -324,7 +325,7 @@ void hf_listing_fall_back(const struct hf_listing *l, uint16_t backend, struct h
 		if (!e->digest || e->offer == HF_OFFER_MISSING - HF_OFFER_EXCEPTION ||
 		    (!has_pin && !quota))
 			continue;
-		if (offer_listed(l, backend, &h->list, e, HF_OFFER_FOR_RECORD) && !has_pin) {
+		if (offer_listed(l, backend, &h->list, e, HF_OFFER_TO_EXPORT) && !has_pin) {
 			quota--;
 			h->unpinned -= h->unpinned > 0;
 		}

@@ -3,19 +3,19 @@
 #include "lbnode/flows/core/arbiter.h"
 #include "tests/unit/unit.h"
 
-static enum hf_ruling rule_on_other(enum hf_held_pin held, enum hf_offer_kind offer)
+static enum hf_pin_action rule_on_other(enum hf_existing_pin held, enum hf_offer_kind offer)
 {
-	return hf_arbitrate(held, offer, false, HF_RIVAL_UNKNOWN);
+	return hf_arbitrate(held, offer, false, HF_PINNED_LIST_UNKNOWN);
 }
 
-static enum hf_ruling rule_on_same(enum hf_held_pin held, enum hf_offer_kind offer)
+static enum hf_pin_action rule_on_same(enum hf_existing_pin held, enum hf_offer_kind offer)
 {
-	return hf_arbitrate(held, offer, true, HF_RIVAL_UNKNOWN);
+	return hf_arbitrate(held, offer, true, HF_PINNED_LIST_UNKNOWN);
 }
 
-static bool loses_pin(enum hf_ruling ruling)
+static bool loses_pin(enum hf_pin_action ruling)
 {
-	return ruling == HF_TAKE || ruling == HF_REMOVE;
+	return ruling == HF_PIN_SWAP_IN || ruling == HF_PIN_REMOVE;
 }
 
 static void only_a_flow_that_needs_a_pin_gets_one(void **state)
@@ -24,36 +24,36 @@ static void only_a_flow_that_needs_a_pin_gets_one(void **state)
 	for (enum hf_offer_kind offer = 0; offer < HF_OFFER_KINDS; offer++) {
 		const bool needs_none = offer == HF_OFFER_CLOSED || offer >= HF_OFFER_AT_HOME;
 
-		assert_int_equal(rule_on_other(HF_HELD_NONE, offer),
-				 needs_none ? HF_KEEP : HF_TAKE);
+		assert_int_equal(rule_on_other(HF_EXISTING_NONE, offer),
+				 needs_none ? HF_PIN_KEEP : HF_PIN_SWAP_IN);
 	}
 }
 
 static void a_guess_replaces_nothing_and_yields_to_any_evidence(void **state)
 {
 	(void)state;
-	for (enum hf_held_pin held = HF_HELD_GUESS; held < HF_HELD_KINDS; held++) {
-		assert_int_equal(rule_on_other(held, HF_OFFER_GUESS), HF_KEEP);
-		assert_int_equal(rule_on_same(held, HF_OFFER_GUESS), HF_KEEP);
+	for (enum hf_existing_pin held = HF_EXISTING_TENTATIVE; held < HF_EXISTING_KINDS; held++) {
+		assert_int_equal(rule_on_other(held, HF_OFFER_TENTATIVE), HF_PIN_KEEP);
+		assert_int_equal(rule_on_same(held, HF_OFFER_TENTATIVE), HF_PIN_KEEP);
 	}
 	for (enum hf_offer_kind offer = HF_OFFER_NEW_FLOW; offer < HF_OFFER_MISSING; offer++)
-		assert_int_equal(loses_pin(rule_on_other(HF_HELD_GUESS, offer)),
+		assert_int_equal(loses_pin(rule_on_other(HF_EXISTING_TENTATIVE, offer)),
 				 offer != HF_OFFER_CLOSED);
 }
 
 static void a_newer_connection_overrules_all_but_a_handshake_here(void **state)
 {
 	(void)state;
-	for (enum hf_held_pin held = 0; held < HF_HELD_KINDS; held++)
+	for (enum hf_existing_pin held = 0; held < HF_EXISTING_KINDS; held++)
 		assert_int_equal(rule_on_other(held, HF_OFFER_NEW_FLOW),
-				 held == HF_HELD_NEW ? HF_KEEP : HF_TAKE);
+				 held == HF_EXISTING_NEW ? HF_PIN_KEEP : HF_PIN_SWAP_IN);
 }
 
 static void a_pin_in_use_yields_only_to_a_newer_connection_or_a_correction(void **state)
 {
 	(void)state;
 	for (enum hf_offer_kind offer = 0; offer < HF_OFFER_KINDS; offer++)
-		assert_int_equal(loses_pin(rule_on_other(HF_HELD_ACTIVE, offer)),
+		assert_int_equal(loses_pin(rule_on_other(HF_EXISTING_ACTIVE, offer)),
 				 offer == HF_OFFER_NEW_FLOW || offer == HF_OFFER_CORRECTION);
 }
 
@@ -61,31 +61,35 @@ static void a_right_pin_goes_only_at_home_or_at_its_end(void **state)
 {
 	(void)state;
 	for (enum hf_offer_kind offer = 0; offer < HF_OFFER_KINDS; offer++)
-		for (enum hf_held_pin held = HF_HELD_SILENT; held < HF_HELD_KINDS; held++)
-			assert_int_equal(rule_on_same(held, offer) == HF_REMOVE,
+		for (enum hf_existing_pin held = HF_EXISTING_SILENT; held < HF_EXISTING_KINDS;
+		     held++)
+			assert_int_equal(rule_on_same(held, offer) == HF_PIN_REMOVE,
 					 offer == HF_OFFER_AT_HOME || offer == HF_OFFER_ENDED);
-	assert_int_equal(rule_on_same(HF_HELD_ACTIVE, HF_OFFER_ENDED), HF_KEEP);
+	assert_int_equal(rule_on_same(HF_EXISTING_ACTIVE, HF_OFFER_ENDED), HF_PIN_KEEP);
 }
 
 static void a_list_overrules_a_pin_only_if_the_rivals_list_agrees(void **state)
 {
 	(void)state;
 	for (enum hf_offer_kind offer = HF_OFFER_EXCEPTION; offer < HF_OFFER_MISSING; offer++)
-		for (enum hf_held_pin held = HF_HELD_OPENING; held < HF_HELD_KINDS; held++) {
+		for (enum hf_existing_pin held = HF_EXISTING_OPENING; held < HF_EXISTING_KINDS;
+		     held++) {
 			assert_false(loses_pin(rule_on_other(held, offer)));
-			assert_int_equal(hf_arbitrate(held, offer, false, HF_RIVAL_NEWER), HF_KEEP);
-			assert_true(loses_pin(hf_arbitrate(held, offer, false, HF_RIVAL_OLDER)));
+			assert_int_equal(hf_arbitrate(held, offer, false, HF_PINNED_LIST_NEWER),
+					 HF_PIN_KEEP);
+			assert_true(
+				loses_pin(hf_arbitrate(held, offer, false, HF_PINNED_LIST_OLDER)));
 			assert_int_equal(
-				loses_pin(hf_arbitrate(held, offer, false, HF_RIVAL_LACKS)),
-				held >= HF_HELD_SILENT);
+				loses_pin(hf_arbitrate(held, offer, false, HF_PINNED_LIST_LACKS)),
+				held >= HF_EXISTING_SILENT);
 		}
 }
 
 static void silence_at_another_node_proves_nothing(void **state)
 {
 	(void)state;
-	assert_int_equal(rule_on_other(HF_HELD_SILENT, HF_OFFER_SILENT_RECORD), HF_KEEP);
-	assert_int_equal(rule_on_other(HF_HELD_SILENT, HF_OFFER_RECORD), HF_TAKE);
+	assert_int_equal(rule_on_other(HF_EXISTING_SILENT, HF_OFFER_SILENT_RECORD), HF_PIN_KEEP);
+	assert_int_equal(rule_on_other(HF_EXISTING_SILENT, HF_OFFER_RECORD), HF_PIN_SWAP_IN);
 }
 
 int main(void)

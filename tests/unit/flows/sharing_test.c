@@ -787,8 +787,9 @@ static void a_dead_socket_elsewhere_does_not_age_a_first_record(void **state)
 	(void)state;
 	sharing.shares_ends = true;
 	put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
-	hf_sharing_offer(&sharing, &(struct hf_offer){ HF_OFFER_EXCEPTION, digest_of(1), OTHER,
-						       HF_PIN_ESTABLISHED, HF_RIVAL_UNKNOWN });
+	hf_sharing_offer(&sharing,
+			 &(struct hf_offer){ HF_OFFER_EXCEPTION, digest_of(1), OTHER,
+					     HF_PIN_ESTABLISHED, HF_PINNED_LIST_UNKNOWN });
 	sweep_for(3000);
 	assert_int_equal(exported_count, 1);
 	assert_int_equal(ages[0], 0);

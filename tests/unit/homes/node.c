@@ -33,7 +33,7 @@ uint16_t pinned_to(uint32_t client)
 void pin_silent_flow(uint32_t client, uint16_t backend)
 {
 	assert_true(hf_sharing_offer(&n.sharing,
-				     &(struct hf_offer){ HF_OFFER_FOR_RECORD, digest_of(client),
+				     &(struct hf_offer){ HF_OFFER_TO_EXPORT, digest_of(client),
 							 backend, HF_PIN_ESTABLISHED, 0 }));
 }
 
