@@ -153,7 +153,7 @@ add_library(lbnode_flows_core STATIC
     flows/core/fragmenter.c
     flows/core/guesses.c
     flows/core/held.c
-    flows/core/marks.c
+    flows/core/export_state.c
     flows/core/offers.c
     flows/core/sharing.c
     flows/core/sweeper.c)

@@ -69,7 +69,7 @@ static void learn(const struct hf_learning_needs *n, const struct hf_packet *flo
 	} else if (backend == HF_NO_BACKEND) {
 		learnt->without_backend++;
 	} else {
-		learnt->is_late |= !hf_sharing_learn(
+		learnt->is_late |= !hf_sharing_add_foreign_flow(
 			n->sharing, hf_digest(flow, key), backend,
 			flow->protocol == IPPROTO_TCP ? HF_PIN_ESTABLISHED : HF_PIN_UDP);
 		learnt->taken++;

@@ -76,11 +76,11 @@ static void take_question(void *context, const void *record, size_t size)
 	if (size == sizeof(struct hf_question))
 		hf_sync_client_ask(f->sync, record);
 	else if (size == sizeof(struct hf_urgent)) /* other nodes need its pin at once */
-		hf_sharing_publish(&f->sharing, ((const struct hf_urgent *)record)->digest,
-				   hf_now());
-	else if (size == sizeof(struct hf_young_flow))
-		hf_sharing_note_young(&f->sharing, ((const struct hf_young_flow *)record)->digest,
+		hf_sharing_export_now(&f->sharing, ((const struct hf_urgent *)record)->digest,
 				      hf_now());
+	else if (size == sizeof(struct hf_young_flow))
+		hf_sharing_queue_young(&f->sharing, ((const struct hf_young_flow *)record)->digest,
+				       hf_now());
 }
 
 static void ask_owners_again(struct hf_flows *f)
@@ -96,7 +96,7 @@ static void ask_owners_again(struct hf_flows *f)
 static bool may_be_elsewhere(const struct hf_flows *f, const struct hf_question *q)
 {
 	return q->is_fragment ||
-	       (f->sharing.shares_ends && !hf_sharing_pin_of(&f->sharing, q->digest));
+	       (f->sharing.exports_ends && !hf_sharing_pin_of(&f->sharing, q->digest));
 }
 
 static uint16_t guess_udp_flow(struct hf_flows *f, const struct hf_question *q, bool all)
@@ -144,7 +144,7 @@ void hf_flows_unanswered(struct hf_flows *f, const struct hf_question *q, bool a
 	else if (q->state == HF_PIN_GUESS)
 		backend = guess_connection(f, *q, all);
 	if (backend != HF_NO_BACKEND)
-		hf_sharing_guess(&f->sharing, q->digest, backend, q->state);
+		hf_sharing_pin_tentative(&f->sharing, q->digest, backend, q->state);
 }
 
 static void on_questions(uv_poll_t *poll, int status, int events)
@@ -228,7 +228,7 @@ void hf_flows_set_timeouts(struct hf_flows *f, const struct hf_config *c)
 		[HF_PIN_RESET] = HF_MS(c->timeouts.tcp_closing_ms),
 		[HF_PIN_UDP_NEW] = HF_MS(c->timeouts.udp_new_ms),
 		[HF_PIN_UDP] = HF_MS(c->timeouts.udp_ms),
-		[HF_SWEEP_KEPT] = HF_MS(HF_KEPT_MS),
+		[HF_SWEEP_KEPT] = HF_MS(HF_REPLICA_TIMEOUT_MS),
 		[HF_SWEEP_CROWDED] = HF_MS(c->timeouts.tcp_established_ms < HF_CROWDED_MS
 						   ? c->timeouts.tcp_established_ms
 						   : HF_CROWDED_MS),
@@ -274,7 +274,7 @@ static bool is_pin_kept(void *context, uint32_t bucket, uint32_t place, uint64_t
 {
 	const struct hf_flows *f = context;
 
-	return hf_sharing_keeps(&f->sharing, bucket, place, pin);
+	return hf_sharing_is_replica(&f->sharing, bucket, place, pin);
 }
 
 /* A connection in its backend's list is counted by that list (homes/core/hosts.h). */
@@ -282,7 +282,7 @@ static bool is_pin_counted(void *context, uint32_t bucket, uint32_t place, uint6
 {
 	const struct hf_flows *f = context;
 
-	return hf_sharing_counts(&f->sharing, bucket, place, pin) &&
+	return hf_sharing_is_counted_here(&f->sharing, bucket, place, pin) &&
 	       !hf_hosts_is_listed(&f->forwarding->pools->settled.hosts, hf_pin_backend(pin),
 				   hf_pin_digest(pin, bucket, f->sharing.count));
 }
@@ -332,14 +332,14 @@ static void on_pinned(void *context, uint64_t digest, uint64_t pin)
 /* Gives syncd what it had no room for until now, exceptions first. */
 static void share_pins(struct hf_flows *f)
 {
-	hf_sharing_find_exceptions(&f->sharing, hf_now());
-	hf_sharing_publish_young(&f->sharing, hf_now());
+	hf_sharing_export_exceptions(&f->sharing, hf_now());
+	hf_sharing_export_young(&f->sharing, hf_now());
 	hf_sync_client_flush(f->sync);
 }
 
 void hf_flows_follow_plan(struct hf_flows *f)
 {
-	hf_sharing_keep_early(&f->sharing, hf_now());
+	hf_sharing_import_deferred(&f->sharing, hf_now());
 	hf_sharing_tables_changed(&f->sharing);
 	share_pins(f);
 }
@@ -404,7 +404,7 @@ static void describe_peers(struct hf_flows *f)
 {
 	hf_pools_set_peers(f->forwarding->pools,
 			   f->sync->status.connected && f->sync->status.others);
-	hf_dataplane_set_older_peers(f->dataplane, !f->sharing.shares_ends);
+	hf_dataplane_set_older_peers(f->dataplane, !f->sharing.exports_ends);
 }
 
 bool hf_flows_turn(struct hf_flows *f)
@@ -428,7 +428,7 @@ bool hf_flows_turn(struct hf_flows *f)
 	describe_peers(f);
 	if (is_over) {
 		hf_exceptions_end_pass(&f->forwarding->pools->settled);
-		f->sharing.is_crowded = hf_sweeper_is_crowded(&f->sweeper);
+		f->sharing.is_under_pressure = hf_sweeper_is_crowded(&f->sweeper);
 		hf_flood_note(&f->flood, counts, hf_sweeper_room(&f->sweeper),
 			      hf_dataplane_count(f->dataplane, HF_COUNT_FLOWS_NEW), hf_now());
 		if (f->flood.connections)

@@ -85,7 +85,7 @@ void hf_notices_spread_backends(struct hf_notice_turn *n)
 	if (!learned)
 		return;
 	hf_forwarding_apply(f, f->plan, NULL, access.now);
-	hf_sharing_keep_early(&n->flows->sharing, access.now);
+	hf_sharing_import_deferred(&n->flows->sharing, access.now);
 	hf_debug("learned the state of %u backends that only other nodes have", learned);
 }
 

@@ -45,8 +45,8 @@ void hf_take_claim_of_host(void *context, const struct hf_claimed *claim)
 	struct hf_flows *f = context;
 
 	if (claim->digest)
-		hf_sharing_claimed(&f->sharing, claim->digest, claiming_backend(f->backends, claim),
-				   hf_now());
+		hf_sharing_on_claim(&f->sharing, claim->digest,
+				    claiming_backend(f->backends, claim), hf_now());
 	else
 		take_greeting(f, claim);
 }

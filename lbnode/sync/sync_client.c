@@ -215,7 +215,7 @@ static void take_keep(struct hf_sync_client *c, const Holdfast__Keep *keep)
 					 sizeof(records) / sizeof(records[0]));
 
 	for (int i = 0; i < count; i++)
-		hf_sharing_keep(c->sharing, &records[i], hf_stamp_age(records[i].stamp, now));
+		hf_sharing_import(c->sharing, &records[i], hf_stamp_age(records[i].stamp, now));
 }
 
 static const struct hf_record *find_told(const struct hf_record *records, int count,
@@ -240,7 +240,7 @@ static void take_told(struct hf_sync_client *c, const Holdfast__Told *told)
 		const struct hf_record *record = find_told(records, count, q->digest);
 
 		if (record)
-			hf_sharing_told(c->sharing, record, hf_is_asked_after_guess(q));
+			hf_sharing_on_reply(c->sharing, record, hf_is_asked_after_guess(q));
 		else
 			c->calls.unknown(c->calls.context, q, told->all);
 	}
@@ -254,7 +254,7 @@ static void take_again(struct hf_sync_client *c, const Holdfast__ExportAgain *ag
 	if (again->shards.len != sizeof(shards))
 		return;
 	memcpy(&shards, again->shards.data, sizeof(shards));
-	hf_sharing_again(c->sharing, &shards);
+	hf_sharing_reexport(c->sharing, &shards);
 	hf_sharing_nodes_changed(c->sharing, hf_now());
 	/* Exceptions among them are exported before the sweeper reaches them. */
 	hf_sharing_tables_changed(c->sharing);
@@ -332,7 +332,7 @@ static void take_owners(struct hf_sync_client *c, const Holdfast__Owners *owners
 	c->status.common_homes = owners->homes;
 	c->status.all_settle = owners->settles;
 	c->status.all_compare_pools = owners->ready && owners->compare_pools;
-	c->sharing->shares_ends = owners->share_ends;
+	c->sharing->exports_ends = owners->share_ends;
 	for (size_t i = 0; i < owners->n_members; i++)
 		if (owners->members[i]->serves)
 			nodes[count++] = owners->members[i]->id;
@@ -352,7 +352,7 @@ static void on_syncd_gone(void *context, int err)
 	c->status.common_tables = 0;
 	c->status.all_compare_pools = false;
 	c->status.heard_count = 0;
-	c->sharing->open = false;
+	c->sharing->can_export = false;
 	hf_asking_clear(&c->asking);
 	c->credit = c->batch_count = 0;
 	c->calls.connected(c->calls.context, false);
@@ -373,7 +373,7 @@ static void greet_syncd(void *context, const Holdfast__NodeHello *hello)
 	}
 	hf_notice("connected to syncd: flows are shared with other nodes");
 	c->status.connected = c->board_due = true;
-	c->sharing->open = true;
+	c->sharing->can_export = true;
 	c->calls.connected(c->calls.context, true);
 }
 

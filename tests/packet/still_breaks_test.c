@@ -136,7 +136,7 @@ static int begin(void **state)
 	now = 1000000;
 	hf_sweeper_init(&sweeper, h.flows, h.buckets, HF_MS(now));
 	sweeper.timeout[HF_PIN_ESTABLISHED] = HF_MS(7200000);
-	sweeper.timeout[HF_SWEEP_KEPT] = HF_MS(HF_KEPT_MS);
+	sweeper.timeout[HF_SWEEP_KEPT] = HF_MS(HF_REPLICA_TIMEOUT_MS);
 	sweeper.timeout[HF_SWEEP_CROWDED] = HF_MS(HF_CROWDED_MS);
 	held_count = 0;
 	ring = ring_buffer__new(bpf_map__fd(h.bpf->maps.held), on_held, NULL, NULL);
@@ -169,7 +169,7 @@ static void record(const struct frame *f, uint32_t backend)
 		.key = (harness_digest(f) & HF_DIGEST_MASK) | HF_PIN_ESTABLISHED, .backend = backend
 	};
 
-	hf_sharing_keep(&sharing, &r, HF_AGE(0));
+	hf_sharing_import(&sharing, &r, HF_AGE(0));
 }
 
 /* Which backend the packet goes to, and which it may go on to. */
@@ -185,7 +185,7 @@ static void expect(const struct frame *f, int backend, int last_chance)
 static bool is_kept(void *context, uint32_t bucket, uint32_t place, uint64_t pin)
 {
 	(void)context;
-	return hf_sharing_keeps(&sharing, bucket, place, pin);
+	return hf_sharing_is_replica(&sharing, bucket, place, pin);
 }
 
 static bool is_gone(void *context, uint16_t backend)

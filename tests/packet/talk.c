@@ -119,7 +119,7 @@ int talk_begin_unasked(void **state)
 	memset(talk.counters, 0, sizeof(talk.counters));
 	talk.sharing = (struct hf_sharing){ talk.node.flows,   marks,	talk.counters,
 					    talk.node.buckets, &output, .context = NULL };
-	talk.sharing.open = true;
+	talk.sharing.can_export = true;
 	host_add_local(B, HF_HOST_ON_OTHER);
 	host_add_local(C, HF_HOST_ON_OTHER);
 	host_ring = ring_buffer__new(bpf_map__fd(host_programs->maps.claims), on_said, NULL, NULL);
@@ -235,11 +235,11 @@ void talk_node_hears(void)
 	memcpy(a.word, talk.heard.address, sizeof(a.word));
 	backend = hf_backends_in_pool_of(talk.node.backends, talk.heard.choice, &a,
 					 ntohs(talk.heard.port));
-	hf_sharing_claimed(&talk.sharing, talk.heard.digest, backend, HF_MS(1000000));
+	hf_sharing_on_claim(&talk.sharing, talk.heard.digest, backend, HF_MS(1000000));
 }
 
 void talk_guess(const struct frame *f, const char *backend)
 {
-	hf_sharing_guess(&talk.sharing, harness_digest(f),
-			 harness_backend_id(&talk.node, "p", backend), HF_PIN_GUESS);
+	hf_sharing_pin_tentative(&talk.sharing, harness_digest(f),
+				 harness_backend_id(&talk.node, "p", backend), HF_PIN_GUESS);
 }

@@ -4,7 +4,7 @@
 #define HF_LBNODE_FLOWS_CELLS_H
 
 #include "lbnode/bpf/maps/flow_table.h"
-#include "lbnode/flows/core/marks.h"
+#include "lbnode/flows/core/export_state.h"
 #include "lbnode/flows/core/sharing.h"
 
 /* The idle count of a kept pin whose refresh is overdue: 73 to 91 s have passed (sweeper.h). */
@@ -12,7 +12,7 @@
 
 /* A place in the flow table, and its pin as it was read. */
 struct hf_cell {
-	__u64 *at; /* NULL: the flow has no pin */
+	__u64 *address; /* NULL: the flow has no pin */
 	__u64 pin;
 };
 
@@ -23,45 +23,46 @@ static inline struct hf_flow_table hf_sharing_table(const struct hf_sharing *s)
 
 static inline struct hf_cell hf_cell_find(const struct hf_sharing *s, uint64_t digest)
 {
-	__u64 pin = 0, *at = hf_flow_find(hf_sharing_table(s), digest, &pin);
+	__u64 pin = 0, *address = hf_flow_find(hf_sharing_table(s), digest, &pin);
 
-	return (struct hf_cell){ at, at ? pin : 0 };
+	return (struct hf_cell){ address, address ? pin : 0 };
 }
 
-static inline struct hf_mark *hf_cell_mark(const struct hf_sharing *s, struct hf_cell cell)
+static inline struct hf_mark *hf_cell_export_state(const struct hf_sharing *s, struct hf_cell cell)
 {
-	const uint64_t index = cell.at - &s->buckets[0].pin[0];
+	const uint64_t index = cell.address - &s->buckets[0].pin[0];
 
-	return &s->marks[index / HF_BUCKET_PINS].mark[index % HF_BUCKET_PINS];
+	return &s->export_states[index / HF_BUCKET_PINS].mark[index % HF_BUCKET_PINS];
 }
 
-static inline struct hf_pin_note hf_cell_note(const struct hf_sharing *s, struct hf_cell cell)
+static inline struct hf_export_info hf_cell_get_info(const struct hf_sharing *s,
+						     struct hf_cell cell)
 {
-	return hf_mark_read(*hf_cell_mark(s, cell), cell.pin, s->now);
+	return hf_export_state_unpack(*hf_cell_export_state(s, cell), cell.pin, s->now);
 }
 
 /* Beside an older release, each export counts as a first one. */
-static inline void hf_cell_set_note(struct hf_sharing *s, struct hf_cell cell,
+static inline void hf_cell_set_info(struct hf_sharing *s, struct hf_cell cell,
 				    enum hf_pin_origin origin, enum hf_export_due due)
 {
-	const struct hf_pin_note note = { origin,
-					  .due = due && !s->shares_ends ? HF_DUE_FIRST : due };
+	const struct hf_export_info info = { origin,
+					     .due = due && !s->exports_ends ? HF_DUE_FIRST : due };
 
-	*hf_cell_mark(s, cell) = hf_mark_make(note, cell.pin, s->now);
+	*hf_cell_export_state(s, cell) = hf_export_state_pack(info, cell.pin, s->now);
 }
 
 /* Call it when the pin is removed. The next flow with its ports may get the same cell. */
-static inline void hf_cell_clear_note(struct hf_sharing *s, struct hf_cell cell)
+static inline void hf_cell_clear_info(struct hf_sharing *s, struct hf_cell cell)
 {
-	*hf_cell_mark(s, cell) = (struct hf_mark){ 0 };
+	*hf_cell_export_state(s, cell) = (struct hf_mark){ 0 };
 }
 
 /* Makes the pin silent, so that the next packet changes it. If a packet changes the pin at this
  * moment, there is nothing more to do. */
-static inline void hf_cell_watch(struct hf_cell cell)
+static inline void hf_cell_mark_silent(struct hf_cell cell)
 {
 	if (!hf_pin_is_silent(cell.pin))
-		hf_pin_swap(cell.at, cell.pin, hf_pin_silenced(cell.pin));
+		hf_pin_swap(cell.address, cell.pin, hf_pin_silenced(cell.pin));
 }
 
 static inline uint64_t hf_pin_with_idle(uint64_t pin, uint64_t idle)

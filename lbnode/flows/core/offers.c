@@ -10,7 +10,7 @@
  * other cells are for flows whose packets arrive here. Otherwise, a flood on other nodes would fill
  * this node's table. In a table that is as full as planned, two thirds of the pins are kept ones,
  * seven on average. If a record finds no place here, syncd still knows it. */
-#define KEPT_MAX 10
+#define REPLICAS_MAX 10
 
 /* A younger record announces a new flow. The margin is for differences between nodes' clocks. */
 #define NEW_FLOW_AGE HF_AGE(HF_ACTIVE_AGE.tenths / 2)
@@ -20,7 +20,7 @@
 static enum hf_existing_pin classify_pin(const struct hf_sharing *s, struct hf_cell cell)
 {
 	const enum hf_pin_state state = hf_pin_state(cell.pin);
-	const enum hf_pin_origin origin = hf_cell_note(s, cell).origin;
+	const enum hf_pin_origin origin = hf_cell_get_info(s, cell).origin;
 
 	if (state == HF_PIN_GUESS || state == HF_PIN_UDP_NEW)
 		return HF_EXISTING_TENTATIVE;
@@ -38,9 +38,9 @@ static enum hf_existing_pin classify_pin(const struct hf_sharing *s, struct hf_c
 /* Whether the pin is of a connection that began here, and has no record yet. */
 static bool awaits_first_export(const struct hf_sharing *s, struct hf_cell cell)
 {
-	return cell.at && s->shares_ends && hf_pin_state(cell.pin) == HF_PIN_ESTABLISHED &&
-	       hf_cell_note(s, cell).origin <= HF_ORIGIN_LOCAL &&
-	       hf_cell_note(s, cell).due == HF_DUE_FIRST;
+	return cell.address && s->exports_ends && hf_pin_state(cell.pin) == HF_PIN_ESTABLISHED &&
+	       hf_cell_get_info(s, cell).origin <= HF_ORIGIN_LOCAL &&
+	       hf_cell_get_info(s, cell).due == HF_DUE_FIRST;
 }
 
 /* How the pin of each offer begins, if it is taken. */
@@ -48,7 +48,7 @@ static const struct {
 	uint8_t idle;
 	enum hf_pin_origin origin;
 	enum hf_export_due due;
-} offered[HF_OFFER_KINDS] = {
+} initial_state[HF_OFFER_KINDS] = {
 	[HF_OFFER_TENTATIVE] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_LOCAL, HF_DUE_AGAIN },
 	[HF_OFFER_NEW_FLOW] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_RECORD, HF_DUE_NOTHING },
 	[HF_OFFER_RECORD] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_RECORD, HF_DUE_NOTHING },
@@ -62,54 +62,57 @@ static const struct {
 	[HF_OFFER_AT_CHOICE] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_LOCAL, HF_DUE_AGAIN },
 };
 
-static uint32_t count_kept(const struct hf_sharing *s, uint32_t bucket)
+static uint32_t count_replicas(const struct hf_sharing *s, uint32_t bucket)
 {
-	uint32_t kept = 0;
+	uint32_t replicas = 0;
 
 	for (uint32_t i = 0; i < HF_BUCKET_PINS; i++)
-		kept += hf_sharing_keeps(s, bucket, i, hf_pin_read(&s->buckets[bucket].pin[i]));
-	return kept;
+		replicas += hf_sharing_is_replica(s, bucket, i,
+						  hf_pin_read(&s->buckets[bucket].pin[i]));
+	return replicas;
 }
 
-static bool has_room_for_others(const struct hf_sharing *s, uint64_t digest)
+static bool has_space_for_replica(const struct hf_sharing *s, uint64_t digest)
 {
-	uint32_t home = hf_home_bucket(digest, s->count);
+	uint32_t primary = hf_home_bucket(digest, s->count);
 	uint64_t tag = hf_pin_tag(hf_pin(digest, 0, HF_PIN_NONE));
 
-	return count_kept(s, home) + count_kept(s, hf_away_bucket(home, tag)) < KEPT_MAX;
+	return count_replicas(s, primary) + count_replicas(s, hf_away_bucket(primary, tag)) <
+	       REPLICAS_MAX;
 }
 
 /* Writes the offer into the cell or, if there is none, inserts it. False: there is no room, or a
  * packet has changed the pin at this moment. */
-static bool take_offer(struct hf_sharing *s, const struct hf_offer *o, struct hf_cell cell)
+static bool write_offer(struct hf_sharing *s, const struct hf_offer *o, struct hf_cell cell)
 {
-	const enum hf_pin_origin origin = offered[o->kind].origin;
-	const uint64_t next =
-		hf_pin_with_idle(hf_pin(o->digest, o->backend, o->state), offered[o->kind].idle);
+	const enum hf_pin_origin origin = initial_state[o->kind].origin;
+	const uint64_t next = hf_pin_with_idle(hf_pin(o->digest, o->backend, o->state),
+					       initial_state[o->kind].idle);
 
-	if (cell.at && !hf_pin_swap(cell.at, cell.pin, next | (cell.pin & HF_PIN_AWAY)))
+	if (cell.address && !hf_pin_swap(cell.address, cell.pin, next | (cell.pin & HF_PIN_AWAY)))
 		return false;
-	if (!cell.at && (origin != HF_ORIGIN_RECORD || has_room_for_others(s, o->digest)) &&
+	if (!cell.address && (origin != HF_ORIGIN_RECORD || has_space_for_replica(s, o->digest)) &&
 	    hf_flow_put(hf_sharing_table(s), o->digest, next) != HF_INSERTED_NOT)
 		cell = hf_cell_find(s, o->digest);
 	cell.pin = next;
-	if (cell.at)
-		hf_cell_set_note(s, cell, origin,
-				 hf_pin_is_over(next) ? HF_DUE_NOTHING : offered[o->kind].due);
+	if (cell.address)
+		hf_cell_set_info(s, cell, origin,
+				 hf_pin_is_over(next) ? HF_DUE_NOTHING
+						      : initial_state[o->kind].due);
 	else
 		s->counters[HF_SHARING_RECORDS_NO_ROOM] += o->kind != HF_OFFER_TENTATIVE;
-	return cell.at;
+	return cell.address;
 }
 
 static void remove_pin(struct hf_sharing *s, struct hf_cell cell)
 {
-	if (hf_pin_swap(cell.at, cell.pin, 0))
-		hf_cell_clear_note(s, cell);
+	if (hf_pin_swap(cell.address, cell.pin, 0))
+		hf_cell_clear_info(s, cell);
 }
 
-static bool take_and_tell(struct hf_sharing *s, const struct hf_offer *o, struct hf_cell cell)
+static bool write_and_notify(struct hf_sharing *s, const struct hf_offer *o, struct hf_cell cell)
 {
-	if (!take_offer(s, o, cell))
+	if (!write_offer(s, o, cell))
 		return false;
 	if (s->on_pinned)
 		s->on_pinned(s->context, o->digest, hf_pin(o->digest, o->backend, o->state));
@@ -119,27 +122,29 @@ static bool take_and_tell(struct hf_sharing *s, const struct hf_offer *o, struct
 bool hf_sharing_offer(struct hf_sharing *s, const struct hf_offer *o)
 {
 	const struct hf_cell cell = hf_cell_find(s, o->digest);
-	const enum hf_existing_pin held = cell.at ? classify_pin(s, cell) : HF_EXISTING_NONE;
-	const enum hf_pin_action ruling =
-		hf_arbitrate(held, o->kind, hf_pin_backend(cell.pin) == o->backend, o->rival);
+	const enum hf_existing_pin existing =
+		cell.address ? classify_pin(s, cell) : HF_EXISTING_NONE;
+	const enum hf_pin_action action = hf_arbitrate(
+		existing, o->kind, hf_pin_backend(cell.pin) == o->backend, o->pinned_list);
 
 	/* Such a record is about an earlier connection, however often it is delivered. */
 	if ((o->kind == HF_OFFER_RECORD || o->kind == HF_OFFER_CLOSED) &&
 	    awaits_first_export(s, cell))
 		return false;
 	/* The first record of a silent pin would lose against that of an earlier connection. */
-	if (ruling == HF_PIN_WATCH && s->open && awaits_first_export(s, cell))
+	if (action == HF_PIN_WATCH && s->can_export && awaits_first_export(s, cell))
 		return false;
-	if (ruling == HF_PIN_SWAP_IN)
-		return take_and_tell(s, o, cell);
-	if (!cell.at)
+	if (action == HF_PIN_SWAP_IN)
+		return write_and_notify(s, o, cell);
+	if (!cell.address)
 		return false;
-	if (ruling == HF_PIN_REMOVE)
+	if (action == HF_PIN_REMOVE)
 		remove_pin(s, cell);
-	else if (ruling == HF_PIN_RENEW)
-		hf_pin_swap(cell.at, cell.pin, hf_pin_with_idle(cell.pin, offered[o->kind].idle));
-	else if (ruling == HF_PIN_WATCH)
-		hf_cell_watch(cell);
+	else if (action == HF_PIN_RENEW)
+		hf_pin_swap(cell.address, cell.pin,
+			    hf_pin_with_idle(cell.pin, initial_state[o->kind].idle));
+	else if (action == HF_PIN_WATCH)
+		hf_cell_mark_silent(cell);
 	return false;
 }
 
@@ -147,7 +152,7 @@ static bool offer_record(struct hf_sharing *s, enum hf_offer_kind kind, const st
 {
 	const struct hf_offer o = { .kind = kind,
 				    .digest = hf_record_digest(r),
-				    .backend = s->output->backend(s->context, r->backend),
+				    .backend = s->output->backend_by_name(s->context, r->backend),
 				    .state = r->key & HF_RECORD_STATE };
 
 	s->counters[HF_SHARING_RECORDS_STRANGE] += o.backend == HF_NO_BACKEND;
@@ -161,7 +166,7 @@ static enum hf_offer_kind classify_record(const struct hf_sharing *s,
 {
 	if (hf_record_is_end(record))
 		return HF_OFFER_CLOSED;
-	if (!s->shares_ends)
+	if (!s->exports_ends)
 		return HF_OFFER_RECORD;
 	if (age.tenths < NEW_FLOW_AGE.tenths)
 		return HF_OFFER_NEW_FLOW;
@@ -170,98 +175,102 @@ static enum hf_offer_kind classify_record(const struct hf_sharing *s,
 
 /* A record that is handed over late expires soon. Its pin must be overdue before that, so that this
  * node refreshes the record if no other one does. */
-static void age_kept_pin(const struct hf_sharing *s, uint64_t digest, struct hf_age age)
+static void age_replica(const struct hf_sharing *s, uint64_t digest, struct hf_age age)
 {
 	const int64_t late_ms = (age.tenths - (int64_t)LATE_AGE.tenths) * 1000 / HF_STAMPS_SECOND;
-	const int64_t idle = HF_PIN_IDLE_SILENT + 1 + late_ms * HF_SWEEP_KEPT_STEPS / HF_KEPT_MS;
+	const int64_t idle =
+		HF_PIN_IDLE_SILENT + 1 + late_ms * HF_SWEEP_KEPT_STEPS / HF_REPLICA_TIMEOUT_MS;
 	struct hf_cell cell;
 
 	if (late_ms < 0)
 		return;
 	cell = hf_cell_find(s, digest);
-	if (cell.at && hf_pin_is_silent(cell.pin))
-		hf_pin_swap(cell.at, cell.pin,
+	if (cell.address && hf_pin_is_silent(cell.pin))
+		hf_pin_swap(cell.address, cell.pin,
 			    hf_pin_with_idle(cell.pin, MIN(idle, HF_IDLE_OVERDUE)));
 }
 
-void hf_sharing_keep(struct hf_sharing *s, const struct hf_record *record, struct hf_age age)
+void hf_sharing_import(struct hf_sharing *s, const struct hf_record *record, struct hf_age age)
 {
 	const struct hf_cell cell = hf_cell_find(s, hf_record_digest(record));
-	const uint16_t named = s->output->backend(s->context, record->backend);
+	const uint16_t recorded_backend = s->output->backend_by_name(s->context, record->backend);
 	const enum hf_offer_kind kind = classify_record(s, record, age);
-	const struct hf_ms made = HF_MS(s->now.ms - age.tenths * 1000LL / HF_STAMPS_SECOND);
+	const struct hf_ms created = HF_MS(s->now.ms - age.tenths * 1000LL / HF_STAMPS_SECOND);
 
-	if (cell.at && named && named != hf_pin_backend(cell.pin) && s->output->is_refuted &&
+	if (cell.address && recorded_backend && recorded_backend != hf_pin_backend(cell.pin) &&
+	    s->output->is_refuted &&
 	    s->output->is_refuted(s->context, hf_record_digest(record), hf_pin_backend(cell.pin),
-				  named, age))
+				  recorded_backend, age))
 		return;
 	/* This node does not know the new flow's backend yet. Without a pin, it asks others. */
-	if (cell.at && !named && kind == HF_OFFER_NEW_FLOW &&
+	if (cell.address && !recorded_backend && kind == HF_OFFER_NEW_FLOW &&
 	    hf_arbitrate(classify_pin(s, cell), kind, false, HF_PINNED_LIST_UNKNOWN) ==
 		    HF_PIN_SWAP_IN)
 		remove_pin(s, cell);
-	if (!named)
-		s->early[s->early_count++ % HF_EARLY_MAX] =
-			(struct hf_early_record){ *record, made };
+	if (!recorded_backend)
+		s->deferred[s->deferred_count++ % HF_DEFERRED_MAX] =
+			(struct hf_deferred_record){ *record, created };
 	if (kind == HF_OFFER_NEW_FLOW)
-		hf_start_times_note(&s->start_times, record->key, made);
+		hf_start_times_set(&s->start_times, record->key, created);
 	if (!offer_record(s, kind, record))
 		return;
-	s->counters[HF_SHARING_RECORDS_KEPT] += !cell.at;
-	age_kept_pin(s, hf_record_digest(record), age);
+	s->counters[HF_SHARING_RECORDS_KEPT] += !cell.address;
+	age_replica(s, hf_record_digest(record), age);
 }
 
 /* A pin for another backend has come later, so it stays. */
-static void keep_if_known(struct hf_sharing *s, struct hf_early_record *early)
+static void import_if_backend_known(struct hf_sharing *s, struct hf_deferred_record *early)
 {
-	const int64_t age_ms = s->now.ms - early->made.ms;
-	const uint16_t named = s->output->backend(s->context, early->record.backend);
+	const int64_t age_ms = s->now.ms - early->created.ms;
+	const uint16_t recorded_backend =
+		s->output->backend_by_name(s->context, early->record.backend);
 	uint64_t pin;
 
-	if (!named)
+	if (!recorded_backend)
 		return;
 	pin = hf_sharing_pin_of(s, hf_record_digest(&early->record));
-	if (age_ms < HF_KEPT_MS && (!pin || hf_pin_backend(pin) == named))
-		hf_sharing_keep(s, &early->record, HF_AGE(age_ms * HF_STAMPS_SECOND / 1000));
+	if (age_ms < HF_REPLICA_TIMEOUT_MS && (!pin || hf_pin_backend(pin) == recorded_backend))
+		hf_sharing_import(s, &early->record, HF_AGE(age_ms * HF_STAMPS_SECOND / 1000));
 	early->record.backend = 0;
 }
 
-void hf_sharing_keep_early(struct hf_sharing *s, struct hf_ms now)
+void hf_sharing_import_deferred(struct hf_sharing *s, struct hf_ms now)
 {
-	const uint32_t oldest = s->early_count > HF_EARLY_MAX ? s->early_count - HF_EARLY_MAX : 0;
+	const uint32_t oldest =
+		s->deferred_count > HF_DEFERRED_MAX ? s->deferred_count - HF_DEFERRED_MAX : 0;
 
 	s->now = now;
-	for (uint32_t i = oldest; i < s->early_count; i++)
-		if (s->early[i % HF_EARLY_MAX].record.backend)
-			keep_if_known(s, &s->early[i % HF_EARLY_MAX]);
+	for (uint32_t i = oldest; i < s->deferred_count; i++)
+		if (s->deferred[i % HF_DEFERRED_MAX].record.backend)
+			import_if_backend_known(s, &s->deferred[i % HF_DEFERRED_MAX]);
 }
 
-bool hf_sharing_learn(struct hf_sharing *s, uint64_t digest, uint16_t backend,
-		      enum hf_pin_state state)
+bool hf_sharing_add_foreign_flow(struct hf_sharing *s, uint64_t digest, uint16_t backend,
+				 enum hf_pin_state state)
 {
 	const struct hf_record record = {
 		.key = (digest & HF_DIGEST_MASK) | state | HF_RECORD_EXCEPTION,
-		.backend = s->output->name(s->context, backend),
+		.backend = s->output->name_of_backend(s->context, backend),
 	};
 
 	/* As a pin of this node, whose record is refreshed although the flow is silent. */
 	hf_sharing_offer(s, &(struct hf_offer){ HF_OFFER_TO_EXPORT, digest, backend, state,
 						HF_PINNED_LIST_UNKNOWN });
-	return !s->open || s->output->export(s->context, &record, HF_SILENT_AGE);
+	return !s->can_export || s->output->export(s->context, &record, HF_SILENT_AGE);
 }
 
-void hf_sharing_told(struct hf_sharing *s, const struct hf_record *record, bool guessed)
+void hf_sharing_on_reply(struct hf_sharing *s, const struct hf_record *record, bool was_guessed)
 {
 	s->counters[HF_SHARING_FLOWS_TOLD]++;
 	/* A half-closed connection may have no record, and this one is an earlier connection's. */
 	if (hf_record_is_end(record) &&
 	    hf_pin_is_over(hf_sharing_pin_of(s, hf_record_digest(record))))
 		return;
-	offer_record(s, guessed ? HF_OFFER_CORRECTION : HF_OFFER_REPLY, record);
+	offer_record(s, was_guessed ? HF_OFFER_CORRECTION : HF_OFFER_REPLY, record);
 }
 
-void hf_sharing_guess(struct hf_sharing *s, uint64_t digest, uint16_t backend,
-		      enum hf_pin_state state)
+void hf_sharing_pin_tentative(struct hf_sharing *s, uint64_t digest, uint16_t backend,
+			      enum hf_pin_state state)
 {
 	const struct hf_offer o = { HF_OFFER_TENTATIVE, digest, backend, state,
 				    HF_PINNED_LIST_UNKNOWN };
@@ -271,22 +280,22 @@ void hf_sharing_guess(struct hf_sharing *s, uint64_t digest, uint16_t backend,
 
 /* A flow without a pin is another node's, for which this one has asked the backend. Its pin is kept
  * like a record, and exported once. */
-void hf_sharing_claimed(struct hf_sharing *s, uint64_t digest, uint16_t backend, struct hf_ms now)
+void hf_sharing_on_claim(struct hf_sharing *s, uint64_t digest, uint16_t backend, struct hf_ms now)
 {
-	const bool is_here = hf_sharing_pin_of(s, digest);
-	const struct hf_offer o = { is_here ? HF_OFFER_CLAIM : HF_OFFER_RECORD, digest, backend,
+	const bool has_pin = hf_sharing_pin_of(s, digest);
+	const struct hf_offer o = { has_pin ? HF_OFFER_CLAIM : HF_OFFER_RECORD, digest, backend,
 				    HF_PIN_ESTABLISHED, HF_PINNED_LIST_UNKNOWN };
-	const bool is_taken = backend && hf_sharing_offer(s, &o);
+	const bool is_accepted = backend && hf_sharing_offer(s, &o);
 	const struct hf_cell cell = hf_cell_find(s, digest);
 
 	s->now = now;
-	s->counters[HF_SHARING_FLOWS_CLAIMED] += is_taken;
+	s->counters[HF_SHARING_FLOWS_CLAIMED] += is_accepted;
 	s->counters[HF_SHARING_CLAIMS_REFUSED] +=
 		hf_pin_backend(cell.pin) != backend || hf_pin_state(cell.pin) != o.state;
-	if (!is_taken || !cell.at)
+	if (!is_accepted || !cell.address)
 		return;
-	if (is_here)
+	if (has_pin)
 		hf_cell_refresh(s, cell);
 	else if (!hf_cell_export(s, cell, HF_AGE(0)))
-		hf_cell_set_note(s, cell, HF_ORIGIN_RECORD, HF_DUE_AGAIN);
+		hf_cell_set_info(s, cell, HF_ORIGIN_RECORD, HF_DUE_AGAIN);
 }

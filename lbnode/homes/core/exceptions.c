@@ -168,14 +168,14 @@ void hf_exceptions_visit(struct hf_settled *p, struct hf_sharing *sharing, uint3
 
 		if (use == PIN_IS_EXCEPTION || (use == PIN_IS_SPARE && !hf_pin_is_over(pin)))
 			mark_pin(p, digest, pin);
-		if (use == PIN_IS_SPARE && hf_sharing_postpones(sharing, bucket, place))
+		if (use == PIN_IS_SPARE && hf_sharing_postpone_export(sharing, bucket, place))
 			return;
 		is_listed = h->lists && !h->hidden && has_only_homes(p, hf_pin_backend(pin));
 	}
 	if (!is_listed)
 		hf_sharing_take_over(sharing, bucket, place);
 	if (h->is_on_records)
-		hf_sharing_unlist(sharing, bucket, place);
+		hf_sharing_export_listed(sharing, bucket, place);
 	hf_sharing_visit(sharing, bucket, place, now);
 }
 

@@ -155,8 +155,9 @@ static inline uint64_t hf_node_share(struct hf_node_rank rank, uint64_t total)
 }
 
 /* Returns this node's share of the backend's flows: its share of the list, and the pins that it
- * counts (hf_sharing_counts()) and the list lacks. Callers take a sum of 0 to mean that the backend
- * is drained. So a node with any pin returns at least 1, unless the list keeps that sum above 0. */
+ * counts (hf_sharing_is_counted_here()) and the list lacks. Callers take a sum of 0 to mean that
+ * the backend is drained. So a node with any pin returns at least 1, unless the list keeps that sum
+ * above 0. */
 uint64_t hf_hosts_count_flows(const struct hf_backend_host *h, struct hf_node_rank rank,
 			      uint32_t pins, uint32_t counted_pins);
 

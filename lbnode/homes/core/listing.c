@@ -208,7 +208,7 @@ static uint16_t offer_listed(const struct hf_listing *l, uint16_t backend,
 	const uint16_t held = hf_pin_backend(hf_sharing_pin_of(l->sharing, o.digest));
 
 	if (held && held != backend)
-		o.rival = ask_rival(l, held, list, entry);
+		o.pinned_list = ask_rival(l, held, list, entry);
 	if (!hf_sharing_offer(l->sharing, &o))
 		return held ? hf_pin_backend(hf_sharing_pin_of(l->sharing, o.digest)) : held;
 	hf_exceptions_note_listed(l->settled, entry, backend);

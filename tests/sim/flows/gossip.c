@@ -59,7 +59,7 @@ static void deliver_record(struct node *n, const struct hf_record *r)
 	if (is_cut_off(n))
 		*add_message(NULL) = (struct message){ .to = n, .record = *r };
 	else if (has_agent(n))
-		hf_sharing_keep(&n->flows->sharing, r, hf_stamp_age(r->stamp, STAMP_NOW));
+		hf_sharing_import(&n->flows->sharing, r, hf_stamp_age(r->stamp, STAMP_NOW));
 }
 
 bool hf_sync_client_export(struct hf_sync_client *client, const struct hf_record *record,
@@ -120,7 +120,7 @@ static void answer_question(struct node *from, const struct hf_question *q)
 	if (is_cut_off(from))
 		hf_flows_unanswered(from->flows, q, false);
 	else if (is_alive(held))
-		hf_sharing_told(&from->flows->sharing, held, hf_is_asked_after_guess(q));
+		hf_sharing_on_reply(&from->flows->sharing, held, hf_is_asked_after_guess(q));
 	else
 		hf_flows_unanswered(from->flows, q, is_sure(from));
 }
@@ -182,7 +182,7 @@ static void change_owners(void)
 		if (!has_agent(n))
 			continue;
 		send_owners(n);
-		hf_sharing_again(&n->flows->sharing, &lost);
+		hf_sharing_reexport(&n->flows->sharing, &lost);
 		hf_sharing_tables_changed(&n->flows->sharing);
 	}
 	hand_over(before);
@@ -209,10 +209,10 @@ void connect_to_syncd(struct node *n)
 {
 	n->sync.calls.context = n;
 	n->sync.status.others = w.node_count > 1;
-	n->sync.status.connected = n->flows->sharing.open = true;
-	n->flows->sharing.shares_ends = true;
+	n->sync.status.connected = n->flows->sharing.can_export = true;
+	n->flows->sharing.exports_ends = true;
 	send_owners(n);
-	hf_sharing_again(&n->flows->sharing, &hf_all_shards);
+	hf_sharing_reexport(&n->flows->sharing, &hf_all_shards);
 	for (const struct hf_record *r = store; r < store + TUPLES; r++)
 		if (is_alive(r) && owns(n, r->key))
 			deliver_record(n, r);

@@ -135,7 +135,7 @@ static void apply_config(struct node *n)
 	hf_plan_delete(plan);
 	n->down = w.down & (n->members[0] | n->members[1]);
 	n->tables[AGO(0)] = digest_tables(n->members[0], n->members[1]);
-	hf_sharing_keep_early(&n->flows->sharing, NOW);
+	hf_sharing_import_deferred(&n->flows->sharing, NOW);
 	hf_sharing_tables_changed(&n->flows->sharing);
 }
 
@@ -214,7 +214,7 @@ static void spread_backends(struct node *n)
 	hf_pools_post_all_backends(n->pools, &access);
 	if (hf_pools_learn_serving(n->pools, n->backends, n->node_config->timeouts.drain_ms,
 				   &access))
-		hf_sharing_keep_early(&flows->sharing, NOW);
+		hf_sharing_import_deferred(&flows->sharing, NOW);
 }
 
 static void follow_ids(struct node *n)

@@ -71,13 +71,13 @@ static bool none_is_gone(void *context, uint16_t id)
 static bool is_kept(void *context, uint32_t bucket, uint32_t place, uint64_t pin)
 {
 	(void)context;
-	return hf_sharing_keeps(&sharing, bucket, place, pin);
+	return hf_sharing_is_replica(&sharing, bucket, place, pin);
 }
 
 static bool is_counted(void *context, uint32_t bucket, uint32_t place, uint64_t pin)
 {
 	(void)context;
-	return hf_sharing_counts(&sharing, bucket, place, pin);
+	return hf_sharing_is_counted_here(&sharing, bucket, place, pin);
 }
 
 static void visit(void *context, uint32_t bucket, uint32_t place)
@@ -106,13 +106,13 @@ static int begin(void **state)
 	memset(counters, 0, sizeof(counters));
 	sharing =
 		(struct hf_sharing){ buckets, marks, counters, BUCKETS, &output, .context = NULL };
-	sharing.open = true;
+	sharing.can_export = true;
 	memset(&sweeper, 0, sizeof(sweeper));
 	now = 1000000;
 	hf_sweeper_init(&sweeper, buckets, BUCKETS, HF_MS(now));
 	for (int i = 0; i < HF_PIN_STATES; i++)
 		sweeper.timeout[i] = HF_MS(7200000);
-	sweeper.timeout[HF_SWEEP_KEPT] = HF_MS(HF_KEPT_MS);
+	sweeper.timeout[HF_SWEEP_KEPT] = HF_MS(HF_REPLICA_TIMEOUT_MS);
 	exported_count = 0;
 	room = 1000;
 	choice = BACKEND;
@@ -181,7 +181,7 @@ static void a_shared_flow_is_counted_only_by_its_first_owner(void **state)
 	(void)state;
 	put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
 	put(digest_of(2), HF_PIN_UDP, BACKEND);
-	hf_sharing_keep(&sharing, &kept, HF_AGE(0));
+	hf_sharing_import(&sharing, &kept, HF_AGE(0));
 	sweep_for(3000);
 	assert_int_equal(sweeper.last.counted[BACKEND], 3);
 	memset(&sharing.counted_elsewhere, 0xff, sizeof(sharing.counted_elsewhere));
@@ -270,18 +270,18 @@ static void weak_pins_are_not_shared_in_a_crowd(void **state)
 	__u64 *cell = put(digest_of(1), HF_PIN_EMBRYONIC, OTHER);
 
 	(void)state;
-	sharing.is_crowded = true;
+	sharing.is_under_pressure = true;
 	*cell = hf_pin_after(*cell, HF_TCP_ACK);
 	sweep_for(5000);
 	hf_sharing_tables_changed(&sharing);
-	hf_sharing_find_exceptions(&sharing, HF_MS(now));
+	hf_sharing_export_exceptions(&sharing, HF_MS(now));
 	assert_int_equal(exported_count, 0);
 	packet(digest_of(1));
 	sweep_for(2050);
 	assert_int_equal(exported_count, 1);
 	assert_int_equal(ages[0], 0);
 	/* With room again, they are. */
-	sharing.is_crowded = false;
+	sharing.is_under_pressure = false;
 	put(digest_of(2), HF_PIN_ESTABLISHED, BACKEND);
 	sweep_for(2050);
 	assert_int_equal(exported_count, 2);
@@ -296,9 +296,9 @@ static void a_backend_vouches_for_a_weak_pin(void **state)
 	__u64 *cell = put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
 
 	(void)state;
-	hf_sharing_claimed(&sharing, digest_of(1), OTHER, HF_MS(now));
+	hf_sharing_on_claim(&sharing, digest_of(1), OTHER, HF_MS(now));
 	assert_false(hf_pin_is_firm(*cell));
-	hf_sharing_claimed(&sharing, digest_of(1), BACKEND, HF_MS(now));
+	hf_sharing_on_claim(&sharing, digest_of(1), BACKEND, HF_MS(now));
 	assert_true(hf_pin_is_firm(*cell));
 }
 
@@ -319,7 +319,7 @@ static void exceptions_are_shared_at_once(void **state)
 	put(digest_of(1), HF_PIN_ESTABLISHED, OTHER);
 	put(digest_of(2), HF_PIN_ESTABLISHED, BACKEND);
 	hf_sharing_tables_changed(&sharing);
-	assert_true(hf_sharing_find_exceptions(&sharing, HF_MS(now)));
+	assert_true(hf_sharing_export_exceptions(&sharing, HF_MS(now)));
 	assert_int_equal(exported_count, 1);
 	assert_true(exceptions[0] && exported[0].backend == NAME(OTHER));
 	assert_true(exported[0].key & HF_RECORD_EXCEPTION);
@@ -327,10 +327,10 @@ static void exceptions_are_shared_at_once(void **state)
 	choice = OTHER;
 	room = 0;
 	hf_sharing_tables_changed(&sharing);
-	assert_true(hf_sharing_find_exceptions(&sharing, HF_MS(now)));
+	assert_true(hf_sharing_export_exceptions(&sharing, HF_MS(now)));
 	assert_int_equal(exported_count, 2);
 	hf_sharing_tables_changed(&sharing);
-	hf_sharing_find_exceptions(&sharing, HF_MS(now));
+	hf_sharing_export_exceptions(&sharing, HF_MS(now));
 	assert_int_equal(exported_count, 2);
 	/* A new one that the sweeper meets. */
 	put(digest_of(3), HF_PIN_ESTABLISHED, BACKEND);
@@ -342,14 +342,15 @@ static void exceptions_are_shared_at_once(void **state)
 static void what_is_learnt_is_kept_and_shared(void **state)
 {
 	(void)state;
-	assert_true(hf_sharing_learn(&sharing, digest_of(1), BACKEND, HF_PIN_ESTABLISHED));
+	assert_true(
+		hf_sharing_add_foreign_flow(&sharing, digest_of(1), BACKEND, HF_PIN_ESTABLISHED));
 	assert_int_equal(hf_pin_backend(hf_sharing_pin_of(&sharing, digest_of(1))), BACKEND);
 	assert_int_equal(exported_count, 1);
 	assert_int_equal(exported[0].backend, NAME(BACKEND));
 	sweep_for(200000);
 	assert_true(exported_count >= 4); /* it is silent, but its record is refreshed */
 	put(digest_of(2), HF_PIN_ESTABLISHED, OTHER);
-	hf_sharing_learn(&sharing, digest_of(2), BACKEND, HF_PIN_ESTABLISHED);
+	hf_sharing_add_foreign_flow(&sharing, digest_of(2), BACKEND, HF_PIN_ESTABLISHED);
 	assert_int_equal(hf_pin_backend(hf_sharing_pin_of(&sharing, digest_of(2))), OTHER);
 }
 
@@ -359,11 +360,11 @@ static void what_is_urgent_is_shared_at_once(void **state)
 	const uint64_t digest = 0x1234567890abcdefULL;
 
 	(void)state;
-	hf_sharing_publish(&sharing, digest, HF_MS(now));
+	hf_sharing_export_now(&sharing, digest, HF_MS(now));
 	assert_int_equal(exported_count, 0);
 	hf_flow_insert((struct hf_flow_table){ buckets, BUCKETS }, digest,
 		       hf_pin(digest, BACKEND, HF_PIN_ESTABLISHED));
-	hf_sharing_publish(&sharing, digest, HF_MS(now));
+	hf_sharing_export_now(&sharing, digest, HF_MS(now));
 	assert_int_equal(exported_count, 1);
 	assert_true(exceptions[0]);
 	assert_int_equal(hf_record_digest(&exported[0]), digest & HF_DIGEST_MASK);
@@ -406,16 +407,16 @@ static void records_become_pins_and_go_with_them(void **state)
 	struct hf_record r = record(digest_of(1), BACKEND);
 
 	(void)state;
-	hf_sharing_keep(&sharing, &r, HF_AGE(0));
+	hf_sharing_import(&sharing, &r, HF_AGE(0));
 	assert_non_null(find(digest_of(1)));
 	assert_int_equal(hf_pin_backend(*find(digest_of(1))), BACKEND);
 	assert_int_equal(hf_pin_state(*find(digest_of(1))), HF_PIN_ESTABLISHED);
 	/* Kept for others: not theirs to export, and gone when nobody refreshes them. */
 	sweep_for(100000);
-	hf_sharing_keep(&sharing, &r, HF_AGE(0));
+	hf_sharing_import(&sharing, &r, HF_AGE(0));
 	sweep_for(150000);
 	assert_non_null(find(digest_of(1)));
-	sweep_for(HF_KEPT_MS);
+	sweep_for(HF_REPLICA_TIMEOUT_MS);
 	assert_null(find(digest_of(1)));
 	assert_int_equal(exported_count, 0);
 }
@@ -434,7 +435,7 @@ static void records_leave_room_for_this_nodes_flows(void **state)
 			.backend = NAME(BACKEND),
 		};
 
-		hf_sharing_keep(&sharing, &r, HF_AGE(0));
+		hf_sharing_import(&sharing, &r, HF_AGE(0));
 	}
 	assert_in_range(counters[HF_SHARING_RECORDS_KEPT], pins / 2, pins * 4 / 5);
 	for (uint64_t i = 0; i < pins / 8; i++) {
@@ -452,12 +453,12 @@ static void a_kept_flow_that_comes_here_becomes_this_nodes(void **state)
 	struct hf_record r = record(digest_of(1), BACKEND);
 
 	(void)state;
-	hf_sharing_keep(&sharing, &r, HF_AGE(0));
+	hf_sharing_import(&sharing, &r, HF_AGE(0));
 	sweep_for(3000);
 	packet(digest_of(1));
 	sweep_for(3000);
 	assert_int_equal(exported_count, 1);
-	sweep_for(HF_KEPT_MS * 2);
+	sweep_for(HF_REPLICA_TIMEOUT_MS * 2);
 	assert_non_null(find(digest_of(1)));
 }
 
@@ -467,14 +468,14 @@ static void records_say_nothing_about_flows_that_are_here(void **state)
 
 	(void)state;
 	put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
-	hf_sharing_keep(&sharing, &r, HF_AGE(0));
+	hf_sharing_import(&sharing, &r, HF_AGE(0));
 	assert_int_equal(hf_pin_backend(*find(digest_of(1))), BACKEND);
 	/* But about those that have been silent here, they do. */
 	sweep_for(3000);
-	hf_sharing_keep(&sharing, &r, HF_AGE(0));
+	hf_sharing_import(&sharing, &r, HF_AGE(0));
 	assert_int_equal(hf_pin_backend(*find(digest_of(1))), OTHER);
 	r = record(digest_of(2), BACKEND + 100);
-	hf_sharing_keep(&sharing, &r, HF_AGE(0));
+	hf_sharing_import(&sharing, &r, HF_AGE(0));
 	assert_null(find(digest_of(2)));
 	assert_int_equal(counters[HF_SHARING_RECORDS_STRANGE], 1);
 }
@@ -487,13 +488,13 @@ static void records_wait_for_a_backend_that_is_added_here_later(void **state)
 
 	(void)state;
 	sharing.now = HF_MS(now);
-	hf_sharing_keep(&sharing, &first, HF_AGE(0));
-	hf_sharing_keep(&sharing, &replaced, HF_AGE(0));
-	hf_sharing_keep(&sharing, &newer, HF_AGE(0));
-	hf_sharing_keep_early(&sharing, HF_MS(now + 1000));
+	hf_sharing_import(&sharing, &first, HF_AGE(0));
+	hf_sharing_import(&sharing, &replaced, HF_AGE(0));
+	hf_sharing_import(&sharing, &newer, HF_AGE(0));
+	hf_sharing_import_deferred(&sharing, HF_MS(now + 1000));
 	assert_null(find(digest_of(1)));
 	added = OTHER + 1;
-	hf_sharing_keep_early(&sharing, HF_MS(now + 2000));
+	hf_sharing_import_deferred(&sharing, HF_MS(now + 2000));
 	assert_non_null(find(digest_of(1)));
 	assert_int_equal(hf_pin_backend(*find(digest_of(1))), added);
 	assert_int_equal(hf_pin_backend(*find(digest_of(2))), OTHER);
@@ -504,17 +505,17 @@ static void what_is_asked_for_is_pinned(void **state)
 	struct hf_record r = record(digest_of(1), OTHER);
 
 	(void)state;
-	hf_sharing_told(&sharing, &r, false);
+	hf_sharing_on_reply(&sharing, &r, false);
 	assert_int_equal(hf_pin_backend(*find(digest_of(1))), OTHER);
 	sweep_for(2050);
 	assert_int_equal(exported_count, 1);
 	/* Nobody knows it: a guess, which what is heard later corrects. */
-	hf_sharing_guess(&sharing, digest_of(2), BACKEND, HF_PIN_GUESS);
+	hf_sharing_pin_tentative(&sharing, digest_of(2), BACKEND, HF_PIN_GUESS);
 	assert_int_equal(hf_pin_state(*find(digest_of(2))), HF_PIN_GUESS);
-	hf_sharing_guess(&sharing, digest_of(1), BACKEND, HF_PIN_GUESS);
+	hf_sharing_pin_tentative(&sharing, digest_of(1), BACKEND, HF_PIN_GUESS);
 	assert_int_equal(hf_pin_backend(*find(digest_of(1))), OTHER);
 	r = record(digest_of(2), OTHER);
-	hf_sharing_told(&sharing, &r, false);
+	hf_sharing_on_reply(&sharing, &r, false);
 	assert_int_equal(hf_pin_backend(*find(digest_of(2))), OTHER);
 	assert_int_equal(hf_pin_state(*find(digest_of(2))), HF_PIN_ESTABLISHED);
 }
@@ -526,7 +527,7 @@ static void claims_put_right_what_is_not_sure(void **state)
 	__u64 *cell = put(digest_of(1), HF_PIN_GUESS, BACKEND);
 
 	(void)state;
-	hf_sharing_claimed(&sharing, digest_of(1) | 0x5a, OTHER, HF_MS(now));
+	hf_sharing_on_claim(&sharing, digest_of(1) | 0x5a, OTHER, HF_MS(now));
 	assert_int_equal(*cell,
 			 (hf_pin(digest_of(1), OTHER, HF_PIN_ESTABLISHED) & ~HF_PIN_IDLE_MASK) |
 				 2); /* exported, and watched */
@@ -534,13 +535,13 @@ static void claims_put_right_what_is_not_sure(void **state)
 	assert_true(exceptions[0]);
 	assert_int_equal(exported[0].backend, NAME(OTHER));
 	assert_int_equal(ages[0], 0);
-	hf_sharing_keep(&sharing, &r, HF_AGE(0));
-	hf_sharing_claimed(&sharing, digest_of(2), OTHER, HF_MS(now));
+	hf_sharing_import(&sharing, &r, HF_AGE(0));
+	hf_sharing_on_claim(&sharing, digest_of(2), OTHER, HF_MS(now));
 	assert_int_equal(hf_pin_backend(*find(digest_of(2))), OTHER);
 	assert_int_equal(exported_count, 2);
 	assert_int_equal(counters[HF_SHARING_FLOWS_CLAIMED], 2);
 	/* Said again. */
-	hf_sharing_claimed(&sharing, digest_of(2), OTHER, HF_MS(now));
+	hf_sharing_on_claim(&sharing, digest_of(2), OTHER, HF_MS(now));
 	assert_int_equal(exported_count, 2);
 	assert_int_equal(counters[HF_SHARING_FLOWS_CLAIMED], 2);
 	assert_int_equal(counters[HF_SHARING_CLAIMS_REFUSED], 0);
@@ -550,20 +551,20 @@ static void claims_put_right_what_is_not_sure(void **state)
 static void claimed_flows_are_kept_for_others(void **state)
 {
 	(void)state;
-	hf_sharing_claimed(&sharing, digest_of(1), OTHER, HF_MS(now));
+	hf_sharing_on_claim(&sharing, digest_of(1), OTHER, HF_MS(now));
 	assert_int_equal(exported_count, 1);
 	assert_int_equal(ages[0], 0);
 	assert_int_equal(hf_pin_backend(*find(digest_of(1))), OTHER);
-	sweep_for(HF_KEPT_MS - 20000);
+	sweep_for(HF_REPLICA_TIMEOUT_MS - 20000);
 	assert_int_equal(exported_count, 1);
 	assert_non_null(find(digest_of(1)));
 	sweep_for(40000);
 	assert_null(find(digest_of(1)));
 	/* Nobody to tell it to yet. */
-	sharing.open = false;
-	hf_sharing_claimed(&sharing, digest_of(1), OTHER, HF_MS(now));
+	sharing.can_export = false;
+	hf_sharing_on_claim(&sharing, digest_of(1), OTHER, HF_MS(now));
 	assert_int_equal(exported_count, 1);
-	sharing.open = true;
+	sharing.can_export = true;
 	sweep_for(1050);
 	assert_int_equal(exported_count, 2);
 }
@@ -579,18 +580,18 @@ static void claims_change_nothing_that_is_sure(void **state)
 	for (size_t i = 0; i < sizeof(states) / sizeof(states[0]); i++) {
 		cell = put(digest_of(1), states[i], BACKEND);
 		pin = *cell;
-		hf_sharing_claimed(&sharing, digest_of(1), OTHER, HF_MS(now));
+		hf_sharing_on_claim(&sharing, digest_of(1), OTHER, HF_MS(now));
 		assert_int_equal(*cell, pin);
 		assert_int_equal(counters[HF_SHARING_CLAIMS_REFUSED], i + 1);
 	}
 	*cell = 0;
-	hf_sharing_claimed(&sharing, digest_of(1), 0, HF_MS(now)); /* of no backend */
+	hf_sharing_on_claim(&sharing, digest_of(1), 0, HF_MS(now)); /* of no backend */
 	assert_null(find(digest_of(1)));
 	/* Kept for others; and over, by a packet that came here. */
-	hf_sharing_keep(&sharing, &r, HF_AGE(0));
+	hf_sharing_import(&sharing, &r, HF_AGE(0));
 	cell = find(digest_of(1));
 	pin = *cell = hf_pin_after(*cell, HF_TCP_FIN);
-	hf_sharing_claimed(&sharing, digest_of(1), OTHER, HF_MS(now));
+	hf_sharing_on_claim(&sharing, digest_of(1), OTHER, HF_MS(now));
 	assert_int_equal(*cell, pin);
 	assert_int_equal(counters[HF_SHARING_CLAIMS_REFUSED], 6);
 	assert_int_equal(counters[HF_SHARING_FLOWS_CLAIMED], 0);
@@ -604,13 +605,13 @@ static void shards_are_exported_again(void **state)
 
 	(void)state;
 	put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
-	hf_sharing_keep(&sharing, &r, HF_AGE(0));
+	hf_sharing_import(&sharing, &r, HF_AGE(0));
 	sweep_for(2050);
 	assert_int_equal(exported_count, 1);
 	packet(digest_of(1));
 	hf_shard_add(&shards, hf_shard(digest_of(1)));
 	hf_shard_add(&shards, hf_shard(digest_of(2)));
-	hf_sharing_again(&sharing, &shards);
+	hf_sharing_reexport(&sharing, &shards);
 	sweep_for(2050);
 	assert_int_equal(exported_count, 3);
 	/* What is kept for others is told as old news, once. */
@@ -625,11 +626,11 @@ static void shards_are_exported_again(void **state)
 static void without_syncd_nothing_is_marked(void **state)
 {
 	(void)state;
-	sharing.open = false;
+	sharing.can_export = false;
 	put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
 	sweep_for(5000);
 	assert_int_equal(exported_count, 0);
-	sharing.open = true;
+	sharing.can_export = true;
 	sweep_for(2050);
 	assert_int_equal(exported_count, 1);
 }
@@ -642,11 +643,11 @@ static void a_newer_connection_overrules_a_pin_that_was_just_in_use(void **state
 	(void)state;
 	sweep_for(3000);
 	packet(digest_of(1));
-	hf_sharing_keep(&sharing, &r, HF_AGE(0)); /* it may be an older release's refresh */
-	sharing.shares_ends = true;
-	hf_sharing_keep(&sharing, &r, HF_ACTIVE_AGE);
+	hf_sharing_import(&sharing, &r, HF_AGE(0)); /* it may be an older release's refresh */
+	sharing.exports_ends = true;
+	hf_sharing_import(&sharing, &r, HF_ACTIVE_AGE);
 	assert_int_equal(hf_pin_backend(*cell), BACKEND);
-	hf_sharing_keep(&sharing, &r, HF_AGE(0));
+	hf_sharing_import(&sharing, &r, HF_AGE(0));
 	assert_int_equal(hf_pin_backend(*cell), OTHER);
 }
 
@@ -655,7 +656,7 @@ static void an_end_is_shared_once_and_a_half_closed_connection_is_refreshed(void
 	__u64 *cell = put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
 
 	(void)state;
-	sharing.shares_ends = true;
+	sharing.exports_ends = true;
 	put(digest_of(2), HF_PIN_CLOSING, BACKEND); /* no other node knows it */
 	sweep_for(5000);
 	*cell = hf_pin_after(*cell, HF_TCP_FIN);
@@ -674,13 +675,13 @@ static void an_owner_takes_over_open_connections_until_their_timeout(void **stat
 			 ended = record(digest_of(2), BACKEND);
 
 	(void)state;
-	sharing.shares_ends = true;
+	sharing.exports_ends = true;
 	sharing.owned = hf_all_shards;
 	sweeper.timeout[HF_PIN_ESTABLISHED] = HF_MS(400000);
-	hf_sharing_keep(&sharing, &open, HF_SILENT_AGE);
-	hf_sharing_keep(&sharing, &ended, HF_SILENT_AGE);
+	hf_sharing_import(&sharing, &open, HF_SILENT_AGE);
+	hf_sharing_import(&sharing, &ended, HF_SILENT_AGE);
 	ended.key = digest_of(2) | HF_PIN_CLOSING;
-	hf_sharing_keep(&sharing, &ended, HF_AGE(0));
+	hf_sharing_import(&sharing, &ended, HF_AGE(0));
 	hf_sharing_nodes_changed(&sharing, HF_MS(now));
 	sweep_for(95000); /* the record expires after 100 s */
 	assert_int_equal(exported_count, 1);
@@ -698,12 +699,12 @@ static void the_end_of_an_earlier_connection_leaves_an_unshared_pin(void **state
 					 .backend = NAME(OTHER) };
 
 	(void)state;
-	sharing.shares_ends = true;
+	sharing.exports_ends = true;
 	put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
 	sweep_for(1000);
 	packet(digest_of(1));
-	hf_sharing_keep(&sharing, &ended, HF_ACTIVE_AGE);
-	hf_sharing_keep(&sharing, &ended, HF_ACTIVE_AGE);
+	hf_sharing_import(&sharing, &ended, HF_ACTIVE_AGE);
+	hf_sharing_import(&sharing, &ended, HF_ACTIVE_AGE);
 	sweep_for(1000);
 	assert_int_equal(exported_count, 1);
 	assert_int_equal(exported[0].backend, NAME(BACKEND));
@@ -715,10 +716,10 @@ static void a_record_that_is_handed_over_late_is_refreshed_before_it_expires(voi
 	const struct hf_record r = record(digest_of(1), BACKEND);
 
 	(void)state;
-	sharing.shares_ends = true;
+	sharing.exports_ends = true;
 	sharing.owned = hf_all_shards;
 	hf_sharing_nodes_changed(&sharing, HF_MS(now));
-	hf_sharing_keep(&sharing, &r, HF_AGE(HF_RECORD_LIFE.tenths - 30 * HF_STAMPS_SECOND));
+	hf_sharing_import(&sharing, &r, HF_AGE(HF_RECORD_LIFE.tenths - 30 * HF_STAMPS_SECOND));
 	sweep_for(29000);
 	assert_int_equal(exported_count, 1);
 }
@@ -727,7 +728,7 @@ static void a_record_that_is_handed_over_late_is_refreshed_before_it_expires(voi
 static void an_owner_takes_over_a_flow_whose_pin_had_expired_here(void **state)
 {
 	(void)state;
-	sharing.shares_ends = true;
+	sharing.exports_ends = true;
 	sharing.owned = hf_all_shards;
 	sweeper.timeout[HF_PIN_UDP] = HF_MS(20000);
 	put(digest_of(1), HF_PIN_UDP, BACKEND);
@@ -736,7 +737,7 @@ static void an_owner_takes_over_a_flow_whose_pin_had_expired_here(void **state)
 	hf_sharing_nodes_changed(&sharing, HF_MS(now));
 	sweep_for(130000);
 	assert_int_equal(exported_count, 1);
-	sweep_for(HF_KEPT_MS);
+	sweep_for(HF_REPLICA_TIMEOUT_MS);
 	assert_null(find(digest_of(1)));
 }
 
@@ -745,8 +746,8 @@ static void a_kept_pin_is_silent_all_its_life(void **state)
 	const struct hf_record r = record(digest_of(1), BACKEND);
 
 	(void)state;
-	hf_sharing_keep(&sharing, &r, HF_AGE(0));
-	for (int64_t ms = 0; ms < HF_KEPT_MS; ms += 5000) {
+	hf_sharing_import(&sharing, &r, HF_AGE(0));
+	for (int64_t ms = 0; ms < HF_REPLICA_TIMEOUT_MS; ms += 5000) {
 		assert_true(hf_pin_is_silent(hf_sharing_pin_of(&sharing, digest_of(1))));
 		sweep_for(5000);
 	}
@@ -759,7 +760,7 @@ static void one_packet_for_a_kept_pin_is_noticed_at_any_time(void **state)
 	for (uint32_t i = 0; i < 25; i++) {
 		const struct hf_record r = record(digest_of(i), BACKEND);
 
-		hf_sharing_keep(&sharing, &r, HF_AGE(0));
+		hf_sharing_import(&sharing, &r, HF_AGE(0));
 		packet(digest_of(i));
 		sweep_for(1000);
 	}
@@ -773,9 +774,9 @@ static void a_connection_in_the_cell_of_an_expired_record_is_shared(void **state
 	__u64 *cell;
 
 	(void)state;
-	hf_sharing_keep(&sharing, &r, HF_AGE(0));
+	hf_sharing_import(&sharing, &r, HF_AGE(0));
 	cell = find(digest_of(1));
-	sweep_for(HF_KEPT_MS + 20000);
+	sweep_for(HF_REPLICA_TIMEOUT_MS + 20000);
 	assert_int_equal(*cell, 0);
 	*cell = hf_pin(digest_of(1), BACKEND, HF_PIN_ESTABLISHED);
 	sweep_for(3000);
@@ -785,7 +786,7 @@ static void a_connection_in_the_cell_of_an_expired_record_is_shared(void **state
 static void a_dead_socket_elsewhere_does_not_age_a_first_record(void **state)
 {
 	(void)state;
-	sharing.shares_ends = true;
+	sharing.exports_ends = true;
 	put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
 	hf_sharing_offer(&sharing,
 			 &(struct hf_offer){ HF_OFFER_EXCEPTION, digest_of(1), OTHER,

@@ -356,7 +356,7 @@ static void the_end_of_an_exception_leaves_the_pin_of_the_next_one(void **state)
 	(void)state;
 	give_list(OTHER, 1, 0);
 	give_list(OTHER, 0, 0);
-	hf_start_times_note(&n.sharing.start_times, digest_of(1), HF_MS(n.now.ms + 1));
+	hf_start_times_set(&n.sharing.start_times, digest_of(1), HF_MS(n.now.ms + 1));
 	give_list(OTHER, 0, 0);
 	assert_int_equal(pinned_to(1), OTHER);
 	give_list(OTHER, 0, 0);
@@ -369,7 +369,7 @@ static void a_list_from_before_a_connection_does_not_refute_its_pin(void **state
 	(void)state;
 	give_list(OTHER, 0, 0);
 	pin_silent_flow(1, OTHER);
-	hf_start_times_note(&n.sharing.start_times, digest_of(1), HF_MS(n.now.ms + 1));
+	hf_start_times_set(&n.sharing.start_times, digest_of(1), HF_MS(n.now.ms + 1));
 	give_list(HOME, 1, 12000);
 	assert_int_equal(pinned_to(1), OTHER);
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* What lbnode notes about a pin, and how that is packed into its mark (bpf/maps/pin.h). Marks
  * outlive lbnode, so neighbouring releases must be able to read them. No I/O. */
-#ifndef HF_LBNODE_FLOWS_MARKS_H
-#define HF_LBNODE_FLOWS_MARKS_H
+#ifndef HF_LBNODE_FLOWS_EXPORT_STATE_H
+#define HF_LBNODE_FLOWS_EXPORT_STATE_H
 
 #include <stdint.h>
 
@@ -22,16 +22,16 @@ enum hf_export_due {
 	HF_DUE_AGAIN,
 };
 
-struct hf_pin_note {
+struct hf_export_info {
 	enum hf_pin_origin origin;
 	enum hf_export_due due;
-	uint32_t postponed;  /* HF_DUE_FIRST: for so many more passes of the sweeper */
-	uint32_t exported_s; /* a local pin with nothing due: so many seconds ago */
-	bool has_expired;    /* HF_ORIGIN_RECORD: it was local, and only waits for a record */
+	uint32_t postponed_passes;     /* HF_DUE_FIRST: for so many more passes of the sweeper */
+	uint32_t seconds_since_export; /* a local pin with nothing due: so many seconds ago */
+	bool has_expired; /* HF_ORIGIN_RECORD: it was local, and only waits for a record */
 };
 
 /* A mark is valid for one flow and one backend, and either before or after the flow's end. */
-struct hf_pin_note hf_mark_read(struct hf_mark mark, uint64_t pin, struct hf_ms now);
-struct hf_mark hf_mark_make(struct hf_pin_note note, uint64_t pin, struct hf_ms now);
+struct hf_export_info hf_export_state_unpack(struct hf_mark packed, uint64_t pin, struct hf_ms now);
+struct hf_mark hf_export_state_pack(struct hf_export_info info, uint64_t pin, struct hf_ms now);
 
 #endif

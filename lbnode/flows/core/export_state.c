@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/flows/core/export_state.h"
+
+/* A mark's `when` is a second of the clock, from 1 on, modulo WHEN_RANGE; or one of these. */
+#define WHEN_FIRST	  0
+#define WHEN_RANGE	  60000
+#define WHEN_AGAIN	  0xff00 /* above this: the passes for which a first export is postponed */
+#define WHEN_EXPIRED	  0xfffc
+#define WHEN_LIST	  0xfffd
+#define WHEN_RECORD_AGAIN 0xfffe
+#define WHEN_RECORD	  0xffff
+
+/* Almost certainly differs from that of the pin that was in the same cell before. */
+static uint16_t fingerprint_of(uint64_t pin)
+{
+	return ((pin >> 8) * 0x9e3779b97f4a7c15ULL >> 48 | 1) ^ hf_pin_is_over(pin) << 1;
+}
+
+static uint16_t second_of(struct hf_ms now)
+{
+	return now.ms / 1000 % WHEN_RANGE + 1;
+}
+
+struct hf_export_info hf_export_state_unpack(struct hf_mark packed, uint64_t pin, struct hf_ms now)
+{
+	struct hf_export_info info = { .origin = HF_ORIGIN_LOCAL };
+
+	if (packed.print != fingerprint_of(pin))
+		return (struct hf_export_info){ HF_ORIGIN_UNSEEN, .due = HF_DUE_FIRST };
+	if (packed.when >= WHEN_EXPIRED) {
+		info.has_expired = packed.when == WHEN_EXPIRED;
+		info.origin = packed.when == WHEN_LIST ? HF_ORIGIN_LIST : HF_ORIGIN_RECORD;
+		info.due = packed.when == WHEN_RECORD_AGAIN ? HF_DUE_AGAIN : HF_DUE_NOTHING;
+	} else if (packed.when >= WHEN_AGAIN) {
+		info.postponed_passes = packed.when - WHEN_AGAIN;
+		info.due = info.postponed_passes ? HF_DUE_FIRST : HF_DUE_AGAIN;
+	} else if (packed.when == WHEN_FIRST) {
+		info.due = HF_DUE_FIRST;
+	} else {
+		info.seconds_since_export =
+			(second_of(now) + WHEN_RANGE - packed.when) % WHEN_RANGE;
+	}
+	return info;
+}
+
+struct hf_mark hf_export_state_pack(struct hf_export_info info, uint64_t pin, struct hf_ms now)
+{
+	struct hf_mark packed = { .print = fingerprint_of(pin) };
+
+	if (info.has_expired)
+		packed.when = WHEN_EXPIRED;
+	else if (info.origin == HF_ORIGIN_LIST)
+		packed.when = WHEN_LIST;
+	else if (info.origin == HF_ORIGIN_RECORD)
+		packed.when = info.due ? WHEN_RECORD_AGAIN : WHEN_RECORD;
+	else if (info.due == HF_DUE_AGAIN || info.postponed_passes)
+		packed.when = WHEN_AGAIN + info.postponed_passes;
+	else
+		packed.when = info.due ? WHEN_FIRST : second_of(now);
+	return packed;
+}
