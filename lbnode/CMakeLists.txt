@@ -146,13 +146,13 @@ target_link_libraries(lbnode_plan PUBLIC lbnode_discovery lbnode_health)
 
 # Pins as they age, and what is told of them. Without I/O.
 add_library(lbnode_flows_core STATIC
-    flows/core/answers.c
+    flows/core/answer_rates.c
     flows/core/arbiter.c
     flows/core/arrivals.c
     flows/core/flood.c
     flows/core/fragmenter.c
     flows/core/guesses.c
-    flows/core/held.c
+    flows/core/fragment_queue.c
     flows/core/export_state.c
     flows/core/offers.c
     flows/core/sharing.c
@@ -162,7 +162,7 @@ target_link_libraries(lbnode_flows_core PUBLIC holdfast)
 # The flow table on the event loop.
 add_library(lbnode_flows STATIC
     flows/flows.c
-    flows/notice_turn.c
+    flows/drain_sync.c
     flows/old_host.c)
 target_link_libraries(lbnode_flows PUBLIC lbnode_forwarding lbnode_sync)
 

@@ -138,7 +138,7 @@ static void on_turn(uv_timer_t *timer)
 		hf_readiness_quiet(&p->readiness);
 	hf_vip_probes_turn(&p->vip_probes);
 	hf_past_rates_turn(&p->past, p->dataplane, p->backends, p->forwarding->pools);
-	if (hf_flows_turn(&p->flows))
+	if (hf_flows_tick(&p->flows))
 		do_slow_work(p);
 }
 
@@ -242,7 +242,7 @@ static void on_unknown(void *context, const struct hf_question *question, bool a
 {
 	struct hf_parts *p = context;
 
-	hf_flows_unanswered(&p->flows, question, all);
+	hf_flows_on_unknown(&p->flows, question, all);
 }
 
 int hf_events_start_syncd(struct hf_parts *p)
@@ -277,7 +277,7 @@ void hf_on_plan_applied(void *context, const struct hf_plan *plan)
 {
 	struct hf_parts *p = context;
 
-	hf_flows_follow_plan(&p->flows);
+	hf_flows_on_plan_change(&p->flows);
 	hf_sync_client_set_digests(&p->sync, hf_config_digest(plan->config), plan->digest);
 	hf_lease_client_changed(&p->lease);
 }

@@ -221,7 +221,7 @@ static void close_uplink_probes(struct hf_parts *p)
 
 static int open_flows(struct hf_parts *p)
 {
-	const struct hf_flows_needs needs = {
+	const struct hf_flows_deps needs = {
 		.dataplane = p->dataplane,
 		.forwarding = p->forwarding,
 		.backends = p->backends,
@@ -360,7 +360,7 @@ static int open_passive(struct hf_parts *p)
 		.forwarding = p->forwarding,
 		.health = p->health,
 		.settling = p->settling,
-		.answers = &p->flows.answers,
+		.answers = &p->flows.answer_rates,
 		.arrivals = p->flows.arrivals,
 		.presences = &p->presences,
 		.path_probes = p->path_probes,
@@ -377,7 +377,7 @@ static void close_passive(struct hf_parts *p)
 
 static int open_notice_turn(struct hf_parts *p)
 {
-	p->notice_turn = (struct hf_notice_turn){
+	p->notice_turn = (struct hf_drain_sync){
 		.forwarding = p->forwarding,
 		.flows = &p->flows,
 		.health = p->health,

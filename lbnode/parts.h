@@ -13,8 +13,8 @@
 #include "lbnode/control/node_metrics.h"
 #include "lbnode/control/past_rates.h"
 #include "lbnode/control/service_probes.h"
+#include "lbnode/flows/drain_sync.h"
 #include "lbnode/flows/flows.h"
-#include "lbnode/flows/notice_turn.h"
 #include "lbnode/health/setup.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/direct.h"
@@ -52,7 +52,7 @@ struct hf_parts {
 	/* Flows, and other nodes: */
 	struct hf_flows flows;
 	struct hf_settling *settling;
-	struct hf_notice_turn notice_turn;
+	struct hf_drain_sync notice_turn;
 	struct hf_sync_client sync;
 	struct hf_presences presences;
 

@@ -107,12 +107,12 @@ static void fill_answers(const struct hf_flows *f, const struct hf_config_pool *
 			 const struct hf_evidence *evidence, uint32_t at)
 {
 	Holdfast__BackendState *to = &page.states[at];
-	const struct hf_heard_of *heard = &f->answers.heard[id];
+	const struct hf_answer_rate *heard = &f->answer_rates.backend[id];
 	const struct hf_finding finding = hf_finding_make(evidence);
 	const struct hf_service_report *service = hf_report_find(evidence->report, &finding.key);
 
-	to->begun = heard->lately.begun + heard->lately.unwatched;
-	to->answered = heard->lately.answered + hf_answers_estimate(heard, &heard->lately);
+	to->begun = heard->last_two.begun + heard->last_two.unwatched;
+	to->answered = heard->last_two.answered + hf_answer_rate_estimate(heard, &heard->last_two);
 	to->unanswered = f->sweeper.last.unanswered[id];
 	if (!finding.harm || !to->weight)
 		return;

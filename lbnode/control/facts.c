@@ -407,7 +407,7 @@ static void fill_state(const struct hf_facts_needs *n, Holdfast__NodeFacts *to)
 	to->why_not = (char *)(why_not ? why_not : "");
 	fill_drain(n->readiness, to);
 	to->sharing = n->sync->connected;
-	to->pins_room = hf_sweeper_room(&n->flows->sweeper);
+	to->pins_room = hf_sweeper_capacity(&n->flows->sweeper);
 	to->removed_services_ms = hf_leaving_time_left(&n->forwarding->pools->leaving, hf_now()).ms;
 	fill_unresolved(n, to);
 }
@@ -427,7 +427,7 @@ bool hf_facts_answer(const struct hf_facts_needs *n, struct hf_connection *to)
 	fill_counters(n->dataplane, &n->flows->sweeper.last, &body);
 	fill_next_hops(n, &body);
 	fill_flood(&n->flows->flood, &body);
-	body.longest_too_big = hf_oversize_lasting(&n->interfaces->oversize, hf_now());
+	body.longest_too_big = hf_oversize_persistent_length(&n->interfaces->oversize, hf_now());
 	fill_lacks(n->forwarding, &body);
 	fill_setup_problems(n, &body);
 	return hf_connection_send(to, HF_ANSWER(FACTS, facts, &body)) == 0;

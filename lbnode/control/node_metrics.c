@@ -80,7 +80,7 @@ static void put_flows(const struct hf_flows *f, FILE *out)
 		hf_metric_value(out, "holdfast_flows", counts->state[i], "state",
 				hf_pin_state_names[i], (char *)NULL);
 	hf_metric(out, "holdfast_flow_table_pins", HF_METRIC_GAUGE,
-		  "pins that the flow table has room for", hf_sweeper_room(&f->sweeper));
+		  "pins that the flow table has room for", hf_sweeper_capacity(&f->sweeper));
 	hf_metric(out, "holdfast_flood_connections", HF_METRIC_GAUGE,
 		  "connections that a flood has left in the flow table; 0: there is no flood",
 		  f->flood.connections);
@@ -132,7 +132,7 @@ static int64_t measure_backend(const struct subject *s, enum quantity quantity)
 {
 	const struct hf_node_metrics_needs *n = s->needs;
 	const struct hf_backend_host *host = hf_settling_host(n->settling, s->id);
-	const struct hf_heard_of *heard = &n->flows->answers.heard[s->id];
+	const struct hf_answer_rate *heard = &n->flows->answer_rates.backend[s->id];
 	const struct hf_health_target *t;
 
 	switch (quantity) {
@@ -156,10 +156,10 @@ static int64_t measure_backend(const struct subject *s, enum quantity quantity)
 	case UNANSWERED:
 		return n->flows->sweeper.last.unanswered[s->id];
 	case BEGUN:
-		return hf_dataplane_connections(n->dataplane, s->id).begun + heard->unwatched;
+		return hf_dataplane_connections(n->dataplane, s->id).begun + heard->unpinned;
 	case ANSWERED:
 		return hf_dataplane_connections(n->dataplane, s->id).answered +
-		       heard->unwatched_answered;
+		       heard->unpinned_answered;
 	case PACKETS:
 		return hf_dataplane_backend_traffic(n->dataplane, s->id).packets;
 	case BYTES:

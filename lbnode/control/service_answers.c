@@ -14,16 +14,16 @@
 
 static void fill_arrivals(const struct hf_arrival *a, Holdfast__ServiceState *to)
 {
-	to->quiet_ms = a->last.ms ? hf_now().ms - a->last.ms : 0;
-	to->packets_before = a->before.packets;
+	to->quiet_ms = a->last_packet_at.ms ? hf_now().ms - a->last_packet_at.ms : 0;
+	to->packets_before = a->last_busy.packets;
 	to->has_answered = hf_arrivals_has_answered(a);
-	to->begun_before = a->before.connections.begun;
-	to->ended_before = a->before.connections.ended;
-	to->busy_ms = a->before.packets ? a->last.ms - a->busy_since.ms : 0;
-	to->flows_lately = a->lately.flows;
-	to->answered = a->lately.connections.answered;
-	to->silent = a->silent;
-	to->silent_ms = a->silent ? hf_now().ms - a->silent_since.ms : 0;
+	to->begun_before = a->last_busy.connections.begun;
+	to->ended_before = a->last_busy.connections.ended;
+	to->busy_ms = a->last_busy.packets ? a->last_packet_at.ms - a->busy_since.ms : 0;
+	to->flows_lately = a->last_two.flows;
+	to->answered = a->last_two.connections.answered;
+	to->silent = a->unanswered;
+	to->silent_ms = a->unanswered ? hf_now().ms - a->unanswered_since.ms : 0;
 }
 
 static void fill_probes(struct hf_vip_probes *probes, const struct hf_config_service *service,

@@ -54,7 +54,7 @@ static void probe_service(struct hf_service_probes *p, const struct hf_plan *pla
 
 	set_tunnel(p, true);
 	p->id = id;
-	p->silent_since = p->needs.flows->arrivals[id].silent_since;
+	p->silent_since = p->needs.flows->arrivals[id].unanswered_since;
 	p->deadline = HF_MS(hf_now().ms + TIMEOUT_MS);
 	open_probes(p, &plan->pools[service->pool], &goal, false);
 	/* A connection to this machine passes other firewall rules than those of clients do. */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Gives a fragment that had to wait (flows/core/held.h) back to the data plane, and sends the frame
- * that comes out. BPF_PROG_TEST_RUN runs the program, and a packet socket sends the frame. That
- * works on every device, and where the kernel refuses to send test frames itself
+ * Gives a fragment that had to wait (flows/core/fragment_queue.h) back to the data plane, and sends
+ * the frame that comes out. BPF_PROG_TEST_RUN runs the program, and a packet socket sends the
+ * frame. That works on every device, and where the kernel refuses to send test frames itself
  * (BPF_F_TEST_XDP_LIVE_FRAMES).
  */
 #ifndef HF_LBNODE_RESEND_H

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Reads what the data plane sends to lbnode through the kernel's ring buffers: fragments that must
- * wait (flows/core/held.h), packets to fragment, questions about unknown flows, and backends'
- * claims.
+ * wait (flows/core/fragment_queue.h), packets to fragment, questions about unknown flows, and
+ * backends' claims.
  */
 #ifndef HF_LBNODE_RINGS_H
 #define HF_LBNODE_RINGS_H

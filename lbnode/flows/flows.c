@@ -14,17 +14,18 @@
 #include "lib/base/time.h"
 #include "lib/config/config.h"
 
-/* While fragments wait, there is a turn every TURN_MS, which takes at most TURN_MAX new ones. A
- * fragment costs some 15 us, so a flood of them gets a fifth of lbnode's time. The others wait in
- * the ring; when that is full, the data plane counts and drops them. */
-#define TURN_MS	 5
-#define TURN_MAX 64
+/* While fragments wait, there is a turn every FRAGMENT_TICK_MS, which takes at most
+ * FRAGMENTS_PER_TICK new ones. A fragment costs some 15 us, so a flood of them gets a fifth of
+ * lbnode's time. The others wait in the ring; when that is full, the data plane counts and drops
+ * them. */
+#define FRAGMENT_TICK_MS   5
+#define FRAGMENTS_PER_TICK 64
 
 /* How many backends and services are read in a turn, which takes some milliseconds. */
-#define NOTES_A_TURN 1000
+#define COUNTER_READS_PER_TICK 1000
 
 /* One packet of questions. With the default timeout that makes 1,000 flows a second. */
-#define LONE_DATAGRAMS_A_TURN HF_ASKED_FLOWS
+#define UDP_QUERIES_PER_TICK HF_ASKED_FLOWS
 
 /* Callbacks for sharing. */
 
@@ -35,12 +36,12 @@ static bool is_exception(void *context, uint64_t digest, uint16_t backend)
 	return hf_pools_is_exception(f->forwarding->pools, digest, backend);
 }
 
-static uint32_t name_backend(void *context, uint16_t backend)
+static uint32_t backend_name_of(void *context, uint16_t backend)
 {
 	const struct hf_flows *f = context;
-	const struct hf_backend_record *record = hf_backends_record(f->backends, backend);
+	const struct hf_backend_record *info = hf_backends_record(f->backends, backend);
 
-	return record->identity ? hf_backend_name(record->identity) : 0;
+	return info->identity ? hf_backend_name(info->identity) : 0;
 }
 
 static uint16_t find_backend(void *context, uint32_t name)
@@ -57,38 +58,38 @@ static bool export_record(void *context, const struct hf_record *record, struct 
 	return hf_sync_client_export(f->sync, record, age);
 }
 
-static bool is_record_refuted(void *context, uint64_t digest, uint16_t pinned, uint16_t named,
+static bool is_record_refuted(void *context, uint64_t digest, uint16_t pinned, uint16_t recorded,
 			      struct hf_age age)
 {
 	const struct hf_flows *f = context;
 	const struct hf_backend_host *host = f->forwarding->pools->settled.hosts.host;
 
-	return hf_listing_refutes(&host[pinned], &host[named], digest,
+	return hf_listing_refutes(&host[pinned], &host[recorded], digest,
 				  HF_MS(hf_now().ms - age.tenths * 1000LL / HF_STAMPS_SECOND));
 }
 
 /* Flows that the data plane does not know. */
 
-static void take_question(void *context, const void *record, size_t size)
+static void on_ring_message(void *context, const void *message, size_t size)
 {
 	struct hf_flows *f = context;
 
 	if (size == sizeof(struct hf_question))
-		hf_sync_client_ask(f->sync, record);
+		hf_sync_client_ask(f->sync, message);
 	else if (size == sizeof(struct hf_urgent)) /* other nodes need its pin at once */
-		hf_sharing_export_now(&f->sharing, ((const struct hf_urgent *)record)->digest,
+		hf_sharing_export_now(&f->sharing, ((const struct hf_urgent *)message)->digest,
 				      hf_now());
 	else if (size == sizeof(struct hf_young_flow))
-		hf_sharing_queue_young(&f->sharing, ((const struct hf_young_flow *)record)->digest,
+		hf_sharing_queue_young(&f->sharing, ((const struct hf_young_flow *)message)->digest,
 				       hf_now());
 }
 
-static void ask_owners_again(struct hf_flows *f)
+static void retry_queries(struct hf_flows *f)
 {
-	struct hf_question question;
+	struct hf_question query;
 
-	while (f->sync->status.connected && hf_guesses_next(&f->guesses, hf_now(), &question))
-		hf_sync_client_ask(f->sync, &question);
+	while (f->sync->status.connected && hf_guesses_next(&f->retries, hf_now(), &query))
+		hf_sync_client_ask(f->sync, &query);
 }
 
 /* Nodes that share ends also send a datagram back if they don't know its flow, and the data plane
@@ -99,10 +100,11 @@ static bool may_be_elsewhere(const struct hf_flows *f, const struct hf_question 
 	       (f->sharing.exports_ends && !hf_sharing_pin_of(&f->sharing, q->digest));
 }
 
-static uint16_t guess_udp_flow(struct hf_flows *f, const struct hf_question *q, bool all)
+static uint16_t guess_udp_flow(struct hf_flows *f, const struct hf_question *q,
+			       bool have_all_replied)
 {
 	const struct hf_pools *pools = f->forwarding->pools;
-	const bool is_doubtful = may_be_elsewhere(f, q);
+	const bool may_be_on_peer = may_be_elsewhere(f, q);
 
 	/* A service that drains has no id, and takes no new flow. */
 	if (q->service == HF_MAX_SERVICES)
@@ -111,43 +113,44 @@ static uint16_t guess_udp_flow(struct hf_flows *f, const struct hf_question *q, 
 	 * back. The flow's next datagram asks again. */
 	if (!f->do_peers_have_lbnode && !hf_sharing_pin_of(&f->sharing, q->digest))
 		return HF_NO_BACKEND;
-	if ((all && !is_doubtful && !q->times && hf_pools_is_steady(pools, q, hf_now())) ||
-	    hf_guesses_unknown(&f->guesses, q, is_doubtful, all, hf_now()))
+	if ((have_all_replied && !may_be_on_peer && !q->times &&
+	     hf_pools_is_steady(pools, q, hf_now())) ||
+	    hf_guesses_unknown(&f->retries, q, may_be_on_peer, have_all_replied, hf_now()))
 		return hf_pools_guess(pools, q);
 	return HF_NO_BACKEND;
 }
 
 /* The connection may be idle from now on, so lbnode itself asks again until it can guess. */
-static uint16_t guess_connection(struct hf_flows *f, struct hf_question q, bool all)
+static uint16_t guess_tcp_flow(struct hf_flows *f, struct hf_question q, bool have_all_replied)
 {
 	const struct hf_pools *pools = f->forwarding->pools;
-	const bool is_sure = all && hf_pools_is_steady(pools, &q, hf_now());
+	const bool is_sure = have_all_replied && hf_pools_is_steady(pools, &q, hf_now());
 
 	if (!q.times)
 		q.guess = hf_pools_guess(pools, &q);
 	if (!q.guess || q.is_join || q.is_fragment || hf_sharing_pin_of(&f->sharing, q.digest))
 		return HF_NO_BACKEND;
-	if ((is_sure && !q.times) || hf_guesses_unknown(&f->guesses, &q, true, is_sure, hf_now()))
+	if ((is_sure && !q.times) || hf_guesses_unknown(&f->retries, &q, true, is_sure, hf_now()))
 		return q.guess;
 	return HF_NO_BACKEND;
 }
 
-void hf_flows_unanswered(struct hf_flows *f, const struct hf_question *q, bool all)
+void hf_flows_on_unknown(struct hf_flows *f, const struct hf_question *q, bool have_all_replied)
 {
 	uint16_t backend = HF_NO_BACKEND;
 
 	/* A node with another table may have a flow that is too young for any owner to know. */
 	if (f->sync->status.all_compare_pools && hf_pools_differ(f->forwarding->pools, q->pool))
-		all = false;
+		have_all_replied = false;
 	if (q->state == HF_PIN_UDP_NEW)
-		backend = guess_udp_flow(f, q, all);
+		backend = guess_udp_flow(f, q, have_all_replied);
 	else if (q->state == HF_PIN_GUESS)
-		backend = guess_connection(f, *q, all);
+		backend = guess_tcp_flow(f, *q, have_all_replied);
 	if (backend != HF_NO_BACKEND)
 		hf_sharing_pin_tentative(&f->sharing, q->digest, backend, q->state);
 }
 
-static void on_questions(uv_poll_t *poll, int status, int events)
+static void on_queries_readable(uv_poll_t *poll, int status, int events)
 {
 	HF_STEP("looking up unknown flows");
 	struct hf_flows *f = poll->data;
@@ -160,25 +163,26 @@ static void on_questions(uv_poll_t *poll, int status, int events)
 
 /* Fragments that wait. */
 
-static void hold_fragment(void *context, const struct hf_held *fragment)
+static void queue_fragment(void *context, const struct hf_held *fragment)
 {
 	struct hf_flows *f = context;
 
-	if (!hf_hold_add(&f->held, fragment, HF_MS(uv_now(f->held_turn.loop))))
+	if (!hf_fragment_queue_add(&f->fragment_queue, fragment,
+				   HF_MS(uv_now(f->fragment_timer.loop))))
 		hf_dataplane_run_held(f->dataplane, fragment);
 }
 
 /* Whether the datagram's first fragment has arrived or, for a subflow, whether its connection is
  * known. No datagram has the same number as a connection. */
-static bool knows_datagram(void *context, uint64_t datagram)
+static bool is_destination_known(void *context, uint64_t key)
 {
 	struct hf_flows *f = context;
 
-	return hf_dataplane_knows_datagram(f->dataplane, datagram) ||
-	       hf_sharing_pin_of(&f->sharing, datagram);
+	return hf_dataplane_knows_datagram(f->dataplane, key) ||
+	       hf_sharing_pin_of(&f->sharing, key);
 }
 
-static void run_fragment(void *context, const struct hf_held *fragment)
+static void reinject_fragment(void *context, const struct hf_held *fragment)
 {
 	struct hf_flows *f = context;
 
@@ -187,21 +191,22 @@ static void run_fragment(void *context, const struct hf_held *fragment)
 
 static void fragment_packet(void *context, const struct hf_oversized *packet)
 {
-	hf_make_fragments(packet, run_fragment, context);
+	hf_make_fragments(packet, reinject_fragment, context);
 }
 
 static void on_held_readable(uv_poll_t *handle, int status, int events);
 
-static void on_hold_turn(uv_timer_t *handle)
+static void on_fragment_tick(uv_timer_t *handle)
 {
 	struct hf_flows *f = handle->data;
-	uint32_t taken = hf_rings_take_held(&f->dataplane->rings, TURN_MAX);
+	uint32_t count_read = hf_rings_take_held(&f->dataplane->rings, FRAGMENTS_PER_TICK);
 
-	hf_hold_turn(&f->held, HF_MS(uv_now(handle->loop)), knows_datagram, run_fragment, f);
-	if (taken || f->held.count)
+	hf_fragment_queue_tick(&f->fragment_queue, HF_MS(uv_now(handle->loop)),
+			       is_destination_known, reinject_fragment, f);
+	if (count_read || f->fragment_queue.count)
 		return;
 	uv_timer_stop(handle);
-	uv_poll_start(&f->fragments, UV_READABLE, on_held_readable);
+	uv_poll_start(&f->fragment_poll, UV_READABLE, on_held_readable);
 }
 
 static void on_held_readable(uv_poll_t *handle, int status, int events)
@@ -211,7 +216,7 @@ static void on_held_readable(uv_poll_t *handle, int status, int events)
 	(void)status; /* an error or not: the turn starts polling again */
 	(void)events;
 	uv_poll_stop(handle);
-	uv_timer_start(&f->held_turn, on_hold_turn, 0, TURN_MS);
+	uv_timer_start(&f->fragment_timer, on_fragment_tick, 0, FRAGMENT_TICK_MS);
 }
 
 /* Turns. */
@@ -220,7 +225,7 @@ void hf_flows_set_timeouts(struct hf_flows *f, const struct hf_config *c)
 {
 	/* A guessed flow may send only one packet an hour. Its pin is replaced anyway if others
 	 * need the room. */
-	const struct hf_ms timeouts[HF_SWEEP_AGES] = {
+	const struct hf_ms timeouts[HF_SWEEP_TIMEOUT_KINDS] = {
 		[HF_PIN_EMBRYONIC] = HF_MS(c->timeouts.tcp_embryonic_ms),
 		[HF_PIN_ESTABLISHED] = HF_MS(c->timeouts.tcp_established_ms),
 		[HF_PIN_GUESS] = HF_MS(c->timeouts.tcp_established_ms),
@@ -228,98 +233,98 @@ void hf_flows_set_timeouts(struct hf_flows *f, const struct hf_config *c)
 		[HF_PIN_RESET] = HF_MS(c->timeouts.tcp_closing_ms),
 		[HF_PIN_UDP_NEW] = HF_MS(c->timeouts.udp_new_ms),
 		[HF_PIN_UDP] = HF_MS(c->timeouts.udp_ms),
-		[HF_SWEEP_KEPT] = HF_MS(HF_REPLICA_TIMEOUT_MS),
-		[HF_SWEEP_CROWDED] = HF_MS(c->timeouts.tcp_established_ms < HF_CROWDED_MS
-						   ? c->timeouts.tcp_established_ms
-						   : HF_CROWDED_MS),
+		[HF_SWEEP_REPLICA] = HF_MS(HF_REPLICA_TIMEOUT_MS),
+		[HF_SWEEP_PRESSURE] = HF_MS(c->timeouts.tcp_established_ms < HF_PRESSURE_TIMEOUT_MS
+						    ? c->timeouts.tcp_established_ms
+						    : HF_PRESSURE_TIMEOUT_MS),
 	};
 
 	memcpy(f->sweeper.timeout, timeouts, sizeof(timeouts));
 }
 
-void hf_flows_set_cluster(struct hf_flows *f, const struct hf_cluster_news *news,
+void hf_flows_set_cluster(struct hf_flows *f, const struct hf_cluster_news *update,
 			  const struct hf_cluster *table)
 {
-	const uint64_t digest = hf_cluster_digest(news);
+	const uint64_t digest = hf_cluster_digest(update);
 
 	if (digest != f->nodes_digest)
 		hf_sharing_nodes_changed(&f->sharing, hf_now());
 	f->nodes_digest = digest;
-	f->do_peers_have_lbnode = !hf_cluster_asks_node_without_lbnode(table, news);
-	hf_cluster_find_owned(news, &f->sharing.owned);
-	hf_cluster_find_led_by_others(news, &f->sharing.counted_elsewhere);
+	f->do_peers_have_lbnode = !hf_cluster_asks_node_without_lbnode(table, update);
+	hf_cluster_find_owned(update, &f->sharing.owned);
+	hf_cluster_find_led_by_others(update, &f->sharing.counted_elsewhere);
 }
 
-static bool is_gone(void *context, uint16_t id)
+static bool is_backend_gone(void *context, uint16_t id)
 {
 	const struct hf_flows *f = context;
 
 	return !hf_backend_exists(hf_backends_record(f->backends, id));
 }
 
-static bool is_slot_doubtful(void *context, uint64_t digest, uint16_t backend)
+static bool must_stay_tentative(void *context, uint64_t digest, uint16_t backend)
 {
 	const struct hf_flows *f = context;
-	const struct hf_backend_record *record = hf_backends_record(f->backends, backend);
+	const struct hf_backend_record *info = hf_backends_record(f->backends, backend);
 
 	if (hf_hosts_may_be_dead(&f->forwarding->pools->settled.hosts, backend))
 		return true;
 	/* A backend that returns packets silences a wrong guess, and one without a tunnel resets
 	 * the connection. Any other may be passing the packets on, as a last chance. */
-	return !record->host.returns && record->encapsulation != HF_CONFIG_DIRECT &&
+	return !info->host.returns && info->encapsulation != HF_CONFIG_DIRECT &&
 	       hf_pools_is_doubtful(f->forwarding->pools, digest, backend);
 }
 
-static bool is_pin_kept(void *context, uint32_t bucket, uint32_t place, uint64_t pin)
+static bool is_pin_replica(void *context, uint32_t bucket, uint32_t position, uint64_t pin)
 {
 	const struct hf_flows *f = context;
 
-	return hf_sharing_is_replica(&f->sharing, bucket, place, pin);
+	return hf_sharing_is_replica(&f->sharing, bucket, position, pin);
 }
 
 /* A connection in its backend's list is counted by that list (homes/core/hosts.h). */
-static bool is_pin_counted(void *context, uint32_t bucket, uint32_t place, uint64_t pin)
+static bool is_pin_counted(void *context, uint32_t bucket, uint32_t position, uint64_t pin)
 {
 	const struct hf_flows *f = context;
 
-	return hf_sharing_is_counted_here(&f->sharing, bucket, place, pin) &&
+	return hf_sharing_is_counted_here(&f->sharing, bucket, position, pin) &&
 	       !hf_hosts_is_listed(&f->forwarding->pools->settled.hosts, hf_pin_backend(pin),
 				   hf_pin_digest(pin, bucket, f->sharing.count));
 }
 
 /* An old flow that has moved here looks like a new one. If its datagrams are further apart than
  * `udp_new`, it never becomes established here, and nobody would keep its record alive. */
-static void ask_about_lone_datagram(struct hf_flows *f, uint32_t bucket, uint64_t pin)
+static void query_expired_udp_flow(struct hf_flows *f, uint32_t bucket, uint64_t pin)
 {
-	const struct hf_question question = { hf_pin_digest(pin, bucket, f->sharing.count),
-					      .state = HF_PIN_NONE };
+	const struct hf_question query = { hf_pin_digest(pin, bucket, f->sharing.count),
+					   .state = HF_PIN_NONE };
 
-	if (f->lone_datagrams++ < LONE_DATAGRAMS_A_TURN)
-		hf_sync_client_ask(f->sync, &question);
+	if (f->expired_udp_new++ < UDP_QUERIES_PER_TICK)
+		hf_sync_client_ask(f->sync, &query);
 }
 
-static uint64_t expire_pin(void *context, uint32_t bucket, uint32_t place, uint64_t pin)
+static uint64_t expire_pin(void *context, uint32_t bucket, uint32_t position, uint64_t pin)
 {
 	struct hf_flows *f = context;
 
 	if (!f->sync->status.others)
 		return 0;
 	if (hf_pin_state(pin) == HF_PIN_UDP_NEW)
-		ask_about_lone_datagram(f, bucket, pin);
-	return hf_sharing_expire(&f->sharing, bucket, place, pin);
+		query_expired_udp_flow(f, bucket, pin);
+	return hf_sharing_expire(&f->sharing, bucket, position, pin);
 }
 
-static void visit_pin(void *context, uint32_t bucket, uint32_t place)
+static void visit_pin(void *context, uint32_t bucket, uint32_t position)
 {
 	struct hf_flows *f = context;
-	const uint64_t pin = hf_pin_read(&f->sharing.buckets[bucket].pin[place]);
+	const uint64_t pin = hf_pin_read(&f->sharing.buckets[bucket].pin[position]);
 
 	if (hf_pin_state(pin) == HF_PIN_UDP)
 		hf_pools_note_udp_pin(f->forwarding->pools,
 				      hf_pin_digest(pin, bucket, f->sharing.count),
 				      hf_pin_backend(pin));
-	hf_exceptions_visit(&f->forwarding->pools->settled, &f->sharing, bucket, place,
-			    f->turn_began);
+	hf_exceptions_visit(&f->forwarding->pools->settled, &f->sharing, bucket, position,
+			    f->tick_began);
 }
 
 static void on_pinned(void *context, uint64_t digest, uint64_t pin)
@@ -330,60 +335,60 @@ static void on_pinned(void *context, uint64_t digest, uint64_t pin)
 }
 
 /* Gives syncd what it had no room for until now, exceptions first. */
-static void share_pins(struct hf_flows *f)
+static void export_urgent_pins(struct hf_flows *f)
 {
 	hf_sharing_export_exceptions(&f->sharing, hf_now());
 	hf_sharing_export_young(&f->sharing, hf_now());
 	hf_sync_client_flush(f->sync);
 }
 
-void hf_flows_follow_plan(struct hf_flows *f)
+void hf_flows_on_plan_change(struct hf_flows *f)
 {
 	hf_sharing_import_deferred(&f->sharing, hf_now());
 	hf_sharing_tables_changed(&f->sharing);
-	share_pins(f);
+	export_urgent_pins(f);
 }
 
-static bool note_backend(struct hf_flows *f, uint16_t id)
+static bool read_backend_counters(struct hf_flows *f, uint16_t id)
 {
 	struct hf_connections count;
 
 	if (id >= f->backends->end || hf_backends_record(f->backends, id)->state == HF_BACKEND_FREE)
 		return false;
 	count = hf_dataplane_connections(f->dataplane, id);
-	hf_answers_note(&f->answers, id, &count);
+	hf_answer_rates_update(&f->answer_rates, id, &count);
 	return true;
 }
 
-static bool note_service(struct hf_flows *f, uint16_t id)
+static bool read_service_counters(struct hf_flows *f, uint16_t id)
 {
 	struct hf_traffic traffic;
-	struct hf_connections answers;
+	struct hf_connections connections;
 
 	if (!f->forwarding->pools->service_ids.id[id].used)
 		return false;
 	traffic = hf_dataplane_service_traffic(f->dataplane, id);
-	answers = hf_dataplane_service_answers(f->dataplane, id);
-	hf_arrivals_note(&f->arrivals[id], &traffic, &answers, hf_now());
+	connections = hf_dataplane_service_answers(f->dataplane, id);
+	hf_arrivals_update(&f->arrivals[id], &traffic, &connections, hf_now());
 	return true;
 }
 
-/* Reads the counts of all backends and services every HF_ANSWERS_MS, in as many turns as that
- * takes. */
-static void note_some(struct hf_flows *f)
+/* Reads the counts of all backends and services every HF_ANSWER_RATES_INTERVAL_MS, in as many turns
+ * as that takes. */
+static void read_some_counters(struct hf_flows *f)
 {
-	const uint32_t a_service = HF_MAX_BACKENDS / HF_MAX_SERVICES;
-	struct hf_answers *a = &f->answers;
-	uint32_t noted = 0;
+	const uint32_t backends_per_service = HF_MAX_BACKENDS / HF_MAX_SERVICES;
+	struct hf_answer_rates *a = &f->answer_rates;
+	uint32_t reads = 0;
 
-	if (!a->next && hf_now().ms - a->began.ms < HF_ANSWERS_MS)
+	if (!a->next && hf_now().ms - a->began.ms < HF_ANSWER_RATES_INTERVAL_MS)
 		return;
 	if (!a->next)
 		a->began = hf_now();
-	for (; a->next < HF_MAX_BACKENDS && noted < NOTES_A_TURN; a->next++) {
-		noted += note_backend(f, a->next);
-		if (a->next % a_service == 0)
-			noted += note_service(f, a->next / a_service);
+	for (; a->next < HF_MAX_BACKENDS && reads < COUNTER_READS_PER_TICK; a->next++) {
+		reads += read_backend_counters(f, a->next);
+		if (a->next % backends_per_service == 0)
+			reads += read_service_counters(f, a->next / backends_per_service);
 	}
 	a->next %= HF_MAX_BACKENDS;
 }
@@ -392,69 +397,76 @@ static void note_some(struct hf_flows *f)
 static void sample_flood(struct hf_flows *f)
 {
 	struct hf_recent_flow flows[HF_FLOOD_SAMPLE];
-	uint32_t count = hf_dataplane_recent(f->dataplane, flows, HF_FLOOD_SAMPLE), taken = 0;
+	uint32_t count = hf_dataplane_recent(f->dataplane, flows, HF_FLOOD_SAMPLE), unproven = 0;
 
 	for (uint32_t i = 0; i < count; i++)
 		if (hf_sweeper_is_unproven(hf_sharing_pin_of(&f->sharing, flows[i].digest)))
-			flows[taken++] = flows[i];
-	hf_flood_sample(&f->flood, flows, taken);
+			flows[unproven++] = flows[i];
+	hf_flood_find_sources(&f->flood, flows, unproven);
 }
 
-static void describe_peers(struct hf_flows *f)
+static void update_peer_flags(struct hf_flows *f)
 {
 	hf_pools_set_peers(f->forwarding->pools,
 			   f->sync->status.connected && f->sync->status.others);
 	hf_dataplane_set_older_peers(f->dataplane, !f->sharing.exports_ends);
 }
 
-bool hf_flows_turn(struct hf_flows *f)
+bool hf_flows_tick(struct hf_flows *f)
 {
 	HF_STEP("sweeping the flow table");
-	const struct hf_sweep_view view = {
-		is_gone, is_slot_doubtful, is_pin_kept, visit_pin, expire_pin, is_pin_counted, f,
+	const struct hf_sweep_callbacks callbacks = {
+		is_backend_gone,
+		must_stay_tentative,
+		is_pin_replica,
+		visit_pin,
+		expire_pin,
+		is_pin_counted,
+		f,
 	};
 	const struct hf_sweep_counts *counts = &f->sweeper.last;
-	bool is_over;
+	bool has_pass_ended;
 
-	ask_owners_again(f);
-	note_some(f);
-	share_pins(f);
+	retry_queries(f);
+	read_some_counters(f);
+	export_urgent_pins(f);
 	hf_backends_set_shared(f->backends, f->sync->status.connected ||
 						    f->forwarding->pools->settled.have_homes);
-	f->turn_began = hf_now();
-	f->lone_datagrams = 0;
-	is_over = hf_sweeper_turn(&f->sweeper, f->turn_began, &view);
+	f->tick_began = hf_now();
+	f->expired_udp_new = 0;
+	has_pass_ended = hf_sweeper_tick(&f->sweeper, f->tick_began, &callbacks);
 	hf_dataplane_tell_time(f->dataplane);
-	describe_peers(f);
-	if (is_over) {
+	update_peer_flags(f);
+	if (has_pass_ended) {
 		hf_exceptions_end_pass(&f->forwarding->pools->settled);
-		f->sharing.is_under_pressure = hf_sweeper_is_crowded(&f->sweeper);
-		hf_flood_note(&f->flood, counts, hf_sweeper_room(&f->sweeper),
-			      hf_dataplane_count(f->dataplane, HF_COUNT_FLOWS_NEW), hf_now());
+		f->sharing.is_under_pressure = hf_sweeper_is_under_pressure(&f->sweeper);
+		hf_flood_update(&f->flood, counts, hf_sweeper_capacity(&f->sweeper),
+				hf_dataplane_count(f->dataplane, HF_COUNT_FLOWS_NEW), hf_now());
 		if (f->flood.connections)
 			sample_flood(f);
 		hf_forwarding_swept(f->forwarding, counts->backend, counts->began, hf_now());
 	}
 	hf_sync_client_flush(f->sync);
-	return is_over;
+	return has_pass_ended;
 }
 
-void hf_flows_init(struct hf_flows *f, const struct hf_flows_needs *needs,
+void hf_flows_init(struct hf_flows *f, const struct hf_flows_deps *deps,
 		   const struct hf_config *config)
 {
-	static const struct hf_sharing_output output = { is_exception, name_backend, find_backend,
-							 export_record, is_record_refuted };
-	struct hf_rings *rings = &needs->dataplane->rings;
+	static const struct hf_sharing_output output = { is_exception, backend_name_of,
+							 find_backend, export_record,
+							 is_record_refuted };
+	struct hf_rings *rings = &deps->dataplane->rings;
 
-	rings->hold = hold_fragment;
+	rings->hold = queue_fragment;
 	rings->fragment = fragment_packet;
-	rings->ask = take_question;
-	rings->claim = hf_take_claim_of_host;
+	rings->ask = on_ring_message;
+	rings->claim = hf_flows_on_claim;
 	rings->context = f;
-	f->dataplane = needs->dataplane;
-	f->forwarding = needs->forwarding;
-	f->backends = needs->backends;
-	f->sync = needs->sync;
+	f->dataplane = deps->dataplane;
+	f->forwarding = deps->forwarding;
+	f->backends = deps->backends;
+	f->sync = deps->sync;
 	hf_sweeper_init(&f->sweeper, f->dataplane->flows, f->dataplane->buckets, hf_now());
 	f->sharing = (struct hf_sharing){ f->dataplane->flows,
 					  f->dataplane->marks,
@@ -471,17 +483,17 @@ int hf_flows_start(struct hf_flows *f, uv_loop_t *loop)
 	struct hf_rings *rings = &f->dataplane->rings;
 	int err;
 
-	uv_poll_init(loop, &f->questions, rings->questions_fd);
-	uv_poll_init(loop, &f->fragments, rings->held_fd);
-	uv_timer_init(loop, &f->held_turn);
-	f->questions.data = f->fragments.data = f->held_turn.data = f;
-	err = uv_poll_start(&f->questions, UV_READABLE, on_questions);
-	return err ? err : uv_poll_start(&f->fragments, UV_READABLE, on_held_readable);
+	uv_poll_init(loop, &f->query_poll, rings->questions_fd);
+	uv_poll_init(loop, &f->fragment_poll, rings->held_fd);
+	uv_timer_init(loop, &f->fragment_timer);
+	f->query_poll.data = f->fragment_poll.data = f->fragment_timer.data = f;
+	err = uv_poll_start(&f->query_poll, UV_READABLE, on_queries_readable);
+	return err ? err : uv_poll_start(&f->fragment_poll, UV_READABLE, on_held_readable);
 }
 
 void hf_flows_stop(struct hf_flows *f)
 {
-	uv_close((uv_handle_t *)&f->questions, NULL);
-	uv_close((uv_handle_t *)&f->fragments, NULL);
-	uv_close((uv_handle_t *)&f->held_turn, NULL);
+	uv_close((uv_handle_t *)&f->query_poll, NULL);
+	uv_close((uv_handle_t *)&f->fragment_poll, NULL);
+	uv_close((uv_handle_t *)&f->fragment_timer, NULL);
 }

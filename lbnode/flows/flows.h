@@ -19,11 +19,11 @@
 #include <stdbool.h>
 #include <uv.h>
 
-#include "lbnode/flows/core/answers.h"
+#include "lbnode/flows/core/answer_rates.h"
 #include "lbnode/flows/core/arrivals.h"
 #include "lbnode/flows/core/flood.h"
+#include "lbnode/flows/core/fragment_queue.h"
 #include "lbnode/flows/core/guesses.h"
-#include "lbnode/flows/core/held.h"
 #include "lbnode/flows/core/sharing.h"
 #include "lbnode/flows/core/sweeper.h"
 
@@ -31,7 +31,7 @@ struct hf_cluster;
 struct hf_cluster_news;
 struct hf_config;
 
-struct hf_flows_needs {
+struct hf_flows_deps {
 	struct hf_dataplane *dataplane;
 	struct hf_forwarding *forwarding;
 	struct hf_backends *backends;
@@ -41,7 +41,7 @@ struct hf_flows_needs {
 struct hf_flows {
 	struct hf_sweeper sweeper;
 	struct hf_sharing sharing;
-	struct hf_answers answers;
+	struct hf_answer_rates answer_rates;
 	struct hf_arrival arrivals[HF_MAX_SERVICES]; /* by id */
 	struct hf_flood flood;
 
@@ -50,18 +50,18 @@ struct hf_flows {
 	struct hf_forwarding *forwarding;
 	struct hf_backends *backends;
 	struct hf_sync_client *sync;
-	struct hf_guesses guesses;
-	struct hf_held_queue held;
-	uv_poll_t questions, fragments;
-	uv_timer_t held_turn;
-	struct hf_ms turn_began;
-	uint32_t lone_datagrams; /* whose pins have expired in this turn */
+	struct hf_guesses retries;
+	struct hf_fragment_queue fragment_queue;
+	uv_poll_t query_poll, fragment_poll;
+	uv_timer_t fragment_timer;
+	struct hf_ms tick_began;
+	uint32_t expired_udp_new; /* whose pins have expired in this turn */
 	uint64_t nodes_digest;
 	bool do_peers_have_lbnode; /* all that the data plane asks; false until syncd has said so */
 };
 
 /* `flows` must be all zero. Nothing has to be closed. */
-void hf_flows_init(struct hf_flows *flows, const struct hf_flows_needs *needs,
+void hf_flows_init(struct hf_flows *flows, const struct hf_flows_deps *deps,
 		   const struct hf_config *config);
 /* Between these two, the data plane's questions and fragments are taken. */
 int hf_flows_start(struct hf_flows *flows, uv_loop_t *loop);
@@ -71,23 +71,24 @@ void hf_flows_stop(struct hf_flows *flows);
 void hf_flows_set_timeouts(struct hf_flows *flows, const struct hf_config *config);
 
 /* Takes the other nodes, and the shards that this one owns. `table` was built from `news`. */
-void hf_flows_set_cluster(struct hf_flows *flows, const struct hf_cluster_news *news,
+void hf_flows_set_cluster(struct hf_flows *flows, const struct hf_cluster_news *update,
 			  const struct hf_cluster *table);
 
 /* Does what is due, and sweeps a part of the table. To be called 20 times a second.
  * True: a pass over the whole table has ended, as it does every second. */
-bool hf_flows_turn(struct hf_flows *flows);
+bool hf_flows_tick(struct hf_flows *flows);
 
 /* To be called when a plan has been put in force. */
-void hf_flows_follow_plan(struct hf_flows *flows);
+void hf_flows_on_plan_change(struct hf_flows *flows);
 
 /* To be called when no owner knows the flow; or, if not `all` of them have answered, none so
  * far. */
-void hf_flows_unanswered(struct hf_flows *flows, const struct hf_question *question, bool all);
+void hf_flows_on_unknown(struct hf_flows *flows, const struct hf_question *query,
+			 bool have_all_replied);
 
 struct hf_claimed;
 
 /* `flows`: a struct hf_flows. */
-void hf_take_claim_of_host(void *flows, const struct hf_claimed *claim);
+void hf_flows_on_claim(void *flows, const struct hf_claimed *claim);
 
 #endif

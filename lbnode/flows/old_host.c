@@ -24,7 +24,7 @@ static uint16_t claiming_backend(const struct hf_backends *backends, const struc
 
 /* Takes a claim about no flow. One lbhost sends it for all pools that its host is
  * in. */
-static void take_greeting(const struct hf_flows *f, const struct hf_claimed *claim)
+static void handle_claim_support(const struct hf_flows *f, const struct hf_claimed *claim)
 {
 	const enum hf_config_encapsulation kinds[] = { HF_CONFIG_IPIP, HF_CONFIG_GUE };
 	const struct hf_address address = address_of(claim);
@@ -40,7 +40,7 @@ static void take_greeting(const struct hf_flows *f, const struct hf_claimed *cla
 	}
 }
 
-void hf_take_claim_of_host(void *context, const struct hf_claimed *claim)
+void hf_flows_on_claim(void *context, const struct hf_claimed *claim)
 {
 	struct hf_flows *f = context;
 
@@ -48,5 +48,5 @@ void hf_take_claim_of_host(void *context, const struct hf_claimed *claim)
 		hf_sharing_on_claim(&f->sharing, claim->digest,
 				    claiming_backend(f->backends, claim), hf_now());
 	else
-		take_greeting(f, claim);
+		handle_claim_support(f, claim);
 }

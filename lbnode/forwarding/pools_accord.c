@@ -166,7 +166,7 @@ static void note_disagreements(struct hf_pools *p, struct hf_ms now)
 	for (uint32_t id = 0; id < p->settled.pool_end; id++) {
 		const bool differ = hf_pools_differ(p, id);
 		const bool does_it_count =
-			hf_disagreement_note(&p->pool[id].disagreement, differ, now) &&
+			hf_disagreement_update(&p->pool[id].disagreement, differ, now) &&
 			p->has_peers;
 
 		if (p->dataplane->do_tables_differ[id] != does_it_count)

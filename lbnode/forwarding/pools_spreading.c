@@ -86,7 +86,7 @@ void hf_pools_post_new_backends(struct hf_pools *p, bool is_cut_off,
 			of->new_since = a->now;
 		if (!do_all_know)
 			post_serving(p, of, NOTICES_OF_NEW_MAX, a, &posts);
-		if (do_all_know || a->now.ms - of->new_since.ms >= HF_CHANGE_SPREADS_MS) {
+		if (do_all_know || a->now.ms - of->new_since.ms >= HF_CHANGE_PROPAGATION_MS) {
 			of->new_since.ms = 0;
 			has_changed[of->pool] = true;
 		} else {
@@ -116,7 +116,7 @@ void hf_pools_post_all_backends(const struct hf_pools *p, const struct hf_board_
 	for (uint32_t i = 1; i <= p->memberships.count; i++) {
 		const struct hf_membership *of = &p->memberships.all[i];
 
-		if (hf_disagreement_lasts(&p->pool[of->pool].disagreement, a->now))
+		if (hf_disagreement_is_lasting(&p->pool[of->pool].disagreement, a->now))
 			post_serving(p, of, NOTICES_OF_OLD_MAX, a, &posts);
 	}
 }

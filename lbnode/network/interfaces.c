@@ -377,7 +377,7 @@ static void look_at_big_packets(struct hf_interfaces *all)
 			is_joined = true;
 		}
 	if (longest && !is_joined)
-		hf_oversize_note(&all->oversize, sender, longest, hf_now());
+		hf_oversize_record(&all->oversize, sender, longest, hf_now());
 }
 
 void hf_interfaces_restore_filters(struct hf_interfaces *all)

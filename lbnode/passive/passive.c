@@ -7,7 +7,7 @@
 
 #include "lbnode/bpf/maps/service_key.h"
 #include "lbnode/dataplane/penalty_map.h"
-#include "lbnode/flows/core/answers.h"
+#include "lbnode/flows/core/answer_rates.h"
 #include "lbnode/flows/core/arrivals.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/homes/settling.h"
@@ -40,7 +40,7 @@ struct hf_passive {
 
 	/* The pool that was entered: */
 	const struct hf_plan_pool *pool;
-	struct hf_heard_of heard; /* of all its backends */
+	struct hf_answer_rate heard; /* of all its backends */
 	uint32_t service_count, peer_count;
 	const struct hf_config_service *service[HF_CONFIG_SERVICES_MAX];
 	bool has_answered[HF_CONFIG_SERVICES_MAX];
@@ -100,17 +100,17 @@ void hf_passive_enter(struct hf_passive *s, const struct hf_plan_pool *pool)
 	const struct hf_config *config = hf_planner_plan(s->needs.planner)->config;
 
 	s->pool = pool;
-	s->heard = (struct hf_heard_of){ .unwatched = 0 };
+	s->heard = (struct hf_answer_rate){ .unpinned = 0 };
 	s->service_count = s->peer_count = 0;
 	for (uint32_t i = 0; i < config->service_count; i++)
 		if (&config->pools[config->services[i].pool] == pool->config)
 			add_service(s, &config->services[i]);
 	for (uint32_t i = 0; i < pool->backend_count; i++) {
-		const struct hf_heard_of *one =
-			&s->needs.answers->heard[id_of_member(s, &pool->backends[i])];
+		const struct hf_answer_rate *one =
+			&s->needs.answers->backend[id_of_member(s, &pool->backends[i])];
 
 		s->heard.last = hf_connections_add(&s->heard.last, &one->last);
-		s->heard.lately = hf_connections_add(&s->heard.lately, &one->lately);
+		s->heard.last_two = hf_connections_add(&s->heard.last_two, &one->last_two);
 	}
 	for (enum peer_rank rank = 0; rank < PEER_RANKS; rank++)
 		add_peers(s, rank);
@@ -120,7 +120,7 @@ struct hf_evidence hf_passive_evidence(const struct hf_passive *s, const struct 
 {
 	const uint16_t id = id_of_member(s, u);
 	const struct hf_backend_host *host = hf_settling_host(s->needs.settling, id);
-	const struct hf_heard_of *heard = &s->needs.answers->heard[id];
+	const struct hf_answer_rate *heard = &s->needs.answers->backend[id];
 	const struct hf_stamp stamp = hf_health_stamp(s->needs.health, hf_now());
 	struct hf_evidence e = {
 		.services = s->service,
@@ -133,9 +133,9 @@ struct hf_evidence hf_passive_evidence(const struct hf_passive *s, const struct 
 		.had_lists = host->has_listed,
 		.returns = host->returns,
 		.is_heard = hf_path_probes_heard(s->needs.path_probes, id),
-		.is_mute = hf_answers_are_missing(heard, &s->heard),
-		.begun = heard->lately.begun,
-		.answered = heard->lately.answered,
+		.is_mute = hf_answer_rate_is_failing(heard, &s->heard),
+		.begun = heard->last_two.begun,
+		.answered = heard->last_two.answered,
 		.has_answered = s->has_answered,
 	};
 	int error;
@@ -183,7 +183,7 @@ static bool is_suspect(const struct hf_passive *s, const struct hf_plan_pool *po
 {
 	const uint16_t id = id_of_member(s, u);
 	const struct hf_backend_host *host = hf_settling_host(s->needs.settling, id);
-	const struct hf_connections *last = &s->needs.answers->heard[id].last;
+	const struct hf_connections *last = &s->needs.answers->backend[id].last;
 	const struct hf_health_target *t =
 		hf_health_find_target(s->needs.health, key_of_member(pool, u));
 	const struct hf_penalty *first;

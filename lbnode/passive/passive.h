@@ -22,7 +22,7 @@ struct hf_passive_needs {
 	/* The sources of evidence: */
 	struct hf_health *health;
 	struct hf_settling *settling;
-	const struct hf_answers *answers;
+	const struct hf_answer_rates *answers;
 	const struct hf_arrival *arrivals; /* by service id */
 	const struct hf_presences *presences;
 	const struct hf_path_probes *path_probes;

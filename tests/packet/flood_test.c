@@ -194,7 +194,7 @@ static void sources_are_found(void **state)
 		assert_int_equal(harness_run(&h, f.bytes, f.length, out, &length), XDP_TX);
 	}
 	assert_int_equal(bpf_map_lookup_elem(bpf_map__fd(h.bpf->maps.recent), &zero, recent), 0);
-	hf_flood_sample(&flood, recent[0].flow, HF_RECENT_FLOWS);
+	hf_flood_find_sources(&flood, recent[0].flow, HF_RECENT_FLOWS);
 	assert_int_equal(flood.source_count, 1);
 	assert_string_equal(hf_prefix_format(&flood.source[0], text), "198.51.100.0/24");
 }

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbnode/flows/core/answers.h"
+#include "lbnode/flows/core/answer_rates.h"
 #include "lbnode/flows/core/sweeper.h"
 #include "lib/bpf/percpu.h"
 #include "lib/packet/digest.h"
@@ -396,7 +396,7 @@ static bool none_is_gone(void *context, uint16_t id)
 	return false;
 }
 
-static const struct hf_sweep_view view = { .is_gone = none_is_gone };
+static const struct hf_sweep_callbacks view = { .is_backend_gone = none_is_gone };
 
 static void *play_sweeper(void *argument)
 {
@@ -408,7 +408,7 @@ static void *play_sweeper(void *argument)
 	for (int s = 0; s < HF_PIN_STATES; s++)
 		sweeper.timeout[s] = HF_MS(4000);
 	while (race_running)
-		hf_sweeper_slice(&sweeper, HF_MS(now += 500), &view);
+		hf_sweeper_sweep_slice(&sweeper, HF_MS(now += 500), &view);
 	return NULL;
 }
 

@@ -136,8 +136,8 @@ static int begin(void **state)
 	now = 1000000;
 	hf_sweeper_init(&sweeper, h.flows, h.buckets, HF_MS(now));
 	sweeper.timeout[HF_PIN_ESTABLISHED] = HF_MS(7200000);
-	sweeper.timeout[HF_SWEEP_KEPT] = HF_MS(HF_REPLICA_TIMEOUT_MS);
-	sweeper.timeout[HF_SWEEP_CROWDED] = HF_MS(HF_CROWDED_MS);
+	sweeper.timeout[HF_SWEEP_REPLICA] = HF_MS(HF_REPLICA_TIMEOUT_MS);
+	sweeper.timeout[HF_SWEEP_PRESSURE] = HF_MS(HF_PRESSURE_TIMEOUT_MS);
 	held_count = 0;
 	ring = ring_buffer__new(bpf_map__fd(h.bpf->maps.held), on_held, NULL, NULL);
 	return marks && ring ? 0 : -1;
@@ -198,11 +198,11 @@ static bool is_gone(void *context, uint16_t backend)
 /* With the fewest sweeps that keep the sweeper's clock right. */
 static void seconds_pass(int seconds)
 {
-	const struct hf_sweep_view view = { is_gone, NULL, is_kept, NULL, NULL, NULL, NULL };
+	const struct hf_sweep_callbacks view = { is_gone, NULL, is_kept, NULL, NULL, NULL, NULL };
 
 	for (int64_t until = now + seconds * 1000LL; now < until; now += 2 * HF_SWEEP_PASS_MS)
 		for (int i = 0; i < HF_SWEEP_SLICES; i++)
-			hf_sweeper_slice(&sweeper, HF_MS(now), &view);
+			hf_sweeper_sweep_slice(&sweeper, HF_MS(now), &view);
 }
 
 /* Its slot has changed from be1 to be2 while its node died. */

@@ -123,8 +123,9 @@ static void measure_lives(enum hf_pin_state state, bool is_of_version_2, int liv
 	for (int second = 1; second <= 3 * TIMEOUT_S; second++) {
 		for (int idle = 0; idle < IDLES; idle++)
 			lives[idle] = buckets[idle].pin[0] ? second : lives[idle];
-		while (!hf_sweeper_slice(&sweeper, HF_MS(second * 1000),
-					 &(struct hf_sweep_view){ .is_gone = is_gone }))
+		while (!hf_sweeper_sweep_slice(
+			&sweeper, HF_MS(second * 1000),
+			&(struct hf_sweep_callbacks){ .is_backend_gone = is_gone }))
 			;
 	}
 }

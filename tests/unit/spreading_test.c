@@ -54,7 +54,7 @@ static void start_node(int node, const char *text)
 	for (uint32_t i = 0; i < config->pool_count; i++) {
 		hf_pools_name(n->pools, i, &config->pools[i]);
 		n->pools->pool[i].slots = &slot;
-		n->pools->pool[i].disagreement.since = HF_MS(-HF_CHANGE_SPREADS_MS);
+		n->pools->pool[i].disagreement.since = HF_MS(-HF_CHANGE_PROPAGATION_MS);
 	}
 	assert_int_equal(hf_backends_apply(n->backends, plan, now), 0);
 	assert_int_equal(hf_service_table_build(n->pools->services, config, ids, ids), 0);

@@ -3,8 +3,8 @@
  * Fragments to a VIP. Only a datagram's first fragment has ports, and so a flow. It goes where its
  * flow goes, and leaves a note of its backend, which the other fragments follow. A fragment that
  * arrives before the first one is given to lbnode. lbnode runs `holdfast_held` on it when the note
- * exists, or when the time is up (lbnode/flows/core/held.h). The Maglev paper (NSDI 2016, section
- * 4.3) and nfqlb do the same.
+ * exists, or when the time is up (lbnode/flows/core/fragment_queue.h). The Maglev paper (NSDI 2016,
+ * section 4.3) and nfqlb do the same.
  *
  * While a flow is searched for, the first fragment passes several nodes or backends. The others
  * must not overtake it, since they find no note there. Linux also gives a datagram up if 64 other

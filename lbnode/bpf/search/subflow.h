@@ -8,7 +8,7 @@
  *			ACK, with keys --> the token is pinned to the flow's backend, and the
  *					   owners of its shard are told at once
  *	another one	SYN, with token -> by the token's pin; if it has none here the owners are
- *					   asked, and the packet waits (flows/core/held.h)
+ *					   asked, and the packet waits (flows/core/fragment_queue.h)
  *
  * Only the one packet that ends a handshake creates such a pin, and the rate per source is limited
  * (limit.h). A token that nobody knows leaves no pin, since anyone can make one up. An established

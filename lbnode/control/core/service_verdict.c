@@ -19,13 +19,13 @@ const char *hf_connect_result_name(enum hf_connect_result result)
 /* Of a range of ports or addresses, backends need not serve the one that would be probed. */
 bool hf_service_is_suspect(const struct hf_config_service *s, const struct hf_arrival *a)
 {
-	return a->silent && !hf_arrivals_has_answered(a) && s->protocol == IPPROTO_TCP && s->port &&
-	       s->port == s->last_port && hf_prefix_is_host(&s->vips);
+	return a->unanswered && !hf_arrivals_has_answered(a) && s->protocol == IPPROTO_TCP &&
+	       s->port && s->port == s->last_port && hf_prefix_is_host(&s->vips);
 }
 
 bool hf_service_verdict_is_valid(const struct hf_service_verdict *v, const struct hf_arrival *a)
 {
-	return a->silent && v->at.ms && v->silent_since.ms == a->silent_since.ms;
+	return a->unanswered && v->at.ms && v->silent_since.ms == a->unanswered_since.ms;
 }
 
 bool hf_service_verdict_is_due(const struct hf_service_verdict *v, const struct hf_arrival *a,

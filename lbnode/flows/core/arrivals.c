@@ -1,56 +1,60 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/flows/core/arrivals.h"
 
-#include "lbnode/flows/core/answers.h"
+#include "lbnode/flows/core/answer_rates.h"
 
-#define SILENT_MS 300000 /* without new connections for so long, a scan may have ended */
+#define UNANSWERED_RESET_MS 300000 /* without new connections for so long, a scan may have ended \
+				    */
 
 /* Counts connections without an answer, however few there are: with one connection a minute, the
  * fault is still found, only later. */
-static void note_answers(struct hf_arrival *a, struct hf_ms now)
+static void update_unanswered(struct hf_arrival *a, struct hf_ms now)
 {
-	if (a->look.connections.begun)
-		a->asked = now;
-	if (!a->silent)
-		a->silent_since = now;
-	if (a->look.connections.answered || now.ms - a->asked.ms > SILENT_MS)
-		a->silent = 0;
+	if (a->last_interval.connections.begun)
+		a->last_connection_at = now;
+	if (!a->unanswered)
+		a->unanswered_since = now;
+	if (a->last_interval.connections.answered ||
+	    now.ms - a->last_connection_at.ms > UNANSWERED_RESET_MS)
+		a->unanswered = 0;
 	else
-		a->silent += a->look.connections.begun;
+		a->unanswered += a->last_interval.connections.begun;
 }
 
 /* Keeps the traffic before a silence in `before`. The last packets may be few, because the silence
  * began between two looks, or because stragglers arrive later. So fewer packets only halve the
  * number, and don't replace it. */
-static void note_packets(struct hf_arrival *a, bool were_any, struct hf_ms now)
+static void update_busy_traffic(struct hf_arrival *a, bool was_busy, struct hf_ms now)
 {
-	if (!were_any)
+	if (!was_busy)
 		a->busy_since = now;
-	if (a->lately.packets * 4 >= a->before.packets)
-		a->before = a->lately;
+	if (a->last_two.packets * 4 >= a->last_busy.packets)
+		a->last_busy = a->last_two;
 	else
-		a->before.packets /= 2;
-	a->last = now;
+		a->last_busy.packets /= 2;
+	a->last_packet_at = now;
 }
 
-void hf_arrivals_note(struct hf_arrival *a, const struct hf_traffic *traffic,
-		      const struct hf_connections *connections, struct hf_ms now)
+void hf_arrivals_update(struct hf_arrival *a, const struct hf_traffic *traffic,
+			const struct hf_connections *connections, struct hf_ms now)
 {
-	struct hf_arrived former;
+	struct hf_arrival_counts previous;
 
-	if (!a->last.ms || traffic->packets < a->counted.packets)
-		*a = (struct hf_arrival){ .last = now, .counted.connections = *connections };
-	former = a->look;
-	a->look = (struct hf_arrived){
-		traffic->packets - a->counted.packets, traffic->flows - a->counted.flows,
-		hf_connections_subtract(connections, &a->counted.connections)
+	if (!a->last_packet_at.ms || traffic->packets < a->total.packets)
+		*a = (struct hf_arrival){ .last_packet_at = now,
+					  .total.connections = *connections };
+	previous = a->last_interval;
+	a->last_interval = (struct hf_arrival_counts){
+		traffic->packets - a->total.packets, traffic->flows - a->total.flows,
+		hf_connections_subtract(connections, &a->total.connections)
 	};
-	a->lately =
-		(struct hf_arrived){ former.packets + a->look.packets, former.flows + a->look.flows,
-				     hf_connections_add(&former.connections,
-							&a->look.connections) };
-	a->counted = (struct hf_arrived){ traffic->packets, traffic->flows, *connections };
-	if (a->look.packets)
-		note_packets(a, former.packets, now);
-	note_answers(a, now);
+	a->last_two =
+		(struct hf_arrival_counts){ previous.packets + a->last_interval.packets,
+					    previous.flows + a->last_interval.flows,
+					    hf_connections_add(&previous.connections,
+							       &a->last_interval.connections) };
+	a->total = (struct hf_arrival_counts){ traffic->packets, traffic->flows, *connections };
+	if (a->last_interval.packets)
+		update_busy_traffic(a, previous.packets, now);
+	update_unanswered(a, now);
 }

@@ -8,33 +8,34 @@
 #include "lib/base/time.h"
 
 /* What was counted in an interval. */
-struct hf_arrived {
+struct hf_arrival_counts {
 	uint64_t packets, flows; /* new flows */
 	struct hf_connections connections;
 };
 
 struct hf_arrival {
-	struct hf_arrived counted; /* up to the last look */
-	struct hf_ms last;	  /* the last look that found new packets, or else the first look */
-	struct hf_arrived look;	  /* between the last two looks */
-	struct hf_arrived lately; /* in the last two intervals together */
+	struct hf_arrival_counts total; /* up to the last look */
+	/* The last look that found new packets, or else the first look. */
+	struct hf_ms last_packet_at;
+	struct hf_arrival_counts last_interval; /* between the last two looks */
+	struct hf_arrival_counts last_two;	/* in the last two intervals together */
 	/* The same, when packets last arrived. All 0: none ever did. */
-	struct hf_arrived before;
+	struct hf_arrival_counts last_busy;
 	struct hf_ms busy_since; /* since then, and until `last`, each look found new packets */
-	uint64_t silent; /* connections begun since the last look that found an answered one */
-	struct hf_ms silent_since; /* the look that found the first of them */
-	struct hf_ms asked;	   /* the last look that found a new connection */
+	uint64_t unanswered; /* connections begun since the last look that found an answered one */
+	struct hf_ms unanswered_since;	 /* the look that found the first of them */
+	struct hf_ms last_connection_at; /* the last look that found a new connection */
 };
 
 /* Takes what was counted for a service until now. A count that has fallen belongs to another
  * service of the same id. */
-void hf_arrivals_note(struct hf_arrival *arrival, const struct hf_traffic *traffic,
-		      const struct hf_connections *connections, struct hf_ms now);
+void hf_arrivals_update(struct hf_arrival *arrival, const struct hf_traffic *traffic,
+			const struct hf_connections *connections, struct hf_ms now);
 
 /* Whether a client has got an answer since lbnode started. */
 static inline bool hf_arrivals_has_answered(const struct hf_arrival *arrival)
 {
-	return arrival->counted.connections.answered > 0;
+	return arrival->total.connections.answered > 0;
 }
 
 #endif

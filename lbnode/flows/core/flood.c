@@ -5,30 +5,30 @@
 #define PREFIX4	     24
 #define PREFIX6	     64 /* in which one host can choose its addresses */
 
-static uint64_t count_begun(struct hf_flood *f, uint64_t begun, struct hf_ms now)
+static uint64_t count_recent_flows(struct hf_flood *f, uint64_t begun, struct hf_ms now)
 {
-	if (!f->looked.ms || now.ms - f->looked.ms >= HF_FLOOD_LATELY_MS) {
+	if (!f->window_began.ms || now.ms - f->window_began.ms >= HF_FLOOD_WINDOW_MS) {
 		f->begun[0] = f->begun[1];
 		f->begun[1] = begun;
-		f->looked = now;
+		f->window_began = now;
 	}
 	return begun - f->begun[0];
 }
 
-void hf_flood_note(struct hf_flood *f, const struct hf_sweep_counts *counts, uint64_t room,
-		   uint64_t begun, struct hf_ms now)
+void hf_flood_update(struct hf_flood *f, const struct hf_sweep_counts *counts, uint64_t capacity,
+		     uint64_t begun, struct hf_ms now)
 {
-	uint64_t lately = count_begun(f, begun, now);
+	uint64_t recent = count_recent_flows(f, begun, now);
 	uint64_t ended = counts->state[HF_PIN_CLOSING] + counts->state[HF_PIN_RESET];
-	bool is_flood = counts->unproven > room / 3 && counts->unproven > 4 * ended &&
-			lately > counts->unproven / 2;
+	bool is_flood = counts->unproven > capacity / 3 && counts->unproven > 4 * ended &&
+			recent > counts->unproven / 2;
 
 	f->connections = is_flood ? counts->unproven : 0;
 	if (!is_flood)
 		f->source_count = 0;
 }
 
-struct share {
+struct network_count {
 	struct hf_prefix prefix;
 	uint32_t count;
 };
@@ -43,21 +43,21 @@ static struct hf_prefix network_of(const struct hf_recent_flow *f)
 	return hf_prefix_of(&source, source.family == 4 ? PREFIX4 : PREFIX6);
 }
 
-static struct share *find_largest(struct share *shares, uint32_t count)
+static struct network_count *find_largest(struct network_count *networks, uint32_t count)
 {
-	struct share *largest = &shares[0];
+	struct network_count *largest = &networks[0];
 
 	for (uint32_t i = 1; i < count; i++)
-		if (shares[i].count > largest->count)
-			largest = &shares[i];
+		if (networks[i].count > largest->count)
+			largest = &networks[i];
 	return largest;
 }
 
 /* The sample includes flows of clients, so nine tenths count as nearly all. */
-void hf_flood_sample(struct hf_flood *f, const struct hf_recent_flow *flows, uint32_t count)
+void hf_flood_find_sources(struct hf_flood *f, const struct hf_recent_flow *flows, uint32_t count)
 {
-	struct share shares[HF_FLOOD_SAMPLE];
-	uint32_t share_count = 0, named = 0;
+	struct network_count networks[HF_FLOOD_SAMPLE];
+	uint32_t network_total = 0, covered = 0;
 
 	f->source_count = 0;
 	if (count < LEAST_SAMPLE)
@@ -66,19 +66,19 @@ void hf_flood_sample(struct hf_flood *f, const struct hf_recent_flow *flows, uin
 		const struct hf_prefix prefix = network_of(&flows[i]);
 		uint32_t at = 0;
 
-		while (at < share_count && !hf_prefix_equal(&shares[at].prefix, &prefix))
+		while (at < network_total && !hf_prefix_equal(&networks[at].prefix, &prefix))
 			at++;
-		if (at == share_count)
-			shares[share_count++] = (struct share){ prefix, 0 };
-		shares[at].count++;
+		if (at == network_total)
+			networks[network_total++] = (struct network_count){ prefix, 0 };
+		networks[at].count++;
 	}
-	while (f->source_count < HF_FLOOD_SOURCES && named < count * 9 / 10) {
-		struct share *largest = find_largest(shares, share_count);
+	while (f->source_count < HF_FLOOD_SOURCES && covered < count * 9 / 10) {
+		struct network_count *largest = find_largest(networks, network_total);
 
 		f->source[f->source_count++] = largest->prefix;
-		named += largest->count;
+		covered += largest->count;
 		largest->count = 0;
 	}
-	if (named < count * 9 / 10)
+	if (covered < count * 9 / 10)
 		f->source_count = 0;
 }

@@ -16,13 +16,13 @@
 #include "lbnode/flows/core/sweeper.h"
 #include "lib/net/address.h"
 
-#define HF_FLOOD_LATELY_MS 300000 /* up to twice as long */
+#define HF_FLOOD_WINDOW_MS 300000 /* up to twice as long */
 #define HF_FLOOD_SOURCES   3
 #define HF_FLOOD_SAMPLE	   512
 
 struct hf_flood {
 	uint64_t begun[2]; /* all flows so far at the last look but one, and at the last one */
-	struct hf_ms looked;
+	struct hf_ms window_began;
 	uint64_t connections; /* that a flood has left in the table; 0: there is no flood */
 	/* The networks (/24 or /64) that nearly all of them come from. None: there are more
 	 * networks, or they are not known. */
@@ -32,11 +32,12 @@ struct hf_flood {
 
 /* Evaluates a pass of the sweeper, in a table with room for `room` pins. `begun`: all flows that
  * have begun since lbnode started. */
-void hf_flood_note(struct hf_flood *flood, const struct hf_sweep_counts *counts, uint64_t room,
-		   uint64_t begun, struct hf_ms now);
+void hf_flood_update(struct hf_flood *flood, const struct hf_sweep_counts *counts,
+		     uint64_t capacity, uint64_t begun, struct hf_ms now);
 
 /* Finds out where the flood comes from. `flows`: at most HF_FLOOD_SAMPLE connections that have just
  * begun. Most are the flood's, and some are clients'. */
-void hf_flood_sample(struct hf_flood *flood, const struct hf_recent_flow *flows, uint32_t count);
+void hf_flood_find_sources(struct hf_flood *flood, const struct hf_recent_flow *flows,
+			   uint32_t count);
 
 #endif

@@ -9,11 +9,11 @@
 #include "lib/packet/parse.h"
 
 #define MORE_FRAGMENTS 0x2000
-#define UNIT	       8 /* of offsets, in bytes */
+#define OFFSET_UNIT    8 /* of offsets, in bytes */
 
 #define HEADER_MAX 60
 /* A fragment may have to go to another node, whose envelope is longer than a tunnel's header. */
-#define ENVELOPE_ROOM 72
+#define ENVELOPE_BYTES 72
 /* Half of this holds any TCP header, which the first fragment must have. */
 #define PAYLOAD_LEAST 128
 
@@ -50,7 +50,7 @@ static void write_fragment(struct hf_held *to, const struct hf_oversized *from, 
 
 	if (offset)
 		blank_uncopied_options(&h);
-	h.ip.frag_off = bpf_htons((bpf_ntohs(h.ip.frag_off) + offset / UNIT) |
+	h.ip.frag_off = bpf_htons((bpf_ntohs(h.ip.frag_off) + offset / OFFSET_UNIT) |
 				  (is_last ? 0 : MORE_FRAGMENTS));
 	h.ip.tot_len = bpf_htons(header + length);
 	h.ip.check = 0;
@@ -67,37 +67,40 @@ static void write_fragment(struct hf_held *to, const struct hf_oversized *from, 
 /* Returns the length of the payload; 0: the packet can't be fragmented. */
 static uint32_t read_header(const struct hf_oversized *p, union header *h)
 {
-	uint32_t header, total, field;
+	uint32_t header, total, frag_off;
 
 	if (p->l2_length > HF_L2_LENGTH_MAX || p->length < p->l2_length + sizeof(h->ip))
 		return 0;
 	memcpy(h, p->frame + p->l2_length, MIN(sizeof(*h), p->length - p->l2_length));
 	header = h->ip.ihl * 4;
 	total = bpf_ntohs(h->ip.tot_len);
-	field = bpf_ntohs(h->ip.frag_off);
+	frag_off = bpf_ntohs(h->ip.frag_off);
 	if (h->ip.version != 4 || header < sizeof(h->ip) || total < header ||
-	    p->l2_length + total > p->length || field & HF_IPV4_DF ||
-	    (field & HF_IPV4_OFFSET) * UNIT + total > UINT16_MAX)
+	    p->l2_length + total > p->length || frag_off & HF_IPV4_DF ||
+	    (frag_off & HF_IPV4_OFFSET) * OFFSET_UNIT + total > UINT16_MAX)
 		return 0;
 	return total - header;
 }
 
 bool hf_make_fragments(const struct hf_oversized *p,
-		       void (*take)(void *context, const struct hf_held *fragment), void *context)
+		       void (*emit)(void *context, const struct hf_held *fragment), void *context)
 {
 	struct hf_held fragment = { .ifindex = p->ifindex };
 	union header h;
 	const uint32_t payload = read_header(p, &h);
-	uint32_t room, each;
+	uint32_t max_payload, fragment_payload;
 
-	if (!payload || p->fits < ENVELOPE_ROOM + HEADER_MAX + PAYLOAD_LEAST)
+	if (!payload || p->fits < ENVELOPE_BYTES + HEADER_MAX + PAYLOAD_LEAST)
 		return false;
-	room = MIN(p->fits - ENVELOPE_ROOM, HF_HELD_BYTES_MAX - p->l2_length) - h.ip.ihl * 4;
+	max_payload =
+		MIN(p->fits - ENVELOPE_BYTES, HF_HELD_BYTES_MAX - p->l2_length) - h.ip.ihl * 4;
 	/* Fragments of equal size, because some firewalls drop tiny ones. */
-	each = roundup(howmany(payload, howmany(payload, room - room % UNIT)), UNIT);
-	for (uint32_t offset = 0; offset < payload; offset += each) {
-		write_fragment(&fragment, p, h, offset, MIN(each, payload - offset));
-		take(context, &fragment);
+	fragment_payload =
+		roundup(howmany(payload, howmany(payload, max_payload - max_payload % OFFSET_UNIT)),
+			OFFSET_UNIT);
+	for (uint32_t offset = 0; offset < payload; offset += fragment_payload) {
+		write_fragment(&fragment, p, h, offset, MIN(fragment_payload, payload - offset));
+		emit(context, &fragment);
 	}
 	return true;
 }

@@ -179,7 +179,7 @@ static void age_replica(const struct hf_sharing *s, uint64_t digest, struct hf_a
 {
 	const int64_t late_ms = (age.tenths - (int64_t)LATE_AGE.tenths) * 1000 / HF_STAMPS_SECOND;
 	const int64_t idle =
-		HF_PIN_IDLE_SILENT + 1 + late_ms * HF_SWEEP_KEPT_STEPS / HF_REPLICA_TIMEOUT_MS;
+		HF_PIN_IDLE_SILENT + 1 + late_ms * HF_SWEEP_REPLICA_STEPS / HF_REPLICA_TIMEOUT_MS;
 	struct hf_cell cell;
 
 	if (late_ms < 0)

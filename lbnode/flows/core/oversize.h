@@ -9,21 +9,21 @@
 #include "lib/base/mix.h"
 #include "lib/base/time.h"
 
-#define HF_OVERSIZE_TIMES    4
-#define HF_OVERSIZE_PAUSE_MS 60000
-#define HF_OVERSIZE_SENDERS  64
+#define HF_OVERSIZE_THRESHOLD 4
+#define HF_OVERSIZE_PAUSE_MS  60000
+#define HF_OVERSIZE_SENDERS   64
 
 /* All zero at first. */
 struct hf_oversize {
 	struct hf_oversize_sender {
-		uint32_t sender, longest, times; /* since its last pause */
+		uint32_t sender, longest, seconds; /* since its last pause */
 		struct hf_ms last;
-	} recent[HF_OVERSIZE_SENDERS], lasting;
+	} recent[HF_OVERSIZE_SENDERS], persistent;
 };
 
 /* Call it once for each second in which packets were too big, with one of their senders. */
-static inline void hf_oversize_note(struct hf_oversize *o, uint32_t sender, uint32_t longest,
-				    struct hf_ms now)
+static inline void hf_oversize_record(struct hf_oversize *o, uint32_t sender, uint32_t longest,
+				      struct hf_ms now)
 {
 	struct hf_oversize_sender *s = &o->recent[hf_mix(sender) % HF_OVERSIZE_SENDERS];
 
@@ -32,14 +32,14 @@ static inline void hf_oversize_note(struct hf_oversize *o, uint32_t sender, uint
 	if (longest > s->longest)
 		s->longest = longest;
 	s->last = now;
-	if (++s->times >= HF_OVERSIZE_TIMES)
-		o->lasting = *s;
+	if (++s->seconds >= HF_OVERSIZE_THRESHOLD)
+		o->persistent = *s;
 }
 
 /* Returns the length of the longest packet; 0: there is nothing to report. */
-static inline uint32_t hf_oversize_lasting(const struct hf_oversize *o, struct hf_ms now)
+static inline uint32_t hf_oversize_persistent_length(const struct hf_oversize *o, struct hf_ms now)
 {
-	return now.ms - o->lasting.last.ms <= HF_OVERSIZE_PAUSE_MS ? o->lasting.longest : 0;
+	return now.ms - o->persistent.last.ms <= HF_OVERSIZE_PAUSE_MS ? o->persistent.longest : 0;
 }
 
 #endif

@@ -7,14 +7,14 @@
 
 /* Watched pins start at HF_PIN_IDLE_SILENT. From there to the end are 13 steps, and the first may
  * come at once. Firm pins have 6 of them, and weak ones 7 (bpf/maps/pin.h). */
-#define STEPS_IN_TIMEOUT    12
-#define STEPS_WHERE_DIVIDED 5
+#define STEPS_IN_TIMEOUT 12
+#define STEPS_IF_SPLIT	 5
 
-#define QUOTAS_AT_LEAST 256 /* even a full table has room for such a part */
+#define MIN_QUOTA_DIVISOR 256 /* even a full table has room for such a part */
 
 /* The most slices in one turn. In the largest table they take 70 ms, after which lbnode does its
  * other work. An lbnode that runs every 250 ms still keeps up. */
-#define SLICES_A_TURN 5
+#define SLICES_PER_TICK 5
 
 void hf_sweeper_init(struct hf_sweeper *s, struct hf_bucket *buckets, uint32_t count,
 		     struct hf_ms now)
@@ -25,49 +25,49 @@ void hf_sweeper_init(struct hf_sweeper *s, struct hf_bucket *buckets, uint32_t c
 	s->pass_began = HF_MS(now.ms - HF_SWEEP_PASS_MS);
 }
 
-uint64_t hf_sweeper_room(const struct hf_sweeper *s)
+uint64_t hf_sweeper_capacity(const struct hf_sweeper *s)
 {
 	return (uint64_t)s->count * HF_BUCKET_PINS;
 }
 
-bool hf_sweeper_is_crowded(const struct hf_sweeper *s)
+bool hf_sweeper_is_under_pressure(const struct hf_sweeper *s)
 {
 	uint64_t pins = 0;
 
 	for (int state = HF_PIN_NONE + 1; state < HF_PIN_STATES; state++)
 		pins += s->last.state[state];
-	return pins > hf_sweeper_room(s) * 2 / 3;
+	return pins > hf_sweeper_capacity(s) * 2 / 3;
 }
 
-void hf_sweeper_add(struct hf_sweeper *s, uint32_t pins)
+void hf_sweeper_count_added(struct hf_sweeper *s, uint32_t pins)
 {
 	s->running.added += pins;
 	s->last.added += pins;
 }
 
 /* A flood does not count, since its pins give way. */
-uint32_t hf_sweeper_quota(const struct hf_sweeper *s, uint16_t backend)
+uint32_t hf_sweeper_list_quota(const struct hf_sweeper *s, uint16_t backend)
 {
 	const struct hf_sweep_counts *c = &s->last;
-	const int64_t planned = (int64_t)hf_sweeper_room(s) * 2 / 3;
+	const int64_t planned = (int64_t)hf_sweeper_capacity(s) * 2 / 3;
 	const int64_t others = (int64_t)(c->state[HF_PIN_ESTABLISHED] + c->state[HF_PIN_UDP] +
 					 c->state[HF_PIN_EMBRYONIC] - c->unproven + c->added) -
 			       c->backend[backend];
 
-	return MAX((planned - MAX(others, 0)) / 2, planned / QUOTAS_AT_LEAST);
+	return MAX((planned - MAX(others, 0)) / 2, planned / MIN_QUOTA_DIVISOR);
 }
 
 /* Whether pins that age in this way divide their idle counts between firm and weak ones. */
-static bool is_divided(int age)
+static bool has_split_idle_counts(int kind)
 {
-	return age == HF_SWEEP_CROWDED || (age < HF_PIN_STATES && HF_FIRM_STATES >> age & 1);
+	return kind == HF_SWEEP_PRESSURE || (kind < HF_PIN_STATES && HF_FIRM_STATES >> kind & 1);
 }
 
-static int64_t count_steps(int age)
+static int64_t steps_in_timeout(int kind)
 {
-	if (age == HF_SWEEP_KEPT)
-		return HF_SWEEP_KEPT_STEPS;
-	return is_divided(age) ? STEPS_WHERE_DIVIDED : STEPS_IN_TIMEOUT;
+	if (kind == HF_SWEEP_REPLICA)
+		return HF_SWEEP_REPLICA_STEPS;
+	return has_split_idle_counts(kind) ? STEPS_IF_SPLIT : STEPS_IN_TIMEOUT;
 }
 
 /* The arrays have most of a megabyte, of which most nodes use a few bytes. */
@@ -92,30 +92,31 @@ static void begin_pass(struct hf_sweeper *s, struct hf_ms now)
 
 	s->clock.ms += MIN(now.ms - s->pass_began.ms, 2 * HF_SWEEP_PASS_MS);
 	s->pass_began = now;
-	for (int age = 0; age < HF_SWEEP_AGES; age++) {
-		int64_t timeout = s->timeout[age].ms;
-		int64_t steps = count_steps(age);
+	for (int kind = 0; kind < HF_SWEEP_TIMEOUT_KINDS; kind++) {
+		int64_t timeout = s->timeout[kind].ms;
+		int64_t steps = steps_in_timeout(kind);
 
-		s->steps[age] =
+		s->steps[kind] =
 			timeout ? s->clock.ms * steps / timeout - before * steps / timeout : 0;
 	}
-	s->is_crowded = hf_sweeper_is_crowded(s);
+	s->is_under_pressure = hf_sweeper_is_under_pressure(s);
 	s->running.added = 0;
 	s->running.began = now;
 }
 
 /* A pin's place in the table. */
-struct pin_place {
+struct pin_position {
 	uint32_t bucket, cell;
 };
 
-static bool is_pin_doubtful(const struct hf_sweeper *s, const struct hf_sweep_view *view,
-			    struct pin_place at, uint64_t pin)
+static bool must_stay_tentative(const struct hf_sweeper *s,
+				const struct hf_sweep_callbacks *callbacks, struct pin_position at,
+				uint64_t pin)
 {
 	uint64_t digest = hf_pin_digest(pin, at.bucket, s->count);
 
-	return hf_pin_state(pin) == HF_PIN_GUESS && view->is_doubtful &&
-	       view->is_doubtful(view->context, digest, hf_pin_backend(pin));
+	return hf_pin_state(pin) == HF_PIN_GUESS && callbacks->must_stay_tentative &&
+	       callbacks->must_stay_tentative(callbacks->context, digest, hf_pin_backend(pin));
 }
 
 bool hf_sweeper_is_unproven(uint64_t pin)
@@ -124,56 +125,59 @@ bool hf_sweeper_is_unproven(uint64_t pin)
 	       (hf_pin_state(pin) == HF_PIN_ESTABLISHED && !hf_pin_is_firm(pin));
 }
 
-/* Which timeout applies to the pin: that of its state, HF_SWEEP_KEPT or HF_SWEEP_CROWDED. */
-static int age_of(const struct hf_sweeper *s, const struct hf_sweep_view *view, struct pin_place at,
-		  uint64_t pin)
+/* Which timeout applies to the pin: that of its state, HF_SWEEP_REPLICA or HF_SWEEP_PRESSURE. */
+static int timeout_kind_of(const struct hf_sweeper *s, const struct hf_sweep_callbacks *callbacks,
+			   struct pin_position at, uint64_t pin)
 {
-	if (view->is_kept && view->is_kept(view->context, at.bucket, at.cell, pin))
-		return HF_SWEEP_KEPT;
-	if (s->is_crowded && hf_pin_state(pin) == HF_PIN_ESTABLISHED && !hf_pin_is_firm(pin))
-		return HF_SWEEP_CROWDED;
+	if (callbacks->is_replica &&
+	    callbacks->is_replica(callbacks->context, at.bucket, at.cell, pin))
+		return HF_SWEEP_REPLICA;
+	if (s->is_under_pressure && hf_pin_state(pin) == HF_PIN_ESTABLISHED && !hf_pin_is_firm(pin))
+		return HF_SWEEP_PRESSURE;
 	return hf_pin_state(pin);
 }
 
 /* The pin after the pass's steps; 0: it is removed. Ageing never gives a pin the idle count of a
  * new one. */
-static uint64_t raise_idle(const struct hf_sweeper *s, uint64_t pin, int age)
+static uint64_t raise_idle(const struct hf_sweeper *s, uint64_t pin, int kind)
 {
 	uint64_t idle = pin & HF_PIN_IDLE_MASK, end = HF_PIN_IDLE_GONE;
-	uint32_t steps = s->steps[age];
+	uint32_t steps = s->steps[kind];
 
 	/* The visit must see that a packet has come for a kept pin. */
-	if (!steps || (age == HF_SWEEP_KEPT && idle == 0 && hf_pin_is_firm(pin)))
+	if (!steps || (kind == HF_SWEEP_REPLICA && idle == 0 && hf_pin_is_firm(pin)))
 		return pin;
-	if (hf_pin_is_firm(pin) && age != HF_SWEEP_KEPT)
+	if (hf_pin_is_firm(pin) && kind != HF_SWEEP_REPLICA)
 		end = HF_PIN_IDLE_WEAK;
-	if (age == HF_SWEEP_KEPT && idle < HF_PIN_IDLE_WEAK && idle + steps >= HF_PIN_IDLE_WEAK)
+	if (kind == HF_SWEEP_REPLICA && idle < HF_PIN_IDLE_WEAK && idle + steps >= HF_PIN_IDLE_WEAK)
 		steps++;
 	idle += steps + (idle == 0);
 	return idle >= end ? 0 : (pin & ~HF_PIN_IDLE_MASK) | idle;
 }
 
 /* The pin after a pass; 0: it is removed. */
-static uint64_t age_pin(const struct hf_sweeper *s, const struct hf_sweep_view *view,
-			struct pin_place at, uint64_t pin)
+static uint64_t age_pin(const struct hf_sweeper *s, const struct hf_sweep_callbacks *callbacks,
+			struct pin_position at, uint64_t pin)
 {
 	enum hf_pin_state state = hf_pin_state(pin);
 	uint64_t idle = pin & HF_PIN_IDLE_MASK;
-	bool is_new = state == HF_PIN_GUESS || state == HF_PIN_UDP_NEW;
-	int age = age_of(s, view, at, pin);
+	bool is_unconfirmed = state == HF_PIN_GUESS || state == HF_PIN_UDP_NEW;
+	int kind = timeout_kind_of(s, callbacks, at, pin);
 	uint64_t next;
 
 	/* The next packet must change the pin, however long the steps of its timeout are. */
-	if (idle == HF_PIN_IDLE_NEW && (is_new || is_divided(state)))
+	if (idle == HF_PIN_IDLE_NEW && (is_unconfirmed || has_split_idle_counts(state)))
 		return hf_pin_watched(pin);
 	/* Packets that came while a guess was doubtful don't confirm it later. */
-	if (idle == 0 && is_pin_doubtful(s, view, at, pin))
+	if (idle == 0 && must_stay_tentative(s, callbacks, at, pin))
 		return hf_pin_watched(pin);
-	if (idle == 0 && is_new)
+	if (idle == 0 && is_unconfirmed)
 		pin = hf_pin_with_state(pin,
 					state == HF_PIN_UDP_NEW ? HF_PIN_UDP : HF_PIN_ESTABLISHED);
-	next = raise_idle(s, pin, age);
-	return !next && view->expire ? view->expire(view->context, at.bucket, at.cell, pin) : next;
+	next = raise_idle(s, pin, kind);
+	return !next && callbacks->expire
+		       ? callbacks->expire(callbacks->context, at.bucket, at.cell, pin)
+		       : next;
 }
 
 /* Whether the client has sent its SYN again, or nothing more. A new pin has the idle count 1, and a
@@ -185,14 +189,17 @@ static bool is_unanswered(uint64_t pin)
 	return hf_pin_state(pin) == HF_PIN_EMBRYONIC && (idle == 0 || idle > HF_PIN_IDLE_NEW + 1);
 }
 
-static void sweep_pin(struct hf_sweeper *s, struct pin_place at, const struct hf_sweep_view *view)
+static void sweep_pin(struct hf_sweeper *s, struct pin_position at,
+		      const struct hf_sweep_callbacks *callbacks)
 {
 	__u64 *cell = &s->buckets[at.bucket].pin[at.cell];
 	uint64_t pin = hf_pin_read(cell), next;
 
 	if (!pin)
 		return;
-	next = view->is_gone(view->context, hf_pin_backend(pin)) ? 0 : age_pin(s, view, at, pin);
+	next = callbacks->is_backend_gone(callbacks->context, hf_pin_backend(pin))
+		       ? 0
+		       : age_pin(s, callbacks, at, pin);
 	/* A packet has changed the pin at this moment: the next pass will see it. */
 	if (next != pin && !hf_pin_swap(cell, pin, next))
 		next = pin;
@@ -205,10 +212,11 @@ static void sweep_pin(struct hf_sweeper *s, struct pin_place at, const struct hf
 	s->running.backend_end = MAX(s->running.backend_end, hf_pin_backend(next) + 1U);
 	s->running.backend[hf_pin_backend(next)]++;
 	s->running.unanswered[hf_pin_backend(next)] += is_unanswered(next);
-	if (view->is_counted && view->is_counted(view->context, at.bucket, at.cell, next))
+	if (callbacks->is_counted &&
+	    callbacks->is_counted(callbacks->context, at.bucket, at.cell, next))
 		s->running.counted[hf_pin_backend(next)]++;
-	if (view->visit)
-		view->visit(view->context, at.bucket, at.cell);
+	if (callbacks->visit)
+		callbacks->visit(callbacks->context, at.bucket, at.cell);
 }
 
 /* Most buckets are empty, in most tables. */
@@ -224,22 +232,24 @@ static uint32_t slice_size(const struct hf_sweeper *s)
 	return (s->count + HF_SWEEP_SLICES - 1) / HF_SWEEP_SLICES;
 }
 
-static bool is_due(const struct hf_sweeper *s, struct hf_ms now)
+static bool is_slice_due(const struct hf_sweeper *s, struct hf_ms now)
 {
 	uint32_t number = s->next ? s->next / slice_size(s) : HF_SWEEP_SLICES;
 
 	return now.ms - s->pass_began.ms >= (int64_t)number * HF_SWEEP_PASS_MS / HF_SWEEP_SLICES;
 }
 
-bool hf_sweeper_turn(struct hf_sweeper *s, struct hf_ms now, const struct hf_sweep_view *view)
+bool hf_sweeper_tick(struct hf_sweeper *s, struct hf_ms now,
+		     const struct hf_sweep_callbacks *callbacks)
 {
-	for (int i = 0; i < SLICES_A_TURN && is_due(s, now); i++)
-		if (hf_sweeper_slice(s, now, view))
+	for (int i = 0; i < SLICES_PER_TICK && is_slice_due(s, now); i++)
+		if (hf_sweeper_sweep_slice(s, now, callbacks))
 			return true;
 	return false;
 }
 
-bool hf_sweeper_slice(struct hf_sweeper *s, struct hf_ms now, const struct hf_sweep_view *view)
+bool hf_sweeper_sweep_slice(struct hf_sweeper *s, struct hf_ms now,
+			    const struct hf_sweep_callbacks *callbacks)
 {
 	const uint32_t end = MIN(s->next + slice_size(s), s->count);
 
@@ -249,7 +259,7 @@ bool hf_sweeper_slice(struct hf_sweeper *s, struct hf_ms now, const struct hf_sw
 		if (is_empty(&s->buckets[i]))
 			continue;
 		for (uint32_t cell = 0; cell < HF_BUCKET_PINS; cell++)
-			sweep_pin(s, (struct pin_place){ i, cell }, view);
+			sweep_pin(s, (struct pin_position){ i, cell }, callbacks);
 	}
 	s->next = end == s->count ? 0 : end;
 	if (s->next == 0)

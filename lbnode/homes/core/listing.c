@@ -30,7 +30,7 @@ bool hf_listing_begin(struct hf_listing *l, uint16_t backend, struct hf_ms now)
 				  .result.removed.generation = p->removed.generation,
 				  .list = { .taken = now, .ticket = request.ticket },
 				  .period = p->hosts.host[backend].calm.period,
-				  .quota = hf_sweeper_quota(l->sweeper, backend) };
+				  .quota = hf_sweeper_list_quota(l->sweeper, backend) };
 	return true;
 }
 
@@ -213,7 +213,7 @@ static uint16_t offer_listed(const struct hf_listing *l, uint16_t backend,
 		return held ? hf_pin_backend(hf_sharing_pin_of(l->sharing, o.digest)) : held;
 	hf_exceptions_note_listed(l->settled, entry, backend);
 	l->sharing->counters[HF_SHARING_FLOWS_LISTED] += !held;
-	hf_sweeper_add(l->sweeper, !held);
+	hf_sweeper_count_added(l->sweeper, !held);
 	return backend;
 }
 
@@ -291,7 +291,7 @@ void hf_listing_end(struct hf_listing *l, int error, struct hf_ms now)
 
 	if (!error && !hf_hosts_is_current(hosts, l->backend, &l->request))
 		error = -ESTALE;
-	if (!error && l->needed > hf_sweeper_quota(l->sweeper, l->backend))
+	if (!error && l->needed > hf_sweeper_list_quota(l->sweeper, l->backend))
 		error = -EDQUOT;
 	if (!error) {
 		offer_named(l);
@@ -317,7 +317,7 @@ void hf_listing_fall_back(const struct hf_listing *l, uint16_t backend, struct h
 
 	if (!hf_hosts_take_last_list(&l->settled->hosts, backend, now))
 		return;
-	quota = hf_sweeper_quota(l->sweeper, backend);
+	quota = hf_sweeper_list_quota(l->sweeper, backend);
 	for (const struct hf_listed *e = h->list.cell; e < h->list.cell + h->list.size; e++) {
 		const bool has_pin =
 			e->digest && hf_sharing_pin_of(l->sharing, (uint64_t)e->digest << 8);

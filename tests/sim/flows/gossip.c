@@ -118,11 +118,11 @@ static void answer_question(struct node *from, const struct hf_question *q)
 	const struct hf_record *held = &store[tuple_of(q->digest)];
 
 	if (is_cut_off(from))
-		hf_flows_unanswered(from->flows, q, false);
+		hf_flows_on_unknown(from->flows, q, false);
 	else if (is_alive(held))
 		hf_sharing_on_reply(&from->flows->sharing, held, hf_is_asked_after_guess(q));
 	else
-		hf_flows_unanswered(from->flows, q, is_sure(from));
+		hf_flows_on_unknown(from->flows, q, is_sure(from));
 }
 
 static void send_owners(struct node *n)

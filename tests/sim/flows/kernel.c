@@ -121,6 +121,6 @@ void hf_dataplane_set_older_peers(struct hf_dataplane *dataplane, bool has_older
 {
 }
 
-void hf_take_claim_of_host(void *flows, const struct hf_claimed *claim)
+void hf_flows_on_claim(void *flows, const struct hf_claimed *claim)
 {
 }

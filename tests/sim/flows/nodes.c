@@ -248,7 +248,7 @@ static void forget_comparisons(struct hf_pools *p)
 void start_agent(struct node *n)
 {
 	struct hf_settled *settled = &n->pools->settled;
-	const struct hf_flows_needs needs = { &n->dataplane, n->forwarding, n->backends, &n->sync };
+	const struct hf_flows_deps needs = { &n->dataplane, n->forwarding, n->backends, &n->sync };
 	struct hf_flows *flows = calloc(1, sizeof(*flows));
 
 	must(flows, "there is memory");
@@ -373,7 +373,7 @@ void run_node(struct node *n)
 	}
 	move_homes(n);
 	spread_backends(n);
-	if (w.way != BY_HASH && hf_flows_turn(n->flows))
+	if (w.way != BY_HASH && hf_flows_tick(n->flows))
 		share_on_board(n);
 	follow_ids(n);
 	for (uint32_t id = 1; id < n->backends->end; id++) {

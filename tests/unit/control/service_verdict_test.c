@@ -23,7 +23,7 @@ static void update_arrival(struct hf_arrival *a, uint64_t begun, uint64_t answer
 	const struct hf_traffic traffic = { .packets = begun };
 	const struct hf_connections connections = { .begun = begun, .answered = answered };
 
-	hf_arrivals_note(a, &traffic, &connections, HF_MS(START + ms));
+	hf_arrivals_update(a, &traffic, &connections, HF_MS(START + ms));
 }
 
 static void only_services_whose_first_clients_fail_are_probed(void **state)
@@ -31,7 +31,7 @@ static void only_services_whose_first_clients_fail_are_probed(void **state)
 	const struct hf_config_service single = make_service("192.0.2.1", 80, 80),
 				       ports = make_service("192.0.2.1", 80, 90),
 				       prefix = make_service("192.0.2.0/24", 80, 80);
-	struct hf_arrival a = { .silent = 0 };
+	struct hf_arrival a = { .unanswered = 0 };
 
 	(void)state;
 	update_arrival(&a, 0, 0, 0);
@@ -48,13 +48,14 @@ static void only_services_whose_first_clients_fail_are_probed(void **state)
 static void a_failed_probe_is_repeated_sooner(void **state)
 {
 	struct hf_service_verdict v = { .result = HF_CONNECT_NOT_SENT };
-	struct hf_arrival a = { .silent = 0 };
+	struct hf_arrival a = { .unanswered = 0 };
 
 	(void)state;
 	update_arrival(&a, 0, 0, 0);
 	update_arrival(&a, 5, 0, 5000);
 	assert_true(hf_service_verdict_is_due(&v, &a, HF_MS(START + 5000)));
-	v = (struct hf_service_verdict){ HF_CONNECT_SILENT, HF_MS(START + 6000), a.silent_since };
+	v = (struct hf_service_verdict){ HF_CONNECT_SILENT, HF_MS(START + 6000),
+					 a.unanswered_since };
 	assert_false(hf_service_verdict_is_due(&v, &a, HF_MS(START + 7000)));
 	assert_true(hf_service_verdict_is_due(&v, &a, HF_MS(START + 11000)));
 	v.result = HF_CONNECT_ANSWERED;
@@ -64,13 +65,14 @@ static void a_failed_probe_is_repeated_sooner(void **state)
 
 static void a_verdict_ends_with_its_clients(void **state)
 {
-	struct hf_arrival a = { .silent = 0 };
+	struct hf_arrival a = { .unanswered = 0 };
 	struct hf_service_verdict v;
 
 	(void)state;
 	update_arrival(&a, 0, 0, 0);
 	update_arrival(&a, 5, 0, 5000);
-	v = (struct hf_service_verdict){ HF_CONNECT_SILENT, HF_MS(START + 6000), a.silent_since };
+	v = (struct hf_service_verdict){ HF_CONNECT_SILENT, HF_MS(START + 6000),
+					 a.unanswered_since };
 	update_arrival(&a, 9, 0, 10000);
 	assert_true(hf_service_verdict_is_valid(&v, &a));
 	update_arrival(&a, 9, 0, 400000);

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/flows/core/answers.h"
+#include "lbnode/flows/core/answer_rates.h"
 #include "tests/unit/unit.h"
 
-static struct hf_answers answers;
+static struct hf_answer_rates answers;
 static struct hf_connections all;
 
 /* Returns how many of the interval's 100 connections without a pin count as answered. */
 static uint64_t note(uint64_t begun, uint64_t answered)
 {
-	const uint64_t before = answers.heard[1].unwatched_answered;
+	const uint64_t before = answers.backend[1].unpinned_answered;
 
 	all.begun += begun;
 	all.answered += answered;
 	all.unwatched += 100;
-	hf_answers_note(&answers, 1, &all);
-	return answers.heard[1].unwatched_answered - before;
+	hf_answer_rates_update(&answers, 1, &all);
+	return answers.backend[1].unpinned_answered - before;
 }
 
 static void the_last_sample_stands_for_intervals_without_one(void **state)

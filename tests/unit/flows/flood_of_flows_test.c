@@ -29,7 +29,7 @@ static void pass(int seconds, uint64_t each, uint64_t unproven, uint64_t closing
 	for (int i = 0; i < seconds; i++) {
 		now += 1000;
 		begun += each;
-		hf_flood_note(&flood, &counts, ROOM, begun, HF_MS(now));
+		hf_flood_update(&flood, &counts, ROOM, begun, HF_MS(now));
 	}
 }
 
@@ -73,7 +73,7 @@ static void sample(const char *const *networks, uint32_t network_count, uint32_t
 			.family = source.family,
 		};
 	}
-	hf_flood_sample(&flood, flows, HF_FLOOD_SAMPLE);
+	hf_flood_find_sources(&flood, flows, HF_FLOOD_SAMPLE);
 }
 
 static void few_networks_are_named(void **state)
@@ -91,7 +91,7 @@ static void few_networks_are_named(void **state)
 	assert_int_equal(flood.source_count, 0);
 	sample(networks, 1, HF_FLOOD_SAMPLE / 2);
 	assert_int_equal(flood.source_count, 0);
-	hf_flood_sample(&flood, NULL, 0);
+	hf_flood_find_sources(&flood, NULL, 0);
 	assert_int_equal(flood.source_count, 0);
 }
 

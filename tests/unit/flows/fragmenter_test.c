@@ -113,13 +113,13 @@ static void only_lasting_oversize_is_reported(void **state)
 
 	(void)state;
 	for (uint32_t sender = 1; sender <= 50; sender++)
-		hf_oversize_note(&o, sender, 1500, HF_MS(1000));
-	for (int64_t second = 1; second <= HF_OVERSIZE_TIMES; second++) {
-		assert_int_equal(hf_oversize_lasting(&o, HF_MS(second * 1000)), 0);
-		hf_oversize_note(&o, 99, 1501 - second, HF_MS(second * 1000));
+		hf_oversize_record(&o, sender, 1500, HF_MS(1000));
+	for (int64_t second = 1; second <= HF_OVERSIZE_THRESHOLD; second++) {
+		assert_int_equal(hf_oversize_persistent_length(&o, HF_MS(second * 1000)), 0);
+		hf_oversize_record(&o, 99, 1501 - second, HF_MS(second * 1000));
 	}
-	assert_int_equal(hf_oversize_lasting(&o, HF_MS(60000)), 1500);
-	assert_int_equal(hf_oversize_lasting(&o, HF_MS(70000)), 0);
+	assert_int_equal(hf_oversize_persistent_length(&o, HF_MS(60000)), 1500);
+	assert_int_equal(hf_oversize_persistent_length(&o, HF_MS(70000)), 0);
 }
 
 int main(void)

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Fragments that wait: let go when their datagram is known, or their time is up; never too many. */
-#include "lbnode/flows/core/held.h"
+#include "lbnode/flows/core/fragment_queue.h"
 
 #include <string.h>
 
 #include "tests/unit/unit.h"
 
-static struct hf_held_queue hold;
+static struct hf_fragment_queue hold;
 static uint64_t known;
-static uint64_t ran[HF_HOLD_MAX + 1];
+static uint64_t ran[HF_FRAGMENT_QUEUE_MAX + 1];
 static int runs;
 
 static bool is_known(void *context, uint64_t datagram)
@@ -30,7 +30,7 @@ static bool add(uint64_t datagram, int64_t now)
 	struct hf_held f = { .datagram = datagram, .length = 20 + datagram % 1500 };
 
 	memset(f.frame, (int)datagram, f.length);
-	return hf_hold_add(&hold, &f, HF_MS(now));
+	return hf_fragment_queue_add(&hold, &f, HF_MS(now));
 }
 
 static int begin(void **state)
@@ -45,7 +45,7 @@ static int begin(void **state)
 static void turn(int64_t now)
 {
 	runs = 0;
-	hf_hold_turn(&hold, HF_MS(now), is_known, run, NULL);
+	hf_fragment_queue_tick(&hold, HF_MS(now), is_known, run, NULL);
 }
 
 static void go_when_their_first_has_come(void **state)
@@ -71,9 +71,9 @@ static void go_when_their_time_is_up(void **state)
 	(void)state;
 	add(1, 100);
 	add(2, 200);
-	turn(100 + HF_HOLD_MS - 1);
+	turn(100 + HF_FRAGMENT_TIMEOUT_MS - 1);
 	assert_int_equal(runs, 0);
-	turn(100 + HF_HOLD_MS);
+	turn(100 + HF_FRAGMENT_TIMEOUT_MS);
 	assert_int_equal(runs, 1);
 	assert_int_equal(ran[0], 1);
 	turn(10000);
@@ -86,12 +86,12 @@ static void are_never_too_many(void **state)
 	struct hf_held bad = { .length = HF_HELD_BYTES_MAX + 1 };
 
 	(void)state;
-	assert_false(hf_hold_add(&hold, &bad, HF_MS(0)));
-	for (uint64_t i = 0; i < HF_HOLD_MAX; i++)
+	assert_false(hf_fragment_queue_add(&hold, &bad, HF_MS(0)));
+	for (uint64_t i = 0; i < HF_FRAGMENT_QUEUE_MAX; i++)
 		assert_true(add(i + 1, 0));
 	assert_false(add(7, 0));
-	turn(HF_HOLD_MS);
-	assert_int_equal(runs, HF_HOLD_MAX);
+	turn(HF_FRAGMENT_TIMEOUT_MS);
+	assert_int_equal(runs, HF_FRAGMENT_QUEUE_MAX);
 	assert_true(add(7, 0));
 }
 

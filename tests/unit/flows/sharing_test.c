@@ -112,7 +112,7 @@ static int begin(void **state)
 	hf_sweeper_init(&sweeper, buckets, BUCKETS, HF_MS(now));
 	for (int i = 0; i < HF_PIN_STATES; i++)
 		sweeper.timeout[i] = HF_MS(7200000);
-	sweeper.timeout[HF_SWEEP_KEPT] = HF_MS(HF_REPLICA_TIMEOUT_MS);
+	sweeper.timeout[HF_SWEEP_REPLICA] = HF_MS(HF_REPLICA_TIMEOUT_MS);
 	exported_count = 0;
 	room = 1000;
 	choice = BACKEND;
@@ -130,12 +130,12 @@ static int end(void **state)
 
 static void sweep_for(int64_t ms)
 {
-	const struct hf_sweep_view view = { none_is_gone, NULL,	      is_kept, visit,
-					    expire,	  is_counted, NULL };
+	const struct hf_sweep_callbacks view = { none_is_gone, NULL,	   is_kept, visit,
+						 expire,       is_counted, NULL };
 
 	for (int64_t until = now + ms; now < until;) {
 		now += HF_SWEEP_PASS_MS / HF_SWEEP_SLICES;
-		hf_sweeper_slice(&sweeper, HF_MS(now), &view);
+		hf_sweeper_sweep_slice(&sweeper, HF_MS(now), &view);
 	}
 }
 
@@ -238,8 +238,8 @@ static void a_connection_with_the_pin_of_an_ended_one_is_shared_as_soon(void **s
  */
 static void a_starved_node_shares_in_time(void **state)
 {
-	const struct hf_sweep_view view = { none_is_gone, NULL,	      is_kept, visit,
-					    expire,	  is_counted, NULL };
+	const struct hf_sweep_callbacks view = { none_is_gone, NULL,	   is_kept, visit,
+						 expire,       is_counted, NULL };
 	static const int64_t late[] = { 200, 60, 500, 50, 50, 50, 250, 50 };
 	int64_t began = now;
 
@@ -248,7 +248,7 @@ static void a_starved_node_shares_in_time(void **state)
 		put(digest_of(i), HF_PIN_ESTABLISHED, BACKEND);
 	for (int i = 0; exported_count < 100; i++) {
 		now += late[i % 8];
-		hf_sweeper_turn(&sweeper, HF_MS(now), &view);
+		hf_sweeper_tick(&sweeper, HF_MS(now), &view);
 	}
 	assert_in_range(now - began, HF_SWEEP_PASS_MS, 3 * HF_SWEEP_PASS_MS);
 	/* And one that is on time does no more than before. */
@@ -257,7 +257,7 @@ static void a_starved_node_shares_in_time(void **state)
 		uint32_t next = sweeper.next;
 
 		now += HF_SWEEP_PASS_MS / HF_SWEEP_SLICES;
-		hf_sweeper_turn(&sweeper, HF_MS(now), &view);
+		hf_sweeper_tick(&sweeper, HF_MS(now), &view);
 		assert_true(i < 10 || !next || !sweeper.next ||
 			    sweeper.next - next <= BUCKETS / HF_SWEEP_SLICES + 1);
 	}

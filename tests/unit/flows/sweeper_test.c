@@ -20,7 +20,7 @@ static int begin(void **state)
 	memset(&sweeper, 0, sizeof(sweeper));
 	now = 1000000;
 	hf_sweeper_init(&sweeper, buckets, BUCKETS, HF_MS(now));
-	for (int s = 0; s < HF_SWEEP_AGES; s++)
+	for (int s = 0; s < HF_SWEEP_TIMEOUT_KINDS; s++)
 		sweeper.timeout[s] = HF_MS(60000);
 	return 0;
 }
@@ -46,7 +46,8 @@ static bool is_doubtful(void *context, uint64_t digest, uint16_t backend)
 	return are_guesses_doubtful;
 }
 
-static const struct hf_sweep_view view = { .is_gone = id_66_is_gone, .is_doubtful = is_doubtful };
+static const struct hf_sweep_callbacks view = { .is_backend_gone = id_66_is_gone,
+						.must_stay_tentative = is_doubtful };
 
 /* Sweeps whole passes, in their real slices, for `ms` milliseconds. */
 static void sweep_for(int64_t ms)
@@ -56,7 +57,7 @@ static void sweep_for(int64_t ms)
 
 	while (now < until || !ended) {
 		now += slice;
-		ended = hf_sweeper_slice(&sweeper, HF_MS(now), &view);
+		ended = hf_sweeper_sweep_slice(&sweeper, HF_MS(now), &view);
 	}
 }
 
@@ -98,7 +99,7 @@ static void idle_pins_live_as_long_as_their_timeout(void **state)
 
 static void a_list_may_take_half_of_what_the_others_leave(void **state)
 {
-	const uint32_t planned = hf_sweeper_room(&sweeper) * 2 / 3;
+	const uint32_t planned = hf_sweeper_capacity(&sweeper) * 2 / 3;
 
 	(void)state;
 	for (uint32_t i = 1; i <= 100; i++)
@@ -106,12 +107,12 @@ static void a_list_may_take_half_of_what_the_others_leave(void **state)
 	for (uint32_t i = 101; i <= 200; i++)
 		put(i, HF_PIN_EMBRYONIC, 3); /* a flood's */
 	sweep_for(HF_SWEEP_PASS_MS);
-	assert_int_equal(hf_sweeper_quota(&sweeper, 1), planned / 2);
-	assert_int_equal(hf_sweeper_quota(&sweeper, 2), (planned - 100) / 2);
-	hf_sweeper_add(&sweeper, 1000);
-	assert_int_equal(hf_sweeper_quota(&sweeper, 2), (planned - 1100) / 2);
-	hf_sweeper_add(&sweeper, planned);
-	assert_int_equal(hf_sweeper_quota(&sweeper, 2), planned / 256);
+	assert_int_equal(hf_sweeper_list_quota(&sweeper, 1), planned / 2);
+	assert_int_equal(hf_sweeper_list_quota(&sweeper, 2), (planned - 100) / 2);
+	hf_sweeper_count_added(&sweeper, 1000);
+	assert_int_equal(hf_sweeper_list_quota(&sweeper, 2), (planned - 1100) / 2);
+	hf_sweeper_count_added(&sweeper, planned);
+	assert_int_equal(hf_sweeper_list_quota(&sweeper, 2), planned / 256);
 }
 
 static void long_and_short_timeouts(void **state)
@@ -216,7 +217,7 @@ static void weak_pins_go_early_only_where_it_is_crowded(void **state)
 			buckets[i].pin[j % HF_BUCKET_PINS] = hf_pin(i, 1, HF_PIN_UDP);
 	sweeper.timeout[HF_PIN_UDP] = HF_MS(0);
 	sweep_for(2000);
-	assert_true(hf_sweeper_is_crowded(&sweeper));
+	assert_true(hf_sweeper_is_under_pressure(&sweeper));
 	sweep_for(57000);
 	assert_int_not_equal(*weak, 0);
 	sweep_for(60000);

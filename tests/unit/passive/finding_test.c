@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbnode/flows/core/answers.h"
+#include "lbnode/flows/core/answer_rates.h"
 #include "lbnode/passive/core/cause.h"
 #include "tests/unit/unit.h"
 
@@ -267,12 +267,13 @@ static void only_total_silence_counts_without_a_report(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		const struct hf_heard_of backend = { .last = { .begun = cases[i].begun,
-							       .answered = cases[i].answered } };
-		const struct hf_heard_of all = { .last = { .begun = cases[i].pool_begun,
-							   .answered = cases[i].pool_answered } };
+		const struct hf_answer_rate backend = { .last = { .begun = cases[i].begun,
+								  .answered = cases[i].answered } };
+		const struct hf_answer_rate all = {
+			.last = { .begun = cases[i].pool_begun, .answered = cases[i].pool_answered }
+		};
 
-		assert_int_equal(hf_answers_are_missing(&backend, &all), cases[i].is_missing);
+		assert_int_equal(hf_answer_rate_is_failing(&backend, &all), cases[i].is_missing);
 	}
 }
 

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Shares drains and the slots of UDP exceptions with other nodes, and ends needless drains. */
-#ifndef HF_LBNODE_NOTICE_TURN_H
-#define HF_LBNODE_NOTICE_TURN_H
+#ifndef HF_LBNODE_FLOWS_DRAIN_SYNC_H
+#define HF_LBNODE_FLOWS_DRAIN_SYNC_H
 
 #include <stdbool.h>
 
 #include "lib/base/time.h"
 #include "lib/net/address.h"
 
-struct hf_notice_turn {
+struct hf_drain_sync {
 	/* The caller sets these, and zeroes the rest: */
 	struct hf_forwarding *forwarding;
 	struct hf_flows *flows;
@@ -19,16 +19,16 @@ struct hf_notice_turn {
 	void *context;
 
 	struct hf_ms ready_at; /* syncd, for the first time */
-	struct hf_ms spread_at;
-	uint64_t learned; /* the digest of the board that was last read */
+	struct hf_ms backends_shared_at;
+	uint64_t learned_digest; /* the digest of the board that was last read */
 };
 
 /* Call it in each turn, before the node can become ready. */
-void hf_notices_learn(struct hf_notice_turn *turn);
+void hf_notices_learn(struct hf_drain_sync *drains);
 /* Call it in each turn, after the tables were compared with those of other nodes. */
-void hf_notices_spread_backends(struct hf_notice_turn *turn);
+void hf_notices_spread_backends(struct hf_drain_sync *drains);
 /* Call it after each pass of the sweeper. */
-void hf_notices_share(struct hf_notice_turn *turn);
+void hf_notices_share(struct hf_drain_sync *drains);
 
 /* The board, for the functions of forwarding/pool_notices.h. */
 struct hf_board_access hf_access_board(struct hf_health *health);

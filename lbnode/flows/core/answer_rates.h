@@ -1,43 +1,45 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Counts how many recent connections to each backend got an answer. No I/O. */
-#ifndef HF_LBNODE_FLOWS_ANSWERS_H
-#define HF_LBNODE_FLOWS_ANSWERS_H
+#ifndef HF_LBNODE_FLOWS_ANSWER_RATES_H
+#define HF_LBNODE_FLOWS_ANSWER_RATES_H
 
 #include <stdint.h>
 
 #include "lbnode/bpf/maps/types.h"
 #include "lib/base/time.h"
 
-#define HF_ANSWERS_MS 5000 /* how often each backend's counts are noted */
+#define HF_ANSWER_RATES_INTERVAL_MS 5000 /* how often each backend's counts are noted */
 
 /* The last interval alone shows first that a busy backend has stopped answering. A backend with
  * fewer clients needs two intervals. */
-struct hf_heard_of {
-	struct hf_connections last, lately; /* since the last note, and since the one before */
-	struct hf_connections sample;	    /* the last interval that had connections with a pin */
+struct hf_answer_rate {
+	struct hf_connections last, last_two; /* since the last note, and since the one before */
+	struct hf_connections last_sampled; /* the last interval that had connections with a pin */
 	/* Connections without a pin until the last note, and how many of them got an answer, if
 	 * they fared like those with one. */
-	uint64_t unwatched, unwatched_answered;
+	uint64_t unpinned, unpinned_answered;
 };
 
-struct hf_answers {
-	struct hf_connections then[HF_MAX_BACKENDS];
-	struct hf_heard_of heard[HF_MAX_BACKENDS];
+struct hf_answer_rates {
+	struct hf_connections previous[HF_MAX_BACKENDS];
+	struct hf_answer_rate backend[HF_MAX_BACKENDS];
 	/* Used by the caller: the backend to note next, and when the first one was noted. */
 	uint32_t next;
 	struct hf_ms began;
 };
 
 /* Takes the backend's counts up to now. */
-void hf_answers_note(struct hf_answers *answers, uint16_t backend,
-		     const struct hf_connections *count);
+void hf_answer_rates_update(struct hf_answer_rates *rates, uint16_t backend,
+			    const struct hf_connections *count);
 
 /* How many of the unwatched connections got an answer, if they fared like the others. */
-uint64_t hf_answers_estimate(const struct hf_heard_of *heard, const struct hf_connections *count);
+uint64_t hf_answer_rate_estimate(const struct hf_answer_rate *rate,
+				 const struct hf_connections *count);
 
 /* Whether no client of any of the backend's services gets an answer, while nearly all of the pool's
  * others do. `pool`: the sum of all its backends, including this one. */
-bool hf_answers_are_missing(const struct hf_heard_of *backend, const struct hf_heard_of *pool);
+bool hf_answer_rate_is_failing(const struct hf_answer_rate *backend,
+			       const struct hf_answer_rate *pool);
 
 static inline struct hf_connections hf_connections_add(const struct hf_connections *a,
 						       const struct hf_connections *b)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Connects the pools to the board (forwarding/pool_notices.h). */
-#include "lbnode/flows/notice_turn.h"
+#include "lbnode/flows/drain_sync.h"
 
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
@@ -12,16 +12,16 @@
 /* How long a node learns drains after its syncd is ready. From then on it sees them begin. */
 #define LEARNING_MS 15000
 /* How often the board is compared with the pools while tables differ. */
-#define SPREADING_MS 200
+#define SHARE_BACKENDS_MS 200
 
 static void post_notice(void *health, struct hf_notice notice)
 {
 	hf_health_publish(health, notice, hf_now());
 }
 
-static void learn_drains(struct hf_notice_turn *n, const struct hf_board_access *access)
+static void learn_drains(struct hf_drain_sync *drains, const struct hf_board_access *access)
 {
-	struct hf_forwarding *f = n->forwarding;
+	struct hf_forwarding *f = drains->forwarding;
 	const uint32_t services =
 		f->plan->config->is_for_kubernetes ? 0 : hf_pools_learn_services(f->pools, access);
 	uint32_t backends;
@@ -31,11 +31,11 @@ static void learn_drains(struct hf_notice_turn *n, const struct hf_board_access 
 	backends = hf_pools_learn_backends(f->pools, f->backends, access);
 	if (backends) {
 		hf_forwarding_apply(f, f->plan, NULL, access->now);
-		hf_sync_client_fetch_again(n->sync); /* their records have been ignored */
+		hf_sync_client_fetch_again(drains->sync); /* their records have been ignored */
 	}
 	if (!services && !backends)
 		return;
-	n->vips_changed(n->context);
+	drains->vips_changed(drains->context);
 	hf_notice("learned from the cluster that %u services and %u backends still drain", services,
 		  backends);
 }
@@ -50,51 +50,52 @@ struct hf_board_access hf_access_board(struct hf_health *health)
 					 .context = health };
 }
 
-void hf_notices_learn(struct hf_notice_turn *n)
+void hf_notices_learn(struct hf_drain_sync *drains)
 {
 	HF_STEP("learning drains from other nodes");
-	const struct hf_board_access access = hf_access_board(n->health);
+	const struct hf_board_access access = hf_access_board(drains->health);
 
-	if (!n->sync->status.ready)
+	if (!drains->sync->status.ready)
 		return;
-	if (!n->ready_at.ms)
-		n->ready_at = access.now;
-	if (access.now.ms - n->ready_at.ms > LEARNING_MS ||
-	    n->learned == hf_board_digest(access.board))
+	if (!drains->ready_at.ms)
+		drains->ready_at = access.now;
+	if (access.now.ms - drains->ready_at.ms > LEARNING_MS ||
+	    drains->learned_digest == hf_board_digest(access.board))
 		return;
-	n->learned = hf_board_digest(access.board);
-	learn_drains(n, &access);
-	hf_pools_read_udp_slots(n->forwarding->pools, &access);
+	drains->learned_digest = hf_board_digest(access.board);
+	learn_drains(drains, &access);
+	hf_pools_read_udp_slots(drains->forwarding->pools, &access);
 }
 
-void hf_notices_spread_backends(struct hf_notice_turn *n)
+void hf_notices_spread_backends(struct hf_drain_sync *drains)
 {
 	HF_STEP("sharing backends that only some nodes have");
-	const struct hf_board_access access = hf_access_board(n->health);
-	struct hf_forwarding *f = n->forwarding;
+	const struct hf_board_access access = hf_access_board(drains->health);
+	struct hf_forwarding *f = drains->forwarding;
 	uint32_t learned;
 
 	hf_pools_post_new_backends(f->pools, !hf_peers_reach_any(f), &access);
-	if (!f->pools->has_peers || access.now.ms - n->spread_at.ms < SPREADING_MS)
+	if (!f->pools->has_peers ||
+	    access.now.ms - drains->backends_shared_at.ms < SHARE_BACKENDS_MS)
 		return;
-	n->spread_at = access.now;
-	if (n->sync->status.ready)
+	drains->backends_shared_at = access.now;
+	if (drains->sync->status.ready)
 		hf_pools_post_all_backends(f->pools, &access);
 	learned = hf_pools_learn_serving(f->pools, f->backends, f->plan->config->timeouts.drain_ms,
 					 &access);
 	if (!learned)
 		return;
 	hf_forwarding_apply(f, f->plan, NULL, access.now);
-	hf_sharing_import_deferred(&n->flows->sharing, access.now);
+	hf_sharing_import_deferred(&drains->flows->sharing, access.now);
 	hf_debug("learned the state of %u backends that only other nodes have", learned);
 }
 
-static void end_drains_without_connections(struct hf_notice_turn *n, struct hf_ms now)
+static void end_drains_without_connections(struct hf_drain_sync *drains, struct hf_ms now)
 {
-	struct hf_forwarding *f = n->forwarding;
+	struct hf_forwarding *f = drains->forwarding;
 	const struct hf_settled *settled = &f->pools->settled;
 	const uint64_t unused =
-		hf_removed_find_unused(settled, f->backends, n->flows->sweeper.last.backend);
+		hf_removed_find_unused(settled, f->backends, drains->flows->sweeper.last.backend);
 	char text[HF_ADDRESS_TEXT];
 
 	if (!unused)
@@ -107,25 +108,25 @@ static void end_drains_without_connections(struct hf_notice_turn *n, struct hf_m
 		hf_notice("removed VIP %s has no connections, so its drain ends",
 			  hf_vips_format(vips, text));
 		hf_leaving_end(&f->pools->leaving, vips, now);
-		n->vips_drained(n->context, vips);
+		drains->vips_drained(drains->context, vips);
 	}
 	hf_forwarding_apply(f, f->plan, NULL, now);
-	n->vips_changed(n->context);
+	drains->vips_changed(drains->context);
 }
 
-void hf_notices_share(struct hf_notice_turn *n)
+void hf_notices_share(struct hf_drain_sync *drains)
 {
 	HF_STEP("sharing drains and exceptions");
-	const struct hf_board_access access = hf_access_board(n->health);
-	struct hf_pools *pools = n->forwarding->pools;
+	const struct hf_board_access access = hf_access_board(drains->health);
+	struct hf_pools *pools = drains->forwarding->pools;
 
-	if (!n->ready_at.ms)
+	if (!drains->ready_at.ms)
 		return;
 	hf_pools_post_udp_slots(pools, &access);
 	hf_pools_read_udp_slots(pools, &access);
 	/* Any earlier, this node would learn the drain again. */
-	if (access.now.ms - n->ready_at.ms > LEARNING_MS)
-		end_drains_without_connections(n, access.now);
+	if (access.now.ms - drains->ready_at.ms > LEARNING_MS)
+		end_drains_without_connections(drains, access.now);
 	hf_pools_post_drains(pools, &access);
 	hf_pools_withdraw_drains(pools, &access);
 }

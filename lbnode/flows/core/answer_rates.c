@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/flows/core/answer_rates.h"
+
+#define MIN_UNANSWERED 5 /* connections without an answer: so many are not there by chance */
+
+uint64_t hf_answer_rate_estimate(const struct hf_answer_rate *rate, const struct hf_connections *c)
+{
+	const struct hf_connections *reference = c->begun ? c : &rate->last_sampled;
+
+	return reference->answered < reference->begun
+		       ? c->unwatched * reference->answered / reference->begun
+		       : c->unwatched;
+}
+
+void hf_answer_rates_update(struct hf_answer_rates *a, uint16_t backend,
+			    const struct hf_connections *count)
+{
+	struct hf_answer_rate *rate = &a->backend[backend];
+	const struct hf_connections last = hf_connections_subtract(count, &a->previous[backend]);
+
+	rate->last_two = hf_connections_add(&rate->last, &last);
+	rate->last = last;
+	if (last.begun || last.answered)
+		rate->last_sampled = last;
+	rate->unpinned += last.unwatched;
+	rate->unpinned_answered += hf_answer_rate_estimate(rate, &last);
+	a->previous[backend] = *count;
+}
+
+static bool answers_nothing(const struct hf_connections *backend, const struct hf_connections *pool)
+{
+	const uint64_t others = pool->begun - backend->begun;
+
+	return !backend->answered && backend->begun >= MIN_UNANSWERED && others &&
+	       pool->answered >= 2 * MIN_UNANSWERED && pool->answered * 10 >= others * 9;
+}
+
+bool hf_answer_rate_is_failing(const struct hf_answer_rate *backend,
+			       const struct hf_answer_rate *pool)
+{
+	return answers_nothing(&backend->last, &pool->last) ||
+	       answers_nothing(&backend->last_two, &pool->last_two);
+}
