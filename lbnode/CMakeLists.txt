@@ -168,7 +168,7 @@ target_link_libraries(lbnode_flows PUBLIC lbnode_forwarding lbnode_sync)
 
 # Which slots need no pins, and the backends' lists of connections. Without I/O.
 add_library(lbnode_homes_core STATIC
-    homes/core/askable.c
+    homes/core/returning_backends.c
     homes/core/comparison.c
     homes/core/exceptions.c
     homes/core/homes.c
@@ -177,7 +177,7 @@ add_library(lbnode_homes_core STATIC
     homes/core/listing.c
     homes/core/probe_frame.c
     homes/core/removed.c
-    homes/core/settled.c
+    homes/core/all_homes.c
     homes/core/summary.c)
 target_link_libraries(lbnode_homes_core PUBLIC lbnode_plan_core lbnode_flows_core)
 

@@ -105,7 +105,7 @@ static void summarise(struct harness *h, uint32_t pool, const struct hf_slot *sl
 	}
 	summary = mmap(NULL, hf_summary_bytes(size), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
 	MUST(summary != MAP_FAILED, "map a summary");
-	hf_summary_empty(summary, size);
+	hf_summary_clear(summary, size);
 	hf_summary_set_members(summary, slots, size);
 	hf_summary_update(summary, slots, size);
 	munmap(summary, hf_summary_bytes(size));

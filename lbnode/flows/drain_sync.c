@@ -93,7 +93,7 @@ void hf_notices_spread_backends(struct hf_drain_sync *drains)
 static void end_drains_without_connections(struct hf_drain_sync *drains, struct hf_ms now)
 {
 	struct hf_forwarding *f = drains->forwarding;
-	const struct hf_settled *settled = &f->pools->settled;
+	const struct hf_all_homes *settled = &f->pools->settled;
 	const uint64_t unused =
 		hf_removed_find_unused(settled, f->backends, drains->flows->sweeper.last.backend);
 	char text[HF_ADDRESS_TEXT];
@@ -101,7 +101,7 @@ static void end_drains_without_connections(struct hf_drain_sync *drains, struct 
 	if (!unused)
 		return;
 	for (uint32_t i = 0; i < HF_REMOVED_MAX; i++) {
-		const struct hf_prefix *vips = &settled->removed.vips[i];
+		const struct hf_prefix *vips = &settled->removed_vips.vips[i];
 
 		if (!(unused >> i & 1))
 			continue;

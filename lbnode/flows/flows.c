@@ -331,7 +331,7 @@ static void on_pinned(void *context, uint64_t digest, uint64_t pin)
 {
 	const struct hf_flows *f = context;
 
-	hf_exceptions_note_pin(&f->forwarding->pools->settled, digest, pin);
+	hf_exceptions_mark_new_pin(&f->forwarding->pools->settled, digest, pin);
 }
 
 /* Gives syncd what it had no room for until now, exceptions first. */
@@ -431,7 +431,7 @@ bool hf_flows_tick(struct hf_flows *f)
 	read_some_counters(f);
 	export_urgent_pins(f);
 	hf_backends_set_shared(f->backends, f->sync->status.connected ||
-						    f->forwarding->pools->settled.have_homes);
+						    f->forwarding->pools->settled.any_has_homes);
 	f->tick_began = hf_now();
 	f->expired_udp_new = 0;
 	has_pass_ended = hf_sweeper_tick(&f->sweeper, f->tick_began, &callbacks);

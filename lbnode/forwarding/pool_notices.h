@@ -26,9 +26,9 @@ struct hf_board_access {
 struct hf_other_nodes {
 	const uint64_t *ids;
 	uint32_t count;
-	bool compare_pools;    /* all of them */
-	enum hf_accord accord; /* of all tables together */
-	uint64_t homes;	       /* what hf_pools_settle() has returned on all nodes, if they agree */
+	bool compare_pools;		/* all of them */
+	enum hf_table_agreement accord; /* of all tables together */
+	uint64_t homes; /* what hf_pools_settle() has returned on all nodes, if they agree */
 };
 
 /* Call it in each turn. Compares each pool with the other nodes', moves homes, and tells the data

@@ -34,7 +34,7 @@ struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_ba
 	p->settled.memberships = &p->memberships;
 	p->settled.modes = dataplane->modes;
 	p->settled.unlisted = dataplane->unlisted;
-	p->settled.askable = dataplane->askable;
+	p->settled.returning_backends = dataplane->askable;
 	p->settled.pin_ranges = dataplane->pin_ranges;
 	return p;
 }
@@ -52,7 +52,7 @@ void hf_pools_delete(struct hf_pools *p)
 	free(p->services);
 	for (uint32_t id = 1; id < p->settled.backend_end; id++)
 		hf_hosts_clear_lists(&p->settled.hosts.host[id]);
-	free(p->settled.former);
+	free(p->settled.old_services);
 	free(p->adopted);
 	hf_leaving_clear(&p->leaving);
 	free(p->naming.in_force.entry);
@@ -180,7 +180,7 @@ bool hf_pools_forget_some(struct hf_pools *p)
 				slot->previous = HF_NO_BACKEND;
 			if (p->forgotten[slot->home]) {
 				slot->home = HF_NO_BACKEND;
-				p->settled.pool[p->to_forget].is_looked = false;
+				p->settled.pool[p->to_forget].is_up_to_date = false;
 				p->settled.hosts.progress++;
 			}
 		}
@@ -243,7 +243,7 @@ uint16_t hf_pools_guess(const struct hf_pools *p, const struct hf_question *q)
 		/* A backend that can tell has returned the packet, or has got a guess by now. */
 		const bool can_tell = h->returns && !(h->hidden & hf_service_bit(q->service));
 
-		if (p->settled.former ||
+		if (p->settled.old_services ||
 		    (slot->home ? can_tell : h->visible & hf_service_bit(q->service)))
 			return HF_NO_BACKEND;
 		if (slot->home)
@@ -266,7 +266,7 @@ bool hf_pools_is_steady(const struct hf_pools *p, const struct hf_question *q, s
 
 bool hf_pools_differ(const struct hf_pools *p, uint16_t pool)
 {
-	return pool >= HF_MAX_POOLS || p->settled.pool[pool].accord == HF_TABLES_DIFFER;
+	return pool >= HF_MAX_POOLS || p->settled.pool[pool].agreement == HF_TABLES_DIFFER;
 }
 
 static bool is_pool(const struct pool_slot *slot, const struct hf_config_pool *pool)

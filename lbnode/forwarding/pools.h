@@ -12,8 +12,8 @@
 
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/flows/core/disagreement.h"
+#include "lbnode/homes/core/all_homes.h"
 #include "lbnode/homes/core/comparison.h"
-#include "lbnode/homes/core/settled.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/choices.h"
 #include "lbnode/plan/core/drain_notice.h"
@@ -85,7 +85,7 @@ struct hf_pools {
 	struct hf_leaving leaving;	   /* removed services that drain; in `services`, too */
 	struct hf_naming naming;
 	struct hf_service_table *adopted; /* a former lbnode's, until the first plan */
-	struct hf_settled settled;
+	struct hf_all_homes settled;
 	uint64_t filters_key;	  /* of the lists of clients in force */
 	uint64_t udp_board;	  /* the digest of the board by which slots are marked, | 1 */
 	uint64_t services_digest; /* as in the plan */
@@ -206,7 +206,7 @@ void hf_pools_configure_udp(struct hf_pools *pools, const struct hf_service_tabl
 
 /* Takes the pool's digest in the plan; 0: it is not there. */
 void hf_pools_set_digest(struct hf_pools *pools, uint16_t id, uint64_t tables, struct hf_ms now);
-/* As hf_settled_move(), and removes the former service table when it can go. */
+/* As hf_all_homes_move(), and removes the former service table when it can go. */
 uint64_t hf_pools_move_homes(struct hf_pools *pools, struct hf_ms now);
 
 /* Before the services are put in force: replaces their lists of clients, if these have changed. */

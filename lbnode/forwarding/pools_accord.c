@@ -18,7 +18,7 @@
 #define APART_MS	200
 #define APART_MS_A_NODE 5
 
-#define HAS_FORMER_SERVICES 1 /* a flag: all its pools need pins (homes/core/settled.h) */
+#define HAS_FORMER_SERVICES 1 /* a flag: all its pools need pins (homes/core/all_homes.h) */
 
 struct digests_key {
 	uint8_t kind;
@@ -66,7 +66,7 @@ static bool is_posted(const struct digests *own, const struct hf_board_access *a
 static void post_digests(struct hf_pools *p, uint32_t others, const struct hf_board_access *a)
 {
 	const struct digests_key key = { HF_NOTICE_DIGESTS, a->self };
-	struct digests own = { .flags = p->settled.former ? HAS_FORMER_SERVICES : 0 };
+	struct digests own = { .flags = p->settled.old_services ? HAS_FORMER_SERVICES : 0 };
 	uint8_t body[sizeof(own)] = { own.flags };
 	size_t first, second;
 
@@ -129,13 +129,13 @@ static void compare_tables(struct hf_pools *p, const struct hf_other_nodes *othe
 				   read_digests(find_notice(a->board, *node), &d) ? &d.tables
 										  : NULL);
 	for (uint32_t id = 0; id < p->settled.pool_end; id++) {
-		enum hf_accord accord = others->accord;
+		enum hf_table_agreement accord = others->accord;
 
 		if (accord == HF_TABLES_DIFFER &&
 		    does_pool_agree(&p->compared_tables, others, &p->pool[id]))
 			accord = HF_TABLES_AGREE;
-		if (accord != p->settled.pool[id].accord)
-			hf_settled_change(&p->settled, id, accord, a->now);
+		if (accord != p->settled.pool[id].agreement)
+			hf_all_homes_on_pool_change(&p->settled, id, accord, a->now);
 	}
 }
 
@@ -184,7 +184,7 @@ uint64_t hf_pools_settle(struct hf_pools *p, const struct hf_other_nodes *others
 	note_disagreements(p, a->now);
 	waiting = hf_pools_move_homes(p, a->now);
 	compare_homes(p, others, waiting == others->homes, a);
-	hf_settled_write_modes(&p->settled);
+	hf_all_homes_write_modes(&p->settled);
 	if (others->compare_pools && others->count)
 		post_digests(p, others->count, a);
 	return waiting;

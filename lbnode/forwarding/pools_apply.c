@@ -173,7 +173,7 @@ static int make_services(struct hf_pools *p, const struct hf_config *config, str
 static void change_pool(struct hf_pools *p, uint16_t id, uint64_t digest, struct hf_ms now)
 {
 	hf_pools_set_digest(p, id, digest, now);
-	hf_settled_change(&p->settled, id, HF_TABLES_DIFFER, now);
+	hf_all_homes_on_pool_change(&p->settled, id, HF_TABLES_DIFFER, now);
 }
 
 static void pool_is_in_force(struct hf_pools *p, struct made *made, uint32_t i, struct hf_ms now)
@@ -212,7 +212,7 @@ static int put_pools_in_force(struct hf_pools *p, struct made *made, struct hf_m
 	for (uint32_t i = 0; i < made->pools; i++) {
 		if (made->pool[i].table < 0)
 			continue;
-		hf_summary_empty(p->settled.pool[made->pool_ids[i]].summary,
+		hf_summary_clear(p->settled.pool[made->pool_ids[i]].summary,
 				 p->pool[made->pool_ids[i]].size);
 		entries[count++] = (struct hf_outer_entry){ .key = made->pool_ids[i],
 							    .table = made->pool[i].table };
@@ -226,7 +226,7 @@ static int put_pools_in_force(struct hf_pools *p, struct made *made, struct hf_m
 /* Its empty summary stays in the kernel, until one of the same size replaces it. */
 static void forget_pool(struct hf_pools *p, uint16_t id)
 {
-	hf_summary_empty(p->settled.pool[id].summary, p->pool[id].size);
+	hf_summary_clear(p->settled.pool[id].summary, p->pool[id].size);
 	hf_kernel_table_unmap(p->settled.pool[id].summary, hf_summary_bytes(p->pool[id].size));
 	hf_kernel_table_unmap(p->pool[id].slots, p->pool[id].size * sizeof(struct hf_slot));
 	p->pool[id] = (struct pool_slot){ .slots = NULL };
@@ -239,7 +239,7 @@ static void change_other_pools(struct hf_pools *p, const struct made *made, stru
 	for (uint32_t id = 0; id < p->settled.pool_end; id++) {
 		if (!made->has[id] && p->pool[id].digest)
 			change_pool(p, id, 0, now);
-		else if (p->settled.pool[id].has_moved &&
+		else if (p->settled.pool[id].has_remapped_flows &&
 			 made->services_digest != p->services_digest)
 			change_pool(p, id, p->pool[id].digest, now);
 	}
@@ -256,7 +256,7 @@ static void remove_unused_pools(struct hf_pools *p, const struct made *made)
 			continue;
 		/* There is only one former service table, so its pools need no budget. */
 		p->pool[id].file = 0;
-		if (p->settled.pool[id].is_in_former)
+		if (p->settled.pool[id].is_in_old_services)
 			continue;
 		forget_pool(p, id);
 		entries[count++] = (struct hf_outer_entry){ .key = id, .table = -1 };
@@ -354,7 +354,7 @@ int hf_pools_apply(struct hf_pools *p, const struct hf_plan *plan, struct hf_ms 
 		err = hf_memberships_apply(&p->memberships, plan, made.pool_ids, p->backends, heirs,
 					   count, now);
 	p->settled.backend_end = p->backends->end;
-	hf_settled_note_calm(&p->settled, now);
+	hf_all_homes_update_stability(&p->settled, now);
 	unmake(&made);
 	return err;
 }

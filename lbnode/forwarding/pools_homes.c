@@ -16,24 +16,24 @@
 
 int hf_pools_keep_former(struct hf_pools *p, const struct hf_service_table *next)
 {
-	struct hf_settled *s = &p->settled;
-	const struct hf_service_table *before = s->former ?: p->adopted ?: p->services;
+	struct hf_all_homes *s = &p->settled;
+	const struct hf_service_table *before = s->old_services ?: p->adopted ?: p->services;
 	int table, err;
 
-	if (!before || !hf_settled_needs_former(s, before, next))
+	if (!before || !hf_all_homes_needs_old_services(s, before, next))
 		return 0;
 	hf_widen_pin_ranges(s->pin_ranges);
-	if (s->former)
+	if (s->old_services)
 		return 0;
 	table = hf_kernel_table_of_one("service_table", before, sizeof(*before));
 	if (table < 0)
 		return table;
-	s->former = malloc(sizeof(*before));
-	err = s->former ? hf_dataplane_set_services(p->dataplane, HF_SERVICES_FORMER, table)
-			: -ENOMEM;
+	s->old_services = malloc(sizeof(*before));
+	err = s->old_services ? hf_dataplane_set_services(p->dataplane, HF_SERVICES_FORMER, table)
+			      : -ENOMEM;
 	close(table);
-	if (s->former)
-		*s->former = *before;
+	if (s->old_services)
+		*s->old_services = *before;
 	return err;
 }
 
@@ -47,11 +47,11 @@ void hf_pools_configure_homes(struct hf_pools *p, const struct hf_config *config
 	for (uint32_t i = 0; i < HF_SERVICE_CELLS; i++) {
 		const struct hf_service *s = &p->services->cell[i];
 
-		if (hf_keeps_tcp(s))
+		if (hf_is_stateful_tcp(s))
 			p->pool[s->pool].vip = hf_service_vips(s).address;
 	}
 	p->lacks_memory = false;
-	hf_settled_configure(&p->settled, p->services, may_settle);
+	hf_all_homes_configure(&p->settled, p->services, may_settle);
 }
 
 static void add_summaries(struct hf_pools *p, bool are_small)
@@ -63,7 +63,7 @@ static void add_summaries(struct hf_pools *p, bool are_small)
 		struct hf_homes *pool = &p->settled.pool[id];
 		int table;
 
-		if (!pool->exist || pool->summary || p->lacks_memory ||
+		if (!pool->has_any_home || pool->summary || p->lacks_memory ||
 		    hf_has_small_summary(pool->size) != are_small)
 			continue;
 		table = hf_kernel_table_of_summary(pool->size, &pool->summary);
@@ -90,14 +90,14 @@ static void add_summaries(struct hf_pools *p, bool are_small)
 uint64_t hf_pools_move_homes(struct hf_pools *p, struct hf_ms now)
 {
 	p->settled.backend_end = p->backends->end;
-	if (hf_settled_ends_former(&p->settled) &&
+	if (hf_all_homes_release_old_services(&p->settled) &&
 	    !hf_dataplane_set_services(p->dataplane, HF_SERVICES_FORMER, -1)) {
-		free(p->settled.former);
-		p->settled.former = NULL;
+		free(p->settled.old_services);
+		p->settled.old_services = NULL;
 	}
 	add_summaries(p, true);
 	add_summaries(p, false);
-	return hf_settled_move(&p->settled, now);
+	return hf_all_homes_move(&p->settled, now);
 }
 
 const struct hf_address *hf_pools_vip_to_probe(const struct hf_pools *p, uint16_t backend)
@@ -112,8 +112,8 @@ const struct hf_address *hf_pools_vip_to_probe(const struct hf_pools *p, uint16_
 uint16_t hf_pools_home_of(const struct hf_pools *p, const struct hf_packet *flow)
 {
 	const struct hf_slot *slot =
-		hf_settled_slot(&p->settled, hf_service_find(p->services, flow), flow,
-				hf_digest(flow, p->settled.key));
+		hf_all_homes_slot(&p->settled, hf_service_find(p->services, flow), flow,
+				  hf_digest(flow, p->settled.flow_key));
 
 	return slot ? slot->home : HF_NO_BACKEND;
 }
@@ -121,8 +121,8 @@ uint16_t hf_pools_home_of(const struct hf_pools *p, const struct hf_packet *flow
 const char *hf_pools_why_pins(const struct hf_pools *p, const struct hf_config_pool *pool,
 			      uint16_t backend)
 {
-	const struct hf_settled *s = &p->settled;
-	const char *why = hf_homes_why_pins(&s->pool[hf_pools_find(p, pool)], &s->hosts, backend);
+	const struct hf_all_homes *s = &p->settled;
+	const char *why = hf_homes_pin_reason(&s->pool[hf_pools_find(p, pool)], &s->hosts, backend);
 
-	return why[0] || !s->former ? why : "a service has changed, and waits for a list";
+	return why[0] || !s->old_services ? why : "a service has changed, and waits for a list";
 }

@@ -41,9 +41,9 @@ static void adopt_slots(struct adoption *a, const struct hf_config_pool *pool, u
 	slot->slots = slots;
 	slot->is_ours = false;
 	*homes = (struct hf_homes){ .slots = slots, .size = slot->size };
-	for (uint32_t i = 0; i < slot->size && !homes->exist; i++)
-		homes->exist = slots[i].home != HF_NO_BACKEND;
-	p->settled.have_homes |= homes->exist;
+	for (uint32_t i = 0; i < slot->size && !homes->has_any_home; i++)
+		homes->has_any_home = slots[i].home != HF_NO_BACKEND;
+	p->settled.any_has_homes |= homes->has_any_home;
 	/* A backend that has a slot serves the pool, or did. */
 	for (uint32_t i = 0; i < slot->size; i++)
 		if (slots[i].backend != HF_NO_BACKEND)

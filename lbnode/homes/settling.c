@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "lbnode/announce/readiness.h"
+#include "lbnode/flows/drain_sync.h"
 #include "lbnode/flows/flows.h"
-#include "lbnode/flows/notice_turn.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/forwarding/pool_notices.h"
 #include "lbnode/homes/core/listing.h"
@@ -357,7 +357,7 @@ const struct hf_backend_host *hf_settling_host(const struct hf_settling *s, uint
 
 bool hf_settling_is_at_risk(const struct hf_settling *s, uint16_t id, bool answers_pings)
 {
-	return hf_settled_is_at_risk(&s->pools->settled, id) &&
+	return hf_all_homes_is_at_risk(&s->pools->settled, id) &&
 	       (s->hosts->host[id].returns || answers_pings);
 }
 
@@ -385,8 +385,8 @@ struct hf_settling *hf_settling_new(const struct hf_settling_needs *needs)
 	rings->probe = take_return_probe;
 	rings->probe_context = s;
 	s->hosts = &s->pools->settled.hosts;
-	hf_key_derive(&needs->lbnode->keys->flow, HF_KEY_FLOW, &s->pools->settled.key,
-		      sizeof(s->pools->settled.key));
+	hf_key_derive(&needs->lbnode->keys->flow, HF_KEY_FLOW, &s->pools->settled.flow_key,
+		      sizeof(s->pools->settled.flow_key));
 	for (struct list_fetch *f = s->fetch; f < s->fetch + LISTS_AT_ONCE; f++)
 		*f = (struct list_fetch){
 			.client = { .take = take_list_bytes, .ended = on_list_ended, .context = f },
@@ -409,6 +409,6 @@ void hf_settling_stop(struct hf_settling *s)
 void hf_settling_delete(struct hf_settling *s)
 {
 	if (s)
-		sodium_memzero(&s->pools->settled.key, sizeof(struct hf_key));
+		sodium_memzero(&s->pools->settled.flow_key, sizeof(struct hf_key));
 	free(s);
 }

@@ -48,7 +48,7 @@ bool hf_settling_has_flows(const struct hf_settling *settling, uint16_t backend)
 const struct hf_backend_host *hf_settling_host(const struct hf_settling *settling,
 					       uint16_t backend);
 
-/* As hf_settled_is_at_risk(). But a backend that answers neither probes nor pings has no
+/* As hf_all_homes_is_at_risk(). But a backend that answers neither probes nor pings has no
  * connections to lose. */
 bool hf_settling_is_at_risk(const struct hf_settling *settling, uint16_t backend,
 			    bool answers_pings);

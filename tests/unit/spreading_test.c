@@ -160,7 +160,7 @@ static void the_canary_reports_its_checks(void **state)
 		assert_int_equal(member_state_of(OTHER, 0, 9), turn % 2 ? HF_IS_DOWN : HF_LEAVES);
 	}
 	assert_int_equal(learn(OTHER), 0);
-	nodes[OTHER].pools->settled.pool[0].accord = HF_TABLES_AGREE; /* it was rolled back */
+	nodes[OTHER].pools->settled.pool[0].agreement = HF_TABLES_AGREE; /* it was rolled back */
 	assert_int_equal(learn(OTHER), 1);
 	assert_int_equal(member_state_of(OTHER, 0, 9), HF_LEAVES);
 }

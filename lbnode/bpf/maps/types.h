@@ -306,7 +306,7 @@ HF_INLINE enum hf_slot_state hf_state_of_slot(const struct hf_slot *slot, enum h
 	return hf_state_if_settled(may_have_pin);
 }
 
-/* The keys of the map `services` (homes/core/settled.h). */
+/* The keys of the map `services` (homes/core/all_homes.h). */
 enum { HF_SERVICES_NOW, HF_SERVICES_FORMER, HF_SERVICE_TABLES };
 
 /* How to read the connection IDs of a pool, by rotation. The last entry stays empty: IDs of that

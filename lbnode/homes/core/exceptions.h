@@ -12,7 +12,7 @@
 #include "lbnode/flows/core/sharing.h"
 #include "lbnode/homes/core/list.h"
 
-struct hf_settled;
+struct hf_all_homes;
 
 /* Of one pool. All zero at first. */
 struct hf_range_use {
@@ -22,15 +22,15 @@ struct hf_range_use {
 
 /* In place of hf_sharing_visit(): also marks the pin's range, and lets the export of a pin that the
  * next list should remove wait. */
-void hf_exceptions_visit(struct hf_settled *settled, struct hf_sharing *sharing, uint32_t bucket,
-			 uint32_t place, struct hf_ms now);
+void hf_exceptions_visit(struct hf_all_homes *homes, struct hf_sharing *sharing, uint32_t bucket,
+			 uint32_t index, struct hf_ms now);
 /* Call it after each pass of the sweeper. */
-void hf_exceptions_end_pass(struct hf_settled *settled);
+void hf_exceptions_end_pass(struct hf_all_homes *homes);
 
 /* Marks the range of a new pin, if that may be an exception. The sweeper would do so only later. */
-void hf_exceptions_note_pin(struct hf_settled *settled, uint64_t digest, uint64_t pin);
+void hf_exceptions_mark_new_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin);
 /* The same for the pin of an entry in the backend's list. */
-void hf_exceptions_note_listed(struct hf_settled *settled, const struct hf_listed *entry,
+void hf_exceptions_mark_listed(struct hf_all_homes *homes, const struct hf_listed *entry,
 			       uint16_t backend);
 
 #endif

@@ -6,57 +6,59 @@
 #include "lbnode/homes/core/summary.h"
 #include "lib/base/mix.h"
 
-bool hf_homes_are_kept(const struct hf_homes *homes)
+bool hf_homes_are_active(const struct hf_homes *homes)
 {
-	return homes->are_wanted && homes->accord != HF_NODES_OUTDATED;
+	return homes->are_enabled && homes->agreement != HF_NODES_OUTDATED;
 }
 
-bool hf_homes_is_cleared(const struct hf_homes *homes, const struct hf_hosts *hosts,
-			 uint16_t backend)
+bool hf_homes_is_reconciled(const struct hf_homes *homes, const struct hf_hosts *hosts,
+			    uint16_t backend)
 {
-	return homes->is_calm && hf_hosts_is_cleared_since(hosts, backend, homes->calm_at);
+	return homes->is_stable && hf_hosts_is_cleared_since(hosts, backend, homes->stable_at);
 }
 
 static uint16_t next_home(struct hf_homes *homes, const struct hf_slot *slot,
 			  struct hf_hosts *hosts)
 {
-	const bool is_kept = hf_homes_are_kept(homes);
+	const bool are_active = hf_homes_are_active(homes);
 
 	if (slot->home && !hosts->host[slot->home].is_lost) {
-		if (slot->home == slot->backend && is_kept)
+		if (slot->home == slot->backend && are_active)
 			return slot->home;
-		if (!hf_homes_is_cleared(homes, hosts, slot->home)) {
-			homes->has_to_wait = hosts->host[slot->home].is_awaited = true;
+		if (!hf_homes_is_reconciled(homes, hosts, slot->home)) {
+			homes->has_pending_home = hosts->host[slot->home].is_awaited = true;
 			return slot->home;
 		}
 	}
-	return is_kept && homes->accord == HF_TABLES_AGREE && hosts->host[slot->backend].has_listed
+	return are_active && homes->agreement == HF_TABLES_AGREE &&
+			       hosts->host[slot->backend].has_listed
 		       ? slot->backend
 		       : HF_NO_BACKEND;
 }
 
 bool hf_homes_move(struct hf_homes *homes, struct hf_hosts *hosts)
 {
-	if (!homes->slots || (homes->is_looked && homes->losses == hosts->losses &&
-			      (!homes->has_to_wait || homes->progress == hosts->progress)))
+	if (!homes->slots ||
+	    (homes->is_up_to_date && homes->seen_losses == hosts->losses &&
+	     (!homes->has_pending_home || homes->seen_progress == hosts->progress)))
 		return false;
-	homes->is_looked = true;
-	homes->progress = hosts->progress;
-	homes->losses = hosts->losses;
-	homes->has_to_wait = false;
-	homes->waiting = 0;
-	if (!homes->exist && !hf_homes_are_kept(homes))
+	homes->is_up_to_date = true;
+	homes->seen_progress = hosts->progress;
+	homes->seen_losses = hosts->losses;
+	homes->has_pending_home = false;
+	homes->pending_digest = 0;
+	if (!homes->has_any_home && !hf_homes_are_active(homes))
 		return false;
-	homes->exist = false;
+	homes->has_any_home = false;
 	for (uint32_t i = 0; i < homes->size; i++) {
 		struct hf_slot *slot = &homes->slots[i];
 		const uint16_t home = next_home(homes, slot, hosts);
 
 		if (slot->home != home)
 			slot->home = home;
-		homes->exist |= home != HF_NO_BACKEND;
+		homes->has_any_home |= home != HF_NO_BACKEND;
 		if (home && home != slot->backend && !hf_hosts_is_stuck(hosts, home))
-			homes->waiting += hf_mix(i + 1);
+			homes->pending_digest += hf_mix(i + 1);
 	}
 	hf_summary_update(homes->summary, homes->slots, homes->size);
 	return true;
@@ -64,9 +66,9 @@ bool hf_homes_move(struct hf_homes *homes, struct hf_hosts *hosts)
 
 enum hf_pool_mode hf_homes_mode(const struct hf_homes *homes)
 {
-	if (!homes->exist)
+	if (!homes->has_any_home)
 		return HF_POOL_PINS;
-	return homes->are_wanted && homes->accord == HF_TABLES_AGREE && homes->do_homes_agree
+	return homes->are_enabled && homes->agreement == HF_TABLES_AGREE && homes->do_homes_agree
 		       ? HF_POOL_SETTLES
 		       : HF_POOL_HAS_HOMES;
 }
@@ -74,19 +76,19 @@ enum hf_pool_mode hf_homes_mode(const struct hf_homes *homes)
 /* A node that gets no list at all needs records of all flows. */
 uint64_t hf_homes_digest(const struct hf_homes *homes)
 {
-	return homes->are_wanted ? homes->waiting + !homes->exist : 0;
+	return homes->are_enabled ? homes->pending_digest + !homes->has_any_home : 0;
 }
 
-const char *hf_homes_why_pins(const struct hf_homes *homes, const struct hf_hosts *hosts,
-			      uint16_t backend)
+const char *hf_homes_pin_reason(const struct hf_homes *homes, const struct hf_hosts *hosts,
+				uint16_t backend)
 {
 	const struct hf_backend_host *h = &hosts->host[backend];
 
-	if (!homes->are_wanted)
+	if (!homes->are_enabled)
 		return "the pool has settle: false, cookies, MPTCP, or no TCP service";
-	if (homes->accord == HF_TABLES_DIFFER)
+	if (homes->agreement == HF_TABLES_DIFFER)
 		return "nodes have different tables, or syncd does not run";
-	if (homes->accord == HF_NODES_OUTDATED)
+	if (homes->agreement == HF_NODES_OUTDATED)
 		return "a node runs an older version";
 	if (!h->port)
 		return h->returns ? "its lbhost does not run"
@@ -96,7 +98,7 @@ const char *hf_homes_why_pins(const struct hf_homes *homes, const struct hf_host
 					   : "its list of connections does not arrive";
 	if (h->hidden)
 		return "a service has its sockets in a container, behind NAT, or bound to a device";
-	if (homes->waiting || !homes->exist)
+	if (homes->pending_digest || !homes->has_any_home)
 		return "the pool has changed, and some slots wait for a list";
 	return homes->do_homes_agree ? "" : "another node waits for a list";
 }

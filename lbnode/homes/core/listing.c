@@ -6,14 +6,14 @@
 #include "lbnode/bpf/maps/service_table.h"
 #include "lib/packet/digest.h"
 
-static bool needs_lists(const struct hf_settled *p, uint16_t pool)
+static bool needs_lists(const struct hf_all_homes *p, uint16_t pool)
 {
-	return p->former || p->pool[pool].exist || hf_homes_are_kept(&p->pool[pool]);
+	return p->old_services || p->pool[pool].has_any_home || hf_homes_are_active(&p->pool[pool]);
 }
 
 bool hf_listing_begin(struct hf_listing *l, uint16_t backend, struct hf_ms now)
 {
-	struct hf_settled *p = l->settled;
+	struct hf_all_homes *p = l->settled;
 	const struct hf_membership *of = hf_memberships_first(p->memberships, backend);
 	struct hf_list_request request;
 
@@ -27,7 +27,7 @@ bool hf_listing_begin(struct hf_listing *l, uint16_t backend, struct hf_ms now)
 				  l->sweeper,
 				  backend,
 				  request,
-				  .result.removed.generation = p->removed.generation,
+				  .result.removed.generation = p->removed_vips.generation,
 				  .list = { .taken = now, .ticket = request.ticket },
 				  .period = p->hosts.host[backend].calm.period,
 				  .quota = hf_sweeper_list_quota(l->sweeper, backend) };
@@ -49,9 +49,9 @@ static void take_service(struct hf_listing *l, const struct hf_service *s, uint3
 static enum hf_offer_kind judge_connection(const struct hf_listing *l, uint16_t pool,
 					   const struct hf_slot *slot, bool has_moved)
 {
-	const struct hf_settled *p = l->settled;
+	const struct hf_all_homes *p = l->settled;
 
-	if (!hf_homes_are_kept(&p->pool[pool]) || (has_moved && !slot->home))
+	if (!hf_homes_are_active(&p->pool[pool]) || (has_moved && !slot->home))
 		return HF_OFFER_TO_EXPORT;
 	if (l->backend != slot->backend || has_moved)
 		return HF_OFFER_EXCEPTION;
@@ -92,24 +92,25 @@ static void remember_homeless(struct hf_listing *l, struct hf_listed entry)
 static bool take_connection(struct hf_listing *l, const struct hf_service *s,
 			    const struct hf_list_entry *e)
 {
-	const struct hf_settled *p = l->settled;
-	const uint64_t digest = hf_digest(&e->flow, p->key);
-	const struct hf_slot *slot = hf_settled_slot(p, s, &e->flow, digest), *before = NULL;
+	const struct hf_all_homes *p = l->settled;
+	const uint64_t digest = hf_digest(&e->flow, p->flow_key);
+	const struct hf_slot *slot = hf_all_homes_slot(p, s, &e->flow, digest), *before = NULL;
 	struct hf_listed entry = { digest >> 8, hf_listed_service(s),
 				   .idle = e->kind ? e->value : HF_IDLE_UNKNOWN };
 	uint16_t former;
 
-	if (p->former)
-		before = hf_settled_slot(p, hf_service_find(p->former, &e->flow), &e->flow, digest);
+	if (p->old_services)
+		before = hf_all_homes_slot(p, hf_service_find(p->old_services, &e->flow), &e->flow,
+					   digest);
 	former = before ? before->home : HF_NO_BACKEND;
 	if (!slot || (l->backend != slot->home && l->backend != former &&
-		      !hf_settled_is_member(p, s->pool, l->backend)))
+		      !hf_all_homes_is_member(p, s->pool, l->backend)))
 		return true;
 	l->result.connections++;
 	if (e->kind == HF_ENTRY_OF_VERSION_1)
 		take_service(l, s, HF_SOCKETS_VISIBLE);
-	if (l->backend != former && !p->pool[s->pool].exist &&
-	    !hf_homes_are_kept(&p->pool[s->pool])) {
+	if (l->backend != former && !p->pool[s->pool].has_any_home &&
+	    !hf_homes_are_active(&p->pool[s->pool])) {
 		remember_homeless(l, entry);
 		return true;
 	}
@@ -128,14 +129,15 @@ bool hf_listing_take(struct hf_listing *l, const struct hf_list_entry *e)
 		l->result.cost_ms = e->value;
 	if (e->kind == HF_ENTRY_AGE || e->kind == HF_ENTRY_COST)
 		return true;
-	hf_removed_note(&l->settled->removed, e, &l->result.removed);
+	hf_removed_note(&l->settled->removed_vips, e, &l->result.removed);
 	s = hf_service_find(l->settled->services, &e->flow);
-	if (!s || !hf_keeps_tcp(s))
+	if (!s || !hf_is_stateful_tcp(s))
 		return true;
 	if (e->kind != HF_ENTRY_SERVICE)
 		return take_connection(l, s, e);
 	/* A record may name a host by its address in another pool. It can deny that flow, too. */
-	if (e->value == HF_SOCKETS_VISIBLE || hf_settled_is_member(l->settled, s->pool, l->backend))
+	if (e->value == HF_SOCKETS_VISIBLE ||
+	    hf_all_homes_is_member(l->settled, s->pool, l->backend))
 		take_service(l, s, e->value);
 	return true;
 }
@@ -163,7 +165,7 @@ static bool is_younger_than(const struct hf_listing *l, const struct hf_listed *
 
 /* Whether the backend lists, but its last list is from before the last change of the entry's pool.
  * If that is none of its pools, the changes of all of them count. */
-static bool owes_list(const struct hf_settled *p, uint16_t backend, const struct hf_listed *entry)
+static bool owes_list(const struct hf_all_homes *p, uint16_t backend, const struct hf_listed *entry)
 {
 	const struct hf_membership *of = hf_memberships_first(p->memberships, backend);
 	bool is_member = false, is_up_to_date = true;
@@ -171,14 +173,14 @@ static bool owes_list(const struct hf_settled *p, uint16_t backend, const struct
 	for (; of; of = hf_memberships_next(p->memberships, of)) {
 		const struct hf_homes *pool = &p->pool[of->pool];
 
-		if (!(pool->services >> entry->service & 1))
+		if (!(pool->service_bits >> entry->service & 1))
 			continue;
 		is_member = true;
-		is_up_to_date &= pool->is_calm &&
-				 hf_hosts_has_listed_since(&p->hosts, backend, pool->calm_at);
+		is_up_to_date &= pool->is_stable &&
+				 hf_hosts_has_listed_since(&p->hosts, backend, pool->stable_at);
 	}
 	return hf_hosts_owes_list(&p->hosts, backend) &&
-	       (p->former || !is_member || !is_up_to_date);
+	       (p->old_services || !is_member || !is_up_to_date);
 }
 
 /* What the last list of the backend `held` says about an entry of another backend's list. */
@@ -211,7 +213,7 @@ static uint16_t offer_listed(const struct hf_listing *l, uint16_t backend,
 		o.pinned_list = ask_rival(l, held, list, entry);
 	if (!hf_sharing_offer(l->sharing, &o))
 		return held ? hf_pin_backend(hf_sharing_pin_of(l->sharing, o.digest)) : held;
-	hf_exceptions_note_listed(l->settled, entry, backend);
+	hf_exceptions_mark_listed(l->settled, entry, backend);
 	l->sharing->counters[HF_SHARING_FLOWS_LISTED] += !held;
 	hf_sweeper_count_added(l->sweeper, !held);
 	return backend;
@@ -265,22 +267,22 @@ static uint32_t find_visible(const struct hf_listing *l)
 	uint32_t some = 0, not_all = 0;
 
 	for (uint32_t id = 0; id < HF_MAX_SERVICES; id++) {
-		const uint16_t pool = l->settled->pool_of[id];
+		const uint16_t pool = l->settled->pool_by_service[id];
 
 		if (l->visible[id / 64] >> id % 64 & 1)
 			some |= hf_service_bit(id);
-		else if (pool && hf_settled_is_member(l->settled, pool - 1, l->backend))
+		else if (pool && hf_all_homes_is_member(l->settled, pool - 1, l->backend))
 			not_all |= hf_service_bit(id);
 	}
 	return some & ~not_all;
 }
 
 /* The backend can be a home from now on. */
-static void look_at_pools_again(struct hf_settled *p, uint16_t backend)
+static void look_at_pools_again(struct hf_all_homes *p, uint16_t backend)
 {
 	for (const struct hf_membership *of = hf_memberships_first(p->memberships, backend); of;
 	     of = hf_memberships_next(p->memberships, of))
-		p->pool[of->pool].is_looked = false;
+		p->pool[of->pool].is_up_to_date = false;
 }
 
 void hf_listing_end(struct hf_listing *l, int error, struct hf_ms now)

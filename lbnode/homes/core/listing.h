@@ -7,11 +7,11 @@
 #define HF_LBNODE_SETTLE_LISTING_H
 
 #include "lbnode/flows/core/sweeper.h"
-#include "lbnode/homes/core/settled.h"
+#include "lbnode/homes/core/all_homes.h"
 
 /* One list that is being read. The caller sets the first three fields. */
 struct hf_listing {
-	struct hf_settled *settled;
+	struct hf_all_homes *settled;
 	struct hf_sharing *sharing;
 	struct hf_sweeper *sweeper;
 

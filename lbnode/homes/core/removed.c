@@ -2,7 +2,7 @@
 #include "lbnode/homes/core/removed.h"
 
 #include "lbnode/bpf/maps/service_key.h"
-#include "lbnode/homes/core/settled.h"
+#include "lbnode/homes/core/all_homes.h"
 
 static uint64_t find_overlapping(const struct hf_removed *r, const struct hf_prefix *vips)
 {
@@ -17,7 +17,7 @@ static uint64_t find_overlapping(const struct hf_removed *r, const struct hf_pre
 
 static bool is_removed_tcp(const struct hf_service *s)
 {
-	return s->is_leaving && hf_keeps_tcp(s);
+	return s->is_leaving && hf_is_stateful_tcp(s);
 }
 
 static void find_removed(struct hf_removed *r, const struct hf_service_table *services)
@@ -92,17 +92,17 @@ void hf_removed_update(struct hf_removed_evidence *known, const struct hf_remove
 
 /* Returns the VIPs of which the backend's last list shows no connection. If its lbhost has never
  * seen one begin, it may be unable to see them. But then they would have pins. */
-static uint64_t find_unlisted(const struct hf_settled *p, uint16_t id, bool has_pins)
+static uint64_t find_unlisted(const struct hf_all_homes *p, uint16_t id, bool has_pins)
 {
 	const struct hf_backend_host *h = &p->hosts.host[id];
 
-	if (h->hides || h->removed.generation != p->removed.generation)
+	if (h->hides || h->removed.generation != p->removed_vips.generation)
 		return 0;
 	return ~h->removed.connected & (has_pins ? h->removed.visible : UINT64_MAX);
 }
 
 /* Returns the VIPs that may have connections at the backend. */
-static uint64_t find_used_at(const struct hf_settled *p, uint16_t id, bool has_pins)
+static uint64_t find_used_at(const struct hf_all_homes *p, uint16_t id, bool has_pins)
 {
 	const struct hf_membership *of = hf_memberships_first(p->memberships, id);
 	const uint64_t unlisted = find_unlisted(p, id, has_pins);
@@ -111,23 +111,23 @@ static uint64_t find_used_at(const struct hf_settled *p, uint16_t id, bool has_p
 	if (!of) /* it was draining when this lbnode took over */
 		return hf_hosts_is_cleared(&p->hosts, id) ? ~unlisted : UINT64_MAX;
 	for (; of; of = hf_memberships_next(p->memberships, of)) {
-		const bool is_cleared = hf_homes_is_cleared(&p->pool[of->pool], &p->hosts, id);
+		const bool is_cleared = hf_homes_is_reconciled(&p->pool[of->pool], &p->hosts, id);
 
 		if (of->member_state != HF_HAS_LEFT)
-			used |= p->removed.of_pool[of->pool] &
+			used |= p->removed_vips.of_pool[of->pool] &
 				(is_cleared ? ~unlisted : UINT64_MAX);
 	}
 	return used;
 }
 
-uint64_t hf_removed_find_unused(const struct hf_settled *p, const struct hf_backends *backends,
+uint64_t hf_removed_find_unused(const struct hf_all_homes *p, const struct hf_backends *backends,
 				const uint32_t *pins)
 {
-	uint64_t unused = p->removed.watched;
+	uint64_t unused = p->removed_vips.watched;
 
 	for (uint32_t id = 0; id < p->pool_end && unused; id++)
-		if (p->pool[id].accord == HF_TABLES_DIFFER)
-			unused &= ~p->removed.of_pool[id];
+		if (p->pool[id].agreement == HF_TABLES_DIFFER)
+			unused &= ~p->removed_vips.of_pool[id];
 	for (uint32_t id = 1; id < backends->end && unused; id++)
 		if (hf_backend_exists(hf_backends_record(backends, id)))
 			unused &= ~find_used_at(p, id, pins[id]);

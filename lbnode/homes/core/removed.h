@@ -16,7 +16,7 @@
 #define HF_REMOVED_MAX 64 /* at a time; each has a bit */
 
 struct hf_backends;
-struct hf_settled;
+struct hf_all_homes;
 
 /* The VIPs that only removed TCP services have. All zero at first. */
 struct hf_removed {
@@ -45,7 +45,7 @@ void hf_removed_note(const struct hf_removed *removed, const struct hf_list_entr
 void hf_removed_update(struct hf_removed_evidence *known, const struct hf_removed_evidence *next);
 
 /* Returns the bits of the VIPs without connections. `pins`: how many each backend has here. */
-uint64_t hf_removed_find_unused(const struct hf_settled *settled,
+uint64_t hf_removed_find_unused(const struct hf_all_homes *settled,
 				const struct hf_backends *backends, const uint32_t *pins);
 
 #endif

@@ -4,7 +4,7 @@
 #include <string.h>
 
 /* Entry by entry, since half of an id is another backend's. */
-void hf_summary_empty(struct hf_summary *s, uint32_t size)
+void hf_summary_clear(struct hf_summary *s, uint32_t size)
 {
 	for (uint32_t i = 0; s && i < size && i < HF_SUMMARY_SLOTS; i++)
 		((volatile uint16_t *)s->wide)[i] = HF_NO_BACKEND;

@@ -13,7 +13,7 @@
 
 #include "lbnode/bpf/maps/types.h"
 
-void hf_summary_empty(struct hf_summary *summary, uint32_t size);
+void hf_summary_clear(struct hf_summary *summary, uint32_t size);
 
 /* The summary must be empty. */
 void hf_summary_set_members(struct hf_summary *summary, const struct hf_slot *slots, uint32_t size);

@@ -365,7 +365,8 @@ static void must_cost_first_pool_nothing(void)
 		const struct hf_homes *pool = &n->pools->settled.pool[0];
 
 		must(!n->maps.have_peers_other_tables[0], "new UDP flows take no second chance");
-		must(!pool->exist || (n->maps.modes[0] == HF_POOL_SETTLES && !pool->waiting),
+		must(!pool->has_any_home ||
+			     (n->maps.modes[0] == HF_POOL_SETTLES && !pool->pending_digest),
 		     "new connections need no pins");
 	}
 }

@@ -18,10 +18,10 @@
 
 static void check_settled(const struct node *n)
 {
-	const struct hf_settled *settled = &n->pools->settled;
+	const struct hf_all_homes *settled = &n->pools->settled;
 
 	for (uint32_t pool = 0; pool < settled->pool_end; pool++)
-		must(!hf_homes_why_pins(&settled->pool[pool], &settled->hosts, 1)[0],
+		must(!hf_homes_pin_reason(&settled->pool[pool], &settled->hosts, 1)[0],
 		     "all slots settle");
 	for (uint32_t i = 0; i < CLIENTS; i++) {
 		const struct client *c = &w.client[i];

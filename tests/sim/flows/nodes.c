@@ -219,7 +219,7 @@ static void spread_backends(struct node *n)
 
 static void follow_ids(struct node *n)
 {
-	struct hf_settled *settled = &n->pools->settled;
+	struct hf_all_homes *settled = &n->pools->settled;
 	struct hf_flows *flows = n->flows;
 
 	for (; n->backend_end < n->backends->end; n->backend_end++) {
@@ -247,7 +247,7 @@ static void forget_comparisons(struct hf_pools *p)
 /* It takes over the tables, and forgets all else. */
 void start_agent(struct node *n)
 {
-	struct hf_settled *settled = &n->pools->settled;
+	struct hf_all_homes *settled = &n->pools->settled;
 	const struct hf_flows_deps needs = { &n->dataplane, n->forwarding, n->backends, &n->sync };
 	struct hf_flows *flows = calloc(1, sizeof(*flows));
 

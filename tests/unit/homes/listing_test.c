@@ -163,13 +163,13 @@ static void a_silent_backend_keeps_its_homes_and_costs_the_others_nothing(void *
 	for (int i = 0; i < 6; i++, n.now.ms += 1000)
 		hf_hosts_take_probe(&n.settled.hosts, HOME, n.now);
 	n.slots[0].backend = OTHER;
-	n.settled.pool[0].is_looked = false;
+	n.settled.pool[0].is_up_to_date = false;
 	change_pool(0, HF_TABLES_AGREE);
 	move_homes();
 	assert_int_equal(n.slots[0].home, HOME);
 	assert_int_equal(n.modes[0], HF_POOL_SETTLES);
-	assert_true(hf_settled_is_at_risk(&n.settled, HOME));
-	assert_false(hf_settled_is_at_risk(&n.settled, OTHER));
+	assert_true(hf_all_homes_is_at_risk(&n.settled, HOME));
+	assert_false(hf_all_homes_is_at_risk(&n.settled, OTHER));
 }
 
 static bool is_tried(uint16_t backend)
@@ -198,7 +198,7 @@ static void a_backend_of_another_pool_can_deny_a_flow(void **state)
 	(void)state;
 	hf_memberships_forget(n.memberships, THIRD);
 	hf_memberships_adopt(n.memberships, &(struct hf_membership){ .pool = 1, .backend = THIRD });
-	n.settled.pool[1].are_wanted = true;
+	n.settled.pool[1].are_enabled = true;
 	give_list(THIRD, 0, 0);
 	assert_int_equal(n.settled.hosts.host[THIRD].visible, hf_service_bit(0));
 }
@@ -283,7 +283,7 @@ static void a_leaving_service_is_never_visible_but_gets_its_pins(void **state)
 		n.services.cell[i].is_leaving = true;
 		n.services.cell[i].id = HF_MAX_SERVICES;
 	}
-	hf_settled_configure(&n.settled, &n.services, (const bool[]){ true });
+	hf_all_homes_configure(&n.settled, &n.services, (const bool[]){ true });
 	give_list(OTHER, 1, 0);
 	assert_int_equal(n.now.ms, 111000); /* it comes right after the listing */
 	assert_int_equal(pinned_to(1), OTHER);
@@ -303,9 +303,9 @@ static void a_connection_whose_service_has_moved_gets_a_pin_even_at_home(void **
 	for (int i = 0; i < HF_SERVICE_CELLS; i++)
 		former.cell[i].pool = 1;
 	n.settled.pool[1] =
-		(struct hf_homes){ slots, SLOTS, .exist = true, .do_homes_agree = true };
-	n.settled.former = &former;
-	hf_settled_configure(&n.settled, &n.services, (const bool[]){ true });
+		(struct hf_homes){ slots, SLOTS, .has_any_home = true, .do_homes_agree = true };
+	n.settled.old_services = &former;
+	hf_all_homes_configure(&n.settled, &n.services, (const bool[]){ true });
 	give_list(HOME, 1, 0);
 	assert_int_equal(pinned_to(1), HOME);
 }

@@ -22,7 +22,7 @@ uint64_t digest_of(uint32_t client)
 {
 	const struct hf_packet p = packet_of(client);
 
-	return hf_digest(&p, n.settled.key);
+	return hf_digest(&p, n.settled.flow_key);
 }
 
 uint16_t pinned_to(uint32_t client)
@@ -55,20 +55,20 @@ bool give_entry(enum hf_entry_kind kind, uint32_t client, uint32_t value)
 
 void move_homes(void)
 {
-	hf_settled_move(&n.settled, n.now);
-	hf_settled_write_modes(&n.settled);
+	hf_all_homes_move(&n.settled, n.now);
+	hf_all_homes_write_modes(&n.settled);
 }
 
-void change_pool(uint16_t pool, enum hf_accord accord)
+void change_pool(uint16_t pool, enum hf_table_agreement accord)
 {
-	hf_settled_change(&n.settled, pool, accord, n.now);
-	hf_settled_note_calm(&n.settled, n.now);
+	hf_all_homes_on_pool_change(&n.settled, pool, accord, n.now);
+	hf_all_homes_update_stability(&n.settled, n.now);
 }
 
 void begin_list(uint16_t backend)
 {
 	n.now.ms += 11000;
-	hf_settled_note_calm(&n.settled, n.now);
+	hf_all_homes_update_stability(&n.settled, n.now);
 	assert_true(hf_listing_begin(&n.listing, backend, n.now));
 	give_entry(HF_ENTRY_SERVICE, 0, HF_SOCKETS_VISIBLE);
 }
@@ -83,18 +83,19 @@ void give_list(uint16_t backend, uint32_t client, uint32_t idle_ms)
 
 static void start_settled(void)
 {
-	struct hf_settled *s = &n.settled;
+	struct hf_all_homes *s = &n.settled;
 
 	s->memberships = n.memberships;
 	s->modes = n.modes;
-	s->askable = &n.askable;
+	s->returning_backends = &n.askable;
 	s->unlisted = n.unlisted;
 	s->pin_ranges = &n.ranges;
 	s->pool_end = 1;
 	s->backend_end = BACKEND_END;
-	s->pool[0] = (struct hf_homes){ n.slots, SLOTS, .exist = true, .do_homes_agree = true };
+	s->pool[0] =
+		(struct hf_homes){ n.slots, SLOTS, .has_any_home = true, .do_homes_agree = true };
 	s->hosts.patience = HF_MS(7200000);
-	hf_settled_configure(s, &n.services, (const bool[]){ true });
+	hf_all_homes_configure(s, &n.services, (const bool[]){ true });
 	change_pool(0, HF_TABLES_AGREE);
 	move_homes();
 }

@@ -24,7 +24,7 @@ extern struct node {
 	struct hf_slot slots[SLOTS];
 	struct hf_sharing sharing;
 	struct hf_sweeper sweeper;
-	struct hf_settled settled;
+	struct hf_all_homes settled;
 	struct hf_service_table services;
 	struct hf_memberships *memberships;
 	struct hf_listing listing;
@@ -39,7 +39,7 @@ void pin_silent_flow(uint32_t client, uint16_t backend);
 void answer_probe(uint16_t backend, uint32_t ticket, uint16_t port);
 bool give_entry(enum hf_entry_kind kind, uint32_t client, uint32_t value);
 void move_homes(void);
-void change_pool(uint16_t pool, enum hf_accord accord);
+void change_pool(uint16_t pool, enum hf_table_agreement accord);
 void begin_list(uint16_t backend);
 /* A list with one connection; none if `client` is 0. */
 void give_list(uint16_t backend, uint32_t client, uint32_t idle_ms);

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbnode/homes/core/settled.h"
+#include "lbnode/homes/core/all_homes.h"
 #include "lbnode/plan/core/tables.h"
 #include "tests/unit/unit.h"
 
@@ -14,7 +14,7 @@
 enum { ONE = 1, TWO, OF_OTHER_POOL, BACKEND_END };
 
 static struct node {
-	struct hf_settled settled;
+	struct hf_all_homes settled;
 	struct hf_service_table services;
 	struct hf_memberships memberships;
 	struct hf_backends backends;
@@ -31,7 +31,7 @@ static void add_service(uint8_t protocol, uint16_t port, uint16_t pool, bool is_
 	};
 
 	hf_service_table_add(&n.services, &service);
-	hf_removed_configure(&n.settled.removed, &n.services);
+	hf_removed_configure(&n.settled.removed_vips, &n.services);
 }
 
 /* A list with one entry. */
@@ -44,10 +44,10 @@ static void list(uint16_t backend, enum hf_entry_kind kind, uint32_t vip,
 	struct hf_list_request request;
 
 	n.now.ms += 60000;
-	hf_settled_note_calm(&n.settled, n.now);
+	hf_all_homes_update_stability(&n.settled, n.now);
 	assert_true(hf_hosts_take_list(&n.settled.hosts, backend, &request, n.now));
-	result.removed.generation = n.settled.removed.generation;
-	hf_removed_note(&n.settled.removed, &entry, &result.removed);
+	result.removed.generation = n.settled.removed_vips.generation;
+	hf_removed_note(&n.settled.removed_vips, &entry, &result.removed);
 	hf_hosts_listed(&n.settled.hosts, backend, &request, &result, n.now);
 }
 
@@ -91,7 +91,7 @@ static int set_up(void **state)
 	}
 	add_service(IPPROTO_TCP, 80, 0, true);
 	for (uint32_t pool = 0; pool < n.settled.pool_end; pool++)
-		hf_settled_change(&n.settled, pool, HF_TABLES_AGREE, n.now);
+		hf_all_homes_on_pool_change(&n.settled, pool, HF_TABLES_AGREE, n.now);
 	return 0;
 }
 
@@ -119,17 +119,17 @@ static void changes_of_another_pool_leave_the_evidence(void **state)
 {
 	(void)state;
 	assert_int_equal(find_unused_after_lists(), FIRST_VIP);
-	hf_settled_change(&n.settled, 1, HF_TABLES_DIFFER, n.now);
-	hf_removed_configure(&n.settled.removed, &n.services);
+	hf_all_homes_on_pool_change(&n.settled, 1, HF_TABLES_DIFFER, n.now);
+	hf_removed_configure(&n.settled.removed_vips, &n.services);
 	assert_int_equal(find_unused(), FIRST_VIP);
 }
 
 static void lists_count_only_when_all_nodes_have_removed_it(void **state)
 {
 	(void)state;
-	hf_settled_change(&n.settled, 0, HF_TABLES_DIFFER, n.now);
+	hf_all_homes_on_pool_change(&n.settled, 0, HF_TABLES_DIFFER, n.now);
 	assert_int_equal(find_unused_after_lists(), 0);
-	hf_settled_change(&n.settled, 0, HF_TABLES_AGREE, n.now);
+	hf_all_homes_on_pool_change(&n.settled, 0, HF_TABLES_AGREE, n.now);
 	assert_int_equal(find_unused(), 0);
 	assert_int_equal(find_unused_after_lists(), FIRST_VIP);
 	add_service(IPPROTO_TCP, 81, 0, true);

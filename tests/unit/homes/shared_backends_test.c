@@ -36,8 +36,8 @@ static void only_its_own_pool_looks_for_an_exception(void **state)
 		hf_age_pin_ranges(&n.ranges);
 	}
 	assert_false(is_looked_for(1, 0));
-	n.settled.former = &n.services;
-	hf_exceptions_note_pin(&n.settled, digest_of(1), hf_pin(0, OTHER, HF_PIN_ESTABLISHED));
+	n.settled.old_services = &n.services;
+	hf_exceptions_mark_new_pin(&n.settled, digest_of(1), hf_pin(0, OTHER, HF_PIN_ESTABLISHED));
 	assert_true(is_looked_for(1, 1));
 }
 
@@ -48,7 +48,7 @@ static void add_twin_pool(uint16_t id)
 		hf_memberships_adopt(n.memberships,
 				     &(struct hf_membership){ .pool = id, .backend = b });
 	n.settled.pool[id] = n.settled.pool[0];
-	n.settled.pool[id].services = 1U << id;
+	n.settled.pool[id].service_bits = 1U << id;
 	n.settled.pool_end = id + 1;
 	move_homes();
 }
@@ -70,8 +70,8 @@ static void pins_of_a_pool_without_homes_cost_its_twin_nothing(void **state)
 	(void)state;
 	use_whole_table();
 	add_twin_pool(1);
-	n.settled.pool[0].are_wanted = n.settled.pool[0].exist = false;
-	hf_settled_write_modes(&n.settled);
+	n.settled.pool[0].are_enabled = n.settled.pool[0].has_any_home = false;
+	hf_all_homes_write_modes(&n.settled);
 	pin_silent_flow(1, HOME);
 	pin_silent_flow(2, HOME);
 	pin_silent_flow(3, HOME);
@@ -107,15 +107,15 @@ static void a_shared_backend_is_cleared_for_the_pool_that_is_calm(void **state)
 	add_twin_pool(1);
 	change_pool(0, HF_TABLES_AGREE);
 	change_pool(1, HF_TABLES_DIFFER);
-	assert_false(hf_homes_is_cleared(&n.settled.pool[0], &n.settled.hosts, HOME));
+	assert_false(hf_homes_is_reconciled(&n.settled.pool[0], &n.settled.hosts, HOME));
 	give_list(HOME, 0, 0);
-	assert_true(hf_homes_is_cleared(&n.settled.pool[0], &n.settled.hosts, HOME));
-	assert_false(hf_homes_is_cleared(&n.settled.pool[1], &n.settled.hosts, HOME));
+	assert_true(hf_homes_is_reconciled(&n.settled.pool[0], &n.settled.hosts, HOME));
+	assert_false(hf_homes_is_reconciled(&n.settled.pool[1], &n.settled.hosts, HOME));
 	change_pool(1, HF_TABLES_AGREE);
-	n.now.ms += HF_CALM_MS;
+	n.now.ms += HF_POOL_STABLE_MS;
 	move_homes();
-	assert_true(hf_homes_is_cleared(&n.settled.pool[0], &n.settled.hosts, HOME));
-	assert_false(hf_homes_is_cleared(&n.settled.pool[1], &n.settled.hosts, HOME));
+	assert_true(hf_homes_is_reconciled(&n.settled.pool[0], &n.settled.hosts, HOME));
+	assert_false(hf_homes_is_reconciled(&n.settled.pool[1], &n.settled.hosts, HOME));
 }
 
 static void a_wrong_pin_is_refuted_while_another_pool_changes(void **state)
@@ -130,7 +130,7 @@ static void a_wrong_pin_is_refuted_while_another_pool_changes(void **state)
 	give_list(THIRD, 0, 0);
 	give_list(OTHER, 1, 0);
 	assert_int_equal(pinned_to(1), OTHER);
-	assert_true(hf_homes_is_cleared(&n.settled.pool[0], &n.settled.hosts, OTHER));
+	assert_true(hf_homes_is_reconciled(&n.settled.pool[0], &n.settled.hosts, OTHER));
 }
 
 int main(void)

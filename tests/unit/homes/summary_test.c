@@ -21,7 +21,7 @@ static void expect_homes(uint32_t size)
 /* Some slots have no choice, and ids are far apart. */
 static void replace_table(uint32_t size, uint32_t backends)
 {
-	hf_summary_empty(summary, size);
+	hf_summary_clear(summary, size);
 	for (uint32_t i = 0; i < size; i++) {
 		const uint32_t number = i < backends ? 1 + i : random() % (backends + 1);
 

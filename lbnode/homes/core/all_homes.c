@@ -1,0 +1,279 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/homes/core/all_homes.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "lbnode/bpf/maps/service_key.h"
+#include "lib/packet/digest.h"
+
+#define SLOTS_PER_TICK 1000000 /* some 3 ms */
+
+bool hf_is_stateful_tcp(const struct hf_service *s)
+{
+	return s && s->protocol == IPPROTO_TCP && !s->is_stateless;
+}
+
+static bool remaps_flows(const struct hf_all_homes *homes, const struct hf_service *old,
+			 const struct hf_service *next)
+{
+	return hf_is_stateful_tcp(old) && hf_is_stateful_tcp(next) &&
+	       homes->pool[old->pool].has_any_home &&
+	       (old->pool != next->pool || old->client_bits != next->client_bits);
+}
+
+static bool may_overlap(const struct hf_service *a, const struct hf_service *b)
+{
+	const struct hf_prefix x = hf_service_vips(a), y = hf_service_vips(b);
+
+	return (hf_service_has_port(a, b->port) || hf_service_has_port(b, a->port)) &&
+	       (hf_prefix_contains(&x, &y.address) || hf_prefix_contains(&y, &x.address));
+}
+
+/* Marks the pools whose flows may get other slots because of the service `s`, which is in the new
+ * table if `is_new`, and else in the old one. Returns whether there are any. */
+static bool mark_remapped_pools(struct hf_all_homes *homes, const struct hf_service *s, bool is_new,
+				const struct hf_service_table *other)
+{
+	const struct hf_prefix vips = hf_service_vips(s);
+	const bool is_single = s->port == s->last_port && hf_prefix_is_host(&vips);
+	/* Several addresses or ports may belong to several services of the other table. */
+	const struct hf_service *same =
+		is_single
+			? hf_service_lookup_slow(other, s->address, s->family, s->port, s->protocol)
+			: hf_service_same(other, s);
+	const struct hf_service *end = same ? same + 1 : other->cell + HF_SERVICE_CELLS;
+	bool any = false;
+
+	if (is_single && !same)
+		return false;
+	for (const struct hf_service *o = same ? same : other->cell; o < end; o++)
+		if (o->protocol && remaps_flows(homes, is_new ? o : s, is_new ? s : o) &&
+		    may_overlap(s, o))
+			any = homes->pool[(is_new ? o : s)->pool].has_remapped_flows = true;
+	return any;
+}
+
+bool hf_all_homes_needs_old_services(struct hf_all_homes *homes, const struct hf_service_table *old,
+				     const struct hf_service_table *next)
+{
+	bool any = false;
+
+	for (uint32_t i = 0; homes->any_has_homes && i < HF_SERVICE_CELLS; i++) {
+		if (hf_is_stateful_tcp(&old->cell[i]))
+			any |= mark_remapped_pools(homes, &old->cell[i], false, next);
+		if (hf_is_stateful_tcp(&next->cell[i]))
+			any |= mark_remapped_pools(homes, &next->cell[i], true, old);
+	}
+	for (uint32_t i = 0; any && i < HF_SERVICE_CELLS; i++)
+		homes->pool[old->cell[i].pool].is_in_old_services |=
+			hf_is_stateful_tcp(&old->cell[i]);
+	if (any)
+		memset(homes->modes, HF_POOL_HAS_HOMES, homes->pool_end);
+	return any;
+}
+
+/* Pools that only the former table has used are removed with the next plan. */
+bool hf_all_homes_release_old_services(struct hf_all_homes *homes)
+{
+	bool must_wait = !homes->old_services || homes->seen_progress == homes->hosts.progress;
+
+	if (must_wait)
+		return false;
+	for (struct hf_homes *pool = homes->pool; pool < homes->pool + homes->pool_end; pool++)
+		for (uint32_t i = 0; pool->has_remapped_flows && i < pool->size; i++) {
+			struct hf_backend_host *h = &homes->hosts.host[pool->slots[i].home];
+
+			if (pool->slots[i].home &&
+			    !hf_homes_is_reconciled(pool, &homes->hosts, pool->slots[i].home))
+				must_wait = h->is_awaited = true;
+		}
+	for (uint32_t id = 0; !must_wait && id < homes->pool_end; id++)
+		homes->pool[id].has_remapped_flows = homes->pool[id].is_in_old_services = false;
+	return !must_wait;
+}
+
+void hf_all_homes_write_modes(struct hf_all_homes *homes)
+{
+	homes->any_has_homes = false;
+	for (uint32_t id = 0; id < homes->pool_end; id++) {
+		const enum hf_pool_mode mode =
+			homes->old_services ? HF_POOL_HAS_HOMES : hf_homes_mode(&homes->pool[id]);
+
+		if (homes->modes[id] != mode)
+			homes->modes[id] = mode;
+		homes->any_has_homes |= homes->pool[id].has_any_home;
+	}
+}
+
+void hf_all_homes_configure(struct hf_all_homes *homes, const struct hf_service_table *services,
+			    const bool *may_settle)
+{
+	uint32_t service_bits[HF_MAX_POOLS] = { 0 };
+	bool has_server_ids[HF_MAX_POOLS] = { false };
+
+	homes->services = services;
+	hf_removed_configure(&homes->removed_vips, services);
+	memset(homes->pool_by_service, 0, sizeof(homes->pool_by_service));
+	for (const struct hf_service *s = services->cell; s < services->cell + HF_SERVICE_CELLS;
+	     s++)
+		if (hf_is_stateful_tcp(s)) {
+			if (!s->is_leaving)
+				homes->pool_by_service[s->id] = s->pool + 1;
+			service_bits[s->pool] |= 1U << hf_listed_service(s);
+			has_server_ids[s->pool] |= s->has_names;
+		}
+	for (uint32_t id = 0; id < homes->pool_end; id++) {
+		struct hf_homes *pool = &homes->pool[id];
+		const bool are_enabled = may_settle[id] && service_bits[id] && !has_server_ids[id];
+
+		if (pool->are_enabled != are_enabled)
+			pool->is_up_to_date = false;
+		pool->are_enabled = are_enabled;
+		pool->has_tcp = service_bits[id];
+		pool->service_bits = service_bits[id];
+	}
+	hf_all_homes_write_modes(homes);
+}
+
+void hf_all_homes_on_pool_change(struct hf_all_homes *homes, uint16_t id,
+				 enum hf_table_agreement agreement, struct hf_ms now)
+{
+	struct hf_homes *pool = &homes->pool[id];
+
+	pool->agreement = agreement;
+	pool->stable_at = HF_MS(now.ms + HF_POOL_STABLE_MS);
+	pool->generation = ++homes->generation;
+	pool->is_stable = pool->is_up_to_date = false;
+	homes->hosts.progress++;
+}
+
+static void merge_stability(struct hf_calm *stability, const struct hf_homes *pool)
+{
+	stability->period = MAX(stability->period, pool->generation);
+	stability->is_complete &= pool->is_stable;
+	if (pool->is_stable)
+		stability->latest.ms = MAX(stability->latest.ms, pool->stable_at.ms);
+}
+
+/* A backend without any pool was draining when this lbnode took over, so it may be in all. */
+static void update_backend_stability(struct hf_all_homes *homes)
+{
+	struct hf_calm all_pools = { .is_complete = true };
+
+	for (uint32_t id = 0; id < homes->pool_end; id++)
+		merge_stability(&all_pools, &homes->pool[id]);
+	for (uint32_t id = 1; id < homes->backend_end; id++) {
+		const struct hf_membership *member = hf_memberships_first(homes->memberships, id);
+		struct hf_calm stability =
+			member ? (struct hf_calm){ .is_complete = true } : all_pools;
+
+		for (; member; member = hf_memberships_next(homes->memberships, member))
+			merge_stability(&stability, &homes->pool[member->pool]);
+		homes->hosts.host[id].calm = stability;
+	}
+}
+
+void hf_all_homes_update_stability(struct hf_all_homes *homes, struct hf_ms now)
+{
+	bool has_changed = homes->stability_progress != homes->hosts.progress;
+
+	for (struct hf_homes *pool = homes->pool; pool < homes->pool + homes->pool_end; pool++)
+		if (!pool->is_stable && pool->agreement != HF_TABLES_DIFFER &&
+		    now.ms >= pool->stable_at.ms)
+			has_changed = pool->is_stable = true;
+	homes->stability_progress = homes->hosts.progress;
+	if (has_changed)
+		update_backend_stability(homes);
+}
+
+bool hf_all_homes_is_member(const struct hf_all_homes *homes, uint16_t pool, uint16_t backend)
+{
+	const struct hf_membership *member = hf_memberships_find(homes->memberships, pool, backend);
+
+	/* One without any pool was draining when this lbnode took over. */
+	return member ? member->member_state != HF_HAS_LEFT
+		      : !hf_memberships_first(homes->memberships, backend);
+}
+
+/* Adds the backend to those that are tried in its pools. One that `lists` takes only spare room. */
+static void add_unlisted(struct hf_all_homes *homes, struct hf_unlisted *all, uint16_t id,
+			 bool can_list)
+{
+	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, id);
+	     member; member = hf_memberships_next(homes->memberships, member)) {
+		struct hf_homes *pool = &homes->pool[member->pool];
+
+		if (member->member_state == HF_HAS_LEFT ||
+		    !(pool->are_enabled || pool->has_any_home) ||
+		    (can_list && hf_homes_is_reconciled(pool, &homes->hosts, id)))
+			continue;
+		if (pool->unlisted_count < HF_UNLISTED_MAX)
+			all[member->pool].backend[pool->unlisted_count] = id;
+		pool->unlisted_count += !can_list || pool->unlisted_count < HF_UNLISTED_MAX;
+	}
+}
+
+/* Until it is cleared, any backend may have connections without a pin in slots that no longer name
+ * it: it may have been their choice for a moment, and got a SYN that passed an old pin. */
+static void write_unlisted(struct hf_all_homes *homes)
+{
+	struct hf_unlisted all[HF_MAX_POOLS];
+
+	memset(all, 0, homes->pool_end * sizeof(*all));
+	for (uint32_t id = 0; id < homes->pool_end; id++)
+		homes->pool[id].unlisted_count = 0;
+	for (int can_list = 0; can_list <= 1; can_list++)
+		for (uint32_t id = 1; id < homes->backend_end; id++)
+			if (homes->hosts.host[id].returns &&
+			    homes->hosts.host[id].lists == can_list)
+				add_unlisted(homes, all, id, can_list);
+	memcpy(homes->unlisted, all, homes->pool_end * sizeof(*all));
+}
+
+uint64_t hf_all_homes_move(struct hf_all_homes *homes, struct hf_ms now)
+{
+	uint64_t pending_digest = homes->old_services != NULL;
+	uint32_t slots = 0;
+
+	hf_all_homes_update_stability(homes, now);
+	for (uint32_t i = 0; i < homes->pool_end && slots < SLOTS_PER_TICK; i++) {
+		struct hf_homes *pool = &homes->pool[homes->next_to_move++ % homes->pool_end];
+
+		slots += hf_homes_move(pool, &homes->hosts) ? pool->size : 0;
+	}
+	if (slots || homes->seen_progress != homes->hosts.progress) {
+		write_unlisted(homes);
+		hf_returning_backends_write(homes->returning_backends, homes->pool_end,
+					    homes->memberships, &homes->hosts);
+	}
+	homes->seen_progress = homes->hosts.progress;
+	for (uint32_t id = 0; id < homes->pool_end; id++)
+		pending_digest += hf_homes_digest(&homes->pool[id]);
+	return pending_digest;
+}
+
+const struct hf_slot *hf_all_homes_slot(const struct hf_all_homes *homes,
+					const struct hf_service *s, const struct hf_packet *flow,
+					uint64_t flow_hash)
+{
+	const struct hf_homes *pool = hf_is_stateful_tcp(s) ? &homes->pool[s->pool] : NULL;
+
+	if (!pool || !pool->slots)
+		return NULL;
+	if (s->client_bits)
+		flow_hash = hf_client_digest(flow->source, s->client_bits, homes->flow_key);
+	return &pool->slots[hf_slot(hf_chooser(flow_hash), pool->size)];
+}
+
+bool hf_all_homes_is_at_risk(const struct hf_all_homes *homes, uint16_t backend)
+{
+	const struct hf_backend_host *h = &homes->hosts.host[backend];
+	bool is_searched = h->returns && !h->has_hidden_at_home;
+
+	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
+	     member; member = hf_memberships_next(homes->memberships, member))
+		is_searched &= homes->pool[member->pool].unlisted_count <= HF_UNLISTED_MAX;
+	return h->is_awaited && !h->is_lost && hf_hosts_is_stuck(&homes->hosts, backend) &&
+	       !is_searched;
+}

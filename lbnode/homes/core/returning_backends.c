@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/homes/core/returning_backends.h"
+
+#include "lib/config/config.h"
+
+_Static_assert(HF_ASKABLE_MAX == HF_CONFIG_PROMISED_BACKENDS, "lbctl warns of this limit");
+
+static bool may_return_packets(const struct hf_membership *member, const struct hf_hosts *hosts)
+{
+	return member->backend && member->member_state != HF_HAS_LEFT &&
+	       !hosts->host[member->backend].is_silent;
+}
+
+void hf_returning_backends_write(struct hf_askable *returning, uint32_t pool_end,
+				 const struct hf_memberships *m, const struct hf_hosts *hosts)
+{
+	union hf_span spans[HF_MAX_POOLS] = { { .word = 0 } };
+	uint16_t counts[HF_MAX_POOLS] = { 0 };
+	uint32_t used = 0;
+
+	returning->half ^= 1;
+	for (uint32_t i = 1; i <= m->count; i++)
+		counts[m->all[i].pool] += may_return_packets(&m->all[i], hosts);
+	for (uint32_t pool = 0; pool < pool_end; pool++) {
+		if (counts[pool] > HF_ASKABLE_MAX || used + counts[pool] > HF_ASKABLE_HALF)
+			counts[pool] = 0;
+		spans[pool].first = returning->half * HF_ASKABLE_HALF + used;
+		used += counts[pool];
+	}
+	for (uint32_t i = 1; i <= m->count; i++) {
+		const struct hf_membership *member = &m->all[i];
+		union hf_span *span = &spans[member->pool];
+
+		if (member->pool < pool_end && counts[member->pool] &&
+		    may_return_packets(member, hosts))
+			returning->backend[span->first + span->count++] = member->backend;
+	}
+	for (uint32_t pool = 0; pool < pool_end; pool++)
+		__atomic_store_n(&returning->of_pool[pool].word, spans[pool].word,
+				 __ATOMIC_RELEASE);
+}
