@@ -173,8 +173,8 @@ add_library(lbnode_homes_core STATIC
     homes/core/exceptions.c
     homes/core/homes.c
     homes/core/hosts.c
-    homes/core/list.c
-    homes/core/listing.c
+    homes/core/conn_list.c
+    homes/core/list_import.c
     homes/core/probe_frame.c
     homes/core/removed.c
     homes/core/all_homes.c

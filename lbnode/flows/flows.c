@@ -7,7 +7,7 @@
 #include "lbnode/flows/core/fragmenter.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/forwarding/pool_notices.h"
-#include "lbnode/homes/core/listing.h"
+#include "lbnode/homes/core/list_import.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/base/step.h"
@@ -64,8 +64,8 @@ static bool is_record_refuted(void *context, uint64_t digest, uint16_t pinned, u
 	const struct hf_flows *f = context;
 	const struct hf_backend_host *host = f->forwarding->pools->settled.hosts.host;
 
-	return hf_listing_refutes(&host[pinned], &host[recorded], digest,
-				  HF_MS(hf_now().ms - age.tenths * 1000LL / HF_STAMPS_SECOND));
+	return hf_list_import_refutes(&host[pinned], &host[recorded], digest,
+				      HF_MS(hf_now().ms - age.tenths * 1000LL / HF_STAMPS_SECOND));
 }
 
 /* Flows that the data plane does not know. */

@@ -10,7 +10,7 @@
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/forwarding/pool_notices.h"
-#include "lbnode/homes/core/listing.h"
+#include "lbnode/homes/core/list_import.h"
 #include "lbnode/homes/host_client.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/return_probe.h"
@@ -34,7 +34,7 @@ struct list_fetch {
 	struct hf_settling *settling;
 	uint16_t backend; /* HF_NO_BACKEND: it is free */
 	struct hf_list_reader reader;
-	struct hf_listing listing;
+	struct hf_list_import listing;
 };
 
 struct hf_settling {
@@ -205,7 +205,7 @@ static void probe_if_due(struct hf_settling *s, uint16_t id, struct hf_ms now)
 	else if (hf_hosts_take_probe(s->hosts, id, now) && !send_return_probe(s, id, vip))
 		hf_hosts_repeat_probe(s->hosts, id);
 	s->awaits_probe |= vip && hf_hosts_awaits_probe(s->hosts, id);
-	hf_listing_fall_back(&s->fetch[0].listing, id, now);
+	hf_list_import_fall_back(&s->fetch[0].listing, id, now);
 	write_host(s, id);
 }
 
@@ -213,7 +213,7 @@ static void probe_if_due(struct hf_settling *s, uint16_t id, struct hf_ms now)
 
 static bool take_entry(void *context, const struct hf_list_entry *entry)
 {
-	return hf_listing_take(&((struct list_fetch *)context)->listing, entry);
+	return hf_list_import_add(&((struct list_fetch *)context)->listing, entry);
 }
 
 static int take_list_bytes(void *context, const uint8_t *bytes, size_t length)
@@ -246,7 +246,7 @@ static void on_list_ended(void *context, int err)
 	char text[HF_ADDRESS_TEXT];
 
 	f->backend = HF_NO_BACKEND;
-	hf_listing_end(&f->listing, err, hf_now());
+	hf_list_import_finish(&f->listing, err, hf_now());
 	if (err == -ECANCELED)
 		return;
 	if (h->error && !before && h->port && !f->listing.request.only_services)
@@ -283,7 +283,7 @@ static void list_some(struct hf_settling *s, uint32_t end, struct hf_ms now)
 
 	for (uint32_t i = 0, id = s->next_list; f && i < end; i++) {
 		id = id + 1 < end ? id + 1 : 0;
-		if (!s->hosts->host[id].port || !hf_listing_begin(&f->listing, id, now))
+		if (!s->hosts->host[id].port || !hf_list_import_begin(&f->listing, id, now))
 			continue;
 		f->backend = id;
 		f->reader = (struct hf_list_reader){ .count = 0 };

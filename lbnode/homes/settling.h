@@ -2,7 +2,7 @@
 /*
  * This folder finds out which connections need no pins, from the lists of connections that backends
  * give. Start with core/homes.h, which has the invariant, and then read core/hosts.h and
- * core/listing.h.
+ * core/list_import.h.
  *
  * Settled slots (docs/internals/connections.md): connects core/, which makes the decisions, to the
  * other parts. It probes backends, fetches their lists, and turns these into pins.

@@ -77,10 +77,10 @@ static bool mark_services(struct hf_all_homes *homes, uint64_t flow_hash, uint16
 }
 
 /* The service may have got another id since the list was taken. */
-void hf_exceptions_mark_listed(struct hf_all_homes *homes, const struct hf_listed *entry,
+void hf_exceptions_mark_listed(struct hf_all_homes *homes, const struct hf_listed_conn *entry,
 			       uint16_t backend)
 {
-	const uint64_t flow_hash = (uint64_t)entry->digest << 8;
+	const uint64_t flow_hash = (uint64_t)entry->flow_hash << 8;
 
 	if (!mark_services(homes, flow_hash, backend, 1U << entry->service))
 		mark_services(homes, flow_hash, backend, UINT32_MAX);
@@ -133,15 +133,15 @@ static void mark_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pi
 {
 	const uint16_t backend = hf_pin_backend(pin);
 	const struct hf_backend_host *h = &homes->hosts.host[backend];
-	const struct hf_listed *entry;
+	const struct hf_listed_conn *entry;
 
 	if (!h->lists || h->hidden || homes->old_services ||
 	    !hf_memberships_are_several(homes->memberships, backend)) {
 		mark_services(homes, flow_hash, backend, UINT32_MAX);
 		return;
 	}
-	entry = hf_list_find(&h->list, flow_hash >> 8)
-			?: hf_list_find(&h->homeless, flow_hash >> 8);
+	entry = hf_conn_list_find(&h->list, flow_hash >> 8)
+			?: hf_conn_list_find(&h->homeless, flow_hash >> 8);
 	if (entry)
 		hf_exceptions_mark_listed(homes, entry, backend);
 	else

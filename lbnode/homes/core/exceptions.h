@@ -10,7 +10,7 @@
 #define HF_LBNODE_HOMES_EXCEPTIONS_H
 
 #include "lbnode/flows/core/sharing.h"
-#include "lbnode/homes/core/list.h"
+#include "lbnode/homes/core/conn_list.h"
 
 struct hf_all_homes;
 
@@ -30,7 +30,7 @@ void hf_exceptions_end_pass(struct hf_all_homes *homes);
 /* Marks the range of a new pin, if that may be an exception. The sweeper would do so only later. */
 void hf_exceptions_mark_new_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin);
 /* The same for the pin of an entry in the backend's list. */
-void hf_exceptions_mark_listed(struct hf_all_homes *homes, const struct hf_listed *entry,
+void hf_exceptions_mark_listed(struct hf_all_homes *homes, const struct hf_listed_conn *entry,
 			       uint16_t backend);
 
 #endif

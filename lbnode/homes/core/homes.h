@@ -36,8 +36,8 @@ struct hf_homes {
 	struct hf_summary *summary;		     /* in force; NULL: there is none */
 	uint64_t pending_digest;		     /* digest of the slots that wait for a list */
 	bool is_in_old_services, has_remapped_flows; /* see all_homes.h */
-	uint32_t unlisted_count;	   /* how many backends are tried besides those of slots */
-	uint32_t service_bits;		   /* a bit for each TCP service, as in struct hf_listed */
+	uint32_t unlisted_count; /* how many backends are tried besides those of slots */
+	uint32_t service_bits;	 /* a bit for each TCP service, as in struct hf_listed_conn */
 	enum hf_table_agreement agreement; /* see hf_all_homes_on_pool_change() */
 	struct hf_ms stable_at;
 	uint32_t generation; /* of its last change */

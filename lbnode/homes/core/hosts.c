@@ -42,8 +42,8 @@ static bool is_after_changes(const struct hf_backend_host *h, struct hf_ms taken
 
 void hf_hosts_clear_lists(struct hf_backend_host *h)
 {
-	hf_list_clear(&h->list);
-	hf_list_clear(&h->homeless);
+	hf_conn_list_free(&h->list);
+	hf_conn_list_free(&h->homeless);
 }
 
 void hf_hosts_hurry(struct hf_hosts *hosts)
@@ -380,8 +380,8 @@ bool hf_hosts_is_listed(const struct hf_hosts *hosts, uint16_t id, uint64_t dige
 {
 	const struct hf_backend_host *h = &hosts->host[id];
 
-	return h->lists &&
-	       (hf_list_find(&h->list, digest >> 8) || hf_list_find(&h->homeless, digest >> 8));
+	return h->lists && (hf_conn_list_find(&h->list, digest >> 8) ||
+			    hf_conn_list_find(&h->homeless, digest >> 8));
 }
 
 uint64_t hf_hosts_count_flows(const struct hf_backend_host *h, struct hf_node_rank rank,

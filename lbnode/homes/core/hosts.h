@@ -17,7 +17,7 @@
 #define HF_LBNODE_SETTLE_HOSTS_H
 
 #include "lbnode/bpf/maps/types.h"
-#include "lbnode/homes/core/list.h"
+#include "lbnode/homes/core/conn_list.h"
 #include "lbnode/homes/core/removed.h"
 #include "lib/backend/connection_list.h"
 #include "lib/net/address.h"
@@ -56,8 +56,8 @@ struct hf_backend_host {
 	bool has_turned;		/* that has changed since hf_hosts_clear_turns() */
 	int error;			/* why its last list failed, a negative errno; or 0 */
 	uint32_t connections, unpinned; /* in its last list */
-	struct hf_list list;		/* its last complete one */
-	struct hf_list homeless; /* the pinned connections in that whose pools have no homes */
+	struct hf_conn_list list;	/* its last complete one */
+	struct hf_conn_list homeless; /* the pinned connections in that whose pools have no homes */
 	struct hf_removed_evidence removed; /* in that */
 
 	/* The rest is hosts.c's own. */

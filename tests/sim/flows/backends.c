@@ -211,7 +211,7 @@ static bool give_entry(struct fetch *f, enum hf_entry_kind kind, uint32_t tuple,
 {
 	const struct hf_list_entry entry = { kind, flow_of(tuple), value };
 
-	return hf_listing_take(&f->listing, &entry);
+	return hf_list_import_add(&f->listing, &entry);
 }
 
 static bool fails_by_chance(const struct backend *h, uint32_t once_in)
@@ -273,11 +273,12 @@ void ask_backend(struct node *n, uint16_t id)
 			hf_hosts_repeat_probe(&n->pools->settled.hosts, id);
 	}
 	if (f->ends == w.turn) {
-		hf_listing_end(&f->listing, is_reached ? give_list(f, h) : -ENETUNREACH, NOW);
+		hf_list_import_finish(&f->listing, is_reached ? give_list(f, h) : -ENETUNREACH,
+				      NOW);
 		f->ends = 0;
 	}
-	hf_listing_fall_back(&f->listing, id, NOW);
-	if (f->ends || !hf_listing_begin(&f->listing, id, NOW))
+	hf_list_import_fall_back(&f->listing, id, NOW);
+	if (f->ends || !hf_list_import_begin(&f->listing, id, NOW))
 		return;
 	f->ends = w.turn + 1 + (fails_by_chance(h, 5) ? hf_random_below(&w.chance, 40) : 0);
 	f->listing.request.age.ms = MIN(f->listing.request.age.ms, 3000);

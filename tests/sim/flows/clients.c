@@ -17,7 +17,7 @@ static const struct habit {
 
 static uint64_t digests[TUPLES];
 static uint32_t sources[TUPLES];
-static struct hf_list tuples; /* by digest: a tuple's number, in place of the idle time */
+static struct hf_conn_list tuples; /* by digest: a tuple's number, in place of the idle time */
 
 bool is_udp(uint32_t client_or_tuple)
 {
@@ -41,10 +41,10 @@ uint64_t digest_of(uint32_t tuple)
 
 uint32_t tuple_of(uint64_t digest)
 {
-	const struct hf_listed *tuple = hf_list_find(&tuples, digest >> 8);
+	const struct hf_listed_conn *tuple = hf_conn_list_find(&tuples, digest >> 8);
 
 	must(tuple, "an endless list leaves no pin");
-	return tuple->idle;
+	return tuple->idle_ms;
 }
 
 /* Flow tables are smaller than real ones, so only some pins tell their whole digest. */
@@ -60,13 +60,14 @@ void make_tuples(void)
 		if (hf_pin_digest(hf_pin(digest, 1, HF_PIN_ESTABLISHED),
 				  hf_home_bucket(digest, BUCKETS),
 				  BUCKETS) == (digest & HF_DIGEST_MASK))
-			hf_list_add(&tuples, (struct hf_listed){ digest >> 8, .idle = i++ });
+			hf_conn_list_add(&tuples,
+					 (struct hf_listed_conn){ digest >> 8, .idle_ms = i++ });
 	}
 }
 
 void free_tuples(void)
 {
-	hf_list_clear(&tuples);
+	hf_conn_list_free(&tuples);
 }
 
 static const struct habit *habit_of(uint32_t client)

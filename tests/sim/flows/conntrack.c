@@ -63,11 +63,11 @@ void report_end(struct backend *h, const struct socket *s)
 
 static bool give_untracked(void *listing, const struct hf_list_entry *entry)
 {
-	hf_listing_take(listing, entry);
+	hf_list_import_add(listing, entry);
 	return true;
 }
 
-void give_translations(struct hf_listing *listing, struct backend *h)
+void give_translations(struct hf_list_import *listing, struct backend *h)
 {
 	hf_translations_begin(&h->nat, NOW);
 	for (struct socket *s = h->socket; s < h->socket + CLIENTS; s++) {

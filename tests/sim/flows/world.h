@@ -8,7 +8,7 @@
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/forwarding/pool_notices.h"
-#include "lbnode/homes/core/listing.h"
+#include "lbnode/homes/core/list_import.h"
 #include "lbnode/sync/sync_client.h"
 #include "syncd/core/random.h"
 #include "tests/sim/flows/xdp.h"
@@ -90,7 +90,7 @@ struct backend {
 
 struct fetch {
 	int64_t ends; /* 0: there is none */
-	struct hf_listing listing;
+	struct hf_list_import listing;
 	int64_t taken;
 };
 
@@ -263,7 +263,7 @@ void flush_conntrack(uint16_t b);
 struct hf_tcp_end visible_end(const struct backend *h, const struct socket *s);
 void report_end(struct backend *h, const struct socket *s);
 /* Gives the listing those connections that the backend remembers without an entry. */
-void give_translations(struct hf_listing *listing, struct backend *h);
+void give_translations(struct hf_list_import *listing, struct backend *h);
 
 /* boards.c */
 struct hf_board_access access_board(struct node *n);

@@ -85,8 +85,8 @@ static void a_list_corrects_a_pin_of_a_restarted_lbhost_without_new_connections(
 	give_list(OTHER, 1, 0);
 	answer_probe(OTHER, 2, HF_LIST_PORT);
 	n.now.ms += 11000;
-	assert_true(hf_listing_begin(&n.listing, OTHER, n.now));
-	hf_listing_end(&n.listing, 0, n.now);
+	assert_true(hf_list_import_begin(&n.listing, OTHER, n.now));
+	hf_list_import_finish(&n.listing, 0, n.now);
 	assert_int_equal(pinned_to(1), OTHER);
 	give_list(THIRD, 1, 0);
 	assert_int_equal(pinned_to(1), THIRD);
@@ -97,7 +97,7 @@ static void a_list_that_fails_leaves_nothing(void **state)
 	(void)state;
 	begin_list(OTHER);
 	give_entry(HF_ENTRY_CONNECTION, 1, 0);
-	hf_listing_end(&n.listing, -ETIMEDOUT, n.now);
+	hf_list_import_finish(&n.listing, -ETIMEDOUT, n.now);
 	assert_int_equal(pinned_to(1), HF_NO_BACKEND);
 	assert_false(n.settled.hosts.host[OTHER].lists);
 }
@@ -111,7 +111,7 @@ static void a_list_is_refused_beyond_its_quota(void **state)
 	while (give_entry(HF_ENTRY_CONNECTION, client, 0) && client < BUCKETS * HF_BUCKET_PINS)
 		client++;
 	assert_int_equal(client, BUCKETS * HF_BUCKET_PINS / 3 + 1);
-	hf_listing_end(&n.listing, 0, n.now);
+	hf_list_import_finish(&n.listing, 0, n.now);
 	assert_int_equal(n.settled.hosts.host[OTHER].error, -EDQUOT);
 	while (--client)
 		assert_int_equal(pinned_to(client), HF_NO_BACKEND);
@@ -121,11 +121,11 @@ static void the_last_list_of_a_stopped_lbhost_becomes_pins(void **state)
 {
 	(void)state;
 	give_list(HOME, 1, 0);
-	hf_listing_fall_back(&n.listing, HOME, n.now);
+	hf_list_import_fall_back(&n.listing, HOME, n.now);
 	answer_probe(HOME, 1, 0);
-	hf_listing_fall_back(&n.listing, HOME, HF_MS(n.now.ms + 1000));
+	hf_list_import_fall_back(&n.listing, HOME, HF_MS(n.now.ms + 1000));
 	assert_int_equal(pinned_to(1), HF_NO_BACKEND);
-	hf_listing_fall_back(&n.listing, HOME, HF_MS(n.now.ms + 2000));
+	hf_list_import_fall_back(&n.listing, HOME, HF_MS(n.now.ms + 2000));
 	assert_int_equal(pinned_to(1), HOME);
 }
 
@@ -136,7 +136,7 @@ static void the_last_list_becomes_pins_at_once_when_returns_end(void **state)
 	for (; n.settled.hosts.host[HOME].returns; n.now.ms += 1000) {
 		assert_int_equal(pinned_to(1), HF_NO_BACKEND);
 		hf_hosts_take_probe(&n.settled.hosts, HOME, n.now);
-		hf_listing_fall_back(&n.listing, HOME, n.now);
+		hf_list_import_fall_back(&n.listing, HOME, n.now);
 	}
 	assert_int_equal(pinned_to(1), HOME);
 }
@@ -227,14 +227,14 @@ static void only_a_backend_that_cannot_be_reached_is_absent(void **state)
 	for (int b = HOME; b < BACKEND_END; b++)
 		give_list(b, 0, 0);
 	begin_list(HOME);
-	hf_listing_end(&n.listing, -ECONNREFUSED, n.now);
+	hf_list_import_finish(&n.listing, -ECONNREFUSED, n.now);
 	answer_probe(OTHER, hosts->host[OTHER].ticket, 0);
 	begin_list(THIRD);
 	for (int i = 0; i < 6; i++, n.now.ms += 1000) {
 		for (int b = HOME; b < BACKEND_END; b++)
 			hf_hosts_take_probe(hosts, b, n.now);
 		if (i == 3) /* it is back, but has not answered a probe yet */
-			hf_listing_end(&n.listing, 0, n.now);
+			hf_list_import_finish(&n.listing, 0, n.now);
 	}
 	assert_false(hf_hosts_was_visible(&hosts->host[HOME]));
 	assert_false(hf_hosts_was_visible(&hosts->host[OTHER]));
@@ -319,10 +319,10 @@ static int wait_after_list_that_cost(uint32_t ms)
 	begin_list(HOME);
 	assert_true(n.listing.request.wants_cost);
 	give_entry(HF_ENTRY_COST, 0, ms);
-	hf_listing_end(&n.listing, 0, n.now);
-	for (; !hf_listing_begin(&n.listing, HOME, n.now); seconds++)
+	hf_list_import_finish(&n.listing, 0, n.now);
+	for (; !hf_list_import_begin(&n.listing, HOME, n.now); seconds++)
 		n.now.ms += 1000;
-	hf_listing_end(&n.listing, 0, n.now);
+	hf_list_import_finish(&n.listing, 0, n.now);
 	return seconds;
 }
 
@@ -343,7 +343,7 @@ static void an_idle_backend_is_counted_soon_after_a_change(void **state)
 	(void)state;
 	begin_list(HOME);
 	give_entry(HF_ENTRY_COST, 0, UINT32_MAX);
-	hf_listing_end(&n.listing, 0, n.now);
+	hf_list_import_finish(&n.listing, 0, n.now);
 	assert_false(hf_hosts_take_list(hosts, HOME, &request, HF_MS(n.now.ms + 5000)));
 	change_pool(0, HF_TABLES_AGREE);
 	assert_false(hf_hosts_take_list(hosts, HOME, &request, HF_MS(n.now.ms + 4000)));

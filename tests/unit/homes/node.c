@@ -49,8 +49,8 @@ void answer_probe(uint16_t backend, uint32_t ticket, uint16_t port)
 
 bool give_entry(enum hf_entry_kind kind, uint32_t client, uint32_t value)
 {
-	return hf_listing_take(&n.listing,
-			       &(struct hf_list_entry){ kind, packet_of(client), value });
+	return hf_list_import_add(&n.listing,
+				  &(struct hf_list_entry){ kind, packet_of(client), value });
 }
 
 void move_homes(void)
@@ -69,7 +69,7 @@ void begin_list(uint16_t backend)
 {
 	n.now.ms += 11000;
 	hf_all_homes_update_stability(&n.settled, n.now);
-	assert_true(hf_listing_begin(&n.listing, backend, n.now));
+	assert_true(hf_list_import_begin(&n.listing, backend, n.now));
 	give_entry(HF_ENTRY_SERVICE, 0, HF_SOCKETS_VISIBLE);
 }
 
@@ -78,7 +78,7 @@ void give_list(uint16_t backend, uint32_t client, uint32_t idle_ms)
 	begin_list(backend);
 	if (client)
 		give_entry(HF_ENTRY_CONNECTION, client, idle_ms);
-	hf_listing_end(&n.listing, 0, n.now);
+	hf_list_import_finish(&n.listing, 0, n.now);
 }
 
 static void start_settled(void)
@@ -111,7 +111,7 @@ int set_up(void **state)
 	memset(&n, 0, sizeof(n));
 	n.now = HF_MS(100000);
 	n.memberships = calloc(1, sizeof(struct hf_memberships));
-	n.listing = (struct hf_listing){ &n.settled, &n.sharing, .sweeper = &n.sweeper };
+	n.listing = (struct hf_list_import){ &n.settled, &n.sharing, .sweeper = &n.sweeper };
 	hf_service_table_add(&n.services, &service);
 	for (int i = 0; i < SLOTS; i++)
 		n.slots[i] = (struct hf_slot){ .backend = HOME, .home = HOME };

@@ -3,7 +3,7 @@
 #ifndef HF_TESTS_UNIT_HOMES_NODE_H
 #define HF_TESTS_UNIT_HOMES_NODE_H
 
-#include "lbnode/homes/core/listing.h"
+#include "lbnode/homes/core/list_import.h"
 #include "tests/unit/unit.h"
 
 #define VIP	0x0a7100cb
@@ -27,7 +27,7 @@ extern struct node {
 	struct hf_all_homes settled;
 	struct hf_service_table services;
 	struct hf_memberships *memberships;
-	struct hf_listing listing;
+	struct hf_list_import listing;
 	struct hf_ms now;
 } n;
 

@@ -91,7 +91,7 @@ static void a_pool_leaves_the_bit_that_another_one_crowds(void **state)
 	n.settled.pool_end = POOLS;
 	n.settled.pool[8] = n.settled.pool[0];
 	begin_list(OTHER);
-	hf_listing_end(&n.listing, 0, n.now);
+	hf_list_import_finish(&n.listing, 0, n.now);
 	for (uint32_t client = 1; client <= 1500; client++)
 		pin_silent_flow(client, OTHER);
 	sweep(1);

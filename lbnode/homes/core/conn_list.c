@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/homes/core/conn_list.h"
+
+#include <stdlib.h>
+
+#define INITIAL_SIZE 16
+
+void hf_conn_list_free(struct hf_conn_list *list)
+{
+	free(list->cell);
+	*list = (struct hf_conn_list){ .cell = NULL };
+}
+
+/* The digest's cell, or the empty one where it belongs. */
+static struct hf_listed_conn *find_cell(const struct hf_conn_list *list, uint64_t flow_hash)
+{
+	uint32_t index = (flow_hash >> 24) * list->size >> 32;
+
+	while (list->cell[index].flow_hash && list->cell[index].flow_hash != flow_hash)
+		index = (index + 1) & (list->size - 1);
+	return &list->cell[index];
+}
+
+const struct hf_listed_conn *hf_conn_list_find(const struct hf_conn_list *list, uint64_t flow_hash)
+{
+	const struct hf_listed_conn *cell = list->count ? find_cell(list, flow_hash) : NULL;
+
+	return cell && cell->flow_hash ? cell : NULL;
+}
+
+static bool grow_list(struct hf_conn_list *list)
+{
+	struct hf_conn_list larger = *list;
+
+	larger.size = list->size ? 2 * list->size : INITIAL_SIZE;
+	larger.cell = calloc(larger.size, sizeof(*larger.cell));
+	if (!larger.cell)
+		return false;
+	for (uint32_t i = 0; i < list->size; i++)
+		if (list->cell[i].flow_hash)
+			*find_cell(&larger, list->cell[i].flow_hash) = list->cell[i];
+	free(list->cell);
+	*list = larger;
+	return true;
+}
+
+bool hf_conn_list_add(struct hf_conn_list *list, struct hf_listed_conn entry)
+{
+	struct hf_listed_conn *cell;
+
+	if (list->count >= list->size / 4 * 3 && !grow_list(list))
+		return false;
+	cell = find_cell(list, entry.flow_hash);
+	list->count += !cell->flow_hash;
+	*cell = entry;
+	return true;
+}
+
+static int64_t last_active_ms(const struct hf_conn_list *list, const struct hf_listed_conn *entry)
+{
+	return entry->idle_ms == HF_IDLE_UNKNOWN ? INT64_MIN : list->as_of.ms - entry->idle_ms;
+}
+
+enum hf_pinned_list hf_conn_list_compare(const struct hf_conn_list *list,
+					 const struct hf_listed_conn *entry,
+					 const struct hf_conn_list *other)
+{
+	const struct hf_listed_conn *other_entry = hf_conn_list_find(other, entry->flow_hash);
+
+	if (!other_entry || other_entry->offer == HF_OFFER_MISSING - HF_OFFER_EXCEPTION)
+		return HF_PINNED_LIST_LACKS;
+	if (other_entry->idle_ms == HF_IDLE_UNKNOWN && entry->idle_ms == HF_IDLE_UNKNOWN)
+		return HF_PINNED_LIST_UNKNOWN;
+	return last_active_ms(other, other_entry) < last_active_ms(list, entry)
+		       ? HF_PINNED_LIST_OLDER
+		       : HF_PINNED_LIST_NEWER;
+}

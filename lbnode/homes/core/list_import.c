@@ -1,0 +1,344 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/homes/core/list_import.h"
+
+#include <errno.h>
+
+#include "lbnode/bpf/maps/service_table.h"
+#include "lib/packet/digest.h"
+
+static bool needs_lists(const struct hf_all_homes *homes, uint16_t pool)
+{
+	return homes->old_services || homes->pool[pool].has_any_home ||
+	       hf_homes_are_active(&homes->pool[pool]);
+}
+
+bool hf_list_import_begin(struct hf_list_import *l, uint16_t backend, struct hf_ms now)
+{
+	struct hf_all_homes *homes = l->homes;
+	const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
+	struct hf_list_request request;
+
+	if (!hf_hosts_take_list(&homes->hosts, backend, &request, now))
+		return false;
+	request.only_services = member;
+	for (; member; member = hf_memberships_next(homes->memberships, member))
+		request.only_services &= !needs_lists(homes, member->pool);
+	*l = (struct hf_list_import){ homes,
+				      l->sharing,
+				      l->sweeper,
+				      backend,
+				      request,
+				      .result.removed.generation = homes->removed_vips.generation,
+				      .list = { .as_of = now, .ticket = request.ticket },
+				      .generation = homes->hosts.host[backend].calm.period,
+				      .quota = hf_sweeper_list_quota(l->sweeper, backend) };
+	return true;
+}
+
+static void add_service_visibility(struct hf_list_import *l, const struct hf_service *s,
+				   uint32_t sockets)
+{
+	if (sockets & HF_SOCKETS_VISIBLE && !s->is_leaving)
+		l->visible[s->id / 64] |= 1ULL << s->id % 64;
+	if (sockets & HF_SOCKETS_HIDDEN)
+		l->result.hidden |= hf_service_bit(s->id);
+	if (sockets == (HF_SOCKETS_VISIBLE | HF_SOCKETS_HIDDEN))
+		l->result.mixed |= hf_service_bit(s->id);
+}
+
+/* `has_moved`: the backend is the connection's home in the former service table, by another slot.
+ * That home goes with this list, and the present one would not outlast a further change. */
+static enum hf_offer_kind classify_connection(const struct hf_list_import *l, uint16_t pool,
+					      const struct hf_slot *slot, bool is_remapped)
+{
+	const struct hf_all_homes *homes = l->homes;
+
+	if (!hf_homes_are_active(&homes->pool[pool]) || (is_remapped && !slot->home))
+		return HF_OFFER_TO_EXPORT;
+	if (l->backend != slot->backend || is_remapped)
+		return HF_OFFER_EXCEPTION;
+	return l->backend == slot->home && homes->modes[pool] == HF_POOL_SETTLES
+		       ? HF_OFFER_AT_HOME
+		       : HF_OFFER_AT_CHOICE;
+}
+
+/* Connections that need no pin are remembered only as far as they could get one. */
+static bool store_connection(struct hf_list_import *l, struct hf_listed_conn entry, uint16_t home)
+{
+	const enum hf_offer_kind kind = HF_OFFER_EXCEPTION + entry.offer;
+	const bool needs_pin = kind == HF_OFFER_EXCEPTION || kind == HF_OFFER_TO_EXPORT;
+	const uint32_t old_count = l->list.count;
+
+	/* Its client has moved on to a connection at the slot's home. */
+	if (home != l->backend && l->homes->hosts.host[home].returns >= HF_RETURNS_ERRORS_TOO &&
+	    hf_conn_list_compare(&l->list, &entry, &l->homes->hosts.host[home].list) ==
+		    HF_PINNED_LIST_NEWER)
+		return ++l->quota_used <= l->quota;
+	if (!needs_pin && l->list.count >= l->quota + l->quota_used) {
+		l->result.unpinned++;
+		return true;
+	}
+	if (!hf_conn_list_add(&l->list, entry))
+		return false;
+	l->quota_used += needs_pin || l->list.count == old_count;
+	return l->quota_used <= l->quota;
+}
+
+/* Its entry only shows that its pin is not for another pool of the backend (exceptions.h). */
+static void store_without_homes(struct hf_list_import *l, struct hf_listed_conn entry)
+{
+	if (hf_memberships_are_several(l->homes->memberships, l->backend) &&
+	    hf_sharing_pin_of(l->sharing, (uint64_t)entry.flow_hash << 8))
+		hf_conn_list_add(&l->pinned_without_homes, entry);
+}
+
+static bool add_connection(struct hf_list_import *l, const struct hf_service *s,
+			   const struct hf_list_entry *e)
+{
+	const struct hf_all_homes *homes = l->homes;
+	const uint64_t flow_hash = hf_digest(&e->flow, homes->flow_key);
+	const struct hf_slot *slot = hf_all_homes_slot(homes, s, &e->flow, flow_hash),
+			     *old_slot = NULL;
+	struct hf_listed_conn entry = { flow_hash >> 8, hf_listed_service(s),
+					.idle_ms = e->kind ? e->value : HF_IDLE_UNKNOWN };
+	uint16_t old_home;
+
+	if (homes->old_services)
+		old_slot = hf_all_homes_slot(homes, hf_service_find(homes->old_services, &e->flow),
+					     &e->flow, flow_hash);
+	old_home = old_slot ? old_slot->home : HF_NO_BACKEND;
+	if (!slot || (l->backend != slot->home && l->backend != old_home &&
+		      !hf_all_homes_is_member(homes, s->pool, l->backend)))
+		return true;
+	l->result.connections++;
+	if (e->kind == HF_ENTRY_OF_VERSION_1)
+		add_service_visibility(l, s, HF_SOCKETS_VISIBLE);
+	if (l->backend != old_home && !homes->pool[s->pool].has_any_home &&
+	    !hf_homes_are_active(&homes->pool[s->pool])) {
+		store_without_homes(l, entry);
+		return true;
+	}
+	entry.offer =
+		classify_connection(l, s->pool, slot, l->backend == old_home && old_slot != slot) -
+		HF_OFFER_EXCEPTION;
+	return store_connection(l, entry, slot->home);
+}
+
+bool hf_list_import_add(struct hf_list_import *l, const struct hf_list_entry *e)
+{
+	const struct hf_service *s;
+
+	if (l->result.entries++ == 0 && e->kind == HF_ENTRY_AGE)
+		l->list.as_of.ms -= e->value < l->request.age.ms ? e->value : l->request.age.ms;
+	if (e->kind == HF_ENTRY_COST)
+		l->result.cost_ms = e->value;
+	if (e->kind == HF_ENTRY_AGE || e->kind == HF_ENTRY_COST)
+		return true;
+	hf_removed_note(&l->homes->removed_vips, e, &l->result.removed);
+	s = hf_service_find(l->homes->services, &e->flow);
+	if (!s || !hf_is_stateful_tcp(s))
+		return true;
+	if (e->kind != HF_ENTRY_SERVICE)
+		return add_connection(l, s, e);
+	/* A record may name a host by its address in another pool. It can deny that flow, too. */
+	if (e->value == HF_SOCKETS_VISIBLE || hf_all_homes_is_member(l->homes, s->pool, l->backend))
+		add_service_visibility(l, s, e->value);
+	return true;
+}
+
+bool hf_list_import_refutes(const struct hf_backend_host *own, const struct hf_backend_host *other,
+			    uint64_t flow_hash, struct hf_ms as_of)
+{
+	const struct hf_listed_conn *entry = hf_conn_list_find(&own->list, flow_hash >> 8);
+	enum hf_pinned_list rival;
+
+	if (!entry || entry->offer == HF_OFFER_MISSING - HF_OFFER_EXCEPTION ||
+	    (!other->lists && !other->error) || other->hides || other->list.as_of.ms <= as_of.ms)
+		return false;
+	rival = hf_conn_list_compare(&own->list, entry, &other->list);
+	return rival == HF_PINNED_LIST_LACKS || rival == HF_PINNED_LIST_OLDER;
+}
+
+/* Whether the latest connection with the entry's ports began after the list was taken. */
+static bool is_younger_than(const struct hf_list_import *l, const struct hf_listed_conn *entry,
+			    const struct hf_conn_list *list)
+{
+	return hf_has_begun_since(&l->sharing->start_times, (uint64_t)entry->flow_hash << 8,
+				  list->as_of);
+}
+
+/* Whether the backend lists, but its last list is from before the last change of the entry's pool.
+ * If that is none of its pools, the changes of all of them count. */
+static bool is_list_stale(const struct hf_all_homes *homes, uint16_t backend,
+			  const struct hf_listed_conn *entry)
+{
+	const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
+	bool is_member = false, is_up_to_date = true;
+
+	for (; member; member = hf_memberships_next(homes->memberships, member)) {
+		const struct hf_homes *pool = &homes->pool[member->pool];
+
+		if (!(pool->service_bits >> entry->service & 1))
+			continue;
+		is_member = true;
+		is_up_to_date &= pool->is_stable &&
+				 hf_hosts_has_listed_since(&homes->hosts, backend, pool->stable_at);
+	}
+	return hf_hosts_owes_list(&homes->hosts, backend) &&
+	       (homes->old_services || !is_member || !is_up_to_date);
+}
+
+/* What the last list of the backend `held` says about an entry of another backend's list. */
+static enum hf_pinned_list compare_with_pinned_backend(const struct hf_list_import *l,
+						       uint16_t pinned_backend,
+						       const struct hf_conn_list *list,
+						       const struct hf_listed_conn *entry)
+{
+	const struct hf_backend_host *rival = &l->homes->hosts.host[pinned_backend];
+	const enum hf_pinned_list result = hf_conn_list_compare(list, entry, &rival->list);
+
+	if (result != HF_PINNED_LIST_NEWER && is_younger_than(l, entry, &rival->list))
+		return HF_PINNED_LIST_UNKNOWN;
+	/* A list from before the last change may be older than the connection, too. */
+	if (result == HF_PINNED_LIST_LACKS &&
+	    !(rival->lists && rival->was_visible >> entry->service & 1 &&
+	      !rival->has_hidden_at_home && !is_list_stale(l->homes, pinned_backend, entry)))
+		return HF_PINNED_LIST_UNKNOWN;
+	return result;
+}
+
+/* Offers an entry of `list`, the backend's. Returns the backend that the flow is pinned to then. */
+static uint16_t offer_pin(const struct hf_list_import *l, uint16_t backend,
+			  const struct hf_conn_list *list, const struct hf_listed_conn *entry,
+			  enum hf_offer_kind kind)
+{
+	struct hf_offer o = { kind, (uint64_t)entry->flow_hash << 8, backend, HF_PIN_ESTABLISHED,
+			      HF_PINNED_LIST_UNKNOWN };
+	const uint16_t pinned_backend = hf_pin_backend(hf_sharing_pin_of(l->sharing, o.digest));
+
+	if (pinned_backend && pinned_backend != backend)
+		o.pinned_list = compare_with_pinned_backend(l, pinned_backend, list, entry);
+	if (!hf_sharing_offer(l->sharing, &o))
+		return pinned_backend ? hf_pin_backend(hf_sharing_pin_of(l->sharing, o.digest))
+				      : pinned_backend;
+	hf_exceptions_mark_listed(l->homes, entry, backend);
+	l->sharing->counters[HF_SHARING_FLOWS_LISTED] += !pinned_backend;
+	hf_sweeper_count_added(l->sweeper, !pinned_backend);
+	return backend;
+}
+
+static void offer_all_listed(struct hf_list_import *l)
+{
+	for (const struct hf_listed_conn *e = l->list.cell; e < l->list.cell + l->list.size; e++) {
+		enum hf_offer_kind kind = HF_OFFER_EXCEPTION + e->offer;
+		uint16_t pinned;
+
+		if (!e->flow_hash)
+			continue;
+		if (kind == HF_OFFER_AT_HOME &&
+		    l->generation != l->homes->hosts.host[l->backend].calm.period)
+			kind = HF_OFFER_AT_CHOICE;
+		pinned = offer_pin(l, l->backend, &l->list, e, kind);
+		l->result.unpinned += !pinned;
+		if (kind == HF_OFFER_EXCEPTION || kind == HF_OFFER_TO_EXPORT) {
+			l->result.lacks_pin |= !pinned || (pinned != l->backend &&
+							   is_list_stale(l->homes, pinned, e));
+			l->result.is_disputed |= pinned != l->backend;
+		}
+	}
+}
+
+/* Takes the pins of connections that the list `before` has named, and this one lacks. Another
+ * lbhost may just not see them. */
+static void offer_missing(struct hf_list_import *l, const struct hf_conn_list *old_list)
+{
+	for (const struct hf_listed_conn *e = old_list->cell; e < old_list->cell + old_list->size;
+	     e++) {
+		struct hf_listed_conn missing = *e;
+
+		if (!e->flow_hash || hf_conn_list_find(&l->list, e->flow_hash) ||
+		    hf_pin_backend(hf_sharing_pin_of(l->sharing, (uint64_t)e->flow_hash << 8)) !=
+			    l->backend)
+			continue;
+		missing.offer = HF_OFFER_MISSING - HF_OFFER_EXCEPTION;
+		if (old_list->ticket != l->list.ticket || l->request.only_services)
+			offer_pin(l, l->backend, old_list, e, HF_OFFER_TO_EXPORT);
+		else if (e->offer == missing.offer && !is_younger_than(l, e, old_list))
+			offer_pin(l, l->backend, old_list, e, HF_OFFER_ENDED);
+		else if (offer_pin(l, l->backend, old_list, e, HF_OFFER_MISSING))
+			hf_conn_list_add(&l->list, missing);
+	}
+}
+
+/* The bits all of whose services at this backend are visible. */
+static uint32_t find_visible_bits(const struct hf_list_import *l)
+{
+	uint32_t any_visible = 0, any_not_visible = 0;
+
+	for (uint32_t id = 0; id < HF_MAX_SERVICES; id++) {
+		const uint16_t pool = l->homes->pool_by_service[id];
+
+		if (l->visible[id / 64] >> id % 64 & 1)
+			any_visible |= hf_service_bit(id);
+		else if (pool && hf_all_homes_is_member(l->homes, pool - 1, l->backend))
+			any_not_visible |= hf_service_bit(id);
+	}
+	return any_visible & ~any_not_visible;
+}
+
+/* The backend can be a home from now on. */
+static void invalidate_pools(struct hf_all_homes *homes, uint16_t backend)
+{
+	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
+	     member; member = hf_memberships_next(homes->memberships, member))
+		homes->pool[member->pool].is_up_to_date = false;
+}
+
+void hf_list_import_finish(struct hf_list_import *l, int error, struct hf_ms now)
+{
+	struct hf_hosts *hosts = &l->homes->hosts;
+	struct hf_backend_host *h = &hosts->host[l->backend];
+	const bool had_listed = h->has_listed;
+
+	if (!error && !hf_hosts_is_current(hosts, l->backend, &l->request))
+		error = -ESTALE;
+	if (!error && l->quota_used > hf_sweeper_list_quota(l->sweeper, l->backend))
+		error = -EDQUOT;
+	if (!error) {
+		offer_all_listed(l);
+		offer_missing(l, &h->list);
+		l->result.visible = find_visible_bits(l);
+		hf_hosts_clear_lists(h);
+		h->list = l->list;
+		h->homeless = l->pinned_without_homes;
+		l->list.cell = l->pinned_without_homes.cell = NULL;
+	}
+	hf_conn_list_free(&l->list);
+	hf_conn_list_free(&l->pinned_without_homes);
+	l->result.error = error;
+	hf_hosts_listed(hosts, l->backend, &l->request, &l->result, now);
+	if (h->has_listed && !had_listed)
+		invalidate_pools(l->homes, l->backend);
+}
+
+void hf_list_import_fall_back(const struct hf_list_import *l, uint16_t backend, struct hf_ms now)
+{
+	struct hf_backend_host *h = &l->homes->hosts.host[backend];
+	uint32_t quota;
+
+	if (!hf_hosts_take_last_list(&l->homes->hosts, backend, now))
+		return;
+	quota = hf_sweeper_list_quota(l->sweeper, backend);
+	for (const struct hf_listed_conn *e = h->list.cell; e < h->list.cell + h->list.size; e++) {
+		const bool has_pin =
+			e->flow_hash && hf_sharing_pin_of(l->sharing, (uint64_t)e->flow_hash << 8);
+
+		if (!e->flow_hash || e->offer == HF_OFFER_MISSING - HF_OFFER_EXCEPTION ||
+		    (!has_pin && !quota))
+			continue;
+		if (offer_pin(l, backend, &h->list, e, HF_OFFER_TO_EXPORT) && !has_pin) {
+			quota--;
+			h->unpinned -= h->unpinned > 0;
+		}
+	}
+}
