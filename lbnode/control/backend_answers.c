@@ -161,11 +161,11 @@ static void fill_traffic(const struct hf_backend_answers_needs *n, uint16_t id,
 	const struct hf_backend_host *host = hf_settling_host(n->settling, id);
 
 	to->pins = hf_settling_flows_of(n->settling, id);
-	to->lists = host->lists;
+	to->lists = host->can_list;
 	to->connections = host->connections;
 	to->at_risk =
 		hf_settling_is_at_risk(n->settling, id, hf_path_probes_heard(n->path_probes, id));
-	to->returns = hf_settling_host(n->settling, id)->returns != HF_RETURNS_NOTHING;
+	to->returns = hf_settling_host(n->settling, id)->return_level != HF_RETURNS_NOTHING;
 	to->packets = sum.packets;
 	to->bytes = sum.bytes;
 	to->flows = sum.flows;
@@ -216,8 +216,8 @@ static void fill_backend(const struct hf_backend_answers_needs *n, const struct 
 	to->backup = u->member.is_backup;
 	to->reported_weight = u->reported.value;
 	to->on_trial = u->is_half_open;
-	to->reports =
-		evidence.had_lbhost && hf_settling_host(n->settling, id)->port && !evidence.error;
+	to->reports = evidence.had_lbhost && hf_settling_host(n->settling, id)->list_port &&
+		      !evidence.error;
 	to->pool_state = (char *)hf_pool_state_name(pool->state);
 	to->encapsulation = (char *)hf_config_encapsulation_name(u->member.encapsulation);
 	to->endpoint = u->member.identity;

@@ -152,7 +152,7 @@ static int64_t measure_backend(const struct subject *s, enum quantity quantity)
 	case FLOWS:
 		return hf_settling_flows_of(n->settling, s->id);
 	case LISTED:
-		return host->lists ? (int64_t)host->connections : -1;
+		return host->can_list ? (int64_t)host->connections : -1;
 	case UNANSWERED:
 		return n->flows->sweeper.last.unanswered[s->id];
 	case BEGUN:

@@ -288,8 +288,8 @@ static bool is_pin_counted(void *context, uint32_t bucket, uint32_t position, ui
 	const struct hf_flows *f = context;
 
 	return hf_sharing_is_counted_here(&f->sharing, bucket, position, pin) &&
-	       !hf_hosts_is_listed(&f->forwarding->pools->settled.hosts, hf_pin_backend(pin),
-				   hf_pin_digest(pin, bucket, f->sharing.count));
+	       !hf_hosts_has_connection(&f->forwarding->pools->settled.hosts, hf_pin_backend(pin),
+					hf_pin_digest(pin, bucket, f->sharing.count));
 }
 
 /* An old flow that has moved here looks like a new one. If its datagrams are further apart than

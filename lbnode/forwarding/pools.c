@@ -51,7 +51,7 @@ void hf_pools_delete(struct hf_pools *p)
 	free(p->memberships.all);
 	free(p->services);
 	for (uint32_t id = 1; id < p->settled.backend_end; id++)
-		hf_hosts_clear_lists(&p->settled.hosts.host[id]);
+		hf_hosts_free_lists(&p->settled.hosts.host[id]);
 	free(p->settled.old_services);
 	free(p->adopted);
 	hf_leaving_clear(&p->leaving);
@@ -241,7 +241,7 @@ uint16_t hf_pools_guess(const struct hf_pools *p, const struct hf_question *q)
 		const struct hf_backend_host *h =
 			&p->settled.hosts.host[slot->home ? slot->home : slot->backend];
 		/* A backend that can tell has returned the packet, or has got a guess by now. */
-		const bool can_tell = h->returns && !(h->hidden & hf_service_bit(q->service));
+		const bool can_tell = h->return_level && !(h->hidden & hf_service_bit(q->service));
 
 		if (p->settled.old_services ||
 		    (slot->home ? can_tell : h->visible & hf_service_bit(q->service)))

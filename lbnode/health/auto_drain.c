@@ -63,7 +63,7 @@ static bool has_other_backend_up(const struct hf_plan_pool *pool, const struct h
 static void update_shutdown_drain(const struct hf_drainer *drainer, const struct hf_plan_pool *pool,
 				  const struct hf_usable *u, const struct hf_backend_host *host)
 {
-	if (!host->leaves)
+	if (!host->wants_drain)
 		hf_auto_drain_end(drainer, pool, u, HF_DRAIN_SHUTTING_DOWN);
 	else if (has_other_backend_up(pool, u))
 		hf_auto_drain_start(drainer, pool, u, HF_DRAIN_SHUTTING_DOWN,
@@ -75,7 +75,7 @@ void hf_auto_drain_tick(const struct hf_drainer *drainer, const struct hf_plan *
 {
 	struct hf_hosts *hosts = &f->pools->settled.hosts;
 
-	if (!hosts->has_turned)
+	if (!hosts->has_drain_changed)
 		return;
 	for (const struct hf_plan_pool *pool = plan->pools;
 	     pool < plan->pools + plan->config->pool_count; pool++)
@@ -83,8 +83,8 @@ void hf_auto_drain_tick(const struct hf_drainer *drainer, const struct hf_plan *
 			const struct hf_usable *u = &pool->backends[i];
 			const uint16_t id = hf_backends_id(f->backends, u->member.identity);
 
-			if (hosts->host[id].has_turned)
+			if (hosts->host[id].has_drain_changed)
 				update_shutdown_drain(drainer, pool, u, &hosts->host[id]);
 		}
-	hf_hosts_clear_turns(hosts, f->backends->end);
+	hf_hosts_clear_drain_changes(hosts, f->backends->end);
 }

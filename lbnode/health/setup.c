@@ -53,8 +53,9 @@ static enum hf_lbhost_state get_lbhost_state(void *context, const struct hf_pool
 	const struct hf_hosts *hosts = &setup->forwarding->pools->settled.hosts;
 	const uint16_t id = hf_backends_id(setup->forwarding->backends, member->identity);
 
-	if (hosts->host[id].returns)
-		return hosts->host[id].lacks_proxy ? HF_LBHOST_PROXY_UNHEALTHY : HF_LBHOST_ANSWERS;
+	if (hosts->host[id].return_level)
+		return hosts->host[id].is_kube_proxy_down ? HF_LBHOST_PROXY_UNHEALTHY
+							  : HF_LBHOST_ANSWERS;
 	return !id || hf_hosts_is_new(hosts, id, hf_now()) ? HF_LBHOST_UNKNOWN : HF_LBHOST_SILENT;
 }
 

@@ -6,18 +6,19 @@
 #include "lib/base/step.h"
 #include "lib/net/sockaddr.h"
 
-#define SILENT_S 3     /* for the backend's kernel to answer anything */
-#define PIECE	 65536 /* bytes at a time: some 5,000 entries, which take a millisecond or two */
+#define TCP_TIMEOUT_S 3 /* for the backend's kernel to answer anything */
+/* Bytes at a time: some 5,000 entries, which take a millisecond or two. */
+#define READ_SIZE 65536
 
 static void on_host_closed(uv_handle_t *handle)
 {
 	struct hf_host_client *c = handle->data;
 
 	close(c->fd);
-	c->ended(c->context, c->err);
+	c->on_done(c->context, c->err);
 }
 
-void hf_host_client_end(struct hf_host_client *c, int err)
+void hf_host_client_close(struct hf_host_client *c, int err)
 {
 	if (uv_is_closing((uv_handle_t *)&c->poll))
 		return;
@@ -25,30 +26,30 @@ void hf_host_client_end(struct hf_host_client *c, int err)
 	uv_close((uv_handle_t *)&c->poll, on_host_closed);
 }
 
-void hf_host_client_expire(struct hf_host_client *c, struct hf_ms most)
+void hf_host_client_check_timeout(struct hf_host_client *c, struct hf_ms most)
 {
-	if (hf_now().ms - c->began.ms > most.ms)
-		hf_host_client_end(c, -ETIMEDOUT);
+	if (hf_now().ms - c->started.ms > most.ms)
+		hf_host_client_close(c, -ETIMEDOUT);
 }
 
 static void on_host_readable(uv_poll_t *poll, int status, int events)
 {
 	HF_STEP("reading a backend's list or report");
-	static uint8_t piece[PIECE];
+	static uint8_t buffer[READ_SIZE];
 	struct hf_host_client *c = poll->data;
-	ssize_t got = recv(c->fd, piece, sizeof(piece), 0);
+	ssize_t length = recv(c->fd, buffer, sizeof(buffer), 0);
 	int err;
 
 	(void)events;
-	if (got < 0 && errno == EAGAIN && !status)
+	if (length < 0 && errno == EAGAIN && !status)
 		return;
-	if (got <= 0 || status) {
-		hf_host_client_end(c, got < 0 ? -errno : -ECONNRESET);
+	if (length <= 0 || status) {
+		hf_host_client_close(c, length < 0 ? -errno : -ECONNRESET);
 		return;
 	}
-	err = c->take(c->context, piece, got);
+	err = c->on_data(c->context, buffer, length);
 	if (err != -EAGAIN)
-		hf_host_client_end(c, err);
+		hf_host_client_close(c, err);
 }
 
 /* If the connection has failed, send() tells why. */
@@ -59,7 +60,7 @@ static void on_host_connected(uv_poll_t *poll, int status, int events)
 	(void)status;
 	(void)events;
 	if (send(c->fd, c->request, c->request_size, MSG_NOSIGNAL) < 0)
-		hf_host_client_end(c, -errno);
+		hf_host_client_close(c, -errno);
 	else
 		uv_poll_start(poll, UV_READABLE, on_host_readable);
 }
@@ -73,19 +74,19 @@ static int connect_from(const struct hf_address *from, const struct hf_address *
 		{ SOL_SOCKET, SO_KEEPALIVE, 1 },
 		{ IPPROTO_TCP, TCP_KEEPIDLE, 1 },
 		{ IPPROTO_TCP, TCP_KEEPINTVL, 1 },
-		{ IPPROTO_TCP, TCP_USER_TIMEOUT, SILENT_S * 1000 },
+		{ IPPROTO_TCP, TCP_USER_TIMEOUT, TCP_TIMEOUT_S * 1000 },
 	};
-	struct sockaddr_storage own, other;
-	socklen_t length = hf_sockaddr_set(&other, to, port);
-	int fd = socket(other.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0), err;
+	struct sockaddr_storage local, remote;
+	socklen_t length = hf_sockaddr_set(&remote, to, port);
+	int fd = socket(remote.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0), err;
 
 	if (fd < 0)
 		return -errno;
 	for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++)
 		setsockopt(fd, options[i][0], options[i][1], &options[i][2], sizeof(int));
-	hf_sockaddr_set(&own, from, 0);
-	if (bind(fd, (struct sockaddr *)&own, length) == 0 &&
-	    (connect(fd, (struct sockaddr *)&other, length) == 0 || errno == EINPROGRESS))
+	hf_sockaddr_set(&local, from, 0);
+	if (bind(fd, (struct sockaddr *)&local, length) == 0 &&
+	    (connect(fd, (struct sockaddr *)&remote, length) == 0 || errno == EINPROGRESS))
 		return fd;
 	err = -errno;
 	close(fd);
@@ -95,10 +96,10 @@ static int connect_from(const struct hf_address *from, const struct hf_address *
 void hf_host_client_start(struct hf_host_client *c, uv_loop_t *loop, const struct hf_address *from,
 			  const struct hf_address *to, uint16_t port)
 {
-	c->began = hf_now();
+	c->started = hf_now();
 	c->fd = connect_from(from, to, port);
 	if (c->fd < 0) {
-		c->ended(c->context, c->fd);
+		c->on_done(c->context, c->fd);
 		return;
 	}
 	uv_poll_init(loop, &c->poll, c->fd);

@@ -14,13 +14,13 @@ struct hf_host_client {
 	 * a negative errno; the client is free again then. */
 	uint8_t request[HF_LIST_REQUEST_SIZE + HF_REPORT_ASKED_MAX * HF_REPORT_KEY_SIZE];
 	size_t request_size;
-	int (*take)(void *context, const uint8_t *bytes, size_t length);
-	void (*ended)(void *context, int err);
+	int (*on_data)(void *context, const uint8_t *bytes, size_t length);
+	void (*on_done)(void *context, int err);
 	void *context;
 
 	uv_poll_t poll;
 	int fd, err;
-	struct hf_ms began;
+	struct hf_ms started;
 };
 
 /* Sends the request. If that fails at once, so does the call of ended(). */
@@ -29,7 +29,7 @@ void hf_host_client_start(struct hf_host_client *client, uv_loop_t *loop,
 			  uint16_t port);
 
 /* Ends a client that has started: now, or if it takes longer than `most`. */
-void hf_host_client_end(struct hf_host_client *client, int err);
-void hf_host_client_expire(struct hf_host_client *client, struct hf_ms most);
+void hf_host_client_close(struct hf_host_client *client, int err);
+void hf_host_client_check_timeout(struct hf_host_client *client, struct hf_ms most);
 
 #endif

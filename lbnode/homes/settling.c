@@ -81,7 +81,7 @@ static void follow_tables(struct hf_settling *s)
 {
 	if (s->sync->connected && !s->sync->all_settle &&
 	    (s->all_settled || s->plans != hf_planner_count(s->needs.planner)))
-		hf_hosts_hurry(s->hosts);
+		hf_hosts_fetch_all_now(s->hosts);
 	s->all_settled = s->sync->all_settle;
 	s->plans = hf_planner_count(s->needs.planner);
 	s->hosts->patience =
@@ -122,9 +122,9 @@ static void write_host(struct hf_settling *s, uint16_t id)
 	const struct hf_backend_host *h = &s->hosts->host[id];
 	const struct hf_host_facts facts = {
 		.visible = h->visible,
-		.returns = h->returns,
-		.lists = h->lists,
-		.hides = h->hides,
+		.returns = h->return_level,
+		.lists = h->can_list,
+		.hides = h->has_hidden_sockets,
 		.reports = h->report_port,
 		.has_stopped = h->has_stopped,
 		.is_absent = h->is_absent && !h->is_lost,
@@ -144,7 +144,7 @@ static bool send_return_probe(struct hf_settling *s, uint16_t id, const struct h
 {
 	const struct hf_resender *sender = &s->needs.dataplane->resender;
 	const struct hf_backend *entry = &s->needs.forwarding->written[id];
-	const struct hf_probe_of_returns probe = {
+	const struct hf_return_probe_params probe = {
 		.backend = entry,
 		.nexthop = &sender->nexthops[entry->nexthop],
 		.vip = *vip,
@@ -167,7 +167,7 @@ static void take_return_probe(void *context, const struct hf_return_probe *probe
 	if (!s->secret[id] || (probe->secret & ~HF_SPARE_PROBE) != s->secret[id])
 		return;
 	s->is_probe_back[id] |= !(probe->secret & HF_SPARE_PROBE);
-	hf_hosts_probed(s->hosts, probe, hf_now());
+	hf_hosts_on_probe_returned(s->hosts, probe, hf_now());
 	write_host(s, id);
 }
 
@@ -194,16 +194,16 @@ static void probe_if_due(struct hf_settling *s, uint16_t id, struct hf_ms now)
 	const struct hf_address *vip = hf_pools_vip_to_probe(s->pools, id);
 
 	h->is_own = hf_forwarding_is_own(s->needs.forwarding, id);
-	hf_hosts_note_member_state(s->hosts, id, hf_backend_member_state(record));
+	hf_hosts_set_member_state(s->hosts, id, hf_backend_member_state(record));
 	/* One that has left its pools may still have connections, and workers are judged by their
 	 * probes. lbhost takes any VIP. */
 	if (!vip && (h->is_awaited || s->needs.lbnode->config->is_for_kubernetes ||
-		     (h->returns && record->state == HF_BACKEND_DRAINING)))
+		     (h->return_level && record->state == HF_BACKEND_DRAINING)))
 		vip = &record->address;
 	if (!vip)
 		hf_hosts_reset(s->hosts, id, HF_RETURNS_NOTHING, now);
-	else if (hf_hosts_take_probe(s->hosts, id, now) && !send_return_probe(s, id, vip))
-		hf_hosts_repeat_probe(s->hosts, id);
+	else if (hf_hosts_start_probe(s->hosts, id, now) && !send_return_probe(s, id, vip))
+		hf_hosts_on_probe_unsent(s->hosts, id);
 	s->awaits_probe |= vip && hf_hosts_awaits_probe(s->hosts, id);
 	hf_list_import_fall_back(&s->fetch[0].listing, id, now);
 	write_host(s, id);
@@ -229,11 +229,11 @@ static int take_list_bytes(void *context, const uint8_t *bytes, size_t length)
 
 static const char *explain_list_error(const struct hf_backend_host *h)
 {
-	if (h->error == -EDQUOT)
+	if (h->list_error == -EDQUOT)
 		return "it exceeds the backend's quota in the flow table";
-	if (h->error == -EPROTO)
+	if (h->list_error == -EPROTO)
 		return "the answer is not a list";
-	return h->error == -ESTALE ? "its lbhost has just stopped" : strerror(-h->error);
+	return h->list_error == -ESTALE ? "its lbhost has just stopped" : strerror(-h->list_error);
 }
 
 static void on_list_ended(void *context, int err)
@@ -242,17 +242,17 @@ static void on_list_ended(void *context, int err)
 	struct hf_settling *s = f->settling;
 	const uint16_t id = f->backend;
 	const struct hf_backend_host *h = &s->hosts->host[id];
-	const int before = h->error;
+	const int before = h->list_error;
 	char text[HF_ADDRESS_TEXT];
 
 	f->backend = HF_NO_BACKEND;
 	hf_list_import_finish(&f->listing, err, hf_now());
 	if (err == -ECANCELED)
 		return;
-	if (h->error && !before && h->port && !f->listing.request.only_services)
+	if (h->list_error && !before && h->list_port && !f->listing.request.only_services)
 		hf_notice("no list of connections from backend %s, so its flows get pins: %s",
-			  hf_endpoint_format(&hf_backends_record(s->backends, id)->address, h->port,
-					     text),
+			  hf_endpoint_format(&hf_backends_record(s->backends, id)->address,
+					     h->list_port, text),
 			  explain_list_error(h));
 	write_host(s, id);
 }
@@ -283,13 +283,13 @@ static void list_some(struct hf_settling *s, uint32_t end, struct hf_ms now)
 
 	for (uint32_t i = 0, id = s->next_list; f && i < end; i++) {
 		id = id + 1 < end ? id + 1 : 0;
-		if (!s->hosts->host[id].port || !hf_list_import_begin(&f->listing, id, now))
+		if (!s->hosts->host[id].list_port || !hf_list_import_begin(&f->listing, id, now))
 			continue;
 		f->backend = id;
 		f->reader = (struct hf_list_reader){ .count = 0 };
 		hf_list_write_request(f->client.request, &f->listing.request);
 		f->client.request_size = HF_LIST_REQUEST_SIZE;
-		hf_settling_connect(s, &f->client, id, s->hosts->host[id].port);
+		hf_settling_connect(s, &f->client, id, s->hosts->host[id].list_port);
 		s->next_list = id;
 		f = find_free_fetch(s);
 	}
@@ -300,7 +300,7 @@ static void look_whether_informed(struct hf_settling *s, uint32_t end)
 	bool waits = s->awaits_probe;
 
 	for (uint32_t id = 1; id < end && !waits; id++)
-		waits = hf_hosts_is_hurried(s->hosts, id);
+		waits = hf_hosts_is_list_pending(s->hosts, id);
 	if (waits && ++s->turns < TURNS_FOR_LISTS)
 		return;
 	s->turns = TURNS_FOR_LISTS;
@@ -315,7 +315,7 @@ void hf_settling_turn(struct hf_settling *s)
 	follow_tables(s);
 	for (int i = 0; i < LISTS_AT_ONCE; i++)
 		if (s->fetch[i].backend)
-			hf_host_client_expire(&s->fetch[i].client, HF_MS(LIST_MS));
+			hf_host_client_check_timeout(&s->fetch[i].client, HF_MS(LIST_MS));
 	move_homes(s, hf_now());
 	s->awaits_probe = !hf_hosts_may_probe(s->hosts, hf_now());
 	probe_some(s, end, hf_now());
@@ -358,16 +358,16 @@ const struct hf_backend_host *hf_settling_host(const struct hf_settling *s, uint
 bool hf_settling_is_at_risk(const struct hf_settling *s, uint16_t id, bool answers_pings)
 {
 	return hf_all_homes_is_at_risk(&s->pools->settled, id) &&
-	       (s->hosts->host[id].returns || answers_pings);
+	       (s->hosts->host[id].return_level || answers_pings);
 }
 
 const char *hf_settling_list_error(const struct hf_settling *s, uint16_t id)
 {
 	const struct hf_backend_host *h = &s->hosts->host[id];
 
-	if (h->has_stopped && h->returns && h->is_on_records && !h->port)
+	if (h->has_stopped && h->return_level && h->uses_records && !h->list_port)
 		return "its lbhost has stopped";
-	return h->error && h->port && h->is_on_records ? explain_list_error(h) : "";
+	return h->list_error && h->list_port && h->uses_records ? explain_list_error(h) : "";
 }
 
 struct hf_settling *hf_settling_new(const struct hf_settling_needs *needs)
@@ -389,7 +389,9 @@ struct hf_settling *hf_settling_new(const struct hf_settling_needs *needs)
 		      sizeof(s->pools->settled.flow_key));
 	for (struct list_fetch *f = s->fetch; f < s->fetch + LISTS_AT_ONCE; f++)
 		*f = (struct list_fetch){
-			.client = { .take = take_list_bytes, .ended = on_list_ended, .context = f },
+			.client = { .on_data = take_list_bytes,
+				    .on_done = on_list_ended,
+				    .context = f },
 			.settling = s,
 			.listing = { &s->pools->settled, &needs->flows->sharing,
 				     .sweeper = &needs->flows->sweeper },
@@ -403,7 +405,7 @@ void hf_settling_stop(struct hf_settling *s)
 {
 	for (int i = 0; i < LISTS_AT_ONCE; i++)
 		if (s->fetch[i].backend)
-			hf_host_client_end(&s->fetch[i].client, -ECANCELED);
+			hf_host_client_close(&s->fetch[i].client, -ECANCELED);
 }
 
 void hf_settling_delete(struct hf_settling *s)

@@ -4,17 +4,18 @@
 #include "lbnode/bpf/hot/outer.h"
 #include "lbnode/dataplane/dataplane.h"
 
-void hf_return_probe_send(const struct hf_resender *sender, const struct hf_probe_of_returns *probe,
-			  bool *is_back)
+void hf_return_probe_send(const struct hf_resender *sender,
+			  const struct hf_return_probe_params *probe, bool *is_back)
 {
 	const uint8_t encapsulation = probe->backend->encapsulation;
-	struct hf_probe_of_returns spare = *probe;
+	struct hf_return_probe_params spare = *probe;
 	uint8_t frame[HF_PROBE_FRAME_MAX];
 
 	spare.secret |= HF_SPARE_PROBE;
 	spare.is_unprivileged = true;
-	hf_resender_send(sender, probe->nexthop, frame, hf_probe_frame(frame, probe));
+	hf_resender_send(sender, probe->nexthop, frame, hf_probe_frame_write(frame, probe));
 	if (!*is_back && encapsulation == hf_as_gue(encapsulation))
-		hf_resender_send(sender, probe->nexthop, frame, hf_probe_frame(frame, &spare));
+		hf_resender_send(sender, probe->nexthop, frame,
+				 hf_probe_frame_write(frame, &spare));
 	*is_back = false;
 }

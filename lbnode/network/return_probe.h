@@ -16,7 +16,7 @@ struct hf_resender;
  *
  * This clears *is_back. The caller sets it when the probe returns without HF_SPARE_PROBE.
  */
-void hf_return_probe_send(const struct hf_resender *sender, const struct hf_probe_of_returns *probe,
-			  bool *is_back);
+void hf_return_probe_send(const struct hf_resender *sender,
+			  const struct hf_return_probe_params *probe, bool *is_back);
 
 #endif

@@ -103,12 +103,12 @@ static void probe_path(struct hf_uplink_probes *all, const struct hf_uplink_tria
 	const struct hf_address *vip = hf_pools_vip_to_probe(f->pools, id);
 	const struct hf_backend entry = hf_forwarding_entry_by(f, id, path);
 	const struct hf_nexthop hop = resolve_path(f, path);
-	const struct hf_probe_of_returns probe = { &entry,
-						   &hop,
-						   vip ? *vip : *to,
-						   id,
-						   all->secret + index,
-						   .entropy = randombytes_random() };
+	const struct hf_return_probe_params probe = { &entry,
+						      &hop,
+						      vip ? *vip : *to,
+						      id,
+						      all->secret + index,
+						      .entropy = randombytes_random() };
 	uint8_t ping[HF_PATH_ECHO_BYTES], frame[HF_PATH_ECHO_FRAME_MAX];
 
 	if (!hop.ifindex)

@@ -299,7 +299,7 @@ static bool is_own_lbhost_ready(const struct hf_own_backend *o)
 
 	for (uint32_t id = 1; id < n->backends->end; id++)
 		if (hf_forwarding_is_own(n->forwarding, id) &&
-		    (hf_settling_host(n->settling, id)->port ||
+		    (hf_settling_host(n->settling, id)->list_port ||
 		     (o->child && !hf_pools_vip_to_probe(n->forwarding->pools, id) &&
 		      hf_now().ms > o->changed.ms + AGAIN_MS)))
 			return true;
@@ -394,7 +394,7 @@ bool hf_own_backend_is_busy(const struct hf_own_backend *o)
 
 		if (hf_forwarding_is_own(n->forwarding, id) &&
 		    (hf_wall_clock() - (int64_t)n->readiness->drain.at_ms < COUNTED_MS ||
-		     (host->lists ? host->connections : hf_settling_has_flows(n->settling, id))))
+		     (host->can_list ? host->connections : hf_settling_has_flows(n->settling, id))))
 			return true;
 	}
 	return takes_new_flows(o);

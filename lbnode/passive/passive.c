@@ -78,10 +78,10 @@ static void add_peers(struct hf_passive *s, enum peer_rank rank)
 		const uint16_t id = id_of_member(s, u);
 		const struct hf_backend_host *host = hf_settling_host(s->needs.settling, id);
 
-		if (u->weight && !u->is_half_open && host->port && host->report_port &&
-		    rank == (has_penalty(s, u)	 ? PENALISED
-			     : host->is_troubled ? TROUBLED
-						 : UNTROUBLED))
+		if (u->weight && !u->is_half_open && host->list_port && host->report_port &&
+		    rank == (has_penalty(s, u)		? PENALISED
+			     : host->has_report_pending ? TROUBLED
+							: UNTROUBLED))
 			s->peer[s->peer_count++] = id;
 	}
 }
@@ -130,8 +130,8 @@ struct hf_evidence hf_passive_evidence(const struct hf_passive *s, const struct 
 		.node = host->is_own ? HF_PRESENCE_ALIVE
 				     : hf_presences_at(s->needs.presences, &u->member.address),
 		.had_lbhost = host->report_port && u->member.encapsulation != HF_CONFIG_DIRECT,
-		.had_lists = host->has_listed,
-		.returns = host->returns,
+		.had_lists = host->has_ever_listed,
+		.returns = host->return_level,
 		.is_heard = hf_path_probes_heard(s->needs.path_probes, id),
 		.is_mute = hf_answer_rate_is_failing(heard, &s->heard),
 		.begun = heard->last_two.begun,
@@ -192,7 +192,7 @@ static bool is_suspect(const struct hf_passive *s, const struct hf_plan_pool *po
 	    hf_penalties_of(&s->penalties, key_of_member(pool, u), &first))
 		return true;
 	return u->weight && pool->config->passive != HF_CONFIG_PASSIVE_OFF &&
-	       (host->is_troubled || (last->begun && !last->answered));
+	       (host->has_report_pending || (last->begun && !last->answered));
 }
 
 static void want_of_peers(const struct hf_passive *s, const struct hf_report_key *key)

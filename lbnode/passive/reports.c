@@ -76,8 +76,8 @@ struct hf_reports *hf_reports_new(const struct hf_settling *settling)
 	r->settling = settling;
 	TAILQ_INIT(&r->hosts);
 	for (struct report_fetch *f = r->fetch; f < r->fetch + AT_ONCE; f++)
-		f->client = (struct hf_host_client){ .take = take_report_bytes,
-						     .ended = on_report_ended,
+		f->client = (struct hf_host_client){ .on_data = take_report_bytes,
+						     .on_done = on_report_ended,
 						     .context = f };
 	return r;
 }
@@ -86,7 +86,7 @@ void hf_reports_stop(struct hf_reports *r)
 {
 	for (int i = 0; r && i < AT_ONCE; i++)
 		if (r->fetch[i].host)
-			hf_host_client_end(&r->fetch[i].client, -ECANCELED);
+			hf_host_client_close(&r->fetch[i].client, -ECANCELED);
 }
 
 static void free_reporting_host(struct reporting_host *h)
@@ -163,7 +163,7 @@ void hf_reports_turn(struct hf_reports *r)
 
 	for (int i = 0; i < AT_ONCE; i++)
 		if (r->fetch[i].host)
-			hf_host_client_expire(&r->fetch[i].client, HF_MS(FETCH_MS));
+			hf_host_client_check_timeout(&r->fetch[i].client, HF_MS(FETCH_MS));
 	for (uint32_t left = r->count; left; left--, h = next) {
 		next = TAILQ_NEXT(h, link);
 		if (h->is_fetched)

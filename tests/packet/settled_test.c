@@ -647,7 +647,7 @@ static struct hf_return_probe probe(uint32_t id, const char *vip, enum probe_for
 {
 	const struct hf_nexthop hop = { .macs = { 2, [6] = 2 } };
 	struct hf_backend entry;
-	struct hf_probe_of_returns p = { &entry, &hop, .id = id, .secret = 4711 };
+	struct hf_return_probe_params p = { &entry, &hop, .id = id, .secret = 4711 };
 	struct hf_return_probe answer;
 	struct ring_buffer *ring =
 		ring_buffer__new(bpf_map__fd(h.bpf->maps.claims), take_probe, &answer, NULL);
@@ -656,7 +656,7 @@ static struct hf_return_probe probe(uint32_t id, const char *vip, enum probe_for
 	hf_address_parse(vip, &p.vip);
 	assert_int_equal(bpf_map_lookup_elem(bpf_map__fd(h.bpf->maps.backends), &id, &entry), 0);
 	p.is_unprivileged = form == FROM_UNPRIVILEGED_PORT;
-	f.length = hf_probe_frame(f.bytes, &p);
+	f.length = hf_probe_frame_write(f.bytes, &p);
 	if (form == OF_VERSION_1)
 		f.bytes[f.length - sizeof(answer) +
 			offsetof(struct hf_return_probe, node_version)] = 0;

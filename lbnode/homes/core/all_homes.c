@@ -148,29 +148,29 @@ void hf_all_homes_on_pool_change(struct hf_all_homes *homes, uint16_t id,
 	homes->hosts.progress++;
 }
 
-static void merge_stability(struct hf_calm *stability, const struct hf_homes *pool)
+static void merge_stability(struct hf_stability *stability, const struct hf_homes *pool)
 {
-	stability->period = MAX(stability->period, pool->generation);
-	stability->is_complete &= pool->is_stable;
+	stability->generation = MAX(stability->generation, pool->generation);
+	stability->are_all_stable &= pool->is_stable;
 	if (pool->is_stable)
-		stability->latest.ms = MAX(stability->latest.ms, pool->stable_at.ms);
+		stability->stable_at.ms = MAX(stability->stable_at.ms, pool->stable_at.ms);
 }
 
 /* A backend without any pool was draining when this lbnode took over, so it may be in all. */
 static void update_backend_stability(struct hf_all_homes *homes)
 {
-	struct hf_calm all_pools = { .is_complete = true };
+	struct hf_stability all_pools = { .are_all_stable = true };
 
 	for (uint32_t id = 0; id < homes->pool_end; id++)
 		merge_stability(&all_pools, &homes->pool[id]);
 	for (uint32_t id = 1; id < homes->backend_end; id++) {
 		const struct hf_membership *member = hf_memberships_first(homes->memberships, id);
-		struct hf_calm stability =
-			member ? (struct hf_calm){ .is_complete = true } : all_pools;
+		struct hf_stability stability =
+			member ? (struct hf_stability){ .are_all_stable = true } : all_pools;
 
 		for (; member; member = hf_memberships_next(homes->memberships, member))
 			merge_stability(&stability, &homes->pool[member->pool]);
-		homes->hosts.host[id].calm = stability;
+		homes->hosts.host[id].stability = stability;
 	}
 }
 
@@ -225,8 +225,8 @@ static void write_unlisted(struct hf_all_homes *homes)
 		homes->pool[id].unlisted_count = 0;
 	for (int can_list = 0; can_list <= 1; can_list++)
 		for (uint32_t id = 1; id < homes->backend_end; id++)
-			if (homes->hosts.host[id].returns &&
-			    homes->hosts.host[id].lists == can_list)
+			if (homes->hosts.host[id].return_level &&
+			    homes->hosts.host[id].can_list == can_list)
 				add_unlisted(homes, all, id, can_list);
 	memcpy(homes->unlisted, all, homes->pool_end * sizeof(*all));
 }
@@ -269,7 +269,7 @@ const struct hf_slot *hf_all_homes_slot(const struct hf_all_homes *homes,
 bool hf_all_homes_is_at_risk(const struct hf_all_homes *homes, uint16_t backend)
 {
 	const struct hf_backend_host *h = &homes->hosts.host[backend];
-	bool is_searched = h->returns && !h->has_hidden_at_home;
+	bool is_searched = h->return_level && !h->has_hidden_unpinned;
 
 	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	     member; member = hf_memberships_next(homes->memberships, member))

@@ -19,7 +19,7 @@ static enum pin_kind classify_pin(const struct hf_all_homes *homes, uint64_t flo
 {
 	const struct hf_backend_host *h = &homes->hosts.host[backend];
 	const bool is_in_pools = hf_memberships_first(homes->memberships, backend);
-	bool has_homes = !is_in_pools, is_redundant = is_in_pools && h->lists && !h->hidden;
+	bool has_homes = !is_in_pools, is_redundant = is_in_pools && h->can_list && !h->hidden;
 
 	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	     member; member = hf_memberships_next(homes->memberships, member)) {
@@ -135,13 +135,13 @@ static void mark_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pi
 	const struct hf_backend_host *h = &homes->hosts.host[backend];
 	const struct hf_listed_conn *entry;
 
-	if (!h->lists || h->hidden || homes->old_services ||
+	if (!h->can_list || h->hidden || homes->old_services ||
 	    !hf_memberships_are_several(homes->memberships, backend)) {
 		mark_services(homes, flow_hash, backend, UINT32_MAX);
 		return;
 	}
 	entry = hf_conn_list_find(&h->list, flow_hash >> 8)
-			?: hf_conn_list_find(&h->homeless, flow_hash >> 8);
+			?: hf_conn_list_find(&h->pinned_without_homes, flow_hash >> 8);
 	if (entry)
 		hf_exceptions_mark_listed(homes, entry, backend);
 	else
@@ -176,12 +176,12 @@ void hf_exceptions_visit(struct hf_all_homes *homes, struct hf_sharing *sharing,
 			mark_pin(homes, flow_hash, pin);
 		if (kind == PIN_IS_REDUNDANT && hf_sharing_postpone_export(sharing, bucket, index))
 			return;
-		is_listed =
-			h->lists && !h->hidden && all_pools_have_homes(homes, hf_pin_backend(pin));
+		is_listed = h->can_list && !h->hidden &&
+			    all_pools_have_homes(homes, hf_pin_backend(pin));
 	}
 	if (!is_listed)
 		hf_sharing_take_over(sharing, bucket, index);
-	if (h->is_on_records)
+	if (h->uses_records)
 		hf_sharing_export_listed(sharing, bucket, index);
 	hf_sharing_visit(sharing, bucket, index, now);
 }

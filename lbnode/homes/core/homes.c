@@ -14,7 +14,7 @@ bool hf_homes_are_active(const struct hf_homes *homes)
 bool hf_homes_is_reconciled(const struct hf_homes *homes, const struct hf_hosts *hosts,
 			    uint16_t backend)
 {
-	return homes->is_stable && hf_hosts_is_cleared_since(hosts, backend, homes->stable_at);
+	return homes->is_stable && hf_hosts_is_reconciled_since(hosts, backend, homes->stable_at);
 }
 
 static uint16_t next_home(struct hf_homes *homes, const struct hf_slot *slot,
@@ -31,7 +31,7 @@ static uint16_t next_home(struct hf_homes *homes, const struct hf_slot *slot,
 		}
 	}
 	return are_active && homes->agreement == HF_TABLES_AGREE &&
-			       hosts->host[slot->backend].has_listed
+			       hosts->host[slot->backend].has_ever_listed
 		       ? slot->backend
 		       : HF_NO_BACKEND;
 }
@@ -90,12 +90,12 @@ const char *hf_homes_pin_reason(const struct hf_homes *homes, const struct hf_ho
 		return "nodes have different tables, or syncd does not run";
 	if (homes->agreement == HF_NODES_OUTDATED)
 		return "a node runs an older version";
-	if (!h->port)
-		return h->returns ? "its lbhost does not run"
-				  : "no lbhost returns this node's probes";
-	if (!h->lists)
-		return h->error == -EDQUOT ? "its list of connections exceeds its quota"
-					   : "its list of connections does not arrive";
+	if (!h->list_port)
+		return h->return_level ? "its lbhost does not run"
+				       : "no lbhost returns this node's probes";
+	if (!h->can_list)
+		return h->list_error == -EDQUOT ? "its list of connections exceeds its quota"
+						: "its list of connections does not arrive";
 	if (h->hidden)
 		return "a service has its sockets in a container, behind NAT, or bound to a device";
 	if (homes->pending_digest || !homes->has_any_home)

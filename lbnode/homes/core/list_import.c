@@ -18,7 +18,7 @@ bool hf_list_import_begin(struct hf_list_import *l, uint16_t backend, struct hf_
 	const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	struct hf_list_request request;
 
-	if (!hf_hosts_take_list(&homes->hosts, backend, &request, now))
+	if (!hf_hosts_start_fetch(&homes->hosts, backend, &request, now))
 		return false;
 	request.only_services = member;
 	for (; member; member = hf_memberships_next(homes->memberships, member))
@@ -28,9 +28,10 @@ bool hf_list_import_begin(struct hf_list_import *l, uint16_t backend, struct hf_
 				      l->sweeper,
 				      backend,
 				      request,
-				      .result.removed.generation = homes->removed_vips.generation,
+				      .result.removed_vips.generation =
+					      homes->removed_vips.generation,
 				      .list = { .as_of = now, .ticket = request.ticket },
-				      .generation = homes->hosts.host[backend].calm.period,
+				      .generation = homes->hosts.host[backend].stability.generation,
 				      .quota = hf_sweeper_list_quota(l->sweeper, backend) };
 	return true;
 }
@@ -70,7 +71,8 @@ static bool store_connection(struct hf_list_import *l, struct hf_listed_conn ent
 	const uint32_t old_count = l->list.count;
 
 	/* Its client has moved on to a connection at the slot's home. */
-	if (home != l->backend && l->homes->hosts.host[home].returns >= HF_RETURNS_ERRORS_TOO &&
+	if (home != l->backend &&
+	    l->homes->hosts.host[home].return_level >= HF_RETURNS_ERRORS_TOO &&
 	    hf_conn_list_compare(&l->list, &entry, &l->homes->hosts.host[home].list) ==
 		    HF_PINNED_LIST_NEWER)
 		return ++l->quota_used <= l->quota;
@@ -134,7 +136,7 @@ bool hf_list_import_add(struct hf_list_import *l, const struct hf_list_entry *e)
 		l->result.cost_ms = e->value;
 	if (e->kind == HF_ENTRY_AGE || e->kind == HF_ENTRY_COST)
 		return true;
-	hf_removed_note(&l->homes->removed_vips, e, &l->result.removed);
+	hf_removed_note(&l->homes->removed_vips, e, &l->result.removed_vips);
 	s = hf_service_find(l->homes->services, &e->flow);
 	if (!s || !hf_is_stateful_tcp(s))
 		return true;
@@ -153,7 +155,8 @@ bool hf_list_import_refutes(const struct hf_backend_host *own, const struct hf_b
 	enum hf_pinned_list rival;
 
 	if (!entry || entry->offer == HF_OFFER_MISSING - HF_OFFER_EXCEPTION ||
-	    (!other->lists && !other->error) || other->hides || other->list.as_of.ms <= as_of.ms)
+	    (!other->can_list && !other->list_error) || other->has_hidden_sockets ||
+	    other->list.as_of.ms <= as_of.ms)
 		return false;
 	rival = hf_conn_list_compare(&own->list, entry, &other->list);
 	return rival == HF_PINNED_LIST_LACKS || rival == HF_PINNED_LIST_OLDER;
@@ -184,7 +187,7 @@ static bool is_list_stale(const struct hf_all_homes *homes, uint16_t backend,
 		is_up_to_date &= pool->is_stable &&
 				 hf_hosts_has_listed_since(&homes->hosts, backend, pool->stable_at);
 	}
-	return hf_hosts_owes_list(&homes->hosts, backend) &&
+	return hf_hosts_is_list_stale(&homes->hosts, backend) &&
 	       (homes->old_services || !is_member || !is_up_to_date);
 }
 
@@ -201,8 +204,8 @@ static enum hf_pinned_list compare_with_pinned_backend(const struct hf_list_impo
 		return HF_PINNED_LIST_UNKNOWN;
 	/* A list from before the last change may be older than the connection, too. */
 	if (result == HF_PINNED_LIST_LACKS &&
-	    !(rival->lists && rival->was_visible >> entry->service & 1 &&
-	      !rival->has_hidden_at_home && !is_list_stale(l->homes, pinned_backend, entry)))
+	    !(rival->can_list && rival->was_visible >> entry->service & 1 &&
+	      !rival->has_hidden_unpinned && !is_list_stale(l->homes, pinned_backend, entry)))
 		return HF_PINNED_LIST_UNKNOWN;
 	return result;
 }
@@ -236,7 +239,7 @@ static void offer_all_listed(struct hf_list_import *l)
 		if (!e->flow_hash)
 			continue;
 		if (kind == HF_OFFER_AT_HOME &&
-		    l->generation != l->homes->hosts.host[l->backend].calm.period)
+		    l->generation != l->homes->hosts.host[l->backend].stability.generation)
 			kind = HF_OFFER_AT_CHOICE;
 		pinned = offer_pin(l, l->backend, &l->list, e, kind);
 		l->result.unpinned += !pinned;
@@ -298,9 +301,9 @@ void hf_list_import_finish(struct hf_list_import *l, int error, struct hf_ms now
 {
 	struct hf_hosts *hosts = &l->homes->hosts;
 	struct hf_backend_host *h = &hosts->host[l->backend];
-	const bool had_listed = h->has_listed;
+	const bool had_listed = h->has_ever_listed;
 
-	if (!error && !hf_hosts_is_current(hosts, l->backend, &l->request))
+	if (!error && !hf_hosts_is_same_lbhost(hosts, l->backend, &l->request))
 		error = -ESTALE;
 	if (!error && l->quota_used > hf_sweeper_list_quota(l->sweeper, l->backend))
 		error = -EDQUOT;
@@ -308,16 +311,16 @@ void hf_list_import_finish(struct hf_list_import *l, int error, struct hf_ms now
 		offer_all_listed(l);
 		offer_missing(l, &h->list);
 		l->result.visible = find_visible_bits(l);
-		hf_hosts_clear_lists(h);
+		hf_hosts_free_lists(h);
 		h->list = l->list;
-		h->homeless = l->pinned_without_homes;
+		h->pinned_without_homes = l->pinned_without_homes;
 		l->list.cell = l->pinned_without_homes.cell = NULL;
 	}
 	hf_conn_list_free(&l->list);
 	hf_conn_list_free(&l->pinned_without_homes);
 	l->result.error = error;
-	hf_hosts_listed(hosts, l->backend, &l->request, &l->result, now);
-	if (h->has_listed && !had_listed)
+	hf_hosts_on_fetch_done(hosts, l->backend, &l->request, &l->result, now);
+	if (h->has_ever_listed && !had_listed)
 		invalidate_pools(l->homes, l->backend);
 }
 
@@ -326,7 +329,7 @@ void hf_list_import_fall_back(const struct hf_list_import *l, uint16_t backend, 
 	struct hf_backend_host *h = &l->homes->hosts.host[backend];
 	uint32_t quota;
 
-	if (!hf_hosts_take_last_list(&l->homes->hosts, backend, now))
+	if (!hf_hosts_switch_to_records(&l->homes->hosts, backend, now))
 		return;
 	quota = hf_sweeper_list_quota(l->sweeper, backend);
 	for (const struct hf_listed_conn *e = h->list.cell; e < h->list.cell + h->list.size; e++) {

@@ -17,7 +17,7 @@ struct hf_list_import {
 
 	uint16_t backend;
 	struct hf_list_request request;
-	struct hf_list_result result;
+	struct hf_fetch_result result;
 	struct hf_conn_list list, pinned_without_homes;
 	uint32_t generation, quota;
 	uint32_t quota_used; /* entries that need a pin, or came before */

@@ -96,9 +96,9 @@ static uint64_t find_unlisted(const struct hf_all_homes *p, uint16_t id, bool ha
 {
 	const struct hf_backend_host *h = &p->hosts.host[id];
 
-	if (h->hides || h->removed.generation != p->removed_vips.generation)
+	if (h->has_hidden_sockets || h->removed_vips.generation != p->removed_vips.generation)
 		return 0;
-	return ~h->removed.connected & (has_pins ? h->removed.visible : UINT64_MAX);
+	return ~h->removed_vips.connected & (has_pins ? h->removed_vips.visible : UINT64_MAX);
 }
 
 /* Returns the VIPs that may have connections at the backend. */
@@ -109,7 +109,7 @@ static uint64_t find_used_at(const struct hf_all_homes *p, uint16_t id, bool has
 	uint64_t used = 0;
 
 	if (!of) /* it was draining when this lbnode took over */
-		return hf_hosts_is_cleared(&p->hosts, id) ? ~unlisted : UINT64_MAX;
+		return hf_hosts_is_reconciled(&p->hosts, id) ? ~unlisted : UINT64_MAX;
 	for (; of; of = hf_memberships_next(p->memberships, of)) {
 		const bool is_cleared = hf_homes_is_reconciled(&p->pool[of->pool], &p->hosts, id);
 

@@ -8,7 +8,7 @@ _Static_assert(HF_ASKABLE_MAX == HF_CONFIG_PROMISED_BACKENDS, "lbctl warns of th
 static bool may_return_packets(const struct hf_membership *member, const struct hf_hosts *hosts)
 {
 	return member->backend && member->member_state != HF_HAS_LEFT &&
-	       !hosts->host[member->backend].is_silent;
+	       !hosts->host[member->backend].is_unsearchable;
 }
 
 void hf_returning_backends_write(struct hf_askable *returning, uint32_t pool_end,

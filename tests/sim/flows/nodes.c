@@ -173,8 +173,10 @@ static void write_backend(struct node *n, uint16_t id)
 	struct hf_backend_record *record = &n->backends->record[id];
 	const uint16_t b = backend_of_id(n, id);
 
-	record->host = (struct hf_host_facts){ h->visible, h->returns,	   h->lists,	h->hides,
-					       false,	   h->has_stopped, h->is_absent };
+	record->host = (struct hf_host_facts){ h->visible,  h->return_level,
+					       h->can_list, h->has_hidden_sockets,
+					       false,	    h->has_stopped,
+					       h->is_absent };
 	n->maps.visible_before[id] = hf_hosts_was_visible(h);
 	n->maps.backends[id] = hf_backend_entry(record, &source, has_route(n, b) ? b : 0);
 	write_member_states(n, id);
@@ -225,7 +227,7 @@ static void follow_ids(struct node *n)
 	for (; n->backend_end < n->backends->end; n->backend_end++) {
 		const uint16_t id = n->backend_end;
 
-		hf_hosts_reset(&settled->hosts, id, settled->hosts.host[id].returns, NOW);
+		hf_hosts_reset(&settled->hosts, id, settled->hosts.host[id].return_level, NOW);
 		if (hf_backends_record(n->backends, id)->host.is_absent)
 			hf_hosts_set_absent(&settled->hosts, id);
 		n->fetch[id] = (struct fetch){ .listing = { settled, &flows->sharing,

@@ -42,8 +42,8 @@ static void an_exception_is_counted_once_although_all_nodes_pin_it(void **state)
 {
 	(void)state;
 	give_list(OTHER, 1, 0);
-	assert_true(hf_hosts_is_listed(&n.settled.hosts, OTHER, digest_of(1)));
-	assert_false(hf_hosts_is_listed(&n.settled.hosts, OTHER, digest_of(2)));
+	assert_true(hf_hosts_has_connection(&n.settled.hosts, OTHER, digest_of(1)));
+	assert_false(hf_hosts_has_connection(&n.settled.hosts, OTHER, digest_of(2)));
 	assert_int_equal(count_on_three_nodes(OTHER), 1);
 }
 
@@ -99,7 +99,7 @@ static void a_list_that_fails_leaves_nothing(void **state)
 	give_entry(HF_ENTRY_CONNECTION, 1, 0);
 	hf_list_import_finish(&n.listing, -ETIMEDOUT, n.now);
 	assert_int_equal(pinned_to(1), HF_NO_BACKEND);
-	assert_false(n.settled.hosts.host[OTHER].lists);
+	assert_false(n.settled.hosts.host[OTHER].can_list);
 }
 
 static void a_list_is_refused_beyond_its_quota(void **state)
@@ -112,7 +112,7 @@ static void a_list_is_refused_beyond_its_quota(void **state)
 		client++;
 	assert_int_equal(client, BUCKETS * HF_BUCKET_PINS / 3 + 1);
 	hf_list_import_finish(&n.listing, 0, n.now);
-	assert_int_equal(n.settled.hosts.host[OTHER].error, -EDQUOT);
+	assert_int_equal(n.settled.hosts.host[OTHER].list_error, -EDQUOT);
 	while (--client)
 		assert_int_equal(pinned_to(client), HF_NO_BACKEND);
 }
@@ -133,9 +133,9 @@ static void the_last_list_becomes_pins_at_once_when_returns_end(void **state)
 {
 	(void)state;
 	give_list(HOME, 1, 0);
-	for (; n.settled.hosts.host[HOME].returns; n.now.ms += 1000) {
+	for (; n.settled.hosts.host[HOME].return_level; n.now.ms += 1000) {
 		assert_int_equal(pinned_to(1), HF_NO_BACKEND);
-		hf_hosts_take_probe(&n.settled.hosts, HOME, n.now);
+		hf_hosts_start_probe(&n.settled.hosts, HOME, n.now);
 		hf_list_import_fall_back(&n.listing, HOME, n.now);
 	}
 	assert_int_equal(pinned_to(1), HOME);
@@ -161,7 +161,7 @@ static void a_silent_backend_keeps_its_homes_and_costs_the_others_nothing(void *
 	for (int b = HOME; b < BACKEND_END; b++)
 		give_list(b, 0, 0);
 	for (int i = 0; i < 6; i++, n.now.ms += 1000)
-		hf_hosts_take_probe(&n.settled.hosts, HOME, n.now);
+		hf_hosts_start_probe(&n.settled.hosts, HOME, n.now);
 	n.slots[0].backend = OTHER;
 	n.settled.pool[0].is_up_to_date = false;
 	change_pool(0, HF_TABLES_AGREE);
@@ -211,11 +211,11 @@ static void lists_can_be_hurried_while_tables_differ(void **state)
 	(void)state;
 	give_list(HOME, 0, 0);
 	change_pool(0, HF_TABLES_DIFFER);
-	assert_false(
-		hf_hosts_take_list(hosts, HOME, &request, HF_MS(hosts->host[HOME].rested_at.ms)));
-	hf_hosts_hurry(hosts);
-	assert_true(
-		hf_hosts_take_list(hosts, HOME, &request, HF_MS(hosts->host[HOME].rested_at.ms)));
+	assert_false(hf_hosts_start_fetch(hosts, HOME, &request,
+					  HF_MS(hosts->host[HOME].backoff_until.ms)));
+	hf_hosts_fetch_all_now(hosts);
+	assert_true(hf_hosts_start_fetch(hosts, HOME, &request,
+					 HF_MS(hosts->host[HOME].backoff_until.ms)));
 }
 
 /* Others may be about to get an lbhost without returns, too, and must not be tried for its pins. */
@@ -232,7 +232,7 @@ static void only_a_backend_that_cannot_be_reached_is_absent(void **state)
 	begin_list(THIRD);
 	for (int i = 0; i < 6; i++, n.now.ms += 1000) {
 		for (int b = HOME; b < BACKEND_END; b++)
-			hf_hosts_take_probe(hosts, b, n.now);
+			hf_hosts_start_probe(hosts, b, n.now);
 		if (i == 3) /* it is back, but has not answered a probe yet */
 			hf_list_import_finish(&n.listing, 0, n.now);
 	}
@@ -248,12 +248,12 @@ static void probes_that_were_not_sent_are_not_missed(void **state)
 	(void)state;
 	hf_hosts_reset(hosts, HOME, HF_RETURNS_NOTHING, n.now);
 	for (int i = 0; i < 10; i++) {
-		assert_true(hf_hosts_take_probe(hosts, HOME, n.now));
-		hf_hosts_repeat_probe(hosts, HOME);
+		assert_true(hf_hosts_start_probe(hosts, HOME, n.now));
+		hf_hosts_on_probe_unsent(hosts, HOME);
 	}
-	assert_true(hf_hosts_take_probe(hosts, HOME, n.now));
+	assert_true(hf_hosts_start_probe(hosts, HOME, n.now));
 	assert_true(hf_hosts_awaits_probe(hosts, HOME));
-	assert_true(hf_hosts_take_probe(hosts, HOME, HF_MS(n.now.ms + 1000)));
+	assert_true(hf_hosts_start_probe(hosts, HOME, HF_MS(n.now.ms + 1000)));
 	assert_false(hf_hosts_awaits_probe(hosts, HOME));
 }
 
@@ -265,7 +265,7 @@ static int count_unanswered_probes(bool is_own, int seconds)
 	hf_hosts_reset(hosts, HOME, HF_RETURNS_NOTHING, n.now);
 	hosts->host[HOME].is_own = is_own;
 	for (int i = 0; i < seconds; i++)
-		probes += hf_hosts_take_probe(hosts, HOME, HF_MS(n.now.ms + 1000 * i));
+		probes += hf_hosts_start_probe(hosts, HOME, HF_MS(n.now.ms + 1000 * i));
 	return probes;
 }
 
@@ -344,10 +344,10 @@ static void an_idle_backend_is_counted_soon_after_a_change(void **state)
 	begin_list(HOME);
 	give_entry(HF_ENTRY_COST, 0, UINT32_MAX);
 	hf_list_import_finish(&n.listing, 0, n.now);
-	assert_false(hf_hosts_take_list(hosts, HOME, &request, HF_MS(n.now.ms + 5000)));
+	assert_false(hf_hosts_start_fetch(hosts, HOME, &request, HF_MS(n.now.ms + 5000)));
 	change_pool(0, HF_TABLES_AGREE);
-	assert_false(hf_hosts_take_list(hosts, HOME, &request, HF_MS(n.now.ms + 4000)));
-	assert_true(hf_hosts_take_list(hosts, HOME, &request, HF_MS(n.now.ms + 5000)));
+	assert_false(hf_hosts_start_fetch(hosts, HOME, &request, HF_MS(n.now.ms + 4000)));
+	assert_true(hf_hosts_start_fetch(hosts, HOME, &request, HF_MS(n.now.ms + 5000)));
 }
 
 /* The client has used its port again, after the first list that lacked the old connection. */
@@ -383,11 +383,11 @@ static void a_backend_is_not_cleared_before_a_wrong_pin_can_be_refuted(void **st
 	change_pool(0, HF_TABLES_AGREE);
 	give_list(OTHER, 1, 0);
 	give_list(OTHER, 1, 0);
-	assert_false(hf_hosts_is_cleared(&n.settled.hosts, OTHER));
+	assert_false(hf_hosts_is_reconciled(&n.settled.hosts, OTHER));
 	give_list(THIRD, 0, 0);
 	give_list(OTHER, 1, 0);
 	assert_int_equal(pinned_to(1), OTHER);
-	assert_true(hf_hosts_is_cleared(&n.settled.hosts, OTHER));
+	assert_true(hf_hosts_is_reconciled(&n.settled.hosts, OTHER));
 }
 
 int main(void)

@@ -44,7 +44,7 @@ void answer_probe(uint16_t backend, uint32_t ticket, uint16_t port)
 					       .host_version = HF_RETURNS_ERRORS_TOO,
 					       .ticket = ticket };
 
-	hf_hosts_probed(&n.settled.hosts, &probe, n.now);
+	hf_hosts_on_probe_returned(&n.settled.hosts, &probe, n.now);
 }
 
 bool give_entry(enum hf_entry_kind kind, uint32_t client, uint32_t value)
@@ -130,7 +130,7 @@ int tear_down(void **state)
 {
 	(void)state;
 	for (int b = HOME; b < BACKEND_END; b++)
-		hf_hosts_clear_lists(&n.settled.hosts.host[b]);
+		hf_hosts_free_lists(&n.settled.hosts.host[b]);
 	free(n.memberships->all);
 	free(n.memberships);
 	return 0;

@@ -36,7 +36,7 @@ static void add_service(uint8_t protocol, uint16_t port, uint16_t pool, bool is_
 
 /* A list with one entry. */
 static void list(uint16_t backend, enum hf_entry_kind kind, uint32_t vip,
-		 struct hf_list_result result)
+		 struct hf_fetch_result result)
 {
 	const struct hf_list_entry entry = { kind,
 					     { .destination = { htonl(vip) }, .family = 4 },
@@ -45,13 +45,13 @@ static void list(uint16_t backend, enum hf_entry_kind kind, uint32_t vip,
 
 	n.now.ms += 60000;
 	hf_all_homes_update_stability(&n.settled, n.now);
-	assert_true(hf_hosts_take_list(&n.settled.hosts, backend, &request, n.now));
-	result.removed.generation = n.settled.removed_vips.generation;
-	hf_removed_note(&n.settled.removed_vips, &entry, &result.removed);
-	hf_hosts_listed(&n.settled.hosts, backend, &request, &result, n.now);
+	assert_true(hf_hosts_start_fetch(&n.settled.hosts, backend, &request, n.now));
+	result.removed_vips.generation = n.settled.removed_vips.generation;
+	hf_removed_note(&n.settled.removed_vips, &entry, &result.removed_vips);
+	hf_hosts_on_fetch_done(&n.settled.hosts, backend, &request, &result, n.now);
 }
 
-static const struct hf_list_result complete;
+static const struct hf_fetch_result complete;
 
 static void list_other_vip(uint16_t backend)
 {
@@ -87,7 +87,7 @@ static int set_up(void **state)
 		hf_memberships_adopt(
 			&n.memberships,
 			&(struct hf_membership){ .pool = id == OF_OTHER_POOL, .backend = id });
-		hf_hosts_probed(&n.settled.hosts, &probe, n.now);
+		hf_hosts_on_probe_returned(&n.settled.hosts, &probe, n.now);
 	}
 	add_service(IPPROTO_TCP, 80, 0, true);
 	for (uint32_t pool = 0; pool < n.settled.pool_end; pool++)
@@ -109,7 +109,7 @@ static void each_backend_must_list_no_connection(void **state)
 	assert_int_equal(find_unused(), 0);
 	list(TWO, HF_ENTRY_CONNECTION, VIP, complete);
 	assert_int_equal(find_unused(), 0);
-	list(TWO, HF_ENTRY_SERVICE, VIP, (struct hf_list_result){ .error = -EPROTO });
+	list(TWO, HF_ENTRY_SERVICE, VIP, (struct hf_fetch_result){ .error = -EPROTO });
 	assert_int_equal(find_unused(), 0);
 	list_other_vip(TWO);
 	assert_int_equal(find_unused(), FIRST_VIP);
@@ -143,7 +143,7 @@ static void sockets_that_lbhost_may_not_see_keep_it(void **state)
 	assert_int_equal(find_unused_after_lists(), 0);
 	list(TWO, HF_ENTRY_SERVICE, VIP, complete);
 	assert_int_equal(find_unused(), FIRST_VIP);
-	list(TWO, HF_ENTRY_SERVICE, VIP, (struct hf_list_result){ .hidden = 1 });
+	list(TWO, HF_ENTRY_SERVICE, VIP, (struct hf_fetch_result){ .hidden = 1 });
 	assert_int_equal(find_unused(), 0);
 }
 
