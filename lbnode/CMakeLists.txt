@@ -176,7 +176,7 @@ add_library(lbnode_homes_core STATIC
     homes/core/conn_list.c
     homes/core/list_import.c
     homes/core/probe_frame.c
-    homes/core/removed.c
+    homes/core/removed_vips.c
     homes/core/all_homes.c
     homes/core/summary.c)
 target_link_libraries(lbnode_homes_core PUBLIC lbnode_plan_core lbnode_flows_core)

@@ -94,13 +94,13 @@ static void end_drains_without_connections(struct hf_drain_sync *drains, struct 
 {
 	struct hf_forwarding *f = drains->forwarding;
 	const struct hf_all_homes *settled = &f->pools->settled;
-	const uint64_t unused =
-		hf_removed_find_unused(settled, f->backends, drains->flows->sweeper.last.backend);
+	const uint64_t unused = hf_removed_vips_find_unused(settled, f->backends,
+							    drains->flows->sweeper.last.backend);
 	char text[HF_ADDRESS_TEXT];
 
 	if (!unused)
 		return;
-	for (uint32_t i = 0; i < HF_REMOVED_MAX; i++) {
+	for (uint32_t i = 0; i < HF_REMOVED_VIPS_MAX; i++) {
 		const struct hf_prefix *vips = &settled->removed_vips.vips[i];
 
 		if (!(unused >> i & 1))

@@ -113,7 +113,7 @@ void hf_all_homes_configure(struct hf_all_homes *homes, const struct hf_service_
 	bool has_server_ids[HF_MAX_POOLS] = { false };
 
 	homes->services = services;
-	hf_removed_configure(&homes->removed_vips, services);
+	hf_removed_vips_configure(&homes->removed_vips, services);
 	memset(homes->pool_by_service, 0, sizeof(homes->pool_by_service));
 	for (const struct hf_service *s = services->cell; s < services->cell + HF_SERVICE_CELLS;
 	     s++)

@@ -30,7 +30,7 @@ struct hf_all_homes {
 	struct hf_service_table *old_services; /* usually NULL */
 
 	struct hf_hosts hosts;
-	struct hf_removed removed_vips;
+	struct hf_removed_vips removed_vips;
 	const struct hf_service_table *services;
 	/* By id of a TCP service that keeps flows, plus 1. */
 	uint16_t pool_by_service[HF_MAX_SERVICES];

@@ -386,7 +386,7 @@ void hf_hosts_on_fetch_done(struct hf_hosts *hosts, uint16_t id,
 	h->has_ever_listed = true;
 	h->connections = r->connections;
 	h->unpinned = r->unpinned;
-	hf_removed_update(&h->removed_vips, &r->removed_vips);
+	hf_removed_vips_merge_usage(&h->removed_vips, &r->removed_vips);
 	update_reconciled(hosts, h, r);
 }
 

@@ -18,7 +18,7 @@
 
 #include "lbnode/bpf/maps/types.h"
 #include "lbnode/homes/core/conn_list.h"
-#include "lbnode/homes/core/removed.h"
+#include "lbnode/homes/core/removed_vips.h"
 #include "lib/backend/connection_list.h"
 #include "lib/net/address.h"
 #include "lib/packet/returns.h"
@@ -59,7 +59,7 @@ struct hf_backend_host {
 	struct hf_conn_list list;	/* its last complete one */
 	/* The pinned connections in that whose pools have no homes. */
 	struct hf_conn_list pinned_without_homes;
-	struct hf_removed_evidence removed_vips; /* in that */
+	struct hf_removed_vips_usage removed_vips; /* in that */
 
 	/* The rest is hosts.c's own. */
 	uint8_t missed_probes, changes, listed_changes;
@@ -134,7 +134,7 @@ struct hf_fetch_result {
 	uint32_t cost_ms;		 /* the backend's processor time; 0: it does not say */
 	uint32_t connections, unpinned;	 /* of this node's services */
 	uint32_t visible, hidden, mixed; /* bits of services; mixed ones are hidden, too */
-	struct hf_removed_evidence removed_vips;
+	struct hf_removed_vips_usage removed_vips;
 };
 
 /* Whether the lbhost that got this request still runs. */

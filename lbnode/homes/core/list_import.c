@@ -136,7 +136,7 @@ bool hf_list_import_add(struct hf_list_import *l, const struct hf_list_entry *e)
 		l->result.cost_ms = e->value;
 	if (e->kind == HF_ENTRY_AGE || e->kind == HF_ENTRY_COST)
 		return true;
-	hf_removed_note(&l->homes->removed_vips, e, &l->result.removed_vips);
+	hf_removed_vips_add_entry(&l->homes->removed_vips, e, &l->result.removed_vips);
 	s = hf_service_find(l->homes->services, &e->flow);
 	if (!s || !hf_is_stateful_tcp(s))
 		return true;

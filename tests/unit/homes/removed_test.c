@@ -31,7 +31,7 @@ static void add_service(uint8_t protocol, uint16_t port, uint16_t pool, bool is_
 	};
 
 	hf_service_table_add(&n.services, &service);
-	hf_removed_configure(&n.settled.removed_vips, &n.services);
+	hf_removed_vips_configure(&n.settled.removed_vips, &n.services);
 }
 
 /* A list with one entry. */
@@ -47,7 +47,7 @@ static void list(uint16_t backend, enum hf_entry_kind kind, uint32_t vip,
 	hf_all_homes_update_stability(&n.settled, n.now);
 	assert_true(hf_hosts_start_fetch(&n.settled.hosts, backend, &request, n.now));
 	result.removed_vips.generation = n.settled.removed_vips.generation;
-	hf_removed_note(&n.settled.removed_vips, &entry, &result.removed_vips);
+	hf_removed_vips_add_entry(&n.settled.removed_vips, &entry, &result.removed_vips);
 	hf_hosts_on_fetch_done(&n.settled.hosts, backend, &request, &result, n.now);
 }
 
@@ -60,7 +60,7 @@ static void list_other_vip(uint16_t backend)
 
 static uint64_t find_unused(void)
 {
-	return hf_removed_find_unused(&n.settled, &n.backends, n.pins);
+	return hf_removed_vips_find_unused(&n.settled, &n.backends, n.pins);
 }
 
 static uint64_t find_unused_after_lists(void)
@@ -120,7 +120,7 @@ static void changes_of_another_pool_leave_the_evidence(void **state)
 	(void)state;
 	assert_int_equal(find_unused_after_lists(), FIRST_VIP);
 	hf_all_homes_on_pool_change(&n.settled, 1, HF_TABLES_DIFFER, n.now);
-	hf_removed_configure(&n.settled.removed_vips, &n.services);
+	hf_removed_vips_configure(&n.settled.removed_vips, &n.services);
 	assert_int_equal(find_unused(), FIRST_VIP);
 }
 

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/homes/core/removed_vips.h"
+
+#include "lbnode/bpf/maps/service_key.h"
+#include "lbnode/homes/core/all_homes.h"
+
+static uint64_t find_overlapping(const struct hf_removed_vips *r, const struct hf_prefix *vips)
+{
+	uint64_t found = 0;
+
+	for (uint32_t i = 0; i < HF_REMOVED_VIPS_MAX && r->valid >> i; i++)
+		if (hf_prefix_contains(&r->vips[i], &vips->address) ||
+		    hf_prefix_contains(vips, &r->vips[i].address))
+			found |= 1ULL << i;
+	return found & r->valid;
+}
+
+static bool is_removed_tcp(const struct hf_service *s)
+{
+	return s->is_leaving && hf_is_stateful_tcp(s);
+}
+
+static void find_removed(struct hf_removed_vips *r, const struct hf_service_table *services)
+{
+	const struct hf_service *const end = services->cell + HF_SERVICE_CELLS;
+	struct hf_prefix vips;
+	uint32_t count = 0;
+
+	for (const struct hf_service *s = services->cell; s < end && count < HF_REMOVED_VIPS_MAX;
+	     s++) {
+		if (!is_removed_tcp(s))
+			continue;
+		r->vips[count] = hf_service_vips(s);
+		if (!find_overlapping(r, &r->vips[count]))
+			r->valid |= 1ULL << count++;
+	}
+	for (const struct hf_service *s = services->cell; s < end && r->valid; s++) {
+		if (!s->protocol)
+			continue;
+		vips = hf_service_vips(s);
+		r->service_count += is_removed_tcp(s);
+		if (is_removed_tcp(s))
+			r->by_pool[s->pool] |= find_overlapping(r, &vips);
+		else
+			r->valid &= ~find_overlapping(r, &vips);
+	}
+}
+
+static bool are_equal(const struct hf_removed_vips *a, const struct hf_removed_vips *b)
+{
+	bool is_same = a->valid == b->valid && a->service_count == b->service_count &&
+		       !memcmp(a->by_pool, b->by_pool, sizeof(a->by_pool));
+
+	for (uint32_t i = 0; is_same && i < HF_REMOVED_VIPS_MAX; i++)
+		is_same = a->vips[i].length == b->vips[i].length &&
+			  hf_address_equal(&a->vips[i].address, &b->vips[i].address);
+	return is_same;
+}
+
+/* The evidence must outlast changes of other pools. */
+void hf_removed_vips_configure(struct hf_removed_vips *r, const struct hf_service_table *services)
+{
+	struct hf_removed_vips next = { .generation = r->generation + 1 };
+
+	find_removed(&next, services);
+	if (!are_equal(r, &next))
+		*r = next;
+}
+
+void hf_removed_vips_add_entry(const struct hf_removed_vips *r, const struct hf_list_entry *entry,
+			       struct hf_removed_vips_usage *usage)
+{
+	struct hf_address address = { .family = entry->flow.family };
+	struct hf_prefix vip;
+
+	if (!r->valid)
+		return;
+	memcpy(address.word, entry->flow.destination, hf_address_length(address.family));
+	vip = hf_prefix_of_host(&address);
+	if (entry->kind != HF_ENTRY_SERVICE)
+		usage->connected |= find_overlapping(r, &vip);
+	else if (entry->value == HF_SOCKETS_VISIBLE)
+		usage->visible |= find_overlapping(r, &vip);
+}
+
+void hf_removed_vips_merge_usage(struct hf_removed_vips_usage *known,
+				 const struct hf_removed_vips_usage *next)
+{
+	const uint64_t was_visible = known->generation == next->generation ? known->visible : 0;
+
+	*known = *next;
+	known->visible |= was_visible;
+}
+
+/* Returns the VIPs of which the backend's last list shows no connection. If its lbhost has never
+ * seen one begin, it may be unable to see them. But then they would have pins. */
+static uint64_t find_unconnected(const struct hf_all_homes *homes, uint16_t id, bool has_pins)
+{
+	const struct hf_backend_host *h = &homes->hosts.host[id];
+
+	if (h->has_hidden_sockets || h->removed_vips.generation != homes->removed_vips.generation)
+		return 0;
+	return ~h->removed_vips.connected & (has_pins ? h->removed_vips.visible : UINT64_MAX);
+}
+
+/* Returns the VIPs that may have connections at the backend. */
+static uint64_t find_used_at_backend(const struct hf_all_homes *homes, uint16_t id, bool has_pins)
+{
+	const struct hf_membership *member = hf_memberships_first(homes->memberships, id);
+	const uint64_t unconnected = find_unconnected(homes, id, has_pins);
+	uint64_t used = 0;
+
+	if (!member) /* it was draining when this lbnode took over */
+		return hf_hosts_is_reconciled(&homes->hosts, id) ? ~unconnected : UINT64_MAX;
+	for (; member; member = hf_memberships_next(homes->memberships, member)) {
+		const bool is_reconciled =
+			hf_homes_is_reconciled(&homes->pool[member->pool], &homes->hosts, id);
+
+		if (member->member_state != HF_HAS_LEFT)
+			used |= homes->removed_vips.by_pool[member->pool] &
+				(is_reconciled ? ~unconnected : UINT64_MAX);
+	}
+	return used;
+}
+
+uint64_t hf_removed_vips_find_unused(const struct hf_all_homes *homes,
+				     const struct hf_backends *backends, const uint32_t *pin_counts)
+{
+	uint64_t unused = homes->removed_vips.valid;
+
+	for (uint32_t id = 0; id < homes->pool_end && unused; id++)
+		if (homes->pool[id].agreement == HF_TABLES_DIFFER)
+			unused &= ~homes->removed_vips.by_pool[id];
+	for (uint32_t id = 1; id < backends->end && unused; id++)
+		if (hf_backend_exists(hf_backends_record(backends, id)))
+			unused &= ~find_used_at_backend(homes, id, pin_counts[id]);
+	return unused;
+}
