@@ -184,7 +184,7 @@ target_link_libraries(lbnode_homes_core PUBLIC lbnode_plan_core lbnode_flows_cor
 # Probes lbhosts, and fetches their lists.
 add_library(lbnode_homes STATIC
     homes/host_client.c
-    homes/settling.c)
+    homes/home_updater.c)
 target_link_libraries(lbnode_homes PUBLIC lbnode_flows lbnode_announce)
 
 # Next hops, path MTUs and uplinks. Without I/O.

@@ -6,7 +6,7 @@
 #include "lbnode/dataplane/probe_tunnel.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/auto_drain.h"
-#include "lbnode/homes/settling.h"
+#include "lbnode/homes/home_updater.h"
 #include "lbnode/network/auto_interfaces.h"
 #include "lbnode/parts.h"
 #include "lbnode/passive/passive.h"
@@ -96,7 +96,7 @@ static bool has_flows(void *context, const struct hf_config_pool *pool,
 	const struct hf_parts *p = context;
 	const uint16_t id = hf_backends_id(p->backends, member->identity);
 
-	return id != HF_NO_BACKEND && hf_settling_has_flows(p->settling, id) &&
+	return id != HF_NO_BACKEND && hf_home_updater_has_flows(p->settling, id) &&
 	       hf_pools_drains(p->forwarding->pools, pool, id);
 }
 
@@ -123,7 +123,7 @@ static void on_turn(uv_timer_t *timer)
 	hf_forwarding_refresh(p->forwarding);
 	hf_changes_tick(p->changes);
 	hf_notices_learn(&p->notice_turn);
-	hf_settling_turn(p->settling);
+	hf_home_updater_tick(p->settling);
 	hf_notices_spread_backends(&p->notice_turn);
 	hf_auto_drain_tick(&drainer, hf_planner_plan(p->planner), p->forwarding);
 	hf_passive_turn(p->passive);
@@ -196,7 +196,7 @@ static void on_nodes(void *context, struct hf_stamp clock, uint64_t self, const 
 	hf_health_set_clock(p->health, clock, hf_now());
 	hf_dataplane_set_node_count(p->dataplane, count);
 	hf_health_set_nodes(p->health, self, nodes, count, hf_now());
-	hf_settling_set_nodes(p->settling, self, nodes, count);
+	hf_home_updater_set_nodes(p->settling, self, nodes, count);
 	hf_check_runner_reschedule(&p->checks.runner);
 }
 

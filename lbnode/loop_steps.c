@@ -4,7 +4,7 @@
 #include "lbnode/config/changes.h"
 #include "lbnode/control/control.h"
 #include "lbnode/events.h"
-#include "lbnode/homes/settling.h"
+#include "lbnode/homes/home_updater.h"
 #include "lbnode/network/path_probes.h"
 #include "lbnode/network/uplink_probes.h"
 #include "lbnode/parts.h"
@@ -35,7 +35,7 @@ static void close_loop(struct hf_parts *p)
 
 static void stop_settling(struct hf_parts *p)
 {
-	hf_settling_stop(p->settling);
+	hf_home_updater_stop(p->settling);
 }
 
 static int start_passive(struct hf_parts *p)

@@ -11,7 +11,7 @@
 #include "lbnode/events.h"
 #include "lbnode/filling.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/homes/settling.h"
+#include "lbnode/homes/home_updater.h"
 #include "lbnode/keep/state_file.h"
 #include "lbnode/network/path_probes.h"
 #include "lbnode/network/uplink_probes.h"
@@ -331,7 +331,7 @@ static int apply_first_plan(struct hf_parts *p)
 
 static int open_settling(struct hf_parts *p)
 {
-	const struct hf_settling_needs needs = {
+	const struct hf_home_updater_deps needs = {
 		.lbnode = &p->lbnode,
 		.planner = p->planner,
 		.forwarding = p->forwarding,
@@ -344,13 +344,13 @@ static int open_settling(struct hf_parts *p)
 		.uplink_probes = p->uplink_probes,
 	};
 
-	p->settling = hf_settling_new(&needs);
+	p->settling = hf_home_updater_new(&needs);
 	return p->settling ? 0 : -ENOMEM;
 }
 
 static void close_settling(struct hf_parts *p)
 {
-	hf_settling_delete(p->settling);
+	hf_home_updater_delete(p->settling);
 }
 
 static int open_passive(struct hf_parts *p)

@@ -8,7 +8,7 @@
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/core/active.h"
 #include "lbnode/health/core/fallback.h"
-#include "lbnode/homes/settling.h"
+#include "lbnode/homes/home_updater.h"
 #include "lbnode/network/direct.h"
 #include "lbnode/network/path_probes.h"
 #include "lbnode/passive/core/cause.h"
@@ -158,20 +158,20 @@ static void fill_traffic(const struct hf_backend_answers_needs *n, uint16_t id,
 			 Holdfast__BackendState *to)
 {
 	const struct hf_traffic sum = hf_dataplane_backend_traffic(n->dataplane, id);
-	const struct hf_backend_host *host = hf_settling_host(n->settling, id);
+	const struct hf_backend_host *host = hf_home_updater_host(n->settling, id);
 
-	to->pins = hf_settling_flows_of(n->settling, id);
+	to->pins = hf_home_updater_count_flows(n->settling, id);
 	to->lists = host->can_list;
 	to->connections = host->connections;
-	to->at_risk =
-		hf_settling_is_at_risk(n->settling, id, hf_path_probes_heard(n->path_probes, id));
-	to->returns = hf_settling_host(n->settling, id)->return_level != HF_RETURNS_NOTHING;
+	to->at_risk = hf_home_updater_is_at_risk(n->settling, id,
+						 hf_path_probes_heard(n->path_probes, id));
+	to->returns = hf_home_updater_host(n->settling, id)->return_level != HF_RETURNS_NOTHING;
 	to->packets = sum.packets;
 	to->bytes = sum.bytes;
 	to->flows = sum.flows;
 	to->learnt_mtu = n->forwarding->path[id].mtu;
 	/* Without slots and flows nothing is sent to it, so no next hop is kept. */
-	to->unreached = (to->weight || hf_settling_has_flows(n->settling, id)) &&
+	to->unreached = (to->weight || hf_home_updater_has_flows(n->settling, id)) &&
 			!hf_forwarding_reaches(n->forwarding, id);
 	to->answers_pings = hf_path_probes_heard(n->path_probes, id);
 }
@@ -216,7 +216,7 @@ static void fill_backend(const struct hf_backend_answers_needs *n, const struct 
 	to->backup = u->member.is_backup;
 	to->reported_weight = u->reported.value;
 	to->on_trial = u->is_half_open;
-	to->reports = evidence.had_lbhost && hf_settling_host(n->settling, id)->list_port &&
+	to->reports = evidence.had_lbhost && hf_home_updater_host(n->settling, id)->list_port &&
 		      !evidence.error;
 	to->pool_state = (char *)hf_pool_state_name(pool->state);
 	to->encapsulation = (char *)hf_config_encapsulation_name(u->member.encapsulation);
@@ -230,7 +230,7 @@ static void fill_backend(const struct hf_backend_answers_needs *n, const struct 
 	else if (id != HF_NO_BACKEND)
 		to->why_pins = (char *)hf_pools_why_pins(n->forwarding->pools, pool->config, id);
 	if (id != HF_NO_BACKEND && pool->config->settles)
-		to->list_error = (char *)hf_settling_list_error(n->settling, id);
+		to->list_error = (char *)hf_home_updater_list_error(n->settling, id);
 	if (pool->config->passive != HF_CONFIG_PASSIVE_OFF)
 		fill_answers(n->flows, pool->config, id, &evidence, at);
 	fill_check(n->health, pool->config, u, &evidence, at);

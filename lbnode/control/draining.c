@@ -8,7 +8,7 @@
 #include "lbnode/announce/lease_client.h"
 #include "lbnode/announce/readiness.h"
 #include "lbnode/control/naming.h"
-#include "lbnode/homes/settling.h"
+#include "lbnode/homes/home_updater.h"
 #include "lbnode/network/path_probes.h"
 #include "lbnode/own_backend/own_backend.h"
 #include "lbnode/plan/core/backends.h"
@@ -20,8 +20,8 @@ static const char *name_backend_at_risk(const struct hf_draining_needs *n,
 					char name[HF_BACKEND_NAME])
 {
 	for (uint32_t id = 1; id < n->backends->end; id++)
-		if (hf_settling_is_at_risk(n->settling, id,
-					   hf_path_probes_heard(n->path_probes, id)))
+		if (hf_home_updater_is_at_risk(n->settling, id,
+					       hf_path_probes_heard(n->path_probes, id)))
 			return hf_name_backend(hf_planner_plan(n->planner), n->backends, id, name);
 	return "";
 }

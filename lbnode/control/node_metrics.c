@@ -14,7 +14,7 @@
 #include "lbnode/flows/core/sweeper.h"
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/homes/settling.h"
+#include "lbnode/homes/home_updater.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/interfaces.h"
 #include "lbnode/passive/passive.h"
@@ -131,7 +131,7 @@ static struct hf_penalty_summary penalties_of(const struct subject *s)
 static int64_t measure_backend(const struct subject *s, enum quantity quantity)
 {
 	const struct hf_node_metrics_needs *n = s->needs;
-	const struct hf_backend_host *host = hf_settling_host(n->settling, s->id);
+	const struct hf_backend_host *host = hf_home_updater_host(n->settling, s->id);
 	const struct hf_answer_rate *heard = &n->flows->answer_rates.backend[s->id];
 	const struct hf_health_target *t;
 
@@ -150,7 +150,7 @@ static int64_t measure_backend(const struct subject *s, enum quantity quantity)
 		return t ? hf_health_is_locally_up(t) != hf_verdict_is_up(&s->backend->verdict)
 			 : -1;
 	case FLOWS:
-		return hf_settling_flows_of(n->settling, s->id);
+		return hf_home_updater_count_flows(n->settling, s->id);
 	case LISTED:
 		return host->can_list ? (int64_t)host->connections : -1;
 	case UNANSWERED:

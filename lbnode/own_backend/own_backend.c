@@ -13,7 +13,7 @@
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/auto_drain.h"
 #include "lbnode/health/runner.h"
-#include "lbnode/homes/settling.h"
+#include "lbnode/homes/home_updater.h"
 #include "lbnode/keep/state_file.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/interfaces.h"
@@ -299,7 +299,7 @@ static bool is_own_lbhost_ready(const struct hf_own_backend *o)
 
 	for (uint32_t id = 1; id < n->backends->end; id++)
 		if (hf_forwarding_is_own(n->forwarding, id) &&
-		    (hf_settling_host(n->settling, id)->list_port ||
+		    (hf_home_updater_host(n->settling, id)->list_port ||
 		     (o->child && !hf_pools_vip_to_probe(n->forwarding->pools, id) &&
 		      hf_now().ms > o->changed.ms + AGAIN_MS)))
 			return true;
@@ -390,11 +390,12 @@ bool hf_own_backend_is_busy(const struct hf_own_backend *o)
 	const struct hf_own_backend_needs *n = &o->needs;
 
 	for (uint32_t id = 1; id < n->backends->end; id++) {
-		const struct hf_backend_host *host = hf_settling_host(n->settling, id);
+		const struct hf_backend_host *host = hf_home_updater_host(n->settling, id);
 
 		if (hf_forwarding_is_own(n->forwarding, id) &&
 		    (hf_wall_clock() - (int64_t)n->readiness->drain.at_ms < COUNTED_MS ||
-		     (host->can_list ? host->connections : hf_settling_has_flows(n->settling, id))))
+		     (host->can_list ? host->connections
+				     : hf_home_updater_has_flows(n->settling, id))))
 			return true;
 	}
 	return takes_new_flows(o);

@@ -10,7 +10,7 @@
 #include "lbnode/flows/core/answer_rates.h"
 #include "lbnode/flows/core/arrivals.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/homes/settling.h"
+#include "lbnode/homes/home_updater.h"
 #include "lbnode/network/path_probes.h"
 #include "lbnode/passive/core/cause.h"
 #include "lbnode/passive/reports.h"
@@ -76,7 +76,7 @@ static void add_peers(struct hf_passive *s, enum peer_rank rank)
 	for (uint32_t i = 0; i < s->pool->backend_count && s->peer_count <= HF_PEERS_MAX; i++) {
 		const struct hf_usable *u = &s->pool->backends[i];
 		const uint16_t id = id_of_member(s, u);
-		const struct hf_backend_host *host = hf_settling_host(s->needs.settling, id);
+		const struct hf_backend_host *host = hf_home_updater_host(s->needs.settling, id);
 
 		if (u->weight && !u->is_half_open && host->list_port && host->report_port &&
 		    rank == (has_penalty(s, u)		? PENALISED
@@ -119,7 +119,7 @@ void hf_passive_enter(struct hf_passive *s, const struct hf_plan_pool *pool)
 struct hf_evidence hf_passive_evidence(const struct hf_passive *s, const struct hf_usable *u)
 {
 	const uint16_t id = id_of_member(s, u);
-	const struct hf_backend_host *host = hf_settling_host(s->needs.settling, id);
+	const struct hf_backend_host *host = hf_home_updater_host(s->needs.settling, id);
 	const struct hf_answer_rate *heard = &s->needs.answers->backend[id];
 	const struct hf_stamp stamp = hf_health_stamp(s->needs.health, hf_now());
 	struct hf_evidence e = {
@@ -182,7 +182,7 @@ static bool is_suspect(const struct hf_passive *s, const struct hf_plan_pool *po
 		       const struct hf_usable *u)
 {
 	const uint16_t id = id_of_member(s, u);
-	const struct hf_backend_host *host = hf_settling_host(s->needs.settling, id);
+	const struct hf_backend_host *host = hf_home_updater_host(s->needs.settling, id);
 	const struct hf_connections *last = &s->needs.answers->backend[id].last;
 	const struct hf_health_target *t =
 		hf_health_find_target(s->needs.health, key_of_member(pool, u));

@@ -5,8 +5,8 @@
 #include <string.h>
 #include <sys/queue.h>
 
+#include "lbnode/homes/home_updater.h"
 #include "lbnode/homes/host_client.h"
-#include "lbnode/homes/settling.h"
 
 #define AT_ONCE	   16
 #define FETCH_MS   4000
@@ -35,7 +35,7 @@ struct report_fetch {
 };
 
 struct hf_reports {
-	const struct hf_settling *settling;
+	const struct hf_home_updater *settling;
 	TAILQ_HEAD(, reporting_host) hosts;
 	uint32_t count;
 	struct reporting_host *host[HF_MAX_BACKENDS];
@@ -67,7 +67,7 @@ static void on_report_ended(void *context, int err)
 	f->report = NULL;
 }
 
-struct hf_reports *hf_reports_new(const struct hf_settling *settling)
+struct hf_reports *hf_reports_new(const struct hf_home_updater *settling)
 {
 	struct hf_reports *r = calloc(1, sizeof(*r));
 
@@ -126,7 +126,7 @@ void hf_reports_want(struct hf_reports *r, uint16_t backend, const struct hf_rep
 
 static void begin_fetch(struct hf_reports *r, struct report_fetch *f, struct reporting_host *h)
 {
-	const struct hf_backend_host *known = hf_settling_host(r->settling, h->backend);
+	const struct hf_backend_host *known = hf_home_updater_host(r->settling, h->backend);
 	const struct hf_list_request request = { .version = HF_RETURNS_ERRORS_TOO,
 						 .wants_report = true,
 						 .wants_clients = true,
@@ -143,7 +143,7 @@ static void begin_fetch(struct hf_reports *r, struct report_fetch *f, struct rep
 	h->is_fetched = true;
 	h->is_wanted = false;
 	h->asked_count = 0;
-	hf_settling_connect(r->settling, &f->client, h->backend, known->report_port);
+	hf_home_updater_connect(r->settling, &f->client, h->backend, known->report_port);
 }
 
 /* Returns NULL if there is no room for this host. */

@@ -7,15 +7,15 @@
  * Settled slots (docs/internals/connections.md): connects core/, which makes the decisions, to the
  * other parts. It probes backends, fetches their lists, and turns these into pins.
  */
-#ifndef HF_LBNODE_SETTLING_H
-#define HF_LBNODE_SETTLING_H
+#ifndef HF_LBNODE_HOMES_HOME_UPDATER_H
+#define HF_LBNODE_HOMES_HOME_UPDATER_H
 
 #include "lbnode/homes/core/hosts.h"
 
 struct hf_host_client;
-struct hf_settling;
+struct hf_home_updater;
 
-struct hf_settling_needs {
+struct hf_home_updater_deps {
 	const struct hf_lbnode *lbnode;
 	const struct hf_planner *planner;
 	struct hf_forwarding *forwarding;
@@ -29,35 +29,35 @@ struct hf_settling_needs {
 };
 
 /* NULL: out of memory. */
-struct hf_settling *hf_settling_new(const struct hf_settling_needs *needs);
-void hf_settling_stop(struct hf_settling *settling);
-void hf_settling_delete(struct hf_settling *settling);
+struct hf_home_updater *hf_home_updater_new(const struct hf_home_updater_deps *needs);
+void hf_home_updater_stop(struct hf_home_updater *updater);
+void hf_home_updater_delete(struct hf_home_updater *updater);
 
 /* Does what is due. To be called 20 times a second. */
-void hf_settling_turn(struct hf_settling *settling);
+void hf_home_updater_tick(struct hf_home_updater *updater);
 
 /* Takes the ids of the nodes that serve. */
-void hf_settling_set_nodes(struct hf_settling *settling, uint64_t self, const uint64_t *nodes,
-			   uint32_t count);
+void hf_home_updater_set_nodes(struct hf_home_updater *updater, uint64_t self,
+			       const uint64_t *nodes, uint32_t count);
 
 /* This node's share of the backend's flows, as hf_hosts_count_flows(). It is only for display. */
-uint64_t hf_settling_flows_of(const struct hf_settling *settling, uint16_t backend);
+uint64_t hf_home_updater_count_flows(const struct hf_home_updater *updater, uint16_t backend);
 /* Whether this node has a pin for the backend, or a share of its connections that have none. */
-bool hf_settling_has_flows(const struct hf_settling *settling, uint16_t backend);
+bool hf_home_updater_has_flows(const struct hf_home_updater *updater, uint16_t backend);
 
-const struct hf_backend_host *hf_settling_host(const struct hf_settling *settling,
-					       uint16_t backend);
+const struct hf_backend_host *hf_home_updater_host(const struct hf_home_updater *updater,
+						   uint16_t backend);
 
 /* As hf_all_homes_is_at_risk(). But a backend that answers neither probes nor pings has no
  * connections to lose. */
-bool hf_settling_is_at_risk(const struct hf_settling *settling, uint16_t backend,
-			    bool answers_pings);
+bool hf_home_updater_is_at_risk(const struct hf_home_updater *updater, uint16_t backend,
+				bool answers_pings);
 
 /* Starts a client for this port of the backend's lbhost, from an address that it allows. */
-void hf_settling_connect(const struct hf_settling *settling, struct hf_host_client *client,
-			 uint16_t backend, uint16_t port);
+void hf_home_updater_connect(const struct hf_home_updater *updater, struct hf_host_client *client,
+			     uint16_t backend, uint16_t port);
 
 /* Why the backend's lists keep failing; "": they don't. */
-const char *hf_settling_list_error(const struct hf_settling *settling, uint16_t backend);
+const char *hf_home_updater_list_error(const struct hf_home_updater *updater, uint16_t backend);
 
 #endif

@@ -1,0 +1,416 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/homes/home_updater.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lbnode/announce/readiness.h"
+#include "lbnode/flows/drain_sync.h"
+#include "lbnode/flows/flows.h"
+#include "lbnode/forwarding/forwarding.h"
+#include "lbnode/forwarding/pool_notices.h"
+#include "lbnode/homes/core/list_import.h"
+#include "lbnode/homes/host_client.h"
+#include "lbnode/lbnode.h"
+#include "lbnode/network/return_probe.h"
+#include "lbnode/network/uplink_probes.h"
+#include "lbnode/plan/planner.h"
+#include "lbnode/sync/sync_client.h"
+#include "lib/base/log.h"
+#include "lib/base/step.h"
+
+#define PARALLEL_FETCHES   16
+#define FETCH_TIMEOUT_MS   30000
+#define BACKENDS_PER_TICK  4096
+#define GOSSIP_INTERVAL_MS 500 /* the least time between two rumours about homes */
+
+/* A node that starts without tables announces VIPs when it has the backends' lists, but waits for
+ * no more than this many turns. */
+#define STARTUP_WAIT_TICKS 60
+
+struct list_fetch {
+	struct hf_host_client client;
+	struct hf_home_updater *updater;
+	uint16_t backend; /* HF_NO_BACKEND: it is free */
+	struct hf_list_reader reader;
+	struct hf_list_import import;
+};
+
+struct hf_home_updater {
+	struct hf_home_updater_deps needs;
+	const struct hf_sync_status *sync;
+	struct hf_pools *pools;
+	struct hf_backends *backends;
+	struct hf_hosts *hosts;
+
+	uint32_t secret[HF_MAX_BACKENDS]; /* of a backend's probes; 0: the id is not in use */
+	bool has_probe_returned[HF_MAX_BACKENDS];
+	struct list_fetch fetch[PARALLEL_FETCHES];
+	uint64_t plan_count;	  /* that were put in force, as far as `hosts` knows */
+	uint64_t gossiped_digest; /* the digest of homes */
+	struct hf_ms gossiped_at;
+	uint32_t next_probe, next_list, startup_ticks;
+	bool did_all_settle; /* sync->all_settle in the last turn */
+	bool awaits_probe;   /* in this turn, a backend has not had the time to return its first */
+	struct hf_node_rank rank;
+};
+
+/* An address that the backend's tunnels come from. */
+static struct hf_address tunnel_source_of(const struct hf_home_updater *u, uint16_t id)
+{
+	const struct hf_backend *entry = &u->needs.forwarding->written[id];
+	struct hf_address source = { .family =
+					     hf_backends_record(u->backends, id)->address.family };
+
+	memcpy(source.word, entry->source, sizeof(source.word));
+	source.word[source.family == 4 ? 0 : 3] |= entry->entropy & htonl(1);
+	return source;
+}
+
+void hf_home_updater_connect(const struct hf_home_updater *u, struct hf_host_client *client,
+			     uint16_t id, uint16_t port)
+{
+	const struct hf_address from = tunnel_source_of(u, id);
+
+	hf_host_client_start(client, u->needs.lbnode->loop, &from,
+			     &hf_backends_record(u->backends, id)->address, port);
+}
+
+static void check_table_changes(struct hf_home_updater *u)
+{
+	if (u->sync->connected && !u->sync->all_settle &&
+	    (u->did_all_settle || u->plan_count != hf_planner_count(u->needs.planner)))
+		hf_hosts_fetch_all_now(u->hosts);
+	u->did_all_settle = u->sync->all_settle;
+	u->plan_count = hf_planner_count(u->needs.planner);
+	u->hosts->patience =
+		HF_MS(hf_planner_plan(u->needs.planner)->config->timeouts.tcp_established_ms);
+}
+
+static struct hf_other_nodes describe_other_nodes(const struct hf_sync_status *sync,
+						  uint64_t tables_digest)
+{
+	struct hf_other_nodes others = { .ids = sync->heard,
+					 .count = sync->heard_count,
+					 .compare_pools = sync->all_compare_pools,
+					 .accord = HF_TABLES_DIFFER,
+					 .homes = tables_digest ^ sync->common_homes };
+
+	if (sync->common_tables == tables_digest)
+		others.accord = sync->all_settle ? HF_TABLES_AGREE : HF_NODES_OUTDATED;
+	return others;
+}
+
+/* The digest includes the tables', so that a late rumour can't pass for agreement. */
+static void move_homes(struct hf_home_updater *u, struct hf_ms now)
+{
+	const uint64_t tables_digest = hf_planner_plan(u->needs.planner)->digest;
+	const struct hf_other_nodes others = describe_other_nodes(u->sync, tables_digest);
+	const struct hf_board_access kv = hf_access_board(u->needs.health);
+	const uint64_t homes_digest = tables_digest ^ hf_pools_settle(u->pools, &others, &kv);
+
+	if (homes_digest == u->gossiped_digest || now.ms - u->gossiped_at.ms < GOSSIP_INTERVAL_MS)
+		return;
+	u->gossiped_digest = homes_digest;
+	u->gossiped_at = now;
+	hf_sync_client_set_homes(u->needs.sync, homes_digest);
+}
+
+static void write_host_state(struct hf_home_updater *u, uint16_t id)
+{
+	struct hf_forwarding *f = u->needs.forwarding;
+	const struct hf_backend_host *h = &u->hosts->host[id];
+	const struct hf_host_facts flags = {
+		.visible = h->visible,
+		.returns = h->return_level,
+		.lists = h->can_list,
+		.hides = h->has_hidden_sockets,
+		.reports = h->report_port,
+		.has_stopped = h->has_stopped,
+		.is_absent = h->is_absent && !h->is_lost,
+	};
+	/* A backend that has given up its tunnel returns nothing, but is not absent. */
+	const bool is_direct = hf_is_direct(f->written[id].encapsulation);
+
+	hf_dataplane_set_was_visible(f->dataplane, id, is_direct ? 0 : hf_hosts_was_visible(h));
+	hf_backends_set_host(u->backends, id, flags);
+	hf_forwarding_update(f, id);
+}
+
+/* Probes. */
+
+/* False: there is no next hop for it. */
+static bool send_return_probe(struct hf_home_updater *u, uint16_t id, const struct hf_address *vip)
+{
+	const struct hf_resender *sender = &u->needs.dataplane->resender;
+	const struct hf_backend *entry = &u->needs.forwarding->written[id];
+	const struct hf_return_probe_params probe = {
+		.backend = entry,
+		.nexthop = &sender->nexthops[entry->nexthop],
+		.vip = *vip,
+		.id = id,
+		.secret = u->secret[id],
+		.entropy = randombytes_random(),
+	};
+
+	if (probe.nexthop->ifindex && !hf_is_direct(entry->encapsulation))
+		hf_return_probe_send(sender, &probe, &u->has_probe_returned[id]);
+	return probe.nexthop->ifindex;
+}
+
+static void on_probe_returned(void *context, const struct hf_return_probe *probe)
+{
+	struct hf_home_updater *u = context;
+	const uint16_t id = probe->backend;
+
+	hf_uplink_probes_take(u->needs.uplink_probes, probe);
+	if (!u->secret[id] || (probe->secret & ~HF_SPARE_PROBE) != u->secret[id])
+		return;
+	u->has_probe_returned[id] |= !(probe->secret & HF_SPARE_PROBE);
+	hf_hosts_on_probe_returned(u->hosts, probe, hf_now());
+	write_host_state(u, id);
+}
+
+/* Returns whether the backend exists. An id is not given again within a sweep. */
+static bool sync_backend_id(struct hf_home_updater *u, uint16_t id, struct hf_ms now)
+{
+	const struct hf_backend_record *info = hf_backends_record(u->backends, id);
+	const bool exists = hf_backend_exists(info);
+
+	if (exists != (u->secret[id] != 0)) {
+		u->secret[id] = exists ? randombytes_uniform(HF_SPARE_PROBE) | 1 : 0;
+		hf_hosts_reset(u->hosts, id, exists ? info->host.returns : HF_RETURNS_NOTHING, now);
+		if (exists && info->host.is_absent)
+			hf_hosts_set_absent(u->hosts, id);
+	}
+	return exists;
+}
+
+static void probe_if_due(struct hf_home_updater *u, uint16_t id, struct hf_ms now)
+{
+	struct hf_backend_host *h = &u->hosts->host[id];
+	const struct hf_backend_record *info = hf_backends_record(u->backends, id);
+	const struct hf_address *vip = hf_pools_vip_to_probe(u->pools, id);
+
+	h->is_own = hf_forwarding_is_own(u->needs.forwarding, id);
+	hf_hosts_set_member_state(u->hosts, id, hf_backend_member_state(info));
+	/* One that has left its pools may still have connections, and workers are judged by their
+	 * probes. lbhost takes any VIP. */
+	if (!vip && (h->is_awaited || u->needs.lbnode->config->is_for_kubernetes ||
+		     (h->return_level && info->state == HF_BACKEND_DRAINING)))
+		vip = &info->address;
+	if (!vip)
+		hf_hosts_reset(u->hosts, id, HF_RETURNS_NOTHING, now);
+	else if (hf_hosts_start_probe(u->hosts, id, now) && !send_return_probe(u, id, vip))
+		hf_hosts_on_probe_unsent(u->hosts, id);
+	u->awaits_probe |= vip && hf_hosts_awaits_probe(u->hosts, id);
+	hf_list_import_fall_back(&u->fetch[0].import, id, now);
+	write_host_state(u, id);
+}
+
+/* Lists. */
+
+static bool on_list_entry(void *context, const struct hf_list_entry *entry)
+{
+	return hf_list_import_add(&((struct list_fetch *)context)->import, entry);
+}
+
+static int on_list_data(void *context, const uint8_t *bytes, size_t length)
+{
+	static const int results[] = { [HF_LIST_GOES_ON] = -EAGAIN,
+				       [HF_LIST_COMPLETE] = 0,
+				       [HF_LIST_INVALID] = -EPROTO,
+				       [HF_LIST_TOO_LONG] = -EDQUOT };
+	struct list_fetch *f = context;
+
+	return results[hf_list_read(&f->reader, bytes, length, on_list_entry, f)];
+}
+
+static const char *list_error_text(const struct hf_backend_host *h)
+{
+	if (h->list_error == -EDQUOT)
+		return "it exceeds the backend's quota in the flow table";
+	if (h->list_error == -EPROTO)
+		return "the answer is not a list";
+	return h->list_error == -ESTALE ? "its lbhost has just stopped" : strerror(-h->list_error);
+}
+
+static void on_list_done(void *context, int err)
+{
+	struct list_fetch *f = context;
+	struct hf_home_updater *u = f->updater;
+	const uint16_t id = f->backend;
+	const struct hf_backend_host *h = &u->hosts->host[id];
+	const int old_error = h->list_error;
+	char text[HF_ADDRESS_TEXT];
+
+	f->backend = HF_NO_BACKEND;
+	hf_list_import_finish(&f->import, err, hf_now());
+	if (err == -ECANCELED)
+		return;
+	if (h->list_error && !old_error && h->list_port && !f->import.request.only_services)
+		hf_notice("no list of connections from backend %s, so its flows get pins: %s",
+			  hf_endpoint_format(&hf_backends_record(u->backends, id)->address,
+					     h->list_port, text),
+			  list_error_text(h));
+	write_host_state(u, id);
+}
+
+static struct list_fetch *find_free_fetch(struct hf_home_updater *u)
+{
+	for (int i = 0; i < PARALLEL_FETCHES; i++)
+		if (!u->fetch[i].backend)
+			return &u->fetch[i];
+	return NULL;
+}
+
+/* Turns. Each goes on where the last one had to stop, so that all backends get their share. */
+
+static void send_due_probes(struct hf_home_updater *u, uint32_t end, struct hf_ms now)
+{
+	for (uint32_t i = 0; i < end && i < BACKENDS_PER_TICK && hf_hosts_may_probe(u->hosts, now);
+	     i++) {
+		u->next_probe = (u->next_probe + 1) % end;
+		if (sync_backend_id(u, u->next_probe, now))
+			probe_if_due(u, u->next_probe, now);
+	}
+}
+
+static void start_due_fetches(struct hf_home_updater *u, uint32_t end, struct hf_ms now)
+{
+	struct list_fetch *f = find_free_fetch(u);
+
+	for (uint32_t i = 0, id = u->next_list; f && i < end; i++) {
+		id = id + 1 < end ? id + 1 : 0;
+		if (!u->hosts->host[id].list_port || !hf_list_import_begin(&f->import, id, now))
+			continue;
+		f->backend = id;
+		f->reader = (struct hf_list_reader){ .count = 0 };
+		hf_list_write_request(f->client.request, &f->import.request);
+		f->client.request_size = HF_LIST_REQUEST_SIZE;
+		hf_home_updater_connect(u, &f->client, id, u->hosts->host[id].list_port);
+		u->next_list = id;
+		f = find_free_fetch(u);
+	}
+}
+
+static void check_startup_sync(struct hf_home_updater *u, uint32_t end)
+{
+	bool is_waiting = u->awaits_probe;
+
+	for (uint32_t id = 1; id < end && !is_waiting; id++)
+		is_waiting = hf_hosts_is_list_pending(u->hosts, id);
+	if (is_waiting && ++u->startup_ticks < STARTUP_WAIT_TICKS)
+		return;
+	u->startup_ticks = STARTUP_WAIT_TICKS;
+	hf_readiness_set_informed(u->needs.readiness);
+}
+
+void hf_home_updater_tick(struct hf_home_updater *u)
+{
+	HF_STEP("updating the homes of slots");
+	const uint32_t end = u->backends->end;
+
+	check_table_changes(u);
+	for (int i = 0; i < PARALLEL_FETCHES; i++)
+		if (u->fetch[i].backend)
+			hf_host_client_check_timeout(&u->fetch[i].client, HF_MS(FETCH_TIMEOUT_MS));
+	move_homes(u, hf_now());
+	u->awaits_probe = !hf_hosts_may_probe(u->hosts, hf_now());
+	send_due_probes(u, end, hf_now());
+	start_due_fetches(u, end, hf_now());
+	if (u->sync->ready && u->startup_ticks < STARTUP_WAIT_TICKS)
+		check_startup_sync(u, end);
+}
+
+/* What operators are told. */
+
+void hf_home_updater_set_nodes(struct hf_home_updater *u, uint64_t self, const uint64_t *nodes,
+			       uint32_t count)
+{
+	u->rank = (struct hf_node_rank){ .nodes = !count };
+	for (uint32_t i = 0; i < count; i++) {
+		u->rank.index += nodes[i] < self;
+		u->rank.nodes += nodes[i] == self ? count : 0;
+	}
+}
+
+uint64_t hf_home_updater_count_flows(const struct hf_home_updater *u, uint16_t id)
+{
+	const struct hf_sweep_counts *pins = &u->needs.flows->sweeper.last;
+
+	return hf_hosts_count_flows(&u->hosts->host[id], u->rank, pins->backend[id],
+				    pins->counted[id]);
+}
+
+bool hf_home_updater_has_flows(const struct hf_home_updater *u, uint16_t id)
+{
+	return u->needs.flows->sweeper.last.backend[id] ||
+	       hf_node_share(u->rank, u->hosts->host[id].unpinned);
+}
+
+const struct hf_backend_host *hf_home_updater_host(const struct hf_home_updater *u, uint16_t id)
+{
+	return &u->hosts->host[id];
+}
+
+bool hf_home_updater_is_at_risk(const struct hf_home_updater *u, uint16_t id, bool answers_pings)
+{
+	return hf_all_homes_is_at_risk(&u->pools->settled, id) &&
+	       (u->hosts->host[id].return_level || answers_pings);
+}
+
+const char *hf_home_updater_list_error(const struct hf_home_updater *u, uint16_t id)
+{
+	const struct hf_backend_host *h = &u->hosts->host[id];
+
+	if (h->has_stopped && h->return_level && h->uses_records && !h->list_port)
+		return "its lbhost has stopped";
+	return h->list_error && h->list_port && h->uses_records ? list_error_text(h) : "";
+}
+
+struct hf_home_updater *hf_home_updater_new(const struct hf_home_updater_deps *needs)
+{
+	struct hf_home_updater *u = calloc(1, sizeof(*u));
+	struct hf_rings *rings = &needs->dataplane->rings;
+
+	if (!u)
+		return NULL;
+	u->needs = *needs;
+	u->sync = &needs->sync->status;
+	u->pools = needs->forwarding->pools;
+	u->backends = needs->backends;
+	u->rank.nodes = 1;
+	rings->probe = on_probe_returned;
+	rings->probe_context = u;
+	u->hosts = &u->pools->settled.hosts;
+	hf_key_derive(&needs->lbnode->keys->flow, HF_KEY_FLOW, &u->pools->settled.flow_key,
+		      sizeof(u->pools->settled.flow_key));
+	for (struct list_fetch *f = u->fetch; f < u->fetch + PARALLEL_FETCHES; f++)
+		*f = (struct list_fetch){
+			.client = { .on_data = on_list_data,
+				    .on_done = on_list_done,
+				    .context = f },
+			.updater = u,
+			.import = { &u->pools->settled, &needs->flows->sharing,
+				    .sweeper = &needs->flows->sweeper },
+		};
+	for (uint32_t id = 1; id < u->backends->end; id++)
+		sync_backend_id(u, id, hf_now());
+	return u;
+}
+
+void hf_home_updater_stop(struct hf_home_updater *u)
+{
+	for (int i = 0; i < PARALLEL_FETCHES; i++)
+		if (u->fetch[i].backend)
+			hf_host_client_close(&u->fetch[i].client, -ECANCELED);
+}
+
+void hf_home_updater_delete(struct hf_home_updater *u)
+{
+	if (u)
+		sodium_memzero(&u->pools->settled.flow_key, sizeof(struct hf_key));
+	free(u);
+}
