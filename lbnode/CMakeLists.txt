@@ -249,7 +249,7 @@ add_library(lbnode_announce_core STATIC
     announce/core/hearing.c
     announce/core/lease.c
     announce/core/obstacles.c
-    announce/core/pace.c
+    announce/core/arp_rate_limit.c
     announce/core/steady.c
     announce/core/vip_drain.c)
 target_link_libraries(lbnode_announce_core PUBLIC lbnode_plan_core)

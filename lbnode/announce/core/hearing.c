@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-/* In ms: the least time between two requests, which leaves room beside those of pace.h; the time
- * between two of them at rest; and after how long a silent neighbour counts as gone. */
+/* In ms: the least time between two requests, which leaves room beside those of arp_rate_limit.h;
+ * the time between two of them at rest; and after how long a silent neighbour counts as gone. */
 #define TEST_GAP    300
 #define REFRESH_GAP 10000
 #define GONE_AFTER  35000

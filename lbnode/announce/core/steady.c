@@ -67,7 +67,7 @@ static void say(struct hf_steady *s, enum hf_neighbour_kind kind, struct hf_hop 
 		struct hf_ms now)
 {
 	if (is_paced(s, hop))
-		hf_pace_count(&s->pace, now);
+		hf_arp_limiter_count(&s->pace, now);
 	hop->slot.ms = 0;
 	s->output->say(s->context, kind, hop);
 }
@@ -440,11 +440,11 @@ static struct hf_ms schedule_frame(struct hf_steady *s, struct hf_hop *hop, stru
 	if (!is_paced(s, hop))
 		return now;
 	if (is_urgent(s, hop))
-		return hf_pace_find_room(&s->pace, now);
+		return hf_arp_limiter_next_allowed(&s->pace, now);
 	/* A holder that gossip misses is being watched already, and answers each wish twice. */
 	if (!hop->slot.ms)
-		hop->slot = hf_pace_reserve(&s->pace, has_missed_holder(hop), now);
-	return hf_pace_find_room(&s->pace, HF_MS(MAX(hop->slot.ms, now.ms)));
+		hop->slot = hf_arp_limiter_reserve(&s->pace, has_missed_holder(hop), now);
+	return hf_arp_limiter_next_allowed(&s->pace, HF_MS(MAX(hop->slot.ms, now.ms)));
 }
 
 /* The last question is sent only when this node knows that it would hear the answer. */

@@ -25,8 +25,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lbnode/announce/core/arp_rate_limit.h"
 #include "lbnode/announce/core/hearing.h"
-#include "lbnode/announce/core/pace.h"
 #include "lbnode/health/core/node_presence.h"
 #include "lib/base/time.h"
 #include "lib/cluster/speakers.h"
@@ -58,7 +58,7 @@ struct hf_hop {
 	struct hf_ms asked; /* when the first of them was sent */
 	uint32_t announced; /* how often, since this node took it */
 	struct hf_ms due;   /* of the next question or announcement */
-	struct hf_ms slot;  /* that is reserved for it (pace.h); 0: none is */
+	struct hf_ms slot;  /* that is reserved for it (arp_rate_limit.h); 0: none is */
 	uint32_t answers;   /* of other hosts, since its role has changed */
 	bool is_watched;    /* for all VIPs that have the same holder */
 	struct hf_ms
@@ -111,7 +111,7 @@ struct hf_steady {
 	uint32_t count, each; /* of all, and of the next hops of each family */
 	uint32_t vip_count;   /* they come last */
 	uint32_t ipv4_vip_count;
-	struct hf_pace pace;
+	struct hf_arp_limiter pace;
 	struct hf_hearing hearing; /* the caller feeds it */
 	bool can_serve;
 	struct hf_ms life;    /* of an address that is not renewed */
