@@ -250,7 +250,7 @@ add_library(lbnode_announce_core STATIC
     announce/core/lease.c
     announce/core/obstacles.c
     announce/core/arp_rate_limit.c
-    announce/core/steady.c
+    announce/core/l2_election.c
     announce/core/vip_drain.c)
 target_link_libraries(lbnode_announce_core PUBLIC lbnode_plan_core)
 
@@ -262,7 +262,7 @@ add_library(lbnode_announce STATIC
     announce/neighbours.c
     announce/readiness.c
     announce/start_grace.c
-    announce/steadying.c)
+    announce/l2_announcer.c)
 target_link_libraries(lbnode_announce PUBLIC lbnode_plan lbnode_network lbnode_announce_core holdfast_socket)
 
 # Whether a backend fails its clients. Without I/O.

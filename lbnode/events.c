@@ -50,7 +50,7 @@ static void on_network(uv_poll_t *handle, int status, int events)
 	hf_lease_client_changed(&p->lease);
 	if (p->checks.tunnel)
 		hf_probe_tunnel_follow(p->checks.tunnel);
-	hf_steadying_follow(&p->steadying, &news);
+	hf_l2_announcer_on_network_change(&p->steadying, &news);
 	/* When the kernel had to drop reports, the socket is in error, and libuv stops polling it.
 	 */
 	if (status < 0)
@@ -62,7 +62,7 @@ static void report_to_feed(struct hf_parts *p)
 	const struct hf_feed_facts facts = {
 		.instance = p->lbnode.instance,
 		.plan = hf_planner_plan(p->planner),
-		.steady = &p->steadying.steady,
+		.steady = &p->steadying.election,
 		.speakers = &p->lease.speakers,
 	};
 
@@ -82,7 +82,7 @@ static void restore_kernel_state(struct hf_parts *p)
 	if (p->checks.tunnel)
 		hf_probe_tunnel_catch_up(p->checks.tunnel);
 	hf_growing_map_grow_if_used(&p->dataplane->fragments);
-	hf_steadying_restore(&p->steadying);
+	hf_l2_announcer_repair(&p->steadying);
 	hf_direct_turn(&p->direct, hf_planner_plan(p->planner));
 	hf_upkeep_restore(&p->upkeep, &news, &p->lbnode, &p->interfaces);
 	if (news.held)
@@ -182,7 +182,7 @@ static void on_syncd_connected(void *context, bool connected)
 	if (!connected) {
 		hf_lease_client_set_speakers(&p->lease, NULL);
 		hf_presences_update(&p->presences, NULL);
-		hf_steadying_follow_nodes(&p->steadying);
+		hf_l2_announcer_on_nodes_change(&p->steadying);
 	}
 	hf_health_set_connected(p->health, connected, hf_now());
 	hf_check_runner_reschedule(&p->checks.runner);
@@ -233,7 +233,7 @@ static void on_cluster(void *context, const struct hf_cluster_news *news)
 	hf_lease_client_set_speakers(&p->lease, news);
 	hf_vip_probes_set_cluster(&p->vip_probes, news);
 	hf_presences_update(&p->presences, news);
-	hf_steadying_follow_nodes(&p->steadying);
+	hf_l2_announcer_on_nodes_change(&p->steadying);
 	suspect_backends(p);
 	hf_check_runner_reschedule(&p->checks.runner);
 }
@@ -288,7 +288,7 @@ void hf_on_configured(void *context)
 
 	hf_flows_set_timeouts(&p->flows, p->lbnode.config);
 	hf_health_setup_update_tunnel(&p->checks);
-	hf_steadying_configure(&p->steadying);
+	hf_l2_announcer_configure(&p->steadying);
 	hf_announcing_configure(&p->announcing);
 }
 

@@ -87,7 +87,7 @@ static void stop_changes(struct hf_parts *p)
 static int start_steadying(struct hf_parts *p)
 {
 	const struct hf_direct_needs direct = { &p->loop, p->forwarding, &p->steadying.segment };
-	const struct hf_steadying_needs needs = {
+	const struct hf_l2_announcer_deps needs = {
 		.lbnode = &p->lbnode,
 		.forwarding = p->forwarding,
 		.interfaces = &p->interfaces,
@@ -99,13 +99,13 @@ static int start_steadying(struct hf_parts *p)
 	};
 
 	hf_direct_init(&p->direct, &direct);
-	hf_steadying_start(&p->steadying, &needs);
+	hf_l2_announcer_start(&p->steadying, &needs);
 	return 0;
 }
 
 static void stop_steadying(struct hf_parts *p)
 {
-	hf_steadying_stop(&p->steadying);
+	hf_l2_announcer_stop(&p->steadying);
 }
 
 static int start_announcing(struct hf_parts *p)
@@ -145,7 +145,7 @@ static int start_metrics(struct hf_parts *p)
 		.flows = &p->flows,
 		.settling = p->settling,
 		.interfaces = &p->interfaces,
-		.steady = &p->steadying.steady,
+		.steady = &p->steadying.election,
 		.reload = &p->reload,
 		.sync = &p->sync.status,
 		.silence = &p->vip_probes.silence,
@@ -198,7 +198,7 @@ static struct hf_draining_needs wire_draining(struct hf_parts *p)
 		.backends = p->backends,
 		.settling = p->settling,
 		.path_probes = p->path_probes,
-		.steady = &p->steadying.steady,
+		.steady = &p->steadying.election,
 		.sync = &p->sync.status,
 		.lease = &p->lease,
 		.readiness = &p->readiness,
@@ -241,7 +241,7 @@ static struct hf_facts_needs wire_facts(struct hf_parts *p)
 		.backends = p->backends,
 		.dataplane = p->dataplane,
 		.readiness = &p->readiness,
-		.steady = &p->steadying.steady,
+		.steady = &p->steadying.election,
 	};
 }
 
@@ -277,7 +277,7 @@ static struct hf_explain_needs wire_explain(struct hf_parts *p)
 		.dataplane = p->dataplane,
 		.interfaces = &p->interfaces,
 		.sharing = &p->flows.sharing,
-		.steady = &p->steadying.steady,
+		.steady = &p->steadying.election,
 	};
 }
 

@@ -154,13 +154,13 @@ static void close_path_probes(struct hf_parts *p)
 
 static int open_segment(struct hf_parts *p)
 {
-	hf_steadying_open(&p->steadying, p->lbnode.config);
+	hf_l2_announcer_open(&p->steadying, p->lbnode.config);
 	return 0;
 }
 
 static void close_segment(struct hf_parts *p)
 {
-	hf_steadying_close(&p->steadying);
+	hf_l2_announcer_close(&p->steadying);
 }
 
 static int open_control(struct hf_parts *p)

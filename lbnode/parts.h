@@ -6,9 +6,9 @@
 
 #include "lbnode/announce/announcing.h"
 #include "lbnode/announce/feed_report.h"
+#include "lbnode/announce/l2_announcer.h"
 #include "lbnode/announce/lease_client.h"
 #include "lbnode/announce/readiness.h"
-#include "lbnode/announce/steadying.h"
 #include "lbnode/config/reload.h"
 #include "lbnode/control/node_metrics.h"
 #include "lbnode/control/past_rates.h"
@@ -74,7 +74,7 @@ struct hf_parts {
 	struct hf_readiness readiness;
 	struct hf_announcing announcing;
 	struct hf_lease_client lease;
-	struct hf_steadying steadying;
+	struct hf_l2_announcer steadying;
 	struct hf_feed_report feed_report;
 	struct hf_vip_probes vip_probes;
 

@@ -4,9 +4,9 @@
 #include <errno.h>
 #include <unistd.h>
 
+#include "lbnode/announce/l2_announcer.h"
 #include "lbnode/announce/lease_client.h"
 #include "lbnode/announce/start_grace.h"
-#include "lbnode/announce/steadying.h"
 #include "lbnode/config/rollback_file.h"
 #include "lbnode/dataplane/attachment.h"
 #include "lbnode/dataplane/probe_tunnel.h"
@@ -46,7 +46,7 @@ int hf_lbnode_detach(const char *instance)
 	hf_bpf_log_open();
 	hf_lease_end(instance);
 	config = hf_history_load(instance);
-	hf_steadying_end(config);
+	hf_l2_announcer_release_all(config);
 	hf_start_grace_forget(instance);
 	hf_hook_choice_forget(instance);
 	hf_other_cards_restore(instance);

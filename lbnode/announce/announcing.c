@@ -4,9 +4,9 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "lbnode/announce/l2_announcer.h"
 #include "lbnode/announce/lease_client.h"
 #include "lbnode/announce/readiness.h"
-#include "lbnode/announce/steadying.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/auto_interfaces.h"
@@ -65,7 +65,7 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 		return false;
 	}
 	hf_readiness_update_drain(n->readiness); /* a hold may have come with the last notices */
-	hf_steadying_set_cut_off(n->steadying, hf_lease_is_cut_off(vips, (uint32_t)count));
+	hf_l2_announcer_set_cut_off(n->steadying, hf_lease_is_cut_off(vips, (uint32_t)count));
 	*lease = (struct hf_lease){
 		.ready = !why_not,
 		.draining = n->readiness->draining,
@@ -78,8 +78,8 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 	};
 	for (uint32_t i = 0; i < lease->count; i++)
 		vips[i].drain = hf_vip_drain_read(hf_health_board(n->health), &vips[i].vips);
-	hf_steadying_set_vips(n->steadying, vips,
-			      hf_readiness_stands_aside(n->readiness) ? 0 : lease->count);
+	hf_l2_announcer_set_vips(n->steadying, vips,
+				 hf_readiness_stands_aside(n->readiness) ? 0 : lease->count);
 	return true;
 }
 
@@ -90,8 +90,9 @@ static void hear_lbbgp(void *context, struct hf_lease_answer answer)
 	for (size_t i = 0; i < answer.open_link_count; i++)
 		hf_auto_interfaces_offer(n->interfaces, hf_ask_ifindex(answer.open_links[i]));
 	hf_sync_client_set_can_announce(
-		n->sync, answer.can_announce && !hf_steadying_is_over(n->steadying), answer.lacks);
-	hf_steadying_share(n->steadying);
+		n->sync, answer.can_announce && !hf_l2_announcer_should_yield(n->steadying),
+		answer.lacks);
+	hf_l2_announcer_reassign(n->steadying);
 }
 
 void hf_announcing_configure(struct hf_announcing *a)

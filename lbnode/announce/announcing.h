@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * This folder has routers and clients send packets for VIPs to this node. readiness.h says whether
- * the node can serve at all. lease_client.h tells lbbgp what to announce by BGP, and steadying.h
- * holds addresses on the segment, by ARP. Start here, and then read core/lease.h and core/steady.h.
+ * the node can serve at all. lease_client.h tells lbbgp what to announce by BGP, and l2_announcer.h
+ * holds addresses on the segment, by ARP. Start here, and then read core/lease.h and
+ * core/l2_election.h.
  *
  * This file finds the VIPs that this node can serve, and gives them to both.
  */
@@ -20,7 +21,7 @@ struct hf_announcing_needs {
 	struct hf_readiness *readiness;
 	/* Those that get the result, and lbbgp's answer: */
 	struct hf_lease_client *lease;
-	struct hf_steadying *steadying;
+	struct hf_l2_announcer *steadying;
 	struct hf_interfaces *interfaces;
 	struct hf_sync_client *sync;
 };

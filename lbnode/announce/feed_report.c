@@ -4,8 +4,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "lbnode/announce/core/l2_election.h"
 #include "lbnode/announce/core/obstacles.h"
-#include "lbnode/announce/core/steady.h"
 #include "lib/base/log.h"
 #include "lib/base/replace_file.h"
 #include "lib/daemon/preflight.h"
@@ -17,9 +17,9 @@
 static const char *judge_service(const struct hf_feed_facts *facts,
 				 const struct hf_config_service *s, bool is_unannounced)
 {
-	const struct hf_hop *hop = hf_steady_find(facts->steady, &s->vips.address);
+	const struct hf_l2_addr *hop = hf_l2_election_find(facts->steady, &s->vips.address);
 
-	if (hop && hf_hop_is_taken(hop))
+	if (hop && hf_l2_addr_has_conflict(hop))
 		return HF_REPORTED_TAKEN;
 	if (hf_obstacle_is_down(&facts->plan->pools[s->pool]))
 		return HF_REPORTED_DOWN;

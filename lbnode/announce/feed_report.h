@@ -8,7 +8,7 @@
 struct hf_feed_facts {
 	const char *instance;
 	const struct hf_plan *plan;
-	struct hf_steady *steady;
+	struct hf_l2_election *steady;
 	const struct hf_speakers *speakers;
 };
 

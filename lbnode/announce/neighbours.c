@@ -29,7 +29,7 @@ static bool find_source(uint32_t ifindex, const struct hf_address *neighbour,
 
 static void send_request(void *context, uint32_t ifindex, const struct hf_address *neighbour)
 {
-	struct hf_steadying *s = context;
+	struct hf_l2_announcer *s = context;
 	const struct hf_link *link = hf_network_link(&s->needs.forwarding->network, ifindex);
 	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
 	struct hf_address own;
@@ -47,7 +47,7 @@ static void send_request(void *context, uint32_t ifindex, const struct hf_addres
 
 static void ping_all_hosts(void *context, uint32_t ifindex)
 {
-	struct hf_steadying *s = context;
+	struct hf_l2_announcer *s = context;
 	const struct hf_link *link = hf_network_link(&s->needs.forwarding->network, ifindex);
 	const struct hf_address link_local = { { htonl(0xfe800000) }, 6 };
 	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
@@ -59,34 +59,34 @@ static void ping_all_hosts(void *context, uint32_t ifindex)
 }
 
 /* A management network says nothing about the switch that carries the service. */
-static bool may_carry_clients(const struct hf_steady *steady, uint32_t ifindex)
+static bool may_carry_clients(const struct hf_l2_election *steady, uint32_t ifindex)
 {
 	for (uint32_t i = 0; i < steady->count; i++)
-		if (steady->hop[i].ifindex == ifindex)
+		if (steady->addrs[i].ifindex == ifindex)
 			return true;
 	return !steady->count;
 }
 
 static void receive_frame(void *context, uint32_t ifindex)
 {
-	struct hf_steadying *s = context;
+	struct hf_l2_announcer *s = context;
 	struct hf_check_runner *checking = s->needs.checking;
 
-	if (!hf_hearing_take_frame(&s->steady.hearing, ifindex, hf_now()) ||
+	if (!hf_hearing_take_frame(&s->election.rx_check, ifindex, hf_now()) ||
 	    !hf_health_needs_neighbour_probes(checking->health) ||
-	    !may_carry_clients(&s->steady, ifindex))
+	    !may_carry_clients(&s->election, ifindex))
 		return;
 	hf_health_on_neighbour_reply(checking->health, hf_now());
 	hf_check_runner_reschedule(checking);
 }
 
-void hf_neighbours_start(struct hf_steadying *s)
+void hf_neighbours_start(struct hf_l2_announcer *s)
 {
 	s->segment.receive = receive_frame;
-	s->steady.hearing.ask = send_request;
-	s->steady.hearing.call_all = ping_all_hosts;
-	s->steady.hearing.context = s;
-	s->steady.hearing.misses_node = true; /* until the first turn knows better */
+	s->election.rx_check.ask = send_request;
+	s->election.rx_check.call_all = ping_all_hosts;
+	s->election.rx_check.context = s;
+	s->election.rx_check.misses_node = true; /* until the first turn knows better */
 }
 
 static bool is_first_on_segment(const struct hf_route *routers, uint32_t index)
@@ -97,33 +97,34 @@ static bool is_first_on_segment(const struct hf_route *routers, uint32_t index)
 	return true;
 }
 
-void hf_neighbours_find_routers(struct hf_steadying *s)
+void hf_neighbours_find_routers(struct hf_l2_announcer *s)
 {
 	const struct hf_forwarding *f = s->needs.forwarding;
 	const struct hf_interfaces *own = s->needs.interfaces;
 	struct hf_route routers[2 * HF_ROUTERS_MAX];
 	uint32_t count = 0;
 
-	if (s->knows_routers)
+	if (s->are_routers_current)
 		return;
-	s->knows_routers = true;
+	s->are_routers_current = true;
 	for (uint32_t family = 4; family <= 6; family += 2)
 		count += hf_routers_find(f->netlink, &f->network, own->names, own->own_count,
 					 family, routers + count);
 	for (uint32_t i = 0; i < count; i++)
 		if (is_first_on_segment(routers, i))
-			hf_hearing_watch(&s->steady.hearing, routers[i].ifindex, &routers[i].via);
+			hf_hearing_watch(&s->election.rx_check, routers[i].ifindex,
+					 &routers[i].via);
 }
 
-void hf_neighbours_turn(struct hf_steadying *s, bool misses_node)
+void hf_neighbours_turn(struct hf_l2_announcer *s, bool misses_node)
 {
 	const bool are_needed = hf_health_needs_neighbour_probes(s->needs.checking->health);
-	struct hf_hearing *hearing = &s->steady.hearing;
+	struct hf_hearing *hearing = &s->election.rx_check;
 
 	hearing->misses_node = misses_node;
-	if (are_needed || s->steady.count)
+	if (are_needed || s->election.count)
 		hf_neighbours_find_routers(s);
 	for (uint32_t i = 0; are_needed && i < hearing->count; i++)
-		if (may_carry_clients(&s->steady, hearing->segment[i].ifindex))
+		if (may_carry_clients(&s->election, hearing->segment[i].ifindex))
 			hf_hearing_test(hearing, hearing->segment[i].ifindex, hf_now());
 }

@@ -5,7 +5,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-#include "lbnode/announce/core/steady.h"
+#include "lbnode/announce/core/l2_election.h"
 #include "lbnode/network/kernel/netlink.h"
 #include "lib/base/format.h"
 #include "lib/config/config.h"
@@ -27,7 +27,7 @@ bool hf_start_grace_begin(const char *instance, const struct hf_config *config,
 	const bool had_started = unlink(STARTED_FILE(instance)) == 0;
 
 	return had_started && (config->bgp.steady.next_hops || config->by_arp) &&
-	       hold_for_leases(config, netlink, HF_STEADY_GRACE_LIVES) > 0;
+	       hold_for_leases(config, netlink, HF_L2_GRACE_LIFETIMES) > 0;
 }
 
 void hf_start_grace_end(const struct hf_config *config, struct hf_netlink *netlink)

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <time.h>
 
-#include "lbnode/announce/core/steady.h"
+#include "lbnode/announce/core/l2_election.h"
 #include "lbnode/announce/lease_client.h"
 #include "lbnode/announce/readiness.h"
 #include "lbnode/control/naming.h"
@@ -41,7 +41,8 @@ bool hf_answer_state(const struct hf_draining_needs *n, struct hf_connection *to
 	body.gave_up = sync->gave_up;
 	body.announced = !hf_lease_client_is_withdrawn(n->lease);
 	body.is_needed = n->lease->heard && n->lease->is_needed;
-	body.held = hf_steady_held(n->steady, true) + hf_steady_held(n->steady, false);
+	body.held = hf_l2_election_count_held(n->steady, true) +
+		    hf_l2_election_count_held(n->steady, false);
 	body.serves = body.draining && hf_own_backend_is_busy(n->own_backend);
 	body.at_risk = (char *)name_backend_at_risk(n, name);
 	body.quiet_ms = hf_readiness_quiet(n->readiness).ms;

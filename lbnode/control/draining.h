@@ -10,7 +10,7 @@ struct hf_draining_needs {
 	const struct hf_backends *backends;
 	const struct hf_home_updater *settling;
 	const struct hf_path_probes *path_probes;
-	const struct hf_steady *steady;
+	const struct hf_l2_election *steady;
 	const struct hf_sync_status *sync;
 	const struct hf_lease_client *lease;
 	struct hf_readiness *readiness;

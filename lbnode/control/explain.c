@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbnode/announce/core/steady.h"
+#include "lbnode/announce/core/l2_election.h"
 #include "lbnode/bpf/maps/service_key.h"
 #include "lbnode/control/explain_frame.h"
 #include "lbnode/control/explainer.h"
@@ -176,7 +176,7 @@ static void explain_run(struct explaining *e)
 static void explain_service(struct explaining *e, const struct hf_service *s)
 {
 	const struct hf_prefix vips = hf_service_vips(s);
-	const struct hf_hop *hop = hf_steady_find(e->needs->steady, &vips.address);
+	const struct hf_l2_addr *hop = hf_l2_election_find(e->needs->steady, &vips.address);
 	char text[HF_ADDRESS_TEXT], protocol[HF_PROTOCOL_TEXT], ports[HF_PORTS_TEXT];
 
 	snprintf(e->service, sizeof(e->service), "%s %s %s", hf_vips_format(&vips, text),

@@ -15,7 +15,7 @@ struct hf_explain_needs {
 	const struct hf_dataplane *dataplane;
 	const struct hf_interfaces *interfaces;
 	const struct hf_sharing *sharing;
-	struct hf_steady *steady;
+	struct hf_l2_election *steady;
 };
 
 /* Mostly answers later. `needs` must outlive the explainer. */

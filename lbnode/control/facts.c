@@ -8,7 +8,7 @@
 #include <sys/utsname.h>
 #include <time.h>
 
-#include "lbnode/announce/core/steady.h"
+#include "lbnode/announce/core/l2_election.h"
 #include "lbnode/announce/readiness.h"
 #include "lbnode/config/changes.h"
 #include "lbnode/config/core/compat.h"
@@ -202,34 +202,34 @@ static char *format_mac(const uint8_t mac[6])
 					 mac[3], mac[4], mac[5]));
 }
 
-static void fill_hop(const struct hf_facts_needs *n, const struct hf_hop *hop,
+static void fill_hop(const struct hf_facts_needs *n, const struct hf_l2_addr *hop,
 		     Holdfast__NextHop *out)
 {
 	const struct hf_link *link = hf_network_link(&n->forwarding->network, hop->ifindex);
 
 	out->address = HF_TEXT_BY(hf_address_format, &hop->address);
 	out->held = hop->is_held;
-	out->own = hop->role == HF_HOP_OWN;
-	out->since_ms = hf_now().ms - hop->since.ms;
+	out->own = hop->role == HF_L2_ROLE_PRIMARY;
+	out->since_ms = hf_now().ms - hop->held_changed.ms;
 	if (link)
 		out->mac = format_mac(link->mac);
-	if (!hop->rival_at.ms)
+	if (!hop->claimed_at.ms)
 		return;
-	out->rival = format_mac(hop->rival);
-	out->rival_ms = hf_now().ms - hop->rival_at.ms;
+	out->rival = format_mac(hop->claimant_mac);
+	out->rival_ms = hf_now().ms - hop->claimed_at.ms;
 }
 
 static void fill_next_hops(const struct hf_facts_needs *n, Holdfast__NodeFacts *to)
 {
-	const struct hf_steady *s = n->steady;
+	const struct hf_l2_election *s = n->steady;
 	char *segment = hf_scratch(IF_NAMESIZE);
 
 	for (uint32_t i = 0; i < s->count; i++)
-		if (!s->hop[i].is_vip)
-			fill_hop(n, &s->hop[i], HF_APPEND(to, next_hops, HF_NEW(next_hop)));
-		else if (s->hop[i].ifindex && !hf_hop_is_given_up(&s->hop[i]))
-			fill_hop(n, &s->hop[i], HF_APPEND(to, arp_vips, HF_NEW(next_hop)));
-	if (!to->n_next_hops || !if_indextoname(s->hop[0].ifindex, segment))
+		if (!s->addrs[i].is_vip)
+			fill_hop(n, &s->addrs[i], HF_APPEND(to, next_hops, HF_NEW(next_hop)));
+		else if (s->addrs[i].ifindex && !hf_l2_addr_is_abandoned(&s->addrs[i]))
+			fill_hop(n, &s->addrs[i], HF_APPEND(to, arp_vips, HF_NEW(next_hop)));
+	if (!to->n_next_hops || !if_indextoname(s->addrs[0].ifindex, segment))
 		return;
 	to->segment = segment;
 	to->segment_mac = to->next_hops[0]->mac;
@@ -298,7 +298,7 @@ static void fill_unheld(const struct hf_facts_needs *n, Holdfast__NodeFacts *to)
 		return;
 	for (uint32_t i = 0; i < c->service_count; i++) {
 		const struct hf_prefix *vips = &c->services[i].vips;
-		const struct hf_hop *hop = hf_steady_find(n->steady, &vips->address);
+		const struct hf_l2_addr *hop = hf_l2_election_find(n->steady, &vips->address);
 
 		if (hf_prefix_is_host(vips) &&
 		    (!hop || hop->ifindex || !hf_config_range_of(c, &vips->address)->by_arp))

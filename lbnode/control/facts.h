@@ -21,7 +21,7 @@ struct hf_facts_needs {
 	const struct hf_backends *backends;
 	struct hf_dataplane *dataplane;
 	struct hf_readiness *readiness;
-	struct hf_steady *steady;
+	struct hf_l2_election *steady;
 };
 
 bool hf_facts_answer(const struct hf_facts_needs *needs, struct hf_connection *to);

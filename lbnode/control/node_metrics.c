@@ -4,7 +4,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "lbnode/announce/core/steady.h"
+#include "lbnode/announce/core/l2_election.h"
 #include "lbnode/announce/readiness.h"
 #include "lbnode/config/reload.h"
 #include "lbnode/control/source_problems.h"
@@ -374,17 +374,17 @@ static void put_health(const struct hf_health_counters *c, uint64_t plans, FILE 
 		  "changes of the tables that were applied", plans);
 }
 
-static void put_held(const struct hf_steady *s, FILE *out)
+static void put_held(const struct hf_l2_election *s, FILE *out)
 {
 	char text[HF_ADDRESS_TEXT];
 
 	hf_metric(out, "holdfast_virtual_next_hops", HF_METRIC_GAUGE,
 		  "virtual next hops of the cluster (bgp.steady)", s->count - s->vip_count);
 	hf_metric(out, "holdfast_virtual_next_hops_held", HF_METRIC_GAUGE,
-		  "virtual next hops that this node holds", hf_steady_held(s, false));
+		  "virtual next hops that this node holds", hf_l2_election_count_held(s, false));
 	hf_metric_head(out, "holdfast_vip_held", HF_METRIC_GAUGE,
 		       "1: this node answers ARP or neighbour discovery for the VIP");
-	for (const struct hf_hop *hop = s->hop; hop < s->hop + s->count; hop++)
+	for (const struct hf_l2_addr *hop = s->addrs; hop < s->addrs + s->count; hop++)
 		if (hop->is_vip && hop->ifindex)
 			hf_metric_value(out, "holdfast_vip_held", hop->is_held, "vip",
 					hf_address_format(&hop->address, text), (char *)NULL);

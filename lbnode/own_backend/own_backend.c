@@ -8,8 +8,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "lbnode/announce/l2_announcer.h"
 #include "lbnode/announce/readiness.h"
-#include "lbnode/announce/steadying.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/auto_drain.h"
 #include "lbnode/health/runner.h"
@@ -214,7 +214,8 @@ static bool has_other_lbhost(const struct hf_own_backend *o)
 
 static bool may_drain(void *steadying, const struct hf_prefix *vips)
 {
-	return !hf_prefix_is_host(vips) || !hf_steadying_has_given_up(steadying, &vips->address);
+	return !hf_prefix_is_host(vips) ||
+	       !hf_l2_announcer_is_vip_abandoned(steadying, &vips->address);
 }
 
 /* Whether VIPs that are no longer wanted may still have connections. After a reboot they have none,

@@ -25,7 +25,7 @@ struct hf_own_backend_needs {
 	const struct hf_readiness *readiness;
 	const struct hf_home_updater *settling;
 	struct hf_interfaces *interfaces;
-	struct hf_steadying *steadying;
+	struct hf_l2_announcer *steadying;
 	struct hf_check_runner *checking;
 };
 

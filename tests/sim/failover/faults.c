@@ -44,7 +44,7 @@ static void judge_rest(void)
 		if (!hf_usable_is_up(&n->plan[0]) || !hf_usable_is_up(&n->plan[1]) ||
 		    !n->plan[world.active].weight)
 			sim_break(world.sim, "%s has not recovered", n->gossip->name);
-		if (n->steady.hop[0].is_held != (n == world.gets_clients))
+		if (n->steady.addrs[0].is_held != (n == world.gets_clients))
 			sim_break(world.sim, "the router does not know the VIP's one holder");
 	}
 	if (world.pool.has_one_active && world.server == world.host &&

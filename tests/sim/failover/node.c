@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* What lbnode does around its cores (lbnode/health/setup.c, steadying.c and neighbours.c). */
+/* What lbnode does around its cores (lbnode/health/setup.c, l2_announcer.c and neighbours.c). */
 #include <stdlib.h>
 #include <string.h>
 
@@ -38,7 +38,7 @@ static void note_change(void *node)
 	((struct node *)node)->needs_plan = true;
 }
 
-static int hold_vip(void *node, const struct hf_hop *hop, struct hf_ms life)
+static int hold_vip(void *node, const struct hf_l2_addr *hop, struct hf_ms life)
 {
 	const struct node *n = node;
 
@@ -51,7 +51,7 @@ static int hold_vip(void *node, const struct hf_hop *hop, struct hf_ms life)
 	return 0;
 }
 
-static void release_vip(void *node, const struct hf_hop *hop)
+static void release_vip(void *node, const struct hf_l2_addr *hop)
 {
 	(void)hop;
 	sim_note(world.sim, "%s releases the VIP", ((struct node *)node)->gossip->name);
@@ -72,7 +72,7 @@ void node_boot(struct node *n)
 {
 	static const struct hf_health_callbacks checks = { start_probe, give_up_probe,
 							   post_to_syncd, note_change };
-	static const struct hf_steady_output segment = { hold_vip, release_vip, send_frame };
+	static const struct hf_l2_election_ops segment = { hold_vip, release_vip, send_frame };
 
 	sim_start(world.sim, n->gossip->index);
 	n->health = hf_health_new(&checks, n, draw(UINT32_MAX), HF_STAMP(1000000), now_ms());
@@ -81,14 +81,14 @@ void node_boot(struct node *n)
 	hf_health_set_connected(n->health, true, now_ms());
 	node_reload(n, &world.files[0]);
 
-	hf_steady_init(&n->steady, &segment, n);
-	n->steady.hearing.ask = ask_host;
-	n->steady.hearing.call_all = call_all_hosts;
-	n->steady.hearing.context = n;
-	hf_steady_configure(&n->steady, &world.files[0].config.bgp.steady, &vip, 1, HF_MS(10000),
-			    now_ms());
-	hf_steady_place(&n->steady, &n->steady.hop[0], IFINDEX, now_ms());
-	hf_hearing_watch(&n->steady.hearing, IFINDEX, &router);
+	hf_l2_election_init(&n->steady, &segment, n);
+	n->steady.rx_check.ask = ask_host;
+	n->steady.rx_check.call_all = call_all_hosts;
+	n->steady.rx_check.context = n;
+	hf_l2_election_configure(&n->steady, &world.files[0].config.bgp.steady, &vip, 1,
+				 HF_MS(10000), now_ms());
+	hf_l2_election_set_interface(&n->steady, &n->steady.addrs[0], IFINDEX, now_ms());
+	hf_hearing_watch(&n->steady.rx_check, IFINDEX, &router);
 }
 
 static enum hf_presence presence_at(const struct node *n, const uint8_t mac[6])
@@ -100,18 +100,18 @@ static enum hf_presence presence_at(const struct node *n, const uint8_t mac[6])
 void node_receive(struct node *n, const struct node *from, enum hf_neighbour_kind kind,
 		  bool is_answer)
 {
-	hf_hearing_take_frame(&n->steady.hearing, IFINDEX, now_ms());
+	hf_hearing_take_frame(&n->steady.rx_check, IFINDEX, now_ms());
 	if (hf_health_needs_neighbour_probes(n->health))
 		hf_health_on_neighbour_reply(n->health, now_ms());
 	if (!from)
 		return;
 	if (kind == HF_NEIGHBOUR_CLAIM)
-		hf_steady_set_presence(&n->steady.hop[0], presence_at(n, from->host->mac),
-				       now_ms());
+		hf_l2_election_set_presence(&n->steady.addrs[0], presence_at(n, from->host->mac),
+					    now_ms());
 	if (is_answer && presence_at(n, from->host->mac) == HF_PRESENCE_DEAD)
-		hf_steady_hear_lost(&n->steady, IFINDEX, &vip, from->host->mac, now_ms());
+		hf_l2_election_on_stale_reply(&n->steady, IFINDEX, &vip, from->host->mac, now_ms());
 	else
-		hf_steady_hear(&n->steady, kind, IFINDEX, &vip, from->host->mac, now_ms());
+		hf_l2_election_on_frame(&n->steady, kind, IFINDEX, &vip, from->host->mac, now_ms());
 }
 
 static const struct hf_cluster_news *read_members(const struct node *n)
@@ -141,7 +141,7 @@ static void follow_members(struct node *n)
 {
 	const struct hf_cluster_news *news = read_members(n);
 	const uint32_t before = n->speakers.count;
-	struct hf_hop *hop = &n->steady.hop[0];
+	struct hf_l2_addr *hop = &n->steady.addrs[0];
 	uint64_t ids[NODES_MOST];
 	bool has_changed = false;
 
@@ -150,8 +150,8 @@ static void follow_members(struct node *n)
 					now_ms());
 	if (hf_lease_take_speakers(&n->speakers, news) < 0)
 		abort();
-	if (!hop->is_held && hop->rival_at.ms)
-		hf_steady_set_presence(hop, presence_at(n, hop->rival), now_ms());
+	if (!hop->is_held && hop->claimed_at.ms)
+		hf_l2_election_set_presence(hop, presence_at(n, hop->claimant_mac), now_ms());
 	for (uint32_t i = 0; i < n->presences.count; i++) {
 		const struct hf_node_presence *other = &n->presences.node[i];
 
@@ -208,12 +208,12 @@ static void make_plan(struct node *n)
 		hf_health_record_active(n->health, &n->file->pool, planned, SERVERS, now_ms());
 	for (uint32_t i = 0; i < SERVERS; i++)
 		n->plan[server_of(&planned[i].member)] = planned[i];
-	n->steady.hop[0].active_node = 0;
+	n->steady.addrs[0].active_node = 0;
 	for (uint32_t i = 0; i < SERVERS; i++) {
 		const struct hf_usable *u = &n->plan[i];
 
 		if (world.pool.has_one_active && u->weight && world.server == world.host)
-			n->steady.hop[0].active_node = world.node[i].gossip->id;
+			n->steady.addrs[0].active_node = world.node[i].gossip->id;
 		if (!hf_usable_equal(u, &before[i]))
 			sim_note(world.sim, "%s: db%u is %s%s%s, weight %u", n->gossip->name, i,
 				 hf_usable_state_name(u->state),
@@ -238,9 +238,9 @@ void node_tick(struct node *n)
 		follow_board(n);
 	send_probes(n);
 	if (hf_health_needs_neighbour_probes(n->health))
-		hf_hearing_test(&n->steady.hearing, IFINDEX, now_ms());
+		hf_hearing_test(&n->steady.rx_check, IFINDEX, now_ms());
 	if (n->needs_plan)
 		make_plan(n);
-	hf_steady_share(&n->steady, &n->speakers, true, now_ms());
-	hf_steady_turn(&n->steady, now_ms());
+	hf_l2_election_assign_roles(&n->steady, &n->speakers, true, now_ms());
+	hf_l2_election_tick(&n->steady, now_ms());
 }

@@ -45,7 +45,7 @@ void rewire(void)
 	}
 }
 
-void send_frame(void *node, enum hf_neighbour_kind kind, const struct hf_hop *hop)
+void send_frame(void *node, enum hf_neighbour_kind kind, const struct hf_l2_addr *hop)
 {
 	struct node *from = node;
 
@@ -55,7 +55,7 @@ void send_frame(void *node, enum hf_neighbour_kind kind, const struct hf_hop *ho
 	EACH_NODE (to) {
 		if (to == from || !reaches(from->host, to->host))
 			continue;
-		if (kind != HF_NEIGHBOUR_CLAIM && to->steady.hop[0].is_held &&
+		if (kind != HF_NEIGHBOUR_CLAIM && to->steady.addrs[0].is_held &&
 		    reaches(to->host, from->host))
 			node_receive(from, to, HF_NEIGHBOUR_CLAIM, true);
 		node_receive(to, from, kind, false);
@@ -71,7 +71,7 @@ void ask_host(void *node, uint32_t ifindex, const struct hf_address *neighbour)
 	    (world.is_router_dead && hf_address_equal(neighbour, &router)))
 		return;
 	node_receive(n, NULL, HF_NEIGHBOUR_NOTHING, true);
-	hf_hearing_take_host(&n->steady.hearing, ifindex, neighbour, mac, now_ms());
+	hf_hearing_take_host(&n->steady.rx_check, ifindex, neighbour, mac, now_ms());
 }
 
 void call_all_hosts(void *node, uint32_t ifindex)

@@ -12,7 +12,7 @@
 #ifndef HF_TESTS_SIM_FAILOVER_WORLD_H
 #define HF_TESTS_SIM_FAILOVER_WORLD_H
 
-#include "lbnode/announce/core/steady.h"
+#include "lbnode/announce/core/l2_election.h"
 #include "lbnode/health/core/health.h"
 #include "lbnode/plan/core/presence.h"
 #include "tests/sim/sim.h"
@@ -42,7 +42,7 @@ struct node {
 	struct host *host;
 	struct sim_node *gossip;
 	struct hf_health *health;
-	struct hf_steady steady;
+	struct hf_l2_election steady;
 	struct hf_presences presences;
 	struct hf_speakers speakers;
 	const struct file *file;
@@ -88,7 +88,7 @@ bool can_talk(const struct host *a, const struct host *b);
 bool is_connected(const struct host *host);
 /* To be called when a host has changed. */
 void rewire(void);
-void send_frame(void *node, enum hf_neighbour_kind kind, const struct hf_hop *hop);
+void send_frame(void *node, enum hf_neighbour_kind kind, const struct hf_l2_addr *hop);
 void ask_host(void *node, uint32_t ifindex, const struct hf_address *neighbour);
 void call_all_hosts(void *node, uint32_t ifindex);
 

@@ -2,7 +2,7 @@
 /* Two nodes with five VIPs, behind a switch that counts each port's ARP frames. */
 #include <sys/param.h>
 
-#include "lbnode/announce/core/steady.h"
+#include "lbnode/announce/core/l2_election.h"
 #include "tests/unit/unit.h"
 
 #define VIPS	    5
@@ -10,7 +10,7 @@
 #define LIFE	    HF_MS(10000)
 
 static struct node {
-	struct hf_steady steady;
+	struct hf_l2_election steady;
 	uint8_t mac[6];
 	bool is_off;
 	enum hf_presence presence; /* to the other one */
@@ -31,7 +31,7 @@ static void count_frame(struct node *n)
 	n->peak = MAX(n->peak, recent);
 }
 
-static int hold(void *context, const struct hf_hop *hop, struct hf_ms life)
+static int hold(void *context, const struct hf_l2_addr *hop, struct hf_ms life)
 {
 	(void)context;
 	(void)hop;
@@ -39,7 +39,7 @@ static int hold(void *context, const struct hf_hop *hop, struct hf_ms life)
 	return 0;
 }
 
-static void let_go(void *context, const struct hf_hop *hop)
+static void let_go(void *context, const struct hf_l2_addr *hop)
 {
 	(void)context;
 	(void)hop;
@@ -53,22 +53,23 @@ static struct node *other_than(const struct node *n)
 static void deliver(const struct node *from, enum hf_neighbour_kind kind, bool is_answer,
 		    const struct hf_address *vip)
 {
-	struct hf_steady *to = &other_than(from)->steady;
+	struct hf_l2_election *to = &other_than(from)->steady;
 
 	if (kind == HF_NEIGHBOUR_CLAIM)
-		hf_steady_set_presence(hf_steady_find(to, vip), from->presence, now);
+		hf_l2_election_set_presence(hf_l2_election_find(to, vip), from->presence, now);
 	if (is_answer && (from->presence == HF_PRESENCE_DEAD || from->presence == HF_PRESENCE_LEFT))
-		hf_steady_hear_lost(to, 1, vip, from->mac, now);
+		hf_l2_election_on_stale_reply(to, 1, vip, from->mac, now);
 	else
-		hf_steady_hear(to, kind, 1, vip, from->mac, now);
+		hf_l2_election_on_frame(to, kind, 1, vip, from->mac, now);
 }
 
-static void say(void *context, enum hf_neighbour_kind kind, const struct hf_hop *hop)
+static void say(void *context, enum hf_neighbour_kind kind, const struct hf_l2_addr *hop)
 {
 	struct node *n = context, *other = other_than(n);
 
 	count_frame(n);
-	if (kind != HF_NEIGHBOUR_CLAIM && hf_steady_find(&other->steady, &hop->address)->is_held &&
+	if (kind != HF_NEIGHBOUR_CLAIM &&
+	    hf_l2_election_find(&other->steady, &hop->address)->is_held &&
 	    (!other->is_off || (has_cache && !hop->is_held))) {
 		count_frame(other);
 		deliver(other, HF_NEIGHBOUR_CLAIM, true, &hop->address);
@@ -82,7 +83,7 @@ static void run_for(int ms)
 	for (const int64_t until = now.ms + ms; now.ms < until; now.ms += 10)
 		for (struct node *n = node; n < node + 2; n++)
 			if (!n->is_off)
-				hf_steady_turn(&n->steady, now);
+				hf_l2_election_tick(&n->steady, now);
 }
 
 /* Tells a node that the first `count` nodes can announce. */
@@ -90,8 +91,8 @@ static void share(uint32_t to, uint32_t count)
 {
 	struct hf_speaker both[] = { { .id = 1, .weight = 100 }, { .id = 2, .weight = 100 } };
 
-	hf_steady_share(&node[to].steady, &(struct hf_speakers){ to + 1, count, both }, to < count,
-			now);
+	hf_l2_election_assign_roles(&node[to].steady, &(struct hf_speakers){ to + 1, count, both },
+				    to < count, now);
 }
 
 /* Tells the first node about the second. */
@@ -99,19 +100,19 @@ static void gossip(enum hf_presence presence)
 {
 	node[1].presence = presence;
 	for (int i = 0; i < VIPS; i++)
-		hf_steady_set_presence(&node[0].steady.hop[i], presence, now);
+		hf_l2_election_set_presence(&node[0].steady.addrs[i], presence, now);
 	share(0, presence == HF_PRESENCE_SUSPECT ? 2 : 1);
 }
 
 static uint32_t held_by(int i)
 {
-	return hf_steady_held(&node[i].steady, true);
+	return hf_l2_election_count_held(&node[i].steady, true);
 }
 
 /* The first node starts alone, and the second one joins. */
 static int begin(void **state)
 {
-	static const struct hf_steady_output output = { hold, let_go, say };
+	static const struct hf_l2_election_ops output = { hold, let_go, say };
 	struct hf_address vips[VIPS];
 
 	(void)state;
@@ -123,11 +124,12 @@ static int begin(void **state)
 		node[i] = (struct node){ .mac = { 2, i },
 					 .is_off = i,
 					 .presence = HF_PRESENCE_ALIVE };
-		hf_steady_init(&node[i].steady, &output, &node[i]);
-		hf_steady_configure(&node[i].steady, &(struct hf_config_steady){ 0 }, vips, VIPS,
-				    LIFE, now);
+		hf_l2_election_init(&node[i].steady, &output, &node[i]);
+		hf_l2_election_configure(&node[i].steady, &(struct hf_config_steady){ 0 }, vips,
+					 VIPS, LIFE, now);
 		for (int k = 0; k < VIPS; k++)
-			hf_steady_place(&node[i].steady, &node[i].steady.hop[k], 1, now);
+			hf_l2_election_set_interface(&node[i].steady, &node[i].steady.addrs[k], 1,
+						     now);
 	}
 	share(0, 1);
 	run_for(2000);

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "lib/net/neighbour_frame.h"
-#include "lbnode/announce/core/steady.h"
+#include "lbnode/announce/core/l2_election.h"
 #include "tests/unit/unit.h"
 
 #define NODES	  4
@@ -13,7 +13,7 @@
 #define FREQUENCY 50 /* ms between two turns */
 
 static struct node {
-	struct hf_steady steady;
+	struct hf_l2_election steady;
 	struct hf_speaker speaker;
 	bool is_alive, is_hung; /* a hung agent's kernel still answers, until addresses expire */
 	bool is_cut_off;	/* from the others and from the router, behind its switch */
@@ -30,7 +30,7 @@ static const struct node *known[HOPS]; /* to the router, as the holder of each n
 static uint32_t number_of(const struct hf_address *address)
 {
 	for (uint32_t i = 0; i < HOPS; i++)
-		if (hf_address_equal(&node[0].steady.hop[i].address, address))
+		if (hf_address_equal(&node[0].steady.addrs[i].address, address))
 			return i;
 	fail();
 	return 0;
@@ -41,7 +41,7 @@ static bool answers(const struct node *n, uint32_t hop)
 	return n->is_alive && n->until[hop].ms > now.ms;
 }
 
-static int hold(void *context, const struct hf_hop *held, struct hf_ms life)
+static int hold(void *context, const struct hf_l2_addr *held, struct hf_ms life)
 {
 	struct node *n = context;
 	uint32_t hop = number_of(&held->address);
@@ -51,7 +51,7 @@ static int hold(void *context, const struct hf_hop *held, struct hf_ms life)
 	return 0;
 }
 
-static void let_go(void *context, const struct hf_hop *hop)
+static void let_go(void *context, const struct hf_l2_addr *hop)
 {
 	struct node *n = context;
 
@@ -60,7 +60,7 @@ static void let_go(void *context, const struct hf_hop *hop)
 }
 
 /* All agents hear it, and the kernels of those that have the address answer a question. */
-static void say(void *context, enum hf_neighbour_kind kind, const struct hf_hop *hop)
+static void say(void *context, enum hf_neighbour_kind kind, const struct hf_l2_addr *hop)
 {
 	const struct hf_address *address = &hop->address;
 	struct node *n = context;
@@ -74,19 +74,20 @@ static void say(void *context, enum hf_neighbour_kind kind, const struct hf_hop 
 
 		if (other == n || other->is_cut_off != n->is_cut_off)
 			continue;
-		if (other == shielded && !hf_hop_asks_holder_alone(hop))
+		if (other == shielded && !hf_l2_addr_is_query_unicast(hop))
 			continue;
 		if (kind != HF_NEIGHBOUR_CLAIM && other == unheard &&
 		    known[number_of(address)] == other)
-			hf_steady_hear_lost(&n->steady, 1, address, its, now);
+			hf_l2_election_on_stale_reply(&n->steady, 1, address, its, now);
 		else if (kind != HF_NEIGHBOUR_CLAIM && answers(other, number_of(address)))
-			hf_steady_hear(&n->steady, HF_NEIGHBOUR_CLAIM, 1, address, its, now);
+			hf_l2_election_on_frame(&n->steady, HF_NEIGHBOUR_CLAIM, 1, address, its,
+						now);
 		if (other->is_alive && !other->is_hung)
-			hf_steady_hear(&other->steady, kind, 1, address, mac, now);
+			hf_l2_election_on_frame(&other->steady, kind, 1, address, mac, now);
 	}
 }
 
-static const struct hf_steady_output output = { hold, let_go, say };
+static const struct hf_l2_election_ops output = { hold, let_go, say };
 
 /* Tells all nodes, or only `to`, which of them can announce. */
 static void share(const bool speaks[NODES], struct node *to)
@@ -99,7 +100,7 @@ static void share(const bool speaks[NODES], struct node *to)
 			if (speaks[i])
 				list[speakers.count++] = node[i].speaker;
 		if (!to || to == n)
-			hf_steady_share(&n->steady, &speakers, speaks[n - node], now);
+			hf_l2_election_assign_roles(&n->steady, &speakers, speaks[n - node], now);
 	}
 }
 
@@ -108,7 +109,7 @@ static void run_for(int64_t ms)
 	for (struct hf_ms end = HF_MS(now.ms + ms); now.ms < end.ms; now.ms += FREQUENCY)
 		for (struct node *n = node; n < node + NODES; n++)
 			if (n->is_alive && !n->is_hung)
-				hf_steady_turn(&n->steady, now);
+				hf_l2_election_tick(&n->steady, now);
 }
 
 static void forget_moves(void)
@@ -151,11 +152,12 @@ static int begin(void **state)
 	for (int i = 0; i < NODES; i++) {
 		node[i] = (struct node){ .is_alive = true,
 					 .speaker = { .id = 1000 + i, .weight = 100 } };
-		hf_steady_init(&node[i].steady, &output, &node[i]);
-		hf_steady_configure(&node[i].steady, &config, vips, config.next_hops ? 0 : HOPS,
-				    LIFE, now);
+		hf_l2_election_init(&node[i].steady, &output, &node[i]);
+		hf_l2_election_configure(&node[i].steady, &config, vips,
+					 config.next_hops ? 0 : HOPS, LIFE, now);
 		for (int k = 0; k < HOPS; k++)
-			hf_steady_place(&node[i].steady, &node[i].steady.hop[k], 1, now);
+			hf_l2_election_set_interface(&node[i].steady, &node[i].steady.addrs[k], 1,
+						     now);
 	}
 	share((bool[]){ true, true, true, false }, NULL);
 	run_for(1000);

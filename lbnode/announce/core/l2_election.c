@@ -1,0 +1,593 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/announce/core/l2_election.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "lib/base/format.h"
+#include "lib/base/log.h"
+
+#define MAX_UNANSWERED 3 /* questions without an answer, since one may get lost */
+/* The time between two questions. An answer takes less than a millisecond. The node that is next in
+ * line asks more rarely, so that the right node can take the next hop first, and the segment
+ * carries fewer frames. */
+#define PRIMARY_QUERY_GAP     HF_MS(100)
+#define BACKUP_QUERY_GAP      HF_MS(2000)
+#define LOST_HOLDER_QUERY_GAP HF_MS(60) /* if gossip misses the holder, too */
+/* The time from an answer to the next question. The holder may not know yet that the next hop is
+ * another node's, or it may not be one of the nodes. */
+#define GAP_AFTER_REPLY HF_MS(300)
+/* The node that should have a VIP asks just as often, at first. But all VIPs together cause no more
+ * than one question in this time. */
+#define GAP_PER_VIP	 HF_MS(10)
+#define MAX_FAST_RETRIES 10
+/* The node that is next in line for VIPs watches one VIP of each holder, and asks for the others
+ * only if that one is silent. It asks often only if gossip does not watch the holder on this
+ * segment, or misses it. These are the least times between its questions then, and between those of
+ * the nodes further back. */
+#define SENTINEL_GAP   HF_MS(150)
+#define OTHER_NODE_GAP HF_MS(250)
+/* The time that the node at a dead one's MAC address has to announce a VIP. */
+#define LIVENESS_TIMEOUT HF_MS(600)
+/* The time between two announcements. A router may miss one, or ignore it within a second of the
+ * last (Linux: locktime). */
+#define ANNOUNCE_GAP   HF_MS(1100)
+#define ANNOUNCE_COUNT 4
+/* How often a holder looks for other hosts with the same address. */
+#define CONFLICT_CHECK_GAP    HF_MS(10000)
+#define RENEWALS_PER_LIFETIME 3 /* during an address's life */
+
+void hf_l2_election_init(struct hf_l2_election *e, const struct hf_l2_election_ops *ops,
+			 void *context)
+{
+	*e = (struct hf_l2_election){ .ops = ops, .context = context };
+}
+
+struct hf_l2_addr *hf_l2_election_find(struct hf_l2_election *e, const struct hf_address *address)
+{
+	for (uint32_t i = 0; i < e->count; i++)
+		if (hf_address_equal(&e->addrs[i].address, address))
+			return &e->addrs[i];
+	return NULL;
+}
+
+static void log_move(const struct hf_l2_addr *addr, const char *action, const char *reason)
+{
+	if (addr->is_vip)
+		hf_notice("%s VIP %s: %s", action, HF_ADDRESS(&addr->address), reason);
+	else
+		hf_debug("%s next hop %s: %s", action, HF_ADDRESS(&addr->address), reason);
+}
+
+static bool is_rate_limited(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
+{
+	return addr->is_vip && addr->address.family == 4 && e->ipv4_vip_count <= HF_PACED_VIPS_MAX;
+}
+
+static void send_frame(struct hf_l2_election *e, enum hf_neighbour_kind kind,
+		       struct hf_l2_addr *addr, struct hf_ms now)
+{
+	if (is_rate_limited(e, addr))
+		hf_arp_limiter_count(&e->arp_limiter, now);
+	addr->reserved_time.ms = 0;
+	e->ops->send(e->context, kind, addr);
+}
+
+static void release_address(struct hf_l2_election *e, struct hf_l2_addr *addr, const char *reason,
+			    struct hf_ms now)
+{
+	log_move(addr, "released", reason);
+	e->ops->release(e->context, addr);
+	addr->is_held = false;
+	addr->held_changed = addr->due = now;
+	addr->unanswered = 0;
+}
+
+void hf_l2_election_set_interface(struct hf_l2_election *e, struct hf_l2_addr *addr,
+				  uint32_t ifindex, struct hf_ms now)
+{
+	if (ifindex == addr->ifindex)
+		return;
+	if (addr->is_held)
+		release_address(e, addr, "the segment can't be reached", now);
+	if (ifindex)
+		hf_hearing_watch(&e->rx_check, ifindex, NULL);
+	addr->ifindex = ifindex;
+	addr->due = now;
+	addr->unanswered = 0;
+}
+
+void hf_l2_election_set_mac(struct hf_l2_addr *addr, const uint8_t mac[6], struct hf_ms now)
+{
+	static const uint8_t unknown[6];
+
+	if (addr->is_held && memcmp(addr->mac, mac, 6) != 0 && memcmp(addr->mac, unknown, 6) != 0) {
+		addr->announcements = 0;
+		addr->due = now;
+	}
+	memcpy(addr->mac, mac, 6);
+}
+
+void hf_l2_election_set_presence(struct hf_l2_addr *addr, enum hf_presence presence,
+				 struct hf_ms now)
+{
+	const bool is_waiting =
+		addr->is_sentinel || (addr->role == HF_L2_ROLE_OTHER && !addr->is_held);
+
+	if (is_waiting && !addr->unanswered && addr->claimant_presence == HF_PRESENCE_ALIVE &&
+	    presence != HF_PRESENCE_ALIVE)
+		addr->due = now;
+	addr->claimant_presence = presence;
+}
+
+static void add_address(struct hf_l2_election *e, struct hf_l2_election *old,
+			struct hf_address address, bool is_vip, struct hf_ms now)
+{
+	const struct hf_l2_addr *existing = hf_l2_election_find(old, &address);
+	const struct hf_l2_addr fresh = { .address = address, .due = now, .held_changed = now };
+
+	e->addrs[e->count] = existing ? *existing : fresh;
+	e->addrs[e->count++].is_vip = is_vip;
+	e->ipv4_vip_count += is_vip && address.family == 4;
+}
+
+void hf_l2_election_configure(struct hf_l2_election *e, const struct hf_config_steady *config,
+			      const struct hf_address *vips, uint32_t vip_count,
+			      struct hf_ms lifetime, struct hf_ms now)
+{
+	const struct hf_prefix *prefixes[] = { &config->prefix_ipv4, &config->prefix_ipv6 };
+	struct hf_l2_election old = *e;
+
+	e->lifetime = lifetime;
+	e->hops_per_family = config->next_hops;
+	e->vip_count = vip_count;
+	e->count = e->ipv4_vip_count = 0;
+	for (int p = 0; p < 2; p++)
+		for (uint32_t i = 0; prefixes[p]->address.family && i < e->hops_per_family; i++)
+			add_address(e, &old, hf_prefix_address(prefixes[p], i), false, now);
+	for (uint32_t i = 0; i < vip_count; i++)
+		add_address(e, &old, vips[i], true, now);
+	for (uint32_t i = 0; i < old.count; i++)
+		if (old.addrs[i].is_held && !hf_l2_election_find(e, &old.addrs[i].address))
+			release_address(e, &old.addrs[i], "it is not in the configuration any more",
+					now);
+	e->last_renewal.ms = now.ms - lifetime.ms / RENEWALS_PER_LIFETIME;
+}
+
+/* A speaker that could have a hop. */
+struct candidate {
+	const struct hf_speaker *speaker;
+	uint64_t score;
+	uint32_t *vip_count; /* that it has got so far */
+};
+
+/* There may be too few VIPs for scores to spread them, so each goes to a node with the fewest. */
+static bool is_better_candidate(const struct candidate *a, const struct candidate *b, bool is_vip)
+{
+	uint64_t load_a, load_b;
+
+	if (!b->speaker)
+		return true;
+	load_a = (*a->vip_count + 1ULL) * b->speaker->weight;
+	load_b = (*b->vip_count + 1ULL) * a->speaker->weight;
+	if (is_vip && load_a != load_b)
+		return load_a < load_b;
+	return hf_speaker_outweighs(a->speaker, a->score, b->speaker, b->score);
+}
+
+/* The result is the same on all nodes. A node has the same next hops in both families. */
+static enum hf_l2_role elect_role(const struct hf_l2_election *e,
+				  const struct hf_speakers *speakers, uint32_t index,
+				  uint32_t *vip_counts)
+{
+	const struct hf_l2_addr *addr = &e->addrs[index];
+	struct candidate best = { .speaker = NULL }, runner_up = best, active = best;
+
+	for (uint32_t i = 0; i < speakers->count; i++) {
+		struct candidate candidate = { &speakers->speaker[i], .vip_count = &vip_counts[i] };
+
+		candidate.score =
+			addr->is_vip
+				? hf_speaker_score(candidate.speaker,
+						   addr->address.word[0] ^ addr->address.word[3])
+				: hf_speaker_even_score(candidate.speaker,
+							index % e->hops_per_family,
+							e->hops_per_family);
+		if (candidate.speaker->id == addr->active_node)
+			active = candidate;
+		if (is_better_candidate(&candidate, &best, addr->is_vip)) {
+			runner_up = best;
+			best = candidate;
+		} else if (is_better_candidate(&candidate, &runner_up, addr->is_vip)) {
+			runner_up = candidate;
+		}
+	}
+	if (!speakers->self || !best.speaker)
+		return HF_L2_ROLE_UNKNOWN;
+	*best.vip_count += addr->is_vip; /* in any case, so that a switch-over moves no other VIP */
+	if (active.speaker && active.speaker != best.speaker) {
+		runner_up = best;
+		best = active;
+	}
+	if (best.speaker->id == speakers->self)
+		return HF_L2_ROLE_PRIMARY;
+	return runner_up.speaker && runner_up.speaker->id == speakers->self ? HF_L2_ROLE_BACKUP
+									    : HF_L2_ROLE_OTHER;
+}
+
+void hf_l2_election_assign_roles(struct hf_l2_election *e, const struct hf_speakers *speakers,
+				 bool can_serve, struct hf_ms now)
+{
+	uint32_t vip_counts[speakers->count + 1];
+
+	memset(vip_counts, 0, sizeof(vip_counts));
+	e->can_serve = can_serve;
+	for (uint32_t i = 0; i < e->count; i++) {
+		enum hf_l2_role role = elect_role(e, speakers, i, vip_counts);
+
+		if (role == e->addrs[i].role)
+			continue;
+		e->addrs[i].role = role;
+		e->addrs[i].claims_seen = 0;
+		e->addrs[i].is_sentinel = false;
+		if (!e->addrs[i].is_held)
+			e->addrs[i].due = now;
+		else if (e->addrs[i].active_node) /* it may be back from a pause, and hold the VIP,
+						   too */
+			e->addrs[i].due.ms = MIN(e->addrs[i].due.ms, now.ms + GAP_AFTER_REPLY.ms);
+	}
+}
+
+static bool should_keep(const struct hf_l2_addr *addr)
+{
+	return addr->role == HF_L2_ROLE_PRIMARY || addr->role == HF_L2_ROLE_UNKNOWN;
+}
+
+/* Whether this node takes the hop within a moment if nobody answers for it. */
+static bool is_ready_to_acquire(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
+{
+	return addr->role == HF_L2_ROLE_PRIMARY ||
+	       (addr->is_vip && e->can_serve && addr->role != HF_L2_ROLE_OTHER);
+}
+
+static bool has_same_holder(const struct hf_l2_addr *a, const struct hf_l2_addr *b)
+{
+	return a != b && a->is_vip && !a->is_held && a->claimed_at.ms && a->ifindex == b->ifindex &&
+	       memcmp(a->claimant_mac, b->claimant_mac, sizeof(a->claimant_mac)) == 0;
+}
+
+/* Whether the VIP is at the node that should have it, and gossip would notice that node's death. */
+static bool is_holder_monitored(const struct hf_l2_addr *addr)
+{
+	return addr->claimant_presence == HF_PRESENCE_ALIVE && !should_keep(addr);
+}
+
+static bool is_holder_lost(const struct hf_l2_addr *addr)
+{
+	return addr->is_vip && !addr->is_held && hf_presence_is_absent(addr->claimant_presence);
+}
+
+static bool has_other_sentinel(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
+{
+	for (const struct hf_l2_addr *other = e->addrs; other < e->addrs + e->count; other++)
+		if (other->is_sentinel && has_same_holder(other, addr))
+			return true;
+	return false;
+}
+
+/* Decides whether the VIP is the watched one of its holder. Returns the time until the next
+ * question for it. */
+static int64_t update_sentinel(const struct hf_l2_election *e, struct hf_l2_addr *addr)
+{
+	int64_t holders = 0;
+
+	addr->is_sentinel = !has_other_sentinel(e, addr);
+	if (!addr->is_sentinel)
+		return MAX(CONFLICT_CHECK_GAP.ms, e->vip_count * 2 * OTHER_NODE_GAP.ms);
+	for (const struct hf_l2_addr *other = e->addrs; other < e->addrs + e->count; other++)
+		holders += other->is_sentinel && !other->is_held;
+	return MAX(is_holder_monitored(addr) ? BACKUP_QUERY_GAP.ms : GAP_AFTER_REPLY.ms,
+		   holders * SENTINEL_GAP.ms);
+}
+
+/* The same time for a node that is further back. */
+static int64_t other_node_query_gap(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
+{
+	return MAX(is_holder_monitored(addr) ? CONFLICT_CHECK_GAP.ms : BACKUP_QUERY_GAP.ms,
+		   e->vip_count * OTHER_NODE_GAP.ms);
+}
+
+/* Another host has the address, or is about to take it. */
+static void handle_claim(const struct hf_l2_election *e, struct hf_l2_addr *addr,
+			 const uint8_t mac[6], struct hf_ms now)
+{
+	addr->unanswered = 0;
+	addr->claimed_at = now;
+	memcpy(addr->claimant_mac, mac, 6);
+	if (!addr->is_held && addr->role == HF_L2_ROLE_PRIMARY &&
+	    (!addr->is_vip || addr->suspect_since.ms ||
+	     (!is_holder_lost(addr) && addr->claims_seen++ < MAX_FAST_RETRIES))) {
+		addr->due = HF_MS(now.ms + MAX(GAP_AFTER_REPLY.ms, e->vip_count * GAP_PER_VIP.ms));
+	} else if (!addr->is_held && addr->is_vip) {
+		addr->due.ms =
+			now.ms + (is_ready_to_acquire(e, addr) ? update_sentinel(e, addr)
+							       : other_node_query_gap(e, addr));
+	} else if (addr->is_held && addr->announcements >= ANNOUNCE_COUNT) {
+		/* Announce it once more, after a moment in which the other host may give it up. */
+		addr->announcements = ANNOUNCE_COUNT - 1;
+		addr->due = HF_MS(now.ms + ANNOUNCE_GAP.ms);
+	}
+}
+
+void hf_l2_election_on_frame(struct hf_l2_election *e, enum hf_neighbour_kind kind,
+			     uint32_t ifindex, const struct hf_address *address,
+			     const uint8_t mac[6], struct hf_ms now)
+{
+	struct hf_l2_addr *addr = hf_l2_election_find(e, address);
+
+	if (!addr || addr->ifindex != ifindex || kind == HF_NEIGHBOUR_QUESTION)
+		return;
+	if (kind == HF_NEIGHBOUR_RELEASE) {
+		if (!addr->is_held && addr->role == HF_L2_ROLE_PRIMARY) {
+			addr->claimant_presence = HF_PRESENCE_UNKNOWN; /* it keeps its other VIPs */
+			addr->unanswered = MAX_UNANSWERED;
+			addr->due = now;
+		}
+		return;
+	}
+	if (addr->is_held && !should_keep(addr)) {
+		release_address(e, addr, "it moves to another node", now);
+		addr->due = HF_MS(now.ms + BACKUP_QUERY_GAP.ms);
+		if (kind == HF_NEIGHBOUR_WISH)
+			send_frame(e, HF_NEIGHBOUR_RELEASE, addr, now);
+	}
+	/* The other node may take this one for dead, and distrust its kernel's answer. */
+	if (kind == HF_NEIGHBOUR_WISH && addr->is_held && addr->is_vip)
+		send_frame(e, HF_NEIGHBOUR_CLAIM, addr, now);
+	/* A switch that answers from its cache also tells a holder its own MAC address. */
+	if (kind != HF_NEIGHBOUR_CLAIM || memcmp(mac, addr->mac, sizeof(addr->mac)) == 0)
+		return;
+	addr->suspect_since.ms = 0;
+	handle_claim(e, addr, mac, now);
+}
+
+/* A node that has left may be restarting all its daemons, and only its kernel answers meanwhile. */
+static int64_t liveness_timeout(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
+{
+	return addr->claimant_presence == HF_PRESENCE_LEFT
+		       ? (HF_L2_GRACE_LIFETIMES + 1) * e->lifetime.ms
+		       : LIVENESS_TIMEOUT.ms;
+}
+
+void hf_l2_election_on_stale_reply(struct hf_l2_election *e, uint32_t ifindex,
+				   const struct hf_address *address, const uint8_t mac[6],
+				   struct hf_ms now)
+{
+	struct hf_l2_addr *addr = hf_l2_election_find(e, address);
+
+	if (!addr || !addr->is_vip || addr->is_held || addr->role != HF_L2_ROLE_PRIMARY) {
+		hf_l2_election_on_frame(e, HF_NEIGHBOUR_CLAIM, ifindex, address, mac, now);
+		return;
+	}
+	if (!addr->suspect_since.ms)
+		addr->suspect_since = now;
+	if (addr->ifindex == ifindex && now.ms - addr->suspect_since.ms < liveness_timeout(e, addr))
+		handle_claim(e, addr, mac, now);
+}
+
+static void acquire_address(struct hf_l2_election *e, struct hf_l2_addr *addr, struct hf_ms now)
+{
+	int err;
+
+	addr->due = HF_MS(now.ms + ANNOUNCE_GAP.ms);
+	addr->unanswered = 0;
+	if (hf_l2_addr_is_abandoned(addr))
+		return;
+	addr->claimant_kind = HF_CLAIMANT_UNKNOWN;
+	addr->claimant_presence = HF_PRESENCE_UNKNOWN;
+	addr->suspect_since.ms = 0;
+	addr->is_sentinel = false;
+	err = e->ops->hold(e->context, addr, e->lifetime);
+	if (err) {
+		hf_warning("can't hold %s %s: %s", addr->is_vip ? "VIP" : "next hop",
+			   HF_ADDRESS(&addr->address), strerror(-err));
+		return;
+	}
+	log_move(addr, "holding",
+		 addr->role == HF_L2_ROLE_PRIMARY ? "it is this node's"
+						  : "no other host answers for it");
+	addr->is_held = true;
+	addr->held_changed = now;
+	addr->announcements = 1;
+	send_frame(e, HF_NEIGHBOUR_CLAIM, addr, now);
+}
+
+/* The VIP has not answered, which counts for its holder's others, too. */
+static void propagate_unanswered(struct hf_l2_election *e, const struct hf_l2_addr *silent,
+				 struct hf_ms now)
+{
+	for (struct hf_l2_addr *addr = e->addrs; addr < e->addrs + e->count; addr++)
+		if (has_same_holder(addr, silent) && is_ready_to_acquire(e, addr) &&
+		    addr->unanswered < silent->unanswered) {
+			addr->unanswered = silent->unanswered;
+			addr->first_query = silent->first_query;
+			addr->due = now;
+		}
+}
+
+/* If gossip misses the holder, the questions for one VIP decide for all. Any other host may have
+ * given up just this one, so the rest are asked for as well. */
+static bool should_propagate(const struct hf_l2_addr *addr)
+{
+	return is_holder_lost(addr) ? addr->unanswered >= MAX_UNANSWERED
+				    : addr->is_sentinel && addr->unanswered == 1;
+}
+
+static bool is_being_probed(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
+{
+	return is_ready_to_acquire(e, addr) &&
+	       (addr->unanswered || (addr->suspect_since.ms && addr->role == HF_L2_ROLE_PRIMARY));
+}
+
+static bool waits_for_other_vip(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
+{
+	if (!is_holder_lost(addr) || !is_ready_to_acquire(e, addr) || is_being_probed(e, addr))
+		return false;
+	for (const struct hf_l2_addr *other = e->addrs; other < e->addrs + e->count; other++)
+		if (has_same_holder(other, addr) && is_being_probed(e, other))
+			return true;
+	return false;
+}
+
+/* Whether clients may be waiting for the hop's next frame. */
+static bool is_urgent(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
+{
+	if (addr->is_held)
+		return !addr->announcements;
+	if (!is_ready_to_acquire(e, addr))
+		return false;
+	if (!addr->claimed_at.ms && should_keep(addr))
+		return true;
+	return is_being_probed(e, addr) || (addr->is_sentinel && !is_holder_monitored(addr)) ||
+	       (is_holder_lost(addr) && !has_other_sentinel(e, addr));
+}
+
+/* Returns when the frame that is due for the hop may be sent. */
+static struct hf_ms schedule_frame(struct hf_l2_election *e, struct hf_l2_addr *addr,
+				   struct hf_ms now)
+{
+	if (waits_for_other_vip(e, addr))
+		return HF_MS(now.ms + GAP_AFTER_REPLY.ms);
+	if (!is_rate_limited(e, addr))
+		return now;
+	if (is_urgent(e, addr))
+		return hf_arp_limiter_next_allowed(&e->arp_limiter, now);
+	/* A holder that gossip misses is being watched already, and answers each wish twice. */
+	if (!addr->reserved_time.ms)
+		addr->reserved_time =
+			hf_arp_limiter_reserve(&e->arp_limiter, is_holder_lost(addr), now);
+	return hf_arp_limiter_next_allowed(&e->arp_limiter,
+					   HF_MS(MAX(addr->reserved_time.ms, now.ms)));
+}
+
+/* The last question is sent only when this node knows that it would hear the answer. */
+static bool may_send_query(struct hf_l2_election *e, const struct hf_l2_addr *addr,
+			   struct hf_ms now)
+{
+	if (!addr->unanswered ||
+	    !hf_hearing_is_deaf(&e->rx_check, addr->ifindex, addr->claimant_mac, addr->first_query))
+		return true;
+	hf_hearing_test(&e->rx_check, addr->ifindex, now);
+	return addr->unanswered < MAX_UNANSWERED - 1;
+}
+
+static void query_or_acquire(struct hf_l2_election *e, struct hf_l2_addr *addr, struct hf_ms now)
+{
+	const struct hf_ms short_gap =
+		is_holder_lost(addr) ? LOST_HOLDER_QUERY_GAP : PRIMARY_QUERY_GAP;
+	bool is_primary = addr->role == HF_L2_ROLE_PRIMARY;
+
+	if (addr->unanswered >= MAX_UNANSWERED) {
+		acquire_address(e, addr, now);
+		return;
+	}
+	addr->due =
+		HF_MS(now.ms + (is_ready_to_acquire(e, addr) ? short_gap.ms : BACKUP_QUERY_GAP.ms));
+	if (!may_send_query(e, addr, now))
+		return;
+	if (!addr->unanswered++)
+		addr->first_query = now;
+	send_frame(e, is_primary ? HF_NEIGHBOUR_WISH : HF_NEIGHBOUR_QUESTION, addr, now);
+}
+
+/* Looks for other hosts with the address. A holder that should not keep it announces it instead of
+ * asking. So after a partition has healed, the node that should have it hears this, and announces
+ * itself to routers again. The answer to a question would reach this node alone. */
+static void defend_address(struct hf_l2_election *e, struct hf_l2_addr *addr, struct hf_ms now)
+{
+	if (addr->announcements < ANNOUNCE_COUNT) {
+		send_frame(e, HF_NEIGHBOUR_CLAIM, addr, now);
+		addr->due = HF_MS(now.ms + (ANNOUNCE_GAP.ms << addr->announcements++));
+	} else {
+		send_frame(e, should_keep(addr) ? HF_NEIGHBOUR_QUESTION : HF_NEIGHBOUR_CLAIM, addr,
+			   now);
+		addr->due = HF_MS(now.ms + CONFLICT_CHECK_GAP.ms);
+	}
+}
+
+/* An lbnode that was stopped for longer than an address lives has lost it, and others may have it.
+ */
+static void renew_held(struct hf_l2_election *e, struct hf_ms now)
+{
+	bool is_late = now.ms - e->last_renewal.ms >= e->lifetime.ms;
+
+	for (uint32_t i = 0; i < e->count; i++) {
+		struct hf_l2_addr *addr = &e->addrs[i];
+
+		if (addr->is_held && is_late)
+			release_address(e, addr, "it was not renewed in time", now);
+		else if (addr->is_held && e->ops->hold(e->context, addr, e->lifetime) < 0)
+			addr->is_held = false;
+	}
+	e->last_renewal = now;
+}
+
+void hf_l2_election_renew_soon(struct hf_l2_election *e, struct hf_ms now)
+{
+	if (now.ms - e->last_renewal.ms < e->lifetime.ms / RENEWALS_PER_LIFETIME)
+		e->last_renewal.ms = now.ms - e->lifetime.ms / RENEWALS_PER_LIFETIME;
+}
+
+uint32_t hf_l2_election_count_held(const struct hf_l2_election *e, bool are_vips)
+{
+	uint32_t held = 0;
+
+	for (uint32_t i = 0; i < e->count; i++)
+		held += e->addrs[i].is_held && e->addrs[i].is_vip == are_vips;
+	return held;
+}
+
+/* Logs one line for all changes together. */
+static void log_held(struct hf_l2_election *e)
+{
+	uint32_t held = hf_l2_election_count_held(e, false);
+
+	if (held != e->logged_hop_count)
+		hf_notice("holding %u of %u next hops (was %u)", held, e->count - e->vip_count,
+			  e->logged_hop_count);
+	e->logged_hop_count = held;
+}
+
+struct hf_ms hf_l2_election_tick(struct hf_l2_election *e, struct hf_ms now)
+{
+	struct hf_ms next;
+
+	if (!e->count)
+		return HF_MS(HF_NEVER);
+	for (const struct hf_l2_addr *addr = e->addrs; addr < e->addrs + e->count; addr++)
+		if (should_propagate(addr) && now.ms >= addr->due.ms)
+			propagate_unanswered(e, addr, now);
+	if (now.ms >= e->last_renewal.ms + e->lifetime.ms / RENEWALS_PER_LIFETIME)
+		renew_held(e, now);
+	next.ms = e->last_renewal.ms + e->lifetime.ms / RENEWALS_PER_LIFETIME;
+	for (uint32_t i = 0; i < e->count; i++) {
+		struct hf_l2_addr *addr = &e->addrs[i];
+
+		if (!addr->is_held && addr->claimed_at.ms)
+			hf_hearing_refresh(&e->rx_check, addr->ifindex, now);
+		/* Those that should have a VIP may not be on its segment. */
+		if (!addr->ifindex ||
+		    (!addr->is_held && addr->role == HF_L2_ROLE_OTHER && !addr->is_vip))
+			continue;
+		if (now.ms >= addr->due.ms)
+			addr->due = schedule_frame(e, addr, now);
+		if (now.ms >= addr->due.ms && addr->is_held)
+			defend_address(e, addr, now);
+		else if (now.ms >= addr->due.ms)
+			query_or_acquire(e, addr, now);
+		if (addr->due.ms < next.ms)
+			next = addr->due;
+	}
+	log_held(e);
+	return next;
+}

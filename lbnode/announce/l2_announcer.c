@@ -1,0 +1,528 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/announce/l2_announcer.h"
+
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lbnode/announce/lease_client.h"
+#include "lbnode/announce/neighbours.h"
+#include "lbnode/announce/readiness.h"
+#include "lbnode/forwarding/forwarding.h"
+#include "lbnode/lbnode.h"
+#include "lbnode/network/direct.h"
+#include "lbnode/network/interfaces.h"
+#include "lbnode/network/kernel/netlink.h"
+#include "lbnode/plan/core/presence.h"
+#include "lib/base/cleanup.h"
+#include "lib/base/log.h"
+#include "lib/base/step.h"
+#include "lib/cards/other_cards.h"
+#include "lib/kernel/repairs.h"
+#include "lib/kernel/subnet.h"
+
+static const struct hf_config *get_config(const struct hf_l2_announcer *l2)
+{
+	return l2->needs.lbnode->config;
+}
+
+/* Whether this lbnode answers requests for the hop, which then is not an address of the host. */
+static bool is_answered_by_lbnode(const struct hf_l2_announcer *l2, const struct hf_l2_addr *addr)
+{
+	return addr->is_vip && get_config(l2)->is_for_kubernetes;
+}
+
+static const uint8_t *get_reply_mac(void *context, uint32_t ifindex,
+				    const struct hf_address *address)
+{
+	struct hf_l2_announcer *l2 = context;
+	const struct hf_l2_addr *addr = hf_l2_election_find(&l2->election, address);
+	const struct hf_link *link = hf_network_link(&l2->needs.forwarding->network, ifindex);
+
+	return link && addr && addr->is_held && addr->ifindex == ifindex &&
+			       is_answered_by_lbnode(l2, addr)
+		       ? link->mac
+		       : NULL;
+}
+
+static int hold_address(void *context, const struct hf_l2_addr *addr, struct hf_ms lifetime)
+{
+	const struct hf_l2_announcer *l2 = context;
+
+	if (is_answered_by_lbnode(l2, addr))
+		return hf_segment_subscribe(&l2->segment, addr->ifindex, &addr->address,
+					    lifetime.ms);
+	return hf_netlink_hold(l2->needs.forwarding->netlink, addr->ifindex, &addr->address,
+			       (uint32_t)((lifetime.ms + 999) / 1000));
+}
+
+/* An error does not matter: the kernel may have removed the address already. */
+static void release_address(void *context, const struct hf_l2_addr *addr)
+{
+	hold_address(context, addr, HF_MS(0));
+}
+
+static void send_frame(void *context, enum hf_neighbour_kind kind, const struct hf_l2_addr *addr)
+{
+	const struct hf_l2_announcer *l2 = context;
+	const struct hf_link *link = hf_network_link(&l2->needs.forwarding->network, addr->ifindex);
+	const bool is_unicast = hf_l2_addr_is_query_unicast(addr);
+	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
+	size_t length;
+
+	if (!link)
+		return;
+	if (!addr->is_held)
+		hf_segment_overhear(&l2->segment, addr->ifindex, &addr->address);
+	/* RFC 5227 allows probes only before an address is taken, so routine questions are ordinary
+	 * requests. */
+	if (kind == HF_NEIGHBOUR_QUESTION && addr->host_address.family == 4 &&
+	    (addr->is_held || is_unicast))
+		length = hf_neighbour_write_request(frame, &addr->address, &addr->host_address,
+						    link->mac, NULL);
+	else
+		length = hf_neighbour_write(frame, kind, &addr->address, link->mac);
+	if (is_unicast)
+		memcpy(frame, addr->claimant_mac, sizeof(addr->claimant_mac));
+	hf_segment_send(&l2->segment, addr->ifindex, frame, length);
+}
+
+static const struct hf_l2_election_ops election_ops = {
+	.hold = hold_address,
+	.release = release_address,
+	.send = send_frame,
+};
+
+static void on_election_timer(uv_timer_t *timer);
+
+/* Reads the socket first: if lbnode was late, an answer may be waiting there. */
+static void run_election(void *context)
+{
+	struct hf_l2_announcer *l2 = context;
+	struct hf_ms next;
+
+	if (!l2->segment.listens)
+		return;
+	hf_segment_read(&l2->segment);
+	next = hf_l2_election_tick(&l2->election, hf_now());
+	if (next.ms != HF_NEVER)
+		uv_timer_start(&l2->timer, on_election_timer,
+			       next.ms > hf_now().ms ? (uint64_t)(next.ms - hf_now().ms) : 0, 0);
+}
+
+static void on_election_timer(uv_timer_t *timer)
+{
+	HF_STEP("announcing addresses on the segment");
+
+	run_election(timer->data);
+}
+
+bool hf_l2_announcer_is_vip_abandoned(struct hf_l2_announcer *l2, const struct hf_address *vip)
+{
+	const struct hf_l2_addr *addr = hf_l2_election_find(&l2->election, vip);
+
+	return addr && hf_l2_addr_is_abandoned(addr);
+}
+
+/* A node stays one even if gossip loses it, so a host is judged only until it is found to be one.
+ */
+static void classify_claimant(const struct hf_l2_announcer *l2, struct hf_l2_addr *addr,
+			      const uint8_t mac[6])
+{
+	const enum hf_claimant kind = hf_peers_identify(l2->needs.forwarding, addr->ifindex, mac);
+
+	if (addr->claimant_kind != HF_CLAIMANT_IS_NODE ||
+	    memcmp(addr->claimant_mac, mac, sizeof(addr->claimant_mac)) != 0)
+		addr->claimant_kind = kind;
+}
+
+/* What gossip says about the node that uses this MAC address for it. */
+static enum hf_presence find_presence_by_mac(const struct hf_l2_announcer *l2, uint32_t ifindex,
+					     const uint8_t mac[6])
+{
+	const struct hf_network *network = &l2->needs.forwarding->network;
+	enum hf_presence presence = HF_PRESENCE_UNKNOWN;
+
+	for (uint32_t i = 0; i < network->neighbour_count && presence == HF_PRESENCE_UNKNOWN; i++) {
+		const struct hf_neighbour *n = &network->neighbours[i];
+
+		if (n->ifindex == ifindex && memcmp(n->mac, mac, sizeof(n->mac)) == 0)
+			presence = hf_presences_at(l2->needs.presences, &n->address);
+	}
+	return presence;
+}
+
+void hf_l2_announcer_on_nodes_change(struct hf_l2_announcer *l2)
+{
+	for (struct hf_l2_addr *addr = l2->election.addrs;
+	     addr < l2->election.addrs + l2->election.count; addr++)
+		if (addr->is_vip && !addr->is_held && addr->claimed_at.ms)
+			hf_l2_election_set_presence(
+				addr, find_presence_by_mac(l2, addr->ifindex, addr->claimant_mac),
+				hf_now());
+	hf_l2_announcer_reassign(l2);
+}
+
+static void on_neighbour_frame(void *context, enum hf_neighbour_kind kind, bool is_unicast,
+			       uint32_t ifindex, const struct hf_address *address,
+			       const uint8_t mac[6])
+{
+	struct hf_l2_announcer *l2 = context;
+	struct hf_l2_addr *addr = hf_l2_election_find(&l2->election, address);
+	enum hf_presence presence = HF_PRESENCE_UNKNOWN;
+
+	if (kind == HF_NEIGHBOUR_CLAIM && addr && addr->is_vip && addr->ifindex == ifindex) {
+		classify_claimant(l2, addr, mac);
+		presence = find_presence_by_mac(l2, ifindex, mac);
+		hf_l2_election_set_presence(addr, presence, hf_now());
+	}
+	if (is_unicast && (presence == HF_PRESENCE_DEAD || presence == HF_PRESENCE_LEFT))
+		hf_l2_election_on_stale_reply(&l2->election, ifindex, address, mac, hf_now());
+	else
+		hf_l2_election_on_frame(&l2->election, kind, ifindex, address, mac, hf_now());
+	if (kind != HF_NEIGHBOUR_CLAIM)
+		return;
+	hf_direct_hear(l2->needs.direct, address, mac);
+	if (!addr && hf_presences_at(l2->needs.presences, address) == HF_PRESENCE_UNKNOWN)
+		hf_hearing_take_host(&l2->election.rx_check, ifindex, address, mac, hf_now());
+}
+
+/* Returns the interface's index, or 0 if it can't have the hop. A VIP is held only where the data
+ * plane gets its packets. */
+static uint32_t usable_ifindex(const struct hf_l2_announcer *l2, const struct hf_l2_addr *addr,
+			       const char *name)
+{
+	const struct hf_forwarding *forwarding = l2->needs.forwarding;
+	const struct hf_link *link = hf_network_link(&forwarding->network, if_nametoindex(name));
+
+	return link && link->up && (!addr->is_vip || hf_forwarding_accepts(forwarding, link->mac))
+		       ? link->ifindex
+		       : 0;
+}
+
+/* All nodes have the same ranges, but their cards may have other names. */
+static bool lacks_all_interfaces(const struct hf_config_vip_range *range)
+{
+	for (uint32_t i = 0; i < range->interface_count; i++)
+		if (if_nametoindex(range->interfaces[i]))
+			return false;
+	return true;
+}
+
+static uint32_t find_vip_interface(const struct hf_l2_announcer *l2, const struct ifaddrs *ifaddrs,
+				   const struct hf_l2_addr *addr)
+{
+	const struct hf_config_vip_range *range =
+		hf_config_range_of(get_config(l2), &addr->address);
+	const struct hf_prefix prefix = hf_prefix_of_host(&addr->address);
+	char interface[IF_NAMESIZE];
+	struct hf_address own;
+	const int err = hf_subnet_search(ifaddrs, &prefix, interface, &own);
+	uint32_t found = 0;
+
+	if (!range->by_arp)
+		return 0;
+	if (err == -ENOENT && !range->interface_count && get_config(l2)->is_for_kubernetes &&
+	    hf_config_has_only_arp(get_config(l2)))
+		return usable_ifindex(l2, addr, l2->needs.interfaces->names[0]);
+	if (!range->interface_count || err == -EADDRINUSE)
+		return err ? 0 : usable_ifindex(l2, addr, interface);
+	for (uint32_t i = 0; i < range->interface_count && !err; i++)
+		if (strcmp(range->interfaces[i], interface) == 0)
+			return usable_ifindex(l2, addr, interface);
+	for (uint32_t i = 0; i < range->interface_count && !found; i++)
+		found = usable_ifindex(l2, addr, range->interfaces[i]);
+	if (!found && !get_config(l2)->is_for_kubernetes && lacks_all_interfaces(range))
+		return usable_ifindex(l2, addr, l2->needs.interfaces->names[0]);
+	return found;
+}
+
+/* Returns the interface on the hop's segment, or 0. Both families' next hops are on the same one.
+ */
+static uint32_t find_interface(struct hf_l2_announcer *l2, const struct ifaddrs *ifaddrs,
+			       const struct hf_l2_addr *addr)
+{
+	const struct hf_config_steady *config = &get_config(l2)->bgp.steady;
+	const struct hf_prefix *prefix =
+		config->prefix_ipv4.address.family ? &config->prefix_ipv4 : &config->prefix_ipv6;
+	char interface[IF_NAMESIZE], text[HF_ADDRESS_TEXT];
+	struct hf_address own;
+	int err;
+
+	if (addr->is_vip)
+		return find_vip_interface(l2, ifaddrs, addr);
+	err = hf_subnet_search(ifaddrs, prefix, interface, &own);
+	if (err && !l2->is_subnet_missing)
+		hf_error("can't hold next hops, because no interface is on the subnet of %s; run "
+			 "`lbctl check`",
+			 hf_prefix_format(prefix, text));
+	l2->is_subnet_missing = err;
+	return err ? 0 : usable_ifindex(l2, addr, interface);
+}
+
+/* Programs take an interface's first address for the host's own. A held IPv4 address comes before
+ * that if a former release has added it, or if the host has got its own address again. */
+static bool precedes_own_address(const struct ifaddrs *ifaddrs, const struct ifaddrs *held)
+{
+	bool has_passed = false;
+	struct hf_address own;
+
+	for (const struct ifaddrs *a = ifaddrs; a; a = a->ifa_next) {
+		has_passed |= a == held;
+		if (strcmp(a->ifa_name, held->ifa_name) == 0 &&
+		    hf_subnet_address(a->ifa_addr, &own) && own.family == 4 &&
+		    !hf_subnet_is_none(a))
+			return has_passed;
+	}
+	return false;
+}
+
+static struct hf_address find_own_address(const struct ifaddrs *ifaddrs,
+					  const struct hf_l2_addr *addr)
+{
+	const struct hf_prefix prefix = hf_prefix_of_host(&addr->address);
+	char interface[IF_NAMESIZE];
+	struct hf_address own;
+
+	if (hf_subnet_search(ifaddrs, &prefix, interface, &own) == 0 &&
+	    if_nametoindex(interface) == addr->ifindex)
+		return own;
+	return (struct hf_address){ .family = 0 };
+}
+
+/* Finds the hops' interfaces, and compares their addresses with what is held. `is_gone`: an address
+ * has been removed. This comes before they are renewed, which would hide that. */
+static void assign_interfaces(struct hf_l2_announcer *l2, bool was_removed)
+{
+	struct ifaddrs *ifaddrs;
+
+	if (!l2->election.count || getifaddrs(&ifaddrs) < 0)
+		return;
+	for (struct hf_l2_addr *addr = l2->election.addrs;
+	     addr < l2->election.addrs + l2->election.count; addr++) {
+		const struct ifaddrs *entry = hf_subnet_entry(ifaddrs, &addr->address);
+		const uint32_t old_ifindex = addr->ifindex;
+		const struct hf_link *link;
+
+		hf_l2_election_set_interface(&l2->election, addr, find_interface(l2, ifaddrs, addr),
+					     hf_now());
+		addr->host_address = find_own_address(ifaddrs, addr);
+		link = hf_network_link(&l2->needs.forwarding->network, addr->ifindex);
+		if (link)
+			hf_l2_election_set_mac(addr, link->mac, hf_now());
+		while (entry && if_nametoindex(entry->ifa_name) != addr->ifindex)
+			entry = hf_subnet_entry(entry->ifa_next, &addr->address);
+		addr->is_held |= !old_ifindex && entry && hf_subnet_is_none(entry);
+		l2->was_address_removed |=
+			was_removed && addr->is_held && !entry && !is_answered_by_lbnode(l2, addr);
+		if (addr->is_held && entry && precedes_own_address(ifaddrs, entry)) {
+			release_address(l2, addr);
+			hold_address(l2, addr, l2->election.lifetime);
+		}
+	}
+	freeifaddrs(ifaddrs);
+}
+
+void hf_l2_announcer_on_network_change(struct hf_l2_announcer *l2,
+				       const struct hf_netlink_news *changes)
+{
+	if (!changes->routes && !changes->held)
+		return;
+	l2->knows_cards &= !changes->routes;
+	l2->are_routers_current &= !changes->routes;
+	assign_interfaces(l2, changes->held);
+	run_election(l2);
+}
+
+/* Neighbours may have learnt another card's MAC address for this host. */
+static void announce_own_addresses(struct hf_l2_announcer *l2)
+{
+	HF_FREED_IFADDRS struct ifaddrs *ifaddrs = NULL;
+
+	if (getifaddrs(&ifaddrs) < 0)
+		return;
+	for (const struct ifaddrs *a = ifaddrs; a; a = a->ifa_next) {
+		struct hf_l2_addr own = { .ifindex = if_nametoindex(a->ifa_name) };
+		bool has_l2_addresses = false;
+
+		for (uint32_t i = 0; i < l2->election.count; i++)
+			has_l2_addresses |= l2->election.addrs[i].ifindex == own.ifindex;
+		if (has_l2_addresses && hf_subnet_address(a->ifa_addr, &own.address) &&
+		    own.address.family == 4)
+			send_frame(l2, HF_NEIGHBOUR_CLAIM, &own);
+	}
+}
+
+static void silence_other_cards(struct hf_l2_announcer *l2)
+{
+	const struct hf_interfaces *interfaces = l2->needs.interfaces;
+	const uint32_t old_count = l2->other_cards;
+
+	/* The kernel does not report changes of the cards' settings. */
+	if ((l2->knows_cards && !l2->other_cards) || !l2->election.count ||
+	    !get_config(l2)->node.sets_up)
+		return;
+	l2->knows_cards = true;
+	l2->other_cards = hf_other_cards_silence(l2->needs.lbnode->instance,
+						 (const char *const *)interfaces->names,
+						 interfaces->own_count);
+	if (l2->other_cards > old_count)
+		announce_own_addresses(l2);
+}
+
+void hf_l2_announcer_repair(struct hf_l2_announcer *l2)
+{
+	silence_other_cards(l2);
+	if (!l2->was_address_removed)
+		return;
+	l2->was_address_removed = false;
+	hf_l2_election_renew_soon(&l2->election, hf_now());
+	run_election(l2);
+	if (hf_repair_note("the virtual next hops", HF_PUT_BACK, hf_now()))
+		hf_warning("another program had removed virtual next hops or VIPs from their "
+			   "interface: this node holds them again");
+}
+
+void hf_l2_announcer_set_cut_off(struct hf_l2_announcer *l2, bool is_cut_off)
+{
+	l2->is_cut_off = is_cut_off;
+}
+
+bool hf_l2_announcer_should_yield(const struct hf_l2_announcer *l2)
+{
+	const bool has_next_hops = get_config(l2)->bgp.steady.next_hops;
+
+	return ((has_next_hops || get_config(l2)->by_arp) &&
+		(l2->needs.readiness->draining || l2->is_cut_off)) ||
+	       (has_next_hops && l2->needs.lease->heard && l2->needs.lease->withdrawn);
+}
+
+/* A node that can't announce, but could serve, keeps the next hops that it holds, since other nodes
+ * announce the same ones. So a restart of lbnode, syncd, lbbgp or BIRD moves nothing. */
+void hf_l2_announcer_reassign(struct hf_l2_announcer *l2)
+{
+	const struct hf_speakers *speakers = &l2->needs.lease->speakers, unknown = { 0 };
+	const bool should_yield = hf_l2_announcer_should_yield(l2);
+
+	if (!l2->election.count)
+		return;
+	if (!hf_speakers_self(speakers) && !should_yield)
+		speakers = &unknown;
+	hf_l2_election_assign_roles(&l2->election, speakers,
+				    !should_yield && !hf_readiness_why_not(l2->needs.readiness),
+				    hf_now());
+	run_election(l2);
+}
+
+void hf_l2_announcer_configure(struct hf_l2_announcer *l2)
+{
+	const struct hf_config *config = get_config(l2);
+
+	if (!config->by_arp)
+		l2->vip_count = 0;
+	hf_segment_forget_overheard(&l2->segment);
+	hf_l2_election_configure(&l2->election, &config->bgp.steady, l2->vips, l2->vip_count,
+				 HF_MS(config->bgp.lease_time_ms), hf_now());
+	if (l2->election.count) {
+		hf_neighbours_find_routers(l2);
+		hf_segment_listen(&l2->segment, l2->needs.lbnode->loop);
+	}
+	assign_interfaces(l2, false);
+	silence_other_cards(l2);
+	hf_l2_announcer_reassign(l2);
+}
+
+/* Returns whether one of them has another active server. */
+static bool update_vip_details(struct hf_l2_announcer *l2, const struct hf_lease_vip *vips,
+			       uint32_t count)
+{
+	bool has_switched = false;
+
+	for (uint32_t i = 0; i < count; i++) {
+		struct hf_l2_addr *addr = hf_l2_election_find(&l2->election, &vips[i].vips.address);
+
+		if (!addr || !hf_prefix_is_host(&vips[i].vips))
+			continue;
+		addr->is_draining = vips[i].leaving;
+		has_switched |= addr->active_node != vips[i].active_node;
+		addr->active_node = vips[i].active_node;
+	}
+	return has_switched;
+}
+
+void hf_l2_announcer_set_vips(struct hf_l2_announcer *l2, const struct hf_lease_vip *vips,
+			      uint32_t count)
+{
+	uint32_t host_count = 0;
+	bool differs = false;
+
+	for (uint32_t i = 0; i < count && get_config(l2)->by_arp; i++) {
+		if (!hf_prefix_is_host(&vips[i].vips) || host_count == HF_CONFIG_ARP_VIPS_MAX)
+			continue;
+		differs |= !hf_address_equal(&l2->vips[host_count], &vips[i].vips.address);
+		l2->vips[host_count++] = vips[i].vips.address;
+	}
+	differs |= host_count != l2->vip_count;
+	l2->vip_count = host_count;
+	if (differs)
+		hf_l2_announcer_configure(l2);
+	if (host_count && update_vip_details(l2, vips, count))
+		hf_l2_announcer_reassign(l2);
+}
+
+void hf_l2_announcer_open(struct hf_l2_announcer *l2, const struct hf_config *config)
+{
+	int err = hf_segment_open(&l2->segment);
+
+	if (err && (config->bgp.steady.next_hops || config->by_arp))
+		hf_error("can't open a packet socket: %s; next hops and ARP need one, so grant "
+			 "CAP_NET_RAW",
+			 strerror(-err));
+}
+
+void hf_l2_announcer_close(struct hf_l2_announcer *l2)
+{
+	hf_segment_close(&l2->segment);
+}
+
+void hf_l2_announcer_start(struct hf_l2_announcer *l2, const struct hf_l2_announcer_deps *needs)
+{
+	l2->needs = *needs;
+	l2->segment.hear = on_neighbour_frame;
+	l2->segment.resolve = get_reply_mac;
+	l2->segment.heard = run_election;
+	l2->segment.context = l2;
+	hf_l2_election_init(&l2->election, &election_ops, l2);
+	hf_neighbours_start(l2);
+	uv_timer_init(l2->needs.lbnode->loop, &l2->timer);
+	l2->timer.data = l2;
+	hf_l2_announcer_configure(l2);
+}
+
+void hf_l2_announcer_stop(struct hf_l2_announcer *l2)
+{
+	hf_segment_stop(&l2->segment);
+	uv_close((uv_handle_t *)&l2->timer, NULL);
+}
+
+void hf_l2_announcer_release_all(const struct hf_config *config)
+{
+	struct hf_netlink *netlink = NULL;
+	int held = hf_netlink_open(&netlink);
+
+	if (!held)
+		held = hf_netlink_hold_all(netlink, 0);
+	if (held < 0)
+		hf_warning(
+			"can't release next hops and VIPs: %s; they expire within bgp.lease_time",
+			strerror(-held));
+	hf_netlink_close(netlink);
+	if (held > 0) {
+		hf_notice("released %d next hops and VIPs; other nodes take them over", held);
+		sleep(HF_L2_HANDOVER_S);
+	} else if (config && config->by_arp) {
+		/* A VIP may just have expired. Its packets then still arrive, and the kernel of a
+		 * node that is a backend would reset the connections of all other backends. */
+		sleep(HF_L2_VIP_HANDOVER_S);
+	}
+}
