@@ -256,7 +256,7 @@ target_link_libraries(lbnode_announce_core PUBLIC lbnode_plan_core)
 
 # Announces VIPs through lbbgp, and by ARP.
 add_library(lbnode_announce STATIC
-    announce/announcing.c
+    announce/announcer.c
     announce/feed_report.c
     announce/lease_client.c
     announce/neighbours.c

@@ -47,7 +47,7 @@ static void on_network(uv_poll_t *handle, int status, int events)
 	hf_interfaces_follow(&p->interfaces);
 	if (news.routes)
 		hf_auto_interfaces_follow(&p->interfaces);
-	hf_lease_client_changed(&p->lease);
+	hf_lease_client_renew_soon(&p->lease);
 	if (p->checks.tunnel)
 		hf_probe_tunnel_follow(p->checks.tunnel);
 	hf_l2_announcer_on_network_change(&p->steadying, &news);
@@ -279,7 +279,7 @@ void hf_on_plan_applied(void *context, const struct hf_plan *plan)
 
 	hf_flows_on_plan_change(&p->flows);
 	hf_sync_client_set_digests(&p->sync, hf_config_digest(plan->config), plan->digest);
-	hf_lease_client_changed(&p->lease);
+	hf_lease_client_renew_soon(&p->lease);
 }
 
 void hf_on_configured(void *context)
@@ -289,14 +289,14 @@ void hf_on_configured(void *context)
 	hf_flows_set_timeouts(&p->flows, p->lbnode.config);
 	hf_health_setup_update_tunnel(&p->checks);
 	hf_l2_announcer_configure(&p->steadying);
-	hf_announcing_configure(&p->announcing);
+	hf_announcer_configure(&p->announcing);
 }
 
 void hf_on_vips_changed(void *context)
 {
 	struct hf_parts *p = context;
 
-	hf_lease_client_changed(&p->lease);
+	hf_lease_client_renew_soon(&p->lease);
 }
 
 void hf_on_vips_drained(void *context, const struct hf_prefix *vips)

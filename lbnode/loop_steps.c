@@ -110,7 +110,7 @@ static void stop_steadying(struct hf_parts *p)
 
 static int start_announcing(struct hf_parts *p)
 {
-	const struct hf_announcing_needs needs = {
+	const struct hf_announcer_deps needs = {
 		.lbnode = &p->lbnode,
 		.planner = p->planner,
 		.forwarding = p->forwarding,
@@ -119,18 +119,18 @@ static int start_announcing(struct hf_parts *p)
 		.path_probes = p->path_probes,
 		.readiness = &p->readiness,
 		.lease = &p->lease,
-		.steadying = &p->steadying,
+		.l2_announcer = &p->steadying,
 		.interfaces = &p->interfaces,
 		.sync = &p->sync,
 	};
 
-	hf_announcing_start(&p->announcing, &needs);
+	hf_announcer_start(&p->announcing, &needs);
 	return 0;
 }
 
 static void stop_announcing(struct hf_parts *p)
 {
-	hf_announcing_stop(&p->announcing);
+	hf_announcer_stop(&p->announcing);
 }
 
 static int start_metrics(struct hf_parts *p)

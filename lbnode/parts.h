@@ -4,7 +4,7 @@
 #ifndef HF_LBNODE_PARTS_H
 #define HF_LBNODE_PARTS_H
 
-#include "lbnode/announce/announcing.h"
+#include "lbnode/announce/announcer.h"
 #include "lbnode/announce/feed_report.h"
 #include "lbnode/announce/l2_announcer.h"
 #include "lbnode/announce/lease_client.h"
@@ -72,7 +72,7 @@ struct hf_parts {
 
 	/* VIPs: */
 	struct hf_readiness readiness;
-	struct hf_announcing announcing;
+	struct hf_announcer announcing;
 	struct hf_lease_client lease;
 	struct hf_l2_announcer steadying;
 	struct hf_feed_report feed_report;

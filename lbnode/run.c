@@ -44,7 +44,7 @@ int hf_lbnode_detach(const char *instance)
 	if (lock < 0)
 		return lock;
 	hf_bpf_log_open();
-	hf_lease_end(instance);
+	hf_lease_withdraw_all(instance);
 	config = hf_history_load(instance);
 	hf_l2_announcer_release_all(config);
 	hf_start_grace_forget(instance);

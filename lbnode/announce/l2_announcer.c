@@ -394,7 +394,7 @@ bool hf_l2_announcer_should_yield(const struct hf_l2_announcer *l2)
 
 	return ((has_next_hops || get_config(l2)->by_arp) &&
 		(l2->needs.readiness->draining || l2->is_cut_off)) ||
-	       (has_next_hops && l2->needs.lease->heard && l2->needs.lease->withdrawn);
+	       (has_next_hops && l2->needs.lease->has_reply && l2->needs.lease->withdrawn);
 }
 
 /* A node that can't announce, but could serve, keeps the next hops that it holds, since other nodes
@@ -443,7 +443,7 @@ static bool update_vip_details(struct hf_l2_announcer *l2, const struct hf_lease
 
 		if (!addr || !hf_prefix_is_host(&vips[i].vips))
 			continue;
-		addr->is_draining = vips[i].leaving;
+		addr->is_draining = vips[i].is_removed;
 		has_switched |= addr->active_node != vips[i].active_node;
 		addr->active_node = vips[i].active_node;
 	}

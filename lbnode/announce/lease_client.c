@@ -11,11 +11,11 @@
 #include "lib/version.h"
 #include "proto/bgp.pb-c.h"
 
-#define VIPS_A_PACKET 512
-#define RENEW_MS      1000
-#define RENEWALS      4	   /* in a lease's life: three may get lost */
-#define GATHER_MS     5	   /* changes within this time are sent together */
-#define END_MS	      2000 /* how long lbbgp has to withdraw all VIPs */
+#define VIPS_PER_MESSAGE      512
+#define MAX_RENEW_INTERVAL_MS 1000
+#define RENEWALS_PER_LEASE    4	   /* in a lease's life: three may get lost */
+#define COALESCE_MS	      5	   /* changes within this time are sent together */
+#define WITHDRAW_TIMEOUT_MS   2000 /* how long lbbgp has to withdraw all VIPs */
 
 static void on_lease_timer(uv_timer_t *timer);
 
@@ -53,33 +53,33 @@ static void fill_vip(Holdfast__LeaseVip *to, const struct hf_lease_vip *vip)
 	to->reachable = vip->reachable;
 	to->needed = vip->needed;
 	to->nodes = vip->nodes;
-	to->leaving = vip->leaving;
+	to->leaving = vip->is_removed;
 	to->is_cut_off = vip->is_cut_off;
-	to->open = vip->open;
-	to->ways = vip->ways;
+	to->open = vip->enabled;
+	to->ways = vip->resolved;
 	to->decision = vip->drain.version;
 	to->is_drained = vip->drain.is_drained;
 	to->service = (char *)vip->service;
 }
 
-static bool send_vips(struct hf_lease_client *c, const struct hf_lease *lease, uint32_t from)
+static bool send_vips(struct hf_lease_client *c, const struct hf_lease *lease, uint32_t first)
 {
-	static Holdfast__LeaseVip vips[VIPS_A_PACKET], *list[VIPS_A_PACKET];
+	static Holdfast__LeaseVip vips[VIPS_PER_MESSAGE], *list[VIPS_PER_MESSAGE];
 	Holdfast__ToBgp message = HOLDFAST__TO_BGP__INIT;
 	Holdfast__Lease body = HOLDFAST__LEASE__INIT;
 	uint32_t count = 0;
 
-	for (; count < VIPS_A_PACKET && from + count < lease->count; count++) {
-		fill_vip(&vips[count], &lease->vips[from + count]);
+	for (; count < VIPS_PER_MESSAGE && first + count < lease->count; count++) {
+		fill_vip(&vips[count], &lease->vips[first + count]);
 		list[count] = &vips[count];
 	}
 	body.program = "lbnode " HF_VERSION;
-	body.first = !from;
+	body.first = !first;
 	if (body.first)
 		fill_speakers(&body, &c->speakers);
-	body.last = from + count == lease->count;
+	body.last = first + count == lease->count;
 	body.ready = lease->ready;
-	body.why_not = (char *)lease->why_not;
+	body.why_not = (char *)lease->not_ready_reason;
 	body.draining = lease->draining;
 	body.is_forced = lease->is_forced;
 	body.has_decisions = true;
@@ -100,7 +100,7 @@ static bool send_lease(struct hf_lease_client *c, const struct hf_lease *lease)
 	do {
 		if (!send_vips(c, lease, from))
 			return false;
-		from += VIPS_A_PACKET;
+		from += VIPS_PER_MESSAGE;
 	} while (from < lease->count);
 	return true;
 }
@@ -108,17 +108,17 @@ static bool send_lease(struct hf_lease_client *c, const struct hf_lease *lease)
 static void on_lease_timer(uv_timer_t *timer)
 {
 	struct hf_lease_client *c = timer->data;
-	int64_t renew = c->lease_time.ms / RENEWALS;
+	int64_t interval = c->lease_time.ms / RENEWALS_PER_LEASE;
 	struct hf_lease lease;
 
-	set_lease_timer(c, renew < RENEW_MS ? renew : RENEW_MS);
-	if (!c->ask(c->context, &lease))
+	set_lease_timer(c, interval < MAX_RENEW_INTERVAL_MS ? interval : MAX_RENEW_INTERVAL_MS);
+	if (!c->build_lease(c->context, &lease))
 		return;
 	if (!c->client)
-		c->hear(c->context,
-			(struct hf_lease_answer){ .can_announce = lease.ready && !lease.draining });
+		c->on_reply(c->context, (struct hf_lease_reply){ .can_announce = lease.ready &&
+										 !lease.draining });
 	if (c->connected)
-		c->holds_until.ms = hf_now().ms + c->lease_time.ms;
+		c->lease_expires.ms = hf_now().ms + c->lease_time.ms;
 	/* If the lease can't be sent now, it is sent again on the next connection. */
 	if (c->connected && !send_lease(c, &lease))
 		hf_client_hang_up(c->client, -EAGAIN);
@@ -134,142 +134,144 @@ static void on_lbbgp_connected(void *context, const Holdfast__NodeHello *hello)
 	set_lease_timer(c, 0);
 }
 
-static void on_lbbgp_gone(void *context, int err)
+static void on_lbbgp_disconnected(void *context, int err)
 {
 	struct hf_lease_client *c = context;
 
 	if (c->connected)
 		hf_notice("lost the connection to lbbgp: %s", hf_seqpacket_why(err));
-	c->connected = c->heard = false;
-	c->hear(c->context, (struct hf_lease_answer){ .can_announce = false });
+	c->connected = c->has_reply = false;
+	c->on_reply(c->context, (struct hf_lease_reply){ .can_announce = false });
 	/* No lbbgp has ever run: even after it has ended, its socket stays there. */
 	if (err == -ENOENT)
-		c->holds_until.ms = 0;
+		c->lease_expires.ms = 0;
 }
 
 /* Of several answers the last one counts. */
-static void take_from_lbbgp(void *context, const ProtobufCMessage *message)
+static void on_lbbgp_message(void *context, const ProtobufCMessage *message)
 {
 	const Holdfast__FromBgp *m = (const Holdfast__FromBgp *)message;
 	struct hf_lease_client *c = context;
 
-	c->heard = m->body_case == HOLDFAST__FROM_BGP__BODY_TAKEN;
-	if (!c->heard) {
+	c->has_reply = m->body_case == HOLDFAST__FROM_BGP__BODY_TAKEN;
+	if (!c->has_reply) {
 		hf_client_hang_up(c->client, -EBADMSG);
 		return;
 	}
 	c->withdrawn = m->taken->withdrawn;
 	c->is_needed = m->taken->is_needed;
-	c->hear(c->context,
-		(struct hf_lease_answer){ m->taken->can_announce, m->taken->lacks,
-					  m->taken->open_links, m->taken->n_open_links });
+	c->on_reply(c->context,
+		    (struct hf_lease_reply){ m->taken->can_announce, m->taken->lacks,
+					     m->taken->open_links, m->taken->n_open_links });
 }
 
 void hf_lease_client_start(struct hf_lease_client *c, uv_loop_t *loop, const char *instance,
-			   hf_lease_ask ask, hf_lease_hear hear, void *context)
+			   hf_lease_build_fn build_lease, hf_lease_reply_fn on_reply, void *context)
 {
 	c->instance = instance;
-	c->ask = ask;
-	c->hear = hear;
+	c->build_lease = build_lease;
+	c->on_reply = on_reply;
 	c->context = context;
 	uv_timer_init(loop, &c->timer);
 	c->timer.data = c;
 }
 
-static void end_lease(struct hf_lease_client *c)
+static void disconnect_lbbgp(struct hf_lease_client *c)
 {
 	hf_client_delete(c->client);
 	c->client = NULL;
-	c->connected = c->heard = false;
+	c->connected = c->has_reply = false;
 	c->lease_time.ms = 0;
 }
 
-void hf_lease_client_set_life(struct hf_lease_client *c, struct hf_ms life, bool has_lbbgp)
+void hf_lease_client_set_lease_time(struct hf_lease_client *c, struct hf_ms lease_time,
+				    bool has_lbbgp)
 {
-	static const struct hf_client_calls from_lbbgp = {
+	static const struct hf_client_calls callbacks = {
 		.connected = on_lbbgp_connected,
-		.take = take_from_lbbgp,
-		.gone = on_lbbgp_gone,
+		.take = on_lbbgp_message,
+		.gone = on_lbbgp_disconnected,
 	};
 
 	if (!has_lbbgp)
-		end_lease(c);
-	if (!life.ms) {
+		disconnect_lbbgp(c);
+	if (!lease_time.ms) {
 		uv_timer_stop(&c->timer);
 		return;
 	}
 	/* The former lbnode may have renewed it a moment ago. */
 	if (has_lbbgp && !c->client) {
-		c->holds_until.ms = hf_now().ms + life.ms;
+		c->lease_expires.ms = hf_now().ms + lease_time.ms;
 		c->client = hf_client_new(c->timer.loop, HOLDFAST__PROGRAM__PROGRAM_LBBGP,
-					  c->instance, &from_lbbgp, c);
+					  c->instance, &callbacks, c);
 	}
-	c->lease_time = life;
+	c->lease_time = lease_time;
 	set_lease_timer(c, 0);
 }
 
-void hf_lease_client_set_speakers(struct hf_lease_client *c, const struct hf_cluster_news *news)
+void hf_lease_client_set_speakers(struct hf_lease_client *c, const struct hf_cluster_news *report)
 {
-	if (hf_lease_take_speakers(&c->speakers, news) < 0)
+	if (hf_lease_update_speakers(&c->speakers, report) < 0)
 		hf_error("no memory for the nodes that can announce VIPs; the former ones count");
-	hf_lease_client_changed(c);
+	hf_lease_client_renew_soon(c);
 }
 
-void hf_lease_client_changed(struct hf_lease_client *c)
+void hf_lease_client_renew_soon(struct hf_lease_client *c)
 {
 	if ((c->connected || (!c->client && c->lease_time.ms)) &&
-	    uv_timer_get_due_in(&c->timer) > GATHER_MS)
-		set_lease_timer(c, GATHER_MS);
+	    uv_timer_get_due_in(&c->timer) > COALESCE_MS)
+		set_lease_timer(c, COALESCE_MS);
 }
 
 void hf_lease_client_stop(struct hf_lease_client *c)
 {
-	end_lease(c);
+	disconnect_lbbgp(c);
 	hf_speakers_free(&c->speakers);
 	uv_close((uv_handle_t *)&c->timer, NULL);
 }
 
 bool hf_lease_client_is_withdrawn(const struct hf_lease_client *c)
 {
-	return !c->client || (c->heard ? c->withdrawn : hf_now().ms >= c->holds_until.ms);
+	return !c->client || (c->has_reply ? c->withdrawn : hf_now().ms >= c->lease_expires.ms);
 }
 
-static bool serve_nothing(void *context, struct hf_lease *lease)
+static bool build_empty_lease(void *context, struct hf_lease *lease)
 {
 	(void)context;
-	*lease = (struct hf_lease){ .why_not = "lbnode --detach has ended the data plane" };
+	*lease =
+		(struct hf_lease){ .not_ready_reason = "lbnode --detach has ended the data plane" };
 	return true;
 }
 
-static void ignore(void *context, struct hf_lease_answer answer)
+static void ignore_reply(void *context, struct hf_lease_reply reply)
 {
 	(void)context;
-	(void)answer;
+	(void)reply;
 }
 
-void hf_lease_end(const char *instance)
+void hf_lease_withdraw_all(const char *instance)
 {
-	const struct timespec routers = { .tv_sec = 1 };
+	const struct timespec convergence_time = { .tv_sec = 1 };
 	struct hf_lease_client c = { .client = NULL };
-	int64_t until = hf_now().ms + END_MS;
-	bool announced = false;
+	int64_t deadline = hf_now().ms + WITHDRAW_TIMEOUT_MS;
+	bool was_announced = false;
 	uv_loop_t loop;
 
 	if (uv_loop_init(&loop) < 0)
 		return;
-	hf_lease_client_start(&c, &loop, instance, serve_nothing, ignore, NULL);
-	hf_lease_client_set_life(&c, HF_MS(END_MS), true);
-	while (!hf_lease_client_is_withdrawn(&c) && hf_now().ms < until) {
+	hf_lease_client_start(&c, &loop, instance, build_empty_lease, ignore_reply, NULL);
+	hf_lease_client_set_lease_time(&c, HF_MS(WITHDRAW_TIMEOUT_MS), true);
+	while (!hf_lease_client_is_withdrawn(&c) && hf_now().ms < deadline) {
 		uv_run(&loop, UV_RUN_ONCE);
-		announced |= c.heard && !c.withdrawn;
-		if (c.heard)
-			hf_lease_client_changed(&c);
+		was_announced |= c.has_reply && !c.withdrawn;
+		if (c.has_reply)
+			hf_lease_client_renew_soon(&c);
 	}
 	hf_lease_client_stop(&c);
 	uv_run(&loop, UV_RUN_DEFAULT);
 	uv_loop_close(&loop);
 	/* BIRD has withdrawn the VIPs, but routers keep sending for a moment, and a kernel without
 	 * the data plane would reset these connections. */
-	if (announced)
-		nanosleep(&routers, NULL);
+	if (was_announced)
+		nanosleep(&convergence_time, NULL);
 }

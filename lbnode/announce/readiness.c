@@ -46,7 +46,7 @@ void hf_readiness_step_in(struct hf_readiness *r)
 		return;
 	}
 	hf_notice("no longer standing aside: this node forwards packets for VIPs");
-	hf_lease_client_changed(r->needs.lease);
+	hf_lease_client_renew_soon(r->needs.lease);
 }
 
 /* A node that serves already stays ready if it gets one more file, which is not there yet. */
@@ -119,7 +119,7 @@ const char *hf_readiness_why_not(struct hf_readiness *r)
 void hf_readiness_set_informed(struct hf_readiness *r)
 {
 	r->synced = true;
-	hf_lease_client_changed(r->needs.lease);
+	hf_lease_client_renew_soon(r->needs.lease);
 }
 
 void hf_readiness_set_behind(struct hf_readiness *r, bool is_behind)
@@ -159,7 +159,7 @@ static bool update_drain(struct hf_readiness *r, const char *author, const char 
 	r->draining = draining;
 	r->quiet_since = hf_now();
 	hf_sync_client_set_draining(r->needs.sync, draining);
-	hf_lease_client_changed(r->needs.lease);
+	hf_lease_client_renew_soon(r->needs.lease);
 	log_drain(draining, draining ? r->drain.author : author,
 		  draining ? r->drain.reason : reason);
 	return true;

@@ -40,7 +40,7 @@ bool hf_answer_state(const struct hf_draining_needs *n, struct hf_connection *to
 	body.others = sync->others;
 	body.gave_up = sync->gave_up;
 	body.announced = !hf_lease_client_is_withdrawn(n->lease);
-	body.is_needed = n->lease->heard && n->lease->is_needed;
+	body.is_needed = n->lease->has_reply && n->lease->is_needed;
 	body.held = hf_l2_election_count_held(n->steady, true) +
 		    hf_l2_election_count_held(n->steady, false);
 	body.serves = body.draining && hf_own_backend_is_busy(n->own_backend);

@@ -9,11 +9,12 @@
 
 #include "lbnode/bpf/maps/service_key.h"
 
-static void count_pool(const struct hf_plan *plan, uint32_t p, hf_lease_look look, void *context,
-		       struct hf_lease_vip *counts)
+static void count_pool_backends(const struct hf_plan *plan, uint32_t pool_index,
+				hf_lease_path_fn get_path, void *context,
+				struct hf_lease_vip *counts)
 {
-	const struct hf_plan_pool *pool = &plan->pools[p];
-	bool has_silent_way = false, has_live_way = false;
+	const struct hf_plan_pool *pool = &plan->pools[pool_index];
+	bool has_silent_path = false, has_live_path = false;
 
 	*counts = (struct hf_lease_vip){ .needed = pool->config->min_backends };
 	/* Backups are there to keep the service going with too few backends. */
@@ -21,41 +22,41 @@ static void count_pool(const struct hf_plan *plan, uint32_t p, hf_lease_look loo
 		counts->needed = 1;
 	for (uint32_t b = 0; b < pool->backend_count; b++) {
 		enum hf_usable_state state = pool->backends[b].state;
-		struct hf_lease_way way;
+		struct hf_lease_path path;
 
 		if (state == HF_USABLE_DISABLED)
 			continue;
-		way = look(context, pool->config, &pool->backends[b].member);
+		path = get_path(context, pool->config, &pool->backends[b].member);
 		if (pool->config->has_one_active && pool->backends[b].weight)
-			counts->active_node = way.node;
-		counts->open++;
-		counts->ways += way.is_reached;
-		has_silent_way |= way.is_silent;
+			counts->active_node = path.node;
+		counts->enabled++;
+		counts->resolved += path.is_resolved;
+		has_silent_path |= path.is_silent;
 		if (state != HF_USABLE_UP && state != HF_USABLE_STARTING)
 			continue;
 		/* A node that reaches only a spare backup can't serve: it has no slots. */
 		if (pool->backends[b].member.is_backup && !pool->backends[b].weight)
 			continue;
 		counts->usable++;
-		counts->reachable += way.is_reached && way.is_good;
-		has_live_way |= way.is_reached && way.is_good && !way.is_silent;
+		counts->reachable += path.is_resolved && path.passes_checks;
+		has_live_path |= path.is_resolved && path.passes_checks && !path.is_silent;
 	}
-	counts->is_cut_off = has_silent_way && !has_live_way;
+	counts->is_cut_off = has_silent_path && !has_live_path;
 }
 
 /* Returns how many backends a service has beyond those that it needs. The service with the fewest
  * represents its VIP. If all backends of a service look dead, it is announced nevertheless, unless
  * the configuration says otherwise. So it must not hide another service that lacks backends. */
-static int64_t spare(const struct hf_lease_vip *vip, bool announce_all_down)
+static int64_t count_spare_backends(const struct hf_lease_vip *vip, bool announce_all_down)
 {
-	if (!vip->open)
+	if (!vip->enabled)
 		return INT64_MIN;
-	if (!vip->usable && vip->ways && announce_all_down)
+	if (!vip->usable && vip->resolved && announce_all_down)
 		return INT64_MAX;
 	return (int64_t)MIN(vip->usable, vip->reachable) - vip->needed;
 }
 
-static int order_lease(const void *a, const void *b)
+static int compare_lease_vips(const void *a, const void *b)
 {
 	const struct hf_lease_vip *left = a, *right = b;
 	int64_t l = left->spare, r = right->spare;
@@ -66,7 +67,7 @@ static int order_lease(const void *a, const void *b)
 	return (l > r) - (l < r);
 }
 
-static void name_service(const struct hf_config_service *service, char *text, size_t size)
+static void format_service_name(const struct hf_config_service *service, char *text, size_t size)
 {
 	char protocol[HF_PROTOCOL_TEXT], ports[HF_PORTS_TEXT];
 
@@ -80,7 +81,7 @@ static uint32_t most_nodes(uint32_t a, uint32_t b)
 	return a && b ? MAX(a, b) : 0;
 }
 
-int hf_lease_fill(const struct hf_plan *plan, hf_lease_look look, void *context,
+int hf_lease_fill(const struct hf_plan *plan, hf_lease_path_fn get_path, void *context,
 		  struct hf_lease_vip *vips)
 {
 	const struct hf_config *config = plan->config;
@@ -90,17 +91,17 @@ int hf_lease_fill(const struct hf_plan *plan, hf_lease_look look, void *context,
 	if (!counts)
 		return -ENOMEM;
 	for (uint32_t p = 0; p < config->pool_count; p++)
-		count_pool(plan, p, look, context, &counts[p]);
+		count_pool_backends(plan, p, get_path, context, &counts[p]);
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		vips[i] = counts[config->services[i].pool];
 		vips[i].vips = config->services[i].vips;
 		vips[i].nodes = config->services[i].vip_nodes;
-		vips[i].spare =
-			spare(&vips[i], config->bgp.on_all_down == HF_CONFIG_ON_ALL_DOWN_ANNOUNCE);
-		name_service(&config->services[i], vips[i].service, sizeof(vips[i].service));
+		vips[i].spare = count_spare_backends(
+			&vips[i], config->bgp.on_all_down == HF_CONFIG_ON_ALL_DOWN_ANNOUNCE);
+		format_service_name(&config->services[i], vips[i].service, sizeof(vips[i].service));
 	}
 	free(counts);
-	qsort(vips, config->service_count, sizeof(*vips), order_lease);
+	qsort(vips, config->service_count, sizeof(*vips), compare_lease_vips);
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		if (!count || !hf_prefix_equal(&vips[i].vips, &vips[count - 1].vips))
 			vips[count++] = vips[i];
@@ -120,49 +121,49 @@ bool hf_lease_is_cut_off(const struct hf_lease_vip *vips, uint32_t count)
 	return false;
 }
 
-static bool has(const struct hf_lease_vip *vips, int count, const struct hf_prefix *of)
+static bool contains_vip(const struct hf_lease_vip *vips, int count, const struct hf_prefix *prefix)
 {
 	for (int i = 0; i < count; i++)
-		if (hf_prefix_equal(&vips[i].vips, of))
+		if (hf_prefix_equal(&vips[i].vips, prefix))
 			return true;
 	return false;
 }
 
-int hf_lease_add_leaving(struct hf_lease_vip *vips, int count, const struct hf_leaving *leaving,
-			 uint32_t nodes)
+int hf_lease_add_draining(struct hf_lease_vip *vips, int count, const struct hf_leaving *draining,
+			  uint32_t nodes)
 {
-	for (uint32_t i = 0; i < leaving->count; i++) {
-		const struct hf_service *s = &leaving->all[i].service;
+	for (uint32_t i = 0; i < draining->count; i++) {
+		const struct hf_service *s = &draining->all[i].service;
 		/* Its backends don't matter: they only keep the connections that they have. */
 		struct hf_lease_vip vip = {
 			.vips = hf_service_vips(s),
 			.usable = 1,
 			.reachable = 1,
-			.open = 1,
-			.ways = 1,
+			.enabled = 1,
+			.resolved = 1,
 			.nodes = nodes,
-			.leaving = true,
+			.is_removed = true,
 			.service = "draining",
 		};
 
-		if (!has(vips, count, &vip.vips))
+		if (!contains_vip(vips, count, &vip.vips))
 			vips[count++] = vip;
 	}
-	qsort(vips, count, sizeof(*vips), order_lease);
+	qsort(vips, count, sizeof(*vips), compare_lease_vips);
 	return count;
 }
 
-int hf_lease_take_speakers(struct hf_speakers *speakers, const struct hf_cluster_news *news)
+int hf_lease_update_speakers(struct hf_speakers *speakers, const struct hf_cluster_news *report)
 {
 	struct hf_speaker speaker[HF_MAX_PEERS];
 	uint32_t count = 0;
 
-	for (uint32_t i = 0; news && i < news->member_count; i++) {
-		const struct hf_cluster_member *m = &news->member[i];
+	for (uint32_t i = 0; report && i < report->member_count; i++) {
+		const struct hf_cluster_member *m = &report->member[i];
 
 		if (m->can_announce)
 			speaker[count++] =
 				(struct hf_speaker){ m->id, m->weight, m->config, m->lacks };
 	}
-	return hf_speakers_set(speakers, news ? news->self : 0, speaker, count);
+	return hf_speakers_set(speakers, report ? report->self : 0, speaker, count);
 }

@@ -148,7 +148,7 @@ static void follow_members(struct node *n)
 	hf_presences_update(&n->presences, news);
 	hf_health_set_all_nodes_suspect(n->health, hf_presences_are_all_missed(&n->presences),
 					now_ms());
-	if (hf_lease_take_speakers(&n->speakers, news) < 0)
+	if (hf_lease_update_speakers(&n->speakers, news) < 0)
 		abort();
 	if (!hop->is_held && hop->claimed_at.ms)
 		hf_l2_election_set_presence(hop, presence_at(n, hop->claimant_mac), now_ms());

@@ -9,16 +9,16 @@
 
 static const char *silent = ""; /* names of backends whose uplink is */
 
-static struct hf_lease_way look(void *context, const struct hf_config_pool *pool,
-				const struct hf_pool_member *member)
+static struct hf_lease_path look(void *context, const struct hf_config_pool *pool,
+				 const struct hf_pool_member *member)
 {
 	const char name = member->name[0];
 
 	(void)pool;
 	/* The context has the names of those that are not reached. In capitals: their way is known,
 	 * but this node's own checks fail. */
-	return (struct hf_lease_way){ !strchr(context, name), !strchr(context, toupper(name)),
-				      strchr(silent, name), (uint64_t)name };
+	return (struct hf_lease_path){ !strchr(context, name), !strchr(context, toupper(name)),
+				       strchr(silent, name), (uint64_t)name };
 }
 
 static struct hf_config_pool pools[] = {
@@ -80,7 +80,7 @@ static void the_service_that_lacks_most(void **state)
 		assert_int_equal(vips[i].usable, four ? 1 : 2);
 		assert_int_equal(vips[i].reachable, four ? 1 : 2);
 		assert_int_equal(vips[i].needed, four ? 2 : 1);
-		assert_int_equal(vips[i].open, four ? 3 : 2);
+		assert_int_equal(vips[i].enabled, four ? 3 : 2);
 	}
 }
 
@@ -95,7 +95,7 @@ static void states_of_backends(void **state)
 		if (vips[i].vips.address.family != 4)
 			continue;
 		assert_int_equal(vips[i].usable, 1);
-		assert_int_equal(vips[i].open, 2);
+		assert_int_equal(vips[i].enabled, 2);
 	}
 }
 
@@ -106,7 +106,7 @@ static void what_this_node_reaches(void **state)
 		assert_int_equal(fill(dissents ? "A" : "a"), 2);
 		for (int i = 0; i < 2; i++) {
 			assert_int_equal(vips[i].usable - vips[i].reachable, 1);
-			assert_int_equal(vips[i].open - vips[i].ways, dissents ? 0 : 1);
+			assert_int_equal(vips[i].enabled - vips[i].resolved, dissents ? 0 : 1);
 		}
 		assert_false(hf_lease_is_cut_off(vips, 2));
 	}

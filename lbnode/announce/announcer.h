@@ -7,10 +7,10 @@
  *
  * This file finds the VIPs that this node can serve, and gives them to both.
  */
-#ifndef HF_LBNODE_ANNOUNCING_H
-#define HF_LBNODE_ANNOUNCING_H
+#ifndef HF_LBNODE_ANNOUNCE_ANNOUNCER_H
+#define HF_LBNODE_ANNOUNCE_ANNOUNCER_H
 
-struct hf_announcing_needs {
+struct hf_announcer_deps {
 	const struct hf_lbnode *lbnode;
 	/* The sources of facts: */
 	const struct hf_planner *planner;
@@ -21,19 +21,19 @@ struct hf_announcing_needs {
 	struct hf_readiness *readiness;
 	/* Those that get the result, and lbbgp's answer: */
 	struct hf_lease_client *lease;
-	struct hf_l2_announcer *steadying;
+	struct hf_l2_announcer *l2_announcer;
 	struct hf_interfaces *interfaces;
 	struct hf_sync_client *sync;
 };
 
-struct hf_announcing {
-	struct hf_announcing_needs needs;
+struct hf_announcer {
+	struct hf_announcer_deps needs;
 };
 
-void hf_announcing_start(struct hf_announcing *announcing, const struct hf_announcing_needs *needs);
-void hf_announcing_stop(struct hf_announcing *announcing);
+void hf_announcer_start(struct hf_announcer *announcer, const struct hf_announcer_deps *needs);
+void hf_announcer_stop(struct hf_announcer *announcer);
 
 /* To be called when the configuration has changed. */
-void hf_announcing_configure(struct hf_announcing *announcing);
+void hf_announcer_configure(struct hf_announcer *announcer);
 
 #endif

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/announce/announcer.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+#include "lbnode/announce/l2_announcer.h"
+#include "lbnode/announce/lease_client.h"
+#include "lbnode/announce/readiness.h"
+#include "lbnode/forwarding/forwarding.h"
+#include "lbnode/lbnode.h"
+#include "lbnode/network/auto_interfaces.h"
+#include "lbnode/network/interfaces.h"
+#include "lbnode/network/path_probes.h"
+#include "lbnode/plan/planner.h"
+#include "lbnode/sync/sync_client.h"
+#include "lib/config/config.h"
+#include "lib/kernel/ask_kernel.h"
+
+/* If a check fails, the other nodes tell whose fault that is. Without them, the check may still be
+ * wrong, so the backend must be silent altogether. */
+static bool is_path_silent(const struct hf_announcer_deps *deps, uint16_t id,
+			   const struct hf_health_target *check)
+{
+	const struct hf_uplink *uplink = hf_forwarding_uplink(deps->forwarding, id);
+
+	if (!check)
+		return hf_uplink_is_silent(uplink);
+	if (hf_health_is_locally_up(check) || !deps->lbnode->config->cluster.seed_count ||
+	    !hf_health_has_lost_cluster(deps->health))
+		return false;
+	return uplink ? !uplink->was_answered : !hf_path_probes_heard(deps->path_probes, id);
+}
+
+static struct hf_lease_path get_backend_path(void *context, const struct hf_config_pool *pool,
+					     const struct hf_pool_member *member)
+{
+	const struct hf_announcer_deps *deps = context;
+	const uint64_t key = hf_health_key(pool->name, member->identity);
+	const struct hf_health_target *target = hf_health_find_target(deps->health, key);
+	const uint16_t id = hf_backends_id(deps->backends, member->identity);
+	const bool is_checked = target && target->is_checked_here;
+
+	return (struct hf_lease_path){
+		.is_resolved = hf_forwarding_reaches(deps->forwarding, id),
+		.passes_checks =
+			!is_checked || !hf_health_fails_only_here(deps->health, target, hf_now()),
+		.is_silent = is_path_silent(deps, id, is_checked ? target : NULL),
+		.node = pool->has_one_active
+				? hf_self_checker_read(hf_health_board(deps->health), key)
+				: 0,
+	};
+}
+
+static bool fill_lease(void *context, struct hf_lease *lease)
+{
+	const struct hf_announcer_deps *deps = context;
+	const struct hf_plan *plan = hf_planner_plan(deps->planner);
+	const struct hf_leaving *draining = &deps->forwarding->pools->leaving;
+	uint32_t most = plan->config->service_count + draining->count;
+	struct hf_lease_vip *vips = calloc(most + 1, sizeof(*vips));
+	int count = vips ? hf_lease_fill(plan, get_backend_path, context, vips) : -ENOMEM;
+	const char *not_ready_reason = hf_readiness_why_not(deps->readiness);
+
+	if (count < 0) {
+		free(vips);
+		return false;
+	}
+	hf_readiness_update_drain(deps->readiness); /* a hold may have come with the last notices */
+	hf_l2_announcer_set_cut_off(deps->l2_announcer, hf_lease_is_cut_off(vips, (uint32_t)count));
+	*lease = (struct hf_lease){
+		.ready = !not_ready_reason,
+		.draining = deps->readiness->draining,
+		.is_forced = deps->readiness->drain.is_forced,
+		.not_ready_reason = not_ready_reason ? not_ready_reason : "",
+		.interfaces = deps->interfaces->names,
+		.interface_count = deps->interfaces->own_count,
+		.vips = vips,
+		.count = hf_lease_add_draining(vips, count, draining, plan->config->bgp.vip_nodes),
+	};
+	for (uint32_t i = 0; i < lease->count; i++)
+		vips[i].drain = hf_vip_drain_read(hf_health_board(deps->health), &vips[i].vips);
+	hf_l2_announcer_set_vips(deps->l2_announcer, vips,
+				 hf_readiness_stands_aside(deps->readiness) ? 0 : lease->count);
+	return true;
+}
+
+static void on_lbbgp_reply(void *context, struct hf_lease_reply reply)
+{
+	const struct hf_announcer_deps *deps = context;
+
+	for (size_t i = 0; i < reply.open_link_count; i++)
+		hf_auto_interfaces_offer(deps->interfaces, hf_ask_ifindex(reply.open_links[i]));
+	hf_sync_client_set_can_announce(
+		deps->sync, reply.can_announce && !hf_l2_announcer_should_yield(deps->l2_announcer),
+		reply.lacks);
+	hf_l2_announcer_reassign(deps->l2_announcer);
+}
+
+void hf_announcer_configure(struct hf_announcer *a)
+{
+	const struct hf_config_bgp *bgp = &a->needs.lbnode->config->bgp;
+
+	hf_lease_client_set_lease_time(a->needs.lease, HF_MS(bgp->lease_time_ms), bgp->local_as);
+	if (!bgp->lease_time_ms)
+		on_lbbgp_reply(&a->needs, (struct hf_lease_reply){ .can_announce = false });
+}
+
+void hf_announcer_start(struct hf_announcer *a, const struct hf_announcer_deps *needs)
+{
+	a->needs = *needs;
+	hf_lease_client_start(needs->lease, needs->lbnode->loop, needs->lbnode->instance,
+			      fill_lease, on_lbbgp_reply, &a->needs);
+	hf_announcer_configure(a);
+}
+
+void hf_announcer_stop(struct hf_announcer *a)
+{
+	hf_lease_client_stop(a->needs.lease);
+}
