@@ -117,7 +117,7 @@ static void on_turn(uv_timer_t *timer)
 	struct hf_parts *p = timer->data;
 	const struct hf_drainer drainer = { &p->checks.runner, p->lbnode.config->node.name };
 
-	hf_readiness_step_in(&p->readiness);
+	hf_readiness_poll_shadow_mode(&p->readiness);
 	if (hf_readiness_update_drain(&p->readiness))
 		hf_own_backend_turn(&p->own_backend);
 	hf_forwarding_refresh(p->forwarding);
@@ -131,11 +131,11 @@ static void on_turn(uv_timer_t *timer)
 		hf_health_setup_on_client_traffic(&p->checks);
 	hf_neighbours_turn(&p->steadying, hf_changes_misses_node(p->changes));
 	/* A node that has just started may not know the cluster's verdicts yet. */
-	if (p->readiness.synced)
+	if (p->readiness.is_synced)
 		hf_health_setup_update_active(&p->checks, hf_planner_plan(p->planner),
 					      hf_readiness_has_had_clients(&p->readiness));
 	if (p->readiness.draining)
-		hf_readiness_quiet(&p->readiness);
+		hf_readiness_idle_time(&p->readiness);
 	hf_vip_probes_turn(&p->vip_probes);
 	hf_past_rates_turn(&p->past, p->dataplane, p->backends, p->forwarding->pools);
 	if (hf_flows_tick(&p->flows))

@@ -360,7 +360,7 @@ static void stop_uplink_probes(struct hf_parts *p)
 
 static int earn_grace(struct hf_parts *p)
 {
-	hf_start_grace_earn(p->lbnode.instance);
+	hf_start_grace_mark_started(p->lbnode.instance);
 	hf_steps_end_grace(p);
 	return 0;
 }

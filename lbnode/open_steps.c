@@ -416,7 +416,7 @@ static int attach_interfaces(struct hf_parts *p)
 	const int err = hf_interfaces_attach(&p->interfaces, p->forwarding);
 
 	if (err == -ERESTART && p->has_grace)
-		hf_start_grace_earn(p->lbnode.instance);
+		hf_start_grace_mark_started(p->lbnode.instance);
 	return err;
 }
 

@@ -47,7 +47,7 @@ int hf_lbnode_detach(const char *instance)
 	hf_lease_withdraw_all(instance);
 	config = hf_history_load(instance);
 	hf_l2_announcer_release_all(config);
-	hf_start_grace_forget(instance);
+	hf_start_grace_clear_mark(instance);
 	hf_hook_choice_forget(instance);
 	hf_other_cards_restore(instance);
 	hf_detours_remove();

@@ -60,7 +60,7 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 	uint32_t most = plan->config->service_count + draining->count;
 	struct hf_lease_vip *vips = calloc(most + 1, sizeof(*vips));
 	int count = vips ? hf_lease_fill(plan, get_backend_path, context, vips) : -ENOMEM;
-	const char *not_ready_reason = hf_readiness_why_not(deps->readiness);
+	const char *not_ready_reason = hf_readiness_not_ready_reason(deps->readiness);
 
 	if (count < 0) {
 		free(vips);
@@ -81,7 +81,7 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 	for (uint32_t i = 0; i < lease->count; i++)
 		vips[i].drain = hf_vip_drain_read(hf_health_board(deps->health), &vips[i].vips);
 	hf_l2_announcer_set_vips(deps->l2_announcer, vips,
-				 hf_readiness_stands_aside(deps->readiness) ? 0 : lease->count);
+				 hf_readiness_is_shadow_mode(deps->readiness) ? 0 : lease->count);
 	return true;
 }
 

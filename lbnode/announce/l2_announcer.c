@@ -408,9 +408,9 @@ void hf_l2_announcer_reassign(struct hf_l2_announcer *l2)
 		return;
 	if (!hf_speakers_self(speakers) && !should_yield)
 		speakers = &unknown;
-	hf_l2_election_assign_roles(&l2->election, speakers,
-				    !should_yield && !hf_readiness_why_not(l2->needs.readiness),
-				    hf_now());
+	hf_l2_election_assign_roles(
+		&l2->election, speakers,
+		!should_yield && !hf_readiness_not_ready_reason(l2->needs.readiness), hf_now());
 	run_election(l2);
 }
 

@@ -19,8 +19,8 @@
 #include "lib/system/aside.h"
 
 /* After the start. */
-#define CATCH_UP_MS 30000
-#define SOURCES_MS  120000
+#define CATCH_UP_TIMEOUT_MS	30000
+#define POOL_SOURCES_TIMEOUT_MS 120000
 
 void hf_readiness_init(struct hf_readiness *r, const struct hf_readiness_needs *needs)
 {
@@ -29,12 +29,12 @@ void hf_readiness_init(struct hf_readiness *r, const struct hf_readiness_needs *
 			   access(HF_ASIDE_FILE(needs->lbnode->instance), F_OK) == 0);
 }
 
-bool hf_readiness_stands_aside(const struct hf_readiness *r)
+bool hf_readiness_is_shadow_mode(const struct hf_readiness *r)
 {
 	return r->needs.forwarding->pools->stands_aside;
 }
 
-void hf_readiness_step_in(struct hf_readiness *r)
+void hf_readiness_poll_shadow_mode(struct hf_readiness *r)
 {
 	struct hf_forwarding *f = r->needs.forwarding;
 
@@ -50,23 +50,23 @@ void hf_readiness_step_in(struct hf_readiness *r)
 }
 
 /* A node that serves already stays ready if it gets one more file, which is not there yet. */
-static bool has_files(const struct hf_readiness_needs *n)
+static bool has_read_service_files(const struct hf_readiness_needs *deps)
 {
-	for (uint32_t i = 0; i < n->lbnode->config->service_file_count; i++)
-		if (!n->lbnode->config->learned.texts[i])
-			return n->dataplane->took_over && n->lbnode->config->service_count;
+	for (uint32_t i = 0; i < deps->lbnode->config->service_file_count; i++)
+		if (!deps->lbnode->config->learned.texts[i])
+			return deps->dataplane->took_over && deps->lbnode->config->service_count;
 	return true;
 }
 
 /* A node that has been serving goes on meanwhile. */
 static bool is_catching_up(const struct hf_readiness *r)
 {
-	return r->is_behind && !r->needs.dataplane->took_over &&
-	       hf_now().ms - r->started.ms < CATCH_UP_MS;
+	return r->is_config_outdated && !r->needs.dataplane->took_over &&
+	       hf_now().ms - r->started.ms < CATCH_UP_TIMEOUT_MS;
 }
 
 /* A stored list is as good as an answer if the other nodes have the same. */
-static const struct hf_config_pool *find_doubtful_list(const struct hf_forwarding *f)
+static const struct hf_config_pool *find_unconfirmed_pool(const struct hf_forwarding *f)
 {
 	for (uint32_t i = 0; i < f->plan->config->pool_count; i++) {
 		const struct hf_plan_pool *pool = &f->plan->pools[i];
@@ -84,50 +84,50 @@ static const char *find_awaited_source(struct hf_readiness *r)
 {
 	const struct hf_config_pool *pool = NULL;
 
-	if (!r->has_sources && !r->needs.dataplane->took_over && r->needs.lease->speakers.count &&
-	    hf_now().ms - r->started.ms < SOURCES_MS)
-		pool = find_doubtful_list(r->needs.forwarding);
-	r->has_sources = !pool;
+	if (!r->has_pool_sources && !r->needs.dataplane->took_over &&
+	    r->needs.lease->speakers.count && hf_now().ms - r->started.ms < POOL_SOURCES_TIMEOUT_MS)
+		pool = find_unconfirmed_pool(r->needs.forwarding);
+	r->has_pool_sources = !pool;
 	if (!pool)
 		return NULL;
-	snprintf(r->awaited, sizeof(r->awaited), "pool %s waits for %s", pool->name,
+	snprintf(r->awaited_source, sizeof(r->awaited_source), "pool %s waits for %s", pool->name,
 		 pool->discover.dns ? "an answer from DNS" : "its member file, or for its feed");
-	return r->awaited;
+	return r->awaited_source;
 }
 
-const char *hf_readiness_why_not(struct hf_readiness *r)
+const char *hf_readiness_not_ready_reason(struct hf_readiness *r)
 {
-	const char *trouble = hf_interfaces_trouble(r->needs.interfaces);
+	const char *interface_problem = hf_interfaces_trouble(r->needs.interfaces);
 
-	r->has_files |= has_files(&r->needs);
-	if (trouble)
-		return trouble;
-	if (hf_readiness_stands_aside(r))
+	r->has_service_files |= has_read_service_files(&r->needs);
+	if (interface_problem)
+		return interface_problem;
+	if (hf_readiness_is_shadow_mode(r))
 		return "it stands aside until `lbctl replace` takes over from keepalived";
 	if (is_catching_up(r))
 		return "it catches up with a configuration that was applied while it was away";
-	if (!r->has_files)
+	if (!r->has_service_files)
 		return "a service file has not been read yet";
-	r->synced |= r->needs.dataplane->took_over ||
-		     hf_now().ms - r->started.ms >= r->needs.lbnode->config->bgp.sync_timeout_ms;
-	if (r->synced)
+	r->is_synced |= r->needs.dataplane->took_over ||
+			hf_now().ms - r->started.ms >= r->needs.lbnode->config->bgp.sync_timeout_ms;
+	if (r->is_synced)
 		return find_awaited_source(r);
 	return r->needs.sync->status.ready ? "backends have not listed their connections yet"
 					   : "syncd has not fetched the other nodes' records yet";
 }
 
-void hf_readiness_set_informed(struct hf_readiness *r)
+void hf_readiness_set_synced(struct hf_readiness *r)
 {
-	r->synced = true;
+	r->is_synced = true;
 	hf_lease_client_renew_soon(r->needs.lease);
 }
 
-void hf_readiness_set_behind(struct hf_readiness *r, bool is_behind)
+void hf_readiness_set_config_outdated(struct hf_readiness *r, bool is_config_outdated)
 {
-	r->is_behind = is_behind;
+	r->is_config_outdated = is_config_outdated;
 }
 
-static struct hf_node_drain drain_of_hold(const struct hf_override *hold)
+static struct hf_node_drain drain_from_hold(const struct hf_override *hold)
 {
 	struct hf_node_drain drain = { .at_ms = hold->set_at, .is_forced = hold->is_forced };
 
@@ -150,14 +150,14 @@ static bool update_drain(struct hf_readiness *r, const char *author, const char 
 {
 	const struct hf_override *hold =
 		hf_health_find_node_hold(r->needs.health, r->needs.lbnode->config->node.name);
-	const bool draining = hold || r->has_plain_drain;
+	const bool draining = hold || r->has_unnamed_drain;
 
-	r->drain = hold ? drain_of_hold(hold) : r->plain;
-	r->drain.is_forced |= r->plain.is_forced;
+	r->drain = hold ? drain_from_hold(hold) : r->unnamed_drain;
+	r->drain.is_forced |= r->unnamed_drain.is_forced;
 	if (draining == r->draining)
 		return false;
 	r->draining = draining;
-	r->quiet_since = hf_now();
+	r->idle_since = hf_now();
 	hf_sync_client_set_draining(r->needs.sync, draining);
 	hf_lease_client_renew_soon(r->needs.lease);
 	log_drain(draining, draining ? r->drain.author : author,
@@ -173,29 +173,29 @@ bool hf_readiness_update_drain(struct hf_readiness *r)
 /* The command is also repeated to wait for the drain, which stays forced then. */
 void hf_readiness_drain(struct hf_readiness *r, const struct hf_node_drain *drain)
 {
-	if (!r->has_plain_drain)
-		r->plain = *drain;
-	r->has_plain_drain = true;
-	r->plain.is_leaving = drain->is_leaving;
-	r->plain.is_forced |= drain->is_forced;
+	if (!r->has_unnamed_drain)
+		r->unnamed_drain = *drain;
+	r->has_unnamed_drain = true;
+	r->unnamed_drain.is_leaving = drain->is_leaving;
+	r->unnamed_drain.is_forced |= drain->is_forced;
 	update_drain(r, "", "");
 }
 
 void hf_readiness_undrain(struct hf_readiness *r, const char *author, const char *reason)
 {
-	r->has_plain_drain = false;
-	r->plain = (struct hf_node_drain){ 0 };
+	r->has_unnamed_drain = false;
+	r->unnamed_drain = (struct hf_node_drain){ 0 };
 	update_drain(r, author, reason);
 }
 
 bool hf_readiness_has_forwarded(struct hf_readiness *r)
 {
-	const uint64_t before = r->forwarded;
+	const uint64_t old_count = r->forwarded_packets;
 
-	r->forwarded = hf_dataplane_count(r->needs.dataplane, HF_COUNT_FORWARDED);
-	if (r->forwarded != before)
-		r->quiet_since = hf_now();
-	return r->forwarded != before;
+	r->forwarded_packets = hf_dataplane_count(r->needs.dataplane, HF_COUNT_FORWARDED);
+	if (r->forwarded_packets != old_count)
+		r->idle_since = hf_now();
+	return r->forwarded_packets != old_count;
 }
 
 bool hf_readiness_has_had_clients(struct hf_readiness *r)
@@ -205,8 +205,8 @@ bool hf_readiness_has_had_clients(struct hf_readiness *r)
 	return r->has_had_clients;
 }
 
-struct hf_ms hf_readiness_quiet(struct hf_readiness *r)
+struct hf_ms hf_readiness_idle_time(struct hf_readiness *r)
 {
 	hf_readiness_has_forwarded(r);
-	return HF_MS(hf_now().ms - r->quiet_since.ms);
+	return HF_MS(hf_now().ms - r->idle_since.ms);
 }

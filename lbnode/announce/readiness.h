@@ -31,30 +31,31 @@ struct hf_node_drain {
 struct hf_readiness {
 	struct hf_readiness_needs needs;
 	struct hf_ms started; /* lbnode */
-	bool synced; /* this node knows the other nodes' records, or has waited for long enough */
+	/* This node knows the other nodes' records, or has waited for long enough. */
+	bool is_synced;
 	bool has_had_clients;
-	bool has_files;	   /* it has known all its service files, at some time */
-	bool has_sources;  /* it no longer waits for the sources of its pools */
-	char awaited[128]; /* which one it does wait for */
-	bool is_behind;
+	bool has_service_files;	  /* it has known all its service files, at some time */
+	bool has_pool_sources;	  /* it no longer waits for the sources of its pools */
+	char awaited_source[128]; /* which one it does wait for */
+	bool is_config_outdated;
 	bool draining;
 	struct hf_node_drain drain; /* while it is draining: a hold, or else `plain` */
-	bool has_plain_drain;
-	struct hf_node_drain plain;
-	uint64_t forwarded; /* packets, at the last look */
-	struct hf_ms quiet_since;
+	bool has_unnamed_drain;
+	struct hf_node_drain unnamed_drain;
+	uint64_t forwarded_packets; /* packets, at the last look */
+	struct hf_ms idle_since;
 };
 
 void hf_readiness_init(struct hf_readiness *readiness, const struct hf_readiness_needs *needs);
 
 /* Whether it stands aside (lib/system/aside.h). The second function ends that when it is time, and
  * is to be called 20 times a second. */
-bool hf_readiness_stands_aside(const struct hf_readiness *readiness);
-void hf_readiness_step_in(struct hf_readiness *readiness);
+bool hf_readiness_is_shadow_mode(const struct hf_readiness *readiness);
+void hf_readiness_poll_shadow_mode(struct hf_readiness *readiness);
 
 /* Why this node is not ready; NULL: it is. Once a node knows the other nodes' records it stays
  * ready, since a restart of syncd does not change what the data plane knows. */
-const char *hf_readiness_why_not(struct hf_readiness *readiness);
+const char *hf_readiness_not_ready_reason(struct hf_readiness *readiness);
 
 /* Begins and ends the drain that has no name. The log says who wanted it, and why; either may be
  * "". Repeating it keeps its author. The node drains while it has that drain or a hold. */
@@ -64,18 +65,18 @@ void hf_readiness_undrain(struct hf_readiness *readiness, const char *author, co
  * that has changed. To be called when the board has changed, or 20 times a second. */
 bool hf_readiness_update_drain(struct hf_readiness *readiness);
 
-/* Whether a packet has been forwarded since this function or hf_readiness_quiet() was last called.
- */
+/* Whether a packet has been forwarded since this function or hf_readiness_idle_time() was last
+ * called. */
 bool hf_readiness_has_forwarded(struct hf_readiness *readiness);
 /* Whether one has been since the start. */
 bool hf_readiness_has_had_clients(struct hf_readiness *readiness);
 /* How long no packet has been forwarded. This is only as exact as the calls are frequent. */
-struct hf_ms hf_readiness_quiet(struct hf_readiness *readiness);
+struct hf_ms hf_readiness_idle_time(struct hf_readiness *readiness);
 
 /* Sets whether this node has missed an `lbctl apply`, and is about to catch up. */
-void hf_readiness_set_behind(struct hf_readiness *readiness, bool is_behind);
+void hf_readiness_set_config_outdated(struct hf_readiness *readiness, bool is_config_outdated);
 
 /* To be called once syncd has the other nodes' records, and this node the backends' lists. */
-void hf_readiness_set_informed(struct hf_readiness *readiness);
+void hf_readiness_set_synced(struct hf_readiness *readiness);
 
 #endif

@@ -15,10 +15,10 @@
 #define STARTED_FILE(instance) HF_FORMAT(HF_RUN_DIRECTORY "/lbnode-%s.started", instance)
 
 /* After an error the addresses expire as before, so it is ignored. */
-static int hold_for_leases(const struct hf_config *config, struct hf_netlink *netlink,
-			   uint32_t leases)
+static int extend_held_addresses(const struct hf_config *config, struct hf_netlink *netlink,
+				 uint32_t lease_times)
 {
-	return hf_netlink_hold_all(netlink, howmany(leases * config->bgp.lease_time_ms, 1000));
+	return hf_netlink_hold_all(netlink, howmany(lease_times * config->bgp.lease_time_ms, 1000));
 }
 
 bool hf_start_grace_begin(const char *instance, const struct hf_config *config,
@@ -27,15 +27,15 @@ bool hf_start_grace_begin(const char *instance, const struct hf_config *config,
 	const bool had_started = unlink(STARTED_FILE(instance)) == 0;
 
 	return had_started && (config->bgp.steady.next_hops || config->by_arp) &&
-	       hold_for_leases(config, netlink, HF_L2_GRACE_LIFETIMES) > 0;
+	       extend_held_addresses(config, netlink, HF_L2_GRACE_LIFETIMES) > 0;
 }
 
 void hf_start_grace_end(const struct hf_config *config, struct hf_netlink *netlink)
 {
-	hold_for_leases(config, netlink, 1);
+	extend_held_addresses(config, netlink, 1);
 }
 
-void hf_start_grace_earn(const char *instance)
+void hf_start_grace_mark_started(const char *instance)
 {
 	const int fd = open(STARTED_FILE(instance), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
 
@@ -43,7 +43,7 @@ void hf_start_grace_earn(const char *instance)
 		close(fd);
 }
 
-void hf_start_grace_forget(const char *instance)
+void hf_start_grace_clear_mark(const char *instance)
 {
 	unlink(STARTED_FILE(instance));
 }

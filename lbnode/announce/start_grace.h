@@ -20,8 +20,8 @@ bool hf_start_grace_begin(const char *instance, const struct hf_config *config,
 void hf_start_grace_end(const struct hf_config *config, struct hf_netlink *netlink);
 
 /* Notes that this lbnode has started, so that the next one gets the grace. */
-void hf_start_grace_earn(const char *instance);
+void hf_start_grace_mark_started(const char *instance);
 /* For removing the data plane. */
-void hf_start_grace_forget(const char *instance);
+void hf_start_grace_clear_mark(const char *instance);
 
 #endif

@@ -447,7 +447,8 @@ void hf_changes_tick(struct hf_changes *c)
 	if (!c->is_busy && tick_core(c, staged_at(c)))
 		add_request(c, &(struct request){ .kind = FOLLOW, .reload.author = "lbnode" },
 			    NULL);
-	hf_readiness_set_behind(c->needs.readiness, hf_rollout_is_catching_up(&c->rollout));
+	hf_readiness_set_config_outdated(c->needs.readiness,
+					 hf_rollout_is_catching_up(&c->rollout));
 }
 
 struct hf_changes *hf_changes_new(const struct hf_changes_needs *needs)

@@ -45,7 +45,7 @@ bool hf_answer_state(const struct hf_draining_needs *n, struct hf_connection *to
 		    hf_l2_election_count_held(n->steady, false);
 	body.serves = body.draining && hf_own_backend_is_busy(n->own_backend);
 	body.at_risk = (char *)name_backend_at_risk(n, name);
-	body.quiet_ms = hf_readiness_quiet(n->readiness).ms;
+	body.quiet_ms = hf_readiness_idle_time(n->readiness).ms;
 	return hf_connection_send(to, HF_ANSWER(STATE, state, &body)) == 0;
 }
 

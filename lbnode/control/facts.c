@@ -184,7 +184,7 @@ static void fill_settings(const struct hf_facts_needs *n, Holdfast__NodeFacts *t
 
 static void fill_drain(const struct hf_readiness *r, Holdfast__NodeFacts *to)
 {
-	to->stands_aside = hf_readiness_stands_aside(r);
+	to->stands_aside = hf_readiness_is_shadow_mode(r);
 	to->draining = r->draining;
 	to->knows_holds = true;
 	if (!r->draining)
@@ -396,10 +396,10 @@ static void fill_unresolved(const struct hf_facts_needs *n, Holdfast__NodeFacts 
 
 static void fill_state(const struct hf_facts_needs *n, Holdfast__NodeFacts *to)
 {
-	const char *why_not = hf_readiness_why_not(n->readiness);
+	const char *why_not = hf_readiness_not_ready_reason(n->readiness);
 
 	to->up_ms = hf_now().ms - n->readiness->started.ms;
-	to->quiet_ms = hf_readiness_quiet(n->readiness).ms;
+	to->quiet_ms = hf_readiness_idle_time(n->readiness).ms;
 	to->keep_error = (char *)(hf_state_trouble() ? strerror(-hf_state_trouble()) : "");
 	to->unwatched = n->metrics->server.is_refused;
 	to->exports_status = hf_status_export_is_active(&n->metrics->status);

@@ -424,7 +424,7 @@ static void put_all(void *context, FILE *out)
 		  n->sync->connected);
 	hf_metric(out, "holdfast_lbnode_ready", HF_METRIC_GAUGE,
 		  "1: this node can serve; 0: `lbctl status` says why not",
-		  !hf_readiness_why_not(n->readiness));
+		  !hf_readiness_not_ready_reason(n->readiness));
 	hf_metric(out, "holdfast_unresolved_next_hops", HF_METRIC_GAUGE,
 		  "next hops in use whose neighbour does not answer",
 		  hf_nexthops_unresolved(&n->forwarding->nexthops));

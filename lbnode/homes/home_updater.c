@@ -304,7 +304,7 @@ static void check_startup_sync(struct hf_home_updater *u, uint32_t end)
 	if (is_waiting && ++u->startup_ticks < STARTUP_WAIT_TICKS)
 		return;
 	u->startup_ticks = STARTUP_WAIT_TICKS;
-	hf_readiness_set_informed(u->needs.readiness);
+	hf_readiness_set_synced(u->needs.readiness);
 }
 
 void hf_home_updater_tick(struct hf_home_updater *u)
