@@ -246,7 +246,7 @@ target_link_libraries(lbnode_sync PUBLIC lbnode_plan_core lbnode_flows_core hold
 
 # Which VIPs this node serves, and which addresses it holds. Without I/O.
 add_library(lbnode_announce_core STATIC
-    announce/core/hearing.c
+    announce/core/rx_check.c
     announce/core/lease.c
     announce/core/obstacles.c
     announce/core/arp_rate_limit.c
@@ -259,7 +259,7 @@ add_library(lbnode_announce STATIC
     announce/announcer.c
     announce/feed_report.c
     announce/lease_client.c
-    announce/neighbours.c
+    announce/rx_probes.c
     announce/readiness.c
     announce/start_grace.c
     announce/l2_announcer.c)

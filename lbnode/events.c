@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/events.h"
 
-#include "lbnode/announce/neighbours.h"
+#include "lbnode/announce/rx_probes.h"
 #include "lbnode/config/changes.h"
 #include "lbnode/dataplane/probe_tunnel.h"
 #include "lbnode/forwarding/forwarding.h"
@@ -129,7 +129,7 @@ static void on_turn(uv_timer_t *timer)
 	hf_passive_turn(p->passive);
 	if (hf_readiness_has_forwarded(&p->readiness))
 		hf_health_setup_on_client_traffic(&p->checks);
-	hf_neighbours_turn(&p->steadying, hf_changes_misses_node(p->changes));
+	hf_rx_probes_tick(&p->steadying, hf_changes_misses_node(p->changes));
 	/* A node that has just started may not know the cluster's verdicts yet. */
 	if (p->readiness.is_synced)
 		hf_health_setup_update_active(&p->checks, hf_planner_plan(p->planner),

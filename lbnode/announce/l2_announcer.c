@@ -6,8 +6,8 @@
 #include <unistd.h>
 
 #include "lbnode/announce/lease_client.h"
-#include "lbnode/announce/neighbours.h"
 #include "lbnode/announce/readiness.h"
+#include "lbnode/announce/rx_probes.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/direct.h"
@@ -184,7 +184,7 @@ static void on_neighbour_frame(void *context, enum hf_neighbour_kind kind, bool 
 		return;
 	hf_direct_hear(l2->needs.direct, address, mac);
 	if (!addr && hf_presences_at(l2->needs.presences, address) == HF_PRESENCE_UNKNOWN)
-		hf_hearing_take_host(&l2->election.rx_check, ifindex, address, mac, hf_now());
+		hf_rx_check_on_host_seen(&l2->election.rx_check, ifindex, address, mac, hf_now());
 }
 
 /* Returns the interface's index, or 0 if it can't have the hop. A VIP is held only where the data
@@ -424,7 +424,7 @@ void hf_l2_announcer_configure(struct hf_l2_announcer *l2)
 	hf_l2_election_configure(&l2->election, &config->bgp.steady, l2->vips, l2->vip_count,
 				 HF_MS(config->bgp.lease_time_ms), hf_now());
 	if (l2->election.count) {
-		hf_neighbours_find_routers(l2);
+		hf_rx_probes_find_routers(l2);
 		hf_segment_listen(&l2->segment, l2->needs.lbnode->loop);
 	}
 	assign_interfaces(l2, false);
@@ -493,7 +493,7 @@ void hf_l2_announcer_start(struct hf_l2_announcer *l2, const struct hf_l2_announ
 	l2->segment.heard = run_election;
 	l2->segment.context = l2;
 	hf_l2_election_init(&l2->election, &election_ops, l2);
-	hf_neighbours_start(l2);
+	hf_rx_probes_init(l2);
 	uv_timer_init(l2->needs.lbnode->loop, &l2->timer);
 	l2->timer.data = l2;
 	hf_l2_announcer_configure(l2);

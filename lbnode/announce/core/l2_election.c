@@ -91,7 +91,7 @@ void hf_l2_election_set_interface(struct hf_l2_election *e, struct hf_l2_addr *a
 	if (addr->is_held)
 		release_address(e, addr, "the segment can't be reached", now);
 	if (ifindex)
-		hf_hearing_watch(&e->rx_check, ifindex, NULL);
+		hf_rx_check_add_segment(&e->rx_check, ifindex, NULL);
 	addr->ifindex = ifindex;
 	addr->due = now;
 	addr->unanswered = 0;
@@ -474,10 +474,10 @@ static struct hf_ms schedule_frame(struct hf_l2_election *e, struct hf_l2_addr *
 static bool may_send_query(struct hf_l2_election *e, const struct hf_l2_addr *addr,
 			   struct hf_ms now)
 {
-	if (!addr->unanswered ||
-	    !hf_hearing_is_deaf(&e->rx_check, addr->ifindex, addr->claimant_mac, addr->first_query))
+	if (!addr->unanswered || !hf_rx_check_is_failing(&e->rx_check, addr->ifindex,
+							 addr->claimant_mac, addr->first_query))
 		return true;
-	hf_hearing_test(&e->rx_check, addr->ifindex, now);
+	hf_rx_check_probe(&e->rx_check, addr->ifindex, now);
 	return addr->unanswered < MAX_UNANSWERED - 1;
 }
 
@@ -574,7 +574,7 @@ struct hf_ms hf_l2_election_tick(struct hf_l2_election *e, struct hf_ms now)
 		struct hf_l2_addr *addr = &e->addrs[i];
 
 		if (!addr->is_held && addr->claimed_at.ms)
-			hf_hearing_refresh(&e->rx_check, addr->ifindex, now);
+			hf_rx_check_probe_routinely(&e->rx_check, addr->ifindex, now);
 		/* Those that should have a VIP may not be on its segment. */
 		if (!addr->ifindex ||
 		    (!addr->is_held && addr->role == HF_L2_ROLE_OTHER && !addr->is_vip))

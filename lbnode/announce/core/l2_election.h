@@ -7,7 +7,7 @@
  * The speakers (lib/cluster/speakers.h) determine which node should have a next hop. The current
  *holder is the host that answers for its address on the segment. So a node takes nothing from a
  *live one, however old or wrong its information about others is. Nor does a node that may only be
- * unable to hear the answers (hearing.h).
+ * unable to hear the answers (rx_check.h).
  *
  *	            nobody answers for it, and it is this node's;
  *	            or nobody does for long, and this node is the next in line
@@ -26,7 +26,7 @@
 #include <stdint.h>
 
 #include "lbnode/announce/core/arp_rate_limit.h"
-#include "lbnode/announce/core/hearing.h"
+#include "lbnode/announce/core/rx_check.h"
 #include "lbnode/health/core/node_presence.h"
 #include "lib/base/time.h"
 #include "lib/cluster/speakers.h"
@@ -113,7 +113,7 @@ struct hf_l2_election {
 	uint32_t vip_count;		 /* they come last */
 	uint32_t ipv4_vip_count;
 	struct hf_arp_limiter arp_limiter;
-	struct hf_hearing rx_check; /* the caller feeds it */
+	struct hf_rx_check rx_check; /* the caller feeds it */
 	bool can_serve;
 	struct hf_ms lifetime;	   /* of an address that is not renewed */
 	struct hf_ms last_renewal; /* when all held addresses were last renewed */

@@ -82,13 +82,13 @@ void node_boot(struct node *n)
 	node_reload(n, &world.files[0]);
 
 	hf_l2_election_init(&n->steady, &segment, n);
-	n->steady.rx_check.ask = ask_host;
-	n->steady.rx_check.call_all = call_all_hosts;
+	n->steady.rx_check.send_request = ask_host;
+	n->steady.rx_check.ping_all_hosts = call_all_hosts;
 	n->steady.rx_check.context = n;
 	hf_l2_election_configure(&n->steady, &world.files[0].config.bgp.steady, &vip, 1,
 				 HF_MS(10000), now_ms());
 	hf_l2_election_set_interface(&n->steady, &n->steady.addrs[0], IFINDEX, now_ms());
-	hf_hearing_watch(&n->steady.rx_check, IFINDEX, &router);
+	hf_rx_check_add_segment(&n->steady.rx_check, IFINDEX, &router);
 }
 
 static enum hf_presence presence_at(const struct node *n, const uint8_t mac[6])
@@ -100,7 +100,7 @@ static enum hf_presence presence_at(const struct node *n, const uint8_t mac[6])
 void node_receive(struct node *n, const struct node *from, enum hf_neighbour_kind kind,
 		  bool is_answer)
 {
-	hf_hearing_take_frame(&n->steady.rx_check, IFINDEX, now_ms());
+	hf_rx_check_on_frame(&n->steady.rx_check, IFINDEX, now_ms());
 	if (hf_health_needs_neighbour_probes(n->health))
 		hf_health_on_neighbour_reply(n->health, now_ms());
 	if (!from)
@@ -238,7 +238,7 @@ void node_tick(struct node *n)
 		follow_board(n);
 	send_probes(n);
 	if (hf_health_needs_neighbour_probes(n->health))
-		hf_hearing_test(&n->steady.rx_check, IFINDEX, now_ms());
+		hf_rx_check_probe(&n->steady.rx_check, IFINDEX, now_ms());
 	if (n->needs_plan)
 		make_plan(n);
 	hf_l2_election_assign_roles(&n->steady, &n->speakers, true, now_ms());

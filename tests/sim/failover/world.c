@@ -71,7 +71,7 @@ void ask_host(void *node, uint32_t ifindex, const struct hf_address *neighbour)
 	    (world.is_router_dead && hf_address_equal(neighbour, &router)))
 		return;
 	node_receive(n, NULL, HF_NEIGHBOUR_NOTHING, true);
-	hf_hearing_take_host(&n->steady.rx_check, ifindex, neighbour, mac, now_ms());
+	hf_rx_check_on_host_seen(&n->steady.rx_check, ifindex, neighbour, mac, now_ms());
 }
 
 void call_all_hosts(void *node, uint32_t ifindex)

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* When a node takes the silence of its segment for its own deafness. */
-#include "lbnode/announce/core/hearing.h"
+#include "lbnode/announce/core/rx_check.h"
 #include "tests/unit/unit.h"
 
 #define SEGMENT 7
 
 static const struct hf_address router = { { 1 }, 4 }, client = { { 50 }, 4 };
 static const uint8_t holder_mac[6] = { 2, 21 }, other_mac[6] = { 2, 1 };
-static struct hf_hearing hearing;
+static struct hf_rx_check hearing;
 static struct hf_ms now;
 static uint32_t asked; /* the last neighbour's address */
 static uint32_t calls;
@@ -28,21 +28,21 @@ static void ask(void *context, uint32_t ifindex, const struct hf_address *neighb
 
 static void hear(const struct hf_address *host, const uint8_t mac[6])
 {
-	hf_hearing_take_frame(&hearing, SEGMENT, now);
-	hf_hearing_take_host(&hearing, SEGMENT, host, mac, now);
+	hf_rx_check_on_frame(&hearing, SEGMENT, now);
+	hf_rx_check_on_host_seen(&hearing, SEGMENT, host, mac, now);
 }
 
 static bool is_deaf_after(int ms)
 {
 	now.ms += ms;
-	return hf_hearing_is_deaf(&hearing, SEGMENT, holder_mac, now);
+	return hf_rx_check_is_failing(&hearing, SEGMENT, holder_mac, now);
 }
 
 static uint32_t test_after(int ms)
 {
 	now.ms += ms;
 	asked = 0;
-	hf_hearing_test(&hearing, SEGMENT, now);
+	hf_rx_check_probe(&hearing, SEGMENT, now);
 	return asked;
 }
 
@@ -50,9 +50,9 @@ static int begin(void **state)
 {
 	(void)state;
 	now = HF_MS(1000);
-	hearing = (struct hf_hearing){ .ask = ask, .call_all = call_all };
+	hearing = (struct hf_rx_check){ .send_request = ask, .ping_all_hosts = call_all };
 	calls = 0;
-	hf_hearing_watch(&hearing, SEGMENT, &router);
+	hf_rx_check_add_segment(&hearing, SEGMENT, &router);
 	return 0;
 }
 
@@ -61,7 +61,7 @@ static void a_node_is_deaf_for_as_long_as_all_are_silent(void **state)
 	(void)state;
 	hear(&router, other_mac);
 	assert_true(is_deaf_after(3600000));
-	hf_hearing_take_frame(&hearing, SEGMENT, now);
+	hf_rx_check_on_frame(&hearing, SEGMENT, now);
 	assert_false(is_deaf_after(0));
 }
 
@@ -70,7 +70,7 @@ static void a_router_that_had_gone_before_proves_nothing(void **state)
 	(void)state;
 	hear(&router, other_mac);
 	now.ms += 60000;
-	hf_hearing_take_frame(&hearing, SEGMENT, now);
+	hf_rx_check_on_frame(&hearing, SEGMENT, now);
 	assert_false(is_deaf_after(100));
 	hear(&client, other_mac); /* it may leave at any time */
 	assert_false(is_deaf_after(100));
@@ -87,7 +87,7 @@ static void at_its_start_a_node_waits_only_if_it_misses_another(void **state)
 {
 	(void)state;
 	assert_false(is_deaf_after(100));
-	hearing.misses_node = true;
+	hearing.is_node_missing = true;
 	assert_true(is_deaf_after(100));
 }
 
@@ -109,9 +109,9 @@ static void the_latest_hosts_are_asked_in_turn(void **state)
 	for (uint32_t host = 50; host <= 70; host++)
 		for (int twice = 0; twice < 2; twice++)
 			hear(&(struct hf_address){ { host }, 4 }, other_mac);
-	for (uint32_t i = 0; i < 2 * HF_HEARING_OTHERS; i++) {
+	for (uint32_t i = 0; i < 2 * HF_RX_CHECK_HOSTS_MAX; i++) {
 		assert_int_equal(test_after(1000), router.word[0]);
-		assert_int_equal(test_after(1000), 70 - i % HF_HEARING_OTHERS);
+		assert_int_equal(test_after(1000), 70 - i % HF_RX_CHECK_HOSTS_MAX);
 	}
 }
 

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/announce/core/rx_check.h"
+
+#include <string.h>
+
+/* In ms: the least time between two requests, which leaves room beside those of arp_rate_limit.h;
+ * the time between two of them at rest; and after how long a silent neighbour counts as gone. */
+#define PROBE_INTERVAL_MS   300
+#define ROUTINE_INTERVAL_MS 10000
+#define HOST_TIMEOUT_MS	    35000
+/* In ms: the least time between two calls to all hosts, since each of them answers. */
+#define PING_ALL_INTERVAL_MS 10000
+
+static struct hf_rx_segment *find_segment(struct hf_rx_check *check, uint32_t ifindex)
+{
+	for (uint32_t i = 0; i < check->count; i++)
+		if (check->segment[i].ifindex == ifindex)
+			return &check->segment[i];
+	return NULL;
+}
+
+/* Silence counts against a host only while others are heard. */
+static bool is_reply_expected(const struct hf_rx_segment *s, const struct hf_rx_host *host)
+{
+	return host->last_seen.ms && s->last_rx.ms - host->last_seen.ms < HOST_TIMEOUT_MS;
+}
+
+/* A router that is no longer named is kept: its route may have gone because this node is deaf. */
+void hf_rx_check_add_segment(struct hf_rx_check *check, uint32_t ifindex,
+			     const struct hf_address *router)
+{
+	struct hf_rx_segment *s = find_segment(check, ifindex);
+
+	if (!s && check->count < HF_RX_CHECK_SEGMENTS_MAX) {
+		s = &check->segment[check->count++];
+		s->ifindex = ifindex;
+	}
+	if (s && router && !hf_address_equal(&s->router.address, router))
+		s->router = (struct hf_rx_host){ .address = *router };
+}
+
+bool hf_rx_check_on_frame(struct hf_rx_check *check, uint32_t ifindex, struct hf_ms now)
+{
+	struct hf_rx_segment *s = find_segment(check, ifindex);
+
+	if (s)
+		s->last_rx = now;
+	return s;
+}
+
+static void move_host_to_front(struct hf_rx_segment *s, const struct hf_rx_host *host)
+{
+	uint32_t index = 0;
+
+	while (index < s->host_count && !hf_address_equal(&s->hosts[index].address, &host->address))
+		index++;
+	if (index == HF_RX_CHECK_HOSTS_MAX)
+		index--;
+	else if (index == s->host_count)
+		s->host_count++;
+	memmove(s->hosts + 1, s->hosts, index * sizeof(*host));
+	s->hosts[0] = *host;
+	s->next_host = 0;
+}
+
+void hf_rx_check_on_host_seen(struct hf_rx_check *check, uint32_t ifindex,
+			      const struct hf_address *address, const uint8_t mac[6],
+			      struct hf_ms now)
+{
+	struct hf_rx_segment *s = find_segment(check, ifindex);
+	struct hf_rx_host host = { .address = *address, .last_seen = now };
+
+	if (!s)
+		return;
+	memcpy(host.mac, mac, sizeof(host.mac));
+	if (hf_address_equal(&s->router.address, address)) {
+		s->router = host;
+		s->requests_since_router = 0;
+	} else {
+		move_host_to_front(s, &host);
+	}
+}
+
+static bool has_elapsed(struct hf_ms since, int64_t interval_ms, struct hf_ms now)
+{
+	return !since.ms || now.ms - since.ms >= interval_ms;
+}
+
+/* The router, as long as it answers. Otherwise it gets every second request. */
+static void probe_next_neighbour(struct hf_rx_check *check, struct hf_rx_segment *s,
+				 struct hf_ms now)
+{
+	const bool skips_router = s->requests_since_router++ % 2 || !s->router.address.family;
+
+	s->last_request = now;
+	if (skips_router && s->host_count)
+		check->send_request(check->context, s->ifindex,
+				    &s->hosts[s->next_host++ % s->host_count].address);
+	else if (s->router.address.family)
+		check->send_request(check->context, s->ifindex, &s->router.address);
+}
+
+void hf_rx_check_probe(struct hf_rx_check *check, uint32_t ifindex, struct hf_ms now)
+{
+	struct hf_rx_segment *s = find_segment(check, ifindex);
+
+	if (!s || !has_elapsed(s->last_request, PROBE_INTERVAL_MS, now))
+		return;
+	if (s->last_rx.ms < s->last_request.ms &&
+	    has_elapsed(s->last_ping_all, PING_ALL_INTERVAL_MS, now)) {
+		s->last_ping_all = now;
+		check->ping_all_hosts(check->context, ifindex);
+	}
+	probe_next_neighbour(check, s, now);
+}
+
+void hf_rx_check_probe_routinely(struct hf_rx_check *check, uint32_t ifindex, struct hf_ms now)
+{
+	struct hf_rx_segment *s = find_segment(check, ifindex);
+
+	if (s && s->router.address.family && has_elapsed(s->last_request, ROUTINE_INTERVAL_MS, now))
+		probe_next_neighbour(check, s, now);
+}
+
+bool hf_rx_check_is_failing(struct hf_rx_check *check, uint32_t ifindex,
+			    const uint8_t ignored_mac[6], struct hf_ms since)
+{
+	const struct hf_rx_segment *s = find_segment(check, ifindex);
+
+	if (!s || s->last_rx.ms >= since.ms)
+		return false;
+	if (!s->last_rx.ms) /* it may have been deaf since its start */
+		return s->router.address.family && check->is_node_missing;
+	return is_reply_expected(s, &s->router) &&
+	       memcmp(s->router.mac, ignored_mac, sizeof(s->router.mac)) != 0;
+}

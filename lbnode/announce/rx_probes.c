@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/announce/rx_probes.h"
+
+#include <arpa/inet.h>
+
+#include "lbnode/forwarding/forwarding.h"
+#include "lbnode/health/runner.h"
+#include "lbnode/lbnode.h"
+#include "lbnode/network/interfaces.h"
+#include "lbnode/network/kernel/netlink.h"
+#include "lib/base/cleanup.h"
+#include "lib/kernel/subnet.h"
+
+/* Finds this host's address in the neighbour's subnet on that interface. */
+static bool find_source_address(uint32_t ifindex, const struct hf_address *neighbour,
+				struct hf_address *source)
+{
+	HF_FREED_IFADDRS struct ifaddrs *addresses = NULL;
+	struct hf_prefix subnet;
+
+	if (getifaddrs(&addresses) < 0)
+		return false;
+	for (const struct ifaddrs *a = addresses; a; a = a->ifa_next)
+		if (hf_subnet_read(a, source, &subnet) && hf_prefix_contains(&subnet, neighbour) &&
+		    if_nametoindex(a->ifa_name) == ifindex)
+			return true;
+	return false;
+}
+
+static void send_neighbour_request(void *context, uint32_t ifindex,
+				   const struct hf_address *neighbour)
+{
+	struct hf_l2_announcer *announcer = context;
+	const struct hf_link *link =
+		hf_network_link(&announcer->needs.forwarding->network, ifindex);
+	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
+	struct hf_address source;
+	size_t length;
+
+	if (!link)
+		return;
+	if (find_source_address(ifindex, neighbour, &source))
+		length = hf_neighbour_write_request(frame, neighbour, &source, link->mac, NULL);
+	else
+		length = hf_neighbour_write(frame, HF_NEIGHBOUR_QUESTION, neighbour, link->mac);
+	hf_segment_listen(&announcer->segment, announcer->needs.lbnode->loop);
+	hf_segment_send(&announcer->segment, ifindex, frame, length);
+}
+
+static void ping_all_hosts(void *context, uint32_t ifindex)
+{
+	struct hf_l2_announcer *announcer = context;
+	const struct hf_link *link =
+		hf_network_link(&announcer->needs.forwarding->network, ifindex);
+	const struct hf_address link_local = { { htonl(0xfe800000) }, 6 };
+	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
+	struct hf_address source;
+
+	if (link && find_source_address(ifindex, &link_local, &source))
+		hf_segment_send(&announcer->segment, ifindex, frame,
+				hf_neighbour_write_ping(frame, &source, link->mac));
+}
+
+/* A management network says nothing about the switch that carries the service. */
+static bool may_carry_client_traffic(const struct hf_l2_election *election, uint32_t ifindex)
+{
+	for (uint32_t i = 0; i < election->count; i++)
+		if (election->addrs[i].ifindex == ifindex)
+			return true;
+	return !election->count;
+}
+
+static void on_frame_received(void *context, uint32_t ifindex)
+{
+	struct hf_l2_announcer *announcer = context;
+	struct hf_check_runner *checking = announcer->needs.checking;
+
+	if (!hf_rx_check_on_frame(&announcer->election.rx_check, ifindex, hf_now()) ||
+	    !hf_health_needs_neighbour_probes(checking->health) ||
+	    !may_carry_client_traffic(&announcer->election, ifindex))
+		return;
+	hf_health_on_neighbour_reply(checking->health, hf_now());
+	hf_check_runner_reschedule(checking);
+}
+
+void hf_rx_probes_init(struct hf_l2_announcer *announcer)
+{
+	announcer->segment.receive = on_frame_received;
+	announcer->election.rx_check.send_request = send_neighbour_request;
+	announcer->election.rx_check.ping_all_hosts = ping_all_hosts;
+	announcer->election.rx_check.context = announcer;
+	announcer->election.rx_check.is_node_missing = true; /* until the first turn knows better */
+}
+
+static bool is_first_router_on_segment(const struct hf_route *routers, uint32_t index)
+{
+	for (uint32_t i = 0; i < index; i++)
+		if (routers[i].ifindex == routers[index].ifindex)
+			return false;
+	return true;
+}
+
+void hf_rx_probes_find_routers(struct hf_l2_announcer *announcer)
+{
+	const struct hf_forwarding *f = announcer->needs.forwarding;
+	const struct hf_interfaces *interfaces = announcer->needs.interfaces;
+	struct hf_route routers[2 * HF_ROUTERS_MAX];
+	uint32_t count = 0;
+
+	if (announcer->are_routers_current)
+		return;
+	announcer->are_routers_current = true;
+	for (uint32_t family = 4; family <= 6; family += 2)
+		count += hf_routers_find(f->netlink, &f->network, interfaces->names,
+					 interfaces->own_count, family, routers + count);
+	for (uint32_t i = 0; i < count; i++)
+		if (is_first_router_on_segment(routers, i))
+			hf_rx_check_add_segment(&announcer->election.rx_check, routers[i].ifindex,
+						&routers[i].via);
+}
+
+void hf_rx_probes_tick(struct hf_l2_announcer *announcer, bool is_node_missing)
+{
+	const bool health_needs_probes =
+		hf_health_needs_neighbour_probes(announcer->needs.checking->health);
+	struct hf_rx_check *rx_check = &announcer->election.rx_check;
+
+	rx_check->is_node_missing = is_node_missing;
+	if (health_needs_probes || announcer->election.count)
+		hf_rx_probes_find_routers(announcer);
+	for (uint32_t i = 0; health_needs_probes && i < rx_check->count; i++)
+		if (may_carry_client_traffic(&announcer->election, rx_check->segment[i].ifindex))
+			hf_rx_check_probe(rx_check, rx_check->segment[i].ifindex, hf_now());
+}
