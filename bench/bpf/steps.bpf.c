@@ -12,15 +12,15 @@ const volatile bool is_settled;
 HF_INLINE bool take_steps(const struct hf_packet *p)
 {
 	const struct hf_flow f = { .packet = p };
-	struct hf_recent_flows *all = hf_recent_flows();
-	const struct hf_recent_flow *r = all ? hf_recent_place(all, p) : NULL;
+	struct hf_recent_flows *all = hf_get_flow_cache();
+	const struct hf_recent_flow *r = all ? hf_cache_entry_for(all, p) : NULL;
 
-	if (!r || !hf_is_recent(r, p))
+	if (!r || !hf_cache_matches(r, p))
 		return false;
 	sink = r->digest;
 	if (steps == 1)
 		return true;
-	if (!hf_recent_holds(r))
+	if (!hf_cache_is_valid(r))
 		return false;
 	sink = r->pin;
 	if (steps == 2)
@@ -34,7 +34,7 @@ HF_INLINE bool take_steps(const struct hf_packet *p)
 HF_INLINE bool take_settled_steps(const struct hf_packet *p)
 {
 	const struct hf_flow f = { .packet = p };
-	const __u64 digest = hf_flow_digest(p);
+	const __u64 digest = hf_packet_flow_hash(p);
 	const struct hf_service_table *table;
 	const struct hf_service *service;
 	const struct hf_backend *backend;

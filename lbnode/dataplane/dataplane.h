@@ -105,8 +105,8 @@ struct hf_connections hf_dataplane_service_answers(const struct hf_dataplane *da
 uint32_t hf_dataplane_recent(const struct hf_dataplane *dataplane, struct hf_recent_flow *flows,
 			     uint32_t max);
 
-/* Makes each CPU decide again about flows that it has just seen (bpf/maps/recent.h). To be called
- * after each turn of lbnode's loop, whatever was done in it. */
+/* Makes each CPU decide again about flows that it has just seen (bpf/maps/flow_cache.h). To be
+ * called after each turn of lbnode's loop, whatever was done in it. */
 void hf_dataplane_end_turn(struct hf_dataplane *dataplane);
 
 int hf_dataplane_set_backend(struct hf_dataplane *dataplane, uint16_t id,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* A packet may go the way of its flow's last one (lbnode/bpf/maps/recent.h): only while nothing has
- * changed that the way depends on. Each of those things changes here between two packets. */
+/* A packet may go the way of its flow's last one (lbnode/bpf/maps/flow_cache.h): only while nothing
+ * has changed that the way depends on. Each of those things changes here between two packets. */
 #include <arpa/inet.h>
 #include <bpf/bpf.h>
 #include <sched.h>

@@ -81,48 +81,48 @@ HF_INLINE void hf_begin_by_pin(struct hf_flow *f, __u64 pin)
 }
 
 /* A SYN goes past the pin. That becomes silent, as after a return, so a list can replace it. */
-HF_INLINE void hf_begin_past_pin(const struct hf_recent_flow *r, __u64 *cell)
+HF_INLINE void hf_begin_past_pin(const struct hf_recent_flow *cached, __u64 *cell)
 {
-	hf_forget_sender(r->digest, hf_pin_backend(r->pin));
-	hf_note_sender(r->digest, hf_past_pin(hf_pin_backend(r->pin)));
-	hf_pin_swap(cell, r->pin, hf_pin_silenced(r->pin));
+	hf_forget_sender(cached->digest, hf_pin_backend(cached->pin));
+	hf_note_sender(cached->digest, hf_past_pin(hf_pin_backend(cached->pin)));
+	hf_pin_swap(cell, cached->pin, hf_pin_silenced(cached->pin));
 }
 
 /* Carries out the decision for a whole packet of the flow in `r`, and changes its pin. Stores the
  * backend in f->backend_id, and what else happens to the packet in f->instead. */
-HF_INLINE void hf_carry_out(struct hf_flow *f, const struct hf_recent_flow *r,
+HF_INLINE void hf_carry_out(struct hf_flow *f, const struct hf_recent_flow *cached,
 			    enum hf_decision decision)
 {
 	const __u8 tcp_flags = f->packet->tcp_flags;
-	__u64 *cell = hf_recent_cell(r);
+	__u64 *cell = hf_cached_pin_cell(cached);
 
-	f->backend_id = cell || decision == HF_FOLLOW_SLOT ? r->backend : HF_NO_BACKEND;
-	f->is_at_home = decision == HF_FOLLOW_SLOT && r->slot_state;
+	f->backend_id = cell || decision == HF_FOLLOW_SLOT ? cached->backend : HF_NO_BACKEND;
+	f->is_at_home = decision == HF_FOLLOW_SLOT && cached->slot_state;
 	if (decision == HF_ASK) {
 		if (cell && !hf_find_backend_for(f->service, f->backend_id) &&
-		    hf_pin_swap(cell, r->pin, 0))
+		    hf_pin_swap(cell, cached->pin, 0))
 			f->backend_id = HF_NO_BACKEND;
 		f->instead = hf_hand_over(HF_IS_UNKNOWN);
 	} else if (decision == HF_CHOOSE) {
-		hf_choose(f, cell, r->pin);
-		if (r->slot_state && f->is_new)
-			hf_count_sample(f->backend_id, r->service, f->digest);
+		hf_choose(f, cell, cached->pin);
+		if (cached->slot_state && f->is_new)
+			hf_count_sample(f->backend_id, cached->service, f->digest);
 	} else if (decision == HF_FOLLOW_PIN && cell) {
 		if (hf_is_syn(tcp_flags))
-			hf_begin_by_pin(f, r->pin);
-		hf_renew_pin(f, cell, r->pin);
-	} else if (r->slot_state && tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST)) {
+			hf_begin_by_pin(f, cached->pin);
+		hf_renew_pin(f, cell, cached->pin);
+	} else if (cached->slot_state && tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST)) {
 		if (cell)
-			hf_begin_past_pin(r, cell);
-		hf_count_unpinned(r, tcp_flags);
+			hf_begin_past_pin(cached, cell);
+		hf_count_unpinned(cached, tcp_flags);
 	}
 }
 
-HF_INLINE void hf_balance(struct hf_flow *f, struct hf_recent_flow *r)
+HF_INLINE void hf_balance(struct hf_flow *f, struct hf_recent_flow *cached)
 {
 	if (hf_starts_flow(f->packet))
 		hf_prepare_new_flow(f);
-	hf_carry_out(f, r, hf_decide(r, f, f->packet->tcp_flags, f->packet->family));
+	hf_carry_out(f, cached, hf_decide(cached, f, f->packet->tcp_flags, f->packet->family));
 }
 
 /* Counts the packet and sends it to f->backend_id. If there is no such backend, returns what

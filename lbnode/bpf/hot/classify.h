@@ -109,7 +109,7 @@ __attribute__((noinline)) int hf_find_flow(const struct hf_packet *flow, __u32 m
 	s->digest = 0;
 	if (!f.service)
 		return false;
-	f.digest = hf_flow_digest(flow);
+	f.digest = hf_packet_flow_hash(flow);
 	hf_note_flow(s, &f, flow, met);
 	s->is_filtered_out = hf_is_filtered_out(f.service, flow);
 	return true;

@@ -11,14 +11,14 @@
  * flows. A UDP flow leaves a backend that is down, since nothing would tell its client.
  *
  * Only four of BPF's registers survive a map look-up. So the flow and the result are kept in its
- * cache entry `r` (recent.h). `family` is the flow's; as a constant, it makes the code faster.
+ * cache entry `r` (flow_cache.h). `family` is the flow's; as a constant, it makes the code faster.
  */
 #ifndef HF_LBNODE_BPF_DECIDE_H
 #define HF_LBNODE_BPF_DECIDE_H
 
 #include "lbnode/bpf/hot/flow.h"
 #include "lbnode/bpf/maps/limit.h"
-#include "lbnode/bpf/maps/recent.h"
+#include "lbnode/bpf/maps/flow_cache.h"
 
 enum hf_decision {
 	HF_FOLLOW_PIN,	/* to r->backend */
@@ -46,62 +46,65 @@ HF_INLINE bool hf_comes_too_late(const struct hf_service *service, __u64 pin)
 }
 
 /* A pin whose backend is gone may be left from an earlier connection. */
-HF_INLINE enum hf_decision hf_decide_without_backend(const struct hf_recent_flow *r,
+HF_INLINE enum hf_decision hf_decide_without_backend(const struct hf_recent_flow *cached,
 						     const struct hf_service *service,
 						     __u8 tcp_flags)
 {
-	return (hf_is_syn(tcp_flags) ? service->has_names : r->protocol == IPPROTO_TCP) ? HF_ASK
-											: HF_CHOOSE;
+	return (hf_is_syn(tcp_flags) ? service->has_names : cached->protocol == IPPROTO_TCP)
+		       ? HF_ASK
+		       : HF_CHOOSE;
 }
 
 /* Notes the backend in `r`, and returns it. NULL: there is no such backend. */
-HF_INLINE const struct hf_backend *hf_note_backend(struct hf_recent_flow *r, __u16 id)
+HF_INLINE const struct hf_backend *hf_note_backend(struct hf_recent_flow *cached, __u16 id)
 {
 	const struct hf_backend *backend = hf_find_backend(id);
 
-	r->backend = id;
+	cached->backend = id;
 	if (HF_LIKELY(backend))
-		r->nexthop = backend->nexthop;
+		cached->nexthop = backend->nexthop;
 	return backend;
 }
 
-HF_INLINE const struct hf_slot *hf_slot_of_recent(const struct hf_recent_flow *r,
+HF_INLINE const struct hf_slot *hf_slot_of_recent(const struct hf_recent_flow *cached,
 						  const struct hf_service *service, __u8 family)
 {
-	const struct hf_packet p = hf_reread(r, family);
+	const struct hf_packet p = hf_cached_tuple(cached, family);
 
-	return hf_find_slot(service, hf_chooser_of(service, &p, r->digest));
+	return hf_find_slot(service, hf_chooser_of(service, &p, cached->digest));
 }
 
 /* Whether other nodes, or the slot's home, may have a newer connection than that of the pin. */
-HF_INLINE bool hf_may_be_overtaken(const struct hf_recent_flow *r, const struct hf_service *service,
-				   __u8 family)
+HF_INLINE bool hf_may_be_overtaken(const struct hf_recent_flow *cached,
+				   const struct hf_service *service, __u8 family)
 {
 	const struct hf_slot *slot;
 
-	if (HF_LIKELY((r->pin & HF_PIN_IDLE_MASK) <= HF_PIN_IDLE_NEW && !hf_pin_is_over(r->pin)))
+	if (HF_LIKELY((cached->pin & HF_PIN_IDLE_MASK) <= HF_PIN_IDLE_NEW &&
+		      !hf_pin_is_over(cached->pin)))
 		return false;
-	if (hf_pin_is_spent(r->pin))
+	if (hf_pin_is_spent(cached->pin))
 		return !service->has_names;
-	if (hf_mode_of(service) == HF_POOL_PINS || !hf_pin_may_be_stale(r->pin))
+	if (hf_mode_of(service) == HF_POOL_PINS || !hf_pin_may_be_stale(cached->pin))
 		return false;
-	slot = hf_slot_of_recent(r, service, family);
-	return slot && hf_rival_of(slot, r->backend) != r->backend;
+	slot = hf_slot_of_recent(cached, service, family);
+	return slot && hf_rival_of(slot, cached->backend) != cached->backend;
 }
 
-HF_INLINE bool hf_must_avoid(const struct hf_recent_flow *r, const struct hf_service *service,
+HF_INLINE bool hf_must_avoid(const struct hf_recent_flow *cached, const struct hf_service *service,
 			     __u16 id)
 {
-	return hf_is_penalised(service, hf_reread(r, 4).destination_port, id);
+	return hf_is_penalised(service, hf_cached_tuple(cached, 4).destination_port, id);
 }
 
 /* Whether a new connection can go to the backend without a pin, since its list will name it. */
-HF_INLINE bool hf_takes_unpinned(const struct hf_recent_flow *r, const struct hf_service *service,
-				 const struct hf_backend *backend, __u16 id)
+HF_INLINE bool hf_takes_unpinned(const struct hf_recent_flow *cached,
+				 const struct hf_service *service, const struct hf_backend *backend,
+				 __u16 id)
 {
 	return backend->lists && hf_sees_sockets(backend, service) && backend->nexthop &&
 	       !service->is_leaving && hf_find_member_state(service, backend, id) == HF_SERVES &&
-	       !hf_must_avoid(r, service, id);
+	       !hf_must_avoid(cached, service, id);
 }
 
 /* Whether later packets can go to their slot's choice without a pin, since it returns those that
@@ -117,72 +120,74 @@ HF_INLINE bool hf_keeps_unpinned(const struct hf_service *service, const struct 
 
 /* Whether a SYN goes to its slot's choice although its flow has a pin. That stays, and its backend
  * returns any packet of the new connection that reaches it. */
-HF_INLINE bool hf_passes_pin(struct hf_recent_flow *r, const struct hf_service *service,
+HF_INLINE bool hf_passes_pin(struct hf_recent_flow *cached, const struct hf_service *service,
 			     __u8 family)
 {
-	const struct hf_slot *slot = hf_slot_of_recent(r, service, family);
+	const struct hf_slot *slot = hf_slot_of_recent(cached, service, family);
 	const __u16 id = slot ? slot->backend : HF_NO_BACKEND;
 	const struct hf_backend *choice = hf_find_backend(id);
 
-	return choice && id != r->backend && hf_takes_unpinned(r, service, choice, id) &&
-	       hf_note_backend(r, id);
+	return choice && id != cached->backend && hf_takes_unpinned(cached, service, choice, id) &&
+	       hf_note_backend(cached, id);
 }
 
-HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_recent_flow *r,
+HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_recent_flow *cached,
 					    const struct hf_service *service, __u8 tcp_flags,
 					    __u8 family)
 {
-	const struct hf_backend *backend = hf_note_backend(r, hf_pin_backend(r->pin));
+	const struct hf_backend *backend = hf_note_backend(cached, hf_pin_backend(cached->pin));
 	enum hf_pool_member_state member_state;
 
 	if (!HF_LIKELY(backend))
-		return hf_decide_without_backend(r, service, tcp_flags);
-	member_state = hf_find_member_state(service, backend, r->backend);
-	r->ttl = hf_ttl_for(service, backend, r->backend);
+		return hf_decide_without_backend(cached, service, tcp_flags);
+	member_state = hf_find_member_state(service, backend, cached->backend);
+	cached->ttl = hf_ttl_for(service, backend, cached->backend);
 	if (HF_UNLIKELY(hf_is_syn(tcp_flags))) {
 		if (service->has_names)
 			return HF_ASK;
-		if (member_state == HF_SERVES && hf_must_avoid(r, service, r->backend))
+		if (member_state == HF_SERVES && hf_must_avoid(cached, service, cached->backend))
 			member_state = HF_CUT_OFF;
-		if (hf_may_begin_again(r->pin, backend, member_state) ||
-		    hf_comes_too_late(service, r->pin))
+		if (hf_may_begin_again(cached->pin, backend, member_state) ||
+		    hf_comes_too_late(service, cached->pin))
 			return HF_CHOOSE;
-		if (r->ttl && r->slot_state && hf_pin_state(r->pin) != HF_PIN_EMBRYONIC &&
-		    hf_passes_pin(r, service, family))
+		if (cached->ttl && cached->slot_state &&
+		    hf_pin_state(cached->pin) != HF_PIN_EMBRYONIC &&
+		    hf_passes_pin(cached, service, family))
 			return HF_FOLLOW_SLOT;
-	} else if (HF_UNLIKELY(hf_needs_search(service, backend, r->pin)) ||
-		   (!r->ttl && hf_may_be_overtaken(r, service, family))) {
+	} else if (HF_UNLIKELY(hf_needs_search(service, backend, cached->pin)) ||
+		   (!cached->ttl && hf_may_be_overtaken(cached, service, family))) {
 		return HF_ASK;
 	} else if (!HF_LIKELY(member_state <
-			      (r->protocol == IPPROTO_TCP ? HF_HAS_LEFT : HF_IS_DOWN))) {
-		return hf_decide_without_backend(r, service, tcp_flags);
-	} else if (HF_UNLIKELY(service->has_names) && hf_pin_after(r->pin, tcp_flags) != r->pin) {
+			      (cached->protocol == IPPROTO_TCP ? HF_HAS_LEFT : HF_IS_DOWN))) {
+		return hf_decide_without_backend(cached, service, tcp_flags);
+	} else if (HF_UNLIKELY(service->has_names) &&
+		   hf_pin_after(cached->pin, tcp_flags) != cached->pin) {
 		/* An MPTCP connection's first packets have its keys. For QUIC, the connection ID is
 		 * compared with the pin now and then. */
 		return HF_ASK;
 	}
-	r->slot_state = HF_SLOT_HAS_NO_HOME;
+	cached->slot_state = HF_SLOT_HAS_NO_HOME;
 	return HF_FOLLOW_PIN;
 }
 
 /* Whether the packet goes to the slot's choice `id`, and leaves no pin, if its flow has none. */
-HF_INLINE bool hf_needs_no_pin(struct hf_recent_flow *r, const struct hf_flow *f, __u16 id,
+HF_INLINE bool hf_needs_no_pin(struct hf_recent_flow *cached, const struct hf_flow *f, __u16 id,
 			       __u8 tcp_flags, __u8 family)
 {
-	const struct hf_packet p = hf_reread(r, family);
+	const struct hf_packet p = hf_cached_tuple(cached, family);
 	const struct hf_service *service = f->service;
 	const struct hf_backend *choice;
 
-	if (!hf_goes_on(hf_check_flow(f->table, &p)) || !(choice = hf_note_backend(r, id)))
+	if (!hf_goes_on(hf_check_flow(f->table, &p)) || !(choice = hf_note_backend(cached, id)))
 		return false;
-	r->ttl = r->slot_state ? HF_RETURN_TTL : 0;
+	cached->ttl = cached->slot_state ? HF_RETURN_TTL : 0;
 	if (service->is_stateless)
 		return !service->is_leaving;
 	if (!hf_is_syn(tcp_flags))
 		return hf_keeps_unpinned(service, choice, id);
-	return choice->returns && r->slot_state != HF_SLOT_CHANGING &&
-	       hf_takes_unpinned(r, service, choice, id) &&
-	       !hf_wants_sample(id, service->id, r->digest, choice->reports);
+	return choice->returns && cached->slot_state != HF_SLOT_CHANGING &&
+	       hf_takes_unpinned(cached, service, choice, id) &&
+	       !hf_wants_sample(id, service->id, cached->digest, choice->reports);
 }
 
 /* Whether slots whose home is their choice count as settled for this packet. While a pool
@@ -198,8 +203,8 @@ HF_INLINE bool hf_goes_by_summary(const struct hf_service *service, __u8 tcp_fla
 
 /* The slot's choice if flows without a pin are there, or else HF_NO_BACKEND. Notes the slot's state
  * in `r`. */
-HF_INLINE __u16 hf_choice_without_pin(struct hf_recent_flow *r, const struct hf_service *service,
-				      __u8 tcp_flags, __u8 family)
+HF_INLINE __u16 hf_choice_without_pin(struct hf_recent_flow *cached,
+				      const struct hf_service *service, __u8 tcp_flags, __u8 family)
 {
 	const enum hf_pool_mode mode = hf_mode_of(service);
 	const struct hf_slot *slot;
@@ -207,15 +212,15 @@ HF_INLINE __u16 hf_choice_without_pin(struct hf_recent_flow *r, const struct hf_
 	__u32 chooser;
 	__u16 home;
 
-	r->slot_state = HF_SLOT_HAS_NO_HOME;
+	cached->slot_state = HF_SLOT_HAS_NO_HOME;
 	if (mode == HF_POOL_PINS && !service->is_stateless)
 		return HF_NO_BACKEND;
-	p = hf_reread(r, family);
-	chooser = hf_chooser_of(service, &p, r->digest);
+	p = hf_cached_tuple(cached, family);
+	chooser = hf_chooser_of(service, &p, cached->digest);
 	if (HF_LIKELY(hf_goes_by_summary(service, tcp_flags) &&
 		      (home = hf_settled_home(service, chooser)))) {
-		r->slot_state =
-			hf_state_if_settled(hf_may_have_pin(&pin_ranges, r->digest, service->pool));
+		cached->slot_state = hf_state_if_settled(
+			hf_may_have_pin(&pin_ranges, cached->digest, service->pool));
 		return home;
 	}
 	slot = hf_find_slot(service, chooser);
@@ -223,14 +228,14 @@ HF_INLINE __u16 hf_choice_without_pin(struct hf_recent_flow *r, const struct hf_
 		return HF_NO_BACKEND;
 	if (mode == HF_POOL_PINS)
 		return slot->backend;
-	r->slot_state = hf_state_of_slot(slot, mode,
-					 hf_may_have_pin(&pin_ranges, r->digest, service->pool));
+	cached->slot_state = hf_state_of_slot(
+		slot, mode, hf_may_have_pin(&pin_ranges, cached->digest, service->pool));
 	return slot->home == slot->backend ? slot->home : HF_NO_BACKEND;
 }
 
 /* A packet without a pin may belong to a flow that began earlier. For TCP, the flags tell. For
  * other protocols it is possible if there is a reason to doubt the slot's choice. */
-HF_INLINE enum hf_decision hf_decide_unpinned(const struct hf_recent_flow *r,
+HF_INLINE enum hf_decision hf_decide_unpinned(const struct hf_recent_flow *cached,
 					      const struct hf_service *service, __u8 tcp_flags,
 					      __u8 family)
 {
@@ -238,12 +243,12 @@ HF_INLINE enum hf_decision hf_decide_unpinned(const struct hf_recent_flow *r,
 
 	if (service->is_stateless)
 		return HF_CHOOSE;
-	if (r->protocol == IPPROTO_TCP)
+	if (cached->protocol == IPPROTO_TCP)
 		return hf_is_syn(tcp_flags) && !service->has_names ? HF_CHOOSE : HF_ASK;
 	if (service->is_leaving)
 		return HF_ASK;
-	p = hf_reread(r, family);
-	return hf_doubts_about_slot(service, hf_chooser_of(service, &p, r->digest),
+	p = hf_cached_tuple(cached, family);
+	return hf_doubts_about_slot(service, hf_chooser_of(service, &p, cached->digest),
 				    p.destination_port)
 		       ? HF_ASK
 		       : HF_CHOOSE;
@@ -252,33 +257,36 @@ HF_INLINE enum hf_decision hf_decide_unpinned(const struct hf_recent_flow *r,
 /* Whether the packet follows a SYN that has gone past the flow's pin, to the slot's choice. The
  * pin's backend may die at any time, and would then swallow the new connection's packets. If the
  * SYN was forged, the choice returns the packet, and the pin counts again (unknown.h). */
-HF_INLINE bool hf_follows_syn(const struct hf_recent_flow *r, __u16 choice, __u8 tcp_flags)
+HF_INLINE bool hf_follows_syn(const struct hf_recent_flow *cached, __u16 choice, __u8 tcp_flags)
 {
-	const __u16 pinned = hf_pin_backend(r->pin);
+	const __u16 pinned = hf_pin_backend(cached->pin);
 
 	return pinned != choice && !hf_is_syn(tcp_flags) &&
-	       hf_was_noted(r->digest, hf_past_pin(pinned));
+	       hf_was_noted(cached->digest, hf_past_pin(pinned));
 }
 
 /* `r` has the flow and its digest. Afterwards r->bucket says whether it has a pin that counts. */
-HF_INLINE enum hf_decision hf_decide(struct hf_recent_flow *r, const struct hf_flow *f,
+HF_INLINE enum hf_decision hf_decide(struct hf_recent_flow *cached, const struct hf_flow *f,
 				     __u8 tcp_flags, __u8 family)
 {
-	const __u16 choice = hf_choice_without_pin(r, f->service, tcp_flags, family);
-	const bool needs_no_pin = choice && hf_needs_no_pin(r, f, choice, tcp_flags, family);
+	const __u16 choice = hf_choice_without_pin(cached, f->service, tcp_flags, family);
+	const bool needs_no_pin = choice && hf_needs_no_pin(cached, f, choice, tcp_flags, family);
 
-	r->service = f->service->id;
-	if ((needs_no_pin ? r->slot_state >= HF_SLOT_WITH_EXCEPTIONS : !f->service->is_stateless) &&
-	    hf_flow_locate(hf_flows(), r->digest, &r->pin, &r->bucket, &r->place) &&
-	    !(needs_no_pin && hf_follows_syn(r, choice, tcp_flags)))
-		return hf_decide_by_pin(r, f->service, tcp_flags, family);
-	r->bucket = HF_NO_BUCKET;
-	return needs_no_pin ? HF_FOLLOW_SLOT : hf_decide_unpinned(r, f->service, tcp_flags, family);
+	cached->service = f->service->id;
+	if ((needs_no_pin ? cached->slot_state >= HF_SLOT_WITH_EXCEPTIONS
+			  : !f->service->is_stateless) &&
+	    hf_flow_locate(hf_flows(), cached->digest, &cached->pin, &cached->bucket,
+			   &cached->place) &&
+	    !(needs_no_pin && hf_follows_syn(cached, choice, tcp_flags)))
+		return hf_decide_by_pin(cached, f->service, tcp_flags, family);
+	cached->bucket = HF_NO_BUCKET;
+	return needs_no_pin ? HF_FOLLOW_SLOT
+			    : hf_decide_unpinned(cached, f->service, tcp_flags, family);
 }
 
 /* A short cut through hf_decide() for most packets: those without SYN, FIN or RST, in a settled
  * slot without exceptions. It waits for no write to `r`. True: the decision is HF_FOLLOW_SLOT. */
-HF_INLINE bool hf_decide_if_settled(struct hf_recent_flow *r, const struct hf_flow *f,
+HF_INLINE bool hf_decide_if_settled(struct hf_recent_flow *cached, const struct hf_flow *f,
 				    const struct hf_packet *p)
 {
 	const struct hf_service *service = f->service;
@@ -290,12 +298,13 @@ HF_INLINE bool hf_decide_if_settled(struct hf_recent_flow *r, const struct hf_fl
 	id = hf_settled_home(service, hf_chooser(f->digest));
 	if (!HF_LIKELY(!hf_may_have_pin(&pin_ranges, f->digest, service->pool) &&
 		       hf_source_is_sound(f->table, p->source, p->family) &&
-		       (home = hf_note_backend(r, id)) && hf_keeps_unpinned(service, home, id)))
+		       (home = hf_note_backend(cached, id)) &&
+		       hf_keeps_unpinned(service, home, id)))
 		return false;
-	r->service = service->id;
-	r->ttl = HF_RETURN_TTL;
-	r->slot_state = HF_SLOT_SETTLED;
-	r->bucket = HF_NO_BUCKET;
+	cached->service = service->id;
+	cached->ttl = HF_RETURN_TTL;
+	cached->slot_state = HF_SLOT_SETTLED;
+	cached->bucket = HF_NO_BUCKET;
 	return true;
 }
 
@@ -310,9 +319,9 @@ HF_INLINE void hf_count_flow(__u32 backend, __u32 service)
 }
 
 /* Counts a SYN, FIN or RST that follows its slot's home. */
-HF_INLINE void hf_count_unpinned(const struct hf_recent_flow *r, __u8 tcp_flags)
+HF_INLINE void hf_count_unpinned(const struct hf_recent_flow *cached, __u8 tcp_flags)
 {
-	struct hf_connections *c = bpf_map_lookup_elem(&service_answers, &r->service);
+	struct hf_connections *c = bpf_map_lookup_elem(&service_answers, &cached->service);
 
 	/* A client that closes or aborts its connection has had an answer. */
 	if ((tcp_flags & (HF_TCP_SYN | HF_TCP_ACK)) == HF_TCP_ACK)
@@ -320,12 +329,12 @@ HF_INLINE void hf_count_unpinned(const struct hf_recent_flow *r, __u8 tcp_flags)
 	if (!hf_is_syn(tcp_flags))
 		return;
 	if (hf_drops_strays()) /* its ACK may be for a SYN proxy that lbhost can't see */
-		hf_note_sender(r->digest, HF_NO_BACKEND);
+		hf_note_sender(cached->digest, HF_NO_BACKEND);
 	hf_count_in(c, HF_BEGINS);
 	hf_count(HF_COUNT_FLOWS_NEW);
-	if ((c = hf_connections_of_backend(&r->backend)))
+	if ((c = hf_connections_of_backend(&cached->backend)))
 		c->unwatched++;
-	hf_count_flow(r->backend, r->service);
+	hf_count_flow(cached->backend, cached->service);
 }
 
 #endif

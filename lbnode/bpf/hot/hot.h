@@ -6,8 +6,8 @@
  * The hot path forwards plain TCP and UDP packets (lib/packet/plain.h) whose backend is not in
  * doubt. It leaves all other packets, unchanged and not counted, to the general path (balance.h).
  * Both take the same decision (decide.h), which this one remembers for the flow's next packets
- * (recent.h). If a packet has changed its pin here and is too big, the general path takes it for
- * a repeated one.
+ * (flow_cache.h). If a packet has changed its pin here and is too big, the general path takes it
+ * for a repeated one.
  */
 #ifndef HF_LBNODE_BPF_HOT_H
 #define HF_LBNODE_BPF_HOT_H
@@ -42,27 +42,27 @@ HF_INLINE struct hf_outcome hf_leave_hot_path(void)
 }
 
 /* Hands over a packet of a flow that has no pin. */
-HF_INLINE struct hf_outcome hf_leave_unpinned(const struct hf_recent_flow *r, struct hf_hot h,
+HF_INLINE struct hf_outcome hf_leave_unpinned(const struct hf_recent_flow *cached, struct hf_hot h,
 					      struct hf_flow *f, __u8 family)
 {
 	struct hf_seen *s = hf_current_packet();
 
 	if (!s)
 		return hf_leave_hot_path();
-	s->packet = hf_reread(r, family);
+	s->packet = hf_cached_tuple(cached, family);
 	s->packet.length = h.word;
 	s->packet.tos = h.word >> 16;
 	s->packet.tcp_flags = h.word >> 24;
 	s->packet.l2_length = h.word >> 32;
 	s->packet.l4_offset = family == 4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
 	f->packet = &s->packet;
-	f->digest = r->digest;
+	f->digest = cached->digest;
 	return hf_leave_unknown(s, f);
 }
 
 /* Pins a new flow, and notes its backend in `r`. Returns whether it has one. Not static, so that
  * the verifier looks at it once, and it takes no registers from other packets. */
-__attribute__((noinline)) int hf_choose_hot(struct hf_recent_flow *r,
+__attribute__((noinline)) int hf_choose_hot(struct hf_recent_flow *cached,
 					    const struct hf_service_table *table,
 					    const struct hf_service *service, __u32 tcp_flags)
 {
@@ -70,79 +70,79 @@ __attribute__((noinline)) int hf_choose_hot(struct hf_recent_flow *r,
 	struct hf_flow f = { .packet = &p, .table = table, .service = service };
 	const struct hf_backend *backend;
 
-	if (!r || !table || !service)
+	if (!cached || !table || !service)
 		return false;
-	p = hf_reread(r, r->family);
+	p = hf_cached_tuple(cached, cached->family);
 	p.tcp_flags = tcp_flags;
-	f.digest = r->digest;
-	hf_carry_out(&f, r, HF_CHOOSE);
-	backend = hf_note_backend(r, f.backend_id);
+	f.digest = cached->digest;
+	hf_carry_out(&f, cached, HF_CHOOSE);
+	backend = hf_note_backend(cached, f.backend_id);
 	if (!backend)
 		return false;
-	r->ttl = hf_ttl_for(service, backend, f.backend_id);
-	r->slot_state = HF_SLOT_HAS_NO_HOME;
+	cached->ttl = hf_ttl_for(service, backend, f.backend_id);
+	cached->slot_state = HF_SLOT_HAS_NO_HOME;
 	if (f.is_new)
-		hf_count_flow(r->backend, r->service);
+		hf_count_flow(cached->backend, cached->service);
 	return true;
 }
 
 /* Changes the pin that a packet without SYN follows. Not static, as above. */
-__attribute__((noinline)) int hf_renew_hot(const struct hf_recent_flow *r,
+__attribute__((noinline)) int hf_renew_hot(const struct hf_recent_flow *cached,
 					   const struct hf_service *service, __u32 tcp_flags)
 {
 	const struct hf_packet p = { .tcp_flags = tcp_flags };
-	__u64 *cell = r ? hf_recent_cell(r) : NULL;
+	__u64 *cell = cached ? hf_cached_pin_cell(cached) : NULL;
 
 	if (cell)
-		hf_renew_pin(&(struct hf_flow){ &p, .service = service, .digest = r->digest }, cell,
-			     r->pin);
+		hf_renew_pin(&(struct hf_flow){ &p, .service = service, .digest = cached->digest },
+			     cell, cached->pin);
 	return 0;
 }
 
 /* Returns HF_GOES_ON if the packet goes to r->backend. `tcp_flags` is 0 without SYN, FIN or RST: a
  * constant, so that these packets get shorter code of their own. */
-HF_INLINE struct hf_outcome hf_follow_hot(struct hf_recent_flow *r, struct hf_hot h,
+HF_INLINE struct hf_outcome hf_follow_hot(struct hf_recent_flow *cached, struct hf_hot h,
 					  struct hf_flow *f, __u8 tcp_flags, __u8 family)
 {
 	if (hf_is_syn(tcp_flags) && hf_mode_of(f->service) == HF_POOL_PINS &&
 	    !f->service->is_stateless)
 		hf_prepare_new_flow(f);
-	switch (hf_decide(r, f, tcp_flags, family)) {
+	switch (hf_decide(cached, f, tcp_flags, family)) {
 	case HF_FOLLOW_PIN:
-		if (HF_LIKELY(!tcp_flags && hf_pin_after(r->pin, 0) == r->pin))
+		if (HF_LIKELY(!tcp_flags && hf_pin_after(cached->pin, 0) == cached->pin))
 			return hf_go_on();
 		if (tcp_flags & HF_TCP_SYN)
 			return hf_leave_hot_path();
-		r->epoch = 0;
-		hf_renew_hot(r, f->service, tcp_flags);
+		cached->epoch = 0;
+		hf_renew_hot(cached, f->service, tcp_flags);
 		return hf_go_on();
 	case HF_CHOOSE:
-		r->epoch = 0;
-		return hf_choose_hot(r, f->table, f->service, tcp_flags) ? hf_go_on()
-									 : hf_leave_hot_path();
+		cached->epoch = 0;
+		return hf_choose_hot(cached, f->table, f->service, tcp_flags) ? hf_go_on()
+									      : hf_leave_hot_path();
 	case HF_FOLLOW_SLOT:
-		if (r->bucket != HF_NO_BUCKET)
+		if (cached->bucket != HF_NO_BUCKET)
 			return hf_leave_hot_path(); /* its next packet is decided otherwise */
-		if (tcp_flags && r->slot_state)
-			hf_count_unpinned(r, tcp_flags);
+		if (tcp_flags && cached->slot_state)
+			hf_count_unpinned(cached, tcp_flags);
 		return hf_go_on();
 	case HF_ASK:
-		return r->bucket == HF_NO_BUCKET ? hf_leave_unpinned(r, h, f, family)
-						 : hf_leave_hot_path();
+		return cached->bucket == HF_NO_BUCKET ? hf_leave_unpinned(cached, h, f, family)
+						      : hf_leave_hot_path();
 	default:
 		return hf_leave_hot_path();
 	}
 }
 
 /* Sets f->service, and returns HF_GOES_ON if the hot path handles its packets. */
-HF_INLINE struct hf_outcome hf_find_hot_service(const struct hf_recent_flow *r, struct hf_flow *f,
-						const struct hf_packet *p)
+HF_INLINE struct hf_outcome hf_find_hot_service(const struct hf_recent_flow *cached,
+						struct hf_flow *f, const struct hf_packet *p)
 {
 	if (!HF_LIKELY(f->table && !hf_is_vip_probe_port(p->source_port)))
 		return hf_leave_hot_path();
 	f->service = hf_service_at_once(f->table, p);
 	if (!HF_LIKELY(f->service)) {
-		const struct hf_packet flow = hf_reread(r, p->family);
+		const struct hf_packet flow = hf_cached_tuple(cached, p->family);
 
 		if (hf_looks_like_vip(f->table, flow.destination, flow.family))
 			f->service = hf_service_find_fast(f->table, &flow);
@@ -156,46 +156,46 @@ HF_INLINE struct hf_outcome hf_find_hot_service(const struct hf_recent_flow *r, 
 
 /* Decides where a packet of the flow in `r` goes, and notes that there. Returns HF_GOES_ON if it
  * did. */
-HF_INLINE struct hf_outcome hf_decide_hot(struct hf_recent_flow *r, struct hf_hot h,
+HF_INLINE struct hf_outcome hf_decide_hot(struct hf_recent_flow *cached, struct hf_hot h,
 					  const struct hf_packet *p)
 {
-	const __u32 epoch = hf_epoch();
+	const __u32 epoch = hf_read_epoch();
 	struct hf_flow f = { .table = hf_services() };
-	struct hf_outcome o = hf_find_hot_service(r, &f, p);
+	struct hf_outcome o = hf_find_hot_service(cached, &f, p);
 
 	if (!HF_LIKELY(hf_goes_on(o))) {
-		r->family = 0; /* it has no digest */
+		cached->family = 0; /* it has no digest */
 		return o;
 	}
-	r->epoch = epoch;
-	r->digest = f.digest = hf_flow_digest(p);
+	cached->epoch = epoch;
+	cached->digest = f.digest = hf_packet_flow_hash(p);
 	if (HF_UNLIKELY(hf_begins_or_ends(h)))
-		o = hf_follow_hot(r, h, &f, h.word >> 24, p->family);
-	else if (!hf_decide_if_settled(r, &f, p))
-		o = hf_follow_hot(r, h, &f, 0, p->family);
+		o = hf_follow_hot(cached, h, &f, h.word >> 24, p->family);
+	else if (!hf_decide_if_settled(cached, &f, p))
+		o = hf_follow_hot(cached, h, &f, 0, p->family);
 	if (!hf_goes_on(o))
-		r->epoch = 0;
+		cached->epoch = 0;
 	return o;
 }
 
 /* Finds the packet's cache entry, and decides unless the entry's decision holds. Each family gets
  * its own copy of this code, in which the length of addresses is a constant. */
 HF_INLINE struct hf_outcome hf_read_hot(struct hf_recent_flows *all, const struct hf_packet *p,
-					struct hf_recent_flow **r, struct hf_hot *h)
+					struct hf_recent_flow **cached, struct hf_hot *h)
 {
 	*h = hf_hot_of(p);
-	*r = hf_recent_place(all, p);
-	HF_OPAQUE(*r);
-	if (!HF_LIKELY(hf_is_recent(*r, p)))
-		hf_recent_take(*r, p);
-	else if (HF_LIKELY(!hf_begins_or_ends(*h) && hf_recent_holds(*r)))
+	*cached = hf_cache_entry_for(all, p);
+	HF_OPAQUE(*cached);
+	if (!HF_LIKELY(hf_cache_matches(*cached, p)))
+		hf_cache_set_key(*cached, p);
+	else if (HF_LIKELY(!hf_begins_or_ends(*h) && hf_cache_is_valid(*cached)))
 		return hf_go_on();
-	return hf_decide_hot(*r, *h, p);
+	return hf_decide_hot(*cached, *h, p);
 }
 
 /* `encapsulation` must be a constant, so that all lengths are constants. */
-HF_INLINE bool hf_encapsulate_hot(hf_context *ctx, const struct hf_recent_flow *r, struct hf_hot h,
-				  const struct hf_backend *backend,
+HF_INLINE bool hf_encapsulate_hot(hf_context *ctx, const struct hf_recent_flow *cached,
+				  struct hf_hot h, const struct hf_backend *backend,
 				  const struct hf_nexthop *nexthop, __u8 encapsulation)
 {
 	const __u32 outer = hf_outer_length(encapsulation);
@@ -205,78 +205,82 @@ HF_INLINE bool hf_encapsulate_hot(hf_context *ctx, const struct hf_recent_flow *
 	    !hf_make_room(ctx, h.word >> 32, nexthop, encapsulation, outer))
 		return false;
 	HF_OPAQUE(h.word);
-	in = (struct hf_inner){ .entropy = r->digest >> 8,
+	in = (struct hf_inner){ .entropy = cached->digest >> 8,
 				.length = h.word,
 				.tos = h.word >> 16,
-				.family = r->family,
-				.ttl = r->ttl };
+				.family = cached->family,
+				.ttl = cached->ttl };
 	return hf_write_tunnel(ctx, &in, backend, nexthop, encapsulation, NULL);
 }
 
 /* Puts the headers in front of the packet, and returns its next hop. NULL: it can't be sent. */
-HF_INLINE const struct hf_nexthop *hf_wrap_hot(hf_context *ctx, const struct hf_recent_flow *r,
+HF_INLINE const struct hf_nexthop *hf_wrap_hot(hf_context *ctx, const struct hf_recent_flow *cached,
 					       struct hf_hot h)
 {
-	const struct hf_backend *to = bpf_map_lookup_elem(&backends, &r->backend);
-	const struct hf_nexthop *by = bpf_map_lookup_elem(&nexthops, &r->nexthop);
+	const struct hf_backend *to = bpf_map_lookup_elem(&backends, &cached->backend);
+	const struct hf_nexthop *by = bpf_map_lookup_elem(&nexthops, &cached->nexthop);
 
 	if (!HF_LIKELY(to && by && by->ifindex))
 		return NULL;
 	switch (__builtin_expect(to->encapsulation, HF_ENCAP_IPIP_OVER_IPV4)) {
 	case HF_ENCAP_IPIP_OVER_IPV4:
-		return hf_encapsulate_hot(ctx, r, h, to, by, HF_ENCAP_IPIP_OVER_IPV4) ? by : NULL;
+		return hf_encapsulate_hot(ctx, cached, h, to, by, HF_ENCAP_IPIP_OVER_IPV4) ? by
+											   : NULL;
 	case HF_ENCAP_GUE_OVER_IPV4:
-		return hf_encapsulate_hot(ctx, r, h, to, by, HF_ENCAP_GUE_OVER_IPV4) ? by : NULL;
+		return hf_encapsulate_hot(ctx, cached, h, to, by, HF_ENCAP_GUE_OVER_IPV4) ? by
+											  : NULL;
 	case HF_ENCAP_IPIP_OVER_IPV6:
-		return hf_encapsulate_hot(ctx, r, h, to, by, HF_ENCAP_IPIP_OVER_IPV6) ? by : NULL;
+		return hf_encapsulate_hot(ctx, cached, h, to, by, HF_ENCAP_IPIP_OVER_IPV6) ? by
+											   : NULL;
 	case HF_ENCAP_GUE_OVER_IPV6:
-		return hf_encapsulate_hot(ctx, r, h, to, by, HF_ENCAP_GUE_OVER_IPV6) ? by : NULL;
+		return hf_encapsulate_hot(ctx, cached, h, to, by, HF_ENCAP_GUE_OVER_IPV6) ? by
+											  : NULL;
 	case HF_ENCAP_DIRECT_IPV4:
 	case HF_ENCAP_DIRECT_IPV6:
-		return hf_encapsulate_hot(ctx, r, h, to, by, HF_ENCAP_DIRECT_IPV4) ? by : NULL;
+		return hf_encapsulate_hot(ctx, cached, h, to, by, HF_ENCAP_DIRECT_IPV4) ? by : NULL;
 	default:
 		return NULL;
 	}
 }
 
-HF_INLINE void hf_account_hot(const struct hf_recent_flow *r, struct hf_hot h)
+HF_INLINE void hf_account_hot(const struct hf_recent_flow *cached, struct hf_hot h)
 {
-	hf_account(bpf_map_lookup_elem(&service_traffic, &r->service), h.word, false);
-	hf_account(hf_traffic_of_backend(&r->backend), h.word, false);
+	hf_account(bpf_map_lookup_elem(&service_traffic, &cached->service), h.word, false);
+	hf_account(hf_traffic_of_backend(&cached->backend), h.word, false);
 }
 
 /* Without a next hop, the general path would choose a backend again, and count a flow twice. */
-HF_INLINE struct hf_outcome hf_leave_unsent(const struct hf_recent_flow *r, struct hf_hot h)
+HF_INLINE struct hf_outcome hf_leave_unsent(const struct hf_recent_flow *cached, struct hf_hot h)
 {
-	const struct hf_nexthop *by = bpf_map_lookup_elem(&nexthops, &r->nexthop);
+	const struct hf_nexthop *by = bpf_map_lookup_elem(&nexthops, &cached->nexthop);
 
-	if (r->epoch || (by && by->ifindex))
+	if (cached->epoch || (by && by->ifindex))
 		return hf_leave_hot_path();
-	hf_account_hot(r, h);
+	hf_account_hot(cached, h);
 	return hf_drop(HF_COUNT_DROP_NO_NEXTHOP);
 }
 
 /* Whether a trace may want the packet, or must notice further counters that it has raised. */
-HF_INLINE bool hf_concerns_trace(const struct hf_recent_flow *r, struct hf_hot h,
+HF_INLINE bool hf_concerns_trace(const struct hf_recent_flow *cached, struct hf_hot h,
 				 struct hf_outcome o)
 {
-	if (!r->epoch || hf_begins_or_ends(h) || hf_action(o) < XDP_TX)
+	if (!cached->epoch || hf_begins_or_ends(h) || hf_action(o) < XDP_TX)
 		return true;
-	if (tracing.address && tracing.address != r->source[0] + r->source[1] &&
-	    tracing.address != r->destination[0] + r->destination[1])
+	if (tracing.address && tracing.address != cached->source[0] + cached->source[1] &&
+	    tracing.address != cached->destination[0] + cached->destination[1])
 		return false;
-	return !tracing.is_drops &&
-	       (!tracing.port || tracing.port == (__u16)r->ports || tracing.port == r->ports >> 16);
+	return !tracing.is_drops && (!tracing.port || tracing.port == (__u16)cached->ports ||
+				     tracing.port == cached->ports >> 16);
 }
 
 /* Returns what the program must return. */
 HF_INLINE int hf_take_hot(hf_context *ctx)
 {
-	struct hf_recent_flows *all = hf_recent_flows();
+	struct hf_recent_flows *all = hf_get_flow_cache();
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	struct hf_outcome result = hf_leave_hot_path();
 	const struct hf_nexthop *nexthop;
-	struct hf_recent_flow *r;
+	struct hf_recent_flow *cached;
 	__be16 protocol = 0;
 	struct hf_packet p;
 	struct hf_hot h;
@@ -287,22 +291,22 @@ HF_INLINE int hf_take_hot(hf_context *ctx)
 	if (HF_LIKELY(protocol == bpf_htons(ETH_P_IP))) {
 		if (HF_LIKELY(hf_parse_plain_ipv4(&p, l3, end, hf_bytes_beyond(ctx)) ==
 			      HF_PARSED_FLOW))
-			result = hf_read_hot(all, &p, &r, &h);
+			result = hf_read_hot(all, &p, &cached, &h);
 	} else if (protocol == bpf_htons(ETH_P_IPV6)) {
 		if (HF_LIKELY(hf_parse_plain_ipv6(&p, l3, end, hf_bytes_beyond(ctx)) ==
 			      HF_PARSED_FLOW))
-			result = hf_read_hot(all, &p, &r, &h);
+			result = hf_read_hot(all, &p, &cached, &h);
 	}
 	if (!HF_LIKELY(hf_goes_on(result)))
 		return hf_end(ctx, result);
-	nexthop = hf_wrap_hot(ctx, r, h);
+	nexthop = hf_wrap_hot(ctx, cached, h);
 	if (!HF_LIKELY(nexthop))
-		return hf_end(ctx, hf_leave_unsent(r, h));
-	hf_account_hot(r, h);
+		return hf_end(ctx, hf_leave_unsent(cached, h));
+	hf_account_hot(cached, h);
 	result = hf_leave_by(ctx, nexthop);
-	result.word |= r->slot_state << 16;
-	return hf_count_and_trace(ctx, result,
-				  HF_UNLIKELY(tracing.is_on) && hf_concerns_trace(r, h, result));
+	result.word |= cached->slot_state << 16;
+	return hf_count_and_trace(
+		ctx, result, HF_UNLIKELY(tracing.is_on) && hf_concerns_trace(cached, h, result));
 }
 
 #endif

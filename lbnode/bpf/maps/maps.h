@@ -49,7 +49,7 @@ __u32 own_namespace = 0;
 /* The time of day minus CLOCK_MONOTONIC, in milliseconds. */
 __u32 time_of_day = 0;
 
-/* lbnode raises it after each change that it makes (recent.h). Never 0. */
+/* lbnode raises it after each change that it makes (flow_cache.h). Never 0. */
 __u32 epoch = 1;
 
 /* By pool id, written by lbnode. */
@@ -242,7 +242,7 @@ HF_MAP_OF_MAPS(struct cluster_table, 1) cluster SEC(".maps");
 /* One element: what is known of the current packet, for the program that takes it over. */
 HF_MAP(PERCPU_ARRAY, struct hf_seen, 1) seen SEC(".maps");
 
-/* One element: the flows that this CPU has just seen (recent.h). */
+/* One element: the flows that this CPU has just seen (flow_cache.h). */
 HF_MAP(PERCPU_ARRAY, struct hf_recent_flows, 1) recent SEC(".maps");
 
 /* To lbnode: struct hf_question, struct hf_urgent and struct hf_young_flow. */

@@ -153,7 +153,7 @@ struct hf_nexthop {
 	};
 };
 
-/* A flow that this CPU has just seen, and where its last packet went (recent.h). */
+/* A flow that this CPU has just seen, and where its last packet went (flow_cache.h). */
 #define HF_RECENT_FLOWS 384 /* a value of a per-CPU map may have 32 KB */
 #define HF_NO_BUCKET	0xffffffff
 struct hf_recent_flow {

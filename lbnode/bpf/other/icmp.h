@@ -73,10 +73,10 @@ HF_INLINE bool hf_is_about_its_receiver(const struct hf_packet *p, const struct 
 /* Sends an error about the flow in `r` where the flow's next packet would go. `flow`: a packet of
  * that flow from the client. */
 HF_INLINE struct hf_outcome hf_forward_error(hf_context *ctx, struct hf_seen *s, struct hf_flow *f,
-					     struct hf_recent_flow *r, const struct hf_packet *flow,
-					     __u8 family)
+					     struct hf_recent_flow *cached,
+					     const struct hf_packet *flow, __u8 family)
 {
-	const enum hf_decision decision = hf_decide(r, f, 0, family);
+	const enum hf_decision decision = hf_decide(cached, f, 0, family);
 	const bool is_known = decision == HF_FOLLOW_PIN || decision == HF_FOLLOW_SLOT;
 
 	if (hf_limit_errors_about(is_known ? f->digest : 0))
@@ -85,8 +85,8 @@ HF_INLINE struct hf_outcome hf_forward_error(hf_context *ctx, struct hf_seen *s,
 		hf_note_flow(s, f, flow, HF_MET_ICMP);
 		return hf_hand_over(HF_IS_UNKNOWN);
 	}
-	f->backend_id = r->backend;
-	f->is_at_home = r->slot_state;
+	f->backend_id = cached->backend;
+	f->is_at_home = cached->slot_state;
 	f->instead = hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	hf_count(HF_COUNT_ICMP_ERRORS);
 	return hf_forward_known(ctx, f);
@@ -100,7 +100,7 @@ HF_INLINE struct hf_outcome hf_take_error(hf_context *ctx, struct hf_seen *s,
 	struct hf_flow f = { .packet = &s->packet, .table = table };
 	struct hf_packet flow = { .family = 0 };
 	struct hf_packet error = s->packet;
-	struct hf_recent_flow *r;
+	struct hf_recent_flow *cached;
 
 	error.family = family;
 	/* IPv6's extension headers would be too much for the verifier here. */
@@ -117,15 +117,15 @@ HF_INLINE struct hf_outcome hf_take_error(hf_context *ctx, struct hf_seen *s,
 		return hf_drop(HF_COUNT_DROP_SOURCE);
 	if (hf_is_filtered_out(f.service, &flow))
 		return hf_drop(HF_COUNT_DROP_DENIED);
-	r = hf_recent_of(&flow); /* each packet of a window causes an error */
-	if (!r)
+	cached = hf_cache_lookup(&flow); /* each packet of a window causes an error */
+	if (!cached)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
-	f.digest = r->digest;
+	f.digest = cached->digest;
 	/* The pin is fetched while the source's rate is checked. */
 	hf_bucket_touch(hf_flows(), hf_home_bucket(f.digest, bucket_count));
 	if (hf_limit(f.packet->source, family, HF_LIMITED_ERRORS))
 		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);
-	return hf_forward_error(ctx, s, &f, r, &flow, family);
+	return hf_forward_error(ctx, s, &f, cached, &flow, family);
 }
 
 /* Handles ICMP to any address. The kernel gets what is not for a VIP. */

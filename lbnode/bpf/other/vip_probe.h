@@ -27,7 +27,7 @@ __attribute__((noinline)) int hf_take_vip_probe(hf_context *ctx)
 	if (!payload)
 		return false;
 	probe = *(const struct hf_vip_probe *)payload;
-	if (probe.tag != (__u32)hf_flow_digest(p))
+	if (probe.tag != (__u32)hf_packet_flow_hash(p))
 		return false;
 	bpf_ringbuf_output(&claims, &probe, sizeof(probe), 0);
 	return true;

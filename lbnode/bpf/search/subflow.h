@@ -43,7 +43,7 @@ HF_INLINE __u64 hf_connection_digest(__u32 token)
 {
 	const struct hf_packet none = { .source = { token }, .family = 4 };
 
-	return hf_flow_digest(&none);
+	return hf_packet_flow_hash(&none);
 }
 
 /* The backend of the connection; HF_NO_BACKEND: this node does not know the connection, or its

@@ -87,7 +87,7 @@ HF_INLINE struct hf_outcome hf_check_claim(const struct hf_service_table *table,
 	service = hf_service_claimed(table, claim, &flow);
 	if (!service)
 		return hf_drop(HF_COUNT_DROP_CLAIM);
-	*digest = hf_flow_digest(&flow);
+	*digest = hf_packet_flow_hash(&flow);
 	if (!hf_token_is_good(c, &token, *digest))
 		return hf_drop(HF_COUNT_DROP_CLAIM_TOKEN);
 	*choice = hf_choice(service, hf_chooser_of(service, &flow, *digest));

@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
+/*
+ * A cache of the flows that this CPU has just seen. Packets of a flow arrive in trains, and what
+ * takes longest to find out is the same for all of them: the digest, the service and the backend.
+ * The cache is per CPU, so nobody can read a half-written entry.
+ *
+ * This is all that a decision depends on, and how a change is noticed:
+ *
+ *	addresses, ports, protocol	compared
+ *	SYN, FIN, RST			such packets are always decided again
+ *	the flow's pin			compared, since other CPUs change pins as well
+ *	that it has none		its slot's home sends the packet back if that is wrong
+ *	services, slots, and the	only lbnode writes them, and it raises `epoch` at the
+ *	states and next hops of		end of each turn of its loop, whatever it has done
+ *	backends
+ *
+ * Addresses, VLAN tags and the MTU are not remembered, but read for each packet.
+ */
+#ifndef HF_LBNODE_BPF_MAPS_FLOW_CACHE_H
+#define HF_LBNODE_BPF_MAPS_FLOW_CACHE_H
+
+#include "lbnode/bpf/maps/maps.h"
+#include <bpf/bpf_core_read.h>
+#include "lib/packet/digest.h"
+
+HF_INLINE __u64 hf_packet_flow_hash(const struct hf_packet *p)
+{
+	return hf_digest(p, (struct hf_key){ flow_key.k0, flow_key.k1 });
+}
+
+/* This CPU's cache. It is never NULL, but the verifier requires the check. */
+HF_INLINE struct hf_recent_flows *hf_get_flow_cache(void)
+{
+	__u32 zero = 0;
+
+	return bpf_map_lookup_elem(&recent, &zero);
+}
+
+/* The entry for the packet's flow. The factor spreads consecutive ports and addresses evenly,
+ * although they are in network order. */
+HF_INLINE struct hf_recent_flow *hf_cache_entry_for(struct hf_recent_flows *cache,
+						    const struct hf_packet *p)
+{
+	__u32 mix = (p->family == 4 ? p->source[0] : hf_pair(p->source + 2) >> 32) + p->ports;
+
+	return &cache->flow[(mix * 0x75485479U >> 16) * HF_RECENT_FLOWS >> 16];
+}
+
+/* Whether the entry belongs to the packet's flow. */
+HF_INLINE bool hf_cache_matches(const struct hf_recent_flow *cached, const struct hf_packet *p)
+{
+	return cached->ports == p->ports && cached->source[0] == hf_pair(p->source) &&
+	       cached->destination[0] == hf_pair(p->destination) &&
+	       cached->protocol == p->protocol && cached->family == p->family &&
+	       (p->family == 4 || (cached->source[1] == hf_pair(p->source + 2) &&
+				   cached->destination[1] == hf_pair(p->destination + 2)));
+}
+
+/* Gives the entry to the packet's flow. Its digest and decision are left to the caller. */
+HF_INLINE void hf_cache_set_key(struct hf_recent_flow *cached, const struct hf_packet *p)
+{
+	cached->source[0] = hf_pair(p->source);
+	cached->source[1] = hf_pair(p->source + 2);
+	cached->destination[0] = hf_pair(p->destination);
+	cached->destination[1] = hf_pair(p->destination + 2);
+	cached->ports = p->ports;
+	cached->protocol = p->protocol;
+	cached->family = p->family;
+}
+
+/* The entry's flow, read again, so that the compiler does not keep it on the stack. */
+HF_INLINE struct hf_packet hf_cached_tuple(const struct hf_recent_flow *cached, __u8 family)
+{
+	struct hf_packet p = { .family = family };
+
+	HF_OPAQUE(cached);
+	p.ports = cached->ports;
+	p.protocol = cached->protocol;
+	hf_set_pair(p.source, cached->source[0]);
+	hf_set_pair(p.source + 2, family == 4 ? 0 : cached->source[1]);
+	hf_set_pair(p.destination, cached->destination[0]);
+	hf_set_pair(p.destination + 2, family == 4 ? 0 : cached->destination[1]);
+	return p;
+}
+
+/* The entry of the packet's flow, with its digest and without a decision. It is never NULL, but the
+ * verifier requires the check. */
+HF_INLINE struct hf_recent_flow *hf_cache_lookup(const struct hf_packet *p)
+{
+	struct hf_recent_flows *cache = hf_get_flow_cache();
+	struct hf_recent_flow *cached;
+
+	if (!cache)
+		return NULL;
+	cached = hf_cache_entry_for(cache, p);
+	cached->epoch = 0;
+	if (!hf_cache_matches(cached, p)) {
+		hf_cache_set_key(cached, p);
+		cached->digest = hf_packet_flow_hash(p);
+	}
+	return cached;
+}
+
+/* The cell of the entry's pin; NULL: it has none. */
+HF_INLINE __u64 *hf_cached_pin_cell(const struct hf_recent_flow *cached)
+{
+	/* Linux 6.1 takes no key from a global function's argument. */
+	const __u32 key = cached->bucket;
+	struct hf_bucket *bucket = bpf_map_lookup_elem(&flows, &key);
+
+	return bucket ? hf_cell_at(bucket, cached->place) : NULL;
+}
+
+struct cpuinfo_x86 {
+};
+
+/* The current epoch, which must be read before any table. Only x86, which that type shows, keeps
+ * loads in order by itself. BPF has no barrier, but an atomic exchange is one. */
+HF_INLINE __u32 hf_read_epoch(void)
+{
+	const __u32 now = *(volatile __u32 *)&epoch;
+
+	if (!HF_LIKELY(bpf_core_type_exists(struct cpuinfo_x86)))
+		__sync_lock_test_and_set(&(volatile __u32){ 0 }, now);
+	return now;
+}
+
+/* Whether the entry's decision is still valid. */
+HF_INLINE bool hf_cache_is_valid(const struct hf_recent_flow *cached)
+{
+	struct hf_bucket *bucket;
+
+	/* Nothing is decided, so it needs no barrier. */
+	if (cached->epoch != *(volatile __u32 *)&epoch)
+		return false;
+	bucket = bpf_map_lookup_elem(&flows, &cached->bucket);
+	return !bucket || hf_pin_read(hf_cell_at(bucket, cached->place)) == cached->pin;
+}
+
+#endif
