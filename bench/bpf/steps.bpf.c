@@ -17,7 +17,7 @@ HF_INLINE bool take_steps(const struct hf_packet *p)
 
 	if (!r || !hf_cache_matches(r, p))
 		return false;
-	sink = r->digest;
+	sink = r->flow_hash;
 	if (steps == 1)
 		return true;
 	if (!hf_cache_is_valid(r))

@@ -32,10 +32,10 @@ static bool knows_more(uint64_t pin, uint64_t than)
 	return hf_pin_state(than) == HF_PIN_GUESS || hf_pin_state(pin) > hf_pin_state(than);
 }
 
-static void copy_pin(uint64_t digest, uint64_t pin, struct hf_mark mark, struct hf_flow_table to,
+static void copy_pin(uint64_t flow_hash, uint64_t pin, struct hf_mark mark, struct hf_flow_table to,
 		     struct hf_marks *marks)
 {
-	__u64 found = 0, *cell = hf_flow_find(to, digest, &found);
+	__u64 found = 0, *cell = hf_flow_find(to, flow_hash, &found);
 	uint64_t at;
 
 	pin &= ~HF_PIN_AWAY;
@@ -44,8 +44,8 @@ static void copy_pin(uint64_t digest, uint64_t pin, struct hf_mark mark, struct 
 	if (cell)
 		hf_pin_swap(cell, found, pin | (found & HF_PIN_AWAY));
 	else
-		hf_flow_put(to, digest, pin);
-	cell = hf_flow_find(to, digest, &found);
+		hf_flow_put(to, flow_hash, pin);
+	cell = hf_flow_find(to, flow_hash, &found);
 	if (!cell)
 		return;
 	at = cell - (__u64 *)to.buckets;

@@ -29,11 +29,11 @@
 
 /* Callbacks for sharing. */
 
-static bool is_exception(void *context, uint64_t digest, uint16_t backend)
+static bool is_exception(void *context, uint64_t flow_hash, uint16_t backend)
 {
 	const struct hf_flows *f = context;
 
-	return hf_pools_is_exception(f->forwarding->pools, digest, backend);
+	return hf_pools_is_exception(f->forwarding->pools, flow_hash, backend);
 }
 
 static uint32_t backend_name_of(void *context, uint16_t backend)
@@ -58,13 +58,13 @@ static bool export_record(void *context, const struct hf_record *record, struct 
 	return hf_sync_client_export(f->sync, record, age);
 }
 
-static bool is_record_refuted(void *context, uint64_t digest, uint16_t pinned, uint16_t recorded,
+static bool is_record_refuted(void *context, uint64_t flow_hash, uint16_t pinned, uint16_t recorded,
 			      struct hf_age age)
 {
 	const struct hf_flows *f = context;
 	const struct hf_backend_host *host = f->forwarding->pools->settled.hosts.host;
 
-	return hf_list_import_refutes(&host[pinned], &host[recorded], digest,
+	return hf_list_import_refutes(&host[pinned], &host[recorded], flow_hash,
 				      HF_MS(hf_now().ms - age.tenths * 1000LL / HF_STAMPS_SECOND));
 }
 
@@ -77,11 +77,11 @@ static void on_ring_message(void *context, const void *message, size_t size)
 	if (size == sizeof(struct hf_question))
 		hf_sync_client_ask(f->sync, message);
 	else if (size == sizeof(struct hf_urgent)) /* other nodes need its pin at once */
-		hf_sharing_export_now(&f->sharing, ((const struct hf_urgent *)message)->digest,
+		hf_sharing_export_now(&f->sharing, ((const struct hf_urgent *)message)->flow_hash,
 				      hf_now());
 	else if (size == sizeof(struct hf_young_flow))
-		hf_sharing_queue_young(&f->sharing, ((const struct hf_young_flow *)message)->digest,
-				       hf_now());
+		hf_sharing_queue_young(
+			&f->sharing, ((const struct hf_young_flow *)message)->flow_hash, hf_now());
 }
 
 static void retry_queries(struct hf_flows *f)
@@ -97,7 +97,7 @@ static void retry_queries(struct hf_flows *f)
 static bool may_be_elsewhere(const struct hf_flows *f, const struct hf_question *q)
 {
 	return q->is_fragment ||
-	       (f->sharing.exports_ends && !hf_sharing_pin_of(&f->sharing, q->digest));
+	       (f->sharing.exports_ends && !hf_sharing_pin_of(&f->sharing, q->flow_hash));
 }
 
 static uint16_t guess_udp_flow(struct hf_flows *f, const struct hf_question *q,
@@ -111,7 +111,7 @@ static uint16_t guess_udp_flow(struct hf_flows *f, const struct hf_question *q,
 		return HF_NO_BACKEND;
 	/* A node without lbnode has exported no record, and has not said whether it sends datagrams
 	 * back. The flow's next datagram asks again. */
-	if (!f->do_peers_have_lbnode && !hf_sharing_pin_of(&f->sharing, q->digest))
+	if (!f->do_peers_have_lbnode && !hf_sharing_pin_of(&f->sharing, q->flow_hash))
 		return HF_NO_BACKEND;
 	if ((have_all_replied && !may_be_on_peer && !q->times &&
 	     hf_pools_is_steady(pools, q, hf_now())) ||
@@ -128,7 +128,7 @@ static uint16_t guess_tcp_flow(struct hf_flows *f, struct hf_question q, bool ha
 
 	if (!q.times)
 		q.guess = hf_pools_guess(pools, &q);
-	if (!q.guess || q.is_join || q.is_fragment || hf_sharing_pin_of(&f->sharing, q.digest))
+	if (!q.guess || q.is_join || q.is_fragment || hf_sharing_pin_of(&f->sharing, q.flow_hash))
 		return HF_NO_BACKEND;
 	if ((is_sure && !q.times) || hf_guesses_unknown(&f->retries, &q, true, is_sure, hf_now()))
 		return q.guess;
@@ -147,7 +147,7 @@ void hf_flows_on_unknown(struct hf_flows *f, const struct hf_question *q, bool h
 	else if (q->state == HF_PIN_GUESS)
 		backend = guess_tcp_flow(f, *q, have_all_replied);
 	if (backend != HF_NO_BACKEND)
-		hf_sharing_pin_tentative(&f->sharing, q->digest, backend, q->state);
+		hf_sharing_pin_tentative(&f->sharing, q->flow_hash, backend, q->state);
 }
 
 static void on_queries_readable(uv_poll_t *poll, int status, int events)
@@ -262,7 +262,7 @@ static bool is_backend_gone(void *context, uint16_t id)
 	return !hf_backend_exists(hf_backends_record(f->backends, id));
 }
 
-static bool must_stay_tentative(void *context, uint64_t digest, uint16_t backend)
+static bool must_stay_tentative(void *context, uint64_t flow_hash, uint16_t backend)
 {
 	const struct hf_flows *f = context;
 	const struct hf_backend_record *info = hf_backends_record(f->backends, backend);
@@ -272,7 +272,7 @@ static bool must_stay_tentative(void *context, uint64_t digest, uint16_t backend
 	/* A backend that returns packets silences a wrong guess, and one without a tunnel resets
 	 * the connection. Any other may be passing the packets on, as a last chance. */
 	return !info->host.returns && info->encapsulation != HF_CONFIG_DIRECT &&
-	       hf_pools_is_doubtful(f->forwarding->pools, digest, backend);
+	       hf_pools_is_doubtful(f->forwarding->pools, flow_hash, backend);
 }
 
 static bool is_pin_replica(void *context, uint32_t bucket, uint32_t position, uint64_t pin)
@@ -327,11 +327,11 @@ static void visit_pin(void *context, uint32_t bucket, uint32_t position)
 			    f->tick_began);
 }
 
-static void on_pinned(void *context, uint64_t digest, uint64_t pin)
+static void on_pinned(void *context, uint64_t flow_hash, uint64_t pin)
 {
 	const struct hf_flows *f = context;
 
-	hf_exceptions_mark_new_pin(&f->forwarding->pools->settled, digest, pin);
+	hf_exceptions_mark_new_pin(&f->forwarding->pools->settled, flow_hash, pin);
 }
 
 /* Gives syncd what it had no room for until now, exceptions first. */
@@ -400,7 +400,7 @@ static void sample_flood(struct hf_flows *f)
 	uint32_t count = hf_dataplane_recent(f->dataplane, flows, HF_FLOOD_SAMPLE), unproven = 0;
 
 	for (uint32_t i = 0; i < count; i++)
-		if (hf_sweeper_is_unproven(hf_sharing_pin_of(&f->sharing, flows[i].digest)))
+		if (hf_sweeper_is_unproven(hf_sharing_pin_of(&f->sharing, flows[i].flow_hash)))
 			flows[unproven++] = flows[i];
 	hf_flood_find_sources(&f->flood, flows, unproven);
 }

@@ -44,8 +44,8 @@ void hf_flows_on_claim(void *context, const struct hf_claimed *claim)
 {
 	struct hf_flows *f = context;
 
-	if (claim->digest)
-		hf_sharing_on_claim(&f->sharing, claim->digest,
+	if (claim->flow_hash)
+		hf_sharing_on_claim(&f->sharing, claim->flow_hash,
 				    claiming_backend(f->backends, claim), hf_now());
 	else
 		handle_claim_support(f, claim);

@@ -77,7 +77,7 @@ static void flush_questions(struct hf_sync_client *c)
 	if (!asked)
 		return;
 	for (uint32_t i = 0; i < asked->count; i++)
-		digests[i] = asked->question[i].digest;
+		digests[i] = asked->question[i].flow_hash;
 	body.ticket = asked->ticket;
 	body.digests.data = packed;
 	body.digests.len = hf_digests_pack(digests, asked->count, packed);
@@ -219,10 +219,10 @@ static void take_keep(struct hf_sync_client *c, const Holdfast__Keep *keep)
 }
 
 static const struct hf_record *find_told(const struct hf_record *records, int count,
-					 uint64_t digest)
+					 uint64_t flow_hash)
 {
 	for (int i = 0; i < count; i++)
-		if (hf_record_digest(&records[i]) == (digest & HF_DIGEST_MASK))
+		if (hf_record_digest(&records[i]) == (flow_hash & HF_DIGEST_MASK))
 			return &records[i];
 	return NULL;
 }
@@ -237,7 +237,7 @@ static void take_told(struct hf_sync_client *c, const Holdfast__Told *told)
 		return;
 	for (uint32_t i = 0; i < asked->count; i++) {
 		const struct hf_question *q = &asked->question[i];
-		const struct hf_record *record = find_told(records, count, q->digest);
+		const struct hf_record *record = find_told(records, count, q->flow_hash);
 
 		if (record)
 			hf_sharing_on_reply(c->sharing, record, hf_is_asked_after_guess(q));

@@ -165,7 +165,7 @@ static void nobody_is_asked_who_has_not_said_that_it_may(void **state)
 	assert_int_equal(verdict_run(&talk.node, &at), XDP_DROP);
 	talk_listen();
 	assert_int_equal(talk.heard_count, 1);
-	assert_true(talk.heard.digest == 0 && talk.heard.port == htons(6080) &&
+	assert_true(talk.heard.flow_hash == 0 && talk.heard.port == htons(6080) &&
 		    talk.heard.family == 4);
 	assert_memory_equal(talk.heard.address, b.word, 4);
 	assert_int_equal(harness_counter(&talk.node, HF_COUNT_CLAIMS), 1);

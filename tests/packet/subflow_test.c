@@ -322,13 +322,13 @@ static void unknown_connections_are_asked_for(void **state)
 		assert_int_equal(ring_buffer__consume(held_ring), 1);
 		assert_int_equal(take_questions(), 1);
 		assert_true(question.is_join);
-		assert_int_equal(question.digest, held.datagram);
+		assert_int_equal(question.flow_hash, held.datagram);
 		/* Nobody knows it. The client tries again, and now they do. */
 		assert_int_equal(verdict_run_held(&h, &held), XDP_DROP);
 		assert_int_equal(harness_counter(&h, HF_COUNT_DROP_JOIN), dropped + 1);
 		assert_int_equal(ring_buffer__consume(held_ring), 0);
-		hf_flow_insert(table, question.digest,
-			       hf_pin(question.digest, be3, HF_PIN_ESTABLISHED));
+		hf_flow_insert(table, question.flow_hash,
+			       hf_pin(question.flow_hash, be3, HF_PIN_ESTABLISHED));
 		assert_int_equal(verdict_run_held(&h, &held), XDP_TX);
 		assert_null(outer_decode(verdict_out, verdict_length, &o));
 		assert_int_equal(o.destination[3], 3);
@@ -349,7 +349,7 @@ static void connections_are_told_at_once(void **state)
 	assert_int_equal(take_questions(), 0);
 	join(&f, 2000, 80, 5);
 	backend_of(&f);
-	assert_int_not_equal(urgent.digest, 0);
+	assert_int_not_equal(urgent.flow_hash, 0);
 }
 
 /* Made-up tokens cost nobody a pin. */

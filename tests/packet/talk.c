@@ -235,7 +235,7 @@ void talk_node_hears(void)
 	memcpy(a.word, talk.heard.address, sizeof(a.word));
 	backend = hf_backends_in_pool_of(talk.node.backends, talk.heard.choice, &a,
 					 ntohs(talk.heard.port));
-	hf_sharing_on_claim(&talk.sharing, talk.heard.digest, backend, HF_MS(1000000));
+	hf_sharing_on_claim(&talk.sharing, talk.heard.flow_hash, backend, HF_MS(1000000));
 }
 
 void talk_guess(const struct frame *f, const char *backend)

@@ -7,7 +7,7 @@ static struct hf_asking asking;
 
 static struct hf_asked *ask_one(uint64_t digest, struct hf_ms now)
 {
-	const struct hf_question question = { .digest = digest };
+	const struct hf_question question = { .flow_hash = digest };
 
 	assert_true(hf_asking_add(&asking, &question));
 	return hf_asking_send(&asking, now);
@@ -20,8 +20,8 @@ static void an_answer_finds_its_questions(void **state)
 	(void)state;
 	first = ask_one(1, HF_MS(0))->ticket;
 	second = ask_one(2, HF_MS(0))->ticket;
-	assert_int_equal(hf_asking_find(&asking, first, HF_MS(1))->question[0].digest, 1);
-	assert_int_equal(hf_asking_find(&asking, second, HF_MS(1))->question[0].digest, 2);
+	assert_int_equal(hf_asking_find(&asking, first, HF_MS(1))->question[0].flow_hash, 1);
+	assert_int_equal(hf_asking_find(&asking, second, HF_MS(1))->question[0].flow_hash, 2);
 	hf_asking_end(hf_asking_find(&asking, first, HF_MS(1)));
 	assert_null(hf_asking_find(&asking, first, HF_MS(1)));
 	assert_null(hf_asking_find(&asking, 0, HF_MS(1)));
@@ -31,7 +31,7 @@ static void an_answer_finds_its_questions(void **state)
 
 static void a_packet_has_its_limit(void **state)
 {
-	const struct hf_question question = { .digest = 3 };
+	const struct hf_question question = { .flow_hash = 3 };
 
 	(void)state;
 	assert_null(hf_asking_send(&asking, HF_MS(0)));

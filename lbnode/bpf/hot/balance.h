@@ -77,14 +77,14 @@ HF_INLINE void hf_begin_by_pin(struct hf_flow *f, __u64 pin)
 	f->is_new = true;
 	hf_count(HF_COUNT_FLOWS_NEW);
 	/* Otherwise other nodes would apply the former connection's end to the new one. */
-	hf_report_young(f->digest);
+	hf_report_young(f->flow_hash);
 }
 
 /* A SYN goes past the pin. That becomes silent, as after a return, so a list can replace it. */
 HF_INLINE void hf_begin_past_pin(const struct hf_recent_flow *cached, __u64 *cell)
 {
-	hf_forget_sender(cached->digest, hf_pin_backend(cached->pin));
-	hf_note_sender(cached->digest, hf_past_pin(hf_pin_backend(cached->pin)));
+	hf_forget_sender(cached->flow_hash, hf_pin_backend(cached->pin));
+	hf_note_sender(cached->flow_hash, hf_past_pin(hf_pin_backend(cached->pin)));
 	hf_pin_swap(cell, cached->pin, hf_pin_silenced(cached->pin));
 }
 
@@ -106,7 +106,7 @@ HF_INLINE void hf_carry_out(struct hf_flow *f, const struct hf_recent_flow *cach
 	} else if (decision == HF_CHOOSE) {
 		hf_choose(f, cell, cached->pin);
 		if (cached->slot_state && f->is_new)
-			hf_count_sample(f->backend_id, cached->service, f->digest);
+			hf_count_sample(f->backend_id, cached->service, f->flow_hash);
 	} else if (decision == HF_FOLLOW_PIN && cell) {
 		if (hf_is_syn(tcp_flags))
 			hf_begin_by_pin(f, cached->pin);
@@ -130,7 +130,7 @@ HF_INLINE void hf_balance(struct hf_flow *f, struct hf_recent_flow *cached)
 HF_INLINE struct hf_outcome hf_forward_known(hf_context *ctx, const struct hf_flow *f)
 {
 	const struct hf_backend *backend = hf_find_backend(f->backend_id);
-	struct hf_inner in = hf_inner_of(f->packet, f->digest);
+	struct hf_inner in = hf_inner_of(f->packet, f->flow_hash);
 
 	hf_account_to_service(f->service->id, f);
 	if (!backend)

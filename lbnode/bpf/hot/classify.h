@@ -57,8 +57,8 @@ HF_INLINE void hf_note_flow(struct hf_seen *s, const struct hf_flow *f,
 	s->met = met;
 	s->flow_protocol = flow->protocol;
 	s->may_have_pin = true;
-	s->digest = f->digest;
-	s->chooser = hf_chooser_of(f->service, flow, f->digest);
+	s->flow_hash = f->flow_hash;
+	s->chooser = hf_chooser_of(f->service, flow, f->flow_hash);
 	s->service = f->service - f->table->cell;
 	s->hops = 0;
 	s->has_waited = false;
@@ -106,10 +106,10 @@ __attribute__((noinline)) int hf_find_flow(const struct hf_packet *flow, __u32 m
 		return false;
 	f.service = hf_service_find(f.table, flow);
 	s->met = met;
-	s->digest = 0;
+	s->flow_hash = 0;
 	if (!f.service)
 		return false;
-	f.digest = hf_packet_flow_hash(flow);
+	f.flow_hash = hf_packet_flow_hash(flow);
 	hf_note_flow(s, &f, flow, met);
 	s->is_filtered_out = hf_is_filtered_out(f.service, flow);
 	return true;
@@ -131,7 +131,7 @@ HF_INLINE bool hf_find_quoted_flow(hf_context *ctx)
 HF_INLINE void hf_note_other_fragment(struct hf_seen *s)
 {
 	s->met = HF_MET_OTHER_FRAGMENT;
-	s->digest = s->datagram;
+	s->flow_hash = s->datagram;
 	s->service = HF_NO_SERVICE;
 	s->hops = 0;
 	s->returned_by = 0;

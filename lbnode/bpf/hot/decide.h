@@ -71,7 +71,7 @@ HF_INLINE const struct hf_slot *hf_slot_of_recent(const struct hf_recent_flow *c
 {
 	const struct hf_packet p = hf_cached_tuple(cached, family);
 
-	return hf_find_slot(service, hf_chooser_of(service, &p, cached->digest));
+	return hf_find_slot(service, hf_chooser_of(service, &p, cached->flow_hash));
 }
 
 /* Whether other nodes, or the slot's home, may have a newer connection than that of the pin. */
@@ -187,7 +187,7 @@ HF_INLINE bool hf_needs_no_pin(struct hf_recent_flow *cached, const struct hf_fl
 		return hf_keeps_unpinned(service, choice, id);
 	return choice->returns && cached->slot_state != HF_SLOT_CHANGING &&
 	       hf_takes_unpinned(cached, service, choice, id) &&
-	       !hf_wants_sample(id, service->id, cached->digest, choice->reports);
+	       !hf_wants_sample(id, service->id, cached->flow_hash, choice->reports);
 }
 
 /* Whether slots whose home is their choice count as settled for this packet. While a pool
@@ -216,11 +216,11 @@ HF_INLINE __u16 hf_choice_without_pin(struct hf_recent_flow *cached,
 	if (mode == HF_POOL_PINS && !service->is_stateless)
 		return HF_NO_BACKEND;
 	p = hf_cached_tuple(cached, family);
-	chooser = hf_chooser_of(service, &p, cached->digest);
+	chooser = hf_chooser_of(service, &p, cached->flow_hash);
 	if (HF_LIKELY(hf_goes_by_summary(service, tcp_flags) &&
 		      (home = hf_settled_home(service, chooser)))) {
 		cached->slot_state = hf_state_if_settled(
-			hf_may_have_pin(&pin_ranges, cached->digest, service->pool));
+			hf_may_have_pin(&pin_ranges, cached->flow_hash, service->pool));
 		return home;
 	}
 	slot = hf_find_slot(service, chooser);
@@ -229,7 +229,7 @@ HF_INLINE __u16 hf_choice_without_pin(struct hf_recent_flow *cached,
 	if (mode == HF_POOL_PINS)
 		return slot->backend;
 	cached->slot_state = hf_state_of_slot(
-		slot, mode, hf_may_have_pin(&pin_ranges, cached->digest, service->pool));
+		slot, mode, hf_may_have_pin(&pin_ranges, cached->flow_hash, service->pool));
 	return slot->home == slot->backend ? slot->home : HF_NO_BACKEND;
 }
 
@@ -248,7 +248,7 @@ HF_INLINE enum hf_decision hf_decide_unpinned(const struct hf_recent_flow *cache
 	if (service->is_leaving)
 		return HF_ASK;
 	p = hf_cached_tuple(cached, family);
-	return hf_doubts_about_slot(service, hf_chooser_of(service, &p, cached->digest),
+	return hf_doubts_about_slot(service, hf_chooser_of(service, &p, cached->flow_hash),
 				    p.destination_port)
 		       ? HF_ASK
 		       : HF_CHOOSE;
@@ -262,7 +262,7 @@ HF_INLINE bool hf_follows_syn(const struct hf_recent_flow *cached, __u16 choice,
 	const __u16 pinned = hf_pin_backend(cached->pin);
 
 	return pinned != choice && !hf_is_syn(tcp_flags) &&
-	       hf_was_noted(cached->digest, hf_past_pin(pinned));
+	       hf_was_noted(cached->flow_hash, hf_past_pin(pinned));
 }
 
 /* `r` has the flow and its digest. Afterwards r->bucket says whether it has a pin that counts. */
@@ -275,7 +275,7 @@ HF_INLINE enum hf_decision hf_decide(struct hf_recent_flow *cached, const struct
 	cached->service = f->service->id;
 	if ((needs_no_pin ? cached->slot_state >= HF_SLOT_WITH_EXCEPTIONS
 			  : !f->service->is_stateless) &&
-	    hf_flow_locate(hf_flows(), cached->digest, &cached->pin, &cached->bucket,
+	    hf_flow_locate(hf_flows(), cached->flow_hash, &cached->pin, &cached->bucket,
 			   &cached->place) &&
 	    !(needs_no_pin && hf_follows_syn(cached, choice, tcp_flags)))
 		return hf_decide_by_pin(cached, f->service, tcp_flags, family);
@@ -295,8 +295,8 @@ HF_INLINE bool hf_decide_if_settled(struct hf_recent_flow *cached, const struct 
 
 	if (!hf_goes_by_summary(service, 0) || HF_UNLIKELY(service->client_bits))
 		return false;
-	id = hf_settled_home(service, hf_chooser(f->digest));
-	if (!HF_LIKELY(!hf_may_have_pin(&pin_ranges, f->digest, service->pool) &&
+	id = hf_settled_home(service, hf_chooser(f->flow_hash));
+	if (!HF_LIKELY(!hf_may_have_pin(&pin_ranges, f->flow_hash, service->pool) &&
 		       hf_source_is_sound(f->table, p->source, p->family) &&
 		       (home = hf_note_backend(cached, id)) &&
 		       hf_keeps_unpinned(service, home, id)))
@@ -329,7 +329,7 @@ HF_INLINE void hf_count_unpinned(const struct hf_recent_flow *cached, __u8 tcp_f
 	if (!hf_is_syn(tcp_flags))
 		return;
 	if (hf_drops_strays()) /* its ACK may be for a SYN proxy that lbhost can't see */
-		hf_note_sender(cached->digest, HF_NO_BACKEND);
+		hf_note_sender(cached->flow_hash, HF_NO_BACKEND);
 	hf_count_in(c, HF_BEGINS);
 	hf_count(HF_COUNT_FLOWS_NEW);
 	if ((c = hf_connections_of_backend(&cached->backend)))

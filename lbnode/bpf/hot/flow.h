@@ -17,7 +17,7 @@ struct hf_flow {
 	const struct hf_packet *packet;
 	const struct hf_service_table *table;
 	const struct hf_service *service;
-	__u64 digest;
+	__u64 flow_hash;
 	__u16 backend_id;
 	bool is_new;
 	bool is_at_home;	   /* it goes to its slot's home, without a pin */
@@ -123,12 +123,12 @@ __attribute__((noinline)) __u32 hf_chooser_of_client(__u64 low, __u64 high, __u3
 
 /* The hash that selects the slot of the flow of `p`. */
 HF_INLINE __u32 hf_chooser_of(const struct hf_service *service, const struct hf_packet *p,
-			      __u64 digest)
+			      __u64 flow_hash)
 {
 	return service->client_bits
 		       ? hf_chooser_of_client(hf_pair(p->source), hf_pair(p->source + 2),
 					      service->client_bits)
-		       : hf_chooser(digest);
+		       : hf_chooser(flow_hash);
 }
 
 HF_INLINE const struct hf_slot *hf_find_slot(const struct hf_service *service, __u32 chooser)
@@ -307,22 +307,22 @@ HF_INLINE void hf_count_connection(const struct hf_flow *f, __u16 backend, __u32
 }
 
 /* Not static: the verifier looks at each of these once. They return an enum hf_inserted. */
-__attribute__((noinline)) int hf_squeeze_in(__u64 digest, __u64 pin)
+__attribute__((noinline)) int hf_squeeze_in(__u64 flow_hash, __u64 pin)
 {
-	return hf_flow_squeeze_in(hf_flows(), digest, pin, HF_PRICE_AWAKE);
+	return hf_flow_squeeze_in(hf_flows(), flow_hash, pin, HF_PRICE_AWAKE);
 }
 
-__attribute__((noinline)) int hf_insert_pin(__u64 digest, __u64 pin)
+__attribute__((noinline)) int hf_insert_pin(__u64 flow_hash, __u64 pin)
 {
-	return hf_flow_insert(hf_flows(), digest, pin);
+	return hf_flow_insert(hf_flows(), flow_hash, pin);
 }
 
-HF_INLINE void hf_put_pin(__u64 digest, __u64 pin)
+HF_INLINE void hf_put_pin(__u64 flow_hash, __u64 pin)
 {
-	enum hf_inserted inserted = hf_insert_pin(digest, pin);
+	enum hf_inserted inserted = hf_insert_pin(flow_hash, pin);
 
 	if (inserted == HF_INSERTED_NOT)
-		inserted = hf_squeeze_in(digest, pin);
+		inserted = hf_squeeze_in(flow_hash, pin);
 	if (inserted != HF_INSERTED)
 		hf_count(inserted == HF_INSERTED_NOT ? HF_COUNT_FLOWS_UNPINNED
 						     : HF_COUNT_PINS_DISPLACED);
@@ -336,7 +336,7 @@ HF_INLINE void hf_pin_flow(struct hf_flow *f)
 	hf_count(f->is_new ? HF_COUNT_FLOWS_NEW : HF_COUNT_FLOWS_ADOPTED);
 	if (state == HF_PIN_EMBRYONIC)
 		hf_count_connection(f, f->backend_id, HF_BEGINS);
-	hf_put_pin(f->digest, hf_pin(f->digest, f->backend_id, state));
+	hf_put_pin(f->flow_hash, hf_pin(f->flow_hash, f->backend_id, state));
 }
 
 /* Checks a packet whose flow is about to be pinned. Returns HF_GOES_ON or a drop. No service uses
@@ -361,7 +361,7 @@ HF_INLINE struct hf_outcome hf_refuse_flow(const struct hf_service *service)
 HF_INLINE void hf_expect_own_pin(const struct hf_flow *f)
 {
 	if (f->service && hf_mode_of(f->service) != HF_POOL_PINS)
-		hf_expect_pin_of_pool(&pin_ranges, f->digest, f->service->pool);
+		hf_expect_pin_of_pool(&pin_ranges, f->flow_hash, f->service->pool);
 }
 
 /* Pins a new flow to f->backend_id. If `cell` is not NULL, it holds the flow's former pin `old`,
@@ -375,7 +375,7 @@ HF_INLINE void hf_pin_begun(struct hf_flow *f, __u64 *cell, __u64 old)
 		hf_pin_flow(f);
 		return;
 	}
-	pin = hf_pin(f->digest, f->backend_id, hf_first_state(f->packet)) | (old & HF_PIN_AWAY);
+	pin = hf_pin(f->flow_hash, f->backend_id, hf_first_state(f->packet)) | (old & HF_PIN_AWAY);
 	f->is_new = true;
 	hf_count(HF_COUNT_FLOWS_NEW);
 	if (hf_pin_state(pin) == HF_PIN_EMBRYONIC)
@@ -395,7 +395,7 @@ HF_INLINE void hf_choose(struct hf_flow *f, __u64 *cell, __u64 old)
 	f->instead = hf_check_flow(f->table, p);
 	if (!hf_goes_on(f->instead) || (f->service->is_leaving && begins))
 		return;
-	chooser = hf_chooser_of(f->service, p, f->digest);
+	chooser = hf_chooser_of(f->service, p, f->flow_hash);
 	f->backend_id = begins ? hf_choice_from_here(f->service, chooser, p->destination_port)
 			       : hf_choice(f->service, chooser);
 	/* There is nothing to pin, or no packets follow because this one is a reset. */
@@ -414,9 +414,9 @@ HF_INLINE bool hf_depends_on_pin(__u16 id)
 }
 
 /* Tells lbnode to share a new connection soon. Not static, as above. */
-__attribute__((noinline)) int hf_report_young(__u64 digest)
+__attribute__((noinline)) int hf_report_young(__u64 flow_hash)
 {
-	struct hf_young_flow young = { .digest = digest };
+	struct hf_young_flow young = { .flow_hash = flow_hash };
 	__u32 key = HF_CPU_YOUNG;
 
 	return !hf_limit_rate(bpf_map_lookup_elem(&second_chances, &key), HF_LIMIT_YOUNG_US,
@@ -442,18 +442,18 @@ HF_INLINE void hf_renew_pin(const struct hf_flow *f, __u64 *cell, __u64 pin)
 		return;
 	hf_count_connection(f, hf_pin_backend(pin), steps);
 	if (steps == HF_CONTINUES && hf_depends_on_pin(hf_pin_backend(pin)))
-		hf_report_young(f->digest);
+		hf_report_young(f->flow_hash);
 }
 
 /* A new flow needs its slot and both of its buckets. This fetches them at the same time. */
 HF_INLINE void hf_prepare_new_flow(const struct hf_flow *f)
 {
-	const __u32 home = hf_home_bucket(f->digest, bucket_count);
+	const __u32 home = hf_home_bucket(f->flow_hash, bucket_count);
 	const struct hf_slot *slot;
 
 	hf_bucket_touch(hf_flows(), home);
-	hf_bucket_touch(hf_flows(), hf_away_bucket(home, f->digest >> 8));
-	slot = hf_find_slot(f->service, hf_chooser(f->digest));
+	hf_bucket_touch(hf_flows(), hf_away_bucket(home, f->flow_hash >> 8));
+	slot = hf_find_slot(f->service, hf_chooser(f->flow_hash));
 	if (slot)
 		*(const volatile __u16 *)&slot->backend;
 }

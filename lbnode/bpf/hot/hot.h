@@ -56,7 +56,7 @@ HF_INLINE struct hf_outcome hf_leave_unpinned(const struct hf_recent_flow *cache
 	s->packet.l2_length = h.word >> 32;
 	s->packet.l4_offset = family == 4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
 	f->packet = &s->packet;
-	f->digest = cached->digest;
+	f->flow_hash = cached->flow_hash;
 	return hf_leave_unknown(s, f);
 }
 
@@ -74,7 +74,7 @@ __attribute__((noinline)) int hf_choose_hot(struct hf_recent_flow *cached,
 		return false;
 	p = hf_cached_tuple(cached, cached->family);
 	p.tcp_flags = tcp_flags;
-	f.digest = cached->digest;
+	f.flow_hash = cached->flow_hash;
 	hf_carry_out(&f, cached, HF_CHOOSE);
 	backend = hf_note_backend(cached, f.backend_id);
 	if (!backend)
@@ -94,8 +94,9 @@ __attribute__((noinline)) int hf_renew_hot(const struct hf_recent_flow *cached,
 	__u64 *cell = cached ? hf_cached_pin_cell(cached) : NULL;
 
 	if (cell)
-		hf_renew_pin(&(struct hf_flow){ &p, .service = service, .digest = cached->digest },
-			     cell, cached->pin);
+		hf_renew_pin(
+			&(struct hf_flow){ &p, .service = service, .flow_hash = cached->flow_hash },
+			cell, cached->pin);
 	return 0;
 }
 
@@ -168,7 +169,7 @@ HF_INLINE struct hf_outcome hf_decide_hot(struct hf_recent_flow *cached, struct 
 		return o;
 	}
 	cached->epoch = epoch;
-	cached->digest = f.digest = hf_packet_flow_hash(p);
+	cached->flow_hash = f.flow_hash = hf_packet_flow_hash(p);
 	if (HF_UNLIKELY(hf_begins_or_ends(h)))
 		o = hf_follow_hot(cached, h, &f, h.word >> 24, p->family);
 	else if (!hf_decide_if_settled(cached, &f, p))
@@ -205,7 +206,7 @@ HF_INLINE bool hf_encapsulate_hot(hf_context *ctx, const struct hf_recent_flow *
 	    !hf_make_room(ctx, h.word >> 32, nexthop, encapsulation, outer))
 		return false;
 	HF_OPAQUE(h.word);
-	in = (struct hf_inner){ .entropy = cached->digest >> 8,
+	in = (struct hf_inner){ .entropy = cached->flow_hash >> 8,
 				.length = h.word,
 				.tos = h.word >> 16,
 				.family = cached->family,

@@ -6,10 +6,10 @@
 
 #include "lbnode/bpf/hook/frame.h"
 
-HF_INLINE struct hf_inner hf_inner_of(const struct hf_packet *p, __u64 digest)
+HF_INLINE struct hf_inner hf_inner_of(const struct hf_packet *p, __u64 flow_hash)
 {
 	return (struct hf_inner){
-		.entropy = digest >> 8,
+		.entropy = flow_hash >> 8,
 		.length = p->length,
 		.tos = p->tos,
 		.family = p->family,

@@ -96,7 +96,7 @@ HF_INLINE struct hf_recent_flow *hf_cache_lookup(const struct hf_packet *p)
 	cached->epoch = 0;
 	if (!hf_cache_matches(cached, p)) {
 		hf_cache_set_key(cached, p);
-		cached->digest = hf_packet_flow_hash(p);
+		cached->flow_hash = hf_packet_flow_hash(p);
 	}
 	return cached;
 }

@@ -93,12 +93,12 @@ HF_INLINE __u64 *hf_bucket_find(struct hf_flow_table table, __u32 index, __u64 t
 
 /* Finds the digest's cell. Stores the pin in *pin as it was read, and where it is in *bucket and
  * *place. NULL: the flow is unknown. */
-HF_INLINE __u64 *hf_flow_locate(struct hf_flow_table table, __u64 digest, __u64 *pin, __u32 *bucket,
-				__u32 *place)
+HF_INLINE __u64 *hf_flow_locate(struct hf_flow_table table, __u64 flow_hash, __u64 *pin,
+				__u32 *bucket, __u32 *place)
 {
-	__u64 tag = hf_pin_tag(hf_pin(digest, 0, HF_PIN_NONE)), *cell;
+	__u64 tag = hf_pin_tag(hf_pin(flow_hash, 0, HF_PIN_NONE)), *cell;
 
-	*bucket = hf_home_bucket(digest, table.count);
+	*bucket = hf_home_bucket(flow_hash, table.count);
 	cell = hf_bucket_find(table, *bucket, tag, pin, place);
 	if (HF_LIKELY(cell))
 		return cell;
@@ -106,11 +106,11 @@ HF_INLINE __u64 *hf_flow_locate(struct hf_flow_table table, __u64 digest, __u64 
 	return hf_bucket_find(table, *bucket, tag, pin, place);
 }
 
-HF_INLINE __u64 *hf_flow_find(struct hf_flow_table table, __u64 digest, __u64 *pin)
+HF_INLINE __u64 *hf_flow_find(struct hf_flow_table table, __u64 flow_hash, __u64 *pin)
 {
 	__u32 bucket, place;
 
-	return hf_flow_locate(table, digest, pin, &bucket, &place);
+	return hf_flow_locate(table, flow_hash, pin, &bucket, &place);
 }
 
 /* The price of replacing a pin. Free cells cost nothing. Then come pins in states that are never
@@ -167,9 +167,9 @@ HF_INLINE enum hf_inserted hf_cell_take(__u64 *cell, __u32 price, __u64 pin)
 }
 
 /* Inserts `pin`, made by hf_pin(), into the digest's home or away bucket. */
-HF_INLINE enum hf_inserted hf_flow_insert(struct hf_flow_table table, __u64 digest, __u64 pin)
+HF_INLINE enum hf_inserted hf_flow_insert(struct hf_flow_table table, __u64 flow_hash, __u64 pin)
 {
-	__u32 home = hf_home_bucket(digest, table.count), price, away_price, place, away_place;
+	__u32 home = hf_home_bucket(flow_hash, table.count), price, away_price, place, away_place;
 	struct hf_bucket *bucket = hf_flow_bucket(table, home), *away;
 	__u64 *preferred;
 
@@ -225,10 +225,10 @@ HF_INLINE enum hf_inserted hf_flow_push_away(struct hf_flow_table table, __u32 i
 /* Inserts a pin for which hf_flow_insert() has found no place: moves an established pin away or, if
  * that fails, replaces the cheapest pin below `limit`. A flood gets only one such place per bucket,
  * because its next packet replaces its own last pin. */
-HF_INLINE enum hf_inserted hf_flow_squeeze_in(struct hf_flow_table table, __u64 digest, __u64 pin,
-					      enum hf_price limit)
+HF_INLINE enum hf_inserted hf_flow_squeeze_in(struct hf_flow_table table, __u64 flow_hash,
+					      __u64 pin, enum hf_price limit)
 {
-	__u32 home = hf_home_bucket(digest, table.count), price, place;
+	__u32 home = hf_home_bucket(flow_hash, table.count), price, place;
 	struct hf_bucket *bucket = hf_flow_bucket(table, home);
 	enum hf_inserted inserted = HF_INSERTED_NOT;
 
@@ -246,12 +246,13 @@ HF_INLINE enum hf_inserted hf_flow_squeeze_in(struct hf_flow_table table, __u64 
 
 /* Inserts `pin`, and moves established pins if necessary. BPF programs call a function for the
  * second step instead, since it is rare. */
-HF_INLINE enum hf_inserted hf_flow_put(struct hf_flow_table table, __u64 digest, __u64 pin)
+HF_INLINE enum hf_inserted hf_flow_put(struct hf_flow_table table, __u64 flow_hash, __u64 pin)
 {
-	enum hf_inserted inserted = hf_flow_insert(table, digest, pin);
+	enum hf_inserted inserted = hf_flow_insert(table, flow_hash, pin);
 
-	return inserted == HF_INSERTED_NOT ? hf_flow_squeeze_in(table, digest, pin, HF_PRICE_FIRM)
-					   : inserted;
+	return inserted == HF_INSERTED_NOT
+		       ? hf_flow_squeeze_in(table, flow_hash, pin, HF_PRICE_FIRM)
+		       : inserted;
 }
 
 #endif

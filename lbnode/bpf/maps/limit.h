@@ -127,9 +127,9 @@ HF_INLINE bool hf_limit(const __u32 *source, __u8 family, enum hf_limited what)
 
 /* The same for ICMP errors about one flow, whose sources may be forged. 0 stands for all flows that
  * are not known here. A digest needs no further hashing, since it is a keyed hash already. */
-HF_INLINE bool hf_limit_errors_about(__u64 digest)
+HF_INLINE bool hf_limit_errors_about(__u64 flow_hash)
 {
-	__u32 key = digest % HF_LIMIT_CELLS;
+	__u32 key = flow_hash % HF_LIMIT_CELLS;
 
 	return hf_limit_rate(bpf_map_lookup_elem(&limits, &key), HF_LIMIT_US, HF_LIMIT_BURST);
 }
@@ -156,26 +156,26 @@ HF_INLINE bool hf_limit_unknown(const __u32 *source, __u8 family)
 
 #define HF_STRAY_EPOCHS 4096 /* some minutes, or seconds if lbnode is busy */
 
-HF_INLINE __u16 *hf_sender_cell(__u64 digest, __u16 by)
+HF_INLINE __u16 *hf_sender_cell(__u64 flow_hash, __u16 by)
 {
-	return &senders[((digest >> 8) + by) & (HF_SENDER_CELLS - 1)];
+	return &senders[((flow_hash >> 8) + by) & (HF_SENDER_CELLS - 1)];
 }
 
 /* Notes that the flow has sent a packet, or that the backend `by` has returned one. */
-HF_INLINE void hf_note_sender(__u64 digest, __u16 by)
+HF_INLINE void hf_note_sender(__u64 flow_hash, __u16 by)
 {
-	*hf_sender_cell(digest, by) = digest >> 32;
+	*hf_sender_cell(flow_hash, by) = flow_hash >> 32;
 }
 
-HF_INLINE bool hf_was_noted(__u64 digest, __u16 by)
+HF_INLINE bool hf_was_noted(__u64 flow_hash, __u16 by)
 {
-	return *hf_sender_cell(digest, by) == (__u16)(digest >> 32);
+	return *hf_sender_cell(flow_hash, by) == (__u16)(flow_hash >> 32);
 }
 
-HF_INLINE void hf_forget_sender(__u64 digest, __u16 by)
+HF_INLINE void hf_forget_sender(__u64 flow_hash, __u16 by)
 {
-	if (hf_was_noted(digest, by))
-		*hf_sender_cell(digest, by) = ~(digest >> 32);
+	if (hf_was_noted(flow_hash, by))
+		*hf_sender_cell(flow_hash, by) = ~(flow_hash >> 32);
 }
 
 /* In place of `by`: a SYN has gone past the flow's pin to this backend. */
@@ -197,10 +197,10 @@ HF_INLINE bool hf_may_try_rest(void)
 			     HF_LIMIT_POOL_TRIES_BURST / 2);
 }
 
-HF_INLINE void hf_note_try_in_rest(__u64 digest, __u16 backend)
+HF_INLINE void hf_note_try_in_rest(__u64 flow_hash, __u16 backend)
 {
 	hf_limit_rate(&pool_tries_until, HF_LIMIT_POOL_TRIES_US, HF_LIMIT_POOL_TRIES_BURST);
-	hf_note_sender(digest, hf_in_rest(backend));
+	hf_note_sender(flow_hash, hf_in_rest(backend));
 }
 
 HF_INLINE bool hf_drops_strays(void)
@@ -210,12 +210,12 @@ HF_INLINE bool hf_drops_strays(void)
 
 /* True: this CPU has had too many strays of the service. A flood has a new flow in each packet. A
  * real client sends again, so only a flow's first packet counts. */
-HF_INLINE bool hf_limit_strays(__u64 digest, __u16 service)
+HF_INLINE bool hf_limit_strays(__u64 flow_hash, __u16 service)
 {
-	const bool is_known = hf_was_noted(digest, HF_NO_BACKEND);
+	const bool is_known = hf_was_noted(flow_hash, HF_NO_BACKEND);
 	__u32 key = HF_CPU_STRAYS + service;
 
-	hf_note_sender(digest, HF_NO_BACKEND);
+	hf_note_sender(flow_hash, HF_NO_BACKEND);
 	if (is_known || !hf_limit_rate(bpf_map_lookup_elem(&second_chances, &key),
 				       HF_LIMIT_STRAYS_US, HF_LIMIT_STRAYS_BURST))
 		return false;
@@ -240,9 +240,9 @@ HF_INLINE bool hf_is_sample_due(__u32 key, bool is_costly)
 /* Whether a new connection that needs no pin gets one all the same. Pins show whether clients get
  * an answer, so each backend and each service has a sample of up to ten per second. A backend that
  * `reports` can do with fewer. */
-HF_INLINE bool hf_wants_sample(__u32 backend, __u32 service, __u64 digest, bool reports)
+HF_INLINE bool hf_wants_sample(__u32 backend, __u32 service, __u64 flow_hash, bool reports)
 {
-	const bool is_costly = reports && hf_pin_range(digest) % HF_WATCHED_RANGES_APART &&
+	const bool is_costly = reports && hf_pin_range(flow_hash) % HF_WATCHED_RANGES_APART &&
 			       !hf_limit_next(hf_watched_cell(HF_WATCHED_ALL),
 					      HF_WATCHED_ANYWHERE_US, HF_WATCHED_ANYWHERE_BURST);
 
@@ -250,9 +250,9 @@ HF_INLINE bool hf_wants_sample(__u32 backend, __u32 service, __u64 digest, bool 
 	       hf_is_sample_due(HF_MAX_BACKENDS + service, is_costly);
 }
 
-HF_INLINE void hf_count_sample(__u32 backend, __u32 service, __u64 digest)
+HF_INLINE void hf_count_sample(__u32 backend, __u32 service, __u64 flow_hash)
 {
-	if (hf_pin_range(digest) % HF_WATCHED_RANGES_APART)
+	if (hf_pin_range(flow_hash) % HF_WATCHED_RANGES_APART)
 		hf_limit_rate(hf_watched_cell(HF_WATCHED_ALL), HF_WATCHED_ANYWHERE_US,
 			      HF_WATCHED_ANYWHERE_BURST);
 	hf_limit_rate(hf_watched_cell(backend), HF_WATCHED_US, HF_WATCHED_BURST);

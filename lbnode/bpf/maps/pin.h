@@ -98,9 +98,9 @@ enum hf_pin_state {
 #define HF_PIN_IDLE_GONE   15
 #define HF_FIRM_IDLES	   0xfdU /* a bit for each idle count: 0, and 2 to 7 */
 
-HF_INLINE __u64 hf_pin(__u64 digest, __u16 backend, enum hf_pin_state state)
+HF_INLINE __u64 hf_pin(__u64 flow_hash, __u16 backend, enum hf_pin_state state)
 {
-	return (digest << 16 & 0xffffffffff000000ULL) | (__u64)backend << 8 | (__u64)state << 5 |
+	return (flow_hash << 16 & 0xffffffffff000000ULL) | (__u64)backend << 8 | (__u64)state << 5 |
 	       HF_PIN_IDLE_NEW;
 }
 
@@ -187,9 +187,9 @@ HF_INLINE bool hf_pin_may_be_stale(__u64 pin)
 }
 
 /* The digest's home bucket in a table of `buckets` buckets. */
-HF_INLINE __u32 hf_home_bucket(__u64 digest, __u32 buckets)
+HF_INLINE __u32 hf_home_bucket(__u64 flow_hash, __u32 buckets)
 {
-	__u64 product = (digest >> 32) * buckets;
+	__u64 product = (flow_hash >> 32) * buckets;
 
 	HF_OPAQUE(product); /* otherwise the verifier has 3 % more to do */
 	return product >> 32;

@@ -15,9 +15,9 @@
 #define HF_POOL_BITS	8
 #define HF_ALL_POOLS	0xff
 
-HF_INLINE __u32 hf_pin_range(__u64 digest)
+HF_INLINE __u32 hf_pin_range(__u64 flow_hash)
 {
-	return digest >> 48;
+	return flow_hash >> 48;
 }
 
 HF_INLINE __u32 hf_pool_bit_number(const struct hf_pin_ranges *ranges, __u32 pool)
@@ -31,15 +31,15 @@ HF_INLINE __u8 hf_pool_bit(const struct hf_pin_ranges *ranges, __u16 pool)
 	return 1U << hf_pool_bit_number(ranges, pool);
 }
 
-HF_INLINE bool hf_may_have_pin(const struct hf_pin_ranges *ranges, __u64 digest, __u16 pool)
+HF_INLINE bool hf_may_have_pin(const struct hf_pin_ranges *ranges, __u64 flow_hash, __u16 pool)
 {
-	return ranges->pools[hf_pin_range(digest)] & hf_pool_bit(ranges, pool);
+	return ranges->pools[hf_pin_range(flow_hash)] & hf_pool_bit(ranges, pool);
 }
 
 /* A needless write would take the line out of all other CPUs' caches. */
-HF_INLINE void hf_expect_pin(struct hf_pin_ranges *ranges, __u64 digest, __u8 pools)
+HF_INLINE void hf_expect_pin(struct hf_pin_ranges *ranges, __u64 flow_hash, __u8 pools)
 {
-	const __u32 range = hf_pin_range(digest);
+	const __u32 range = hf_pin_range(flow_hash);
 
 	if (pools & ~ranges->renewed[range])
 		ranges->renewed[range] |= pools;
@@ -47,9 +47,9 @@ HF_INLINE void hf_expect_pin(struct hf_pin_ranges *ranges, __u64 digest, __u8 po
 		ranges->pools[range] |= pools;
 }
 
-HF_INLINE void hf_expect_pin_of_pool(struct hf_pin_ranges *ranges, __u64 digest, __u16 pool)
+HF_INLINE void hf_expect_pin_of_pool(struct hf_pin_ranges *ranges, __u64 flow_hash, __u16 pool)
 {
-	hf_expect_pin(ranges, digest, hf_pool_bit(ranges, pool));
+	hf_expect_pin(ranges, flow_hash, hf_pool_bit(ranges, pool));
 }
 
 #ifndef __bpf__

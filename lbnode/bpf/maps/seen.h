@@ -24,7 +24,7 @@ struct hf_seen {
 	__u8 met;    /* enum hf_met */
 	__u8 flow_protocol;
 	bool may_have_pin;   /* false: the flow table has no pin for its flow */
-	__u64 digest;	     /* of its flow; of a later fragment: of its datagram */
+	__u64 flow_hash;     /* of its flow; of a later fragment: of its datagram */
 	__u64 datagram;	     /* of a fragment: its key in `fragments` */
 	__u32 service;	     /* its flow's: a cell of the service table */
 	__u32 origin;	     /* id of the node that the spine chose */

@@ -162,7 +162,7 @@ struct hf_recent_flow {
 	__u8 protocol, family;
 	__u8 ttl;	 /* as in struct hf_outer */
 	__u8 slot_state; /* enum hf_slot_state, if the flow has no pin */
-	__u64 digest;
+	__u64 flow_hash;
 	__u64 pin;
 	__u32 bucket, place;		 /* of the pin; HF_NO_BUCKET: the flow needs none */
 	__u32 epoch;			 /* of the decision; 0: there is none */
@@ -323,9 +323,9 @@ struct hf_cookie_format {
 };
 
 /* The digest's index in the map `tried` (cookie.h). */
-HF_INLINE __u32 hf_tried_cell(__u64 digest)
+HF_INLINE __u32 hf_tried_cell(__u64 flow_hash)
 {
-	return digest >> 8 & (HF_TRIED_CELLS - 1);
+	return flow_hash >> 8 & (HF_TRIED_CELLS - 1);
 }
 
 /* A backend's ID: in connection IDs a string of bytes, padded with zeros; in cookies a number. */
@@ -437,7 +437,7 @@ struct hf_cluster {
 /* A question from the data plane to lbnode: which backend has this flow? lbnode asks syncd, and
  * pins the flow to the backend in the answer. */
 struct hf_question {
-	__u64 digest;
+	__u64 flow_hash;
 	__u32 chooser; /* selects its slot */
 	__u16 pool;
 	__u8 state;	  /* enum hf_pin_state: of the new pin, if nobody knows the flow; or NONE */
@@ -451,18 +451,18 @@ struct hf_question {
 
 /* Also from the data plane to lbnode: other nodes need the pin of this digest at once. */
 struct hf_urgent {
-	__u64 digest;
+	__u64 flow_hash;
 };
 
 /* The same, but only if the connection is still open a moment later. */
 struct hf_young_flow {
-	__u64 digest, reserved;
+	__u64 flow_hash, reserved;
 };
 
 /* A backend's claim to have the flow's connection. The data plane has checked that the backend was
  * sent a packet of the flow (claim.h), and lbnode pins the flow to it. */
 struct hf_claimed {
-	__u64 digest;	  /* 0: about no flow, but the backend's lbhost understands questions */
+	__u64 flow_hash;  /* 0: about no flow, but the backend's lbhost understands questions */
 	__u32 address[4]; /* the backend's tunnel endpoint */
 	__be16 port;	  /* its GUE port */
 	__u16 choice;	  /* of the flow's slot */

@@ -79,7 +79,7 @@ HF_INLINE struct hf_outcome hf_forward_error(hf_context *ctx, struct hf_seen *s,
 	const enum hf_decision decision = hf_decide(cached, f, 0, family);
 	const bool is_known = decision == HF_FOLLOW_PIN || decision == HF_FOLLOW_SLOT;
 
-	if (hf_limit_errors_about(is_known ? f->digest : 0))
+	if (hf_limit_errors_about(is_known ? f->flow_hash : 0))
 		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);
 	if (!is_known) {
 		hf_note_flow(s, f, flow, HF_MET_ICMP);
@@ -120,9 +120,9 @@ HF_INLINE struct hf_outcome hf_take_error(hf_context *ctx, struct hf_seen *s,
 	cached = hf_cache_lookup(&flow); /* each packet of a window causes an error */
 	if (!cached)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
-	f.digest = cached->digest;
+	f.flow_hash = cached->flow_hash;
 	/* The pin is fetched while the source's rate is checked. */
-	hf_bucket_touch(hf_flows(), hf_home_bucket(f.digest, bucket_count));
+	hf_bucket_touch(hf_flows(), hf_home_bucket(f.flow_hash, bucket_count));
 	if (hf_limit(f.packet->source, family, HF_LIMITED_ERRORS))
 		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);
 	return hf_forward_error(ctx, s, &f, cached, &flow, family);

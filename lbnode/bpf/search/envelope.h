@@ -61,17 +61,18 @@ HF_INLINE struct hf_outcome hf_open_envelope(hf_context *ctx, const struct hf_pa
 }
 
 /* Not static: the verifier looks at it once, and not for each key. */
-__attribute__((noinline)) int hf_is_tag_by(const struct hf_envelope *e, __u64 digest, __u64 k0,
+__attribute__((noinline)) int hf_is_tag_by(const struct hf_envelope *e, __u64 flow_hash, __u64 k0,
 					   __u64 k1)
 {
-	return e && hf_envelope_tag(e, digest, (struct hf_key){ k0, k1 }) ==
+	return e && hf_envelope_tag(e, flow_hash, (struct hf_key){ k0, k1 }) ==
 			    ((__u64)e->tag[1] << 32 | e->tag[0]);
 }
 
-HF_INLINE bool hf_tag_is_good(const struct hf_cluster *c, const struct hf_envelope *e, __u64 digest)
+HF_INLINE bool hf_tag_is_good(const struct hf_cluster *c, const struct hf_envelope *e,
+			      __u64 flow_hash)
 {
 	for (__u32 i = 0; i < HF_HOP_KEYS_MAX && i < c->hop_key_count; i++)
-		if (hf_is_tag_by(e, digest, c->hop_key[i].k0, c->hop_key[i].k1))
+		if (hf_is_tag_by(e, flow_hash, c->hop_key[i].k0, c->hop_key[i].k1))
 			return true;
 	return false;
 }
@@ -109,7 +110,7 @@ HF_INLINE struct hf_outcome hf_take_envelope(hf_context *ctx, struct hf_seen *s,
 	if (!hf_classify_packet(ctx, s) || hf_envelope_flags(s) != e.flags ||
 	    (e.hops == HF_HOPS_MAX && bpf_ntohl(e.origin) != c->self))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
-	if (!hf_tag_is_good(c, &e, s->digest))
+	if (!hf_tag_is_good(c, &e, s->flow_hash))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE_TAG);
 	s->hops = e.hops + 1;
 	s->is_wanted_back = bpf_ntohl(e.epoch) & HF_ENVELOPE_SEND_BACK;
@@ -120,13 +121,13 @@ HF_INLINE struct hf_outcome hf_take_envelope(hf_context *ctx, struct hf_seen *s,
 
 /* The id of the node with this MAC address, if it may know the flow; otherwise 0. Not static, as
  * above. */
-__attribute__((noinline)) __u32 hf_candidate_at(__u64 mac, __u64 digest)
+__attribute__((noinline)) __u32 hf_candidate_at(__u64 mac, __u64 flow_hash)
 {
 	const struct hf_cluster *c = hf_members();
 
 	for (int i = 0; c && i < HF_CANDIDATES_MAX; i++) {
 		const struct hf_backend *peer =
-			&c->peer[c->shard[hf_shard(digest)].candidate[i] & (HF_MAX_PEERS - 1)];
+			&c->peer[c->shard[hf_shard(flow_hash)].candidate[i] & (HF_MAX_PEERS - 1)];
 		const __u32 key = peer->nexthop;
 		const struct hf_nexthop *hop = bpf_map_lookup_elem(&nexthops, &key);
 
@@ -151,12 +152,12 @@ HF_INLINE struct hf_outcome hf_take_bare(hf_context *ctx)
 	if (!s || !macs || !l3 || hops >= HF_HOPS_MAX || !(type = hf_bytes_at(l3 - 2, 3, end)))
 		return hf_pass();
 	*type = *(__u8 *)(type + 1) >> 4 == 4 ? bpf_htons(ETH_P_IP) : bpf_htons(ETH_P_IPV6);
-	if (!hf_classify_packet(ctx, s) || !s->digest) {
+	if (!hf_classify_packet(ctx, s) || !s->flow_hash) {
 		*type = was;
 		return hf_pass();
 	}
 	s->hops = hops + 1;
-	s->origin = hf_candidate_at(hf_mac(macs + ETH_ALEN), s->digest);
+	s->origin = hf_candidate_at(hf_mac(macs + ETH_ALEN), s->flow_hash);
 	return hf_hand_over(HF_IS_UNKNOWN);
 }
 

@@ -103,12 +103,12 @@ HF_INLINE struct hf_outcome hf_take_named(hf_context *ctx)
 	if (!id || !f.service)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	f.packet = &s->packet;
-	f.digest = s->digest;
+	f.flow_hash = s->flow_hash;
 	length = hf_copy_id(ctx, &s->packet, id);
 	if (length)
 		named = hf_named_backend(f.service, id, length);
 	if (s->may_have_pin)
-		cell = hf_flow_find(hf_flows(), s->digest, &pin);
+		cell = hf_flow_find(hf_flows(), s->flow_hash, &pin);
 	if (cell)
 		return hf_follow_named(ctx, &f, cell, pin, named);
 	if (named == HF_NO_BACKEND) {

@@ -15,7 +15,7 @@
 
 HF_INLINE __u64 *hf_refusal_cell(const struct hf_seen *s)
 {
-	const __u32 cell = s->digest >> 8 & (HF_REFUSAL_CELLS - 1);
+	const __u32 cell = s->flow_hash >> 8 & (HF_REFUSAL_CELLS - 1);
 
 	return bpf_map_lookup_elem(&refusals, &cell);
 }
@@ -28,7 +28,7 @@ HF_INLINE bool hf_take_refusal(const struct hf_seen *s, const struct hf_search_f
 	if (f->hops || f->was_returned || f->pin || (f->slot.backend && !f->refuses_unknown))
 		return false;
 	cell = hf_refusal_cell(s);
-	if (!cell || *cell != s->digest)
+	if (!cell || *cell != s->flow_hash)
 		return false;
 	*cell = 0;
 	return true;
@@ -63,7 +63,7 @@ __attribute__((noinline)) __u32 hf_defer_refusal(void)
 
 	if (!cell)
 		return 0;
-	*cell = s->digest;
+	*cell = s->flow_hash;
 	if (!c || !s->hops || !s->origin || s->origin == c->self)
 		return 0;
 	origin = hf_find_peer(s->origin) & (HF_MAX_PEERS - 1);

@@ -95,9 +95,9 @@ HF_INLINE bool hf_classify_returned(hf_context *ctx, struct hf_seen *s, enum hf_
 	case HF_PARSED_FLOW:
 		return hf_find_flow(p, HF_MET_FLOW) && !(p->tcp_flags & HF_TCP_SYN);
 	case HF_PARSED_FRAGMENT:
-		return hf_classify_fragment(ctx, s) && s->digest && !(p->tcp_flags & HF_TCP_SYN);
+		return hf_classify_fragment(ctx, s) && s->flow_hash && !(p->tcp_flags & HF_TCP_SYN);
 	case HF_PARSED_OTHER:
-		return hf_is_icmp(p) && hf_find_quoted_flow(ctx) && s->digest;
+		return hf_is_icmp(p) && hf_find_quoted_flow(ctx) && s->flow_hash;
 	default:
 		return false;
 	}

@@ -31,7 +31,7 @@ HF_INLINE struct hf_search_facts *hf_current_facts(void)
  * the spine chose. Nodes that can't be reached are skipped. */
 HF_INLINE __u16 hf_candidate(const struct hf_cluster *c, const struct hf_seen *s, bool *has_skipped)
 {
-	const struct hf_shard *shard = &c->shard[hf_shard(s->digest)];
+	const struct hf_shard *shard = &c->shard[hf_shard(s->flow_hash)];
 
 	for (int i = 0; i < HF_CANDIDATES_MAX; i++) {
 		__u32 index = shard->candidate[i] & (HF_MAX_PEERS - 1), key;
@@ -73,25 +73,25 @@ HF_INLINE __u16 hf_find_origin(const struct hf_cluster *c, const struct hf_seen 
 
 /* The cell that says when the flow was last asked about, whose new value goes to *now. NULL: that
  * was within the last `steps` of the clock. */
-HF_INLINE __u64 *hf_not_asked_within(__u64 digest, __u32 steps, __u64 *now)
+HF_INLINE __u64 *hf_not_asked_within(__u64 flow_hash, __u32 steps, __u64 *now)
 {
-	__u32 cell = digest >> 8 & (HF_ASKED_CELLS - 1);
+	__u32 cell = flow_hash >> 8 & (HF_ASKED_CELLS - 1);
 	__u64 *last = bpf_map_lookup_elem(&asked, &cell);
 
-	*now = (digest & ~HF_ASKED_TIME) | (hf_coarse_us() >> HF_ASKED_SHIFT & HF_ASKED_TIME);
+	*now = (flow_hash & ~HF_ASKED_TIME) | (hf_coarse_us() >> HF_ASKED_SHIFT & HF_ASKED_TIME);
 	return last && *now - *(volatile __u64 *)last >= steps ? last : NULL;
 }
 
 HF_INLINE __u64 *hf_not_asked(const struct hf_seen *s, __u64 *now)
 {
-	return hf_not_asked_within(s->digest, 1, now);
+	return hf_not_asked_within(s->flow_hash, 1, now);
 }
 
 /* Another cell says when all backends last returned one of its packets. Without it, nodes would
  * pass the packet to each other for ever. */
 HF_INLINE void hf_note_failed_search(const struct hf_seen *s)
 {
-	__u64 now, *last = hf_not_asked_within(~s->digest, 1, &now);
+	__u64 now, *last = hf_not_asked_within(~s->flow_hash, 1, &now);
 
 	if (last)
 		*(volatile __u64 *)last = now;
@@ -134,7 +134,7 @@ __attribute__((noinline)) __u32 hf_former_home(void)
 		return HF_NO_BACKEND;
 	service = hf_service_lookup_slow(table, s->packet.destination, s->packet.family,
 					 s->packet.destination_port, IPPROTO_TCP);
-	slot = service ? hf_find_slot(service, hf_chooser_of(service, &s->packet, s->digest))
+	slot = service ? hf_find_slot(service, hf_chooser_of(service, &s->packet, s->flow_hash))
 		       : NULL;
 	return slot ? slot->home : HF_NO_BACKEND;
 }
@@ -283,8 +283,9 @@ HF_INLINE void hf_read_next_try(struct hf_search_facts *f, const struct hf_seen 
 	}
 	f->rest.after = next == HF_NEVER_TRIED ? f->returned_by : 0;
 	hf_read_rest(f, service);
-	f->is_return_unasked = f->rest.after &&
-			       !(f->rest.last && hf_was_noted(s->digest, hf_in_rest(f->rest.last)));
+	f->is_return_unasked =
+		f->rest.after &&
+		!(f->rest.last && hf_was_noted(s->flow_hash, hf_in_rest(f->rest.last)));
 }
 
 /* What matters only for packets that continue TCP. */
@@ -293,12 +294,12 @@ HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_seen
 {
 	__u64 now;
 
-	f->has_just_failed = s->hops && !hf_not_asked_within(~s->digest, HF_FAILED_STEPS, &now);
+	f->has_just_failed = s->hops && !hf_not_asked_within(~s->flow_hash, HF_FAILED_STEPS, &now);
 	f->is_lbnode_away = s->was_returned && hf_is_lbnode_away_for(HF_LBNODE_AWAY_MS);
 	if (f->pin) {
 		f->fits_tunnel = hf_fits_tunnel(hf_rival_of(&f->slot, hf_pin_backend(f->pin)),
 						s->packet.length);
-		f->pin_was_returned = hf_was_noted(s->digest, hf_pin_backend(f->pin));
+		f->pin_was_returned = hf_was_noted(s->flow_hash, hf_pin_backend(f->pin));
 		hf_read_backend_facts(&f->pinned, service, hf_pin_backend(f->pin));
 	}
 	hf_read_backend_facts(&f->home, service, f->slot.home);

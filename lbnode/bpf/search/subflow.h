@@ -66,19 +66,19 @@ HF_INLINE __u16 hf_connection_backend(const struct hf_service *service, __u64 co
 
 /* The cell for the flow's handshake. Stores in *now the value of the cell for a handshake that
  * begins now. */
-HF_INLINE __u64 *hf_handshake_cell(__u64 digest, __u64 *now)
+HF_INLINE __u64 *hf_handshake_cell(__u64 flow_hash, __u64 *now)
 {
-	__u32 cell = digest >> 8 & (HF_HANDSHAKE_CELLS - 1);
+	__u32 cell = flow_hash >> 8 & (HF_HANDSHAKE_CELLS - 1);
 
-	*now = (digest & ~0xffULL) | (hf_coarse_us() >> HF_HANDSHAKE_SHIFT & 0xff);
+	*now = (flow_hash & ~0xffULL) | (hf_coarse_us() >> HF_HANDSHAKE_SHIFT & 0xff);
 	return bpf_map_lookup_elem(&handshakes, &cell);
 }
 
 /* Records a SYN from a port whose former connection still has a pin, since that pin does not show
  * the new handshake. */
-HF_INLINE void hf_note_handshake(__u64 digest)
+HF_INLINE void hf_note_handshake(__u64 flow_hash)
 {
-	__u64 now, *cell = hf_handshake_cell(digest, &now);
+	__u64 now, *cell = hf_handshake_cell(flow_hash, &now);
 
 	if (cell)
 		*(volatile __u64 *)cell = now;
@@ -86,13 +86,13 @@ HF_INLINE void hf_note_handshake(__u64 digest)
 
 /* Whether the packet ends its flow's handshake, which only one packet does. `pin`: the flow's pin
  * before this packet. */
-HF_INLINE bool hf_ends_handshake(__u64 digest, __u64 pin)
+HF_INLINE bool hf_ends_handshake(__u64 flow_hash, __u64 pin)
 {
 	__u64 now, *cell, began;
 
 	if (hf_pin_state(pin) == HF_PIN_EMBRYONIC)
 		return true;
-	cell = hf_handshake_cell(digest, &now);
+	cell = hf_handshake_cell(flow_hash, &now);
 	began = cell ? *(volatile __u64 *)cell : 0;
 	if (!cell || (began ^ now) >> 8 || ((now - began) & 0xff) > HF_HANDSHAKE_MAX)
 		return false;
@@ -113,7 +113,7 @@ __attribute__((noinline)) int hf_pin_connection(__u64 connection, __u32 backend)
 	urgent = bpf_ringbuf_reserve(&questions, sizeof(*urgent), 0);
 	if (!urgent)
 		return 0; /* they are told a second later */
-	urgent->digest = connection;
+	urgent->flow_hash = connection;
 	bpf_ringbuf_submit(urgent, 0);
 	return 0;
 }
@@ -132,7 +132,7 @@ HF_INLINE void hf_begin_connection(const struct hf_seen *s, __u64 connection, __
 HF_INLINE struct hf_outcome hf_wait_for_owners(hf_context *ctx, struct hf_seen *s,
 					       const struct hf_service *service, __u64 connection)
 {
-	s->digest = s->datagram = connection;
+	s->flow_hash = s->datagram = connection;
 	if (s->has_waited || !hf_ask_within_limits(s, service))
 		return hf_drop(HF_COUNT_DROP_JOIN);
 	return hf_hold(ctx, s, HF_COUNT_JOINS_HELD, HF_COUNT_DROP_JOIN);
@@ -181,7 +181,7 @@ HF_INLINE struct hf_outcome hf_begin_subflow(hf_context *ctx, struct hf_seen *s,
 		f->backend_id = hf_pin_backend(old);
 		/* The flow's next packet must come here as well, since it may have the keys. */
 		hf_pin_swap(cell, old, hf_pin_watched(old));
-		hf_note_handshake(f->digest);
+		hf_note_handshake(f->flow_hash);
 	} else {
 		hf_choose(f, cell, old);
 	}
@@ -198,7 +198,7 @@ HF_INLINE struct hf_outcome hf_continue_subflow(hf_context *ctx, struct hf_seen 
 		return hf_hand_over(HF_IS_UNKNOWN);
 	f->backend_id = hf_pin_backend(pin);
 	read = hf_read_options(ctx);
-	if ((__u32)read == HF_MPTCP_HAS_KEYS && hf_ends_handshake(f->digest, pin))
+	if ((__u32)read == HF_MPTCP_HAS_KEYS && hf_ends_handshake(f->flow_hash, pin))
 		hf_begin_connection(s, hf_connection_digest(read >> 32), f->backend_id);
 	hf_renew_pin(f, cell, pin);
 	return hf_go_on();
@@ -216,9 +216,9 @@ HF_INLINE struct hf_outcome hf_take_subflow(hf_context *ctx)
 	if (!service || !f.table)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	f.packet = &s->packet;
-	f.digest = s->digest;
+	f.flow_hash = s->flow_hash;
 	if (s->may_have_pin)
-		cell = hf_flow_find(hf_flows(), s->digest, &pin);
+		cell = hf_flow_find(hf_flows(), s->flow_hash, &pin);
 	o = hf_starts_flow(&s->packet) ? hf_begin_subflow(ctx, s, &f, cell, pin)
 				       : hf_continue_subflow(ctx, s, &f, cell, pin);
 	return hf_goes_on(o) ? hf_forward_known(ctx, &f) : o;

@@ -38,7 +38,8 @@ HF_INLINE __u8 hf_envelope_flags(const struct hf_seen *s)
 /* All fragments of a datagram get the same outer headers, so that they stay in order. */
 HF_INLINE struct hf_inner hf_inner_of_seen(const struct hf_seen *s)
 {
-	return hf_inner_of(&s->packet, s->met == HF_MET_FIRST_FRAGMENT ? s->datagram : s->digest);
+	return hf_inner_of(&s->packet,
+			   s->met == HF_MET_FIRST_FRAGMENT ? s->datagram : s->flow_hash);
 }
 
 /* Notes where the other fragments go, and which backend may return them. Not static: the verifier
@@ -80,7 +81,7 @@ HF_INLINE struct hf_outcome hf_send_to_peer(hf_context *ctx, const struct hf_clu
 				   (to->is_wanted_back ? HF_ENVELOPE_SEND_BACK : 0)),
 	};
 	struct hf_key key = { c->hop_key[0].k0, c->hop_key[0].k1 };
-	__u64 tag = hf_envelope_tag(&envelope, s->digest, key);
+	__u64 tag = hf_envelope_tag(&envelope, s->flow_hash, key);
 
 	envelope.tag[0] = tag;
 	envelope.tag[1] = tag >> 32;

@@ -23,7 +23,7 @@ HF_INLINE void hf_ask(const struct hf_seen *s, const struct hf_service *service)
 	if (!q)
 		return;
 	__builtin_memset(q, 0, sizeof(*q));
-	q->digest = s->digest;
+	q->flow_hash = s->flow_hash;
 	q->chooser = s->chooser;
 	q->pool = service->pool;
 	q->service = service->id;
@@ -121,10 +121,10 @@ HF_INLINE void hf_note_return(const struct hf_seen *s, const struct hf_service *
 	if (s->returned_by == hf_returning_host(service->pool, s->named))
 		hf_count(HF_COUNT_COOKIES_RETURNED);
 	if (step->is_returned_by_pin) {
-		hf_note_sender(s->digest, f->pinned.id);
+		hf_note_sender(s->flow_hash, f->pinned.id);
 	} else if (f->pin) { /* the packet has gone past it */
-		hf_expect_pin_of_pool(&pin_ranges, s->digest, service->pool);
-		hf_forget_sender(s->digest, hf_past_pin(f->pinned.id));
+		hf_expect_pin_of_pool(&pin_ranges, s->flow_hash, service->pool);
+		hf_forget_sender(s->flow_hash, hf_past_pin(f->pinned.id));
 	}
 }
 
@@ -134,8 +134,8 @@ HF_INLINE void hf_pin_guess(const struct hf_seen *s, const struct hf_service *se
 	if (guess == HF_GUESS_NOTHING ||
 	    (guess != HF_GUESS_NOW && !hf_ask_within_limits(s, service)) || guess == HF_ONLY_ASK)
 		return;
-	hf_expect_pin_of_pool(&pin_ranges, s->digest, service->pool);
-	hf_put_pin(s->digest, hf_pin(s->digest, id, HF_PIN_GUESS));
+	hf_expect_pin_of_pool(&pin_ranges, s->flow_hash, service->pool);
+	hf_put_pin(s->flow_hash, hf_pin(s->flow_hash, id, HF_PIN_GUESS));
 }
 
 HF_INLINE __u8 hf_last_ttl(const struct hf_search_step *step)
@@ -147,7 +147,7 @@ HF_INLINE struct hf_outcome hf_give_up(const struct hf_seen *s, const struct hf_
 				       const struct hf_search_step *step, struct hf_target *to)
 {
 	struct hf_flow flow = { .packet = &s->packet,
-				.digest = s->digest,
+				.flow_hash = s->flow_hash,
 				.backend_id = step->backend };
 	const struct hf_outcome checked = hf_check_unknown(s);
 
@@ -194,7 +194,7 @@ HF_INLINE struct hf_outcome hf_take_step(const struct hf_seen *s, const struct h
 		hf_count(step->backend == s->named ? HF_COUNT_COOKIES : HF_COUNT_TRIES);
 		return hf_go_on();
 	case HF_SEARCH_TRY_REST:
-		hf_note_try_in_rest(s->digest, step->backend);
+		hf_note_try_in_rest(s->flow_hash, step->backend);
 		*to = (struct hf_target){ .backend = step->backend,
 					  .ttl = HF_RETURN_TTL,
 					  .is_unlikely = true };
@@ -235,7 +235,7 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_seen
 	if (s->is_filtered_out)
 		return hf_drop(HF_COUNT_DROP_DENIED);
 	if (s->may_have_pin && !service->is_stateless)
-		cell = hf_flow_find(hf_flows(), s->digest, &pin);
+		cell = hf_flow_find(hf_flows(), s->flow_hash, &pin);
 	pin = cell && hf_find_backend_for(service, hf_pin_backend(pin)) ? pin : 0;
 	__builtin_memset(&step, 0, sizeof(step));
 	if (!hf_read_search_facts(pin, !s->hops && hf_begins_flow(ctx, s, service)) ||
@@ -254,7 +254,7 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_seen
 		hf_pin_swap(cell, f->pin, step.pin);
 	if (step.asks_owners)
 		hf_ask_within_limits(s, service);
-	if (step.is_stray && hf_limit_strays(s->digest, service->id))
+	if (step.is_stray && hf_limit_strays(s->flow_hash, service->id))
 		return hf_drop(HF_COUNT_DROP_STRAY);
 	return hf_take_step(s, service, f, &step, cell, to);
 }

@@ -21,9 +21,9 @@ static inline struct hf_flow_table hf_sharing_table(const struct hf_sharing *s)
 	return (struct hf_flow_table){ s->buckets, s->count };
 }
 
-static inline struct hf_cell hf_cell_find(const struct hf_sharing *s, uint64_t digest)
+static inline struct hf_cell hf_cell_find(const struct hf_sharing *s, uint64_t flow_hash)
 {
-	__u64 pin = 0, *address = hf_flow_find(hf_sharing_table(s), digest, &pin);
+	__u64 pin = 0, *address = hf_flow_find(hf_sharing_table(s), flow_hash, &pin);
 
 	return (struct hf_cell){ address, address ? pin : 0 };
 }

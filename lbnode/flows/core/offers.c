@@ -72,10 +72,10 @@ static uint32_t count_replicas(const struct hf_sharing *s, uint32_t bucket)
 	return replicas;
 }
 
-static bool has_space_for_replica(const struct hf_sharing *s, uint64_t digest)
+static bool has_space_for_replica(const struct hf_sharing *s, uint64_t flow_hash)
 {
-	uint32_t primary = hf_home_bucket(digest, s->count);
-	uint64_t tag = hf_pin_tag(hf_pin(digest, 0, HF_PIN_NONE));
+	uint32_t primary = hf_home_bucket(flow_hash, s->count);
+	uint64_t tag = hf_pin_tag(hf_pin(flow_hash, 0, HF_PIN_NONE));
 
 	return count_replicas(s, primary) + count_replicas(s, hf_away_bucket(primary, tag)) <
 	       REPLICAS_MAX;
@@ -86,14 +86,15 @@ static bool has_space_for_replica(const struct hf_sharing *s, uint64_t digest)
 static bool write_offer(struct hf_sharing *s, const struct hf_offer *o, struct hf_cell cell)
 {
 	const enum hf_pin_origin origin = initial_state[o->kind].origin;
-	const uint64_t next = hf_pin_with_idle(hf_pin(o->digest, o->backend, o->state),
+	const uint64_t next = hf_pin_with_idle(hf_pin(o->flow_hash, o->backend, o->state),
 					       initial_state[o->kind].idle);
 
 	if (cell.address && !hf_pin_swap(cell.address, cell.pin, next | (cell.pin & HF_PIN_AWAY)))
 		return false;
-	if (!cell.address && (origin != HF_ORIGIN_RECORD || has_space_for_replica(s, o->digest)) &&
-	    hf_flow_put(hf_sharing_table(s), o->digest, next) != HF_INSERTED_NOT)
-		cell = hf_cell_find(s, o->digest);
+	if (!cell.address &&
+	    (origin != HF_ORIGIN_RECORD || has_space_for_replica(s, o->flow_hash)) &&
+	    hf_flow_put(hf_sharing_table(s), o->flow_hash, next) != HF_INSERTED_NOT)
+		cell = hf_cell_find(s, o->flow_hash);
 	cell.pin = next;
 	if (cell.address)
 		hf_cell_set_info(s, cell, origin,
@@ -115,13 +116,13 @@ static bool write_and_notify(struct hf_sharing *s, const struct hf_offer *o, str
 	if (!write_offer(s, o, cell))
 		return false;
 	if (s->on_pinned)
-		s->on_pinned(s->context, o->digest, hf_pin(o->digest, o->backend, o->state));
+		s->on_pinned(s->context, o->flow_hash, hf_pin(o->flow_hash, o->backend, o->state));
 	return true;
 }
 
 bool hf_sharing_offer(struct hf_sharing *s, const struct hf_offer *o)
 {
-	const struct hf_cell cell = hf_cell_find(s, o->digest);
+	const struct hf_cell cell = hf_cell_find(s, o->flow_hash);
 	const enum hf_existing_pin existing =
 		cell.address ? classify_pin(s, cell) : HF_EXISTING_NONE;
 	const enum hf_pin_action action = hf_arbitrate(
@@ -151,7 +152,7 @@ bool hf_sharing_offer(struct hf_sharing *s, const struct hf_offer *o)
 static bool offer_record(struct hf_sharing *s, enum hf_offer_kind kind, const struct hf_record *r)
 {
 	const struct hf_offer o = { .kind = kind,
-				    .digest = hf_record_digest(r),
+				    .flow_hash = hf_record_digest(r),
 				    .backend = s->output->backend_by_name(s->context, r->backend),
 				    .state = r->key & HF_RECORD_STATE };
 
@@ -175,7 +176,7 @@ static enum hf_offer_kind classify_record(const struct hf_sharing *s,
 
 /* A record that is handed over late expires soon. Its pin must be overdue before that, so that this
  * node refreshes the record if no other one does. */
-static void age_replica(const struct hf_sharing *s, uint64_t digest, struct hf_age age)
+static void age_replica(const struct hf_sharing *s, uint64_t flow_hash, struct hf_age age)
 {
 	const int64_t late_ms = (age.tenths - (int64_t)LATE_AGE.tenths) * 1000 / HF_STAMPS_SECOND;
 	const int64_t idle =
@@ -184,7 +185,7 @@ static void age_replica(const struct hf_sharing *s, uint64_t digest, struct hf_a
 
 	if (late_ms < 0)
 		return;
-	cell = hf_cell_find(s, digest);
+	cell = hf_cell_find(s, flow_hash);
 	if (cell.address && hf_pin_is_silent(cell.pin))
 		hf_pin_swap(cell.address, cell.pin,
 			    hf_pin_with_idle(cell.pin, MIN(idle, HF_IDLE_OVERDUE)));
@@ -245,16 +246,16 @@ void hf_sharing_import_deferred(struct hf_sharing *s, struct hf_ms now)
 			import_if_backend_known(s, &s->deferred[i % HF_DEFERRED_MAX]);
 }
 
-bool hf_sharing_add_foreign_flow(struct hf_sharing *s, uint64_t digest, uint16_t backend,
+bool hf_sharing_add_foreign_flow(struct hf_sharing *s, uint64_t flow_hash, uint16_t backend,
 				 enum hf_pin_state state)
 {
 	const struct hf_record record = {
-		.key = (digest & HF_DIGEST_MASK) | state | HF_RECORD_EXCEPTION,
+		.key = (flow_hash & HF_DIGEST_MASK) | state | HF_RECORD_EXCEPTION,
 		.backend = s->output->name_of_backend(s->context, backend),
 	};
 
 	/* As a pin of this node, whose record is refreshed although the flow is silent. */
-	hf_sharing_offer(s, &(struct hf_offer){ HF_OFFER_TO_EXPORT, digest, backend, state,
+	hf_sharing_offer(s, &(struct hf_offer){ HF_OFFER_TO_EXPORT, flow_hash, backend, state,
 						HF_PINNED_LIST_UNKNOWN });
 	return !s->can_export || s->output->export(s->context, &record, HF_SILENT_AGE);
 }
@@ -269,10 +270,10 @@ void hf_sharing_on_reply(struct hf_sharing *s, const struct hf_record *record, b
 	offer_record(s, was_guessed ? HF_OFFER_CORRECTION : HF_OFFER_REPLY, record);
 }
 
-void hf_sharing_pin_tentative(struct hf_sharing *s, uint64_t digest, uint16_t backend,
+void hf_sharing_pin_tentative(struct hf_sharing *s, uint64_t flow_hash, uint16_t backend,
 			      enum hf_pin_state state)
 {
-	const struct hf_offer o = { HF_OFFER_TENTATIVE, digest, backend, state,
+	const struct hf_offer o = { HF_OFFER_TENTATIVE, flow_hash, backend, state,
 				    HF_PINNED_LIST_UNKNOWN };
 
 	s->counters[HF_SHARING_FLOWS_GUESSED] += hf_sharing_offer(s, &o);
@@ -280,13 +281,14 @@ void hf_sharing_pin_tentative(struct hf_sharing *s, uint64_t digest, uint16_t ba
 
 /* A flow without a pin is another node's, for which this one has asked the backend. Its pin is kept
  * like a record, and exported once. */
-void hf_sharing_on_claim(struct hf_sharing *s, uint64_t digest, uint16_t backend, struct hf_ms now)
+void hf_sharing_on_claim(struct hf_sharing *s, uint64_t flow_hash, uint16_t backend,
+			 struct hf_ms now)
 {
-	const bool has_pin = hf_sharing_pin_of(s, digest);
-	const struct hf_offer o = { has_pin ? HF_OFFER_CLAIM : HF_OFFER_RECORD, digest, backend,
+	const bool has_pin = hf_sharing_pin_of(s, flow_hash);
+	const struct hf_offer o = { has_pin ? HF_OFFER_CLAIM : HF_OFFER_RECORD, flow_hash, backend,
 				    HF_PIN_ESTABLISHED, HF_PINNED_LIST_UNKNOWN };
 	const bool is_accepted = backend && hf_sharing_offer(s, &o);
-	const struct hf_cell cell = hf_cell_find(s, digest);
+	const struct hf_cell cell = hf_cell_find(s, flow_hash);
 
 	s->now = now;
 	s->counters[HF_SHARING_FLOWS_CLAIMED] += is_accepted;

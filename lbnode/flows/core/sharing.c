@@ -312,9 +312,9 @@ void hf_sharing_reexport(struct hf_sharing *s, const struct hf_shard_set *shards
 }
 
 /* Exports the pin as an exception, since only exceptions don't wait until a batch is full. */
-void hf_sharing_export_now(struct hf_sharing *s, uint64_t digest, struct hf_ms now)
+void hf_sharing_export_now(struct hf_sharing *s, uint64_t flow_hash, struct hf_ms now)
 {
-	const struct hf_cell cell = hf_cell_find(s, digest);
+	const struct hf_cell cell = hf_cell_find(s, flow_hash);
 
 	s->now = now;
 	if (!cell.address || !export_pin(s, cell, true, HF_AGE(0)))
@@ -324,11 +324,11 @@ void hf_sharing_export_now(struct hf_sharing *s, uint64_t digest, struct hf_ms n
 	s->counters[HF_SHARING_RECORDS_EXPORTED]++;
 }
 
-void hf_sharing_queue_young(struct hf_sharing *s, uint64_t digest, struct hf_ms now)
+void hf_sharing_queue_young(struct hf_sharing *s, uint64_t flow_hash, struct hf_ms now)
 {
 	if (s->young_tail - s->young_head == HF_YOUNG_MAX)
 		return;
-	s->young[s->young_tail % HF_YOUNG_MAX].digest = digest;
+	s->young[s->young_tail % HF_YOUNG_MAX].flow_hash = flow_hash;
 	s->young[s->young_tail++ % HF_YOUNG_MAX].due.ms = now.ms + HF_YOUNG_MS;
 }
 
@@ -348,15 +348,15 @@ void hf_sharing_export_young(struct hf_sharing *s, struct hf_ms now)
 {
 	while (s->young_head != s->young_tail &&
 	       s->young[s->young_head % HF_YOUNG_MAX].due.ms <= now.ms) {
-		const uint64_t digest = s->young[s->young_head++ % HF_YOUNG_MAX].digest;
+		const uint64_t flow_hash = s->young[s->young_head++ % HF_YOUNG_MAX].flow_hash;
 
-		reopen_pin(s, hf_cell_find(s, digest));
-		if (is_exportable(s, hf_sharing_pin_of(s, digest)))
-			hf_sharing_export_now(s, digest, now);
+		reopen_pin(s, hf_cell_find(s, flow_hash));
+		if (is_exportable(s, hf_sharing_pin_of(s, flow_hash)))
+			hf_sharing_export_now(s, flow_hash, now);
 	}
 }
 
-uint64_t hf_sharing_pin_of(const struct hf_sharing *s, uint64_t digest)
+uint64_t hf_sharing_pin_of(const struct hf_sharing *s, uint64_t flow_hash)
 {
-	return hf_cell_find(s, digest).pin;
+	return hf_cell_find(s, flow_hash).pin;
 }

@@ -49,7 +49,7 @@
 
 struct hf_sharing_output {
 	/* Whether the choice of the digest's slot is another backend than this one. */
-	bool (*is_exception)(void *context, uint64_t digest, uint16_t backend);
+	bool (*is_exception)(void *context, uint64_t flow_hash, uint16_t backend);
 	/* A backend's name in records, the same on all nodes; 0: it has none. And the backend with
 	 * a name; HF_NO_BACKEND: none. */
 	uint32_t (*name_of_backend)(void *context, uint16_t backend);
@@ -59,7 +59,7 @@ struct hf_sharing_output {
 	bool (*export)(void *context, const struct hf_record *record, struct hf_age age);
 	/* Whether lists show that the connection is at the backend `pinned`, and not at the one
 	 * that a record of this age names. May be NULL. */
-	bool (*is_refuted)(void *context, uint64_t digest, uint16_t pinned, uint16_t recorded,
+	bool (*is_refuted)(void *context, uint64_t flow_hash, uint16_t pinned, uint16_t recorded,
 			   struct hf_age age);
 };
 
@@ -89,7 +89,7 @@ struct hf_sharing {
 	bool is_scan_pending;
 	uint32_t scan_bucket; /* the next bucket in which exceptions are looked for */
 	struct {
-		uint64_t digest;
+		uint64_t flow_hash;
 		struct hf_ms due;
 	} young[HF_YOUNG_MAX]; /* a queue */
 	uint32_t young_tail, young_head;
@@ -97,7 +97,7 @@ struct hf_sharing {
 	uint32_t deferred_count;			     /* of all that have been put there */
 	struct hf_start_times start_times;
 	/* Set by the caller, or NULL: called when an offer has become a pin. */
-	void (*on_pinned)(void *context, uint64_t digest, uint64_t pin);
+	void (*on_pinned)(void *context, uint64_t flow_hash, uint64_t pin);
 };
 
 /* Exports the pin in the cell if that is due. The sweeper calls this for each pin. */
@@ -151,20 +151,20 @@ void hf_sharing_import(struct hf_sharing *sharing, const struct hf_record *recor
 void hf_sharing_import_deferred(struct hf_sharing *sharing, struct hf_ms now);
 
 /* Exports the digest's pin at once, whatever its age and backend. */
-void hf_sharing_export_now(struct hf_sharing *sharing, uint64_t digest, struct hf_ms now);
+void hf_sharing_export_now(struct hf_sharing *sharing, uint64_t flow_hash, struct hf_ms now);
 
 /* Notes a connection that has just been established. hf_sharing_export_young() exports those that
  * are due and still open. If there are too many, the others wait for the sweeper. */
-void hf_sharing_queue_young(struct hf_sharing *sharing, uint64_t digest, struct hf_ms now);
+void hf_sharing_queue_young(struct hf_sharing *sharing, uint64_t flow_hash, struct hf_ms now);
 void hf_sharing_export_young(struct hf_sharing *sharing, struct hf_ms now);
 
 /* The flow's pin; 0: it has none here. */
-uint64_t hf_sharing_pin_of(const struct hf_sharing *sharing, uint64_t digest);
+uint64_t hf_sharing_pin_of(const struct hf_sharing *sharing, uint64_t flow_hash);
 
 /* Adds a flow that another load balancer has sent to a backend. Its owners get a record with the
  * age of a silent flow, since a node that sees its packets knows better. False: there was no room
  * for the record. */
-bool hf_sharing_add_foreign_flow(struct hf_sharing *sharing, uint64_t digest, uint16_t backend,
+bool hf_sharing_add_foreign_flow(struct hf_sharing *sharing, uint64_t flow_hash, uint16_t backend,
 				 enum hf_pin_state state);
 
 /* Takes an owner's answer about a flow whose packets come here. `guessed`: the flow's pin is only a
@@ -173,17 +173,17 @@ void hf_sharing_on_reply(struct hf_sharing *sharing, const struct hf_record *rec
 			 bool was_guessed);
 
 /* Pins a flow that nobody knows to a backend, as a guess. */
-void hf_sharing_pin_tentative(struct hf_sharing *sharing, uint64_t digest, uint16_t backend,
+void hf_sharing_pin_tentative(struct hf_sharing *sharing, uint64_t flow_hash, uint16_t backend,
 			      enum hf_pin_state state);
 
 /* Takes a backend's claim that it has the flow's connection. HF_NO_BACKEND: the claim came from an
  * unknown backend, and is refused. */
-void hf_sharing_on_claim(struct hf_sharing *sharing, uint64_t digest, uint16_t backend,
+void hf_sharing_on_claim(struct hf_sharing *sharing, uint64_t flow_hash, uint16_t backend,
 			 struct hf_ms now);
 
 struct hf_offer {
 	enum hf_offer_kind kind;
-	uint64_t digest;
+	uint64_t flow_hash;
 	uint16_t backend;
 	enum hf_pin_state state;
 	enum hf_pinned_list pinned_list;

@@ -24,19 +24,20 @@ struct hf_start_times {
 	} cell[HF_START_TIMES];
 };
 
-static inline void hf_start_times_set(struct hf_start_times *times, uint64_t digest,
+static inline void hf_start_times_set(struct hf_start_times *times, uint64_t flow_hash,
 				      struct hf_ms began)
 {
-	times->cell[(digest >> 8) % HF_START_TIMES] = (struct hf_start_time){ digest >> 8, began };
+	times->cell[(flow_hash >> 8) % HF_START_TIMES] =
+		(struct hf_start_time){ flow_hash >> 8, began };
 }
 
 /* Whether the flow is known to have begun at that time or later. */
-static inline bool hf_has_begun_since(const struct hf_start_times *times, uint64_t digest,
+static inline bool hf_has_begun_since(const struct hf_start_times *times, uint64_t flow_hash,
 				      struct hf_ms since)
 {
-	const struct hf_start_time *cell = &times->cell[(digest >> 8) % HF_START_TIMES];
+	const struct hf_start_time *cell = &times->cell[(flow_hash >> 8) % HF_START_TIMES];
 
-	return cell->flow == digest >> 8 && cell->began.ms >= since.ms;
+	return cell->flow == flow_hash >> 8 && cell->began.ms >= since.ms;
 }
 
 #endif

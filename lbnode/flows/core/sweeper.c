@@ -113,10 +113,10 @@ static bool must_stay_tentative(const struct hf_sweeper *s,
 				const struct hf_sweep_callbacks *callbacks, struct pin_position at,
 				uint64_t pin)
 {
-	uint64_t digest = hf_pin_digest(pin, at.bucket, s->count);
+	uint64_t flow_hash = hf_pin_digest(pin, at.bucket, s->count);
 
 	return hf_pin_state(pin) == HF_PIN_GUESS && callbacks->must_stay_tentative &&
-	       callbacks->must_stay_tentative(callbacks->context, digest, hf_pin_backend(pin));
+	       callbacks->must_stay_tentative(callbacks->context, flow_hash, hf_pin_backend(pin));
 }
 
 bool hf_sweeper_is_unproven(uint64_t pin)

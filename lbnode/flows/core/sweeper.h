@@ -45,7 +45,7 @@ struct hf_sweep_callbacks {
 	bool (*is_backend_gone)(void *context, uint16_t backend);
 	/* Whether a guessed flow may belong to another backend than its choice: it stays a guess.
 	 * NULL: none may. */
-	bool (*must_stay_tentative)(void *context, uint64_t digest, uint16_t backend);
+	bool (*must_stay_tentative)(void *context, uint64_t flow_hash, uint16_t backend);
 	/* Whether the pin is kept for other nodes. NULL: none is. */
 	bool (*is_replica)(void *context, uint32_t bucket, uint32_t position, uint64_t pin);
 	/* Called for each pin that stays. May be NULL. */

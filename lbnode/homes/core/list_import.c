@@ -217,12 +217,12 @@ static uint16_t offer_pin(const struct hf_list_import *l, uint16_t backend,
 {
 	struct hf_offer o = { kind, (uint64_t)entry->flow_hash << 8, backend, HF_PIN_ESTABLISHED,
 			      HF_PINNED_LIST_UNKNOWN };
-	const uint16_t pinned_backend = hf_pin_backend(hf_sharing_pin_of(l->sharing, o.digest));
+	const uint16_t pinned_backend = hf_pin_backend(hf_sharing_pin_of(l->sharing, o.flow_hash));
 
 	if (pinned_backend && pinned_backend != backend)
 		o.pinned_list = compare_with_pinned_backend(l, pinned_backend, list, entry);
 	if (!hf_sharing_offer(l->sharing, &o))
-		return pinned_backend ? hf_pin_backend(hf_sharing_pin_of(l->sharing, o.digest))
+		return pinned_backend ? hf_pin_backend(hf_sharing_pin_of(l->sharing, o.flow_hash))
 				      : pinned_backend;
 	hf_exceptions_mark_listed(l->homes, entry, backend);
 	l->sharing->counters[HF_SHARING_FLOWS_LISTED] += !pinned_backend;

@@ -115,7 +115,7 @@ static bool is_sure(const struct node *from)
 
 static void answer_question(struct node *from, const struct hf_question *q)
 {
-	const struct hf_record *held = &store[tuple_of(q->digest)];
+	const struct hf_record *held = &store[tuple_of(q->flow_hash)];
 
 	if (is_cut_off(from))
 		hf_flows_on_unknown(from->flows, q, false);

@@ -7,20 +7,20 @@ static struct hf_guesses g;
 
 static void one_that_begins_is_pinned_at_once(void **state)
 {
-	struct hf_question q = { .digest = 7 }, again;
+	struct hf_question q = { .flow_hash = 7 }, again;
 
 	(void)state;
 	assert_true(hf_guesses_unknown(&g, &q, false, true, HF_MS(0)));
 	assert_false(hf_guesses_next(&g, HF_MS(HF_GUESS_HOLD_MS - 1), &again));
 	assert_true(hf_guesses_next(&g, HF_MS(HF_GUESS_HOLD_MS), &again));
-	assert_int_equal(again.digest, 7);
+	assert_int_equal(again.flow_hash, 7);
 	assert_false(hf_guesses_unknown(&g, &again, false, true, HF_MS(0)));
 	assert_false(hf_guesses_next(&g, HF_MS(HF_NEVER), &again));
 }
 
 static void one_that_may_be_elsewhere_waits_for_its_record(void **state)
 {
-	struct hf_question q = { .digest = 8 };
+	struct hf_question q = { .flow_hash = 8 };
 	int64_t now = 0;
 
 	(void)state;
@@ -35,7 +35,7 @@ static void one_that_may_be_elsewhere_waits_for_its_record(void **state)
 
 static void it_waits_longer_for_owners_that_are_not_sure(void **state)
 {
-	struct hf_question q = { .digest = 8 };
+	struct hf_question q = { .flow_hash = 8 };
 	int64_t now = 0;
 
 	(void)state;
@@ -48,7 +48,7 @@ static void it_waits_longer_for_owners_that_are_not_sure(void **state)
 
 static void a_flood_has_no_guesses(void **state)
 {
-	struct hf_question q = { .digest = 9 };
+	struct hf_question q = { .flow_hash = 9 };
 
 	(void)state;
 	for (int i = 0; i < HF_GUESSES; i++)

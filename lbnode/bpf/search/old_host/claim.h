@@ -17,7 +17,8 @@
 #include "lbnode/bpf/maps/limit.h"
 #include "lib/packet/tunnel.h"
 
-HF_INLINE bool hf_token_is_good(const struct hf_cluster *c, const struct hf_token *t, __u64 digest)
+HF_INLINE bool hf_token_is_good(const struct hf_cluster *c, const struct hf_token *t,
+				__u64 flow_hash)
 {
 	__u64 token = (__u64)t->word[1] << 32 | t->word[0];
 	__u32 window = hf_token_window();
@@ -25,8 +26,8 @@ HF_INLINE bool hf_token_is_good(const struct hf_cluster *c, const struct hf_toke
 	for (__u32 i = 0; i < HF_HOP_KEYS_MAX && i < c->hop_key_count; i++) {
 		struct hf_key key = { c->hop_key[i].k0, c->hop_key[i].k1 };
 
-		if (hf_token(c->self, window, digest, key) == token ||
-		    hf_token(c->self, window - 1, digest, key) == token)
+		if (hf_token(c->self, window, flow_hash, key) == token ||
+		    hf_token(c->self, window - 1, flow_hash, key) == token)
 			return true;
 	}
 	return false;
@@ -53,14 +54,14 @@ HF_INLINE const struct hf_service *hf_service_claimed(const struct hf_service_ta
 }
 
 /* Gives the claim to lbnode. */
-HF_INLINE bool hf_tell_claim(const struct hf_packet *p, __be16 port, __u64 digest, __u16 choice)
+HF_INLINE bool hf_tell_claim(const struct hf_packet *p, __be16 port, __u64 flow_hash, __u16 choice)
 {
 	struct hf_claimed *to = bpf_ringbuf_reserve(&claims, sizeof(*to), 0);
 
 	if (!to)
 		return false;
 	__builtin_memset(to, 0, sizeof(*to));
-	to->digest = digest;
+	to->flow_hash = flow_hash;
 	__builtin_memcpy(to->address, p->source, sizeof(to->address));
 	to->port = port;
 	to->choice = choice;
@@ -72,7 +73,7 @@ HF_INLINE bool hf_tell_claim(const struct hf_packet *p, __be16 port, __u64 diges
 /* Checks a claim. Returns HF_GOES_ON if lbnode may have it, or a drop. If the claim is about a
  * flow, stores the flow's digest and its slot's choice. */
 HF_INLINE struct hf_outcome hf_check_claim(const struct hf_service_table *table,
-					   const struct hf_claim *claim, __u64 *digest,
+					   const struct hf_claim *claim, __u64 *flow_hash,
 					   __u16 *choice)
 {
 	const struct hf_cluster *c = hf_members();
@@ -87,10 +88,10 @@ HF_INLINE struct hf_outcome hf_check_claim(const struct hf_service_table *table,
 	service = hf_service_claimed(table, claim, &flow);
 	if (!service)
 		return hf_drop(HF_COUNT_DROP_CLAIM);
-	*digest = hf_packet_flow_hash(&flow);
-	if (!hf_token_is_good(c, &token, *digest))
+	*flow_hash = hf_packet_flow_hash(&flow);
+	if (!hf_token_is_good(c, &token, *flow_hash))
 		return hf_drop(HF_COUNT_DROP_CLAIM_TOKEN);
-	*choice = hf_choice(service, hf_chooser_of(service, &flow, *digest));
+	*choice = hf_choice(service, hf_chooser_of(service, &flow, *flow_hash));
 	return hf_go_on();
 }
 
@@ -116,7 +117,7 @@ HF_INLINE struct hf_outcome hf_take_claim(hf_context *ctx)
 	const struct hf_claim *claim;
 	__u16 choice = HF_NO_BACKEND;
 	struct hf_outcome checked;
-	__u64 digest = 0;
+	__u64 flow_hash = 0;
 	__be16 port;
 
 	if (!table || !s)
@@ -125,12 +126,12 @@ HF_INLINE struct hf_outcome hf_take_claim(hf_context *ctx)
 	if (!claim)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	port = claim->port;
-	checked = hf_check_claim(table, claim, &digest, &choice);
+	checked = hf_check_claim(table, claim, &flow_hash, &choice);
 	if (!hf_goes_on(checked))
 		return checked;
 	/* A claim that is sent again stays valid for a while, so there is a rate limit. */
 	if (hf_limit(s->packet.source, s->packet.family, HF_LIMITED_CLAIMS) ||
-	    !hf_tell_claim(&s->packet, port, digest, choice))
+	    !hf_tell_claim(&s->packet, port, flow_hash, choice))
 		return hf_drop(HF_COUNT_DROP_CLAIM);
 	return hf_end_by(XDP_DROP, HF_COUNT_CLAIMS);
 }

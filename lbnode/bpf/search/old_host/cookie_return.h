@@ -19,7 +19,7 @@
 
 HF_INLINE __u64 *hf_find_tried(const struct hf_seen *s)
 {
-	__u32 cell = hf_tried_cell(s->digest);
+	__u32 cell = hf_tried_cell(s->flow_hash);
 
 	return bpf_map_lookup_elem(&tried, &cell);
 }
@@ -32,9 +32,9 @@ HF_INLINE bool hf_may_try(const struct hf_seen *s)
 
 	if (!cell)
 		return false;
-	if (last >> 32 == s->digest >> 32 && age < HF_COOKIE_REST_MS)
+	if (last >> 32 == s->flow_hash >> 32 && age < HF_COOKIE_REST_MS)
 		return age <= HF_COOKIE_TRIED_MS;
-	*(volatile __u64 *)cell = (s->digest >> 32 << 32) | now;
+	*(volatile __u64 *)cell = (s->flow_hash >> 32 << 32) | now;
 	return true;
 }
 
@@ -44,8 +44,8 @@ HF_INLINE void hf_try_no_more(const struct hf_seen *s)
 	__u64 *cell = hf_find_tried(s);
 
 	if (cell)
-		*(volatile __u64 *)cell =
-			(s->digest >> 32 << 32) | (__u32)(hf_clock_ms() - HF_COOKIE_TRIED_MS - 1);
+		*(volatile __u64 *)cell = (s->flow_hash >> 32 << 32) |
+					  (__u32)(hf_clock_ms() - HF_COOKIE_TRIED_MS - 1);
 }
 
 /* Sends the packet to the backend that it names, and asks that backend to answer. */
@@ -53,8 +53,8 @@ HF_INLINE struct hf_outcome hf_send_by_cookie(hf_context *ctx, const struct hf_c
 					      const struct hf_seen *s,
 					      const struct hf_backend *backend)
 {
-	struct hf_inner inner = hf_inner_of(&s->packet, s->digest);
-	__u64 token = hf_token(c->self, hf_token_window(), s->digest,
+	struct hf_inner inner = hf_inner_of(&s->packet, s->flow_hash);
+	__u64 token = hf_token(c->self, hf_token_window(), s->flow_hash,
 			       (struct hf_key){ c->hop_key[0].k0, c->hop_key[0].k1 });
 	struct hf_option option = {
 		.word = { bpf_htonl(HF_ENVELOPE_VERSION << 24 | HF_ENVELOPE_COOKIE << 16), token,
@@ -80,7 +80,7 @@ HF_INLINE struct hf_outcome hf_ask_by_cookie(hf_context *ctx, struct hf_seen *s,
 		hf_account_unknown(s, service, s->named);
 		return hf_send_by_cookie(ctx, c, s, backend);
 	}
-	hf_put_pin(s->digest, hf_pin(s->digest, s->named, HF_PIN_GUESS));
+	hf_put_pin(s->flow_hash, hf_pin(s->flow_hash, s->named, HF_PIN_GUESS));
 	s->may_have_pin = true;
 	return hf_hand_over(HF_IS_UNKNOWN);
 }
@@ -136,7 +136,7 @@ HF_INLINE struct hf_outcome hf_take_cookie_return(hf_context *ctx, struct hf_see
 		return o;
 	if (hf_read_frame(ctx) != HF_PARSED_FLOW || !hf_find_flow(&s->packet, HF_MET_FLOW))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
-	if (!hf_token_is_good(c, &token, s->digest))
+	if (!hf_token_is_good(c, &token, s->flow_hash))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE_TAG);
 	hf_count(HF_COUNT_COOKIES_RETURNED);
 	hf_try_no_more(s);

@@ -35,7 +35,7 @@ HF_INLINE __u32 hf_name_other(struct hf_option *option, const struct hf_seen *s,
 	if (s->was_returned && (other->returns || (slot->home == slot->backend &&
 						   !(slot->doubt & ~HF_DOUBT_HAS_EXCEPTIONS))))
 		return 0;
-	entropy = (__u32)(s->digest >> 8) & other->entropy;
+	entropy = (__u32)(s->flow_hash >> 8) & other->entropy;
 	option->word[0] = bpf_htonl(HF_ENVELOPE_VERSION << 24 | HF_ENVELOPE_LAST_CHANCE << 16 |
 				    bpf_ntohs(other->gue_port));
 	if (hf_is_over_ipv4(other->encapsulation)) {
@@ -63,7 +63,7 @@ HF_INLINE __u32 hf_put_question(struct hf_option *option, __u32 words, const str
 
 	if (!c || !c->hop_key_count || !to->answers || s->met == HF_MET_ICMP)
 		return 0;
-	token = hf_token(c->self, hf_token_window(), s->digest,
+	token = hf_token(c->self, hf_token_window(), s->flow_hash,
 			 (struct hf_key){ c->hop_key[0].k0, c->hop_key[0].k1 });
 	if (words == HF_LAST_CHANCE4_WORDS) {
 		option->word[HF_LAST_CHANCE4_WORDS] = token;
