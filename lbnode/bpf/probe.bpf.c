@@ -111,7 +111,7 @@ static __always_inline int encapsulate(struct __sk_buff *skb, const struct packe
 {
 	__u8 encapsulation = backend->encapsulation;
 	__u32 outer = hf_outer_length(encapsulation);
-	const struct hf_inner in = {
+	const struct hf_inner_info in = {
 		.entropy = bpf_ntohs(p->source_port),
 		.length = skb->len - L2,
 		.tos = p->tos,
@@ -121,7 +121,7 @@ static __always_inline int encapsulate(struct __sk_buff *skb, const struct packe
 	void *data, *end;
 
 	if (outer &&
-	    bpf_skb_adjust_room(skb, outer, BPF_ADJ_ROOM_MAC, hf_room_flags(encapsulation)))
+	    bpf_skb_adjust_room(skb, outer, BPF_ADJ_ROOM_MAC, hf_adjust_room_flags(encapsulation)))
 		return TC_ACT_SHOT;
 	data = (void *)(long)skb->data;
 	end = (void *)(long)skb->data_end;
@@ -135,7 +135,7 @@ static __always_inline int encapsulate(struct __sk_buff *skb, const struct packe
 	}
 	__builtin_memcpy(eth, nexthop->macs, sizeof(nexthop->macs));
 	eth->h_proto = hf_ethertype_of(encapsulation, &in);
-	if (!hf_push_tags(skb, nexthop))
+	if (!hf_push_vlan_tags(skb, nexthop))
 		return TC_ACT_SHOT;
 	skb->mark = 0; /* otherwise the packet would come here again */
 	return bpf_redirect(nexthop->ifindex, 0);

@@ -71,8 +71,8 @@ HF_INLINE int hf_finish(hf_context *ctx, struct hf_outcome o)
 	return hf_count_and_trace(ctx, o, tracing.is_on);
 }
 
-/* Whether the outcome holds only for a packet as a wire carries it (hook/split.h). Joined segments
- * look malformed if they are longer than an IP header can say. */
+/* Whether the outcome holds only for a packet as a wire carries it (hook/segmentation.h). Joined
+ * segments look malformed if they are longer than an IP header can say. */
 HF_INLINE bool hf_needs_wire_form(struct hf_outcome o)
 {
 	if (hf_next_program_of(o) == HF_ENDS)
@@ -86,7 +86,7 @@ HF_INLINE int hf_end(hf_context *ctx, struct hf_outcome o)
 	struct hf_seen *s;
 
 	if (hf_next_program_of(o) != HF_ENDS || hf_needs_wire_form(o)) {
-		const int verdict = hf_prepare_hand_over(ctx, hf_needs_wire_form(o));
+		const int verdict = hf_prepare_tail_call(ctx, hf_needs_wire_form(o));
 
 		if (verdict)
 			return verdict;

@@ -6,7 +6,7 @@
 #include <linux/pkt_cls.h>
 #include <string.h>
 
-#include "lbnode/bpf/hook/notes.h"
+#include "lbnode/bpf/hook/skb_cb.h"
 #include "lbnode/bpf/maps/types.h"
 #include "lib/bpf/skeleton.h"
 #include "lb.skel.h"
@@ -56,11 +56,11 @@ static int run_in_tc(int program, struct hf_frame_run *run)
 	if (err)
 		return err;
 	run->out_length = options.data_size_out;
-	if (skb.cb[HF_NOTE_VLAN_TAG])
-		insert_tag(run, skb.cb[HF_NOTE_VLAN_TAG]);
+	if (skb.cb[HF_CB_VLAN_TAG])
+		insert_tag(run, skb.cb[HF_CB_VLAN_TAG]);
 	switch ((int)options.retval) {
 	case TC_ACT_REDIRECT:
-		return (int)skb.cb[HF_NOTE_ACTION];
+		return (int)skb.cb[HF_CB_ACTION];
 	case TC_ACT_UNSPEC:
 		return XDP_PASS;
 	case TC_ACT_SHOT:

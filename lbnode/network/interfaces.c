@@ -162,7 +162,8 @@ static int attach_one(struct hf_interfaces *all, uint32_t i)
 	return err;
 }
 
-/* In tc, the data plane needs HF_NODE_LINK even without a backend of its own (bpf/hook/split.h). */
+/* In tc, the data plane needs HF_NODE_LINK even without a backend of its own
+ * (bpf/hook/segmentation.h). */
 static int keep_node_link(const struct hf_interfaces *all)
 {
 	const int err = all->wanted == HF_CONFIG_XDP_TC ? hf_node_link_keep() : 0;

@@ -7,7 +7,7 @@
 #include "lib/packet/hook.h"
 
 /* For bpf_skb_adjust_room(). */
-HF_INLINE __u64 hf_room_flags(__u8 encapsulation)
+HF_INLINE __u64 hf_adjust_room_flags(__u8 encapsulation)
 {
 	switch (encapsulation) {
 	case HF_ENCAP_IPIP_OVER_IPV4:
@@ -22,7 +22,7 @@ HF_INLINE __u64 hf_room_flags(__u8 encapsulation)
 }
 
 /* Adds the next hop's VLAN tags, the inner one first. */
-HF_INLINE bool hf_push_tags(struct __sk_buff *skb, const struct hf_nexthop *nexthop)
+HF_INLINE bool hf_push_vlan_tags(struct __sk_buff *skb, const struct hf_nexthop *nexthop)
 {
 	if (nexthop->vlan_tags > 1 &&
 	    bpf_skb_vlan_push(skb, nexthop->vlan[1].protocol, bpf_ntohs(nexthop->vlan[1].tci)))

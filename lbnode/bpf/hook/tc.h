@@ -6,19 +6,19 @@
 #include <linux/if_packet.h>
 #include "lbnode/bpf/hot/by_kernel.h"
 #include "lbnode/bpf/hook/offloads.h"
-#include "lbnode/bpf/hook/split.h"
+#include "lbnode/bpf/hook/segmentation.h"
 #include "lbnode/bpf/hook/verdict.h"
 #include "lbnode/bpf/hot/outer.h"
 #include "lib/packet/l2.h"
 
-#define HF_PULLED_MAX 2048 /* bytes: what a driver's first buffer holds in XDP */
-#define HF_OUTER_MAX  (sizeof(struct ipv6hdr) + HF_GUE_BYTES)
-#define HF_NEVER_FITS 0x10000
+#define HF_PULLED_MAX	  2048 /* bytes: what a driver's first buffer holds in XDP */
+#define HF_OUTER_MAX	  (sizeof(struct ipv6hdr) + HF_GUE_BYTES)
+#define HF_LENGTH_TOO_BIG 0x10000
 
 HF_INLINE bool hf_is_in_transit(struct __sk_buff *skb, int *verdict)
 {
-	if (skb->tc_index == HF_TC_SPLITTING && skb->ifindex == node_link)
-		*verdict = hf_end_split(skb);
+	if (skb->tc_index == HF_TC_SEGMENTING && skb->ifindex == node_link)
+		*verdict = hf_reinject_segment(skb);
 	else if (hf_has_node_link_mac((void *)(long)skb->data, ETH_ALEN,
 				      (void *)(long)skb->data_end))
 		*verdict = hf_send_to_own_backend(skb);
@@ -30,15 +30,15 @@ HF_INLINE bool hf_is_in_transit(struct __sk_buff *skb, int *verdict)
 /* A bridge changes its address when ports come and go, and also accepts those of its ports. */
 HF_INLINE bool hf_kernel_accepts(const struct __sk_buff *skb)
 {
-	return skb->pkt_type == PACKET_HOST || skb->tc_index == HF_TC_SPLIT;
+	return skb->pkt_type == PACKET_HOST || skb->tc_index == HF_TC_SEGMENTED;
 }
 
 /* Not static, so that the verifier checks it once. */
-__attribute__((noinline)) int hf_prepare_hand_over(struct __sk_buff *skb, __u32 needs_wire_form)
+__attribute__((noinline)) int hf_prepare_tail_call(struct __sk_buff *skb, __u32 needs_wire_form)
 {
 	const __u32 most = skb->gso_size ? HF_HEADERS_MAX : HF_PULLED_MAX, length = skb->len;
 
-	if (needs_wire_form && hf_begin_split(skb))
+	if (needs_wire_form && hf_redirect_to_segment(skb))
 		return TC_ACT_REDIRECT;
 	if (hf_bytes_beyond(skb))
 		bpf_skb_pull_data(skb, length < most ? length : most);
@@ -55,12 +55,12 @@ __attribute__((noinline)) __u32 hf_segment_length(struct __sk_buff *skb, __u32 l
 	const struct iphdr *ip = hf_bytes_at(data + ETH_HLEN, sizeof(*ip), end);
 	const struct tcphdr *tcp = hf_bytes_at(data + ETH_HLEN + l3_length, sizeof(*tcp), end);
 
-	if (!ip || !tcp || length + HF_OUTER_MAX >= HF_NEVER_FITS)
-		return HF_NEVER_FITS;
+	if (!ip || !tcp || length + HF_OUTER_MAX >= HF_LENGTH_TOO_BIG)
+		return HF_LENGTH_TOO_BIG;
 	if (is_ipv4 ? ip->ihl != 5 || ip->protocol != IPPROTO_TCP
 		    : skb->protocol != bpf_htons(ETH_P_IPV6) ||
 			      ((const struct ipv6hdr *)ip)->nexthdr != IPPROTO_TCP)
-		return HF_NEVER_FITS;
+		return HF_LENGTH_TOO_BIG;
 	return l3_length + tcp->doff * 4 + skb->gso_size;
 }
 
@@ -70,7 +70,7 @@ HF_INLINE __u32 hf_wire_length(struct __sk_buff *skb, __u16 length)
 }
 
 /* The kernel keeps the outermost tag outside the frame, and takes the next one out in its place. */
-HF_INLINE void hf_remove_tags(struct __sk_buff *skb, __u32 l2_length)
+HF_INLINE void hf_pop_vlan_tags(struct __sk_buff *skb, __u32 l2_length)
 {
 	if (HF_LIKELY(l2_length == ETH_HLEN && !skb->vlan_present))
 		return;
@@ -78,51 +78,51 @@ HF_INLINE void hf_remove_tags(struct __sk_buff *skb, __u32 l2_length)
 		bpf_skb_vlan_pop(skb);
 }
 
-HF_INLINE bool hf_remove_tunnel(struct __sk_buff *skb, __u32 l2_length, __u32 outer,
+HF_INLINE bool hf_remove_tunnel(struct __sk_buff *skb, __u32 l2_length, __u32 outer_len,
 				__be16 protocol)
 {
 	if (l2_length != ETH_HLEN)
-		hf_remove_tags(skb, l2_length);
-	return hf_move_l2(skb, ETH_HLEN, outer, protocol);
+		hf_pop_vlan_tags(skb, l2_length);
+	return hf_move_l2(skb, ETH_HLEN, outer_len, protocol);
 }
 
 /* The kernel must know of the tunnel to split the packet, or to complete its checksum. It refuses
- * for one that has been in a tunnel before, but those need neither (split.h), nor do those that get
- * an option. */
-HF_INLINE bool hf_make_room(struct __sk_buff *skb, __u32 l2_length,
-			    const struct hf_nexthop *nexthop __attribute__((unused)),
-			    __u8 encapsulation, __u32 outer)
+ * for one that has been in a tunnel before, but those need neither (segmentation.h), nor do those
+ * that get an option. */
+HF_INLINE bool hf_make_headroom(struct __sk_buff *skb, __u32 l2_length,
+				const struct hf_nexthop *nexthop __attribute__((unused)),
+				__u8 encapsulation, __u32 outer_len)
 {
-	const __u64 flags = hf_room_flags(encapsulation) | BPF_F_ADJ_ROOM_FIXED_GSO;
+	const __u64 flags = hf_adjust_room_flags(encapsulation) | BPF_F_ADJ_ROOM_FIXED_GSO;
 
-	hf_remove_tags(skb, l2_length);
-	if (!outer || HF_LIKELY(outer == hf_outer_length(encapsulation) &&
-				!bpf_skb_adjust_room(skb, outer, BPF_ADJ_ROOM_MAC, flags)))
+	hf_pop_vlan_tags(skb, l2_length);
+	if (!outer_len || HF_LIKELY(outer_len == hf_outer_length(encapsulation) &&
+				    !bpf_skb_adjust_room(skb, outer_len, BPF_ADJ_ROOM_MAC, flags)))
 		return true;
 	skb->tc_index = HF_TC_STALE_OFFSETS;
-	return !skb->gso_size && !bpf_skb_change_head(skb, outer, 0);
+	return !skb->gso_size && !bpf_skb_change_head(skb, outer_len, 0);
 }
 
-/* Tags are added last, by hf_leave_by(). */
+/* Tags are added last, by hf_send_to_nexthop(). */
 #define hf_write_l2 hf_write_untagged
 
 /* Some cards report the sum of the whole packet, which must include the new bytes if it stays on
  * this host. An IPv4 header adds nothing to it. Not static, as above. */
-__attribute__((noinline)) int hf_note_outer(struct __sk_buff *skb, __u32 outer)
+__attribute__((noinline)) int hf_add_outer_to_csum(struct __sk_buff *skb, __u32 outer_len)
 {
 	__u32 word = 0;
 
-	if (outer <= sizeof(struct iphdr) || skb->tc_index == HF_TC_STALE_OFFSETS ||
+	if (outer_len <= sizeof(struct iphdr) || skb->tc_index == HF_TC_STALE_OFFSETS ||
 	    bpf_csum_update(skb, 0) < 0)
 		return 0;
-	for (__u32 at = 0; at < HF_OUTER_MAX && at < outer; at += sizeof(word))
+	for (__u32 at = 0; at < HF_OUTER_MAX && at < outer_len; at += sizeof(word))
 		if (!bpf_skb_load_bytes(skb, ETH_HLEN + at, &word, sizeof(word)))
 			bpf_csum_update(skb, word);
 	return 0;
 }
 
 /* lbhost's program runs next, unless the frame is on another interface or must be read again. */
-HF_INLINE struct hf_outcome hf_leave_for_own_backend(struct __sk_buff *skb)
+HF_INLINE struct hf_outcome hf_deliver_to_own_backend(struct __sk_buff *skb)
 {
 	if (HF_LIKELY(skb->ifindex != node_link && skb->tc_index != HF_TC_STALE_OFFSETS))
 		return hf_end_by(XDP_PASS, HF_COUNT_FORWARDED);
@@ -130,19 +130,20 @@ HF_INLINE struct hf_outcome hf_leave_for_own_backend(struct __sk_buff *skb)
 	return hf_end_by(XDP_REDIRECT, HF_COUNT_FORWARDED);
 }
 
-HF_INLINE struct hf_outcome hf_leave_by(struct __sk_buff *skb, const struct hf_nexthop *nexthop)
+HF_INLINE struct hf_outcome hf_send_to_nexthop(struct __sk_buff *skb,
+					       const struct hf_nexthop *nexthop)
 {
 	const __u32 ifindex = nexthop->ifindex;
 
 	if (nexthop->vlan_tags) {
-		if (!hf_push_tags(skb, nexthop))
+		if (!hf_push_vlan_tags(skb, nexthop))
 			return hf_drop(HF_COUNT_DROP_INTERNAL);
-		skb->cb[HF_NOTE_VLAN_TAG] = *(const __u32 *)&nexthop->vlan[0];
+		skb->cb[HF_CB_VLAN_TAG] = *(const __u32 *)&nexthop->vlan[0];
 	}
 	if (HF_LIKELY(ifindex == skb->ifindex))
 		return hf_end_by(XDP_TX, HF_COUNT_FORWARDED);
 	if (ifindex & HF_OWN_BACKEND)
-		return hf_leave_for_own_backend(skb);
+		return hf_deliver_to_own_backend(skb);
 	bpf_redirect(ifindex, 0);
 	return hf_end_by(XDP_REDIRECT, HF_COUNT_FORWARDED);
 }

@@ -4,7 +4,7 @@
 #define HF_LBNODE_BPF_HOOK_VERDICT_H
 
 #include <linux/pkt_cls.h>
-#include "lbnode/bpf/hook/notes.h"
+#include "lbnode/bpf/hook/skb_cb.h"
 #include "lib/packet/base.h"
 #include "lib/packet/hook.h"
 
@@ -15,7 +15,7 @@ HF_INLINE int hf_verdict(struct __sk_buff *skb, enum xdp_action action)
 		return TC_ACT_UNSPEC; /* other programs run, too */
 	if (action != XDP_TX && action != XDP_REDIRECT)
 		return TC_ACT_SHOT;
-	skb->cb[HF_NOTE_ACTION] = action;
+	skb->cb[HF_CB_ACTION] = action;
 	return action == XDP_TX ? bpf_redirect(skb->ifindex, 0) : TC_ACT_REDIRECT;
 }
 #else

@@ -16,7 +16,7 @@
 
 /* Makes the frame readable for another program and, if asked, the same as on a wire. Returns 0 if
  * it is ready. Otherwise it will arrive again, and the program must end with this result. */
-#define hf_prepare_hand_over(ctx, needs_wire_form) 0
+#define hf_prepare_tail_call(ctx, needs_wire_form) 0
 
 /* The length that a packet of `length` bytes needs on a wire. */
 #define hf_wire_length(ctx, length) (length)
@@ -39,26 +39,26 @@ HF_INLINE __u32 hf_l2_length_to(const struct hf_nexthop *nexthop)
 
 /* Makes room for `outer` bytes and the next hop's Ethernet header, in place of the `l2_length`
  * bytes in front of the packet. False: the kernel has no room, and the frame is unchanged. */
-HF_INLINE bool hf_make_room(hf_context *ctx, __u32 l2_length, const struct hf_nexthop *nexthop,
-			    __u8 encapsulation __attribute__((unused)), __u32 outer)
+HF_INLINE bool hf_make_headroom(hf_context *ctx, __u32 l2_length, const struct hf_nexthop *nexthop,
+				__u8 encapsulation __attribute__((unused)), __u32 outer_len)
 {
-	const int by = l2_length - hf_l2_length_to(nexthop) - outer;
+	const int delta = l2_length - hf_l2_length_to(nexthop) - outer_len;
 
-	return (__builtin_constant_p(outer) && !outer && !by) ||
-	       HF_LIKELY(!bpf_xdp_adjust_head(ctx, by));
+	return (__builtin_constant_p(outer_len) && !outer_len && !delta) ||
+	       HF_LIKELY(!bpf_xdp_adjust_head(ctx, delta));
 }
 
 /* Writes the Ethernet header into that room, and returns the address after it. */
 #define hf_write_l2 hf_write_ethernet
 
 /* Tells the kernel that `outer` bytes have been written. */
-#define hf_note_outer(ctx, outer) ((void)0)
+#define hf_add_outer_to_csum(ctx, outer_len) ((void)0)
 
 /* Whether the packet arrived on a member of the bond `ifindex`. The program runs on a bond's
  * members, but next hops name the bond. With XDP_TX the kernel chooses the member
  * (xdp_master_redirect), and as often as not this is the one on which the packet arrived. So fewer
  * packets need a driver that accepts redirected ones. */
-HF_INLINE bool hf_came_by_bond(const hf_context *ctx, __u32 ifindex)
+HF_INLINE bool hf_arrived_on_bond(const hf_context *ctx, __u32 ifindex)
 {
 	__u32 member = hf_arrived_on(ctx);
 	const __u32 *bond = bpf_map_lookup_elem(&bond_members, &member);
@@ -66,12 +66,12 @@ HF_INLINE bool hf_came_by_bond(const hf_context *ctx, __u32 ifindex)
 	return bond && *bond == ifindex;
 }
 
-HF_INLINE struct hf_outcome hf_leave_by(hf_context *ctx, const struct hf_nexthop *nexthop)
+HF_INLINE struct hf_outcome hf_send_to_nexthop(hf_context *ctx, const struct hf_nexthop *nexthop)
 {
 	const __u32 ifindex = nexthop->ifindex;
 
 	if (HF_LIKELY(ifindex == hf_arrived_on(ctx)) ||
-	    (nexthop->is_bond && hf_came_by_bond(ctx, ifindex)))
+	    (nexthop->is_bond && hf_arrived_on_bond(ctx, ifindex)))
 		return hf_end_by(XDP_TX, HF_COUNT_FORWARDED);
 	if (ifindex & HF_OWN_BACKEND)
 		return hf_end_by(XDP_PASS, HF_COUNT_FORWARDED);

@@ -130,7 +130,7 @@ HF_INLINE void hf_balance(struct hf_flow *f, struct hf_recent_flow *cached)
 HF_INLINE struct hf_outcome hf_forward_known(hf_context *ctx, const struct hf_flow *f)
 {
 	const struct hf_backend *backend = hf_find_backend(f->backend_id);
-	struct hf_inner in = hf_inner_of(f->packet, f->flow_hash);
+	struct hf_inner_info in = hf_inner_of(f->packet, f->flow_hash);
 
 	hf_account_to_service(f->service->id, f);
 	if (!backend)

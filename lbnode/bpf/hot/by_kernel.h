@@ -13,7 +13,7 @@
 #include "lbnode/bpf/maps/maps.h"
 #include "lib/packet/own_backend.h"
 
-HF_INLINE bool hf_same_macs(const __u8 *a, const __u8 *b)
+HF_INLINE bool hf_macs_equal(const __u8 *a, const __u8 *b)
 {
 	bool same = true;
 
@@ -44,7 +44,7 @@ HF_INLINE int hf_send_by_kernel(struct __sk_buff *skb)
 	key = mark.nexthop[0] | mark.nexthop[1] << 8;
 	nexthop = bpf_map_lookup_elem(&nexthops, &key);
 	if (!nexthop || !(nexthop->ifindex & HF_BY_KERNEL) ||
-	    !hf_same_macs(nexthop->macs, (const __u8 *)&mark))
+	    !hf_macs_equal(nexthop->macs, (const __u8 *)&mark))
 		return hf_send_to_own_backend(skb);
 	if (bpf_skb_store_bytes(skb, 0, nexthop->real_macs, sizeof(nexthop->real_macs), 0))
 		return TC_ACT_SHOT;

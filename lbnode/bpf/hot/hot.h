@@ -200,17 +200,17 @@ HF_INLINE bool hf_encapsulate_hot(hf_context *ctx, const struct hf_recent_flow *
 				  const struct hf_nexthop *nexthop, __u8 encapsulation)
 {
 	const __u32 outer = hf_outer_length(encapsulation);
-	struct hf_inner in;
+	struct hf_inner_info in;
 
 	if (!HF_LIKELY(hf_wire_length(ctx, (__u16)h.word) + outer <= nexthop->mtu) ||
-	    !hf_make_room(ctx, h.word >> 32, nexthop, encapsulation, outer))
+	    !hf_make_headroom(ctx, h.word >> 32, nexthop, encapsulation, outer))
 		return false;
 	HF_OPAQUE(h.word);
-	in = (struct hf_inner){ .entropy = cached->flow_hash >> 8,
-				.length = h.word,
-				.tos = h.word >> 16,
-				.family = cached->family,
-				.ttl = cached->ttl };
+	in = (struct hf_inner_info){ .entropy = cached->flow_hash >> 8,
+				     .length = h.word,
+				     .tos = h.word >> 16,
+				     .family = cached->family,
+				     .ttl = cached->ttl };
 	return hf_write_tunnel(ctx, &in, backend, nexthop, encapsulation, NULL);
 }
 
@@ -304,7 +304,7 @@ HF_INLINE int hf_take_hot(hf_context *ctx)
 	if (!HF_LIKELY(nexthop))
 		return hf_end(ctx, hf_leave_unsent(cached, h));
 	hf_account_hot(cached, h);
-	result = hf_leave_by(ctx, nexthop);
+	result = hf_send_to_nexthop(ctx, nexthop);
 	result.word |= cached->slot_state << 16;
 	return hf_count_and_trace(
 		ctx, result, HF_UNLIKELY(tracing.is_on) && hf_concerns_trace(cached, h, result));

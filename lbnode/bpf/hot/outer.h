@@ -9,15 +9,15 @@
 #include "lbnode/bpf/maps/types.h"
 #include "lib/packet/tunnel.h"
 
-#define HF_IPV6_FLOW 0x000fffff
+#define HF_FLOW_LABEL_MASK 0x000fffff
 /* Source ports are taken from the dynamic range (RFC 6335), 49152 to 65535, and from its first
  * half: Azure drops packets from port 65330. */
 #define HF_GUE_PORT_MIN	 0xc000
-#define HF_GUE_PORT_BITS 0x1fff
+#define HF_GUE_PORT_MASK 0x1fff
 
 /* What the outer header depends on. The inner packet has moved by the time the header is
  * written. */
-struct hf_inner {
+struct hf_inner_info {
 	__u32 entropy;
 	__u16 length;
 	__u8 tos;
@@ -30,7 +30,7 @@ struct hf_inner {
 
 /* The private data: an envelope, or a last chance. */
 #define HF_OPTION_WORDS_MAX (HF_LAST_CHANCE6_WORDS + HF_TOKEN_WORDS)
-struct hf_option {
+struct hf_gue_option {
 	__u32 word[HF_OPTION_WORDS_MAX];
 };
 
@@ -40,7 +40,7 @@ HF_INLINE bool hf_is_over_ipv4(__u8 encapsulation)
 	       encapsulation == HF_ENCAP_GUE_OVER_IPV4 || encapsulation == HF_ENCAP_DIRECT_IPV4;
 }
 
-HF_INLINE __be16 hf_ethertype_of(__u8 encapsulation, const struct hf_inner *in)
+HF_INLINE __be16 hf_ethertype_of(__u8 encapsulation, const struct hf_inner_info *in)
 {
 	if (in->ethertype)
 		return in->ethertype;
@@ -73,7 +73,7 @@ HF_INLINE __u32 hf_outer_length(__u8 encapsulation)
 
 /* The flow's entropy fills the free bits of the source address. */
 HF_INLINE void hf_write_ipv4_to(struct iphdr *ip, const struct hf_backend *backend,
-				const struct hf_inner *in, __u8 protocol, __u32 length)
+				const struct hf_inner_info *in, __u8 protocol, __u32 length)
 {
 	const struct hf_outer o = {
 		.source = { backend->source[0] | (in->entropy & backend->entropy) },
@@ -88,13 +88,13 @@ HF_INLINE void hf_write_ipv4_to(struct iphdr *ip, const struct hf_backend *backe
 
 /* The flow label carries the flow's entropy as well (RFC 6438). */
 HF_INLINE void hf_write_ipv6_to(struct ipv6hdr *ip, const struct hf_backend *backend,
-				const struct hf_inner *in, __u8 protocol, __u16 payload)
+				const struct hf_inner_info *in, __u8 protocol, __u16 payload)
 {
 	const __u32 *from = backend->source, *to = backend->address;
 	const struct hf_outer o = {
 		.source = { from[0], from[1], from[2], from[3] | (in->entropy & backend->entropy) },
 		.destination = { to[0], to[1], to[2], to[3] },
-		.flow_label = in->entropy & HF_IPV6_FLOW,
+		.flow_label = in->entropy & HF_FLOW_LABEL_MASK,
 		.protocol = protocol,
 		.tos = in->tos,
 		.ttl = in->ttl,
@@ -104,9 +104,9 @@ HF_INLINE void hf_write_ipv6_to(struct ipv6hdr *ip, const struct hf_backend *bac
 }
 
 HF_INLINE void hf_write_gue_to(struct udphdr *udp, const struct hf_backend *backend,
-			       const struct hf_inner *in)
+			       const struct hf_inner_info *in)
 {
-	udp->source = bpf_htons(HF_GUE_PORT_MIN | (in->entropy & HF_GUE_PORT_BITS));
+	udp->source = bpf_htons(HF_GUE_PORT_MIN | (in->entropy & HF_GUE_PORT_MASK));
 	udp->dest = backend->gue_port;
 	hf_write_gue(udp, in->option_words, in->length,
 		     in->family == 4 ? IPPROTO_IPIP : IPPROTO_IPV6);
@@ -115,7 +115,7 @@ HF_INLINE void hf_write_gue_to(struct udphdr *udp, const struct hf_backend *back
 /* Writes the outer header at `out`, in front of the inner packet. Returns false if there is no room
  * for it. This never happens, but the verifier requires the check. */
 HF_INLINE bool hf_write_outer(void *out, void *end, const struct hf_backend *backend,
-			      __u8 encapsulation, const struct hf_inner *in, __u32 outer)
+			      __u8 encapsulation, const struct hf_inner_info *in, __u32 outer_len)
 {
 	__u8 ip_in_ip = in->family == 4 ? IPPROTO_IPIP : IPPROTO_IPV6;
 
@@ -124,7 +124,7 @@ HF_INLINE bool hf_write_outer(void *out, void *end, const struct hf_backend *bac
 		out = hf_bytes_at(out, sizeof(struct iphdr), end);
 		if (!out)
 			return false;
-		hf_write_ipv4_to(out, backend, in, ip_in_ip, in->length + outer);
+		hf_write_ipv4_to(out, backend, in, ip_in_ip, in->length + outer_len);
 		return true;
 	case HF_ENCAP_IPIP_OVER_IPV6:
 		out = hf_bytes_at(out, sizeof(struct ipv6hdr), end);
@@ -136,7 +136,7 @@ HF_INLINE bool hf_write_outer(void *out, void *end, const struct hf_backend *bac
 		out = hf_bytes_at(out, sizeof(struct iphdr) + HF_GUE_BYTES, end);
 		if (!out)
 			return false;
-		hf_write_ipv4_to(out, backend, in, IPPROTO_UDP, in->length + outer);
+		hf_write_ipv4_to(out, backend, in, IPPROTO_UDP, in->length + outer_len);
 		hf_write_gue_to(out + sizeof(struct iphdr), backend, in);
 		return true;
 	case HF_ENCAP_GUE_OVER_IPV6:
@@ -186,7 +186,7 @@ HF_INLINE void *hf_write_ethernet(void *data, const struct hf_nexthop *nexthop, 
 }
 
 /* Writes the option after the GUE header, in front of the inner packet. */
-HF_INLINE bool hf_write_option(void *at, void *end, const struct hf_option *option, __u32 words)
+HF_INLINE bool hf_write_option(void *at, void *end, const struct hf_gue_option *option, __u32 words)
 {
 	for (__u32 i = 0; i < HF_OPTION_WORDS_MAX && i < words; i++) {
 		__u32 *word = hf_bytes_at(at + i * sizeof(*word), sizeof(*word), end);

@@ -6,9 +6,9 @@
 
 #include "lbnode/bpf/hook/frame.h"
 
-HF_INLINE struct hf_inner hf_inner_of(const struct hf_packet *p, __u64 flow_hash)
+HF_INLINE struct hf_inner_info hf_inner_of(const struct hf_packet *p, __u64 flow_hash)
 {
-	return (struct hf_inner){
+	return (struct hf_inner_info){
 		.entropy = flow_hash >> 8,
 		.length = p->length,
 		.tos = p->tos,
@@ -17,12 +17,13 @@ HF_INLINE struct hf_inner hf_inner_of(const struct hf_packet *p, __u64 flow_hash
 	};
 }
 
-/* Fills the room of hf_make_room(). It never fails, but the verifier requires the checks. */
-HF_INLINE bool hf_write_tunnel(hf_context *ctx, const struct hf_inner *in,
+/* Fills the room of hf_make_headroom(). It never fails, but the verifier requires the checks. */
+HF_INLINE bool hf_write_tunnel(hf_context *ctx, const struct hf_inner_info *in,
 			       const struct hf_backend *backend, const struct hf_nexthop *nexthop,
-			       __u8 encapsulation, const struct hf_option *option)
+			       __u8 encapsulation, const struct hf_gue_option *option)
 {
-	__u32 header = hf_outer_length(encapsulation), outer = header + in->option_words * 4;
+	__u32 header_len = hf_outer_length(encapsulation),
+	      outer_len = header_len + in->option_words * 4;
 	void *data, *end, *out;
 
 	end = (void *)(long)ctx->data_end;
@@ -30,31 +31,32 @@ HF_INLINE bool hf_write_tunnel(hf_context *ctx, const struct hf_inner *in,
 	if (!data)
 		return false;
 	out = hf_write_l2(data, nexthop, hf_ethertype_of(encapsulation, in));
-	if (!hf_write_outer(out, end, backend, encapsulation, in, outer) ||
-	    !hf_write_option(out + header, end, option, in->option_words))
+	if (!hf_write_outer(out, end, backend, encapsulation, in, outer_len) ||
+	    !hf_write_option(out + header_len, end, option, in->option_words))
 		return false;
-	hf_note_outer(ctx, outer);
+	hf_add_outer_to_csum(ctx, outer_len);
 	return true;
 }
 
 /* Sends the packet through the tunnel to a backend or node. If this returns HF_IS_TOO_BIG, the
  * packet is unchanged. `encapsulation`: the backend's, or GUE over the same family. `option` is
  * read only if in->option_words is not 0. */
-HF_INLINE struct hf_outcome hf_transmit(hf_context *ctx, const struct hf_inner *in,
+HF_INLINE struct hf_outcome hf_transmit(hf_context *ctx, const struct hf_inner_info *in,
 					const struct hf_backend *backend, __u8 encapsulation,
-					const struct hf_option *option)
+					const struct hf_gue_option *option)
 {
-	__u32 key = backend->nexthop, outer = hf_outer_length(encapsulation) + in->option_words * 4;
+	__u32 key = backend->nexthop,
+	      outer_len = hf_outer_length(encapsulation) + in->option_words * 4;
 	const struct hf_nexthop *nexthop = bpf_map_lookup_elem(&nexthops, &key);
 
 	if (!nexthop || !nexthop->ifindex)
 		return hf_drop(HF_COUNT_DROP_NO_NEXTHOP);
-	if (hf_wire_length(ctx, in->length) + outer > nexthop->mtu)
-		return hf_tell_too_big(nexthop->mtu > outer ? nexthop->mtu - outer : 1);
-	if (!hf_make_room(ctx, in->l2_length, nexthop, encapsulation, outer) ||
+	if (hf_wire_length(ctx, in->length) + outer_len > nexthop->mtu)
+		return hf_tell_too_big(nexthop->mtu > outer_len ? nexthop->mtu - outer_len : 1);
+	if (!hf_make_headroom(ctx, in->l2_length, nexthop, encapsulation, outer_len) ||
 	    !hf_write_tunnel(ctx, in, backend, nexthop, encapsulation, option))
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
-	return hf_leave_by(ctx, nexthop);
+	return hf_send_to_nexthop(ctx, nexthop);
 }
 
 #endif

@@ -125,7 +125,7 @@ HF_INLINE struct hf_outcome hf_place_fragment(hf_context *ctx, const struct hf_s
 {
 	const struct hf_flow f = { .packet = &s->packet, .backend_id = note->backend };
 	const struct hf_backend *backend = hf_find_backend(f.backend_id);
-	struct hf_inner inner = hf_inner_of(&s->packet, s->datagram);
+	struct hf_inner_info inner = hf_inner_of(&s->packet, s->datagram);
 
 	if (!backend)
 		return hf_drop(HF_COUNT_DROP_NO_BACKEND);

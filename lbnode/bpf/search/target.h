@@ -36,7 +36,7 @@ HF_INLINE __u8 hf_envelope_flags(const struct hf_seen *s)
 }
 
 /* All fragments of a datagram get the same outer headers, so that they stay in order. */
-HF_INLINE struct hf_inner hf_inner_of_seen(const struct hf_seen *s)
+HF_INLINE struct hf_inner_info hf_inner_of_seen(const struct hf_seen *s)
 {
 	return hf_inner_of(&s->packet,
 			   s->met == HF_MET_FIRST_FRAGMENT ? s->datagram : s->flow_hash);
@@ -69,8 +69,8 @@ HF_INLINE struct hf_outcome hf_send_to_peer(hf_context *ctx, const struct hf_clu
 					    const struct hf_seen *s, const struct hf_target *to)
 {
 	const struct hf_backend *node = &c->peer[to->peer & (HF_MAX_PEERS - 1)];
-	struct hf_inner inner = hf_inner_of_seen(s);
-	struct hf_option option = {};
+	struct hf_inner_info inner = hf_inner_of_seen(s);
+	struct hf_gue_option option = {};
 	struct hf_envelope envelope = {
 		.version = HF_ENVELOPE_VERSION,
 		.kind = HF_ENVELOPE_SECOND_CHANCE,
@@ -116,10 +116,10 @@ HF_INLINE void hf_account_unknown(const struct hf_seen *s, const struct hf_servi
 HF_INLINE struct hf_outcome hf_send_to_backend(hf_context *ctx, const struct hf_seen *s,
 					       const struct hf_target *to)
 {
-	struct hf_inner inner = hf_inner_of_seen(s);
+	struct hf_inner_info inner = hf_inner_of_seen(s);
 	const struct hf_backend *backend = hf_find_backend(to->backend);
 	const struct hf_service *service = hf_service_of(s);
-	struct hf_option option = {};
+	struct hf_gue_option option = {};
 	__u8 encapsulation;
 
 	if (!backend)

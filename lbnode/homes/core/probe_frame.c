@@ -49,10 +49,11 @@ size_t hf_probe_frame_write(uint8_t frame[HF_PROBE_FRAME_MAX],
 	const uint8_t encapsulation = p->backend->encapsulation;
 	const uint32_t outer_length = hf_outer_length(encapsulation);
 	uint32_t ethernet[HF_L2_LENGTH_MAX / 4 + 1], packet[HF_PROBE_FRAME_MAX / 4];
-	const struct hf_inner inner = { .entropy = p->entropy,
-					.length = write_reset_packet(packet + outer_length / 4, p),
-					.family = p->vip.family,
-					.ttl = HF_RETURN_TTL };
+	const struct hf_inner_info inner = { .entropy = p->entropy,
+					     .length = write_reset_packet(packet + outer_length / 4,
+									  p),
+					     .family = p->vip.family,
+					     .ttl = HF_RETURN_TTL };
 	const uint16_t type = hf_ethertype_of(encapsulation, &inner);
 	const size_t l2_length = hf_write_ethernet(ethernet, p->nexthop, type) - (void *)ethernet;
 

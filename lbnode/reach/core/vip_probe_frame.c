@@ -52,7 +52,8 @@ size_t hf_vip_probe_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX], const struct hf
 		.family = p->source.family,
 		.protocol = p->goal.protocol,
 	};
-	struct hf_outer ip = { .flow_label = p->entropy & HF_IPV6_FLOW, .protocol = flow.protocol };
+	struct hf_outer ip = { .flow_label = p->entropy & HF_FLOW_LABEL_MASK,
+			       .protocol = flow.protocol };
 	struct hf_vip_probe payload = p->payload;
 	uint16_t length;
 

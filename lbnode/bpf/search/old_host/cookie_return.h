@@ -53,10 +53,10 @@ HF_INLINE struct hf_outcome hf_send_by_cookie(hf_context *ctx, const struct hf_c
 					      const struct hf_seen *s,
 					      const struct hf_backend *backend)
 {
-	struct hf_inner inner = hf_inner_of(&s->packet, s->flow_hash);
+	struct hf_inner_info inner = hf_inner_of(&s->packet, s->flow_hash);
 	__u64 token = hf_token(c->self, hf_token_window(), s->flow_hash,
 			       (struct hf_key){ c->hop_key[0].k0, c->hop_key[0].k1 });
-	struct hf_option option = {
+	struct hf_gue_option option = {
 		.word = { bpf_htonl(HF_ENVELOPE_VERSION << 24 | HF_ENVELOPE_COOKIE << 16), token,
 			  token >> 32 },
 	};

@@ -14,7 +14,7 @@
 /* Writes the other backend that the flow may belong to into the option. This is the slot's previous
  * backend or, if `backend` is a guess from before the slot changed, the slot's choice. Returns the
  * number of words written; 0: there is no other backend. */
-HF_INLINE __u32 hf_name_other(struct hf_option *option, const struct hf_seen *s, __u16 backend)
+HF_INLINE __u32 hf_name_other(struct hf_gue_option *option, const struct hf_seen *s, __u16 backend)
 {
 	const struct hf_service *service = hf_service_of(s);
 	const struct hf_slot *slot;
@@ -55,7 +55,7 @@ HF_INLINE __u32 hf_name_other(struct hf_option *option, const struct hf_seen *s,
  * backend's name, which has `words` words. Returns the number of words added. 0: this node has no
  * key for tokens, or `to` is not known to understand questions. An old lbhost would not even read
  * the name then. */
-HF_INLINE __u32 hf_put_question(struct hf_option *option, __u32 words, const struct hf_seen *s,
+HF_INLINE __u32 hf_put_question(struct hf_gue_option *option, __u32 words, const struct hf_seen *s,
 				const struct hf_backend *to)
 {
 	const struct hf_cluster *c = hf_members();
@@ -86,7 +86,7 @@ HF_INLINE __u32 hf_room_for_option(const struct hf_backend *to, __u32 length)
 
 /* Writes as much into the option as fits: the other backend's name and the
  * question, the name alone, or nothing. Returns the number of words written. */
-HF_INLINE __u32 hf_put_last_chance(struct hf_option *option, const struct hf_seen *s,
+HF_INLINE __u32 hf_put_last_chance(struct hf_gue_option *option, const struct hf_seen *s,
 				   const struct hf_backend *to, __u16 id)
 {
 	const __u32 room = hf_room_for_option(to, s->packet.length);

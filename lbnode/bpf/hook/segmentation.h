@@ -11,21 +11,21 @@
  *
  * Thus the programs of uncommon.h see the same packets in both hooks.
  */
-#ifndef HF_LBNODE_BPF_HOOK_SPLIT_H
-#define HF_LBNODE_BPF_HOOK_SPLIT_H
+#ifndef HF_LBNODE_BPF_HOOK_SEGMENTATION_H
+#define HF_LBNODE_BPF_HOOK_SEGMENTATION_H
 
 #include "lbnode/bpf/maps/maps.h"
 
 /* Values of skb->tc_index, which survives the detour. */
 enum hf_tc_stage {
-	HF_TC_SPLITTING = 0x4801, /* skb->mark is the interface on which it has arrived */
-	HF_TC_SPLIT,
+	HF_TC_SEGMENTING = 0x4801, /* skb->mark is the interface on which it has arrived */
+	HF_TC_SEGMENTED,
 	HF_TC_STALE_OFFSETS, /* the kernel does not know where its new headers begin */
 };
 
 /* No field tells this. But the kernel does not update a checksum that it has yet to compute, so
  * this asks it to update two bytes of the MAC address. */
-HF_INLINE bool hf_lacks_checksum(struct __sk_buff *skb)
+HF_INLINE bool hf_has_partial_checksum(struct __sk_buff *skb)
 {
 	__u16 before = 0, after = 0;
 
@@ -38,21 +38,21 @@ HF_INLINE bool hf_lacks_checksum(struct __sk_buff *skb)
 }
 
 /* Redirects the packet if it needs the detour, and returns whether it did. None takes it twice. */
-HF_INLINE bool hf_begin_split(struct __sk_buff *skb)
+HF_INLINE bool hf_redirect_to_segment(struct __sk_buff *skb)
 {
-	if (!host_link || skb->tc_index == HF_TC_SPLIT ||
-	    (!skb->gso_size && !hf_lacks_checksum(skb)))
+	if (!host_link || skb->tc_index == HF_TC_SEGMENTED ||
+	    (!skb->gso_size && !hf_has_partial_checksum(skb)))
 		return false;
-	skb->tc_index = HF_TC_SPLITTING;
+	skb->tc_index = HF_TC_SEGMENTING;
 	skb->mark = skb->ifindex;
 	return bpf_redirect(host_link, 0) == TC_ACT_REDIRECT;
 }
 
-HF_INLINE int hf_end_split(struct __sk_buff *skb)
+HF_INLINE int hf_reinject_segment(struct __sk_buff *skb)
 {
 	const __u32 ifindex = skb->mark;
 
-	skb->tc_index = HF_TC_SPLIT;
+	skb->tc_index = HF_TC_SEGMENTED;
 	skb->mark = 0;
 	return bpf_redirect(ifindex, BPF_F_INGRESS);
 }
