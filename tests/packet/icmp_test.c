@@ -9,7 +9,7 @@
 #include "tests/packet/verdict.h"
 #include "tests/unit/unit.h"
 
-/* A source's share of errors and answers: lbnode/bpf/maps/limit.h. */
+/* A source's share of errors and answers: lbnode/bpf/maps/rate_limit.h. */
 #define BURST	    100
 #define INTERVAL_US 1000
 

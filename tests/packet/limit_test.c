@@ -40,7 +40,7 @@ struct limit {
 	uint64_t burst_us;
 };
 
-/* A cell, or one of each CPU's, holds the time of the next turn (lbnode/bpf/maps/limit.h). */
+/* A cell, or one of each CPU's, holds the time of the next turn (lbnode/bpf/maps/rate_limit.h). */
 static uint64_t next_turn(const struct limit *l)
 {
 	uint64_t turn[256] = { 0 }, last = 0;

@@ -83,8 +83,8 @@ HF_INLINE void hf_begin_by_pin(struct hf_flow *f, __u64 pin)
 /* A SYN goes past the pin. That becomes silent, as after a return, so a list can replace it. */
 HF_INLINE void hf_begin_past_pin(const struct hf_recent_flow *cached, __u64 *cell)
 {
-	hf_forget_sender(cached->flow_hash, hf_pin_backend(cached->pin));
-	hf_note_sender(cached->flow_hash, hf_past_pin(hf_pin_backend(cached->pin)));
+	hf_history_remove(cached->flow_hash, hf_pin_backend(cached->pin));
+	hf_history_add(cached->flow_hash, hf_history_key_bypass(hf_pin_backend(cached->pin)));
 	hf_pin_swap(cell, cached->pin, hf_pin_silenced(cached->pin));
 }
 

@@ -17,7 +17,7 @@
 #define HF_LBNODE_BPF_DECIDE_H
 
 #include "lbnode/bpf/hot/flow.h"
-#include "lbnode/bpf/maps/limit.h"
+#include "lbnode/bpf/maps/rate_limit.h"
 #include "lbnode/bpf/maps/flow_cache.h"
 
 enum hf_decision {
@@ -262,7 +262,7 @@ HF_INLINE bool hf_follows_syn(const struct hf_recent_flow *cached, __u16 choice,
 	const __u16 pinned = hf_pin_backend(cached->pin);
 
 	return pinned != choice && !hf_is_syn(tcp_flags) &&
-	       hf_was_noted(cached->flow_hash, hf_past_pin(pinned));
+	       hf_history_has(cached->flow_hash, hf_history_key_bypass(pinned));
 }
 
 /* `r` has the flow and its digest. Afterwards r->bucket says whether it has a pin that counts. */
@@ -328,8 +328,8 @@ HF_INLINE void hf_count_unpinned(const struct hf_recent_flow *cached, __u8 tcp_f
 		hf_count_in(c, HF_CONTINUES | HF_CLOSES);
 	if (!hf_is_syn(tcp_flags))
 		return;
-	if (hf_drops_strays()) /* its ACK may be for a SYN proxy that lbhost can't see */
-		hf_note_sender(cached->flow_hash, HF_NO_BACKEND);
+	if (hf_is_dropping_strays()) /* its ACK may be for a SYN proxy that lbhost can't see */
+		hf_history_add(cached->flow_hash, HF_NO_BACKEND);
 	hf_count_in(c, HF_BEGINS);
 	hf_count(HF_COUNT_FLOWS_NEW);
 	if ((c = hf_connections_of_backend(&cached->backend)))

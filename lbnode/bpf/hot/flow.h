@@ -7,7 +7,7 @@
 #define HF_LBNODE_BPF_FLOW_H
 
 #include "lib/packet/digest.h"
-#include "lbnode/bpf/maps/limit.h"
+#include "lbnode/bpf/maps/rate_limit.h"
 #include "lbnode/bpf/maps/penalties.h"
 #include "lbnode/bpf/hot/source.h"
 #include "lib/packet/returns.h"
@@ -419,8 +419,8 @@ __attribute__((noinline)) int hf_report_young(__u64 flow_hash)
 	struct hf_young_flow young = { .flow_hash = flow_hash };
 	__u32 key = HF_CPU_YOUNG;
 
-	return !hf_limit_rate(bpf_map_lookup_elem(&second_chances, &key), HF_LIMIT_YOUNG_US,
-			      HF_LIMIT_YOUNG_BURST) &&
+	return !hf_exceeds_rate(bpf_map_lookup_elem(&second_chances, &key), HF_LIMIT_YOUNG_US,
+				HF_LIMIT_YOUNG_BURST) &&
 	       !bpf_ringbuf_output(&questions, &young, sizeof(young), 0);
 }
 

@@ -91,12 +91,12 @@ bool lacks_fragmenter = false;
 /* When lbnode last ended a turn, as hf_clock_ms(); 0: never. */
 __u32 lbnode_seen_ms = 0;
 
-/* By a part of the digest: another part, of a flow that has been seen before (limit.h). */
+/* By a part of the digest: another part, of a flow that has been seen before (rate_limit.h). */
 #define HF_SENDER_CELLS (1 << 18)
 __u16 senders[HF_SENDER_CELLS] = {};
 __u32 strays_until = 0; /* an epoch: strays have been dropped shortly before it */
 
-/* The times up to which the whole node has used a rate (limit.h). */
+/* The times up to which the whole node has used a rate (rate_limit.h). */
 __u64 pool_tries_until = 0;
 __u64 oversized_until = 0;
 __u64 unreported_until = 0;
@@ -276,7 +276,8 @@ struct {
 	__type(value, __u32);
 } devices SEC(".maps");
 
-/* By a hash of source and purpose: the time up to which the source has used its rate (limit.h). */
+/* By a hash of source and purpose: the time up to which the source has used its rate
+ * (rate_limit.h). */
 HF_MAP(ARRAY, __u64, HF_LIMIT_CELLS) limits SEC(".maps");
 
 /* The same for all second chances of a CPU, whatever their sources, by enum hf_cpu_limit. */

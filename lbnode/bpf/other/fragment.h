@@ -17,7 +17,7 @@
 #ifndef HF_LBNODE_BPF_FRAGMENT_H
 #define HF_LBNODE_BPF_FRAGMENT_H
 
-#include "lbnode/bpf/maps/limit.h"
+#include "lbnode/bpf/maps/rate_limit.h"
 #include "lbnode/bpf/hot/classify.h"
 #include "lib/packet/icmp.h"
 
@@ -62,7 +62,7 @@ HF_INLINE struct hf_outcome hf_hold(hf_context *ctx, const struct hf_seen *s,
 	struct hf_held *h;
 
 	if (length < ETH_HLEN || length > HF_HELD_BYTES_MAX ||
-	    hf_limit(s->packet.source, s->packet.family, HF_LIMITED_FRAGMENTS))
+	    hf_source_exceeds_rate(s->packet.source, s->packet.family, HF_LIMITED_FRAGMENTS))
 		return hf_drop(lost_as);
 	h = bpf_ringbuf_reserve(&held, sizeof(*h), 0);
 	if (!h)

@@ -11,7 +11,7 @@
 #ifndef HF_LBNODE_BPF_ICMP_H
 #define HF_LBNODE_BPF_ICMP_H
 
-#include "lbnode/bpf/maps/limit.h"
+#include "lbnode/bpf/maps/rate_limit.h"
 #include "lbnode/bpf/hot/classify.h"
 #include "lib/packet/icmp.h"
 
@@ -79,7 +79,7 @@ HF_INLINE struct hf_outcome hf_forward_error(hf_context *ctx, struct hf_seen *s,
 	const enum hf_decision decision = hf_decide(cached, f, 0, family);
 	const bool is_known = decision == HF_FOLLOW_PIN || decision == HF_FOLLOW_SLOT;
 
-	if (hf_limit_errors_about(is_known ? f->flow_hash : 0))
+	if (hf_exceeds_flow_icmp_rate(is_known ? f->flow_hash : 0))
 		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);
 	if (!is_known) {
 		hf_note_flow(s, f, flow, HF_MET_ICMP);
@@ -123,7 +123,7 @@ HF_INLINE struct hf_outcome hf_take_error(hf_context *ctx, struct hf_seen *s,
 	f.flow_hash = cached->flow_hash;
 	/* The pin is fetched while the source's rate is checked. */
 	hf_bucket_touch(hf_flows(), hf_home_bucket(f.flow_hash, bucket_count));
-	if (hf_limit(f.packet->source, family, HF_LIMITED_ERRORS))
+	if (hf_source_exceeds_rate(f.packet->source, family, HF_LIMITED_ERRORS))
 		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);
 	return hf_forward_error(ctx, s, &f, cached, &flow, family);
 }

@@ -8,7 +8,7 @@
 #define HF_LBNODE_BPF_REJECT_H
 
 #include "lbnode/bpf/other/answer.h"
-#include "lbnode/bpf/maps/limit.h"
+#include "lbnode/bpf/maps/rate_limit.h"
 
 #define HF_ICMP4_PORT_CODE 3
 #define HF_ICMP6_PORT_CODE 4
@@ -134,7 +134,7 @@ HF_INLINE struct hf_outcome hf_reject(hf_context *ctx)
 	if (!s)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	p = &s->packet;
-	if (hf_limit(p->source, p->family, HF_LIMITED_ANSWERS))
+	if (hf_source_exceeds_rate(p->source, p->family, HF_LIMITED_REPLIES))
 		return hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	if (p->protocol == IPPROTO_TCP)
 		told = hf_reset(ctx, p);

@@ -124,7 +124,7 @@ __attribute__((noinline)) int hf_have_fragmented(hf_context *ctx)
 	if (!s || s->packet.family != 4 || lacks_fragmenter ||
 	    hf_load_bytes(ctx, s->packet.l2_length, &ip, sizeof(ip)) ||
 	    ip.frag_off & bpf_htons(HF_IPV4_DF) ||
-	    hf_limit_rate(&oversized_until, HF_LIMIT_OVERSIZED_US, HF_LIMIT_OVERSIZED_BURST))
+	    hf_exceeds_rate(&oversized_until, HF_LIMIT_OVERSIZED_US, HF_LIMIT_OVERSIZED_BURST))
 		return false;
 	if (!(ip.frag_off & bpf_htons(HF_IPV4_FRAGMENT)))
 		hf_forget_datagram(s, &ip);
@@ -149,7 +149,7 @@ __attribute__((noinline)) int hf_queue_behind_first(hf_context *ctx, __u32 fits)
 HF_INLINE void hf_note_too_big(const struct hf_packet *p, bool is_fragmented)
 {
 	if (is_fragmented &&
-	    !hf_limit_rate(&unreported_until, HF_LIMIT_UNREPORTED_US, HF_LIMIT_UNREPORTED_BURST))
+	    !hf_exceeds_rate(&unreported_until, HF_LIMIT_UNREPORTED_US, HF_LIMIT_UNREPORTED_BURST))
 		return;
 	if (p->length > longest_too_big)
 		longest_too_big = p->length;
@@ -170,7 +170,7 @@ HF_INLINE struct hf_outcome hf_answer_too_big(hf_context *ctx)
 	hf_note_too_big(&s->packet, is_fragmented);
 	if ((is_fragmented && !hf_is_lbnode_away_for(HF_LBNODE_LATE_MS)) ||
 	    !hf_is_worth_an_answer(s) ||
-	    hf_limit(s->packet.source, s->packet.family, HF_LIMITED_ANSWERS))
+	    hf_source_exceeds_rate(s->packet.source, s->packet.family, HF_LIMITED_REPLIES))
 		return hf_end_by(XDP_DROP,
 				 is_fragmented ? HF_COUNT_FRAGMENTED : HF_COUNT_DROP_TOO_BIG);
 	if (is_fragmented)

@@ -7,7 +7,7 @@
 #ifndef HF_LBNODE_BPF_RETURNED_H
 #define HF_LBNODE_BPF_RETURNED_H
 
-#include "lbnode/bpf/maps/limit.h"
+#include "lbnode/bpf/maps/rate_limit.h"
 #include "lbnode/bpf/hot/classify.h"
 #include "lbnode/bpf/other/fragment.h"
 #include "lib/packet/returns.h"
@@ -82,7 +82,7 @@ HF_INLINE bool hf_report_probe(const struct hf_return_probe *at, __u32 host)
 	const struct hf_backend *backend = hf_find_backend(probe.backend);
 
 	return backend && hf_address_hash(backend->address) == host &&
-	       !hf_limit(backend->address, 0, HF_LIMITED_CLAIMS) &&
+	       !hf_source_exceeds_rate(backend->address, 0, HF_LIMITED_CLAIMS) &&
 	       bpf_ringbuf_output(&claims, &probe, sizeof(probe), 0) == 0;
 }
 
@@ -110,7 +110,7 @@ HF_INLINE struct hf_outcome hf_take_returned_fragment(const struct hf_seen *s, _
 	const struct hf_fragment *note = hf_find_note(s);
 	const struct hf_backend *tried;
 
-	if (!note || !hf_was_noted(s->datagram, host))
+	if (!note || !hf_history_has(s->datagram, host))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	tried = note->ttl ? hf_find_backend(note->backend) : NULL;
 	return tried && hf_address_hash(tried->address) == host ? hf_drop(HF_COUNT_DROP_FRAGMENT)

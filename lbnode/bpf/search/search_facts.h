@@ -238,7 +238,7 @@ __attribute__((noinline)) int hf_read_rest(struct hf_search_facts *f,
 {
 	union hf_span span;
 
-	if (!f || !service || (!f->rest.after && !hf_may_try_rest()) ||
+	if (!f || !service || (!f->rest.after && !hf_may_scan_pool()) ||
 	    hf_is_lbnode_away_for(HF_LBNODE_GONE_MS))
 		return 0;
 	span = hf_askable_of(service);
@@ -285,7 +285,7 @@ HF_INLINE void hf_read_next_try(struct hf_search_facts *f, const struct hf_seen 
 	hf_read_rest(f, service);
 	f->is_return_unasked =
 		f->rest.after &&
-		!(f->rest.last && hf_was_noted(s->flow_hash, hf_in_rest(f->rest.last)));
+		!(f->rest.last && hf_history_has(s->flow_hash, hf_history_key_scan(f->rest.last)));
 }
 
 /* What matters only for packets that continue TCP. */
@@ -299,7 +299,7 @@ HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_seen
 	if (f->pin) {
 		f->fits_tunnel = hf_fits_tunnel(hf_rival_of(&f->slot, hf_pin_backend(f->pin)),
 						s->packet.length);
-		f->pin_was_returned = hf_was_noted(s->flow_hash, hf_pin_backend(f->pin));
+		f->pin_was_returned = hf_history_has(s->flow_hash, hf_pin_backend(f->pin));
 		hf_read_backend_facts(&f->pinned, service, hf_pin_backend(f->pin));
 	}
 	hf_read_backend_facts(&f->home, service, f->slot.home);

@@ -11,9 +11,9 @@
  *					   asked, and the packet waits (flows/core/fragment_queue.h)
  *
  * Only the one packet that ends a handshake creates such a pin, and the rate per source is limited
- * (limit.h). A token that nobody knows leaves no pin, since anyone can make one up. An established
- * flow is not moved by a token either, since its SYN may be forged. So a subflow is refused if
- * another flow from the same port still has a live pin.
+ * (rate_limit.h). A token that nobody knows leaves no pin, since anyone can make one up. An
+ * established flow is not moved by a token either, since its SYN may be forged. So a subflow is
+ * refused if another flow from the same port still has a live pin.
  */
 #ifndef HF_LBNODE_BPF_SUBFLOW_H
 #define HF_LBNODE_BPF_SUBFLOW_H
@@ -121,7 +121,7 @@ __attribute__((noinline)) int hf_pin_connection(__u64 connection, __u32 backend)
 /* Handles the keys of a new connection. The rate limit keeps a source from filling the table. */
 HF_INLINE void hf_begin_connection(const struct hf_seen *s, __u64 connection, __u16 backend)
 {
-	if (hf_limit(s->packet.source, s->packet.family, HF_LIMITED_TOKENS))
+	if (hf_source_exceeds_rate(s->packet.source, s->packet.family, HF_LIMITED_TOKENS))
 		hf_count(HF_COUNT_TOKENS_LIMITED);
 	else
 		hf_pin_connection(connection, backend);

@@ -53,7 +53,7 @@ __attribute__((noinline)) int hf_note_first_fragment(__u16 peer, __u16 id, __u8 
 		return 0;
 	hf_note_datagram(s, (struct hf_fragment){ .backend = id, .peer = peer, .ttl = ttl });
 	if (ttl && (tried = hf_find_backend(id)))
-		hf_note_sender(s->datagram, hf_address_hash(tried->address));
+		hf_history_add(s->datagram, hf_address_hash(tried->address));
 	return 0;
 }
 

@@ -93,7 +93,8 @@ HF_INLINE bool hf_ask_within_limits(const struct hf_seen *s, const struct hf_ser
 
 	if (last && !hf_goes_on(hf_check_unknown(s)))
 		return false;
-	if ((last && hf_limit_unknown(s->packet.source, s->packet.family)) || hf_limit_node()) {
+	if ((last && hf_exceeds_unknown_rate(s->packet.source, s->packet.family)) ||
+	    hf_exceeds_peer_rate()) {
 		hf_count(HF_COUNT_SECOND_CHANCES_LIMITED);
 		return false;
 	}
@@ -121,10 +122,10 @@ HF_INLINE void hf_note_return(const struct hf_seen *s, const struct hf_service *
 	if (s->returned_by == hf_returning_host(service->pool, s->named))
 		hf_count(HF_COUNT_COOKIES_RETURNED);
 	if (step->is_returned_by_pin) {
-		hf_note_sender(s->flow_hash, f->pinned.id);
+		hf_history_add(s->flow_hash, f->pinned.id);
 	} else if (f->pin) { /* the packet has gone past it */
 		hf_expect_pin_of_pool(&pin_ranges, s->flow_hash, service->pool);
-		hf_forget_sender(s->flow_hash, hf_past_pin(f->pinned.id));
+		hf_history_remove(s->flow_hash, hf_history_key_bypass(f->pinned.id));
 	}
 }
 
@@ -194,7 +195,7 @@ HF_INLINE struct hf_outcome hf_take_step(const struct hf_seen *s, const struct h
 		hf_count(step->backend == s->named ? HF_COUNT_COOKIES : HF_COUNT_TRIES);
 		return hf_go_on();
 	case HF_SEARCH_TRY_REST:
-		hf_note_try_in_rest(s->flow_hash, step->backend);
+		hf_record_scan_try(s->flow_hash, step->backend);
 		*to = (struct hf_target){ .backend = step->backend,
 					  .ttl = HF_RETURN_TTL,
 					  .is_unlikely = true };
@@ -254,7 +255,7 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_seen
 		hf_pin_swap(cell, f->pin, step.pin);
 	if (step.asks_owners)
 		hf_ask_within_limits(s, service);
-	if (step.is_stray && hf_limit_strays(s->flow_hash, service->id))
+	if (step.is_stray && hf_exceeds_stray_rate(s->flow_hash, service->id))
 		return hf_drop(HF_COUNT_DROP_STRAY);
 	return hf_take_step(s, service, f, &step, cell, to);
 }

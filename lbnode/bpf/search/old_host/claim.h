@@ -14,7 +14,7 @@
 #define HF_LBNODE_BPF_CLAIM_H
 
 #include "lbnode/bpf/hot/balance.h"
-#include "lbnode/bpf/maps/limit.h"
+#include "lbnode/bpf/maps/rate_limit.h"
 #include "lib/packet/tunnel.h"
 
 HF_INLINE bool hf_token_is_good(const struct hf_cluster *c, const struct hf_token *t,
@@ -130,7 +130,7 @@ HF_INLINE struct hf_outcome hf_take_claim(hf_context *ctx)
 	if (!hf_goes_on(checked))
 		return checked;
 	/* A claim that is sent again stays valid for a while, so there is a rate limit. */
-	if (hf_limit(s->packet.source, s->packet.family, HF_LIMITED_CLAIMS) ||
+	if (hf_source_exceeds_rate(s->packet.source, s->packet.family, HF_LIMITED_CLAIMS) ||
 	    !hf_tell_claim(&s->packet, port, flow_hash, choice))
 		return hf_drop(HF_COUNT_DROP_CLAIM);
 	return hf_end_by(XDP_DROP, HF_COUNT_CLAIMS);

@@ -73,7 +73,7 @@ HF_INLINE struct hf_outcome hf_ask_by_cookie(hf_context *ctx, struct hf_seen *s,
 
 	if (!hf_goes_on(hf_check_unknown(s)) ||
 	    (c && (hf_room_for_option(backend, s->packet.length) < HF_ASKING_WORDS ||
-		   !hf_may_try(s) || hf_limit_node())))
+		   !hf_may_try(s) || hf_exceeds_peer_rate())))
 		return hf_hand_over(HF_IS_UNKNOWN);
 	hf_count(HF_COUNT_COOKIES);
 	if (c) {
