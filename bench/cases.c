@@ -396,7 +396,7 @@ static int open_holdfast(struct bench *b)
 		large = configure_list();
 	harness_open(&b->harness, large ?: usual, hf_flow_buckets(c->flows));
 	free(large);
-	b->harness.bpf->bss->macs[0] = hf_mac(b->frame.bytes); /* as on a real node */
+	b->harness.bpf->bss->macs[0] = hf_read_mac(b->frame.bytes); /* as on a real node */
 	if (is_settled(c))
 		harness_settle(&b->harness);
 	if (c->kind == STRANGE)

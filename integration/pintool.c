@@ -178,7 +178,7 @@ static void show_slot(const struct options *o, int backends, const struct hf_pac
 	printf(", \"slot\": %u, \"choice\": \"%s\", \"former_choice\": \"%s\", \"fresh\": %s",
 	       place, backend_text(backends, slot.backend, choice),
 	       backend_text(backends, slot.previous, former),
-	       slot.doubt & HF_DOUBT_FRESH ? "true" : "false");
+	       slot.flags & HF_SLOT_RECENTLY_CHANGED ? "true" : "false");
 }
 
 /* Those that this node would ask, in order; none: it is alone. */

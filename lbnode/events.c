@@ -238,7 +238,7 @@ static void on_cluster(void *context, const struct hf_cluster_news *news)
 	hf_check_runner_reschedule(&p->checks.runner);
 }
 
-static void on_unknown(void *context, const struct hf_question *question, bool all)
+static void on_unknown(void *context, const struct hf_flow_query *question, bool all)
 {
 	struct hf_parts *p = context;
 

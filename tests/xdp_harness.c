@@ -126,7 +126,7 @@ static void set_pool(struct harness *h, uint32_t i)
 	for (uint32_t s = 0; s < size; s++)
 		table[s] = (struct hf_slot){
 			.backend = slots[s],
-			.doubt = h->config->pools[i].quic_count ? HF_DOUBT_IS_NAMED : 0,
+			.flags = h->config->pools[i].quic_count ? HF_SLOT_USES_SERVER_IDS : 0,
 		};
 	summarise(h, i, table, size);
 	munmap(table, size * sizeof(*table));
@@ -179,7 +179,7 @@ static void set_backend(struct harness *h, uint16_t id, uint32_t nexthop)
 		record, record->address.family == 4 ? &node->source_ipv4 : &node->source_ipv6,
 		nexthop);
 
-	h->bpf->bss->backends_return |= entry.returns;
+	h->bpf->bss->has_returning_backends |= entry.return_support;
 	h->bpf->bss->has_direct_backends |= hf_is_direct(entry.encapsulation);
 	MUST(hf_backend_counts_add(h->bpf, &h->more_counts, id) == 0, "count a backend");
 	set(h, h->bpf->maps.backends, id, &entry, sizeof(entry));
@@ -411,16 +411,17 @@ static struct lb_bpf *load(uint32_t buckets, uint32_t backends)
 		empty_maps(bpf);
 		memset(bpf->bss->pool_modes, 0, sizeof(bpf->bss->pool_modes));
 		memset(&bpf->bss->pin_ranges, 0, sizeof(bpf->bss->pin_ranges));
-		memset(bpf->bss->askable.of_pool, 0, sizeof(bpf->bss->askable.of_pool));
+		memset(bpf->bss->returning_backends.of_pool, 0,
+		       sizeof(bpf->bss->returning_backends.of_pool));
 		bpf->bss->pool_tries_until = bpf->bss->oversized_until = 0;
 		bpf->bss->unreported_until = 0;
-		memset(bpf->bss->unlisted, 0, sizeof(bpf->bss->unlisted));
-		memset(bpf->bss->senders, 0, sizeof(bpf->bss->senders));
+		memset(bpf->bss->unlisted_backends, 0, sizeof(bpf->bss->unlisted_backends));
+		memset(bpf->bss->flow_history, 0, sizeof(bpf->bss->flow_history));
 		memset(bpf->bss->tunnel_sources, 0, sizeof(bpf->bss->tunnel_sources));
-		memset(bpf->bss->was_visible, 0, sizeof(bpf->bss->was_visible));
-		bpf->bss->backends_return = bpf->bss->has_direct_backends = false;
+		memset(bpf->bss->ever_visible_services, 0, sizeof(bpf->bss->ever_visible_services));
+		bpf->bss->has_returning_backends = bpf->bss->has_direct_backends = false;
 		bpf->bss->has_backends_on_link = false;
-		bpf->bss->backend_interface = bpf->bss->lbnode_seen_ms = 0;
+		bpf->bss->backend_interface = bpf->bss->lbnode_heartbeat_ms = 0;
 		return bpf;
 	}
 	lb_bpf__destroy(bpf);
@@ -431,14 +432,14 @@ static struct lb_bpf *load(uint32_t buckets, uint32_t backends)
 	bpf->rodata->limit_key.k0 = HARNESS_KEY1;
 	bpf->rodata->limit_key.k1 = HARNESS_KEY0;
 	bpf->rodata->bucket_count = buckets;
-	bpf->rodata->tick_us = hf_tick_us();
+	bpf->rodata->jiffy_us = hf_tick_us();
 	hf_aes_fill(&bpf->rodata->aes_encrypt, &bpf->rodata->aes_decrypt);
 	bpf_map__set_max_entries(bpf->maps.flows, buckets);
 	bpf_map__set_max_entries(bpf->maps.marks, buckets);
 	hf_backend_counts_prepare(bpf, backends);
 	make_maps_handy(bpf);
 	MUST(lb_bpf__load(bpf) == 0, "load the BPF object (as root?)");
-	bpf->bss->time_of_day = hf_time_of_day();
+	bpf->bss->realtime_offset_ms = hf_time_of_day();
 	return bpf;
 }
 

@@ -12,8 +12,8 @@ const volatile bool is_settled;
 HF_INLINE bool take_steps(const struct hf_packet *p)
 {
 	const struct hf_flow f = { .packet = p };
-	struct hf_recent_flows *all = hf_get_flow_cache();
-	const struct hf_recent_flow *r = all ? hf_cache_entry_for(all, p) : NULL;
+	struct hf_flow_cache *all = hf_get_flow_cache();
+	const struct hf_cached_flow *r = all ? hf_cache_entry_for(all, p) : NULL;
 
 	if (!r || !hf_cache_matches(r, p))
 		return false;

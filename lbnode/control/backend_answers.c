@@ -111,7 +111,7 @@ static void fill_answers(const struct hf_flows *f, const struct hf_config_pool *
 	const struct hf_finding finding = hf_finding_make(evidence);
 	const struct hf_service_report *service = hf_report_find(evidence->report, &finding.key);
 
-	to->begun = heard->last_two.begun + heard->last_two.unwatched;
+	to->begun = heard->last_two.begun + heard->last_two.unpinned;
 	to->answered = heard->last_two.answered + hf_answer_rate_estimate(heard, &heard->last_two);
 	to->unanswered = f->sweeper.last.unanswered[id];
 	if (!finding.harm || !to->weight)

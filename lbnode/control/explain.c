@@ -74,7 +74,7 @@ static void explain_slot(struct explaining *e, const struct hf_service *s, uint3
 		return;
 	e->to.choice = name_of_id(e, slot->backend, e->choice);
 	e->to.former_choice = name_of_id(e, slot->previous, e->former);
-	e->to.fresh = slot->doubt & HF_DOUBT_FRESH;
+	e->to.fresh = slot->flags & HF_SLOT_RECENTLY_CHANGED;
 	if (s->protocol == IPPROTO_TCP && !s->is_stateless)
 		explain_home(e, s, slot);
 }

@@ -119,7 +119,7 @@ static struct lb_bpf *prepare_copy(const struct lb_bpf *live)
 	struct lb_bpf *bpf = hf_dataplane_prepare(flow_key, BUCKETS, false);
 
 	if (bpf)
-		bpf->rodata->closes_other_ports = live->rodata->closes_other_ports;
+		bpf->rodata->drops_other_ports = live->rodata->drops_other_ports;
 	return bpf;
 }
 

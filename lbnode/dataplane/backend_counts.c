@@ -60,10 +60,10 @@ struct hf_traffic hf_backend_counts_traffic(int array, struct hf_more_counts mor
 	return sum;
 }
 
-struct hf_connections hf_backend_counts_connections(int array, struct hf_more_counts more,
-						    uint32_t id)
+struct hf_conn_counters hf_backend_counts_connections(int array, struct hf_more_counts more,
+						      uint32_t id)
 {
-	struct hf_connections sum;
+	struct hf_conn_counters sum;
 
 	if (hf_percpu_read(array, id, (uint64_t *)&sum, WORDS(sum)))
 		return sum_more_counts(more, id).connections;

@@ -25,7 +25,7 @@ struct hf_more_counts hf_more_counts_in(const struct hf_growing_map *more);
 
 /* Sums over all CPUs. `array` is the descriptor of the map `backend_traffic` or `connections`. */
 struct hf_traffic hf_backend_counts_traffic(int array, struct hf_more_counts more, uint32_t id);
-struct hf_connections hf_backend_counts_connections(int array, struct hf_more_counts more,
-						    uint32_t id);
+struct hf_conn_counters hf_backend_counts_connections(int array, struct hf_more_counts more,
+						      uint32_t id);
 
 #endif

@@ -43,7 +43,7 @@ struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets
 		return NULL;
 	bpf->rodata->flow_key = (struct hf_key){ flow_key[0], flow_key[1] };
 	bpf->rodata->bucket_count = buckets;
-	bpf->rodata->tick_us = hf_tick_us();
+	bpf->rodata->jiffy_us = hf_tick_us();
 	hf_aes_fill(&bpf->rodata->aes_encrypt, &bpf->rodata->aes_decrypt);
 	bpf_map__set_max_entries(bpf->maps.flows, buckets); /* fails only after loading */
 	bpf_program__set_autoload(bpf->progs.holdfast_lost, may_trace);
@@ -70,7 +70,7 @@ static int load_program(struct hf_dataplane *dp, const struct hf_dataplane_setti
 	dp->bpf = hf_dataplane_prepare(settings->flow_key, settings->buckets, settings->is_in_tc);
 	if (!dp->bpf)
 		return explain_load(-errno);
-	dp->bpf->rodata->closes_other_ports = settings->closes_other_ports;
+	dp->bpf->rodata->drops_other_ports = settings->closes_other_ports;
 	dp->bpf->rodata->limit_key =
 		(struct hf_key){ settings->limit_key[0], settings->limit_key[1] };
 	hf_backend_counts_prepare(dp->bpf, settings->backends);
@@ -102,12 +102,12 @@ static int map_flows(struct hf_dataplane *dp)
 	dp->counters = map_whole(dp->bpf->maps.sharing, sizeof(uint64_t) * HF_SHARING_COUNTER_END);
 	dp->modes = dp->bpf->bss->pool_modes;
 	dp->pin_ranges = &dp->bpf->bss->pin_ranges;
-	dp->unlisted = dp->bpf->bss->unlisted;
-	dp->askable = &dp->bpf->bss->askable;
+	dp->unlisted = dp->bpf->bss->unlisted_backends;
+	dp->askable = &dp->bpf->bss->returning_backends;
 	dp->has_filter = dp->bpf->bss->has_filter;
 	dp->has_failed_over = dp->bpf->bss->has_failed_over;
 	dp->do_tables_differ = dp->bpf->bss->do_tables_differ;
-	dp->was_visible = dp->bpf->bss->was_visible;
+	dp->was_visible = dp->bpf->bss->ever_visible_services;
 	return dp->flows && dp->marks && dp->counters ? 0 : -ENOMEM;
 }
 
@@ -189,7 +189,7 @@ static int load(struct hf_dataplane *dp, const struct hf_dataplane_settings *set
 	else if (!settings->is_in_tc)
 		hf_warning("can't count what devices refuse to send: the kernel forbids BPF "
 			   "tracing; boot without lockdown=confidentiality");
-	hf_expect_pins_everywhere(dp->pin_ranges);
+	hf_mark_all_pin_ranges(dp->pin_ranges);
 	err = set_map(dp->bpf->maps.layout, 0, &layout, sizeof(layout));
 	layout.version = HF_LAYOUT;
 	return err ? err : set_map(dp->bpf->maps.layout, 1, &layout, sizeof(layout));
@@ -285,7 +285,7 @@ struct hf_traffic hf_dataplane_backend_traffic(const struct hf_dataplane *dp, ui
 					 hf_more_counts_in(&dp->more_counts), id);
 }
 
-struct hf_connections hf_dataplane_connections(const struct hf_dataplane *dp, uint16_t id)
+struct hf_conn_counters hf_dataplane_connections(const struct hf_dataplane *dp, uint16_t id)
 {
 	return hf_backend_counts_connections(bpf_map__fd(dp->bpf->maps.connections),
 					     hf_more_counts_in(&dp->more_counts), id);
@@ -300,26 +300,26 @@ struct hf_traffic hf_dataplane_service_traffic(const struct hf_dataplane *dp, ui
 	return sum;
 }
 
-struct hf_connections hf_dataplane_service_answers(const struct hf_dataplane *dp, uint16_t id)
+struct hf_conn_counters hf_dataplane_service_answers(const struct hf_dataplane *dp, uint16_t id)
 {
-	struct hf_connections sum;
+	struct hf_conn_counters sum;
 
 	hf_percpu_read(bpf_map__fd(dp->bpf->maps.service_answers), id, (uint64_t *)&sum,
 		       sizeof(sum) / sizeof(uint64_t));
 	return sum;
 }
 
-uint32_t hf_dataplane_recent(const struct hf_dataplane *dp, struct hf_recent_flow *flows,
+uint32_t hf_dataplane_recent(const struct hf_dataplane *dp, struct hf_cached_flow *flows,
 			     uint32_t max)
 {
 	int cpus = libbpf_num_possible_cpus();
-	struct hf_recent_flows *all = cpus > 0 ? calloc(cpus, sizeof(*all)) : NULL;
+	struct hf_flow_cache *all = cpus > 0 ? calloc(cpus, sizeof(*all)) : NULL;
 	uint32_t count = 0, zero = 0;
 
 	if (!all || bpf_map_lookup_elem(bpf_map__fd(dp->bpf->maps.recent), &zero, all) < 0)
 		cpus = 0;
-	for (int i = 0; i < cpus * HF_RECENT_FLOWS && count < max; i++) {
-		const struct hf_recent_flow *f = &all[i % cpus].flow[i / cpus];
+	for (int i = 0; i < cpus * HF_FLOW_CACHE_SIZE && count < max; i++) {
+		const struct hf_cached_flow *f = &all[i % cpus].flow[i / cpus];
 
 		if (f->family)
 			flows[count++] = *f;
@@ -330,12 +330,12 @@ uint32_t hf_dataplane_recent(const struct hf_dataplane *dp, struct hf_recent_flo
 
 bool hf_dataplane_knows_datagram(struct hf_dataplane *dp, uint64_t datagram)
 {
-	struct hf_fragment note;
+	struct hf_datagram_entry note;
 
-	return hf_growing_map_get(&dp->fragments, &datagram, &note) == 0 && !note.queued_fits;
+	return hf_growing_map_get(&dp->fragments, &datagram, &note) == 0 && !note.split_length;
 }
 
-void hf_dataplane_run_held(struct hf_dataplane *dp, const struct hf_held *fragment)
+void hf_dataplane_run_held(struct hf_dataplane *dp, const struct hf_held_packet *fragment)
 {
 	hf_resend(&dp->resender, dp->bpf->progs.holdfast_held, fragment);
 }
@@ -361,7 +361,7 @@ int hf_dataplane_set_backend(struct hf_dataplane *dp, uint16_t id, const struct 
 	if (err)
 		hf_warning("can't count the packets of backend %u: %s", id, strerror(-err));
 	pin_extension(dp, &dp->more_counts, &dp->tables.more_counts);
-	dp->bpf->bss->backends_return |= backend->returns;
+	dp->bpf->bss->has_returning_backends |= backend->return_support;
 	dp->bpf->bss->has_direct_backends |= hf_is_direct(backend->encapsulation);
 	dp->bpf->bss->has_backends_on_link |= backend->is_on_link;
 	if (backend->nexthop)
@@ -424,7 +424,7 @@ void hf_dataplane_end_turn(struct hf_dataplane *dp)
 	__u32 next = dp->bpf->data->epoch + 1;
 
 	__atomic_store_n(&dp->bpf->data->epoch, next ? next : 1, __ATOMIC_RELEASE);
-	dp->bpf->bss->lbnode_seen_ms = hf_now().ms;
+	dp->bpf->bss->lbnode_heartbeat_ms = hf_now().ms;
 	dp->bpf->bss->lacks_fragmenter = dp->resender.fd < 0;
 	if (dp->has_new_tables && dp->attachment.is_in_force)
 		hf_table_pins_prune(dp->attachment.instance, &dp->tables);
@@ -433,7 +433,7 @@ void hf_dataplane_end_turn(struct hf_dataplane *dp)
 
 void hf_dataplane_tell_time(struct hf_dataplane *dp)
 {
-	*(volatile __u32 *)&dp->bpf->bss->time_of_day = hf_time_of_day();
+	*(volatile __u32 *)&dp->bpf->bss->realtime_offset_ms = hf_time_of_day();
 }
 
 int hf_dataplane_set_server_id(void *dataplane, const struct hf_server_id *id, const __u32 *backend)
@@ -502,7 +502,7 @@ void hf_dataplane_set_own_backend(struct hf_dataplane *dp, uint32_t interface, u
 				  uint32_t host_link)
 {
 	dp->bpf->bss->backend_interface = interface;
-	dp->bpf->bss->node_link = node_link;
+	dp->bpf->bss->node_link_ifindex = node_link;
 	dp->bpf->bss->host_link = host_link;
 }
 
@@ -597,7 +597,7 @@ int hf_dataplane_set_filters(struct hf_dataplane *dp, int table)
 int hf_dataplane_clear_service(struct hf_dataplane *dp, uint16_t id)
 {
 	int cpus = libbpf_num_possible_cpus(), err;
-	struct hf_connections *none = cpus > 0 ? calloc(cpus, sizeof(*none)) : NULL;
+	struct hf_conn_counters *none = cpus > 0 ? calloc(cpus, sizeof(*none)) : NULL;
 
 	if (!none)
 		return -ENOMEM;

@@ -52,8 +52,8 @@ struct hf_dataplane {
 	/* The program's own arrays (bpf/maps/maps.h): */
 	uint8_t *modes;
 	struct hf_pin_ranges *pin_ranges;
-	struct hf_unlisted *unlisted;
-	struct hf_askable *askable;
+	struct hf_unlisted_backends *unlisted;
+	struct hf_returning_backends *askable;
 	uint32_t *was_visible;
 	bool *has_filter, *has_failed_over, *do_tables_differ;
 	uint8_t secret[16];
@@ -96,13 +96,13 @@ struct hf_traffic hf_dataplane_backend_traffic(const struct hf_dataplane *datapl
 struct hf_traffic hf_dataplane_service_traffic(const struct hf_dataplane *dataplane, uint16_t id);
 
 /* The same for TCP connections, by backend. */
-struct hf_connections hf_dataplane_connections(const struct hf_dataplane *dataplane, uint16_t id);
+struct hf_conn_counters hf_dataplane_connections(const struct hf_dataplane *dataplane, uint16_t id);
 /* And by service. */
-struct hf_connections hf_dataplane_service_answers(const struct hf_dataplane *dataplane,
-						   uint16_t id);
+struct hf_conn_counters hf_dataplane_service_answers(const struct hf_dataplane *dataplane,
+						     uint16_t id);
 
 /* Copies at most `max` flows that the CPUs have just seen. Returns their number. */
-uint32_t hf_dataplane_recent(const struct hf_dataplane *dataplane, struct hf_recent_flow *flows,
+uint32_t hf_dataplane_recent(const struct hf_dataplane *dataplane, struct hf_cached_flow *flows,
 			     uint32_t max);
 
 /* Makes each CPU decide again about flows that it has just seen (bpf/maps/flow_cache.h). To be
@@ -154,7 +154,7 @@ int hf_dataplane_set_pools(struct hf_dataplane *dataplane, struct hf_outer_entry
 			   uint32_t count);
 int hf_dataplane_set_summaries(struct hf_dataplane *dataplane, bool are_small,
 			       struct hf_outer_entry *entries, uint32_t count);
-/* `which`: HF_SERVICES_NOW or HF_SERVICES_FORMER. `table` -1: there is none any more. */
+/* `which`: HF_SERVICES_ACTIVE or HF_SERVICES_PREVIOUS. `table` -1: there is none any more. */
 int hf_dataplane_set_services(struct hf_dataplane *dataplane, uint32_t which, int table);
 /* The lists of clients. `table` -1: there are none any more. */
 int hf_dataplane_set_filters(struct hf_dataplane *dataplane, int table);
@@ -168,7 +168,7 @@ int hf_dataplane_set_cluster(struct hf_dataplane *dataplane, const struct hf_clu
 bool hf_dataplane_knows_datagram(struct hf_dataplane *dataplane, uint64_t datagram);
 /* Gives a held fragment back to the data plane, as if it had just arrived. It is forwarded, or
  * counted and dropped, but not held again. */
-void hf_dataplane_run_held(struct hf_dataplane *dataplane, const struct hf_held *fragment);
+void hf_dataplane_run_held(struct hf_dataplane *dataplane, const struct hf_held_packet *fragment);
 
 /* Notes the time if the number of living nodes has changed. */
 void hf_dataplane_set_node_count(struct hf_dataplane *dataplane, uint32_t count);

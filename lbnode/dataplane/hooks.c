@@ -96,7 +96,7 @@ void hf_node_hooks_restore(const char *instance, const char *interface, const st
 			   enum hf_config_xdp_mode mode)
 {
 	if (mode != HF_CONFIG_XDP_TC) {
-		if (mode == HF_CONFIG_XDP_NATIVE || bpf->bss->node_link)
+		if (mode == HF_CONFIG_XDP_NATIVE || bpf->bss->node_link_ifindex)
 			hf_tc_filter_restore(&sender, instance, interface,
 					     bpf_program__fd(bpf->progs.holdfast_send));
 		return;

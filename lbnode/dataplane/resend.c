@@ -49,7 +49,7 @@ void hf_resender_send(const struct hf_resender *r, const struct hf_nexthop *hop,
 }
 
 void hf_resend(const struct hf_resender *r, const struct bpf_program *program,
-	       const struct hf_held *fragment)
+	       const struct hf_held_packet *fragment)
 {
 	uint8_t frame[HF_HELD_BYTES_MAX + GROWTH_MAX];
 	struct hf_frame_run run = { fragment->frame, fragment->length, fragment->ifindex, frame,

@@ -26,7 +26,7 @@ void hf_resender_open(struct hf_resender *resender);
 
 /* `program`: the one that decides about held fragments, and counts them. */
 void hf_resend(const struct hf_resender *resender, const struct bpf_program *program,
-	       const struct hf_held *fragment);
+	       const struct hf_held_packet *fragment);
 
 /* Sends a frame that was made for the next hop. It may be changed. */
 void hf_resender_send(const struct hf_resender *resender, const struct hf_nexthop *hop,

@@ -11,7 +11,7 @@ static int on_held_record(void *context, void *data, size_t size)
 {
 	struct hf_rings *r = context;
 
-	if (size == sizeof(struct hf_held))
+	if (size == sizeof(struct hf_held_packet))
 		r->hold(r->context, data);
 	else
 		r->fragment(r->context, data);
@@ -30,7 +30,7 @@ static int on_claim(void *context, void *data, size_t size)
 {
 	struct hf_rings *r = context;
 
-	if (size == sizeof(struct hf_claimed))
+	if (size == sizeof(struct hf_claim_event))
 		r->claim(r->context, data);
 	else if (size == sizeof(struct hf_return_probe))
 		r->probe(r->probe_context, data);

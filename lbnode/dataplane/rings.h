@@ -18,11 +18,12 @@ struct hf_rings {
 	struct ring_buffer *held, *questions; /* claims are read with `questions` */
 	int held_fd, questions_fd;	      /* readable while there is something to take */
 	/* Set by the caller before it takes anything. Pointers are valid during the call. ask()
-	 * gets a struct hf_question, hf_urgent or hf_young_flow, which differ in size. */
-	void (*hold)(void *context, const struct hf_held *fragment);
+	 * gets a struct hf_flow_query, hf_urgent_export or hf_early_export, which differ in
+	 * size. */
+	void (*hold)(void *context, const struct hf_held_packet *fragment);
 	void (*fragment)(void *context, const struct hf_oversized *packet);
 	void (*ask)(void *context, const void *record, size_t size);
-	void (*claim)(void *context, const struct hf_claimed *claim);
+	void (*claim)(void *context, const struct hf_claim_event *claim);
 	void *context;
 	/* The same for probes that have come back, and for probes for VIPs that have arrived. */
 	void (*probe)(void *context, const struct hf_return_probe *probe);

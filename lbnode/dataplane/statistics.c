@@ -132,7 +132,7 @@ static void show_services(struct source *s)
 	uint32_t shown = 0;
 
 	fprintf(s->out, s->json ? "\n \"services\": [" : "Services\n");
-	if (table && hf_takeover_services(s->instance, HF_SERVICES_NOW, table) == 0) {
+	if (table && hf_takeover_services(s->instance, HF_SERVICES_ACTIVE, table) == 0) {
 		for (uint32_t i = 0; i < HF_SERVICE_CELLS; i++)
 			if (table->cell[i].family && table->cell[i].protocol)
 				show_service(s, &table->cell[i], shown++ == 0);

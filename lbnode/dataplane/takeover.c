@@ -180,8 +180,8 @@ static int mark_used_pools(const char *instance, uint32_t id, bool is_used[HF_MA
 
 int hf_takeover_find_tables(const char *instance, struct hf_table_ids *ids)
 {
-	struct hf_outer_entry services[] = { { .key = HF_SERVICES_NOW },
-					     { .key = HF_SERVICES_FORMER } };
+	struct hf_outer_entry services[] = { { .key = HF_SERVICES_ACTIVE },
+					     { .key = HF_SERVICES_PREVIOUS } };
 	struct hf_outer_entry pools[HF_MAX_POOLS];
 	bool is_used[HF_MAX_POOLS] = { false };
 	uint32_t count = 0;

@@ -35,7 +35,7 @@ int hf_takeover_find_tables(const char *instance, struct hf_table_ids *ids);
 /* Copies the former lbnode's table of the cluster, by its id. 0 or a negative errno. */
 int hf_takeover_cluster(const char *instance, uint32_t id, struct hf_cluster *cluster);
 
-/* Copies a service table. `which`: HF_SERVICES_NOW or HF_SERVICES_FORMER. */
+/* Copies a service table. `which`: HF_SERVICES_ACTIVE or HF_SERVICES_PREVIOUS. */
 int hf_takeover_services(const char *instance, uint32_t which, struct hf_service_table *table);
 
 /* Maps the *size slots of a pool, by its table's id. Returns the table's descriptor, or a

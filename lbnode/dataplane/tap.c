@@ -29,7 +29,7 @@ static void update_gate(const struct hf_tap *tap)
 
 	gate->address = wanted.address;
 	gate->port = wanted.port;
-	gate->is_drops = wanted.is_drops;
+	gate->drops_only = wanted.drops_only;
 	__atomic_store_n(&gate->is_on, tap->sampler || tap->tracer, __ATOMIC_RELEASE);
 }
 

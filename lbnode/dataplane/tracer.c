@@ -86,7 +86,7 @@ static struct hf_trace_gate gate_of(const struct hf_trace_filter *filter)
 	return (struct hf_trace_gate){
 		.address = end->family ? hf_pair(end->address) + hf_pair(end->address + 2) : 0,
 		.port = filter->client.port ?: filter->vip.port,
-		.is_drops = filter->is_drops,
+		.drops_only = filter->is_drops,
 	};
 }
 

@@ -74,19 +74,21 @@ static void on_ring_message(void *context, const void *message, size_t size)
 {
 	struct hf_flows *f = context;
 
-	if (size == sizeof(struct hf_question))
+	if (size == sizeof(struct hf_flow_query))
 		hf_sync_client_ask(f->sync, message);
-	else if (size == sizeof(struct hf_urgent)) /* other nodes need its pin at once */
-		hf_sharing_export_now(&f->sharing, ((const struct hf_urgent *)message)->flow_hash,
+	else if (size == sizeof(struct hf_urgent_export)) /* other nodes need its pin at once */
+		hf_sharing_export_now(&f->sharing,
+				      ((const struct hf_urgent_export *)message)->flow_hash,
 				      hf_now());
-	else if (size == sizeof(struct hf_young_flow))
-		hf_sharing_queue_young(
-			&f->sharing, ((const struct hf_young_flow *)message)->flow_hash, hf_now());
+	else if (size == sizeof(struct hf_early_export))
+		hf_sharing_queue_young(&f->sharing,
+				       ((const struct hf_early_export *)message)->flow_hash,
+				       hf_now());
 }
 
 static void retry_queries(struct hf_flows *f)
 {
-	struct hf_question query;
+	struct hf_flow_query query;
 
 	while (f->sync->status.connected && hf_guesses_next(&f->retries, hf_now(), &query))
 		hf_sync_client_ask(f->sync, &query);
@@ -94,13 +96,13 @@ static void retry_queries(struct hf_flows *f)
 
 /* Nodes that share ends also send a datagram back if they don't know its flow, and the data plane
  * then pins it. So if there is no pin, a node has served it, although its record may be missing. */
-static bool may_be_elsewhere(const struct hf_flows *f, const struct hf_question *q)
+static bool may_be_elsewhere(const struct hf_flows *f, const struct hf_flow_query *q)
 {
 	return q->is_fragment ||
 	       (f->sharing.exports_ends && !hf_sharing_pin_of(&f->sharing, q->flow_hash));
 }
 
-static uint16_t guess_udp_flow(struct hf_flows *f, const struct hf_question *q,
+static uint16_t guess_udp_flow(struct hf_flows *f, const struct hf_flow_query *q,
 			       bool have_all_replied)
 {
 	const struct hf_pools *pools = f->forwarding->pools;
@@ -113,7 +115,7 @@ static uint16_t guess_udp_flow(struct hf_flows *f, const struct hf_question *q,
 	 * back. The flow's next datagram asks again. */
 	if (!f->do_peers_have_lbnode && !hf_sharing_pin_of(&f->sharing, q->flow_hash))
 		return HF_NO_BACKEND;
-	if ((have_all_replied && !may_be_on_peer && !q->times &&
+	if ((have_all_replied && !may_be_on_peer && !q->attempts &&
 	     hf_pools_is_steady(pools, q, hf_now())) ||
 	    hf_guesses_unknown(&f->retries, q, may_be_on_peer, have_all_replied, hf_now()))
 		return hf_pools_guess(pools, q);
@@ -121,21 +123,23 @@ static uint16_t guess_udp_flow(struct hf_flows *f, const struct hf_question *q,
 }
 
 /* The connection may be idle from now on, so lbnode itself asks again until it can guess. */
-static uint16_t guess_tcp_flow(struct hf_flows *f, struct hf_question q, bool have_all_replied)
+static uint16_t guess_tcp_flow(struct hf_flows *f, struct hf_flow_query q, bool have_all_replied)
 {
 	const struct hf_pools *pools = f->forwarding->pools;
 	const bool is_sure = have_all_replied && hf_pools_is_steady(pools, &q, hf_now());
 
-	if (!q.times)
-		q.guess = hf_pools_guess(pools, &q);
-	if (!q.guess || q.is_join || q.is_fragment || hf_sharing_pin_of(&f->sharing, q.flow_hash))
+	if (!q.attempts)
+		q.tentative_backend = hf_pools_guess(pools, &q);
+	if (!q.tentative_backend || q.is_join || q.is_fragment ||
+	    hf_sharing_pin_of(&f->sharing, q.flow_hash))
 		return HF_NO_BACKEND;
-	if ((is_sure && !q.times) || hf_guesses_unknown(&f->retries, &q, true, is_sure, hf_now()))
-		return q.guess;
+	if ((is_sure && !q.attempts) ||
+	    hf_guesses_unknown(&f->retries, &q, true, is_sure, hf_now()))
+		return q.tentative_backend;
 	return HF_NO_BACKEND;
 }
 
-void hf_flows_on_unknown(struct hf_flows *f, const struct hf_question *q, bool have_all_replied)
+void hf_flows_on_unknown(struct hf_flows *f, const struct hf_flow_query *q, bool have_all_replied)
 {
 	uint16_t backend = HF_NO_BACKEND;
 
@@ -163,7 +167,7 @@ static void on_queries_readable(uv_poll_t *poll, int status, int events)
 
 /* Fragments that wait. */
 
-static void queue_fragment(void *context, const struct hf_held *fragment)
+static void queue_fragment(void *context, const struct hf_held_packet *fragment)
 {
 	struct hf_flows *f = context;
 
@@ -182,7 +186,7 @@ static bool is_destination_known(void *context, uint64_t key)
 	       hf_sharing_pin_of(&f->sharing, key);
 }
 
-static void reinject_fragment(void *context, const struct hf_held *fragment)
+static void reinject_fragment(void *context, const struct hf_held_packet *fragment)
 {
 	struct hf_flows *f = context;
 
@@ -296,8 +300,8 @@ static bool is_pin_counted(void *context, uint32_t bucket, uint32_t position, ui
  * `udp_new`, it never becomes established here, and nobody would keep its record alive. */
 static void query_expired_udp_flow(struct hf_flows *f, uint32_t bucket, uint64_t pin)
 {
-	const struct hf_question query = { hf_pin_digest(pin, bucket, f->sharing.count),
-					   .state = HF_PIN_NONE };
+	const struct hf_flow_query query = { hf_pin_digest(pin, bucket, f->sharing.count),
+					     .state = HF_PIN_NONE };
 
 	if (f->expired_udp_new++ < UDP_QUERIES_PER_TICK)
 		hf_sync_client_ask(f->sync, &query);
@@ -351,7 +355,7 @@ void hf_flows_on_plan_change(struct hf_flows *f)
 
 static bool read_backend_counters(struct hf_flows *f, uint16_t id)
 {
-	struct hf_connections count;
+	struct hf_conn_counters count;
 
 	if (id >= f->backends->end || hf_backends_record(f->backends, id)->state == HF_BACKEND_FREE)
 		return false;
@@ -363,7 +367,7 @@ static bool read_backend_counters(struct hf_flows *f, uint16_t id)
 static bool read_service_counters(struct hf_flows *f, uint16_t id)
 {
 	struct hf_traffic traffic;
-	struct hf_connections connections;
+	struct hf_conn_counters connections;
 
 	if (!f->forwarding->pools->service_ids.id[id].used)
 		return false;
@@ -396,7 +400,7 @@ static void read_some_counters(struct hf_flows *f)
 /* Most of the flows that the CPUs have just seen are the flood's. */
 static void sample_flood(struct hf_flows *f)
 {
-	struct hf_recent_flow flows[HF_FLOOD_SAMPLE];
+	struct hf_cached_flow flows[HF_FLOOD_SAMPLE];
 	uint32_t count = hf_dataplane_recent(f->dataplane, flows, HF_FLOOD_SAMPLE), unproven = 0;
 
 	for (uint32_t i = 0; i < count; i++)

@@ -83,12 +83,12 @@ void hf_flows_on_plan_change(struct hf_flows *flows);
 
 /* To be called when no owner knows the flow; or, if not `all` of them have answered, none so
  * far. */
-void hf_flows_on_unknown(struct hf_flows *flows, const struct hf_question *query,
+void hf_flows_on_unknown(struct hf_flows *flows, const struct hf_flow_query *query,
 			 bool have_all_replied);
 
-struct hf_claimed;
+struct hf_claim_event;
 
 /* `flows`: a struct hf_flows. */
-void hf_flows_on_claim(void *flows, const struct hf_claimed *claim);
+void hf_flows_on_claim(void *flows, const struct hf_claim_event *claim);
 
 #endif

@@ -5,7 +5,7 @@
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
 
-static struct hf_address address_of(const struct hf_claimed *claim)
+static struct hf_address address_of(const struct hf_claim_event *claim)
 {
 	struct hf_address address = { .family = claim->family };
 
@@ -14,7 +14,8 @@ static struct hf_address address_of(const struct hf_claimed *claim)
 }
 
 /* The backend that sent the claim. Its address may have other ids in other pools. */
-static uint16_t claiming_backend(const struct hf_backends *backends, const struct hf_claimed *claim)
+static uint16_t claiming_backend(const struct hf_backends *backends,
+				 const struct hf_claim_event *claim)
 {
 	const struct hf_address address = address_of(claim);
 
@@ -24,7 +25,7 @@ static uint16_t claiming_backend(const struct hf_backends *backends, const struc
 
 /* Takes a claim about no flow. One lbhost sends it for all pools that its host is
  * in. */
-static void handle_claim_support(const struct hf_flows *f, const struct hf_claimed *claim)
+static void handle_claim_support(const struct hf_flows *f, const struct hf_claim_event *claim)
 {
 	const enum hf_config_encapsulation kinds[] = { HF_CONFIG_IPIP, HF_CONFIG_GUE };
 	const struct hf_address address = address_of(claim);
@@ -40,7 +41,7 @@ static void handle_claim_support(const struct hf_flows *f, const struct hf_claim
 	}
 }
 
-void hf_flows_on_claim(void *context, const struct hf_claimed *claim)
+void hf_flows_on_claim(void *context, const struct hf_claim_event *claim)
 {
 	struct hf_flows *f = context;
 

@@ -222,7 +222,7 @@ static void write_macs(struct hf_forwarding *f)
 bool hf_forwarding_accepts(const struct hf_forwarding *f, const uint8_t mac[6])
 {
 	for (int i = 0; i < HF_MACS_MAX; i++)
-		if (f->macs[i] == hf_mac(mac))
+		if (f->macs[i] == hf_read_mac(mac))
 			return true;
 	return false;
 }

@@ -154,7 +154,7 @@ void hf_pools_end_freshness(struct hf_pools *p, struct hf_ms now)
 			continue;
 		pool->changed.ms = 0;
 		for (uint32_t i = 0; i < pool->size; i++)
-			pool->slots[i].doubt &= ~(HF_DOUBT_FRESH | HF_DOUBT_NEW_BACKEND);
+			pool->slots[i].flags &= ~(HF_SLOT_RECENTLY_CHANGED | HF_SLOT_NEW_BACKEND);
 	}
 }
 
@@ -233,7 +233,7 @@ uint16_t hf_pools_choice(const struct hf_pools *p, uint16_t pool, uint32_t choos
 	return slot ? slot->backend : HF_NO_BACKEND;
 }
 
-uint16_t hf_pools_guess(const struct hf_pools *p, const struct hf_question *q)
+uint16_t hf_pools_guess(const struct hf_pools *p, const struct hf_flow_query *q)
 {
 	const struct hf_slot *slot = hf_pools_slot(p, q->pool, q->chooser);
 
@@ -253,7 +253,7 @@ uint16_t hf_pools_guess(const struct hf_pools *p, const struct hf_question *q)
 	return slot ? slot->backend : HF_NO_BACKEND;
 }
 
-bool hf_pools_is_steady(const struct hf_pools *p, const struct hf_question *q, struct hf_ms now)
+bool hf_pools_is_steady(const struct hf_pools *p, const struct hf_flow_query *q, struct hf_ms now)
 {
 	const struct hf_slot *slot = hf_pools_slot(p, q->pool, q->chooser);
 
@@ -261,7 +261,8 @@ bool hf_pools_is_steady(const struct hf_pools *p, const struct hf_question *q, s
 		return slot;
 	if (!p->has_history && now.ms - p->began.ms < HISTORY_MS)
 		return false;
-	return !(slot->doubt & HF_DOUBT_FRESH) || now.ms - p->pool[q->pool].changed.ms >= UNSURE_MS;
+	return !(slot->flags & HF_SLOT_RECENTLY_CHANGED) ||
+	       now.ms - p->pool[q->pool].changed.ms >= UNSURE_MS;
 }
 
 bool hf_pools_differ(const struct hf_pools *p, uint16_t pool)
@@ -299,7 +300,7 @@ bool hf_pools_drains(const struct hf_pools *p, const struct hf_config_pool *pool
 	for (const struct hf_membership *of = hf_memberships_first(&p->memberships, backend); of;
 	     of = hf_memberships_next(&p->memberships, of))
 		if (is_pool(&p->pool[of->pool], pool))
-			return of->member_state == HF_LEAVES;
+			return of->member_state == HF_IN_POOL_DRAINING;
 	return false;
 }
 

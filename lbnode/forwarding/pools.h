@@ -142,10 +142,10 @@ uint16_t hf_pools_choice(const struct hf_pools *pools, uint16_t pool, uint32_t c
 
 /* Where to pin a flow that no node knows. HF_NO_BACKEND: nowhere, because the backends have denied
  * having it. */
-uint16_t hf_pools_guess(const struct hf_pools *pools, const struct hf_question *question);
+uint16_t hf_pools_guess(const struct hf_pools *pools, const struct hf_flow_query *question);
 
 /* False if the flow's slot has just changed, or this node is too new to know. */
-bool hf_pools_is_steady(const struct hf_pools *pools, const struct hf_question *question,
+bool hf_pools_is_steady(const struct hf_pools *pools, const struct hf_flow_query *question,
 			struct hf_ms now);
 
 /* The name of the pool with this id; "": there is none. */
@@ -195,7 +195,7 @@ uint64_t hf_pools_tables_digest(const struct hf_pools *pools);
 void hf_pools_name(struct hf_pools *pools, uint16_t id, const struct hf_config_pool *pool);
 /* Returns the id of the pool with this label, or -1. */
 int hf_pools_find_label(const struct hf_pools *pools, uint64_t label);
-/* Sets HF_DOUBT_NEW_BACKEND in the pool's present or next table, or clears it. */
+/* Sets HF_SLOT_NEW_BACKEND in the pool's present or next table, or clears it. */
 void hf_pools_mark_new_backends(const struct hf_pools *pools, uint16_t pool, struct hf_slot *slots);
 /* After the services were put in force: fills each pool's `served`. */
 void hf_pools_note_served(struct hf_pools *pools);

@@ -60,8 +60,8 @@ static bool has_choices(const struct pool_slot *slot, const uint16_t *choices)
 static void mark_named(struct hf_slot *slots, uint32_t size, bool is_named)
 {
 	for (uint32_t i = 0; i < size; i++)
-		slots[i].doubt =
-			(slots[i].doubt & ~HF_DOUBT_IS_NAMED) | (is_named ? HF_DOUBT_IS_NAMED : 0);
+		slots[i].flags = (slots[i].flags & ~HF_SLOT_USES_SERVER_IDS) |
+				 (is_named ? HF_SLOT_USES_SERVER_IDS : 0);
 }
 
 /* Whether the choices would be the same again. Their key tells this before they are made. */
@@ -275,7 +275,7 @@ static int put_in_force(struct hf_pools *p, struct made *made, struct hf_ms now)
 	if (!err)
 		err = hf_pools_keep_former(p, made->service_table);
 	if (!err)
-		err = hf_dataplane_set_services(p->dataplane, HF_SERVICES_NOW, made->services);
+		err = hf_dataplane_set_services(p->dataplane, HF_SERVICES_ACTIVE, made->services);
 	if (!err) {
 		free(p->services);
 		free(p->adopted);

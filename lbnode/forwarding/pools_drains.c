@@ -69,7 +69,7 @@ void hf_pools_post_drains(const struct hf_pools *p, const struct hf_board_access
 		const struct hf_membership *of = &p->memberships.all[i];
 		struct hf_drain drain;
 
-		if (of->member_state != HF_LEAVES ||
+		if (of->member_state != HF_IN_POOL_DRAINING ||
 		    !hf_backend_exists(hf_backends_record(p->backends, of->backend)))
 			continue;
 		drain = hf_pools_describe_member(p, of);
@@ -107,7 +107,7 @@ static bool has_drain_ended(const struct hf_pools *p, const struct hf_drain *dra
 	if (drain->still_serves)
 		return !of || !hf_membership_is_in_use(of);
 	return !hf_backends_id(p->backends, drain->backend.identity) ||
-	       (of && of->member_state != HF_LEAVES);
+	       (of && of->member_state != HF_IN_POOL_DRAINING);
 }
 
 /* Any node withdraws such a notice, because it would move UDP flows, and its author may be dead. */
@@ -115,7 +115,7 @@ static bool is_up_again(const struct hf_pools *p, const struct hf_drain *drain)
 {
 	const struct hf_membership *of = drain->is_down ? find_member(p, drain) : NULL;
 
-	return of && of->member_state == HF_SERVES;
+	return of && of->member_state == HF_IN_POOL_ACTIVE;
 }
 
 /* A post may make the walk skip a notice, which the next call then finds. */
@@ -203,7 +203,7 @@ uint32_t hf_pools_learn_backends(struct hf_pools *p, struct hf_backends *backend
 
 	while ((notice = hf_next_drain(a, &cursor, &drain))) {
 		const int pool = drain.is_service ? -1 : hf_pools_find_label(p, drain.pool);
-		struct hf_membership of = { pool, .member_state = HF_LEAVES,
+		struct hf_membership of = { pool, .member_state = HF_IN_POOL_DRAINING,
 					    .until = end_of_drain(notice, a) };
 
 		if (pool < 0 || drain.still_serves)

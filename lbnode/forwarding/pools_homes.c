@@ -29,7 +29,7 @@ int hf_pools_keep_former(struct hf_pools *p, const struct hf_service_table *next
 	if (table < 0)
 		return table;
 	s->old_services = malloc(sizeof(*before));
-	err = s->old_services ? hf_dataplane_set_services(p->dataplane, HF_SERVICES_FORMER, table)
+	err = s->old_services ? hf_dataplane_set_services(p->dataplane, HF_SERVICES_PREVIOUS, table)
 			      : -ENOMEM;
 	close(table);
 	if (s->old_services)
@@ -91,7 +91,7 @@ uint64_t hf_pools_move_homes(struct hf_pools *p, struct hf_ms now)
 {
 	p->settled.backend_end = p->backends->end;
 	if (hf_all_homes_release_old_services(&p->settled) &&
-	    !hf_dataplane_set_services(p->dataplane, HF_SERVICES_FORMER, -1)) {
+	    !hf_dataplane_set_services(p->dataplane, HF_SERVICES_PREVIOUS, -1)) {
 		free(p->settled.old_services);
 		p->settled.old_services = NULL;
 	}

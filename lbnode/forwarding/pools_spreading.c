@@ -32,9 +32,9 @@ void hf_pools_mark_new_backends(const struct hf_pools *p, uint16_t pool, struct 
 	}
 	for (struct hf_slot *slot = slots; slot < slots + p->pool[pool].size; slot++) {
 		if (p->has_peers && !is_known[slot->backend])
-			slot->doubt |= HF_DOUBT_NEW_BACKEND;
-		else if (slot->doubt & HF_DOUBT_NEW_BACKEND)
-			slot->doubt &= ~HF_DOUBT_NEW_BACKEND;
+			slot->flags |= HF_SLOT_NEW_BACKEND;
+		else if (slot->flags & HF_SLOT_NEW_BACKEND)
+			slot->flags &= ~HF_SLOT_NEW_BACKEND;
 	}
 }
 
@@ -62,7 +62,7 @@ static void post_serving(const struct hf_pools *p, const struct hf_membership *o
 		return;
 	drain = hf_pools_describe_member(p, of);
 	drain.still_serves = true;
-	drain.is_down = of->member_state == HF_IS_DOWN;
+	drain.is_down = of->member_state == HF_IN_POOL_DOWN;
 	drain.served = p->pool[of->pool].served;
 	*posts += hf_post_drain(&drain, HF_MS(a->now.ms + NOTICE_MS), a);
 }
@@ -137,7 +137,7 @@ static bool is_in_plan(const struct hf_pools *p, uint16_t pool, const struct hf_
 static bool learn_for_pool(struct hf_pools *p, struct hf_backends *backends, uint16_t pool,
 			   const struct hf_drain *drain, struct hf_ms now, struct hf_ms until)
 {
-	struct hf_membership of = { pool, .member_state = HF_LEAVES, .until = until,
+	struct hf_membership of = { pool, .member_state = HF_IN_POOL_DRAINING, .until = until,
 				    .is_down_elsewhere = drain->is_down, .new_since = now };
 
 	if (!p->pool[pool].served.count || !hf_pools_differ(p, pool) ||

@@ -47,9 +47,10 @@ static void adopt_slots(struct adoption *a, const struct hf_config_pool *pool, u
 	/* A backend that has a slot serves the pool, or did. */
 	for (uint32_t i = 0; i < slot->size; i++)
 		if (slots[i].backend != HF_NO_BACKEND)
-			hf_memberships_adopt(&p->memberships,
-					     &(struct hf_membership){ a->id, slots[i].backend,
-								      .member_state = HF_SERVES });
+			hf_memberships_adopt(
+				&p->memberships,
+				&(struct hf_membership){ a->id, slots[i].backend,
+							 .member_state = HF_IN_POOL_ACTIVE });
 }
 
 static void note_member_state(void *context, uint16_t pool, uint16_t backend,
@@ -161,7 +162,7 @@ static void adopt_services(struct adoption *a, const struct hf_config *config,
 		if (left.protocol && !has_service(config, &left) && renumber_pool(a, &left))
 			hf_leaving_add(&a->pools->leaving, &left, a->until);
 	}
-	if (hf_takeover_services(a->instance, HF_SERVICES_FORMER, table) == 0)
+	if (hf_takeover_services(a->instance, HF_SERVICES_PREVIOUS, table) == 0)
 		adopt_other_pools(a, table);
 	for (uint32_t i = 0; i < HF_SERVICE_CELLS; i++)
 		if (table->cell[i].protocol && !renumber_pool(a, &table->cell[i]))
@@ -178,7 +179,7 @@ void hf_pools_take_over(struct hf_pools *p, const char *instance, const struct h
 	bool done[HF_CONFIG_POOLS_MAX] = { false };
 
 	a.standings = calloc(HF_MAX_STANDINGS, sizeof(*a.standings));
-	if (!table || !a.standings || hf_takeover_services(instance, HF_SERVICES_NOW, table)) {
+	if (!table || !a.standings || hf_takeover_services(instance, HF_SERVICES_ACTIVE, table)) {
 		free(a.standings);
 		free(table);
 		return;

@@ -34,7 +34,7 @@ static bool has_slot(const struct hf_slot_set *set, uint32_t slot)
 /* As far as this node has seen, or heard. */
 static bool has_ever_changed(const struct hf_slot *slot)
 {
-	return slot->previous || slot->doubt & (HF_DOUBT_FRESH | HF_DOUBT_HAS_EXCEPTIONS);
+	return slot->previous || slot->flags & (HF_SLOT_RECENTLY_CHANGED | HF_SLOT_UDP_EXCEPTIONS);
 }
 
 static bool may_be_at_choice(const struct hf_pools *p, uint64_t digest, uint16_t backend)
@@ -43,7 +43,7 @@ static bool may_be_at_choice(const struct hf_pools *p, uint64_t digest, uint16_t
 	     of = hf_memberships_next(&p->memberships, of))
 		if (p->pool[of->pool].udp.is_served &&
 		    (p->settled.pool[of->pool].is_by_client
-			     ? of->member_state == HF_SERVES
+			     ? of->member_state == HF_IN_POOL_ACTIVE
 			     : hf_pools_choice(p, of->pool, hf_chooser(digest)) == backend))
 			return true;
 	return false;
@@ -65,7 +65,7 @@ void hf_pools_note_udp_pin(struct hf_pools *p, uint64_t digest, uint16_t backend
 			continue;
 		if (p->settled.pool[of->pool].is_by_client)
 			pool->udp.has_pins_by_client = true;
-		else if (pool->slots[slot].doubt & HF_DOUBT_FRESH ||
+		else if (pool->slots[slot].flags & HF_SLOT_RECENTLY_CHANGED ||
 			 (pool->slots[slot].backend != backend &&
 			  (!is_explained || has_ever_changed(&pool->slots[slot]))))
 			add_slot(&pool->udp.found, slot);
@@ -124,8 +124,8 @@ static void mark_udp_slots(struct pool_slot *pool)
 	pool->udp.marked = pool->udp.posted;
 	for (uint32_t i = 0; i < pool->size; i++)
 		if (has_slot(&pool->udp.marked, i) !=
-		    !!(pool->slots[i].doubt & HF_DOUBT_HAS_EXCEPTIONS))
-			pool->slots[i].doubt ^= HF_DOUBT_HAS_EXCEPTIONS;
+		    !!(pool->slots[i].flags & HF_SLOT_UDP_EXCEPTIONS))
+			pool->slots[i].flags ^= HF_SLOT_UDP_EXCEPTIONS;
 }
 
 static bool serves_udp(const struct pool_slot *pool)
@@ -191,6 +191,6 @@ void hf_pools_configure_udp(struct hf_pools *p, const struct hf_service_table *n
 			continue;
 		pool->changed = now;
 		for (uint32_t i = 0; i < pool->size; i++)
-			pool->slots[i].doubt |= HF_DOUBT_FRESH;
+			pool->slots[i].flags |= HF_SLOT_RECENTLY_CHANGED;
 	}
 }

@@ -64,7 +64,7 @@ static struct hf_address tunnel_source_of(const struct hf_home_updater *u, uint1
 					     hf_backends_record(u->backends, id)->address.family };
 
 	memcpy(source.word, entry->source, sizeof(source.word));
-	source.word[source.family == 4 ? 0 : 3] |= entry->entropy & htonl(1);
+	source.word[source.family == 4 ? 0 : 3] |= entry->entropy_mask & htonl(1);
 	return source;
 }
 

@@ -183,7 +183,7 @@ static bool is_suspect(const struct hf_passive *s, const struct hf_plan_pool *po
 {
 	const uint16_t id = id_of_member(s, u);
 	const struct hf_backend_host *host = hf_home_updater_host(s->needs.settling, id);
-	const struct hf_connections *last = &s->needs.answers->backend[id].last;
+	const struct hf_conn_counters *last = &s->needs.answers->backend[id].last;
 	const struct hf_health_target *t =
 		hf_health_find_target(s->needs.health, key_of_member(pool, u));
 	const struct hf_penalty *first;

@@ -5,7 +5,7 @@
 
 #define ANSWER_MS 2000 /* syncd answers sooner, or never */
 
-bool hf_asking_add(struct hf_asking *a, const struct hf_question *question)
+bool hf_asking_add(struct hf_asking *a, const struct hf_flow_query *question)
 {
 	if (a->next.count == HF_ASKED_FLOWS)
 		return false;

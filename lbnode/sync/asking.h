@@ -20,7 +20,7 @@ struct hf_asked {
 	uint32_t ticket; /* 0: free */
 	struct hf_ms at;
 	uint32_t count;
-	struct hf_question question[HF_ASKED_FLOWS];
+	struct hf_flow_query question[HF_ASKED_FLOWS];
 };
 
 /* All zero at first. Its fields are asking.c's own. */
@@ -31,7 +31,7 @@ struct hf_asking {
 };
 
 /* Adds a question to the packet. False: it is full, and hf_asking_send() is due first. */
-bool hf_asking_add(struct hf_asking *asking, const struct hf_question *question);
+bool hf_asking_add(struct hf_asking *asking, const struct hf_flow_query *question);
 
 /* Returns the gathered questions with a new ticket, and begins an empty packet. NULL: there is
  * nothing to send, or too many packets are unanswered. Then the questions are dropped, and the

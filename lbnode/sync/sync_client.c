@@ -87,7 +87,7 @@ static void flush_questions(struct hf_sync_client *c)
 		hf_asking_end(asked);
 }
 
-void hf_sync_client_ask(struct hf_sync_client *c, const struct hf_question *question)
+void hf_sync_client_ask(struct hf_sync_client *c, const struct hf_flow_query *question)
 {
 	if (!c->status.connected || hf_asking_add(&c->asking, question))
 		return;
@@ -236,7 +236,7 @@ static void take_told(struct hf_sync_client *c, const Holdfast__Told *told)
 	if (!asked || count < 0)
 		return;
 	for (uint32_t i = 0; i < asked->count; i++) {
-		const struct hf_question *q = &asked->question[i];
+		const struct hf_flow_query *q = &asked->question[i];
 		const struct hf_record *record = find_told(records, count, q->flow_hash);
 
 		if (record)

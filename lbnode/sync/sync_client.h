@@ -32,7 +32,7 @@ struct hf_sync_client_calls {
 	/* The other nodes, and which flows each node owns. */
 	void (*cluster)(void *context, const struct hf_cluster_news *news);
 	/* No owner knows the flow; or, if not `all` of them have answered, none yet. */
-	void (*unknown)(void *context, const struct hf_question *question, bool all);
+	void (*unknown)(void *context, const struct hf_flow_query *question, bool all);
 	void *context;
 };
 
@@ -100,7 +100,7 @@ bool hf_sync_client_export(struct hf_sync_client *client, const struct hf_record
 			   struct hf_age age);
 
 /* Asks the owners about a flow. Their answer goes to `sharing`, or to calls->unknown(). */
-void hf_sync_client_ask(struct hf_sync_client *client, const struct hf_question *question);
+void hf_sync_client_ask(struct hf_sync_client *client, const struct hf_flow_query *question);
 
 /* Sends what was taken since the last time. False: some records must wait for the next time. */
 bool hf_sync_client_flush(struct hf_sync_client *client);

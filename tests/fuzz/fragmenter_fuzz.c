@@ -59,7 +59,7 @@ static void check_header(const uint8_t *ip, const uint8_t *original)
 		require(!memcmp(ip + 20, original + 20, header_length(ip) - 20));
 }
 
-static void reassemble(void *context, const struct hf_held *fragment)
+static void reassemble(void *context, const struct hf_held_packet *fragment)
 {
 	const uint8_t *ip = fragment->frame + ETH_HLEN;
 	const uint32_t offset = payload_offset(ip), length = payload_length(ip);
@@ -81,7 +81,7 @@ static void reassemble(void *context, const struct hf_held *fragment)
 
 /* The packet gets memory of its exact size, so that any read beyond it is noticed. */
 static bool split(const uint8_t *ip, uint32_t length, uint16_t fits,
-		  void (*take)(void *context, const struct hf_held *fragment), void *context)
+		  void (*take)(void *context, const struct hf_held_packet *fragment), void *context)
 {
 	struct hf_oversized *packet = calloc(1, sizeof(*packet) + ETH_HLEN + length);
 	bool is_valid;
@@ -94,7 +94,7 @@ static bool split(const uint8_t *ip, uint32_t length, uint16_t fits,
 	return is_valid;
 }
 
-static void split_again(void *context, const struct hf_held *fragment)
+static void split_again(void *context, const struct hf_held_packet *fragment)
 {
 	const uint32_t length = fragment->length - ETH_HLEN;
 	const struct reassembly *r = context;

@@ -258,7 +258,7 @@ static void a_backend_keeps_its_id_when_its_kind_changes(void **state)
 
 static int take_young(void *digest, void *data, size_t size)
 {
-	assert_int_equal(size, sizeof(struct hf_young_flow));
+	assert_int_equal(size, sizeof(struct hf_early_export));
 	memcpy(digest, data, sizeof(uint64_t));
 	return 0;
 }

@@ -174,7 +174,7 @@ static void handshake_flood(void **state)
 /* Where a flood comes from, as the program remembers its last flows. */
 static void sources_are_found(void **state)
 {
-	static struct hf_recent_flows recent[1024]; /* by CPU */
+	static struct hf_flow_cache recent[1024]; /* by CPU */
 	struct hf_flood flood = { 0 };
 	char text[HF_ADDRESS_TEXT];
 	uint8_t out[256];
@@ -186,7 +186,7 @@ static void sources_are_found(void **state)
 	CPU_ZERO(&first);
 	CPU_SET(0, &first);
 	assert_int_equal(sched_setaffinity(0, sizeof(first), &first), 0);
-	for (uint16_t port = 0; port < 8 * HF_RECENT_FLOWS; port++) {
+	for (uint16_t port = 0; port < 8 * HF_FLOW_CACHE_SIZE; port++) {
 		size_t length = sizeof(out);
 
 		frame_flow(&f, IPPROTO_TCP, "198.51.100.7", 1024 + port, "203.0.113.1", 80,
@@ -194,7 +194,7 @@ static void sources_are_found(void **state)
 		assert_int_equal(harness_run(&h, f.bytes, f.length, out, &length), XDP_TX);
 	}
 	assert_int_equal(bpf_map_lookup_elem(bpf_map__fd(h.bpf->maps.recent), &zero, recent), 0);
-	hf_flood_find_sources(&flood, recent[0].flow, HF_RECENT_FLOWS);
+	hf_flood_find_sources(&flood, recent[0].flow, HF_FLOW_CACHE_SIZE);
 	assert_int_equal(flood.source_count, 1);
 	assert_string_equal(hf_prefix_format(&flood.source[0], text), "198.51.100.0/24");
 }

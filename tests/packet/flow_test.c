@@ -209,9 +209,9 @@ static void a_forged_reset_is_taken_back(void **state)
 }
 
 /* Of all services. */
-static struct hf_connections count_connections(void)
+static struct hf_conn_counters count_connections(void)
 {
-	struct hf_connections sum = { 0 }, one;
+	struct hf_conn_counters sum = { 0 }, one;
 
 	for (uint32_t id = 0; id < 4; id++) {
 		hf_percpu_read(bpf_map__fd(h.bpf->maps.service_answers), id, (uint64_t *)&one,
@@ -232,8 +232,8 @@ static void watch_pins(void)
 
 static void what_became_of_connections_is_counted(void **state)
 {
-	const struct hf_connections before = count_connections();
-	struct hf_connections after;
+	const struct hf_conn_counters before = count_connections();
+	struct hf_conn_counters after;
 
 	(void)state;
 	for (int port = 5800; port < 5803; port++)

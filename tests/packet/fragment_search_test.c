@@ -44,7 +44,7 @@ static void put_on_wire(uint32_t verdict)
 		frame_take(&wire[sent++], verdict_out, verdict_length);
 }
 
-static void run_part(void *context, const struct hf_held *part)
+static void run_part(void *context, const struct hf_held_packet *part)
 {
 	(void)context;
 	put_on_wire(verdict_run_held(&h, part));
@@ -53,7 +53,7 @@ static void run_part(void *context, const struct hf_held *part)
 /* No fragment has come before its first one, so lbnode has none to hold. */
 static int split(void *context, void *data, size_t size)
 {
-	assert_int_not_equal(size, sizeof(struct hf_held));
+	assert_int_not_equal(size, sizeof(struct hf_held_packet));
 	assert_true(hf_make_fragments(data, run_part, context));
 	return 0;
 }
@@ -66,9 +66,9 @@ static int begin(void **state)
 	harness_fill_slots(&h, (struct hf_slot){ .backend = A, .home = A, .previous = B });
 	for (int id = A; id <= C; id++) {
 		host_add_local(HF_FORMAT("192.0.2.%d", id), HF_HOST_ON_OTHER);
-		h.bpf->bss->askable.backend[id] = id;
+		h.bpf->bss->returning_backends.backend[id] = id;
 	}
-	h.bpf->bss->askable.of_pool[0] = (union hf_span){ .first = A, .count = C };
+	h.bpf->bss->returning_backends.of_pool[0] = (union hf_span){ .first = A, .count = C };
 	ring = ring_buffer__new(bpf_map__fd(h.bpf->maps.held), split, NULL, NULL);
 	return !ring;
 }
@@ -248,7 +248,7 @@ static void fragments_reach_another_node_behind_their_first_one(void **state)
 {
 	(void)state;
 	add_peer();
-	harness_fill_slots(&h, (struct hf_slot){ .backend = A, .doubt = HF_DOUBT_FRESH });
+	harness_fill_slots(&h, (struct hf_slot){ .backend = A, .flags = HF_SLOT_RECENTLY_CHANGED });
 	for (uint32_t size = 1400; size <= 1480; size += 8) {
 		make_pieces(4, IPPROTO_UDP, size);
 		assert_int_equal(deliver(0), PEER);

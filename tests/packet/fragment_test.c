@@ -29,7 +29,7 @@
 
 static struct harness h;
 static struct outer o;
-static struct hf_held held;
+static struct hf_held_packet held;
 static int held_count;
 static struct ring_buffer *ring;
 
@@ -149,7 +149,7 @@ static void a_part_of_the_first_follows_the_others(void **state)
 	backend = forwarded(&f);
 	for (uint16_t port = 3501; port < 3520; port++) {
 		first(&f, false, port, 350);
-		held = (struct hf_held){ .ifindex = HARNESS_IFINDEX, .length = f.length };
+		held = (struct hf_held_packet){ .ifindex = HARNESS_IFINDEX, .length = f.length };
 		memcpy(held.frame, f.bytes, f.length);
 		assert_int_equal(verdict_run_held(&h, &held), XDP_TX);
 		assert_null(outer_decode(verdict_out, verdict_length, &o));

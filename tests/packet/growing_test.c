@@ -66,7 +66,7 @@ static void count_standing(void *counts, uint16_t pool, uint16_t backend,
 
 static uint32_t count_taken_over(enum hf_pool_member_state member_state)
 {
-	uint32_t counts[HF_HAS_LEFT + 1] = { 0 };
+	uint32_t counts[HF_IN_POOL_REMOVED + 1] = { 0 };
 
 	hf_takeover_standings(INSTANCE, count_standing, counts);
 	return counts[member_state];
@@ -85,13 +85,13 @@ static void the_next_agent_gets_each_standing_once(void **state)
 
 	(void)state;
 	for (uint16_t id = 1; id <= MANY; id++)
-		assert_int_equal(hf_dataplane_set_member_state(dp, 0, id, HF_LEAVES), 0);
-	assert_int_equal(count_taken_over(HF_LEAVES), MANY);
+		assert_int_equal(hf_dataplane_set_member_state(dp, 0, id, HF_IN_POOL_DRAINING), 0);
+	assert_int_equal(count_taken_over(HF_IN_POOL_DRAINING), MANY);
 	hf_dataplane_clean_standings(dp, is_odd, NULL);
 	for (uint16_t id = 2; id <= MANY; id += 2)
-		assert_int_equal(hf_dataplane_set_member_state(dp, 0, id, HF_IS_DOWN), 0);
-	assert_int_equal(count_taken_over(HF_LEAVES), 0);
-	assert_int_equal(count_taken_over(HF_IS_DOWN), MANY / 2);
+		assert_int_equal(hf_dataplane_set_member_state(dp, 0, id, HF_IN_POOL_DOWN), 0);
+	assert_int_equal(count_taken_over(HF_IN_POOL_DRAINING), 0);
+	assert_int_equal(count_taken_over(HF_IN_POOL_DOWN), MANY / 2);
 	assert_int_equal(hf_takeover_find_tables(INSTANCE, &ids), 0);
 	assert_true(ids.standings && ids.standings == dp->tables.standings);
 }
@@ -103,9 +103,9 @@ static void an_extension_from_before_a_downgrade_is_ignored(void **state)
 					   HF_MAX_STANDINGS, NULL);
 
 	(void)state;
-	assert_true(count_taken_over(HF_IS_DOWN) > 0);
+	assert_true(count_taken_over(HF_IN_POOL_DOWN) > 0);
 	assert_int_equal(hf_bpffs_pin(INSTANCE, "standings", earlier), 0);
-	assert_int_equal(count_taken_over(HF_IS_DOWN), 0);
+	assert_int_equal(count_taken_over(HF_IN_POOL_DOWN), 0);
 }
 
 static void server_ids_come_and_go_in_both_maps(void **state)

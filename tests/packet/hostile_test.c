@@ -225,8 +225,8 @@ static void checksums_over_options(void **state)
 
 static void set_macs(const uint8_t *own, const uint8_t *bridge)
 {
-	h.bpf->bss->macs[0] = own ? hf_mac(own) : 0;
-	h.bpf->bss->macs[1] = bridge ? hf_mac(bridge) : 0;
+	h.bpf->bss->macs[0] = own ? hf_read_mac(own) : 0;
+	h.bpf->bss->macs[1] = bridge ? hf_read_mac(bridge) : 0;
 }
 
 /* Floods of the switch, and what a promiscuous device sees of its neighbours: another node forwards

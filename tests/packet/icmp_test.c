@@ -497,9 +497,9 @@ static void senders_are_told_while_lbnode_is_away(void **state)
 
 	(void)state;
 	big_without_df(&f, 3);
-	h.bpf->bss->lbnode_seen_ms = verdict_us() / 1000 - 1000;
+	h.bpf->bss->lbnode_heartbeat_ms = verdict_us() / 1000 - 1000;
 	expect_answered(&h, &f, HF_COUNT_TOO_BIG_TOLD, &answer);
-	h.bpf->bss->lbnode_seen_ms = 0;
+	h.bpf->bss->lbnode_heartbeat_ms = 0;
 	h.bpf->bss->lacks_fragmenter = true;
 	expect_answered(&h, &f, HF_COUNT_TOO_BIG_TOLD, &answer);
 	h.bpf->bss->lacks_fragmenter = false;
@@ -534,14 +534,14 @@ static void too_big_and_not_told(void **state)
 	expect_dropped(&h, &f, HF_COUNT_DROP_TOO_BIG); /* no ICMP about ICMP */
 
 	/* A first fragment is answered, the others are not. */
-	h.bpf->bss->lbnode_seen_ms = verdict_us() / 1000 - 1000;
+	h.bpf->bss->lbnode_heartbeat_ms = verdict_us() / 1000 - 1000;
 	big(&f, false, 0, 4, 1500);
 	frame_fragment4(&f, 31, 0, true);
 	assert_int_equal(verdict_run(&h, &f), XDP_TX);
 	assert_int_equal(harness_counter(&h, HF_COUNT_TOO_BIG_TOLD), told + 1);
 	frame_fragment4(&f, 31, 200, true);
 	expect_dropped(&h, &f, HF_COUNT_FRAGMENTED);
-	h.bpf->bss->lbnode_seen_ms = 0;
+	h.bpf->bss->lbnode_heartbeat_ms = 0;
 
 	/* One client's share. */
 	began = verdict_us();

@@ -117,8 +117,8 @@ static void generate_tables(void)
 	}
 	harness_fill_slots(&h, (struct hf_slot){ .backend = choice,
 						 .previous = below(BACKENDS + 1),
-						 .doubt = below(2),
-						 .home = mode == HF_POOL_PINS ? 0 : home });
+						 .flags = below(2),
+						 .home = mode == HF_POOL_PINS_ALL ? 0 : home });
 	h.bpf->bss->pool_modes[0] = mode;
 	if (!below(4))
 		harness_set_nexthop(&h, "p", "a", 0);
@@ -140,7 +140,7 @@ static struct state generate_state(void)
 	const enum hf_pin_state state = s.port == 4 ? HF_PIN_UDP_NEW + below(2) : tcp[below(5)];
 	struct frame f;
 
-	if (s.port == 2 && h.bpf->bss->pool_modes[0] != HF_POOL_PINS)
+	if (s.port == 2 && h.bpf->bss->pool_modes[0] != HF_POOL_PINS_ALL)
 		s.port = 1; /* pools with MPTCP have no homes */
 	make_packet(&f, &s, s.flags, false);
 	s.digest = harness_digest(&f);
@@ -170,7 +170,9 @@ static void read_clock(void)
 /* Leaves all samples of the backends and of the settled services, or none for nearly 2 s. */
 static void set_samples(bool are_left)
 {
-	const uint32_t cells[] = { 1, 2, 3, HF_MAX_BACKENDS, HF_MAX_BACKENDS + 4, HF_WATCHED_ALL };
+	const uint32_t cells[] = {
+		1, 2, 3, HF_MAX_BACKENDS, HF_MAX_BACKENDS + 4, HF_SAMPLE_CELL_ALL
+	};
 	const uint64_t due = are_left ? 0 : verdict_us() + clock_ahead + 3700000;
 
 	for (size_t i = 0; i < sizeof(cells) / sizeof(cells[0]); i++)

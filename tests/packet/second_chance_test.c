@@ -177,7 +177,7 @@ static void pin_beside_silent_home(const struct frame *f)
 	harness_set_host(&h, HOME, false, false);
 	hf_flow_put((struct hf_flow_table){ h.flows, h.buckets }, digest,
 		    hf_pin(digest, STALE, HF_PIN_ESTABLISHED));
-	hf_expect_pin_of_pool(&h.bpf->bss->pin_ranges, digest, 0);
+	hf_mark_pool_pin_range(&h.bpf->bss->pin_ranges, digest, 0);
 }
 
 static void return_from_stale(struct frame *outer, const struct frame *inner)
@@ -232,7 +232,7 @@ static void an_owners_pin_from_an_earlier_connection_resets_nothing(void **state
 	pin_beside_silent_home(&f);
 	harness_set_host(&h, HOME, true, true);
 	harness_set_host(&h, STALE, false, false);
-	h.bpf->bss->was_visible[STALE] = UINT32_MAX;
+	h.bpf->bss->ever_visible_services[STALE] = UINT32_MAX;
 	envelop(&outer, &f, 0, 2);
 	assert_int_equal(to_backend(&outer, &f), HOME);
 	assert_int_equal(o.ttl, 255);
@@ -250,7 +250,7 @@ static void a_node_without_its_agent_asks_about_a_pin_that_was_returned(void **s
 	pin_beside_silent_home(&f);
 	harness_set_host_facts(&h, STALE, (struct hf_host_facts){ .returns = HF_RETURNS_TCP });
 	return_from_stale(&outer, &f);
-	h.bpf->bss->lbnode_seen_ms = now - 2000;
+	h.bpf->bss->lbnode_heartbeat_ms = now - 2000;
 	assert_int_equal(to_backend(&outer, &f), STALE); /* too young for a record */
 	harness_fill_slots(&h, (struct hf_slot){ .backend = STALE, .home = STALE });
 	expect_sent(&outer, &f, NODE2, 0, 1);
@@ -258,7 +258,7 @@ static void a_node_without_its_agent_asks_about_a_pin_that_was_returned(void **s
 	cell = hf_flow_find((struct hf_flow_table){ h.flows, h.buckets }, harness_digest(&f), &pin);
 	*cell = pin & ~HF_PIN_IDLE_MASK;
 	expect_sent(&outer, &f, NODE2, 0, 1);
-	h.bpf->bss->lbnode_seen_ms = now + 60000;
+	h.bpf->bss->lbnode_heartbeat_ms = now + 60000;
 	assert_int_equal(to_backend(&outer, &f), STALE);
 }
 
@@ -289,7 +289,7 @@ static void a_node_that_is_a_backend_resets_nothing_while_nodes_change(void **st
 	assert_true(ends_after_one_round(&f, XDP_DROP) || ends_after_one_round(&f, XDP_DROP));
 	envelop(&outer, &unknown, 1, 2);
 	expect_dropped(&h, &outer, HF_COUNT_DROP_STRAY);
-	h.bpf->bss->was_visible[STALE] = UINT32_MAX;
+	h.bpf->bss->ever_visible_services[STALE] = UINT32_MAX;
 	harness_set_host(&h, STALE, false, false);
 	expect_dropped(&h, &f, HF_COUNT_DROP_STRAY);
 	h.bpf->bss->has_failed_over[0] = true;
@@ -305,7 +305,7 @@ static void a_new_udp_flow_is_pinned_where_it_came_in(void **state)
 	struct frame f, outer;
 
 	(void)state;
-	harness_fill_slots(&h, (struct hf_slot){ .backend = 3, .doubt = HF_DOUBT_HAS_EXCEPTIONS });
+	harness_fill_slots(&h, (struct hf_slot){ .backend = 3, .flags = HF_SLOT_UDP_EXCEPTIONS });
 	frame_flow(&f, IPPROTO_UDP, CLIENT4, 1000, VIP4, 7, 0, 10);
 	/* As the last owner. */
 	envelop(&outer, &f, 1 | SEND_BACK, 3);
@@ -314,7 +314,7 @@ static void a_new_udp_flow_is_pinned_where_it_came_in(void **state)
 	expect_sent(&f, &f, NODE2, SEND_BACK, 1);
 	envelop(&outer, &f, 2, 1);
 	assert_int_equal(to_backend(&outer, &f), 3);
-	harness_fill_slots(&h, (struct hf_slot){ .backend = 4, .doubt = HF_DOUBT_HAS_EXCEPTIONS });
+	harness_fill_slots(&h, (struct hf_slot){ .backend = 4, .flags = HF_SLOT_UDP_EXCEPTIONS });
 	assert_int_equal(to_backend(&f, &f), 3);
 }
 
@@ -483,7 +483,7 @@ static void change_slots(bool fresh)
 
 		assert_int_equal(bpf_map_lookup_elem(fd, &i, &slot), 0);
 		slot.previous = slot.backend % 4 + 1;
-		slot.doubt = fresh;
+		slot.flags = fresh;
 		assert_int_equal(bpf_map_update_elem(fd, &i, &slot, 0), 0);
 	}
 	close(fd);
@@ -677,7 +677,7 @@ static void a_node_that_has_just_lost_its_peers_guesses_nothing(void **state)
 	struct frame f;
 
 	(void)state;
-	harness_fill_slots(&h, (struct hf_slot){ .backend = 3, .doubt = HF_DOUBT_HAS_EXCEPTIONS });
+	harness_fill_slots(&h, (struct hf_slot){ .backend = 3, .flags = HF_SLOT_UDP_EXCEPTIONS });
 	table.peer[2].nexthop = table.peer[3].nexthop = 0;
 	harness_put_cluster(&h, &table);
 	h.bpf->bss->nodes_changed_ns = verdict_us() * 1000;

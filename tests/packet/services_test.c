@@ -242,7 +242,7 @@ static void leave(void)
 	fd = bpf_map_get_fd_by_id(id);
 	assert_int_equal(bpf_map_lookup_elem(fd, &zero, table), 0);
 	for (uint32_t i = 0; i < HF_SERVICE_CELLS; i++)
-		table->cell[i].is_leaving = 1;
+		table->cell[i].is_draining = 1;
 	assert_int_equal(bpf_map_update_elem(fd, &zero, table, 0), 0);
 	close(fd);
 	free(table);

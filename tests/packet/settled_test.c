@@ -152,7 +152,7 @@ static uint32_t count_marked_ranges(void)
 /* As if each SYN were for another backend, which had its last sample `ago` microseconds ago. */
 static void send_syns_to_many(uint16_t first, uint16_t count, uint64_t ago)
 {
-	const uint32_t backend = A, all = HF_WATCHED_ALL;
+	const uint32_t backend = A, all = HF_SAMPLE_CELL_ALL;
 	const int watched = bpf_map__fd(h.bpf->maps.watched);
 	uint64_t last;
 
@@ -273,11 +273,11 @@ static void a_restarted_lbhost_still_returns_what_a_wrong_pin_sends(void **state
 	(void)state;
 	set_slots(A, 0, A);
 	pin_as(D, HF_PIN_ESTABLISHED);
-	hf_expect_pin_of_pool(&h.bpf->bss->pin_ranges, harness_digest(&ack), 0);
+	hf_mark_pool_pin_range(&h.bpf->bss->pin_ranges, harness_digest(&ack), 0);
 	harness_set_host_facts(
 		&h, D, (struct hf_host_facts){ .returns = HF_RETURNS_ERRORS_TOO, .hides = true });
 	assert_string_equal(path_of(&ack), "d");
-	h.bpf->bss->was_visible[D] = UINT32_MAX;
+	h.bpf->bss->ever_visible_services[D] = UINT32_MAX;
 	harness_end_turn(&h);
 	assert_string_equal(path_of(&ack), "DAd");
 }
@@ -306,16 +306,16 @@ static void a_pin_to_an_absent_backend_comes_last(void **state)
 	(void)state;
 	set_slots(A, 0, A);
 	pin_as(D, HF_PIN_ESTABLISHED);
-	hf_expect_pin_of_pool(&h.bpf->bss->pin_ranges, harness_digest(&ack), 0);
-	h.bpf->bss->was_visible[D] = UINT32_MAX;
+	hf_mark_pool_pin_range(&h.bpf->bss->pin_ranges, harness_digest(&ack), 0);
+	h.bpf->bss->ever_visible_services[D] = UINT32_MAX;
 	harness_set_host(&h, D, false, false);
 	assert_string_equal(path_of(&ack), "A");
-	h.bpf->bss->pool_modes[0] = HF_POOL_PINS; /* as on a node that has just booted */
+	h.bpf->bss->pool_modes[0] = HF_POOL_PINS_ALL; /* as on a node that has just booted */
 	harness_end_turn(&h);
 	assert_string_equal(path_of(&ack), "A");
 	close(connection);
 	assert_string_equal(path_of(&ack), "Ad");
-	h.bpf->bss->was_visible[D] = 0;
+	h.bpf->bss->ever_visible_services[D] = 0;
 	harness_end_turn(&h);
 	assert_string_equal(path_of(&ack), "d");
 }
@@ -332,7 +332,7 @@ static void a_udp_flow_leaves_an_absent_backend_that_is_down(void **state)
 		    hf_pin(digest, D, HF_PIN_UDP));
 	harness_set_down(&h, D - A, true);
 	harness_set_host(&h, D, false, false);
-	h.bpf->bss->was_visible[D] = UINT32_MAX;
+	h.bpf->bss->ever_visible_services[D] = UINT32_MAX;
 	set_slots(A, 0, A);
 	assert_string_equal(path_of(&datagram), "a");
 }
@@ -388,7 +388,8 @@ static void nobody_is_tried_before_a_settled_home_that_returns_nothing(void **st
 static void the_previous_backend_is_tried_while_its_slot_is_fresh(void **state)
 {
 	(void)state;
-	harness_fill_slots(&h, (struct hf_slot){ A, .previous = B, .doubt = HF_DOUBT_FRESH, A });
+	harness_fill_slots(
+		&h, (struct hf_slot){ A, .previous = B, .flags = HF_SLOT_RECENTLY_CHANGED, A });
 	harness_set_host(&h, A, false, false);
 	assert_string_equal(path_from(1, HF_TCP_ACK), "Ba");
 }
@@ -438,7 +439,7 @@ static void backends_without_a_list_are_tried_too(void **state)
 	(void)state;
 	set_slots(A, 0, A);
 	harness_set_host(&h, D, true, false);
-	h.bpf->bss->unlisted[0].backend[0] = D;
+	h.bpf->bss->unlisted_backends[0].backend[0] = D;
 	assert_string_equal(path_of(&ack), "ADa");
 	assert_int_equal(count_pins(), 0);
 }
@@ -446,8 +447,8 @@ static void backends_without_a_list_are_tried_too(void **state)
 static void make_all_askable(void)
 {
 	for (int id = A; id <= D; id++)
-		h.bpf->bss->askable.backend[id] = id;
-	h.bpf->bss->askable.of_pool[0] = (union hf_span){ .first = A, .count = D };
+		h.bpf->bss->returning_backends.backend[id] = id;
+	h.bpf->bss->returning_backends.of_pool[0] = (union hf_span){ .first = A, .count = D };
 }
 
 static void the_whole_pool_is_tried_before_a_reset(void **state)
@@ -482,16 +483,16 @@ static void no_reset_comes_before_the_first_answer_of_any_backend(void **state)
 {
 	(void)state;
 	set_slots(A, 0, 0);
-	h.bpf->bss->pool_modes[0] = HF_POOL_PINS;
+	h.bpf->bss->pool_modes[0] = HF_POOL_PINS_ALL;
 	make_all_askable();
 	for (int id = A; id <= D; id++)
 		harness_set_host(&h, id, false, false);
-	h.bpf->bss->backends_return = false;
+	h.bpf->bss->has_returning_backends = false;
 	assert_string_equal(path_of(&ack), "A");
 	assert_string_equal(path_of(&ack), "A");
 	assert_int_equal(count_pins(), 0);
 
-	h.bpf->bss->askable.of_pool[0].count = 0; /* none has lbhost */
+	h.bpf->bss->returning_backends.of_pool[0].count = 0; /* none has lbhost */
 	assert_string_equal(path_of(&ack), "a");
 	assert_int_equal(count_pins(), 1);
 }
@@ -502,7 +503,7 @@ static void the_home_stands_in_for_a_backend_that_is_too_new(void **state)
 
 	(void)state;
 	harness_fill_slots(
-		&h, (struct hf_slot){ .backend = B, .home = A, .doubt = HF_DOUBT_NEW_BACKEND });
+		&h, (struct hf_slot){ .backend = B, .home = A, .flags = HF_SLOT_NEW_BACKEND });
 	host_client_packet(&syn, 4, HF_TCP_SYN);
 	assert_string_equal(path_of(&syn), "A");
 }
@@ -513,7 +514,7 @@ static void a_pool_without_homes_learns_from_returns(void **state)
 	const int connection = host_connect(4);
 
 	(void)state;
-	h.bpf->bss->pool_modes[0] = HF_POOL_PINS;
+	h.bpf->bss->pool_modes[0] = HF_POOL_PINS_ALL;
 	set_slots(B, A, 0);
 	assert_string_equal(path_from(1, HF_TCP_ACK), "BAb");
 	assert_int_equal(count_pins(), 0);
@@ -530,7 +531,7 @@ static void a_new_connection_does_not_follow_an_old_pin(void **state)
 	(void)state;
 	set_slots(A, 0, A);
 	pin_as(D, HF_PIN_ESTABLISHED);
-	hf_expect_pin_of_pool(&h.bpf->bss->pin_ranges, harness_digest(&ack), 0);
+	hf_mark_pool_pin_range(&h.bpf->bss->pin_ranges, harness_digest(&ack), 0);
 	host_client_packet(&syn, 4, HF_TCP_SYN);
 	assert_string_equal(path_of(&syn), "A");
 	/* Its packets do not depend on the pin's backend, which may just have died. */

@@ -47,7 +47,7 @@ static struct hf_sweeper sweeper;
 static struct hf_marks *marks;
 static uint64_t counters[HF_SHARING_COUNTER_END];
 static int64_t now;
-static struct hf_held held;
+static struct hf_held_packet held;
 static int held_count;
 static struct ring_buffer *ring;
 

@@ -33,9 +33,9 @@
 static struct harness h;
 static struct outer o;
 static struct ring_buffer *held_ring, *questions;
-static struct hf_held held;
-static struct hf_question question;
-static struct hf_urgent urgent;
+static struct hf_held_packet held;
+static struct hf_flow_query question;
+static struct hf_urgent_export urgent;
 static int taken;
 
 static int take_held(void *context, void *data, size_t size)
@@ -49,7 +49,7 @@ static int take_held(void *context, void *data, size_t size)
 static int take_question(void *context, void *data, size_t size)
 {
 	(void)context;
-	if (size == sizeof(struct hf_young_flow)) /* no backend here has lbhost */
+	if (size == sizeof(struct hf_early_export)) /* no backend here has lbhost */
 		return 0;
 	taken++;
 	if (size == sizeof(question))
@@ -322,7 +322,7 @@ static void unknown_connections_are_asked_for(void **state)
 		assert_int_equal(ring_buffer__consume(held_ring), 1);
 		assert_int_equal(take_questions(), 1);
 		assert_true(question.is_join);
-		assert_int_equal(question.flow_hash, held.datagram);
+		assert_int_equal(question.flow_hash, held.datagram_key);
 		/* Nobody knows it. The client tries again, and now they do. */
 		assert_int_equal(verdict_run_held(&h, &held), XDP_DROP);
 		assert_int_equal(harness_counter(&h, HF_COUNT_DROP_JOIN), dropped + 1);

@@ -23,9 +23,9 @@ extern struct talk {
 	struct harness node;
 	struct hf_sharing sharing;
 	uint64_t counters[HF_SHARING_COUNTER_END];
-	struct outer sent;	   /* by the node, last */
-	struct hf_host_claim said; /* by the host, last */
-	struct hf_claimed heard;   /* by the node, last */
+	struct outer sent;	     /* by the node, last */
+	struct hf_host_claim said;   /* by the host, last */
+	struct hf_claim_event heard; /* by the node, last */
 	int said_count, heard_count;
 	struct hf_record exported;
 	struct hf_age exported_age;

@@ -16,7 +16,7 @@ uint32_t verdict_run(struct harness *h, const struct frame *f)
 	return harness_run(h, f->bytes, f->length, verdict_out, &verdict_length);
 }
 
-uint32_t verdict_run_held(struct harness *h, const struct hf_held *held)
+uint32_t verdict_run_held(struct harness *h, const struct hf_held_packet *held)
 {
 	struct hf_frame_run run = { held->frame, held->length, 0, verdict_out,
 				    sizeof(verdict_out) };

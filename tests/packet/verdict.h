@@ -15,7 +15,7 @@ extern size_t verdict_length;
 uint32_t verdict_run(struct harness *h, const struct frame *f);
 
 /* The same, by the program that takes what the agent has held. */
-uint32_t verdict_run_held(struct harness *h, const struct hf_held *held);
+uint32_t verdict_run_held(struct harness *h, const struct hf_held_packet *held);
 
 /* It must come out in an outer header, itself untouched, with nothing behind; *o is filled. */
 void expect_forwarded(struct harness *h, const struct frame *f, struct outer *o);

@@ -7,7 +7,7 @@ static struct hf_asking asking;
 
 static struct hf_asked *ask_one(uint64_t digest, struct hf_ms now)
 {
-	const struct hf_question question = { .flow_hash = digest };
+	const struct hf_flow_query question = { .flow_hash = digest };
 
 	assert_true(hf_asking_add(&asking, &question));
 	return hf_asking_send(&asking, now);
@@ -31,7 +31,7 @@ static void an_answer_finds_its_questions(void **state)
 
 static void a_packet_has_its_limit(void **state)
 {
-	const struct hf_question question = { .flow_hash = 3 };
+	const struct hf_flow_query question = { .flow_hash = 3 };
 
 	(void)state;
 	assert_null(hf_asking_send(&asking, HF_MS(0)));

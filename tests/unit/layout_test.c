@@ -49,52 +49,53 @@ static void describe_backends(void)
 {
 	FIELD(hf_backend, address[0]);
 	FIELD(hf_backend, source[0]);
-	NAMED_FIELD(hf_backend, entropy, "hf_backend.entropy");
+	NAMED_FIELD(hf_backend, entropy_mask, "hf_backend.entropy");
 	FIELD(hf_backend, checksum);
 	FIELD(hf_backend, nexthop);
 	FIELD(hf_backend, gue_port);
 	FIELD(hf_backend, encapsulation);
 	NAMED_FIELD(hf_backend, member_state, "hf_backend.standing");
 	FIELD(hf_backend, identity);
-	NAMED_FIELD(hf_backend, is_divided, "hf_backend.is_divided");
-	NAMED_FIELD(hf_backend, answers, "hf_backend.answers");
-	NAMED_FIELD(hf_backend, returns, "hf_backend.returns");
-	NAMED_FIELD(hf_backend, lists, "hf_backend.lists");
-	NAMED_FIELD(hf_backend, hides, "hf_backend.hides");
-	NAMED_FIELD(hf_backend, visible, "hf_backend.visible");
+	NAMED_FIELD(hf_backend, has_per_pool_state, "hf_backend.is_divided");
+	NAMED_FIELD(hf_backend, supports_claims, "hf_backend.answers");
+	NAMED_FIELD(hf_backend, return_support, "hf_backend.returns");
+	NAMED_FIELD(hf_backend, has_conn_list, "hf_backend.lists");
+	NAMED_FIELD(hf_backend, has_hidden_sockets, "hf_backend.hides");
+	NAMED_FIELD(hf_backend, visible_services, "hf_backend.visible");
 	FIELD(hf_cluster, own_address[0]);
 	FIELD(hf_cluster, by_address[0]);
-	NAMED_FIELD(hf_cluster, peer[0].entropy, "hf_cluster.peer[0].entropy");
+	NAMED_FIELD(hf_cluster, peer[0].entropy_mask, "hf_cluster.peer[0].entropy");
 	FIELD(hf_cluster, shard[0].candidate[0]);
 	fprintf(out, "encapsulations %d %d %d %d\n", HF_ENCAP_IPIP_OVER_IPV4,
 		HF_ENCAP_IPIP_OVER_IPV6, HF_ENCAP_GUE_OVER_IPV4, HF_ENCAP_GUE_OVER_IPV6);
-	fprintf(out, "standings %d %d %d %d %d, key %x\n", HF_SERVES, HF_CUT_OFF, HF_LEAVES,
-		HF_IS_DOWN, HF_HAS_LEFT, hf_member_state_key(1, 2));
+	fprintf(out, "standings %d %d %d %d %d, key %x\n", HF_IN_POOL_ACTIVE, HF_IN_POOL_CUT_OFF,
+		HF_IN_POOL_DRAINING, HF_IN_POOL_DOWN, HF_IN_POOL_REMOVED,
+		hf_member_state_key(1, 2));
 }
 
 static void describe_services(void)
 {
 	FIELD(hf_slot, backend);
 	FIELD(hf_slot, previous);
-	NAMED_FIELD(hf_slot, doubt, "hf_slot.doubt");
+	NAMED_FIELD(hf_slot, flags, "hf_slot.doubt");
 	FIELD(hf_slot, home);
 	FIELD(hf_service, address[0]);
 	FIELD(hf_service, port);
 	FIELD(hf_service, last_port);
 	FIELD(hf_service, protocol);
-	NAMED_FIELD(hf_service, look, "hf_service.look");
+	NAMED_FIELD(hf_service, pass, "hf_service.look");
 	FIELD(hf_service, client_bits);
 	FIELD(hf_service, family);
 	FIELD(hf_service, is_stateless);
 	FIELD(hf_service, has_last_chance);
-	NAMED_FIELD(hf_service, is_leaving, "hf_service.is_leaving");
+	NAMED_FIELD(hf_service, is_draining, "hf_service.is_leaving");
 	FIELD(hf_service, rejects);
-	NAMED_FIELD(hf_service, has_names, "hf_service.has_names");
+	NAMED_FIELD(hf_service, has_server_ids, "hf_service.has_names");
 	FIELD(hf_service, id);
 	FIELD(hf_service, pool);
 	FIELD(hf_service, table_size);
 	FIELD(hf_service, vip_bits);
-	NAMED_FIELD(hf_service_table, look[0].family, "hf_service_table.look[0].family");
+	NAMED_FIELD(hf_service_table, passes[0].family, "hf_service_table.look[0].family");
 	FIELD(hf_service_table, has_vip[0]);
 	FIELD(hf_service_table, cell[0].id);
 	FIELD(hf_layout, buckets);

@@ -49,9 +49,9 @@ static struct hf_backend_facts choose_backend(uint16_t id)
 		{ .host = 1, .has_next_hop = true, .lists = true, .hides = true },
 		{ .has_next_hop = true }, /* without lbhost */
 		{ .has_next_hop = true, .has_stopped = true },
-		{ .has_next_hop = true, .is_absent = true, .member_state = HF_IS_DOWN },
+		{ .has_next_hop = true, .is_absent = true, .member_state = HF_IN_POOL_DOWN },
 		{ .lists = true, .sees_sockets = true }, /* without a route */
-		{ .member_state = HF_HAS_LEFT },
+		{ .member_state = HF_IN_POOL_REMOVED },
 	};
 	const uint32_t count = sizeof(kinds) / sizeof(*kinds) - (id != HOME);
 	struct hf_backend_facts b = kinds[choose(&of_flow, count)];
@@ -84,14 +84,14 @@ static void choose_slot_and_pin(void)
 	f.slot = (struct hf_slot){ .backend = CHOICE, .home = home };
 	f.has_homes = home || choose(&of_flow, 2);
 	named = (struct hf_backend_facts){ 0 };
-	f.former.member_state = f.home.member_state = HF_HAS_LEFT;
+	f.former.member_state = f.home.member_state = HF_IN_POOL_REMOVED;
 	f.choice = choose_backend(CHOICE);
 	if (home)
 		f.home = home == CHOICE ? f.choice : choose_backend(HOME);
 	if (!id)
 		return;
 	f.pinned = backend_with(id).id ? backend_with(id) : choose_backend(id);
-	if (f.pinned.member_state == HF_HAS_LEFT) /* such a pin does not count */
+	if (f.pinned.member_state == HF_IN_POOL_REMOVED) /* such a pin does not count */
 		f.pinned = (struct hf_backend_facts){ 0 };
 	else
 		f.pin = pins[choose(&of_flow, 3)];
@@ -136,7 +136,7 @@ static void choose_tcp_packet(void)
 	f.was_returned = f.returned_by || (f.hops && choose(&of_flow, 2));
 	hf_tries_order(&f.tries, f.pin, &f.slot,
 		       &(struct hf_suspects){ .named = f.named, .former = f.former.id },
-		       f.home.member_state == HF_IS_DOWN);
+		       f.home.member_state == HF_IN_POOL_DOWN);
 	for (int i = 0; i < HF_TRIES; i++)
 		f.tries.host[i] = backend_with(f.tries.backend[i]).host;
 	next = hf_tries_next(&f.tries, f.returned_by);

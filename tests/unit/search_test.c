@@ -135,7 +135,7 @@ static void a_denied_pin_waits_for_the_route_to_a_living_backend(void **state)
 	expect_try_and_return(WEB1);
 	assert_int_equal(take_step(), HF_SEARCH_FOLLOW_PIN);
 	assert_true(step.must_wait);
-	f.choice.member_state = HF_IS_DOWN;
+	f.choice.member_state = HF_IN_POOL_DOWN;
 	assert_int_equal(take_step(), HF_SEARCH_FOLLOW_PIN);
 	assert_false(step.must_wait);
 }
@@ -167,7 +167,7 @@ static void a_hiding_home_does_not_end_the_search_in_a_fresh_slot(void **state)
 	expect_try_and_return(WEB1);
 	expect_try_and_return(WEB3);
 	assert_int_equal(take_step(), HF_SEARCH_ASK_PEER);
-	f.slot.doubt = HF_DOUBT_FRESH;
+	f.slot.flags = HF_SLOT_RECENTLY_CHANGED;
 	assert_int_equal(take_step(), HF_SEARCH_TRY_REST);
 }
 
@@ -215,7 +215,7 @@ static void a_denied_guess_gives_way_to_the_home(void **state)
 static void a_dead_home_is_not_the_last_resort(void **state)
 {
 	(void)state;
-	f.home = (struct hf_backend_facts){ .id = WEB1, .member_state = HF_IS_DOWN };
+	f.home = (struct hf_backend_facts){ .id = WEB1, .member_state = HF_IN_POOL_DOWN };
 	f.choice = (struct hf_backend_facts){ .id = WEB3, .has_next_hop = true };
 	f.peer = 0;
 	assert_int_equal(take_step(), HF_SEARCH_GIVE_UP);

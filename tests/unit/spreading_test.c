@@ -100,7 +100,7 @@ static uint32_t learn(int node)
 	return hf_pools_learn_serving(nodes[node].pools, nodes[node].backends, 60000, &access);
 }
 
-/* HF_HAS_LEFT: it is not in that pool. */
+/* HF_IN_POOL_REMOVED: it is not in that pool. */
 static enum hf_pool_member_state member_state_of(int node, uint16_t pool, uint8_t host)
 {
 	const struct hf_memberships *m = &nodes[node].pools->memberships;
@@ -112,7 +112,7 @@ static enum hf_pool_member_state member_state_of(int node, uint16_t pool, uint8_
 		if (of->pool == pool && (ntohl(b->address.word[0]) & 0xff) == host)
 			return hf_membership_member_state(of);
 	}
-	return HF_HAS_LEFT;
+	return HF_IN_POOL_REMOVED;
 }
 
 static void set_first_backend(int node, enum hf_pool_member_state member_state)
@@ -128,9 +128,9 @@ static void a_backend_follows_its_services_into_other_pools(void **state)
 				 POOL_OF(a, 1) POOL_OF(b, 2) POOL_OF(c, 3)));
 	post_all(CANARY);
 	assert_int_equal(learn(OTHER), 1);
-	assert_int_equal(member_state_of(OTHER, 0, 9), HF_LEAVES);
-	assert_int_equal(member_state_of(OTHER, 1, 9), HF_LEAVES);
-	assert_int_equal(member_state_of(OTHER, 2, 9), HF_HAS_LEFT);
+	assert_int_equal(member_state_of(OTHER, 0, 9), HF_IN_POOL_DRAINING);
+	assert_int_equal(member_state_of(OTHER, 1, 9), HF_IN_POOL_DRAINING);
+	assert_int_equal(member_state_of(OTHER, 2, 9), HF_IN_POOL_REMOVED);
 	assert_int_equal(learn(OTHER), 0);
 }
 
@@ -143,8 +143,8 @@ static void nodes_that_swap_pools_both_get_heard(void **state)
 	post_all(CANARY);
 	for (int node = 0; node < NODES; node++) {
 		assert_int_equal(learn(node), 2);
-		assert_int_equal(member_state_of(node, 0, 2), HF_LEAVES);
-		assert_int_equal(member_state_of(node, 0, 1), HF_SERVES);
+		assert_int_equal(member_state_of(node, 0, 2), HF_IN_POOL_DRAINING);
+		assert_int_equal(member_state_of(node, 0, 1), HF_IN_POOL_ACTIVE);
 	}
 }
 
@@ -154,15 +154,16 @@ static void the_canary_reports_its_checks(void **state)
 	start_node(CANARY, CONFIG(SERVICE(1, a), POOL_OF(a, 9)));
 	start_node(OTHER, CONFIG(SERVICE(1, a), POOL_OF(a, 1)));
 	for (int turn = 0; turn < 4; turn++) {
-		set_first_backend(CANARY, turn % 2 ? HF_IS_DOWN : HF_SERVES);
+		set_first_backend(CANARY, turn % 2 ? HF_IN_POOL_DOWN : HF_IN_POOL_ACTIVE);
 		post_all(CANARY);
 		assert_int_equal(learn(OTHER), 1);
-		assert_int_equal(member_state_of(OTHER, 0, 9), turn % 2 ? HF_IS_DOWN : HF_LEAVES);
+		assert_int_equal(member_state_of(OTHER, 0, 9),
+				 turn % 2 ? HF_IN_POOL_DOWN : HF_IN_POOL_DRAINING);
 	}
 	assert_int_equal(learn(OTHER), 0);
 	nodes[OTHER].pools->settled.pool[0].agreement = HF_TABLES_AGREE; /* it was rolled back */
 	assert_int_equal(learn(OTHER), 1);
-	assert_int_equal(member_state_of(OTHER, 0, 9), HF_LEAVES);
+	assert_int_equal(member_state_of(OTHER, 0, 9), HF_IN_POOL_DRAINING);
 }
 
 static void any_node_ends_a_report_of_a_backend_that_is_up(void **state)
@@ -174,7 +175,7 @@ static void any_node_ends_a_report_of_a_backend_that_is_up(void **state)
 	(void)state;
 	start_node(CANARY, CONFIG(SERVICE(1, a), POOL_OF(a, 1)));
 	start_node(OTHER, CONFIG(SERVICE(1, a), POOL_OF(a, 1)));
-	set_first_backend(CANARY, HF_IS_DOWN);
+	set_first_backend(CANARY, HF_IN_POOL_DOWN);
 	post_all(CANARY);
 	access = access_of(OTHER);
 	hf_pools_withdraw_drains(nodes[OTHER].pools, &access);

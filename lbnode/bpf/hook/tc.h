@@ -17,7 +17,7 @@
 
 HF_INLINE bool hf_is_in_transit(struct __sk_buff *skb, int *verdict)
 {
-	if (skb->tc_index == HF_TC_SEGMENTING && skb->ifindex == node_link)
+	if (skb->tc_index == HF_TC_SEGMENTING && skb->ifindex == node_link_ifindex)
 		*verdict = hf_reinject_segment(skb);
 	else if (hf_has_node_link_mac((void *)(long)skb->data, ETH_ALEN,
 				      (void *)(long)skb->data_end))
@@ -124,7 +124,7 @@ __attribute__((noinline)) int hf_add_outer_to_csum(struct __sk_buff *skb, __u32 
 /* lbhost's program runs next, unless the frame is on another interface or must be read again. */
 HF_INLINE struct hf_outcome hf_deliver_to_own_backend(struct __sk_buff *skb)
 {
-	if (HF_LIKELY(skb->ifindex != node_link && skb->tc_index != HF_TC_STALE_OFFSETS))
+	if (HF_LIKELY(skb->ifindex != node_link_ifindex && skb->tc_index != HF_TC_STALE_OFFSETS))
 		return hf_end_by(XDP_PASS, HF_COUNT_FORWARDED);
 	bpf_redirect(backend_interface, BPF_F_INGRESS);
 	return hf_end_by(XDP_REDIRECT, HF_COUNT_FORWARDED);

@@ -17,7 +17,7 @@ HF_INLINE const struct hf_service_table *hf_service_table_at(__u32 key)
 /* The service table in force; NULL: lbnode has not written one yet. */
 HF_INLINE const struct hf_service_table *hf_services(void)
 {
-	return hf_service_table_at(HF_SERVICES_NOW);
+	return hf_service_table_at(HF_SERVICES_ACTIVE);
 }
 
 /* The cluster's table in force; NULL: this node does not know its cluster yet. */
@@ -39,7 +39,7 @@ HF_INLINE struct hf_outcome hf_refuse(const struct hf_service_table *table,
 HF_INLINE struct hf_outcome hf_end_without_service(const struct hf_service_table *table,
 						   const struct hf_packet *p)
 {
-	return closes_other_ports ? hf_refuse(table, p, HF_COUNT_DROP_NO_SERVICE) : hf_pass();
+	return drops_other_ports ? hf_refuse(table, p, HF_COUNT_DROP_NO_SERVICE) : hf_pass();
 }
 
 HF_INLINE void hf_account(struct hf_traffic *t, __u16 length, bool is_new)
@@ -81,7 +81,7 @@ HF_INLINE void hf_begin_by_pin(struct hf_flow *f, __u64 pin)
 }
 
 /* A SYN goes past the pin. That becomes silent, as after a return, so a list can replace it. */
-HF_INLINE void hf_begin_past_pin(const struct hf_recent_flow *cached, __u64 *cell)
+HF_INLINE void hf_begin_past_pin(const struct hf_cached_flow *cached, __u64 *cell)
 {
 	hf_history_remove(cached->flow_hash, hf_pin_backend(cached->pin));
 	hf_history_add(cached->flow_hash, hf_history_key_bypass(hf_pin_backend(cached->pin)));
@@ -90,7 +90,7 @@ HF_INLINE void hf_begin_past_pin(const struct hf_recent_flow *cached, __u64 *cel
 
 /* Carries out the decision for a whole packet of the flow in `r`, and changes its pin. Stores the
  * backend in f->backend_id, and what else happens to the packet in f->instead. */
-HF_INLINE void hf_carry_out(struct hf_flow *f, const struct hf_recent_flow *cached,
+HF_INLINE void hf_carry_out(struct hf_flow *f, const struct hf_cached_flow *cached,
 			    enum hf_decision decision)
 {
 	const __u8 tcp_flags = f->packet->tcp_flags;
@@ -118,7 +118,7 @@ HF_INLINE void hf_carry_out(struct hf_flow *f, const struct hf_recent_flow *cach
 	}
 }
 
-HF_INLINE void hf_balance(struct hf_flow *f, struct hf_recent_flow *cached)
+HF_INLINE void hf_balance(struct hf_flow *f, struct hf_cached_flow *cached)
 {
 	if (hf_starts_flow(f->packet))
 		hf_prepare_new_flow(f);

@@ -26,7 +26,7 @@ HF_INLINE bool hf_macs_equal(const __u8 *a, const __u8 *b)
 /* Frames for this machine's own backend that come from there must still pass lbhost. */
 HF_INLINE int hf_send_to_own_backend(struct __sk_buff *skb)
 {
-	if (skb->ifindex != node_link)
+	if (skb->ifindex != node_link_ifindex)
 		return TC_ACT_UNSPEC;
 	return hf_has_node_link_mac((void *)(long)skb->data, ETH_ALEN, (void *)(long)skb->data_end)
 		       ? bpf_redirect(backend_interface, BPF_F_INGRESS)

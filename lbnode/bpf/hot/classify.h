@@ -77,9 +77,9 @@ HF_INLINE enum hf_next_program hf_choose_reader(const struct hf_service *service
 	const struct hf_cookie_format *format;
 	__u32 pool = service->pool;
 
-	if (service->has_names && p->protocol == IPPROTO_UDP)
+	if (service->has_server_ids && p->protocol == IPPROTO_UDP)
 		return HF_IS_NAMED;
-	if (service->has_names && (has_pin || hf_starts_flow(p)))
+	if (service->has_server_ids && (has_pin || hf_starts_flow(p)))
 		return HF_IS_SUBFLOW;
 	if (p->protocol != IPPROTO_TCP)
 		return HF_IS_UNKNOWN;

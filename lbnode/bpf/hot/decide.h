@@ -32,9 +32,9 @@ enum hf_decision {
 HF_INLINE bool hf_may_begin_again(__u64 pin, const struct hf_backend *backend,
 				  enum hf_pool_member_state member_state)
 {
-	return member_state >= HF_IS_DOWN || backend->member_state == HF_IS_DOWN ||
+	return member_state >= HF_IN_POOL_DOWN || backend->member_state == HF_IN_POOL_DOWN ||
 	       hf_pin_is_over(pin) ||
-	       (hf_pin_state(pin) == HF_PIN_EMBRYONIC && member_state != HF_SERVES);
+	       (hf_pin_state(pin) == HF_PIN_EMBRYONIC && member_state != HF_IN_POOL_ACTIVE);
 }
 
 /* Whether a SYN begins a connection, which a leaving service refuses. `pin` then belongs to an
@@ -42,21 +42,21 @@ HF_INLINE bool hf_may_begin_again(__u64 pin, const struct hf_backend *backend,
  * forge a SYN. */
 HF_INLINE bool hf_comes_too_late(const struct hf_service *service, __u64 pin)
 {
-	return service->is_leaving && hf_pin_state(pin) != HF_PIN_EMBRYONIC;
+	return service->is_draining && hf_pin_state(pin) != HF_PIN_EMBRYONIC;
 }
 
 /* A pin whose backend is gone may be left from an earlier connection. */
-HF_INLINE enum hf_decision hf_decide_without_backend(const struct hf_recent_flow *cached,
+HF_INLINE enum hf_decision hf_decide_without_backend(const struct hf_cached_flow *cached,
 						     const struct hf_service *service,
 						     __u8 tcp_flags)
 {
-	return (hf_is_syn(tcp_flags) ? service->has_names : cached->protocol == IPPROTO_TCP)
+	return (hf_is_syn(tcp_flags) ? service->has_server_ids : cached->protocol == IPPROTO_TCP)
 		       ? HF_ASK
 		       : HF_CHOOSE;
 }
 
 /* Notes the backend in `r`, and returns it. NULL: there is no such backend. */
-HF_INLINE const struct hf_backend *hf_note_backend(struct hf_recent_flow *cached, __u16 id)
+HF_INLINE const struct hf_backend *hf_note_backend(struct hf_cached_flow *cached, __u16 id)
 {
 	const struct hf_backend *backend = hf_find_backend(id);
 
@@ -66,7 +66,7 @@ HF_INLINE const struct hf_backend *hf_note_backend(struct hf_recent_flow *cached
 	return backend;
 }
 
-HF_INLINE const struct hf_slot *hf_slot_of_recent(const struct hf_recent_flow *cached,
+HF_INLINE const struct hf_slot *hf_slot_of_recent(const struct hf_cached_flow *cached,
 						  const struct hf_service *service, __u8 family)
 {
 	const struct hf_packet p = hf_cached_tuple(cached, family);
@@ -75,7 +75,7 @@ HF_INLINE const struct hf_slot *hf_slot_of_recent(const struct hf_recent_flow *c
 }
 
 /* Whether other nodes, or the slot's home, may have a newer connection than that of the pin. */
-HF_INLINE bool hf_may_be_overtaken(const struct hf_recent_flow *cached,
+HF_INLINE bool hf_may_be_overtaken(const struct hf_cached_flow *cached,
 				   const struct hf_service *service, __u8 family)
 {
 	const struct hf_slot *slot;
@@ -84,26 +84,27 @@ HF_INLINE bool hf_may_be_overtaken(const struct hf_recent_flow *cached,
 		      !hf_pin_is_over(cached->pin)))
 		return false;
 	if (hf_pin_is_spent(cached->pin))
-		return !service->has_names;
-	if (hf_mode_of(service) == HF_POOL_PINS || !hf_pin_may_be_stale(cached->pin))
+		return !service->has_server_ids;
+	if (hf_mode_of(service) == HF_POOL_PINS_ALL || !hf_pin_may_be_stale(cached->pin))
 		return false;
 	slot = hf_slot_of_recent(cached, service, family);
-	return slot && hf_rival_of(slot, cached->backend) != cached->backend;
+	return slot && hf_newer_conn_backend(slot, cached->backend) != cached->backend;
 }
 
-HF_INLINE bool hf_must_avoid(const struct hf_recent_flow *cached, const struct hf_service *service,
+HF_INLINE bool hf_must_avoid(const struct hf_cached_flow *cached, const struct hf_service *service,
 			     __u16 id)
 {
 	return hf_is_penalised(service, hf_cached_tuple(cached, 4).destination_port, id);
 }
 
 /* Whether a new connection can go to the backend without a pin, since its list will name it. */
-HF_INLINE bool hf_takes_unpinned(const struct hf_recent_flow *cached,
+HF_INLINE bool hf_takes_unpinned(const struct hf_cached_flow *cached,
 				 const struct hf_service *service, const struct hf_backend *backend,
 				 __u16 id)
 {
-	return backend->lists && hf_sees_sockets(backend, service) && backend->nexthop &&
-	       !service->is_leaving && hf_find_member_state(service, backend, id) == HF_SERVES &&
+	return backend->has_conn_list && hf_sees_sockets(backend, service) && backend->nexthop &&
+	       !service->is_draining &&
+	       hf_find_member_state(service, backend, id) == HF_IN_POOL_ACTIVE &&
 	       !hf_must_avoid(cached, service, id);
 }
 
@@ -112,15 +113,15 @@ HF_INLINE bool hf_takes_unpinned(const struct hf_recent_flow *cached,
 HF_INLINE bool hf_keeps_unpinned(const struct hf_service *service, const struct hf_backend *choice,
 				 __u16 id)
 {
-	return choice->returns && choice->nexthop &&
-	       (HF_LIKELY(!service->is_leaving)
+	return choice->return_support && choice->nexthop &&
+	       (HF_LIKELY(!service->is_draining)
 			? choice->member_state
-			: hf_find_member_state(service, choice, id)) != HF_HAS_LEFT;
+			: hf_find_member_state(service, choice, id)) != HF_IN_POOL_REMOVED;
 }
 
 /* Whether a SYN goes to its slot's choice although its flow has a pin. That stays, and its backend
  * returns any packet of the new connection that reaches it. */
-HF_INLINE bool hf_passes_pin(struct hf_recent_flow *cached, const struct hf_service *service,
+HF_INLINE bool hf_passes_pin(struct hf_cached_flow *cached, const struct hf_service *service,
 			     __u8 family)
 {
 	const struct hf_slot *slot = hf_slot_of_recent(cached, service, family);
@@ -131,7 +132,7 @@ HF_INLINE bool hf_passes_pin(struct hf_recent_flow *cached, const struct hf_serv
 	       hf_note_backend(cached, id);
 }
 
-HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_recent_flow *cached,
+HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_cached_flow *cached,
 					    const struct hf_service *service, __u8 tcp_flags,
 					    __u8 family)
 {
@@ -143,10 +144,11 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_recent_flow *cached,
 	member_state = hf_find_member_state(service, backend, cached->backend);
 	cached->ttl = hf_ttl_for(service, backend, cached->backend);
 	if (HF_UNLIKELY(hf_is_syn(tcp_flags))) {
-		if (service->has_names)
+		if (service->has_server_ids)
 			return HF_ASK;
-		if (member_state == HF_SERVES && hf_must_avoid(cached, service, cached->backend))
-			member_state = HF_CUT_OFF;
+		if (member_state == HF_IN_POOL_ACTIVE &&
+		    hf_must_avoid(cached, service, cached->backend))
+			member_state = HF_IN_POOL_CUT_OFF;
 		if (hf_may_begin_again(cached->pin, backend, member_state) ||
 		    hf_comes_too_late(service, cached->pin))
 			return HF_CHOOSE;
@@ -157,10 +159,10 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_recent_flow *cached,
 	} else if (HF_UNLIKELY(hf_needs_search(service, backend, cached->pin)) ||
 		   (!cached->ttl && hf_may_be_overtaken(cached, service, family))) {
 		return HF_ASK;
-	} else if (!HF_LIKELY(member_state <
-			      (cached->protocol == IPPROTO_TCP ? HF_HAS_LEFT : HF_IS_DOWN))) {
+	} else if (!HF_LIKELY(member_state < (cached->protocol == IPPROTO_TCP ? HF_IN_POOL_REMOVED
+									      : HF_IN_POOL_DOWN))) {
 		return hf_decide_without_backend(cached, service, tcp_flags);
-	} else if (HF_UNLIKELY(service->has_names) &&
+	} else if (HF_UNLIKELY(service->has_server_ids) &&
 		   hf_pin_after(cached->pin, tcp_flags) != cached->pin) {
 		/* An MPTCP connection's first packets have its keys. For QUIC, the connection ID is
 		 * compared with the pin now and then. */
@@ -171,7 +173,7 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_recent_flow *cached,
 }
 
 /* Whether the packet goes to the slot's choice `id`, and leaves no pin, if its flow has none. */
-HF_INLINE bool hf_needs_no_pin(struct hf_recent_flow *cached, const struct hf_flow *f, __u16 id,
+HF_INLINE bool hf_needs_no_pin(struct hf_cached_flow *cached, const struct hf_flow *f, __u16 id,
 			       __u8 tcp_flags, __u8 family)
 {
 	const struct hf_packet p = hf_cached_tuple(cached, family);
@@ -182,12 +184,12 @@ HF_INLINE bool hf_needs_no_pin(struct hf_recent_flow *cached, const struct hf_fl
 		return false;
 	cached->ttl = cached->slot_state ? HF_RETURN_TTL : 0;
 	if (service->is_stateless)
-		return !service->is_leaving;
+		return !service->is_draining;
 	if (!hf_is_syn(tcp_flags))
 		return hf_keeps_unpinned(service, choice, id);
-	return choice->returns && cached->slot_state != HF_SLOT_CHANGING &&
+	return choice->return_support && cached->slot_state != HF_SLOT_CHANGING &&
 	       hf_takes_unpinned(cached, service, choice, id) &&
-	       !hf_wants_sample(id, service->id, cached->flow_hash, choice->reports);
+	       !hf_wants_sample(id, service->id, cached->flow_hash, choice->reports_health);
 }
 
 /* Whether slots whose home is their choice count as settled for this packet. While a pool
@@ -197,13 +199,13 @@ HF_INLINE bool hf_goes_by_summary(const struct hf_service *service, __u8 tcp_fla
 	const enum hf_pool_mode mode = hf_mode_of(service);
 
 	return HF_LIKELY(mode == HF_POOL_SETTLES) ||
-	       (mode == HF_POOL_HAS_HOMES && !service->has_names &&
+	       (mode == HF_POOL_HAS_HOMES && !service->has_server_ids &&
 		!(tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST)));
 }
 
 /* The slot's choice if flows without a pin are there, or else HF_NO_BACKEND. Notes the slot's state
  * in `r`. */
-HF_INLINE __u16 hf_choice_without_pin(struct hf_recent_flow *cached,
+HF_INLINE __u16 hf_choice_without_pin(struct hf_cached_flow *cached,
 				      const struct hf_service *service, __u8 tcp_flags, __u8 family)
 {
 	const enum hf_pool_mode mode = hf_mode_of(service);
@@ -213,7 +215,7 @@ HF_INLINE __u16 hf_choice_without_pin(struct hf_recent_flow *cached,
 	__u16 home;
 
 	cached->slot_state = HF_SLOT_HAS_NO_HOME;
-	if (mode == HF_POOL_PINS && !service->is_stateless)
+	if (mode == HF_POOL_PINS_ALL && !service->is_stateless)
 		return HF_NO_BACKEND;
 	p = hf_cached_tuple(cached, family);
 	chooser = hf_chooser_of(service, &p, cached->flow_hash);
@@ -226,7 +228,7 @@ HF_INLINE __u16 hf_choice_without_pin(struct hf_recent_flow *cached,
 	slot = hf_find_slot(service, chooser);
 	if (!slot)
 		return HF_NO_BACKEND;
-	if (mode == HF_POOL_PINS)
+	if (mode == HF_POOL_PINS_ALL)
 		return slot->backend;
 	cached->slot_state = hf_state_of_slot(
 		slot, mode, hf_may_have_pin(&pin_ranges, cached->flow_hash, service->pool));
@@ -235,7 +237,7 @@ HF_INLINE __u16 hf_choice_without_pin(struct hf_recent_flow *cached,
 
 /* A packet without a pin may belong to a flow that began earlier. For TCP, the flags tell. For
  * other protocols it is possible if there is a reason to doubt the slot's choice. */
-HF_INLINE enum hf_decision hf_decide_unpinned(const struct hf_recent_flow *cached,
+HF_INLINE enum hf_decision hf_decide_unpinned(const struct hf_cached_flow *cached,
 					      const struct hf_service *service, __u8 tcp_flags,
 					      __u8 family)
 {
@@ -244,8 +246,8 @@ HF_INLINE enum hf_decision hf_decide_unpinned(const struct hf_recent_flow *cache
 	if (service->is_stateless)
 		return HF_CHOOSE;
 	if (cached->protocol == IPPROTO_TCP)
-		return hf_is_syn(tcp_flags) && !service->has_names ? HF_CHOOSE : HF_ASK;
-	if (service->is_leaving)
+		return hf_is_syn(tcp_flags) && !service->has_server_ids ? HF_CHOOSE : HF_ASK;
+	if (service->is_draining)
 		return HF_ASK;
 	p = hf_cached_tuple(cached, family);
 	return hf_doubts_about_slot(service, hf_chooser_of(service, &p, cached->flow_hash),
@@ -257,7 +259,7 @@ HF_INLINE enum hf_decision hf_decide_unpinned(const struct hf_recent_flow *cache
 /* Whether the packet follows a SYN that has gone past the flow's pin, to the slot's choice. The
  * pin's backend may die at any time, and would then swallow the new connection's packets. If the
  * SYN was forged, the choice returns the packet, and the pin counts again (unknown.h). */
-HF_INLINE bool hf_follows_syn(const struct hf_recent_flow *cached, __u16 choice, __u8 tcp_flags)
+HF_INLINE bool hf_follows_syn(const struct hf_cached_flow *cached, __u16 choice, __u8 tcp_flags)
 {
 	const __u16 pinned = hf_pin_backend(cached->pin);
 
@@ -266,7 +268,7 @@ HF_INLINE bool hf_follows_syn(const struct hf_recent_flow *cached, __u16 choice,
 }
 
 /* `r` has the flow and its digest. Afterwards r->bucket says whether it has a pin that counts. */
-HF_INLINE enum hf_decision hf_decide(struct hf_recent_flow *cached, const struct hf_flow *f,
+HF_INLINE enum hf_decision hf_decide(struct hf_cached_flow *cached, const struct hf_flow *f,
 				     __u8 tcp_flags, __u8 family)
 {
 	const __u16 choice = hf_choice_without_pin(cached, f->service, tcp_flags, family);
@@ -275,8 +277,8 @@ HF_INLINE enum hf_decision hf_decide(struct hf_recent_flow *cached, const struct
 	cached->service = f->service->id;
 	if ((needs_no_pin ? cached->slot_state >= HF_SLOT_WITH_EXCEPTIONS
 			  : !f->service->is_stateless) &&
-	    hf_flow_locate(hf_flows(), cached->flow_hash, &cached->pin, &cached->bucket,
-			   &cached->place) &&
+	    hf_flow_locate(hf_get_flow_table(), cached->flow_hash, &cached->pin, &cached->bucket,
+			   &cached->position) &&
 	    !(needs_no_pin && hf_follows_syn(cached, choice, tcp_flags)))
 		return hf_decide_by_pin(cached, f->service, tcp_flags, family);
 	cached->bucket = HF_NO_BUCKET;
@@ -286,7 +288,7 @@ HF_INLINE enum hf_decision hf_decide(struct hf_recent_flow *cached, const struct
 
 /* A short cut through hf_decide() for most packets: those without SYN, FIN or RST, in a settled
  * slot without exceptions. It waits for no write to `r`. True: the decision is HF_FOLLOW_SLOT. */
-HF_INLINE bool hf_decide_if_settled(struct hf_recent_flow *cached, const struct hf_flow *f,
+HF_INLINE bool hf_decide_if_settled(struct hf_cached_flow *cached, const struct hf_flow *f,
 				    const struct hf_packet *p)
 {
 	const struct hf_service *service = f->service;
@@ -319,9 +321,9 @@ HF_INLINE void hf_count_flow(__u32 backend, __u32 service)
 }
 
 /* Counts a SYN, FIN or RST that follows its slot's home. */
-HF_INLINE void hf_count_unpinned(const struct hf_recent_flow *cached, __u8 tcp_flags)
+HF_INLINE void hf_count_unpinned(const struct hf_cached_flow *cached, __u8 tcp_flags)
 {
-	struct hf_connections *c = bpf_map_lookup_elem(&service_answers, &cached->service);
+	struct hf_conn_counters *c = bpf_map_lookup_elem(&service_answers, &cached->service);
 
 	/* A client that closes or aborts its connection has had an answer. */
 	if ((tcp_flags & (HF_TCP_SYN | HF_TCP_ACK)) == HF_TCP_ACK)
@@ -333,7 +335,7 @@ HF_INLINE void hf_count_unpinned(const struct hf_recent_flow *cached, __u8 tcp_f
 	hf_count_in(c, HF_BEGINS);
 	hf_count(HF_COUNT_FLOWS_NEW);
 	if ((c = hf_connections_of_backend(&cached->backend)))
-		c->unwatched++;
+		c->unpinned++;
 	hf_count_flow(cached->backend, cached->service);
 }
 

@@ -38,18 +38,19 @@ HF_INLINE enum hf_pool_mode hf_mode_of(const struct hf_service *service)
 {
 	return service->protocol == IPPROTO_TCP && !service->is_stateless
 		       ? pool_modes[service->pool & (HF_MAX_POOLS - 1)]
-		       : HF_POOL_PINS;
+		       : HF_POOL_PINS_ALL;
 }
 
 /* Whether the backend's lbhost can tell if it has a connection of the service. */
 HF_INLINE bool hf_sees_sockets(const struct hf_backend *backend, const struct hf_service *service)
 {
-	return backend->visible & hf_service_bit(service->id) && service->protocol == IPPROTO_TCP;
+	return backend->visible_services & hf_service_bit(service->id) &&
+	       service->protocol == IPPROTO_TCP;
 }
 
 HF_INLINE bool hf_saw_sockets(const struct hf_service *service, __u16 id)
 {
-	return was_visible[id & (HF_MAX_BACKENDS - 1)] & hf_service_bit(service->id);
+	return ever_visible_services[id & (HF_MAX_BACKENDS - 1)] & hf_service_bit(service->id);
 }
 
 /* Whether the backend is dead or cut off. It can't return a packet that an outdated pin sends it,
@@ -57,7 +58,8 @@ HF_INLINE bool hf_saw_sockets(const struct hf_service *service, __u16 id)
 HF_INLINE bool hf_is_absent(const struct hf_service *service, const struct hf_backend *backend,
 			    __u16 id)
 {
-	return !backend->returns && service->protocol == IPPROTO_TCP && hf_saw_sockets(service, id);
+	return !backend->return_support && service->protocol == IPPROTO_TCP &&
+	       hf_saw_sockets(service, id);
 }
 
 HF_INLINE bool hf_needs_search(const struct hf_service *service, const struct hf_backend *backend,
@@ -71,9 +73,9 @@ HF_INLINE bool hf_needs_search(const struct hf_service *service, const struct hf
 HF_INLINE __u8 hf_ttl_for(const struct hf_service *service, const struct hf_backend *backend,
 			  __u16 id)
 {
-	if (!backend->returns || service->protocol != IPPROTO_TCP || service->is_stateless)
+	if (!backend->return_support || service->protocol != IPPROTO_TCP || service->is_stateless)
 		return 0;
-	return !backend->hides || hf_saw_sockets(service, id) ? HF_RETURN_TTL : 0;
+	return !backend->has_hidden_sockets || hf_saw_sockets(service, id) ? HF_RETURN_TTL : 0;
 }
 
 /* The backend's entry; NULL: there is no such backend. */
@@ -97,7 +99,7 @@ __attribute__((noinline)) __u32 hf_divided_member_state(__u32 key, __u32 otherwi
 HF_INLINE enum hf_pool_member_state hf_find_member_state(const struct hf_service *service,
 							 const struct hf_backend *backend, __u16 id)
 {
-	if (HF_LIKELY(!backend->is_divided))
+	if (HF_LIKELY(!backend->has_per_pool_state))
 		return backend->member_state;
 	return hf_divided_member_state(hf_member_state_key(service->pool, id),
 				       backend->member_state);
@@ -108,8 +110,8 @@ HF_INLINE struct hf_backend *hf_find_backend_for(const struct hf_service *servic
 {
 	struct hf_backend *backend = hf_find_backend(id);
 
-	return backend && hf_find_member_state(service, backend, id) != HF_HAS_LEFT ? backend
-										    : NULL;
+	return backend && hf_find_member_state(service, backend, id) != HF_IN_POOL_REMOVED ? backend
+											   : NULL;
 }
 
 /* Not static: the verifier looks at it once. */
@@ -181,14 +183,14 @@ HF_INLINE bool hf_is_reached(const struct hf_service *service, __u16 id)
 	const struct hf_backend *backend = hf_find_backend(id);
 
 	return backend && backend->nexthop &&
-	       hf_find_member_state(service, backend, id) != HF_CUT_OFF;
+	       hf_find_member_state(service, backend, id) != HF_IN_POOL_CUT_OFF;
 }
 
 /* Whether other nodes could not find a new connection at the slot's choice yet. */
 HF_INLINE bool hf_is_choice_too_new(const struct hf_service *service, const struct hf_slot *slot)
 {
-	return slot->doubt & HF_DOUBT_NEW_BACKEND && service->protocol == IPPROTO_TCP &&
-	       backends_return;
+	return slot->flags & HF_SLOT_NEW_BACKEND && service->protocol == IPPROTO_TCP &&
+	       has_returning_backends;
 }
 
 /* Not static: the verifier looks at it once. */
@@ -231,7 +233,8 @@ __attribute__((noinline)) __u32 hf_stand_in(const struct hf_service *service,
 
 	if (!service || !slot)
 		return HF_NO_BACKEND;
-	if (home && home->nexthop && hf_find_member_state(service, home, slot->home) == HF_SERVES &&
+	if (home && home->nexthop &&
+	    hf_find_member_state(service, home, slot->home) == HF_IN_POOL_ACTIVE &&
 	    !hf_is_penalised(service, port, slot->home))
 		return slot->home;
 	return service->client_bits ? slot->backend
@@ -249,14 +252,14 @@ HF_INLINE __u16 hf_choice_from_here(const struct hf_service *service, __u32 choo
 	if (choice == HF_NO_BACKEND || service->is_stateless)
 		return choice;
 	if (!hf_is_reached(service, choice) ||
-	    chooser % HF_PENALTY_PARTS >= hf_share_of(service, port, choice))
+	    chooser % HF_PENALTY_PARTS >= hf_penalty_share(service, port, choice))
 		return hf_other_choice(service, chooser, port, choice);
 	return hf_is_choice_too_new(service, slot) ? hf_stand_in(service, slot, chooser, port)
 						   : choice;
 }
 
-/* Returns bits of enum hf_doubt. If nodes may choose different backends for the slot, a datagram
- * begins a flow only after other nodes were asked. Not static, as above. */
+/* Returns bits of enum hf_slot_flag. If nodes may choose different backends for the slot, a
+ * datagram begins a flow only after other nodes were asked. Not static, as above. */
 __attribute__((noinline)) __u32 hf_doubts_about_slot(const struct hf_service *service,
 						     __u32 chooser, __be16 port)
 {
@@ -267,9 +270,9 @@ __attribute__((noinline)) __u32 hf_doubts_about_slot(const struct hf_service *se
 	if (slot->backend && !has_older_peers &&
 	    (do_tables_differ[service->pool & (HF_MAX_POOLS - 1)] ||
 	     !hf_is_reached(service, slot->backend) ||
-	     hf_share_of(service, port, slot->backend) != HF_NO_PENALTY))
-		return slot->doubt | HF_DOUBT_NODES_DIFFER;
-	return slot->doubt;
+	     hf_penalty_share(service, port, slot->backend) != HF_NO_PENALTY))
+		return slot->flags | HF_SLOT_NODES_DIFFER;
+	return slot->flags;
 }
 
 HF_INLINE enum hf_pin_state hf_first_state(const struct hf_packet *p)
@@ -286,7 +289,7 @@ HF_INLINE enum hf_pin_state hf_first_state(const struct hf_packet *p)
 #define HF_CONTINUES 2U /* after its SYN */
 #define HF_CLOSES    4U
 
-HF_INLINE void hf_count_in(struct hf_connections *c, __u32 steps)
+HF_INLINE void hf_count_in(struct hf_conn_counters *c, __u32 steps)
 {
 	if (!c)
 		return;
@@ -309,12 +312,12 @@ HF_INLINE void hf_count_connection(const struct hf_flow *f, __u16 backend, __u32
 /* Not static: the verifier looks at each of these once. They return an enum hf_inserted. */
 __attribute__((noinline)) int hf_squeeze_in(__u64 flow_hash, __u64 pin)
 {
-	return hf_flow_squeeze_in(hf_flows(), flow_hash, pin, HF_PRICE_AWAKE);
+	return hf_flow_squeeze_in(hf_get_flow_table(), flow_hash, pin, HF_PRICE_AWAKE);
 }
 
 __attribute__((noinline)) int hf_insert_pin(__u64 flow_hash, __u64 pin)
 {
-	return hf_flow_insert(hf_flows(), flow_hash, pin);
+	return hf_flow_insert(hf_get_flow_table(), flow_hash, pin);
 }
 
 HF_INLINE void hf_put_pin(__u64 flow_hash, __u64 pin)
@@ -360,8 +363,8 @@ HF_INLINE struct hf_outcome hf_refuse_flow(const struct hf_service *service)
 /* A connection that begins by a pin must go on by it, in a settled slot too. */
 HF_INLINE void hf_expect_own_pin(const struct hf_flow *f)
 {
-	if (f->service && hf_mode_of(f->service) != HF_POOL_PINS)
-		hf_expect_pin_of_pool(&pin_ranges, f->flow_hash, f->service->pool);
+	if (f->service && hf_mode_of(f->service) != HF_POOL_PINS_ALL)
+		hf_mark_pool_pin_range(&pin_ranges, f->flow_hash, f->service->pool);
 }
 
 /* Pins a new flow to f->backend_id. If `cell` is not NULL, it holds the flow's former pin `old`,
@@ -393,7 +396,7 @@ HF_INLINE void hf_choose(struct hf_flow *f, __u64 *cell, __u64 old)
 
 	f->backend_id = HF_NO_BACKEND;
 	f->instead = hf_check_flow(f->table, p);
-	if (!hf_goes_on(f->instead) || (f->service->is_leaving && begins))
+	if (!hf_goes_on(f->instead) || (f->service->is_draining && begins))
 		return;
 	chooser = hf_chooser_of(f->service, p, f->flow_hash);
 	f->backend_id = begins ? hf_choice_from_here(f->service, chooser, p->destination_port)
@@ -410,13 +413,13 @@ HF_INLINE bool hf_depends_on_pin(__u16 id)
 {
 	const struct hf_backend *backend = hf_find_backend(id);
 
-	return backend && (!backend->returns || has_direct_backends || has_penalties);
+	return backend && (!backend->return_support || has_direct_backends || has_penalties);
 }
 
 /* Tells lbnode to share a new connection soon. Not static, as above. */
 __attribute__((noinline)) int hf_report_young(__u64 flow_hash)
 {
-	struct hf_young_flow young = { .flow_hash = flow_hash };
+	struct hf_early_export young = { .flow_hash = flow_hash };
 	__u32 key = HF_CPU_YOUNG;
 
 	return !hf_exceeds_rate(bpf_map_lookup_elem(&second_chances, &key), HF_LIMIT_YOUNG_US,
@@ -451,8 +454,8 @@ HF_INLINE void hf_prepare_new_flow(const struct hf_flow *f)
 	const __u32 home = hf_home_bucket(f->flow_hash, bucket_count);
 	const struct hf_slot *slot;
 
-	hf_bucket_touch(hf_flows(), home);
-	hf_bucket_touch(hf_flows(), hf_away_bucket(home, f->flow_hash >> 8));
+	hf_bucket_touch(hf_get_flow_table(), home);
+	hf_bucket_touch(hf_get_flow_table(), hf_away_bucket(home, f->flow_hash >> 8));
 	slot = hf_find_slot(f->service, hf_chooser(f->flow_hash));
 	if (slot)
 		*(const volatile __u16 *)&slot->backend;

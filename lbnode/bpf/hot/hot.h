@@ -42,7 +42,7 @@ HF_INLINE struct hf_outcome hf_leave_hot_path(void)
 }
 
 /* Hands over a packet of a flow that has no pin. */
-HF_INLINE struct hf_outcome hf_leave_unpinned(const struct hf_recent_flow *cached, struct hf_hot h,
+HF_INLINE struct hf_outcome hf_leave_unpinned(const struct hf_cached_flow *cached, struct hf_hot h,
 					      struct hf_flow *f, __u8 family)
 {
 	struct hf_seen *s = hf_current_packet();
@@ -62,7 +62,7 @@ HF_INLINE struct hf_outcome hf_leave_unpinned(const struct hf_recent_flow *cache
 
 /* Pins a new flow, and notes its backend in `r`. Returns whether it has one. Not static, so that
  * the verifier looks at it once, and it takes no registers from other packets. */
-__attribute__((noinline)) int hf_choose_hot(struct hf_recent_flow *cached,
+__attribute__((noinline)) int hf_choose_hot(struct hf_cached_flow *cached,
 					    const struct hf_service_table *table,
 					    const struct hf_service *service, __u32 tcp_flags)
 {
@@ -87,7 +87,7 @@ __attribute__((noinline)) int hf_choose_hot(struct hf_recent_flow *cached,
 }
 
 /* Changes the pin that a packet without SYN follows. Not static, as above. */
-__attribute__((noinline)) int hf_renew_hot(const struct hf_recent_flow *cached,
+__attribute__((noinline)) int hf_renew_hot(const struct hf_cached_flow *cached,
 					   const struct hf_service *service, __u32 tcp_flags)
 {
 	const struct hf_packet p = { .tcp_flags = tcp_flags };
@@ -102,10 +102,10 @@ __attribute__((noinline)) int hf_renew_hot(const struct hf_recent_flow *cached,
 
 /* Returns HF_GOES_ON if the packet goes to r->backend. `tcp_flags` is 0 without SYN, FIN or RST: a
  * constant, so that these packets get shorter code of their own. */
-HF_INLINE struct hf_outcome hf_follow_hot(struct hf_recent_flow *cached, struct hf_hot h,
+HF_INLINE struct hf_outcome hf_follow_hot(struct hf_cached_flow *cached, struct hf_hot h,
 					  struct hf_flow *f, __u8 tcp_flags, __u8 family)
 {
-	if (hf_is_syn(tcp_flags) && hf_mode_of(f->service) == HF_POOL_PINS &&
+	if (hf_is_syn(tcp_flags) && hf_mode_of(f->service) == HF_POOL_PINS_ALL &&
 	    !f->service->is_stateless)
 		hf_prepare_new_flow(f);
 	switch (hf_decide(cached, f, tcp_flags, family)) {
@@ -136,7 +136,7 @@ HF_INLINE struct hf_outcome hf_follow_hot(struct hf_recent_flow *cached, struct 
 }
 
 /* Sets f->service, and returns HF_GOES_ON if the hot path handles its packets. */
-HF_INLINE struct hf_outcome hf_find_hot_service(const struct hf_recent_flow *cached,
+HF_INLINE struct hf_outcome hf_find_hot_service(const struct hf_cached_flow *cached,
 						struct hf_flow *f, const struct hf_packet *p)
 {
 	if (!HF_LIKELY(f->table && !hf_is_vip_probe_port(p->source_port)))
@@ -157,7 +157,7 @@ HF_INLINE struct hf_outcome hf_find_hot_service(const struct hf_recent_flow *cac
 
 /* Decides where a packet of the flow in `r` goes, and notes that there. Returns HF_GOES_ON if it
  * did. */
-HF_INLINE struct hf_outcome hf_decide_hot(struct hf_recent_flow *cached, struct hf_hot h,
+HF_INLINE struct hf_outcome hf_decide_hot(struct hf_cached_flow *cached, struct hf_hot h,
 					  const struct hf_packet *p)
 {
 	const __u32 epoch = hf_read_epoch();
@@ -181,8 +181,8 @@ HF_INLINE struct hf_outcome hf_decide_hot(struct hf_recent_flow *cached, struct 
 
 /* Finds the packet's cache entry, and decides unless the entry's decision holds. Each family gets
  * its own copy of this code, in which the length of addresses is a constant. */
-HF_INLINE struct hf_outcome hf_read_hot(struct hf_recent_flows *all, const struct hf_packet *p,
-					struct hf_recent_flow **cached, struct hf_hot *h)
+HF_INLINE struct hf_outcome hf_read_hot(struct hf_flow_cache *all, const struct hf_packet *p,
+					struct hf_cached_flow **cached, struct hf_hot *h)
 {
 	*h = hf_hot_of(p);
 	*cached = hf_cache_entry_for(all, p);
@@ -195,7 +195,7 @@ HF_INLINE struct hf_outcome hf_read_hot(struct hf_recent_flows *all, const struc
 }
 
 /* `encapsulation` must be a constant, so that all lengths are constants. */
-HF_INLINE bool hf_encapsulate_hot(hf_context *ctx, const struct hf_recent_flow *cached,
+HF_INLINE bool hf_encapsulate_hot(hf_context *ctx, const struct hf_cached_flow *cached,
 				  struct hf_hot h, const struct hf_backend *backend,
 				  const struct hf_nexthop *nexthop, __u8 encapsulation)
 {
@@ -215,7 +215,7 @@ HF_INLINE bool hf_encapsulate_hot(hf_context *ctx, const struct hf_recent_flow *
 }
 
 /* Puts the headers in front of the packet, and returns its next hop. NULL: it can't be sent. */
-HF_INLINE const struct hf_nexthop *hf_wrap_hot(hf_context *ctx, const struct hf_recent_flow *cached,
+HF_INLINE const struct hf_nexthop *hf_wrap_hot(hf_context *ctx, const struct hf_cached_flow *cached,
 					       struct hf_hot h)
 {
 	const struct hf_backend *to = bpf_map_lookup_elem(&backends, &cached->backend);
@@ -244,14 +244,14 @@ HF_INLINE const struct hf_nexthop *hf_wrap_hot(hf_context *ctx, const struct hf_
 	}
 }
 
-HF_INLINE void hf_account_hot(const struct hf_recent_flow *cached, struct hf_hot h)
+HF_INLINE void hf_account_hot(const struct hf_cached_flow *cached, struct hf_hot h)
 {
 	hf_account(bpf_map_lookup_elem(&service_traffic, &cached->service), h.word, false);
 	hf_account(hf_traffic_of_backend(&cached->backend), h.word, false);
 }
 
 /* Without a next hop, the general path would choose a backend again, and count a flow twice. */
-HF_INLINE struct hf_outcome hf_leave_unsent(const struct hf_recent_flow *cached, struct hf_hot h)
+HF_INLINE struct hf_outcome hf_leave_unsent(const struct hf_cached_flow *cached, struct hf_hot h)
 {
 	const struct hf_nexthop *by = bpf_map_lookup_elem(&nexthops, &cached->nexthop);
 
@@ -262,7 +262,7 @@ HF_INLINE struct hf_outcome hf_leave_unsent(const struct hf_recent_flow *cached,
 }
 
 /* Whether a trace may want the packet, or must notice further counters that it has raised. */
-HF_INLINE bool hf_concerns_trace(const struct hf_recent_flow *cached, struct hf_hot h,
+HF_INLINE bool hf_concerns_trace(const struct hf_cached_flow *cached, struct hf_hot h,
 				 struct hf_outcome o)
 {
 	if (!cached->epoch || hf_begins_or_ends(h) || hf_action(o) < XDP_TX)
@@ -270,18 +270,18 @@ HF_INLINE bool hf_concerns_trace(const struct hf_recent_flow *cached, struct hf_
 	if (tracing.address && tracing.address != cached->source[0] + cached->source[1] &&
 	    tracing.address != cached->destination[0] + cached->destination[1])
 		return false;
-	return !tracing.is_drops && (!tracing.port || tracing.port == (__u16)cached->ports ||
-				     tracing.port == cached->ports >> 16);
+	return !tracing.drops_only && (!tracing.port || tracing.port == (__u16)cached->ports ||
+				       tracing.port == cached->ports >> 16);
 }
 
 /* Returns what the program must return. */
 HF_INLINE int hf_take_hot(hf_context *ctx)
 {
-	struct hf_recent_flows *all = hf_get_flow_cache();
+	struct hf_flow_cache *all = hf_get_flow_cache();
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	struct hf_outcome result = hf_leave_hot_path();
 	const struct hf_nexthop *nexthop;
-	struct hf_recent_flow *cached;
+	struct hf_cached_flow *cached;
 	__be16 protocol = 0;
 	struct hf_packet p;
 	struct hf_hot h;

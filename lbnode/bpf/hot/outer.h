@@ -76,7 +76,7 @@ HF_INLINE void hf_write_ipv4_to(struct iphdr *ip, const struct hf_backend *backe
 				const struct hf_inner_info *in, __u8 protocol, __u32 length)
 {
 	const struct hf_outer o = {
-		.source = { backend->source[0] | (in->entropy & backend->entropy) },
+		.source = { backend->source[0] | (in->entropy & backend->entropy_mask) },
 		.destination = { backend->address[0] },
 		.protocol = protocol,
 		.tos = in->tos,
@@ -92,7 +92,8 @@ HF_INLINE void hf_write_ipv6_to(struct ipv6hdr *ip, const struct hf_backend *bac
 {
 	const __u32 *from = backend->source, *to = backend->address;
 	const struct hf_outer o = {
-		.source = { from[0], from[1], from[2], from[3] | (in->entropy & backend->entropy) },
+		.source = { from[0], from[1], from[2],
+			    from[3] | (in->entropy & backend->entropy_mask) },
 		.destination = { to[0], to[1], to[2], to[3] },
 		.flow_label = in->entropy & HF_FLOW_LABEL_MASK,
 		.protocol = protocol,

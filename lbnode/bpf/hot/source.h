@@ -17,7 +17,7 @@ HF_INLINE bool hf_is_for_this_node(const hf_context *ctx)
 {
 	const void *frame =
 		hf_bytes_at((void *)(long)ctx->data, ETH_ALEN, (void *)(long)ctx->data_end);
-	__u64 mac = frame ? hf_mac(frame) : 1;
+	__u64 mac = frame ? hf_read_mac(frame) : 1;
 
 	if (HF_LIKELY(mac == macs[0]) || hf_kernel_accepts(ctx))
 		return true;
@@ -37,7 +37,7 @@ HF_INLINE bool hf_source_is_sound(const struct hf_service_table *table, const __
 	return hf_is_host_address(source, family) && !hf_is_vip(table, source, family);
 }
 
-HF_INLINE bool hf_is_own(const struct hf_own *own, const struct hf_packet *p)
+HF_INLINE bool hf_is_own(const struct hf_source_prefix *own, const struct hf_packet *p)
 {
 	__u32 differs = 0, mask = 0;
 
@@ -63,7 +63,7 @@ HF_INLINE bool hf_is_tunnel_to_us(const struct hf_service_table *table, const st
 {
 	return hf_is_tunnel(p, parsed) &&
 	       ((!backend_interface &&
-		 hf_is_own(p->family == 4 ? &table->own4 : &table->own6, p)) ||
+		 hf_is_own(p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6, p)) ||
 		hf_is_vip(table, p->destination, p->family));
 }
 

@@ -29,7 +29,7 @@ HF_INLINE __u64 hf_packet_flow_hash(const struct hf_packet *p)
 }
 
 /* This CPU's cache. It is never NULL, but the verifier requires the check. */
-HF_INLINE struct hf_recent_flows *hf_get_flow_cache(void)
+HF_INLINE struct hf_flow_cache *hf_get_flow_cache(void)
 {
 	__u32 zero = 0;
 
@@ -38,16 +38,16 @@ HF_INLINE struct hf_recent_flows *hf_get_flow_cache(void)
 
 /* The entry for the packet's flow. The factor spreads consecutive ports and addresses evenly,
  * although they are in network order. */
-HF_INLINE struct hf_recent_flow *hf_cache_entry_for(struct hf_recent_flows *cache,
+HF_INLINE struct hf_cached_flow *hf_cache_entry_for(struct hf_flow_cache *cache,
 						    const struct hf_packet *p)
 {
 	__u32 mix = (p->family == 4 ? p->source[0] : hf_pair(p->source + 2) >> 32) + p->ports;
 
-	return &cache->flow[(mix * 0x75485479U >> 16) * HF_RECENT_FLOWS >> 16];
+	return &cache->flow[(mix * 0x75485479U >> 16) * HF_FLOW_CACHE_SIZE >> 16];
 }
 
 /* Whether the entry belongs to the packet's flow. */
-HF_INLINE bool hf_cache_matches(const struct hf_recent_flow *cached, const struct hf_packet *p)
+HF_INLINE bool hf_cache_matches(const struct hf_cached_flow *cached, const struct hf_packet *p)
 {
 	return cached->ports == p->ports && cached->source[0] == hf_pair(p->source) &&
 	       cached->destination[0] == hf_pair(p->destination) &&
@@ -57,7 +57,7 @@ HF_INLINE bool hf_cache_matches(const struct hf_recent_flow *cached, const struc
 }
 
 /* Gives the entry to the packet's flow. Its digest and decision are left to the caller. */
-HF_INLINE void hf_cache_set_key(struct hf_recent_flow *cached, const struct hf_packet *p)
+HF_INLINE void hf_cache_set_key(struct hf_cached_flow *cached, const struct hf_packet *p)
 {
 	cached->source[0] = hf_pair(p->source);
 	cached->source[1] = hf_pair(p->source + 2);
@@ -69,7 +69,7 @@ HF_INLINE void hf_cache_set_key(struct hf_recent_flow *cached, const struct hf_p
 }
 
 /* The entry's flow, read again, so that the compiler does not keep it on the stack. */
-HF_INLINE struct hf_packet hf_cached_tuple(const struct hf_recent_flow *cached, __u8 family)
+HF_INLINE struct hf_packet hf_cached_tuple(const struct hf_cached_flow *cached, __u8 family)
 {
 	struct hf_packet p = { .family = family };
 
@@ -85,10 +85,10 @@ HF_INLINE struct hf_packet hf_cached_tuple(const struct hf_recent_flow *cached, 
 
 /* The entry of the packet's flow, with its digest and without a decision. It is never NULL, but the
  * verifier requires the check. */
-HF_INLINE struct hf_recent_flow *hf_cache_lookup(const struct hf_packet *p)
+HF_INLINE struct hf_cached_flow *hf_cache_lookup(const struct hf_packet *p)
 {
-	struct hf_recent_flows *cache = hf_get_flow_cache();
-	struct hf_recent_flow *cached;
+	struct hf_flow_cache *cache = hf_get_flow_cache();
+	struct hf_cached_flow *cached;
 
 	if (!cache)
 		return NULL;
@@ -102,13 +102,13 @@ HF_INLINE struct hf_recent_flow *hf_cache_lookup(const struct hf_packet *p)
 }
 
 /* The cell of the entry's pin; NULL: it has none. */
-HF_INLINE __u64 *hf_cached_pin_cell(const struct hf_recent_flow *cached)
+HF_INLINE __u64 *hf_cached_pin_cell(const struct hf_cached_flow *cached)
 {
 	/* Linux 6.1 takes no key from a global function's argument. */
 	const __u32 key = cached->bucket;
 	struct hf_bucket *bucket = bpf_map_lookup_elem(&flows, &key);
 
-	return bucket ? hf_cell_at(bucket, cached->place) : NULL;
+	return bucket ? hf_cell_at(bucket, cached->position) : NULL;
 }
 
 struct cpuinfo_x86 {
@@ -126,7 +126,7 @@ HF_INLINE __u32 hf_read_epoch(void)
 }
 
 /* Whether the entry's decision is still valid. */
-HF_INLINE bool hf_cache_is_valid(const struct hf_recent_flow *cached)
+HF_INLINE bool hf_cache_is_valid(const struct hf_cached_flow *cached)
 {
 	struct hf_bucket *bucket;
 
@@ -134,7 +134,7 @@ HF_INLINE bool hf_cache_is_valid(const struct hf_recent_flow *cached)
 	if (cached->epoch != *(volatile __u32 *)&epoch)
 		return false;
 	bucket = bpf_map_lookup_elem(&flows, &cached->bucket);
-	return !bucket || hf_pin_read(hf_cell_at(bucket, cached->place)) == cached->pin;
+	return !bucket || hf_pin_read(hf_cell_at(bucket, cached->position)) == cached->pin;
 }
 
 #endif

@@ -31,12 +31,12 @@
 const volatile struct hf_key flow_key = {};
 const volatile struct hf_key limit_key = {}; /* hashes sources to their cells in `limits` */
 const volatile __u32 bucket_count = HF_BUCKETS_MIN;
-const volatile __u32 tick_us = 1000; /* length of a jiffy, which BPF can't find out */
+const volatile __u32 jiffy_us = 1000; /* length of a jiffy, which BPF can't find out */
 const volatile struct hf_aes_box aes_encrypt = {};
 const volatile struct hf_aes_box aes_decrypt = {};
 /* VIPs are not local, so the kernel would route packets for their other ports back to the router.
  */
-const volatile bool closes_other_ports = false;
+const volatile bool drops_other_ports = false;
 
 /* This node's MAC addresses, written by lbnode; 0 ends the list. */
 __u64 macs[HF_MACS_MAX] = {};
@@ -47,28 +47,28 @@ __u32 devices_id = 0;
 __u32 own_namespace = 0;
 
 /* The time of day minus CLOCK_MONOTONIC, in milliseconds. */
-__u32 time_of_day = 0;
+__u32 realtime_offset_ms = 0;
 
 /* lbnode raises it after each change that it makes (flow_cache.h). Never 0. */
 __u32 epoch = 1;
 
 /* By pool id, written by lbnode. */
 __u8 pool_modes[HF_MAX_POOLS] = {}; /* enum hf_pool_mode */
-struct hf_unlisted unlisted[HF_MAX_POOLS] = {};
-struct hf_askable askable = {};
+struct hf_unlisted_backends unlisted_backends[HF_MAX_POOLS] = {};
+struct hf_returning_backends returning_backends = {};
 bool has_failed_over[HF_MAX_POOLS] = {}; /* hf_usable_has_failed_over() */
 /* Other nodes may choose other backends, in any slot (flows/core/disagreement.h). */
 bool do_tables_differ[HF_MAX_POOLS] = {};
 
 /* By backend id, written by lbnode: as `visible` in struct hf_backend, but not reset when lbhost
  * restarts. */
-__u32 was_visible[HF_MAX_BACKENDS] = {};
+__u32 ever_visible_services[HF_MAX_BACKENDS] = {};
 
 struct hf_pin_ranges pin_ranges = {};
 
 /* From the entries in `backends`: whether any has ever returned packets, had no tunnel, or been on
  * a link of this node; and hf_address_hash() of their tunnels' sources, each at its remainder. */
-bool backends_return = false;
+bool has_returning_backends = false;
 bool has_direct_backends = false;
 bool has_backends_on_link = false;
 __u32 tunnel_sources[HF_SOURCE_CELLS] = {};
@@ -76,7 +76,7 @@ __u32 tunnel_sources[HF_SOURCE_CELLS] = {};
 /* The interface on which this machine's lbhost takes tunnels; 0: it is not a backend. */
 __u32 backend_interface = 0;
 /* The ifindexes of HF_NODE_LINK and HF_HOST_LINK. */
-__u32 node_link = 0;
+__u32 node_link_ifindex = 0;
 __u32 host_link = 0;
 /* The length of the longest packet that was too big, until lbnode has read it. */
 __u32 longest_too_big = 0;
@@ -89,12 +89,12 @@ bool has_older_peers = false;
 /* lbnode has stopped, or can't send the fragments that it makes. */
 bool lacks_fragmenter = false;
 /* When lbnode last ended a turn, as hf_clock_ms(); 0: never. */
-__u32 lbnode_seen_ms = 0;
+__u32 lbnode_heartbeat_ms = 0;
 
 /* By a part of the digest: another part, of a flow that has been seen before (rate_limit.h). */
-#define HF_SENDER_CELLS (1 << 18)
-__u16 senders[HF_SENDER_CELLS] = {};
-__u32 strays_until = 0; /* an epoch: strays have been dropped shortly before it */
+#define HF_HISTORY_CELLS (1 << 18)
+__u16 flow_history[HF_HISTORY_CELLS] = {};
+__u32 stray_drop_end_epoch = 0; /* an epoch: strays have been dropped shortly before it */
 
 /* The times up to which the whole node has used a rate (rate_limit.h). */
 __u64 pool_tries_until = 0;
@@ -243,18 +243,18 @@ HF_MAP_OF_MAPS(struct cluster_table, 1) cluster SEC(".maps");
 HF_MAP(PERCPU_ARRAY, struct hf_seen, 1) seen SEC(".maps");
 
 /* One element: the flows that this CPU has just seen (flow_cache.h). */
-HF_MAP(PERCPU_ARRAY, struct hf_recent_flows, 1) recent SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_flow_cache, 1) recent SEC(".maps");
 
-/* To lbnode: struct hf_question, struct hf_urgent and struct hf_young_flow. */
+/* To lbnode: struct hf_flow_query, struct hf_urgent_export and struct hf_early_export. */
 HF_RING(1 << 18) questions SEC(".maps");
 
-/* To lbnode: struct hf_claimed, and probes. This ring is separate so that backends that send too
- * many claims leave room for questions. */
+/* To lbnode: struct hf_claim_event, and probes. This ring is separate so that backends that send
+ * too many claims leave room for questions. */
 HF_RING(1 << 16) claims SEC(".maps");
 
 /* By a part of the digest: the last flow that lbnode was asked about, and when (unknown.h). */
-#define HF_ASKED_CELLS 16384
-HF_MAP(ARRAY, __u64, HF_ASKED_CELLS) asked SEC(".maps");
+#define HF_QUERY_TIME_CELLS 16384
+HF_MAP(ARRAY, __u64, HF_QUERY_TIME_CELLS) asked SEC(".maps");
 
 /* By a part of the digest: the last flow whose next packet is to be refused (relayed.h). */
 #define HF_REFUSAL_CELLS 16384
@@ -285,11 +285,11 @@ HF_MAP(PERCPU_ARRAY, __u64, HF_CPU_LIMITS) second_chances SEC(".maps");
 
 /* The same for new connections that get a pin only to be watched: by backend, then by
  * service, and then for all. */
-HF_MAP(ARRAY, __u64, HF_WATCHED_ALL + 1) watched SEC(".maps");
+HF_MAP(ARRAY, __u64, HF_SAMPLE_CELL_ALL + 1) watched SEC(".maps");
 
 /* By datagram: where its fragments go. When the map is full, the kernel evicts the least recently
  * used entry. */
-HF_GROWING_MAP(fragments, LRU_HASH, 0, __u64, struct hf_fragment, 2048);
+HF_GROWING_MAP(fragments, LRU_HASH, 0, __u64, struct hf_datagram_entry, 2048);
 
 /* To lbnode: packets for it to hold, or to fragment. */
 HF_RING(1 << 20) held SEC(".maps");
@@ -298,13 +298,13 @@ HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) counters SEC(".maps");
 
 HF_MAP(PERCPU_ARRAY, struct hf_traffic, HF_MAX_SERVICES) service_traffic SEC(".maps");
 
-HF_MAP(PERCPU_ARRAY, struct hf_connections, HF_MAX_SERVICES) service_answers SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_conn_counters, HF_MAX_SERVICES) service_answers SEC(".maps");
 
 /* The same by backend. lbnode enlarges the arrays for a large configuration, and adds an entry to
  * `more_counts` for each id beyond them. */
 HF_MAP(PERCPU_ARRAY, struct hf_traffic, HF_COUNTED_BACKENDS_MIN) backend_traffic SEC(".maps");
 
-HF_MAP(PERCPU_ARRAY, struct hf_connections, HF_COUNTED_BACKENDS_MIN) connections SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_conn_counters, HF_COUNTED_BACKENDS_MIN) connections SEC(".maps");
 
 HF_GROWING_MAP(more_counts, PERCPU_HASH, BPF_F_NO_PREALLOC, __u32, struct hf_backend_counts, 256);
 
@@ -312,32 +312,32 @@ HF_GROWING_MAP(more_counts, PERCPU_HASH, BPF_F_NO_PREALLOC, __u32, struct hf_bac
 HF_INLINE struct hf_traffic *hf_traffic_of_backend(const __u32 *id)
 {
 	struct hf_traffic *traffic = bpf_map_lookup_elem(&backend_traffic, id);
-	struct hf_backend_counts *more;
+	struct hf_backend_counts *extra;
 
 	if (HF_LIKELY(traffic))
 		return traffic;
-	more = hf_growing_lookup(more_counts, id);
-	return more ? &more->traffic : NULL;
+	extra = hf_growing_lookup(more_counts, id);
+	return extra ? &extra->traffic : NULL;
 }
 
-HF_INLINE struct hf_connections *hf_connections_of_backend(const __u32 *id)
+HF_INLINE struct hf_conn_counters *hf_connections_of_backend(const __u32 *id)
 {
-	struct hf_connections *counts = bpf_map_lookup_elem(&connections, id);
-	struct hf_backend_counts *more;
+	struct hf_conn_counters *counts = bpf_map_lookup_elem(&connections, id);
+	struct hf_backend_counts *extra;
 
 	if (HF_LIKELY(counts))
 		return counts;
-	more = hf_growing_lookup(more_counts, id);
-	if (!more)
+	extra = hf_growing_lookup(more_counts, id);
+	if (!extra)
 		return NULL;
-	HF_OPAQUE(more); /* or the compiler adds the offset before the check */
-	return &more->connections;
+	HF_OPAQUE(extra); /* or the compiler adds the offset before the check */
+	return &extra->connections;
 }
 
 /* A coarse clock, used only off the hot path. */
 HF_INLINE __u64 hf_coarse_us(void)
 {
-	return bpf_jiffies64() * tick_us;
+	return bpf_jiffies64() * jiffy_us;
 }
 
 HF_INLINE __u32 hf_clock_ms(void)
@@ -345,9 +345,9 @@ HF_INLINE __u32 hf_clock_ms(void)
 	return bpf_ktime_get_ns() / 1000000;
 }
 
-HF_INLINE bool hf_is_lbnode_away_for(__s32 ms)
+HF_INLINE bool hf_is_lbnode_stalled_for(__s32 ms)
 {
-	return lbnode_seen_ms && (__s32)(hf_clock_ms() - lbnode_seen_ms) > ms;
+	return lbnode_heartbeat_ms && (__s32)(hf_clock_ms() - lbnode_heartbeat_ms) > ms;
 }
 
 HF_INLINE __u32 hf_token_window(void)
@@ -355,7 +355,7 @@ HF_INLINE __u32 hf_token_window(void)
 	return hf_coarse_us() >> HF_TOKEN_SHIFT;
 }
 
-HF_INLINE struct hf_flow_table hf_flows(void)
+HF_INLINE struct hf_flow_table hf_get_flow_table(void)
 {
 	return (struct hf_flow_table){ &flows, bucket_count };
 }

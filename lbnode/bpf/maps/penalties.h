@@ -12,31 +12,33 @@
 
 /* Returns how many of HF_PENALTY_PARTS parts of its new flows the backend gets, or HF_NO_PENALTY.
  * Not static: the verifier looks at it once. */
-__attribute__((noinline)) __u32 hf_find_share(const struct hf_service *service, __be16 port,
-					      __u16 backend)
+__attribute__((noinline)) __u32 hf_lookup_penalty_share(const struct hf_service *service,
+							__be16 port, __u16 backend)
 {
-	const __u32 *of_port, *of_pool;
+	const __u32 *port_share, *pool_share;
 	__u64 key;
 
 	if (!service)
 		return HF_NO_PENALTY;
 	key = hf_port_penalty_key(service->id, port, backend);
-	of_port = service->protocol == IPPROTO_TCP ? bpf_map_lookup_elem(&penalties, &key) : NULL;
+	port_share =
+		service->protocol == IPPROTO_TCP ? bpf_map_lookup_elem(&penalties, &key) : NULL;
 	key = hf_pool_penalty_key(service->pool, service->protocol, backend);
-	of_pool = bpf_map_lookup_elem(&penalties, &key);
-	if (of_pool && (!of_port || *of_pool < *of_port))
-		return *of_pool;
-	return of_port ? *of_port : HF_NO_PENALTY;
+	pool_share = bpf_map_lookup_elem(&penalties, &key);
+	if (pool_share && (!port_share || *pool_share < *port_share))
+		return *pool_share;
+	return port_share ? *port_share : HF_NO_PENALTY;
 }
 
-HF_INLINE __u32 hf_share_of(const struct hf_service *service, __be16 port, __u16 backend)
+HF_INLINE __u32 hf_penalty_share(const struct hf_service *service, __be16 port, __u16 backend)
 {
-	return HF_LIKELY(!has_penalties) ? HF_NO_PENALTY : hf_find_share(service, port, backend);
+	return HF_LIKELY(!has_penalties) ? HF_NO_PENALTY
+					 : hf_lookup_penalty_share(service, port, backend);
 }
 
 HF_INLINE bool hf_is_penalised(const struct hf_service *service, __be16 port, __u16 backend)
 {
-	return hf_share_of(service, port, backend) < HF_PENALTY_PARTS;
+	return hf_penalty_share(service, port, backend) < HF_PENALTY_PARTS;
 }
 
 #endif

@@ -37,7 +37,7 @@ HF_INLINE bool hf_may_have_pin(const struct hf_pin_ranges *ranges, __u64 flow_ha
 }
 
 /* A needless write would take the line out of all other CPUs' caches. */
-HF_INLINE void hf_expect_pin(struct hf_pin_ranges *ranges, __u64 flow_hash, __u8 pools)
+HF_INLINE void hf_mark_pin_range(struct hf_pin_ranges *ranges, __u64 flow_hash, __u8 pools)
 {
 	const __u32 range = hf_pin_range(flow_hash);
 
@@ -47,9 +47,9 @@ HF_INLINE void hf_expect_pin(struct hf_pin_ranges *ranges, __u64 flow_hash, __u8
 		ranges->pools[range] |= pools;
 }
 
-HF_INLINE void hf_expect_pin_of_pool(struct hf_pin_ranges *ranges, __u64 flow_hash, __u16 pool)
+HF_INLINE void hf_mark_pool_pin_range(struct hf_pin_ranges *ranges, __u64 flow_hash, __u16 pool)
 {
-	hf_expect_pin(ranges, flow_hash, hf_pool_bit(ranges, pool));
+	hf_mark_pin_range(ranges, flow_hash, hf_pool_bit(ranges, pool));
 }
 
 #ifndef __bpf__
@@ -58,7 +58,7 @@ static inline void hf_set_pool_bit(struct hf_pin_ranges *ranges, __u16 pool, __u
 	ranges->shift[pool] = (__u32)(__builtin_ctz(bit) - pool) % HF_POOL_BITS;
 }
 
-static inline void hf_expect_pins_everywhere(struct hf_pin_ranges *ranges)
+static inline void hf_mark_all_pin_ranges(struct hf_pin_ranges *ranges)
 {
 	__builtin_memset(ranges->pools, HF_ALL_POOLS, HF_PIN_RANGES);
 	ranges->sweeps = 0;

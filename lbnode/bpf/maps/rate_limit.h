@@ -158,7 +158,7 @@ HF_INLINE bool hf_exceeds_unknown_rate(const __u32 *source, __u8 family)
 
 HF_INLINE __u16 *hf_history_cell(__u64 flow_hash, __u16 key)
 {
-	return &senders[((flow_hash >> 8) + key) & (HF_SENDER_CELLS - 1)];
+	return &flow_history[((flow_hash >> 8) + key) & (HF_HISTORY_CELLS - 1)];
 }
 
 /* Notes that the flow has sent a packet, or that the backend `by` has returned one. */
@@ -205,7 +205,7 @@ HF_INLINE void hf_record_scan_try(__u64 flow_hash, __u16 backend)
 
 HF_INLINE bool hf_is_dropping_strays(void)
 {
-	return strays_until - epoch - 1 < HF_STRAY_EPOCHS;
+	return stray_drop_end_epoch - epoch - 1 < HF_STRAY_EPOCHS;
 }
 
 /* True: this CPU has had too many strays of the service. A flood has a new flow in each packet. A
@@ -219,8 +219,8 @@ HF_INLINE bool hf_exceeds_stray_rate(__u64 flow_hash, __u16 service)
 	if (is_known || !hf_exceeds_rate(bpf_map_lookup_elem(&second_chances, &key),
 					 HF_LIMIT_STRAYS_US, HF_LIMIT_STRAYS_BURST))
 		return false;
-	if (strays_until != epoch + HF_STRAY_EPOCHS)
-		strays_until = epoch + HF_STRAY_EPOCHS;
+	if (stray_drop_end_epoch != epoch + HF_STRAY_EPOCHS)
+		stray_drop_end_epoch = epoch + HF_STRAY_EPOCHS;
 	return true;
 }
 
@@ -244,7 +244,7 @@ HF_INLINE bool hf_wants_sample(__u32 backend, __u32 service, __u64 flow_hash, bo
 {
 	const bool is_costly =
 		reports_health && hf_pin_range(flow_hash) % HF_SAMPLE_RANGE_STRIDE &&
-		!hf_rate_next_time(hf_sample_cell(HF_WATCHED_ALL), HF_SAMPLE_ANY_RANGE_US,
+		!hf_rate_next_time(hf_sample_cell(HF_SAMPLE_CELL_ALL), HF_SAMPLE_ANY_RANGE_US,
 				   HF_SAMPLE_ANY_RANGE_BURST);
 
 	return hf_is_sample_due(backend, is_costly) ||
@@ -254,7 +254,7 @@ HF_INLINE bool hf_wants_sample(__u32 backend, __u32 service, __u64 flow_hash, bo
 HF_INLINE void hf_count_sample(__u32 backend, __u32 service, __u64 flow_hash)
 {
 	if (hf_pin_range(flow_hash) % HF_SAMPLE_RANGE_STRIDE)
-		hf_exceeds_rate(hf_sample_cell(HF_WATCHED_ALL), HF_SAMPLE_ANY_RANGE_US,
+		hf_exceeds_rate(hf_sample_cell(HF_SAMPLE_CELL_ALL), HF_SAMPLE_ANY_RANGE_US,
 				HF_SAMPLE_ANY_RANGE_BURST);
 	hf_exceeds_rate(hf_sample_cell(backend), HF_SAMPLE_US, HF_SAMPLE_BURST);
 	hf_exceeds_rate(hf_sample_cell(HF_MAX_BACKENDS + service), HF_SAMPLE_US, HF_SAMPLE_BURST);

@@ -36,17 +36,17 @@ static inline struct hf_prefix hf_service_vips(const struct hf_service *s)
 	return vips;
 }
 
-/* Which search finds cells with this key (struct hf_look); 0: none. */
+/* Which search finds cells with this key (struct hf_lookup_pass); 0: none. */
 static inline uint8_t hf_service_look_of(const struct hf_service_table *table,
 					 const struct hf_service *key)
 {
-	if (!key->is_leaving && key->vip_bits == 8 * hf_address_length(key->family))
+	if (!key->is_draining && key->vip_bits == 8 * hf_address_length(key->family))
 		return key->family;
-	for (uint8_t i = 0; i < HF_LOOKS_MAX && table->look[i].family; i++)
-		if (table->look[i].family == key->family &&
-		    table->look[i].vip_bits == key->vip_bits &&
-		    table->look[i].is_leaving == key->is_leaving)
-			return HF_LOOK_FIRST + i;
+	for (uint8_t i = 0; i < HF_PASSES_MAX && table->passes[i].family; i++)
+		if (table->passes[i].family == key->family &&
+		    table->passes[i].vip_bits == key->vip_bits &&
+		    table->passes[i].is_draining == key->is_draining)
+			return HF_FIRST_EXTRA_PASS + i;
 	return 0;
 }
 
@@ -64,7 +64,7 @@ static inline int hf_service_place(const struct hf_service_table *table,
 		uint32_t place = (at + i) % HF_SERVICE_CELLS;
 		const struct hf_service *s = &table->cell[place];
 
-		if (!s->look || (s->ports == key->ports && hf_service_is(s, &w)))
+		if (!s->pass || (s->ports == key->ports && hf_service_is(s, &w)))
 			return (int)place;
 	}
 	return -1;
@@ -76,7 +76,7 @@ static inline const struct hf_service *hf_service_same(const struct hf_service_t
 {
 	int place = hf_service_place(table, key);
 
-	return place >= 0 && table->cell[place].look ? &table->cell[place] : NULL;
+	return place >= 0 && table->cell[place].pass ? &table->cell[place] : NULL;
 }
 
 #endif

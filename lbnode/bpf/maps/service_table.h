@@ -41,7 +41,7 @@ HF_INLINE __u32 hf_service_hash(__u64 seed, const struct hf_wanted *w, __be16 po
 HF_INLINE bool hf_service_is(const struct hf_service *s, const struct hf_wanted *w)
 {
 	return hf_pair(s->address) == w->low && hf_pair(s->address + 2) == w->high &&
-	       s->protocol == w->protocol && s->look == w->look;
+	       s->protocol == w->protocol && s->pass == w->look;
 }
 
 HF_INLINE bool hf_service_has_port(const struct hf_service *s, __be16 port)
@@ -63,7 +63,7 @@ HF_INLINE const struct hf_service *hf_service_on_port(const struct hf_service_ta
 		HF_OPAQUE(s); /* or the compiler computes it again for each field */
 		if (HF_LIKELY(s->ports == ports && hf_service_is(s, w)))
 			return s;
-		if (!s->look)
+		if (!s->pass)
 			return NULL;
 	}
 	return NULL;
@@ -79,7 +79,7 @@ HF_INLINE const struct hf_service *hf_service_on_ports(const struct hf_service_t
 	for (int i = 0; i < HF_SERVICE_PROBES; i++) {
 		const struct hf_service *s = &table->cell[(at + i) & (HF_SERVICE_CELLS - 1)];
 
-		if (!s->look)
+		if (!s->pass)
 			return NULL;
 		if (hf_service_is(s, w) && hf_service_has_port(s, w->port))
 			return s;
@@ -104,7 +104,7 @@ HF_INLINE bool hf_is_other_protocol(__u8 protocol)
 #endif
 
 /* Does one search for a service. `what`: port, protocol and the number of the search (struct
- * hf_look), from the lowest bit on. Returns the cell's index + 1; 0: there is none. */
+ * hf_lookup_pass), from the lowest bit on. Returns the cell's index + 1; 0: there is none. */
 HF_SERVICE_SEARCH __u32 hf_service_by_look(const struct hf_service_table *table, __u64 low,
 					   __u64 high, __u32 what)
 {
@@ -132,15 +132,15 @@ HF_SERVICE_SEARCH __u32 hf_service_search(const struct hf_service_table *table, 
 
 	if (!table)
 		return 0;
-	for (__u32 i = 0; !found && i < HF_LOOKS_MAX; i++) {
-		const struct hf_look *look = &table->look[i];
+	for (__u32 i = 0; !found && i < HF_PASSES_MAX; i++) {
+		const struct hf_lookup_pass *look = &table->passes[i];
 
 		if (!look->family)
 			break;
 		if (look->family == what >> 24)
-			found = hf_service_by_look(table, low & hf_pair(look->mask),
-						   high & hf_pair(look->mask + 2),
-						   (what & 0xffffff) | (HF_LOOK_FIRST + i) << 24);
+			found = hf_service_by_look(
+				table, low & hf_pair(look->mask), high & hf_pair(look->mask + 2),
+				(what & 0xffffff) | (HF_FIRST_EXTRA_PASS + i) << 24);
 	}
 	return found;
 }
@@ -203,7 +203,7 @@ HF_INLINE const struct hf_service *hf_service_find_fast(const struct hf_service_
 
 	if (!s)
 		s = hf_service_on_ports(table, &w);
-	if (s || !table->look[0].family)
+	if (s || !table->passes[0].family)
 		return s;
 	return hf_service_found(
 		table, hf_service_search(
@@ -225,12 +225,12 @@ HF_INLINE bool hf_may_be_vip(const struct hf_service_table *table, const struct 
 HF_SERVICE_SEARCH __u32 hf_may_be_in_prefix(const struct hf_service_table *table, __u64 low,
 					    __u64 high)
 {
-	for (__u32 i = 0; table && i < HF_LOOKS_MAX && table->look[i].prefixes_follow; i++) {
-		const struct hf_look *look = &table->look[i];
+	for (__u32 i = 0; table && i < HF_PASSES_MAX && table->passes[i].has_more_prefixes; i++) {
+		const struct hf_lookup_pass *look = &table->passes[i];
 		const struct hf_wanted first = { .low = low & hf_pair(look->mask),
 						 .high = high & hf_pair(look->mask + 2) };
 
-		if (!look->is_leaving && hf_may_be_vip(table, &first))
+		if (!look->is_draining && hf_may_be_vip(table, &first))
 			return true;
 	}
 	return false;
@@ -254,7 +254,7 @@ HF_INLINE bool hf_looks_like_vip(const struct hf_service_table *table, const __u
 	const struct hf_wanted vicinity = hf_vicinity_of(address, family);
 
 	return hf_may_be_vip(table, &w) ||
-	       (table->look[0].prefixes_follow && hf_may_be_vip(table, &vicinity) &&
+	       (table->passes[0].has_more_prefixes && hf_may_be_vip(table, &vicinity) &&
 		hf_may_be_in_prefix(table, w.low, w.high));
 }
 

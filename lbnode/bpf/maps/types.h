@@ -18,14 +18,14 @@
 #define HF_MAX_SERVICES 4096
 #define HF_MAX_POOLS \
 	8192 /* twice the configuration's limit: old and new ones overlap in a reload */
-#define HF_MAX_BACKENDS	  65536 /* ids; id 0 is never a backend, which leaves 65,535 */
-#define HF_NO_BACKEND	  0
-#define HF_MAX_STANDINGS  262144
-#define HF_MAX_SERVER_IDS 131072
-#define HF_MAX_DATAGRAMS  65536 /* in fragments */
-#define HF_LIMIT_CELLS	  65536
-#define HF_TRIED_CELLS	  16384
-#define HF_WATCHED_ALL	  (HF_MAX_BACKENDS + HF_MAX_SERVICES) /* see the map `watched` */
+#define HF_MAX_BACKENDS	   65536 /* ids; id 0 is never a backend, which leaves 65,535 */
+#define HF_NO_BACKEND	   0
+#define HF_MAX_STANDINGS   262144
+#define HF_MAX_SERVER_IDS  131072
+#define HF_MAX_DATAGRAMS   65536 /* in fragments */
+#define HF_LIMIT_CELLS	   65536
+#define HF_TRIED_CELLS	   16384
+#define HF_SAMPLE_CELL_ALL (HF_MAX_BACKENDS + HF_MAX_SERVICES) /* see the map `watched` */
 
 /* Rate limits of a CPU for all sources together: second chances, the flows that take them, young
  * connections that lbnode is told about, and each service's strays (unknown.h). */
@@ -50,12 +50,13 @@ HF_INLINE bool hf_is_direct(__u8 encapsulation)
 
 /* The state of a backend in a pool. */
 enum hf_pool_member_state {
-	HF_SERVES = 0,
-	HF_CUT_OFF,  /* only this node can't reach it, and sends new flows to other backends */
-	HF_LEAVES,   /* it has left the pool's table: no new flows */
-	HF_IS_DOWN,  /* down: UDP flows move to another backend, since nothing would tell their
-			clients; so do TCP clients that connect again */
-	HF_HAS_LEFT, /* its drain is over: no flow of the pool may use it */
+	HF_IN_POOL_ACTIVE = 0,
+	/* Only this node can't reach it, and sends new flows to other backends. */
+	HF_IN_POOL_CUT_OFF,
+	HF_IN_POOL_DRAINING, /* it has left the pool's table: no new flows */
+	HF_IN_POOL_DOWN, /* down: UDP flows move to another backend, since nothing would tell their
+		       clients; so do TCP clients that connect again */
+	HF_IN_POOL_REMOVED, /* its drain is over: no flow of the pool may use it */
 };
 
 HF_INLINE __u32 hf_member_state_key(__u16 pool, __u16 backend)
@@ -98,24 +99,25 @@ HF_INLINE __u32 hf_address_hash(const __u32 address[4])
 struct hf_backend {
 	__u32 address[4]; /* network order, an IPv4 address in word 0 */
 	__u32 source[4];  /* the fixed bits of the outer source address */
-	__u32 entropy;	  /* mask, network order: bits of its last word that come from the digest */
-	__u32 checksum;	  /* only read by an older lbnode that takes over (plan/core/tables.c) */
-	__u32 nexthop;	  /* index into `nexthops` */
+	/* mask, network order: bits of its last word that come from the digest. */
+	__u32 entropy_mask;
+	__u32 checksum; /* only read by an older lbnode that takes over (plan/core/tables.c) */
+	__u32 nexthop;	/* index into `nexthops` */
 	__be16 gue_port;
 	__u8 encapsulation; /* enum hf_encapsulation */
 	__u8 member_state;  /* enum hf_pool_member_state: in the best of its pools */
-	__u64 identity;	  /* names this backend to the next lbnode (lbnode/plan/core/backends.h) */
-	__u8 is_divided;  /* its state differs between pools: see the map `standings` */
-	__u8 answers;	  /* its lbhost understands tokens (old_host/claim.h) */
-	__u8 returns;	  /* enum hf_returns (lib/packet/returns.h) */
-	__u8 lists : 1;	  /* its lbhost lists its connections */
-	__u8 hides : 1;	  /* it has had sockets that its lbhost can't see */
-	__u8 reports : 1; /* its lbhost watches its new connections itself */
-	__u8 is_on_link : 1;  /* no router is in between */
-	__u8 has_stopped : 1; /* its lbhost has ended */
-	__u8 is_absent : 1;   /* only read by the next lbnode (homes/core/hosts.h) */
+	__u64 identity; /* names this backend to the next lbnode (lbnode/plan/core/backends.h) */
+	__u8 has_per_pool_state;     /* its state differs between pools: see the map `standings` */
+	__u8 supports_claims;	     /* its lbhost understands tokens (old_host/claim.h) */
+	__u8 return_support;	     /* enum hf_returns (lib/packet/returns.h) */
+	__u8 has_conn_list : 1;	     /* its lbhost lists its connections */
+	__u8 has_hidden_sockets : 1; /* it has had sockets that its lbhost can't see */
+	__u8 reports_health : 1;     /* its lbhost watches its new connections itself */
+	__u8 is_on_link : 1;	     /* no router is in between */
+	__u8 has_stopped : 1;	     /* its lbhost has ended */
+	__u8 is_unresponsive : 1;    /* only read by the next lbnode (homes/core/hosts.h) */
 	__u8 unused : 2;
-	__u32 visible; /* hf_service_bit() of services whose sockets its lbhost can see */
+	__u32 visible_services; /* hf_service_bit() of services whose sockets its lbhost can see */
 };
 
 /* A flag in a next hop's ifindex: XDP can't redirect to the device, so the kernel sends the frames
@@ -154,9 +156,9 @@ struct hf_nexthop {
 };
 
 /* A flow that this CPU has just seen, and where its last packet went (flow_cache.h). */
-#define HF_RECENT_FLOWS 384 /* a value of a per-CPU map may have 32 KB */
-#define HF_NO_BUCKET	0xffffffff
-struct hf_recent_flow {
+#define HF_FLOW_CACHE_SIZE 384 /* a value of a per-CPU map may have 32 KB */
+#define HF_NO_BUCKET	   0xffffffff
+struct hf_cached_flow {
 	__u64 source[2], destination[2];
 	__u32 ports;
 	__u8 protocol, family;
@@ -164,41 +166,41 @@ struct hf_recent_flow {
 	__u8 slot_state; /* enum hf_slot_state, if the flow has no pin */
 	__u64 flow_hash;
 	__u64 pin;
-	__u32 bucket, place;		 /* of the pin; HF_NO_BUCKET: the flow needs none */
+	__u32 bucket, position;		 /* of the pin; HF_NO_BUCKET: the flow needs none */
 	__u32 epoch;			 /* of the decision; 0: there is none */
 	__u32 service, backend, nexthop; /* keys of maps, which are looked up side by side */
 };
-struct hf_recent_flows {
-	struct hf_recent_flow flow[HF_RECENT_FLOWS];
+struct hf_flow_cache {
+	struct hf_cached_flow flow[HF_FLOW_CACHE_SIZE];
 };
 
 /* The maximum number of MAC addresses that this node has on all devices on which packets arrive.
- * hf_mac() reads one, in the frame's byte order, into the lower 48 bits. */
+ * hf_read_mac() reads one, in the frame's byte order, into the lower 48 bits. */
 #define HF_MACS_MAX 128
-HF_INLINE __u64 hf_mac(const void *at)
+HF_INLINE __u64 hf_read_mac(const void *at)
 {
 	return *(const __u32 *)at | (__u64) * (const __u16 *)(at + 4) << 32;
 }
 
 /* Bits: why a UDP packet without a pin may belong to another backend than its slot's choice. */
-enum hf_doubt {
-	HF_DOUBT_FRESH = 1,	     /* the choice has changed recently */
-	HF_DOUBT_IS_NAMED = 2,	     /* its connection ID may name the backend (named.h) */
-	HF_DOUBT_HAS_EXCEPTIONS = 4, /* some node has a flow of the slot on another backend */
-	HF_DOUBT_NODES_DIFFER = 8,   /* in what they choose (flow.h); never stored in a slot */
-	HF_DOUBT_NEW_BACKEND = 16,   /* other nodes may not have heard of the choice yet */
+enum hf_slot_flag {
+	HF_SLOT_RECENTLY_CHANGED = 1, /* the choice has changed recently */
+	HF_SLOT_USES_SERVER_IDS = 2,  /* its connection ID may name the backend (named.h) */
+	HF_SLOT_UDP_EXCEPTIONS = 4,   /* some node has a flow of the slot on another backend */
+	HF_SLOT_NODES_DIFFER = 8,     /* in what they choose (flow.h); never stored in a slot */
+	HF_SLOT_NEW_BACKEND = 16,     /* other nodes may not have heard of the choice yet */
 };
 
 /* One slot of a pool's table. */
 struct hf_slot {
 	__u16 backend;
 	__u16 previous; /* the choice before this one; HF_NO_BACKEND: it has not changed */
-	__u16 doubt;	/* enum hf_doubt */
+	__u16 flags;	/* enum hf_slot_flag */
 	__u16 home;	/* has its TCP connections that have no pin; HF_NO_BACKEND: all have one */
 };
 
 /* Where a newer connection than that of a pin most likely is. It may be the pin's own backend. */
-HF_INLINE __u16 hf_rival_of(const struct hf_slot *slot, __u16 pinned)
+HF_INLINE __u16 hf_newer_conn_backend(const struct hf_slot *slot, __u16 pinned)
 {
 	return slot->home && slot->home != pinned ? slot->home : slot->backend;
 }
@@ -232,18 +234,18 @@ HF_INLINE __u32 hf_summary_bytes(__u32 table_size)
 }
 
 /* `slots`: how many it has room for, a constant. */
-HF_INLINE __u16 hf_summary_home(const struct hf_summary *summary, __u64 place, __u32 slots)
+HF_INLINE __u16 hf_summary_home(const struct hf_summary *summary, __u64 index, __u32 slots)
 {
-	HF_OPAQUE(place); /* or the compiler omits the bound that the verifier needs */
-	if (!HF_LIKELY(place < slots))
+	HF_OPAQUE(index); /* or the compiler omits the bound that the verifier needs */
+	if (!HF_LIKELY(index < slots))
 		return HF_NO_BACKEND;
-	return HF_LIKELY(!summary->is_wide) ? summary->member[summary->narrow[place]]
-					    : summary->wide[place];
+	return HF_LIKELY(!summary->is_wide) ? summary->member[summary->narrow[index]]
+					    : summary->wide[index];
 }
 
 /* How a pool's TCP flows are kept (docs/internals/connections.md). */
 enum hf_pool_mode {
-	HF_POOL_PINS,
+	HF_POOL_PINS_ALL,
 	HF_POOL_HAS_HOMES, /* some flows have no pin, but new ones get one */
 	HF_POOL_SETTLES,   /* new ones get none if their slot's home is its choice */
 };
@@ -266,27 +268,27 @@ struct hf_pin_ranges {
 
 /* Backends of a pool that may have connections which this node has not been told about. */
 #define HF_UNLISTED_MAX 8
-struct hf_unlisted {
+struct hf_unlisted_backends {
 	__u16 backend[HF_UNLISTED_MAX];
 };
 
-#define HF_ASKABLE_MAX	256   /* of one pool */
-#define HF_ASKABLE_HALF 65536 /* of all pools */
+#define HF_RETURNING_PER_POOL 256   /* of one pool */
+#define HF_RETURNING_TOTAL    65536 /* of all pools */
 
 /* It is read and written as one word. */
 union hf_span {
 	struct {
 		__u32 first : 20, count : 12;
 	};
-	__u32 word;
+	__u32 bits;
 };
 
 /* Each pool's backends that return packets, or should do so in a moment. lbnode fills the half of
  * `backend` that is not in use, and then moves the spans. */
-struct hf_askable {
+struct hf_returning_backends {
 	union hf_span of_pool[HF_MAX_POOLS];
-	__u16 backend[2 * HF_ASKABLE_HALF];
-	__u32 half; /* in use */
+	__u16 backend[2 * HF_RETURNING_TOTAL];
+	__u32 active_half; /* in use */
 };
 
 #define HF_SOURCE_CELLS 61 /* see `tunnel_sources` */
@@ -307,7 +309,7 @@ HF_INLINE enum hf_slot_state hf_state_of_slot(const struct hf_slot *slot, enum h
 }
 
 /* The keys of the map `services` (homes/core/all_homes.h). */
-enum { HF_SERVICES_NOW, HF_SERVICES_FORMER, HF_SERVICE_TABLES };
+enum { HF_SERVICES_ACTIVE, HF_SERVICES_PREVIOUS, HF_SERVICE_TABLES };
 
 /* How to read the connection IDs of a pool, by rotation. The last entry stays empty: IDs of that
  * rotation name no server. */
@@ -358,16 +360,16 @@ struct hf_service {
 		__u32 ports;
 	};
 	__u8 protocol;	  /* IANA's number, or HF_OTHER_PROTOCOLS */
-	__u8 look;	  /* which search finds it (struct hf_look); 0: the cell is empty */
+	__u8 pass;	  /* which search finds it (struct hf_lookup_pass); 0: the cell is empty */
 	__u8 client_bits; /* how many bits of the client's address select its slot; 0: the digest
 			     selects it */
 	__u8 family : 3;  /* 4 or 6 */
 	__u8 is_stateless : 1; /* its packets always go to their slot's choice, and leave no pins */
 	__u8 has_last_chance : 1;
-	__u8 is_leaving : 1; /* removed from the configuration: its flows continue, and no new ones
+	__u8 is_draining : 1; /* removed from the configuration: its flows continue, and no new ones
 				begin */
-	__u8 rejects : 1;    /* clients get an answer if no backend can take their packets */
-	__u8 has_names : 1;  /* connections name their backend (subflow.h, named.h) */
+	__u8 rejects : 1;     /* clients get an answer if no backend can take their packets */
+	__u8 has_server_ids : 1; /* connections name their backend (subflow.h, named.h) */
 	__u16 id;
 	__u16 pool;
 	__u32 table_size : 24; /* slots of the pool's table */
@@ -376,28 +378,29 @@ struct hf_service {
 
 /* One search for a service. Services on single addresses are found by the search whose number is
  * their family. Each entry of this list is a further search, for prefixes of one length or for
- * services that are leaving, and its number is HF_LOOK_FIRST plus its index. */
-#define HF_LOOKS_MAX  24
-#define HF_LOOK_FIRST 8
-struct hf_look {
+ * services that are leaving, and its number is HF_FIRST_EXTRA_PASS plus its index. */
+#define HF_PASSES_MAX	    24
+#define HF_FIRST_EXTRA_PASS 8
+struct hf_lookup_pass {
 	__u32 mask[4];
 	__u8 family; /* 0: the end of the list */
 	__u8 vip_bits;
-	__u8 is_leaving;
-	__u8 prefixes_follow; /* this search or a later one is not for leaving services */
+	__u8 is_draining;
+	__u8 has_more_prefixes; /* this search or a later one is not for leaving services */
 };
 
 /* The source addresses of this node's tunnels, in network order. An all-zero mask: there are
  * none. */
-struct hf_own {
+struct hf_source_prefix {
 	__u32 address[4];
 	__u32 mask[4];
 };
 
 struct hf_service_table {
 	__u64 seed;
-	struct hf_own own4, own6;
-	struct hf_look look[HF_LOOKS_MAX];    /* longest prefixes first, leaving services last */
+	struct hf_source_prefix tunnel_source4, tunnel_source6;
+	/* Longest prefixes first, leaving services last. */
+	struct hf_lookup_pass passes[HF_PASSES_MAX];
 	__u64 has_vip[HF_SERVICE_CELLS / 64]; /* a bit per cell: set if a VIP hashes to it */
 	struct hf_service cell[HF_SERVICE_CELLS];
 };
@@ -436,32 +439,32 @@ struct hf_cluster {
 
 /* A question from the data plane to lbnode: which backend has this flow? lbnode asks syncd, and
  * pins the flow to the backend in the answer. */
-struct hf_question {
+struct hf_flow_query {
 	__u64 flow_hash;
 	__u32 chooser; /* selects its slot */
 	__u16 pool;
 	__u8 state;	  /* enum hf_pin_state: of the new pin, if nobody knows the flow; or NONE */
 	__u8 is_fragment; /* about a first fragment: another node may well have the flow */
-	__u8 times;	  /* set by lbnode: how often it has asked before (guesses.h) */
+	__u8 attempts;	  /* set by lbnode: how often it has asked before (guesses.h) */
 	__u8 is_join;	  /* about an MPTCP connection, whose backend can't be guessed */
 	__u16 service;
-	__u16 guess; /* set by lbnode: where a TCP packet went when it first asked */
+	__u16 tentative_backend; /* set by lbnode: where a TCP packet went when it first asked */
 	__u8 reserved[2];
 };
 
 /* Also from the data plane to lbnode: other nodes need the pin of this digest at once. */
-struct hf_urgent {
+struct hf_urgent_export {
 	__u64 flow_hash;
 };
 
 /* The same, but only if the connection is still open a moment later. */
-struct hf_young_flow {
+struct hf_early_export {
 	__u64 flow_hash, reserved;
 };
 
 /* A backend's claim to have the flow's connection. The data plane has checked that the backend was
  * sent a packet of the flow (claim.h), and lbnode pins the flow to it. */
-struct hf_claimed {
+struct hf_claim_event {
 	__u64 flow_hash;  /* 0: about no flow, but the backend's lbhost understands questions */
 	__u32 address[4]; /* the backend's tunnel endpoint */
 	__be16 port;	  /* its GUE port */
@@ -472,12 +475,12 @@ struct hf_claimed {
 
 /* Where a datagram's first fragment went, so that the others follow it: to a backend, or to a node
  * that may know the flow. */
-struct hf_fragment {
+struct hf_datagram_entry {
 	__u64 seen_us; /* hf_coarse_us() */
 	__u16 backend;
 	__u16 peer; /* 0: none */
 	/* Not 0: the first fragment has gone nowhere yet. lbnode is splitting it to this size. */
-	__u16 queued_fits;
+	__u16 split_length;
 	__u8 ttl; /* of the tunnel to the backend, as in struct hf_outer */
 	__u8 reserved;
 };
@@ -485,21 +488,21 @@ struct hf_fragment {
 /* A packet that can't be forwarded yet: a fragment that arrived before its datagram's first one, or
  * an MPTCP subflow that arrived before its connection's pin. lbnode keeps it for a while. */
 #define HF_HELD_BYTES_MAX 2024
-struct hf_held {
-	__u64 datagram; /* its key in `fragments`; of a subflow: its connection's digest */
-	__u32 ifindex;	/* on which it arrived */
+struct hf_held_packet {
+	__u64 datagram_key; /* its key in `fragments`; of a subflow: its connection's digest */
+	__u32 ifindex;	    /* on which it arrived */
 	__u32 length;
 	__u8 frame[HF_HELD_BYTES_MAX];
 };
 
 /* An IPv4 packet for lbnode to fragment. `frame` has room for one of these numbers of bytes. */
-#define HF_OVERSIZED_USUAL 1600
+#define HF_OVERSIZED_SMALL 1600
 #define HF_OVERSIZED_MAX   9728
 struct hf_oversized {
 	__u32 ifindex; /* on which it arrived */
 	__u32 length;
 	__u16 l2_length;
-	__u16 fits; /* the largest packet that the tunnel takes */
+	__u16 max_length; /* the largest packet that the tunnel takes */
 	__u8 frame[];
 };
 
@@ -514,11 +517,11 @@ struct hf_traffic {
  * after its SYN, so it must have got an answer. `ended`: the client has closed or reset the
  * connection. `unwatched`: further ones that began without a pin, so that nothing else is known of
  * them. */
-struct hf_connections {
+struct hf_conn_counters {
 	__u64 begun;
 	__u64 answered;
 	__u64 ended;
-	__u64 unwatched;
+	__u64 unpinned;
 };
 
 /* Per-CPU arrays have the counts of the first backends, and take memory on each CPU whether or not
@@ -526,14 +529,14 @@ struct hf_connections {
 #define HF_COUNTED_BACKENDS_MIN 1024
 struct hf_backend_counts {
 	struct hf_traffic traffic;
-	struct hf_connections connections;
+	struct hf_conn_counters connections;
 };
 
 /* A part of a trace's filter, by which the hot path leaves out most other packets. */
 struct hf_trace_gate {
 	__u64 address; /* the sum of its two halves, of either end; 0: any */
 	__be16 port;   /* of either end; 0: any */
-	bool is_on, is_drops;
+	bool is_on, drops_only;
 };
 
 /* What the pinned flow table means. The map's first element has HF_LAYOUT_OLDEST, since programs of
@@ -548,9 +551,10 @@ _Static_assert(sizeof(struct hf_backend) == 64, "a backend fills one cache line"
 _Static_assert(sizeof(struct hf_nexthop) == 32, "two next hops a cache line");
 _Static_assert(sizeof(struct hf_slot) == 8, "array maps round up to 8");
 _Static_assert(sizeof(struct hf_shard) == 8, "eight shards a cache line");
-_Static_assert(sizeof(struct hf_question) == 24, "no padding that could hold anything");
-_Static_assert(sizeof(struct hf_claimed) == 32, "no padding that could hold anything");
+_Static_assert(sizeof(struct hf_flow_query) == 24, "no padding that could hold anything");
+_Static_assert(sizeof(struct hf_claim_event) == 32, "no padding that could hold anything");
 _Static_assert(sizeof(struct hf_service) == 32, "two services a cache line");
-_Static_assert(sizeof(struct hf_held) + 8 == 2048, "a held fragment and the ring's own header");
+_Static_assert(sizeof(struct hf_held_packet) + 8 == 2048,
+	       "a held fragment and the ring's own header");
 
 #endif

@@ -59,7 +59,7 @@ HF_INLINE struct hf_outcome hf_hold(hf_context *ctx, const struct hf_seen *s,
 				    enum hf_counter held_as, enum hf_counter lost_as)
 {
 	__u64 length = hf_frame_length(ctx);
-	struct hf_held *h;
+	struct hf_held_packet *h;
 
 	if (length < ETH_HLEN || length > HF_HELD_BYTES_MAX ||
 	    hf_source_exceeds_rate(s->packet.source, s->packet.family, HF_LIMITED_FRAGMENTS))
@@ -67,7 +67,7 @@ HF_INLINE struct hf_outcome hf_hold(hf_context *ctx, const struct hf_seen *s,
 	h = bpf_ringbuf_reserve(&held, sizeof(*h), 0);
 	if (!h)
 		return hf_drop(lost_as);
-	h->datagram = s->datagram;
+	h->datagram_key = s->datagram;
 	h->ifindex = hf_arrived_on(ctx);
 	h->length = length;
 	if (!hf_copy_frame(ctx, h->frame, sizeof(h->frame), length)) {
@@ -78,7 +78,7 @@ HF_INLINE struct hf_outcome hf_hold(hf_context *ctx, const struct hf_seen *s,
 	return hf_end_by(XDP_DROP, held_as);
 }
 
-HF_INLINE void hf_note_datagram(const struct hf_seen *s, struct hf_fragment note)
+HF_INLINE void hf_note_datagram(const struct hf_seen *s, struct hf_datagram_entry note)
 {
 	note.seen_us = hf_coarse_us();
 	hf_growing_update(fragments, &s->datagram, &note);
@@ -86,9 +86,9 @@ HF_INLINE void hf_note_datagram(const struct hf_seen *s, struct hf_fragment note
 
 /* The note of the packet's datagram, or NULL. A stale one is deleted, since lbnode would take it
  * for a new one. */
-HF_INLINE const struct hf_fragment *hf_find_note(const struct hf_seen *s)
+HF_INLINE const struct hf_datagram_entry *hf_find_note(const struct hf_seen *s)
 {
-	const struct hf_fragment *note = hf_growing_lookup(fragments, &s->datagram);
+	const struct hf_datagram_entry *note = hf_growing_lookup(fragments, &s->datagram);
 
 	if (!note || hf_coarse_us() - note->seen_us <= HF_DATAGRAM_US)
 		return note;
@@ -97,7 +97,7 @@ HF_INLINE const struct hf_fragment *hf_find_note(const struct hf_seen *s)
 }
 
 /* Whether the first fragment has gone to a backend that keeps it. */
-HF_INLINE bool hf_is_placed(const struct hf_fragment *note)
+HF_INLINE bool hf_is_placed(const struct hf_datagram_entry *note)
 {
 	return note && note->backend && !note->peer && !note->ttl;
 }
@@ -113,15 +113,15 @@ HF_INLINE struct hf_outcome hf_take_first_fragment(hf_context *ctx, struct hf_se
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	if (hf_find_flow(&s->packet, HF_MET_FIRST_FRAGMENT))
 		return hf_hand_over(HF_IS_UNKNOWN);
-	if (closes_other_ports)
+	if (drops_other_ports)
 		return hf_drop(HF_COUNT_DROP_NO_SERVICE);
 	/* The kernel gets the rest, too. */
-	hf_note_datagram(s, (struct hf_fragment){ .backend = HF_NO_BACKEND });
+	hf_note_datagram(s, (struct hf_datagram_entry){ .backend = HF_NO_BACKEND });
 	return hf_pass();
 }
 
 HF_INLINE struct hf_outcome hf_place_fragment(hf_context *ctx, const struct hf_seen *s,
-					      const struct hf_fragment *note)
+					      const struct hf_datagram_entry *note)
 {
 	const struct hf_flow f = { .packet = &s->packet, .backend_id = note->backend };
 	const struct hf_backend *backend = hf_find_backend(f.backend_id);
@@ -137,11 +137,11 @@ HF_INLINE struct hf_outcome hf_place_fragment(hf_context *ctx, const struct hf_s
 
 HF_INLINE struct hf_outcome hf_take_other_fragment(hf_context *ctx, struct hf_seen *s, bool is_held)
 {
-	const struct hf_fragment *note = hf_find_note(s);
+	const struct hf_datagram_entry *note = hf_find_note(s);
 
-	if (is_held && (!note || note->queued_fits))
+	if (is_held && (!note || note->split_length))
 		return hf_drop(HF_COUNT_DROP_FRAGMENT);
-	if (!note || note->queued_fits || note->peer) {
+	if (!note || note->split_length || note->peer) {
 		hf_note_other_fragment(s);
 		return hf_hand_over(HF_IS_UNKNOWN);
 	}

@@ -73,7 +73,7 @@ HF_INLINE bool hf_is_about_its_receiver(const struct hf_packet *p, const struct 
 /* Sends an error about the flow in `r` where the flow's next packet would go. `flow`: a packet of
  * that flow from the client. */
 HF_INLINE struct hf_outcome hf_forward_error(hf_context *ctx, struct hf_seen *s, struct hf_flow *f,
-					     struct hf_recent_flow *cached,
+					     struct hf_cached_flow *cached,
 					     const struct hf_packet *flow, __u8 family)
 {
 	const enum hf_decision decision = hf_decide(cached, f, 0, family);
@@ -100,7 +100,7 @@ HF_INLINE struct hf_outcome hf_take_error(hf_context *ctx, struct hf_seen *s,
 	struct hf_flow f = { .packet = &s->packet, .table = table };
 	struct hf_packet flow = { .family = 0 };
 	struct hf_packet error = s->packet;
-	struct hf_recent_flow *cached;
+	struct hf_cached_flow *cached;
 
 	error.family = family;
 	/* IPv6's extension headers would be too much for the verifier here. */
@@ -122,7 +122,7 @@ HF_INLINE struct hf_outcome hf_take_error(hf_context *ctx, struct hf_seen *s,
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	f.flow_hash = cached->flow_hash;
 	/* The pin is fetched while the source's rate is checked. */
-	hf_bucket_touch(hf_flows(), hf_home_bucket(f.flow_hash, bucket_count));
+	hf_bucket_touch(hf_get_flow_table(), hf_home_bucket(f.flow_hash, bucket_count));
 	if (hf_source_exceeds_rate(f.packet->source, family, HF_LIMITED_ERRORS))
 		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);
 	return hf_forward_error(ctx, s, &f, cached, &flow, family);

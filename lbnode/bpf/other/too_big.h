@@ -90,7 +90,7 @@ HF_INLINE bool hf_copy_oversized(hf_context *ctx, const struct hf_seen *s, __u32
 	copy->ifindex = hf_arrived_on(ctx);
 	copy->length = length;
 	copy->l2_length = s->packet.l2_length;
-	copy->fits = s->fits;
+	copy->max_length = s->fits;
 	if (!hf_copy_frame(ctx, copy->frame, room, length)) {
 		bpf_ringbuf_discard(copy, 0);
 		return false;
@@ -101,8 +101,8 @@ HF_INLINE bool hf_copy_oversized(hf_context *ctx, const struct hf_seen *s, __u32
 
 HF_INLINE bool hf_queue_for_lbnode(hf_context *ctx, const struct hf_seen *s)
 {
-	if (s->packet.l2_length + s->packet.length <= HF_OVERSIZED_USUAL)
-		return hf_copy_oversized(ctx, s, HF_OVERSIZED_USUAL);
+	if (s->packet.l2_length + s->packet.length <= HF_OVERSIZED_SMALL)
+		return hf_copy_oversized(ctx, s, HF_OVERSIZED_SMALL);
 	return hf_copy_oversized(ctx, s, HF_OVERSIZED_MAX);
 }
 
@@ -129,7 +129,7 @@ __attribute__((noinline)) int hf_have_fragmented(hf_context *ctx)
 	if (!(ip.frag_off & bpf_htons(HF_IPV4_FRAGMENT)))
 		hf_forget_datagram(s, &ip);
 	else if (!s->packet.fragment_offset)
-		hf_note_datagram(s, (struct hf_fragment){ .queued_fits = s->fits });
+		hf_note_datagram(s, (struct hf_datagram_entry){ .split_length = s->fits });
 	return hf_queue_for_lbnode(ctx, s);
 }
 
@@ -168,7 +168,7 @@ HF_INLINE struct hf_outcome hf_answer_too_big(hf_context *ctx)
 		return hf_drop(HF_COUNT_DROP_TOO_BIG);
 	is_fragmented = hf_have_fragmented(ctx);
 	hf_note_too_big(&s->packet, is_fragmented);
-	if ((is_fragmented && !hf_is_lbnode_away_for(HF_LBNODE_LATE_MS)) ||
+	if ((is_fragmented && !hf_is_lbnode_stalled_for(HF_LBNODE_LATE_MS)) ||
 	    !hf_is_worth_an_answer(s) ||
 	    hf_source_exceeds_rate(s->packet.source, s->packet.family, HF_LIMITED_REPLIES))
 		return hf_end_by(XDP_DROP,

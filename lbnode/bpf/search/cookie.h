@@ -35,7 +35,7 @@ __attribute__((noinline)) __u32 hf_read_cookie(hf_context *ctx)
 	    !hf_read_timestamp(&options, HF_TSECR_AT, &echo))
 		return 1U << HF_COOKIE_BITS_MAX;
 	return hf_cookie_id(echo - hf_cookie_hash(&s->packet, format->key) -
-				    (hf_clock_ms() + time_of_day),
+				    (hf_clock_ms() + realtime_offset_ms),
 			    format->bits);
 }
 
@@ -59,7 +59,7 @@ HF_INLINE struct hf_outcome hf_take_cookie(hf_context *ctx)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	s->named = hf_cookie_backend(ctx, service);
 	backend = hf_find_backend(s->named);
-	if (backend && !backend->returns && !s->may_have_pin)
+	if (backend && !backend->return_support && !s->may_have_pin)
 		return hf_ask_by_cookie(ctx, s, service, backend);
 	return hf_hand_over(HF_IS_UNKNOWN);
 }

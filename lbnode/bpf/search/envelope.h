@@ -131,7 +131,8 @@ __attribute__((noinline)) __u32 hf_candidate_at(__u64 mac, __u64 flow_hash)
 		const __u32 key = peer->nexthop;
 		const struct hf_nexthop *hop = bpf_map_lookup_elem(&nexthops, &key);
 
-		if (hop && hf_mac(hop->ifindex & HF_BY_KERNEL ? hop->real_macs : hop->macs) == mac)
+		if (hop &&
+		    hf_read_mac(hop->ifindex & HF_BY_KERNEL ? hop->real_macs : hop->macs) == mac)
 			return peer->identity;
 	}
 	return 0;
@@ -157,7 +158,7 @@ HF_INLINE struct hf_outcome hf_take_bare(hf_context *ctx)
 		return hf_pass();
 	}
 	s->hops = hops + 1;
-	s->origin = hf_candidate_at(hf_mac(macs + ETH_ALEN), s->flow_hash);
+	s->origin = hf_candidate_at(hf_read_mac(macs + ETH_ALEN), s->flow_hash);
 	return hf_hand_over(HF_IS_UNKNOWN);
 }
 
@@ -173,9 +174,10 @@ HF_INLINE struct hf_outcome hf_take_tunnel(hf_context *ctx)
 	p = &s->packet;
 	if (hf_is_returned(ctx, table, p))
 		return hf_hand_over(HF_IS_RETURNED);
-	if (hf_is_own(p->family == 4 ? &table->own4 : &table->own6, p) && hf_is_claim(ctx, p))
+	if (hf_is_own(p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6, p) &&
+	    hf_is_claim(ctx, p))
 		return hf_hand_over(HF_IS_CLAIM);
-	if (hf_is_own(p->family == 4 ? &table->own4 : &table->own6, p) &&
+	if (hf_is_own(p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6, p) &&
 	    hf_is_cookie_return(ctx, p))
 		return hf_take_cookie_return(ctx, s, c);
 	if (!c || c->own_family != p->family || !hf_is_address(c->own_address, p->destination) ||

@@ -72,7 +72,7 @@ HF_INLINE __u16 hf_named_backend(const struct hf_service *service, struct hf_qui
 	__builtin_memcpy(key.id, id->server_id, sizeof(key.id));
 	named = hf_growing_lookup(server_ids, &key);
 	backend = named ? hf_find_backend_for(service, *named) : NULL;
-	if (!backend || hf_find_member_state(service, backend, *named) == HF_IS_DOWN)
+	if (!backend || hf_find_member_state(service, backend, *named) == HF_IN_POOL_DOWN)
 		return HF_NO_BACKEND;
 	return *named;
 }
@@ -108,7 +108,7 @@ HF_INLINE struct hf_outcome hf_take_named(hf_context *ctx)
 	if (length)
 		named = hf_named_backend(f.service, id, length);
 	if (s->may_have_pin)
-		cell = hf_flow_find(hf_flows(), s->flow_hash, &pin);
+		cell = hf_flow_find(hf_get_flow_table(), s->flow_hash, &pin);
 	if (cell)
 		return hf_follow_named(ctx, &f, cell, pin, named);
 	if (named == HF_NO_BACKEND) {

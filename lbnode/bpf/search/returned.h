@@ -71,7 +71,7 @@ HF_INLINE bool hf_is_returned(hf_context *ctx, const struct hf_service_table *ta
 	if ((holds != IPPROTO_IPIP && holds != IPPROTO_IPV6) || hf_is_for_own_backend(ctx, p))
 		return false;
 	HF_OPAQUE(cell); /* the verifier knows no bounds of a remainder */
-	return hf_is_own(p->family == 4 ? &table->own4 : &table->own6, p) ||
+	return hf_is_own(p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6, p) ||
 	       (cell < HF_SOURCE_CELLS && tunnel_sources[cell] == to && hf_holds_ours(ctx, holds));
 }
 
@@ -107,7 +107,7 @@ HF_INLINE bool hf_classify_returned(hf_context *ctx, struct hf_seen *s, enum hf_
  * lost or dropped, the note still names `host`, which would return the fragment for ever. */
 HF_INLINE struct hf_outcome hf_take_returned_fragment(const struct hf_seen *s, __u32 host)
 {
-	const struct hf_fragment *note = hf_find_note(s);
+	const struct hf_datagram_entry *note = hf_find_note(s);
 	const struct hf_backend *tried;
 
 	if (!note || !hf_history_has(s->datagram, host))

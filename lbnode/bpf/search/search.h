@@ -58,7 +58,7 @@
 struct hf_backend_facts {
 	__u32 host; /* as in struct hf_tries */
 	__u16 id;
-	__u8 member_state; /* enum hf_pool_member_state; HF_HAS_LEFT also if there is no such
+	__u8 member_state; /* enum hf_pool_member_state; HF_IN_POOL_REMOVED also if there is no such
 			      backend */
 	bool has_next_hop;
 	bool sees_sockets; /* its lbhost can tell whether it has a connection of the service */
@@ -82,7 +82,7 @@ struct hf_search_facts {
 	bool is_reset;
 	bool continues_tcp; /* it may be from the middle of a TCP flow that nodes keep */
 	bool begins_flow;
-	bool fits_tunnel;    /* to hf_rival_of() its pin */
+	bool fits_tunnel;    /* to hf_newer_conn_backend() its pin */
 	bool is_wanted_back; /* by its origin, the node that the router chose */
 	bool has_come_back;  /* to this node, its origin */
 	__u16 named;	     /* the backend that its cookie names */
@@ -168,7 +168,7 @@ HF_INLINE bool hf_has_slot_denied(const struct hf_search_facts *f)
 
 HF_INLINE bool hf_is_out_of_reach(const struct hf_backend_facts *backend)
 {
-	return backend->id && !backend->has_next_hop && backend->member_state < HF_IS_DOWN;
+	return backend->id && !backend->has_next_hop && backend->member_state < HF_IN_POOL_DOWN;
 }
 
 /* Whether the slot's home or choice may have the connection, but this node has no route to ask. */
@@ -199,12 +199,12 @@ HF_INLINE bool hf_misses_backends(const struct hf_search_facts *f)
 HF_INLINE bool hf_may_hide_newer_connection(const struct hf_search_facts *f)
 {
 	const struct hf_backend_facts *likely =
-		hf_rival_of(&f->slot, f->pinned.id) == f->home.id ? &f->home : &f->choice;
+		hf_newer_conn_backend(&f->slot, f->pinned.id) == f->home.id ? &f->home : &f->choice;
 
 	if (!f->has_homes || (f->pinned.has_stopped && !f->pinned.host))
 		return false;
 	return !(f->pinned.host && f->pinned.sees_sockets) && hf_pin_may_be_stale(f->pin) &&
-	       likely->host && likely->member_state != HF_IS_DOWN && f->fits_tunnel;
+	       likely->host && likely->member_state != HF_IN_POOL_DOWN && f->fits_tunnel;
 }
 
 /*
@@ -259,7 +259,7 @@ HF_INLINE bool hf_is_explained_by_hidden_socket(const struct hf_search_facts *f)
 {
 	const struct hf_backend_facts *likely = f->pin ? &f->pinned : &f->home;
 
-	if (!f->pin && f->slot.home != f->slot.backend && f->slot.doubt & HF_DOUBT_FRESH)
+	if (!f->pin && f->slot.home != f->slot.backend && f->slot.flags & HF_SLOT_RECENTLY_CHANGED)
 		return false;
 	return likely->hides && !likely->sees_sockets;
 }
@@ -366,7 +366,7 @@ HF_INLINE bool hf_must_wait_with_pin(const struct hf_search_facts *f)
 HF_INLINE __u16 hf_last_resort(const struct hf_search_facts *f, const struct hf_backend_facts *home)
 {
 	/* A home that still returns probes is alive, whatever its checks say. */
-	if (home->member_state == HF_IS_DOWN && !f->choice.host && !home->host)
+	if (home->member_state == HF_IN_POOL_DOWN && !f->choice.host && !home->host)
 		return f->slot.backend;
 	/* If both have denied it, the packet is odd, or NAT has lost track of its connection. A new
 	 * backend has no socket yet by which to show that it sees them. */
@@ -380,7 +380,8 @@ HF_INLINE __u16 hf_last_resort(const struct hf_search_facts *f, const struct hf_
 HF_INLINE void hf_search_nodes(const struct hf_search_facts *f, struct hf_search_step *step)
 {
 	const struct hf_backend_facts *home = f->former.id ? &f->former : &f->home;
-	const bool has_home = f->continues_tcp && f->has_homes && home->member_state != HF_HAS_LEFT;
+	const bool has_home =
+		f->continues_tcp && f->has_homes && home->member_state != HF_IN_POOL_REMOVED;
 
 	step->action = f->origin ? HF_SEARCH_SEND_BACK : HF_SEARCH_GIVE_UP;
 	if (f->peer && !f->is_stateless && !f->begins_flow)

@@ -12,7 +12,7 @@
 #define HF_ASKED_SHIFT 17
 /* A search that has failed is not repeated for another node within a second. */
 #define HF_FAILED_STEPS	  8
-#define HF_ASKED_TIME	  ((HF_ASKED_CELLS << 8) - 1ULL) /* bits of a cell */
+#define HF_ASKED_TIME	  ((HF_QUERY_TIME_CELLS << 8) - 1ULL) /* bits of a cell */
 #define HF_UNSURE_NS	  10000000000ULL
 #define HF_LBNODE_AWAY_MS 1000
 #define HF_LBNODE_GONE_MS 10000
@@ -75,7 +75,7 @@ HF_INLINE __u16 hf_find_origin(const struct hf_cluster *c, const struct hf_seen 
  * was within the last `steps` of the clock. */
 HF_INLINE __u64 *hf_not_asked_within(__u64 flow_hash, __u32 steps, __u64 *now)
 {
-	__u32 cell = flow_hash >> 8 & (HF_ASKED_CELLS - 1);
+	__u32 cell = flow_hash >> 8 & (HF_QUERY_TIME_CELLS - 1);
 	__u64 *last = bpf_map_lookup_elem(&asked, &cell);
 
 	*now = (flow_hash & ~HF_ASKED_TIME) | (hf_coarse_us() >> HF_ASKED_SHIFT & HF_ASKED_TIME);
@@ -117,15 +117,15 @@ HF_INLINE bool hf_begins_flow(hf_context *ctx, const struct hf_seen *s,
 	doubts = hf_doubts_about_slot(service, s->chooser, s->packet.destination_port);
 	/* If connection IDs may name backends, all slots have that doubt. */
 	if (s->met == HF_MET_FLOW)
-		return doubts == HF_DOUBT_IS_NAMED ||
+		return doubts == HF_SLOT_USES_SERVER_IDS ||
 		       (s->flow_protocol == IPPROTO_UDP && hf_begins_quic(ctx, &s->packet));
-	return !(doubts & ~HF_DOUBT_IS_NAMED); /* as in hf_decide_unpinned() */
+	return !(doubts & ~HF_SLOT_USES_SERVER_IDS); /* as in hf_decide_unpinned() */
 }
 
 /* The flow's home before its service got another table; HF_NO_BACKEND: there was no such change. */
 __attribute__((noinline)) __u32 hf_former_home(void)
 {
-	const struct hf_service_table *table = hf_service_table_at(HF_SERVICES_FORMER);
+	const struct hf_service_table *table = hf_service_table_at(HF_SERVICES_PREVIOUS);
 	const struct hf_seen *s = hf_current_packet();
 	const struct hf_service *service;
 	const struct hf_slot *slot;
@@ -144,8 +144,8 @@ HF_INLINE bool hf_keeps_fragment(const struct hf_backend *backend)
 {
 	const struct hf_seen *s = hf_current_packet();
 
-	return s && s->met == HF_MET_FIRST_FRAGMENT && backend->returns &&
-	       backend->returns < HF_RETURNS_FRAGMENTS_TOO;
+	return s && s->met == HF_MET_FIRST_FRAGMENT && backend->return_support &&
+	       backend->return_support < HF_RETURNS_FRAGMENTS_TOO;
 }
 
 /* The backend's host, as struct hf_tries has it. */
@@ -156,7 +156,8 @@ __attribute__((noinline)) __u32 hf_returning_host(__u16 pool, __u16 id)
 	const struct hf_seen *s = hf_current_packet();
 
 	if (!s || !backend || !backend->nexthop || hf_keeps_fragment(backend) ||
-	    backend->returns < (s->met == HF_MET_ICMP ? HF_RETURNS_ERRORS_TOO : HF_RETURNS_TCP))
+	    backend->return_support <
+		    (s->met == HF_MET_ICMP ? HF_RETURNS_ERRORS_TOO : HF_RETURNS_TCP))
 		return 0;
 	return hf_address_hash(backend->address);
 }
@@ -168,30 +169,31 @@ __attribute__((noinline)) int hf_read_backend_facts(struct hf_backend_facts *fac
 
 	if (!facts || !service)
 		return 0;
-	*facts = (struct hf_backend_facts){ .id = id, .member_state = HF_HAS_LEFT };
+	*facts = (struct hf_backend_facts){ .id = id, .member_state = HF_IN_POOL_REMOVED };
 	if (!backend)
 		return 0;
-	facts->host = backend->returns ? hf_returning_host(service->pool, id) : 0;
+	facts->host = backend->return_support ? hf_returning_host(service->pool, id) : 0;
 	facts->member_state = hf_find_member_state(service, backend, id);
 	facts->has_next_hop = backend->nexthop;
 	facts->sees_sockets = hf_sees_sockets(backend, service) && !hf_keeps_fragment(backend);
 	facts->is_absent = hf_is_absent(service, backend, id);
-	facts->lists = backend->lists;
+	facts->lists = backend->has_conn_list;
 	facts->has_stopped = backend->has_stopped;
-	facts->hides = backend->hides;
+	facts->hides = backend->has_hidden_sockets;
 	return 0;
 }
 
 /* Returns the same as hf_tries_next(). */
 __attribute__((noinline)) int hf_read_tries(struct hf_search_facts *f, __u16 pool, __u16 substitute)
 {
-	struct hf_suspects others = { .unlisted = unlisted[pool & (HF_MAX_POOLS - 1)] };
+	struct hf_suspects others = { .unlisted = unlisted_backends[pool & (HF_MAX_POOLS - 1)] };
 
 	if (!f || !hf_tries_backends(f))
 		return 0;
 	others.named = f->named;
 	others.former = f->former.id ? f->former.id : substitute;
-	hf_tries_order(&f->tries, f->pin, &f->slot, &others, f->home.member_state == HF_IS_DOWN);
+	hf_tries_order(&f->tries, f->pin, &f->slot, &others,
+		       f->home.member_state == HF_IN_POOL_DOWN);
 	for (int i = 0; i < HF_TRIES; i++)
 		f->tries.host[i] = hf_returning_host(pool, f->tries.backend[i]);
 	return hf_tries_next(&f->tries, f->returned_by);
@@ -201,15 +203,16 @@ __attribute__((noinline)) int hf_read_tries(struct hf_search_facts *f, __u16 poo
 __attribute__((noinline)) int hf_read_askable(struct hf_search_facts *f,
 					      const struct hf_service *service, __u32 place)
 {
-	const __u16 id = askable.backend[place & (2 * HF_ASKABLE_HALF - 1)];
+	const __u16 id = returning_backends.backend[place & (2 * HF_RETURNING_TOTAL - 1)];
 	const struct hf_backend *backend = hf_find_backend(id);
 	__u32 host;
 
 	if (!f || !service || !backend || hf_is_direct(backend->encapsulation) ||
 	    hf_keeps_fragment(backend))
 		return 0;
-	if (!backend->returns || !backend->nexthop) {
-		f->rest.is_incomplete |= hf_find_member_state(service, backend, id) < HF_IS_DOWN;
+	if (!backend->return_support || !backend->nexthop) {
+		f->rest.is_incomplete |=
+			hf_find_member_state(service, backend, id) < HF_IN_POOL_DOWN;
 		return 0;
 	}
 	host = hf_address_hash(backend->address);
@@ -217,7 +220,7 @@ __attribute__((noinline)) int hf_read_askable(struct hf_search_facts *f,
 		f->rest.last = id;
 	if (host > f->rest.after && (!f->rest.next || host < f->rest.next_host) &&
 	    hf_tries_is_first(&f->tries, HF_TRIES, host) &&
-	    hf_find_member_state(service, backend, id) != HF_HAS_LEFT) {
+	    hf_find_member_state(service, backend, id) != HF_IN_POOL_REMOVED) {
 		f->rest.next = id;
 		f->rest.next_host = host;
 	}
@@ -226,9 +229,9 @@ __attribute__((noinline)) int hf_read_askable(struct hf_search_facts *f,
 
 HF_INLINE union hf_span hf_askable_of(const struct hf_service *service)
 {
-	const union hf_span *span = &askable.of_pool[service->pool & (HF_MAX_POOLS - 1)];
+	const union hf_span *span = &returning_backends.of_pool[service->pool & (HF_MAX_POOLS - 1)];
 
-	return (union hf_span){ .word = *(const volatile __u32 *)&span->word };
+	return (union hf_span){ .bits = *(const volatile __u32 *)&span->bits };
 }
 
 /* Fills f->rest, whose `after` is set. Beyond the rate limit, a pool has no rest. Nor has it
@@ -239,10 +242,10 @@ __attribute__((noinline)) int hf_read_rest(struct hf_search_facts *f,
 	union hf_span span;
 
 	if (!f || !service || (!f->rest.after && !hf_may_scan_pool()) ||
-	    hf_is_lbnode_away_for(HF_LBNODE_GONE_MS))
+	    hf_is_lbnode_stalled_for(HF_LBNODE_GONE_MS))
 		return 0;
 	span = hf_askable_of(service);
-	for (__u32 i = 0; i < HF_ASKABLE_MAX && i < span.count; i++)
+	for (__u32 i = 0; i < HF_RETURNING_PER_POOL && i < span.count; i++)
 		hf_read_askable(f, service, span.first + i);
 	return 0;
 }
@@ -263,7 +266,7 @@ HF_INLINE __u16 hf_substitute(const struct hf_seen *s, const struct hf_service *
 {
 	const __be16 port = s->packet.destination_port;
 
-	if (hf_share_of(service, port, choice) == HF_NO_PENALTY)
+	if (hf_penalty_share(service, port, choice) == HF_NO_PENALTY)
 		return HF_NO_BACKEND;
 	return hf_other_choice(service, s->chooser, port, choice);
 }
@@ -295,10 +298,10 @@ HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_seen
 	__u64 now;
 
 	f->has_just_failed = s->hops && !hf_not_asked_within(~s->flow_hash, HF_FAILED_STEPS, &now);
-	f->is_lbnode_away = s->was_returned && hf_is_lbnode_away_for(HF_LBNODE_AWAY_MS);
+	f->is_lbnode_away = s->was_returned && hf_is_lbnode_stalled_for(HF_LBNODE_AWAY_MS);
 	if (f->pin) {
-		f->fits_tunnel = hf_fits_tunnel(hf_rival_of(&f->slot, hf_pin_backend(f->pin)),
-						s->packet.length);
+		f->fits_tunnel = hf_fits_tunnel(
+			hf_newer_conn_backend(&f->slot, hf_pin_backend(f->pin)), s->packet.length);
 		f->pin_was_returned = hf_history_has(s->flow_hash, hf_pin_backend(f->pin));
 		hf_read_backend_facts(&f->pinned, service, hf_pin_backend(f->pin));
 	}
@@ -306,7 +309,7 @@ HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_seen
 	hf_read_backend_facts(&f->choice, service, f->slot.backend);
 	hf_read_backend_facts(&f->former, service, hf_former_home());
 	/* Just after a start, backends are askable before any has answered its probe. */
-	if (backends_return || f->returned_by || hf_askable_of(service).count)
+	if (has_returning_backends || f->returned_by || hf_askable_of(service).count)
 		hf_read_next_try(f, s, service);
 }
 
@@ -335,13 +338,13 @@ __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 	f->continues_tcp = s->flow_protocol == IPPROTO_TCP && !service->is_stateless &&
 			   !hf_starts_flow(&s->packet);
 	f->refuses_unknown =
-		service->is_leaving && s->flow_protocol != IPPROTO_TCP && s->met != HF_MET_ICMP;
+		service->is_draining && s->flow_protocol != IPPROTO_TCP && s->met != HF_MET_ICMP;
 	f->begins_flow = begins_flow && !f->refuses_unknown;
 	f->named = s->named;
 	f->returned_by = s->returned_by;
 	f->was_returned = s->was_returned;
 	f->is_stateless = service->is_stateless;
-	f->has_homes = hf_mode_of(service) != HF_POOL_PINS;
+	f->has_homes = hf_mode_of(service) != HF_POOL_PINS_ALL;
 	f->pin = pin;
 	if (slot)
 		f->slot = *slot;

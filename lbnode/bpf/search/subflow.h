@@ -50,7 +50,7 @@ HF_INLINE __u64 hf_connection_digest(__u32 token)
  * backend does not belong to the service. */
 HF_INLINE __u16 hf_connection_backend(const struct hf_service *service, __u64 connection)
 {
-	__u64 pin = 0, next, *cell = hf_flow_find(hf_flows(), connection, &pin);
+	__u64 pin = 0, next, *cell = hf_flow_find(hf_get_flow_table(), connection, &pin);
 
 	if (!cell || !hf_find_backend_for(service, hf_pin_backend(pin)))
 		return HF_NO_BACKEND;
@@ -105,9 +105,9 @@ HF_INLINE bool hf_ends_handshake(__u64 flow_hash, __u64 pin)
 __attribute__((noinline)) int hf_pin_connection(__u64 connection, __u32 backend)
 {
 	__u64 pin = hf_pin(connection, backend, HF_PIN_ESTABLISHED), found = 0;
-	struct hf_urgent *urgent;
+	struct hf_urgent_export *urgent;
 
-	if (hf_flow_find(hf_flows(), connection, &found))
+	if (hf_flow_find(hf_get_flow_table(), connection, &found))
 		return 0;
 	hf_put_pin(connection, pin);
 	urgent = bpf_ringbuf_reserve(&questions, sizeof(*urgent), 0);
@@ -218,7 +218,7 @@ HF_INLINE struct hf_outcome hf_take_subflow(hf_context *ctx)
 	f.packet = &s->packet;
 	f.flow_hash = s->flow_hash;
 	if (s->may_have_pin)
-		cell = hf_flow_find(hf_flows(), s->flow_hash, &pin);
+		cell = hf_flow_find(hf_get_flow_table(), s->flow_hash, &pin);
 	o = hf_starts_flow(&s->packet) ? hf_begin_subflow(ctx, s, &f, cell, pin)
 				       : hf_continue_subflow(ctx, s, &f, cell, pin);
 	return hf_goes_on(o) ? hf_forward_known(ctx, &f) : o;

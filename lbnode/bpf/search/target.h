@@ -51,7 +51,7 @@ __attribute__((noinline)) int hf_note_first_fragment(__u16 peer, __u16 id, __u8 
 
 	if (!s)
 		return 0;
-	hf_note_datagram(s, (struct hf_fragment){ .backend = id, .peer = peer, .ttl = ttl });
+	hf_note_datagram(s, (struct hf_datagram_entry){ .backend = id, .peer = peer, .ttl = ttl });
 	if (ttl && (tried = hf_find_backend(id)))
 		hf_history_add(s->datagram, hf_address_hash(tried->address));
 	return 0;

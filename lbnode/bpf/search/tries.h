@@ -34,7 +34,7 @@ struct hf_tries {
 struct hf_suspects {
 	__u16 named;  /* by its cookie */
 	__u16 former; /* its home in the former service table, or where a penalty has sent it */
-	struct hf_unlisted unlisted;
+	struct hf_unlisted_backends unlisted;
 };
 
 /* Fills in the backends. `pin`: the flow's, or 0. A home that is down comes later, since it may be
@@ -59,7 +59,8 @@ HF_INLINE void hf_tries_order(struct hf_tries *t, __u64 pin, const struct hf_slo
  * has just changed, a flow without a pin may be too young for any list or record. */
 HF_INLINE bool hf_tries_are_risky(const struct hf_tries *t, __u64 pin, const struct hf_slot *slot)
 {
-	return (pin ? hf_pin_backend(pin) == slot->home : !(slot->doubt & HF_DOUBT_FRESH)) &&
+	return (pin ? hf_pin_backend(pin) == slot->home
+		    : !(slot->flags & HF_SLOT_RECENTLY_CHANGED)) &&
 	       slot->home && slot->home == slot->backend && !t->host[HF_TRY_SLOT_FIRST] &&
 	       !t->host[HF_TRY_NAMED] && !t->host[HF_TRY_FORMER];
 }

@@ -18,7 +18,7 @@
 /* Asks lbnode for the flow's record. */
 HF_INLINE void hf_ask(const struct hf_seen *s, const struct hf_service *service)
 {
-	struct hf_question *q = bpf_ringbuf_reserve(&questions, sizeof(*q), 0);
+	struct hf_flow_query *q = bpf_ringbuf_reserve(&questions, sizeof(*q), 0);
 
 	if (!q)
 		return;
@@ -49,14 +49,14 @@ HF_INLINE struct hf_outcome hf_check_unknown(const struct hf_seen *s)
 HF_INLINE struct hf_outcome hf_follow_first(hf_context *ctx, const struct hf_seen *s,
 					    struct hf_target *to)
 {
-	const struct hf_fragment *note = hf_find_note(s);
+	const struct hf_datagram_entry *note = hf_find_note(s);
 
 	if (!note)
 		return hf_hold(ctx, s, HF_COUNT_FRAGMENTS_HELD, HF_COUNT_DROP_FRAGMENT);
-	if (note->queued_fits && s->packet.length > note->queued_fits)
-		return hf_tell_too_big(note->queued_fits);
-	if (note->queued_fits)
-		return hf_queue_behind_first(ctx, note->queued_fits)
+	if (note->split_length && s->packet.length > note->split_length)
+		return hf_tell_too_big(note->split_length);
+	if (note->split_length)
+		return hf_queue_behind_first(ctx, note->split_length)
 			       ? hf_end_by(XDP_DROP, HF_COUNT_FRAGMENTS_HELD)
 			       : hf_drop(HF_COUNT_DROP_FRAGMENT);
 	if (s->hops < HF_HOPS_MAX)
@@ -124,7 +124,7 @@ HF_INLINE void hf_note_return(const struct hf_seen *s, const struct hf_service *
 	if (step->is_returned_by_pin) {
 		hf_history_add(s->flow_hash, f->pinned.id);
 	} else if (f->pin) { /* the packet has gone past it */
-		hf_expect_pin_of_pool(&pin_ranges, s->flow_hash, service->pool);
+		hf_mark_pool_pin_range(&pin_ranges, s->flow_hash, service->pool);
 		hf_history_remove(s->flow_hash, hf_history_key_bypass(f->pinned.id));
 	}
 }
@@ -135,7 +135,7 @@ HF_INLINE void hf_pin_guess(const struct hf_seen *s, const struct hf_service *se
 	if (guess == HF_GUESS_NOTHING ||
 	    (guess != HF_GUESS_NOW && !hf_ask_within_limits(s, service)) || guess == HF_ONLY_ASK)
 		return;
-	hf_expect_pin_of_pool(&pin_ranges, s->flow_hash, service->pool);
+	hf_mark_pool_pin_range(&pin_ranges, s->flow_hash, service->pool);
 	hf_put_pin(s->flow_hash, hf_pin(s->flow_hash, id, HF_PIN_GUESS));
 }
 
@@ -236,7 +236,7 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_seen
 	if (s->is_filtered_out)
 		return hf_drop(HF_COUNT_DROP_DENIED);
 	if (s->may_have_pin && !service->is_stateless)
-		cell = hf_flow_find(hf_flows(), s->flow_hash, &pin);
+		cell = hf_flow_find(hf_get_flow_table(), s->flow_hash, &pin);
 	pin = cell && hf_find_backend_for(service, hf_pin_backend(pin)) ? pin : 0;
 	__builtin_memset(&step, 0, sizeof(step));
 	if (!hf_read_search_facts(pin, !s->hops && hf_begins_flow(ctx, s, service)) ||

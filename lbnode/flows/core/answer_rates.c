@@ -3,31 +3,33 @@
 
 #define MIN_UNANSWERED 5 /* connections without an answer: so many are not there by chance */
 
-uint64_t hf_answer_rate_estimate(const struct hf_answer_rate *rate, const struct hf_connections *c)
+uint64_t hf_answer_rate_estimate(const struct hf_answer_rate *rate,
+				 const struct hf_conn_counters *c)
 {
-	const struct hf_connections *reference = c->begun ? c : &rate->last_sampled;
+	const struct hf_conn_counters *reference = c->begun ? c : &rate->last_sampled;
 
 	return reference->answered < reference->begun
-		       ? c->unwatched * reference->answered / reference->begun
-		       : c->unwatched;
+		       ? c->unpinned * reference->answered / reference->begun
+		       : c->unpinned;
 }
 
 void hf_answer_rates_update(struct hf_answer_rates *a, uint16_t backend,
-			    const struct hf_connections *count)
+			    const struct hf_conn_counters *count)
 {
 	struct hf_answer_rate *rate = &a->backend[backend];
-	const struct hf_connections last = hf_connections_subtract(count, &a->previous[backend]);
+	const struct hf_conn_counters last = hf_connections_subtract(count, &a->previous[backend]);
 
 	rate->last_two = hf_connections_add(&rate->last, &last);
 	rate->last = last;
 	if (last.begun || last.answered)
 		rate->last_sampled = last;
-	rate->unpinned += last.unwatched;
+	rate->unpinned += last.unpinned;
 	rate->unpinned_answered += hf_answer_rate_estimate(rate, &last);
 	a->previous[backend] = *count;
 }
 
-static bool answers_nothing(const struct hf_connections *backend, const struct hf_connections *pool)
+static bool answers_nothing(const struct hf_conn_counters *backend,
+			    const struct hf_conn_counters *pool)
 {
 	const uint64_t others = pool->begun - backend->begun;
 

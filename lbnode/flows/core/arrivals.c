@@ -36,7 +36,7 @@ static void update_busy_traffic(struct hf_arrival *a, bool was_busy, struct hf_m
 }
 
 void hf_arrivals_update(struct hf_arrival *a, const struct hf_traffic *traffic,
-			const struct hf_connections *connections, struct hf_ms now)
+			const struct hf_conn_counters *connections, struct hf_ms now)
 {
 	struct hf_arrival_counts previous;
 

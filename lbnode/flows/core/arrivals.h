@@ -10,7 +10,7 @@
 /* What was counted in an interval. */
 struct hf_arrival_counts {
 	uint64_t packets, flows; /* new flows */
-	struct hf_connections connections;
+	struct hf_conn_counters connections;
 };
 
 struct hf_arrival {
@@ -30,7 +30,7 @@ struct hf_arrival {
 /* Takes what was counted for a service until now. A count that has fallen belongs to another
  * service of the same id. */
 void hf_arrivals_update(struct hf_arrival *arrival, const struct hf_traffic *traffic,
-			const struct hf_connections *connections, struct hf_ms now);
+			const struct hf_conn_counters *connections, struct hf_ms now);
 
 /* Whether a client has got an answer since lbnode started. */
 static inline bool hf_arrivals_has_answered(const struct hf_arrival *arrival)

@@ -33,7 +33,7 @@ struct network_count {
 	uint32_t count;
 };
 
-static struct hf_prefix network_of(const struct hf_recent_flow *f)
+static struct hf_prefix network_of(const struct hf_cached_flow *f)
 {
 	const struct hf_address source = {
 		.word = { f->source[0], f->source[0] >> 32, f->source[1], f->source[1] >> 32 },
@@ -54,7 +54,7 @@ static struct network_count *find_largest(struct network_count *networks, uint32
 }
 
 /* The sample includes flows of clients, so nine tenths count as nearly all. */
-void hf_flood_find_sources(struct hf_flood *f, const struct hf_recent_flow *flows, uint32_t count)
+void hf_flood_find_sources(struct hf_flood *f, const struct hf_cached_flow *flows, uint32_t count)
 {
 	struct network_count networks[HF_FLOOD_SAMPLE];
 	uint32_t network_total = 0, covered = 0;

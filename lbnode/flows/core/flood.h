@@ -37,7 +37,7 @@ void hf_flood_update(struct hf_flood *flood, const struct hf_sweep_counts *count
 
 /* Finds out where the flood comes from. `flows`: at most HF_FLOOD_SAMPLE connections that have just
  * begun. Most are the flood's, and some are clients'. */
-void hf_flood_find_sources(struct hf_flood *flood, const struct hf_recent_flow *flows,
+void hf_flood_find_sources(struct hf_flood *flood, const struct hf_cached_flow *flows,
 			   uint32_t count);
 
 #endif

@@ -4,12 +4,12 @@
 #include <stddef.h>
 #include <string.h>
 
-static void copy_fragment(struct hf_held *to, const struct hf_held *from)
+static void copy_fragment(struct hf_held_packet *to, const struct hf_held_packet *from)
 {
-	memcpy(to, from, offsetof(struct hf_held, frame) + from->length);
+	memcpy(to, from, offsetof(struct hf_held_packet, frame) + from->length);
 }
 
-bool hf_fragment_queue_add(struct hf_fragment_queue *queue, const struct hf_held *fragment,
+bool hf_fragment_queue_add(struct hf_fragment_queue *queue, const struct hf_held_packet *fragment,
 			   struct hf_ms now)
 {
 	if (queue->count == HF_FRAGMENT_QUEUE_MAX || fragment->length > sizeof(fragment->frame))
@@ -22,16 +22,16 @@ bool hf_fragment_queue_add(struct hf_fragment_queue *queue, const struct hf_held
 /* Fragments that stay are moved up, in the order in which they came. */
 void hf_fragment_queue_tick(struct hf_fragment_queue *queue, struct hf_ms now,
 			    bool (*is_known)(void *context, uint64_t datagram_key),
-			    void (*release)(void *context, const struct hf_held *fragment),
+			    void (*release)(void *context, const struct hf_held_packet *fragment),
 			    void *context)
 {
 	uint32_t remaining = 0;
 
 	for (uint32_t i = 0; i < queue->count; i++) {
-		const struct hf_held *fragment = &queue->waiting[i].fragment;
+		const struct hf_held_packet *fragment = &queue->waiting[i].fragment;
 
 		if (now.ms >= queue->waiting[i].deadline.ms ||
-		    is_known(context, fragment->datagram)) {
+		    is_known(context, fragment->datagram_key)) {
 			release(context, fragment);
 			continue;
 		}

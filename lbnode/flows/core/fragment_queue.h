@@ -17,20 +17,20 @@
 
 struct hf_fragment_queue {
 	struct {
-		struct hf_held fragment;
+		struct hf_held_packet fragment;
 		struct hf_ms deadline;
 	} waiting[HF_FRAGMENT_QUEUE_MAX];
 	uint32_t count;
 };
 
 /* Copies the fragment. False: there is no room. */
-bool hf_fragment_queue_add(struct hf_fragment_queue *queue, const struct hf_held *fragment,
+bool hf_fragment_queue_add(struct hf_fragment_queue *queue, const struct hf_held_packet *fragment,
 			   struct hf_ms now);
 
 /* Calls run() for each fragment whose datagram is_known(), or whose time is up, and forgets it. */
 void hf_fragment_queue_tick(struct hf_fragment_queue *queue, struct hf_ms now,
 			    bool (*is_known)(void *context, uint64_t datagram_key),
-			    void (*release)(void *context, const struct hf_held *fragment),
+			    void (*release)(void *context, const struct hf_held_packet *fragment),
 			    void *context);
 
 #endif

@@ -41,8 +41,8 @@ static void blank_uncopied_options(union header *h)
 }
 
 /* Makes the fragment that has `length` bytes of the packet's payload, from `offset` on. */
-static void write_fragment(struct hf_held *to, const struct hf_oversized *from, union header h,
-			   uint32_t offset, uint32_t length)
+static void write_fragment(struct hf_held_packet *to, const struct hf_oversized *from,
+			   union header h, uint32_t offset, uint32_t length)
 {
 	const uint32_t header = h.ip.ihl * 4, payload_at = from->l2_length + header;
 	const bool is_last = header + offset + length == bpf_ntohs(h.ip.tot_len);
@@ -83,17 +83,18 @@ static uint32_t read_header(const struct hf_oversized *p, union header *h)
 }
 
 bool hf_make_fragments(const struct hf_oversized *p,
-		       void (*emit)(void *context, const struct hf_held *fragment), void *context)
+		       void (*emit)(void *context, const struct hf_held_packet *fragment),
+		       void *context)
 {
-	struct hf_held fragment = { .ifindex = p->ifindex };
+	struct hf_held_packet fragment = { .ifindex = p->ifindex };
 	union header h;
 	const uint32_t payload = read_header(p, &h);
 	uint32_t max_payload, fragment_payload;
 
-	if (!payload || p->fits < ENVELOPE_BYTES + HEADER_MAX + PAYLOAD_LEAST)
+	if (!payload || p->max_length < ENVELOPE_BYTES + HEADER_MAX + PAYLOAD_LEAST)
 		return false;
-	max_payload =
-		MIN(p->fits - ENVELOPE_BYTES, HF_HELD_BYTES_MAX - p->l2_length) - h.ip.ihl * 4;
+	max_payload = MIN(p->max_length - ENVELOPE_BYTES, HF_HELD_BYTES_MAX - p->l2_length) -
+		      h.ip.ihl * 4;
 	/* Fragments of equal size, because some firewalls drop tiny ones. */
 	fragment_payload =
 		roundup(howmany(payload, howmany(payload, max_payload - max_payload % OFFSET_UNIT)),

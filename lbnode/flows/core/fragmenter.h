@@ -11,6 +11,7 @@
 /* Calls take() for each fragment, in order. False: the packet is invalid, or has "don't fragment",
  * or the tunnel has no room for fragments. */
 bool hf_make_fragments(const struct hf_oversized *packet,
-		       void (*emit)(void *context, const struct hf_held *fragment), void *context);
+		       void (*emit)(void *context, const struct hf_held_packet *fragment),
+		       void *context);
 
 #endif

@@ -34,23 +34,23 @@
 
 struct hf_guesses {
 	struct {
-		struct hf_question question;
+		struct hf_flow_query question;
 		struct hf_ms due;
 	} guess[HF_GUESSES];
 	uint32_t first, count;
 };
 
 /* Takes a flow that no owner knows. Returns whether it is to be pinned now. */
-bool hf_guesses_unknown(struct hf_guesses *guesses, const struct hf_question *question,
+bool hf_guesses_unknown(struct hf_guesses *guesses, const struct hf_flow_query *question,
 			bool may_be_elsewhere, bool are_owners_sure, struct hf_ms now);
 
 /* Whether the flow's pin may have grown from a guess that was made before the answer. */
-static inline bool hf_is_asked_after_guess(const struct hf_question *question)
+static inline bool hf_is_asked_after_guess(const struct hf_flow_query *question)
 {
-	return question->times && question->state == HF_PIN_UDP_NEW && !question->is_fragment;
+	return question->attempts && question->state == HF_PIN_UDP_NEW && !question->is_fragment;
 }
 
 /* Takes the next question that is to be asked again. False: none is due. */
-bool hf_guesses_next(struct hf_guesses *guesses, struct hf_ms now, struct hf_question *question);
+bool hf_guesses_next(struct hf_guesses *guesses, struct hf_ms now, struct hf_flow_query *question);
 
 #endif

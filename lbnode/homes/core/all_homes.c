@@ -118,10 +118,10 @@ void hf_all_homes_configure(struct hf_all_homes *homes, const struct hf_service_
 	for (const struct hf_service *s = services->cell; s < services->cell + HF_SERVICE_CELLS;
 	     s++)
 		if (hf_is_stateful_tcp(s)) {
-			if (!s->is_leaving)
+			if (!s->is_draining)
 				homes->pool_by_service[s->id] = s->pool + 1;
 			service_bits[s->pool] |= 1U << hf_listed_service(s);
-			has_server_ids[s->pool] |= s->has_names;
+			has_server_ids[s->pool] |= s->has_server_ids;
 		}
 	for (uint32_t id = 0; id < homes->pool_end; id++) {
 		struct hf_homes *pool = &homes->pool[id];
@@ -192,19 +192,19 @@ bool hf_all_homes_is_member(const struct hf_all_homes *homes, uint16_t pool, uin
 	const struct hf_membership *member = hf_memberships_find(homes->memberships, pool, backend);
 
 	/* One without any pool was draining when this lbnode took over. */
-	return member ? member->member_state != HF_HAS_LEFT
+	return member ? member->member_state != HF_IN_POOL_REMOVED
 		      : !hf_memberships_first(homes->memberships, backend);
 }
 
 /* Adds the backend to those that are tried in its pools. One that `lists` takes only spare room. */
-static void add_unlisted(struct hf_all_homes *homes, struct hf_unlisted *all, uint16_t id,
+static void add_unlisted(struct hf_all_homes *homes, struct hf_unlisted_backends *all, uint16_t id,
 			 bool can_list)
 {
 	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, id);
 	     member; member = hf_memberships_next(homes->memberships, member)) {
 		struct hf_homes *pool = &homes->pool[member->pool];
 
-		if (member->member_state == HF_HAS_LEFT ||
+		if (member->member_state == HF_IN_POOL_REMOVED ||
 		    !(pool->are_enabled || pool->has_any_home) ||
 		    (can_list && hf_homes_is_reconciled(pool, &homes->hosts, id)))
 			continue;
@@ -218,7 +218,7 @@ static void add_unlisted(struct hf_all_homes *homes, struct hf_unlisted *all, ui
  * it: it may have been their choice for a moment, and got a SYN that passed an old pin. */
 static void write_unlisted(struct hf_all_homes *homes)
 {
-	struct hf_unlisted all[HF_MAX_POOLS];
+	struct hf_unlisted_backends all[HF_MAX_POOLS];
 
 	memset(all, 0, homes->pool_end * sizeof(*all));
 	for (uint32_t id = 0; id < homes->pool_end; id++)

@@ -22,8 +22,8 @@ struct hf_all_homes {
 	const struct hf_memberships *memberships;
 	struct hf_key flow_key; /* of flows */
 	uint8_t *modes;		/* the data plane's, as in bpf/maps/maps.h */
-	struct hf_unlisted *unlisted;
-	struct hf_askable *returning_backends;
+	struct hf_unlisted_backends *unlisted;
+	struct hf_returning_backends *returning_backends;
 	struct hf_pin_ranges *pin_ranges;
 	uint32_t pool_end, backend_end; /* all ids are lower */
 	struct hf_homes pool[HF_MAX_POOLS];

@@ -54,8 +54,8 @@ static void mark_pool(struct hf_all_homes *homes, uint64_t flow_hash, uint16_t p
 	if (!homes->pool[pool].has_any_home && !homes->pool[pool].are_enabled)
 		return;
 	use->marks++;
-	hf_expect_pin(homes->pin_ranges, flow_hash,
-		      hf_pool_bit(homes->pin_ranges, pool) | use->next_bit);
+	hf_mark_pin_range(homes->pin_ranges, flow_hash,
+			  hf_pool_bit(homes->pin_ranges, pool) | use->next_bit);
 }
 
 /* Marks the backend's pools that have one of these services. Returns whether there are any. While a
@@ -67,7 +67,7 @@ static bool mark_services(struct hf_all_homes *homes, uint64_t flow_hash, uint16
 	bool has_any = !member || homes->old_services;
 
 	if (has_any)
-		hf_expect_pin(homes->pin_ranges, flow_hash, HF_ALL_POOLS);
+		hf_mark_pin_range(homes->pin_ranges, flow_hash, HF_ALL_POOLS);
 	for (; member; member = hf_memberships_next(homes->memberships, member))
 		if (homes->pool[member->pool].service_bits & services) {
 			mark_pool(homes, flow_hash, member->pool);

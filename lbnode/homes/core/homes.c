@@ -67,7 +67,7 @@ bool hf_homes_move(struct hf_homes *homes, struct hf_hosts *hosts)
 enum hf_pool_mode hf_homes_mode(const struct hf_homes *homes)
 {
 	if (!homes->has_any_home)
-		return HF_POOL_PINS;
+		return HF_POOL_PINS_ALL;
 	return homes->are_enabled && homes->agreement == HF_TABLES_AGREE && homes->do_homes_agree
 		       ? HF_POOL_SETTLES
 		       : HF_POOL_HAS_HOMES;

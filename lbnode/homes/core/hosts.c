@@ -84,9 +84,9 @@ void hf_hosts_set_member_state(struct hf_hosts *hosts, uint16_t id,
 {
 	struct hf_backend_host *h = &hosts->host[id];
 
-	if (h->is_out_of_service && member_state == HF_SERVES && !h->return_level)
+	if (h->is_out_of_service && member_state == HF_IN_POOL_ACTIVE && !h->return_level)
 		h->next_probe.ms = 0;
-	h->is_out_of_service = member_state != HF_SERVES;
+	h->is_out_of_service = member_state != HF_IN_POOL_ACTIVE;
 }
 
 void hf_hosts_forget_services(struct hf_hosts *hosts, uint32_t bits)

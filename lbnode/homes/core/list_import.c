@@ -39,7 +39,7 @@ bool hf_list_import_begin(struct hf_list_import *l, uint16_t backend, struct hf_
 static void add_service_visibility(struct hf_list_import *l, const struct hf_service *s,
 				   uint32_t sockets)
 {
-	if (sockets & HF_SOCKETS_VISIBLE && !s->is_leaving)
+	if (sockets & HF_SOCKETS_VISIBLE && !s->is_draining)
 		l->visible[s->id / 64] |= 1ULL << s->id % 64;
 	if (sockets & HF_SOCKETS_HIDDEN)
 		l->result.hidden |= hf_service_bit(s->id);

@@ -17,7 +17,7 @@ static uint64_t find_overlapping(const struct hf_removed_vips *r, const struct h
 
 static bool is_removed_tcp(const struct hf_service *s)
 {
-	return s->is_leaving && hf_is_stateful_tcp(s);
+	return s->is_draining && hf_is_stateful_tcp(s);
 }
 
 static void find_removed(struct hf_removed_vips *r, const struct hf_service_table *services)
@@ -116,7 +116,7 @@ static uint64_t find_used_at_backend(const struct hf_all_homes *homes, uint16_t 
 		const bool is_reconciled =
 			hf_homes_is_reconciled(&homes->pool[member->pool], &homes->hosts, id);
 
-		if (member->member_state != HF_HAS_LEFT)
+		if (member->member_state != HF_IN_POOL_REMOVED)
 			used |= homes->removed_vips.by_pool[member->pool] &
 				(is_reconciled ? ~unconnected : UINT64_MAX);
 	}

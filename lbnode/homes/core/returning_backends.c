@@ -3,28 +3,29 @@
 
 #include "lib/config/config.h"
 
-_Static_assert(HF_ASKABLE_MAX == HF_CONFIG_PROMISED_BACKENDS, "lbctl warns of this limit");
+_Static_assert(HF_RETURNING_PER_POOL == HF_CONFIG_PROMISED_BACKENDS, "lbctl warns of this limit");
 
 static bool may_return_packets(const struct hf_membership *member, const struct hf_hosts *hosts)
 {
-	return member->backend && member->member_state != HF_HAS_LEFT &&
+	return member->backend && member->member_state != HF_IN_POOL_REMOVED &&
 	       !hosts->host[member->backend].is_unsearchable;
 }
 
-void hf_returning_backends_write(struct hf_askable *returning, uint32_t pool_end,
+void hf_returning_backends_write(struct hf_returning_backends *returning, uint32_t pool_end,
 				 const struct hf_memberships *m, const struct hf_hosts *hosts)
 {
-	union hf_span spans[HF_MAX_POOLS] = { { .word = 0 } };
+	union hf_span spans[HF_MAX_POOLS] = { { .bits = 0 } };
 	uint16_t counts[HF_MAX_POOLS] = { 0 };
 	uint32_t used = 0;
 
-	returning->half ^= 1;
+	returning->active_half ^= 1;
 	for (uint32_t i = 1; i <= m->count; i++)
 		counts[m->all[i].pool] += may_return_packets(&m->all[i], hosts);
 	for (uint32_t pool = 0; pool < pool_end; pool++) {
-		if (counts[pool] > HF_ASKABLE_MAX || used + counts[pool] > HF_ASKABLE_HALF)
+		if (counts[pool] > HF_RETURNING_PER_POOL ||
+		    used + counts[pool] > HF_RETURNING_TOTAL)
 			counts[pool] = 0;
-		spans[pool].first = returning->half * HF_ASKABLE_HALF + used;
+		spans[pool].first = returning->active_half * HF_RETURNING_TOTAL + used;
 		used += counts[pool];
 	}
 	for (uint32_t i = 1; i <= m->count; i++) {
@@ -36,6 +37,6 @@ void hf_returning_backends_write(struct hf_askable *returning, uint32_t pool_end
 			returning->backend[span->first + span->count++] = member->backend;
 	}
 	for (uint32_t pool = 0; pool < pool_end; pool++)
-		__atomic_store_n(&returning->of_pool[pool].word, spans[pool].word,
+		__atomic_store_n(&returning->of_pool[pool].bits, spans[pool].bits,
 				 __ATOMIC_RELEASE);
 }

@@ -7,7 +7,7 @@
 #include "lbnode/plan/core/memberships.h"
 
 /* A pool gets none if they exceed either limit. All ids of pools are below `pool_end`. */
-void hf_returning_backends_write(struct hf_askable *returning, uint32_t pool_end,
+void hf_returning_backends_write(struct hf_returning_backends *returning, uint32_t pool_end,
 				 const struct hf_memberships *memberships,
 				 const struct hf_hosts *hosts);
 

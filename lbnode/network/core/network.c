@@ -89,8 +89,8 @@ bool hf_network_macs(const struct hf_network *network, uint32_t ifindex, uint64_
 	if (!link || !link->ethernet)
 		return false;
 	master = hf_network_link(network, link->master);
-	macs[0] = hf_mac(link->mac);
-	macs[1] = master && master->ethernet ? hf_mac(master->mac) : macs[0];
+	macs[0] = hf_read_mac(link->mac);
+	macs[1] = master && master->ethernet ? hf_read_mac(master->mac) : macs[0];
 	return true;
 }
 

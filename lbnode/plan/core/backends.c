@@ -76,7 +76,7 @@ void hf_backends_adopt(struct hf_backends *b, uint16_t id, const struct hf_backe
 		.drain_until = HF_MS(now.ms + drain.ms),
 		.encapsulation = hf_entry_kind(entry),
 		.gue_port = __builtin_bswap16(entry->gue_port),
-		.host = { .returns = entry->returns, .is_absent = entry->is_absent },
+		.host = { .returns = entry->return_support, .is_absent = entry->is_unresponsive },
 	};
 	record->address = hf_entry_address(entry);
 	index_add(b, id);
@@ -281,8 +281,8 @@ uint16_t hf_backends_in_pool_of(const struct hf_backends *b, uint16_t member,
 enum hf_pool_member_state hf_backend_member_state(const struct hf_backend_record *record)
 {
 	if (record->state != HF_BACKEND_SERVING)
-		return HF_LEAVES;
-	return record->idle ? HF_IS_DOWN : HF_SERVES;
+		return HF_IN_POOL_DRAINING;
+	return record->idle ? HF_IN_POOL_DOWN : HF_IN_POOL_ACTIVE;
 }
 
 const struct hf_backend_record *hf_backends_record(const struct hf_backends *b, uint16_t id)

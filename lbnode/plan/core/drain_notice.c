@@ -54,7 +54,7 @@ size_t hf_drain_write(const struct hf_drain *d, uint8_t body[HF_NOTICE_BODY_MAX]
 		service.last_port = ntohs(d->service.last_port);
 		service.client_bits = d->service.client_bits;
 		service.stateless = d->service.is_stateless;
-		service.has_names = d->service.has_names;
+		service.has_names = d->service.has_server_ids;
 		service.rejects = d->service.rejects;
 		message.what_case = HOLDFAST__DRAIN_NOTICE__WHAT_SERVICE;
 		message.service = &service;
@@ -85,9 +85,9 @@ static bool read_draining_service(const Holdfast__DrainingService *from, Protobu
 				   .client_bits = from->client_bits,
 				   .family = vip.len == 4 ? 4 : 6,
 				   .is_stateless = from->stateless,
-				   .is_leaving = true,
+				   .is_draining = true,
 				   .rejects = from->rejects,
-				   .has_names = from->has_names,
+				   .has_server_ids = from->has_names,
 				   .vip_bits = from->prefix_length };
 	memcpy(to->address, vip.data, vip.len);
 	return from->protocol && from->protocol <= UINT8_MAX && from->port <= from->last_port &&

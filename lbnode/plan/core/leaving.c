@@ -13,7 +13,7 @@ bool hf_leaving_is_served(const struct hf_service_table *table, const struct hf_
 	const struct hf_service *next =
 		hf_service_lookup_slow(table, s->address, s->family, s->port, s->protocol);
 
-	return next && !next->is_leaving && next->vip_bits <= s->vip_bits &&
+	return next && !next->is_draining && next->vip_bits <= s->vip_bits &&
 	       hf_service_has_port(next, s->port) && hf_service_has_port(next, s->last_port);
 }
 
@@ -26,7 +26,7 @@ int hf_leaving_add(struct hf_leaving *l, const struct hf_service *service, struc
 	l->all = left;
 	left += l->count++;
 	*left = (struct hf_left_service){ *service, until };
-	left->service.is_leaving = 1;
+	left->service.is_draining = 1;
 	/* Another service may have its id, so its traffic is not counted. */
 	left->service.id = HF_MAX_SERVICES;
 	return 0;
@@ -48,7 +48,7 @@ int hf_leaving_update(struct hf_leaving *l, const struct hf_service_table *forme
 	for (uint32_t i = 0; former && i < HF_SERVICE_CELLS && !err; i++) {
 		const struct hf_service *s = &former->cell[i];
 
-		if (s->protocol && !s->is_leaving && !hf_leaving_is_served(next, s) && drain.ms)
+		if (s->protocol && !s->is_draining && !hf_leaving_is_served(next, s) && drain.ms)
 			err = hf_leaving_add(&still, s, end);
 	}
 	if (err) {

@@ -56,7 +56,7 @@ bool hf_memberships_prolong(struct hf_memberships *m, const struct hf_membership
 {
 	struct hf_membership *of =
 		(struct hf_membership *)hf_memberships_find(m, drain->pool, drain->backend);
-	const bool is_new = !of || of->member_state != HF_LEAVES;
+	const bool is_new = !of || of->member_state != HF_IN_POOL_DRAINING;
 	bool has_changed;
 
 	m->has_new |= is_new;
@@ -67,7 +67,7 @@ bool hf_memberships_prolong(struct hf_memberships *m, const struct hf_membership
 	if (!is_new && of->until.ms == drain->until.ms)
 		return false;
 	has_changed = is_new || of->is_down_elsewhere != drain->is_down_elsewhere;
-	of->member_state = HF_LEAVES;
+	of->member_state = HF_IN_POOL_DRAINING;
 	of->until = drain->until;
 	of->is_down_elsewhere = drain->is_down_elsewhere;
 	if (is_new)
@@ -96,19 +96,20 @@ uint32_t hf_memberships_forget_checks(struct hf_memberships *m, struct hf_ms unt
 
 static struct hf_membership membership_of(const struct hf_usable *usable, struct hf_ms now)
 {
-	struct hf_membership m = { .member_state = HF_SERVES, .is_in_plan = true };
+	struct hf_membership m = { .member_state = HF_IN_POOL_ACTIVE, .is_in_plan = true };
 
 	if (usable->is_reset) {
-		m.member_state = HF_HAS_LEFT;
+		m.member_state = HF_IN_POOL_REMOVED;
 		m.until = now;
 	} else if (hf_usable_is_out_of_service(usable)) {
-		m.member_state = usable->drain_left.ms > 0 ? HF_LEAVES : HF_HAS_LEFT;
+		m.member_state =
+			usable->drain_left.ms > 0 ? HF_IN_POOL_DRAINING : HF_IN_POOL_REMOVED;
 		m.until.ms = now.ms + usable->drain_left.ms;
 		m.lacks_server = usable->has_stopped;
 	} else if (hf_usable_is_unused(usable)) {
-		m.member_state = HF_IS_DOWN;
+		m.member_state = HF_IN_POOL_DOWN;
 	} else if (usable->fails_only_locally) {
-		m.member_state = HF_CUT_OFF;
+		m.member_state = HF_IN_POOL_CUT_OFF;
 	}
 	return m;
 }
@@ -141,7 +142,7 @@ static int add_former_membership(struct hf_memberships *m, const struct hf_membe
 	fresh.is_in_plan = false;
 	fresh.lacks_server |= is_worker;
 	if (hf_membership_is_in_use(&fresh)) {
-		fresh.member_state = HF_LEAVES;
+		fresh.member_state = HF_IN_POOL_DRAINING;
 		fresh.until = until;
 	} else if (fresh.until.ms > until.ms) {
 		fresh.until = until;
@@ -153,7 +154,7 @@ static bool is_remembered(const struct hf_membership *of, const struct hf_backen
 			  struct hf_ms now)
 {
 	return hf_backend_exists(hf_backends_record(backends, of->backend)) &&
-	       (of->member_state != HF_HAS_LEFT || now.ms < of->until.ms + LEFT_KEPT);
+	       (of->member_state != HF_IN_POOL_REMOVED || now.ms < of->until.ms + LEFT_KEPT);
 }
 
 /* A pool has each address once, but may still drain it under a former tunnel. */
@@ -205,10 +206,10 @@ static int end_former_tunnels(struct hf_memberships *m, const struct hf_plan *pl
 		const struct server server = { of->pool,
 					       hf_backends_record(backends, of->backend)->address };
 
-		if (of->member_state != HF_LEAVES || of->is_in_plan ||
+		if (of->member_state != HF_IN_POOL_DRAINING || of->is_in_plan ||
 		    !bsearch(&server, ended, count, sizeof(*ended), compare_servers))
 			continue;
-		of->member_state = HF_HAS_LEFT;
+		of->member_state = HF_IN_POOL_REMOVED;
 		of->until = now;
 	}
 	free(ended);
@@ -284,9 +285,9 @@ bool hf_memberships_end_drains(struct hf_memberships *m, struct hf_ms now)
 	bool ended = false;
 
 	for (uint32_t i = 1; i <= m->count; i++) {
-		if (m->all[i].member_state != HF_LEAVES || now.ms < m->all[i].until.ms)
+		if (m->all[i].member_state != HF_IN_POOL_DRAINING || now.ms < m->all[i].until.ms)
 			continue;
-		m->all[i].member_state = HF_HAS_LEFT;
+		m->all[i].member_state = HF_IN_POOL_REMOVED;
 		ended = true;
 	}
 	return ended;

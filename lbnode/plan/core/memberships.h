@@ -24,12 +24,12 @@
 struct hf_membership {
 	uint16_t pool, backend; /* their ids */
 	enum hf_pool_member_state member_state;
-	struct hf_ms until; /* HF_LEAVES, HF_HAS_LEFT: when its drain ends */
+	struct hf_ms until; /* HF_IN_POOL_DRAINING, HF_IN_POOL_REMOVED: when its drain ends */
 	uint32_t next;	    /* index of the backend's next membership; 0: it has no more */
-	/* HF_LEAVES: nothing answers datagrams there. Its server has stopped, or it is a worker
-	 * that has left the pool. */
+	/* HF_IN_POOL_DRAINING: nothing answers datagrams there. Its server has stopped, or it is a
+	 * worker that has left the pool. */
 	bool lacks_server;
-	bool is_down_elsewhere; /* HF_LEAVES: by the checks of a node that still has it */
+	bool is_down_elsewhere; /* HF_IN_POOL_DRAINING: by the checks of a node that still has it */
 	bool is_in_plan;
 	struct hf_ms new_since; /* 0: other nodes know of it (forwarding/pools_spreading.c) */
 };
@@ -37,20 +37,20 @@ struct hf_membership {
 /* Whether it gets new flows, or will when it is up. */
 static inline bool hf_membership_is_in_use(const struct hf_membership *of)
 {
-	return of->member_state != HF_LEAVES && of->member_state != HF_HAS_LEFT;
+	return of->member_state != HF_IN_POOL_DRAINING && of->member_state != HF_IN_POOL_REMOVED;
 }
 
 /* Whether it has left both the plan and the pool, so that it would be new if it came back. */
 static inline bool hf_membership_is_forgotten(const struct hf_membership *of)
 {
-	return of->member_state == HF_HAS_LEFT && !of->is_in_plan;
+	return of->member_state == HF_IN_POOL_REMOVED && !of->is_in_plan;
 }
 
 /* The state for the data plane. At a backend that is down, only TCP connections stay. */
 static inline enum hf_pool_member_state hf_membership_member_state(const struct hf_membership *of)
 {
-	if (of->member_state == HF_LEAVES && (of->lacks_server || of->is_down_elsewhere))
-		return HF_IS_DOWN;
+	if (of->member_state == HF_IN_POOL_DRAINING && (of->lacks_server || of->is_down_elsewhere))
+		return HF_IN_POOL_DOWN;
 	return of->member_state;
 }
 

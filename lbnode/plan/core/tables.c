@@ -22,9 +22,9 @@ static bool add_service(struct hf_service_table *table, const struct hf_service 
 
 	if (place < 0)
 		return false;
-	if (!table->cell[place].look) {
+	if (!table->cell[place].pass) {
 		table->cell[place] = *service;
-		table->cell[place].look = hf_service_look_of(table, service);
+		table->cell[place].pass = hf_service_look_of(table, service);
 	}
 	return true;
 }
@@ -32,22 +32,22 @@ static bool add_service(struct hf_service_table *table, const struct hf_service 
 /* Adds the search that finds the service, if it is missing. Returns false if there are too many. */
 static bool add_look(struct hf_service_table *table, const struct hf_service *service)
 {
-	struct hf_look look = { .family = service->family,
-				.vip_bits = service->vip_bits,
-				.is_leaving = service->is_leaving };
+	struct hf_lookup_pass look = { .family = service->family,
+				       .vip_bits = service->vip_bits,
+				       .is_draining = service->is_draining };
 	uint32_t i = 0;
 
 	if (hf_service_look_of(table, service))
 		return true;
-	while (i < HF_LOOKS_MAX && table->look[i].family)
+	while (i < HF_PASSES_MAX && table->passes[i].family)
 		i++;
-	if (i == HF_LOOKS_MAX)
+	if (i == HF_PASSES_MAX)
 		return false;
 	for (uint32_t word = 0; word < 4; word++)
 		look.mask[word] = hf_prefix_mask(look.vip_bits, word);
-	table->look[i] = look;
-	for (uint32_t before = 0; before <= i && !look.is_leaving; before++)
-		table->look[before].prefixes_follow = true;
+	table->passes[i] = look;
+	for (uint32_t before = 0; before <= i && !look.is_draining; before++)
+		table->passes[before].has_more_prefixes = true;
 	return true;
 }
 
@@ -64,7 +64,7 @@ static bool add_vips(struct hf_service_table *table, const struct hf_service *se
 				       0, 0 };
 	struct hf_service vip = *service;
 
-	vip.ports = vip.protocol = vip.is_leaving = 0;
+	vip.ports = vip.protocol = vip.is_draining = 0;
 	set_vip_bit(table, key);
 	if (service->vip_bits < 8 * hf_address_length(service->family))
 		set_vip_bit(table, hf_vicinity_of(service->address, service->family));
@@ -88,7 +88,7 @@ static struct hf_service cell_of(const struct hf_config *config, const struct hf
 	cell.client_bits = cell.family == 4 ? pool->client_ipv4_bits : pool->client_ipv6_bits;
 	cell.is_stateless = s->stateless;
 	cell.has_last_chance = pool->last_chance;
-	cell.has_names = s->mptcp;
+	cell.has_server_ids = s->mptcp;
 	cell.rejects = pool->no_backend == HF_CONFIG_REJECT;
 	return cell;
 }
@@ -104,7 +104,7 @@ static bool add_protocols(struct hf_service_table *table, struct hf_service cell
 		struct hf_service one = cell;
 
 		one.protocol = protocol[i];
-		one.has_names |= has_quic && one.protocol == IPPROTO_UDP;
+		one.has_server_ids |= has_quic && one.protocol == IPPROTO_UDP;
 		if (!add_service(table, &one))
 			return false;
 	}
@@ -140,9 +140,9 @@ static bool add_all(struct hf_service_table *table, const struct hf_config *conf
 	return true;
 }
 
-static struct hf_own own(const struct hf_prefix *prefix)
+static struct hf_source_prefix own(const struct hf_prefix *prefix)
 {
-	struct hf_own own = { 0 };
+	struct hf_source_prefix own = { 0 };
 
 	if (!prefix->address.family)
 		return own;
@@ -199,8 +199,8 @@ int hf_service_table_build(struct hf_service_table *table, const struct hf_confi
 	for (uint64_t seed = 1; seed <= SEEDS_TRIED && !done; seed++) {
 		memset(table, 0, sizeof(*table));
 		table->seed = seed;
-		table->own4 = own(&config->node.source_ipv4);
-		table->own6 = own(&config->node.source_ipv6);
+		table->tunnel_source4 = own(&config->node.source_ipv4);
+		table->tunnel_source6 = own(&config->node.source_ipv6);
 		done = add_all(table, config, services, service_ids, pool_ids);
 	}
 	return done ? 0 : -ENOSPC;
@@ -232,12 +232,12 @@ void hf_slots_remember(struct hf_slot *slots, const uint16_t *choices, const str
 		if (!before)
 			continue;
 		slots[i].previous = before[i].previous;
-		slots[i].doubt = before[i].doubt;
+		slots[i].flags = before[i].flags;
 		slots[i].home = before[i].home;
 		if (before[i].backend == choices[i])
 			continue;
 		slots[i].previous = before[i].backend;
-		slots[i].doubt |= HF_DOUBT_FRESH;
+		slots[i].flags |= HF_SLOT_RECENTLY_CHANGED;
 	}
 }
 
@@ -270,22 +270,22 @@ static uint32_t sum_tunnel(uint32_t address)
 
 void hf_backend_entry_update(struct hf_backend *entry, const struct hf_backend_record *record)
 {
-	entry->is_divided = record->is_divided;
-	entry->answers = record->answers;
-	entry->returns = hf_is_direct(entry->encapsulation) ? 0 : record->host.returns;
-	entry->lists = record->host.lists;
-	entry->hides = record->host.hides;
+	entry->has_per_pool_state = record->is_divided;
+	entry->supports_claims = record->answers;
+	entry->return_support = hf_is_direct(entry->encapsulation) ? 0 : record->host.returns;
+	entry->has_conn_list = record->host.lists;
+	entry->has_hidden_sockets = record->host.hides;
 	entry->has_stopped = record->host.has_stopped;
-	entry->is_absent = record->host.is_absent;
-	entry->reports = record->host.reports;
-	entry->visible = record->host.visible;
+	entry->is_unresponsive = record->host.is_absent;
+	entry->reports_health = record->host.reports;
+	entry->visible_services = record->host.visible;
 }
 
 struct hf_backend hf_backend_entry(const struct hf_backend_record *record,
 				   const struct hf_prefix *source, uint32_t nexthop)
 {
 	struct hf_backend entry = {
-		.entropy = entropy_of(source),
+		.entropy_mask = entropy_of(source),
 		.nexthop = nexthop,
 		.gue_port = htons(record->gue_port),
 		.encapsulation = encapsulation_of(record),

@@ -22,7 +22,7 @@ static struct message {
 	struct node *from;
 	struct node *to; /* of a record that waits for its receiver's routes; or NULL */
 	struct hf_record record;
-	struct hf_question question;
+	struct hf_flow_query question;
 } messages[MESSAGES_MOST];
 static uint32_t message_count;
 
@@ -70,7 +70,7 @@ bool hf_sync_client_export(struct hf_sync_client *client, const struct hf_record
 	return true;
 }
 
-void hf_sync_client_ask(struct hf_sync_client *client, const struct hf_question *question)
+void hf_sync_client_ask(struct hf_sync_client *client, const struct hf_flow_query *question)
 {
 	add_message(client->calls.context)->question = *question;
 }
@@ -113,7 +113,7 @@ static bool is_sure(const struct node *from)
 	return w.turn - owners_changed > SECONDS(5);
 }
 
-static void answer_question(struct node *from, const struct hf_question *q)
+static void answer_question(struct node *from, const struct hf_flow_query *q)
 {
 	const struct hf_record *held = &store[tuple_of(q->flow_hash)];
 

@@ -87,18 +87,18 @@ struct hf_traffic hf_dataplane_service_traffic(const struct hf_dataplane *datapl
 	return (struct hf_traffic){ 0 };
 }
 
-struct hf_connections hf_dataplane_connections(const struct hf_dataplane *dataplane, uint16_t id)
+struct hf_conn_counters hf_dataplane_connections(const struct hf_dataplane *dataplane, uint16_t id)
 {
-	return (struct hf_connections){ 0 };
+	return (struct hf_conn_counters){ 0 };
 }
 
-struct hf_connections hf_dataplane_service_answers(const struct hf_dataplane *dataplane,
-						   uint16_t id)
+struct hf_conn_counters hf_dataplane_service_answers(const struct hf_dataplane *dataplane,
+						     uint16_t id)
 {
-	return (struct hf_connections){ 0 };
+	return (struct hf_conn_counters){ 0 };
 }
 
-uint32_t hf_dataplane_recent(const struct hf_dataplane *dataplane, struct hf_recent_flow *flows,
+uint32_t hf_dataplane_recent(const struct hf_dataplane *dataplane, struct hf_cached_flow *flows,
 			     uint32_t max)
 {
 	return 0;
@@ -109,7 +109,7 @@ bool hf_dataplane_knows_datagram(struct hf_dataplane *dataplane, uint64_t datagr
 	return false;
 }
 
-void hf_dataplane_run_held(struct hf_dataplane *dataplane, const struct hf_held *fragment)
+void hf_dataplane_run_held(struct hf_dataplane *dataplane, const struct hf_held_packet *fragment)
 {
 }
 
@@ -121,6 +121,6 @@ void hf_dataplane_set_older_peers(struct hf_dataplane *dataplane, bool has_older
 {
 }
 
-void hf_flows_on_claim(void *flows, const struct hf_claimed *claim)
+void hf_flows_on_claim(void *flows, const struct hf_claim_event *claim)
 {
 }

@@ -155,10 +155,10 @@ static void write_member_states(struct node *n, uint16_t id)
 	struct hf_backend *entry = &n->maps.backends[id];
 
 	if (of)
-		entry->member_state = HF_HAS_LEFT;
+		entry->member_state = HF_IN_POOL_REMOVED;
 	for (; of; of = hf_memberships_next(m, of))
 		entry->member_state = MIN(entry->member_state, hf_membership_member_state(of));
-	entry->is_divided = hf_memberships_differ(m, id, entry->member_state);
+	entry->has_per_pool_state = hf_memberships_differ(m, id, entry->member_state);
 	for (uint16_t pool = 0; pool < POOLS; pool++) {
 		of = hf_memberships_find(m, pool, id);
 		n->maps.member_state[pool][id] =
@@ -263,7 +263,7 @@ void start_agent(struct node *n)
 	forget_comparisons(n->pools);
 	load_config(n);
 	hf_flows_init(flows, &needs, n->node_config);
-	hf_expect_pins_everywhere(&n->maps.ranges);
+	hf_mark_all_pin_ranges(&n->maps.ranges);
 	settled->hosts.patience = HF_MS(n->node_config->timeouts.tcp_established_ms);
 	apply_config(n);
 	follow_ids(n);

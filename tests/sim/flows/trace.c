@@ -59,7 +59,7 @@ static void describe_node(char text[static 160], const struct node *n, uint32_t 
 		 backend_of_id(n, hf_pin_backend(pin)), hf_pin_state(pin),
 		 n->maps.backends[hf_pin_backend(pin)].member_state,
 		 backend_of_id(n, slot->backend), backend_of_id(n, slot->home),
-		 backend_of_id(n, slot->previous), slot->doubt, n->lost_routes);
+		 backend_of_id(n, slot->previous), slot->flags, n->lost_routes);
 }
 
 /* Prints the nodes whose description has changed. */

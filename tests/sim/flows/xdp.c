@@ -11,7 +11,7 @@
 
 static struct xdp_maps *current;
 static uint64_t now_ms;
-static struct hf_question reserved;
+static struct hf_flow_query reserved;
 
 static void *look_up(void *map, const void *key);
 
@@ -46,18 +46,18 @@ static long tell_agent(const void *record, size_t size)
 #define bpf_ringbuf_submit(record, flags)	      tell_agent(record, sizeof(*(record)))
 #define bpf_ringbuf_output(ring, record, size, flags) tell_agent(record, size)
 
-#define hf_flows flows_in_kernel
+#define hf_get_flow_table flows_in_kernel
 #include "lbnode/bpf/maps/maps.h"
-#undef hf_flows
+#undef hf_get_flow_table
 
-_Static_assert(sizeof(current->noted) == sizeof(senders) &&
-		       sizeof(current->asked) == HF_ASKED_CELLS * sizeof(__u64),
+_Static_assert(sizeof(current->noted) == sizeof(flow_history) &&
+		       sizeof(current->asked) == HF_QUERY_TIME_CELLS * sizeof(__u64),
 	       "each node has its own copy");
 
-#define hf_flows() ((struct hf_flow_table){ current->buckets, BUCKETS })
-#define pin_ranges (current->ranges)
-#define askable	   (current->askable_backends)
-#define senders	   current->noted
+#define hf_get_flow_table() ((struct hf_flow_table){ current->buckets, BUCKETS })
+#define pin_ranges	    (current->ranges)
+#define askable		    (current->askable_backends)
+#define senders		    current->noted
 #include "lbnode/bpf/lb.bpf.c" // NOLINT(bugprone-suspicious-include)
 
 static struct hf_nexthop *find_next_hop(uint16_t host)
@@ -75,7 +75,7 @@ static struct hf_nexthop *find_next_hop(uint16_t host)
  * samples, so that only some connections in settled slots get a pin. */
 static void *look_up_scratch(void *map)
 {
-	static struct hf_recent_flows recent_flows;
+	static struct hf_flow_cache recent_flows;
 	static struct hf_seen packet;
 	static struct hf_search_facts facts;
 	static __u64 used_until;
@@ -98,7 +98,7 @@ static void *look_up(void *map, const void *key)
 	const __u32 index = *(const __u32 *)key;
 
 	if (map == &services)
-		return index == HF_SERVICES_NOW ? current->services : NULL;
+		return index == HF_SERVICES_ACTIVE ? current->services : NULL;
 	if (map == &pools)
 		return current->slots[index];
 	if (map == &summaries || map == &small_summaries)
@@ -132,15 +132,15 @@ static void load_variables(const struct xdp_maps *maps)
 	epoch++;
 	pool_tries_until = 0;
 	memcpy(pool_modes, maps->modes, sizeof(maps->modes));
-	memcpy(unlisted, maps->unlisted, sizeof(maps->unlisted));
+	memcpy(unlisted_backends, maps->unlisted, sizeof(maps->unlisted));
 	memcpy(has_failed_over, maps->has_failed_over, sizeof(maps->has_failed_over));
 	memcpy(do_tables_differ, maps->have_peers_other_tables,
 	       sizeof(maps->have_peers_other_tables));
 	tunnel_sources[maps->address % HF_SOURCE_CELLS] = maps->address;
-	memcpy(was_visible, maps->visible_before, sizeof(maps->visible_before));
-	backends_return = true;
+	memcpy(ever_visible_services, maps->visible_before, sizeof(maps->visible_before));
+	has_returning_backends = true;
 	nodes_changed_ns = maps->nodes_changed.ms * 1000000;
-	lbnode_seen_ms = maps->agent_seen.ms;
+	lbnode_heartbeat_ms = maps->agent_seen.ms;
 	backend_interface = maps->is_backend ? IFINDEX : 0;
 	has_direct_backends = has_penalties = false;
 	for (int id = 1; id < BACKENDS; id++) {
@@ -156,7 +156,7 @@ uint16_t run_xdp(struct xdp_maps *maps, struct xdp_frame *frame, struct hf_ms no
 	current = maps;
 	now_ms = now.ms;
 	load_variables(maps);
-	macs[0] = hf_mac(frame->data);
+	macs[0] = hf_read_mac(frame->data);
 	frame->ingress_ifindex = IFINDEX;
 	if (holdfast(frame) == XDP_TX)
 		memcpy(&host, frame->data, sizeof(host));

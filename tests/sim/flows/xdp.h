@@ -23,8 +23,8 @@ struct xdp_maps {
 	struct hf_service_table *services;
 	struct hf_slot *slots[POOLS];
 	struct hf_summary *summary[POOLS];
-	struct hf_unlisted unlisted[POOLS];
-	struct hf_askable askable_backends;
+	struct hf_unlisted_backends unlisted[POOLS];
+	struct hf_returning_backends askable_backends;
 	bool has_failed_over[POOLS];
 	uint32_t member_state[POOLS][BACKENDS]; /* the map `standings` */
 	struct hf_rings *rings;			/* NULL: no agent reads them */

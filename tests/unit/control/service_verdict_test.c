@@ -21,7 +21,7 @@ static struct hf_config_service make_service(const char *vips, uint16_t port, ui
 static void update_arrival(struct hf_arrival *a, uint64_t begun, uint64_t answered, int64_t ms)
 {
 	const struct hf_traffic traffic = { .packets = begun };
-	const struct hf_connections connections = { .begun = begun, .answered = answered };
+	const struct hf_conn_counters connections = { .begun = begun, .answered = answered };
 
 	hf_arrivals_update(a, &traffic, &connections, HF_MS(START + ms));
 }

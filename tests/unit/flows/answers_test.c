@@ -3,7 +3,7 @@
 #include "tests/unit/unit.h"
 
 static struct hf_answer_rates answers;
-static struct hf_connections all;
+static struct hf_conn_counters all;
 
 /* Returns how many of the interval's 100 connections without a pin count as answered. */
 static uint64_t note(uint64_t begun, uint64_t answered)
@@ -12,7 +12,7 @@ static uint64_t note(uint64_t begun, uint64_t answered)
 
 	all.begun += begun;
 	all.answered += answered;
-	all.unwatched += 100;
+	all.unpinned += 100;
 	hf_answer_rates_update(&answers, 1, &all);
 	return answers.backend[1].unpinned_answered - before;
 }

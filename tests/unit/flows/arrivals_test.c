@@ -8,7 +8,7 @@ static void note(struct hf_arrival *a, uint64_t packets, uint64_t flows, int64_t
 {
 	const struct hf_traffic traffic = { .packets = packets, .flows = flows };
 
-	hf_arrivals_update(a, &traffic, &(struct hf_connections){ 0 }, HF_MS(now));
+	hf_arrivals_update(a, &traffic, &(struct hf_conn_counters){ 0 }, HF_MS(now));
 }
 
 static void silence_is_told_from_what_was_before(void **state)
@@ -35,7 +35,7 @@ static void note_ends(struct hf_arrival *a, uint64_t packets, uint64_t ended, in
 {
 	const struct hf_traffic traffic = { .packets = packets };
 
-	hf_arrivals_update(a, &traffic, &(struct hf_connections){ .ended = ended }, HF_MS(now));
+	hf_arrivals_update(a, &traffic, &(struct hf_conn_counters){ .ended = ended }, HF_MS(now));
 }
 
 /* Clients that leave end their connections; and some packets straggle in later. */
@@ -62,7 +62,7 @@ static void how_a_busy_time_ended_is_remembered(void **state)
 static void ask(struct hf_arrival *a, uint64_t begun, uint64_t answered, int64_t now)
 {
 	const struct hf_traffic traffic = { .packets = (uint64_t)now };
-	const struct hf_connections connections = { .begun = begun, .answered = answered };
+	const struct hf_conn_counters connections = { .begun = begun, .answered = answered };
 
 	hf_arrivals_update(a, &traffic, &connections, HF_MS(now));
 }
@@ -103,8 +103,8 @@ static void another_service_of_the_same_id_begins_afresh(void **state)
 static void connections_are_told_by_their_last_rounds(void **state)
 {
 	static struct hf_answer_rates answers;
-	const struct hf_connections first = { .begun = 100, .answered = 90 };
-	const struct hf_connections second = { .begun = 137, .answered = 90 };
+	const struct hf_conn_counters first = { .begun = 100, .answered = 90 };
+	const struct hf_conn_counters second = { .begun = 137, .answered = 90 };
 
 	(void)state;
 	hf_answer_rates_update(&answers, 7, &first);

@@ -59,7 +59,7 @@ static void many_clients_are_none(void **state)
 
 static void sample(const char *const *networks, uint32_t network_count, uint32_t of_clients)
 {
-	struct hf_recent_flow flows[HF_FLOOD_SAMPLE];
+	struct hf_cached_flow flows[HF_FLOOD_SAMPLE];
 	struct hf_address source;
 
 	for (uint32_t i = 0; i < HF_FLOOD_SAMPLE; i++) {
@@ -67,7 +67,7 @@ static void sample(const char *const *networks, uint32_t network_count, uint32_t
 		source.word[source.family == 4 ? 0 : 3] |= htonl(i % 251);
 		if (i < of_clients)
 			source = (struct hf_address){ { htonl(0x0a000000 + (i << 8)) }, 4 };
-		flows[i] = (struct hf_recent_flow){
+		flows[i] = (struct hf_cached_flow){
 			.source = { (uint64_t)source.word[1] << 32 | source.word[0],
 				    (uint64_t)source.word[3] << 32 | source.word[2] },
 			.family = source.family,

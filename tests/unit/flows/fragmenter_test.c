@@ -11,7 +11,7 @@
 
 static struct hf_oversized *packet;
 static uint32_t received; /* bytes of payload */
-static struct hf_held last;
+static struct hf_held_packet last;
 
 static uint32_t read16(const uint8_t *at)
 {
@@ -34,7 +34,7 @@ static uint8_t *make_packet(uint32_t l2_length, uint32_t length, uint32_t fits)
 	return memcpy(packet->frame + l2_length, &ip, sizeof(ip));
 }
 
-static void reassemble(void *context, const struct hf_held *fragment)
+static void reassemble(void *context, const struct hf_held_packet *fragment)
 {
 	const uint8_t *was = packet->frame + packet->l2_length,
 		      *ip = fragment->frame + packet->l2_length;
@@ -44,7 +44,7 @@ static void reassemble(void *context, const struct hf_held *fragment)
 	(void)context;
 	assert_int_equal(fragment->ifindex, packet->ifindex);
 	assert_int_equal(fragment->length, packet->l2_length + header + length);
-	assert_in_range(header + length, header + 1, packet->fits);
+	assert_in_range(header + length, header + 1, packet->max_length);
 	assert_int_equal(frame_checksum(ip, header, 0), 0);
 	assert_int_equal(read16(ip + 4), read16(was + 4));
 	assert_int_equal(received % 8, 0);

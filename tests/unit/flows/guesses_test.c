@@ -7,7 +7,7 @@ static struct hf_guesses g;
 
 static void one_that_begins_is_pinned_at_once(void **state)
 {
-	struct hf_question q = { .flow_hash = 7 }, again;
+	struct hf_flow_query q = { .flow_hash = 7 }, again;
 
 	(void)state;
 	assert_true(hf_guesses_unknown(&g, &q, false, true, HF_MS(0)));
@@ -20,7 +20,7 @@ static void one_that_begins_is_pinned_at_once(void **state)
 
 static void one_that_may_be_elsewhere_waits_for_its_record(void **state)
 {
-	struct hf_question q = { .flow_hash = 8 };
+	struct hf_flow_query q = { .flow_hash = 8 };
 	int64_t now = 0;
 
 	(void)state;
@@ -35,7 +35,7 @@ static void one_that_may_be_elsewhere_waits_for_its_record(void **state)
 
 static void it_waits_longer_for_owners_that_are_not_sure(void **state)
 {
-	struct hf_question q = { .flow_hash = 8 };
+	struct hf_flow_query q = { .flow_hash = 8 };
 	int64_t now = 0;
 
 	(void)state;
@@ -48,7 +48,7 @@ static void it_waits_longer_for_owners_that_are_not_sure(void **state)
 
 static void a_flood_has_no_guesses(void **state)
 {
-	struct hf_question q = { .flow_hash = 9 };
+	struct hf_flow_query q = { .flow_hash = 9 };
 
 	(void)state;
 	for (int i = 0; i < HF_GUESSES; i++)

@@ -17,17 +17,17 @@ static bool is_known(void *context, uint64_t datagram)
 	return datagram == known;
 }
 
-static void run(void *context, const struct hf_held *fragment)
+static void run(void *context, const struct hf_held_packet *fragment)
 {
 	(void)context;
-	assert_int_equal(fragment->frame[0], (uint8_t)fragment->datagram);
-	assert_int_equal(fragment->frame[fragment->length - 1], (uint8_t)fragment->datagram);
-	ran[runs++] = fragment->datagram;
+	assert_int_equal(fragment->frame[0], (uint8_t)fragment->datagram_key);
+	assert_int_equal(fragment->frame[fragment->length - 1], (uint8_t)fragment->datagram_key);
+	ran[runs++] = fragment->datagram_key;
 }
 
 static bool add(uint64_t datagram, int64_t now)
 {
-	struct hf_held f = { .datagram = datagram, .length = 20 + datagram % 1500 };
+	struct hf_held_packet f = { .datagram_key = datagram, .length = 20 + datagram % 1500 };
 
 	memset(f.frame, (int)datagram, f.length);
 	return hf_fragment_queue_add(&hold, &f, HF_MS(now));
@@ -83,7 +83,7 @@ static void go_when_their_time_is_up(void **state)
 
 static void are_never_too_many(void **state)
 {
-	struct hf_held bad = { .length = HF_HELD_BYTES_MAX + 1 };
+	struct hf_held_packet bad = { .length = HF_HELD_BYTES_MAX + 1 };
 
 	(void)state;
 	assert_false(hf_fragment_queue_add(&hold, &bad, HF_MS(0)));

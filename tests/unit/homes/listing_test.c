@@ -280,7 +280,7 @@ static void a_leaving_service_is_never_visible_but_gets_its_pins(void **state)
 {
 	(void)state;
 	for (int i = 0; i < HF_SERVICE_CELLS; i++) {
-		n.services.cell[i].is_leaving = true;
+		n.services.cell[i].is_draining = true;
 		n.services.cell[i].id = HF_MAX_SERVICES;
 	}
 	hf_all_homes_configure(&n.settled, &n.services, (const bool[]){ true });

@@ -26,7 +26,7 @@ static void add_service(uint8_t protocol, uint16_t port, uint16_t pool, bool is_
 {
 	const struct hf_service service = {
 		{ htonl(VIP) },	      .port = htons(port), .last_port = htons(port),
-		.protocol = protocol, .family = 4,	   .is_leaving = is_leaving,
+		.protocol = protocol, .family = 4,	   .is_draining = is_leaving,
 		.pool = pool,	      .vip_bits = 32
 	};
 

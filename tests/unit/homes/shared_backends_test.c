@@ -59,7 +59,7 @@ static void a_list_tells_which_pool_of_its_backend_a_pin_is_for(void **state)
 	use_whole_table();
 	add_twin_pool(1);
 	give_list(OTHER, 1, 0);
-	hf_expect_pins_everywhere(&n.ranges);
+	hf_mark_all_pin_ranges(&n.ranges);
 	sweep(2 * HF_RANGE_SWEEPS);
 	assert_true(is_looked_for(1, 0));
 	assert_false(is_looked_for(1, 1));
@@ -76,8 +76,8 @@ static void pins_of_a_pool_without_homes_cost_its_twin_nothing(void **state)
 	pin_silent_flow(2, HOME);
 	pin_silent_flow(3, HOME);
 	give_list(HOME, 1, 0);
-	hf_expect_pin_of_pool(&n.ranges, digest_of(1), 1);
-	hf_expect_pin_of_pool(&n.ranges, digest_of(2), 1);
+	hf_mark_pool_pin_range(&n.ranges, digest_of(1), 1);
+	hf_mark_pool_pin_range(&n.ranges, digest_of(2), 1);
 	sweep(2 * HF_RANGE_SWEEPS);
 	assert_false(is_looked_for(1, 1));
 	assert_true(is_looked_for(2, 1)); /* it is not listed yet, so it may be a sample */

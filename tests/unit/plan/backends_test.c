@@ -264,17 +264,17 @@ static void entries_say_how_to_reach_a_backend(void **state)
 	hf_prefix_parse("198.51.100.16/28", &source);
 	entry = hf_backend_entry(&record, &source, 5);
 	assert_int_equal(entry.encapsulation, HF_ENCAP_IPIP_OVER_IPV4);
-	assert_int_equal(entry.entropy, htonl(15));
+	assert_int_equal(entry.entropy_mask, htonl(15));
 	assert_int_equal(entry.source[0], htonl(0xc6336410));
 	assert_int_equal(entry.nexthop, 5);
 	hf_prefix_parse("198.51.100.16", &source);
-	assert_int_equal(hf_backend_entry(&record, &source, 5).entropy, 0);
+	assert_int_equal(hf_backend_entry(&record, &source, 5).entropy_mask, 0);
 	hf_address_parse("2001:db8::1", &record.address);
 	record.encapsulation = HF_CONFIG_GUE;
 	hf_prefix_parse("2001:db8:1::/64", &source);
 	entry = hf_backend_entry(&record, &source, 5);
 	assert_int_equal(entry.encapsulation, HF_ENCAP_GUE_OVER_IPV6);
-	assert_int_equal(entry.entropy, UINT32_MAX);
+	assert_int_equal(entry.entropy_mask, UINT32_MAX);
 	assert_int_equal(entry.gue_port, htons(6080));
 }
 

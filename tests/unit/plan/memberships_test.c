@@ -96,18 +96,18 @@ static void who_is_taken_out_leaves(void **state)
 	apply(selves, 2, 0);
 	pools[DNS].backend_count = 2;
 	apply(selves, 2, 1000);
-	assert_int_equal(member_state(DNS, 2), HF_LEAVES);
-	assert_int_equal(member_state(WEB, 2), HF_SERVES);
+	assert_int_equal(member_state(DNS, 2), HF_IN_POOL_DRAINING);
+	assert_int_equal(member_state(WEB, 2), HF_IN_POOL_ACTIVE);
 	/* Another change does not give it more time. */
 	apply(selves, 2, 5000);
 	assert_false(hf_memberships_end_drains(m, HF_MS(10999)));
 	assert_true(hf_memberships_end_drains(m, HF_MS(11000)));
-	assert_int_equal(member_state(DNS, 2), HF_HAS_LEFT);
+	assert_int_equal(member_state(DNS, 2), HF_IN_POOL_REMOVED);
 	apply(selves, 2, 12000);
-	assert_int_equal(member_state(DNS, 2), HF_HAS_LEFT);
+	assert_int_equal(member_state(DNS, 2), HF_IN_POOL_REMOVED);
 	pools[DNS].backend_count = 3;
 	apply(selves, 2, 13000);
-	assert_int_equal(member_state(DNS, 2), HF_SERVES);
+	assert_int_equal(member_state(DNS, 2), HF_IN_POOL_ACTIVE);
 }
 
 static void a_pool_forgets_a_backend_an_hour_after_its_drain(void **state)
@@ -118,10 +118,10 @@ static void a_pool_forgets_a_backend_an_hour_after_its_drain(void **state)
 	apply(selves, 2, 1000);
 	assert_true(hf_memberships_end_drains(m, HF_MS(11000)));
 	apply(selves, 2, 3610999);
-	assert_int_equal(member_state(DNS, 2), HF_HAS_LEFT);
+	assert_int_equal(member_state(DNS, 2), HF_IN_POOL_REMOVED);
 	apply(selves, 2, 3611000);
 	assert_int_equal(member_state(DNS, 2), -1);
-	assert_int_equal(member_state(WEB, 2), HF_SERVES);
+	assert_int_equal(member_state(WEB, 2), HF_IN_POOL_ACTIVE);
 }
 
 /* One that a file drains keeps its flows as long as the file lists it, and the drain timeout
@@ -131,12 +131,12 @@ static void who_is_drained_by_a_file_leaves_when_it_is_gone(void **state)
 	(void)state;
 	hf_address_parse("192.0.2.2", &be[1].address);
 	apply_file("a 192.0.2.1\nb 192.0.2.2\n", 0);
-	assert_int_equal(member_state(WEB, 1), HF_SERVES);
+	assert_int_equal(member_state(WEB, 1), HF_IN_POOL_ACTIVE);
 	apply_file("a 192.0.2.1\nb 192.0.2.2 drained\n", 1000);
-	assert_int_equal(member_state(WEB, 1), HF_LEAVES);
+	assert_int_equal(member_state(WEB, 1), HF_IN_POOL_DRAINING);
 	assert_false(hf_memberships_end_drains(m, HF_MS(3600000)));
 	apply_file("a 192.0.2.1\n", 3600000);
-	assert_int_equal(member_state(WEB, 1), HF_LEAVES);
+	assert_int_equal(member_state(WEB, 1), HF_IN_POOL_DRAINING);
 	assert_false(hf_memberships_end_drains(m, HF_MS(3609999)));
 	assert_true(hf_memberships_end_drains(m, HF_MS(3610000)));
 	assert_true(hf_backends_record(backends, id_of(1))->drain_until.ms == 3610000);
@@ -152,10 +152,10 @@ static void what_a_service_had_leaves_its_next_pool(void **state)
 	config.pool_count = 3;
 	pools[NEW].backend_count = 1;
 	apply(heirs, 3, 0);
-	assert_int_equal(member_state(NEW, 0), HF_SERVES);
-	assert_int_equal(member_state(NEW, 1), HF_LEAVES);
-	assert_int_equal(member_state(NEW, 2), HF_LEAVES);
-	assert_int_equal(member_state(WEB, 2), HF_SERVES);
+	assert_int_equal(member_state(NEW, 0), HF_IN_POOL_ACTIVE);
+	assert_int_equal(member_state(NEW, 1), HF_IN_POOL_DRAINING);
+	assert_int_equal(member_state(NEW, 2), HF_IN_POOL_DRAINING);
+	assert_int_equal(member_state(WEB, 2), HF_IN_POOL_ACTIVE);
 }
 
 static void a_freed_id_is_nobodys(void **state)
@@ -186,13 +186,13 @@ static void flows_stay_on_a_spare_backup_but_not_after_a_reset(void **state)
 	}
 	plan->pools[WEB].backends[0].is_reset = true;
 	apply_plan(plan, selves, 2, 0);
-	assert_int_equal(member_state(WEB, 0), HF_HAS_LEFT);
-	assert_int_equal(member_state(DNS, 0), HF_IS_DOWN);
-	assert_int_equal(member_state(WEB, 2), HF_SERVES);
+	assert_int_equal(member_state(WEB, 0), HF_IN_POOL_REMOVED);
+	assert_int_equal(member_state(DNS, 0), HF_IN_POOL_DOWN);
+	assert_int_equal(member_state(WEB, 2), HF_IN_POOL_ACTIVE);
 	assert_int_equal(hf_backend_member_state(hf_backends_record(backends, id_of(2))),
-			 HF_SERVES);
+			 HF_IN_POOL_ACTIVE);
 	apply(selves, 2, 1000);
-	assert_int_equal(member_state(WEB, 0), HF_SERVES);
+	assert_int_equal(member_state(WEB, 0), HF_IN_POOL_ACTIVE);
 }
 
 /* Otherwise a search would still find the server's connections, by its former tunnel. */
@@ -208,9 +208,9 @@ static void a_reset_also_ends_the_drain_of_a_former_tunnel(void **state)
 	plan->pools[WEB].backends[0].is_reset = true;
 	plan->pools[WEB].backends[1].state = HF_USABLE_DISABLED;
 	apply_plan(plan, selves, 2, 1000);
-	assert_int_equal(member_state(WEB, 0), HF_HAS_LEFT);
-	assert_int_equal(member_state(WEB, 1), HF_HAS_LEFT);
-	assert_int_equal(member_state(WEB, 2), HF_LEAVES);
+	assert_int_equal(member_state(WEB, 0), HF_IN_POOL_REMOVED);
+	assert_int_equal(member_state(WEB, 1), HF_IN_POOL_REMOVED);
+	assert_int_equal(member_state(WEB, 2), HF_IN_POOL_DRAINING);
 }
 
 /* Removes the third backend from the first pool. Returns the plan, which is not applied yet. */
@@ -238,12 +238,12 @@ static void flows_leave_a_removed_backend_that_has_stopped_or_is_disabled(void *
 	plan->pools[WEB].backends[2].has_stopped = true;
 	apply_plan(plan, selves, 2, 0);
 	assert_int_equal(hf_membership_member_state(hf_memberships_find(m, WEB, id_of(2))),
-			 HF_IS_DOWN);
+			 HF_IN_POOL_DOWN);
 	plan = plan_removal();
 	plan->pools[WEB].backends[2].state = HF_USABLE_DISABLED;
 	apply_plan(plan, selves, 2, 0);
-	assert_int_equal(member_state(WEB, 2), HF_HAS_LEFT);
-	assert_int_equal(member_state(DNS, 2), HF_SERVES);
+	assert_int_equal(member_state(WEB, 2), HF_IN_POOL_REMOVED);
+	assert_int_equal(member_state(DNS, 2), HF_IN_POOL_ACTIVE);
 }
 
 static void fail_if_gone(void *context, uint16_t id)

@@ -220,10 +220,10 @@ static void who_leaves_comes_last(void **state)
 
 	(void)state;
 	build(services, 1);
-	left.is_leaving = 1;
+	left.is_draining = 1;
 	assert_true(hf_service_table_add(&table, &left));
-	assert_false(find("203.0.113.5", 80, IPPROTO_TCP)->is_leaving);
-	assert_true(find("203.0.113.5", 81, IPPROTO_TCP)->is_leaving);
+	assert_false(find("203.0.113.5", 80, IPPROTO_TCP)->is_draining);
+	assert_true(find("203.0.113.5", 81, IPPROTO_TCP)->is_draining);
 	assert_null(find("203.0.113.6", 81, IPPROTO_TCP));
 }
 

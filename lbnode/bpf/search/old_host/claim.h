@@ -56,7 +56,7 @@ HF_INLINE const struct hf_service *hf_service_claimed(const struct hf_service_ta
 /* Gives the claim to lbnode. */
 HF_INLINE bool hf_tell_claim(const struct hf_packet *p, __be16 port, __u64 flow_hash, __u16 choice)
 {
-	struct hf_claimed *to = bpf_ringbuf_reserve(&claims, sizeof(*to), 0);
+	struct hf_claim_event *to = bpf_ringbuf_reserve(&claims, sizeof(*to), 0);
 
 	if (!to)
 		return false;

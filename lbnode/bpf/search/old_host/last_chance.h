@@ -32,10 +32,11 @@ HF_INLINE __u32 hf_name_other(struct hf_gue_option *option, const struct hf_seen
 	if (!other || hf_is_direct(other->encapsulation))
 		return 0;
 	/* It has been tried, or it has had no connection here for a while. */
-	if (s->was_returned && (other->returns || (slot->home == slot->backend &&
-						   !(slot->doubt & ~HF_DOUBT_HAS_EXCEPTIONS))))
+	if (s->was_returned &&
+	    (other->return_support ||
+	     (slot->home == slot->backend && !(slot->flags & ~HF_SLOT_UDP_EXCEPTIONS))))
 		return 0;
-	entropy = (__u32)(s->flow_hash >> 8) & other->entropy;
+	entropy = (__u32)(s->flow_hash >> 8) & other->entropy_mask;
 	option->word[0] = bpf_htonl(HF_ENVELOPE_VERSION << 24 | HF_ENVELOPE_LAST_CHANCE << 16 |
 				    bpf_ntohs(other->gue_port));
 	if (hf_is_over_ipv4(other->encapsulation)) {
@@ -61,7 +62,7 @@ HF_INLINE __u32 hf_put_question(struct hf_gue_option *option, __u32 words, const
 	const struct hf_cluster *c = hf_members();
 	__u64 token;
 
-	if (!c || !c->hop_key_count || !to->answers || s->met == HF_MET_ICMP)
+	if (!c || !c->hop_key_count || !to->supports_claims || s->met == HF_MET_ICMP)
 		return 0;
 	token = hf_token(c->self, hf_token_window(), s->flow_hash,
 			 (struct hf_key){ c->hop_key[0].k0, c->hop_key[0].k1 });
