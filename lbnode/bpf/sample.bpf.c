@@ -10,7 +10,7 @@
 #include "lbnode/bpf/maps/counters.h"
 #include "lbnode/bpf/hook/verdict.h"
 #include "lbnode/bpf/hot/outcome.h"
-#include "lbnode/bpf/maps/seen.h"
+#include "lbnode/bpf/maps/packet_meta.h"
 #include "lbnode/bpf/sample_types.h"
 #include "lbnode/bpf/maps/types.h"
 #include <bpf/bpf_helpers.h>
@@ -36,7 +36,7 @@ struct hf_trace_gate tracing SEC(".data.trace");
 
 HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) counters SEC(".maps");
 
-HF_MAP(PERCPU_ARRAY, struct hf_seen, 1) seen SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_packet_meta, 1) seen SEC(".maps");
 
 /* The counters after the previous packet. Only HF_COUNT_FLOWS_NEW is kept up to date. */
 HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) before SEC(".maps");
@@ -63,7 +63,7 @@ HF_INLINE bool has_begun_flow(void)
 
 /* Whether a backend has sent the packet back, so that it has been forwarded before. The hot path
  * does not write the record, so the flag is cleared here, and is stale on a CPU's first run. */
-HF_INLINE bool is_repeated(struct hf_seen *s)
+HF_INLINE bool is_repeated(struct hf_packet_meta *meta)
 {
 	const __u32 zero = 0;
 	bool *is_fresh = bpf_map_lookup_elem(&has_run, &zero);
@@ -71,9 +71,9 @@ HF_INLINE bool is_repeated(struct hf_seen *s)
 
 	if (!is_fresh)
 		return false;
-	was_returned = *is_fresh && s->was_returned;
+	was_returned = *is_fresh && meta->was_returned;
 	*is_fresh = true;
-	s->was_returned = false;
+	meta->was_returned = false;
 	return was_returned;
 }
 
@@ -128,13 +128,13 @@ int holdfast_sample(hf_context *ctx)
 {
 	const bool is_new_flow = has_begun_flow();
 	const __u32 zero = 0;
-	struct hf_seen *s = bpf_map_lookup_elem(&seen, &zero);
+	struct hf_packet_meta *meta = bpf_map_lookup_elem(&seen, &zero);
 	struct hf_outcome o;
 
-	if (!s)
+	if (!meta)
 		return hf_verdict(ctx, XDP_ABORTED);
-	o.word = s->outcome;
-	if (!is_repeated(s) && hf_counted_as(o) == HF_COUNT_FORWARDED)
+	o.word = meta->outcome;
+	if (!is_repeated(meta) && hf_counted_as(o) == HF_COUNT_FORWARDED)
 		sample_packet(ctx, is_new_flow);
 	bpf_tail_call_static(ctx, &next, 0);
 	return hf_verdict(ctx, hf_action(o));

@@ -11,7 +11,7 @@
 #include "lbnode/bpf/maps/counters.h"
 #include "lbnode/bpf/hook/verdict.h"
 #include "lbnode/bpf/hot/outcome.h"
-#include "lbnode/bpf/maps/seen.h"
+#include "lbnode/bpf/maps/packet_meta.h"
 #include "lbnode/bpf/trace_types.h"
 #include "lbnode/bpf/maps/types.h"
 #include "lib/packet/glance_read.h"
@@ -32,7 +32,7 @@ struct hf_trace_gate tracing SEC(".data.trace");
 
 HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) counters SEC(".maps");
 
-HF_MAP(PERCPU_ARRAY, struct hf_seen, 1) seen SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_packet_meta, 1) seen SEC(".maps");
 
 HF_MAP(PERCPU_ARRAY, struct hf_quic_id, 1) quic_id SEC(".maps");
 
@@ -171,14 +171,14 @@ HF_INLINE void trace(hf_context *ctx, struct hf_outcome o)
 HF_PROGRAM
 int holdfast_trace(hf_context *ctx)
 {
-	const struct hf_seen *s;
+	const struct hf_packet_meta *meta;
 	struct hf_outcome o;
 	__u32 zero = 0;
 
-	s = bpf_map_lookup_elem(&seen, &zero);
-	if (!s)
+	meta = bpf_map_lookup_elem(&seen, &zero);
+	if (!meta)
 		return hf_verdict(ctx, XDP_ABORTED);
-	o.word = s->outcome;
+	o.word = meta->outcome;
 	trace(ctx, o);
 	return hf_verdict(ctx, hf_action(o));
 }

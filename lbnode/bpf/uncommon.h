@@ -3,7 +3,7 @@
  * The programs that take a packet over from the hot path, and from each other, by tail call. They
  * can't be functions: the stack has no room for them beside the hot path, and the verifier would
  * check them in every state in which the hot path calls them. What is known of the packet is passed
- * on in a record (seen.h).
+ * on in a record (packet_meta.h).
  */
 #ifndef HF_LBNODE_BPF_UNCOMMON_H
 #define HF_LBNODE_BPF_UNCOMMON_H
@@ -55,11 +55,11 @@ struct {
 
 HF_INLINE int hf_count_and_trace(hf_context *ctx, struct hf_outcome o, bool is_traced)
 {
-	struct hf_seen *s;
+	struct hf_packet_meta *meta;
 
 	hf_count(hf_counted_as(o));
-	if (HF_UNLIKELY(is_traced) && (s = hf_current_packet())) {
-		s->outcome = o.word;
+	if (HF_UNLIKELY(is_traced) && (meta = hf_current_packet())) {
+		meta->outcome = o.word;
 		bpf_tail_call_static(ctx, &uncommon, HF_IS_TRACED);
 	}
 	return hf_verdict(ctx, hf_action(o));
@@ -83,7 +83,7 @@ HF_INLINE bool hf_needs_wire_form(struct hf_outcome o)
 /* Ends a program: another one takes the packet over, or it is counted. */
 HF_INLINE int hf_end(hf_context *ctx, struct hf_outcome o)
 {
-	struct hf_seen *s;
+	struct hf_packet_meta *meta;
 
 	if (hf_next_program_of(o) != HF_ENDS || hf_needs_wire_form(o)) {
 		const int verdict = hf_prepare_tail_call(ctx, hf_needs_wire_form(o));
@@ -93,8 +93,8 @@ HF_INLINE int hf_end(hf_context *ctx, struct hf_outcome o)
 	}
 	if (HF_LIKELY(hf_next_program_of(o) == HF_ENDS))
 		return hf_finish(ctx, o);
-	if (hf_next_program_of(o) == HF_IS_TOO_BIG && (s = hf_current_packet()))
-		s->fits = o.word >> 16;
+	if (hf_next_program_of(o) == HF_IS_TOO_BIG && (meta = hf_current_packet()))
+		meta->max_length = o.word >> 16;
 	switch (hf_next_program_of(o)) {
 		HF_TAKE_OVER(ctx, HF_IS_NOT_HOT);
 		HF_TAKE_OVER(ctx, HF_IS_FRAGMENT);

@@ -114,7 +114,7 @@ static void choose_envelope(void)
 {
 	f.hops = 1 + choose(&of_flow, 2);
 	f.has_come_back = f.hops == 2 && choose(&of_flow, 2);
-	f.is_wanted_back = f.met == HF_MET_FLOW && !f.has_come_back && choose(&of_flow, 2);
+	f.is_wanted_back = f.met == HF_KIND_WHOLE && !f.has_come_back && choose(&of_flow, 2);
 }
 
 static void choose_tcp_packet(void)
@@ -126,8 +126,8 @@ static void choose_tcp_packet(void)
 	choose_slot_and_pin();
 	choose_suspect();
 	f.continues_tcp = true;
-	f.met = HF_MET_FLOW + choose(&of_flow, 3);
-	f.is_reset = f.met != HF_MET_ICMP && choose(&of_flow, 2);
+	f.met = HF_KIND_WHOLE + choose(&of_flow, 3);
+	f.is_reset = f.met != HF_KIND_ICMP_ERROR && choose(&of_flow, 2);
 	from = choose(&of_flow, 3);
 	if (from == FROM_NODE)
 		choose_envelope();
@@ -149,13 +149,13 @@ static void choose_other_packet(void)
 {
 	f.slot.backend = CHOICE;
 	f.for_new_flow = choose(&of_flow, 2) ? CHOICE : OTHER;
-	f.met = HF_MET_FLOW + choose(&of_flow, 3);
+	f.met = HF_KIND_WHOLE + choose(&of_flow, 3);
 	if (choose(&of_flow, 2))
 		choose_envelope();
 	f.is_stateless = choose(&of_flow, 2);
-	f.refuses_unknown = f.met != HF_MET_ICMP && choose(&of_flow, 2);
+	f.refuses_unknown = f.met != HF_KIND_ICMP_ERROR && choose(&of_flow, 2);
 	f.begins_flow =
-		f.met != HF_MET_ICMP && !f.hops && !f.refuses_unknown && choose(&of_flow, 2);
+		f.met != HF_KIND_ICMP_ERROR && !f.hops && !f.refuses_unknown && choose(&of_flow, 2);
 	f.pin = !f.is_stateless && choose(&of_flow, 2) ? hf_pin(1, OTHER, HF_PIN_UDP) : 0;
 }
 
@@ -199,7 +199,7 @@ static void require(bool holds, const char *claim)
 /* A wrong backend would answer it with a reset. */
 static bool is_segment(void)
 {
-	return f.continues_tcp && f.met != HF_MET_ICMP && !f.is_reset;
+	return f.continues_tcp && f.met != HF_KIND_ICMP_ERROR && !f.is_reset;
 }
 
 static void check_try(void)

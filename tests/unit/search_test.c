@@ -21,7 +21,7 @@ static int set_up(void **state)
 {
 	(void)state;
 	f = (struct hf_search_facts){
-		.met = HF_MET_FLOW,
+		.met = HF_KIND_WHOLE,
 		.continues_tcp = true,
 		.has_homes = true,
 		.slot = { .backend = WEB3, .home = WEB1 },

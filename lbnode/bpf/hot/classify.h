@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Fills the record of the current packet (seen.h): its headers, and the flow that it belongs to. */
+/* Fills the record of the current packet (packet_meta.h): its headers, and the flow that it belongs
+ * to. */
 #ifndef HF_LBNODE_BPF_CLASSIFY_H
 #define HF_LBNODE_BPF_CLASSIFY_H
 
@@ -12,37 +13,38 @@
  * so the verifier looks at it once per program, and not in every state that leads here. */
 __attribute__((noinline)) int hf_read_frame(hf_context *ctx)
 {
-	struct hf_seen *s = hf_current_packet();
+	struct hf_packet_meta *meta = hf_current_packet();
 
-	if (!s)
+	if (!meta)
 		return HF_PARSED_NOT_IP;
-	s->parsed = hf_parse_frame(ctx, &s->packet);
-	return s->parsed;
+	meta->parsed = hf_parse_frame(ctx, &meta->packet);
+	return meta->parsed;
 }
 
 /* Reads the ports of a datagram's first fragment as well, in the same way. */
 __attribute__((noinline)) int hf_read_first_fragment(hf_context *ctx)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
-	struct hf_seen *s = hf_current_packet();
+	struct hf_packet_meta *meta = hf_current_packet();
 
-	return s ? hf_parse_first_fragment(&s->packet, hf_l3(&s->packet, data), end)
-		 : HF_PARSED_MALFORMED;
+	return meta ? hf_parse_first_fragment(&meta->packet, hf_l3(&meta->packet, data), end)
+		    : HF_PARSED_MALFORMED;
 }
 
 /* Reads the packet that an ICMP error quotes, in the same way. */
 __attribute__((noinline)) int hf_read_quoted(hf_context *ctx, struct hf_packet *quoted)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
-	const struct hf_seen *s = hf_current_packet();
+	const struct hf_packet_meta *meta = hf_current_packet();
 
-	return s && quoted ? hf_parse_quoted(&s->packet, data, end, quoted) : HF_PARSED_MALFORMED;
+	return meta && quoted ? hf_parse_quoted(&meta->packet, data, end, quoted)
+			      : HF_PARSED_MALFORMED;
 }
 
-HF_INLINE const struct hf_service *hf_service_of(const struct hf_seen *s)
+HF_INLINE const struct hf_service *hf_service_of(const struct hf_packet_meta *meta)
 {
 	const struct hf_service_table *table = hf_services();
-	__u32 cell = s->service;
+	__u32 cell = meta->service;
 
 	if (!table || cell >= HF_SERVICE_CELLS)
 		return NULL;
@@ -51,22 +53,22 @@ HF_INLINE const struct hf_service *hf_service_of(const struct hf_seen *s)
 }
 
 /* Records that the packet belongs to the flow `f`. `flow`: a packet of that flow. */
-HF_INLINE void hf_note_flow(struct hf_seen *s, const struct hf_flow *f,
-			    const struct hf_packet *flow, enum hf_met met)
+HF_INLINE void hf_note_flow(struct hf_packet_meta *meta, const struct hf_flow *f,
+			    const struct hf_packet *flow, enum hf_packet_kind met)
 {
-	s->met = met;
-	s->flow_protocol = flow->protocol;
-	s->may_have_pin = true;
-	s->flow_hash = f->flow_hash;
-	s->chooser = hf_chooser_of(f->service, flow, f->flow_hash);
-	s->service = f->service - f->table->cell;
-	s->hops = 0;
-	s->has_waited = false;
-	s->returned_by = 0;
-	s->was_returned = false;
-	s->is_wanted_back = false;
-	s->is_filtered_out = false;
-	s->named = HF_NO_BACKEND;
+	meta->kind = met;
+	meta->flow_protocol = flow->protocol;
+	meta->may_have_pin = true;
+	meta->flow_hash = f->flow_hash;
+	meta->chooser = hf_chooser_of(f->service, flow, f->flow_hash);
+	meta->service = f->service - f->table->cell;
+	meta->hops = 0;
+	meta->was_held = false;
+	meta->returned_by = 0;
+	meta->was_returned = false;
+	meta->origin_wants_back = false;
+	meta->is_filtered_out = false;
+	meta->cookie_backend = HF_NO_BACKEND;
 }
 
 /* Which program takes over a packet of an unknown flow: one that reads the name of its backend, if
@@ -88,30 +90,31 @@ HF_INLINE enum hf_next_program hf_choose_reader(const struct hf_service *service
 }
 
 /* Hands over the packet in `s`, whose flow `f` is unknown. */
-HF_INLINE struct hf_outcome hf_leave_unknown(struct hf_seen *s, const struct hf_flow *f)
+HF_INLINE struct hf_outcome hf_leave_unknown(struct hf_packet_meta *meta, const struct hf_flow *f)
 {
-	hf_note_flow(s, f, &s->packet, HF_MET_FLOW);
-	s->may_have_pin = f->backend_id != HF_NO_BACKEND;
-	return hf_hand_over(hf_choose_reader(f->service, &s->packet, s->may_have_pin));
+	hf_note_flow(meta, f, &meta->packet, HF_KIND_WHOLE);
+	meta->may_have_pin = f->backend_id != HF_NO_BACKEND;
+	return hf_hand_over(hf_choose_reader(f->service, &meta->packet, meta->may_have_pin));
 }
 
 /* Finds the flow that the current packet belongs to, by the addresses, protocol and ports of
- * `flow`. `met`: an enum hf_met. Returns 0 if it is for no service. Not static, as above. */
+ * `flow`. `met`: an enum hf_packet_kind. Returns 0 if it is for no service. Not static, as
+ * above. */
 __attribute__((noinline)) int hf_find_flow(const struct hf_packet *flow, __u32 met)
 {
 	struct hf_flow f = { .table = hf_services() };
-	struct hf_seen *s = hf_current_packet();
+	struct hf_packet_meta *meta = hf_current_packet();
 
-	if (!s || !f.table || !flow)
+	if (!meta || !f.table || !flow)
 		return false;
 	f.service = hf_service_find(f.table, flow);
-	s->met = met;
-	s->flow_hash = 0;
+	meta->kind = met;
+	meta->flow_hash = 0;
 	if (!f.service)
 		return false;
 	f.flow_hash = hf_packet_flow_hash(flow);
-	hf_note_flow(s, &f, flow, met);
-	s->is_filtered_out = hf_is_filtered_out(f.service, flow);
+	hf_note_flow(meta, &f, flow, met);
+	meta->is_filtered_out = hf_is_filtered_out(f.service, flow);
 	return true;
 }
 
@@ -123,19 +126,19 @@ HF_INLINE bool hf_find_quoted_flow(hf_context *ctx)
 	if (!hf_has_flow(hf_read_quoted(ctx, &flow)))
 		return false;
 	hf_reverse_tuple(&flow);
-	hf_find_flow(&flow, HF_MET_ICMP);
+	hf_find_flow(&flow, HF_KIND_ICMP_ERROR);
 	return true;
 }
 
 /* Records a fragment without ports, which follows its datagram's first one. */
-HF_INLINE void hf_note_other_fragment(struct hf_seen *s)
+HF_INLINE void hf_note_other_fragment(struct hf_packet_meta *meta)
 {
-	s->met = HF_MET_OTHER_FRAGMENT;
-	s->flow_hash = s->datagram;
-	s->service = HF_NO_SERVICE;
-	s->hops = 0;
-	s->returned_by = 0;
-	s->was_returned = false;
+	meta->kind = HF_KIND_LATER_FRAGMENT;
+	meta->flow_hash = meta->datagram_key;
+	meta->service = HF_NO_SERVICE;
+	meta->hops = 0;
+	meta->returned_by = 0;
+	meta->was_returned = false;
 }
 
 #endif

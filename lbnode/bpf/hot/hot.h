@@ -45,19 +45,19 @@ HF_INLINE struct hf_outcome hf_leave_hot_path(void)
 HF_INLINE struct hf_outcome hf_leave_unpinned(const struct hf_cached_flow *cached, struct hf_hot h,
 					      struct hf_flow *f, __u8 family)
 {
-	struct hf_seen *s = hf_current_packet();
+	struct hf_packet_meta *meta = hf_current_packet();
 
-	if (!s)
+	if (!meta)
 		return hf_leave_hot_path();
-	s->packet = hf_cached_tuple(cached, family);
-	s->packet.length = h.word;
-	s->packet.tos = h.word >> 16;
-	s->packet.tcp_flags = h.word >> 24;
-	s->packet.l2_length = h.word >> 32;
-	s->packet.l4_offset = family == 4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
-	f->packet = &s->packet;
+	meta->packet = hf_cached_tuple(cached, family);
+	meta->packet.length = h.word;
+	meta->packet.tos = h.word >> 16;
+	meta->packet.tcp_flags = h.word >> 24;
+	meta->packet.l2_length = h.word >> 32;
+	meta->packet.l4_offset = family == 4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
+	f->packet = &meta->packet;
 	f->flow_hash = cached->flow_hash;
-	return hf_leave_unknown(s, f);
+	return hf_leave_unknown(meta, f);
 }
 
 /* Pins a new flow, and notes its backend in `r`. Returns whether it has one. Not static, so that

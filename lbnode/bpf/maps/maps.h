@@ -17,7 +17,7 @@
 #include "lbnode/bpf/maps/flow_table.h"
 #include "lbnode/bpf/hot/outcome.h"
 #include "lbnode/bpf/maps/pin_ranges.h"
-#include "lbnode/bpf/maps/seen.h"
+#include "lbnode/bpf/maps/packet_meta.h"
 #include "lbnode/bpf/maps/types.h"
 #include "lib/packet/envelope.h"
 #include "lib/packet/growing.h"
@@ -240,7 +240,7 @@ struct cluster_table {
 HF_MAP_OF_MAPS(struct cluster_table, 1) cluster SEC(".maps");
 
 /* One element: what is known of the current packet, for the program that takes it over. */
-HF_MAP(PERCPU_ARRAY, struct hf_seen, 1) seen SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_packet_meta, 1) seen SEC(".maps");
 
 /* One element: the flows that this CPU has just seen (flow_cache.h). */
 HF_MAP(PERCPU_ARRAY, struct hf_flow_cache, 1) recent SEC(".maps");
@@ -370,7 +370,7 @@ HF_INLINE void hf_count(enum hf_counter counter)
 }
 
 /* What is known of the current packet. It is never NULL, but the verifier requires the check. */
-HF_INLINE struct hf_seen *hf_current_packet(void)
+HF_INLINE struct hf_packet_meta *hf_current_packet(void)
 {
 	__u32 zero = 0;
 

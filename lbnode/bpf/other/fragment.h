@@ -55,19 +55,19 @@ HF_INLINE bool hf_copy_frame(hf_context *ctx, __u8 *to, __u32 room, __u64 length
 
 /* Gives a copy of the packet to lbnode, which holds it. The packet is counted as `held_as`, or as
  * `lost_as` if it can't be held. */
-HF_INLINE struct hf_outcome hf_hold(hf_context *ctx, const struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_hold(hf_context *ctx, const struct hf_packet_meta *meta,
 				    enum hf_counter held_as, enum hf_counter lost_as)
 {
 	__u64 length = hf_frame_length(ctx);
 	struct hf_held_packet *h;
 
 	if (length < ETH_HLEN || length > HF_HELD_BYTES_MAX ||
-	    hf_source_exceeds_rate(s->packet.source, s->packet.family, HF_LIMITED_FRAGMENTS))
+	    hf_source_exceeds_rate(meta->packet.source, meta->packet.family, HF_LIMITED_FRAGMENTS))
 		return hf_drop(lost_as);
 	h = bpf_ringbuf_reserve(&held, sizeof(*h), 0);
 	if (!h)
 		return hf_drop(lost_as);
-	h->datagram_key = s->datagram;
+	h->datagram_key = meta->datagram_key;
 	h->ifindex = hf_arrived_on(ctx);
 	h->length = length;
 	if (!hf_copy_frame(ctx, h->frame, sizeof(h->frame), length)) {
@@ -78,21 +78,21 @@ HF_INLINE struct hf_outcome hf_hold(hf_context *ctx, const struct hf_seen *s,
 	return hf_end_by(XDP_DROP, held_as);
 }
 
-HF_INLINE void hf_note_datagram(const struct hf_seen *s, struct hf_datagram_entry note)
+HF_INLINE void hf_note_datagram(const struct hf_packet_meta *meta, struct hf_datagram_entry note)
 {
 	note.seen_us = hf_coarse_us();
-	hf_growing_update(fragments, &s->datagram, &note);
+	hf_growing_update(fragments, &meta->datagram_key, &note);
 }
 
 /* The note of the packet's datagram, or NULL. A stale one is deleted, since lbnode would take it
  * for a new one. */
-HF_INLINE const struct hf_datagram_entry *hf_find_note(const struct hf_seen *s)
+HF_INLINE const struct hf_datagram_entry *hf_find_note(const struct hf_packet_meta *meta)
 {
-	const struct hf_datagram_entry *note = hf_growing_lookup(fragments, &s->datagram);
+	const struct hf_datagram_entry *note = hf_growing_lookup(fragments, &meta->datagram_key);
 
 	if (!note || hf_coarse_us() - note->seen_us <= HF_DATAGRAM_US)
 		return note;
-	hf_growing_delete(fragments, &s->datagram);
+	hf_growing_delete(fragments, &meta->datagram_key);
 	return NULL;
 }
 
@@ -102,30 +102,30 @@ HF_INLINE bool hf_is_placed(const struct hf_datagram_entry *note)
 	return note && note->backend && !note->peer && !note->ttl;
 }
 
-HF_INLINE struct hf_outcome hf_take_first_fragment(hf_context *ctx, struct hf_seen *s)
+HF_INLINE struct hf_outcome hf_take_first_fragment(hf_context *ctx, struct hf_packet_meta *meta)
 {
 	enum hf_parsed parsed = hf_read_first_fragment(ctx);
 
 	if (!hf_has_flow(parsed))
 		return hf_drop(parsed == HF_PARSED_EXTENSIONS ? HF_COUNT_DROP_EXTENSIONS
 							      : HF_COUNT_DROP_MALFORMED);
-	if (hf_is_tunnel(&s->packet, parsed))
+	if (hf_is_tunnel(&meta->packet, parsed))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	if (hf_find_flow(&s->packet, HF_MET_FIRST_FRAGMENT))
+	if (hf_find_flow(&meta->packet, HF_KIND_FIRST_FRAGMENT))
 		return hf_hand_over(HF_IS_UNKNOWN);
 	if (drops_other_ports)
 		return hf_drop(HF_COUNT_DROP_NO_SERVICE);
 	/* The kernel gets the rest, too. */
-	hf_note_datagram(s, (struct hf_datagram_entry){ .backend = HF_NO_BACKEND });
+	hf_note_datagram(meta, (struct hf_datagram_entry){ .backend = HF_NO_BACKEND });
 	return hf_pass();
 }
 
-HF_INLINE struct hf_outcome hf_place_fragment(hf_context *ctx, const struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_place_fragment(hf_context *ctx, const struct hf_packet_meta *meta,
 					      const struct hf_datagram_entry *note)
 {
-	const struct hf_flow f = { .packet = &s->packet, .backend_id = note->backend };
+	const struct hf_flow f = { .packet = &meta->packet, .backend_id = note->backend };
 	const struct hf_backend *backend = hf_find_backend(f.backend_id);
-	struct hf_inner_info inner = hf_inner_of(&s->packet, s->datagram);
+	struct hf_inner_info inner = hf_inner_of(&meta->packet, meta->datagram_key);
 
 	if (!backend)
 		return hf_drop(HF_COUNT_DROP_NO_BACKEND);
@@ -135,17 +135,18 @@ HF_INLINE struct hf_outcome hf_place_fragment(hf_context *ctx, const struct hf_s
 	return hf_transmit(ctx, &inner, backend, backend->encapsulation, NULL);
 }
 
-HF_INLINE struct hf_outcome hf_take_other_fragment(hf_context *ctx, struct hf_seen *s, bool is_held)
+HF_INLINE struct hf_outcome hf_take_other_fragment(hf_context *ctx, struct hf_packet_meta *meta,
+						   bool is_held)
 {
-	const struct hf_datagram_entry *note = hf_find_note(s);
+	const struct hf_datagram_entry *note = hf_find_note(meta);
 
 	if (is_held && (!note || note->split_length))
 		return hf_drop(HF_COUNT_DROP_FRAGMENT);
 	if (!note || note->split_length || note->peer) {
-		hf_note_other_fragment(s);
+		hf_note_other_fragment(meta);
 		return hf_hand_over(HF_IS_UNKNOWN);
 	}
-	return note->backend ? hf_place_fragment(ctx, s, note) : hf_pass();
+	return note->backend ? hf_place_fragment(ctx, meta, note) : hf_pass();
 }
 
 /* `is_held`: lbnode has held or made the fragment, which is now either forwarded or dropped. The
@@ -154,36 +155,36 @@ HF_INLINE struct hf_outcome hf_take_other_fragment(hf_context *ctx, struct hf_se
 HF_INLINE struct hf_outcome hf_take_fragment(hf_context *ctx, bool is_held)
 {
 	const struct hf_service_table *table = hf_services();
-	struct hf_seen *s = hf_current_packet();
+	struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_packet *p;
 
-	if (!table || !s)
+	if (!table || !meta)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
-	p = &s->packet;
+	p = &meta->packet;
 	if (!hf_is_vip(table, p->destination, p->family) || hf_is_icmp(p))
 		return hf_pass();
 	/* The headers may exceed the packet, but not by so much that this goes wrong. */
 	if (p->fragment_offset * 8 + p->length - p->l4_offset > HF_DATAGRAM_MAX)
 		return hf_drop(HF_COUNT_DROP_MALFORMED);
-	s->datagram = hf_datagram(p);
+	meta->datagram_key = hf_datagram(p);
 	/* A part of a repeated first fragment must go where the datagram has gone already. */
-	if (p->fragment_offset || (is_held && hf_is_placed(hf_find_note(s))))
-		return hf_take_other_fragment(ctx, s, is_held);
-	return hf_take_first_fragment(ctx, s);
+	if (p->fragment_offset || (is_held && hf_is_placed(hf_find_note(meta))))
+		return hf_take_other_fragment(ctx, meta, is_held);
+	return hf_take_first_fragment(ctx, meta);
 }
 
 /* Finds the datagram of a fragment that has come out of a tunnel, and the flow of a first one.
  * False: it is malformed. */
-HF_INLINE bool hf_classify_fragment(hf_context *ctx, struct hf_seen *s)
+HF_INLINE bool hf_classify_fragment(hf_context *ctx, struct hf_packet_meta *meta)
 {
-	s->datagram = hf_datagram(&s->packet);
-	if (s->packet.fragment_offset) {
-		hf_note_other_fragment(s);
+	meta->datagram_key = hf_datagram(&meta->packet);
+	if (meta->packet.fragment_offset) {
+		hf_note_other_fragment(meta);
 		return true;
 	}
 	if (!hf_has_flow(hf_read_first_fragment(ctx)))
 		return false;
-	hf_find_flow(&s->packet, HF_MET_FIRST_FRAGMENT);
+	hf_find_flow(&meta->packet, HF_KIND_FIRST_FRAGMENT);
 	return true;
 }
 

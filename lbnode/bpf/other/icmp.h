@@ -72,8 +72,8 @@ HF_INLINE bool hf_is_about_its_receiver(const struct hf_packet *p, const struct 
 
 /* Sends an error about the flow in `r` where the flow's next packet would go. `flow`: a packet of
  * that flow from the client. */
-HF_INLINE struct hf_outcome hf_forward_error(hf_context *ctx, struct hf_seen *s, struct hf_flow *f,
-					     struct hf_cached_flow *cached,
+HF_INLINE struct hf_outcome hf_forward_error(hf_context *ctx, struct hf_packet_meta *meta,
+					     struct hf_flow *f, struct hf_cached_flow *cached,
 					     const struct hf_packet *flow, __u8 family)
 {
 	const enum hf_decision decision = hf_decide(cached, f, 0, family);
@@ -82,7 +82,7 @@ HF_INLINE struct hf_outcome hf_forward_error(hf_context *ctx, struct hf_seen *s,
 	if (hf_exceeds_flow_icmp_rate(is_known ? f->flow_hash : 0))
 		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);
 	if (!is_known) {
-		hf_note_flow(s, f, flow, HF_MET_ICMP);
+		hf_note_flow(meta, f, flow, HF_KIND_ICMP_ERROR);
 		return hf_hand_over(HF_IS_UNKNOWN);
 	}
 	f->backend_id = cached->backend;
@@ -93,13 +93,13 @@ HF_INLINE struct hf_outcome hf_forward_error(hf_context *ctx, struct hf_seen *s,
 }
 
 /* `family`: the packet's, as a constant, so that IPv4 addresses take one register. */
-HF_INLINE struct hf_outcome hf_take_error(hf_context *ctx, struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_take_error(hf_context *ctx, struct hf_packet_meta *meta,
 					  const struct hf_service_table *table, __u8 family)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
-	struct hf_flow f = { .packet = &s->packet, .table = table };
+	struct hf_flow f = { .packet = &meta->packet, .table = table };
 	struct hf_packet flow = { .family = 0 };
-	struct hf_packet error = s->packet;
+	struct hf_packet error = meta->packet;
 	struct hf_cached_flow *cached;
 
 	error.family = family;
@@ -125,14 +125,14 @@ HF_INLINE struct hf_outcome hf_take_error(hf_context *ctx, struct hf_seen *s,
 	hf_bucket_touch(hf_get_flow_table(), hf_home_bucket(f.flow_hash, bucket_count));
 	if (hf_source_exceeds_rate(f.packet->source, family, HF_LIMITED_ERRORS))
 		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);
-	return hf_forward_error(ctx, s, &f, cached, &flow, family);
+	return hf_forward_error(ctx, meta, &f, cached, &flow, family);
 }
 
 /* Handles ICMP to any address. The kernel gets what is not for a VIP. */
-HF_INLINE struct hf_outcome hf_take_icmp(hf_context *ctx, struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_take_icmp(hf_context *ctx, struct hf_packet_meta *meta,
 					 const struct hf_service_table *table)
 {
-	const struct hf_packet *p = &s->packet;
+	const struct hf_packet *p = &meta->packet;
 	struct hf_icmp *icmp = hf_bytes_at(hf_l4(p, (void *)(long)ctx->data), sizeof(*icmp),
 					   (void *)(long)ctx->data_end);
 
@@ -142,8 +142,8 @@ HF_INLINE struct hf_outcome hf_take_icmp(hf_context *ctx, struct hf_seen *s,
 	case HF_ICMP_IS_ECHO:
 		return hf_answer_echo(ctx, p, table, icmp);
 	case HF_ICMP_IS_ERROR:
-		return p->family == 4 ? hf_take_error(ctx, s, table, 4)
-				      : hf_take_error(ctx, s, table, 6);
+		return p->family == 4 ? hf_take_error(ctx, meta, table, 4)
+				      : hf_take_error(ctx, meta, table, 6);
 	default:
 		return hf_pass();
 	}

@@ -127,13 +127,13 @@ HF_INLINE bool hf_tell_unreachable(hf_context *ctx, const struct hf_packet *p)
 /* Answers a whole packet of a flow. */
 HF_INLINE struct hf_outcome hf_reject(hf_context *ctx)
 {
-	const struct hf_seen *s = hf_current_packet();
+	const struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_packet *p;
 	bool told;
 
-	if (!s)
+	if (!meta)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
-	p = &s->packet;
+	p = &meta->packet;
 	if (hf_source_exceeds_rate(p->source, p->family, HF_LIMITED_REPLIES))
 		return hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	if (p->protocol == IPPROTO_TCP)

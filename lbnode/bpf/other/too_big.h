@@ -70,27 +70,27 @@ HF_INLINE bool hf_write_too_big(hf_context *ctx, const struct hf_packet *p, __u1
 
 /* An IPv6 host can't be asked for packets smaller than those that every link must carry (RFC 8200
  * section 5). Later fragments get no answer (RFC 1122 section 3.2.2). */
-HF_INLINE bool hf_is_worth_an_answer(const struct hf_seen *s)
+HF_INLINE bool hf_is_worth_an_answer(const struct hf_packet_meta *meta)
 {
-	const struct hf_packet *p = &s->packet;
+	const struct hf_packet *p = &meta->packet;
 
-	if (s->parsed == HF_PARSED_FRAGMENT && p->fragment_offset)
+	if (meta->parsed == HF_PARSED_FRAGMENT && p->fragment_offset)
 		return false;
-	return p->family == 4 ? p->length >= HF_QUOTE4 : s->fits >= HF_IPV6_MTU_MIN;
+	return p->family == 4 ? p->length >= HF_QUOTE4 : meta->max_length >= HF_IPV6_MTU_MIN;
 }
 
 /* `room` must be a constant. */
-HF_INLINE bool hf_copy_oversized(hf_context *ctx, const struct hf_seen *s, __u32 room)
+HF_INLINE bool hf_copy_oversized(hf_context *ctx, const struct hf_packet_meta *meta, __u32 room)
 {
-	const __u64 length = s->packet.l2_length + s->packet.length;
+	const __u64 length = meta->packet.l2_length + meta->packet.length;
 	struct hf_oversized *copy = bpf_ringbuf_reserve(&held, sizeof(*copy) + room, 0);
 
 	if (!copy)
 		return false;
 	copy->ifindex = hf_arrived_on(ctx);
 	copy->length = length;
-	copy->l2_length = s->packet.l2_length;
-	copy->max_length = s->fits;
+	copy->l2_length = meta->packet.l2_length;
+	copy->max_length = meta->max_length;
 	if (!hf_copy_frame(ctx, copy->frame, room, length)) {
 		bpf_ringbuf_discard(copy, 0);
 		return false;
@@ -99,50 +99,51 @@ HF_INLINE bool hf_copy_oversized(hf_context *ctx, const struct hf_seen *s, __u32
 	return true;
 }
 
-HF_INLINE bool hf_queue_for_lbnode(hf_context *ctx, const struct hf_seen *s)
+HF_INLINE bool hf_queue_for_lbnode(hf_context *ctx, const struct hf_packet_meta *meta)
 {
-	if (s->packet.l2_length + s->packet.length <= HF_OVERSIZED_SMALL)
-		return hf_copy_oversized(ctx, s, HF_OVERSIZED_SMALL);
-	return hf_copy_oversized(ctx, s, HF_OVERSIZED_MAX);
+	if (meta->packet.l2_length + meta->packet.length <= HF_OVERSIZED_SMALL)
+		return hf_copy_oversized(ctx, meta, HF_OVERSIZED_SMALL);
+	return hf_copy_oversized(ctx, meta, HF_OVERSIZED_MAX);
 }
 
 /* The fragments of a whole packet must not follow an earlier datagram that had the same id. */
-HF_INLINE void hf_forget_datagram(struct hf_seen *s, const struct iphdr *ip)
+HF_INLINE void hf_forget_datagram(struct hf_packet_meta *meta, const struct iphdr *ip)
 {
-	s->packet.fragment_id = ip->id;
-	s->datagram = hf_datagram(&s->packet);
-	hf_growing_delete(fragments, &s->datagram);
+	meta->packet.fragment_id = ip->id;
+	meta->datagram_key = hf_datagram(&meta->packet);
+	hf_growing_delete(fragments, &meta->datagram_key);
 }
 
 /* Returns whether lbnode gets the packet to fragment. Not static: the verifier looks at it once.
  */
 __attribute__((noinline)) int hf_have_fragmented(hf_context *ctx)
 {
-	struct hf_seen *s = hf_current_packet();
+	struct hf_packet_meta *meta = hf_current_packet();
 	struct iphdr ip = {};
 
-	if (!s || s->packet.family != 4 || lacks_fragmenter ||
-	    hf_load_bytes(ctx, s->packet.l2_length, &ip, sizeof(ip)) ||
+	if (!meta || meta->packet.family != 4 || lacks_fragmenter ||
+	    hf_load_bytes(ctx, meta->packet.l2_length, &ip, sizeof(ip)) ||
 	    ip.frag_off & bpf_htons(HF_IPV4_DF) ||
 	    hf_exceeds_rate(&oversized_until, HF_LIMIT_OVERSIZED_US, HF_LIMIT_OVERSIZED_BURST))
 		return false;
 	if (!(ip.frag_off & bpf_htons(HF_IPV4_FRAGMENT)))
-		hf_forget_datagram(s, &ip);
-	else if (!s->packet.fragment_offset)
-		hf_note_datagram(s, (struct hf_datagram_entry){ .split_length = s->fits });
-	return hf_queue_for_lbnode(ctx, s);
+		hf_forget_datagram(meta, &ip);
+	else if (!meta->packet.fragment_offset)
+		hf_note_datagram(meta,
+				 (struct hf_datagram_entry){ .split_length = meta->max_length });
+	return hf_queue_for_lbnode(ctx, meta);
 }
 
 /* Gives lbnode a fragment whose datagram's first one is there already. `fits`: as for that one.
  * Not static, as above. */
 __attribute__((noinline)) int hf_queue_behind_first(hf_context *ctx, __u32 fits)
 {
-	struct hf_seen *s = hf_current_packet();
+	struct hf_packet_meta *meta = hf_current_packet();
 
-	if (!s)
+	if (!meta)
 		return false;
-	s->fits = fits;
-	return hf_queue_for_lbnode(ctx, s);
+	meta->max_length = fits;
+	return hf_queue_for_lbnode(ctx, meta);
 }
 
 /* For lbnode, which reports senders whose packets keep being too big. */
@@ -159,24 +160,25 @@ HF_INLINE void hf_note_too_big(const struct hf_packet *p, bool is_fragmented)
 /* Handles a packet that is larger than s->fits. An ICMP error gets no answer either. */
 HF_INLINE struct hf_outcome hf_answer_too_big(hf_context *ctx)
 {
-	const struct hf_seen *s = hf_current_packet();
+	const struct hf_packet_meta *meta = hf_current_packet();
 	bool is_fragmented;
 
-	if (!s)
+	if (!meta)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
-	if (hf_is_icmp(&s->packet))
+	if (hf_is_icmp(&meta->packet))
 		return hf_drop(HF_COUNT_DROP_TOO_BIG);
 	is_fragmented = hf_have_fragmented(ctx);
-	hf_note_too_big(&s->packet, is_fragmented);
+	hf_note_too_big(&meta->packet, is_fragmented);
 	if ((is_fragmented && !hf_is_lbnode_stalled_for(HF_LBNODE_LATE_MS)) ||
-	    !hf_is_worth_an_answer(s) ||
-	    hf_source_exceeds_rate(s->packet.source, s->packet.family, HF_LIMITED_REPLIES))
+	    !hf_is_worth_an_answer(meta) ||
+	    hf_source_exceeds_rate(meta->packet.source, meta->packet.family, HF_LIMITED_REPLIES))
 		return hf_end_by(XDP_DROP,
 				 is_fragmented ? HF_COUNT_FRAGMENTED : HF_COUNT_DROP_TOO_BIG);
 	if (is_fragmented)
 		hf_count(HF_COUNT_FRAGMENTED);
-	return hf_write_too_big(ctx, &s->packet, s->fits) ? hf_end_by(XDP_TX, HF_COUNT_TOO_BIG_TOLD)
-							  : hf_drop(HF_COUNT_DROP_INTERNAL);
+	return hf_write_too_big(ctx, &meta->packet, meta->max_length)
+		       ? hf_end_by(XDP_TX, HF_COUNT_TOO_BIG_TOLD)
+		       : hf_drop(HF_COUNT_DROP_INTERNAL);
 }
 
 #endif

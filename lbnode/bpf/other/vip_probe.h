@@ -9,15 +9,15 @@
 /* Whether the current packet, from a port of probes, is one. Not static: it is verified once. */
 __attribute__((noinline)) int hf_take_vip_probe(hf_context *ctx)
 {
-	const struct hf_seen *s = hf_current_packet();
+	const struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_packet *p;
 	struct hf_vip_probe probe;
 	const void *payload;
 	__u32 offset;
 
-	if (!s)
+	if (!meta)
 		return false;
-	p = &s->packet;
+	p = &meta->packet;
 	offset = p->l4_offset +
 		 (p->protocol == IPPROTO_TCP ? sizeof(struct tcphdr) : sizeof(struct udphdr));
 	if (p->length != offset + sizeof(probe))

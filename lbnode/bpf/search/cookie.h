@@ -19,22 +19,22 @@
 __attribute__((noinline)) __u32 hf_read_cookie(hf_context *ctx)
 {
 	struct hf_tcp_options options = {};
-	struct hf_seen *s = hf_current_packet();
+	struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_cookie_format *format;
 	const struct hf_service *service;
 	__u32 pool, echo = 0;
 
-	if (!s)
+	if (!meta)
 		return 1U << HF_COOKIE_BITS_MAX;
-	service = hf_service_of(s);
+	service = hf_service_of(meta);
 	if (!service)
 		return 1U << HF_COOKIE_BITS_MAX;
 	pool = service->pool;
 	format = bpf_map_lookup_elem(&cookie_formats, &pool);
-	if (!format || !hf_load_options(ctx, &s->packet, &options) ||
+	if (!format || !hf_load_options(ctx, &meta->packet, &options) ||
 	    !hf_read_timestamp(&options, HF_TSECR_AT, &echo))
 		return 1U << HF_COOKIE_BITS_MAX;
-	return hf_cookie_id(echo - hf_cookie_hash(&s->packet, format->key) -
+	return hf_cookie_id(echo - hf_cookie_hash(&meta->packet, format->key) -
 				    (hf_clock_ms() + realtime_offset_ms),
 			    format->bits);
 }
@@ -51,16 +51,16 @@ HF_INLINE __u16 hf_cookie_backend(hf_context *ctx, const struct hf_service *serv
 /* Handles a packet of an unknown flow, of a pool whose backends have cookies. */
 HF_INLINE struct hf_outcome hf_take_cookie(hf_context *ctx)
 {
-	struct hf_seen *s = hf_current_packet();
-	const struct hf_service *service = s ? hf_service_of(s) : NULL;
+	struct hf_packet_meta *meta = hf_current_packet();
+	const struct hf_service *service = meta ? hf_service_of(meta) : NULL;
 	const struct hf_backend *backend;
 
 	if (!service)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
-	s->named = hf_cookie_backend(ctx, service);
-	backend = hf_find_backend(s->named);
-	if (backend && !backend->return_support && !s->may_have_pin)
-		return hf_ask_by_cookie(ctx, s, service, backend);
+	meta->cookie_backend = hf_cookie_backend(ctx, service);
+	backend = hf_find_backend(meta->cookie_backend);
+	if (backend && !backend->return_support && !meta->may_have_pin)
+		return hf_ask_by_cookie(ctx, meta, service, backend);
 	return hf_hand_over(HF_IS_UNKNOWN);
 }
 

@@ -79,43 +79,44 @@ HF_INLINE bool hf_tag_is_good(const struct hf_cluster *c, const struct hf_envelo
 
 /* Finds the flow of the current packet, whatever kind of packet it is. False: envelopes never hold
  * such packets. A packet for no service gets the digest 0, for which nodes make no tags. */
-HF_INLINE bool hf_classify_packet(hf_context *ctx, struct hf_seen *s)
+HF_INLINE bool hf_classify_packet(hf_context *ctx, struct hf_packet_meta *meta)
 {
 	switch (hf_read_frame(ctx)) {
 	case HF_PARSED_FLOW:
-		hf_find_flow(&s->packet, HF_MET_FLOW);
+		hf_find_flow(&meta->packet, HF_KIND_WHOLE);
 		return true;
 	case HF_PARSED_OTHER:
-		if (hf_is_icmp(&s->packet))
+		if (hf_is_icmp(&meta->packet))
 			return hf_find_quoted_flow(ctx);
-		hf_find_flow(&s->packet, HF_MET_FLOW);
+		hf_find_flow(&meta->packet, HF_KIND_WHOLE);
 		return true;
 	case HF_PARSED_FRAGMENT:
-		return hf_classify_fragment(ctx, s);
+		return hf_classify_fragment(ctx, meta);
 	default:
 		return false;
 	}
 }
 
-HF_INLINE struct hf_outcome hf_take_envelope(hf_context *ctx, struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_take_envelope(hf_context *ctx, struct hf_packet_meta *meta,
 					     const struct hf_cluster *c)
 {
 	struct hf_envelope e;
-	const bool was_returned = hf_has_return_ttl(hf_l3(&s->packet, (void *)(long)ctx->data),
-						    s->packet.family, (void *)(long)ctx->data_end);
-	struct hf_outcome opened = hf_open_envelope(ctx, &s->packet, &e);
+	const bool was_returned =
+		hf_has_return_ttl(hf_l3(&meta->packet, (void *)(long)ctx->data),
+				  meta->packet.family, (void *)(long)ctx->data_end);
+	struct hf_outcome opened = hf_open_envelope(ctx, &meta->packet, &e);
 
 	if (!hf_goes_on(opened))
 		return opened;
-	if (!hf_classify_packet(ctx, s) || hf_envelope_flags(s) != e.flags ||
+	if (!hf_classify_packet(ctx, meta) || hf_envelope_flags(meta) != e.flags ||
 	    (e.hops == HF_HOPS_MAX && bpf_ntohl(e.origin) != c->self))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
-	if (!hf_tag_is_good(c, &e, s->flow_hash))
+	if (!hf_tag_is_good(c, &e, meta->flow_hash))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE_TAG);
-	s->hops = e.hops + 1;
-	s->is_wanted_back = bpf_ntohl(e.epoch) & HF_ENVELOPE_SEND_BACK;
-	s->was_returned = was_returned;
-	s->origin = bpf_ntohl(e.origin);
+	meta->hops = e.hops + 1;
+	meta->origin_wants_back = bpf_ntohl(e.epoch) & HF_ENVELOPE_SEND_BACK;
+	meta->was_returned = was_returned;
+	meta->origin = bpf_ntohl(e.origin);
 	return hf_hand_over(HF_IS_UNKNOWN);
 }
 
@@ -142,7 +143,7 @@ __attribute__((noinline)) __u32 hf_candidate_at(__u64 mac, __u64 flow_hash)
  * is on the link can send to the backends anyway. Other frames of its EtherTypes pass. */
 HF_INLINE struct hf_outcome hf_take_bare(hf_context *ctx)
 {
-	struct hf_seen *s = hf_current_packet();
+	struct hf_packet_meta *meta = hf_current_packet();
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	const void *macs = hf_bytes_at(data, ETH_HLEN, end);
 	struct hf_packet frame;
@@ -150,15 +151,15 @@ HF_INLINE struct hf_outcome hf_take_bare(hf_context *ctx)
 	void *l3 = hf_parse_ethernet(&frame, data, end, &was);
 	const __u16 hops = bpf_ntohs(was) - HF_BARE_ETHERTYPE;
 
-	if (!s || !macs || !l3 || hops >= HF_HOPS_MAX || !(type = hf_bytes_at(l3 - 2, 3, end)))
+	if (!meta || !macs || !l3 || hops >= HF_HOPS_MAX || !(type = hf_bytes_at(l3 - 2, 3, end)))
 		return hf_pass();
 	*type = *(__u8 *)(type + 1) >> 4 == 4 ? bpf_htons(ETH_P_IP) : bpf_htons(ETH_P_IPV6);
-	if (!hf_classify_packet(ctx, s) || !s->flow_hash) {
+	if (!hf_classify_packet(ctx, meta) || !meta->flow_hash) {
 		*type = was;
 		return hf_pass();
 	}
-	s->hops = hops + 1;
-	s->origin = hf_candidate_at(hf_read_mac(macs + ETH_ALEN), s->flow_hash);
+	meta->hops = hops + 1;
+	meta->origin = hf_candidate_at(hf_read_mac(macs + ETH_ALEN), meta->flow_hash);
 	return hf_hand_over(HF_IS_UNKNOWN);
 }
 
@@ -166,12 +167,12 @@ HF_INLINE struct hf_outcome hf_take_tunnel(hf_context *ctx)
 {
 	const struct hf_service_table *table = hf_services();
 	const struct hf_cluster *c = hf_members();
-	struct hf_seen *s = hf_current_packet();
+	struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_packet *p;
 
-	if (!table || !s)
+	if (!table || !meta)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
-	p = &s->packet;
+	p = &meta->packet;
 	if (hf_is_returned(ctx, table, p))
 		return hf_hand_over(HF_IS_RETURNED);
 	if (hf_is_own(p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6, p) &&
@@ -179,14 +180,14 @@ HF_INLINE struct hf_outcome hf_take_tunnel(hf_context *ctx)
 		return hf_hand_over(HF_IS_CLAIM);
 	if (hf_is_own(p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6, p) &&
 	    hf_is_cookie_return(ctx, p))
-		return hf_take_cookie_return(ctx, s, c);
+		return hf_take_cookie_return(ctx, meta, c);
 	if (!c || c->own_family != p->family || !hf_is_address(c->own_address, p->destination) ||
 	    (backend_interface && !hf_is_envelope(ctx, p)))
 		return hf_is_tunnel_to_us(table, p, HF_PARSED_FLOW) ? hf_drop(HF_COUNT_DROP_TUNNEL)
 								    : hf_pass();
 	if (!hf_is_peer(c, p->source))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	return hf_take_envelope(ctx, s, c);
+	return hf_take_envelope(ctx, meta, c);
 }
 
 #endif

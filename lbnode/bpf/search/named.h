@@ -94,21 +94,21 @@ HF_INLINE struct hf_outcome hf_take_named(hf_context *ctx)
 {
 	__u32 zero = 0;
 	struct hf_quic_id *id = bpf_map_lookup_elem(&quic_id, &zero);
-	struct hf_seen *s = hf_current_packet();
-	struct hf_flow f = { .service = s ? hf_service_of(s) : NULL };
+	struct hf_packet_meta *meta = hf_current_packet();
+	struct hf_flow f = { .service = meta ? hf_service_of(meta) : NULL };
 	__u64 pin = 0, *cell = NULL;
 	__u16 named = HF_NO_BACKEND;
 	__u8 length;
 
 	if (!id || !f.service)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
-	f.packet = &s->packet;
-	f.flow_hash = s->flow_hash;
-	length = hf_copy_id(ctx, &s->packet, id);
+	f.packet = &meta->packet;
+	f.flow_hash = meta->flow_hash;
+	length = hf_copy_id(ctx, &meta->packet, id);
 	if (length)
 		named = hf_named_backend(f.service, id, length);
-	if (s->may_have_pin)
-		cell = hf_flow_find(hf_get_flow_table(), s->flow_hash, &pin);
+	if (meta->may_have_pin)
+		cell = hf_flow_find(hf_get_flow_table(), meta->flow_hash, &pin);
 	if (cell)
 		return hf_follow_named(ctx, &f, cell, pin, named);
 	if (named == HF_NO_BACKEND) {
@@ -117,7 +117,7 @@ HF_INLINE struct hf_outcome hf_take_named(hf_context *ctx)
 		return hf_hand_over(HF_IS_UNKNOWN);
 	}
 	f.backend_id = named;
-	f.instead = hf_check_unknown(s);
+	f.instead = hf_check_unknown(meta);
 	if (!hf_goes_on(f.instead))
 		return f.instead;
 	hf_count(HF_COUNT_QUIC_NAMED);

@@ -13,22 +13,22 @@
 #include "lbnode/bpf/search/search_facts.h"
 #include "lbnode/bpf/search/target.h"
 
-HF_INLINE __u64 *hf_refusal_cell(const struct hf_seen *s)
+HF_INLINE __u64 *hf_refusal_cell(const struct hf_packet_meta *meta)
 {
-	const __u32 cell = s->flow_hash >> 8 & (HF_REFUSAL_CELLS - 1);
+	const __u32 cell = meta->flow_hash >> 8 & (HF_REFUSAL_CELLS - 1);
 
 	return bpf_map_lookup_elem(&refusals, &cell);
 }
 
 /* Whether this packet from a client gets the answer that an earlier one could not get. */
-HF_INLINE bool hf_take_refusal(const struct hf_seen *s, const struct hf_search_facts *f)
+HF_INLINE bool hf_take_refusal(const struct hf_packet_meta *meta, const struct hf_search_facts *f)
 {
 	__u64 *cell;
 
 	if (f->hops || f->was_returned || f->pin || (f->slot.backend && !f->refuses_unknown))
 		return false;
-	cell = hf_refusal_cell(s);
-	if (!cell || *cell != s->flow_hash)
+	cell = hf_refusal_cell(meta);
+	if (!cell || *cell != meta->flow_hash)
 		return false;
 	*cell = 0;
 	return true;
@@ -46,9 +46,9 @@ __attribute__((noinline)) int hf_has_peer_on_link(void)
 }
 
 /* Whether an answer to the frame's sender may not reach the client. */
-HF_INLINE bool hf_is_relayed_on_link(const struct hf_seen *s)
+HF_INLINE bool hf_is_relayed_on_link(const struct hf_packet_meta *meta)
 {
-	return s->hops ? hf_has_peer_on_link() : s->was_returned && has_backends_on_link;
+	return meta->hops ? hf_has_peer_on_link() : meta->was_returned && has_backends_on_link;
 }
 
 /* Notes the refusal. Returns the index of the node to which the packet goes back; 0: it ends here.
@@ -57,19 +57,19 @@ HF_INLINE bool hf_is_relayed_on_link(const struct hf_seen *s)
 __attribute__((noinline)) __u32 hf_defer_refusal(void)
 {
 	const struct hf_cluster *c = hf_members();
-	const struct hf_seen *s = hf_current_packet();
-	__u64 *cell = s ? hf_refusal_cell(s) : NULL;
+	const struct hf_packet_meta *meta = hf_current_packet();
+	__u64 *cell = meta ? hf_refusal_cell(meta) : NULL;
 	__u32 origin;
 
 	if (!cell)
 		return 0;
-	*cell = s->flow_hash;
-	if (!c || !s->hops || !s->origin || s->origin == c->self)
+	*cell = meta->flow_hash;
+	if (!c || !meta->hops || !meta->origin || meta->origin == c->self)
 		return 0;
-	origin = hf_find_peer(s->origin) & (HF_MAX_PEERS - 1);
-	if (s->hops < HF_HOPS_MAX && hf_goes_bare(&c->peer[origin], s))
+	origin = hf_find_peer(meta->origin) & (HF_MAX_PEERS - 1);
+	if (meta->hops < HF_HOPS_MAX && hf_goes_bare(&c->peer[origin], meta))
 		return origin;
-	return hf_find_origin(c, s);
+	return hf_find_origin(c, meta);
 }
 
 #endif

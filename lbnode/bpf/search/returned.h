@@ -33,15 +33,15 @@ HF_INLINE __u32 hf_tunnel_length(const struct hf_packet *p)
 __attribute__((noinline)) int hf_holds_ours(hf_context *ctx, __u32 holds)
 {
 	const struct hf_service_table *table = hf_services();
-	const struct hf_seen *s = hf_current_packet();
+	const struct hf_packet_meta *meta = hf_current_packet();
 	void *end = (void *)(long)ctx->data_end, *l3;
 	struct hf_packet inner = { .family = 0 };
 
-	if (!table || !s)
+	if (!table || !meta)
 		return false;
-	l3 = hf_bytes_at(
-		hf_behind(hf_l3(&s->packet, (void *)(long)ctx->data), hf_tunnel_length(&s->packet)),
-		sizeof(struct ipv6hdr), end);
+	l3 = hf_bytes_at(hf_behind(hf_l3(&meta->packet, (void *)(long)ctx->data),
+				   hf_tunnel_length(&meta->packet)),
+			 sizeof(struct ipv6hdr), end);
 	if (!l3)
 		return false;
 	if (holds == IPPROTO_IPIP)
@@ -87,17 +87,19 @@ HF_INLINE bool hf_report_probe(const struct hf_return_probe *at, __u32 host)
 }
 
 /* Finds the flow of a returned packet. False: backends don't return such packets. */
-HF_INLINE bool hf_classify_returned(hf_context *ctx, struct hf_seen *s, enum hf_parsed parsed)
+HF_INLINE bool hf_classify_returned(hf_context *ctx, struct hf_packet_meta *meta,
+				    enum hf_parsed parsed)
 {
-	const struct hf_packet *p = &s->packet;
+	const struct hf_packet *p = &meta->packet;
 
 	switch (parsed) {
 	case HF_PARSED_FLOW:
-		return hf_find_flow(p, HF_MET_FLOW) && !(p->tcp_flags & HF_TCP_SYN);
+		return hf_find_flow(p, HF_KIND_WHOLE) && !(p->tcp_flags & HF_TCP_SYN);
 	case HF_PARSED_FRAGMENT:
-		return hf_classify_fragment(ctx, s) && s->flow_hash && !(p->tcp_flags & HF_TCP_SYN);
+		return hf_classify_fragment(ctx, meta) && meta->flow_hash &&
+		       !(p->tcp_flags & HF_TCP_SYN);
 	case HF_PARSED_OTHER:
-		return hf_is_icmp(p) && hf_find_quoted_flow(ctx) && s->flow_hash;
+		return hf_is_icmp(p) && hf_find_quoted_flow(ctx) && meta->flow_hash;
 	default:
 		return false;
 	}
@@ -105,12 +107,12 @@ HF_INLINE bool hf_classify_returned(hf_context *ctx, struct hf_seen *s, enum hf_
 
 /* A later fragment comes back behind the first one, which has moved the note on. If that one was
  * lost or dropped, the note still names `host`, which would return the fragment for ever. */
-HF_INLINE struct hf_outcome hf_take_returned_fragment(const struct hf_seen *s, __u32 host)
+HF_INLINE struct hf_outcome hf_take_returned_fragment(const struct hf_packet_meta *meta, __u32 host)
 {
-	const struct hf_datagram_entry *note = hf_find_note(s);
+	const struct hf_datagram_entry *note = hf_find_note(meta);
 	const struct hf_backend *tried;
 
-	if (!note || !hf_history_has(s->datagram, host))
+	if (!note || !hf_history_has(meta->datagram_key, host))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	tried = note->ttl ? hf_find_backend(note->backend) : NULL;
 	return tried && hf_address_hash(tried->address) == host ? hf_drop(HF_COUNT_DROP_FRAGMENT)
@@ -120,15 +122,15 @@ HF_INLINE struct hf_outcome hf_take_returned_fragment(const struct hf_seen *s, _
 /* Returns HF_GOES_ON for a probe: it is this node's own, so it is neither counted nor traced. */
 HF_INLINE struct hf_outcome hf_take_returned(hf_context *ctx)
 {
-	struct hf_seen *s = hf_current_packet();
+	struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_return_probe *probe;
 	const struct hf_service *service;
 	const struct hf_packet *p;
 	__u32 host, holds, parsed;
 
-	if (!s)
+	if (!meta)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
-	p = &s->packet;
+	p = &meta->packet;
 	host = hf_address_hash(p->source);
 	holds = hf_tunnel_holds(ctx, p);
 	if (!hf_remove_tunnel(ctx, p->l2_length, hf_tunnel_length(p),
@@ -138,17 +140,18 @@ HF_INLINE struct hf_outcome hf_take_returned(hf_context *ctx)
 	probe = hf_probe_in(hf_l3(p, (void *)(long)ctx->data), holds, (void *)(long)ctx->data_end);
 	if (probe && parsed == HF_PARSED_FLOW && !p->destination_port)
 		return hf_report_probe(probe, host) ? hf_go_on() : hf_drop(HF_COUNT_DROP_TUNNEL);
-	if (!hf_classify_returned(ctx, s, parsed))
+	if (!hf_classify_returned(ctx, meta, parsed))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	if (s->met == HF_MET_OTHER_FRAGMENT)
-		return hf_take_returned_fragment(s, host);
-	service = hf_service_of(s);
-	if (!service || s->flow_protocol != IPPROTO_TCP || service->is_stateless)
+	if (meta->kind == HF_KIND_LATER_FRAGMENT)
+		return hf_take_returned_fragment(meta, host);
+	service = hf_service_of(meta);
+	if (!service || meta->flow_protocol != IPPROTO_TCP || service->is_stateless)
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	s->returned_by = host;
-	s->was_returned = true;
-	return hf_hand_over(s->met == HF_MET_FIRST_FRAGMENT ? HF_IS_UNKNOWN
-							    : hf_choose_reader(service, p, false));
+	meta->returned_by = host;
+	meta->was_returned = true;
+	return hf_hand_over(meta->kind == HF_KIND_FIRST_FRAGMENT
+				    ? HF_IS_UNKNOWN
+				    : hf_choose_reader(service, p, false));
 }
 
 #endif

@@ -51,7 +51,7 @@
 #ifndef HF_LBNODE_BPF_SEARCH_H
 #define HF_LBNODE_BPF_SEARCH_H
 
-#include "lbnode/bpf/maps/seen.h"
+#include "lbnode/bpf/maps/packet_meta.h"
 #include "lbnode/bpf/search/tries.h"
 
 /* A backend, as the packet's service sees it. */
@@ -77,7 +77,7 @@ struct hf_rest {
 
 struct hf_search_facts {
 	/* The packet. */
-	__u8 met;  /* enum hf_met */
+	__u8 met;  /* enum hf_packet_kind */
 	__u8 hops; /* 0: it comes from a router or a backend, not from another node */
 	bool is_reset;
 	bool continues_tcp; /* it may be from the middle of a TCP flow that nodes keep */
@@ -146,7 +146,7 @@ struct hf_search_step {
  */
 HF_INLINE bool hf_risks_reset(const struct hf_search_facts *f)
 {
-	return f->continues_tcp && f->met != HF_MET_ICMP && !f->is_reset;
+	return f->continues_tcp && f->met != HF_KIND_ICMP_ERROR && !f->is_reset;
 }
 
 HF_INLINE bool hf_is_returned_by_pin(const struct hf_search_facts *f)
@@ -218,7 +218,7 @@ HF_INLINE bool hf_tries_backends(const struct hf_search_facts *f)
 	if (!f->continues_tcp || f->has_come_back)
 		return false;
 	/* The hot path does this for whole packets, and sees no fragment. */
-	if (!f->hops && f->met == HF_MET_FIRST_FRAGMENT && hf_can_deny(&f->pinned))
+	if (!f->hops && f->met == HF_KIND_FIRST_FRAGMENT && hf_can_deny(&f->pinned))
 		return true;
 	if (!f->hops)
 		return f->was_returned || !f->pin ||
@@ -240,7 +240,7 @@ HF_INLINE enum hf_guess hf_guess_for_try(const struct hf_search_facts *f,
 {
 	if ((tried->lists && f->has_homes) || !hf_risks_reset(f))
 		return HF_GUESS_NOTHING;
-	if (f->met == HF_MET_FIRST_FRAGMENT)
+	if (f->met == HF_KIND_FIRST_FRAGMENT)
 		return HF_ONLY_ASK;
 	if (tried->id == f->named)
 		return HF_GUESS_NOW;
@@ -279,7 +279,7 @@ HF_INLINE bool hf_search_backends(const struct hf_search_facts *f, struct hf_sea
 	if (!f->returned_by && hf_tries_are_risky(&f->tries, f->pin, &f->slot))
 		return false;
 	step->is_returned_by_pin = hf_is_returned_by_pin(f);
-	if (step->is_returned_by_pin && f->met != HF_MET_ICMP) {
+	if (step->is_returned_by_pin && f->met != HF_KIND_ICMP_ERROR) {
 		step->pin = hf_pin_after_return(f->pin);
 		step->asks_owners = step->pin && !f->has_homes;
 	}
@@ -313,7 +313,7 @@ HF_INLINE bool hf_is_cut_off_from_owners(const struct hf_search_facts *f)
  * own pin is spent knows no better than an origin that wants the packet back. */
 HF_INLINE bool hf_doubts_spent_pin(const struct hf_search_facts *f)
 {
-	if (!hf_pin_is_spent(f->pin) || !f->continues_tcp || f->met != HF_MET_FLOW || f->is_reset)
+	if (!hf_pin_is_spent(f->pin) || !f->continues_tcp || f->met != HF_KIND_WHOLE || f->is_reset)
 		return false;
 	if (f->hops)
 		return f->is_wanted_back && (f->peer || f->origin);
@@ -343,7 +343,7 @@ HF_INLINE bool hf_doubts_pin(const struct hf_search_facts *f)
  * Until checks and gossip agree again, no backend may reset a connection that another one has. */
 HF_INLINE bool hf_is_too_early_to_give_up(const struct hf_search_facts *f)
 {
-	return f->is_backend && f->have_nodes_changed && f->met != HF_MET_ICMP &&
+	return f->is_backend && f->have_nodes_changed && f->met != HF_KIND_ICMP_ERROR &&
 	       f->continues_tcp && f->has_homes;
 }
 
@@ -398,9 +398,9 @@ HF_INLINE void hf_search_nodes(const struct hf_search_facts *f, struct hf_search
 	/* The flow is pinned only if nobody can be asked later either. */
 	step->makes_pin =
 		f->begins_flow || (f->has_come_back && !f->continues_tcp) ||
-		(!f->peer && !f->has_unreachable_peer && !f->hops && f->met != HF_MET_ICMP);
+		(!f->peer && !f->has_unreachable_peer && !f->hops && f->met != HF_KIND_ICMP_ERROR);
 	/* Beyond the rate of second chances, most datagrams begin a flow, too. */
-	if (!f->continues_tcp && (step->makes_pin || (!f->hops && f->met == HF_MET_FLOW)))
+	if (!f->continues_tcp && (step->makes_pin || (!f->hops && f->met == HF_KIND_WHOLE)))
 		step->backend = f->for_new_flow;
 }
 
@@ -412,7 +412,7 @@ HF_INLINE void hf_search_nodes(const struct hf_search_facts *f, struct hf_search
  */
 HF_INLINE bool hf_is_wanted_back(const struct hf_search_facts *f, const struct hf_search_step *step)
 {
-	if (f->hops || f->met != HF_MET_FLOW)
+	if (f->hops || f->met != HF_KIND_WHOLE)
 		return f->is_wanted_back;
 	if (!f->continues_tcp || hf_doubts_spent_pin(f))
 		return true;

@@ -29,9 +29,10 @@ HF_INLINE struct hf_search_facts *hf_current_facts(void)
 
 /* The index of the next node that may know the flow; 0: there is none. It is never the node that
  * the spine chose. Nodes that can't be reached are skipped. */
-HF_INLINE __u16 hf_candidate(const struct hf_cluster *c, const struct hf_seen *s, bool *has_skipped)
+HF_INLINE __u16 hf_candidate(const struct hf_cluster *c, const struct hf_packet_meta *meta,
+			     bool *has_skipped)
 {
-	const struct hf_shard *shard = &c->shard[hf_shard(s->flow_hash)];
+	const struct hf_shard *shard = &c->shard[hf_shard(meta->flow_hash)];
 
 	for (int i = 0; i < HF_CANDIDATES_MAX; i++) {
 		__u32 index = shard->candidate[i] & (HF_MAX_PEERS - 1), key;
@@ -40,7 +41,7 @@ HF_INLINE __u16 hf_candidate(const struct hf_cluster *c, const struct hf_seen *s
 
 		if (!index)
 			return 0;
-		if (peer->encapsulation == HF_ENCAP_NONE || (__u32)peer->identity == s->origin)
+		if (peer->encapsulation == HF_ENCAP_NONE || (__u32)peer->identity == meta->origin)
 			continue;
 		key = peer->nexthop;
 		nexthop = bpf_map_lookup_elem(&nexthops, &key);
@@ -63,12 +64,12 @@ __attribute__((noinline)) __u32 hf_find_peer(__u32 id)
 }
 
 /* The index of the packet's origin; 0: an envelope of this size can't reach it. */
-HF_INLINE __u16 hf_find_origin(const struct hf_cluster *c, const struct hf_seen *s)
+HF_INLINE __u16 hf_find_origin(const struct hf_cluster *c, const struct hf_packet_meta *meta)
 {
-	const __u32 index = hf_find_peer(s->origin) & (HF_MAX_PEERS - 1);
+	const __u32 index = hf_find_peer(meta->origin) & (HF_MAX_PEERS - 1);
 
-	return hf_room_for_option(&c->peer[index], s->packet.length) < HF_ENVELOPE_WORDS ? 0
-											 : index;
+	return hf_room_for_option(&c->peer[index], meta->packet.length) < HF_ENVELOPE_WORDS ? 0
+											    : index;
 }
 
 /* The cell that says when the flow was last asked about, whose new value goes to *now. NULL: that
@@ -82,16 +83,16 @@ HF_INLINE __u64 *hf_not_asked_within(__u64 flow_hash, __u32 steps, __u64 *now)
 	return last && *now - *(volatile __u64 *)last >= steps ? last : NULL;
 }
 
-HF_INLINE __u64 *hf_not_asked(const struct hf_seen *s, __u64 *now)
+HF_INLINE __u64 *hf_not_asked(const struct hf_packet_meta *meta, __u64 *now)
 {
-	return hf_not_asked_within(s->flow_hash, 1, now);
+	return hf_not_asked_within(meta->flow_hash, 1, now);
 }
 
 /* Another cell says when all backends last returned one of its packets. Without it, nodes would
  * pass the packet to each other for ever. */
-HF_INLINE void hf_note_failed_search(const struct hf_seen *s)
+HF_INLINE void hf_note_failed_search(const struct hf_packet_meta *meta)
 {
-	__u64 now, *last = hf_not_asked_within(~s->flow_hash, 1, &now);
+	__u64 now, *last = hf_not_asked_within(~meta->flow_hash, 1, &now);
 
 	if (last)
 		*(volatile __u64 *)last = now;
@@ -107,18 +108,18 @@ HF_INLINE bool hf_begins_quic(hf_context *ctx, const struct hf_packet *p)
 }
 
 /* Whether the packet begins its flow, although it looks like one from the middle. */
-HF_INLINE bool hf_begins_flow(hf_context *ctx, const struct hf_seen *s,
+HF_INLINE bool hf_begins_flow(hf_context *ctx, const struct hf_packet_meta *meta,
 			      const struct hf_service *service)
 {
 	__u32 doubts;
 
-	if (s->flow_protocol == IPPROTO_TCP || s->met == HF_MET_ICMP)
-		return s->met == HF_MET_FIRST_FRAGMENT && hf_starts_flow(&s->packet);
-	doubts = hf_doubts_about_slot(service, s->chooser, s->packet.destination_port);
+	if (meta->flow_protocol == IPPROTO_TCP || meta->kind == HF_KIND_ICMP_ERROR)
+		return meta->kind == HF_KIND_FIRST_FRAGMENT && hf_starts_flow(&meta->packet);
+	doubts = hf_doubts_about_slot(service, meta->chooser, meta->packet.destination_port);
 	/* If connection IDs may name backends, all slots have that doubt. */
-	if (s->met == HF_MET_FLOW)
+	if (meta->kind == HF_KIND_WHOLE)
 		return doubts == HF_SLOT_USES_SERVER_IDS ||
-		       (s->flow_protocol == IPPROTO_UDP && hf_begins_quic(ctx, &s->packet));
+		       (meta->flow_protocol == IPPROTO_UDP && hf_begins_quic(ctx, &meta->packet));
 	return !(doubts & ~HF_SLOT_USES_SERVER_IDS); /* as in hf_decide_unpinned() */
 }
 
@@ -126,15 +127,16 @@ HF_INLINE bool hf_begins_flow(hf_context *ctx, const struct hf_seen *s,
 __attribute__((noinline)) __u32 hf_former_home(void)
 {
 	const struct hf_service_table *table = hf_service_table_at(HF_SERVICES_PREVIOUS);
-	const struct hf_seen *s = hf_current_packet();
+	const struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_service *service;
 	const struct hf_slot *slot;
 
-	if (!table || !s || s->met == HF_MET_ICMP)
+	if (!table || !meta || meta->kind == HF_KIND_ICMP_ERROR)
 		return HF_NO_BACKEND;
-	service = hf_service_lookup_slow(table, s->packet.destination, s->packet.family,
-					 s->packet.destination_port, IPPROTO_TCP);
-	slot = service ? hf_find_slot(service, hf_chooser_of(service, &s->packet, s->flow_hash))
+	service = hf_service_lookup_slow(table, meta->packet.destination, meta->packet.family,
+					 meta->packet.destination_port, IPPROTO_TCP);
+	slot = service ? hf_find_slot(service,
+				      hf_chooser_of(service, &meta->packet, meta->flow_hash))
 		       : NULL;
 	return slot ? slot->home : HF_NO_BACKEND;
 }
@@ -142,9 +144,9 @@ __attribute__((noinline)) __u32 hf_former_home(void)
 /* Whether the backend's lbhost is too old to return the packet, although it returns whole ones. */
 HF_INLINE bool hf_keeps_fragment(const struct hf_backend *backend)
 {
-	const struct hf_seen *s = hf_current_packet();
+	const struct hf_packet_meta *meta = hf_current_packet();
 
-	return s && s->met == HF_MET_FIRST_FRAGMENT && backend->return_support &&
+	return meta && meta->kind == HF_KIND_FIRST_FRAGMENT && backend->return_support &&
 	       backend->return_support < HF_RETURNS_FRAGMENTS_TOO;
 }
 
@@ -153,11 +155,11 @@ __attribute__((noinline)) __u32 hf_returning_host(__u16 pool, __u16 id)
 {
 	const struct hf_service service = { .pool = pool };
 	const struct hf_backend *backend = id ? hf_find_backend_for(&service, id) : NULL;
-	const struct hf_seen *s = hf_current_packet();
+	const struct hf_packet_meta *meta = hf_current_packet();
 
-	if (!s || !backend || !backend->nexthop || hf_keeps_fragment(backend) ||
+	if (!meta || !backend || !backend->nexthop || hf_keeps_fragment(backend) ||
 	    backend->return_support <
-		    (s->met == HF_MET_ICMP ? HF_RETURNS_ERRORS_TOO : HF_RETURNS_TCP))
+		    (meta->kind == HF_KIND_ICMP_ERROR ? HF_RETURNS_ERRORS_TOO : HF_RETURNS_TCP))
 		return 0;
 	return hf_address_hash(backend->address);
 }
@@ -261,23 +263,23 @@ HF_INLINE bool hf_fits_tunnel(__u16 id, __u32 length)
 
 /* Where a penalty of the slot's choice would have sent the connection; HF_NO_BACKEND: it has had
  * none lately. */
-HF_INLINE __u16 hf_substitute(const struct hf_seen *s, const struct hf_service *service,
+HF_INLINE __u16 hf_substitute(const struct hf_packet_meta *meta, const struct hf_service *service,
 			      __u16 choice)
 {
-	const __be16 port = s->packet.destination_port;
+	const __be16 port = meta->packet.destination_port;
 
 	if (hf_penalty_share(service, port, choice) == HF_NO_PENALTY)
 		return HF_NO_BACKEND;
-	return hf_other_choice(service, s->chooser, port, choice);
+	return hf_other_choice(service, meta->chooser, port, choice);
 }
 
 /* A return from outside the tries counts only if that backend was tried as one of the rest. If the
  * tries have changed meanwhile, the search would otherwise skip some of them. */
-HF_INLINE void hf_read_next_try(struct hf_search_facts *f, const struct hf_seen *s,
+HF_INLINE void hf_read_next_try(struct hf_search_facts *f, const struct hf_packet_meta *meta,
 				const struct hf_service *service)
 {
 	const int next =
-		hf_read_tries(f, service->pool, hf_substitute(s, service, f->slot.backend));
+		hf_read_tries(f, service->pool, hf_substitute(meta, service, f->slot.backend));
 
 	if (next > 0) {
 		hf_read_backend_facts(&f->next, service, next);
@@ -286,23 +288,25 @@ HF_INLINE void hf_read_next_try(struct hf_search_facts *f, const struct hf_seen 
 	}
 	f->rest.after = next == HF_NEVER_TRIED ? f->returned_by : 0;
 	hf_read_rest(f, service);
-	f->is_return_unasked =
-		f->rest.after &&
-		!(f->rest.last && hf_history_has(s->flow_hash, hf_history_key_scan(f->rest.last)));
+	f->is_return_unasked = f->rest.after &&
+			       !(f->rest.last && hf_history_has(meta->flow_hash,
+								hf_history_key_scan(f->rest.last)));
 }
 
 /* What matters only for packets that continue TCP. */
-HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_seen *s,
+HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_packet_meta *meta,
 				 const struct hf_service *service)
 {
 	__u64 now;
 
-	f->has_just_failed = s->hops && !hf_not_asked_within(~s->flow_hash, HF_FAILED_STEPS, &now);
-	f->is_lbnode_away = s->was_returned && hf_is_lbnode_stalled_for(HF_LBNODE_AWAY_MS);
+	f->has_just_failed =
+		meta->hops && !hf_not_asked_within(~meta->flow_hash, HF_FAILED_STEPS, &now);
+	f->is_lbnode_away = meta->was_returned && hf_is_lbnode_stalled_for(HF_LBNODE_AWAY_MS);
 	if (f->pin) {
-		f->fits_tunnel = hf_fits_tunnel(
-			hf_newer_conn_backend(&f->slot, hf_pin_backend(f->pin)), s->packet.length);
-		f->pin_was_returned = hf_history_has(s->flow_hash, hf_pin_backend(f->pin));
+		f->fits_tunnel =
+			hf_fits_tunnel(hf_newer_conn_backend(&f->slot, hf_pin_backend(f->pin)),
+				       meta->packet.length);
+		f->pin_was_returned = hf_history_has(meta->flow_hash, hf_pin_backend(f->pin));
 		hf_read_backend_facts(&f->pinned, service, hf_pin_backend(f->pin));
 	}
 	hf_read_backend_facts(&f->home, service, f->slot.home);
@@ -310,7 +314,7 @@ HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_seen
 	hf_read_backend_facts(&f->former, service, hf_former_home());
 	/* Just after a start, backends are askable before any has answered its probe. */
 	if (has_returning_backends || f->returned_by || hf_askable_of(service).count)
-		hf_read_next_try(f, s, service);
+		hf_read_next_try(f, meta, service);
 }
 
 /* After a failover no node can know a better backend, and clients are waiting for their resets. */
@@ -325,44 +329,44 @@ __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 {
 	struct hf_search_facts *f = hf_current_facts();
 	const struct hf_cluster *c = hf_members();
-	const struct hf_seen *s = hf_current_packet();
-	const struct hf_service *service = s ? hf_service_of(s) : NULL;
-	const struct hf_slot *slot = service ? hf_find_slot(service, s->chooser) : NULL;
+	const struct hf_packet_meta *meta = hf_current_packet();
+	const struct hf_service *service = meta ? hf_service_of(meta) : NULL;
+	const struct hf_slot *slot = service ? hf_find_slot(service, meta->chooser) : NULL;
 
 	if (!f || !service)
 		return false;
 	__builtin_memset(f, 0, sizeof(*f));
-	f->met = s->met;
-	f->hops = s->hops;
-	f->is_reset = s->packet.tcp_flags & HF_TCP_RST;
-	f->continues_tcp = s->flow_protocol == IPPROTO_TCP && !service->is_stateless &&
-			   !hf_starts_flow(&s->packet);
-	f->refuses_unknown =
-		service->is_draining && s->flow_protocol != IPPROTO_TCP && s->met != HF_MET_ICMP;
+	f->met = meta->kind;
+	f->hops = meta->hops;
+	f->is_reset = meta->packet.tcp_flags & HF_TCP_RST;
+	f->continues_tcp = meta->flow_protocol == IPPROTO_TCP && !service->is_stateless &&
+			   !hf_starts_flow(&meta->packet);
+	f->refuses_unknown = service->is_draining && meta->flow_protocol != IPPROTO_TCP &&
+			     meta->kind != HF_KIND_ICMP_ERROR;
 	f->begins_flow = begins_flow && !f->refuses_unknown;
-	f->named = s->named;
-	f->returned_by = s->returned_by;
-	f->was_returned = s->was_returned;
+	f->named = meta->cookie_backend;
+	f->returned_by = meta->returned_by;
+	f->was_returned = meta->was_returned;
 	f->is_stateless = service->is_stateless;
 	f->has_homes = hf_mode_of(service) != HF_POOL_PINS_ALL;
 	f->pin = pin;
 	if (slot)
 		f->slot = *slot;
-	if (c && s->hops < HF_HOPS_MAX)
-		f->peer = hf_candidate(c, s, &f->has_unreachable_peer);
+	if (c && meta->hops < HF_HOPS_MAX)
+		f->peer = hf_candidate(c, meta, &f->has_unreachable_peer);
 	f->is_backend = backend_interface;
 	f->has_older_peers = has_older_peers;
 	if (f->is_backend || f->has_unreachable_peer)
 		f->have_nodes_changed = hf_have_nodes_changed_for(service);
-	f->is_wanted_back = s->is_wanted_back;
-	f->has_come_back = c && s->hops && s->origin == c->self;
-	if (c && s->is_wanted_back && !f->peer && (!pin || hf_pin_is_spent(pin)))
-		f->origin = hf_find_origin(c, s);
+	f->is_wanted_back = meta->origin_wants_back;
+	f->has_come_back = c && meta->hops && meta->origin == c->self;
+	if (c && meta->origin_wants_back && !f->peer && (!pin || hf_pin_is_spent(pin)))
+		f->origin = hf_find_origin(c, meta);
 	if (f->continues_tcp)
-		hf_read_tcp_facts(f, s, service);
+		hf_read_tcp_facts(f, meta, service);
 	else
 		f->for_new_flow =
-			hf_choice_from_here(service, s->chooser, s->packet.destination_port);
+			hf_choice_from_here(service, meta->chooser, meta->packet.destination_port);
 	return true;
 }
 

@@ -27,13 +27,13 @@
 __attribute__((noinline)) __u64 hf_read_options(hf_context *ctx)
 {
 	struct hf_tcp_options options = {};
-	struct hf_seen *s = hf_current_packet();
+	struct hf_packet_meta *meta = hf_current_packet();
 	enum hf_mptcp says;
 	__u32 token = 0;
 
-	if (!s || !hf_load_options(ctx, &s->packet, &options))
+	if (!meta || !hf_load_options(ctx, &meta->packet, &options))
 		return HF_MPTCP_NOTHING;
-	says = hf_mptcp_read(&options, hf_starts_flow(&s->packet), &token);
+	says = hf_mptcp_read(&options, hf_starts_flow(&meta->packet), &token);
 	return (__u64)token << 32 | says;
 }
 
@@ -119,9 +119,10 @@ __attribute__((noinline)) int hf_pin_connection(__u64 connection, __u32 backend)
 }
 
 /* Handles the keys of a new connection. The rate limit keeps a source from filling the table. */
-HF_INLINE void hf_begin_connection(const struct hf_seen *s, __u64 connection, __u16 backend)
+HF_INLINE void hf_begin_connection(const struct hf_packet_meta *meta, __u64 connection,
+				   __u16 backend)
 {
-	if (hf_source_exceeds_rate(s->packet.source, s->packet.family, HF_LIMITED_TOKENS))
+	if (hf_source_exceeds_rate(meta->packet.source, meta->packet.family, HF_LIMITED_TOKENS))
 		hf_count(HF_COUNT_TOKENS_LIMITED);
 	else
 		hf_pin_connection(connection, backend);
@@ -129,13 +130,13 @@ HF_INLINE void hf_begin_connection(const struct hf_seen *s, __u64 connection, __
 
 /* Asks the owners about the connection, and holds the packet until they have answered, but only
  * once. */
-HF_INLINE struct hf_outcome hf_wait_for_owners(hf_context *ctx, struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_wait_for_owners(hf_context *ctx, struct hf_packet_meta *meta,
 					       const struct hf_service *service, __u64 connection)
 {
-	s->flow_hash = s->datagram = connection;
-	if (s->has_waited || !hf_ask_within_limits(s, service))
+	meta->flow_hash = meta->datagram_key = connection;
+	if (meta->was_held || !hf_ask_within_limits(meta, service))
 		return hf_drop(HF_COUNT_DROP_JOIN);
-	return hf_hold(ctx, s, HF_COUNT_JOINS_HELD, HF_COUNT_DROP_JOIN);
+	return hf_hold(ctx, meta, HF_COUNT_JOINS_HELD, HF_COUNT_DROP_JOIN);
 }
 
 /* Whether the flow's pin, in `cell`, stays valid when a SYN arrives (decide.h). */
@@ -162,8 +163,8 @@ HF_INLINE struct hf_outcome hf_join(struct hf_flow *f, __u64 *cell, __u64 old)
 /* Handles a SYN, and stores its backend in f->backend_id. If `cell` is not NULL, it holds the
  * flow's pin `old`. A node that is alone can't ask about a connection, and uses the slot's
  * choice. */
-HF_INLINE struct hf_outcome hf_begin_subflow(hf_context *ctx, struct hf_seen *s, struct hf_flow *f,
-					     __u64 *cell, __u64 old)
+HF_INLINE struct hf_outcome hf_begin_subflow(hf_context *ctx, struct hf_packet_meta *meta,
+					     struct hf_flow *f, __u64 *cell, __u64 old)
 {
 	bool holds = hf_pin_holds(f, cell, old);
 	__u64 read = hf_read_options(ctx), connection;
@@ -172,7 +173,7 @@ HF_INLINE struct hf_outcome hf_begin_subflow(hf_context *ctx, struct hf_seen *s,
 		connection = hf_connection_digest(read >> 32);
 		f->backend_id = hf_connection_backend(f->service, connection);
 		if (f->backend_id == HF_NO_BACKEND && hf_members())
-			return hf_wait_for_owners(ctx, s, f->service, connection);
+			return hf_wait_for_owners(ctx, meta, f->service, connection);
 		if (f->backend_id != HF_NO_BACKEND &&
 		    !(holds && f->backend_id == hf_pin_backend(old)))
 			return hf_join(f, cell, old);
@@ -189,7 +190,7 @@ HF_INLINE struct hf_outcome hf_begin_subflow(hf_context *ctx, struct hf_seen *s,
 }
 
 /* Handles a packet that does not begin a flow. */
-HF_INLINE struct hf_outcome hf_continue_subflow(hf_context *ctx, struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_continue_subflow(hf_context *ctx, struct hf_packet_meta *meta,
 						struct hf_flow *f, __u64 *cell, __u64 pin)
 {
 	__u64 read;
@@ -199,7 +200,7 @@ HF_INLINE struct hf_outcome hf_continue_subflow(hf_context *ctx, struct hf_seen 
 	f->backend_id = hf_pin_backend(pin);
 	read = hf_read_options(ctx);
 	if ((__u32)read == HF_MPTCP_HAS_KEYS && hf_ends_handshake(f->flow_hash, pin))
-		hf_begin_connection(s, hf_connection_digest(read >> 32), f->backend_id);
+		hf_begin_connection(meta, hf_connection_digest(read >> 32), f->backend_id);
 	hf_renew_pin(f, cell, pin);
 	return hf_go_on();
 }
@@ -207,29 +208,29 @@ HF_INLINE struct hf_outcome hf_continue_subflow(hf_context *ctx, struct hf_seen 
 /* Handles a packet of a service with MPTCP that begins a flow, or is the first one for a while. */
 HF_INLINE struct hf_outcome hf_take_subflow(hf_context *ctx)
 {
-	struct hf_seen *s = hf_current_packet();
-	const struct hf_service *service = s ? hf_service_of(s) : NULL;
+	struct hf_packet_meta *meta = hf_current_packet();
+	const struct hf_service *service = meta ? hf_service_of(meta) : NULL;
 	struct hf_flow f = { .table = hf_services(), .service = service };
 	__u64 pin = 0, *cell = NULL;
 	struct hf_outcome o;
 
 	if (!service || !f.table)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
-	f.packet = &s->packet;
-	f.flow_hash = s->flow_hash;
-	if (s->may_have_pin)
-		cell = hf_flow_find(hf_get_flow_table(), s->flow_hash, &pin);
-	o = hf_starts_flow(&s->packet) ? hf_begin_subflow(ctx, s, &f, cell, pin)
-				       : hf_continue_subflow(ctx, s, &f, cell, pin);
+	f.packet = &meta->packet;
+	f.flow_hash = meta->flow_hash;
+	if (meta->may_have_pin)
+		cell = hf_flow_find(hf_get_flow_table(), meta->flow_hash, &pin);
+	o = hf_starts_flow(&meta->packet) ? hf_begin_subflow(ctx, meta, &f, cell, pin)
+					  : hf_continue_subflow(ctx, meta, &f, cell, pin);
 	return hf_goes_on(o) ? hf_forward_known(ctx, &f) : o;
 }
 
 /* Handles a SYN that lbnode has held. It is now either forwarded or dropped. */
-HF_INLINE struct hf_outcome hf_take_held_subflow(struct hf_seen *s)
+HF_INLINE struct hf_outcome hf_take_held_subflow(struct hf_packet_meta *meta)
 {
-	if (!s || !hf_find_flow(&s->packet, HF_MET_FLOW))
+	if (!meta || !hf_find_flow(&meta->packet, HF_KIND_WHOLE))
 		return hf_drop(HF_COUNT_DROP_JOIN);
-	s->has_waited = true;
+	meta->was_held = true;
 	return hf_hand_over(HF_IS_SUBFLOW);
 }
 

@@ -22,13 +22,13 @@ struct hf_target {
 };
 
 /* The envelope's flags for the packet in it. */
-HF_INLINE __u8 hf_envelope_flags(const struct hf_seen *s)
+HF_INLINE __u8 hf_envelope_flags(const struct hf_packet_meta *meta)
 {
-	switch (s->met) {
-	case HF_MET_ICMP:
+	switch (meta->kind) {
+	case HF_KIND_ICMP_ERROR:
 		return HF_ENVELOPE_ICMP;
-	case HF_MET_FIRST_FRAGMENT:
-	case HF_MET_OTHER_FRAGMENT:
+	case HF_KIND_FIRST_FRAGMENT:
+	case HF_KIND_LATER_FRAGMENT:
 		return HF_ENVELOPE_FRAGMENT;
 	default:
 		return 0;
@@ -36,64 +36,68 @@ HF_INLINE __u8 hf_envelope_flags(const struct hf_seen *s)
 }
 
 /* All fragments of a datagram get the same outer headers, so that they stay in order. */
-HF_INLINE struct hf_inner_info hf_inner_of_seen(const struct hf_seen *s)
+HF_INLINE struct hf_inner_info hf_inner_of_seen(const struct hf_packet_meta *meta)
 {
-	return hf_inner_of(&s->packet,
-			   s->met == HF_MET_FIRST_FRAGMENT ? s->datagram : s->flow_hash);
+	return hf_inner_of(&meta->packet, meta->kind == HF_KIND_FIRST_FRAGMENT ? meta->datagram_key
+									       : meta->flow_hash);
 }
 
 /* Notes where the other fragments go, and which backend may return them. Not static: the verifier
  * looks at it once. */
 __attribute__((noinline)) int hf_note_first_fragment(__u16 peer, __u16 id, __u8 ttl)
 {
-	const struct hf_seen *s = hf_current_packet();
+	const struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_backend *tried;
 
-	if (!s)
+	if (!meta)
 		return 0;
-	hf_note_datagram(s, (struct hf_datagram_entry){ .backend = id, .peer = peer, .ttl = ttl });
+	hf_note_datagram(meta,
+			 (struct hf_datagram_entry){ .backend = id, .peer = peer, .ttl = ttl });
 	if (ttl && (tried = hf_find_backend(id)))
-		hf_history_add(s->datagram, hf_address_hash(tried->address));
+		hf_history_add(meta->datagram_key, hf_address_hash(tried->address));
 	return 0;
 }
 
 /* Backends without a tunnel have no lbhost that would make clients send smaller packets. And an
  * ICMP error goes back to the frame's sender, which must be a router, not a backend or a node. */
-HF_INLINE bool hf_goes_bare(const struct hf_backend *node, const struct hf_seen *s)
+HF_INLINE bool hf_goes_bare(const struct hf_backend *node, const struct hf_packet_meta *meta)
 {
-	return (has_direct_backends || (has_backends_on_link && (s->was_returned || s->hops))) &&
-	       node->is_on_link && hf_room_for_option(node, s->packet.length) < HF_ENVELOPE_WORDS;
+	return (has_direct_backends ||
+		(has_backends_on_link && (meta->was_returned || meta->hops))) &&
+	       node->is_on_link &&
+	       hf_room_for_option(node, meta->packet.length) < HF_ENVELOPE_WORDS;
 }
 
 HF_INLINE struct hf_outcome hf_send_to_peer(hf_context *ctx, const struct hf_cluster *c,
-					    const struct hf_seen *s, const struct hf_target *to)
+					    const struct hf_packet_meta *meta,
+					    const struct hf_target *to)
 {
 	const struct hf_backend *node = &c->peer[to->peer & (HF_MAX_PEERS - 1)];
-	struct hf_inner_info inner = hf_inner_of_seen(s);
+	struct hf_inner_info inner = hf_inner_of_seen(meta);
 	struct hf_gue_option option = {};
 	struct hf_envelope envelope = {
 		.version = HF_ENVELOPE_VERSION,
 		.kind = HF_ENVELOPE_SECOND_CHANCE,
-		.hops = s->hops,
-		.flags = hf_envelope_flags(s),
-		.origin = bpf_htonl(s->origin),
+		.hops = meta->hops,
+		.flags = hf_envelope_flags(meta),
+		.origin = bpf_htonl(meta->origin),
 		.epoch = bpf_htonl((c->epoch & ~HF_ENVELOPE_SEND_BACK) |
 				   (to->is_wanted_back ? HF_ENVELOPE_SEND_BACK : 0)),
 	};
 	struct hf_key key = { c->hop_key[0].k0, c->hop_key[0].k1 };
-	__u64 tag = hf_envelope_tag(&envelope, s->flow_hash, key);
+	__u64 tag = hf_envelope_tag(&envelope, meta->flow_hash, key);
 
 	envelope.tag[0] = tag;
 	envelope.tag[1] = tag >> 32;
 	__builtin_memcpy(&option, &envelope, sizeof(envelope));
 	inner.option_words = HF_ENVELOPE_WORDS;
 	inner.ttl = to->ttl;
-	if (s->met == HF_MET_FIRST_FRAGMENT)
+	if (meta->kind == HF_KIND_FIRST_FRAGMENT)
 		hf_note_first_fragment(to->peer, HF_NO_BACKEND, 0);
-	hf_count(s->hops ? HF_COUNT_ENVELOPES_SENT_ON : HF_COUNT_SECOND_CHANCES);
-	if (hf_goes_bare(node, s)) {
+	hf_count(meta->hops ? HF_COUNT_ENVELOPES_SENT_ON : HF_COUNT_SECOND_CHANCES);
+	if (hf_goes_bare(node, meta)) {
 		inner.option_words = 0;
-		inner.ethertype = bpf_htons(HF_BARE_ETHERTYPE + s->hops);
+		inner.ethertype = bpf_htons(HF_BARE_ETHERTYPE + meta->hops);
 		return hf_transmit(ctx, &inner, node, HF_ENCAP_DIRECT_IPV4, NULL);
 	}
 	return hf_transmit(ctx, &inner, node,
@@ -101,38 +105,38 @@ HF_INLINE struct hf_outcome hf_send_to_peer(hf_context *ctx, const struct hf_clu
 			   &option);
 }
 
-HF_INLINE void hf_account_unknown(const struct hf_seen *s, const struct hf_service *service,
-				  __u16 backend)
+HF_INLINE void hf_account_unknown(const struct hf_packet_meta *meta,
+				  const struct hf_service *service, __u16 backend)
 {
-	const struct hf_flow f = { .packet = &s->packet };
+	const struct hf_flow f = { .packet = &meta->packet };
 
-	if (!s->was_returned)
+	if (!meta->was_returned)
 		hf_account_to_service(service->id, &f);
 	hf_account_to_backend(backend, &f);
-	if (s->met == HF_MET_ICMP)
+	if (meta->kind == HF_KIND_ICMP_ERROR)
 		hf_count(HF_COUNT_ICMP_ERRORS);
 }
 
-HF_INLINE struct hf_outcome hf_send_to_backend(hf_context *ctx, const struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_send_to_backend(hf_context *ctx, const struct hf_packet_meta *meta,
 					       const struct hf_target *to)
 {
-	struct hf_inner_info inner = hf_inner_of_seen(s);
+	struct hf_inner_info inner = hf_inner_of_seen(meta);
 	const struct hf_backend *backend = hf_find_backend(to->backend);
-	const struct hf_service *service = hf_service_of(s);
+	const struct hf_service *service = hf_service_of(meta);
 	struct hf_gue_option option = {};
 	__u8 encapsulation;
 
 	if (!backend)
-		return s->met == HF_MET_FLOW && service ? hf_refuse_flow(service)
-							: hf_drop(HF_COUNT_DROP_NO_BACKEND);
+		return meta->kind == HF_KIND_WHOLE && service ? hf_refuse_flow(service)
+							      : hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	if (service && !to->is_unlikely)
-		hf_account_unknown(s, service, to->backend);
-	if (s->met == HF_MET_FIRST_FRAGMENT)
+		hf_account_unknown(meta, service, to->backend);
+	if (meta->kind == HF_KIND_FIRST_FRAGMENT)
 		hf_note_first_fragment(0, to->backend, to->ttl);
 	encapsulation = backend->encapsulation;
 	inner.ttl = to->ttl;
 	if (to->is_guess)
-		inner.option_words = hf_put_last_chance(&option, s, backend, to->backend);
+		inner.option_words = hf_put_last_chance(&option, meta, backend, to->backend);
 	if (inner.option_words)
 		encapsulation = hf_as_gue(encapsulation);
 	return hf_transmit(ctx, &inner, backend, encapsulation, &option);
@@ -140,9 +144,11 @@ HF_INLINE struct hf_outcome hf_send_to_backend(hf_context *ctx, const struct hf_
 
 /* If this returns HF_IS_TOO_BIG, the packet is unchanged. */
 HF_INLINE struct hf_outcome hf_send_to_target(hf_context *ctx, const struct hf_cluster *c,
-					      const struct hf_seen *s, const struct hf_target *to)
+					      const struct hf_packet_meta *meta,
+					      const struct hf_target *to)
 {
-	return to->peer && c ? hf_send_to_peer(ctx, c, s, to) : hf_send_to_backend(ctx, s, to);
+	return to->peer && c ? hf_send_to_peer(ctx, c, meta, to)
+			     : hf_send_to_backend(ctx, meta, to);
 }
 
 #endif

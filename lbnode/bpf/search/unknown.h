@@ -16,50 +16,50 @@
 #include "lbnode/bpf/search/target.h"
 
 /* Asks lbnode for the flow's record. */
-HF_INLINE void hf_ask(const struct hf_seen *s, const struct hf_service *service)
+HF_INLINE void hf_ask(const struct hf_packet_meta *meta, const struct hf_service *service)
 {
 	struct hf_flow_query *q = bpf_ringbuf_reserve(&questions, sizeof(*q), 0);
 
 	if (!q)
 		return;
 	__builtin_memset(q, 0, sizeof(*q));
-	q->flow_hash = s->flow_hash;
-	q->chooser = s->chooser;
+	q->flow_hash = meta->flow_hash;
+	q->chooser = meta->chooser;
 	q->pool = service->pool;
 	q->service = service->id;
-	q->state = s->flow_protocol != IPPROTO_TCP ? HF_PIN_UDP_NEW : HF_PIN_GUESS;
-	q->is_fragment = s->met == HF_MET_FIRST_FRAGMENT;
-	q->is_join = hf_starts_flow(&s->packet); /* other SYNs are never asked about */
+	q->state = meta->flow_protocol != IPPROTO_TCP ? HF_PIN_UDP_NEW : HF_PIN_GUESS;
+	q->is_fragment = meta->kind == HF_KIND_FIRST_FRAGMENT;
+	q->is_join = hf_starts_flow(&meta->packet); /* other SYNs are never asked about */
 	bpf_ringbuf_submit(q, 0);
 }
 
 /* Returns HF_GOES_ON or a drop. ICMP errors create no pins, and icmp.h has already checked them. */
-HF_INLINE struct hf_outcome hf_check_unknown(const struct hf_seen *s)
+HF_INLINE struct hf_outcome hf_check_unknown(const struct hf_packet_meta *meta)
 {
 	const struct hf_service_table *table = hf_services();
 
 	if (!table)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
-	if (s->met == HF_MET_ICMP)
+	if (meta->kind == HF_KIND_ICMP_ERROR)
 		return hf_go_on();
-	return hf_check_flow(table, &s->packet);
+	return hf_check_flow(table, &meta->packet);
 }
 
 /* The packet goes where its datagram's first fragment went, or waits for that one. */
-HF_INLINE struct hf_outcome hf_follow_first(hf_context *ctx, const struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_follow_first(hf_context *ctx, const struct hf_packet_meta *meta,
 					    struct hf_target *to)
 {
-	const struct hf_datagram_entry *note = hf_find_note(s);
+	const struct hf_datagram_entry *note = hf_find_note(meta);
 
 	if (!note)
-		return hf_hold(ctx, s, HF_COUNT_FRAGMENTS_HELD, HF_COUNT_DROP_FRAGMENT);
-	if (note->split_length && s->packet.length > note->split_length)
+		return hf_hold(ctx, meta, HF_COUNT_FRAGMENTS_HELD, HF_COUNT_DROP_FRAGMENT);
+	if (note->split_length && meta->packet.length > note->split_length)
 		return hf_tell_too_big(note->split_length);
 	if (note->split_length)
 		return hf_queue_behind_first(ctx, note->split_length)
 			       ? hf_end_by(XDP_DROP, HF_COUNT_FRAGMENTS_HELD)
 			       : hf_drop(HF_COUNT_DROP_FRAGMENT);
-	if (s->hops < HF_HOPS_MAX)
+	if (meta->hops < HF_HOPS_MAX)
 		to->peer = note->peer;
 	to->backend = note->backend;
 	to->ttl = note->ttl;
@@ -69,13 +69,14 @@ HF_INLINE struct hf_outcome hf_follow_first(hf_context *ctx, const struct hf_see
 }
 
 /* The packet goes to the backend of its flow's pin, which may be a guess. */
-HF_INLINE void hf_follow_pin(const struct hf_seen *s, __u64 *cell, __u64 pin, struct hf_target *to)
+HF_INLINE void hf_follow_pin(const struct hf_packet_meta *meta, __u64 *cell, __u64 pin,
+			     struct hf_target *to)
 {
-	__u64 next = hf_pin_after(pin, s->packet.tcp_flags);
+	__u64 next = hf_pin_after(pin, meta->packet.tcp_flags);
 
-	if (s->met != HF_MET_ICMP && next != pin)
+	if (meta->kind != HF_KIND_ICMP_ERROR && next != pin)
 		hf_pin_swap(cell, pin, next);
-	if (s->hops)
+	if (meta->hops)
 		hf_count(HF_COUNT_ENVELOPES_KNOWN);
 	to->backend = hf_pin_backend(pin);
 	to->is_guess = hf_pin_state(pin) == HF_PIN_GUESS;
@@ -87,20 +88,21 @@ HF_INLINE void hf_follow_pin(const struct hf_seen *s, __u64 *cell, __u64 pin, st
  * about the flow. The other packets only count towards the node's rate. ICMP errors ask for
  * nothing, and icmp.h has limited their sources.
  */
-HF_INLINE bool hf_ask_within_limits(const struct hf_seen *s, const struct hf_service *service)
+HF_INLINE bool hf_ask_within_limits(const struct hf_packet_meta *meta,
+				    const struct hf_service *service)
 {
-	__u64 now, *last = s->met == HF_MET_ICMP ? NULL : hf_not_asked(s, &now);
+	__u64 now, *last = meta->kind == HF_KIND_ICMP_ERROR ? NULL : hf_not_asked(meta, &now);
 
-	if (last && !hf_goes_on(hf_check_unknown(s)))
+	if (last && !hf_goes_on(hf_check_unknown(meta)))
 		return false;
-	if ((last && hf_exceeds_unknown_rate(s->packet.source, s->packet.family)) ||
+	if ((last && hf_exceeds_unknown_rate(meta->packet.source, meta->packet.family)) ||
 	    hf_exceeds_peer_rate()) {
 		hf_count(HF_COUNT_SECOND_CHANCES_LIMITED);
 		return false;
 	}
-	if (last && !(s->packet.tcp_flags & HF_TCP_RST)) {
+	if (last && !(meta->packet.tcp_flags & HF_TCP_RST)) {
 		*(volatile __u64 *)last = now;
-		hf_ask(s, service);
+		hf_ask(meta, service);
 	}
 	return true;
 }
@@ -115,28 +117,28 @@ __attribute__((noinline)) int hf_run_search(const struct hf_search_facts *f,
 	return true;
 }
 
-HF_INLINE void hf_note_return(const struct hf_seen *s, const struct hf_service *service,
+HF_INLINE void hf_note_return(const struct hf_packet_meta *meta, const struct hf_service *service,
 			      const struct hf_search_facts *f, const struct hf_search_step *step)
 {
 	hf_count(HF_COUNT_RETURNS);
-	if (s->returned_by == hf_returning_host(service->pool, s->named))
+	if (meta->returned_by == hf_returning_host(service->pool, meta->cookie_backend))
 		hf_count(HF_COUNT_COOKIES_RETURNED);
 	if (step->is_returned_by_pin) {
-		hf_history_add(s->flow_hash, f->pinned.id);
+		hf_history_add(meta->flow_hash, f->pinned.id);
 	} else if (f->pin) { /* the packet has gone past it */
-		hf_mark_pool_pin_range(&pin_ranges, s->flow_hash, service->pool);
-		hf_history_remove(s->flow_hash, hf_history_key_bypass(f->pinned.id));
+		hf_mark_pool_pin_range(&pin_ranges, meta->flow_hash, service->pool);
+		hf_history_remove(meta->flow_hash, hf_history_key_bypass(f->pinned.id));
 	}
 }
 
-HF_INLINE void hf_pin_guess(const struct hf_seen *s, const struct hf_service *service,
+HF_INLINE void hf_pin_guess(const struct hf_packet_meta *meta, const struct hf_service *service,
 			    enum hf_guess guess, __u16 id)
 {
 	if (guess == HF_GUESS_NOTHING ||
-	    (guess != HF_GUESS_NOW && !hf_ask_within_limits(s, service)) || guess == HF_ONLY_ASK)
+	    (guess != HF_GUESS_NOW && !hf_ask_within_limits(meta, service)) || guess == HF_ONLY_ASK)
 		return;
-	hf_mark_pool_pin_range(&pin_ranges, s->flow_hash, service->pool);
-	hf_put_pin(s->flow_hash, hf_pin(s->flow_hash, id, HF_PIN_GUESS));
+	hf_mark_pool_pin_range(&pin_ranges, meta->flow_hash, service->pool);
+	hf_put_pin(meta->flow_hash, hf_pin(meta->flow_hash, id, HF_PIN_GUESS));
 }
 
 HF_INLINE __u8 hf_last_ttl(const struct hf_search_step *step)
@@ -144,22 +146,23 @@ HF_INLINE __u8 hf_last_ttl(const struct hf_search_step *step)
 	return step->must_not_reset ? HF_RETURN_TTL : 0;
 }
 
-HF_INLINE struct hf_outcome hf_give_up(const struct hf_seen *s, const struct hf_service *service,
+HF_INLINE struct hf_outcome hf_give_up(const struct hf_packet_meta *meta,
+				       const struct hf_service *service,
 				       const struct hf_search_step *step, struct hf_target *to)
 {
-	struct hf_flow flow = { .packet = &s->packet,
-				.flow_hash = s->flow_hash,
+	struct hf_flow flow = { .packet = &meta->packet,
+				.flow_hash = meta->flow_hash,
 				.backend_id = step->backend };
-	const struct hf_outcome checked = hf_check_unknown(s);
+	const struct hf_outcome checked = hf_check_unknown(meta);
 
-	if (s->hops)
+	if (meta->hops)
 		hf_count(HF_COUNT_ENVELOPES_UNKNOWN);
 	if (!hf_goes_on(checked))
 		return checked;
 	if (step->must_wait)
 		return hf_drop(HF_COUNT_DROP_STRAY);
-	if (!step->backend && service->rejects && s->met == HF_MET_FLOW &&
-	    hf_is_relayed_on_link(s)) {
+	if (!step->backend && service->rejects && meta->kind == HF_KIND_WHOLE &&
+	    hf_is_relayed_on_link(meta)) {
 		to->peer = hf_defer_refusal();
 		return to->peer ? hf_go_on() : hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	}
@@ -181,21 +184,22 @@ HF_INLINE struct hf_outcome hf_pass_to_node(__u16 peer, const struct hf_search_s
 }
 
 /* `cell` holds the flow's pin, if it has one. */
-HF_INLINE struct hf_outcome hf_take_step(const struct hf_seen *s, const struct hf_service *service,
+HF_INLINE struct hf_outcome hf_take_step(const struct hf_packet_meta *meta,
+					 const struct hf_service *service,
 					 const struct hf_search_facts *f,
 					 const struct hf_search_step *step, __u64 *cell,
 					 struct hf_target *to)
 {
 	switch (step->action) {
 	case HF_SEARCH_TRY:
-		hf_pin_guess(s, service, step->guess, step->backend);
+		hf_pin_guess(meta, service, step->guess, step->backend);
 		if (cell && step->backend == hf_pin_backend(step->pin))
-			hf_follow_pin(s, cell, step->pin, to);
+			hf_follow_pin(meta, cell, step->pin, to);
 		*to = (struct hf_target){ .backend = step->backend, .ttl = HF_RETURN_TTL };
-		hf_count(step->backend == s->named ? HF_COUNT_COOKIES : HF_COUNT_TRIES);
+		hf_count(step->backend == meta->cookie_backend ? HF_COUNT_COOKIES : HF_COUNT_TRIES);
 		return hf_go_on();
 	case HF_SEARCH_TRY_REST:
-		hf_record_scan_try(s->flow_hash, step->backend);
+		hf_record_scan_try(meta->flow_hash, step->backend);
 		*to = (struct hf_target){ .backend = step->backend,
 					  .ttl = HF_RETURN_TTL,
 					  .is_unlikely = true };
@@ -204,28 +208,28 @@ HF_INLINE struct hf_outcome hf_take_step(const struct hf_seen *s, const struct h
 	case HF_SEARCH_FOLLOW_PIN:
 		if (!cell || step->must_wait)
 			return hf_drop(HF_COUNT_DROP_STRAY);
-		hf_follow_pin(s, cell, step->pin, to);
+		hf_follow_pin(meta, cell, step->pin, to);
 		to->ttl = hf_last_ttl(step);
 		return hf_go_on();
 	case HF_SEARCH_ASK_PEER:
-		if (!s->hops && !hf_ask_within_limits(s, service))
+		if (!meta->hops && !hf_ask_within_limits(meta, service))
 			break;
-		if (s->returned_by && hf_risks_reset(f))
-			hf_note_failed_search(s);
+		if (meta->returned_by && hf_risks_reset(f))
+			hf_note_failed_search(meta);
 		return hf_pass_to_node(f->peer, step, to);
 	case HF_SEARCH_SEND_BACK:
 		return hf_pass_to_node(f->origin, step, to);
 	default:
 		break;
 	}
-	return hf_give_up(s, service, step, to);
+	return hf_give_up(meta, service, step, to);
 }
 
 /* Returns HF_GOES_ON and fills *to, or returns what happens to the packet instead. */
-HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_packet_meta *meta,
 					   struct hf_target *to)
 {
-	const struct hf_service *service = hf_service_of(s);
+	const struct hf_service *service = hf_service_of(meta);
 	const struct hf_search_facts *f = hf_current_facts();
 	__u64 pin = 0, *cell = NULL;
 	struct hf_search_step step;
@@ -233,48 +237,49 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_seen
 
 	if (!service || !f)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
-	if (s->is_filtered_out)
+	if (meta->is_filtered_out)
 		return hf_drop(HF_COUNT_DROP_DENIED);
-	if (s->may_have_pin && !service->is_stateless)
-		cell = hf_flow_find(hf_get_flow_table(), s->flow_hash, &pin);
+	if (meta->may_have_pin && !service->is_stateless)
+		cell = hf_flow_find(hf_get_flow_table(), meta->flow_hash, &pin);
 	pin = cell && hf_find_backend_for(service, hf_pin_backend(pin)) ? pin : 0;
 	__builtin_memset(&step, 0, sizeof(step));
-	if (!hf_read_search_facts(pin, !s->hops && hf_begins_flow(ctx, s, service)) ||
+	if (!hf_read_search_facts(pin, !meta->hops && hf_begins_flow(ctx, meta, service)) ||
 	    !hf_run_search(f, &step))
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	if (step.action == HF_SEARCH_REFUSE)
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	if (hf_take_refusal(s, f))
+	if (hf_take_refusal(meta, f))
 		return hf_go_on(); /* to no backend */
-	checked = step.action == HF_SEARCH_TRY || f->returned_by ? hf_check_unknown(s) : hf_go_on();
+	checked = step.action == HF_SEARCH_TRY || f->returned_by ? hf_check_unknown(meta)
+								 : hf_go_on();
 	if (!hf_goes_on(checked))
 		return checked;
 	if (f->returned_by)
-		hf_note_return(s, service, f, &step);
+		hf_note_return(meta, service, f, &step);
 	if (cell && step.pin != f->pin)
 		hf_pin_swap(cell, f->pin, step.pin);
 	if (step.asks_owners)
-		hf_ask_within_limits(s, service);
-	if (step.is_stray && hf_exceeds_stray_rate(s->flow_hash, service->id))
+		hf_ask_within_limits(meta, service);
+	if (step.is_stray && hf_exceeds_stray_rate(meta->flow_hash, service->id))
 		return hf_drop(HF_COUNT_DROP_STRAY);
-	return hf_take_step(s, service, f, &step, cell, to);
+	return hf_take_step(meta, service, f, &step, cell, to);
 }
 
 /* Handles a packet of an unknown flow that does not name its backend. */
 HF_INLINE struct hf_outcome hf_take_unknown(hf_context *ctx)
 {
 	const struct hf_cluster *c = hf_members();
-	struct hf_seen *s = hf_current_packet();
+	struct hf_packet_meta *meta = hf_current_packet();
 	struct hf_target to = {};
 	struct hf_outcome o;
 
-	if (!s)
+	if (!meta)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
-	if (!s->hops)
-		s->origin = c ? c->self : 0;
-	o = s->met == HF_MET_OTHER_FRAGMENT ? hf_follow_first(ctx, s, &to)
-					    : hf_find_target(ctx, s, &to);
-	return hf_goes_on(o) ? hf_send_to_target(ctx, c, s, &to) : o;
+	if (!meta->hops)
+		meta->origin = c ? c->self : 0;
+	o = meta->kind == HF_KIND_LATER_FRAGMENT ? hf_follow_first(ctx, meta, &to)
+						 : hf_find_target(ctx, meta, &to);
+	return hf_goes_on(o) ? hf_send_to_target(ctx, c, meta, &to) : o;
 }
 
 #endif

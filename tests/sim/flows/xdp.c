@@ -76,7 +76,7 @@ static struct hf_nexthop *find_next_hop(uint16_t host)
 static void *look_up_scratch(void *map)
 {
 	static struct hf_flow_cache recent_flows;
-	static struct hf_seen packet;
+	static struct hf_packet_meta packet;
 	static struct hf_search_facts facts;
 	static __u64 used_until;
 

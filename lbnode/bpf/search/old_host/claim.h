@@ -113,16 +113,16 @@ HF_INLINE struct hf_outcome hf_take_claim(hf_context *ctx)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	const struct hf_service_table *table = hf_services();
-	const struct hf_seen *s = hf_current_packet();
+	const struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_claim *claim;
 	__u16 choice = HF_NO_BACKEND;
 	struct hf_outcome checked;
 	__u64 flow_hash = 0;
 	__be16 port;
 
-	if (!table || !s)
+	if (!table || !meta)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
-	claim = hf_bytes_at(hf_l4(&s->packet, data) + HF_GUE_BYTES, sizeof(*claim), end);
+	claim = hf_bytes_at(hf_l4(&meta->packet, data) + HF_GUE_BYTES, sizeof(*claim), end);
 	if (!claim)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	port = claim->port;
@@ -130,8 +130,8 @@ HF_INLINE struct hf_outcome hf_take_claim(hf_context *ctx)
 	if (!hf_goes_on(checked))
 		return checked;
 	/* A claim that is sent again stays valid for a while, so there is a rate limit. */
-	if (hf_source_exceeds_rate(s->packet.source, s->packet.family, HF_LIMITED_CLAIMS) ||
-	    !hf_tell_claim(&s->packet, port, flow_hash, choice))
+	if (hf_source_exceeds_rate(meta->packet.source, meta->packet.family, HF_LIMITED_CLAIMS) ||
+	    !hf_tell_claim(&meta->packet, port, flow_hash, choice))
 		return hf_drop(HF_COUNT_DROP_CLAIM);
 	return hf_end_by(XDP_DROP, HF_COUNT_CLAIMS);
 }

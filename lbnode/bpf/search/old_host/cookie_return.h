@@ -17,44 +17,44 @@
 #define HF_COOKIE_TRIED_MS 2000
 #define HF_COOKIE_REST_MS  10000
 
-HF_INLINE __u64 *hf_find_tried(const struct hf_seen *s)
+HF_INLINE __u64 *hf_find_tried(const struct hf_packet_meta *meta)
 {
-	__u32 cell = hf_tried_cell(s->flow_hash);
+	__u32 cell = hf_tried_cell(meta->flow_hash);
 
 	return bpf_map_lookup_elem(&tried, &cell);
 }
 
 /* Whether the flow's cookie may be used: for the first time, or shortly after that. */
-HF_INLINE bool hf_may_try(const struct hf_seen *s)
+HF_INLINE bool hf_may_try(const struct hf_packet_meta *meta)
 {
-	__u64 *cell = hf_find_tried(s), last = cell ? *(volatile __u64 *)cell : 0;
+	__u64 *cell = hf_find_tried(meta), last = cell ? *(volatile __u64 *)cell : 0;
 	__u32 now = hf_clock_ms(), age = now - (__u32)last;
 
 	if (!cell)
 		return false;
-	if (last >> 32 == s->flow_hash >> 32 && age < HF_COOKIE_REST_MS)
+	if (last >> 32 == meta->flow_hash >> 32 && age < HF_COOKIE_REST_MS)
 		return age <= HF_COOKIE_TRIED_MS;
-	*(volatile __u64 *)cell = (s->flow_hash >> 32 << 32) | now;
+	*(volatile __u64 *)cell = (meta->flow_hash >> 32 << 32) | now;
 	return true;
 }
 
 /* The packet has come back, so the cookie is ignored for the flow's next ones. */
-HF_INLINE void hf_try_no_more(const struct hf_seen *s)
+HF_INLINE void hf_try_no_more(const struct hf_packet_meta *meta)
 {
-	__u64 *cell = hf_find_tried(s);
+	__u64 *cell = hf_find_tried(meta);
 
 	if (cell)
-		*(volatile __u64 *)cell = (s->flow_hash >> 32 << 32) |
+		*(volatile __u64 *)cell = (meta->flow_hash >> 32 << 32) |
 					  (__u32)(hf_clock_ms() - HF_COOKIE_TRIED_MS - 1);
 }
 
 /* Sends the packet to the backend that it names, and asks that backend to answer. */
 HF_INLINE struct hf_outcome hf_send_by_cookie(hf_context *ctx, const struct hf_cluster *c,
-					      const struct hf_seen *s,
+					      const struct hf_packet_meta *meta,
 					      const struct hf_backend *backend)
 {
-	struct hf_inner_info inner = hf_inner_of(&s->packet, s->flow_hash);
-	__u64 token = hf_token(c->self, hf_token_window(), s->flow_hash,
+	struct hf_inner_info inner = hf_inner_of(&meta->packet, meta->flow_hash);
+	__u64 token = hf_token(c->self, hf_token_window(), meta->flow_hash,
 			       (struct hf_key){ c->hop_key[0].k0, c->hop_key[0].k1 });
 	struct hf_gue_option option = {
 		.word = { bpf_htonl(HF_ENVELOPE_VERSION << 24 | HF_ENVELOPE_COOKIE << 16), token,
@@ -65,23 +65,23 @@ HF_INLINE struct hf_outcome hf_send_by_cookie(hf_context *ctx, const struct hf_c
 	return hf_transmit(ctx, &inner, backend, hf_as_gue(backend->encapsulation), &option);
 }
 
-HF_INLINE struct hf_outcome hf_ask_by_cookie(hf_context *ctx, struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_ask_by_cookie(hf_context *ctx, struct hf_packet_meta *meta,
 					     const struct hf_service *service,
 					     const struct hf_backend *backend)
 {
 	const struct hf_cluster *c = hf_members();
 
-	if (!hf_goes_on(hf_check_unknown(s)) ||
-	    (c && (hf_room_for_option(backend, s->packet.length) < HF_ASKING_WORDS ||
-		   !hf_may_try(s) || hf_exceeds_peer_rate())))
+	if (!hf_goes_on(hf_check_unknown(meta)) ||
+	    (c && (hf_room_for_option(backend, meta->packet.length) < HF_ASKING_WORDS ||
+		   !hf_may_try(meta) || hf_exceeds_peer_rate())))
 		return hf_hand_over(HF_IS_UNKNOWN);
 	hf_count(HF_COUNT_COOKIES);
 	if (c) {
-		hf_account_unknown(s, service, s->named);
-		return hf_send_by_cookie(ctx, c, s, backend);
+		hf_account_unknown(meta, service, meta->cookie_backend);
+		return hf_send_by_cookie(ctx, c, meta, backend);
 	}
-	hf_put_pin(s->flow_hash, hf_pin(s->flow_hash, s->named, HF_PIN_GUESS));
-	s->may_have_pin = true;
+	hf_put_pin(meta->flow_hash, hf_pin(meta->flow_hash, meta->cookie_backend, HF_PIN_GUESS));
+	meta->may_have_pin = true;
 	return hf_hand_over(HF_IS_UNKNOWN);
 }
 
@@ -123,7 +123,7 @@ HF_INLINE struct hf_outcome hf_unwrap_cookie_return(hf_context *ctx, const struc
 
 /* Handles a packet that a backend has sent back because it does not know the flow. The token proves
  * that this node sent the packet to a backend. */
-HF_INLINE struct hf_outcome hf_take_cookie_return(hf_context *ctx, struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_take_cookie_return(hf_context *ctx, struct hf_packet_meta *meta,
 						  const struct hf_cluster *c)
 {
 	struct hf_token token = {};
@@ -131,15 +131,15 @@ HF_INLINE struct hf_outcome hf_take_cookie_return(hf_context *ctx, struct hf_see
 
 	if (!c)
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	o = hf_unwrap_cookie_return(ctx, &s->packet, &token);
+	o = hf_unwrap_cookie_return(ctx, &meta->packet, &token);
 	if (!hf_goes_on(o))
 		return o;
-	if (hf_read_frame(ctx) != HF_PARSED_FLOW || !hf_find_flow(&s->packet, HF_MET_FLOW))
+	if (hf_read_frame(ctx) != HF_PARSED_FLOW || !hf_find_flow(&meta->packet, HF_KIND_WHOLE))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
-	if (!hf_token_is_good(c, &token, s->flow_hash))
+	if (!hf_token_is_good(c, &token, meta->flow_hash))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE_TAG);
 	hf_count(HF_COUNT_COOKIES_RETURNED);
-	hf_try_no_more(s);
+	hf_try_no_more(meta);
 	return hf_hand_over(HF_IS_UNKNOWN);
 }
 

@@ -14,17 +14,18 @@
 /* Writes the other backend that the flow may belong to into the option. This is the slot's previous
  * backend or, if `backend` is a guess from before the slot changed, the slot's choice. Returns the
  * number of words written; 0: there is no other backend. */
-HF_INLINE __u32 hf_name_other(struct hf_gue_option *option, const struct hf_seen *s, __u16 backend)
+HF_INLINE __u32 hf_name_other(struct hf_gue_option *option, const struct hf_packet_meta *meta,
+			      __u16 backend)
 {
-	const struct hf_service *service = hf_service_of(s);
+	const struct hf_service *service = hf_service_of(meta);
 	const struct hf_slot *slot;
 	const struct hf_backend *other;
 	__u32 entropy;
 
-	if (!service || !service->has_last_chance || s->flow_protocol != IPPROTO_TCP ||
-	    (s->met != HF_MET_FLOW && s->met != HF_MET_ICMP))
+	if (!service || !service->has_last_chance || meta->flow_protocol != IPPROTO_TCP ||
+	    (meta->kind != HF_KIND_WHOLE && meta->kind != HF_KIND_ICMP_ERROR))
 		return 0;
-	slot = hf_find_slot(service, s->chooser);
+	slot = hf_find_slot(service, meta->chooser);
 	if (!slot)
 		return 0;
 	other = hf_find_backend_for(service,
@@ -32,11 +33,11 @@ HF_INLINE __u32 hf_name_other(struct hf_gue_option *option, const struct hf_seen
 	if (!other || hf_is_direct(other->encapsulation))
 		return 0;
 	/* It has been tried, or it has had no connection here for a while. */
-	if (s->was_returned &&
+	if (meta->was_returned &&
 	    (other->return_support ||
 	     (slot->home == slot->backend && !(slot->flags & ~HF_SLOT_UDP_EXCEPTIONS))))
 		return 0;
-	entropy = (__u32)(s->flow_hash >> 8) & other->entropy_mask;
+	entropy = (__u32)(meta->flow_hash >> 8) & other->entropy_mask;
 	option->word[0] = bpf_htonl(HF_ENVELOPE_VERSION << 24 | HF_ENVELOPE_LAST_CHANCE << 16 |
 				    bpf_ntohs(other->gue_port));
 	if (hf_is_over_ipv4(other->encapsulation)) {
@@ -56,15 +57,15 @@ HF_INLINE __u32 hf_name_other(struct hf_gue_option *option, const struct hf_seen
  * backend's name, which has `words` words. Returns the number of words added. 0: this node has no
  * key for tokens, or `to` is not known to understand questions. An old lbhost would not even read
  * the name then. */
-HF_INLINE __u32 hf_put_question(struct hf_gue_option *option, __u32 words, const struct hf_seen *s,
-				const struct hf_backend *to)
+HF_INLINE __u32 hf_put_question(struct hf_gue_option *option, __u32 words,
+				const struct hf_packet_meta *meta, const struct hf_backend *to)
 {
 	const struct hf_cluster *c = hf_members();
 	__u64 token;
 
-	if (!c || !c->hop_key_count || !to->supports_claims || s->met == HF_MET_ICMP)
+	if (!c || !c->hop_key_count || !to->supports_claims || meta->kind == HF_KIND_ICMP_ERROR)
 		return 0;
-	token = hf_token(c->self, hf_token_window(), s->flow_hash,
+	token = hf_token(c->self, hf_token_window(), meta->flow_hash,
 			 (struct hf_key){ c->hop_key[0].k0, c->hop_key[0].k1 });
 	if (words == HF_LAST_CHANCE4_WORDS) {
 		option->word[HF_LAST_CHANCE4_WORDS] = token;
@@ -87,16 +88,16 @@ HF_INLINE __u32 hf_room_for_option(const struct hf_backend *to, __u32 length)
 
 /* Writes as much into the option as fits: the other backend's name and the
  * question, the name alone, or nothing. Returns the number of words written. */
-HF_INLINE __u32 hf_put_last_chance(struct hf_gue_option *option, const struct hf_seen *s,
+HF_INLINE __u32 hf_put_last_chance(struct hf_gue_option *option, const struct hf_packet_meta *meta,
 				   const struct hf_backend *to, __u16 id)
 {
-	const __u32 room = hf_room_for_option(to, s->packet.length);
-	__u32 name = hf_name_other(option, s, id), question;
+	const __u32 room = hf_room_for_option(to, meta->packet.length);
+	__u32 name = hf_name_other(option, meta, id), question;
 
 	if (!name || name > room || hf_is_direct(to->encapsulation))
 		return 0;
 	hf_count(HF_COUNT_LAST_CHANCES);
-	question = hf_put_question(option, name, s, to);
+	question = hf_put_question(option, name, meta, to);
 	if (!question || name + question > room)
 		return name;
 	option->word[0] = (option->word[0] & bpf_htonl(0xff00ffff)) |
