@@ -51,7 +51,7 @@ static void begin_session(struct hf_probing *g, const Holdfast__ProbeAsk *ask,
 	const uint32_t routers = hf_vip_probes_routers(v, goal->address.family)->count;
 	struct hf_vip_probe payload = { .sender = ask->sender,
 					.session = ask->session,
-					.kind = HF_VIP_PROBE_BY_HAND };
+					.kind = HF_VIP_PROBE_MANUAL };
 
 	close_sockets(g);
 	if (!g->session)

@@ -144,7 +144,7 @@ static void take_vip_probe(void *context, const struct hf_vip_probe *probe)
 	const bool is_own = probe->sender == v->sender && probe->router < HF_ROUTERS_MAX;
 	uint32_t family = probe->session;
 
-	if (probe->kind == HF_VIP_PROBE_BY_HAND) {
+	if (probe->kind == HF_VIP_PROBE_MANUAL) {
 		v->by_hand.probe[v->by_hand.next++ % HF_PROBES_BY_HAND] = *probe;
 		return;
 	}

@@ -22,32 +22,32 @@
 #include "lib/packet/icmp.h"
 
 /* RFC 791's upper bound of 15 s. After that, an id may be used again. */
-#define HF_DATAGRAM_US	15000000
-#define HF_DATAGRAM_MAX 65535
+#define HF_DATAGRAM_TIMEOUT_US 15000000
+#define HF_DATAGRAM_MAX	       65535
 
 /* A hash of the fields that identify a datagram: RFC 791 section 3.2, RFC 8200 section 4.5. Not
  * static: the verifier looks at it once. */
-__attribute__((noinline)) __u64 hf_datagram(const struct hf_packet *p)
+__attribute__((noinline)) __u64 hf_datagram_key(const struct hf_packet *p)
 {
-	struct hf_sip s;
+	struct hf_sip sip;
 	__u8 protocol;
 
 	if (!p)
 		return 0;
 	protocol = p->family == 4 ? p->protocol : 0;
-	hf_sip_start(&s, (struct hf_key){ flow_key.k0, flow_key.k1 });
+	hf_sip_start(&sip, (struct hf_key){ flow_key.k0, flow_key.k1 });
 	for (int i = 0; i < (p->family == 4 ? 1 : 4); i++)
-		hf_sip_word(&s, (__u64)p->source[i] << 32 | p->destination[i]);
-	hf_sip_word(&s, (__u64)p->family << 56 | (__u64)protocol << 32 | p->fragment_id);
-	return hf_sip_end(&s);
+		hf_sip_word(&sip, (__u64)p->source[i] << 32 | p->destination[i]);
+	hf_sip_word(&sip, (__u64)p->family << 56 | (__u64)protocol << 32 | p->fragment_id);
+	return hf_sip_end(&sip);
 }
 
 /* Linux 6.1's verifier forgets the bounds of a length that was kept on the stack, and understands
  * only two separate comparisons. So the compiler must neither remove nor merge them. */
-HF_INLINE bool hf_copy_frame(hf_context *ctx, __u8 *to, __u32 room, __u64 length)
+HF_INLINE bool hf_copy_frame(hf_context *ctx, __u8 *to, __u32 capacity, __u64 length)
 {
 	HF_OPAQUE(length);
-	if (length > room)
+	if (length > capacity)
 		return false;
 	HF_OPAQUE(length);
 	return length >= ETH_HLEN && hf_load_bytes(ctx, 0, to, length) == 0;
@@ -55,18 +55,19 @@ HF_INLINE bool hf_copy_frame(hf_context *ctx, __u8 *to, __u32 room, __u64 length
 
 /* Gives a copy of the packet to lbnode, which holds it. The packet is counted as `held_as`, or as
  * `lost_as` if it can't be held. */
-HF_INLINE struct hf_outcome hf_hold(hf_context *ctx, const struct hf_packet_meta *meta,
-				    enum hf_counter held_as, enum hf_counter lost_as)
+HF_INLINE struct hf_outcome hf_hold_packet(hf_context *ctx, const struct hf_packet_meta *meta,
+					   enum hf_counter held_counter,
+					   enum hf_counter drop_counter)
 {
 	__u64 length = hf_frame_length(ctx);
 	struct hf_held_packet *h;
 
 	if (length < ETH_HLEN || length > HF_HELD_BYTES_MAX ||
 	    hf_source_exceeds_rate(meta->packet.source, meta->packet.family, HF_LIMITED_FRAGMENTS))
-		return hf_drop(lost_as);
+		return hf_drop(drop_counter);
 	h = bpf_ringbuf_reserve(&held, sizeof(*h), 0);
 	if (!h)
-		return hf_drop(lost_as);
+		return hf_drop(drop_counter);
 	h->datagram_key = meta->datagram_key;
 	h->ifindex = hf_arrived_on(ctx);
 	h->length = length;
@@ -75,34 +76,34 @@ HF_INLINE struct hf_outcome hf_hold(hf_context *ctx, const struct hf_packet_meta
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	}
 	bpf_ringbuf_submit(h, 0);
-	return hf_end_by(XDP_DROP, held_as);
+	return hf_end_by(XDP_DROP, held_counter);
 }
 
-HF_INLINE void hf_note_datagram(const struct hf_packet_meta *meta, struct hf_datagram_entry note)
+HF_INLINE void hf_store_datagram(const struct hf_packet_meta *meta, struct hf_datagram_entry entry)
 {
-	note.seen_us = hf_coarse_us();
-	hf_growing_update(fragments, &meta->datagram_key, &note);
+	entry.seen_us = hf_coarse_us();
+	hf_growing_update(fragments, &meta->datagram_key, &entry);
 }
 
 /* The note of the packet's datagram, or NULL. A stale one is deleted, since lbnode would take it
  * for a new one. */
-HF_INLINE const struct hf_datagram_entry *hf_find_note(const struct hf_packet_meta *meta)
+HF_INLINE const struct hf_datagram_entry *hf_lookup_datagram(const struct hf_packet_meta *meta)
 {
-	const struct hf_datagram_entry *note = hf_growing_lookup(fragments, &meta->datagram_key);
+	const struct hf_datagram_entry *entry = hf_growing_lookup(fragments, &meta->datagram_key);
 
-	if (!note || hf_coarse_us() - note->seen_us <= HF_DATAGRAM_US)
-		return note;
+	if (!entry || hf_coarse_us() - entry->seen_us <= HF_DATAGRAM_TIMEOUT_US)
+		return entry;
 	hf_growing_delete(fragments, &meta->datagram_key);
 	return NULL;
 }
 
 /* Whether the first fragment has gone to a backend that keeps it. */
-HF_INLINE bool hf_is_placed(const struct hf_datagram_entry *note)
+HF_INLINE bool hf_has_final_backend(const struct hf_datagram_entry *entry)
 {
-	return note && note->backend && !note->peer && !note->ttl;
+	return entry && entry->backend && !entry->peer && !entry->ttl;
 }
 
-HF_INLINE struct hf_outcome hf_take_first_fragment(hf_context *ctx, struct hf_packet_meta *meta)
+HF_INLINE struct hf_outcome hf_handle_first_fragment(hf_context *ctx, struct hf_packet_meta *meta)
 {
 	enum hf_parsed parsed = hf_read_first_fragment(ctx);
 
@@ -116,14 +117,14 @@ HF_INLINE struct hf_outcome hf_take_first_fragment(hf_context *ctx, struct hf_pa
 	if (drops_other_ports)
 		return hf_drop(HF_COUNT_DROP_NO_SERVICE);
 	/* The kernel gets the rest, too. */
-	hf_note_datagram(meta, (struct hf_datagram_entry){ .backend = HF_NO_BACKEND });
+	hf_store_datagram(meta, (struct hf_datagram_entry){ .backend = HF_NO_BACKEND });
 	return hf_pass();
 }
 
-HF_INLINE struct hf_outcome hf_place_fragment(hf_context *ctx, const struct hf_packet_meta *meta,
-					      const struct hf_datagram_entry *note)
+HF_INLINE struct hf_outcome hf_forward_fragment(hf_context *ctx, const struct hf_packet_meta *meta,
+						const struct hf_datagram_entry *entry)
 {
-	const struct hf_flow f = { .packet = &meta->packet, .backend_id = note->backend };
+	const struct hf_flow f = { .packet = &meta->packet, .backend_id = entry->backend };
 	const struct hf_backend *backend = hf_find_backend(f.backend_id);
 	struct hf_inner_info inner = hf_inner_of(&meta->packet, meta->datagram_key);
 
@@ -131,28 +132,28 @@ HF_INLINE struct hf_outcome hf_place_fragment(hf_context *ctx, const struct hf_p
 		return hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	hf_account_to_backend(f.backend_id, &f);
 	hf_count(HF_COUNT_FRAGMENTS_PLACED);
-	inner.ttl = note->ttl;
+	inner.ttl = entry->ttl;
 	return hf_transmit(ctx, &inner, backend, backend->encapsulation, NULL);
 }
 
-HF_INLINE struct hf_outcome hf_take_other_fragment(hf_context *ctx, struct hf_packet_meta *meta,
-						   bool is_held)
+HF_INLINE struct hf_outcome hf_handle_later_fragment(hf_context *ctx, struct hf_packet_meta *meta,
+						     bool is_held)
 {
-	const struct hf_datagram_entry *note = hf_find_note(meta);
+	const struct hf_datagram_entry *entry = hf_lookup_datagram(meta);
 
-	if (is_held && (!note || note->split_length))
+	if (is_held && (!entry || entry->split_length))
 		return hf_drop(HF_COUNT_DROP_FRAGMENT);
-	if (!note || note->split_length || note->peer) {
+	if (!entry || entry->split_length || entry->peer) {
 		hf_note_other_fragment(meta);
 		return hf_hand_over(HF_IS_UNKNOWN);
 	}
-	return note->backend ? hf_place_fragment(ctx, meta, note) : hf_pass();
+	return entry->backend ? hf_forward_fragment(ctx, meta, entry) : hf_pass();
 }
 
 /* `is_held`: lbnode has held or made the fragment, which is now either forwarded or dropped. The
  * kernel gets fragments to other addresses than VIPs, and fragments of ICMP, which are large pings.
  */
-HF_INLINE struct hf_outcome hf_take_fragment(hf_context *ctx, bool is_held)
+HF_INLINE struct hf_outcome hf_handle_fragment(hf_context *ctx, bool is_held)
 {
 	const struct hf_service_table *table = hf_services();
 	struct hf_packet_meta *meta = hf_current_packet();
@@ -166,18 +167,18 @@ HF_INLINE struct hf_outcome hf_take_fragment(hf_context *ctx, bool is_held)
 	/* The headers may exceed the packet, but not by so much that this goes wrong. */
 	if (p->fragment_offset * 8 + p->length - p->l4_offset > HF_DATAGRAM_MAX)
 		return hf_drop(HF_COUNT_DROP_MALFORMED);
-	meta->datagram_key = hf_datagram(p);
+	meta->datagram_key = hf_datagram_key(p);
 	/* A part of a repeated first fragment must go where the datagram has gone already. */
-	if (p->fragment_offset || (is_held && hf_is_placed(hf_find_note(meta))))
-		return hf_take_other_fragment(ctx, meta, is_held);
-	return hf_take_first_fragment(ctx, meta);
+	if (p->fragment_offset || (is_held && hf_has_final_backend(hf_lookup_datagram(meta))))
+		return hf_handle_later_fragment(ctx, meta, is_held);
+	return hf_handle_first_fragment(ctx, meta);
 }
 
 /* Finds the datagram of a fragment that has come out of a tunnel, and the flow of a first one.
  * False: it is malformed. */
 HF_INLINE bool hf_classify_fragment(hf_context *ctx, struct hf_packet_meta *meta)
 {
-	meta->datagram_key = hf_datagram(&meta->packet);
+	meta->datagram_key = hf_datagram_key(&meta->packet);
 	if (meta->packet.fragment_offset) {
 		hf_note_other_fragment(meta);
 		return true;

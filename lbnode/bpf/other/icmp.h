@@ -45,9 +45,9 @@ HF_INLINE void hf_write_echo6(const struct hf_packet *p, struct ipv6hdr *ip, str
 		hf_checksum_replace_any(icmp->checksum, HF_ICMP6_ECHO, HF_ICMP6_ECHO_REPLY);
 }
 
-HF_INLINE struct hf_outcome hf_answer_echo(hf_context *ctx, const struct hf_packet *p,
-					   const struct hf_service_table *table,
-					   struct hf_icmp *icmp)
+HF_INLINE struct hf_outcome hf_reply_to_echo(hf_context *ctx, const struct hf_packet *p,
+					     const struct hf_service_table *table,
+					     struct hf_icmp *icmp)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end, *ip;
 
@@ -64,7 +64,7 @@ HF_INLINE struct hf_outcome hf_answer_echo(hf_context *ctx, const struct hf_pack
 				 : hf_drop(HF_COUNT_DROP_INTERNAL);
 }
 
-HF_INLINE bool hf_is_about_its_receiver(const struct hf_packet *p, const struct hf_packet *flow)
+HF_INLINE bool hf_quotes_own_destination(const struct hf_packet *p, const struct hf_packet *flow)
 {
 	return hf_pair(p->destination) == hf_pair(flow->destination) &&
 	       hf_pair(p->destination + 2) == hf_pair(flow->destination + 2);
@@ -72,9 +72,9 @@ HF_INLINE bool hf_is_about_its_receiver(const struct hf_packet *p, const struct 
 
 /* Sends an error about the flow in `r` where the flow's next packet would go. `flow`: a packet of
  * that flow from the client. */
-HF_INLINE struct hf_outcome hf_forward_error(hf_context *ctx, struct hf_packet_meta *meta,
-					     struct hf_flow *f, struct hf_cached_flow *cached,
-					     const struct hf_packet *flow, __u8 family)
+HF_INLINE struct hf_outcome hf_forward_icmp_error(hf_context *ctx, struct hf_packet_meta *meta,
+						  struct hf_flow *f, struct hf_cached_flow *cached,
+						  const struct hf_packet *flow, __u8 family)
 {
 	const enum hf_decision decision = hf_decide(cached, f, 0, family);
 	const bool is_known = decision == HF_FOLLOW_PIN || decision == HF_FOLLOW_SLOT;
@@ -93,8 +93,8 @@ HF_INLINE struct hf_outcome hf_forward_error(hf_context *ctx, struct hf_packet_m
 }
 
 /* `family`: the packet's, as a constant, so that IPv4 addresses take one register. */
-HF_INLINE struct hf_outcome hf_take_error(hf_context *ctx, struct hf_packet_meta *meta,
-					  const struct hf_service_table *table, __u8 family)
+HF_INLINE struct hf_outcome hf_handle_icmp_error(hf_context *ctx, struct hf_packet_meta *meta,
+						 const struct hf_service_table *table, __u8 family)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	struct hf_flow f = { .packet = &meta->packet, .table = table };
@@ -111,7 +111,7 @@ HF_INLINE struct hf_outcome hf_take_error(hf_context *ctx, struct hf_packet_meta
 	f.service = hf_service_find(table, &flow);
 	if (!f.service)
 		return hf_pass();
-	if (!hf_is_about_its_receiver(f.packet, &flow))
+	if (!hf_quotes_own_destination(f.packet, &flow))
 		return hf_refuse(table, f.packet, HF_COUNT_DROP_ICMP);
 	if (!hf_source_is_sound(table, f.packet->source, family))
 		return hf_drop(HF_COUNT_DROP_SOURCE);
@@ -125,12 +125,12 @@ HF_INLINE struct hf_outcome hf_take_error(hf_context *ctx, struct hf_packet_meta
 	hf_bucket_touch(hf_get_flow_table(), hf_home_bucket(f.flow_hash, bucket_count));
 	if (hf_source_exceeds_rate(f.packet->source, family, HF_LIMITED_ERRORS))
 		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);
-	return hf_forward_error(ctx, meta, &f, cached, &flow, family);
+	return hf_forward_icmp_error(ctx, meta, &f, cached, &flow, family);
 }
 
 /* Handles ICMP to any address. The kernel gets what is not for a VIP. */
-HF_INLINE struct hf_outcome hf_take_icmp(hf_context *ctx, struct hf_packet_meta *meta,
-					 const struct hf_service_table *table)
+HF_INLINE struct hf_outcome hf_handle_icmp(hf_context *ctx, struct hf_packet_meta *meta,
+					   const struct hf_service_table *table)
 {
 	const struct hf_packet *p = &meta->packet;
 	struct hf_icmp *icmp = hf_bytes_at(hf_l4(p, (void *)(long)ctx->data), sizeof(*icmp),
@@ -140,10 +140,10 @@ HF_INLINE struct hf_outcome hf_take_icmp(hf_context *ctx, struct hf_packet_meta 
 		return hf_refuse(table, p, HF_COUNT_DROP_MALFORMED);
 	switch (hf_icmp_kind(p->family, icmp)) {
 	case HF_ICMP_IS_ECHO:
-		return hf_answer_echo(ctx, p, table, icmp);
+		return hf_reply_to_echo(ctx, p, table, icmp);
 	case HF_ICMP_IS_ERROR:
-		return p->family == 4 ? hf_take_error(ctx, meta, table, 4)
-				      : hf_take_error(ctx, meta, table, 6);
+		return p->family == 4 ? hf_handle_icmp_error(ctx, meta, table, 4)
+				      : hf_handle_icmp_error(ctx, meta, table, 6);
 	default:
 		return hf_pass();
 	}

@@ -7,7 +7,7 @@
 #ifndef HF_LBNODE_BPF_REJECT_H
 #define HF_LBNODE_BPF_REJECT_H
 
-#include "lbnode/bpf/other/answer.h"
+#include "lbnode/bpf/other/reply.h"
 #include "lbnode/bpf/maps/rate_limit.h"
 
 #define HF_ICMP4_PORT_CODE 3
@@ -37,9 +37,9 @@ struct hf_unreachable6 {
 };
 
 /* The reset that answers the segment, without its checksum. */
-HF_INLINE struct tcphdr hf_reset_to(const struct hf_packet *p, const struct tcphdr *tcp)
+HF_INLINE struct tcphdr hf_make_reset_header(const struct hf_packet *p, const struct tcphdr *tcp)
 {
-	__u32 taken = p->length - p->l4_offset - tcp->doff * 4 + tcp->syn + tcp->fin;
+	__u32 sequence_length = p->length - p->l4_offset - tcp->doff * 4 + tcp->syn + tcp->fin;
 	struct tcphdr reset = {
 		.source = tcp->dest,
 		.dest = tcp->source,
@@ -51,76 +51,77 @@ HF_INLINE struct tcphdr hf_reset_to(const struct hf_packet *p, const struct tcph
 		reset.seq = tcp->ack_seq;
 	} else {
 		reset.ack = 1;
-		reset.ack_seq = bpf_htonl(bpf_ntohl(tcp->seq) + taken);
+		reset.ack_seq = bpf_htonl(bpf_ntohl(tcp->seq) + sequence_length);
 	}
 	return reset;
 }
 
 /* Turns the segment's frame into the reset, which is never longer. */
-HF_INLINE bool hf_reset(hf_context *ctx, const struct hf_packet *p)
+HF_INLINE bool hf_reply_with_reset(hf_context *ctx, const struct hf_packet *p)
 {
 	const struct tcphdr *tcp = hf_bytes_at(hf_l4(p, (void *)(long)ctx->data), sizeof(*tcp),
 					       (void *)(long)ctx->data_end);
 	__u64 l2 = p->l2_length,
 	      ip = p->family == 4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
-	struct hf_reset4 *answer4;
-	struct hf_reset6 *answer6;
+	struct hf_reset4 *reply4;
+	struct hf_reset6 *reply6;
 	struct tcphdr reset;
 	void *end;
 
 	if (!tcp || tcp->rst)
 		return false;
-	reset = hf_reset_to(p, tcp);
+	reset = hf_make_reset_header(p, tcp);
 	if (hf_set_length(ctx, l2 + ip + sizeof(reset)) || !hf_swap_macs(ctx))
 		return false;
 	end = (void *)(long)ctx->data_end;
 	if (p->family == 4) {
-		answer4 = hf_bytes_at(hf_l3(p, (void *)(long)ctx->data), sizeof(*answer4), end);
-		if (!answer4)
+		reply4 = hf_bytes_at(hf_l3(p, (void *)(long)ctx->data), sizeof(*reply4), end);
+		if (!reply4)
 			return false;
-		hf_write_answer4(&answer4->ip, p, IPPROTO_TCP, sizeof(*answer4));
-		answer4->tcp = reset;
-		answer4->tcp.check =
-			hf_sum(&answer4->tcp, sizeof(reset),
-			       (__u64)p->source[0] + p->destination[0] + bpf_htonl(IPPROTO_TCP) +
-				       bpf_htonl(sizeof(reset)));
+		hf_write_reply4(&reply4->ip, p, IPPROTO_TCP, sizeof(*reply4));
+		reply4->tcp = reset;
+		reply4->tcp.check =
+			hf_csum_bytes(&reply4->tcp, sizeof(reset),
+				      (__u64)p->source[0] + p->destination[0] +
+					      bpf_htonl(IPPROTO_TCP) + bpf_htonl(sizeof(reset)));
 		return true;
 	}
-	answer6 = hf_bytes_at(hf_l3(p, (void *)(long)ctx->data), sizeof(*answer6), end);
-	if (!answer6)
+	reply6 = hf_bytes_at(hf_l3(p, (void *)(long)ctx->data), sizeof(*reply6), end);
+	if (!reply6)
 		return false;
-	answer6->tcp = reset;
-	answer6->tcp.check = hf_sum(&answer6->tcp, sizeof(reset),
-				    hf_write_answer6(&answer6->ip, p, IPPROTO_TCP, sizeof(reset)));
+	reply6->tcp = reset;
+	reply6->tcp.check =
+		hf_csum_bytes(&reply6->tcp, sizeof(reset),
+			      hf_write_reply6(&reply6->ip, p, IPPROTO_TCP, sizeof(reset)));
 	return true;
 }
 
-HF_INLINE bool hf_tell_unreachable(hf_context *ctx, const struct hf_packet *p)
+HF_INLINE bool hf_reply_unreachable(hf_context *ctx, const struct hf_packet *p)
 {
-	struct hf_unreachable4 *answer4;
-	struct hf_unreachable6 *answer6;
+	struct hf_unreachable4 *reply4;
+	struct hf_unreachable6 *reply6;
 	__u64 sum;
 
 	if (p->family == 4) {
-		answer4 = hf_make_answer(ctx, p, sizeof(answer4->quote),
-					 sizeof(*answer4) - sizeof(answer4->quote));
-		if (!answer4)
+		reply4 = hf_resize_for_reply(ctx, p, sizeof(reply4->quote),
+					     sizeof(*reply4) - sizeof(reply4->quote));
+		if (!reply4)
 			return false;
-		hf_write_answer4(&answer4->ip, p, IPPROTO_ICMP, sizeof(*answer4));
-		hf_write_error(&answer4->icmp, HF_ICMP4_UNREACHABLE, HF_ICMP4_PORT_CODE, 0);
-		answer4->icmp.checksum =
-			hf_sum(&answer4->icmp, sizeof(answer4->icmp) + sizeof(answer4->quote), 0);
+		hf_write_reply4(&reply4->ip, p, IPPROTO_ICMP, sizeof(*reply4));
+		hf_write_icmp_error(&reply4->icmp, HF_ICMP4_UNREACHABLE, HF_ICMP4_PORT_CODE, 0);
+		reply4->icmp.checksum = hf_csum_bytes(
+			&reply4->icmp, sizeof(reply4->icmp) + sizeof(reply4->quote), 0);
 		return true;
 	}
-	answer6 = hf_make_answer(ctx, p, sizeof(answer6->quote),
-				 sizeof(*answer6) - sizeof(answer6->quote));
-	if (!answer6)
+	reply6 = hf_resize_for_reply(ctx, p, sizeof(reply6->quote),
+				     sizeof(*reply6) - sizeof(reply6->quote));
+	if (!reply6)
 		return false;
-	sum = hf_write_answer6(&answer6->ip, p, IPPROTO_ICMPV6,
-			       sizeof(answer6->icmp) + sizeof(answer6->quote));
-	hf_write_error(&answer6->icmp, HF_ICMP6_UNREACHABLE, HF_ICMP6_PORT_CODE, 0);
-	answer6->icmp.checksum =
-		hf_sum(&answer6->icmp, sizeof(answer6->icmp) + sizeof(answer6->quote), sum);
+	sum = hf_write_reply6(&reply6->ip, p, IPPROTO_ICMPV6,
+			      sizeof(reply6->icmp) + sizeof(reply6->quote));
+	hf_write_icmp_error(&reply6->icmp, HF_ICMP6_UNREACHABLE, HF_ICMP6_PORT_CODE, 0);
+	reply6->icmp.checksum =
+		hf_csum_bytes(&reply6->icmp, sizeof(reply6->icmp) + sizeof(reply6->quote), sum);
 	return true;
 }
 
@@ -129,7 +130,7 @@ HF_INLINE struct hf_outcome hf_reject(hf_context *ctx)
 {
 	const struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_packet *p;
-	bool told;
+	bool has_replied;
 
 	if (!meta)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
@@ -137,13 +138,14 @@ HF_INLINE struct hf_outcome hf_reject(hf_context *ctx)
 	if (hf_source_exceeds_rate(p->source, p->family, HF_LIMITED_REPLIES))
 		return hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	if (p->protocol == IPPROTO_TCP)
-		told = hf_reset(ctx, p);
+		has_replied = hf_reply_with_reset(ctx, p);
 	else /* with options or extension headers, the quote would end before the ports */
-		told = p->protocol == IPPROTO_UDP &&
-		       p->l4_offset ==
-			       (p->family == 4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr)) &&
-		       hf_tell_unreachable(ctx, p);
-	return told ? hf_end_by(XDP_TX, HF_COUNT_REJECTED) : hf_drop(HF_COUNT_DROP_NO_BACKEND);
+		has_replied = p->protocol == IPPROTO_UDP &&
+			      p->l4_offset == (p->family == 4 ? sizeof(struct iphdr)
+							      : sizeof(struct ipv6hdr)) &&
+			      hf_reply_unreachable(ctx, p);
+	return has_replied ? hf_end_by(XDP_TX, HF_COUNT_REJECTED)
+			   : hf_drop(HF_COUNT_DROP_NO_BACKEND);
 }
 
 #endif

@@ -13,7 +13,7 @@
 #ifndef HF_LBNODE_BPF_TOO_BIG_H
 #define HF_LBNODE_BPF_TOO_BIG_H
 
-#include "lbnode/bpf/other/answer.h"
+#include "lbnode/bpf/other/reply.h"
 #include "lbnode/bpf/other/fragment.h"
 
 /* If lbnode has missed four turns, it may never read a copy. */
@@ -35,42 +35,44 @@ struct hf_too_big6 {
 	__u8 quote[HF_QUOTE6];
 };
 
-HF_INLINE void hf_write_too_big4(struct hf_too_big4 *answer, const struct hf_packet *p, __u16 mtu)
+HF_INLINE void hf_write_too_big4(struct hf_too_big4 *reply, const struct hf_packet *p, __u16 mtu)
 {
-	hf_write_answer4(&answer->ip, p, IPPROTO_ICMP, sizeof(*answer));
-	hf_write_error(&answer->icmp, HF_ICMP4_UNREACHABLE, HF_ICMP4_TOO_BIG_CODE, mtu);
-	answer->icmp.checksum =
-		hf_sum(&answer->icmp, sizeof(answer->icmp) + sizeof(answer->quote), 0);
+	hf_write_reply4(&reply->ip, p, IPPROTO_ICMP, sizeof(*reply));
+	hf_write_icmp_error(&reply->icmp, HF_ICMP4_UNREACHABLE, HF_ICMP4_TOO_BIG_CODE, mtu);
+	reply->icmp.checksum =
+		hf_csum_bytes(&reply->icmp, sizeof(reply->icmp) + sizeof(reply->quote), 0);
 }
 
-HF_INLINE void hf_write_too_big6(struct hf_too_big6 *answer, const struct hf_packet *p, __u16 mtu)
+HF_INLINE void hf_write_too_big6(struct hf_too_big6 *reply, const struct hf_packet *p, __u16 mtu)
 {
-	const __u32 length = sizeof(answer->icmp) + sizeof(answer->quote);
-	__u64 sum = hf_write_answer6(&answer->ip, p, IPPROTO_ICMPV6, length);
+	const __u32 length = sizeof(reply->icmp) + sizeof(reply->quote);
+	__u64 sum = hf_write_reply6(&reply->ip, p, IPPROTO_ICMPV6, length);
 
-	hf_write_error(&answer->icmp, HF_ICMP6_TOO_BIG, 0, mtu);
-	answer->icmp.checksum = hf_sum(&answer->icmp, length, sum);
+	hf_write_icmp_error(&reply->icmp, HF_ICMP6_TOO_BIG, 0, mtu);
+	reply->icmp.checksum = hf_csum_bytes(&reply->icmp, length, sum);
 }
 
 HF_INLINE bool hf_write_too_big(hf_context *ctx, const struct hf_packet *p, __u16 mtu)
 {
-	void *answer;
+	void *reply;
 
 	if (p->family == 4) {
-		answer = hf_make_answer(ctx, p, HF_QUOTE4, sizeof(struct hf_too_big4) - HF_QUOTE4);
-		if (answer)
-			hf_write_too_big4(answer, p, mtu);
+		reply = hf_resize_for_reply(ctx, p, HF_QUOTE4,
+					    sizeof(struct hf_too_big4) - HF_QUOTE4);
+		if (reply)
+			hf_write_too_big4(reply, p, mtu);
 	} else {
-		answer = hf_make_answer(ctx, p, HF_QUOTE6, sizeof(struct hf_too_big6) - HF_QUOTE6);
-		if (answer)
-			hf_write_too_big6(answer, p, mtu);
+		reply = hf_resize_for_reply(ctx, p, HF_QUOTE6,
+					    sizeof(struct hf_too_big6) - HF_QUOTE6);
+		if (reply)
+			hf_write_too_big6(reply, p, mtu);
 	}
-	return answer != NULL;
+	return reply != NULL;
 }
 
 /* An IPv6 host can't be asked for packets smaller than those that every link must carry (RFC 8200
  * section 5). Later fragments get no answer (RFC 1122 section 3.2.2). */
-HF_INLINE bool hf_is_worth_an_answer(const struct hf_packet_meta *meta)
+HF_INLINE bool hf_should_send_too_big(const struct hf_packet_meta *meta)
 {
 	const struct hf_packet *p = &meta->packet;
 
@@ -80,10 +82,10 @@ HF_INLINE bool hf_is_worth_an_answer(const struct hf_packet_meta *meta)
 }
 
 /* `room` must be a constant. */
-HF_INLINE bool hf_copy_oversized(hf_context *ctx, const struct hf_packet_meta *meta, __u32 room)
+HF_INLINE bool hf_copy_oversized(hf_context *ctx, const struct hf_packet_meta *meta, __u32 capacity)
 {
 	const __u64 length = meta->packet.l2_length + meta->packet.length;
-	struct hf_oversized *copy = bpf_ringbuf_reserve(&held, sizeof(*copy) + room, 0);
+	struct hf_oversized *copy = bpf_ringbuf_reserve(&held, sizeof(*copy) + capacity, 0);
 
 	if (!copy)
 		return false;
@@ -91,7 +93,7 @@ HF_INLINE bool hf_copy_oversized(hf_context *ctx, const struct hf_packet_meta *m
 	copy->length = length;
 	copy->l2_length = meta->packet.l2_length;
 	copy->max_length = meta->max_length;
-	if (!hf_copy_frame(ctx, copy->frame, room, length)) {
+	if (!hf_copy_frame(ctx, copy->frame, capacity, length)) {
 		bpf_ringbuf_discard(copy, 0);
 		return false;
 	}
@@ -107,16 +109,16 @@ HF_INLINE bool hf_queue_for_lbnode(hf_context *ctx, const struct hf_packet_meta 
 }
 
 /* The fragments of a whole packet must not follow an earlier datagram that had the same id. */
-HF_INLINE void hf_forget_datagram(struct hf_packet_meta *meta, const struct iphdr *ip)
+HF_INLINE void hf_delete_datagram(struct hf_packet_meta *meta, const struct iphdr *ip)
 {
 	meta->packet.fragment_id = ip->id;
-	meta->datagram_key = hf_datagram(&meta->packet);
+	meta->datagram_key = hf_datagram_key(&meta->packet);
 	hf_growing_delete(fragments, &meta->datagram_key);
 }
 
 /* Returns whether lbnode gets the packet to fragment. Not static: the verifier looks at it once.
  */
-__attribute__((noinline)) int hf_have_fragmented(hf_context *ctx)
+__attribute__((noinline)) int hf_request_fragmentation(hf_context *ctx)
 {
 	struct hf_packet_meta *meta = hf_current_packet();
 	struct iphdr ip = {};
@@ -127,27 +129,27 @@ __attribute__((noinline)) int hf_have_fragmented(hf_context *ctx)
 	    hf_exceeds_rate(&oversized_until, HF_LIMIT_OVERSIZED_US, HF_LIMIT_OVERSIZED_BURST))
 		return false;
 	if (!(ip.frag_off & bpf_htons(HF_IPV4_FRAGMENT)))
-		hf_forget_datagram(meta, &ip);
+		hf_delete_datagram(meta, &ip);
 	else if (!meta->packet.fragment_offset)
-		hf_note_datagram(meta,
-				 (struct hf_datagram_entry){ .split_length = meta->max_length });
+		hf_store_datagram(meta,
+				  (struct hf_datagram_entry){ .split_length = meta->max_length });
 	return hf_queue_for_lbnode(ctx, meta);
 }
 
 /* Gives lbnode a fragment whose datagram's first one is there already. `fits`: as for that one.
  * Not static, as above. */
-__attribute__((noinline)) int hf_queue_behind_first(hf_context *ctx, __u32 fits)
+__attribute__((noinline)) int hf_queue_behind_first(hf_context *ctx, __u32 max_length)
 {
 	struct hf_packet_meta *meta = hf_current_packet();
 
 	if (!meta)
 		return false;
-	meta->max_length = fits;
+	meta->max_length = max_length;
 	return hf_queue_for_lbnode(ctx, meta);
 }
 
 /* For lbnode, which reports senders whose packets keep being too big. */
-HF_INLINE void hf_note_too_big(const struct hf_packet *p, bool is_fragmented)
+HF_INLINE void hf_record_too_big(const struct hf_packet *p, bool is_fragmented)
 {
 	if (is_fragmented &&
 	    !hf_exceeds_rate(&unreported_until, HF_LIMIT_UNREPORTED_US, HF_LIMIT_UNREPORTED_BURST))
@@ -158,7 +160,7 @@ HF_INLINE void hf_note_too_big(const struct hf_packet *p, bool is_fragmented)
 }
 
 /* Handles a packet that is larger than s->fits. An ICMP error gets no answer either. */
-HF_INLINE struct hf_outcome hf_answer_too_big(hf_context *ctx)
+HF_INLINE struct hf_outcome hf_handle_too_big(hf_context *ctx)
 {
 	const struct hf_packet_meta *meta = hf_current_packet();
 	bool is_fragmented;
@@ -167,10 +169,10 @@ HF_INLINE struct hf_outcome hf_answer_too_big(hf_context *ctx)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	if (hf_is_icmp(&meta->packet))
 		return hf_drop(HF_COUNT_DROP_TOO_BIG);
-	is_fragmented = hf_have_fragmented(ctx);
-	hf_note_too_big(&meta->packet, is_fragmented);
+	is_fragmented = hf_request_fragmentation(ctx);
+	hf_record_too_big(&meta->packet, is_fragmented);
 	if ((is_fragmented && !hf_is_lbnode_stalled_for(HF_LBNODE_LATE_MS)) ||
-	    !hf_is_worth_an_answer(meta) ||
+	    !hf_should_send_too_big(meta) ||
 	    hf_source_exceeds_rate(meta->packet.source, meta->packet.family, HF_LIMITED_REPLIES))
 		return hf_end_by(XDP_DROP,
 				 is_fragmented ? HF_COUNT_FRAGMENTED : HF_COUNT_DROP_TOO_BIG);

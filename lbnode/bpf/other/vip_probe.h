@@ -7,7 +7,7 @@
 #include "lbnode/bpf/other/vip_probe_types.h"
 
 /* Whether the current packet, from a port of probes, is one. Not static: it is verified once. */
-__attribute__((noinline)) int hf_take_vip_probe(hf_context *ctx)
+__attribute__((noinline)) int hf_report_vip_probe(hf_context *ctx)
 {
 	const struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_packet *p;

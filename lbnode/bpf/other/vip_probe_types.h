@@ -18,7 +18,7 @@
 enum hf_vip_probe_kind {
 	HF_VIP_PROBE_ROUTINE,
 	HF_VIP_PROBE_CONTROL, /* to the sender's own address */
-	HF_VIP_PROBE_BY_HAND,
+	HF_VIP_PROBE_MANUAL,
 };
 
 /* The payload, in little-endian order. */

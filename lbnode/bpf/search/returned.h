@@ -109,7 +109,7 @@ HF_INLINE bool hf_classify_returned(hf_context *ctx, struct hf_packet_meta *meta
  * lost or dropped, the note still names `host`, which would return the fragment for ever. */
 HF_INLINE struct hf_outcome hf_take_returned_fragment(const struct hf_packet_meta *meta, __u32 host)
 {
-	const struct hf_datagram_entry *note = hf_find_note(meta);
+	const struct hf_datagram_entry *note = hf_lookup_datagram(meta);
 	const struct hf_backend *tried;
 
 	if (!note || !hf_history_has(meta->datagram_key, host))

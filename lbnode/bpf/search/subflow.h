@@ -136,7 +136,7 @@ HF_INLINE struct hf_outcome hf_wait_for_owners(hf_context *ctx, struct hf_packet
 	meta->flow_hash = meta->datagram_key = connection;
 	if (meta->was_held || !hf_ask_within_limits(meta, service))
 		return hf_drop(HF_COUNT_DROP_JOIN);
-	return hf_hold(ctx, meta, HF_COUNT_JOINS_HELD, HF_COUNT_DROP_JOIN);
+	return hf_hold_packet(ctx, meta, HF_COUNT_JOINS_HELD, HF_COUNT_DROP_JOIN);
 }
 
 /* Whether the flow's pin, in `cell`, stays valid when a SYN arrives (decide.h). */

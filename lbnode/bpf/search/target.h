@@ -51,8 +51,8 @@ __attribute__((noinline)) int hf_note_first_fragment(__u16 peer, __u16 id, __u8 
 
 	if (!meta)
 		return 0;
-	hf_note_datagram(meta,
-			 (struct hf_datagram_entry){ .backend = id, .peer = peer, .ttl = ttl });
+	hf_store_datagram(meta,
+			  (struct hf_datagram_entry){ .backend = id, .peer = peer, .ttl = ttl });
 	if (ttl && (tried = hf_find_backend(id)))
 		hf_history_add(meta->datagram_key, hf_address_hash(tried->address));
 	return 0;

@@ -49,10 +49,10 @@ HF_INLINE struct hf_outcome hf_check_unknown(const struct hf_packet_meta *meta)
 HF_INLINE struct hf_outcome hf_follow_first(hf_context *ctx, const struct hf_packet_meta *meta,
 					    struct hf_target *to)
 {
-	const struct hf_datagram_entry *note = hf_find_note(meta);
+	const struct hf_datagram_entry *note = hf_lookup_datagram(meta);
 
 	if (!note)
-		return hf_hold(ctx, meta, HF_COUNT_FRAGMENTS_HELD, HF_COUNT_DROP_FRAGMENT);
+		return hf_hold_packet(ctx, meta, HF_COUNT_FRAGMENTS_HELD, HF_COUNT_DROP_FRAGMENT);
 	if (note->split_length && meta->packet.length > note->split_length)
 		return hf_tell_too_big(note->split_length);
 	if (note->split_length)
