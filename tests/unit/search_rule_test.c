@@ -44,13 +44,19 @@ static bool advance(struct choices *c)
 static struct hf_backend_facts choose_backend(uint16_t id)
 {
 	static const struct hf_backend_facts kinds[] = {
-		{ .host = 1, .has_next_hop = true, .lists = true, .sees_sockets = true },
+		{ .host = 1,
+		  .has_next_hop = true,
+		  .has_conn_list = true,
+		  .are_sockets_visible = true },
 		{ .host = 1, .has_next_hop = true }, /* new, without a list yet */
-		{ .host = 1, .has_next_hop = true, .lists = true, .hides = true },
+		{ .host = 1,
+		  .has_next_hop = true,
+		  .has_conn_list = true,
+		  .has_hidden_sockets = true },
 		{ .has_next_hop = true }, /* without lbhost */
 		{ .has_next_hop = true, .has_stopped = true },
-		{ .has_next_hop = true, .is_absent = true, .member_state = HF_IN_POOL_DOWN },
-		{ .lists = true, .sees_sockets = true }, /* without a route */
+		{ .has_next_hop = true, .is_unresponsive = true, .member_state = HF_IN_POOL_DOWN },
+		{ .has_conn_list = true, .are_sockets_visible = true }, /* without a route */
 		{ .member_state = HF_IN_POOL_REMOVED },
 	};
 	const uint32_t count = sizeof(kinds) / sizeof(*kinds) - (id != HOME);
@@ -69,8 +75,8 @@ static struct hf_backend_facts backend_with(uint16_t id)
 		return f.home;
 	if (id == f.pinned.id)
 		return f.pinned;
-	if (id == f.former.id)
-		return f.former;
+	if (id == f.previous_home.id)
+		return f.previous_home;
 	return id == named.id ? named : (struct hf_backend_facts){ 0 };
 }
 
@@ -84,7 +90,7 @@ static void choose_slot_and_pin(void)
 	f.slot = (struct hf_slot){ .backend = CHOICE, .home = home };
 	f.has_homes = home || choose(&of_flow, 2);
 	named = (struct hf_backend_facts){ 0 };
-	f.former.member_state = f.home.member_state = HF_IN_POOL_REMOVED;
+	f.previous_home.member_state = f.home.member_state = HF_IN_POOL_REMOVED;
 	f.choice = choose_backend(CHOICE);
 	if (home)
 		f.home = home == CHOICE ? f.choice : choose_backend(HOME);
@@ -103,18 +109,19 @@ static void choose_suspect(void)
 	if (f.pin && f.pinned.id != OTHER)
 		return;
 	if (choose(&of_flow, 2)) {
-		f.former = f.pin ? f.pinned : choose_backend(OTHER);
+		f.previous_home = f.pin ? f.pinned : choose_backend(OTHER);
 	} else if (!f.pin && choose(&of_flow, 2)) {
 		named = choose_backend(OTHER);
-		f.named = OTHER;
+		f.cookie_backend = OTHER;
 	}
 }
 
 static void choose_envelope(void)
 {
 	f.hops = 1 + choose(&of_flow, 2);
-	f.has_come_back = f.hops == 2 && choose(&of_flow, 2);
-	f.is_wanted_back = f.met == HF_KIND_WHOLE && !f.has_come_back && choose(&of_flow, 2);
+	f.is_back_at_origin = f.hops == 2 && choose(&of_flow, 2);
+	f.origin_wants_back =
+		f.kind == HF_KIND_WHOLE && !f.is_back_at_origin && choose(&of_flow, 2);
 }
 
 static void choose_tcp_packet(void)
@@ -126,21 +133,22 @@ static void choose_tcp_packet(void)
 	choose_slot_and_pin();
 	choose_suspect();
 	f.continues_tcp = true;
-	f.met = HF_KIND_WHOLE + choose(&of_flow, 3);
-	f.is_reset = f.met != HF_KIND_ICMP_ERROR && choose(&of_flow, 2);
+	f.kind = HF_KIND_WHOLE + choose(&of_flow, 3);
+	f.is_reset = f.kind != HF_KIND_ICMP_ERROR && choose(&of_flow, 2);
 	from = choose(&of_flow, 3);
 	if (from == FROM_NODE)
 		choose_envelope();
 	if (from == FROM_BACKEND)
 		f.returned_by = CHOICE + choose(&of_flow, STRANGER);
 	f.was_returned = f.returned_by || (f.hops && choose(&of_flow, 2));
-	hf_tries_order(&f.tries, f.pin, &f.slot,
-		       &(struct hf_suspects){ .named = f.named, .former = f.former.id },
-		       f.home.member_state == HF_IN_POOL_DOWN);
+	hf_tries_fill(&f.tries, f.pin, &f.slot,
+		      &(struct hf_extra_candidates){ .cookie_backend = f.cookie_backend,
+						     .previous_home = f.previous_home.id },
+		      f.home.member_state == HF_IN_POOL_DOWN);
 	for (int i = 0; i < HF_TRIES; i++)
 		f.tries.host[i] = backend_with(f.tries.backend[i]).host;
 	next = hf_tries_next(&f.tries, f.returned_by);
-	f.is_return_unasked = next == HF_NEVER_TRIED && f.returned_by != OF_REST;
+	f.is_return_unexpected = next == HF_NEVER_TRIED && f.returned_by != OF_REST;
 	if (next > 0)
 		f.next = backend_with(next);
 }
@@ -148,14 +156,14 @@ static void choose_tcp_packet(void)
 static void choose_other_packet(void)
 {
 	f.slot.backend = CHOICE;
-	f.for_new_flow = choose(&of_flow, 2) ? CHOICE : OTHER;
-	f.met = HF_KIND_WHOLE + choose(&of_flow, 3);
+	f.new_flow_backend = choose(&of_flow, 2) ? CHOICE : OTHER;
+	f.kind = HF_KIND_WHOLE + choose(&of_flow, 3);
 	if (choose(&of_flow, 2))
 		choose_envelope();
 	f.is_stateless = choose(&of_flow, 2);
-	f.refuses_unknown = f.met != HF_KIND_ICMP_ERROR && choose(&of_flow, 2);
-	f.begins_flow =
-		f.met != HF_KIND_ICMP_ERROR && !f.hops && !f.refuses_unknown && choose(&of_flow, 2);
+	f.refuses_unknown = f.kind != HF_KIND_ICMP_ERROR && choose(&of_flow, 2);
+	f.begins_flow = f.kind != HF_KIND_ICMP_ERROR && !f.hops && !f.refuses_unknown &&
+			choose(&of_flow, 2);
 	f.pin = !f.is_stateless && choose(&of_flow, 2) ? hf_pin(1, OTHER, HF_PIN_UDP) : 0;
 }
 
@@ -164,17 +172,18 @@ static void choose_node(void)
 	const bool has_rest = f.continues_tcp && !f.next.id;
 
 	f.peer = f.hops < 2 && choose(&of_node, 2) ? PEER : 0;
-	f.origin = f.is_wanted_back && !f.peer && (!f.pin || hf_pin_is_spent(f.pin)) ? ORIGIN : 0;
+	f.origin =
+		f.origin_wants_back && !f.peer && (!f.pin || hf_pin_is_spent(f.pin)) ? ORIGIN : 0;
 	f.has_unreachable_peer = f.hops < 2 && !f.peer && choose(&of_node, 2);
 	f.have_nodes_changed = choose(&of_node, 2);
 	f.is_backend = f.have_nodes_changed && choose(&of_node, 2);
-	f.is_lbnode_away = f.returned_by && choose(&of_node, 2);
-	f.has_just_failed = f.continues_tcp && f.hops && choose(&of_node, 2);
+	f.is_lbnode_stalled = f.returned_by && choose(&of_node, 2);
+	f.has_search_just_failed = f.continues_tcp && f.hops && choose(&of_node, 2);
 	f.has_older_peers = !f.hops && hf_pin_is_spent(f.pin) && choose(&of_node, 2);
 	f.pin_was_returned = f.pin && f.returned_by && choose(&of_node, 2);
 	f.fits_tunnel = f.pin && !f.hops && !f.returned_by && choose(&of_node, 2);
-	f.rest.next = has_rest && f.returned_by && choose(&of_node, 2) ? STRANGER : 0;
-	f.rest.is_incomplete = (has_rest || f.hops) && f.continues_tcp && choose(&of_node, 2);
+	f.scan.next = has_rest && f.returned_by && choose(&of_node, 2) ? STRANGER : 0;
+	f.scan.is_incomplete = (has_rest || f.hops) && f.continues_tcp && choose(&of_node, 2);
 }
 
 /* The rule. */
@@ -199,26 +208,28 @@ static void require(bool holds, const char *claim)
 /* A wrong backend would answer it with a reset. */
 static bool is_segment(void)
 {
-	return f.continues_tcp && f.met != HF_KIND_ICMP_ERROR && !f.is_reset;
+	return f.continues_tcp && f.kind != HF_KIND_ICMP_ERROR && !f.is_reset;
 }
 
 static void check_try(void)
 {
-	require(f.continues_tcp && !f.has_come_back,
+	require(f.continues_tcp && !f.is_back_at_origin,
 		"only TCP is tried, and not after its round trip");
-	require(step.action == HF_SEARCH_TRY ? backend_with(step.backend).host : f.rest.next,
+	require(step.action == HF_SEARCH_TRY ? backend_with(step.backend).host : f.scan.next,
 		"only backends that return packets are tried");
 	require(step.backend != f.returned_by, "no backend is tried twice in a row");
-	require(!f.hops || !f.has_just_failed, "a search that has just failed is not repeated");
+	require(!f.hops || !f.has_search_just_failed,
+		"a search that has just failed is not repeated");
 }
 
 static void check_for_good(void)
 {
 	const struct hf_backend_facts to = backend_with(step.backend);
 	const bool cannot_tell =
-		f.pin ? f.pinned.hides || (!f.pinned.host && !f.pinned.is_absent) : f.home.hides;
+		f.pin ? f.pinned.has_hidden_sockets || (!f.pinned.host && !f.pinned.is_unresponsive)
+		      : f.home.has_hidden_sockets;
 
-	if (step.action == HF_SEARCH_GIVE_UP && !f.begins_flow && !f.is_stateless) {
+	if (step.action == HF_SEARCH_LAST_RESORT && !f.begins_flow && !f.is_stateless) {
 		require(!f.peer && !f.origin, "other nodes come before a guess");
 		require(f.hops || !f.has_unreachable_peer || !f.have_nodes_changed,
 			"a node that has just lost its routes to the owners does not guess");
@@ -226,20 +237,21 @@ static void check_for_good(void)
 	if (!is_segment())
 		return;
 	if (f.returned_by) {
-		require(!f.next.id && (!f.rest.next || cannot_tell),
+		require(!f.next.id && (!f.scan.next || cannot_tell),
 			"all backends are asked first");
-		require(!f.peer || !to.host || !to.sees_sockets,
+		require(!f.peer || !to.host || !to.are_sockets_visible,
 			"other nodes come before a backend that has denied it");
 	}
-	require(!f.rest.is_incomplete || to.hides, "no reset while a backend can't be asked");
+	require(!f.scan.is_incomplete || to.has_hidden_sockets,
+		"no reset while a backend can't be asked");
 }
 
 static void check_envelope(void)
 {
-	require(step.action == HF_SEARCH_ASK_PEER ? f.peer : f.origin, "the node exists");
+	require(step.action == HF_SEARCH_TO_PEER ? f.peer : f.origin, "the node exists");
 	require(!step.has_tried_backends || f.was_returned, "only returns count as denials");
 	if (step.has_tried_backends && !f.hops && is_segment())
-		require(!f.next.id && !f.rest.is_incomplete && !f.is_lbnode_away,
+		require(!f.next.id && !f.scan.is_incomplete && !f.is_lbnode_stalled,
 			"a node vouches only for backends that it could ask");
 }
 
@@ -250,11 +262,11 @@ static void check_pin(void)
 	require(step.pin ? hf_pin_backend(step.pin) == hf_pin_backend(f.pin)
 			 : !f.pin || hf_pin_state(f.pin) == HF_PIN_GUESS,
 		"only a guess is removed, and no pin is redirected");
-	if (step.makes_pin || step.guess)
+	if (step.creates_pin || step.try_effect)
 		require(!f.is_reset && !f.is_stateless && !f.refuses_unknown,
 			"only flows that go on get a pin");
-	require(!step.guess || !step.pin, "a guess replaces no pin");
-	require(!step.makes_pin || !step.must_not_reset, "a packet that must wait makes no pin");
+	require(!step.try_effect || !step.pin, "a guess replaces no pin");
+	require(!step.creates_pin || !step.requests_return, "a packet that must wait makes no pin");
 }
 
 static void check_step(void)
@@ -262,17 +274,17 @@ static void check_step(void)
 	const bool lacks_route =
 		f.continues_tcp && (!f.choice.has_next_hop || (f.home.id && !f.home.has_next_hop));
 
-	require((step.action == HF_SEARCH_REFUSE) == f.is_return_unasked,
+	require((step.action == HF_SEARCH_DROP) == f.is_return_unexpected,
 		"only unasked returns are refused");
 	check_pin();
-	if (step.must_wait || step.must_not_reset)
-		require(f.have_nodes_changed || f.rest.is_incomplete || lacks_route,
+	if (step.must_drop || step.requests_return)
+		require(f.have_nodes_changed || f.scan.is_incomplete || lacks_route,
 			"no packet waits without a cause");
-	if (step.action == HF_SEARCH_TRY || step.action == HF_SEARCH_TRY_REST)
+	if (step.action == HF_SEARCH_TRY || step.action == HF_SEARCH_SCAN_POOL)
 		check_try();
-	else if (step.action == HF_SEARCH_ASK_PEER || step.action == HF_SEARCH_SEND_BACK)
+	else if (step.action == HF_SEARCH_TO_PEER || step.action == HF_SEARCH_SEND_BACK)
 		check_envelope();
-	else if (step.action != HF_SEARCH_REFUSE && !step.must_wait && !step.must_not_reset)
+	else if (step.action != HF_SEARCH_DROP && !step.must_drop && !step.requests_return)
 		check_for_good();
 }
 
@@ -299,14 +311,14 @@ static void the_rule_holds_for_tcp(void **state)
 {
 	(void)state;
 	check_all(choose_tcp_packet);
-	assert_int_equal(actions_seen, (2U << HF_SEARCH_GIVE_UP) - 1);
+	assert_int_equal(actions_seen, (2U << HF_SEARCH_LAST_RESORT) - 1);
 }
 
 static void the_rule_holds_for_other_packets(void **state)
 {
 	(void)state;
 	check_all(choose_other_packet);
-	assert_int_equal(actions_seen, (2U << HF_SEARCH_GIVE_UP) - (1U << HF_SEARCH_FOLLOW_PIN));
+	assert_int_equal(actions_seen, (2U << HF_SEARCH_LAST_RESORT) - (1U << HF_SEARCH_USE_PIN));
 }
 
 int main(void)

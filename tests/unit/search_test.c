@@ -11,9 +11,11 @@ static struct hf_search_step step;
 
 static struct hf_backend_facts with_lbhost(uint16_t id)
 {
-	return (struct hf_backend_facts){
-		.host = id, .id = id, .has_next_hop = true, .sees_sockets = true, .lists = true
-	};
+	return (struct hf_backend_facts){ .host = id,
+					  .id = id,
+					  .has_next_hop = true,
+					  .are_sockets_visible = true,
+					  .has_conn_list = true };
 }
 
 /* An ACK arrives at lb2, in a slot that moves from web1 to web3. */
@@ -21,11 +23,11 @@ static int set_up(void **state)
 {
 	(void)state;
 	f = (struct hf_search_facts){
-		.met = HF_KIND_WHOLE,
+		.kind = HF_KIND_WHOLE,
 		.continues_tcp = true,
 		.has_homes = true,
 		.slot = { .backend = WEB3, .home = WEB1 },
-		.for_new_flow = WEB3,
+		.new_flow_backend = WEB3,
 		.home = with_lbhost(WEB1),
 		.choice = with_lbhost(WEB3),
 		.peer = LB1,
@@ -37,7 +39,7 @@ static enum hf_search_action take_step(void)
 {
 	const uint32_t hosts[] = { 0, f.home.host, f.pinned.host, f.choice.host };
 
-	hf_tries_order(&f.tries, f.pin, &f.slot, &(struct hf_suspects){ 0 }, false);
+	hf_tries_fill(&f.tries, f.pin, &f.slot, &(struct hf_extra_candidates){ 0 }, false);
 	for (int i = 0; i < HF_TRIES; i++)
 		f.tries.host[i] = hosts[f.tries.backend[i]];
 	f.next = with_lbhost(hf_tries_next(&f.tries, f.returned_by));
@@ -68,10 +70,10 @@ static void without_lbhost_an_owner_is_asked(void **state)
 	(void)state;
 	f.has_homes = false;
 	f.home.host = f.choice.host = 0;
-	assert_int_equal(take_step(), HF_SEARCH_ASK_PEER);
+	assert_int_equal(take_step(), HF_SEARCH_TO_PEER);
 	f.hops = 1;
 	f.pin = hf_pin(1, WEB1, HF_PIN_ESTABLISHED);
-	assert_int_equal(take_step(), HF_SEARCH_FOLLOW_PIN);
+	assert_int_equal(take_step(), HF_SEARCH_USE_PIN);
 	assert_int_equal(step.backend, WEB1);
 }
 
@@ -79,18 +81,18 @@ static void a_first_datagram_comes_back_and_is_pinned(void **state)
 {
 	(void)state;
 	f.continues_tcp = false;
-	assert_int_equal(take_step(), HF_SEARCH_ASK_PEER);
-	assert_true(step.is_wanted_back);
+	assert_int_equal(take_step(), HF_SEARCH_TO_PEER);
+	assert_true(step.origin_wants_back);
 	f.hops = 2;
 	f.peer = 0;
 	f.origin = LB2;
 	assert_int_equal(take_step(), HF_SEARCH_SEND_BACK);
 	f.hops = 3;
 	f.origin = 0;
-	f.has_come_back = true;
-	assert_int_equal(take_step(), HF_SEARCH_GIVE_UP);
+	f.is_back_at_origin = true;
+	assert_int_equal(take_step(), HF_SEARCH_LAST_RESORT);
 	assert_int_equal(step.backend, WEB3);
-	assert_true(step.makes_pin);
+	assert_true(step.creates_pin);
 }
 
 /* Its NAT may have lost track of it. The last node may be too new to know that home. */
@@ -99,9 +101,9 @@ static void a_packet_that_all_deny_is_wanted_back_for_the_old_home(void **state)
 	(void)state;
 	expect_try_and_return(WEB1);
 	expect_try_and_return(WEB3);
-	assert_int_equal(take_step(), HF_SEARCH_ASK_PEER);
+	assert_int_equal(take_step(), HF_SEARCH_TO_PEER);
 	assert_int_equal(step.backend, WEB1);
-	assert_true(step.has_tried_backends && step.is_wanted_back);
+	assert_true(step.has_tried_backends && step.origin_wants_back);
 }
 
 static void a_choice_without_a_route_has_denied_nothing(void **state)
@@ -109,7 +111,7 @@ static void a_choice_without_a_route_has_denied_nothing(void **state)
 	(void)state;
 	f.choice = (struct hf_backend_facts){ .id = WEB3 };
 	expect_try_and_return(WEB1);
-	assert_int_equal(take_step(), HF_SEARCH_ASK_PEER);
+	assert_int_equal(take_step(), HF_SEARCH_TO_PEER);
 	assert_false(step.has_tried_backends);
 }
 
@@ -119,8 +121,8 @@ static void the_last_node_tries_backends_that_nobody_has_asked(void **state)
 	f.hops = 2;
 	f.peer = 0;
 	assert_int_equal(take_step(), HF_SEARCH_TRY);
-	f.has_just_failed = true; /* the packet has been here before */
-	assert_int_equal(take_step(), HF_SEARCH_GIVE_UP);
+	f.has_search_just_failed = true; /* the packet has been here before */
+	assert_int_equal(take_step(), HF_SEARCH_LAST_RESORT);
 }
 
 static void a_denied_pin_waits_for_the_route_to_a_living_backend(void **state)
@@ -133,11 +135,11 @@ static void a_denied_pin_waits_for_the_route_to_a_living_backend(void **state)
 	f.returned_by = WEB2;
 	f.was_returned = f.pin_was_returned = true;
 	expect_try_and_return(WEB1);
-	assert_int_equal(take_step(), HF_SEARCH_FOLLOW_PIN);
-	assert_true(step.must_wait);
+	assert_int_equal(take_step(), HF_SEARCH_USE_PIN);
+	assert_true(step.must_drop);
 	f.choice.member_state = HF_IN_POOL_DOWN;
-	assert_int_equal(take_step(), HF_SEARCH_FOLLOW_PIN);
-	assert_false(step.must_wait);
+	assert_int_equal(take_step(), HF_SEARCH_USE_PIN);
+	assert_false(step.must_drop);
 }
 
 /* No list has shown any socket yet. */
@@ -151,24 +153,24 @@ static void a_returned_pin_waits_for_that_route_just_after_a_restart(void **stat
 	f.returned_by = WEB2;
 	f.was_returned = f.pin_was_returned = true;
 	expect_try_and_return(WEB3);
-	assert_int_equal(take_step(), HF_SEARCH_FOLLOW_PIN);
-	assert_true(step.must_wait);
+	assert_int_equal(take_step(), HF_SEARCH_USE_PIN);
+	assert_true(step.must_drop);
 	f.is_backend = f.have_nodes_changed = true;
-	assert_int_equal(take_step(), HF_SEARCH_FOLLOW_PIN);
-	assert_true(step.must_wait);
+	assert_int_equal(take_step(), HF_SEARCH_USE_PIN);
+	assert_true(step.must_drop);
 }
 
 static void a_hiding_home_does_not_end_the_search_in_a_fresh_slot(void **state)
 {
 	(void)state;
-	f.home.sees_sockets = false;
-	f.home.hides = true;
-	f.rest.next = WEB2;
+	f.home.are_sockets_visible = false;
+	f.home.has_hidden_sockets = true;
+	f.scan.next = WEB2;
 	expect_try_and_return(WEB1);
 	expect_try_and_return(WEB3);
-	assert_int_equal(take_step(), HF_SEARCH_ASK_PEER);
+	assert_int_equal(take_step(), HF_SEARCH_TO_PEER);
 	f.slot.flags = HF_SLOT_RECENTLY_CHANGED;
-	assert_int_equal(take_step(), HF_SEARCH_TRY_REST);
+	assert_int_equal(take_step(), HF_SEARCH_SCAN_POOL);
 }
 
 /* The home may just have lost its lbhost, too, and would then keep the packet. */
@@ -180,7 +182,7 @@ static void a_silent_pin_is_followed_if_lbhost_was_removed_there(void **state)
 	f.fits_tunnel = true;
 	assert_int_equal(take_step(), HF_SEARCH_TRY);
 	f.pinned.has_stopped = true;
-	assert_int_equal(take_step(), HF_SEARCH_FOLLOW_PIN);
+	assert_int_equal(take_step(), HF_SEARCH_USE_PIN);
 }
 
 static void a_pin_without_lbhost_does_not_wait_for_the_rest_of_the_pool(void **state)
@@ -189,12 +191,12 @@ static void a_pin_without_lbhost_does_not_wait_for_the_rest_of_the_pool(void **s
 	f.pin = hf_pin_silenced(hf_pin(1, WEB2, HF_PIN_ESTABLISHED));
 	f.pinned = (struct hf_backend_facts){ .id = WEB2, .has_next_hop = true };
 	f.fits_tunnel = true;
-	f.rest.next = WEB3 + 1;
+	f.scan.next = WEB3 + 1;
 	expect_try_and_return(WEB1);
 	expect_try_and_return(WEB3);
-	assert_int_equal(take_step(), HF_SEARCH_FOLLOW_PIN);
-	f.pinned.is_absent = true;
-	assert_int_equal(take_step(), HF_SEARCH_TRY_REST);
+	assert_int_equal(take_step(), HF_SEARCH_USE_PIN);
+	f.pinned.is_unresponsive = true;
+	assert_int_equal(take_step(), HF_SEARCH_SCAN_POOL);
 }
 
 static void a_denied_guess_gives_way_to_the_home(void **state)
@@ -203,11 +205,12 @@ static void a_denied_guess_gives_way_to_the_home(void **state)
 	f.pin = hf_pin_watched(hf_pin(1, WEB2, HF_PIN_GUESS));
 	f.pinned = with_lbhost(WEB2);
 	f.peer = 0;
-	f.home.sees_sockets = f.home.lists = false; /* this node's agent has just started */
+	/* This node's agent has just started. */
+	f.home.are_sockets_visible = f.home.has_conn_list = false;
 	expect_try_and_return(WEB1);
 	expect_try_and_return(WEB3);
 	expect_try_and_return(WEB2);
-	assert_int_equal(take_step(), HF_SEARCH_GIVE_UP);
+	assert_int_equal(take_step(), HF_SEARCH_LAST_RESORT);
 	assert_int_equal(step.backend, WEB1);
 }
 
@@ -218,7 +221,7 @@ static void a_dead_home_is_not_the_last_resort(void **state)
 	f.home = (struct hf_backend_facts){ .id = WEB1, .member_state = HF_IN_POOL_DOWN };
 	f.choice = (struct hf_backend_facts){ .id = WEB3, .has_next_hop = true };
 	f.peer = 0;
-	assert_int_equal(take_step(), HF_SEARCH_GIVE_UP);
+	assert_int_equal(take_step(), HF_SEARCH_LAST_RESORT);
 	assert_int_equal(step.backend, WEB3);
 }
 

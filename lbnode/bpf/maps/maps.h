@@ -256,7 +256,7 @@ HF_RING(1 << 16) claims SEC(".maps");
 #define HF_QUERY_TIME_CELLS 16384
 HF_MAP(ARRAY, __u64, HF_QUERY_TIME_CELLS) asked SEC(".maps");
 
-/* By a part of the digest: the last flow whose next packet is to be refused (relayed.h). */
+/* By a part of the digest: the last flow whose next packet is to be refused (deferred_reject.h). */
 #define HF_REFUSAL_CELLS 16384
 HF_MAP(ARRAY, __u64, HF_REFUSAL_CELLS) refusals SEC(".maps");
 

@@ -185,10 +185,10 @@ HF_INLINE __u64 hf_read_mac(const void *at)
 /* Bits: why a UDP packet without a pin may belong to another backend than its slot's choice. */
 enum hf_slot_flag {
 	HF_SLOT_RECENTLY_CHANGED = 1, /* the choice has changed recently */
-	HF_SLOT_USES_SERVER_IDS = 2,  /* its connection ID may name the backend (named.h) */
-	HF_SLOT_UDP_EXCEPTIONS = 4,   /* some node has a flow of the slot on another backend */
-	HF_SLOT_NODES_DIFFER = 8,     /* in what they choose (flow.h); never stored in a slot */
-	HF_SLOT_NEW_BACKEND = 16,     /* other nodes may not have heard of the choice yet */
+	HF_SLOT_USES_SERVER_IDS = 2, /* its connection ID may name the backend (quic_server_id.h) */
+	HF_SLOT_UDP_EXCEPTIONS = 4,  /* some node has a flow of the slot on another backend */
+	HF_SLOT_NODES_DIFFER = 8,    /* in what they choose (flow.h); never stored in a slot */
+	HF_SLOT_NEW_BACKEND = 16,    /* other nodes may not have heard of the choice yet */
 };
 
 /* One slot of a pool's table. */
@@ -369,7 +369,7 @@ struct hf_service {
 	__u8 is_draining : 1; /* removed from the configuration: its flows continue, and no new ones
 				begin */
 	__u8 rejects : 1;     /* clients get an answer if no backend can take their packets */
-	__u8 has_server_ids : 1; /* connections name their backend (subflow.h, named.h) */
+	__u8 has_server_ids : 1; /* connections name their backend (subflow.h, quic_server_id.h) */
 	__u16 id;
 	__u16 pool;
 	__u32 table_size : 24; /* slots of the pool's table */

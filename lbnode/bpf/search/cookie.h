@@ -22,7 +22,7 @@ __attribute__((noinline)) __u32 hf_read_cookie(hf_context *ctx)
 	struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_cookie_format *format;
 	const struct hf_service *service;
-	__u32 pool, echo = 0;
+	__u32 pool, tsecr = 0;
 
 	if (!meta)
 		return 1U << HF_COOKIE_BITS_MAX;
@@ -32,9 +32,9 @@ __attribute__((noinline)) __u32 hf_read_cookie(hf_context *ctx)
 	pool = service->pool;
 	format = bpf_map_lookup_elem(&cookie_formats, &pool);
 	if (!format || !hf_load_options(ctx, &meta->packet, &options) ||
-	    !hf_read_timestamp(&options, HF_TSECR_AT, &echo))
+	    !hf_read_timestamp(&options, HF_TSECR_AT, &tsecr))
 		return 1U << HF_COOKIE_BITS_MAX;
-	return hf_cookie_id(echo - hf_cookie_hash(&meta->packet, format->key) -
+	return hf_cookie_id(tsecr - hf_cookie_hash(&meta->packet, format->key) -
 				    (hf_clock_ms() + realtime_offset_ms),
 			    format->bits);
 }
@@ -43,13 +43,14 @@ __attribute__((noinline)) __u32 hf_read_cookie(hf_context *ctx)
 HF_INLINE __u16 hf_cookie_backend(hf_context *ctx, const struct hf_service *service)
 {
 	const struct hf_server_id key = { .pool = service->pool, .id = { hf_read_cookie(ctx) } };
-	const __u32 *named = hf_growing_lookup(server_ids, &key);
+	const __u32 *backend_id = hf_growing_lookup(server_ids, &key);
 
-	return named && hf_find_backend_for(service, *named) ? *named : HF_NO_BACKEND;
+	return backend_id && hf_find_backend_for(service, *backend_id) ? *backend_id
+								       : HF_NO_BACKEND;
 }
 
 /* Handles a packet of an unknown flow, of a pool whose backends have cookies. */
-HF_INLINE struct hf_outcome hf_take_cookie(hf_context *ctx)
+HF_INLINE struct hf_outcome hf_handle_cookie(hf_context *ctx)
 {
 	struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_service *service = meta ? hf_service_of(meta) : NULL;
@@ -60,7 +61,7 @@ HF_INLINE struct hf_outcome hf_take_cookie(hf_context *ctx)
 	meta->cookie_backend = hf_cookie_backend(ctx, service);
 	backend = hf_find_backend(meta->cookie_backend);
 	if (backend && !backend->return_support && !meta->may_have_pin)
-		return hf_ask_by_cookie(ctx, meta, service, backend);
+		return hf_query_by_cookie(ctx, meta, service, backend);
 	return hf_hand_over(HF_IS_UNKNOWN);
 }
 

@@ -15,7 +15,7 @@
 
 /* The EtherType of the packet in the envelope; 0: it is not an envelope that this node
  * understands. */
-HF_INLINE __be16 hf_envelope_holds(const struct hf_gue_header *gue, const struct hf_envelope *e)
+HF_INLINE __be16 hf_envelope_ethertype(const struct hf_gue_header *gue, const struct hf_envelope *e)
 {
 	__u16 words_protocol = bpf_ntohs(gue->version_length_protocol);
 
@@ -36,43 +36,43 @@ HF_INLINE bool hf_is_envelope(hf_context *ctx, const struct hf_packet *p)
 			    HF_GUE_BYTES + sizeof(struct hf_envelope), (void *)(long)ctx->data_end);
 
 	HF_OPAQUE(udp); /* as below */
-	return udp && hf_envelope_holds(udp + sizeof(struct udphdr), udp + HF_GUE_BYTES);
+	return udp && hf_envelope_ethertype(udp + sizeof(struct udphdr), udp + HF_GUE_BYTES);
 }
 
 /* Removes the envelope, and stores its header in *e. Returns HF_GOES_ON or a drop. */
-HF_INLINE struct hf_outcome hf_open_envelope(hf_context *ctx, const struct hf_packet *p,
-					     struct hf_envelope *e)
+HF_INLINE struct hf_outcome hf_remove_envelope(hf_context *ctx, const struct hf_packet *p,
+					       struct hf_envelope *e)
 {
 	const __u32 bytes = HF_GUE_BYTES + sizeof(*e);
 	const void *udp =
 		hf_bytes_at(hf_l4(p, (void *)(long)ctx->data), bytes, (void *)(long)ctx->data_end);
-	__be16 holds;
+	__be16 ethertype;
 
 	HF_OPAQUE(udp); /* clang 19 would test one copy of it for NULL, and read through another */
 	if (!udp)
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
 	*e = *(const struct hf_envelope *)(udp + HF_GUE_BYTES);
-	holds = hf_envelope_holds(udp + sizeof(struct udphdr), e);
-	if (!holds)
+	ethertype = hf_envelope_ethertype(udp + sizeof(struct udphdr), e);
+	if (!ethertype)
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
-	if (!hf_remove_tunnel(ctx, p->l2_length, p->l4_offset + bytes, holds))
+	if (!hf_remove_tunnel(ctx, p->l2_length, p->l4_offset + bytes, ethertype))
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	return hf_go_on();
 }
 
 /* Not static: the verifier looks at it once, and not for each key. */
-__attribute__((noinline)) int hf_is_tag_by(const struct hf_envelope *e, __u64 flow_hash, __u64 k0,
-					   __u64 k1)
+__attribute__((noinline)) int hf_tag_matches_key(const struct hf_envelope *e, __u64 flow_hash,
+						 __u64 k0, __u64 k1)
 {
 	return e && hf_envelope_tag(e, flow_hash, (struct hf_key){ k0, k1 }) ==
 			    ((__u64)e->tag[1] << 32 | e->tag[0]);
 }
 
-HF_INLINE bool hf_tag_is_good(const struct hf_cluster *c, const struct hf_envelope *e,
-			      __u64 flow_hash)
+HF_INLINE bool hf_is_tag_valid(const struct hf_cluster *c, const struct hf_envelope *e,
+			       __u64 flow_hash)
 {
 	for (__u32 i = 0; i < HF_HOP_KEYS_MAX && i < c->hop_key_count; i++)
-		if (hf_is_tag_by(e, flow_hash, c->hop_key[i].k0, c->hop_key[i].k1))
+		if (hf_tag_matches_key(e, flow_hash, c->hop_key[i].k0, c->hop_key[i].k1))
 			return true;
 	return false;
 }
@@ -97,21 +97,21 @@ HF_INLINE bool hf_classify_packet(hf_context *ctx, struct hf_packet_meta *meta)
 	}
 }
 
-HF_INLINE struct hf_outcome hf_take_envelope(hf_context *ctx, struct hf_packet_meta *meta,
-					     const struct hf_cluster *c)
+HF_INLINE struct hf_outcome hf_handle_envelope(hf_context *ctx, struct hf_packet_meta *meta,
+					       const struct hf_cluster *c)
 {
 	struct hf_envelope e;
 	const bool was_returned =
 		hf_has_return_ttl(hf_l3(&meta->packet, (void *)(long)ctx->data),
 				  meta->packet.family, (void *)(long)ctx->data_end);
-	struct hf_outcome opened = hf_open_envelope(ctx, &meta->packet, &e);
+	struct hf_outcome removed = hf_remove_envelope(ctx, &meta->packet, &e);
 
-	if (!hf_goes_on(opened))
-		return opened;
+	if (!hf_goes_on(removed))
+		return removed;
 	if (!hf_classify_packet(ctx, meta) || hf_envelope_flags(meta) != e.flags ||
 	    (e.hops == HF_HOPS_MAX && bpf_ntohl(e.origin) != c->self))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
-	if (!hf_tag_is_good(c, &e, meta->flow_hash))
+	if (!hf_is_tag_valid(c, &e, meta->flow_hash))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE_TAG);
 	meta->hops = e.hops + 1;
 	meta->origin_wants_back = bpf_ntohl(e.epoch) & HF_ENVELOPE_SEND_BACK;
@@ -122,7 +122,7 @@ HF_INLINE struct hf_outcome hf_take_envelope(hf_context *ctx, struct hf_packet_m
 
 /* The id of the node with this MAC address, if it may know the flow; otherwise 0. Not static, as
  * above. */
-__attribute__((noinline)) __u32 hf_candidate_at(__u64 mac, __u64 flow_hash)
+__attribute__((noinline)) __u32 hf_candidate_with_mac(__u64 mac, __u64 flow_hash)
 {
 	const struct hf_cluster *c = hf_members();
 
@@ -141,29 +141,29 @@ __attribute__((noinline)) __u32 hf_candidate_at(__u64 mac, __u64 flow_hash)
 
 /* Takes a packet that another node has passed on without an envelope. It has no tag, since whoever
  * is on the link can send to the backends anyway. Other frames of its EtherTypes pass. */
-HF_INLINE struct hf_outcome hf_take_bare(hf_context *ctx)
+HF_INLINE struct hf_outcome hf_handle_bare(hf_context *ctx)
 {
 	struct hf_packet_meta *meta = hf_current_packet();
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	const void *macs = hf_bytes_at(data, ETH_HLEN, end);
 	struct hf_packet frame;
-	__be16 was = 0, *type;
-	void *l3 = hf_parse_ethernet(&frame, data, end, &was);
-	const __u16 hops = bpf_ntohs(was) - HF_BARE_ETHERTYPE;
+	__be16 old_type = 0, *type;
+	void *l3 = hf_parse_ethernet(&frame, data, end, &old_type);
+	const __u16 hops = bpf_ntohs(old_type) - HF_BARE_ETHERTYPE;
 
 	if (!meta || !macs || !l3 || hops >= HF_HOPS_MAX || !(type = hf_bytes_at(l3 - 2, 3, end)))
 		return hf_pass();
 	*type = *(__u8 *)(type + 1) >> 4 == 4 ? bpf_htons(ETH_P_IP) : bpf_htons(ETH_P_IPV6);
 	if (!hf_classify_packet(ctx, meta) || !meta->flow_hash) {
-		*type = was;
+		*type = old_type;
 		return hf_pass();
 	}
 	meta->hops = hops + 1;
-	meta->origin = hf_candidate_at(hf_read_mac(macs + ETH_ALEN), meta->flow_hash);
+	meta->origin = hf_candidate_with_mac(hf_read_mac(macs + ETH_ALEN), meta->flow_hash);
 	return hf_hand_over(HF_IS_UNKNOWN);
 }
 
-HF_INLINE struct hf_outcome hf_take_tunnel(hf_context *ctx)
+HF_INLINE struct hf_outcome hf_handle_tunnel_port(hf_context *ctx)
 {
 	const struct hf_service_table *table = hf_services();
 	const struct hf_cluster *c = hf_members();
@@ -180,14 +180,14 @@ HF_INLINE struct hf_outcome hf_take_tunnel(hf_context *ctx)
 		return hf_hand_over(HF_IS_CLAIM);
 	if (hf_is_own(p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6, p) &&
 	    hf_is_cookie_return(ctx, p))
-		return hf_take_cookie_return(ctx, meta, c);
+		return hf_handle_cookie_return(ctx, meta, c);
 	if (!c || c->own_family != p->family || !hf_is_address(c->own_address, p->destination) ||
 	    (backend_interface && !hf_is_envelope(ctx, p)))
 		return hf_is_tunnel_to_us(table, p, HF_PARSED_FLOW) ? hf_drop(HF_COUNT_DROP_TUNNEL)
 								    : hf_pass();
 	if (!hf_is_peer(c, p->source))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	return hf_take_envelope(ctx, meta, c);
+	return hf_handle_envelope(ctx, meta, c);
 }
 
 #endif

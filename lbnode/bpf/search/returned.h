@@ -13,7 +13,7 @@
 #include "lib/packet/returns.h"
 
 /* The protocol of the packet in a tunnel without private data; anything else if there is some. */
-HF_INLINE __u16 hf_tunnel_holds(hf_context *ctx, const struct hf_packet *p)
+HF_INLINE __u16 hf_inner_protocol(hf_context *ctx, const struct hf_packet *p)
 {
 	const struct hf_gue_header *gue =
 		hf_bytes_at(hf_l4(p, (void *)(long)ctx->data) + sizeof(struct udphdr), sizeof(*gue),
@@ -30,7 +30,7 @@ HF_INLINE __u32 hf_tunnel_length(const struct hf_packet *p)
 
 /* Whether a tunnel holds a probe, or a packet to a VIP. Not static: the verifier looks at it
  * once. */
-__attribute__((noinline)) int hf_holds_ours(hf_context *ctx, __u32 holds)
+__attribute__((noinline)) int hf_is_inner_packet_ours(hf_context *ctx, __u32 inner_protocol)
 {
 	const struct hf_service_table *table = hf_services();
 	const struct hf_packet_meta *meta = hf_current_packet();
@@ -44,11 +44,12 @@ __attribute__((noinline)) int hf_holds_ours(hf_context *ctx, __u32 holds)
 			 sizeof(struct ipv6hdr), end);
 	if (!l3)
 		return false;
-	if (holds == IPPROTO_IPIP)
+	if (inner_protocol == IPPROTO_IPIP)
 		hf_take_ipv4_addresses(&inner, l3);
 	else
 		hf_take_ipv6_addresses(&inner, l3);
-	return hf_probe_in(l3, holds, end) || hf_is_vip(table, inner.destination, inner.family);
+	return hf_probe_in(l3, inner_protocol, end) ||
+	       hf_is_vip(table, inner.destination, inner.family);
 }
 
 /* Whether a tunnel may be for this machine's own backend, as far as its TTL tells. */
@@ -64,15 +65,17 @@ HF_INLINE bool hf_is_for_own_backend(hf_context *ctx, const struct hf_packet *p)
 HF_INLINE bool hf_is_returned(hf_context *ctx, const struct hf_service_table *table,
 			      const struct hf_packet *p)
 {
-	const __u16 holds = hf_tunnel_holds(ctx, p);
-	const __u32 to = hf_address_hash(p->destination);
-	__u32 cell = to % HF_SOURCE_CELLS;
+	const __u16 inner_protocol = hf_inner_protocol(ctx, p);
+	const __u32 destination_hash = hf_address_hash(p->destination);
+	__u32 cell = destination_hash % HF_SOURCE_CELLS;
 
-	if ((holds != IPPROTO_IPIP && holds != IPPROTO_IPV6) || hf_is_for_own_backend(ctx, p))
+	if ((inner_protocol != IPPROTO_IPIP && inner_protocol != IPPROTO_IPV6) ||
+	    hf_is_for_own_backend(ctx, p))
 		return false;
 	HF_OPAQUE(cell); /* the verifier knows no bounds of a remainder */
 	return hf_is_own(p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6, p) ||
-	       (cell < HF_SOURCE_CELLS && tunnel_sources[cell] == to && hf_holds_ours(ctx, holds));
+	       (cell < HF_SOURCE_CELLS && tunnel_sources[cell] == destination_hash &&
+		hf_is_inner_packet_ours(ctx, inner_protocol));
 }
 
 /* Gives a probe to lbnode, which checks its secret. */
@@ -107,43 +110,45 @@ HF_INLINE bool hf_classify_returned(hf_context *ctx, struct hf_packet_meta *meta
 
 /* A later fragment comes back behind the first one, which has moved the note on. If that one was
  * lost or dropped, the note still names `host`, which would return the fragment for ever. */
-HF_INLINE struct hf_outcome hf_take_returned_fragment(const struct hf_packet_meta *meta, __u32 host)
+HF_INLINE struct hf_outcome hf_handle_returned_fragment(const struct hf_packet_meta *meta,
+							__u32 host)
 {
-	const struct hf_datagram_entry *note = hf_lookup_datagram(meta);
+	const struct hf_datagram_entry *entry = hf_lookup_datagram(meta);
 	const struct hf_backend *tried;
 
-	if (!note || !hf_history_has(meta->datagram_key, host))
+	if (!entry || !hf_history_has(meta->datagram_key, host))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	tried = note->ttl ? hf_find_backend(note->backend) : NULL;
+	tried = entry->ttl ? hf_find_backend(entry->backend) : NULL;
 	return tried && hf_address_hash(tried->address) == host ? hf_drop(HF_COUNT_DROP_FRAGMENT)
 								: hf_hand_over(HF_IS_UNKNOWN);
 }
 
 /* Returns HF_GOES_ON for a probe: it is this node's own, so it is neither counted nor traced. */
-HF_INLINE struct hf_outcome hf_take_returned(hf_context *ctx)
+HF_INLINE struct hf_outcome hf_handle_returned(hf_context *ctx)
 {
 	struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_return_probe *probe;
 	const struct hf_service *service;
 	const struct hf_packet *p;
-	__u32 host, holds, parsed;
+	__u32 host, inner_protocol, parsed;
 
 	if (!meta)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	p = &meta->packet;
 	host = hf_address_hash(p->source);
-	holds = hf_tunnel_holds(ctx, p);
+	inner_protocol = hf_inner_protocol(ctx, p);
 	if (!hf_remove_tunnel(ctx, p->l2_length, hf_tunnel_length(p),
-			      bpf_htons(holds == IPPROTO_IPIP ? ETH_P_IP : ETH_P_IPV6)))
+			      bpf_htons(inner_protocol == IPPROTO_IPIP ? ETH_P_IP : ETH_P_IPV6)))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	parsed = hf_read_frame(ctx);
-	probe = hf_probe_in(hf_l3(p, (void *)(long)ctx->data), holds, (void *)(long)ctx->data_end);
+	probe = hf_probe_in(hf_l3(p, (void *)(long)ctx->data), inner_protocol,
+			    (void *)(long)ctx->data_end);
 	if (probe && parsed == HF_PARSED_FLOW && !p->destination_port)
 		return hf_report_probe(probe, host) ? hf_go_on() : hf_drop(HF_COUNT_DROP_TUNNEL);
 	if (!hf_classify_returned(ctx, meta, parsed))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	if (meta->kind == HF_KIND_LATER_FRAGMENT)
-		return hf_take_returned_fragment(meta, host);
+		return hf_handle_returned_fragment(meta, host);
 	service = hf_service_of(meta);
 	if (!service || meta->flow_protocol != IPPROTO_TCP || service->is_stateless)
 		return hf_drop(HF_COUNT_DROP_TUNNEL);

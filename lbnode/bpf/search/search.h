@@ -61,53 +61,54 @@ struct hf_backend_facts {
 	__u8 member_state; /* enum hf_pool_member_state; HF_IN_POOL_REMOVED also if there is no such
 			      backend */
 	bool has_next_hop;
-	bool sees_sockets; /* its lbhost can tell whether it has a connection of the service */
-	bool is_absent;	   /* dead or cut off, so it can't return a packet */
-	bool lists;
-	bool has_stopped; /* its lbhost has ended */
-	bool hides;	  /* it has had sockets that its lbhost can't see */
+	/* Its lbhost can tell whether it has a connection of the service. */
+	bool are_sockets_visible;
+	bool is_unresponsive; /* dead or cut off, so it can't return a packet */
+	bool has_conn_list;
+	bool has_stopped;	 /* its lbhost has ended */
+	bool has_hidden_sockets; /* it has had sockets that its lbhost can't see */
 };
 
 /* The backends of the pool that are not among the tries. They are tried in the order of hosts. */
-struct hf_rest {
-	__u32 after, next_host; /* the host that was tried last, or 0; and the next one */
-	__u16 last, next;	/* their backends; HF_NO_BACKEND: none */
-	bool is_incomplete;	/* a backend that should return packets can't be asked just now */
+struct hf_pool_scan {
+	__u32 last_host, next_host; /* the host that was tried last, or 0; and the next one */
+	__u16 last, next;	    /* their backends; HF_NO_BACKEND: none */
+	bool is_incomplete; /* a backend that should return packets can't be asked just now */
 };
 
 struct hf_search_facts {
 	/* The packet. */
-	__u8 met;  /* enum hf_packet_kind */
+	__u8 kind; /* enum hf_packet_kind */
 	__u8 hops; /* 0: it comes from a router or a backend, not from another node */
 	bool is_reset;
 	bool continues_tcp; /* it may be from the middle of a TCP flow that nodes keep */
 	bool begins_flow;
-	bool fits_tunnel;    /* to hf_newer_conn_backend() its pin */
-	bool is_wanted_back; /* by its origin, the node that the router chose */
-	bool has_come_back;  /* to this node, its origin */
-	__u16 named;	     /* the backend that its cookie names */
-	bool was_returned;   /* by any backend, to this node or to an earlier one */
-	bool is_return_unasked;
+	bool fits_tunnel;	/* to hf_newer_conn_backend() its pin */
+	bool origin_wants_back; /* by its origin, the node that the router chose */
+	bool is_back_at_origin; /* to this node, its origin */
+	__u16 cookie_backend;	/* the backend that its cookie names */
+	bool was_returned;	/* by any backend, to this node or to an earlier one */
+	bool is_return_unexpected;
 	__u32 returned_by; /* the host that has just returned it to this node; 0: none */
 
 	/* Its service and flow. */
 	bool is_stateless;
 	bool has_homes;
-	bool refuses_unknown;  /* it drains, and an unknown flow would be a new one */
-	bool has_just_failed;  /* a search among backends, on this node */
-	bool pin_was_returned; /* the pin's backend has returned an earlier packet */
-	__u64 pin;	       /* 0: none */
+	bool refuses_unknown;	     /* it drains, and an unknown flow would be a new one */
+	bool has_search_just_failed; /* a search among backends, on this node */
+	bool pin_was_returned;	     /* the pin's backend has returned an earlier packet */
+	__u64 pin;		     /* 0: none */
 	struct hf_slot slot;
-	__u16 for_new_flow; /* the slot's choice, unless new flows must avoid it */
+	__u16 new_flow_backend; /* the slot's choice, unless new flows must avoid it */
 
 	/* Backends, only if the packet continues TCP. `former` is the flow's home before its
 	 * service got another table. `next` is the next one of `tries`. */
-	struct hf_backend_facts pinned, home, choice, former, next;
+	struct hf_backend_facts pinned, home, choice, previous_home, next;
 	struct hf_tries tries;
-	struct hf_rest rest;
+	struct hf_pool_scan scan;
 
 	/* This node. */
-	bool is_lbnode_away;
+	bool is_lbnode_stalled;
 	bool is_backend;
 	bool has_older_peers;	   /* which send no packet back */
 	bool have_nodes_changed;   /* one has just come, gone, or become unreachable */
@@ -117,39 +118,39 @@ struct hf_search_facts {
 };
 
 enum hf_search_action {
-	HF_SEARCH_REFUSE,   /* a return that this node has not asked for */
-	HF_SEARCH_TRY,	    /* the backend is to return the packet unless it has the connection */
-	HF_SEARCH_TRY_REST, /* the same, for one of the rest of the pool */
-	HF_SEARCH_FOLLOW_PIN,
-	HF_SEARCH_ASK_PEER,  /* or, beyond a rate limit, give up */
-	HF_SEARCH_SEND_BACK, /* to its origin */
-	HF_SEARCH_GIVE_UP,   /* the backend gets the packet for good */
+	HF_SEARCH_DROP,	     /* a return that this node has not asked for */
+	HF_SEARCH_TRY,	     /* the backend is to return the packet unless it has the connection */
+	HF_SEARCH_SCAN_POOL, /* the same, for one of the rest of the pool */
+	HF_SEARCH_USE_PIN,
+	HF_SEARCH_TO_PEER,     /* or, beyond a rate limit, give up */
+	HF_SEARCH_SEND_BACK,   /* to its origin */
+	HF_SEARCH_LAST_RESORT, /* the backend gets the packet for good */
 };
 
-enum hf_guess { HF_GUESS_NOTHING, HF_GUESS_NOW, HF_GUESS_AND_ASK, HF_ONLY_ASK };
+enum hf_try_effect { HF_TRY_ONLY, HF_TRY_AND_PIN, HF_TRY_PIN_AND_QUERY, HF_TRY_AND_QUERY };
 
 struct hf_search_step {
 	enum hf_search_action action;
-	enum hf_guess guess; /* with a try */
+	enum hf_try_effect try_effect; /* with a try */
 	__u16 backend;
-	bool must_wait;	     /* the backend must not get the packet yet, so it is dropped */
-	bool must_not_reset; /* it gets the packet, but is asked to return it after all */
-	bool makes_pin;	     /* for the backend, when the search gives up */
-	bool is_stray;	     /* the slot's backends have denied it; it may be part of a flood */
-	bool asks_owners;    /* for the flow's record, although it has a pin */
-	bool is_returned_by_pin;
-	bool is_wanted_back, has_tried_backends; /* for the envelope */
-	__u64 pin;				 /* what is left of the flow's pin */
+	bool must_drop;	      /* the backend must not get the packet yet, so it is dropped */
+	bool requests_return; /* it gets the packet, but is asked to return it after all */
+	bool creates_pin;     /* for the backend, when the search gives up */
+	bool is_stray;	      /* the slot's backends have denied it; it may be part of a flood */
+	bool queries_owners;  /* for the flow's record, although it has a pin */
+	bool is_returned_by_pinned;
+	bool origin_wants_back, has_tried_backends; /* for the envelope */
+	__u64 pin;				    /* what is left of the flow's pin */
 };
 
 /* Whether it is a segment, whole or its first fragment, that a wrong backend answers with a reset.
  */
 HF_INLINE bool hf_risks_reset(const struct hf_search_facts *f)
 {
-	return f->continues_tcp && f->met != HF_KIND_ICMP_ERROR && !f->is_reset;
+	return f->continues_tcp && f->kind != HF_KIND_ICMP_ERROR && !f->is_reset;
 }
 
-HF_INLINE bool hf_is_returned_by_pin(const struct hf_search_facts *f)
+HF_INLINE bool hf_is_returned_by_pinned(const struct hf_search_facts *f)
 {
 	return f->returned_by && f->returned_by == f->pinned.host;
 }
@@ -158,7 +159,7 @@ HF_INLINE bool hf_is_returned_by_pin(const struct hf_search_facts *f)
 HF_INLINE bool hf_has_denied(const struct hf_search_facts *f,
 			     const struct hf_backend_facts *backend)
 {
-	return f->was_returned && backend->has_next_hop && backend->sees_sockets;
+	return f->was_returned && backend->has_next_hop && backend->are_sockets_visible;
 }
 
 HF_INLINE bool hf_has_slot_denied(const struct hf_search_facts *f)
@@ -181,14 +182,14 @@ HF_INLINE bool hf_is_slot_out_of_reach(const struct hf_search_facts *f)
  * yet by which to show that it sees them. */
 HF_INLINE bool hf_can_deny(const struct hf_backend_facts *backend)
 {
-	return backend->host && (backend->sees_sockets || !backend->hides);
+	return backend->host && (backend->are_sockets_visible || !backend->has_hidden_sockets);
 }
 
 /* Whether a backend that this node can't ask may have the connection. That
  * lasts some seconds at most. */
-HF_INLINE bool hf_misses_backends(const struct hf_search_facts *f)
+HF_INLINE bool hf_has_untriable_backend(const struct hf_search_facts *f)
 {
-	return hf_risks_reset(f) && f->rest.is_incomplete;
+	return hf_risks_reset(f) && f->scan.is_incomplete;
 }
 
 /* Step 1: backends. */
@@ -203,7 +204,7 @@ HF_INLINE bool hf_may_hide_newer_connection(const struct hf_search_facts *f)
 
 	if (!f->has_homes || (f->pinned.has_stopped && !f->pinned.host))
 		return false;
-	return !(f->pinned.host && f->pinned.sees_sockets) && hf_pin_may_be_stale(f->pin) &&
+	return !(f->pinned.host && f->pinned.are_sockets_visible) && hf_pin_may_be_stale(f->pin) &&
 	       likely->host && likely->member_state != HF_IN_POOL_DOWN && f->fits_tunnel;
 }
 
@@ -213,21 +214,21 @@ HF_INLINE bool hf_may_hide_newer_connection(const struct hf_search_facts *f)
  * return it goes on as if the router had chosen it. If it then asks other nodes, and they send the
  * packet back, it does not try again.
  */
-HF_INLINE bool hf_tries_backends(const struct hf_search_facts *f)
+HF_INLINE bool hf_should_try_backends(const struct hf_search_facts *f)
 {
-	if (!f->continues_tcp || f->has_come_back)
+	if (!f->continues_tcp || f->is_back_at_origin)
 		return false;
 	/* The hot path does this for whole packets, and sees no fragment. */
-	if (!f->hops && f->met == HF_KIND_FIRST_FRAGMENT && hf_can_deny(&f->pinned))
+	if (!f->hops && f->kind == HF_KIND_FIRST_FRAGMENT && hf_can_deny(&f->pinned))
 		return true;
 	if (!f->hops)
 		return f->was_returned || !f->pin ||
-		       hf_pin_needs_search(f->pin, f->pinned.is_absent) ||
+		       hf_pin_needs_search(f->pin, f->pinned.is_unresponsive) ||
 		       hf_may_hide_newer_connection(f);
-	if (!hf_risks_reset(f) || f->has_just_failed)
+	if (!hf_risks_reset(f) || f->has_search_just_failed)
 		return false;
 	if (f->pin)
-		return hf_can_deny(&f->pinned) || f->pinned.is_absent;
+		return hf_can_deny(&f->pinned) || f->pinned.is_unresponsive;
 	return !f->was_returned && hf_can_deny(&f->choice);
 }
 
@@ -235,22 +236,22 @@ HF_INLINE bool hf_tries_backends(const struct hf_search_facts *f)
  * list makes both unnecessary. If the return is lost or late, the guess stays, so the backend must
  * be able to deny it. Owners are asked all the same, because the backend may be dead. A fragment
  * makes no pin, since the connection's end may pass another node. */
-HF_INLINE enum hf_guess hf_guess_for_try(const struct hf_search_facts *f,
-					 const struct hf_backend_facts *tried)
+HF_INLINE enum hf_try_effect hf_effect_of_try(const struct hf_search_facts *f,
+					      const struct hf_backend_facts *tried)
 {
-	if ((tried->lists && f->has_homes) || !hf_risks_reset(f))
-		return HF_GUESS_NOTHING;
-	if (f->met == HF_KIND_FIRST_FRAGMENT)
-		return HF_ONLY_ASK;
-	if (tried->id == f->named)
-		return HF_GUESS_NOW;
-	return tried->sees_sockets ? HF_GUESS_AND_ASK : HF_ONLY_ASK;
+	if ((tried->has_conn_list && f->has_homes) || !hf_risks_reset(f))
+		return HF_TRY_ONLY;
+	if (f->kind == HF_KIND_FIRST_FRAGMENT)
+		return HF_TRY_AND_QUERY;
+	if (tried->id == f->cookie_backend)
+		return HF_TRY_AND_PIN;
+	return tried->are_sockets_visible ? HF_TRY_PIN_AND_QUERY : HF_TRY_AND_QUERY;
 }
 
 /* Whether the pin's backend has no lbhost, so that the other backends' denials change nothing. */
 HF_INLINE bool hf_is_pinned_without_returns(const struct hf_search_facts *f)
 {
-	return f->pin && !f->pinned.host && !f->pinned.is_absent && !f->rest.is_incomplete;
+	return f->pin && !f->pinned.host && !f->pinned.is_unresponsive && !f->scan.is_incomplete;
 }
 
 /* A home that hides sockets may stay for long after other nodes have given it up. So in a slot that
@@ -261,43 +262,44 @@ HF_INLINE bool hf_is_explained_by_hidden_socket(const struct hf_search_facts *f)
 
 	if (!f->pin && f->slot.home != f->slot.backend && f->slot.flags & HF_SLOT_RECENTLY_CHANGED)
 		return false;
-	return likely->hides && !likely->sees_sockets;
+	return likely->has_hidden_sockets && !likely->are_sockets_visible;
 }
 
 /* Not if a hidden socket explains the return, since each of its packets would come here. */
-HF_INLINE bool hf_tries_rest(const struct hf_search_facts *f)
+HF_INLINE bool hf_should_scan_pool(const struct hf_search_facts *f)
 {
-	return f->rest.next && f->returned_by && hf_risks_reset(f) &&
+	return f->scan.next && f->returned_by && hf_risks_reset(f) &&
 	       !hf_is_explained_by_hidden_socket(f) && !hf_is_pinned_without_returns(f);
 }
 
 /* Returns whether that has decided the step. */
 HF_INLINE bool hf_search_backends(const struct hf_search_facts *f, struct hf_search_step *step)
 {
-	if (f->is_return_unasked)
+	if (f->is_return_unexpected)
 		return true;
 	if (!f->returned_by && hf_tries_are_risky(&f->tries, f->pin, &f->slot))
 		return false;
-	step->is_returned_by_pin = hf_is_returned_by_pin(f);
-	if (step->is_returned_by_pin && f->met != HF_KIND_ICMP_ERROR) {
+	step->is_returned_by_pinned = hf_is_returned_by_pinned(f);
+	if (step->is_returned_by_pinned && f->kind != HF_KIND_ICMP_ERROR) {
 		step->pin = hf_pin_after_return(f->pin);
-		step->asks_owners = step->pin && !f->has_homes;
+		step->queries_owners = step->pin && !f->has_homes;
 	}
 	step->action = HF_SEARCH_TRY;
 	if (f->next.id) {
 		step->backend = f->next.id;
-		step->guess = step->pin ? HF_GUESS_NOTHING : hf_guess_for_try(f, &f->next);
+		step->try_effect = step->pin ? HF_TRY_ONLY : hf_effect_of_try(f, &f->next);
 		return true;
 	}
 	/* The pin's backend was not tried if the pin came after the packet had left. */
-	if (f->returned_by && f->pinned.host && !step->is_returned_by_pin && !f->pin_was_returned) {
+	if (f->returned_by && f->pinned.host && !step->is_returned_by_pinned &&
+	    !f->pin_was_returned) {
 		step->backend = f->pinned.id;
 		return true;
 	}
 	step->is_stray = !step->pin && hf_has_slot_denied(f);
-	step->action = HF_SEARCH_TRY_REST;
-	step->backend = f->rest.next;
-	return hf_tries_rest(f);
+	step->action = HF_SEARCH_SCAN_POOL;
+	step->backend = f->scan.next;
+	return hf_should_scan_pool(f);
 }
 
 /* Step 2: the pin. */
@@ -311,19 +313,20 @@ HF_INLINE bool hf_is_cut_off_from_owners(const struct hf_search_facts *f)
 
 /* Whether owners may know a newer connection, which the pin's backend would reset. An owner whose
  * own pin is spent knows no better than an origin that wants the packet back. */
-HF_INLINE bool hf_doubts_spent_pin(const struct hf_search_facts *f)
+HF_INLINE bool hf_distrusts_obsolete_pin(const struct hf_search_facts *f)
 {
-	if (!hf_pin_is_spent(f->pin) || !f->continues_tcp || f->met != HF_KIND_WHOLE || f->is_reset)
+	if (!hf_pin_is_spent(f->pin) || !f->continues_tcp || f->kind != HF_KIND_WHOLE ||
+	    f->is_reset)
 		return false;
 	if (f->hops)
-		return f->is_wanted_back && (f->peer || f->origin);
+		return f->origin_wants_back && (f->peer || f->origin);
 	return !f->pinned.host && !f->has_older_peers && (f->peer || hf_is_cut_off_from_owners(f));
 }
 
 /* Whether other nodes are asked although the flow has a pin. */
-HF_INLINE bool hf_doubts_pin(const struct hf_search_facts *f)
+HF_INLINE bool hf_distrusts_pin(const struct hf_search_facts *f)
 {
-	if (hf_doubts_spent_pin(f))
+	if (hf_distrusts_obsolete_pin(f))
 		return true;
 	/* A guess that was denied is weaker evidence than the slot's home. */
 	if (hf_pin_state(f->pin) == HF_PIN_GUESS && hf_can_deny(&f->pinned) && f->was_returned &&
@@ -335,42 +338,44 @@ HF_INLINE bool hf_doubts_pin(const struct hf_search_facts *f)
 		return true;
 	/* Without lbnode, no list corrects the pin, and tables may be outdated. If the socket is
 	 * only hidden, owners find it by a record, or at its home. */
-	return f->is_lbnode_away && (hf_is_returned_by_pin(f) || f->pin_was_returned) &&
+	return f->is_lbnode_stalled && (hf_is_returned_by_pinned(f) || f->pin_was_returned) &&
 	       (hf_pin_is_firm(f->pin) || hf_pin_is_over(f->pin) || f->pinned.id == f->slot.home);
 }
 
 /* Where nodes are backends, a node that is cut off takes its backend and its knowledge with it.
  * Until checks and gossip agree again, no backend may reset a connection that another one has. */
-HF_INLINE bool hf_is_too_early_to_give_up(const struct hf_search_facts *f)
+HF_INLINE bool hf_is_cluster_converging(const struct hf_search_facts *f)
 {
-	return f->is_backend && f->have_nodes_changed && f->met != HF_KIND_ICMP_ERROR &&
+	return f->is_backend && f->have_nodes_changed && f->kind != HF_KIND_ICMP_ERROR &&
 	       f->continues_tcp && f->has_homes;
 }
 
 /* Whether the pin's backend might reset a connection that a later search would find elsewhere. */
-HF_INLINE bool hf_must_wait_with_pin(const struct hf_search_facts *f)
+HF_INLINE bool hf_must_drop_despite_pin(const struct hf_search_facts *f)
 {
-	const bool was_returned = f->hops ? f->has_just_failed : f->was_returned;
+	const bool was_returned = f->hops ? f->has_search_just_failed : f->was_returned;
 
 	/* An lbnode that has just started has no list yet that shows any socket. */
 	if (was_returned && hf_is_slot_out_of_reach(f) &&
-	    (f->pinned.sees_sockets || hf_can_deny(&f->pinned)))
+	    (f->pinned.are_sockets_visible || hf_can_deny(&f->pinned)))
 		return true;
-	return hf_is_too_early_to_give_up(f) &&
-	       ((was_returned && f->pinned.sees_sockets) || f->pinned.is_absent);
+	return hf_is_cluster_converging(f) &&
+	       ((was_returned && f->pinned.are_sockets_visible) || f->pinned.is_unresponsive);
 }
 
 /* Steps 3 and 4: other nodes, and the most likely backend. */
 
 /* The slot's choice, unless its home may still have the connection. */
-HF_INLINE __u16 hf_last_resort(const struct hf_search_facts *f, const struct hf_backend_facts *home)
+HF_INLINE __u16 hf_last_resort_backend(const struct hf_search_facts *f,
+				       const struct hf_backend_facts *home)
 {
 	/* A home that still returns probes is alive, whatever its checks say. */
 	if (home->member_state == HF_IN_POOL_DOWN && !f->choice.host && !home->host)
 		return f->slot.backend;
 	/* If both have denied it, the packet is odd, or NAT has lost track of its connection. A new
 	 * backend has no socket yet by which to show that it sees them. */
-	if (hf_has_denied(f, &f->choice) || (f->choice.host && f->choice.lists && !f->choice.hides))
+	if (hf_has_denied(f, &f->choice) ||
+	    (f->choice.host && f->choice.has_conn_list && !f->choice.has_hidden_sockets))
 		return home->id;
 	return hf_has_denied(f, home) ? f->slot.backend : home->id;
 }
@@ -379,29 +384,29 @@ HF_INLINE __u16 hf_last_resort(const struct hf_search_facts *f, const struct hf_
  * last change. */
 HF_INLINE void hf_search_nodes(const struct hf_search_facts *f, struct hf_search_step *step)
 {
-	const struct hf_backend_facts *home = f->former.id ? &f->former : &f->home;
+	const struct hf_backend_facts *home = f->previous_home.id ? &f->previous_home : &f->home;
 	const bool has_home =
 		f->continues_tcp && f->has_homes && home->member_state != HF_IN_POOL_REMOVED;
 
-	step->action = f->origin ? HF_SEARCH_SEND_BACK : HF_SEARCH_GIVE_UP;
+	step->action = f->origin ? HF_SEARCH_SEND_BACK : HF_SEARCH_LAST_RESORT;
 	if (f->peer && !f->is_stateless && !f->begins_flow)
-		step->action = HF_SEARCH_ASK_PEER;
-	step->backend = has_home ? hf_last_resort(f, home) : f->slot.backend;
-	if (step->pin && hf_doubts_spent_pin(f))
+		step->action = HF_SEARCH_TO_PEER;
+	step->backend = has_home ? hf_last_resort_backend(f, home) : f->slot.backend;
+	if (step->pin && hf_distrusts_obsolete_pin(f))
 		step->backend = hf_pin_backend(step->pin);
 	if (f->refuses_unknown)
 		step->backend = HF_NO_BACKEND;
-	step->must_wait = hf_is_too_early_to_give_up(f) || hf_is_cut_off_from_owners(f);
+	step->must_drop = hf_is_cluster_converging(f) || hf_is_cut_off_from_owners(f);
 	if (has_home || !step->backend || f->is_stateless || f->is_reset ||
 	    hf_has_denied(f, &f->choice))
 		return;
 	/* The flow is pinned only if nobody can be asked later either. */
-	step->makes_pin =
-		f->begins_flow || (f->has_come_back && !f->continues_tcp) ||
-		(!f->peer && !f->has_unreachable_peer && !f->hops && f->met != HF_KIND_ICMP_ERROR);
+	step->creates_pin =
+		f->begins_flow || (f->is_back_at_origin && !f->continues_tcp) ||
+		(!f->peer && !f->has_unreachable_peer && !f->hops && f->kind != HF_KIND_ICMP_ERROR);
 	/* Beyond the rate of second chances, most datagrams begin a flow, too. */
-	if (!f->continues_tcp && (step->makes_pin || (!f->hops && f->met == HF_KIND_WHOLE)))
-		step->backend = f->for_new_flow;
+	if (!f->continues_tcp && (step->creates_pin || (!f->hops && f->kind == HF_KIND_WHOLE)))
+		step->backend = f->new_flow_backend;
 }
 
 /*
@@ -410,15 +415,16 @@ HF_INLINE void hf_search_nodes(const struct hf_search_facts *f, struct hf_search
  * best evidence if it names the slot's choice, or the slot's backends have denied the packet, too.
  * Without a pin, that is the home of a changing slot, which a new node has never heard of.
  */
-HF_INLINE bool hf_is_wanted_back(const struct hf_search_facts *f, const struct hf_search_step *step)
+HF_INLINE bool hf_origin_wants_back(const struct hf_search_facts *f,
+				    const struct hf_search_step *step)
 {
-	if (f->hops || f->met != HF_KIND_WHOLE)
-		return f->is_wanted_back;
-	if (!f->continues_tcp || hf_doubts_spent_pin(f))
+	if (f->hops || f->kind != HF_KIND_WHOLE)
+		return f->origin_wants_back;
+	if (!f->continues_tcp || hf_distrusts_obsolete_pin(f))
 		return true;
-	if (f->is_lbnode_away)
+	if (f->is_lbnode_stalled)
 		return false;
-	if (hf_misses_backends(f) && f->was_returned)
+	if (hf_has_untriable_backend(f) && f->was_returned)
 		return true;
 	if (!step->pin)
 		return f->slot.home && f->slot.home != f->slot.backend && hf_has_slot_denied(f);
@@ -433,51 +439,51 @@ HF_INLINE bool hf_has_tried_backends(const struct hf_search_facts *f)
 {
 	if (!f->was_returned || f->hops)
 		return f->was_returned;
-	if (f->is_lbnode_away || hf_misses_backends(f))
+	if (f->is_lbnode_stalled || hf_has_untriable_backend(f))
 		return false;
 	return !f->has_homes || (f->home.host && !hf_is_slot_out_of_reach(f));
 }
 
 /* Of a step that may give the packet away for good. */
-HF_INLINE const struct hf_backend_facts *hf_receiver(const struct hf_search_facts *f,
-						     const struct hf_search_step *step)
+HF_INLINE const struct hf_backend_facts *hf_facts_of_target(const struct hf_search_facts *f,
+							    const struct hf_search_step *step)
 {
 	if (step->backend == f->pinned.id)
 		return &f->pinned;
-	if (step->backend == f->former.id)
-		return &f->former;
+	if (step->backend == f->previous_home.id)
+		return &f->previous_home;
 	return step->backend == f->home.id ? &f->home : &f->choice;
 }
 
 /* A backend that this node has no answer from may well have the connection. If it returns the
  * packet instead, that is refused, and the client sends it again. */
-HF_INLINE void hf_wait_for_backends(const struct hf_search_facts *f, struct hf_search_step *step)
+HF_INLINE void hf_prevent_wrong_reset(const struct hf_search_facts *f, struct hf_search_step *step)
 {
-	const struct hf_backend_facts *to = hf_receiver(f, step);
+	const struct hf_backend_facts *to = hf_facts_of_target(f, step);
 
-	if (!step->backend || !hf_misses_backends(f))
+	if (!step->backend || !hf_has_untriable_backend(f))
 		return;
-	step->must_wait |= hf_can_deny(to);
-	step->must_not_reset = !to->host && !to->hides;
-	step->makes_pin &= !step->must_not_reset; /* the next packet would follow it for good */
+	step->must_drop |= hf_can_deny(to);
+	step->requests_return = !to->host && !to->has_hidden_sockets;
+	step->creates_pin &= !step->requests_return; /* the next packet would follow it for good */
 }
 
 HF_INLINE void hf_search(const struct hf_search_facts *f, struct hf_search_step *step)
 {
-	*step = (struct hf_search_step){ HF_SEARCH_REFUSE, .pin = f->pin };
-	if (hf_tries_backends(f) ? hf_search_backends(f, step) : f->returned_by)
+	*step = (struct hf_search_step){ HF_SEARCH_DROP, .pin = f->pin };
+	if (hf_should_try_backends(f) ? hf_search_backends(f, step) : f->returned_by)
 		return;
-	if (!step->pin || hf_doubts_pin(f)) {
+	if (!step->pin || hf_distrusts_pin(f)) {
 		hf_search_nodes(f, step);
-		step->is_wanted_back =
-			step->action == HF_SEARCH_ASK_PEER && hf_is_wanted_back(f, step);
+		step->origin_wants_back =
+			step->action == HF_SEARCH_TO_PEER && hf_origin_wants_back(f, step);
 		step->has_tried_backends = hf_has_tried_backends(f);
 	} else {
-		step->action = HF_SEARCH_FOLLOW_PIN;
+		step->action = HF_SEARCH_USE_PIN;
 		step->backend = hf_pin_backend(step->pin);
-		step->must_wait = hf_must_wait_with_pin(f);
+		step->must_drop = hf_must_drop_despite_pin(f);
 	}
-	hf_wait_for_backends(f, step);
+	hf_prevent_wrong_reset(f, step);
 }
 
 #endif

@@ -9,13 +9,13 @@
 #include "lbnode/bpf/search/search.h"
 
 /* Other nodes are asked about a flow at most once every 2^17 us, 131 ms. */
-#define HF_ASKED_SHIFT 17
+#define HF_QUERY_TICK_SHIFT 17
 /* A search that has failed is not repeated for another node within a second. */
-#define HF_FAILED_STEPS	  8
-#define HF_ASKED_TIME	  ((HF_QUERY_TIME_CELLS << 8) - 1ULL) /* bits of a cell */
-#define HF_UNSURE_NS	  10000000000ULL
-#define HF_LBNODE_AWAY_MS 1000
-#define HF_LBNODE_GONE_MS 10000
+#define HF_FAILED_SEARCH_TICKS 8
+#define HF_QUERY_TIME_MASK     ((HF_QUERY_TIME_CELLS << 8) - 1ULL) /* bits of a cell */
+#define HF_CONVERGENCE_NS      10000000000ULL
+#define HF_LBNODE_STALLED_MS   1000
+#define HF_LBNODE_GONE_MS      10000
 
 /* One element, which is too large for the stack. */
 HF_MAP(PERCPU_ARRAY, struct hf_search_facts, 1) search_facts SEC(".maps");
@@ -29,8 +29,8 @@ HF_INLINE struct hf_search_facts *hf_current_facts(void)
 
 /* The index of the next node that may know the flow; 0: there is none. It is never the node that
  * the spine chose. Nodes that can't be reached are skipped. */
-HF_INLINE __u16 hf_candidate(const struct hf_cluster *c, const struct hf_packet_meta *meta,
-			     bool *has_skipped)
+HF_INLINE __u16 hf_next_candidate(const struct hf_cluster *c, const struct hf_packet_meta *meta,
+				  bool *has_skipped)
 {
 	const struct hf_shard *shard = &c->shard[hf_shard(meta->flow_hash)];
 
@@ -68,38 +68,40 @@ HF_INLINE __u16 hf_find_origin(const struct hf_cluster *c, const struct hf_packe
 {
 	const __u32 index = hf_find_peer(meta->origin) & (HF_MAX_PEERS - 1);
 
-	return hf_room_for_option(&c->peer[index], meta->packet.length) < HF_ENVELOPE_WORDS ? 0
-											    : index;
+	return hf_max_option_words(&c->peer[index], meta->packet.length) < HF_ENVELOPE_WORDS
+		       ? 0
+		       : index;
 }
 
 /* The cell that says when the flow was last asked about, whose new value goes to *now. NULL: that
  * was within the last `steps` of the clock. */
-HF_INLINE __u64 *hf_not_asked_within(__u64 flow_hash, __u32 steps, __u64 *now)
+HF_INLINE __u64 *hf_query_cell_if_older(__u64 flow_hash, __u32 ticks, __u64 *now)
 {
 	__u32 cell = flow_hash >> 8 & (HF_QUERY_TIME_CELLS - 1);
 	__u64 *last = bpf_map_lookup_elem(&asked, &cell);
 
-	*now = (flow_hash & ~HF_ASKED_TIME) | (hf_coarse_us() >> HF_ASKED_SHIFT & HF_ASKED_TIME);
-	return last && *now - *(volatile __u64 *)last >= steps ? last : NULL;
+	*now = (flow_hash & ~HF_QUERY_TIME_MASK) |
+	       (hf_coarse_us() >> HF_QUERY_TICK_SHIFT & HF_QUERY_TIME_MASK);
+	return last && *now - *(volatile __u64 *)last >= ticks ? last : NULL;
 }
 
-HF_INLINE __u64 *hf_not_asked(const struct hf_packet_meta *meta, __u64 *now)
+HF_INLINE __u64 *hf_query_cell_if_due(const struct hf_packet_meta *meta, __u64 *now)
 {
-	return hf_not_asked_within(meta->flow_hash, 1, now);
+	return hf_query_cell_if_older(meta->flow_hash, 1, now);
 }
 
 /* Another cell says when all backends last returned one of its packets. Without it, nodes would
  * pass the packet to each other for ever. */
-HF_INLINE void hf_note_failed_search(const struct hf_packet_meta *meta)
+HF_INLINE void hf_record_failed_search(const struct hf_packet_meta *meta)
 {
-	__u64 now, *last = hf_not_asked_within(~meta->flow_hash, 1, &now);
+	__u64 now, *last = hf_query_cell_if_older(~meta->flow_hash, 1, &now);
 
 	if (last)
 		*(volatile __u64 *)last = now;
 }
 
 /* QUIC's long headers are those of a handshake (RFC 9000 section 17.2): they begin a flow. */
-HF_INLINE bool hf_begins_quic(hf_context *ctx, const struct hf_packet *p)
+HF_INLINE bool hf_has_quic_long_header(hf_context *ctx, const struct hf_packet *p)
 {
 	const __u8 *first = hf_bytes_at(hf_l4(p, (void *)(long)ctx->data) + sizeof(struct udphdr),
 					1, (void *)(long)ctx->data_end);
@@ -108,23 +110,24 @@ HF_INLINE bool hf_begins_quic(hf_context *ctx, const struct hf_packet *p)
 }
 
 /* Whether the packet begins its flow, although it looks like one from the middle. */
-HF_INLINE bool hf_begins_flow(hf_context *ctx, const struct hf_packet_meta *meta,
-			      const struct hf_service *service)
+HF_INLINE bool hf_is_first_of_flow(hf_context *ctx, const struct hf_packet_meta *meta,
+				   const struct hf_service *service)
 {
-	__u32 doubts;
+	__u32 flags;
 
 	if (meta->flow_protocol == IPPROTO_TCP || meta->kind == HF_KIND_ICMP_ERROR)
 		return meta->kind == HF_KIND_FIRST_FRAGMENT && hf_starts_flow(&meta->packet);
-	doubts = hf_doubts_about_slot(service, meta->chooser, meta->packet.destination_port);
+	flags = hf_doubts_about_slot(service, meta->chooser, meta->packet.destination_port);
 	/* If connection IDs may name backends, all slots have that doubt. */
 	if (meta->kind == HF_KIND_WHOLE)
-		return doubts == HF_SLOT_USES_SERVER_IDS ||
-		       (meta->flow_protocol == IPPROTO_UDP && hf_begins_quic(ctx, &meta->packet));
-	return !(doubts & ~HF_SLOT_USES_SERVER_IDS); /* as in hf_decide_unpinned() */
+		return flags == HF_SLOT_USES_SERVER_IDS ||
+		       (meta->flow_protocol == IPPROTO_UDP &&
+			hf_has_quic_long_header(ctx, &meta->packet));
+	return !(flags & ~HF_SLOT_USES_SERVER_IDS); /* as in hf_decide_unpinned() */
 }
 
 /* The flow's home before its service got another table; HF_NO_BACKEND: there was no such change. */
-__attribute__((noinline)) __u32 hf_former_home(void)
+__attribute__((noinline)) __u32 hf_previous_home(void)
 {
 	const struct hf_service_table *table = hf_service_table_at(HF_SERVICES_PREVIOUS);
 	const struct hf_packet_meta *meta = hf_current_packet();
@@ -142,7 +145,7 @@ __attribute__((noinline)) __u32 hf_former_home(void)
 }
 
 /* Whether the backend's lbhost is too old to return the packet, although it returns whole ones. */
-HF_INLINE bool hf_keeps_fragment(const struct hf_backend *backend)
+HF_INLINE bool hf_cannot_return_fragment(const struct hf_backend *backend)
 {
 	const struct hf_packet_meta *meta = hf_current_packet();
 
@@ -157,7 +160,7 @@ __attribute__((noinline)) __u32 hf_returning_host(__u16 pool, __u16 id)
 	const struct hf_backend *backend = id ? hf_find_backend_for(&service, id) : NULL;
 	const struct hf_packet_meta *meta = hf_current_packet();
 
-	if (!meta || !backend || !backend->nexthop || hf_keeps_fragment(backend) ||
+	if (!meta || !backend || !backend->nexthop || hf_cannot_return_fragment(backend) ||
 	    backend->return_support <
 		    (meta->kind == HF_KIND_ICMP_ERROR ? HF_RETURNS_ERRORS_TOO : HF_RETURNS_TCP))
 		return 0;
@@ -177,59 +180,62 @@ __attribute__((noinline)) int hf_read_backend_facts(struct hf_backend_facts *fac
 	facts->host = backend->return_support ? hf_returning_host(service->pool, id) : 0;
 	facts->member_state = hf_find_member_state(service, backend, id);
 	facts->has_next_hop = backend->nexthop;
-	facts->sees_sockets = hf_sees_sockets(backend, service) && !hf_keeps_fragment(backend);
-	facts->is_absent = hf_is_absent(service, backend, id);
-	facts->lists = backend->has_conn_list;
+	facts->are_sockets_visible =
+		hf_sees_sockets(backend, service) && !hf_cannot_return_fragment(backend);
+	facts->is_unresponsive = hf_is_absent(service, backend, id);
+	facts->has_conn_list = backend->has_conn_list;
 	facts->has_stopped = backend->has_stopped;
-	facts->hides = backend->has_hidden_sockets;
+	facts->has_hidden_sockets = backend->has_hidden_sockets;
 	return 0;
 }
 
 /* Returns the same as hf_tries_next(). */
 __attribute__((noinline)) int hf_read_tries(struct hf_search_facts *f, __u16 pool, __u16 substitute)
 {
-	struct hf_suspects others = { .unlisted = unlisted_backends[pool & (HF_MAX_POOLS - 1)] };
+	struct hf_extra_candidates others = {
+		.unlisted = unlisted_backends[pool & (HF_MAX_POOLS - 1)]
+	};
 
-	if (!f || !hf_tries_backends(f))
+	if (!f || !hf_should_try_backends(f))
 		return 0;
-	others.named = f->named;
-	others.former = f->former.id ? f->former.id : substitute;
-	hf_tries_order(&f->tries, f->pin, &f->slot, &others,
-		       f->home.member_state == HF_IN_POOL_DOWN);
+	others.cookie_backend = f->cookie_backend;
+	others.previous_home = f->previous_home.id ? f->previous_home.id : substitute;
+	hf_tries_fill(&f->tries, f->pin, &f->slot, &others,
+		      f->home.member_state == HF_IN_POOL_DOWN);
 	for (int i = 0; i < HF_TRIES; i++)
 		f->tries.host[i] = hf_returning_host(pool, f->tries.backend[i]);
 	return hf_tries_next(&f->tries, f->returned_by);
 }
 
 /* Takes the backend at one place of `askable` into f->rest. */
-__attribute__((noinline)) int hf_read_askable(struct hf_search_facts *f,
-					      const struct hf_service *service, __u32 place)
+__attribute__((noinline)) int hf_scan_visit_backend(struct hf_search_facts *f,
+						    const struct hf_service *service, __u32 index)
 {
-	const __u16 id = returning_backends.backend[place & (2 * HF_RETURNING_TOTAL - 1)];
+	const __u16 id = returning_backends.backend[index & (2 * HF_RETURNING_TOTAL - 1)];
 	const struct hf_backend *backend = hf_find_backend(id);
 	__u32 host;
 
 	if (!f || !service || !backend || hf_is_direct(backend->encapsulation) ||
-	    hf_keeps_fragment(backend))
+	    hf_cannot_return_fragment(backend))
 		return 0;
 	if (!backend->return_support || !backend->nexthop) {
-		f->rest.is_incomplete |=
+		f->scan.is_incomplete |=
 			hf_find_member_state(service, backend, id) < HF_IN_POOL_DOWN;
 		return 0;
 	}
 	host = hf_address_hash(backend->address);
-	if (host == f->rest.after && !f->rest.last)
-		f->rest.last = id;
-	if (host > f->rest.after && (!f->rest.next || host < f->rest.next_host) &&
+	if (host == f->scan.last_host && !f->scan.last)
+		f->scan.last = id;
+	if (host > f->scan.last_host && (!f->scan.next || host < f->scan.next_host) &&
 	    hf_tries_is_first(&f->tries, HF_TRIES, host) &&
 	    hf_find_member_state(service, backend, id) != HF_IN_POOL_REMOVED) {
-		f->rest.next = id;
-		f->rest.next_host = host;
+		f->scan.next = id;
+		f->scan.next_host = host;
 	}
 	return 0;
 }
 
-HF_INLINE union hf_span hf_askable_of(const struct hf_service *service)
+HF_INLINE union hf_span hf_returning_span_of(const struct hf_service *service)
 {
 	const union hf_span *span = &returning_backends.of_pool[service->pool & (HF_MAX_POOLS - 1)];
 
@@ -238,17 +244,17 @@ HF_INLINE union hf_span hf_askable_of(const struct hf_service *service)
 
 /* Fills f->rest, whose `after` is set. Beyond the rate limit, a pool has no rest. Nor has it
  * without lbnode, which would take dead backends out. */
-__attribute__((noinline)) int hf_read_rest(struct hf_search_facts *f,
-					   const struct hf_service *service)
+__attribute__((noinline)) int hf_read_pool_scan(struct hf_search_facts *f,
+						const struct hf_service *service)
 {
 	union hf_span span;
 
-	if (!f || !service || (!f->rest.after && !hf_may_scan_pool()) ||
+	if (!f || !service || (!f->scan.last_host && !hf_may_scan_pool()) ||
 	    hf_is_lbnode_stalled_for(HF_LBNODE_GONE_MS))
 		return 0;
-	span = hf_askable_of(service);
+	span = hf_returning_span_of(service);
 	for (__u32 i = 0; i < HF_RETURNING_PER_POOL && i < span.count; i++)
-		hf_read_askable(f, service, span.first + i);
+		hf_scan_visit_backend(f, service, span.first + i);
 	return 0;
 }
 
@@ -263,8 +269,8 @@ HF_INLINE bool hf_fits_tunnel(__u16 id, __u32 length)
 
 /* Where a penalty of the slot's choice would have sent the connection; HF_NO_BACKEND: it has had
  * none lately. */
-HF_INLINE __u16 hf_substitute(const struct hf_packet_meta *meta, const struct hf_service *service,
-			      __u16 choice)
+HF_INLINE __u16 hf_penalty_substitute(const struct hf_packet_meta *meta,
+				      const struct hf_service *service, __u16 choice)
 {
 	const __be16 port = meta->packet.destination_port;
 
@@ -278,19 +284,20 @@ HF_INLINE __u16 hf_substitute(const struct hf_packet_meta *meta, const struct hf
 HF_INLINE void hf_read_next_try(struct hf_search_facts *f, const struct hf_packet_meta *meta,
 				const struct hf_service *service)
 {
-	const int next =
-		hf_read_tries(f, service->pool, hf_substitute(meta, service, f->slot.backend));
+	const int next = hf_read_tries(f, service->pool,
+				       hf_penalty_substitute(meta, service, f->slot.backend));
 
 	if (next > 0) {
 		hf_read_backend_facts(&f->next, service, next);
 		if (f->returned_by || !hf_tries_are_risky(&f->tries, f->pin, &f->slot))
 			return;
 	}
-	f->rest.after = next == HF_NEVER_TRIED ? f->returned_by : 0;
-	hf_read_rest(f, service);
-	f->is_return_unasked = f->rest.after &&
-			       !(f->rest.last && hf_history_has(meta->flow_hash,
-								hf_history_key_scan(f->rest.last)));
+	f->scan.last_host = next == HF_NEVER_TRIED ? f->returned_by : 0;
+	hf_read_pool_scan(f, service);
+	f->is_return_unexpected =
+		f->scan.last_host &&
+		!(f->scan.last &&
+		  hf_history_has(meta->flow_hash, hf_history_key_scan(f->scan.last)));
 }
 
 /* What matters only for packets that continue TCP. */
@@ -299,9 +306,10 @@ HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_pack
 {
 	__u64 now;
 
-	f->has_just_failed =
-		meta->hops && !hf_not_asked_within(~meta->flow_hash, HF_FAILED_STEPS, &now);
-	f->is_lbnode_away = meta->was_returned && hf_is_lbnode_stalled_for(HF_LBNODE_AWAY_MS);
+	f->has_search_just_failed =
+		meta->hops &&
+		!hf_query_cell_if_older(~meta->flow_hash, HF_FAILED_SEARCH_TICKS, &now);
+	f->is_lbnode_stalled = meta->was_returned && hf_is_lbnode_stalled_for(HF_LBNODE_STALLED_MS);
 	if (f->pin) {
 		f->fits_tunnel =
 			hf_fits_tunnel(hf_newer_conn_backend(&f->slot, hf_pin_backend(f->pin)),
@@ -311,9 +319,9 @@ HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_pack
 	}
 	hf_read_backend_facts(&f->home, service, f->slot.home);
 	hf_read_backend_facts(&f->choice, service, f->slot.backend);
-	hf_read_backend_facts(&f->former, service, hf_former_home());
+	hf_read_backend_facts(&f->previous_home, service, hf_previous_home());
 	/* Just after a start, backends are askable before any has answered its probe. */
-	if (has_returning_backends || f->returned_by || hf_askable_of(service).count)
+	if (has_returning_backends || f->returned_by || hf_returning_span_of(service).count)
 		hf_read_next_try(f, meta, service);
 }
 
@@ -321,7 +329,7 @@ HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_pack
 HF_INLINE bool hf_have_nodes_changed_for(const struct hf_service *service)
 {
 	return !has_failed_over[service->pool & (HF_MAX_POOLS - 1)] &&
-	       bpf_ktime_get_ns() - nodes_changed_ns < HF_UNSURE_NS;
+	       bpf_ktime_get_ns() - nodes_changed_ns < HF_CONVERGENCE_NS;
 }
 
 /* Fills hf_current_facts(). `pin` is the flow's, or 0. Returns false after an internal error. */
@@ -336,7 +344,7 @@ __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 	if (!f || !service)
 		return false;
 	__builtin_memset(f, 0, sizeof(*f));
-	f->met = meta->kind;
+	f->kind = meta->kind;
 	f->hops = meta->hops;
 	f->is_reset = meta->packet.tcp_flags & HF_TCP_RST;
 	f->continues_tcp = meta->flow_protocol == IPPROTO_TCP && !service->is_stateless &&
@@ -344,7 +352,7 @@ __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 	f->refuses_unknown = service->is_draining && meta->flow_protocol != IPPROTO_TCP &&
 			     meta->kind != HF_KIND_ICMP_ERROR;
 	f->begins_flow = begins_flow && !f->refuses_unknown;
-	f->named = meta->cookie_backend;
+	f->cookie_backend = meta->cookie_backend;
 	f->returned_by = meta->returned_by;
 	f->was_returned = meta->was_returned;
 	f->is_stateless = service->is_stateless;
@@ -353,19 +361,19 @@ __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 	if (slot)
 		f->slot = *slot;
 	if (c && meta->hops < HF_HOPS_MAX)
-		f->peer = hf_candidate(c, meta, &f->has_unreachable_peer);
+		f->peer = hf_next_candidate(c, meta, &f->has_unreachable_peer);
 	f->is_backend = backend_interface;
 	f->has_older_peers = has_older_peers;
 	if (f->is_backend || f->has_unreachable_peer)
 		f->have_nodes_changed = hf_have_nodes_changed_for(service);
-	f->is_wanted_back = meta->origin_wants_back;
-	f->has_come_back = c && meta->hops && meta->origin == c->self;
+	f->origin_wants_back = meta->origin_wants_back;
+	f->is_back_at_origin = c && meta->hops && meta->origin == c->self;
 	if (c && meta->origin_wants_back && !f->peer && (!pin || hf_pin_is_spent(pin)))
 		f->origin = hf_find_origin(c, meta);
 	if (f->continues_tcp)
 		hf_read_tcp_facts(f, meta, service);
 	else
-		f->for_new_flow =
+		f->new_flow_backend =
 			hf_choice_from_here(service, meta->chooser, meta->packet.destination_port);
 	return true;
 }

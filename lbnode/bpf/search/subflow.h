@@ -24,22 +24,22 @@
 
 /* Reads the TCP options of the current packet. Returns an enum hf_mptcp, and from bit 32 on the
  * token. Not static: the verifier looks at it once. */
-__attribute__((noinline)) __u64 hf_read_options(hf_context *ctx)
+__attribute__((noinline)) __u64 hf_read_mptcp_option(hf_context *ctx)
 {
 	struct hf_tcp_options options = {};
 	struct hf_packet_meta *meta = hf_current_packet();
-	enum hf_mptcp says;
+	enum hf_mptcp option;
 	__u32 token = 0;
 
 	if (!meta || !hf_load_options(ctx, &meta->packet, &options))
 		return HF_MPTCP_NOTHING;
-	says = hf_mptcp_read(&options, hf_starts_flow(&meta->packet), &token);
-	return (__u64)token << 32 | says;
+	option = hf_mptcp_read(&options, hf_starts_flow(&meta->packet), &token);
+	return (__u64)token << 32 | option;
 }
 
 /* The digest that stands for a connection in the flow table and in records. No flow can have it,
  * since it is made with protocol 0. */
-HF_INLINE __u64 hf_connection_digest(__u32 token)
+HF_INLINE __u64 hf_connection_hash(__u32 token)
 {
 	const struct hf_packet none = { .source = { token }, .family = 4 };
 
@@ -60,9 +60,9 @@ HF_INLINE __u16 hf_connection_backend(const struct hf_service *service, __u64 co
 	return hf_pin_backend(pin);
 }
 
-/* The keys must arrive within HF_HANDSHAKE_MAX times 2^20 us after the SYN. */
-#define HF_HANDSHAKE_SHIFT 20
-#define HF_HANDSHAKE_MAX   60
+/* The keys must arrive within HF_HANDSHAKE_MAX_TICKS times 2^20 us after the SYN. */
+#define HF_HANDSHAKE_SHIFT     20
+#define HF_HANDSHAKE_MAX_TICKS 60
 
 /* The cell for the flow's handshake. Stores in *now the value of the cell for a handshake that
  * begins now. */
@@ -76,7 +76,7 @@ HF_INLINE __u64 *hf_handshake_cell(__u64 flow_hash, __u64 *now)
 
 /* Records a SYN from a port whose former connection still has a pin, since that pin does not show
  * the new handshake. */
-HF_INLINE void hf_note_handshake(__u64 flow_hash)
+HF_INLINE void hf_record_handshake(__u64 flow_hash)
 {
 	__u64 now, *cell = hf_handshake_cell(flow_hash, &now);
 
@@ -94,7 +94,7 @@ HF_INLINE bool hf_ends_handshake(__u64 flow_hash, __u64 pin)
 		return true;
 	cell = hf_handshake_cell(flow_hash, &now);
 	began = cell ? *(volatile __u64 *)cell : 0;
-	if (!cell || (began ^ now) >> 8 || ((now - began) & 0xff) > HF_HANDSHAKE_MAX)
+	if (!cell || (began ^ now) >> 8 || ((now - began) & 0xff) > HF_HANDSHAKE_MAX_TICKS)
 		return false;
 	*(volatile __u64 *)cell = 0;
 	return true;
@@ -119,8 +119,8 @@ __attribute__((noinline)) int hf_pin_connection(__u64 connection, __u32 backend)
 }
 
 /* Handles the keys of a new connection. The rate limit keeps a source from filling the table. */
-HF_INLINE void hf_begin_connection(const struct hf_packet_meta *meta, __u64 connection,
-				   __u16 backend)
+HF_INLINE void hf_register_connection(const struct hf_packet_meta *meta, __u64 connection,
+				      __u16 backend)
 {
 	if (hf_source_exceeds_rate(meta->packet.source, meta->packet.family, HF_LIMITED_TOKENS))
 		hf_count(HF_COUNT_TOKENS_LIMITED);
@@ -134,13 +134,13 @@ HF_INLINE struct hf_outcome hf_wait_for_owners(hf_context *ctx, struct hf_packet
 					       const struct hf_service *service, __u64 connection)
 {
 	meta->flow_hash = meta->datagram_key = connection;
-	if (meta->was_held || !hf_ask_within_limits(meta, service))
+	if (meta->was_held || !hf_query_within_limits(meta, service))
 		return hf_drop(HF_COUNT_DROP_JOIN);
 	return hf_hold_packet(ctx, meta, HF_COUNT_JOINS_HELD, HF_COUNT_DROP_JOIN);
 }
 
 /* Whether the flow's pin, in `cell`, stays valid when a SYN arrives (decide.h). */
-HF_INLINE bool hf_pin_holds(const struct hf_flow *f, const __u64 *cell, __u64 pin)
+HF_INLINE bool hf_pin_survives_syn(const struct hf_flow *f, const __u64 *cell, __u64 pin)
 {
 	__u16 id = hf_pin_backend(pin);
 	const struct hf_backend *backend = cell ? hf_find_backend(id) : NULL;
@@ -150,7 +150,7 @@ HF_INLINE bool hf_pin_holds(const struct hf_flow *f, const __u64 *cell, __u64 pi
 }
 
 /* Begins a subflow of a known connection, whose backend is f->backend_id. */
-HF_INLINE struct hf_outcome hf_join(struct hf_flow *f, __u64 *cell, __u64 old)
+HF_INLINE struct hf_outcome hf_join_subflow(struct hf_flow *f, __u64 *cell, __u64 old)
 {
 	f->instead = hf_check_flow(f->table, f->packet);
 	if (!hf_goes_on(f->instead))
@@ -163,26 +163,27 @@ HF_INLINE struct hf_outcome hf_join(struct hf_flow *f, __u64 *cell, __u64 old)
 /* Handles a SYN, and stores its backend in f->backend_id. If `cell` is not NULL, it holds the
  * flow's pin `old`. A node that is alone can't ask about a connection, and uses the slot's
  * choice. */
-HF_INLINE struct hf_outcome hf_begin_subflow(hf_context *ctx, struct hf_packet_meta *meta,
-					     struct hf_flow *f, __u64 *cell, __u64 old)
+HF_INLINE struct hf_outcome hf_handle_subflow_syn(hf_context *ctx, struct hf_packet_meta *meta,
+						  struct hf_flow *f, __u64 *cell, __u64 old)
 {
-	bool holds = hf_pin_holds(f, cell, old);
-	__u64 read = hf_read_options(ctx), connection;
+	bool is_pin_valid = hf_pin_survives_syn(f, cell, old);
+	__u64 result = hf_read_mptcp_option(ctx), connection;
 
-	if ((__u32)read == HF_MPTCP_JOINS && (!holds || hf_pin_state(old) == HF_PIN_EMBRYONIC)) {
-		connection = hf_connection_digest(read >> 32);
+	if ((__u32)result == HF_MPTCP_JOINS &&
+	    (!is_pin_valid || hf_pin_state(old) == HF_PIN_EMBRYONIC)) {
+		connection = hf_connection_hash(result >> 32);
 		f->backend_id = hf_connection_backend(f->service, connection);
 		if (f->backend_id == HF_NO_BACKEND && hf_members())
 			return hf_wait_for_owners(ctx, meta, f->service, connection);
 		if (f->backend_id != HF_NO_BACKEND &&
-		    !(holds && f->backend_id == hf_pin_backend(old)))
-			return hf_join(f, cell, old);
+		    !(is_pin_valid && f->backend_id == hf_pin_backend(old)))
+			return hf_join_subflow(f, cell, old);
 	}
-	if (holds && !hf_comes_too_late(f->service, old)) {
+	if (is_pin_valid && !hf_comes_too_late(f->service, old)) {
 		f->backend_id = hf_pin_backend(old);
 		/* The flow's next packet must come here as well, since it may have the keys. */
 		hf_pin_swap(cell, old, hf_pin_watched(old));
-		hf_note_handshake(f->flow_hash);
+		hf_record_handshake(f->flow_hash);
 	} else {
 		hf_choose(f, cell, old);
 	}
@@ -193,20 +194,20 @@ HF_INLINE struct hf_outcome hf_begin_subflow(hf_context *ctx, struct hf_packet_m
 HF_INLINE struct hf_outcome hf_continue_subflow(hf_context *ctx, struct hf_packet_meta *meta,
 						struct hf_flow *f, __u64 *cell, __u64 pin)
 {
-	__u64 read;
+	__u64 result;
 
 	if (!cell || hf_pin_state(pin) == HF_PIN_GUESS)
 		return hf_hand_over(HF_IS_UNKNOWN);
 	f->backend_id = hf_pin_backend(pin);
-	read = hf_read_options(ctx);
-	if ((__u32)read == HF_MPTCP_HAS_KEYS && hf_ends_handshake(f->flow_hash, pin))
-		hf_begin_connection(meta, hf_connection_digest(read >> 32), f->backend_id);
+	result = hf_read_mptcp_option(ctx);
+	if ((__u32)result == HF_MPTCP_HAS_KEYS && hf_ends_handshake(f->flow_hash, pin))
+		hf_register_connection(meta, hf_connection_hash(result >> 32), f->backend_id);
 	hf_renew_pin(f, cell, pin);
 	return hf_go_on();
 }
 
 /* Handles a packet of a service with MPTCP that begins a flow, or is the first one for a while. */
-HF_INLINE struct hf_outcome hf_take_subflow(hf_context *ctx)
+HF_INLINE struct hf_outcome hf_handle_subflow(hf_context *ctx)
 {
 	struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_service *service = meta ? hf_service_of(meta) : NULL;
@@ -220,13 +221,13 @@ HF_INLINE struct hf_outcome hf_take_subflow(hf_context *ctx)
 	f.flow_hash = meta->flow_hash;
 	if (meta->may_have_pin)
 		cell = hf_flow_find(hf_get_flow_table(), meta->flow_hash, &pin);
-	o = hf_starts_flow(&meta->packet) ? hf_begin_subflow(ctx, meta, &f, cell, pin)
+	o = hf_starts_flow(&meta->packet) ? hf_handle_subflow_syn(ctx, meta, &f, cell, pin)
 					  : hf_continue_subflow(ctx, meta, &f, cell, pin);
 	return hf_goes_on(o) ? hf_forward_known(ctx, &f) : o;
 }
 
 /* Handles a SYN that lbnode has held. It is now either forwarded or dropped. */
-HF_INLINE struct hf_outcome hf_take_held_subflow(struct hf_packet_meta *meta)
+HF_INLINE struct hf_outcome hf_handle_held_subflow(struct hf_packet_meta *meta)
 {
 	if (!meta || !hf_find_flow(&meta->packet, HF_KIND_WHOLE))
 		return hf_drop(HF_COUNT_DROP_JOIN);

@@ -13,12 +13,12 @@
 
 /* Where a packet goes. */
 struct hf_target {
-	__u16 peer;	     /* the node's index in the cluster's table; 0: to a backend */
-	__u16 backend;	     /* its id */
-	bool is_guess;	     /* nobody knows whether the flow is that backend's */
-	bool is_unlikely;    /* so the packet does not count as that backend's traffic */
-	bool is_wanted_back; /* by its origin, if no node knows the flow */
-	__u8 ttl;	     /* as in struct hf_outer */
+	__u16 peer;		/* the node's index in the cluster's table; 0: to a backend */
+	__u16 backend;		/* its id */
+	bool is_tentative;	/* nobody knows whether the flow is that backend's */
+	bool is_pool_scan;	/* so the packet does not count as that backend's traffic */
+	bool origin_wants_back; /* by its origin, if no node knows the flow */
+	__u8 ttl;		/* as in struct hf_outer */
 };
 
 /* The envelope's flags for the packet in it. */
@@ -36,7 +36,7 @@ HF_INLINE __u8 hf_envelope_flags(const struct hf_packet_meta *meta)
 }
 
 /* All fragments of a datagram get the same outer headers, so that they stay in order. */
-HF_INLINE struct hf_inner_info hf_inner_of_seen(const struct hf_packet_meta *meta)
+HF_INLINE struct hf_inner_info hf_inner_of_meta(const struct hf_packet_meta *meta)
 {
 	return hf_inner_of(&meta->packet, meta->kind == HF_KIND_FIRST_FRAGMENT ? meta->datagram_key
 									       : meta->flow_hash);
@@ -44,7 +44,7 @@ HF_INLINE struct hf_inner_info hf_inner_of_seen(const struct hf_packet_meta *met
 
 /* Notes where the other fragments go, and which backend may return them. Not static: the verifier
  * looks at it once. */
-__attribute__((noinline)) int hf_note_first_fragment(__u16 peer, __u16 id, __u8 ttl)
+__attribute__((noinline)) int hf_record_first_fragment(__u16 peer, __u16 id, __u8 ttl)
 {
 	const struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_backend *tried;
@@ -60,12 +60,13 @@ __attribute__((noinline)) int hf_note_first_fragment(__u16 peer, __u16 id, __u8 
 
 /* Backends without a tunnel have no lbhost that would make clients send smaller packets. And an
  * ICMP error goes back to the frame's sender, which must be a router, not a backend or a node. */
-HF_INLINE bool hf_goes_bare(const struct hf_backend *node, const struct hf_packet_meta *meta)
+HF_INLINE bool hf_must_omit_envelope(const struct hf_backend *node,
+				     const struct hf_packet_meta *meta)
 {
 	return (has_direct_backends ||
 		(has_backends_on_link && (meta->was_returned || meta->hops))) &&
 	       node->is_on_link &&
-	       hf_room_for_option(node, meta->packet.length) < HF_ENVELOPE_WORDS;
+	       hf_max_option_words(node, meta->packet.length) < HF_ENVELOPE_WORDS;
 }
 
 HF_INLINE struct hf_outcome hf_send_to_peer(hf_context *ctx, const struct hf_cluster *c,
@@ -73,7 +74,7 @@ HF_INLINE struct hf_outcome hf_send_to_peer(hf_context *ctx, const struct hf_clu
 					    const struct hf_target *to)
 {
 	const struct hf_backend *node = &c->peer[to->peer & (HF_MAX_PEERS - 1)];
-	struct hf_inner_info inner = hf_inner_of_seen(meta);
+	struct hf_inner_info inner = hf_inner_of_meta(meta);
 	struct hf_gue_option option = {};
 	struct hf_envelope envelope = {
 		.version = HF_ENVELOPE_VERSION,
@@ -82,7 +83,7 @@ HF_INLINE struct hf_outcome hf_send_to_peer(hf_context *ctx, const struct hf_clu
 		.flags = hf_envelope_flags(meta),
 		.origin = bpf_htonl(meta->origin),
 		.epoch = bpf_htonl((c->epoch & ~HF_ENVELOPE_SEND_BACK) |
-				   (to->is_wanted_back ? HF_ENVELOPE_SEND_BACK : 0)),
+				   (to->origin_wants_back ? HF_ENVELOPE_SEND_BACK : 0)),
 	};
 	struct hf_key key = { c->hop_key[0].k0, c->hop_key[0].k1 };
 	__u64 tag = hf_envelope_tag(&envelope, meta->flow_hash, key);
@@ -93,9 +94,9 @@ HF_INLINE struct hf_outcome hf_send_to_peer(hf_context *ctx, const struct hf_clu
 	inner.option_words = HF_ENVELOPE_WORDS;
 	inner.ttl = to->ttl;
 	if (meta->kind == HF_KIND_FIRST_FRAGMENT)
-		hf_note_first_fragment(to->peer, HF_NO_BACKEND, 0);
+		hf_record_first_fragment(to->peer, HF_NO_BACKEND, 0);
 	hf_count(meta->hops ? HF_COUNT_ENVELOPES_SENT_ON : HF_COUNT_SECOND_CHANCES);
-	if (hf_goes_bare(node, meta)) {
+	if (hf_must_omit_envelope(node, meta)) {
 		inner.option_words = 0;
 		inner.ethertype = bpf_htons(HF_BARE_ETHERTYPE + meta->hops);
 		return hf_transmit(ctx, &inner, node, HF_ENCAP_DIRECT_IPV4, NULL);
@@ -120,7 +121,7 @@ HF_INLINE void hf_account_unknown(const struct hf_packet_meta *meta,
 HF_INLINE struct hf_outcome hf_send_to_backend(hf_context *ctx, const struct hf_packet_meta *meta,
 					       const struct hf_target *to)
 {
-	struct hf_inner_info inner = hf_inner_of_seen(meta);
+	struct hf_inner_info inner = hf_inner_of_meta(meta);
 	const struct hf_backend *backend = hf_find_backend(to->backend);
 	const struct hf_service *service = hf_service_of(meta);
 	struct hf_gue_option option = {};
@@ -129,13 +130,13 @@ HF_INLINE struct hf_outcome hf_send_to_backend(hf_context *ctx, const struct hf_
 	if (!backend)
 		return meta->kind == HF_KIND_WHOLE && service ? hf_refuse_flow(service)
 							      : hf_drop(HF_COUNT_DROP_NO_BACKEND);
-	if (service && !to->is_unlikely)
+	if (service && !to->is_pool_scan)
 		hf_account_unknown(meta, service, to->backend);
 	if (meta->kind == HF_KIND_FIRST_FRAGMENT)
-		hf_note_first_fragment(0, to->backend, to->ttl);
+		hf_record_first_fragment(0, to->backend, to->ttl);
 	encapsulation = backend->encapsulation;
 	inner.ttl = to->ttl;
-	if (to->is_guess)
+	if (to->is_tentative)
 		inner.option_words = hf_put_last_chance(&option, meta, backend, to->backend);
 	if (inner.option_words)
 		encapsulation = hf_as_gue(encapsulation);

@@ -14,16 +14,16 @@
 /* The places in that order. */
 enum hf_try {
 	HF_TRY_PINNED, /* unless the pin is a guess */
-	HF_TRY_NAMED,
+	HF_TRY_COOKIE,
 	HF_TRY_SLOT_FIRST,  /* the slot's home, unless that is down, */
 	HF_TRY_SLOT_SECOND, /* and its choice */
-	HF_TRY_FORMER,
-	HF_TRY_PREVIOUS, /* the slot's choice before the last change */
+	HF_TRY_PREVIOUS_HOME,
+	HF_TRY_PREVIOUS_CHOICE, /* the slot's choice before the last change */
 	HF_TRY_UNLISTED,
-	HF_TRY_GUESSED = HF_TRY_UNLISTED + HF_UNLISTED_MAX,
+	HF_TRY_TENTATIVE = HF_TRY_UNLISTED + HF_UNLISTED_MAX,
 };
 
-#define HF_TRIES (HF_TRY_GUESSED + 1)
+#define HF_TRIES (HF_TRY_TENTATIVE + 1)
 
 struct hf_tries {
 	__u32 host[HF_TRIES]; /* hf_address_hash(); 0: no such backend, or it returns nothing */
@@ -31,27 +31,28 @@ struct hf_tries {
 };
 
 /* Backends that may have a flow, besides those of its pin and slot; HF_NO_BACKEND: none. */
-struct hf_suspects {
-	__u16 named;  /* by its cookie */
-	__u16 former; /* its home in the former service table, or where a penalty has sent it */
+struct hf_extra_candidates {
+	__u16 cookie_backend; /* by its cookie */
+	/* Its home in the former service table, or where a penalty has sent it. */
+	__u16 previous_home;
 	struct hf_unlisted_backends unlisted;
 };
 
 /* Fills in the backends. `pin`: the flow's, or 0. A home that is down comes later, since it may be
  * dead without this node knowing it yet. */
-HF_INLINE void hf_tries_order(struct hf_tries *t, __u64 pin, const struct hf_slot *slot,
-			      const struct hf_suspects *others, bool home_is_down)
+HF_INLINE void hf_tries_fill(struct hf_tries *t, __u64 pin, const struct hf_slot *slot,
+			     const struct hf_extra_candidates *others, bool home_is_down)
 {
 	t->backend[HF_TRY_PINNED] =
 		hf_pin_state(pin) == HF_PIN_GUESS ? HF_NO_BACKEND : hf_pin_backend(pin);
-	t->backend[HF_TRY_NAMED] = others->named;
+	t->backend[HF_TRY_COOKIE] = others->cookie_backend;
 	t->backend[HF_TRY_SLOT_FIRST] = home_is_down ? slot->backend : slot->home;
 	t->backend[HF_TRY_SLOT_SECOND] = home_is_down ? slot->home : slot->backend;
-	t->backend[HF_TRY_FORMER] = others->former;
-	t->backend[HF_TRY_PREVIOUS] = slot->previous;
+	t->backend[HF_TRY_PREVIOUS_HOME] = others->previous_home;
+	t->backend[HF_TRY_PREVIOUS_CHOICE] = slot->previous;
 	for (int i = 0; i < HF_UNLISTED_MAX; i++)
 		t->backend[HF_TRY_UNLISTED + i] = others->unlisted.backend[i];
-	t->backend[HF_TRY_GUESSED] = hf_pin_backend(pin);
+	t->backend[HF_TRY_TENTATIVE] = hf_pin_backend(pin);
 }
 
 /* Whether nobody is tried: the flow is most likely at a settled home that has stopped returning.
@@ -62,18 +63,19 @@ HF_INLINE bool hf_tries_are_risky(const struct hf_tries *t, __u64 pin, const str
 	return (pin ? hf_pin_backend(pin) == slot->home
 		    : !(slot->flags & HF_SLOT_RECENTLY_CHANGED)) &&
 	       slot->home && slot->home == slot->backend && !t->host[HF_TRY_SLOT_FIRST] &&
-	       !t->host[HF_TRY_NAMED] && !t->host[HF_TRY_FORMER];
+	       !t->host[HF_TRY_COOKIE] && !t->host[HF_TRY_PREVIOUS_HOME];
 }
 
 /* Whether no earlier place in the order has the host. Not static: if clang 14 inlines it, the
  * verifier of Linux 6.12 exceeds its limit of instructions. */
-__attribute__((noinline)) int hf_tries_is_first(const struct hf_tries *t, __u32 place, __u32 host)
+__attribute__((noinline)) int hf_tries_is_first(const struct hf_tries *t, __u32 position,
+						__u32 host)
 {
 	if (!t)
 		return false;
 	HF_UNROLL
 	for (__u32 i = 0; i < HF_TRIES; i++)
-		if (i < place && t->host[i] == host)
+		if (i < position && t->host[i] == host)
 			return false;
 	return true;
 }
@@ -83,18 +85,18 @@ __attribute__((noinline)) int hf_tries_is_first(const struct hf_tries *t, __u32 
 /* Returns the backend to try after the host `returned` or, if that is 0, the first one. No host is
  * tried twice. HF_NO_BACKEND: none is left. HF_NEVER_TRIED: `returned` is not among them. Not
  * static: the verifier looks at it once. */
-__attribute__((noinline)) int hf_tries_next(const struct hf_tries *t, __u32 returned)
+__attribute__((noinline)) int hf_tries_next(const struct hf_tries *t, __u32 returned_by)
 {
 	if (!t)
 		return HF_NO_BACKEND;
 	HF_UNROLL
 	for (__u32 i = 0; i < HF_TRIES; i++) {
-		if (!returned && t->host[i] && hf_tries_is_first(t, i, t->host[i]))
+		if (!returned_by && t->host[i] && hf_tries_is_first(t, i, t->host[i]))
 			return t->backend[i];
-		if (t->host[i] == returned)
-			returned = 0;
+		if (t->host[i] == returned_by)
+			returned_by = 0;
 	}
-	return returned ? HF_NEVER_TRIED : HF_NO_BACKEND;
+	return returned_by ? HF_NEVER_TRIED : HF_NO_BACKEND;
 }
 
 /* What a return does to the pin of the backend that has sent it. It proves nothing, since the

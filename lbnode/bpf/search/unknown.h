@@ -4,19 +4,19 @@
  * can't be told from them. search.h decides; this file writes pins, counts, and limits rates.
  *
  * An envelope leaves no pin on the nodes that it passes. The node that the spine chose asks for the
- * flow's record (hf_ask) and pins the flow to the backend in the answer, so that later packets go
- * straight there.
+ * flow's record (hf_send_query) and pins the flow to the backend in the answer, so that later
+ * packets go straight there.
  */
 #ifndef HF_LBNODE_BPF_UNKNOWN_H
 #define HF_LBNODE_BPF_UNKNOWN_H
 
 #include "lbnode/bpf/other/too_big.h"
-#include "lbnode/bpf/search/relayed.h"
+#include "lbnode/bpf/search/deferred_reject.h"
 #include "lbnode/bpf/search/search_facts.h"
 #include "lbnode/bpf/search/target.h"
 
 /* Asks lbnode for the flow's record. */
-HF_INLINE void hf_ask(const struct hf_packet_meta *meta, const struct hf_service *service)
+HF_INLINE void hf_send_query(const struct hf_packet_meta *meta, const struct hf_service *service)
 {
 	struct hf_flow_query *q = bpf_ringbuf_reserve(&questions, sizeof(*q), 0);
 
@@ -34,7 +34,7 @@ HF_INLINE void hf_ask(const struct hf_packet_meta *meta, const struct hf_service
 }
 
 /* Returns HF_GOES_ON or a drop. ICMP errors create no pins, and icmp.h has already checked them. */
-HF_INLINE struct hf_outcome hf_check_unknown(const struct hf_packet_meta *meta)
+HF_INLINE struct hf_outcome hf_validate_unknown(const struct hf_packet_meta *meta)
 {
 	const struct hf_service_table *table = hf_services();
 
@@ -46,31 +46,31 @@ HF_INLINE struct hf_outcome hf_check_unknown(const struct hf_packet_meta *meta)
 }
 
 /* The packet goes where its datagram's first fragment went, or waits for that one. */
-HF_INLINE struct hf_outcome hf_follow_first(hf_context *ctx, const struct hf_packet_meta *meta,
-					    struct hf_target *to)
+HF_INLINE struct hf_outcome
+hf_target_later_fragment(hf_context *ctx, const struct hf_packet_meta *meta, struct hf_target *to)
 {
-	const struct hf_datagram_entry *note = hf_lookup_datagram(meta);
+	const struct hf_datagram_entry *entry = hf_lookup_datagram(meta);
 
-	if (!note)
+	if (!entry)
 		return hf_hold_packet(ctx, meta, HF_COUNT_FRAGMENTS_HELD, HF_COUNT_DROP_FRAGMENT);
-	if (note->split_length && meta->packet.length > note->split_length)
-		return hf_tell_too_big(note->split_length);
-	if (note->split_length)
-		return hf_queue_behind_first(ctx, note->split_length)
+	if (entry->split_length && meta->packet.length > entry->split_length)
+		return hf_tell_too_big(entry->split_length);
+	if (entry->split_length)
+		return hf_queue_behind_first(ctx, entry->split_length)
 			       ? hf_end_by(XDP_DROP, HF_COUNT_FRAGMENTS_HELD)
 			       : hf_drop(HF_COUNT_DROP_FRAGMENT);
 	if (meta->hops < HF_HOPS_MAX)
-		to->peer = note->peer;
-	to->backend = note->backend;
-	to->ttl = note->ttl;
+		to->peer = entry->peer;
+	to->backend = entry->backend;
+	to->ttl = entry->ttl;
 	if (!to->peer)
 		hf_count(HF_COUNT_FRAGMENTS_PLACED);
 	return hf_go_on();
 }
 
 /* The packet goes to the backend of its flow's pin, which may be a guess. */
-HF_INLINE void hf_follow_pin(const struct hf_packet_meta *meta, __u64 *cell, __u64 pin,
-			     struct hf_target *to)
+HF_INLINE void hf_target_by_pin(const struct hf_packet_meta *meta, __u64 *cell, __u64 pin,
+				struct hf_target *to)
 {
 	__u64 next = hf_pin_after(pin, meta->packet.tcp_flags);
 
@@ -79,21 +79,22 @@ HF_INLINE void hf_follow_pin(const struct hf_packet_meta *meta, __u64 *cell, __u
 	if (meta->hops)
 		hf_count(HF_COUNT_ENVELOPES_KNOWN);
 	to->backend = hf_pin_backend(pin);
-	to->is_guess = hf_pin_state(pin) == HF_PIN_GUESS;
+	to->is_tentative = hf_pin_state(pin) == HF_PIN_GUESS;
 }
 
 /*
  * Counts a packet that the spine sent here against the rate limits, and returns false beyond them.
- * From time to time (HF_ASKED_SHIFT), a packet of the flow is checked closely, and lbnode is asked
- * about the flow. The other packets only count towards the node's rate. ICMP errors ask for
+ * From time to time (HF_QUERY_TICK_SHIFT), a packet of the flow is checked closely, and lbnode is
+ * asked about the flow. The other packets only count towards the node's rate. ICMP errors ask for
  * nothing, and icmp.h has limited their sources.
  */
-HF_INLINE bool hf_ask_within_limits(const struct hf_packet_meta *meta,
-				    const struct hf_service *service)
+HF_INLINE bool hf_query_within_limits(const struct hf_packet_meta *meta,
+				      const struct hf_service *service)
 {
-	__u64 now, *last = meta->kind == HF_KIND_ICMP_ERROR ? NULL : hf_not_asked(meta, &now);
+	__u64 now,
+		*last = meta->kind == HF_KIND_ICMP_ERROR ? NULL : hf_query_cell_if_due(meta, &now);
 
-	if (last && !hf_goes_on(hf_check_unknown(meta)))
+	if (last && !hf_goes_on(hf_validate_unknown(meta)))
 		return false;
 	if ((last && hf_exceeds_unknown_rate(meta->packet.source, meta->packet.family)) ||
 	    hf_exceeds_peer_rate()) {
@@ -102,7 +103,7 @@ HF_INLINE bool hf_ask_within_limits(const struct hf_packet_meta *meta,
 	}
 	if (last && !(meta->packet.tcp_flags & HF_TCP_RST)) {
 		*(volatile __u64 *)last = now;
-		hf_ask(meta, service);
+		hf_send_query(meta, service);
 	}
 	return true;
 }
@@ -117,13 +118,14 @@ __attribute__((noinline)) int hf_run_search(const struct hf_search_facts *f,
 	return true;
 }
 
-HF_INLINE void hf_note_return(const struct hf_packet_meta *meta, const struct hf_service *service,
-			      const struct hf_search_facts *f, const struct hf_search_step *step)
+HF_INLINE void hf_record_returned(const struct hf_packet_meta *meta,
+				  const struct hf_service *service, const struct hf_search_facts *f,
+				  const struct hf_search_step *step)
 {
 	hf_count(HF_COUNT_RETURNS);
 	if (meta->returned_by == hf_returning_host(service->pool, meta->cookie_backend))
 		hf_count(HF_COUNT_COOKIES_RETURNED);
-	if (step->is_returned_by_pin) {
+	if (step->is_returned_by_pinned) {
 		hf_history_add(meta->flow_hash, f->pinned.id);
 	} else if (f->pin) { /* the packet has gone past it */
 		hf_mark_pool_pin_range(&pin_ranges, meta->flow_hash, service->pool);
@@ -131,98 +133,101 @@ HF_INLINE void hf_note_return(const struct hf_packet_meta *meta, const struct hf
 	}
 }
 
-HF_INLINE void hf_pin_guess(const struct hf_packet_meta *meta, const struct hf_service *service,
-			    enum hf_guess guess, __u16 id)
+HF_INLINE void hf_apply_try_effect(const struct hf_packet_meta *meta,
+				   const struct hf_service *service, enum hf_try_effect effect,
+				   __u16 id)
 {
-	if (guess == HF_GUESS_NOTHING ||
-	    (guess != HF_GUESS_NOW && !hf_ask_within_limits(meta, service)) || guess == HF_ONLY_ASK)
+	if (effect == HF_TRY_ONLY ||
+	    (effect != HF_TRY_AND_PIN && !hf_query_within_limits(meta, service)) ||
+	    effect == HF_TRY_AND_QUERY)
 		return;
 	hf_mark_pool_pin_range(&pin_ranges, meta->flow_hash, service->pool);
 	hf_put_pin(meta->flow_hash, hf_pin(meta->flow_hash, id, HF_PIN_GUESS));
 }
 
-HF_INLINE __u8 hf_last_ttl(const struct hf_search_step *step)
+HF_INLINE __u8 hf_final_ttl(const struct hf_search_step *step)
 {
-	return step->must_not_reset ? HF_RETURN_TTL : 0;
+	return step->requests_return ? HF_RETURN_TTL : 0;
 }
 
-HF_INLINE struct hf_outcome hf_give_up(const struct hf_packet_meta *meta,
-				       const struct hf_service *service,
-				       const struct hf_search_step *step, struct hf_target *to)
+HF_INLINE struct hf_outcome hf_target_last_resort(const struct hf_packet_meta *meta,
+						  const struct hf_service *service,
+						  const struct hf_search_step *step,
+						  struct hf_target *to)
 {
 	struct hf_flow flow = { .packet = &meta->packet,
 				.flow_hash = meta->flow_hash,
 				.backend_id = step->backend };
-	const struct hf_outcome checked = hf_check_unknown(meta);
+	const struct hf_outcome checked = hf_validate_unknown(meta);
 
 	if (meta->hops)
 		hf_count(HF_COUNT_ENVELOPES_UNKNOWN);
 	if (!hf_goes_on(checked))
 		return checked;
-	if (step->must_wait)
+	if (step->must_drop)
 		return hf_drop(HF_COUNT_DROP_STRAY);
 	if (!step->backend && service->rejects && meta->kind == HF_KIND_WHOLE &&
 	    hf_is_relayed_on_link(meta)) {
-		to->peer = hf_defer_refusal();
+		to->peer = hf_defer_reject();
 		return to->peer ? hf_go_on() : hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	}
-	if (step->makes_pin)
+	if (step->creates_pin)
 		hf_pin_flow(&flow);
 	*to = (struct hf_target){ .backend = step->backend,
-				  .is_guess = true,
-				  .ttl = hf_last_ttl(step) };
+				  .is_tentative = true,
+				  .ttl = hf_final_ttl(step) };
 	return hf_go_on();
 }
 
-HF_INLINE struct hf_outcome hf_pass_to_node(__u16 peer, const struct hf_search_step *step,
-					    struct hf_target *to)
+HF_INLINE struct hf_outcome hf_target_peer(__u16 peer, const struct hf_search_step *step,
+					   struct hf_target *to)
 {
 	*to = (struct hf_target){ .peer = peer,
-				  .is_wanted_back = step->is_wanted_back,
+				  .origin_wants_back = step->origin_wants_back,
 				  .ttl = step->has_tried_backends ? HF_RETURN_TTL : 0 };
 	return hf_go_on();
 }
 
 /* `cell` holds the flow's pin, if it has one. */
-HF_INLINE struct hf_outcome hf_take_step(const struct hf_packet_meta *meta,
-					 const struct hf_service *service,
-					 const struct hf_search_facts *f,
-					 const struct hf_search_step *step, __u64 *cell,
-					 struct hf_target *to)
+HF_INLINE struct hf_outcome hf_execute_step(const struct hf_packet_meta *meta,
+					    const struct hf_service *service,
+					    const struct hf_search_facts *f,
+					    const struct hf_search_step *step, __u64 *cell,
+					    struct hf_target *to)
 {
 	switch (step->action) {
 	case HF_SEARCH_TRY:
-		hf_pin_guess(meta, service, step->guess, step->backend);
+		hf_apply_try_effect(meta, service, step->try_effect, step->backend);
 		if (cell && step->backend == hf_pin_backend(step->pin))
-			hf_follow_pin(meta, cell, step->pin, to);
+			hf_target_by_pin(meta, cell, step->pin, to);
 		*to = (struct hf_target){ .backend = step->backend, .ttl = HF_RETURN_TTL };
 		hf_count(step->backend == meta->cookie_backend ? HF_COUNT_COOKIES : HF_COUNT_TRIES);
 		return hf_go_on();
-	case HF_SEARCH_TRY_REST:
+	case HF_SEARCH_SCAN_POOL:
 		hf_record_scan_try(meta->flow_hash, step->backend);
 		*to = (struct hf_target){ .backend = step->backend,
 					  .ttl = HF_RETURN_TTL,
-					  .is_unlikely = true };
+					  .is_pool_scan = true };
 		hf_count(HF_COUNT_TRIES);
 		return hf_go_on();
-	case HF_SEARCH_FOLLOW_PIN:
-		if (!cell || step->must_wait)
+	case HF_SEARCH_USE_PIN:
+		if (!cell || step->must_drop)
 			return hf_drop(HF_COUNT_DROP_STRAY);
-		hf_follow_pin(meta, cell, step->pin, to);
-		to->ttl = hf_last_ttl(step);
+		hf_target_by_pin(meta, cell, step->pin, to);
+		to->ttl = hf_final_ttl(step);
 		return hf_go_on();
-	case HF_SEARCH_ASK_PEER:
-		if (!meta->hops && !hf_ask_within_limits(meta, service))
+	case HF_SEARCH_TO_PEER:
+		if (!meta->hops && !hf_query_within_limits(meta, service))
 			break;
 		if (meta->returned_by && hf_risks_reset(f))
-			hf_note_failed_search(meta);
-		return hf_pass_to_node(f->peer, step, to);
+			hf_record_failed_search(meta);
+		return hf_target_peer(f->peer, step, to);
 	case HF_SEARCH_SEND_BACK:
-		return hf_pass_to_node(f->origin, step, to);
+		return hf_target_peer(f->origin, step, to);
 	default:
 		break;
 	}
-	return hf_give_up(meta, service, step, to);
+	return hf_target_last_resort(meta, service, step, to);
 }
 
 /* Returns HF_GOES_ON and fills *to, or returns what happens to the packet instead. */
@@ -243,30 +248,30 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_pack
 		cell = hf_flow_find(hf_get_flow_table(), meta->flow_hash, &pin);
 	pin = cell && hf_find_backend_for(service, hf_pin_backend(pin)) ? pin : 0;
 	__builtin_memset(&step, 0, sizeof(step));
-	if (!hf_read_search_facts(pin, !meta->hops && hf_begins_flow(ctx, meta, service)) ||
+	if (!hf_read_search_facts(pin, !meta->hops && hf_is_first_of_flow(ctx, meta, service)) ||
 	    !hf_run_search(f, &step))
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
-	if (step.action == HF_SEARCH_REFUSE)
+	if (step.action == HF_SEARCH_DROP)
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	if (hf_take_refusal(meta, f))
+	if (hf_consume_deferred_reject(meta, f))
 		return hf_go_on(); /* to no backend */
-	checked = step.action == HF_SEARCH_TRY || f->returned_by ? hf_check_unknown(meta)
+	checked = step.action == HF_SEARCH_TRY || f->returned_by ? hf_validate_unknown(meta)
 								 : hf_go_on();
 	if (!hf_goes_on(checked))
 		return checked;
 	if (f->returned_by)
-		hf_note_return(meta, service, f, &step);
+		hf_record_returned(meta, service, f, &step);
 	if (cell && step.pin != f->pin)
 		hf_pin_swap(cell, f->pin, step.pin);
-	if (step.asks_owners)
-		hf_ask_within_limits(meta, service);
+	if (step.queries_owners)
+		hf_query_within_limits(meta, service);
 	if (step.is_stray && hf_exceeds_stray_rate(meta->flow_hash, service->id))
 		return hf_drop(HF_COUNT_DROP_STRAY);
-	return hf_take_step(meta, service, f, &step, cell, to);
+	return hf_execute_step(meta, service, f, &step, cell, to);
 }
 
 /* Handles a packet of an unknown flow that does not name its backend. */
-HF_INLINE struct hf_outcome hf_take_unknown(hf_context *ctx)
+HF_INLINE struct hf_outcome hf_handle_unknown(hf_context *ctx)
 {
 	const struct hf_cluster *c = hf_members();
 	struct hf_packet_meta *meta = hf_current_packet();
@@ -277,7 +282,7 @@ HF_INLINE struct hf_outcome hf_take_unknown(hf_context *ctx)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	if (!meta->hops)
 		meta->origin = c ? c->self : 0;
-	o = meta->kind == HF_KIND_LATER_FRAGMENT ? hf_follow_first(ctx, meta, &to)
+	o = meta->kind == HF_KIND_LATER_FRAGMENT ? hf_target_later_fragment(ctx, meta, &to)
 						 : hf_find_target(ctx, meta, &to);
 	return hf_goes_on(o) ? hf_send_to_target(ctx, c, meta, &to) : o;
 }

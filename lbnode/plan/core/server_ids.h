@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Turns a plan into the data plane's maps that say which backends QUIC connection IDs
- * (bpf/search/named.h) and cookies (bpf/search/cookie.h) name. No I/O. */
+ * (bpf/search/quic_server_id.h) and cookies (bpf/search/cookie.h) name. No I/O. */
 #ifndef HF_LBNODE_SERVER_IDS_H
 #define HF_LBNODE_SERVER_IDS_H
 

@@ -17,8 +17,8 @@
 #include "lbnode/bpf/maps/rate_limit.h"
 #include "lib/packet/tunnel.h"
 
-HF_INLINE bool hf_token_is_good(const struct hf_cluster *c, const struct hf_token *t,
-				__u64 flow_hash)
+HF_INLINE bool hf_is_token_valid(const struct hf_cluster *c, const struct hf_token *t,
+				 __u64 flow_hash)
 {
 	__u64 token = (__u64)t->word[1] << 32 | t->word[0];
 	__u32 window = hf_token_window();
@@ -35,9 +35,9 @@ HF_INLINE bool hf_token_is_good(const struct hf_cluster *c, const struct hf_toke
 
 /* Returns the service of the claimed flow, and describes the flow in *flow. NULL: backends are not
  * asked about this service's flows. */
-HF_INLINE const struct hf_service *hf_service_claimed(const struct hf_service_table *table,
-						      const struct hf_claim *claim,
-						      struct hf_packet *flow)
+HF_INLINE const struct hf_service *hf_service_of_claim(const struct hf_service_table *table,
+						       const struct hf_claim *claim,
+						       struct hf_packet *flow)
 {
 	const struct hf_service *service;
 
@@ -54,19 +54,20 @@ HF_INLINE const struct hf_service *hf_service_claimed(const struct hf_service_ta
 }
 
 /* Gives the claim to lbnode. */
-HF_INLINE bool hf_tell_claim(const struct hf_packet *p, __be16 port, __u64 flow_hash, __u16 choice)
+HF_INLINE bool hf_report_claim(const struct hf_packet *p, __be16 port, __u64 flow_hash,
+			       __u16 choice)
 {
-	struct hf_claim_event *to = bpf_ringbuf_reserve(&claims, sizeof(*to), 0);
+	struct hf_claim_event *event = bpf_ringbuf_reserve(&claims, sizeof(*event), 0);
 
-	if (!to)
+	if (!event)
 		return false;
-	__builtin_memset(to, 0, sizeof(*to));
-	to->flow_hash = flow_hash;
-	__builtin_memcpy(to->address, p->source, sizeof(to->address));
-	to->port = port;
-	to->choice = choice;
-	to->family = p->family;
-	bpf_ringbuf_submit(to, 0);
+	__builtin_memset(event, 0, sizeof(*event));
+	event->flow_hash = flow_hash;
+	__builtin_memcpy(event->address, p->source, sizeof(event->address));
+	event->port = port;
+	event->choice = choice;
+	event->family = p->family;
+	bpf_ringbuf_submit(event, 0);
 	return true;
 }
 
@@ -85,11 +86,11 @@ HF_INLINE struct hf_outcome hf_check_claim(const struct hf_service_table *table,
 		return hf_drop(HF_COUNT_DROP_CLAIM);
 	if (!token.word[0] && !token.word[1])
 		return hf_go_on();
-	service = hf_service_claimed(table, claim, &flow);
+	service = hf_service_of_claim(table, claim, &flow);
 	if (!service)
 		return hf_drop(HF_COUNT_DROP_CLAIM);
 	*flow_hash = hf_packet_flow_hash(&flow);
-	if (!hf_token_is_good(c, &token, *flow_hash))
+	if (!hf_is_token_valid(c, &token, *flow_hash))
 		return hf_drop(HF_COUNT_DROP_CLAIM_TOKEN);
 	*choice = hf_choice(service, hf_chooser_of(service, &flow, *flow_hash));
 	return hf_go_on();
@@ -109,7 +110,7 @@ HF_INLINE bool hf_is_claim(hf_context *ctx, const struct hf_packet *p)
 }
 
 /* Handles such a packet to this node. */
-HF_INLINE struct hf_outcome hf_take_claim(hf_context *ctx)
+HF_INLINE struct hf_outcome hf_handle_claim(hf_context *ctx)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	const struct hf_service_table *table = hf_services();
@@ -131,7 +132,7 @@ HF_INLINE struct hf_outcome hf_take_claim(hf_context *ctx)
 		return checked;
 	/* A claim that is sent again stays valid for a while, so there is a rate limit. */
 	if (hf_source_exceeds_rate(meta->packet.source, meta->packet.family, HF_LIMITED_CLAIMS) ||
-	    !hf_tell_claim(&meta->packet, port, flow_hash, choice))
+	    !hf_report_claim(&meta->packet, port, flow_hash, choice))
 		return hf_drop(HF_COUNT_DROP_CLAIM);
 	return hf_end_by(XDP_DROP, HF_COUNT_CLAIMS);
 }

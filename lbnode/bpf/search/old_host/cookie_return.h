@@ -10,14 +10,14 @@
 #include "lbnode/bpf/search/old_host/claim.h"
 #include "lbnode/bpf/search/unknown.h"
 
-/* A flow's cookie is used for HF_COOKIE_TRIED_MS. If no backend has claimed the flow by then, its
- * cookie is ignored until HF_COOKIE_REST_MS have passed, because the backend may be dead. Claims
+/* A flow's cookie is used for HF_COOKIE_TRY_MS. If no backend has claimed the flow by then, its
+ * cookie is ignored until HF_COOKIE_BACKOFF_MS have passed, because the backend may be dead. Claims
  * are rate-limited: if many silent connections resume at once, each may need several packets until
  * its claim gets through. */
-#define HF_COOKIE_TRIED_MS 2000
-#define HF_COOKIE_REST_MS  10000
+#define HF_COOKIE_TRY_MS     2000
+#define HF_COOKIE_BACKOFF_MS 10000
 
-HF_INLINE __u64 *hf_find_tried(const struct hf_packet_meta *meta)
+HF_INLINE __u64 *hf_cookie_try_cell(const struct hf_packet_meta *meta)
 {
 	__u32 cell = hf_tried_cell(meta->flow_hash);
 
@@ -25,27 +25,27 @@ HF_INLINE __u64 *hf_find_tried(const struct hf_packet_meta *meta)
 }
 
 /* Whether the flow's cookie may be used: for the first time, or shortly after that. */
-HF_INLINE bool hf_may_try(const struct hf_packet_meta *meta)
+HF_INLINE bool hf_may_try_cookie(const struct hf_packet_meta *meta)
 {
-	__u64 *cell = hf_find_tried(meta), last = cell ? *(volatile __u64 *)cell : 0;
+	__u64 *cell = hf_cookie_try_cell(meta), last = cell ? *(volatile __u64 *)cell : 0;
 	__u32 now = hf_clock_ms(), age = now - (__u32)last;
 
 	if (!cell)
 		return false;
-	if (last >> 32 == meta->flow_hash >> 32 && age < HF_COOKIE_REST_MS)
-		return age <= HF_COOKIE_TRIED_MS;
+	if (last >> 32 == meta->flow_hash >> 32 && age < HF_COOKIE_BACKOFF_MS)
+		return age <= HF_COOKIE_TRY_MS;
 	*(volatile __u64 *)cell = (meta->flow_hash >> 32 << 32) | now;
 	return true;
 }
 
 /* The packet has come back, so the cookie is ignored for the flow's next ones. */
-HF_INLINE void hf_try_no_more(const struct hf_packet_meta *meta)
+HF_INLINE void hf_stop_trying_cookie(const struct hf_packet_meta *meta)
 {
-	__u64 *cell = hf_find_tried(meta);
+	__u64 *cell = hf_cookie_try_cell(meta);
 
 	if (cell)
 		*(volatile __u64 *)cell = (meta->flow_hash >> 32 << 32) |
-					  (__u32)(hf_clock_ms() - HF_COOKIE_TRIED_MS - 1);
+					  (__u32)(hf_clock_ms() - HF_COOKIE_TRY_MS - 1);
 }
 
 /* Sends the packet to the backend that it names, and asks that backend to answer. */
@@ -65,15 +65,15 @@ HF_INLINE struct hf_outcome hf_send_by_cookie(hf_context *ctx, const struct hf_c
 	return hf_transmit(ctx, &inner, backend, hf_as_gue(backend->encapsulation), &option);
 }
 
-HF_INLINE struct hf_outcome hf_ask_by_cookie(hf_context *ctx, struct hf_packet_meta *meta,
-					     const struct hf_service *service,
-					     const struct hf_backend *backend)
+HF_INLINE struct hf_outcome hf_query_by_cookie(hf_context *ctx, struct hf_packet_meta *meta,
+					       const struct hf_service *service,
+					       const struct hf_backend *backend)
 {
 	const struct hf_cluster *c = hf_members();
 
-	if (!hf_goes_on(hf_check_unknown(meta)) ||
-	    (c && (hf_room_for_option(backend, meta->packet.length) < HF_ASKING_WORDS ||
-		   !hf_may_try(meta) || hf_exceeds_peer_rate())))
+	if (!hf_goes_on(hf_validate_unknown(meta)) ||
+	    (c && (hf_max_option_words(backend, meta->packet.length) < HF_ASKING_WORDS ||
+		   !hf_may_try_cookie(meta) || hf_exceeds_peer_rate())))
 		return hf_hand_over(HF_IS_UNKNOWN);
 	hf_count(HF_COUNT_COOKIES);
 	if (c) {
@@ -90,10 +90,10 @@ HF_INLINE bool hf_is_cookie_return(hf_context *ctx, const struct hf_packet *p)
 	const void *udp = hf_bytes_at(hf_l4(p, (void *)(long)ctx->data),
 				      HF_GUE_BYTES + sizeof(struct hf_asking_option),
 				      (void *)(long)ctx->data_end);
-	const struct hf_asking_option *asking = udp + HF_GUE_BYTES;
+	const struct hf_asking_option *option = udp + HF_GUE_BYTES;
 
-	return udp && asking->version == HF_ENVELOPE_VERSION &&
-	       asking->kind == HF_ENVELOPE_RETURNED;
+	return udp && option->version == HF_ENVELOPE_VERSION &&
+	       option->kind == HF_ENVELOPE_RETURNED;
 }
 
 /* Removes the headers around a packet that a backend has sent back. Returns HF_GOES_ON or a
@@ -105,26 +105,26 @@ HF_INLINE struct hf_outcome hf_unwrap_cookie_return(hf_context *ctx, const struc
 	const void *udp =
 		hf_bytes_at(hf_l4(p, (void *)(long)ctx->data), bytes, (void *)(long)ctx->data_end);
 	const struct hf_gue_header *gue = udp + sizeof(struct udphdr);
-	__be16 holds;
+	__be16 ethertype;
 
 	if (!udp)
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
 	*token = ((const struct hf_asking_option *)(udp + HF_GUE_BYTES))->token;
 	if (gue->version_length_protocol == bpf_htons(HF_ASKING_WORDS << 8 | IPPROTO_IPIP))
-		holds = bpf_htons(ETH_P_IP);
+		ethertype = bpf_htons(ETH_P_IP);
 	else if (gue->version_length_protocol == bpf_htons(HF_ASKING_WORDS << 8 | IPPROTO_IPV6))
-		holds = bpf_htons(ETH_P_IPV6);
+		ethertype = bpf_htons(ETH_P_IPV6);
 	else
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
-	return hf_remove_tunnel(ctx, p->l2_length, p->l4_offset + bytes, holds)
+	return hf_remove_tunnel(ctx, p->l2_length, p->l4_offset + bytes, ethertype)
 		       ? hf_go_on()
 		       : hf_drop(HF_COUNT_DROP_INTERNAL);
 }
 
 /* Handles a packet that a backend has sent back because it does not know the flow. The token proves
  * that this node sent the packet to a backend. */
-HF_INLINE struct hf_outcome hf_take_cookie_return(hf_context *ctx, struct hf_packet_meta *meta,
-						  const struct hf_cluster *c)
+HF_INLINE struct hf_outcome hf_handle_cookie_return(hf_context *ctx, struct hf_packet_meta *meta,
+						    const struct hf_cluster *c)
 {
 	struct hf_token token = {};
 	struct hf_outcome o;
@@ -136,10 +136,10 @@ HF_INLINE struct hf_outcome hf_take_cookie_return(hf_context *ctx, struct hf_pac
 		return o;
 	if (hf_read_frame(ctx) != HF_PARSED_FLOW || !hf_find_flow(&meta->packet, HF_KIND_WHOLE))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
-	if (!hf_token_is_good(c, &token, meta->flow_hash))
+	if (!hf_is_token_valid(c, &token, meta->flow_hash))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE_TAG);
 	hf_count(HF_COUNT_COOKIES_RETURNED);
-	hf_try_no_more(meta);
+	hf_stop_trying_cookie(meta);
 	return hf_hand_over(HF_IS_UNKNOWN);
 }
 

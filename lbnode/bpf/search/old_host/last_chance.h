@@ -14,8 +14,8 @@
 /* Writes the other backend that the flow may belong to into the option. This is the slot's previous
  * backend or, if `backend` is a guess from before the slot changed, the slot's choice. Returns the
  * number of words written; 0: there is no other backend. */
-HF_INLINE __u32 hf_name_other(struct hf_gue_option *option, const struct hf_packet_meta *meta,
-			      __u16 backend)
+HF_INLINE __u32 hf_put_second_backend(struct hf_gue_option *option,
+				      const struct hf_packet_meta *meta, __u16 backend)
 {
 	const struct hf_service *service = hf_service_of(meta);
 	const struct hf_slot *slot;
@@ -57,8 +57,8 @@ HF_INLINE __u32 hf_name_other(struct hf_gue_option *option, const struct hf_pack
  * backend's name, which has `words` words. Returns the number of words added. 0: this node has no
  * key for tokens, or `to` is not known to understand questions. An old lbhost would not even read
  * the name then. */
-HF_INLINE __u32 hf_put_question(struct hf_gue_option *option, __u32 words,
-				const struct hf_packet_meta *meta, const struct hf_backend *to)
+HF_INLINE __u32 hf_put_claim_token(struct hf_gue_option *option, __u32 words,
+				   const struct hf_packet_meta *meta, const struct hf_backend *to)
 {
 	const struct hf_cluster *c = hf_members();
 	__u64 token;
@@ -78,12 +78,12 @@ HF_INLINE __u32 hf_put_question(struct hf_gue_option *option, __u32 words,
 }
 
 /* How many words of private data fit after a GUE header to the backend. */
-HF_INLINE __u32 hf_room_for_option(const struct hf_backend *to, __u32 length)
+HF_INLINE __u32 hf_max_option_words(const struct hf_backend *to, __u32 length)
 {
-	__u32 key = to->nexthop, taken = length + hf_outer_length(hf_as_gue(to->encapsulation));
+	__u32 key = to->nexthop, used = length + hf_outer_length(hf_as_gue(to->encapsulation));
 	const struct hf_nexthop *nexthop = bpf_map_lookup_elem(&nexthops, &key);
 
-	return nexthop && nexthop->mtu > taken ? (nexthop->mtu - taken) / 4 : 0;
+	return nexthop && nexthop->mtu > used ? (nexthop->mtu - used) / 4 : 0;
 }
 
 /* Writes as much into the option as fits: the other backend's name and the
@@ -91,18 +91,18 @@ HF_INLINE __u32 hf_room_for_option(const struct hf_backend *to, __u32 length)
 HF_INLINE __u32 hf_put_last_chance(struct hf_gue_option *option, const struct hf_packet_meta *meta,
 				   const struct hf_backend *to, __u16 id)
 {
-	const __u32 room = hf_room_for_option(to, meta->packet.length);
-	__u32 name = hf_name_other(option, meta, id), question;
+	const __u32 capacity = hf_max_option_words(to, meta->packet.length);
+	__u32 backend_words = hf_put_second_backend(option, meta, id), token_words;
 
-	if (!name || name > room || hf_is_direct(to->encapsulation))
+	if (!backend_words || backend_words > capacity || hf_is_direct(to->encapsulation))
 		return 0;
 	hf_count(HF_COUNT_LAST_CHANCES);
-	question = hf_put_question(option, name, meta, to);
-	if (!question || name + question > room)
-		return name;
+	token_words = hf_put_claim_token(option, backend_words, meta, to);
+	if (!token_words || backend_words + token_words > capacity)
+		return backend_words;
 	option->word[0] = (option->word[0] & bpf_htonl(0xff00ffff)) |
 			  bpf_htonl(HF_ENVELOPE_LAST_CHANCE_ASKING << 16);
-	return name + question;
+	return backend_words + token_words;
 }
 
 #endif

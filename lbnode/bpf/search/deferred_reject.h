@@ -7,13 +7,13 @@
  * frames from the client's side. So the packet goes back there, and the origin answers the flow's
  * next packet without another search.
  */
-#ifndef HF_LBNODE_BPF_RELAYED_H
-#define HF_LBNODE_BPF_RELAYED_H
+#ifndef HF_LBNODE_BPF_SEARCH_DEFERRED_REJECT_H
+#define HF_LBNODE_BPF_SEARCH_DEFERRED_REJECT_H
 
 #include "lbnode/bpf/search/search_facts.h"
 #include "lbnode/bpf/search/target.h"
 
-HF_INLINE __u64 *hf_refusal_cell(const struct hf_packet_meta *meta)
+HF_INLINE __u64 *hf_deferred_reject_cell(const struct hf_packet_meta *meta)
 {
 	const __u32 cell = meta->flow_hash >> 8 & (HF_REFUSAL_CELLS - 1);
 
@@ -21,13 +21,14 @@ HF_INLINE __u64 *hf_refusal_cell(const struct hf_packet_meta *meta)
 }
 
 /* Whether this packet from a client gets the answer that an earlier one could not get. */
-HF_INLINE bool hf_take_refusal(const struct hf_packet_meta *meta, const struct hf_search_facts *f)
+HF_INLINE bool hf_consume_deferred_reject(const struct hf_packet_meta *meta,
+					  const struct hf_search_facts *f)
 {
 	__u64 *cell;
 
 	if (f->hops || f->was_returned || f->pin || (f->slot.backend && !f->refuses_unknown))
 		return false;
-	cell = hf_refusal_cell(meta);
+	cell = hf_deferred_reject_cell(meta);
 	if (!cell || *cell != meta->flow_hash)
 		return false;
 	*cell = 0;
@@ -54,11 +55,11 @@ HF_INLINE bool hf_is_relayed_on_link(const struct hf_packet_meta *meta)
 /* Notes the refusal. Returns the index of the node to which the packet goes back; 0: it ends here.
  * A packet without an envelope does not name its origin, so each node takes a note. Not static, as
  * above. */
-__attribute__((noinline)) __u32 hf_defer_refusal(void)
+__attribute__((noinline)) __u32 hf_defer_reject(void)
 {
 	const struct hf_cluster *c = hf_members();
 	const struct hf_packet_meta *meta = hf_current_packet();
-	__u64 *cell = meta ? hf_refusal_cell(meta) : NULL;
+	__u64 *cell = meta ? hf_deferred_reject_cell(meta) : NULL;
 	__u32 origin;
 
 	if (!cell)
@@ -67,7 +68,7 @@ __attribute__((noinline)) __u32 hf_defer_refusal(void)
 	if (!c || !meta->hops || !meta->origin || meta->origin == c->self)
 		return 0;
 	origin = hf_find_peer(meta->origin) & (HF_MAX_PEERS - 1);
-	if (meta->hops < HF_HOPS_MAX && hf_goes_bare(&c->peer[origin], meta))
+	if (meta->hops < HF_HOPS_MAX && hf_must_omit_envelope(&c->peer[origin], meta))
 		return origin;
 	return hf_find_origin(c, meta);
 }

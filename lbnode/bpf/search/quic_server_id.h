@@ -8,19 +8,19 @@
  * Clients choose the first IDs themselves (section 7.2). These must not select a backend, or
  * anybody could select one (section 21.13). Such packets go to their slot's choice, as without IDs.
  */
-#ifndef HF_LBNODE_BPF_NAMED_H
-#define HF_LBNODE_BPF_NAMED_H
+#ifndef HF_LBNODE_BPF_SEARCH_QUIC_SERVER_ID_H
+#define HF_LBNODE_BPF_SEARCH_QUIC_SERVER_ID_H
 
 #include "lbnode/bpf/search/unknown.h"
 
-#define HF_QUIC_LONG	  0x80
-#define HF_QUIC_LONG_HEAD 6 /* bytes before the ID: first byte, version, the ID's length */
-#define HF_QUIC_V1	  0x00000001
-#define HF_QUIC_V2	  0x6b3343cf /* RFC 9369 */
+#define HF_QUIC_LONG_HEADER_BIT 0x80
+#define HF_QUIC_LONG_ID_OFFSET	6 /* bytes before the ID: first byte, version, the ID's length */
+#define HF_QUIC_V1		0x00000001
+#define HF_QUIC_V2		0x6b3343cf /* RFC 9369 */
 
 /* Whether a packet with a long header has an ID that the server chose. Only the later packets of a
  * handshake do. Nothing is known about other versions. */
-HF_INLINE bool hf_is_handshake(const __u8 *quic)
+HF_INLINE bool hf_is_quic_handshake(const __u8 *quic)
 {
 	__u32 version = (__u32)quic[1] << 24 | quic[2] << 16 | quic[3] << 8 | quic[4];
 	__u8 type = quic[0] >> 4 & 3;
@@ -31,7 +31,8 @@ HF_INLINE bool hf_is_handshake(const __u8 *quic)
 /* Copies the ID and some bytes after it. Every packet has these, since header protection needs 20
  * bytes after the ID (RFC 9001 section 5.4.2). Returns the maximum length of the ID; 0: the server
  * has not chosen it. */
-HF_INLINE __u8 hf_copy_id(hf_context *ctx, const struct hf_packet *p, struct hf_quic_id *id)
+HF_INLINE __u8 hf_copy_connection_id(hf_context *ctx, const struct hf_packet *p,
+				     struct hf_quic_id *id)
 {
 	void *end = (void *)(long)ctx->data_end;
 	void *at = hf_l4(p, (void *)(long)ctx->data) + sizeof(struct udphdr);
@@ -39,20 +40,21 @@ HF_INLINE __u8 hf_copy_id(hf_context *ctx, const struct hf_packet *p, struct hf_
 
 	if (!quic)
 		return 0;
-	if (!(quic[0] & HF_QUIC_LONG)) {
+	if (!(quic[0] & HF_QUIC_LONG_HEADER_BIT)) {
 		__builtin_memcpy(id->byte, quic + 1, HF_QUIC_ID_MAX);
 		return HF_QUIC_ID_MAX;
 	}
-	quic = hf_bytes_at(at, HF_QUIC_LONG_HEAD + HF_QUIC_ID_MAX, end);
-	if (!quic || !hf_is_handshake(quic) || quic[HF_QUIC_LONG_HEAD - 1] > HF_QUIC_ID_MAX)
+	quic = hf_bytes_at(at, HF_QUIC_LONG_ID_OFFSET + HF_QUIC_ID_MAX, end);
+	if (!quic || !hf_is_quic_handshake(quic) ||
+	    quic[HF_QUIC_LONG_ID_OFFSET - 1] > HF_QUIC_ID_MAX)
 		return 0;
-	__builtin_memcpy(id->byte, quic + HF_QUIC_LONG_HEAD, HF_QUIC_ID_MAX);
-	return quic[HF_QUIC_LONG_HEAD - 1];
+	__builtin_memcpy(id->byte, quic + HF_QUIC_LONG_ID_OFFSET, HF_QUIC_ID_MAX);
+	return quic[HF_QUIC_LONG_ID_OFFSET - 1];
 }
 
 /* The backend that the ID names; HF_NO_BACKEND: none, or one that no longer has the connection. */
-HF_INLINE __u16 hf_named_backend(const struct hf_service *service, struct hf_quic_id *id,
-				 __u8 length)
+HF_INLINE __u16 hf_backend_of_connection_id(const struct hf_service *service, struct hf_quic_id *id,
+					    __u8 length)
 {
 	const struct hf_quic_reader reader = { &aes_encrypt, &aes_decrypt };
 	struct hf_server_id key = { .pool = service->pool };
@@ -60,7 +62,7 @@ HF_INLINE __u16 hf_named_backend(const struct hf_service *service, struct hf_qui
 	const struct hf_quic_formats *formats = bpf_map_lookup_elem(&quic_formats, &pool);
 	const struct hf_quic_format *format;
 	const struct hf_backend *backend;
-	const __u32 *named;
+	const __u32 *id_backend;
 
 	if (!formats)
 		return HF_NO_BACKEND;
@@ -70,19 +72,19 @@ HF_INLINE __u16 hf_named_backend(const struct hf_service *service, struct hf_qui
 	hf_quic_read(&reader, format, id);
 	key.length = format->length;
 	__builtin_memcpy(key.id, id->server_id, sizeof(key.id));
-	named = hf_growing_lookup(server_ids, &key);
-	backend = named ? hf_find_backend_for(service, *named) : NULL;
-	if (!backend || hf_find_member_state(service, backend, *named) == HF_IN_POOL_DOWN)
+	id_backend = hf_growing_lookup(server_ids, &key);
+	backend = id_backend ? hf_find_backend_for(service, *id_backend) : NULL;
+	if (!backend || hf_find_member_state(service, backend, *id_backend) == HF_IN_POOL_DOWN)
 		return HF_NO_BACKEND;
-	return *named;
+	return *id_backend;
 }
 
 /* Forwards a packet of a flow with a pin. The pin decides, whatever the ID says. */
-HF_INLINE struct hf_outcome hf_follow_named(hf_context *ctx, struct hf_flow *f, __u64 *cell,
-					    __u64 pin, __u16 named)
+HF_INLINE struct hf_outcome hf_forward_pinned_quic(hf_context *ctx, struct hf_flow *f, __u64 *cell,
+						   __u64 pin, __u16 id_backend)
 {
 	f->backend_id = hf_pin_backend(pin);
-	if (named != HF_NO_BACKEND && named != f->backend_id)
+	if (id_backend != HF_NO_BACKEND && id_backend != f->backend_id)
 		hf_count(HF_COUNT_QUIC_CONTRADICTED);
 	hf_renew_pin(f, cell, pin);
 	return hf_forward_known(ctx, f);
@@ -90,34 +92,34 @@ HF_INLINE struct hf_outcome hf_follow_named(hf_context *ctx, struct hf_flow *f, 
 
 /* Handles a packet of a pool whose connection IDs name backends. Its flow has no pin, or the packet
  * renews the pin. */
-HF_INLINE struct hf_outcome hf_take_named(hf_context *ctx)
+HF_INLINE struct hf_outcome hf_handle_quic(hf_context *ctx)
 {
 	__u32 zero = 0;
 	struct hf_quic_id *id = bpf_map_lookup_elem(&quic_id, &zero);
 	struct hf_packet_meta *meta = hf_current_packet();
 	struct hf_flow f = { .service = meta ? hf_service_of(meta) : NULL };
 	__u64 pin = 0, *cell = NULL;
-	__u16 named = HF_NO_BACKEND;
+	__u16 id_backend = HF_NO_BACKEND;
 	__u8 length;
 
 	if (!id || !f.service)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	f.packet = &meta->packet;
 	f.flow_hash = meta->flow_hash;
-	length = hf_copy_id(ctx, &meta->packet, id);
+	length = hf_copy_connection_id(ctx, &meta->packet, id);
 	if (length)
-		named = hf_named_backend(f.service, id, length);
+		id_backend = hf_backend_of_connection_id(f.service, id, length);
 	if (meta->may_have_pin)
 		cell = hf_flow_find(hf_get_flow_table(), meta->flow_hash, &pin);
 	if (cell)
-		return hf_follow_named(ctx, &f, cell, pin, named);
-	if (named == HF_NO_BACKEND) {
+		return hf_forward_pinned_quic(ctx, &f, cell, pin, id_backend);
+	if (id_backend == HF_NO_BACKEND) {
 		if (length)
 			hf_count(HF_COUNT_QUIC_UNNAMED);
 		return hf_hand_over(HF_IS_UNKNOWN);
 	}
-	f.backend_id = named;
-	f.instead = hf_check_unknown(meta);
+	f.backend_id = id_backend;
+	f.instead = hf_validate_unknown(meta);
 	if (!hf_goes_on(f.instead))
 		return f.instead;
 	hf_count(HF_COUNT_QUIC_NAMED);
