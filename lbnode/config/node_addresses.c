@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "lbnode/bpf/maps/entry.h"
+#include "lbnode/bpf/maps/backend_entry.h"
 #include "lbnode/bpf/maps/service_key.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/core/health.h"
@@ -99,7 +99,7 @@ static void add_gossip_addresses(struct hf_node_addresses *all, const struct hf_
 	add_node_address(all, own);
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++)
 		if (cluster->peer[i].encapsulation != HF_ENCAP_NONE)
-			add_node_address(all, hf_entry_address(&cluster->peer[i]));
+			add_node_address(all, hf_backend_entry_address(&cluster->peer[i]));
 }
 
 void hf_node_addresses_load(struct hf_node_addresses *all, const char *instance)

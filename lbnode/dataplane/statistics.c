@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/bpf/maps/entry.h"
+#include "lbnode/bpf/maps/backend_entry.h"
 
 #include <arpa/inet.h>
 #include <bpf/bpf.h>
@@ -148,8 +148,9 @@ static void show_backends(struct source *s)
 
 	fprintf(s->out, s->json ? "\n \"backends\": [" : "Backends\n");
 	for (uint32_t id = 1; all && id < HF_MAX_BACKENDS; id++) {
-		const char *kind = hf_config_encapsulation_name(hf_entry_kind(&all[id]));
-		const struct hf_address address = hf_entry_address(&all[id]);
+		const char *kind =
+			hf_config_encapsulation_name(hf_backend_entry_encapsulation(&all[id]));
+		const struct hf_address address = hf_backend_entry_address(&all[id]);
 		char text[HF_ADDRESS_TEXT];
 
 		if (all[id].encapsulation == HF_ENCAP_NONE)

@@ -5,7 +5,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "lbnode/bpf/maps/entry.h"
+#include "lbnode/bpf/maps/backend_entry.h"
 #include "lib/base/log.h"
 
 /* Replaces the table, but for its keys. */
@@ -60,7 +60,7 @@ static bool is_peer(const struct hf_forwarding *f, uint32_t i)
 int hf_peers_query(struct hf_forwarding *f)
 {
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++) {
-		const struct hf_address address = hf_entry_address(&f->cluster.peer[i]);
+		const struct hf_address address = hf_backend_entry_address(&f->cluster.peer[i]);
 		int err;
 
 		if (!is_peer(f, i))
@@ -124,7 +124,7 @@ enum hf_claimant hf_peers_identify(const struct hf_forwarding *f, uint32_t ifind
 	bool knows_all = f->cluster.self;
 
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++) {
-		const struct hf_address address = hf_entry_address(&f->cluster.peer[i]);
+		const struct hf_address address = hf_backend_entry_address(&f->cluster.peer[i]);
 		const struct hf_neighbour *peer;
 
 		if (!is_peer(f, i) || f->peer_route[i].is_local)

@@ -9,7 +9,7 @@
  * The change may also have given a service another pool. So a notice names services, and the other
  * nodes keep the backend in the pools that these have there.
  */
-#include "lbnode/bpf/maps/entry.h"
+#include "lbnode/bpf/maps/backend_entry.h"
 #include "lbnode/bpf/maps/service_table.h"
 #include "lbnode/forwarding/pool_notices.h"
 
@@ -124,9 +124,10 @@ void hf_pools_post_all_backends(const struct hf_pools *p, const struct hf_board_
 /* Whether this node's own plan has a say, if only by another encapsulation. */
 static bool is_in_plan(const struct hf_pools *p, uint16_t pool, const struct hf_backend *entry)
 {
-	const struct hf_address address = hf_entry_address(entry);
+	const struct hf_address address = hf_backend_entry_address(entry);
 	const uint16_t id = hf_backends_id(p->backends, entry->identity)
-				    ?: hf_backends_at(p->backends, &address, hf_entry_kind(entry),
+				    ?: hf_backends_at(p->backends, &address,
+						      hf_backend_entry_encapsulation(entry),
 						      ntohs(entry->gue_port));
 	const struct hf_membership *of = hf_memberships_find(&p->memberships, pool, id);
 

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbnode/bpf/maps/entry.h"
+#include "lbnode/bpf/maps/backend_entry.h"
 #include "lib/base/log.h"
 #include "lib/base/mix.h"
 #include "lib/kernel/repairs.h"
@@ -49,7 +49,7 @@ static uint32_t plan_detours(const struct hf_forwarding *f, struct hf_detour all
 
 	_Static_assert(HF_MAX_PEERS <= HF_DETOURS_MAX, "there is room for all nodes");
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++) {
-		d->to = hf_entry_address(&f->cluster.peer[i]);
+		d->to = hf_backend_entry_address(&f->cluster.peer[i]);
 		d += f->cluster.peer[i].encapsulation != HF_ENCAP_NONE &&
 		     find_other_path(f, &d->to, &d->path);
 	}

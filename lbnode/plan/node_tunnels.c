@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/plan/node_tunnels.h"
 
-#include "lbnode/bpf/maps/entry.h"
+#include "lbnode/bpf/maps/backend_entry.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/core/health.h"
 #include "lib/kernel/subnet.h"
@@ -43,7 +43,7 @@ static bool is_node(struct known_nodes *nodes, const struct hf_config_pool *pool
 	if (is_this_host(nodes, m))
 		return true;
 	for (uint32_t i = 0; i < nodes->peer_count; i++) {
-		const struct hf_address address = hf_entry_address(nodes->peer[i]);
+		const struct hf_address address = hf_backend_entry_address(nodes->peer[i]);
 
 		if ((claimant && nodes->peer[i]->identity == claimant) ||
 		    hf_address_equal(&address, &m->address))

@@ -15,13 +15,13 @@ HF_INLINE const struct hf_service_table *hf_service_table_at(__u32 key)
 }
 
 /* The service table in force; NULL: lbnode has not written one yet. */
-HF_INLINE const struct hf_service_table *hf_services(void)
+HF_INLINE const struct hf_service_table *hf_active_services(void)
 {
 	return hf_service_table_at(HF_SERVICES_ACTIVE);
 }
 
 /* The cluster's table in force; NULL: this node does not know its cluster yet. */
-HF_INLINE const struct hf_cluster *hf_members(void)
+HF_INLINE const struct hf_cluster *hf_active_cluster(void)
 {
 	__u32 zero = 0;
 	void *table = bpf_map_lookup_elem(&cluster, &zero);
@@ -30,19 +30,19 @@ HF_INLINE const struct hf_cluster *hf_members(void)
 }
 
 /* Drops a packet to a VIP, and passes a packet to any other address to the kernel. */
-HF_INLINE struct hf_outcome hf_refuse(const struct hf_service_table *table,
-				      const struct hf_packet *p, enum hf_counter why)
+HF_INLINE struct hf_outcome hf_drop_if_vip(const struct hf_service_table *table,
+					   const struct hf_packet *p, enum hf_counter reason)
 {
-	return hf_is_vip(table, p->destination, p->family) ? hf_drop(why) : hf_pass();
+	return hf_is_vip(table, p->destination, p->family) ? hf_drop(reason) : hf_pass();
 }
 
-HF_INLINE struct hf_outcome hf_end_without_service(const struct hf_service_table *table,
-						   const struct hf_packet *p)
+HF_INLINE struct hf_outcome hf_handle_no_service(const struct hf_service_table *table,
+						 const struct hf_packet *p)
 {
-	return drops_other_ports ? hf_refuse(table, p, HF_COUNT_DROP_NO_SERVICE) : hf_pass();
+	return drops_other_ports ? hf_drop_if_vip(table, p, HF_COUNT_DROP_NO_SERVICE) : hf_pass();
 }
 
-HF_INLINE void hf_account(struct hf_traffic *t, __u16 length, bool is_new)
+HF_INLINE void hf_add_traffic(struct hf_traffic *t, __u16 length, bool is_new)
 {
 	if (!t)
 		return;
@@ -53,13 +53,13 @@ HF_INLINE void hf_account(struct hf_traffic *t, __u16 length, bool is_new)
 
 HF_INLINE void hf_account_to_service(__u32 id, const struct hf_flow *f)
 {
-	hf_account(bpf_map_lookup_elem(&service_traffic, &id), f->packet->length, f->is_new);
+	hf_add_traffic(bpf_map_lookup_elem(&service_traffic, &id), f->packet->length, f->is_new);
 }
 
 /* Not static: the verifier looks at it once. */
 __attribute__((noinline)) int hf_count_for_backend(__u32 id, __u16 length, bool is_new)
 {
-	hf_account(hf_traffic_of_backend(&id), length, is_new);
+	hf_add_traffic(hf_traffic_of_backend(&id), length, is_new);
 	return 0;
 }
 
@@ -69,19 +69,19 @@ HF_INLINE void hf_account_to_backend(__u32 id, const struct hf_flow *f)
 }
 
 /* A SYN follows the pin. Unless it is a repeated one, the pin is left from a former connection. */
-HF_INLINE void hf_begin_by_pin(struct hf_flow *f, __u64 pin)
+HF_INLINE void hf_on_syn_with_pin(struct hf_flow *f, __u64 pin)
 {
-	hf_expect_own_pin(f);
+	hf_mark_flow_pinned(f);
 	if (hf_pin_state(pin) == HF_PIN_EMBRYONIC)
 		return;
 	f->is_new = true;
 	hf_count(HF_COUNT_FLOWS_NEW);
 	/* Otherwise other nodes would apply the former connection's end to the new one. */
-	hf_report_young(f->flow_hash);
+	hf_request_early_export(f->flow_hash);
 }
 
 /* A SYN goes past the pin. That becomes silent, as after a return, so a list can replace it. */
-HF_INLINE void hf_begin_past_pin(const struct hf_cached_flow *cached, __u64 *cell)
+HF_INLINE void hf_on_syn_bypassing_pin(const struct hf_cached_flow *cached, __u64 *cell)
 {
 	hf_history_remove(cached->flow_hash, hf_pin_backend(cached->pin));
 	hf_history_add(cached->flow_hash, hf_history_key_bypass(hf_pin_backend(cached->pin)));
@@ -90,53 +90,54 @@ HF_INLINE void hf_begin_past_pin(const struct hf_cached_flow *cached, __u64 *cel
 
 /* Carries out the decision for a whole packet of the flow in `r`, and changes its pin. Stores the
  * backend in f->backend_id, and what else happens to the packet in f->instead. */
-HF_INLINE void hf_carry_out(struct hf_flow *f, const struct hf_cached_flow *cached,
-			    enum hf_decision decision)
+HF_INLINE void hf_apply_decision(struct hf_flow *f, const struct hf_cached_flow *cached,
+				 enum hf_decision decision)
 {
 	const __u8 tcp_flags = f->packet->tcp_flags;
 	__u64 *cell = hf_cached_pin_cell(cached);
 
-	f->backend_id = cell || decision == HF_FOLLOW_SLOT ? cached->backend : HF_NO_BACKEND;
-	f->is_at_home = decision == HF_FOLLOW_SLOT && cached->slot_state;
-	if (decision == HF_ASK) {
-		if (cell && !hf_find_backend_for(f->service, f->backend_id) &&
+	f->backend_id = cell || decision == HF_USE_SLOT ? cached->backend : HF_NO_BACKEND;
+	f->goes_to_home = decision == HF_USE_SLOT && cached->slot_state;
+	if (decision == HF_START_SEARCH) {
+		if (cell && !hf_find_pool_backend(f->service, f->backend_id) &&
 		    hf_pin_swap(cell, cached->pin, 0))
 			f->backend_id = HF_NO_BACKEND;
-		f->instead = hf_hand_over(HF_IS_UNKNOWN);
-	} else if (decision == HF_CHOOSE) {
-		hf_choose(f, cell, cached->pin);
+		f->fallback = hf_hand_over(HF_IS_UNKNOWN);
+	} else if (decision == HF_SELECT_NEW) {
+		hf_select_and_pin(f, cell, cached->pin);
 		if (cached->slot_state && f->is_new)
 			hf_count_sample(f->backend_id, cached->service, f->flow_hash);
-	} else if (decision == HF_FOLLOW_PIN && cell) {
+	} else if (decision == HF_USE_PIN && cell) {
 		if (hf_is_syn(tcp_flags))
-			hf_begin_by_pin(f, cached->pin);
-		hf_renew_pin(f, cell, cached->pin);
+			hf_on_syn_with_pin(f, cached->pin);
+		hf_refresh_pin(f, cell, cached->pin);
 	} else if (cached->slot_state && tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST)) {
 		if (cell)
-			hf_begin_past_pin(cached, cell);
+			hf_on_syn_bypassing_pin(cached, cell);
 		hf_count_unpinned(cached, tcp_flags);
 	}
 }
 
-HF_INLINE void hf_balance(struct hf_flow *f, struct hf_cached_flow *cached)
+HF_INLINE void hf_select_backend(struct hf_flow *f, struct hf_cached_flow *cached)
 {
 	if (hf_starts_flow(f->packet))
-		hf_prepare_new_flow(f);
-	hf_carry_out(f, cached, hf_decide(cached, f, f->packet->tcp_flags, f->packet->family));
+		hf_prefetch_new_flow(f);
+	hf_apply_decision(f, cached, hf_decide(cached, f, f->packet->tcp_flags, f->packet->family));
 }
 
 /* Counts the packet and sends it to f->backend_id. If there is no such backend, returns what
  * happens to the packet instead. */
-HF_INLINE struct hf_outcome hf_forward_known(hf_context *ctx, const struct hf_flow *f)
+HF_INLINE struct hf_outcome hf_forward_to_backend(hf_context *ctx, const struct hf_flow *f)
 {
 	const struct hf_backend *backend = hf_find_backend(f->backend_id);
 	struct hf_inner_info in = hf_inner_of(f->packet, f->flow_hash);
 
 	hf_account_to_service(f->service->id, f);
 	if (!backend)
-		return hf_goes_on(f->instead) ? hf_refuse_flow(f->service) : f->instead;
+		return hf_goes_on(f->fallback) ? hf_reject_or_drop(f->service) : f->fallback;
 	hf_account_to_backend(f->backend_id, f);
-	in.ttl = f->is_at_home ? HF_RETURN_TTL : hf_ttl_for(f->service, backend, f->backend_id);
+	in.ttl = f->goes_to_home ? HF_RETURN_TTL
+				 : hf_outer_ttl_for(f->service, backend, f->backend_id);
 	return hf_transmit(ctx, &in, backend, backend->encapsulation, NULL);
 }
 

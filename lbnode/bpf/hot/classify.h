@@ -11,7 +11,7 @@
 
 /* Parses the whole frame, even if it is in several buffers. Returns an enum hf_parsed. Not static,
  * so the verifier looks at it once per program, and not in every state that leads here. */
-__attribute__((noinline)) int hf_read_frame(hf_context *ctx)
+__attribute__((noinline)) int hf_parse_current(hf_context *ctx)
 {
 	struct hf_packet_meta *meta = hf_current_packet();
 
@@ -22,7 +22,7 @@ __attribute__((noinline)) int hf_read_frame(hf_context *ctx)
 }
 
 /* Reads the ports of a datagram's first fragment as well, in the same way. */
-__attribute__((noinline)) int hf_read_first_fragment(hf_context *ctx)
+__attribute__((noinline)) int hf_parse_fragment_ports(hf_context *ctx)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	struct hf_packet_meta *meta = hf_current_packet();
@@ -32,7 +32,7 @@ __attribute__((noinline)) int hf_read_first_fragment(hf_context *ctx)
 }
 
 /* Reads the packet that an ICMP error quotes, in the same way. */
-__attribute__((noinline)) int hf_read_quoted(hf_context *ctx, struct hf_packet *quoted)
+__attribute__((noinline)) int hf_parse_icmp_quote(hf_context *ctx, struct hf_packet *quoted)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	const struct hf_packet_meta *meta = hf_current_packet();
@@ -43,7 +43,7 @@ __attribute__((noinline)) int hf_read_quoted(hf_context *ctx, struct hf_packet *
 
 HF_INLINE const struct hf_service *hf_service_of(const struct hf_packet_meta *meta)
 {
-	const struct hf_service_table *table = hf_services();
+	const struct hf_service_table *table = hf_active_services();
 	__u32 cell = meta->service;
 
 	if (!table || cell >= HF_SERVICE_CELLS)
@@ -53,10 +53,10 @@ HF_INLINE const struct hf_service *hf_service_of(const struct hf_packet_meta *me
 }
 
 /* Records that the packet belongs to the flow `f`. `flow`: a packet of that flow. */
-HF_INLINE void hf_note_flow(struct hf_packet_meta *meta, const struct hf_flow *f,
-			    const struct hf_packet *flow, enum hf_packet_kind met)
+HF_INLINE void hf_meta_set_flow(struct hf_packet_meta *meta, const struct hf_flow *f,
+				const struct hf_packet *flow, enum hf_packet_kind kind)
 {
-	meta->kind = met;
+	meta->kind = kind;
 	meta->flow_protocol = flow->protocol;
 	meta->may_have_pin = true;
 	meta->flow_hash = f->flow_hash;
@@ -73,8 +73,8 @@ HF_INLINE void hf_note_flow(struct hf_packet_meta *meta, const struct hf_flow *f
 
 /* Which program takes over a packet of an unknown flow: one that reads the name of its backend, if
  * its service has such names, or else the one that asks other nodes. */
-HF_INLINE enum hf_next_program hf_choose_reader(const struct hf_service *service,
-						const struct hf_packet *p, bool has_pin)
+HF_INLINE enum hf_next_program hf_program_for_unknown(const struct hf_service *service,
+						      const struct hf_packet *p, bool has_pin)
 {
 	const struct hf_cookie_format *format;
 	__u32 pool = service->pool;
@@ -90,48 +90,49 @@ HF_INLINE enum hf_next_program hf_choose_reader(const struct hf_service *service
 }
 
 /* Hands over the packet in `s`, whose flow `f` is unknown. */
-HF_INLINE struct hf_outcome hf_leave_unknown(struct hf_packet_meta *meta, const struct hf_flow *f)
+HF_INLINE struct hf_outcome hf_hand_over_unknown(struct hf_packet_meta *meta,
+						 const struct hf_flow *f)
 {
-	hf_note_flow(meta, f, &meta->packet, HF_KIND_WHOLE);
+	hf_meta_set_flow(meta, f, &meta->packet, HF_KIND_WHOLE);
 	meta->may_have_pin = f->backend_id != HF_NO_BACKEND;
-	return hf_hand_over(hf_choose_reader(f->service, &meta->packet, meta->may_have_pin));
+	return hf_hand_over(hf_program_for_unknown(f->service, &meta->packet, meta->may_have_pin));
 }
 
 /* Finds the flow that the current packet belongs to, by the addresses, protocol and ports of
  * `flow`. `met`: an enum hf_packet_kind. Returns 0 if it is for no service. Not static, as
  * above. */
-__attribute__((noinline)) int hf_find_flow(const struct hf_packet *flow, __u32 met)
+__attribute__((noinline)) int hf_classify_flow(const struct hf_packet *flow, __u32 kind)
 {
-	struct hf_flow f = { .table = hf_services() };
+	struct hf_flow f = { .table = hf_active_services() };
 	struct hf_packet_meta *meta = hf_current_packet();
 
 	if (!meta || !f.table || !flow)
 		return false;
 	f.service = hf_service_find(f.table, flow);
-	meta->kind = met;
+	meta->kind = kind;
 	meta->flow_hash = 0;
 	if (!f.service)
 		return false;
 	f.flow_hash = hf_packet_flow_hash(flow);
-	hf_note_flow(meta, &f, flow, met);
+	hf_meta_set_flow(meta, &f, flow, kind);
 	meta->is_filtered_out = hf_is_filtered_out(f.service, flow);
 	return true;
 }
 
 /* Finds the flow that an ICMP error is about. False: it quotes none. */
-HF_INLINE bool hf_find_quoted_flow(hf_context *ctx)
+HF_INLINE bool hf_classify_quoted_flow(hf_context *ctx)
 {
 	struct hf_packet flow = { .family = 0 };
 
-	if (!hf_has_flow(hf_read_quoted(ctx, &flow)))
+	if (!hf_has_flow(hf_parse_icmp_quote(ctx, &flow)))
 		return false;
 	hf_reverse_tuple(&flow);
-	hf_find_flow(&flow, HF_KIND_ICMP_ERROR);
+	hf_classify_flow(&flow, HF_KIND_ICMP_ERROR);
 	return true;
 }
 
 /* Records a fragment without ports, which follows its datagram's first one. */
-HF_INLINE void hf_note_other_fragment(struct hf_packet_meta *meta)
+HF_INLINE void hf_meta_set_later_fragment(struct hf_packet_meta *meta)
 {
 	meta->kind = HF_KIND_LATER_FRAGMENT;
 	meta->flow_hash = meta->datagram_key;

@@ -21,16 +21,16 @@
 #include "lbnode/bpf/maps/flow_cache.h"
 
 enum hf_decision {
-	HF_FOLLOW_PIN,	/* to r->backend */
-	HF_FOLLOW_SLOT, /* the same, without a pin */
-	HF_CHOOSE,	/* a backend, as for a new flow, in place of r->pin if there is one */
-	HF_ASK,		/* the packet's options, backends or other nodes */
+	HF_USE_PIN,	 /* to r->backend */
+	HF_USE_SLOT,	 /* the same, without a pin */
+	HF_SELECT_NEW,	 /* a backend, as for a new flow, in place of r->pin if there is one */
+	HF_START_SEARCH, /* the packet's options, backends or other nodes */
 };
 
 /* Whether a SYN gets a new backend although its flow has this pin. A backend that has left this
  * pool is not checked here any more, so the verdict of its other pools counts. */
-HF_INLINE bool hf_may_begin_again(__u64 pin, const struct hf_backend *backend,
-				  enum hf_pool_member_state member_state)
+HF_INLINE bool hf_syn_may_replace_pin(__u64 pin, const struct hf_backend *backend,
+				      enum hf_pool_member_state member_state)
 {
 	return member_state >= HF_IN_POOL_DOWN || backend->member_state == HF_IN_POOL_DOWN ||
 	       hf_pin_is_over(pin) ||
@@ -40,23 +40,23 @@ HF_INLINE bool hf_may_begin_again(__u64 pin, const struct hf_backend *backend,
 /* Whether a SYN begins a connection, which a leaving service refuses. `pin` then belongs to an
  * earlier connection from the same port, whose end was not seen here. It stays, since anyone can
  * forge a SYN. */
-HF_INLINE bool hf_comes_too_late(const struct hf_service *service, __u64 pin)
+HF_INLINE bool hf_drain_refuses_syn(const struct hf_service *service, __u64 pin)
 {
 	return service->is_draining && hf_pin_state(pin) != HF_PIN_EMBRYONIC;
 }
 
 /* A pin whose backend is gone may be left from an earlier connection. */
-HF_INLINE enum hf_decision hf_decide_without_backend(const struct hf_cached_flow *cached,
+HF_INLINE enum hf_decision hf_decide_if_backend_gone(const struct hf_cached_flow *cached,
 						     const struct hf_service *service,
 						     __u8 tcp_flags)
 {
 	return (hf_is_syn(tcp_flags) ? service->has_server_ids : cached->protocol == IPPROTO_TCP)
-		       ? HF_ASK
-		       : HF_CHOOSE;
+		       ? HF_START_SEARCH
+		       : HF_SELECT_NEW;
 }
 
 /* Notes the backend in `r`, and returns it. NULL: there is no such backend. */
-HF_INLINE const struct hf_backend *hf_note_backend(struct hf_cached_flow *cached, __u16 id)
+HF_INLINE const struct hf_backend *hf_cache_backend(struct hf_cached_flow *cached, __u16 id)
 {
 	const struct hf_backend *backend = hf_find_backend(id);
 
@@ -66,7 +66,7 @@ HF_INLINE const struct hf_backend *hf_note_backend(struct hf_cached_flow *cached
 	return backend;
 }
 
-HF_INLINE const struct hf_slot *hf_slot_of_recent(const struct hf_cached_flow *cached,
+HF_INLINE const struct hf_slot *hf_slot_of_cached(const struct hf_cached_flow *cached,
 						  const struct hf_service *service, __u8 family)
 {
 	const struct hf_packet p = hf_cached_tuple(cached, family);
@@ -75,8 +75,8 @@ HF_INLINE const struct hf_slot *hf_slot_of_recent(const struct hf_cached_flow *c
 }
 
 /* Whether other nodes, or the slot's home, may have a newer connection than that of the pin. */
-HF_INLINE bool hf_may_be_overtaken(const struct hf_cached_flow *cached,
-				   const struct hf_service *service, __u8 family)
+HF_INLINE bool hf_pin_may_be_superseded(const struct hf_cached_flow *cached,
+					const struct hf_service *service, __u8 family)
 {
 	const struct hf_slot *slot;
 
@@ -85,33 +85,33 @@ HF_INLINE bool hf_may_be_overtaken(const struct hf_cached_flow *cached,
 		return false;
 	if (hf_pin_is_spent(cached->pin))
 		return !service->has_server_ids;
-	if (hf_mode_of(service) == HF_POOL_PINS_ALL || !hf_pin_may_be_stale(cached->pin))
+	if (hf_pool_mode_of(service) == HF_POOL_PINS_ALL || !hf_pin_may_be_stale(cached->pin))
 		return false;
-	slot = hf_slot_of_recent(cached, service, family);
+	slot = hf_slot_of_cached(cached, service, family);
 	return slot && hf_newer_conn_backend(slot, cached->backend) != cached->backend;
 }
 
-HF_INLINE bool hf_must_avoid(const struct hf_cached_flow *cached, const struct hf_service *service,
-			     __u16 id)
+HF_INLINE bool hf_is_penalised_for_flow(const struct hf_cached_flow *cached,
+					const struct hf_service *service, __u16 id)
 {
 	return hf_is_penalised(service, hf_cached_tuple(cached, 4).destination_port, id);
 }
 
 /* Whether a new connection can go to the backend without a pin, since its list will name it. */
-HF_INLINE bool hf_takes_unpinned(const struct hf_cached_flow *cached,
-				 const struct hf_service *service, const struct hf_backend *backend,
-				 __u16 id)
+HF_INLINE bool hf_can_start_unpinned(const struct hf_cached_flow *cached,
+				     const struct hf_service *service,
+				     const struct hf_backend *backend, __u16 id)
 {
-	return backend->has_conn_list && hf_sees_sockets(backend, service) && backend->nexthop &&
-	       !service->is_draining &&
+	return backend->has_conn_list && hf_are_sockets_visible(backend, service) &&
+	       backend->nexthop && !service->is_draining &&
 	       hf_find_member_state(service, backend, id) == HF_IN_POOL_ACTIVE &&
-	       !hf_must_avoid(cached, service, id);
+	       !hf_is_penalised_for_flow(cached, service, id);
 }
 
 /* Whether later packets can go to their slot's choice without a pin, since it returns those that
  * are not its own. A choice is a member of its pool, unless the whole pool has been removed. */
-HF_INLINE bool hf_keeps_unpinned(const struct hf_service *service, const struct hf_backend *choice,
-				 __u16 id)
+HF_INLINE bool hf_can_continue_unpinned(const struct hf_service *service,
+					const struct hf_backend *choice, __u16 id)
 {
 	return choice->return_support && choice->nexthop &&
 	       (HF_LIKELY(!service->is_draining)
@@ -121,55 +121,55 @@ HF_INLINE bool hf_keeps_unpinned(const struct hf_service *service, const struct 
 
 /* Whether a SYN goes to its slot's choice although its flow has a pin. That stays, and its backend
  * returns any packet of the new connection that reaches it. */
-HF_INLINE bool hf_passes_pin(struct hf_cached_flow *cached, const struct hf_service *service,
-			     __u8 family)
+HF_INLINE bool hf_try_bypass_pin(struct hf_cached_flow *cached, const struct hf_service *service,
+				 __u8 family)
 {
-	const struct hf_slot *slot = hf_slot_of_recent(cached, service, family);
+	const struct hf_slot *slot = hf_slot_of_cached(cached, service, family);
 	const __u16 id = slot ? slot->backend : HF_NO_BACKEND;
 	const struct hf_backend *choice = hf_find_backend(id);
 
-	return choice && id != cached->backend && hf_takes_unpinned(cached, service, choice, id) &&
-	       hf_note_backend(cached, id);
+	return choice && id != cached->backend &&
+	       hf_can_start_unpinned(cached, service, choice, id) && hf_cache_backend(cached, id);
 }
 
 HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_cached_flow *cached,
 					    const struct hf_service *service, __u8 tcp_flags,
 					    __u8 family)
 {
-	const struct hf_backend *backend = hf_note_backend(cached, hf_pin_backend(cached->pin));
+	const struct hf_backend *backend = hf_cache_backend(cached, hf_pin_backend(cached->pin));
 	enum hf_pool_member_state member_state;
 
 	if (!HF_LIKELY(backend))
-		return hf_decide_without_backend(cached, service, tcp_flags);
+		return hf_decide_if_backend_gone(cached, service, tcp_flags);
 	member_state = hf_find_member_state(service, backend, cached->backend);
-	cached->ttl = hf_ttl_for(service, backend, cached->backend);
+	cached->ttl = hf_outer_ttl_for(service, backend, cached->backend);
 	if (HF_UNLIKELY(hf_is_syn(tcp_flags))) {
 		if (service->has_server_ids)
-			return HF_ASK;
+			return HF_START_SEARCH;
 		if (member_state == HF_IN_POOL_ACTIVE &&
-		    hf_must_avoid(cached, service, cached->backend))
+		    hf_is_penalised_for_flow(cached, service, cached->backend))
 			member_state = HF_IN_POOL_CUT_OFF;
-		if (hf_may_begin_again(cached->pin, backend, member_state) ||
-		    hf_comes_too_late(service, cached->pin))
-			return HF_CHOOSE;
+		if (hf_syn_may_replace_pin(cached->pin, backend, member_state) ||
+		    hf_drain_refuses_syn(service, cached->pin))
+			return HF_SELECT_NEW;
 		if (cached->ttl && cached->slot_state &&
 		    hf_pin_state(cached->pin) != HF_PIN_EMBRYONIC &&
-		    hf_passes_pin(cached, service, family))
-			return HF_FOLLOW_SLOT;
+		    hf_try_bypass_pin(cached, service, family))
+			return HF_USE_SLOT;
 	} else if (HF_UNLIKELY(hf_needs_search(service, backend, cached->pin)) ||
-		   (!cached->ttl && hf_may_be_overtaken(cached, service, family))) {
-		return HF_ASK;
+		   (!cached->ttl && hf_pin_may_be_superseded(cached, service, family))) {
+		return HF_START_SEARCH;
 	} else if (!HF_LIKELY(member_state < (cached->protocol == IPPROTO_TCP ? HF_IN_POOL_REMOVED
 									      : HF_IN_POOL_DOWN))) {
-		return hf_decide_without_backend(cached, service, tcp_flags);
+		return hf_decide_if_backend_gone(cached, service, tcp_flags);
 	} else if (HF_UNLIKELY(service->has_server_ids) &&
 		   hf_pin_after(cached->pin, tcp_flags) != cached->pin) {
 		/* An MPTCP connection's first packets have its keys. For QUIC, the connection ID is
 		 * compared with the pin now and then. */
-		return HF_ASK;
+		return HF_START_SEARCH;
 	}
 	cached->slot_state = HF_SLOT_HAS_NO_HOME;
-	return HF_FOLLOW_PIN;
+	return HF_USE_PIN;
 }
 
 /* Whether the packet goes to the slot's choice `id`, and leaves no pin, if its flow has none. */
@@ -180,23 +180,24 @@ HF_INLINE bool hf_needs_no_pin(struct hf_cached_flow *cached, const struct hf_fl
 	const struct hf_service *service = f->service;
 	const struct hf_backend *choice;
 
-	if (!hf_goes_on(hf_check_flow(f->table, &p)) || !(choice = hf_note_backend(cached, id)))
+	if (!hf_goes_on(hf_validate_new_flow(f->table, &p)) ||
+	    !(choice = hf_cache_backend(cached, id)))
 		return false;
 	cached->ttl = cached->slot_state ? HF_RETURN_TTL : 0;
 	if (service->is_stateless)
 		return !service->is_draining;
 	if (!hf_is_syn(tcp_flags))
-		return hf_keeps_unpinned(service, choice, id);
+		return hf_can_continue_unpinned(service, choice, id);
 	return choice->return_support && cached->slot_state != HF_SLOT_CHANGING &&
-	       hf_takes_unpinned(cached, service, choice, id) &&
+	       hf_can_start_unpinned(cached, service, choice, id) &&
 	       !hf_wants_sample(id, service->id, cached->flow_hash, choice->reports_health);
 }
 
 /* Whether slots whose home is their choice count as settled for this packet. While a pool
  * changes, all its new connections get pins, but these mark their ranges. */
-HF_INLINE bool hf_goes_by_summary(const struct hf_service *service, __u8 tcp_flags)
+HF_INLINE bool hf_can_use_summary(const struct hf_service *service, __u8 tcp_flags)
 {
-	const enum hf_pool_mode mode = hf_mode_of(service);
+	const enum hf_pool_mode mode = hf_pool_mode_of(service);
 
 	return HF_LIKELY(mode == HF_POOL_SETTLES) ||
 	       (mode == HF_POOL_HAS_HOMES && !service->has_server_ids &&
@@ -208,7 +209,7 @@ HF_INLINE bool hf_goes_by_summary(const struct hf_service *service, __u8 tcp_fla
 HF_INLINE __u16 hf_choice_without_pin(struct hf_cached_flow *cached,
 				      const struct hf_service *service, __u8 tcp_flags, __u8 family)
 {
-	const enum hf_pool_mode mode = hf_mode_of(service);
+	const enum hf_pool_mode mode = hf_pool_mode_of(service);
 	const struct hf_slot *slot;
 	struct hf_packet p;
 	__u32 chooser;
@@ -219,7 +220,7 @@ HF_INLINE __u16 hf_choice_without_pin(struct hf_cached_flow *cached,
 		return HF_NO_BACKEND;
 	p = hf_cached_tuple(cached, family);
 	chooser = hf_chooser_of(service, &p, cached->flow_hash);
-	if (HF_LIKELY(hf_goes_by_summary(service, tcp_flags) &&
+	if (HF_LIKELY(hf_can_use_summary(service, tcp_flags) &&
 		      (home = hf_settled_home(service, chooser)))) {
 		cached->slot_state = hf_state_if_settled(
 			hf_may_have_pin(&pin_ranges, cached->flow_hash, service->pool));
@@ -244,22 +245,24 @@ HF_INLINE enum hf_decision hf_decide_unpinned(const struct hf_cached_flow *cache
 	struct hf_packet p;
 
 	if (service->is_stateless)
-		return HF_CHOOSE;
+		return HF_SELECT_NEW;
 	if (cached->protocol == IPPROTO_TCP)
-		return hf_is_syn(tcp_flags) && !service->has_server_ids ? HF_CHOOSE : HF_ASK;
+		return hf_is_syn(tcp_flags) && !service->has_server_ids ? HF_SELECT_NEW
+									: HF_START_SEARCH;
 	if (service->is_draining)
-		return HF_ASK;
+		return HF_START_SEARCH;
 	p = hf_cached_tuple(cached, family);
-	return hf_doubts_about_slot(service, hf_chooser_of(service, &p, cached->flow_hash),
-				    p.destination_port)
-		       ? HF_ASK
-		       : HF_CHOOSE;
+	return hf_effective_slot_flags(service, hf_chooser_of(service, &p, cached->flow_hash),
+				       p.destination_port)
+		       ? HF_START_SEARCH
+		       : HF_SELECT_NEW;
 }
 
 /* Whether the packet follows a SYN that has gone past the flow's pin, to the slot's choice. The
  * pin's backend may die at any time, and would then swallow the new connection's packets. If the
  * SYN was forged, the choice returns the packet, and the pin counts again (unknown.h). */
-HF_INLINE bool hf_follows_syn(const struct hf_cached_flow *cached, __u16 choice, __u8 tcp_flags)
+HF_INLINE bool hf_syn_bypassed_pin(const struct hf_cached_flow *cached, __u16 choice,
+				   __u8 tcp_flags)
 {
 	const __u16 pinned = hf_pin_backend(cached->pin);
 
@@ -279,15 +282,15 @@ HF_INLINE enum hf_decision hf_decide(struct hf_cached_flow *cached, const struct
 			  : !f->service->is_stateless) &&
 	    hf_flow_locate(hf_get_flow_table(), cached->flow_hash, &cached->pin, &cached->bucket,
 			   &cached->position) &&
-	    !(needs_no_pin && hf_follows_syn(cached, choice, tcp_flags)))
+	    !(needs_no_pin && hf_syn_bypassed_pin(cached, choice, tcp_flags)))
 		return hf_decide_by_pin(cached, f->service, tcp_flags, family);
 	cached->bucket = HF_NO_BUCKET;
-	return needs_no_pin ? HF_FOLLOW_SLOT
+	return needs_no_pin ? HF_USE_SLOT
 			    : hf_decide_unpinned(cached, f->service, tcp_flags, family);
 }
 
 /* A short cut through hf_decide() for most packets: those without SYN, FIN or RST, in a settled
- * slot without exceptions. It waits for no write to `r`. True: the decision is HF_FOLLOW_SLOT. */
+ * slot without exceptions. It waits for no write to `r`. True: the decision is HF_USE_SLOT. */
 HF_INLINE bool hf_decide_if_settled(struct hf_cached_flow *cached, const struct hf_flow *f,
 				    const struct hf_packet *p)
 {
@@ -295,13 +298,13 @@ HF_INLINE bool hf_decide_if_settled(struct hf_cached_flow *cached, const struct 
 	const struct hf_backend *home;
 	__u16 id;
 
-	if (!hf_goes_by_summary(service, 0) || HF_UNLIKELY(service->client_bits))
+	if (!hf_can_use_summary(service, 0) || HF_UNLIKELY(service->client_bits))
 		return false;
 	id = hf_settled_home(service, hf_chooser(f->flow_hash));
 	if (!HF_LIKELY(!hf_may_have_pin(&pin_ranges, f->flow_hash, service->pool) &&
-		       hf_source_is_sound(f->table, p->source, p->family) &&
-		       (home = hf_note_backend(cached, id)) &&
-		       hf_keeps_unpinned(service, home, id)))
+		       hf_is_valid_source(f->table, p->source, p->family) &&
+		       (home = hf_cache_backend(cached, id)) &&
+		       hf_can_continue_unpinned(service, home, id)))
 		return false;
 	cached->service = service->id;
 	cached->ttl = HF_RETURN_TTL;
@@ -310,7 +313,7 @@ HF_INLINE bool hf_decide_if_settled(struct hf_cached_flow *cached, const struct 
 	return true;
 }
 
-HF_INLINE void hf_count_flow(__u32 backend, __u32 service)
+HF_INLINE void hf_count_new_flow(__u32 backend, __u32 service)
 {
 	struct hf_traffic *t;
 
@@ -327,16 +330,16 @@ HF_INLINE void hf_count_unpinned(const struct hf_cached_flow *cached, __u8 tcp_f
 
 	/* A client that closes or aborts its connection has had an answer. */
 	if ((tcp_flags & (HF_TCP_SYN | HF_TCP_ACK)) == HF_TCP_ACK)
-		hf_count_in(c, HF_CONTINUES | HF_CLOSES);
+		hf_add_conn_events(c, HF_CONN_ANSWERED | HF_CONN_CLOSED);
 	if (!hf_is_syn(tcp_flags))
 		return;
 	if (hf_is_dropping_strays()) /* its ACK may be for a SYN proxy that lbhost can't see */
 		hf_history_add(cached->flow_hash, HF_NO_BACKEND);
-	hf_count_in(c, HF_BEGINS);
+	hf_add_conn_events(c, HF_CONN_STARTED);
 	hf_count(HF_COUNT_FLOWS_NEW);
 	if ((c = hf_connections_of_backend(&cached->backend)))
 		c->unpinned++;
-	hf_count_flow(cached->backend, cached->service);
+	hf_count_new_flow(cached->backend, cached->service);
 }
 
 #endif

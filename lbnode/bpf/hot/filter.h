@@ -33,14 +33,14 @@ HF_INLINE __u64 hf_borrow(__u64 a, __u64 b, __u64 borrow)
 }
 
 /* Returns 1 or 0. */
-HF_INLINE __u64 hf_is_below(struct hf_filter_key a, struct hf_filter_key b)
+HF_INLINE __u64 hf_key_is_less(struct hf_filter_key a, struct hf_filter_key b)
 {
 	return hf_borrow(a.high, b.high, hf_borrow(a.low, b.low, 0));
 }
 
 /* Finds the last range that does not begin above the client. Not static: the verifier looks at it
  * once. */
-__attribute__((noinline)) int hf_run_has(__u32 first, __u32 count, __u64 high, __u64 low)
+__attribute__((noinline)) int hf_ranges_contain(__u32 first, __u32 count, __u64 high, __u64 low)
 {
 	const struct hf_filter_key client = { high, low };
 	const union hf_filter_cell *cell;
@@ -54,13 +54,13 @@ __attribute__((noinline)) int hf_run_has(__u32 first, __u32 count, __u64 high, _
 		cell = hf_filter_cell(table, first + half);
 		if (!cell)
 			return false;
-		is_at_or_above = hf_is_below(client, cell->first) ^ 1;
+		is_at_or_above = hf_key_is_less(client, cell->first) ^ 1;
 		HF_OPAQUE(is_at_or_above);
 		first += half * is_at_or_above;
 		count -= half;
 	}
 	cell = hf_filter_cell(table, first);
-	return cell && !hf_is_below(client, cell->first) && !hf_is_below(cell->last, client);
+	return cell && !hf_key_is_less(client, cell->first) && !hf_key_is_less(cell->last, client);
 }
 
 /* The same. */
@@ -72,12 +72,12 @@ __attribute__((noinline)) int hf_filter_denies(__u32 service, __u64 high, __u64 
 
 	if (!lists)
 		return false;
-	if (hf_run_has(lists->deny[0].first, lists->deny[0].count, high, low) ||
-	    hf_run_has(lists->deny[1].first, lists->deny[1].count, high, low))
+	if (hf_ranges_contain(lists->deny[0].first, lists->deny[0].count, high, low) ||
+	    hf_ranges_contain(lists->deny[1].first, lists->deny[1].count, high, low))
 		return true;
 	return (lists->allow[0].first || lists->allow[1].first) &&
-	       !hf_run_has(lists->allow[0].first, lists->allow[0].count, high, low) &&
-	       !hf_run_has(lists->allow[1].first, lists->allow[1].count, high, low);
+	       !hf_ranges_contain(lists->allow[0].first, lists->allow[0].count, high, low) &&
+	       !hf_ranges_contain(lists->allow[1].first, lists->allow[1].count, high, low);
 }
 
 /* `flow`: a packet from the client. */

@@ -20,8 +20,8 @@ struct hf_flow {
 	__u64 flow_hash;
 	__u16 backend_id;
 	bool is_new;
-	bool is_at_home;	   /* it goes to its slot's home, without a pin */
-	struct hf_outcome instead; /* what happens to the packet if it does not go to a backend */
+	bool goes_to_home;	    /* it goes to its slot's home, without a pin */
+	struct hf_outcome fallback; /* what happens to the packet if it does not go to a backend */
 };
 
 HF_INLINE bool hf_is_syn(__u8 tcp_flags)
@@ -34,7 +34,7 @@ HF_INLINE bool hf_starts_flow(const struct hf_packet *p)
 	return hf_is_syn(p->tcp_flags);
 }
 
-HF_INLINE enum hf_pool_mode hf_mode_of(const struct hf_service *service)
+HF_INLINE enum hf_pool_mode hf_pool_mode_of(const struct hf_service *service)
 {
 	return service->protocol == IPPROTO_TCP && !service->is_stateless
 		       ? pool_modes[service->pool & (HF_MAX_POOLS - 1)]
@@ -42,40 +42,42 @@ HF_INLINE enum hf_pool_mode hf_mode_of(const struct hf_service *service)
 }
 
 /* Whether the backend's lbhost can tell if it has a connection of the service. */
-HF_INLINE bool hf_sees_sockets(const struct hf_backend *backend, const struct hf_service *service)
+HF_INLINE bool hf_are_sockets_visible(const struct hf_backend *backend,
+				      const struct hf_service *service)
 {
 	return backend->visible_services & hf_service_bit(service->id) &&
 	       service->protocol == IPPROTO_TCP;
 }
 
-HF_INLINE bool hf_saw_sockets(const struct hf_service *service, __u16 id)
+HF_INLINE bool hf_were_sockets_visible(const struct hf_service *service, __u16 id)
 {
 	return ever_visible_services[id & (HF_MAX_BACKENDS - 1)] & hf_service_bit(service->id);
 }
 
 /* Whether the backend is dead or cut off. It can't return a packet that an outdated pin sends it,
  * so the other backends that may have the connection are tried first. */
-HF_INLINE bool hf_is_absent(const struct hf_service *service, const struct hf_backend *backend,
-			    __u16 id)
+HF_INLINE bool hf_is_unresponsive(const struct hf_service *service,
+				  const struct hf_backend *backend, __u16 id)
 {
 	return !backend->return_support && service->protocol == IPPROTO_TCP &&
-	       hf_saw_sockets(service, id);
+	       hf_were_sockets_visible(service, id);
 }
 
 HF_INLINE bool hf_needs_search(const struct hf_service *service, const struct hf_backend *backend,
 			       __u64 pin)
 {
-	return hf_pin_needs_search(pin, hf_is_absent(service, backend, hf_pin_backend(pin)));
+	return hf_pin_needs_search(pin, hf_is_unresponsive(service, backend, hf_pin_backend(pin)));
 }
 
 /* The outer TTL for a packet that follows a pin. That may be left from an earlier connection with
  * the same ports, so the backend is asked to return the packet, unless it may return them all. */
-HF_INLINE __u8 hf_ttl_for(const struct hf_service *service, const struct hf_backend *backend,
-			  __u16 id)
+HF_INLINE __u8 hf_outer_ttl_for(const struct hf_service *service, const struct hf_backend *backend,
+				__u16 id)
 {
 	if (!backend->return_support || service->protocol != IPPROTO_TCP || service->is_stateless)
 		return 0;
-	return !backend->has_hidden_sockets || hf_saw_sockets(service, id) ? HF_RETURN_TTL : 0;
+	return !backend->has_hidden_sockets || hf_were_sockets_visible(service, id) ? HF_RETURN_TTL
+										    : 0;
 }
 
 /* The backend's entry; NULL: there is no such backend. */
@@ -88,11 +90,11 @@ HF_INLINE struct hf_backend *hf_find_backend(__u16 id)
 }
 
 /* Returns an enum hf_pool_member_state. Not static: the verifier looks at it once. */
-__attribute__((noinline)) __u32 hf_divided_member_state(__u32 key, __u32 otherwise)
+__attribute__((noinline)) __u32 hf_lookup_member_state(__u32 key, __u32 default_state)
 {
 	const __u32 *member_state = hf_growing_lookup(standings, &key);
 
-	return member_state ? *member_state : otherwise;
+	return member_state ? *member_state : default_state;
 }
 
 /* The backend's state in the service's pool. */
@@ -101,12 +103,12 @@ HF_INLINE enum hf_pool_member_state hf_find_member_state(const struct hf_service
 {
 	if (HF_LIKELY(!backend->has_per_pool_state))
 		return backend->member_state;
-	return hf_divided_member_state(hf_member_state_key(service->pool, id),
-				       backend->member_state);
+	return hf_lookup_member_state(hf_member_state_key(service->pool, id),
+				      backend->member_state);
 }
 
 /* The backend's entry; NULL: it does not exist, or no flow of the service can be on it any more. */
-HF_INLINE struct hf_backend *hf_find_backend_for(const struct hf_service *service, __u16 id)
+HF_INLINE struct hf_backend *hf_find_pool_backend(const struct hf_service *service, __u16 id)
 {
 	struct hf_backend *backend = hf_find_backend(id);
 
@@ -115,7 +117,7 @@ HF_INLINE struct hf_backend *hf_find_backend_for(const struct hf_service *servic
 }
 
 /* Not static: the verifier looks at it once. */
-__attribute__((noinline)) __u32 hf_chooser_of_client(__u64 low, __u64 high, __u32 bits)
+__attribute__((noinline)) __u32 hf_slot_hash_of_client(__u64 low, __u64 high, __u32 bits)
 {
 	const __u32 address[4] = { low, low >> 32, high, high >> 32 };
 
@@ -128,8 +130,8 @@ HF_INLINE __u32 hf_chooser_of(const struct hf_service *service, const struct hf_
 			      __u64 flow_hash)
 {
 	return service->client_bits
-		       ? hf_chooser_of_client(hf_pair(p->source), hf_pair(p->source + 2),
-					      service->client_bits)
+		       ? hf_slot_hash_of_client(hf_pair(p->source), hf_pair(p->source + 2),
+						service->client_bits)
 		       : hf_chooser(flow_hash);
 }
 
@@ -137,15 +139,15 @@ HF_INLINE const struct hf_slot *hf_find_slot(const struct hf_service *service, _
 {
 	__u32 pool = service->pool;
 	void *table = bpf_map_lookup_elem(&pools, &pool);
-	__u32 place;
+	__u32 index;
 
 	if (!table)
 		return NULL;
-	place = hf_slot(chooser, service->table_size);
-	return bpf_map_lookup_elem(table, &place);
+	index = hf_slot(chooser, service->table_size);
+	return bpf_map_lookup_elem(table, &index);
 }
 
-HF_INLINE const struct hf_summary *hf_summary_in(void *outer, __u32 pool)
+HF_INLINE const struct hf_summary *hf_lookup_summary(void *outer, __u32 pool)
 {
 	void *table = bpf_map_lookup_elem(outer, &pool);
 
@@ -156,29 +158,29 @@ HF_INLINE const struct hf_summary *hf_summary_in(void *outer, __u32 pool)
 /* The slot's home if that is its choice, and the pool's summary says so. */
 HF_INLINE __u16 hf_settled_home(const struct hf_service *service, __u32 chooser)
 {
-	const __u32 place = hf_slot(chooser, service->table_size);
+	const __u32 index = hf_slot(chooser, service->table_size);
 	const struct hf_summary *summary;
 
 	if (hf_has_small_summary(service->table_size)) {
-		summary = hf_summary_in(&small_summaries, service->pool);
-		return summary ? hf_summary_home(summary, place, HF_SMALL_SUMMARY_SLOTS)
+		summary = hf_lookup_summary(&small_summaries, service->pool);
+		return summary ? hf_summary_home(summary, index, HF_SMALL_SUMMARY_SLOTS)
 			       : HF_NO_BACKEND;
 	}
-	summary = hf_summary_in(&summaries, service->pool);
-	return summary ? hf_summary_home(summary, place, HF_SUMMARY_SLOTS) : HF_NO_BACKEND;
+	summary = hf_lookup_summary(&summaries, service->pool);
+	return summary ? hf_summary_home(summary, index, HF_SUMMARY_SLOTS) : HF_NO_BACKEND;
 }
 
-HF_INLINE __u16 hf_choice(const struct hf_service *service, __u32 chooser)
+HF_INLINE __u16 hf_slot_choice(const struct hf_service *service, __u32 chooser)
 {
 	const struct hf_slot *slot = hf_find_slot(service, chooser);
 
 	return slot ? slot->backend : HF_NO_BACKEND;
 }
 
-#define HF_OTHER_CHOICES 64 /* enough to avoid a backend that has nine slots in ten */
+#define HF_REHASH_ATTEMPTS 64 /* enough to avoid a backend that has nine slots in ten */
 
 /* Whether this node has a next hop for the backend and can reach it. */
-HF_INLINE bool hf_is_reached(const struct hf_service *service, __u16 id)
+HF_INLINE bool hf_is_backend_reachable(const struct hf_service *service, __u16 id)
 {
 	const struct hf_backend *backend = hf_find_backend(id);
 
@@ -201,19 +203,19 @@ __attribute__((noinline)) __u32 hf_usable_choice(const struct hf_service *servic
 	const __u16 id =
 		slot && !hf_is_choice_too_new(service, slot) ? slot->backend : HF_NO_BACKEND;
 
-	return id && hf_is_reached(service, id) && !hf_is_penalised(service, port, id)
+	return id && hf_is_backend_reachable(service, id) && !hf_is_penalised(service, port, id)
 		       ? id
 		       : HF_NO_BACKEND;
 }
 
 /* The backend for a new flow that must avoid its slot's choice. Nodes that avoid the same backends
  * find the same one. If there is none, the choice is as good as any. Not static, as above. */
-__attribute__((noinline)) __u32 hf_other_choice(const struct hf_service *service, __u32 chooser,
-						__be16 port, __u16 choice)
+__attribute__((noinline)) __u32 hf_rehash_choice(const struct hf_service *service, __u32 chooser,
+						 __be16 port, __u16 choice)
 {
 	__u64 next = chooser;
 
-	for (int i = 0; i < HF_OTHER_CHOICES; i++) {
+	for (int i = 0; i < HF_REHASH_ATTEMPTS; i++) {
 		__u16 id;
 
 		next = next * 0x9e3779b97f4a7c15ULL + 1;
@@ -226,8 +228,9 @@ __attribute__((noinline)) __u32 hf_other_choice(const struct hf_service *service
 
 /* The backend that stands in for a choice that is too new. With affinity, a client must not move
  * twice, so only the slot's home can. Not static, as above. */
-__attribute__((noinline)) __u32 hf_stand_in(const struct hf_service *service,
-					    const struct hf_slot *slot, __u32 chooser, __be16 port)
+__attribute__((noinline)) __u32 hf_substitute_new_backend(const struct hf_service *service,
+							  const struct hf_slot *slot, __u32 chooser,
+							  __be16 port)
 {
 	const struct hf_backend *home = slot ? hf_find_backend(slot->home) : NULL;
 
@@ -238,30 +241,32 @@ __attribute__((noinline)) __u32 hf_stand_in(const struct hf_service *service,
 	    !hf_is_penalised(service, port, slot->home))
 		return slot->home;
 	return service->client_bits ? slot->backend
-				    : hf_other_choice(service, chooser, port, slot->backend);
+				    : hf_rehash_choice(service, chooser, port, slot->backend);
 }
 
 /* The backend of a new flow: its slot's choice, unless this node can't reach that, or it has a
  * penalty, or is too new. Then the flow is an exception, which all nodes are told about, as after a
  * change of the pool. */
-HF_INLINE __u16 hf_choice_from_here(const struct hf_service *service, __u32 chooser, __be16 port)
+HF_INLINE __u16 hf_backend_for_new_flow(const struct hf_service *service, __u32 chooser,
+					__be16 port)
 {
 	const struct hf_slot *slot = hf_find_slot(service, chooser);
 	const __u16 choice = slot ? slot->backend : HF_NO_BACKEND;
 
 	if (choice == HF_NO_BACKEND || service->is_stateless)
 		return choice;
-	if (!hf_is_reached(service, choice) ||
+	if (!hf_is_backend_reachable(service, choice) ||
 	    chooser % HF_PENALTY_PARTS >= hf_penalty_share(service, port, choice))
-		return hf_other_choice(service, chooser, port, choice);
-	return hf_is_choice_too_new(service, slot) ? hf_stand_in(service, slot, chooser, port)
-						   : choice;
+		return hf_rehash_choice(service, chooser, port, choice);
+	return hf_is_choice_too_new(service, slot)
+		       ? hf_substitute_new_backend(service, slot, chooser, port)
+		       : choice;
 }
 
 /* Returns bits of enum hf_slot_flag. If nodes may choose different backends for the slot, a
  * datagram begins a flow only after other nodes were asked. Not static, as above. */
-__attribute__((noinline)) __u32 hf_doubts_about_slot(const struct hf_service *service,
-						     __u32 chooser, __be16 port)
+__attribute__((noinline)) __u32 hf_effective_slot_flags(const struct hf_service *service,
+							__u32 chooser, __be16 port)
 {
 	const struct hf_slot *slot = service ? hf_find_slot(service, chooser) : NULL;
 
@@ -269,13 +274,13 @@ __attribute__((noinline)) __u32 hf_doubts_about_slot(const struct hf_service *se
 		return 0;
 	if (slot->backend && !has_older_peers &&
 	    (do_tables_differ[service->pool & (HF_MAX_POOLS - 1)] ||
-	     !hf_is_reached(service, slot->backend) ||
+	     !hf_is_backend_reachable(service, slot->backend) ||
 	     hf_penalty_share(service, port, slot->backend) != HF_NO_PENALTY))
 		return slot->flags | HF_SLOT_NODES_DIFFER;
 	return slot->flags;
 }
 
-HF_INLINE enum hf_pin_state hf_first_state(const struct hf_packet *p)
+HF_INLINE enum hf_pin_state hf_initial_pin_state(const struct hf_packet *p)
 {
 	if (p->protocol != IPPROTO_TCP)
 		return HF_PIN_UDP_NEW;
@@ -285,32 +290,32 @@ HF_INLINE enum hf_pin_state hf_first_state(const struct hf_packet *p)
 }
 
 /* Bits: what a packet changes about its connection. Most packets change nothing. */
-#define HF_BEGINS    1U
-#define HF_CONTINUES 2U /* after its SYN */
-#define HF_CLOSES    4U
+#define HF_CONN_STARTED	 1U
+#define HF_CONN_ANSWERED 2U /* after its SYN */
+#define HF_CONN_CLOSED	 4U
 
-HF_INLINE void hf_count_in(struct hf_conn_counters *c, __u32 steps)
+HF_INLINE void hf_add_conn_events(struct hf_conn_counters *c, __u32 events)
 {
 	if (!c)
 		return;
-	c->begun += steps & 1;
-	c->answered += steps >> 1 & 1;
-	c->ended += steps >> 2 & 1;
+	c->begun += events & 1;
+	c->answered += events >> 1 & 1;
+	c->ended += events >> 2 & 1;
 }
 
-HF_INLINE void hf_count_connection(const struct hf_flow *f, __u16 backend, __u32 steps)
+HF_INLINE void hf_count_connection(const struct hf_flow *f, __u16 backend, __u32 events)
 {
 	__u32 key = backend;
 
-	hf_count_in(hf_connections_of_backend(&key), steps);
+	hf_add_conn_events(hf_connections_of_backend(&key), events);
 	if (!f->service)
 		return;
 	key = f->service->id;
-	hf_count_in(bpf_map_lookup_elem(&service_answers, &key), steps);
+	hf_add_conn_events(bpf_map_lookup_elem(&service_answers, &key), events);
 }
 
 /* Not static: the verifier looks at each of these once. They return an enum hf_inserted. */
-__attribute__((noinline)) int hf_squeeze_in(__u64 flow_hash, __u64 pin)
+__attribute__((noinline)) int hf_force_insert_pin(__u64 flow_hash, __u64 pin)
 {
 	return hf_flow_squeeze_in(hf_get_flow_table(), flow_hash, pin, HF_PRICE_AWAKE);
 }
@@ -325,29 +330,29 @@ HF_INLINE void hf_put_pin(__u64 flow_hash, __u64 pin)
 	enum hf_inserted inserted = hf_insert_pin(flow_hash, pin);
 
 	if (inserted == HF_INSERTED_NOT)
-		inserted = hf_squeeze_in(flow_hash, pin);
+		inserted = hf_force_insert_pin(flow_hash, pin);
 	if (inserted != HF_INSERTED)
 		hf_count(inserted == HF_INSERTED_NOT ? HF_COUNT_FLOWS_UNPINNED
 						     : HF_COUNT_PINS_DISPLACED);
 }
 
-HF_INLINE void hf_pin_flow(struct hf_flow *f)
+HF_INLINE void hf_create_pin(struct hf_flow *f)
 {
-	enum hf_pin_state state = hf_first_state(f->packet);
+	enum hf_pin_state state = hf_initial_pin_state(f->packet);
 
 	f->is_new = state == HF_PIN_EMBRYONIC || state == HF_PIN_UDP_NEW;
 	hf_count(f->is_new ? HF_COUNT_FLOWS_NEW : HF_COUNT_FLOWS_ADOPTED);
 	if (state == HF_PIN_EMBRYONIC)
-		hf_count_connection(f, f->backend_id, HF_BEGINS);
+		hf_count_connection(f, f->backend_id, HF_CONN_STARTED);
 	hf_put_pin(f->flow_hash, hf_pin(f->flow_hash, f->backend_id, state));
 }
 
 /* Checks a packet whose flow is about to be pinned. Returns HF_GOES_ON or a drop. No service uses
  * the tunnels' port. */
-HF_INLINE struct hf_outcome hf_check_flow(const struct hf_service_table *table,
-					  const struct hf_packet *p)
+HF_INLINE struct hf_outcome hf_validate_new_flow(const struct hf_service_table *table,
+						 const struct hf_packet *p)
 {
-	if (!hf_source_is_sound(table, p->source, p->family))
+	if (!hf_is_valid_source(table, p->source, p->family))
 		return hf_drop(HF_COUNT_DROP_SOURCE);
 	if (hf_is_tunnel(p, HF_PARSED_FLOW))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
@@ -355,56 +360,57 @@ HF_INLINE struct hf_outcome hf_check_flow(const struct hf_service_table *table,
 }
 
 /* What becomes of a whole packet that no backend can take. */
-HF_INLINE struct hf_outcome hf_refuse_flow(const struct hf_service *service)
+HF_INLINE struct hf_outcome hf_reject_or_drop(const struct hf_service *service)
 {
 	return service->rejects ? hf_hand_over(HF_IS_REJECTED) : hf_drop(HF_COUNT_DROP_NO_BACKEND);
 }
 
 /* A connection that begins by a pin must go on by it, in a settled slot too. */
-HF_INLINE void hf_expect_own_pin(const struct hf_flow *f)
+HF_INLINE void hf_mark_flow_pinned(const struct hf_flow *f)
 {
-	if (f->service && hf_mode_of(f->service) != HF_POOL_PINS_ALL)
+	if (f->service && hf_pool_mode_of(f->service) != HF_POOL_PINS_ALL)
 		hf_mark_pool_pin_range(&pin_ranges, f->flow_hash, f->service->pool);
 }
 
 /* Pins a new flow to f->backend_id. If `cell` is not NULL, it holds the flow's former pin `old`,
  * which is replaced. */
-HF_INLINE void hf_pin_begun(struct hf_flow *f, __u64 *cell, __u64 old)
+HF_INLINE void hf_pin_new_flow(struct hf_flow *f, __u64 *cell, __u64 old)
 {
 	__u64 pin;
 
-	hf_expect_own_pin(f);
+	hf_mark_flow_pinned(f);
 	if (!cell) {
-		hf_pin_flow(f);
+		hf_create_pin(f);
 		return;
 	}
-	pin = hf_pin(f->flow_hash, f->backend_id, hf_first_state(f->packet)) | (old & HF_PIN_AWAY);
+	pin = hf_pin(f->flow_hash, f->backend_id, hf_initial_pin_state(f->packet)) |
+	      (old & HF_PIN_AWAY);
 	f->is_new = true;
 	hf_count(HF_COUNT_FLOWS_NEW);
 	if (hf_pin_state(pin) == HF_PIN_EMBRYONIC)
-		hf_count_connection(f, f->backend_id, HF_BEGINS);
+		hf_count_connection(f, f->backend_id, HF_CONN_STARTED);
 	hf_pin_swap(cell, old, pin);
 }
 
 /* Chooses and pins the backend of a new flow, or of a flow whose pin `old` in `cell` is no longer
  * valid. */
-HF_INLINE void hf_choose(struct hf_flow *f, __u64 *cell, __u64 old)
+HF_INLINE void hf_select_and_pin(struct hf_flow *f, __u64 *cell, __u64 old)
 {
 	const struct hf_packet *p = f->packet;
-	bool begins = p->protocol != IPPROTO_TCP || hf_starts_flow(p);
+	bool is_start = p->protocol != IPPROTO_TCP || hf_starts_flow(p);
 	__u32 chooser;
 
 	f->backend_id = HF_NO_BACKEND;
-	f->instead = hf_check_flow(f->table, p);
-	if (!hf_goes_on(f->instead) || (f->service->is_draining && begins))
+	f->fallback = hf_validate_new_flow(f->table, p);
+	if (!hf_goes_on(f->fallback) || (f->service->is_draining && is_start))
 		return;
 	chooser = hf_chooser_of(f->service, p, f->flow_hash);
-	f->backend_id = begins ? hf_choice_from_here(f->service, chooser, p->destination_port)
-			       : hf_choice(f->service, chooser);
+	f->backend_id = is_start ? hf_backend_for_new_flow(f->service, chooser, p->destination_port)
+				 : hf_slot_choice(f->service, chooser);
 	/* There is nothing to pin, or no packets follow because this one is a reset. */
 	if (f->backend_id != HF_NO_BACKEND && !f->service->is_stateless &&
 	    !(p->tcp_flags & HF_TCP_RST))
-		hf_pin_begun(f, cell, old);
+		hf_pin_new_flow(f, cell, old);
 }
 
 /* Whether only its pin may lead to a connection: its backend can't be asked, or its slot may go to
@@ -417,7 +423,7 @@ HF_INLINE bool hf_depends_on_pin(__u16 id)
 }
 
 /* Tells lbnode to share a new connection soon. Not static, as above. */
-__attribute__((noinline)) int hf_report_young(__u64 flow_hash)
+__attribute__((noinline)) int hf_request_early_export(__u64 flow_hash)
 {
 	struct hf_early_export young = { .flow_hash = flow_hash };
 	__u32 key = HF_CPU_YOUNG;
@@ -428,34 +434,34 @@ __attribute__((noinline)) int hf_report_young(__u64 flow_hash)
 }
 
 /* If another CPU changes the pin first, that has refreshed it as well. */
-HF_INLINE void hf_renew_pin(const struct hf_flow *f, __u64 *cell, __u64 pin)
+HF_INLINE void hf_refresh_pin(const struct hf_flow *f, __u64 *cell, __u64 pin)
 {
 	const __u64 next = hf_pin_after(pin, f->packet->tcp_flags);
-	__u32 steps = 0;
+	__u32 events = 0;
 
 	if (HF_LIKELY(next == pin))
 		return;
 	/* A reset shows no answer: scanners send them, and so do hosts whose address was forged. */
 	if (hf_pin_state(pin) == HF_PIN_EMBRYONIC && hf_pin_state(next) != HF_PIN_EMBRYONIC &&
 	    hf_pin_state(next) != HF_PIN_RESET)
-		steps |= HF_CONTINUES;
+		events |= HF_CONN_ANSWERED;
 	if (!hf_pin_is_over(pin) && hf_pin_is_over(next))
-		steps |= HF_CLOSES;
-	if (!hf_pin_swap(cell, pin, next) || !steps)
+		events |= HF_CONN_CLOSED;
+	if (!hf_pin_swap(cell, pin, next) || !events)
 		return;
-	hf_count_connection(f, hf_pin_backend(pin), steps);
-	if (steps == HF_CONTINUES && hf_depends_on_pin(hf_pin_backend(pin)))
-		hf_report_young(f->flow_hash);
+	hf_count_connection(f, hf_pin_backend(pin), events);
+	if (events == HF_CONN_ANSWERED && hf_depends_on_pin(hf_pin_backend(pin)))
+		hf_request_early_export(f->flow_hash);
 }
 
 /* A new flow needs its slot and both of its buckets. This fetches them at the same time. */
-HF_INLINE void hf_prepare_new_flow(const struct hf_flow *f)
+HF_INLINE void hf_prefetch_new_flow(const struct hf_flow *f)
 {
-	const __u32 home = hf_home_bucket(f->flow_hash, bucket_count);
+	const __u32 primary = hf_home_bucket(f->flow_hash, bucket_count);
 	const struct hf_slot *slot;
 
-	hf_bucket_touch(hf_get_flow_table(), home);
-	hf_bucket_touch(hf_get_flow_table(), hf_away_bucket(home, f->flow_hash >> 8));
+	hf_bucket_touch(hf_get_flow_table(), primary);
+	hf_bucket_touch(hf_get_flow_table(), hf_away_bucket(primary, f->flow_hash >> 8));
 	slot = hf_find_slot(f->service, hf_chooser(f->flow_hash));
 	if (slot)
 		*(const volatile __u16 *)&slot->backend;

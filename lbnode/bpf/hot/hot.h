@@ -18,53 +18,55 @@
 #include "lib/packet/plain.h"
 
 /* What differs between the packets of a flow, in one register. */
-struct hf_hot {
-	__u64 word;
+struct hf_packed_fields {
+	__u64 bits;
 };
 
-HF_INLINE struct hf_hot hf_hot_of(const struct hf_packet *p)
+HF_INLINE struct hf_packed_fields hf_pack_fields(const struct hf_packet *p)
 {
-	__u64 word =
+	__u64 bits =
 		(__u64)p->l2_length << 32 | (__u32)p->tcp_flags << 24 | p->tos << 16 | p->length;
 
-	HF_OPAQUE(word);
-	return (struct hf_hot){ word };
+	HF_OPAQUE(bits);
+	return (struct hf_packed_fields){ bits };
 }
 
-HF_INLINE bool hf_begins_or_ends(struct hf_hot h)
+HF_INLINE bool hf_has_syn_fin_or_rst(struct hf_packed_fields fields)
 {
-	return h.word & (__u32)(HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST) << 24;
+	return fields.bits & (__u32)(HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST) << 24;
 }
 
-HF_INLINE struct hf_outcome hf_leave_hot_path(void)
+HF_INLINE struct hf_outcome hf_to_general_path(void)
 {
 	return hf_look_closer(HF_IS_NOT_HOT);
 }
 
 /* Hands over a packet of a flow that has no pin. */
-HF_INLINE struct hf_outcome hf_leave_unpinned(const struct hf_cached_flow *cached, struct hf_hot h,
-					      struct hf_flow *f, __u8 family)
+HF_INLINE struct hf_outcome hf_hot_hand_over_unknown(const struct hf_cached_flow *cached,
+						     struct hf_packed_fields fields,
+						     struct hf_flow *f, __u8 family)
 {
 	struct hf_packet_meta *meta = hf_current_packet();
 
 	if (!meta)
-		return hf_leave_hot_path();
+		return hf_to_general_path();
 	meta->packet = hf_cached_tuple(cached, family);
-	meta->packet.length = h.word;
-	meta->packet.tos = h.word >> 16;
-	meta->packet.tcp_flags = h.word >> 24;
-	meta->packet.l2_length = h.word >> 32;
+	meta->packet.length = fields.bits;
+	meta->packet.tos = fields.bits >> 16;
+	meta->packet.tcp_flags = fields.bits >> 24;
+	meta->packet.l2_length = fields.bits >> 32;
 	meta->packet.l4_offset = family == 4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
 	f->packet = &meta->packet;
 	f->flow_hash = cached->flow_hash;
-	return hf_leave_unknown(meta, f);
+	return hf_hand_over_unknown(meta, f);
 }
 
 /* Pins a new flow, and notes its backend in `r`. Returns whether it has one. Not static, so that
  * the verifier looks at it once, and it takes no registers from other packets. */
-__attribute__((noinline)) int hf_choose_hot(struct hf_cached_flow *cached,
-					    const struct hf_service_table *table,
-					    const struct hf_service *service, __u32 tcp_flags)
+__attribute__((noinline)) int hf_hot_select_and_pin(struct hf_cached_flow *cached,
+						    const struct hf_service_table *table,
+						    const struct hf_service *service,
+						    __u32 tcp_flags)
 {
 	struct hf_packet p;
 	struct hf_flow f = { .packet = &p, .table = table, .service = service };
@@ -75,26 +77,26 @@ __attribute__((noinline)) int hf_choose_hot(struct hf_cached_flow *cached,
 	p = hf_cached_tuple(cached, cached->family);
 	p.tcp_flags = tcp_flags;
 	f.flow_hash = cached->flow_hash;
-	hf_carry_out(&f, cached, HF_CHOOSE);
-	backend = hf_note_backend(cached, f.backend_id);
+	hf_apply_decision(&f, cached, HF_SELECT_NEW);
+	backend = hf_cache_backend(cached, f.backend_id);
 	if (!backend)
 		return false;
-	cached->ttl = hf_ttl_for(service, backend, f.backend_id);
+	cached->ttl = hf_outer_ttl_for(service, backend, f.backend_id);
 	cached->slot_state = HF_SLOT_HAS_NO_HOME;
 	if (f.is_new)
-		hf_count_flow(cached->backend, cached->service);
+		hf_count_new_flow(cached->backend, cached->service);
 	return true;
 }
 
 /* Changes the pin that a packet without SYN follows. Not static, as above. */
-__attribute__((noinline)) int hf_renew_hot(const struct hf_cached_flow *cached,
-					   const struct hf_service *service, __u32 tcp_flags)
+__attribute__((noinline)) int hf_hot_refresh_pin(const struct hf_cached_flow *cached,
+						 const struct hf_service *service, __u32 tcp_flags)
 {
 	const struct hf_packet p = { .tcp_flags = tcp_flags };
 	__u64 *cell = cached ? hf_cached_pin_cell(cached) : NULL;
 
 	if (cell)
-		hf_renew_pin(
+		hf_refresh_pin(
 			&(struct hf_flow){ &p, .service = service, .flow_hash = cached->flow_hash },
 			cell, cached->pin);
 	return 0;
@@ -102,45 +104,48 @@ __attribute__((noinline)) int hf_renew_hot(const struct hf_cached_flow *cached,
 
 /* Returns HF_GOES_ON if the packet goes to r->backend. `tcp_flags` is 0 without SYN, FIN or RST: a
  * constant, so that these packets get shorter code of their own. */
-HF_INLINE struct hf_outcome hf_follow_hot(struct hf_cached_flow *cached, struct hf_hot h,
-					  struct hf_flow *f, __u8 tcp_flags, __u8 family)
+HF_INLINE struct hf_outcome hf_hot_apply_decision(struct hf_cached_flow *cached,
+						  struct hf_packed_fields fields, struct hf_flow *f,
+						  __u8 tcp_flags, __u8 family)
 {
-	if (hf_is_syn(tcp_flags) && hf_mode_of(f->service) == HF_POOL_PINS_ALL &&
+	if (hf_is_syn(tcp_flags) && hf_pool_mode_of(f->service) == HF_POOL_PINS_ALL &&
 	    !f->service->is_stateless)
-		hf_prepare_new_flow(f);
+		hf_prefetch_new_flow(f);
 	switch (hf_decide(cached, f, tcp_flags, family)) {
-	case HF_FOLLOW_PIN:
+	case HF_USE_PIN:
 		if (HF_LIKELY(!tcp_flags && hf_pin_after(cached->pin, 0) == cached->pin))
 			return hf_go_on();
 		if (tcp_flags & HF_TCP_SYN)
-			return hf_leave_hot_path();
+			return hf_to_general_path();
 		cached->epoch = 0;
-		hf_renew_hot(cached, f->service, tcp_flags);
+		hf_hot_refresh_pin(cached, f->service, tcp_flags);
 		return hf_go_on();
-	case HF_CHOOSE:
+	case HF_SELECT_NEW:
 		cached->epoch = 0;
-		return hf_choose_hot(cached, f->table, f->service, tcp_flags) ? hf_go_on()
-									      : hf_leave_hot_path();
-	case HF_FOLLOW_SLOT:
+		return hf_hot_select_and_pin(cached, f->table, f->service, tcp_flags)
+			       ? hf_go_on()
+			       : hf_to_general_path();
+	case HF_USE_SLOT:
 		if (cached->bucket != HF_NO_BUCKET)
-			return hf_leave_hot_path(); /* its next packet is decided otherwise */
+			return hf_to_general_path(); /* its next packet is decided otherwise */
 		if (tcp_flags && cached->slot_state)
 			hf_count_unpinned(cached, tcp_flags);
 		return hf_go_on();
-	case HF_ASK:
-		return cached->bucket == HF_NO_BUCKET ? hf_leave_unpinned(cached, h, f, family)
-						      : hf_leave_hot_path();
+	case HF_START_SEARCH:
+		return cached->bucket == HF_NO_BUCKET
+			       ? hf_hot_hand_over_unknown(cached, fields, f, family)
+			       : hf_to_general_path();
 	default:
-		return hf_leave_hot_path();
+		return hf_to_general_path();
 	}
 }
 
 /* Sets f->service, and returns HF_GOES_ON if the hot path handles its packets. */
-HF_INLINE struct hf_outcome hf_find_hot_service(const struct hf_cached_flow *cached,
+HF_INLINE struct hf_outcome hf_hot_find_service(const struct hf_cached_flow *cached,
 						struct hf_flow *f, const struct hf_packet *p)
 {
 	if (!HF_LIKELY(f->table && !hf_is_vip_probe_port(p->source_port)))
-		return hf_leave_hot_path();
+		return hf_to_general_path();
 	f->service = hf_service_at_once(f->table, p);
 	if (!HF_LIKELY(f->service)) {
 		const struct hf_packet flow = hf_cached_tuple(cached, p->family);
@@ -149,20 +154,20 @@ HF_INLINE struct hf_outcome hf_find_hot_service(const struct hf_cached_flow *cac
 			f->service = hf_service_find_fast(f->table, &flow);
 		if (!f->service)
 			return hf_is_tunnel(&flow, HF_PARSED_FLOW)
-				       ? hf_leave_hot_path()
-				       : hf_end_without_service(f->table, &flow);
+				       ? hf_to_general_path()
+				       : hf_handle_no_service(f->table, &flow);
 	}
-	return HF_LIKELY(!hf_has_filter(f->service)) ? hf_go_on() : hf_leave_hot_path();
+	return HF_LIKELY(!hf_has_filter(f->service)) ? hf_go_on() : hf_to_general_path();
 }
 
 /* Decides where a packet of the flow in `r` goes, and notes that there. Returns HF_GOES_ON if it
  * did. */
-HF_INLINE struct hf_outcome hf_decide_hot(struct hf_cached_flow *cached, struct hf_hot h,
-					  const struct hf_packet *p)
+HF_INLINE struct hf_outcome hf_hot_decide(struct hf_cached_flow *cached,
+					  struct hf_packed_fields fields, const struct hf_packet *p)
 {
 	const __u32 epoch = hf_read_epoch();
-	struct hf_flow f = { .table = hf_services() };
-	struct hf_outcome o = hf_find_hot_service(cached, &f, p);
+	struct hf_flow f = { .table = hf_active_services() };
+	struct hf_outcome o = hf_hot_find_service(cached, &f, p);
 
 	if (!HF_LIKELY(hf_goes_on(o))) {
 		cached->family = 0; /* it has no digest */
@@ -170,10 +175,10 @@ HF_INLINE struct hf_outcome hf_decide_hot(struct hf_cached_flow *cached, struct 
 	}
 	cached->epoch = epoch;
 	cached->flow_hash = f.flow_hash = hf_packet_flow_hash(p);
-	if (HF_UNLIKELY(hf_begins_or_ends(h)))
-		o = hf_follow_hot(cached, h, &f, h.word >> 24, p->family);
+	if (HF_UNLIKELY(hf_has_syn_fin_or_rst(fields)))
+		o = hf_hot_apply_decision(cached, fields, &f, fields.bits >> 24, p->family);
 	else if (!hf_decide_if_settled(cached, &f, p))
-		o = hf_follow_hot(cached, h, &f, 0, p->family);
+		o = hf_hot_apply_decision(cached, fields, &f, 0, p->family);
 	if (!hf_goes_on(o))
 		cached->epoch = 0;
 	return o;
@@ -181,91 +186,106 @@ HF_INLINE struct hf_outcome hf_decide_hot(struct hf_cached_flow *cached, struct 
 
 /* Finds the packet's cache entry, and decides unless the entry's decision holds. Each family gets
  * its own copy of this code, in which the length of addresses is a constant. */
-HF_INLINE struct hf_outcome hf_read_hot(struct hf_flow_cache *all, const struct hf_packet *p,
-					struct hf_cached_flow **cached, struct hf_hot *h)
+HF_INLINE struct hf_outcome hf_hot_lookup(struct hf_flow_cache *cache, const struct hf_packet *p,
+					  struct hf_cached_flow **cached,
+					  struct hf_packed_fields *fields)
 {
-	*h = hf_hot_of(p);
-	*cached = hf_cache_entry_for(all, p);
+	*fields = hf_pack_fields(p);
+	*cached = hf_cache_entry_for(cache, p);
 	HF_OPAQUE(*cached);
 	if (!HF_LIKELY(hf_cache_matches(*cached, p)))
 		hf_cache_set_key(*cached, p);
-	else if (HF_LIKELY(!hf_begins_or_ends(*h) && hf_cache_is_valid(*cached)))
+	else if (HF_LIKELY(!hf_has_syn_fin_or_rst(*fields) && hf_cache_is_valid(*cached)))
 		return hf_go_on();
-	return hf_decide_hot(*cached, *h, p);
+	return hf_hot_decide(*cached, *fields, p);
 }
 
 /* `encapsulation` must be a constant, so that all lengths are constants. */
-HF_INLINE bool hf_encapsulate_hot(hf_context *ctx, const struct hf_cached_flow *cached,
-				  struct hf_hot h, const struct hf_backend *backend,
-				  const struct hf_nexthop *nexthop, __u8 encapsulation)
+HF_INLINE bool hf_hot_encapsulate_as(hf_context *ctx, const struct hf_cached_flow *cached,
+				     struct hf_packed_fields fields,
+				     const struct hf_backend *backend,
+				     const struct hf_nexthop *nexthop, __u8 encapsulation)
 {
-	const __u32 outer = hf_outer_length(encapsulation);
+	const __u32 outer_len = hf_outer_length(encapsulation);
 	struct hf_inner_info in;
 
-	if (!HF_LIKELY(hf_wire_length(ctx, (__u16)h.word) + outer <= nexthop->mtu) ||
-	    !hf_make_headroom(ctx, h.word >> 32, nexthop, encapsulation, outer))
+	if (!HF_LIKELY(hf_wire_length(ctx, (__u16)fields.bits) + outer_len <= nexthop->mtu) ||
+	    !hf_make_headroom(ctx, fields.bits >> 32, nexthop, encapsulation, outer_len))
 		return false;
-	HF_OPAQUE(h.word);
+	HF_OPAQUE(fields.bits);
 	in = (struct hf_inner_info){ .entropy = cached->flow_hash >> 8,
-				     .length = h.word,
-				     .tos = h.word >> 16,
+				     .length = fields.bits,
+				     .tos = fields.bits >> 16,
 				     .family = cached->family,
 				     .ttl = cached->ttl };
 	return hf_write_tunnel(ctx, &in, backend, nexthop, encapsulation, NULL);
 }
 
 /* Puts the headers in front of the packet, and returns its next hop. NULL: it can't be sent. */
-HF_INLINE const struct hf_nexthop *hf_wrap_hot(hf_context *ctx, const struct hf_cached_flow *cached,
-					       struct hf_hot h)
+HF_INLINE const struct hf_nexthop *hf_hot_encapsulate(hf_context *ctx,
+						      const struct hf_cached_flow *cached,
+						      struct hf_packed_fields fields)
 {
-	const struct hf_backend *to = bpf_map_lookup_elem(&backends, &cached->backend);
-	const struct hf_nexthop *by = bpf_map_lookup_elem(&nexthops, &cached->nexthop);
+	const struct hf_backend *backend = bpf_map_lookup_elem(&backends, &cached->backend);
+	const struct hf_nexthop *nexthop = bpf_map_lookup_elem(&nexthops, &cached->nexthop);
 
-	if (!HF_LIKELY(to && by && by->ifindex))
+	if (!HF_LIKELY(backend && nexthop && nexthop->ifindex))
 		return NULL;
-	switch (__builtin_expect(to->encapsulation, HF_ENCAP_IPIP_OVER_IPV4)) {
+	switch (__builtin_expect(backend->encapsulation, HF_ENCAP_IPIP_OVER_IPV4)) {
 	case HF_ENCAP_IPIP_OVER_IPV4:
-		return hf_encapsulate_hot(ctx, cached, h, to, by, HF_ENCAP_IPIP_OVER_IPV4) ? by
-											   : NULL;
+		return hf_hot_encapsulate_as(ctx, cached, fields, backend, nexthop,
+					     HF_ENCAP_IPIP_OVER_IPV4)
+			       ? nexthop
+			       : NULL;
 	case HF_ENCAP_GUE_OVER_IPV4:
-		return hf_encapsulate_hot(ctx, cached, h, to, by, HF_ENCAP_GUE_OVER_IPV4) ? by
-											  : NULL;
+		return hf_hot_encapsulate_as(ctx, cached, fields, backend, nexthop,
+					     HF_ENCAP_GUE_OVER_IPV4)
+			       ? nexthop
+			       : NULL;
 	case HF_ENCAP_IPIP_OVER_IPV6:
-		return hf_encapsulate_hot(ctx, cached, h, to, by, HF_ENCAP_IPIP_OVER_IPV6) ? by
-											   : NULL;
+		return hf_hot_encapsulate_as(ctx, cached, fields, backend, nexthop,
+					     HF_ENCAP_IPIP_OVER_IPV6)
+			       ? nexthop
+			       : NULL;
 	case HF_ENCAP_GUE_OVER_IPV6:
-		return hf_encapsulate_hot(ctx, cached, h, to, by, HF_ENCAP_GUE_OVER_IPV6) ? by
-											  : NULL;
+		return hf_hot_encapsulate_as(ctx, cached, fields, backend, nexthop,
+					     HF_ENCAP_GUE_OVER_IPV6)
+			       ? nexthop
+			       : NULL;
 	case HF_ENCAP_DIRECT_IPV4:
 	case HF_ENCAP_DIRECT_IPV6:
-		return hf_encapsulate_hot(ctx, cached, h, to, by, HF_ENCAP_DIRECT_IPV4) ? by : NULL;
+		return hf_hot_encapsulate_as(ctx, cached, fields, backend, nexthop,
+					     HF_ENCAP_DIRECT_IPV4)
+			       ? nexthop
+			       : NULL;
 	default:
 		return NULL;
 	}
 }
 
-HF_INLINE void hf_account_hot(const struct hf_cached_flow *cached, struct hf_hot h)
+HF_INLINE void hf_hot_account(const struct hf_cached_flow *cached, struct hf_packed_fields fields)
 {
-	hf_account(bpf_map_lookup_elem(&service_traffic, &cached->service), h.word, false);
-	hf_account(hf_traffic_of_backend(&cached->backend), h.word, false);
+	hf_add_traffic(bpf_map_lookup_elem(&service_traffic, &cached->service), fields.bits, false);
+	hf_add_traffic(hf_traffic_of_backend(&cached->backend), fields.bits, false);
 }
 
 /* Without a next hop, the general path would choose a backend again, and count a flow twice. */
-HF_INLINE struct hf_outcome hf_leave_unsent(const struct hf_cached_flow *cached, struct hf_hot h)
+HF_INLINE struct hf_outcome hf_hot_on_send_failure(const struct hf_cached_flow *cached,
+						   struct hf_packed_fields fields)
 {
-	const struct hf_nexthop *by = bpf_map_lookup_elem(&nexthops, &cached->nexthop);
+	const struct hf_nexthop *nexthop = bpf_map_lookup_elem(&nexthops, &cached->nexthop);
 
-	if (cached->epoch || (by && by->ifindex))
-		return hf_leave_hot_path();
-	hf_account_hot(cached, h);
+	if (cached->epoch || (nexthop && nexthop->ifindex))
+		return hf_to_general_path();
+	hf_hot_account(cached, fields);
 	return hf_drop(HF_COUNT_DROP_NO_NEXTHOP);
 }
 
 /* Whether a trace may want the packet, or must notice further counters that it has raised. */
-HF_INLINE bool hf_concerns_trace(const struct hf_cached_flow *cached, struct hf_hot h,
-				 struct hf_outcome o)
+HF_INLINE bool hf_is_relevant_to_trace(const struct hf_cached_flow *cached,
+				       struct hf_packed_fields fields, struct hf_outcome o)
 {
-	if (!cached->epoch || hf_begins_or_ends(h) || hf_action(o) < XDP_TX)
+	if (!cached->epoch || hf_has_syn_fin_or_rst(fields) || hf_action(o) < XDP_TX)
 		return true;
 	if (tracing.address && tracing.address != cached->source[0] + cached->source[1] &&
 	    tracing.address != cached->destination[0] + cached->destination[1])
@@ -275,39 +295,40 @@ HF_INLINE bool hf_concerns_trace(const struct hf_cached_flow *cached, struct hf_
 }
 
 /* Returns what the program must return. */
-HF_INLINE int hf_take_hot(hf_context *ctx)
+HF_INLINE int hf_run_hot_path(hf_context *ctx)
 {
-	struct hf_flow_cache *all = hf_get_flow_cache();
+	struct hf_flow_cache *cache = hf_get_flow_cache();
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
-	struct hf_outcome result = hf_leave_hot_path();
+	struct hf_outcome result = hf_to_general_path();
 	const struct hf_nexthop *nexthop;
 	struct hf_cached_flow *cached;
 	__be16 protocol = 0;
 	struct hf_packet p;
-	struct hf_hot h;
+	struct hf_packed_fields fields;
 	void *l3 = hf_parse_ethernet(&p, data, end, &protocol);
 
-	if (!l3 || !all)
+	if (!l3 || !cache)
 		return hf_finish(ctx, hf_pass());
 	if (HF_LIKELY(protocol == bpf_htons(ETH_P_IP))) {
 		if (HF_LIKELY(hf_parse_plain_ipv4(&p, l3, end, hf_bytes_beyond(ctx)) ==
 			      HF_PARSED_FLOW))
-			result = hf_read_hot(all, &p, &cached, &h);
+			result = hf_hot_lookup(cache, &p, &cached, &fields);
 	} else if (protocol == bpf_htons(ETH_P_IPV6)) {
 		if (HF_LIKELY(hf_parse_plain_ipv6(&p, l3, end, hf_bytes_beyond(ctx)) ==
 			      HF_PARSED_FLOW))
-			result = hf_read_hot(all, &p, &cached, &h);
+			result = hf_hot_lookup(cache, &p, &cached, &fields);
 	}
 	if (!HF_LIKELY(hf_goes_on(result)))
 		return hf_end(ctx, result);
-	nexthop = hf_wrap_hot(ctx, cached, h);
+	nexthop = hf_hot_encapsulate(ctx, cached, fields);
 	if (!HF_LIKELY(nexthop))
-		return hf_end(ctx, hf_leave_unsent(cached, h));
-	hf_account_hot(cached, h);
+		return hf_end(ctx, hf_hot_on_send_failure(cached, fields));
+	hf_hot_account(cached, fields);
 	result = hf_send_to_nexthop(ctx, nexthop);
 	result.word |= cached->slot_state << 16;
-	return hf_count_and_trace(
-		ctx, result, HF_UNLIKELY(tracing.is_on) && hf_concerns_trace(cached, h, result));
+	return hf_count_and_trace(ctx, result,
+				  HF_UNLIKELY(tracing.is_on) &&
+					  hf_is_relevant_to_trace(cached, fields, result));
 }
 
 #endif

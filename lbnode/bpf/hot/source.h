@@ -31,13 +31,13 @@ HF_INLINE bool hf_is_for_this_node(const hf_context *ctx)
 
 /* Whether a client can have this address. It can't be a VIP: the backends would answer each other,
  * or themselves (the "land" attack, CERT CA-1997-28). */
-HF_INLINE bool hf_source_is_sound(const struct hf_service_table *table, const __u32 *source,
+HF_INLINE bool hf_is_valid_source(const struct hf_service_table *table, const __u32 *source,
 				  __u8 family)
 {
 	return hf_is_host_address(source, family) && !hf_is_vip(table, source, family);
 }
 
-HF_INLINE bool hf_is_own(const struct hf_source_prefix *own, const struct hf_packet *p)
+HF_INLINE bool hf_is_to_tunnel_source(const struct hf_source_prefix *own, const struct hf_packet *p)
 {
 	__u32 differs = 0, mask = 0;
 
@@ -63,7 +63,8 @@ HF_INLINE bool hf_is_tunnel_to_us(const struct hf_service_table *table, const st
 {
 	return hf_is_tunnel(p, parsed) &&
 	       ((!backend_interface &&
-		 hf_is_own(p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6, p)) ||
+		 hf_is_to_tunnel_source(
+			 p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6, p)) ||
 		hf_is_vip(table, p->destination, p->family));
 }
 

@@ -17,7 +17,7 @@ HF_INLINE __u32 hf_peer_hash(const __u32 address[4])
 	return h >> 52; /* log2(HF_PEER_CELLS) = 12 bits */
 }
 
-HF_INLINE bool hf_is_address(const __u32 a[4], const __u32 b[4])
+HF_INLINE bool hf_address_words_equal(const __u32 a[4], const __u32 b[4])
 {
 	return a[0] == b[0] && a[1] == b[1] && a[2] == b[2] && a[3] == b[3];
 }
@@ -32,7 +32,7 @@ HF_INLINE bool hf_is_peer(const struct hf_cluster *cluster, const __u32 address[
 
 		if (!index || index >= HF_MAX_PEERS)
 			return false;
-		if (hf_is_address(cluster->peer[index].address, address))
+		if (hf_address_words_equal(cluster->peer[index].address, address))
 			return true;
 	}
 	return false;

@@ -16,14 +16,14 @@ struct hf_filter_key {
 };
 
 /* A list's ranges of one family: cells in ascending order, which don't overlap. */
-struct hf_filter_run {
+struct hf_filter_list {
 	__u32 first; /* 0: there is no such list */
 	__u32 count;
 };
 
 union hf_filter_cell {
 	struct {
-		struct hf_filter_run allow[2], deny[2];
+		struct hf_filter_list allow[2], deny[2];
 	};
 	struct {
 		struct hf_filter_key first, last;

@@ -105,14 +105,14 @@ HF_INLINE bool hf_has_final_backend(const struct hf_datagram_entry *entry)
 
 HF_INLINE struct hf_outcome hf_handle_first_fragment(hf_context *ctx, struct hf_packet_meta *meta)
 {
-	enum hf_parsed parsed = hf_read_first_fragment(ctx);
+	enum hf_parsed parsed = hf_parse_fragment_ports(ctx);
 
 	if (!hf_has_flow(parsed))
 		return hf_drop(parsed == HF_PARSED_EXTENSIONS ? HF_COUNT_DROP_EXTENSIONS
 							      : HF_COUNT_DROP_MALFORMED);
 	if (hf_is_tunnel(&meta->packet, parsed))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	if (hf_find_flow(&meta->packet, HF_KIND_FIRST_FRAGMENT))
+	if (hf_classify_flow(&meta->packet, HF_KIND_FIRST_FRAGMENT))
 		return hf_hand_over(HF_IS_UNKNOWN);
 	if (drops_other_ports)
 		return hf_drop(HF_COUNT_DROP_NO_SERVICE);
@@ -144,7 +144,7 @@ HF_INLINE struct hf_outcome hf_handle_later_fragment(hf_context *ctx, struct hf_
 	if (is_held && (!entry || entry->split_length))
 		return hf_drop(HF_COUNT_DROP_FRAGMENT);
 	if (!entry || entry->split_length || entry->peer) {
-		hf_note_other_fragment(meta);
+		hf_meta_set_later_fragment(meta);
 		return hf_hand_over(HF_IS_UNKNOWN);
 	}
 	return entry->backend ? hf_forward_fragment(ctx, meta, entry) : hf_pass();
@@ -155,7 +155,7 @@ HF_INLINE struct hf_outcome hf_handle_later_fragment(hf_context *ctx, struct hf_
  */
 HF_INLINE struct hf_outcome hf_handle_fragment(hf_context *ctx, bool is_held)
 {
-	const struct hf_service_table *table = hf_services();
+	const struct hf_service_table *table = hf_active_services();
 	struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_packet *p;
 
@@ -180,12 +180,12 @@ HF_INLINE bool hf_classify_fragment(hf_context *ctx, struct hf_packet_meta *meta
 {
 	meta->datagram_key = hf_datagram_key(&meta->packet);
 	if (meta->packet.fragment_offset) {
-		hf_note_other_fragment(meta);
+		hf_meta_set_later_fragment(meta);
 		return true;
 	}
-	if (!hf_has_flow(hf_read_first_fragment(ctx)))
+	if (!hf_has_flow(hf_parse_fragment_ports(ctx)))
 		return false;
-	hf_find_flow(&meta->packet, HF_KIND_FIRST_FRAGMENT);
+	hf_classify_flow(&meta->packet, HF_KIND_FIRST_FRAGMENT);
 	return true;
 }
 

@@ -54,7 +54,7 @@ HF_INLINE struct hf_outcome hf_reply_to_echo(hf_context *ctx, const struct hf_pa
 	if (!hf_is_vip(table, p->destination, p->family) ||
 	    p->l4_offset != (p->family == 4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr)))
 		return hf_pass();
-	if (!hf_source_is_sound(table, p->source, p->family))
+	if (!hf_is_valid_source(table, p->source, p->family))
 		return hf_drop(HF_COUNT_DROP_SOURCE);
 	if (p->family == 4 && (ip = hf_bytes_at(hf_l3(p, data), sizeof(struct iphdr), end)))
 		hf_write_echo4(p, ip, icmp);
@@ -77,19 +77,19 @@ HF_INLINE struct hf_outcome hf_forward_icmp_error(hf_context *ctx, struct hf_pac
 						  const struct hf_packet *flow, __u8 family)
 {
 	const enum hf_decision decision = hf_decide(cached, f, 0, family);
-	const bool is_known = decision == HF_FOLLOW_PIN || decision == HF_FOLLOW_SLOT;
+	const bool is_known = decision == HF_USE_PIN || decision == HF_USE_SLOT;
 
 	if (hf_exceeds_flow_icmp_rate(is_known ? f->flow_hash : 0))
 		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);
 	if (!is_known) {
-		hf_note_flow(meta, f, flow, HF_KIND_ICMP_ERROR);
+		hf_meta_set_flow(meta, f, flow, HF_KIND_ICMP_ERROR);
 		return hf_hand_over(HF_IS_UNKNOWN);
 	}
 	f->backend_id = cached->backend;
-	f->is_at_home = cached->slot_state;
-	f->instead = hf_drop(HF_COUNT_DROP_NO_BACKEND);
+	f->goes_to_home = cached->slot_state;
+	f->fallback = hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	hf_count(HF_COUNT_ICMP_ERRORS);
-	return hf_forward_known(ctx, f);
+	return hf_forward_to_backend(ctx, f);
 }
 
 /* `family`: the packet's, as a constant, so that IPv4 addresses take one register. */
@@ -105,15 +105,15 @@ HF_INLINE struct hf_outcome hf_handle_icmp_error(hf_context *ctx, struct hf_pack
 	error.family = family;
 	/* IPv6's extension headers would be too much for the verifier here. */
 	if (!hf_has_flow(family == 4 ? (int)hf_parse_quoted(&error, data, end, &flow)
-				     : hf_read_quoted(ctx, &flow)))
-		return hf_refuse(table, f.packet, HF_COUNT_DROP_ICMP);
+				     : hf_parse_icmp_quote(ctx, &flow)))
+		return hf_drop_if_vip(table, f.packet, HF_COUNT_DROP_ICMP);
 	hf_reverse_tuple(&flow);
 	f.service = hf_service_find(table, &flow);
 	if (!f.service)
 		return hf_pass();
 	if (!hf_quotes_own_destination(f.packet, &flow))
-		return hf_refuse(table, f.packet, HF_COUNT_DROP_ICMP);
-	if (!hf_source_is_sound(table, f.packet->source, family))
+		return hf_drop_if_vip(table, f.packet, HF_COUNT_DROP_ICMP);
+	if (!hf_is_valid_source(table, f.packet->source, family))
 		return hf_drop(HF_COUNT_DROP_SOURCE);
 	if (hf_is_filtered_out(f.service, &flow))
 		return hf_drop(HF_COUNT_DROP_DENIED);
@@ -137,7 +137,7 @@ HF_INLINE struct hf_outcome hf_handle_icmp(hf_context *ctx, struct hf_packet_met
 					   (void *)(long)ctx->data_end);
 
 	if (!icmp || p->l4_offset + sizeof(*icmp) > p->length)
-		return hf_refuse(table, p, HF_COUNT_DROP_MALFORMED);
+		return hf_drop_if_vip(table, p, HF_COUNT_DROP_MALFORMED);
 	switch (hf_icmp_kind(p->family, icmp)) {
 	case HF_ICMP_IS_ECHO:
 		return hf_reply_to_echo(ctx, p, table, icmp);

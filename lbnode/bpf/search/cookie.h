@@ -45,8 +45,8 @@ HF_INLINE __u16 hf_cookie_backend(hf_context *ctx, const struct hf_service *serv
 	const struct hf_server_id key = { .pool = service->pool, .id = { hf_read_cookie(ctx) } };
 	const __u32 *backend_id = hf_growing_lookup(server_ids, &key);
 
-	return backend_id && hf_find_backend_for(service, *backend_id) ? *backend_id
-								       : HF_NO_BACKEND;
+	return backend_id && hf_find_pool_backend(service, *backend_id) ? *backend_id
+									: HF_NO_BACKEND;
 }
 
 /* Handles a packet of an unknown flow, of a pool whose backends have cookies. */

@@ -38,7 +38,7 @@ HF_INLINE bool hf_consume_deferred_reject(const struct hf_packet_meta *meta,
 /* Not static: the verifier looks at it once. */
 __attribute__((noinline)) int hf_has_peer_on_link(void)
 {
-	const struct hf_cluster *c = hf_members();
+	const struct hf_cluster *c = hf_active_cluster();
 
 	for (__u32 i = 1; c && i < HF_MAX_PEERS; i++)
 		if (c->peer[i].is_on_link)
@@ -57,7 +57,7 @@ HF_INLINE bool hf_is_relayed_on_link(const struct hf_packet_meta *meta)
  * above. */
 __attribute__((noinline)) __u32 hf_defer_reject(void)
 {
-	const struct hf_cluster *c = hf_members();
+	const struct hf_cluster *c = hf_active_cluster();
 	const struct hf_packet_meta *meta = hf_current_packet();
 	__u64 *cell = meta ? hf_deferred_reject_cell(meta) : NULL;
 	__u32 origin;

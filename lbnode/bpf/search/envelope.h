@@ -81,14 +81,14 @@ HF_INLINE bool hf_is_tag_valid(const struct hf_cluster *c, const struct hf_envel
  * such packets. A packet for no service gets the digest 0, for which nodes make no tags. */
 HF_INLINE bool hf_classify_packet(hf_context *ctx, struct hf_packet_meta *meta)
 {
-	switch (hf_read_frame(ctx)) {
+	switch (hf_parse_current(ctx)) {
 	case HF_PARSED_FLOW:
-		hf_find_flow(&meta->packet, HF_KIND_WHOLE);
+		hf_classify_flow(&meta->packet, HF_KIND_WHOLE);
 		return true;
 	case HF_PARSED_OTHER:
 		if (hf_is_icmp(&meta->packet))
-			return hf_find_quoted_flow(ctx);
-		hf_find_flow(&meta->packet, HF_KIND_WHOLE);
+			return hf_classify_quoted_flow(ctx);
+		hf_classify_flow(&meta->packet, HF_KIND_WHOLE);
 		return true;
 	case HF_PARSED_FRAGMENT:
 		return hf_classify_fragment(ctx, meta);
@@ -124,7 +124,7 @@ HF_INLINE struct hf_outcome hf_handle_envelope(hf_context *ctx, struct hf_packet
  * above. */
 __attribute__((noinline)) __u32 hf_candidate_with_mac(__u64 mac, __u64 flow_hash)
 {
-	const struct hf_cluster *c = hf_members();
+	const struct hf_cluster *c = hf_active_cluster();
 
 	for (int i = 0; c && i < HF_CANDIDATES_MAX; i++) {
 		const struct hf_backend *peer =
@@ -165,8 +165,8 @@ HF_INLINE struct hf_outcome hf_handle_bare(hf_context *ctx)
 
 HF_INLINE struct hf_outcome hf_handle_tunnel_port(hf_context *ctx)
 {
-	const struct hf_service_table *table = hf_services();
-	const struct hf_cluster *c = hf_members();
+	const struct hf_service_table *table = hf_active_services();
+	const struct hf_cluster *c = hf_active_cluster();
 	struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_packet *p;
 
@@ -175,13 +175,16 @@ HF_INLINE struct hf_outcome hf_handle_tunnel_port(hf_context *ctx)
 	p = &meta->packet;
 	if (hf_is_returned(ctx, table, p))
 		return hf_hand_over(HF_IS_RETURNED);
-	if (hf_is_own(p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6, p) &&
+	if (hf_is_to_tunnel_source(p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6,
+				   p) &&
 	    hf_is_claim(ctx, p))
 		return hf_hand_over(HF_IS_CLAIM);
-	if (hf_is_own(p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6, p) &&
+	if (hf_is_to_tunnel_source(p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6,
+				   p) &&
 	    hf_is_cookie_return(ctx, p))
 		return hf_handle_cookie_return(ctx, meta, c);
-	if (!c || c->own_family != p->family || !hf_is_address(c->own_address, p->destination) ||
+	if (!c || c->own_family != p->family ||
+	    !hf_address_words_equal(c->own_address, p->destination) ||
 	    (backend_interface && !hf_is_envelope(ctx, p)))
 		return hf_is_tunnel_to_us(table, p, HF_PARSED_FLOW) ? hf_drop(HF_COUNT_DROP_TUNNEL)
 								    : hf_pass();

@@ -73,7 +73,7 @@ HF_INLINE __u16 hf_backend_of_connection_id(const struct hf_service *service, st
 	key.length = format->length;
 	__builtin_memcpy(key.id, id->server_id, sizeof(key.id));
 	id_backend = hf_growing_lookup(server_ids, &key);
-	backend = id_backend ? hf_find_backend_for(service, *id_backend) : NULL;
+	backend = id_backend ? hf_find_pool_backend(service, *id_backend) : NULL;
 	if (!backend || hf_find_member_state(service, backend, *id_backend) == HF_IN_POOL_DOWN)
 		return HF_NO_BACKEND;
 	return *id_backend;
@@ -86,8 +86,8 @@ HF_INLINE struct hf_outcome hf_forward_pinned_quic(hf_context *ctx, struct hf_fl
 	f->backend_id = hf_pin_backend(pin);
 	if (id_backend != HF_NO_BACKEND && id_backend != f->backend_id)
 		hf_count(HF_COUNT_QUIC_CONTRADICTED);
-	hf_renew_pin(f, cell, pin);
-	return hf_forward_known(ctx, f);
+	hf_refresh_pin(f, cell, pin);
+	return hf_forward_to_backend(ctx, f);
 }
 
 /* Handles a packet of a pool whose connection IDs name backends. Its flow has no pin, or the packet
@@ -119,12 +119,12 @@ HF_INLINE struct hf_outcome hf_handle_quic(hf_context *ctx)
 		return hf_hand_over(HF_IS_UNKNOWN);
 	}
 	f.backend_id = id_backend;
-	f.instead = hf_validate_unknown(meta);
-	if (!hf_goes_on(f.instead))
-		return f.instead;
+	f.fallback = hf_validate_unknown(meta);
+	if (!hf_goes_on(f.fallback))
+		return f.fallback;
 	hf_count(HF_COUNT_QUIC_NAMED);
-	hf_pin_flow(&f);
-	return hf_forward_known(ctx, &f);
+	hf_create_pin(&f);
+	return hf_forward_to_backend(ctx, &f);
 }
 
 #endif

@@ -32,7 +32,7 @@ HF_INLINE __u32 hf_tunnel_length(const struct hf_packet *p)
  * once. */
 __attribute__((noinline)) int hf_is_inner_packet_ours(hf_context *ctx, __u32 inner_protocol)
 {
-	const struct hf_service_table *table = hf_services();
+	const struct hf_service_table *table = hf_active_services();
 	const struct hf_packet_meta *meta = hf_current_packet();
 	void *end = (void *)(long)ctx->data_end, *l3;
 	struct hf_packet inner = { .family = 0 };
@@ -73,7 +73,8 @@ HF_INLINE bool hf_is_returned(hf_context *ctx, const struct hf_service_table *ta
 	    hf_is_for_own_backend(ctx, p))
 		return false;
 	HF_OPAQUE(cell); /* the verifier knows no bounds of a remainder */
-	return hf_is_own(p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6, p) ||
+	return hf_is_to_tunnel_source(
+		       p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6, p) ||
 	       (cell < HF_SOURCE_CELLS && tunnel_sources[cell] == destination_hash &&
 		hf_is_inner_packet_ours(ctx, inner_protocol));
 }
@@ -97,12 +98,12 @@ HF_INLINE bool hf_classify_returned(hf_context *ctx, struct hf_packet_meta *meta
 
 	switch (parsed) {
 	case HF_PARSED_FLOW:
-		return hf_find_flow(p, HF_KIND_WHOLE) && !(p->tcp_flags & HF_TCP_SYN);
+		return hf_classify_flow(p, HF_KIND_WHOLE) && !(p->tcp_flags & HF_TCP_SYN);
 	case HF_PARSED_FRAGMENT:
 		return hf_classify_fragment(ctx, meta) && meta->flow_hash &&
 		       !(p->tcp_flags & HF_TCP_SYN);
 	case HF_PARSED_OTHER:
-		return hf_is_icmp(p) && hf_find_quoted_flow(ctx) && meta->flow_hash;
+		return hf_is_icmp(p) && hf_classify_quoted_flow(ctx) && meta->flow_hash;
 	default:
 		return false;
 	}
@@ -140,7 +141,7 @@ HF_INLINE struct hf_outcome hf_handle_returned(hf_context *ctx)
 	if (!hf_remove_tunnel(ctx, p->l2_length, hf_tunnel_length(p),
 			      bpf_htons(inner_protocol == IPPROTO_IPIP ? ETH_P_IP : ETH_P_IPV6)))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	parsed = hf_read_frame(ctx);
+	parsed = hf_parse_current(ctx);
 	probe = hf_probe_in(hf_l3(p, (void *)(long)ctx->data), inner_protocol,
 			    (void *)(long)ctx->data_end);
 	if (probe && parsed == HF_PARSED_FLOW && !p->destination_port)
@@ -156,7 +157,7 @@ HF_INLINE struct hf_outcome hf_handle_returned(hf_context *ctx)
 	meta->was_returned = true;
 	return hf_hand_over(meta->kind == HF_KIND_FIRST_FRAGMENT
 				    ? HF_IS_UNKNOWN
-				    : hf_choose_reader(service, p, false));
+				    : hf_program_for_unknown(service, p, false));
 }
 
 #endif

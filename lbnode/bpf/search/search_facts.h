@@ -55,7 +55,7 @@ HF_INLINE __u16 hf_next_candidate(const struct hf_cluster *c, const struct hf_pa
 /* The index of the node with this id; 0: there is none. */
 __attribute__((noinline)) __u32 hf_find_peer(__u32 id)
 {
-	const struct hf_cluster *c = hf_members();
+	const struct hf_cluster *c = hf_active_cluster();
 
 	for (__u32 i = 1; c && i < HF_MAX_PEERS; i++)
 		if ((__u32)c->peer[i].identity == id)
@@ -117,7 +117,7 @@ HF_INLINE bool hf_is_first_of_flow(hf_context *ctx, const struct hf_packet_meta 
 
 	if (meta->flow_protocol == IPPROTO_TCP || meta->kind == HF_KIND_ICMP_ERROR)
 		return meta->kind == HF_KIND_FIRST_FRAGMENT && hf_starts_flow(&meta->packet);
-	flags = hf_doubts_about_slot(service, meta->chooser, meta->packet.destination_port);
+	flags = hf_effective_slot_flags(service, meta->chooser, meta->packet.destination_port);
 	/* If connection IDs may name backends, all slots have that doubt. */
 	if (meta->kind == HF_KIND_WHOLE)
 		return flags == HF_SLOT_USES_SERVER_IDS ||
@@ -157,7 +157,7 @@ HF_INLINE bool hf_cannot_return_fragment(const struct hf_backend *backend)
 __attribute__((noinline)) __u32 hf_returning_host(__u16 pool, __u16 id)
 {
 	const struct hf_service service = { .pool = pool };
-	const struct hf_backend *backend = id ? hf_find_backend_for(&service, id) : NULL;
+	const struct hf_backend *backend = id ? hf_find_pool_backend(&service, id) : NULL;
 	const struct hf_packet_meta *meta = hf_current_packet();
 
 	if (!meta || !backend || !backend->nexthop || hf_cannot_return_fragment(backend) ||
@@ -181,8 +181,8 @@ __attribute__((noinline)) int hf_read_backend_facts(struct hf_backend_facts *fac
 	facts->member_state = hf_find_member_state(service, backend, id);
 	facts->has_next_hop = backend->nexthop;
 	facts->are_sockets_visible =
-		hf_sees_sockets(backend, service) && !hf_cannot_return_fragment(backend);
-	facts->is_unresponsive = hf_is_absent(service, backend, id);
+		hf_are_sockets_visible(backend, service) && !hf_cannot_return_fragment(backend);
+	facts->is_unresponsive = hf_is_unresponsive(service, backend, id);
 	facts->has_conn_list = backend->has_conn_list;
 	facts->has_stopped = backend->has_stopped;
 	facts->has_hidden_sockets = backend->has_hidden_sockets;
@@ -276,7 +276,7 @@ HF_INLINE __u16 hf_penalty_substitute(const struct hf_packet_meta *meta,
 
 	if (hf_penalty_share(service, port, choice) == HF_NO_PENALTY)
 		return HF_NO_BACKEND;
-	return hf_other_choice(service, meta->chooser, port, choice);
+	return hf_rehash_choice(service, meta->chooser, port, choice);
 }
 
 /* A return from outside the tries counts only if that backend was tried as one of the rest. If the
@@ -336,7 +336,7 @@ HF_INLINE bool hf_have_nodes_changed_for(const struct hf_service *service)
 __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 {
 	struct hf_search_facts *f = hf_current_facts();
-	const struct hf_cluster *c = hf_members();
+	const struct hf_cluster *c = hf_active_cluster();
 	const struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_service *service = meta ? hf_service_of(meta) : NULL;
 	const struct hf_slot *slot = service ? hf_find_slot(service, meta->chooser) : NULL;
@@ -356,7 +356,7 @@ __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 	f->returned_by = meta->returned_by;
 	f->was_returned = meta->was_returned;
 	f->is_stateless = service->is_stateless;
-	f->has_homes = hf_mode_of(service) != HF_POOL_PINS_ALL;
+	f->has_homes = hf_pool_mode_of(service) != HF_POOL_PINS_ALL;
 	f->pin = pin;
 	if (slot)
 		f->slot = *slot;
@@ -373,8 +373,8 @@ __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 	if (f->continues_tcp)
 		hf_read_tcp_facts(f, meta, service);
 	else
-		f->new_flow_backend =
-			hf_choice_from_here(service, meta->chooser, meta->packet.destination_port);
+		f->new_flow_backend = hf_backend_for_new_flow(service, meta->chooser,
+							      meta->packet.destination_port);
 	return true;
 }
 

@@ -52,7 +52,7 @@ HF_INLINE __u16 hf_connection_backend(const struct hf_service *service, __u64 co
 {
 	__u64 pin = 0, next, *cell = hf_flow_find(hf_get_flow_table(), connection, &pin);
 
-	if (!cell || !hf_find_backend_for(service, hf_pin_backend(pin)))
+	if (!cell || !hf_find_pool_backend(service, hf_pin_backend(pin)))
 		return HF_NO_BACKEND;
 	next = hf_pin_after(pin, 0);
 	if (next != pin)
@@ -146,17 +146,17 @@ HF_INLINE bool hf_pin_survives_syn(const struct hf_flow *f, const __u64 *cell, _
 	const struct hf_backend *backend = cell ? hf_find_backend(id) : NULL;
 
 	return backend &&
-	       !hf_may_begin_again(pin, backend, hf_find_member_state(f->service, backend, id));
+	       !hf_syn_may_replace_pin(pin, backend, hf_find_member_state(f->service, backend, id));
 }
 
 /* Begins a subflow of a known connection, whose backend is f->backend_id. */
 HF_INLINE struct hf_outcome hf_join_subflow(struct hf_flow *f, __u64 *cell, __u64 old)
 {
-	f->instead = hf_check_flow(f->table, f->packet);
-	if (!hf_goes_on(f->instead))
-		return f->instead;
+	f->fallback = hf_validate_new_flow(f->table, f->packet);
+	if (!hf_goes_on(f->fallback))
+		return f->fallback;
 	hf_count(HF_COUNT_JOINS);
-	hf_pin_begun(f, cell, old);
+	hf_pin_new_flow(f, cell, old);
 	return hf_go_on();
 }
 
@@ -173,19 +173,19 @@ HF_INLINE struct hf_outcome hf_handle_subflow_syn(hf_context *ctx, struct hf_pac
 	    (!is_pin_valid || hf_pin_state(old) == HF_PIN_EMBRYONIC)) {
 		connection = hf_connection_hash(result >> 32);
 		f->backend_id = hf_connection_backend(f->service, connection);
-		if (f->backend_id == HF_NO_BACKEND && hf_members())
+		if (f->backend_id == HF_NO_BACKEND && hf_active_cluster())
 			return hf_wait_for_owners(ctx, meta, f->service, connection);
 		if (f->backend_id != HF_NO_BACKEND &&
 		    !(is_pin_valid && f->backend_id == hf_pin_backend(old)))
 			return hf_join_subflow(f, cell, old);
 	}
-	if (is_pin_valid && !hf_comes_too_late(f->service, old)) {
+	if (is_pin_valid && !hf_drain_refuses_syn(f->service, old)) {
 		f->backend_id = hf_pin_backend(old);
 		/* The flow's next packet must come here as well, since it may have the keys. */
 		hf_pin_swap(cell, old, hf_pin_watched(old));
 		hf_record_handshake(f->flow_hash);
 	} else {
-		hf_choose(f, cell, old);
+		hf_select_and_pin(f, cell, old);
 	}
 	return hf_go_on();
 }
@@ -202,7 +202,7 @@ HF_INLINE struct hf_outcome hf_continue_subflow(hf_context *ctx, struct hf_packe
 	result = hf_read_mptcp_option(ctx);
 	if ((__u32)result == HF_MPTCP_HAS_KEYS && hf_ends_handshake(f->flow_hash, pin))
 		hf_register_connection(meta, hf_connection_hash(result >> 32), f->backend_id);
-	hf_renew_pin(f, cell, pin);
+	hf_refresh_pin(f, cell, pin);
 	return hf_go_on();
 }
 
@@ -211,7 +211,7 @@ HF_INLINE struct hf_outcome hf_handle_subflow(hf_context *ctx)
 {
 	struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_service *service = meta ? hf_service_of(meta) : NULL;
-	struct hf_flow f = { .table = hf_services(), .service = service };
+	struct hf_flow f = { .table = hf_active_services(), .service = service };
 	__u64 pin = 0, *cell = NULL;
 	struct hf_outcome o;
 
@@ -223,13 +223,13 @@ HF_INLINE struct hf_outcome hf_handle_subflow(hf_context *ctx)
 		cell = hf_flow_find(hf_get_flow_table(), meta->flow_hash, &pin);
 	o = hf_starts_flow(&meta->packet) ? hf_handle_subflow_syn(ctx, meta, &f, cell, pin)
 					  : hf_continue_subflow(ctx, meta, &f, cell, pin);
-	return hf_goes_on(o) ? hf_forward_known(ctx, &f) : o;
+	return hf_goes_on(o) ? hf_forward_to_backend(ctx, &f) : o;
 }
 
 /* Handles a SYN that lbnode has held. It is now either forwarded or dropped. */
 HF_INLINE struct hf_outcome hf_handle_held_subflow(struct hf_packet_meta *meta)
 {
-	if (!meta || !hf_find_flow(&meta->packet, HF_KIND_WHOLE))
+	if (!meta || !hf_classify_flow(&meta->packet, HF_KIND_WHOLE))
 		return hf_drop(HF_COUNT_DROP_JOIN);
 	meta->was_held = true;
 	return hf_hand_over(HF_IS_SUBFLOW);

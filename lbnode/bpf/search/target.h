@@ -128,7 +128,7 @@ HF_INLINE struct hf_outcome hf_send_to_backend(hf_context *ctx, const struct hf_
 	__u8 encapsulation;
 
 	if (!backend)
-		return meta->kind == HF_KIND_WHOLE && service ? hf_refuse_flow(service)
+		return meta->kind == HF_KIND_WHOLE && service ? hf_reject_or_drop(service)
 							      : hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	if (service && !to->is_pool_scan)
 		hf_account_unknown(meta, service, to->backend);

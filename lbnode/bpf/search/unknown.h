@@ -36,13 +36,13 @@ HF_INLINE void hf_send_query(const struct hf_packet_meta *meta, const struct hf_
 /* Returns HF_GOES_ON or a drop. ICMP errors create no pins, and icmp.h has already checked them. */
 HF_INLINE struct hf_outcome hf_validate_unknown(const struct hf_packet_meta *meta)
 {
-	const struct hf_service_table *table = hf_services();
+	const struct hf_service_table *table = hf_active_services();
 
 	if (!table)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	if (meta->kind == HF_KIND_ICMP_ERROR)
 		return hf_go_on();
-	return hf_check_flow(table, &meta->packet);
+	return hf_validate_new_flow(table, &meta->packet);
 }
 
 /* The packet goes where its datagram's first fragment went, or waits for that one. */
@@ -172,7 +172,7 @@ HF_INLINE struct hf_outcome hf_target_last_resort(const struct hf_packet_meta *m
 		return to->peer ? hf_go_on() : hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	}
 	if (step->creates_pin)
-		hf_pin_flow(&flow);
+		hf_create_pin(&flow);
 	*to = (struct hf_target){ .backend = step->backend,
 				  .is_tentative = true,
 				  .ttl = hf_final_ttl(step) };
@@ -246,7 +246,7 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_pack
 		return hf_drop(HF_COUNT_DROP_DENIED);
 	if (meta->may_have_pin && !service->is_stateless)
 		cell = hf_flow_find(hf_get_flow_table(), meta->flow_hash, &pin);
-	pin = cell && hf_find_backend_for(service, hf_pin_backend(pin)) ? pin : 0;
+	pin = cell && hf_find_pool_backend(service, hf_pin_backend(pin)) ? pin : 0;
 	__builtin_memset(&step, 0, sizeof(step));
 	if (!hf_read_search_facts(pin, !meta->hops && hf_is_first_of_flow(ctx, meta, service)) ||
 	    !hf_run_search(f, &step))
@@ -273,7 +273,7 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_pack
 /* Handles a packet of an unknown flow that does not name its backend. */
 HF_INLINE struct hf_outcome hf_handle_unknown(hf_context *ctx)
 {
-	const struct hf_cluster *c = hf_members();
+	const struct hf_cluster *c = hf_active_cluster();
 	struct hf_packet_meta *meta = hf_current_packet();
 	struct hf_target to = {};
 	struct hf_outcome o;

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbnode/bpf/maps/entry.h"
+#include "lbnode/bpf/maps/backend_entry.h"
 #include "lbnode/plan/core/plan.h"
 
 #define INDEX_CELLS (2 * HF_MAX_BACKENDS)
@@ -74,11 +74,11 @@ void hf_backends_adopt(struct hf_backends *b, uint16_t id, const struct hf_backe
 		.identity = entry->identity,
 		.drain_began = now,
 		.drain_until = HF_MS(now.ms + drain.ms),
-		.encapsulation = hf_entry_kind(entry),
+		.encapsulation = hf_backend_entry_encapsulation(entry),
 		.gue_port = __builtin_bswap16(entry->gue_port),
 		.host = { .returns = entry->return_support, .is_absent = entry->is_unresponsive },
 	};
-	record->address = hf_entry_address(entry);
+	record->address = hf_backend_entry_address(entry);
 	index_add(b, id);
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/plan/core/drain_notice.h"
 
-#include "lbnode/bpf/maps/entry.h"
+#include "lbnode/bpf/maps/backend_entry.h"
 #include "lbnode/bpf/maps/service_key.h"
 #include "lib/base/mix.h"
 #include "proto/drain.pb-c.h"
@@ -42,7 +42,7 @@ size_t hf_drain_write(const struct hf_drain *d, uint8_t body[HF_NOTICE_BODY_MAX]
 	Holdfast__DrainingService service = HOLDFAST__DRAINING_SERVICE__INIT;
 	Holdfast__ServiceOfPool served[HF_DRAIN_SERVICES_MAX], *list[HF_DRAIN_SERVICES_MAX];
 	struct hf_address address = d->is_service ? hf_service_vips(&d->service).address
-						  : hf_entry_address(&d->backend);
+						  : hf_backend_entry_address(&d->backend);
 
 	message.pool = d->pool;
 	message.address =

@@ -66,17 +66,17 @@ static uint32_t add_client_list(struct filter_builder *b, const struct hf_client
 	return b->used - list->count;
 }
 
-static struct hf_filter_run make_run(struct filter_builder *b, const struct hf_client_list *list,
-				     uint32_t family)
+static struct hf_filter_list make_run(struct filter_builder *b, const struct hf_client_list *list,
+				      uint32_t family)
 {
 	uint32_t first;
 
 	if (!list)
-		return (struct hf_filter_run){ 0, 0 };
+		return (struct hf_filter_list){ 0, 0 };
 	first = list->file ? b->file_at[list - b->config->client_files] : add_client_list(b, list);
 	if (family == 4)
-		return (struct hf_filter_run){ first, list->ipv4_count };
-	return (struct hf_filter_run){ first + list->ipv4_count, list->count - list->ipv4_count };
+		return (struct hf_filter_list){ first, list->ipv4_count };
+	return (struct hf_filter_list){ first + list->ipv4_count, list->count - list->ipv4_count };
 }
 
 void hf_filters_build(union hf_filter_cell *cells, const struct hf_config *config,

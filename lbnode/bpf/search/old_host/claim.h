@@ -77,7 +77,7 @@ HF_INLINE struct hf_outcome hf_check_claim(const struct hf_service_table *table,
 					   const struct hf_claim *claim, __u64 *flow_hash,
 					   __u16 *choice)
 {
-	const struct hf_cluster *c = hf_members();
+	const struct hf_cluster *c = hf_active_cluster();
 	const struct hf_token token = claim->token;
 	struct hf_packet flow = { .family = 0 };
 	const struct hf_service *service;
@@ -92,7 +92,7 @@ HF_INLINE struct hf_outcome hf_check_claim(const struct hf_service_table *table,
 	*flow_hash = hf_packet_flow_hash(&flow);
 	if (!hf_is_token_valid(c, &token, *flow_hash))
 		return hf_drop(HF_COUNT_DROP_CLAIM_TOKEN);
-	*choice = hf_choice(service, hf_chooser_of(service, &flow, *flow_hash));
+	*choice = hf_slot_choice(service, hf_chooser_of(service, &flow, *flow_hash));
 	return hf_go_on();
 }
 
@@ -113,7 +113,7 @@ HF_INLINE bool hf_is_claim(hf_context *ctx, const struct hf_packet *p)
 HF_INLINE struct hf_outcome hf_handle_claim(hf_context *ctx)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
-	const struct hf_service_table *table = hf_services();
+	const struct hf_service_table *table = hf_active_services();
 	const struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_claim *claim;
 	__u16 choice = HF_NO_BACKEND;

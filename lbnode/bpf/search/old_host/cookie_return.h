@@ -69,7 +69,7 @@ HF_INLINE struct hf_outcome hf_query_by_cookie(hf_context *ctx, struct hf_packet
 					       const struct hf_service *service,
 					       const struct hf_backend *backend)
 {
-	const struct hf_cluster *c = hf_members();
+	const struct hf_cluster *c = hf_active_cluster();
 
 	if (!hf_goes_on(hf_validate_unknown(meta)) ||
 	    (c && (hf_max_option_words(backend, meta->packet.length) < HF_ASKING_WORDS ||
@@ -134,7 +134,8 @@ HF_INLINE struct hf_outcome hf_handle_cookie_return(hf_context *ctx, struct hf_p
 	o = hf_unwrap_cookie_return(ctx, &meta->packet, &token);
 	if (!hf_goes_on(o))
 		return o;
-	if (hf_read_frame(ctx) != HF_PARSED_FLOW || !hf_find_flow(&meta->packet, HF_KIND_WHOLE))
+	if (hf_parse_current(ctx) != HF_PARSED_FLOW ||
+	    !hf_classify_flow(&meta->packet, HF_KIND_WHOLE))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
 	if (!hf_is_token_valid(c, &token, meta->flow_hash))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE_TAG);

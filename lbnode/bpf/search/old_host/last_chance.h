@@ -28,8 +28,8 @@ HF_INLINE __u32 hf_put_second_backend(struct hf_gue_option *option,
 	slot = hf_find_slot(service, meta->chooser);
 	if (!slot)
 		return 0;
-	other = hf_find_backend_for(service,
-				    slot->backend == backend ? slot->previous : slot->backend);
+	other = hf_find_pool_backend(service,
+				     slot->backend == backend ? slot->previous : slot->backend);
 	if (!other || hf_is_direct(other->encapsulation))
 		return 0;
 	/* It has been tried, or it has had no connection here for a while. */
@@ -60,7 +60,7 @@ HF_INLINE __u32 hf_put_second_backend(struct hf_gue_option *option,
 HF_INLINE __u32 hf_put_claim_token(struct hf_gue_option *option, __u32 words,
 				   const struct hf_packet_meta *meta, const struct hf_backend *to)
 {
-	const struct hf_cluster *c = hf_members();
+	const struct hf_cluster *c = hf_active_cluster();
 	__u64 token;
 
 	if (!c || !c->hop_key_count || !to->supports_claims || meta->kind == HF_KIND_ICMP_ERROR)

@@ -1,21 +1,22 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Reads a backend's entry in the data plane, for lbnode. */
-#ifndef HF_LBNODE_BPF_ENTRY_H
-#define HF_LBNODE_BPF_ENTRY_H
+#ifndef HF_LBNODE_BPF_MAPS_BACKEND_ENTRY_H
+#define HF_LBNODE_BPF_MAPS_BACKEND_ENTRY_H
 
 #include <string.h>
 
 #include "lbnode/bpf/hot/outer.h"
 #include "lib/config/config.h"
 
-static inline enum hf_config_encapsulation hf_entry_kind(const struct hf_backend *entry)
+static inline enum hf_config_encapsulation
+hf_backend_entry_encapsulation(const struct hf_backend *entry)
 {
 	if (hf_is_direct(entry->encapsulation))
 		return HF_CONFIG_DIRECT;
 	return entry->encapsulation >= HF_ENCAP_GUE_OVER_IPV4 ? HF_CONFIG_GUE : HF_CONFIG_IPIP;
 }
 
-static inline struct hf_address hf_entry_address(const struct hf_backend *entry)
+static inline struct hf_address hf_backend_entry_address(const struct hf_backend *entry)
 {
 	struct hf_address address = { .family = hf_is_over_ipv4(entry->encapsulation) ? 4 : 6 };
 
