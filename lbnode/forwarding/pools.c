@@ -314,5 +314,5 @@ const struct hf_service *hf_pools_service_of(const struct hf_pools *p,
 {
 	const struct hf_service key = hf_service_key(service);
 
-	return p->services ? hf_service_same(p->services, &key) : NULL;
+	return p->services ? hf_service_find_key(p->services, &key) : NULL;
 }

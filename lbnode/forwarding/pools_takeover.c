@@ -188,7 +188,7 @@ void hf_pools_take_over(struct hf_pools *p, const char *instance, const struct h
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		const struct hf_config_service *s = &config->services[i];
 		const struct hf_service key = hf_service_key(s),
-					*former = hf_service_same(table, &key);
+					*former = hf_service_find_key(table, &key);
 
 		if (former && !done[s->pool])
 			done[s->pool] = adopt_pool(&a, &config->pools[s->pool], former->pool);

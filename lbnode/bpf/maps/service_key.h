@@ -37,7 +37,7 @@ static inline struct hf_prefix hf_service_vips(const struct hf_service *s)
 }
 
 /* Which search finds cells with this key (struct hf_lookup_pass); 0: none. */
-static inline uint8_t hf_service_look_of(const struct hf_service_table *table,
+static inline uint8_t hf_service_pass_of(const struct hf_service_table *table,
 					 const struct hf_service *key)
 {
 	if (!key->is_draining && key->vip_bits == 8 * hf_address_length(key->family))
@@ -52,31 +52,32 @@ static inline uint8_t hf_service_look_of(const struct hf_service_table *table,
 
 /* The index of the key's cell, or of the empty cell where it belongs. -1: there is no room, or no
  * search finds such cells. */
-static inline int hf_service_place(const struct hf_service_table *table,
-				   const struct hf_service *key)
+static inline int hf_service_cell_index(const struct hf_service_table *table,
+					const struct hf_service *key)
 {
-	const struct hf_wanted w = { hf_pair(key->address), hf_pair(key->address + 2), key->port,
-				     key->protocol, hf_service_look_of(table, key) };
-	uint32_t at = hf_service_hash(table->seed, &w,
+	const struct hf_service_query wanted = { hf_pair(key->address), hf_pair(key->address + 2),
+						 key->port, key->protocol,
+						 hf_service_pass_of(table, key) };
+	uint32_t at = hf_service_hash(table->seed, &wanted,
 				      key->port == key->last_port ? key->port : (__be16)0);
 
-	for (uint32_t i = 0; w.look && i < HF_SERVICE_PROBES; i++) {
-		uint32_t place = (at + i) % HF_SERVICE_CELLS;
-		const struct hf_service *s = &table->cell[place];
+	for (uint32_t i = 0; wanted.pass && i < HF_SERVICE_PROBES; i++) {
+		uint32_t index = (at + i) % HF_SERVICE_CELLS;
+		const struct hf_service *s = &table->cell[index];
 
-		if (!s->pass || (s->ports == key->ports && hf_service_is(s, &w)))
-			return (int)place;
+		if (!s->pass || (s->ports == key->ports && hf_service_matches(s, &wanted)))
+			return (int)index;
 	}
 	return -1;
 }
 
 /* The cell with the same key; NULL: there is none. */
-static inline const struct hf_service *hf_service_same(const struct hf_service_table *table,
-						       const struct hf_service *key)
+static inline const struct hf_service *hf_service_find_key(const struct hf_service_table *table,
+							   const struct hf_service *key)
 {
-	int place = hf_service_place(table, key);
+	int index = hf_service_cell_index(table, key);
 
-	return place >= 0 && table->cell[place].pass ? &table->cell[place] : NULL;
+	return index >= 0 && table->cell[index].pass ? &table->cell[index] : NULL;
 }
 
 #endif

@@ -15,33 +15,33 @@
 #include "lbnode/bpf/maps/types.h"
 
 /* What to look for in the cells. */
-struct hf_wanted {
+struct hf_service_query {
 	__u64 low, high; /* the address */
 	__be16 port;
 	__u8 protocol;
-	__u8 look;
+	__u8 pass;
 };
 
 /* Multiplicative hashing (Knuth, TAOCP 6.4) with odd constants from the fractions of primes' square
  * roots. The operator chooses the keys, not an attacker, who can at worst cause HF_SERVICE_PROBES
  * probes. Services on several ports are hashed with port 0. */
-HF_INLINE __u32 hf_service_hash(__u64 seed, const struct hf_wanted *w, __be16 port)
+HF_INLINE __u32 hf_service_hash(__u64 seed, const struct hf_service_query *query, __be16 port)
 {
 	__u64 h = seed;
 
-	h ^= w->low * 0x6a09e667f3bcc909ULL;
-	h ^= HF_ROTL64(w->high * 0xbb67ae8584caa73bULL, 29);
-	h ^= ((__u64)port << 8 | w->protocol) * 0x3c6ef372fe94f82bULL;
+	h ^= query->low * 0x6a09e667f3bcc909ULL;
+	h ^= HF_ROTL64(query->high * 0xbb67ae8584caa73bULL, 29);
+	h ^= ((__u64)port << 8 | query->protocol) * 0x3c6ef372fe94f82bULL;
 	h ^= h >> 32;
 	h *= 0xa54ff53a5f1d36f1ULL;
 	return h >> 49; /* log2(HF_SERVICE_CELLS) = 15 bits */
 }
 
 /* Whether the cell matches in everything but its ports. */
-HF_INLINE bool hf_service_is(const struct hf_service *s, const struct hf_wanted *w)
+HF_INLINE bool hf_service_matches(const struct hf_service *s, const struct hf_service_query *query)
 {
-	return hf_pair(s->address) == w->low && hf_pair(s->address + 2) == w->high &&
-	       s->protocol == w->protocol && s->pass == w->look;
+	return hf_pair(s->address) == query->low && hf_pair(s->address + 2) == query->high &&
+	       s->protocol == query->protocol && s->pass == query->pass;
 }
 
 HF_INLINE bool hf_service_has_port(const struct hf_service *s, __be16 port)
@@ -53,15 +53,15 @@ HF_INLINE bool hf_service_has_port(const struct hf_service *s, __be16 port)
 
 /* The service on just this port. */
 HF_INLINE const struct hf_service *hf_service_on_port(const struct hf_service_table *table,
-						      const struct hf_wanted *w)
+						      const struct hf_service_query *query)
 {
-	__u32 at = hf_service_hash(table->seed, w, w->port), ports = w->port * 0x10001U;
+	__u32 at = hf_service_hash(table->seed, query, query->port), ports = query->port * 0x10001U;
 
 	for (int i = 0; i < HF_SERVICE_PROBES; i++) {
 		const struct hf_service *s = &table->cell[(at + i) & (HF_SERVICE_CELLS - 1)];
 
 		HF_OPAQUE(s); /* or the compiler computes it again for each field */
-		if (HF_LIKELY(s->ports == ports && hf_service_is(s, w)))
+		if (HF_LIKELY(s->ports == ports && hf_service_matches(s, query)))
 			return s;
 		if (!s->pass)
 			return NULL;
@@ -71,17 +71,17 @@ HF_INLINE const struct hf_service *hf_service_on_port(const struct hf_service_ta
 
 /* The first service whose range of ports includes this one. The builder puts narrow ranges
  * first. */
-HF_INLINE const struct hf_service *hf_service_on_ports(const struct hf_service_table *table,
-						       const struct hf_wanted *w)
+HF_INLINE const struct hf_service *hf_service_on_range(const struct hf_service_table *table,
+						       const struct hf_service_query *query)
 {
-	__u32 at = hf_service_hash(table->seed, w, 0);
+	__u32 at = hf_service_hash(table->seed, query, 0);
 
 	for (int i = 0; i < HF_SERVICE_PROBES; i++) {
 		const struct hf_service *s = &table->cell[(at + i) & (HF_SERVICE_CELLS - 1)];
 
 		if (!s->pass)
 			return NULL;
-		if (hf_service_is(s, w) && hf_service_has_port(s, w->port))
+		if (hf_service_matches(s, query) && hf_service_has_port(s, query->port))
 			return s;
 	}
 	return NULL;
@@ -98,49 +98,50 @@ HF_INLINE bool hf_is_other_protocol(__u8 protocol)
 
 /* In BPF, these are functions of their own, each of which the verifier checks once per program. */
 #ifdef __bpf__
-#define HF_SERVICE_SEARCH __attribute__((noinline))
+#define HF_SERVICE_FUNCTION __attribute__((noinline))
 #else
-#define HF_SERVICE_SEARCH HF_INLINE
+#define HF_SERVICE_FUNCTION HF_INLINE
 #endif
 
 /* Does one search for a service. `what`: port, protocol and the number of the search (struct
  * hf_lookup_pass), from the lowest bit on. Returns the cell's index + 1; 0: there is none. */
-HF_SERVICE_SEARCH __u32 hf_service_by_look(const struct hf_service_table *table, __u64 low,
-					   __u64 high, __u32 what)
+HF_SERVICE_FUNCTION __u32 hf_service_run_pass(const struct hf_service_table *table, __u64 low,
+					      __u64 high, __u32 packed_key)
 {
-	struct hf_wanted w = { low, high, what, what >> 16, what >> 24 };
+	struct hf_service_query query = { low, high, packed_key, packed_key >> 16,
+					  packed_key >> 24 };
 	const struct hf_service *s;
 
 	if (!table)
 		return 0;
-	s = hf_service_on_port(table, &w);
+	s = hf_service_on_port(table, &query);
 	if (!s)
-		s = hf_service_on_ports(table, &w);
-	if (!s && hf_is_other_protocol(w.protocol)) {
-		w.protocol = HF_OTHER_PROTOCOLS;
-		s = hf_service_on_ports(table, &w);
+		s = hf_service_on_range(table, &query);
+	if (!s && hf_is_other_protocol(query.protocol)) {
+		query.protocol = HF_OTHER_PROTOCOLS;
+		s = hf_service_on_range(table, &query);
 	}
 	return s ? s - table->cell + 1 : 0;
 }
 
 /* Does all searches in the table's list: for prefixes, and for services that are leaving. `what`
  * has the family in place of the search's number. */
-HF_SERVICE_SEARCH __u32 hf_service_search(const struct hf_service_table *table, __u64 low,
-					  __u64 high, __u32 what)
+HF_SERVICE_FUNCTION __u32 hf_service_run_extra_passes(const struct hf_service_table *table,
+						      __u64 low, __u64 high, __u32 packed_key)
 {
 	__u32 found = 0;
 
 	if (!table)
 		return 0;
 	for (__u32 i = 0; !found && i < HF_PASSES_MAX; i++) {
-		const struct hf_lookup_pass *look = &table->passes[i];
+		const struct hf_lookup_pass *pass = &table->passes[i];
 
-		if (!look->family)
+		if (!pass->family)
 			break;
-		if (look->family == what >> 24)
-			found = hf_service_by_look(
-				table, low & hf_pair(look->mask), high & hf_pair(look->mask + 2),
-				(what & 0xffffff) | (HF_FIRST_EXTRA_PASS + i) << 24);
+		if (pass->family == packed_key >> 24)
+			found = hf_service_run_pass(
+				table, low & hf_pair(pass->mask), high & hf_pair(pass->mask + 2),
+				(packed_key & 0xffffff) | (HF_FIRST_EXTRA_PASS + i) << 24);
 	}
 	return found;
 }
@@ -151,8 +152,8 @@ HF_INLINE __u32 hf_pack_service_key(__u8 family, __be16 port, __u8 protocol)
 }
 
 /* The cell for the result of either function; NULL: none was found. */
-HF_INLINE const struct hf_service *hf_service_found(const struct hf_service_table *table,
-						    __u32 found)
+HF_INLINE const struct hf_service *hf_service_from_result(const struct hf_service_table *table,
+							  __u32 found)
 {
 	return found ? &table->cell[(found - 1) & (HF_SERVICE_CELLS - 1)] : NULL;
 }
@@ -161,24 +162,28 @@ HF_INLINE const struct hf_service *hf_service_lookup_slow(const struct hf_servic
 							  const __u32 address[4], __u8 family,
 							  __be16 port, __u8 protocol)
 {
-	__u32 what = hf_pack_service_key(family, port, protocol);
-	__u32 found = hf_service_by_look(table, hf_pair(address), hf_pair(address + 2), what);
+	__u32 packed_key = hf_pack_service_key(family, port, protocol);
+	__u32 found =
+		hf_service_run_pass(table, hf_pair(address), hf_pair(address + 2), packed_key);
 
 	if (!found)
-		found = hf_service_search(table, hf_pair(address), hf_pair(address + 2), what);
-	return hf_service_found(table, found);
+		found = hf_service_run_extra_passes(table, hf_pair(address), hf_pair(address + 2),
+						    packed_key);
+	return hf_service_from_result(table, found);
 }
 
 /* Finds most services: those on one port of one address that are in their first cell. */
-HF_INLINE const struct hf_service *hf_service_at_once(const struct hf_service_table *table,
-						      const struct hf_packet *p)
+HF_INLINE const struct hf_service *hf_service_first_probe(const struct hf_service_table *table,
+							  const struct hf_packet *p)
 {
-	const struct hf_wanted w = { hf_pair(p->destination), hf_pair(p->destination + 2),
-				     p->destination_port, p->protocol, p->family };
-	const struct hf_service *s = &table->cell[hf_service_hash(table->seed, &w, w.port)];
+	const struct hf_service_query query = { hf_pair(p->destination),
+						hf_pair(p->destination + 2), p->destination_port,
+						p->protocol, p->family };
+	const struct hf_service *s = &table->cell[hf_service_hash(table->seed, &query, query.port)];
 
 	HF_OPAQUE(s);
-	return HF_LIKELY(s->ports == w.port * 0x10001U && hf_service_is(s, &w)) ? s : NULL;
+	return HF_LIKELY(s->ports == query.port * 0x10001U && hf_service_matches(s, &query)) ? s
+											     : NULL;
 }
 
 /* The service of a packet of any protocol. Protocols other than TCP and UDP have no ports here.
@@ -188,7 +193,7 @@ HF_INLINE const struct hf_service *hf_service_find(const struct hf_service_table
 {
 	if (!p->protocol)
 		return NULL;
-	return hf_service_at_once(table, p)
+	return hf_service_first_probe(table, p)
 		       ?: hf_service_lookup_slow(table, p->destination, p->family,
 						 p->destination_port, p->protocol);
 }
@@ -197,40 +202,42 @@ HF_INLINE const struct hf_service *hf_service_find(const struct hf_service_table
 HF_INLINE const struct hf_service *hf_service_find_fast(const struct hf_service_table *table,
 							const struct hf_packet *p)
 {
-	const struct hf_wanted w = { hf_pair(p->destination), hf_pair(p->destination + 2),
-				     p->destination_port, p->protocol, p->family };
-	const struct hf_service *s = hf_service_on_port(table, &w);
+	const struct hf_service_query query = { hf_pair(p->destination),
+						hf_pair(p->destination + 2), p->destination_port,
+						p->protocol, p->family };
+	const struct hf_service *s = hf_service_on_port(table, &query);
 
 	if (!s)
-		s = hf_service_on_ports(table, &w);
+		s = hf_service_on_range(table, &query);
 	if (s || !table->passes[0].family)
 		return s;
-	return hf_service_found(
-		table, hf_service_search(
-			       table, w.low, w.high,
+	return hf_service_from_result(
+		table, hf_service_run_extra_passes(
+			       table, query.low, query.high,
 			       hf_pack_service_key(p->family, p->destination_port, p->protocol)));
 }
 
 /* Nearly all addresses that are looked up are not VIPs. The cells take 1 MB, and these bits 4
  * KB. */
-HF_INLINE bool hf_may_be_vip(const struct hf_service_table *table, const struct hf_wanted *w)
+HF_INLINE bool hf_test_vip_bit(const struct hf_service_table *table,
+			       const struct hf_service_query *query)
 {
-	__u32 at = hf_service_hash(table->seed, w, 0);
+	__u32 at = hf_service_hash(table->seed, query, 0);
 
 	return table->has_vip[at / 64] >> at % 64 & 1;
 }
 
 /* The same for VIPs that are prefixes, whose first addresses have such a bit. The cells that mark
  * VIPs are never leaving. */
-HF_SERVICE_SEARCH __u32 hf_may_be_in_prefix(const struct hf_service_table *table, __u64 low,
-					    __u64 high)
+HF_SERVICE_FUNCTION __u32 hf_may_be_in_prefix(const struct hf_service_table *table, __u64 low,
+					      __u64 high)
 {
 	for (__u32 i = 0; table && i < HF_PASSES_MAX && table->passes[i].has_more_prefixes; i++) {
-		const struct hf_lookup_pass *look = &table->passes[i];
-		const struct hf_wanted first = { .low = low & hf_pair(look->mask),
-						 .high = high & hf_pair(look->mask + 2) };
+		const struct hf_lookup_pass *pass = &table->passes[i];
+		const struct hf_service_query first = { .low = low & hf_pair(pass->mask),
+							.high = high & hf_pair(pass->mask + 2) };
 
-		if (!look->is_draining && hf_may_be_vip(table, &first))
+		if (!pass->is_draining && hf_test_vip_bit(table, &first))
 			return true;
 	}
 	return false;
@@ -238,29 +245,30 @@ HF_SERVICE_SEARCH __u32 hf_may_be_in_prefix(const struct hf_service_table *table
 
 /* The first address of the widest prefix that a service may have, around this address. Each prefix
  * of VIPs has a bit for that, too, so one test serves for all lengths. */
-HF_INLINE struct hf_wanted hf_vicinity_of(const __u32 address[4], __u8 family)
+HF_INLINE struct hf_service_query hf_widest_prefix_of(const __u32 address[4], __u8 family)
 {
-	return (struct hf_wanted){
+	return (struct hf_service_query){
 		.low = address[0] & hf_prefix_mask(family == 4 ? HF_WIDEST_IPV4 : HF_WIDEST_IPV6, 0)
 	};
 }
 
 /* False: the address has no service. */
-HF_INLINE bool hf_looks_like_vip(const struct hf_service_table *table, const __u32 address[4],
-				 __u8 family)
+HF_INLINE bool hf_may_be_vip(const struct hf_service_table *table, const __u32 address[4],
+			     __u8 family)
 {
-	const struct hf_wanted w = { hf_pair(address), family == 4 ? 0 : hf_pair(address + 2), 0, 0,
-				     family };
-	const struct hf_wanted vicinity = hf_vicinity_of(address, family);
+	const struct hf_service_query query = { hf_pair(address),
+						family == 4 ? 0 : hf_pair(address + 2), 0, 0,
+						family };
+	const struct hf_service_query widest = hf_widest_prefix_of(address, family);
 
-	return hf_may_be_vip(table, &w) ||
-	       (table->passes[0].has_more_prefixes && hf_may_be_vip(table, &vicinity) &&
-		hf_may_be_in_prefix(table, w.low, w.high));
+	return hf_test_vip_bit(table, &query) ||
+	       (table->passes[0].has_more_prefixes && hf_test_vip_bit(table, &widest) &&
+		hf_may_be_in_prefix(table, query.low, query.high));
 }
 
 HF_INLINE bool hf_is_vip(const struct hf_service_table *table, const __u32 address[4], __u8 family)
 {
-	return HF_UNLIKELY(hf_looks_like_vip(table, address, family)) &&
+	return HF_UNLIKELY(hf_may_be_vip(table, address, family)) &&
 	       hf_service_lookup_slow(table, address, family, 0, 0);
 }
 

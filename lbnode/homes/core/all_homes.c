@@ -41,7 +41,7 @@ static bool mark_remapped_pools(struct hf_all_homes *homes, const struct hf_serv
 	const struct hf_service *same =
 		is_single
 			? hf_service_lookup_slow(other, s->address, s->family, s->port, s->protocol)
-			: hf_service_same(other, s);
+			: hf_service_find_key(other, s);
 	const struct hf_service *end = same ? same + 1 : other->cell + HF_SERVICE_CELLS;
 	bool any = false;
 

@@ -18,13 +18,13 @@
  * service with the same key, that one stays. */
 static bool add_service(struct hf_service_table *table, const struct hf_service *service)
 {
-	int place = hf_service_place(table, service);
+	int place = hf_service_cell_index(table, service);
 
 	if (place < 0)
 		return false;
 	if (!table->cell[place].pass) {
 		table->cell[place] = *service;
-		table->cell[place].pass = hf_service_look_of(table, service);
+		table->cell[place].pass = hf_service_pass_of(table, service);
 	}
 	return true;
 }
@@ -37,7 +37,7 @@ static bool add_look(struct hf_service_table *table, const struct hf_service *se
 				       .is_draining = service->is_draining };
 	uint32_t i = 0;
 
-	if (hf_service_look_of(table, service))
+	if (hf_service_pass_of(table, service))
 		return true;
 	while (i < HF_PASSES_MAX && table->passes[i].family)
 		i++;
@@ -51,7 +51,7 @@ static bool add_look(struct hf_service_table *table, const struct hf_service *se
 	return true;
 }
 
-static void set_vip_bit(struct hf_service_table *table, struct hf_wanted address)
+static void set_vip_bit(struct hf_service_table *table, struct hf_service_query address)
 {
 	const uint32_t at = hf_service_hash(table->seed, &address, 0);
 
@@ -60,14 +60,14 @@ static void set_vip_bit(struct hf_service_table *table, struct hf_wanted address
 
 static bool add_vips(struct hf_service_table *table, const struct hf_service *service)
 {
-	const struct hf_wanted key = { hf_pair(service->address), hf_pair(service->address + 2), 0,
-				       0, 0 };
+	const struct hf_service_query key = { hf_pair(service->address),
+					      hf_pair(service->address + 2), 0, 0, 0 };
 	struct hf_service vip = *service;
 
 	vip.ports = vip.protocol = vip.is_draining = 0;
 	set_vip_bit(table, key);
 	if (service->vip_bits < 8 * hf_address_length(service->family))
-		set_vip_bit(table, hf_vicinity_of(service->address, service->family));
+		set_vip_bit(table, hf_widest_prefix_of(service->address, service->family));
 	return add_look(table, &vip) && add_service(table, &vip);
 }
 
