@@ -63,7 +63,7 @@ int main(int argc, char **argv)
 		uint64_t digest = hf_mix(i);
 		uint64_t pin = hf_pin(digest, backend, HF_PIN_ESTABLISHED) & ~HF_PIN_IDLE_MASK;
 
-		missing += hf_flow_put(table, digest, pin) == HF_INSERTED_NOT;
+		missing += hf_flow_put(table, digest, pin) == HF_INSERT_FAILED;
 	}
 	printf("%lu\n", (unsigned long)missing);
 	return 0;

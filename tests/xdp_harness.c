@@ -519,7 +519,7 @@ void harness_establish(struct harness *h)
 {
 	for (uint32_t i = 0; i < h->buckets; i++)
 		for (int j = 0; j < HF_BUCKET_PINS; j++)
-			if (hf_pin_state(h->flows[i].pin[j]) == HF_PIN_GUESS)
+			if (hf_pin_state(h->flows[i].pin[j]) == HF_PIN_TENTATIVE)
 				h->flows[i].pin[j] =
 					hf_pin_with_state(h->flows[i].pin[j], HF_PIN_ESTABLISHED);
 }

@@ -58,13 +58,13 @@ static int share_maps(const char *instance, struct lb_bpf *bpf)
 /* Puts the flow's pin in its place, and empties the rest of both buckets. */
 static int put_pin(struct lb_bpf *bpf, const struct hf_test_run *run)
 {
-	uint32_t home = hf_home_bucket(run->digest, BUCKETS);
-	uint32_t away = hf_away_bucket(home, hf_pin_tag(hf_pin(run->digest, 0, HF_PIN_NONE)));
+	uint32_t home = hf_primary_bucket(run->digest, BUCKETS);
+	uint32_t away = hf_alternate_bucket(home, hf_pin_tag(hf_pin(run->digest, 0, HF_PIN_NONE)));
 	struct hf_bucket bucket = { { 0 } };
 	int err = bpf_map__update_elem(bpf->maps.flows, &away, sizeof(away), &bucket,
 				       sizeof(bucket), BPF_ANY);
 
-	bucket.pin[0] = run->pin & ~HF_PIN_AWAY;
+	bucket.pin[0] = run->pin & ~HF_PIN_IN_ALTERNATE;
 	return err ? err
 		   : bpf_map__update_elem(bpf->maps.flows, &home, sizeof(home), &bucket,
 					  sizeof(bucket), BPF_ANY);

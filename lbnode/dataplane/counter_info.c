@@ -17,10 +17,10 @@ const struct hf_former_counter hf_former_counters[HF_FORMER_COUNTERS] = {
 };
 
 const char *const hf_pin_state_names[HF_PIN_STATES] = {
-	[HF_PIN_NONE] = "free",	      [HF_PIN_EMBRYONIC] = "embryonic",
-	[HF_PIN_GUESS] = "adopted",   [HF_PIN_ESTABLISHED] = "established",
-	[HF_PIN_CLOSING] = "closing", [HF_PIN_UDP_NEW] = "udp_new",
-	[HF_PIN_UDP] = "udp",	      [HF_PIN_RESET] = "reset",
+	[HF_PIN_NONE] = "free",		[HF_PIN_EMBRYONIC] = "embryonic",
+	[HF_PIN_TENTATIVE] = "adopted", [HF_PIN_ESTABLISHED] = "established",
+	[HF_PIN_CLOSING] = "closing",	[HF_PIN_UDP_NEW] = "udp_new",
+	[HF_PIN_UDP] = "udp",		[HF_PIN_RESET] = "reset",
 };
 
 const char *hf_counter_name(const char *name, char text[HF_COUNTER_NAME])

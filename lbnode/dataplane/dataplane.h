@@ -43,12 +43,12 @@ struct hf_dataplane {
 	struct hf_table_ids tables, former_tables; /* this lbnode's, and the former lbnode's */
 	struct hf_growing_map standings, server_ids, fragments, more_counts;
 	/* Mapped: */
-	struct hf_bucket *flows;  /* the flow table */
-	struct hf_marks *marks;	  /* lbnode's marks, one for each bucket, */
-	uint64_t *counters;	  /* and its counters (HF_SHARING_COUNTERS) */
-	uint32_t buckets;	  /* of the flow table */
-	struct hf_old_table old;  /* until this lbnode's program is in force */
-	struct bpf_link *lost[3]; /* count what devices did not send */
+	struct hf_bucket *flows;	      /* the flow table */
+	struct hf_bucket_export_state *marks; /* lbnode's marks, one for each bucket, */
+	uint64_t *counters;		      /* and its counters (HF_SHARING_COUNTERS) */
+	uint32_t buckets;		      /* of the flow table */
+	struct hf_old_table old;	      /* until this lbnode's program is in force */
+	struct bpf_link *lost[3];	      /* count what devices did not send */
 	/* The program's own arrays (bpf/maps/maps.h): */
 	uint8_t *modes;
 	struct hf_pin_ranges *pin_ranges;

@@ -29,40 +29,40 @@ void hf_old_table_close(struct hf_old_table *old)
  * was copied is a guess. */
 static bool knows_more(uint64_t pin, uint64_t than)
 {
-	return hf_pin_state(than) == HF_PIN_GUESS || hf_pin_state(pin) > hf_pin_state(than);
+	return hf_pin_state(than) == HF_PIN_TENTATIVE || hf_pin_state(pin) > hf_pin_state(than);
 }
 
-static void copy_pin(uint64_t flow_hash, uint64_t pin, struct hf_mark mark, struct hf_flow_table to,
-		     struct hf_marks *marks)
+static void copy_pin(uint64_t flow_hash, uint64_t pin, struct hf_export_state mark,
+		     struct hf_flow_table to, struct hf_bucket_export_state *marks)
 {
 	__u64 found = 0, *cell = hf_flow_find(to, flow_hash, &found);
 	uint64_t at;
 
-	pin &= ~HF_PIN_AWAY;
+	pin &= ~HF_PIN_IN_ALTERNATE;
 	if (cell && !knows_more(pin, found))
 		return;
 	if (cell)
-		hf_pin_swap(cell, found, pin | (found & HF_PIN_AWAY));
+		hf_pin_swap(cell, found, pin | (found & HF_PIN_IN_ALTERNATE));
 	else
 		hf_flow_put(to, flow_hash, pin);
 	cell = hf_flow_find(to, flow_hash, &found);
 	if (!cell)
 		return;
 	at = cell - (__u64 *)to.buckets;
-	marks[at / HF_BUCKET_PINS].mark[at % HF_BUCKET_PINS] = mark;
+	marks[at / HF_BUCKET_PINS].cell[at % HF_BUCKET_PINS] = mark;
 }
 
 /* Both tables are in the order of the flows' digests, so neighbours stay neighbours. */
 void hf_old_table_copy(const struct hf_old_table *old, struct hf_flow_table to,
-		       struct hf_marks *marks)
+		       struct hf_bucket_export_state *marks)
 {
 	for (uint32_t i = 0; i < old->count; i++)
 		for (uint32_t j = 0; j < HF_BUCKET_PINS; j++) {
 			uint64_t pin = hf_pin_read(&old->buckets[i].pin[j]);
 
 			if (pin)
-				copy_pin(hf_pin_digest(pin, i, old->count), pin,
-					 old->marks[i].mark[j], to, marks);
+				copy_pin(hf_pin_flow_hash(pin, i, old->count), pin,
+					 old->marks[i].cell[j], to, marks);
 		}
 }
 

@@ -11,7 +11,7 @@
 
 struct hf_old_table {
 	struct hf_bucket *buckets; /* NULL: there is none */
-	struct hf_marks *marks;
+	struct hf_bucket_export_state *marks;
 	uint32_t count; /* of both */
 };
 
@@ -23,7 +23,7 @@ void hf_old_table_close(struct hf_old_table *old);
 
 /* Copies the pins that the table `to`, whose marks are `marks`, lacks; none if nothing is open. */
 void hf_old_table_copy(const struct hf_old_table *old, struct hf_flow_table to,
-		       struct hf_marks *marks);
+		       struct hf_bucket_export_state *marks);
 
 /* Starts the time-outs of a table of version 2 again. Its idle counts have one of two meanings, and
  * nothing tells which. */

@@ -99,7 +99,7 @@ bool hf_takeover_open(const char *instance, const struct hf_layout *wanted,
 	int backends = -ENOENT;
 
 	former->flows = hf_bpffs_open_map(instance, "flows", sizeof(struct hf_bucket));
-	former->marks = hf_bpffs_open_map(instance, "marks", sizeof(struct hf_marks));
+	former->marks = hf_bpffs_open_map(instance, "marks", sizeof(struct hf_bucket_export_state));
 	if (read_layout(instance, layout, wanted, former))
 		backends = take_backends(instance, adopt, context);
 	if (layout >= 0)

@@ -148,7 +148,7 @@ void hf_flows_on_unknown(struct hf_flows *f, const struct hf_flow_query *q, bool
 		have_all_replied = false;
 	if (q->state == HF_PIN_UDP_NEW)
 		backend = guess_udp_flow(f, q, have_all_replied);
-	else if (q->state == HF_PIN_GUESS)
+	else if (q->state == HF_PIN_TENTATIVE)
 		backend = guess_tcp_flow(f, *q, have_all_replied);
 	if (backend != HF_NO_BACKEND)
 		hf_sharing_pin_tentative(&f->sharing, q->flow_hash, backend, q->state);
@@ -232,7 +232,7 @@ void hf_flows_set_timeouts(struct hf_flows *f, const struct hf_config *c)
 	const struct hf_ms timeouts[HF_SWEEP_TIMEOUT_KINDS] = {
 		[HF_PIN_EMBRYONIC] = HF_MS(c->timeouts.tcp_embryonic_ms),
 		[HF_PIN_ESTABLISHED] = HF_MS(c->timeouts.tcp_established_ms),
-		[HF_PIN_GUESS] = HF_MS(c->timeouts.tcp_established_ms),
+		[HF_PIN_TENTATIVE] = HF_MS(c->timeouts.tcp_established_ms),
 		[HF_PIN_CLOSING] = HF_MS(c->timeouts.tcp_closing_ms),
 		[HF_PIN_RESET] = HF_MS(c->timeouts.tcp_closing_ms),
 		[HF_PIN_UDP_NEW] = HF_MS(c->timeouts.udp_new_ms),
@@ -293,14 +293,14 @@ static bool is_pin_counted(void *context, uint32_t bucket, uint32_t position, ui
 
 	return hf_sharing_is_counted_here(&f->sharing, bucket, position, pin) &&
 	       !hf_hosts_has_connection(&f->forwarding->pools->settled.hosts, hf_pin_backend(pin),
-					hf_pin_digest(pin, bucket, f->sharing.count));
+					hf_pin_flow_hash(pin, bucket, f->sharing.count));
 }
 
 /* An old flow that has moved here looks like a new one. If its datagrams are further apart than
  * `udp_new`, it never becomes established here, and nobody would keep its record alive. */
 static void query_expired_udp_flow(struct hf_flows *f, uint32_t bucket, uint64_t pin)
 {
-	const struct hf_flow_query query = { hf_pin_digest(pin, bucket, f->sharing.count),
+	const struct hf_flow_query query = { hf_pin_flow_hash(pin, bucket, f->sharing.count),
 					     .state = HF_PIN_NONE };
 
 	if (f->expired_udp_new++ < UDP_QUERIES_PER_TICK)
@@ -325,7 +325,7 @@ static void visit_pin(void *context, uint32_t bucket, uint32_t position)
 
 	if (hf_pin_state(pin) == HF_PIN_UDP)
 		hf_pools_note_udp_pin(f->forwarding->pools,
-				      hf_pin_digest(pin, bucket, f->sharing.count),
+				      hf_pin_flow_hash(pin, bucket, f->sharing.count),
 				      hf_pin_backend(pin));
 	hf_exceptions_visit(&f->forwarding->pools->settled, &f->sharing, bucket, position,
 			    f->tick_began);

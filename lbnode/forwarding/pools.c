@@ -237,7 +237,7 @@ uint16_t hf_pools_guess(const struct hf_pools *p, const struct hf_flow_query *q)
 {
 	const struct hf_slot *slot = hf_pools_slot(p, q->pool, q->chooser);
 
-	if (slot && q->state == HF_PIN_GUESS) {
+	if (slot && q->state == HF_PIN_TENTATIVE) {
 		const struct hf_backend_host *h =
 			&p->settled.hosts.host[slot->home ? slot->home : slot->backend];
 		/* A backend that can tell has returned the packet, or has got a guess by now. */
@@ -257,7 +257,7 @@ bool hf_pools_is_steady(const struct hf_pools *p, const struct hf_flow_query *q,
 {
 	const struct hf_slot *slot = hf_pools_slot(p, q->pool, q->chooser);
 
-	if (!slot || (slot->home && q->state == HF_PIN_GUESS))
+	if (!slot || (slot->home && q->state == HF_PIN_TENTATIVE))
 		return slot;
 	if (!p->has_history && now.ms - p->began.ms < HISTORY_MS)
 		return false;

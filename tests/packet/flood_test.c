@@ -64,11 +64,11 @@ static void make_firm(void)
 static bool is_where_it_was(uint32_t bucket, int place)
 {
 	uint64_t pin = before[bucket].pin[place];
-	const struct hf_bucket *away = &h.flows[hf_away_bucket(bucket, hf_pin_tag(pin))];
+	const struct hf_bucket *away = &h.flows[hf_alternate_bucket(bucket, hf_pin_tag(pin))];
 	bool has_moved = false;
 
 	for (int i = 0; i < HF_BUCKET_PINS; i++)
-		has_moved |= away->pin[i] == (pin | HF_PIN_AWAY);
+		has_moved |= away->pin[i] == (pin | HF_PIN_IN_ALTERNATE);
 	return h.flows[bucket].pin[place] == pin || has_moved;
 }
 
@@ -149,7 +149,7 @@ static void ack_flood(void **state)
 	assert_int_equal(lost_or_changed(), 0);
 	/* Those that answer pins of the SYN flood look like connections: it left so many. */
 	assert_in_range(count(HF_PIN_ESTABLISHED), established, HF_BUCKET_PINS * BUCKETS);
-	assert_true(count(HF_PIN_GUESS) > 0);
+	assert_true(count(HF_PIN_TENTATIVE) > 0);
 }
 
 /* Each SYN is soon followed by an ACK, and there are more of them than the table has room for. */

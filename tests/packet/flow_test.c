@@ -227,7 +227,7 @@ static void watch_pins(void)
 	for (uint32_t i = 0; i < h.buckets; i++)
 		for (int k = 0; k < HF_BUCKET_PINS; k++)
 			if (h.flows[i].pin[k])
-				h.flows[i].pin[k] = hf_pin_watched(h.flows[i].pin[k]);
+				h.flows[i].pin[k] = hf_pin_armed(h.flows[i].pin[k]);
 }
 
 static void what_became_of_connections_is_counted(void **state)

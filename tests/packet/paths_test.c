@@ -128,7 +128,7 @@ static struct state generate_state(void)
 {
 	static const uint8_t flags[] = { HF_TCP_SYN, HF_TCP_ACK, HF_TCP_ACK | HF_TCP_FIN,
 					 HF_TCP_RST, HF_TCP_SYN | HF_TCP_ACK };
-	static const uint8_t tcp[] = { HF_PIN_EMBRYONIC, HF_PIN_GUESS, HF_PIN_ESTABLISHED,
+	static const uint8_t tcp[] = { HF_PIN_EMBRYONIC, HF_PIN_TENTATIVE, HF_PIN_ESTABLISHED,
 				       HF_PIN_CLOSING, HF_PIN_RESET };
 	static const uint8_t idle[] = { 0, HF_PIN_IDLE_NEW, HF_PIN_IDLE_SILENT, HF_PIN_IDLE_WEAK };
 	struct state s = { .family = below(2) ? 4 : 6,
@@ -164,7 +164,7 @@ static void read_clock(void)
 	assert_int_equal(bpf_map_lookup_elem(bpf_map__fd(h.bpf->maps.watched), &id, &clock_ahead),
 			 0);
 	clock_ahead -= verdict_us();
-	h.flows[hf_home_bucket(harness_digest(&f), h.buckets)] = (struct hf_bucket){ { 0 } };
+	h.flows[hf_primary_bucket(harness_digest(&f), h.buckets)] = (struct hf_bucket){ { 0 } };
 }
 
 /* Leaves all samples of the backends and of the settled services, or none for nearly 2 s. */
@@ -182,7 +182,7 @@ static void set_samples(bool are_left)
 /* The flow's bucket has nothing but its pin. */
 static struct hf_bucket *restore(const struct state *s)
 {
-	struct hf_bucket *bucket = &h.flows[hf_home_bucket(s->digest, h.buckets)];
+	struct hf_bucket *bucket = &h.flows[hf_primary_bucket(s->digest, h.buckets)];
 
 	*bucket = (struct hf_bucket){ { 0 } };
 	if (s->pin)

@@ -233,7 +233,7 @@ static void the_pin_counts(void **state)
 	other = harness_backend_id(&h, "p0", to == 1 ? "b" : "a");
 	cell = pin_of(80, 6000);
 	pin = *cell;
-	*cell = hf_pin_watched(pin & ~HF_PIN_IDLE_MASK);
+	*cell = hf_pin_armed(pin & ~HF_PIN_IDLE_MASK);
 	assert_int_equal(goes_to(80, 6000, HF_TCP_ACK), to);
 	assert_int_equal(*cell & HF_PIN_IDLE_MASK, 0); /* it was seen */
 	begin_train(80, 6000);

@@ -143,7 +143,7 @@ static void pins_that_are_sure_stay(void **state)
 	(void)state;
 	host_client_packet(&f, 4, HF_TCP_ACK);
 	digest = harness_digest(&f);
-	bucket = &talk.node.flows[hf_home_bucket(digest, talk.node.buckets)];
+	bucket = &talk.node.flows[hf_primary_bucket(digest, talk.node.buckets)];
 	cell = &bucket->pin[hf_pin_tag(hf_pin(digest, 0, HF_PIN_NONE)) % HF_BUCKET_PINS];
 	for (size_t i = 0; i < sizeof(states) / sizeof(states[0]); i++) {
 		good_claim(&f);

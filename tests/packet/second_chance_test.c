@@ -368,7 +368,7 @@ static void pin(const struct frame *inner, int backend, enum hf_pin_state state)
 {
 	char name[8];
 	uint64_t digest = harness_digest(inner);
-	uint32_t home = hf_home_bucket(digest, h.buckets);
+	uint32_t home = hf_primary_bucket(digest, h.buckets);
 
 	snprintf(name, sizeof(name), "be%d", backend);
 	h.flows[home].pin[0] = hf_pin(digest, harness_backend_id(&h, "p", name), state);
@@ -562,10 +562,10 @@ static void guesses_name_the_other_one(void **state)
 	envelop(&v, &f, 1, 2);
 	choice = to_backend(&v, &f);
 	previous = o.option[11];
-	pin(&f, choice, HF_PIN_GUESS);
+	pin(&f, choice, HF_PIN_TENTATIVE);
 	assert_int_equal(to_backend(&f, &f), choice);
 	assert_int_equal(o.option[11], previous);
-	pin(&f, previous, HF_PIN_GUESS);
+	pin(&f, previous, HF_PIN_TENTATIVE);
 	assert_int_equal(to_backend(&f, &f), previous);
 	assert_int_equal(o.option_words, 3);
 	assert_int_equal(o.option[11], choice);
@@ -698,7 +698,7 @@ static void doubtful_packets_are_passed_only_to_nodes_that_send_them_back(void *
 	flow(&tcp, 1000, HF_TCP_ACK);
 	digest = harness_digest(&tcp);
 	hf_flow_put((struct hf_flow_table){ h.flows, h.buckets }, digest,
-		    hf_pin_silenced(hf_pin(digest, STALE, HF_PIN_CLOSING)));
+		    hf_pin_as_silent(hf_pin(digest, STALE, HF_PIN_CLOSING)));
 	frame_flow(&udp, IPPROTO_UDP, CLIENT4, 1000, VIP4, 7, 0, 10);
 	h.bpf->bss->do_tables_differ[0] = true;
 	expect_sent(&tcp, &tcp, NODE2, SEND_BACK, 1);

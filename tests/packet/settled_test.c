@@ -381,7 +381,7 @@ static void nobody_is_tried_before_a_settled_home_that_returns_nothing(void **st
 	set_slots(A, B, A);
 	harness_set_host(&h, A, false, false);
 	assert_string_equal(path_from(1, HF_TCP_ACK), "a");
-	pin_as(A, HF_PIN_GUESS);
+	pin_as(A, HF_PIN_TENTATIVE);
 	assert_string_equal(path_of(&ack), "a");
 }
 

@@ -44,7 +44,7 @@ static struct harness h;
 static struct outer o;
 static struct hf_sharing sharing;
 static struct hf_sweeper sweeper;
-static struct hf_marks *marks;
+static struct hf_bucket_export_state *marks;
 static uint64_t counters[HF_SHARING_COUNTER_END];
 static int64_t now;
 static struct hf_held_packet held;

@@ -263,7 +263,7 @@ static void a_connection_has_one_token(void **state)
 		backend_of(&f);
 		cell = hf_flow_find((struct hf_flow_table){ h.flows, h.buckets },
 				    harness_digest(&f), &pin);
-		*cell = hf_pin_watched(pin);
+		*cell = hf_pin_armed(pin);
 		backend_of(&f);
 	}
 	assert_int_equal(count_pins(), 2);

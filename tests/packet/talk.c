@@ -30,7 +30,7 @@ static const char configuration[] =
 
 struct talk talk;
 const uint8_t talk_hop_key[16] = { 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16 };
-static struct hf_marks *marks;
+static struct hf_bucket_export_state *marks;
 static struct ring_buffer *host_ring, *node_ring;
 
 struct hf_address talk_address(const char *text)
@@ -241,5 +241,5 @@ void talk_node_hears(void)
 void talk_guess(const struct frame *f, const char *backend)
 {
 	hf_sharing_pin_tentative(&talk.sharing, harness_digest(f),
-				 harness_backend_id(&talk.node, "p", backend), HF_PIN_GUESS);
+				 harness_backend_id(&talk.node, "p", backend), HF_PIN_TENTATIVE);
 }

@@ -134,7 +134,8 @@ static void measure_lives(enum hf_pin_state state, bool is_of_version_2, int liv
 static void describe_pins(void)
 {
 	fprintf(out, "pin %llx, away %llx, buckets %u and %u\n", hf_pin(DIGEST, 0xbeef, 7),
-		HF_PIN_AWAY, hf_home_bucket(DIGEST, 1000000), hf_away_bucket(1000, DIGEST));
+		HF_PIN_IN_ALTERNATE, hf_primary_bucket(DIGEST, 1000000),
+		hf_alternate_bucket(1000, DIGEST));
 	for (enum hf_pin_state state = 1; state < HF_PIN_STATES; state++) {
 		int lives[IDLES];
 
@@ -145,7 +146,7 @@ static void describe_pins(void)
 			const uint64_t pin = (hf_pin(0, 1, state) & ~HF_PIN_IDLE_MASK) | idle;
 
 			fprintf(out, " %d%s/%x", lives[idle], hf_pin_is_firm(pin) ? "f" : "",
-				(uint8_t)hf_pin_after(pin, HF_TCP_ACK));
+				(uint8_t)hf_pin_after_packet(pin, HF_TCP_ACK));
 		}
 		fputc('\n', out);
 	}
@@ -154,22 +155,23 @@ static void describe_pins(void)
 static void describe_marks(void)
 {
 	static struct hf_bucket buckets[HF_PAGE_BUCKETS];
-	static struct hf_marks marks[HF_PAGE_BUCKETS];
+	static struct hf_bucket_export_state marks[HF_PAGE_BUCKETS];
 	uint64_t counters[HF_SHARING_COUNTER_END] = { 0 };
 	const enum hf_offer_kind kinds[] = { HF_OFFER_RECORD, HF_OFFER_EXCEPTION, HF_OFFER_REPLY };
 	struct hf_sharing sharing;
 
-	NAMED_FIELD(hf_marks, mark[1].print, "hf_marks.mark[1].print");
-	NAMED_FIELD(hf_marks, mark[1].when, "hf_marks.mark[1].when");
+	NAMED_FIELD(hf_bucket_export_state, cell[1].fingerprint, "hf_marks.mark[1].print");
+	NAMED_FIELD(hf_bucket_export_state, cell[1].when, "hf_marks.mark[1].when");
 	sharing = (struct hf_sharing){ buckets,		marks, counters,
 				       HF_PAGE_BUCKETS, NULL,  .context = NULL };
 	for (uint64_t i = 0; i < 3; i++) {
 		const uint64_t digest = i << 58;
-		const struct hf_marks *m = &marks[hf_home_bucket(digest, HF_PAGE_BUCKETS)];
+		const struct hf_bucket_export_state *m =
+			&marks[hf_primary_bucket(digest, HF_PAGE_BUCKETS)];
 
 		hf_sharing_offer(&sharing,
 				 &(struct hf_offer){ kinds[i], digest, 1, HF_PIN_ESTABLISHED, 0 });
-		fprintf(out, "mark %x %x\n", m->mark[0].print, m->mark[0].when);
+		fprintf(out, "mark %x %x\n", m->cell[0].fingerprint, m->cell[0].when);
 	}
 }
 

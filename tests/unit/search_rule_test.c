@@ -83,9 +83,9 @@ static struct hf_backend_facts backend_with(uint16_t id)
 static void choose_slot_and_pin(void)
 {
 	const uint16_t home = choose(&of_flow, HOME + 1), id = choose(&of_flow, OTHER + 1);
-	const uint64_t pins[] = { hf_pin(1, id, HF_PIN_GUESS),
+	const uint64_t pins[] = { hf_pin(1, id, HF_PIN_TENTATIVE),
 				  hf_pin(1, id, HF_PIN_ESTABLISHED) - HF_PIN_IDLE_NEW,
-				  hf_pin_silenced(hf_pin(1, id, HF_PIN_CLOSING)) };
+				  hf_pin_as_silent(hf_pin(1, id, HF_PIN_CLOSING)) };
 
 	f.slot = (struct hf_slot){ .backend = CHOICE, .home = home };
 	f.has_homes = home || choose(&of_flow, 2);
@@ -172,14 +172,14 @@ static void choose_node(void)
 	const bool has_rest = f.continues_tcp && !f.next.id;
 
 	f.peer = f.hops < 2 && choose(&of_node, 2) ? PEER : 0;
-	f.origin =
-		f.origin_wants_back && !f.peer && (!f.pin || hf_pin_is_spent(f.pin)) ? ORIGIN : 0;
+	f.origin = f.origin_wants_back && !f.peer && (!f.pin || hf_pin_is_obsolete(f.pin)) ? ORIGIN
+											   : 0;
 	f.has_unreachable_peer = f.hops < 2 && !f.peer && choose(&of_node, 2);
 	f.have_nodes_changed = choose(&of_node, 2);
 	f.is_backend = f.have_nodes_changed && choose(&of_node, 2);
 	f.is_lbnode_stalled = f.returned_by && choose(&of_node, 2);
 	f.has_search_just_failed = f.continues_tcp && f.hops && choose(&of_node, 2);
-	f.has_older_peers = !f.hops && hf_pin_is_spent(f.pin) && choose(&of_node, 2);
+	f.has_older_peers = !f.hops && hf_pin_is_obsolete(f.pin) && choose(&of_node, 2);
 	f.pin_was_returned = f.pin && f.returned_by && choose(&of_node, 2);
 	f.fits_tunnel = f.pin && !f.hops && !f.returned_by && choose(&of_node, 2);
 	f.scan.next = has_rest && f.returned_by && choose(&of_node, 2) ? STRANGER : 0;
@@ -260,7 +260,7 @@ static void check_pin(void)
 	require(step.pin == f.pin || (f.returned_by && f.returned_by == f.pinned.host),
 		"only its own backend changes a pin");
 	require(step.pin ? hf_pin_backend(step.pin) == hf_pin_backend(f.pin)
-			 : !f.pin || hf_pin_state(f.pin) == HF_PIN_GUESS,
+			 : !f.pin || hf_pin_state(f.pin) == HF_PIN_TENTATIVE,
 		"only a guess is removed, and no pin is redirected");
 	if (step.creates_pin || step.try_effect)
 		require(!f.is_reset && !f.is_stateless && !f.refuses_unknown,

@@ -177,7 +177,7 @@ static void a_hiding_home_does_not_end_the_search_in_a_fresh_slot(void **state)
 static void a_silent_pin_is_followed_if_lbhost_was_removed_there(void **state)
 {
 	(void)state;
-	f.pin = hf_pin_silenced(hf_pin(1, WEB2, HF_PIN_ESTABLISHED));
+	f.pin = hf_pin_as_silent(hf_pin(1, WEB2, HF_PIN_ESTABLISHED));
 	f.pinned = (struct hf_backend_facts){ .id = WEB2, .has_next_hop = true };
 	f.fits_tunnel = true;
 	assert_int_equal(take_step(), HF_SEARCH_TRY);
@@ -188,7 +188,7 @@ static void a_silent_pin_is_followed_if_lbhost_was_removed_there(void **state)
 static void a_pin_without_lbhost_does_not_wait_for_the_rest_of_the_pool(void **state)
 {
 	(void)state;
-	f.pin = hf_pin_silenced(hf_pin(1, WEB2, HF_PIN_ESTABLISHED));
+	f.pin = hf_pin_as_silent(hf_pin(1, WEB2, HF_PIN_ESTABLISHED));
 	f.pinned = (struct hf_backend_facts){ .id = WEB2, .has_next_hop = true };
 	f.fits_tunnel = true;
 	f.scan.next = WEB3 + 1;
@@ -202,7 +202,7 @@ static void a_pin_without_lbhost_does_not_wait_for_the_rest_of_the_pool(void **s
 static void a_denied_guess_gives_way_to_the_home(void **state)
 {
 	(void)state;
-	f.pin = hf_pin_watched(hf_pin(1, WEB2, HF_PIN_GUESS));
+	f.pin = hf_pin_armed(hf_pin(1, WEB2, HF_PIN_TENTATIVE));
 	f.pinned = with_lbhost(WEB2);
 	f.peer = 0;
 	/* This node's agent has just started. */

@@ -85,7 +85,7 @@ HF_INLINE void hf_on_syn_bypassing_pin(const struct hf_cached_flow *cached, __u6
 {
 	hf_history_remove(cached->flow_hash, hf_pin_backend(cached->pin));
 	hf_history_add(cached->flow_hash, hf_history_key_bypass(hf_pin_backend(cached->pin)));
-	hf_pin_swap(cell, cached->pin, hf_pin_silenced(cached->pin));
+	hf_pin_swap(cell, cached->pin, hf_pin_as_silent(cached->pin));
 }
 
 /* Carries out the decision for a whole packet of the flow in `r`, and changes its pin. Stores the

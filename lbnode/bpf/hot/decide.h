@@ -33,7 +33,7 @@ HF_INLINE bool hf_syn_may_replace_pin(__u64 pin, const struct hf_backend *backen
 				      enum hf_pool_member_state member_state)
 {
 	return member_state >= HF_IN_POOL_DOWN || backend->member_state == HF_IN_POOL_DOWN ||
-	       hf_pin_is_over(pin) ||
+	       hf_pin_is_closed(pin) ||
 	       (hf_pin_state(pin) == HF_PIN_EMBRYONIC && member_state != HF_IN_POOL_ACTIVE);
 }
 
@@ -81,9 +81,9 @@ HF_INLINE bool hf_pin_may_be_superseded(const struct hf_cached_flow *cached,
 	const struct hf_slot *slot;
 
 	if (HF_LIKELY((cached->pin & HF_PIN_IDLE_MASK) <= HF_PIN_IDLE_NEW &&
-		      !hf_pin_is_over(cached->pin)))
+		      !hf_pin_is_closed(cached->pin)))
 		return false;
-	if (hf_pin_is_spent(cached->pin))
+	if (hf_pin_is_obsolete(cached->pin))
 		return !service->has_server_ids;
 	if (hf_pool_mode_of(service) == HF_POOL_PINS_ALL || !hf_pin_may_be_stale(cached->pin))
 		return false;
@@ -163,7 +163,7 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_cached_flow *cached,
 									      : HF_IN_POOL_DOWN))) {
 		return hf_decide_if_backend_gone(cached, service, tcp_flags);
 	} else if (HF_UNLIKELY(service->has_server_ids) &&
-		   hf_pin_after(cached->pin, tcp_flags) != cached->pin) {
+		   hf_pin_after_packet(cached->pin, tcp_flags) != cached->pin) {
 		/* An MPTCP connection's first packets have its keys. For QUIC, the connection ID is
 		 * compared with the pin now and then. */
 		return HF_START_SEARCH;

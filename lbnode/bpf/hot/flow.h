@@ -286,7 +286,7 @@ HF_INLINE enum hf_pin_state hf_initial_pin_state(const struct hf_packet *p)
 		return HF_PIN_UDP_NEW;
 	if (hf_starts_flow(p))
 		return HF_PIN_EMBRYONIC;
-	return HF_PIN_GUESS;
+	return HF_PIN_TENTATIVE;
 }
 
 /* Bits: what a packet changes about its connection. Most packets change nothing. */
@@ -314,10 +314,10 @@ HF_INLINE void hf_count_connection(const struct hf_flow *f, __u16 backend, __u32
 	hf_add_conn_events(bpf_map_lookup_elem(&service_answers, &key), events);
 }
 
-/* Not static: the verifier looks at each of these once. They return an enum hf_inserted. */
+/* Not static: the verifier looks at each of these once. They return an enum hf_insert_result. */
 __attribute__((noinline)) int hf_force_insert_pin(__u64 flow_hash, __u64 pin)
 {
-	return hf_flow_squeeze_in(hf_get_flow_table(), flow_hash, pin, HF_PRICE_AWAKE);
+	return hf_flow_force_insert(hf_get_flow_table(), flow_hash, pin, HF_COST_ACTIVE);
 }
 
 __attribute__((noinline)) int hf_insert_pin(__u64 flow_hash, __u64 pin)
@@ -327,13 +327,13 @@ __attribute__((noinline)) int hf_insert_pin(__u64 flow_hash, __u64 pin)
 
 HF_INLINE void hf_put_pin(__u64 flow_hash, __u64 pin)
 {
-	enum hf_inserted inserted = hf_insert_pin(flow_hash, pin);
+	enum hf_insert_result inserted = hf_insert_pin(flow_hash, pin);
 
-	if (inserted == HF_INSERTED_NOT)
+	if (inserted == HF_INSERT_FAILED)
 		inserted = hf_force_insert_pin(flow_hash, pin);
 	if (inserted != HF_INSERTED)
-		hf_count(inserted == HF_INSERTED_NOT ? HF_COUNT_FLOWS_UNPINNED
-						     : HF_COUNT_PINS_DISPLACED);
+		hf_count(inserted == HF_INSERT_FAILED ? HF_COUNT_FLOWS_UNPINNED
+						      : HF_COUNT_PINS_DISPLACED);
 }
 
 HF_INLINE void hf_create_pin(struct hf_flow *f)
@@ -384,7 +384,7 @@ HF_INLINE void hf_pin_new_flow(struct hf_flow *f, __u64 *cell, __u64 old)
 		return;
 	}
 	pin = hf_pin(f->flow_hash, f->backend_id, hf_initial_pin_state(f->packet)) |
-	      (old & HF_PIN_AWAY);
+	      (old & HF_PIN_IN_ALTERNATE);
 	f->is_new = true;
 	hf_count(HF_COUNT_FLOWS_NEW);
 	if (hf_pin_state(pin) == HF_PIN_EMBRYONIC)
@@ -436,7 +436,7 @@ __attribute__((noinline)) int hf_request_early_export(__u64 flow_hash)
 /* If another CPU changes the pin first, that has refreshed it as well. */
 HF_INLINE void hf_refresh_pin(const struct hf_flow *f, __u64 *cell, __u64 pin)
 {
-	const __u64 next = hf_pin_after(pin, f->packet->tcp_flags);
+	const __u64 next = hf_pin_after_packet(pin, f->packet->tcp_flags);
 	__u32 events = 0;
 
 	if (HF_LIKELY(next == pin))
@@ -445,7 +445,7 @@ HF_INLINE void hf_refresh_pin(const struct hf_flow *f, __u64 *cell, __u64 pin)
 	if (hf_pin_state(pin) == HF_PIN_EMBRYONIC && hf_pin_state(next) != HF_PIN_EMBRYONIC &&
 	    hf_pin_state(next) != HF_PIN_RESET)
 		events |= HF_CONN_ANSWERED;
-	if (!hf_pin_is_over(pin) && hf_pin_is_over(next))
+	if (!hf_pin_is_closed(pin) && hf_pin_is_closed(next))
 		events |= HF_CONN_CLOSED;
 	if (!hf_pin_swap(cell, pin, next) || !events)
 		return;
@@ -457,11 +457,11 @@ HF_INLINE void hf_refresh_pin(const struct hf_flow *f, __u64 *cell, __u64 pin)
 /* A new flow needs its slot and both of its buckets. This fetches them at the same time. */
 HF_INLINE void hf_prefetch_new_flow(const struct hf_flow *f)
 {
-	const __u32 primary = hf_home_bucket(f->flow_hash, bucket_count);
+	const __u32 primary = hf_primary_bucket(f->flow_hash, bucket_count);
 	const struct hf_slot *slot;
 
-	hf_bucket_touch(hf_get_flow_table(), primary);
-	hf_bucket_touch(hf_get_flow_table(), hf_away_bucket(primary, f->flow_hash >> 8));
+	hf_bucket_prefetch(hf_get_flow_table(), primary);
+	hf_bucket_prefetch(hf_get_flow_table(), hf_alternate_bucket(primary, f->flow_hash >> 8));
 	slot = hf_find_slot(f->service, hf_chooser(f->flow_hash));
 	if (slot)
 		*(const volatile __u16 *)&slot->backend;

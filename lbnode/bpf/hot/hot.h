@@ -113,7 +113,7 @@ HF_INLINE struct hf_outcome hf_hot_apply_decision(struct hf_cached_flow *cached,
 		hf_prefetch_new_flow(f);
 	switch (hf_decide(cached, f, tcp_flags, family)) {
 	case HF_USE_PIN:
-		if (HF_LIKELY(!tcp_flags && hf_pin_after(cached->pin, 0) == cached->pin))
+		if (HF_LIKELY(!tcp_flags && hf_pin_after_packet(cached->pin, 0) == cached->pin))
 			return hf_go_on();
 		if (tcp_flags & HF_TCP_SYN)
 			return hf_to_general_path();

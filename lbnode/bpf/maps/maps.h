@@ -118,7 +118,7 @@ struct {
 	__uint(map_flags, BPF_F_MMAPABLE);
 	__uint(max_entries, 1);
 	__type(key, __u32);
-	__type(value, struct hf_marks);
+	__type(value, struct hf_bucket_export_state);
 } marks SEC(".maps");
 
 /* lbnode's counters, which are not per CPU. */

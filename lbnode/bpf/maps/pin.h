@@ -13,7 +13,7 @@
  * - The digest's upper half selects the home bucket, by a multiplication, so tables may have any
  *   number of pages. They have at least 2^16 buckets, so bucket and tag together hold bits 8..63 of
  *   the digest. Two flows share a pin with probability 2^-40 per comparison, and a pin can be
- *   turned back into its digest (hf_pin_digest).
+ *   turned back into its digest (hf_pin_flow_hash).
  * - If its home bucket is full, a pin goes to its away bucket in the same 4 KiB page, and gets the
  *   flag A. So a look-up reads a second cache line only if the first one lacks the pin. If both are
  *   full, a firm pin in its home bucket moves to its own away bucket. So a table that is two thirds
@@ -48,13 +48,13 @@ struct hf_bucket {
  * What lbnode knows of each cell of a bucket (lbnode/flows/core/sharing.h): which pin it last
  * reported to other nodes, and when. The data plane neither reads nor writes it.
  */
-struct hf_mark {
-	__u16 print; /* fingerprint of that pin */
+struct hf_export_state {
+	__u16 fingerprint; /* fingerprint of that pin */
 	__u16 when;
 };
 
-struct hf_marks {
-	struct hf_mark mark[HF_BUCKET_PINS];
+struct hf_bucket_export_state {
+	struct hf_export_state cell[HF_BUCKET_PINS];
 };
 
 /*
@@ -77,7 +77,7 @@ struct hf_marks {
 enum hf_pin_state {
 	HF_PIN_NONE = 0,
 	HF_PIN_EMBRYONIC,
-	HF_PIN_GUESS,
+	HF_PIN_TENTATIVE,
 	HF_PIN_ESTABLISHED,
 	HF_PIN_CLOSING,
 	HF_PIN_UDP_NEW,
@@ -88,15 +88,15 @@ enum hf_pin_state {
 
 #define HF_FIRM_STATES (1U << HF_PIN_ESTABLISHED | 1U << HF_PIN_CLOSING | 1U << HF_PIN_UDP)
 
-#define HF_PIN_AWAY	 0x10ULL
-#define HF_PIN_IDLE_MASK 0x0fULL
+#define HF_PIN_IN_ALTERNATE 0x10ULL
+#define HF_PIN_IDLE_MASK    0x0fULL
 /* A new pin starts at 1, and a packet writes only higher counts, which it sets to 0. So a pin at 0
  * has been seen again after a sweep, which tells a live flow from a single packet of a flood. */
-#define HF_PIN_IDLE_NEW	   1
-#define HF_PIN_IDLE_SILENT 2
-#define HF_PIN_IDLE_WEAK   8 /* from here on, pins in HF_FIRM_STATES are weak */
-#define HF_PIN_IDLE_GONE   15
-#define HF_FIRM_IDLES	   0xfdU /* a bit for each idle count: 0, and 2 to 7 */
+#define HF_PIN_IDLE_NEW	    1
+#define HF_PIN_IDLE_SILENT  2
+#define HF_PIN_IDLE_WEAK    8 /* from here on, pins in HF_FIRM_STATES are weak */
+#define HF_PIN_IDLE_EXPIRED 15
+#define HF_FIRM_IDLES	    0xfdU /* a bit for each idle count: 0, and 2 to 7 */
 
 HF_INLINE __u64 hf_pin(__u64 flow_hash, __u16 backend, enum hf_pin_state state)
 {
@@ -124,14 +124,14 @@ HF_INLINE __u64 hf_pin_with_state(__u64 pin, enum hf_pin_state state)
 	return (pin & ~0xe0ULL) | (__u64)state << 5;
 }
 
-/* Without branches, for hf_pin_price(). */
+/* Without branches, for hf_pin_eviction_cost(). */
 HF_INLINE bool hf_pin_is_firm(__u64 pin)
 {
 	return HF_FIRM_STATES >> hf_pin_state(pin) & HF_FIRM_IDLES >> (pin & HF_PIN_IDLE_MASK) & 1;
 }
 
 /* The pin with an idle count above 1, which the next packet changes, so that it can be noticed. */
-HF_INLINE __u64 hf_pin_watched(__u64 pin)
+HF_INLINE __u64 hf_pin_armed(__u64 pin)
 {
 	__u64 idle = pin & HF_PIN_IDLE_MASK;
 
@@ -152,13 +152,13 @@ HF_INLINE bool hf_pin_is_silent(__u64 pin)
 		!(HF_FIRM_STATES >> hf_pin_state(pin) & 1));
 }
 
-HF_INLINE __u64 hf_pin_silenced(__u64 pin)
+HF_INLINE __u64 hf_pin_as_silent(__u64 pin)
 {
-	return hf_pin_watched(pin) + !hf_pin_is_silent(hf_pin_watched(pin));
+	return hf_pin_armed(pin) + !hf_pin_is_silent(hf_pin_armed(pin));
 }
 
 /* The flow has probably ended, so a SYN begins another one. */
-HF_INLINE bool hf_pin_is_over(__u64 pin)
+HF_INLINE bool hf_pin_is_closed(__u64 pin)
 {
 	return hf_pin_state(pin) == HF_PIN_CLOSING || hf_pin_state(pin) == HF_PIN_RESET;
 }
@@ -166,28 +166,28 @@ HF_INLINE bool hf_pin_is_over(__u64 pin)
 /* Whether the pin's connection has ended, or never got past its SYN, and has been silent since. A
  * packet that continues a connection then probably belongs to a newer one. The first step of an
  * idle count may come at once, so it does not count for a SYN. */
-HF_INLINE bool hf_pin_is_spent(__u64 pin)
+HF_INLINE bool hf_pin_is_obsolete(__u64 pin)
 {
 	if (hf_pin_state(pin) == HF_PIN_EMBRYONIC)
 		return (pin & HF_PIN_IDLE_MASK) > HF_PIN_IDLE_SILENT;
-	return hf_pin_is_over(pin) && hf_pin_is_silent(pin);
+	return hf_pin_is_closed(pin) && hf_pin_is_silent(pin);
 }
 
 /* Whether backends are tried although the flow has this pin. */
-HF_INLINE bool hf_pin_needs_search(__u64 pin, bool is_backend_absent)
+HF_INLINE bool hf_pin_needs_search(__u64 pin, bool is_backend_unresponsive)
 {
-	return hf_pin_state(pin) == HF_PIN_GUESS || is_backend_absent;
+	return hf_pin_state(pin) == HF_PIN_TENTATIVE || is_backend_unresponsive;
 }
 
 /* Whether a newer connection from the same port may have begun at another node. */
 HF_INLINE bool hf_pin_may_be_stale(__u64 pin)
 {
-	return hf_pin_is_over(pin) ||
+	return hf_pin_is_closed(pin) ||
 	       (hf_pin_is_silent(pin) && hf_pin_state(pin) != HF_PIN_EMBRYONIC);
 }
 
 /* The digest's home bucket in a table of `buckets` buckets. */
-HF_INLINE __u32 hf_home_bucket(__u64 flow_hash, __u32 buckets)
+HF_INLINE __u32 hf_primary_bucket(__u64 flow_hash, __u32 buckets)
 {
 	__u64 product = (flow_hash >> 32) * buckets;
 
@@ -197,24 +197,24 @@ HF_INLINE __u32 hf_home_bucket(__u64 flow_hash, __u32 buckets)
 
 /* The distance is odd and below 64, so the away bucket is in the same page of 64 buckets, and its
  * own away bucket is the home bucket. */
-HF_INLINE __u32 hf_away_bucket(__u32 home, __u64 tag)
+HF_INLINE __u32 hf_alternate_bucket(__u32 primary, __u64 tag)
 {
-	return home ^ ((tag & (HF_PAGE_BUCKETS - 1)) | 1);
+	return primary ^ ((tag & (HF_PAGE_BUCKETS - 1)) | 1);
 }
 
 /* The upper half of the lowest digest that has this home bucket. */
-HF_INLINE __u64 hf_first_of_bucket(__u32 index, __u32 buckets)
+HF_INLINE __u64 hf_bucket_first_hash(__u32 index, __u32 buckets)
 {
 	return (((__u64)index << 32) + buckets - 1) / buckets;
 }
 
 /* The digest of a pin in bucket `index`, except its lowest 8 bits, which are 0. At most 2^16 upper
  * halves have the same home bucket, and the tag holds the last 16 bits of the right one. */
-HF_INLINE __u64 hf_pin_digest(__u64 pin, __u32 index, __u32 buckets)
+HF_INLINE __u64 hf_pin_flow_hash(__u64 pin, __u32 index, __u32 buckets)
 {
 	__u64 tag = hf_pin_tag(pin);
-	__u32 home = pin & HF_PIN_AWAY ? hf_away_bucket(index, tag) : index;
-	__u64 first = hf_first_of_bucket(home, buckets);
+	__u32 primary = pin & HF_PIN_IN_ALTERNATE ? hf_alternate_bucket(index, tag) : index;
+	__u64 first = hf_bucket_first_hash(primary, buckets);
 	__u64 upper = first + (((tag >> 24) - first) & 0xffff);
 
 	return upper << 32 | (tag & 0xffffff) << 8;
@@ -223,7 +223,7 @@ HF_INLINE __u64 hf_pin_digest(__u64 pin, __u32 index, __u32 buckets)
 /* The pin after a packet of its flow. A SYN changes no state, since it may be forged. A silent pin
  * that changes its state becomes weak again: whoever forges a SYN can also forge an ACK a minute
  * later. */
-HF_INLINE __u64 hf_pin_after(__u64 pin, __u8 tcp_flags)
+HF_INLINE __u64 hf_pin_after_packet(__u64 pin, __u8 tcp_flags)
 {
 	enum hf_pin_state state = hf_pin_state(pin);
 

@@ -122,7 +122,7 @@ HF_INLINE struct hf_outcome hf_handle_icmp_error(hf_context *ctx, struct hf_pack
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	f.flow_hash = cached->flow_hash;
 	/* The pin is fetched while the source's rate is checked. */
-	hf_bucket_touch(hf_get_flow_table(), hf_home_bucket(f.flow_hash, bucket_count));
+	hf_bucket_prefetch(hf_get_flow_table(), hf_primary_bucket(f.flow_hash, bucket_count));
 	if (hf_source_exceeds_rate(f.packet->source, family, HF_LIMITED_ERRORS))
 		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);
 	return hf_forward_icmp_error(ctx, meta, &f, cached, &flow, family);

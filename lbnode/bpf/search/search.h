@@ -315,7 +315,7 @@ HF_INLINE bool hf_is_cut_off_from_owners(const struct hf_search_facts *f)
  * own pin is spent knows no better than an origin that wants the packet back. */
 HF_INLINE bool hf_distrusts_obsolete_pin(const struct hf_search_facts *f)
 {
-	if (!hf_pin_is_spent(f->pin) || !f->continues_tcp || f->kind != HF_KIND_WHOLE ||
+	if (!hf_pin_is_obsolete(f->pin) || !f->continues_tcp || f->kind != HF_KIND_WHOLE ||
 	    f->is_reset)
 		return false;
 	if (f->hops)
@@ -329,8 +329,8 @@ HF_INLINE bool hf_distrusts_pin(const struct hf_search_facts *f)
 	if (hf_distrusts_obsolete_pin(f))
 		return true;
 	/* A guess that was denied is weaker evidence than the slot's home. */
-	if (hf_pin_state(f->pin) == HF_PIN_GUESS && hf_can_deny(&f->pinned) && f->was_returned &&
-	    hf_can_deny(&f->home))
+	if (hf_pin_state(f->pin) == HF_PIN_TENTATIVE && hf_can_deny(&f->pinned) &&
+	    f->was_returned && hf_can_deny(&f->home))
 		return true;
 	if (!f->returned_by || !f->peer)
 		return false;
@@ -339,7 +339,7 @@ HF_INLINE bool hf_distrusts_pin(const struct hf_search_facts *f)
 	/* Without lbnode, no list corrects the pin, and tables may be outdated. If the socket is
 	 * only hidden, owners find it by a record, or at its home. */
 	return f->is_lbnode_stalled && (hf_is_returned_by_pinned(f) || f->pin_was_returned) &&
-	       (hf_pin_is_firm(f->pin) || hf_pin_is_over(f->pin) || f->pinned.id == f->slot.home);
+	       (hf_pin_is_firm(f->pin) || hf_pin_is_closed(f->pin) || f->pinned.id == f->slot.home);
 }
 
 /* Where nodes are backends, a node that is cut off takes its backend and its knowledge with it.
@@ -428,7 +428,7 @@ HF_INLINE bool hf_origin_wants_back(const struct hf_search_facts *f,
 		return true;
 	if (!step->pin)
 		return f->slot.home && f->slot.home != f->slot.backend && hf_has_slot_denied(f);
-	return !hf_pin_is_over(step->pin) &&
+	return !hf_pin_is_closed(step->pin) &&
 	       (f->pinned.id == f->slot.backend ||
 		(hf_can_deny(&f->choice) && (!f->slot.home || hf_can_deny(&f->home))));
 }

@@ -368,7 +368,7 @@ __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 		f->have_nodes_changed = hf_have_nodes_changed_for(service);
 	f->origin_wants_back = meta->origin_wants_back;
 	f->is_back_at_origin = c && meta->hops && meta->origin == c->self;
-	if (c && meta->origin_wants_back && !f->peer && (!pin || hf_pin_is_spent(pin)))
+	if (c && meta->origin_wants_back && !f->peer && (!pin || hf_pin_is_obsolete(pin)))
 		f->origin = hf_find_origin(c, meta);
 	if (f->continues_tcp)
 		hf_read_tcp_facts(f, meta, service);

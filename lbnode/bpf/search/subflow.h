@@ -54,7 +54,7 @@ HF_INLINE __u16 hf_connection_backend(const struct hf_service *service, __u64 co
 
 	if (!cell || !hf_find_pool_backend(service, hf_pin_backend(pin)))
 		return HF_NO_BACKEND;
-	next = hf_pin_after(pin, 0);
+	next = hf_pin_after_packet(pin, 0);
 	if (next != pin)
 		hf_pin_swap(cell, pin, next);
 	return hf_pin_backend(pin);
@@ -182,7 +182,7 @@ HF_INLINE struct hf_outcome hf_handle_subflow_syn(hf_context *ctx, struct hf_pac
 	if (is_pin_valid && !hf_drain_refuses_syn(f->service, old)) {
 		f->backend_id = hf_pin_backend(old);
 		/* The flow's next packet must come here as well, since it may have the keys. */
-		hf_pin_swap(cell, old, hf_pin_watched(old));
+		hf_pin_swap(cell, old, hf_pin_armed(old));
 		hf_record_handshake(f->flow_hash);
 	} else {
 		hf_select_and_pin(f, cell, old);
@@ -196,7 +196,7 @@ HF_INLINE struct hf_outcome hf_continue_subflow(hf_context *ctx, struct hf_packe
 {
 	__u64 result;
 
-	if (!cell || hf_pin_state(pin) == HF_PIN_GUESS)
+	if (!cell || hf_pin_state(pin) == HF_PIN_TENTATIVE)
 		return hf_hand_over(HF_IS_UNKNOWN);
 	f->backend_id = hf_pin_backend(pin);
 	result = hf_read_mptcp_option(ctx);

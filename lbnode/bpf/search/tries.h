@@ -44,7 +44,7 @@ HF_INLINE void hf_tries_fill(struct hf_tries *t, __u64 pin, const struct hf_slot
 			     const struct hf_extra_candidates *others, bool home_is_down)
 {
 	t->backend[HF_TRY_PINNED] =
-		hf_pin_state(pin) == HF_PIN_GUESS ? HF_NO_BACKEND : hf_pin_backend(pin);
+		hf_pin_state(pin) == HF_PIN_TENTATIVE ? HF_NO_BACKEND : hf_pin_backend(pin);
 	t->backend[HF_TRY_COOKIE] = others->cookie_backend;
 	t->backend[HF_TRY_SLOT_FIRST] = home_is_down ? slot->backend : slot->home;
 	t->backend[HF_TRY_SLOT_SECOND] = home_is_down ? slot->home : slot->backend;
@@ -104,9 +104,9 @@ __attribute__((noinline)) int hf_tries_next(const struct hf_tries *t, __u32 retu
  * Any other pin becomes silent, and better evidence can replace it (flows/core/arbiter.h). */
 HF_INLINE __u64 hf_pin_after_return(__u64 pin)
 {
-	if (hf_pin_state(pin) == HF_PIN_GUESS && (pin & HF_PIN_IDLE_MASK) == HF_PIN_IDLE_NEW)
+	if (hf_pin_state(pin) == HF_PIN_TENTATIVE && (pin & HF_PIN_IDLE_MASK) == HF_PIN_IDLE_NEW)
 		return 0;
-	return hf_pin_silenced(pin);
+	return hf_pin_as_silent(pin);
 }
 
 #endif

@@ -27,7 +27,7 @@ HF_INLINE void hf_send_query(const struct hf_packet_meta *meta, const struct hf_
 	q->chooser = meta->chooser;
 	q->pool = service->pool;
 	q->service = service->id;
-	q->state = meta->flow_protocol != IPPROTO_TCP ? HF_PIN_UDP_NEW : HF_PIN_GUESS;
+	q->state = meta->flow_protocol != IPPROTO_TCP ? HF_PIN_UDP_NEW : HF_PIN_TENTATIVE;
 	q->is_fragment = meta->kind == HF_KIND_FIRST_FRAGMENT;
 	q->is_join = hf_starts_flow(&meta->packet); /* other SYNs are never asked about */
 	bpf_ringbuf_submit(q, 0);
@@ -72,14 +72,14 @@ hf_target_later_fragment(hf_context *ctx, const struct hf_packet_meta *meta, str
 HF_INLINE void hf_target_by_pin(const struct hf_packet_meta *meta, __u64 *cell, __u64 pin,
 				struct hf_target *to)
 {
-	__u64 next = hf_pin_after(pin, meta->packet.tcp_flags);
+	__u64 next = hf_pin_after_packet(pin, meta->packet.tcp_flags);
 
 	if (meta->kind != HF_KIND_ICMP_ERROR && next != pin)
 		hf_pin_swap(cell, pin, next);
 	if (meta->hops)
 		hf_count(HF_COUNT_ENVELOPES_KNOWN);
 	to->backend = hf_pin_backend(pin);
-	to->is_tentative = hf_pin_state(pin) == HF_PIN_GUESS;
+	to->is_tentative = hf_pin_state(pin) == HF_PIN_TENTATIVE;
 }
 
 /*
@@ -142,7 +142,7 @@ HF_INLINE void hf_apply_try_effect(const struct hf_packet_meta *meta,
 	    effect == HF_TRY_AND_QUERY)
 		return;
 	hf_mark_pool_pin_range(&pin_ranges, meta->flow_hash, service->pool);
-	hf_put_pin(meta->flow_hash, hf_pin(meta->flow_hash, id, HF_PIN_GUESS));
+	hf_put_pin(meta->flow_hash, hf_pin(meta->flow_hash, id, HF_PIN_TENTATIVE));
 }
 
 HF_INLINE __u8 hf_final_ttl(const struct hf_search_step *step)

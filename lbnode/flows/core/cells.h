@@ -28,11 +28,12 @@ static inline struct hf_cell hf_cell_find(const struct hf_sharing *s, uint64_t f
 	return (struct hf_cell){ address, address ? pin : 0 };
 }
 
-static inline struct hf_mark *hf_cell_export_state(const struct hf_sharing *s, struct hf_cell cell)
+static inline struct hf_export_state *hf_cell_export_state(const struct hf_sharing *s,
+							   struct hf_cell cell)
 {
 	const uint64_t index = cell.address - &s->buckets[0].pin[0];
 
-	return &s->export_states[index / HF_BUCKET_PINS].mark[index % HF_BUCKET_PINS];
+	return &s->export_states[index / HF_BUCKET_PINS].cell[index % HF_BUCKET_PINS];
 }
 
 static inline struct hf_export_info hf_cell_get_info(const struct hf_sharing *s,
@@ -54,7 +55,7 @@ static inline void hf_cell_set_info(struct hf_sharing *s, struct hf_cell cell,
 /* Call it when the pin is removed. The next flow with its ports may get the same cell. */
 static inline void hf_cell_clear_info(struct hf_sharing *s, struct hf_cell cell)
 {
-	*hf_cell_export_state(s, cell) = (struct hf_mark){ 0 };
+	*hf_cell_export_state(s, cell) = (struct hf_export_state){ 0 };
 }
 
 /* Makes the pin silent, so that the next packet changes it. If a packet changes the pin at this
@@ -62,7 +63,7 @@ static inline void hf_cell_clear_info(struct hf_sharing *s, struct hf_cell cell)
 static inline void hf_cell_mark_silent(struct hf_cell cell)
 {
 	if (!hf_pin_is_silent(cell.pin))
-		hf_pin_swap(cell.address, cell.pin, hf_pin_silenced(cell.pin));
+		hf_pin_swap(cell.address, cell.pin, hf_pin_as_silent(cell.pin));
 }
 
 static inline uint64_t hf_pin_with_idle(uint64_t pin, uint64_t idle)

@@ -13,7 +13,7 @@
 /* Almost certainly differs from that of the pin that was in the same cell before. */
 static uint16_t fingerprint_of(uint64_t pin)
 {
-	return ((pin >> 8) * 0x9e3779b97f4a7c15ULL >> 48 | 1) ^ hf_pin_is_over(pin) << 1;
+	return ((pin >> 8) * 0x9e3779b97f4a7c15ULL >> 48 | 1) ^ hf_pin_is_closed(pin) << 1;
 }
 
 static uint16_t second_of(struct hf_ms now)
@@ -21,11 +21,12 @@ static uint16_t second_of(struct hf_ms now)
 	return now.ms / 1000 % WHEN_RANGE + 1;
 }
 
-struct hf_export_info hf_export_state_unpack(struct hf_mark packed, uint64_t pin, struct hf_ms now)
+struct hf_export_info hf_export_state_unpack(struct hf_export_state packed, uint64_t pin,
+					     struct hf_ms now)
 {
 	struct hf_export_info info = { .origin = HF_ORIGIN_LOCAL };
 
-	if (packed.print != fingerprint_of(pin))
+	if (packed.fingerprint != fingerprint_of(pin))
 		return (struct hf_export_info){ HF_ORIGIN_UNSEEN, .due = HF_DUE_FIRST };
 	if (packed.when >= WHEN_EXPIRED) {
 		info.has_expired = packed.when == WHEN_EXPIRED;
@@ -43,9 +44,10 @@ struct hf_export_info hf_export_state_unpack(struct hf_mark packed, uint64_t pin
 	return info;
 }
 
-struct hf_mark hf_export_state_pack(struct hf_export_info info, uint64_t pin, struct hf_ms now)
+struct hf_export_state hf_export_state_pack(struct hf_export_info info, uint64_t pin,
+					    struct hf_ms now)
 {
-	struct hf_mark packed = { .print = fingerprint_of(pin) };
+	struct hf_export_state packed = { .fingerprint = fingerprint_of(pin) };
 
 	if (info.has_expired)
 		packed.when = WHEN_EXPIRED;

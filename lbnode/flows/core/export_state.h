@@ -31,7 +31,9 @@ struct hf_export_info {
 };
 
 /* A mark is valid for one flow and one backend, and either before or after the flow's end. */
-struct hf_export_info hf_export_state_unpack(struct hf_mark packed, uint64_t pin, struct hf_ms now);
-struct hf_mark hf_export_state_pack(struct hf_export_info info, uint64_t pin, struct hf_ms now);
+struct hf_export_info hf_export_state_unpack(struct hf_export_state packed, uint64_t pin,
+					     struct hf_ms now);
+struct hf_export_state hf_export_state_pack(struct hf_export_info info, uint64_t pin,
+					    struct hf_ms now);
 
 #endif

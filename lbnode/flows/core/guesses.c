@@ -7,7 +7,7 @@ static bool ask_again(struct hf_guesses *g, const struct hf_flow_query *question
 	uint32_t at = (g->first + g->count) % HF_GUESSES;
 
 	/* A flood of ACKs must leave room for UDP. */
-	if (g->count >= (question->state == HF_PIN_GUESS ? HF_GUESSES / 2 : HF_GUESSES))
+	if (g->count >= (question->state == HF_PIN_TENTATIVE ? HF_GUESSES / 2 : HF_GUESSES))
 		return false;
 	g->count++;
 	g->guess[at].question = *question;

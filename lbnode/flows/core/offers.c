@@ -22,9 +22,9 @@ static enum hf_existing_pin classify_pin(const struct hf_sharing *s, struct hf_c
 	const enum hf_pin_state state = hf_pin_state(cell.pin);
 	const enum hf_pin_origin origin = hf_cell_get_info(s, cell).origin;
 
-	if (state == HF_PIN_GUESS || state == HF_PIN_UDP_NEW)
+	if (state == HF_PIN_TENTATIVE || state == HF_PIN_UDP_NEW)
 		return HF_EXISTING_TENTATIVE;
-	if (hf_pin_is_over(cell.pin))
+	if (hf_pin_is_closed(cell.pin))
 		return HF_EXISTING_CLOSED;
 	if (state == HF_PIN_EMBRYONIC)
 		return HF_EXISTING_OPENING;
@@ -74,10 +74,10 @@ static uint32_t count_replicas(const struct hf_sharing *s, uint32_t bucket)
 
 static bool has_space_for_replica(const struct hf_sharing *s, uint64_t flow_hash)
 {
-	uint32_t primary = hf_home_bucket(flow_hash, s->count);
+	uint32_t primary = hf_primary_bucket(flow_hash, s->count);
 	uint64_t tag = hf_pin_tag(hf_pin(flow_hash, 0, HF_PIN_NONE));
 
-	return count_replicas(s, primary) + count_replicas(s, hf_away_bucket(primary, tag)) <
+	return count_replicas(s, primary) + count_replicas(s, hf_alternate_bucket(primary, tag)) <
 	       REPLICAS_MAX;
 }
 
@@ -89,17 +89,18 @@ static bool write_offer(struct hf_sharing *s, const struct hf_offer *o, struct h
 	const uint64_t next = hf_pin_with_idle(hf_pin(o->flow_hash, o->backend, o->state),
 					       initial_state[o->kind].idle);
 
-	if (cell.address && !hf_pin_swap(cell.address, cell.pin, next | (cell.pin & HF_PIN_AWAY)))
+	if (cell.address &&
+	    !hf_pin_swap(cell.address, cell.pin, next | (cell.pin & HF_PIN_IN_ALTERNATE)))
 		return false;
 	if (!cell.address &&
 	    (origin != HF_ORIGIN_RECORD || has_space_for_replica(s, o->flow_hash)) &&
-	    hf_flow_put(hf_sharing_table(s), o->flow_hash, next) != HF_INSERTED_NOT)
+	    hf_flow_put(hf_sharing_table(s), o->flow_hash, next) != HF_INSERT_FAILED)
 		cell = hf_cell_find(s, o->flow_hash);
 	cell.pin = next;
 	if (cell.address)
 		hf_cell_set_info(s, cell, origin,
-				 hf_pin_is_over(next) ? HF_DUE_NOTHING
-						      : initial_state[o->kind].due);
+				 hf_pin_is_closed(next) ? HF_DUE_NOTHING
+							: initial_state[o->kind].due);
 	else
 		s->counters[HF_SHARING_RECORDS_NO_ROOM] += o->kind != HF_OFFER_TENTATIVE;
 	return cell.address;
@@ -265,7 +266,7 @@ void hf_sharing_on_reply(struct hf_sharing *s, const struct hf_record *record, b
 	s->counters[HF_SHARING_FLOWS_TOLD]++;
 	/* A half-closed connection may have no record, and this one is an earlier connection's. */
 	if (hf_record_is_end(record) &&
-	    hf_pin_is_over(hf_sharing_pin_of(s, hf_record_digest(record))))
+	    hf_pin_is_closed(hf_sharing_pin_of(s, hf_record_digest(record))))
 		return;
 	offer_record(s, was_guessed ? HF_OFFER_CORRECTION : HF_OFFER_REPLY, record);
 }

@@ -13,7 +13,7 @@
 
 /* The idle count of a kept pin that lasts for two more refreshes. Owners ignore the first refresh
  * of a flow that has become silent, because it is dated before the last one. */
-#define IDLE_EXPIRED (HF_PIN_IDLE_GONE - 9)
+#define IDLE_EXPIRED (HF_PIN_IDLE_EXPIRED - 9)
 
 _Static_assert(HF_PIN_STATES - 1 <= HF_RECORD_STATE, "a record has room for each state of a pin");
 _Static_assert(HF_RECORD_ENDS == (1 << HF_PIN_CLOSING | 1 << HF_PIN_RESET), "syncd knows them");
@@ -27,8 +27,8 @@ static struct hf_cell read_cell(const struct hf_sharing *s, uint32_t bucket, uin
 
 static uint64_t flow_hash_of_cell(const struct hf_sharing *s, struct hf_cell cell)
 {
-	return hf_pin_digest(cell.pin, (cell.address - &s->buckets[0].pin[0]) / HF_BUCKET_PINS,
-			     s->count);
+	return hf_pin_flow_hash(cell.pin, (cell.address - &s->buckets[0].pin[0]) / HF_BUCKET_PINS,
+				s->count);
 }
 
 static bool holds_exception(const struct hf_sharing *s, struct hf_cell cell)
@@ -46,7 +46,7 @@ static bool is_exportable(const struct hf_sharing *s, uint64_t pin)
 bool hf_sharing_is_replica(const struct hf_sharing *s, uint32_t bucket, uint32_t position,
 			   uint64_t pin)
 {
-	return hf_export_state_unpack(s->export_states[bucket].mark[position], pin, s->now)
+	return hf_export_state_unpack(s->export_states[bucket].cell[position], pin, s->now)
 		       .origin == HF_ORIGIN_RECORD;
 }
 
@@ -62,10 +62,11 @@ bool hf_sharing_is_counted_here(const struct hf_sharing *s, uint32_t bucket, uin
 {
 	const struct hf_cell cell = { &s->buckets[bucket].pin[position], pin };
 
-	if (hf_pin_is_over(pin))
+	if (hf_pin_is_closed(pin))
 		return false;
 	return !is_known_to_owners(s, cell) ||
-	       !hf_shard_in(&s->counted_elsewhere, hf_shard(hf_pin_digest(pin, bucket, s->count)));
+	       !hf_shard_in(&s->counted_elsewhere,
+			    hf_shard(hf_pin_flow_hash(pin, bucket, s->count)));
 }
 
 static bool export_pin(struct hf_sharing *s, struct hf_cell cell, bool is_urgent, struct hf_age age)
@@ -167,7 +168,7 @@ void hf_sharing_visit(struct hf_sharing *s, uint32_t bucket, uint32_t position, 
 	struct hf_export_info info;
 
 	s->now = now;
-	if (hf_pin_is_over(cell.pin))
+	if (hf_pin_is_closed(cell.pin))
 		visit_ended(s, cell, hf_cell_get_info(s, cell));
 	if (!is_exportable(s, cell.pin))
 		return;
@@ -190,7 +191,7 @@ void hf_sharing_nodes_changed(struct hf_sharing *s, struct hf_ms now)
 static bool is_refresh_overdue(const struct hf_sharing *s, struct hf_cell cell)
 {
 	return (cell.pin & HF_PIN_IDLE_MASK) >=
-	       (hf_cell_get_info(s, cell).has_expired ? HF_PIN_IDLE_GONE - 1 : HF_IDLE_OVERDUE);
+	       (hf_cell_get_info(s, cell).has_expired ? HF_PIN_IDLE_EXPIRED - 1 : HF_IDLE_OVERDUE);
 }
 
 /* The pin becomes weak, because its flow may have ended unseen. */
@@ -199,7 +200,7 @@ void hf_sharing_take_over(struct hf_sharing *s, uint32_t bucket, uint32_t positi
 	const struct hf_cell cell = read_cell(s, bucket, position);
 
 	if (s->now.ms >= s->takeover_deadline.ms || !is_refresh_overdue(s, cell) ||
-	    hf_pin_is_over(cell.pin) || !hf_sharing_is_replica(s, bucket, position, cell.pin) ||
+	    hf_pin_is_closed(cell.pin) || !hf_sharing_is_replica(s, bucket, position, cell.pin) ||
 	    !hf_shard_in(&s->owned, hf_shard(flow_hash_of_cell(s, cell))))
 		return;
 	if (hf_pin_swap(cell.address, cell.pin, hf_pin_with_idle(cell.pin, HF_PIN_IDLE_WEAK + 1)))
@@ -235,7 +236,7 @@ bool hf_sharing_postpone_export(struct hf_sharing *s, uint32_t bucket, uint32_t 
 
 	if (info.origin == HF_ORIGIN_UNSEEN)
 		info.postponed_passes = POSTPONED_PASSES;
-	if (!info.postponed_passes || hf_pin_is_over(cell.pin))
+	if (!info.postponed_passes || hf_pin_is_closed(cell.pin))
 		return false;
 	info.postponed_passes--;
 	*hf_cell_export_state(s, cell) = hf_export_state_pack(info, cell.pin, s->now);
@@ -278,14 +279,14 @@ bool hf_sharing_export_exceptions(struct hf_sharing *s, struct hf_ms now)
 /* The shard of the lowest digest that has this home bucket. */
 static uint32_t shard_of_bucket(const struct hf_sharing *s, uint32_t bucket)
 {
-	return hf_shard(hf_first_of_bucket(bucket, s->count) << 32);
+	return hf_shard(hf_bucket_first_hash(bucket, s->count) << 32);
 }
 
 static void mark_due_again(struct hf_sharing *s, struct hf_cell cell)
 {
 	struct hf_export_info info;
 
-	if (!cell.pin || hf_pin_is_over(cell.pin))
+	if (!cell.pin || hf_pin_is_closed(cell.pin))
 		return;
 	info = hf_cell_get_info(s, cell);
 	if (!info.due)
@@ -298,7 +299,7 @@ void hf_sharing_reexport(struct hf_sharing *s, const struct hf_shard_set *shards
 	for (uint32_t bucket = 0; bucket < s->count; bucket++) {
 		uint32_t page_end = bucket | (HF_PAGE_BUCKETS - 1);
 		uint32_t first = shard_of_bucket(s, bucket & ~(HF_PAGE_BUCKETS - 1));
-		uint32_t last = hf_shard((hf_first_of_bucket(page_end + 1, s->count) - 1) << 32);
+		uint32_t last = hf_shard((hf_bucket_first_hash(page_end + 1, s->count) - 1) << 32);
 
 		while (first <= last && !hf_shard_in(shards, first))
 			first++;
@@ -338,8 +339,8 @@ static void reopen_pin(const struct hf_sharing *s, struct hf_cell cell)
 {
 	if (!cell.address)
 		return;
-	if (hf_pin_state(cell.pin) == HF_PIN_GUESS ||
-	    (hf_pin_is_over(cell.pin) && hf_cell_get_info(s, cell).origin == HF_ORIGIN_RECORD))
+	if (hf_pin_state(cell.pin) == HF_PIN_TENTATIVE ||
+	    (hf_pin_is_closed(cell.pin) && hf_cell_get_info(s, cell).origin == HF_ORIGIN_RECORD))
 		hf_pin_swap(cell.address, cell.pin,
 			    hf_pin_with_state(cell.pin, HF_PIN_ESTABLISHED));
 }

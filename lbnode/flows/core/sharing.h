@@ -73,7 +73,7 @@ struct hf_deferred_record {
 /* The caller sets the fields up to `context`, and owns what they point to. The rest starts as 0. */
 struct hf_sharing {
 	struct hf_bucket *buckets;
-	struct hf_marks *export_states;
+	struct hf_bucket_export_state *export_states;
 	uint64_t *counters; /* HF_SHARING_COUNTER_END of them */
 	uint32_t count;	    /* of buckets, and of marks */
 	const struct hf_sharing_output *output;

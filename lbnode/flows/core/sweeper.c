@@ -113,9 +113,9 @@ static bool must_stay_tentative(const struct hf_sweeper *s,
 				const struct hf_sweep_callbacks *callbacks, struct pin_position at,
 				uint64_t pin)
 {
-	uint64_t flow_hash = hf_pin_digest(pin, at.bucket, s->count);
+	uint64_t flow_hash = hf_pin_flow_hash(pin, at.bucket, s->count);
 
-	return hf_pin_state(pin) == HF_PIN_GUESS && callbacks->must_stay_tentative &&
+	return hf_pin_state(pin) == HF_PIN_TENTATIVE && callbacks->must_stay_tentative &&
 	       callbacks->must_stay_tentative(callbacks->context, flow_hash, hf_pin_backend(pin));
 }
 
@@ -141,7 +141,7 @@ static int timeout_kind_of(const struct hf_sweeper *s, const struct hf_sweep_cal
  * new one. */
 static uint64_t raise_idle(const struct hf_sweeper *s, uint64_t pin, int kind)
 {
-	uint64_t idle = pin & HF_PIN_IDLE_MASK, end = HF_PIN_IDLE_GONE;
+	uint64_t idle = pin & HF_PIN_IDLE_MASK, end = HF_PIN_IDLE_EXPIRED;
 	uint32_t steps = s->steps[kind];
 
 	/* The visit must see that a packet has come for a kept pin. */
@@ -161,16 +161,16 @@ static uint64_t age_pin(const struct hf_sweeper *s, const struct hf_sweep_callba
 {
 	enum hf_pin_state state = hf_pin_state(pin);
 	uint64_t idle = pin & HF_PIN_IDLE_MASK;
-	bool is_unconfirmed = state == HF_PIN_GUESS || state == HF_PIN_UDP_NEW;
+	bool is_unconfirmed = state == HF_PIN_TENTATIVE || state == HF_PIN_UDP_NEW;
 	int kind = timeout_kind_of(s, callbacks, at, pin);
 	uint64_t next;
 
 	/* The next packet must change the pin, however long the steps of its timeout are. */
 	if (idle == HF_PIN_IDLE_NEW && (is_unconfirmed || has_split_idle_counts(state)))
-		return hf_pin_watched(pin);
+		return hf_pin_armed(pin);
 	/* Packets that came while a guess was doubtful don't confirm it later. */
 	if (idle == 0 && must_stay_tentative(s, callbacks, at, pin))
-		return hf_pin_watched(pin);
+		return hf_pin_armed(pin);
 	if (idle == 0 && is_unconfirmed)
 		pin = hf_pin_with_state(pin,
 					state == HF_PIN_UDP_NEW ? HF_PIN_UDP : HF_PIN_ESTABLISHED);

@@ -115,7 +115,7 @@ static bool may_be_from_pinning_pool(const struct hf_all_homes *homes, uint64_t 
 static void mark_unlisted(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin)
 {
 	const uint16_t backend = hf_pin_backend(pin);
-	const bool is_open = !hf_pin_is_over(pin);
+	const bool is_open = !hf_pin_is_closed(pin);
 
 	if (is_open && !may_be_from_pinning_pool(homes, flow_hash, backend)) {
 		mark_services(homes, flow_hash, backend, UINT32_MAX);
@@ -169,10 +169,11 @@ void hf_exceptions_visit(struct hf_all_homes *homes, struct hf_sharing *sharing,
 	bool is_listed = false; /* if it lives */
 
 	if (may_need_mark(homes, pin)) {
-		const uint64_t flow_hash = hf_pin_digest(pin, bucket, sharing->count);
+		const uint64_t flow_hash = hf_pin_flow_hash(pin, bucket, sharing->count);
 		const enum pin_kind kind = classify_pin(homes, flow_hash, hf_pin_backend(pin));
 
-		if (kind == PIN_IS_EXCEPTION || (kind == PIN_IS_REDUNDANT && !hf_pin_is_over(pin)))
+		if (kind == PIN_IS_EXCEPTION ||
+		    (kind == PIN_IS_REDUNDANT && !hf_pin_is_closed(pin)))
 			mark_pin(homes, flow_hash, pin);
 		if (kind == PIN_IS_REDUNDANT && hf_sharing_postpone_export(sharing, bucket, index))
 			return;

@@ -303,7 +303,7 @@ struct hf_backend hf_backend_entry(const struct hf_backend_record *record,
 
 _Static_assert((uint64_t)HF_BUCKET_PINS *HF_BUCKETS_MIN == HF_CONFIG_PINS_MIN &&
 		       HF_BUCKET_PINS * HF_PAGE_BUCKETS == HF_CONFIG_PINS_A_PAGE &&
-		       sizeof(__u64) + sizeof(struct hf_mark) == HF_CONFIG_PIN_BYTES &&
+		       sizeof(__u64) + sizeof(struct hf_export_state) == HF_CONFIG_PIN_BYTES &&
 		       3ULL * HF_CONFIG_FLOWS_MAX / 2 < (uint64_t)HF_BUCKET_PINS * HF_BUCKETS_MAX,
 	       "the configuration knows how large flow tables are");
 

@@ -57,9 +57,9 @@ void make_tuples(void)
 		sources[i] = htonl(source);
 		p = flow_of(i);
 		digest = digests[i] = hf_digest(&p, (struct hf_key){ 0, 0 });
-		if (hf_pin_digest(hf_pin(digest, 1, HF_PIN_ESTABLISHED),
-				  hf_home_bucket(digest, BUCKETS),
-				  BUCKETS) == (digest & HF_DIGEST_MASK))
+		if (hf_pin_flow_hash(hf_pin(digest, 1, HF_PIN_ESTABLISHED),
+				     hf_primary_bucket(digest, BUCKETS),
+				     BUCKETS) == (digest & HF_DIGEST_MASK))
 			hf_conn_list_add(&tuples,
 					 (struct hf_listed_conn){ digest >> 8, .idle_ms = i++ });
 	}

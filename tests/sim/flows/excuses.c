@@ -27,7 +27,7 @@ bool meets_guess(const struct client *c)
 	const enum hf_pin_state state =
 		hf_pin_state(n->state == NODE_OFF ? 0 : pin_of(n, c->tuple));
 
-	return state == HF_PIN_GUESS || state == HF_PIN_UDP_NEW;
+	return state == HF_PIN_TENTATIVE || state == HF_PIN_UDP_NEW;
 }
 
 /* A flow that is not established yet is counted here, too. */

@@ -100,7 +100,7 @@ enum node_state { NODE_OFF, NODE_UP, NODE_DRAINING };
 
 struct node {
 	struct xdp_maps maps;
-	struct hf_marks marks[BUCKETS];
+	struct hf_bucket_export_state marks[BUCKETS];
 	uint64_t counters[HF_SHARING_COUNTER_END];
 	const struct hf_config *node_config;
 	struct hf_backends *backends;

@@ -45,13 +45,13 @@ static void a_pin_holds_its_digest(void **state)
 		/* The ends of the range, too. */
 		uint64_t digest = i ? i == 1 ? ~0ULL : next_random(&seed) : 0;
 		uint64_t pin = hf_pin(digest, 0xabcd, HF_PIN_UDP), tag = hf_pin_tag(pin);
-		uint32_t buckets = sizes[i % 6], home = hf_home_bucket(digest, buckets);
-		uint32_t away = hf_away_bucket(home, tag);
+		uint32_t buckets = sizes[i % 6], home = hf_primary_bucket(digest, buckets);
+		uint32_t away = hf_alternate_bucket(home, tag);
 
 		assert_int_equal(hf_pin_backend(pin), 0xabcd);
 		assert_int_equal(hf_pin_state(pin), HF_PIN_UDP);
-		assert_int_equal(hf_pin_digest(pin, home, buckets), digest & ~0xffULL);
-		assert_int_equal(hf_pin_digest(pin | HF_PIN_AWAY, away, buckets),
+		assert_int_equal(hf_pin_flow_hash(pin, home, buckets), digest & ~0xffULL);
+		assert_int_equal(hf_pin_flow_hash(pin | HF_PIN_IN_ALTERNATE, away, buckets),
 				 digest & ~0xffULL);
 		assert_int_not_equal(away, home);
 		assert_int_equal(away / HF_PAGE_BUCKETS, home / HF_PAGE_BUCKETS);
@@ -69,7 +69,8 @@ static void old_tables_mean_the_same(void **state)
 		for (int i = 0; i < 1000; i++) {
 			uint64_t digest = next_random(&seed);
 
-			assert_int_equal(hf_home_bucket(digest, 1U << bits), digest >> (64 - bits));
+			assert_int_equal(hf_primary_bucket(digest, 1U << bits),
+					 digest >> (64 - bits));
 		}
 }
 
@@ -87,8 +88,8 @@ static void packets_move_a_pin_on(void **state)
 		{ HF_PIN_ESTABLISHED, HF_TCP_RST | HF_TCP_ACK, HF_PIN_RESET },
 		{ HF_PIN_RESET, HF_TCP_ACK, HF_PIN_ESTABLISHED },
 		{ HF_PIN_RESET, HF_TCP_SYN, HF_PIN_RESET },
-		{ HF_PIN_GUESS, HF_TCP_ACK, HF_PIN_GUESS },
-		{ HF_PIN_GUESS, HF_TCP_FIN | HF_TCP_ACK, HF_PIN_CLOSING },
+		{ HF_PIN_TENTATIVE, HF_TCP_ACK, HF_PIN_TENTATIVE },
+		{ HF_PIN_TENTATIVE, HF_TCP_FIN | HF_TCP_ACK, HF_PIN_CLOSING },
 		{ HF_PIN_ESTABLISHED, HF_TCP_ACK, HF_PIN_ESTABLISHED },
 		{ HF_PIN_ESTABLISHED, HF_TCP_SYN, HF_PIN_ESTABLISHED },
 		{ HF_PIN_ESTABLISHED, HF_TCP_FIN | HF_TCP_ACK, HF_PIN_CLOSING },
@@ -101,13 +102,13 @@ static void packets_move_a_pin_on(void **state)
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		uint64_t pin = hf_pin(1, 7, rows[i].from) + 4, after; /* idle for a while */
 
-		after = hf_pin_after(pin, rows[i].flags);
+		after = hf_pin_after_packet(pin, rows[i].flags);
 		assert_int_equal(hf_pin_state(after), rows[i].to);
 		assert_int_equal(hf_pin_backend(after), 7);
 		/* Packets of two different sweeps make it firm, but not those of a handshake. */
 		assert_int_equal(after & HF_PIN_IDLE_MASK, rows[i].to == rows[i].from ? 0 : 1);
 		/* What is fresh is not written again. */
-		assert_int_equal(hf_pin_after(after, rows[i].flags), after);
+		assert_int_equal(hf_pin_after_packet(after, rows[i].flags), after);
 	}
 }
 
@@ -124,10 +125,10 @@ static void set_idle(uint64_t digest, enum hf_pin_state state, uint64_t idle)
 static void fetch_next(uint64_t *ahead)
 {
 	const uint64_t digest = next_random(ahead);
-	const uint32_t home = hf_home_bucket(digest, table.count);
+	const uint32_t home = hf_primary_bucket(digest, table.count);
 
 	__builtin_prefetch(hf_flow_bucket(table, home));
-	__builtin_prefetch(hf_flow_bucket(table, hf_away_bucket(home, digest >> 8)));
+	__builtin_prefetch(hf_flow_bucket(table, hf_alternate_bucket(home, digest >> 8)));
 }
 
 static uint64_t look_ahead(uint64_t seed)
@@ -192,7 +193,7 @@ static void floods_displace_no_established_pin(void **state)
 		uint64_t digest = next_random(&seed);
 
 		hf_flow_put(table, digest,
-			    hf_pin(digest, 2, i % 2 ? HF_PIN_EMBRYONIC : HF_PIN_GUESS));
+			    hf_pin(digest, 2, i % 2 ? HF_PIN_EMBRYONIC : HF_PIN_TENTATIVE));
 	}
 	assert_int_equal(count_known(flows, 7), known);
 	free(table.buckets);
@@ -203,7 +204,7 @@ static void floods_displace_no_established_pin(void **state)
 static void another_size_costs_no_pin(void **state)
 {
 	const uint32_t buckets = 187520;
-	struct hf_marks *marks = calloc(buckets, sizeof(*marks));
+	struct hf_bucket_export_state *marks = calloc(buckets, sizeof(*marks));
 	struct hf_old_table old = { .count = HF_BUCKETS_MIN * 2 };
 	__u64 pin = 0, *cell;
 	uint64_t flows = fill_table(old.count, 3), known = count_known(flows, 3),
@@ -219,13 +220,13 @@ static void another_size_costs_no_pin(void **state)
 	cell = hf_flow_find(table, next_random(&(uint64_t){ 3 }), &pin);
 	assert_non_null(cell);
 	assert_int_equal(marks[(cell - (__u64 *)table.buckets) / 8]
-				 .mark[(cell - (__u64 *)table.buckets) % 8]
+				 .cell[(cell - (__u64 *)table.buckets) % 8]
 				 .when,
 			 0x505);
 	/* It has begun on the former program, and this one has met it in the middle. */
 	hf_flow_put((struct hf_flow_table){ old.buckets, old.count }, digest,
 		    hf_pin(digest, 9, HF_PIN_ESTABLISHED));
-	hf_flow_put(table, digest, hf_pin(digest, 8, HF_PIN_GUESS));
+	hf_flow_put(table, digest, hf_pin(digest, 8, HF_PIN_TENTATIVE));
 	hf_old_table_copy(&old, table, marks);
 	assert_non_null(hf_flow_find(table, digest, &pin));
 	assert_int_equal(hf_pin_backend(pin), 9);
@@ -243,34 +244,37 @@ static void the_longest_idle_gives_way_first(void **state)
 
 	(void)state;
 	make_table(buckets);
-	home = hf_flow_bucket(table, hf_home_bucket(newcomer, buckets));
-	away = hf_flow_bucket(table, hf_away_bucket(hf_home_bucket(newcomer, buckets), tag));
+	home = hf_flow_bucket(table, hf_primary_bucket(newcomer, buckets));
+	away = hf_flow_bucket(table,
+			      hf_alternate_bucket(hf_primary_bucket(newcomer, buckets), tag));
 	for (int i = 0; i < HF_BUCKET_PINS; i++) {
 		home->pin[i] = hf_pin(digest + (i << 9), 1, HF_PIN_EMBRYONIC);
 		away->pin[i] = hf_pin(digest + (i << 9), 1, HF_PIN_ESTABLISHED);
 	}
 	home->pin[5] += 8;
 	assert_int_equal(hf_flow_put(table, newcomer, hf_pin(newcomer, 3, HF_PIN_EMBRYONIC)),
-			 HF_INSERTED_DISPLACING);
+			 HF_INSERTED_EVICTING);
 	assert_int_equal(hf_pin_backend(home->pin[5]), 3);
 	/* An empty cell in the away bucket is better than anyone's place at home. */
 	away->pin[2] = 0;
 	newcomer += 1ULL << 20;
 	tag = newcomer >> 8;
-	away = hf_flow_bucket(table, hf_away_bucket(hf_home_bucket(newcomer, buckets), tag));
+	away = hf_flow_bucket(table,
+			      hf_alternate_bucket(hf_primary_bucket(newcomer, buckets), tag));
 	assert_int_equal(hf_flow_put(table, newcomer, hf_pin(newcomer, 4, HF_PIN_EMBRYONIC)),
 			 HF_INSERTED);
-	assert_true(away->pin[2] & HF_PIN_AWAY);
+	assert_true(away->pin[2] & HF_PIN_IN_ALTERNATE);
 	free(table.buckets);
 }
 
-static enum hf_inserted begin_flow(uint64_t digest)
+static enum hf_insert_result begin_flow(uint64_t digest)
 {
 	__u64 pin = hf_pin(digest, 3, HF_PIN_EMBRYONIC);
-	enum hf_inserted inserted = hf_flow_insert(table, digest, pin);
+	enum hf_insert_result inserted = hf_flow_insert(table, digest, pin);
 
-	return inserted == HF_INSERTED_NOT ? hf_flow_squeeze_in(table, digest, pin, HF_PRICE_AWAKE)
-					   : inserted;
+	return inserted == HF_INSERT_FAILED
+		       ? hf_flow_force_insert(table, digest, pin, HF_COST_ACTIVE)
+		       : inserted;
 }
 
 /* Where there is no other place, weak pins give way first, then those that have been silent for
@@ -286,23 +290,23 @@ static void full_tables_take_newcomers(void **state)
 			hf_flow_bucket(table, i)->pin[j] =
 				hf_pin((uint64_t)j << 9, 1, HF_PIN_ESTABLISHED) & ~HF_PIN_IDLE_MASK;
 	home = hf_flow_bucket(table, 0);
-	assert_int_equal(begin_flow(1 << 20), HF_INSERTED_NOT);
+	assert_int_equal(begin_flow(1 << 20), HF_INSERT_FAILED);
 	home->pin[2] |= 6;
 	home->pin[4] |= 7;
 	home->pin[6] |= HF_PIN_IDLE_WEAK;
-	assert_int_equal(begin_flow(1 << 20), HF_INSERTED_DISPLACING);
+	assert_int_equal(begin_flow(1 << 20), HF_INSERTED_EVICTING);
 	assert_int_equal(hf_pin_backend(home->pin[6]), 3);
 	/* A flood takes the place from itself. */
 	for (uint64_t i = 2; i < 100; i++)
-		assert_int_equal(begin_flow(i << 20), HF_INSERTED_DISPLACING);
+		assert_int_equal(begin_flow(i << 20), HF_INSERTED_EVICTING);
 	assert_int_equal(hf_pin_backend(home->pin[4]), 1);
 	set_idle(99 << 20, HF_PIN_ESTABLISHED, 0);
-	assert_int_equal(begin_flow(100 << 20), HF_INSERTED_DISPLACING);
+	assert_int_equal(begin_flow(100 << 20), HF_INSERTED_EVICTING);
 	assert_int_equal(hf_pin_backend(home->pin[4]), 3);
 	/* Records of others' flows take no firm pin's place. */
 	set_idle(100 << 20, HF_PIN_ESTABLISHED, 0);
 	assert_int_equal(hf_flow_put(table, 101 << 20, hf_pin(101 << 20, 3, HF_PIN_ESTABLISHED)),
-			 HF_INSERTED_NOT);
+			 HF_INSERT_FAILED);
 	assert_int_equal(hf_pin_backend(home->pin[2]), 1);
 	free(table.buckets);
 }
@@ -340,7 +344,7 @@ static void *play_cpu(void *argument)
 		}
 		if (hf_pin_backend(pin) != backend_of(digest))
 			race_mixed++;
-		hf_pin_swap(cell, pin, hf_pin_after(pin, flags));
+		hf_pin_swap(cell, pin, hf_pin_after_packet(pin, flags));
 	}
 	race_running--;
 	return NULL;

@@ -15,7 +15,7 @@
 #define NAME(b) (0xbe0000u + (b))
 
 static struct hf_bucket *buckets;
-static struct hf_marks *marks;
+static struct hf_bucket_export_state *marks;
 static uint64_t counters[HF_SHARING_COUNTER_END];
 static struct hf_sharing sharing;
 static struct hf_sweeper sweeper;
@@ -148,7 +148,7 @@ static uint64_t digest_of(uint64_t i)
 static __u64 *find(uint64_t digest)
 {
 	uint64_t tag = hf_pin_tag(hf_pin(digest, 0, HF_PIN_NONE));
-	struct hf_bucket *home = &buckets[hf_home_bucket(digest, BUCKETS)];
+	struct hf_bucket *home = &buckets[hf_primary_bucket(digest, BUCKETS)];
 
 	for (int i = 0; i < HF_BUCKET_PINS; i++)
 		if (home->pin[i] && hf_pin_tag(home->pin[i]) == tag)
@@ -158,7 +158,7 @@ static __u64 *find(uint64_t digest)
 
 static __u64 *put(uint64_t digest, enum hf_pin_state state, uint16_t to)
 {
-	__u64 *cell = &buckets[hf_home_bucket(digest, BUCKETS)].pin[0];
+	__u64 *cell = &buckets[hf_primary_bucket(digest, BUCKETS)].pin[0];
 
 	*cell = hf_pin(digest, to, state);
 	return cell;
@@ -166,7 +166,7 @@ static __u64 *put(uint64_t digest, enum hf_pin_state state, uint16_t to)
 
 static void packet(uint64_t digest)
 {
-	*find(digest) = hf_pin_after(*find(digest), HF_TCP_ACK);
+	*find(digest) = hf_pin_after_packet(*find(digest), HF_TCP_ACK);
 }
 
 static struct hf_record record(uint64_t digest, uint16_t to)
@@ -229,7 +229,7 @@ static void a_connection_with_the_pin_of_an_ended_one_is_shared_as_soon(void **s
 
 		sweep_for(2000);
 		assert_int_equal(exported_count, i + 1);
-		*cell = hf_pin_after(*cell, ends[i % 2]);
+		*cell = hf_pin_after_packet(*cell, ends[i % 2]);
 		sweep_for(1000);
 	}
 }
@@ -271,7 +271,7 @@ static void weak_pins_are_not_shared_in_a_crowd(void **state)
 
 	(void)state;
 	sharing.is_under_pressure = true;
-	*cell = hf_pin_after(*cell, HF_TCP_ACK);
+	*cell = hf_pin_after_packet(*cell, HF_TCP_ACK);
 	sweep_for(5000);
 	hf_sharing_tables_changed(&sharing);
 	hf_sharing_export_exceptions(&sharing, HF_MS(now));
@@ -306,7 +306,7 @@ static void what_is_not_established_is_not_shared(void **state)
 {
 	(void)state;
 	put(digest_of(1), HF_PIN_EMBRYONIC, BACKEND);
-	put(digest_of(2), HF_PIN_GUESS, BACKEND);
+	put(digest_of(2), HF_PIN_TENTATIVE, BACKEND);
 	put(digest_of(3), HF_PIN_UDP_NEW, BACKEND);
 	put(digest_of(4), HF_PIN_CLOSING, BACKEND);
 	sweep_for(5000);
@@ -443,7 +443,7 @@ static void records_leave_room_for_this_nodes_flows(void **state)
 
 		refused += hf_flow_insert(table, digest,
 					  hf_pin(digest, BACKEND, HF_PIN_ESTABLISHED)) ==
-			   HF_INSERTED_NOT;
+			   HF_INSERT_FAILED;
 	}
 	assert_in_range(refused, 0, pins / 8 / 20);
 }
@@ -510,9 +510,9 @@ static void what_is_asked_for_is_pinned(void **state)
 	sweep_for(2050);
 	assert_int_equal(exported_count, 1);
 	/* Nobody knows it: a guess, which what is heard later corrects. */
-	hf_sharing_pin_tentative(&sharing, digest_of(2), BACKEND, HF_PIN_GUESS);
-	assert_int_equal(hf_pin_state(*find(digest_of(2))), HF_PIN_GUESS);
-	hf_sharing_pin_tentative(&sharing, digest_of(1), BACKEND, HF_PIN_GUESS);
+	hf_sharing_pin_tentative(&sharing, digest_of(2), BACKEND, HF_PIN_TENTATIVE);
+	assert_int_equal(hf_pin_state(*find(digest_of(2))), HF_PIN_TENTATIVE);
+	hf_sharing_pin_tentative(&sharing, digest_of(1), BACKEND, HF_PIN_TENTATIVE);
 	assert_int_equal(hf_pin_backend(*find(digest_of(1))), OTHER);
 	r = record(digest_of(2), OTHER);
 	hf_sharing_on_reply(&sharing, &r, false);
@@ -524,7 +524,7 @@ static void what_is_asked_for_is_pinned(void **state)
 static void claims_put_right_what_is_not_sure(void **state)
 {
 	struct hf_record r = record(digest_of(2), BACKEND);
-	__u64 *cell = put(digest_of(1), HF_PIN_GUESS, BACKEND);
+	__u64 *cell = put(digest_of(1), HF_PIN_TENTATIVE, BACKEND);
 
 	(void)state;
 	hf_sharing_on_claim(&sharing, digest_of(1) | 0x5a, OTHER, HF_MS(now));
@@ -590,7 +590,7 @@ static void claims_change_nothing_that_is_sure(void **state)
 	/* Kept for others; and over, by a packet that came here. */
 	hf_sharing_import(&sharing, &r, HF_AGE(0));
 	cell = find(digest_of(1));
-	pin = *cell = hf_pin_after(*cell, HF_TCP_FIN);
+	pin = *cell = hf_pin_after_packet(*cell, HF_TCP_FIN);
 	hf_sharing_on_claim(&sharing, digest_of(1), OTHER, HF_MS(now));
 	assert_int_equal(*cell, pin);
 	assert_int_equal(counters[HF_SHARING_CLAIMS_REFUSED], 6);
@@ -659,7 +659,7 @@ static void an_end_is_shared_once_and_a_half_closed_connection_is_refreshed(void
 	sharing.exports_ends = true;
 	put(digest_of(2), HF_PIN_CLOSING, BACKEND); /* no other node knows it */
 	sweep_for(5000);
-	*cell = hf_pin_after(*cell, HF_TCP_FIN);
+	*cell = hf_pin_after_packet(*cell, HF_TCP_FIN);
 	sweep_for(2 * HF_REFRESH_MS);
 	assert_int_equal(exported_count, 2);
 	assert_true(hf_record_is_end(&exported[1]));

@@ -79,7 +79,7 @@ static __u64 *put_firm(int bucket, enum hf_pin_state state)
 /* What the data plane does with a packet of the flow. */
 static void packet(__u64 *pin)
 {
-	*pin = hf_pin_after(*pin, HF_TCP_ACK);
+	*pin = hf_pin_after_packet(*pin, HF_TCP_ACK);
 }
 
 static void idle_pins_live_as_long_as_their_timeout(void **state)
@@ -144,7 +144,7 @@ static void packets_keep_a_pin(void **state)
 
 static void only_what_lives_is_confirmed(void **state)
 {
-	__u64 *adopted = put(5, HF_PIN_GUESS, 1), *flood = put(6, HF_PIN_GUESS, 1);
+	__u64 *adopted = put(5, HF_PIN_TENTATIVE, 1), *flood = put(6, HF_PIN_TENTATIVE, 1);
 	__u64 *udp = put(7, HF_PIN_UDP_NEW, 1);
 
 	(void)state;
@@ -152,7 +152,7 @@ static void only_what_lives_is_confirmed(void **state)
 	packet(flood);
 	packet(flood);
 	sweep_for(20000);
-	assert_int_equal(hf_pin_state(*flood), HF_PIN_GUESS);
+	assert_int_equal(hf_pin_state(*flood), HF_PIN_TENTATIVE);
 	packet(adopted);
 	packet(udp);
 	sweep_for(4000);
@@ -163,7 +163,7 @@ static void only_what_lives_is_confirmed(void **state)
 /* Its backend may have been out of reach, and so could not return them. */
 static void packets_of_a_doubtful_guess_prove_nothing(void **state)
 {
-	__u64 *guess = put(5, HF_PIN_GUESS, 1);
+	__u64 *guess = put(5, HF_PIN_TENTATIVE, 1);
 
 	(void)state;
 	are_guesses_doubtful = true;
@@ -172,7 +172,7 @@ static void packets_of_a_doubtful_guess_prove_nothing(void **state)
 	sweep_for(1000);
 	are_guesses_doubtful = false;
 	sweep_for(2000);
-	assert_int_equal(hf_pin_state(*guess), HF_PIN_GUESS);
+	assert_int_equal(hf_pin_state(*guess), HF_PIN_TENTATIVE);
 	packet(guess);
 	sweep_for(1000);
 	assert_int_equal(hf_pin_state(*guess), HF_PIN_ESTABLISHED);
@@ -228,10 +228,10 @@ static void weak_pins_go_early_only_where_it_is_crowded(void **state)
 /* However rarely a flow speaks, and long its timeout: keepalives come every two hours. */
 static void rare_speakers_are_confirmed(void **state)
 {
-	__u64 *pin = put(5, HF_PIN_GUESS, 1);
+	__u64 *pin = put(5, HF_PIN_TENTATIVE, 1);
 
 	(void)state;
-	sweeper.timeout[HF_PIN_GUESS] = HF_MS(14400000);
+	sweeper.timeout[HF_PIN_TENTATIVE] = HF_MS(14400000);
 	sweep_for(2000);
 	packet(pin);
 	sweep_for(4000);

@@ -15,7 +15,7 @@ enum { HOME = 1, OTHER, THIRD, BACKEND_END };
 
 extern struct node {
 	struct hf_bucket buckets[HF_BUCKETS_MIN];
-	struct hf_marks marks[HF_BUCKETS_MIN];
+	struct hf_bucket_export_state marks[HF_BUCKETS_MIN];
 	uint64_t counters[HF_SHARING_COUNTER_END];
 	uint8_t modes[POOLS];
 	struct hf_pin_ranges ranges;

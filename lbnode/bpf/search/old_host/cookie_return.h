@@ -80,7 +80,8 @@ HF_INLINE struct hf_outcome hf_query_by_cookie(hf_context *ctx, struct hf_packet
 		hf_account_unknown(meta, service, meta->cookie_backend);
 		return hf_send_by_cookie(ctx, c, meta, backend);
 	}
-	hf_put_pin(meta->flow_hash, hf_pin(meta->flow_hash, meta->cookie_backend, HF_PIN_GUESS));
+	hf_put_pin(meta->flow_hash,
+		   hf_pin(meta->flow_hash, meta->cookie_backend, HF_PIN_TENTATIVE));
 	meta->may_have_pin = true;
 	return hf_hand_over(HF_IS_UNKNOWN);
 }
