@@ -133,9 +133,9 @@ int holdfast_sample(hf_context *ctx)
 
 	if (!meta)
 		return hf_verdict(ctx, XDP_ABORTED);
-	o.word = meta->outcome;
-	if (!is_repeated(meta) && hf_counted_as(o) == HF_COUNT_FORWARDED)
+	o.bits = meta->outcome;
+	if (!is_repeated(meta) && hf_outcome_counter(o) == HF_COUNT_FORWARDED)
 		sample_packet(ctx, is_new_flow);
 	bpf_tail_call_static(ctx, &next, 0);
-	return hf_verdict(ctx, hf_action(o));
+	return hf_verdict(ctx, hf_outcome_action(o));
 }

@@ -63,7 +63,7 @@ HF_INLINE __u64 find_raised(struct hf_outcome o)
 		*then = *now;
 		raised |= 1ULL << i;
 	}
-	if (hf_counted_as(o) != HF_COUNT_FORWARDED)
+	if (hf_outcome_counter(o) != HF_COUNT_FORWARDED)
 		raised &= ~(1ULL << HF_COUNT_FORWARDED);
 	/* The kernel reports later what it could not redirect. */
 	return raised & ~(1ULL << HF_COUNT_DROP_REDIRECT);
@@ -93,7 +93,7 @@ HF_INLINE bool is_wanted(const struct hf_packet *p, bool has_ports)
 /* Reads the frame. False: the filter excludes it. */
 HF_INLINE bool read_traced(hf_context *ctx, struct hf_traced *t, struct hf_outcome o)
 {
-	struct hf_reading inner = { .is_tunnel = hf_counted_as(o) == HF_COUNT_FORWARDED },
+	struct hf_reading inner = { .is_tunnel = hf_outcome_counter(o) == HF_COUNT_FORWARDED },
 			  outer = {};
 	bool is_ipv6, has_ports;
 	__be16 type = hf_glance_ethertype(ctx, &inner.at);
@@ -131,11 +131,11 @@ HF_INLINE void copy_head(hf_context *ctx, struct hf_traced *t)
  * filter names an address, since they include the output of the trace itself. */
 HF_INLINE bool is_left_out(struct hf_outcome o)
 {
-	enum xdp_action action = hf_action(o);
+	enum xdp_action action = hf_outcome_action(o);
 
 	if (filter.is_drops)
 		return action != XDP_DROP && action != XDP_ABORTED;
-	return action == XDP_PASS && hf_counted_as(o) != HF_COUNT_FORWARDED &&
+	return action == XDP_PASS && hf_outcome_counter(o) != HF_COUNT_FORWARDED &&
 	       !filter.client.family && !filter.vip.family;
 }
 
@@ -157,7 +157,7 @@ HF_INLINE void trace(hf_context *ctx, struct hf_outcome o)
 		return;
 	t->time = now;
 	t->counters = raised;
-	t->outcome = o.word;
+	t->outcome = o.bits;
 	t->ifindex = hf_arrived_on(ctx);
 	t->length = hf_frame_length(ctx);
 	copy_head(ctx, t);
@@ -178,7 +178,7 @@ int holdfast_trace(hf_context *ctx)
 	meta = bpf_map_lookup_elem(&seen, &zero);
 	if (!meta)
 		return hf_verdict(ctx, XDP_ABORTED);
-	o.word = meta->outcome;
+	o.bits = meta->outcome;
 	trace(ctx, o);
-	return hf_verdict(ctx, hf_action(o));
+	return hf_verdict(ctx, hf_outcome_action(o));
 }

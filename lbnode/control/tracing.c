@@ -102,7 +102,7 @@ static const char *const slot_reasons[] = {
 
 static const char *find_reason(const struct hf_traced *t, const struct hf_service *service)
 {
-	enum hf_counter counted = hf_counted_as((struct hf_outcome){ t->outcome });
+	enum hf_counter counted = hf_outcome_counter((struct hf_outcome){ t->outcome });
 
 	if (counted != HF_COUNT_FORWARDED)
 		return hf_counter_info[counted < HF_COUNTER_END ? counted : 0].text;
@@ -138,7 +138,7 @@ static enum hf_packet_fate find_fate(enum hf_counter counted)
 static void fill_way(const struct hf_forwarding *f, struct hf_traced *t, Holdfast__TracedPacket *to)
 {
 	const struct hf_packet *packet = &t->packet;
-	enum hf_counter counted = hf_counted_as((struct hf_outcome){ t->outcome });
+	enum hf_counter counted = hf_outcome_counter((struct hf_outcome){ t->outcome });
 	struct hf_address vip = { .family = packet->family }, end = { .family = 4 };
 	const struct hf_service *service;
 

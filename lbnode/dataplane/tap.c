@@ -38,7 +38,7 @@ int hf_tap_update(const struct hf_tap *tap)
 	int err = tap->sampler ? set_tail_call(tap->after_sampler, 0, tap->tracer) : 0;
 
 	if (!err)
-		err = set_tail_call(tap->data_plane->maps.uncommon, HF_IS_TRACED,
+		err = set_tail_call(tap->data_plane->maps.uncommon, HF_PROG_TRACE,
 				    tap->sampler ?: tap->tracer);
 	if (!err)
 		update_gate(tap);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The tap is the data plane's one tail call for programs that observe packets (bpf/uncommon.h).
+ * The tap is the data plane's one tail call for programs that observe packets (bpf/tail_calls.h).
  * The tracer and the sampler share it:
  *
  *	data plane --> sampler --> tracer

@@ -102,7 +102,7 @@ static void send_flow(const char *source, uint16_t port, const char *vip, uint16
 
 static enum xdp_action action_of(const struct hf_traced *t)
 {
-	return hf_action((struct hf_outcome){ t->outcome });
+	return hf_outcome_action((struct hf_outcome){ t->outcome });
 }
 
 static bool has_raised(const struct hf_traced *t, enum hf_counter counter)

@@ -9,7 +9,7 @@
  *
  *	eth0: tc --> holdfast-host ==> holdfast-node: tc --> eth0: tc
  *
- * Thus the programs of uncommon.h see the same packets in both hooks.
+ * Thus the programs of tail_calls.h see the same packets in both hooks.
  */
 #ifndef HF_LBNODE_BPF_HOOK_SEGMENTATION_H
 #define HF_LBNODE_BPF_HOOK_SEGMENTATION_H

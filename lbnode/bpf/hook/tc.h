@@ -125,9 +125,9 @@ __attribute__((noinline)) int hf_add_outer_to_csum(struct __sk_buff *skb, __u32 
 HF_INLINE struct hf_outcome hf_deliver_to_own_backend(struct __sk_buff *skb)
 {
 	if (HF_LIKELY(skb->ifindex != node_link_ifindex && skb->tc_index != HF_TC_STALE_OFFSETS))
-		return hf_end_by(XDP_PASS, HF_COUNT_FORWARDED);
+		return hf_final_outcome(XDP_PASS, HF_COUNT_FORWARDED);
 	bpf_redirect(backend_interface, BPF_F_INGRESS);
-	return hf_end_by(XDP_REDIRECT, HF_COUNT_FORWARDED);
+	return hf_final_outcome(XDP_REDIRECT, HF_COUNT_FORWARDED);
 }
 
 HF_INLINE struct hf_outcome hf_send_to_nexthop(struct __sk_buff *skb,
@@ -141,11 +141,11 @@ HF_INLINE struct hf_outcome hf_send_to_nexthop(struct __sk_buff *skb,
 		skb->cb[HF_CB_VLAN_TAG] = *(const __u32 *)&nexthop->vlan[0];
 	}
 	if (HF_LIKELY(ifindex == skb->ifindex))
-		return hf_end_by(XDP_TX, HF_COUNT_FORWARDED);
+		return hf_final_outcome(XDP_TX, HF_COUNT_FORWARDED);
 	if (ifindex & HF_OWN_BACKEND)
 		return hf_deliver_to_own_backend(skb);
 	bpf_redirect(ifindex, 0);
-	return hf_end_by(XDP_REDIRECT, HF_COUNT_FORWARDED);
+	return hf_final_outcome(XDP_REDIRECT, HF_COUNT_FORWARDED);
 }
 
 #endif

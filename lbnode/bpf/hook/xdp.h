@@ -72,15 +72,15 @@ HF_INLINE struct hf_outcome hf_send_to_nexthop(hf_context *ctx, const struct hf_
 
 	if (HF_LIKELY(ifindex == hf_arrived_on(ctx)) ||
 	    (nexthop->is_bond && hf_arrived_on_bond(ctx, ifindex)))
-		return hf_end_by(XDP_TX, HF_COUNT_FORWARDED);
+		return hf_final_outcome(XDP_TX, HF_COUNT_FORWARDED);
 	if (ifindex & HF_OWN_BACKEND)
-		return hf_end_by(XDP_PASS, HF_COUNT_FORWARDED);
+		return hf_final_outcome(XDP_PASS, HF_COUNT_FORWARDED);
 	if (bpf_redirect_map(&devices, ifindex, XDP_DROP) == XDP_REDIRECT)
-		return hf_end_by(XDP_REDIRECT, HF_COUNT_FORWARDED);
+		return hf_final_outcome(XDP_REDIRECT, HF_COUNT_FORWARDED);
 	if (!(ifindex & HF_BY_KERNEL))
 		return hf_drop(HF_COUNT_DROP_NO_NEXTHOP);
 	hf_count(HF_COUNT_BY_KERNEL);
-	return hf_end_by(XDP_PASS, HF_COUNT_FORWARDED);
+	return hf_final_outcome(XDP_PASS, HF_COUNT_FORWARDED);
 }
 
 #endif

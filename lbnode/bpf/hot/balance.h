@@ -102,7 +102,7 @@ HF_INLINE void hf_apply_decision(struct hf_flow *f, const struct hf_cached_flow 
 		if (cell && !hf_find_pool_backend(f->service, f->backend_id) &&
 		    hf_pin_swap(cell, cached->pin, 0))
 			f->backend_id = HF_NO_BACKEND;
-		f->fallback = hf_hand_over(HF_IS_UNKNOWN);
+		f->fallback = hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 	} else if (decision == HF_SELECT_NEW) {
 		hf_select_and_pin(f, cell, cached->pin);
 		if (cached->slot_state && f->is_new)
@@ -134,7 +134,8 @@ HF_INLINE struct hf_outcome hf_forward_to_backend(hf_context *ctx, const struct 
 
 	hf_account_to_service(f->service->id, f);
 	if (!backend)
-		return hf_goes_on(f->fallback) ? hf_reject_or_drop(f->service) : f->fallback;
+		return hf_should_continue(f->fallback) ? hf_reject_or_drop(f->service)
+						       : f->fallback;
 	hf_account_to_backend(f->backend_id, f);
 	in.ttl = f->goes_to_home ? HF_RETURN_TTL
 				 : hf_outer_ttl_for(f->service, backend, f->backend_id);

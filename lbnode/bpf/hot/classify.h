@@ -80,13 +80,13 @@ HF_INLINE enum hf_next_program hf_program_for_unknown(const struct hf_service *s
 	__u32 pool = service->pool;
 
 	if (service->has_server_ids && p->protocol == IPPROTO_UDP)
-		return HF_IS_NAMED;
+		return HF_PROG_QUIC;
 	if (service->has_server_ids && (has_pin || hf_starts_flow(p)))
-		return HF_IS_SUBFLOW;
+		return HF_PROG_SUBFLOW;
 	if (p->protocol != IPPROTO_TCP)
-		return HF_IS_UNKNOWN;
+		return HF_PROG_UNKNOWN;
 	format = bpf_map_lookup_elem(&cookie_formats, &pool);
-	return format && format->bits ? HF_HAS_COOKIE : HF_IS_UNKNOWN;
+	return format && format->bits ? HF_PROG_COOKIE : HF_PROG_UNKNOWN;
 }
 
 /* Hands over the packet in `s`, whose flow `f` is unknown. */
@@ -95,7 +95,8 @@ HF_INLINE struct hf_outcome hf_hand_over_unknown(struct hf_packet_meta *meta,
 {
 	hf_meta_set_flow(meta, f, &meta->packet, HF_KIND_WHOLE);
 	meta->may_have_pin = f->backend_id != HF_NO_BACKEND;
-	return hf_hand_over(hf_program_for_unknown(f->service, &meta->packet, meta->may_have_pin));
+	return hf_tail_call_or_drop(
+		hf_program_for_unknown(f->service, &meta->packet, meta->may_have_pin));
 }
 
 /* Finds the flow that the current packet belongs to, by the addresses, protocol and ports of

@@ -180,7 +180,7 @@ HF_INLINE bool hf_needs_no_pin(struct hf_cached_flow *cached, const struct hf_fl
 	const struct hf_service *service = f->service;
 	const struct hf_backend *choice;
 
-	if (!hf_goes_on(hf_validate_new_flow(f->table, &p)) ||
+	if (!hf_should_continue(hf_validate_new_flow(f->table, &p)) ||
 	    !(choice = hf_cache_backend(cached, id)))
 		return false;
 	cached->ttl = cached->slot_state ? HF_RETURN_TTL : 0;

@@ -347,7 +347,7 @@ HF_INLINE void hf_create_pin(struct hf_flow *f)
 	hf_put_pin(f->flow_hash, hf_pin(f->flow_hash, f->backend_id, state));
 }
 
-/* Checks a packet whose flow is about to be pinned. Returns HF_GOES_ON or a drop. No service uses
+/* Checks a packet whose flow is about to be pinned. Returns HF_CONTINUE or a drop. No service uses
  * the tunnels' port. */
 HF_INLINE struct hf_outcome hf_validate_new_flow(const struct hf_service_table *table,
 						 const struct hf_packet *p)
@@ -356,13 +356,14 @@ HF_INLINE struct hf_outcome hf_validate_new_flow(const struct hf_service_table *
 		return hf_drop(HF_COUNT_DROP_SOURCE);
 	if (hf_is_tunnel(p, HF_PARSED_FLOW))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	return hf_go_on();
+	return hf_continue();
 }
 
 /* What becomes of a whole packet that no backend can take. */
 HF_INLINE struct hf_outcome hf_reject_or_drop(const struct hf_service *service)
 {
-	return service->rejects ? hf_hand_over(HF_IS_REJECTED) : hf_drop(HF_COUNT_DROP_NO_BACKEND);
+	return service->rejects ? hf_tail_call_or_drop(HF_PROG_REJECT)
+				: hf_drop(HF_COUNT_DROP_NO_BACKEND);
 }
 
 /* A connection that begins by a pin must go on by it, in a settled slot too. */
@@ -402,7 +403,7 @@ HF_INLINE void hf_select_and_pin(struct hf_flow *f, __u64 *cell, __u64 old)
 
 	f->backend_id = HF_NO_BACKEND;
 	f->fallback = hf_validate_new_flow(f->table, p);
-	if (!hf_goes_on(f->fallback) || (f->service->is_draining && is_start))
+	if (!hf_should_continue(f->fallback) || (f->service->is_draining && is_start))
 		return;
 	chooser = hf_chooser_of(f->service, p, f->flow_hash);
 	f->backend_id = is_start ? hf_backend_for_new_flow(f->service, chooser, p->destination_port)

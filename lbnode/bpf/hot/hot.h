@@ -13,7 +13,7 @@
 #define HF_LBNODE_BPF_HOT_H
 
 #include "lbnode/bpf/hot/classify.h"
-#include "lbnode/bpf/uncommon.h"
+#include "lbnode/bpf/tail_calls.h"
 #include "lbnode/bpf/other/vip_probe_types.h"
 #include "lib/packet/plain.h"
 
@@ -38,7 +38,7 @@ HF_INLINE bool hf_has_syn_fin_or_rst(struct hf_packed_fields fields)
 
 HF_INLINE struct hf_outcome hf_to_general_path(void)
 {
-	return hf_look_closer(HF_IS_NOT_HOT);
+	return hf_tail_call_or_pass(HF_PROG_GENERAL);
 }
 
 /* Hands over a packet of a flow that has no pin. */
@@ -102,7 +102,7 @@ __attribute__((noinline)) int hf_hot_refresh_pin(const struct hf_cached_flow *ca
 	return 0;
 }
 
-/* Returns HF_GOES_ON if the packet goes to r->backend. `tcp_flags` is 0 without SYN, FIN or RST: a
+/* Returns HF_CONTINUE if the packet goes to r->backend. `tcp_flags` is 0 without SYN, FIN or RST: a
  * constant, so that these packets get shorter code of their own. */
 HF_INLINE struct hf_outcome hf_hot_apply_decision(struct hf_cached_flow *cached,
 						  struct hf_packed_fields fields, struct hf_flow *f,
@@ -114,23 +114,23 @@ HF_INLINE struct hf_outcome hf_hot_apply_decision(struct hf_cached_flow *cached,
 	switch (hf_decide(cached, f, tcp_flags, family)) {
 	case HF_USE_PIN:
 		if (HF_LIKELY(!tcp_flags && hf_pin_after_packet(cached->pin, 0) == cached->pin))
-			return hf_go_on();
+			return hf_continue();
 		if (tcp_flags & HF_TCP_SYN)
 			return hf_to_general_path();
 		cached->epoch = 0;
 		hf_hot_refresh_pin(cached, f->service, tcp_flags);
-		return hf_go_on();
+		return hf_continue();
 	case HF_SELECT_NEW:
 		cached->epoch = 0;
 		return hf_hot_select_and_pin(cached, f->table, f->service, tcp_flags)
-			       ? hf_go_on()
+			       ? hf_continue()
 			       : hf_to_general_path();
 	case HF_USE_SLOT:
 		if (cached->bucket != HF_NO_BUCKET)
 			return hf_to_general_path(); /* its next packet is decided otherwise */
 		if (tcp_flags && cached->slot_state)
 			hf_count_unpinned(cached, tcp_flags);
-		return hf_go_on();
+		return hf_continue();
 	case HF_START_SEARCH:
 		return cached->bucket == HF_NO_BUCKET
 			       ? hf_hot_hand_over_unknown(cached, fields, f, family)
@@ -140,7 +140,7 @@ HF_INLINE struct hf_outcome hf_hot_apply_decision(struct hf_cached_flow *cached,
 	}
 }
 
-/* Sets f->service, and returns HF_GOES_ON if the hot path handles its packets. */
+/* Sets f->service, and returns HF_CONTINUE if the hot path handles its packets. */
 HF_INLINE struct hf_outcome hf_hot_find_service(const struct hf_cached_flow *cached,
 						struct hf_flow *f, const struct hf_packet *p)
 {
@@ -157,10 +157,10 @@ HF_INLINE struct hf_outcome hf_hot_find_service(const struct hf_cached_flow *cac
 				       ? hf_to_general_path()
 				       : hf_handle_no_service(f->table, &flow);
 	}
-	return HF_LIKELY(!hf_has_filter(f->service)) ? hf_go_on() : hf_to_general_path();
+	return HF_LIKELY(!hf_has_filter(f->service)) ? hf_continue() : hf_to_general_path();
 }
 
-/* Decides where a packet of the flow in `r` goes, and notes that there. Returns HF_GOES_ON if it
+/* Decides where a packet of the flow in `r` goes, and notes that there. Returns HF_CONTINUE if it
  * did. */
 HF_INLINE struct hf_outcome hf_hot_decide(struct hf_cached_flow *cached,
 					  struct hf_packed_fields fields, const struct hf_packet *p)
@@ -169,7 +169,7 @@ HF_INLINE struct hf_outcome hf_hot_decide(struct hf_cached_flow *cached,
 	struct hf_flow f = { .table = hf_active_services() };
 	struct hf_outcome o = hf_hot_find_service(cached, &f, p);
 
-	if (!HF_LIKELY(hf_goes_on(o))) {
+	if (!HF_LIKELY(hf_should_continue(o))) {
 		cached->family = 0; /* it has no digest */
 		return o;
 	}
@@ -179,7 +179,7 @@ HF_INLINE struct hf_outcome hf_hot_decide(struct hf_cached_flow *cached,
 		o = hf_hot_apply_decision(cached, fields, &f, fields.bits >> 24, p->family);
 	else if (!hf_decide_if_settled(cached, &f, p))
 		o = hf_hot_apply_decision(cached, fields, &f, 0, p->family);
-	if (!hf_goes_on(o))
+	if (!hf_should_continue(o))
 		cached->epoch = 0;
 	return o;
 }
@@ -196,7 +196,7 @@ HF_INLINE struct hf_outcome hf_hot_lookup(struct hf_flow_cache *cache, const str
 	if (!HF_LIKELY(hf_cache_matches(*cached, p)))
 		hf_cache_set_key(*cached, p);
 	else if (HF_LIKELY(!hf_has_syn_fin_or_rst(*fields) && hf_cache_is_valid(*cached)))
-		return hf_go_on();
+		return hf_continue();
 	return hf_hot_decide(*cached, *fields, p);
 }
 
@@ -285,7 +285,7 @@ HF_INLINE struct hf_outcome hf_hot_on_send_failure(const struct hf_cached_flow *
 HF_INLINE bool hf_is_relevant_to_trace(const struct hf_cached_flow *cached,
 				       struct hf_packed_fields fields, struct hf_outcome o)
 {
-	if (!cached->epoch || hf_has_syn_fin_or_rst(fields) || hf_action(o) < XDP_TX)
+	if (!cached->epoch || hf_has_syn_fin_or_rst(fields) || hf_outcome_action(o) < XDP_TX)
 		return true;
 	if (tracing.address && tracing.address != cached->source[0] + cached->source[1] &&
 	    tracing.address != cached->destination[0] + cached->destination[1])
@@ -308,7 +308,7 @@ HF_INLINE int hf_run_hot_path(hf_context *ctx)
 	void *l3 = hf_parse_ethernet(&p, data, end, &protocol);
 
 	if (!l3 || !cache)
-		return hf_finish(ctx, hf_pass());
+		return hf_count_and_return(ctx, hf_pass());
 	if (HF_LIKELY(protocol == bpf_htons(ETH_P_IP))) {
 		if (HF_LIKELY(hf_parse_plain_ipv4(&p, l3, end, hf_bytes_beyond(ctx)) ==
 			      HF_PARSED_FLOW))
@@ -318,14 +318,14 @@ HF_INLINE int hf_run_hot_path(hf_context *ctx)
 			      HF_PARSED_FLOW))
 			result = hf_hot_lookup(cache, &p, &cached, &fields);
 	}
-	if (!HF_LIKELY(hf_goes_on(result)))
-		return hf_end(ctx, result);
+	if (!HF_LIKELY(hf_should_continue(result)))
+		return hf_apply_outcome(ctx, result);
 	nexthop = hf_hot_encapsulate(ctx, cached, fields);
 	if (!HF_LIKELY(nexthop))
-		return hf_end(ctx, hf_hot_on_send_failure(cached, fields));
+		return hf_apply_outcome(ctx, hf_hot_on_send_failure(cached, fields));
 	hf_hot_account(cached, fields);
 	result = hf_send_to_nexthop(ctx, nexthop);
-	result.word |= cached->slot_state << 16;
+	result.bits |= cached->slot_state << 16;
 	return hf_count_and_trace(ctx, result,
 				  HF_UNLIKELY(tracing.is_on) &&
 					  hf_is_relevant_to_trace(cached, fields, result));

@@ -38,7 +38,7 @@ HF_INLINE bool hf_write_tunnel(hf_context *ctx, const struct hf_inner_info *in,
 	return true;
 }
 
-/* Sends the packet through the tunnel to a backend or node. If this returns HF_IS_TOO_BIG, the
+/* Sends the packet through the tunnel to a backend or node. If this returns HF_PROG_TOO_BIG, the
  * packet is unchanged. `encapsulation`: the backend's, or GUE over the same family. `option` is
  * read only if in->option_words is not 0. */
 HF_INLINE struct hf_outcome hf_transmit(hf_context *ctx, const struct hf_inner_info *in,
@@ -52,7 +52,7 @@ HF_INLINE struct hf_outcome hf_transmit(hf_context *ctx, const struct hf_inner_i
 	if (!nexthop || !nexthop->ifindex)
 		return hf_drop(HF_COUNT_DROP_NO_NEXTHOP);
 	if (hf_wire_length(ctx, in->length) + outer_len > nexthop->mtu)
-		return hf_tell_too_big(nexthop->mtu > outer_len ? nexthop->mtu - outer_len : 1);
+		return hf_too_big_outcome(nexthop->mtu > outer_len ? nexthop->mtu - outer_len : 1);
 	if (!hf_make_headroom(ctx, in->l2_length, nexthop, encapsulation, outer_len) ||
 	    !hf_write_tunnel(ctx, in, backend, nexthop, encapsulation, option))
 		return hf_drop(HF_COUNT_DROP_INTERNAL);

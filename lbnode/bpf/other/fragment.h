@@ -76,7 +76,7 @@ HF_INLINE struct hf_outcome hf_hold_packet(hf_context *ctx, const struct hf_pack
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	}
 	bpf_ringbuf_submit(h, 0);
-	return hf_end_by(XDP_DROP, held_counter);
+	return hf_final_outcome(XDP_DROP, held_counter);
 }
 
 HF_INLINE void hf_store_datagram(const struct hf_packet_meta *meta, struct hf_datagram_entry entry)
@@ -113,7 +113,7 @@ HF_INLINE struct hf_outcome hf_handle_first_fragment(hf_context *ctx, struct hf_
 	if (hf_is_tunnel(&meta->packet, parsed))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	if (hf_classify_flow(&meta->packet, HF_KIND_FIRST_FRAGMENT))
-		return hf_hand_over(HF_IS_UNKNOWN);
+		return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 	if (drops_other_ports)
 		return hf_drop(HF_COUNT_DROP_NO_SERVICE);
 	/* The kernel gets the rest, too. */
@@ -145,7 +145,7 @@ HF_INLINE struct hf_outcome hf_handle_later_fragment(hf_context *ctx, struct hf_
 		return hf_drop(HF_COUNT_DROP_FRAGMENT);
 	if (!entry || entry->split_length || entry->peer) {
 		hf_meta_set_later_fragment(meta);
-		return hf_hand_over(HF_IS_UNKNOWN);
+		return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 	}
 	return entry->backend ? hf_forward_fragment(ctx, meta, entry) : hf_pass();
 }

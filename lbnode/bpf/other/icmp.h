@@ -60,7 +60,7 @@ HF_INLINE struct hf_outcome hf_reply_to_echo(hf_context *ctx, const struct hf_pa
 		hf_write_echo4(p, ip, icmp);
 	else if (p->family == 6 && (ip = hf_bytes_at(hf_l3(p, data), sizeof(struct ipv6hdr), end)))
 		hf_write_echo6(p, ip, icmp);
-	return hf_swap_macs(ctx) ? hf_end_by(XDP_TX, HF_COUNT_ECHO_ANSWERED)
+	return hf_swap_macs(ctx) ? hf_final_outcome(XDP_TX, HF_COUNT_ECHO_ANSWERED)
 				 : hf_drop(HF_COUNT_DROP_INTERNAL);
 }
 
@@ -83,7 +83,7 @@ HF_INLINE struct hf_outcome hf_forward_icmp_error(hf_context *ctx, struct hf_pac
 		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);
 	if (!is_known) {
 		hf_meta_set_flow(meta, f, flow, HF_KIND_ICMP_ERROR);
-		return hf_hand_over(HF_IS_UNKNOWN);
+		return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 	}
 	f->backend_id = cached->backend;
 	f->goes_to_home = cached->slot_state;

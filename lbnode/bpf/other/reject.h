@@ -144,7 +144,7 @@ HF_INLINE struct hf_outcome hf_reject(hf_context *ctx)
 			      p->l4_offset == (p->family == 4 ? sizeof(struct iphdr)
 							      : sizeof(struct ipv6hdr)) &&
 			      hf_reply_unreachable(ctx, p);
-	return has_replied ? hf_end_by(XDP_TX, HF_COUNT_REJECTED)
+	return has_replied ? hf_final_outcome(XDP_TX, HF_COUNT_REJECTED)
 			   : hf_drop(HF_COUNT_DROP_NO_BACKEND);
 }
 

@@ -174,12 +174,12 @@ HF_INLINE struct hf_outcome hf_handle_too_big(hf_context *ctx)
 	if ((is_fragmented && !hf_is_lbnode_stalled_for(HF_LBNODE_LATE_MS)) ||
 	    !hf_should_send_too_big(meta) ||
 	    hf_source_exceeds_rate(meta->packet.source, meta->packet.family, HF_LIMITED_REPLIES))
-		return hf_end_by(XDP_DROP,
-				 is_fragmented ? HF_COUNT_FRAGMENTED : HF_COUNT_DROP_TOO_BIG);
+		return hf_final_outcome(XDP_DROP, is_fragmented ? HF_COUNT_FRAGMENTED
+								: HF_COUNT_DROP_TOO_BIG);
 	if (is_fragmented)
 		hf_count(HF_COUNT_FRAGMENTED);
 	return hf_write_too_big(ctx, &meta->packet, meta->max_length)
-		       ? hf_end_by(XDP_TX, HF_COUNT_TOO_BIG_TOLD)
+		       ? hf_final_outcome(XDP_TX, HF_COUNT_TOO_BIG_TOLD)
 		       : hf_drop(HF_COUNT_DROP_INTERNAL);
 }
 

@@ -62,7 +62,7 @@ HF_INLINE struct hf_outcome hf_handle_cookie(hf_context *ctx)
 	backend = hf_find_backend(meta->cookie_backend);
 	if (backend && !backend->return_support && !meta->may_have_pin)
 		return hf_query_by_cookie(ctx, meta, service, backend);
-	return hf_hand_over(HF_IS_UNKNOWN);
+	return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 }
 
 #endif

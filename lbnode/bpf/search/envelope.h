@@ -39,7 +39,7 @@ HF_INLINE bool hf_is_envelope(hf_context *ctx, const struct hf_packet *p)
 	return udp && hf_envelope_ethertype(udp + sizeof(struct udphdr), udp + HF_GUE_BYTES);
 }
 
-/* Removes the envelope, and stores its header in *e. Returns HF_GOES_ON or a drop. */
+/* Removes the envelope, and stores its header in *e. Returns HF_CONTINUE or a drop. */
 HF_INLINE struct hf_outcome hf_remove_envelope(hf_context *ctx, const struct hf_packet *p,
 					       struct hf_envelope *e)
 {
@@ -57,7 +57,7 @@ HF_INLINE struct hf_outcome hf_remove_envelope(hf_context *ctx, const struct hf_
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
 	if (!hf_remove_tunnel(ctx, p->l2_length, p->l4_offset + bytes, ethertype))
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
-	return hf_go_on();
+	return hf_continue();
 }
 
 /* Not static: the verifier looks at it once, and not for each key. */
@@ -106,7 +106,7 @@ HF_INLINE struct hf_outcome hf_handle_envelope(hf_context *ctx, struct hf_packet
 				  meta->packet.family, (void *)(long)ctx->data_end);
 	struct hf_outcome removed = hf_remove_envelope(ctx, &meta->packet, &e);
 
-	if (!hf_goes_on(removed))
+	if (!hf_should_continue(removed))
 		return removed;
 	if (!hf_classify_packet(ctx, meta) || hf_envelope_flags(meta) != e.flags ||
 	    (e.hops == HF_HOPS_MAX && bpf_ntohl(e.origin) != c->self))
@@ -117,7 +117,7 @@ HF_INLINE struct hf_outcome hf_handle_envelope(hf_context *ctx, struct hf_packet
 	meta->origin_wants_back = bpf_ntohl(e.epoch) & HF_ENVELOPE_SEND_BACK;
 	meta->was_returned = was_returned;
 	meta->origin = bpf_ntohl(e.origin);
-	return hf_hand_over(HF_IS_UNKNOWN);
+	return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 }
 
 /* The id of the node with this MAC address, if it may know the flow; otherwise 0. Not static, as
@@ -160,7 +160,7 @@ HF_INLINE struct hf_outcome hf_handle_bare(hf_context *ctx)
 	}
 	meta->hops = hops + 1;
 	meta->origin = hf_candidate_with_mac(hf_read_mac(macs + ETH_ALEN), meta->flow_hash);
-	return hf_hand_over(HF_IS_UNKNOWN);
+	return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 }
 
 HF_INLINE struct hf_outcome hf_handle_tunnel_port(hf_context *ctx)
@@ -174,11 +174,11 @@ HF_INLINE struct hf_outcome hf_handle_tunnel_port(hf_context *ctx)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	p = &meta->packet;
 	if (hf_is_returned(ctx, table, p))
-		return hf_hand_over(HF_IS_RETURNED);
+		return hf_tail_call_or_drop(HF_PROG_RETURNED);
 	if (hf_is_to_tunnel_source(p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6,
 				   p) &&
 	    hf_is_claim(ctx, p))
-		return hf_hand_over(HF_IS_CLAIM);
+		return hf_tail_call_or_drop(HF_PROG_CLAIM);
 	if (hf_is_to_tunnel_source(p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6,
 				   p) &&
 	    hf_is_cookie_return(ctx, p))

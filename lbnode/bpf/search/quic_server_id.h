@@ -116,11 +116,11 @@ HF_INLINE struct hf_outcome hf_handle_quic(hf_context *ctx)
 	if (id_backend == HF_NO_BACKEND) {
 		if (length)
 			hf_count(HF_COUNT_QUIC_UNNAMED);
-		return hf_hand_over(HF_IS_UNKNOWN);
+		return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 	}
 	f.backend_id = id_backend;
 	f.fallback = hf_validate_unknown(meta);
-	if (!hf_goes_on(f.fallback))
+	if (!hf_should_continue(f.fallback))
 		return f.fallback;
 	hf_count(HF_COUNT_QUIC_NAMED);
 	hf_create_pin(&f);

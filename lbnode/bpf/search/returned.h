@@ -120,11 +120,12 @@ HF_INLINE struct hf_outcome hf_handle_returned_fragment(const struct hf_packet_m
 	if (!entry || !hf_history_has(meta->datagram_key, host))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	tried = entry->ttl ? hf_find_backend(entry->backend) : NULL;
-	return tried && hf_address_hash(tried->address) == host ? hf_drop(HF_COUNT_DROP_FRAGMENT)
-								: hf_hand_over(HF_IS_UNKNOWN);
+	return tried && hf_address_hash(tried->address) == host
+		       ? hf_drop(HF_COUNT_DROP_FRAGMENT)
+		       : hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 }
 
-/* Returns HF_GOES_ON for a probe: it is this node's own, so it is neither counted nor traced. */
+/* Returns HF_CONTINUE for a probe: it is this node's own, so it is neither counted nor traced. */
 HF_INLINE struct hf_outcome hf_handle_returned(hf_context *ctx)
 {
 	struct hf_packet_meta *meta = hf_current_packet();
@@ -145,7 +146,7 @@ HF_INLINE struct hf_outcome hf_handle_returned(hf_context *ctx)
 	probe = hf_probe_in(hf_l3(p, (void *)(long)ctx->data), inner_protocol,
 			    (void *)(long)ctx->data_end);
 	if (probe && parsed == HF_PARSED_FLOW && !p->destination_port)
-		return hf_report_probe(probe, host) ? hf_go_on() : hf_drop(HF_COUNT_DROP_TUNNEL);
+		return hf_report_probe(probe, host) ? hf_continue() : hf_drop(HF_COUNT_DROP_TUNNEL);
 	if (!hf_classify_returned(ctx, meta, parsed))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	if (meta->kind == HF_KIND_LATER_FRAGMENT)
@@ -155,9 +156,9 @@ HF_INLINE struct hf_outcome hf_handle_returned(hf_context *ctx)
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	meta->returned_by = host;
 	meta->was_returned = true;
-	return hf_hand_over(meta->kind == HF_KIND_FIRST_FRAGMENT
-				    ? HF_IS_UNKNOWN
-				    : hf_program_for_unknown(service, p, false));
+	return hf_tail_call_or_drop(meta->kind == HF_KIND_FIRST_FRAGMENT
+					    ? HF_PROG_UNKNOWN
+					    : hf_program_for_unknown(service, p, false));
 }
 
 #endif

@@ -153,11 +153,11 @@ HF_INLINE bool hf_pin_survives_syn(const struct hf_flow *f, const __u64 *cell, _
 HF_INLINE struct hf_outcome hf_join_subflow(struct hf_flow *f, __u64 *cell, __u64 old)
 {
 	f->fallback = hf_validate_new_flow(f->table, f->packet);
-	if (!hf_goes_on(f->fallback))
+	if (!hf_should_continue(f->fallback))
 		return f->fallback;
 	hf_count(HF_COUNT_JOINS);
 	hf_pin_new_flow(f, cell, old);
-	return hf_go_on();
+	return hf_continue();
 }
 
 /* Handles a SYN, and stores its backend in f->backend_id. If `cell` is not NULL, it holds the
@@ -187,7 +187,7 @@ HF_INLINE struct hf_outcome hf_handle_subflow_syn(hf_context *ctx, struct hf_pac
 	} else {
 		hf_select_and_pin(f, cell, old);
 	}
-	return hf_go_on();
+	return hf_continue();
 }
 
 /* Handles a packet that does not begin a flow. */
@@ -197,13 +197,13 @@ HF_INLINE struct hf_outcome hf_continue_subflow(hf_context *ctx, struct hf_packe
 	__u64 result;
 
 	if (!cell || hf_pin_state(pin) == HF_PIN_TENTATIVE)
-		return hf_hand_over(HF_IS_UNKNOWN);
+		return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 	f->backend_id = hf_pin_backend(pin);
 	result = hf_read_mptcp_option(ctx);
 	if ((__u32)result == HF_MPTCP_HAS_KEYS && hf_ends_handshake(f->flow_hash, pin))
 		hf_register_connection(meta, hf_connection_hash(result >> 32), f->backend_id);
 	hf_refresh_pin(f, cell, pin);
-	return hf_go_on();
+	return hf_continue();
 }
 
 /* Handles a packet of a service with MPTCP that begins a flow, or is the first one for a while. */
@@ -223,7 +223,7 @@ HF_INLINE struct hf_outcome hf_handle_subflow(hf_context *ctx)
 		cell = hf_flow_find(hf_get_flow_table(), meta->flow_hash, &pin);
 	o = hf_starts_flow(&meta->packet) ? hf_handle_subflow_syn(ctx, meta, &f, cell, pin)
 					  : hf_continue_subflow(ctx, meta, &f, cell, pin);
-	return hf_goes_on(o) ? hf_forward_to_backend(ctx, &f) : o;
+	return hf_should_continue(o) ? hf_forward_to_backend(ctx, &f) : o;
 }
 
 /* Handles a SYN that lbnode has held. It is now either forwarded or dropped. */
@@ -232,7 +232,7 @@ HF_INLINE struct hf_outcome hf_handle_held_subflow(struct hf_packet_meta *meta)
 	if (!meta || !hf_classify_flow(&meta->packet, HF_KIND_WHOLE))
 		return hf_drop(HF_COUNT_DROP_JOIN);
 	meta->was_held = true;
-	return hf_hand_over(HF_IS_SUBFLOW);
+	return hf_tail_call_or_drop(HF_PROG_SUBFLOW);
 }
 
 #endif

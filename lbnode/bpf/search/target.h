@@ -143,7 +143,7 @@ HF_INLINE struct hf_outcome hf_send_to_backend(hf_context *ctx, const struct hf_
 	return hf_transmit(ctx, &inner, backend, encapsulation, &option);
 }
 
-/* If this returns HF_IS_TOO_BIG, the packet is unchanged. */
+/* If this returns HF_PROG_TOO_BIG, the packet is unchanged. */
 HF_INLINE struct hf_outcome hf_send_to_target(hf_context *ctx, const struct hf_cluster *c,
 					      const struct hf_packet_meta *meta,
 					      const struct hf_target *to)

@@ -33,7 +33,8 @@ HF_INLINE void hf_send_query(const struct hf_packet_meta *meta, const struct hf_
 	bpf_ringbuf_submit(q, 0);
 }
 
-/* Returns HF_GOES_ON or a drop. ICMP errors create no pins, and icmp.h has already checked them. */
+/* Returns HF_CONTINUE or a drop. ICMP errors create no pins, and icmp.h has already checked
+ * them. */
 HF_INLINE struct hf_outcome hf_validate_unknown(const struct hf_packet_meta *meta)
 {
 	const struct hf_service_table *table = hf_active_services();
@@ -41,7 +42,7 @@ HF_INLINE struct hf_outcome hf_validate_unknown(const struct hf_packet_meta *met
 	if (!table)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	if (meta->kind == HF_KIND_ICMP_ERROR)
-		return hf_go_on();
+		return hf_continue();
 	return hf_validate_new_flow(table, &meta->packet);
 }
 
@@ -54,10 +55,10 @@ hf_target_later_fragment(hf_context *ctx, const struct hf_packet_meta *meta, str
 	if (!entry)
 		return hf_hold_packet(ctx, meta, HF_COUNT_FRAGMENTS_HELD, HF_COUNT_DROP_FRAGMENT);
 	if (entry->split_length && meta->packet.length > entry->split_length)
-		return hf_tell_too_big(entry->split_length);
+		return hf_too_big_outcome(entry->split_length);
 	if (entry->split_length)
 		return hf_queue_behind_first(ctx, entry->split_length)
-			       ? hf_end_by(XDP_DROP, HF_COUNT_FRAGMENTS_HELD)
+			       ? hf_final_outcome(XDP_DROP, HF_COUNT_FRAGMENTS_HELD)
 			       : hf_drop(HF_COUNT_DROP_FRAGMENT);
 	if (meta->hops < HF_HOPS_MAX)
 		to->peer = entry->peer;
@@ -65,7 +66,7 @@ hf_target_later_fragment(hf_context *ctx, const struct hf_packet_meta *meta, str
 	to->ttl = entry->ttl;
 	if (!to->peer)
 		hf_count(HF_COUNT_FRAGMENTS_PLACED);
-	return hf_go_on();
+	return hf_continue();
 }
 
 /* The packet goes to the backend of its flow's pin, which may be a guess. */
@@ -94,7 +95,7 @@ HF_INLINE bool hf_query_within_limits(const struct hf_packet_meta *meta,
 	__u64 now,
 		*last = meta->kind == HF_KIND_ICMP_ERROR ? NULL : hf_query_cell_if_due(meta, &now);
 
-	if (last && !hf_goes_on(hf_validate_unknown(meta)))
+	if (last && !hf_should_continue(hf_validate_unknown(meta)))
 		return false;
 	if ((last && hf_exceeds_unknown_rate(meta->packet.source, meta->packet.family)) ||
 	    hf_exceeds_peer_rate()) {
@@ -162,21 +163,21 @@ HF_INLINE struct hf_outcome hf_target_last_resort(const struct hf_packet_meta *m
 
 	if (meta->hops)
 		hf_count(HF_COUNT_ENVELOPES_UNKNOWN);
-	if (!hf_goes_on(checked))
+	if (!hf_should_continue(checked))
 		return checked;
 	if (step->must_drop)
 		return hf_drop(HF_COUNT_DROP_STRAY);
 	if (!step->backend && service->rejects && meta->kind == HF_KIND_WHOLE &&
 	    hf_is_relayed_on_link(meta)) {
 		to->peer = hf_defer_reject();
-		return to->peer ? hf_go_on() : hf_drop(HF_COUNT_DROP_NO_BACKEND);
+		return to->peer ? hf_continue() : hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	}
 	if (step->creates_pin)
 		hf_create_pin(&flow);
 	*to = (struct hf_target){ .backend = step->backend,
 				  .is_tentative = true,
 				  .ttl = hf_final_ttl(step) };
-	return hf_go_on();
+	return hf_continue();
 }
 
 HF_INLINE struct hf_outcome hf_target_peer(__u16 peer, const struct hf_search_step *step,
@@ -185,7 +186,7 @@ HF_INLINE struct hf_outcome hf_target_peer(__u16 peer, const struct hf_search_st
 	*to = (struct hf_target){ .peer = peer,
 				  .origin_wants_back = step->origin_wants_back,
 				  .ttl = step->has_tried_backends ? HF_RETURN_TTL : 0 };
-	return hf_go_on();
+	return hf_continue();
 }
 
 /* `cell` holds the flow's pin, if it has one. */
@@ -202,20 +203,20 @@ HF_INLINE struct hf_outcome hf_execute_step(const struct hf_packet_meta *meta,
 			hf_target_by_pin(meta, cell, step->pin, to);
 		*to = (struct hf_target){ .backend = step->backend, .ttl = HF_RETURN_TTL };
 		hf_count(step->backend == meta->cookie_backend ? HF_COUNT_COOKIES : HF_COUNT_TRIES);
-		return hf_go_on();
+		return hf_continue();
 	case HF_SEARCH_SCAN_POOL:
 		hf_record_scan_try(meta->flow_hash, step->backend);
 		*to = (struct hf_target){ .backend = step->backend,
 					  .ttl = HF_RETURN_TTL,
 					  .is_pool_scan = true };
 		hf_count(HF_COUNT_TRIES);
-		return hf_go_on();
+		return hf_continue();
 	case HF_SEARCH_USE_PIN:
 		if (!cell || step->must_drop)
 			return hf_drop(HF_COUNT_DROP_STRAY);
 		hf_target_by_pin(meta, cell, step->pin, to);
 		to->ttl = hf_final_ttl(step);
-		return hf_go_on();
+		return hf_continue();
 	case HF_SEARCH_TO_PEER:
 		if (!meta->hops && !hf_query_within_limits(meta, service))
 			break;
@@ -230,7 +231,7 @@ HF_INLINE struct hf_outcome hf_execute_step(const struct hf_packet_meta *meta,
 	return hf_target_last_resort(meta, service, step, to);
 }
 
-/* Returns HF_GOES_ON and fills *to, or returns what happens to the packet instead. */
+/* Returns HF_CONTINUE and fills *to, or returns what happens to the packet instead. */
 HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_packet_meta *meta,
 					   struct hf_target *to)
 {
@@ -254,10 +255,10 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_pack
 	if (step.action == HF_SEARCH_DROP)
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	if (hf_consume_deferred_reject(meta, f))
-		return hf_go_on(); /* to no backend */
+		return hf_continue(); /* to no backend */
 	checked = step.action == HF_SEARCH_TRY || f->returned_by ? hf_validate_unknown(meta)
-								 : hf_go_on();
-	if (!hf_goes_on(checked))
+								 : hf_continue();
+	if (!hf_should_continue(checked))
 		return checked;
 	if (f->returned_by)
 		hf_record_returned(meta, service, f, &step);
@@ -284,7 +285,7 @@ HF_INLINE struct hf_outcome hf_handle_unknown(hf_context *ctx)
 		meta->origin = c ? c->self : 0;
 	o = meta->kind == HF_KIND_LATER_FRAGMENT ? hf_target_later_fragment(ctx, meta, &to)
 						 : hf_find_target(ctx, meta, &to);
-	return hf_goes_on(o) ? hf_send_to_target(ctx, c, meta, &to) : o;
+	return hf_should_continue(o) ? hf_send_to_target(ctx, c, meta, &to) : o;
 }
 
 #endif

@@ -71,7 +71,7 @@ HF_INLINE bool hf_report_claim(const struct hf_packet *p, __be16 port, __u64 flo
 	return true;
 }
 
-/* Checks a claim. Returns HF_GOES_ON if lbnode may have it, or a drop. If the claim is about a
+/* Checks a claim. Returns HF_CONTINUE if lbnode may have it, or a drop. If the claim is about a
  * flow, stores the flow's digest and its slot's choice. */
 HF_INLINE struct hf_outcome hf_check_claim(const struct hf_service_table *table,
 					   const struct hf_claim *claim, __u64 *flow_hash,
@@ -85,7 +85,7 @@ HF_INLINE struct hf_outcome hf_check_claim(const struct hf_service_table *table,
 	if (claim->version != HF_ENVELOPE_VERSION || !c)
 		return hf_drop(HF_COUNT_DROP_CLAIM);
 	if (!token.word[0] && !token.word[1])
-		return hf_go_on();
+		return hf_continue();
 	service = hf_service_of_claim(table, claim, &flow);
 	if (!service)
 		return hf_drop(HF_COUNT_DROP_CLAIM);
@@ -93,7 +93,7 @@ HF_INLINE struct hf_outcome hf_check_claim(const struct hf_service_table *table,
 	if (!hf_is_token_valid(c, &token, *flow_hash))
 		return hf_drop(HF_COUNT_DROP_CLAIM_TOKEN);
 	*choice = hf_slot_choice(service, hf_chooser_of(service, &flow, *flow_hash));
-	return hf_go_on();
+	return hf_continue();
 }
 
 HF_INLINE bool hf_is_claim(hf_context *ctx, const struct hf_packet *p)
@@ -128,13 +128,13 @@ HF_INLINE struct hf_outcome hf_handle_claim(hf_context *ctx)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	port = claim->port;
 	checked = hf_check_claim(table, claim, &flow_hash, &choice);
-	if (!hf_goes_on(checked))
+	if (!hf_should_continue(checked))
 		return checked;
 	/* A claim that is sent again stays valid for a while, so there is a rate limit. */
 	if (hf_source_exceeds_rate(meta->packet.source, meta->packet.family, HF_LIMITED_CLAIMS) ||
 	    !hf_report_claim(&meta->packet, port, flow_hash, choice))
 		return hf_drop(HF_COUNT_DROP_CLAIM);
-	return hf_end_by(XDP_DROP, HF_COUNT_CLAIMS);
+	return hf_final_outcome(XDP_DROP, HF_COUNT_CLAIMS);
 }
 
 #endif

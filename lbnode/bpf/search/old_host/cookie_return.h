@@ -71,10 +71,10 @@ HF_INLINE struct hf_outcome hf_query_by_cookie(hf_context *ctx, struct hf_packet
 {
 	const struct hf_cluster *c = hf_active_cluster();
 
-	if (!hf_goes_on(hf_validate_unknown(meta)) ||
+	if (!hf_should_continue(hf_validate_unknown(meta)) ||
 	    (c && (hf_max_option_words(backend, meta->packet.length) < HF_ASKING_WORDS ||
 		   !hf_may_try_cookie(meta) || hf_exceeds_peer_rate())))
-		return hf_hand_over(HF_IS_UNKNOWN);
+		return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 	hf_count(HF_COUNT_COOKIES);
 	if (c) {
 		hf_account_unknown(meta, service, meta->cookie_backend);
@@ -83,7 +83,7 @@ HF_INLINE struct hf_outcome hf_query_by_cookie(hf_context *ctx, struct hf_packet
 	hf_put_pin(meta->flow_hash,
 		   hf_pin(meta->flow_hash, meta->cookie_backend, HF_PIN_TENTATIVE));
 	meta->may_have_pin = true;
-	return hf_hand_over(HF_IS_UNKNOWN);
+	return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 }
 
 HF_INLINE bool hf_is_cookie_return(hf_context *ctx, const struct hf_packet *p)
@@ -97,7 +97,7 @@ HF_INLINE bool hf_is_cookie_return(hf_context *ctx, const struct hf_packet *p)
 	       option->kind == HF_ENVELOPE_RETURNED;
 }
 
-/* Removes the headers around a packet that a backend has sent back. Returns HF_GOES_ON or a
+/* Removes the headers around a packet that a backend has sent back. Returns HF_CONTINUE or a
  * drop. */
 HF_INLINE struct hf_outcome hf_unwrap_cookie_return(hf_context *ctx, const struct hf_packet *p,
 						    struct hf_token *token)
@@ -118,7 +118,7 @@ HF_INLINE struct hf_outcome hf_unwrap_cookie_return(hf_context *ctx, const struc
 	else
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
 	return hf_remove_tunnel(ctx, p->l2_length, p->l4_offset + bytes, ethertype)
-		       ? hf_go_on()
+		       ? hf_continue()
 		       : hf_drop(HF_COUNT_DROP_INTERNAL);
 }
 
@@ -133,7 +133,7 @@ HF_INLINE struct hf_outcome hf_handle_cookie_return(hf_context *ctx, struct hf_p
 	if (!c)
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	o = hf_unwrap_cookie_return(ctx, &meta->packet, &token);
-	if (!hf_goes_on(o))
+	if (!hf_should_continue(o))
 		return o;
 	if (hf_parse_current(ctx) != HF_PARSED_FLOW ||
 	    !hf_classify_flow(&meta->packet, HF_KIND_WHOLE))
@@ -142,7 +142,7 @@ HF_INLINE struct hf_outcome hf_handle_cookie_return(hf_context *ctx, struct hf_p
 		return hf_drop(HF_COUNT_DROP_ENVELOPE_TAG);
 	hf_count(HF_COUNT_COOKIES_RETURNED);
 	hf_stop_trying_cookie(meta);
-	return hf_hand_over(HF_IS_UNKNOWN);
+	return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 }
 
 #endif

@@ -5,8 +5,8 @@
  * check them in every state in which the hot path calls them. What is known of the packet is passed
  * on in a record (packet_meta.h).
  */
-#ifndef HF_LBNODE_BPF_UNCOMMON_H
-#define HF_LBNODE_BPF_UNCOMMON_H
+#ifndef HF_LBNODE_BPF_TAIL_CALLS_H
+#define HF_LBNODE_BPF_TAIL_CALLS_H
 
 #include "lbnode/bpf/hook/frame.h"
 
@@ -26,29 +26,29 @@ int holdfast_too_big(hf_context *ctx);
 
 struct {
 	__uint(type, BPF_MAP_TYPE_PROG_ARRAY);
-	__uint(max_entries, HF_NEXT_PROGRAMS);
+	__uint(max_entries, HF_PROG_COUNT);
 	__uint(key_size, sizeof(__u32));
 	__array(values, int(void *));
 } uncommon SEC(".maps") = {
 	.values = {
-		[HF_IS_NOT_HOT] = (void *)&holdfast_general,
-		[HF_IS_FRAGMENT] = (void *)&holdfast_fragment,
-		[HF_IS_TUNNEL] = (void *)&holdfast_tunnel,
-		[HF_IS_BARE] = (void *)&holdfast_bare,
-		[HF_IS_CLAIM] = (void *)&holdfast_claim,
-		[HF_IS_RETURNED] = (void *)&holdfast_returned,
-		[HF_IS_UNKNOWN] = (void *)&holdfast_unknown,
-		[HF_IS_NAMED] = (void *)&holdfast_named,
-		[HF_IS_SUBFLOW] = (void *)&holdfast_subflow,
-		[HF_HAS_COOKIE] = (void *)&holdfast_cookie,
-		[HF_IS_REJECTED] = (void *)&holdfast_reject,
-		[HF_IS_TOO_BIG] = (void *)&holdfast_too_big,
-		[HF_IS_PULLED] = (void *)&holdfast,
+		[HF_PROG_GENERAL] = (void *)&holdfast_general,
+		[HF_PROG_FRAGMENT] = (void *)&holdfast_fragment,
+		[HF_PROG_TUNNEL] = (void *)&holdfast_tunnel,
+		[HF_PROG_BARE] = (void *)&holdfast_bare,
+		[HF_PROG_CLAIM] = (void *)&holdfast_claim,
+		[HF_PROG_RETURNED] = (void *)&holdfast_returned,
+		[HF_PROG_UNKNOWN] = (void *)&holdfast_unknown,
+		[HF_PROG_QUIC] = (void *)&holdfast_named,
+		[HF_PROG_SUBFLOW] = (void *)&holdfast_subflow,
+		[HF_PROG_COOKIE] = (void *)&holdfast_cookie,
+		[HF_PROG_REJECT] = (void *)&holdfast_reject,
+		[HF_PROG_TOO_BIG] = (void *)&holdfast_too_big,
+		[HF_PROG_RESTART] = (void *)&holdfast,
 	},
 };
 
 /* With a constant index, the kernel makes the tail call a direct jump. */
-#define HF_TAKE_OVER(ctx, next)                             \
+#define HF_TAIL_CALL_CASE(ctx, next)                        \
 	case next:                                          \
 		bpf_tail_call_static(ctx, &uncommon, next); \
 		break
@@ -57,16 +57,16 @@ HF_INLINE int hf_count_and_trace(hf_context *ctx, struct hf_outcome o, bool is_t
 {
 	struct hf_packet_meta *meta;
 
-	hf_count(hf_counted_as(o));
+	hf_count(hf_outcome_counter(o));
 	if (HF_UNLIKELY(is_traced) && (meta = hf_current_packet())) {
-		meta->outcome = o.word;
-		bpf_tail_call_static(ctx, &uncommon, HF_IS_TRACED);
+		meta->outcome = o.bits;
+		bpf_tail_call_static(ctx, &uncommon, HF_PROG_TRACE);
 	}
-	return hf_verdict(ctx, hf_action(o));
+	return hf_verdict(ctx, hf_outcome_action(o));
 }
 
 /* Counts a packet that no other program takes over. Returns what this program must return. */
-HF_INLINE int hf_finish(hf_context *ctx, struct hf_outcome o)
+HF_INLINE int hf_count_and_return(hf_context *ctx, struct hf_outcome o)
 {
 	return hf_count_and_trace(ctx, o, tracing.is_on);
 }
@@ -75,43 +75,43 @@ HF_INLINE int hf_finish(hf_context *ctx, struct hf_outcome o)
  * segments look malformed if they are longer than an IP header can say. */
 HF_INLINE bool hf_needs_wire_form(struct hf_outcome o)
 {
-	if (hf_next_program_of(o) == HF_ENDS)
-		return hf_counted_as(o) == HF_COUNT_DROP_MALFORMED;
-	return hf_next_program_of(o) != HF_IS_NOT_HOT && hf_next_program_of(o) != HF_IS_BARE;
+	if (hf_next_program_of(o) == HF_FINAL)
+		return hf_outcome_counter(o) == HF_COUNT_DROP_MALFORMED;
+	return hf_next_program_of(o) != HF_PROG_GENERAL && hf_next_program_of(o) != HF_PROG_BARE;
 }
 
 /* Ends a program: another one takes the packet over, or it is counted. */
-HF_INLINE int hf_end(hf_context *ctx, struct hf_outcome o)
+HF_INLINE int hf_apply_outcome(hf_context *ctx, struct hf_outcome o)
 {
 	struct hf_packet_meta *meta;
 
-	if (hf_next_program_of(o) != HF_ENDS || hf_needs_wire_form(o)) {
+	if (hf_next_program_of(o) != HF_FINAL || hf_needs_wire_form(o)) {
 		const int verdict = hf_prepare_tail_call(ctx, hf_needs_wire_form(o));
 
 		if (verdict)
 			return verdict;
 	}
-	if (HF_LIKELY(hf_next_program_of(o) == HF_ENDS))
-		return hf_finish(ctx, o);
-	if (hf_next_program_of(o) == HF_IS_TOO_BIG && (meta = hf_current_packet()))
-		meta->max_length = o.word >> 16;
+	if (HF_LIKELY(hf_next_program_of(o) == HF_FINAL))
+		return hf_count_and_return(ctx, o);
+	if (hf_next_program_of(o) == HF_PROG_TOO_BIG && (meta = hf_current_packet()))
+		meta->max_length = o.bits >> 16;
 	switch (hf_next_program_of(o)) {
-		HF_TAKE_OVER(ctx, HF_IS_NOT_HOT);
-		HF_TAKE_OVER(ctx, HF_IS_FRAGMENT);
-		HF_TAKE_OVER(ctx, HF_IS_TUNNEL);
-		HF_TAKE_OVER(ctx, HF_IS_BARE);
-		HF_TAKE_OVER(ctx, HF_IS_CLAIM);
-		HF_TAKE_OVER(ctx, HF_IS_RETURNED);
-		HF_TAKE_OVER(ctx, HF_IS_UNKNOWN);
-		HF_TAKE_OVER(ctx, HF_IS_NAMED);
-		HF_TAKE_OVER(ctx, HF_IS_SUBFLOW);
-		HF_TAKE_OVER(ctx, HF_HAS_COOKIE);
-		HF_TAKE_OVER(ctx, HF_IS_REJECTED);
-		HF_TAKE_OVER(ctx, HF_IS_TOO_BIG);
+		HF_TAIL_CALL_CASE(ctx, HF_PROG_GENERAL);
+		HF_TAIL_CALL_CASE(ctx, HF_PROG_FRAGMENT);
+		HF_TAIL_CALL_CASE(ctx, HF_PROG_TUNNEL);
+		HF_TAIL_CALL_CASE(ctx, HF_PROG_BARE);
+		HF_TAIL_CALL_CASE(ctx, HF_PROG_CLAIM);
+		HF_TAIL_CALL_CASE(ctx, HF_PROG_RETURNED);
+		HF_TAIL_CALL_CASE(ctx, HF_PROG_UNKNOWN);
+		HF_TAIL_CALL_CASE(ctx, HF_PROG_QUIC);
+		HF_TAIL_CALL_CASE(ctx, HF_PROG_SUBFLOW);
+		HF_TAIL_CALL_CASE(ctx, HF_PROG_COOKIE);
+		HF_TAIL_CALL_CASE(ctx, HF_PROG_REJECT);
+		HF_TAIL_CALL_CASE(ctx, HF_PROG_TOO_BIG);
 	default:
 		break;
 	}
-	return hf_finish(ctx, o);
+	return hf_count_and_return(ctx, o);
 }
 
 #endif
