@@ -24,19 +24,20 @@ HF_MAP(ARRAY, struct hf_nexthop, HF_MAX_BACKENDS) nexthops SEC(".maps");
 
 HF_MAP(ARRAY, struct hf_tunnel_target, HF_PROBE_TARGETS) targets SEC(".maps");
 
-HF_GROWING_MAP(answers, LRU_HASH, 0, struct hf_probe_answer, struct hf_probe_peer, HF_FEW_PROBES);
+HF_GROWING_MAP(answers, LRU_HASH, 0, struct hf_probe_reply_key, struct hf_probe_peer,
+	       HF_PROBES_INITIAL);
 
 #define L2 sizeof(struct ethhdr)
 
 /* Where the fields of a probe or its answer are. They have no options and no extension headers. */
-struct packet_place {
+struct packet_layout {
 	__u32 source, destination; /* offsets */
 	__u32 l4;
 	__u8 family, protocol, tos;
 	__be16 source_port, destination_port;
 };
 
-static __always_inline bool find_ports(void *data, void *end, struct packet_place *p)
+static __always_inline bool parse_ports(void *data, void *end, struct packet_layout *p)
 {
 	const __be16 *ports = hf_bytes_at(data + p->l4, 2 * sizeof(*ports), end);
 
@@ -47,7 +48,7 @@ static __always_inline bool find_ports(void *data, void *end, struct packet_plac
 	return p->protocol == IPPROTO_TCP || p->protocol == IPPROTO_UDP;
 }
 
-static __always_inline bool find_place(struct __sk_buff *skb, struct packet_place *p)
+static __always_inline bool parse_layout(struct __sk_buff *skb, struct packet_layout *p)
 {
 	/* Read once: clang 19 would keep the field's address, which the verifier refuses. */
 	const __be16 protocol = skb->protocol;
@@ -64,7 +65,7 @@ static __always_inline bool find_place(struct __sk_buff *skb, struct packet_plac
 		p->source = L2 + offsetof(struct iphdr, saddr);
 		p->destination = L2 + offsetof(struct iphdr, daddr);
 		p->l4 = L2 + sizeof(*ip);
-		return find_ports(data, end, p);
+		return parse_ports(data, end, p);
 	}
 	ip6 = hf_bytes_at(data + L2, sizeof(*ip6), end);
 	if (protocol != bpf_htons(ETH_P_IPV6) || !ip6)
@@ -75,12 +76,12 @@ static __always_inline bool find_place(struct __sk_buff *skb, struct packet_plac
 	p->source = L2 + offsetof(struct ipv6hdr, saddr);
 	p->destination = L2 + offsetof(struct ipv6hdr, daddr);
 	p->l4 = L2 + sizeof(*ip6);
-	return find_ports(data, end, p);
+	return parse_ports(data, end, p);
 }
 
 /* Replaces the address at offset `at`, and updates the checksums. The old address goes to `old`. */
-static __always_inline int rewrite(struct __sk_buff *skb, const struct packet_place *p, __u32 at,
-				   __u32 *old, const __u32 *new)
+static __always_inline int rewrite_address(struct __sk_buff *skb, const struct packet_layout *p,
+					   __u32 at, __u32 *old, const __u32 *new)
 {
 	__u32 length = p->family == 4 ? 4 : 16;
 	__u32 sum = p->l4 + (p->protocol == IPPROTO_TCP ? 16 : 6);
@@ -105,7 +106,7 @@ static __always_inline int rewrite(struct __sk_buff *skb, const struct packet_pl
 			   : bpf_skb_store_bytes(skb, at, new, 16, BPF_F_RECOMPUTE_CSUM);
 }
 
-static __always_inline int encapsulate(struct __sk_buff *skb, const struct packet_place *p,
+static __always_inline int encapsulate(struct __sk_buff *skb, const struct packet_layout *p,
 				       const struct hf_backend *backend,
 				       const struct hf_nexthop *nexthop)
 {
@@ -147,17 +148,17 @@ SEC("tc")
 int holdfast_probe_out(struct __sk_buff *skb)
 {
 	__u32 key = skb->mark & 0xffff;
-	struct hf_probe_answer answer = { 0 };
+	struct hf_probe_reply_key answer = { 0 };
 	struct hf_probe_peer peer = { 0 };
 	const struct hf_tunnel_target *target;
 	const struct hf_backend *backend;
 	const struct hf_nexthop *nexthop;
-	struct packet_place p;
+	struct packet_layout p;
 
 	if (skb->mark >> 16 != HF_PROBE_MARK)
 		return TC_ACT_UNSPEC;
 	target = bpf_map_lookup_elem(&targets, &key);
-	if (!target || !find_place(skb, &p) || p.family != target->family)
+	if (!target || !parse_layout(skb, &p) || p.family != target->family)
 		return TC_ACT_SHOT;
 	key = target->backend;
 	backend = bpf_map_lookup_elem(&backends, &key);
@@ -172,7 +173,7 @@ int holdfast_probe_out(struct __sk_buff *skb)
 	answer.own_port = p.source_port;
 	answer.family = p.family;
 	answer.protocol = p.protocol;
-	if (rewrite(skb, &p, p.destination, peer.address, answer.vip) ||
+	if (rewrite_address(skb, &p, p.destination, peer.address, answer.vip) ||
 	    hf_growing_update(answers, &answer, &peer))
 		return TC_ACT_SHOT;
 	return encapsulate(skb, &p, backend, nexthop);
@@ -181,13 +182,13 @@ int holdfast_probe_out(struct __sk_buff *skb)
 SEC("tc")
 int holdfast_probe_in(struct __sk_buff *skb)
 {
-	struct hf_probe_answer answer = { 0 };
+	struct hf_probe_reply_key answer = { 0 };
 	const struct hf_probe_peer *peer;
 	struct hf_probe_peer to;
 	__u32 vip[4];
-	struct packet_place p;
+	struct packet_layout p;
 
-	if (!find_place(skb, &p))
+	if (!parse_layout(skb, &p))
 		return TC_ACT_UNSPEC;
 	if (p.family == 4 ? bpf_skb_load_bytes(skb, p.source, answer.vip, 4)
 			  : bpf_skb_load_bytes(skb, p.source, answer.vip, 16))
@@ -200,5 +201,5 @@ int holdfast_probe_in(struct __sk_buff *skb)
 	if (!peer)
 		return TC_ACT_UNSPEC;
 	to = *peer;
-	return rewrite(skb, &p, p.source, vip, to.address) ? TC_ACT_SHOT : TC_ACT_UNSPEC;
+	return rewrite_address(skb, &p, p.source, vip, to.address) ? TC_ACT_SHOT : TC_ACT_UNSPEC;
 }

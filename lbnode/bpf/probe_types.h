@@ -6,9 +6,9 @@
 #include <linux/types.h>
 
 /* The upper half of a probe's mark. The lower half is its index in `targets`. */
-#define HF_PROBE_MARK	 0x4846
-#define HF_PROBE_TARGETS 65536
-#define HF_FEW_PROBES	 4096 /* are remembered until the map `answers` grows */
+#define HF_PROBE_MARK	  0x4846
+#define HF_PROBE_TARGETS  65536
+#define HF_PROBES_INITIAL 4096 /* are remembered until the map `answers` grows */
 
 /* Where a probe goes: through this backend's tunnel to this VIP. */
 struct hf_tunnel_target {
@@ -19,7 +19,7 @@ struct hf_tunnel_target {
 };
 
 /* Identifies the answer to a probe: where it comes from, and the port of the probe's socket. */
-struct hf_probe_answer {
+struct hf_probe_reply_key {
 	__u32 vip[4];
 	__be16 vip_port, own_port;
 	__u8 family, protocol;

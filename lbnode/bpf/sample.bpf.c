@@ -17,16 +17,17 @@
 
 #define RING_BYTES   (1 << 22)
 #define RECORD_BYTES (sizeof(struct hf_sample) + BPF_RINGBUF_HDR_SZ)
-#define STEP	     512 /* beyond HF_SAMPLES_EXACT, so many samples double the weight */
-#define SHIFT_MAX    31
+/* Beyond HF_SAMPLES_EXACT, so many samples double the weight. */
+#define SAMPLES_PER_DOUBLING 512
+#define SHIFT_MAX	     31
 
-_Static_assert((HF_SAMPLES_EXACT + SHIFT_MAX * STEP) * RECORD_BYTES < RING_BYTES,
+_Static_assert((HF_SAMPLES_EXACT + SHIFT_MAX * SAMPLES_PER_DOUBLING) * RECORD_BYTES < RING_BYTES,
 	       "the ring has room for all weights");
 
 char LICENSE[] SEC("license") = "Dual BSD/GPL";
 
 /* When sampling ends, in ns of CLOCK_MONOTONIC. lbnode moves this on for as long as it samples. */
-__u64 until;
+__u64 deadline_ns;
 
 /* As in struct hf_sample. */
 __u16 current_round;
@@ -49,30 +50,30 @@ HF_MAP(PROG_ARRAY, __u32, 1) next SEC(".maps");
 
 HF_RING(RING_BYTES) samples SEC(".maps");
 
-HF_INLINE bool has_begun_flow(void)
+HF_INLINE bool has_counted_new_flow(void)
 {
 	const __u32 key = HF_COUNT_FLOWS_NEW;
-	const __u64 *now = bpf_map_lookup_elem(&counters, &key);
-	__u64 *then = bpf_map_lookup_elem(&before, &key);
+	const __u64 *current = bpf_map_lookup_elem(&counters, &key);
+	__u64 *previous = bpf_map_lookup_elem(&before, &key);
 
-	if (!now || !then || *now == *then)
+	if (!current || !previous || *current == *previous)
 		return false;
-	*then = *now;
+	*previous = *current;
 	return true;
 }
 
 /* Whether a backend has sent the packet back, so that it has been forwarded before. The hot path
  * does not write the record, so the flag is cleared here, and is stale on a CPU's first run. */
-HF_INLINE bool is_repeated(struct hf_packet_meta *meta)
+HF_INLINE bool test_and_clear_returned(struct hf_packet_meta *meta)
 {
 	const __u32 zero = 0;
-	bool *is_fresh = bpf_map_lookup_elem(&has_run, &zero);
+	bool *has_run_before = bpf_map_lookup_elem(&has_run, &zero);
 	bool was_returned;
 
-	if (!is_fresh)
+	if (!has_run_before)
 		return false;
-	was_returned = *is_fresh && meta->was_returned;
-	*is_fresh = true;
+	was_returned = *has_run_before && meta->was_returned;
+	*has_run_before = true;
 	meta->was_returned = false;
 	return was_returned;
 }
@@ -80,9 +81,10 @@ HF_INLINE bool is_repeated(struct hf_packet_meta *meta)
 /* Returns a power of two. */
 HF_INLINE __u32 current_weight(void)
 {
-	const __u64 waiting = bpf_ringbuf_query(&samples, BPF_RB_AVAIL_DATA) / RECORD_BYTES;
-	const __u64 shift =
-		waiting < HF_SAMPLES_EXACT ? 0 : (waiting - HF_SAMPLES_EXACT) / STEP + 1;
+	const __u64 queued = bpf_ringbuf_query(&samples, BPF_RB_AVAIL_DATA) / RECORD_BYTES;
+	const __u64 shift = queued < HF_SAMPLES_EXACT
+				    ? 0
+				    : (queued - HF_SAMPLES_EXACT) / SAMPLES_PER_DOUBLING + 1;
 
 	return 1U << (shift < SHIFT_MAX ? shift : SHIFT_MAX);
 }
@@ -109,7 +111,7 @@ HF_INLINE void sample_packet(hf_context *ctx, bool is_new_flow)
 	if (bpf_get_prandom_u32() & (weight - 1))
 		return;
 	/* lbnode has stopped reading the samples. */
-	if (bpf_ktime_get_ns() > until) {
+	if (bpf_ktime_get_ns() > deadline_ns) {
 		tracing.is_on = false;
 		return;
 	}
@@ -126,7 +128,7 @@ HF_INLINE void sample_packet(hf_context *ctx, bool is_new_flow)
 HF_PROGRAM
 int holdfast_sample(hf_context *ctx)
 {
-	const bool is_new_flow = has_begun_flow();
+	const bool is_new_flow = has_counted_new_flow();
 	const __u32 zero = 0;
 	struct hf_packet_meta *meta = bpf_map_lookup_elem(&seen, &zero);
 	struct hf_outcome o;
@@ -134,7 +136,7 @@ int holdfast_sample(hf_context *ctx)
 	if (!meta)
 		return hf_verdict(ctx, XDP_ABORTED);
 	o.bits = meta->outcome;
-	if (!is_repeated(meta) && hf_outcome_counter(o) == HF_COUNT_FORWARDED)
+	if (!test_and_clear_returned(meta) && hf_outcome_counter(o) == HF_COUNT_FORWARDED)
 		sample_packet(ctx, is_new_flow);
 	bpf_tail_call_static(ctx, &next, 0);
 	return hf_verdict(ctx, hf_outcome_action(o));

@@ -22,7 +22,7 @@ char LICENSE[] SEC("license") = "Dual BSD/GPL";
 const volatile struct hf_trace_filter filter;
 
 /* When tracing ends, in ns of CLOCK_MONOTONIC. lbnode moves this on for as long as it traces. */
-__u64 until;
+__u64 deadline_ns;
 
 /* Packets that found no room in the ring. */
 __u64 missed;
@@ -40,7 +40,7 @@ HF_MAP(PERCPU_ARRAY, struct hf_quic_id, 1) quic_id SEC(".maps");
 HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) before SEC(".maps");
 
 /* The current packet. */
-HF_MAP(PERCPU_ARRAY, struct hf_traced, 1) in_hand SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_trace_event, 1) in_hand SEC(".maps");
 
 HF_RING(1 << 19) traced SEC(".maps");
 
@@ -49,49 +49,52 @@ HF_INLINE bool hf_glance_load(const void *ctx, __u32 at, void *to, __u32 length)
 	return hf_load_bytes((hf_context *)ctx, at, to, length) == 0;
 }
 
-HF_INLINE __u64 find_raised(struct hf_outcome o)
+HF_INLINE __u64 find_incremented_counters(struct hf_outcome o)
 {
-	__u64 raised = 0;
+	__u64 incremented = 0;
 
 	for (__u32 i = 0; i < HF_COUNTER_END; i++) {
 		__u32 key = i;
 		const __u64 *now = bpf_map_lookup_elem(&counters, &key);
-		__u64 *then = bpf_map_lookup_elem(&before, &key);
+		__u64 *previous = bpf_map_lookup_elem(&before, &key);
 
-		if (!now || !then || *now == *then)
+		if (!now || !previous || *now == *previous)
 			continue;
-		*then = *now;
-		raised |= 1ULL << i;
+		*previous = *now;
+		incremented |= 1ULL << i;
 	}
 	if (hf_outcome_counter(o) != HF_COUNT_FORWARDED)
-		raised &= ~(1ULL << HF_COUNT_FORWARDED);
+		incremented &= ~(1ULL << HF_COUNT_FORWARDED);
 	/* The kernel reports later what it could not redirect. */
-	return raised & ~(1ULL << HF_COUNT_DROP_REDIRECT);
+	return incremented & ~(1ULL << HF_COUNT_DROP_REDIRECT);
 }
 
 /* `has_ports`: the packet's ports are known. A fragment has none. */
-HF_INLINE bool is_end(const volatile struct hf_trace_end *end, const __u32 address[4], __u8 family,
-		      __be16 port, bool has_ports)
+HF_INLINE bool matches_endpoint(const volatile struct hf_trace_endpoint *endpoint,
+				const __u32 address[4], __u8 family, __be16 port, bool has_ports)
 {
-	if (end->family && (end->family != family || end->address[0] != address[0] ||
-			    end->address[1] != address[1] || end->address[2] != address[2] ||
-			    end->address[3] != address[3]))
+	if (endpoint->family &&
+	    (endpoint->family != family || endpoint->address[0] != address[0] ||
+	     endpoint->address[1] != address[1] || endpoint->address[2] != address[2] ||
+	     endpoint->address[3] != address[3]))
 		return false;
-	return !end->port || !has_ports || end->port == port;
+	return !endpoint->port || !has_ports || endpoint->port == port;
 }
 
 /* Compares both directions, since this node's answers go to the client, and ICMP errors quote
  * packets to the client. */
-HF_INLINE bool is_wanted(const struct hf_packet *p, bool has_ports)
+HF_INLINE bool matches_filter(const struct hf_packet *p, bool has_ports)
 {
-	return (is_end(&filter.client, p->source, p->family, p->source_port, has_ports) &&
-		is_end(&filter.vip, p->destination, p->family, p->destination_port, has_ports)) ||
-	       (is_end(&filter.client, p->destination, p->family, p->destination_port, has_ports) &&
-		is_end(&filter.vip, p->source, p->family, p->source_port, has_ports));
+	return (matches_endpoint(&filter.client, p->source, p->family, p->source_port, has_ports) &&
+		matches_endpoint(&filter.vip, p->destination, p->family, p->destination_port,
+				 has_ports)) ||
+	       (matches_endpoint(&filter.client, p->destination, p->family, p->destination_port,
+				 has_ports) &&
+		matches_endpoint(&filter.vip, p->source, p->family, p->source_port, has_ports));
 }
 
 /* Reads the frame. False: the filter excludes it. */
-HF_INLINE bool read_traced(hf_context *ctx, struct hf_traced *t, struct hf_outcome o)
+HF_INLINE bool parse_and_filter(hf_context *ctx, struct hf_trace_event *t, struct hf_outcome o)
 {
 	struct hf_reading inner = { .is_tunnel = hf_outcome_counter(o) == HF_COUNT_FORWARDED },
 			  outer = {};
@@ -105,18 +108,19 @@ HF_INLINE bool read_traced(hf_context *ctx, struct hf_traced *t, struct hf_outco
 	if (!hf_glance_ip(ctx, &outer, is_ipv6))
 		return false;
 	has_ports = hf_glance_read(ctx, &inner, is_ipv6);
-	__builtin_memcpy(t->to, outer.packet.destination, sizeof(t->to));
+	__builtin_memcpy(t->outer_destination, outer.packet.destination,
+			 sizeof(t->outer_destination));
 	t->packet = inner.packet;
-	t->glance = inner.glance;
-	return is_wanted(&inner.packet, has_ports);
+	t->summary = inner.glance;
+	return matches_filter(&inner.packet, has_ports);
 }
 
 /* Linux 6.1's verifier understands only two separate comparisons (bpf/other/fragment.h). */
-HF_INLINE void copy_head(hf_context *ctx, struct hf_traced *t)
+HF_INLINE void copy_head(hf_context *ctx, struct hf_trace_event *t)
 {
 	__u64 length = t->length;
 
-	t->has_head = 0;
+	t->head_length = 0;
 	if (length > HF_TRACE_HEAD)
 		length = HF_TRACE_HEAD;
 	HF_OPAQUE(length);
@@ -124,39 +128,39 @@ HF_INLINE void copy_head(hf_context *ctx, struct hf_traced *t)
 		return;
 	HF_OPAQUE(length);
 	if (length >= ETH_HLEN && hf_load_bytes(ctx, 0, t->head, length) == 0)
-		t->has_head = length;
+		t->head_length = length;
 }
 
 /* Packets for no service go to the kernel, where tcpdump shows them. They are left out unless the
  * filter names an address, since they include the output of the trace itself. */
-HF_INLINE bool is_left_out(struct hf_outcome o)
+HF_INLINE bool is_outcome_excluded(struct hf_outcome o)
 {
 	enum xdp_action action = hf_outcome_action(o);
 
-	if (filter.is_drops)
+	if (filter.drops_only)
 		return action != XDP_DROP && action != XDP_ABORTED;
 	return action == XDP_PASS && hf_outcome_counter(o) != HF_COUNT_FORWARDED &&
 	       !filter.client.family && !filter.vip.family;
 }
 
-HF_INLINE void trace(hf_context *ctx, struct hf_outcome o)
+HF_INLINE void trace_packet(hf_context *ctx, struct hf_outcome o)
 {
-	__u64 raised = find_raised(o);
+	__u64 incremented = find_incremented_counters(o);
 	__u64 now = bpf_ktime_get_ns();
 	const struct hf_quic_id *id;
-	struct hf_traced *t;
+	struct hf_trace_event *t;
 	__u32 zero = 0;
 
 	/* lbnode has stopped reading the results. */
-	if (now > until) {
+	if (now > deadline_ns) {
 		tracing.is_on = false;
 		return;
 	}
 	t = bpf_map_lookup_elem(&in_hand, &zero);
-	if (!t || is_left_out(o) || !read_traced(ctx, t, o))
+	if (!t || is_outcome_excluded(o) || !parse_and_filter(ctx, t, o))
 		return;
 	t->time = now;
-	t->counters = raised;
+	t->counters = incremented;
 	t->outcome = o.bits;
 	t->ifindex = hf_arrived_on(ctx);
 	t->length = hf_frame_length(ctx);
@@ -179,6 +183,6 @@ int holdfast_trace(hf_context *ctx)
 	if (!meta)
 		return hf_verdict(ctx, XDP_ABORTED);
 	o.bits = meta->outcome;
-	trace(ctx, o);
+	trace_packet(ctx, o);
 	return hf_verdict(ctx, hf_outcome_action(o));
 }

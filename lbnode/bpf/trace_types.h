@@ -9,7 +9,7 @@
 #define HF_TRACE_HEAD 192 /* bytes of a frame that are kept: its headers, and little more */
 
 /* One end of the flows that are traced. */
-struct hf_trace_end {
+struct hf_trace_endpoint {
 	__u32 address[4]; /* network order */
 	__be16 port;	  /* 0: any */
 	__u8 family;	  /* 0: any address */
@@ -17,22 +17,22 @@ struct hf_trace_end {
 };
 
 struct hf_trace_filter {
-	struct hf_trace_end client, vip;
-	__u32 is_drops; /* only packets that are dropped */
+	struct hf_trace_endpoint client, vip;
+	__u32 drops_only; /* only packets that are dropped */
 };
 
 /* A packet after the node has handled it: in a tunnel, unchanged if dropped, or turned into an
  * answer. */
-struct hf_traced {
+struct hf_trace_event {
 	__u64 time;		 /* ns of CLOCK_MONOTONIC */
 	__u64 counters;		 /* a bit for each that it raised: 1 << enum hf_counter */
 	struct hf_packet packet; /* the flow that it belongs to, inside any tunnel */
-	struct hf_glance glance;
-	__u32 to[4];		      /* the outer destination, if the packet leaves */
+	struct hf_glance summary;
+	__u32 outer_destination[4];   /* the outer destination, if the packet leaves */
 	__u32 outcome;		      /* struct hf_outcome */
 	__u32 ifindex;		      /* on which it arrived */
 	__u32 length;		      /* of the frame */
-	__u32 has_head;		      /* number of bytes in `head` */
+	__u32 head_length;	      /* number of bytes in `head` */
 	__u8 quic_id[HF_QUIC_ID_MAX]; /* if it raised HF_COUNT_QUIC_NAMED, or _UNNAMED */
 	__u32 reserved;
 	__u8 head[HF_TRACE_HEAD];

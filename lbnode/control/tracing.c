@@ -21,11 +21,11 @@
 #define KIND_TEXT  48
 
 struct traced_page {
-	struct hf_traced *traced;
+	struct hf_trace_event *traced;
 	uint32_t count;
 };
 
-static bool keep_traced(void *context, const struct hf_traced *packet)
+static bool keep_traced(void *context, const struct hf_trace_event *packet)
 {
 	struct traced_page *page = context;
 
@@ -49,7 +49,7 @@ static void write_flags(uint8_t flags, char text[8])
 	text[used] = '\0';
 }
 
-static void write_kind(const struct hf_traced *t, char text[KIND_TEXT])
+static void write_kind(const struct hf_trace_event *t, char text[KIND_TEXT])
 {
 	const struct hf_packet *p = &t->packet;
 	const char *name = p->protocol == IPPROTO_TCP ? "tcp" : "udp";
@@ -59,15 +59,15 @@ static void write_kind(const struct hf_traced *t, char text[KIND_TEXT])
 		snprintf(text, KIND_TEXT, "icmp");
 	else if (p->protocol != IPPROTO_TCP && p->protocol != IPPROTO_UDP)
 		snprintf(text, KIND_TEXT, "protocol %u", p->protocol);
-	else if (t->glance.bits & HF_GLANCE_ICMP)
-		snprintf(text, KIND_TEXT, "icmp error %u/%u about %s", t->glance.icmp_type,
-			 t->glance.icmp_code, name);
+	else if (t->summary.bits & HF_GLANCE_ICMP)
+		snprintf(text, KIND_TEXT, "icmp error %u/%u about %s", t->summary.icmp_type,
+			 t->summary.icmp_code, name);
 	else if (!p->source_port && !p->destination_port)
 		snprintf(text, KIND_TEXT, "%s fragment", name);
 	else if (p->protocol == IPPROTO_UDP)
 		snprintf(text, KIND_TEXT, "udp");
 	else {
-		write_flags(t->glance.tcp_flags, flags);
+		write_flags(t->summary.tcp_flags, flags);
 		snprintf(text, KIND_TEXT, "tcp %s", flags);
 	}
 }
@@ -100,7 +100,7 @@ static const char *const slot_reasons[] = {
 	[HF_SLOT_CHANGING] = "its slot is changing, and this is its home",
 };
 
-static const char *find_reason(const struct hf_traced *t, const struct hf_service *service)
+static const char *find_reason(const struct hf_trace_event *t, const struct hf_service *service)
 {
 	enum hf_counter counted = hf_outcome_counter((struct hf_outcome){ t->outcome });
 
@@ -135,7 +135,8 @@ static enum hf_packet_fate find_fate(enum hf_counter counted)
 	}
 }
 
-static void fill_way(const struct hf_forwarding *f, struct hf_traced *t, Holdfast__TracedPacket *to)
+static void fill_way(const struct hf_forwarding *f, struct hf_trace_event *t,
+		     Holdfast__TracedPacket *to)
 {
 	const struct hf_packet *packet = &t->packet;
 	enum hf_counter counted = hf_outcome_counter((struct hf_outcome){ t->outcome });
@@ -149,17 +150,17 @@ static void fill_way(const struct hf_forwarding *f, struct hf_traced *t, Holdfas
 	to->reason = (char *)find_reason(t, service);
 	if (counted != HF_COUNT_FORWARDED)
 		return;
-	memcpy(end.word, t->to, sizeof(end.word));
+	memcpy(end.word, t->outer_destination, sizeof(end.word));
 	if (end.word[1] || end.word[2] || end.word[3])
 		end.family = 6;
 	hf_find_direct_receiver(f, t->head, &end);
-	to->to.data = memcpy(t->to, end.word, sizeof(end.word));
+	to->to.data = memcpy(t->outer_destination, end.word, sizeof(end.word));
 	to->to.len = hf_address_length(end.family);
 	to->to_backend = (char *)hf_name_backend_at(f->plan, &end, hf_name_pool(f->pools, service),
 						    hf_scratch(HF_BACKEND_NAME));
 }
 
-static void fill_packet(const struct hf_forwarding *f, struct hf_traced *t, int64_t to_wall_ns,
+static void fill_packet(const struct hf_forwarding *f, struct hf_trace_event *t, int64_t to_wall_ns,
 			Holdfast__TracedPacket *to)
 {
 	to->at_us = ((int64_t)t->time + to_wall_ns) / 1000;
@@ -172,9 +173,9 @@ static void fill_packet(const struct hf_forwarding *f, struct hf_traced *t, int6
 	to->protocol = t->packet.protocol;
 	to->kind = hf_scratch(KIND_TEXT);
 	write_kind(t, to->kind);
-	to->length = t->glance.length;
+	to->length = t->summary.length;
 	to->frame.data = t->head;
-	to->frame.len = t->has_head;
+	to->frame.len = t->head_length;
 	to->frame_length = t->length;
 	if (t->counters >> HF_COUNT_QUIC_NAMED & 1 || t->counters >> HF_COUNT_QUIC_UNNAMED & 1) {
 		to->connection_id.data = t->quic_id;
@@ -224,7 +225,7 @@ void hf_tracing_stop(struct hf_tracing *tracing)
 }
 
 static void read_trace_end(const ProtobufCBinaryData *address, uint32_t port,
-			   struct hf_trace_end *end)
+			   struct hf_trace_endpoint *end)
 {
 	if (address->len == 4 || address->len == 16) {
 		memcpy(end->address, address->data, address->len);
@@ -236,7 +237,7 @@ static void read_trace_end(const ProtobufCBinaryData *address, uint32_t port,
 /* Begins a trace, or continues it. Returns why that is not possible, or "". */
 static const char *watch(struct hf_tracing *tracing, const Holdfast__TraceAsk *ask)
 {
-	struct hf_trace_filter filter = { .is_drops = ask->drops };
+	struct hf_trace_filter filter = { .drops_only = ask->drops };
 
 	if (ask->begin)
 		end_tracing(tracing);

@@ -30,7 +30,7 @@
 
 /* Up to this rate, the small map knows each probe for some minutes. */
 #define MINUTE_MS	    60000
-#define FEW_PROBES_A_MINUTE (HF_FEW_PROBES / 4)
+#define FEW_PROBES_A_MINUTE (HF_PROBES_INITIAL / 4)
 
 struct hf_probe_tunnel {
 	const char *instance;

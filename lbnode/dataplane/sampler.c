@@ -36,7 +36,8 @@ static int on_sample(void *context, void *data, size_t size)
 
 static void extend_timeout(struct hf_sampler *s)
 {
-	*(volatile __u64 *)&s->bpf->bss->until = (hf_now().ms + HF_SAMPLER_TIMEOUT_MS) * 1000000;
+	*(volatile __u64 *)&s->bpf->bss->deadline_ns =
+		(hf_now().ms + HF_SAMPLER_TIMEOUT_MS) * 1000000;
 }
 
 /* A tail call leads only to a program of the same hook. */

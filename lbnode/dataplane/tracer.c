@@ -23,7 +23,7 @@ struct hf_tracer {
 	struct trace_bpf *bpf;
 	struct ring_buffer *ring;
 	/* During hf_tracer_take(): */
-	bool (*take)(void *context, const struct hf_traced *packet);
+	bool (*take)(void *context, const struct hf_trace_event *packet);
 	void *context;
 };
 
@@ -31,14 +31,14 @@ static int on_traced(void *context, void *data, size_t size)
 {
 	struct hf_tracer *t = context;
 
-	if (size < sizeof(struct hf_traced))
+	if (size < sizeof(struct hf_trace_event))
 		return 0;
 	return t->take(t->context, data) ? 0 : -EAGAIN; /* only ends the call */
 }
 
 static void stay_awake(struct hf_tracer *t)
 {
-	*(volatile __u64 *)&t->bpf->bss->until = (hf_now().ms + PATIENCE_MS) * 1000000;
+	*(volatile __u64 *)&t->bpf->bss->deadline_ns = (hf_now().ms + PATIENCE_MS) * 1000000;
 }
 
 /* A tail call leads only to a program of the same hook. */
@@ -81,12 +81,13 @@ static int load_tracer(struct hf_tracer *t, struct hf_tap *tap,
 /* A client has fewer packets than a VIP. */
 static struct hf_trace_gate gate_of(const struct hf_trace_filter *filter)
 {
-	const struct hf_trace_end *end = filter->client.family ? &filter->client : &filter->vip;
+	const struct hf_trace_endpoint *end =
+		filter->client.family ? &filter->client : &filter->vip;
 
 	return (struct hf_trace_gate){
 		.address = end->family ? hf_pair(end->address) + hf_pair(end->address + 2) : 0,
 		.port = filter->client.port ?: filter->vip.port,
-		.drops_only = filter->is_drops,
+		.drops_only = filter->drops_only,
 	};
 }
 
@@ -127,7 +128,7 @@ void hf_tracer_close(struct hf_tracer *t)
 }
 
 void hf_tracer_take(struct hf_tracer *t,
-		    bool (*take)(void *context, const struct hf_traced *packet), void *context)
+		    bool (*take)(void *context, const struct hf_trace_event *packet), void *context)
 {
 	stay_awake(t);
 	t->take = take;

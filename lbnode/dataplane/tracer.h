@@ -22,7 +22,8 @@ void hf_tracer_close(struct hf_tracer *tracer);
 /* Calls take() for packets that have arrived, until it returns false. The packet of that last call
  * counts as taken. */
 void hf_tracer_take(struct hf_tracer *tracer,
-		    bool (*take)(void *context, const struct hf_traced *packet), void *context);
+		    bool (*take)(void *context, const struct hf_trace_event *packet),
+		    void *context);
 
 /* How many matching packets were lost because nobody took them in time. */
 uint64_t hf_tracer_missed(const struct hf_tracer *tracer);

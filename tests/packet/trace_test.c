@@ -29,7 +29,7 @@ static const char configuration[] =
 static struct harness h;
 static struct hf_tap tap;
 static struct hf_tracer *tracer;
-static struct hf_traced seen[8];
+static struct hf_trace_event seen[8];
 static uint32_t count;
 
 static int begin(void **state)
@@ -47,9 +47,9 @@ static int end(void **state)
 	return 0;
 }
 
-static struct hf_trace_end trace_end_of(const char *text, uint16_t port)
+static struct hf_trace_endpoint trace_end_of(const char *text, uint16_t port)
 {
-	struct hf_trace_end to = { .port = htons(port) };
+	struct hf_trace_endpoint to = { .port = htons(port) };
 	struct hf_address address;
 
 	if (!text)
@@ -60,7 +60,7 @@ static struct hf_trace_end trace_end_of(const char *text, uint16_t port)
 	return to;
 }
 
-static void open_tracer(struct hf_trace_end client, struct hf_trace_end vip, bool drops)
+static void open_tracer(struct hf_trace_endpoint client, struct hf_trace_endpoint vip, bool drops)
 {
 	const struct hf_trace_filter filter = { client, vip, drops };
 
@@ -76,7 +76,7 @@ static int close_tracer(void **state)
 	return 0;
 }
 
-static bool keep(void *context, const struct hf_traced *packet)
+static bool keep(void *context, const struct hf_trace_event *packet)
 {
 	(void)context;
 	assert_true(count < 8);
@@ -100,12 +100,12 @@ static void send_flow(const char *source, uint16_t port, const char *vip, uint16
 	verdict_run(&h, &f);
 }
 
-static enum xdp_action action_of(const struct hf_traced *t)
+static enum xdp_action action_of(const struct hf_trace_event *t)
 {
 	return hf_outcome_action((struct hf_outcome){ t->outcome });
 }
 
-static bool has_raised(const struct hf_traced *t, enum hf_counter counter)
+static bool has_raised(const struct hf_trace_event *t, enum hf_counter counter)
 {
 	return t->counters >> counter & 1;
 }
@@ -126,14 +126,14 @@ static void a_flow_is_told_packet_by_packet(void **state)
 	for (int i = 0; i < 2; i++) {
 		assert_true(has_raised(&seen[i], HF_COUNT_FORWARDED));
 		assert_int_equal(action_of(&seen[i]), XDP_TX);
-		assert_int_equal(seen[i].to[0], backend);
+		assert_int_equal(seen[i].outer_destination[0], backend);
 		assert_int_equal(seen[i].length, 14 + 20 + 20 + 20 + 10);
-		assert_int_equal(seen[i].has_head, seen[i].length);
-		assert_int_equal(seen[i].glance.length, 10);
+		assert_int_equal(seen[i].head_length, seen[i].length);
+		assert_int_equal(seen[i].summary.length, 10);
 		assert_int_equal(seen[i].ifindex, HARNESS_IFINDEX);
 		assert_int_equal(seen[i].packet.source_port, htons(1234));
 	}
-	assert_int_equal(seen[0].glance.tcp_flags, HF_TCP_SYN);
+	assert_int_equal(seen[0].summary.tcp_flags, HF_TCP_SYN);
 	assert_true(seen[1].time >= seen[0].time);
 	assert_int_equal(hf_tracer_missed(tracer), 0);
 }
@@ -149,7 +149,7 @@ static void packets_that_other_programs_take_over_are_seen_to_their_end(void **s
 	assert_true(has_raised(&seen[0], HF_COUNT_FLOWS_ADOPTED));
 	assert_true(has_raised(&seen[0], HF_COUNT_FORWARDED));
 	assert_int_equal(seen[0].packet.family, 6);
-	assert_int_equal(seen[0].to[0], inet_addr("192.0.2.1"));
+	assert_int_equal(seen[0].outer_destination[0], inet_addr("192.0.2.1"));
 }
 
 static void send_train(const char *client, uint16_t port, const char *vip)
@@ -160,10 +160,11 @@ static void send_train(const char *client, uint16_t port, const char *vip)
 
 static void the_hot_path_leaves_out_no_packet_that_is_wanted(void **state)
 {
-	const struct hf_trace_end any = trace_end_of(NULL, 0);
-	const struct hf_trace_end ends[] = { trace_end_of(CLIENT, 0), trace_end_of(CLIENT6, 3001),
-					     trace_end_of(VIP, 80), trace_end_of(VIP6, 0),
-					     trace_end_of(NULL, 3000) };
+	const struct hf_trace_endpoint any = trace_end_of(NULL, 0);
+	const struct hf_trace_endpoint ends[] = { trace_end_of(CLIENT, 0),
+						  trace_end_of(CLIENT6, 3001),
+						  trace_end_of(VIP, 80), trace_end_of(VIP6, 0),
+						  trace_end_of(NULL, 3000) };
 
 	for (size_t i = 0; i < 2 * sizeof(ends) / sizeof(ends[0]); i++) {
 		open_tracer(i % 2 ? any : ends[i / 2], i % 2 ? ends[i / 2] : any, false);
@@ -221,7 +222,7 @@ static void tags_and_icmp_errors_are_looked_through(void **state)
 	frame_finish(&f);
 	verdict_run(&h, &f);
 	assert_int_equal(take_all(), 2);
-	assert_true(seen[1].glance.bits & HF_GLANCE_ICMP);
+	assert_true(seen[1].summary.bits & HF_GLANCE_ICMP);
 	assert_true(has_raised(&seen[1], HF_COUNT_ICMP_ERRORS));
 }
 
