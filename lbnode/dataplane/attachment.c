@@ -20,31 +20,31 @@
 int hf_attachment_open(struct hf_attachment *a, const char *instance)
 {
 	snprintf(a->instance, sizeof(a->instance), "%s", instance);
-	a->former = hf_bpffs_open(instance, HF_PROGRAM_PIN);
-	if (a->former >= 0 || a->former == -ENOENT)
+	a->previous_fd = hf_bpffs_open(instance, HF_PROGRAM_PIN);
+	if (a->previous_fd >= 0 || a->previous_fd == -ENOENT)
 		return 0;
-	hf_error("can't open the program of the previous lbnode: %s", strerror(-a->former));
-	return a->former;
+	hf_error("can't open the program of the previous lbnode: %s", strerror(-a->previous_fd));
+	return a->previous_fd;
 }
 
-struct wanted {
+struct unpin_filter {
 	const char *instance;
 	char *const *interfaces;
 	uint32_t count;
 	bool removes_all; /* maps and the program, too */
 };
 
-static bool is_unwanted(void *context, const char *pin)
+static bool should_unpin(void *context, const char *bpffs_pin)
 {
-	const struct wanted *wanted = context;
+	const struct unpin_filter *filter = context;
 	char interface[16];
 
-	if (!hf_node_hooks_read_pin(pin, interface))
-		return wanted->removes_all;
-	for (uint32_t i = 0; i < wanted->count; i++)
-		if (strcmp(interface, wanted->interfaces[i]) == 0)
+	if (!hf_node_hooks_parse_bpffs_pin(bpffs_pin, interface))
+		return filter->removes_all;
+	for (uint32_t i = 0; i < filter->count; i++)
+		if (strcmp(interface, filter->interfaces[i]) == 0)
 			return false;
-	hf_node_hooks_detach_filters(wanted->instance, interface);
+	hf_node_hooks_detach_filters(filter->instance, interface);
 	return true;
 }
 
@@ -65,14 +65,14 @@ int hf_attachment_stage(struct hf_attachment *a)
 
 int hf_attachment_commit(struct hf_attachment *a, char *const *interfaces, uint32_t count)
 {
-	struct wanted wanted = { a->instance, interfaces, count, false };
-	int err = hf_bpffs_unpin(a->instance, is_unwanted, &wanted);
+	struct unpin_filter filter = { a->instance, interfaces, count, false };
+	int err = hf_bpffs_unpin(a->instance, should_unpin, &filter);
 
 	if (!err && !hf_node_hooks_switch_to(a->instance, bpf_program__fd(a->bpf->progs.holdfast)))
 		err = -EIO;
 	if (!err)
 		err = hf_bpffs_commit(a->instance, HF_PROGRAM_PIN);
-	a->is_in_force |= !err;
+	a->is_committed |= !err;
 	return err;
 }
 
@@ -83,8 +83,8 @@ int hf_attachment_remove(const char *instance)
 
 	if (access(hf_bpffs_path(instance, NULL, path), F_OK) < 0)
 		return -errno;
-	err = hf_bpffs_unpin(instance, is_unwanted,
-			     &(struct wanted){ .instance = instance, .removes_all = true });
+	err = hf_bpffs_unpin(instance, should_unpin,
+			     &(struct unpin_filter){ .instance = instance, .removes_all = true });
 	if (!err)
 		hf_bpffs_remove(instance);
 	hf_lro_restore(instance);
@@ -93,13 +93,13 @@ int hf_attachment_remove(const char *instance)
 
 /* Interfaces get the previous lbnode's program back. If there was none, they get none, and all pins
  * are removed. */
-static void give_up(struct hf_attachment *a)
+static void roll_back(struct hf_attachment *a)
 {
-	if (a->former < 0) {
+	if (a->previous_fd < 0) {
 		hf_attachment_remove(a->instance);
 		return;
 	}
-	if (hf_node_hooks_switch_to(a->instance, a->former))
+	if (hf_node_hooks_switch_to(a->instance, a->previous_fd))
 		hf_warning("the data plane of the previous lbnode keeps forwarding as it was");
 	else
 		hf_error("not every interface could be given back to the previous lbnode: "
@@ -110,10 +110,10 @@ static void give_up(struct hf_attachment *a)
 
 void hf_attachment_close(struct hf_attachment *a)
 {
-	if (a->bpf && !a->is_in_force)
-		give_up(a);
-	else if (!a->bpf && a->former == -ENOENT)
+	if (a->bpf && !a->is_committed)
+		roll_back(a);
+	else if (!a->bpf && a->previous_fd == -ENOENT)
 		hf_bpffs_remove(a->instance);
-	if (a->former >= 0)
-		close(a->former);
+	if (a->previous_fd >= 0)
+		close(a->previous_fd);
 }

@@ -16,9 +16,9 @@ struct lb_bpf;
 
 struct hf_attachment {
 	char instance[64];
-	int former;		  /* program of the lbnode before this one; -ENOENT: none */
+	int previous_fd;	  /* program of the lbnode before this one; -ENOENT: none */
 	const struct lb_bpf *bpf; /* set by the caller once it is loaded */
-	bool is_in_force;	  /* all interfaces run the program */
+	bool is_committed;	  /* all interfaces run the program */
 };
 
 /* Finds the program of the lbnode before this one, if there is one. Copies `instance`. */

@@ -13,7 +13,7 @@
 #include "lbnode/bpf/maps/counters.h"
 #include "lbnode/dataplane/backend_counts.h"
 #include "lbnode/dataplane/kernel_table.h"
-#include "lbnode/dataplane/table_pins.h"
+#include "lbnode/dataplane/bpffs_tables.h"
 #include "lbnode/plan/core/aes.h"
 #include "lib/base/cleanup.h"
 #include "lib/base/log.h"
@@ -62,7 +62,7 @@ static void prepare_growing_maps(struct hf_dataplane *dp)
 }
 
 static int load_program(struct hf_dataplane *dp, const struct hf_dataplane_settings *settings,
-			const struct hf_former *former)
+			const struct hf_previous_flows *former)
 {
 	bool fits = former->flows >= 0 && former->buckets == settings->buckets;
 	int err;
@@ -79,7 +79,7 @@ static int load_program(struct hf_dataplane *dp, const struct hf_dataplane_setti
 	if (!err && fits)
 		err = bpf_map__reuse_fd(dp->bpf->maps.flows, former->flows);
 	if (!err && fits)
-		err = bpf_map__reuse_fd(dp->bpf->maps.marks, former->marks);
+		err = bpf_map__reuse_fd(dp->bpf->maps.marks, former->export_states);
 	if (!err)
 		err = lb_bpf__load(dp->bpf);
 	return err ? explain_load(err) : 0;
@@ -150,12 +150,12 @@ static void watch_lost(struct hf_dataplane *dp)
 }
 
 /* A former lbnode's table of the same size is used as it is. One of another size is copied. */
-static void take_old_table(struct hf_dataplane *dp, const struct hf_former *former)
+static void take_old_table(struct hf_dataplane *dp, const struct hf_previous_flows *former)
 {
 	const struct hf_flow_table flows = { dp->flows, dp->buckets };
 
 	if (former->buckets != dp->buckets &&
-	    hf_old_table_open(&dp->old, former->flows, former->marks, former->buckets))
+	    hf_old_table_open(&dp->old, former->flows, former->export_states, former->buckets))
 		hf_warning("can't map the flow table of the previous lbnode: its flows go by "
 			   "their slots' choice, or by other nodes' records");
 	hf_old_table_copy(&dp->old, flows, dp->marks);
@@ -170,7 +170,7 @@ void hf_dataplane_end_takeover(struct hf_dataplane *dp)
 }
 
 static int load(struct hf_dataplane *dp, const struct hf_dataplane_settings *settings,
-		const struct hf_former *former, struct hf_layout layout)
+		const struct hf_previous_flows *former, struct hf_layout layout)
 {
 	int err = load_program(dp, settings, former);
 
@@ -232,15 +232,15 @@ static void find_former_tables(struct hf_dataplane *dp, const char *instance)
 			   "change no pool until `lbctl status` says fine",
 			   strerror(-err));
 	else
-		hf_table_pins_prune(instance, &dp->former_tables);
+		hf_bpffs_tables_prune(instance, &dp->former_tables);
 }
 
 int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane_settings *settings,
-		      hf_takeover_adopt adopt, void *context)
+		      hf_adopt_backend_callback adopt, void *context)
 {
 	struct hf_layout layout = hf_takeover_layout(settings->flow_key, settings->buckets);
 	struct hf_dataplane *dp;
-	struct hf_former former;
+	struct hf_previous_flows former;
 	int err;
 
 	err = hf_bpffs_prepare(settings->instance);
@@ -347,7 +347,7 @@ static int pin_extension(struct hf_dataplane *dp, const struct hf_growing_map *m
 
 	if (!map->extension || *id)
 		return 0;
-	err = hf_table_pin(dp->attachment.instance, map->extension, id);
+	err = hf_bpffs_table_pin(dp->attachment.instance, map->extension, id);
 	if (err)
 		*id = 0; /* so that the next call tries again */
 	return err;
@@ -426,9 +426,9 @@ void hf_dataplane_end_turn(struct hf_dataplane *dp)
 	__atomic_store_n(&dp->bpf->data->epoch, next ? next : 1, __ATOMIC_RELEASE);
 	dp->bpf->bss->lbnode_heartbeat_ms = hf_now().ms;
 	dp->bpf->bss->lacks_fragmenter = dp->resender.fd < 0;
-	if (dp->has_new_tables && dp->attachment.is_in_force)
-		hf_table_pins_prune(dp->attachment.instance, &dp->tables);
-	dp->has_new_tables &= !dp->attachment.is_in_force;
+	if (dp->has_new_tables && dp->attachment.is_committed)
+		hf_bpffs_tables_prune(dp->attachment.instance, &dp->tables);
+	dp->has_new_tables &= !dp->attachment.is_committed;
 }
 
 void hf_dataplane_tell_time(struct hf_dataplane *dp)
@@ -549,7 +549,7 @@ static int write_pinned_tables(struct hf_dataplane *dp, const struct bpf_map *ma
 		dp->has_new_tables = true;
 		e->id = 0;
 		if (e->table >= 0)
-			err = hf_table_pin(dp->attachment.instance, e->table, &e->id);
+			err = hf_bpffs_table_pin(dp->attachment.instance, e->table, &e->id);
 	}
 	if (err)
 		return err;

@@ -39,7 +39,7 @@ struct hf_dataplane {
 	struct hf_rings rings;		 /* with fragments that must wait, questions and claims */
 	struct hf_resender resender;
 	bool took_over;	     /* a former lbnode's pins, and so the ids of its backends */
-	bool has_new_tables; /* so former ones are still pinned (table_pins.h) */
+	bool has_new_tables; /* so former ones are still pinned (bpffs_tables.h) */
 	struct hf_table_ids tables, former_tables; /* this lbnode's, and the former lbnode's */
 	struct hf_growing_map standings, server_ids, fragments, more_counts;
 	/* Mapped: */
@@ -76,7 +76,7 @@ struct hf_dataplane_settings {
  * entry) for each backend that its pins may name. Nothing is attached or pinned yet.
  */
 int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane_settings *settings,
-		      hf_takeover_adopt adopt, void *context);
+		      hf_adopt_backend_callback adopt, void *context);
 
 /* Closes it. The program in force stays, and keeps forwarding (hf_attachment_close()). NULL is
  * fine. */

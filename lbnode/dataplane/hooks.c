@@ -12,24 +12,25 @@
 #include "lib/bpf/tc_node.h"
 #include "lb.skel.h"
 
-static const struct hf_tc_filter sender = { "holdfast_send", "the program that has the kernel send",
-					    HF_TC_SENDER, false };
+static const struct hf_tc_filter send_filter = { "holdfast_send",
+						 "the program that has the kernel send",
+						 HF_TC_SENDER, false };
 
-static bool has_pin(const char *instance, const char *pin)
+static bool has_bpffs_pin(const char *instance, const char *bpffs_pin)
 {
 	char path[HF_BPFFS_PATH_SIZE];
 
-	return access(hf_bpffs_path(instance, pin, path), F_OK) == 0;
+	return access(hf_bpffs_path(instance, bpffs_pin, path), F_OK) == 0;
 }
 
-static uint32_t find_pinned_in_tc(const char *instance, const char *interface)
+static uint32_t tc_program_id_in_bpffs(const char *instance, const char *interface)
 {
 	HF_CLOSED int program = hf_bpffs_open(instance, HF_TC_NODE_PIN_OF(interface));
 
 	return hf_bpf_program_id(program);
 }
 
-static int put_in_tc(const char *instance, const char *interface, int program)
+static int attach_and_save_tc(const char *instance, const char *interface, int program)
 {
 	const int err = hf_tc_filter_attach(&hf_tc_node, instance, interface, program);
 
@@ -39,15 +40,15 @@ static int put_in_tc(const char *instance, const char *interface, int program)
 /* A program can only move to the front by being removed first, so another one stands in for it. */
 static int attach_in_tc(const char *instance, const char *interface, const struct lb_bpf *bpf)
 {
-	const bool moves = hf_tc_filter_find(&hf_tc_node, instance, interface) == HF_TC_BEHIND;
+	const bool must_move = hf_tc_filter_find(&hf_tc_node, instance, interface) == HF_TC_BEHIND;
 	int err;
 
-	if (moves)
-		hf_tc_filter_attach(&sender, instance, interface,
+	if (must_move)
+		hf_tc_filter_attach(&send_filter, instance, interface,
 				    bpf_program__fd(bpf->progs.holdfast_send));
-	err = put_in_tc(instance, interface, bpf_program__fd(bpf->progs.holdfast));
-	if (moves && !err)
-		hf_tc_filter_detach(&sender, instance, interface);
+	err = attach_and_save_tc(instance, interface, bpf_program__fd(bpf->progs.holdfast));
+	if (must_move && !err)
+		hf_tc_filter_detach(&send_filter, instance, interface);
 	return err;
 }
 
@@ -66,7 +67,7 @@ int hf_node_hooks_check(const char *instance, const char *interface)
 		return -EBUSY;
 	}
 	node = hf_tc_find_node(interface);
-	if (node && node != find_pinned_in_tc(instance, interface)) {
+	if (node && node != tc_program_id_in_bpffs(instance, interface)) {
 		hf_error("interface %s already has a program of another instance; stop that, and "
 			 "end it by --detach --instance NAME (`ls %s`)",
 			 interface, HF_BPFFS_ROOT);
@@ -86,7 +87,7 @@ int hf_node_hooks_attach(const char *instance, const char *interface, const stru
 		return attach_in_tc(instance, interface, bpf);
 	/* This comes first, since the XDP program relies on it. Without it the node still works,
 	 * unless a next hop needs it. */
-	hf_tc_filter_attach(&sender, instance, interface,
+	hf_tc_filter_attach(&send_filter, instance, interface,
 			    bpf_program__fd(bpf->progs.holdfast_send));
 	return hf_xdp_attach(instance, interface, bpf_program__fd(bpf->progs.holdfast),
 			     mode == HF_CONFIG_XDP_GENERIC);
@@ -97,7 +98,7 @@ void hf_node_hooks_restore(const char *instance, const char *interface, const st
 {
 	if (mode != HF_CONFIG_XDP_TC) {
 		if (mode == HF_CONFIG_XDP_NATIVE || bpf->bss->node_link_ifindex)
-			hf_tc_filter_restore(&sender, instance, interface,
+			hf_tc_filter_restore(&send_filter, instance, interface,
 					     bpf_program__fd(bpf->progs.holdfast_send));
 		return;
 	}
@@ -107,34 +108,35 @@ void hf_node_hooks_restore(const char *instance, const char *interface, const st
 			  interface);
 	hf_tc_filter_restore(&hf_tc_node, instance, interface,
 			     bpf_program__fd(bpf->progs.holdfast));
-	if (!has_pin(instance, HF_TC_NODE_PIN_OF(interface)) && has_pin(instance, NULL))
+	if (!has_bpffs_pin(instance, HF_TC_NODE_PIN_OF(interface)) && has_bpffs_pin(instance, NULL))
 		hf_bpffs_pin(instance, HF_TC_NODE_PIN_OF(interface),
 			     bpf_program__fd(bpf->progs.holdfast));
 }
 
 void hf_node_hooks_detach_filters(const char *instance, const char *interface)
 {
-	hf_tc_filter_detach(&sender, instance, interface);
+	hf_tc_filter_detach(&send_filter, instance, interface);
 	hf_tc_filter_detach(&hf_tc_node, instance, interface);
 }
 
-static bool read_tc_pin(const char *pin, char interface[IF_NAMESIZE])
+static bool parse_tc_bpffs_pin(const char *bpffs_pin, char interface[IF_NAMESIZE])
 {
-	return strncmp(pin, HF_TC_NODE_PIN, strlen(HF_TC_NODE_PIN)) == 0 &&
-	       hf_xdp_link_interface(pin + strlen(HF_TC_NODE_PIN), interface);
+	return strncmp(bpffs_pin, HF_TC_NODE_PIN, strlen(HF_TC_NODE_PIN)) == 0 &&
+	       hf_xdp_link_interface(bpffs_pin + strlen(HF_TC_NODE_PIN), interface);
 }
 
-bool hf_node_hooks_read_pin(const char *pin, char interface[IF_NAMESIZE])
+bool hf_node_hooks_parse_bpffs_pin(const char *bpffs_pin, char interface[IF_NAMESIZE])
 {
-	return hf_xdp_link_interface(pin, interface) || read_tc_pin(pin, interface);
+	return hf_xdp_link_interface(bpffs_pin, interface) ||
+	       parse_tc_bpffs_pin(bpffs_pin, interface);
 }
 
-bool hf_node_hooks_have(const char *instance, const char *interface)
+bool hf_node_hooks_is_attached(const char *instance, const char *interface)
 {
-	char pin[HF_XDP_LINK_SIZE];
+	char bpffs_pin[HF_XDP_LINK_SIZE];
 
-	return has_pin(instance, hf_xdp_link_pin(interface, pin)) ||
-	       has_pin(instance, HF_TC_NODE_PIN_OF(interface));
+	return has_bpffs_pin(instance, hf_xdp_link_pin(interface, bpffs_pin)) ||
+	       has_bpffs_pin(instance, HF_TC_NODE_PIN_OF(interface));
 }
 
 /* The interfaces on which an instance works from tc. */
@@ -143,16 +145,16 @@ struct tc_interfaces {
 	uint32_t count;
 };
 
-static void collect_tc_interface(void *context, const char *pin)
+static void collect_tc_interface(void *context, const char *bpffs_pin)
 {
 	struct tc_interfaces *all = context;
 
-	if (all->count < HF_MACS_MAX && read_tc_pin(pin, all->name[all->count]) &&
+	if (all->count < HF_MACS_MAX && parse_tc_bpffs_pin(bpffs_pin, all->name[all->count]) &&
 	    if_nametoindex(all->name[all->count]))
 		all->count++;
 }
 
-bool hf_node_hooks_run(const char *instance, int program)
+bool hf_node_hooks_is_running(const char *instance, int program)
 {
 	const uint32_t id = hf_bpf_program_id(program);
 	struct tc_interfaces in_tc = { .count = 0 };
@@ -160,7 +162,7 @@ bool hf_node_hooks_run(const char *instance, int program)
 	hf_bpffs_each(instance, collect_tc_interface, &in_tc);
 	/* An lbnode that dies between attaching and pinning leaves a program that is not found. */
 	for (uint32_t i = 0; i < in_tc.count; i++)
-		if (find_pinned_in_tc(instance, in_tc.name[i]) == id ||
+		if (tc_program_id_in_bpffs(instance, in_tc.name[i]) == id ||
 		    !hf_tc_find_node(in_tc.name[i]))
 			return true;
 	return hf_xdp_runs(instance, id);
@@ -168,15 +170,15 @@ bool hf_node_hooks_run(const char *instance, int program)
 
 static bool switch_to_tc(const char *instance, const char *interface, int program)
 {
-	if (find_pinned_in_tc(instance, interface) != hf_bpf_program_id(program) &&
-	    put_in_tc(instance, interface, program))
+	if (tc_program_id_in_bpffs(instance, interface) != hf_bpf_program_id(program) &&
+	    attach_and_save_tc(instance, interface, program))
 		return false;
 	hf_xdp_detach(instance, interface);
-	hf_tc_filter_detach(&sender, instance, interface);
+	hf_tc_filter_detach(&send_filter, instance, interface);
 	return true;
 }
 
-static void leave_tc(const char *instance, const char *interface)
+static void detach_from_tc(const char *instance, const char *interface)
 {
 	char path[HF_BPFFS_PATH_SIZE];
 
@@ -197,6 +199,6 @@ bool hf_node_hooks_switch_to(const char *instance, int program)
 		if (info.type != BPF_PROG_TYPE_XDP)
 			is_done &= switch_to_tc(instance, in_tc.name[i], program);
 		else if (hf_xdp_is_held(instance, in_tc.name[i]))
-			leave_tc(instance, in_tc.name[i]);
+			detach_from_tc(instance, in_tc.name[i]);
 	return is_done;
 }

@@ -28,11 +28,11 @@ void hf_node_hooks_restore(const char *instance, const char *interface, const st
 void hf_node_hooks_detach_filters(const char *instance, const char *interface);
 
 /* Each interface has a pin for each of its hooks. Returns false for other pins. */
-bool hf_node_hooks_read_pin(const char *pin, char interface[IF_NAMESIZE]);
-bool hf_node_hooks_have(const char *instance, const char *interface);
+bool hf_node_hooks_parse_bpffs_pin(const char *bpffs_pin, char interface[IF_NAMESIZE]);
+bool hf_node_hooks_is_attached(const char *instance, const char *interface);
 
 /* Whether an interface runs the program, an open descriptor. */
-bool hf_node_hooks_run(const char *instance, int program);
+bool hf_node_hooks_is_running(const char *instance, int program);
 
 /* Gives the program to all interfaces that use its hook, and frees their other hook. Returns false
  * if that failed for one of them. */

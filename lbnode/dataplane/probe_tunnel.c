@@ -68,7 +68,7 @@ static bool has_place_for(const struct hf_probe_tunnel *t, const struct ifaddrs 
 		return t->count < PLACES_WITH_SUBNET && hf_address_is_routable(&address) &&
 		       !hf_subnet_is_none(entry);
 	return t->count < PLACES_FOR_ANY ||
-	       (t->count < PLACES && hf_node_hooks_have(t->instance, entry->ifa_name));
+	       (t->count < PLACES && hf_node_hooks_is_attached(t->instance, entry->ifa_name));
 }
 
 static void attach_to_new_interfaces(struct hf_probe_tunnel *t, struct hf_ms until)

@@ -8,10 +8,10 @@
 #include <unistd.h>
 
 #include "lbnode/bpf/maps/pin.h"
+#include "lbnode/dataplane/bpffs_tables.h"
 #include "lbnode/dataplane/hooks.h"
 #include "lbnode/dataplane/kernel_table.h"
 #include "lbnode/dataplane/outer_map.h"
-#include "lbnode/dataplane/table_pins.h"
 #include "lib/base/cleanup.h"
 #include "lib/base/log.h"
 #include "lib/bpf/array.h"
@@ -33,28 +33,29 @@ struct hf_layout hf_takeover_layout(const uint64_t flow_key[2], uint32_t buckets
 	};
 }
 
-void hf_takeover_close(struct hf_former *former)
+void hf_takeover_close(struct hf_previous_flows *previous)
 {
-	if (former->flows >= 0)
-		close(former->flows);
-	if (former->marks >= 0)
-		close(former->marks);
-	former->flows = former->marks = -1;
+	if (previous->flows >= 0)
+		close(previous->flows);
+	if (previous->export_states >= 0)
+		close(previous->export_states);
+	previous->flows = previous->export_states = -1;
 }
 
 /* Whether the former table exists, and its pins mean the same. Then it notes its layout. */
-static bool read_layout(const char *instance, int layout, const struct hf_layout *wanted,
-			struct hf_former *former)
+static bool check_layout(const char *instance, int layout, const struct hf_layout *wanted,
+			 struct hf_previous_flows *previous)
 {
-	const bool is_other =
-		layout == -EINVAL || former->flows == -EINVAL || former->marks == -EINVAL;
+	const bool is_other_version = layout == -EINVAL || previous->flows == -EINVAL ||
+				      previous->export_states == -EINVAL;
 	const char *reason = NULL;
 	struct hf_layout found;
 
-	if (!is_other && (layout < 0 || former->flows < 0 || former->marks < 0 ||
-			  bpf_map_lookup_elem(layout, &(__u32){ 0 }, &found) < 0))
+	if (!is_other_version &&
+	    (layout < 0 || previous->flows < 0 || previous->export_states < 0 ||
+	     bpf_map_lookup_elem(layout, &(__u32){ 0 }, &found) < 0))
 		return false;
-	if (is_other || found.version < HF_LAYOUT_OLDEST || found.version > HF_LAYOUT)
+	if (is_other_version || found.version < HF_LAYOUT_OLDEST || found.version > HF_LAYOUT)
 		reason = "is of another layout version";
 	else if (found.key_fingerprint != wanted->key_fingerprint)
 		reason = "was filled under another cluster key";
@@ -65,21 +66,21 @@ static bool read_layout(const char *instance, int layout, const struct hf_layout
 		return false;
 	}
 	bpf_map_lookup_elem(layout, &(__u32){ 1 }, &found);
-	former->version = found.version;
-	former->buckets = found.buckets;
+	previous->version = found.version;
+	previous->buckets = found.buckets;
 	return true;
 }
 
 /* Returns how many they were; -ENOENT without their map. */
-static int take_backends(const char *instance, hf_takeover_adopt adopt, void *context)
+static int adopt_backends(const char *instance, hf_adopt_backend_callback adopt, void *context)
 {
-	int former = hf_bpffs_open_map(instance, "backends", sizeof(struct hf_backend)), count = 0;
+	int map = hf_bpffs_open_map(instance, "backends", sizeof(struct hf_backend)), count = 0;
 	struct hf_backend *all;
 
-	if (former < 0)
-		return former;
-	all = hf_array_read(former, HF_MAX_BACKENDS, sizeof(*all));
-	close(former);
+	if (map < 0)
+		return map;
+	all = hf_array_read(map, HF_MAX_BACKENDS, sizeof(*all));
+	close(map);
 	if (!all)
 		return -ENOMEM;
 	for (uint32_t id = 1; id < HF_MAX_BACKENDS; id++) {
@@ -93,20 +94,22 @@ static int take_backends(const char *instance, hf_takeover_adopt adopt, void *co
 }
 
 bool hf_takeover_open(const char *instance, const struct hf_layout *wanted,
-		      struct hf_former *former, hf_takeover_adopt adopt, void *context)
+		      struct hf_previous_flows *previous, hf_adopt_backend_callback adopt,
+		      void *context)
 {
 	int layout = hf_bpffs_open_map(instance, "layout", sizeof(struct hf_layout));
 	int backends = -ENOENT;
 
-	former->flows = hf_bpffs_open_map(instance, "flows", sizeof(struct hf_bucket));
-	former->marks = hf_bpffs_open_map(instance, "marks", sizeof(struct hf_bucket_export_state));
-	if (read_layout(instance, layout, wanted, former))
-		backends = take_backends(instance, adopt, context);
+	previous->flows = hf_bpffs_open_map(instance, "flows", sizeof(struct hf_bucket));
+	previous->export_states =
+		hf_bpffs_open_map(instance, "marks", sizeof(struct hf_bucket_export_state));
+	if (check_layout(instance, layout, wanted, previous))
+		backends = adopt_backends(instance, adopt, context);
 	if (layout >= 0)
 		close(layout);
 	/* Pins mean something only together with the ids of their backends. */
 	if (backends < 0)
-		hf_takeover_close(former);
+		hf_takeover_close(previous);
 	return backends > 0;
 }
 
@@ -115,7 +118,7 @@ bool hf_takeover_open(const char *instance, const struct hf_layout *wanted,
  * errno. */
 static int open_inner(const char *instance, uint32_t id, uint32_t size, uint32_t *count)
 {
-	const int inner = id ? hf_table_open(instance, id) : -ENOENT;
+	const int inner = id ? hf_bpffs_table_open(instance, id) : -ENOENT;
 	struct bpf_map_info info = { 0 };
 	__u32 length = sizeof(info);
 	int err;
@@ -155,7 +158,7 @@ int hf_takeover_extension(const char *instance, const char *outer_name)
 
 	if (err)
 		return err;
-	return id ? hf_table_open(instance, id) : -ENOENT;
+	return id ? hf_bpffs_table_open(instance, id) : -ENOENT;
 }
 
 static int read_inner(const char *instance, uint32_t id, void *value, uint32_t size)
@@ -209,13 +212,13 @@ int hf_takeover_cluster(const char *instance, uint32_t id, struct hf_cluster *cl
 	return read_inner(instance, id, cluster, sizeof(*cluster));
 }
 
-int hf_takeover_services(const char *instance, uint32_t which, struct hf_service_table *table)
+int hf_takeover_services(const char *instance, uint32_t table_key, struct hf_service_table *table)
 {
-	struct hf_outer_entry entry = { .key = which };
+	struct hf_outer_entry entry = { .key = table_key };
 	uint32_t ids[HF_SERVICE_TABLES] = { 0 };
 	const int err = find_ids(instance, "services", &entry, 1, ids);
 
-	return err ? err : read_inner(instance, ids[which], table, sizeof(*table));
+	return err ? err : read_inner(instance, ids[table_key], table, sizeof(*table));
 }
 
 int hf_takeover_slots(const char *instance, uint32_t id, struct hf_slot **slots, uint32_t *size)
@@ -231,7 +234,7 @@ int hf_takeover_slots(const char *instance, uint32_t id, struct hf_slot **slots,
 	return -ENOMEM;
 }
 
-static void take_standings(int map, hf_takeover_member_state take, void *context)
+static void take_standings(int map, hf_member_state_callback callback, void *context)
 {
 	__u32 key, member_state;
 	int err = map < 0 ? map : bpf_map_get_next_key(map, NULL, &key);
@@ -239,7 +242,7 @@ static void take_standings(int map, hf_takeover_member_state take, void *context
 	for (; !err; err = bpf_map_get_next_key(map, &key, &key))
 		if ((__u16)key != HF_NO_BACKEND &&
 		    bpf_map_lookup_elem(map, &key, &member_state) == 0)
-			take(context, key >> 16, key, member_state);
+			callback(context, key >> 16, key, member_state);
 }
 
 /* That of an earlier release does not. An extension beside it is left from before a downgrade. */
@@ -251,15 +254,15 @@ static bool does_standings_map_grow(int map)
 	       info.max_entries < HF_MAX_STANDINGS;
 }
 
-void hf_takeover_standings(const char *instance, hf_takeover_member_state take, void *context)
+void hf_takeover_standings(const char *instance, hf_member_state_callback callback, void *context)
 {
 	HF_CLOSED int base = hf_bpffs_open_map(instance, "standings", sizeof(__u32));
 	HF_CLOSED int extension = does_standings_map_grow(base)
 					  ? hf_takeover_extension(instance, "standings_extension")
 					  : -ENOENT;
 
-	take_standings(base, take, context);
-	take_standings(extension, take, context);
+	take_standings(base, callback, context);
+	take_standings(extension, callback, context);
 }
 
 /* An lbnode that died during its takeover has left it incomplete. If its program already runs on an
@@ -270,7 +273,7 @@ int hf_takeover_recover(const char *instance)
 	int staged = hf_bpffs_open_staged(instance, HF_PROGRAM_PIN);
 	int err;
 
-	if (staged >= 0 && hf_node_hooks_run(instance, staged)) {
+	if (staged >= 0 && hf_node_hooks_is_running(instance, staged)) {
 		hf_node_hooks_switch_to(instance, staged);
 		err = hf_bpffs_commit(instance, HF_PROGRAM_PIN);
 	} else {

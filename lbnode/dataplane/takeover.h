@@ -8,25 +8,27 @@
 #include <stdint.h>
 
 #include "lbnode/bpf/maps/types.h"
-#include "lbnode/dataplane/table_pins.h"
+#include "lbnode/dataplane/bpffs_tables.h"
 
 /* Describes what the pins of this lbnode's flow table mean. */
 struct hf_layout hf_takeover_layout(const uint64_t flow_key[2], uint32_t buckets);
 
 /* A former lbnode's flow table and its marks. */
-struct hf_former {
-	int flows, marks; /* descriptors; -1: there are none */
+struct hf_previous_flows {
+	int flows, export_states; /* descriptors; -1: there are none */
 	uint32_t buckets, version;
 };
 
-typedef void (*hf_takeover_adopt)(void *context, uint16_t id, const struct hf_backend *entry);
+typedef void (*hf_adopt_backend_callback)(void *context, uint16_t id,
+					  const struct hf_backend *entry);
 
 /* Opens the former flow table and its marks, if their pins mean the same, whatever the size. If
  * they don't, that is logged. Then calls adopt() for each of the former lbnode's backends, since
  * pins name them by ids that only its map explains. Returns whether there were any. */
 bool hf_takeover_open(const char *instance, const struct hf_layout *wanted,
-		      struct hf_former *former, hf_takeover_adopt adopt, void *context);
-void hf_takeover_close(struct hf_former *former);
+		      struct hf_previous_flows *previous, hf_adopt_backend_callback adopt,
+		      void *context);
+void hf_takeover_close(struct hf_previous_flows *previous);
 
 /* Finds the former lbnode's tables, but not those of pools that no service uses. If there was no
  * lbnode, all ids are 0. Returns 0 or a negative errno. */
@@ -36,16 +38,16 @@ int hf_takeover_find_tables(const char *instance, struct hf_table_ids *ids);
 int hf_takeover_cluster(const char *instance, uint32_t id, struct hf_cluster *cluster);
 
 /* Copies a service table. `which`: HF_SERVICES_ACTIVE or HF_SERVICES_PREVIOUS. */
-int hf_takeover_services(const char *instance, uint32_t which, struct hf_service_table *table);
+int hf_takeover_services(const char *instance, uint32_t table_key, struct hf_service_table *table);
 
 /* Maps the *size slots of a pool, by its table's id. Returns the table's descriptor, or a
  * negative errno. The caller closes the one, and unmaps the others. */
 int hf_takeover_slots(const char *instance, uint32_t id, struct hf_slot **slots, uint32_t *size);
 
 /* Calls take() for each pool of the backends whose state was not the same in all of their pools. */
-typedef void (*hf_takeover_member_state)(void *context, uint16_t pool, uint16_t backend,
+typedef void (*hf_member_state_callback)(void *context, uint16_t pool, uint16_t backend,
 					 enum hf_pool_member_state member_state);
-void hf_takeover_standings(const char *instance, hf_takeover_member_state take, void *context);
+void hf_takeover_standings(const char *instance, hf_member_state_callback callback, void *context);
 
 /* Opens the extension of a map (lib/packet/growing.h). -ENOENT: that map has not grown. */
 int hf_takeover_extension(const char *instance, const char *outer_name);

@@ -78,7 +78,7 @@ static void keep_pinned(void *interfaces, const char *pin)
 	struct hf_interfaces *all = interfaces;
 	char name[IF_NAMESIZE];
 
-	if (hf_node_hooks_read_pin(pin, name) && strcmp(name, HF_NODE_LINK) != 0 &&
+	if (hf_node_hooks_parse_bpffs_pin(pin, name) && strcmp(name, HF_NODE_LINK) != 0 &&
 	    hf_ask_ifindex(name) && all->count < HF_INTERFACES_MAX &&
 	    !is_served(all, all->count, name))
 		memcpy(all->text[all->count++], name, sizeof(name));

@@ -25,7 +25,7 @@ _Static_assert(HF_INTERFACES_MAX <= HF_XDP_TRIALS_MAX, "a trial has room for all
 static bool was_left_to_driver(const char *instance, const char *interface)
 {
 	return !hf_state_is_on_disk(instance, NATIVE_FILE) && hf_history_exists(instance) &&
-	       !hf_node_hooks_have(instance, interface);
+	       !hf_node_hooks_is_attached(instance, interface);
 }
 
 static bool was_native(const char *instance, const char *interface)

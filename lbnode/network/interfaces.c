@@ -30,7 +30,7 @@
 
 bool hf_interfaces_had_node_link(const char *instance)
 {
-	return hf_ask_ifindex(HF_NODE_LINK) && hf_node_hooks_have(instance, HF_NODE_LINK);
+	return hf_ask_ifindex(HF_NODE_LINK) && hf_node_hooks_is_attached(instance, HF_NODE_LINK);
 }
 
 bool hf_interfaces_send_by_kernel(const struct hf_interfaces *all)
@@ -73,7 +73,8 @@ int hf_interfaces_open(struct hf_interfaces *all, const char *instance,
 /* An interface that the former lbnode had is not a typing error, and may come back. */
 static bool is_gone(const struct hf_interfaces *all, uint32_t i)
 {
-	return !hf_ask_ifindex(all->names[i]) && hf_node_hooks_have(all->instance, all->names[i]);
+	return !hf_ask_ifindex(all->names[i]) &&
+	       hf_node_hooks_is_attached(all->instance, all->names[i]);
 }
 
 int hf_interfaces_prepare(struct hf_interfaces *all)
@@ -138,7 +139,7 @@ static void warn_of_tags(void *mode, const char *name)
 /* That restarts most cards, so it waits until a start can no longer be undone. */
 static void turn_lro_off(const struct hf_interfaces *all, uint32_t i)
 {
-	if (all->dataplane->attachment.is_in_force && all->attached[i] &&
+	if (all->dataplane->attachment.is_committed && all->attached[i] &&
 	    all->mode[i] == HF_CONFIG_XDP_TC)
 		hf_lro_turn_off(all->instance, all->names[i]);
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Pins the tables that are elements of other maps, as table-ID. Those maps tell only a table's id,
  * and opening it by that takes CAP_SYS_ADMIN, which the next lbnode does not have. */
-#ifndef HF_LBNODE_TABLE_PINS_H
-#define HF_LBNODE_TABLE_PINS_H
+#ifndef HF_LBNODE_DATAPLANE_BPFFS_TABLES_H
+#define HF_LBNODE_DATAPLANE_BPFFS_TABLES_H
 
 #include <stdint.h>
 
@@ -18,10 +18,10 @@ struct hf_table_ids {
 };
 
 /* Call it before the table is put into its map. Sets *id. Returns 0 or a negative errno, logged. */
-int hf_table_pin(const char *instance, int table, uint32_t *id);
+int hf_bpffs_table_pin(const char *instance, int table, uint32_t *id);
 /* Returns a descriptor, or a negative errno. */
-int hf_table_open(const char *instance, uint32_t id);
+int hf_bpffs_table_open(const char *instance, uint32_t id);
 /* Removes the pins of all other tables. */
-void hf_table_pins_prune(const char *instance, const struct hf_table_ids *used);
+void hf_bpffs_tables_prune(const char *instance, const struct hf_table_ids *used);
 
 #endif

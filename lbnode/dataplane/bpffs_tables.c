@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/dataplane/table_pins.h"
+#include "lbnode/dataplane/bpffs_tables.h"
 
 #include <bpf/bpf.h>
 #include <errno.h>
@@ -14,7 +14,7 @@
 
 #define TABLES_MAX (sizeof(struct hf_table_ids) / sizeof(uint32_t))
 
-int hf_table_pin(const char *instance, int table, uint32_t *id)
+int hf_bpffs_table_pin(const char *instance, int table, uint32_t *id)
 {
 	struct bpf_map_info info = { 0 };
 	int err = bpf_obj_get_info_by_fd(table, &info, &(__u32){ sizeof(info) });
@@ -24,7 +24,7 @@ int hf_table_pin(const char *instance, int table, uint32_t *id)
 }
 
 /* Releases up to 0.2.0 pin no tables. */
-int hf_table_open(const char *instance, uint32_t id)
+int hf_bpffs_table_open(const char *instance, uint32_t id)
 {
 	int table = hf_bpffs_open(instance, HF_FORMAT(PREFIX "%u", id));
 
@@ -36,14 +36,14 @@ static int compare_table_ids(const void *a, const void *b)
 	return memcmp(a, b, sizeof(uint32_t));
 }
 
-static bool is_unused_table(void *sorted_ids, const char *pin)
+static bool is_unused_table(void *sorted_ids, const char *bpffs_pin)
 {
-	return strncmp(pin, PREFIX, strlen(PREFIX)) == 0 &&
-	       !bsearch(&(uint32_t){ strtoul(pin + strlen(PREFIX), NULL, 10) }, sorted_ids,
+	return strncmp(bpffs_pin, PREFIX, strlen(PREFIX)) == 0 &&
+	       !bsearch(&(uint32_t){ strtoul(bpffs_pin + strlen(PREFIX), NULL, 10) }, sorted_ids,
 			TABLES_MAX, sizeof(uint32_t), compare_table_ids);
 }
 
-void hf_table_pins_prune(const char *instance, const struct hf_table_ids *used)
+void hf_bpffs_tables_prune(const char *instance, const struct hf_table_ids *used)
 {
 	HF_STEP("removing the pins of old tables");
 	uint32_t ids[TABLES_MAX];
