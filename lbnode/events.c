@@ -49,7 +49,7 @@ static void on_network(uv_poll_t *handle, int status, int events)
 		hf_auto_interfaces_follow(&p->interfaces);
 	hf_lease_client_renew_soon(&p->lease);
 	if (p->checks.tunnel)
-		hf_probe_tunnel_follow(p->checks.tunnel);
+		hf_probe_tunnel_update(p->checks.tunnel);
 	hf_l2_announcer_on_network_change(&p->steadying, &news);
 	/* When the kernel had to drop reports, the socket is in error, and libuv stops polling it.
 	 */
@@ -147,7 +147,7 @@ static void on_sleep(uv_prepare_t *sleep)
 {
 	struct hf_parts *p = sleep->data;
 
-	hf_dataplane_end_turn(p->dataplane);
+	hf_dataplane_advance_epoch(p->dataplane);
 }
 
 int hf_events_start(struct hf_parts *p)

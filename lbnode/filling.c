@@ -35,7 +35,7 @@ int hf_filling_load(const struct hf_filling_needs *n, struct hf_dataplane **data
 		.instance = lbnode->instance,
 		.buckets = hf_flow_buckets(lbnode->config->flows),
 		.is_in_tc = n->interfaces->wanted == HF_CONFIG_XDP_TC,
-		.closes_other_ports = lbnode->config->is_for_kubernetes,
+		.drops_other_ports = lbnode->config->is_for_kubernetes,
 	};
 	int err;
 
@@ -48,7 +48,7 @@ int hf_filling_load(const struct hf_filling_needs *n, struct hf_dataplane **data
 	err = hf_dataplane_open(dataplane, &settings, adopt_backend, (void *)n);
 	/* Cookies need the time of day from the first packet on. */
 	if (!err)
-		hf_dataplane_tell_time(*dataplane);
+		hf_dataplane_update_time(*dataplane);
 	return err;
 }
 

@@ -670,5 +670,5 @@ struct hf_traffic harness_service_traffic(const struct harness *h, uint32_t id)
 struct hf_traffic harness_backend_traffic(const struct harness *h, uint16_t id)
 {
 	return hf_backend_counts_traffic(bpf_map__fd(h->bpf->maps.backend_traffic),
-					 hf_more_counts_in(&h->more_counts), id);
+					 hf_overflow_fds_of(&h->more_counts), id);
 }

@@ -192,7 +192,7 @@ bool hf_readiness_has_forwarded(struct hf_readiness *r)
 {
 	const uint64_t old_count = r->forwarded_packets;
 
-	r->forwarded_packets = hf_dataplane_count(r->needs.dataplane, HF_COUNT_FORWARDED);
+	r->forwarded_packets = hf_dataplane_read_counter(r->needs.dataplane, HF_COUNT_FORWARDED);
 	if (r->forwarded_packets != old_count)
 		r->idle_since = hf_now();
 	return r->forwarded_packets != old_count;
@@ -201,7 +201,8 @@ bool hf_readiness_has_forwarded(struct hf_readiness *r)
 bool hf_readiness_has_had_clients(struct hf_readiness *r)
 {
 	if (!r->has_had_clients)
-		r->has_had_clients = hf_dataplane_count(r->needs.dataplane, HF_COUNT_FORWARDED);
+		r->has_had_clients =
+			hf_dataplane_read_counter(r->needs.dataplane, HF_COUNT_FORWARDED);
 	return r->has_had_clients;
 }
 

@@ -407,7 +407,8 @@ static void watch_file(struct hf_changes *c, struct hf_ms now)
 
 static void poll_activity(struct hf_changes *c, struct hf_ms now)
 {
-	const uint64_t forwarded = hf_dataplane_count(c->needs.dataplane, HF_COUNT_FORWARDED);
+	const uint64_t forwarded =
+		hf_dataplane_read_counter(c->needs.dataplane, HF_COUNT_FORWARDED);
 
 	c->polled = now;
 	if (forwarded != c->forwarded)

@@ -41,7 +41,7 @@ struct explaining {
 	uint8_t may_know[HF_CANDIDATES_MAX][16];
 	ProtobufCBinaryData may_know_list[HF_CANDIDATES_MAX];
 	Holdfast__Counter counters[HF_COUNTER_END], *counter_list[HF_COUNTER_END];
-	char names[HF_COUNTER_END][HF_COUNTER_NAME];
+	char names[HF_COUNTER_END][HF_COUNTER_NAME_SIZE];
 };
 
 static char *name_of_id(const struct explaining *e, uint16_t id, char text[HF_BACKEND_NAME])
@@ -60,7 +60,8 @@ static void explain_home(struct explaining *e, const struct hf_service *s,
 	const struct hf_dataplane *dataplane = e->needs->dataplane;
 	const bool may_have_pin = hf_may_have_pin(dataplane->pin_ranges, e->run.digest, s->pool);
 
-	e->to.slot_state = states[hf_state_of_slot(slot, dataplane->modes[s->pool], may_have_pin)];
+	e->to.slot_state =
+		states[hf_state_of_slot(slot, dataplane->pool_modes[s->pool], may_have_pin)];
 	e->to.home = name_of_id(e, slot->home, e->home);
 }
 
@@ -112,7 +113,8 @@ static void explain_owners(struct explaining *e, uint64_t digest)
 static void explain_next_hop(struct explaining *e)
 {
 	uint8_t *mac = e->run.frame;
-	const struct hf_nexthop *hop = hf_resender_find(&e->needs->dataplane->resender, mac);
+	const struct hf_nexthop *hop =
+		hf_resender_find_nexthop(&e->needs->dataplane->resender, mac);
 
 	if (hop && hop->ifindex & HF_OWN_BACKEND)
 		return;

@@ -47,7 +47,7 @@ static Holdfast__Counter *make_counter(const char *name, const char *text, uint6
 {
 	Holdfast__Counter *counter = HF_NEW(counter);
 
-	counter->name = (char *)hf_counter_name(name, hf_scratch(HF_COUNTER_NAME));
+	counter->name = (char *)hf_counter_name(name, hf_scratch(HF_COUNTER_NAME_SIZE));
 	counter->text = (char *)text;
 	counter->count = count;
 	return counter;
@@ -59,12 +59,12 @@ static void fill_counters(struct hf_dataplane *d, const struct hf_sweep_counts *
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
 		HF_APPEND(to, counters,
 			  make_counter(hf_counter_info[i].name, hf_counter_info[i].text,
-				       hf_dataplane_count(d, i)));
-	for (int i = 0; i < HF_FORMER_COUNTERS; i++)
+				       hf_dataplane_read_counter(d, i)));
+	for (int i = 0; i < HF_COUNTER_ALIASES; i++)
 		HF_APPEND(to, counters,
-			  make_counter(hf_former_counters[i].info.name,
-				       hf_former_counters[i].info.text,
-				       hf_dataplane_count(d, hf_former_counters[i].counter)));
+			  make_counter(
+				  hf_counter_aliases[i].info.name, hf_counter_aliases[i].info.text,
+				  hf_dataplane_read_counter(d, hf_counter_aliases[i].counter)));
 	for (uint32_t i = 0; i < HF_SHARING_COUNTER_END; i++)
 		HF_APPEND(to, sharing_counters,
 			  make_counter(hf_sharing_info[i].name, hf_sharing_info[i].text,

@@ -32,7 +32,7 @@
 /* Puts "FLOWS_NEW" as holdfast_flows_new_total. */
 static void put_counter(FILE *out, const struct hf_counter_info *info, uint64_t value)
 {
-	char lower[HF_COUNTER_NAME], name[80];
+	char lower[HF_COUNTER_NAME_SIZE], name[80];
 
 	snprintf(name, sizeof(name), "holdfast_%s_total", hf_counter_name(info->name, lower));
 	hf_metric(out, name, HF_METRIC_COUNTER, info->text, value);
@@ -45,15 +45,15 @@ static bool is_drop(uint32_t counter)
 
 static void put_drops(const struct hf_dataplane *d, FILE *out)
 {
-	char reason[HF_COUNTER_NAME];
+	char reason[HF_COUNTER_NAME_SIZE];
 
 	hf_metric_head(out, "holdfast_dropped_packets_total", HF_METRIC_COUNTER,
 		       "packets that were dropped; `lbctl counters` explains the reasons");
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
 		if (is_drop(i))
 			hf_metric_value(
-				out, "holdfast_dropped_packets_total", hf_dataplane_count(d, i),
-				"reason",
+				out, "holdfast_dropped_packets_total",
+				hf_dataplane_read_counter(d, i), "reason",
 				hf_counter_name(hf_counter_info[i].name + strlen(DROP), reason),
 				(char *)NULL);
 }
@@ -62,10 +62,10 @@ static void put_counters(struct hf_dataplane *d, FILE *out)
 {
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
 		if (!is_drop(i))
-			put_counter(out, &hf_counter_info[i], hf_dataplane_count(d, i));
-	for (int i = 0; i < HF_FORMER_COUNTERS; i++)
-		put_counter(out, &hf_former_counters[i].info,
-			    hf_dataplane_count(d, hf_former_counters[i].counter));
+			put_counter(out, &hf_counter_info[i], hf_dataplane_read_counter(d, i));
+	for (int i = 0; i < HF_COUNTER_ALIASES; i++)
+		put_counter(out, &hf_counter_aliases[i].info,
+			    hf_dataplane_read_counter(d, hf_counter_aliases[i].counter));
 	put_drops(d, out);
 	for (uint32_t i = 0; i < HF_SHARING_COUNTER_END; i++)
 		put_counter(out, &hf_sharing_info[i], d->counters[i]);
@@ -156,9 +156,10 @@ static int64_t measure_backend(const struct subject *s, enum quantity quantity)
 	case UNANSWERED:
 		return n->flows->sweeper.last.unanswered[s->id];
 	case BEGUN:
-		return hf_dataplane_connections(n->dataplane, s->id).begun + heard->unpinned;
+		return hf_dataplane_backend_connections(n->dataplane, s->id).begun +
+		       heard->unpinned;
 	case ANSWERED:
-		return hf_dataplane_connections(n->dataplane, s->id).answered +
+		return hf_dataplane_backend_connections(n->dataplane, s->id).answered +
 		       heard->unpinned_answered;
 	case PACKETS:
 		return hf_dataplane_backend_traffic(n->dataplane, s->id).packets;

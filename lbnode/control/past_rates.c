@@ -14,7 +14,8 @@ void hf_past_rates_turn(struct hf_past_rates *past, const struct hf_dataplane *d
 	const uint32_t end = (uint32_t)(now.ms % HF_PAST_MS * HF_MAX_BACKENDS / HF_PAST_MS);
 
 	if (end < past->next)
-		hf_past_note(&past->node, hf_dataplane_count(dataplane, HF_COUNT_FORWARDED), now);
+		hf_past_note(&past->node, hf_dataplane_read_counter(dataplane, HF_COUNT_FORWARDED),
+			     now);
 	for (; past->next != end; past->next = (past->next + 1) % HF_MAX_BACKENDS) {
 		const uint16_t id = past->next, service = id / a_service;
 

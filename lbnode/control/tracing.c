@@ -185,7 +185,7 @@ static void fill_packet(const struct hf_forwarding *f, struct hf_trace_event *t,
 		if (t->counters >> c & 1)
 			HF_APPEND(to, counters,
 				  (char *)hf_counter_name(hf_counter_info[c].name,
-							  hf_scratch(HF_COUNTER_NAME)));
+							  hf_scratch(HF_COUNTER_NAME_SIZE)));
 	fill_way(f, t, to);
 }
 
@@ -262,7 +262,7 @@ bool hf_tracing_answer(struct hf_tracing *tracing, const Holdfast__TraceAsk *ask
 
 	body.error = (char *)watch(tracing, ask);
 	if (!body.error[0]) {
-		hf_tracer_take(tracing->tracer, keep_traced, &page);
+		hf_tracer_read(tracing->tracer, keep_traced, &page);
 		body.missed = hf_tracer_missed(tracing->tracer);
 		uv_timer_start(&tracing->silence, on_silence, SILENCE_MS, 0);
 		if (ask->end)

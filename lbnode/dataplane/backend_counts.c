@@ -19,7 +19,7 @@ void hf_backend_counts_prepare(struct lb_bpf *bpf, uint32_t backends)
 	bpf_map__set_max_entries(bpf->maps.connections, size);
 }
 
-int hf_backend_counts_add(const struct lb_bpf *bpf, struct hf_growing_map *more, uint32_t id)
+int hf_backend_counts_add(const struct lb_bpf *bpf, struct hf_growing_map *overflow, uint32_t id)
 {
 	const int cpus = libbpf_num_possible_cpus();
 	struct hf_backend_counts *zeros;
@@ -30,42 +30,43 @@ int hf_backend_counts_add(const struct lb_bpf *bpf, struct hf_growing_map *more,
 	zeros = cpus > 0 ? calloc(cpus, sizeof(*zeros)) : NULL;
 	if (!zeros)
 		return -ENOMEM;
-	err = hf_growing_map_get(more, &id, zeros);
+	err = hf_growing_map_get(overflow, &id, zeros);
 	if (err == -ENOENT)
-		err = hf_growing_map_put(more, &id, zeros);
+		err = hf_growing_map_put(overflow, &id, zeros);
 	free(zeros);
 	return err;
 }
 
-struct hf_more_counts hf_more_counts_in(const struct hf_growing_map *more)
+struct hf_overflow_fds hf_overflow_fds_of(const struct hf_growing_map *overflow)
 {
-	return (struct hf_more_counts){ bpf_map__fd(more->base), more->extension };
+	return (struct hf_overflow_fds){ bpf_map__fd(overflow->base), overflow->extension };
 }
 
-static struct hf_backend_counts sum_more_counts(struct hf_more_counts more, uint32_t id)
+static struct hf_backend_counts sum_overflow(struct hf_overflow_fds overflow, uint32_t id)
 {
 	struct hf_backend_counts sum;
 
-	if (hf_percpu_read(more.base, id, (uint64_t *)&sum, WORDS(sum)) && more.extension > 0)
-		hf_percpu_read(more.extension, id, (uint64_t *)&sum, WORDS(sum));
+	if (hf_percpu_read(overflow.base, id, (uint64_t *)&sum, WORDS(sum)) &&
+	    overflow.extension > 0)
+		hf_percpu_read(overflow.extension, id, (uint64_t *)&sum, WORDS(sum));
 	return sum;
 }
 
-struct hf_traffic hf_backend_counts_traffic(int array, struct hf_more_counts more, uint32_t id)
+struct hf_traffic hf_backend_counts_traffic(int array, struct hf_overflow_fds overflow, uint32_t id)
 {
 	struct hf_traffic sum;
 
 	if (hf_percpu_read(array, id, (uint64_t *)&sum, WORDS(sum)))
-		return sum_more_counts(more, id).traffic;
+		return sum_overflow(overflow, id).traffic;
 	return sum;
 }
 
-struct hf_conn_counters hf_backend_counts_connections(int array, struct hf_more_counts more,
+struct hf_conn_counters hf_backend_counts_connections(int array, struct hf_overflow_fds overflow,
 						      uint32_t id)
 {
 	struct hf_conn_counters sum;
 
 	if (hf_percpu_read(array, id, (uint64_t *)&sum, WORDS(sum)))
-		return sum_more_counts(more, id).connections;
+		return sum_overflow(overflow, id).connections;
 	return sum;
 }

@@ -14,18 +14,19 @@ struct lb_bpf;
 void hf_backend_counts_prepare(struct lb_bpf *bpf, uint32_t backends);
 
 /* Makes sure that the backend's packets are counted. Returns 0 or a negative errno. */
-int hf_backend_counts_add(const struct lb_bpf *bpf, struct hf_growing_map *more, uint32_t id);
+int hf_backend_counts_add(const struct lb_bpf *bpf, struct hf_growing_map *overflow, uint32_t id);
 
 /* The descriptors of `more_counts` and of its extension. One that is missing is 0 or negative. */
-struct hf_more_counts {
+struct hf_overflow_fds {
 	int base, extension;
 };
 
-struct hf_more_counts hf_more_counts_in(const struct hf_growing_map *more);
+struct hf_overflow_fds hf_overflow_fds_of(const struct hf_growing_map *overflow);
 
 /* Sums over all CPUs. `array` is the descriptor of the map `backend_traffic` or `connections`. */
-struct hf_traffic hf_backend_counts_traffic(int array, struct hf_more_counts more, uint32_t id);
-struct hf_conn_counters hf_backend_counts_connections(int array, struct hf_more_counts more,
+struct hf_traffic hf_backend_counts_traffic(int array, struct hf_overflow_fds overflow,
+					    uint32_t id);
+struct hf_conn_counters hf_backend_counts_connections(int array, struct hf_overflow_fds overflow,
 						      uint32_t id);
 
 #endif

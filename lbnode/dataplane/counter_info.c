@@ -10,7 +10,7 @@ const struct hf_counter_info hf_counter_info[HF_COUNTER_END] = { HF_COUNTERS(INF
 const struct hf_counter_info hf_sharing_info[HF_SHARING_COUNTER_END] = { HF_SHARING_COUNTERS(
 	INFO) };
 
-const struct hf_former_counter hf_former_counters[HF_FORMER_COUNTERS] = {
+const struct hf_counter_alias hf_counter_aliases[HF_COUNTER_ALIASES] = {
 	{ { "VISITORS_KNOWN", "former name of envelopes_known" }, HF_COUNT_ENVELOPES_KNOWN },
 	{ { "VISITORS_SENT_ON", "former name of envelopes_sent_on" }, HF_COUNT_ENVELOPES_SENT_ON },
 	{ { "VISITORS_UNKNOWN", "former name of envelopes_unknown" }, HF_COUNT_ENVELOPES_UNKNOWN },
@@ -23,11 +23,11 @@ const char *const hf_pin_state_names[HF_PIN_STATES] = {
 	[HF_PIN_UDP] = "udp",		[HF_PIN_RESET] = "reset",
 };
 
-const char *hf_counter_name(const char *name, char text[HF_COUNTER_NAME])
+const char *hf_counter_name(const char *name, char text[HF_COUNTER_NAME_SIZE])
 {
 	size_t i;
 
-	for (i = 0; name[i] && i < HF_COUNTER_NAME - 1; i++)
+	for (i = 0; name[i] && i < HF_COUNTER_NAME_SIZE - 1; i++)
 		text[i] = (char)tolower((unsigned char)name[i]);
 	text[i] = '\0';
 	return text;

@@ -10,7 +10,7 @@
 #include "lbnode/bpf/maps/counters.h"
 #include "lbnode/bpf/maps/pin.h"
 
-#define HF_COUNTER_NAME 64
+#define HF_COUNTER_NAME_SIZE 64
 
 struct hf_counter_info {
 	const char *name; /* in capitals, as in the code */
@@ -20,18 +20,18 @@ struct hf_counter_info {
 extern const struct hf_counter_info hf_counter_info[HF_COUNTER_END];
 extern const struct hf_counter_info hf_sharing_info[HF_SHARING_COUNTER_END];
 /* Former names of counters, which are exported, too, for dashboards and scripts. */
-struct hf_former_counter {
+struct hf_counter_alias {
 	struct hf_counter_info info;
 	enum hf_counter counter;
 };
 
-#define HF_FORMER_COUNTERS 3
-extern const struct hf_former_counter hf_former_counters[HF_FORMER_COUNTERS];
+#define HF_COUNTER_ALIASES 3
+extern const struct hf_counter_alias hf_counter_aliases[HF_COUNTER_ALIASES];
 
 extern const char *const hf_pin_state_names[HF_PIN_STATES];
 
 /* Writes the name in small letters, as operators see it, to `text`, and returns that. */
-const char *hf_counter_name(const char *name, char text[HF_COUNTER_NAME]);
+const char *hf_counter_name(const char *name, char text[HF_COUNTER_NAME_SIZE]);
 
 /*
  * `lbnode --stats`: an instance's counters, read from its pinned maps, even if no lbnode runs.

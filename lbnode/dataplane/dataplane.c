@@ -24,7 +24,7 @@
 #include "lib/packet/siphash.h"
 #include "lb.skel.h"
 
-static int explain_load(int err)
+static int log_load_error(int err)
 {
 	if (err == -ENOMEM || err == -E2BIG)
 		hf_error("no memory for the BPF maps; lower tables.flows");
@@ -62,30 +62,30 @@ static void prepare_growing_maps(struct hf_dataplane *dp)
 }
 
 static int load_program(struct hf_dataplane *dp, const struct hf_dataplane_settings *settings,
-			const struct hf_previous_flows *former)
+			const struct hf_previous_flows *previous)
 {
-	bool fits = former->flows >= 0 && former->buckets == settings->buckets;
+	bool is_same_size = previous->flows >= 0 && previous->buckets == settings->buckets;
 	int err;
 
 	dp->bpf = hf_dataplane_prepare(settings->flow_key, settings->buckets, settings->is_in_tc);
 	if (!dp->bpf)
-		return explain_load(-errno);
-	dp->bpf->rodata->drops_other_ports = settings->closes_other_ports;
+		return log_load_error(-errno);
+	dp->bpf->rodata->drops_other_ports = settings->drops_other_ports;
 	dp->bpf->rodata->limit_key =
 		(struct hf_key){ settings->limit_key[0], settings->limit_key[1] };
 	hf_backend_counts_prepare(dp->bpf, settings->backends);
 	prepare_growing_maps(dp);
 	err = bpf_map__set_max_entries(dp->bpf->maps.marks, settings->buckets);
-	if (!err && fits)
-		err = bpf_map__reuse_fd(dp->bpf->maps.flows, former->flows);
-	if (!err && fits)
-		err = bpf_map__reuse_fd(dp->bpf->maps.marks, former->export_states);
+	if (!err && is_same_size)
+		err = bpf_map__reuse_fd(dp->bpf->maps.flows, previous->flows);
+	if (!err && is_same_size)
+		err = bpf_map__reuse_fd(dp->bpf->maps.marks, previous->export_states);
 	if (!err)
 		err = lb_bpf__load(dp->bpf);
-	return err ? explain_load(err) : 0;
+	return err ? log_load_error(err) : 0;
 }
 
-static void *map_whole(struct bpf_map *map, size_t bytes)
+static void *mmap_array(struct bpf_map *map, size_t bytes)
 {
 	void *mapped = hf_kernel_table_map(bpf_map__fd(map), bytes);
 
@@ -95,23 +95,24 @@ static void *map_whole(struct bpf_map *map, size_t bytes)
 	return mapped;
 }
 
-static int map_flows(struct hf_dataplane *dp)
+static int map_shared_state(struct hf_dataplane *dp)
 {
-	dp->flows = map_whole(dp->bpf->maps.flows, sizeof(*dp->flows) * dp->buckets);
-	dp->marks = map_whole(dp->bpf->maps.marks, sizeof(*dp->marks) * dp->buckets);
-	dp->counters = map_whole(dp->bpf->maps.sharing, sizeof(uint64_t) * HF_SHARING_COUNTER_END);
-	dp->modes = dp->bpf->bss->pool_modes;
+	dp->flows = mmap_array(dp->bpf->maps.flows, sizeof(*dp->flows) * dp->buckets);
+	dp->export_states =
+		mmap_array(dp->bpf->maps.marks, sizeof(*dp->export_states) * dp->buckets);
+	dp->counters = mmap_array(dp->bpf->maps.sharing, sizeof(uint64_t) * HF_SHARING_COUNTER_END);
+	dp->pool_modes = dp->bpf->bss->pool_modes;
 	dp->pin_ranges = &dp->bpf->bss->pin_ranges;
-	dp->unlisted = dp->bpf->bss->unlisted_backends;
-	dp->askable = &dp->bpf->bss->returning_backends;
+	dp->unlisted_backends = dp->bpf->bss->unlisted_backends;
+	dp->returning_backends = &dp->bpf->bss->returning_backends;
 	dp->has_filter = dp->bpf->bss->has_filter;
 	dp->has_failed_over = dp->bpf->bss->has_failed_over;
 	dp->do_tables_differ = dp->bpf->bss->do_tables_differ;
-	dp->was_visible = dp->bpf->bss->ever_visible_services;
-	return dp->flows && dp->marks && dp->counters ? 0 : -ENOMEM;
+	dp->ever_visible_services = dp->bpf->bss->ever_visible_services;
+	return dp->flows && dp->export_states && dp->counters ? 0 : -ENOMEM;
 }
 
-static int set_map(struct bpf_map *map, uint32_t key, const void *value, size_t size)
+static int update_entry(struct bpf_map *map, uint32_t key, const void *value, size_t size)
 {
 	int err;
 
@@ -129,70 +130,72 @@ static int remove_entry(struct bpf_map *map, uint32_t key)
 }
 
 /* Without this, packets that devices refuse are lost without being counted. */
-static void watch_lost(struct hf_dataplane *dp)
+static void attach_loss_counters(struct hf_dataplane *dp)
 {
 	const struct bpf_program *const programs[] = { dp->bpf->progs.holdfast_lost,
 						       dp->bpf->progs.holdfast_unsent,
 						       dp->bpf->progs.holdfast_exception };
 	struct bpf_map_info info = { 0 };
 	__u32 length = sizeof(info);
-	struct stat own = { 0 };
+	struct stat netns = { 0 };
 
 	bpf_obj_get_info_by_fd(bpf_map__fd(dp->bpf->maps.devices), &info, &length);
-	stat("/proc/self/ns/net", &own);
+	stat("/proc/self/ns/net", &netns);
 	dp->bpf->bss->devices_id = info.id;
-	dp->bpf->bss->own_namespace = (uint32_t)own.st_ino;
+	dp->bpf->bss->own_namespace = (uint32_t)netns.st_ino;
 	for (size_t i = 0; i < sizeof(programs) / sizeof(programs[0]); i++) {
-		dp->lost[i] = bpf_program__attach(programs[i]);
-		if (!dp->lost[i])
+		dp->loss_links[i] = bpf_program__attach(programs[i]);
+		if (!dp->loss_links[i])
 			hf_warning("can't count what devices refuse to send: %s", strerror(errno));
 	}
 }
 
 /* A former lbnode's table of the same size is used as it is. One of another size is copied. */
-static void take_old_table(struct hf_dataplane *dp, const struct hf_previous_flows *former)
+static void adopt_old_flow_table(struct hf_dataplane *dp, const struct hf_previous_flows *previous)
 {
 	const struct hf_flow_table flows = { dp->flows, dp->buckets };
 
-	if (former->buckets != dp->buckets &&
-	    hf_old_table_open(&dp->old, former->flows, former->export_states, former->buckets))
+	if (previous->buckets != dp->buckets &&
+	    hf_old_table_open(&dp->old_table, previous->flows, previous->export_states,
+			      previous->buckets))
 		hf_warning("can't map the flow table of the previous lbnode: its flows go by "
 			   "their slots' choice, or by other nodes' records");
-	hf_old_table_copy(&dp->old, flows, dp->marks);
-	if (former->version == 2)
-		hf_old_table_renew(flows);
+	hf_old_table_copy(&dp->old_table, flows, dp->export_states);
+	if (previous->version == 2)
+		hf_old_table_restart_timeouts(flows);
 }
 
 void hf_dataplane_end_takeover(struct hf_dataplane *dp)
 {
-	hf_old_table_copy(&dp->old, (struct hf_flow_table){ dp->flows, dp->buckets }, dp->marks);
-	hf_old_table_close(&dp->old);
+	hf_old_table_copy(&dp->old_table, (struct hf_flow_table){ dp->flows, dp->buckets },
+			  dp->export_states);
+	hf_old_table_close(&dp->old_table);
 }
 
-static int load(struct hf_dataplane *dp, const struct hf_dataplane_settings *settings,
-		const struct hf_previous_flows *former, struct hf_layout layout)
+static int load_and_map(struct hf_dataplane *dp, const struct hf_dataplane_settings *settings,
+			const struct hf_previous_flows *previous, struct hf_layout layout)
 {
-	int err = load_program(dp, settings, former);
+	int err = load_program(dp, settings, previous);
 
 	if (!err)
-		err = map_flows(dp);
+		err = map_shared_state(dp);
 	if (!err)
 		err = hf_rings_open(&dp->rings, bpf_map__fd(dp->bpf->maps.held),
 				    bpf_map__fd(dp->bpf->maps.questions),
 				    bpf_map__fd(dp->bpf->maps.claims));
 	if (err)
 		return err;
-	if (former->flows >= 0)
-		take_old_table(dp, former);
+	if (previous->flows >= 0)
+		adopt_old_flow_table(dp, previous);
 	if (bpf_program__autoload(dp->bpf->progs.holdfast_lost))
-		watch_lost(dp);
+		attach_loss_counters(dp);
 	else if (!settings->is_in_tc)
 		hf_warning("can't count what devices refuse to send: the kernel forbids BPF "
 			   "tracing; boot without lockdown=confidentiality");
 	hf_mark_all_pin_ranges(dp->pin_ranges);
-	err = set_map(dp->bpf->maps.layout, 0, &layout, sizeof(layout));
+	err = update_entry(dp->bpf->maps.layout, 0, &layout, sizeof(layout));
 	layout.version = HF_LAYOUT;
-	return err ? err : set_map(dp->bpf->maps.layout, 1, &layout, sizeof(layout));
+	return err ? err : update_entry(dp->bpf->maps.layout, 1, &layout, sizeof(layout));
 }
 
 void hf_dataplane_close(struct hf_dataplane *dp)
@@ -200,18 +203,18 @@ void hf_dataplane_close(struct hf_dataplane *dp)
 	if (!dp)
 		return;
 	if (dp->bpf) {
-		hf_dataplane_end_turn(dp); /* a program in force keeps forwarding */
+		hf_dataplane_advance_epoch(dp); /* a program in force keeps forwarding */
 		dp->bpf->bss->lacks_fragmenter = true;
 	}
 	hf_attachment_close(&dp->attachment);
-	hf_old_table_close(&dp->old);
+	hf_old_table_close(&dp->old_table);
 	hf_kernel_table_unmap(dp->flows, sizeof(*dp->flows) * dp->buckets);
-	hf_kernel_table_unmap(dp->marks, sizeof(*dp->marks) * dp->buckets);
+	hf_kernel_table_unmap(dp->export_states, sizeof(*dp->export_states) * dp->buckets);
 	hf_kernel_table_unmap(dp->counters, sizeof(uint64_t) * HF_SHARING_COUNTER_END);
 	if (dp->resender.fd >= 0)
 		close(dp->resender.fd);
-	for (size_t i = 0; i < sizeof(dp->lost) / sizeof(dp->lost[0]); i++)
-		bpf_link__destroy(dp->lost[i]);
+	for (size_t i = 0; i < sizeof(dp->loss_links) / sizeof(dp->loss_links[0]); i++)
+		bpf_link__destroy(dp->loss_links[i]);
 	hf_rings_close(&dp->rings);
 	hf_growing_map_close(&dp->standings);
 	hf_growing_map_close(&dp->server_ids);
@@ -222,9 +225,9 @@ void hf_dataplane_close(struct hf_dataplane *dp)
 }
 
 /* Other tables that are pinned are those of an lbnode that has failed to start. */
-static void find_former_tables(struct hf_dataplane *dp, const char *instance)
+static void find_previous_tables(struct hf_dataplane *dp, const char *instance)
 {
-	const int err = hf_takeover_find_tables(instance, &dp->former_tables);
+	const int err = hf_takeover_find_tables(instance, &dp->previous_tables);
 
 	if (err)
 		hf_warning("can't read the previous lbnode's tables: %s; removed services stop "
@@ -232,7 +235,7 @@ static void find_former_tables(struct hf_dataplane *dp, const char *instance)
 			   "change no pool until `lbctl status` says fine",
 			   strerror(-err));
 	else
-		hf_bpffs_tables_prune(instance, &dp->former_tables);
+		hf_bpffs_tables_prune(instance, &dp->previous_tables);
 }
 
 int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane_settings *settings,
@@ -240,7 +243,7 @@ int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane
 {
 	struct hf_layout layout = hf_takeover_layout(settings->flow_key, settings->buckets);
 	struct hf_dataplane *dp;
-	struct hf_previous_flows former;
+	struct hf_previous_flows previous;
 	int err;
 
 	err = hf_bpffs_prepare(settings->instance);
@@ -251,16 +254,16 @@ int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane
 	dp = calloc(1, sizeof(*dp));
 	if (!dp)
 		return -ENOMEM;
-	find_former_tables(dp, settings->instance);
+	find_previous_tables(dp, settings->instance);
 	dp->buckets = settings->buckets;
 	memcpy(dp->secret, settings->secret, sizeof(dp->secret));
 	hf_resender_open(&dp->resender);
 	err = hf_attachment_open(&dp->attachment, settings->instance);
 	if (!err) {
 		dp->took_over =
-			hf_takeover_open(settings->instance, &layout, &former, adopt, context);
-		err = load(dp, settings, &former, layout);
-		hf_takeover_close(&former);
+			hf_takeover_open(settings->instance, &layout, &previous, adopt, context);
+		err = load_and_map(dp, settings, &previous, layout);
+		hf_takeover_close(&previous);
 	}
 	if (err) {
 		hf_dataplane_close(dp);
@@ -271,7 +274,7 @@ int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane
 	return 0;
 }
 
-uint64_t hf_dataplane_count(const struct hf_dataplane *dp, uint32_t counter)
+uint64_t hf_dataplane_read_counter(const struct hf_dataplane *dp, uint32_t counter)
 {
 	uint64_t sum = 0;
 
@@ -282,13 +285,13 @@ uint64_t hf_dataplane_count(const struct hf_dataplane *dp, uint32_t counter)
 struct hf_traffic hf_dataplane_backend_traffic(const struct hf_dataplane *dp, uint16_t id)
 {
 	return hf_backend_counts_traffic(bpf_map__fd(dp->bpf->maps.backend_traffic),
-					 hf_more_counts_in(&dp->more_counts), id);
+					 hf_overflow_fds_of(&dp->more_counts), id);
 }
 
-struct hf_conn_counters hf_dataplane_connections(const struct hf_dataplane *dp, uint16_t id)
+struct hf_conn_counters hf_dataplane_backend_connections(const struct hf_dataplane *dp, uint16_t id)
 {
 	return hf_backend_counts_connections(bpf_map__fd(dp->bpf->maps.connections),
-					     hf_more_counts_in(&dp->more_counts), id);
+					     hf_overflow_fds_of(&dp->more_counts), id);
 }
 
 struct hf_traffic hf_dataplane_service_traffic(const struct hf_dataplane *dp, uint16_t id)
@@ -300,7 +303,7 @@ struct hf_traffic hf_dataplane_service_traffic(const struct hf_dataplane *dp, ui
 	return sum;
 }
 
-struct hf_conn_counters hf_dataplane_service_answers(const struct hf_dataplane *dp, uint16_t id)
+struct hf_conn_counters hf_dataplane_service_connections(const struct hf_dataplane *dp, uint16_t id)
 {
 	struct hf_conn_counters sum;
 
@@ -309,8 +312,8 @@ struct hf_conn_counters hf_dataplane_service_answers(const struct hf_dataplane *
 	return sum;
 }
 
-uint32_t hf_dataplane_recent(const struct hf_dataplane *dp, struct hf_cached_flow *flows,
-			     uint32_t max)
+uint32_t hf_dataplane_read_flow_cache(const struct hf_dataplane *dp, struct hf_cached_flow *flows,
+				      uint32_t max)
 {
 	int cpus = libbpf_num_possible_cpus();
 	struct hf_flow_cache *all = cpus > 0 ? calloc(cpus, sizeof(*all)) : NULL;
@@ -328,20 +331,22 @@ uint32_t hf_dataplane_recent(const struct hf_dataplane *dp, struct hf_cached_flo
 	return count;
 }
 
-bool hf_dataplane_knows_datagram(struct hf_dataplane *dp, uint64_t datagram)
+bool hf_dataplane_has_datagram(struct hf_dataplane *dp, uint64_t datagram_key)
 {
-	struct hf_datagram_entry note;
+	struct hf_datagram_entry entry;
 
-	return hf_growing_map_get(&dp->fragments, &datagram, &note) == 0 && !note.split_length;
+	return hf_growing_map_get(&dp->fragments, &datagram_key, &entry) == 0 &&
+	       !entry.split_length;
 }
 
-void hf_dataplane_run_held(struct hf_dataplane *dp, const struct hf_held_packet *fragment)
+void hf_dataplane_reinject(struct hf_dataplane *dp, const struct hf_held_packet *fragment)
 {
 	hf_resend(&dp->resender, dp->bpf->progs.holdfast_held, fragment);
 }
 
 /* For maps that other processes read. `id` is the map's part of dp->tables. */
-static int pin_extension(struct hf_dataplane *dp, const struct hf_growing_map *map, uint32_t *id)
+static int bpffs_pin_extension(struct hf_dataplane *dp, const struct hf_growing_map *map,
+			       uint32_t *id)
 {
 	int err;
 
@@ -360,13 +365,13 @@ int hf_dataplane_set_backend(struct hf_dataplane *dp, uint16_t id, const struct 
 
 	if (err)
 		hf_warning("can't count the packets of backend %u: %s", id, strerror(-err));
-	pin_extension(dp, &dp->more_counts, &dp->tables.more_counts);
+	bpffs_pin_extension(dp, &dp->more_counts, &dp->tables.more_counts);
 	dp->bpf->bss->has_returning_backends |= backend->return_support;
 	dp->bpf->bss->has_direct_backends |= hf_is_direct(backend->encapsulation);
 	dp->bpf->bss->has_backends_on_link |= backend->is_on_link;
 	if (backend->nexthop)
 		dp->bpf->bss->tunnel_sources[source % HF_SOURCE_CELLS] = source;
-	return set_map(dp->bpf->maps.backends, id, backend, sizeof(*backend));
+	return update_entry(dp->bpf->maps.backends, id, backend, sizeof(*backend));
 }
 
 int hf_dataplane_set_member_state(struct hf_dataplane *dp, uint16_t pool, uint16_t backend,
@@ -377,11 +382,11 @@ int hf_dataplane_set_member_state(struct hf_dataplane *dp, uint16_t pool, uint16
 
 	if (err)
 		hf_error("can't write the map standings: %s", strerror(-err));
-	return err ? err : pin_extension(dp, &dp->standings, &dp->tables.standings);
+	return err ? err : bpffs_pin_extension(dp, &dp->standings, &dp->tables.standings);
 }
 
 static void clean_standings_in(int fd,
-			       bool (*no_more)(void *context, uint16_t pool, uint16_t backend),
+			       bool (*is_stale)(void *context, uint16_t pool, uint16_t backend),
 			       void *context)
 {
 	__u32 key, next;
@@ -390,25 +395,25 @@ static void clean_standings_in(int fd,
 	while (!err) {
 		key = next;
 		err = bpf_map_get_next_key(fd, &key, &next);
-		if (no_more(context, key >> 16, key))
+		if (is_stale(context, key >> 16, key))
 			bpf_map_delete_elem(fd, &key);
 	}
 }
 
 void hf_dataplane_clean_standings(struct hf_dataplane *dp,
-				  bool (*no_more)(void *context, uint16_t pool, uint16_t backend),
+				  bool (*is_stale)(void *context, uint16_t pool, uint16_t backend),
 				  void *context)
 {
-	clean_standings_in(bpf_map__fd(dp->standings.base), no_more, context);
+	clean_standings_in(bpf_map__fd(dp->standings.base), is_stale, context);
 	if (dp->standings.extension)
-		clean_standings_in(dp->standings.extension, no_more, context);
+		clean_standings_in(dp->standings.extension, is_stale, context);
 }
 
 int hf_dataplane_set_quic_formats(struct hf_dataplane *dp, uint16_t pool,
 				  const struct hf_quic_formats *formats)
 {
 	if (formats)
-		return set_map(dp->bpf->maps.quic_formats, pool, formats, sizeof(*formats));
+		return update_entry(dp->bpf->maps.quic_formats, pool, formats, sizeof(*formats));
 	remove_entry(dp->bpf->maps.quic_formats, pool);
 	return 0;
 }
@@ -416,10 +421,10 @@ int hf_dataplane_set_quic_formats(struct hf_dataplane *dp, uint16_t pool,
 int hf_dataplane_set_cookie_format(struct hf_dataplane *dp, uint16_t pool,
 				   const struct hf_cookie_format *format)
 {
-	return set_map(dp->bpf->maps.cookie_formats, pool, format, sizeof(*format));
+	return update_entry(dp->bpf->maps.cookie_formats, pool, format, sizeof(*format));
 }
 
-void hf_dataplane_end_turn(struct hf_dataplane *dp)
+void hf_dataplane_advance_epoch(struct hf_dataplane *dp)
 {
 	__u32 next = dp->bpf->data->epoch + 1;
 
@@ -431,7 +436,7 @@ void hf_dataplane_end_turn(struct hf_dataplane *dp)
 	dp->has_new_tables &= !dp->attachment.is_committed;
 }
 
-void hf_dataplane_tell_time(struct hf_dataplane *dp)
+void hf_dataplane_update_time(struct hf_dataplane *dp)
 {
 	*(volatile __u32 *)&dp->bpf->bss->realtime_offset_ms = hf_time_of_day();
 }
@@ -454,11 +459,11 @@ int hf_dataplane_set_nexthop(struct hf_dataplane *dp, uint32_t id, const struct 
 {
 	dp->resender.nexthops[id] = *nexthop;
 	dp->resender.nexthop_count = MAX(dp->resender.nexthop_count, id + 1);
-	return set_map(dp->bpf->maps.nexthops, id, nexthop, sizeof(*nexthop));
+	return update_entry(dp->bpf->maps.nexthops, id, nexthop, sizeof(*nexthop));
 }
 
-void hf_dataplane_leave_to_kernel(const struct hf_dataplane *dp, uint32_t id, uint32_t ifindex,
-				  struct hf_nexthop *nexthop)
+void hf_dataplane_send_by_kernel(const struct hf_dataplane *dp, uint32_t id, uint32_t ifindex,
+				 struct hf_nexthop *nexthop)
 {
 	struct hf_kernel_mark mark = { .nexthop = { id, id >> 8 } };
 
@@ -469,7 +474,7 @@ void hf_dataplane_leave_to_kernel(const struct hf_dataplane *dp, uint32_t id, ui
 	memcpy(nexthop->macs, &mark, sizeof(nexthop->macs));
 }
 
-static void note_change_of_nodes(struct hf_dataplane *dp)
+static void record_node_change(struct hf_dataplane *dp)
 {
 	dp->bpf->bss->nodes_changed_ns = (uint64_t)hf_now().ms * 1000000;
 }
@@ -477,19 +482,19 @@ static void note_change_of_nodes(struct hf_dataplane *dp)
 void hf_dataplane_set_node_count(struct hf_dataplane *dp, uint32_t count)
 {
 	if (count != dp->node_count)
-		note_change_of_nodes(dp);
+		record_node_change(dp);
 	dp->node_count = count;
 }
 
-void hf_dataplane_set_was_visible(struct hf_dataplane *dp, uint16_t backend, uint32_t bits)
+void hf_dataplane_set_ever_visible(struct hf_dataplane *dp, uint16_t backend, uint32_t bits)
 {
-	dp->was_visible[backend] = bits;
+	dp->ever_visible_services[backend] = bits;
 }
 
 void hf_dataplane_set_unreachable_nodes(struct hf_dataplane *dp, uint32_t count)
 {
 	if (count > dp->unreachable_nodes)
-		note_change_of_nodes(dp);
+		record_node_change(dp);
 	dp->unreachable_nodes = count;
 }
 
@@ -506,7 +511,7 @@ void hf_dataplane_set_own_backend(struct hf_dataplane *dp, uint32_t interface, u
 	dp->bpf->bss->host_link = host_link;
 }
 
-uint32_t hf_dataplane_take_longest_too_big(struct hf_dataplane *dp, uint32_t *sender)
+uint32_t hf_dataplane_pop_longest_too_big(struct hf_dataplane *dp, uint32_t *sender)
 {
 	*sender = dp->bpf->bss->too_big_sender;
 	return __atomic_exchange_n(&dp->bpf->bss->longest_too_big, 0, __ATOMIC_RELAXED);
@@ -522,12 +527,12 @@ void hf_dataplane_set_macs(struct hf_dataplane *dp, const uint64_t macs[HF_MACS_
 
 int hf_dataplane_add_device(struct hf_dataplane *dp, uint32_t ifindex)
 {
-	return set_map(dp->bpf->maps.devices, ifindex, &ifindex, sizeof(ifindex));
+	return update_entry(dp->bpf->maps.devices, ifindex, &ifindex, sizeof(ifindex));
 }
 
 int hf_dataplane_add_bond_member(struct hf_dataplane *dp, uint32_t ifindex, uint32_t bond)
 {
-	return set_map(dp->bpf->maps.bond_members, ifindex, &bond, sizeof(bond));
+	return update_entry(dp->bpf->maps.bond_members, ifindex, &bond, sizeof(bond));
 }
 
 static int write_tables(const struct bpf_map *map, struct hf_outer_entry *entries, uint32_t count)
@@ -540,8 +545,9 @@ static int write_tables(const struct bpf_map *map, struct hf_outer_entry *entrie
 }
 
 /* For tables that the next lbnode takes over. `ids` is the map's part of dp->tables. */
-static int write_pinned_tables(struct hf_dataplane *dp, const struct bpf_map *map, uint32_t *ids,
-			       struct hf_outer_entry *entries, uint32_t count)
+static int write_tables_with_bpffs_pins(struct hf_dataplane *dp, const struct bpf_map *map,
+					uint32_t *ids, struct hf_outer_entry *entries,
+					uint32_t count)
 {
 	int err = 0;
 
@@ -562,17 +568,20 @@ static int write_pinned_tables(struct hf_dataplane *dp, const struct bpf_map *ma
 
 int hf_dataplane_set_cluster(struct hf_dataplane *dp, const struct hf_cluster *cluster)
 {
-	HF_CLOSED int table = hf_kernel_table_of_one("cluster_table", cluster, sizeof(*cluster));
+	HF_CLOSED int table =
+		hf_kernel_table_create_single("cluster_table", cluster, sizeof(*cluster));
 	struct hf_outer_entry entry = { .table = table };
 
 	if (table < 0)
 		return table;
-	return write_pinned_tables(dp, dp->bpf->maps.cluster, &dp->tables.cluster, &entry, 1);
+	return write_tables_with_bpffs_pins(dp, dp->bpf->maps.cluster, &dp->tables.cluster, &entry,
+					    1);
 }
 
 int hf_dataplane_set_pools(struct hf_dataplane *dp, struct hf_outer_entry *entries, uint32_t count)
 {
-	return write_pinned_tables(dp, dp->bpf->maps.pools, dp->tables.pools, entries, count);
+	return write_tables_with_bpffs_pins(dp, dp->bpf->maps.pools, dp->tables.pools, entries,
+					    count);
 }
 
 int hf_dataplane_set_summaries(struct hf_dataplane *dp, bool are_small,
@@ -582,11 +591,12 @@ int hf_dataplane_set_summaries(struct hf_dataplane *dp, bool are_small,
 			    entries, count);
 }
 
-int hf_dataplane_set_services(struct hf_dataplane *dp, uint32_t which, int table)
+int hf_dataplane_set_services(struct hf_dataplane *dp, uint32_t table_key, int table)
 {
-	struct hf_outer_entry entry = { .key = which, .table = table };
+	struct hf_outer_entry entry = { .key = table_key, .table = table };
 
-	return write_pinned_tables(dp, dp->bpf->maps.services, dp->tables.services, &entry, 1);
+	return write_tables_with_bpffs_pins(dp, dp->bpf->maps.services, dp->tables.services, &entry,
+					    1);
 }
 
 int hf_dataplane_set_filters(struct hf_dataplane *dp, int table)
@@ -597,14 +607,14 @@ int hf_dataplane_set_filters(struct hf_dataplane *dp, int table)
 int hf_dataplane_clear_service(struct hf_dataplane *dp, uint16_t id)
 {
 	int cpus = libbpf_num_possible_cpus(), err;
-	struct hf_conn_counters *none = cpus > 0 ? calloc(cpus, sizeof(*none)) : NULL;
+	struct hf_conn_counters *zeros = cpus > 0 ? calloc(cpus, sizeof(*zeros)) : NULL;
 
-	if (!none)
+	if (!zeros)
 		return -ENOMEM;
-	err = set_map(dp->bpf->maps.service_answers, id, none, cpus * sizeof(*none));
+	err = update_entry(dp->bpf->maps.service_answers, id, zeros, cpus * sizeof(*zeros));
 	if (!err) /* its values are smaller */
-		err = set_map(dp->bpf->maps.service_traffic, id, none,
-			      cpus * sizeof(struct hf_traffic));
-	free(none);
+		err = update_entry(dp->bpf->maps.service_traffic, id, zeros,
+				   cpus * sizeof(struct hf_traffic));
+	free(zeros);
 	return err;
 }

@@ -40,21 +40,21 @@ struct hf_dataplane {
 	struct hf_resender resender;
 	bool took_over;	     /* a former lbnode's pins, and so the ids of its backends */
 	bool has_new_tables; /* so former ones are still pinned (bpffs_tables.h) */
-	struct hf_table_ids tables, former_tables; /* this lbnode's, and the former lbnode's */
+	struct hf_table_ids tables, previous_tables; /* this lbnode's, and the former lbnode's */
 	struct hf_growing_map standings, server_ids, fragments, more_counts;
 	/* Mapped: */
-	struct hf_bucket *flows;	      /* the flow table */
-	struct hf_bucket_export_state *marks; /* lbnode's marks, one for each bucket, */
-	uint64_t *counters;		      /* and its counters (HF_SHARING_COUNTERS) */
-	uint32_t buckets;		      /* of the flow table */
-	struct hf_old_table old;	      /* until this lbnode's program is in force */
-	struct bpf_link *lost[3];	      /* count what devices did not send */
+	struct hf_bucket *flows;		      /* the flow table */
+	struct hf_bucket_export_state *export_states; /* lbnode's marks, one for each bucket, */
+	uint64_t *counters;			      /* and its counters (HF_SHARING_COUNTERS) */
+	uint32_t buckets;			      /* of the flow table */
+	struct hf_old_table old_table;		      /* until this lbnode's program is in force */
+	struct bpf_link *loss_links[3];		      /* count what devices did not send */
 	/* The program's own arrays (bpf/maps/maps.h): */
-	uint8_t *modes;
+	uint8_t *pool_modes;
 	struct hf_pin_ranges *pin_ranges;
-	struct hf_unlisted_backends *unlisted;
-	struct hf_returning_backends *askable;
-	uint32_t *was_visible;
+	struct hf_unlisted_backends *unlisted_backends;
+	struct hf_returning_backends *returning_backends;
+	uint32_t *ever_visible_services;
 	bool *has_filter, *has_failed_over, *do_tables_differ;
 	uint8_t secret[16];
 	uint32_t node_count, unreachable_nodes;
@@ -68,7 +68,7 @@ struct hf_dataplane_settings {
 	uint32_t buckets;      /* of the flow table */
 	uint32_t backends;     /* in the configuration; more may come later */
 	bool is_in_tc;
-	bool closes_other_ports; /* of VIPs */
+	bool drops_other_ports; /* of VIPs */
 };
 
 /*
@@ -91,23 +91,24 @@ struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets
 
 /* Sums over all CPUs since this lbnode started: of a counter (bpf/maps/counters.h), and what was
  * sent to a backend, or for a service, by their ids. */
-uint64_t hf_dataplane_count(const struct hf_dataplane *dataplane, uint32_t counter);
+uint64_t hf_dataplane_read_counter(const struct hf_dataplane *dataplane, uint32_t counter);
 struct hf_traffic hf_dataplane_backend_traffic(const struct hf_dataplane *dataplane, uint16_t id);
 struct hf_traffic hf_dataplane_service_traffic(const struct hf_dataplane *dataplane, uint16_t id);
 
 /* The same for TCP connections, by backend. */
-struct hf_conn_counters hf_dataplane_connections(const struct hf_dataplane *dataplane, uint16_t id);
+struct hf_conn_counters hf_dataplane_backend_connections(const struct hf_dataplane *dataplane,
+							 uint16_t id);
 /* And by service. */
-struct hf_conn_counters hf_dataplane_service_answers(const struct hf_dataplane *dataplane,
-						     uint16_t id);
+struct hf_conn_counters hf_dataplane_service_connections(const struct hf_dataplane *dataplane,
+							 uint16_t id);
 
 /* Copies at most `max` flows that the CPUs have just seen. Returns their number. */
-uint32_t hf_dataplane_recent(const struct hf_dataplane *dataplane, struct hf_cached_flow *flows,
-			     uint32_t max);
+uint32_t hf_dataplane_read_flow_cache(const struct hf_dataplane *dataplane,
+				      struct hf_cached_flow *flows, uint32_t max);
 
 /* Makes each CPU decide again about flows that it has just seen (bpf/maps/flow_cache.h). To be
  * called after each turn of lbnode's loop, whatever was done in it. */
-void hf_dataplane_end_turn(struct hf_dataplane *dataplane);
+void hf_dataplane_advance_epoch(struct hf_dataplane *dataplane);
 
 int hf_dataplane_set_backend(struct hf_dataplane *dataplane, uint16_t id,
 			     const struct hf_backend *backend);
@@ -116,7 +117,7 @@ int hf_dataplane_set_backend(struct hf_dataplane *dataplane, uint16_t id,
 int hf_dataplane_set_member_state(struct hf_dataplane *dataplane, uint16_t pool, uint16_t backend,
 				  enum hf_pool_member_state member_state);
 void hf_dataplane_clean_standings(struct hf_dataplane *dataplane,
-				  bool (*no_more)(void *context, uint16_t pool, uint16_t backend),
+				  bool (*is_stale)(void *context, uint16_t pool, uint16_t backend),
 				  void *context);
 /* Sets how the connection IDs of a pool are read; NULL: not at all. hf_dataplane_set_server_id()
  * sets which backend a name in them means; NULL: none. */
@@ -126,7 +127,7 @@ int hf_dataplane_set_quic_formats(struct hf_dataplane *dataplane, uint16_t pool,
 int hf_dataplane_set_cookie_format(struct hf_dataplane *dataplane, uint16_t pool,
 				   const struct hf_cookie_format *format);
 /* Tells the data plane the time of day, which cookies contain. Call it every few minutes. */
-void hf_dataplane_tell_time(struct hf_dataplane *dataplane);
+void hf_dataplane_update_time(struct hf_dataplane *dataplane);
 int hf_dataplane_set_server_id(void *dataplane, const struct hf_server_id *id,
 			       const __u32 *backend);
 int hf_dataplane_set_nexthop(struct hf_dataplane *dataplane, uint32_t id,
@@ -134,8 +135,8 @@ int hf_dataplane_set_nexthop(struct hf_dataplane *dataplane, uint32_t id,
 
 /* Changes a next hop so that the kernel sends its frames, on the device with that ifindex
  * (bpf/hot/by_kernel.h). */
-void hf_dataplane_leave_to_kernel(const struct hf_dataplane *dataplane, uint32_t id,
-				  uint32_t ifindex, struct hf_nexthop *nexthop);
+void hf_dataplane_send_by_kernel(const struct hf_dataplane *dataplane, uint32_t id,
+				 uint32_t ifindex, struct hf_nexthop *nexthop);
 
 /* Lets packets that arrive on this member of a bond leave by the bond. */
 int hf_dataplane_add_bond_member(struct hf_dataplane *dataplane, uint32_t ifindex, uint32_t bond);
@@ -155,7 +156,7 @@ int hf_dataplane_set_pools(struct hf_dataplane *dataplane, struct hf_outer_entry
 int hf_dataplane_set_summaries(struct hf_dataplane *dataplane, bool are_small,
 			       struct hf_outer_entry *entries, uint32_t count);
 /* `which`: HF_SERVICES_ACTIVE or HF_SERVICES_PREVIOUS. `table` -1: there is none any more. */
-int hf_dataplane_set_services(struct hf_dataplane *dataplane, uint32_t which, int table);
+int hf_dataplane_set_services(struct hf_dataplane *dataplane, uint32_t table_key, int table);
 /* The lists of clients. `table` -1: there are none any more. */
 int hf_dataplane_set_filters(struct hf_dataplane *dataplane, int table);
 /* Sets a service's traffic to 0, before another one gets its id. */
@@ -165,15 +166,15 @@ int hf_dataplane_clear_service(struct hf_dataplane *dataplane, uint16_t id);
 int hf_dataplane_set_cluster(struct hf_dataplane *dataplane, const struct hf_cluster *cluster);
 
 /* Whether the datagram's first fragment has arrived. */
-bool hf_dataplane_knows_datagram(struct hf_dataplane *dataplane, uint64_t datagram);
+bool hf_dataplane_has_datagram(struct hf_dataplane *dataplane, uint64_t datagram_key);
 /* Gives a held fragment back to the data plane, as if it had just arrived. It is forwarded, or
  * counted and dropped, but not held again. */
-void hf_dataplane_run_held(struct hf_dataplane *dataplane, const struct hf_held_packet *fragment);
+void hf_dataplane_reinject(struct hf_dataplane *dataplane, const struct hf_held_packet *fragment);
 
 /* Notes the time if the number of living nodes has changed. */
 void hf_dataplane_set_node_count(struct hf_dataplane *dataplane, uint32_t count);
 /* Takes the result of hf_hosts_was_visible() for the backend. */
-void hf_dataplane_set_was_visible(struct hf_dataplane *dataplane, uint16_t backend, uint32_t bits);
+void hf_dataplane_set_ever_visible(struct hf_dataplane *dataplane, uint16_t backend, uint32_t bits);
 /* Notes the time if more nodes than before have no next hop. */
 void hf_dataplane_set_unreachable_nodes(struct hf_dataplane *dataplane, uint32_t count);
 /* Sets whether some node may run a release that never sends a packet back to its origin. */
@@ -186,6 +187,6 @@ void hf_dataplane_set_own_backend(struct hf_dataplane *dataplane, uint32_t inter
 
 /* The length of the longest packet that was too big since the last call; 0: none was. *sender
  * becomes `too_big_sender` of bpf/maps/maps.h. */
-uint32_t hf_dataplane_take_longest_too_big(struct hf_dataplane *dataplane, uint32_t *sender);
+uint32_t hf_dataplane_pop_longest_too_big(struct hf_dataplane *dataplane, uint32_t *sender);
 
 #endif

@@ -43,27 +43,27 @@ static int map_array(int fd, size_t bytes, void **table)
 	return -ENOMEM;
 }
 
-int hf_kernel_table_of_slots(uint32_t size, struct hf_slot **slots)
+int hf_kernel_table_create_slots(uint32_t size, struct hf_slot **slots)
 {
 	return map_array(
 		make_array("pool_table", sizeof(**slots), size, BPF_F_INNER_MAP | BPF_F_MMAPABLE),
 		size * sizeof(**slots), (void **)slots);
 }
 
-int hf_kernel_table_of_summary(uint32_t size, struct hf_summary **summary)
+int hf_kernel_table_create_summary(uint32_t size, struct hf_summary **summary)
 {
 	return map_array(make_array("pool_summary", hf_summary_bytes(size), 1, BPF_F_MMAPABLE),
 			 hf_summary_bytes(size), (void **)summary);
 }
 
-int hf_kernel_table_of_filters(uint32_t count, union hf_filter_cell **cells)
+int hf_kernel_table_create_filters(uint32_t count, union hf_filter_cell **cells)
 {
 	return map_array(make_array("filter_table", sizeof(**cells), count,
 				    BPF_F_INNER_MAP | BPF_F_MMAPABLE),
 			 count * sizeof(**cells), (void **)cells);
 }
 
-int hf_kernel_table_of_one(const char *name, const void *value, uint32_t bytes)
+int hf_kernel_table_create_single(const char *name, const void *value, uint32_t bytes)
 {
 	int fd = make_array(name, bytes, 1, 0), err;
 	__u32 zero = 0;

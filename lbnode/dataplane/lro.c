@@ -23,7 +23,7 @@ static bool set_lro(const char *card, bool on)
 	return false;
 }
 
-static void turn_off(void *instance, const char *card)
+static void disable_on_nic(void *instance, const char *card)
 {
 	if (!set_lro(card, false))
 		return;
@@ -31,53 +31,53 @@ static void turn_off(void *instance, const char *card)
 	hf_notice("LRO is now off on interface %s, because its packets can't be forwarded", card);
 }
 
-void hf_lro_turn_off(const char *instance, const char *interface)
+void hf_lro_disable(const char *instance, const char *interface)
 {
-	hf_card_each(interface, turn_off, (void *)instance);
+	hf_card_each(interface, disable_on_nic, (void *)instance);
 }
 
-static bool is_noted(const char *instance, const char *card)
+static bool was_disabled_by_us(const char *instance, const char *card)
 {
 	return hf_interface_change_is_noted(instance, "lro", if_nametoindex(card));
 }
 
-static void keep_off(void *instance, const char *card)
+static void disable_again_on_nic(void *instance, const char *card)
 {
-	if (is_noted(instance, card))
-		turn_off(instance, card);
+	if (was_disabled_by_us(instance, card))
+		disable_on_nic(instance, card);
 }
 
-void hf_lro_keep_off(const char *instance, const char *interface)
+void hf_lro_disable_again(const char *instance, const char *interface)
 {
-	hf_card_each(interface, keep_off, (void *)instance);
+	hf_card_each(interface, disable_again_on_nic, (void *)instance);
 }
 
-struct note_search {
+struct disabled_search {
 	const char *instance;
 	bool is_found;
 };
 
-static void look_for_note(void *context, const char *card)
+static void check_nic(void *context, const char *card)
 {
-	struct note_search *search = context;
+	struct disabled_search *search = context;
 
-	search->is_found |= is_noted(search->instance, card);
+	search->is_found |= was_disabled_by_us(search->instance, card);
 }
 
-bool hf_lro_was_turned_off(const char *instance, const char *interface)
+bool hf_lro_was_disabled(const char *instance, const char *interface)
 {
-	struct note_search search = { instance, false };
+	struct disabled_search search = { instance, false };
 
-	hf_card_each(interface, look_for_note, &search);
+	hf_card_each(interface, check_nic, &search);
 	return search.is_found;
 }
 
-static void turn_on(const char *card)
+static void enable_on_nic(const char *card)
 {
 	set_lro(card, true);
 }
 
 void hf_lro_restore(const char *instance)
 {
-	hf_interface_changes_undo(instance, "lro", turn_on);
+	hf_interface_changes_undo(instance, "lro", enable_on_nic);
 }

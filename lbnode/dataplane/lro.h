@@ -7,12 +7,12 @@
 #include <stdbool.h>
 
 /* Turns it off on the interface's cards, which is logged. */
-void hf_lro_turn_off(const char *instance, const char *interface);
+void hf_lro_disable(const char *instance, const char *interface);
 /* The same where the instance has done that before, and another program has undone it. */
-void hf_lro_keep_off(const char *instance, const char *interface);
+void hf_lro_disable_again(const char *instance, const char *interface);
 
 /* Whether the instance has turned it off on one of the interface's cards since the boot. */
-bool hf_lro_was_turned_off(const char *instance, const char *interface);
+bool hf_lro_was_disabled(const char *instance, const char *interface);
 
 /* Turns it on again where the instance has turned it off. */
 void hf_lro_restore(const char *instance);

@@ -5,14 +5,15 @@
 
 #include "lbnode/dataplane/kernel_table.h"
 
-int hf_old_table_open(struct hf_old_table *old, int flows, int marks, uint32_t count)
+int hf_old_table_open(struct hf_old_table *old, int flows_fd, int export_states_fd, uint32_t count)
 {
 	*old = (struct hf_old_table){
-		.buckets = hf_kernel_table_map(flows, count * sizeof(*old->buckets)),
-		.marks = hf_kernel_table_map(marks, count * sizeof(*old->marks)),
+		.buckets = hf_kernel_table_map(flows_fd, count * sizeof(*old->buckets)),
+		.export_states =
+			hf_kernel_table_map(export_states_fd, count * sizeof(*old->export_states)),
 		.count = count,
 	};
-	if (old->buckets && old->marks)
+	if (old->buckets && old->export_states)
 		return 0;
 	hf_old_table_close(old);
 	return -ENOMEM;
@@ -21,25 +22,25 @@ int hf_old_table_open(struct hf_old_table *old, int flows, int marks, uint32_t c
 void hf_old_table_close(struct hf_old_table *old)
 {
 	hf_kernel_table_unmap(old->buckets, old->count * sizeof(*old->buckets));
-	hf_kernel_table_unmap(old->marks, old->count * sizeof(*old->marks));
+	hf_kernel_table_unmap(old->export_states, old->count * sizeof(*old->export_states));
 	*old = (struct hf_old_table){ .buckets = NULL };
 }
 
 /* The number of a flow's state rises as the flow goes on. A pin that was adopted after the table
  * was copied is a guess. */
-static bool knows_more(uint64_t pin, uint64_t than)
+static bool is_more_advanced(uint64_t pin, uint64_t other)
 {
-	return hf_pin_state(than) == HF_PIN_TENTATIVE || hf_pin_state(pin) > hf_pin_state(than);
+	return hf_pin_state(other) == HF_PIN_TENTATIVE || hf_pin_state(pin) > hf_pin_state(other);
 }
 
-static void copy_pin(uint64_t flow_hash, uint64_t pin, struct hf_export_state mark,
-		     struct hf_flow_table to, struct hf_bucket_export_state *marks)
+static void copy_pin(uint64_t flow_hash, uint64_t pin, struct hf_export_state export_state,
+		     struct hf_flow_table to, struct hf_bucket_export_state *export_states)
 {
 	__u64 found = 0, *cell = hf_flow_find(to, flow_hash, &found);
-	uint64_t at;
+	uint64_t index;
 
 	pin &= ~HF_PIN_IN_ALTERNATE;
-	if (cell && !knows_more(pin, found))
+	if (cell && !is_more_advanced(pin, found))
 		return;
 	if (cell)
 		hf_pin_swap(cell, found, pin | (found & HF_PIN_IN_ALTERNATE));
@@ -48,13 +49,13 @@ static void copy_pin(uint64_t flow_hash, uint64_t pin, struct hf_export_state ma
 	cell = hf_flow_find(to, flow_hash, &found);
 	if (!cell)
 		return;
-	at = cell - (__u64 *)to.buckets;
-	marks[at / HF_BUCKET_PINS].cell[at % HF_BUCKET_PINS] = mark;
+	index = cell - (__u64 *)to.buckets;
+	export_states[index / HF_BUCKET_PINS].cell[index % HF_BUCKET_PINS] = export_state;
 }
 
 /* Both tables are in the order of the flows' digests, so neighbours stay neighbours. */
 void hf_old_table_copy(const struct hf_old_table *old, struct hf_flow_table to,
-		       struct hf_bucket_export_state *marks)
+		       struct hf_bucket_export_state *export_states)
 {
 	for (uint32_t i = 0; i < old->count; i++)
 		for (uint32_t j = 0; j < HF_BUCKET_PINS; j++) {
@@ -62,11 +63,11 @@ void hf_old_table_copy(const struct hf_old_table *old, struct hf_flow_table to,
 
 			if (pin)
 				copy_pin(hf_pin_flow_hash(pin, i, old->count), pin,
-					 old->marks[i].cell[j], to, marks);
+					 old->export_states[i].cell[j], to, export_states);
 		}
 }
 
-void hf_old_table_renew(struct hf_flow_table table)
+void hf_old_table_restart_timeouts(struct hf_flow_table table)
 {
 	__u64 *cell = table.buckets;
 

@@ -37,7 +37,7 @@ static int write_outer_entry(int map, struct hf_outer_entry *entry)
 	return err == -ENOENT ? 0 : err;
 }
 
-static void *work_on_entries(void *context)
+static void *process_entries(void *context)
 {
 	struct outer_job *job = context;
 
@@ -60,10 +60,10 @@ static int run_outer_job(struct outer_job *job)
 	pthread_attr_setstacksize(&attributes, STACK_BYTES);
 	while (started + 1 < HF_OUTER_MAP_THREADS && started + 1 < job->count &&
 	       job->next < job->count &&
-	       pthread_create(&threads[started], &attributes, work_on_entries, job) == 0)
+	       pthread_create(&threads[started], &attributes, process_entries, job) == 0)
 		started++;
 	pthread_attr_destroy(&attributes);
-	work_on_entries(job);
+	process_entries(job);
 	while (started)
 		pthread_join(threads[--started], NULL);
 	for (uint32_t i = 0; i < job->count && !err; i++)

@@ -9,7 +9,7 @@
 #include "lib/base/log.h"
 #include "lb.skel.h"
 
-static int order_penalty_entries(const void *a, const void *b)
+static int compare_penalty_entries(const void *a, const void *b)
 {
 	const struct hf_penalty_entry *left = a, *right = b;
 
@@ -25,7 +25,7 @@ static void remove_other_penalties(int map, const struct hf_penalty_entry *entri
 		const struct hf_penalty_entry found = { .key = next };
 
 		err = bpf_map_get_next_key(map, &found.key, &next);
-		if (!bsearch(&found, entries, count, sizeof(found), order_penalty_entries))
+		if (!bsearch(&found, entries, count, sizeof(found), compare_penalty_entries))
 			bpf_map_delete_elem(map, &found.key);
 	}
 }
@@ -37,7 +37,7 @@ void hf_penalty_map_write(struct lb_bpf *bpf, struct hf_penalty_entry *entries, 
 
 	if (!count && !bpf->bss->has_penalties)
 		return;
-	qsort(entries, count, sizeof(*entries), order_penalty_entries);
+	qsort(entries, count, sizeof(*entries), compare_penalty_entries);
 	remove_other_penalties(map, entries, count);
 	for (uint32_t i = 0; i < count && !err; i++)
 		err = bpf_map_update_elem(map, &entries[i].key, &entries[i].share, BPF_ANY);

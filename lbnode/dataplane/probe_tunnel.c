@@ -20,34 +20,36 @@
 
 /* Each interface costs time, and a host may have thousands for its containers. So the last places
  * are kept for those that probes are likely to use. */
-#define PLACES_FOR_ANY	   256
-#define PLACES_WITH_SUBNET 512
-#define PLACES		   (PLACES_WITH_SUBNET + HF_MACS_MAX)
+#define LIMIT_FOR_ANY	  256
+#define LIMIT_WITH_SUBNET 512
+#define INTERFACES_MAX	  (LIMIT_WITH_SUBNET + HF_MACS_MAX)
 
 /* Attaching waits in the kernel. So when many interfaces appear at once, the rest wait for the next
  * turn after this long. */
-#define ATTACHING_MS 100
+#define ATTACH_BUDGET_MS 100
 
 /* Up to this rate, the small map knows each probe for some minutes. */
-#define MINUTE_MS	    60000
-#define FEW_PROBES_A_MINUTE (HF_PROBES_INITIAL / 4)
+#define MINUTE_MS		  60000
+#define GROW_AT_PROBES_PER_MINUTE (HF_PROBES_INITIAL / 4)
 
 struct hf_probe_tunnel {
 	const char *instance;
 	struct probe_bpf *bpf;
-	struct hf_growing_map answers;
+	struct hf_growing_map reply_map;
 	struct hf_ms minute_began;
-	uint32_t probes;	   /* in this minute */
-	uint32_t attached[PLACES]; /* ifindexes */
+	uint32_t probes;		   /* in this minute */
+	uint32_t attached[INTERFACES_MAX]; /* ifindexes */
 	uint32_t count;
-	bool is_behind; /* some interfaces wait for the next turn */
+	bool has_pending; /* some interfaces wait for the next turn */
 };
 
 /* The kernel cuts programs' names at 15 letters. */
-static const struct hf_tc_filter out = { "holdfast_probe_", "the program of checks through tunnels",
-					 HF_TC_CHECKS, true };
-static const struct hf_tc_filter in = { "holdfast_probe_", "the program of checks through tunnels",
-					HF_TC_CHECKS, false };
+static const struct hf_tc_filter egress_filter = { "holdfast_probe_",
+						   "the program of checks through tunnels",
+						   HF_TC_CHECKS, true };
+static const struct hf_tc_filter ingress_filter = { "holdfast_probe_",
+						    "the program of checks through tunnels",
+						    HF_TC_CHECKS, false };
 
 static bool is_attached(const struct hf_probe_tunnel *t, uint32_t interface)
 {
@@ -58,61 +60,62 @@ static bool is_attached(const struct hf_probe_tunnel *t, uint32_t interface)
 }
 
 /* The list has an entry for each link, and one for each address. */
-static bool has_place_for(const struct hf_probe_tunnel *t, const struct ifaddrs *entry)
+static bool is_within_limit(const struct hf_probe_tunnel *t, const struct ifaddrs *entry)
 {
 	struct hf_address address;
 
 	if (entry->ifa_flags & IFF_LOOPBACK)
 		return false;
 	if (hf_subnet_address(entry->ifa_addr, &address))
-		return t->count < PLACES_WITH_SUBNET && hf_address_is_routable(&address) &&
+		return t->count < LIMIT_WITH_SUBNET && hf_address_is_routable(&address) &&
 		       !hf_subnet_is_none(entry);
-	return t->count < PLACES_FOR_ANY ||
-	       (t->count < PLACES && hf_node_hooks_is_attached(t->instance, entry->ifa_name));
+	return t->count < LIMIT_FOR_ANY ||
+	       (t->count < INTERFACES_MAX &&
+		hf_node_hooks_is_attached(t->instance, entry->ifa_name));
 }
 
-static void attach_to_new_interfaces(struct hf_probe_tunnel *t, struct hf_ms until)
+static void attach_to_new_interfaces(struct hf_probe_tunnel *t, struct hf_ms deadline)
 {
 	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
 
-	t->is_behind = getifaddrs(&all) < 0;
-	for (const struct ifaddrs *a = all; a && !t->is_behind; a = a->ifa_next) {
-		const uint32_t ifindex = has_place_for(t, a) ? if_nametoindex(a->ifa_name) : 0;
+	t->has_pending = getifaddrs(&all) < 0;
+	for (const struct ifaddrs *a = all; a && !t->has_pending; a = a->ifa_next) {
+		const uint32_t ifindex = is_within_limit(t, a) ? if_nametoindex(a->ifa_name) : 0;
 
 		if (!ifindex || is_attached(t, ifindex))
 			continue;
 		t->attached[t->count++] = ifindex;
-		if (hf_tc_filter_attach(&out, t->instance, a->ifa_name,
+		if (hf_tc_filter_attach(&egress_filter, t->instance, a->ifa_name,
 					bpf_program__fd(t->bpf->progs.holdfast_probe_out)) == 0)
-			hf_tc_filter_attach(&in, t->instance, a->ifa_name,
+			hf_tc_filter_attach(&ingress_filter, t->instance, a->ifa_name,
 					    bpf_program__fd(t->bpf->progs.holdfast_probe_in));
-		t->is_behind = hf_now().ms > until.ms;
+		t->has_pending = hf_now().ms > deadline.ms;
 	}
 }
 
-static void forget_lost_interfaces(struct hf_probe_tunnel *t)
+static void forget_removed_interfaces(struct hf_probe_tunnel *t)
 {
 	char name[IF_NAMESIZE];
 
 	for (uint32_t i = t->count; i-- > 0;) {
 		if (if_indextoname(t->attached[i], name) || errno != ENXIO)
 			continue;
-		hf_tc_filter_forget(&out, t->instance, t->attached[i]);
-		hf_tc_filter_forget(&in, t->instance, t->attached[i]);
+		hf_tc_filter_forget(&egress_filter, t->instance, t->attached[i]);
+		hf_tc_filter_forget(&ingress_filter, t->instance, t->attached[i]);
 		t->attached[i] = t->attached[--t->count];
 	}
 }
 
-void hf_probe_tunnel_follow(struct hf_probe_tunnel *t)
+void hf_probe_tunnel_update(struct hf_probe_tunnel *t)
 {
-	forget_lost_interfaces(t);
-	attach_to_new_interfaces(t, HF_MS(hf_now().ms + ATTACHING_MS));
+	forget_removed_interfaces(t);
+	attach_to_new_interfaces(t, HF_MS(hf_now().ms + ATTACH_BUDGET_MS));
 }
 
 void hf_probe_tunnel_catch_up(struct hf_probe_tunnel *t)
 {
-	if (t->is_behind)
-		hf_probe_tunnel_follow(t);
+	if (t->has_pending)
+		hf_probe_tunnel_update(t);
 }
 
 void hf_probe_tunnel_restore(struct hf_probe_tunnel *t)
@@ -122,9 +125,9 @@ void hf_probe_tunnel_restore(struct hf_probe_tunnel *t)
 	for (uint32_t i = 0; i < t->count; i++) {
 		if (!if_indextoname(t->attached[i], name))
 			continue;
-		hf_tc_filter_restore(&out, t->instance, name,
+		hf_tc_filter_restore(&egress_filter, t->instance, name,
 				     bpf_program__fd(t->bpf->progs.holdfast_probe_out));
-		hf_tc_filter_restore(&in, t->instance, name,
+		hf_tc_filter_restore(&ingress_filter, t->instance, name,
 				     bpf_program__fd(t->bpf->progs.holdfast_probe_in));
 	}
 }
@@ -136,8 +139,8 @@ void hf_probe_tunnel_detach(const char *instance)
 	if (!all)
 		return;
 	for (const struct if_nameindex *i = all; i->if_index; i++) {
-		hf_tc_filter_detach(&out, instance, i->if_name);
-		hf_tc_filter_detach(&in, instance, i->if_name);
+		hf_tc_filter_detach(&egress_filter, instance, i->if_name);
+		hf_tc_filter_detach(&ingress_filter, instance, i->if_name);
 	}
 	if_freenameindex(all);
 }
@@ -147,7 +150,7 @@ void hf_probe_tunnel_close(struct hf_probe_tunnel *t)
 	if (!t)
 		return;
 	hf_probe_tunnel_detach(t->instance);
-	hf_growing_map_close(&t->answers);
+	hf_growing_map_close(&t->reply_map);
 	probe_bpf__destroy(t->bpf);
 	free(t);
 }
@@ -160,7 +163,7 @@ static int load_probe_programs(struct hf_probe_tunnel *t, const struct lb_bpf *n
 	if (!t->bpf)
 		return -ENOMEM;
 	hf_growing_map_prepare_lru(t->bpf->maps.answers);
-	t->answers = HF_GROWING_MAP_OF(t->bpf, answers, HF_PROBE_TARGETS);
+	t->reply_map = HF_GROWING_MAP_OF(t->bpf, answers, HF_PROBE_TARGETS);
 	err = bpf_map__reuse_fd(t->bpf->maps.backends, bpf_map__fd(node->maps.backends));
 	if (!err)
 		err = bpf_map__reuse_fd(t->bpf->maps.nexthops, bpf_map__fd(node->maps.nexthops));
@@ -190,14 +193,14 @@ int hf_probe_tunnel_open(struct hf_probe_tunnel **tunnel, const char *instance,
 	return 0;
 }
 
-static void make_room_for_answer(struct hf_probe_tunnel *t, struct hf_ms now)
+static void grow_reply_map_if_busy(struct hf_probe_tunnel *t, struct hf_ms now)
 {
 	if (now.ms - t->minute_began.ms >= MINUTE_MS) {
 		t->minute_began = now;
 		t->probes = 0;
 	}
-	if (++t->probes == FEW_PROBES_A_MINUTE)
-		hf_growing_map_grow(&t->answers);
+	if (++t->probes == GROW_AT_PROBES_PER_MINUTE)
+		hf_growing_map_grow(&t->reply_map);
 }
 
 uint32_t hf_probe_tunnel_mark(struct hf_probe_tunnel *t, uint32_t number, uint16_t backend,
@@ -211,6 +214,6 @@ uint32_t hf_probe_tunnel_mark(struct hf_probe_tunnel *t, uint32_t number, uint16
 	if (bpf_map__update_elem(t->bpf->maps.targets, &number, sizeof(number), &target,
 				 sizeof(target), BPF_ANY) < 0)
 		return 0;
-	make_room_for_answer(t, hf_now());
+	grow_reply_map_if_busy(t, hf_now());
 	return HF_PROBE_MARK << 16 | number;
 }

@@ -17,7 +17,7 @@ struct hf_probe_tunnel;
 int hf_probe_tunnel_open(struct hf_probe_tunnel **tunnel, const char *instance,
 			 struct hf_dataplane *dataplane);
 /* To be called when the network has changed: follows interfaces that come and go. */
-void hf_probe_tunnel_follow(struct hf_probe_tunnel *tunnel);
+void hf_probe_tunnel_update(struct hf_probe_tunnel *tunnel);
 /* To be called every second: goes on if that has had no time for all of them. */
 void hf_probe_tunnel_catch_up(struct hf_probe_tunnel *tunnel);
 /* Attaches them again where another program has removed them. To be called when tc's filters have

@@ -35,7 +35,7 @@ bool hf_program_is_in_tc(const struct lb_bpf *bpf)
 	return bpf_program__type(bpf->progs.holdfast) != BPF_PROG_TYPE_XDP;
 }
 
-static void insert_tag(struct hf_frame_run *run, uint32_t tag)
+static void insert_vlan_tag(struct hf_frame_run *run, uint32_t tag)
 {
 	const uint32_t at = 2 * ETH_ALEN;
 
@@ -57,7 +57,7 @@ static int run_in_tc(int program, struct hf_frame_run *run)
 		return err;
 	run->out_length = options.data_size_out;
 	if (skb.cb[HF_CB_VLAN_TAG])
-		insert_tag(run, skb.cb[HF_CB_VLAN_TAG]);
+		insert_vlan_tag(run, skb.cb[HF_CB_VLAN_TAG]);
 	switch ((int)options.retval) {
 	case TC_ACT_REDIRECT:
 		return (int)skb.cb[HF_CB_ACTION];

@@ -22,7 +22,7 @@ void hf_resender_open(struct hf_resender *r)
 			   strerror(errno));
 }
 
-const struct hf_nexthop *hf_resender_find(const struct hf_resender *r, const uint8_t *frame)
+const struct hf_nexthop *hf_resender_find_nexthop(const struct hf_resender *r, const uint8_t *frame)
 {
 	for (const struct hf_nexthop *hop = r->nexthops; hop < r->nexthops + r->nexthop_count;
 	     hop++)
@@ -61,5 +61,5 @@ void hf_resend(const struct hf_resender *r, const struct bpf_program *program,
 	else if (action == XDP_TX)
 		send_frame(r, fragment->ifindex, frame, run.out_length);
 	else if (action == XDP_REDIRECT || action == XDP_PASS)
-		hf_resender_send(r, hf_resender_find(r, frame), frame, run.out_length);
+		hf_resender_send(r, hf_resender_find_nexthop(r, frame), frame, run.out_length);
 }

@@ -33,6 +33,7 @@ void hf_resender_send(const struct hf_resender *resender, const struct hf_nextho
 		      uint8_t *frame, size_t length);
 
 /* The next hop whose MAC addresses the frame has; NULL: it is gone. */
-const struct hf_nexthop *hf_resender_find(const struct hf_resender *resender, const uint8_t *frame);
+const struct hf_nexthop *hf_resender_find_nexthop(const struct hf_resender *resender,
+						  const uint8_t *frame);
 
 #endif

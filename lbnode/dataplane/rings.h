@@ -15,33 +15,33 @@
 #include "lib/packet/returns.h"
 
 struct hf_rings {
-	struct ring_buffer *held, *questions; /* claims are read with `questions` */
-	int held_fd, questions_fd;	      /* readable while there is something to take */
+	struct ring_buffer *held, *queries; /* claims are read with `questions` */
+	int held_fd, queries_fd;	    /* readable while there is something to take */
 	/* Set by the caller before it takes anything. Pointers are valid during the call. ask()
 	 * gets a struct hf_flow_query, hf_urgent_export or hf_early_export, which differ in
 	 * size. */
-	void (*hold)(void *context, const struct hf_held_packet *fragment);
-	void (*fragment)(void *context, const struct hf_oversized *packet);
-	void (*ask)(void *context, const void *record, size_t size);
-	void (*claim)(void *context, const struct hf_claim_event *claim);
+	void (*on_held)(void *context, const struct hf_held_packet *fragment);
+	void (*on_oversized)(void *context, const struct hf_oversized *packet);
+	void (*on_query)(void *context, const void *record, size_t size);
+	void (*on_claim)(void *context, const struct hf_claim_event *claim);
 	void *context;
 	/* The same for probes that have come back, and for probes for VIPs that have arrived. */
-	void (*probe)(void *context, const struct hf_return_probe *probe);
+	void (*on_return_probe)(void *context, const struct hf_return_probe *probe);
 	void *probe_context;
-	void (*vip_probe)(void *context, const struct hf_vip_probe *probe);
+	void (*on_vip_probe)(void *context, const struct hf_vip_probe *probe);
 	void *vip_probe_context;
-	uint32_t taken, most; /* during hf_rings_take_held() */
+	uint32_t consumed, most; /* during hf_rings_consume_held() */
 };
 
 /* Maps the rings. The maps' descriptors stay the caller's. 0 or -ENOMEM, logged. */
-int hf_rings_open(struct hf_rings *rings, int held, int questions, int claims);
+int hf_rings_open(struct hf_rings *rings, int held, int queries, int claims);
 /* Also if that has failed. */
 void hf_rings_close(struct hf_rings *rings);
 
 /* Calls a function for each question, claim and probe. */
-void hf_rings_take_questions(struct hf_rings *rings);
+void hf_rings_consume_queries(struct hf_rings *rings);
 
 /* Calls hold() or fragment() for at most `most` packets, and returns their number. */
-uint32_t hf_rings_take_held(struct hf_rings *rings, uint32_t most);
+uint32_t hf_rings_consume_held(struct hf_rings *rings, uint32_t most);
 
 #endif

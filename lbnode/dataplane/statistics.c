@@ -19,15 +19,15 @@
 #include "lib/bpf/percpu.h"
 #include "lib/net/address.h"
 
-struct source {
+struct report {
 	const char *instance;
 	int counters, service_traffic, backend_traffic, backends, services, flows, layout, sharing;
-	struct hf_more_counts more_counts; /* missing if the data plane is of an earlier release */
+	struct hf_overflow_fds more_counts; /* missing if the data plane is of an earlier release */
 	FILE *out;
 	bool json;
 };
 
-static uint64_t read_counter(struct source *s, uint32_t counter)
+static uint64_t read_counter(struct report *s, uint32_t counter)
 {
 	uint64_t sum;
 
@@ -35,7 +35,7 @@ static uint64_t read_counter(struct source *s, uint32_t counter)
 	return sum;
 }
 
-static void show_flows(struct source *s)
+static void show_flows(struct report *s)
 {
 	uint64_t count[HF_PIN_STATES + 1] = { 0 };
 	struct hf_layout layout = { 0 };
@@ -61,10 +61,10 @@ static void show_flows(struct source *s)
 	fprintf(s->out, s->json ? "}," : "");
 }
 
-static void show_counter(struct source *s, bool first, const struct hf_counter_info *info,
+static void show_counter(struct report *s, bool first, const struct hf_counter_info *info,
 			 unsigned long value)
 {
-	char name[HF_COUNTER_NAME];
+	char name[HF_COUNTER_NAME_SIZE];
 
 	hf_counter_name(info->name, name);
 	if (s->json)
@@ -73,18 +73,18 @@ static void show_counter(struct source *s, bool first, const struct hf_counter_i
 		fprintf(s->out, "  %-22s %12lu  %s\n", name, value, info->text);
 }
 
-static void show_counters(struct source *s)
+static void show_counters(struct report *s)
 {
 	fprintf(s->out, s->json ? "\n \"counters\": {" : "Packets\n");
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
 		show_counter(s, i == 0, &hf_counter_info[i], read_counter(s, i));
-	for (int i = 0; i < HF_FORMER_COUNTERS; i++)
-		show_counter(s, false, &hf_former_counters[i].info,
-			     read_counter(s, hf_former_counters[i].counter));
+	for (int i = 0; i < HF_COUNTER_ALIASES; i++)
+		show_counter(s, false, &hf_counter_aliases[i].info,
+			     read_counter(s, hf_counter_aliases[i].counter));
 	fprintf(s->out, s->json ? "}," : "");
 }
 
-static void show_sharing(struct source *s)
+static void show_sharing(struct report *s)
 {
 	fprintf(s->out, s->json ? "\n \"sharing\": {" : "Flows shared with other nodes\n");
 	for (__u32 i = 0; i < HF_SHARING_COUNTER_END; i++) {
@@ -96,7 +96,7 @@ static void show_sharing(struct source *s)
 	fprintf(s->out, s->json ? "}," : "");
 }
 
-static void show_traffic(struct source *s, struct hf_traffic t)
+static void show_traffic(struct report *s, struct hf_traffic t)
 {
 	fprintf(s->out,
 		s->json ? "\"packets\": %lu, \"bytes\": %lu, \"flows\": %lu}"
@@ -104,7 +104,7 @@ static void show_traffic(struct source *s, struct hf_traffic t)
 		(unsigned long)t.packets, (unsigned long)t.bytes, (unsigned long)t.flows);
 }
 
-static void show_service(struct source *s, const struct hf_service *service, bool first)
+static void show_service(struct report *s, const struct hf_service *service, bool first)
 {
 	const struct hf_prefix vips = hf_service_vips(service);
 	const uint16_t first_port = ntohs(service->port), last_port = ntohs(service->last_port);
@@ -126,7 +126,7 @@ static void show_service(struct source *s, const struct hf_service *service, boo
 	show_traffic(s, t);
 }
 
-static void show_services(struct source *s)
+static void show_services(struct report *s)
 {
 	struct hf_service_table *table = calloc(1, sizeof(*table));
 	uint32_t shown = 0;
@@ -141,7 +141,7 @@ static void show_services(struct source *s)
 	free(table);
 }
 
-static void show_backends(struct source *s)
+static void show_backends(struct report *s)
 {
 	struct hf_backend *all = hf_array_read(s->backends, HF_MAX_BACKENDS, sizeof(*all));
 	bool first = true;
@@ -168,10 +168,10 @@ static void show_backends(struct source *s)
 	fprintf(s->out, s->json ? "]\n" : "");
 }
 
-static int open_source(struct source *s)
+static int open_maps(struct report *s)
 {
 	const struct {
-		const char *pin;
+		const char *bpffs_pin;
 		uint32_t value_size;
 		int *fd;
 	} maps[] = {
@@ -186,7 +186,7 @@ static int open_source(struct source *s)
 	};
 
 	for (size_t i = 0; i < sizeof(maps) / sizeof(maps[0]); i++) {
-		*maps[i].fd = hf_bpffs_open_map(s->instance, maps[i].pin, maps[i].value_size);
+		*maps[i].fd = hf_bpffs_open_map(s->instance, maps[i].bpffs_pin, maps[i].value_size);
 		if (*maps[i].fd >= 0)
 			continue;
 		hf_error("no data plane of instance %s is pinned under " HF_BPFFS_ROOT ": %s",
@@ -205,8 +205,8 @@ static int open_source(struct source *s)
 /* Descriptors stay open: the process ends after this. */
 int hf_show_statistics(FILE *out, const char *instance, bool json)
 {
-	struct source s = { .instance = instance, .out = out, .json = json };
-	int err = open_source(&s);
+	struct report s = { .instance = instance, .out = out, .json = json };
+	int err = open_maps(&s);
 
 	if (err)
 		return err;

@@ -22,21 +22,21 @@ struct hf_tracer {
 	struct hf_tap *tap;
 	struct trace_bpf *bpf;
 	struct ring_buffer *ring;
-	/* During hf_tracer_take(): */
-	bool (*take)(void *context, const struct hf_trace_event *packet);
+	/* During hf_tracer_read(): */
+	bool (*handler)(void *context, const struct hf_trace_event *packet);
 	void *context;
 };
 
-static int on_traced(void *context, void *data, size_t size)
+static int on_trace_event(void *context, void *data, size_t size)
 {
 	struct hf_tracer *t = context;
 
 	if (size < sizeof(struct hf_trace_event))
 		return 0;
-	return t->take(t->context, data) ? 0 : -EAGAIN; /* only ends the call */
+	return t->handler(t->context, data) ? 0 : -EAGAIN; /* only ends the call */
 }
 
-static void stay_awake(struct hf_tracer *t)
+static void extend_timeout(struct hf_tracer *t)
 {
 	*(volatile __u64 *)&t->bpf->bss->deadline_ns = (hf_now().ms + PATIENCE_MS) * 1000000;
 }
@@ -74,18 +74,20 @@ static int load_tracer(struct hf_tracer *t, struct hf_tap *tap,
 		err = trace_bpf__load(t->bpf);
 	if (err)
 		return err;
-	t->ring = ring_buffer__new(bpf_map__fd(t->bpf->maps.traced), on_traced, t, NULL);
+	t->ring = ring_buffer__new(bpf_map__fd(t->bpf->maps.traced), on_trace_event, t, NULL);
 	return t->ring ? 0 : -errno;
 }
 
 /* A client has fewer packets than a VIP. */
 static struct hf_trace_gate gate_of(const struct hf_trace_filter *filter)
 {
-	const struct hf_trace_endpoint *end =
+	const struct hf_trace_endpoint *endpoint =
 		filter->client.family ? &filter->client : &filter->vip;
 
 	return (struct hf_trace_gate){
-		.address = end->family ? hf_pair(end->address) + hf_pair(end->address + 2) : 0,
+		.address = endpoint->family
+				   ? hf_pair(endpoint->address) + hf_pair(endpoint->address + 2)
+				   : 0,
 		.port = filter->client.port ?: filter->vip.port,
 		.drops_only = filter->drops_only,
 	};
@@ -101,7 +103,7 @@ int hf_tracer_open(struct hf_tracer **tracer, struct hf_tap *tap,
 	if (!err)
 		err = hf_tap_copy_counters(tap, t->bpf->maps.before);
 	if (!err) {
-		stay_awake(t);
+		extend_timeout(t);
 		tap->tracer = t->bpf->progs.holdfast_trace;
 		tap->trace_gate = gate_of(filter);
 		err = hf_tap_update(tap);
@@ -127,11 +129,12 @@ void hf_tracer_close(struct hf_tracer *t)
 	free(t);
 }
 
-void hf_tracer_take(struct hf_tracer *t,
-		    bool (*take)(void *context, const struct hf_trace_event *packet), void *context)
+void hf_tracer_read(struct hf_tracer *t,
+		    bool (*handler)(void *context, const struct hf_trace_event *packet),
+		    void *context)
 {
-	stay_awake(t);
-	t->take = take;
+	extend_timeout(t);
+	t->handler = handler;
 	t->context = context;
 	ring_buffer__consume(t->ring);
 }

@@ -21,8 +21,8 @@ void hf_tracer_close(struct hf_tracer *tracer);
 
 /* Calls take() for packets that have arrived, until it returns false. The packet of that last call
  * counts as taken. */
-void hf_tracer_take(struct hf_tracer *tracer,
-		    bool (*take)(void *context, const struct hf_trace_event *packet),
+void hf_tracer_read(struct hf_tracer *tracer,
+		    bool (*handler)(void *context, const struct hf_trace_event *packet),
 		    void *context);
 
 /* How many matching packets were lost because nobody took them in time. */

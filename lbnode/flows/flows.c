@@ -161,7 +161,7 @@ static void on_queries_readable(uv_poll_t *poll, int status, int events)
 
 	(void)status;
 	(void)events;
-	hf_rings_take_questions(&f->dataplane->rings);
+	hf_rings_consume_queries(&f->dataplane->rings);
 	hf_sync_client_flush(f->sync);
 }
 
@@ -173,7 +173,7 @@ static void queue_fragment(void *context, const struct hf_held_packet *fragment)
 
 	if (!hf_fragment_queue_add(&f->fragment_queue, fragment,
 				   HF_MS(uv_now(f->fragment_timer.loop))))
-		hf_dataplane_run_held(f->dataplane, fragment);
+		hf_dataplane_reinject(f->dataplane, fragment);
 }
 
 /* Whether the datagram's first fragment has arrived or, for a subflow, whether its connection is
@@ -182,15 +182,14 @@ static bool is_destination_known(void *context, uint64_t key)
 {
 	struct hf_flows *f = context;
 
-	return hf_dataplane_knows_datagram(f->dataplane, key) ||
-	       hf_sharing_pin_of(&f->sharing, key);
+	return hf_dataplane_has_datagram(f->dataplane, key) || hf_sharing_pin_of(&f->sharing, key);
 }
 
 static void reinject_fragment(void *context, const struct hf_held_packet *fragment)
 {
 	struct hf_flows *f = context;
 
-	hf_dataplane_run_held(f->dataplane, fragment);
+	hf_dataplane_reinject(f->dataplane, fragment);
 }
 
 static void fragment_packet(void *context, const struct hf_oversized *packet)
@@ -203,7 +202,7 @@ static void on_held_readable(uv_poll_t *handle, int status, int events);
 static void on_fragment_tick(uv_timer_t *handle)
 {
 	struct hf_flows *f = handle->data;
-	uint32_t count_read = hf_rings_take_held(&f->dataplane->rings, FRAGMENTS_PER_TICK);
+	uint32_t count_read = hf_rings_consume_held(&f->dataplane->rings, FRAGMENTS_PER_TICK);
 
 	hf_fragment_queue_tick(&f->fragment_queue, HF_MS(uv_now(handle->loop)),
 			       is_destination_known, reinject_fragment, f);
@@ -359,7 +358,7 @@ static bool read_backend_counters(struct hf_flows *f, uint16_t id)
 
 	if (id >= f->backends->end || hf_backends_record(f->backends, id)->state == HF_BACKEND_FREE)
 		return false;
-	count = hf_dataplane_connections(f->dataplane, id);
+	count = hf_dataplane_backend_connections(f->dataplane, id);
 	hf_answer_rates_update(&f->answer_rates, id, &count);
 	return true;
 }
@@ -372,7 +371,7 @@ static bool read_service_counters(struct hf_flows *f, uint16_t id)
 	if (!f->forwarding->pools->service_ids.id[id].used)
 		return false;
 	traffic = hf_dataplane_service_traffic(f->dataplane, id);
-	connections = hf_dataplane_service_answers(f->dataplane, id);
+	connections = hf_dataplane_service_connections(f->dataplane, id);
 	hf_arrivals_update(&f->arrivals[id], &traffic, &connections, hf_now());
 	return true;
 }
@@ -401,7 +400,8 @@ static void read_some_counters(struct hf_flows *f)
 static void sample_flood(struct hf_flows *f)
 {
 	struct hf_cached_flow flows[HF_FLOOD_SAMPLE];
-	uint32_t count = hf_dataplane_recent(f->dataplane, flows, HF_FLOOD_SAMPLE), unproven = 0;
+	uint32_t count = hf_dataplane_read_flow_cache(f->dataplane, flows, HF_FLOOD_SAMPLE),
+		 unproven = 0;
 
 	for (uint32_t i = 0; i < count; i++)
 		if (hf_sweeper_is_unproven(hf_sharing_pin_of(&f->sharing, flows[i].flow_hash)))
@@ -439,13 +439,14 @@ bool hf_flows_tick(struct hf_flows *f)
 	f->tick_began = hf_now();
 	f->expired_udp_new = 0;
 	has_pass_ended = hf_sweeper_tick(&f->sweeper, f->tick_began, &callbacks);
-	hf_dataplane_tell_time(f->dataplane);
+	hf_dataplane_update_time(f->dataplane);
 	update_peer_flags(f);
 	if (has_pass_ended) {
 		hf_exceptions_end_pass(&f->forwarding->pools->settled);
 		f->sharing.is_under_pressure = hf_sweeper_is_under_pressure(&f->sweeper);
 		hf_flood_update(&f->flood, counts, hf_sweeper_capacity(&f->sweeper),
-				hf_dataplane_count(f->dataplane, HF_COUNT_FLOWS_NEW), hf_now());
+				hf_dataplane_read_counter(f->dataplane, HF_COUNT_FLOWS_NEW),
+				hf_now());
 		if (f->flood.connections)
 			sample_flood(f);
 		hf_forwarding_swept(f->forwarding, counts->backend, counts->began, hf_now());
@@ -462,10 +463,10 @@ void hf_flows_init(struct hf_flows *f, const struct hf_flows_deps *deps,
 							 is_record_refuted };
 	struct hf_rings *rings = &deps->dataplane->rings;
 
-	rings->hold = queue_fragment;
-	rings->fragment = fragment_packet;
-	rings->ask = on_ring_message;
-	rings->claim = hf_flows_on_claim;
+	rings->on_held = queue_fragment;
+	rings->on_oversized = fragment_packet;
+	rings->on_query = on_ring_message;
+	rings->on_claim = hf_flows_on_claim;
 	rings->context = f;
 	f->dataplane = deps->dataplane;
 	f->forwarding = deps->forwarding;
@@ -473,7 +474,7 @@ void hf_flows_init(struct hf_flows *f, const struct hf_flows_deps *deps,
 	f->sync = deps->sync;
 	hf_sweeper_init(&f->sweeper, f->dataplane->flows, f->dataplane->buckets, hf_now());
 	f->sharing = (struct hf_sharing){ f->dataplane->flows,
-					  f->dataplane->marks,
+					  f->dataplane->export_states,
 					  f->dataplane->counters,
 					  f->dataplane->buckets,
 					  &output,
@@ -487,7 +488,7 @@ int hf_flows_start(struct hf_flows *f, uv_loop_t *loop)
 	struct hf_rings *rings = &f->dataplane->rings;
 	int err;
 
-	uv_poll_init(loop, &f->query_poll, rings->questions_fd);
+	uv_poll_init(loop, &f->query_poll, rings->queries_fd);
 	uv_poll_init(loop, &f->fragment_poll, rings->held_fd);
 	uv_timer_init(loop, &f->fragment_timer);
 	f->query_poll.data = f->fragment_poll.data = f->fragment_timer.data = f;

@@ -10,7 +10,7 @@ static int make_filter_table(const struct hf_config *config, const uint16_t *ids
 {
 	const uint32_t count = hf_filters_count_cells(config);
 	union hf_filter_cell *cells;
-	const int table = hf_kernel_table_of_filters(count, &cells);
+	const int table = hf_kernel_table_create_filters(count, &cells);
 
 	if (table < 0)
 		return table;

@@ -109,7 +109,7 @@ static struct hf_nexthop plan_nexthop(struct hf_nexthops *hops, struct hf_hop_en
 		return nexthop;
 	hop->by_kernel = !sends(hops, nexthop.ifindex, nexthop.mtu > FRAME_MAX);
 	if (hop->by_kernel)
-		hf_dataplane_leave_to_kernel(hops->dataplane, id, hop->route.ifindex, &nexthop);
+		hf_dataplane_send_by_kernel(hops->dataplane, id, hop->route.ifindex, &nexthop);
 	return nexthop;
 }
 

@@ -48,7 +48,7 @@ void hf_peers_take_over(struct hf_forwarding *f, const char *instance)
 {
 	struct hf_cluster former;
 
-	if (hf_takeover_cluster(instance, f->dataplane->former_tables.cluster, &former) == 0)
+	if (hf_takeover_cluster(instance, f->dataplane->previous_tables.cluster, &former) == 0)
 		set_wanted(f, &former);
 }
 

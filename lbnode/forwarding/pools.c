@@ -32,9 +32,9 @@ struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_ba
 	p->dataplane = dataplane;
 	p->backends = backends;
 	p->settled.memberships = &p->memberships;
-	p->settled.modes = dataplane->modes;
-	p->settled.unlisted = dataplane->unlisted;
-	p->settled.returning_backends = dataplane->askable;
+	p->settled.modes = dataplane->pool_modes;
+	p->settled.unlisted = dataplane->unlisted_backends;
+	p->settled.returning_backends = dataplane->returning_backends;
 	p->settled.pin_ranges = dataplane->pin_ranges;
 	return p;
 }

@@ -84,7 +84,7 @@ static int make_choices(const struct hf_pools *p, const struct pool_slot *slot,
 		hf_error("can't build the table of pool %s: %s", pool->config->name,
 			 strerror(-err));
 	else if (!has_choices(slot, choices))
-		err = to->table = hf_kernel_table_of_slots(size, &to->slots);
+		err = to->table = hf_kernel_table_create_slots(size, &to->slots);
 	if (to->slots) {
 		hf_slots_remember(to->slots, choices, slot->slots, size);
 		mark_named(to->slots, size, pool->config->quic_count);
@@ -134,7 +134,8 @@ static int make_kernel_services(const struct hf_pools *p, const struct hf_servic
 	int fd = -ENOMEM;
 
 	if (empty || !p->stands_aside)
-		fd = hf_kernel_table_of_one("service_table", empty ? empty : table, sizeof(*table));
+		fd = hf_kernel_table_create_single("service_table", empty ? empty : table,
+						   sizeof(*table));
 	free(empty);
 	return fd;
 }

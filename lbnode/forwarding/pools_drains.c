@@ -155,7 +155,7 @@ static int add_removed_pool(struct hf_pools *p, uint64_t label, struct hf_outer_
 
 	snprintf(name, sizeof(name), "?%llx", (unsigned long long)label);
 	id = hf_pools_find(p, &pool);
-	table = id < HF_CONFIG_POOLS_MAX ? hf_kernel_table_of_slots(1, &slots) : -1;
+	table = id < HF_CONFIG_POOLS_MAX ? hf_kernel_table_create_slots(1, &slots) : -1;
 	if (table < 0)
 		return -1;
 	entries[(*count)++] = (struct hf_outer_entry){ .key = id, .table = table };

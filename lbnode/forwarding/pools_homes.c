@@ -25,7 +25,7 @@ int hf_pools_keep_former(struct hf_pools *p, const struct hf_service_table *next
 	hf_widen_pin_ranges(s->pin_ranges);
 	if (s->old_services)
 		return 0;
-	table = hf_kernel_table_of_one("service_table", before, sizeof(*before));
+	table = hf_kernel_table_create_single("service_table", before, sizeof(*before));
 	if (table < 0)
 		return table;
 	s->old_services = malloc(sizeof(*before));
@@ -66,7 +66,7 @@ static void add_summaries(struct hf_pools *p, bool are_small)
 		if (!pool->has_any_home || pool->summary || p->lacks_memory ||
 		    hf_has_small_summary(pool->size) != are_small)
 			continue;
-		table = hf_kernel_table_of_summary(pool->size, &pool->summary);
+		table = hf_kernel_table_create_summary(pool->size, &pool->summary);
 		p->lacks_memory = table < 0;
 		if (table < 0)
 			break;

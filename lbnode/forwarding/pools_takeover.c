@@ -22,7 +22,7 @@ struct adoption {
 static int open_former_slots(const struct adoption *a, uint16_t former, struct hf_slot **slots,
 			     uint32_t *size)
 {
-	const uint32_t *ids = a->pools->dataplane->former_tables.pools;
+	const uint32_t *ids = a->pools->dataplane->previous_tables.pools;
 
 	return hf_takeover_slots(a->instance, former < HF_MAX_POOLS ? ids[former] : 0, slots, size);
 }

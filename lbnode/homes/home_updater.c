@@ -133,7 +133,7 @@ static void write_host_state(struct hf_home_updater *u, uint16_t id)
 	/* A backend that has given up its tunnel returns nothing, but is not absent. */
 	const bool is_direct = hf_is_direct(f->written[id].encapsulation);
 
-	hf_dataplane_set_was_visible(f->dataplane, id, is_direct ? 0 : hf_hosts_was_visible(h));
+	hf_dataplane_set_ever_visible(f->dataplane, id, is_direct ? 0 : hf_hosts_was_visible(h));
 	hf_backends_set_host(u->backends, id, flags);
 	hf_forwarding_update(f, id);
 }
@@ -382,7 +382,7 @@ struct hf_home_updater *hf_home_updater_new(const struct hf_home_updater_deps *n
 	u->pools = needs->forwarding->pools;
 	u->backends = needs->backends;
 	u->rank.nodes = 1;
-	rings->probe = on_probe_returned;
+	rings->on_return_probe = on_probe_returned;
 	rings->probe_context = u;
 	u->hosts = &u->pools->settled.hosts;
 	hf_key_derive(&needs->lbnode->keys->flow, HF_KEY_FLOW, &u->pools->settled.flow_key,

@@ -56,7 +56,7 @@ static struct hf_xdp_wish make_wish(const struct hf_interfaces *all)
 static void look_at_lro(struct hf_interfaces *all)
 {
 	for (uint32_t i = 0; i < all->own_count && !all->trial.obstacle[0]; i++)
-		if (hf_lro_was_turned_off(all->instance, all->names[i]) &&
+		if (hf_lro_was_disabled(all->instance, all->names[i]) &&
 		    !hf_xdp_is_held(all->instance, all->names[i]))
 			hf_xdp_trial_abort(&all->trial, all->names[i],
 					   "had LRO, with which drivers refuse native XDP");

@@ -141,7 +141,7 @@ static void turn_lro_off(const struct hf_interfaces *all, uint32_t i)
 {
 	if (all->dataplane->attachment.is_committed && all->attached[i] &&
 	    all->mode[i] == HF_CONFIG_XDP_TC)
-		hf_lro_turn_off(all->instance, all->names[i]);
+		hf_lro_disable(all->instance, all->names[i]);
 }
 
 static int attach_one(struct hf_interfaces *all, uint32_t i)
@@ -369,7 +369,7 @@ static void look_at_losses(struct hf_interfaces *all)
 static void look_at_big_packets(struct hf_interfaces *all)
 {
 	uint32_t sender;
-	const uint32_t longest = hf_dataplane_take_longest_too_big(all->dataplane, &sender);
+	const uint32_t longest = hf_dataplane_pop_longest_too_big(all->dataplane, &sender);
 	bool is_joined = false;
 
 	for (uint32_t i = 0; longest && i < all->own_count; i++)

@@ -45,7 +45,7 @@ static void keep_links(const struct hf_lbnode *lbnode, const struct hf_interface
 	keep_device_up(&lbnode->config->bgp);
 	for (uint32_t i = 0; i < interfaces->own_count; i++)
 		if (interfaces->mode[i] == HF_CONFIG_XDP_TC && interfaces->attached[i])
-			hf_lro_keep_off(lbnode->instance, interfaces->names[i]);
+			hf_lro_disable_again(lbnode->instance, interfaces->names[i]);
 }
 
 /* rp_filter does not see packets that XDP forwards, but it sees gossip and the answers to

@@ -297,7 +297,7 @@ void hf_vip_probes_open(struct hf_vip_probes *v, const struct hf_vip_probes_need
 	v->needs = *needs;
 	v->sender = randombytes_random();
 	hf_key_derive(&needs->lbnode->keys->flow, HF_KEY_FLOW, &v->key, sizeof(v->key));
-	rings->vip_probe = take_vip_probe;
+	rings->on_vip_probe = take_vip_probe;
 	rings->vip_probe_context = v;
 }
 

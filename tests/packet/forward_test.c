@@ -527,7 +527,7 @@ static void traffic_is_counted_beyond_the_arrays(void **state)
 	assert_int_equal(harness_backend_traffic(&h, id).packets, 4);
 	assert_int_equal(harness_backend_traffic(&h, id).flows, 1);
 	assert_int_equal(hf_backend_counts_connections(bpf_map__fd(h.bpf->maps.connections),
-						       hf_more_counts_in(&h.more_counts), id)
+						       hf_overflow_fds_of(&h.more_counts), id)
 				 .answered,
 			 1);
 }

@@ -50,7 +50,7 @@ static int end(void **state)
 static void change_network(const char *command)
 {
 	assert_int_equal(system(command), 0);
-	hf_probe_tunnel_follow(tunnel);
+	hf_probe_tunnel_update(tunnel);
 	for (int turn = 0; turn < 2 * PAIRS; turn++)
 		hf_probe_tunnel_catch_up(tunnel);
 }

@@ -87,7 +87,7 @@ static bool keep(void *context, const struct hf_trace_event *packet)
 static uint32_t take_all(void)
 {
 	count = 0;
-	hf_tracer_take(tracer, keep, NULL);
+	hf_tracer_read(tracer, keep, NULL);
 	return count;
 }
 

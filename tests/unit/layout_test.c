@@ -120,7 +120,7 @@ static void measure_lives(enum hf_pin_state state, bool is_of_version_2, int liv
 	for (int idle = 0; idle < IDLES; idle++)
 		buckets[idle].pin[0] = (hf_pin(DIGEST, 1, state) & ~HF_PIN_IDLE_MASK) | idle;
 	if (is_of_version_2)
-		hf_old_table_renew((struct hf_flow_table){ buckets, HF_PAGE_BUCKETS });
+		hf_old_table_restart_timeouts((struct hf_flow_table){ buckets, HF_PAGE_BUCKETS });
 	for (int second = 1; second <= 3 * TIMEOUT_S; second++) {
 		for (int idle = 0; idle < IDLES; idle++)
 			lives[idle] = buckets[idle].pin[0] ? second : lives[idle];

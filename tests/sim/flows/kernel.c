@@ -22,19 +22,19 @@ static int open_table(const void *memory)
 	return dup(STDERR_FILENO);
 }
 
-int hf_kernel_table_of_slots(uint32_t size, struct hf_slot **slots)
+int hf_kernel_table_create_slots(uint32_t size, struct hf_slot **slots)
 {
 	*slots = calloc(size, sizeof(**slots));
 	return open_table(*slots);
 }
 
-int hf_kernel_table_of_summary(uint32_t size, struct hf_summary **summary)
+int hf_kernel_table_create_summary(uint32_t size, struct hf_summary **summary)
 {
 	*summary = calloc(1, hf_summary_bytes(size));
 	return open_table(*summary);
 }
 
-int hf_kernel_table_of_one(const char *name, const void *value, uint32_t bytes)
+int hf_kernel_table_create_single(const char *name, const void *value, uint32_t bytes)
 {
 	return open_table(value);
 }
@@ -56,7 +56,7 @@ int hf_dataplane_set_summaries(struct hf_dataplane *dataplane, bool are_small,
 	return 0;
 }
 
-int hf_dataplane_set_services(struct hf_dataplane *dataplane, uint32_t which, int table)
+int hf_dataplane_set_services(struct hf_dataplane *dataplane, uint32_t table_key, int table)
 {
 	return 0;
 }
@@ -77,7 +77,7 @@ int hf_naming_apply(struct hf_pools *pools, const struct hf_plan *plan, const ui
 	return 0;
 }
 
-uint64_t hf_dataplane_count(const struct hf_dataplane *dataplane, uint32_t counter)
+uint64_t hf_dataplane_read_counter(const struct hf_dataplane *dataplane, uint32_t counter)
 {
 	return 0;
 }
@@ -87,33 +87,34 @@ struct hf_traffic hf_dataplane_service_traffic(const struct hf_dataplane *datapl
 	return (struct hf_traffic){ 0 };
 }
 
-struct hf_conn_counters hf_dataplane_connections(const struct hf_dataplane *dataplane, uint16_t id)
+struct hf_conn_counters hf_dataplane_backend_connections(const struct hf_dataplane *dataplane,
+							 uint16_t id)
 {
 	return (struct hf_conn_counters){ 0 };
 }
 
-struct hf_conn_counters hf_dataplane_service_answers(const struct hf_dataplane *dataplane,
-						     uint16_t id)
+struct hf_conn_counters hf_dataplane_service_connections(const struct hf_dataplane *dataplane,
+							 uint16_t id)
 {
 	return (struct hf_conn_counters){ 0 };
 }
 
-uint32_t hf_dataplane_recent(const struct hf_dataplane *dataplane, struct hf_cached_flow *flows,
-			     uint32_t max)
+uint32_t hf_dataplane_read_flow_cache(const struct hf_dataplane *dataplane,
+				      struct hf_cached_flow *flows, uint32_t max)
 {
 	return 0;
 }
 
-bool hf_dataplane_knows_datagram(struct hf_dataplane *dataplane, uint64_t datagram)
+bool hf_dataplane_has_datagram(struct hf_dataplane *dataplane, uint64_t datagram_key)
 {
 	return false;
 }
 
-void hf_dataplane_run_held(struct hf_dataplane *dataplane, const struct hf_held_packet *fragment)
+void hf_dataplane_reinject(struct hf_dataplane *dataplane, const struct hf_held_packet *fragment)
 {
 }
 
-void hf_dataplane_tell_time(struct hf_dataplane *dataplane)
+void hf_dataplane_update_time(struct hf_dataplane *dataplane)
 {
 }
 

@@ -293,13 +293,13 @@ void boot_node(struct node *n)
 		n->maps.share[id] = NO_PENALTY;
 	n->maps.is_backend = own_backend(n);
 	n->dataplane = (struct hf_dataplane){ .flows = n->maps.buckets,
-					      .marks = n->marks,
+					      .export_states = n->marks,
 					      .counters = n->counters,
 					      .buckets = BUCKETS,
-					      .modes = n->maps.modes,
+					      .pool_modes = n->maps.modes,
 					      .pin_ranges = &n->maps.ranges,
-					      .unlisted = n->maps.unlisted,
-					      .askable = &n->maps.askable_backends,
+					      .unlisted_backends = n->maps.unlisted,
+					      .returning_backends = &n->maps.askable_backends,
 					      .do_tables_differ = n->maps.have_peers_other_tables,
 					      .has_failed_over = n->maps.has_failed_over };
 	n->backends = hf_backends_new();

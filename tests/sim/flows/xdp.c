@@ -18,7 +18,7 @@ static void *look_up(void *map, const void *key);
 static long tell_agent(const void *record, size_t size)
 {
 	if (current->rings)
-		current->rings->ask(current->rings->context, record, size);
+		current->rings->on_query(current->rings->context, record, size);
 	return 0;
 }
 

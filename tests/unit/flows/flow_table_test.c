@@ -212,8 +212,8 @@ static void another_size_costs_no_pin(void **state)
 
 	(void)state;
 	old.buckets = table.buckets;
-	old.marks = calloc(old.count, sizeof(*old.marks));
-	memset(old.marks, 5, old.count * sizeof(*old.marks));
+	old.export_states = calloc(old.count, sizeof(*old.export_states));
+	memset(old.export_states, 5, old.count * sizeof(*old.export_states));
 	make_table(buckets);
 	hf_old_table_copy(&old, table, marks);
 	assert_in_range(count_known(flows, 3), known - known / 1000, known);
@@ -231,7 +231,7 @@ static void another_size_costs_no_pin(void **state)
 	assert_non_null(hf_flow_find(table, digest, &pin));
 	assert_int_equal(hf_pin_backend(pin), 9);
 	free(marks);
-	free(old.marks);
+	free(old.export_states);
 	free(old.buckets);
 	free(table.buckets);
 }
