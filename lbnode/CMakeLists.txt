@@ -56,7 +56,7 @@ add_library(lbnode_dataplane STATIC
     dataplane/rings.c
     dataplane/sampler.c
     dataplane/statistics.c
-    dataplane/table_pins.c
+    dataplane/bpffs_tables.c
     dataplane/takeover.c
     dataplane/tap.c
     dataplane/tracer.c)
@@ -151,7 +151,7 @@ add_library(lbnode_flows_core STATIC
     flows/core/arrivals.c
     flows/core/flood.c
     flows/core/fragmenter.c
-    flows/core/guesses.c
+    flows/core/query_retries.c
     flows/core/fragment_queue.c
     flows/core/export_state.c
     flows/core/offers.c
@@ -240,7 +240,7 @@ target_link_libraries(lbnode_forwarding PUBLIC lbnode_dataplane lbnode_homes_cor
 
 # The connection to syncd.
 add_library(lbnode_sync STATIC
-    sync/asking.c
+    sync/flow_queries.c
     sync/sync_client.c)
 target_link_libraries(lbnode_sync PUBLIC lbnode_plan_core lbnode_flows_core holdfast_socket)
 

@@ -423,8 +423,8 @@ static void update_peers(struct hf_changes *c, struct hf_ms now)
 	const struct hf_sync_status *sync = n->sync;
 	const bool has_clients = c->had_clients.ms && now.ms - c->had_clients.ms < CLIENTS_MS;
 
-	hf_node_membership_update(&c->rollout.peers, hf_health_self_id(n->health), sync->heard,
-				  sync->heard_count, now);
+	hf_node_membership_update(&c->rollout.peers, hf_health_self_id(n->health), sync->live_peers,
+				  sync->live_peer_count, now);
 	hf_node_membership_tick(&c->rollout.peers, n->lbnode->config->node.name,
 				has_clients || !hf_health_has_lost_cluster(n->health),
 				hf_health_stamp(n->health, now), now);
@@ -519,7 +519,7 @@ bool hf_changes_misses_node(const struct hf_changes *c)
 {
 	const struct hf_sync_status *sync = c->needs.sync;
 
-	return c->misses_node || sync->lacks_node || !sync->connected;
+	return c->misses_node || sync->has_lost_node || !sync->connected;
 }
 
 struct hf_staging *hf_changes_staging(struct hf_changes *c)

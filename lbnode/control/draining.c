@@ -36,8 +36,8 @@ bool hf_answer_state(const struct hf_draining_needs *n, struct hf_connection *to
 		hf_own_backend_turn(n->own_backend);
 	body.draining = n->readiness->draining;
 	body.sharing = sync->connected;
-	body.owner = sync->owner;
-	body.others = sync->others;
+	body.owner = sync->is_owner;
+	body.others = sync->has_other_owners;
 	body.gave_up = sync->gave_up;
 	body.announced = !hf_lease_client_is_withdrawn(n->lease);
 	body.is_needed = n->lease->has_reply && n->lease->is_needed;

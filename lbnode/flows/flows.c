@@ -25,7 +25,7 @@
 #define COUNTER_READS_PER_TICK 1000
 
 /* One packet of questions. With the default timeout that makes 1,000 flows a second. */
-#define UDP_QUERIES_PER_TICK HF_ASKED_FLOWS
+#define UDP_QUERIES_PER_TICK HF_QUERIES_PER_BATCH
 
 /* Callbacks for sharing. */
 
@@ -75,7 +75,7 @@ static void on_ring_message(void *context, const void *message, size_t size)
 	struct hf_flows *f = context;
 
 	if (size == sizeof(struct hf_flow_query))
-		hf_sync_client_ask(f->sync, message);
+		hf_sync_client_query(f->sync, message);
 	else if (size == sizeof(struct hf_urgent_export)) /* other nodes need its pin at once */
 		hf_sharing_export_now(&f->sharing,
 				      ((const struct hf_urgent_export *)message)->flow_hash,
@@ -90,8 +90,8 @@ static void retry_queries(struct hf_flows *f)
 {
 	struct hf_flow_query query;
 
-	while (f->sync->status.connected && hf_guesses_next(&f->retries, hf_now(), &query))
-		hf_sync_client_ask(f->sync, &query);
+	while (f->sync->status.connected && hf_retries_dequeue(&f->retries, hf_now(), &query))
+		hf_sync_client_query(f->sync, &query);
 }
 
 /* Nodes that share ends also send a datagram back if they don't know its flow, and the data plane
@@ -117,7 +117,7 @@ static uint16_t guess_udp_flow(struct hf_flows *f, const struct hf_flow_query *q
 		return HF_NO_BACKEND;
 	if ((have_all_replied && !may_be_on_peer && !q->attempts &&
 	     hf_pools_is_steady(pools, q, hf_now())) ||
-	    hf_guesses_unknown(&f->retries, q, may_be_on_peer, have_all_replied, hf_now()))
+	    hf_retries_on_unknown(&f->retries, q, may_be_on_peer, have_all_replied, hf_now()))
 		return hf_pools_guess(pools, q);
 	return HF_NO_BACKEND;
 }
@@ -134,7 +134,7 @@ static uint16_t guess_tcp_flow(struct hf_flows *f, struct hf_flow_query q, bool 
 	    hf_sharing_pin_of(&f->sharing, q.flow_hash))
 		return HF_NO_BACKEND;
 	if ((is_sure && !q.attempts) ||
-	    hf_guesses_unknown(&f->retries, &q, true, is_sure, hf_now()))
+	    hf_retries_on_unknown(&f->retries, &q, true, is_sure, hf_now()))
 		return q.tentative_backend;
 	return HF_NO_BACKEND;
 }
@@ -303,14 +303,14 @@ static void query_expired_udp_flow(struct hf_flows *f, uint32_t bucket, uint64_t
 					     .state = HF_PIN_NONE };
 
 	if (f->expired_udp_new++ < UDP_QUERIES_PER_TICK)
-		hf_sync_client_ask(f->sync, &query);
+		hf_sync_client_query(f->sync, &query);
 }
 
 static uint64_t expire_pin(void *context, uint32_t bucket, uint32_t position, uint64_t pin)
 {
 	struct hf_flows *f = context;
 
-	if (!f->sync->status.others)
+	if (!f->sync->status.has_other_owners)
 		return 0;
 	if (hf_pin_state(pin) == HF_PIN_UDP_NEW)
 		query_expired_udp_flow(f, bucket, pin);
@@ -412,7 +412,7 @@ static void sample_flood(struct hf_flows *f)
 static void update_peer_flags(struct hf_flows *f)
 {
 	hf_pools_set_peers(f->forwarding->pools,
-			   f->sync->status.connected && f->sync->status.others);
+			   f->sync->status.connected && f->sync->status.has_other_owners);
 	hf_dataplane_set_older_peers(f->dataplane, !f->sharing.exports_ends);
 }
 

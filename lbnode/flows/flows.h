@@ -23,7 +23,7 @@
 #include "lbnode/flows/core/arrivals.h"
 #include "lbnode/flows/core/flood.h"
 #include "lbnode/flows/core/fragment_queue.h"
-#include "lbnode/flows/core/guesses.h"
+#include "lbnode/flows/core/query_retries.h"
 #include "lbnode/flows/core/sharing.h"
 #include "lbnode/flows/core/sweeper.h"
 
@@ -50,7 +50,7 @@ struct hf_flows {
 	struct hf_forwarding *forwarding;
 	struct hf_backends *backends;
 	struct hf_sync_client *sync;
-	struct hf_guesses retries;
+	struct hf_query_retries retries;
 	struct hf_fragment_queue fragment_queue;
 	uv_poll_t query_poll, fragment_poll;
 	uv_timer_t fragment_timer;

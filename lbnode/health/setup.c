@@ -14,7 +14,7 @@ static void post_notice(void *context, const struct hf_notice *notice)
 {
 	const struct hf_health_setup *setup = context;
 
-	hf_sync_client_post(setup->needs.sync, notice);
+	hf_sync_client_publish(setup->needs.sync, notice);
 }
 
 static void on_health_changed(void *context)
@@ -151,7 +151,7 @@ void hf_health_setup_update_active(struct hf_health_setup *setup, const struct h
 				   bool has_had_clients)
 {
 	const struct hf_sync_status *sync = &setup->needs.sync->status;
-	const bool do_nodes_agree = !sync->others || sync->common_tables == plan->digest;
+	const bool do_nodes_agree = !sync->has_other_owners || sync->common_tables == plan->digest;
 
 	for (const struct hf_plan_pool *pool = plan->pools;
 	     pool < plan->pools + plan->config->pool_count; pool++) {

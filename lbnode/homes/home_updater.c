@@ -91,8 +91,8 @@ static void check_table_changes(struct hf_home_updater *u)
 static struct hf_other_nodes describe_other_nodes(const struct hf_sync_status *sync,
 						  uint64_t tables_digest)
 {
-	struct hf_other_nodes others = { .ids = sync->heard,
-					 .count = sync->heard_count,
+	struct hf_other_nodes others = { .ids = sync->live_peers,
+					 .count = sync->live_peer_count,
 					 .compare_pools = sync->all_compare_pools,
 					 .accord = HF_TABLES_DIFFER,
 					 .homes = tables_digest ^ sync->common_homes };

@@ -219,7 +219,7 @@ static void post_arrivals(void *context, const struct hf_notice *notice)
 {
 	const struct hf_vip_probes *v = context;
 
-	hf_sync_client_post(v->needs.sync, notice);
+	hf_sync_client_publish(v->needs.sync, notice);
 }
 
 static void log_outage(void *context, const struct hf_watched *w, uint32_t count, bool is_lost)

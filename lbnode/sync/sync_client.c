@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "lbnode/flows/core/guesses.h"
+#include "lbnode/flows/core/query_retries.h"
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 #include "lib/socket/seqpacket.h"
@@ -21,24 +21,24 @@
 				.field = (body) }                                                \
 				 .base) == 0)
 
-static bool send_hello(struct hf_sync_client *c, bool first)
+static bool send_hello(struct hf_sync_client *c, bool is_first)
 {
 	Holdfast__NodeHello hello = HOLDFAST__NODE_HELLO__INIT;
 
 	hello.protocol = HF_NODE_PROTOCOL;
 	hello.program = "lbnode " HF_VERSION;
-	hello.config = c->config;
-	hello.tables = c->tables;
+	hello.config = c->config_digest;
+	hello.tables = c->tables_digest;
 	hello.serving = !c->draining;
 	hello.can_announce = c->can_announce;
-	hello.lacks = c->lacks;
-	hello.homes = c->homes ? c->homes : 1;
+	hello.lacks = c->missing_vips;
+	hello.homes = c->homes_digest ? c->homes_digest : 1;
 	hello.shares_ends = true;
 	hello.compares_pools = true;
-	return first ? SEND(c, HELLO, hello, &hello) : SEND(c, STATE, state, &hello);
+	return is_first ? SEND(c, HELLO, hello, &hello) : SEND(c, STATE, state, &hello);
 }
 
-static void flush_batch(struct hf_sync_client *c)
+static void flush_records(struct hf_sync_client *c)
 {
 	Holdfast__Export body = HOLDFAST__EXPORT__INIT;
 	uint8_t packed[HF_PACKED_SIZE(HF_CLIENT_BATCH)];
@@ -57,7 +57,7 @@ bool hf_sync_client_export(struct hf_sync_client *c, const struct hf_record *rec
 	if (!c->status.connected || (!c->credit && !(record->key & HF_RECORD_EXCEPTION)))
 		return false;
 	if (c->batch_count == HF_CLIENT_BATCH)
-		flush_batch(c);
+		flush_records(c);
 	if (c->batch_count == HF_CLIENT_BATCH || !c->status.connected)
 		return false;
 	c->batch[c->batch_count++] = (struct hf_aged_record){ record->key, record->backend, age };
@@ -67,32 +67,32 @@ bool hf_sync_client_export(struct hf_sync_client *c, const struct hf_record *rec
 }
 
 /* What can't be sent now will be asked again, by the flow's next packet. */
-static void flush_questions(struct hf_sync_client *c)
+static void flush_queries(struct hf_sync_client *c)
 {
 	Holdfast__Ask body = HOLDFAST__ASK__INIT;
-	uint64_t digests[HF_ASKED_FLOWS];
-	uint8_t packed[HF_ASKED_FLOWS * HF_PACKED_DIGEST];
-	struct hf_asked *asked = hf_asking_send(&c->asking, hf_now());
+	uint64_t flow_hashes[HF_QUERIES_PER_BATCH];
+	uint8_t packed[HF_QUERIES_PER_BATCH * HF_PACKED_DIGEST];
+	struct hf_query_batch *batch = hf_flow_queries_seal(&c->queries, hf_now());
 
-	if (!asked)
+	if (!batch)
 		return;
-	for (uint32_t i = 0; i < asked->count; i++)
-		digests[i] = asked->question[i].flow_hash;
-	body.ticket = asked->ticket;
+	for (uint32_t i = 0; i < batch->count; i++)
+		flow_hashes[i] = batch->query[i].flow_hash;
+	body.ticket = batch->ticket;
 	body.digests.data = packed;
-	body.digests.len = hf_digests_pack(digests, asked->count, packed);
+	body.digests.len = hf_digests_pack(flow_hashes, batch->count, packed);
 	if (SEND(c, ASK, ask, &body))
-		c->sharing->counters[HF_SHARING_FLOWS_ASKED] += asked->count;
+		c->sharing->counters[HF_SHARING_FLOWS_ASKED] += batch->count;
 	else
-		hf_asking_end(asked);
+		hf_query_batch_release(batch);
 }
 
-void hf_sync_client_ask(struct hf_sync_client *c, const struct hf_flow_query *question)
+void hf_sync_client_query(struct hf_sync_client *c, const struct hf_flow_query *query)
 {
-	if (!c->status.connected || hf_asking_add(&c->asking, question))
+	if (!c->status.connected || hf_flow_queries_add(&c->queries, query))
 		return;
-	flush_questions(c);
-	hf_asking_add(&c->asking, question);
+	flush_queries(c);
+	hf_flow_queries_add(&c->queries, query);
 }
 
 static bool send_notices(struct hf_sync_client *c, Holdfast__Notice **list, uint32_t count)
@@ -104,7 +104,7 @@ static bool send_notices(struct hf_sync_client *c, Holdfast__Notice **list, uint
 	return !count || SEND(c, POST, post, &body);
 }
 
-void hf_sync_client_post(struct hf_sync_client *c, const struct hf_notice *notice)
+void hf_sync_client_publish(struct hf_sync_client *c, const struct hf_notice *notice)
 {
 	Holdfast__Notice message, *list = &message;
 
@@ -114,7 +114,7 @@ void hf_sync_client_post(struct hf_sync_client *c, const struct hf_notice *notic
 	c->board_due = !send_notices(c, &list, 1);
 }
 
-static void post_all(struct hf_sync_client *c)
+static void publish_all(struct hf_sync_client *c)
 {
 	Holdfast__Notice messages[HF_CLIENT_NOTICES], *list[HF_CLIENT_NOTICES];
 	const struct hf_notice *notice;
@@ -122,7 +122,7 @@ static void post_all(struct hf_sync_client *c)
 	uint32_t count = 0;
 	bool sent = true;
 
-	while (sent && (notice = hf_board_next(c->calls.all, &cursor))) {
+	while (sent && (notice = hf_board_next(c->calls.kv_store, &cursor))) {
 		hf_notice_write(&messages[count], notice);
 		list[count] = &messages[count];
 		if (++count < HF_CLIENT_NOTICES)
@@ -143,9 +143,9 @@ bool hf_sync_client_flush(struct hf_sync_client *c)
 	if (c->state_due && c->status.connected && send_hello(c, false))
 		c->state_due = false;
 	if (c->board_due && c->status.connected)
-		post_all(c);
-	flush_batch(c);
-	flush_questions(c);
+		publish_all(c);
+	flush_records(c);
+	flush_queries(c);
 	return !c->batch_count;
 }
 
@@ -157,17 +157,17 @@ void hf_sync_client_fetch_again(struct hf_sync_client *c)
 
 void hf_sync_client_set_digests(struct hf_sync_client *c, uint64_t config, uint64_t tables)
 {
-	if (c->config == config && c->tables == tables)
+	if (c->config_digest == config && c->tables_digest == tables)
 		return;
-	c->config = config;
-	c->tables = tables;
+	c->config_digest = config;
+	c->tables_digest = tables;
 	c->state_due = true;
 	hf_sync_client_flush(c);
 }
 
 void hf_sync_client_set_homes(struct hf_sync_client *c, uint64_t homes)
 {
-	c->homes = homes;
+	c->homes_digest = homes;
 	c->state_due = true;
 	hf_sync_client_flush(c);
 }
@@ -181,12 +181,13 @@ void hf_sync_client_set_draining(struct hf_sync_client *c, bool draining)
 	hf_sync_client_flush(c);
 }
 
-void hf_sync_client_set_can_announce(struct hf_sync_client *c, bool can_announce, uint64_t lacks)
+void hf_sync_client_set_can_announce(struct hf_sync_client *c, bool can_announce,
+				     uint64_t missing_vips)
 {
-	if (c->can_announce == can_announce && c->lacks == lacks)
+	if (c->can_announce == can_announce && c->missing_vips == missing_vips)
 		return;
 	c->can_announce = can_announce;
-	c->lacks = lacks;
+	c->missing_vips = missing_vips;
 	c->state_due = true;
 	hf_sync_client_flush(c);
 }
@@ -207,19 +208,19 @@ static void take_board(struct hf_sync_client *c, const Holdfast__Board *board)
 	c->calls.board(c->calls.context, HF_STAMP(board->clock), notices, count);
 }
 
-static void take_keep(struct hf_sync_client *c, const Holdfast__Keep *keep)
+static void handle_records(struct hf_sync_client *c, const Holdfast__Keep *message)
 {
 	static struct hf_record records[HF_PACKET_MAX / HF_PACKED_RECORD];
 	const struct hf_stamp now = HF_STAMP(HF_RECORD_AGE_MAX); /* only ages matter */
-	int count = hf_records_unpack_at(keep->packed.data, keep->packed.len, now, records,
+	int count = hf_records_unpack_at(message->packed.data, message->packed.len, now, records,
 					 sizeof(records) / sizeof(records[0]));
 
 	for (int i = 0; i < count; i++)
 		hf_sharing_import(c->sharing, &records[i], hf_stamp_age(records[i].stamp, now));
 }
 
-static const struct hf_record *find_told(const struct hf_record *records, int count,
-					 uint64_t flow_hash)
+static const struct hf_record *find_record(const struct hf_record *records, int count,
+					   uint64_t flow_hash)
 {
 	for (int i = 0; i < count; i++)
 		if (hf_record_digest(&records[i]) == (flow_hash & HF_DIGEST_MASK))
@@ -227,27 +228,28 @@ static const struct hf_record *find_told(const struct hf_record *records, int co
 	return NULL;
 }
 
-static void take_told(struct hf_sync_client *c, const Holdfast__Told *told)
+static void handle_query_reply(struct hf_sync_client *c, const Holdfast__Told *reply)
 {
-	struct hf_record records[HF_ASKED_FLOWS];
-	struct hf_asked *asked = hf_asking_find(&c->asking, told->ticket, hf_now());
-	int count = hf_records_unpack(told->packed.data, told->packed.len, records, HF_ASKED_FLOWS);
+	struct hf_record records[HF_QUERIES_PER_BATCH];
+	struct hf_query_batch *batch = hf_flow_queries_find(&c->queries, reply->ticket, hf_now());
+	int count = hf_records_unpack(reply->packed.data, reply->packed.len, records,
+				      HF_QUERIES_PER_BATCH);
 
-	if (!asked || count < 0)
+	if (!batch || count < 0)
 		return;
-	for (uint32_t i = 0; i < asked->count; i++) {
-		const struct hf_flow_query *q = &asked->question[i];
-		const struct hf_record *record = find_told(records, count, q->flow_hash);
+	for (uint32_t i = 0; i < batch->count; i++) {
+		const struct hf_flow_query *q = &batch->query[i];
+		const struct hf_record *record = find_record(records, count, q->flow_hash);
 
 		if (record)
-			hf_sharing_on_reply(c->sharing, record, hf_is_asked_after_guess(q));
+			hf_sharing_on_reply(c->sharing, record, hf_is_retry_after_guess(q));
 		else
-			c->calls.unknown(c->calls.context, q, told->all);
+			c->calls.unknown(c->calls.context, q, reply->all);
 	}
-	hf_asking_end(asked);
+	hf_query_batch_release(batch);
 }
 
-static void take_again(struct hf_sync_client *c, const Holdfast__ExportAgain *again)
+static void handle_export_again(struct hf_sync_client *c, const Holdfast__ExportAgain *again)
 {
 	struct hf_shard_set shards;
 
@@ -260,7 +262,7 @@ static void take_again(struct hf_sync_client *c, const Holdfast__ExportAgain *ag
 	hf_sharing_tables_changed(c->sharing);
 }
 
-static bool read_member(const Holdfast__NodeMember *from, struct hf_cluster_member *to)
+static bool parse_member(const Holdfast__NodeMember *from, struct hf_cluster_member *to)
 {
 	*to = (struct hf_cluster_member){
 		.id = from->id,
@@ -280,52 +282,53 @@ static bool read_member(const Holdfast__NodeMember *from, struct hf_cluster_memb
 }
 
 /* `news` points into the message. False: that can't be understood. */
-static bool read_owners(const Holdfast__Owners *owners, struct hf_cluster_news *news)
+static bool parse_owners(const Holdfast__Owners *owners, struct hf_cluster_news *update)
 {
 	size_t bytes = (size_t)HF_SHARDS * owners->replicas * sizeof(uint16_t);
-	bool good = owners->replicas && owners->now.len == bytes &&
-		    owners->n_members < HF_MAX_PEERS &&
-		    (!owners->previous.len || owners->previous.len == bytes);
+	bool is_valid = owners->replicas && owners->now.len == bytes &&
+			owners->n_members < HF_MAX_PEERS &&
+			(!owners->previous.len || owners->previous.len == bytes);
 
-	if (!good)
+	if (!is_valid)
 		hf_error("syncd's table of owners is invalid: the previous one stays in force; do "
 			 "both programs have the same version?");
-	*news = (struct hf_cluster_news){
+	*update = (struct hf_cluster_news){
 		.self = owners->self,
 		.epoch = owners->epoch,
 		.replicas = owners->replicas,
 		.now = (const void *)owners->now.data,
 		.previous = owners->previous.len ? (const void *)owners->previous.data : NULL,
 	};
-	for (size_t i = 0; i < owners->n_members && good; i++)
-		good = read_member(owners->members[i], &news->member[news->member_count++]);
-	return good;
+	for (size_t i = 0; i < owners->n_members && is_valid; i++)
+		is_valid =
+			parse_member(owners->members[i], &update->member[update->member_count++]);
+	return is_valid;
 }
 
-static void note_heard(struct hf_sync_status *status, const struct hf_cluster_news *news)
+static void update_live_peers(struct hf_sync_status *status, const struct hf_cluster_news *update)
 {
-	status->heard_count = 0;
-	status->lacks_node = false;
-	for (const struct hf_cluster_member *m = news->member;
-	     m < news->member + news->member_count; m++) {
-		status->lacks_node |= m->gone;
-		if (m->id != news->self && !m->gone && m->config)
-			status->heard[status->heard_count++] = m->id;
+	status->live_peer_count = 0;
+	status->has_lost_node = false;
+	for (const struct hf_cluster_member *m = update->member;
+	     m < update->member + update->member_count; m++) {
+		status->has_lost_node |= m->gone;
+		if (m->id != update->self && !m->gone && m->config)
+			status->live_peers[status->live_peer_count++] = m->id;
 	}
 }
 
-static void take_owners(struct hf_sync_client *c, const Holdfast__Owners *owners)
+static void handle_owners(struct hf_sync_client *c, const Holdfast__Owners *owners)
 {
-	struct hf_cluster_news news;
+	struct hf_cluster_news update;
 	uint64_t nodes[HF_MAX_PEERS]; /* that check backends */
 	uint32_t count = 0;
 
-	if (!read_owners(owners, &news))
+	if (!parse_owners(owners, &update))
 		return;
-	c->calls.cluster(c->calls.context, &news);
-	note_heard(&c->status, &news);
-	c->status.owner = hf_cluster_owns(&news);
-	c->status.others = hf_cluster_has_others(&news);
+	c->calls.cluster(c->calls.context, &update);
+	update_live_peers(&c->status, &update);
+	c->status.is_owner = hf_cluster_owns(&update);
+	c->status.has_other_owners = hf_cluster_has_others(&update);
 	c->status.gave_up = owners->gave_up;
 	c->status.ready = owners->ready;
 	c->status.common_tables = owners->ready ? owners->tables : 0;
@@ -351,22 +354,22 @@ static void on_syncd_gone(void *context, int err)
 	c->status.connected = false;
 	c->status.common_tables = 0;
 	c->status.all_compare_pools = false;
-	c->status.heard_count = 0;
+	c->status.live_peer_count = 0;
 	c->sharing->can_export = false;
-	hf_asking_clear(&c->asking);
+	hf_flow_queries_clear(&c->queries);
 	c->credit = c->batch_count = 0;
 	c->calls.connected(c->calls.context, false);
 }
 
-static void greet_syncd(void *context, const Holdfast__NodeHello *hello)
+static void on_syncd_hello(void *context, const Holdfast__NodeHello *hello)
 {
 	struct hf_sync_client *c = context;
 	bool is_understood = hello->protocol == HF_NODE_PROTOCOL;
 
-	if (!is_understood && !c->complained)
+	if (!is_understood && !c->has_logged_mismatch)
 		hf_error("%s speaks protocol %u, this lbnode %d: upgrade the older of the two",
 			 hello->program, hello->protocol, HF_NODE_PROTOCOL);
-	c->complained = !is_understood;
+	c->has_logged_mismatch = !is_understood;
 	if (!is_understood || !send_hello(c, true)) {
 		hf_client_hang_up(c->client, -EPROTO);
 		return;
@@ -377,7 +380,7 @@ static void greet_syncd(void *context, const Holdfast__NodeHello *hello)
 	c->calls.connected(c->calls.context, true);
 }
 
-static void take_from_sync(void *context, const ProtobufCMessage *any)
+static void handle_message(void *context, const ProtobufCMessage *any)
 {
 	const Holdfast__FromSync *message = (const Holdfast__FromSync *)any;
 	struct hf_sync_client *c = context;
@@ -387,19 +390,19 @@ static void take_from_sync(void *context, const ProtobufCMessage *any)
 		c->credit += message->credit->records;
 		break;
 	case HOLDFAST__FROM_SYNC__BODY_EXPORT_AGAIN:
-		take_again(c, message->export_again);
+		handle_export_again(c, message->export_again);
 		break;
 	case HOLDFAST__FROM_SYNC__BODY_TOLD:
-		take_told(c, message->told);
+		handle_query_reply(c, message->told);
 		break;
 	case HOLDFAST__FROM_SYNC__BODY_OWNERS:
-		take_owners(c, message->owners);
+		handle_owners(c, message->owners);
 		break;
 	case HOLDFAST__FROM_SYNC__BODY_BOARD:
 		take_board(c, message->board);
 		break;
 	case HOLDFAST__FROM_SYNC__BODY_KEEP:
-		take_keep(c, message->keep);
+		handle_records(c, message->keep);
 		break;
 	default: /* of a later version, or not for us */
 		break;
@@ -415,8 +418,8 @@ void hf_sync_client_start(struct hf_sync_client *c, uv_loop_t *loop, const char 
 			  struct hf_sharing *sharing, const struct hf_sync_client_calls *calls)
 {
 	static const struct hf_client_calls from_syncd = {
-		.connected = greet_syncd,
-		.take = take_from_sync,
+		.connected = on_syncd_hello,
+		.take = handle_message,
 		.settle = flush_after_messages,
 		.gone = on_syncd_gone,
 	};

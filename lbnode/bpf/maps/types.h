@@ -445,7 +445,7 @@ struct hf_flow_query {
 	__u16 pool;
 	__u8 state;	  /* enum hf_pin_state: of the new pin, if nobody knows the flow; or NONE */
 	__u8 is_fragment; /* about a first fragment: another node may well have the flow */
-	__u8 attempts;	  /* set by lbnode: how often it has asked before (guesses.h) */
+	__u8 attempts;	  /* set by lbnode: how often it has asked before (query_retries.h) */
 	__u8 is_join;	  /* about an MPTCP connection, whose backend can't be guessed */
 	__u16 service;
 	__u16 tentative_backend; /* set by lbnode: where a TCP packet went when it first asked */

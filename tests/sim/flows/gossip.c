@@ -70,9 +70,9 @@ bool hf_sync_client_export(struct hf_sync_client *client, const struct hf_record
 	return true;
 }
 
-void hf_sync_client_ask(struct hf_sync_client *client, const struct hf_flow_query *question)
+void hf_sync_client_query(struct hf_sync_client *client, const struct hf_flow_query *query)
 {
-	add_message(client->calls.context)->question = *question;
+	add_message(client->calls.context)->question = *query;
 }
 
 bool hf_sync_client_flush(struct hf_sync_client *client)
@@ -120,7 +120,7 @@ static void answer_question(struct node *from, const struct hf_flow_query *q)
 	if (is_cut_off(from))
 		hf_flows_on_unknown(from->flows, q, false);
 	else if (is_alive(held))
-		hf_sharing_on_reply(&from->flows->sharing, held, hf_is_asked_after_guess(q));
+		hf_sharing_on_reply(&from->flows->sharing, held, hf_is_retry_after_guess(q));
 	else
 		hf_flows_on_unknown(from->flows, q, is_sure(from));
 }
@@ -208,7 +208,7 @@ void start_gossip(void)
 void connect_to_syncd(struct node *n)
 {
 	n->sync.calls.context = n;
-	n->sync.status.others = w.node_count > 1;
+	n->sync.status.has_other_owners = w.node_count > 1;
 	n->sync.status.connected = n->flows->sharing.can_export = true;
 	n->flows->sharing.exports_ends = true;
 	send_owners(n);

@@ -12,8 +12,8 @@
  * A TCP connection waits in the same way if its backend returns no packets. It may have moved here
  * before any node could share it.
  */
-#ifndef HF_LBNODE_GUESSES_H
-#define HF_LBNODE_GUESSES_H
+#ifndef HF_LBNODE_FLOWS_QUERY_RETRIES_H
+#define HF_LBNODE_FLOWS_QUERY_RETRIES_H
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -22,35 +22,36 @@
 #include "lbnode/bpf/maps/types.h"
 #include "lib/base/time.h"
 
-#define HF_GUESSES	  4096
-#define HF_GUESS_PATIENCE 4 /* how often they are asked about a flow that may be elsewhere */
+#define HF_RETRIES_MAX_QUEUED 4096
+#define HF_GUESS_PATIENCE     4 /* how often they are asked about a flow that may be elsewhere */
 /* The same while the owners are not sure that they have all records, as after nodes have changed.
  */
 #define HF_GUESS_PATIENCE_UNSURE 12
 
 /* How long to wait before the owners are asked again. A pin that is an exception is exported at
  * once, so its record has arrived by then. */
-#define HF_GUESS_HOLD_MS 700
+#define HF_RETRY_DELAY_MS 700
 
-struct hf_guesses {
+struct hf_query_retries {
 	struct {
-		struct hf_flow_query question;
+		struct hf_flow_query query;
 		struct hf_ms due;
-	} guess[HF_GUESSES];
+	} queue[HF_RETRIES_MAX_QUEUED];
 	uint32_t first, count;
 };
 
 /* Takes a flow that no owner knows. Returns whether it is to be pinned now. */
-bool hf_guesses_unknown(struct hf_guesses *guesses, const struct hf_flow_query *question,
-			bool may_be_elsewhere, bool are_owners_sure, struct hf_ms now);
+bool hf_retries_on_unknown(struct hf_query_retries *retries, const struct hf_flow_query *query,
+			   bool may_be_elsewhere, bool are_owners_sure, struct hf_ms now);
 
 /* Whether the flow's pin may have grown from a guess that was made before the answer. */
-static inline bool hf_is_asked_after_guess(const struct hf_flow_query *question)
+static inline bool hf_is_retry_after_guess(const struct hf_flow_query *query)
 {
-	return question->attempts && question->state == HF_PIN_UDP_NEW && !question->is_fragment;
+	return query->attempts && query->state == HF_PIN_UDP_NEW && !query->is_fragment;
 }
 
 /* Takes the next question that is to be asked again. False: none is due. */
-bool hf_guesses_next(struct hf_guesses *guesses, struct hf_ms now, struct hf_flow_query *question);
+bool hf_retries_dequeue(struct hf_query_retries *retries, struct hf_ms now,
+			struct hf_flow_query *query);
 
 #endif

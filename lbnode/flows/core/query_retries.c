@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/flows/core/query_retries.h"
+
+/* Queues the question. False: there are too many. */
+static bool enqueue_retry(struct hf_query_retries *retries, const struct hf_flow_query *query,
+			  struct hf_ms now)
+{
+	uint32_t at = (retries->first + retries->count) % HF_RETRIES_MAX_QUEUED;
+
+	/* A flood of ACKs must leave room for UDP. */
+	if (retries->count >=
+	    (query->state == HF_PIN_TENTATIVE ? HF_RETRIES_MAX_QUEUED / 2 : HF_RETRIES_MAX_QUEUED))
+		return false;
+	retries->count++;
+	retries->queue[at].query = *query;
+	retries->queue[at].query.attempts++;
+	retries->queue[at].due = HF_MS(now.ms + HF_RETRY_DELAY_MS);
+	return true;
+}
+
+bool hf_retries_on_unknown(struct hf_query_retries *retries, const struct hf_flow_query *query,
+			   bool may_be_elsewhere, bool are_owners_sure, struct hf_ms now)
+{
+	const uint32_t patience = are_owners_sure ? HF_GUESS_PATIENCE : HF_GUESS_PATIENCE_UNSURE;
+
+	if (may_be_elsewhere && query->attempts < patience) {
+		enqueue_retry(retries, query, now);
+		return false;
+	}
+	return may_be_elsewhere || (!query->attempts && enqueue_retry(retries, query, now));
+}
+
+bool hf_retries_dequeue(struct hf_query_retries *retries, struct hf_ms now,
+			struct hf_flow_query *query)
+{
+	if (!retries->count || now.ms < retries->queue[retries->first].due.ms)
+		return false;
+	*query = retries->queue[retries->first].query;
+	retries->first = (retries->first + 1) % HF_RETRIES_MAX_QUEUED;
+	retries->count--;
+	return true;
+}
