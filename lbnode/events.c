@@ -129,7 +129,7 @@ static void on_turn(uv_timer_t *timer)
 	hf_passive_turn(p->passive);
 	if (hf_readiness_has_forwarded(&p->readiness))
 		hf_health_setup_on_client_traffic(&p->checks);
-	hf_rx_probes_tick(&p->steadying, hf_changes_misses_node(p->changes));
+	hf_rx_probes_tick(&p->steadying, hf_changes_is_node_missing(p->changes));
 	/* A node that has just started may not know the cluster's verdicts yet. */
 	if (p->readiness.is_synced)
 		hf_health_setup_update_active(&p->checks, hf_planner_plan(p->planner),

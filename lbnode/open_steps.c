@@ -286,16 +286,16 @@ static int open_reload(struct hf_parts *p)
 	const struct hf_reload_needs needs = {
 		.lbnode = &p->lbnode,
 		.planner = p->planner,
-		.ahead = p->ahead,
+		.plan_worker = p->ahead,
 		.forwarding = p->forwarding,
 		.health = p->health,
 		.own_backend = &p->own_backend,
 		.sync = &p->sync.status,
-		.configured = hf_on_configured,
+		.on_configured = hf_on_configured,
 		.context = p,
 	};
 
-	hf_reload_open(&p->reload, &needs);
+	hf_reload_init(&p->reload, &needs);
 	return 0;
 }
 

@@ -41,7 +41,7 @@ static void run_loop(struct hf_parts *p)
 {
 	hf_hook_choice_save(&p->interfaces);
 	hf_upkeep_set_addresses(p->lbnode.instance, p->lbnode.config);
-	hf_changes_begin(p->changes);
+	hf_changes_start(p->changes);
 	hf_own_backend_turn(&p->own_backend);
 	hf_preflight_release_signals();
 	hf_planner_log(p->planner, "forwarding");
@@ -83,8 +83,8 @@ int hf_steps_run(const char *config_path, const char *load_path, const char *ins
 	memcpy(p->interfaces.trial.obstacle, obstacle, HF_CARD_TEXT);
 	err = hf_load_config(load_path, &p->lbnode.config);
 	if (!err)
-		err = hf_reload_learn_at_start(&p->reload, &p->lbnode);
-	if (!err && !hf_reload_has_clients(p->lbnode.config))
+		err = hf_reload_load_files_at_start(&p->reload, &p->lbnode);
+	if (!err && !hf_reload_has_client_lists(p->lbnode.config))
 		err = -EINVAL;
 	if (!err)
 		err = start_steps(hf_open_steps, p, &opened);

@@ -18,7 +18,7 @@ void hf_catch_up_stop(struct hf_catch_up *c)
 }
 
 /* It has logged its errors, and the configuration in force shows whether it has succeeded. */
-static void on_lbctl_ended(uv_process_t *process, int64_t status, int signal)
+static void on_lbctl_exit(uv_process_t *process, int64_t status, int signal)
 {
 	struct hf_catch_up *c = process->data;
 
@@ -35,9 +35,9 @@ void hf_catch_up_run(struct hf_catch_up *c, uv_loop_t *loop, const char *instanc
 		.command = "catch-up",
 		.argument =
 			HF_FORMAT("%016" PRIx64 "-%016" PRIx64, digest.unordered, digest.ordered),
-		.out = -1,
-		.err = is_quiet ? -1 : STDERR_FILENO,
-		.exited = on_lbctl_ended,
+		.stdout_fd = -1,
+		.stderr_fd = is_quiet ? -1 : STDERR_FILENO,
+		.exit_cb = on_lbctl_exit,
 		.data = c,
 	};
 	int err;

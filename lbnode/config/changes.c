@@ -23,17 +23,17 @@
 #include "lbnode/sync/sync_client.h"
 #include "lib/base/log.h"
 
-#define REQUESTS_MAX 16 /* further ones are refused */
-#define POLL_MS	     1000
-#define CLIENTS_MS   10000 /* after its last packet, a node has no clients */
+#define REQUESTS_MAX	16 /* further ones are refused */
+#define POLL_MS		1000
+#define CLIENTS_IDLE_MS 10000 /* after its last packet, a node has no clients */
 
 struct request {
-	enum { RELOAD, CONFIRM, ROLLBACK, FOLLOW /* the core's own goal */ } kind;
-	struct hf_asker asker;		 /* without answer(): nobody waits */
+	enum { RELOAD, CONFIRM, ROLLBACK, RESTORE_GOAL /* the core's own goal */ } kind;
+	struct hf_requester requester;	 /* without answer(): nobody waits */
 	struct hf_reload_request reload; /* other kinds use its revision and its author */
 	bool is_staged;
 	bool restores_goal; /* otherwise the file counts as edited */
-	Holdfast__RollbackWay way;
+	Holdfast__RollbackWay rollback_mode;
 	uint64_t signature, target, parent;
 	bool aborts;
 	char reason[HF_OVERRIDE_TEXT_MAX + 1];
@@ -43,24 +43,24 @@ struct hf_changes {
 	struct hf_changes_needs needs;
 	struct hf_rollout rollout;
 	struct hf_compat compat;
-	struct hf_journal saved;
+	struct hf_journal saved_journal;
 	struct request queue[REQUESTS_MAX];
 	uint32_t count;
 	bool is_busy;		       /* with the first request */
-	bool has_secured;	       /* which has written the rollback file */
+	bool has_rollback_file;	       /* which has written the rollback file */
 	struct hf_restored restored;   /* by that request */
-	bool has_untold_edits;	       /* the last request has kept some, and had nobody to tell */
+	bool has_unreported_edits;     /* the last request has kept some, and had nobody to tell */
 	enum hf_unrecorded unrecorded; /* until the journal is on disk */
 	struct hf_staging staging;
 	struct hf_rollback_file rollback_file;
 	uv_work_t work;
 	struct hf_file_watch watch;
 	struct hf_catch_up catch_up;
-	struct hf_daemon_reloads others;
-	struct hf_lost_decision loss;
-	struct hf_ms polled, had_clients;
-	uint64_t forwarded;
-	bool misses_node;
+	struct hf_daemon_reloads daemon_reloads;
+	struct hf_lost_decision lost_decision;
+	struct hf_ms polled_at, last_traffic_at;
+	uint64_t forwarded_packets;
+	bool is_node_missing;
 };
 
 static void post_notice(void *changes, struct hf_notice notice)
@@ -77,8 +77,8 @@ static void save_journal(void *changes, const struct hf_journal *journal)
 	const struct hf_changes_needs *n = &c->needs;
 
 	hf_notices_save(n->lbnode->instance, hf_health_board(n->health));
-	hf_journal_file_save(n->lbnode->instance, &c->rollout, &c->saved);
-	c->saved = *journal;
+	hf_journal_file_save(n->lbnode->instance, &c->rollout, &c->saved_journal);
+	c->saved_journal = *journal;
 }
 
 static void drop_rollback_file(void *changes)
@@ -92,7 +92,7 @@ static void log_event(void *changes, enum hf_rollout_event event)
 {
 	struct hf_changes *c = changes;
 
-	hf_messages_log(event, &c->rollout, &c->loss);
+	hf_messages_log_event(event, &c->rollout, &c->lost_decision);
 }
 
 static void export_revision(void *changes, const struct hf_revision *revision)
@@ -100,38 +100,40 @@ static void export_revision(void *changes, const struct hf_revision *revision)
 	hf_compat_export(&((struct hf_changes *)changes)->rollout, revision);
 }
 
-static void end_request(struct hf_changes *c, const char *error, const char *remark)
+static void finish_request(struct hf_changes *c, const char *error, const char *remark)
 {
 	const struct request done = c->queue[0];
 	char warning[HF_WARNING_SIZE];
 
-	if (error[0] && c->has_secured)
+	if (error[0] && c->has_rollback_file)
 		drop_rollback_file(c);
 	if (done.is_staged)
-		c->restored.has_kept_edits = hf_staging_end(&c->staging, error[0]);
-	c->restored.has_kept_edits |= c->has_untold_edits && done.kind == ROLLBACK && !remark[0];
-	c->has_untold_edits = c->restored.has_kept_edits && !done.asker.answer;
+		c->restored.has_saved_edits = hf_staging_end(&c->staging, error[0]);
+	c->restored.has_saved_edits |=
+		c->has_unreported_edits && done.kind == ROLLBACK && !remark[0];
+	c->has_unreported_edits = c->restored.has_saved_edits && !done.requester.reply;
 	hf_messages_warn_of_file(c->needs.lbnode->config_path, &c->restored, warning);
-	c->restored = (struct hf_restored){ .has_kept_edits = false };
-	c->is_busy = c->has_secured = false;
+	c->restored = (struct hf_restored){ .has_saved_edits = false };
+	c->is_busy = c->has_rollback_file = false;
 	memmove(c->queue, c->queue + 1, --c->count * sizeof(c->queue[0]));
-	if (done.asker.answer)
-		done.asker.answer(&done.asker, &(struct hf_outcome){ error, remark, warning });
+	if (done.requester.reply)
+		done.requester.reply(&done.requester,
+				     &(struct hf_outcome){ error, remark, warning });
 }
 
-static void note_unrecorded(struct hf_changes *c, enum hf_unrecorded what)
+static void set_unrecorded(struct hf_changes *c, enum hf_unrecorded action)
 {
-	if (what != c->unrecorded)
-		hf_journal_file_note(c->needs.lbnode->instance, what);
-	c->unrecorded = what;
+	if (action != c->unrecorded)
+		hf_journal_file_save_unrecorded(c->needs.lbnode->instance, action);
+	c->unrecorded = action;
 }
 
-static void save_text(const struct hf_changes *c, bool was_unconfirmed)
+static void save_config_text(const struct hf_changes *c, bool was_unconfirmed)
 {
 	const struct hf_lbnode *lbnode = c->needs.lbnode;
 
 	hf_history_save(lbnode->instance, lbnode->config, was_unconfirmed);
-	if (!hf_journal_find_bytes(&c->saved, c->needs.reload->digest.bytes))
+	if (!hf_journal_find_bytes(&c->saved_journal, c->needs.reload->digest.bytes))
 		hf_journal_text_save(lbnode->instance, lbnode->config->text,
 				     lbnode->config->text_length);
 }
@@ -140,19 +142,19 @@ static void record_reload(struct hf_changes *c, const struct request *q)
 {
 	const struct hf_reload *reload = c->needs.reload;
 
-	save_text(c, q->kind == RELOAD && hf_journal_is_unconfirmed(&c->rollout.journal));
+	save_config_text(c, q->kind == RELOAD && hf_journal_is_unconfirmed(&c->rollout.journal));
 	if (c->restored.copy_path[0])
 		hf_file_watch_reject(&c->watch, &reload->digest);
 	else
-		hf_file_watch_loaded(&c->watch, &reload->digest);
+		hf_file_watch_on_loaded(&c->watch, &reload->digest);
 	if (q->restores_goal)
 		hf_rollout_restored(&c->rollout, &reload->digest);
 	else
 		hf_rollout_reloaded(&c->rollout, &q->reload, &reload->digest, reload->summary,
 				    hf_now());
 	/* An operator has decided again. */
-	if (q->asker.answer && !q->reload.catches_up)
-		c->loss.until.ms = 0;
+	if (q->requester.reply && !q->reload.catches_up)
+		c->lost_decision.report_until.ms = 0;
 }
 
 static void on_reloaded(void *changes, const char *error)
@@ -163,7 +165,7 @@ static void on_reloaded(void *changes, const char *error)
 		record_reload(c, &c->queue[0]);
 	else if (c->queue[0].restores_goal)
 		hf_rollout_failed(&c->rollout, false, hf_now());
-	end_request(c, error, "");
+	finish_request(c, error, "");
 }
 
 static void commit_and_reload(struct hf_changes *c)
@@ -171,20 +173,20 @@ static void commit_and_reload(struct hf_changes *c)
 	const char *error;
 
 	if (c->queue[0].reload.is_applied)
-		note_unrecorded(c, HF_UNRECORDED_WRITE);
+		set_unrecorded(c, HF_UNRECORDED_WRITE);
 	error = c->queue[0].is_staged ? hf_staging_commit(&c->staging) : "";
 	if (error[0])
-		end_request(c, error, "");
+		finish_request(c, error, "");
 	else
-		hf_reload_begin(c->needs.reload, c->needs.lbnode->config_path, on_reloaded, c);
+		hf_reload_schedule(c->needs.reload, c->needs.lbnode->config_path, on_reloaded, c);
 }
 
-static void secure_rollback_file(uv_work_t *work)
+static void write_rollback_file(uv_work_t *work)
 {
-	hf_rollback_file_secure(&((struct hf_changes *)work->data)->rollback_file);
+	hf_rollback_file_write(&((struct hf_changes *)work->data)->rollback_file);
 }
 
-static void on_rollback_file_secured(uv_work_t *work, int status)
+static void on_rollback_file_written(uv_work_t *work, int status)
 {
 	struct hf_changes *c = work->data;
 
@@ -193,54 +195,54 @@ static void on_rollback_file_secured(uv_work_t *work, int status)
 	if (!c->needs.lbnode->is_running)
 		drop_rollback_file(c);
 	else if (c->rollback_file.error[0])
-		end_request(c, c->rollback_file.error, "");
+		finish_request(c, c->rollback_file.error, "");
 	else
 		commit_and_reload(c);
 }
 
-static void begin_reload(struct hf_changes *c, struct request *q)
+static void start_reload(struct hf_changes *c, struct request *q)
 {
 	const struct hf_lbnode *lbnode = c->needs.lbnode;
 
-	c->has_secured =
+	c->has_rollback_file =
 		hf_rollout_admit(&c->rollout, &q->reload, q->is_staged ? &c->staging.digest : NULL);
 	if (q->reload.is_fetched && !q->reload.catches_up) {
-		end_request(c, "this node no longer needs that configuration", "");
+		finish_request(c, "this node no longer needs that configuration", "");
 		return;
 	}
-	if (!c->has_secured) {
+	if (!c->has_rollback_file) {
 		commit_and_reload(c);
 		return;
 	}
 	hf_rollback_file_prepare(&c->rollback_file, lbnode->instance, lbnode->config_path,
 				 lbnode->config, q->reload.confirm_s);
-	uv_queue_work(lbnode->loop, &c->work, secure_rollback_file, on_rollback_file_secured);
+	uv_queue_work(lbnode->loop, &c->work, write_rollback_file, on_rollback_file_written);
 }
 
 /* Restores the core's goal, or else the text before the one in force. */
 static void restore_and_reload(struct hf_changes *c, struct request *q, bool restores_goal)
 {
 	const struct hf_lbnode *lbnode = c->needs.lbnode;
-	const uint64_t before = hf_log_last();
+	const uint64_t log_mark = hf_log_last();
 	int err;
 
 	q->restores_goal = restores_goal;
 	if (restores_goal)
-		note_unrecorded(c,
-				q->kind == ROLLBACK ? HF_UNRECORDED_ROLLBACK : HF_UNRECORDED_WRITE);
+		set_unrecorded(c,
+			       q->kind == ROLLBACK ? HF_UNRECORDED_ROLLBACK : HF_UNRECORDED_WRITE);
 	err = restores_goal ? hf_restore_goal(lbnode, &c->rollout, &c->restored)
 			    : hf_restore_previous(lbnode, &c->restored);
 	if (err) {
 		if (restores_goal)
 			hf_rollout_failed(&c->rollout, err == -ENOSPC || err == -EDQUOT, hf_now());
-		end_request(c, hf_log_error_since(before), "");
+		finish_request(c, hf_log_error_since(log_mark), "");
 		return;
 	}
 	hf_messages_log_restore(restores_goal ? &c->rollout : NULL, q->reload.author, q->reason);
-	hf_daemon_reloads_start(&c->others, lbnode->loop, lbnode->instance);
-	hf_reload_begin(c->needs.reload,
-			c->restored.copy_path[0] ? c->restored.copy_path : lbnode->config_path,
-			on_reloaded, c);
+	hf_daemon_reloads_start(&c->daemon_reloads, lbnode->loop, lbnode->instance);
+	hf_reload_schedule(c->needs.reload,
+			   c->restored.copy_path[0] ? c->restored.copy_path : lbnode->config_path,
+			   on_reloaded, c);
 }
 
 static struct hf_ms staged_at(const struct hf_changes *c)
@@ -249,7 +251,7 @@ static struct hf_ms staged_at(const struct hf_changes *c)
 }
 
 /* Returns whether this node must restore its goal. */
-static bool tick_core(struct hf_changes *c, struct hf_ms staged)
+static bool tick_rollout(struct hf_changes *c, struct hf_ms staged)
 {
 	struct hf_rollout *r = &c->rollout;
 	const enum hf_rollout_step step = hf_rollout_tick(r, staged, hf_now());
@@ -264,14 +266,14 @@ static bool tick_core(struct hf_changes *c, struct hf_ms staged)
 }
 
 /* Returns whether a node that need not change has had its part in the rollback already. */
-static bool post_rollback(struct hf_changes *c, const struct request *q)
+static bool publish_rollback(struct hf_changes *c, const struct request *q)
 {
 	struct hf_rollout *r = &c->rollout;
 	const struct hf_rollback_request request = { q->reload.revision, q->parent,
 						     q->target,		 q->reload.author,
 						     q->reason,		 q->reload.reaches_others };
 
-	if (q->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_OWN) {
+	if (q->rollback_mode == HOLDFAST__ROLLBACK_WAY__ROLLBACK_OWN) {
 		hf_rollout_drop_unconfirmed(r);
 		return true;
 	}
@@ -279,66 +281,68 @@ static bool post_rollback(struct hf_changes *c, const struct request *q)
 		hf_rollout_abort(r, q->reload.revision);
 		return hf_journal_find(&r->journal, q->reload.revision);
 	}
-	if (q->way != HOLDFAST__ROLLBACK_WAY__ROLLBACK_TO)
+	if (q->rollback_mode != HOLDFAST__ROLLBACK_WAY__ROLLBACK_TO)
 		return hf_compat_roll_back(r, q->reload.revision, q->signature,
-					   q->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_UNDO,
+					   q->rollback_mode ==
+						   HOLDFAST__ROLLBACK_WAY__ROLLBACK_UNDO,
 					   q->reload.author, q->reason);
 	hf_rollout_roll_back(r, &request);
 	return r->restored_for == request.revision;
 }
 
-static void begin_rollback(struct hf_changes *c, struct request *q)
+static void start_rollback(struct hf_changes *c, struct request *q)
 {
-	bool has_followed;
+	bool is_affected;
 
-	if (q->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_OWN &&
+	if (q->rollback_mode == HOLDFAST__ROLLBACK_WAY__ROLLBACK_OWN &&
 	    !hf_journal_is_unconfirmed(&c->rollout.journal)) {
 		restore_and_reload(c, q, false);
 		return;
 	}
-	has_followed = post_rollback(c, q);
-	if (tick_core(c, HF_MS(0)))
+	is_affected = publish_rollback(c, q);
+	if (tick_rollout(c, HF_MS(0)))
 		restore_and_reload(c, q, true);
 	else if (c->rollout.is_behind)
-		end_request(c, "", "fetches the previous configuration from another node");
+		finish_request(c, "", "fetches the previous configuration from another node");
 	else
-		end_request(c, "",
-			    has_followed ? "" : "left as it is: the last change did not change it");
+		finish_request(c, "",
+			       is_affected ? ""
+					   : "left as it is: the last change did not change it");
 }
 
 /* A node that had rolled back alone takes the change again. */
-static void begin_confirm(struct hf_changes *c, struct request *q)
+static void start_confirm(struct hf_changes *c, struct request *q)
 {
 	if (!hf_rollout_confirm(&c->rollout, q->reload.revision)) {
-		end_request(c, "there is nothing to confirm here", "");
+		finish_request(c, "there is nothing to confirm here", "");
 		return;
 	}
 	hf_notice("configuration confirmed by %s", q->reload.author);
-	if (tick_core(c, HF_MS(0)))
+	if (tick_rollout(c, HF_MS(0)))
 		restore_and_reload(c, q, true);
 	else
-		end_request(c, "", "");
+		finish_request(c, "", "");
 }
 
-static void begin_requests(struct hf_changes *c)
+static void process_queue(struct hf_changes *c)
 {
 	while (c->count && !c->is_busy) {
 		struct request *q = &c->queue[0];
 
 		c->is_busy = true;
 		if (q->kind == RELOAD)
-			begin_reload(c, q);
+			start_reload(c, q);
 		else if (q->kind == CONFIRM)
-			begin_confirm(c, q);
+			start_confirm(c, q);
 		else if (q->kind == ROLLBACK)
-			begin_rollback(c, q);
+			start_rollback(c, q);
 		else
 			restore_and_reload(c, q, true);
 	}
 }
 
-static void add_request(struct hf_changes *c, const struct request *q,
-			const ProtobufCBinaryData *staged)
+static void enqueue_request(struct hf_changes *c, const struct request *q,
+			    const ProtobufCBinaryData *staged)
 {
 	const char *error = c->count == REQUESTS_MAX ? "too many reloads are waiting" : "";
 
@@ -346,42 +350,42 @@ static void add_request(struct hf_changes *c, const struct request *q,
 		error = hf_staging_claim(&c->staging, *staged);
 	if (!error[0]) {
 		c->queue[c->count++] = *q;
-		begin_requests(c);
-	} else if (q->asker.answer) {
-		q->asker.answer(&q->asker, &(struct hf_outcome){ error, "", "" });
+		process_queue(c);
+	} else if (q->requester.reply) {
+		q->requester.reply(&q->requester, &(struct hf_outcome){ error, "", "" });
 	}
 }
 
 /* Signals share a reload that has not begun yet. */
 void hf_changes_reload(struct hf_changes *c, const struct hf_reload_request *request,
-		       const ProtobufCBinaryData *staged, const struct hf_asker *asker)
+		       const ProtobufCBinaryData *staged, const struct hf_requester *requester)
 {
 	struct request q = { .kind = RELOAD, .reload = *request, .is_staged = staged };
 
-	if (asker)
-		q.asker = *asker;
+	if (requester)
+		q.requester = *requester;
 	else if (c->count > 1 && c->queue[c->count - 1].kind == RELOAD)
 		return;
-	add_request(c, &q, staged);
+	enqueue_request(c, &q, staged);
 }
 
 void hf_changes_confirm(struct hf_changes *c, const Holdfast__Confirm *request,
-			const struct hf_asker *asker)
+			const struct hf_requester *requester)
 {
-	struct request q = { CONFIRM, *asker, .reload.revision = request->change };
+	struct request q = { CONFIRM, *requester, .reload.revision = request->change };
 
 	snprintf(q.reload.author, sizeof(q.reload.author), "%s", request->author);
-	add_request(c, &q, NULL);
+	enqueue_request(c, &q, NULL);
 }
 
 void hf_changes_roll_back(struct hf_changes *c, const Holdfast__Rollback *request,
-			  const struct hf_asker *asker)
+			  const struct hf_requester *requester)
 {
 	struct request q = { ROLLBACK,
-			     *asker,
+			     *requester,
 			     .reload.revision = request->change,
 			     .reload.reaches_others = request->reaches_others,
-			     .way = request->way,
+			     .rollback_mode = request->way,
 			     .signature = request->signature,
 			     .target = request->target,
 			     .parent = request->parent,
@@ -389,7 +393,7 @@ void hf_changes_roll_back(struct hf_changes *c, const Holdfast__Rollback *reques
 
 	snprintf(q.reload.author, sizeof(q.reload.author), "%s", request->author);
 	snprintf(q.reason, sizeof(q.reason), "%s", request->reason);
-	add_request(c, &q, NULL);
+	enqueue_request(c, &q, NULL);
 }
 
 static void watch_file(struct hf_changes *c, struct hf_ms now)
@@ -410,18 +414,19 @@ static void poll_activity(struct hf_changes *c, struct hf_ms now)
 	const uint64_t forwarded =
 		hf_dataplane_read_counter(c->needs.dataplane, HF_COUNT_FORWARDED);
 
-	c->polled = now;
-	if (forwarded != c->forwarded)
-		c->had_clients = now;
-	c->forwarded = forwarded;
-	c->misses_node = hf_node_membership_may_miss(&c->rollout.peers);
+	c->polled_at = now;
+	if (forwarded != c->forwarded_packets)
+		c->last_traffic_at = now;
+	c->forwarded_packets = forwarded;
+	c->is_node_missing = hf_node_membership_may_miss(&c->rollout.peers);
 }
 
 static void update_peers(struct hf_changes *c, struct hf_ms now)
 {
 	const struct hf_changes_needs *n = &c->needs;
 	const struct hf_sync_status *sync = n->sync;
-	const bool has_clients = c->had_clients.ms && now.ms - c->had_clients.ms < CLIENTS_MS;
+	const bool has_clients =
+		c->last_traffic_at.ms && now.ms - c->last_traffic_at.ms < CLIENTS_IDLE_MS;
 
 	hf_node_membership_update(&c->rollout.peers, hf_health_self_id(n->health), sync->live_peers,
 				  sync->live_peer_count, now);
@@ -434,20 +439,21 @@ void hf_changes_tick(struct hf_changes *c)
 {
 	const struct hf_ms now = hf_now();
 
-	if (now.ms - c->polled.ms >= POLL_MS)
+	if (now.ms - c->polled_at.ms >= POLL_MS)
 		poll_activity(c, now);
 	update_peers(c, now);
-	hf_messages_check_overrides(hf_health_last_conflict(c->needs.health), &c->loss);
+	hf_messages_check_overrides(hf_health_last_conflict(c->needs.health), &c->lost_decision);
 	if (c->unrecorded && !c->is_busy && hf_state_outcome(hf_state_mark()) == 0)
-		note_unrecorded(c, HF_UNRECORDED_NONE);
-	begin_requests(c);
+		set_unrecorded(c, HF_UNRECORDED_NONE);
+	process_queue(c);
 	if (!c->is_busy) {
 		hf_compat_tick(&c->compat, &c->rollout, now);
 		watch_file(c, now);
 	}
-	if (!c->is_busy && tick_core(c, staged_at(c)))
-		add_request(c, &(struct request){ .kind = FOLLOW, .reload.author = "lbnode" },
-			    NULL);
+	if (!c->is_busy && tick_rollout(c, staged_at(c)))
+		enqueue_request(
+			c, &(struct request){ .kind = RESTORE_GOAL, .reload.author = "lbnode" },
+			NULL);
 	hf_readiness_set_config_outdated(c->needs.readiness,
 					 hf_rollout_is_catching_up(&c->rollout));
 }
@@ -468,31 +474,32 @@ static void summarize_start(const struct hf_lbnode *lbnode, char summary[HF_SUMM
 {
 	const struct hf_config *config = lbnode->config;
 	size_t length;
-	char *last = (char *)hf_history_text(lbnode->instance, &length);
+	char *last_text = (char *)hf_history_text(lbnode->instance, &length);
 
 	summary[0] = '\0';
-	if (last && (length != config->text_length || memcmp(last, config->text, length) != 0))
-		hf_config_summarize(last, length, config->text, config->text_length, summary);
-	free(last);
+	if (last_text &&
+	    (length != config->text_length || memcmp(last_text, config->text, length) != 0))
+		hf_config_summarize(last_text, length, config->text, config->text_length, summary);
+	free(last_text);
 }
 
-void hf_changes_begin(struct hf_changes *c)
+void hf_changes_start(struct hf_changes *c)
 {
 	const struct hf_changes_needs *n = &c->needs;
 	const struct hf_rollout_calls calls = { save_journal, drop_rollback_file, log_event,
 						export_revision, c };
-	const struct hf_poster poster = { hf_health_board(n->health), post_notice, c };
+	const struct hf_poster publisher = { hf_health_board(n->health), post_notice, c };
 	const char *instance = n->lbnode->instance;
 	char summary[HF_SUMMARY_SIZE];
 
-	c->saved = hf_journal_file_load(instance);
-	c->unrecorded = hf_journal_file_read_note(instance);
-	hf_rollout_init(&c->rollout, &calls, poster, &c->saved,
+	c->saved_journal = hf_journal_file_load(instance);
+	c->unrecorded = hf_journal_file_load_unrecorded(instance);
+	hf_rollout_init(&c->rollout, &calls, publisher, &c->saved_journal,
 			hf_health_stamp(n->health, hf_now()), hf_now());
-	if (!c->saved.count)
+	if (!c->saved_journal.count)
 		hf_journal_file_migrate(instance, &c->rollout);
 	summarize_start(n->lbnode, summary);
-	save_text(c, false);
+	save_config_text(c, false);
 	hf_rollout_start(&c->rollout, &n->reload->digest, summary, c->unrecorded);
 	hf_file_watch_init(&c->watch, n->lbnode, &n->reload->digest);
 }
@@ -500,7 +507,7 @@ void hf_changes_begin(struct hf_changes *c)
 void hf_changes_stop(struct hf_changes *c)
 {
 	hf_catch_up_stop(&c->catch_up);
-	hf_daemon_reloads_stop(&c->others);
+	hf_daemon_reloads_stop(&c->daemon_reloads);
 }
 
 void hf_changes_delete(struct hf_changes *c)
@@ -510,16 +517,16 @@ void hf_changes_delete(struct hf_changes *c)
 	free(c);
 }
 
-const struct hf_notice *hf_changes_forget(struct hf_changes *c, uint64_t node)
+const struct hf_notice *hf_changes_forget_node(struct hf_changes *c, uint64_t node)
 {
 	return hf_node_membership_forget(&c->rollout.peers, node);
 }
 
-bool hf_changes_misses_node(const struct hf_changes *c)
+bool hf_changes_is_node_missing(const struct hf_changes *c)
 {
 	const struct hf_sync_status *sync = c->needs.sync;
 
-	return c->misses_node || sync->has_lost_node || !sync->connected;
+	return c->is_node_missing || sync->has_lost_node || !sync->connected;
 }
 
 struct hf_staging *hf_changes_staging(struct hf_changes *c)
@@ -541,10 +548,10 @@ uint64_t hf_changes_rejected_edit(const struct hf_changes *c)
 {
 	const uint64_t edit = hf_text_edit(&c->needs.reload->digest, &c->watch.file);
 
-	return edit == c->watch.rejected ? edit : 0;
+	return edit == c->watch.rejected_edit ? edit : 0;
 }
 
-const struct hf_lost_decision *hf_changes_loss(const struct hf_changes *c)
+const struct hf_lost_decision *hf_changes_lost_decision(const struct hf_changes *c)
 {
-	return hf_now().ms < c->loss.until.ms ? &c->loss : NULL;
+	return hf_now().ms < c->lost_decision.report_until.ms ? &c->lost_decision : NULL;
 }

@@ -34,17 +34,17 @@ struct hf_outcome {
 };
 
 /* Who waits for a request. It is answered once, perhaps at once. */
-struct hf_asker {
-	void (*answer)(const struct hf_asker *asker, const struct hf_outcome *outcome);
+struct hf_requester {
+	void (*reply)(const struct hf_requester *requester, const struct hf_outcome *result);
 	void *context;
-	struct hf_later later;
+	struct hf_later deferred;
 };
 
 /* NULL: out of memory. */
 struct hf_changes *hf_changes_new(const struct hf_changes_needs *needs);
 void hf_changes_delete(struct hf_changes *changes);
 /* To be called when the first configuration is in force, before the event loop runs. */
-void hf_changes_begin(struct hf_changes *changes);
+void hf_changes_start(struct hf_changes *changes);
 void hf_changes_stop(struct hf_changes *changes);
 
 /* To be called 20 times a second. */
@@ -53,16 +53,16 @@ void hf_changes_tick(struct hf_changes *changes);
 /* `staged` is the hash of the sections that are to replace the file's, or NULL. `asker` may be
  * NULL. */
 void hf_changes_reload(struct hf_changes *changes, const struct hf_reload_request *request,
-		       const ProtobufCBinaryData *staged, const struct hf_asker *asker);
+		       const ProtobufCBinaryData *staged, const struct hf_requester *requester);
 void hf_changes_confirm(struct hf_changes *changes, const Holdfast__Confirm *request,
-			const struct hf_asker *asker);
+			const struct hf_requester *requester);
 void hf_changes_roll_back(struct hf_changes *changes, const Holdfast__Rollback *request,
-			  const struct hf_asker *asker);
+			  const struct hf_requester *requester);
 
 /* Returns the notice that says so, or NULL without room. */
-const struct hf_notice *hf_changes_forget(struct hf_changes *changes, uint64_t node);
+const struct hf_notice *hf_changes_forget_node(struct hf_changes *changes, uint64_t node);
 /* Whether a member is not heard, as of the last second, or that is not known yet. */
-bool hf_changes_misses_node(const struct hf_changes *changes);
+bool hf_changes_is_node_missing(const struct hf_changes *changes);
 
 struct hf_staging *hf_changes_staging(struct hf_changes *changes);
 const struct hf_rollout *hf_changes_rollout(const struct hf_changes *changes);
@@ -71,6 +71,6 @@ const char *hf_changes_describe_file(const struct hf_changes *changes);
 /* Returns the edit in the file if a start would ignore it, or else 0. */
 uint64_t hf_changes_rejected_edit(const struct hf_changes *changes);
 /* Returns NULL if no decision has lost lately. */
-const struct hf_lost_decision *hf_changes_loss(const struct hf_changes *changes);
+const struct hf_lost_decision *hf_changes_lost_decision(const struct hf_changes *changes);
 
 #endif

@@ -13,20 +13,20 @@
 #include "lib/base/mix.h"
 #include "lib/base/text_file.h"
 
-#define REJECTED "rejected"
-#define POLL_MS	 500
-#define FILE_MAX (64 << 20)
+#define REJECTED_FILE "rejected"
+#define POLL_MS	      500
+#define FILE_MAX      (64 << 20)
 
 /* A text that is `known` already is not parsed again. */
-static struct hf_text_digest digest_file(const char *path, const struct hf_text_digest *known)
+static struct hf_text_digest digest_file(const char *path, const struct hf_text_digest *cached)
 {
 	struct hf_text_digest digest = { .bytes = 0 };
 	char *text;
 
 	if (hf_text_file_read(path, FILE_MAX, &text) < 0)
 		return digest;
-	if (known && known->bytes == hf_text_digest_bytes(text, strlen(text)))
-		digest = *known;
+	if (cached && cached->bytes == hf_text_digest_bytes(text, strlen(text)))
+		digest = *cached;
 	else
 		digest = hf_text_digest_make(text, strlen(text));
 	free(text);
@@ -38,24 +38,24 @@ static void save_rejected(const char *instance, uint64_t edit)
 	const char *text = HF_FORMAT("%016" PRIx64 "\n", edit);
 
 	if (edit)
-		hf_state_save(instance, REJECTED, text, strlen(text));
+		hf_state_save(instance, REJECTED_FILE, text, strlen(text));
 	else
-		hf_state_remove(instance, REJECTED);
+		hf_state_remove(instance, REJECTED_FILE);
 }
 
 static void set_rejected(struct hf_file_watch *w, uint64_t edit)
 {
-	if (edit != w->rejected)
+	if (edit != w->rejected_edit)
 		save_rejected(w->lbnode->instance, edit);
-	w->rejected = edit;
+	w->rejected_edit = edit;
 }
 
 void hf_file_watch_init(struct hf_file_watch *w, const struct hf_lbnode *lbnode,
 			const struct hf_text_digest *running)
 {
 	*w = (struct hf_file_watch){ lbnode, digest_file(lbnode->config_path, running),
-				     .rejected =
-					     hf_state_load_number(lbnode->instance, REJECTED, 16) };
+				     .rejected_edit = hf_state_load_number(lbnode->instance,
+									   REJECTED_FILE, 16) };
 	w->work.data = w;
 	if (!hf_text_edit(running, &w->file))
 		set_rejected(w, 0);
@@ -65,7 +65,7 @@ static void read_file(uv_work_t *work)
 {
 	struct hf_file_watch *w = work->data;
 
-	w->read = digest_file(w->lbnode->config_path, &w->read);
+	w->read_result = digest_file(w->lbnode->config_path, &w->read_result);
 }
 
 static void on_file_digested(uv_work_t *work, int status)
@@ -74,7 +74,7 @@ static void on_file_digested(uv_work_t *work, int status)
 
 	(void)status;
 	if (!w->is_read_stale)
-		w->file = w->read;
+		w->file = w->read_result;
 	w->is_reading = w->is_read_stale = false;
 }
 
@@ -83,20 +83,20 @@ void hf_file_watch_tick(struct hf_file_watch *w, struct hf_ms now)
 	struct stat s = { .st_ino = 0 };
 	uint64_t digest;
 
-	if (w->is_reading || now.ms - w->polled.ms < POLL_MS)
+	if (w->is_reading || now.ms - w->polled_at.ms < POLL_MS)
 		return;
-	w->polled = now;
+	w->polled_at = now;
 	stat(w->lbnode->config_path, &s);
 	digest = hf_mix(hf_mix(hf_mix(s.st_ino) + s.st_ctim.tv_sec) + s.st_ctim.tv_nsec) | 1;
 	if (digest == w->stat_digest)
 		return;
 	w->stat_digest = digest;
-	w->read = w->file;
+	w->read_result = w->file;
 	w->is_reading = true;
 	uv_queue_work(w->lbnode->loop, &w->work, read_file, on_file_digested);
 }
 
-void hf_file_watch_loaded(struct hf_file_watch *w, const struct hf_text_digest *running)
+void hf_file_watch_on_loaded(struct hf_file_watch *w, const struct hf_text_digest *running)
 {
 	w->file = *running;
 	w->stat_digest = 0;
@@ -121,13 +121,13 @@ const char *hf_file_watch_describe(const struct hf_file_watch *w,
 		return "";
 	if (!w->file.shared.ordered)
 		return "can't be read, so a restart of lbnode would fail";
-	if (hf_text_edit(running, &w->file) == w->rejected)
+	if (hf_text_edit(running, &w->file) == w->rejected_edit)
 		return "has a change that has not passed its canary or was not confirmed; a "
 		       "restart ignores it, but a reload would load it";
 	return "has edits that are not loaded; the next reload or restart loads them";
 }
 
-static uint64_t find_edit(const char *from_path, const char *to_path)
+static uint64_t digest_edit_between(const char *from_path, const char *to_path)
 {
 	const struct hf_text_digest from = digest_file(from_path, NULL);
 	const struct hf_text_digest to = digest_file(to_path, NULL);
@@ -137,18 +137,18 @@ static uint64_t find_edit(const char *from_path, const char *to_path)
 
 void hf_file_avoid_rejected(const char *instance, char path[PATH_MAX])
 {
-	const char *in_force = HF_FORMAT(HF_STATE_DIRECTORY "/%s.yaml", instance);
-	const uint64_t rejected = hf_state_load_number(instance, REJECTED, 16);
+	const char *active_path = HF_FORMAT(HF_STATE_DIRECTORY "/%s.yaml", instance);
+	const uint64_t rejected = hf_state_load_number(instance, REJECTED_FILE, 16);
 
-	if (!rejected || find_edit(in_force, path) != rejected)
+	if (!rejected || digest_edit_between(active_path, path) != rejected)
 		return;
 	hf_warning("%s has a change that has not passed its canary or was not confirmed, so the "
 		   "configuration of the last run stays; `lbctl reload` loads the file",
 		   path);
-	snprintf(path, PATH_MAX, "%s", in_force);
+	snprintf(path, PATH_MAX, "%s", active_path);
 }
 
-void hf_file_reject_at_start(const char *instance, const char *path, const char *instead)
+void hf_file_reject_at_start(const char *instance, const char *path, const char *replacement)
 {
-	save_rejected(instance, find_edit(instead, path));
+	save_rejected(instance, digest_edit_between(replacement, path));
 }

@@ -18,11 +18,11 @@
 struct hf_file_watch {
 	const struct hf_lbnode *lbnode;
 	struct hf_text_digest file; /* as it was last read; `bytes` 0: it can't be read */
-	uint64_t rejected;	    /* as in INSTANCE.rejected; 0: none */
+	uint64_t rejected_edit;	    /* as in INSTANCE.rejected; 0: none */
 	uint64_t stat_digest;
-	struct hf_ms polled;
+	struct hf_ms polled_at;
 	uv_work_t work;
-	struct hf_text_digest read; /* by that work */
+	struct hf_text_digest read_result; /* by that work */
 	bool is_reading, is_read_stale;
 };
 
@@ -31,7 +31,7 @@ void hf_file_watch_init(struct hf_file_watch *watch, const struct hf_lbnode *lbn
 /* Reads the file in another thread, if it has changed. */
 void hf_file_watch_tick(struct hf_file_watch *watch, struct hf_ms now);
 /* The file has just been loaded, so it is not rejected any more. */
-void hf_file_watch_loaded(struct hf_file_watch *watch, const struct hf_text_digest *running);
+void hf_file_watch_on_loaded(struct hf_file_watch *watch, const struct hf_text_digest *running);
 /* No start is to load the file as it is now. */
 void hf_file_watch_reject(struct hf_file_watch *watch, const struct hf_text_digest *running);
 /* A start is to load it after all. */
@@ -44,6 +44,6 @@ const char *hf_file_watch_describe(const struct hf_file_watch *watch,
 /* For a start. The first function replaces `path`, that of the configuration file, by that of the
  * text in force, if the file is rejected. The second one rejects it in favour of `instead`. */
 void hf_file_avoid_rejected(const char *instance, char path[PATH_MAX]);
-void hf_file_reject_at_start(const char *instance, const char *path, const char *instead);
+void hf_file_reject_at_start(const char *instance, const char *path, const char *replacement);
 
 #endif

@@ -12,31 +12,33 @@
 #include "lib/base/format.h"
 #include "lib/cluster/change_id.h"
 
-#define CHANGE	   "change"
-#define REACHED	   "applied" /* of release 0.3.0: the version of the order, as text */
-#define GOING_BACK "going-back"
-#define APPLYING   "applying"
-#define TEXT	   "text-%016" PRIx64
-#define RECORD_MAX 4096
+#define JOURNAL_FILE	 "change"
+#define APPLIED_FILE	 "applied" /* of release 0.3.0: the version of the order, as text */
+#define ROLLBACK_MARKER	 "going-back"
+#define WRITE_MARKER	 "applying"
+#define TEXT_FILE_FORMAT "text-%016" PRIx64
+#define RECORD_MAX	 4096
 
 void hf_journal_text_save(const char *instance, const char *text, size_t length)
 {
-	hf_state_save(instance, HF_FORMAT(TEXT, hf_text_digest_bytes(text, length)), text, length);
+	hf_state_save(instance, HF_FORMAT(TEXT_FILE_FORMAT, hf_text_digest_bytes(text, length)),
+		      text, length);
 }
 
-char *hf_journal_text_load(const char *instance, uint64_t bytes, size_t *length)
+char *hf_journal_text_load(const char *instance, uint64_t bytes_digest, size_t *length)
 {
-	char *text = hf_state_load(instance, HF_FORMAT(TEXT, bytes), length);
+	char *text = hf_state_load(instance, HF_FORMAT(TEXT_FILE_FORMAT, bytes_digest), length);
 
-	if (text && hf_text_digest_bytes(text, *length) == bytes)
+	if (text && hf_text_digest_bytes(text, *length) == bytes_digest)
 		return text;
 	free(text);
 	return NULL;
 }
 
-void hf_journal_text_path(const char *instance, uint64_t bytes, char path[PATH_MAX])
+void hf_journal_text_path(const char *instance, uint64_t bytes_digest, char path[PATH_MAX])
 {
-	snprintf(path, PATH_MAX, HF_STATE_DIRECTORY "/%s." TEXT, instance, bytes);
+	snprintf(path, PATH_MAX, HF_STATE_DIRECTORY "/%s." TEXT_FILE_FORMAT, instance,
+		 bytes_digest);
 }
 
 struct packed_entry {
@@ -60,7 +62,7 @@ static Holdfast__JournalEntry *pack_entry(const struct hf_journal_entry *e, stru
 }
 
 void hf_journal_file_save(const char *instance, const struct hf_rollout *r,
-			  const struct hf_journal *former)
+			  const struct hf_journal *old_journal)
 {
 	const struct hf_journal *j = &r->journal;
 	Holdfast__ChangeRecord record = HOLDFAST__CHANGE_RECORD__INIT;
@@ -80,22 +82,23 @@ void hf_journal_file_save(const char *instance, const struct hf_rollout *r,
 	body.joined_at = j->joined_at;
 	record.journal = &body;
 	hf_compat_write_record(r, &record);
-	hf_state_save(instance, CHANGE, bytes, holdfast__change_record__pack(&record, bytes));
+	hf_state_save(instance, JOURNAL_FILE, bytes, holdfast__change_record__pack(&record, bytes));
 	if (record.reached_digest) {
 		const char *reached = HF_FORMAT("%" PRIu64 "\n", record.reached_version);
 
-		hf_state_save(instance, REACHED, reached, strlen(reached));
+		hf_state_save(instance, APPLIED_FILE, reached, strlen(reached));
 	}
-	for (uint32_t i = 0; i < former->count; i++)
-		if (!hf_journal_find_bytes(j, former->list[i].text.bytes))
-			hf_state_remove(instance, HF_FORMAT(TEXT, former->list[i].text.bytes));
+	for (uint32_t i = 0; i < old_journal->count; i++)
+		if (!hf_journal_find_bytes(j, old_journal->list[i].text.bytes))
+			hf_state_remove(instance, HF_FORMAT(TEXT_FILE_FORMAT,
+							    old_journal->list[i].text.bytes));
 }
 
 /* The caller frees it. NULL: it is missing or invalid. */
 static Holdfast__ChangeRecord *load_record(const char *instance)
 {
 	size_t length;
-	uint8_t *bytes = hf_state_load(instance, CHANGE, &length);
+	uint8_t *bytes = hf_state_load(instance, JOURNAL_FILE, &length);
 	Holdfast__ChangeRecord *record =
 		bytes ? holdfast__change_record__unpack(NULL, length, bytes) : NULL;
 
@@ -156,37 +159,41 @@ void hf_journal_file_migrate(const char *instance, struct hf_rollout *r)
 {
 	Holdfast__ChangeRecord none = HOLDFAST__CHANGE_RECORD__INIT;
 	Holdfast__ChangeRecord *stored = load_record(instance), *record = stored ?: &none;
-	size_t last_length = 0, before_length = 0;
+	size_t last_length = 0, previous_length = 0;
 	char *last = (char *)hf_history_text(instance, &last_length);
-	char *before = last ? (char *)hf_history_text_before(instance, &before_length) : NULL;
+	char *previous = last ? (char *)hf_history_text_before(instance, &previous_length) : NULL;
 	const struct hf_text_digest last_digest = migrate_text(instance, last, last_length);
-	const struct hf_text_digest before_digest = migrate_text(instance, before, before_length);
-	const uint64_t reached = hf_state_load_number(instance, REACHED, 10);
+	const struct hf_text_digest previous_digest =
+		migrate_text(instance, previous, previous_length);
+	const uint64_t reached = hf_state_load_number(instance, APPLIED_FILE, 10);
 	char summary[HF_SUMMARY_SIZE] = "";
 
 	record->reached_version = MAX(record->reached_version, reached);
-	if (before)
-		hf_config_summarize(before, before_length, last, last_length, summary);
+	if (previous)
+		hf_config_summarize(previous, previous_length, last, last_length, summary);
 	if (last)
-		hf_compat_read_record(r, record, &before_digest, &last_digest, summary);
+		hf_compat_read_record(r, record, &previous_digest, &last_digest, summary);
 	holdfast__change_record__free_unpacked(stored, NULL);
 	free(last);
-	free(before);
+	free(previous);
 }
 
-void hf_journal_file_note(const char *instance, enum hf_unrecorded what)
+void hf_journal_file_save_unrecorded(const char *instance, enum hf_unrecorded action)
 {
-	if (what != HF_UNRECORDED_ROLLBACK)
-		hf_state_remove(instance, GOING_BACK);
-	if (what != HF_UNRECORDED_WRITE)
-		hf_state_remove(instance, APPLYING);
-	if (what != HF_UNRECORDED_NONE)
-		hf_state_save(instance, what == HF_UNRECORDED_WRITE ? APPLYING : GOING_BACK, "", 0);
+	if (action != HF_UNRECORDED_ROLLBACK)
+		hf_state_remove(instance, ROLLBACK_MARKER);
+	if (action != HF_UNRECORDED_WRITE)
+		hf_state_remove(instance, WRITE_MARKER);
+	if (action != HF_UNRECORDED_NONE)
+		hf_state_save(instance,
+			      action == HF_UNRECORDED_WRITE ? WRITE_MARKER : ROLLBACK_MARKER, "",
+			      0);
 }
 
-enum hf_unrecorded hf_journal_file_read_note(const char *instance)
+enum hf_unrecorded hf_journal_file_load_unrecorded(const char *instance)
 {
-	if (hf_state_is_on_disk(instance, GOING_BACK))
+	if (hf_state_is_on_disk(instance, ROLLBACK_MARKER))
 		return HF_UNRECORDED_ROLLBACK;
-	return hf_state_is_on_disk(instance, APPLYING) ? HF_UNRECORDED_WRITE : HF_UNRECORDED_NONE;
+	return hf_state_is_on_disk(instance, WRITE_MARKER) ? HF_UNRECORDED_WRITE
+							   : HF_UNRECORDED_NONE;
 }

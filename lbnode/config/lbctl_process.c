@@ -8,7 +8,7 @@
 #include "lib/daemon/user.h"
 #include "lib/system/groups.h"
 
-#define READER "holdfast-web"
+#define UNPRIVILEGED_USER "holdfast-web"
 
 static void free_process(uv_handle_t *process)
 {
@@ -21,17 +21,17 @@ void hf_lbctl_process_close(uv_process_t **process)
 	*process = NULL;
 }
 
-static uv_stdio_container_t make_stream(int fd)
+static uv_stdio_container_t make_stdio(int fd)
 {
 	return (uv_stdio_container_t){ .flags = fd < 0 ? UV_IGNORE : UV_INHERIT_FD, .data.fd = fd };
 }
 
 /* Without the readers' group, the daemons answer only root. */
-static void set_reader(uv_process_options_t *options)
+static void set_unprivileged_user(uv_process_options_t *options)
 {
 	const struct group *group = getgrnam(HF_GROUP_READERS);
 
-	if (!group || !hf_user_of_child(READER, &options->uid, &options->gid))
+	if (!group || !hf_user_of_child(UNPRIVILEGED_USER, &options->uid, &options->gid))
 		return;
 	options->gid = group->gr_gid;
 	options->flags |= UV_PROCESS_SETUID | UV_PROCESS_SETGID;
@@ -43,9 +43,9 @@ int hf_lbctl_process_start(uv_process_t **process, uv_loop_t *loop, const struct
 	const char *arguments[] = { "lbctl",	  "--instance",	 run->instance,
 				    run->command, run->argument, NULL };
 	const char *environment[] = { HF_FORMAT("PATH=%s", getenv("PATH") ?: "/usr/sbin"), NULL };
-	uv_stdio_container_t stdio[] = { make_stream(-1), make_stream(run->out),
-					 make_stream(run->err) };
-	uv_process_options_t options = { .exit_cb = run->exited,
+	uv_stdio_container_t stdio[] = { make_stdio(-1), make_stdio(run->stdout_fd),
+					 make_stdio(run->stderr_fd) };
+	uv_process_options_t options = { .exit_cb = run->exit_cb,
 					 .file = arguments[0],
 					 .args = (char **)arguments,
 					 .env = (char **)environment,
@@ -57,8 +57,8 @@ int hf_lbctl_process_start(uv_process_t **process, uv_loop_t *loop, const struct
 	if (!*process)
 		return UV_ENOMEM;
 	(*process)->data = run->data;
-	if (run->is_reader)
-		set_reader(&options);
+	if (run->is_unprivileged)
+		set_unprivileged_user(&options);
 	err = uv_spawn(loop, *process, &options);
 	if (err)
 		hf_lbctl_process_close(process);

@@ -9,9 +9,10 @@
 struct hf_lbctl_run {
 	const char *instance, *command;
 	const char *argument; /* NULL: none */
-	int out, err;	/* descriptors for its output and its errors; -1: they are discarded */
-	bool is_reader; /* it runs as the status page's user, if lbnode may change users */
-	uv_exit_cb exited;
+	/* Descriptors for its output and its errors; -1: they are discarded. */
+	int stdout_fd, stderr_fd;
+	bool is_unprivileged; /* it runs as the status page's user, if lbnode may change users */
+	uv_exit_cb exit_cb;
 	void *data; /* of the process */
 };
 

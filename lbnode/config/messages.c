@@ -8,18 +8,19 @@
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 
-#define REPORTED_MS 3600000
+#define REPORT_DURATION_MS 3600000
 
-static void report_loss(struct hf_lost_decision *loss, const char *text, const char *remedy)
+static void report_lost_decision(struct hf_lost_decision *lost, const char *text,
+				 const char *remedy)
 {
-	snprintf(loss->text, sizeof(loss->text), "%.500s", text);
-	snprintf(loss->remedy, sizeof(loss->remedy), "%.250s", remedy);
-	loss->until.ms = hf_now().ms + REPORTED_MS;
-	hf_warning("%s; see `%s`", loss->text, loss->remedy);
+	snprintf(lost->text, sizeof(lost->text), "%.500s", text);
+	snprintf(lost->remedy, sizeof(lost->remedy), "%.250s", remedy);
+	lost->report_until.ms = hf_now().ms + REPORT_DURATION_MS;
+	hf_warning("%s; see `%s`", lost->text, lost->remedy);
 }
 
-void hf_messages_log(enum hf_rollout_event event, const struct hf_rollout *r,
-		     struct hf_lost_decision *loss)
+void hf_messages_log_event(enum hf_rollout_event event, const struct hf_rollout *r,
+			   struct hf_lost_decision *lost)
 {
 	switch (event) {
 	case HF_CONFIG_EVENT_UNCONFIRMED:
@@ -41,49 +42,53 @@ void hf_messages_log(enum hf_rollout_event event, const struct hf_rollout *r,
 			"this node can't catch up, and keeps its file for now; see `lbctl diff`");
 		return;
 	case HF_CONFIG_EVENT_LOST:
-		report_loss(loss,
-			    "the last `lbctl apply` here has lost against a later one, which was "
-			    "made on nodes that had not heard of it",
-			    "lbctl history");
+		report_lost_decision(
+			lost,
+			"the last `lbctl apply` here has lost against a later one, which was "
+			"made on nodes that had not heard of it",
+			"lbctl history");
 		return;
 	case HF_CONFIG_EVENT_OVERRULED:
-		report_loss(loss,
-			    "the last change here was made while this node heard no other, "
-			    "and has lost against the configuration of those that kept running",
-			    "lbctl history");
+		report_lost_decision(
+			lost,
+			"the last change here was made while this node heard no other, "
+			"and has lost against the configuration of those that kept running",
+			"lbctl history");
 		return;
 	case HF_CONFIG_EVENT_HAS_OVERRULED:
-		report_loss(loss,
-			    "another node has changed its configuration while it heard no other; "
-			    "that change is dropped, and the running configuration stays",
-			    "lbctl history");
+		report_lost_decision(
+			lost,
+			"another node has changed its configuration while it heard no other; "
+			"that change is dropped, and the running configuration stays",
+			"lbctl history");
 		return;
 	}
 }
 
 static const char *explain_restore(const struct hf_rollout *r)
 {
-	const struct hf_revision *own = hf_revisions_find(&r->history, r->journal.list[0].revision);
+	const struct hf_revision *loaded =
+		hf_revisions_find(&r->history, r->journal.list[0].revision);
 
-	if (own && own->is_undone)
+	if (loaded && loaded->is_undone)
 		return "an operator has rolled the change back";
-	if (own && own->state == HF_REVISION_OVERRULED)
+	if (loaded && loaded->state == HF_REVISION_OVERRULED)
 		return "other nodes have refused the change";
-	if (own && own->state != HF_REVISION_FINAL)
+	if (loaded && loaded->state != HF_REVISION_FINAL)
 		return "the new one was not confirmed in time";
 	return "an operator has kept the change";
 }
 
 void hf_messages_log_restore(const struct hf_rollout *r, const char *author, const char *reason)
 {
-	const bool goes_back = !r || r->goal.revision < r->journal.list[0].revision;
+	const bool is_rollback = !r || r->goal.revision < r->journal.list[0].revision;
 
 	if (r && !reason[0] && strcmp(author, "lbnode") == 0)
-		reason =
-			r->goal.is_missed && !goes_back ? "it had missed that" : explain_restore(r);
+		reason = r->goal.is_missed && !is_rollback ? "it had missed that"
+							   : explain_restore(r);
 	hf_warning("%s, by %s%s%s",
-		   goes_back ? "rolled back to the previous configuration"
-			     : "took the last change again",
+		   is_rollback ? "rolled back to the previous configuration"
+			       : "took the last change again",
 		   author, reason[0] ? ": " : "", reason);
 }
 
@@ -93,7 +98,7 @@ void hf_messages_warn_of_file(const char *config_path, const struct hf_restored 
 	char path[PATH_MAX];
 
 	warning[0] = '\0';
-	if (restored->has_kept_edits)
+	if (restored->has_saved_edits)
 		snprintf(warning, HF_WARNING_SIZE,
 			 "its file had edits that were never loaded; they are kept in "
 			 "%.500s" HF_UNLOADED_SUFFIX,
@@ -113,13 +118,13 @@ static const char *describe_override(const struct hf_override *o)
 }
 
 void hf_messages_check_overrides(const struct hf_override_conflict *last,
-				 struct hf_lost_decision *loss)
+				 struct hf_lost_decision *lost)
 {
-	if (last->count == loss->overrides)
+	if (last->count == lost->override_count)
 		return;
-	loss->overrides = last->count;
-	report_loss(
-		loss,
+	lost->override_count = last->count;
+	report_lost_decision(
+		lost,
 		HF_FORMAT("the %s of %s by %s has lost against a later %s by %s, which was made "
 			  "on a node that had not heard of it",
 			  describe_override(&last->lost), last->lost.target, last->lost.author,

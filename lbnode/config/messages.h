@@ -10,12 +10,12 @@
 /* The last decision that has given way to one whose author did not know it. All zero at first. */
 struct hf_lost_decision {
 	char text[512], remedy[256];
-	struct hf_ms until; /* it is reported */
-	uint64_t overrides; /* how many of those have been reported */
+	struct hf_ms report_until; /* it is reported */
+	uint64_t override_count;   /* how many of those have been reported */
 };
 
-void hf_messages_log(enum hf_rollout_event event, const struct hf_rollout *rollout,
-		     struct hf_lost_decision *loss);
+void hf_messages_log_event(enum hf_rollout_event event, const struct hf_rollout *rollout,
+			   struct hf_lost_decision *lost);
 /* Logs why the file was restored. `rollout` has that text as its goal; NULL: it is the previous
  * one. */
 void hf_messages_log_restore(const struct hf_rollout *rollout, const char *author,
@@ -28,6 +28,6 @@ void hf_messages_warn_of_file(const char *config_path, const struct hf_restored 
 
 /* Reports an override that has lost, if there is a new one. */
 void hf_messages_check_overrides(const struct hf_override_conflict *last,
-				 struct hf_lost_decision *loss);
+				 struct hf_lost_decision *lost);
 
 #endif

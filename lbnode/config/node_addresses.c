@@ -16,9 +16,9 @@
 #include "lib/kernel/next_hop.h"
 #include "lib/kernel/subnet.h"
 
-#define POST_MS 10000
+#define PUBLISH_INTERVAL_MS 10000
 
-static void describe_gateways(struct hf_address_notice *own, uint32_t family)
+static void collect_gateways(struct hf_address_notice *own, uint32_t family)
 {
 	const struct hf_address anywhere = hf_address_anywhere(family, 0);
 	struct hf_route_match match;
@@ -31,36 +31,36 @@ static void describe_gateways(struct hf_address_notice *own, uint32_t family)
 
 /* A second IPv4 address in a subnet may be a VIP that keepalived or an operator has added. That
  * must not end its service on all nodes. */
-static bool is_primary(const struct ifaddrs *all, const struct hf_address *address)
+static bool is_primary(const struct ifaddrs *ifaddrs, const struct hf_address *address)
 {
 	const struct hf_prefix host = hf_prefix_of(address, 32);
 	char interface[IF_NAMESIZE];
 	struct hf_address first;
 
-	return address->family == 6 || hf_subnet_search(all, &host, interface, &first) != 0;
+	return address->family == 6 || hf_subnet_search(ifaddrs, &host, interface, &first) != 0;
 }
 
-static void describe_host(struct hf_address_notice *own, const struct ifaddrs *all)
+static void collect_host_addresses(struct hf_address_notice *own, const struct ifaddrs *ifaddrs)
 {
 	struct hf_address address;
 
-	describe_gateways(own, 4);
-	describe_gateways(own, 6);
-	for (const struct ifaddrs *a = all; a; a = a->ifa_next)
+	collect_gateways(own, 4);
+	collect_gateways(own, 6);
+	for (const struct ifaddrs *a = ifaddrs; a; a = a->ifa_next)
 		if (hf_subnet_address(a->ifa_addr, &address) && !hf_subnet_is_none(a) &&
-		    !(a->ifa_flags & IFF_LOOPBACK) && is_primary(all, &address))
+		    !(a->ifa_flags & IFF_LOOPBACK) && is_primary(ifaddrs, &address))
 			hf_address_notice_add(own, &address);
 }
 
-static void post_own_addresses(struct hf_health *health, struct hf_ms now)
+static void publish_own_addresses(struct hf_health *health, struct hf_ms now)
 {
 	struct hf_address_notice own = { .length = 0 };
-	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
+	HF_FREED_IFADDRS struct ifaddrs *ifaddrs = NULL;
 	struct hf_notice notice;
 
-	if (getifaddrs(&all) < 0)
+	if (getifaddrs(&ifaddrs) < 0)
 		return;
-	describe_host(&own, all);
+	collect_host_addresses(&own, ifaddrs);
 	if (hf_address_notice_finish(&own, hf_health_self_id(health), hf_health_board(health),
 				     hf_health_stamp(health, now), &notice))
 		hf_health_publish(health, notice, now);
@@ -80,7 +80,7 @@ static void add_node_address(struct hf_node_addresses *all, struct hf_address ad
 		all->list[all->count++] = address;
 }
 
-static void add_posted_addresses(void *all, const struct hf_notice *notice)
+static void add_published_addresses(void *all, const struct hf_notice *notice)
 {
 	struct hf_address address;
 
@@ -104,7 +104,7 @@ static void add_gossip_addresses(struct hf_node_addresses *all, const struct hf_
 
 void hf_node_addresses_load(struct hf_node_addresses *all, const char *instance)
 {
-	hf_notices_load(instance, add_posted_addresses, all);
+	hf_notices_load(instance, add_published_addresses, all);
 }
 
 bool hf_node_addresses_update(struct hf_node_addresses *all, struct hf_health *health,
@@ -115,13 +115,13 @@ bool hf_node_addresses_update(struct hf_node_addresses *all, struct hf_health *h
 	const struct hf_ms now = hf_now();
 	const struct hf_notice *notice;
 
-	if (is_in_cluster && now.ms >= all->post_at.ms) {
-		all->post_at = HF_MS(now.ms + POST_MS);
-		post_own_addresses(health, now);
+	if (is_in_cluster && now.ms >= all->publish_at.ms) {
+		all->publish_at = HF_MS(now.ms + PUBLISH_INTERVAL_MS);
+		publish_own_addresses(health, now);
 	}
 	all->count = 0;
 	for (uint64_t cursor = 0; (notice = hf_board_next(board, &cursor));)
-		add_posted_addresses(all, notice);
+		add_published_addresses(all, notice);
 	add_gossip_addresses(all, cluster);
 	return all->count != before.count ||
 	       memcmp(all->list, before.list, all->count * sizeof(all->list[0])) != 0;
@@ -130,7 +130,7 @@ bool hf_node_addresses_update(struct hf_node_addresses *all, struct hf_health *h
 /* VIPs that are local have no subnet. */
 int hf_node_addresses_reserve(const struct hf_node_addresses *all, const struct hf_config *config)
 {
-	HF_FREED_IFADDRS struct ifaddrs *here = NULL;
+	HF_FREED_IFADDRS struct ifaddrs *local = NULL;
 	struct hf_address own;
 	int err = 0;
 
@@ -138,14 +138,14 @@ int hf_node_addresses_reserve(const struct hf_node_addresses *all, const struct 
 		return 0;
 	for (uint32_t i = 0; i < all->count && !err; i++)
 		err = hf_config_reserve(config, &all->list[i]);
-	getifaddrs(&here);
-	for (const struct ifaddrs *a = here; a && !err; a = a->ifa_next)
+	getifaddrs(&local);
+	for (const struct ifaddrs *a = local; a && !err; a = a->ifa_next)
 		if (hf_subnet_address(a->ifa_addr, &own) && !hf_subnet_is_none(a))
 			err = hf_config_reserve(config, &own);
 	return err;
 }
 
-bool hf_node_addresses_are_taken(const struct hf_node_addresses *all, const struct hf_config *c)
+bool hf_node_addresses_conflict(const struct hf_node_addresses *all, const struct hf_config *c)
 {
 	for (uint32_t i = c->service_count - c->learned.service_count; i < c->service_count; i++)
 		if (is_node_address(all, &c->services[i].vips.address))
@@ -154,26 +154,27 @@ bool hf_node_addresses_are_taken(const struct hf_node_addresses *all, const stru
 }
 
 /* A pool of a former lbnode or of another node has "?" for a name, and its file is not known. */
-static bool may_be_of_file(const struct pool_slot *pool)
+static bool may_be_from_service_file(const struct pool_slot *pool)
 {
 	return pool->file || pool->name[0] == '?';
 }
 
 void hf_node_addresses_end_drains(const struct hf_node_addresses *all, struct hf_pools *pools,
-				  struct hf_own_backend *own)
+				  struct hf_own_backend *own_backend)
 {
 	const struct hf_ms now = hf_now();
 
 	for (uint32_t i = 0; i < pools->leaving.count; i++) {
-		struct hf_left_service *left = &pools->leaving.all[i];
-		const struct hf_prefix vips = hf_service_vips(&left->service);
+		struct hf_left_service *removed = &pools->leaving.all[i];
+		const struct hf_prefix vips = hf_service_vips(&removed->service);
 
-		if (left->until.ms <= now.ms || !may_be_of_file(&pools->pool[left->service.pool]) ||
+		if (removed->until.ms <= now.ms ||
+		    !may_be_from_service_file(&pools->pool[removed->service.pool]) ||
 		    !hf_prefix_is_host(&vips) || !is_node_address(all, &vips.address))
 			continue;
 		hf_notice("removed VIP %s belongs to a node or its gateway, so its drain ends",
 			  HF_ADDRESS(&vips.address));
 		hf_leaving_end(&pools->leaving, &vips, now);
-		hf_own_backend_release(own, &vips);
+		hf_own_backend_release(own_backend, &vips);
 	}
 }

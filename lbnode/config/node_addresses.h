@@ -17,7 +17,7 @@ struct hf_pools;
 struct hf_node_addresses {
 	struct hf_address list[HF_NODE_ADDRESSES_MAX];
 	uint32_t count;
-	struct hf_ms post_at; /* when this host's own are next compared with its notice */
+	struct hf_ms publish_at; /* when this host's own are next compared with its notice */
 };
 
 /* Reads those that a former lbnode has saved. */
@@ -31,10 +31,10 @@ bool hf_node_addresses_update(struct hf_node_addresses *all, struct hf_health *h
 int hf_node_addresses_reserve(const struct hf_node_addresses *all, const struct hf_config *config);
 
 /* Whether a learned service has one of them, as may happen when a node has just joined. */
-bool hf_node_addresses_are_taken(const struct hf_node_addresses *all,
-				 const struct hf_config *config);
+bool hf_node_addresses_conflict(const struct hf_node_addresses *all,
+				const struct hf_config *config);
 /* Ends the drains of such services, which would still keep their ports from the node. */
 void hf_node_addresses_end_drains(const struct hf_node_addresses *all, struct hf_pools *pools,
-				  struct hf_own_backend *own);
+				  struct hf_own_backend *own_backend);
 
 #endif

@@ -26,20 +26,20 @@ struct hf_config;
 struct hf_reload_needs {
 	struct hf_lbnode *lbnode; /* whose configuration and keys it replaces */
 	struct hf_planner *planner;
-	struct hf_ahead *ahead;
+	struct hf_ahead *plan_worker;
 	struct hf_forwarding *forwarding;
 	struct hf_health *health;
 	struct hf_own_backend *own_backend;
 	const struct hf_sync_status *sync;
 	/* Another configuration is in force, and so is its plan. */
-	void (*configured)(void *context);
+	void (*on_configured)(void *context);
 	void *context;
 };
 
 struct hf_reload {
 	struct hf_reload_needs needs;
-	bool is_on;
-	uint64_t log; /* the last line before it */
+	bool is_reloading;
+	uint64_t log_mark; /* the last line before it */
 	/* While it is on: */
 	const char *path;
 	const struct hf_config *next;
@@ -47,30 +47,30 @@ struct hf_reload {
 	struct hf_plan *plan; /* whose choices are being made in advance */
 	/* Of the last one: */
 	char error[512];	       /* why it was refused; "": it was not, or there was none */
-	struct hf_ms taken;	       /* when a configuration was put in force */
+	struct hf_ms applied_at;       /* when a configuration was put in force */
 	struct hf_text_digest digest;  /* of that one */
 	char summary[HF_SUMMARY_SIZE]; /* how it differs from the one before it */
 	/* Called at its end. */
-	void (*ended)(void *context, const char *error);
+	void (*on_done)(void *context, const char *error);
 	void *context;
 	/* Service files: */
 	uv_timer_t timer;
 	uv_work_t work;
 	int work_err;
-	struct hf_node_addresses nodes; /* not changed during that work */
-	struct hf_held_tables *held;	/* for that work */
-	uint64_t held_digest;
-	bool is_learning;     /* from that work until its result is in force */
-	struct hf_ms watched; /* when `nodes` was last updated */
-	bool is_wanted;	      /* a reload waits for another change */
-	uint64_t seen;	      /* a digest of their times and sizes, before they were last read */
-	struct hf_ms learned; /* when they were last put in force */
+	struct hf_node_addresses node_addresses; /* not changed during that work */
+	struct hf_held_tables *tables_in_use;	 /* for that work */
+	uint64_t tables_digest;
+	bool is_loading_files;		   /* from that work until its result is in force */
+	struct hf_ms addresses_checked_at; /* when `nodes` was last updated */
+	bool is_pending;		   /* a reload waits for another change */
+	uint64_t files_digest; /* a digest of their times and sizes, before they were last read */
+	struct hf_ms files_loaded_at; /* when they were last put in force */
 };
 
 /* Adds the followed files to the first configuration. Returns 0 or -ENOMEM. */
-int hf_reload_learn_at_start(struct hf_reload *reload, const struct hf_lbnode *lbnode);
+int hf_reload_load_files_at_start(struct hf_reload *reload, const struct hf_lbnode *lbnode);
 
-void hf_reload_open(struct hf_reload *reload, const struct hf_reload_needs *needs);
+void hf_reload_init(struct hf_reload *reload, const struct hf_reload_needs *needs);
 void hf_reload_close(struct hf_reload *reload);
 /* Between these two, it follows the service files. */
 int hf_reload_start(struct hf_reload *reload);
@@ -78,14 +78,14 @@ void hf_reload_stop(struct hf_reload *reload);
 
 /* Begins a reload, now or soon. ended() gets why it was refused, or ""; but never within this call.
  * `path` must stay valid until then. */
-void hf_reload_begin(struct hf_reload *reload, const char *path,
-		     void (*ended)(void *context, const char *error), void *context);
+void hf_reload_schedule(struct hf_reload *reload, const char *path,
+			void (*on_done)(void *context, const char *error), void *context);
 
 /* Returns whether this configuration, and the keys that it names, could be taken. If not, it logs
  * why. */
-bool hf_reload_could_take(const struct hf_reload *reload, const struct hf_config *next);
+bool hf_reload_validate(const struct hf_reload *reload, const struct hf_config *next);
 
 /* Returns whether the configuration has learned all its files of clients. If not, it logs why. */
-bool hf_reload_has_clients(const struct hf_config *config);
+bool hf_reload_has_client_lists(const struct hf_config *config);
 
 #endif

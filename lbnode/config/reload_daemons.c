@@ -4,9 +4,9 @@
 #include "lib/socket/client.h"
 #include "proto/bgp.pb-c.h"
 
-static void ask_to_reload(void *context, const Holdfast__NodeHello *hello)
+static void send_reload_request(void *context, const Holdfast__NodeHello *hello)
 {
-	struct hf_daemon_reload *other = context;
+	struct hf_daemon_reload *reload = context;
 	Holdfast__ToSync to_syncd = HOLDFAST__TO_SYNC__INIT;
 	Holdfast__ToBgp to_lbbgp = HOLDFAST__TO_BGP__INIT;
 	Holdfast__Reload body = HOLDFAST__RELOAD__INIT;
@@ -15,45 +15,47 @@ static void ask_to_reload(void *context, const Holdfast__NodeHello *hello)
 	to_syncd.body_case = HOLDFAST__TO_SYNC__BODY_RELOAD;
 	to_lbbgp.body_case = HOLDFAST__TO_BGP__BODY_RELOAD;
 	to_syncd.reload = to_lbbgp.reload = &body;
-	hf_client_send(other->client, other->program == HOLDFAST__PROGRAM__PROGRAM_SYNCD
-					      ? &to_syncd.base
-					      : &to_lbbgp.base);
+	hf_client_send(reload->client, reload->program == HOLDFAST__PROGRAM__PROGRAM_SYNCD
+					       ? &to_syncd.base
+					       : &to_lbbgp.base);
 }
 
 /* The answer is not needed: the other program has logged it. */
-static void take_reload_answer(void *context, const ProtobufCMessage *answer)
+static void on_reload_reply(void *context, const ProtobufCMessage *answer)
 {
-	struct hf_daemon_reload *other = context;
+	struct hf_daemon_reload *reload = context;
 
 	(void)answer;
-	hf_client_delete(other->client);
-	other->client = NULL;
+	hf_client_delete(reload->client);
+	reload->client = NULL;
 }
 
 /* The other program does not run. It reads the file when it starts. */
-static void miss_other(void *context, int err)
+static void on_daemon_gone(void *context, int err)
 {
 	(void)err;
-	take_reload_answer(context, NULL);
+	on_reload_reply(context, NULL);
 }
 
-void hf_daemon_reloads_start(struct hf_daemon_reloads *all, uv_loop_t *loop, const char *instance)
+void hf_daemon_reloads_start(struct hf_daemon_reloads *reloads, uv_loop_t *loop,
+			     const char *instance)
 {
 	static const struct hf_client_calls calls = { .once = true,
-						      .connected = ask_to_reload,
-						      .take = take_reload_answer,
-						      .gone = miss_other };
+						      .connected = send_reload_request,
+						      .take = on_reload_reply,
+						      .gone = on_daemon_gone };
 
-	all->reader[0].program = HOLDFAST__PROGRAM__PROGRAM_SYNCD;
-	all->reader[1].program = HOLDFAST__PROGRAM__PROGRAM_LBBGP;
-	for (struct hf_daemon_reload *other = all->reader; other < all->reader + 2; other++)
-		if (!other->client)
-			other->client =
-				hf_client_new(loop, other->program, instance, &calls, other);
+	reloads->daemon[0].program = HOLDFAST__PROGRAM__PROGRAM_SYNCD;
+	reloads->daemon[1].program = HOLDFAST__PROGRAM__PROGRAM_LBBGP;
+	for (struct hf_daemon_reload *reload = reloads->daemon; reload < reloads->daemon + 2;
+	     reload++)
+		if (!reload->client)
+			reload->client =
+				hf_client_new(loop, reload->program, instance, &calls, reload);
 }
 
-void hf_daemon_reloads_stop(struct hf_daemon_reloads *all)
+void hf_daemon_reloads_stop(struct hf_daemon_reloads *reloads)
 {
 	for (int i = 0; i < 2; i++)
-		take_reload_answer(&all->reader[i], NULL);
+		on_reload_reply(&reloads->daemon[i], NULL);
 }

@@ -11,11 +11,11 @@ struct hf_daemon_reloads {
 	struct hf_daemon_reload {
 		uint32_t program;
 		struct hf_client *client; /* NULL: it is not being asked */
-	} reader[2];
+	} daemon[2];
 };
 
-void hf_daemon_reloads_start(struct hf_daemon_reloads *readers, uv_loop_t *loop,
+void hf_daemon_reloads_start(struct hf_daemon_reloads *reloads, uv_loop_t *loop,
 			     const char *instance);
-void hf_daemon_reloads_stop(struct hf_daemon_reloads *readers);
+void hf_daemon_reloads_stop(struct hf_daemon_reloads *reloads);
 
 #endif

@@ -29,19 +29,20 @@ static char *combine_sections(const struct hf_config *running, const char *store
 }
 
 /* Without a text, `bytes` says which one is wanted. */
-static int write_text(const struct hf_lbnode *lbnode, const char *text, size_t length,
-		      uint64_t bytes, struct hf_restored *restored)
+static int write_config_file(const struct hf_lbnode *lbnode, const char *text, size_t length,
+			     uint64_t bytes_digest, struct hf_restored *restored)
 {
 	struct hf_restore restore = {
 		lbnode->config_path,
 		text,
 		length,
-		.bytes = text ? hf_text_digest_bytes(text, length) : bytes,
-		.running = hf_text_digest_bytes(lbnode->config->text, lbnode->config->text_length),
+		.text_digest = text ? hf_text_digest_bytes(text, length) : bytes_digest,
+		.running_digest =
+			hf_text_digest_bytes(lbnode->config->text, lbnode->config->text_length),
 	};
 	const int err = hf_rollback_file_restore(&restore);
 
-	restored->has_kept_edits = !err && restore.has_kept_edits;
+	restored->has_saved_edits = !err && restore.has_saved_edits;
 	return err;
 }
 
@@ -58,19 +59,19 @@ static int report_read_only(const struct hf_lbnode *lbnode, const char *copy, in
 int hf_restore_goal(const struct hf_lbnode *lbnode, const struct hf_rollout *r,
 		    struct hf_restored *restored)
 {
-	const uint64_t bytes = r->goal.stored->text.bytes;
+	const uint64_t bytes_digest = r->goal.stored->text.bytes;
 	size_t length = 0;
-	char *stored = hf_journal_text_load(lbnode->instance, bytes, &length);
+	char *stored = hf_journal_text_load(lbnode->instance, bytes_digest, &length);
 	char *combined = stored && !r->is_whole_file
 				 ? combine_sections(lbnode->config, stored, &length)
 				 : NULL;
-	const int err =
-		write_text(lbnode, r->is_whole_file ? stored : combined, length, bytes, restored);
+	const int err = write_config_file(lbnode, r->is_whole_file ? stored : combined, length,
+					  bytes_digest, restored);
 	char copy[PATH_MAX];
 
 	free(stored);
 	free(combined);
-	hf_journal_text_path(lbnode->instance, bytes, copy);
+	hf_journal_text_path(lbnode->instance, bytes_digest, copy);
 	if (!hf_is_read_only(err) || !hf_journal_is_unconfirmed(&r->journal))
 		return report_read_only(lbnode, copy, err);
 	memcpy(restored->copy_path, copy, sizeof(copy));
@@ -89,7 +90,7 @@ int hf_restore_previous(const struct hf_lbnode *lbnode, struct hf_restored *rest
 			 "time");
 		return -ENOENT;
 	}
-	err = write_text(lbnode, text, length, 0, restored);
+	err = write_config_file(lbnode, text, length, 0, restored);
 	free(text);
 	hf_history_path_before(lbnode->instance, copy);
 	return report_read_only(lbnode, copy, err);

@@ -11,7 +11,7 @@
 struct hf_lbnode;
 
 struct hf_restored {
-	bool has_kept_edits;	  /* the replaced file had some that were never loaded */
+	bool has_saved_edits;	  /* the replaced file had some that were never loaded */
 	char copy_path[PATH_MAX]; /* to load in place of a read-only file; "": load the file */
 };
 

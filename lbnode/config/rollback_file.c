@@ -15,16 +15,16 @@
 #include "lib/base/replace_file.h"
 #include "lib/base/text_file.h"
 
-#define UNCONFIRMED "unconfirmed"
-#define HAS_DRAFT   "\nbeside the file\n"
-#define DISK_S	    3
-#define FILE_MAX    (64 << 20)
+#define UNCONFIRMED_FILE "unconfirmed"
+#define HAS_DRAFT_LINE	 "\nbeside the file\n"
+#define DISK_TIMEOUT_S	 3
+#define FILE_MAX	 (64 << 20)
 
 struct paths {
 	char file[PATH_MAX], draft[PATH_MAX + 32];
 };
 
-static int find_paths(const char *config_path, const char *ending, struct paths *p)
+static int find_paths(const char *config_path, const char *suffix, struct paths *p)
 {
 	const char *name;
 
@@ -32,7 +32,7 @@ static int find_paths(const char *config_path, const char *ending, struct paths 
 		return -errno;
 	name = strrchr(p->file, '/') + 1;
 	snprintf(p->draft, sizeof(p->draft), "%.*s.%s.%s", (int)(name - p->file), p->file, name,
-		 ending);
+		 suffix);
 	return 0;
 }
 
@@ -54,34 +54,34 @@ void hf_rollback_file_free(struct hf_rollback_file *w)
 	w->text = NULL;
 }
 
-static void refuse(struct hf_rollback_file *w, const char *place, int err)
+static void set_write_error(struct hf_rollback_file *w, const char *location, int err)
 {
 	snprintf(w->error, sizeof(w->error),
 		 "it can't promise a rollback, because it can't write to %.300s: %s; mend that, or "
 		 "edit the file and run a plain `lbctl reload`",
-		 place, strerror(-err));
+		 location, strerror(-err));
 }
 
 /* Writes the text beside the file, and then the state file `marker`. */
-static void write_files(struct hf_rollback_file *w, const char *ending, const char *marker,
+static void write_files(struct hf_rollback_file *w, const char *suffix, const char *marker,
 			struct paths *p)
 {
 	const struct hf_new_file file = { w->text, w->length, .mode = 0644 };
-	int err = find_paths(w->config_path, ending, p) ?: hf_write_draft(p->file, p->draft, &file);
-	const char *seconds = HF_FORMAT("%u%s", w->confirm_s, err ? "\n" : HAS_DRAFT);
+	int err = find_paths(w->config_path, suffix, p) ?: hf_write_draft(p->file, p->draft, &file);
+	const char *seconds = HF_FORMAT("%u%s", w->confirm_s, err ? "\n" : HAS_DRAFT_LINE);
 
 	if (err && !hf_is_read_only(err)) {
-		refuse(w, HF_FORMAT("the folder of %s", w->config_path), err);
+		set_write_error(w, HF_FORMAT("the folder of %s", w->config_path), err);
 		return;
 	}
 	hf_sync_directory_of(p->draft);
 	err = hf_state_save(w->instance, marker, seconds, strlen(seconds))
-		      ?: hf_state_await(hf_state_mark(), DISK_S);
+		      ?: hf_state_await(hf_state_mark(), DISK_TIMEOUT_S);
 	if (err)
-		refuse(w, HF_STATE_DIRECTORY, err);
+		set_write_error(w, HF_STATE_DIRECTORY, err);
 }
 
-void hf_rollback_file_try(struct hf_rollback_file *w)
+void hf_rollback_file_dry_run(struct hf_rollback_file *w)
 {
 	const char *name = HF_FORMAT("try-%d", gettid());
 	struct paths p = { .draft = "" };
@@ -91,12 +91,12 @@ void hf_rollback_file_try(struct hf_rollback_file *w)
 	hf_state_remove(w->instance, name);
 }
 
-void hf_rollback_file_secure(struct hf_rollback_file *w)
+void hf_rollback_file_write(struct hf_rollback_file *w)
 {
 	struct paths p;
 
 	if (w->text)
-		write_files(w, "rollback", UNCONFIRMED, &p);
+		write_files(w, "rollback", UNCONFIRMED_FILE, &p);
 }
 
 void hf_rollback_file_drop(const char *instance, const char *config_path)
@@ -105,11 +105,11 @@ void hf_rollback_file_drop(const char *instance, const char *config_path)
 
 	if (find_paths(config_path, "rollback", &p) == 0 && unlink(p.draft) == 0)
 		hf_sync_directory_of(p.draft);
-	hf_state_remove(instance, UNCONFIRMED);
+	hf_state_remove(instance, UNCONFIRMED_FILE);
 }
 
 /* Returns hf_text_digest.bytes, or 0. */
-static uint64_t digest_bytes(const char *path)
+static uint64_t digest_file(const char *path)
 {
 	uint64_t bytes = 0;
 	char *text;
@@ -122,7 +122,7 @@ static uint64_t digest_bytes(const char *path)
 }
 
 /* A later version may have kept a text that this version refuses. */
-static int check_draft(const char *draft)
+static int validate_draft(const char *draft)
 {
 	const struct hf_config *config = NULL;
 	struct hf_config_error error;
@@ -158,12 +158,12 @@ static int write_draft(const struct hf_restore *r, const struct paths *p)
 }
 
 /* A link needs no room on the disk. */
-static bool keep_unloaded_edits(const struct hf_restore *r, const char *path)
+static bool save_unloaded_edits(const struct hf_restore *r, const char *path)
 {
-	const uint64_t bytes = digest_bytes(path);
+	const uint64_t bytes = digest_file(path);
 	char copy[PATH_MAX + sizeof(HF_UNLOADED_SUFFIX)];
 
-	if (!r->running || bytes == r->running || bytes == r->bytes)
+	if (!r->running_digest || bytes == r->running_digest || bytes == r->text_digest)
 		return false;
 	snprintf(copy, sizeof(copy), "%s" HF_UNLOADED_SUFFIX, path);
 	unlink(copy);
@@ -174,20 +174,20 @@ int hf_rollback_file_restore(struct hf_restore *r)
 {
 	struct paths p;
 	int err = find_paths(r->config_path, "rollback", &p);
-	const bool is_secured = !err && digest_bytes(p.draft) == r->bytes;
+	const bool has_rollback_copy = !err && digest_file(p.draft) == r->text_digest;
 
-	if (!err && !is_secured)
+	if (!err && !has_rollback_copy)
 		err = find_paths(r->config_path, "restored", &p);
 	if (err)
 		return report_failure(r->config_path, err);
-	err = (is_secured ? 0 : write_draft(r, &p)) ?: check_draft(p.draft);
+	err = (has_rollback_copy ? 0 : write_draft(r, &p)) ?: validate_draft(p.draft);
 	if (!err) {
-		r->has_kept_edits = keep_unloaded_edits(r, p.file);
+		r->has_saved_edits = save_unloaded_edits(r, p.file);
 		err = rename(p.draft, p.file) < 0 ? report_failure(p.file, -errno) : 0;
 	}
 	if (!err)
 		hf_sync_directory_of(p.file);
-	else if (!is_secured)
+	else if (!has_rollback_copy)
 		unlink(p.draft);
 	return err;
 }
@@ -201,12 +201,12 @@ static int restore_unconfirmed(const char *instance, const char *config_path, bo
 
 	if (!has_draft) {
 		restore.text = text = (char *)hf_history_text_before(instance, &restore.length);
-		restore.bytes = text ? hf_text_digest_bytes(text, restore.length) : 0;
+		restore.text_digest = text ? hf_text_digest_bytes(text, restore.length) : 0;
 	} else if (!err) {
-		restore.bytes = digest_bytes(p.draft);
+		restore.text_digest = digest_file(p.draft);
 	}
 	/* Without the draft, the wait had just ended. */
-	err = restore.bytes ? hf_rollback_file_restore(&restore) : -ENOENT;
+	err = restore.text_digest ? hf_rollback_file_restore(&restore) : -ENOENT;
 	free(text);
 	return err;
 }
@@ -215,10 +215,10 @@ void hf_rollback_file_restore_at_start(const char *instance, const char *config_
 				       char path[PATH_MAX])
 {
 	size_t length;
-	char *marker = hf_state_load(instance, UNCONFIRMED, &length);
+	char *marker = hf_state_load(instance, UNCONFIRMED_FILE, &length);
 	const bool is_unconfirmed = marker && atoi(marker);
 	const int err = is_unconfirmed ? restore_unconfirmed(instance, config_path,
-							     strstr(marker, HAS_DRAFT))
+							     strstr(marker, HAS_DRAFT_LINE))
 				       : -ENOENT;
 
 	free(marker);

@@ -35,8 +35,8 @@ void hf_rollback_file_prepare(struct hf_rollback_file *file, const char *instanc
 void hf_rollback_file_free(struct hf_rollback_file *file);
 
 /* These two wait for the disk, so they are for a thread. The first one leaves no file behind. */
-void hf_rollback_file_try(struct hf_rollback_file *file);
-void hf_rollback_file_secure(struct hf_rollback_file *file);
+void hf_rollback_file_dry_run(struct hf_rollback_file *file);
+void hf_rollback_file_write(struct hf_rollback_file *file);
 
 /* Ends the wait for a confirmation. It does nothing if there is none. */
 void hf_rollback_file_drop(const char *instance, const char *config_path);
@@ -45,9 +45,9 @@ struct hf_restore {
 	const char *config_path;
 	const char *text; /* NULL: only .FILE.rollback can have it */
 	size_t length;
-	uint64_t bytes;	     /* hf_text_digest.bytes of that text */
-	uint64_t running;    /* the same of the text in force; 0: unknown */
-	bool has_kept_edits; /* the result: a file that differed from that one was copied */
+	uint64_t text_digest;	 /* hf_text_digest.bytes of that text */
+	uint64_t running_digest; /* the same of the text in force; 0: unknown */
+	bool has_saved_edits;	 /* the result: a file that differed from that one was copied */
 };
 
 /* Replaces the configuration file. Returns 0 or a negative errno, which is logged unless

@@ -12,23 +12,23 @@
 #include "lib/base/replace_file.h"
 #include "lib/config/sections.h"
 
-#define RIVAL "another `lbctl apply` has interfered; try again"
+#define CONFLICT_ERROR "another `lbctl apply` has interfered; try again"
 
-const char *hf_staging_add(struct hf_staging *s, const Holdfast__Stage *piece)
+const char *hf_staging_add(struct hf_staging *s, const Holdfast__Stage *chunk)
 {
 	char *text;
 
-	if (s->state >= HF_STAGING_BUSY || (piece->from && piece->from != s->length))
-		return RIVAL;
-	if (piece->from + piece->text.len > HF_SECTIONS_MAX)
+	if (s->state >= HF_STAGING_BUSY || (chunk->from && chunk->from != s->length))
+		return CONFLICT_ERROR;
+	if (chunk->from + chunk->text.len > HF_SECTIONS_MAX)
 		return "the file is too large; copy it to each node, and run `lbctl reload`";
-	text = realloc(s->text, piece->from + piece->text.len + 1);
+	text = realloc(s->text, chunk->from + chunk->text.len + 1);
 	if (!text)
 		return strerror(ENOMEM);
-	if (piece->text.len)
-		memcpy(text + piece->from, piece->text.data, piece->text.len);
+	if (chunk->text.len)
+		memcpy(text + chunk->from, chunk->text.data, chunk->text.len);
 	s->text = text;
-	s->length = piece->from + piece->text.len;
+	s->length = chunk->from + chunk->text.len;
 	s->state = HF_STAGING_OPEN;
 	return "";
 }
@@ -38,17 +38,17 @@ static bool has_hash(const struct hf_staging *s, ProtobufCBinaryData hash)
 	return hash.len == sizeof(s->hash) && memcmp(hash.data, s->hash, hash.len) == 0;
 }
 
-const char *hf_staging_begin(struct hf_staging *s, const char *config_path,
-			     ProtobufCBinaryData hash)
+const char *hf_staging_begin_dry_run(struct hf_staging *s, const char *config_path,
+				     ProtobufCBinaryData hash)
 {
 	if (s->state != HF_STAGING_OPEN || !s->text)
-		return RIVAL;
+		return CONFLICT_ERROR;
 	crypto_generichash(s->hash, sizeof(s->hash), (uint8_t *)s->text, s->length, NULL, 0);
 	if (!has_hash(s, hash))
-		return RIVAL;
+		return CONFLICT_ERROR;
 	if (!realpath(config_path, s->path))
 		return "its configuration file is gone; see `lbctl doctor` there";
-	snprintf(s->next, sizeof(s->next), "%s.next", s->path);
+	snprintf(s->next_path, sizeof(s->next_path), "%s.next", s->path);
 	s->state = HF_STAGING_BUSY;
 	return "";
 }
@@ -84,122 +84,122 @@ static bool would_lose_edits(const struct hf_staging *s, const struct hf_config 
 int hf_staging_load(struct hf_staging *s, const struct hf_text_digest *running,
 		    const struct hf_config **config, struct hf_config_error *error)
 {
-	const struct hf_config *own;
+	const struct hf_config *on_disk;
 	char *text = NULL;
 	size_t length;
 	FILE *out;
-	int err = hf_config_load(s->path, &own, error);
+	int err = hf_config_load(s->path, &on_disk, error);
 
 	if (err)
 		return err;
-	s->has_unloaded_edits = would_lose_edits(s, own, running);
+	s->has_unloaded_edits = would_lose_edits(s, on_disk, running);
 	out = open_memstream(&text, &length);
 	if (out) {
-		hf_sections_write(out, own->text, own->text_length, HF_SECTIONS_OWN);
+		hf_sections_write(out, on_disk->text, on_disk->text_length, HF_SECTIONS_OWN);
 		hf_sections_write(out, s->text, s->length, HF_SECTIONS_SHARED);
 	}
 	err = out && fclose(out) == 0
-		      ? hf_write_draft(s->path, s->next,
+		      ? hf_write_draft(s->path, s->next_path,
 				       &(struct hf_new_file){ text, length, .mode = 0644 })
 		      : -ENOMEM;
 	free(text);
-	hf_config_free(own);
+	hf_config_free(on_disk);
 	if (!err)
-		return hf_config_load(s->next, config, error);
+		return hf_config_load(s->next_path, config, error);
 	snprintf(error->text, sizeof(error->text),
 		 "can't write %.300s: %s; change the file by other means, and run `lbctl reload`",
-		 s->next, strerror(-err));
+		 s->next_path, strerror(-err));
 	return err;
 }
 
-static bool is_known(const char *name, const char *known)
+static bool is_unset_or_same(const char *name, const char *allowed)
 {
-	return !name || (known && strcmp(name, known) == 0);
+	return !name || (allowed && strcmp(name, allowed) == 0);
 }
 
 /* Whether pool `a` names no program or file that `b` does not name in the same place. */
-static bool names_no_more(const struct hf_config_pool *a, const struct hf_config_pool *b)
+static bool adds_no_paths(const struct hf_config_pool *a, const struct hf_config_pool *b)
 {
-	bool is_same =
-		is_known(a->discover.file, b->discover.file) &&
-		is_known(a->check.cert_file, b->check.cert_file) &&
-		is_known(a->check.key_file, b->check.key_file) &&
-		is_known(a->cookie_key_file, b->cookie_key_file) &&
+	bool is_allowed =
+		is_unset_or_same(a->discover.file, b->discover.file) &&
+		is_unset_or_same(a->check.cert_file, b->check.cert_file) &&
+		is_unset_or_same(a->check.key_file, b->check.key_file) &&
+		is_unset_or_same(a->cookie_key_file, b->cookie_key_file) &&
 		(!a->check.command_count || a->check.command_count == b->check.command_count);
 
-	for (uint32_t i = 0; is_same && i < a->check.command_count; i++)
-		is_same = is_known(a->check.command[i], b->check.command[i]);
-	for (uint32_t i = 0; is_same && i < a->quic_count; i++)
-		is_same = is_known(a->quic[i].key_file,
-				   i < b->quic_count ? b->quic[i].key_file : NULL);
-	return is_same;
+	for (uint32_t i = 0; is_allowed && i < a->check.command_count; i++)
+		is_allowed = is_unset_or_same(a->check.command[i], b->check.command[i]);
+	for (uint32_t i = 0; is_allowed && i < a->quic_count; i++)
+		is_allowed = is_unset_or_same(a->quic[i].key_file,
+					      i < b->quic_count ? b->quic[i].key_file : NULL);
+	return is_allowed;
 }
 
-static bool names_new_client_file(const struct hf_config *now, const struct hf_config *next)
+static bool adds_client_file(const struct hf_config *current, const struct hf_config *next)
 {
 	for (uint32_t i = 0; i < next->client_file_count; i++) {
 		uint32_t k = 0;
 
-		while (k < now->client_file_count &&
-		       !is_known(next->client_files[i].file, now->client_files[k].file))
+		while (k < current->client_file_count &&
+		       !is_unset_or_same(next->client_files[i].file, current->client_files[k].file))
 			k++;
-		if (k == now->client_file_count)
+		if (k == current->client_file_count)
 			return true;
 	}
 	return false;
 }
 
-const char *hf_staging_judge(const struct hf_config *now, const struct hf_config *next)
+const char *hf_staging_check_allowed(const struct hf_config *current, const struct hf_config *next)
 {
 	static const struct hf_config_pool none;
-	static char why[256];
+	static char reason[256];
 
-	if (now->cluster.insecure)
+	if (current->cluster.insecure)
 		return "with cluster.insecure anybody could apply a file; copy it to each node, "
 		       "and "
 		       "run `lbctl reload`";
-	if (now->announces && !next->announces && !next->bgp.local_as)
+	if (current->announces && !next->announces && !next->bgp.local_as)
 		return "without the section `announce` no packet would reach the VIPs; keep it";
 	/* YAML has ways to begin a section that lib/config/sections.h does not see. */
-	if (!is_known(next->bgp.include, now->bgp.include) ||
-	    !is_known(next->bgp.bird_socket, now->bgp.bird_socket))
+	if (!is_unset_or_same(next->bgp.include, current->bgp.include) ||
+	    !is_unset_or_same(next->bgp.bird_socket, current->bgp.bird_socket))
 		return "the section bgp names a new file; run `lbctl reload` first";
 	for (uint32_t i = 0; i < next->service_file_count; i++)
-		if (i >= now->service_file_count ||
-		    !is_known(next->service_files[i], now->service_files[i]))
+		if (i >= current->service_file_count ||
+		    !is_unset_or_same(next->service_files[i], current->service_files[i]))
 			return "service_files names a new file, which only root on this node may "
 			       "do; "
 			       "edit the file on each node, and run `lbctl reload`";
-	if (names_new_client_file(now, next))
+	if (adds_client_file(current, next))
 		return "a service names a new file of clients, which only root on this node may "
 		       "do; "
 		       "edit the file on each node, and run `lbctl reload`";
 	for (const struct hf_config_pool *p = next->pools; p < next->pools + next->pool_count;
 	     p++) {
-		bool is_harmless = names_no_more(p, &none);
+		bool is_harmless = adds_no_paths(p, &none);
 
-		for (uint32_t i = 0; i < now->pool_count && !is_harmless; i++)
-			is_harmless = names_no_more(p, &now->pools[i]);
+		for (uint32_t i = 0; i < current->pool_count && !is_harmless; i++)
+			is_harmless = adds_no_paths(p, &current->pools[i]);
 		if (is_harmless)
 			continue;
-		snprintf(why, sizeof(why),
+		snprintf(reason, sizeof(reason),
 			 "pool %s names a new command or file, which only root on this node may "
 			 "do; edit the file on each node, and run `lbctl reload`",
 			 p->name);
-		return why;
+		return reason;
 	}
 	return "";
 }
 
 static int swap_files(const struct hf_staging *s)
 {
-	return renameat2(AT_FDCWD, s->next, AT_FDCWD, s->path, RENAME_EXCHANGE);
+	return renameat2(AT_FDCWD, s->next_path, AT_FDCWD, s->path, RENAME_EXCHANGE);
 }
 
 const char *hf_staging_claim(struct hf_staging *s, ProtobufCBinaryData hash)
 {
 	if (s->length && !has_hash(s, hash))
-		return RIVAL;
+		return CONFLICT_ERROR;
 	if (s->state != HF_STAGING_PASSED || !has_hash(s, hash))
 		return "the new file has not passed its trial here";
 	s->state = HF_STAGING_BUSY;
@@ -218,15 +218,15 @@ const char *hf_staging_commit(struct hf_staging *s)
 bool hf_staging_end(struct hf_staging *s, bool is_refused)
 {
 	char copy[PATH_MAX + sizeof(HF_UNLOADED_SUFFIX)];
-	bool is_kept;
+	bool has_saved_edits;
 
 	snprintf(copy, sizeof(copy), "%s" HF_UNLOADED_SUFFIX, s->path);
-	is_kept = !is_refused && s->has_unloaded_edits && rename(s->next, copy) == 0;
+	has_saved_edits = !is_refused && s->has_unloaded_edits && rename(s->next_path, copy) == 0;
 	if (is_refused && s->state == HF_STAGING_SWAPPED)
 		swap_files(s);
 	else
-		unlink(s->next);
+		unlink(s->next_path);
 	hf_sync_directory_of(s->path);
 	s->state = HF_STAGING_OPEN;
-	return is_kept;
+	return has_saved_edits;
 }

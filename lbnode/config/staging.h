@@ -25,24 +25,24 @@ struct hf_staging {
 	struct hf_shared_digest digest; /* of the shared sections that have passed, */
 	struct hf_ms passed_at;		/* and when */
 	bool has_unloaded_edits;	/* FILE has some, which FILE.next lacks */
-	char path[PATH_MAX], next[PATH_MAX + 8];
+	char path[PATH_MAX], next_path[PATH_MAX + 8];
 };
 
 /* Functions that return a text return why they have failed, or "". */
 
-const char *hf_staging_add(struct hf_staging *staging, const Holdfast__Stage *piece);
+const char *hf_staging_add(struct hf_staging *staging, const Holdfast__Stage *chunk);
 
 /* Begins the trial of the text with this hash. The staging is busy until its caller sets `state`.
  */
-const char *hf_staging_begin(struct hf_staging *staging, const char *config_path,
-			     ProtobufCBinaryData hash);
+const char *hf_staging_begin_dry_run(struct hf_staging *staging, const char *config_path,
+				     ProtobufCBinaryData hash);
 
 /* Writes FILE.next and loads it, as hf_config_load() does. `running` is the text in force. It
  * may run in another thread. */
 int hf_staging_load(struct hf_staging *staging, const struct hf_text_digest *running,
 		    const struct hf_config **config, struct hf_config_error *error);
 
-const char *hf_staging_judge(const struct hf_config *now, const struct hf_config *next);
+const char *hf_staging_check_allowed(const struct hf_config *current, const struct hf_config *next);
 
 /* Claims the file that has passed. The staging is busy until hf_staging_end(). */
 const char *hf_staging_claim(struct hf_staging *staging, ProtobufCBinaryData hash);

@@ -185,7 +185,7 @@ static void fill_arrivals(const struct hf_backend_answers_needs *n, const struct
 				       [HF_ARRIVALS_SEEN] = "yes",
 				       [HF_ARRIVALS_NONE] = "no" };
 
-	if (hf_usable_is_out_of_service(u) && hf_changes_misses_node(n->changes))
+	if (hf_usable_is_out_of_service(u) && hf_changes_is_node_missing(n->changes))
 		to->gets_clients = words[hf_passive_ask_arrivals(n->passive, u)];
 }
 

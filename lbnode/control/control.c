@@ -37,7 +37,7 @@ struct hf_control {
 static bool forget_peer(struct hf_control *c, const Holdfast__ForgetPeer *peer,
 			struct hf_connection *to)
 {
-	const struct hf_notice *notice = hf_changes_forget(c->needs.changes, peer->id);
+	const struct hf_notice *notice = hf_changes_forget_node(c->needs.changes, peer->id);
 
 	return hf_keeping_answer_decided(&c->keeping, &notice, notice ? 1 : 0, to);
 }

@@ -120,7 +120,7 @@ static bool may_settings_differ(const struct hf_config *c)
 static void fill_changes(const struct hf_facts_needs *n, Holdfast__NodeFacts *facts)
 {
 	const struct hf_rollout *r = hf_changes_rollout(n->changes);
-	const struct hf_lost_decision *loss = hf_changes_loss(n->changes);
+	const struct hf_lost_decision *loss = hf_changes_lost_decision(n->changes);
 	const struct hf_revision *trial = hf_revisions_find(&r->history, r->journal.unconfirmed);
 	Holdfast__ChangeState *to = facts->changes = HF_NEW(change_state);
 	Holdfast__ChangeRecord record = HOLDFAST__CHANGE_RECORD__INIT;
@@ -169,12 +169,12 @@ static void fill_settings(const struct hf_facts_needs *n, Holdfast__NodeFacts *t
 		may_settings_differ(n->lbnode->config) ? 0 : n->reload->digest.shared.unordered;
 	to->tables = plan->digest;
 	to->services = plan->config->service_count;
-	to->reloaded_ms = hf_now().ms - n->reload->taken.ms;
+	to->reloaded_ms = hf_now().ms - n->reload->applied_at.ms;
 	to->reload_error = (char *)n->reload->error;
 	to->service_faults = n->lbnode->config->learned.fault_count;
 	to->service_fault = (char *)n->lbnode->config->learned.faults[0].text;
 	to->has_just_learned =
-		(n->lbnode->config->service_file_count && is_recent(n->reload->learned)) ||
+		(n->lbnode->config->service_file_count && is_recent(n->reload->files_loaded_at)) ||
 		is_recent(hf_health_last_override_time(n->health));
 	fill_changes(n, to);
 	to->bgp = n->lbnode->config->bgp.local_as != 0;

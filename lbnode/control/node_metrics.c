@@ -408,7 +408,7 @@ static void put_all(void *context, FILE *out)
 {
 	struct hf_node_metrics *m = context;
 	const struct hf_node_metrics_needs *n = &m->needs;
-	uint64_t taken_s_ago = (hf_now().ms - n->reload->taken.ms) / 1000;
+	uint64_t taken_s_ago = (hf_now().ms - n->reload->applied_at.ms) / 1000;
 
 	hf_metric_head(out, "holdfast_lbnode_info", HF_METRIC_GAUGE,
 		       "always 1; its labels name node and version");

@@ -28,21 +28,21 @@ bool hf_stage_answer(const struct hf_reload_answers_needs *n, const Holdfast__St
 	return send_done(to, hf_staging_add(hf_changes_staging(n->changes), piece));
 }
 
-static void answer_change(const struct hf_asker *asker, const struct hf_outcome *outcome)
+static void answer_change(const struct hf_requester *asker, const struct hf_outcome *outcome)
 {
 	Holdfast__Done body = HOLDFAST__DONE__INIT;
 
 	body.error = (char *)outcome->error;
 	if (outcome->error[0])
-		hf_later_answer(&asker->later, HF_ANSWER(DONE, done, &body));
+		hf_later_answer(&asker->deferred, HF_ANSWER(DONE, done, &body));
 	else
 		hf_keeping_answer_done(asker->context, outcome->remark, outcome->warning,
-				       asker->later);
+				       asker->deferred);
 }
 
-static struct hf_asker make_asker(struct hf_keeping *keeping, const struct hf_connection *to)
+static struct hf_requester make_asker(struct hf_keeping *keeping, const struct hf_connection *to)
 {
-	return (struct hf_asker){ answer_change, keeping, hf_connection_later(to) };
+	return (struct hf_requester){ answer_change, keeping, hf_connection_later(to) };
 }
 
 bool hf_reload_answer(const struct hf_reload_answers_needs *n, const Holdfast__Reload *request,
@@ -54,7 +54,7 @@ bool hf_reload_answer(const struct hf_reload_answers_needs *n, const Holdfast__R
 					    .is_canary = request->is_canary && request->confirm_s,
 					    .reaches_others = request->reaches_others,
 					    .is_fetched = request->is_fetched };
-	const struct hf_asker asker = make_asker(n->keeping, to);
+	const struct hf_requester asker = make_asker(n->keeping, to);
 
 	if (request->change > HF_CHANGE_ID_MAX)
 		return false;
@@ -67,7 +67,7 @@ bool hf_reload_answer(const struct hf_reload_answers_needs *n, const Holdfast__R
 bool hf_confirm_answer(const struct hf_reload_answers_needs *n, const Holdfast__Confirm *request,
 		       struct hf_connection *to)
 {
-	const struct hf_asker asker = make_asker(n->keeping, to);
+	const struct hf_requester asker = make_asker(n->keeping, to);
 
 	if (request->change > HF_CHANGE_ID_MAX)
 		return false;
@@ -78,7 +78,7 @@ bool hf_confirm_answer(const struct hf_reload_answers_needs *n, const Holdfast__
 bool hf_rollback_answer(const struct hf_reload_answers_needs *n, const Holdfast__Rollback *request,
 			struct hf_connection *to)
 {
-	const struct hf_asker asker = make_asker(n->keeping, to);
+	const struct hf_requester asker = make_asker(n->keeping, to);
 
 	if (request->change > HF_CHANGE_ID_MAX ||
 	    (request->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_TO &&
@@ -110,7 +110,7 @@ static void read_trial(uv_work_t *work)
 	if (t->config && t->staging)
 		t->digest = hf_text_digest_make(t->config->text, t->config->text_length).shared;
 	if (t->config && t->rollback_file.text)
-		hf_rollback_file_try(&t->rollback_file);
+		hf_rollback_file_dry_run(&t->rollback_file);
 }
 
 /* Returns why the file can't be taken, or "". */
@@ -122,8 +122,8 @@ static const char *judge_trial(const struct trial *t)
 	if (!t->config)
 		return t->error.text;
 	if (t->staging)
-		error = hf_staging_judge(t->needs->lbnode->config, t->config);
-	if (!error[0] && !hf_reload_could_take(t->needs->reload, t->config))
+		error = hf_staging_check_allowed(t->needs->lbnode->config, t->config);
+	if (!error[0] && !hf_reload_validate(t->needs->reload, t->config))
 		error = hf_log_error_since(before);
 	return error[0] ? error : t->rollback_file.error;
 }
@@ -156,7 +156,7 @@ bool hf_trial_answer(const struct hf_reload_answers_needs *n, const Holdfast__Re
 	const char *error = t ? "" : strerror(ENOMEM);
 
 	if (t && request->staged.len)
-		error = hf_staging_begin(staging, n->lbnode->config_path, request->staged);
+		error = hf_staging_begin_dry_run(staging, n->lbnode->config_path, request->staged);
 	if (!t || error[0]) {
 		free(t);
 		return send_done(to, error);

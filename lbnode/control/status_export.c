@@ -84,20 +84,20 @@ static int start_run(struct hf_status_export *e)
 	const struct hf_lbctl_run run = {
 		.instance = e->lbnode->instance,
 		.command = "export-status",
-		.out = memfd_create("status", MFD_CLOEXEC),
-		.err = -1,
-		.is_reader = true,
-		.exited = on_export_ended,
+		.stdout_fd = memfd_create("status", MFD_CLOEXEC),
+		.stderr_fd = -1,
+		.is_unprivileged = true,
+		.exit_cb = on_export_ended,
 		.data = e,
 	};
 	int err;
 
-	if (run.out < 0)
+	if (run.stdout_fd < 0)
 		return -errno;
-	e->output = run.out;
+	e->output = run.stdout_fd;
 	err = hf_lbctl_process_start(&e->lbctl, e->lbnode->loop, &run);
 	if (err)
-		close(run.out);
+		close(run.stdout_fd);
 	return err;
 }
 

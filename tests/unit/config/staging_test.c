@@ -39,9 +39,9 @@ static void only_known_commands_and_files_may_be_named(void **state)
 	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
 		const struct hf_config *next = load(files[i]);
 
-		if (!strstr(hf_staging_judge(now, next), "names a new"))
+		if (!strstr(hf_staging_check_allowed(now, next), "names a new"))
 			fail_msg("not refused: %s", files[i]);
-		assert_string_equal(hf_staging_judge(next, next), "");
+		assert_string_equal(hf_staging_check_allowed(next, next), "");
 		hf_config_free(next);
 	}
 	hf_config_free(now);
