@@ -325,7 +325,7 @@ target_link_libraries(lbnode_config PUBLIC lbnode_own_backend lbnode_config_core
 
 # Past rates, and the busiest clients. Without I/O.
 add_library(lbnode_control_core STATIC
-    control/core/past.c
+    control/core/rate_history.c
     control/core/sampled_packet.c
     control/core/service_verdict.c
     control/core/top_clients.c)
@@ -336,26 +336,26 @@ add_library(lbnode_control STATIC
     control/backend_answers.c
     control/client_filter.c
     control/control.c
-    control/draining.c
+    control/drain_answers.c
     control/explain.c
     control/explain_frame.c
     control/explainer.c
-    control/facts.c
+    control/node_status.c
     control/history_answers.c
     control/keeping.c
-    control/learning.c
-    control/naming.c
+    control/import_connections.c
+    control/display_names.c
     control/node_metrics.c
     control/overrides.c
-    control/past_answers.c
-    control/past_rates.c
-    control/probing.c
+    control/traffic_history_answers.c
+    control/traffic_history.c
+    control/manual_probe.c
     control/reload_answers.c
-    control/sampling.c
+    control/client_sampling.c
     control/scratch.c
     control/service_answers.c
     control/service_probes.c
-    control/source_problems.c
+    control/discovery_problems.c
     control/status_export.c
     control/test_run.c
     control/tracing.c

@@ -137,7 +137,7 @@ static void on_turn(uv_timer_t *timer)
 	if (p->readiness.draining)
 		hf_readiness_idle_time(&p->readiness);
 	hf_vip_probes_turn(&p->vip_probes);
-	hf_past_rates_turn(&p->past, p->dataplane, p->backends, p->forwarding->pools);
+	hf_traffic_history_tick(&p->past, p->dataplane, p->backends, p->forwarding->pools);
 	if (hf_flows_tick(&p->flows))
 		do_slow_work(p);
 }

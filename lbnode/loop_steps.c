@@ -145,10 +145,10 @@ static int start_metrics(struct hf_parts *p)
 		.flows = &p->flows,
 		.settling = p->settling,
 		.interfaces = &p->interfaces,
-		.steady = &p->steadying.election,
+		.l2_election = &p->steadying.election,
 		.reload = &p->reload,
 		.sync = &p->sync.status,
-		.silence = &p->vip_probes.silence,
+		.blackhole = &p->vip_probes.silence,
 		.passive = p->passive,
 		.readiness = &p->readiness,
 	};
@@ -191,14 +191,14 @@ static void stop_service_probes(struct hf_parts *p)
 	hf_service_probes_stop(&p->service_probes);
 }
 
-static struct hf_draining_needs wire_draining(struct hf_parts *p)
+static struct hf_drain_answers_deps wire_draining(struct hf_parts *p)
 {
-	return (struct hf_draining_needs){
+	return (struct hf_drain_answers_deps){
 		.planner = p->planner,
 		.backends = p->backends,
 		.settling = p->settling,
 		.path_probes = p->path_probes,
-		.steady = &p->steadying.election,
+		.l2_election = &p->steadying.election,
 		.sync = &p->sync.status,
 		.lease = &p->lease,
 		.readiness = &p->readiness,
@@ -217,21 +217,21 @@ static struct hf_backend_answers_needs wire_backend_answers(struct hf_parts *p)
 		.flows = &p->flows,
 		.settling = p->settling,
 		.path_probes = p->path_probes,
-		.direct = &p->direct,
+		.direct_monitor = &p->direct,
 		.changes = p->changes,
 		.passive = p->passive,
 	};
 }
 
-static struct hf_facts_needs wire_facts(struct hf_parts *p)
+static struct hf_node_status_deps wire_facts(struct hf_parts *p)
 {
-	return (struct hf_facts_needs){
+	return (struct hf_node_status_deps){
 		.lbnode = &p->lbnode,
 		.planner = p->planner,
 		.health = p->health,
 		.flows = &p->flows,
 		.interfaces = &p->interfaces,
-		.upkeep = &p->upkeep,
+		.reconcile = &p->upkeep,
 		.own_backend = &p->own_backend,
 		.reload = &p->reload,
 		.changes = p->changes,
@@ -241,7 +241,7 @@ static struct hf_facts_needs wire_facts(struct hf_parts *p)
 		.backends = p->backends,
 		.dataplane = p->dataplane,
 		.readiness = &p->readiness,
-		.steady = &p->steadying.election,
+		.l2_election = &p->steadying.election,
 	};
 }
 
@@ -257,13 +257,13 @@ static struct hf_service_answers_needs wire_service_answers(struct hf_parts *p)
 	};
 }
 
-static struct hf_past_answers_needs wire_past_answers(struct hf_parts *p)
+static struct hf_traffic_history_answers_deps wire_past_answers(struct hf_parts *p)
 {
-	return (struct hf_past_answers_needs){
+	return (struct hf_traffic_history_answers_deps){
 		.planner = p->planner,
 		.forwarding = p->forwarding,
 		.backends = p->backends,
-		.past = &p->past,
+		.history = &p->past,
 	};
 }
 
@@ -277,13 +277,13 @@ static struct hf_explain_needs wire_explain(struct hf_parts *p)
 		.dataplane = p->dataplane,
 		.interfaces = &p->interfaces,
 		.sharing = &p->flows.sharing,
-		.steady = &p->steadying.election,
+		.l2_election = &p->steadying.election,
 	};
 }
 
-static struct hf_probing_needs wire_probing(struct hf_parts *p)
+static struct hf_manual_probe_deps wire_probing(struct hf_parts *p)
 {
-	return (struct hf_probing_needs){
+	return (struct hf_manual_probe_deps){
 		.planner = p->planner,
 		.forwarding = p->forwarding,
 		.vip_probes = &p->vip_probes,
@@ -291,9 +291,9 @@ static struct hf_probing_needs wire_probing(struct hf_parts *p)
 	};
 }
 
-static struct hf_learning_needs wire_learning(struct hf_parts *p)
+static struct hf_import_deps wire_learning(struct hf_parts *p)
 {
-	return (struct hf_learning_needs){
+	return (struct hf_import_deps){
 		.lbnode = &p->lbnode,
 		.planner = p->planner,
 		.forwarding = p->forwarding,
@@ -310,16 +310,16 @@ static int start_control(struct hf_parts *p)
 		.planner = p->planner,
 		.forwarding = p->forwarding,
 		.reload = &p->reload,
-		.checking = &p->checks.runner,
+		.check_runner = &p->checks.runner,
 		.changes = p->changes,
-		.draining = wire_draining(p),
+		.drain = wire_draining(p),
 		.backends = wire_backend_answers(p),
-		.facts = wire_facts(p),
+		.node_status = wire_facts(p),
 		.services = wire_service_answers(p),
-		.past = wire_past_answers(p),
+		.traffic_history = wire_past_answers(p),
 		.explain = wire_explain(p),
-		.probing = wire_probing(p),
-		.learning = wire_learning(p),
+		.manual_probe = wire_probing(p),
+		.import = wire_learning(p),
 	};
 
 	hf_control_start(p->control, &needs);

@@ -11,8 +11,8 @@
 #include "lbnode/announce/readiness.h"
 #include "lbnode/config/reload.h"
 #include "lbnode/control/node_metrics.h"
-#include "lbnode/control/past_rates.h"
 #include "lbnode/control/service_probes.h"
+#include "lbnode/control/traffic_history.h"
 #include "lbnode/flows/drain_sync.h"
 #include "lbnode/flows/flows.h"
 #include "lbnode/health/setup.h"
@@ -80,7 +80,7 @@ struct hf_parts {
 
 	/* Operators: */
 	struct hf_control *control;
-	struct hf_past_rates past;
+	struct hf_traffic_history past;
 	struct hf_service_probes service_probes;
 	struct hf_node_metrics metrics;
 };

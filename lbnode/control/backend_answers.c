@@ -17,30 +17,32 @@
 #include "lbnode/plan/planner.h"
 #include "lib/base/time.h"
 
-#define PAGE 100 /* entries: far less than a packet */
+#define PAGE_ENTRIES 100 /* entries: far less than a packet */
 
 /* Storage of a page, too large for a stack. */
 static struct {
-	Holdfast__BackendState states[PAGE], *listed[PAGE], *removed[PAGE];
-	Holdfast__OverrideState overrides[PAGE];
-	Holdfast__CheckVerification verifications[PAGE];
-	char addresses[PAGE][HF_ADDRESS_TEXT];
-	struct hf_cause causes[PAGE], own_causes[PAGE], findings[PAGE];
+	Holdfast__BackendState states[PAGE_ENTRIES], *listed[PAGE_ENTRIES], *removed[PAGE_ENTRIES];
+	Holdfast__OverrideState overrides[PAGE_ENTRIES];
+	Holdfast__CheckVerification verifications[PAGE_ENTRIES];
+	char addresses[PAGE_ENTRIES][HF_ADDRESS_TEXT];
+	struct hf_cause causes[PAGE_ENTRIES], own_causes[PAGE_ENTRIES], findings[PAGE_ENTRIES];
 } page;
 
-static uint32_t seconds_to_next_try(const struct hf_health_target *t, const struct hf_usable *u)
+static uint32_t seconds_to_next_try(const struct hf_health_target *t,
+				    const struct hf_usable *backend)
 {
-	if (u->state != HF_USABLE_DOWN || u->is_half_open)
+	if (backend->state != HF_USABLE_DOWN || backend->is_half_open)
 		return 0;
 	return t->check.next_probe.ms > hf_now().ms
 		       ? (t->check.next_probe.ms - hf_now().ms) / 1000 + 1
 		       : 1;
 }
 
-static Holdfast__CheckVerification *fill_verification(const struct hf_health_target *t, uint32_t at)
+static Holdfast__CheckVerification *fill_verification(const struct hf_health_target *t,
+						      uint32_t row)
 {
 	const struct hf_verification *v = &t->verification;
-	Holdfast__CheckVerification *to = &page.verifications[at];
+	Holdfast__CheckVerification *to = &page.verifications[row];
 
 	holdfast__check_verification__init(to);
 	to->digest = hf_health_check_digest(t);
@@ -57,34 +59,36 @@ static Holdfast__CheckVerification *fill_verification(const struct hf_health_tar
 
 /* Fills in the backend's check, in the page's entry `at`. */
 static void fill_check(const struct hf_health *health, const struct hf_config_pool *pool,
-		       const struct hf_usable *u, const struct hf_evidence *evidence, uint32_t at)
+		       const struct hf_usable *backend, const struct hf_evidence *evidence,
+		       uint32_t row)
 {
-	Holdfast__BackendState *to = &page.states[at];
+	Holdfast__BackendState *to = &page.states[row];
 	const struct hf_health_target *t =
-		hf_health_find_target(health, hf_health_key(pool->name, u->member.identity));
+		hf_health_find_target(health, hf_health_key(pool->name, backend->member.identity));
 	struct hf_stamp stamp = hf_health_stamp(health, hf_now());
 
 	to->checked = t != NULL;
 	to->tunnelled = t && pool->check.through == HF_CONFIG_THROUGH_TUNNEL;
 	if (!t)
 		return;
-	to->verification = fill_verification(t, at);
-	to->awaits_check = hf_usable_awaits_check(u) || t->pending.reason;
-	to->verdict_up = hf_verdict_is_up(&u->verdict);
-	to->verdict_passed = u->verdict.incarnation;
+	to->verification = fill_verification(t, row);
+	to->awaits_check = hf_usable_awaits_check(backend) || t->pending.reason;
+	to->verdict_up = hf_verdict_is_up(&backend->verdict);
+	to->verdict_passed = backend->verdict.incarnation;
 	if (to->verdict_passed)
-		to->verdict_s = hf_stamp_age(hf_verdict_start_time(&u->verdict), stamp).tenths /
-				HF_STAMPS_SECOND;
-	to->cause = (char *)u->verdict.cause;
-	if (!to->verdict_up && !u->has_other_role) {
-		hf_cause_explain(&page.causes[at],
+		to->verdict_s =
+			hf_stamp_age(hf_verdict_start_time(&backend->verdict), stamp).tenths /
+			HF_STAMPS_SECOND;
+	to->cause = (char *)backend->verdict.cause;
+	if (!to->verdict_up && !backend->has_other_role) {
+		hf_cause_explain(&page.causes[row],
 				 t->is_checked_here && !hf_health_is_locally_up(t) ? t->cause
 										   : to->cause,
 				 NULL, pool, evidence);
-		to->cause = page.causes[at].text;
+		to->cause = page.causes[row].text;
 		to->remedy = t->is_checked_here && t->check.state == HF_RISE_FALL_RISING
 				     ? "Wait: its checks pass again."
-				     : page.causes[at].remedy;
+				     : page.causes[row].remedy;
 	}
 	if (!t->is_checked_here)
 		return;
@@ -92,54 +96,55 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 	to->check_passed = t->has_passed && !hf_health_probes_host_only(t);
 	to->check_cause = (char *)t->cause;
 	if (t->check.failures) {
-		hf_cause_explain(&page.own_causes[at], t->cause, NULL, pool, evidence);
-		to->check_cause = page.own_causes[at].text;
+		hf_cause_explain(&page.own_causes[row], t->cause, NULL, pool, evidence);
+		to->check_cause = page.own_causes[row].text;
 		if (!to->remedy[0] && !hf_health_is_locally_up(t))
-			to->remedy = page.own_causes[at].remedy;
+			to->remedy = page.own_causes[row].remedy;
 	}
 	to->failed_checks = t->check.failures;
-	to->dissents = hf_health_disagrees_with_verdict(t, &u->verdict, stamp);
-	to->next_try_s = seconds_to_next_try(t, u);
+	to->dissents = hf_health_disagrees_with_verdict(t, &backend->verdict, stamp);
+	to->next_try_s = seconds_to_next_try(t, backend);
 }
 
 /* Fills in how the backend serves its clients. Not called for pools with `passive: off`. */
-static void fill_answers(const struct hf_flows *f, const struct hf_config_pool *pool, uint16_t id,
-			 const struct hf_evidence *evidence, uint32_t at)
+static void fill_passive_health(const struct hf_flows *f, const struct hf_config_pool *pool,
+				uint16_t id, const struct hf_evidence *evidence, uint32_t row)
 {
-	Holdfast__BackendState *to = &page.states[at];
-	const struct hf_answer_rate *heard = &f->answer_rates.backend[id];
+	Holdfast__BackendState *to = &page.states[row];
+	const struct hf_answer_rate *stats = &f->answer_rates.backend[id];
 	const struct hf_finding finding = hf_finding_make(evidence);
 	const struct hf_service_report *service = hf_report_find(evidence->report, &finding.key);
 
-	to->begun = heard->last_two.begun + heard->last_two.unpinned;
-	to->answered = heard->last_two.answered + hf_answer_rate_estimate(heard, &heard->last_two);
+	to->begun = stats->last_two.begun + stats->last_two.unpinned;
+	to->answered = stats->last_two.answered + hf_answer_rate_estimate(stats, &stats->last_two);
 	to->unanswered = f->sweeper.last.unanswered[id];
 	if (!finding.harm || !to->weight)
 		return;
-	hf_cause_of_finding(&page.findings[at], &finding, pool, evidence);
+	hf_cause_of_finding(&page.findings[row], &finding, pool, evidence);
 	to->mute = finding.harm >= HF_HARM_CERTAIN;
-	to->finding = page.findings[at].text;
+	to->finding = page.findings[row].text;
 	to->finding_s = service ? service->troubled_s : 0;
-	to->remedy = page.findings[at].remedy;
+	to->remedy = page.findings[row].remedy;
 }
 
 /* A backend is shown as down if its penalties cover all services of its pool. */
 static void fill_penalty(const struct hf_backend_answers_needs *n, const struct hf_plan_pool *pool,
-			 const struct hf_usable *u, const struct hf_evidence *evidence, uint32_t at)
+			 const struct hf_usable *backend, const struct hf_evidence *evidence,
+			 uint32_t row)
 {
-	const struct hf_penalty_summary sum = hf_passive_penalties(n->passive, pool, u);
+	const struct hf_penalty_summary sum = hf_passive_penalties(n->passive, pool, backend);
 	const struct hf_stamp stamp = hf_health_stamp(n->health, hf_now());
 	const struct hf_penalty *penalty = sum.example;
-	Holdfast__BackendState *to = &page.states[at];
+	Holdfast__BackendState *to = &page.states[row];
 
 	to->penalty_undone = sum.was_undone;
 	if (!penalty)
 		return;
-	hf_cause_explain(&page.causes[at], hf_penalty_cause(penalty), &penalty->finding,
+	hf_cause_explain(&page.causes[row], hf_penalty_cause(penalty), &penalty->finding,
 			 pool->config, evidence);
 	to->penalties = sum.count;
-	to->cause = page.causes[at].text;
-	to->remedy = page.causes[at].remedy;
+	to->cause = page.causes[row].text;
+	to->remedy = page.causes[row].remedy;
 	to->weight = sum.weight;
 	to->on_trial = penalty->state == HF_PENALTY_ON_TRIAL;
 	to->verdict_passed = true;
@@ -177,99 +182,100 @@ static void fill_traffic(const struct hf_backend_answers_needs *n, uint16_t id,
 }
 
 /* A node that is missed may be cut off, and still send clients to a backend that is out here. */
-static void fill_arrivals(const struct hf_backend_answers_needs *n, const struct hf_usable *u,
-			  Holdfast__BackendState *to)
+static void fill_gets_clients(const struct hf_backend_answers_needs *n,
+			      const struct hf_usable *backend, Holdfast__BackendState *to)
 {
-	static char *const words[] = { [HF_ARRIVALS_UNKNOWN] = "",
-				       [HF_ARRIVALS_ASKED] = "asking",
-				       [HF_ARRIVALS_SEEN] = "yes",
-				       [HF_ARRIVALS_NONE] = "no" };
+	static char *const labels[] = { [HF_ARRIVALS_UNKNOWN] = "",
+					[HF_ARRIVALS_ASKED] = "asking",
+					[HF_ARRIVALS_SEEN] = "yes",
+					[HF_ARRIVALS_NONE] = "no" };
 
-	if (hf_usable_is_out_of_service(u) && hf_changes_is_node_missing(n->changes))
-		to->gets_clients = words[hf_passive_ask_arrivals(n->passive, u)];
+	if (hf_usable_is_out_of_service(backend) && hf_changes_is_node_missing(n->changes))
+		to->gets_clients = labels[hf_passive_ask_arrivals(n->passive, backend)];
 }
 
 /* Fills in the page's entry `at`. */
 static void fill_backend(const struct hf_backend_answers_needs *n, const struct hf_plan_pool *pool,
-			 const struct hf_usable *u, uint32_t at)
+			 const struct hf_usable *backend, uint32_t row)
 {
-	Holdfast__BackendState *to = &page.states[at];
-	uint16_t id = hf_backends_id(n->backends, u->member.identity);
-	const struct hf_evidence evidence = hf_passive_evidence(n->passive, u);
+	Holdfast__BackendState *to = &page.states[row];
+	uint16_t id = hf_backends_id(n->backends, backend->member.identity);
+	const struct hf_evidence evidence = hf_passive_evidence(n->passive, backend);
 
 	holdfast__backend_state__init(to);
 	to->pool = (char *)pool->config->name;
-	to->name = (char *)u->member.name;
-	to->address = (char *)hf_address_format(&u->member.address, page.addresses[at]);
-	to->state = (char *)hf_usable_state_name(u->state);
-	to->weight = u->weight;
-	to->configured_weight = u->member.weight;
+	to->name = (char *)backend->member.name;
+	to->address = (char *)hf_address_format(&backend->member.address, page.addresses[row]);
+	to->state = (char *)hf_usable_state_name(backend->state);
+	to->weight = backend->weight;
+	to->configured_weight = backend->member.weight;
 	to->one_active = pool->config->has_one_active;
-	to->preferred =
-		u->is_preferred && hf_active_is_explicit(hf_health_board(n->health), pool->config);
+	to->preferred = backend->is_preferred &&
+			hf_active_is_explicit(hf_health_board(n->health), pool->config);
 	to->one_primary = pool->config->role == HF_CONFIG_ROLE_PRIMARY;
-	to->other_role = u->has_other_role;
-	to->fallback = u->is_fallback;
-	to->may_fall_back = hf_fallback_can_serve(u);
-	if (u->member.is_removed)
-		to->removed_s = (hf_now().ms - u->member.removal.at.ms) / 1000;
-	to->backup = u->member.is_backup;
-	to->reported_weight = u->reported.value;
-	to->on_trial = u->is_half_open;
+	to->other_role = backend->has_other_role;
+	to->fallback = backend->is_fallback;
+	to->may_fall_back = hf_fallback_can_serve(backend);
+	if (backend->member.is_removed)
+		to->removed_s = (hf_now().ms - backend->member.removal.at.ms) / 1000;
+	to->backup = backend->member.is_backup;
+	to->reported_weight = backend->reported.value;
+	to->on_trial = backend->is_half_open;
 	to->reports = evidence.had_lbhost && hf_home_updater_host(n->settling, id)->list_port &&
 		      !evidence.error;
 	to->pool_state = (char *)hf_pool_state_name(pool->state);
-	to->encapsulation = (char *)hf_config_encapsulation_name(u->member.encapsulation);
-	to->endpoint = u->member.identity;
+	to->encapsulation = (char *)hf_config_encapsulation_name(backend->member.encapsulation);
+	to->endpoint = backend->member.identity;
 	to->off_link = hf_forwarding_is_off_link(n->forwarding, id);
-	to->answers_arp =
-		u->member.encapsulation == HF_CONFIG_DIRECT && n->direct->backend[id].answers_vip;
+	to->answers_arp = backend->member.encapsulation == HF_CONFIG_DIRECT &&
+			  n->direct_monitor->backend[id].answers_vip;
 	fill_traffic(n, id, to);
-	if (u->member.encapsulation == HF_CONFIG_DIRECT)
+	if (backend->member.encapsulation == HF_CONFIG_DIRECT)
 		to->why_pins = "its encapsulation is none";
 	else if (id != HF_NO_BACKEND)
 		to->why_pins = (char *)hf_pools_why_pins(n->forwarding->pools, pool->config, id);
 	if (id != HF_NO_BACKEND && pool->config->settles)
 		to->list_error = (char *)hf_home_updater_list_error(n->settling, id);
 	if (pool->config->passive != HF_CONFIG_PASSIVE_OFF)
-		fill_answers(n->flows, pool->config, id, &evidence, at);
-	fill_check(n->health, pool->config, u, &evidence, at);
-	if (!u->member.is_removed || u->is_fallback)
-		fill_penalty(n, pool, u, &evidence, at);
-	fill_arrivals(n, u, to);
-	if (u->override.action == HF_OVERRIDE_NONE)
+		fill_passive_health(n->flows, pool->config, id, &evidence, row);
+	fill_check(n->health, pool->config, backend, &evidence, row);
+	if (!backend->member.is_removed || backend->is_fallback)
+		fill_penalty(n, pool, backend, &evidence, row);
+	fill_gets_clients(n, backend, to);
+	if (backend->override.action == HF_OVERRIDE_NONE)
 		return;
-	holdfast__override_state__init(&page.overrides[at]);
-	hf_overrides_fill(hf_planner_plan(n->planner), n->health, &u->override,
-			  &page.overrides[at]);
-	to->override = &page.overrides[at];
+	holdfast__override_state__init(&page.overrides[row]);
+	hf_overrides_fill(hf_planner_plan(n->planner), n->health, &backend->override,
+			  &page.overrides[row]);
+	to->override = &page.overrides[row];
 }
 
 /* Adds the pool's backends to the page, from the entry `from` on. *index counts all entries. */
 static void add_pool(const struct hf_backend_answers_needs *n, const struct hf_plan_pool *pool,
-		     uint32_t from, uint32_t *index, Holdfast__Backends *body)
+		     uint32_t start, uint32_t *index, Holdfast__Backends *body)
 {
-	if (*index + hf_plan_total(pool) > from && body->n_backends + body->n_removed < PAGE)
+	if (*index + hf_plan_total(pool) > start &&
+	    body->n_backends + body->n_removed < PAGE_ENTRIES)
 		hf_passive_enter(n->passive, pool);
 	for (uint32_t i = 0; i < hf_plan_total(pool); i++) {
-		const uint32_t at = body->n_backends + body->n_removed;
-		const struct hf_usable *u = &pool->backends[i];
+		const uint32_t row = body->n_backends + body->n_removed;
+		const struct hf_usable *backend = &pool->backends[i];
 
-		if ((*index)++ < from || at == PAGE)
+		if ((*index)++ < start || row == PAGE_ENTRIES)
 			continue;
 		if (i < pool->backend_count)
-			page.listed[body->n_backends++] = &page.states[at];
-		else if (hf_health_needs_removed(n->health, pool->config->name, &u->member,
+			page.listed[body->n_backends++] = &page.states[row];
+		else if (hf_health_needs_removed(n->health, pool->config->name, &backend->member,
 						 hf_now()))
-			page.removed[body->n_removed++] = &page.states[at];
+			page.removed[body->n_removed++] = &page.states[row];
 		else
 			continue;
-		fill_backend(n, pool, u, at);
+		fill_backend(n, pool, backend, row);
 		body->next = *index;
 	}
 }
 
-bool hf_answer_backends(const struct hf_backend_answers_needs *n, uint32_t from,
+bool hf_answer_backends(const struct hf_backend_answers_needs *n, uint32_t start,
 			struct hf_connection *to)
 {
 	Holdfast__Backends body = HOLDFAST__BACKENDS__INIT;
@@ -278,10 +284,10 @@ bool hf_answer_backends(const struct hf_backend_answers_needs *n, uint32_t from,
 	uint32_t index = 0;
 
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
-		add_pool(n, &plan->pools[i], from, &index, &body);
+		add_pool(n, &plan->pools[i], start, &index, &body);
 	body.backends = page.listed;
 	body.removed = page.removed;
-	if (body.n_backends + body.n_removed < PAGE || body.next == index)
+	if (body.n_backends + body.n_removed < PAGE_ENTRIES || body.next == index)
 		body.next = 0;
 	body.probes = counters->probes;
 	body.failures = counters->failures;

@@ -14,13 +14,13 @@ struct hf_backend_answers_needs {
 	const struct hf_flows *flows;
 	const struct hf_home_updater *settling;
 	const struct hf_path_probes *path_probes;
-	const struct hf_direct *direct;
+	const struct hf_direct *direct_monitor;
 	const struct hf_changes *changes;
 	struct hf_passive *passive;
 };
 
 /* A page of backends, beginning with the one of this index. */
-bool hf_answer_backends(const struct hf_backend_answers_needs *needs, uint32_t from,
+bool hf_answer_backends(const struct hf_backend_answers_needs *needs, uint32_t start,
 			struct hf_connection *to);
 
 #endif

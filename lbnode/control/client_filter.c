@@ -7,13 +7,14 @@
 #include "lbnode/plan/core/plan.h"
 #include "lib/net/protocol.h"
 
-static bool is_service_listed(const Holdfast__ClientsAsk *ask, const struct hf_config_service *s)
+static bool is_service_listed(const Holdfast__ClientsAsk *request,
+			      const struct hf_config_service *s)
 {
 	char address[HF_ADDRESS_TEXT], protocol[HF_PROTOCOL_TEXT];
 
 	hf_vips_format(&s->vips, address);
-	for (size_t i = 0; i < ask->n_services; i++) {
-		const Holdfast__ServiceKey *key = ask->services[i];
+	for (size_t i = 0; i < request->n_services; i++) {
+		const Holdfast__ServiceKey *key = request->services[i];
 
 		if (key->port == s->port && strcmp(key->address, address) == 0 &&
 		    strcmp(key->protocol, hf_protocol_format(s->protocol, protocol)) == 0)
@@ -23,17 +24,19 @@ static bool is_service_listed(const Holdfast__ClientsAsk *ask, const struct hf_c
 }
 
 static void select_services(struct hf_client_filter *filter, const struct hf_forwarding *f,
-			    const Holdfast__ClientsAsk *ask)
+			    const Holdfast__ClientsAsk *request)
 {
 	const struct hf_config *config = f->plan->config;
 
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		const struct hf_config_service *s = &config->services[i];
-		const struct hf_service *cell = hf_pools_service_of(f->pools, s);
+		const struct hf_service *entry = hf_pools_service_of(f->pools, s);
 
-		if (!cell || (ask->pool[0] && strcmp(ask->pool, config->pools[s->pool].name) != 0))
+		if (!entry ||
+		    (request->pool[0] && strcmp(request->pool, config->pools[s->pool].name) != 0))
 			continue;
-		filter->has_service[cell->id] = !ask->n_services || is_service_listed(ask, s);
+		filter->has_service[entry->id] =
+			!request->n_services || is_service_listed(request, s);
 	}
 }
 
@@ -53,21 +56,21 @@ static void find_macs(struct hf_filtered_backend *backend, const struct hf_forwa
 }
 
 void hf_client_filter_init(struct hf_client_filter *filter, const struct hf_forwarding *forwarding,
-			   const Holdfast__ClientsAsk *ask)
+			   const Holdfast__ClientsAsk *request)
 {
-	filter->is_for_any_service = !ask->pool[0] && !ask->n_services;
+	filter->is_for_any_service = !request->pool[0] && !request->n_services;
 	if (!filter->is_for_any_service)
-		select_services(filter, forwarding, ask);
-	for (size_t i = 0; i < ask->n_backends && i < HF_CLIENTS_BACKENDS_MAX; i++) {
+		select_services(filter, forwarding, request);
+	for (size_t i = 0; i < request->n_backends && i < HF_CLIENTS_BACKENDS_MAX; i++) {
 		struct hf_filtered_backend *backend = &filter->backends[filter->backend_count++];
 
-		if (hf_address_parse(ask->backends[i], &backend->address) == 0)
+		if (hf_address_parse(request->backends[i], &backend->address) == 0)
 			find_macs(backend, forwarding);
 	}
 }
 
-static bool goes_to(const struct hf_filtered_backend *backend, const struct hf_sample *sample,
-		    const struct hf_sampled_packet *packet)
+static bool is_sent_to(const struct hf_filtered_backend *backend, const struct hf_sample *sample,
+		       const struct hf_sampled_packet *packet)
 {
 	if (packet->tunnel_end.family)
 		return hf_address_equal(&packet->tunnel_end, &backend->address);
@@ -82,7 +85,7 @@ bool hf_client_filter_matches(const struct hf_client_filter *filter, const struc
 	    !(packet->service && filter->has_service[packet->service->id]))
 		return false;
 	for (uint32_t i = 0; i < filter->backend_count; i++)
-		if (goes_to(&filter->backends[i], sample, packet))
+		if (is_sent_to(&filter->backends[i], sample, packet))
 			return true;
 	return !filter->backend_count;
 }

@@ -22,7 +22,7 @@ struct hf_client_filter {
 
 /* Services that this node does not have match nothing. The filter must be zeroed. */
 void hf_client_filter_init(struct hf_client_filter *filter, const struct hf_forwarding *forwarding,
-			   const Holdfast__ClientsAsk *ask);
+			   const Holdfast__ClientsAsk *request);
 
 bool hf_client_filter_matches(const struct hf_client_filter *filter, const struct hf_sample *sample,
 			      const struct hf_sampled_packet *packet);

@@ -5,12 +5,12 @@
 #include <stdlib.h>
 
 #include "lbnode/config/changes.h"
+#include "lbnode/control/client_sampling.h"
 #include "lbnode/control/explainer.h"
 #include "lbnode/control/history_answers.h"
 #include "lbnode/control/keeping.h"
 #include "lbnode/control/overrides.h"
 #include "lbnode/control/reload_answers.h"
-#include "lbnode/control/sampling.h"
 #include "lbnode/control/scratch.h"
 #include "lbnode/control/tracing.h"
 #include "lbnode/control/vip_drains.h"
@@ -26,12 +26,12 @@ struct hf_control {
 	struct hf_control_needs needs;
 	struct hf_reload_answers_needs reloads;
 	struct hf_server *server;
-	struct hf_keeping keeping;
+	struct hf_keeping deferred;
 	struct hf_explainer explainer;
 	struct hf_tap tap;
 	struct hf_tracing tracing;
 	struct hf_sampling sampling;
-	struct hf_probing probing;
+	struct hf_manual_probe manual_probe;
 };
 
 static bool forget_peer(struct hf_control *c, const Holdfast__ForgetPeer *peer,
@@ -39,10 +39,10 @@ static bool forget_peer(struct hf_control *c, const Holdfast__ForgetPeer *peer,
 {
 	const struct hf_notice *notice = hf_changes_forget_node(c->needs.changes, peer->id);
 
-	return hf_keeping_answer_decided(&c->keeping, &notice, notice ? 1 : 0, to);
+	return hf_keeping_answer_decided(&c->deferred, &notice, notice ? 1 : 0, to);
 }
 
-static bool take_command(void *context, struct hf_connection *from, const ProtobufCMessage *any)
+static bool dispatch_command(void *context, struct hf_connection *from, const ProtobufCMessage *any)
 {
 	const Holdfast__ToNode *message = (const Holdfast__ToNode *)any;
 	struct hf_control *c = context;
@@ -51,39 +51,41 @@ static bool take_command(void *context, struct hf_connection *from, const Protob
 	hf_scratch_clear();
 	switch (message->body_case) {
 	case HOLDFAST__TO_NODE__BODY_DRAIN:
-		return hf_answer_drain(&n->draining, message->drain, from);
+		return hf_answer_drain(&n->drain, message->drain, from);
 	case HOLDFAST__TO_NODE__BODY_UNDRAIN:
-		return hf_answer_undrain(&n->draining, message->undrain, from);
+		return hf_answer_undrain(&n->drain, message->undrain, from);
 	case HOLDFAST__TO_NODE__BODY_STATE:
-		return hf_answer_state(&n->draining, from);
+		return hf_answer_state(&n->drain, from);
 	case HOLDFAST__TO_NODE__BODY_OVERRIDE:
-		return hf_overrides_answer_set(hf_planner_plan(n->planner), n->checking,
-					       &c->keeping, message->override, from);
+		return hf_overrides_answer_set(hf_planner_plan(n->planner), n->check_runner,
+					       &c->deferred, message->override, from);
 	case HOLDFAST__TO_NODE__BODY_DECIDE_VIP:
-		return hf_vip_drains_answer(&c->keeping, message->decide_vip, from);
+		return hf_vip_drains_answer(&c->deferred, message->decide_vip, from);
 	case HOLDFAST__TO_NODE__BODY_SPREAD:
-		return hf_keeping_answer_spread(&c->keeping, message->spread, from);
+		return hf_keeping_answer_spread(&c->deferred, message->spread, from);
 	case HOLDFAST__TO_NODE__BODY_FORGET:
 		return forget_peer(c, message->forget, from);
 	case HOLDFAST__TO_NODE__BODY_OVERRIDES:
-		return hf_overrides_answer(hf_planner_plan(n->planner), n->checking->health,
-					   message->overrides->from, from);
+		return hf_overrides_answer_list(hf_planner_plan(n->planner),
+						n->check_runner->health, message->overrides->from,
+						from);
 	case HOLDFAST__TO_NODE__BODY_BACKENDS:
 		return hf_answer_backends(&n->backends, message->backends->from, from);
 	case HOLDFAST__TO_NODE__BODY_FACTS:
-		return hf_facts_answer(&n->facts, from);
+		return hf_answer_node_status(&n->node_status, from);
 	case HOLDFAST__TO_NODE__BODY_SERVICES:
 		return hf_answer_services(&n->services, message->services->from, from);
 	case HOLDFAST__TO_NODE__BODY_WRITTEN:
-		return hf_answer_written(n->changes, n->lbnode->instance, message->written, from);
+		return hf_answer_config_text(n->changes, n->lbnode->instance, message->written,
+					     from);
 	case HOLDFAST__TO_NODE__BODY_HISTORY:
 		return hf_answer_history(n->changes, from);
 	case HOLDFAST__TO_NODE__BODY_LOG:
-		return hf_facts_answer_log(message->log->after, from);
+		return hf_answer_log(message->log->after, from);
 	case HOLDFAST__TO_NODE__BODY_RELOAD:
 		return hf_reload_answer(&c->reloads, message->reload, from);
 	case HOLDFAST__TO_NODE__BODY_TRIAL:
-		return hf_trial_answer(&c->reloads, message->trial, from);
+		return hf_dry_run_answer(&c->reloads, message->trial, from);
 	case HOLDFAST__TO_NODE__BODY_STAGE:
 		return hf_stage_answer(&c->reloads, message->stage, from);
 	case HOLDFAST__TO_NODE__BODY_CONFIRM:
@@ -91,17 +93,17 @@ static bool take_command(void *context, struct hf_connection *from, const Protob
 	case HOLDFAST__TO_NODE__BODY_ROLLBACK:
 		return hf_rollback_answer(&c->reloads, message->rollback, from);
 	case HOLDFAST__TO_NODE__BODY_EXPLAIN:
-		return hf_explain(&n->explain, &c->explainer, message->explain, from);
+		return hf_answer_explain(&n->explain, &c->explainer, message->explain, from);
 	case HOLDFAST__TO_NODE__BODY_TRACE:
 		return hf_tracing_answer(&c->tracing, message->trace, from);
 	case HOLDFAST__TO_NODE__BODY_CLIENTS:
 		return hf_sampling_answer(&c->sampling, message->clients, from);
 	case HOLDFAST__TO_NODE__BODY_PROBE:
-		return hf_probing_answer(&c->probing, message->probe, from);
+		return hf_manual_probe_answer(&c->manual_probe, message->probe, from);
 	case HOLDFAST__TO_NODE__BODY_PAST:
-		return hf_past_answer(&n->past, message->past->from, from);
+		return hf_answer_traffic_history(&n->traffic_history, message->past->from, from);
 	case HOLDFAST__TO_NODE__BODY_LEARN:
-		return hf_learning_answer(&n->learning, message->learn, from);
+		return hf_answer_import(&n->import, message->learn, from);
 	case HOLDFAST__TO_NODE__BODY__NOT_SET:
 	default: /* of a later version */
 		return false;
@@ -110,7 +112,7 @@ static bool take_command(void *context, struct hf_connection *from, const Protob
 
 int hf_control_open(struct hf_control **control, const char *instance)
 {
-	static const struct hf_server_calls calls = { .take = take_command };
+	static const struct hf_server_calls calls = { .take = dispatch_command };
 	struct hf_control *c = *control = calloc(1, sizeof(*c));
 
 	if (!c)
@@ -131,13 +133,13 @@ void hf_control_start(struct hf_control *c, const struct hf_control_needs *needs
 
 	c->needs = *needs;
 	c->reloads = (struct hf_reload_answers_needs){ lbnode, needs->reload, needs->changes,
-						       &c->keeping };
+						       &c->deferred };
 	c->explainer = (struct hf_explainer){ .instance = lbnode->instance,
 					      .live = needs->forwarding->dataplane->bpf,
 					      .loop = lbnode->loop };
-	hf_keeping_start(&c->keeping, lbnode, needs->checking);
+	hf_keeping_start(&c->deferred, lbnode, needs->check_runner);
 	hf_server_start(c->server, lbnode->loop);
-	hf_probing_start(&c->probing, lbnode->loop, &needs->probing);
+	hf_manual_probe_start(&c->manual_probe, lbnode->loop, &needs->manual_probe);
 	c->tap.data_plane = needs->forwarding->dataplane->bpf;
 	hf_tracing_start(&c->tracing, lbnode->loop, needs->forwarding, &c->tap);
 	hf_sampling_start(&c->sampling, lbnode->loop, needs->forwarding, &c->tap);
@@ -145,8 +147,8 @@ void hf_control_start(struct hf_control *c, const struct hf_control_needs *needs
 
 void hf_control_stop(struct hf_control *c)
 {
-	hf_keeping_stop(&c->keeping);
-	hf_probing_stop(&c->probing);
+	hf_keeping_stop(&c->deferred);
+	hf_manual_probe_stop(&c->manual_probe);
 	hf_tracing_stop(&c->tracing);
 	hf_sampling_stop(&c->sampling);
 	hf_explainer_stop(&c->explainer);

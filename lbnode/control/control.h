@@ -8,13 +8,13 @@
 #define HF_LBNODE_CONTROL_H
 
 #include "lbnode/control/backend_answers.h"
-#include "lbnode/control/draining.h"
+#include "lbnode/control/drain_answers.h"
 #include "lbnode/control/explain.h"
-#include "lbnode/control/facts.h"
-#include "lbnode/control/learning.h"
-#include "lbnode/control/past_answers.h"
-#include "lbnode/control/probing.h"
+#include "lbnode/control/import_connections.h"
+#include "lbnode/control/manual_probe.h"
+#include "lbnode/control/node_status.h"
 #include "lbnode/control/service_answers.h"
+#include "lbnode/control/traffic_history_answers.h"
 
 struct hf_control;
 
@@ -23,17 +23,17 @@ struct hf_control_needs {
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
 	const struct hf_reload *reload;
-	struct hf_check_runner *checking;
+	struct hf_check_runner *check_runner;
 	struct hf_changes *changes;
 	/* These are only passed on: */
-	struct hf_draining_needs draining;
+	struct hf_drain_answers_deps drain;
 	struct hf_backend_answers_needs backends;
 	struct hf_service_answers_needs services;
-	struct hf_facts_needs facts;
-	struct hf_past_answers_needs past;
+	struct hf_node_status_deps node_status;
+	struct hf_traffic_history_answers_deps traffic_history;
 	struct hf_explain_needs explain;
-	struct hf_probing_needs probing;
-	struct hf_learning_needs learning;
+	struct hf_manual_probe_deps manual_probe;
+	struct hf_import_deps import;
 };
 
 /* Binds the socket, before rights are dropped. Close *control even if that fails. */

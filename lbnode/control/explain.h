@@ -15,11 +15,11 @@ struct hf_explain_needs {
 	const struct hf_dataplane *dataplane;
 	const struct hf_interfaces *interfaces;
 	const struct hf_sharing *sharing;
-	struct hf_l2_election *steady;
+	struct hf_l2_election *l2_election;
 };
 
 /* Mostly answers later. `needs` must outlive the explainer. */
-bool hf_explain(const struct hf_explain_needs *needs, struct hf_explainer *explainer,
-		const Holdfast__ExplainAsk *ask, struct hf_connection *to);
+bool hf_answer_explain(const struct hf_explain_needs *needs, struct hf_explainer *explainer,
+		       const Holdfast__ExplainAsk *request, struct hf_connection *to);
 
 #endif

@@ -13,30 +13,31 @@
 #include "lbnode/network/core/checksum.h"
 #include "lib/packet/quic_lb.h"
 
-#define TTL	     64
-#define QUIC_SHORT   0x40
-#define OTHER_LENGTH 8			       /* of a packet of another protocol */
-#define TIMESTAMPS   12			       /* with what aligns them: RFC 7323, appendix A */
-#define QUIC_MIN     (1 + HF_QUIC_ID_MAX + 20) /* RFC 9001 section 5.4.2 */
+#define TTL		    64
+#define QUIC_SHORT_HEADER   0x40
+#define OTHER_HEADER_LENGTH 8 /* of a packet of another protocol */
+/* With what aligns them: RFC 7323, appendix A. */
+#define TIMESTAMPS_LENGTH 12
+#define QUIC_MIN_LENGTH	  (1 + HF_QUIC_ID_MAX + 20) /* RFC 9001 section 5.4.2 */
 
-static size_t put_ip(const Holdfast__ExplainAsk *ask, uint8_t *at, size_t length)
+static size_t put_ip(const Holdfast__ExplainAsk *request, uint8_t *at, size_t length)
 {
-	struct iphdr ip = { .version = 4, .ihl = 5, .ttl = TTL, .protocol = ask->protocol };
-	struct ip6_hdr ip6 = { .ip6_hlim = TTL, .ip6_nxt = ask->protocol };
+	struct iphdr ip = { .version = 4, .ihl = 5, .ttl = TTL, .protocol = request->protocol };
+	struct ip6_hdr ip6 = { .ip6_hlim = TTL, .ip6_nxt = request->protocol };
 
-	if (ask->source.len == 4) {
+	if (request->source.len == 4) {
 		ip.tot_len = htons(sizeof(ip) + length);
 		ip.frag_off = htons(IP_DF);
-		memcpy(&ip.saddr, ask->source.data, 4);
-		memcpy(&ip.daddr, ask->destination.data, 4);
+		memcpy(&ip.saddr, request->source.data, 4);
+		memcpy(&ip.daddr, request->destination.data, 4);
 		ip.check = hf_checksum_of(&ip, sizeof(ip));
 		memcpy(at, &ip, sizeof(ip));
 		return sizeof(ip);
 	}
 	ip6.ip6_flow = htonl(6U << 28);
 	ip6.ip6_plen = htons(length);
-	memcpy(&ip6.ip6_src, ask->source.data, 16);
-	memcpy(&ip6.ip6_dst, ask->destination.data, 16);
+	memcpy(&ip6.ip6_src, request->source.data, 16);
+	memcpy(&ip6.ip6_dst, request->destination.data, 16);
 	memcpy(at, &ip6, sizeof(ip6));
 	return sizeof(ip6);
 }
@@ -46,49 +47,56 @@ static void put_timestamps(uint8_t *at, uint32_t echo)
 	const uint8_t head[] = { TCPOPT_NOP, TCPOPT_NOP, TCPOPT_TIMESTAMP, TCPOLEN_TIMESTAMP };
 
 	echo = htonl(echo);
-	memset(at, 0, TIMESTAMPS);
+	memset(at, 0, TIMESTAMPS_LENGTH);
 	memcpy(at, head, sizeof(head));
 	memcpy(at + 8, &echo, sizeof(echo));
 }
 
-size_t hf_explain_frame_make(const Holdfast__ExplainAsk *ask, uint8_t *frame)
+size_t hf_explain_frame_make(const Holdfast__ExplainAsk *request, uint8_t *frame)
 {
-	struct ethhdr ethernet = { .h_proto = htons(ask->source.len == 4 ? ETH_P_IP : ETH_P_IPV6) };
-	struct tcphdr tcp = { .source = htons(ask->source_port),
-			      .dest = htons(ask->destination_port),
-			      .doff = ask->echo ? 5 + TIMESTAMPS / 4 : 5,
-			      .syn = ask->syn,
-			      .ack = !ask->syn,
+	struct ethhdr ethernet = { .h_proto = htons(request->source.len == 4 ? ETH_P_IP
+									     : ETH_P_IPV6) };
+	struct tcphdr tcp = { .source = htons(request->source_port),
+			      .dest = htons(request->destination_port),
+			      .doff = request->echo ? 5 + TIMESTAMPS_LENGTH / 4 : 5,
+			      .syn = request->syn,
+			      .ack = !request->syn,
 			      .window = htons(1024) };
-	struct udphdr udp = { .source = htons(ask->source_port),
-			      .dest = htons(ask->destination_port) };
-	static const uint8_t other[OTHER_LENGTH];
-	bool is_tcp = ask->protocol == IPPROTO_TCP, is_udp = ask->protocol == IPPROTO_UDP;
+	struct udphdr udp = { .source = htons(request->source_port),
+			      .dest = htons(request->destination_port) };
+	static const uint8_t other_header[OTHER_HEADER_LENGTH];
+	bool is_tcp = request->protocol == IPPROTO_TCP, is_udp = request->protocol == IPPROTO_UDP;
 	size_t at = sizeof(ethernet),
-	       data = ask->connection_id.len ? QUIC_MIN
-		      : ask->echo	     ? TIMESTAMPS
-					     : 0,
-	       last = is_tcp   ? sizeof(tcp)
-		      : is_udp ? sizeof(udp)
-			       : sizeof(other);
+	       extra_length = request->connection_id.len ? QUIC_MIN_LENGTH
+			      : request->echo		 ? TIMESTAMPS_LENGTH
+							 : 0,
+	       l4_length = is_tcp   ? sizeof(tcp)
+			   : is_udp ? sizeof(udp)
+				    : sizeof(other_header);
 
-	if ((ask->source.len != 4 && ask->source.len != 16) ||
-	    ask->destination.len != ask->source.len || ask->protocol > UINT8_MAX ||
-	    (ask->connection_id.len && (!is_udp || ask->connection_id.len > HF_QUIC_ID_MAX)) ||
-	    (ask->echo && !is_tcp))
+	if ((request->source.len != 4 && request->source.len != 16) ||
+	    request->destination.len != request->source.len || request->protocol > UINT8_MAX ||
+	    (request->connection_id.len &&
+	     (!is_udp || request->connection_id.len > HF_QUIC_ID_MAX)) ||
+	    (request->echo && !is_tcp))
 		return 0;
 	memcpy(frame, &ethernet, sizeof(ethernet));
-	at += put_ip(ask, frame + at, last + data);
-	udp.len = htons(last + data);
-	memcpy(frame + at, is_tcp ? (const void *)&tcp : is_udp ? (const void *)&udp : other, last);
-	if (ask->echo) {
-		put_timestamps(frame + at + last, ask->echo);
-	} else if (data) {
-		memset(frame + at + last, 0, data);
-		frame[at + last] = QUIC_SHORT;
-		memcpy(frame + at + last + 1, ask->connection_id.data, ask->connection_id.len);
+	at += put_ip(request, frame + at, l4_length + extra_length);
+	udp.len = htons(l4_length + extra_length);
+	memcpy(frame + at,
+	       is_tcp	? (const void *)&tcp
+	       : is_udp ? (const void *)&udp
+			: other_header,
+	       l4_length);
+	if (request->echo) {
+		put_timestamps(frame + at + l4_length, request->echo);
+	} else if (extra_length) {
+		memset(frame + at + l4_length, 0, extra_length);
+		frame[at + l4_length] = QUIC_SHORT_HEADER;
+		memcpy(frame + at + l4_length + 1, request->connection_id.data,
+		       request->connection_id.len);
 	}
-	return at + last + data;
+	return at + l4_length + extra_length;
 }
 
 size_t hf_explain_frame_destination(const uint8_t *frame, size_t length, uint8_t destination[16])

@@ -8,86 +8,86 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define LATE_MS	    30000 /* after this time the process is taken to hang */
-#define WAITING_MAX 8
+#define TIMEOUT_MS  30000 /* after this time the process is taken to hang */
+#define PENDING_MAX 8
 
 /* A packet that the process runs, or will run. */
-struct errand {
+struct pending {
 	void (*done)(void *context, const struct hf_test_run *run);
 	void *context;
 };
 
-struct hf_explaining_process {
+struct hf_explainer_process {
 	struct hf_explainer *explainer;
 	int socket; /* to it */
 	uv_poll_t poll;
-	uv_timer_t timer;		    /* of the oldest errand */
-	int handles;			    /* that are not closed yet */
-	struct errand errands[WAITING_MAX]; /* a ring */
-	uint32_t first, waiting;
+	uv_timer_t timer;		   /* of the oldest errand */
+	int open_handles;		   /* that are not closed yet */
+	struct pending queue[PENDING_MAX]; /* a ring */
+	uint32_t first, pending_count;
 };
 
-static void end_errand(struct hf_explaining_process *process, const struct hf_test_run *run)
+static void complete_run(struct hf_explainer_process *process, const struct hf_test_run *run)
 {
-	const struct errand errand = process->errands[process->first++ % WAITING_MAX];
+	const struct pending pending = process->queue[process->first++ % PENDING_MAX];
 
-	process->waiting--;
-	errand.done(errand.context, run);
+	process->pending_count--;
+	pending.done(pending.context, run);
 }
 
 static void on_explainer_closed(uv_handle_t *handle)
 {
-	struct hf_explaining_process *process = handle->data;
+	struct hf_explainer_process *process = handle->data;
 
-	if (--process->handles)
+	if (--process->open_handles)
 		return;
 	close(process->socket);
 	free(process);
 }
 
-void hf_explainer_stop(struct hf_explainer *x)
+void hf_explainer_stop(struct hf_explainer *explainer)
 {
 	static const struct hf_test_run failed = { .err = -ECANCELED };
-	struct hf_explaining_process *process = x->process;
+	struct hf_explainer_process *process = explainer->process;
 
 	if (!process)
 		return;
-	x->process = NULL;
-	while (process->waiting)
-		end_errand(process, &failed);
+	explainer->process = NULL;
+	while (process->pending_count)
+		complete_run(process, &failed);
 	uv_close((uv_handle_t *)&process->poll, on_explainer_closed);
 	uv_close((uv_handle_t *)&process->timer, on_explainer_closed);
 }
 
-static void on_late(uv_timer_t *timer)
+static void on_timeout(uv_timer_t *timer)
 {
-	struct hf_explaining_process *process = timer->data;
+	struct hf_explainer_process *process = timer->data;
 
 	hf_explainer_stop(process->explainer);
 }
 
-static void on_run(uv_poll_t *poll, int status, int events)
+static void on_result(uv_poll_t *poll, int status, int events)
 {
 	static struct hf_test_run run;
-	struct hf_explaining_process *process = poll->data;
-	ssize_t got = recv(process->socket, &run, sizeof(run), MSG_DONTWAIT);
+	struct hf_explainer_process *process = poll->data;
+	ssize_t length = recv(process->socket, &run, sizeof(run), MSG_DONTWAIT);
 
 	(void)events;
-	if (got < 0 && (errno == EAGAIN || errno == EINTR) && status >= 0)
+	if (length < 0 && (errno == EAGAIN || errno == EINTR) && status >= 0)
 		return;
 	/* The process has ended, as it does when it is not used. */
-	if (got != (ssize_t)sizeof(run) || !process->waiting) {
+	if (length != (ssize_t)sizeof(run) || !process->pending_count) {
 		hf_explainer_stop(process->explainer);
 		return;
 	}
 	uv_timer_stop(&process->timer);
-	if (process->waiting > 1)
-		uv_timer_start(&process->timer, on_late, LATE_MS, 0);
-	end_errand(process, &run);
+	if (process->pending_count > 1)
+		uv_timer_start(&process->timer, on_timeout, TIMEOUT_MS, 0);
+	complete_run(process, &run);
 }
 
 /* Forks twice, so that the process is not lbnode's child, which lbnode would have to wait for. */
-static int fork_twice(const struct hf_explainer *x, const int ends[2])
+static int fork_twice(const struct hf_explainer *explainer, const int sockets[2])
 {
 	static const int signals[] = { SIGTERM, SIGINT, SIGHUP };
 	pid_t child = fork();
@@ -102,63 +102,63 @@ static int fork_twice(const struct hf_explainer *x, const int ends[2])
 	 * handlers would write to pipes that are closed. */
 	for (size_t i = 0; i < sizeof(signals) / sizeof(signals[0]); i++)
 		signal(signals[i], SIG_DFL);
-	dup2(ends[1], STDIN_FILENO);
+	dup2(sockets[1], STDIN_FILENO);
 	close_range(STDERR_FILENO + 1, ~0U, 0);
 	if (fork() == 0)
-		hf_test_run_serve(x->instance, x->live, STDIN_FILENO);
+		hf_test_run_serve(explainer->instance, explainer->live, STDIN_FILENO);
 	_exit(0);
 }
 
 /* Starts a process. Returns lbnode's end of the socket to it, or a negative errno. */
-static int start_process(const struct hf_explainer *x)
+static int start_process(const struct hf_explainer *explainer)
 {
-	int ends[2], err;
+	int sockets[2], err;
 
-	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) < 0)
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, sockets) < 0)
 		return -errno;
-	err = fork_twice(x, ends);
-	close(ends[1]);
+	err = fork_twice(explainer, sockets);
+	close(sockets[1]);
 	if (!err)
-		return ends[0];
-	close(ends[0]);
+		return sockets[0];
+	close(sockets[0]);
 	return err;
 }
 
-static int open_process(struct hf_explainer *x)
+static int open_process(struct hf_explainer *explainer)
 {
-	struct hf_explaining_process *process = calloc(1, sizeof(*process));
-	int socket = process ? start_process(x) : -ENOMEM;
+	struct hf_explainer_process *process = calloc(1, sizeof(*process));
+	int socket = process ? start_process(explainer) : -ENOMEM;
 
 	if (socket < 0) {
 		free(process);
 		return socket;
 	}
-	process->explainer = x;
+	process->explainer = explainer;
 	process->socket = socket;
-	uv_poll_init(x->loop, &process->poll, socket);
-	uv_timer_init(x->loop, &process->timer);
-	process->handles = 2;
+	uv_poll_init(explainer->loop, &process->poll, socket);
+	uv_timer_init(explainer->loop, &process->timer);
+	process->open_handles = 2;
 	process->poll.data = process->timer.data = process;
-	uv_poll_start(&process->poll, UV_READABLE, on_run);
-	x->process = process;
+	uv_poll_start(&process->poll, UV_READABLE, on_result);
+	explainer->process = process;
 	return 0;
 }
 
-int hf_explainer_run(struct hf_explainer *x, const struct hf_test_run *run,
+int hf_explainer_run(struct hf_explainer *explainer, const struct hf_test_run *run,
 		     void (*done)(void *context, const struct hf_test_run *run), void *context)
 {
-	int err = x->process ? 0 : open_process(x);
-	struct hf_explaining_process *process = x->process;
+	int err = explainer->process ? 0 : open_process(explainer);
+	struct hf_explainer_process *process = explainer->process;
 
 	if (err)
 		return err;
-	if (process->waiting == WAITING_MAX)
+	if (process->pending_count == PENDING_MAX)
 		return -EBUSY;
 	if (send(process->socket, run, sizeof(*run), MSG_NOSIGNAL | MSG_DONTWAIT) < 0)
 		return -errno;
-	process->errands[(process->first + process->waiting) % WAITING_MAX] =
-		(struct errand){ done, context };
-	if (!process->waiting++)
-		uv_timer_start(&process->timer, on_late, LATE_MS, 0);
+	process->queue[(process->first + process->pending_count) % PENDING_MAX] =
+		(struct pending){ done, context };
+	if (!process->pending_count++)
+		uv_timer_start(&process->timer, on_timeout, TIMEOUT_MS, 0);
 	return 0;
 }

@@ -12,18 +12,18 @@
 #include "lbnode/bpf/maps/counters.h"
 #include "lbnode/bpf/maps/types.h"
 
-#define HF_TEST_FRAME 2048 /* bytes */
+#define HF_TEST_FRAME_MAX 2048 /* bytes */
 
 struct lb_bpf;
 
 struct hf_test_run {
 	/* In, and out: */
-	uint8_t frame[HF_TEST_FRAME];
+	uint8_t frame[HF_TEST_FRAME_MAX];
 	size_t length;
 	/* In: */
-	uint32_t ifindex; /* of the interface on which it arrives */
-	uint64_t digest;  /* of its flow */
-	uint64_t pin;	  /* the flow's, as the data plane has it; 0: none */
+	uint32_t ifindex;   /* of the interface on which it arrives */
+	uint64_t flow_hash; /* of its flow */
+	uint64_t pin;	    /* the flow's, as the data plane has it; 0: none */
 	/* Out: */
 	int err; /* 0, or a negative errno: it could not be run, and the rest means nothing */
 	uint32_t verdict; /* XDP_PASS and so on */
@@ -41,7 +41,7 @@ struct hf_explainer {
 	const char *instance;
 	const struct lb_bpf *live;
 	uv_loop_t *loop;
-	struct hf_explaining_process *process; /* NULL: it does not run */
+	struct hf_explainer_process *process; /* NULL: it does not run */
 };
 
 /* Runs a packet, and then calls done(context, run) once; run->err tells if it failed. Returns 0, or

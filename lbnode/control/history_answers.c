@@ -89,19 +89,20 @@ static uint8_t *load_text(const struct hf_changes *changes, const char *instance
 	return e ? (uint8_t *)hf_journal_text_load(instance, e->text.bytes, length) : NULL;
 }
 
-bool hf_answer_written(const struct hf_changes *changes, const char *instance,
-		       const Holdfast__WrittenAsk *ask, struct hf_connection *to)
+bool hf_answer_config_text(const struct hf_changes *changes, const char *instance,
+			   const Holdfast__WrittenAsk *request, struct hf_connection *to)
 {
 	Holdfast__Written body = HOLDFAST__WRITTEN__INIT;
 	size_t length = 0;
-	uint8_t *text = load_text(changes, instance, ask->digest, &length);
+	uint8_t *text = load_text(changes, instance, request->digest, &length);
 	bool is_sent;
 
-	if (text && ask->from < length) {
-		body.text.data = text + ask->from;
-		body.text.len = MIN(length - ask->from, TEXT_MAX);
-		body.next = ask->from + body.text.len < length ? ask->from + (uint32_t)body.text.len
-							       : 0;
+	if (text && request->from < length) {
+		body.text.data = text + request->from;
+		body.text.len = MIN(length - request->from, TEXT_MAX);
+		body.next = request->from + body.text.len < length
+				    ? request->from + (uint32_t)body.text.len
+				    : 0;
 	}
 	is_sent = hf_connection_send(to, HF_ANSWER(WRITTEN, written, &body)) == 0;
 	free(text);

@@ -7,7 +7,7 @@
 
 bool hf_answer_history(const struct hf_changes *changes, struct hf_connection *to);
 /* The text is empty if the node has none with the digest that is asked for. */
-bool hf_answer_written(const struct hf_changes *changes, const char *instance,
-		       const Holdfast__WrittenAsk *ask, struct hf_connection *to);
+bool hf_answer_config_text(const struct hf_changes *changes, const char *instance,
+			   const Holdfast__WrittenAsk *request, struct hf_connection *to);
 
 #endif

@@ -7,7 +7,7 @@
 #include "lbnode/announce/core/l2_election.h"
 #include "lbnode/announce/readiness.h"
 #include "lbnode/config/reload.h"
-#include "lbnode/control/source_problems.h"
+#include "lbnode/control/discovery_problems.h"
 #include "lbnode/dataplane/counter_info.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/flows/core/flood.h"
@@ -27,7 +27,7 @@
 #include "lib/daemon/metrics_server.h"
 #include "lib/version.h"
 
-#define DROP "DROP_"
+#define DROP_PREFIX "DROP_"
 
 /* Puts "FLOWS_NEW" as holdfast_flows_new_total. */
 static void put_counter(FILE *out, const struct hf_counter_info *info, uint64_t value)
@@ -40,7 +40,7 @@ static void put_counter(FILE *out, const struct hf_counter_info *info, uint64_t 
 
 static bool is_drop(uint32_t counter)
 {
-	return strncmp(hf_counter_info[counter].name, DROP, strlen(DROP)) == 0;
+	return strncmp(hf_counter_info[counter].name, DROP_PREFIX, strlen(DROP_PREFIX)) == 0;
 }
 
 static void put_drops(const struct hf_dataplane *d, FILE *out)
@@ -54,7 +54,8 @@ static void put_drops(const struct hf_dataplane *d, FILE *out)
 			hf_metric_value(
 				out, "holdfast_dropped_packets_total",
 				hf_dataplane_read_counter(d, i), "reason",
-				hf_counter_name(hf_counter_info[i].name + strlen(DROP), reason),
+				hf_counter_name(hf_counter_info[i].name + strlen(DROP_PREFIX),
+						reason),
 				(char *)NULL);
 }
 
@@ -87,7 +88,7 @@ static void put_flows(const struct hf_flows *f, FILE *out)
 }
 
 /* A backend of the plan. */
-struct subject {
+struct backend_ref {
 	const struct hf_node_metrics_needs *needs;
 	const struct hf_config_pool *pool;
 	const struct hf_usable *backend;
@@ -95,7 +96,7 @@ struct subject {
 };
 
 /* NULL: this node does not check it. */
-static const struct hf_health_target *own_check(const struct subject *s)
+static const struct hf_health_target *find_own_check(const struct backend_ref *s)
 {
 	const struct hf_health_target *t = hf_health_find_target(
 		s->needs->health, hf_health_key(s->pool->name, s->backend->member.identity));
@@ -119,7 +120,7 @@ enum quantity {
 	CHECK_MS
 };
 
-static struct hf_penalty_summary penalties_of(const struct subject *s)
+static struct hf_penalty_summary penalties_of(const struct backend_ref *s)
 {
 	const struct hf_plan *plan = hf_planner_plan(s->needs->planner);
 
@@ -128,11 +129,11 @@ static struct hf_penalty_summary penalties_of(const struct subject *s)
 }
 
 /* A backend's value of a metric; -1: it has none. */
-static int64_t measure_backend(const struct subject *s, enum quantity quantity)
+static int64_t measure_backend(const struct backend_ref *s, enum quantity quantity)
 {
 	const struct hf_node_metrics_needs *n = s->needs;
 	const struct hf_backend_host *host = hf_home_updater_host(n->settling, s->id);
-	const struct hf_answer_rate *heard = &n->flows->answer_rates.backend[s->id];
+	const struct hf_answer_rate *stats = &n->flows->answer_rates.backend[s->id];
 	const struct hf_health_target *t;
 
 	switch (quantity) {
@@ -146,7 +147,7 @@ static int64_t measure_backend(const struct subject *s, enum quantity quantity)
 	case PENALTIES:
 		return penalties_of(s).count ? (int64_t)penalties_of(s).count : -1;
 	case DISSENT:
-		t = own_check(s);
+		t = find_own_check(s);
 		return t ? hf_health_is_locally_up(t) != hf_verdict_is_up(&s->backend->verdict)
 			 : -1;
 	case FLOWS:
@@ -157,16 +158,16 @@ static int64_t measure_backend(const struct subject *s, enum quantity quantity)
 		return n->flows->sweeper.last.unanswered[s->id];
 	case BEGUN:
 		return hf_dataplane_backend_connections(n->dataplane, s->id).begun +
-		       heard->unpinned;
+		       stats->unpinned;
 	case ANSWERED:
 		return hf_dataplane_backend_connections(n->dataplane, s->id).answered +
-		       heard->unpinned_answered;
+		       stats->unpinned_answered;
 	case PACKETS:
 		return hf_dataplane_backend_traffic(n->dataplane, s->id).packets;
 	case BYTES:
 		return hf_dataplane_backend_traffic(n->dataplane, s->id).bytes;
 	case CHECK_MS:
-		t = own_check(s);
+		t = find_own_check(s);
 		return t ? t->probe_duration.ms : -1;
 	}
 	return -1;
@@ -212,7 +213,7 @@ static const struct backend_metric {
 	  "duration of this node's last check of the backend", CHECK_MS },
 };
 
-static void put_backend(FILE *out, const struct backend_metric *m, const struct subject *s)
+static void put_backend(FILE *out, const struct backend_metric *m, const struct backend_ref *s)
 {
 	const int64_t value = measure_backend(s, m->quantity);
 
@@ -239,7 +240,8 @@ static void put_backends(const struct hf_node_metrics_needs *n, const struct bac
 			const struct hf_usable *backend = &pool->backends[j];
 			const uint16_t id = hf_backends_id(n->backends, backend->member.identity);
 
-			put_backend(out, metric, &(struct subject){ n, pool->config, backend, id });
+			put_backend(out, metric,
+				    &(struct backend_ref){ n, pool->config, backend, id });
 		}
 	}
 }
@@ -261,7 +263,7 @@ static void put_interfaces(const struct hf_interfaces *all, FILE *out)
 
 static const struct service_metric {
 	const char *name, *text;
-	size_t at; /* in struct hf_traffic */
+	size_t offset; /* in struct hf_traffic */
 } service_metrics[] = {
 	{ "holdfast_service_packets_total", "packets that the service's backends got",
 	  offsetof(struct hf_traffic, packets) },
@@ -290,21 +292,22 @@ static void put_services(const struct hf_pools *pools, const struct hf_dataplane
 
 		hf_metric_head(out, metric->name, HF_METRIC_COUNTER, metric->text);
 		for (uint32_t s = 0; s < config->service_count; s++) {
-			const struct hf_service *known =
+			const struct hf_service *entry =
 				hf_pools_service_of(pools, &config->services[s]);
 			struct hf_traffic sum;
 
-			if (!known)
+			if (!entry)
 				continue;
-			sum = hf_dataplane_service_traffic(dataplane, known->id);
+			sum = hf_dataplane_service_traffic(dataplane, entry->id);
 			put_service(out, metric->name,
-				    *(const __u64 *)((const char *)&sum + metric->at), config,
+				    *(const __u64 *)((const char *)&sum + metric->offset), config,
 				    &config->services[s]);
 		}
 	}
 }
 
-static void put_reach(const struct hf_silence *silence, const struct hf_config *config, FILE *out)
+static void put_reachability(const struct hf_silence *blackhole, const struct hf_config *config,
+			     FILE *out)
 {
 	static const char name[] = "holdfast_service_reachable";
 
@@ -312,7 +315,7 @@ static void put_reach(const struct hf_silence *silence, const struct hf_config *
 		       "1: routers deliver probes for the service to a node; 0: they don't; "
 		       "missing: unknown");
 	for (uint32_t i = 0; i < config->service_count; i++) {
-		const struct hf_watched *w = hf_silence_find(silence, &config->services[i]);
+		const struct hf_watched *w = hf_silence_find(blackhole, &config->services[i]);
 
 		if (w && (w->reach == HF_REACH_ARRIVES || w->reach == HF_REACH_LOST))
 			put_service(out, name, w->reach == HF_REACH_ARRIVES, config,
@@ -350,15 +353,15 @@ static void put_primaries(const struct hf_plan *plan, FILE *out)
 static void put_discovery(const struct hf_planner *planner, FILE *out)
 {
 	const struct hf_config *c = hf_planner_plan(planner)->config;
-	struct hf_source_problem problem;
+	struct hf_discovery_problem problem;
 
 	hf_metric_head(
 		out, "holdfast_pool_discovery_failing", HF_METRIC_GAUGE,
 		"1: the pool's file, feed or DNS name fails, so its backends may be outdated");
 	for (const struct hf_config_pool *pool = c->pools; pool < c->pools + c->pool_count; pool++)
 		hf_metric_value(out, "holdfast_pool_discovery_failing",
-				hf_source_problem_find(planner, pool - c->pools, &problem), "pool",
-				pool->name, (char *)NULL);
+				hf_discovery_problem_find(planner, pool - c->pools, &problem),
+				"pool", pool->name, (char *)NULL);
 }
 
 static void put_health(const struct hf_health_counters *c, uint64_t plans, FILE *out)
@@ -375,7 +378,7 @@ static void put_health(const struct hf_health_counters *c, uint64_t plans, FILE 
 		  "changes of the tables that were applied", plans);
 }
 
-static void put_held(const struct hf_l2_election *s, FILE *out)
+static void put_held_addresses(const struct hf_l2_election *s, FILE *out)
 {
 	char text[HF_ADDRESS_TEXT];
 
@@ -408,7 +411,7 @@ static void put_all(void *context, FILE *out)
 {
 	struct hf_node_metrics *m = context;
 	const struct hf_node_metrics_needs *n = &m->needs;
-	uint64_t taken_s_ago = (hf_now().ms - n->reload->applied_at.ms) / 1000;
+	uint64_t config_age_s = (hf_now().ms - n->reload->applied_at.ms) / 1000;
 
 	hf_metric_head(out, "holdfast_lbnode_info", HF_METRIC_GAUGE,
 		       "always 1; its labels name node and version");
@@ -418,7 +421,7 @@ static void put_all(void *context, FILE *out)
 	hf_metric_head(out, "holdfast_config_taken_timestamp_seconds", HF_METRIC_GAUGE,
 		       "when the current configuration was loaded, since 1970");
 	hf_metric_seconds(out, "holdfast_config_taken_timestamp_seconds",
-			  (double)(time(NULL) - taken_s_ago), (char *)NULL);
+			  (double)(time(NULL) - config_age_s), (char *)NULL);
 	hf_metric(out, "holdfast_lbnode_draining", HF_METRIC_GAUGE,
 		  "1: this node is drained (`lbctl drain node`)", n->readiness->draining);
 	hf_metric(out, "holdfast_lbnode_sharing", HF_METRIC_GAUGE, "1: connected to syncd",
@@ -429,12 +432,12 @@ static void put_all(void *context, FILE *out)
 	hf_metric(out, "holdfast_unresolved_next_hops", HF_METRIC_GAUGE,
 		  "next hops in use whose neighbour does not answer",
 		  hf_nexthops_unresolved(&n->forwarding->nexthops));
-	put_held(n->steady, out);
+	put_held_addresses(n->l2_election, out);
 	put_interfaces(n->interfaces, out);
 	put_flows(n->flows, out);
 	put_counters(n->dataplane, out);
 	put_services(n->forwarding->pools, n->dataplane, hf_planner_plan(n->planner)->config, out);
-	put_reach(n->silence, hf_planner_plan(n->planner)->config, out);
+	put_reachability(n->blackhole, hf_planner_plan(n->planner)->config, out);
 	put_pools(hf_planner_plan(n->planner), out);
 	put_primaries(hf_planner_plan(n->planner), out);
 	put_discovery(n->planner, out);

@@ -17,10 +17,10 @@ struct hf_node_metrics_needs {
 	const struct hf_flows *flows;
 	const struct hf_home_updater *settling;
 	const struct hf_interfaces *interfaces;
-	const struct hf_l2_election *steady;
+	const struct hf_l2_election *l2_election;
 	const struct hf_reload *reload;
 	const struct hf_sync_status *sync;
-	struct hf_silence *silence;
+	struct hf_silence *blackhole;
 	struct hf_passive *passive;
 	struct hf_readiness *readiness;
 };

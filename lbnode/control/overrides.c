@@ -15,21 +15,21 @@
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 
-#define PAGE	      100 /* entries: far less than a packet */
+#define PAGE_ENTRIES  100 /* entries: far less than a packet */
 #define DISPLACED_MAX 8
 
 /* What a request has done. */
-struct decided {
+struct effect {
 	const struct hf_notice *notice[HF_DECIDED_MAX]; /* valid until the board changes */
 	uint32_t count;
 	struct hf_override displaced[DISPLACED_MAX];
 	uint32_t displaced_count;
 };
 
-static void add_decided(struct decided *d, const struct hf_notice *notice)
+static void add_entry(struct effect *effect, const struct hf_notice *notice)
 {
-	if (notice && d->count < HF_DECIDED_MAX)
-		d->notice[d->count++] = notice;
+	if (notice && effect->count < HF_DECIDED_MAX)
+		effect->notice[effect->count++] = notice;
 }
 
 /* Returns the pool's backend that the target names, or NULL. "+/web1" stands for web1 in any pool.
@@ -53,9 +53,10 @@ static bool has_target(const struct hf_plan *plan, const char *target, bool may_
 	if (hf_hold_node_of(target))
 		return true;
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
-		const struct hf_usable *u = find_in_pool(&plan->pools[i], target);
+		const struct hf_usable *backend = find_in_pool(&plan->pools[i], target);
 
-		if (u && (may_be_removed || !u->member.is_removed || u->is_fallback))
+		if (backend &&
+		    (may_be_removed || !backend->member.is_removed || backend->is_fallback))
 			return true;
 	}
 	return false;
@@ -66,7 +67,7 @@ static bool is_target_known(const struct hf_plan *plan, const char *target)
 	return has_target(plan, target, false);
 }
 
-static bool find_action(const char *name, enum hf_override_action *action)
+static bool parse_action(const char *name, enum hf_override_action *action)
 {
 	for (int i = HF_OVERRIDE_NONE; i <= HF_OVERRIDE_WEIGHT; i++) {
 		*action = (enum hf_override_action)i;
@@ -77,83 +78,83 @@ static bool find_action(const char *name, enum hf_override_action *action)
 }
 
 /* Returns why the backend can't become the active one of its pools; NULL: it does. */
-static const char *activate(const struct hf_plan *plan, struct hf_health *health,
-			    const Holdfast__OverrideSet *set, struct decided *decided)
+static const char *activate_backend(const struct hf_plan *plan, struct hf_health *health,
+				    const Holdfast__OverrideSet *request, struct effect *effect)
 {
 	const char *error =
 		"no pool with `active: one` has this backend; `lbctl backends` lists them";
 
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
 		const struct hf_plan_pool *pool = &plan->pools[i];
-		const struct hf_usable *u = find_in_pool(pool, set->target);
+		const struct hf_usable *backend = find_in_pool(pool, request->target);
 		struct hf_override latest; /* the plan follows it a moment later */
 
-		if (!u || !pool->config->has_one_active)
+		if (!backend || !pool->config->has_one_active)
 			continue;
-		latest = hf_health_find_override(health, pool->config->name, &u->member);
-		if (!hf_usable_is_up(u) || hf_override_is_drain_or_disable(&latest))
+		latest = hf_health_find_override(health, pool->config->name, &backend->member);
+		if (!hf_usable_is_up(backend) || hf_override_is_drain_or_disable(&latest))
 			return "it is not up; `lbctl backends` says why";
-		hf_health_set_preferred(health, pool->config->name, &u->member, hf_now());
-		add_decided(decided,
-			    hf_active_notice_of(hf_health_board(health), pool->config->name));
-		hf_notice("backend %s of pool %s is preferred, by %.120s%s%.120s", u->member.name,
-			  pool->config->name, set->author, set->reason[0] ? ": " : "", set->reason);
+		hf_health_set_preferred(health, pool->config->name, &backend->member, hf_now());
+		add_entry(effect, hf_active_notice_of(hf_health_board(health), pool->config->name));
+		hf_notice("backend %s of pool %s is preferred, by %.120s%s%.120s",
+			  backend->member.name, pool->config->name, request->author,
+			  request->reason[0] ? ": " : "", request->reason);
 		error = NULL;
 	}
 	return error;
 }
 
-static void add_displaced(struct decided *d, const struct hf_health *health, const char *target,
+static void add_displaced(struct effect *effect, const struct hf_health *health, const char *target,
 			  const char *hold)
 {
 	const struct hf_notice *notice = hf_hold_notice_of(hf_health_board(health), target, hold);
 	struct hf_override_parts parts;
 
-	if (notice && d->displaced_count < DISPLACED_MAX &&
+	if (notice && effect->displaced_count < DISPLACED_MAX &&
 	    hf_override_decode_parts(notice, &parts) &&
 	    hf_override_is_in_force(&parts.decision, hf_health_stamp(health, hf_now())))
-		d->displaced[d->displaced_count++] = parts.decision;
+		effect->displaced[effect->displaced_count++] = parts.decision;
 }
 
 /* An override for one pool, and one for all pools, do not replace each other. But only the newer
  * one counts. */
-static void find_displaced(struct decided *d, const struct hf_plan *plan,
+static void find_displaced(struct effect *effect, const struct hf_plan *plan,
 			   const struct hf_health *health, const struct hf_override *o)
 {
 	const char *backend = strchr(o->target, '/');
 
-	add_displaced(d, health, o->target, o->hold);
+	add_displaced(effect, health, o->target, o->hold);
 	if (o->hold[0] || o->action == HF_OVERRIDE_NONE)
 		return;
 	if (o->target[0] != '+')
-		add_displaced(d, health, HF_FORMAT("+%s", backend), "");
+		add_displaced(effect, health, HF_FORMAT("+%s", backend), "");
 	for (uint32_t i = 0; o->target[0] == '+' && i < plan->config->pool_count; i++)
-		add_displaced(d, health, HF_FORMAT("%s%s", plan->config->pools[i].name, backend),
-			      "");
+		add_displaced(effect, health,
+			      HF_FORMAT("%s%s", plan->config->pools[i].name, backend), "");
 }
 
 /* Returns why the request is not valid; NULL: `o` has it. */
-static const char *parse_override(const Holdfast__OverrideSet *set, struct hf_stamp stamp,
+static const char *parse_override(const Holdfast__OverrideSet *request, struct hf_stamp stamp,
 				  struct hf_override *o)
 {
-	*o = (struct hf_override){ .weight = set->weight, .is_forced = set->is_forced };
-	if (!find_action(set->action, &o->action))
+	*o = (struct hf_override){ .weight = request->weight, .is_forced = request->is_forced };
+	if (!parse_action(request->action, &o->action))
 		return "the action must be drain, disable, weight or none";
-	if (!hf_override_text_is_valid(set->author))
+	if (!hf_override_text_is_valid(request->author))
 		return "the author must be printable UTF-8 of at most 120 bytes";
-	if (!hf_override_text_is_valid(set->reason))
+	if (!hf_override_text_is_valid(request->reason))
 		return "the reason must be printable UTF-8 of at most 120 bytes";
-	if (set->hold[0] && !hf_hold_name_is_valid(set->hold))
+	if (request->hold[0] && !hf_hold_name_is_valid(request->hold))
 		return "the name of the hold is not valid";
-	if (set->seconds > HF_OVERRIDE_SECONDS_MAX)
+	if (request->seconds > HF_OVERRIDE_SECONDS_MAX)
 		return "it can last 31536000 seconds (a year) at most; for longer, change the "
 		       "configuration";
-	if (set->seconds && o->action != HF_OVERRIDE_NONE)
-		o->expires.tenths = stamp.tenths + set->seconds * HF_STAMPS_SECOND;
-	snprintf(o->target, sizeof(o->target), "%s", set->target);
-	snprintf(o->hold, sizeof(o->hold), "%s", set->hold);
-	snprintf(o->author, sizeof(o->author), "%s", set->author);
-	snprintf(o->reason, sizeof(o->reason), "%s", set->reason);
+	if (request->seconds && o->action != HF_OVERRIDE_NONE)
+		o->expires.tenths = stamp.tenths + request->seconds * HF_STAMPS_SECOND;
+	snprintf(o->target, sizeof(o->target), "%s", request->target);
+	snprintf(o->hold, sizeof(o->hold), "%s", request->hold);
+	snprintf(o->author, sizeof(o->author), "%s", request->author);
+	snprintf(o->reason, sizeof(o->reason), "%s", request->reason);
 	return NULL;
 }
 
@@ -167,15 +168,15 @@ static void log_override(const struct hf_override *o)
 
 /* Returns why a request about a target that no pool has is refused; NULL: it is not. Ending a hold
  * twice is no error, but a misspelt or former name must not look like success. */
-static const char *refuse_unknown(const struct hf_health *health, const struct hf_override *o)
+static const char *check_unknown_target(const struct hf_health *health, const struct hf_override *o)
 {
 	const struct hf_notice *notice =
 		hf_hold_notice_of(hf_health_board(health), o->target, o->hold);
-	struct hf_override present;
+	struct hf_override existing;
 
 	if (o->action != HF_OVERRIDE_NONE || (o->hold[0] && !notice))
 		return "there is no such backend; `lbctl backends` lists them";
-	if (o->hold[0] && hf_override_decode(notice, &present) && present.is_moved)
+	if (o->hold[0] && hf_override_decode(notice, &existing) && existing.is_moved)
 		return "an edit has renamed it, and its holds with it; `lbctl overrides` lists "
 		       "them";
 	return NULL;
@@ -183,18 +184,18 @@ static const char *refuse_unknown(const struct hf_health *health, const struct h
 
 /* Returns why the override is refused; NULL: it is set. */
 static const char *set_override(const struct hf_plan *plan, struct hf_health *health,
-				const Holdfast__OverrideSet *set, struct decided *decided)
+				const Holdfast__OverrideSet *request, struct effect *effect)
 {
 	struct hf_override o;
-	const char *error = parse_override(set, hf_health_stamp(health, hf_now()), &o);
+	const char *error = parse_override(request, hf_health_stamp(health, hf_now()), &o);
 	int err;
 
-	if (!error && !set->is_known_elsewhere &&
+	if (!error && !request->is_known_elsewhere &&
 	    !has_target(plan, o.target, o.action != HF_OVERRIDE_NONE))
-		error = refuse_unknown(health, &o);
+		error = check_unknown_target(health, &o);
 	if (error)
 		return error;
-	find_displaced(decided, plan, health, &o);
+	find_displaced(effect, plan, health, &o);
 	err = hf_health_set_override(health, &o, hf_now());
 	if (err == -EINVAL)
 		return "weights are 1 to 65535";
@@ -202,20 +203,20 @@ static const char *set_override(const struct hf_plan *plan, struct hf_health *he
 		return "the cluster has no room for more notices; `lbctl overrides` lists "
 		       "overrides that you can end";
 	log_override(&o);
-	add_decided(decided, hf_hold_notice_of(hf_health_board(health), o.target, o.hold));
+	add_entry(effect, hf_hold_notice_of(hf_health_board(health), o.target, o.hold));
 	return NULL;
 }
 
 /* Returns why the request is refused; NULL: it is done. */
-static const char *decide(const struct hf_plan *plan, struct hf_health *health,
-			  const Holdfast__OverrideSet *set, struct decided *decided)
+static const char *execute_request(const struct hf_plan *plan, struct hf_health *health,
+				   const Holdfast__OverrideSet *request, struct effect *effect)
 {
-	if (!hf_override_target_is_valid(set->target) &&
-	    !(set->hold[0] && hf_hold_node_of(set->target)))
+	if (!hf_override_target_is_valid(request->target) &&
+	    !(request->hold[0] && hf_hold_node_of(request->target)))
 		return "the backend must be named POOL/BACKEND, or +/BACKEND for all pools";
-	if (strcmp(set->action, "activate") == 0)
-		return activate(plan, health, set, decided);
-	return set_override(plan, health, set, decided);
+	if (strcmp(request->action, "activate") == 0)
+		return activate_backend(plan, health, request, effect);
+	return set_override(plan, health, request, effect);
 }
 
 void hf_overrides_fill(const struct hf_plan *plan, const struct hf_health *health,
@@ -237,20 +238,20 @@ void hf_overrides_fill(const struct hf_plan *plan, const struct hf_health *healt
 	to->unknown = !is_target_known(plan, o->target);
 }
 
-bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner *checking,
-			     struct hf_keeping *keeping, const Holdfast__OverrideSet *set,
+bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner *check_runner,
+			     struct hf_keeping *replies, const Holdfast__OverrideSet *request,
 			     struct hf_connection *to)
 {
 	Holdfast__Result body = HOLDFAST__RESULT__INIT;
-	struct decided decided = { .count = 0 };
-	const char *error = decide(plan, checking->health, set, &decided);
+	struct effect effect = { .count = 0 };
+	const char *error = execute_request(plan, check_runner->health, request, &effect);
 
-	hf_check_runner_reschedule(checking);
-	for (uint32_t i = 0; !error && i < decided.displaced_count; i++)
-		hf_overrides_fill(plan, checking->health, &decided.displaced[i],
+	hf_check_runner_reschedule(check_runner);
+	for (uint32_t i = 0; !error && i < effect.displaced_count; i++)
+		hf_overrides_fill(plan, check_runner->health, &effect.displaced[i],
 				  HF_APPEND(&body, displaced, HF_NEW(override_state)));
 	if (!error)
-		return hf_keeping_answer_result(keeping, body, decided.notice, decided.count, to);
+		return hf_keeping_answer_result(replies, body, effect.notice, effect.count, to);
 	body.error = (char *)error;
 	return hf_connection_send(to, HF_ANSWER(RESULT, result, &body)) == 0;
 }
@@ -261,20 +262,20 @@ static bool is_listed(const struct hf_plan *plan, const struct hf_override *o)
 	return o->action != HF_OVERRIDE_NONE && (!o->is_moved || is_target_known(plan, o->target));
 }
 
-bool hf_overrides_answer(const struct hf_plan *plan, const struct hf_health *health, uint32_t from,
-			 struct hf_connection *to)
+bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_health *health,
+			      uint32_t start, struct hf_connection *to)
 {
 	Holdfast__Overrides body = HOLDFAST__OVERRIDES__INIT;
-	struct hf_override overrides[PAGE], *o = overrides;
+	struct hf_override overrides[PAGE_ENTRIES], *o = overrides;
 	const struct hf_notice *notice;
 	uint32_t index = 0;
 	uint64_t cursor = 0;
 
-	while (body.n_overrides < PAGE &&
+	while (body.n_overrides < PAGE_ENTRIES &&
 	       (notice = hf_board_next(hf_health_board(health), &cursor)))
-		if (hf_override_decode(notice, o) && is_listed(plan, o) && index++ >= from)
+		if (hf_override_decode(notice, o) && is_listed(plan, o) && index++ >= start)
 			hf_overrides_fill(plan, health, o++,
 					  HF_APPEND(&body, overrides, HF_NEW(override_state)));
-	body.next = body.n_overrides == PAGE ? from + PAGE : 0;
+	body.next = body.n_overrides == PAGE_ENTRIES ? start + PAGE_ENTRIES : 0;
 	return hf_connection_send(to, HF_ANSWER(OVERRIDES, overrides, &body)) == 0;
 }

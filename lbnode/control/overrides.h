@@ -14,12 +14,12 @@ struct hf_keeping;
 struct hf_plan;
 
 /* Sets one. The answer says why it was refused, or comes when it is on disk. */
-bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner *checking,
-			     struct hf_keeping *keeping, const Holdfast__OverrideSet *set,
+bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner *check_runner,
+			     struct hf_keeping *replies, const Holdfast__OverrideSet *request,
 			     struct hf_connection *to);
 /* A page of those in force, beginning with the one of this index. */
-bool hf_overrides_answer(const struct hf_plan *plan, const struct hf_health *health, uint32_t from,
-			 struct hf_connection *to);
+bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_health *health,
+			      uint32_t start, struct hf_connection *to);
 
 /* Describes an override, whose texts must live as long as the message. */
 void hf_overrides_fill(const struct hf_plan *plan, const struct hf_health *health,

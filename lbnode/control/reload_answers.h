@@ -10,16 +10,16 @@ struct hf_reload_answers_needs {
 	const struct hf_lbnode *lbnode;
 	const struct hf_reload *reload;
 	struct hf_changes *changes;
-	struct hf_keeping *keeping;
+	struct hf_keeping *replies;
 };
 
-bool hf_stage_answer(const struct hf_reload_answers_needs *needs, const Holdfast__Stage *piece,
+bool hf_stage_answer(const struct hf_reload_answers_needs *needs, const Holdfast__Stage *chunk,
 		     struct hf_connection *to);
 
 /* Answers whether the configuration file, as it stands now or as staged, could be taken. Nothing
  * changes. `needs` must outlive the event loop. */
-bool hf_trial_answer(const struct hf_reload_answers_needs *needs, const Holdfast__Reload *request,
-		     struct hf_connection *to);
+bool hf_dry_run_answer(const struct hf_reload_answers_needs *needs, const Holdfast__Reload *request,
+		       struct hf_connection *to);
 
 bool hf_reload_answer(const struct hf_reload_answers_needs *needs, const Holdfast__Reload *request,
 		      struct hf_connection *to);

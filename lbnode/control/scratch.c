@@ -4,20 +4,20 @@
 #include <stdlib.h>
 #include <string.h>
 
-static uint64_t words[1 << 18]; /* 2 MB: several times what the largest page takes */
-static size_t used;
+static uint64_t arena[1 << 18]; /* 2 MB: several times what the largest page takes */
+static size_t used_words;
 
 void hf_scratch_clear(void)
 {
-	used = 0;
+	used_words = 0;
 }
 
 void *hf_scratch(size_t size)
 {
-	void *start = words + used;
+	void *start = arena + used_words;
 
-	used += (size + sizeof(words[0]) - 1) / sizeof(words[0]);
-	if (used > sizeof(words) / sizeof(words[0]))
+	used_words += (size + sizeof(arena[0]) - 1) / sizeof(arena[0]);
+	if (used_words > sizeof(arena) / sizeof(arena[0]))
 		abort();
 	return start;
 }

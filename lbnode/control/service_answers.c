@@ -10,51 +10,53 @@
 #include "lbnode/reach/vip_probes.h"
 #include "lib/base/time.h"
 
-#define PAGE 100 /* entries: far less than a packet */
+#define PAGE_ENTRIES 100 /* entries: far less than a packet */
 
-static void fill_arrivals(const struct hf_arrival *a, Holdfast__ServiceState *to)
+static void fill_arrivals(const struct hf_arrival *arrival, Holdfast__ServiceState *to)
 {
-	to->quiet_ms = a->last_packet_at.ms ? hf_now().ms - a->last_packet_at.ms : 0;
-	to->packets_before = a->last_busy.packets;
-	to->has_answered = hf_arrivals_has_answered(a);
-	to->begun_before = a->last_busy.connections.begun;
-	to->ended_before = a->last_busy.connections.ended;
-	to->busy_ms = a->last_busy.packets ? a->last_packet_at.ms - a->busy_since.ms : 0;
-	to->flows_lately = a->last_two.flows;
-	to->answered = a->last_two.connections.answered;
-	to->silent = a->unanswered;
-	to->silent_ms = a->unanswered ? hf_now().ms - a->unanswered_since.ms : 0;
+	to->quiet_ms = arrival->last_packet_at.ms ? hf_now().ms - arrival->last_packet_at.ms : 0;
+	to->packets_before = arrival->last_busy.packets;
+	to->has_answered = hf_arrivals_has_answered(arrival);
+	to->begun_before = arrival->last_busy.connections.begun;
+	to->ended_before = arrival->last_busy.connections.ended;
+	to->busy_ms = arrival->last_busy.packets
+			      ? arrival->last_packet_at.ms - arrival->busy_since.ms
+			      : 0;
+	to->flows_lately = arrival->last_two.flows;
+	to->answered = arrival->last_two.connections.answered;
+	to->silent = arrival->unanswered;
+	to->silent_ms = arrival->unanswered ? hf_now().ms - arrival->unanswered_since.ms : 0;
 }
 
 static void fill_probes(struct hf_vip_probes *probes, const struct hf_config_service *service,
 			Holdfast__ServiceState *to)
 {
-	const struct hf_watched *w = hf_silence_find(&probes->silence, service);
+	const struct hf_watched *watched = hf_silence_find(&probes->silence, service);
 	const struct hf_route *worst;
 
-	if (!w)
+	if (!watched)
 		return;
-	worst = hf_vip_probes_worst_router(probes, w, &to->router_missed);
+	worst = hf_vip_probes_worst_router(probes, watched, &to->router_missed);
 	if (worst)
 		to->worst_router = HF_TEXT_BY(hf_address_format, &worst->via);
-	to->probes = (char *)hf_reach_name(w->reach);
-	to->probes_arrived = w->arrived;
-	to->why_unknown = (char *)w->why_unknown;
-	to->passed_over = hf_probe_share_missed(&w->share);
-	to->lost_ms = w->reach >= HF_REACH_LOST ? hf_now().ms - w->lost_at.ms : 0;
+	to->probes = (char *)hf_reach_name(watched->reach);
+	to->probes_arrived = watched->arrived;
+	to->why_unknown = (char *)watched->why_unknown;
+	to->passed_over = hf_probe_share_missed(&watched->share);
+	to->lost_ms = watched->reach >= HF_REACH_LOST ? hf_now().ms - watched->lost_at.ms : 0;
 }
 
 static void fill_service_traffic(const struct hf_service_answers_needs *n,
 				 const struct hf_config_service *service,
 				 Holdfast__ServiceState *to)
 {
-	const struct hf_service *cell = hf_pools_service_of(n->forwarding->pools, service);
+	const struct hf_service *entry = hf_pools_service_of(n->forwarding->pools, service);
 	struct hf_traffic sum = { 0 };
 
-	if (cell) {
-		sum = hf_dataplane_service_traffic(n->dataplane, cell->id);
-		fill_arrivals(&n->flows->arrivals[cell->id], to);
-		to->backend_probe = (char *)hf_service_probes_result(n->service_probes, cell->id);
+	if (entry) {
+		sum = hf_dataplane_service_traffic(n->dataplane, entry->id);
+		fill_arrivals(&n->flows->arrivals[entry->id], to);
+		to->backend_probe = (char *)hf_service_probes_result(n->service_probes, entry->id);
 	}
 	to->packets = sum.packets;
 	to->bytes = sum.bytes;
@@ -84,14 +86,14 @@ static void fill_service(const struct hf_service_answers_needs *n, uint32_t i,
 	fill_probes(n->vip_probes, service, to);
 }
 
-bool hf_answer_services(const struct hf_service_answers_needs *n, uint32_t from,
+bool hf_answer_services(const struct hf_service_answers_needs *n, uint32_t start,
 			struct hf_connection *to)
 {
 	Holdfast__Services body = HOLDFAST__SERVICES__INIT;
-	uint32_t all = hf_planner_plan(n->planner)->config->service_count, i = from;
+	uint32_t count = hf_planner_plan(n->planner)->config->service_count, i = start;
 
-	for (; i < all && body.n_services < PAGE; i++)
+	for (; i < count && body.n_services < PAGE_ENTRIES; i++)
 		fill_service(n, i, HF_APPEND(&body, services, HF_NEW(service_state)));
-	body.next = i < all ? i : 0;
+	body.next = i < count ? i : 0;
 	return hf_connection_send(to, HF_ANSWER(SERVICES, services, &body)) == 0;
 }

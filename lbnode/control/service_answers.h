@@ -15,7 +15,7 @@ struct hf_service_answers_needs {
 };
 
 /* A page of services, beginning with the one of this index. */
-bool hf_answer_services(const struct hf_service_answers_needs *needs, uint32_t from,
+bool hf_answer_services(const struct hf_service_answers_needs *needs, uint32_t start,
 			struct hf_connection *to);
 
 #endif

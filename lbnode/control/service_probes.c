@@ -20,27 +20,28 @@
 /* The tunnel's programs see all packets of this machine, so they are attached only while needed. */
 static void set_tunnel(struct hf_service_probes *p, bool is_needed)
 {
-	if (is_needed && !p->has_tunnel)
+	if (is_needed && !p->holds_tunnel)
 		hf_health_setup_acquire_tunnel(p->needs.checks);
-	else if (!is_needed && p->has_tunnel)
+	else if (!is_needed && p->holds_tunnel)
 		hf_health_setup_release_tunnel(p->needs.checks);
-	p->has_tunnel = is_needed;
+	p->holds_tunnel = is_needed;
 }
 
 /* Connects to serving backends: to this machine if `own` is set, and otherwise to the others. */
 static void open_probes(struct hf_service_probes *p, const struct hf_plan_pool *pool,
-			const struct hf_probe_goal *goal, bool own)
+			const struct hf_probe_goal *target, bool is_local)
 {
 	const struct hf_forwarding *f = p->needs.forwarding;
 
 	for (uint32_t i = 0; i < pool->backend_count && p->count < HF_AUTOMATIC_PROBES; i++) {
-		const struct hf_usable *u = &pool->backends[i];
+		const struct hf_usable *backend = &pool->backends[i];
 
-		if (!u->weight ||
-		    hf_forwarding_is_own(f, hf_backends_id(f->backends, u->member.identity)) != own)
+		if (!backend->weight ||
+		    hf_forwarding_is_own(
+			    f, hf_backends_id(f->backends, backend->member.identity)) != is_local)
 			continue;
 		p->probe[p->count] = hf_tunnel_probe_open(
-			p->needs.checks, HF_MANUAL_PROBES + p->count, &u->member, goal);
+			p->needs.checks, HF_MANUAL_PROBES + p->count, &backend->member, target);
 		p->count++;
 	}
 }
@@ -48,18 +49,18 @@ static void open_probes(struct hf_service_probes *p, const struct hf_plan_pool *
 static void probe_service(struct hf_service_probes *p, const struct hf_plan *plan,
 			  const struct hf_config_service *service, uint32_t id)
 {
-	const struct hf_probe_goal goal = { .address = service->vips.address,
-					    .port = service->port,
-					    .protocol = IPPROTO_TCP };
+	const struct hf_probe_goal target = { .address = service->vips.address,
+					      .port = service->port,
+					      .protocol = IPPROTO_TCP };
 
 	set_tunnel(p, true);
-	p->id = id;
+	p->service_id = id;
 	p->silent_since = p->needs.flows->arrivals[id].unanswered_since;
 	p->deadline = HF_MS(hf_now().ms + TIMEOUT_MS);
-	open_probes(p, &plan->pools[service->pool], &goal, false);
+	open_probes(p, &plan->pools[service->pool], &target, false);
 	/* A connection to this machine passes other firewall rules than those of clients do. */
 	if (!p->count)
-		open_probes(p, &plan->pools[service->pool], &goal, true);
+		open_probes(p, &plan->pools[service->pool], &target, true);
 }
 
 /* Starts the probes of the next service that is due. */
@@ -70,16 +71,17 @@ static void probe_next_service(struct hf_service_probes *p)
 	bool has_suspect = false;
 
 	for (uint32_t i = 0; i < count && !p->count; i++) {
-		const struct hf_config_service *s = &plan->config->services[p->next++ % count];
-		const struct hf_service *known = hf_pools_service_of(p->needs.forwarding->pools, s);
+		const struct hf_config_service *s =
+			&plan->config->services[p->next_service++ % count];
+		const struct hf_service *entry = hf_pools_service_of(p->needs.forwarding->pools, s);
 		const struct hf_arrival *arrival =
-			known ? &p->needs.flows->arrivals[known->id] : NULL;
+			entry ? &p->needs.flows->arrivals[entry->id] : NULL;
 
 		if (!arrival || !hf_service_is_suspect(s, arrival))
 			continue;
 		has_suspect = true;
-		if (hf_service_verdict_is_due(&p->verdict[known->id], arrival, hf_now()))
-			probe_service(p, plan, s, known->id);
+		if (hf_service_verdict_is_due(&p->verdict[entry->id], arrival, hf_now()))
+			probe_service(p, plan, s, entry->id);
 	}
 	set_tunnel(p, has_suspect);
 }
@@ -104,7 +106,7 @@ static void poll_probes(struct hf_service_probes *p)
 	}
 	if (best != HF_CONNECT_ANSWERED && is_pending && hf_now().ms < p->deadline.ms)
 		return;
-	p->verdict[p->id] = (struct hf_service_verdict){ best, hf_now(), p->silent_since };
+	p->verdict[p->service_id] = (struct hf_service_verdict){ best, hf_now(), p->silent_since };
 	close_probes(p);
 }
 

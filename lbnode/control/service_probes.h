@@ -19,12 +19,12 @@ struct hf_service_probes_needs {
 struct hf_service_probes {
 	struct hf_service_probes_needs needs;
 	uv_timer_t timer;
-	bool has_tunnel;
-	uint32_t next; /* index in the configuration's services */
+	bool holds_tunnel;
+	uint32_t next_service; /* index in the configuration's services */
 	struct hf_service_verdict verdict[HF_MAX_SERVICES]; /* by the service's id */
 
 	/* The service that is being probed, unless `count` is 0: */
-	uint32_t id, count;
+	uint32_t service_id, count;
 	struct hf_ms silent_since, deadline;
 	struct hf_tunnel_probe probe[HF_AUTOMATIC_PROBES];
 };

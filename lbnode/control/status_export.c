@@ -15,10 +15,12 @@
 #include "lib/base/step.h"
 #include "lib/config/config.h"
 
-#define PAUSE_MS     5000
-#define PAUSE_FACTOR 5	    /* times the duration of a run, which is long in a large cluster */
-#define UNSCRAPED_MS 150000 /* the alert rules need a scrape each minute, and one may get lost */
-#define EXIT_UNKNOWN 3	    /* docs/reference/exit-statuses.md */
+#define MIN_PAUSE_MS 5000
+#define PAUSE_FACTOR 5 /* times the duration of a run, which is long in a large cluster */
+#define IDLE_TIMEOUT_MS                                                                   \
+	150000	       /* the alert rules need a scrape each minute, and one may get lost \
+			*/
+#define EXIT_UNKNOWN 3 /* docs/reference/exit-statuses.md */
 
 static void on_export_timer(uv_timer_t *timer);
 
@@ -28,25 +30,26 @@ static void discard_status(struct hf_status_export *e)
 	e->length = 0;
 }
 
-static void warn_once(struct hf_status_export *e, const char *why)
+static void warn_once(struct hf_status_export *e, const char *reason)
 {
 	if (!e->has_warned)
 		hf_warning("the metrics lack the cluster's status, because lbctl has failed: %s; "
 			   "`lbctl export-status` should work for the group holdfast",
-			   why);
+			   reason);
 	e->has_warned = true;
 }
 
 static void schedule_run(struct hf_status_export *e)
 {
-	const int64_t took = hf_now().ms - e->started.ms;
+	const int64_t duration_ms = hf_now().ms - e->started_at.ms;
 
-	uv_timer_start(&e->timer, on_export_timer, MAX(PAUSE_MS, PAUSE_FACTOR * took), 0);
+	uv_timer_start(&e->timer, on_export_timer, MAX(MIN_PAUSE_MS, PAUSE_FACTOR * duration_ms),
+		       0);
 }
 
 static void read_status(struct hf_status_export *e)
 {
-	const ssize_t length = pread(e->output, e->text, sizeof(e->text), 0);
+	const ssize_t length = pread(e->output_fd, e->text, sizeof(e->text), 0);
 
 	if (length < 0 || (size_t)length == sizeof(e->text)) {
 		warn_once(e, length < 0 ? strerror(errno) : "its output is too long");
@@ -60,10 +63,10 @@ static void read_status(struct hf_status_export *e)
 static void close_run(struct hf_status_export *e)
 {
 	hf_lbctl_process_close(&e->lbctl);
-	close(e->output);
+	close(e->output_fd);
 }
 
-static void on_export_ended(uv_process_t *process, int64_t status, int signal)
+static void on_lbctl_exit(uv_process_t *process, int64_t status, int signal)
 {
 	struct hf_status_export *e = process->data;
 
@@ -87,14 +90,14 @@ static int start_run(struct hf_status_export *e)
 		.stdout_fd = memfd_create("status", MFD_CLOEXEC),
 		.stderr_fd = -1,
 		.is_unprivileged = true,
-		.exit_cb = on_export_ended,
+		.exit_cb = on_lbctl_exit,
 		.data = e,
 	};
 	int err;
 
 	if (run.stdout_fd < 0)
 		return -errno;
-	e->output = run.stdout_fd;
+	e->output_fd = run.stdout_fd;
 	err = hf_lbctl_process_start(&e->lbctl, e->lbnode->loop, &run);
 	if (err)
 		close(run.stdout_fd);
@@ -107,11 +110,11 @@ static void on_export_timer(uv_timer_t *timer)
 	struct hf_status_export *e = timer->data;
 	int err;
 
-	if (hf_now().ms - e->scraped.ms > UNSCRAPED_MS) {
+	if (hf_now().ms - e->scraped_at.ms > IDLE_TIMEOUT_MS) {
 		discard_status(e);
 		return;
 	}
-	e->started = hf_now();
+	e->started_at = hf_now();
 	err = start_run(e);
 	if (!err)
 		return;
@@ -124,7 +127,7 @@ void hf_status_export_write(struct hf_status_export *e, FILE *out)
 {
 	static const char name[] = "holdfast_status_known";
 
-	e->scraped = hf_now();
+	e->scraped_at = hf_now();
 	if (!e->lbctl && !uv_is_active((uv_handle_t *)&e->timer))
 		uv_timer_start(&e->timer, on_export_timer, 0, 0);
 	hf_metric_head(

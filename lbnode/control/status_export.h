@@ -19,8 +19,8 @@ struct hf_status_export {
 	const struct hf_lbnode *lbnode;
 	uv_timer_t timer;
 	uv_process_t *lbctl; /* NULL: it does not run */
-	int output;	     /* a file in memory, while it runs */
-	struct hf_ms scraped, started;
+	int output_fd;	     /* a file in memory, while it runs */
+	struct hf_ms scraped_at, started_at;
 	bool is_known;	 /* the last run has succeeded */
 	bool has_warned; /* of a failure, since then */
 	size_t length;	 /* 0: other nodes export the status, or it is unknown */

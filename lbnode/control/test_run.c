@@ -21,8 +21,8 @@
 #include "lib/bpf/percpu.h"
 #include "lb.skel.h"
 
-#define IDLE_MS 60000
-#define BUCKETS HF_BUCKETS_MIN
+#define IDLE_TIMEOUT_MS 60000
+#define BUCKETS		HF_BUCKETS_MIN
 
 /* Shares the maps that the program only reads, unless the packet is a fragment. */
 static int share_maps(const char *instance, struct lb_bpf *bpf)
@@ -58,25 +58,26 @@ static int share_maps(const char *instance, struct lb_bpf *bpf)
 /* Puts the flow's pin in its place, and empties the rest of both buckets. */
 static int put_pin(struct lb_bpf *bpf, const struct hf_test_run *run)
 {
-	uint32_t home = hf_primary_bucket(run->digest, BUCKETS);
-	uint32_t away = hf_alternate_bucket(home, hf_pin_tag(hf_pin(run->digest, 0, HF_PIN_NONE)));
+	uint32_t primary = hf_primary_bucket(run->flow_hash, BUCKETS);
+	uint32_t alternate =
+		hf_alternate_bucket(primary, hf_pin_tag(hf_pin(run->flow_hash, 0, HF_PIN_NONE)));
 	struct hf_bucket bucket = { { 0 } };
-	int err = bpf_map__update_elem(bpf->maps.flows, &away, sizeof(away), &bucket,
+	int err = bpf_map__update_elem(bpf->maps.flows, &alternate, sizeof(alternate), &bucket,
 				       sizeof(bucket), BPF_ANY);
 
 	bucket.pin[0] = run->pin & ~HF_PIN_IN_ALTERNATE;
 	return err ? err
-		   : bpf_map__update_elem(bpf->maps.flows, &home, sizeof(home), &bucket,
+		   : bpf_map__update_elem(bpf->maps.flows, &primary, sizeof(primary), &bucket,
 					  sizeof(bucket), BPF_ANY);
 }
 
 /* Makes the data plane take the packet for the first one of its flow that has a cookie. */
 static int reset_cookies(struct lb_bpf *bpf, const struct hf_test_run *run)
 {
-	const uint32_t cell = hf_tried_cell(run->digest);
-	const uint64_t never = 0;
+	const uint32_t cell = hf_tried_cell(run->flow_hash);
+	const uint64_t zero = 0;
 
-	return bpf_map__update_elem(bpf->maps.tried, &cell, sizeof(cell), &never, sizeof(never),
+	return bpf_map__update_elem(bpf->maps.tried, &cell, sizeof(cell), &zero, sizeof(zero),
 				    BPF_ANY);
 }
 
@@ -93,7 +94,7 @@ static void run_once(struct lb_bpf *bpf, struct hf_test_run *run)
 {
 	struct xdp_md context = { .data_end = run->length, .ingress_ifindex = run->ifindex };
 	uint64_t before[HF_COUNTER_END];
-	uint8_t in[HF_TEST_FRAME];
+	uint8_t in[HF_TEST_FRAME_MAX];
 	int counters = bpf_map__fd(bpf->maps.counters);
 	LIBBPF_OPTS(bpf_test_run_opts, options, .data_in = in, .data_size_in = run->length,
 		    .data_out = run->frame, .data_size_out = sizeof(run->frame), .ctx_in = &context,
@@ -126,11 +127,11 @@ static struct lb_bpf *prepare_copy(const struct lb_bpf *live)
 void hf_test_run_serve(const char *instance, const struct lb_bpf *live, int socket)
 {
 	static struct hf_test_run run;
-	struct pollfd wait = { .fd = socket, .events = POLLIN };
+	struct pollfd pollfd = { .fd = socket, .events = POLLIN };
 	struct lb_bpf *bpf = prepare_copy(live);
 	int err = bpf ? share_maps(instance, bpf) ?: lb_bpf__load(bpf) : -ENOMEM;
 
-	while (poll(&wait, 1, IDLE_MS) > 0 &&
+	while (poll(&pollfd, 1, IDLE_TIMEOUT_MS) > 0 &&
 	       recv(socket, &run, sizeof(run), 0) == (ssize_t)sizeof(run)) {
 		run.err = err;
 		if (!err)

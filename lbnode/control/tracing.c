@@ -9,28 +9,28 @@
 
 #include "lbnode/bpf/hot/outcome.h"
 #include "lbnode/control/answer.h"
-#include "lbnode/control/naming.h"
+#include "lbnode/control/display_names.h"
 #include "lbnode/control/scratch.h"
 #include "lbnode/dataplane/counter_info.h"
 #include "lbnode/dataplane/tracer.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "proto/state.h"
 
-#define SILENCE_MS 3000
-#define PAGE	   100 /* packets in an answer: half of what it has room for */
-#define KIND_TEXT  48
+#define IDLE_TIMEOUT_MS 3000
+#define PAGE_PACKETS	100 /* packets in an answer: half of what it has room for */
+#define KIND_TEXT	48
 
 struct traced_page {
 	struct hf_trace_event *traced;
 	uint32_t count;
 };
 
-static bool keep_traced(void *context, const struct hf_trace_event *packet)
+static bool add_to_page(void *context, const struct hf_trace_event *packet)
 {
 	struct traced_page *page = context;
 
 	page->traced[page->count++] = *packet;
-	return page->count < PAGE;
+	return page->count < PAGE_PACKETS;
 }
 
 /* Writes them as tcpdump does. */
@@ -135,12 +135,12 @@ static enum hf_packet_fate find_fate(enum hf_counter counted)
 	}
 }
 
-static void fill_way(const struct hf_forwarding *f, struct hf_trace_event *t,
-		     Holdfast__TracedPacket *to)
+static void fill_fate_and_backend(const struct hf_forwarding *f, struct hf_trace_event *t,
+				  Holdfast__TracedPacket *to)
 {
 	const struct hf_packet *packet = &t->packet;
 	enum hf_counter counted = hf_outcome_counter((struct hf_outcome){ t->outcome });
-	struct hf_address vip = { .family = packet->family }, end = { .family = 4 };
+	struct hf_address vip = { .family = packet->family }, destination = { .family = 4 };
 	const struct hf_service *service;
 
 	memcpy(vip.word, packet->destination, sizeof(vip.word));
@@ -150,20 +150,21 @@ static void fill_way(const struct hf_forwarding *f, struct hf_trace_event *t,
 	to->reason = (char *)find_reason(t, service);
 	if (counted != HF_COUNT_FORWARDED)
 		return;
-	memcpy(end.word, t->outer_destination, sizeof(end.word));
-	if (end.word[1] || end.word[2] || end.word[3])
-		end.family = 6;
-	hf_find_direct_receiver(f, t->head, &end);
-	to->to.data = memcpy(t->outer_destination, end.word, sizeof(end.word));
-	to->to.len = hf_address_length(end.family);
-	to->to_backend = (char *)hf_name_backend_at(f->plan, &end, hf_name_pool(f->pools, service),
-						    hf_scratch(HF_BACKEND_NAME));
+	memcpy(destination.word, t->outer_destination, sizeof(destination.word));
+	if (destination.word[1] || destination.word[2] || destination.word[3])
+		destination.family = 6;
+	hf_find_direct_backend(f, t->head, &destination);
+	to->to.data = memcpy(t->outer_destination, destination.word, sizeof(destination.word));
+	to->to.len = hf_address_length(destination.family);
+	to->to_backend = (char *)hf_backend_display_name_at(f->plan, &destination,
+							    hf_service_pool_name(f->pools, service),
+							    hf_scratch(HF_BACKEND_NAME_SIZE));
 }
 
-static void fill_packet(const struct hf_forwarding *f, struct hf_trace_event *t, int64_t to_wall_ns,
-			Holdfast__TracedPacket *to)
+static void fill_packet(const struct hf_forwarding *f, struct hf_trace_event *t,
+			int64_t wall_offset_ns, Holdfast__TracedPacket *to)
 {
-	to->at_us = ((int64_t)t->time + to_wall_ns) / 1000;
+	to->at_us = ((int64_t)t->time + wall_offset_ns) / 1000;
 	to->interface = if_indextoname(t->ifindex, hf_scratch(IF_NAMESIZE)) ?: "";
 	to->source.data = (uint8_t *)t->packet.source;
 	to->destination.data = (uint8_t *)t->packet.destination;
@@ -186,16 +187,16 @@ static void fill_packet(const struct hf_forwarding *f, struct hf_trace_event *t,
 			HF_APPEND(to, counters,
 				  (char *)hf_counter_name(hf_counter_info[c].name,
 							  hf_scratch(HF_COUNTER_NAME_SIZE)));
-	fill_way(f, t, to);
+	fill_fate_and_backend(f, t, to);
 }
 
-static int64_t clocks_apart(void)
+static int64_t wall_clock_offset_ns(void)
 {
-	struct timespec wall, steady;
+	struct timespec wall, monotonic;
 
 	clock_gettime(CLOCK_REALTIME, &wall);
-	clock_gettime(CLOCK_MONOTONIC, &steady);
-	return (wall.tv_sec - steady.tv_sec) * 1000000000LL + wall.tv_nsec - steady.tv_nsec;
+	clock_gettime(CLOCK_MONOTONIC, &monotonic);
+	return (wall.tv_sec - monotonic.tv_sec) * 1000000000LL + wall.tv_nsec - monotonic.tv_nsec;
 }
 
 static void end_tracing(struct hf_tracing *tracing)
@@ -204,7 +205,7 @@ static void end_tracing(struct hf_tracing *tracing)
 	tracing->tracer = NULL;
 }
 
-static void on_silence(uv_timer_t *timer)
+static void on_idle_timeout(uv_timer_t *timer)
 {
 	end_tracing(timer->data);
 }
@@ -214,63 +215,63 @@ void hf_tracing_start(struct hf_tracing *tracing, uv_loop_t *loop,
 {
 	tracing->forwarding = forwarding;
 	tracing->tap = tap;
-	uv_timer_init(loop, &tracing->silence);
-	tracing->silence.data = tracing;
+	uv_timer_init(loop, &tracing->idle_timer);
+	tracing->idle_timer.data = tracing;
 }
 
 void hf_tracing_stop(struct hf_tracing *tracing)
 {
 	end_tracing(tracing);
-	uv_close((uv_handle_t *)&tracing->silence, NULL);
+	uv_close((uv_handle_t *)&tracing->idle_timer, NULL);
 }
 
-static void read_trace_end(const ProtobufCBinaryData *address, uint32_t port,
-			   struct hf_trace_endpoint *end)
+static void parse_endpoint(const ProtobufCBinaryData *address, uint32_t port,
+			   struct hf_trace_endpoint *endpoint)
 {
 	if (address->len == 4 || address->len == 16) {
-		memcpy(end->address, address->data, address->len);
-		end->family = address->len == 4 ? 4 : 6;
+		memcpy(endpoint->address, address->data, address->len);
+		endpoint->family = address->len == 4 ? 4 : 6;
 	}
-	end->port = htons(port);
+	endpoint->port = htons(port);
 }
 
 /* Begins a trace, or continues it. Returns why that is not possible, or "". */
-static const char *watch(struct hf_tracing *tracing, const Holdfast__TraceAsk *ask)
+static const char *ensure_tracer(struct hf_tracing *tracing, const Holdfast__TraceAsk *request)
 {
-	struct hf_trace_filter filter = { .drops_only = ask->drops };
+	struct hf_trace_filter filter = { .drops_only = request->drops };
 
-	if (ask->begin)
+	if (request->begin)
 		end_tracing(tracing);
-	if (tracing->tracer && tracing->session != ask->session)
+	if (tracing->tracer && tracing->session != request->session)
 		return "another `lbctl trace` has begun, and a node serves one at a time";
 	if (tracing->tracer)
 		return "";
-	read_trace_end(&ask->client, ask->client_port, &filter.client);
-	read_trace_end(&ask->vip, ask->vip_port, &filter.vip);
+	parse_endpoint(&request->client, request->client_port, &filter.client);
+	parse_endpoint(&request->vip, request->vip_port, &filter.vip);
 	if (hf_tracer_open(&tracing->tracer, tracing->tap, &filter))
 		return "the kernel refuses it; `lbctl events` tells why";
-	tracing->session = ask->session;
+	tracing->session = request->session;
 	return "";
 }
 
-bool hf_tracing_answer(struct hf_tracing *tracing, const Holdfast__TraceAsk *ask,
+bool hf_tracing_answer(struct hf_tracing *tracing, const Holdfast__TraceAsk *request,
 		       struct hf_connection *to)
 {
 	Holdfast__Trace body = HOLDFAST__TRACE__INIT;
-	struct traced_page page = { hf_scratch(PAGE * sizeof(*page.traced)), 0 };
-	const int64_t to_wall_ns = clocks_apart();
+	struct traced_page page = { hf_scratch(PAGE_PACKETS * sizeof(*page.traced)), 0 };
+	const int64_t wall_offset_ns = wall_clock_offset_ns();
 
-	body.error = (char *)watch(tracing, ask);
+	body.error = (char *)ensure_tracer(tracing, request);
 	if (!body.error[0]) {
-		hf_tracer_read(tracing->tracer, keep_traced, &page);
+		hf_tracer_read(tracing->tracer, add_to_page, &page);
 		body.missed = hf_tracer_missed(tracing->tracer);
-		uv_timer_start(&tracing->silence, on_silence, SILENCE_MS, 0);
-		if (ask->end)
+		uv_timer_start(&tracing->idle_timer, on_idle_timeout, IDLE_TIMEOUT_MS, 0);
+		if (request->end)
 			end_tracing(tracing);
 	}
 	for (uint32_t i = 0; i < page.count; i++)
-		fill_packet(tracing->forwarding, &page.traced[i], to_wall_ns,
+		fill_packet(tracing->forwarding, &page.traced[i], wall_offset_ns,
 			    HF_APPEND(&body, packets, HF_NEW(traced_packet)));
-	body.more = page.count == PAGE;
+	body.more = page.count == PAGE_PACKETS;
 	return hf_connection_send(to, HF_ANSWER(TRACE, trace, &body)) == 0;
 }

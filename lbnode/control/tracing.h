@@ -14,7 +14,7 @@ struct hf_tracing {
 	struct hf_tap *tap;
 	struct hf_tracer *tracer; /* NULL: no trace is running */
 	uint64_t session;
-	uv_timer_t silence; /* ends the trace when nobody asks for packets any more */
+	uv_timer_t idle_timer; /* ends the trace when nobody asks for packets any more */
 };
 
 void hf_tracing_start(struct hf_tracing *tracing, uv_loop_t *loop,
@@ -22,7 +22,7 @@ void hf_tracing_start(struct hf_tracing *tracing, uv_loop_t *loop,
 void hf_tracing_stop(struct hf_tracing *tracing);
 
 /* Answers with the packets that have come since the last question. False: no answer can be sent. */
-bool hf_tracing_answer(struct hf_tracing *tracing, const Holdfast__TraceAsk *ask,
+bool hf_tracing_answer(struct hf_tracing *tracing, const Holdfast__TraceAsk *request,
 		       struct hf_connection *to);
 
 #endif

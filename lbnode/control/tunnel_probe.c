@@ -15,16 +15,17 @@
 
 /* The socket connects to a stand-in, which the tunnel's program replaces by the VIP. Returns an
  * errno. */
-static int connect_through(const struct hf_health_setup *c, uint32_t number,
-			   const struct hf_pool_member *member, const struct hf_probe_goal *goal,
-			   int *fd)
+static int connect_through_tunnel(const struct hf_health_setup *c, uint32_t index,
+				  const struct hf_pool_member *member,
+				  const struct hf_probe_goal *target, int *fd)
 {
 	const uint16_t id = hf_backends_id(c->forwarding->backends, member->identity);
 	/* Checks take their numbers from the other end. */
-	const uint32_t target = HF_PROBE_TARGETS - 1 - number;
+	const uint32_t tunnel_target = HF_PROBE_TARGETS - 1 - index;
 	const uint32_t mark =
-		c->tunnel ? hf_probe_tunnel_mark(c->tunnel, target, id, &goal->address) : 0;
-	struct hf_address stand_in = member->address;
+		c->tunnel ? hf_probe_tunnel_mark(c->tunnel, tunnel_target, id, &target->address)
+			  : 0;
+	struct hf_address placeholder = member->address;
 	struct sockaddr_storage to;
 	const bool is_own = hf_forwarding_is_own(c->forwarding, id);
 	socklen_t length;
@@ -33,12 +34,13 @@ static int connect_through(const struct hf_health_setup *c, uint32_t number,
 		return EOPNOTSUPP;
 	if (!hf_forwarding_reaches(c->forwarding, id))
 		return EHOSTUNREACH;
-	if (stand_in.family != goal->address.family)
-		hf_address_parse(goal->address.family == 4 ? "192.0.0.8" : "100::1", &stand_in);
+	if (placeholder.family != target->address.family)
+		hf_address_parse(target->address.family == 4 ? "192.0.0.8" : "100::1",
+				 &placeholder);
 	/* This machine's own packets can't take a tunnel to itself. */
-	length = is_own ? hf_sockaddr_set(&to, &goal->address,
-					  member->port ? member->port : goal->port)
-			: hf_sockaddr_set(&to, &stand_in, goal->port);
+	length = is_own ? hf_sockaddr_set(&to, &target->address,
+					  member->port ? member->port : target->port)
+			: hf_sockaddr_set(&to, &placeholder, target->port);
 	*fd = socket(to.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	if (*fd < 0 || (!is_own && hf_probe_mark_socket(*fd, mark) < 0) ||
 	    connect(*fd, (struct sockaddr *)&to, length) < 0)
@@ -53,13 +55,13 @@ void hf_tunnel_probe_close(struct hf_tunnel_probe *p)
 	p->socket = -1;
 }
 
-struct hf_tunnel_probe hf_tunnel_probe_open(const struct hf_health_setup *checks, uint32_t number,
+struct hf_tunnel_probe hf_tunnel_probe_open(const struct hf_health_setup *checks, uint32_t index,
 					    const struct hf_pool_member *member,
-					    const struct hf_probe_goal *goal)
+					    const struct hf_probe_goal *target)
 {
 	struct hf_tunnel_probe p = { .socket = -1 };
 
-	p.error = connect_through(checks, number, member, goal, &p.socket);
+	p.error = connect_through_tunnel(checks, index, member, target, &p.socket);
 	if (p.error != EINPROGRESS)
 		hf_tunnel_probe_close(&p);
 	return p;

@@ -20,9 +20,9 @@ struct hf_tunnel_probe {
 };
 
 /* The caller must have called hf_health_setup_acquire_tunnel(). */
-struct hf_tunnel_probe hf_tunnel_probe_open(const struct hf_health_setup *checks, uint32_t number,
+struct hf_tunnel_probe hf_tunnel_probe_open(const struct hf_health_setup *checks, uint32_t index,
 					    const struct hf_pool_member *member,
-					    const struct hf_probe_goal *goal);
+					    const struct hf_probe_goal *target);
 /* Returns the result so far. For HF_CONNECT_NOT_SENT, probe->error has the reason. */
 enum hf_connect_result hf_tunnel_probe_poll(struct hf_tunnel_probe *probe);
 void hf_tunnel_probe_close(struct hf_tunnel_probe *probe);

@@ -28,22 +28,22 @@ static bool is_announced_by_bgp(const struct hf_config *config, const struct hf_
 }
 
 /* A drain of an unknown VIP is not recorded, since it would strike when that VIP is added. */
-bool hf_vip_drains_answer(struct hf_keeping *keeping, const Holdfast__DecideVip *request,
+bool hf_vip_drains_answer(struct hf_keeping *replies, const Holdfast__DecideVip *request,
 			  struct hf_connection *to)
 {
-	struct hf_health *health = keeping->checking->health;
+	struct hf_health *health = replies->checking->health;
 	const struct hf_board *board = hf_health_board(health);
-	struct hf_vip_drain_notice written;
-	const struct hf_notice *decided;
+	struct hf_vip_drain_notice drain;
+	const struct hf_notice *entry;
 	struct hf_prefix vips;
 
 	if (!parse_vips(request, &vips))
 		return false;
-	if (!is_announced_by_bgp(keeping->lbnode->config, &vips) &&
+	if (!is_announced_by_bgp(replies->lbnode->config, &vips) &&
 	    (request->drained || !hf_vip_drain_notice_of(board, &vips)))
-		return hf_keeping_answer_decided(keeping, NULL, 0, to);
-	hf_vip_drain_write(&written, &vips, request->drained);
-	hf_health_publish(health, written.notice, hf_now());
-	decided = hf_vip_drain_notice_of(board, &vips);
-	return hf_keeping_answer_decided(keeping, &decided, decided ? 1 : 0, to);
+		return hf_keeping_answer_decided(replies, NULL, 0, to);
+	hf_vip_drain_write(&drain, &vips, request->drained);
+	hf_health_publish(health, drain.notice, hf_now());
+	entry = hf_vip_drain_notice_of(board, &vips);
+	return hf_keeping_answer_decided(replies, &entry, entry ? 1 : 0, to);
 }

@@ -6,7 +6,7 @@
 #include "lbnode/control/keeping.h"
 
 /* Returns false if no answer was sent, and the connection must end. */
-bool hf_vip_drains_answer(struct hf_keeping *keeping, const Holdfast__DecideVip *request,
+bool hf_vip_drains_answer(struct hf_keeping *replies, const Holdfast__DecideVip *request,
 			  struct hf_connection *to);
 
 #endif

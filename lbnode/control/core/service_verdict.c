@@ -3,8 +3,8 @@
 
 #include <netinet/in.h>
 
-#define AFTER_FAILURE_MS 3000
-#define AFTER_ANSWER_MS	 30000 /* the application sees such a probe, and may log it */
+#define RETRY_AFTER_FAILURE_MS 3000
+#define RETRY_AFTER_ANSWER_MS  30000 /* the application sees such a probe, and may log it */
 
 const char *hf_connect_result_name(enum hf_connect_result result)
 {
@@ -17,22 +17,27 @@ const char *hf_connect_result_name(enum hf_connect_result result)
 }
 
 /* Of a range of ports or addresses, backends need not serve the one that would be probed. */
-bool hf_service_is_suspect(const struct hf_config_service *s, const struct hf_arrival *a)
+bool hf_service_is_suspect(const struct hf_config_service *service,
+			   const struct hf_arrival *arrival)
 {
-	return a->unanswered && !hf_arrivals_has_answered(a) && s->protocol == IPPROTO_TCP &&
-	       s->port && s->port == s->last_port && hf_prefix_is_host(&s->vips);
+	return arrival->unanswered && !hf_arrivals_has_answered(arrival) &&
+	       service->protocol == IPPROTO_TCP && service->port &&
+	       service->port == service->last_port && hf_prefix_is_host(&service->vips);
 }
 
-bool hf_service_verdict_is_valid(const struct hf_service_verdict *v, const struct hf_arrival *a)
+bool hf_service_verdict_is_valid(const struct hf_service_verdict *verdict,
+				 const struct hf_arrival *arrival)
 {
-	return a->unanswered && v->at.ms && v->silent_since.ms == a->unanswered_since.ms;
+	return arrival->unanswered && verdict->at.ms &&
+	       verdict->silent_since.ms == arrival->unanswered_since.ms;
 }
 
-bool hf_service_verdict_is_due(const struct hf_service_verdict *v, const struct hf_arrival *a,
-			       struct hf_ms now)
+bool hf_service_verdict_is_due(const struct hf_service_verdict *verdict,
+			       const struct hf_arrival *arrival, struct hf_ms now)
 {
-	const int64_t interval =
-		v->result == HF_CONNECT_ANSWERED ? AFTER_ANSWER_MS : AFTER_FAILURE_MS;
+	const int64_t interval = verdict->result == HF_CONNECT_ANSWERED ? RETRY_AFTER_ANSWER_MS
+									: RETRY_AFTER_FAILURE_MS;
 
-	return !hf_service_verdict_is_valid(v, a) || now.ms - v->at.ms >= interval;
+	return !hf_service_verdict_is_valid(verdict, arrival) ||
+	       now.ms - verdict->at.ms >= interval;
 }

@@ -9,7 +9,7 @@
 #define INDEX_SIZE (2 * HF_TOP_CAPACITY)
 
 /* Returns the client's cell of the index, or the empty one where it belongs. */
-static uint16_t *find_cell(struct hf_top_clients *top, const struct hf_address *address)
+static uint16_t *find_index_cell(struct hf_top_clients *top, const struct hf_address *address)
 {
 	const uint32_t *word = address->word;
 	uint64_t hash = hf_mix(top->seed ^ ((uint64_t)word[0] << 32 | word[1]));
@@ -71,7 +71,7 @@ static void evict_light_clients(struct hf_top_clients *top)
 		if (!exceeds_any(&top->clients[i], top->floor))
 			continue;
 		top->clients[kept] = top->clients[i];
-		*find_cell(top, &top->clients[kept].address) = kept + 1;
+		*find_index_cell(top, &top->clients[kept].address) = kept + 1;
 		kept++;
 	}
 	top->count = kept;
@@ -85,7 +85,7 @@ static struct hf_top_client *find_or_add_client(struct hf_top_clients *top,
 
 	if (top->count == HF_TOP_CAPACITY)
 		evict_light_clients(top);
-	cell = find_cell(top, address);
+	cell = find_index_cell(top, address);
 	if (*cell)
 		return &top->clients[*cell - 1];
 	client = &top->clients[top->count++];
@@ -108,7 +108,7 @@ static void add_to_tally(struct hf_tally *tally, uint64_t amount, uint64_t weigh
 	tally->variance += variance_of((double)amount, (double)weight);
 }
 
-void hf_top_clients_note_weight(struct hf_top_clients *top, uint32_t weight)
+void hf_top_clients_record_weight(struct hf_top_clients *top, uint32_t weight)
 {
 	top->weight_max = MAX(top->weight_max, weight);
 }
@@ -118,7 +118,7 @@ void hf_top_clients_add(struct hf_top_clients *top, const struct hf_address *add
 {
 	struct hf_top_client *client = find_or_add_client(top, address);
 
-	hf_top_clients_note_weight(top, weight);
+	hf_top_clients_record_weight(top, weight);
 	for (int m = 0; m < HF_MEASURES; m++) {
 		add_to_tally(&client->tally[m], amounts[m], weight);
 		add_to_tally(&top->total.tally[m], amounts[m], weight);

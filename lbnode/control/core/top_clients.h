@@ -57,7 +57,7 @@ void hf_top_clients_add(struct hf_top_clients *top, const struct hf_address *cli
 
 /* Notes the weight of a sample that is not added. Above 1, it shows that packets were skipped,
  * which may have been of any client. */
-void hf_top_clients_note_weight(struct hf_top_clients *top, uint32_t weight);
+void hf_top_clients_record_weight(struct hf_top_clients *top, uint32_t weight);
 
 /* Lists the HF_CLIENTS_MAX busiest clients by each measure. */
 void hf_top_clients_report(const struct hf_top_clients *top, struct hf_top_report *report);

@@ -120,7 +120,7 @@ static void no_count_is_exact_once_packets_were_skipped(void **state)
 static void a_flood_for_another_service_makes_even_zero_an_estimate(void **state)
 {
 	(void)state;
-	hf_top_clients_note_weight(&top, 8);
+	hf_top_clients_record_weight(&top, 8);
 	hf_top_clients_report(&top, &report);
 	assert_true(report.total.tally[HF_MEASURE_PACKETS].variance > 0);
 }

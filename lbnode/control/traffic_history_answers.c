@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/control/past_answers.h"
+#include "lbnode/control/traffic_history_answers.h"
 
-#include "lbnode/control/past_rates.h"
 #include "lbnode/control/scratch.h"
+#include "lbnode/control/traffic_history.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/plan.h"
@@ -10,7 +10,7 @@
 #include "lib/net/protocol.h"
 #include "proto/control.pb-c.h"
 
-#define PAGE 100 /* entries: a quarter of a packet */
+#define PAGE_ENTRIES 100 /* entries: a quarter of a packet */
 
 static struct {
 	Holdfast__Past *body;
@@ -18,23 +18,23 @@ static struct {
 } page;
 
 /* Returns the next entry, if it is on this page, otherwise NULL. `past` may be NULL. */
-static Holdfast__PastRates *add_entry(const struct hf_past *past)
+static Holdfast__PastRates *add_entry(const struct hf_rate_history *history)
 {
 	Holdfast__PastRates *to;
 
-	if (page.index++ < page.from || page.body->n_rates == PAGE)
+	if (page.index++ < page.from || page.body->n_rates == PAGE_ENTRIES)
 		return NULL;
 	to = HF_APPEND(page.body, rates, HF_NEW(past_rates));
-	to->packets = hf_scratch(HF_PAST_RATES * sizeof(*to->packets));
-	to->n_packets = past ? hf_past_read(past, to->packets) : 0;
+	to->packets = hf_scratch(HF_RATE_SAMPLES * sizeof(*to->packets));
+	to->n_packets = history ? hf_rate_history_read(history, to->packets) : 0;
 	return to;
 }
 
-static void add_service_rates(const struct hf_past_rates *past, const struct hf_pools *pools,
-			      const struct hf_config_service *service)
+static void add_service_rates(const struct hf_traffic_history *history,
+			      const struct hf_pools *pools, const struct hf_config_service *service)
 {
-	const struct hf_service *cell = hf_pools_service_of(pools, service);
-	Holdfast__PastRates *to = add_entry(cell ? &past->services[cell->id] : NULL);
+	const struct hf_service *entry = hf_pools_service_of(pools, service);
+	Holdfast__PastRates *to = add_entry(entry ? &history->services[entry->id] : NULL);
 
 	if (!to)
 		return;
@@ -45,33 +45,34 @@ static void add_service_rates(const struct hf_past_rates *past, const struct hf_
 		to->last_port = service->last_port;
 }
 
-static void add_pool_rates(const struct hf_past_rates *past, const struct hf_backends *backends,
-			   const struct hf_plan_pool *pool)
+static void add_pool_rates(const struct hf_traffic_history *history,
+			   const struct hf_backends *backends, const struct hf_plan_pool *pool)
 {
 	for (uint32_t i = 0; i < pool->backend_count; i++) {
-		const struct hf_usable *u = &pool->backends[i];
-		uint16_t id = hf_backends_id(backends, u->member.identity);
-		Holdfast__PastRates *to = add_entry(&past->backends[id]);
+		const struct hf_usable *backend = &pool->backends[i];
+		uint16_t id = hf_backends_id(backends, backend->member.identity);
+		Holdfast__PastRates *to = add_entry(&history->backends[id]);
 
 		if (!to)
 			continue;
 		to->pool = (char *)pool->config->name;
-		to->name = (char *)u->member.name;
+		to->name = (char *)backend->member.name;
 	}
 }
 
-bool hf_past_answer(const struct hf_past_answers_needs *n, uint32_t from, struct hf_connection *to)
+bool hf_answer_traffic_history(const struct hf_traffic_history_answers_deps *n, uint32_t from,
+			       struct hf_connection *to)
 {
 	Holdfast__Past *body = page.body = HF_NEW(past);
 	const struct hf_plan *plan = hf_planner_plan(n->planner);
 
 	page.from = from;
 	page.index = 0;
-	add_entry(&n->past->node);
+	add_entry(&n->history->node);
 	for (uint32_t i = 0; i < plan->config->service_count; i++)
-		add_service_rates(n->past, n->forwarding->pools, &plan->config->services[i]);
+		add_service_rates(n->history, n->forwarding->pools, &plan->config->services[i]);
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
-		add_pool_rates(n->past, n->backends, &plan->pools[i]);
+		add_pool_rates(n->history, n->backends, &plan->pools[i]);
 	body->next = from + body->n_rates < page.index ? from + body->n_rates : 0;
 	return hf_connection_send(to, HF_ANSWER(PAST, past, body)) == 0;
 }

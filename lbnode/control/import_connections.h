@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Takes over open connections of another load balancer, whose VIPs move here. */
-#ifndef HF_LBNODE_LEARNING_H
-#define HF_LBNODE_LEARNING_H
+#ifndef HF_LBNODE_CONTROL_IMPORT_CONNECTIONS_H
+#define HF_LBNODE_CONTROL_IMPORT_CONNECTIONS_H
 
 #include "lbnode/control/answer.h"
 
-struct hf_learning_needs {
+struct hf_import_deps {
 	const struct hf_lbnode *lbnode;
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
@@ -16,7 +16,7 @@ struct hf_learning_needs {
 
 /* Reports these flows to their owners, and answers how many there are. Also false if the message is
  * wrong. */
-bool hf_learning_answer(const struct hf_learning_needs *needs, const Holdfast__LearnFlows *flows,
-			struct hf_connection *to);
+bool hf_answer_import(const struct hf_import_deps *needs, const Holdfast__LearnFlows *flows,
+		      struct hf_connection *to);
 
 #endif

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/control/learning.h"
+#include "lbnode/control/import_connections.h"
 
 #include <arpa/inet.h>
 #include <string.h>
 
-#include "lbnode/control/naming.h"
+#include "lbnode/control/display_names.h"
 #include "lbnode/flows/core/sharing.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/lbnode.h"
@@ -17,7 +17,7 @@
 #include "lib/packet/digest.h"
 
 /* Returns false if it is not a flow. */
-static bool read_flow(const Holdfast__OpenFlow *f, struct hf_packet *p, struct hf_address *backend)
+static bool parse_flow(const Holdfast__OpenFlow *f, struct hf_packet *p, struct hf_address *backend)
 {
 	size_t length = f->client.len;
 
@@ -36,23 +36,25 @@ static bool read_flow(const Holdfast__OpenFlow *f, struct hf_packet *p, struct h
 }
 
 /* The pool's backend at this address; HF_NO_BACKEND: it has none there. */
-static uint16_t backend_in_pool(const struct hf_plan *plan, const struct hf_backends *backends,
-				const char *pool, const struct hf_address *address)
+static uint16_t find_backend_in_pool(const struct hf_plan *plan, const struct hf_backends *backends,
+				     const char *pool, const struct hf_address *address)
 {
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
-		const struct hf_plan_pool *at = &plan->pools[i];
+		const struct hf_plan_pool *candidate = &plan->pools[i];
 
-		if (strcmp(at->config->name, pool) != 0)
+		if (strcmp(candidate->config->name, pool) != 0)
 			continue;
-		for (uint32_t b = 0; b < at->backend_count; b++)
-			if (hf_address_equal(&at->backends[b].member.address, address))
-				return hf_backends_id(backends, at->backends[b].member.identity);
+		for (uint32_t b = 0; b < candidate->backend_count; b++)
+			if (hf_address_equal(&candidate->backends[b].member.address, address))
+				return hf_backends_id(backends,
+						      candidate->backends[b].member.identity);
 	}
 	return HF_NO_BACKEND;
 }
 
-static void learn(const struct hf_learning_needs *n, const struct hf_packet *flow,
-		  const struct hf_address *address, struct hf_key key, Holdfast__Learnt *learnt)
+static void import_flow(const struct hf_import_deps *n, const struct hf_packet *flow,
+			const struct hf_address *address, struct hf_key key,
+			Holdfast__Learnt *counts)
 {
 	const struct hf_address vip = { { flow->destination[0], flow->destination[1],
 					  flow->destination[2], flow->destination[3] },
@@ -60,24 +62,25 @@ static void learn(const struct hf_learning_needs *n, const struct hf_packet *flo
 	const struct hf_pools *pools = n->forwarding->pools;
 	const struct hf_service *service =
 		hf_find_service(pools, &vip, ntohs(flow->destination_port), flow->protocol);
-	uint16_t backend = service ? backend_in_pool(hf_planner_plan(n->planner), n->backends,
-						     hf_name_pool(pools, service), address)
-				   : HF_NO_BACKEND;
+	uint16_t backend =
+		service ? find_backend_in_pool(hf_planner_plan(n->planner), n->backends,
+					       hf_service_pool_name(pools, service), address)
+			: HF_NO_BACKEND;
 
 	if (!service) {
-		learnt->without_service++;
+		counts->without_service++;
 	} else if (backend == HF_NO_BACKEND) {
-		learnt->without_backend++;
+		counts->without_backend++;
 	} else {
-		learnt->is_late |= !hf_sharing_add_foreign_flow(
+		counts->is_late |= !hf_sharing_add_foreign_flow(
 			n->sharing, hf_digest(flow, key), backend,
 			flow->protocol == IPPROTO_TCP ? HF_PIN_ESTABLISHED : HF_PIN_UDP);
-		learnt->taken++;
+		counts->taken++;
 	}
 }
 
-bool hf_learning_answer(const struct hf_learning_needs *n, const Holdfast__LearnFlows *flows,
-			struct hf_connection *to)
+bool hf_answer_import(const struct hf_import_deps *n, const Holdfast__LearnFlows *flows,
+		      struct hf_connection *to)
 {
 	Holdfast__Learnt body = HOLDFAST__LEARNT__INIT;
 	struct hf_address backend;
@@ -86,9 +89,9 @@ bool hf_learning_answer(const struct hf_learning_needs *n, const Holdfast__Learn
 
 	hf_key_derive(&n->lbnode->keys->flow, HF_KEY_FLOW, &key, sizeof(key));
 	for (size_t i = 0; i < flows->n_flows; i++) {
-		if (!read_flow(flows->flows[i], &flow, &backend))
+		if (!parse_flow(flows->flows[i], &flow, &backend))
 			return false;
-		learn(n, &flow, &backend, key, &body);
+		import_flow(n, &flow, &backend, key, &body);
 	}
 	body.is_late |= !hf_sync_client_flush(n->sync);
 	if (flows->total && !body.is_late)

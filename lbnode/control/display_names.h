@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Names of pools and backends for operators, as the plan in force has them. */
-#ifndef HF_LBNODE_NAMING_H
-#define HF_LBNODE_NAMING_H
+#ifndef HF_LBNODE_CONTROL_DISPLAY_NAMES_H
+#define HF_LBNODE_CONTROL_DISPLAY_NAMES_H
 
 #include <stdint.h>
 
 #include "lib/net/address.h"
 
-#define HF_BACKEND_NAME 160
+#define HF_BACKEND_NAME_SIZE 160
 
 struct hf_backends;
 struct hf_plan;
@@ -16,21 +16,21 @@ struct hf_service;
 
 /* Writes "POOL/NAME" to `text`, or the backend's address if it is in no pool any more; "": there is
  * no such backend. Returns `text`. */
-const char *hf_name_backend(const struct hf_plan *plan, const struct hf_backends *backends,
-			    uint16_t id, char text[HF_BACKEND_NAME]);
+const char *hf_backend_display_name(const struct hf_plan *plan, const struct hf_backends *backends,
+				    uint16_t id, char text[HF_BACKEND_NAME_SIZE]);
 /* The same for the backend at an address: the one in this pool if there is one, otherwise any. */
-const char *hf_name_backend_at(const struct hf_plan *plan, const struct hf_address *address,
-			       const char *pool, char text[HF_BACKEND_NAME]);
+const char *hf_backend_display_name_at(const struct hf_plan *plan, const struct hf_address *address,
+				       const char *pool, char text[HF_BACKEND_NAME_SIZE]);
 
 /* Returns the service of packets to this address; NULL: none. The port is in host order. */
 const struct hf_service *hf_find_service(const struct hf_pools *pools, const struct hf_address *vip,
 					 uint16_t port, uint8_t protocol);
 /* Returns the name of the service's pool; "": for NULL. */
-const char *hf_name_pool(const struct hf_pools *pools, const struct hf_service *service);
+const char *hf_service_pool_name(const struct hf_pools *pools, const struct hf_service *service);
 
 /* If the frame goes to a backend without a tunnel, stores that backend's address in *to. */
 struct hf_forwarding;
-void hf_find_direct_receiver(const struct hf_forwarding *forwarding, const uint8_t *frame,
-			     struct hf_address *to);
+void hf_find_direct_backend(const struct hf_forwarding *forwarding, const uint8_t *frame,
+			    struct hf_address *to);
 
 #endif

@@ -1,28 +1,28 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Drains this node at an operator's request, and reports how far that has come. */
-#ifndef HF_LBNODE_DRAINING_H
-#define HF_LBNODE_DRAINING_H
+#ifndef HF_LBNODE_CONTROL_DRAIN_ANSWERS_H
+#define HF_LBNODE_CONTROL_DRAIN_ANSWERS_H
 
 #include "lbnode/control/answer.h"
 
-struct hf_draining_needs {
+struct hf_drain_answers_deps {
 	const struct hf_planner *planner;
 	const struct hf_backends *backends;
 	const struct hf_home_updater *settling;
 	const struct hf_path_probes *path_probes;
-	const struct hf_l2_election *steady;
+	const struct hf_l2_election *l2_election;
 	const struct hf_sync_status *sync;
 	const struct hf_lease_client *lease;
 	struct hf_readiness *readiness;
 	struct hf_own_backend *own_backend;
 };
 
-bool hf_answer_state(const struct hf_draining_needs *needs, struct hf_connection *to);
+bool hf_answer_state(const struct hf_drain_answers_deps *needs, struct hf_connection *to);
 
 /* Both answer with the state. */
-bool hf_answer_drain(const struct hf_draining_needs *needs, const Holdfast__Drain *request,
+bool hf_answer_drain(const struct hf_drain_answers_deps *needs, const Holdfast__Drain *request,
 		     struct hf_connection *to);
-bool hf_answer_undrain(const struct hf_draining_needs *needs, const Holdfast__Undrain *request,
+bool hf_answer_undrain(const struct hf_drain_answers_deps *needs, const Holdfast__Undrain *request,
 		       struct hf_connection *to);
 
 #endif

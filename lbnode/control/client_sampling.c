@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/control/sampling.h"
+#include "lbnode/control/client_sampling.h"
 
 #include <math.h>
 #include <sodium.h>
@@ -19,7 +19,7 @@ _Static_assert(SESSION_TIMEOUT_MS < HF_SAMPLER_TIMEOUT_MS, "no session outlasts 
 
 struct hf_sampling_session {
 	uint64_t id;
-	struct hf_ms began, asked;
+	struct hf_ms started_at, last_request_at;
 	struct hf_client_filter filter;
 	struct hf_top_clients top;
 };
@@ -42,7 +42,7 @@ static void count_sample(void *context, const struct hf_sample *sample)
 		if (is_for_backend && hf_client_filter_matches(&s->filter, sample, &packet))
 			hf_top_clients_add(&s->top, &packet.client, amounts, sample->weight);
 		else
-			hf_top_clients_note_weight(&s->top, sample->weight);
+			hf_top_clients_record_weight(&s->top, sample->weight);
 	}
 }
 
@@ -53,7 +53,7 @@ static void remove_session(struct hf_sampling *sampling, uint32_t index)
 	sampling->sessions[index] = sampling->sessions[--sampling->session_count];
 	if (sampling->session_count)
 		return;
-	uv_timer_stop(&sampling->tick);
+	uv_timer_stop(&sampling->tick_timer);
 	hf_sampler_close(sampling->sampler);
 	sampling->sampler = NULL;
 }
@@ -62,7 +62,7 @@ static void remove_session(struct hf_sampling *sampling, uint32_t index)
 static void update_sessions(struct hf_sampling *sampling, struct hf_ms now)
 {
 	for (uint32_t i = sampling->session_count; i--;)
-		if (now.ms - sampling->sessions[i]->asked.ms > SESSION_TIMEOUT_MS)
+		if (now.ms - sampling->sessions[i]->last_request_at.ms > SESSION_TIMEOUT_MS)
 			remove_session(sampling, i);
 	if (sampling->sampler)
 		hf_sampler_read(sampling->sampler);
@@ -78,19 +78,19 @@ void hf_sampling_start(struct hf_sampling *sampling, uv_loop_t *loop,
 {
 	sampling->forwarding = forwarding;
 	sampling->tap = tap;
-	uv_timer_init(loop, &sampling->tick);
-	sampling->tick.data = sampling;
+	uv_timer_init(loop, &sampling->tick_timer);
+	sampling->tick_timer.data = sampling;
 }
 
 void hf_sampling_stop(struct hf_sampling *sampling)
 {
 	while (sampling->session_count)
 		remove_session(sampling, 0);
-	uv_close((uv_handle_t *)&sampling->tick, NULL);
+	uv_close((uv_handle_t *)&sampling->tick_timer, NULL);
 }
 
 /* Returns why that is not possible, or "". */
-static const char *begin_session(struct hf_sampling *sampling, const Holdfast__ClientsAsk *ask)
+static const char *begin_session(struct hf_sampling *sampling, const Holdfast__ClientsAsk *request)
 {
 	struct hf_sampling_session *s;
 
@@ -104,12 +104,12 @@ static const char *begin_session(struct hf_sampling *sampling, const Holdfast__C
 			free(s);
 			return "the kernel refuses to sample packets; `lbctl events` says why";
 		}
-		uv_timer_start(&sampling->tick, on_tick, TICK_MS, TICK_MS);
+		uv_timer_start(&sampling->tick_timer, on_tick, TICK_MS, TICK_MS);
 	}
-	s->id = ask->session;
-	s->began = s->asked = hf_now(); /* after the program has been loaded */
+	s->id = request->session;
+	s->started_at = s->last_request_at = hf_now(); /* after the program has been loaded */
 	randombytes_buf(&s->top.seed, sizeof(s->top.seed));
-	hf_client_filter_init(&s->filter, sampling->forwarding, ask);
+	hf_client_filter_init(&s->filter, sampling->forwarding, request);
 	sampling->sessions[sampling->session_count++] = s;
 	return "";
 }
@@ -135,7 +135,7 @@ static void fill_clients(const struct hf_sampling_session *s, Holdfast__Clients 
 	struct hf_top_report *report = hf_scratch(sizeof(*report));
 
 	hf_top_clients_report(&s->top, report);
-	body->duration_ms = s->asked.ms - s->began.ms;
+	body->duration_ms = s->last_request_at.ms - s->started_at.ms;
 	body->total = make_load(&report->total);
 	body->unlisted = make_load(&report->unlisted);
 	for (uint32_t i = 0; i < report->count; i++)
@@ -143,14 +143,15 @@ static void fill_clients(const struct hf_sampling_session *s, Holdfast__Clients 
 }
 
 /* Returns why that is not possible, or "". */
-static const char *continue_session(struct hf_sampling *sampling, const Holdfast__ClientsAsk *ask,
-				    struct hf_ms now, Holdfast__Clients *body)
+static const char *continue_session(struct hf_sampling *sampling,
+				    const Holdfast__ClientsAsk *request, struct hf_ms now,
+				    Holdfast__Clients *body)
 {
 	for (uint32_t i = 0; i < sampling->session_count; i++) {
-		if (sampling->sessions[i]->id != ask->session)
+		if (sampling->sessions[i]->id != request->session)
 			continue;
-		sampling->sessions[i]->asked = now;
-		if (ask->end) {
+		sampling->sessions[i]->last_request_at = now;
+		if (request->end) {
 			fill_clients(sampling->sessions[i], body);
 			remove_session(sampling, i);
 		}
@@ -159,14 +160,14 @@ static const char *continue_session(struct hf_sampling *sampling, const Holdfast
 	return "lbnode has restarted or stalled while it counted; try again";
 }
 
-bool hf_sampling_answer(struct hf_sampling *sampling, const Holdfast__ClientsAsk *ask,
+bool hf_sampling_answer(struct hf_sampling *sampling, const Holdfast__ClientsAsk *request,
 			struct hf_connection *to)
 {
 	Holdfast__Clients body = HOLDFAST__CLIENTS__INIT;
 	const struct hf_ms now = hf_now();
 
 	update_sessions(sampling, now);
-	body.error = (char *)(ask->begin ? begin_session(sampling, ask)
-					 : continue_session(sampling, ask, now, &body));
+	body.error = (char *)(request->begin ? begin_session(sampling, request)
+					     : continue_session(sampling, request, now, &body));
 	return hf_connection_send(to, HF_ANSWER(CLIENTS, clients, &body)) == 0;
 }

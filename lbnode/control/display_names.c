@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/control/naming.h"
+#include "lbnode/control/display_names.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>
@@ -11,15 +11,15 @@
 #include "lbnode/plan/core/plan.h"
 
 static const char *write_name(const struct hf_plan_pool *pool, uint32_t backend,
-			      char text[HF_BACKEND_NAME])
+			      char text[HF_BACKEND_NAME_SIZE])
 {
-	snprintf(text, HF_BACKEND_NAME, "%s/%s", pool->config->name,
+	snprintf(text, HF_BACKEND_NAME_SIZE, "%s/%s", pool->config->name,
 		 pool->backends[backend].member.name);
 	return text;
 }
 
-const char *hf_name_backend(const struct hf_plan *plan, const struct hf_backends *backends,
-			    uint16_t id, char text[HF_BACKEND_NAME])
+const char *hf_backend_display_name(const struct hf_plan *plan, const struct hf_backends *backends,
+				    uint16_t id, char text[HF_BACKEND_NAME_SIZE])
 {
 	const struct hf_backend_record *record = hf_backends_record(backends, id);
 	char address[HF_ADDRESS_TEXT];
@@ -31,27 +31,28 @@ const char *hf_name_backend(const struct hf_plan *plan, const struct hf_backends
 		for (uint32_t b = 0; b < plan->pools[i].backend_count; b++)
 			if (plan->pools[i].backends[b].member.identity == record->identity)
 				return write_name(&plan->pools[i], b, text);
-	snprintf(text, HF_BACKEND_NAME, "%s, which is in no pool any more",
+	snprintf(text, HF_BACKEND_NAME_SIZE, "%s, which is in no pool any more",
 		 hf_address_format(&record->address, address));
 	return text;
 }
 
-const char *hf_name_backend_at(const struct hf_plan *plan, const struct hf_address *address,
-			       const char *pool, char text[HF_BACKEND_NAME])
+const char *hf_backend_display_name_at(const struct hf_plan *plan, const struct hf_address *address,
+				       const char *pool, char text[HF_BACKEND_NAME_SIZE])
 {
 	text[0] = '\0';
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
-		bool is_this = strcmp(plan->pools[i].config->name, pool) == 0;
+		bool is_wanted_pool = strcmp(plan->pools[i].config->name, pool) == 0;
 
-		for (uint32_t b = 0; b < plan->pools[i].backend_count && (!text[0] || is_this); b++)
+		for (uint32_t b = 0;
+		     b < plan->pools[i].backend_count && (!text[0] || is_wanted_pool); b++)
 			if (hf_address_equal(&plan->pools[i].backends[b].member.address, address))
 				write_name(&plan->pools[i], b, text);
 	}
 	return text;
 }
 
-void hf_find_direct_receiver(const struct hf_forwarding *f, const uint8_t *frame,
-			     struct hf_address *to)
+void hf_find_direct_backend(const struct hf_forwarding *f, const uint8_t *frame,
+			    struct hf_address *to)
 {
 	const struct hf_nexthop *hops = f->dataplane->resender.nexthops;
 
@@ -70,7 +71,7 @@ const struct hf_service *hf_find_service(const struct hf_pools *pools, const str
 		     : NULL;
 }
 
-const char *hf_name_pool(const struct hf_pools *pools, const struct hf_service *service)
+const char *hf_service_pool_name(const struct hf_pools *pools, const struct hf_service *service)
 {
 	return service ? hf_pools_name_of(pools, service->pool) : "";
 }

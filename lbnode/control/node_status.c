@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/control/facts.h"
+#include "lbnode/control/node_status.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>
@@ -13,9 +13,9 @@
 #include "lbnode/config/changes.h"
 #include "lbnode/config/core/compat.h"
 #include "lbnode/config/reload.h"
+#include "lbnode/control/discovery_problems.h"
 #include "lbnode/control/node_metrics.h"
 #include "lbnode/control/scratch.h"
-#include "lbnode/control/source_problems.h"
 #include "lbnode/dataplane/counter_info.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/flows/flows.h"
@@ -39,9 +39,9 @@
 #include "lib/version.h"
 #include "proto/control.pb-c.h"
 
-#define SETUP_MAX  24
-#define RECENT_MS  5000 /* by then, all nodes have a change */
-#define MISSED_MAX 64
+#define SETUP_PROBLEMS_MAX 24
+#define RECENT_MS	   5000 /* by then, all nodes have a change */
+#define MISSING_PEERS_MAX  64
 
 static Holdfast__Counter *make_counter(const char *name, const char *text, uint64_t count)
 {
@@ -117,14 +117,15 @@ static bool may_settings_differ(const struct hf_config *c)
 	return !c->node.sets_up && !c->announces;
 }
 
-static void fill_changes(const struct hf_facts_needs *n, Holdfast__NodeFacts *facts)
+static void fill_changes(const struct hf_node_status_deps *n, Holdfast__NodeFacts *facts)
 {
 	const struct hf_rollout *r = hf_changes_rollout(n->changes);
-	const struct hf_lost_decision *loss = hf_changes_lost_decision(n->changes);
-	const struct hf_revision *trial = hf_revisions_find(&r->history, r->journal.unconfirmed);
+	const struct hf_lost_decision *lost = hf_changes_lost_decision(n->changes);
+	const struct hf_revision *unconfirmed =
+		hf_revisions_find(&r->history, r->journal.unconfirmed);
 	Holdfast__ChangeState *to = facts->changes = HF_NEW(change_state);
 	Holdfast__ChangeRecord record = HOLDFAST__CHANGE_RECORD__INIT;
-	struct hf_missed_peer missed;
+	struct hf_missed_peer missing;
 
 	facts->confirm_ms = hf_rollout_left_ms(r, hf_now());
 	hf_compat_write_record(r, &record);
@@ -134,8 +135,8 @@ static void fill_changes(const struct hf_facts_needs *n, Holdfast__NodeFacts *fa
 	to->former = record.former_shared;
 	to->shared = record.shared;
 	to->trial = r->journal.unconfirmed;
-	to->is_canary = trial && trial->is_canary;
-	to->trial_edit = trial ? trial->edit : 0;
+	to->is_canary = unconfirmed && unconfirmed->is_canary;
+	to->trial_edit = unconfirmed ? unconfirmed->edit : 0;
 	to->rejected_edit = hf_changes_rejected_edit(n->changes);
 	to->has_history = true;
 	to->is_behind = r->is_behind;
@@ -143,21 +144,21 @@ static void fill_changes(const struct hf_facts_needs *n, Holdfast__NodeFacts *fa
 	to->file_differs = (char *)hf_changes_describe_file(n->changes);
 	to->latest = hf_rollout_latest(r);
 	to->has_forgotten = hf_node_membership_has_forgotten_any(&r->peers);
-	for (uint64_t cursor = 0; to->n_missed < MISSED_MAX &&
-				  hf_node_membership_next_missed(&r->peers, &cursor, &missed);) {
+	for (uint64_t cursor = 0; to->n_missed < MISSING_PEERS_MAX &&
+				  hf_node_membership_next_missed(&r->peers, &cursor, &missing);) {
 		Holdfast__MissedPeer *peer = HF_NEW(missed_peer);
 
-		peer->name = hf_scratch_copy(missed.name);
-		peer->id = missed.id;
+		peer->name = hf_scratch_copy(missing.name);
+		peer->id = missing.id;
 		HF_APPEND(to, missed, peer);
 	}
-	if (!loss)
+	if (!lost)
 		return;
-	to->lost = (char *)loss->text;
-	to->lost_remedy = (char *)loss->remedy;
+	to->lost = (char *)lost->text;
+	to->lost_remedy = (char *)lost->remedy;
 }
 
-static void fill_settings(const struct hf_facts_needs *n, Holdfast__NodeFacts *to)
+static void fill_settings(const struct hf_node_status_deps *n, Holdfast__NodeFacts *to)
 {
 	const struct hf_plan *plan = hf_planner_plan(n->planner);
 
@@ -202,7 +203,7 @@ static char *format_mac(const uint8_t mac[6])
 					 mac[3], mac[4], mac[5]));
 }
 
-static void fill_hop(const struct hf_facts_needs *n, const struct hf_l2_addr *hop,
+static void fill_hop(const struct hf_node_status_deps *n, const struct hf_l2_addr *hop,
 		     Holdfast__NextHop *out)
 {
 	const struct hf_link *link = hf_network_link(&n->forwarding->network, hop->ifindex);
@@ -219,9 +220,9 @@ static void fill_hop(const struct hf_facts_needs *n, const struct hf_l2_addr *ho
 	out->rival_ms = hf_now().ms - hop->claimed_at.ms;
 }
 
-static void fill_next_hops(const struct hf_facts_needs *n, Holdfast__NodeFacts *to)
+static void fill_next_hops(const struct hf_node_status_deps *n, Holdfast__NodeFacts *to)
 {
-	const struct hf_l2_election *s = n->steady;
+	const struct hf_l2_election *s = n->l2_election;
 	char *segment = hf_scratch(IF_NAMESIZE);
 
 	for (uint32_t i = 0; i < s->count; i++)
@@ -245,16 +246,16 @@ static void fill_flood(const struct hf_flood *flood, Holdfast__NodeFacts *to)
 		HF_APPEND(to->flood, sources, HF_TEXT_BY(hf_prefix_format, &flood->source[i]));
 }
 
-static void fill_lacks(struct hf_forwarding *forwarding, Holdfast__NodeFacts *to)
+static void fill_missing_addresses(struct hf_forwarding *forwarding, Holdfast__NodeFacts *to)
 {
 	uint32_t count;
-	const struct hf_lack *lacks = hf_forwarding_lacks(forwarding, &count);
+	const struct hf_lack *missing = hf_forwarding_lacks(forwarding, &count);
 
 	for (uint32_t i = 0; i < count; i++) {
 		Holdfast__Lack *out = HF_APPEND(to, lacks, HF_NEW(lack));
 
-		out->address = HF_TEXT_BY(hf_prefix_format, &lacks[i].address);
-		out->is_vip = lacks[i].is_vip;
+		out->address = HF_TEXT_BY(hf_prefix_format, &missing[i].address);
+		out->is_vip = missing[i].is_vip;
 	}
 }
 
@@ -263,7 +264,7 @@ static void add_setup_problem(Holdfast__NodeFacts *to, Holdfast__Problem code, c
 {
 	Holdfast__SetupProblem *out;
 
-	if (to->n_setup_problems == SETUP_MAX)
+	if (to->n_setup_problems == SETUP_PROBLEMS_MAX)
 		return;
 	out = HF_APPEND(to, setup_problems, HF_NEW(setup_problem));
 	out->text = hf_scratch_copy(text);
@@ -289,7 +290,7 @@ static void fill_repairs(Holdfast__NodeFacts *to)
 }
 
 /* Reports the first VIP that ARP can't announce here, if nothing else announces it. */
-static void fill_unheld(const struct hf_facts_needs *n, Holdfast__NodeFacts *to)
+static void fill_unannounced_vip(const struct hf_node_status_deps *n, Holdfast__NodeFacts *to)
 {
 	const struct hf_config *c = n->lbnode->config;
 	char text[HF_ADDRESS_TEXT];
@@ -298,7 +299,7 @@ static void fill_unheld(const struct hf_facts_needs *n, Holdfast__NodeFacts *to)
 		return;
 	for (uint32_t i = 0; i < c->service_count; i++) {
 		const struct hf_prefix *vips = &c->services[i].vips;
-		const struct hf_l2_addr *hop = hf_l2_election_find(n->steady, &vips->address);
+		const struct hf_l2_addr *hop = hf_l2_election_find(n->l2_election, &vips->address);
 
 		if (hf_prefix_is_host(vips) &&
 		    (!hop || hop->ifindex || !hf_config_range_of(c, &vips->address)->by_arp))
@@ -348,35 +349,35 @@ static void fill_feed_problems(const char *service_file, Holdfast__NodeFacts *to
 			"kubectl get events -A --field-selector source=holdfast-feed,type=Warning");
 }
 
-static void fill_setup_problems(const struct hf_facts_needs *n, Holdfast__NodeFacts *to)
+static void fill_setup_problems(const struct hf_node_status_deps *n, Holdfast__NodeFacts *to)
 {
 	const struct hf_config *config = hf_planner_plan(n->planner)->config;
 	char text[HF_SETUP_TEXT], remedy[HF_SETUP_TEXT];
-	struct hf_source_problem source;
+	struct hf_discovery_problem source;
 
 	if (n->own_backend->trouble)
 		add_setup_problem(
 			to, HOLDFAST__PROBLEM__SETUP_NOT_RESTORED,
 			HF_FORMAT("this node is a backend, too, but %s", n->own_backend->trouble),
 			n->own_backend->remedy);
-	fill_unheld(n, to);
+	fill_unannounced_vip(n, to);
 	fill_repairs(to);
 	fill_failed_uplinks(&n->forwarding->uplinks, to);
 	for (uint32_t i = 0; i < n->lbnode->config->service_file_count; i++)
 		fill_feed_problems(n->lbnode->config->service_files[i], to);
 	for (uint32_t i = 0; i < n->interfaces->count; i++) {
-		if (!n->upkeep->is_strict[i])
+		if (!n->reconcile->is_strict[i])
 			continue;
 		hf_upkeep_explain_strict(n->interfaces->names[i], text, remedy);
 		add_setup_problem(to, HOLDFAST__PROBLEM__SETUP_MISSING, text, remedy);
 	}
 	for (uint32_t i = 0; i < config->pool_count; i++)
-		if (hf_source_problem_find(n->planner, i, &source))
+		if (hf_discovery_problem_find(n->planner, i, &source))
 			add_setup_problem(to, source.code, source.text, source.remedy);
 }
 
 /* A backend that has left its pool keeps its next hop while it drains, but may be off for good. */
-static void fill_unresolved(const struct hf_facts_needs *n, Holdfast__NodeFacts *to)
+static void fill_unresolved_next_hops(const struct hf_node_status_deps *n, Holdfast__NodeFacts *to)
 {
 	const struct hf_plan *plan = hf_planner_plan(n->planner);
 	const uint32_t unresolved = hf_nexthops_unresolved(&n->forwarding->nexthops);
@@ -394,25 +395,25 @@ static void fill_unresolved(const struct hf_facts_needs *n, Holdfast__NodeFacts 
 		}
 }
 
-static void fill_state(const struct hf_facts_needs *n, Holdfast__NodeFacts *to)
+static void fill_state(const struct hf_node_status_deps *n, Holdfast__NodeFacts *to)
 {
-	const char *why_not = hf_readiness_not_ready_reason(n->readiness);
+	const char *unready_reason = hf_readiness_not_ready_reason(n->readiness);
 
 	to->up_ms = hf_now().ms - n->readiness->started.ms;
 	to->quiet_ms = hf_readiness_idle_time(n->readiness).ms;
 	to->keep_error = (char *)(hf_state_trouble() ? strerror(-hf_state_trouble()) : "");
 	to->unwatched = n->metrics->server.is_refused;
 	to->exports_status = hf_status_export_is_active(&n->metrics->status);
-	to->ready = !why_not;
-	to->why_not = (char *)(why_not ? why_not : "");
+	to->ready = !unready_reason;
+	to->why_not = (char *)(unready_reason ? unready_reason : "");
 	fill_drain(n->readiness, to);
 	to->sharing = n->sync->connected;
 	to->pins_room = hf_sweeper_capacity(&n->flows->sweeper);
 	to->removed_services_ms = hf_leaving_time_left(&n->forwarding->pools->leaving, hf_now()).ms;
-	fill_unresolved(n, to);
+	fill_unresolved_next_hops(n, to);
 }
 
-bool hf_facts_answer(const struct hf_facts_needs *n, struct hf_connection *to)
+bool hf_answer_node_status(const struct hf_node_status_deps *n, struct hf_connection *to)
 {
 	Holdfast__NodeFacts body = HOLDFAST__NODE_FACTS__INIT;
 	struct utsname kernel;
@@ -428,12 +429,12 @@ bool hf_facts_answer(const struct hf_facts_needs *n, struct hf_connection *to)
 	fill_next_hops(n, &body);
 	fill_flood(&n->flows->flood, &body);
 	body.longest_too_big = hf_oversize_persistent_length(&n->interfaces->oversize, hf_now());
-	fill_lacks(n->forwarding, &body);
+	fill_missing_addresses(n->forwarding, &body);
 	fill_setup_problems(n, &body);
 	return hf_connection_send(to, HF_ANSWER(FACTS, facts, &body)) == 0;
 }
 
-bool hf_facts_answer_log(uint64_t after, struct hf_connection *to)
+bool hf_answer_log(uint64_t after, struct hf_connection *to)
 {
 	return hf_log_answer(after, to);
 }

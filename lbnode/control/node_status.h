@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Reports this node's facts, its configuration and its log. */
-#ifndef HF_LBNODE_FACTS_H
-#define HF_LBNODE_FACTS_H
+#ifndef HF_LBNODE_CONTROL_NODE_STATUS_H
+#define HF_LBNODE_CONTROL_NODE_STATUS_H
 
 #include "lbnode/control/answer.h"
 
-struct hf_facts_needs {
+struct hf_node_status_deps {
 	const struct hf_lbnode *lbnode;
 	const struct hf_planner *planner;
 	const struct hf_health *health;
 	const struct hf_flows *flows;
 	const struct hf_interfaces *interfaces;
-	const struct hf_upkeep *upkeep;
+	const struct hf_upkeep *reconcile;
 	const struct hf_own_backend *own_backend;
 	const struct hf_reload *reload;
 	const struct hf_changes *changes;
@@ -21,11 +21,11 @@ struct hf_facts_needs {
 	const struct hf_backends *backends;
 	struct hf_dataplane *dataplane;
 	struct hf_readiness *readiness;
-	struct hf_l2_election *steady;
+	struct hf_l2_election *l2_election;
 };
 
-bool hf_facts_answer(const struct hf_facts_needs *needs, struct hf_connection *to);
+bool hf_answer_node_status(const struct hf_node_status_deps *needs, struct hf_connection *to);
 /* The log's lines after this one, as many as fit. */
-bool hf_facts_answer_log(uint64_t after, struct hf_connection *to);
+bool hf_answer_log(uint64_t after, struct hf_connection *to);
 
 #endif

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Counts the packets of each client for `lbctl clients`. Each asker has a session with its own
  * filter and counts. All sessions share one sampler, which runs only while there is a session. */
-#ifndef HF_LBNODE_SAMPLING_H
-#define HF_LBNODE_SAMPLING_H
+#ifndef HF_LBNODE_CONTROL_CLIENT_SAMPLING_H
+#define HF_LBNODE_CONTROL_CLIENT_SAMPLING_H
 
 #include <uv.h>
 
@@ -11,14 +11,14 @@
 
 #define HF_SAMPLING_SESSIONS 8 /* each takes about 1 MB, and time for each sample */
 
-/* Its fields are sampling.c's own. */
+/* Its fields are client_sampling.c's own. */
 struct hf_sampling {
 	const struct hf_forwarding *forwarding;
 	struct hf_tap *tap;
 	struct hf_sampler *sampler; /* NULL: there is no session */
 	struct hf_sampling_session *sessions[HF_SAMPLING_SESSIONS];
 	uint32_t session_count;
-	uv_timer_t tick;
+	uv_timer_t tick_timer;
 };
 
 void hf_sampling_start(struct hf_sampling *sampling, uv_loop_t *loop,
@@ -26,7 +26,7 @@ void hf_sampling_start(struct hf_sampling *sampling, uv_loop_t *loop,
 void hf_sampling_stop(struct hf_sampling *sampling);
 
 /* Begins, continues or ends a session. False: no answer can be sent. */
-bool hf_sampling_answer(struct hf_sampling *sampling, const Holdfast__ClientsAsk *ask,
+bool hf_sampling_answer(struct hf_sampling *sampling, const Holdfast__ClientsAsk *request,
 			struct hf_connection *to);
 
 #endif

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/control/draining.h"
+#include "lbnode/control/drain_answers.h"
 
 #include <stdio.h>
 #include <time.h>
@@ -7,7 +7,7 @@
 #include "lbnode/announce/core/l2_election.h"
 #include "lbnode/announce/lease_client.h"
 #include "lbnode/announce/readiness.h"
-#include "lbnode/control/naming.h"
+#include "lbnode/control/display_names.h"
 #include "lbnode/homes/home_updater.h"
 #include "lbnode/network/path_probes.h"
 #include "lbnode/own_backend/own_backend.h"
@@ -16,21 +16,22 @@
 #include "lbnode/sync/sync_client.h"
 
 /* "": there is none. */
-static const char *name_backend_at_risk(const struct hf_draining_needs *n,
-					char name[HF_BACKEND_NAME])
+static const char *find_backend_at_risk(const struct hf_drain_answers_deps *n,
+					char name[HF_BACKEND_NAME_SIZE])
 {
 	for (uint32_t id = 1; id < n->backends->end; id++)
 		if (hf_home_updater_is_at_risk(n->settling, id,
 					       hf_path_probes_heard(n->path_probes, id)))
-			return hf_name_backend(hf_planner_plan(n->planner), n->backends, id, name);
+			return hf_backend_display_name(hf_planner_plan(n->planner), n->backends, id,
+						       name);
 	return "";
 }
 
-bool hf_answer_state(const struct hf_draining_needs *n, struct hf_connection *to)
+bool hf_answer_state(const struct hf_drain_answers_deps *n, struct hf_connection *to)
 {
 	const struct hf_sync_status *sync = n->sync;
 	Holdfast__NodeState body = HOLDFAST__NODE_STATE__INIT;
-	char name[HF_BACKEND_NAME];
+	char name[HF_BACKEND_NAME_SIZE];
 
 	if (hf_readiness_update_drain(n->readiness))
 		hf_own_backend_turn(n->own_backend);
@@ -41,15 +42,15 @@ bool hf_answer_state(const struct hf_draining_needs *n, struct hf_connection *to
 	body.gave_up = sync->gave_up;
 	body.announced = !hf_lease_client_is_withdrawn(n->lease);
 	body.is_needed = n->lease->has_reply && n->lease->is_needed;
-	body.held = hf_l2_election_count_held(n->steady, true) +
-		    hf_l2_election_count_held(n->steady, false);
+	body.held = hf_l2_election_count_held(n->l2_election, true) +
+		    hf_l2_election_count_held(n->l2_election, false);
 	body.serves = body.draining && hf_own_backend_is_busy(n->own_backend);
-	body.at_risk = (char *)name_backend_at_risk(n, name);
+	body.at_risk = (char *)find_backend_at_risk(n, name);
 	body.quiet_ms = hf_readiness_idle_time(n->readiness).ms;
 	return hf_connection_send(to, HF_ANSWER(STATE, state, &body)) == 0;
 }
 
-bool hf_answer_drain(const struct hf_draining_needs *n, const Holdfast__Drain *request,
+bool hf_answer_drain(const struct hf_drain_answers_deps *n, const Holdfast__Drain *request,
 		     struct hf_connection *to)
 {
 	struct hf_node_drain drain = { .at_ms = (uint64_t)time(NULL) * 1000,
@@ -63,7 +64,7 @@ bool hf_answer_drain(const struct hf_draining_needs *n, const Holdfast__Drain *r
 	return hf_answer_state(n, to);
 }
 
-bool hf_answer_undrain(const struct hf_draining_needs *n, const Holdfast__Undrain *request,
+bool hf_answer_undrain(const struct hf_drain_answers_deps *n, const Holdfast__Undrain *request,
 		       struct hf_connection *to)
 {
 	hf_readiness_undrain(n->readiness, request->author, request->reason);

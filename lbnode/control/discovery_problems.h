@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* What is wrong with the source of a pool's members, for `lbctl status` and the metrics. */
-#ifndef HF_LBNODE_CONTROL_SOURCE_PROBLEMS_H
-#define HF_LBNODE_CONTROL_SOURCE_PROBLEMS_H
+#ifndef HF_LBNODE_CONTROL_DISCOVERY_PROBLEMS_H
+#define HF_LBNODE_CONTROL_DISCOVERY_PROBLEMS_H
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -11,13 +11,13 @@
 
 struct hf_planner;
 
-struct hf_source_problem {
+struct hf_discovery_problem {
 	Holdfast__Problem code;
 	char text[HF_FORMAT_SIZE], remedy[HF_FORMAT_SIZE];
 };
 
 /* Returns whether the pool with this index has one, and then fills it in. */
-bool hf_source_problem_find(const struct hf_planner *planner, uint32_t pool,
-			    struct hf_source_problem *problem);
+bool hf_discovery_problem_find(const struct hf_planner *planner, uint32_t pool,
+			       struct hf_discovery_problem *problem);
 
 #endif

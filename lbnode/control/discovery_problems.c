@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/control/source_problems.h"
+#include "lbnode/control/discovery_problems.h"
 
 #include "lbnode/discovery/discovery.h"
 #include "lbnode/keep/feed_file.h"
@@ -7,8 +7,7 @@
 #include "lbnode/plan/planner.h"
 
 /* Returns the trouble of the feed that writes the pool's file, or NULL. */
-static const char *find_feed_trouble(const struct hf_config_discover *d,
-				     struct hf_feed_status *feed)
+static const char *find_feed_error(const struct hf_config_discover *d, struct hf_feed_status *feed)
 {
 	if (!d->file || !hf_feed_file_read(d->file, feed) || !feed->trouble[0])
 		return NULL;
@@ -16,40 +15,40 @@ static const char *find_feed_trouble(const struct hf_config_discover *d,
 }
 
 static bool find_failure(const struct hf_discovery *discovery, const struct hf_plan_pool *planned,
-			 uint32_t index, struct hf_source_problem *p)
+			 uint32_t index, struct hf_discovery_problem *p)
 {
 	const struct hf_config_pool *pool = planned->config;
 	const struct hf_config_discover *d = &pool->discover;
 	struct hf_feed_status feed;
-	const char *trouble = find_feed_trouble(d, &feed);
-	const char *why = trouble ?: hf_discovery_failure(discovery, index);
-	const char *source = trouble ? "holdfast-feed" : (d->file ?: d->dns);
+	const char *feed_error = find_feed_error(d, &feed);
+	const char *reason = feed_error ?: hf_discovery_failure(discovery, index);
+	const char *source = feed_error ? "holdfast-feed" : (d->file ?: d->dns);
 
-	if (!why)
+	if (!reason)
 		return false;
 	if (hf_discovery_is_switching(discovery, index))
 		hf_format(p->text,
 			  "pool %s keeps its former backends until its source answers: %s: %s",
-			  pool->name, source, why);
+			  pool->name, source, reason);
 	else
 		hf_format(p->text, "the backends of pool %s may be outdated: %s: %s%s", pool->name,
-			  source, why,
+			  source, reason,
 			  hf_plan_count_fallbacks(planned)
 				  ? "; those that it dropped last serve, too"
 				  : "");
-	if (trouble)
+	if (feed_error)
 		p->code = HOLDFAST__PROBLEM__FEED_STUCK;
 	if (d->file)
 		hf_format(p->remedy, "%s",
-			  trouble ? "journalctl -u 'holdfast-feed@*'" : "lbctl check");
+			  feed_error ? "journalctl -u 'holdfast-feed@*'" : "lbctl check");
 	else
 		hf_format(p->remedy, "Check that %s answers this node for that name.",
 			  d->server ?: "the name server in /etc/resolv.conf");
 	return true;
 }
 
-bool hf_source_problem_find(const struct hf_planner *planner, uint32_t index,
-			    struct hf_source_problem *p)
+bool hf_discovery_problem_find(const struct hf_planner *planner, uint32_t index,
+			       struct hf_discovery_problem *p)
 {
 	const struct hf_plan_pool *pool = &hf_planner_plan(planner)->pools[index];
 	const char *name = pool->config->name;

@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/control/manual_probe.h"
+
+#include <net/if.h>
+#include <string.h>
+
+#include "lbnode/control/answer.h"
+#include "lbnode/control/display_names.h"
+#include "lbnode/control/scratch.h"
+#include "lbnode/forwarding/forwarding.h"
+#include "lbnode/health/setup.h"
+#include "lbnode/plan/planner.h"
+#include "lbnode/reach/vip_probes.h"
+
+#define SESSION_TIMEOUT_MS 10000
+#define PROBES_PER_ROUTER  16 /* to each router */
+
+static void close_sockets(struct hf_manual_probe *manual)
+{
+	while (manual->count)
+		hf_tunnel_probe_close(&manual->backend[--manual->count].probe);
+}
+
+static void on_session_timeout(uv_timer_t *timer)
+{
+	struct hf_manual_probe *manual = timer->data;
+
+	close_sockets(manual);
+	manual->session = 0;
+	hf_health_setup_release_tunnel(manual->needs.checks);
+}
+
+static void connect_backends(struct hf_manual_probe *manual, const struct hf_plan_pool *pool,
+			     uint32_t from, const struct hf_probe_goal *target)
+{
+	for (uint32_t i = from; i < pool->backend_count && manual->count < HF_MANUAL_PROBES; i++) {
+		const struct hf_pool_member *member = &pool->backends[i].member;
+
+		manual->backend[manual->count] = (struct hf_manual_probe_backend){
+			member->identity,
+			hf_tunnel_probe_open(manual->needs.checks, manual->count, member, target),
+		};
+		manual->count++;
+	}
+}
+
+static void begin_session(struct hf_manual_probe *manual, const Holdfast__ProbeAsk *request,
+			  const struct hf_plan_pool *pool, const struct hf_probe_goal *target)
+{
+	struct hf_vip_probes *v = manual->needs.vip_probes;
+	const uint32_t routers = hf_vip_probes_routers(v, target->address.family)->count;
+	struct hf_vip_probe payload = { .sender = request->sender,
+					.session = request->session,
+					.kind = HF_VIP_PROBE_MANUAL };
+
+	close_sockets(manual);
+	if (!manual->session)
+		hf_health_setup_acquire_tunnel(manual->needs.checks);
+	manual->session = request->session;
+	manual->routers_sent = 0;
+	if (!request->from)
+		hf_vip_probes_send_controls(v, target->address.family, target->protocol);
+	for (uint32_t i = 0; !request->from && i < PROBES_PER_ROUTER * routers; i++) {
+		payload.router = i % routers;
+		manual->routers_sent |= (uint32_t)hf_vip_probes_send(v, target, &payload)
+					<< payload.router;
+	}
+	connect_backends(manual, pool, request->from, target);
+	uv_timer_start(&manual->session_timer, on_session_timeout, SESSION_TIMEOUT_MS, 0);
+}
+
+static void fill_routers(const struct hf_manual_probe *manual, const struct hf_probe_goal *target,
+			 Holdfast__Probed *to)
+{
+	const struct hf_probed_routers *all =
+		hf_vip_probes_routers(manual->needs.vip_probes, target->address.family);
+
+	for (uint32_t i = 0; i < all->count; i++) {
+		Holdfast__ProbedRouter *out = HF_APPEND(to, routers, HF_NEW(probed_router));
+
+		out->address = HF_TEXT_BY(hf_address_format, &all->route[i].via);
+		out->interface =
+			if_indextoname(all->route[i].ifindex, hf_scratch(IF_NAMESIZE)) ?: "";
+		out->sent = manual->routers_sent >> i & 1 ? PROBES_PER_ROUTER : 0;
+		out->control = hf_vip_probes_pass(all, i, target->protocol);
+	}
+}
+
+static void fill_probe_arrivals(const struct hf_manual_probe *manual, Holdfast__Probed *to)
+{
+	const struct hf_vip_probe *all = manual->needs.vip_probes->by_hand.probe;
+
+	for (const struct hf_vip_probe *probe = all; probe < all + HF_PROBES_BY_HAND; probe++) {
+		Holdfast__ProbeArrival *out;
+
+		if (probe->session != manual->session)
+			continue;
+		out = HF_APPEND(to, arrivals, HF_NEW(probe_arrival));
+		out->sender = probe->sender;
+		out->router = probe->router;
+	}
+}
+
+static void fill_result(struct hf_manual_probe_backend *b, Holdfast__ProbedBackend *to)
+{
+	const enum hf_connect_result result = hf_tunnel_probe_poll(&b->probe);
+
+	to->result = (char *)hf_connect_result_name(result);
+	if (result == HF_CONNECT_NOT_SENT)
+		to->error = strerror(b->probe.error);
+}
+
+/* False: the pool has changed since the session began. */
+static bool fill_probed_backends(struct hf_manual_probe *manual, const struct hf_plan_pool *pool,
+				 uint32_t from, Holdfast__Probed *to)
+{
+	const struct hf_forwarding *f = manual->needs.forwarding;
+
+	for (uint32_t i = 0; i < manual->count; i++) {
+		Holdfast__ProbedBackend *out = HF_NEW(probed_backend);
+		const struct hf_usable *backend;
+
+		if ((uint64_t)from + i >= pool->backend_count)
+			return false;
+		backend = &pool->backends[from + i];
+		if (backend->member.identity != manual->backend[i].identity)
+			return false;
+		out->name = (char *)backend->member.name;
+		out->address = HF_TEXT_BY(hf_address_format, &backend->member.address);
+		out->state = (char *)hf_usable_state_name(backend->state);
+		out->is_own = hf_forwarding_is_own(
+			f, hf_backends_id(f->backends, backend->member.identity));
+		fill_result(&manual->backend[i], HF_APPEND(to, backends, out));
+	}
+	to->next = from + manual->count < pool->backend_count ? from + manual->count : 0;
+	return true;
+}
+
+/* The service of the configuration that gets the goal's packets; NULL: there is none. */
+static const struct hf_config_service *find_target_service(const struct hf_manual_probe_deps *n,
+							   const struct hf_probe_goal *target)
+{
+	const struct hf_config *config = hf_planner_plan(n->planner)->config;
+	const struct hf_pools *pools = n->forwarding->pools;
+	const struct hf_service *entry =
+		hf_find_service(pools, &target->address, target->port, target->protocol);
+
+	for (uint32_t i = 0; entry && i < config->service_count; i++) {
+		const struct hf_service *known = hf_pools_service_of(pools, &config->services[i]);
+
+		if (known && known->id == entry->id)
+			return &config->services[i];
+	}
+	return NULL;
+}
+
+/* Returns an error, or "". */
+static const char *run_request(struct hf_manual_probe *manual, const Holdfast__ProbeAsk *request,
+			       Holdfast__Probed *to)
+{
+	struct hf_probe_goal target = { .address.family = request->vip.len == 4 ? 4 : 6,
+					.port = request->port,
+					.protocol = request->protocol };
+	const struct hf_config_service *service;
+	const struct hf_watched *watched;
+	const struct hf_plan_pool *pool;
+
+	if (request->vip.len != hf_address_length(target.address.family) || !request->session ||
+	    !request->port || request->port > UINT16_MAX ||
+	    (request->protocol != IPPROTO_TCP && request->protocol != IPPROTO_UDP))
+		return "a probe needs a session, a VIP, and a port of TCP or UDP";
+	memcpy(target.address.word, request->vip.data, request->vip.len);
+	service = find_target_service(&manual->needs, &target);
+	if (!service)
+		return "its configuration has no such service";
+	pool = &hf_planner_plan(manual->needs.planner)->pools[service->pool];
+	if (request->begin)
+		begin_session(manual, request, pool, &target);
+	if (request->session != manual->session)
+		return "another `lbctl probe` has begun meanwhile";
+	watched = hf_silence_find(&manual->needs.vip_probes->silence, service);
+	to->filtered = watched && watched->is_filtered;
+	to->pool = (char *)pool->config->name;
+	fill_routers(manual, &target, to);
+	fill_probe_arrivals(manual, to);
+	if (fill_probed_backends(manual, pool, request->from, to))
+		return "";
+	to->n_backends = 0;
+	return "the pool has changed meanwhile";
+}
+
+bool hf_manual_probe_answer(struct hf_manual_probe *manual, const Holdfast__ProbeAsk *request,
+			    struct hf_connection *to)
+{
+	Holdfast__Probed body = HOLDFAST__PROBED__INIT;
+
+	body.error = (char *)run_request(manual, request, &body);
+	return hf_connection_send(to, HF_ANSWER(PROBED, probed, &body)) == 0;
+}
+
+void hf_manual_probe_start(struct hf_manual_probe *manual, uv_loop_t *loop,
+			   const struct hf_manual_probe_deps *needs)
+{
+	manual->needs = *needs;
+	uv_timer_init(loop, &manual->session_timer);
+	manual->session_timer.data = manual;
+}
+
+void hf_manual_probe_stop(struct hf_manual_probe *manual)
+{
+	close_sockets(manual);
+	uv_close((uv_handle_t *)&manual->session_timer, NULL);
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/control/traffic_history.h"
+
+#include "lbnode/bpf/maps/counters.h"
+#include "lbnode/dataplane/dataplane.h"
+#include "lbnode/forwarding/pools.h"
+#include "lbnode/plan/core/backends.h"
+
+void hf_traffic_history_tick(struct hf_traffic_history *history,
+			     const struct hf_dataplane *dataplane,
+			     const struct hf_backends *backends, const struct hf_pools *pools)
+{
+	const uint32_t backends_per_service = HF_MAX_BACKENDS / HF_MAX_SERVICES;
+	const struct hf_ms now = hf_now();
+	const uint32_t end =
+		(uint32_t)(now.ms % HF_RATE_INTERVAL_MS * HF_MAX_BACKENDS / HF_RATE_INTERVAL_MS);
+
+	if (end < history->next_backend)
+		hf_rate_history_add(&history->node,
+				    hf_dataplane_read_counter(dataplane, HF_COUNT_FORWARDED), now);
+	for (; history->next_backend != end;
+	     history->next_backend = (history->next_backend + 1) % HF_MAX_BACKENDS) {
+		const uint16_t id = history->next_backend, service = id / backends_per_service;
+
+		if (hf_backends_record(backends, id)->state != HF_BACKEND_FREE)
+			hf_rate_history_add(&history->backends[id],
+					    hf_dataplane_backend_traffic(dataplane, id).packets,
+					    now);
+		if (id % backends_per_service == 0 && pools->service_ids.id[service].used)
+			hf_rate_history_add(
+				&history->services[service],
+				hf_dataplane_service_traffic(dataplane, service).packets, now);
+	}
+}
