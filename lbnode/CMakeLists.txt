@@ -342,7 +342,7 @@ add_library(lbnode_control STATIC
     control/explainer.c
     control/node_status.c
     control/history_answers.c
-    control/keeping.c
+    control/deferred_reply.c
     control/import_connections.c
     control/display_names.c
     control/node_metrics.c

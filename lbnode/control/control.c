@@ -6,9 +6,9 @@
 
 #include "lbnode/config/changes.h"
 #include "lbnode/control/client_sampling.h"
+#include "lbnode/control/deferred_reply.h"
 #include "lbnode/control/explainer.h"
 #include "lbnode/control/history_answers.h"
-#include "lbnode/control/keeping.h"
 #include "lbnode/control/overrides.h"
 #include "lbnode/control/reload_answers.h"
 #include "lbnode/control/scratch.h"
@@ -26,7 +26,7 @@ struct hf_control {
 	struct hf_control_needs needs;
 	struct hf_reload_answers_needs reloads;
 	struct hf_server *server;
-	struct hf_keeping deferred;
+	struct hf_reply_queue deferred;
 	struct hf_explainer explainer;
 	struct hf_tap tap;
 	struct hf_tracing tracing;
@@ -39,7 +39,7 @@ static bool forget_peer(struct hf_control *c, const Holdfast__ForgetPeer *peer,
 {
 	const struct hf_notice *notice = hf_changes_forget_node(c->needs.changes, peer->id);
 
-	return hf_keeping_answer_decided(&c->deferred, &notice, notice ? 1 : 0, to);
+	return hf_defer_entries(&c->deferred, &notice, notice ? 1 : 0, to);
 }
 
 static bool dispatch_command(void *context, struct hf_connection *from, const ProtobufCMessage *any)
@@ -62,7 +62,7 @@ static bool dispatch_command(void *context, struct hf_connection *from, const Pr
 	case HOLDFAST__TO_NODE__BODY_DECIDE_VIP:
 		return hf_vip_drains_answer(&c->deferred, message->decide_vip, from);
 	case HOLDFAST__TO_NODE__BODY_SPREAD:
-		return hf_keeping_answer_spread(&c->deferred, message->spread, from);
+		return hf_answer_spread(&c->deferred, message->spread, from);
 	case HOLDFAST__TO_NODE__BODY_FORGET:
 		return forget_peer(c, message->forget, from);
 	case HOLDFAST__TO_NODE__BODY_OVERRIDES:
@@ -137,7 +137,7 @@ void hf_control_start(struct hf_control *c, const struct hf_control_needs *needs
 	c->explainer = (struct hf_explainer){ .instance = lbnode->instance,
 					      .live = needs->forwarding->dataplane->bpf,
 					      .loop = lbnode->loop };
-	hf_keeping_start(&c->deferred, lbnode, needs->check_runner);
+	hf_reply_queue_start(&c->deferred, lbnode, needs->check_runner);
 	hf_server_start(c->server, lbnode->loop);
 	hf_manual_probe_start(&c->manual_probe, lbnode->loop, &needs->manual_probe);
 	c->tap.data_plane = needs->forwarding->dataplane->bpf;
@@ -147,7 +147,7 @@ void hf_control_start(struct hf_control *c, const struct hf_control_needs *needs
 
 void hf_control_stop(struct hf_control *c)
 {
-	hf_keeping_stop(&c->deferred);
+	hf_reply_queue_stop(&c->deferred);
 	hf_manual_probe_stop(&c->manual_probe);
 	hf_tracing_stop(&c->tracing);
 	hf_sampling_stop(&c->sampling);

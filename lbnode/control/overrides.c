@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "lbnode/control/answer.h"
-#include "lbnode/control/keeping.h"
+#include "lbnode/control/deferred_reply.h"
 #include "lbnode/control/scratch.h"
 #include "lbnode/health/core/active.h"
 #include "lbnode/health/runner.h"
@@ -20,7 +20,7 @@
 
 /* What a request has done. */
 struct effect {
-	const struct hf_notice *notice[HF_DECIDED_MAX]; /* valid until the board changes */
+	const struct hf_notice *notice[HF_REPLY_ENTRIES_MAX]; /* valid until the board changes */
 	uint32_t count;
 	struct hf_override displaced[DISPLACED_MAX];
 	uint32_t displaced_count;
@@ -28,7 +28,7 @@ struct effect {
 
 static void add_entry(struct effect *effect, const struct hf_notice *notice)
 {
-	if (notice && effect->count < HF_DECIDED_MAX)
+	if (notice && effect->count < HF_REPLY_ENTRIES_MAX)
 		effect->notice[effect->count++] = notice;
 }
 
@@ -239,7 +239,7 @@ void hf_overrides_fill(const struct hf_plan *plan, const struct hf_health *healt
 }
 
 bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner *check_runner,
-			     struct hf_keeping *replies, const Holdfast__OverrideSet *request,
+			     struct hf_reply_queue *replies, const Holdfast__OverrideSet *request,
 			     struct hf_connection *to)
 {
 	Holdfast__Result body = HOLDFAST__RESULT__INIT;
@@ -251,7 +251,7 @@ bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner 
 		hf_overrides_fill(plan, check_runner->health, &effect.displaced[i],
 				  HF_APPEND(&body, displaced, HF_NEW(override_state)));
 	if (!error)
-		return hf_keeping_answer_result(replies, body, effect.notice, effect.count, to);
+		return hf_defer_result(replies, body, effect.notice, effect.count, to);
 	body.error = (char *)error;
 	return hf_connection_send(to, HF_ANSWER(RESULT, result, &body)) == 0;
 }

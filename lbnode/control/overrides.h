@@ -10,12 +10,12 @@
 
 struct hf_check_runner;
 struct hf_health;
-struct hf_keeping;
+struct hf_reply_queue;
 struct hf_plan;
 
 /* Sets one. The answer says why it was refused, or comes when it is on disk. */
 bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner *check_runner,
-			     struct hf_keeping *replies, const Holdfast__OverrideSet *request,
+			     struct hf_reply_queue *replies, const Holdfast__OverrideSet *request,
 			     struct hf_connection *to);
 /* A page of those in force, beginning with the one of this index. */
 bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_health *health,

@@ -37,11 +37,11 @@ static void send_change_result(const struct hf_requester *requester,
 	if (result->error[0])
 		hf_later_answer(&requester->deferred, HF_ANSWER(DONE, done, &body));
 	else
-		hf_keeping_answer_done(requester->context, result->remark, result->warning,
-				       requester->deferred);
+		hf_defer_done(requester->context, result->remark, result->warning,
+			      requester->deferred);
 }
 
-static struct hf_requester make_requester(struct hf_keeping *replies,
+static struct hf_requester make_requester(struct hf_reply_queue *replies,
 					  const struct hf_connection *to)
 {
 	return (struct hf_requester){ send_change_result, replies, hf_connection_later(to) };

@@ -4,13 +4,13 @@
 #ifndef HF_LBNODE_RELOAD_ANSWERS_H
 #define HF_LBNODE_RELOAD_ANSWERS_H
 
-#include "lbnode/control/keeping.h"
+#include "lbnode/control/deferred_reply.h"
 
 struct hf_reload_answers_needs {
 	const struct hf_lbnode *lbnode;
 	const struct hf_reload *reload;
 	struct hf_changes *changes;
-	struct hf_keeping *replies;
+	struct hf_reply_queue *replies;
 };
 
 bool hf_stage_answer(const struct hf_reload_answers_needs *needs, const Holdfast__Stage *chunk,

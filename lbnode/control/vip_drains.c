@@ -28,10 +28,10 @@ static bool is_announced_by_bgp(const struct hf_config *config, const struct hf_
 }
 
 /* A drain of an unknown VIP is not recorded, since it would strike when that VIP is added. */
-bool hf_vip_drains_answer(struct hf_keeping *replies, const Holdfast__DecideVip *request,
+bool hf_vip_drains_answer(struct hf_reply_queue *replies, const Holdfast__DecideVip *request,
 			  struct hf_connection *to)
 {
-	struct hf_health *health = replies->checking->health;
+	struct hf_health *health = replies->check_runner->health;
 	const struct hf_board *board = hf_health_board(health);
 	struct hf_vip_drain_notice drain;
 	const struct hf_notice *entry;
@@ -41,9 +41,9 @@ bool hf_vip_drains_answer(struct hf_keeping *replies, const Holdfast__DecideVip 
 		return false;
 	if (!is_announced_by_bgp(replies->lbnode->config, &vips) &&
 	    (request->drained || !hf_vip_drain_notice_of(board, &vips)))
-		return hf_keeping_answer_decided(replies, NULL, 0, to);
+		return hf_defer_entries(replies, NULL, 0, to);
 	hf_vip_drain_write(&drain, &vips, request->drained);
 	hf_health_publish(health, drain.notice, hf_now());
 	entry = hf_vip_drain_notice_of(board, &vips);
-	return hf_keeping_answer_decided(replies, &entry, entry ? 1 : 0, to);
+	return hf_defer_entries(replies, &entry, entry ? 1 : 0, to);
 }

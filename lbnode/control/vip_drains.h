@@ -3,10 +3,10 @@
 #ifndef HF_LBNODE_VIP_DRAINS_H
 #define HF_LBNODE_VIP_DRAINS_H
 
-#include "lbnode/control/keeping.h"
+#include "lbnode/control/deferred_reply.h"
 
 /* Returns false if no answer was sent, and the connection must end. */
-bool hf_vip_drains_answer(struct hf_keeping *replies, const Holdfast__DecideVip *request,
+bool hf_vip_drains_answer(struct hf_reply_queue *replies, const Holdfast__DecideVip *request,
 			  struct hf_connection *to);
 
 #endif

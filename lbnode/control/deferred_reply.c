@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/control/deferred_reply.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lbnode/control/answer.h"
+#include "lbnode/health/runner.h"
+#include "lbnode/keep/notices_file.h"
+#include "lbnode/keep/state_file.h"
+#include "lbnode/lbnode.h"
+#include "proto/notice.h"
+
+#define POLL_MS 2
+/* lbctl waits for 5 s, and a reload has taken some of that. */
+#define RESULT_TIMEOUT_MS 4000
+#define DONE_TIMEOUT_MS	  2000
+
+struct hf_queued_reply {
+	TAILQ_ENTRY(hf_queued_reply) link;
+	struct hf_later to;
+	uint64_t mark;
+	struct hf_ms deadline;
+	Holdfast__FromNode *message;
+};
+
+static void free_reply(struct hf_reply_queue *replies, struct hf_queued_reply *reply)
+{
+	TAILQ_REMOVE(&replies->pending, reply, link);
+	holdfast__from_node__free_unpacked(reply->message, NULL);
+	free(reply);
+}
+
+/* The text is lent to the message, which frees all that it has. */
+static void send_reply(const struct hf_queued_reply *reply, int err)
+{
+	Holdfast__FromNode *message = reply->message;
+	char **field = message->body_case == HOLDFAST__FROM_NODE__BODY_RESULT
+			       ? &message->result->keep_error
+			       : &message->done->keep_error;
+	char *original = *field;
+
+	if (err)
+		*field = err == -EINPROGRESS ? "the disk is too slow" : strerror(-err);
+	hf_later_answer(&reply->to, &message->base);
+	*field = original;
+}
+
+static void on_poll_timer(uv_timer_t *timer)
+{
+	struct hf_reply_queue *replies = timer->data;
+
+	for (struct hf_queued_reply *reply = TAILQ_FIRST(&replies->pending), *next; reply;
+	     reply = next) {
+		const int err = hf_state_outcome(reply->mark);
+
+		next = TAILQ_NEXT(reply, link);
+		if (err == -EINPROGRESS && hf_now().ms < reply->deadline.ms)
+			continue;
+		send_reply(reply, err);
+		free_reply(replies, reply);
+	}
+	if (TAILQ_EMPTY(&replies->pending))
+		uv_timer_stop(timer);
+}
+
+/* Returns NULL without memory. */
+static Holdfast__FromNode *copy_message(const ProtobufCMessage *message)
+{
+	uint8_t *bytes = malloc(protobuf_c_message_get_packed_size(message));
+	Holdfast__FromNode *copy = NULL;
+
+	if (bytes)
+		copy = holdfast__from_node__unpack(NULL, protobuf_c_message_pack(message, bytes),
+						   bytes);
+	free(bytes);
+	return copy;
+}
+
+static bool defer_reply(struct hf_reply_queue *replies, const ProtobufCMessage *message,
+			struct hf_later to, int64_t patience_ms)
+{
+	struct hf_queued_reply *reply = calloc(1, sizeof(*reply));
+
+	if (reply)
+		reply->message = copy_message(message);
+	if (!reply || !reply->message) {
+		free(reply);
+		return false;
+	}
+	hf_notices_save(replies->lbnode->instance, hf_health_board(replies->check_runner->health));
+	reply->to = to;
+	reply->mark = hf_state_mark();
+	reply->deadline.ms = hf_now().ms + patience_ms;
+	TAILQ_INSERT_TAIL(&replies->pending, reply, link);
+	if (!uv_is_active((uv_handle_t *)&replies->timer))
+		uv_timer_start(&replies->timer, on_poll_timer, POLL_MS, POLL_MS);
+	return true;
+}
+
+bool hf_defer_result(struct hf_reply_queue *replies, Holdfast__Result body,
+		     const struct hf_notice *const *notices, uint32_t count,
+		     struct hf_connection *to)
+{
+	Holdfast__Notice packed[HF_REPLY_ENTRIES_MAX], *list[HF_REPLY_ENTRIES_MAX];
+
+	for (uint32_t i = 0; i < count; i++) {
+		hf_notice_write(&packed[i], notices[i]);
+		list[i] = &packed[i];
+	}
+	body.decided = list;
+	body.n_decided = count;
+	return defer_reply(replies, HF_ANSWER(RESULT, result, &body), hf_connection_later(to),
+			   RESULT_TIMEOUT_MS);
+}
+
+bool hf_defer_entries(struct hf_reply_queue *replies, const struct hf_notice *const *notices,
+		      uint32_t count, struct hf_connection *to)
+{
+	const Holdfast__Result body = HOLDFAST__RESULT__INIT;
+
+	return hf_defer_result(replies, body, notices, count, to);
+}
+
+bool hf_answer_spread(struct hf_reply_queue *replies, const Holdfast__Spread *spread,
+		      struct hf_connection *to)
+{
+	struct hf_health *health = replies->check_runner->health;
+	Holdfast__Result refusal = HOLDFAST__RESULT__INIT;
+	struct hf_notice notice;
+
+	for (size_t i = 0; i < spread->n_notices; i++) {
+		const struct hf_notice *stored;
+
+		if (!hf_notice_read(spread->notices[i], &notice))
+			return false;
+		hf_health_merge_entries(health, &notice, 1, hf_now());
+		stored = hf_board_find(hf_health_board(health), notice.key, notice.key_length);
+		if (!stored || stored->version < notice.version)
+			refusal.error = "it has no room for more notices";
+	}
+	hf_check_runner_reschedule(replies->check_runner);
+	if (refusal.error[0])
+		return hf_connection_send(to, HF_ANSWER(RESULT, result, &refusal)) == 0;
+	return hf_defer_entries(replies, NULL, 0, to);
+}
+
+void hf_defer_done(struct hf_reply_queue *replies, const char *remark, const char *warning,
+		   struct hf_later to)
+{
+	Holdfast__Done body = HOLDFAST__DONE__INIT;
+
+	body.remark = (char *)remark;
+	body.warning = (char *)warning;
+	if (!defer_reply(replies, HF_ANSWER(DONE, done, &body), to, DONE_TIMEOUT_MS))
+		hf_later_answer(&to, HF_ANSWER(DONE, done, &body));
+}
+
+void hf_reply_queue_start(struct hf_reply_queue *replies, const struct hf_lbnode *lbnode,
+			  struct hf_check_runner *check_runner)
+{
+	replies->lbnode = lbnode;
+	replies->check_runner = check_runner;
+	TAILQ_INIT(&replies->pending);
+	uv_timer_init(lbnode->loop, &replies->timer);
+	replies->timer.data = replies;
+}
+
+void hf_reply_queue_stop(struct hf_reply_queue *replies)
+{
+	for (struct hf_queued_reply *reply = TAILQ_FIRST(&replies->pending), *next; reply;
+	     reply = next) {
+		next = TAILQ_NEXT(reply, link);
+		free_reply(replies, reply);
+	}
+	uv_close((uv_handle_t *)&replies->timer, NULL);
+}
