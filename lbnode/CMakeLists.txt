@@ -199,7 +199,7 @@ target_link_libraries(lbnode_network_core PUBLIC holdfast)
 # What the kernel knows of the network.
 add_library(lbnode_network_kernel STATIC
     network/kernel/detours.c
-    network/kernel/listener.c
+    network/kernel/icmp_listener.c
     network/kernel/netlink.c
     network/kernel/node_link.c
     network/kernel/routers.c
@@ -209,13 +209,13 @@ target_link_libraries(lbnode_network_kernel PUBLIC lbnode_network_core holdfast_
 # Interfaces, and probes of the network.
 add_library(lbnode_network STATIC
     network/auto_interfaces.c
-    network/direct.c
+    network/direct_monitor.c
     network/hook_choice.c
     network/interfaces.c
     network/path_probes.c
     network/return_probe.c
-    network/segment.c
-    network/upkeep.c
+    network/l2_socket.c
+    network/kernel_reconcile.c
     network/uplink_probes.c)
 target_link_libraries(lbnode_network PUBLIC lbnode_keep lbnode_forwarding)
 

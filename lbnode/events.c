@@ -37,16 +37,16 @@ static void on_network(uv_poll_t *handle, int status, int events)
 {
 	HF_STEP("following changes of the network");
 	struct hf_parts *p = handle->data;
-	struct hf_netlink_news news;
+	struct hf_netlink_changes news;
 
 	(void)events;
 	hf_forwarding_follow(p->forwarding, &news);
-	hf_upkeep_hear(&p->upkeep, &news);
+	hf_reconcile_add_changes(&p->upkeep, &news);
 	if (news.routes)
 		hf_vip_probes_follow_routes(&p->vip_probes);
-	hf_interfaces_follow(&p->interfaces);
+	hf_interfaces_update(&p->interfaces);
 	if (news.routes)
-		hf_auto_interfaces_follow(&p->interfaces);
+		hf_auto_interfaces_update(&p->interfaces);
 	hf_lease_client_renew_soon(&p->lease);
 	if (p->checks.tunnel)
 		hf_probe_tunnel_update(p->checks.tunnel);
@@ -72,7 +72,7 @@ static void report_to_feed(struct hf_parts *p)
 static void restore_kernel_state(struct hf_parts *p)
 {
 	HF_STEP("restoring filters and addresses");
-	const struct hf_netlink_news news = hf_upkeep_take_news(&p->upkeep);
+	const struct hf_netlink_changes news = hf_reconcile_pop_changes(&p->upkeep);
 
 	if (news.filters || hf_tc_has_tcx()) {
 		hf_interfaces_restore_filters(&p->interfaces);
@@ -83,9 +83,9 @@ static void restore_kernel_state(struct hf_parts *p)
 		hf_probe_tunnel_catch_up(p->checks.tunnel);
 	hf_growing_map_grow_if_used(&p->dataplane->fragments);
 	hf_l2_announcer_repair(&p->steadying);
-	hf_direct_turn(&p->direct, hf_planner_plan(p->planner));
-	hf_upkeep_restore(&p->upkeep, &news, &p->lbnode, &p->interfaces);
-	if (news.held)
+	hf_direct_monitor_tick(&p->direct, hf_planner_plan(p->planner));
+	hf_reconcile_run(&p->upkeep, &news, &p->lbnode, &p->interfaces);
+	if (news.held_addresses)
 		hf_own_backend_restore(&p->own_backend);
 }
 
@@ -155,7 +155,7 @@ int hf_events_start(struct hf_parts *p)
 	p->signals =
 		(struct hf_signals){ .reload = on_reload_signal, .stop = stop_loop, .context = p };
 	hf_signals_follow(&p->signals, &p->loop);
-	hf_upkeep_hear(&p->upkeep, &HF_NETLINK_ALL);
+	hf_reconcile_add_changes(&p->upkeep, &HF_NETLINK_ALL_CHANGED);
 	uv_poll_init(&p->loop, &p->network, hf_netlink_fd(p->netlink));
 	uv_timer_init(&p->loop, &p->turn);
 	uv_prepare_init(&p->loop, &p->sleep);

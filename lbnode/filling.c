@@ -34,7 +34,7 @@ int hf_filling_load(const struct hf_filling_needs *n, struct hf_dataplane **data
 	struct hf_dataplane_settings settings = {
 		.instance = lbnode->instance,
 		.buckets = hf_flow_buckets(lbnode->config->flows),
-		.is_in_tc = n->interfaces->wanted == HF_CONFIG_XDP_TC,
+		.is_in_tc = n->interfaces->wanted_mode == HF_CONFIG_XDP_TC,
 		.drops_other_ports = lbnode->config->is_for_kubernetes,
 	};
 	int err;
@@ -78,7 +78,7 @@ static int wait_for_neighbours(const struct hf_netlink *netlink, struct hf_forwa
 {
 	struct pollfd fd = { .fd = hf_netlink_fd(netlink), .events = POLLIN };
 	int64_t deadline = hf_now().ms + NEIGHBOURS_WAIT_MS, left;
-	struct hf_netlink_news news;
+	struct hf_netlink_changes news;
 	int err = 0;
 
 	while (!err && hf_nexthops_unresolved(&forwarding->nexthops) &&

@@ -86,7 +86,8 @@ static void stop_changes(struct hf_parts *p)
 
 static int start_steadying(struct hf_parts *p)
 {
-	const struct hf_direct_needs direct = { &p->loop, p->forwarding, &p->steadying.segment };
+	const struct hf_direct_monitor_deps direct = { &p->loop, p->forwarding,
+						       &p->steadying.segment };
 	const struct hf_l2_announcer_deps needs = {
 		.lbnode = &p->lbnode,
 		.forwarding = p->forwarding,
@@ -98,7 +99,7 @@ static int start_steadying(struct hf_parts *p)
 		.direct = &p->direct,
 	};
 
-	hf_direct_init(&p->direct, &direct);
+	hf_direct_monitor_init(&p->direct, &direct);
 	hf_l2_announcer_start(&p->steadying, &needs);
 	return 0;
 }

@@ -17,9 +17,9 @@
 #include "lbnode/flows/flows.h"
 #include "lbnode/health/setup.h"
 #include "lbnode/lbnode.h"
-#include "lbnode/network/direct.h"
+#include "lbnode/network/direct_monitor.h"
 #include "lbnode/network/interfaces.h"
-#include "lbnode/network/upkeep.h"
+#include "lbnode/network/kernel_reconcile.h"
 #include "lbnode/own_backend/own_backend.h"
 #include "lbnode/plan/core/presence.h"
 #include "lbnode/reach/vip_probes.h"
@@ -65,10 +65,10 @@ struct hf_parts {
 	/* The network: */
 	struct hf_netlink *netlink;
 	struct hf_interfaces interfaces;
-	struct hf_upkeep upkeep;
+	struct hf_reconcile upkeep;
 	struct hf_path_probes *path_probes;
 	struct hf_uplink_probes *uplink_probes;
-	struct hf_direct direct;
+	struct hf_direct_monitor direct;
 
 	/* VIPs: */
 	struct hf_readiness readiness;

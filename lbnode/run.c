@@ -14,7 +14,7 @@
 #include "lbnode/network/hook_choice.h"
 #include "lbnode/network/interfaces.h"
 #include "lbnode/network/kernel/detours.h"
-#include "lbnode/network/upkeep.h"
+#include "lbnode/network/kernel_reconcile.h"
 #include "lbnode/own_backend/own_backend.h"
 #include "lbnode/steps.h"
 #include "lib/base/log.h"
@@ -54,7 +54,7 @@ int hf_lbnode_detach(const char *instance)
 	hf_config_free(config);
 	err = hf_attachment_remove(instance);
 	if (!err) {
-		hf_upkeep_set_addresses(instance, NULL);
+		hf_reconcile_set_addresses(instance, NULL);
 		hf_own_backend_end(instance, has_link);
 		hf_probe_tunnel_detach(instance);
 		hf_clsact_remove_added();

@@ -40,7 +40,7 @@ static void stop_steps(const struct hf_start_step *steps, struct hf_parts *p, si
 static void run_loop(struct hf_parts *p)
 {
 	hf_hook_choice_save(&p->interfaces);
-	hf_upkeep_set_addresses(p->lbnode.instance, p->lbnode.config);
+	hf_reconcile_set_addresses(p->lbnode.instance, p->lbnode.config);
 	hf_changes_start(p->changes);
 	hf_own_backend_turn(&p->own_backend);
 	hf_preflight_release_signals();
@@ -80,7 +80,7 @@ int hf_steps_run(const char *config_path, const char *load_path, const char *ins
 
 	if (!p)
 		return -ENOMEM;
-	memcpy(p->interfaces.trial.obstacle, obstacle, HF_CARD_TEXT);
+	memcpy(p->interfaces.xdp_attempt.obstacle, obstacle, HF_CARD_TEXT);
 	err = hf_load_config(load_path, &p->lbnode.config);
 	if (!err)
 		err = hf_reload_load_files_at_start(&p->reload, &p->lbnode);
@@ -96,7 +96,7 @@ int hf_steps_run(const char *config_path, const char *load_path, const char *ins
 	stop_steps(hf_open_steps, p, opened);
 	if (!err)
 		hf_notice("stopped; the data plane keeps forwarding, `lbnode --detach` ends it");
-	memcpy(obstacle, p->interfaces.trial.obstacle, HF_CARD_TEXT);
+	memcpy(obstacle, p->interfaces.xdp_attempt.obstacle, HF_CARD_TEXT);
 	hf_config_free(p->lbnode.config);
 	free(p);
 	return err;

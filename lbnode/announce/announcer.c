@@ -74,7 +74,7 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 		.is_forced = deps->readiness->drain.is_forced,
 		.not_ready_reason = not_ready_reason ? not_ready_reason : "",
 		.interfaces = deps->interfaces->names,
-		.interface_count = deps->interfaces->own_count,
+		.interface_count = deps->interfaces->nic_count,
 		.vips = vips,
 		.count = hf_lease_add_draining(vips, count, draining, plan->config->bgp.vip_nodes),
 	};

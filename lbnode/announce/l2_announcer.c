@@ -10,7 +10,7 @@
 #include "lbnode/announce/rx_probes.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/lbnode.h"
-#include "lbnode/network/direct.h"
+#include "lbnode/network/direct_monitor.h"
 #include "lbnode/network/interfaces.h"
 #include "lbnode/network/kernel/netlink.h"
 #include "lbnode/plan/core/presence.h"
@@ -50,10 +50,10 @@ static int hold_address(void *context, const struct hf_l2_addr *addr, struct hf_
 	const struct hf_l2_announcer *l2 = context;
 
 	if (is_answered_by_lbnode(l2, addr))
-		return hf_segment_subscribe(&l2->segment, addr->ifindex, &addr->address,
-					    lifetime.ms);
-	return hf_netlink_hold(l2->needs.forwarding->netlink, addr->ifindex, &addr->address,
-			       (uint32_t)((lifetime.ms + 999) / 1000));
+		return hf_l2_socket_subscribe(&l2->segment, addr->ifindex, &addr->address,
+					      lifetime.ms);
+	return hf_netlink_hold_address(l2->needs.forwarding->netlink, addr->ifindex, &addr->address,
+				       (uint32_t)((lifetime.ms + 999) / 1000));
 }
 
 /* An error does not matter: the kernel may have removed the address already. */
@@ -73,7 +73,7 @@ static void send_frame(void *context, enum hf_neighbour_kind kind, const struct 
 	if (!link)
 		return;
 	if (!addr->is_held)
-		hf_segment_overhear(&l2->segment, addr->ifindex, &addr->address);
+		hf_l2_socket_join_dad_group(&l2->segment, addr->ifindex, &addr->address);
 	/* RFC 5227 allows probes only before an address is taken, so routine questions are ordinary
 	 * requests. */
 	if (kind == HF_NEIGHBOUR_QUESTION && addr->host_address.family == 4 &&
@@ -84,7 +84,7 @@ static void send_frame(void *context, enum hf_neighbour_kind kind, const struct 
 		length = hf_neighbour_write(frame, kind, &addr->address, link->mac);
 	if (is_unicast)
 		memcpy(frame, addr->claimant_mac, sizeof(addr->claimant_mac));
-	hf_segment_send(&l2->segment, addr->ifindex, frame, length);
+	hf_l2_socket_send(&l2->segment, addr->ifindex, frame, length);
 }
 
 static const struct hf_l2_election_ops election_ops = {
@@ -101,9 +101,9 @@ static void run_election(void *context)
 	struct hf_l2_announcer *l2 = context;
 	struct hf_ms next;
 
-	if (!l2->segment.listens)
+	if (!l2->segment.is_listening)
 		return;
-	hf_segment_read(&l2->segment);
+	hf_l2_socket_read(&l2->segment);
 	next = hf_l2_election_tick(&l2->election, hf_now());
 	if (next.ms != HF_NEVER)
 		uv_timer_start(&l2->timer, on_election_timer,
@@ -182,7 +182,7 @@ static void on_neighbour_frame(void *context, enum hf_neighbour_kind kind, bool 
 		hf_l2_election_on_frame(&l2->election, kind, ifindex, address, mac, hf_now());
 	if (kind != HF_NEIGHBOUR_CLAIM)
 		return;
-	hf_direct_hear(l2->needs.direct, address, mac);
+	hf_direct_monitor_on_frame(l2->needs.direct, address, mac);
 	if (!addr && hf_presences_at(l2->needs.presences, address) == HF_PRESENCE_UNKNOWN)
 		hf_rx_check_on_host_seen(&l2->election.rx_check, ifindex, address, mac, hf_now());
 }
@@ -324,13 +324,13 @@ static void assign_interfaces(struct hf_l2_announcer *l2, bool was_removed)
 }
 
 void hf_l2_announcer_on_network_change(struct hf_l2_announcer *l2,
-				       const struct hf_netlink_news *changes)
+				       const struct hf_netlink_changes *changes)
 {
-	if (!changes->routes && !changes->held)
+	if (!changes->routes && !changes->held_addresses)
 		return;
 	l2->knows_cards &= !changes->routes;
 	l2->are_routers_current &= !changes->routes;
-	assign_interfaces(l2, changes->held);
+	assign_interfaces(l2, changes->held_addresses);
 	run_election(l2);
 }
 
@@ -365,7 +365,7 @@ static void silence_other_cards(struct hf_l2_announcer *l2)
 	l2->knows_cards = true;
 	l2->other_cards = hf_other_cards_silence(l2->needs.lbnode->instance,
 						 (const char *const *)interfaces->names,
-						 interfaces->own_count);
+						 interfaces->nic_count);
 	if (l2->other_cards > old_count)
 		announce_own_addresses(l2);
 }
@@ -420,12 +420,12 @@ void hf_l2_announcer_configure(struct hf_l2_announcer *l2)
 
 	if (!config->by_arp)
 		l2->vip_count = 0;
-	hf_segment_forget_overheard(&l2->segment);
+	hf_l2_socket_leave_dad_groups(&l2->segment);
 	hf_l2_election_configure(&l2->election, &config->bgp.steady, l2->vips, l2->vip_count,
 				 HF_MS(config->bgp.lease_time_ms), hf_now());
 	if (l2->election.count) {
 		hf_rx_probes_find_routers(l2);
-		hf_segment_listen(&l2->segment, l2->needs.lbnode->loop);
+		hf_l2_socket_listen(&l2->segment, l2->needs.lbnode->loop);
 	}
 	assign_interfaces(l2, false);
 	silence_other_cards(l2);
@@ -472,7 +472,7 @@ void hf_l2_announcer_set_vips(struct hf_l2_announcer *l2, const struct hf_lease_
 
 void hf_l2_announcer_open(struct hf_l2_announcer *l2, const struct hf_config *config)
 {
-	int err = hf_segment_open(&l2->segment);
+	int err = hf_l2_socket_open(&l2->segment);
 
 	if (err && (config->bgp.steady.next_hops || config->by_arp))
 		hf_error("can't open a packet socket: %s; next hops and ARP need one, so grant "
@@ -482,15 +482,15 @@ void hf_l2_announcer_open(struct hf_l2_announcer *l2, const struct hf_config *co
 
 void hf_l2_announcer_close(struct hf_l2_announcer *l2)
 {
-	hf_segment_close(&l2->segment);
+	hf_l2_socket_close(&l2->segment);
 }
 
 void hf_l2_announcer_start(struct hf_l2_announcer *l2, const struct hf_l2_announcer_deps *needs)
 {
 	l2->needs = *needs;
-	l2->segment.hear = on_neighbour_frame;
+	l2->segment.on_neighbour = on_neighbour_frame;
 	l2->segment.resolve = get_reply_mac;
-	l2->segment.heard = run_election;
+	l2->segment.on_batch_end = run_election;
 	l2->segment.context = l2;
 	hf_l2_election_init(&l2->election, &election_ops, l2);
 	hf_rx_probes_init(l2);
@@ -501,7 +501,7 @@ void hf_l2_announcer_start(struct hf_l2_announcer *l2, const struct hf_l2_announ
 
 void hf_l2_announcer_stop(struct hf_l2_announcer *l2)
 {
-	hf_segment_stop(&l2->segment);
+	hf_l2_socket_stop(&l2->segment);
 	uv_close((uv_handle_t *)&l2->timer, NULL);
 }
 

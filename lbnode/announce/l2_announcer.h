@@ -6,10 +6,10 @@
 
 #include "lbnode/announce/core/l2_election.h"
 #include "lbnode/bpf/maps/types.h"
-#include "lbnode/network/segment.h"
+#include "lbnode/network/l2_socket.h"
 
 struct hf_lease_vip;
-struct hf_netlink_news;
+struct hf_netlink_changes;
 
 struct hf_l2_announcer_deps {
 	const struct hf_lbnode *lbnode;
@@ -19,13 +19,13 @@ struct hf_l2_announcer_deps {
 	const struct hf_lease_client *lease;
 	struct hf_readiness *readiness;
 	struct hf_check_runner *checking;
-	struct hf_direct *direct; /* it shares the segment's socket */
+	struct hf_direct_monitor *direct; /* it shares the segment's socket */
 };
 
 struct hf_l2_announcer {
 	struct hf_l2_announcer_deps needs;
 	uv_timer_t timer;
-	struct hf_segment segment;
+	struct hf_l2_socket segment;
 	struct hf_address vips[HF_CONFIG_ARP_VIPS_MAX];
 	uint32_t vip_count;
 	bool is_cut_off;	/* from backends that other nodes reach */
@@ -63,7 +63,7 @@ void hf_l2_announcer_set_vips(struct hf_l2_announcer *announcer, const struct hf
 			      uint32_t count);
 /* To be called when the network has changed. */
 void hf_l2_announcer_on_network_change(struct hf_l2_announcer *announcer,
-				       const struct hf_netlink_news *changes);
+				       const struct hf_netlink_changes *changes);
 /* To be called every second or so: holds addresses again that others have removed. */
 void hf_l2_announcer_repair(struct hf_l2_announcer *announcer);
 /* To be called when a node may have become able to hold addresses, or unable to. */

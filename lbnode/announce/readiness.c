@@ -97,7 +97,7 @@ static const char *find_awaited_source(struct hf_readiness *r)
 
 const char *hf_readiness_not_ready_reason(struct hf_readiness *r)
 {
-	const char *interface_problem = hf_interfaces_trouble(r->needs.interfaces);
+	const char *interface_problem = hf_interfaces_problem(r->needs.interfaces);
 
 	r->has_service_files |= has_read_service_files(&r->needs);
 	if (interface_problem)

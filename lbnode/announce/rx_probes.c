@@ -43,8 +43,8 @@ static void send_neighbour_request(void *context, uint32_t ifindex,
 		length = hf_neighbour_write_request(frame, neighbour, &source, link->mac, NULL);
 	else
 		length = hf_neighbour_write(frame, HF_NEIGHBOUR_QUESTION, neighbour, link->mac);
-	hf_segment_listen(&announcer->segment, announcer->needs.lbnode->loop);
-	hf_segment_send(&announcer->segment, ifindex, frame, length);
+	hf_l2_socket_listen(&announcer->segment, announcer->needs.lbnode->loop);
+	hf_l2_socket_send(&announcer->segment, ifindex, frame, length);
 }
 
 static void ping_all_hosts(void *context, uint32_t ifindex)
@@ -57,8 +57,8 @@ static void ping_all_hosts(void *context, uint32_t ifindex)
 	struct hf_address source;
 
 	if (link && find_source_address(ifindex, &link_local, &source))
-		hf_segment_send(&announcer->segment, ifindex, frame,
-				hf_neighbour_write_ping(frame, &source, link->mac));
+		hf_l2_socket_send(&announcer->segment, ifindex, frame,
+				  hf_neighbour_write_ping(frame, &source, link->mac));
 }
 
 /* A management network says nothing about the switch that carries the service. */
@@ -85,7 +85,7 @@ static void on_frame_received(void *context, uint32_t ifindex)
 
 void hf_rx_probes_init(struct hf_l2_announcer *announcer)
 {
-	announcer->segment.receive = on_frame_received;
+	announcer->segment.on_any_frame = on_frame_received;
 	announcer->election.rx_check.send_request = send_neighbour_request;
 	announcer->election.rx_check.ping_all_hosts = ping_all_hosts;
 	announcer->election.rx_check.context = announcer;
@@ -112,7 +112,7 @@ void hf_rx_probes_find_routers(struct hf_l2_announcer *announcer)
 	announcer->are_routers_current = true;
 	for (uint32_t family = 4; family <= 6; family += 2)
 		count += hf_routers_find(f->netlink, &f->network, interfaces->names,
-					 interfaces->own_count, family, routers + count);
+					 interfaces->nic_count, family, routers + count);
 	for (uint32_t i = 0; i < count; i++)
 		if (is_first_router_on_segment(routers, i))
 			hf_rx_check_add_segment(&announcer->election.rx_check, routers[i].ifindex,

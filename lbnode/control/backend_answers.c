@@ -9,7 +9,7 @@
 #include "lbnode/health/core/active.h"
 #include "lbnode/health/core/fallback.h"
 #include "lbnode/homes/home_updater.h"
-#include "lbnode/network/direct.h"
+#include "lbnode/network/direct_monitor.h"
 #include "lbnode/network/path_probes.h"
 #include "lbnode/passive/core/cause.h"
 #include "lbnode/passive/passive.h"

@@ -14,7 +14,7 @@ struct hf_backend_answers_needs {
 	const struct hf_flows *flows;
 	const struct hf_home_updater *settling;
 	const struct hf_path_probes *path_probes;
-	const struct hf_direct *direct_monitor;
+	const struct hf_direct_monitor *direct_monitor;
 	const struct hf_changes *changes;
 	struct hf_passive *passive;
 };

@@ -300,7 +300,7 @@ bool hf_answer_explain(const struct hf_explain_needs *n, struct hf_explainer *ex
 	if (!e)
 		return false;
 	e->needs = n;
-	e->run.ifindex = hf_interfaces_any(n->interfaces);
+	e->run.ifindex = hf_interfaces_any_ifindex(n->interfaces);
 	e->deferred = hf_connection_later(to);
 	holdfast__explanation__init(&e->reply);
 	fill_frame(e, request);

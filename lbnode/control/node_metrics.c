@@ -252,13 +252,14 @@ static void put_interfaces(const struct hf_interfaces *all, FILE *out)
 		       "packets that the interface's driver could not send for XDP");
 	for (uint32_t i = 0; i < all->count; i++)
 		hf_metric_value(out, "holdfast_interface_send_errors_total",
-				all->losses[i].unsent.sum, "interface", all->names[i],
+				all->losses[i].tx_errors.total, "interface", all->names[i],
 				(char *)NULL);
 	hf_metric_head(out, "holdfast_interface_missed_total", HF_METRIC_COUNTER,
 		       "packets that the interface lost because its queues were full");
 	for (uint32_t i = 0; i < all->count; i++)
-		hf_metric_value(out, "holdfast_interface_missed_total", all->losses[i].missed.sum,
-				"interface", all->names[i], (char *)NULL);
+		hf_metric_value(out, "holdfast_interface_missed_total",
+				all->losses[i].rx_missed.total, "interface", all->names[i],
+				(char *)NULL);
 }
 
 static const struct service_metric {

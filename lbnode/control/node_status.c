@@ -24,7 +24,7 @@
 #include "lbnode/keep/state_file.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/interfaces.h"
-#include "lbnode/network/upkeep.h"
+#include "lbnode/network/kernel_reconcile.h"
 #include "lbnode/network/uplink_probes.h"
 #include "lbnode/own_backend/own_backend.h"
 #include "lbnode/plan/core/plan.h"
@@ -82,16 +82,16 @@ static void fill_interfaces(const struct hf_interfaces *all, Holdfast__NodeFacts
 				       [HF_CONFIG_XDP_GENERIC] = "generic",
 				       [HF_CONFIG_XDP_TC] = "tc" };
 
-	for (uint32_t i = 0; i < all->own_count; i++) {
+	for (uint32_t i = 0; i < all->nic_count; i++) {
 		Holdfast__InterfaceState *out = HF_APPEND(to, interfaces, HF_NEW(interface_state));
 
 		out->name = all->names[i];
-		out->why_tc = (char *)all->trial.obstacle;
-		out->drops_joined = hf_now().ms < all->losses[i].joined_until.ms;
+		out->why_tc = (char *)all->xdp_attempt.obstacle;
+		out->drops_joined = hf_now().ms < all->losses[i].gro_warning_until.ms;
 		out->cannot_send = all->losses[i].cannot_send;
-		out->send_errors = all->losses[i].unsent.lately;
-		out->missed = all->losses[i].missed.lately;
-		if (hf_interfaces_is_on(all, i))
+		out->send_errors = all->losses[i].tx_errors.recent;
+		out->missed = all->losses[i].rx_missed.recent;
+		if (hf_interfaces_is_attached(all, i))
 			out->mode = modes[all->mode[i]];
 	}
 }
@@ -366,9 +366,9 @@ static void fill_setup_problems(const struct hf_node_status_deps *n, Holdfast__N
 	for (uint32_t i = 0; i < n->lbnode->config->service_file_count; i++)
 		fill_feed_problems(n->lbnode->config->service_files[i], to);
 	for (uint32_t i = 0; i < n->interfaces->count; i++) {
-		if (!n->reconcile->is_strict[i])
+		if (!n->reconcile->has_strict_rp_filter[i])
 			continue;
-		hf_upkeep_explain_strict(n->interfaces->names[i], text, remedy);
+		hf_explain_strict_rp_filter(n->interfaces->names[i], text, remedy);
 		add_setup_problem(to, HOLDFAST__PROBLEM__SETUP_MISSING, text, remedy);
 	}
 	for (uint32_t i = 0; i < config->pool_count; i++)

@@ -11,7 +11,7 @@ struct hf_node_status_deps {
 	const struct hf_health *health;
 	const struct hf_flows *flows;
 	const struct hf_interfaces *interfaces;
-	const struct hf_upkeep *reconcile;
+	const struct hf_reconcile *reconcile;
 	const struct hf_own_backend *own_backend;
 	const struct hf_reload *reload;
 	const struct hf_changes *changes;

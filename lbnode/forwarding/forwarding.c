@@ -67,7 +67,7 @@ static struct hf_prefix tunnel_source(const struct hf_forwarding *f, uint32_t fa
 /* The interface of this node that packets for a local address arrive on. */
 static uint32_t find_arrival(const struct hf_forwarding *f, const struct hf_route *route)
 {
-	const uint32_t device = hf_network_device(&f->network, route->ifindex);
+	const uint32_t device = hf_network_base_device(&f->network, route->ifindex);
 
 	for (uint32_t i = 0; i < f->interface_count; i++)
 		if (f->ifindex[i] == device)
@@ -234,7 +234,8 @@ static int write_bond_members(struct hf_forwarding *f)
 	int err = 0;
 
 	for (uint32_t i = 0; i < f->interface_count; i++) {
-		count = hf_network_members(&f->network, f->ifindex[i], member, HF_MAX_BOND_MEMBERS);
+		count = hf_network_bond_members(&f->network, f->ifindex[i], member,
+						HF_MAX_BOND_MEMBERS);
 		for (uint32_t j = 0; j < count && !err; j++)
 			err = hf_dataplane_add_bond_member(f->dataplane, member[j], f->ifindex[i]);
 	}
@@ -331,7 +332,7 @@ int hf_forwarding_apply(struct hf_forwarding *f, const struct hf_plan *plan,
 	return err;
 }
 
-int hf_forwarding_follow(struct hf_forwarding *f, struct hf_netlink_news *news)
+int hf_forwarding_follow(struct hf_forwarding *f, struct hf_netlink_changes *news)
 {
 	int err = hf_netlink_read(f->netlink, &f->network, news);
 

@@ -82,7 +82,7 @@ int hf_forwarding_apply(struct hf_forwarding *forwarding, const struct hf_plan *
 
 /* Reads the kernel's reports about the network, and adapts the maps. To be called when the netlink
  * socket is readable. *news: what has changed, for the caller's use. */
-int hf_forwarding_follow(struct hf_forwarding *forwarding, struct hf_netlink_news *news);
+int hf_forwarding_follow(struct hf_forwarding *forwarding, struct hf_netlink_changes *news);
 
 /* Chooses all routes again. To be called when an uplink has failed, or works again. */
 int hf_forwarding_reroute(struct hf_forwarding *forwarding);

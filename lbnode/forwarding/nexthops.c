@@ -64,9 +64,10 @@ static bool sends(struct hf_nexthops *hops, uint32_t ifindex, bool jumbo)
 		if (device->ifindex == ifindex && device->jumbo == jumbo)
 			return device->sends;
 	if (hops->device_count == HF_HOP_DEVICES)
-		return hf_xdp_sends(ifindex, jumbo);
+		return hf_xdp_can_transmit(ifindex, jumbo);
 	hops->device_count++;
-	*device = (struct hf_hop_device){ ifindex, jumbo, hf_xdp_sends(ifindex, jumbo), false };
+	*device = (struct hf_hop_device){ ifindex, jumbo, hf_xdp_can_transmit(ifindex, jumbo),
+					  false };
 	return device->sends;
 }
 
@@ -78,7 +79,7 @@ bool hf_nexthops_look(struct hf_nexthops *hops)
 
 	for (uint32_t i = 0; i < hops->device_count; i++) {
 		struct hf_hop_device *d = &hops->device[i];
-		bool sends = hf_xdp_sends(d->ifindex, d->jumbo);
+		bool sends = hf_xdp_can_transmit(d->ifindex, d->jumbo);
 
 		changed |= sends != d->sends;
 		d->sends = sends;
@@ -116,7 +117,8 @@ static struct hf_nexthop plan_nexthop(struct hf_nexthops *hops, struct hf_hop_en
 /* Makes the kernel keep a neighbour resolved. */
 static void manage(struct hf_nexthops *hops, const struct hf_hop_entry *hop, bool is_known)
 {
-	int err = hf_netlink_manage(hops->netlink, hop->route.ifindex, &hop->route.via, is_known);
+	int err = hf_netlink_manage_neighbour(hops->netlink, hop->route.ifindex, &hop->route.via,
+					      is_known);
 
 	if (err != -ENOBUFS || hops->is_full)
 		return;

@@ -25,7 +25,7 @@ static bool find_other_path(const struct hf_forwarding *f, const struct hf_addre
 	const struct hf_route *other = NULL;
 	struct hf_route_match match;
 
-	if (hf_netlink_match(f->netlink, to, &match) < 0)
+	if (hf_netlink_route_paths(f->netlink, to, &match) < 0)
 		return false;
 	for (uint32_t i = 0; i < match.path_count && !other; i++)
 		if (has_failed(f, &match.path[i], to->family))

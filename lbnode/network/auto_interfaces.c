@@ -16,8 +16,8 @@
 #include "lib/packet/own_backend.h"
 
 /* Returns the number of ifindexes then. */
-static uint32_t add_subnet(const struct ifaddrs *list, const struct hf_address *address,
-			   uint32_t ifindex[HF_INTERFACES_MAX], uint32_t count)
+static uint32_t add_subnet_interface(const struct ifaddrs *list, const struct hf_address *address,
+				     uint32_t ifindex[HF_INTERFACES_MAX], uint32_t count)
 {
 	const struct hf_prefix host = hf_prefix_of_host(address);
 	char name[IF_NAMESIZE];
@@ -34,22 +34,27 @@ static uint32_t add_subnet(const struct ifaddrs *list, const struct hf_address *
 }
 
 /* With `announce`, packets also arrive on the subnets of VIPs, next hops and backends. */
-static int find_interfaces(struct hf_interfaces *all, const struct hf_config *c,
+static int find_interfaces(struct hf_interfaces *ifaces, const struct hf_config *c,
 			   struct hf_netlink *netlink)
 {
 	uint32_t ifindex[HF_INTERFACES_MAX], count = 0;
 	struct ifaddrs *list;
 
 	if (c->announces && getifaddrs(&list) == 0) {
-		count = add_subnet(list, &c->bgp.steady.prefix_ipv4.address, ifindex, count);
-		count = add_subnet(list, &c->bgp.steady.prefix_ipv6.address, ifindex, count);
+		count = add_subnet_interface(list, &c->bgp.steady.prefix_ipv4.address, ifindex,
+					     count);
+		count = add_subnet_interface(list, &c->bgp.steady.prefix_ipv6.address, ifindex,
+					     count);
 		for (uint32_t i = 0; i < c->service_count && c->by_arp; i++)
-			count = add_subnet(list, &c->services[i].vips.address, ifindex, count);
+			count = add_subnet_interface(list, &c->services[i].vips.address, ifindex,
+						     count);
 		for (uint32_t i = 0; i < c->pool_count; i++)
-			count = add_subnet(list, &c->pools[i].backends[0].address, ifindex, count);
+			count = add_subnet_interface(list, &c->pools[i].backends[0].address,
+						     ifindex, count);
 		freeifaddrs(list);
 	}
-	return hf_netlink_default_interfaces(netlink, ifindex, count, all->text, HF_INTERFACES_MAX);
+	return hf_netlink_default_interfaces(netlink, ifindex, count, ifaces->name_storage,
+					     HF_INTERFACES_MAX);
 }
 
 /* Whether they are the same, or `upper` is the other one's bond, bridge or VLAN. */
@@ -65,53 +70,54 @@ static bool is_upper_of(const char *upper, const char *lower)
 }
 
 /* Whether its packets pass one of the first `count` interfaces anyway. */
-static bool is_served(const struct hf_interfaces *all, uint32_t count, const char *name)
+static bool is_covered(const struct hf_interfaces *ifaces, uint32_t count, const char *name)
 {
 	for (uint32_t i = 0; i < count; i++)
-		if (is_upper_of(all->text[i], name) || is_upper_of(name, all->text[i]))
+		if (is_upper_of(ifaces->name_storage[i], name) ||
+		    is_upper_of(name, ifaces->name_storage[i]))
 			return true;
 	return false;
 }
 
-static void keep_pinned(void *interfaces, const char *pin)
+static void add_attached_interface(void *interfaces, const char *bpffs_pin)
 {
-	struct hf_interfaces *all = interfaces;
+	struct hf_interfaces *ifaces = interfaces;
 	char name[IF_NAMESIZE];
 
-	if (hf_node_hooks_parse_bpffs_pin(pin, name) && strcmp(name, HF_NODE_LINK) != 0 &&
-	    hf_ask_ifindex(name) && all->count < HF_INTERFACES_MAX &&
-	    !is_served(all, all->count, name))
-		memcpy(all->text[all->count++], name, sizeof(name));
+	if (hf_node_hooks_parse_bpffs_pin(bpffs_pin, name) && strcmp(name, HF_NODE_LINK) != 0 &&
+	    hf_ask_ifindex(name) && ifaces->count < HF_INTERFACES_MAX &&
+	    !is_covered(ifaces, ifaces->count, name))
+		memcpy(ifaces->name_storage[ifaces->count++], name, sizeof(name));
 }
 
-void hf_auto_interfaces_find(struct hf_interfaces *all, const struct hf_config *c,
+void hf_auto_interfaces_find(struct hf_interfaces *ifaces, const struct hf_config *c,
 			     struct hf_netlink *netlink)
 {
-	const int found = find_interfaces(all, c, netlink);
+	const int found = find_interfaces(ifaces, c, netlink);
 
-	all->count = found > 0 ? found : 0;
-	hf_bpffs_each(all->instance, keep_pinned, all);
+	ifaces->count = found > 0 ? found : 0;
+	hf_bpffs_each(ifaces->instance, add_attached_interface, ifaces);
 }
 
-static bool is_known(const struct hf_interfaces *all, uint32_t ifindex)
+static bool is_known(const struct hf_interfaces *ifaces, uint32_t ifindex)
 {
 	for (uint32_t i = 0; i < HF_INTERFACES_MAX; i++)
-		if (all->attached[i] == ifindex || all->declined[i] == ifindex)
+		if (ifaces->attached[i] == ifindex || ifaces->declined[i] == ifindex)
 			return true;
 	return false;
 }
 
-void hf_auto_interfaces_offer(struct hf_interfaces *all, uint32_t ifindex)
+void hf_auto_interfaces_offer(struct hf_interfaces *ifaces, uint32_t ifindex)
 {
-	const uint32_t device = hf_network_device(&all->forwarding->network, ifindex);
-	const struct hf_link *link = hf_network_link(&all->forwarding->network, device);
+	const uint32_t device = hf_network_base_device(&ifaces->forwarding->network, ifindex);
+	const struct hf_link *link = hf_network_link(&ifaces->forwarding->network, device);
 	char name[IF_NAMESIZE];
 
-	if (all->are_named || !link || !link->ethernet || is_known(all, device) ||
+	if (ifaces->are_configured || !link || !link->ethernet || is_known(ifaces, device) ||
 	    !if_indextoname(device, name))
 		return;
-	if (!is_served(all, all->own_count, name)) {
-		if (hf_interfaces_add(all, name)) {
+	if (!is_covered(ifaces, ifaces->nic_count, name)) {
+		if (hf_interfaces_add(ifaces, name)) {
 			hf_notice("interface %s leads to a router, and now forwards, too", name);
 			return;
 		}
@@ -119,19 +125,19 @@ void hf_auto_interfaces_offer(struct hf_interfaces *all, uint32_t ifindex)
 			   "in node.interfaces, and restart lbnode",
 			   name);
 	}
-	all->declined[all->declined_count++ % HF_INTERFACES_MAX] = device;
+	ifaces->declined[ifaces->declined_count++ % HF_INTERFACES_MAX] = device;
 }
 
-void hf_auto_interfaces_follow(struct hf_interfaces *all)
+void hf_auto_interfaces_update(struct hf_interfaces *ifaces)
 {
-	for (uint32_t family = 4; family <= 6 && !all->are_named; family += 2) {
+	for (uint32_t family = 4; family <= 6 && !ifaces->are_configured; family += 2) {
 		const struct hf_address anywhere = hf_address_anywhere(family, 1);
 		struct hf_route_match match;
 
-		if (hf_netlink_match(all->forwarding->netlink, &anywhere, &match) < 0 ||
+		if (hf_netlink_route_paths(ifaces->forwarding->netlink, &anywhere, &match) < 0 ||
 		    match.length)
 			continue;
 		for (uint32_t i = 0; i < match.path_count; i++)
-			hf_auto_interfaces_offer(all, match.path[i].ifindex);
+			hf_auto_interfaces_offer(ifaces, match.path[i].ifindex);
 	}
 }

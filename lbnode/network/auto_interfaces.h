@@ -18,7 +18,7 @@ void hf_auto_interfaces_find(struct hf_interfaces *interfaces, const struct hf_c
 			     struct hf_netlink *netlink);
 
 /* To be called when routes have changed. */
-void hf_auto_interfaces_follow(struct hf_interfaces *interfaces);
+void hf_auto_interfaces_update(struct hf_interfaces *interfaces);
 
 /* Takes an interface on which a router may send packets for VIPs. */
 void hf_auto_interfaces_offer(struct hf_interfaces *interfaces, uint32_t ifindex);

@@ -40,90 +40,91 @@ static bool was_native(const char *instance, const char *interface)
 	return found;
 }
 
-static struct hf_xdp_wish make_wish(const struct hf_interfaces *all)
+static struct hf_xdp_wish make_request(const struct hf_interfaces *ifaces)
 {
 	return (struct hf_xdp_wish){
-		.instance = all->instance,
-		.interfaces = (const char *const *)all->names,
-		.count = all->own_count,
-		.redirects = all->own_count > 1,
+		.instance = ifaces->instance,
+		.interfaces = (const char *const *)ifaces->names,
+		.count = ifaces->nic_count,
+		.redirects = ifaces->nic_count > 1,
 		.tolerates = was_native,
 	};
 }
 
 /* Drivers refuse native XDP while LRO is on, and a start in tc turns LRO off until the next boot.
  * Later starts must not choose another hook because of that. */
-static void look_at_lro(struct hf_interfaces *all)
+static void check_lro(struct hf_interfaces *ifaces)
 {
-	for (uint32_t i = 0; i < all->own_count && !all->trial.obstacle[0]; i++)
-		if (hf_lro_was_disabled(all->instance, all->names[i]) &&
-		    !hf_xdp_is_held(all->instance, all->names[i]))
-			hf_xdp_trial_abort(&all->trial, all->names[i],
+	for (uint32_t i = 0; i < ifaces->nic_count && !ifaces->xdp_attempt.obstacle[0]; i++)
+		if (hf_lro_was_disabled(ifaces->instance, ifaces->names[i]) &&
+		    !hf_xdp_is_held(ifaces->instance, ifaces->names[i]))
+			hf_xdp_trial_abort(&ifaces->xdp_attempt, ifaces->names[i],
 					   "had LRO, with which drivers refuse native XDP");
 }
 
-int hf_hook_choice_make(struct hf_interfaces *all)
+int hf_hook_choice_make(struct hf_interfaces *ifaces)
 {
-	const struct hf_xdp_wish wish = make_wish(all);
+	const struct hf_xdp_wish request = make_request(ifaces);
 
-	if (all->wanted == HF_CONFIG_XDP_AUTO) {
-		hf_xdp_trial_foresee(&all->trial, &wish);
-		look_at_lro(all);
-		all->wanted = all->trial.obstacle[0] ? HF_CONFIG_XDP_TC : HF_CONFIG_XDP_NATIVE;
+	if (ifaces->wanted_mode == HF_CONFIG_XDP_AUTO) {
+		hf_xdp_trial_foresee(&ifaces->xdp_attempt, &request);
+		check_lro(ifaces);
+		ifaces->wanted_mode =
+			ifaces->xdp_attempt.obstacle[0] ? HF_CONFIG_XDP_TC : HF_CONFIG_XDP_NATIVE;
 	}
-	if (all->trial.obstacle[0])
-		hf_notice("the data plane works from tc, because %s", all->trial.obstacle);
-	return all->wanted == HF_CONFIG_XDP_NATIVE ? hf_xdp_backoff_check(&wish) : 0;
+	if (ifaces->xdp_attempt.obstacle[0])
+		hf_notice("the data plane works from tc, because %s", ifaces->xdp_attempt.obstacle);
+	return ifaces->wanted_mode == HF_CONFIG_XDP_NATIVE ? hf_xdp_backoff_check(&request) : 0;
 }
 
-bool hf_hook_choice_confirm(struct hf_interfaces *all, uint32_t order[HF_XDP_TRIALS_MAX])
+bool hf_hook_choice_confirm(struct hf_interfaces *ifaces, uint32_t attach_order[HF_XDP_TRIALS_MAX])
 {
-	const struct hf_xdp_wish wish = make_wish(all);
+	const struct hf_xdp_wish request = make_request(ifaces);
 
-	hf_xdp_trial_order(&wish, order);
-	if (all->wanted != HF_CONFIG_XDP_NATIVE)
+	hf_xdp_trial_order(&request, attach_order);
+	if (ifaces->wanted_mode != HF_CONFIG_XDP_NATIVE)
 		return true;
-	hf_xdp_backoff_begin(&wish);
-	return all->is_hook_named || hf_xdp_trial_finish(&all->trial, &wish);
+	hf_xdp_backoff_begin(&request);
+	return ifaces->is_hook_configured || hf_xdp_trial_finish(&ifaces->xdp_attempt, &request);
 }
 
 /* An uplink with a drawback is better than one that does not forward. */
-bool hf_hook_choice_suits(struct hf_interfaces *all, const char *name)
+bool hf_hook_choice_allows(struct hf_interfaces *ifaces, const char *name)
 {
-	const struct hf_xdp_wish wish = {
-		.instance = all->instance,
+	const struct hf_xdp_wish request = {
+		.instance = ifaces->instance,
 		.interfaces = &name,
 		.count = 1,
 		.redirects = true,
 		.is_addition = true,
 	};
-	struct hf_xdp_trial trial = { .count = 0 };
+	struct hf_xdp_trial attempt = { .count = 0 };
 
-	if (all->is_hook_named || all->wanted == HF_CONFIG_XDP_TC)
+	if (ifaces->is_hook_configured || ifaces->wanted_mode == HF_CONFIG_XDP_TC)
 		return true;
-	hf_xdp_trial_foresee(&trial, &wish);
-	if (!hf_xdp_trial_finish(&trial, &wish)) {
-		hf_warning("%s", trial.obstacle);
+	hf_xdp_trial_foresee(&attempt, &request);
+	if (!hf_xdp_trial_finish(&attempt, &request)) {
+		hf_warning("%s", attempt.obstacle);
 		return false;
 	}
-	if (trial.drawback[0])
-		memcpy(all->trial.drawback, trial.drawback, sizeof(trial.drawback));
+	if (attempt.drawback[0])
+		memcpy(ifaces->xdp_attempt.drawback, attempt.drawback, sizeof(attempt.drawback));
 	return true;
 }
 
-void hf_hook_choice_save(const struct hf_interfaces *all)
+void hf_hook_choice_save(const struct hf_interfaces *ifaces)
 {
 	char text[HF_INTERFACES_MAX * IF_NAMESIZE + 1] = "";
 	size_t length = 0;
 
-	hf_xdp_backoff_end(all->instance);
-	if (all->trial.drawback[0])
+	hf_xdp_backoff_end(ifaces->instance);
+	if (ifaces->xdp_attempt.drawback[0])
 		hf_warning("the data plane stays in native XDP, although %s; `xdp_mode: tc` in the "
 			   "section `node` avoids that",
-			   all->trial.drawback);
-	for (uint32_t i = 0; i < all->own_count && all->trial.drawback[0]; i++)
-		length += snprintf(text + length, sizeof(text) - length, "%s\n", all->names[i]);
-	hf_state_save(all->instance, NATIVE_FILE, text, length);
+			   ifaces->xdp_attempt.drawback);
+	for (uint32_t i = 0; i < ifaces->nic_count && ifaces->xdp_attempt.drawback[0]; i++)
+		length += snprintf(text + length, sizeof(text) - length, "%s\n", ifaces->names[i]);
+	hf_state_save(ifaces->instance, NATIVE_FILE, text, length);
 }
 
 void hf_hook_choice_forget(const char *instance)

@@ -14,10 +14,11 @@ int hf_hook_choice_make(struct hf_interfaces *interfaces);
 
 /* Call this when only attaching is left. Writes the order in which to attach. Returns false if a
  * driver refuses, and tc must be used after all. */
-bool hf_hook_choice_confirm(struct hf_interfaces *interfaces, uint32_t order[HF_XDP_TRIALS_MAX]);
+bool hf_hook_choice_confirm(struct hf_interfaces *interfaces,
+			    uint32_t attach_order[HF_XDP_TRIALS_MAX]);
 
 /* Whether an interface that is added later can have the hook that was chosen. */
-bool hf_hook_choice_suits(struct hf_interfaces *interfaces, const char *name);
+bool hf_hook_choice_allows(struct hf_interfaces *interfaces, const char *name);
 
 /* Call this when the start has succeeded, and when an interface was added. */
 void hf_hook_choice_save(const struct hf_interfaces *interfaces);

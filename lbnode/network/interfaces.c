@@ -24,150 +24,153 @@
 #include "lib/kernel/repairs.h"
 #include "lib/packet/own_backend.h"
 
-#define AGAIN_MS  60000 /* after a repair that failed, which is logged each time */
-#define LOSSES_MS 10000
-#define JOINED_MS 600000 /* uploads may be rare */
+#define RETRY_MS       60000 /* after a repair that failed, which is logged each time */
+#define LOSS_POLL_MS   10000
+#define GRO_WARNING_MS 600000 /* uploads may be rare */
 
 bool hf_interfaces_had_node_link(const char *instance)
 {
 	return hf_ask_ifindex(HF_NODE_LINK) && hf_node_hooks_is_attached(instance, HF_NODE_LINK);
 }
 
-bool hf_interfaces_send_by_kernel(const struct hf_interfaces *all)
+bool hf_interfaces_send_by_kernel(const struct hf_interfaces *ifaces)
 {
 	/* HF_NODE_LINK's XDP program is native even in generic mode. */
-	return all->wanted == HF_CONFIG_XDP_TC ||
-	       (all->wanted == HF_CONFIG_XDP_GENERIC && all->count == all->own_count);
+	return ifaces->wanted_mode == HF_CONFIG_XDP_TC ||
+	       (ifaces->wanted_mode == HF_CONFIG_XDP_GENERIC && ifaces->count == ifaces->nic_count);
 }
 
-void hf_interfaces_add_node_link(struct hf_interfaces *all)
+void hf_interfaces_add_node_link(struct hf_interfaces *ifaces)
 {
-	if (all->count > all->own_count || all->count == HF_INTERFACES_MAX)
+	if (ifaces->count > ifaces->nic_count || ifaces->count == HF_INTERFACES_MAX)
 		return;
-	all->names[all->count++] = HF_NODE_LINK;
-	if (all->forwarding)
-		hf_forwarding_set_interfaces(all->forwarding, all->names, all->count,
-					     hf_interfaces_send_by_kernel(all));
+	ifaces->names[ifaces->count++] = HF_NODE_LINK;
+	if (ifaces->forwarding)
+		hf_forwarding_set_interfaces(ifaces->forwarding, ifaces->names, ifaces->count,
+					     hf_interfaces_send_by_kernel(ifaces));
 }
 
-int hf_interfaces_open(struct hf_interfaces *all, const char *instance,
+int hf_interfaces_open(struct hf_interfaces *ifaces, const char *instance,
 		       const struct hf_config *config, struct hf_netlink *netlink)
 {
 	const struct hf_config_node *node = &config->node;
 
-	all->instance = instance;
-	all->are_named = node->interface_count;
-	all->is_hook_named = node->xdp_mode != HF_CONFIG_XDP_AUTO;
-	all->wanted = node->xdp_mode;
+	ifaces->instance = instance;
+	ifaces->are_configured = node->interface_count;
+	ifaces->is_hook_configured = node->xdp_mode != HF_CONFIG_XDP_AUTO;
+	ifaces->wanted_mode = node->xdp_mode;
 	for (uint32_t i = 0; i < node->interface_count; i++)
-		snprintf(all->text[i], IF_NAMESIZE, "%s", node->interfaces[i]);
-	all->count = node->interface_count;
+		snprintf(ifaces->name_storage[i], IF_NAMESIZE, "%s", node->interfaces[i]);
+	ifaces->count = node->interface_count;
 	if (!node->interface_count)
-		hf_auto_interfaces_find(all, config, netlink);
-	for (uint32_t i = 0; i < all->count; i++)
-		all->names[i] = all->text[i];
-	all->own_count = all->count;
-	return all->own_count ? 0 : -ENODEV;
+		hf_auto_interfaces_find(ifaces, config, netlink);
+	for (uint32_t i = 0; i < ifaces->count; i++)
+		ifaces->names[i] = ifaces->name_storage[i];
+	ifaces->nic_count = ifaces->count;
+	return ifaces->nic_count ? 0 : -ENODEV;
 }
 
 /* An interface that the former lbnode had is not a typing error, and may come back. */
-static bool is_gone(const struct hf_interfaces *all, uint32_t i)
+static bool is_gone(const struct hf_interfaces *ifaces, uint32_t i)
 {
-	return !hf_ask_ifindex(all->names[i]) &&
-	       hf_node_hooks_is_attached(all->instance, all->names[i]);
+	return !hf_ask_ifindex(ifaces->names[i]) &&
+	       hf_node_hooks_is_attached(ifaces->instance, ifaces->names[i]);
 }
 
-int hf_interfaces_prepare(struct hf_interfaces *all)
+int hf_interfaces_prepare(struct hf_interfaces *ifaces)
 {
 	int err = 0;
 
-	for (uint32_t i = 0; i < all->own_count && !err; i++)
-		if (!is_gone(all, i))
-			err = hf_node_hooks_check(all->instance, all->names[i]);
+	for (uint32_t i = 0; i < ifaces->nic_count && !err; i++)
+		if (!is_gone(ifaces, i))
+			err = hf_node_hooks_check(ifaces->instance, ifaces->names[i]);
 	if (!err)
-		err = hf_hook_choice_make(all);
-	if (all->wanted == HF_CONFIG_XDP_TC || hf_interfaces_had_node_link(all->instance))
-		hf_interfaces_add_node_link(all);
+		err = hf_hook_choice_make(ifaces);
+	if (ifaces->wanted_mode == HF_CONFIG_XDP_TC ||
+	    hf_interfaces_had_node_link(ifaces->instance))
+		hf_interfaces_add_node_link(ifaces);
 	return err;
 }
 
-static void close_link(struct hf_interfaces *all, uint32_t i)
+static void close_link(struct hf_interfaces *ifaces, uint32_t i)
 {
-	if (all->links[i] > 0)
-		close(all->links[i]);
-	all->links[i] = 0;
+	if (ifaces->link_fds[i] > 0)
+		close(ifaces->link_fds[i]);
+	ifaces->link_fds[i] = 0;
 }
 
-void hf_interfaces_close(struct hf_interfaces *all)
+void hf_interfaces_close(struct hf_interfaces *ifaces)
 {
-	for (uint32_t i = 0; i < all->count; i++)
-		close_link(all, i);
-	hf_xdp_trial_close(&all->trial);
+	for (uint32_t i = 0; i < ifaces->count; i++)
+		close_link(ifaces, i);
+	hf_xdp_trial_close(&ifaces->xdp_attempt);
 }
 
 /* If the driver leaves no room in front of packets, a native program can't add headers. */
-static enum hf_config_xdp_mode choose_mode(const struct hf_interfaces *all, uint32_t i)
+static enum hf_config_xdp_mode choose_mode(const struct hf_interfaces *ifaces, uint32_t i)
 {
 	struct hf_card card;
 
-	if (all->wanted == HF_CONFIG_XDP_TC)
-		return all->wanted;
-	if (i == all->own_count)
+	if (ifaces->wanted_mode == HF_CONFIG_XDP_TC)
+		return ifaces->wanted_mode;
+	if (i == ifaces->nic_count)
 		return HF_CONFIG_XDP_NATIVE;
-	hf_card_read(&card, all->names[i]);
-	if (all->wanted == HF_CONFIG_XDP_GENERIC || !card.has_no_room)
-		return all->wanted;
+	hf_card_read(&card, ifaces->names[i]);
+	if (ifaces->wanted_mode == HF_CONFIG_XDP_GENERIC || !card.has_no_room)
+		return ifaces->wanted_mode;
 	hf_warning("the driver of interface %s, %s, leaves no room for a tunnel's header in native "
 		   "mode; the program runs in generic mode, which is several times slower",
-		   all->names[i], card.driver);
+		   ifaces->names[i], card.driver);
 	return HF_CONFIG_XDP_GENERIC;
 }
 
-static void warn_of_tags(void *mode, const char *name)
+static void warn_of_vlan_tags(void *mode, const char *name)
 {
 	bool is_generic = *(const enum hf_config_xdp_mode *)mode == HF_CONFIG_XDP_GENERIC;
 	char command[HF_CARD_TEXT];
-	const char *trouble;
+	const char *problem;
 	struct hf_card card;
 
 	hf_card_read(&card, name);
-	trouble = hf_card_tag_trouble(&card, is_generic, command);
-	if (trouble)
-		hf_warning("interface %s: %s; `%s`", name, trouble, command);
+	problem = hf_card_tag_trouble(&card, is_generic, command);
+	if (problem)
+		hf_warning("interface %s: %s; `%s`", name, problem, command);
 }
 
 /* That restarts most cards, so it waits until a start can no longer be undone. */
-static void turn_lro_off(const struct hf_interfaces *all, uint32_t i)
+static void disable_lro(const struct hf_interfaces *ifaces, uint32_t i)
 {
-	if (all->dataplane->attachment.is_committed && all->attached[i] &&
-	    all->mode[i] == HF_CONFIG_XDP_TC)
-		hf_lro_disable(all->instance, all->names[i]);
+	if (ifaces->dataplane->attachment.is_committed && ifaces->attached[i] &&
+	    ifaces->mode[i] == HF_CONFIG_XDP_TC)
+		hf_lro_disable(ifaces->instance, ifaces->names[i]);
 }
 
-static int attach_one(struct hf_interfaces *all, uint32_t i)
+static int attach_one(struct hf_interfaces *ifaces, uint32_t i)
 {
-	char pin[HF_XDP_LINK_SIZE];
+	char bpffs_pin[HF_XDP_LINK_SIZE];
 	int err;
 
-	all->mode[i] = choose_mode(all, i);
-	err = hf_node_hooks_attach(all->instance, all->names[i], all->dataplane->bpf, all->mode[i]);
-	close_link(all, i);
-	all->attached[i] = err ? 0 : if_nametoindex(all->names[i]);
-	turn_lro_off(all, i);
-	if (all->mode[i] == HF_CONFIG_XDP_TC)
+	ifaces->mode[i] = choose_mode(ifaces, i);
+	err = hf_node_hooks_attach(ifaces->instance, ifaces->names[i], ifaces->dataplane->bpf,
+				   ifaces->mode[i]);
+	close_link(ifaces, i);
+	ifaces->attached[i] = err ? 0 : if_nametoindex(ifaces->names[i]);
+	disable_lro(ifaces, i);
+	if (ifaces->mode[i] == HF_CONFIG_XDP_TC)
 		return err;
-	hf_xdp_trial_note(all->instance, all->names[i], err);
-	hf_card_each(all->names[i], warn_of_tags, &all->mode[i]);
+	hf_xdp_trial_note(ifaces->instance, ifaces->names[i], err);
+	hf_card_each(ifaces->names[i], warn_of_vlan_tags, &ifaces->mode[i]);
 	if (!err)
-		all->links[i] = hf_bpffs_open(all->instance, hf_xdp_link_pin(all->names[i], pin));
+		ifaces->link_fds[i] = hf_bpffs_open(ifaces->instance,
+						    hf_xdp_link_pin(ifaces->names[i], bpffs_pin));
 	return err;
 }
 
 /* In tc, the data plane needs HF_NODE_LINK even without a backend of its own
  * (bpf/hook/segmentation.h). */
-static int keep_node_link(const struct hf_interfaces *all)
+static int ensure_node_link(const struct hf_interfaces *ifaces)
 {
-	const int err = all->wanted == HF_CONFIG_XDP_TC ? hf_node_link_keep() : 0;
+	const int err = ifaces->wanted_mode == HF_CONFIG_XDP_TC ? hf_node_link_ensure() : 0;
 
 	if (err)
 		hf_error("can't set up the veth pair " HF_NODE_LINK ": %s; try `modprobe veth`",
@@ -175,113 +178,114 @@ static int keep_node_link(const struct hf_interfaces *all)
 	return err;
 }
 
-static int attach_unless_gone(struct hf_interfaces *all, uint32_t i)
+static int attach_unless_gone(struct hf_interfaces *ifaces, uint32_t i)
 {
-	const char *name = all->names[i];
+	const char *name = ifaces->names[i];
 
-	if (!is_gone(all, i))
-		return attach_one(all, i);
+	if (!is_gone(ifaces, i))
+		return attach_one(ifaces, i);
 	hf_warning("interface %s is gone; packets are forwarded again when it is back", name);
 	return 0;
 }
 
-int hf_interfaces_attach(struct hf_interfaces *all, struct hf_forwarding *forwarding)
+int hf_interfaces_attach(struct hf_interfaces *ifaces, struct hf_forwarding *forwarding)
 {
-	uint32_t order[HF_XDP_TRIALS_MAX];
+	uint32_t attach_order[HF_XDP_TRIALS_MAX];
 	int err;
 
-	all->forwarding = forwarding;
-	all->dataplane = forwarding->dataplane;
-	err = hf_attachment_stage(&all->dataplane->attachment);
-	if (all->wanted == HF_CONFIG_XDP_GENERIC)
+	ifaces->forwarding = forwarding;
+	ifaces->dataplane = forwarding->dataplane;
+	err = hf_attachment_stage(&ifaces->dataplane->attachment);
+	if (ifaces->wanted_mode == HF_CONFIG_XDP_GENERIC)
 		hf_warning("node.xdp_mode is generic: packets are copied and go through most of "
 			   "the kernel before they are forwarded; remove that key");
-	if (!err && !hf_hook_choice_confirm(all, order))
+	if (!err && !hf_hook_choice_confirm(ifaces, attach_order))
 		return -ERESTART;
-	for (uint32_t i = 0; i < all->own_count && !err; i++)
-		err = attach_unless_gone(all, order[i]);
+	for (uint32_t i = 0; i < ifaces->nic_count && !err; i++)
+		err = attach_unless_gone(ifaces, attach_order[i]);
 	if (!err)
-		err = keep_node_link(all);
-	if (!err && all->count > all->own_count)
-		err = attach_one(all, all->own_count);
+		err = ensure_node_link(ifaces);
+	if (!err && ifaces->count > ifaces->nic_count)
+		err = attach_one(ifaces, ifaces->nic_count);
 	if (!err)
-		err = hf_attachment_commit(&all->dataplane->attachment, all->names, all->count);
+		err = hf_attachment_commit(&ifaces->dataplane->attachment, ifaces->names,
+					   ifaces->count);
 	if (err)
 		return err;
-	hf_dataplane_end_takeover(all->dataplane);
-	err = hf_forwarding_attached(all->forwarding);
-	for (uint32_t i = 0; i < all->own_count; i++)
-		turn_lro_off(all, i);
+	hf_dataplane_end_takeover(ifaces->dataplane);
+	err = hf_forwarding_attached(ifaces->forwarding);
+	for (uint32_t i = 0; i < ifaces->nic_count; i++)
+		disable_lro(ifaces, i);
 	return err;
 }
 
 /* Keeps HF_NODE_LINK, if it is there, the last one. */
-static void move_node_link(struct hf_interfaces *all, uint32_t from, uint32_t to)
+static void move_node_link(struct hf_interfaces *ifaces, uint32_t from, uint32_t to)
 {
-	all->names[to] = all->names[from];
-	all->attached[to] = all->attached[from];
-	all->links[to] = all->links[from];
-	all->mode[to] = all->mode[from];
-	all->losses[to] = all->losses[from];
-	all->attached[from] = all->links[from] = 0;
+	ifaces->names[to] = ifaces->names[from];
+	ifaces->attached[to] = ifaces->attached[from];
+	ifaces->link_fds[to] = ifaces->link_fds[from];
+	ifaces->mode[to] = ifaces->mode[from];
+	ifaces->losses[to] = ifaces->losses[from];
+	ifaces->attached[from] = ifaces->link_fds[from] = 0;
 }
 
-static void set_own_count(struct hf_interfaces *all, uint32_t count)
+static void set_nic_count(struct hf_interfaces *ifaces, uint32_t count)
 {
-	const bool has_node_link = all->count > all->own_count;
+	const bool has_node_link = ifaces->count > ifaces->nic_count;
 
 	if (has_node_link)
-		move_node_link(all, all->own_count, count);
-	all->own_count = count;
-	all->count = count + has_node_link;
-	all->names[count - 1] = all->text[count - 1];
-	all->losses_next.ms = 0;
-	hf_forwarding_set_interfaces(all->forwarding, all->names, all->count,
-				     hf_interfaces_send_by_kernel(all));
-	hf_forwarding_write(all->forwarding);
+		move_node_link(ifaces, ifaces->nic_count, count);
+	ifaces->nic_count = count;
+	ifaces->count = count + has_node_link;
+	ifaces->names[count - 1] = ifaces->name_storage[count - 1];
+	ifaces->next_loss_poll.ms = 0;
+	hf_forwarding_set_interfaces(ifaces->forwarding, ifaces->names, ifaces->count,
+				     hf_interfaces_send_by_kernel(ifaces));
+	hf_forwarding_write(ifaces->forwarding);
 }
 
-bool hf_interfaces_add(struct hf_interfaces *all, const char *name)
+bool hf_interfaces_add(struct hf_interfaces *ifaces, const char *name)
 {
-	const uint32_t at = all->own_count;
+	const uint32_t at = ifaces->nic_count;
 
-	if (at + 1 >= HF_INTERFACES_MAX || !hf_hook_choice_suits(all, name))
+	if (at + 1 >= HF_INTERFACES_MAX || !hf_hook_choice_allows(ifaces, name))
 		return false;
-	snprintf(all->text[at], IF_NAMESIZE, "%s", name);
-	set_own_count(all, at + 1);
-	if (attach_one(all, at) == 0) {
-		hf_forwarding_attached(all->forwarding);
-		hf_hook_choice_save(all);
+	snprintf(ifaces->name_storage[at], IF_NAMESIZE, "%s", name);
+	set_nic_count(ifaces, at + 1);
+	if (attach_one(ifaces, at) == 0) {
+		hf_forwarding_attached(ifaces->forwarding);
+		hf_hook_choice_save(ifaces);
 		return true;
 	}
-	hf_xdp_detach(all->instance, name);
-	hf_node_hooks_detach_filters(all->instance, name);
-	set_own_count(all, at);
+	hf_xdp_detach(ifaces->instance, name);
+	hf_node_hooks_detach_filters(ifaces->instance, name);
+	set_nic_count(ifaces, at);
 	return false;
 }
 
 /* If an interface disappears, so does the program on it. */
-void hf_interfaces_follow(struct hf_interfaces *all)
+void hf_interfaces_update(struct hf_interfaces *ifaces)
 {
-	for (uint32_t i = 0; i < all->count; i++) {
-		const char *name = all->names[i];
+	for (uint32_t i = 0; i < ifaces->count; i++) {
+		const char *name = ifaces->names[i];
 		uint32_t ifindex = if_nametoindex(name);
 
-		if (ifindex == all->attached[i])
+		if (ifindex == ifaces->attached[i])
 			continue;
-		all->attached[i] = 0;
+		ifaces->attached[i] = 0;
 		if (!ifindex)
 			hf_error(
 				"interface %s is gone; packets are forwarded again when it is back",
 				name);
-		else if (attach_one(all, i) == 0 && i < all->own_count)
+		else if (attach_one(ifaces, i) == 0 && i < ifaces->nic_count)
 			hf_notice("interface %s is back, and forwards", name);
 	}
 }
 
-static bool is_pinned(const struct hf_interfaces *all, const char *pin)
+static bool is_in_bpffs(const struct hf_interfaces *ifaces, const char *bpffs_pin)
 {
-	int fd = hf_bpffs_open(all->instance, pin);
+	int fd = hf_bpffs_open(ifaces->instance, bpffs_pin);
 
 	if (fd >= 0)
 		close(fd);
@@ -290,161 +294,166 @@ static bool is_pinned(const struct hf_interfaces *all, const char *pin)
 
 /* Pins the maps and the program again: the next lbnode takes over through these pins, and lbctl
  * reads counters through them. */
-static int restore_pins(struct hf_interfaces *all)
+static int restore_bpffs_pins(struct hf_interfaces *ifaces)
 {
-	int err = hf_bpffs_prepare(all->instance);
+	int err = hf_bpffs_prepare(ifaces->instance);
 
 	if (!err)
-		err = hf_attachment_stage(&all->dataplane->attachment);
+		err = hf_attachment_stage(&ifaces->dataplane->attachment);
 	return err ? err
-		   : hf_attachment_commit(&all->dataplane->attachment, all->names, all->count);
+		   : hf_attachment_commit(&ifaces->dataplane->attachment, ifaces->names,
+					  ifaces->count);
 }
 
-static int restore_program(struct hf_interfaces *all, uint32_t i)
+static int restore_program(struct hf_interfaces *ifaces, uint32_t i)
 {
-	char what[HF_REPAIR_NAME];
-	int err = attach_one(all, i);
+	char description[HF_REPAIR_NAME];
+	int err = attach_one(ifaces, i);
 
-	snprintf(what, sizeof(what), "the XDP program of interface %s", all->names[i]);
-	if (!err && hf_repair_note(what, HF_PUT_BACK, hf_now()))
+	snprintf(description, sizeof(description), "the XDP program of interface %s",
+		 ifaces->names[i]);
+	if (!err && hf_repair_note(description, HF_PUT_BACK, hf_now()))
 		hf_warning("interface %s had lost its XDP program, and has it again",
-			   all->names[i]);
+			   ifaces->names[i]);
 	return err;
 }
 
 /* True: its pin was missing. */
-static bool repair_one(struct hf_interfaces *all, uint32_t i, int *err)
+static bool repair_one(struct hf_interfaces *ifaces, uint32_t i, int *err)
 {
-	const char *name = all->names[i];
-	char pin[HF_XDP_LINK_SIZE];
+	const char *name = ifaces->names[i];
+	char bpffs_pin[HF_XDP_LINK_SIZE];
 
-	if (!if_nametoindex(name) || all->mode[i] == HF_CONFIG_XDP_TC)
+	if (!if_nametoindex(name) || ifaces->mode[i] == HF_CONFIG_XDP_TC)
 		return false;
-	if (!hf_interfaces_is_on(all, i)) {
-		*err = restore_program(all, i);
+	if (!hf_interfaces_is_attached(ifaces, i)) {
+		*err = restore_program(ifaces, i);
 		return false;
 	}
-	if (all->links[i] <= 0 || is_pinned(all, hf_xdp_link_pin(name, pin)))
+	if (ifaces->link_fds[i] <= 0 || is_in_bpffs(ifaces, hf_xdp_link_pin(name, bpffs_pin)))
 		return false;
-	*err = hf_bpffs_pin(all->instance, pin, all->links[i]);
+	*err = hf_bpffs_pin(ifaces->instance, bpffs_pin, ifaces->link_fds[i]);
 	return true;
 }
 
 /* If a driver has begun to count again, its whole count is new. What it counted before this lbnode
  * started is not. `now` is negative if the counter could not be read. */
-static void note_loss(struct hf_loss *loss, int64_t now, bool is_first)
+static void update_loss_counter(struct hf_loss_counter *loss, int64_t counter, bool is_first)
 {
-	uint64_t sum = now >= 0 ? (uint64_t)now : loss->sum;
+	uint64_t total = counter >= 0 ? (uint64_t)counter : loss->total;
 
-	loss->lately = is_first ? 0 : (uint32_t)(sum - (sum >= loss->sum ? loss->sum : 0));
-	loss->sum = sum;
+	loss->recent = is_first ? 0 : (uint32_t)(total - (total >= loss->total ? loss->total : 0));
+	loss->total = total;
 }
 
-static void look_at_veths(struct hf_interfaces *all)
+static void check_veths(struct hf_interfaces *ifaces)
 {
-	const bool fails = all->wanted == HF_CONFIG_XDP_NATIVE &&
-			   hf_card_sending_fails((const char *const *)all->names, all->own_count);
+	const bool fails =
+		ifaces->wanted_mode == HF_CONFIG_XDP_NATIVE &&
+		hf_card_sending_fails((const char *const *)ifaces->names, ifaces->nic_count);
 
-	for (uint32_t i = 0; i < all->own_count; i++)
-		all->losses[i].cannot_send =
-			fails && hf_card_any(all->names[i], hf_card_cannot_send);
+	for (uint32_t i = 0; i < ifaces->nic_count; i++)
+		ifaces->losses[i].cannot_send =
+			fails && hf_card_any(ifaces->names[i], hf_card_cannot_send);
 }
 
-static void look_at_losses(struct hf_interfaces *all)
+static void poll_loss_counters(struct hf_interfaces *ifaces)
 {
-	bool is_first = !all->losses_next.ms;
+	bool is_first = !ifaces->next_loss_poll.ms;
 
-	for (uint32_t i = 0; i < all->count; i++) {
-		const char *name = all->names[i];
+	for (uint32_t i = 0; i < ifaces->count; i++) {
+		const char *name = ifaces->names[i];
 
-		if (all->mode[i] == HF_CONFIG_XDP_NATIVE)
-			note_loss(&all->losses[i].unsent, hf_ethtool_xdp_errors(name), is_first);
-		note_loss(&all->losses[i].missed, hf_ethtool_missed(name), is_first);
+		if (ifaces->mode[i] == HF_CONFIG_XDP_NATIVE)
+			update_loss_counter(&ifaces->losses[i].tx_errors,
+					    hf_ethtool_xdp_errors(name), is_first);
+		update_loss_counter(&ifaces->losses[i].rx_missed, hf_ethtool_missed(name),
+				    is_first);
 	}
-	look_at_veths(all);
-	all->losses_next.ms = hf_now().ms + LOSSES_MS;
+	check_veths(ifaces);
+	ifaces->next_loss_poll.ms = hf_now().ms + LOSS_POLL_MS;
 }
 
 /* No wire has carried a packet that exceeds the MTU, so GRO has joined it. */
-static void look_at_big_packets(struct hf_interfaces *all)
+static void check_oversize_packets(struct hf_interfaces *ifaces)
 {
 	uint32_t sender;
-	const uint32_t longest = hf_dataplane_pop_longest_too_big(all->dataplane, &sender);
-	bool is_joined = false;
+	const uint32_t longest = hf_dataplane_pop_longest_too_big(ifaces->dataplane, &sender);
+	bool is_gro_merged = false;
 
-	for (uint32_t i = 0; longest && i < all->own_count; i++)
-		if (all->mode[i] == HF_CONFIG_XDP_GENERIC &&
-		    longest > hf_interface_mtu(all->names[i])) {
-			all->losses[i].joined_until.ms = hf_now().ms + JOINED_MS;
-			is_joined = true;
+	for (uint32_t i = 0; longest && i < ifaces->nic_count; i++)
+		if (ifaces->mode[i] == HF_CONFIG_XDP_GENERIC &&
+		    longest > hf_interface_mtu(ifaces->names[i])) {
+			ifaces->losses[i].gro_warning_until.ms = hf_now().ms + GRO_WARNING_MS;
+			is_gro_merged = true;
 		}
-	if (longest && !is_joined)
-		hf_oversize_record(&all->oversize, sender, longest, hf_now());
+	if (longest && !is_gro_merged)
+		hf_oversize_record(&ifaces->oversize, sender, longest, hf_now());
 }
 
-void hf_interfaces_restore_filters(struct hf_interfaces *all)
+void hf_interfaces_restore_filters(struct hf_interfaces *ifaces)
 {
-	for (uint32_t i = 0; i < all->count; i++)
-		if (all->attached[i])
-			hf_node_hooks_restore(all->instance, all->names[i], all->dataplane->bpf,
-					      all->mode[i]);
+	for (uint32_t i = 0; i < ifaces->count; i++)
+		if (ifaces->attached[i])
+			hf_node_hooks_restore(ifaces->instance, ifaces->names[i],
+					      ifaces->dataplane->bpf, ifaces->mode[i]);
 }
 
-void hf_interfaces_repair(struct hf_interfaces *all)
+void hf_interfaces_repair(struct hf_interfaces *ifaces)
 {
 	bool missing = false;
 	int err = 0;
 
-	if (hf_now().ms >= all->losses_next.ms)
-		look_at_losses(all);
-	look_at_big_packets(all);
-	if (hf_now().ms < all->again.ms)
+	if (hf_now().ms >= ifaces->next_loss_poll.ms)
+		poll_loss_counters(ifaces);
+	check_oversize_packets(ifaces);
+	if (hf_now().ms < ifaces->retry_at.ms)
 		return;
-	if (!is_pinned(all, HF_PROGRAM_PIN) || !is_pinned(all, "flows")) {
+	if (!is_in_bpffs(ifaces, HF_PROGRAM_PIN) || !is_in_bpffs(ifaces, "flows")) {
 		missing = true;
-		err = restore_pins(all);
+		err = restore_bpffs_pins(ifaces);
 	}
 	if (!err)
-		err = keep_node_link(all);
-	hf_interfaces_follow(all); /* the kernel's notification may not have been read yet */
-	for (uint32_t i = 0; i < all->count && !err; i++)
-		missing |= repair_one(all, i, &err);
+		err = ensure_node_link(ifaces);
+	hf_interfaces_update(ifaces); /* the kernel's notification may not have been read yet */
+	for (uint32_t i = 0; i < ifaces->count && !err; i++)
+		missing |= repair_one(ifaces, i, &err);
 	if (err)
-		all->again.ms = hf_now().ms + AGAIN_MS;
+		ifaces->retry_at.ms = hf_now().ms + RETRY_MS;
 	else if (missing && hf_repair_note("the pins of the data plane", HF_PUT_BACK, hf_now()))
 		hf_warning("pins of the data plane under " HF_BPFFS_ROOT
 			   "/%s were missing, and have been restored: something deletes or "
 			   "unmounts them",
-			   all->instance);
+			   ifaces->instance);
 }
 
-bool hf_interfaces_is_on(const struct hf_interfaces *all, uint32_t i)
+bool hf_interfaces_is_attached(const struct hf_interfaces *ifaces, uint32_t i)
 {
-	if (all->mode[i] == HF_CONFIG_XDP_TC)
-		return all->attached[i] && hf_tc_filter_find(&hf_tc_node, all->instance,
-							     all->names[i]) != HF_TC_MISSING;
-	if (all->links[i] > 0)
-		return hf_xdp_link_holds(all->links[i], all->attached[i]);
-	return all->attached[i] && hf_xdp_is_on(all->attached[i]);
+	if (ifaces->mode[i] == HF_CONFIG_XDP_TC)
+		return ifaces->attached[i] && hf_tc_filter_find(&hf_tc_node, ifaces->instance,
+								ifaces->names[i]) != HF_TC_MISSING;
+	if (ifaces->link_fds[i] > 0)
+		return hf_xdp_link_holds(ifaces->link_fds[i], ifaces->attached[i]);
+	return ifaces->attached[i] && hf_xdp_is_on(ifaces->attached[i]);
 }
 
-uint32_t hf_interfaces_any(const struct hf_interfaces *all)
+uint32_t hf_interfaces_any_ifindex(const struct hf_interfaces *ifaces)
 {
-	for (uint32_t i = 0; i < all->count; i++)
-		if (all->attached[i])
-			return all->attached[i];
+	for (uint32_t i = 0; i < ifaces->count; i++)
+		if (ifaces->attached[i])
+			return ifaces->attached[i];
 	return 0;
 }
 
-const char *hf_interfaces_trouble(const struct hf_interfaces *all)
+const char *hf_interfaces_problem(const struct hf_interfaces *ifaces)
 {
 	uint32_t running = 0;
 
-	for (uint32_t i = 0; i < all->own_count; i++) {
-		bool runs = hf_interfaces_is_on(all, i);
+	for (uint32_t i = 0; i < ifaces->nic_count; i++) {
+		bool is_attached = hf_interfaces_is_attached(ifaces, i);
 
-		running += runs;
-		if (!runs && if_nametoindex(all->names[i]))
+		running += is_attached;
+		if (!is_attached && if_nametoindex(ifaces->names[i]))
 			return "an interface has no XDP program; the log of lbnode tells why";
 	}
 	return running ? NULL : "all of its interfaces are gone";

@@ -23,16 +23,18 @@
 
 #define HF_INTERFACES_MAX (HF_MACS_MAX / 2)
 
-struct hf_loss {
-	uint64_t sum;	 /* packets */
-	uint32_t lately; /* in the last 10 s */
+struct hf_loss_counter {
+	uint64_t total;	 /* packets */
+	uint32_t recent; /* in the last 10 s */
 };
 
 struct hf_interface_losses {
-	struct hf_loss unsent;	   /* packets that the driver could not send for the program */
-	struct hf_loss missed;	   /* packets that arrived while the interface had no room */
-	struct hf_ms joined_until; /* until then, report that generic XDP drops joined segments */
-	bool cannot_send;	   /* it is a veth that drops all that the program sends */
+	/* Packets that the driver could not send for the program. */
+	struct hf_loss_counter tx_errors;
+	struct hf_loss_counter rx_missed; /* packets that arrived while the interface had no room */
+	/* Until then, report that generic XDP drops joined segments. */
+	struct hf_ms gro_warning_until;
+	bool cannot_send; /* it is a veth that drops all that the program sends */
 };
 
 struct hf_netlink;
@@ -40,23 +42,23 @@ struct hf_netlink;
 struct hf_interfaces {
 	const char *instance;
 	struct hf_dataplane *dataplane;
-	struct hf_forwarding *forwarding; /* NULL until the program is attached */
-	bool are_named, is_hook_named;	  /* in the configuration at the start */
-	enum hf_config_xdp_mode wanted;	  /* HF_CONFIG_XDP_AUTO has been decided */
-	struct hf_xdp_trial trial;
-	char text[HF_INTERFACES_MAX][IF_NAMESIZE];
+	struct hf_forwarding *forwarding;	 /* NULL until the program is attached */
+	bool are_configured, is_hook_configured; /* in the configuration at the start */
+	enum hf_config_xdp_mode wanted_mode;	 /* HF_CONFIG_XDP_AUTO has been decided */
+	struct hf_xdp_trial xdp_attempt;
+	char name_storage[HF_INTERFACES_MAX][IF_NAMESIZE];
 	char *names[HF_INTERFACES_MAX]; /* in `text` */
 	uint32_t count;
-	uint32_t own_count;		      /* without HF_NODE_LINK, which comes last */
+	uint32_t nic_count;		      /* without HF_NODE_LINK, which comes last */
 	uint32_t attached[HF_INTERFACES_MAX]; /* ifindex; 0: the interface is not there */
 	/* Descriptors, which keep the programs on their interfaces if the pins are deleted. 0: not
 	 * open. */
-	int links[HF_INTERFACES_MAX];
+	int link_fds[HF_INTERFACES_MAX];
 	enum hf_config_xdp_mode mode[HF_INTERFACES_MAX]; /* as configuration and driver allow */
-	struct hf_ms again;				 /* no repair before that */
+	struct hf_ms retry_at;				 /* no repair before that */
 	/* Packets that an interface has lost, which the program's own counters don't include. */
 	struct hf_interface_losses losses[HF_INTERFACES_MAX];
-	struct hf_ms losses_next; /* when to look again */
+	struct hf_ms next_loss_poll; /* when to look again */
 	struct hf_oversize oversize;
 	uint32_t declined[HF_INTERFACES_MAX]; /* the last ifindexes that were not added */
 	uint32_t declined_count;	      /* ever */
@@ -83,18 +85,18 @@ bool hf_interfaces_had_node_link(const char *instance);
 void hf_interfaces_add_node_link(struct hf_interfaces *interfaces);
 
 /* To be called when the network has changed: an interface that is back gets the program again. */
-void hf_interfaces_follow(struct hf_interfaces *interfaces);
+void hf_interfaces_update(struct hf_interfaces *interfaces);
 /* To be called when tc's filters have changed: restores those that others have removed. */
 void hf_interfaces_restore_filters(struct hf_interfaces *interfaces);
 /* To be called every second or so: looks for lost programs and pins, and at drivers' errors. */
 void hf_interfaces_repair(struct hf_interfaces *interfaces);
 
 /* Whether the program runs on the interface of that index. */
-bool hf_interfaces_is_on(const struct hf_interfaces *interfaces, uint32_t index);
+bool hf_interfaces_is_attached(const struct hf_interfaces *interfaces, uint32_t index);
 /* The ifindex of an interface that has the program; 0: none has. */
-uint32_t hf_interfaces_any(const struct hf_interfaces *interfaces);
+uint32_t hf_interfaces_any_ifindex(const struct hf_interfaces *interfaces);
 /* Why packets are not forwarded as they should be; NULL: they are. */
-const char *hf_interfaces_trouble(const struct hf_interfaces *interfaces);
+const char *hf_interfaces_problem(const struct hf_interfaces *interfaces);
 
 /* Whether the kernel sends all that the program redirects, which it can do by any device. */
 bool hf_interfaces_send_by_kernel(const struct hf_interfaces *interfaces);

@@ -12,7 +12,7 @@
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/network/core/path_echo.h"
 #include "lbnode/network/core/path_search.h"
-#include "lbnode/network/kernel/listener.h"
+#include "lbnode/network/kernel/icmp_listener.h"
 #include "lbnode/plan/core/backends.h"
 #include "lib/base/log.h"
 #include "lib/net/sockaddr.h"
@@ -35,9 +35,9 @@
 
 struct hf_path_probes {
 	struct hf_path_probes_needs needs;
-	struct hf_listener reports, pings; /* the former about the tunnels' packets */
-	struct hf_ms since;		   /* when the current period began, */
-	uint32_t reported;		   /* and how many reports have come in it */
+	struct hf_icmp_listener reports, pings; /* the former about the tunnels' packets */
+	struct hf_ms since;			/* when the current period began, */
+	uint32_t reported;			/* and how many reports have come in it */
 	uv_timer_t timer;
 	uint8_t key[HF_PATH_ECHO_KEY];
 	uint32_t turn;
@@ -54,12 +54,12 @@ struct hf_path_probes *hf_path_probes_new(void)
 
 	if (!all)
 		return NULL;
-	if (!hf_listener_open(&all->reports, false))
+	if (!hf_icmp_listener_open(&all->reports, false))
 		hf_warning("can't open raw ICMP sockets: %s; without them routers can't ask for "
 			   "smaller tunnel packets, so set the MTU of the routes, or grant "
 			   "CAP_NET_RAW",
 			   strerror(errno));
-	hf_listener_open(&all->pings, true);
+	hf_icmp_listener_open(&all->pings, true);
 	randombytes_buf(all->key, sizeof(all->key));
 	all->rest_ms = LOOK_MS;
 	return all;
@@ -69,8 +69,8 @@ void hf_path_probes_delete(struct hf_path_probes *all)
 {
 	if (!all)
 		return;
-	hf_listener_close(&all->reports);
-	hf_listener_close(&all->pings);
+	hf_icmp_listener_close(&all->reports);
+	hf_icmp_listener_close(&all->pings);
 	free(all);
 }
 
@@ -83,7 +83,7 @@ static void send_ping(const struct hf_path_probes *all, uint16_t id, const struc
 
 	hf_path_echo_write(to->family, all->key, id, size, packet);
 	/* A ping that can't be sent counts as lost. */
-	sendto(all->pings.ear[to->family == 6].fd, packet,
+	sendto(all->pings.sockets[to->family == 6].fd, packet,
 	       size - (to->family == 4 ? HEADER4 : HEADER6), 0, (struct sockaddr *)&address,
 	       length);
 }
@@ -183,8 +183,8 @@ static void doubt_path(void *context, const struct hf_address *receiver, const v
 int hf_path_probes_start(struct hf_path_probes *all, const struct hf_path_probes_needs *needs)
 {
 	all->needs = *needs;
-	hf_listener_start(&all->reports, needs->loop, doubt_path, all);
-	hf_listener_start(&all->pings, needs->loop, take_echo, all);
+	hf_icmp_listener_start(&all->reports, needs->loop, doubt_path, all);
+	hf_icmp_listener_start(&all->pings, needs->loop, take_echo, all);
 	uv_timer_init(needs->loop, &all->timer);
 	all->timer.data = all;
 	return uv_timer_start(&all->timer, on_probe_turn, TURN_MS, TURN_MS);
@@ -192,8 +192,8 @@ int hf_path_probes_start(struct hf_path_probes *all, const struct hf_path_probes
 
 void hf_path_probes_stop(struct hf_path_probes *all)
 {
-	hf_listener_stop(&all->reports);
-	hf_listener_stop(&all->pings);
+	hf_icmp_listener_stop(&all->reports);
+	hf_icmp_listener_stop(&all->pings);
 	uv_close((uv_handle_t *)&all->timer, NULL);
 }
 

@@ -2,7 +2,7 @@
 /* Measures the path to each backend, by pings as large as a tunnel's packets may be
  * (network/core/path_search.h). Packets that are too large for the path are not sent, and clients
  * are told what fits. Each path is measured regularly, and at once when a router reports that it is
- * narrower (network/kernel/listener.h). */
+ * narrower (network/kernel/icmp_listener.h). */
 #ifndef HF_LBNODE_PATH_PROBES_H
 #define HF_LBNODE_PATH_PROBES_H
 

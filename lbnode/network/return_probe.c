@@ -5,7 +5,7 @@
 #include "lbnode/dataplane/dataplane.h"
 
 void hf_return_probe_send(const struct hf_resender *sender,
-			  const struct hf_return_probe_params *probe, bool *is_back)
+			  const struct hf_return_probe_params *probe, bool *has_returned)
 {
 	const uint8_t encapsulation = probe->backend->encapsulation;
 	struct hf_return_probe_params spare = *probe;
@@ -14,8 +14,8 @@ void hf_return_probe_send(const struct hf_resender *sender,
 	spare.secret |= HF_SPARE_PROBE;
 	spare.is_unprivileged = true;
 	hf_resender_send(sender, probe->nexthop, frame, hf_probe_frame_write(frame, probe));
-	if (!*is_back && encapsulation == hf_as_gue(encapsulation))
+	if (!*has_returned && encapsulation == hf_as_gue(encapsulation))
 		hf_resender_send(sender, probe->nexthop, frame,
 				 hf_probe_frame_write(frame, &spare));
-	*is_back = false;
+	*has_returned = false;
 }

@@ -17,6 +17,6 @@ struct hf_resender;
  * This clears *is_back. The caller sets it when the probe returns without HF_SPARE_PROBE.
  */
 void hf_return_probe_send(const struct hf_resender *sender,
-			  const struct hf_return_probe_params *probe, bool *is_back);
+			  const struct hf_return_probe_params *probe, bool *has_returned);
 
 #endif

@@ -7,7 +7,7 @@
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/homes/core/hosts.h"
 #include "lbnode/network/core/path_echo.h"
-#include "lbnode/network/kernel/listener.h"
+#include "lbnode/network/kernel/icmp_listener.h"
 #include "lbnode/network/return_probe.h"
 #include "lib/base/log.h"
 #include "lib/base/step.h"
@@ -15,7 +15,7 @@
 struct hf_uplink_probes {
 	struct hf_forwarding *forwarding;
 	struct hf_uplinks *uplinks;
-	struct hf_listener replies;
+	struct hf_icmp_listener replies;
 	uv_timer_t timer;
 	/* Both are new in each round. A probe in a tunnel has the secret plus its path's index. */
 	uint8_t key[HF_PATH_ECHO_KEY];
@@ -33,14 +33,14 @@ struct hf_uplink_probes *hf_uplink_probes_new(struct hf_forwarding *forwarding)
 		return NULL;
 	all->forwarding = forwarding;
 	all->uplinks = &forwarding->uplinks;
-	hf_listener_open(&all->replies, true);
+	hf_icmp_listener_open(&all->replies, true);
 	return all;
 }
 
 void hf_uplink_probes_delete(struct hf_uplink_probes *all)
 {
 	if (all)
-		hf_listener_close(&all->replies);
+		hf_icmp_listener_close(&all->replies);
 	free(all);
 }
 
@@ -90,7 +90,7 @@ static struct hf_nexthop resolve_path(const struct hf_forwarding *f, const struc
 	const struct hf_neighbour *known = hf_network_neighbour(network, path->ifindex, &path->via);
 
 	if (!known || (!known->managed && !known->permanent))
-		hf_netlink_manage(f->netlink, path->ifindex, &path->via, known);
+		hf_netlink_manage_neighbour(f->netlink, path->ifindex, &path->via, known);
 	return hf_network_nexthop(network, path);
 }
 
@@ -144,7 +144,7 @@ static void try_backend(struct hf_uplink_probes *all, uint16_t id)
 
 	if (all->is_full || !needs_trial(f, id))
 		return;
-	if (hf_netlink_match(f->netlink, to, &match) == 0)
+	if (hf_netlink_route_paths(f->netlink, to, &match) == 0)
 		trial = hf_uplinks_add_trial(all->uplinks, &match, to->family);
 	all->is_full = !trial;
 	/* With one path and without BGP, nothing would follow from the result. */
@@ -223,7 +223,7 @@ static void on_uplink_round(uv_timer_t *timer)
 int hf_uplink_probes_start(struct hf_uplink_probes *all, uv_loop_t *loop)
 {
 	hf_detours_remove();
-	hf_listener_start(&all->replies, loop, take_ping_reply, all);
+	hf_icmp_listener_start(&all->replies, loop, take_ping_reply, all);
 	uv_timer_init(loop, &all->timer);
 	all->timer.data = all;
 	return uv_timer_start(&all->timer, on_uplink_round, 0, HF_UPLINK_ROUND_MS);
@@ -232,6 +232,6 @@ int hf_uplink_probes_start(struct hf_uplink_probes *all, uv_loop_t *loop)
 void hf_uplink_probes_stop(struct hf_uplink_probes *all)
 {
 	hf_detours_remove();
-	hf_listener_stop(&all->replies);
+	hf_icmp_listener_stop(&all->replies);
 	uv_close((uv_handle_t *)&all->timer, NULL);
 }

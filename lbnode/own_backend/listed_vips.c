@@ -55,10 +55,10 @@ void hf_listed_vips_keep(struct hf_listed_vips *listed, struct hf_netlink *netli
 		wanted.renewed = hf_now();
 	for (uint32_t i = 0; i < listed->count; i++)
 		if (!is_listed(&wanted, &listed->list[i]))
-			hf_netlink_hold(netlink, wanted.ifindex, &listed->list[i], 0);
+			hf_netlink_hold_address(netlink, wanted.ifindex, &listed->list[i], 0);
 	for (uint32_t i = 0; i < wanted.count; i++)
 		if (wanted.renewed.ms != listed->renewed.ms || !is_listed(listed, &wanted.list[i]))
-			hf_netlink_hold(netlink, wanted.ifindex, &wanted.list[i], LIFE_S);
+			hf_netlink_hold_address(netlink, wanted.ifindex, &wanted.list[i], LIFE_S);
 	*listed = wanted;
 }
 
@@ -79,7 +79,8 @@ void hf_listed_vips_restore(const struct hf_listed_vips *listed, struct hf_netli
 	if (!listed->count || getifaddrs(&all) < 0)
 		return;
 	for (uint32_t i = 0; i < listed->count; i++)
-		if (hf_netlink_hold(netlink, listed->ifindex, &listed->list[i], LIFE_S) == 0)
+		if (hf_netlink_hold_address(netlink, listed->ifindex, &listed->list[i], LIFE_S) ==
+		    0)
 			was_missing |= !is_on_host_link(all, &listed->list[i]);
 	if (was_missing && hf_repair_note("the VIPs on " HF_HOST_LINK, HF_PUT_BACK, hf_now()))
 		hf_warning("another program had removed VIPs from " HF_HOST_LINK ": they are back");

@@ -145,7 +145,7 @@ static char *write_command(const struct hf_own_backend *o)
 		return NULL;
 	fprintf(out, "lbhost --tc --set-up --instance=%s",
 		name_instance(n->lbnode->instance, name));
-	for (uint32_t i = 0; i < n->interfaces->own_count; i++)
+	for (uint32_t i = 0; i < n->interfaces->nic_count; i++)
 		fprintf(out, " --interface=%s", n->interfaces->names[i]);
 	write_sources(out, o);
 	fprintf(out, " %s", o->kept);
@@ -333,7 +333,7 @@ void hf_own_backend_turn(struct hf_own_backend *o)
 		o->changed = hf_now();
 		o->has_drained = false;
 	}
-	if (n->forwarding->backend_interface && hf_node_link_keep() == 0)
+	if (n->forwarding->backend_interface && hf_node_link_ensure() == 0)
 		hf_interfaces_add_node_link(n->interfaces);
 	if (!o->wanted)
 		return;

@@ -73,7 +73,7 @@ bool hf_vip_probes_send(struct hf_vip_probes *v, const struct hf_probe_goal *goa
 				 hf_vip_probe_frame(frame, &router, &packet, v->key));
 	else if (payload->kind == HF_VIP_PROBE_CONTROL &&
 		 !(neighbour && (neighbour->managed || neighbour->permanent)))
-		hf_netlink_manage(n->netlink, route->ifindex, &route->via, neighbour);
+		hf_netlink_manage_neighbour(n->netlink, route->ifindex, &route->via, neighbour);
 	return router.ifindex;
 }
 

@@ -28,16 +28,16 @@ struct hf_neighbour *hf_network_neighbour(const struct hf_network *network, uint
 
 int hf_network_set_link(struct hf_network *network, const struct hf_link *link)
 {
-	struct hf_link *known = hf_network_link(network, link->ifindex);
+	struct hf_link *existing = hf_network_link(network, link->ifindex);
 
-	if (!known) {
-		known = reallocarray(network->links, network->link_count + 1, sizeof(*known));
-		if (!known)
+	if (!existing) {
+		existing = reallocarray(network->links, network->link_count + 1, sizeof(*existing));
+		if (!existing)
 			return -ENOMEM;
-		network->links = known;
-		known += network->link_count++;
+		network->links = existing;
+		existing += network->link_count++;
 	}
-	*known = *link;
+	*existing = *link;
 	return 0;
 }
 
@@ -51,18 +51,18 @@ void hf_network_remove_link(struct hf_network *network, uint32_t ifindex)
 
 int hf_network_set_neighbour(struct hf_network *network, const struct hf_neighbour *neighbour)
 {
-	struct hf_neighbour *known =
+	struct hf_neighbour *existing =
 		hf_network_neighbour(network, neighbour->ifindex, &neighbour->address);
 
-	if (!known) {
-		known = reallocarray(network->neighbours, network->neighbour_count + 1,
-				     sizeof(*known));
-		if (!known)
+	if (!existing) {
+		existing = reallocarray(network->neighbours, network->neighbour_count + 1,
+					sizeof(*existing));
+		if (!existing)
 			return -ENOMEM;
-		network->neighbours = known;
-		known += network->neighbour_count++;
+		network->neighbours = existing;
+		existing += network->neighbour_count++;
 	}
-	*known = *neighbour;
+	*existing = *neighbour;
 	return 0;
 }
 
@@ -94,7 +94,7 @@ bool hf_network_macs(const struct hf_network *network, uint32_t ifindex, uint64_
 	return true;
 }
 
-uint32_t hf_network_device(const struct hf_network *network, uint32_t ifindex)
+uint32_t hf_network_base_device(const struct hf_network *network, uint32_t ifindex)
 {
 	const struct hf_link *link = hf_network_link(network, ifindex);
 
@@ -105,15 +105,15 @@ uint32_t hf_network_device(const struct hf_network *network, uint32_t ifindex)
 	return ifindex;
 }
 
-uint32_t hf_network_members(const struct hf_network *network, uint32_t bond, uint32_t *members,
-			    uint32_t room)
+uint32_t hf_network_bond_members(const struct hf_network *network, uint32_t bond, uint32_t *members,
+				 uint32_t capacity)
 {
 	const struct hf_link *master = hf_network_link(network, bond);
 	uint32_t count = 0;
 
 	if (!master || !master->is_bond)
 		return 0;
-	for (uint32_t i = 0; i < network->link_count && count < room; i++)
+	for (uint32_t i = 0; i < network->link_count && count < capacity; i++)
 		if (network->links[i].master == bond)
 			members[count++] = network->links[i].ifindex;
 	return count;

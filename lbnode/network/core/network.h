@@ -62,12 +62,12 @@ void hf_network_clear(struct hf_network *network);
 bool hf_network_macs(const struct hf_network *network, uint32_t ifindex, uint64_t macs[2]);
 
 /* The device below a VLAN device, even if VLANs are nested; or the device itself. */
-uint32_t hf_network_device(const struct hf_network *network, uint32_t ifindex);
+uint32_t hf_network_base_device(const struct hf_network *network, uint32_t ifindex);
 
 /* Fills in the ifindexes of a bond's members, `room` at most. Returns their number; 0: it is not a
  * bond. */
-uint32_t hf_network_members(const struct hf_network *network, uint32_t bond, uint32_t *members,
-			    uint32_t room);
+uint32_t hf_network_bond_members(const struct hf_network *network, uint32_t bond, uint32_t *members,
+				 uint32_t capacity);
 
 /* NULL: not known. Valid until the network changes. */
 struct hf_link *hf_network_link(const struct hf_network *network, uint32_t ifindex);

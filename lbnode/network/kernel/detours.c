@@ -10,18 +10,18 @@
 
 #include "lib/kernel/ask_kernel.h"
 
-#define TABLE	 18502 /* "HF" */
-#define PRIORITY 32765 /* just before the main table's rule */
-#define ROOM	 256
+#define DETOUR_TABLE  18502 /* "HF" */
+#define RULE_PRIORITY 32765 /* just before the main table's rule */
+#define REQUEST_SIZE  256
 
 static uint8_t af_of(uint32_t family)
 {
 	return family == 4 ? AF_INET : AF_INET6;
 }
 
-static struct nlmsghdr *begin_request(char *room, uint16_t type, uint16_t flags)
+static struct nlmsghdr *begin_request(char *buffer, uint16_t type, uint16_t flags)
 {
-	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
+	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
 
 	request->nlmsg_type = type;
 	request->nlmsg_flags = NLM_F_REQUEST | flags;
@@ -31,15 +31,15 @@ static struct nlmsghdr *begin_request(char *room, uint16_t type, uint16_t flags)
 static int change_rule(uint16_t type, uint32_t family)
 {
 	const struct fib_rule_port_range ports = { 1, UINT16_MAX - 1 };
-	char room[ROOM] __attribute__((aligned(8)));
+	char buffer[REQUEST_SIZE] __attribute__((aligned(8)));
 	struct nlmsghdr *request =
-		begin_request(room, type, NLM_F_ACK | (type == RTM_NEWRULE ? NLM_F_EXCL : 0));
+		begin_request(buffer, type, NLM_F_ACK | (type == RTM_NEWRULE ? NLM_F_EXCL : 0));
 	struct fib_rule_hdr *rule = mnl_nlmsg_put_extra_header(request, sizeof(*rule));
 
 	rule->family = af_of(family);
 	rule->action = FR_ACT_TO_TBL;
-	mnl_attr_put_u32(request, FRA_PRIORITY, PRIORITY);
-	mnl_attr_put_u32(request, FRA_TABLE, TABLE);
+	mnl_attr_put_u32(request, FRA_PRIORITY, RULE_PRIORITY);
+	mnl_attr_put_u32(request, FRA_TABLE, DETOUR_TABLE);
 	mnl_attr_put_strz(request, FRA_IIFNAME, "lo");
 	mnl_attr_put(request, FRA_DPORT_RANGE, sizeof(ports), &ports);
 	return hf_ask_kernel(NETLINK_ROUTE, request, NULL, NULL);
@@ -66,17 +66,17 @@ static void put_path(struct nlmsghdr *request, const struct hf_route *path, uint
 /* Without a path, it removes the route. */
 static int change_route(const struct hf_address *to, const struct hf_route *path)
 {
-	char room[ROOM] __attribute__((aligned(8)));
+	char buffer[REQUEST_SIZE] __attribute__((aligned(8)));
 	struct nlmsghdr *request =
-		path ? begin_request(room, RTM_NEWROUTE, NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL)
-		     : begin_request(room, RTM_DELROUTE, NLM_F_ACK);
+		path ? begin_request(buffer, RTM_NEWROUTE, NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL)
+		     : begin_request(buffer, RTM_DELROUTE, NLM_F_ACK);
 	struct rtmsg *rt = mnl_nlmsg_put_extra_header(request, sizeof(*rt));
 
 	rt->rtm_family = af_of(to->family);
 	rt->rtm_dst_len = 8 * hf_address_length(to->family);
 	rt->rtm_type = RTN_UNICAST;
 	rt->rtm_protocol = RTPROT_STATIC;
-	mnl_attr_put_u32(request, RTA_TABLE, TABLE);
+	mnl_attr_put_u32(request, RTA_TABLE, DETOUR_TABLE);
 	mnl_attr_put(request, RTA_DST, hf_address_length(to->family), to->word);
 	if (path)
 		put_path(request, path, to->family);
@@ -88,14 +88,14 @@ struct destinations {
 	uint32_t count;
 };
 
-static int take_destination(const struct nlmsghdr *message, void *context)
+static int collect_destination(const struct nlmsghdr *message, void *context)
 {
 	const struct rtmsg *rt = mnl_nlmsg_get_payload(message);
 	const struct nlattr *a[RTA_MAX + 1] = { 0 };
 	struct destinations *all = context;
 
 	hf_attributes(message, sizeof(*rt), a, RTA_MAX);
-	if (hf_attribute_u32(a[RTA_TABLE]) == TABLE && all->count < HF_DETOURS_MAX)
+	if (hf_attribute_u32(a[RTA_TABLE]) == DETOUR_TABLE && all->count < HF_DETOURS_MAX)
 		all->count +=
 			hf_attribute_address(a[RTA_DST], rt->rtm_family, &all->to[all->count]);
 	return MNL_CB_OK;
@@ -103,15 +103,15 @@ static int take_destination(const struct nlmsghdr *message, void *context)
 
 static void flush_table(uint32_t family)
 {
-	char room[ROOM] __attribute__((aligned(8)));
-	struct nlmsghdr *request = begin_request(room, RTM_GETROUTE, NLM_F_DUMP);
+	char buffer[REQUEST_SIZE] __attribute__((aligned(8)));
+	struct nlmsghdr *request = begin_request(buffer, RTM_GETROUTE, NLM_F_DUMP);
 	struct rtmsg *rt = mnl_nlmsg_put_extra_header(request, sizeof(*rt));
 	struct destinations *all = calloc(1, sizeof(*all));
 
 	if (!all)
 		return;
 	rt->rtm_family = af_of(family);
-	hf_ask_kernel(NETLINK_ROUTE, request, take_destination, all);
+	hf_ask_kernel(NETLINK_ROUTE, request, collect_destination, all);
 	for (uint32_t i = 0; i < all->count; i++)
 		change_route(&all->to[i], NULL);
 	free(all);

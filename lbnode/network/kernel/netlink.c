@@ -15,16 +15,17 @@
 #include "lib/kernel/ask_kernel.h"
 #include "lib/packet/own_backend.h"
 
-#define BUFFER	       32768 /* the kernel's own dumps use as much */
+#define BUFFER_SIZE    32768 /* the kernel's own dumps use as much */
 #define RECEIVE_BUFFER (4 << 20)
 #define HELD_MAX       512
-#define HELD	       104 /* "h": marks the addresses that are held (IFA_PROTO); no one else's */
+/* "h": marks the addresses that are held (IFA_PROTO); no one else's. */
+#define HELD_PROTO 104
 
 struct hf_netlink {
 	struct mnl_socket *events;
 	struct mnl_socket *queries;
 	struct nlmsghdr request[16]; /* the header, and room for the rest */
-	char buffer[BUFFER];
+	char buffer[BUFFER_SIZE];
 };
 
 static int open_socket(struct mnl_socket **socket, unsigned int groups)
@@ -80,7 +81,7 @@ int hf_netlink_fd(const struct hf_netlink *nl)
 	return mnl_socket_get_fd(nl->events);
 }
 
-static void get_kind(const struct nlattr *info, struct hf_link *link)
+static void parse_link_kind(const struct nlattr *info, struct hf_link *link)
 {
 	const struct nlattr *kind[IFLA_INFO_MAX + 1] = { 0 }, *data[IFLA_VLAN_MAX + 1] = { 0 };
 
@@ -97,7 +98,7 @@ static void get_kind(const struct nlattr *info, struct hf_link *link)
 		link->vlan_protocol = ntohs(mnl_attr_get_u16(data[IFLA_VLAN_PROTOCOL]));
 }
 
-static int take_link(const struct nlmsghdr *message, struct hf_network *network)
+static int apply_link_message(const struct nlmsghdr *message, struct hf_network *network)
 {
 	const struct ifinfomsg *info = mnl_nlmsg_get_payload(message);
 	const struct nlattr *a[IFLA_MAX + 1] = { 0 };
@@ -120,13 +121,13 @@ static int take_link(const struct nlmsghdr *message, struct hf_network *network)
 	if (a[IFLA_ADDRESS] && mnl_attr_get_payload_len(a[IFLA_ADDRESS]) == sizeof(link.mac))
 		memcpy(link.mac, mnl_attr_get_payload(a[IFLA_ADDRESS]), sizeof(link.mac));
 	if (a[IFLA_LINKINFO])
-		get_kind(a[IFLA_LINKINFO], &link);
+		parse_link_kind(a[IFLA_LINKINFO], &link);
 	return hf_network_set_link(network, &link);
 }
 
 #define NUD_USABLE (NUD_PERMANENT | NUD_NOARP | NUD_REACHABLE | NUD_PROBE | NUD_STALE | NUD_DELAY)
 
-static int take_neighbour(const struct nlmsghdr *message, struct hf_network *network)
+static int apply_neighbour_message(const struct nlmsghdr *message, struct hf_network *network)
 {
 	const struct ndmsg *nd = mnl_nlmsg_get_payload(message);
 	const struct nlattr *a[NDA_MAX + 1] = { 0 };
@@ -153,51 +154,51 @@ static int take_neighbour(const struct nlmsghdr *message, struct hf_network *net
 	return hf_network_set_neighbour(network, &neighbour);
 }
 
-/* Whether hf_netlink_hold() has made the address. */
+/* Whether hf_netlink_hold_address() has made the address. */
 static bool is_held(const struct nlmsghdr *message)
 {
 	const struct nlattr *a[IFA_MAX + 1] = { 0 };
 
 	hf_attributes(message, sizeof(struct ifaddrmsg), a, IFA_MAX);
-	return a[IFA_PROTO] && mnl_attr_get_u8(a[IFA_PROTO]) == HELD;
+	return a[IFA_PROTO] && mnl_attr_get_u8(a[IFA_PROTO]) == HELD_PROTO;
 }
 
-struct intake {
+struct event_context {
 	struct hf_network *network;
-	struct hf_netlink_news news;
+	struct hf_netlink_changes changes;
 	int err;
 };
 
-static int take_event(const struct nlmsghdr *message, void *data)
+static int handle_event(const struct nlmsghdr *message, void *data)
 {
-	struct intake *in = data;
+	struct event_context *ctx = data;
 
 	switch (message->nlmsg_type) {
 	case RTM_NEWLINK:
 	case RTM_DELLINK:
-		in->news.links_or_neighbours = in->news.routes = true;
-		in->err = take_link(message, in->network) ?: in->err;
+		ctx->changes.links_or_neighbours = ctx->changes.routes = true;
+		ctx->err = apply_link_message(message, ctx->network) ?: ctx->err;
 		break;
 	case RTM_NEWNEIGH:
 	case RTM_DELNEIGH:
-		in->news.links_or_neighbours = true;
-		in->err = take_neighbour(message, in->network) ?: in->err;
+		ctx->changes.links_or_neighbours = true;
+		ctx->err = apply_neighbour_message(message, ctx->network) ?: ctx->err;
 		break;
 	case RTM_NEWADDR:
 	case RTM_DELADDR:
 		if (!is_held(message)) /* those change no route */
-			in->news.routes = true;
+			ctx->changes.routes = true;
 		else
-			in->news.held |= message->nlmsg_type == RTM_DELADDR;
+			ctx->changes.held_addresses |= message->nlmsg_type == RTM_DELADDR;
 		break;
 	case RTM_NEWQDISC:
 	case RTM_DELQDISC:
 	case RTM_NEWTFILTER:
 	case RTM_DELTFILTER:
-		in->news.filters = true;
+		ctx->changes.filters = true;
 		break;
 	case RTM_NEWNETCONF:
-		in->news.settings = true;
+		ctx->changes.settings = true;
 		break;
 	case RTM_NEWROUTE:
 	case RTM_DELROUTE:
@@ -205,16 +206,16 @@ static int take_event(const struct nlmsghdr *message, void *data)
 	case RTM_DELRULE:
 	case RTM_NEWNEXTHOP:
 	case RTM_DELNEXTHOP:
-		in->news.routes = true;
+		ctx->changes.routes = true;
 		break;
 	}
 	return MNL_CB_OK;
 }
 
 /* Drops the rest of an answer that is not needed any more. */
-static void drop_rest(struct mnl_socket *socket, char *buffer)
+static void discard_queued(struct mnl_socket *socket, char *buffer)
 {
-	while (recv(mnl_socket_get_fd(socket), buffer, BUFFER, MSG_DONTWAIT) > 0)
+	while (recv(mnl_socket_get_fd(socket), buffer, BUFFER_SIZE, MSG_DONTWAIT) > 0)
 		;
 }
 
@@ -229,57 +230,59 @@ static void *begin_request(struct hf_netlink *nl, uint16_t type, uint16_t flags,
 }
 
 /* The kernel complains in its log about a header whose `length` exceeds that of the type's own. */
-static int dump(struct hf_netlink *nl, uint16_t type, size_t length, uint8_t family, mnl_cb_t take,
-		void *data)
+static int dump(struct hf_netlink *nl, uint16_t type, size_t length, uint8_t family,
+		mnl_cb_t callback, void *data)
 {
 	uint8_t *header = begin_request(nl, type, NLM_F_DUMP, length);
 	int err;
 
 	*header = family; /* the first byte of each */
-	err = hf_ask_socket(nl->queries, nl->request, take, data);
-	drop_rest(nl->queries, nl->buffer);
+	err = hf_ask_socket(nl->queries, nl->request, callback, data);
+	discard_queued(nl->queries, nl->buffer);
 	return err;
 }
 
 int hf_netlink_dump(struct hf_netlink *nl, struct hf_network *network)
 {
-	struct intake in = { .network = network };
+	struct event_context ctx = { .network = network };
 	int err = -EINTR;
 
 	for (int i = 0; i < HF_DUMP_TRIES && err == -EINTR; i++) {
 		hf_network_clear(network);
-		err = dump(nl, RTM_GETLINK, sizeof(struct ifinfomsg), AF_UNSPEC, take_event, &in);
+		err = dump(nl, RTM_GETLINK, sizeof(struct ifinfomsg), AF_UNSPEC, handle_event,
+			   &ctx);
 		if (!err)
-			err = dump(nl, RTM_GETNEIGH, sizeof(struct ndmsg), AF_UNSPEC, take_event,
-				   &in);
+			err = dump(nl, RTM_GETNEIGH, sizeof(struct ndmsg), AF_UNSPEC, handle_event,
+				   &ctx);
 	}
-	return err ? err : in.err;
+	return err ? err : ctx.err;
 }
 
-int hf_netlink_read(struct hf_netlink *nl, struct hf_network *network, struct hf_netlink_news *news)
+int hf_netlink_read(struct hf_netlink *nl, struct hf_network *network,
+		    struct hf_netlink_changes *changes)
 {
-	struct intake in = { .network = network };
-	ssize_t got;
+	struct event_context ctx = { .network = network };
+	ssize_t length;
 
 	for (;;) {
-		got = recv(hf_netlink_fd(nl), nl->buffer, sizeof(nl->buffer), MSG_DONTWAIT);
-		if (got <= 0)
+		length = recv(hf_netlink_fd(nl), nl->buffer, sizeof(nl->buffer), MSG_DONTWAIT);
+		if (length <= 0)
 			break;
-		mnl_cb_run(nl->buffer, got, 0, 0, take_event, &in);
+		mnl_cb_run(nl->buffer, length, 0, 0, handle_event, &ctx);
 	}
-	if (got < 0 && errno == ENOBUFS) {
+	if (length < 0 && errno == ENOBUFS) {
 		hf_warning(
 			"the kernel reported more network changes than could be read: asking for "
 			"all of them again");
-		in.news = HF_NETLINK_ALL;
+		ctx.changes = HF_NETLINK_ALL_CHANGED;
 		/* What is still queued is older than the dump. */
-		drop_rest(nl->events, nl->buffer);
-		in.err = hf_netlink_dump(nl, network);
-	} else if (got < 0 && errno != EAGAIN && errno != EINTR) {
-		in.err = -errno;
+		discard_queued(nl->events, nl->buffer);
+		ctx.err = hf_netlink_dump(nl, network);
+	} else if (length < 0 && errno != EAGAIN && errno != EINTR) {
+		ctx.err = -errno;
 	}
-	*news = in.news;
-	return in.err;
+	*changes = ctx.changes;
+	return ctx.err;
 }
 
 int hf_netlink_route(struct hf_netlink *nl, const struct hf_address *destination,
@@ -288,14 +291,14 @@ int hf_netlink_route(struct hf_netlink *nl, const struct hf_address *destination
 	return hf_route_find(nl->queries, destination, route);
 }
 
-int hf_netlink_match(struct hf_netlink *nl, const struct hf_address *destination,
-		     struct hf_route_match *match)
+int hf_netlink_route_paths(struct hf_netlink *nl, const struct hf_address *destination,
+			   struct hf_route_match *match)
 {
 	return hf_route_match(nl->queries, destination, match);
 }
 
-int hf_netlink_manage(struct hf_netlink *nl, uint32_t ifindex, const struct hf_address *address,
-		      bool known)
+int hf_netlink_manage_neighbour(struct hf_netlink *nl, uint32_t ifindex,
+				const struct hf_address *address, bool known)
 {
 	const uint16_t flags = NLM_F_ACK | NLM_F_CREATE | (known ? NLM_F_REPLACE : NLM_F_EXCL);
 	struct ndmsg *nd = begin_request(nl, RTM_NEWNEIGH, flags, sizeof(*nd));
@@ -312,10 +315,10 @@ int hf_netlink_manage(struct hf_netlink *nl, uint32_t ifindex, const struct hf_a
 
 /* The kernel must not choose the address as a source. So it is deprecated, and has no subnet. A
  * narrower scope would put it in front of the host's own addresses. */
-int hf_netlink_hold(struct hf_netlink *nl, uint32_t ifindex, const struct hf_address *address,
-		    uint32_t seconds)
+int hf_netlink_hold_address(struct hf_netlink *nl, uint32_t ifindex,
+			    const struct hf_address *address, uint32_t seconds)
 {
-	const struct ifa_cacheinfo life = { .ifa_valid = seconds };
+	const struct ifa_cacheinfo lifetime = { .ifa_valid = seconds };
 	uint32_t length = hf_address_length(address->family);
 	const uint16_t flags = NLM_F_ACK | (seconds ? NLM_F_CREATE | NLM_F_REPLACE : 0);
 	struct ifaddrmsg *ifa =
@@ -329,22 +332,22 @@ int hf_netlink_hold(struct hf_netlink *nl, uint32_t ifindex, const struct hf_add
 	mnl_attr_put(nl->request, IFA_ADDRESS, length, address->word);
 	if (seconds) {
 		mnl_attr_put_u32(nl->request, IFA_FLAGS, IFA_F_NODAD | IFA_F_NOPREFIXROUTE);
-		mnl_attr_put(nl->request, IFA_CACHEINFO, sizeof(life), &life);
-		mnl_attr_put_u8(nl->request, IFA_PROTO, HELD);
+		mnl_attr_put(nl->request, IFA_CACHEINFO, sizeof(lifetime), &lifetime);
+		mnl_attr_put_u8(nl->request, IFA_PROTO, HELD_PROTO);
 	}
 	return hf_ask_socket(nl->queries, nl->request, NULL, NULL);
 }
 
-struct held {
+struct held_addresses {
 	struct hf_address address[HELD_MAX];
 	uint32_t ifindex[HELD_MAX], count;
 };
 
-static int take_held(const struct nlmsghdr *message, void *data)
+static int collect_held_address(const struct nlmsghdr *message, void *data)
 {
 	const struct ifaddrmsg *ifa = mnl_nlmsg_get_payload(message);
 	const struct nlattr *a[IFA_MAX + 1] = { 0 };
-	struct held *held = data;
+	struct held_addresses *held = data;
 
 	hf_attributes(message, sizeof(*ifa), a, IFA_MAX);
 	if (is_held(message) && ifa->ifa_index != if_nametoindex(HF_HOST_LINK) &&
@@ -356,39 +359,40 @@ static int take_held(const struct nlmsghdr *message, void *data)
 
 int hf_netlink_hold_all(struct hf_netlink *nl, uint32_t seconds)
 {
-	struct held held = { .count = 0 };
+	struct held_addresses held = { .count = 0 };
 	int err = -EINTR;
 
 	for (int i = 0; i < HF_DUMP_TRIES && err == -EINTR; i++) {
 		held.count = 0;
-		err = dump(nl, RTM_GETADDR, sizeof(struct ifaddrmsg), AF_UNSPEC, take_held, &held);
+		err = dump(nl, RTM_GETADDR, sizeof(struct ifaddrmsg), AF_UNSPEC,
+			   collect_held_address, &held);
 	}
 	for (uint32_t i = 0; i < held.count && !err; i++)
-		err = hf_netlink_hold(nl, held.ifindex[i], &held.address[i], seconds);
+		err = hf_netlink_hold_address(nl, held.ifindex[i], &held.address[i], seconds);
 	return err ? err : (int)held.count;
 }
 
 struct interface_list {
 	struct hf_network network;
 	char (*names)[IF_NAMESIZE];
-	uint32_t room, count;
+	uint32_t capacity, count;
 };
 
 static void add_interface(void *context, uint32_t ifindex)
 {
-	struct interface_list *in = context;
-	uint32_t device = hf_network_device(&in->network, ifindex);
+	struct interface_list *ctx = context;
+	uint32_t device = hf_network_base_device(&ctx->network, ifindex);
 	char name[IF_NAMESIZE];
 
-	if (!ifindex || in->count == in->room || !if_indextoname(device, name))
+	if (!ifindex || ctx->count == ctx->capacity || !if_indextoname(device, name))
 		return;
-	for (uint32_t i = 0; i < in->count; i++)
-		if (strcmp(in->names[i], name) == 0)
+	for (uint32_t i = 0; i < ctx->count; i++)
+		if (strcmp(ctx->names[i], name) == 0)
 			return;
-	memcpy(in->names[in->count++], name, sizeof(name));
+	memcpy(ctx->names[ctx->count++], name, sizeof(name));
 }
 
-static int take_default_route(const struct nlmsghdr *message, void *data)
+static int collect_default_route(const struct nlmsghdr *message, void *data)
 {
 	const struct rtmsg *rt = mnl_nlmsg_get_payload(message);
 
@@ -397,20 +401,20 @@ static int take_default_route(const struct nlmsghdr *message, void *data)
 	return MNL_CB_OK;
 }
 
-int hf_netlink_default_interfaces(struct hf_netlink *nl, const uint32_t *more, uint32_t count,
-				  char (*names)[IF_NAMESIZE], uint32_t room)
+int hf_netlink_default_interfaces(struct hf_netlink *nl, const uint32_t *extra, uint32_t count,
+				  char (*names)[IF_NAMESIZE], uint32_t capacity)
 {
-	struct interface_list in = { .names = names, .room = room };
-	int err = hf_netlink_dump(nl, &in.network);
+	struct interface_list ctx = { .names = names, .capacity = capacity };
+	int err = hf_netlink_dump(nl, &ctx.network);
 
 	if (!err)
-		err = dump(nl, RTM_GETROUTE, sizeof(struct rtmsg), AF_INET, take_default_route,
-			   &in);
+		err = dump(nl, RTM_GETROUTE, sizeof(struct rtmsg), AF_INET, collect_default_route,
+			   &ctx);
 	if (!err)
-		err = dump(nl, RTM_GETROUTE, sizeof(struct rtmsg), AF_INET6, take_default_route,
-			   &in);
+		err = dump(nl, RTM_GETROUTE, sizeof(struct rtmsg), AF_INET6, collect_default_route,
+			   &ctx);
 	for (uint32_t i = 0; i < count && !err; i++)
-		add_interface(&in, more[i]);
-	hf_network_clear(&in.network);
-	return err ? err : (int)in.count;
+		add_interface(&ctx, extra[i]);
+	hf_network_clear(&ctx.network);
+	return err ? err : (int)ctx.count;
 }

@@ -21,16 +21,16 @@
 struct hf_netlink;
 
 /* What happened since the last look. */
-struct hf_netlink_news {
+struct hf_netlink_changes {
 	bool links_or_neighbours;
-	bool routes;   /* or addresses, or rules: every route may have changed */
-	bool filters;  /* tc's, or qdiscs */
-	bool held;     /* an address of hf_netlink_hold() is gone */
+	bool routes;	     /* or addresses, or rules: every route may have changed */
+	bool filters;	     /* tc's, or qdiscs */
+	bool held_addresses; /* an address of hf_netlink_hold_address() is gone */
 	bool settings; /* sysctls of interfaces, as far as the kernel reports them: rp_filter */
 };
 
 /* All may have changed. */
-#define HF_NETLINK_ALL ((struct hf_netlink_news){ true, true, true, true, true })
+#define HF_NETLINK_ALL_CHANGED ((struct hf_netlink_changes){ true, true, true, true, true })
 
 int hf_netlink_open(struct hf_netlink **netlink);
 void hf_netlink_close(struct hf_netlink *netlink);
@@ -44,14 +44,14 @@ int hf_netlink_dump(struct hf_netlink *netlink, struct hf_network *network);
 /* Reads all reports that have come. If the kernel had to drop some, which is logged, it fills the
  * network again. */
 int hf_netlink_read(struct hf_netlink *netlink, struct hf_network *network,
-		    struct hf_netlink_news *news);
+		    struct hf_netlink_changes *changes);
 
 /* Asks for the kernel's route to the address; route->ifindex is 0 if there is none. */
 int hf_netlink_route(struct hf_netlink *netlink, const struct hf_address *destination,
 		     struct hf_route *route);
 /* Asks for all paths of that route. */
-int hf_netlink_match(struct hf_netlink *netlink, const struct hf_address *destination,
-		     struct hf_route_match *match);
+int hf_netlink_route_paths(struct hf_netlink *netlink, const struct hf_address *destination,
+			   struct hf_route_match *match);
 
 /*
  * Asks the kernel to resolve the neighbour and to keep it resolved (NTF_EXT_MANAGED, Linux 5.16).
@@ -60,13 +60,13 @@ int hf_netlink_match(struct hf_netlink *netlink, const struct hf_address *destin
  * not `known`, but the kernel turns out to have an entry, that stays as it is, and a report will
  * follow.
  */
-int hf_netlink_manage(struct hf_netlink *netlink, uint32_t ifindex,
-		      const struct hf_address *address, bool known);
+int hf_netlink_manage_neighbour(struct hf_netlink *netlink, uint32_t ifindex,
+				const struct hf_address *address, bool known);
 
 /* Gives an interface an address for `seconds` from now, or extends its time to that; 0: removes it.
  * The kernel answers for it, never sends from it, and removes it when the time is up. */
-int hf_netlink_hold(struct hf_netlink *netlink, uint32_t ifindex, const struct hf_address *address,
-		    uint32_t seconds);
+int hf_netlink_hold_address(struct hf_netlink *netlink, uint32_t ifindex,
+			    const struct hf_address *address, uint32_t seconds);
 
 /* Does the same for all such addresses of the machine, except those that go with the veth pair.
  * Returns how many there were, or a negative errno. */
@@ -75,16 +75,16 @@ int hf_netlink_hold_all(struct hf_netlink *netlink, uint32_t seconds);
 /* Fills in the names of the interfaces that default routes use, and of `count` more, `room` at
  * most. For a VLAN device this is the device below it, since only that one runs XDP programs.
  * Returns their number, or a negative errno. */
-int hf_netlink_default_interfaces(struct hf_netlink *netlink, const uint32_t *more, uint32_t count,
-				  char (*names)[IF_NAMESIZE], uint32_t room);
+int hf_netlink_default_interfaces(struct hf_netlink *netlink, const uint32_t *extra, uint32_t count,
+				  char (*names)[IF_NAMESIZE], uint32_t capacity);
 
 /* Creates the veth pair of lib/packet/own_backend.h if it is missing, and sets it up. */
-int hf_node_link_keep(void);
+int hf_node_link_ensure(void);
 void hf_node_link_remove(void);
 
 /* Whether the device sends frames that XDP redirects to it. This is also needed for XDP_TX on a
  * veth, by its peer. `jumbo`: frames may be larger than a buffer of the driver. */
-bool hf_xdp_sends(uint32_t ifindex, bool jumbo);
+bool hf_xdp_can_transmit(uint32_t ifindex, bool jumbo);
 
 /* Fills in the routes to this node's routers of a family: the gateways behind one of the
  * `interfaces` by which its kernel would send to the Internet. Returns their number. */

@@ -20,10 +20,10 @@ static void put_link(struct nlmsghdr *request, const char *name)
 }
 
 /* The kernel ignores the attributes that it does not need for RTM_DELLINK. */
-static int change_pair(uint16_t type, uint16_t flags)
+static int change_veth_pair(uint16_t type, uint16_t flags)
 {
-	char room[512] __attribute__((aligned(8)));
-	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
+	char buffer[512] __attribute__((aligned(8)));
+	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
 	struct nlattr *nest[3];
 
 	request->nlmsg_type = type;
@@ -40,7 +40,7 @@ static int change_pair(uint16_t type, uint16_t flags)
 	return hf_ask_kernel(NETLINK_ROUTE, request, NULL, NULL);
 }
 
-int hf_node_link_keep(void)
+int hf_node_link_ensure(void)
 {
 	/* XDP needs packets as a wire carries them. Without checksums, TSO is off, too. */
 	struct ethtool_value no_checksums = { .cmd = ETHTOOL_STXCSUM };
@@ -49,7 +49,7 @@ int hf_node_link_keep(void)
 	if (hf_interface_is_up(HF_NODE_LINK) > 0 && hf_interface_is_up(HF_HOST_LINK) > 0)
 		return 0;
 	if (hf_interface_is_up(HF_NODE_LINK) < 0)
-		err = change_pair(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL);
+		err = change_veth_pair(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL);
 	hf_ethtool(HF_HOST_LINK, &no_checksums);
 	if (!err)
 		err = hf_interface_set_up(HF_NODE_LINK);
@@ -58,5 +58,5 @@ int hf_node_link_keep(void)
 
 void hf_node_link_remove(void)
 {
-	change_pair(RTM_DELLINK, 0);
+	change_veth_pair(RTM_DELLINK, 0);
 }

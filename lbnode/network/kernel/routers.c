@@ -7,13 +7,13 @@
 #define MEMBERS_MAX 16
 
 /* Whether packets from the route's device pass one of the interfaces. */
-static bool is_behind(const struct hf_network *network, const struct hf_route *route,
-		      char *const *interfaces, uint32_t interface_count)
+static bool is_via_interfaces(const struct hf_network *network, const struct hf_route *route,
+			      char *const *interfaces, uint32_t interface_count)
 {
 	uint32_t devices[2 + MEMBERS_MAX] = { route->ifindex,
-					      hf_network_device(network, route->ifindex) };
+					      hf_network_base_device(network, route->ifindex) };
 	const uint32_t count =
-		2 + hf_network_members(network, devices[1], devices + 2, MEMBERS_MAX);
+		2 + hf_network_bond_members(network, devices[1], devices + 2, MEMBERS_MAX);
 
 	for (uint32_t i = 0; i < interface_count; i++) {
 		const uint32_t ifindex = if_nametoindex(interfaces[i]);
@@ -47,7 +47,7 @@ uint32_t hf_routers_find(struct hf_netlink *netlink, const struct hf_network *ne
 		if (hf_netlink_route(netlink, &anywhere, &route) == 0 && route.ifindex &&
 		    !hf_address_equal(&route.via, &anywhere) &&
 		    hf_address_is_routable(&route.source) && !has_router(routers, count, &route) &&
-		    is_behind(network, &route, interfaces, interface_count))
+		    is_via_interfaces(network, &route, interfaces, interface_count))
 			routers[count++] = route;
 	}
 	return count;

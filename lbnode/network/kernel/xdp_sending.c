@@ -22,7 +22,7 @@ static bool cannot_send(uint32_t ifindex)
 	return if_indextoname(ifindex, name) && hf_card_any(name, hf_card_cannot_send);
 }
 
-bool hf_xdp_sends(uint32_t ifindex, bool jumbo)
+bool hf_xdp_can_transmit(uint32_t ifindex, bool jumbo)
 {
 	const uint64_t needed = HF_XDP_SENDS | (jumbo ? HF_XDP_SENDS_JUMBO : 0);
 	uint64_t features;

@@ -4,8 +4,8 @@
  * address for up to 45 s. So each backend is asked for its address there, and all hosts are asked
  * if it does not answer. It is also asked for a VIP of its segment, which it must not answer for.
  */
-#ifndef HF_LBNODE_DIRECT_H
-#define HF_LBNODE_DIRECT_H
+#ifndef HF_LBNODE_NETWORK_DIRECT_MONITOR_H
+#define HF_LBNODE_NETWORK_DIRECT_MONITOR_H
 
 #include <uv.h>
 
@@ -14,30 +14,31 @@
 
 struct hf_plan;
 
-struct hf_direct_needs {
+struct hf_direct_monitor_deps {
 	uv_loop_t *loop;
 	const struct hf_forwarding *forwarding;
-	struct hf_segment *segment;
+	struct hf_l2_socket *l2_socket;
 };
 
-struct hf_direct {
-	struct hf_direct_needs needs;
+struct hf_direct_monitor {
+	struct hf_direct_monitor_deps needs;
 	struct hf_direct_backend {
 		uint32_t vip;	     /* the IPv4 address that it is asked for; 0: none */
 		bool unanswered;     /* the last request for its own address */
 		uint8_t answers_vip; /* for so many more requests, it is taken to answer for the VIP
 				      */
 	} backend[HF_MAX_BACKENDS];
-	uint32_t count, turns;
+	uint32_t count, ticks;
 };
 
 /* `direct` must be all zero. */
-void hf_direct_init(struct hf_direct *direct, const struct hf_direct_needs *needs);
+void hf_direct_monitor_init(struct hf_direct_monitor *monitor,
+			    const struct hf_direct_monitor_deps *needs);
 
 /* To be called every second, with the plan in force. */
-void hf_direct_turn(struct hf_direct *direct, const struct hf_plan *plan);
+void hf_direct_monitor_tick(struct hf_direct_monitor *monitor, const struct hf_plan *plan);
 /* Takes a host's claim to an address. */
-void hf_direct_hear(struct hf_direct *direct, const struct hf_address *address,
-		    const uint8_t mac[6]);
+void hf_direct_monitor_on_frame(struct hf_direct_monitor *monitor, const struct hf_address *address,
+				const uint8_t mac[6]);
 
 #endif

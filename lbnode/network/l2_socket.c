@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/network/segment.h"
+#include "lbnode/network/l2_socket.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -13,13 +13,13 @@
 
 #include "lib/base/log.h"
 
-#define AT_ONCE 1000 /* frames per read, so that a flood of them does not stop lbnode */
+#define READ_BATCH 1000 /* frames per read, so that a flood of them does not stop lbnode */
 
 static const uint16_t protocols[2] = { ETHERTYPE_ARP, ETHERTYPE_IPV6 };
 
 /* Lets only ARP, neighbour discovery and the answers to its own pings pass, so that lbnode wakes
  * for nothing else. */
-static int filter_frames(int fd)
+static int attach_filter(int fd)
 {
 	struct sock_filter code[] = {
 		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, SKF_AD_OFF + SKF_AD_PKTTYPE),
@@ -43,7 +43,7 @@ static int filter_frames(int fd)
 	return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program)) ? -errno : 0;
 }
 
-static void answer_request(struct hf_segment *s, uint32_t ifindex, const uint8_t *request,
+static void answer_request(struct hf_l2_socket *s, uint32_t ifindex, const uint8_t *request,
 			   size_t length)
 {
 	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
@@ -52,16 +52,16 @@ static void answer_request(struct hf_segment *s, uint32_t ifindex, const uint8_t
 
 	if (hf_neighbour_is_request(request, length, &address) &&
 	    (mac = s->resolve(s->context, ifindex, &address)))
-		hf_segment_send(s, ifindex, frame,
-				hf_neighbour_write_answer(frame, request, &address, mac));
+		hf_l2_socket_send(s, ifindex, frame,
+				  hf_neighbour_write_answer(frame, request, &address, mac));
 }
 
-static void read_frames(struct hf_segment *s, int fd)
+static void read_frames(struct hf_l2_socket *s, int fd)
 {
 	uint8_t frame[2 * HF_NEIGHBOUR_FRAME_MAX], mac[6];
 	struct hf_address address;
 
-	for (int i = 0; i < AT_ONCE; i++) {
+	for (int i = 0; i < READ_BATCH; i++) {
 		struct sockaddr_ll from = { 0 };
 		socklen_t size = sizeof(from);
 		ssize_t length =
@@ -71,16 +71,16 @@ static void read_frames(struct hf_segment *s, int fd)
 		if (length < 0)
 			return;
 		if (from.sll_pkttype != PACKET_LOOPBACK)
-			s->receive(s->context, (uint32_t)from.sll_ifindex);
+			s->on_any_frame(s->context, (uint32_t)from.sll_ifindex);
 		kind = hf_neighbour_read(frame, (size_t)length, &address, mac);
 		if (kind != HF_NEIGHBOUR_NOTHING && from.sll_pkttype != PACKET_LOOPBACK)
-			s->hear(s->context, kind, from.sll_pkttype == PACKET_HOST,
-				(uint32_t)from.sll_ifindex, &address, mac);
+			s->on_neighbour(s->context, kind, from.sll_pkttype == PACKET_HOST,
+					(uint32_t)from.sll_ifindex, &address, mac);
 		answer_request(s, (uint32_t)from.sll_ifindex, frame, (size_t)length);
 	}
 }
 
-void hf_segment_read(struct hf_segment *s)
+void hf_l2_socket_read(struct hf_l2_socket *s)
 {
 	read_frames(s, s->fd[0]);
 	read_frames(s, s->fd[1]);
@@ -88,52 +88,52 @@ void hf_segment_read(struct hf_segment *s)
 
 static void on_frames(uv_poll_t *poll, int status, int events)
 {
-	struct hf_segment *s = poll->data;
+	struct hf_l2_socket *s = poll->data;
 
 	(void)events;
-	hf_segment_read(s);
-	s->heard(s->context);
+	hf_l2_socket_read(s);
+	s->on_batch_end(s->context);
 	/* libuv stops polling a socket in error. Reading has cleared the error. */
 	if (status < 0)
 		uv_poll_start(poll, UV_READABLE, on_frames);
 }
 
-int hf_segment_open(struct hf_segment *s)
+int hf_l2_socket_open(struct hf_l2_socket *s)
 {
 	int err = 0;
 
-	*s = (struct hf_segment){ .fd = { -1, -1 } };
-	s->groups = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	s->overheard = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	*s = (struct hf_l2_socket){ .fd = { -1, -1 } };
+	s->groups_fd = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	s->dad_groups_fd = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	for (int i = 0; i < 2 && !err; i++) {
 		s->fd[i] = socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-		err = s->fd[i] < 0 ? -errno : filter_frames(s->fd[i]);
+		err = s->fd[i] < 0 ? -errno : attach_filter(s->fd[i]);
 	}
 	if (err)
-		hf_segment_close(s);
+		hf_l2_socket_close(s);
 	return err;
 }
 
-void hf_segment_close(struct hf_segment *s)
+void hf_l2_socket_close(struct hf_l2_socket *s)
 {
 	for (int i = 0; i < 2; i++) {
 		if (s->fd[i] >= 0)
 			close(s->fd[i]);
 		s->fd[i] = -1;
 	}
-	if (s->groups >= 0)
-		close(s->groups);
-	if (s->overheard >= 0)
-		close(s->overheard);
-	s->groups = s->overheard = -1;
+	if (s->groups_fd >= 0)
+		close(s->groups_fd);
+	if (s->dad_groups_fd >= 0)
+		close(s->dad_groups_fd);
+	s->groups_fd = s->dad_groups_fd = -1;
 }
 
 /* A socket for all protocols would get a copy of each packet that the host sends. */
-void hf_segment_listen(struct hf_segment *s, uv_loop_t *loop)
+void hf_l2_socket_listen(struct hf_l2_socket *s, uv_loop_t *loop)
 {
-	if (s->listens || s->fd[0] < 0)
+	if (s->is_listening || s->fd[0] < 0)
 		return;
-	s->listens = true;
+	s->is_listening = true;
 	for (int i = 0; i < 2; i++) {
 		struct sockaddr_ll at = { .sll_family = AF_PACKET,
 					  .sll_protocol = htons(protocols[i]) };
@@ -147,14 +147,14 @@ void hf_segment_listen(struct hf_segment *s, uv_loop_t *loop)
 	}
 }
 
-void hf_segment_stop(struct hf_segment *s)
+void hf_l2_socket_stop(struct hf_l2_socket *s)
 {
-	for (int i = 0; i < 2 && s->listens; i++)
+	for (int i = 0; i < 2 && s->is_listening; i++)
 		uv_close((uv_handle_t *)&s->poll[i], NULL);
 }
 
-void hf_segment_send(const struct hf_segment *s, uint32_t ifindex, const uint8_t *frame,
-		     size_t length)
+void hf_l2_socket_send(const struct hf_l2_socket *s, uint32_t ifindex, const uint8_t *frame,
+		       size_t length)
 {
 	struct sockaddr_ll to = { .sll_family = AF_PACKET, .sll_ifindex = (int)ifindex };
 
@@ -178,22 +178,22 @@ static int set_membership(int fd, uint32_t ifindex, const struct hf_address *add
 }
 
 /* Two addresses may have one group. If one leaves it, the other joins again when it is renewed. */
-int hf_segment_subscribe(const struct hf_segment *s, uint32_t ifindex,
-			 const struct hf_address *address, bool is_wanted)
+int hf_l2_socket_subscribe(const struct hf_l2_socket *s, uint32_t ifindex,
+			   const struct hf_address *address, bool is_wanted)
 {
-	return set_membership(s->groups, ifindex, address, is_wanted);
+	return set_membership(s->groups_fd, ifindex, address, is_wanted);
 }
 
-void hf_segment_overhear(const struct hf_segment *s, uint32_t ifindex,
-			 const struct hf_address *address)
+void hf_l2_socket_join_dad_group(const struct hf_l2_socket *s, uint32_t ifindex,
+				 const struct hf_address *address)
 {
-	set_membership(s->overheard, ifindex, address, true);
+	set_membership(s->dad_groups_fd, ifindex, address, true);
 }
 
-void hf_segment_forget_overheard(struct hf_segment *s)
+void hf_l2_socket_leave_dad_groups(struct hf_l2_socket *s)
 {
-	if (s->overheard < 0)
+	if (s->dad_groups_fd < 0)
 		return;
-	close(s->overheard);
-	s->overheard = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	close(s->dad_groups_fd);
+	s->dad_groups_fd = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 }

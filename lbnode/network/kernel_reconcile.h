@@ -5,8 +5,8 @@
  * kernel reports is checked here; interfaces.h looks after the rest. Missing addresses are found by
  * hf_forwarding_lacks().
  */
-#ifndef HF_LBNODE_UPKEEP_H
-#define HF_LBNODE_UPKEEP_H
+#ifndef HF_LBNODE_NETWORK_KERNEL_RECONCILE_H
+#define HF_LBNODE_NETWORK_KERNEL_RECONCILE_H
 
 #include "lbnode/network/interfaces.h"
 #include "lbnode/network/kernel/netlink.h"
@@ -15,25 +15,26 @@ struct hf_lbnode;
 
 #define HF_SETUP_TEXT 240
 
-struct hf_upkeep {
-	struct hf_netlink_news news;	   /* since the last look */
-	bool is_strict[HF_INTERFACES_MAX]; /* the interface's rp_filter is */
+struct hf_reconcile {
+	struct hf_netlink_changes pending;	      /* since the last look */
+	bool has_strict_rp_filter[HF_INTERFACES_MAX]; /* the interface's rp_filter is */
 };
 
 /* Notes what the kernel has reported. */
-void hf_upkeep_hear(struct hf_upkeep *upkeep, const struct hf_netlink_news *news);
+void hf_reconcile_add_changes(struct hf_reconcile *reconcile,
+			      const struct hf_netlink_changes *changes);
 
 /* To be called every second or so. Returns what the kernel has reported since the last call. */
-struct hf_netlink_news hf_upkeep_take_news(struct hf_upkeep *upkeep);
+struct hf_netlink_changes hf_reconcile_pop_changes(struct hf_reconcile *reconcile);
 /* Then looks at the routes, links and settings that may have changed. */
-void hf_upkeep_restore(struct hf_upkeep *upkeep, const struct hf_netlink_news *news,
-		       const struct hf_lbnode *lbnode, const struct hf_interfaces *interfaces);
+void hf_reconcile_run(struct hf_reconcile *reconcile, const struct hf_netlink_changes *changes,
+		      const struct hf_lbnode *lbnode, const struct hf_interfaces *interfaces);
 
 /* Follows node.set_up, from the configuration of the former lbnode to `next`, which may be NULL. */
-void hf_upkeep_set_addresses(const char *instance, const struct hf_config *next);
+void hf_reconcile_set_addresses(const char *instance, const struct hf_config *next);
 
 /* Says what a strict rp_filter does, and the command that loosens it. */
-void hf_upkeep_explain_strict(const char *interface, char text[HF_SETUP_TEXT],
-			      char remedy[HF_SETUP_TEXT]);
+void hf_explain_strict_rp_filter(const char *interface, char text[HF_SETUP_TEXT],
+				 char remedy[HF_SETUP_TEXT]);
 
 #endif

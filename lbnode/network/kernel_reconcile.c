@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/network/kernel_reconcile.h"
+
+#include <stdio.h>
+
+#include "lbnode/dataplane/lro.h"
+#include "lbnode/keep/history.h"
+#include "lbnode/lbnode.h"
+#include "lib/base/log.h"
+#include "lib/config/config.h"
+#include "lib/kernel/interface_up.h"
+#include "lib/kernel/ipv4_setting.h"
+#include "lib/kernel/own_addresses.h"
+#include "lib/kernel/repairs.h"
+
+#define RP_FILTER_STRICT 1 /* rp_filter */
+
+void hf_reconcile_add_changes(struct hf_reconcile *reconcile,
+			      const struct hf_netlink_changes *changes)
+{
+	reconcile->pending.links_or_neighbours |= changes->links_or_neighbours;
+	reconcile->pending.routes |= changes->routes;
+	reconcile->pending.filters |= changes->filters;
+	reconcile->pending.held_addresses |= changes->held_addresses;
+	reconcile->pending.settings |= changes->settings;
+}
+
+/* Sets lbbgp's device up again, which lbbgp has no right to do. While it is down, BIRD announces no
+ * VIP. */
+static void restore_bgp_device(const struct hf_config_bgp *bgp)
+{
+	const char *device = bgp->device;
+	char name[HF_REPAIR_NAME];
+
+	if (!bgp->local_as || hf_interface_is_up(device) != 0 || hf_interface_set_up(device) < 0)
+		return;
+	snprintf(name, sizeof(name), "the device %s", device);
+	if (hf_repair_note(name, HF_PUT_BACK, hf_now()))
+		hf_warning("somebody had set the device %s down, by which BIRD announces VIPs: it "
+			   "is up again",
+			   device);
+}
+
+static void restore_links(const struct hf_lbnode *lbnode, const struct hf_interfaces *interfaces)
+{
+	restore_bgp_device(&lbnode->config->bgp);
+	for (uint32_t i = 0; i < interfaces->nic_count; i++)
+		if (interfaces->mode[i] == HF_CONFIG_XDP_TC && interfaces->attached[i])
+			hf_lro_disable_again(lbnode->instance, interfaces->names[i]);
+}
+
+/* rp_filter does not see packets that XDP forwards, but it sees gossip and the answers to
+ * checks. */
+void hf_explain_strict_rp_filter(const char *interface, char text[HF_SETUP_TEXT],
+				 char remedy[HF_SETUP_TEXT])
+{
+	snprintf(text, HF_SETUP_TEXT,
+		 "%s has a strict rp_filter: gossip and answers to checks are dropped where paths "
+		 "are not symmetric, as behind ECMP",
+		 interface);
+	snprintf(remedy, HF_SETUP_TEXT, "sysctl -w net/ipv4/conf/%s/rp_filter=2", interface);
+}
+
+static void check_rp_filters(struct hf_reconcile *reconcile, const struct hf_interfaces *interfaces)
+{
+	char text[HF_SETUP_TEXT], remedy[HF_SETUP_TEXT];
+
+	for (uint32_t i = 0; i < interfaces->nic_count; i++) {
+		const char *interface = interfaces->names[i];
+		const bool was_strict = reconcile->has_strict_rp_filter[i];
+
+		reconcile->has_strict_rp_filter[i] =
+			hf_ipv4_setting(interface, "rp_filter") == RP_FILTER_STRICT;
+		if (!reconcile->has_strict_rp_filter[i] || was_strict)
+			continue;
+		hf_explain_strict_rp_filter(interface, text, remedy);
+		hf_warning("%s; `%s`", text, remedy);
+	}
+}
+
+struct hf_netlink_changes hf_reconcile_pop_changes(struct hf_reconcile *reconcile)
+{
+	const struct hf_netlink_changes changes = reconcile->pending;
+
+	reconcile->pending = (struct hf_netlink_changes){ false };
+	return changes;
+}
+
+void hf_reconcile_run(struct hf_reconcile *reconcile, const struct hf_netlink_changes *changes,
+		      const struct hf_lbnode *lbnode, const struct hf_interfaces *interfaces)
+{
+	if (changes->routes && hf_own_addresses_set(NULL, lbnode->config))
+		hf_notice("local routes of node.set_up were missing, and are back");
+	if (changes->links_or_neighbours)
+		restore_links(lbnode, interfaces);
+	if (changes->settings)
+		check_rp_filters(reconcile, interfaces);
+}
+
+void hf_reconcile_set_addresses(const char *instance, const struct hf_config *next)
+{
+	const struct hf_config *old_config = hf_history_load(instance);
+
+	hf_own_addresses_set(old_config, next);
+	hf_config_free(old_config);
+}
