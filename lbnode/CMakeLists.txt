@@ -33,8 +33,8 @@ target_link_libraries(lbnode_discovery PUBLIC lbnode_discovery_core lbnode_keep 
 # Files that outlive lbnode.
 add_library(lbnode_keep STATIC
     keep/feed_file.c
-    keep/history.c
-    keep/notices_file.c
+    keep/saved_config.c
+    keep/kv_file.c
     keep/state_file.c)
 target_link_libraries(lbnode_keep PUBLIC holdfast messages)
 

@@ -7,7 +7,7 @@
 
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/keep/history.h"
+#include "lbnode/keep/saved_config.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/interfaces.h"
 #include "lbnode/plan/core/plan.h"
@@ -96,9 +96,9 @@ int hf_filling_plan(const struct hf_lbnode *lbnode, struct hf_forwarding *f,
 	int err;
 
 	if (!f->dataplane->took_over)
-		former[0] = hf_history_load_before(lbnode->instance,
-						   HF_MS(lbnode->config->timeouts.drain_ms));
-	former[1] = hf_history_load(lbnode->instance);
+		former[0] = hf_saved_config_load_previous(lbnode->instance,
+							  HF_MS(lbnode->config->timeouts.drain_ms));
+	former[1] = hf_saved_config_load(lbnode->instance);
 	/* Nothing is attached yet: this only gives the slots of the next tables their previous
 	 * backends. */
 	for (int i = 0; i < 2 && !f->dataplane->took_over; i++) {

@@ -431,14 +431,14 @@ static int drop_rights(struct hf_parts *p)
 static int start_keeping(struct hf_parts *p)
 {
 	(void)p;
-	hf_state_start();
+	hf_state_start_writer();
 	return 0;
 }
 
 static void finish_keeping(struct hf_parts *p)
 {
 	(void)p;
-	hf_state_finish();
+	hf_state_flush();
 }
 
 const struct hf_start_step hf_open_steps[] = {

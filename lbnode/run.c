@@ -10,7 +10,7 @@
 #include "lbnode/config/rollback_file.h"
 #include "lbnode/dataplane/attachment.h"
 #include "lbnode/dataplane/probe_tunnel.h"
-#include "lbnode/keep/history.h"
+#include "lbnode/keep/saved_config.h"
 #include "lbnode/network/hook_choice.h"
 #include "lbnode/network/interfaces.h"
 #include "lbnode/network/kernel/detours.h"
@@ -45,7 +45,7 @@ int hf_lbnode_detach(const char *instance)
 		return lock;
 	hf_bpf_log_open();
 	hf_lease_withdraw_all(instance);
-	config = hf_history_load(instance);
+	config = hf_saved_config_load(instance);
 	hf_l2_announcer_release_all(config);
 	hf_start_grace_clear_mark(instance);
 	hf_hook_choice_forget(instance);

@@ -16,8 +16,8 @@
 #include "lbnode/config/restore.h"
 #include "lbnode/config/rollback_file.h"
 #include "lbnode/dataplane/dataplane.h"
-#include "lbnode/keep/history.h"
-#include "lbnode/keep/notices_file.h"
+#include "lbnode/keep/kv_file.h"
+#include "lbnode/keep/saved_config.h"
 #include "lbnode/keep/state_file.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/sync/sync_client.h"
@@ -132,7 +132,7 @@ static void save_config_text(const struct hf_changes *c, bool was_unconfirmed)
 {
 	const struct hf_lbnode *lbnode = c->needs.lbnode;
 
-	hf_history_save(lbnode->instance, lbnode->config, was_unconfirmed);
+	hf_saved_config_update(lbnode->instance, lbnode->config, was_unconfirmed);
 	if (!hf_journal_find_bytes(&c->saved_journal, c->needs.reload->digest.bytes))
 		hf_journal_text_save(lbnode->instance, lbnode->config->text,
 				     lbnode->config->text_length);
@@ -443,7 +443,7 @@ void hf_changes_tick(struct hf_changes *c)
 		poll_activity(c, now);
 	update_peers(c, now);
 	hf_messages_check_overrides(hf_health_last_conflict(c->needs.health), &c->lost_decision);
-	if (c->unrecorded && !c->is_busy && hf_state_outcome(hf_state_mark()) == 0)
+	if (c->unrecorded && !c->is_busy && hf_state_write_status(hf_state_mark()) == 0)
 		set_unrecorded(c, HF_UNRECORDED_NONE);
 	process_queue(c);
 	if (!c->is_busy) {
@@ -474,7 +474,7 @@ static void summarize_start(const struct hf_lbnode *lbnode, char summary[HF_SUMM
 {
 	const struct hf_config *config = lbnode->config;
 	size_t length;
-	char *last_text = (char *)hf_history_text(lbnode->instance, &length);
+	char *last_text = (char *)hf_saved_config_text(lbnode->instance, &length);
 
 	summary[0] = '\0';
 	if (last_text &&

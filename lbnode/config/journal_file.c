@@ -7,7 +7,7 @@
 #include <sys/param.h>
 
 #include "lbnode/config/core/compat.h"
-#include "lbnode/keep/history.h"
+#include "lbnode/keep/saved_config.h"
 #include "lbnode/keep/state_file.h"
 #include "lib/base/format.h"
 #include "lib/cluster/change_id.h"
@@ -160,8 +160,9 @@ void hf_journal_file_migrate(const char *instance, struct hf_rollout *r)
 	Holdfast__ChangeRecord none = HOLDFAST__CHANGE_RECORD__INIT;
 	Holdfast__ChangeRecord *stored = load_record(instance), *record = stored ?: &none;
 	size_t last_length = 0, previous_length = 0;
-	char *last = (char *)hf_history_text(instance, &last_length);
-	char *previous = last ? (char *)hf_history_text_before(instance, &previous_length) : NULL;
+	char *last = (char *)hf_saved_config_text(instance, &last_length);
+	char *previous =
+		last ? (char *)hf_saved_config_previous_text(instance, &previous_length) : NULL;
 	const struct hf_text_digest last_digest = migrate_text(instance, last, last_length);
 	const struct hf_text_digest previous_digest =
 		migrate_text(instance, previous, previous_length);

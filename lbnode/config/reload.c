@@ -9,8 +9,8 @@
 #include <sys/stat.h>
 
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/keep/history.h"
-#include "lbnode/keep/notices_file.h"
+#include "lbnode/keep/kv_file.h"
+#include "lbnode/keep/saved_config.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/plan/ahead.h"
 #include "lbnode/plan/core/plan.h"
@@ -34,7 +34,7 @@ int hf_reload_load_files_at_start(struct hf_reload *r, const struct hf_lbnode *l
 	if (lbnode->config->service_file_count)
 		hf_node_addresses_load(&r->node_addresses, lbnode->instance);
 	return hf_node_addresses_reserve(&r->node_addresses, lbnode->config)
-		       ?: hf_history_learn(lbnode->instance, lbnode->config, NULL);
+		       ?: hf_load_watched_files(lbnode->instance, lbnode->config, NULL);
 }
 
 void hf_reload_init(struct hf_reload *r, const struct hf_reload_needs *needs)
@@ -112,7 +112,7 @@ bool hf_reload_has_client_lists(const struct hf_config *config)
 static bool can_read_client_lists(const struct hf_lbnode *lbnode, const struct hf_config *next)
 {
 	for (uint32_t i = next->service_file_count; hf_config_followed(next, i); i++)
-		hf_history_learn_file(lbnode->instance, next, i, lbnode->config);
+		hf_load_watched_file(lbnode->instance, next, i, lbnode->config);
 	return hf_reload_has_client_lists(next);
 }
 
@@ -199,7 +199,7 @@ static void finish_change(struct hf_reload *r, int err)
 		hf_error("can't put the service files in force: %s", strerror(-err));
 		r->files_digest = 0; /* to try again */
 	} else {
-		hf_history_save_learned(lbnode->instance, lbnode->config);
+		hf_saved_config_update_files(lbnode->instance, lbnode->config);
 		hf_planner_log(r->needs.planner, lbnode->config->service_file_count
 							 ? "service files read"
 							 : "lists of clients read");
@@ -249,7 +249,7 @@ static void read_watched_files(uv_work_t *work)
 	if (r->is_reloading)
 		digest_next_config(r);
 	hf_budget_set_held(r->next, r->tables_in_use);
-	r->work_err = hf_history_learn(lbnode->instance, r->next, lbnode->config);
+	r->work_err = hf_load_watched_files(lbnode->instance, r->next, lbnode->config);
 }
 
 static void on_watched_files_read(uv_work_t *work, int status)

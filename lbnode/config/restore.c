@@ -6,7 +6,7 @@
 
 #include "lbnode/config/journal_file.h"
 #include "lbnode/config/rollback_file.h"
-#include "lbnode/keep/history.h"
+#include "lbnode/keep/saved_config.h"
 #include "lbnode/lbnode.h"
 #include "lib/base/log.h"
 #include "lib/config/sections.h"
@@ -81,7 +81,7 @@ int hf_restore_goal(const struct hf_lbnode *lbnode, const struct hf_rollout *r,
 int hf_restore_previous(const struct hf_lbnode *lbnode, struct hf_restored *restored)
 {
 	size_t length;
-	char *text = (char *)hf_history_text_before(lbnode->instance, &length);
+	char *text = (char *)hf_saved_config_previous_text(lbnode->instance, &length);
 	char copy[PATH_MAX];
 	int err;
 
@@ -92,6 +92,6 @@ int hf_restore_previous(const struct hf_lbnode *lbnode, struct hf_restored *rest
 	}
 	err = write_config_file(lbnode, text, length, 0, restored);
 	free(text);
-	hf_history_path_before(lbnode->instance, copy);
+	hf_saved_config_previous_path(lbnode->instance, copy);
 	return report_read_only(lbnode, copy, err);
 }

@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "lbnode/config/file_watch.h"
-#include "lbnode/keep/history.h"
+#include "lbnode/keep/saved_config.h"
 #include "lbnode/keep/state_file.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
@@ -200,7 +200,8 @@ static int restore_unconfirmed(const char *instance, const char *config_path, bo
 	int err = find_paths(config_path, "rollback", &p);
 
 	if (!has_draft) {
-		restore.text = text = (char *)hf_history_text_before(instance, &restore.length);
+		restore.text = text =
+			(char *)hf_saved_config_previous_text(instance, &restore.length);
 		restore.text_digest = text ? hf_text_digest_bytes(text, restore.length) : 0;
 	} else if (!err) {
 		restore.text_digest = digest_file(p.draft);
@@ -224,7 +225,7 @@ void hf_rollback_file_restore_at_start(const char *instance, const char *config_
 	free(marker);
 	snprintf(path, PATH_MAX, "%s", config_path);
 	if (hf_is_read_only(err)) {
-		hf_history_path_before(instance, path);
+		hf_saved_config_previous_path(instance, path);
 		hf_file_reject_at_start(instance, config_path, path);
 	} else {
 		hf_file_avoid_rejected(instance, path);

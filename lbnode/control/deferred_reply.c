@@ -7,7 +7,7 @@
 
 #include "lbnode/control/answer.h"
 #include "lbnode/health/runner.h"
-#include "lbnode/keep/notices_file.h"
+#include "lbnode/keep/kv_file.h"
 #include "lbnode/keep/state_file.h"
 #include "lbnode/lbnode.h"
 #include "proto/notice.h"
@@ -53,7 +53,7 @@ static void on_poll_timer(uv_timer_t *timer)
 
 	for (struct hf_queued_reply *reply = TAILQ_FIRST(&replies->pending), *next; reply;
 	     reply = next) {
-		const int err = hf_state_outcome(reply->mark);
+		const int err = hf_state_write_status(reply->mark);
 
 		next = TAILQ_NEXT(reply, link);
 		if (err == -EINPROGRESS && hf_now().ms < reply->deadline.ms)

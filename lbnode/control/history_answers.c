@@ -6,7 +6,7 @@
 
 #include "lbnode/config/journal_file.h"
 #include "lbnode/control/answer.h"
-#include "lbnode/keep/history.h"
+#include "lbnode/keep/saved_config.h"
 #include "lib/socket/seqpacket.h"
 
 #define TEXT_MAX (HF_PACKET_MAX - 4096) /* bytes; the rest is for the message's other fields */
@@ -85,7 +85,7 @@ static uint8_t *load_text(const struct hf_changes *changes, const char *instance
 		digest ? hf_journal_find_values(j, hf_shared_digest_unpack(digest)) : j->list;
 
 	if (e == j->list)
-		return hf_history_text(instance, length);
+		return hf_saved_config_text(instance, length);
 	return e ? (uint8_t *)hf_journal_text_load(instance, e->text.bytes, length) : NULL;
 }
 

@@ -401,7 +401,7 @@ static void fill_state(const struct hf_node_status_deps *n, Holdfast__NodeFacts 
 
 	to->up_ms = hf_now().ms - n->readiness->started.ms;
 	to->quiet_ms = hf_readiness_idle_time(n->readiness).ms;
-	to->keep_error = (char *)(hf_state_trouble() ? strerror(-hf_state_trouble()) : "");
+	to->keep_error = (char *)(hf_state_error() ? strerror(-hf_state_error()) : "");
 	to->unwatched = n->metrics->server.is_refused;
 	to->exports_status = hf_status_export_is_active(&n->metrics->status);
 	to->ready = !unready_reason;

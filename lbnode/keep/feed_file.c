@@ -15,12 +15,12 @@ bool hf_feed_file_read(const char *service_file, struct hf_feed_status *status)
 	HF_CLOSED int fd = open(HF_FORMAT("%s" HF_FEED_STATUS_SUFFIX, service_file),
 				O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
 	char text[HF_FEED_STATUS_TEXT] = "";
-	struct stat about;
+	struct stat info;
 	const bool exists =
-		fd >= 0 && fstat(fd, &about) == 0 && read(fd, text, sizeof(text) - 1) >= 0;
+		fd >= 0 && fstat(fd, &info) == 0 && read(fd, text, sizeof(text) - 1) >= 0;
 
 	hf_feed_status_read(status, text);
-	if (exists && time(NULL) - about.st_mtime > HF_FEED_STATUS_STALE_S)
+	if (exists && time(NULL) - info.st_mtime > HF_FEED_STATUS_STALE_S)
 		snprintf(status->trouble, sizeof(status->trouble), "it hangs, or does not run");
 	return exists;
 }

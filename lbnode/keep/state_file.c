@@ -20,14 +20,14 @@
 #include "lib/base/replace_file.h"
 #include "lib/base/time.h"
 
-#define FILE_MAX (64 << 20)
-#define AGAIN_S	 10
-#define FINISH_S 3
-#define LOOK_US	 2000
+#define FILE_MAX	(64 << 20)
+#define RETRY_S		10
+#define FLUSH_TIMEOUT_S 3
+#define POLL_US		2000
 
 /* A file's next contents. */
-struct contents {
-	struct contents *next;
+struct write_job {
+	struct write_job *next;
 	char name[NAME_MAX];
 	uint64_t mark; /* of the first save that it stands for */
 	int err;       /* of the last attempt; 0: there has been none */
@@ -39,140 +39,141 @@ struct contents {
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static pthread_cond_t changed = PTHREAD_COND_INITIALIZER;
 /* Under the lock: */
-static struct contents *waiting, *writing;
-static uint64_t saves;
-static bool runs;
-static int trouble;
+static struct write_job *queue, *writing;
+static uint64_t save_count;
+static bool is_writer_running;
+static int last_error;
 
-static int put_on_disk(const struct contents *c)
+static int write_to_disk(const struct write_job *job)
 {
-	const char *path = HF_FORMAT(HF_STATE_DIRECTORY "/%s", c->name);
+	const char *path = HF_FORMAT(HF_STATE_DIRECTORY "/%s", job->name);
 
-	if (c->is_removal)
+	if (job->is_removal)
 		return access(path, F_OK) == 0 && unlink(path) < 0 ? -errno : 0;
 	mkdir(HF_STATE_DIRECTORY, 0755);
-	return hf_replace_file(path, &(struct hf_new_file){ c->bytes, c->length, .mode = 0600 });
+	return hf_replace_file(path,
+			       &(struct hf_new_file){ job->bytes, job->length, .mode = 0600 });
 }
 
-static struct contents *find_waiting(const char *name)
+static struct write_job *find_queued(const char *name)
 {
-	struct contents *c = waiting;
+	struct write_job *job = queue;
 
-	while (c && strcmp(c->name, name) != 0)
-		c = c->next;
-	return c;
+	while (job && strcmp(job->name, name) != 0)
+		job = job->next;
+	return job;
 }
 
-static struct contents *find_untried(void)
+static struct write_job *find_untried(void)
 {
-	struct contents *c = waiting;
+	struct write_job *job = queue;
 
-	while (c && c->err)
-		c = c->next;
-	return c;
+	while (job && job->err)
+		job = job->next;
+	return job;
 }
 
-static void take_waiting(const struct contents *c)
+static void dequeue(const struct write_job *job)
 {
-	struct contents **at = &waiting;
+	struct write_job **at = &queue;
 
-	while (*at != c)
+	while (*at != job)
 		at = &(*at)->next;
-	*at = c->next;
+	*at = job->next;
 }
 
 static int find_failure(void)
 {
-	for (const struct contents *c = waiting; c; c = c->next)
-		if (c->err)
-			return c->err;
+	for (const struct write_job *job = queue; job; job = job->next)
+		if (job->err)
+			return job->err;
 	return 0;
 }
 
-static void log_trouble(const struct contents *c)
+static void update_error(const struct write_job *job)
 {
-	const int err = c->err ?: find_failure();
+	const int err = job->err ?: find_failure();
 
-	if (c->err && !trouble)
+	if (job->err && !last_error)
 		hf_error("can't keep %s in " HF_STATE_DIRECTORY
 			 ": %s; if all nodes restarted now, what they know of pools, members, "
 			 "overrides and verdicts would be lost",
-			 c->name, strerror(-err));
-	else if (!err && trouble && !c->is_removal)
+			 job->name, strerror(-err));
+	else if (!err && last_error && !job->is_removal)
 		hf_notice("state is kept in " HF_STATE_DIRECTORY " again");
-	if (err || !c->is_removal)
-		trouble = err;
+	if (err || !job->is_removal)
+		last_error = err;
 }
 
-static void add_waiting(struct contents *c)
+static void enqueue(struct write_job *job)
 {
-	struct contents **last = &waiting;
+	struct write_job **last = &queue;
 
 	while (*last)
 		last = &(*last)->next;
-	c->next = NULL;
-	*last = c;
+	job->next = NULL;
+	*last = job;
 }
 
-static void wait_for(int seconds)
+static void wait_for_change(int seconds)
 {
-	struct timespec until;
+	struct timespec deadline;
 
-	clock_gettime(CLOCK_REALTIME, &until);
-	until.tv_sec += seconds;
-	pthread_cond_timedwait(&changed, &lock, &until);
+	clock_gettime(CLOCK_REALTIME, &deadline);
+	deadline.tv_sec += seconds;
+	pthread_cond_timedwait(&changed, &lock, &deadline);
 }
 
 /* The caller holds the lock. Newer contents may have come meanwhile. Returns whether it worked. */
-static bool write_one(struct contents *c)
+static bool write_one(struct write_job *job)
 {
-	struct contents *newer;
+	struct write_job *newer;
 	int err;
 
-	take_waiting(c);
-	writing = c;
+	dequeue(job);
+	writing = job;
 	pthread_mutex_unlock(&lock);
-	err = put_on_disk(c);
+	err = write_to_disk(job);
 	pthread_mutex_lock(&lock);
 	writing = NULL;
-	c->err = err;
-	log_trouble(c);
-	newer = find_waiting(c->name);
+	job->err = err;
+	update_error(job);
+	newer = find_queued(job->name);
 	if (err && newer)
-		newer->mark = c->mark;
+		newer->mark = job->mark;
 	if (err && !newer)
-		add_waiting(c);
+		enqueue(job);
 	else
-		free(c);
+		free(job);
 	pthread_cond_broadcast(&changed);
 	return !err;
 }
 
 /* What has not been tried goes first, because an operator may wait for it. */
-static void *write_for_ever(void *unused)
+static void *writer_thread(void *unused)
 {
 	(void)unused;
 	pthread_mutex_lock(&lock);
 	for (;;) {
-		if (!waiting)
+		if (!queue)
 			pthread_cond_wait(&changed, &lock);
-		else if (!write_one(find_untried() ?: waiting) && !find_untried())
-			wait_for(AGAIN_S);
+		else if (!write_one(find_untried() ?: queue) && !find_untried())
+			wait_for_change(RETRY_S);
 	}
 	return NULL;
 }
 
-void hf_state_start(void)
+void hf_state_start_writer(void)
 {
-	sigset_t all, before;
+	sigset_t all, old_mask;
 	pthread_t thread;
 	int err;
 
 	/* The thread must take no signals, since the event loop handles them all. */
 	sigfillset(&all);
-	pthread_sigmask(SIG_SETMASK, &all, &before);
-	err = pthread_create(&thread, NULL, write_for_ever, NULL);
-	pthread_sigmask(SIG_SETMASK, &before, NULL);
+	pthread_sigmask(SIG_SETMASK, &all, &old_mask);
+	err = pthread_create(&thread, NULL, writer_thread, NULL);
+	pthread_sigmask(SIG_SETMASK, &old_mask, NULL);
 	if (err) {
 		hf_error("can't start the thread that saves state: %s; nothing will be saved",
 			 strerror(err));
@@ -180,51 +181,51 @@ void hf_state_start(void)
 	}
 	pthread_detach(thread);
 	pthread_mutex_lock(&lock);
-	runs = true;
+	is_writer_running = true;
 	pthread_mutex_unlock(&lock);
 }
 
-void hf_state_finish(void)
+void hf_state_flush(void)
 {
-	time_t until = time(NULL) + FINISH_S;
+	time_t deadline = time(NULL) + FLUSH_TIMEOUT_S;
 
 	pthread_mutex_lock(&lock);
-	while (runs && !trouble && (waiting || writing) && time(NULL) < until)
-		wait_for(1);
+	while (is_writer_running && !last_error && (queue || writing) && time(NULL) < deadline)
+		wait_for_change(1);
 	pthread_mutex_unlock(&lock);
 }
 
-static int queue_contents(const char *instance, const char *what, const void *bytes, size_t length,
-			  bool is_removal)
+static int queue_write(const char *instance, const char *suffix, const void *bytes, size_t length,
+		       bool is_removal)
 {
-	struct contents *c = malloc(sizeof(*c) + length), *older;
+	struct write_job *job = malloc(sizeof(*job) + length), *older;
 
-	if (!c)
+	if (!job)
 		return -ENOMEM;
-	*c = (struct contents){ .is_removal = is_removal, .length = length };
-	snprintf(c->name, sizeof(c->name), "%s.%s", instance, what);
-	memcpy(c->bytes, bytes, length);
+	*job = (struct write_job){ .is_removal = is_removal, .length = length };
+	snprintf(job->name, sizeof(job->name), "%s.%s", instance, suffix);
+	memcpy(job->bytes, bytes, length);
 	pthread_mutex_lock(&lock);
-	older = find_waiting(c->name);
-	saves++;
-	c->mark = older ? older->mark : saves;
+	older = find_queued(job->name);
+	save_count++;
+	job->mark = older ? older->mark : save_count;
 	if (older)
-		take_waiting(older);
+		dequeue(older);
 	free(older);
-	add_waiting(c);
+	enqueue(job);
 	pthread_cond_broadcast(&changed);
 	pthread_mutex_unlock(&lock);
 	return 0;
 }
 
-int hf_state_save(const char *instance, const char *what, const void *bytes, size_t length)
+int hf_state_save(const char *instance, const char *suffix, const void *bytes, size_t length)
 {
-	return queue_contents(instance, what, bytes, length, false);
+	return queue_write(instance, suffix, bytes, length, false);
 }
 
-void hf_state_remove(const char *instance, const char *what)
+void hf_state_remove(const char *instance, const char *suffix)
 {
-	queue_contents(instance, what, "", 0, true);
+	queue_write(instance, suffix, "", 0, true);
 }
 
 uint64_t hf_state_mark(void)
@@ -232,53 +233,53 @@ uint64_t hf_state_mark(void)
 	uint64_t mark;
 
 	pthread_mutex_lock(&lock);
-	mark = saves;
+	mark = save_count;
 	pthread_mutex_unlock(&lock);
 	return mark;
 }
 
 /* The caller holds the lock. */
-static int find_outcome(uint64_t mark)
+static int find_write_status(uint64_t mark)
 {
 	int err = 0;
 
 	if (writing && writing->mark <= mark)
 		return -EINPROGRESS;
-	for (const struct contents *c = waiting; c; c = c->next) {
-		if (c->mark <= mark && !c->err)
+	for (const struct write_job *job = queue; job; job = job->next) {
+		if (job->mark <= mark && !job->err)
 			return -EINPROGRESS;
-		if (c->mark <= mark)
-			err = c->err;
+		if (job->mark <= mark)
+			err = job->err;
 	}
 	return err;
 }
 
-int hf_state_outcome(uint64_t mark)
+int hf_state_write_status(uint64_t mark)
 {
 	int err;
 
 	pthread_mutex_lock(&lock);
-	err = find_outcome(mark);
+	err = find_write_status(mark);
 	pthread_mutex_unlock(&lock);
 	return err;
 }
 
 int hf_state_await(uint64_t mark, int seconds)
 {
-	const int64_t until = hf_now().ms + seconds * 1000LL;
+	const int64_t deadline = hf_now().ms + seconds * 1000LL;
 	int err;
 
-	while ((err = hf_state_outcome(mark)) == -EINPROGRESS && hf_now().ms < until)
-		usleep(LOOK_US);
+	while ((err = hf_state_write_status(mark)) == -EINPROGRESS && hf_now().ms < deadline)
+		usleep(POLL_US);
 	return err == -EINPROGRESS ? -ETIMEDOUT : err;
 }
 
-int hf_state_trouble(void)
+int hf_state_error(void)
 {
 	int err;
 
 	pthread_mutex_lock(&lock);
-	err = trouble;
+	err = last_error;
 	pthread_mutex_unlock(&lock);
 	return err;
 }
@@ -286,45 +287,45 @@ int hf_state_trouble(void)
 /* Returns whether the file is not on disk yet. Then *bytes are its contents, or NULL. */
 static bool load_unwritten(const char *name, uint8_t **bytes, size_t *length)
 {
-	const struct contents *c;
+	const struct write_job *job;
 
 	pthread_mutex_lock(&lock);
-	c = find_waiting(name);
-	if (!c && writing && strcmp(writing->name, name) == 0)
-		c = writing;
-	*bytes = c && c->length ? calloc(c->length + 1, 1) : NULL;
+	job = find_queued(name);
+	if (!job && writing && strcmp(writing->name, name) == 0)
+		job = writing;
+	*bytes = job && job->length ? calloc(job->length + 1, 1) : NULL;
 	if (*bytes) {
-		memcpy(*bytes, c->bytes, c->length);
-		*length = c->length;
+		memcpy(*bytes, job->bytes, job->length);
+		*length = job->length;
 	}
 	pthread_mutex_unlock(&lock);
-	return c;
+	return job;
 }
 
-bool hf_state_is_on_disk(const char *instance, const char *what)
+bool hf_state_is_on_disk(const char *instance, const char *suffix)
 {
-	return access(HF_FORMAT(HF_STATE_DIRECTORY "/%s.%s", instance, what), F_OK) == 0;
+	return access(HF_FORMAT(HF_STATE_DIRECTORY "/%s.%s", instance, suffix), F_OK) == 0;
 }
 
-void *hf_state_load(const char *instance, const char *what, size_t *length)
+void *hf_state_load(const char *instance, const char *suffix, size_t *length)
 {
 	char path[PATH_MAX];
 	struct stat status;
 	uint8_t *bytes = NULL;
-	bool good;
+	bool is_complete;
 	int fd;
 
-	if (load_unwritten(HF_FORMAT("%s.%s", instance, what), &bytes, length))
+	if (load_unwritten(HF_FORMAT("%s.%s", instance, suffix), &bytes, length))
 		return bytes;
-	snprintf(path, sizeof(path), HF_STATE_DIRECTORY "/%s.%s", instance, what);
+	snprintf(path, sizeof(path), HF_STATE_DIRECTORY "/%s.%s", instance, suffix);
 	fd = open(path, O_RDONLY | O_CLOEXEC);
 	if (fd < 0)
 		return NULL;
 	if (fstat(fd, &status) == 0 && status.st_size > 0 && status.st_size <= FILE_MAX)
 		bytes = malloc(status.st_size + 1);
-	good = bytes && read(fd, bytes, status.st_size) == status.st_size;
+	is_complete = bytes && read(fd, bytes, status.st_size) == status.st_size;
 	close(fd);
-	if (!good) {
+	if (!is_complete) {
 		free(bytes);
 		return NULL;
 	}

@@ -19,35 +19,35 @@
 
 /* Begins to write, including what was saved before. To be called once per process, after it has
  * dropped its rights, since the thread has the rights of its caller. */
-void hf_state_start(void);
+void hf_state_start_writer(void);
 
 /* Writes what still waits, but takes no longer than some seconds. */
-void hf_state_finish(void);
+void hf_state_flush(void);
 
 /* Copies the bytes, which are written to the file INSTANCE.WHAT later. Returns 0 or -ENOMEM. */
-int hf_state_save(const char *instance, const char *what, const void *bytes, size_t length);
+int hf_state_save(const char *instance, const char *suffix, const void *bytes, size_t length);
 
 /* Has the file removed, in its turn. That needs no room on the disk. */
-void hf_state_remove(const char *instance, const char *what);
+void hf_state_remove(const char *instance, const char *suffix);
 
 /* Returns a mark that stands for all that has been saved so far. */
 uint64_t hf_state_mark(void);
 /* Returns 0 if all up to the mark is on disk, -EINPROGRESS if some of it has not been tried yet, or
  * else why it has failed. */
-int hf_state_outcome(uint64_t mark);
+int hf_state_write_status(uint64_t mark);
 /* The same, but it waits for up to `seconds`, and then returns -ETIMEDOUT. Not for the event loop.
  */
 int hf_state_await(uint64_t mark, int seconds);
 
 /* Why something that was saved is not on disk, as a negative errno; 0: all is, or will soon be. */
-int hf_state_trouble(void);
+int hf_state_error(void);
 
 /* Whether the file exists, also if it is empty. */
-bool hf_state_is_on_disk(const char *instance, const char *what);
+bool hf_state_is_on_disk(const char *instance, const char *suffix);
 
 /* Returns what was last saved under that name, also if it is not on disk yet, followed by a 0 byte.
  * The caller frees it. NULL: there is nothing usable. */
-void *hf_state_load(const char *instance, const char *what, size_t *length);
+void *hf_state_load(const char *instance, const char *suffix, size_t *length);
 /* Returns the number that the file has as text, or 0. */
 uint64_t hf_state_load_number(const char *instance, const char *name, int base);
 

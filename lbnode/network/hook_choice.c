@@ -9,7 +9,7 @@
 
 #include "lbnode/dataplane/hooks.h"
 #include "lbnode/dataplane/lro.h"
-#include "lbnode/keep/history.h"
+#include "lbnode/keep/saved_config.h"
 #include "lbnode/keep/state_file.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
@@ -24,7 +24,7 @@ _Static_assert(HF_INTERFACES_MAX <= HF_XDP_TRIALS_MAX, "a trial has room for all
  * has run here before the last boot, the driver decides once more. */
 static bool was_left_to_driver(const char *instance, const char *interface)
 {
-	return !hf_state_is_on_disk(instance, NATIVE_FILE) && hf_history_exists(instance) &&
+	return !hf_state_is_on_disk(instance, NATIVE_FILE) && hf_saved_config_exists(instance) &&
 	       !hf_node_hooks_is_attached(instance, interface);
 }
 

@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "lbnode/dataplane/lro.h"
-#include "lbnode/keep/history.h"
+#include "lbnode/keep/saved_config.h"
 #include "lbnode/lbnode.h"
 #include "lib/base/log.h"
 #include "lib/config/config.h"
@@ -99,7 +99,7 @@ void hf_reconcile_run(struct hf_reconcile *reconcile, const struct hf_netlink_ch
 
 void hf_reconcile_set_addresses(const char *instance, const struct hf_config *next)
 {
-	const struct hf_config *old_config = hf_history_load(instance);
+	const struct hf_config *old_config = hf_saved_config_load(instance);
 
 	hf_own_addresses_set(old_config, next);
 	hf_config_free(old_config);

@@ -415,6 +415,6 @@ void hf_own_backend_end(const char *instance, bool has_link)
 		return;
 	waitpid(child, NULL, 0);
 	hf_state_save(instance, KEPT, "", 0);
-	hf_state_start();
-	hf_state_finish();
+	hf_state_start_writer();
+	hf_state_flush();
 }

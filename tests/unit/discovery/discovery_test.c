@@ -25,17 +25,17 @@ static uv_loop_t loop;
 static bool has_changed;
 
 /* There is only one pool, so there is one stored list. */
-int hf_state_save(const char *instance, const char *what, const void *bytes, size_t length)
+int hf_state_save(const char *instance, const char *suffix, const void *bytes, size_t length)
 {
 	free(stored);
 	stored = strndup(bytes, length);
-	return instance && what ? 0 : -1;
+	return instance && suffix ? 0 : -1;
 }
 
-void *hf_state_load(const char *instance, const char *what, size_t *length)
+void *hf_state_load(const char *instance, const char *suffix, size_t *length)
 {
 	*length = stored ? strlen(stored) : 0;
-	return instance && what && stored ? strdup(stored) : NULL;
+	return instance && suffix && stored ? strdup(stored) : NULL;
 }
 
 static void put_file(const char *name, const char *text)

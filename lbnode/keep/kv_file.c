@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* The file is a Board of proto/node.proto. */
-#include "lbnode/keep/notices_file.h"
+#include "lbnode/keep/kv_file.h"
 
 #include <stdlib.h>
 
@@ -11,7 +11,7 @@
 
 #define NOTICES "notices"
 
-static void save(const char *instance, const Holdfast__Board *body)
+static void save_message(const char *instance, const Holdfast__Board *body)
 {
 	size_t length = holdfast__board__get_packed_size(body);
 	uint8_t *bytes = malloc(length ? length : 1);
@@ -40,13 +40,13 @@ void hf_notices_save(const char *instance, const struct hf_board *board)
 	body.notices = list;
 	body.n_notices = count;
 	if (notices && list)
-		save(instance, &body);
+		save_message(instance, &body);
 	free(notices);
 	free(list);
 }
 
 void hf_notices_load(const char *instance,
-		     void (*take)(void *context, const struct hf_notice *notice), void *context)
+		     void (*on_entry)(void *context, const struct hf_notice *notice), void *context)
 {
 	Holdfast__Board *body = NULL;
 	struct hf_notice notice;
@@ -58,7 +58,7 @@ void hf_notices_load(const char *instance,
 		body = holdfast__board__unpack(NULL, length, bytes);
 	for (size_t i = 0; body && i < body->n_notices; i++)
 		if (hf_notice_read(body->notices[i], &notice))
-			take(context, &notice);
+			on_entry(context, &notice);
 	if (bytes && !body)
 		hf_warning(HF_STATE_DIRECTORY "/%s." NOTICES
 					      " can't be understood, and is left out",

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/keep/saved_config.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+
+#include "lbnode/keep/state_file.h"
+
+#define ACTIVE_FILE   "yaml"
+#define PREVIOUS_FILE "before.yaml"
+
+static const char *name_of_copy(const char *path, char name[NAME_MAX])
+{
+	unsigned char hash[crypto_generichash_BYTES_MIN];
+	char hex[2 * sizeof(hash) + 1];
+
+	crypto_generichash(hash, sizeof(hash), (const uint8_t *)path, strlen(path), NULL, 0);
+	snprintf(name, NAME_MAX, "services-%s",
+		 sodium_bin2hex(hex, sizeof(hex), hash, sizeof(hash)));
+	return name;
+}
+
+void hf_saved_config_update_files(const char *instance, const struct hf_config *config)
+{
+	char name[NAME_MAX];
+
+	for (uint32_t i = 0; hf_config_followed(config, i); i++)
+		if (config->learned.texts[i])
+			hf_state_save(instance, name_of_copy(hf_config_followed(config, i), name),
+				      config->learned.texts[i], config->learned.lengths[i]);
+}
+
+static int load_last_good(const char *instance, const struct hf_config *config, uint32_t file,
+			  const struct hf_config *current)
+{
+	const char *path = hf_config_followed(config, file);
+	char name[NAME_MAX], *text;
+	size_t length;
+	int err;
+
+	for (uint32_t i = 0; current && hf_config_followed(current, i); i++)
+		if (current->learned.texts[i] && strcmp(hf_config_followed(current, i), path) == 0)
+			return hf_config_learn(config, file, current->learned.texts[i],
+					       current->learned.lengths[i]);
+	text = hf_state_load(instance, name_of_copy(path, name), &length);
+	err = text ? hf_config_learn(config, file, text, length) : -ENOENT;
+	free(text);
+	return err;
+}
+
+int hf_load_watched_file(const char *instance, const struct hf_config *config, uint32_t file,
+			 const struct hf_config *current)
+{
+	int err = hf_config_learn(config, file, NULL, 0);
+
+	if (err && err != -ENOMEM)
+		err = load_last_good(instance, config, file, current);
+	return err == -ENOMEM ? err : 0;
+}
+
+int hf_load_watched_files(const char *instance, const struct hf_config *config,
+			  const struct hf_config *current)
+{
+	int err = 0;
+
+	for (uint32_t i = 0; hf_config_followed(config, i) && !err; i++)
+		err = hf_load_watched_file(instance, config, i, current);
+	return err;
+}
+
+/* If the configuration has not changed, the file keeps its time, which tells when it was put in
+ * force. The former one is written first, so that it is not lost if this host dies in between. */
+void hf_saved_config_update(const char *instance, const struct hf_config *config,
+			    bool was_unconfirmed)
+{
+	size_t old_length;
+	uint8_t *old_text = hf_state_load(instance, ACTIVE_FILE, &old_length);
+
+	if (!old_text || config->text_length != old_length ||
+	    memcmp(config->text, old_text, old_length) != 0) {
+		if (old_text && !was_unconfirmed)
+			hf_state_save(instance, PREVIOUS_FILE, old_text, old_length);
+		hf_state_save(instance, ACTIVE_FILE, config->text, config->text_length);
+	}
+	free(old_text);
+	hf_saved_config_update_files(instance, config);
+}
+
+void hf_saved_config_previous_path(const char *instance, char path[PATH_MAX])
+{
+	snprintf(path, PATH_MAX, HF_STATE_DIRECTORY "/%s." PREVIOUS_FILE, instance);
+}
+
+uint8_t *hf_saved_config_text(const char *instance, size_t *length)
+{
+	return hf_state_load(instance, ACTIVE_FILE, length);
+}
+
+uint8_t *hf_saved_config_previous_text(const char *instance, size_t *length)
+{
+	return hf_state_load(instance, PREVIOUS_FILE, length);
+}
+
+static const struct hf_config *load_copy(const char *instance, const char *suffix)
+{
+	const struct hf_config *config = NULL;
+	struct hf_config_error error;
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), HF_STATE_DIRECTORY "/%s.%s", instance, suffix);
+	if (hf_config_load(path, &config, &error) < 0)
+		return NULL;
+	for (uint32_t i = 0; hf_config_followed(config, i); i++)
+		load_last_good(instance, config, i, NULL);
+	return config;
+}
+
+const struct hf_config *hf_saved_config_load(const char *instance)
+{
+	return load_copy(instance, ACTIVE_FILE);
+}
+
+const struct hf_config *hf_saved_config_load_previous(const char *instance, struct hf_ms max_age)
+{
+	char path[PATH_MAX];
+	struct stat info;
+
+	snprintf(path, sizeof(path), HF_STATE_DIRECTORY "/%s." ACTIVE_FILE, instance);
+	if (stat(path, &info) < 0 || time(NULL) - info.st_mtime > max_age.ms / 1000)
+		return NULL;
+	return load_copy(instance, PREVIOUS_FILE);
+}
+
+bool hf_saved_config_exists(const char *instance)
+{
+	return hf_state_is_on_disk(instance, ACTIVE_FILE);
+}
