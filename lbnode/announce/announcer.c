@@ -29,7 +29,7 @@ static bool is_path_silent(const struct hf_announcer_deps *deps, uint16_t id,
 	if (hf_health_is_locally_up(check) || !deps->lbnode->config->cluster.seed_count ||
 	    !hf_health_has_lost_cluster(deps->health))
 		return false;
-	return uplink ? !uplink->was_answered : !hf_path_probes_heard(deps->path_probes, id);
+	return uplink ? !uplink->was_answered : !hf_path_probes_has_replied(deps->path_probes, id);
 }
 
 static struct hf_lease_path get_backend_path(void *context, const struct hf_config_pool *pool,

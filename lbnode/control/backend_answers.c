@@ -169,7 +169,7 @@ static void fill_traffic(const struct hf_backend_answers_needs *n, uint16_t id,
 	to->lists = host->can_list;
 	to->connections = host->connections;
 	to->at_risk = hf_home_updater_is_at_risk(n->settling, id,
-						 hf_path_probes_heard(n->path_probes, id));
+						 hf_path_probes_has_replied(n->path_probes, id));
 	to->returns = hf_home_updater_host(n->settling, id)->return_level != HF_RETURNS_NOTHING;
 	to->packets = sum.packets;
 	to->bytes = sum.bytes;
@@ -178,7 +178,7 @@ static void fill_traffic(const struct hf_backend_answers_needs *n, uint16_t id,
 	/* Without slots and flows nothing is sent to it, so no next hop is kept. */
 	to->unreached = (to->weight || hf_home_updater_has_flows(n->settling, id)) &&
 			!hf_forwarding_reaches(n->forwarding, id);
-	to->answers_pings = hf_path_probes_heard(n->path_probes, id);
+	to->answers_pings = hf_path_probes_has_replied(n->path_probes, id);
 }
 
 /* A node that is missed may be cut off, and still send clients to a backend that is out here. */

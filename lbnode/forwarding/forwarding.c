@@ -368,7 +368,8 @@ const struct hf_uplink *hf_forwarding_uplink(const struct hf_forwarding *f, uint
 }
 
 /* A router may quote any of the addresses that the tunnel's source is taken from. */
-static bool is_about(const struct hf_forwarding *f, uint16_t id, const struct hf_path_news *news)
+static bool is_about(const struct hf_forwarding *f, uint16_t id,
+		     const struct hf_path_mtu_report *news)
 {
 	const struct hf_backend_record *record = hf_backends_record(f->backends, id);
 	uint16_t port = record->encapsulation == HF_CONFIG_GUE ? record->gue_port : 0;
@@ -381,7 +382,7 @@ static bool is_about(const struct hf_forwarding *f, uint16_t id, const struct hf
 	return hf_prefix_contains(&source, &news->source);
 }
 
-bool hf_forwarding_is_doubted(const struct hf_forwarding *f, const struct hf_path_news *news,
+bool hf_forwarding_is_doubted(const struct hf_forwarding *f, const struct hf_path_mtu_report *news,
 			      uint16_t id)
 {
 	return id != HF_NO_BACKEND && is_about(f, id, news) && news->mtu < hf_forwarding_mtu(f, id);

@@ -102,7 +102,7 @@ const struct hf_uplink *hf_forwarding_uplink(const struct hf_forwarding *forward
  * quotes, and names a smaller size than this node uses. Anyone can send such a report, so it is
  * only a reason to measure the path. */
 bool hf_forwarding_is_doubted(const struct hf_forwarding *forwarding,
-			      const struct hf_path_news *news, uint16_t backend);
+			      const struct hf_path_mtu_report *news, uint16_t backend);
 /* The largest packet that the backend's next hop takes, with what was learnt; 0: none. */
 uint32_t hf_forwarding_mtu(const struct hf_forwarding *forwarding, uint16_t backend);
 /* Takes what pings have measured of the path to a backend; 0: it takes all that its next hop does.

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Measures the path to each backend, by pings as large as a tunnel's packets may be
- * (network/core/path_search.h). Packets that are too large for the path are not sent, and clients
+ * (network/core/pmtu_search.h). Packets that are too large for the path are not sent, and clients
  * are told what fits. Each path is measured regularly, and at once when a router reports that it is
  * narrower (network/kernel/icmp_listener.h). */
 #ifndef HF_LBNODE_PATH_PROBES_H
@@ -27,6 +27,6 @@ void hf_path_probes_stop(struct hf_path_probes *probes);
 
 /* Whether the backend's own address has just answered. Backends that are down are pinged all the
  * time. */
-bool hf_path_probes_heard(const struct hf_path_probes *probes, uint16_t backend);
+bool hf_path_probes_has_replied(const struct hf_path_probes *probes, uint16_t backend);
 
 #endif

@@ -132,7 +132,7 @@ struct hf_evidence hf_passive_evidence(const struct hf_passive *s, const struct 
 		.had_lbhost = host->report_port && u->member.encapsulation != HF_CONFIG_DIRECT,
 		.had_lists = host->has_ever_listed,
 		.returns = host->return_level,
-		.is_heard = hf_path_probes_heard(s->needs.path_probes, id),
+		.is_heard = hf_path_probes_has_replied(s->needs.path_probes, id),
 		.is_mute = hf_answer_rate_is_failing(heard, &s->heard),
 		.begun = heard->last_two.begun,
 		.answered = heard->last_two.answered,

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "lbnode/network/core/path_echo.h"
-#include "lbnode/network/core/path_search.h"
+#include "lbnode/network/core/pmtu_search.h"
 
 #define BACKEND 7
 #define ICMP	20 /* where it begins behind an IPv4 header */
@@ -22,11 +22,11 @@ static void must(bool condition)
 }
 
 /* Of the exact size, so that AddressSanitizer sees a byte too far. */
-static enum hf_path_echo_says read_copy(uint32_t family, const uint8_t *bytes, size_t length,
+static enum hf_path_echo_kind read_copy(uint32_t family, const uint8_t *bytes, size_t length,
 					struct hf_path_echo *echo)
 {
 	void *message = malloc(length ? length : 1);
-	enum hf_path_echo_says says;
+	enum hf_path_echo_kind says;
 
 	must(message);
 	memcpy(message, bytes, length);
@@ -53,7 +53,7 @@ static void sum_icmp(uint8_t *message, size_t length)
 static void answer_search(uint32_t family, const uint8_t *bytes, size_t length, size_t at,
 			  uint16_t size)
 {
-	struct hf_path_search search = { 0 };
+	struct hf_pmtu_search search = { 0 };
 	struct hf_path_echo echo;
 	uint8_t message[256];
 	uint16_t limit = 0, sent;
@@ -65,17 +65,17 @@ static void answer_search(uint32_t family, const uint8_t *bytes, size_t length, 
 	hf_path_echo_write(family, key, BACKEND, size, message + at);
 	if (family == 4 && at > ICMP)
 		sum_icmp(message, length);
-	sent = hf_path_search_turn(&search, 1500, HF_MS(1000));
+	sent = hf_pmtu_search_tick(&search, 1500, HF_MS(1000));
 	switch (read_copy(family, message, length, &echo)) {
 	case HF_PATH_ECHO_ANSWERED:
 		must(echo.backend == BACKEND && echo.size == size);
-		must(!hf_path_search_answered(&search, echo.size, HF_MS(1010), &limit) ||
+		must(!hf_pmtu_search_on_reply(&search, echo.size, HF_MS(1010), &limit) ||
 		     (size == sent && !limit));
 		break;
 	case HF_PATH_ECHO_TOO_BIG:
 		must(echo.backend == BACKEND && echo.size == size && echo.mtu);
-		if (hf_path_search_told(&search, echo.size, echo.mtu, HF_MS(1010)))
-			must(hf_path_search_turn(&search, 1500, HF_MS(1010)) == echo.mtu);
+		if (hf_pmtu_search_on_too_big(&search, echo.size, echo.mtu, HF_MS(1010)))
+			must(hf_pmtu_search_tick(&search, 1500, HF_MS(1010)) == echo.mtu);
 		break;
 	case HF_PATH_ECHO_NOTHING:
 		break;

@@ -16,7 +16,7 @@ static void must(bool condition)
 static void read_as(uint32_t family, const uint8_t *bytes, size_t length)
 {
 	struct hf_address receiver = { .family = family };
-	struct hf_path_news news;
+	struct hf_path_mtu_report news;
 	/* Of the exact size, so that AddressSanitizer sees a byte too far. */
 	void *message = malloc(length);
 

@@ -11,7 +11,7 @@
 #include "lbnode/network/core/checksum.h"
 #include "lbnode/network/core/path_mtu.h"
 
-#define HEADER4 20
+#define IPV4_HEADER 20
 
 struct ping {
 	uint8_t type, code;
@@ -74,11 +74,11 @@ size_t hf_path_echo_frame(uint8_t frame[HF_PATH_ECHO_FRAME_MAX], const struct hf
 	return l2 + length + sizeof(ping);
 }
 
-enum hf_path_echo_says hf_path_echo_read(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY],
+enum hf_path_echo_kind hf_path_echo_read(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY],
 					 const void *message, size_t length,
 					 struct hf_path_echo *echo)
 {
-	size_t header = family == 4 ? HEADER4 : 0;
+	size_t header = family == 4 ? IPV4_HEADER : 0;
 	uint8_t secret[crypto_shorthash_BYTES];
 	struct ping ping;
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Writes the pings that measure paths (path_search.h), and reads what comes back. A secret
+ * Writes the pings that measure paths (pmtu_search.h), and reads what comes back. A secret
  * distinguishes this node's pings from others', and from forged ones. Each backend has its own
  * secret, so that none can answer for another. No I/O.
  */
@@ -17,7 +17,7 @@
 #define HF_PATH_ECHO_BYTES     20 /* of a ping, from its ICMP header on; the rest are zeros */
 #define HF_PATH_ECHO_FRAME_MAX 100
 
-enum hf_path_echo_says {
+enum hf_path_echo_kind {
 	HF_PATH_ECHO_NOTHING,  /* it is not about a ping of ours */
 	HF_PATH_ECHO_ANSWERED, /* the ping has arrived */
 	HF_PATH_ECHO_TOO_BIG,  /* a router reports that it was too large */
@@ -37,7 +37,7 @@ size_t hf_path_echo_frame(uint8_t frame[HF_PATH_ECHO_FRAME_MAX], const struct hf
 			  const uint8_t ping[HF_PATH_ECHO_BYTES]);
 
 /* Reads a message as raw sockets give it, aligned to 4 bytes: one of ICMP has its IPv4 header. */
-enum hf_path_echo_says hf_path_echo_read(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY],
+enum hf_path_echo_kind hf_path_echo_read(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY],
 					 const void *message, size_t length,
 					 struct hf_path_echo *echo);
 

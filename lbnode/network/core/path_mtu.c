@@ -10,7 +10,7 @@
 #define IPV6_LEAST 1280
 
 /* The kernel checks the checksum of ICMPv6 messages, but not of ICMP ones. */
-static bool find_message(uint32_t family, void *start, void *end, struct hf_packet *p)
+static bool parse_icmp_packet(uint32_t family, void *start, void *end, struct hf_packet *p)
 {
 	size_t length = (char *)end - (char *)start;
 
@@ -24,7 +24,7 @@ static bool find_message(uint32_t family, void *start, void *end, struct hf_pack
 }
 
 /* Returns 0 if the MTU is not credible: none is below IPv6's minimum (RFC 8201 section 4). */
-static uint32_t told_mtu(uint32_t family, const struct hf_icmp *icmp)
+static uint32_t reported_mtu(uint32_t family, const struct hf_icmp *icmp)
 {
 	uint32_t mtu = ntohs(icmp->mtu), least = HF_PATH_MTU_LEAST4;
 
@@ -43,10 +43,10 @@ static uint32_t read_report(uint32_t family, void *start, void *end, struct hf_p
 {
 	const struct hf_icmp *icmp;
 
-	if ((char *)end - (char *)start > UINT16_MAX || !find_message(family, start, end, p))
+	if ((char *)end - (char *)start > UINT16_MAX || !parse_icmp_packet(family, start, end, p))
 		return 0;
 	icmp = hf_l4(p, start);
-	return (void *)(icmp + 1) > end ? 0 : told_mtu(family, icmp);
+	return (void *)(icmp + 1) > end ? 0 : reported_mtu(family, icmp);
 }
 
 static bool is_tunnel(enum hf_parsed parsed, const struct hf_packet *quoted)
@@ -58,7 +58,7 @@ static bool is_tunnel(enum hf_parsed parsed, const struct hf_packet *quoted)
 }
 
 /* The length of the outer header of a quoted tunnel packet; 0: it is not complete. */
-static uint32_t length_of(const struct hf_packet *quoted, void *start, const void *end)
+static uint32_t quoted_packet_length(const struct hf_packet *quoted, void *start, const void *end)
 {
 	const struct ipv6hdr *ip6 = hf_bytes_at(hf_l3(quoted, start), sizeof(*ip6), end);
 	const struct iphdr *ip = hf_bytes_at(hf_l3(quoted, start), sizeof(*ip), end);
@@ -72,7 +72,7 @@ static uint32_t length_of(const struct hf_packet *quoted, void *start, const voi
 static bool read_quoted_flow(const struct hf_packet *quoted, void *message, void *end,
 			     struct hf_packet *flow)
 {
-	struct hf_packet around = { .family = quoted->protocol == IPPROTO_IPV6 ? 6 : 4 };
+	struct hf_packet wrapper = { .family = quoted->protocol == IPPROTO_IPV6 ? 6 : 4 };
 	uint8_t *start = hf_l4(quoted, message);
 
 	if (quoted->protocol == IPPROTO_UDP) {
@@ -80,17 +80,17 @@ static bool read_quoted_flow(const struct hf_packet *quoted, void *message, void
 
 		if (!gue)
 			return false;
-		around.family = gue[1] == IPPROTO_IPV6 ? 6 : 4;
+		wrapper.family = gue[1] == IPPROTO_IPV6 ? 6 : 4;
 		start = gue + 4 + (gue[0] & 0x1f) * 4;
 	}
 	/* As if the client's packet were quoted by an error that goes on to the end. */
 	start -= sizeof(struct hf_icmp);
-	around.length = (uint8_t *)end - start;
-	return hf_parse_quoted(&around, start, end, flow) == HF_PARSED_FLOW;
+	wrapper.length = (uint8_t *)end - start;
+	return hf_parse_quoted(&wrapper, start, end, flow) == HF_PARSED_FLOW;
 }
 
 bool hf_path_mtu_read(uint32_t family, const void *message, size_t length,
-		      const struct hf_address *receiver, struct hf_path_news *news)
+		      const struct hf_address *receiver, struct hf_path_mtu_report *report)
 {
 	void *start = (void *)message, *end = (char *)start + length;
 	struct hf_packet p = { 0 }, quoted = { 0 }, flow = { 0 };
@@ -101,17 +101,18 @@ bool hf_path_mtu_read(uint32_t family, const void *message, size_t length,
 		   sizeof(quoted.source)) != 0)
 		return false;
 	quoted.family = family;
-	if (length_of(&quoted, start, end) <= mtu || !read_quoted_flow(&quoted, start, end, &flow))
+	if (quoted_packet_length(&quoted, start, end) <= mtu ||
+	    !read_quoted_flow(&quoted, start, end, &flow))
 		return false;
-	*news = (struct hf_path_news){
+	*report = (struct hf_path_mtu_report){
 		.source.family = family,
 		.destination.family = family,
 		.gue_port = quoted.protocol == IPPROTO_UDP ? ntohs(quoted.destination_port) : 0,
 		.mtu = mtu,
 		.flow = flow,
 	};
-	memcpy(news->source.word, quoted.source, sizeof(quoted.source));
-	memcpy(news->destination.word, quoted.destination, sizeof(quoted.destination));
+	memcpy(report->source.word, quoted.source, sizeof(quoted.source));
+	memcpy(report->destination.word, quoted.destination, sizeof(quoted.destination));
 	return true;
 }
 

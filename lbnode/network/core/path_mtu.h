@@ -20,13 +20,13 @@
 #define HF_PATH_MTU_LEAST4 1312
 #define HF_PATH_MTU_LEAST6 1332
 
-struct hf_path_news {
+struct hf_path_mtu_report {
 	struct hf_address source;      /* of the tunnel's packet: this node */
 	struct hf_address destination; /* the tunnel's other end */
 	uint16_t gue_port;	       /* 0: IPIP */
 	uint16_t mtu;		       /* a multiple of 4, so that there are not too many of them */
 	/* The flow of the packet inside. Anyone can send such a message, and a client knows its own
-	 * flows. So it is only a reason to measure the path (path_search.h). */
+	 * flows. So it is only a reason to measure the path (pmtu_search.h). */
 	struct hf_packet flow;
 };
 
@@ -39,7 +39,7 @@ struct hf_path_news {
  * as much as fits 576 bytes (RFC 1812 section 4.3.2.3) or 1,280 bytes (RFC 4443).
  */
 bool hf_path_mtu_read(uint32_t family, const void *message, size_t length,
-		      const struct hf_address *receiver, struct hf_path_news *news);
+		      const struct hf_address *receiver, struct hf_path_mtu_report *report);
 
 /* Reads such a message about a ping of this node, and copies `ping_length` bytes of the ping, from
  * its ICMP header on. Returns the reported size in bytes; 0: it is not such a report. */

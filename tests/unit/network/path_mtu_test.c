@@ -9,7 +9,7 @@
 #include "tests/frame.h"
 #include "tests/unit/unit.h"
 
-static struct hf_path_news news;
+static struct hf_path_mtu_report news;
 static struct hf_address receiver; /* of IPv6 messages */
 
 static int begin(void **state)

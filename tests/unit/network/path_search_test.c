@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/network/core/path_echo.h"
-#include "lbnode/network/core/path_search.h"
+#include "lbnode/network/core/pmtu_search.h"
 #include "tests/unit/unit.h"
 
 /* A path that takes packets of `most` bytes, and loses larger ones without a word; 0: nobody
  * answers. Returns the last limit that is found within `seconds`; -1: none is. */
-static int32_t search(struct hf_path_search *s, int64_t *now, uint16_t mtu, uint16_t most,
+static int32_t search(struct hf_pmtu_search *s, int64_t *now, uint16_t mtu, uint16_t most,
 		      int seconds)
 {
 	int32_t found = -1;
 	uint16_t limit;
 
 	for (int i = 0; i < seconds * 10; i++, *now += 100) {
-		uint16_t size = hf_path_search_turn(s, mtu, HF_MS(*now));
+		uint16_t size = hf_pmtu_search_tick(s, mtu, HF_MS(*now));
 
 		if (size && size <= most &&
-		    hf_path_search_answered(s, size, HF_MS(*now + 5), &limit))
+		    hf_pmtu_search_on_reply(s, size, HF_MS(*now + 5), &limit))
 			found = limit;
 	}
 	return found;
@@ -23,7 +23,7 @@ static int32_t search(struct hf_path_search *s, int64_t *now, uint16_t mtu, uint
 
 static void a_path_that_takes_all_has_no_limit(void **state)
 {
-	struct hf_path_search s = { 0 };
+	struct hf_pmtu_search s = { 0 };
 	int64_t now = 1000;
 
 	(void)state;
@@ -44,7 +44,7 @@ static void a_limit_is_found_that_nobody_tells(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-		struct hf_path_search s = { 0 };
+		struct hf_pmtu_search s = { 0 };
 		int64_t now = 1000;
 
 		assert_int_equal(search(&s, &now, rows[i].mtu, rows[i].most, 50), rows[i].found);
@@ -53,7 +53,7 @@ static void a_limit_is_found_that_nobody_tells(void **state)
 
 static void clients_need_not_wait_until_the_search_is_over(void **state)
 {
-	struct hf_path_search s = { 0 };
+	struct hf_pmtu_search s = { 0 };
 	int64_t now = 1000;
 
 	(void)state;
@@ -62,7 +62,7 @@ static void clients_need_not_wait_until_the_search_is_over(void **state)
 
 static void who_answers_nothing_has_no_limit(void **state)
 {
-	struct hf_path_search s = { 0 };
+	struct hf_pmtu_search s = { 0 };
 	int64_t now = 1000;
 
 	(void)state;
@@ -71,7 +71,7 @@ static void who_answers_nothing_has_no_limit(void **state)
 
 static void a_backend_that_comes_back_has_no_limit(void **state)
 {
-	struct hf_path_search s = { 0 };
+	struct hf_pmtu_search s = { 0 };
 	int64_t now = 1000;
 
 	(void)state;
@@ -82,72 +82,72 @@ static void a_backend_that_comes_back_has_no_limit(void **state)
 /* An answer may be late, or forged. */
 static void only_answers_to_what_was_sent_count(void **state)
 {
-	struct hf_path_search s = { 0 };
+	struct hf_pmtu_search s = { 0 };
 	uint16_t limit;
 
 	(void)state;
-	assert_false(hf_path_search_answered(&s, 0, HF_MS(1000), &limit));
-	assert_int_equal(hf_path_search_turn(&s, 1500, HF_MS(1000)), 1500);
-	assert_false(hf_path_search_answered(&s, 1400, HF_MS(1001), &limit));
-	assert_int_equal(hf_path_search_turn(&s, 1500, HF_MS(1300)), 0);
-	assert_true(hf_path_search_answered(&s, 1500, HF_MS(1400), &limit));
-	assert_false(hf_path_search_answered(&s, 1500, HF_MS(1401), &limit));
+	assert_false(hf_pmtu_search_on_reply(&s, 0, HF_MS(1000), &limit));
+	assert_int_equal(hf_pmtu_search_tick(&s, 1500, HF_MS(1000)), 1500);
+	assert_false(hf_pmtu_search_on_reply(&s, 1400, HF_MS(1001), &limit));
+	assert_int_equal(hf_pmtu_search_tick(&s, 1500, HF_MS(1300)), 0);
+	assert_true(hf_pmtu_search_on_reply(&s, 1500, HF_MS(1400), &limit));
+	assert_false(hf_pmtu_search_on_reply(&s, 1500, HF_MS(1401), &limit));
 }
 
 static void a_search_begins_again_with_another_mtu(void **state)
 {
-	struct hf_path_search s = { 0 };
+	struct hf_pmtu_search s = { 0 };
 	int64_t now = 2000;
 
 	(void)state;
-	assert_int_equal(hf_path_search_turn(&s, 9000, HF_MS(1000)), 9000);
+	assert_int_equal(hf_pmtu_search_tick(&s, 9000, HF_MS(1000)), 9000);
 	assert_int_equal(search(&s, &now, 1500, 1500, 10), 0);
 }
 
 /* Two routers, the second narrower than the first; and then a backend that answers no pings. */
 static void what_routers_say_of_pings_counts(void **state)
 {
-	struct hf_path_search s = { 0 };
+	struct hf_pmtu_search s = { 0 };
 	uint16_t limit = 7;
 	int64_t now = 1000;
 
 	(void)state;
-	assert_int_equal(hf_path_search_turn(&s, 1500, HF_MS(now)), 1500);
-	assert_false(hf_path_search_told(&s, 1400, 1300, HF_MS(now)));
-	assert_false(hf_path_search_told(&s, 1500, 1500, HF_MS(now)));
-	assert_true(hf_path_search_told(&s, 1500, 1480, HF_MS(now)));
-	assert_int_equal(hf_path_search_turn(&s, 1500, HF_MS(now)), 1480);
-	assert_true(hf_path_search_told(&s, 1480, 1400, HF_MS(now)));
-	assert_int_equal(hf_path_search_turn(&s, 1500, HF_MS(now)), 1400);
-	assert_true(hf_path_search_answered(&s, 1400, HF_MS(now), &limit));
+	assert_int_equal(hf_pmtu_search_tick(&s, 1500, HF_MS(now)), 1500);
+	assert_false(hf_pmtu_search_on_too_big(&s, 1400, 1300, HF_MS(now)));
+	assert_false(hf_pmtu_search_on_too_big(&s, 1500, 1500, HF_MS(now)));
+	assert_true(hf_pmtu_search_on_too_big(&s, 1500, 1480, HF_MS(now)));
+	assert_int_equal(hf_pmtu_search_tick(&s, 1500, HF_MS(now)), 1480);
+	assert_true(hf_pmtu_search_on_too_big(&s, 1480, 1400, HF_MS(now)));
+	assert_int_equal(hf_pmtu_search_tick(&s, 1500, HF_MS(now)), 1400);
+	assert_true(hf_pmtu_search_on_reply(&s, 1400, HF_MS(now), &limit));
 	assert_int_equal(limit, 1400);
 	/* A third one loses what is too large, and says nothing. */
-	now += HF_PATH_SEARCH_MS;
-	assert_int_equal(hf_path_search_turn(&s, 1500, HF_MS(now)), 1500);
-	assert_true(hf_path_search_told(&s, 1500, 1480, HF_MS(now)));
+	now += HF_PMTU_INTERVAL_MS;
+	assert_int_equal(hf_pmtu_search_tick(&s, 1500, HF_MS(now)), 1500);
+	assert_true(hf_pmtu_search_on_too_big(&s, 1500, 1480, HF_MS(now)));
 	assert_int_equal(search(&s, &now, 1500, 1440, 60), 1440);
-	now += HF_PATH_SEARCH_MS + 5;
-	assert_int_equal(hf_path_search_turn(&s, 1500, HF_MS(now)), 1500);
-	assert_true(hf_path_search_told(&s, 1500, 1480, HF_MS(now)));
+	now += HF_PMTU_INTERVAL_MS + 5;
+	assert_int_equal(hf_pmtu_search_tick(&s, 1500, HF_MS(now)), 1500);
+	assert_true(hf_pmtu_search_on_too_big(&s, 1500, 1480, HF_MS(now)));
 	assert_int_equal(search(&s, &now, 1500, 0, 10), -1);
 	assert_int_equal(s.size, 0);
 }
 
 static void a_report_has_the_path_measured_at_once(void **state)
 {
-	struct hf_path_search s = { 0 };
+	struct hf_pmtu_search s = { 0 };
 	int64_t now = 1000;
 
 	(void)state;
 	assert_int_equal(search(&s, &now, 1500, 1500, 1), 0);
-	hf_path_search_after(&s, HF_PATH_HURRY_MS, HF_MS(now));
-	assert_int_equal(hf_path_search_turn(&s, 1500, HF_MS(now)), 0);
+	hf_pmtu_search_start_if_idle(&s, HF_PMTU_FAST_INTERVAL_MS, HF_MS(now));
+	assert_int_equal(hf_pmtu_search_tick(&s, 1500, HF_MS(now)), 0);
 	now += 1100;
-	hf_path_search_after(&s, HF_PATH_HURRY_MS, HF_MS(now));
-	assert_int_equal(hf_path_search_turn(&s, 1500, HF_MS(now)), 1500);
+	hf_pmtu_search_start_if_idle(&s, HF_PMTU_FAST_INTERVAL_MS, HF_MS(now));
+	assert_int_equal(hf_pmtu_search_tick(&s, 1500, HF_MS(now)), 1500);
 	/* Others change nothing while it is measured. */
-	hf_path_search_after(&s, HF_PATH_HURRY_MS, HF_MS(now + 10));
-	assert_int_equal(hf_path_search_turn(&s, 1500, HF_MS(now + 10)), 0);
+	hf_pmtu_search_start_if_idle(&s, HF_PMTU_FAST_INTERVAL_MS, HF_MS(now + 10));
+	assert_int_equal(hf_pmtu_search_tick(&s, 1500, HF_MS(now + 10)), 0);
 }
 
 /* As ICMPv6 gives it back. */
