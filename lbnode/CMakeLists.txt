@@ -192,7 +192,7 @@ add_library(lbnode_network_core STATIC
     network/core/network.c
     network/core/path_echo.c
     network/core/path_mtu.c
-    network/core/path_search.c
+    network/core/pmtu_search.c
     network/core/uplinks.c)
 target_link_libraries(lbnode_network_core PUBLIC holdfast)
 
@@ -304,7 +304,7 @@ add_library(lbnode_config_core STATIC
     config/core/node_membership.c
     config/core/revisions.c
     config/core/rollout.c
-    config/core/tick.c)
+    config/core/rollout_tick.c)
 target_link_libraries(lbnode_config_core PUBLIC holdfast messages)
 
 # Puts configurations in force, and takes them back.

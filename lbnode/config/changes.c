@@ -148,10 +148,10 @@ static void record_reload(struct hf_changes *c, const struct request *q)
 	else
 		hf_file_watch_on_loaded(&c->watch, &reload->digest);
 	if (q->restores_goal)
-		hf_rollout_restored(&c->rollout, &reload->digest);
+		hf_rollout_on_restored(&c->rollout, &reload->digest);
 	else
-		hf_rollout_reloaded(&c->rollout, &q->reload, &reload->digest, reload->summary,
-				    hf_now());
+		hf_rollout_on_reloaded(&c->rollout, &q->reload, &reload->digest, reload->summary,
+				       hf_now());
 	/* An operator has decided again. */
 	if (q->requester.reply && !q->reload.catches_up)
 		c->lost_decision.report_until.ms = 0;
@@ -164,7 +164,7 @@ static void on_reloaded(void *changes, const char *error)
 	if (!error[0])
 		record_reload(c, &c->queue[0]);
 	else if (c->queue[0].restores_goal)
-		hf_rollout_failed(&c->rollout, false, hf_now());
+		hf_rollout_on_failed(&c->rollout, false, hf_now());
 	finish_request(c, error, "");
 }
 
@@ -234,7 +234,8 @@ static void restore_and_reload(struct hf_changes *c, struct request *q, bool res
 			    : hf_restore_previous(lbnode, &c->restored);
 	if (err) {
 		if (restores_goal)
-			hf_rollout_failed(&c->rollout, err == -ENOSPC || err == -EDQUOT, hf_now());
+			hf_rollout_on_failed(&c->rollout, err == -ENOSPC || err == -EDQUOT,
+					     hf_now());
 		finish_request(c, hf_log_error_since(log_mark), "");
 		return;
 	}
@@ -287,7 +288,7 @@ static bool publish_rollback(struct hf_changes *c, const struct request *q)
 						   HOLDFAST__ROLLBACK_WAY__ROLLBACK_UNDO,
 					   q->reload.author, q->reason);
 	hf_rollout_roll_back(r, &request);
-	return r->restored_for == request.revision;
+	return r->restored_at_head == request.revision;
 }
 
 static void start_rollback(struct hf_changes *c, struct request *q)
@@ -402,7 +403,7 @@ static void watch_file(struct hf_changes *c, struct hf_ms now)
 	enum hf_edit_verdict verdict;
 
 	hf_file_watch_tick(&c->watch, now);
-	verdict = hf_merge_judge_edit(&c->rollout.history, running, &c->watch.file);
+	verdict = hf_merge_classify_edit(&c->rollout.history, running, &c->watch.file);
 	if (verdict == HF_EDIT_REJECTED)
 		hf_file_watch_reject(&c->watch, running);
 	else if (verdict == HF_EDIT_ACCEPTED)
@@ -418,7 +419,7 @@ static void poll_activity(struct hf_changes *c, struct hf_ms now)
 	if (forwarded != c->forwarded_packets)
 		c->last_traffic_at = now;
 	c->forwarded_packets = forwarded;
-	c->is_node_missing = hf_node_membership_may_miss(&c->rollout.peers);
+	c->is_node_missing = hf_node_membership_is_incomplete(&c->rollout.peers);
 }
 
 static void update_peers(struct hf_changes *c, struct hf_ms now)
@@ -488,7 +489,7 @@ void hf_changes_start(struct hf_changes *c)
 	const struct hf_changes_needs *n = &c->needs;
 	const struct hf_rollout_calls calls = { save_journal, drop_rollback_file, log_event,
 						export_revision, c };
-	const struct hf_poster publisher = { hf_health_board(n->health), post_notice, c };
+	const struct hf_publisher publisher = { hf_health_board(n->health), post_notice, c };
 	const char *instance = n->lbnode->instance;
 	char summary[HF_SUMMARY_SIZE];
 

@@ -50,14 +50,14 @@ static Holdfast__JournalEntry *pack_entry(const struct hf_journal_entry *e, stru
 {
 	holdfast__journal_entry__init(&to->body);
 	hf_shared_digest_pack(e->text.shared, to->body.shared = &to->shared);
-	hf_shared_digest_pack(e->missed, to->body.missed = &to->missed);
+	hf_shared_digest_pack(e->missed_values, to->body.missed = &to->missed);
 	to->body.revision = e->revision;
 	to->body.bytes = e->text.bytes;
 	to->body.text_own = e->text.own;
 	to->body.lines = e->text.lines;
-	to->body.own = e->own;
+	to->body.own = e->original_own;
 	to->body.is_applied = e->is_applied;
-	to->body.is_unplaced = e->is_unplaced;
+	to->body.is_unplaced = e->is_unmatched;
 	return &to->body;
 }
 
@@ -76,8 +76,8 @@ void hf_journal_file_save(const char *instance, const struct hf_rollout *r,
 	body.entries = entries;
 	body.n_entries = j->count;
 	body.unconfirmed = j->unconfirmed;
-	body.kept = j->kept;
-	body.dropped = j->dropped;
+	body.kept = j->confirmed_locally;
+	body.dropped = j->dropped_locally;
 	body.own_edit_at = j->own_edit_at;
 	body.joined_at = j->joined_at;
 	record.journal = &body;
@@ -111,10 +111,10 @@ static struct hf_journal_entry unpack_entry(const Holdfast__JournalEntry *e)
 	return (struct hf_journal_entry){
 		.revision = e->revision,
 		.text = { e->bytes, hf_shared_digest_unpack(e->shared), e->text_own, e->lines },
-		.missed = hf_shared_digest_unpack(e->missed),
-		.own = e->own,
+		.missed_values = hf_shared_digest_unpack(e->missed),
+		.original_own = e->own,
 		.is_applied = e->is_applied,
-		.is_unplaced = e->is_unplaced,
+		.is_unmatched = e->is_unplaced,
 	};
 }
 
@@ -136,8 +136,8 @@ struct hf_journal hf_journal_file_load(const char *instance)
 	if (body)
 		j = (struct hf_journal){ .count = MIN(body->n_entries, HF_JOURNAL_MAX),
 					 .unconfirmed = body->unconfirmed,
-					 .kept = body->kept,
-					 .dropped = body->dropped,
+					 .confirmed_locally = body->kept,
+					 .dropped_locally = body->dropped,
 					 .own_edit_at = body->own_edit_at,
 					 .joined_at = body->joined_at };
 	for (uint32_t i = 0; i < j.count; i++)

@@ -25,7 +25,7 @@ void hf_messages_log_event(enum hf_rollout_event event, const struct hf_rollout 
 	switch (event) {
 	case HF_CONFIG_EVENT_UNCONFIRMED:
 		hf_notice("rolling back in %u s unless this configuration is confirmed",
-			  (uint32_t)((hf_rollout_left_ms(r, hf_now()) + 999) / 1000));
+			  (uint32_t)((hf_rollout_confirm_left_ms(r, hf_now()) + 999) / 1000));
 		return;
 	case HF_CONFIG_EVENT_CONFIRMED_ELSEWHERE:
 		hf_notice("configuration confirmed on another node");

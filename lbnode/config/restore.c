@@ -62,11 +62,11 @@ int hf_restore_goal(const struct hf_lbnode *lbnode, const struct hf_rollout *r,
 	const uint64_t bytes_digest = r->goal.stored->text.bytes;
 	size_t length = 0;
 	char *stored = hf_journal_text_load(lbnode->instance, bytes_digest, &length);
-	char *combined = stored && !r->is_whole_file
+	char *combined = stored && !r->restores_whole_file
 				 ? combine_sections(lbnode->config, stored, &length)
 				 : NULL;
-	const int err = write_config_file(lbnode, r->is_whole_file ? stored : combined, length,
-					  bytes_digest, restored);
+	const int err = write_config_file(lbnode, r->restores_whole_file ? stored : combined,
+					  length, bytes_digest, restored);
 	char copy[PATH_MAX];
 
 	free(stored);

@@ -31,7 +31,7 @@ static bool is_abandoned(const struct hf_rollout *rollout, const struct hf_revis
 {
 	return r->state == HF_REVISION_UNCONFIRMED && r != rollout->history.list &&
 	       r->id != rollout->journal.unconfirmed &&
-	       !hf_revisions_restore(&rollout->history, r->id);
+	       !hf_revisions_is_restored(&rollout->history, r->id);
 }
 
 static Holdfast__HistoryEntry *pack_entry(const struct hf_revision *r, struct packed_entry *to)
@@ -63,7 +63,7 @@ bool hf_answer_history(const struct hf_changes *changes, struct hf_connection *t
 		entries[count]->has_failed |= is_abandoned(rollout, r);
 		packed[count++].revision.number = first->number;
 		initial.id = first->id - 1;
-		initial.digest = first->former;
+		initial.digest = first->previous_digest;
 		initial.number = first->number - 1;
 	}
 	entries[count] = pack_entry(&initial, &packed[count]);

@@ -125,9 +125,9 @@ static void fill_changes(const struct hf_node_status_deps *n, Holdfast__NodeFact
 		hf_revisions_find(&r->history, r->journal.unconfirmed);
 	Holdfast__ChangeState *to = facts->changes = HF_NEW(change_state);
 	Holdfast__ChangeRecord record = HOLDFAST__CHANGE_RECORD__INIT;
-	struct hf_missed_peer missing;
+	struct hf_missing_peer missing;
 
-	facts->confirm_ms = hf_rollout_left_ms(r, hf_now());
+	facts->confirm_ms = hf_rollout_confirm_left_ms(r, hf_now());
 	hf_compat_write_record(r, &record);
 	to->change = record.change;
 	to->signature = record.signature;
@@ -142,10 +142,10 @@ static void fill_changes(const struct hf_node_status_deps *n, Holdfast__NodeFact
 	to->is_behind = r->is_behind;
 	to->has_own_edit = hf_rollout_has_own_edit(r);
 	to->file_differs = (char *)hf_changes_describe_file(n->changes);
-	to->latest = hf_rollout_latest(r);
+	to->latest = hf_rollout_latest_id(r);
 	to->has_forgotten = hf_node_membership_has_forgotten_any(&r->peers);
 	for (uint64_t cursor = 0; to->n_missed < MISSING_PEERS_MAX &&
-				  hf_node_membership_next_missed(&r->peers, &cursor, &missing);) {
+				  hf_node_membership_next_missing(&r->peers, &cursor, &missing);) {
 		Holdfast__MissedPeer *peer = HF_NEW(missed_peer);
 
 		peer->name = hf_scratch_copy(missing.name);

@@ -85,16 +85,17 @@ static size_t hear_revision(const uint8_t *bytes, size_t length)
 
 static void tick(struct hf_ms now)
 {
-	struct hf_missed_peer missed;
+	struct hf_missing_peer missed;
 
 	hf_node_membership_tick(&rollout.peers, "self", true, HF_STAMP(1000), now);
 	hf_compat_tick(&compat, &rollout, now);
 	if (hf_rollout_tick(&rollout, HF_MS(0), now) == HF_ROLLOUT_RESTORE) {
 		const struct hf_text_digest text = rollout.goal.stored->text;
 
-		hf_rollout_restored(&rollout, &text);
+		hf_rollout_on_restored(&rollout, &text);
 	}
-	for (uint64_t cursor = 0; hf_node_membership_next_missed(&rollout.peers, &cursor, &missed);)
+	for (uint64_t cursor = 0;
+	     hf_node_membership_next_missing(&rollout.peers, &cursor, &missed);)
 		if (strchr(missed.name, '\n'))
 			abort();
 }
@@ -109,7 +110,7 @@ static void start_node(void)
 
 	board = hf_board_new(1);
 	compat = (struct hf_compat){ .digest = 0 };
-	hf_rollout_init(&rollout, &calls, (struct hf_poster){ board, post, NULL },
+	hf_rollout_init(&rollout, &calls, (struct hf_publisher){ board, post, NULL },
 			&(struct hf_journal){ .count = 0 }, HF_STAMP(1000), HF_MS(1000));
 	hf_compat_read_record(&rollout, &record, &last, &own, "");
 	hf_rollout_start(&rollout, &own, "", HF_UNRECORDED_NONE);

@@ -5,21 +5,21 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "lbnode/config/core/internal.h"
+#include "lbnode/config/core/rollout_internal.h"
 #include "lib/base/mix.h"
 #include "lib/cluster/change_id.h"
 
-#define DIGEST_SIZE  sizeof(uint64_t)
-#define TRAILER_SIZE (HF_CHANGE_ID_BYTES + 1)
-#define ORDER_MAX    (HF_NOTICE_BODY_MAX / DIGEST_SIZE - 1)
-#define SERIALS	     32
-#define RULING_KEYS  256
+#define DIGEST_SIZE	sizeof(uint64_t)
+#define TRAILER_SIZE	(HF_CHANGE_ID_BYTES + 1)
+#define LOG_DIGESTS_MAX (HF_NOTICE_BODY_MAX / DIGEST_SIZE - 1)
+#define SERIALS		32
+#define RULING_KEYS	256
 /* A request of lbctl, or its revision, may follow the notice that an older node has made of it. */
 #define IMPORT_DELAY_MS 1000
-#define AUTHOR		"an older release"
+#define LEGACY_AUTHOR	"an older release"
 
-enum order_flags {
-	ISOLATION = 3,
+enum apply_log_flags {
+	ISOLATION_MASK = 3,
 	IS_UNDONE = 1 << 2, /* the first two digests have changed places */
 	OVERRULES = 1 << 3, /* the order was posted again, in place of a lone node's */
 	IS_EXPORTED = 1 << 4,
@@ -27,9 +27,9 @@ enum order_flags {
 
 enum ruling_state { NO_RULING, UNCONFIRMED, DONE, EXPIRED, UNDONE };
 
-struct order {
+struct log {
 	uint64_t version, author; /* version 0: there is none */
-	uint64_t digest[ORDER_MAX + 1];
+	uint64_t digest[LOG_DIGESTS_MAX + 1];
 	uint32_t count;
 	uint64_t change;
 	uint8_t flags;
@@ -40,54 +40,55 @@ struct ruling {
 	uint64_t author;
 };
 
-static const uint8_t order_key[] = { HF_NOTICE_APPLIED };
+static const uint8_t apply_log_key[] = { HF_NOTICE_APPLIED };
 
-static struct order read_order(const struct hf_rollout *r)
+static struct log read_apply_log(const struct hf_rollout *r)
 {
-	const struct hf_notice *n = hf_board_find(r->peers.poster.board, order_key, 1);
-	struct order order = { .version = 0 };
+	const struct hf_notice *entry = hf_board_find(r->peers.publisher.board, apply_log_key, 1);
+	struct log log = { .version = 0 };
 	const uint8_t *trailer;
 
-	if (!n || n->body_length < DIGEST_SIZE)
-		return order;
-	order = (struct order){ n->version, n->author, .count = n->body_length / DIGEST_SIZE };
-	memcpy(order.digest, n->body, order.count * DIGEST_SIZE);
-	if (n->body_length % DIGEST_SIZE != TRAILER_SIZE)
-		return order;
-	trailer = n->body + order.count * DIGEST_SIZE;
+	if (!entry || entry->body_length < DIGEST_SIZE)
+		return log;
+	log = (struct log){ entry->version, entry->author,
+			    .count = entry->body_length / DIGEST_SIZE };
+	memcpy(log.digest, entry->body, log.count * DIGEST_SIZE);
+	if (entry->body_length % DIGEST_SIZE != TRAILER_SIZE)
+		return log;
+	trailer = entry->body + log.count * DIGEST_SIZE;
 	for (int i = 0; i < HF_CHANGE_ID_BYTES; i++)
-		order.change = order.change << 8 | *trailer++;
-	order.flags = *trailer;
-	return order;
+		log.change = log.change << 8 | *trailer++;
+	log.flags = *trailer;
+	return log;
 }
 
-static void post_order(const struct hf_rollout *r, const struct order *order)
+static void publish_apply_log(const struct hf_rollout *r, const struct log *log)
 {
-	size_t length = MIN(order->count, ORDER_MAX) * DIGEST_SIZE;
+	size_t length = MIN(log->count, LOG_DIGESTS_MAX) * DIGEST_SIZE;
 	uint8_t body[HF_NOTICE_BODY_MAX];
 
-	memcpy(body, order->digest, length);
+	memcpy(body, log->digest, length);
 	for (int i = HF_CHANGE_ID_BYTES; i-- > 0;)
-		body[length++] = order->change >> 8 * i;
-	body[length++] = order->flags | IS_EXPORTED;
-	r->peers.poster.post(r->peers.poster.context,
-			     (struct hf_notice){ order_key, body, 1, length,
-						 .version = order->version,
-						 .author = order->author });
+		body[length++] = log->change >> 8 * i;
+	body[length++] = log->flags | IS_EXPORTED;
+	r->peers.publisher.publish(r->peers.publisher.context,
+				   (struct hf_notice){ apply_log_key, body, 1, length,
+						       .version = log->version,
+						       .author = log->author });
 }
 
-static bool order_has(const struct order *order, uint64_t digest)
+static bool apply_log_has(const struct log *log, uint64_t digest)
 {
-	for (uint32_t i = 0; i < order->count; i++)
-		if (order->digest[i] == digest)
+	for (uint32_t i = 0; i < log->count; i++)
+		if (log->digest[i] == digest)
 			return true;
 	return false;
 }
 
-static void append_digest(struct order *order, uint64_t digest)
+static void append_digest(struct log *log, uint64_t digest)
 {
-	if (order->count < ORDER_MAX && !order_has(order, digest))
-		order->digest[order->count++] = digest;
+	if (log->count < LOG_DIGESTS_MAX && !apply_log_has(log, digest))
+		log->digest[log->count++] = digest;
 }
 
 static uint8_t ruling_key_of(uint64_t change)
@@ -98,12 +99,13 @@ static uint8_t ruling_key_of(uint64_t change)
 static struct ruling read_ruling_at(const struct hf_rollout *r, uint8_t index)
 {
 	const uint8_t key[] = { HF_NOTICE_RULING, index };
-	const struct hf_notice *n = hf_board_find(r->peers.poster.board, key, sizeof(key));
-	Holdfast__Ruling *body = n ? holdfast__ruling__unpack(NULL, n->body_length, n->body) : NULL;
+	const struct hf_notice *entry = hf_board_find(r->peers.publisher.board, key, sizeof(key));
+	Holdfast__Ruling *body =
+		entry ? holdfast__ruling__unpack(NULL, entry->body_length, entry->body) : NULL;
 	struct ruling ruling = { .body = HOLDFAST__RULING__INIT };
 
 	if (body && body->state <= UNDONE && body->change <= HF_CHANGE_ID_MAX)
-		ruling = (struct ruling){ *body, n->author };
+		ruling = (struct ruling){ *body, entry->author };
 	holdfast__ruling__free_unpacked(body, NULL);
 	return ruling;
 }
@@ -121,7 +123,7 @@ static enum ruling_state state_for_ruling(const struct hf_rollout *r, const stru
 {
 	if (v->is_undone)
 		return UNDONE;
-	if (v->state == HF_REVISION_FINAL || hf_revisions_restore(&r->history, v->id))
+	if (v->state == HF_REVISION_FINAL || hf_revisions_is_restored(&r->history, v->id))
 		return DONE;
 	if (v->state == HF_REVISION_UNCONFIRMED)
 		return UNCONFIRMED;
@@ -142,46 +144,46 @@ static void export_ruling(const struct hf_rollout *r, const struct hf_revision *
 		body.confirm_s = v->confirm_s;
 	if (body.state == UNCONFIRMED && v->kind == HF_REVISION_APPLY) {
 		body.digest = v->digest.unordered;
-		body.former = v->former.unordered;
+		body.former = v->previous_digest.unordered;
 		body.isolation = v->isolation;
 	}
 	if (known.state == body.state && known.confirm_s == body.confirm_s &&
 	    known.digest == body.digest)
 		return;
-	r->peers.poster.post(r->peers.poster.context,
-			     (struct hf_notice){ key, bytes, sizeof(key),
-						 holdfast__ruling__pack(&body, bytes),
-						 .version = 0 });
+	r->peers.publisher.publish(r->peers.publisher.context,
+				   (struct hf_notice){ key, bytes, sizeof(key),
+						       holdfast__ruling__pack(&body, bytes),
+						       .version = 0 });
 }
 
-static void export_new_order(const struct hf_rollout *r, const struct hf_revision *v)
+static void export_apply_log(const struct hf_rollout *r, const struct hf_revision *v)
 {
-	const struct order known = read_order(r);
-	struct order order = { .change = v->id, .flags = v->is_accepted ? 0 : v->isolation };
+	const struct log known = read_apply_log(r);
+	struct log log = { .change = v->id, .flags = v->is_accepted ? 0 : v->isolation };
 
 	if (known.digest[0] == v->digest.unordered || known.change > v->id || !v->digest.unordered)
 		return;
-	append_digest(&order, v->digest.unordered);
-	append_digest(&order, v->former.unordered);
+	append_digest(&log, v->digest.unordered);
+	append_digest(&log, v->previous_digest.unordered);
 	for (uint32_t i = 0; i < known.count; i++)
-		append_digest(&order, known.digest[i]);
-	post_order(r, &order);
+		append_digest(&log, known.digest[i]);
+	publish_apply_log(r, &log);
 }
 
 /* Does to the order what 0.4.0 does when its apply is undone, or made again. */
-static void align_order(const struct hf_rollout *r)
+static void align_apply_log(const struct hf_rollout *r)
 {
-	struct order order = read_order(r);
-	const enum ruling_state state = read_ruling(r, order.change).state;
-	const uint64_t first = order.digest[0];
+	struct log log = read_apply_log(r);
+	const enum ruling_state state = read_ruling(r, log.change).state;
+	const uint64_t first = log.digest[0];
 
-	if (!state || order.count < 2 || (state >= EXPIRED) == !!(order.flags & IS_UNDONE))
+	if (!state || log.count < 2 || (state >= EXPIRED) == !!(log.flags & IS_UNDONE))
 		return;
-	order.digest[0] = order.digest[1];
-	order.digest[1] = first;
-	order.flags = (order.flags & IS_UNDONE) ^ IS_UNDONE;
-	order.version++;
-	post_order(r, &order);
+	log.digest[0] = log.digest[1];
+	log.digest[1] = first;
+	log.flags = (log.flags & IS_UNDONE) ^ IS_UNDONE;
+	log.version++;
+	publish_apply_log(r, &log);
 }
 
 /* Returns whether the rollback has undone an apply, or has made one again. */
@@ -202,21 +204,21 @@ static bool export_rollback(const struct hf_rollout *r, const struct hf_revision
 	return concerns_apply;
 }
 
-void hf_compat_export(struct hf_rollout *r, const struct hf_revision *posted)
+void hf_compat_export(struct hf_rollout *r, const struct hf_revision *published)
 {
-	const struct hf_revision *v = hf_revisions_find(&r->history, posted->id);
-	bool changes_order;
+	const struct hf_revision *v = hf_revisions_find(&r->history, published->id);
+	bool changes_log;
 
 	if (!v)
 		return;
-	changes_order = v->kind == HF_REVISION_APPLY;
+	changes_log = v->kind == HF_REVISION_APPLY;
 	if (v->kind == HF_REVISION_ROLLBACK)
-		changes_order = export_rollback(r, v);
+		changes_log = export_rollback(r, v);
 	else
 		export_ruling(r, v);
-	align_order(r);
-	if (changes_order && state_for_ruling(r, v) == DONE)
-		export_new_order(r, v);
+	align_apply_log(r);
+	if (changes_log && state_for_ruling(r, v) == DONE)
+		export_apply_log(r, v);
 }
 
 /* Requests */
@@ -232,7 +234,7 @@ static const struct hf_journal_entry *find_last_change(const struct hf_journal *
 	return last;
 }
 
-static uint64_t sign_last_change(const struct hf_rollout *r)
+static uint64_t last_change_signature(const struct hf_rollout *r)
 {
 	const struct hf_journal_entry *last = find_last_change(&r->journal), *e = r->journal.list;
 	const struct hf_revision *v = last ? hf_revisions_find(&r->history, last->revision) : NULL;
@@ -248,7 +250,7 @@ static void set_undone(struct hf_rollout *r, uint64_t change, bool undoes, const
 	const struct hf_revision *v = hf_revisions_find(&r->history, change);
 	const uint64_t target = undoes ? change - 1 : change;
 	const struct hf_rollback_request request = {
-		hf_change_after(hf_rollout_latest(r), HF_STAMP(0), hf_mix(target)),
+		hf_change_after(hf_rollout_latest_id(r), HF_STAMP(0), hf_mix(target)),
 		.target = target,
 		.author = author,
 		.reason = reason,
@@ -266,7 +268,7 @@ bool hf_compat_roll_back(struct hf_rollout *r, uint64_t change, uint64_t signatu
 			 const char *author, const char *reason)
 {
 	hf_rollout_refresh(r);
-	if (signature && signature == sign_last_change(r))
+	if (signature && signature == last_change_signature(r))
 		change = find_last_change(&r->journal)->revision;
 	set_undone(r, change, undoes, author, reason);
 	r->retry_at.ms = 0;
@@ -275,68 +277,70 @@ bool hf_compat_roll_back(struct hf_rollout *r, uint64_t change, uint64_t signatu
 
 /* Importing */
 
-static struct hf_revision make_apply(const struct hf_rollout *r, uint64_t id, uint64_t digest,
-				     uint64_t former)
+static struct hf_revision make_apply_revision(const struct hf_rollout *r, uint64_t id,
+					      uint64_t digest, uint64_t previous)
 {
 	const struct hf_revision *known = hf_revisions_find(&r->history, id);
-	struct hf_revision made = known ? *known : hf_rollout_make_revision(r, id, AUTHOR);
+	struct hf_revision revision =
+		known ? *known : hf_rollout_make_revision(r, id, LEGACY_AUTHOR);
 
-	made.kind = HF_REVISION_APPLY;
-	made.is_canary = false;
-	if (!known || !made.edit) {
-		made.digest = (struct hf_shared_digest){ digest, 0 };
-		made.former = (struct hf_shared_digest){ former, 0 };
-		made.edit = former ? digest - former : 0;
+	revision.kind = HF_REVISION_APPLY;
+	revision.is_canary = false;
+	if (!known || !revision.edit) {
+		revision.digest = (struct hf_shared_digest){ digest, 0 };
+		revision.previous_digest = (struct hf_shared_digest){ previous, 0 };
+		revision.edit = previous ? digest - previous : 0;
 	}
-	return made;
+	return revision;
 }
 
 /* An order of 0.3.0, and one that overrules, may name no change. */
-static uint64_t find_change_of(const struct hf_rollout *r, const struct order *order)
+static uint64_t find_change_id(const struct hf_rollout *r, const struct log *log)
 {
 	const struct hf_revision *head = r->history.list;
-	const uint64_t ms = MAX(order->version, HF_STAMP_EPOCH_MS) - HF_STAMP_EPOCH_MS;
+	const uint64_t ms = MAX(log->version, HF_STAMP_EPOCH_MS) - HF_STAMP_EPOCH_MS;
 
-	if (order->change)
-		return order->change;
-	if (r->history.count && head->digest.unordered == order->digest[0])
+	if (log->change)
+		return log->change;
+	if (r->history.count && head->digest.unordered == log->digest[0])
 		return head->id;
-	return hf_change_after(0, HF_STAMP(ms / (1000 / HF_STAMPS_SECOND)), order->digest[0]);
+	return hf_change_after(0, HF_STAMP(ms / (1000 / HF_STAMPS_SECOND)), log->digest[0]);
 }
 
-static void import_overruling(struct hf_rollout *r, const struct order *order)
+static void import_overruling(struct hf_rollout *r, const struct log *log)
 {
 	const struct hf_revision *head = r->history.list;
 
 	if (r->history.count && head->isolation && !head->is_accepted &&
-	    head->digest.unordered != order->digest[0])
+	    head->digest.unordered != log->digest[0])
 		hf_rollout_advance(r, head->id, HF_REVISION_OVERRULED);
 }
 
-static void import_order(struct hf_rollout *r)
+static void import_apply_log(struct hf_rollout *r)
 {
-	const struct order order = read_order(r);
-	const bool is_undone = order.flags & IS_UNDONE;
-	const uint64_t id = find_change_of(r, &order);
+	const struct log log = read_apply_log(r);
+	const bool is_undone = log.flags & IS_UNDONE;
+	const uint64_t id = find_change_id(r, &log);
 	const struct hf_revision *known = hf_revisions_find(&r->history, id);
-	struct hf_revision made;
+	struct hf_revision revision;
 
-	if (!order.version || order.flags & IS_EXPORTED)
+	if (!log.version || log.flags & IS_EXPORTED)
 		return;
 	r->journal.list[0].is_applied |=
-		order_has(&order, r->journal.list[0].text.shared.unordered);
+		apply_log_has(&log, r->journal.list[0].text.shared.unordered);
 	if (!known || known->kind == HF_REVISION_RELOAD) {
-		made = make_apply(r, id, order.digest[is_undone], order.digest[!is_undone]);
-		made.state = MAX(made.state, HF_REVISION_FINAL);
-		made.node = order.author;
-		made.isolation = order.flags & ISOLATION;
-		hf_revision_post(&r->peers.poster, &made);
+		revision =
+			make_apply_revision(r, id, log.digest[is_undone], log.digest[!is_undone]);
+		revision.state = MAX(revision.state, HF_REVISION_FINAL);
+		revision.node = log.author;
+		revision.isolation = log.flags & ISOLATION_MASK;
+		hf_revision_publish(&r->peers.publisher, &revision);
 		hf_rollout_refresh(r);
 		if (is_undone && id == hf_revisions_head(&r->history))
-			set_undone(r, id, true, AUTHOR, "");
+			set_undone(r, id, true, LEGACY_AUTHOR, "");
 	}
-	if (order.flags & OVERRULES)
-		import_overruling(r, &order);
+	if (log.flags & OVERRULES)
+		import_overruling(r, &log);
 }
 
 static struct ruling find_latest_ruling(const struct hf_rollout *r)
@@ -344,10 +348,10 @@ static struct ruling find_latest_ruling(const struct hf_rollout *r)
 	struct ruling latest = { .body = HOLDFAST__RULING__INIT };
 
 	for (int index = 0; index < RULING_KEYS; index++) {
-		const struct ruling one = read_ruling_at(r, index);
+		const struct ruling ruling = read_ruling_at(r, index);
 
-		if (one.body.change > latest.body.change)
-			latest = one;
+		if (ruling.body.change > latest.body.change)
+			latest = ruling;
 	}
 	return latest;
 }
@@ -355,14 +359,15 @@ static struct ruling find_latest_ruling(const struct hf_rollout *r)
 static void import_unconfirmed_apply(struct hf_rollout *r, const struct ruling *ruling)
 {
 	const Holdfast__Ruling *body = &ruling->body;
-	struct hf_revision made = make_apply(r, body->change, body->digest, body->former);
+	struct hf_revision revision =
+		make_apply_revision(r, body->change, body->digest, body->former);
 
 	if (!hf_revisions_find(&r->history, body->change))
-		made.state = HF_REVISION_UNCONFIRMED;
-	made.confirm_s = body->confirm_s;
-	made.node = ruling->author;
-	made.isolation = MIN(body->isolation, HF_ISOLATION_SINCE_START);
-	hf_revision_post(&r->peers.poster, &made);
+		revision.state = HF_REVISION_UNCONFIRMED;
+	revision.confirm_s = body->confirm_s;
+	revision.node = ruling->author;
+	revision.isolation = MIN(body->isolation, HF_ISOLATION_SINCE_START);
+	hf_revision_publish(&r->peers.publisher, &revision);
 	hf_rollout_refresh(r);
 }
 
@@ -373,7 +378,7 @@ static void import_ruling(struct hf_rollout *r)
 	const uint64_t change = latest.body.change;
 	const enum ruling_state state = latest.body.state;
 
-	r->foreign_id = change;
+	r->legacy_latest_id = change;
 	if (latest.body.is_exported)
 		return;
 	if (state == UNCONFIRMED && latest.body.digest)
@@ -382,12 +387,12 @@ static void import_ruling(struct hf_rollout *r)
 		hf_rollout_advance(r, change,
 				   state == DONE ? HF_REVISION_FINAL : HF_REVISION_EXPIRED);
 	if (state == DONE || state == UNDONE)
-		set_undone(r, change, state == UNDONE, AUTHOR, "");
+		set_undone(r, change, state == UNDONE, LEGACY_AUTHOR, "");
 }
 
 static uint64_t digest_notices(const struct hf_rollout *r)
 {
-	const struct hf_board *board = r->peers.poster.board;
+	const struct hf_board *board = r->peers.publisher.board;
 
 	return hf_board_kind_digest(board, HF_NOTICE_APPLIED) +
 	       hf_board_kind_digest(board, HF_NOTICE_RULING);
@@ -399,7 +404,7 @@ void hf_compat_tick(struct hf_compat *c, struct hf_rollout *r, struct hf_ms now)
 		c->digest = digest_notices(r);
 		c->import_at.ms = now.ms + IMPORT_DELAY_MS;
 		hf_rollout_refresh(r);
-		import_order(r); /* at once, since a node that is behind must not serve */
+		import_apply_log(r); /* at once, since a node that is behind must not serve */
 	}
 	if (!c->import_at.ms || now.ms < c->import_at.ms)
 		return;
@@ -413,27 +418,28 @@ void hf_compat_tick(struct hf_compat *c, struct hf_rollout *r, struct hf_ms now)
 void hf_compat_write_record(const struct hf_rollout *r, Holdfast__ChangeRecord *to)
 {
 	const struct hf_journal *j = &r->journal;
-	const struct hf_journal_entry *own = j->list, *last = find_last_change(j);
-	const struct hf_journal_entry former = j->count > 1 ? own[1] : (struct hf_journal_entry){};
-	const struct order order = read_order(r);
+	const struct hf_journal_entry *current = j->list, *last = find_last_change(j);
+	const struct hf_journal_entry previous =
+		j->count > 1 ? current[1] : (struct hf_journal_entry){};
+	const struct log log = read_apply_log(r);
 
 	to->change = last ? last->revision : 0;
-	to->signature = sign_last_change(r);
-	to->is_undone = last && last != own;
+	to->signature = last_change_signature(r);
+	to->is_undone = last && last != current;
 	to->is_on_trial = hf_journal_is_unconfirmed(j);
-	to->has_skipped =
-		own->missed.unordered && own->missed.unordered != former.text.shared.unordered;
-	to->text = own->text.bytes;
-	to->shared = own->text.shared.unordered;
-	to->is_applied = own->is_applied;
-	to->former_text = former.text.bytes;
-	to->former_shared = former.text.shared.unordered;
-	to->former_is_applied = former.is_applied;
+	to->has_skipped = current->missed_values.unordered &&
+			  current->missed_values.unordered != previous.text.shared.unordered;
+	to->text = current->text.bytes;
+	to->shared = current->text.shared.unordered;
+	to->is_applied = current->is_applied;
+	to->former_text = previous.text.bytes;
+	to->former_shared = previous.text.shared.unordered;
+	to->former_is_applied = previous.is_applied;
 	if (r->is_behind)
 		return;
-	to->reached_version = order.version;
-	to->reached_change = order.change;
-	to->reached_digest = order.digest[0];
+	to->reached_version = log.version;
+	to->reached_change = log.change;
+	to->reached_digest = log.digest[0];
 }
 
 /* Returns the id of the node's last change. Without a record, it follows the order if the node has
@@ -441,14 +447,14 @@ void hf_compat_write_record(const struct hf_rollout *r, Holdfast__ChangeRecord *
 static uint64_t find_recorded_id(const struct hf_rollout *r, const Holdfast__ChangeRecord *record,
 				 uint64_t edit)
 {
-	const struct order order = read_order(r);
-	const bool has_reached = order.version && record->reached_version >= order.version;
+	const struct log log = read_apply_log(r);
+	const bool has_reached = log.version && record->reached_version >= log.version;
 
 	if (record->change && record->change <= HF_CHANGE_ID_MAX)
 		return record->change;
-	if (has_reached && order.digest[0] == record->shared)
-		return find_change_of(r, &order);
-	return hf_change_after(has_reached ? find_change_of(r, &order) : 0, HF_STAMP(0),
+	if (has_reached && log.digest[0] == record->shared)
+		return find_change_id(r, &log);
+	return hf_change_after(has_reached ? find_change_id(r, &log) : 0, HF_STAMP(0),
 			       hf_mix(edit));
 }
 
@@ -456,43 +462,46 @@ static void import_change(struct hf_rollout *r, const Holdfast__ChangeRecord *re
 			  const struct hf_journal_entry *from, const struct hf_journal_entry *to,
 			  const char *summary)
 {
-	struct hf_revision made = hf_rollout_make_revision(r, to->revision, AUTHOR);
+	struct hf_revision revision = hf_rollout_make_revision(r, to->revision, LEGACY_AUTHOR);
 
-	made.kind = record->is_unannounced ? HF_REVISION_APPLY : HF_REVISION_RELOAD;
-	made.state = record->is_on_trial ? HF_REVISION_UNCONFIRMED : HF_REVISION_FINAL;
-	made.confirm_s = read_ruling(r, made.id).confirm_s;
-	made.is_local = record->signature;
-	made.digest = to->text.shared;
-	made.former = from->text.shared;
-	made.edit = hf_text_edit(&from->text, &to->text);
-	snprintf(made.summary, sizeof(made.summary), "%s", record->is_undone ? "" : summary);
-	if (!hf_revisions_find(&r->history, made.id))
-		hf_revision_post(&r->peers.poster, &made);
+	revision.kind = record->is_unannounced ? HF_REVISION_APPLY : HF_REVISION_RELOAD;
+	revision.state = record->is_on_trial ? HF_REVISION_UNCONFIRMED : HF_REVISION_FINAL;
+	revision.confirm_s = read_ruling(r, revision.id).confirm_s;
+	revision.is_local = record->signature;
+	revision.digest = to->text.shared;
+	revision.previous_digest = from->text.shared;
+	revision.edit = hf_text_edit(&from->text, &to->text);
+	snprintf(revision.summary, sizeof(revision.summary), "%s",
+		 record->is_undone ? "" : summary);
+	if (!hf_revisions_find(&r->history, revision.id))
+		hf_revision_publish(&r->peers.publisher, &revision);
 	hf_rollout_refresh(r);
 }
 
 void hf_compat_read_record(struct hf_rollout *r, const Holdfast__ChangeRecord *stored,
-			   const struct hf_text_digest *before, const struct hf_text_digest *last,
-			   const char *summary)
+			   const struct hf_text_digest *previous_text,
+			   const struct hf_text_digest *last_text, const char *summary)
 {
 	/* Release 0.3.0 leaves a record of 0.4.0 as it is, so that may be outdated. */
-	Holdfast__ChangeRecord record =
-		stored->text == last->bytes ? *stored : (Holdfast__ChangeRecord){ .change = 0 };
-	struct hf_journal_entry former = { 0, *before, .is_applied = record.former_is_applied };
-	struct hf_journal_entry own = { 0, *last, .is_applied = record.is_applied };
-	struct hf_journal_entry *from = record.is_undone ? &own : &former;
-	struct hf_journal_entry *to = record.is_undone ? &former : &own;
+	Holdfast__ChangeRecord record = stored->text == last_text->bytes
+						? *stored
+						: (Holdfast__ChangeRecord){ .change = 0 };
+	struct hf_journal_entry previous = { 0, *previous_text,
+					     .is_applied = record.former_is_applied };
+	struct hf_journal_entry current = { 0, *last_text, .is_applied = record.is_applied };
+	struct hf_journal_entry *from = record.is_undone ? &current : &previous;
+	struct hf_journal_entry *to = record.is_undone ? &previous : &current;
 
 	record.reached_version = stored->reached_version;
-	record.shared = last->shared.unordered;
-	if (before->bytes) {
+	record.shared = last_text->shared.unordered;
+	if (previous_text->bytes) {
 		to->revision = find_recorded_id(r, &record, hf_text_edit(&from->text, &to->text));
 		from->revision = to->revision - 1;
 		import_change(r, &record, from, to, summary);
-		hf_journal_push(&r->journal, former);
+		hf_journal_push(&r->journal, previous);
 	}
-	hf_journal_push(&r->journal, own);
-	r->journal.unconfirmed = record.is_on_trial ? own.revision : 0;
+	hf_journal_push(&r->journal, current);
+	r->journal.unconfirmed = record.is_on_trial ? current.revision : 0;
 	if (record.is_undone)
-		set_undone(r, to->revision, true, AUTHOR, "");
+		set_undone(r, to->revision, true, LEGACY_AUTHOR, "");
 }

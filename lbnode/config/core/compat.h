@@ -40,7 +40,7 @@ void hf_compat_write_record(const struct hf_rollout *rollout, Holdfast__ChangeRe
 /* Makes the journal of a node that has last run such a release, before hf_rollout_start(). `last`
  * was in force then, and `before` before that; its `bytes` are 0 if there was none. */
 void hf_compat_read_record(struct hf_rollout *rollout, const Holdfast__ChangeRecord *record,
-			   const struct hf_text_digest *before, const struct hf_text_digest *last,
-			   const char *summary);
+			   const struct hf_text_digest *previous_text,
+			   const struct hf_text_digest *last_text, const char *summary);
 
 #endif

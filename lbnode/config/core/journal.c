@@ -11,10 +11,11 @@ const struct hf_journal_entry *hf_journal_find(const struct hf_journal *j, uint6
 	return NULL;
 }
 
-const struct hf_journal_entry *hf_journal_find_bytes(const struct hf_journal *j, uint64_t bytes)
+const struct hf_journal_entry *hf_journal_find_bytes(const struct hf_journal *j,
+						     uint64_t bytes_digest)
 {
 	for (uint32_t i = 0; i < j->count; i++)
-		if (j->list[i].text.bytes == bytes)
+		if (j->list[i].text.bytes == bytes_digest)
 			return &j->list[i];
 	return NULL;
 }
@@ -30,13 +31,14 @@ const struct hf_journal_entry *hf_journal_find_values(const struct hf_journal *j
 
 void hf_journal_push(struct hf_journal *j, struct hf_journal_entry entry)
 {
-	const struct hf_journal_entry *same = hf_journal_find(j, entry.revision);
+	const struct hf_journal_entry *existing = hf_journal_find(j, entry.revision);
 
-	if (!same && j->count < HF_JOURNAL_MAX)
+	if (!existing && j->count < HF_JOURNAL_MAX)
 		j->count++;
-	memmove(j->list + 1, j->list, (same ? same - j->list : j->count - 1) * sizeof(entry));
+	memmove(j->list + 1, j->list,
+		(existing ? existing - j->list : j->count - 1) * sizeof(entry));
 	j->list[0] = entry;
-	j->list[0].own = entry.text.own;
+	j->list[0].original_own = entry.text.own;
 }
 
 void hf_journal_pop(struct hf_journal *j)

@@ -39,8 +39,8 @@ enum hf_edit_verdict {
 	HF_EDIT_ACCEPTED, /* it is final, and was not undone */
 };
 
-enum hf_edit_verdict hf_merge_judge_edit(const struct hf_revisions *history,
-					 const struct hf_text_digest *running,
-					 const struct hf_text_digest *file);
+enum hf_edit_verdict hf_merge_classify_edit(const struct hf_revisions *history,
+					    const struct hf_text_digest *running,
+					    const struct hf_text_digest *file);
 
 #endif

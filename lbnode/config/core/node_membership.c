@@ -9,11 +9,12 @@
 #define KEY_LENGTH 9
 
 /* A node that has been heard for so long has had the time to tell of its changes. */
-#define ACQUAINTED_MS 10000
-#define YOUNG_MS      20000		      /* a node has not served on its own by then */
-#define MISSED_MS     (86400 * INT64_C(1000)) /* as long as syncd remembers a dead member */
-#define LAPSED_LIFE   (30U * 86400 * HF_STAMPS_SECOND)
-#define TIDY_MS	      1000
+#define PEER_SYNCED_MS 10000
+#define FRESH_START_MS 20000 /* a node has not served on its own by then */
+/* As long as syncd remembers a dead member. */
+#define MISSING_TIMEOUT_MS (86400 * INT64_C(1000))
+#define LAPSED_TTL	   (30U * 86400 * HF_STAMPS_SECOND)
+#define EXPIRE_INTERVAL_MS 1000
 
 enum member_state { UNKNOWN, MEMBER, FORGOTTEN, LAPSED };
 
@@ -23,67 +24,70 @@ static void write_member_key(uint8_t key[KEY_LENGTH], uint64_t id)
 	memcpy(key + 1, &id, sizeof(id));
 }
 
-static enum member_state read_member(const struct hf_notice *n, uint64_t *id)
+static enum member_state read_member(const struct hf_notice *entry, uint64_t *id)
 {
-	if (!n || n->key[0] != HF_NOTICE_MEMBER || n->key_length != KEY_LENGTH || !n->body_length)
+	if (!entry || entry->key[0] != HF_NOTICE_MEMBER || entry->key_length != KEY_LENGTH ||
+	    !entry->body_length)
 		return UNKNOWN;
-	memcpy(id, n->key + 1, sizeof(*id));
-	return n->body[0];
+	memcpy(id, entry->key + 1, sizeof(*id));
+	return entry->body[0];
 }
 
-static const struct hf_notice *find_member(const struct hf_node_membership *c, uint64_t id)
+static const struct hf_notice *find_member(const struct hf_node_membership *m, uint64_t id)
 {
 	uint8_t key[KEY_LENGTH];
 
 	write_member_key(key, id);
-	return hf_board_find(c->poster.board, key, sizeof(key));
+	return hf_board_find(m->publisher.board, key, sizeof(key));
 }
 
-static enum member_state state_of_member(const struct hf_node_membership *c, uint64_t id)
+static enum member_state state_of_member(const struct hf_node_membership *m, uint64_t id)
 {
-	return read_member(find_member(c, id), &id);
+	return read_member(find_member(m, id), &id);
 }
 
-static void post_member(const struct hf_node_membership *c, uint64_t id, enum member_state state,
-			const char *name, struct hf_stamp expires)
+static void publish_member(const struct hf_node_membership *m, uint64_t id, enum member_state state,
+			   const char *name, struct hf_stamp expires)
 {
-	uint8_t key[KEY_LENGTH], body[HF_PEER_NAME] = { state };
+	uint8_t key[KEY_LENGTH], body[HF_PEER_NAME_SIZE] = { state };
 	const size_t length = strnlen(name, sizeof(body) - 1);
 
 	write_member_key(key, id);
 	memcpy(body + 1, name, length);
-	c->poster.post(c->poster.context, (struct hf_notice){ key, body, sizeof(key), 1 + length,
-							      .expires = expires });
+	m->publisher.publish(
+		m->publisher.context,
+		(struct hf_notice){ key, body, sizeof(key), 1 + length, .expires = expires });
 }
 
-static struct hf_known_peer *find_peer(const struct hf_node_membership *c, uint64_t id)
+static struct hf_known_peer *find_peer(const struct hf_node_membership *m, uint64_t id)
 {
-	for (uint32_t i = 0; i < c->count; i++)
-		if (c->peer[i].id == id)
-			return (struct hf_known_peer *)&c->peer[i];
+	for (uint32_t i = 0; i < m->count; i++)
+		if (m->peer[i].id == id)
+			return (struct hf_known_peer *)&m->peer[i];
 	return NULL;
 }
 
 /* Returns NULL if there is no room. */
-static struct hf_known_peer *track_peer(struct hf_node_membership *c, uint64_t id, struct hf_ms now)
+static struct hf_known_peer *track_peer(struct hf_node_membership *m, uint64_t id, struct hf_ms now)
 {
-	struct hf_known_peer *peer = find_peer(c, id);
+	struct hf_known_peer *peer = find_peer(m, id);
 
-	if (peer || c->count == HF_PEERS_TRACKED)
+	if (peer || m->count == HF_TRACKED_PEERS_MAX)
 		return peer;
-	c->peer[c->count] = (struct hf_known_peer){ id, .since = now };
-	return &c->peer[c->count++];
+	m->peer[m->count] = (struct hf_known_peer){ id, .since = now };
+	return &m->peer[m->count++];
 }
 
-void hf_node_membership_init(struct hf_node_membership *c, struct hf_poster poster,
+void hf_node_membership_init(struct hf_node_membership *m, struct hf_publisher publisher,
 			     struct hf_stamp stamp, struct hf_ms now)
 {
-	*c = (struct hf_node_membership){
-		.poster = poster, .self = HF_UNNAMED_AUTHOR, .started = now, .stamp = stamp
-	};
+	*m = (struct hf_node_membership){ .publisher = publisher,
+					  .self = HF_UNNAMED_AUTHOR,
+					  .started_at = now,
+					  .cluster_time = stamp };
 }
 
-static bool is_among(const uint64_t *ids, uint32_t count, uint64_t id)
+static bool contains_id(const uint64_t *ids, uint32_t count, uint64_t id)
 {
 	for (uint32_t i = 0; i < count; i++)
 		if (ids[i] == id)
@@ -91,127 +95,132 @@ static bool is_among(const uint64_t *ids, uint32_t count, uint64_t id)
 	return false;
 }
 
-void hf_node_membership_update(struct hf_node_membership *c, uint64_t self, const uint64_t *others,
+void hf_node_membership_update(struct hf_node_membership *m, uint64_t self, const uint64_t *others,
 			       uint32_t count, struct hf_ms now)
 {
-	if (count && !c->heard)
-		c->has_just_begun =
-			now.ms - c->started.ms < YOUNG_MS || (!c->has_met && !c->is_in_service);
-	c->self = self;
-	c->heard = count;
-	c->has_met |= count > 0;
+	if (count && !m->reachable_count)
+		m->joined_fresh = now.ms - m->started_at.ms < FRESH_START_MS ||
+				  (!m->has_met_peer && !m->is_in_service);
+	m->self = self;
+	m->reachable_count = count;
+	m->has_met_peer |= count > 0;
 	for (uint32_t i = 0; i < count; i++)
-		track_peer(c, others[i], now);
-	for (struct hf_known_peer *p = c->peer; p < c->peer + c->count; p++) {
-		if (p->is_heard == is_among(others, count, p->id))
+		track_peer(m, others[i], now);
+	for (struct hf_known_peer *p = m->peer; p < m->peer + m->count; p++) {
+		if (p->is_reachable == contains_id(others, count, p->id))
 			continue;
-		*p = (struct hf_known_peer){ p->id, !p->is_heard, now };
-		c->changes++;
+		*p = (struct hf_known_peer){ p->id, !p->is_reachable, now };
+		m->change_count++;
 	}
 }
 
-static bool hears_node_besides(const struct hf_node_membership *c, uint64_t id, struct hf_ms now)
+static bool has_synced_peer_except(const struct hf_node_membership *m, uint64_t id,
+				   struct hf_ms now)
 {
-	for (const struct hf_known_peer *p = c->peer; p < c->peer + c->count; p++)
-		if (p->is_heard && p->id != id && now.ms - p->since.ms >= ACQUAINTED_MS)
+	for (const struct hf_known_peer *p = m->peer; p < m->peer + m->count; p++)
+		if (p->is_reachable && p->id != id && now.ms - p->since.ms >= PEER_SYNCED_MS)
 			return true;
 	return false;
 }
 
 /* Members that stay away are no longer missed, although no operator has forgotten them. */
-static void let_members_lapse(struct hf_node_membership *c, struct hf_stamp stamp, struct hf_ms now)
+static void expire_missing_members(struct hf_node_membership *m, struct hf_stamp stamp,
+				   struct hf_ms now)
 {
-	struct hf_missed_peer missed;
+	struct hf_missing_peer missing;
 
-	for (uint64_t cursor = 0; hf_node_membership_next_missed(c, &cursor, &missed);)
-		track_peer(c, missed.id, now);
-	for (uint32_t i = c->count; i-- > 0;) {
-		if (c->peer[i].is_heard || now.ms - c->peer[i].since.ms < MISSED_MS)
+	for (uint64_t cursor = 0; hf_node_membership_next_missing(m, &cursor, &missing);)
+		track_peer(m, missing.id, now);
+	for (uint32_t i = m->count; i-- > 0;) {
+		if (m->peer[i].is_reachable || now.ms - m->peer[i].since.ms < MISSING_TIMEOUT_MS)
 			continue;
-		if (state_of_member(c, c->peer[i].id) == MEMBER)
-			post_member(c, c->peer[i].id, LAPSED, "",
-				    HF_STAMP(stamp.tenths + LAPSED_LIFE));
-		c->peer[i] = c->peer[--c->count];
+		if (state_of_member(m, m->peer[i].id) == MEMBER)
+			publish_member(m, m->peer[i].id, LAPSED, "",
+				       HF_STAMP(stamp.tenths + LAPSED_TTL));
+		m->peer[i] = m->peer[--m->count];
 	}
 }
 
-void hf_node_membership_tick(struct hf_node_membership *c, const char *name, bool is_in_service,
+void hf_node_membership_tick(struct hf_node_membership *m, const char *name, bool is_in_service,
 			     struct hf_stamp stamp, struct hf_ms now)
 {
-	const enum member_state own = state_of_member(c, c->self);
+	const enum member_state own_state = state_of_member(m, m->self);
 
-	c->is_in_service = is_in_service;
-	c->stamp = stamp;
+	m->is_in_service = is_in_service;
+	m->cluster_time = stamp;
 	/* The others must judge the changes of a forgotten node before it is a member again. */
-	if (c->heard && own != MEMBER && (own != FORGOTTEN || hears_node_besides(c, 0, now)))
-		post_member(c, c->self, MEMBER, name, HF_STAMP(0));
-	if (now.ms - c->tidied.ms < TIDY_MS)
+	if (m->reachable_count && own_state != MEMBER &&
+	    (own_state != FORGOTTEN || has_synced_peer_except(m, 0, now)))
+		publish_member(m, m->self, MEMBER, name, HF_STAMP(0));
+	if (now.ms - m->last_expiry_at.ms < EXPIRE_INTERVAL_MS)
 		return;
-	c->tidied = now;
-	let_members_lapse(c, stamp, now);
+	m->last_expiry_at = now;
+	expire_missing_members(m, stamp, now);
 }
 
-enum hf_isolation hf_node_membership_isolation(const struct hf_node_membership *c)
+enum hf_isolation hf_node_membership_isolation(const struct hf_node_membership *m)
 {
-	if (c->heard)
+	if (m->reachable_count)
 		return HF_ISOLATION_NONE;
-	if (!c->has_met)
+	if (!m->has_met_peer)
 		return HF_ISOLATION_SINCE_START;
-	return c->is_in_service ? HF_ISOLATION_IN_SERVICE : HF_ISOLATION_CUT_OFF;
+	return m->is_in_service ? HF_ISOLATION_IN_SERVICE : HF_ISOLATION_CUT_OFF;
 }
 
-bool hf_node_membership_accepts(const struct hf_node_membership *c, uint64_t author,
+bool hf_node_membership_accepts(const struct hf_node_membership *m, uint64_t author,
 				enum hf_isolation isolation, struct hf_ms now)
 {
-	if (isolation == HF_ISOLATION_NONE || author == c->self)
+	if (isolation == HF_ISOLATION_NONE || author == m->self)
 		return true;
-	if (state_of_member(c, author) == FORGOTTEN || hears_node_besides(c, author, now))
+	if (state_of_member(m, author) == FORGOTTEN || has_synced_peer_except(m, author, now))
 		return false;
-	return c->has_just_begun || isolation == HF_ISOLATION_IN_SERVICE;
+	return m->joined_fresh || isolation == HF_ISOLATION_IN_SERVICE;
 }
 
-const struct hf_notice *hf_node_membership_forget(struct hf_node_membership *c, uint64_t id)
+const struct hf_notice *hf_node_membership_forget(struct hf_node_membership *m, uint64_t id)
 {
-	post_member(c, id, FORGOTTEN, "", HF_STAMP(0));
-	return find_member(c, id);
+	publish_member(m, id, FORGOTTEN, "", HF_STAMP(0));
+	return find_member(m, id);
 }
 
-bool hf_node_membership_has_forgotten_any(const struct hf_node_membership *c)
+bool hf_node_membership_has_forgotten_any(const struct hf_node_membership *m)
 {
-	const struct hf_notice *n;
+	const struct hf_notice *entry;
 	uint64_t id;
 
-	for (uint64_t cursor = 0; (n = hf_board_next(c->poster.board, &cursor));)
-		if (read_member(n, &id) == FORGOTTEN && id != c->self)
+	for (uint64_t cursor = 0; (entry = hf_board_next(m->publisher.board, &cursor));)
+		if (read_member(entry, &id) == FORGOTTEN && id != m->self)
 			return true;
 	return false;
 }
 
-bool hf_node_membership_next_missed(const struct hf_node_membership *c, uint64_t *cursor,
-				    struct hf_missed_peer *missed)
+bool hf_node_membership_next_missing(const struct hf_node_membership *m, uint64_t *cursor,
+				     struct hf_missing_peer *missing)
 {
-	const struct hf_notice *n;
+	const struct hf_notice *entry;
 
-	while (c->self != HF_UNNAMED_AUTHOR && (n = hf_board_next(c->poster.board, cursor))) {
+	while (m->self != HF_UNNAMED_AUTHOR &&
+	       (entry = hf_board_next(m->publisher.board, cursor))) {
 		const struct hf_known_peer *peer;
 
-		if (read_member(n, &missed->id) != MEMBER || missed->id == c->self)
+		if (read_member(entry, &missing->id) != MEMBER || missing->id == m->self)
 			continue;
-		peer = find_peer(c, missed->id);
-		if (peer && peer->is_heard)
+		peer = find_peer(m, missing->id);
+		if (peer && peer->is_reachable)
 			continue;
-		snprintf(missed->name, sizeof(missed->name), "%.*s", n->body_length - 1,
-			 n->body + 1);
-		hf_text_calm(missed->name);
+		snprintf(missing->name, sizeof(missing->name), "%.*s", entry->body_length - 1,
+			 entry->body + 1);
+		hf_text_calm(missing->name);
 		return true;
 	}
 	return false;
 }
 
-bool hf_node_membership_may_miss(const struct hf_node_membership *c)
+bool hf_node_membership_is_incomplete(const struct hf_node_membership *m)
 {
-	struct hf_missed_peer missed;
+	struct hf_missing_peer missing;
 	uint64_t cursor = 0;
 
-	return c->self == HF_UNNAMED_AUTHOR || hf_node_membership_next_missed(c, &cursor, &missed);
+	return m->self == HF_UNNAMED_AUTHOR ||
+	       hf_node_membership_next_missing(m, &cursor, &missing);
 }

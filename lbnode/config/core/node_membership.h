@@ -22,8 +22,8 @@
 #include "lib/base/time.h"
 #include "lib/cluster/board.h"
 
-#define HF_PEERS_TRACKED 1024
-#define HF_PEER_NAME	 64
+#define HF_TRACKED_PEERS_MAX 1024
+#define HF_PEER_NAME_SIZE    64
 
 /* They travel in notices. A greater one has less weight. */
 enum hf_isolation {
@@ -34,34 +34,34 @@ enum hf_isolation {
 };
 
 /* How the cores of this folder use the board. */
-struct hf_poster {
+struct hf_publisher {
 	const struct hf_board *board;
 	/* Puts the notice on that board at once. One without a version gets the next one of its
 	 * key, and this node as its author. */
-	void (*post)(void *context, struct hf_notice notice);
+	void (*publish)(void *context, struct hf_notice notice);
 	void *context;
 };
 
 struct hf_known_peer {
 	uint64_t id;
-	bool is_heard;
+	bool is_reachable;
 	struct hf_ms since; /* it has been heard, or not */
 };
 
 struct hf_node_membership {
-	struct hf_poster poster;
+	struct hf_publisher publisher;
 	uint64_t self;
-	struct hf_known_peer peer[HF_PEERS_TRACKED];
-	uint32_t count, heard;
-	struct hf_ms started, tidied;
-	struct hf_stamp stamp; /* of the last tick */
-	bool has_met;	       /* another node, since the start */
-	bool is_in_service;    /* it reaches a backend, or has clients */
-	bool has_just_begun;   /* when it last met others, it had not served on its own */
-	uint64_t changes;      /* how often a node has come or gone */
+	struct hf_known_peer peer[HF_TRACKED_PEERS_MAX];
+	uint32_t count, reachable_count;
+	struct hf_ms started_at, last_expiry_at;
+	struct hf_stamp cluster_time; /* of the last tick */
+	bool has_met_peer;	      /* another node, since the start */
+	bool is_in_service;	      /* it reaches a backend, or has clients */
+	bool joined_fresh;	      /* when it last met others, it had not served on its own */
+	uint64_t change_count;	      /* how often a node has come or gone */
 };
 
-void hf_node_membership_init(struct hf_node_membership *peers, struct hf_poster poster,
+void hf_node_membership_init(struct hf_node_membership *peers, struct hf_publisher publisher,
 			     struct hf_stamp stamp, struct hf_ms now);
 
 /* Takes the ids of the other nodes that live, and have an lbnode. */
@@ -83,17 +83,17 @@ bool hf_node_membership_accepts(const struct hf_node_membership *peers, uint64_t
 const struct hf_notice *hf_node_membership_forget(struct hf_node_membership *peers, uint64_t id);
 bool hf_node_membership_has_forgotten_any(const struct hf_node_membership *peers);
 
-struct hf_missed_peer {
+struct hf_missing_peer {
 	uint64_t id;
-	char name[HF_PEER_NAME];
+	char name[HF_PEER_NAME_SIZE];
 };
 
 /* Finds the next member that this node does not hear. *cursor is 0 at first. False: there are no
  * more. */
-bool hf_node_membership_next_missed(const struct hf_node_membership *peers, uint64_t *cursor,
-				    struct hf_missed_peer *missed);
+bool hf_node_membership_next_missing(const struct hf_node_membership *peers, uint64_t *cursor,
+				     struct hf_missing_peer *missing);
 
 /* Whether there is such a member. Until syncd has named this node, there may be one. */
-bool hf_node_membership_may_miss(const struct hf_node_membership *peers);
+bool hf_node_membership_is_incomplete(const struct hf_node_membership *peers);
 
 #endif

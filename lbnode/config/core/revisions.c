@@ -8,9 +8,9 @@
 #include "lib/base/text.h"
 #include "lib/cluster/change_id.h"
 
-#define KEY_LENGTH  9
-#define PRUNED_LIFE (60 * HF_STAMPS_SECOND) /* time enough for all nodes to hear of its end */
-#define PRUNE_FROM  (HF_REVISIONS_MAX - HF_REVISIONS_KEPT)
+#define KEY_LENGTH 9
+#define PRUNED_TTL (60 * HF_STAMPS_SECOND) /* time enough for all nodes to hear of its end */
+#define PRUNE_FROM (HF_REVISIONS_MAX - HF_REVISIONS_KEPT)
 
 void hf_shared_digest_pack(struct hf_shared_digest digest, Holdfast__SharedDigest *to)
 {
@@ -29,7 +29,7 @@ void hf_revision_pack(const struct hf_revision *r, Holdfast__Revision *to,
 {
 	holdfast__revision__init(to);
 	hf_shared_digest_pack(r->digest, to->digest = &digests[0]);
-	hf_shared_digest_pack(r->former, to->former = &digests[1]);
+	hf_shared_digest_pack(r->previous_digest, to->former = &digests[1]);
 	to->id = r->id;
 	to->parent = r->parent;
 	to->target = r->target;
@@ -56,7 +56,7 @@ static void unpack_revision(const Holdfast__Revision *from, uint64_t node, struc
 		.kind = from->kind,
 		.state = from->state,
 		.digest = hf_shared_digest_unpack(from->digest),
-		.former = hf_shared_digest_unpack(from->former),
+		.previous_digest = hf_shared_digest_unpack(from->former),
 		.edit = from->edit,
 		.confirm_s = from->confirm_s,
 		.is_canary = from->is_canary,
@@ -80,24 +80,25 @@ static void write_key(uint8_t key[KEY_LENGTH], uint64_t id)
 }
 
 /* Returns false if the notice is of another kind, invalid, or pruned. */
-static bool read_revision(const struct hf_notice *n, struct hf_revision *r)
+static bool read_revision(const struct hf_notice *entry, struct hf_revision *r)
 {
 	Holdfast__Revision *body;
 	bool is_valid;
 
-	if (n->key[0] != HF_NOTICE_REVISION || n->key_length != KEY_LENGTH || n->expires.tenths)
+	if (entry->key[0] != HF_NOTICE_REVISION || entry->key_length != KEY_LENGTH ||
+	    entry->expires.tenths)
 		return false;
-	body = holdfast__revision__unpack(NULL, n->body_length, n->body);
-	is_valid = body && memcmp(n->key + 1, &body->id, sizeof(body->id)) == 0 &&
+	body = holdfast__revision__unpack(NULL, entry->body_length, entry->body);
+	is_valid = body && memcmp(entry->key + 1, &body->id, sizeof(body->id)) == 0 &&
 		   body->id <= HF_CHANGE_ID_MAX && body->parent < body->id &&
 		   body->kind <= HF_REVISION_ROLLBACK && body->state <= HF_REVISION_OVERRULED;
 	if (is_valid)
-		unpack_revision(body, n->author, r);
+		unpack_revision(body, entry->author, r);
 	holdfast__revision__free_unpacked(body, NULL);
 	return is_valid;
 }
 
-void hf_revision_post(const struct hf_poster *poster, const struct hf_revision *r)
+void hf_revision_publish(const struct hf_publisher *publisher, const struct hf_revision *r)
 {
 	const uint64_t progress = r->state << 5 | r->kind << 3 | !r->is_canary << 2 |
 				  (r->edit != 0) << 1 | r->is_accepted;
@@ -107,10 +108,10 @@ void hf_revision_post(const struct hf_poster *poster, const struct hf_revision *
 
 	write_key(key, r->id);
 	hf_revision_pack(r, &body, digests);
-	poster->post(poster->context,
-		     (struct hf_notice){ key, bytes, sizeof(key),
-					 holdfast__revision__pack(&body, bytes),
-					 .version = 1 + progress, .author = r->node });
+	publisher->publish(publisher->context,
+			   (struct hf_notice){ key, bytes, sizeof(key),
+					       holdfast__revision__pack(&body, bytes),
+					       .version = 1 + progress, .author = r->node });
 }
 
 static void insert_revision(struct hf_revisions *h, const struct hf_revision *r)
@@ -127,7 +128,7 @@ static void insert_revision(struct hf_revisions *h, const struct hf_revision *r)
 }
 
 /* A node's copy of a rollback counts only while the original is lost. */
-static bool has_original(const struct hf_revisions *h, const struct hf_revision *copy)
+static bool is_redundant_copy(const struct hf_revisions *h, const struct hf_revision *copy)
 {
 	if (copy->kind != HF_REVISION_ROLLBACK || !copy->is_local)
 		return false;
@@ -140,41 +141,41 @@ static bool has_original(const struct hf_revisions *h, const struct hf_revision 
 
 void hf_revisions_read(struct hf_revisions *h, const struct hf_board *board)
 {
-	const struct hf_notice *n;
+	const struct hf_notice *entry;
 	struct hf_revision r;
 
 	h->count = 0;
-	for (uint64_t cursor = 0; (n = hf_board_next(board, &cursor));)
-		if (read_revision(n, &r))
+	for (uint64_t cursor = 0; (entry = hf_board_next(board, &cursor));)
+		if (read_revision(entry, &r))
 			insert_revision(h, &r);
 	/* Only later revisions can undo one, and these are marked by then. */
 	for (uint32_t i = 0; i < h->count; i++)
-		h->list[i].is_undone =
-			hf_revisions_undo(h, h->list[i].id) || has_original(h, &h->list[i]);
+		h->list[i].is_undone = hf_revisions_is_undone(h, h->list[i].id) ||
+				       is_redundant_copy(h, &h->list[i]);
 }
 
-static void expire_revision(const struct hf_poster *poster, uint64_t id, struct hf_stamp now)
+static void expire_revision(const struct hf_publisher *publisher, uint64_t id, struct hf_stamp now)
 {
 	uint8_t key[KEY_LENGTH];
-	const struct hf_notice *n;
+	const struct hf_notice *entry;
 
 	write_key(key, id);
-	n = hf_board_find(poster->board, key, sizeof(key));
-	if (n && !n->expires.tenths)
-		poster->post(poster->context,
-			     (struct hf_notice){ key, NULL, sizeof(key), 0,
-						 HF_STAMP(now.tenths + PRUNED_LIFE), n->version,
-						 n->author });
+	entry = hf_board_find(publisher->board, key, sizeof(key));
+	if (entry && !entry->expires.tenths)
+		publisher->publish(publisher->context,
+				   (struct hf_notice){ key, NULL, sizeof(key), 0,
+						       HF_STAMP(now.tenths + PRUNED_TTL),
+						       entry->version, entry->author });
 }
 
-void hf_revisions_prune(const struct hf_revisions *h, const struct hf_poster *poster,
+void hf_revisions_prune(const struct hf_revisions *h, const struct hf_publisher *publisher,
 			struct hf_stamp now)
 {
 	uint32_t changes = 0;
 
 	for (uint32_t i = 0; i < h->count; i++) {
 		if (changes >= HF_REVISIONS_KEPT || i >= PRUNE_FROM)
-			expire_revision(poster, h->list[i].id, now);
+			expire_revision(publisher, h->list[i].id, now);
 		changes += h->list[i].edit != 0;
 	}
 }
@@ -192,7 +193,7 @@ uint64_t hf_revisions_head(const struct hf_revisions *h)
 	return h->count ? h->list[0].id : 0;
 }
 
-bool hf_revisions_undo(const struct hf_revisions *h, uint64_t id)
+bool hf_revisions_is_undone(const struct hf_revisions *h, uint64_t id)
 {
 	HF_EACH_REVISION (r, h)
 		if (hf_revision_is_active_rollback(r) && r->target < id && id <= r->parent)
@@ -200,7 +201,7 @@ bool hf_revisions_undo(const struct hf_revisions *h, uint64_t id)
 	return false;
 }
 
-bool hf_revisions_restore(const struct hf_revisions *h, uint64_t id)
+bool hf_revisions_is_restored(const struct hf_revisions *h, uint64_t id)
 {
 	HF_EACH_REVISION (r, h)
 		if (hf_revision_is_active_rollback(r) && r->target == id)
@@ -208,15 +209,15 @@ bool hf_revisions_restore(const struct hf_revisions *h, uint64_t id)
 	return false;
 }
 
-struct hf_shared_digest hf_revisions_digest_at(const struct hf_revisions *h, uint64_t point)
+struct hf_shared_digest hf_revisions_digest_at(const struct hf_revisions *h, uint64_t id)
 {
 	struct hf_shared_digest digest = { 0, 0 };
 
 	HF_EACH_REVISION (r, h) {
-		if (r->id == point)
+		if (r->id == id)
 			return r->digest;
-		if (r->id > point)
-			digest = r->former;
+		if (r->id > id)
+			digest = r->previous_digest;
 	}
 	return digest;
 }
@@ -224,7 +225,7 @@ struct hf_shared_digest hf_revisions_digest_at(const struct hf_revisions *h, uin
 bool hf_revision_matches(const struct hf_revision *r, uint64_t edit, struct hf_shared_digest digest)
 {
 	return r->edit == edit ||
-	       (hf_shared_equal(r->digest, digest) && !hf_shared_equal(r->former, digest));
+	       (hf_shared_equal(r->digest, digest) && !hf_shared_equal(r->previous_digest, digest));
 }
 
 static bool is_same_change(const struct hf_revision *later, const struct hf_revision *r)
@@ -265,14 +266,14 @@ static bool has_returned_to_target(const struct hf_revisions *h, const struct hf
 
 /* Returns the point just before a change. A rollback there is replaced by its own target, so that
  * no chain of rollbacks leads beyond the revisions that are kept. */
-static uint64_t find_point_before(const struct hf_revisions *h, const struct hf_revision *change)
+static uint64_t find_id_before(const struct hf_revisions *h, const struct hf_revision *change)
 {
 	const struct hf_revision *r = hf_revisions_find(h, change->parent);
 
 	if (!r || change->kind != HF_REVISION_ROLLBACK || r->state == HF_REVISION_OVERRULED)
 		return change->id - 1;
 	/* Unless it had expired before the rollback, nodes were running it. */
-	if (r->state == HF_REVISION_EXPIRED && !hf_shared_equal(r->digest, change->former))
+	if (r->state == HF_REVISION_EXPIRED && !hf_shared_equal(r->digest, change->previous_digest))
 		return change->id - 1;
 	return has_returned_to_target(h, r) && r->target < change->target ? r->target : r->id;
 }
@@ -287,6 +288,6 @@ struct hf_undo hf_revisions_plan_undo(const struct hf_revisions *h)
 		return (struct hf_undo){ .change = 0 };
 	if (r->state == HF_REVISION_EXPIRED)
 		return (struct hf_undo){ r->id, r->id, .is_redo = true };
-	return (struct hf_undo){ r->id, find_point_before(h, first),
+	return (struct hf_undo){ r->id, find_id_before(h, first),
 				 .is_redo = r->kind == HF_REVISION_ROLLBACK };
 }

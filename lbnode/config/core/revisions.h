@@ -26,8 +26,8 @@ struct hf_revision {
 	uint64_t target;
 	enum hf_revision_kind kind;
 	enum hf_revision_state state;
-	struct hf_shared_digest digest, former; /* on the node that has posted it */
-	uint64_t edit;				/* hf_text_edit(); 0: it has changed no value */
+	struct hf_shared_digest digest, previous_digest; /* on the node that has posted it */
+	uint64_t edit; /* hf_text_edit(); 0: it has changed no value */
 	uint32_t confirm_s;
 	bool is_canary; /* only the canary has loaded it, and has not passed */
 	bool is_local;	/* it was asked of one node, or is its copy of a lost rollback */
@@ -62,9 +62,9 @@ static inline bool hf_revision_is_active_rollback(const struct hf_revision *r)
 }
 
 void hf_revisions_read(struct hf_revisions *history, const struct hf_board *board);
-void hf_revision_post(const struct hf_poster *poster, const struct hf_revision *revision);
+void hf_revision_publish(const struct hf_publisher *publisher, const struct hf_revision *revision);
 /* Lets the revisions expire that are no longer kept. */
-void hf_revisions_prune(const struct hf_revisions *history, const struct hf_poster *poster,
+void hf_revisions_prune(const struct hf_revisions *history, const struct hf_publisher *publisher,
 			struct hf_stamp now);
 
 /* Returns NULL if the history lacks it. */
@@ -73,11 +73,11 @@ const struct hf_revision *hf_revisions_find(const struct hf_revisions *history, 
 uint64_t hf_revisions_head(const struct hf_revisions *history);
 
 /* Whether a rollback that is in effect has undone this id, or has returned to exactly this one. */
-bool hf_revisions_undo(const struct hf_revisions *history, uint64_t id);
-bool hf_revisions_restore(const struct hf_revisions *history, uint64_t id);
+bool hf_revisions_is_undone(const struct hf_revisions *history, uint64_t id);
+bool hf_revisions_is_restored(const struct hf_revisions *history, uint64_t id);
 
 /* Returns the shared values that the cluster had at this point; all 0 if they are unknown. */
-struct hf_shared_digest hf_revisions_digest_at(const struct hf_revisions *history, uint64_t point);
+struct hf_shared_digest hf_revisions_digest_at(const struct hf_revisions *history, uint64_t id);
 
 /* Whether the revision has made this edit, or has led to these shared values. */
 bool hf_revision_matches(const struct hf_revision *revision, uint64_t edit,

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <sys/param.h>
 
-#include "lbnode/config/core/internal.h"
+#include "lbnode/config/core/rollout_internal.h"
 #include "lib/base/mix.h"
 #include "lib/cluster/change_id.h"
 
@@ -15,20 +15,20 @@ void hf_rollout_save(struct hf_rollout *r)
 
 void hf_rollout_refresh(struct hf_rollout *r)
 {
-	const struct hf_board *board = r->peers.poster.board;
+	const struct hf_board *board = r->peers.publisher.board;
 
 	if (r->history_digest == hf_board_kind_digest(board, HF_NOTICE_REVISION))
 		return;
 	r->history_digest = hf_board_kind_digest(board, HF_NOTICE_REVISION);
 	hf_revisions_read(&r->history, board);
-	r->changed.ms = 0; /* the next tick has the time */
+	r->changed_at.ms = 0; /* the next tick has the time */
 }
 
-void hf_rollout_post(struct hf_rollout *r, struct hf_revision revision)
+void hf_rollout_publish(struct hf_rollout *r, struct hf_revision revision)
 {
-	hf_revision_post(&r->peers.poster, &revision);
+	hf_revision_publish(&r->peers.publisher, &revision);
 	hf_rollout_refresh(r);
-	r->calls.posted(r->calls.context, &revision);
+	r->calls.published(r->calls.context, &revision);
 }
 
 void hf_rollout_advance(struct hf_rollout *r, uint64_t id, enum hf_revision_state state)
@@ -41,7 +41,7 @@ void hf_rollout_advance(struct hf_rollout *r, uint64_t id, enum hf_revision_stat
 	revision = *known;
 	revision.state = state;
 	revision.is_canary &= state != HF_REVISION_FINAL;
-	hf_rollout_post(r, revision);
+	hf_rollout_publish(r, revision);
 }
 
 void hf_rollout_stop_timer(struct hf_rollout *r)
@@ -50,9 +50,9 @@ void hf_rollout_stop_timer(struct hf_rollout *r)
 	r->calls.drop_rollback_file(r->calls.context);
 }
 
-uint64_t hf_rollout_latest(const struct hf_rollout *r)
+uint64_t hf_rollout_latest_id(const struct hf_rollout *r)
 {
-	uint64_t latest = MAX(hf_revisions_head(&r->history), r->foreign_id);
+	uint64_t latest = MAX(hf_revisions_head(&r->history), r->legacy_latest_id);
 
 	for (uint32_t i = 0; i < r->journal.count; i++)
 		if (r->journal.list[i].revision != HF_REVISION_UNKNOWN)
@@ -63,32 +63,33 @@ uint64_t hf_rollout_latest(const struct hf_rollout *r)
 struct hf_revision hf_rollout_make_revision(const struct hf_rollout *r, uint64_t id,
 					    const char *author)
 {
-	struct hf_revision made = { id, .state = HF_REVISION_FINAL, .node = r->peers.self,
-				    .number = 1, .time = r->peers.stamp };
+	struct hf_revision created = { id, .state = HF_REVISION_FINAL, .node = r->peers.self,
+				       .number = 1, .time = r->peers.cluster_time };
 
 	HF_EACH_REVISION (known, &r->history) {
-		made.parent = MAX(made.parent, known->id < id ? known->id : 0);
-		made.number = MAX(made.number, known->number + (known->edit != 0));
+		created.parent = MAX(created.parent, known->id < id ? known->id : 0);
+		created.number = MAX(created.number, known->number + (known->edit != 0));
 	}
-	snprintf(made.author, sizeof(made.author), "%s", author);
-	return made;
+	snprintf(created.author, sizeof(created.author), "%s", author);
+	return created;
 }
 
-bool hf_rollout_admit(const struct hf_rollout *r, struct hf_reload_request *q,
+bool hf_rollout_admit(const struct hf_rollout *r, struct hf_reload_request *request,
 		      const struct hf_shared_digest *staged)
 {
 	const struct hf_revision *goal = hf_revisions_find(&r->history, r->goal.revision);
 
-	q->catches_up = staged && !q->revision && !q->confirm_s && !q->announces && r->is_behind &&
-			hf_shared_equal(*staged, r->goal.digest);
-	if (q->catches_up) {
-		q->revision = r->goal.revision;
+	request->catches_up = staged && !request->revision && !request->confirm_s &&
+			      !request->announces && r->is_behind &&
+			      hf_shared_equal(*staged, r->goal.digest);
+	if (request->catches_up) {
+		request->revision = r->goal.revision;
 		if (goal && goal->state == HF_REVISION_UNCONFIRMED &&
-		    !hf_revisions_restore(&r->history, goal->id))
-			q->confirm_s = goal->confirm_s;
+		    !hf_revisions_is_restored(&r->history, goal->id))
+			request->confirm_s = goal->confirm_s;
 	}
-	q->is_applied = q->catches_up || (staged && q->revision);
-	return q->confirm_s && !hf_journal_is_unconfirmed(&r->journal);
+	request->is_applied = request->catches_up || (staged && request->revision);
+	return request->confirm_s && !hf_journal_is_unconfirmed(&r->journal);
 }
 
 /* Returns the head if loading this text is the same change, as when nodes are reloaded one by one.
@@ -97,62 +98,66 @@ static const struct hf_revision *find_same_change(const struct hf_rollout *r,
 						  const struct hf_text_digest *text)
 {
 	const struct hf_revision *head = r->history.list;
-	const struct hf_journal_entry *own = r->journal.list;
+	const struct hf_journal_entry *active = r->journal.list;
 
 	if (!r->history.count || head->state != HF_REVISION_FINAL)
 		return NULL;
 	if (head->kind != HF_REVISION_RELOAD)
 		return hf_shared_equal(head->digest, text->shared) &&
-				       !hf_shared_equal(own->text.shared, text->shared)
+				       !hf_shared_equal(active->text.shared, text->shared)
 			       ? head
 			       : NULL;
-	return head->id != own->revision &&
-			       hf_revision_matches(head, hf_text_edit(&own->text, text),
+	return head->id != active->revision &&
+			       hf_revision_matches(head, hf_text_edit(&active->text, text),
 						   text->shared)
 		       ? head
 		       : NULL;
 }
 
 /* Nodes that load the same edit at the same moment choose the same id, unless it has a timer. */
-static uint64_t choose_id(const struct hf_rollout *r, const struct hf_reload_request *q,
+static uint64_t choose_id(const struct hf_rollout *r, const struct hf_reload_request *request,
 			  const struct hf_text_digest *text)
 {
 	const uint64_t edit = hf_text_edit(&r->journal.list[0].text, text);
 	const struct hf_revision *same = find_same_change(r, text);
 
-	if (same && !q->confirm_s && !q->is_applied)
+	if (same && !request->confirm_s && !request->is_applied)
 		return same->id;
-	return q->revision
-		       ?: hf_change_after(hf_rollout_latest(r), HF_STAMP(0),
-					  hf_mix(edit + (q->confirm_s ? r->peers.self : 0)));
+	return request->revision
+		       ?: hf_change_after(hf_rollout_latest_id(r), HF_STAMP(0),
+					  hf_mix(edit + (request->confirm_s ? r->peers.self : 0)));
 }
 
-static void post_reload(struct hf_rollout *r, uint64_t id, const struct hf_reload_request *q,
-			const struct hf_text_digest *text, const char *summary)
+static void publish_reload(struct hf_rollout *r, uint64_t id,
+			   const struct hf_reload_request *request,
+			   const struct hf_text_digest *text, const char *summary)
 {
 	const struct hf_revision *known = hf_revisions_find(&r->history, id);
 	const struct hf_text_digest *before = &r->journal.list[0].text;
-	struct hf_revision made = known ? *known : hf_rollout_make_revision(r, id, q->author);
+	struct hf_revision created =
+		known ? *known : hf_rollout_make_revision(r, id, request->author);
 
-	if (!known || (!made.edit && hf_text_edit(before, text))) {
-		made.digest = text->shared;
-		made.former = r->is_behind && r->goal.is_missed ? r->goal.digest : before->shared;
-		made.edit = hf_text_edit(before, text);
-		snprintf(made.summary, sizeof(made.summary), "%s", summary);
+	if (!known || (!created.edit && hf_text_edit(before, text))) {
+		created.digest = text->shared;
+		created.previous_digest =
+			r->is_behind && r->goal.is_missed ? r->goal.digest : before->shared;
+		created.edit = hf_text_edit(before, text);
+		snprintf(created.summary, sizeof(created.summary), "%s", summary);
 	}
 	if (!known) {
-		made.state = HF_REVISION_UNCONFIRMED;
-		made.is_local = !q->revision;
+		created.state = HF_REVISION_UNCONFIRMED;
+		created.is_local = !request->revision;
 	}
-	if (q->announces && made.kind == HF_REVISION_RELOAD) {
-		made.kind = HF_REVISION_APPLY;
-		if (!q->reaches_others)
-			made.isolation = hf_node_membership_isolation(&r->peers);
+	if (request->announces && created.kind == HF_REVISION_RELOAD) {
+		created.kind = HF_REVISION_APPLY;
+		if (!request->reaches_others)
+			created.isolation = hf_node_membership_isolation(&r->peers);
 	}
-	made.state = MAX(made.state, q->confirm_s ? HF_REVISION_UNCONFIRMED : HF_REVISION_FINAL);
-	made.confirm_s = q->confirm_s;
-	made.is_canary = q->is_canary;
-	hf_rollout_post(r, made);
+	created.state = MAX(created.state,
+			    request->confirm_s ? HF_REVISION_UNCONFIRMED : HF_REVISION_FINAL);
+	created.confirm_s = request->confirm_s;
+	created.is_canary = request->is_canary;
+	hf_rollout_publish(r, created);
 }
 
 /* An apply that changes nothing is a revision only if absent nodes would not get its values. */
@@ -166,34 +171,34 @@ static bool is_applied_already(const struct hf_rollout *r, const struct hf_text_
 
 /* Comments are no change. An edit of the node's own sections is one only if all nodes were asked to
  * reload, or if it ends the wait for a confirmation. */
-static bool is_change(const struct hf_rollout *r, const struct hf_reload_request *q,
+static bool is_change(const struct hf_rollout *r, const struct hf_reload_request *request,
 		      const struct hf_text_digest *text)
 {
 	const struct hf_text_digest *before = &r->journal.list[0].text;
 
 	return !hf_shared_equal(before->shared, text->shared) ||
-	       (before->own != text->own &&
-		(q->revision || q->confirm_s || hf_journal_is_unconfirmed(&r->journal)));
+	       (before->own != text->own && (request->revision || request->confirm_s ||
+					     hf_journal_is_unconfirmed(&r->journal)));
 }
 
-static void push_text(struct hf_rollout *r, uint64_t id, const struct hf_text_digest *text,
-		      bool is_applied)
+static void push_journal_entry(struct hf_rollout *r, uint64_t id, const struct hf_text_digest *text,
+			       bool is_applied)
 {
 	const struct hf_revision *revision = hf_revisions_find(&r->history, id);
 	const struct hf_journal_entry *known = hf_journal_find(&r->journal, id);
 	struct hf_journal_entry entry = { id, *text, .is_applied = is_applied };
 
 	if (known) {
-		entry.missed = known->missed;
-		entry.is_unplaced = known->is_unplaced;
+		entry.missed_values = known->missed_values;
+		entry.is_unmatched = known->is_unmatched;
 	} else if (revision && r->is_behind && id == r->goal.revision) {
-		entry.missed = revision->former;
+		entry.missed_values = revision->previous_digest;
 	}
 	hf_journal_push(&r->journal, entry);
 	r->is_behind = false;
 }
 
-static void update_text(struct hf_rollout *r, const struct hf_text_digest *text)
+static void update_active_text(struct hf_rollout *r, const struct hf_text_digest *text)
 {
 	if (r->journal.list[0].text.own != text->own)
 		r->journal.own_edit_at = hf_revisions_head(&r->history);
@@ -201,7 +206,7 @@ static void update_text(struct hf_rollout *r, const struct hf_text_digest *text)
 }
 
 /* A change replaces one that waits for its confirmation, so a rollback skips both. */
-static uint64_t record_change(struct hf_rollout *r, struct hf_reload_request q,
+static uint64_t record_change(struct hf_rollout *r, struct hf_reload_request request,
 			      const struct hf_text_digest *text, const char *summary)
 {
 	const struct hf_journal_entry before = r->journal.list[0];
@@ -210,112 +215,116 @@ static uint64_t record_change(struct hf_rollout *r, struct hf_reload_request q,
 	uint64_t id;
 
 	if (hf_journal_is_unconfirmed(&r->journal)) {
-		q.announces |= q.revision && q.revision != before.revision && keeps_values &&
-			       before.is_applied && !q.is_canary;
+		request.announces |= request.revision && request.revision != before.revision &&
+				     keeps_values && before.is_applied && !request.is_canary;
 		hf_journal_pop(&r->journal);
 		if (replaced && keeps_values)
 			summary = replaced->summary;
 	}
-	id = choose_id(r, &q, text);
-	post_reload(r, id, &q, text, summary);
-	push_text(r, id, text, q.is_applied || (keeps_values && before.is_applied));
+	id = choose_id(r, &request, text);
+	publish_reload(r, id, &request, text, summary);
+	push_journal_entry(r, id, text, request.is_applied || (keeps_values && before.is_applied));
 	return id;
 }
 
 /* Returns the revision that the request has made or joined, or 0. */
-static uint64_t record_reload(struct hf_rollout *r, const struct hf_reload_request *q,
+static uint64_t record_reload(struct hf_rollout *r, const struct hf_reload_request *request,
 			      const struct hf_text_digest *text, const char *summary)
 {
 	uint64_t id;
 
-	if (q->catches_up) {
-		if (q->confirm_s && hf_journal_is_unconfirmed(&r->journal))
+	if (request->catches_up) {
+		if (request->confirm_s && hf_journal_is_unconfirmed(&r->journal))
 			hf_journal_pop(&r->journal);
-		push_text(r, q->revision, text, true);
-		return q->revision;
+		push_journal_entry(r, request->revision, text, true);
+		return request->revision;
 	}
-	if (is_change(r, q, text) ||
-	    (hf_journal_is_unconfirmed(&r->journal) && (q->confirm_s || q->is_applied)))
-		return record_change(r, *q, text, summary);
-	update_text(r, text);
-	r->journal.list[0].is_applied |= q->is_applied;
-	r->journal.list[0].is_unplaced &= !q->revision;
-	if (q->revision && !q->confirm_s && !q->is_applied)
+	if (is_change(r, request, text) ||
+	    (hf_journal_is_unconfirmed(&r->journal) && (request->confirm_s || request->is_applied)))
+		return record_change(r, *request, text, summary);
+	update_active_text(r, text);
+	r->journal.list[0].is_applied |= request->is_applied;
+	r->journal.list[0].is_unmatched &= !request->revision;
+	if (request->revision && !request->confirm_s && !request->is_applied)
 		hf_rollout_advance(r, r->journal.unconfirmed, HF_REVISION_FINAL);
-	if (!q->confirm_s && (!q->announces || is_applied_already(r, text)))
-		return q->revision;
-	id = choose_id(r, q, text);
-	post_reload(r, id, q, text, "");
+	if (!request->confirm_s && (!request->announces || is_applied_already(r, text)))
+		return request->revision;
+	id = choose_id(r, request, text);
+	publish_reload(r, id, request, text, "");
 	return id;
 }
 
-void hf_rollout_reloaded(struct hf_rollout *r, const struct hf_reload_request *q,
-			 const struct hf_text_digest *text, const char *summary, struct hf_ms now)
+void hf_rollout_on_reloaded(struct hf_rollout *r, const struct hf_reload_request *request,
+			    const struct hf_text_digest *text, const char *summary,
+			    struct hf_ms now)
 {
 	uint64_t id;
 
 	hf_rollout_refresh(r);
-	id = record_reload(r, q, text, summary);
-	if (q->confirm_s) {
+	id = record_reload(r, request, text, summary);
+	if (request->confirm_s) {
 		r->journal.unconfirmed = id;
-		r->timeout.ms = now.ms + q->confirm_s * INT64_C(1000);
+		r->confirm_deadline.ms = now.ms + request->confirm_s * INT64_C(1000);
 		r->calls.notify(r->calls.context, HF_CONFIG_EVENT_UNCONFIRMED);
-	} else if (id || q->catches_up) {
+	} else if (id || request->catches_up) {
 		hf_rollout_stop_timer(r);
 	}
 	hf_rollout_save(r);
 }
 
-void hf_rollout_restored(struct hf_rollout *r, const struct hf_text_digest *text)
+void hf_rollout_on_restored(struct hf_rollout *r, const struct hf_text_digest *text)
 {
-	r->restored_for = hf_revisions_head(&r->history);
-	push_text(r, r->goal.revision, text, r->goal.is_missed || r->goal.stored->is_applied);
+	r->restored_at_head = hf_revisions_head(&r->history);
+	push_journal_entry(r, r->goal.revision, text,
+			   r->goal.is_missed || r->goal.stored->is_applied);
 	hf_rollout_stop_timer(r);
 	hf_rollout_save(r);
 }
 
 bool hf_rollout_confirm(struct hf_rollout *r, uint64_t id)
 {
-	const uint64_t own = r->journal.unconfirmed;
+	const uint64_t unconfirmed_id = r->journal.unconfirmed;
 	const struct hf_revision *revision;
 
-	if (!id && !own)
+	if (!id && !unconfirmed_id)
 		return false;
 	hf_rollout_refresh(r);
 	hf_rollout_advance(r, id, HF_REVISION_FINAL);
 	/* Nodes that were reloaded one by one have a timer and a revision each. */
-	revision = hf_revisions_find(&r->history, own);
+	revision = hf_revisions_find(&r->history, unconfirmed_id);
 	if (revision && revision->is_local)
-		hf_rollout_advance(r, own, HF_REVISION_FINAL);
+		hf_rollout_advance(r, unconfirmed_id, HF_REVISION_FINAL);
 	else if (!id)
-		r->journal.kept = own;
+		r->journal.confirmed_locally = unconfirmed_id;
 	hf_rollout_stop_timer(r);
 	hf_rollout_save(r);
 	return true;
 }
 
-static void post_rollback(struct hf_rollout *r, const struct hf_rollback_request *q, bool is_copy)
+static void publish_rollback(struct hf_rollout *r, const struct hf_rollback_request *request,
+			     bool is_copy)
 {
-	struct hf_revision made = hf_rollout_make_revision(r, q->revision, q->author);
+	struct hf_revision created =
+		hf_rollout_make_revision(r, request->revision, request->author);
 
-	made.kind = HF_REVISION_ROLLBACK;
-	made.parent = MAX(made.parent, q->parent);
-	made.target = q->target;
-	made.is_local = is_copy;
-	made.digest = hf_revisions_digest_at(&r->history, q->target);
-	made.former = r->journal.list[0].text.shared;
-	made.edit = hf_mix(q->target) | 1;
-	if (!q->reaches_others)
-		made.isolation = hf_node_membership_isolation(&r->peers);
-	snprintf(made.summary, sizeof(made.summary), "%s", q->reason);
-	hf_rollout_post(r, made);
+	created.kind = HF_REVISION_ROLLBACK;
+	created.parent = MAX(created.parent, request->parent);
+	created.target = request->target;
+	created.is_local = is_copy;
+	created.digest = hf_revisions_digest_at(&r->history, request->target);
+	created.previous_digest = r->journal.list[0].text.shared;
+	created.edit = hf_mix(request->target) | 1;
+	if (!request->reaches_others)
+		created.isolation = hf_node_membership_isolation(&r->peers);
+	snprintf(created.summary, sizeof(created.summary), "%s", request->reason);
+	hf_rollout_publish(r, created);
 }
 
-void hf_rollout_roll_back(struct hf_rollout *r, const struct hf_rollback_request *q)
+void hf_rollout_roll_back(struct hf_rollout *r, const struct hf_rollback_request *request)
 {
 	hf_rollout_refresh(r);
-	if (!hf_revisions_find(&r->history, q->revision))
-		post_rollback(r, q, false);
+	if (!hf_revisions_find(&r->history, request->revision))
+		publish_rollback(r, request, false);
 	r->retry_at.ms = 0;
 }
 
@@ -337,7 +346,7 @@ void hf_rollout_drop_unconfirmed(struct hf_rollout *r)
 
 	hf_rollout_refresh(r);
 	revision = hf_revisions_find(&r->history, r->journal.unconfirmed);
-	r->journal.dropped = r->journal.unconfirmed;
+	r->journal.dropped_locally = r->journal.unconfirmed;
 	if (revision && (revision->is_canary || revision->is_local))
 		hf_rollout_advance(r, revision->id, HF_REVISION_EXPIRED);
 	r->retry_at.ms = 0;
@@ -345,11 +354,11 @@ void hf_rollout_drop_unconfirmed(struct hf_rollout *r)
 }
 
 void hf_rollout_init(struct hf_rollout *r, const struct hf_rollout_calls *calls,
-		     struct hf_poster poster, const struct hf_journal *stored,
+		     struct hf_publisher publisher, const struct hf_journal *stored,
 		     struct hf_stamp stamp, struct hf_ms now)
 {
 	*r = (struct hf_rollout){ .calls = *calls, .journal = *stored };
-	hf_node_membership_init(&r->peers, poster, stamp, now);
+	hf_node_membership_init(&r->peers, publisher, stamp, now);
 	hf_rollout_refresh(r);
 }
 
@@ -357,41 +366,41 @@ void hf_rollout_init(struct hf_rollout *r, const struct hf_rollout_calls *calls,
  * a change again is not repeated: its copy would precede the rollbacks that undo it. */
 static void repeat_rollback(struct hf_rollout *r, struct hf_journal_entry restored)
 {
-	const struct hf_rollback_request q = {
-		hf_change_after(hf_rollout_latest(r), HF_STAMP(0), hf_mix(restored.revision)),
+	const struct hf_rollback_request request = {
+		hf_change_after(hf_rollout_latest_id(r), HF_STAMP(0), hf_mix(restored.revision)),
 		.target = restored.revision,
 		.author = "lbnode",
 		.reason = "a full disk or a power cut had kept it from being recorded",
 	};
 
 	if (hf_merge_goal(&r->history, &r->journal).revision != restored.revision)
-		post_rollback(r, &q, true);
+		publish_rollback(r, &request, true);
 	hf_journal_push(&r->journal, restored);
 }
 
-static void record_found_text(struct hf_rollout *r, const struct hf_text_digest *text,
-			      const char *summary, enum hf_unrecorded unrecorded)
+static void record_text_at_start(struct hf_rollout *r, const struct hf_text_digest *text,
+				 const char *summary, enum hf_unrecorded unrecorded)
 {
 	const struct hf_journal_entry *known = hf_journal_find_values(&r->journal, text->shared);
 	const struct hf_reload_request start = { .author = "a start of lbnode" };
 
 	if (!is_change(r, &start, text)) {
-		update_text(r, text);
+		update_active_text(r, text);
 	} else if (unrecorded == HF_UNRECORDED_ROLLBACK && known &&
 		   known->revision < r->journal.list[0].revision) {
 		repeat_rollback(r, *known);
-		update_text(r, text);
+		update_active_text(r, text);
 	} else {
 		if (unrecorded)
-			push_text(r, HF_REVISION_UNKNOWN, text, true);
+			push_journal_entry(r, HF_REVISION_UNKNOWN, text, true);
 		else
 			record_change(r, start, text, summary);
-		r->journal.list[0].is_unplaced = true;
+		r->journal.list[0].is_unmatched = true;
 	}
 }
 
 /* A start restores the former file unless the change was confirmed, which a full disk may hide. */
-static bool has_kept_unconfirmed(const struct hf_journal *j, const struct hf_text_digest *text)
+static bool still_runs_unconfirmed(const struct hf_journal *j, const struct hf_text_digest *text)
 {
 	return hf_shared_equal(j->list[0].text.shared, text->shared) &&
 	       hf_text_edit(&j->list[1].text, text);
@@ -402,18 +411,18 @@ void hf_rollout_start(struct hf_rollout *r, const struct hf_text_digest *text, c
 {
 	struct hf_journal *j = &r->journal;
 
-	if (hf_journal_is_unconfirmed(j) && !unrecorded && has_kept_unconfirmed(j, text)) {
-		j->kept = j->unconfirmed;
+	if (hf_journal_is_unconfirmed(j) && !unrecorded && still_runs_unconfirmed(j, text)) {
+		j->confirmed_locally = j->unconfirmed;
 	} else if (hf_journal_is_unconfirmed(j)) {
 		hf_journal_push(j, j->list[1]);
 		hf_rollout_drop_unconfirmed(r);
 	}
 	j->unconfirmed = 0;
 	if (j->count) {
-		record_found_text(r, text, summary, unrecorded);
+		record_text_at_start(r, text, summary, unrecorded);
 	} else {
-		push_text(r, 0, text, false);
-		j->list[0].is_unplaced = true;
+		push_journal_entry(r, 0, text, false);
+		j->list[0].is_unmatched = true;
 	}
 	hf_rollout_save(r);
 }
@@ -422,11 +431,11 @@ bool hf_rollout_has_own_edit(const struct hf_rollout *r)
 {
 	const struct hf_journal *j = &r->journal;
 
-	return j->list[0].text.own != j->list[0].own &&
+	return j->list[0].text.own != j->list[0].original_own &&
 	       j->own_edit_at >= hf_revisions_plan_undo(&r->history).change;
 }
 
-uint64_t hf_rollout_left_ms(const struct hf_rollout *r, struct hf_ms now)
+uint64_t hf_rollout_confirm_left_ms(const struct hf_rollout *r, struct hf_ms now)
 {
-	return r->journal.unconfirmed ? MAX(r->timeout.ms - now.ms, 1) : 0;
+	return r->journal.unconfirmed ? MAX(r->confirm_deadline.ms - now.ms, 1) : 0;
 }

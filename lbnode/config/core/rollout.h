@@ -65,7 +65,7 @@ struct hf_rollout_calls {
 	void (*drop_rollback_file)(void *context);
 	void (*notify)(void *context, enum hf_rollout_event event);
 	/* This node has made or advanced the revision. */
-	void (*posted)(void *context, const struct hf_revision *revision);
+	void (*published)(void *context, const struct hf_revision *revision);
 	void *context;
 };
 
@@ -74,27 +74,27 @@ struct hf_rollout {
 	struct hf_node_membership peers;
 	struct hf_journal journal;
 	struct hf_revisions history;
-	uint64_t history_digest; /* of its notices */
-	uint64_t foreign_id;	 /* the greatest id that only an older release has posted */
-	struct hf_ms changed;	 /* when the history or the peers last did */
+	uint64_t history_digest;   /* of its notices */
+	uint64_t legacy_latest_id; /* the greatest id that only an older release has posted */
+	struct hf_ms changed_at;   /* when the history or the peers last did */
 	uint64_t peer_changes;
 	/* The timer of journal.unconfirmed, and that of an unconfirmed head: */
-	struct hf_ms timeout, head_timeout;
-	uint64_t timed_head;
+	struct hf_ms confirm_deadline, head_deadline;
+	uint64_t head_deadline_id;
 	/* Reaching the goal: */
 	struct hf_goal goal;
-	bool is_behind;		/* the node is to load the goal */
-	bool is_whole_file;	/* also its own sections, and not only the shared ones */
-	uint64_t restored_for;	/* the head when the node last restored a text */
-	uint64_t reported_skip; /* goal.skipped, when it was last reported */
-	uint32_t tries;
+	bool is_behind;		   /* the node is to load the goal */
+	bool restores_whole_file;  /* also its own sections, and not only the shared ones */
+	uint64_t restored_at_head; /* the head when the node last restored a text */
+	uint64_t reported_skip;	   /* goal.skipped, when it was last reported */
+	uint32_t attempts;
 	struct hf_ms retry_at;
 };
 
 /* What the caller is to do next. */
 enum hf_rollout_step {
 	HF_ROLLOUT_IDLE,
-	/* Write goal.stored to the file, reload, and call hf_rollout_restored() or _failed(). */
+	/* Write goal.stored to the file, reload, and call hf_rollout_on_restored() or _failed(). */
 	HF_ROLLOUT_RESTORE,
 	/* Fetch the shared sections goal.digest, and ask for a reload with them. */
 	HF_ROLLOUT_FETCH,
@@ -102,7 +102,7 @@ enum hf_rollout_step {
 
 /* `stored` is all 0 if there is no journal. */
 void hf_rollout_init(struct hf_rollout *rollout, const struct hf_rollout_calls *calls,
-		     struct hf_poster poster, const struct hf_journal *stored,
+		     struct hf_publisher publisher, const struct hf_journal *stored,
 		     struct hf_stamp stamp, struct hf_ms now);
 /* Takes the text that lbnode has started with. If a timer ran, the caller has restored the former
  * file. `summary` says how the text differs from the last one in force. */
@@ -119,12 +119,13 @@ enum hf_rollout_step hf_rollout_tick(struct hf_rollout *rollout, struct hf_ms st
 bool hf_rollout_admit(const struct hf_rollout *rollout, struct hf_reload_request *request,
 		      const struct hf_shared_digest *staged);
 /* The request has put `text` in force. */
-void hf_rollout_reloaded(struct hf_rollout *rollout, const struct hf_reload_request *request,
-			 const struct hf_text_digest *text, const char *summary, struct hf_ms now);
+void hf_rollout_on_reloaded(struct hf_rollout *rollout, const struct hf_reload_request *request,
+			    const struct hf_text_digest *text, const char *summary,
+			    struct hf_ms now);
 
-void hf_rollout_restored(struct hf_rollout *rollout, const struct hf_text_digest *text);
+void hf_rollout_on_restored(struct hf_rollout *rollout, const struct hf_text_digest *text);
 /* `is_transient`: the cause is one like a full disk. */
-void hf_rollout_failed(struct hf_rollout *rollout, bool is_transient, struct hf_ms now);
+void hf_rollout_on_failed(struct hf_rollout *rollout, bool is_transient, struct hf_ms now);
 
 /* Operators' other requests. The next tick says what they mean for this node's file. */
 
@@ -143,12 +144,12 @@ struct hf_revision hf_rollout_make_revision(const struct hf_rollout *rollout, ui
 					    const char *author);
 
 /* The greatest id that this node knows of. */
-uint64_t hf_rollout_latest(const struct hf_rollout *rollout);
+uint64_t hf_rollout_latest_id(const struct hf_rollout *rollout);
 /* Whether the node is behind, and expects to catch up soon. */
 bool hf_rollout_is_catching_up(const struct hf_rollout *rollout);
 /* Whether the node's own sections were edited after the last revision. */
 bool hf_rollout_has_own_edit(const struct hf_rollout *rollout);
 /* Time until the node rolls back by itself; 0: no timer runs. */
-uint64_t hf_rollout_left_ms(const struct hf_rollout *rollout, struct hf_ms now);
+uint64_t hf_rollout_confirm_left_ms(const struct hf_rollout *rollout, struct hf_ms now);
 
 #endif

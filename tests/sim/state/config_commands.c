@@ -13,7 +13,7 @@ static uint64_t find_latest(const struct node *at)
 	uint64_t latest = 0;
 
 	EACH_ASKED (n, at)
-		latest = MAX(latest, hf_rollout_latest(&n->rollout));
+		latest = MAX(latest, hf_rollout_latest_id(&n->rollout));
 	return latest;
 }
 
@@ -235,7 +235,8 @@ static void roll_back(struct node *at, uint64_t target, uint64_t text, uint64_t 
 	sim_note(world.sim, "%s: rollback to %lx", at->host->name, (unsigned long)target);
 	has_failed |= world.may_nodes_differ && was_reloaded(text);
 	change = record_change(at, request.revision, text);
-	if (head->state == HF_REVISION_UNCONFIRMED && head->id != at->rollout.journal.dropped)
+	if (head->state == HF_REVISION_UNCONFIRMED &&
+	    head->id != at->rollout.journal.dropped_locally)
 		change->before = head->digest.unordered;
 	EACH_ASKED (n, at)
 		request.reaches_others |= n != at;

@@ -211,7 +211,7 @@ static void start_rollout(struct node *n)
 {
 	const struct hf_rollout_calls calls = { save_journal, drop_rollback_file, note_event,
 						export_revision, n };
-	const struct hf_poster poster = { hf_health_board(n->health), post_to_board, n };
+	const struct hf_publisher poster = { hf_health_board(n->health), post_to_board, n };
 	const struct hf_text_digest text = digest_file(n->saved.in_force);
 
 	n->compat = (struct hf_compat){ .digest = 0 };
@@ -304,7 +304,7 @@ bool node_reload(struct node *n, struct hf_reload_request request, uint64_t stag
 		n->disk.unrecorded = HF_UNRECORDED_WRITE;
 	n->file.text = staged ?: n->file.text;
 	text = put_in_force(n, n->file);
-	hf_rollout_reloaded(&n->rollout, &request, &text, "", now_at(n));
+	hf_rollout_on_reloaded(&n->rollout, &request, &text, "", now_at(n));
 	return true;
 }
 
@@ -314,18 +314,18 @@ static bool restore_goal(struct node *n, bool is_asked)
 	struct file file = load_stored(n->rollout.goal.stored);
 	struct hf_text_digest text;
 
-	if (!n->rollout.is_whole_file)
+	if (!n->rollout.restores_whole_file)
 		file.own = n->saved.in_force.own;
 	n->disk.unrecorded = is_asked ? HF_UNRECORDED_ROLLBACK : HF_UNRECORDED_WRITE;
 	n->is_dirty = true;
 	if (n->is_etc_full && memcmp(&file, &n->rollback_file, sizeof(file)) != 0) {
 		sim_note(world.sim, "%s: can't write its file", n->host->name);
-		hf_rollout_failed(&n->rollout, true, now_at(n));
+		hf_rollout_on_failed(&n->rollout, true, now_at(n));
 		return false;
 	}
 	n->file = file;
 	text = put_in_force(n, file);
-	hf_rollout_restored(&n->rollout, &text);
+	hf_rollout_on_restored(&n->rollout, &text);
 	return true;
 }
 
@@ -361,7 +361,7 @@ static void watch_file(struct node *n)
 	const struct hf_text_digest file = digest_file(n->file);
 
 	if (n->saved.rejected == hf_text_edit(&running, &file) ||
-	    hf_merge_judge_edit(&n->rollout.history, &running, &file) != HF_EDIT_REJECTED)
+	    hf_merge_classify_edit(&n->rollout.history, &running, &file) != HF_EDIT_REJECTED)
 		return;
 	n->saved.rejected = hf_text_edit(&running, &file);
 	n->is_dirty = true;

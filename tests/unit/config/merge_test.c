@@ -24,7 +24,7 @@ static void post_to_board(void *context, struct hf_notice notice)
 
 static void post(struct hf_revision revision)
 {
-	hf_revision_post(&(struct hf_poster){ board, post_to_board, board }, &revision);
+	hf_revision_publish(&(struct hf_publisher){ board, post_to_board, board }, &revision);
 	hf_revisions_read(&history, board);
 }
 
@@ -38,7 +38,7 @@ static struct hf_revision make_change(uint64_t id, enum hf_revision_kind kind, u
 				     .kind = kind,
 				     .state = HF_REVISION_FINAL,
 				     .digest = after.shared,
-				     .former = before.shared,
+				     .previous_digest = before.shared,
 				     .edit = hf_text_edit(&before, &after) };
 }
 
@@ -191,10 +191,10 @@ static void a_failed_canary_rejects_its_edit_until_it_is_loaded_again(void **sta
 	canary.state = HF_REVISION_EXPIRED;
 	canary.is_canary = true;
 	post(canary);
-	assert_int_equal(hf_merge_judge_edit(&history, &running, &file), HF_EDIT_REJECTED);
-	assert_int_equal(hf_merge_judge_edit(&history, &running, &other), HF_EDIT_UNKNOWN);
+	assert_int_equal(hf_merge_classify_edit(&history, &running, &file), HF_EDIT_REJECTED);
+	assert_int_equal(hf_merge_classify_edit(&history, &running, &other), HF_EDIT_UNKNOWN);
 	post(make_change(20, HF_REVISION_RELOAD, FIRST, 101));
-	assert_int_equal(hf_merge_judge_edit(&history, &running, &file), HF_EDIT_ACCEPTED);
+	assert_int_equal(hf_merge_classify_edit(&history, &running, &file), HF_EDIT_ACCEPTED);
 }
 
 static void old_revisions_are_pruned(void **state)
@@ -202,7 +202,7 @@ static void old_revisions_are_pruned(void **state)
 	(void)state;
 	for (uint64_t i = 1; i <= HF_REVISIONS_KEPT + 5; i++)
 		post(make_change(i, HF_REVISION_APPLY, FIRST + i - 1, FIRST + i));
-	hf_revisions_prune(&history, &(struct hf_poster){ board, post_to_board, board },
+	hf_revisions_prune(&history, &(struct hf_publisher){ board, post_to_board, board },
 			   HF_STAMP(1000));
 	hf_revisions_read(&history, board);
 	assert_int_equal(history.count, HF_REVISIONS_KEPT);

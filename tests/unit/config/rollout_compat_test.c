@@ -48,7 +48,7 @@ static void export_revision(void *context, const struct hf_revision *revision)
 static void upgrade_node(bool is_undone)
 {
 	const struct hf_rollout_calls calls = { save_nothing, drop_nothing,
-						.posted = export_revision };
+						.published = export_revision };
 	const struct hf_text_digest in_force = text_of(is_undone ? FORMER : LAST);
 	const struct hf_text_digest before = text_of(is_undone ? LAST : FORMER);
 	const Holdfast__ChangeRecord record = { .change = CHANGE,
@@ -57,7 +57,7 @@ static void upgrade_node(bool is_undone)
 
 	hf_board_delete(board);
 	board = hf_board_new(1);
-	hf_rollout_init(&rollout, &calls, (struct hf_poster){ board, post, NULL },
+	hf_rollout_init(&rollout, &calls, (struct hf_publisher){ board, post, NULL },
 			&(struct hf_journal){ .count = 0 }, HF_STAMP(1000), HF_MS(1000));
 	hf_compat_read_record(&rollout, &record, &before, &in_force, "");
 	hf_rollout_start(&rollout, &in_force, "", HF_UNRECORDED_NONE);
@@ -125,7 +125,7 @@ static void an_apply_becomes_an_order(void **state)
 	(void)state;
 	upgrade_node(false);
 	hf_rollout_admit(&rollout, &request, &next.shared);
-	hf_rollout_reloaded(&rollout, &request, &next, "", HF_MS(2000));
+	hf_rollout_on_reloaded(&rollout, &request, &next, "", HF_MS(2000));
 	order = hf_board_find(board, (const uint8_t[]){ HF_NOTICE_APPLIED }, 1);
 	assert_non_null(order);
 	assert_memory_equal(order->body, digests, sizeof(digests));

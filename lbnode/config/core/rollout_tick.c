@@ -2,16 +2,16 @@
 /* The part of rollout.h that reacts to time and to gossip. */
 #include <sys/param.h>
 
-#include "lbnode/config/core/internal.h"
+#include "lbnode/config/core/rollout_internal.h"
 
-#define QUICK_TRIES    5
+#define QUICK_ATTEMPTS 5
 #define QUICK_RETRY_MS 1000
 #define SLOW_RETRY_MS  30000
 #define DISK_RETRY_MS  10000
 /* For each node: how long `lbctl apply` may take until it has come to this one. */
-#define APPLY_MS 5000
+#define APPLY_MS_PER_NODE 5000
 /* How long after its timeout nodes that run no timer for a revision let it expire. */
-#define GRACE_MS 5000
+#define EXPIRY_GRACE_MS 5000
 /* After so long without a change, a node assumes that it has heard of all revisions. */
 #define STABLE_MS 3000
 
@@ -22,60 +22,61 @@ static void notify(struct hf_rollout *r, enum hf_rollout_event event)
 
 static bool is_stable(const struct hf_rollout *r, struct hf_ms now)
 {
-	return r->peers.heard && now.ms - r->changed.ms >= STABLE_MS;
+	return r->peers.reachable_count && now.ms - r->changed_at.ms >= STABLE_MS;
 }
 
-static void check_changes(struct hf_rollout *r, struct hf_ms now)
+static void detect_changes(struct hf_rollout *r, struct hf_ms now)
 {
-	if (r->changed.ms && r->peer_changes == r->peers.changes)
+	if (r->changed_at.ms && r->peer_changes == r->peers.change_count)
 		return;
-	r->changed = now;
-	r->peer_changes = r->peers.changes;
-	r->tries = r->retry_at.ms = 0;
-	hf_revisions_prune(&r->history, &r->peers.poster, r->peers.stamp);
+	r->changed_at = now;
+	r->peer_changes = r->peers.change_count;
+	r->attempts = r->retry_at.ms = 0;
+	hf_revisions_prune(&r->history, &r->peers.publisher, r->peers.cluster_time);
 }
 
 /* If this node has made a change while it was alone, too, it has no better claim than its own. A
  * rollback only returns to what the cluster has had, so it needs less evidence than a new file. */
-static bool accepts(const struct hf_rollout *r, const struct hf_revision *lone, struct hf_ms now)
+static bool accepts_isolated_revision(const struct hf_rollout *r,
+				      const struct hf_revision *isolated, struct hf_ms now)
 {
-	enum hf_isolation isolation = lone->isolation;
+	enum hf_isolation isolation = isolated->isolation;
 
-	if (hf_shared_equal(lone->digest, r->journal.list[0].text.shared))
+	if (hf_shared_equal(isolated->digest, r->journal.list[0].text.shared))
 		return true;
 	HF_EACH_REVISION (own, &r->history)
-		if (own->node == r->peers.self && own->id > lone->parent &&
+		if (own->node == r->peers.self && own->id > isolated->parent &&
 		    own->isolation >= isolation)
 			return true;
-	if (lone->kind == HF_REVISION_ROLLBACK && isolation == HF_ISOLATION_CUT_OFF)
+	if (isolated->kind == HF_REVISION_ROLLBACK && isolation == HF_ISOLATION_CUT_OFF)
 		isolation = HF_ISOLATION_IN_SERVICE;
-	return hf_node_membership_accepts(&r->peers, lone->node, isolation, now);
+	return hf_node_membership_accepts(&r->peers, isolated->node, isolation, now);
 }
 
-static const struct hf_revision *find_unjudged(const struct hf_rollout *r)
+static const struct hf_revision *find_unreviewed(const struct hf_rollout *r)
 {
-	HF_EACH_REVISION (lone, &r->history)
-		if (lone->isolation && !lone->is_accepted && lone->state != HF_REVISION_OVERRULED &&
-		    lone->node != r->peers.self)
-			return lone;
+	HF_EACH_REVISION (isolated, &r->history)
+		if (isolated->isolation && !isolated->is_accepted &&
+		    isolated->state != HF_REVISION_OVERRULED && isolated->node != r->peers.self)
+			return isolated;
 	return NULL;
 }
 
 /* Accepts or overrules the next revision that another node has made alone. */
-static void judge_lone_revision(struct hf_rollout *r, struct hf_ms now)
+static void review_isolated_revision(struct hf_rollout *r, struct hf_ms now)
 {
-	const struct hf_revision *lone = find_unjudged(r);
-	struct hf_revision judged;
+	const struct hf_revision *isolated = find_unreviewed(r);
+	struct hf_revision reviewed;
 
-	if (!lone || !r->peers.heard)
+	if (!isolated || !r->peers.reachable_count)
 		return;
-	judged = *lone;
-	judged.is_accepted = accepts(r, lone, now);
-	if (!judged.is_accepted) {
-		judged.state = HF_REVISION_OVERRULED;
+	reviewed = *isolated;
+	reviewed.is_accepted = accepts_isolated_revision(r, isolated, now);
+	if (!reviewed.is_accepted) {
+		reviewed.state = HF_REVISION_OVERRULED;
 		notify(r, HF_CONFIG_EVENT_HAS_OVERRULED);
 	}
-	hf_rollout_post(r, judged);
+	hf_rollout_publish(r, reviewed);
 }
 
 /* Also nodes that have restarted, or were confirmed alone, see to it that the head's wait ends. If
@@ -83,17 +84,19 @@ static void judge_lone_revision(struct hf_rollout *r, struct hf_ms now)
 static void check_head_timeout(struct hf_rollout *r, struct hf_ms now)
 {
 	const struct hf_revision *head = r->history.list;
-	const bool is_kept = head->id == r->journal.kept;
+	const bool is_confirmed_locally = head->id == r->journal.confirmed_locally;
 
 	if (!r->history.count || head->state != HF_REVISION_UNCONFIRMED || head->is_canary)
 		return;
-	if (r->timed_head != head->id)
-		r->head_timeout.ms = now.ms + head->confirm_s * INT64_C(1000);
+	if (r->head_deadline_id != head->id)
+		r->head_deadline.ms = now.ms + head->confirm_s * INT64_C(1000);
 	if (head->id == r->journal.unconfirmed)
-		r->head_timeout = r->timeout;
-	r->timed_head = head->id;
-	if (now.ms >= r->head_timeout.ms + (is_kept ? GRACE_MS / 2 : GRACE_MS))
-		hf_rollout_advance(r, head->id, is_kept ? HF_REVISION_FINAL : HF_REVISION_EXPIRED);
+		r->head_deadline = r->confirm_deadline;
+	r->head_deadline_id = head->id;
+	if (now.ms >=
+	    r->head_deadline.ms + (is_confirmed_locally ? EXPIRY_GRACE_MS / 2 : EXPIRY_GRACE_MS))
+		hf_rollout_advance(r, head->id,
+				   is_confirmed_locally ? HF_REVISION_FINAL : HF_REVISION_EXPIRED);
 }
 
 /* Ends this node's timer, unless it must restore its file first. */
@@ -104,11 +107,11 @@ static void check_own_timeout(struct hf_rollout *r, struct hf_ms now)
 
 	if (!id)
 		return;
-	if (now.ms >= r->timeout.ms)
+	if (now.ms >= r->confirm_deadline.ms)
 		hf_rollout_advance(r, id, HF_REVISION_EXPIRED);
 	revision = hf_revisions_find(&r->history, id);
 	if (revision && revision->state == HF_REVISION_UNCONFIRMED && !revision->is_undone &&
-	    id != r->journal.dropped && !hf_revisions_restore(&r->history, id))
+	    id != r->journal.dropped_locally && !hf_revisions_is_restored(&r->history, id))
 		return;
 	if (hf_journal_is_unconfirmed(&r->journal) &&
 	    hf_merge_goal(&r->history, &r->journal).revision != id)
@@ -122,7 +125,7 @@ static void check_own_timeout(struct hf_rollout *r, struct hf_ms now)
 /* A reinstalled node, or one whose file was edited while it was off, may have the values of a
  * revision. It then shares that revision's fate. A node may hear of the origin of its first text
  * at any time, since those that it meets first may not know it either. */
-static void place_found_text(struct hf_rollout *r, struct hf_journal_entry *found, struct hf_ms now)
+static void match_found_text(struct hf_rollout *r, struct hf_journal_entry *found, struct hf_ms now)
 {
 	struct hf_journal *j = &r->journal;
 	const struct hf_revision *origin = hf_merge_find_origin(&r->history, j, found);
@@ -134,9 +137,9 @@ static void place_found_text(struct hf_rollout *r, struct hf_journal_entry *foun
 		j->joined_at = hf_revisions_head(&r->history) + 1;
 	if (origin) {
 		found->revision = origin->id;
-		found->missed = origin->former;
+		found->missed_values = origin->previous_digest;
 	}
-	found->is_unplaced = !found->revision;
+	found->is_unmatched = !found->revision;
 	hf_rollout_save(r);
 }
 
@@ -159,18 +162,19 @@ static void report_skipped(struct hf_rollout *r, struct hf_ms now)
 		notify(r, HF_CONFIG_EVENT_EDITED);
 }
 
-static void report_cause(struct hf_rollout *r)
+static void report_why_behind(struct hf_rollout *r)
 {
-	const struct hf_revision *own = hf_revisions_find(&r->history, r->journal.list[0].revision);
+	const struct hf_revision *loaded =
+		hf_revisions_find(&r->history, r->journal.list[0].revision);
 	const struct hf_revision *goal = hf_revisions_find(&r->history, r->goal.revision);
 	const struct hf_revision *head = r->history.list;
 
-	if ((own && own->state == HF_REVISION_OVERRULED && own->isolation) ||
+	if ((loaded && loaded->state == HF_REVISION_OVERRULED && loaded->isolation) ||
 	    (r->history.count && head->state == HF_REVISION_OVERRULED && head->isolation &&
 	     head->node == r->peers.self))
 		notify(r, HF_CONFIG_EVENT_OVERRULED);
-	else if (own && goal && own->kind == HF_REVISION_APPLY && own->id < goal->id &&
-		 own->id > goal->parent && r->goal.is_missed)
+	else if (loaded && goal && loaded->kind == HF_REVISION_APPLY && loaded->id < goal->id &&
+		 loaded->id > goal->parent && r->goal.is_missed)
 		notify(r, HF_CONFIG_EVENT_LOST);
 	else if (r->goal.is_missed)
 		notify(r, HF_CONFIG_EVENT_BEHIND);
@@ -181,22 +185,24 @@ static void report_cause(struct hf_rollout *r)
 static enum hf_rollout_step choose_step(struct hf_rollout *r)
 {
 	const struct hf_revision *revision = hf_revisions_find(&r->history, r->goal.revision);
-	const struct hf_journal_entry *own = r->journal.list, *stored = r->goal.stored;
+	const struct hf_journal_entry *active = r->journal.list, *stored = r->goal.stored;
 
 	/* Only a reload secures the text in force for a timer. */
 	if (!stored ||
 	    (r->goal.is_missed && revision && revision->state == HF_REVISION_UNCONFIRMED))
-		return r->peers.heard || stored ? HF_ROLLOUT_FETCH : HF_ROLLOUT_IDLE;
-	r->is_whole_file = stored->text.own == own->text.own ||
-			   (stored == own + 1 && own->text.own == own->own &&
-			    own->revision != HF_REVISION_UNKNOWN);
+		return r->peers.reachable_count || stored ? HF_ROLLOUT_FETCH : HF_ROLLOUT_IDLE;
+	r->restores_whole_file =
+		stored->text.own == active->text.own ||
+		(stored == active + 1 && active->text.own == active->original_own &&
+		 active->revision != HF_REVISION_UNKNOWN);
 	return HF_ROLLOUT_RESTORE;
 }
 
 static bool awaits_apply(const struct hf_rollout *r, struct hf_ms staged_at, struct hf_ms now)
 {
 	return r->goal.is_missed && staged_at.ms &&
-	       now.ms - MAX(staged_at.ms, r->changed.ms) < APPLY_MS * (r->peers.heard + 1);
+	       now.ms - MAX(staged_at.ms, r->changed_at.ms) <
+		       APPLY_MS_PER_NODE * (r->peers.reachable_count + 1);
 }
 
 static enum hf_rollout_step try_to_reach_goal(struct hf_rollout *r, struct hf_ms now)
@@ -205,11 +211,11 @@ static enum hf_rollout_step try_to_reach_goal(struct hf_rollout *r, struct hf_ms
 
 	if (step == HF_ROLLOUT_IDLE || now.ms < r->retry_at.ms)
 		return HF_ROLLOUT_IDLE;
-	if (!r->tries)
-		report_cause(r);
-	if (r->tries++ == QUICK_TRIES && step == HF_ROLLOUT_FETCH)
+	if (!r->attempts)
+		report_why_behind(r);
+	if (r->attempts++ == QUICK_ATTEMPTS && step == HF_ROLLOUT_FETCH)
 		notify(r, HF_CONFIG_EVENT_STILL_BEHIND);
-	r->retry_at.ms = now.ms + (r->tries <= QUICK_TRIES ? QUICK_RETRY_MS : SLOW_RETRY_MS);
+	r->retry_at.ms = now.ms + (r->attempts <= QUICK_ATTEMPTS ? QUICK_RETRY_MS : SLOW_RETRY_MS);
 	return step;
 }
 
@@ -218,24 +224,24 @@ enum hf_rollout_step hf_rollout_tick(struct hf_rollout *r, struct hf_ms staged_a
 	const struct hf_journal *j = &r->journal;
 
 	hf_rollout_refresh(r);
-	judge_lone_revision(r, now);
+	review_isolated_revision(r, now);
 	check_head_timeout(r, now);
 	check_own_timeout(r, now);
-	check_changes(r, now);
+	detect_changes(r, now);
 	for (uint32_t i = 0; i < j->count; i++)
-		if (j->list[i].is_unplaced)
-			place_found_text(r, &r->journal.list[i], now);
+		if (j->list[i].is_unmatched)
+			match_found_text(r, &r->journal.list[i], now);
 	r->goal = hf_merge_goal(&r->history, j);
 	report_skipped(r, now);
 	r->is_behind = !has_reached_goal(r) &&
-		       !(j->list[0].is_unplaced && j->list[0].revision == HF_REVISION_UNKNOWN);
-	if (!r->is_behind || (r->peers.heard && find_unjudged(r)) ||
+		       !(j->list[0].is_unmatched && j->list[0].revision == HF_REVISION_UNKNOWN);
+	if (!r->is_behind || (r->peers.reachable_count && find_unreviewed(r)) ||
 	    awaits_apply(r, staged_at, now))
 		return HF_ROLLOUT_IDLE;
 	return try_to_reach_goal(r, now);
 }
 
-void hf_rollout_failed(struct hf_rollout *r, bool is_transient, struct hf_ms now)
+void hf_rollout_on_failed(struct hf_rollout *r, bool is_transient, struct hf_ms now)
 {
 	r->retry_at.ms = is_transient ? now.ms + DISK_RETRY_MS : INT64_MAX;
 	if (is_transient || !r->journal.unconfirmed)
@@ -246,6 +252,6 @@ void hf_rollout_failed(struct hf_rollout *r, bool is_transient, struct hf_ms now
 
 bool hf_rollout_is_catching_up(const struct hf_rollout *r)
 {
-	return r->is_behind && r->goal.is_missed && r->peers.heard && r->tries <= QUICK_TRIES &&
-	       r->retry_at.ms != INT64_MAX;
+	return r->is_behind && r->goal.is_missed && r->peers.reachable_count &&
+	       r->attempts <= QUICK_ATTEMPTS && r->retry_at.ms != INT64_MAX;
 }
