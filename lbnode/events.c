@@ -26,55 +26,55 @@ static void on_reload_signal(void *context)
 			  NULL);
 }
 
-static void stop_loop(void *context)
+static void on_stop_signal(void *context)
 {
 	struct hf_parts *p = context;
 
 	uv_stop(&p->loop);
 }
 
-static void on_network(uv_poll_t *handle, int status, int events)
+static void on_netlink_readable(uv_poll_t *handle, int status, int events)
 {
 	HF_STEP("following changes of the network");
 	struct hf_parts *p = handle->data;
-	struct hf_netlink_changes news;
+	struct hf_netlink_changes changes;
 
 	(void)events;
-	hf_forwarding_follow(p->forwarding, &news);
-	hf_reconcile_add_changes(&p->upkeep, &news);
-	if (news.routes)
+	hf_forwarding_follow(p->forwarding, &changes);
+	hf_reconcile_add_changes(&p->reconcile, &changes);
+	if (changes.routes)
 		hf_vip_probes_follow_routes(&p->vip_probes);
 	hf_interfaces_update(&p->interfaces);
-	if (news.routes)
+	if (changes.routes)
 		hf_auto_interfaces_update(&p->interfaces);
 	hf_lease_client_renew_soon(&p->lease);
 	if (p->checks.tunnel)
 		hf_probe_tunnel_update(p->checks.tunnel);
-	hf_l2_announcer_on_network_change(&p->steadying, &news);
+	hf_l2_announcer_on_network_change(&p->l2_announcer, &changes);
 	/* When the kernel had to drop reports, the socket is in error, and libuv stops polling it.
 	 */
 	if (status < 0)
-		uv_poll_start(handle, UV_READABLE, on_network);
+		uv_poll_start(handle, UV_READABLE, on_netlink_readable);
 }
 
 static void report_to_feed(struct hf_parts *p)
 {
-	const struct hf_feed_facts facts = {
+	const struct hf_feed_facts inputs = {
 		.instance = p->lbnode.instance,
 		.plan = hf_planner_plan(p->planner),
-		.steady = &p->steadying.election,
+		.steady = &p->l2_announcer.election,
 		.speakers = &p->lease.speakers,
 	};
 
-	hf_feed_report_turn(&p->feed_report, &facts);
+	hf_feed_report_turn(&p->feed_report, &inputs);
 }
 
 static void restore_kernel_state(struct hf_parts *p)
 {
 	HF_STEP("restoring filters and addresses");
-	const struct hf_netlink_changes news = hf_reconcile_pop_changes(&p->upkeep);
+	const struct hf_netlink_changes changes = hf_reconcile_pop_changes(&p->reconcile);
 
-	if (news.filters || hf_tc_has_tcx()) {
+	if (changes.filters || hf_tc_has_tcx()) {
 		hf_interfaces_restore_filters(&p->interfaces);
 		if (p->checks.tunnel)
 			hf_probe_tunnel_restore(p->checks.tunnel);
@@ -82,16 +82,16 @@ static void restore_kernel_state(struct hf_parts *p)
 	if (p->checks.tunnel)
 		hf_probe_tunnel_catch_up(p->checks.tunnel);
 	hf_growing_map_grow_if_used(&p->dataplane->fragments);
-	hf_l2_announcer_repair(&p->steadying);
-	hf_direct_monitor_tick(&p->direct, hf_planner_plan(p->planner));
-	hf_reconcile_run(&p->upkeep, &news, &p->lbnode, &p->interfaces);
-	if (news.held_addresses)
+	hf_l2_announcer_repair(&p->l2_announcer);
+	hf_direct_monitor_tick(&p->direct_monitor, hf_planner_plan(p->planner));
+	hf_reconcile_run(&p->reconcile, &changes, &p->lbnode, &p->interfaces);
+	if (changes.held_addresses)
 		hf_own_backend_restore(&p->own_backend);
 }
 
 /* After each pass over the flow table, which takes a second. */
-static bool has_flows(void *context, const struct hf_config_pool *pool,
-		      const struct hf_pool_member *member)
+static bool has_draining_flows(void *context, const struct hf_config_pool *pool,
+			       const struct hf_pool_member *member)
 {
 	const struct hf_parts *p = context;
 	const uint16_t id = hf_backends_id(p->backends, member->identity);
@@ -100,18 +100,18 @@ static bool has_flows(void *context, const struct hf_config_pool *pool,
 	       hf_pools_drains(p->forwarding->pools, pool, id);
 }
 
-static void do_slow_work(struct hf_parts *p)
+static void run_once_a_second(struct hf_parts *p)
 {
-	hf_notices_share(&p->notice_turn);
+	hf_notices_share(&p->drain_sync);
 	hf_interfaces_repair(&p->interfaces);
 	restore_kernel_state(p);
-	hf_planner_tick(p->planner, has_flows, p);
+	hf_planner_tick(p->planner, has_draining_flows, p);
 	hf_health_setup_mark_local_backends(&p->checks.runner, p->forwarding);
 	hf_own_backend_turn(&p->own_backend);
 	report_to_feed(p);
 }
 
-static void on_turn(uv_timer_t *timer)
+static void on_tick(uv_timer_t *timer)
 {
 	HF_STEP("doing periodic work");
 	struct hf_parts *p = timer->data;
@@ -122,14 +122,14 @@ static void on_turn(uv_timer_t *timer)
 		hf_own_backend_turn(&p->own_backend);
 	hf_forwarding_refresh(p->forwarding);
 	hf_changes_tick(p->changes);
-	hf_notices_learn(&p->notice_turn);
+	hf_notices_learn(&p->drain_sync);
 	hf_home_updater_tick(p->settling);
-	hf_notices_spread_backends(&p->notice_turn);
+	hf_notices_spread_backends(&p->drain_sync);
 	hf_auto_drain_tick(&drainer, hf_planner_plan(p->planner), p->forwarding);
 	hf_passive_turn(p->passive);
 	if (hf_readiness_has_forwarded(&p->readiness))
 		hf_health_setup_on_client_traffic(&p->checks);
-	hf_rx_probes_tick(&p->steadying, hf_changes_is_node_missing(p->changes));
+	hf_rx_probes_tick(&p->l2_announcer, hf_changes_is_node_missing(p->changes));
 	/* A node that has just started may not know the cluster's verdicts yet. */
 	if (p->readiness.is_synced)
 		hf_health_setup_update_active(&p->checks, hf_planner_plan(p->planner),
@@ -137,39 +137,41 @@ static void on_turn(uv_timer_t *timer)
 	if (p->readiness.draining)
 		hf_readiness_idle_time(&p->readiness);
 	hf_vip_probes_turn(&p->vip_probes);
-	hf_traffic_history_tick(&p->past, p->dataplane, p->backends, p->forwarding->pools);
+	hf_traffic_history_tick(&p->traffic_history, p->dataplane, p->backends,
+				p->forwarding->pools);
 	if (hf_flows_tick(&p->flows))
-		do_slow_work(p);
+		run_once_a_second(p);
 }
 
 /* Runs before the loop waits for the next event. */
-static void on_sleep(uv_prepare_t *sleep)
+static void on_loop_prepare(uv_prepare_t *handle)
 {
-	struct hf_parts *p = sleep->data;
+	struct hf_parts *p = handle->data;
 
 	hf_dataplane_advance_epoch(p->dataplane);
 }
 
 int hf_events_start(struct hf_parts *p)
 {
-	p->signals =
-		(struct hf_signals){ .reload = on_reload_signal, .stop = stop_loop, .context = p };
+	p->signals = (struct hf_signals){ .reload = on_reload_signal,
+					  .stop = on_stop_signal,
+					  .context = p };
 	hf_signals_follow(&p->signals, &p->loop);
-	hf_reconcile_add_changes(&p->upkeep, &HF_NETLINK_ALL_CHANGED);
-	uv_poll_init(&p->loop, &p->network, hf_netlink_fd(p->netlink));
-	uv_timer_init(&p->loop, &p->turn);
-	uv_prepare_init(&p->loop, &p->sleep);
-	p->network.data = p->turn.data = p->sleep.data = p;
-	uv_timer_start(&p->turn, on_turn, 0, HF_SWEEP_PASS_MS / HF_SWEEP_SLICES);
-	uv_prepare_start(&p->sleep, on_sleep);
-	return uv_poll_start(&p->network, UV_READABLE, on_network);
+	hf_reconcile_add_changes(&p->reconcile, &HF_NETLINK_ALL_CHANGED);
+	uv_poll_init(&p->loop, &p->netlink_poll, hf_netlink_fd(p->netlink));
+	uv_timer_init(&p->loop, &p->tick_timer);
+	uv_prepare_init(&p->loop, &p->loop_prepare);
+	p->netlink_poll.data = p->tick_timer.data = p->loop_prepare.data = p;
+	uv_timer_start(&p->tick_timer, on_tick, 0, HF_SWEEP_PASS_MS / HF_SWEEP_SLICES);
+	uv_prepare_start(&p->loop_prepare, on_loop_prepare);
+	return uv_poll_start(&p->netlink_poll, UV_READABLE, on_netlink_readable);
 }
 
 void hf_events_stop(struct hf_parts *p)
 {
-	uv_close((uv_handle_t *)&p->sleep, NULL);
-	uv_close((uv_handle_t *)&p->turn, NULL);
-	uv_close((uv_handle_t *)&p->network, NULL);
+	uv_close((uv_handle_t *)&p->loop_prepare, NULL);
+	uv_close((uv_handle_t *)&p->tick_timer, NULL);
+	uv_close((uv_handle_t *)&p->netlink_poll, NULL);
 	hf_signals_end(&p->signals);
 }
 
@@ -182,14 +184,14 @@ static void on_syncd_connected(void *context, bool connected)
 	if (!connected) {
 		hf_lease_client_set_speakers(&p->lease, NULL);
 		hf_presences_update(&p->presences, NULL);
-		hf_l2_announcer_on_nodes_change(&p->steadying);
+		hf_l2_announcer_on_nodes_change(&p->l2_announcer);
 	}
 	hf_health_set_connected(p->health, connected, hf_now());
 	hf_check_runner_reschedule(&p->checks.runner);
 }
 
-static void on_nodes(void *context, struct hf_stamp clock, uint64_t self, const uint64_t *nodes,
-		     uint32_t count)
+static void on_node_list(void *context, struct hf_stamp clock, uint64_t self, const uint64_t *nodes,
+			 uint32_t count)
 {
 	struct hf_parts *p = context;
 
@@ -212,7 +214,7 @@ static void on_board(void *context, struct hf_stamp clock, const struct hf_notic
 	hf_check_runner_reschedule(&p->checks.runner);
 }
 
-static void suspect_backends(struct hf_parts *p)
+static void report_presence_to_health(struct hf_parts *p)
 {
 	hf_health_set_all_nodes_suspect(p->health, hf_presences_are_all_missed(&p->presences),
 					hf_now());
@@ -224,32 +226,32 @@ static void suspect_backends(struct hf_parts *p)
 	}
 }
 
-static void on_cluster(void *context, const struct hf_cluster_news *news)
+static void on_cluster_update(void *context, const struct hf_cluster_news *update)
 {
 	struct hf_parts *p = context;
 
-	hf_forwarding_set_cluster(p->forwarding, news);
-	hf_flows_set_cluster(&p->flows, news, &p->forwarding->cluster);
-	hf_lease_client_set_speakers(&p->lease, news);
-	hf_vip_probes_set_cluster(&p->vip_probes, news);
-	hf_presences_update(&p->presences, news);
-	hf_l2_announcer_on_nodes_change(&p->steadying);
-	suspect_backends(p);
+	hf_forwarding_set_cluster(p->forwarding, update);
+	hf_flows_set_cluster(&p->flows, update, &p->forwarding->cluster);
+	hf_lease_client_set_speakers(&p->lease, update);
+	hf_vip_probes_set_cluster(&p->vip_probes, update);
+	hf_presences_update(&p->presences, update);
+	hf_l2_announcer_on_nodes_change(&p->l2_announcer);
+	report_presence_to_health(p);
 	hf_check_runner_reschedule(&p->checks.runner);
 }
 
-static void on_unknown(void *context, const struct hf_flow_query *question, bool all)
+static void on_flow_unknown(void *context, const struct hf_flow_query *query, bool all)
 {
 	struct hf_parts *p = context;
 
-	hf_flows_on_unknown(&p->flows, question, all);
+	hf_flows_on_unknown(&p->flows, query, all);
 }
 
 int hf_events_start_syncd(struct hf_parts *p)
 {
 	const struct hf_sync_client_calls calls = {
-		on_syncd_connected, on_nodes,	on_board, hf_health_board(p->health),
-		on_cluster,	    on_unknown, p
+		on_syncd_connected, on_node_list,    on_board, hf_health_board(p->health),
+		on_cluster_update,  on_flow_unknown, p
 	};
 
 	hf_sync_client_start(&p->sync, &p->loop, p->lbnode.instance, &p->flows.sharing, &calls);
@@ -288,8 +290,8 @@ void hf_on_configured(void *context)
 
 	hf_flows_set_timeouts(&p->flows, p->lbnode.config);
 	hf_health_setup_update_tunnel(&p->checks);
-	hf_l2_announcer_configure(&p->steadying);
-	hf_announcer_configure(&p->announcing);
+	hf_l2_announcer_configure(&p->l2_announcer);
+	hf_announcer_configure(&p->announcer);
 }
 
 void hf_on_vips_changed(void *context)

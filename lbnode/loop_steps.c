@@ -38,12 +38,12 @@ static void stop_settling(struct hf_parts *p)
 	hf_home_updater_stop(p->settling);
 }
 
-static int start_passive(struct hf_parts *p)
+static int start_passive_health(struct hf_parts *p)
 {
 	return hf_passive_start(p->passive);
 }
 
-static void stop_passive(struct hf_parts *p)
+static void stop_passive_health(struct hf_parts *p)
 {
 	hf_passive_stop(p->passive);
 }
@@ -84,10 +84,10 @@ static void stop_changes(struct hf_parts *p)
 	hf_changes_stop(p->changes);
 }
 
-static int start_steadying(struct hf_parts *p)
+static int start_l2_announcer(struct hf_parts *p)
 {
 	const struct hf_direct_monitor_deps direct = { &p->loop, p->forwarding,
-						       &p->steadying.segment };
+						       &p->l2_announcer.segment };
 	const struct hf_l2_announcer_deps needs = {
 		.lbnode = &p->lbnode,
 		.forwarding = p->forwarding,
@@ -96,20 +96,20 @@ static int start_steadying(struct hf_parts *p)
 		.lease = &p->lease,
 		.readiness = &p->readiness,
 		.checking = &p->checks.runner,
-		.direct = &p->direct,
+		.direct = &p->direct_monitor,
 	};
 
-	hf_direct_monitor_init(&p->direct, &direct);
-	hf_l2_announcer_start(&p->steadying, &needs);
+	hf_direct_monitor_init(&p->direct_monitor, &direct);
+	hf_l2_announcer_start(&p->l2_announcer, &needs);
 	return 0;
 }
 
-static void stop_steadying(struct hf_parts *p)
+static void stop_l2_announcer(struct hf_parts *p)
 {
-	hf_l2_announcer_stop(&p->steadying);
+	hf_l2_announcer_stop(&p->l2_announcer);
 }
 
-static int start_announcing(struct hf_parts *p)
+static int start_announcer(struct hf_parts *p)
 {
 	const struct hf_announcer_deps needs = {
 		.lbnode = &p->lbnode,
@@ -120,18 +120,18 @@ static int start_announcing(struct hf_parts *p)
 		.path_probes = p->path_probes,
 		.readiness = &p->readiness,
 		.lease = &p->lease,
-		.l2_announcer = &p->steadying,
+		.l2_announcer = &p->l2_announcer,
 		.interfaces = &p->interfaces,
 		.sync = &p->sync,
 	};
 
-	hf_announcer_start(&p->announcing, &needs);
+	hf_announcer_start(&p->announcer, &needs);
 	return 0;
 }
 
-static void stop_announcing(struct hf_parts *p)
+static void stop_announcer(struct hf_parts *p)
 {
-	hf_announcer_stop(&p->announcing);
+	hf_announcer_stop(&p->announcer);
 }
 
 static int start_metrics(struct hf_parts *p)
@@ -146,7 +146,7 @@ static int start_metrics(struct hf_parts *p)
 		.flows = &p->flows,
 		.settling = p->settling,
 		.interfaces = &p->interfaces,
-		.l2_election = &p->steadying.election,
+		.l2_election = &p->l2_announcer.election,
 		.reload = &p->reload,
 		.sync = &p->sync.status,
 		.blackhole = &p->vip_probes.silence,
@@ -192,14 +192,14 @@ static void stop_service_probes(struct hf_parts *p)
 	hf_service_probes_stop(&p->service_probes);
 }
 
-static struct hf_drain_answers_deps wire_draining(struct hf_parts *p)
+static struct hf_drain_answers_deps drain_answers_needs(struct hf_parts *p)
 {
 	return (struct hf_drain_answers_deps){
 		.planner = p->planner,
 		.backends = p->backends,
 		.settling = p->settling,
 		.path_probes = p->path_probes,
-		.l2_election = &p->steadying.election,
+		.l2_election = &p->l2_announcer.election,
 		.sync = &p->sync.status,
 		.lease = &p->lease,
 		.readiness = &p->readiness,
@@ -207,7 +207,7 @@ static struct hf_drain_answers_deps wire_draining(struct hf_parts *p)
 	};
 }
 
-static struct hf_backend_answers_needs wire_backend_answers(struct hf_parts *p)
+static struct hf_backend_answers_needs backend_answers_needs(struct hf_parts *p)
 {
 	return (struct hf_backend_answers_needs){
 		.planner = p->planner,
@@ -218,13 +218,13 @@ static struct hf_backend_answers_needs wire_backend_answers(struct hf_parts *p)
 		.flows = &p->flows,
 		.settling = p->settling,
 		.path_probes = p->path_probes,
-		.direct_monitor = &p->direct,
+		.direct_monitor = &p->direct_monitor,
 		.changes = p->changes,
 		.passive = p->passive,
 	};
 }
 
-static struct hf_node_status_deps wire_facts(struct hf_parts *p)
+static struct hf_node_status_deps node_status_needs(struct hf_parts *p)
 {
 	return (struct hf_node_status_deps){
 		.lbnode = &p->lbnode,
@@ -232,7 +232,7 @@ static struct hf_node_status_deps wire_facts(struct hf_parts *p)
 		.health = p->health,
 		.flows = &p->flows,
 		.interfaces = &p->interfaces,
-		.reconcile = &p->upkeep,
+		.reconcile = &p->reconcile,
 		.own_backend = &p->own_backend,
 		.reload = &p->reload,
 		.changes = p->changes,
@@ -242,11 +242,11 @@ static struct hf_node_status_deps wire_facts(struct hf_parts *p)
 		.backends = p->backends,
 		.dataplane = p->dataplane,
 		.readiness = &p->readiness,
-		.l2_election = &p->steadying.election,
+		.l2_election = &p->l2_announcer.election,
 	};
 }
 
-static struct hf_service_answers_needs wire_service_answers(struct hf_parts *p)
+static struct hf_service_answers_needs service_answers_needs(struct hf_parts *p)
 {
 	return (struct hf_service_answers_needs){
 		.planner = p->planner,
@@ -258,17 +258,17 @@ static struct hf_service_answers_needs wire_service_answers(struct hf_parts *p)
 	};
 }
 
-static struct hf_traffic_history_answers_deps wire_past_answers(struct hf_parts *p)
+static struct hf_traffic_history_answers_deps traffic_history_needs(struct hf_parts *p)
 {
 	return (struct hf_traffic_history_answers_deps){
 		.planner = p->planner,
 		.forwarding = p->forwarding,
 		.backends = p->backends,
-		.history = &p->past,
+		.history = &p->traffic_history,
 	};
 }
 
-static struct hf_explain_needs wire_explain(struct hf_parts *p)
+static struct hf_explain_needs explain_needs(struct hf_parts *p)
 {
 	return (struct hf_explain_needs){
 		.lbnode = &p->lbnode,
@@ -278,11 +278,11 @@ static struct hf_explain_needs wire_explain(struct hf_parts *p)
 		.dataplane = p->dataplane,
 		.interfaces = &p->interfaces,
 		.sharing = &p->flows.sharing,
-		.l2_election = &p->steadying.election,
+		.l2_election = &p->l2_announcer.election,
 	};
 }
 
-static struct hf_manual_probe_deps wire_probing(struct hf_parts *p)
+static struct hf_manual_probe_deps manual_probe_needs(struct hf_parts *p)
 {
 	return (struct hf_manual_probe_deps){
 		.planner = p->planner,
@@ -292,7 +292,7 @@ static struct hf_manual_probe_deps wire_probing(struct hf_parts *p)
 	};
 }
 
-static struct hf_import_deps wire_learning(struct hf_parts *p)
+static struct hf_import_deps import_needs(struct hf_parts *p)
 {
 	return (struct hf_import_deps){
 		.lbnode = &p->lbnode,
@@ -313,14 +313,14 @@ static int start_control(struct hf_parts *p)
 		.reload = &p->reload,
 		.check_runner = &p->checks.runner,
 		.changes = p->changes,
-		.drain = wire_draining(p),
-		.backends = wire_backend_answers(p),
-		.node_status = wire_facts(p),
-		.services = wire_service_answers(p),
-		.traffic_history = wire_past_answers(p),
-		.explain = wire_explain(p),
-		.manual_probe = wire_probing(p),
-		.import = wire_learning(p),
+		.drain = drain_answers_needs(p),
+		.backends = backend_answers_needs(p),
+		.node_status = node_status_needs(p),
+		.services = service_answers_needs(p),
+		.traffic_history = traffic_history_needs(p),
+		.explain = explain_needs(p),
+		.manual_probe = manual_probe_needs(p),
+		.import = import_needs(p),
 	};
 
 	hf_control_start(p->control, &needs);
@@ -359,7 +359,7 @@ static void stop_uplink_probes(struct hf_parts *p)
 	hf_uplink_probes_stop(p->uplink_probes);
 }
 
-static int earn_grace(struct hf_parts *p)
+static int finish_start_grace(struct hf_parts *p)
 {
 	hf_start_grace_mark_started(p->lbnode.instance);
 	hf_steps_end_grace(p);
@@ -377,7 +377,7 @@ static int start_own_backend(struct hf_parts *p)
 		.readiness = &p->readiness,
 		.settling = p->settling,
 		.interfaces = &p->interfaces,
-		.steadying = &p->steadying,
+		.steadying = &p->l2_announcer,
 		.checking = &p->checks.runner,
 	};
 
@@ -394,21 +394,21 @@ const struct hf_start_step hf_loop_steps[] = {
 	{ "event loop", open_loop, close_loop },
 	{ "signals, network and turns", hf_events_start, hf_events_stop },
 	{ "probes and lists", NULL, stop_settling },
-	{ "reports", start_passive, stop_passive },
+	{ "reports", start_passive_health, stop_passive_health },
 	{ "questions and fragments", start_flows, stop_flows },
 	{ "plans", start_planner, stop_planner },
 	{ "service files", start_reload, stop_reload },
 	{ "changes", NULL, stop_changes },
-	{ "virtual next hops", start_steadying, stop_steadying },
+	{ "virtual next hops", start_l2_announcer, stop_l2_announcer },
 	{ "syncd", hf_events_start_syncd, hf_events_stop_syncd },
-	{ "lbbgp", start_announcing, stop_announcing },
+	{ "lbbgp", start_announcer, stop_announcer },
 	{ "metrics", start_metrics, stop_metrics },
 	{ "checks", start_checks, stop_checks },
 	{ "probes of services", start_service_probes, stop_service_probes },
 	{ "operators", start_control, stop_control },
 	{ "path probes", start_path_probes, stop_path_probes },
 	{ "uplink probes", start_uplink_probes, stop_uplink_probes },
-	{ "end of the grace", earn_grace, NULL },
+	{ "end of the grace", finish_start_grace, NULL },
 	{ "own backend", start_own_backend, stop_own_backend },
 	{ NULL, NULL, NULL },
 };

@@ -27,7 +27,7 @@
 #include "lib/daemon/user.h"
 #include "lib/system/groups.h"
 
-static int check_machine(struct hf_parts *p)
+static int check_kernel(struct hf_parts *p)
 {
 	(void)p;
 	hf_preflight_raise_file_limit();
@@ -44,18 +44,18 @@ static void wipe_keys(struct hf_parts *p)
 	sodium_memzero(&p->keys, sizeof(p->keys));
 }
 
-static int take_lock(struct hf_parts *p)
+static int acquire_lock(struct hf_parts *p)
 {
 	int lock = hf_preflight_lock(HF_RUN_DIRECTORY, "lbnode", p->lbnode.instance);
 
-	p->lock = lock;
+	p->lock_fd = lock;
 	return lock < 0 ? lock : 0;
 }
 
 static void release_lock(struct hf_parts *p)
 {
-	if (p->lock >= 0)
-		close(p->lock);
+	if (p->lock_fd >= 0)
+		close(p->lock_fd);
 }
 
 static int open_netlink(struct hf_parts *p)
@@ -72,20 +72,20 @@ static void close_netlink(struct hf_parts *p)
 	hf_netlink_close(p->netlink);
 }
 
-static int begin_grace(struct hf_parts *p)
+static int begin_start_grace(struct hf_parts *p)
 {
-	p->has_grace = hf_start_grace_begin(p->lbnode.instance, p->lbnode.config, p->netlink);
+	p->in_start_grace = hf_start_grace_begin(p->lbnode.instance, p->lbnode.config, p->netlink);
 	return 0;
 }
 
 void hf_steps_end_grace(struct hf_parts *p)
 {
-	if (p->has_grace)
+	if (p->in_start_grace)
 		hf_start_grace_end(p->lbnode.config, p->netlink);
-	p->has_grace = false;
+	p->in_start_grace = false;
 }
 
-static int make_backends(struct hf_parts *p)
+static int create_backends(struct hf_parts *p)
 {
 	p->backends = hf_backends_new();
 	return p->backends ? 0 : -ENOMEM;
@@ -152,15 +152,15 @@ static void close_path_probes(struct hf_parts *p)
 	hf_path_probes_delete(p->path_probes);
 }
 
-static int open_segment(struct hf_parts *p)
+static int open_l2_socket(struct hf_parts *p)
 {
-	hf_l2_announcer_open(&p->steadying, p->lbnode.config);
+	hf_l2_announcer_open(&p->l2_announcer, p->lbnode.config);
 	return 0;
 }
 
-static void close_segment(struct hf_parts *p)
+static void close_l2_socket(struct hf_parts *p)
 {
-	hf_l2_announcer_close(&p->steadying);
+	hf_l2_announcer_close(&p->l2_announcer);
 }
 
 static int open_control(struct hf_parts *p)
@@ -173,7 +173,7 @@ static void close_control(struct hf_parts *p)
 	hf_control_close(p->control);
 }
 
-static struct hf_filling_needs wire_filling(struct hf_parts *p)
+static struct hf_filling_needs warm_start_needs(struct hf_parts *p)
 {
 	return (struct hf_filling_needs){
 		.lbnode = &p->lbnode,
@@ -185,7 +185,7 @@ static struct hf_filling_needs wire_filling(struct hf_parts *p)
 
 static int load_dataplane(struct hf_parts *p)
 {
-	const struct hf_filling_needs needs = wire_filling(p);
+	const struct hf_filling_needs needs = warm_start_needs(p);
 
 	return hf_filling_load(&needs, &p->dataplane);
 }
@@ -198,7 +198,7 @@ static void close_dataplane(struct hf_parts *p)
 
 static int open_forwarding(struct hf_parts *p)
 {
-	const struct hf_filling_needs needs = wire_filling(p);
+	const struct hf_filling_needs needs = warm_start_needs(p);
 
 	return hf_filling_learn(&needs, p->dataplane, &p->forwarding);
 }
@@ -248,15 +248,15 @@ static int open_readiness(struct hf_parts *p)
 	return 0;
 }
 
-static int open_ahead(struct hf_parts *p)
+static int open_plan_worker(struct hf_parts *p)
 {
-	p->ahead = hf_ahead_new(&p->lbnode, p->forwarding->pools);
-	return p->ahead ? 0 : -ENOMEM;
+	p->plan_worker = hf_ahead_new(&p->lbnode, p->forwarding->pools);
+	return p->plan_worker ? 0 : -ENOMEM;
 }
 
-static void close_ahead(struct hf_parts *p)
+static void close_plan_worker(struct hf_parts *p)
 {
-	hf_ahead_delete(p->ahead);
+	hf_ahead_delete(p->plan_worker);
 }
 
 static int open_planner(struct hf_parts *p)
@@ -265,7 +265,7 @@ static int open_planner(struct hf_parts *p)
 		.lbnode = &p->lbnode,
 		.forwarding = p->forwarding,
 		.checking = &p->checks.runner,
-		.ahead = p->ahead,
+		.ahead = p->plan_worker,
 		.sync = &p->sync.status,
 		.applied = hf_on_plan_applied,
 		.context = p,
@@ -286,7 +286,7 @@ static int open_reload(struct hf_parts *p)
 	const struct hf_reload_needs needs = {
 		.lbnode = &p->lbnode,
 		.planner = p->planner,
-		.plan_worker = p->ahead,
+		.plan_worker = p->plan_worker,
 		.forwarding = p->forwarding,
 		.health = p->health,
 		.own_backend = &p->own_backend,
@@ -353,7 +353,7 @@ static void close_settling(struct hf_parts *p)
 	hf_home_updater_delete(p->settling);
 }
 
-static int open_passive(struct hf_parts *p)
+static int open_passive_health(struct hf_parts *p)
 {
 	const struct hf_passive_needs needs = {
 		.planner = p->planner,
@@ -370,14 +370,14 @@ static int open_passive(struct hf_parts *p)
 	return p->passive ? 0 : -ENOMEM;
 }
 
-static void close_passive(struct hf_parts *p)
+static void close_passive_health(struct hf_parts *p)
 {
 	hf_passive_delete(p->passive);
 }
 
-static int open_notice_turn(struct hf_parts *p)
+static int open_drain_sync(struct hf_parts *p)
 {
-	p->notice_turn = (struct hf_drain_sync){
+	p->drain_sync = (struct hf_drain_sync){
 		.forwarding = p->forwarding,
 		.flows = &p->flows,
 		.health = p->health,
@@ -415,61 +415,61 @@ static int attach_interfaces(struct hf_parts *p)
 {
 	const int err = hf_interfaces_attach(&p->interfaces, p->forwarding);
 
-	if (err == -ERESTART && p->has_grace)
+	if (err == -ERESTART && p->in_start_grace)
 		hf_start_grace_mark_started(p->lbnode.instance);
 	return err;
 }
 
 /* Without its capabilities, root too needs the group to reach the sockets of syncd and lbbgp. */
-static int drop_rights(struct hf_parts *p)
+static int drop_privileges(struct hf_parts *p)
 {
 	(void)p;
 	hf_user_join_group(HF_GROUP_READERS);
 	return hf_preflight_drop_rights(true);
 }
 
-static int start_keeping(struct hf_parts *p)
+static int start_state_writer(struct hf_parts *p)
 {
 	(void)p;
 	hf_state_start_writer();
 	return 0;
 }
 
-static void finish_keeping(struct hf_parts *p)
+static void flush_state_writer(struct hf_parts *p)
 {
 	(void)p;
 	hf_state_flush();
 }
 
 const struct hf_start_step hf_open_steps[] = {
-	{ "kernel and rights", check_machine, NULL },
+	{ "kernel and rights", check_kernel, NULL },
 	{ "keys", read_keys, wipe_keys },
-	{ "lock", take_lock, release_lock },
+	{ "lock", acquire_lock, release_lock },
 	{ "netlink", open_netlink, close_netlink },
-	{ "former agent's addresses", begin_grace, hf_steps_end_grace },
-	{ "backends", make_backends, delete_backends },
+	{ "former agent's addresses", begin_start_grace, hf_steps_end_grace },
+	{ "backends", create_backends, delete_backends },
 	{ "health", open_checks, close_checks },
 	{ "interfaces", open_interfaces, close_interfaces },
 	{ "path probes' sockets", open_path_probes, close_path_probes },
-	{ "segment's socket", open_segment, close_segment },
+	{ "segment's socket", open_l2_socket, close_l2_socket },
 	{ "operators' socket", open_control, close_control },
 	{ "data plane", load_dataplane, close_dataplane },
 	{ "forwarding", open_forwarding, close_forwarding },
 	{ "uplink probes' sockets", open_uplink_probes, close_uplink_probes },
 	{ "flow table", open_flows, NULL },
 	{ "readiness", open_readiness, NULL },
-	{ "changes ahead", open_ahead, close_ahead },
+	{ "changes ahead", open_plan_worker, close_plan_worker },
 	{ "planner", open_planner, close_planner },
 	{ "reloads", open_reload, close_reload },
 	{ "changes' state", open_changes, close_changes },
 	{ "first plan", apply_first_plan, NULL },
 	{ "settled slots", open_settling, close_settling },
-	{ "passive health", open_passive, close_passive },
-	{ "shared drains", open_notice_turn, NULL },
+	{ "passive health", open_passive_health, close_passive_health },
+	{ "shared drains", open_drain_sync, NULL },
 	{ "probes for VIPs", open_vip_probes, close_vip_probes },
 	/* Everything is filled, so packets may arrive. */
 	{ "attachment", attach_interfaces, NULL },
-	{ "fewer rights", drop_rights, NULL },
-	{ "files kept", start_keeping, finish_keeping },
+	{ "fewer rights", drop_privileges, NULL },
+	{ "files kept", start_state_writer, flush_state_writer },
 	{ NULL, NULL, NULL },
 };

@@ -30,21 +30,21 @@
 struct hf_parts {
 	struct hf_lbnode lbnode;
 	struct hf_key_ring keys;
-	int lock;
-	bool has_grace; /* addresses outlast the lease, for the start (start_grace.h) */
+	int lock_fd;
+	bool in_start_grace; /* addresses outlast the lease, for the start (start_grace.h) */
 
 	/* The event loop: */
 	uv_loop_t loop;
 	struct hf_signals signals;
-	uv_poll_t network;
-	uv_timer_t turn;
-	uv_prepare_t sleep;
+	uv_poll_t netlink_poll;
+	uv_timer_t tick_timer;
+	uv_prepare_t loop_prepare;
 
 	/* What packets are forwarded by: */
 	struct hf_backends *backends;
 	struct hf_dataplane *dataplane;
 	struct hf_forwarding *forwarding;
-	struct hf_ahead *ahead;
+	struct hf_ahead *plan_worker;
 	struct hf_planner *planner;
 	struct hf_reload reload;
 	struct hf_changes *changes;
@@ -52,7 +52,7 @@ struct hf_parts {
 	/* Flows, and other nodes: */
 	struct hf_flows flows;
 	struct hf_home_updater *settling;
-	struct hf_drain_sync notice_turn;
+	struct hf_drain_sync drain_sync;
 	struct hf_sync_client sync;
 	struct hf_presences presences;
 
@@ -65,22 +65,22 @@ struct hf_parts {
 	/* The network: */
 	struct hf_netlink *netlink;
 	struct hf_interfaces interfaces;
-	struct hf_reconcile upkeep;
+	struct hf_reconcile reconcile;
 	struct hf_path_probes *path_probes;
 	struct hf_uplink_probes *uplink_probes;
-	struct hf_direct_monitor direct;
+	struct hf_direct_monitor direct_monitor;
 
 	/* VIPs: */
 	struct hf_readiness readiness;
-	struct hf_announcer announcing;
+	struct hf_announcer announcer;
 	struct hf_lease_client lease;
-	struct hf_l2_announcer steadying;
+	struct hf_l2_announcer l2_announcer;
 	struct hf_feed_report feed_report;
 	struct hf_vip_probes vip_probes;
 
 	/* Operators: */
 	struct hf_control *control;
-	struct hf_traffic_history past;
+	struct hf_traffic_history traffic_history;
 	struct hf_service_probes service_probes;
 	struct hf_node_metrics metrics;
 };

@@ -27,12 +27,13 @@
 /* Drivers are asked last. If one refuses, all is loaded again, for tc. */
 int hf_lbnode_run(const char *config_path, const char *instance)
 {
-	char obstacle[HF_CARD_TEXT] = "", load_path[PATH_MAX];
+	char xdp_obstacle[HF_CARD_TEXT] = "", load_path[PATH_MAX];
 	int err;
 
 	hf_rollback_file_restore_at_start(instance, config_path, load_path);
-	err = hf_steps_run(config_path, load_path, instance, obstacle);
-	return err == -ERESTART ? hf_steps_run(config_path, load_path, instance, obstacle) : err;
+	err = hf_steps_run(config_path, load_path, instance, xdp_obstacle);
+	return err == -ERESTART ? hf_steps_run(config_path, load_path, instance, xdp_obstacle)
+				: err;
 }
 
 int hf_lbnode_detach(const char *instance)

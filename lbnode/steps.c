@@ -53,17 +53,17 @@ static void run_loop(struct hf_parts *p)
 /* lbnode's arrays have room for all ids, and only pages that are written should take memory. But
  * glibc raises its threshold by itself, and calloc() then clears large blocks. And one write fills
  * a whole huge page. */
-static void keep_arrays_sparse(void)
+static void tune_memory_for_sparse_arrays(void)
 {
 	mallopt(M_MMAP_THRESHOLD, 256 << 10);
 	prctl(PR_SET_THP_DISABLE, 1, 0, 0, 0);
 }
 
-static struct hf_parts *make_parts(const char *config_path, const char *instance)
+static struct hf_parts *alloc_parts(const char *config_path, const char *instance)
 {
 	struct hf_parts *p;
 
-	keep_arrays_sparse();
+	tune_memory_for_sparse_arrays();
 	p = calloc(1, sizeof(*p));
 	if (p)
 		p->lbnode = (struct hf_lbnode){ instance, config_path, .keys = &p->keys,
@@ -72,15 +72,15 @@ static struct hf_parts *make_parts(const char *config_path, const char *instance
 }
 
 int hf_steps_run(const char *config_path, const char *load_path, const char *instance,
-		 char obstacle[HF_CARD_TEXT])
+		 char xdp_obstacle[HF_CARD_TEXT])
 {
-	struct hf_parts *p = make_parts(config_path, instance);
+	struct hf_parts *p = alloc_parts(config_path, instance);
 	size_t opened = 0, started = 0;
 	int err;
 
 	if (!p)
 		return -ENOMEM;
-	memcpy(p->interfaces.xdp_attempt.obstacle, obstacle, HF_CARD_TEXT);
+	memcpy(p->interfaces.xdp_attempt.obstacle, xdp_obstacle, HF_CARD_TEXT);
 	err = hf_load_config(load_path, &p->lbnode.config);
 	if (!err)
 		err = hf_reload_load_files_at_start(&p->reload, &p->lbnode);
@@ -96,7 +96,7 @@ int hf_steps_run(const char *config_path, const char *load_path, const char *ins
 	stop_steps(hf_open_steps, p, opened);
 	if (!err)
 		hf_notice("stopped; the data plane keeps forwarding, `lbnode --detach` ends it");
-	memcpy(obstacle, p->interfaces.xdp_attempt.obstacle, HF_CARD_TEXT);
+	memcpy(xdp_obstacle, p->interfaces.xdp_attempt.obstacle, HF_CARD_TEXT);
 	hf_config_free(p->lbnode.config);
 	free(p);
 	return err;
