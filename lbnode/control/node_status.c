@@ -320,7 +320,7 @@ static void fill_failed_uplinks(const struct hf_uplinks *all, Holdfast__NodeFact
 	char text[HF_FORMAT_SIZE];
 
 	for (const struct hf_uplink *u = all->uplink; u < all->uplink + HF_UPLINKS_MAX; u++)
-		if (u->has_failed && !u->idle_rounds)
+		if (u->has_failed && !u->idle_intervals)
 			add_setup_problem(to, HOLDFAST__PROBLEM__UPLINK_FAILED,
 					  hf_uplink_describe(u, text),
 					  "Check the routes and filters of that router.");

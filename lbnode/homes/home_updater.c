@@ -164,7 +164,7 @@ static void on_probe_returned(void *context, const struct hf_return_probe *probe
 	struct hf_home_updater *u = context;
 	const uint16_t id = probe->backend;
 
-	hf_uplink_probes_take(u->needs.uplink_probes, probe);
+	hf_uplink_probes_on_return(u->needs.uplink_probes, probe);
 	if (!u->secret[id] || (probe->secret & ~HF_SPARE_PROBE) != u->secret[id])
 		return;
 	u->has_probe_returned[id] |= !(probe->secret & HF_SPARE_PROBE);

@@ -22,65 +22,66 @@ struct hf_uplink_probes {
 	uint32_t secret;
 	bool is_full; /* this round takes no more trials */
 	bool has_had_lbhost[HF_MAX_BACKENDS];
-	bool is_probe_back[HF_UPLINKS_MAX];
+	bool has_probe_returned[HF_UPLINKS_MAX];
 };
 
 struct hf_uplink_probes *hf_uplink_probes_new(struct hf_forwarding *forwarding)
 {
-	struct hf_uplink_probes *all = calloc(1, sizeof(*all));
+	struct hf_uplink_probes *probes = calloc(1, sizeof(*probes));
 
-	if (!all)
+	if (!probes)
 		return NULL;
-	all->forwarding = forwarding;
-	all->uplinks = &forwarding->uplinks;
-	hf_icmp_listener_open(&all->replies, true);
-	return all;
+	probes->forwarding = forwarding;
+	probes->uplinks = &forwarding->uplinks;
+	hf_icmp_listener_open(&probes->replies, true);
+	return probes;
 }
 
-void hf_uplink_probes_delete(struct hf_uplink_probes *all)
+void hf_uplink_probes_delete(struct hf_uplink_probes *probes)
 {
-	if (all)
-		hf_icmp_listener_close(&all->replies);
-	free(all);
+	if (probes)
+		hf_icmp_listener_close(&probes->replies);
+	free(probes);
 }
 
 /* Returns the trial that the answer belongs to, or NULL. */
-static const struct hf_uplink_trial *take_answer(struct hf_uplinks *uplinks, uint16_t backend,
+static const struct hf_probe_round *record_reply(struct hf_uplinks *uplinks, uint16_t backend,
 						 uint32_t path, enum hf_uplink_probe kind)
 {
-	const struct hf_uplink_trial *found = NULL;
+	const struct hf_probe_round *found = NULL;
 
-	for (uint32_t i = 0; i < uplinks->trial_count; i++) {
-		struct hf_uplink_trial *trial = &uplinks->trial[i];
+	for (uint32_t i = 0; i < uplinks->round_count; i++) {
+		struct hf_probe_round *round = &uplinks->rounds[i];
 
-		if (trial->backend != backend || path >= trial->path_count)
+		if (round->backend != backend || path >= round->path_count)
 			continue;
-		trial->answered[kind] |= 1U << path;
-		found = trial;
+		round->answered[kind] |= 1U << path;
+		found = round;
 	}
 	return found;
 }
 
-void hf_uplink_probes_take(struct hf_uplink_probes *all, const struct hf_return_probe *probe)
+void hf_uplink_probes_on_return(struct hf_uplink_probes *probes,
+				const struct hf_return_probe *probe)
 {
-	const uint32_t path = (probe->secret & ~HF_SPARE_PROBE) - all->secret;
-	const struct hf_uplink_trial *trial =
-		take_answer(all->uplinks, probe->backend, path, HF_UPLINK_BY_TUNNEL);
+	const uint32_t path = (probe->secret & ~HF_SPARE_PROBE) - probes->secret;
+	const struct hf_probe_round *round =
+		record_reply(probes->uplinks, probe->backend, path, HF_UPLINK_BY_TUNNEL);
 
-	if (trial && !(probe->secret & HF_SPARE_PROBE))
-		all->is_probe_back[trial->uplink[path]] = true;
+	if (round && !(probe->secret & HF_SPARE_PROBE))
+		probes->has_probe_returned[round->uplink[path]] = true;
 }
 
 /* These pings have the path's index in place of a size. */
-static void take_ping_reply(void *context, const struct hf_address *receiver, const void *message,
-			    size_t length)
+static void on_ping_reply(void *context, const struct hf_address *receiver, const void *message,
+			  size_t length)
 {
-	struct hf_uplink_probes *all = context;
+	struct hf_uplink_probes *probes = context;
 	struct hf_path_echo echo;
 
-	if (hf_path_echo_read(receiver->family, all->key, message, length, &echo) ==
+	if (hf_path_echo_read(receiver->family, probes->key, message, length, &echo) ==
 	    HF_PATH_ECHO_ANSWERED)
-		take_answer(all->uplinks, echo.backend, echo.size, HF_UPLINK_BY_PING);
+		record_reply(probes->uplinks, echo.backend, echo.size, HF_UPLINK_BY_PING);
 }
 
 /* The kernel may not have resolved a gateway that nothing has used yet. */
@@ -94,11 +95,11 @@ static struct hf_nexthop resolve_path(const struct hf_forwarding *f, const struc
 	return hf_network_nexthop(network, path);
 }
 
-static void probe_path(struct hf_uplink_probes *all, const struct hf_uplink_trial *trial,
+static void probe_path(struct hf_uplink_probes *probes, const struct hf_probe_round *round,
 		       const struct hf_route *path, uint32_t index)
 {
-	const uint16_t id = trial->backend;
-	const struct hf_forwarding *f = all->forwarding;
+	const uint16_t id = round->backend;
+	const struct hf_forwarding *f = probes->forwarding;
 	const struct hf_address *to = &hf_backends_record(f->backends, id)->address;
 	const struct hf_address *vip = hf_pools_vip_to_probe(f->pools, id);
 	const struct hf_backend entry = hf_forwarding_entry_by(f, id, path);
@@ -107,22 +108,22 @@ static void probe_path(struct hf_uplink_probes *all, const struct hf_uplink_tria
 						      &hop,
 						      vip ? *vip : *to,
 						      id,
-						      all->secret + index,
+						      probes->secret + index,
 						      .entropy = randombytes_random() };
 	uint8_t ping[HF_PATH_ECHO_BYTES], frame[HF_PATH_ECHO_FRAME_MAX];
 
 	if (!hop.ifindex)
 		return;
-	hf_path_echo_write(to->family, all->key, id, index, ping);
+	hf_path_echo_write(to->family, probes->key, id, index, ping);
 	hf_resender_send(&f->dataplane->resender, &hop, frame,
 			 hf_path_echo_frame(frame, &hop, &path->source, to, ping));
-	if (all->has_had_lbhost[id])
+	if (probes->has_had_lbhost[id])
 		hf_return_probe_send(&f->dataplane->resender, &probe,
-				     &all->is_probe_back[trial->uplink[index]]);
+				     &probes->has_probe_returned[round->uplink[index]]);
 }
 
 /* Whether the backend is behind an uplink that is in no trial yet. */
-static bool needs_trial(const struct hf_forwarding *f, uint16_t id)
+static bool needs_probing(const struct hf_forwarding *f, uint16_t id)
 {
 	const struct hf_backend_record *record = hf_backends_record(f->backends, id);
 	const struct hf_route *route = &f->route[id];
@@ -132,44 +133,44 @@ static bool needs_trial(const struct hf_forwarding *f, uint16_t id)
 	    !route->ifindex || route->is_local || hf_route_is_on_link(route, &record->address))
 		return false;
 	uplink = hf_forwarding_uplink(f, id);
-	return !uplink || !uplink->is_in_trial;
+	return !uplink || !uplink->is_in_round;
 }
 
-static void try_backend(struct hf_uplink_probes *all, uint16_t id)
+static void probe_backend(struct hf_uplink_probes *probes, uint16_t id)
 {
-	const struct hf_forwarding *f = all->forwarding;
+	const struct hf_forwarding *f = probes->forwarding;
 	const struct hf_address *to = &hf_backends_record(f->backends, id)->address;
-	struct hf_uplink_trial *trial = NULL;
+	struct hf_probe_round *round = NULL;
 	struct hf_route_match match;
 
-	if (all->is_full || !needs_trial(f, id))
+	if (probes->is_full || !needs_probing(f, id))
 		return;
 	if (hf_netlink_route_paths(f->netlink, to, &match) == 0)
-		trial = hf_uplinks_add_trial(all->uplinks, &match, to->family);
-	all->is_full = !trial;
+		round = hf_uplinks_add_round(probes->uplinks, &match, to->family);
+	probes->is_full = !round;
 	/* With one path and without BGP, nothing would follow from the result. */
-	if (!trial || (match.path_count < 2 && !f->plan->config->bgp.local_as))
+	if (!round || (match.path_count < 2 && !f->plan->config->bgp.local_as))
 		return;
-	trial->backend = id;
-	trial->expects_answer = all->has_had_lbhost[id];
+	round->backend = id;
+	round->expects_answer = probes->has_had_lbhost[id];
 	for (uint32_t i = 0; i < match.path_count; i++)
-		probe_path(all, trial, &match.path[i], i);
+		probe_path(probes, round, &match.path[i], i);
 }
 
 /* Begins with any backend, so that a dead one is not tried again and again. */
-static void try_backends(struct hf_uplink_probes *all, bool are_down)
+static void probe_backends(struct hf_uplink_probes *probes, bool are_down)
 {
-	const struct hf_backends *backends = all->forwarding->backends;
+	const struct hf_backends *backends = probes->forwarding->backends;
 	const uint32_t first = randombytes_uniform(backends->end);
 
 	for (uint32_t i = 0; i < backends->end; i++) {
 		const uint16_t id = (first + i) % backends->end;
 		const struct hf_backend_record *record = hf_backends_record(backends, id);
 
-		all->has_had_lbhost[id] = hf_backend_exists(record) &&
-					  (all->has_had_lbhost[id] || record->host.returns);
+		probes->has_had_lbhost[id] = hf_backend_exists(record) &&
+					     (probes->has_had_lbhost[id] || record->host.returns);
 		if (record->idle == are_down)
-			try_backend(all, id);
+			probe_backend(probes, id);
 	}
 }
 
@@ -183,12 +184,12 @@ const char *hf_uplink_describe(const struct hf_uplink *u, char text[HF_FORMAT_SI
 				       : "works again");
 }
 
-static void log_uplinks(const struct hf_uplinks *before, const struct hf_uplinks *now)
+static void log_uplinks(const struct hf_uplinks *before, const struct hf_uplinks *after)
 {
 	char text[HF_FORMAT_SIZE];
 
 	for (uint32_t i = 0; i < HF_UPLINKS_MAX; i++) {
-		const struct hf_uplink *u = &now->uplink[i];
+		const struct hf_uplink *u = &after->uplink[i];
 
 		if (!u->ifindex || u->has_failed == before->uplink[i].has_failed)
 			continue;
@@ -199,39 +200,39 @@ static void log_uplinks(const struct hf_uplinks *before, const struct hf_uplinks
 	}
 }
 
-static void on_uplink_round(uv_timer_t *timer)
+static void on_round_timer(uv_timer_t *timer)
 {
 	HF_STEP("probing uplinks");
-	struct hf_uplink_probes *all = timer->data;
-	const struct hf_uplinks before = *all->uplinks;
+	struct hf_uplink_probes *probes = timer->data;
+	const struct hf_uplinks before = *probes->uplinks;
 
-	if (hf_uplinks_end_round(all->uplinks)) {
-		log_uplinks(&before, all->uplinks);
-		hf_forwarding_reroute(all->forwarding);
+	if (hf_uplinks_evaluate(probes->uplinks)) {
+		log_uplinks(&before, probes->uplinks);
+		hf_forwarding_reroute(probes->forwarding);
 	}
-	hf_rerouting_update_detours(all->forwarding);
-	randombytes_buf(all->key, sizeof(all->key));
-	all->secret = randombytes_uniform(HF_SPARE_PROBE - HF_ROUTE_PATHS_MAX);
-	all->is_full = false;
-	for (uint32_t i = 0; i < before.trial_count; i++)
-		if (hf_uplink_trial_is_clean(&before.trial[i]))
-			try_backend(all, before.trial[i].backend);
-	try_backends(all, false);
-	try_backends(all, true);
+	hf_rerouting_update_detours(probes->forwarding);
+	randombytes_buf(probes->key, sizeof(probes->key));
+	probes->secret = randombytes_uniform(HF_SPARE_PROBE - HF_ROUTE_PATHS_MAX);
+	probes->is_full = false;
+	for (uint32_t i = 0; i < before.round_count; i++)
+		if (hf_probe_round_is_clean(&before.rounds[i]))
+			probe_backend(probes, before.rounds[i].backend);
+	probe_backends(probes, false);
+	probe_backends(probes, true);
 }
 
-int hf_uplink_probes_start(struct hf_uplink_probes *all, uv_loop_t *loop)
+int hf_uplink_probes_start(struct hf_uplink_probes *probes, uv_loop_t *loop)
 {
 	hf_detours_remove();
-	hf_icmp_listener_start(&all->replies, loop, take_ping_reply, all);
-	uv_timer_init(loop, &all->timer);
-	all->timer.data = all;
-	return uv_timer_start(&all->timer, on_uplink_round, 0, HF_UPLINK_ROUND_MS);
+	hf_icmp_listener_start(&probes->replies, loop, on_ping_reply, probes);
+	uv_timer_init(loop, &probes->timer);
+	probes->timer.data = probes;
+	return uv_timer_start(&probes->timer, on_round_timer, 0, HF_UPLINK_INTERVAL_MS);
 }
 
-void hf_uplink_probes_stop(struct hf_uplink_probes *all)
+void hf_uplink_probes_stop(struct hf_uplink_probes *probes)
 {
 	hf_detours_remove();
-	hf_icmp_listener_stop(&all->replies);
-	uv_close((uv_handle_t *)&all->timer, NULL);
+	hf_icmp_listener_stop(&probes->replies);
+	uv_close((uv_handle_t *)&probes->timer, NULL);
 }

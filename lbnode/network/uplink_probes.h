@@ -20,7 +20,8 @@ int hf_uplink_probes_start(struct hf_uplink_probes *probes, uv_loop_t *loop);
 void hf_uplink_probes_stop(struct hf_uplink_probes *probes);
 
 /* Takes any probe that an lbhost has returned. */
-void hf_uplink_probes_take(struct hf_uplink_probes *probes, const struct hf_return_probe *probe);
+void hf_uplink_probes_on_return(struct hf_uplink_probes *probes,
+				const struct hf_return_probe *probe);
 
 /* Says that the uplink has failed, or that it works. Returns `text`. */
 const char *hf_uplink_describe(const struct hf_uplink *uplink, char text[HF_FORMAT_SIZE]);

@@ -15,8 +15,8 @@
 
 #include "lib/kernel/next_hop.h"
 
-#define HF_UPLINKS_MAX	   32
-#define HF_UPLINK_ROUND_MS 500
+#define HF_UPLINKS_MAX	      32
+#define HF_UPLINK_INTERVAL_MS 500
 
 #define HF_UPLINK_FALL	 4  /* trials lost in a row */
 #define HF_UPLINK_RISE	 14 /* trials won, of the last 16 */
@@ -28,15 +28,15 @@ enum hf_uplink_probe { HF_UPLINK_BY_TUNNEL, HF_UPLINK_BY_PING, HF_UPLINK_PROBES 
 struct hf_uplink {
 	uint32_t ifindex; /* 0: this entry is free */
 	struct hf_address via;
-	uint32_t family; /* of the backends */
-	uint16_t lost;	 /* a bit for each of its last trials; the lowest is the latest */
-	uint32_t silent_trials;
-	uint32_t idle_rounds; /* since it was in a trial */
-	bool is_in_trial, has_failed;
+	uint32_t family;       /* of the backends */
+	uint16_t loss_history; /* a bit for each of its last trials; the lowest is the latest */
+	uint32_t silent_rounds;
+	uint32_t idle_intervals; /* since it was in a trial */
+	bool is_in_round, has_failed;
 	bool was_answered; /* its last trial, by any path */
 };
 
-struct hf_uplink_trial {
+struct hf_probe_round {
 	uint16_t backend;
 	bool expects_answer; /* its lbhost has answered at some time */
 	uint32_t path_count;
@@ -47,8 +47,8 @@ struct hf_uplink_trial {
 /* All zero at first. */
 struct hf_uplinks {
 	struct hf_uplink uplink[HF_UPLINKS_MAX];
-	struct hf_uplink_trial trial[HF_UPLINKS_MAX];
-	uint32_t trial_count;
+	struct hf_probe_round rounds[HF_UPLINKS_MAX];
+	uint32_t round_count;
 };
 
 /* Returns the uplink of a route to an address of this family; NULL: it is not known. */
@@ -56,14 +56,14 @@ const struct hf_uplink *hf_uplinks_find(const struct hf_uplinks *uplinks,
 					const struct hf_route *route, uint32_t family);
 
 /* Adds a trial to this round. Returns NULL if there is no room. */
-struct hf_uplink_trial *hf_uplinks_add_trial(struct hf_uplinks *uplinks,
-					     const struct hf_route_match *match, uint32_t family);
+struct hf_probe_round *hf_uplinks_add_round(struct hf_uplinks *uplinks,
+					    const struct hf_route_match *match, uint32_t family);
 
 /* Whether the backend has answered by all paths, and so is a good one for the next trial. */
-bool hf_uplink_trial_is_clean(const struct hf_uplink_trial *trial);
+bool hf_probe_round_is_clean(const struct hf_probe_round *round);
 
 /* Judges the trials, and removes them. Returns whether an uplink has failed, or no longer has. */
-bool hf_uplinks_end_round(struct hf_uplinks *uplinks);
+bool hf_uplinks_evaluate(struct hf_uplinks *uplinks);
 
 /* Returns a path whose uplink works, or NULL. `hash` chooses among several. */
 const struct hf_route *hf_uplinks_choose(const struct hf_uplinks *uplinks,
@@ -72,7 +72,7 @@ const struct hf_route *hf_uplinks_choose(const struct hf_uplinks *uplinks,
 
 static inline bool hf_uplink_is_silent(const struct hf_uplink *uplink)
 {
-	return uplink && uplink->silent_trials >= HF_UPLINK_SILENT;
+	return uplink && uplink->silent_rounds >= HF_UPLINK_SILENT;
 }
 
 #endif

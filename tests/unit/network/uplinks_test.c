@@ -16,12 +16,12 @@ static int run_trials(int count, uint32_t by_tunnel, uint32_t by_ping)
 	int changes = 0;
 
 	while (count--) {
-		struct hf_uplink_trial *trial = hf_uplinks_add_trial(&uplinks, &route, 4);
+		struct hf_probe_round *trial = hf_uplinks_add_round(&uplinks, &route, 4);
 
 		trial->expects_answer = has_lbhost;
 		trial->answered[HF_UPLINK_BY_TUNNEL] = by_tunnel;
 		trial->answered[HF_UPLINK_BY_PING] = by_ping;
-		changes += hf_uplinks_end_round(&uplinks);
+		changes += hf_uplinks_evaluate(&uplinks);
 	}
 	return changes;
 }
@@ -43,7 +43,7 @@ static bool is_silent(void)
 static int start_with_two_uplinks(void **state)
 {
 	(void)state;
-	uplinks = (struct hf_uplinks){ .trial_count = 0 };
+	uplinks = (struct hf_uplinks){ .round_count = 0 };
 	has_lbhost = true;
 	return run_trials(20, BOTH, BOTH);
 }
@@ -102,7 +102,7 @@ static void an_uplink_without_routes_is_forgotten(void **state)
 	(void)state;
 	run_trials(20, RIGHT, RIGHT);
 	for (int i = 0; i < 100; i++)
-		hf_uplinks_end_round(&uplinks);
+		hf_uplinks_evaluate(&uplinks);
 	assert_int_equal(used_paths(), BOTH);
 }
 
