@@ -364,5 +364,5 @@ add_library(lbnode_control STATIC
 target_link_libraries(lbnode_control PUBLIC lbnode_passive lbnode_reach lbnode_config
                       lbnode_control_core m)
 
-add_executable(lbnode events.c filling.c loop_steps.c main.c open_steps.c run.c steps.c)
+add_executable(lbnode events.c warm_start.c loop_steps.c main.c open_steps.c run.c steps.c)
 target_link_libraries(lbnode PRIVATE lbnode_control)

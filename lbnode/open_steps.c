@@ -9,7 +9,6 @@
 #include "lbnode/config/changes.h"
 #include "lbnode/control/control.h"
 #include "lbnode/events.h"
-#include "lbnode/filling.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/homes/home_updater.h"
 #include "lbnode/keep/state_file.h"
@@ -21,6 +20,7 @@
 #include "lbnode/plan/key_files.h"
 #include "lbnode/plan/planner.h"
 #include "lbnode/steps.h"
+#include "lbnode/warm_start.h"
 #include "lib/base/log.h"
 #include "lib/bpf/features.h"
 #include "lib/daemon/preflight.h"
@@ -173,9 +173,9 @@ static void close_control(struct hf_parts *p)
 	hf_control_close(p->control);
 }
 
-static struct hf_filling_needs warm_start_needs(struct hf_parts *p)
+static struct hf_warm_start_deps warm_start_needs(struct hf_parts *p)
 {
-	return (struct hf_filling_needs){
+	return (struct hf_warm_start_deps){
 		.lbnode = &p->lbnode,
 		.interfaces = &p->interfaces,
 		.netlink = p->netlink,
@@ -185,9 +185,9 @@ static struct hf_filling_needs warm_start_needs(struct hf_parts *p)
 
 static int load_dataplane(struct hf_parts *p)
 {
-	const struct hf_filling_needs needs = warm_start_needs(p);
+	const struct hf_warm_start_deps needs = warm_start_needs(p);
 
-	return hf_filling_load(&needs, &p->dataplane);
+	return hf_warm_start_load_dataplane(&needs, &p->dataplane);
 }
 
 /* If the program was never put in force, the former one keeps forwarding. */
@@ -198,9 +198,9 @@ static void close_dataplane(struct hf_parts *p)
 
 static int open_forwarding(struct hf_parts *p)
 {
-	const struct hf_filling_needs needs = warm_start_needs(p);
+	const struct hf_warm_start_deps needs = warm_start_needs(p);
 
-	return hf_filling_learn(&needs, p->dataplane, &p->forwarding);
+	return hf_warm_start_init_forwarding(&needs, p->dataplane, &p->forwarding);
 }
 
 static void close_forwarding(struct hf_parts *p)
@@ -326,7 +326,7 @@ static void close_changes(struct hf_parts *p)
 
 static int apply_first_plan(struct hf_parts *p)
 {
-	return hf_filling_plan(&p->lbnode, p->forwarding, p->planner);
+	return hf_warm_start_apply_plan(&p->lbnode, p->forwarding, p->planner);
 }
 
 static int open_settling(struct hf_parts *p)

@@ -4,14 +4,14 @@
  * former backend ids, tables and view of the cluster, then with the current configuration. The
  * functions are called in this order, and return 0 or a negative errno, logged.
  */
-#ifndef HF_LBNODE_FILLING_H
-#define HF_LBNODE_FILLING_H
+#ifndef HF_LBNODE_WARM_START_H
+#define HF_LBNODE_WARM_START_H
 
 struct hf_dataplane;
 struct hf_forwarding;
 struct hf_planner;
 
-struct hf_filling_needs {
+struct hf_warm_start_deps {
 	const struct hf_lbnode *lbnode;
 	const struct hf_interfaces *interfaces;
 	struct hf_netlink *netlink;
@@ -20,16 +20,18 @@ struct hf_filling_needs {
 
 /* Loads the program, and takes over the flow table and the ids of its backends. The caller closes
  * *dataplane. */
-int hf_filling_load(const struct hf_filling_needs *needs, struct hf_dataplane **dataplane);
+int hf_warm_start_load_dataplane(const struct hf_warm_start_deps *needs,
+				 struct hf_dataplane **dataplane);
 
 /* Learns links, neighbours and other nodes, and a former lbnode's tables. The caller deletes
  * *forwarding. */
-int hf_filling_learn(const struct hf_filling_needs *needs, struct hf_dataplane *dataplane,
-		     struct hf_forwarding **forwarding);
+int hf_warm_start_init_forwarding(const struct hf_warm_start_deps *needs,
+				  struct hf_dataplane *dataplane,
+				  struct hf_forwarding **forwarding);
 
 /* Puts the first plan in force, and waits for its next hops: a program without them must not
  * replace one that forwards. */
-int hf_filling_plan(const struct hf_lbnode *lbnode, struct hf_forwarding *forwarding,
-		    struct hf_planner *planner);
+int hf_warm_start_apply_plan(const struct hf_lbnode *lbnode, struct hf_forwarding *forwarding,
+			     struct hf_planner *planner);
 
 #endif

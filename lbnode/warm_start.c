@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/filling.h"
+#include "lbnode/warm_start.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -22,13 +22,14 @@
 
 static void adopt_backend(void *context, uint16_t id, const struct hf_backend *entry)
 {
-	const struct hf_filling_needs *n = context;
+	const struct hf_warm_start_deps *n = context;
 
 	hf_backends_adopt(n->backends, id, entry, hf_now(),
 			  HF_MS(n->lbnode->config->timeouts.drain_ms));
 }
 
-int hf_filling_load(const struct hf_filling_needs *n, struct hf_dataplane **dataplane)
+int hf_warm_start_load_dataplane(const struct hf_warm_start_deps *n,
+				 struct hf_dataplane **dataplane)
 {
 	const struct hf_lbnode *lbnode = n->lbnode;
 	struct hf_dataplane_settings settings = {
@@ -52,8 +53,8 @@ int hf_filling_load(const struct hf_filling_needs *n, struct hf_dataplane **data
 	return err;
 }
 
-int hf_filling_learn(const struct hf_filling_needs *n, struct hf_dataplane *dataplane,
-		     struct hf_forwarding **forwarding)
+int hf_warm_start_init_forwarding(const struct hf_warm_start_deps *n,
+				  struct hf_dataplane *dataplane, struct hf_forwarding **forwarding)
 {
 	const struct hf_lbnode *lbnode = n->lbnode;
 	struct hf_forwarding *f = hf_forwarding_new(dataplane, n->netlink, n->backends);
@@ -77,40 +78,40 @@ int hf_filling_learn(const struct hf_filling_needs *n, struct hf_dataplane *data
 static int wait_for_neighbours(const struct hf_netlink *netlink, struct hf_forwarding *forwarding)
 {
 	struct pollfd fd = { .fd = hf_netlink_fd(netlink), .events = POLLIN };
-	int64_t deadline = hf_now().ms + NEIGHBOURS_WAIT_MS, left;
-	struct hf_netlink_changes news;
+	int64_t deadline = hf_now().ms + NEIGHBOURS_WAIT_MS, left_ms;
+	struct hf_netlink_changes changes;
 	int err = 0;
 
 	while (!err && hf_nexthops_unresolved(&forwarding->nexthops) &&
-	       (left = deadline - hf_now().ms) > 0)
-		if (poll(&fd, 1, (int)left) > 0)
-			err = hf_forwarding_follow(forwarding, &news);
+	       (left_ms = deadline - hf_now().ms) > 0)
+		if (poll(&fd, 1, (int)left_ms) > 0)
+			err = hf_forwarding_follow(forwarding, &changes);
 	return err;
 }
 
-int hf_filling_plan(const struct hf_lbnode *lbnode, struct hf_forwarding *f,
-		    struct hf_planner *planner)
+int hf_warm_start_apply_plan(const struct hf_lbnode *lbnode, struct hf_forwarding *f,
+			     struct hf_planner *planner)
 {
-	const struct hf_config *former[2] = { NULL, NULL }; /* the older one first */
+	const struct hf_config *old_config[2] = { NULL, NULL }; /* the older one first */
 	struct hf_plan *plan[2] = { NULL, NULL };
 	int err;
 
 	if (!f->dataplane->took_over)
-		former[0] = hf_saved_config_load_previous(lbnode->instance,
-							  HF_MS(lbnode->config->timeouts.drain_ms));
-	former[1] = hf_saved_config_load(lbnode->instance);
+		old_config[0] = hf_saved_config_load_previous(
+			lbnode->instance, HF_MS(lbnode->config->timeouts.drain_ms));
+	old_config[1] = hf_saved_config_load(lbnode->instance);
 	/* Nothing is attached yet: this only gives the slots of the next tables their previous
 	 * backends. */
 	for (int i = 0; i < 2 && !f->dataplane->took_over; i++) {
-		if (former[i])
-			plan[i] = hf_plan_of_config(former[i], NULL, hf_now());
+		if (old_config[i])
+			plan[i] = hf_plan_of_config(old_config[i], NULL, hf_now());
 		if (plan[i])
 			hf_forwarding_apply(f, plan[i], NULL, hf_now());
 	}
-	err = hf_planner_configure_first(planner, lbnode->config, former[1]);
+	err = hf_planner_configure_first(planner, lbnode->config, old_config[1]);
 	for (int i = 0; i < 2; i++) {
 		hf_plan_delete(plan[i]);
-		hf_config_free(former[i]);
+		hf_config_free(old_config[i]);
 	}
 	return err ? err : wait_for_neighbours(f->netlink, f);
 }
