@@ -88,7 +88,7 @@ static int start_l2_announcer(struct hf_parts *p)
 {
 	const struct hf_direct_monitor_deps direct = { &p->loop, p->forwarding,
 						       &p->l2_announcer.segment };
-	const struct hf_l2_announcer_deps needs = {
+	const struct hf_l2_announcer_deps deps = {
 		.lbnode = &p->lbnode,
 		.forwarding = p->forwarding,
 		.interfaces = &p->interfaces,
@@ -100,7 +100,7 @@ static int start_l2_announcer(struct hf_parts *p)
 	};
 
 	hf_direct_monitor_init(&p->direct_monitor, &direct);
-	hf_l2_announcer_start(&p->l2_announcer, &needs);
+	hf_l2_announcer_start(&p->l2_announcer, &deps);
 	return 0;
 }
 
@@ -111,7 +111,7 @@ static void stop_l2_announcer(struct hf_parts *p)
 
 static int start_announcer(struct hf_parts *p)
 {
-	const struct hf_announcer_deps needs = {
+	const struct hf_announcer_deps deps = {
 		.lbnode = &p->lbnode,
 		.planner = p->planner,
 		.forwarding = p->forwarding,
@@ -125,7 +125,7 @@ static int start_announcer(struct hf_parts *p)
 		.sync = &p->sync,
 	};
 
-	hf_announcer_start(&p->announcer, &needs);
+	hf_announcer_start(&p->announcer, &deps);
 	return 0;
 }
 
@@ -136,7 +136,7 @@ static void stop_announcer(struct hf_parts *p)
 
 static int start_metrics(struct hf_parts *p)
 {
-	const struct hf_node_metrics_needs needs = {
+	const struct hf_node_metrics_deps deps = {
 		.lbnode = &p->lbnode,
 		.planner = p->planner,
 		.forwarding = p->forwarding,
@@ -154,7 +154,7 @@ static int start_metrics(struct hf_parts *p)
 		.readiness = &p->readiness,
 	};
 
-	hf_node_metrics_start(&p->metrics, &needs);
+	hf_node_metrics_start(&p->metrics, &deps);
 	return 0;
 }
 
@@ -176,14 +176,14 @@ static void stop_checks(struct hf_parts *p)
 
 static int start_service_probes(struct hf_parts *p)
 {
-	const struct hf_service_probes_needs needs = {
+	const struct hf_service_probes_deps deps = {
 		.planner = p->planner,
 		.forwarding = p->forwarding,
 		.flows = &p->flows,
 		.checks = &p->checks,
 	};
 
-	hf_service_probes_start(&p->service_probes, &p->loop, &needs);
+	hf_service_probes_start(&p->service_probes, &p->loop, &deps);
 	return 0;
 }
 
@@ -207,9 +207,9 @@ static struct hf_drain_answers_deps drain_answers_needs(struct hf_parts *p)
 	};
 }
 
-static struct hf_backend_answers_needs backend_answers_needs(struct hf_parts *p)
+static struct hf_backend_answers_deps backend_answers_needs(struct hf_parts *p)
 {
-	return (struct hf_backend_answers_needs){
+	return (struct hf_backend_answers_deps){
 		.planner = p->planner,
 		.forwarding = p->forwarding,
 		.backends = p->backends,
@@ -246,9 +246,9 @@ static struct hf_node_status_deps node_status_needs(struct hf_parts *p)
 	};
 }
 
-static struct hf_service_answers_needs service_answers_needs(struct hf_parts *p)
+static struct hf_service_answers_deps service_answers_needs(struct hf_parts *p)
 {
-	return (struct hf_service_answers_needs){
+	return (struct hf_service_answers_deps){
 		.planner = p->planner,
 		.forwarding = p->forwarding,
 		.dataplane = p->dataplane,
@@ -268,9 +268,9 @@ static struct hf_traffic_history_answers_deps traffic_history_needs(struct hf_pa
 	};
 }
 
-static struct hf_explain_needs explain_needs(struct hf_parts *p)
+static struct hf_explain_deps explain_needs(struct hf_parts *p)
 {
-	return (struct hf_explain_needs){
+	return (struct hf_explain_deps){
 		.lbnode = &p->lbnode,
 		.planner = p->planner,
 		.forwarding = p->forwarding,
@@ -306,7 +306,7 @@ static struct hf_import_deps import_needs(struct hf_parts *p)
 
 static int start_control(struct hf_parts *p)
 {
-	const struct hf_control_needs needs = {
+	const struct hf_control_deps deps = {
 		.lbnode = &p->lbnode,
 		.planner = p->planner,
 		.forwarding = p->forwarding,
@@ -323,7 +323,7 @@ static int start_control(struct hf_parts *p)
 		.import = import_needs(p),
 	};
 
-	hf_control_start(p->control, &needs);
+	hf_control_start(p->control, &deps);
 	return 0;
 }
 
@@ -334,14 +334,14 @@ static void stop_control(struct hf_parts *p)
 
 static int start_path_probes(struct hf_parts *p)
 {
-	const struct hf_path_probes_needs needs = {
+	const struct hf_path_probes_deps deps = {
 		.loop = &p->loop,
 		.forwarding = p->forwarding,
 		.backends = p->backends,
 		.sharing = &p->flows.sharing,
 	};
 
-	return hf_path_probes_start(p->path_probes, &needs);
+	return hf_path_probes_start(p->path_probes, &deps);
 }
 
 static void stop_path_probes(struct hf_parts *p)
@@ -368,7 +368,7 @@ static int finish_start_grace(struct hf_parts *p)
 
 static int start_own_backend(struct hf_parts *p)
 {
-	const struct hf_own_backend_needs needs = {
+	const struct hf_own_backend_deps deps = {
 		.lbnode = &p->lbnode,
 		.planner = p->planner,
 		.forwarding = p->forwarding,
@@ -381,7 +381,7 @@ static int start_own_backend(struct hf_parts *p)
 		.checking = &p->checks.runner,
 	};
 
-	hf_own_backend_init(&p->own_backend, &needs);
+	hf_own_backend_init(&p->own_backend, &deps);
 	return 0;
 }
 

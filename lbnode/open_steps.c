@@ -105,14 +105,14 @@ static struct hf_certificate find_certificate(void *context, const struct hf_con
 
 static int open_checks(struct hf_parts *p)
 {
-	const struct hf_health_setup_deps needs = {
+	const struct hf_health_setup_deps deps = {
 		.lbnode = &p->lbnode,
 		.sync = &p->sync,
 		.on_change = hf_on_health_changed,
 		.find_certificate = find_certificate,
 		.context = p,
 	};
-	const int err = hf_health_setup_init(&p->checks, &needs);
+	const int err = hf_health_setup_init(&p->checks, &deps);
 
 	p->health = p->checks.runner.health;
 	return err;
@@ -185,9 +185,9 @@ static struct hf_warm_start_deps warm_start_needs(struct hf_parts *p)
 
 static int load_dataplane(struct hf_parts *p)
 {
-	const struct hf_warm_start_deps needs = warm_start_needs(p);
+	const struct hf_warm_start_deps deps = warm_start_needs(p);
 
-	return hf_warm_start_load_dataplane(&needs, &p->dataplane);
+	return hf_warm_start_load_dataplane(&deps, &p->dataplane);
 }
 
 /* If the program was never put in force, the former one keeps forwarding. */
@@ -198,9 +198,9 @@ static void close_dataplane(struct hf_parts *p)
 
 static int open_forwarding(struct hf_parts *p)
 {
-	const struct hf_warm_start_deps needs = warm_start_needs(p);
+	const struct hf_warm_start_deps deps = warm_start_needs(p);
 
-	return hf_warm_start_init_forwarding(&needs, p->dataplane, &p->forwarding);
+	return hf_warm_start_init_forwarding(&deps, p->dataplane, &p->forwarding);
 }
 
 static void close_forwarding(struct hf_parts *p)
@@ -221,20 +221,20 @@ static void close_uplink_probes(struct hf_parts *p)
 
 static int open_flows(struct hf_parts *p)
 {
-	const struct hf_flows_deps needs = {
+	const struct hf_flows_deps deps = {
 		.dataplane = p->dataplane,
 		.forwarding = p->forwarding,
 		.backends = p->backends,
 		.sync = &p->sync,
 	};
 
-	hf_flows_init(&p->flows, &needs, p->lbnode.config);
+	hf_flows_init(&p->flows, &deps, p->lbnode.config);
 	return 0;
 }
 
 static int open_readiness(struct hf_parts *p)
 {
-	const struct hf_readiness_needs needs = {
+	const struct hf_readiness_deps deps = {
 		.lbnode = &p->lbnode,
 		.forwarding = p->forwarding,
 		.dataplane = p->dataplane,
@@ -244,7 +244,7 @@ static int open_readiness(struct hf_parts *p)
 		.health = p->health,
 	};
 
-	hf_readiness_init(&p->readiness, &needs);
+	hf_readiness_init(&p->readiness, &deps);
 	return 0;
 }
 
@@ -261,7 +261,7 @@ static void close_plan_worker(struct hf_parts *p)
 
 static int open_planner(struct hf_parts *p)
 {
-	const struct hf_planner_needs needs = {
+	const struct hf_planner_deps deps = {
 		.lbnode = &p->lbnode,
 		.forwarding = p->forwarding,
 		.checking = &p->checks.runner,
@@ -271,7 +271,7 @@ static int open_planner(struct hf_parts *p)
 		.context = p,
 	};
 
-	p->planner = hf_planner_new(&needs);
+	p->planner = hf_planner_new(&deps);
 	return p->planner ? 0 : -ENOMEM;
 }
 
@@ -283,7 +283,7 @@ static void close_planner(struct hf_parts *p)
 
 static int open_reload(struct hf_parts *p)
 {
-	const struct hf_reload_needs needs = {
+	const struct hf_reload_deps deps = {
 		.lbnode = &p->lbnode,
 		.planner = p->planner,
 		.plan_worker = p->plan_worker,
@@ -295,7 +295,7 @@ static int open_reload(struct hf_parts *p)
 		.context = p,
 	};
 
-	hf_reload_init(&p->reload, &needs);
+	hf_reload_init(&p->reload, &deps);
 	return 0;
 }
 
@@ -306,7 +306,7 @@ static void close_reload(struct hf_parts *p)
 
 static int open_changes(struct hf_parts *p)
 {
-	const struct hf_changes_needs needs = {
+	const struct hf_changes_deps deps = {
 		.lbnode = &p->lbnode,
 		.reload = &p->reload,
 		.health = p->health,
@@ -315,7 +315,7 @@ static int open_changes(struct hf_parts *p)
 		.sync = &p->sync.status,
 	};
 
-	p->changes = hf_changes_new(&needs);
+	p->changes = hf_changes_new(&deps);
 	return p->changes ? 0 : -ENOMEM;
 }
 
@@ -331,7 +331,7 @@ static int apply_first_plan(struct hf_parts *p)
 
 static int open_settling(struct hf_parts *p)
 {
-	const struct hf_home_updater_deps needs = {
+	const struct hf_home_updater_deps deps = {
 		.lbnode = &p->lbnode,
 		.planner = p->planner,
 		.forwarding = p->forwarding,
@@ -344,7 +344,7 @@ static int open_settling(struct hf_parts *p)
 		.uplink_probes = p->uplink_probes,
 	};
 
-	p->settling = hf_home_updater_new(&needs);
+	p->settling = hf_home_updater_new(&deps);
 	return p->settling ? 0 : -ENOMEM;
 }
 
@@ -355,7 +355,7 @@ static void close_settling(struct hf_parts *p)
 
 static int open_passive_health(struct hf_parts *p)
 {
-	const struct hf_passive_needs needs = {
+	const struct hf_passive_deps deps = {
 		.planner = p->planner,
 		.forwarding = p->forwarding,
 		.health = p->health,
@@ -366,7 +366,7 @@ static int open_passive_health(struct hf_parts *p)
 		.path_probes = p->path_probes,
 	};
 
-	p->passive = hf_passive_new(&needs);
+	p->passive = hf_passive_new(&deps);
 	return p->passive ? 0 : -ENOMEM;
 }
 
@@ -391,7 +391,7 @@ static int open_drain_sync(struct hf_parts *p)
 
 static int open_vip_probes(struct hf_parts *p)
 {
-	const struct hf_vip_probes_needs needs = {
+	const struct hf_vip_probes_deps deps = {
 		.lbnode = &p->lbnode,
 		.planner = p->planner,
 		.forwarding = p->forwarding,
@@ -402,7 +402,7 @@ static int open_vip_probes(struct hf_parts *p)
 		.sync = &p->sync,
 	};
 
-	hf_vip_probes_open(&p->vip_probes, &needs);
+	hf_vip_probes_open(&p->vip_probes, &deps);
 	return 0;
 }
 

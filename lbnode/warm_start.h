@@ -20,12 +20,12 @@ struct hf_warm_start_deps {
 
 /* Loads the program, and takes over the flow table and the ids of its backends. The caller closes
  * *dataplane. */
-int hf_warm_start_load_dataplane(const struct hf_warm_start_deps *needs,
+int hf_warm_start_load_dataplane(const struct hf_warm_start_deps *deps,
 				 struct hf_dataplane **dataplane);
 
 /* Learns links, neighbours and other nodes, and a former lbnode's tables. The caller deletes
  * *forwarding. */
-int hf_warm_start_init_forwarding(const struct hf_warm_start_deps *needs,
+int hf_warm_start_init_forwarding(const struct hf_warm_start_deps *deps,
 				  struct hf_dataplane *dataplane,
 				  struct hf_forwarding **forwarding);
 

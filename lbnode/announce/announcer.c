@@ -99,22 +99,22 @@ static void on_lbbgp_reply(void *context, struct hf_lease_reply reply)
 
 void hf_announcer_configure(struct hf_announcer *a)
 {
-	const struct hf_config_bgp *bgp = &a->needs.lbnode->config->bgp;
+	const struct hf_config_bgp *bgp = &a->deps.lbnode->config->bgp;
 
-	hf_lease_client_set_lease_time(a->needs.lease, HF_MS(bgp->lease_time_ms), bgp->local_as);
+	hf_lease_client_set_lease_time(a->deps.lease, HF_MS(bgp->lease_time_ms), bgp->local_as);
 	if (!bgp->lease_time_ms)
-		on_lbbgp_reply(&a->needs, (struct hf_lease_reply){ .can_announce = false });
+		on_lbbgp_reply(&a->deps, (struct hf_lease_reply){ .can_announce = false });
 }
 
-void hf_announcer_start(struct hf_announcer *a, const struct hf_announcer_deps *needs)
+void hf_announcer_start(struct hf_announcer *a, const struct hf_announcer_deps *deps)
 {
-	a->needs = *needs;
-	hf_lease_client_start(needs->lease, needs->lbnode->loop, needs->lbnode->instance,
-			      fill_lease, on_lbbgp_reply, &a->needs);
+	a->deps = *deps;
+	hf_lease_client_start(deps->lease, deps->lbnode->loop, deps->lbnode->instance, fill_lease,
+			      on_lbbgp_reply, &a->deps);
 	hf_announcer_configure(a);
 }
 
 void hf_announcer_stop(struct hf_announcer *a)
 {
-	hf_lease_client_stop(a->needs.lease);
+	hf_lease_client_stop(a->deps.lease);
 }

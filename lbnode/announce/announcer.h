@@ -27,10 +27,10 @@ struct hf_announcer_deps {
 };
 
 struct hf_announcer {
-	struct hf_announcer_deps needs;
+	struct hf_announcer_deps deps;
 };
 
-void hf_announcer_start(struct hf_announcer *announcer, const struct hf_announcer_deps *needs);
+void hf_announcer_start(struct hf_announcer *announcer, const struct hf_announcer_deps *deps);
 void hf_announcer_stop(struct hf_announcer *announcer);
 
 /* To be called when the configuration has changed. */

@@ -23,7 +23,7 @@
 
 static const struct hf_config *get_config(const struct hf_l2_announcer *l2)
 {
-	return l2->needs.lbnode->config;
+	return l2->deps.lbnode->config;
 }
 
 /* Whether this lbnode answers requests for the hop, which then is not an address of the host. */
@@ -37,7 +37,7 @@ static const uint8_t *get_reply_mac(void *context, uint32_t ifindex,
 {
 	struct hf_l2_announcer *l2 = context;
 	const struct hf_l2_addr *addr = hf_l2_election_find(&l2->election, address);
-	const struct hf_link *link = hf_network_link(&l2->needs.forwarding->network, ifindex);
+	const struct hf_link *link = hf_network_link(&l2->deps.forwarding->network, ifindex);
 
 	return link && addr && addr->is_held && addr->ifindex == ifindex &&
 			       is_answered_by_lbnode(l2, addr)
@@ -52,7 +52,7 @@ static int hold_address(void *context, const struct hf_l2_addr *addr, struct hf_
 	if (is_answered_by_lbnode(l2, addr))
 		return hf_l2_socket_subscribe(&l2->segment, addr->ifindex, &addr->address,
 					      lifetime.ms);
-	return hf_netlink_hold_address(l2->needs.forwarding->netlink, addr->ifindex, &addr->address,
+	return hf_netlink_hold_address(l2->deps.forwarding->netlink, addr->ifindex, &addr->address,
 				       (uint32_t)((lifetime.ms + 999) / 1000));
 }
 
@@ -65,7 +65,7 @@ static void release_address(void *context, const struct hf_l2_addr *addr)
 static void send_frame(void *context, enum hf_neighbour_kind kind, const struct hf_l2_addr *addr)
 {
 	const struct hf_l2_announcer *l2 = context;
-	const struct hf_link *link = hf_network_link(&l2->needs.forwarding->network, addr->ifindex);
+	const struct hf_link *link = hf_network_link(&l2->deps.forwarding->network, addr->ifindex);
 	const bool is_unicast = hf_l2_addr_is_query_unicast(addr);
 	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
 	size_t length;
@@ -129,7 +129,7 @@ bool hf_l2_announcer_is_vip_abandoned(struct hf_l2_announcer *l2, const struct h
 static void classify_claimant(const struct hf_l2_announcer *l2, struct hf_l2_addr *addr,
 			      const uint8_t mac[6])
 {
-	const enum hf_claimant kind = hf_peers_identify(l2->needs.forwarding, addr->ifindex, mac);
+	const enum hf_claimant kind = hf_peers_identify(l2->deps.forwarding, addr->ifindex, mac);
 
 	if (addr->claimant_kind != HF_CLAIMANT_IS_NODE ||
 	    memcmp(addr->claimant_mac, mac, sizeof(addr->claimant_mac)) != 0)
@@ -140,14 +140,14 @@ static void classify_claimant(const struct hf_l2_announcer *l2, struct hf_l2_add
 static enum hf_presence find_presence_by_mac(const struct hf_l2_announcer *l2, uint32_t ifindex,
 					     const uint8_t mac[6])
 {
-	const struct hf_network *network = &l2->needs.forwarding->network;
+	const struct hf_network *network = &l2->deps.forwarding->network;
 	enum hf_presence presence = HF_PRESENCE_UNKNOWN;
 
 	for (uint32_t i = 0; i < network->neighbour_count && presence == HF_PRESENCE_UNKNOWN; i++) {
 		const struct hf_neighbour *n = &network->neighbours[i];
 
 		if (n->ifindex == ifindex && memcmp(n->mac, mac, sizeof(n->mac)) == 0)
-			presence = hf_presences_at(l2->needs.presences, &n->address);
+			presence = hf_presences_at(l2->deps.presences, &n->address);
 	}
 	return presence;
 }
@@ -182,8 +182,8 @@ static void on_neighbour_frame(void *context, enum hf_neighbour_kind kind, bool 
 		hf_l2_election_on_frame(&l2->election, kind, ifindex, address, mac, hf_now());
 	if (kind != HF_NEIGHBOUR_CLAIM)
 		return;
-	hf_direct_monitor_on_frame(l2->needs.direct, address, mac);
-	if (!addr && hf_presences_at(l2->needs.presences, address) == HF_PRESENCE_UNKNOWN)
+	hf_direct_monitor_on_frame(l2->deps.direct, address, mac);
+	if (!addr && hf_presences_at(l2->deps.presences, address) == HF_PRESENCE_UNKNOWN)
 		hf_rx_check_on_host_seen(&l2->election.rx_check, ifindex, address, mac, hf_now());
 }
 
@@ -192,7 +192,7 @@ static void on_neighbour_frame(void *context, enum hf_neighbour_kind kind, bool 
 static uint32_t usable_ifindex(const struct hf_l2_announcer *l2, const struct hf_l2_addr *addr,
 			       const char *name)
 {
-	const struct hf_forwarding *forwarding = l2->needs.forwarding;
+	const struct hf_forwarding *forwarding = l2->deps.forwarding;
 	const struct hf_link *link = hf_network_link(&forwarding->network, if_nametoindex(name));
 
 	return link && link->up && (!addr->is_vip || hf_forwarding_accepts(forwarding, link->mac))
@@ -224,7 +224,7 @@ static uint32_t find_vip_interface(const struct hf_l2_announcer *l2, const struc
 		return 0;
 	if (err == -ENOENT && !range->interface_count && get_config(l2)->is_for_kubernetes &&
 	    hf_config_has_only_arp(get_config(l2)))
-		return usable_ifindex(l2, addr, l2->needs.interfaces->names[0]);
+		return usable_ifindex(l2, addr, l2->deps.interfaces->names[0]);
 	if (!range->interface_count || err == -EADDRINUSE)
 		return err ? 0 : usable_ifindex(l2, addr, interface);
 	for (uint32_t i = 0; i < range->interface_count && !err; i++)
@@ -233,7 +233,7 @@ static uint32_t find_vip_interface(const struct hf_l2_announcer *l2, const struc
 	for (uint32_t i = 0; i < range->interface_count && !found; i++)
 		found = usable_ifindex(l2, addr, range->interfaces[i]);
 	if (!found && !get_config(l2)->is_for_kubernetes && lacks_all_interfaces(range))
-		return usable_ifindex(l2, addr, l2->needs.interfaces->names[0]);
+		return usable_ifindex(l2, addr, l2->deps.interfaces->names[0]);
 	return found;
 }
 
@@ -307,7 +307,7 @@ static void assign_interfaces(struct hf_l2_announcer *l2, bool was_removed)
 		hf_l2_election_set_interface(&l2->election, addr, find_interface(l2, ifaddrs, addr),
 					     hf_now());
 		addr->host_address = find_own_address(ifaddrs, addr);
-		link = hf_network_link(&l2->needs.forwarding->network, addr->ifindex);
+		link = hf_network_link(&l2->deps.forwarding->network, addr->ifindex);
 		if (link)
 			hf_l2_election_set_mac(addr, link->mac, hf_now());
 		while (entry && if_nametoindex(entry->ifa_name) != addr->ifindex)
@@ -355,7 +355,7 @@ static void announce_own_addresses(struct hf_l2_announcer *l2)
 
 static void silence_other_cards(struct hf_l2_announcer *l2)
 {
-	const struct hf_interfaces *interfaces = l2->needs.interfaces;
+	const struct hf_interfaces *interfaces = l2->deps.interfaces;
 	const uint32_t old_count = l2->other_cards;
 
 	/* The kernel does not report changes of the cards' settings. */
@@ -363,7 +363,7 @@ static void silence_other_cards(struct hf_l2_announcer *l2)
 	    !get_config(l2)->node.sets_up)
 		return;
 	l2->knows_cards = true;
-	l2->other_cards = hf_other_cards_silence(l2->needs.lbnode->instance,
+	l2->other_cards = hf_other_cards_silence(l2->deps.lbnode->instance,
 						 (const char *const *)interfaces->names,
 						 interfaces->nic_count);
 	if (l2->other_cards > old_count)
@@ -393,15 +393,15 @@ bool hf_l2_announcer_should_yield(const struct hf_l2_announcer *l2)
 	const bool has_next_hops = get_config(l2)->bgp.steady.next_hops;
 
 	return ((has_next_hops || get_config(l2)->by_arp) &&
-		(l2->needs.readiness->draining || l2->is_cut_off)) ||
-	       (has_next_hops && l2->needs.lease->has_reply && l2->needs.lease->withdrawn);
+		(l2->deps.readiness->draining || l2->is_cut_off)) ||
+	       (has_next_hops && l2->deps.lease->has_reply && l2->deps.lease->withdrawn);
 }
 
 /* A node that can't announce, but could serve, keeps the next hops that it holds, since other nodes
  * announce the same ones. So a restart of lbnode, syncd, lbbgp or BIRD moves nothing. */
 void hf_l2_announcer_reassign(struct hf_l2_announcer *l2)
 {
-	const struct hf_speakers *speakers = &l2->needs.lease->speakers, unknown = { 0 };
+	const struct hf_speakers *speakers = &l2->deps.lease->speakers, unknown = { 0 };
 	const bool should_yield = hf_l2_announcer_should_yield(l2);
 
 	if (!l2->election.count)
@@ -410,7 +410,7 @@ void hf_l2_announcer_reassign(struct hf_l2_announcer *l2)
 		speakers = &unknown;
 	hf_l2_election_assign_roles(
 		&l2->election, speakers,
-		!should_yield && !hf_readiness_not_ready_reason(l2->needs.readiness), hf_now());
+		!should_yield && !hf_readiness_not_ready_reason(l2->deps.readiness), hf_now());
 	run_election(l2);
 }
 
@@ -425,7 +425,7 @@ void hf_l2_announcer_configure(struct hf_l2_announcer *l2)
 				 HF_MS(config->bgp.lease_time_ms), hf_now());
 	if (l2->election.count) {
 		hf_rx_probes_find_routers(l2);
-		hf_l2_socket_listen(&l2->segment, l2->needs.lbnode->loop);
+		hf_l2_socket_listen(&l2->segment, l2->deps.lbnode->loop);
 	}
 	assign_interfaces(l2, false);
 	silence_other_cards(l2);
@@ -485,16 +485,16 @@ void hf_l2_announcer_close(struct hf_l2_announcer *l2)
 	hf_l2_socket_close(&l2->segment);
 }
 
-void hf_l2_announcer_start(struct hf_l2_announcer *l2, const struct hf_l2_announcer_deps *needs)
+void hf_l2_announcer_start(struct hf_l2_announcer *l2, const struct hf_l2_announcer_deps *deps)
 {
-	l2->needs = *needs;
+	l2->deps = *deps;
 	l2->segment.on_neighbour = on_neighbour_frame;
 	l2->segment.resolve = get_reply_mac;
 	l2->segment.on_batch_end = run_election;
 	l2->segment.context = l2;
 	hf_l2_election_init(&l2->election, &election_ops, l2);
 	hf_rx_probes_init(l2);
-	uv_timer_init(l2->needs.lbnode->loop, &l2->timer);
+	uv_timer_init(l2->deps.lbnode->loop, &l2->timer);
 	l2->timer.data = l2;
 	hf_l2_announcer_configure(l2);
 }

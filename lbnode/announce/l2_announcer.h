@@ -23,7 +23,7 @@ struct hf_l2_announcer_deps {
 };
 
 struct hf_l2_announcer {
-	struct hf_l2_announcer_deps needs;
+	struct hf_l2_announcer_deps deps;
 	uv_timer_t timer;
 	struct hf_l2_socket segment;
 	struct hf_address vips[HF_CONFIG_ARP_VIPS_MAX];
@@ -52,7 +52,7 @@ void hf_l2_announcer_open(struct hf_l2_announcer *announcer, const struct hf_con
 void hf_l2_announcer_close(struct hf_l2_announcer *announcer);
 
 void hf_l2_announcer_start(struct hf_l2_announcer *announcer,
-			   const struct hf_l2_announcer_deps *needs);
+			   const struct hf_l2_announcer_deps *deps);
 /* Addresses that are held stay for bgp.lease_time, and the next lbnode takes them over. */
 void hf_l2_announcer_stop(struct hf_l2_announcer *announcer);
 

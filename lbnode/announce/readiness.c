@@ -22,23 +22,23 @@
 #define CATCH_UP_TIMEOUT_MS	30000
 #define POOL_SOURCES_TIMEOUT_MS 120000
 
-void hf_readiness_init(struct hf_readiness *r, const struct hf_readiness_needs *needs)
+void hf_readiness_init(struct hf_readiness *r, const struct hf_readiness_deps *deps)
 {
-	*r = (struct hf_readiness){ .needs = *needs, .started = hf_now() };
-	hf_pools_set_aside(needs->forwarding->pools,
-			   access(HF_ASIDE_FILE(needs->lbnode->instance), F_OK) == 0);
+	*r = (struct hf_readiness){ .deps = *deps, .started = hf_now() };
+	hf_pools_set_aside(deps->forwarding->pools,
+			   access(HF_ASIDE_FILE(deps->lbnode->instance), F_OK) == 0);
 }
 
 bool hf_readiness_is_shadow_mode(const struct hf_readiness *r)
 {
-	return r->needs.forwarding->pools->stands_aside;
+	return r->deps.forwarding->pools->stands_aside;
 }
 
 void hf_readiness_poll_shadow_mode(struct hf_readiness *r)
 {
-	struct hf_forwarding *f = r->needs.forwarding;
+	struct hf_forwarding *f = r->deps.forwarding;
 
-	if (!f->pools->stands_aside || access(HF_ASIDE_FILE(r->needs.lbnode->instance), F_OK) == 0)
+	if (!f->pools->stands_aside || access(HF_ASIDE_FILE(r->deps.lbnode->instance), F_OK) == 0)
 		return;
 	hf_pools_set_aside(f->pools, false);
 	if (hf_forwarding_apply(f, f->plan, NULL, hf_now()) < 0) {
@@ -46,11 +46,11 @@ void hf_readiness_poll_shadow_mode(struct hf_readiness *r)
 		return;
 	}
 	hf_notice("no longer standing aside: this node forwards packets for VIPs");
-	hf_lease_client_renew_soon(r->needs.lease);
+	hf_lease_client_renew_soon(r->deps.lease);
 }
 
 /* A node that serves already stays ready if it gets one more file, which is not there yet. */
-static bool has_read_service_files(const struct hf_readiness_needs *deps)
+static bool has_read_service_files(const struct hf_readiness_deps *deps)
 {
 	for (uint32_t i = 0; i < deps->lbnode->config->service_file_count; i++)
 		if (!deps->lbnode->config->learned.texts[i])
@@ -61,7 +61,7 @@ static bool has_read_service_files(const struct hf_readiness_needs *deps)
 /* A node that has been serving goes on meanwhile. */
 static bool is_catching_up(const struct hf_readiness *r)
 {
-	return r->is_config_outdated && !r->needs.dataplane->took_over &&
+	return r->is_config_outdated && !r->deps.dataplane->took_over &&
 	       hf_now().ms - r->started.ms < CATCH_UP_TIMEOUT_MS;
 }
 
@@ -84,9 +84,9 @@ static const char *find_awaited_source(struct hf_readiness *r)
 {
 	const struct hf_config_pool *pool = NULL;
 
-	if (!r->has_pool_sources && !r->needs.dataplane->took_over &&
-	    r->needs.lease->speakers.count && hf_now().ms - r->started.ms < POOL_SOURCES_TIMEOUT_MS)
-		pool = find_unconfirmed_pool(r->needs.forwarding);
+	if (!r->has_pool_sources && !r->deps.dataplane->took_over &&
+	    r->deps.lease->speakers.count && hf_now().ms - r->started.ms < POOL_SOURCES_TIMEOUT_MS)
+		pool = find_unconfirmed_pool(r->deps.forwarding);
 	r->has_pool_sources = !pool;
 	if (!pool)
 		return NULL;
@@ -97,9 +97,9 @@ static const char *find_awaited_source(struct hf_readiness *r)
 
 const char *hf_readiness_not_ready_reason(struct hf_readiness *r)
 {
-	const char *interface_problem = hf_interfaces_problem(r->needs.interfaces);
+	const char *interface_problem = hf_interfaces_problem(r->deps.interfaces);
 
-	r->has_service_files |= has_read_service_files(&r->needs);
+	r->has_service_files |= has_read_service_files(&r->deps);
 	if (interface_problem)
 		return interface_problem;
 	if (hf_readiness_is_shadow_mode(r))
@@ -108,18 +108,18 @@ const char *hf_readiness_not_ready_reason(struct hf_readiness *r)
 		return "it catches up with a configuration that was applied while it was away";
 	if (!r->has_service_files)
 		return "a service file has not been read yet";
-	r->is_synced |= r->needs.dataplane->took_over ||
-			hf_now().ms - r->started.ms >= r->needs.lbnode->config->bgp.sync_timeout_ms;
+	r->is_synced |= r->deps.dataplane->took_over ||
+			hf_now().ms - r->started.ms >= r->deps.lbnode->config->bgp.sync_timeout_ms;
 	if (r->is_synced)
 		return find_awaited_source(r);
-	return r->needs.sync->status.ready ? "backends have not listed their connections yet"
-					   : "syncd has not fetched the other nodes' records yet";
+	return r->deps.sync->status.ready ? "backends have not listed their connections yet"
+					  : "syncd has not fetched the other nodes' records yet";
 }
 
 void hf_readiness_set_synced(struct hf_readiness *r)
 {
 	r->is_synced = true;
-	hf_lease_client_renew_soon(r->needs.lease);
+	hf_lease_client_renew_soon(r->deps.lease);
 }
 
 void hf_readiness_set_config_outdated(struct hf_readiness *r, bool is_config_outdated)
@@ -149,7 +149,7 @@ static void log_drain(bool draining, const char *author, const char *reason)
 static bool update_drain(struct hf_readiness *r, const char *author, const char *reason)
 {
 	const struct hf_override *hold =
-		hf_health_find_node_hold(r->needs.health, r->needs.lbnode->config->node.name);
+		hf_health_find_node_hold(r->deps.health, r->deps.lbnode->config->node.name);
 	const bool draining = hold || r->has_unnamed_drain;
 
 	r->drain = hold ? drain_from_hold(hold) : r->unnamed_drain;
@@ -158,8 +158,8 @@ static bool update_drain(struct hf_readiness *r, const char *author, const char 
 		return false;
 	r->draining = draining;
 	r->idle_since = hf_now();
-	hf_sync_client_set_draining(r->needs.sync, draining);
-	hf_lease_client_renew_soon(r->needs.lease);
+	hf_sync_client_set_draining(r->deps.sync, draining);
+	hf_lease_client_renew_soon(r->deps.lease);
 	log_drain(draining, draining ? r->drain.author : author,
 		  draining ? r->drain.reason : reason);
 	return true;
@@ -192,7 +192,7 @@ bool hf_readiness_has_forwarded(struct hf_readiness *r)
 {
 	const uint64_t old_count = r->forwarded_packets;
 
-	r->forwarded_packets = hf_dataplane_read_counter(r->needs.dataplane, HF_COUNT_FORWARDED);
+	r->forwarded_packets = hf_dataplane_read_counter(r->deps.dataplane, HF_COUNT_FORWARDED);
 	if (r->forwarded_packets != old_count)
 		r->idle_since = hf_now();
 	return r->forwarded_packets != old_count;
@@ -202,7 +202,7 @@ bool hf_readiness_has_had_clients(struct hf_readiness *r)
 {
 	if (!r->has_had_clients)
 		r->has_had_clients =
-			hf_dataplane_read_counter(r->needs.dataplane, HF_COUNT_FORWARDED);
+			hf_dataplane_read_counter(r->deps.dataplane, HF_COUNT_FORWARDED);
 	return r->has_had_clients;
 }
 

@@ -8,7 +8,7 @@
 #include "lbnode/health/core/override.h"
 #include "lib/base/time.h"
 
-struct hf_readiness_needs {
+struct hf_readiness_deps {
 	const struct hf_lbnode *lbnode;
 	struct hf_forwarding *forwarding;
 	const struct hf_dataplane *dataplane;
@@ -29,7 +29,7 @@ struct hf_node_drain {
 };
 
 struct hf_readiness {
-	struct hf_readiness_needs needs;
+	struct hf_readiness_deps deps;
 	struct hf_ms started; /* lbnode */
 	/* This node knows the other nodes' records, or has waited for long enough. */
 	bool is_synced;
@@ -46,7 +46,7 @@ struct hf_readiness {
 	struct hf_ms idle_since;
 };
 
-void hf_readiness_init(struct hf_readiness *readiness, const struct hf_readiness_needs *needs);
+void hf_readiness_init(struct hf_readiness *readiness, const struct hf_readiness_deps *deps);
 
 /* Whether it stands aside (lib/system/aside.h). The second function ends that when it is time, and
  * is to be called 20 times a second. */

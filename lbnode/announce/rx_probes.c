@@ -31,8 +31,7 @@ static void send_neighbour_request(void *context, uint32_t ifindex,
 				   const struct hf_address *neighbour)
 {
 	struct hf_l2_announcer *announcer = context;
-	const struct hf_link *link =
-		hf_network_link(&announcer->needs.forwarding->network, ifindex);
+	const struct hf_link *link = hf_network_link(&announcer->deps.forwarding->network, ifindex);
 	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
 	struct hf_address source;
 	size_t length;
@@ -43,15 +42,14 @@ static void send_neighbour_request(void *context, uint32_t ifindex,
 		length = hf_neighbour_write_request(frame, neighbour, &source, link->mac, NULL);
 	else
 		length = hf_neighbour_write(frame, HF_NEIGHBOUR_QUESTION, neighbour, link->mac);
-	hf_l2_socket_listen(&announcer->segment, announcer->needs.lbnode->loop);
+	hf_l2_socket_listen(&announcer->segment, announcer->deps.lbnode->loop);
 	hf_l2_socket_send(&announcer->segment, ifindex, frame, length);
 }
 
 static void ping_all_hosts(void *context, uint32_t ifindex)
 {
 	struct hf_l2_announcer *announcer = context;
-	const struct hf_link *link =
-		hf_network_link(&announcer->needs.forwarding->network, ifindex);
+	const struct hf_link *link = hf_network_link(&announcer->deps.forwarding->network, ifindex);
 	const struct hf_address link_local = { { htonl(0xfe800000) }, 6 };
 	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
 	struct hf_address source;
@@ -73,7 +71,7 @@ static bool may_carry_client_traffic(const struct hf_l2_election *election, uint
 static void on_frame_received(void *context, uint32_t ifindex)
 {
 	struct hf_l2_announcer *announcer = context;
-	struct hf_check_runner *checking = announcer->needs.checking;
+	struct hf_check_runner *checking = announcer->deps.checking;
 
 	if (!hf_rx_check_on_frame(&announcer->election.rx_check, ifindex, hf_now()) ||
 	    !hf_health_needs_neighbour_probes(checking->health) ||
@@ -102,8 +100,8 @@ static bool is_first_router_on_segment(const struct hf_route *routers, uint32_t 
 
 void hf_rx_probes_find_routers(struct hf_l2_announcer *announcer)
 {
-	const struct hf_forwarding *f = announcer->needs.forwarding;
-	const struct hf_interfaces *interfaces = announcer->needs.interfaces;
+	const struct hf_forwarding *f = announcer->deps.forwarding;
+	const struct hf_interfaces *interfaces = announcer->deps.interfaces;
 	struct hf_route routers[2 * HF_ROUTERS_MAX];
 	uint32_t count = 0;
 
@@ -122,7 +120,7 @@ void hf_rx_probes_find_routers(struct hf_l2_announcer *announcer)
 void hf_rx_probes_tick(struct hf_l2_announcer *announcer, bool is_node_missing)
 {
 	const bool health_needs_probes =
-		hf_health_needs_neighbour_probes(announcer->needs.checking->health);
+		hf_health_needs_neighbour_probes(announcer->deps.checking->health);
 	struct hf_rx_check *rx_check = &announcer->election.rx_check;
 
 	rx_check->is_node_missing = is_node_missing;

@@ -40,7 +40,7 @@ struct request {
 };
 
 struct hf_changes {
-	struct hf_changes_needs needs;
+	struct hf_changes_deps deps;
 	struct hf_rollout rollout;
 	struct hf_compat compat;
 	struct hf_journal saved_journal;
@@ -67,14 +67,14 @@ static void post_notice(void *changes, struct hf_notice notice)
 {
 	const struct hf_changes *c = changes;
 
-	hf_health_publish(c->needs.health, notice, hf_now());
+	hf_health_publish(c->deps.health, notice, hf_now());
 }
 
 /* The board goes first: a journal must not be ahead of the revisions that it names. */
 static void save_journal(void *changes, const struct hf_journal *journal)
 {
 	struct hf_changes *c = changes;
-	const struct hf_changes_needs *n = &c->needs;
+	const struct hf_changes_deps *n = &c->deps;
 
 	hf_notices_save(n->lbnode->instance, hf_health_board(n->health));
 	hf_journal_file_save(n->lbnode->instance, &c->rollout, &c->saved_journal);
@@ -83,7 +83,7 @@ static void save_journal(void *changes, const struct hf_journal *journal)
 
 static void drop_rollback_file(void *changes)
 {
-	const struct hf_changes_needs *n = &((struct hf_changes *)changes)->needs;
+	const struct hf_changes_deps *n = &((struct hf_changes *)changes)->deps;
 
 	hf_rollback_file_drop(n->lbnode->instance, n->lbnode->config_path);
 }
@@ -112,7 +112,7 @@ static void finish_request(struct hf_changes *c, const char *error, const char *
 	c->restored.has_saved_edits |=
 		c->has_unreported_edits && done.kind == ROLLBACK && !remark[0];
 	c->has_unreported_edits = c->restored.has_saved_edits && !done.requester.reply;
-	hf_messages_warn_of_file(c->needs.lbnode->config_path, &c->restored, warning);
+	hf_messages_warn_of_file(c->deps.lbnode->config_path, &c->restored, warning);
 	c->restored = (struct hf_restored){ .has_saved_edits = false };
 	c->is_busy = c->has_rollback_file = false;
 	memmove(c->queue, c->queue + 1, --c->count * sizeof(c->queue[0]));
@@ -124,23 +124,23 @@ static void finish_request(struct hf_changes *c, const char *error, const char *
 static void set_unrecorded(struct hf_changes *c, enum hf_unrecorded action)
 {
 	if (action != c->unrecorded)
-		hf_journal_file_save_unrecorded(c->needs.lbnode->instance, action);
+		hf_journal_file_save_unrecorded(c->deps.lbnode->instance, action);
 	c->unrecorded = action;
 }
 
 static void save_config_text(const struct hf_changes *c, bool was_unconfirmed)
 {
-	const struct hf_lbnode *lbnode = c->needs.lbnode;
+	const struct hf_lbnode *lbnode = c->deps.lbnode;
 
 	hf_saved_config_update(lbnode->instance, lbnode->config, was_unconfirmed);
-	if (!hf_journal_find_bytes(&c->saved_journal, c->needs.reload->digest.bytes))
+	if (!hf_journal_find_bytes(&c->saved_journal, c->deps.reload->digest.bytes))
 		hf_journal_text_save(lbnode->instance, lbnode->config->text,
 				     lbnode->config->text_length);
 }
 
 static void record_reload(struct hf_changes *c, const struct request *q)
 {
-	const struct hf_reload *reload = c->needs.reload;
+	const struct hf_reload *reload = c->deps.reload;
 
 	save_config_text(c, q->kind == RELOAD && hf_journal_is_unconfirmed(&c->rollout.journal));
 	if (c->restored.copy_path[0])
@@ -178,7 +178,7 @@ static void commit_and_reload(struct hf_changes *c)
 	if (error[0])
 		finish_request(c, error, "");
 	else
-		hf_reload_schedule(c->needs.reload, c->needs.lbnode->config_path, on_reloaded, c);
+		hf_reload_schedule(c->deps.reload, c->deps.lbnode->config_path, on_reloaded, c);
 }
 
 static void write_rollback_file(uv_work_t *work)
@@ -192,7 +192,7 @@ static void on_rollback_file_written(uv_work_t *work, int status)
 
 	(void)status;
 	hf_rollback_file_free(&c->rollback_file);
-	if (!c->needs.lbnode->is_running)
+	if (!c->deps.lbnode->is_running)
 		drop_rollback_file(c);
 	else if (c->rollback_file.error[0])
 		finish_request(c, c->rollback_file.error, "");
@@ -202,7 +202,7 @@ static void on_rollback_file_written(uv_work_t *work, int status)
 
 static void start_reload(struct hf_changes *c, struct request *q)
 {
-	const struct hf_lbnode *lbnode = c->needs.lbnode;
+	const struct hf_lbnode *lbnode = c->deps.lbnode;
 
 	c->has_rollback_file =
 		hf_rollout_admit(&c->rollout, &q->reload, q->is_staged ? &c->staging.digest : NULL);
@@ -222,7 +222,7 @@ static void start_reload(struct hf_changes *c, struct request *q)
 /* Restores the core's goal, or else the text before the one in force. */
 static void restore_and_reload(struct hf_changes *c, struct request *q, bool restores_goal)
 {
-	const struct hf_lbnode *lbnode = c->needs.lbnode;
+	const struct hf_lbnode *lbnode = c->deps.lbnode;
 	const uint64_t log_mark = hf_log_last();
 	int err;
 
@@ -241,7 +241,7 @@ static void restore_and_reload(struct hf_changes *c, struct request *q, bool res
 	}
 	hf_messages_log_restore(restores_goal ? &c->rollout : NULL, q->reload.author, q->reason);
 	hf_daemon_reloads_start(&c->daemon_reloads, lbnode->loop, lbnode->instance);
-	hf_reload_schedule(c->needs.reload,
+	hf_reload_schedule(c->deps.reload,
 			   c->restored.copy_path[0] ? c->restored.copy_path : lbnode->config_path,
 			   on_reloaded, c);
 }
@@ -261,7 +261,7 @@ static bool tick_rollout(struct hf_changes *c, struct hf_ms staged)
 	if (!hf_shared_equal(c->catch_up.digest, r->goal.digest))
 		hf_catch_up_stop(&c->catch_up);
 	if (step == HF_ROLLOUT_FETCH)
-		hf_catch_up_run(&c->catch_up, c->needs.lbnode->loop, c->needs.lbnode->instance,
+		hf_catch_up_run(&c->catch_up, c->deps.lbnode->loop, c->deps.lbnode->instance,
 				r->goal.digest, !hf_rollout_is_catching_up(r));
 	return step == HF_ROLLOUT_RESTORE;
 }
@@ -399,7 +399,7 @@ void hf_changes_roll_back(struct hf_changes *c, const Holdfast__Rollback *reques
 
 static void watch_file(struct hf_changes *c, struct hf_ms now)
 {
-	const struct hf_text_digest *running = &c->needs.reload->digest;
+	const struct hf_text_digest *running = &c->deps.reload->digest;
 	enum hf_edit_verdict verdict;
 
 	hf_file_watch_tick(&c->watch, now);
@@ -412,8 +412,7 @@ static void watch_file(struct hf_changes *c, struct hf_ms now)
 
 static void poll_activity(struct hf_changes *c, struct hf_ms now)
 {
-	const uint64_t forwarded =
-		hf_dataplane_read_counter(c->needs.dataplane, HF_COUNT_FORWARDED);
+	const uint64_t forwarded = hf_dataplane_read_counter(c->deps.dataplane, HF_COUNT_FORWARDED);
 
 	c->polled_at = now;
 	if (forwarded != c->forwarded_packets)
@@ -424,7 +423,7 @@ static void poll_activity(struct hf_changes *c, struct hf_ms now)
 
 static void update_peers(struct hf_changes *c, struct hf_ms now)
 {
-	const struct hf_changes_needs *n = &c->needs;
+	const struct hf_changes_deps *n = &c->deps;
 	const struct hf_sync_status *sync = n->sync;
 	const bool has_clients =
 		c->last_traffic_at.ms && now.ms - c->last_traffic_at.ms < CLIENTS_IDLE_MS;
@@ -443,7 +442,7 @@ void hf_changes_tick(struct hf_changes *c)
 	if (now.ms - c->polled_at.ms >= POLL_MS)
 		poll_activity(c, now);
 	update_peers(c, now);
-	hf_messages_check_overrides(hf_health_last_conflict(c->needs.health), &c->lost_decision);
+	hf_messages_check_overrides(hf_health_last_conflict(c->deps.health), &c->lost_decision);
 	if (c->unrecorded && !c->is_busy && hf_state_write_status(hf_state_mark()) == 0)
 		set_unrecorded(c, HF_UNRECORDED_NONE);
 	process_queue(c);
@@ -455,17 +454,16 @@ void hf_changes_tick(struct hf_changes *c)
 		enqueue_request(
 			c, &(struct request){ .kind = RESTORE_GOAL, .reload.author = "lbnode" },
 			NULL);
-	hf_readiness_set_config_outdated(c->needs.readiness,
-					 hf_rollout_is_catching_up(&c->rollout));
+	hf_readiness_set_config_outdated(c->deps.readiness, hf_rollout_is_catching_up(&c->rollout));
 }
 
-struct hf_changes *hf_changes_new(const struct hf_changes_needs *needs)
+struct hf_changes *hf_changes_new(const struct hf_changes_deps *deps)
 {
 	struct hf_changes *c = calloc(1, sizeof(*c));
 
 	if (!c)
 		return NULL;
-	c->needs = *needs;
+	c->deps = *deps;
 	c->work.data = c;
 	return c;
 }
@@ -486,7 +484,7 @@ static void summarize_start(const struct hf_lbnode *lbnode, char summary[HF_SUMM
 
 void hf_changes_start(struct hf_changes *c)
 {
-	const struct hf_changes_needs *n = &c->needs;
+	const struct hf_changes_deps *n = &c->deps;
 	const struct hf_rollout_calls calls = { save_journal, drop_rollback_file, log_event,
 						export_revision, c };
 	const struct hf_publisher publisher = { hf_health_board(n->health), post_notice, c };
@@ -525,7 +523,7 @@ const struct hf_notice *hf_changes_forget_node(struct hf_changes *c, uint64_t no
 
 bool hf_changes_is_node_missing(const struct hf_changes *c)
 {
-	const struct hf_sync_status *sync = c->needs.sync;
+	const struct hf_sync_status *sync = c->deps.sync;
 
 	return c->is_node_missing || sync->has_lost_node || !sync->connected;
 }
@@ -542,12 +540,12 @@ const struct hf_rollout *hf_changes_rollout(const struct hf_changes *c)
 
 const char *hf_changes_describe_file(const struct hf_changes *c)
 {
-	return c->is_busy ? "" : hf_file_watch_describe(&c->watch, &c->needs.reload->digest);
+	return c->is_busy ? "" : hf_file_watch_describe(&c->watch, &c->deps.reload->digest);
 }
 
 uint64_t hf_changes_rejected_edit(const struct hf_changes *c)
 {
-	const uint64_t edit = hf_text_edit(&c->needs.reload->digest, &c->watch.file);
+	const uint64_t edit = hf_text_edit(&c->deps.reload->digest, &c->watch.file);
 
 	return edit == c->watch.rejected_edit ? edit : 0;
 }

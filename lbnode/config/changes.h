@@ -17,7 +17,7 @@
 
 struct hf_changes;
 
-struct hf_changes_needs {
+struct hf_changes_deps {
 	const struct hf_lbnode *lbnode;
 	struct hf_reload *reload;
 	struct hf_health *health; /* which has the board */
@@ -41,7 +41,7 @@ struct hf_requester {
 };
 
 /* NULL: out of memory. */
-struct hf_changes *hf_changes_new(const struct hf_changes_needs *needs);
+struct hf_changes *hf_changes_new(const struct hf_changes_deps *deps);
 void hf_changes_delete(struct hf_changes *changes);
 /* To be called when the first configuration is in force, before the event loop runs. */
 void hf_changes_start(struct hf_changes *changes);

@@ -37,11 +37,11 @@ int hf_reload_load_files_at_start(struct hf_reload *r, const struct hf_lbnode *l
 		       ?: hf_load_watched_files(lbnode->instance, lbnode->config, NULL);
 }
 
-void hf_reload_init(struct hf_reload *r, const struct hf_reload_needs *needs)
+void hf_reload_init(struct hf_reload *r, const struct hf_reload_deps *deps)
 {
-	const struct hf_config *config = needs->lbnode->config;
+	const struct hf_config *config = deps->lbnode->config;
 
-	r->needs = *needs;
+	r->deps = *deps;
 	r->applied_at = hf_now();
 	r->digest = hf_text_digest_make(config->text, config->text_length);
 }
@@ -118,7 +118,7 @@ static bool can_read_client_lists(const struct hf_lbnode *lbnode, const struct h
 
 bool hf_reload_validate(const struct hf_reload *r, const struct hf_config *next)
 {
-	const struct hf_lbnode *lbnode = r->needs.lbnode;
+	const struct hf_lbnode *lbnode = r->deps.lbnode;
 	struct hf_key_ring keys;
 	bool is_valid = hf_may_reload(lbnode->config_path, fixed_keys, lbnode->config, next) &&
 			hf_key_file_read_again(next, lbnode->keys, &keys) == 0 &&
@@ -130,25 +130,25 @@ bool hf_reload_validate(const struct hf_reload *r, const struct hf_config *next)
 
 static int apply_config(struct hf_reload *r, const struct hf_config *next)
 {
-	struct hf_lbnode *lbnode = r->needs.lbnode;
+	struct hf_lbnode *lbnode = r->deps.lbnode;
 	const struct hf_config *old_config = lbnode->config;
 	int err;
 
 	if (!hf_may_reload(lbnode->config_path, fixed_keys, lbnode->config, next))
 		return -EINVAL;
-	err = hf_planner_configure(r->needs.planner, next);
+	err = hf_planner_configure(r->deps.planner, next);
 	if (err)
 		return err;
 	lbnode->config = next;
 	hf_own_addresses_set(old_config, next);
-	r->needs.on_configured(r->needs.context);
+	r->deps.on_configured(r->deps.context);
 	hf_config_free(old_config);
 	return 0;
 }
 
 static int apply_config_and_keys(struct hf_reload *r)
 {
-	struct hf_lbnode *lbnode = r->needs.lbnode;
+	struct hf_lbnode *lbnode = r->deps.lbnode;
 	struct hf_key_ring keys;
 	int err = hf_key_file_read_again(lbnode->config, lbnode->keys, &keys);
 
@@ -156,7 +156,7 @@ static int apply_config_and_keys(struct hf_reload *r)
 		err = apply_config(r, r->next);
 	if (!err) {
 		*lbnode->keys = keys;
-		hf_forwarding_set_keys(r->needs.forwarding, lbnode->keys);
+		hf_forwarding_set_keys(r->deps.forwarding, lbnode->keys);
 	}
 	sodium_memzero(&keys, sizeof(keys));
 	return err;
@@ -173,7 +173,7 @@ static void finish_reload(struct hf_reload *r, int err)
 	} else {
 		r->applied_at = hf_now();
 		r->digest = r->next_digest;
-		hf_planner_log(r->needs.planner, "reloaded");
+		hf_planner_log(r->deps.planner, "reloaded");
 	}
 	r->is_reloading = false;
 	r->on_done(r->context, r->error);
@@ -188,7 +188,7 @@ static void log_faults(const struct hf_config *config)
 
 static void finish_change(struct hf_reload *r, int err)
 {
-	const struct hf_lbnode *lbnode = r->needs.lbnode;
+	const struct hf_lbnode *lbnode = r->deps.lbnode;
 
 	r->files_loaded_at = hf_now();
 	if (!err)
@@ -200,15 +200,15 @@ static void finish_change(struct hf_reload *r, int err)
 		r->files_digest = 0; /* to try again */
 	} else {
 		hf_saved_config_update_files(lbnode->instance, lbnode->config);
-		hf_planner_log(r->needs.planner, lbnode->config->service_file_count
-							 ? "service files read"
-							 : "lists of clients read");
+		hf_planner_log(r->deps.planner, lbnode->config->service_file_count
+							? "service files read"
+							: "lists of clients read");
 	}
 	if (err)
 		hf_config_free(r->next);
 	r->next = NULL;
 	r->is_loading_files = false;
-	hf_ahead_end(r->needs.plan_worker);
+	hf_ahead_end(r->deps.plan_worker);
 }
 
 static void on_tables_ready(void *context)
@@ -223,7 +223,7 @@ static void on_tables_ready(void *context)
 
 static void digest_next_config(struct hf_reload *r)
 {
-	const struct hf_config *current = r->needs.lbnode->config, *next = r->next;
+	const struct hf_config *current = r->deps.lbnode->config, *next = r->next;
 
 	r->next_digest = r->digest.bytes == hf_text_digest_bytes(next->text, next->text_length)
 				 ? r->digest
@@ -237,7 +237,7 @@ static void digest_next_config(struct hf_reload *r)
 static void read_watched_files(uv_work_t *work)
 {
 	struct hf_reload *r = work->data;
-	const struct hf_lbnode *lbnode = r->needs.lbnode;
+	const struct hf_lbnode *lbnode = r->deps.lbnode;
 
 	r->work_err = r->next ? 0 : hf_config_load_again(lbnode->config, &r->next);
 	if (!r->work_err)
@@ -257,13 +257,13 @@ static void on_watched_files_read(uv_work_t *work, int status)
 	struct hf_reload *r = work->data;
 
 	(void)status;
-	if (!r->needs.lbnode->is_running)
+	if (!r->deps.lbnode->is_running)
 		return;
 	if (!r->work_err && !hf_reload_has_client_lists(r->next))
 		r->work_err = -EINVAL;
-	r->plan = r->work_err ? NULL : hf_plan_of_config(r->next, r->needs.health, hf_now());
+	r->plan = r->work_err ? NULL : hf_plan_of_config(r->next, r->deps.health, hf_now());
 	if (r->plan)
-		hf_ahead_choose(r->needs.plan_worker, r->plan, on_tables_ready, r);
+		hf_ahead_choose(r->deps.plan_worker, r->plan, on_tables_ready, r);
 	else
 		finish_change(r, r->work_err ? r->work_err : -ENOMEM);
 }
@@ -288,12 +288,12 @@ static uint64_t digest_file_stats(const struct hf_config *config)
 /* Returns whether they have changed. The next lbnode reads them from the saved notices. */
 static bool update_node_addresses(struct hf_reload *r)
 {
-	const struct hf_lbnode *lbnode = r->needs.lbnode;
+	const struct hf_lbnode *lbnode = r->deps.lbnode;
 
-	if (!hf_node_addresses_update(&r->node_addresses, r->needs.health,
-				      &r->needs.forwarding->cluster, r->needs.sync->ready))
+	if (!hf_node_addresses_update(&r->node_addresses, r->deps.health,
+				      &r->deps.forwarding->cluster, r->deps.sync->ready))
 		return false;
-	hf_notices_save(lbnode->instance, hf_health_board(r->needs.health));
+	hf_notices_save(lbnode->instance, hf_health_board(r->deps.health));
 	return true;
 }
 
@@ -303,13 +303,13 @@ static void start_loading_files(struct hf_reload *r, const struct hf_config *nex
 	r->next = next;
 	r->is_loading_files = true;
 	free(r->tables_in_use);
-	r->tables_in_use = hf_pools_list_tables(r->needs.forwarding->pools);
-	r->tables_digest = hf_pools_tables_digest(r->needs.forwarding->pools);
+	r->tables_in_use = hf_pools_list_tables(r->deps.forwarding->pools);
+	r->tables_digest = hf_pools_tables_digest(r->deps.forwarding->pools);
 	/* Without service files, recheck_constraints() has not collected the nodes' addresses. */
-	if (next && next->service_file_count && !r->needs.lbnode->config->service_file_count)
+	if (next && next->service_file_count && !r->deps.lbnode->config->service_file_count)
 		update_node_addresses(r);
-	r->files_digest = digest_file_stats(next ? next : r->needs.lbnode->config);
-	uv_queue_work(r->needs.lbnode->loop, &r->work, read_watched_files, on_watched_files_read);
+	r->files_digest = digest_file_stats(next ? next : r->deps.lbnode->config);
+	uv_queue_work(r->deps.lbnode->loop, &r->work, read_watched_files, on_watched_files_read);
 }
 
 static void on_config_read(void *context, const struct hf_config *config,
@@ -327,15 +327,15 @@ static void on_config_read(void *context, const struct hf_config *config,
 static void start_due_change(void *context)
 {
 	struct hf_reload *r = context;
-	const struct hf_lbnode *lbnode = r->needs.lbnode;
+	const struct hf_lbnode *lbnode = r->deps.lbnode;
 	const bool is_due =
 		r->is_pending || (hf_config_followed(lbnode->config, 0) &&
 				  digest_file_stats(lbnode->config) != r->files_digest &&
 				  hf_now().ms - r->files_loaded_at.ms >= MIN_CHANGE_GAP_MS);
 
-	if (!is_due || hf_ahead_must_wait(r->needs.plan_worker, start_due_change, r))
+	if (!is_due || hf_ahead_must_wait(r->deps.plan_worker, start_due_change, r))
 		return;
-	hf_ahead_begin(r->needs.plan_worker);
+	hf_ahead_begin(r->deps.plan_worker);
 	if (!r->is_pending) {
 		start_loading_files(r, NULL);
 		return;
@@ -344,7 +344,7 @@ static void start_due_change(void *context)
 	r->is_reloading = true;
 	r->log_mark = hf_log_last();
 	hf_notify_reloading();
-	hf_ahead_read(r->needs.plan_worker, r->path, on_config_read, r);
+	hf_ahead_read(r->deps.plan_worker, r->path, on_config_read, r);
 }
 
 void hf_reload_schedule(struct hf_reload *r, const char *path,
@@ -361,7 +361,7 @@ void hf_reload_schedule(struct hf_reload *r, const char *path,
  * address of a VIP, or the reason for leaving out an entry may be gone. */
 static void recheck_constraints(struct hf_reload *r)
 {
-	const struct hf_config *config = r->needs.lbnode->config;
+	const struct hf_config *config = r->deps.lbnode->config;
 
 	if (!config->service_file_count || r->is_loading_files ||
 	    hf_now().ms - r->addresses_checked_at.ms < ADDRESS_CHECK_MS)
@@ -370,10 +370,10 @@ static void recheck_constraints(struct hf_reload *r)
 	if (update_node_addresses(r) &&
 	    (config->learned.fault_count || hf_node_addresses_conflict(&r->node_addresses, config)))
 		r->files_digest = 0;
-	hf_node_addresses_end_drains(&r->node_addresses, r->needs.forwarding->pools,
-				     r->needs.own_backend);
+	hf_node_addresses_end_drains(&r->node_addresses, r->deps.forwarding->pools,
+				     r->deps.own_backend);
 	if (config->learned.waits_for_drains &&
-	    hf_pools_tables_digest(r->needs.forwarding->pools) != r->tables_digest)
+	    hf_pools_tables_digest(r->deps.forwarding->pools) != r->tables_digest)
 		r->files_digest = 0;
 }
 
@@ -385,7 +385,7 @@ static void on_poll_timer(uv_timer_t *timer)
 
 int hf_reload_start(struct hf_reload *r)
 {
-	uv_timer_init(r->needs.lbnode->loop, &r->timer);
+	uv_timer_init(r->deps.lbnode->loop, &r->timer);
 	r->timer.data = r->work.data = r;
 	return uv_timer_start(&r->timer, on_poll_timer, POLL_INTERVAL_MS, POLL_INTERVAL_MS);
 }

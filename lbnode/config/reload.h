@@ -23,7 +23,7 @@
 
 struct hf_config;
 
-struct hf_reload_needs {
+struct hf_reload_deps {
 	struct hf_lbnode *lbnode; /* whose configuration and keys it replaces */
 	struct hf_planner *planner;
 	struct hf_ahead *plan_worker;
@@ -37,7 +37,7 @@ struct hf_reload_needs {
 };
 
 struct hf_reload {
-	struct hf_reload_needs needs;
+	struct hf_reload_deps deps;
 	bool is_reloading;
 	uint64_t log_mark; /* the last line before it */
 	/* While it is on: */
@@ -70,7 +70,7 @@ struct hf_reload {
 /* Adds the followed files to the first configuration. Returns 0 or -ENOMEM. */
 int hf_reload_load_files_at_start(struct hf_reload *reload, const struct hf_lbnode *lbnode);
 
-void hf_reload_init(struct hf_reload *reload, const struct hf_reload_needs *needs);
+void hf_reload_init(struct hf_reload *reload, const struct hf_reload_deps *deps);
 void hf_reload_close(struct hf_reload *reload);
 /* Between these two, it follows the service files. */
 int hf_reload_start(struct hf_reload *reload);

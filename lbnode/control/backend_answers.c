@@ -128,7 +128,7 @@ static void fill_passive_health(const struct hf_flows *f, const struct hf_config
 }
 
 /* A backend is shown as down if its penalties cover all services of its pool. */
-static void fill_penalty(const struct hf_backend_answers_needs *n, const struct hf_plan_pool *pool,
+static void fill_penalty(const struct hf_backend_answers_deps *n, const struct hf_plan_pool *pool,
 			 const struct hf_usable *backend, const struct hf_evidence *evidence,
 			 uint32_t row)
 {
@@ -159,7 +159,7 @@ static void fill_penalty(const struct hf_backend_answers_needs *n, const struct 
 	to->verdict_up = false;
 }
 
-static void fill_traffic(const struct hf_backend_answers_needs *n, uint16_t id,
+static void fill_traffic(const struct hf_backend_answers_deps *n, uint16_t id,
 			 Holdfast__BackendState *to)
 {
 	const struct hf_traffic sum = hf_dataplane_backend_traffic(n->dataplane, id);
@@ -182,7 +182,7 @@ static void fill_traffic(const struct hf_backend_answers_needs *n, uint16_t id,
 }
 
 /* A node that is missed may be cut off, and still send clients to a backend that is out here. */
-static void fill_gets_clients(const struct hf_backend_answers_needs *n,
+static void fill_gets_clients(const struct hf_backend_answers_deps *n,
 			      const struct hf_usable *backend, Holdfast__BackendState *to)
 {
 	static char *const labels[] = { [HF_ARRIVALS_UNKNOWN] = "",
@@ -195,7 +195,7 @@ static void fill_gets_clients(const struct hf_backend_answers_needs *n,
 }
 
 /* Fills in the page's entry `at`. */
-static void fill_backend(const struct hf_backend_answers_needs *n, const struct hf_plan_pool *pool,
+static void fill_backend(const struct hf_backend_answers_deps *n, const struct hf_plan_pool *pool,
 			 const struct hf_usable *backend, uint32_t row)
 {
 	Holdfast__BackendState *to = &page.states[row];
@@ -251,7 +251,7 @@ static void fill_backend(const struct hf_backend_answers_needs *n, const struct 
 }
 
 /* Adds the pool's backends to the page, from the entry `from` on. *index counts all entries. */
-static void add_pool(const struct hf_backend_answers_needs *n, const struct hf_plan_pool *pool,
+static void add_pool(const struct hf_backend_answers_deps *n, const struct hf_plan_pool *pool,
 		     uint32_t start, uint32_t *index, Holdfast__Backends *body)
 {
 	if (*index + hf_plan_total(pool) > start &&
@@ -275,7 +275,7 @@ static void add_pool(const struct hf_backend_answers_needs *n, const struct hf_p
 	}
 }
 
-bool hf_answer_backends(const struct hf_backend_answers_needs *n, uint32_t start,
+bool hf_answer_backends(const struct hf_backend_answers_deps *n, uint32_t start,
 			struct hf_connection *to)
 {
 	Holdfast__Backends body = HOLDFAST__BACKENDS__INIT;

@@ -5,7 +5,7 @@
 
 #include "lbnode/control/answer.h"
 
-struct hf_backend_answers_needs {
+struct hf_backend_answers_deps {
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
 	const struct hf_backends *backends;
@@ -20,7 +20,7 @@ struct hf_backend_answers_needs {
 };
 
 /* A page of backends, beginning with the one of this index. */
-bool hf_answer_backends(const struct hf_backend_answers_needs *needs, uint32_t start,
+bool hf_answer_backends(const struct hf_backend_answers_deps *deps, uint32_t start,
 			struct hf_connection *to);
 
 #endif

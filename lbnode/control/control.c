@@ -23,8 +23,8 @@
 #include "lib/socket/server.h"
 
 struct hf_control {
-	struct hf_control_needs needs;
-	struct hf_reload_answers_needs reloads;
+	struct hf_control_deps deps;
+	struct hf_reload_answers_deps reloads;
 	struct hf_server *server;
 	struct hf_reply_queue deferred;
 	struct hf_explainer explainer;
@@ -37,7 +37,7 @@ struct hf_control {
 static bool forget_peer(struct hf_control *c, const Holdfast__ForgetPeer *peer,
 			struct hf_connection *to)
 {
-	const struct hf_notice *notice = hf_changes_forget_node(c->needs.changes, peer->id);
+	const struct hf_notice *notice = hf_changes_forget_node(c->deps.changes, peer->id);
 
 	return hf_defer_entries(&c->deferred, &notice, notice ? 1 : 0, to);
 }
@@ -46,7 +46,7 @@ static bool dispatch_command(void *context, struct hf_connection *from, const Pr
 {
 	const Holdfast__ToNode *message = (const Holdfast__ToNode *)any;
 	struct hf_control *c = context;
-	const struct hf_control_needs *n = &c->needs;
+	const struct hf_control_deps *n = &c->deps;
 
 	hf_scratch_clear();
 	switch (message->body_case) {
@@ -127,22 +127,22 @@ void hf_control_close(struct hf_control *c)
 	free(c);
 }
 
-void hf_control_start(struct hf_control *c, const struct hf_control_needs *needs)
+void hf_control_start(struct hf_control *c, const struct hf_control_deps *deps)
 {
-	const struct hf_lbnode *lbnode = needs->lbnode;
+	const struct hf_lbnode *lbnode = deps->lbnode;
 
-	c->needs = *needs;
-	c->reloads = (struct hf_reload_answers_needs){ lbnode, needs->reload, needs->changes,
-						       &c->deferred };
+	c->deps = *deps;
+	c->reloads = (struct hf_reload_answers_deps){ lbnode, deps->reload, deps->changes,
+						      &c->deferred };
 	c->explainer = (struct hf_explainer){ .instance = lbnode->instance,
-					      .live = needs->forwarding->dataplane->bpf,
+					      .live = deps->forwarding->dataplane->bpf,
 					      .loop = lbnode->loop };
-	hf_reply_queue_start(&c->deferred, lbnode, needs->check_runner);
+	hf_reply_queue_start(&c->deferred, lbnode, deps->check_runner);
 	hf_server_start(c->server, lbnode->loop);
-	hf_manual_probe_start(&c->manual_probe, lbnode->loop, &needs->manual_probe);
-	c->tap.data_plane = needs->forwarding->dataplane->bpf;
-	hf_tracing_start(&c->tracing, lbnode->loop, needs->forwarding, &c->tap);
-	hf_sampling_start(&c->sampling, lbnode->loop, needs->forwarding, &c->tap);
+	hf_manual_probe_start(&c->manual_probe, lbnode->loop, &deps->manual_probe);
+	c->tap.data_plane = deps->forwarding->dataplane->bpf;
+	hf_tracing_start(&c->tracing, lbnode->loop, deps->forwarding, &c->tap);
+	hf_sampling_start(&c->sampling, lbnode->loop, deps->forwarding, &c->tap);
 }
 
 void hf_control_stop(struct hf_control *c)

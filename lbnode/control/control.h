@@ -18,7 +18,7 @@
 
 struct hf_control;
 
-struct hf_control_needs {
+struct hf_control_deps {
 	const struct hf_lbnode *lbnode;
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
@@ -27,11 +27,11 @@ struct hf_control_needs {
 	struct hf_changes *changes;
 	/* These are only passed on: */
 	struct hf_drain_answers_deps drain;
-	struct hf_backend_answers_needs backends;
-	struct hf_service_answers_needs services;
+	struct hf_backend_answers_deps backends;
+	struct hf_service_answers_deps services;
 	struct hf_node_status_deps node_status;
 	struct hf_traffic_history_answers_deps traffic_history;
-	struct hf_explain_needs explain;
+	struct hf_explain_deps explain;
 	struct hf_manual_probe_deps manual_probe;
 	struct hf_import_deps import;
 };
@@ -40,7 +40,7 @@ struct hf_control_needs {
 int hf_control_open(struct hf_control **control, const char *instance);
 void hf_control_close(struct hf_control *control);
 /* Between these two, commands are answered. */
-void hf_control_start(struct hf_control *control, const struct hf_control_needs *needs);
+void hf_control_start(struct hf_control *control, const struct hf_control_deps *deps);
 void hf_control_stop(struct hf_control *control);
 
 #endif

@@ -17,12 +17,12 @@ struct hf_drain_answers_deps {
 	struct hf_own_backend *own_backend;
 };
 
-bool hf_answer_state(const struct hf_drain_answers_deps *needs, struct hf_connection *to);
+bool hf_answer_state(const struct hf_drain_answers_deps *deps, struct hf_connection *to);
 
 /* Both answer with the state. */
-bool hf_answer_drain(const struct hf_drain_answers_deps *needs, const Holdfast__Drain *request,
+bool hf_answer_drain(const struct hf_drain_answers_deps *deps, const Holdfast__Drain *request,
 		     struct hf_connection *to);
-bool hf_answer_undrain(const struct hf_drain_answers_deps *needs, const Holdfast__Undrain *request,
+bool hf_answer_undrain(const struct hf_drain_answers_deps *deps, const Holdfast__Undrain *request,
 		       struct hf_connection *to);
 
 #endif

@@ -28,7 +28,7 @@
 
 /* One question, and the memory of its answer's texts. */
 struct explain_job {
-	const struct hf_explain_needs *needs;
+	const struct hf_explain_deps *deps;
 	struct hf_later deferred;
 	Holdfast__Explanation reply;
 	struct hf_test_run run;
@@ -47,8 +47,8 @@ struct explain_job {
 
 static char *backend_name(const struct explain_job *e, uint16_t id, char text[HF_BACKEND_NAME_SIZE])
 {
-	return (char *)hf_backend_display_name(hf_planner_plan(e->needs->planner),
-					       e->needs->backends, id, text);
+	return (char *)hf_backend_display_name(hf_planner_plan(e->deps->planner), e->deps->backends,
+					       id, text);
 }
 
 static void explain_home(struct explain_job *e, const struct hf_service *s,
@@ -58,7 +58,7 @@ static void explain_home(struct explain_job *e, const struct hf_service *s,
 					[HF_SLOT_SETTLED] = "settled",
 					[HF_SLOT_WITH_EXCEPTIONS] = "with exceptions",
 					[HF_SLOT_CHANGING] = "changing" };
-	const struct hf_dataplane *dataplane = e->needs->dataplane;
+	const struct hf_dataplane *dataplane = e->deps->dataplane;
 	const bool may_have_pin = hf_may_have_pin(dataplane->pin_ranges, e->run.flow_hash, s->pool);
 
 	e->reply.slot_state =
@@ -68,7 +68,7 @@ static void explain_home(struct explain_job *e, const struct hf_service *s,
 
 static void explain_slot(struct explain_job *e, const struct hf_service *s, uint32_t slot_hash)
 {
-	const struct hf_slot *slot = hf_pools_slot(e->needs->forwarding->pools, s->pool, slot_hash);
+	const struct hf_slot *slot = hf_pools_slot(e->deps->forwarding->pools, s->pool, slot_hash);
 
 	e->reply.slots = s->table_size;
 	e->reply.slot = hf_slot(slot_hash, s->table_size);
@@ -94,7 +94,7 @@ static void explain_pin(struct explain_job *e, const struct hf_sharing *sharing,
 
 static void explain_owners(struct explain_job *e, uint64_t flow_hash)
 {
-	const struct hf_cluster *c = &e->needs->forwarding->written_cluster;
+	const struct hf_cluster *c = &e->deps->forwarding->written_cluster;
 	const uint16_t *candidate = c->shard[hf_shard(flow_hash)].candidate;
 
 	e->reply.shard = hf_shard(flow_hash);
@@ -114,8 +114,7 @@ static void explain_owners(struct explain_job *e, uint64_t flow_hash)
 static void explain_next_hop(struct explain_job *e)
 {
 	uint8_t *mac = e->run.frame;
-	const struct hf_nexthop *hop =
-		hf_resender_find_nexthop(&e->needs->dataplane->resender, mac);
+	const struct hf_nexthop *hop = hf_resender_find_nexthop(&e->deps->dataplane->resender, mac);
 
 	if (hop && hop->ifindex & HF_OWN_BACKEND)
 		return;
@@ -137,11 +136,11 @@ static void explain_destination(struct explain_job *e)
 	e->reply.to.data = e->destination;
 	address.family = e->reply.to.len == 4 ? 4 : 6;
 	memcpy(address.word, e->destination, e->reply.to.len);
-	hf_find_direct_backend(e->needs->forwarding, e->run.frame, &address);
+	hf_find_direct_backend(e->deps->forwarding, e->run.frame, &address);
 	memcpy(e->destination, address.word, sizeof(address.word));
 	e->reply.to.len = e->reply.to.len ? hf_address_length(address.family) : 0;
 	e->reply.to_backend = (char *)hf_backend_display_name_at(
-		hf_planner_plan(e->needs->planner), &address, e->reply.pool, e->backend);
+		hf_planner_plan(e->deps->planner), &address, e->reply.pool, e->backend);
 	explain_next_hop(e);
 }
 
@@ -179,7 +178,7 @@ static void explain_run(struct explain_job *e)
 static void explain_service(struct explain_job *e, const struct hf_service *s)
 {
 	const struct hf_prefix vips = hf_service_vips(s);
-	const struct hf_l2_addr *hop = hf_l2_election_find(e->needs->l2_election, &vips.address);
+	const struct hf_l2_addr *hop = hf_l2_election_find(e->deps->l2_election, &vips.address);
 	char text[HF_ADDRESS_TEXT], protocol[HF_PROTOCOL_TEXT], ports[HF_PORTS_TEXT];
 
 	snprintf(e->service, sizeof(e->service), "%s %s %s", hf_vips_format(&vips, text),
@@ -189,7 +188,7 @@ static void explain_service(struct explain_job *e, const struct hf_service *s)
 	e->reply.stateless = s->is_stateless;
 	e->reply.holds_vip = hop && hop->is_held;
 	snprintf(e->pool, sizeof(e->pool), "%s",
-		 hf_service_pool_name(e->needs->forwarding->pools, s));
+		 hf_service_pool_name(e->deps->forwarding->pools, s));
 	e->reply.pool = e->pool;
 }
 
@@ -217,15 +216,15 @@ static void explain_rules(struct explain_job *e, const struct hf_config_service 
 static void explain_filter(struct explain_job *e, const struct hf_service *service,
 			   const struct hf_packet *p)
 {
-	const struct hf_config *config = e->needs->lbnode->config;
+	const struct hf_config *config = e->deps->lbnode->config;
 	struct hf_address client = { .family = p->family };
 
-	if (service->id >= HF_MAX_SERVICES || !e->needs->dataplane->has_filter[service->id])
+	if (service->id >= HF_MAX_SERVICES || !e->deps->dataplane->has_filter[service->id])
 		return;
 	memcpy(client.word, p->source, sizeof(client.word));
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		const struct hf_service *other =
-			hf_pools_service_of(e->needs->forwarding->pools, &config->services[i]);
+			hf_pools_service_of(e->deps->forwarding->pools, &config->services[i]);
 
 		if (other && other->id == service->id)
 			explain_rules(e, &config->services[i], &client);
@@ -236,7 +235,7 @@ static void explain_filter(struct explain_job *e, const struct hf_service *servi
 static void explain_flow(struct explain_job *e, const struct hf_key_ring *keys,
 			 const struct hf_sharing *sharing, const Holdfast__ExplainAsk *request)
 {
-	const struct hf_service_table *table = e->needs->forwarding->pools->services;
+	const struct hf_service_table *table = e->deps->forwarding->pools->services;
 	const struct hf_service *service;
 	struct hf_packet p = { .family = request->source.len == 4 ? 4 : 6,
 			       .protocol = request->protocol,
@@ -262,7 +261,7 @@ static void explain_flow(struct explain_job *e, const struct hf_key_ring *keys,
 	if (request->connection_id.len)
 		e->reply.named = backend_name(
 			e,
-			hf_naming_find(&e->needs->forwarding->pools->naming, service->pool,
+			hf_naming_find(&e->deps->forwarding->pools->naming, service->pool,
 				       request->connection_id.data, request->connection_id.len),
 			e->server_id_backend);
 }
@@ -291,7 +290,7 @@ static void fill_frame(struct explain_job *e, const Holdfast__ExplainAsk *reques
 	memcpy(e->run.frame, request->frame.data, e->run.length);
 }
 
-bool hf_answer_explain(const struct hf_explain_needs *n, struct hf_explainer *explainer,
+bool hf_answer_explain(const struct hf_explain_deps *n, struct hf_explainer *explainer,
 		       const Holdfast__ExplainAsk *request, struct hf_connection *to)
 {
 	struct explain_job *e = calloc(1, sizeof(*e));
@@ -299,7 +298,7 @@ bool hf_answer_explain(const struct hf_explain_needs *n, struct hf_explainer *ex
 
 	if (!e)
 		return false;
-	e->needs = n;
+	e->deps = n;
 	e->run.ifindex = hf_interfaces_any_ifindex(n->interfaces);
 	e->deferred = hf_connection_later(to);
 	holdfast__explanation__init(&e->reply);

@@ -7,7 +7,7 @@
 
 struct hf_explainer;
 
-struct hf_explain_needs {
+struct hf_explain_deps {
 	const struct hf_lbnode *lbnode;
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
@@ -19,7 +19,7 @@ struct hf_explain_needs {
 };
 
 /* Mostly answers later. `needs` must outlive the explainer. */
-bool hf_answer_explain(const struct hf_explain_needs *needs, struct hf_explainer *explainer,
+bool hf_answer_explain(const struct hf_explain_deps *deps, struct hf_explainer *explainer,
 		       const Holdfast__ExplainAsk *request, struct hf_connection *to);
 
 #endif

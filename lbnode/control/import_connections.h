@@ -16,7 +16,7 @@ struct hf_import_deps {
 
 /* Reports these flows to their owners, and answers how many there are. Also false if the message is
  * wrong. */
-bool hf_answer_import(const struct hf_import_deps *needs, const Holdfast__LearnFlows *flows,
+bool hf_answer_import(const struct hf_import_deps *deps, const Holdfast__LearnFlows *flows,
 		      struct hf_connection *to);
 
 #endif

@@ -27,7 +27,7 @@ static void on_session_timeout(uv_timer_t *timer)
 
 	close_sockets(manual);
 	manual->session = 0;
-	hf_health_setup_release_tunnel(manual->needs.checks);
+	hf_health_setup_release_tunnel(manual->deps.checks);
 }
 
 static void connect_backends(struct hf_manual_probe *manual, const struct hf_plan_pool *pool,
@@ -38,7 +38,7 @@ static void connect_backends(struct hf_manual_probe *manual, const struct hf_pla
 
 		manual->backend[manual->count] = (struct hf_manual_probe_backend){
 			member->identity,
-			hf_tunnel_probe_open(manual->needs.checks, manual->count, member, target),
+			hf_tunnel_probe_open(manual->deps.checks, manual->count, member, target),
 		};
 		manual->count++;
 	}
@@ -47,7 +47,7 @@ static void connect_backends(struct hf_manual_probe *manual, const struct hf_pla
 static void begin_session(struct hf_manual_probe *manual, const Holdfast__ProbeAsk *request,
 			  const struct hf_plan_pool *pool, const struct hf_probe_goal *target)
 {
-	struct hf_vip_probes *v = manual->needs.vip_probes;
+	struct hf_vip_probes *v = manual->deps.vip_probes;
 	const uint32_t routers = hf_vip_probes_routers(v, target->address.family)->count;
 	struct hf_vip_probe payload = { .sender = request->sender,
 					.session = request->session,
@@ -55,7 +55,7 @@ static void begin_session(struct hf_manual_probe *manual, const Holdfast__ProbeA
 
 	close_sockets(manual);
 	if (!manual->session)
-		hf_health_setup_acquire_tunnel(manual->needs.checks);
+		hf_health_setup_acquire_tunnel(manual->deps.checks);
 	manual->session = request->session;
 	manual->routers_sent = 0;
 	if (!request->from)
@@ -73,7 +73,7 @@ static void fill_routers(const struct hf_manual_probe *manual, const struct hf_p
 			 Holdfast__Probed *to)
 {
 	const struct hf_probed_routers *all =
-		hf_vip_probes_routers(manual->needs.vip_probes, target->address.family);
+		hf_vip_probes_routers(manual->deps.vip_probes, target->address.family);
 
 	for (uint32_t i = 0; i < all->count; i++) {
 		Holdfast__ProbedRouter *out = HF_APPEND(to, routers, HF_NEW(probed_router));
@@ -88,7 +88,7 @@ static void fill_routers(const struct hf_manual_probe *manual, const struct hf_p
 
 static void fill_probe_arrivals(const struct hf_manual_probe *manual, Holdfast__Probed *to)
 {
-	const struct hf_vip_probe *all = manual->needs.vip_probes->by_hand.probe;
+	const struct hf_vip_probe *all = manual->deps.vip_probes->by_hand.probe;
 
 	for (const struct hf_vip_probe *probe = all; probe < all + HF_PROBES_BY_HAND; probe++) {
 		Holdfast__ProbeArrival *out;
@@ -114,7 +114,7 @@ static void fill_result(struct hf_manual_probe_backend *b, Holdfast__ProbedBacke
 static bool fill_probed_backends(struct hf_manual_probe *manual, const struct hf_plan_pool *pool,
 				 uint32_t from, Holdfast__Probed *to)
 {
-	const struct hf_forwarding *f = manual->needs.forwarding;
+	const struct hf_forwarding *f = manual->deps.forwarding;
 
 	for (uint32_t i = 0; i < manual->count; i++) {
 		Holdfast__ProbedBackend *out = HF_NEW(probed_backend);
@@ -170,15 +170,15 @@ static const char *run_request(struct hf_manual_probe *manual, const Holdfast__P
 	    (request->protocol != IPPROTO_TCP && request->protocol != IPPROTO_UDP))
 		return "a probe needs a session, a VIP, and a port of TCP or UDP";
 	memcpy(target.address.word, request->vip.data, request->vip.len);
-	service = find_target_service(&manual->needs, &target);
+	service = find_target_service(&manual->deps, &target);
 	if (!service)
 		return "its configuration has no such service";
-	pool = &hf_planner_plan(manual->needs.planner)->pools[service->pool];
+	pool = &hf_planner_plan(manual->deps.planner)->pools[service->pool];
 	if (request->begin)
 		begin_session(manual, request, pool, &target);
 	if (request->session != manual->session)
 		return "another `lbctl probe` has begun meanwhile";
-	watched = hf_silence_find(&manual->needs.vip_probes->silence, service);
+	watched = hf_silence_find(&manual->deps.vip_probes->silence, service);
 	to->filtered = watched && watched->is_filtered;
 	to->pool = (char *)pool->config->name;
 	fill_routers(manual, &target, to);
@@ -199,9 +199,9 @@ bool hf_manual_probe_answer(struct hf_manual_probe *manual, const Holdfast__Prob
 }
 
 void hf_manual_probe_start(struct hf_manual_probe *manual, uv_loop_t *loop,
-			   const struct hf_manual_probe_deps *needs)
+			   const struct hf_manual_probe_deps *deps)
 {
-	manual->needs = *needs;
+	manual->deps = *deps;
 	uv_timer_init(loop, &manual->session_timer);
 	manual->session_timer.data = manual;
 }

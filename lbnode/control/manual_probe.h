@@ -21,7 +21,7 @@ struct hf_manual_probe_deps {
 
 /* Its fields are manual_probe.c's own. */
 struct hf_manual_probe {
-	struct hf_manual_probe_deps needs;
+	struct hf_manual_probe_deps deps;
 	uv_timer_t session_timer;
 	uint32_t session, count;
 	uint32_t routers_sent; /* a bit for each */
@@ -32,7 +32,7 @@ struct hf_manual_probe {
 };
 
 void hf_manual_probe_start(struct hf_manual_probe *manual, uv_loop_t *loop,
-			   const struct hf_manual_probe_deps *needs);
+			   const struct hf_manual_probe_deps *deps);
 void hf_manual_probe_stop(struct hf_manual_probe *manual);
 
 bool hf_manual_probe_answer(struct hf_manual_probe *manual, const Holdfast__ProbeAsk *request,

@@ -89,7 +89,7 @@ static void put_flows(const struct hf_flows *f, FILE *out)
 
 /* A backend of the plan. */
 struct backend_ref {
-	const struct hf_node_metrics_needs *needs;
+	const struct hf_node_metrics_deps *deps;
 	const struct hf_config_pool *pool;
 	const struct hf_usable *backend;
 	uint16_t id;
@@ -99,7 +99,7 @@ struct backend_ref {
 static const struct hf_health_target *find_own_check(const struct backend_ref *s)
 {
 	const struct hf_health_target *t = hf_health_find_target(
-		s->needs->health, hf_health_key(s->pool->name, s->backend->member.identity));
+		s->deps->health, hf_health_key(s->pool->name, s->backend->member.identity));
 
 	return t && t->is_checked_here ? t : NULL;
 }
@@ -122,16 +122,16 @@ enum quantity {
 
 static struct hf_penalty_summary penalties_of(const struct backend_ref *s)
 {
-	const struct hf_plan *plan = hf_planner_plan(s->needs->planner);
+	const struct hf_plan *plan = hf_planner_plan(s->deps->planner);
 
-	return hf_passive_penalties(s->needs->passive, &plan->pools[s->pool - plan->config->pools],
+	return hf_passive_penalties(s->deps->passive, &plan->pools[s->pool - plan->config->pools],
 				    s->backend);
 }
 
 /* A backend's value of a metric; -1: it has none. */
 static int64_t measure_backend(const struct backend_ref *s, enum quantity quantity)
 {
-	const struct hf_node_metrics_needs *n = s->needs;
+	const struct hf_node_metrics_deps *n = s->deps;
 	const struct hf_backend_host *host = hf_home_updater_host(n->settling, s->id);
 	const struct hf_answer_rate *stats = &n->flows->answer_rates.backend[s->id];
 	const struct hf_health_target *t;
@@ -227,7 +227,7 @@ static void put_backend(FILE *out, const struct backend_metric *m, const struct 
 				s->backend->member.name, (char *)NULL);
 }
 
-static void put_backends(const struct hf_node_metrics_needs *n, const struct backend_metric *metric,
+static void put_backends(const struct hf_node_metrics_deps *n, const struct backend_metric *metric,
 			 FILE *out)
 {
 	const struct hf_plan *plan = hf_planner_plan(n->planner);
@@ -411,7 +411,7 @@ static void put_unused_port(const struct hf_config *config, FILE *out)
 static void put_all(void *context, FILE *out)
 {
 	struct hf_node_metrics *m = context;
-	const struct hf_node_metrics_needs *n = &m->needs;
+	const struct hf_node_metrics_deps *n = &m->deps;
 	uint64_t config_age_s = (hf_now().ms - n->reload->applied_at.ms) / 1000;
 
 	hf_metric_head(out, "holdfast_lbnode_info", HF_METRIC_GAUGE,
@@ -449,11 +449,11 @@ static void put_all(void *context, FILE *out)
 	hf_status_export_write(&m->status, out);
 }
 
-void hf_node_metrics_start(struct hf_node_metrics *m, const struct hf_node_metrics_needs *needs)
+void hf_node_metrics_start(struct hf_node_metrics *m, const struct hf_node_metrics_deps *deps)
 {
-	m->needs = *needs;
-	hf_status_export_start(&m->status, needs->lbnode);
-	hf_metrics_start(&m->server, needs->lbnode->loop, &needs->lbnode->config->metrics,
+	m->deps = *deps;
+	hf_status_export_start(&m->status, deps->lbnode);
+	hf_metrics_start(&m->server, deps->lbnode->loop, &deps->lbnode->config->metrics,
 			 HF_METRICS_LBNODE, put_all, m);
 }
 

@@ -7,7 +7,7 @@
 #include "lbnode/control/status_export.h"
 #include "lib/daemon/metrics_server.h"
 
-struct hf_node_metrics_needs {
+struct hf_node_metrics_deps {
 	const struct hf_lbnode *lbnode;
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
@@ -26,13 +26,13 @@ struct hf_node_metrics_needs {
 };
 
 struct hf_node_metrics {
-	struct hf_node_metrics_needs needs;
+	struct hf_node_metrics_deps deps;
 	struct hf_metrics_server server;
 	struct hf_status_export status;
 };
 
 void hf_node_metrics_start(struct hf_node_metrics *metrics,
-			   const struct hf_node_metrics_needs *needs);
+			   const struct hf_node_metrics_deps *deps);
 void hf_node_metrics_stop(struct hf_node_metrics *metrics);
 
 #endif

@@ -24,7 +24,7 @@ struct hf_node_status_deps {
 	struct hf_l2_election *l2_election;
 };
 
-bool hf_answer_node_status(const struct hf_node_status_deps *needs, struct hf_connection *to);
+bool hf_answer_node_status(const struct hf_node_status_deps *deps, struct hf_connection *to);
 /* The log's lines after this one, as many as fit. */
 bool hf_answer_log(uint64_t after, struct hf_connection *to);
 

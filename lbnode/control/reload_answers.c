@@ -22,7 +22,7 @@ static bool send_done(struct hf_connection *to, const char *error)
 	return hf_connection_send(to, HF_ANSWER(DONE, done, &body)) == 0;
 }
 
-bool hf_stage_answer(const struct hf_reload_answers_needs *n, const Holdfast__Stage *chunk,
+bool hf_stage_answer(const struct hf_reload_answers_deps *n, const Holdfast__Stage *chunk,
 		     struct hf_connection *to)
 {
 	return send_done(to, hf_staging_add(hf_changes_staging(n->changes), chunk));
@@ -47,7 +47,7 @@ static struct hf_requester make_requester(struct hf_reply_queue *replies,
 	return (struct hf_requester){ send_change_result, replies, hf_connection_later(to) };
 }
 
-bool hf_reload_answer(const struct hf_reload_answers_needs *n, const Holdfast__Reload *request,
+bool hf_reload_answer(const struct hf_reload_answers_deps *n, const Holdfast__Reload *request,
 		      struct hf_connection *to)
 {
 	struct hf_reload_request reload = { request->change,
@@ -66,7 +66,7 @@ bool hf_reload_answer(const struct hf_reload_answers_needs *n, const Holdfast__R
 	return true;
 }
 
-bool hf_confirm_answer(const struct hf_reload_answers_needs *n, const Holdfast__Confirm *request,
+bool hf_confirm_answer(const struct hf_reload_answers_deps *n, const Holdfast__Confirm *request,
 		       struct hf_connection *to)
 {
 	const struct hf_requester requester = make_requester(n->replies, to);
@@ -77,7 +77,7 @@ bool hf_confirm_answer(const struct hf_reload_answers_needs *n, const Holdfast__
 	return true;
 }
 
-bool hf_rollback_answer(const struct hf_reload_answers_needs *n, const Holdfast__Rollback *request,
+bool hf_rollback_answer(const struct hf_reload_answers_deps *n, const Holdfast__Rollback *request,
 			struct hf_connection *to)
 {
 	const struct hf_requester requester = make_requester(n->replies, to);
@@ -91,7 +91,7 @@ bool hf_rollback_answer(const struct hf_reload_answers_needs *n, const Holdfast_
 }
 
 struct dry_run {
-	const struct hf_reload_answers_needs *needs;
+	const struct hf_reload_answers_deps *deps;
 	struct hf_staging *staging;	       /* NULL: the file is tried as it is */
 	struct hf_rollback_file rollback_file; /* without a text if none is needed */
 	struct hf_later deferred;
@@ -108,7 +108,7 @@ static void load_dry_run(uv_work_t *work)
 
 	if (run->staging
 		    ? hf_staging_load(run->staging, &run->running, &run->config, &run->error)
-		    : hf_config_load(run->needs->lbnode->config_path, &run->config, &run->error))
+		    : hf_config_load(run->deps->lbnode->config_path, &run->config, &run->error))
 		run->config = NULL;
 	if (run->config && run->staging)
 		run->digest =
@@ -126,8 +126,8 @@ static const char *evaluate_dry_run(const struct dry_run *run)
 	if (!run->config)
 		return run->error.text;
 	if (run->staging)
-		error = hf_staging_check_allowed(run->needs->lbnode->config, run->config);
-	if (!error[0] && !hf_reload_validate(run->needs->reload, run->config))
+		error = hf_staging_check_allowed(run->deps->lbnode->config, run->config);
+	if (!error[0] && !hf_reload_validate(run->deps->reload, run->config))
 		error = hf_log_error_since(log_mark);
 	return error[0] ? error : run->rollback_file.error;
 }
@@ -138,7 +138,7 @@ static void on_dry_run_loaded(uv_work_t *work, int status)
 	Holdfast__Done body = HOLDFAST__DONE__INIT;
 
 	(void)status;
-	if (run->needs->lbnode->is_running) {
+	if (run->deps->lbnode->is_running) {
 		body.error = (char *)evaluate_dry_run(run);
 		if (run->staging) {
 			run->staging->state = body.error[0] ? HF_STAGING_OPEN : HF_STAGING_PASSED;
@@ -152,7 +152,7 @@ static void on_dry_run_loaded(uv_work_t *work, int status)
 	free(run);
 }
 
-bool hf_dry_run_answer(const struct hf_reload_answers_needs *n, const Holdfast__Reload *request,
+bool hf_dry_run_answer(const struct hf_reload_answers_deps *n, const Holdfast__Reload *request,
 		       struct hf_connection *to)
 {
 	struct hf_staging *staging = hf_changes_staging(n->changes);
@@ -165,7 +165,7 @@ bool hf_dry_run_answer(const struct hf_reload_answers_needs *n, const Holdfast__
 		free(run);
 		return send_done(to, error);
 	}
-	run->needs = n;
+	run->deps = n;
 	run->running = n->reload->digest;
 	run->staging = request->staged.len ? staging : NULL;
 	if (request->confirm_s || (run->staging && request->change))

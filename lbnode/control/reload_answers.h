@@ -6,26 +6,26 @@
 
 #include "lbnode/control/deferred_reply.h"
 
-struct hf_reload_answers_needs {
+struct hf_reload_answers_deps {
 	const struct hf_lbnode *lbnode;
 	const struct hf_reload *reload;
 	struct hf_changes *changes;
 	struct hf_reply_queue *replies;
 };
 
-bool hf_stage_answer(const struct hf_reload_answers_needs *needs, const Holdfast__Stage *chunk,
+bool hf_stage_answer(const struct hf_reload_answers_deps *deps, const Holdfast__Stage *chunk,
 		     struct hf_connection *to);
 
 /* Answers whether the configuration file, as it stands now or as staged, could be taken. Nothing
  * changes. `needs` must outlive the event loop. */
-bool hf_dry_run_answer(const struct hf_reload_answers_needs *needs, const Holdfast__Reload *request,
+bool hf_dry_run_answer(const struct hf_reload_answers_deps *deps, const Holdfast__Reload *request,
 		       struct hf_connection *to);
 
-bool hf_reload_answer(const struct hf_reload_answers_needs *needs, const Holdfast__Reload *request,
+bool hf_reload_answer(const struct hf_reload_answers_deps *deps, const Holdfast__Reload *request,
 		      struct hf_connection *to);
-bool hf_confirm_answer(const struct hf_reload_answers_needs *needs,
-		       const Holdfast__Confirm *request, struct hf_connection *to);
-bool hf_rollback_answer(const struct hf_reload_answers_needs *needs,
+bool hf_confirm_answer(const struct hf_reload_answers_deps *deps, const Holdfast__Confirm *request,
+		       struct hf_connection *to);
+bool hf_rollback_answer(const struct hf_reload_answers_deps *deps,
 			const Holdfast__Rollback *request, struct hf_connection *to);
 
 #endif

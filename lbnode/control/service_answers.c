@@ -46,7 +46,7 @@ static void fill_probes(struct hf_vip_probes *probes, const struct hf_config_ser
 	to->lost_ms = watched->reach >= HF_REACH_LOST ? hf_now().ms - watched->lost_at.ms : 0;
 }
 
-static void fill_service_traffic(const struct hf_service_answers_needs *n,
+static void fill_service_traffic(const struct hf_service_answers_deps *n,
 				 const struct hf_config_service *service,
 				 Holdfast__ServiceState *to)
 {
@@ -64,7 +64,7 @@ static void fill_service_traffic(const struct hf_service_answers_needs *n,
 }
 
 /* Fills in the plan's i-th service. */
-static void fill_service(const struct hf_service_answers_needs *n, uint32_t i,
+static void fill_service(const struct hf_service_answers_deps *n, uint32_t i,
 			 Holdfast__ServiceState *to)
 {
 	const struct hf_plan *plan = hf_planner_plan(n->planner);
@@ -86,7 +86,7 @@ static void fill_service(const struct hf_service_answers_needs *n, uint32_t i,
 	fill_probes(n->vip_probes, service, to);
 }
 
-bool hf_answer_services(const struct hf_service_answers_needs *n, uint32_t start,
+bool hf_answer_services(const struct hf_service_answers_deps *n, uint32_t start,
 			struct hf_connection *to)
 {
 	Holdfast__Services body = HOLDFAST__SERVICES__INIT;

@@ -21,9 +21,9 @@
 static void set_tunnel(struct hf_service_probes *p, bool is_needed)
 {
 	if (is_needed && !p->holds_tunnel)
-		hf_health_setup_acquire_tunnel(p->needs.checks);
+		hf_health_setup_acquire_tunnel(p->deps.checks);
 	else if (!is_needed && p->holds_tunnel)
-		hf_health_setup_release_tunnel(p->needs.checks);
+		hf_health_setup_release_tunnel(p->deps.checks);
 	p->holds_tunnel = is_needed;
 }
 
@@ -31,7 +31,7 @@ static void set_tunnel(struct hf_service_probes *p, bool is_needed)
 static void open_probes(struct hf_service_probes *p, const struct hf_plan_pool *pool,
 			const struct hf_probe_goal *target, bool is_local)
 {
-	const struct hf_forwarding *f = p->needs.forwarding;
+	const struct hf_forwarding *f = p->deps.forwarding;
 
 	for (uint32_t i = 0; i < pool->backend_count && p->count < HF_AUTOMATIC_PROBES; i++) {
 		const struct hf_usable *backend = &pool->backends[i];
@@ -41,7 +41,7 @@ static void open_probes(struct hf_service_probes *p, const struct hf_plan_pool *
 			    f, hf_backends_id(f->backends, backend->member.identity)) != is_local)
 			continue;
 		p->probe[p->count] = hf_tunnel_probe_open(
-			p->needs.checks, HF_MANUAL_PROBES + p->count, &backend->member, target);
+			p->deps.checks, HF_MANUAL_PROBES + p->count, &backend->member, target);
 		p->count++;
 	}
 }
@@ -55,7 +55,7 @@ static void probe_service(struct hf_service_probes *p, const struct hf_plan *pla
 
 	set_tunnel(p, true);
 	p->service_id = id;
-	p->silent_since = p->needs.flows->arrivals[id].unanswered_since;
+	p->silent_since = p->deps.flows->arrivals[id].unanswered_since;
 	p->deadline = HF_MS(hf_now().ms + TIMEOUT_MS);
 	open_probes(p, &plan->pools[service->pool], &target, false);
 	/* A connection to this machine passes other firewall rules than those of clients do. */
@@ -66,16 +66,16 @@ static void probe_service(struct hf_service_probes *p, const struct hf_plan *pla
 /* Starts the probes of the next service that is due. */
 static void probe_next_service(struct hf_service_probes *p)
 {
-	const struct hf_plan *plan = hf_planner_plan(p->needs.planner);
+	const struct hf_plan *plan = hf_planner_plan(p->deps.planner);
 	const uint32_t count = plan->config->service_count;
 	bool has_suspect = false;
 
 	for (uint32_t i = 0; i < count && !p->count; i++) {
 		const struct hf_config_service *s =
 			&plan->config->services[p->next_service++ % count];
-		const struct hf_service *entry = hf_pools_service_of(p->needs.forwarding->pools, s);
+		const struct hf_service *entry = hf_pools_service_of(p->deps.forwarding->pools, s);
 		const struct hf_arrival *arrival =
-			entry ? &p->needs.flows->arrivals[entry->id] : NULL;
+			entry ? &p->deps.flows->arrivals[entry->id] : NULL;
 
 		if (!arrival || !hf_service_is_suspect(s, arrival))
 			continue;
@@ -126,15 +126,15 @@ const char *hf_service_probes_result(const struct hf_service_probes *p, uint32_t
 {
 	const struct hf_service_verdict *verdict = &p->verdict[id];
 
-	return hf_service_verdict_is_valid(verdict, &p->needs.flows->arrivals[id])
+	return hf_service_verdict_is_valid(verdict, &p->deps.flows->arrivals[id])
 		       ? hf_connect_result_name(verdict->result)
 		       : "";
 }
 
 void hf_service_probes_start(struct hf_service_probes *p, uv_loop_t *loop,
-			     const struct hf_service_probes_needs *needs)
+			     const struct hf_service_probes_deps *deps)
 {
-	p->needs = *needs;
+	p->deps = *deps;
 	uv_timer_init(loop, &p->timer);
 	p->timer.data = p;
 	uv_timer_start(&p->timer, on_probe_timer, IDLE_MS, 0);

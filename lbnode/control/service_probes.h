@@ -8,7 +8,7 @@
 
 #include "lbnode/control/tunnel_probe.h"
 
-struct hf_service_probes_needs {
+struct hf_service_probes_deps {
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
 	const struct hf_flows *flows;
@@ -17,7 +17,7 @@ struct hf_service_probes_needs {
 
 /* All zero at first. Its fields are private. */
 struct hf_service_probes {
-	struct hf_service_probes_needs needs;
+	struct hf_service_probes_deps deps;
 	uv_timer_t timer;
 	bool holds_tunnel;
 	uint32_t next_service; /* index in the configuration's services */
@@ -30,7 +30,7 @@ struct hf_service_probes {
 };
 
 void hf_service_probes_start(struct hf_service_probes *probes, uv_loop_t *loop,
-			     const struct hf_service_probes_needs *needs);
+			     const struct hf_service_probes_deps *deps);
 void hf_service_probes_stop(struct hf_service_probes *probes);
 
 /* Returns ServiceState.backend_probe for the service with this id. */

@@ -13,7 +13,7 @@ struct hf_traffic_history_answers_deps {
 };
 
 /* A page of past rates, from that entry on: the node, its services, its backends. */
-bool hf_answer_traffic_history(const struct hf_traffic_history_answers_deps *needs, uint32_t from,
+bool hf_answer_traffic_history(const struct hf_traffic_history_answers_deps *deps, uint32_t from,
 			       struct hf_connection *to);
 
 #endif

@@ -3,7 +3,7 @@
 
 #include "lbnode/dataplane/probe_tunnel.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/keep/notices_file.h"
+#include "lbnode/keep/kv_file.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/plan.h"
@@ -14,14 +14,14 @@ static void post_notice(void *context, const struct hf_notice *notice)
 {
 	const struct hf_health_setup *setup = context;
 
-	hf_sync_client_publish(setup->needs.sync, notice);
+	hf_sync_client_publish(setup->deps.sync, notice);
 }
 
 static void on_health_changed(void *context)
 {
 	const struct hf_health_setup *setup = context;
 
-	setup->needs.on_change(setup->needs.context);
+	setup->deps.on_change(setup->deps.context);
 }
 
 static uint32_t get_tunnel_mark(void *context, uint32_t probe_id, const struct hf_config_pool *pool,
@@ -63,18 +63,17 @@ static struct hf_certificate find_certificate(void *context, const struct hf_con
 {
 	const struct hf_health_setup *setup = context;
 
-	return setup->needs.find_certificate(setup->needs.context, pool);
+	return setup->deps.find_certificate(setup->deps.context, pool);
 }
 
 static void restore_stored_entry(void *context, const struct hf_notice *notice)
 {
 	const struct hf_health_setup *setup = context;
 
-	hf_health_restore_entry(setup->runner.health, notice, setup->needs.lbnode->config,
-				hf_now());
+	hf_health_restore_entry(setup->runner.health, notice, setup->deps.lbnode->config, hf_now());
 }
 
-int hf_health_setup_init(struct hf_health_setup *setup, const struct hf_health_setup_deps *needs)
+int hf_health_setup_init(struct hf_health_setup *setup, const struct hf_health_setup_deps *deps)
 {
 	const struct hf_check_runner_callbacks callbacks = {
 		post_notice,	on_health_changed, get_tunnel_mark,
@@ -83,10 +82,10 @@ int hf_health_setup_init(struct hf_health_setup *setup, const struct hf_health_s
 	};
 	int err;
 
-	setup->needs = *needs;
-	err = hf_check_runner_init(&setup->runner, needs->lbnode->loop, &callbacks);
+	setup->deps = *deps;
+	err = hf_check_runner_init(&setup->runner, deps->lbnode->loop, &callbacks);
 	if (!err)
-		hf_notices_load(needs->lbnode->instance, restore_stored_entry, setup);
+		hf_notices_load(deps->lbnode->instance, restore_stored_entry, setup);
 	return err;
 }
 
@@ -97,7 +96,7 @@ void hf_health_setup_free(struct hf_health_setup *setup)
 
 void hf_health_setup_update_tunnel(struct hf_health_setup *setup)
 {
-	const struct hf_config *config = setup->needs.lbnode->config;
+	const struct hf_config *config = setup->deps.lbnode->config;
 	bool needed = setup->tunnel_users;
 
 	for (uint32_t i = 0; i < config->pool_count; i++)
@@ -107,7 +106,7 @@ void hf_health_setup_update_tunnel(struct hf_health_setup *setup)
 		hf_probe_tunnel_close(setup->tunnel);
 		setup->tunnel = NULL;
 	} else if (!setup->tunnel) {
-		hf_probe_tunnel_open(&setup->tunnel, setup->needs.lbnode->instance,
+		hf_probe_tunnel_open(&setup->tunnel, setup->deps.lbnode->instance,
 				     setup->forwarding->dataplane);
 	}
 }
@@ -150,7 +149,7 @@ void hf_health_setup_on_client_traffic(struct hf_health_setup *setup)
 void hf_health_setup_update_active(struct hf_health_setup *setup, const struct hf_plan *plan,
 				   bool has_had_clients)
 {
-	const struct hf_sync_status *sync = &setup->needs.sync->status;
+	const struct hf_sync_status *sync = &setup->deps.sync->status;
 	const bool do_nodes_agree = !sync->has_other_owners || sync->common_tables == plan->digest;
 
 	for (const struct hf_plan_pool *pool = plan->pools;

@@ -26,7 +26,7 @@ struct hf_health_setup_deps {
 
 /* All zero at first. */
 struct hf_health_setup {
-	struct hf_health_setup_deps needs;
+	struct hf_health_setup_deps deps;
 	struct hf_check_runner runner;
 	const struct hf_forwarding *forwarding; /* NULL before the start */
 	struct hf_probe_tunnel *tunnel;		/* NULL: no check goes through one */
@@ -34,7 +34,7 @@ struct hf_health_setup {
 };
 
 /* Loads the stored notices. Returns 0 or -ENOMEM; close them in both cases. */
-int hf_health_setup_init(struct hf_health_setup *setup, const struct hf_health_setup_deps *needs);
+int hf_health_setup_init(struct hf_health_setup *setup, const struct hf_health_setup_deps *deps);
 void hf_health_setup_free(struct hf_health_setup *setup);
 /* Between these two, backends are checked. */
 void hf_health_setup_start(struct hf_health_setup *setup, const struct hf_forwarding *forwarding);

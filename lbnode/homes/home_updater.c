@@ -38,7 +38,7 @@ struct list_fetch {
 };
 
 struct hf_home_updater {
-	struct hf_home_updater_deps needs;
+	struct hf_home_updater_deps deps;
 	const struct hf_sync_status *sync;
 	struct hf_pools *pools;
 	struct hf_backends *backends;
@@ -59,7 +59,7 @@ struct hf_home_updater {
 /* An address that the backend's tunnels come from. */
 static struct hf_address tunnel_source_of(const struct hf_home_updater *u, uint16_t id)
 {
-	const struct hf_backend *entry = &u->needs.forwarding->written[id];
+	const struct hf_backend *entry = &u->deps.forwarding->written[id];
 	struct hf_address source = { .family =
 					     hf_backends_record(u->backends, id)->address.family };
 
@@ -73,19 +73,19 @@ void hf_home_updater_connect(const struct hf_home_updater *u, struct hf_host_cli
 {
 	const struct hf_address from = tunnel_source_of(u, id);
 
-	hf_host_client_start(client, u->needs.lbnode->loop, &from,
+	hf_host_client_start(client, u->deps.lbnode->loop, &from,
 			     &hf_backends_record(u->backends, id)->address, port);
 }
 
 static void check_table_changes(struct hf_home_updater *u)
 {
 	if (u->sync->connected && !u->sync->all_settle &&
-	    (u->did_all_settle || u->plan_count != hf_planner_count(u->needs.planner)))
+	    (u->did_all_settle || u->plan_count != hf_planner_count(u->deps.planner)))
 		hf_hosts_fetch_all_now(u->hosts);
 	u->did_all_settle = u->sync->all_settle;
-	u->plan_count = hf_planner_count(u->needs.planner);
+	u->plan_count = hf_planner_count(u->deps.planner);
 	u->hosts->patience =
-		HF_MS(hf_planner_plan(u->needs.planner)->config->timeouts.tcp_established_ms);
+		HF_MS(hf_planner_plan(u->deps.planner)->config->timeouts.tcp_established_ms);
 }
 
 static struct hf_other_nodes describe_other_nodes(const struct hf_sync_status *sync,
@@ -105,21 +105,21 @@ static struct hf_other_nodes describe_other_nodes(const struct hf_sync_status *s
 /* The digest includes the tables', so that a late rumour can't pass for agreement. */
 static void move_homes(struct hf_home_updater *u, struct hf_ms now)
 {
-	const uint64_t tables_digest = hf_planner_plan(u->needs.planner)->digest;
+	const uint64_t tables_digest = hf_planner_plan(u->deps.planner)->digest;
 	const struct hf_other_nodes others = describe_other_nodes(u->sync, tables_digest);
-	const struct hf_board_access kv = hf_access_board(u->needs.health);
+	const struct hf_board_access kv = hf_access_board(u->deps.health);
 	const uint64_t homes_digest = tables_digest ^ hf_pools_settle(u->pools, &others, &kv);
 
 	if (homes_digest == u->gossiped_digest || now.ms - u->gossiped_at.ms < GOSSIP_INTERVAL_MS)
 		return;
 	u->gossiped_digest = homes_digest;
 	u->gossiped_at = now;
-	hf_sync_client_set_homes(u->needs.sync, homes_digest);
+	hf_sync_client_set_homes(u->deps.sync, homes_digest);
 }
 
 static void write_host_state(struct hf_home_updater *u, uint16_t id)
 {
-	struct hf_forwarding *f = u->needs.forwarding;
+	struct hf_forwarding *f = u->deps.forwarding;
 	const struct hf_backend_host *h = &u->hosts->host[id];
 	const struct hf_host_facts flags = {
 		.visible = h->visible,
@@ -143,8 +143,8 @@ static void write_host_state(struct hf_home_updater *u, uint16_t id)
 /* False: there is no next hop for it. */
 static bool send_return_probe(struct hf_home_updater *u, uint16_t id, const struct hf_address *vip)
 {
-	const struct hf_resender *sender = &u->needs.dataplane->resender;
-	const struct hf_backend *entry = &u->needs.forwarding->written[id];
+	const struct hf_resender *sender = &u->deps.dataplane->resender;
+	const struct hf_backend *entry = &u->deps.forwarding->written[id];
 	const struct hf_return_probe_params probe = {
 		.backend = entry,
 		.nexthop = &sender->nexthops[entry->nexthop],
@@ -164,7 +164,7 @@ static void on_probe_returned(void *context, const struct hf_return_probe *probe
 	struct hf_home_updater *u = context;
 	const uint16_t id = probe->backend;
 
-	hf_uplink_probes_on_return(u->needs.uplink_probes, probe);
+	hf_uplink_probes_on_return(u->deps.uplink_probes, probe);
 	if (!u->secret[id] || (probe->secret & ~HF_SPARE_PROBE) != u->secret[id])
 		return;
 	u->has_probe_returned[id] |= !(probe->secret & HF_SPARE_PROBE);
@@ -193,11 +193,11 @@ static void probe_if_due(struct hf_home_updater *u, uint16_t id, struct hf_ms no
 	const struct hf_backend_record *info = hf_backends_record(u->backends, id);
 	const struct hf_address *vip = hf_pools_vip_to_probe(u->pools, id);
 
-	h->is_own = hf_forwarding_is_own(u->needs.forwarding, id);
+	h->is_own = hf_forwarding_is_own(u->deps.forwarding, id);
 	hf_hosts_set_member_state(u->hosts, id, hf_backend_member_state(info));
 	/* One that has left its pools may still have connections, and workers are judged by their
 	 * probes. lbhost takes any VIP. */
-	if (!vip && (h->is_awaited || u->needs.lbnode->config->is_for_kubernetes ||
+	if (!vip && (h->is_awaited || u->deps.lbnode->config->is_for_kubernetes ||
 		     (h->return_level && info->state == HF_BACKEND_DRAINING)))
 		vip = &info->address;
 	if (!vip)
@@ -304,7 +304,7 @@ static void check_startup_sync(struct hf_home_updater *u, uint32_t end)
 	if (is_waiting && ++u->startup_ticks < STARTUP_WAIT_TICKS)
 		return;
 	u->startup_ticks = STARTUP_WAIT_TICKS;
-	hf_readiness_set_synced(u->needs.readiness);
+	hf_readiness_set_synced(u->deps.readiness);
 }
 
 void hf_home_updater_tick(struct hf_home_updater *u)
@@ -338,7 +338,7 @@ void hf_home_updater_set_nodes(struct hf_home_updater *u, uint64_t self, const u
 
 uint64_t hf_home_updater_count_flows(const struct hf_home_updater *u, uint16_t id)
 {
-	const struct hf_sweep_counts *pins = &u->needs.flows->sweeper.last;
+	const struct hf_sweep_counts *pins = &u->deps.flows->sweeper.last;
 
 	return hf_hosts_count_flows(&u->hosts->host[id], u->rank, pins->backend[id],
 				    pins->counted[id]);
@@ -346,7 +346,7 @@ uint64_t hf_home_updater_count_flows(const struct hf_home_updater *u, uint16_t i
 
 bool hf_home_updater_has_flows(const struct hf_home_updater *u, uint16_t id)
 {
-	return u->needs.flows->sweeper.last.backend[id] ||
+	return u->deps.flows->sweeper.last.backend[id] ||
 	       hf_node_share(u->rank, u->hosts->host[id].unpinned);
 }
 
@@ -370,22 +370,22 @@ const char *hf_home_updater_list_error(const struct hf_home_updater *u, uint16_t
 	return h->list_error && h->list_port && h->uses_records ? list_error_text(h) : "";
 }
 
-struct hf_home_updater *hf_home_updater_new(const struct hf_home_updater_deps *needs)
+struct hf_home_updater *hf_home_updater_new(const struct hf_home_updater_deps *deps)
 {
 	struct hf_home_updater *u = calloc(1, sizeof(*u));
-	struct hf_rings *rings = &needs->dataplane->rings;
+	struct hf_rings *rings = &deps->dataplane->rings;
 
 	if (!u)
 		return NULL;
-	u->needs = *needs;
-	u->sync = &needs->sync->status;
-	u->pools = needs->forwarding->pools;
-	u->backends = needs->backends;
+	u->deps = *deps;
+	u->sync = &deps->sync->status;
+	u->pools = deps->forwarding->pools;
+	u->backends = deps->backends;
 	u->rank.nodes = 1;
 	rings->on_return_probe = on_probe_returned;
 	rings->probe_context = u;
 	u->hosts = &u->pools->settled.hosts;
-	hf_key_derive(&needs->lbnode->keys->flow, HF_KEY_FLOW, &u->pools->settled.flow_key,
+	hf_key_derive(&deps->lbnode->keys->flow, HF_KEY_FLOW, &u->pools->settled.flow_key,
 		      sizeof(u->pools->settled.flow_key));
 	for (struct list_fetch *f = u->fetch; f < u->fetch + PARALLEL_FETCHES; f++)
 		*f = (struct list_fetch){
@@ -393,8 +393,8 @@ struct hf_home_updater *hf_home_updater_new(const struct hf_home_updater_deps *n
 				    .on_done = on_list_done,
 				    .context = f },
 			.updater = u,
-			.import = { &u->pools->settled, &needs->flows->sharing,
-				    .sweeper = &needs->flows->sweeper },
+			.import = { &u->pools->settled, &deps->flows->sharing,
+				    .sweeper = &deps->flows->sweeper },
 		};
 	for (uint32_t id = 1; id < u->backends->end; id++)
 		sync_backend_id(u, id, hf_now());

@@ -29,7 +29,7 @@ struct hf_home_updater_deps {
 };
 
 /* NULL: out of memory. */
-struct hf_home_updater *hf_home_updater_new(const struct hf_home_updater_deps *needs);
+struct hf_home_updater *hf_home_updater_new(const struct hf_home_updater_deps *deps);
 void hf_home_updater_stop(struct hf_home_updater *updater);
 void hf_home_updater_delete(struct hf_home_updater *updater);
 

@@ -12,9 +12,9 @@
 #define VIP_PATIENCE	  3
 
 void hf_direct_monitor_init(struct hf_direct_monitor *monitor,
-			    const struct hf_direct_monitor_deps *needs)
+			    const struct hf_direct_monitor_deps *deps)
 {
-	monitor->needs = *needs;
+	monitor->deps = *deps;
 }
 
 static const uint8_t *find_mac(const struct hf_forwarding *f, uint16_t id)
@@ -45,7 +45,7 @@ static uint32_t find_vip(const struct hf_config *c, uint32_t pool, const struct 
 static void query_backend(struct hf_direct_monitor *monitor, uint16_t id, uint32_t vip,
 			  const struct hf_address *own)
 {
-	const struct hf_forwarding *f = monitor->needs.forwarding;
+	const struct hf_forwarding *f = monitor->deps.forwarding;
 	struct hf_direct_backend *b = &monitor->backend[id];
 	const struct hf_route *route = &f->route[id];
 	const struct hf_link *link = hf_network_link(&f->network, route->ifindex);
@@ -55,21 +55,21 @@ static void query_backend(struct hf_direct_monitor *monitor, uint16_t id, uint32
 
 	if (!link || hf_forwarding_is_off_link(f, id))
 		return;
-	hf_l2_socket_listen(monitor->needs.l2_socket, monitor->needs.loop);
-	hf_l2_socket_send(monitor->needs.l2_socket, route->ifindex, frame,
+	hf_l2_socket_listen(monitor->deps.l2_socket, monitor->deps.loop);
+	hf_l2_socket_send(monitor->deps.l2_socket, route->ifindex, frame,
 			  hf_neighbour_write_request(frame, &route->via, &route->source, link->mac,
 						     b->unanswered ? NULL : mac));
 	b->unanswered = true;
 	b->answers_vip -= b->answers_vip > 0;
 	b->vip = vip ?: b->vip;
 	if (vip && mac)
-		hf_l2_socket_send(monitor->needs.l2_socket, route->ifindex, frame,
+		hf_l2_socket_send(monitor->deps.l2_socket, route->ifindex, frame,
 				  hf_neighbour_write_request(frame, &target, own, link->mac, mac));
 }
 
 void hf_direct_monitor_tick(struct hf_direct_monitor *monitor, const struct hf_plan *plan)
 {
-	const struct hf_forwarding *f = monitor->needs.forwarding;
+	const struct hf_forwarding *f = monitor->deps.forwarding;
 	const uint32_t period = monitor->count / BACKENDS_PER_TICK + 1;
 	struct ifaddrs *ifaddrs = NULL;
 
@@ -98,7 +98,7 @@ void hf_direct_monitor_tick(struct hf_direct_monitor *monitor, const struct hf_p
 void hf_direct_monitor_on_frame(struct hf_direct_monitor *monitor, const struct hf_address *address,
 				const uint8_t mac[6])
 {
-	const struct hf_forwarding *f = monitor->needs.forwarding;
+	const struct hf_forwarding *f = monitor->deps.forwarding;
 	const uint16_t sender =
 		hf_backends_id(f->backends, hf_identity(address, HF_CONFIG_DIRECT, 0));
 

@@ -21,7 +21,7 @@ struct hf_direct_monitor_deps {
 };
 
 struct hf_direct_monitor {
-	struct hf_direct_monitor_deps needs;
+	struct hf_direct_monitor_deps deps;
 	struct hf_direct_backend {
 		uint32_t vip;	     /* the IPv4 address that it is asked for; 0: none */
 		bool unanswered;     /* the last request for its own address */
@@ -33,7 +33,7 @@ struct hf_direct_monitor {
 
 /* `direct` must be all zero. */
 void hf_direct_monitor_init(struct hf_direct_monitor *monitor,
-			    const struct hf_direct_monitor_deps *needs);
+			    const struct hf_direct_monitor_deps *deps);
 
 /* To be called every second, with the plan in force. */
 void hf_direct_monitor_tick(struct hf_direct_monitor *monitor, const struct hf_plan *plan);

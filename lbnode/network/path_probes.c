@@ -34,7 +34,7 @@
 #define REPORTS_PER_WINDOW 64
 
 struct hf_path_probes {
-	struct hf_path_probes_needs needs;
+	struct hf_path_probes_deps deps;
 	struct hf_icmp_listener reports, pings; /* the former about the tunnels' packets */
 	struct hf_ms window_start;		/* when the current period began, */
 	uint32_t window_reports;		/* and how many reports have come in it */
@@ -90,14 +90,14 @@ static void send_ping(const struct hf_path_probes *probes, uint16_t id, const st
 
 static void probe_backend(struct hf_path_probes *probes, uint16_t id)
 {
-	const struct hf_backend_record *record = hf_backends_record(probes->needs.backends, id);
+	const struct hf_backend_record *record = hf_backends_record(probes->deps.backends, id);
 	uint16_t size;
 
 	if (!hf_backend_exists(record))
 		return;
-	if (!probes->needs.forwarding->path[id].mtu)
+	if (!probes->deps.forwarding->path[id].mtu)
 		probes->full_mtu[id] =
-			MIN(hf_forwarding_mtu(probes->needs.forwarding, id), PACKET_MAX);
+			MIN(hf_forwarding_mtu(probes->deps.forwarding, id), PACKET_MAX);
 	probes->backend_count++;
 	hf_pmtu_search_start_if_idle(&probes->search[id], probes->interval_ms, hf_now());
 	if (record->idle)
@@ -111,7 +111,7 @@ static void probe_backend(struct hf_path_probes *probes, uint16_t id)
 static void on_tick(uv_timer_t *timer)
 {
 	struct hf_path_probes *probes = timer->data;
-	uint32_t end = probes->needs.backends->end;
+	uint32_t end = probes->deps.backends->end;
 
 	for (uint32_t id = 1 + probes->tick; id < end; id += TICKS_PER_ROUND)
 		probe_backend(probes, id);
@@ -125,7 +125,7 @@ static void on_tick(uv_timer_t *timer)
 static void handle_ping_reply(struct hf_path_probes *probes, const struct hf_path_echo *echo)
 {
 	struct hf_pmtu_search *search = &probes->search[echo->backend];
-	struct hf_forwarding *forwarding = probes->needs.forwarding;
+	struct hf_forwarding *forwarding = probes->deps.forwarding;
 	uint16_t limit;
 
 	probes->last_reply[echo->backend] = hf_now();
@@ -149,12 +149,12 @@ static void on_ping_message(void *context, const struct hf_address *receiver, co
 	else if (kind == HF_PATH_ECHO_TOO_BIG &&
 		 hf_pmtu_search_on_too_big(&probes->search[echo.backend], echo.size, echo.mtu,
 					   hf_now()))
-		hf_forwarding_measured(probes->needs.forwarding, echo.backend, echo.mtu, true,
+		hf_forwarding_measured(probes->deps.forwarding, echo.backend, echo.mtu, true,
 				       hf_now());
 }
 
 /* The flow's backend, as far as this node knows; HF_NO_BACKEND: it does not know. */
-static uint16_t find_backend_of(const struct hf_path_probes_needs *n, const struct hf_packet *flow)
+static uint16_t find_backend_of(const struct hf_path_probes_deps *n, const struct hf_packet *flow)
 {
 	const struct hf_pools *pools = n->forwarding->pools;
 	uint64_t pin = hf_sharing_pin_of(n->sharing, hf_digest(flow, pools->settled.flow_key));
@@ -178,18 +178,18 @@ static void on_too_big_report(void *context, const struct hf_address *receiver, 
 	}
 	if (probes->window_reports++ >= REPORTS_PER_WINDOW)
 		return;
-	backend = find_backend_of(&probes->needs, &report.flow);
-	if (hf_forwarding_is_doubted(probes->needs.forwarding, &report, backend))
+	backend = find_backend_of(&probes->deps, &report.flow);
+	if (hf_forwarding_is_doubted(probes->deps.forwarding, &report, backend))
 		hf_pmtu_search_start_if_idle(&probes->search[backend], HF_PMTU_FAST_INTERVAL_MS,
 					     now);
 }
 
-int hf_path_probes_start(struct hf_path_probes *probes, const struct hf_path_probes_needs *needs)
+int hf_path_probes_start(struct hf_path_probes *probes, const struct hf_path_probes_deps *deps)
 {
-	probes->needs = *needs;
-	hf_icmp_listener_start(&probes->reports, needs->loop, on_too_big_report, probes);
-	hf_icmp_listener_start(&probes->pings, needs->loop, on_ping_message, probes);
-	uv_timer_init(needs->loop, &probes->timer);
+	probes->deps = *deps;
+	hf_icmp_listener_start(&probes->reports, deps->loop, on_too_big_report, probes);
+	hf_icmp_listener_start(&probes->pings, deps->loop, on_ping_message, probes);
+	uv_timer_init(deps->loop, &probes->timer);
 	probes->timer.data = probes;
 	return uv_timer_start(&probes->timer, on_tick, TICK_MS, TICK_MS);
 }

@@ -12,7 +12,7 @@
 
 struct hf_path_probes;
 
-struct hf_path_probes_needs {
+struct hf_path_probes_deps {
 	uv_loop_t *loop;
 	struct hf_forwarding *forwarding;
 	const struct hf_backends *backends;
@@ -22,7 +22,7 @@ struct hf_path_probes_needs {
 /* Opens the sockets, which takes CAP_NET_RAW. NULL: out of memory. */
 struct hf_path_probes *hf_path_probes_new(void);
 void hf_path_probes_delete(struct hf_path_probes *probes);
-int hf_path_probes_start(struct hf_path_probes *probes, const struct hf_path_probes_needs *needs);
+int hf_path_probes_start(struct hf_path_probes *probes, const struct hf_path_probes_deps *deps);
 void hf_path_probes_stop(struct hf_path_probes *probes);
 
 /* Whether the backend's own address has just answered. Backends that are down are pinged all the

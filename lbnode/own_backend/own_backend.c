@@ -35,15 +35,15 @@
 
 static bool is_own(const struct hf_own_backend *o, const struct hf_usable *u)
 {
-	return hf_forwarding_is_own(o->needs.forwarding,
-				    hf_backends_id(o->needs.backends, u->member.identity));
+	return hf_forwarding_is_own(o->deps.forwarding,
+				    hf_backends_id(o->deps.backends, u->member.identity));
 }
 
 static const struct hf_usable *find_own(const void *own_backend, const struct hf_plan_pool *pool)
 {
 	const struct hf_own_backend *o = own_backend;
 
-	for (uint32_t i = 0; o->needs.forwarding->backend_interface && i < pool->backend_count; i++)
+	for (uint32_t i = 0; o->deps.forwarding->backend_interface && i < pool->backend_count; i++)
 		if (is_own(o, &pool->backends[i]))
 			return &pool->backends[i];
 	return NULL;
@@ -107,7 +107,7 @@ static pid_t detach_lbhost(const char *instance)
 /* Other nodes' tunnels come from the subnets of the interfaces, or from cluster.tunnel_sources. */
 static void write_sources(FILE *out, const struct hf_own_backend *o)
 {
-	const struct hf_own_backend_needs *n = &o->needs;
+	const struct hf_own_backend_deps *n = &o->deps;
 	const struct hf_config *c = n->lbnode->config;
 	const struct hf_prefix *own[] = { &c->node.source_ipv4, &c->node.source_ipv6 };
 	char text[HF_ADDRESS_TEXT];
@@ -136,7 +136,7 @@ static void write_sources(FILE *out, const struct hf_own_backend *o)
 
 static char *write_command(const struct hf_own_backend *o)
 {
-	const struct hf_own_backend_needs *n = &o->needs;
+	const struct hf_own_backend_deps *n = &o->deps;
 	char *command = NULL, name[80];
 	size_t size;
 	FILE *out = open_memstream(&command, &size);
@@ -166,7 +166,7 @@ static bool replace_text(char **text, char *next)
 static void keep_options(struct hf_own_backend *o, char *options)
 {
 	if (replace_text(&o->kept, options))
-		hf_state_save(o->needs.lbnode->instance, KEPT, o->kept, strlen(o->kept));
+		hf_state_save(o->deps.lbnode->instance, KEPT, o->kept, strlen(o->kept));
 }
 
 /* lbhost can't run without a VIP. So the last one stays in `kept` until lbhost is detached. */
@@ -205,11 +205,11 @@ static bool has_other_lbhost(const struct hf_own_backend *o)
 {
 	char options[HF_OPTIONS_SIZE] = "", name[80];
 
-	if (strcmp(o->needs.lbnode->instance, "default") == 0)
+	if (strcmp(o->deps.lbnode->instance, "default") == 0)
 		hf_options_read(HF_OPTIONS_FILE, options);
 	return options[0] ||
 	       (!o->child &&
-		hf_preflight_is_locked("lbhost", name_instance(o->needs.lbnode->instance, name)));
+		hf_preflight_is_locked("lbhost", name_instance(o->deps.lbnode->instance, name)));
 }
 
 static bool may_drain(void *steadying, const struct hf_prefix *vips)
@@ -223,8 +223,8 @@ static bool may_drain(void *steadying, const struct hf_prefix *vips)
 static bool is_draining_vips(const struct hf_own_backend *o)
 {
 	return !o->has_drained &&
-	       hf_now().ms < o->changed.ms + o->needs.lbnode->config->timeouts.drain_ms &&
-	       (o->command || is_lbhost_attached(o->needs.lbnode->instance));
+	       hf_now().ms < o->changed.ms + o->deps.lbnode->config->timeouts.drain_ms &&
+	       (o->command || is_lbhost_attached(o->deps.lbnode->instance));
 }
 
 static void ask_child_to_end(const struct hf_own_backend *o)
@@ -236,7 +236,7 @@ static void ask_child_to_end(const struct hf_own_backend *o)
 /* New options end the child, and a later turn starts the next one. */
 static void keep_lbhost(struct hf_own_backend *o)
 {
-	const struct hf_own_backend_needs *n = &o->needs;
+	const struct hf_own_backend_deps *n = &o->deps;
 	const bool is_others = has_other_lbhost(o), drains = is_draining_vips(o);
 	const bool ends = !o->wanted[0] && (!drains || !n->forwarding->backend_interface);
 
@@ -262,7 +262,7 @@ static void keep_lbhost(struct hf_own_backend *o)
 static void follow_drain(struct hf_own_backend *o, const struct hf_plan_pool *pool,
 			 const struct hf_usable *u)
 {
-	const struct hf_own_backend_needs *n = &o->needs;
+	const struct hf_own_backend_deps *n = &o->deps;
 	const struct hf_drainer by = { n->checking, n->lbnode->config->node.name };
 
 	if (!n->readiness->draining)
@@ -276,7 +276,7 @@ static void follow_drain(struct hf_own_backend *o, const struct hf_plan_pool *po
  * That does not end the backend's connections, so lbhost stays for as long as they could drain. */
 static bool lacks_own_address(struct hf_own_backend *o)
 {
-	const struct hf_own_backend_needs *n = &o->needs;
+	const struct hf_own_backend_deps *n = &o->deps;
 	bool is_backend = false;
 
 	for (uint32_t id = 1; id < n->backends->end; id++) {
@@ -296,7 +296,7 @@ static bool lacks_own_address(struct hf_own_backend *o)
 
 static bool is_own_lbhost_ready(const struct hf_own_backend *o)
 {
-	const struct hf_own_backend_needs *n = &o->needs;
+	const struct hf_own_backend_deps *n = &o->deps;
 
 	for (uint32_t id = 1; id < n->backends->end; id++)
 		if (hf_forwarding_is_own(n->forwarding, id) &&
@@ -307,15 +307,15 @@ static bool is_own_lbhost_ready(const struct hf_own_backend *o)
 	return false;
 }
 
-void hf_own_backend_init(struct hf_own_backend *o, const struct hf_own_backend_needs *needs)
+void hf_own_backend_init(struct hf_own_backend *o, const struct hf_own_backend_deps *deps)
 {
-	*o = (struct hf_own_backend){ .needs = *needs };
+	*o = (struct hf_own_backend){ .deps = *deps };
 }
 
 void hf_own_backend_turn(struct hf_own_backend *o)
 {
 	HF_STEP("setting up this node as a backend");
-	const struct hf_own_backend_needs *n = &o->needs;
+	const struct hf_own_backend_deps *n = &o->deps;
 	const struct hf_plan *plan = hf_planner_plan(n->planner);
 	size_t length;
 
@@ -359,7 +359,7 @@ void hf_own_backend_release(struct hf_own_backend *o, const struct hf_prefix *vi
 
 void hf_own_backend_restore(const struct hf_own_backend *o)
 {
-	hf_listed_vips_restore(&o->listed, o->needs.netlink);
+	hf_listed_vips_restore(&o->listed, o->deps.netlink);
 }
 
 void hf_own_backend_stop(struct hf_own_backend *o)
@@ -375,7 +375,7 @@ void hf_own_backend_stop(struct hf_own_backend *o)
 /* An operator may have undrained it, or added it to a pool, since the node was drained. */
 static bool takes_new_flows(const struct hf_own_backend *o)
 {
-	const struct hf_plan *plan = hf_planner_plan(o->needs.planner);
+	const struct hf_plan *plan = hf_planner_plan(o->deps.planner);
 
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
 		const struct hf_usable *own = find_own(o, &plan->pools[i]);
@@ -388,7 +388,7 @@ static bool takes_new_flows(const struct hf_own_backend *o)
 
 bool hf_own_backend_is_busy(const struct hf_own_backend *o)
 {
-	const struct hf_own_backend_needs *n = &o->needs;
+	const struct hf_own_backend_deps *n = &o->deps;
 
 	for (uint32_t id = 1; id < n->backends->end; id++) {
 		const struct hf_backend_host *host = hf_home_updater_host(n->settling, id);

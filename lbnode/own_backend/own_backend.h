@@ -16,7 +16,7 @@
 #include "lib/base/time.h"
 #include "lib/net/address.h"
 
-struct hf_own_backend_needs {
+struct hf_own_backend_deps {
 	const struct hf_lbnode *lbnode;
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
@@ -31,7 +31,7 @@ struct hf_own_backend_needs {
 
 /* Texts are NULL or allocated. */
 struct hf_own_backend {
-	struct hf_own_backend_needs needs;
+	struct hf_own_backend_deps deps;
 	struct hf_listed_vips listed;
 	char *wanted;		      /* options for its VIPs (plan/core/host_options.h), */
 	char *kept;		      /* and with those that drain; "": lbhost is not attached */
@@ -47,7 +47,7 @@ struct hf_own_backend {
 	struct hf_ms had_address;  /* and when it was last found to be local */
 };
 
-void hf_own_backend_init(struct hf_own_backend *own, const struct hf_own_backend_needs *needs);
+void hf_own_backend_init(struct hf_own_backend *own, const struct hf_own_backend_deps *deps);
 
 /* To be called every second or so, and when the node's drain begins or ends. */
 void hf_own_backend_turn(struct hf_own_backend *own);

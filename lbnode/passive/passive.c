@@ -29,7 +29,7 @@
 #define LOGGED_MAX 65536
 
 struct hf_passive {
-	struct hf_passive_needs needs;
+	struct hf_passive_deps deps;
 	struct hf_reports *reports;
 	struct hf_ms asked;
 	bool has_judged;
@@ -49,7 +49,7 @@ struct hf_passive {
 
 static uint16_t id_of_member(const struct hf_passive *s, const struct hf_usable *u)
 {
-	return hf_backends_id(s->needs.forwarding->backends, u->member.identity);
+	return hf_backends_id(s->deps.forwarding->backends, u->member.identity);
 }
 
 static uint64_t key_of_member(const struct hf_plan_pool *pool, const struct hf_usable *u)
@@ -76,7 +76,7 @@ static void add_peers(struct hf_passive *s, enum peer_rank rank)
 	for (uint32_t i = 0; i < s->pool->backend_count && s->peer_count <= HF_PEERS_MAX; i++) {
 		const struct hf_usable *u = &s->pool->backends[i];
 		const uint16_t id = id_of_member(s, u);
-		const struct hf_backend_host *host = hf_home_updater_host(s->needs.settling, id);
+		const struct hf_backend_host *host = hf_home_updater_host(s->deps.settling, id);
 
 		if (u->weight && !u->is_half_open && host->list_port && host->report_port &&
 		    rank == (has_penalty(s, u)		? PENALISED
@@ -88,16 +88,16 @@ static void add_peers(struct hf_passive *s, enum peer_rank rank)
 
 static void add_service(struct hf_passive *s, const struct hf_config_service *service)
 {
-	const struct hf_service *known = hf_pools_service_of(s->needs.forwarding->pools, service);
+	const struct hf_service *known = hf_pools_service_of(s->deps.forwarding->pools, service);
 
 	s->has_answered[s->service_count] =
-		known && hf_arrivals_has_answered(&s->needs.arrivals[known->id]);
+		known && hf_arrivals_has_answered(&s->deps.arrivals[known->id]);
 	s->service[s->service_count++] = service;
 }
 
 void hf_passive_enter(struct hf_passive *s, const struct hf_plan_pool *pool)
 {
-	const struct hf_config *config = hf_planner_plan(s->needs.planner)->config;
+	const struct hf_config *config = hf_planner_plan(s->deps.planner)->config;
 
 	s->pool = pool;
 	s->heard = (struct hf_answer_rate){ .unpinned = 0 };
@@ -107,7 +107,7 @@ void hf_passive_enter(struct hf_passive *s, const struct hf_plan_pool *pool)
 			add_service(s, &config->services[i]);
 	for (uint32_t i = 0; i < pool->backend_count; i++) {
 		const struct hf_answer_rate *one =
-			&s->needs.answers->backend[id_of_member(s, &pool->backends[i])];
+			&s->deps.answers->backend[id_of_member(s, &pool->backends[i])];
 
 		s->heard.last = hf_connections_add(&s->heard.last, &one->last);
 		s->heard.last_two = hf_connections_add(&s->heard.last_two, &one->last_two);
@@ -119,20 +119,20 @@ void hf_passive_enter(struct hf_passive *s, const struct hf_plan_pool *pool)
 struct hf_evidence hf_passive_evidence(const struct hf_passive *s, const struct hf_usable *u)
 {
 	const uint16_t id = id_of_member(s, u);
-	const struct hf_backend_host *host = hf_home_updater_host(s->needs.settling, id);
-	const struct hf_answer_rate *heard = &s->needs.answers->backend[id];
-	const struct hf_stamp stamp = hf_health_stamp(s->needs.health, hf_now());
+	const struct hf_backend_host *host = hf_home_updater_host(s->deps.settling, id);
+	const struct hf_answer_rate *heard = &s->deps.answers->backend[id];
+	const struct hf_stamp stamp = hf_health_stamp(s->deps.health, hf_now());
 	struct hf_evidence e = {
 		.services = s->service,
 		.service_count = s->service_count,
 		.seconds = hf_stamp_age(u->verdict.since, stamp).tenths / HF_STAMPS_SECOND,
 		.is_direct = u->member.encapsulation == HF_CONFIG_DIRECT,
 		.node = host->is_own ? HF_PRESENCE_ALIVE
-				     : hf_presences_at(s->needs.presences, &u->member.address),
+				     : hf_presences_at(s->deps.presences, &u->member.address),
 		.had_lbhost = host->report_port && u->member.encapsulation != HF_CONFIG_DIRECT,
 		.had_lists = host->has_ever_listed,
 		.returns = host->return_level,
-		.is_heard = hf_path_probes_has_replied(s->needs.path_probes, id),
+		.is_heard = hf_path_probes_has_replied(s->deps.path_probes, id),
 		.is_mute = hf_answer_rate_is_failing(heard, &s->heard),
 		.begun = heard->last_two.begun,
 		.answered = heard->last_two.answered,
@@ -158,7 +158,7 @@ static struct hf_suspect describe_suspect(const struct hf_passive *s, const stru
 		.member = u,
 		.member_count = pool->backend_count,
 		.evidence = hf_passive_evidence(s, u),
-		.released = hf_override_last_ended(hf_health_board(s->needs.health),
+		.released = hf_override_last_ended(hf_health_board(s->deps.health),
 						   pool->config->name, u->member.name),
 	};
 }
@@ -182,10 +182,10 @@ static bool is_suspect(const struct hf_passive *s, const struct hf_plan_pool *po
 		       const struct hf_usable *u)
 {
 	const uint16_t id = id_of_member(s, u);
-	const struct hf_backend_host *host = hf_home_updater_host(s->needs.settling, id);
-	const struct hf_conn_counters *last = &s->needs.answers->backend[id].last;
+	const struct hf_backend_host *host = hf_home_updater_host(s->deps.settling, id);
+	const struct hf_conn_counters *last = &s->deps.answers->backend[id].last;
 	const struct hf_health_target *t =
-		hf_health_find_target(s->needs.health, key_of_member(pool, u));
+		hf_health_find_target(s->deps.health, key_of_member(pool, u));
 	const struct hf_penalty *first;
 
 	if (u->state == HF_USABLE_DOWN || (t && t->is_checked_here && t->check.failures) ||
@@ -331,7 +331,7 @@ static void add_penalty_entries(struct hf_passive *s, const struct hf_penalty *p
 {
 	static const uint8_t protocols[] = { IPPROTO_TCP, IPPROTO_UDP, HF_OTHER_PROTOCOLS };
 	const struct hf_report_key *key = &penalty->finding.key;
-	const struct hf_pools *pools = s->needs.forwarding->pools;
+	const struct hf_pools *pools = s->deps.forwarding->pools;
 	const uint16_t pool = hf_pools_find(pools, s->pool->config);
 	const struct hf_service *service;
 
@@ -355,7 +355,7 @@ static void judge_member(struct hf_passive *s, const struct hf_usable *u)
 
 	if (s->pool->config->passive == HF_CONFIG_PASSIVE_OFF)
 		return;
-	hf_penalties_judge(&s->penalties, &suspect, hf_health_stamp(s->needs.health, hf_now()));
+	hf_penalties_judge(&s->penalties, &suspect, hf_health_stamp(s->deps.health, hf_now()));
 	for (uint32_t n = hf_penalties_of(&s->penalties, key_of_member(s->pool, u), &penalty); n;
 	     n--)
 		add_penalty_entries(s, penalty++, id_of_member(s, u));
@@ -366,7 +366,7 @@ static void judge_member(struct hf_passive *s, const struct hf_usable *u)
 static void visit_suspects(struct hf_passive *s,
 			   void (*visit)(struct hf_passive *s, const struct hf_usable *u))
 {
-	const struct hf_plan *plan = hf_planner_plan(s->needs.planner);
+	const struct hf_plan *plan = hf_planner_plan(s->deps.planner);
 
 	for (uint32_t n = 0; n < plan->config->pool_count; n++) {
 		const struct hf_plan_pool *pool = &plan->pools[n];
@@ -392,7 +392,7 @@ void hf_passive_turn(struct hf_passive *s)
 		s->entry_count = 0;
 		visit_suspects(s, judge_member);
 		hf_penalties_end_round(&s->penalties);
-		hf_penalty_map_write(s->needs.forwarding->dataplane->bpf, s->entry, s->entry_count);
+		hf_penalty_map_write(s->deps.forwarding->dataplane->bpf, s->entry, s->entry_count);
 	} else if (passed >= ROUND_MS) {
 		s->has_judged = false;
 		s->asked = hf_now();
@@ -401,20 +401,20 @@ void hf_passive_turn(struct hf_passive *s)
 	hf_reports_turn(s->reports);
 }
 
-struct hf_passive *hf_passive_new(const struct hf_passive_needs *needs)
+struct hf_passive *hf_passive_new(const struct hf_passive_deps *deps)
 {
 	struct hf_passive *s = calloc(1, sizeof(*s));
 
 	if (!s)
 		return NULL;
-	s->needs = *needs;
+	s->deps = *deps;
 	s->penalties.changed = log_penalty;
 	return s;
 }
 
 int hf_passive_start(struct hf_passive *s)
 {
-	s->reports = hf_reports_new(s->needs.settling);
+	s->reports = hf_reports_new(s->deps.settling);
 	return s->reports ? 0 : -ENOMEM;
 }
 

@@ -16,7 +16,7 @@ struct hf_passive;
 struct hf_plan_pool;
 struct hf_usable;
 
-struct hf_passive_needs {
+struct hf_passive_deps {
 	const struct hf_planner *planner;
 	struct hf_forwarding *forwarding;
 	/* The sources of evidence: */
@@ -29,7 +29,7 @@ struct hf_passive_needs {
 };
 
 /* NULL: out of memory. */
-struct hf_passive *hf_passive_new(const struct hf_passive_needs *needs);
+struct hf_passive *hf_passive_new(const struct hf_passive_deps *deps);
 int hf_passive_start(struct hf_passive *passive);
 void hf_passive_stop(struct hf_passive *passive);
 void hf_passive_delete(struct hf_passive *passive);

@@ -9,7 +9,7 @@
 #include "lbnode/discovery/discovery.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/setup.h"
-#include "lbnode/keep/notices_file.h"
+#include "lbnode/keep/kv_file.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/plan/ahead.h"
 #include "lbnode/plan/core/plan.h"
@@ -32,7 +32,7 @@
 #define TOO_MANY "its list exceeds the limit of 65535 backends in all pools, with those that drain"
 
 struct hf_planner {
-	struct hf_planner_needs needs;
+	struct hf_planner_deps deps;
 	struct hf_health *health;
 	const struct hf_config *config;
 	struct hf_discovery *discovery; /* of the configuration, */
@@ -47,14 +47,14 @@ struct hf_planner {
 	bool is_running;
 };
 
-struct hf_planner *hf_planner_new(const struct hf_planner_needs *needs)
+struct hf_planner *hf_planner_new(const struct hf_planner_deps *deps)
 {
 	struct hf_planner *planner = calloc(1, sizeof(*planner));
 
 	if (!planner)
 		return NULL;
-	planner->needs = *needs;
-	planner->health = needs->checking->health;
+	planner->deps = *deps;
+	planner->health = deps->checking->health;
 	return planner;
 }
 
@@ -76,7 +76,7 @@ static void adopt_plan(struct hf_planner *planner, struct hf_plan *plan)
 	hf_plan_delete(planner->plan);
 	planner->plan = plan;
 	planner->count++;
-	planner->needs.applied(planner->needs.context, plan);
+	planner->deps.applied(planner->deps.context, plan);
 }
 
 /* Checks these members from now on, and puts a plan of them in force. */
@@ -90,12 +90,12 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 		err = hf_health_add_removed(planner->health, members, hf_now());
 	if (err)
 		return err;
-	hf_node_tunnels_give(members, planner->health, &planner->needs.forwarding->cluster);
-	err = hf_check_runner_configure(planner->needs.checking, members);
+	hf_node_tunnels_give(members, planner->health, &planner->deps.forwarding->cluster);
+	err = hf_check_runner_configure(planner->deps.checking, members);
 	if (err)
 		return err;
 	plan = hf_plan_new(members, planner->health, hf_now());
-	err = plan ? hf_forwarding_apply(planner->needs.forwarding, plan, planner->plan, hf_now())
+	err = plan ? hf_forwarding_apply(planner->deps.forwarding, plan, planner->plan, hf_now())
 		   : -ENOMEM;
 	if (err) {
 		hf_plan_delete(plan);
@@ -107,7 +107,7 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 	hf_all_members_delete(planner->members);
 	planner->members = members;
 	planner->planned = hf_now();
-	hf_health_setup_mark_local_backends(planner->needs.checking, planner->needs.forwarding);
+	hf_health_setup_mark_local_backends(planner->deps.checking, planner->deps.forwarding);
 	return 0;
 }
 
@@ -119,7 +119,7 @@ static int try_discovery(struct hf_planner *planner, const struct hf_all_members
 	int err = members ? apply_members(planner, members, former) : -ENOMEM;
 
 	if (err) {
-		hf_check_runner_configure(planner->needs.checking, former);
+		hf_check_runner_configure(planner->deps.checking, former);
 		hf_all_members_delete(members);
 	}
 	for (uint32_t i = 0; i < config->pool_count && !err; i++)
@@ -153,13 +153,13 @@ static void on_plan_chosen(void *context)
 	struct hf_plan *plan = planner->next;
 
 	planner->next = NULL;
-	if (hf_forwarding_apply(planner->needs.forwarding, plan, planner->plan, hf_now()) == 0) {
+	if (hf_forwarding_apply(planner->deps.forwarding, plan, planner->plan, hf_now()) == 0) {
 		hf_plan_log_changes(planner->plan, plan);
 		adopt_plan(planner, plan);
 	} else {
 		hf_plan_delete(plan);
 	}
-	hf_ahead_end(planner->needs.ahead);
+	hf_ahead_end(planner->deps.ahead);
 }
 
 /* Makes a new plan of the same members, since verdicts, overrides or weights have changed. */
@@ -174,8 +174,8 @@ static void plan_again(struct hf_planner *planner)
 		return;
 	}
 	planner->next = plan;
-	hf_ahead_begin(planner->needs.ahead);
-	hf_ahead_choose(planner->needs.ahead, plan, on_plan_chosen, planner);
+	hf_ahead_begin(planner->deps.ahead);
+	hf_ahead_choose(planner->deps.ahead, plan, on_plan_chosen, planner);
 }
 
 static void on_gathered(uv_timer_t *timer)
@@ -183,7 +183,7 @@ static void on_gathered(uv_timer_t *timer)
 	HF_STEP("planning a change of backends");
 	struct hf_planner *planner = timer->data;
 
-	if (hf_ahead_must_wait(planner->needs.ahead, hf_planner_plan_soon, planner))
+	if (hf_ahead_must_wait(planner->deps.ahead, hf_planner_plan_soon, planner))
 		return;
 	if (planner->members_changed ||
 	    hf_health_has_unknown_removed(planner->health, planner->members, hf_now()))
@@ -191,8 +191,8 @@ static void on_gathered(uv_timer_t *timer)
 	else
 		plan_again(planner);
 	planner->members_changed = false;
-	hf_notices_save(planner->needs.lbnode->instance, hf_health_board(planner->health));
-	hf_check_runner_reschedule(planner->needs.checking);
+	hf_notices_save(planner->deps.lbnode->instance, hf_health_board(planner->health));
+	hf_check_runner_reschedule(planner->deps.checking);
 }
 
 void hf_planner_plan_soon(void *context)
@@ -201,7 +201,7 @@ void hf_planner_plan_soon(void *context)
 	int64_t wait = planner->planned.ms + APART_MS - hf_now().ms;
 
 	if (!planner->is_running || uv_is_active((uv_handle_t *)&planner->timer) ||
-	    hf_ahead_must_wait(planner->needs.ahead, hf_planner_plan_soon, planner))
+	    hf_ahead_must_wait(planner->deps.ahead, hf_planner_plan_soon, planner))
 		return;
 	uv_timer_start(&planner->timer, on_gathered, wait < GATHER_MS ? GATHER_MS : wait, 0);
 }
@@ -218,7 +218,7 @@ static void update_differences(struct hf_planner *planner)
 {
 	bool differs[HF_CONFIG_POOLS_MAX] = { false };
 
-	hf_pools_find_differing(planner->needs.forwarding->pools, planner->config, DIFFER_MS,
+	hf_pools_find_differing(planner->deps.forwarding->pools, planner->config, DIFFER_MS,
 				hf_now(), differs);
 	for (uint32_t i = 0; i < planner->config->pool_count; i++)
 		planner->members->pools[i].may_differ = differs[i];
@@ -227,7 +227,7 @@ static void update_differences(struct hf_planner *planner)
 void hf_planner_tick(struct hf_planner *planner, hf_has_flows_fn has_flows, void *context)
 {
 	if (hf_node_tunnels_review(planner->members, planner->health,
-				   &planner->needs.forwarding->cluster, planner->needs.sync->ready))
+				   &planner->deps.forwarding->cluster, planner->deps.sync->ready))
 		on_members_changed(planner);
 	hf_health_update_removed(planner->health, planner->members, has_flows, context, hf_now());
 	update_differences(planner);
@@ -239,7 +239,7 @@ static void set_config(struct hf_planner *planner, const struct hf_config *confi
 	planner->config = config;
 	planner->discovery = discovery;
 	planner->pool_keys = keys;
-	hf_pools_set_keys(planner->needs.forwarding->pools, config, keys);
+	hf_pools_set_keys(planner->deps.forwarding->pools, config, keys);
 }
 
 /* `sources` and `members` are those of the configuration before. */
@@ -266,7 +266,7 @@ static int configure(struct hf_planner *planner, const struct hf_config *config,
 	hf_discovery_delete(former_discovery);
 	hf_pool_keys_free(former_keys, former);
 	if (planner->is_running)
-		hf_discovery_start(planner->discovery, planner->needs.lbnode->loop);
+		hf_discovery_start(planner->discovery, planner->deps.lbnode->loop);
 	return 0;
 }
 
@@ -279,7 +279,7 @@ int hf_planner_configure_first(struct hf_planner *planner, const struct hf_confi
 			       const struct hf_config *former)
 {
 	struct hf_discovery *sources =
-		hf_discovery_load(former ?: config, planner->needs.lbnode->instance);
+		hf_discovery_load(former ?: config, planner->deps.lbnode->instance);
 	struct hf_all_members *members = sources ? hf_discovery_members(sources, NULL) : NULL;
 	int err;
 
@@ -292,16 +292,16 @@ int hf_planner_configure_first(struct hf_planner *planner, const struct hf_confi
 
 void hf_planner_start(struct hf_planner *planner)
 {
-	uv_timer_init(planner->needs.lbnode->loop, &planner->timer);
+	uv_timer_init(planner->deps.lbnode->loop, &planner->timer);
 	planner->timer.data = planner;
 	planner->is_running = true;
-	hf_discovery_start(planner->discovery, planner->needs.lbnode->loop);
+	hf_discovery_start(planner->discovery, planner->deps.lbnode->loop);
 }
 
 void hf_planner_stop(struct hf_planner *planner)
 {
 	/* The latest notices may not have led to a plan yet. */
-	hf_notices_save(planner->needs.lbnode->instance, hf_health_board(planner->health));
+	hf_notices_save(planner->deps.lbnode->instance, hf_health_board(planner->health));
 	planner->is_running = false;
 	uv_close((uv_handle_t *)&planner->timer, NULL);
 	/* Discovery has handles of its own, which the loop must still close. */

@@ -15,7 +15,7 @@ struct hf_discovery;
 struct hf_plan;
 struct hf_planner;
 
-struct hf_planner_needs {
+struct hf_planner_deps {
 	const struct hf_lbnode *lbnode;
 	struct hf_forwarding *forwarding;
 	struct hf_check_runner *checking;
@@ -27,7 +27,7 @@ struct hf_planner_needs {
 };
 
 /* NULL: out of memory. */
-struct hf_planner *hf_planner_new(const struct hf_planner_needs *needs);
+struct hf_planner *hf_planner_new(const struct hf_planner_deps *deps);
 void hf_planner_delete(struct hf_planner *planner);
 /* Between these two, it follows discovery and health. */
 void hf_planner_start(struct hf_planner *planner);

@@ -21,7 +21,7 @@
 
 static const struct hf_config *config_in_force(const struct hf_vip_probes *v)
 {
-	return hf_planner_plan(v->needs.planner)->config;
+	return hf_planner_plan(v->deps.planner)->config;
 }
 
 const struct hf_probed_routers *hf_vip_probes_routers(const struct hf_vip_probes *v,
@@ -32,7 +32,7 @@ const struct hf_probed_routers *hf_vip_probes_routers(const struct hf_vip_probes
 
 static void find_routers(struct hf_vip_probes *v, uint32_t family)
 {
-	const struct hf_vip_probes_needs *n = &v->needs;
+	const struct hf_vip_probes_deps *n = &v->deps;
 	struct hf_probed_routers *known = &v->routers[family == 6], found = { .count = 0 };
 
 	found.count = hf_routers_find(n->netlink, &n->forwarding->network, n->interfaces->names,
@@ -57,7 +57,7 @@ static struct hf_address choose_source(const struct hf_config_node *node,
 bool hf_vip_probes_send(struct hf_vip_probes *v, const struct hf_probe_goal *goal,
 			const struct hf_vip_probe *payload)
 {
-	const struct hf_vip_probes_needs *n = &v->needs;
+	const struct hf_vip_probes_deps *n = &v->deps;
 	const struct hf_network *network = &n->forwarding->network;
 	const struct hf_route *route =
 		&hf_vip_probes_routers(v, goal->address.family)->route[payload->router];
@@ -176,7 +176,7 @@ static const char *doubt_probes(void *context, const struct hf_config_service *s
 
 	if (!choose_protocol(service))
 		return "there are probes for TCP and UDP only";
-	if (!v->needs.sync->status.connected)
+	if (!v->deps.sync->status.connected)
 		return "syncd does not run";
 	if (config_in_force(v)->bgp.local_as && !v->has_speaker)
 		return "no node announces VIPs";
@@ -209,7 +209,7 @@ const struct hf_route *hf_vip_probes_worst_router(const struct hf_vip_probes *v,
 
 static uint64_t count_packets(void *context, const struct hf_config_service *service)
 {
-	const struct hf_forwarding *f = ((const struct hf_vip_probes *)context)->needs.forwarding;
+	const struct hf_forwarding *f = ((const struct hf_vip_probes *)context)->deps.forwarding;
 	const struct hf_service *cell = hf_pools_service_of(f->pools, service);
 
 	return cell ? hf_dataplane_service_traffic(f->dataplane, cell->id).packets : 0;
@@ -219,7 +219,7 @@ static void post_arrivals(void *context, const struct hf_notice *notice)
 {
 	const struct hf_vip_probes *v = context;
 
-	hf_sync_client_publish(v->needs.sync, notice);
+	hf_sync_client_publish(v->deps.sync, notice);
 }
 
 static void log_outage(void *context, const struct hf_watched *w, uint32_t count, bool is_lost)
@@ -250,7 +250,7 @@ void hf_vip_probes_turn(struct hf_vip_probes *v)
 {
 	const struct hf_silence_calls calls = { doubt_probes,  count_packets, send_routine,
 						post_arrivals, log_outage,    v };
-	const uint64_t plans = hf_planner_count(v->needs.planner);
+	const uint64_t plans = hf_planner_count(v->deps.planner);
 	const struct hf_ms now = hf_now();
 
 	if (now.ms - v->round_at.ms < HF_SILENCE_ROUND_MS)
@@ -266,7 +266,7 @@ void hf_vip_probes_turn(struct hf_vip_probes *v)
 		v->knows_routers = true;
 		v->searched_at = now;
 	}
-	hf_silence_round(&v->silence, &calls, hf_health_stamp(v->needs.health, now), now);
+	hf_silence_round(&v->silence, &calls, hf_health_stamp(v->deps.health, now), now);
 	send_needed_controls(v);
 }
 
@@ -290,13 +290,13 @@ void hf_vip_probes_set_cluster(struct hf_vip_probes *v, const struct hf_cluster_
 	hf_silence_set_nodes(&v->silence, news->self, others, count);
 }
 
-void hf_vip_probes_open(struct hf_vip_probes *v, const struct hf_vip_probes_needs *needs)
+void hf_vip_probes_open(struct hf_vip_probes *v, const struct hf_vip_probes_deps *deps)
 {
-	struct hf_rings *rings = &needs->dataplane->rings;
+	struct hf_rings *rings = &deps->dataplane->rings;
 
-	v->needs = *needs;
+	v->deps = *deps;
 	v->sender = randombytes_random();
-	hf_key_derive(&needs->lbnode->keys->flow, HF_KEY_FLOW, &v->key, sizeof(v->key));
+	hf_key_derive(&deps->lbnode->keys->flow, HF_KEY_FLOW, &v->key, sizeof(v->key));
 	rings->on_vip_probe = take_vip_probe;
 	rings->vip_probe_context = v;
 }

@@ -14,7 +14,7 @@
 
 struct hf_cluster_news;
 
-struct hf_vip_probes_needs {
+struct hf_vip_probes_deps {
 	const struct hf_lbnode *lbnode;
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
@@ -40,7 +40,7 @@ struct hf_probes_by_hand {
 };
 
 struct hf_vip_probes {
-	struct hf_vip_probes_needs needs;
+	struct hf_vip_probes_deps deps;
 	struct hf_silence silence;
 	struct hf_probed_routers routers[2]; /* of IPv4 and IPv6 */
 	struct hf_probes_by_hand by_hand;
@@ -53,7 +53,7 @@ struct hf_vip_probes {
 };
 
 /* `probes` must be all zero. */
-void hf_vip_probes_open(struct hf_vip_probes *probes, const struct hf_vip_probes_needs *needs);
+void hf_vip_probes_open(struct hf_vip_probes *probes, const struct hf_vip_probes_deps *deps);
 void hf_vip_probes_close(struct hf_vip_probes *probes);
 
 /* To be called several times a second. */
