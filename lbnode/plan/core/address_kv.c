@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/plan/core/address_notice.h"
+#include "lbnode/plan/core/address_kv.h"
 
 #include <endian.h>
 #include <string.h>

@@ -6,8 +6,8 @@
  * A notice's key is 'n' and the node's id. Its body has addresses: each is its family, 4 or 6, in
  * one byte, and then its 4 or 16 bytes.
  */
-#ifndef HF_LBNODE_ADDRESS_NOTICE_H
-#define HF_LBNODE_ADDRESS_NOTICE_H
+#ifndef HF_LBNODE_PLAN_ADDRESS_KV_H
+#define HF_LBNODE_PLAN_ADDRESS_KV_H
 
 #include "lib/cluster/board.h"
 #include "lib/net/address.h"
