@@ -118,7 +118,7 @@ target_link_libraries(lbnode_health PUBLIC lbnode_keep lbnode_health_probes lbno
 
 # What is to be in force: ids, weights, tables. Without I/O.
 add_library(lbnode_plan_core STATIC
-    plan/core/address_notice.c
+    plan/core/address_kv.c
     plan/core/aes.c
     plan/core/backends.c
     plan/core/choices.c
@@ -282,7 +282,7 @@ target_link_libraries(lbnode_passive PUBLIC lbnode_homes lbnode_passive_core)
 
 # Whether routers deliver packets for VIPs. Without I/O.
 add_library(lbnode_reach_core STATIC
-    reach/core/silence.c
+    reach/core/blackhole_detection.c
     reach/core/vip_probe_frame.c)
 target_link_libraries(lbnode_reach_core PUBLIC holdfast)
 

@@ -43,7 +43,7 @@ static void on_netlink_readable(uv_poll_t *handle, int status, int events)
 	hf_forwarding_follow(p->forwarding, &changes);
 	hf_reconcile_add_changes(&p->reconcile, &changes);
 	if (changes.routes)
-		hf_vip_probes_follow_routes(&p->vip_probes);
+		hf_vip_probes_on_route_change(&p->vip_probes);
 	hf_interfaces_update(&p->interfaces);
 	if (changes.routes)
 		hf_auto_interfaces_update(&p->interfaces);
@@ -136,7 +136,7 @@ static void on_tick(uv_timer_t *timer)
 					      hf_readiness_has_had_clients(&p->readiness));
 	if (p->readiness.draining)
 		hf_readiness_idle_time(&p->readiness);
-	hf_vip_probes_turn(&p->vip_probes);
+	hf_vip_probes_tick(&p->vip_probes);
 	hf_traffic_history_tick(&p->traffic_history, p->dataplane, p->backends,
 				p->forwarding->pools);
 	if (hf_flows_tick(&p->flows))
@@ -210,7 +210,7 @@ static void on_board(void *context, struct hf_stamp clock, const struct hf_notic
 	hf_health_set_clock(p->health, clock, hf_now());
 	hf_health_merge_entries(p->health, notices, count, hf_now());
 	for (uint32_t i = 0; i < count; i++)
-		hf_silence_take(&p->vip_probes.silence, &notices[i], hf_now());
+		hf_blackhole_handle_entry(&p->vip_probes.detector, &notices[i], hf_now());
 	hf_check_runner_reschedule(&p->checks.runner);
 }
 

@@ -149,7 +149,7 @@ static int start_metrics(struct hf_parts *p)
 		.l2_election = &p->l2_announcer.election,
 		.reload = &p->reload,
 		.sync = &p->sync.status,
-		.blackhole = &p->vip_probes.silence,
+		.blackhole = &p->vip_probes.detector,
 		.passive = p->passive,
 		.readiness = &p->readiness,
 	};

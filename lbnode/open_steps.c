@@ -402,13 +402,13 @@ static int open_vip_probes(struct hf_parts *p)
 		.sync = &p->sync,
 	};
 
-	hf_vip_probes_open(&p->vip_probes, &deps);
+	hf_vip_probes_init(&p->vip_probes, &deps);
 	return 0;
 }
 
 static void close_vip_probes(struct hf_parts *p)
 {
-	hf_vip_probes_close(&p->vip_probes);
+	hf_vip_probes_free(&p->vip_probes);
 }
 
 static int attach_interfaces(struct hf_parts *p)

@@ -31,7 +31,7 @@ static void on_session_timeout(uv_timer_t *timer)
 }
 
 static void connect_backends(struct hf_manual_probe *manual, const struct hf_plan_pool *pool,
-			     uint32_t from, const struct hf_probe_goal *target)
+			     uint32_t from, const struct hf_probe_destination *target)
 {
 	for (uint32_t i = from; i < pool->backend_count && manual->count < HF_MANUAL_PROBES; i++) {
 		const struct hf_pool_member *member = &pool->backends[i].member;
@@ -45,7 +45,8 @@ static void connect_backends(struct hf_manual_probe *manual, const struct hf_pla
 }
 
 static void begin_session(struct hf_manual_probe *manual, const Holdfast__ProbeAsk *request,
-			  const struct hf_plan_pool *pool, const struct hf_probe_goal *target)
+			  const struct hf_plan_pool *pool,
+			  const struct hf_probe_destination *target)
 {
 	struct hf_vip_probes *v = manual->deps.vip_probes;
 	const uint32_t routers = hf_vip_probes_routers(v, target->address.family)->count;
@@ -69,8 +70,8 @@ static void begin_session(struct hf_manual_probe *manual, const Holdfast__ProbeA
 	uv_timer_start(&manual->session_timer, on_session_timeout, SESSION_TIMEOUT_MS, 0);
 }
 
-static void fill_routers(const struct hf_manual_probe *manual, const struct hf_probe_goal *target,
-			 Holdfast__Probed *to)
+static void fill_routers(const struct hf_manual_probe *manual,
+			 const struct hf_probe_destination *target, Holdfast__Probed *to)
 {
 	const struct hf_probed_routers *all =
 		hf_vip_probes_routers(manual->deps.vip_probes, target->address.family);
@@ -82,15 +83,15 @@ static void fill_routers(const struct hf_manual_probe *manual, const struct hf_p
 		out->interface =
 			if_indextoname(all->route[i].ifindex, hf_scratch(IF_NAMESIZE)) ?: "";
 		out->sent = manual->routers_sent >> i & 1 ? PROBES_PER_ROUTER : 0;
-		out->control = hf_vip_probes_pass(all, i, target->protocol);
+		out->control = hf_vip_probes_router_delivers(all, i, target->protocol);
 	}
 }
 
 static void fill_probe_arrivals(const struct hf_manual_probe *manual, Holdfast__Probed *to)
 {
-	const struct hf_vip_probe *all = manual->deps.vip_probes->by_hand.probe;
+	const struct hf_vip_probe *all = manual->deps.vip_probes->manual.probe;
 
-	for (const struct hf_vip_probe *probe = all; probe < all + HF_PROBES_BY_HAND; probe++) {
+	for (const struct hf_vip_probe *probe = all; probe < all + HF_MANUAL_PROBES_MAX; probe++) {
 		Holdfast__ProbeArrival *out;
 
 		if (probe->session != manual->session)
@@ -137,8 +138,8 @@ static bool fill_probed_backends(struct hf_manual_probe *manual, const struct hf
 }
 
 /* The service of the configuration that gets the goal's packets; NULL: there is none. */
-static const struct hf_config_service *find_target_service(const struct hf_manual_probe_deps *n,
-							   const struct hf_probe_goal *target)
+static const struct hf_config_service *
+find_target_service(const struct hf_manual_probe_deps *n, const struct hf_probe_destination *target)
 {
 	const struct hf_config *config = hf_planner_plan(n->planner)->config;
 	const struct hf_pools *pools = n->forwarding->pools;
@@ -158,11 +159,11 @@ static const struct hf_config_service *find_target_service(const struct hf_manua
 static const char *run_request(struct hf_manual_probe *manual, const Holdfast__ProbeAsk *request,
 			       Holdfast__Probed *to)
 {
-	struct hf_probe_goal target = { .address.family = request->vip.len == 4 ? 4 : 6,
-					.port = request->port,
-					.protocol = request->protocol };
+	struct hf_probe_destination target = { .address.family = request->vip.len == 4 ? 4 : 6,
+					       .port = request->port,
+					       .protocol = request->protocol };
 	const struct hf_config_service *service;
-	const struct hf_watched *watched;
+	const struct hf_watched_service *watched;
 	const struct hf_plan_pool *pool;
 
 	if (request->vip.len != hf_address_length(target.address.family) || !request->session ||
@@ -178,7 +179,7 @@ static const char *run_request(struct hf_manual_probe *manual, const Holdfast__P
 		begin_session(manual, request, pool, &target);
 	if (request->session != manual->session)
 		return "another `lbctl probe` has begun meanwhile";
-	watched = hf_silence_find(&manual->deps.vip_probes->silence, service);
+	watched = hf_blackhole_find(&manual->deps.vip_probes->detector, service);
 	to->filtered = watched && watched->is_filtered;
 	to->pool = (char *)pool->config->name;
 	fill_routers(manual, &target, to);

@@ -20,7 +20,7 @@
 #include "lbnode/passive/passive.h"
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/plan/planner.h"
-#include "lbnode/reach/core/silence.h"
+#include "lbnode/reach/core/blackhole_detection.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/base/format.h"
 #include "lib/base/metrics.h"
@@ -307,8 +307,8 @@ static void put_services(const struct hf_pools *pools, const struct hf_dataplane
 	}
 }
 
-static void put_reachability(const struct hf_silence *blackhole, const struct hf_config *config,
-			     FILE *out)
+static void put_reachability(const struct hf_blackhole_detector *blackhole,
+			     const struct hf_config *config, FILE *out)
 {
 	static const char name[] = "holdfast_service_reachable";
 
@@ -316,7 +316,8 @@ static void put_reachability(const struct hf_silence *blackhole, const struct hf
 		       "1: routers deliver probes for the service to a node; 0: they don't; "
 		       "missing: unknown");
 	for (uint32_t i = 0; i < config->service_count; i++) {
-		const struct hf_watched *w = hf_silence_find(blackhole, &config->services[i]);
+		const struct hf_watched_service *w =
+			hf_blackhole_find(blackhole, &config->services[i]);
 
 		if (w && (w->reach == HF_REACH_ARRIVES || w->reach == HF_REACH_LOST))
 			put_service(out, name, w->reach == HF_REACH_ARRIVES, config,

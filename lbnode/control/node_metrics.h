@@ -20,7 +20,7 @@ struct hf_node_metrics_deps {
 	const struct hf_l2_election *l2_election;
 	const struct hf_reload *reload;
 	const struct hf_sync_status *sync;
-	struct hf_silence *blackhole;
+	struct hf_blackhole_detector *blackhole;
 	struct hf_passive *passive;
 	struct hf_readiness *readiness;
 };

@@ -31,7 +31,7 @@ static void fill_arrivals(const struct hf_arrival *arrival, Holdfast__ServiceSta
 static void fill_probes(struct hf_vip_probes *probes, const struct hf_config_service *service,
 			Holdfast__ServiceState *to)
 {
-	const struct hf_watched *watched = hf_silence_find(&probes->silence, service);
+	const struct hf_watched_service *watched = hf_blackhole_find(&probes->detector, service);
 	const struct hf_route *worst;
 
 	if (!watched)
@@ -40,8 +40,8 @@ static void fill_probes(struct hf_vip_probes *probes, const struct hf_config_ser
 	if (worst)
 		to->worst_router = HF_TEXT_BY(hf_address_format, &worst->via);
 	to->probes = (char *)hf_reach_name(watched->reach);
-	to->probes_arrived = watched->arrived;
-	to->why_unknown = (char *)watched->why_unknown;
+	to->probes_arrived = watched->arrived_count;
+	to->why_unknown = (char *)watched->unknown_reason;
 	to->passed_over = hf_probe_share_missed(&watched->share);
 	to->lost_ms = watched->reach >= HF_REACH_LOST ? hf_now().ms - watched->lost_at.ms : 0;
 }

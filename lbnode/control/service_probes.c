@@ -29,7 +29,7 @@ static void set_tunnel(struct hf_service_probes *p, bool is_needed)
 
 /* Connects to serving backends: to this machine if `own` is set, and otherwise to the others. */
 static void open_probes(struct hf_service_probes *p, const struct hf_plan_pool *pool,
-			const struct hf_probe_goal *target, bool is_local)
+			const struct hf_probe_destination *target, bool is_local)
 {
 	const struct hf_forwarding *f = p->deps.forwarding;
 
@@ -49,9 +49,9 @@ static void open_probes(struct hf_service_probes *p, const struct hf_plan_pool *
 static void probe_service(struct hf_service_probes *p, const struct hf_plan *plan,
 			  const struct hf_config_service *service, uint32_t id)
 {
-	const struct hf_probe_goal target = { .address = service->vips.address,
-					      .port = service->port,
-					      .protocol = IPPROTO_TCP };
+	const struct hf_probe_destination target = { .address = service->vips.address,
+						     .port = service->port,
+						     .protocol = IPPROTO_TCP };
 
 	set_tunnel(p, true);
 	p->service_id = id;

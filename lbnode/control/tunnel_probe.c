@@ -17,7 +17,7 @@
  * errno. */
 static int connect_through_tunnel(const struct hf_health_setup *c, uint32_t index,
 				  const struct hf_pool_member *member,
-				  const struct hf_probe_goal *target, int *fd)
+				  const struct hf_probe_destination *target, int *fd)
 {
 	const uint16_t id = hf_backends_id(c->forwarding->backends, member->identity);
 	/* Checks take their numbers from the other end. */
@@ -57,7 +57,7 @@ void hf_tunnel_probe_close(struct hf_tunnel_probe *p)
 
 struct hf_tunnel_probe hf_tunnel_probe_open(const struct hf_health_setup *checks, uint32_t index,
 					    const struct hf_pool_member *member,
-					    const struct hf_probe_goal *target)
+					    const struct hf_probe_destination *target)
 {
 	struct hf_tunnel_probe p = { .socket = -1 };
 

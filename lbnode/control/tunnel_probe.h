@@ -7,7 +7,7 @@
 
 struct hf_health_setup;
 struct hf_pool_member;
-struct hf_probe_goal;
+struct hf_probe_destination;
 
 /* The numbers of probes that may be open at once: the first for `lbctl probe`, the others for
  * service_probes.h. */
@@ -22,7 +22,7 @@ struct hf_tunnel_probe {
 /* The caller must have called hf_health_setup_acquire_tunnel(). */
 struct hf_tunnel_probe hf_tunnel_probe_open(const struct hf_health_setup *checks, uint32_t index,
 					    const struct hf_pool_member *member,
-					    const struct hf_probe_goal *target);
+					    const struct hf_probe_destination *target);
 /* Returns the result so far. For HF_CONNECT_NOT_SENT, probe->error has the reason. */
 enum hf_connect_result hf_tunnel_probe_poll(struct hf_tunnel_probe *probe);
 void hf_tunnel_probe_close(struct hf_tunnel_probe *probe);

@@ -69,8 +69,8 @@ enum hf_notice_kind {
 	HF_NOTICE_DRAIN = 'd',	      /* lbnode/plan/core/drain_notice.h */
 	HF_NOTICE_UDP_SLOTS = 'u',    /* lbnode/forwarding/pools_udp.c */
 	HF_NOTICE_DIGESTS = 'T',      /* lbnode/forwarding/pools_accord.c */
-	HF_NOTICE_ADDRESSES = 'n',    /* lbnode/plan/core/address_notice.h */
-	HF_NOTICE_ARRIVED = 'P',      /* lbnode/reach/core/silence.h */
+	HF_NOTICE_ADDRESSES = 'n',    /* lbnode/plan/core/address_kv.h */
+	HF_NOTICE_ARRIVED = 'P',      /* lbnode/reach/core/blackhole_detection.h */
 	HF_NOTICE_FILTERED = 'F',     /* the same */
 };
 

@@ -33,17 +33,17 @@ static int take_record(void *context, void *data, size_t size)
 static void make_probe(struct frame *f, uint32_t number, uint64_t key)
 {
 	struct hf_vip_probe_packet p = {
-		.goal = { .port = 80, .protocol = number & 1 ? IPPROTO_UDP : IPPROTO_TCP },
+		.destination = { .port = 80, .protocol = number & 1 ? IPPROTO_UDP : IPPROTO_TCP },
 		.entropy = number / 4,
 		.payload = { .session = number, .service = 4095, .router = 3 },
 	};
 	uint8_t bytes[HF_VIP_PROBE_FRAME_MAX];
 
 	hf_address_parse(number & 2 ? "2001:db8:c1::1" : "192.0.2.99", &p.source);
-	hf_address_parse(number & 2 ? "2001:db8:cafe::1" : "203.0.113.1", &p.goal.address);
+	hf_address_parse(number & 2 ? "2001:db8:cafe::1" : "203.0.113.1", &p.destination.address);
 	frame_take(f, bytes,
-		   hf_vip_probe_frame(bytes, &(struct hf_nexthop){ .macs = { 2 } }, &p,
-				      (struct hf_key){ key, HARNESS_KEY1 }));
+		   hf_vip_probe_write_frame(bytes, &(struct hf_nexthop){ .macs = { 2 } }, &p,
+					    (struct hf_key){ key, HARNESS_KEY1 }));
 }
 
 static void try_all_probes(void)

@@ -13,18 +13,18 @@ static uint16_t write_segment(uint32_t out[SEGMENT_WORDS], const struct hf_packe
 			      const struct hf_vip_probe *payload)
 {
 	const bool is_tcp = flow->protocol == IPPROTO_TCP;
-	const uint16_t header = is_tcp ? sizeof(struct tcphdr) : sizeof(struct udphdr);
-	const uint16_t length = header + sizeof(*payload);
+	const uint16_t header_length = is_tcp ? sizeof(struct tcphdr) : sizeof(struct udphdr);
+	const uint16_t length = header_length + sizeof(*payload);
 	uint64_t sum = htons(flow->protocol + length);
 	uint16_t checksum;
 
-	memset(out, 0, header);
+	memset(out, 0, header_length);
 	out[0] = flow->ports;
 	if (is_tcp)
-		out[3] = htonl(header / 4 << 28 | HF_TCP_RST << 16);
+		out[3] = htonl(header_length / 4 << 28 | HF_TCP_RST << 16);
 	else
 		out[1] = htonl(length << 16);
-	memcpy(out + header / 4, payload, sizeof(*payload));
+	memcpy(out + header_length / 4, payload, sizeof(*payload));
 	for (int i = 0; i < 4; i++)
 		sum += (uint64_t)flow->source[i] + flow->destination[i];
 	for (int i = 0; i < length / 4; i++)
@@ -37,20 +37,21 @@ static uint16_t write_segment(uint32_t out[SEGMENT_WORDS], const struct hf_packe
 	return length;
 }
 
-size_t hf_vip_probe_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX], const struct hf_nexthop *router,
-			  const struct hf_vip_probe_packet *p, struct hf_key key)
+size_t hf_vip_probe_write_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX],
+				const struct hf_nexthop *router,
+				const struct hf_vip_probe_packet *p, struct hf_key key)
 {
 	const bool is_ipv4 = p->source.family == 4;
-	const size_t header = is_ipv4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
+	const size_t header_length = is_ipv4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
 	uint32_t ethernet[HF_L2_LENGTH_MAX / 4 + 1], packet[HF_VIP_PROBE_FRAME_MAX / 4];
-	const size_t l2 =
+	const size_t l2_length =
 		hf_write_ethernet(ethernet, router, htons(is_ipv4 ? ETH_P_IP : ETH_P_IPV6)) -
 		(void *)ethernet;
 	struct hf_packet flow = {
 		.source_port = htons(HF_VIP_PROBE_PORT + p->entropy % HF_VIP_PROBE_PORTS),
-		.destination_port = htons(p->goal.port),
+		.destination_port = htons(p->destination.port),
 		.family = p->source.family,
-		.protocol = p->goal.protocol,
+		.protocol = p->destination.protocol,
 	};
 	struct hf_outer ip = { .flow_label = p->entropy & HF_FLOW_LABEL_MASK,
 			       .protocol = flow.protocol };
@@ -59,16 +60,16 @@ size_t hf_vip_probe_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX], const struct hf
 
 	for (int i = 0; i < 4; i++) {
 		ip.source[i] = flow.source[i] = p->source.word[i];
-		ip.destination[i] = flow.destination[i] = p->goal.address.word[i];
+		ip.destination[i] = flow.destination[i] = p->destination.address.word[i];
 	}
 	payload.tag = (uint32_t)hf_digest(&flow, key);
 	payload.is_udp = flow.protocol == IPPROTO_UDP;
-	length = write_segment(packet + header / 4, &flow, &payload);
+	length = write_segment(packet + header_length / 4, &flow, &payload);
 	if (is_ipv4)
-		hf_write_ipv4((void *)packet, &ip, header + length);
+		hf_write_ipv4((void *)packet, &ip, header_length + length);
 	else
 		hf_write_ipv6((void *)packet, &ip, length);
-	memcpy(frame, ethernet, l2);
-	memcpy(frame + l2, packet, header + length);
-	return l2 + header + length;
+	memcpy(frame, ethernet, l2_length);
+	memcpy(frame + l2_length, packet, header_length + length);
+	return l2_length + header_length + length;
 }

@@ -13,7 +13,7 @@
 #define HF_VIP_PROBE_FRAME_MAX 100
 
 /* Where a probe goes. */
-struct hf_probe_goal {
+struct hf_probe_destination {
 	struct hf_address address;
 	uint16_t port;	  /* host order */
 	uint8_t protocol; /* TCP or UDP */
@@ -21,13 +21,14 @@ struct hf_probe_goal {
 
 struct hf_vip_probe_packet {
 	struct hf_address source;
-	struct hf_probe_goal goal;
+	struct hf_probe_destination destination;
 	uint32_t entropy;	     /* selects the source port */
 	struct hf_vip_probe payload; /* without `tag` and `is_udp` */
 };
 
 /* `key`: the flow key. Returns the frame's length. */
-size_t hf_vip_probe_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX], const struct hf_nexthop *router,
-			  const struct hf_vip_probe_packet *packet, struct hf_key key);
+size_t hf_vip_probe_write_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX],
+				const struct hf_nexthop *router,
+				const struct hf_vip_probe_packet *packet, struct hf_key key);
 
 #endif

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Two nodes behind a router that can be told to drop things: when is silence an outage? */
-#include "lbnode/reach/core/silence.h"
+#include "lbnode/reach/core/blackhole_detection.h"
 
 #include <netinet/in.h>
 #include <string.h>
@@ -10,7 +10,7 @@
 enum { HTTPS, HTTP, OTHER_VIP, SERVICES };
 
 static struct node {
-	struct hf_silence silence;
+	struct hf_blackhole_detector silence;
 	struct hf_config config;
 	bool is_old;	       /* it neither sends nor posts */
 	uint32_t begun, ended; /* outages that it has reported */
@@ -45,15 +45,17 @@ static void send_probes(void *context, const struct hf_config_service *service, 
 	(void)context;
 	for (uint32_t i = 0; i < count; i++, world.sent++)
 		if (!world.drops[service->pool])
-			hf_silence_arrived(&nodes[world.skips_second ? 0 : i % 2].silence, place);
+			hf_blackhole_on_probe(&nodes[world.skips_second ? 0 : i % 2].silence,
+					      place);
 }
 
 static void post(void *context, const struct hf_notice *notice)
 {
-	hf_silence_take(&nodes[context == &nodes[0]].silence, notice, HF_MS(world.now));
+	hf_blackhole_handle_entry(&nodes[context == &nodes[0]].silence, notice, HF_MS(world.now));
 }
 
-static void report(void *context, const struct hf_watched *first, uint32_t count, bool is_lost)
+static void report(void *context, const struct hf_watched_service *first, uint32_t count,
+		   bool is_lost)
 {
 	struct node *n = context;
 
@@ -66,12 +68,13 @@ static void run(int rounds)
 	for (int i = 0; i < 2 * rounds; i++) {
 		struct node *n = &nodes[i % 2];
 
-		world.now += HF_SILENCE_ROUND_MS / 2;
+		world.now += HF_BLACKHOLE_ROUND_MS / 2;
 		if (!n->is_old)
-			hf_silence_round(&n->silence,
-					 &(struct hf_silence_calls){ doubt, packets, send_probes,
-								     post, report, n },
-					 HF_STAMP(world.now / 100), HF_MS(world.now));
+			hf_blackhole_run_round(&n->silence,
+					       &(struct hf_blackhole_callbacks){ doubt, packets,
+										 send_probes, post,
+										 report, n },
+					       HF_STAMP(world.now / 100), HF_MS(world.now));
 	}
 }
 
@@ -80,8 +83,8 @@ static void configure(int node, uint32_t count)
 	struct node *n = &nodes[node];
 
 	n->config = (struct hf_config){ .services = services, .service_count = count };
-	assert_int_equal(hf_silence_configure(&n->silence, &n->config, 7), 0);
-	hf_silence_set_nodes(&n->silence, 1 + node, &(uint64_t){ 2 - node }, 1);
+	assert_int_equal(hf_blackhole_configure(&n->silence, &n->config, 7), 0);
+	hf_blackhole_set_nodes(&n->silence, 1 + node, &(uint64_t){ 2 - node }, 1);
 }
 
 static int begin(void **state)
@@ -108,14 +111,14 @@ static int begin(void **state)
 static int end(void **state)
 {
 	(void)state;
-	hf_silence_free(&nodes[0].silence);
-	hf_silence_free(&nodes[1].silence);
+	hf_blackhole_free(&nodes[0].silence);
+	hf_blackhole_free(&nodes[1].silence);
 	return 0;
 }
 
-static const struct hf_watched *watched(int node, int service)
+static const struct hf_watched_service *watched(int node, int service)
 {
-	return hf_silence_find(&nodes[node].silence, &services[service]);
+	return hf_blackhole_find(&nodes[node].silence, &services[service]);
 }
 
 #define expect_reach(service, expected)                                 \
@@ -133,7 +136,7 @@ static void a_dropped_port_is_one_outage_from_its_start(void **state)
 	expect_reach(HTTPS, HF_REACH_ARRIVES);
 	world.drops[HTTPS] = true;
 	began = world.now;
-	run(HF_SILENCE_LOST - 1);
+	run(HF_BLACKHOLE_LOST_ROUNDS - 1);
 	expect_reach(HTTPS, HF_REACH_ARRIVES);
 	run(3);
 	expect_reach(HTTPS, HF_REACH_LOST);
@@ -147,7 +150,7 @@ static void a_dropped_port_is_one_outage_from_its_start(void **state)
 	configure(1, SERVICES + 1);
 	run(300);
 	expect_reach(HTTPS, HF_REACH_LOST);
-	assert_in_range(watched(0, HTTPS)->lost_at.ms, began, began + 2 * HF_SILENCE_ROUND_MS);
+	assert_in_range(watched(0, HTTPS)->lost_at.ms, began, began + 2 * HF_BLACKHOLE_ROUND_MS);
 	world.drops[HTTPS] = false;
 	run(2);
 	expect_reach(HTTPS, HF_REACH_ARRIVES);
@@ -187,7 +190,7 @@ static void a_filter_of_probes_is_remembered_after_clients_have_left(void **stat
 	run(100);
 	expect_reach(HTTP, HF_REACH_UNKNOWN);
 	/* The node that saw the clients restarts, and learns it from the other one. */
-	hf_silence_free(&nodes[0].silence);
+	hf_blackhole_free(&nodes[0].silence);
 	memset(&nodes[0].silence, 0, sizeof(nodes[0].silence));
 	configure(0, SERVICES);
 	run(100);
@@ -196,7 +199,7 @@ static void a_filter_of_probes_is_remembered_after_clients_have_left(void **stat
 	world.drops[HTTP] = false;
 	run(3);
 	world.drops[HTTP] = true;
-	run(HF_SILENCE_LOST + 2);
+	run(HF_BLACKHOLE_LOST_ROUNDS + 2);
 	expect_reach(HTTP, HF_REACH_LOST);
 }
 
@@ -211,7 +214,7 @@ static void a_filter_may_cover_services_without_clients(void **state)
 	assert_int_equal(nodes[0].begun + nodes[1].begun, 0);
 	/* If the filter is for one port only, other VIPs are still watched. */
 	world.drops[HTTPS] = false;
-	run(HF_SILENCE_LOST + 3);
+	run(HF_BLACKHOLE_LOST_ROUNDS + 3);
 	expect_reach(OTHER_VIP, HF_REACH_LOST);
 }
 
@@ -225,10 +228,10 @@ static void nothing_is_sent_or_claimed_beside_an_older_node(void **state)
 	run(100);
 	assert_int_equal(world.sent, 0);
 	assert_int_equal(nodes[0].begun, 0);
-	assert_non_null(strstr(watched(0, HTTP)->why_unknown, "older"));
+	assert_non_null(strstr(watched(0, HTTP)->unknown_reason, "older"));
 	/* It has died. */
-	hf_silence_set_nodes(&nodes[0].silence, 1, NULL, 0);
-	run(HF_SILENCE_LOST + 2);
+	hf_blackhole_set_nodes(&nodes[0].silence, 1, NULL, 0);
+	run(HF_BLACKHOLE_LOST_ROUNDS + 2);
 	assert_int_equal(watched(0, HTTP)->reach, HF_REACH_LOST);
 }
 
@@ -244,7 +247,7 @@ static void a_port_that_was_never_open_is_not_an_outage(void **state)
 {
 	(void)state;
 	world.drops[HTTPS] = world.drops[OTHER_VIP] = true;
-	run(HF_SILENCE_NEW - 1);
+	run(HF_BLACKHOLE_NEW_ROUNDS - 1);
 	expect_reach(OTHER_VIP, HF_REACH_UNKNOWN);
 	run(5);
 	expect_reach(HTTPS, HF_REACH_NEVER);
@@ -253,15 +256,15 @@ static void a_port_that_was_never_open_is_not_an_outage(void **state)
 
 static void the_most_services_take_turns(void **state)
 {
-	const uint32_t turns = HF_CONFIG_SERVICES_MAX / HF_SILENCE_SERVICES;
+	const uint32_t turns = HF_CONFIG_SERVICES_MAX / HF_BLACKHOLE_SERVICES_PER_ROUND;
 
 	(void)state;
 	configure(0, HF_CONFIG_SERVICES_MAX);
 	configure(1, HF_CONFIG_SERVICES_MAX);
 	run(turns + 3);
-	assert_in_range(world.sent, 1, (turns + 3) * 2 * 2 * HF_SILENCE_SERVICES * 2);
+	assert_in_range(world.sent, 1, (turns + 3) * 2 * 2 * HF_BLACKHOLE_SERVICES_PER_ROUND * 2);
 	world.drops[4000] = true;
-	run(turns + HF_SILENCE_LOST + 2);
+	run(turns + HF_BLACKHOLE_LOST_ROUNDS + 2);
 	for (int i = 0; i < HF_CONFIG_SERVICES_MAX; i++)
 		expect_reach(i, i == 4000 ? HF_REACH_LOST : HF_REACH_ARRIVES);
 }

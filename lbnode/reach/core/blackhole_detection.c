@@ -1,0 +1,425 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/reach/core/blackhole_detection.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "lib/base/mix.h"
+
+#define KEY_BYTES	  13
+#define NOTICE_LIFE	  (30 * HF_STAMPS_SECOND)
+#define REPORT_TIMEOUT_MS 3500 /* a node that has not posted for longer may be hiding probes */
+#define SUSPECT_ROUNDS	  2    /* rounds; in one, a probe's notice may just be late */
+/* Probes to each router for a suspect, since routers may send some to a node that has just died. */
+#define PROBES_IF_SUSPECT 8
+#define PROBES_NORMAL	  2 /* for other services, so that a node gets one in most rounds */
+/* A node's share of a service's probes is taken from so many hits, at most and at least. */
+#define SHARE_HITS_MAX 64
+#define SHARE_LEAST    5
+
+#define NOT_ALL_NODES_REPORT                                                                      \
+	"a node does not report probes: it is older, has other services, or its lbnode does not " \
+	"run"
+
+_Static_assert(HF_CONFIG_SERVICES_MAX <= 8 * HF_NOTICE_BODY_MAX, "a bit for each in one notice");
+
+const char *hf_reach_name(enum hf_reach reach)
+{
+	static const char *const names[] = { "unknown", "arrive", "lost", "never arrived" };
+
+	return names[reach];
+}
+
+static void clear_bits(struct hf_blackhole_detector *s)
+{
+	memset(s->arrived_here, 0, sizeof(s->arrived_here));
+	memset(s->arrived_anywhere, 0, sizeof(s->arrived_anywhere));
+	memset(s->filtered_elsewhere, 0, sizeof(s->filtered_elsewhere));
+}
+
+static uint64_t pack_ports(const struct hf_config_service *s)
+{
+	return (uint64_t)s->protocol << 32 | (uint32_t)s->port << 16 | s->last_port;
+}
+
+static int compare_watched(const void *one, const void *other)
+{
+	const struct hf_config_service *a = &((const struct hf_watched_service *)one)->service;
+	const struct hf_config_service *b = &((const struct hf_watched_service *)other)->service;
+	const int result = memcmp(&a->vips, &b->vips, sizeof(a->vips));
+
+	return result ? result : (pack_ports(a) > pack_ports(b)) - (pack_ports(a) < pack_ports(b));
+}
+
+const struct hf_watched_service *hf_blackhole_find(const struct hf_blackhole_detector *s,
+						   const struct hf_config_service *service)
+{
+	const struct hf_watched_service needle = { .service = *service };
+
+	return s->count ? bsearch(&needle, s->watched, s->count, sizeof(needle), compare_watched)
+			: NULL;
+}
+
+static uint32_t digest_services(const struct hf_watched_service *watched, uint32_t count,
+				uint64_t digest)
+{
+	for (const struct hf_watched_service *w = watched; w < watched + count; w++) {
+		for (int i = 0; i < 4; i++)
+			digest = hf_mix(digest ^ w->service.vips.address.word[i]);
+		digest = hf_mix(digest ^ (uint64_t)w->service.vips.length << 40 ^
+				pack_ports(&w->service));
+	}
+	return (uint32_t)digest;
+}
+
+int hf_blackhole_configure(struct hf_blackhole_detector *s, const struct hf_config *config,
+			   uint64_t salt)
+{
+	struct hf_watched_service *watched = calloc(config->service_count + 1, sizeof(*watched));
+	const uint32_t old_digest = s->digest;
+
+	if (!watched)
+		return -ENOMEM;
+	for (uint32_t i = 0; i < config->service_count; i++) {
+		const struct hf_watched_service *known = hf_blackhole_find(s, &config->services[i]);
+
+		watched[i] = known ? *known
+				   : (struct hf_watched_service){ .unknown_reason = "it is new" };
+		watched[i].service = config->services[i];
+	}
+	qsort(watched, config->service_count, sizeof(*watched), compare_watched);
+	free(s->watched);
+	s->watched = watched;
+	s->count = config->service_count;
+	s->digest = digest_services(watched, s->count, salt);
+	if (s->digest == old_digest)
+		return 0;
+	clear_bits(s);
+	for (uint32_t i = 0; i < s->peer_count; i++)
+		s->peer[i].last_report.ms = 0;
+	return 0;
+}
+
+void hf_blackhole_free(struct hf_blackhole_detector *s)
+{
+	free(s->watched);
+	s->watched = NULL;
+	s->count = 0;
+}
+
+static struct hf_blackhole_peer *find_peer(struct hf_blackhole_detector *s, uint64_t id)
+{
+	for (uint32_t i = 0; i < s->peer_count; i++)
+		if (s->peer[i].id == id)
+			return &s->peer[i];
+	return NULL;
+}
+
+void hf_blackhole_set_nodes(struct hf_blackhole_detector *s, uint64_t self, const uint64_t *others,
+			    uint32_t count)
+{
+	struct hf_blackhole_peer peers[HF_MAX_PEERS];
+
+	for (uint32_t i = 0; i < count; i++) {
+		const struct hf_blackhole_peer *known = find_peer(s, others[i]);
+
+		peers[i] = known ? *known : (struct hf_blackhole_peer){ .id = others[i] };
+	}
+	memcpy(s->peer, peers, count * sizeof(*peers));
+	s->peer_count = count;
+	s->self = self;
+}
+
+void hf_blackhole_on_probe(struct hf_blackhole_detector *s, uint16_t index)
+{
+	setbit(s->arrived_here, index);
+	setbit(s->arrived_anywhere, index);
+	s->watched[index].share.is_hit = true;
+	s->watched[index].arrived_count++;
+}
+
+void hf_blackhole_on_own_probe(struct hf_blackhole_detector *s, uint16_t index, uint32_t router)
+{
+	s->watched[index].own_share[router].is_hit = true;
+}
+
+void hf_blackhole_reset_routers(struct hf_blackhole_detector *s)
+{
+	for (uint32_t i = 0; i < s->count; i++)
+		memset(s->watched[i].own_share, 0, sizeof(s->watched[i].own_share));
+}
+
+static void write_notice_key(uint8_t key[KEY_BYTES], uint8_t kind, uint64_t node, uint32_t digest)
+{
+	key[0] = kind;
+	memcpy(key + 1, &node, sizeof(node));
+	memcpy(key + 1 + sizeof(node), &digest, sizeof(digest));
+}
+
+void hf_blackhole_handle_entry(struct hf_blackhole_detector *s, const struct hf_notice *entry,
+			       struct hf_ms now)
+{
+	const uint8_t kind = entry->key[0];
+	struct hf_blackhole_peer *peer;
+	uint8_t key[KEY_BYTES];
+
+	if ((kind != HF_NOTICE_ARRIVED && kind != HF_NOTICE_FILTERED) ||
+	    entry->key_length != KEY_BYTES)
+		return;
+	write_notice_key(key, kind, entry->author, s->digest);
+	peer = find_peer(s, entry->author);
+	if (!peer || memcmp(key, entry->key, KEY_BYTES) != 0)
+		return;
+	peer->last_report = now;
+	for (uint32_t i = 0; i < entry->body_length; i++)
+		(kind == HF_NOTICE_ARRIVED ? s->arrived_anywhere : s->filtered_elsewhere)[i] |=
+			entry->body[i];
+}
+
+static void publish_bitmap(const struct hf_blackhole_detector *s,
+			   const struct hf_blackhole_callbacks *callbacks, uint8_t kind,
+			   const uint8_t *bits, struct hf_stamp stamp)
+{
+	uint8_t key[KEY_BYTES];
+	const struct hf_notice notice = {
+		.key = key,
+		.key_length = KEY_BYTES,
+		.body = bits,
+		.body_length = (s->count + 7) / 8,
+		.expires = { stamp.tenths + NOTICE_LIFE },
+		.version = HF_STAMP_EPOCH * 1000ULL + stamp.tenths * (1000ULL / HF_STAMPS_SECOND),
+		.author = s->self,
+	};
+
+	write_notice_key(key, kind, s->self, s->digest);
+	callbacks->publish(callbacks->context, &notice);
+}
+
+static void publish_round(const struct hf_blackhole_detector *s,
+			  const struct hf_blackhole_callbacks *callbacks, struct hf_stamp stamp)
+{
+	uint8_t filtered[HF_NOTICE_BODY_MAX] = { 0 };
+	bool has_filtered = false;
+
+	publish_bitmap(s, callbacks, HF_NOTICE_ARRIVED, s->arrived_here, stamp);
+	for (uint32_t i = 0; i < s->count; i++) {
+		if (s->watched[i].is_filtered)
+			setbit(filtered, i);
+		has_filtered |= s->watched[i].is_filtered;
+	}
+	if (has_filtered)
+		publish_bitmap(s, callbacks, HF_NOTICE_FILTERED, filtered, stamp);
+}
+
+static bool have_all_nodes_reported(const struct hf_blackhole_detector *s, struct hf_ms now)
+{
+	for (uint32_t i = 0; i < s->peer_count; i++)
+		if (!s->peer[i].last_report.ms ||
+		    now.ms - s->peer[i].last_report.ms > REPORT_TIMEOUT_MS)
+			return false;
+	return s->self;
+}
+
+static void set_reach(struct hf_watched_service *w, enum hf_reach reach, const char *unknown_reason)
+{
+	w->reach = reach;
+	w->unknown_reason = unknown_reason;
+	w->missed_rounds = 0;
+}
+
+/* Counts a round in which no node got a probe for the service. */
+static void count_miss(struct hf_watched_service *w, const struct hf_blackhole_callbacks *callbacks,
+		       bool is_filtered_elsewhere, struct hf_ms now)
+{
+	if (!w->missed_rounds && !w->is_reported)
+		w->lost_at = HF_MS(now.ms - HF_BLACKHOLE_ROUND_MS);
+	w->missed_rounds += w->missed_rounds < UINT8_MAX;
+	if (w->missed_rounds == SUSPECT_ROUNDS)
+		w->packets_baseline = callbacks->count_packets(callbacks->context, &w->service);
+	else if (w->missed_rounds > SUSPECT_ROUNDS)
+		w->is_filtered = is_filtered_elsewhere ||
+				 callbacks->count_packets(callbacks->context, &w->service) >
+					 w->packets_baseline;
+}
+
+static void update_share(struct hf_probe_share *share)
+{
+	if (!share->is_hit) {
+		share->rounds_since_hit++;
+		return;
+	}
+	share->rounds += 1 + MIN(share->rounds_since_hit, SHARE_HITS_MAX);
+	share->hits++;
+	share->rounds_since_hit = 0;
+	share->is_hit = false;
+	if (share->hits > SHARE_HITS_MAX) {
+		share->rounds /= 2;
+		share->hits /= 2;
+	}
+}
+
+bool hf_probe_share_is_known(const struct hf_probe_share *share)
+{
+	return share->hits >= SHARE_LEAST;
+}
+
+uint32_t hf_probe_share_missed(const struct hf_probe_share *share)
+{
+	return hf_probe_share_is_known(share)
+		       ? (uint64_t)share->rounds_since_hit * share->hits / share->rounds
+		       : 0;
+}
+
+/* Counts a round in which a node got a probe for the service. */
+static void count_arrival(struct hf_watched_service *w)
+{
+	update_share(&w->share);
+	for (int i = 0; i < HF_ROUTERS_MAX && w->was_probed; i++)
+		update_share(&w->own_share[i]);
+	w->has_ever_arrived = true;
+	w->is_filtered = false;
+	set_reach(w, HF_REACH_ARRIVES, "");
+}
+
+static bool is_probed_in_part(const struct hf_config_service *service)
+{
+	return service->port != service->last_port || !hf_prefix_is_host(&service->vips);
+}
+
+/* What is known of a group of services: those of a VIP, or of an address family. */
+struct service_group {
+	bool has_ever_arrived, arrives, is_filtered; /* any of them */
+};
+
+static void add_to_group(struct service_group *group, const struct hf_watched_service *w)
+{
+	group->has_ever_arrived |= w->has_ever_arrived;
+	group->arrives |= w->reach == HF_REACH_ARRIVES && w->missed_rounds <= SUSPECT_ROUNDS;
+	group->is_filtered |= w->is_filtered;
+}
+
+/* A filter shows only at services that have clients, but it may cover the others, too. */
+static bool may_share_filter(const struct hf_watched_service *w, const struct service_group *group)
+{
+	return group->is_filtered && !(group->arrives && w->has_ever_arrived);
+}
+
+static void evaluate_service(struct hf_watched_service *w, const char *inconclusive,
+			     const struct service_group *vip, const struct service_group *family)
+{
+	if (w->is_filtered)
+		set_reach(w, HF_REACH_UNKNOWN, "routers deliver clients' packets, but no probes");
+	else if (inconclusive)
+		set_reach(w, HF_REACH_UNKNOWN, inconclusive);
+	if (w->missed_rounds <
+	    (w->has_ever_arrived ? HF_BLACKHOLE_LOST_ROUNDS : HF_BLACKHOLE_NEW_ROUNDS))
+		return;
+	if (may_share_filter(w, vip) || may_share_filter(w, family)) {
+		set_reach(w, HF_REACH_UNKNOWN, "routers filter the probes for other services, too");
+		return;
+	}
+	w->unknown_reason = "";
+	w->reach = !w->has_ever_arrived && (vip->has_ever_arrived || is_probed_in_part(&w->service))
+			   ? HF_REACH_NEVER
+			   : HF_REACH_LOST;
+}
+
+/* Judges the services of one VIP, which begin at `first`. `families`: IPv4 and IPv6. Returns where
+ * the next VIP's services begin. */
+static uint32_t evaluate_vip(struct hf_blackhole_detector *s,
+			     const struct hf_blackhole_callbacks *callbacks, uint32_t first,
+			     const struct service_group families[2], struct hf_ms now)
+{
+	const struct hf_prefix *vips = &s->watched[first].service.vips;
+	struct service_group vip = { false };
+	uint32_t end = first;
+
+	for (; end < s->count && hf_prefix_equal(&s->watched[end].service.vips, vips); end++)
+		add_to_group(&vip, &s->watched[end]);
+	for (uint32_t i = first; i < end; i++) {
+		struct hf_watched_service *w = &s->watched[i];
+
+		if (isset(s->arrived_anywhere, i)) {
+			count_arrival(w);
+		} else {
+			if (w->was_probed)
+				count_miss(w, callbacks, isset(s->filtered_elsewhere, i), now);
+			evaluate_service(w,
+					 s->do_all_nodes_report
+						 ? callbacks->inconclusive_reason(
+							   callbacks->context, &w->service)
+						 : NOT_ALL_NODES_REPORT,
+					 &vip, &families[vips->address.family == 6]);
+		}
+		w->was_probed = false;
+	}
+	return end;
+}
+
+/* An outage lasts until a packet arrives, even if it can't be proved for a while. */
+static void report_changes(struct hf_blackhole_detector *s,
+			   const struct hf_blackhole_callbacks *callbacks, bool is_lost)
+{
+	const struct hf_watched_service *first = NULL;
+	uint32_t count = 0;
+
+	for (struct hf_watched_service *w = s->watched; w < s->watched + s->count; w++) {
+		if (w->is_reported == is_lost ||
+		    !(is_lost ? w->reach == HF_REACH_LOST
+			      : w->reach == HF_REACH_ARRIVES || w->is_filtered))
+			continue;
+		w->is_reported = is_lost;
+		first = count++ ? first : w;
+	}
+	if (first)
+		callbacks->report_outage(callbacks->context, first, count, is_lost);
+}
+
+/* Goes on where the last round had to stop, so that all services get their turn. */
+static void probe_services(struct hf_blackhole_detector *s,
+			   const struct hf_blackhole_callbacks *callbacks, bool are_missed)
+{
+	uint32_t *next = &s->next[are_missed];
+
+	for (uint32_t i = 0, sent = 0; i < s->count && sent < HF_BLACKHOLE_SERVICES_PER_ROUND;
+	     i++) {
+		struct hf_watched_service *w;
+
+		*next = (*next + 1) % s->count;
+		w = &s->watched[*next];
+		if ((w->missed_rounds > 0) != are_missed)
+			continue;
+		callbacks->send_probes(callbacks->context, &w->service, *next,
+				       w->missed_rounds >= SUSPECT_ROUNDS &&
+						       w->missed_rounds < HF_BLACKHOLE_NEW_ROUNDS
+					       ? PROBES_IF_SUSPECT
+					       : PROBES_NORMAL);
+		w->was_probed = true;
+		sent++;
+	}
+}
+
+void hf_blackhole_run_round(struct hf_blackhole_detector *s,
+			    const struct hf_blackhole_callbacks *callbacks, struct hf_stamp stamp,
+			    struct hf_ms now)
+{
+	struct service_group families[2] = { { false } };
+
+	s->do_all_nodes_report = have_all_nodes_reported(s, now);
+	for (const struct hf_watched_service *w = s->watched; w < s->watched + s->count; w++)
+		add_to_group(&families[w->service.vips.address.family == 6], w);
+	for (uint32_t i = 0; i < s->count;)
+		i = evaluate_vip(s, callbacks, i, families, now);
+	report_changes(s, callbacks, true);
+	report_changes(s, callbacks, false);
+	if (s->self)
+		publish_round(s, callbacks, stamp);
+	clear_bits(s);
+	/* An older node would forward probes to backends. */
+	if (!s->do_all_nodes_report)
+		return;
+	probe_services(s, callbacks, true);
+	probe_services(s, callbacks, false);
+}
