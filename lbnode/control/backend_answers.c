@@ -217,7 +217,7 @@ static void fill_backend(const struct hf_backend_answers_deps *n, const struct h
 	to->fallback = backend->is_fallback;
 	to->may_fall_back = hf_fallback_can_serve(backend);
 	if (backend->member.is_removed)
-		to->removed_s = (hf_now().ms - backend->member.removal.at.ms) / 1000;
+		to->removed_s = (hf_now().ms - backend->member.removal.removed_at.ms) / 1000;
 	to->backup = backend->member.is_backup;
 	to->reported_weight = backend->reported.value;
 	to->on_trial = backend->is_half_open;

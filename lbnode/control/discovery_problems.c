@@ -21,12 +21,12 @@ static bool find_failure(const struct hf_discovery *discovery, const struct hf_p
 	const struct hf_config_discover *d = &pool->discover;
 	struct hf_feed_status feed;
 	const char *feed_error = find_feed_error(d, &feed);
-	const char *reason = feed_error ?: hf_discovery_failure(discovery, index);
+	const char *reason = feed_error ?: hf_discovery_error(discovery, index);
 	const char *source = feed_error ? "holdfast-feed" : (d->file ?: d->dns);
 
 	if (!reason)
 		return false;
-	if (hf_discovery_is_switching(discovery, index))
+	if (hf_discovery_is_switching_source(discovery, index))
 		hf_format(p->text,
 			  "pool %s keeps its former backends until its source answers: %s: %s",
 			  pool->name, source, reason);
@@ -58,7 +58,7 @@ bool hf_discovery_problem_find(const struct hf_planner *planner, uint32_t index,
 		return false;
 	if (find_failure(hf_planner_discovery(planner), pool, index, p))
 		return true;
-	if (pool->source.is_cut) {
+	if (pool->source.is_truncated) {
 		hf_format(p->text, "pool %s uses only %u of its backends, one for each slot", name,
 			  pool->config->table_size);
 		hf_format(p->remedy, "Raise the table_size of pool %s.", name);

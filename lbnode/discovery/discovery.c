@@ -12,17 +12,17 @@
 struct hf_discovery {
 	const struct hf_config *config;
 	const char *instance;
-	void (*changed)(void *context);
+	void (*on_change)(void *context);
 	void *context;
 	bool started;
 	struct hf_found_list *lists;
 	struct hf_source *sources;
 };
 
-void hf_discovery_notify(struct hf_discovery *d)
+void hf_discovery_notify_change(struct hf_discovery *d)
 {
 	if (d->started)
-		d->changed(d->context);
+		d->on_change(d->context);
 }
 
 static struct hf_discovery *allocate_discovery(const struct hf_config *config, const char *instance)
@@ -63,95 +63,97 @@ struct hf_discovery *hf_discovery_load(const struct hf_config *config, const cha
 	return d;
 }
 
-static int continue_source(struct hf_source *source, const struct hf_source *former)
+static int copy_source_state(struct hf_source *source, const struct hf_source *old)
 {
-	source->history = former->history;
-	source->history.is_saved &= strcmp(source->pool->name, former->pool->name) == 0;
-	return hf_found_set(source->list, former->list->member, former->list->count);
+	source->history = old->history;
+	source->history.is_saved &= strcmp(source->pool->name, old->pool->name) == 0;
+	return hf_found_set(source->list, old->list->member, old->list->count);
 }
 
 /* Adds the backends of `former` that the source's pool does not list. A backup is left out, since a
  * list can't say that it is one. */
-static int carry_backends(struct hf_source *source, const struct hf_source *former)
+static int inherit_backends(struct hf_source *source, const struct hf_source *old)
 {
-	const struct hf_config_pool *pool = former->pool;
-	const uint32_t most = source->list->count + former->list->count + pool->backend_count;
-	struct hf_found *all = calloc(most + 1, sizeof(*all));
+	const struct hf_config_pool *pool = old->pool;
+	const uint32_t most = source->list->count + old->list->count + pool->backend_count;
+	struct hf_found *merged = calloc(most + 1, sizeof(*merged));
 	uint32_t count = 0;
 	int err;
 
-	if (!all)
+	if (!merged)
 		return -ENOMEM;
 	for (uint32_t i = 0; i < source->list->count; i++)
-		all[count++] = source->list->member[i];
-	for (uint32_t i = 0; i < former->list->count; i++)
-		all[count++] = former->list->member[i];
+		merged[count++] = source->list->member[i];
+	for (uint32_t i = 0; i < old->list->count; i++)
+		merged[count++] = old->list->member[i];
 	for (uint32_t i = 0; i < pool->backend_count; i++) {
 		const struct hf_config_backend *b = &pool->backends[i];
 
-		all[count] = (struct hf_found){ "", b->address, b->weight, b->is_drained };
-		snprintf(all[count].name, sizeof(all[count].name), "%s", b->name);
-		count += !b->is_backup && !hf_pool_lists(source->pool, &all[count]);
+		merged[count] = (struct hf_found){ "", b->address, b->weight, b->is_drained };
+		snprintf(merged[count].name, sizeof(merged[count].name), "%s", b->name);
+		count += !b->is_backup &&
+			 !hf_pool_has_configured_backend(source->pool, &merged[count]);
 	}
-	err = hf_found_set(source->list, all, count);
-	source->history.is_carried = source->list->count;
-	free(all);
+	err = hf_found_set(source->list, merged, count);
+	source->history.is_inherited = source->list->count;
+	free(merged);
 	return err;
 }
 
 /* `pairs` are the pool's `count` predecessors. Returns 0 or -ENOMEM. */
-static int inherit_source(struct hf_source *source, const struct hf_discovery *former,
-			  const struct hf_predecessor *pairs, uint32_t count)
+static int inherit_source(struct hf_source *source, const struct hf_discovery *old,
+			  const struct hf_predecessor *predecessors, uint32_t count)
 {
 	int err = 0;
 
 	/* A pool that was there before needs no other pool's backends. */
-	if (count && !pairs[0].has_other_name)
+	if (count && !predecessors[0].has_other_name)
 		count = 1;
 	for (uint32_t i = 0; i < count; i++) {
-		const struct hf_source *old = &former->sources[pairs[i].former];
+		const struct hf_source *old_source = &old->sources[predecessors[i].old_pool];
 
-		if (hf_config_is_same_source(&source->pool->discover, &old->pool->discover))
-			return continue_source(source, old) == -ENOMEM ? -ENOMEM : 0;
+		if (hf_config_is_same_source(&source->pool->discover, &old_source->pool->discover))
+			return copy_source_state(source, old_source) == -ENOMEM ? -ENOMEM : 0;
 	}
 	for (uint32_t i = 0; i < count && err != -ENOMEM; i++)
-		err = carry_backends(source, &former->sources[pairs[i].former]);
+		err = inherit_backends(source, &old->sources[predecessors[i].old_pool]);
 	if (!count)
-		hf_stored_list_load(source, former->instance, false);
+		hf_stored_list_load(source, old->instance, false);
 	/* On a running node, a feed's file is as current as it will get. */
-	source->history.state.is_unconfirmed = !former->started || source->pool->discover.dns;
+	source->history.state.is_unconfirmed = !old->started || source->pool->discover.dns;
 	return err == -ENOMEM ? err : 0;
 }
 
-static int inherit_sources(struct hf_discovery *d, const struct hf_discovery *former)
+static int inherit_sources(struct hf_discovery *d, const struct hf_discovery *old)
 {
 	uint32_t count = 0, next = 0;
-	struct hf_predecessor *pairs = hf_predecessors_find(former->config, d->config, &count);
-	int err = pairs ? 0 : -ENOMEM;
+	struct hf_predecessor *predecessors = hf_predecessors_find(old->config, d->config, &count);
+	int err = predecessors ? 0 : -ENOMEM;
 
 	for (uint32_t i = 0; i < d->config->pool_count && !err; i++) {
 		const uint32_t first = next;
 
-		while (next < count && pairs[next].pool == i)
+		while (next < count && predecessors[next].pool == i)
 			next++;
 		if (hf_config_has_source(&d->config->pools[i].discover))
-			err = inherit_source(&d->sources[i], former, pairs + first, next - first);
+			err = inherit_source(&d->sources[i], old, predecessors + first,
+					     next - first);
 	}
-	free(pairs);
+	free(predecessors);
 	return err;
 }
 
 struct hf_discovery *hf_discovery_new(const struct hf_config *config,
-				      const struct hf_discovery *former,
-				      void (*changed)(void *context), void *context)
+				      const struct hf_discovery *old,
+				      void (*on_change)(void *context), void *context)
 {
-	struct hf_discovery *d = allocate_discovery(config, former->instance);
+	struct hf_discovery *d = allocate_discovery(config, old->instance);
 
-	if (!d || inherit_sources(d, former) < 0) {
+	if (!d || inherit_sources(d, old) < 0) {
 		hf_discovery_delete(d);
 		return NULL;
 	}
-	d->changed = changed;
+	d->on_change = on_change;
 	d->context = context;
 	for (uint32_t i = 0; i < config->pool_count; i++)
 		if (config->pools[i].discover.file)
@@ -188,16 +190,16 @@ void hf_discovery_delete(struct hf_discovery *d)
 	free(d);
 }
 
-struct hf_all_members *hf_discovery_members(const struct hf_discovery *d, uint32_t *left_out)
+struct hf_all_members *hf_discovery_build_members(const struct hf_discovery *d, uint32_t *skipped)
 {
-	struct hf_all_members *members = hf_all_members_new(d->config, d->lists, left_out);
+	struct hf_all_members *members = hf_all_members_new(d->config, d->lists, skipped);
 
 	for (uint32_t i = 0; members && i < d->config->pool_count; i++) {
 		struct hf_pool_members *pool = &members->pools[i];
 
 		pool->source = d->sources[i].history.state;
-		pool->source.is_cut =
-			left_out && left_out[i] && pool->count >= pool->config->table_size;
+		pool->source.is_truncated =
+			skipped && skipped[i] && pool->count >= pool->config->table_size;
 	}
 	return members;
 }
@@ -209,14 +211,15 @@ void hf_discovery_commit(struct hf_discovery *d)
 			continue;
 		hf_found_clear(&s->applied);
 		s->is_changed = false;
-		s->history.state.has_gap = s->history.state.is_unconfirmed || s->history.is_carried;
+		s->history.state.has_gap =
+			s->history.state.is_unconfirmed || s->history.is_inherited;
 		if (!s->history.is_saved)
 			hf_stored_list_save(s, d->instance);
 		s->history.is_saved = true;
 	}
 }
 
-bool hf_discovery_refuse_longest(struct hf_discovery *d, const char *why)
+bool hf_discovery_reject_longest_list(struct hf_discovery *d, const char *reason)
 {
 	struct hf_source *longest = NULL;
 
@@ -224,18 +227,18 @@ bool hf_discovery_refuse_longest(struct hf_discovery *d, const char *why)
 		if (s->is_changed && (!longest || s->list->count > longest->list->count))
 			longest = s;
 	if (longest)
-		hf_source_rollback(longest, why);
+		hf_source_rollback(longest, reason);
 	return longest;
 }
 
-const char *hf_discovery_failure(const struct hf_discovery *d, uint32_t pool)
+const char *hf_discovery_error(const struct hf_discovery *d, uint32_t pool)
 {
-	if (d && d->sources[pool].history.complaint[0])
-		return d->sources[pool].history.complaint;
-	return hf_discovery_is_switching(d, pool) ? "no answer yet" : NULL;
+	if (d && d->sources[pool].history.last_error[0])
+		return d->sources[pool].history.last_error;
+	return hf_discovery_is_switching_source(d, pool) ? "no answer yet" : NULL;
 }
 
-bool hf_discovery_is_switching(const struct hf_discovery *d, uint32_t pool)
+bool hf_discovery_is_switching_source(const struct hf_discovery *d, uint32_t pool)
 {
-	return d && d->sources[pool].history.is_carried;
+	return d && d->sources[pool].history.is_inherited;
 }

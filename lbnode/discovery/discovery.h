@@ -29,8 +29,8 @@ struct hf_discovery *hf_discovery_load(const struct hf_config *config, const cha
 /* The same for the next configuration. It takes over what `former` knows, and reads the files.
  * After hf_discovery_start() changed() is called whenever the members must be made again. */
 struct hf_discovery *hf_discovery_new(const struct hf_config *config,
-				      const struct hf_discovery *former,
-				      void (*changed)(void *context), void *context);
+				      const struct hf_discovery *old,
+				      void (*on_change)(void *context), void *context);
 /* Follows the sources from now on. A source for which there is no memory is not followed: its last
  * report stays in use. */
 void hf_discovery_start(struct hf_discovery *discovery, uv_loop_t *loop);
@@ -38,17 +38,17 @@ void hf_discovery_start(struct hf_discovery *discovery, uv_loop_t *loop);
 void hf_discovery_delete(struct hf_discovery *discovery);
 
 /* Makes the members of all pools with the last reports, as hf_all_members_new() does. */
-struct hf_all_members *hf_discovery_members(const struct hf_discovery *discovery,
-					    uint32_t *left_out);
+struct hf_all_members *hf_discovery_build_members(const struct hf_discovery *discovery,
+						  uint32_t *skipped);
 /* Notes that those members are in force, and stores the lists that have changed. */
 void hf_discovery_commit(struct hf_discovery *discovery);
 /* Refuses the longest of the lists that have changed since then, for this reason. Returns false if
  * there is none. */
-bool hf_discovery_refuse_longest(struct hf_discovery *discovery, const char *why);
+bool hf_discovery_reject_longest_list(struct hf_discovery *discovery, const char *reason);
 
 /* Why the members of the pool with this index may be outdated, or NULL. Both accept NULL. */
-const char *hf_discovery_failure(const struct hf_discovery *discovery, uint32_t pool);
+const char *hf_discovery_error(const struct hf_discovery *discovery, uint32_t pool);
 /* Whether the pool has the backends from before its source changed. */
-bool hf_discovery_is_switching(const struct hf_discovery *discovery, uint32_t pool);
+bool hf_discovery_is_switching_source(const struct hf_discovery *discovery, uint32_t pool);
 
 #endif

@@ -18,11 +18,11 @@
 
 struct hf_file_source {
 	struct hf_source *source;
-	uv_fs_poll_t members, status;
-	int handles; /* how many of these two are still open */
+	uv_fs_poll_t members_poll, status_poll;
+	int open_handles; /* how many of these two are still open */
 };
 
-static void confirm(struct hf_source *source)
+static void mark_confirmed(struct hf_source *source)
 {
 	struct hf_source_state state = source->history.state;
 
@@ -31,14 +31,14 @@ static void confirm(struct hf_source *source)
 }
 
 /* A file for additional backends may be empty, if that leaves no outdated ones in use. */
-static void handle_empty_file(struct hf_source *source, const char *why)
+static void handle_empty_file(struct hf_source *source, const char *reason)
 {
 	const struct hf_config_pool *pool = source->pool;
 
-	if (pool->backend_count && (!source->list->count || source->history.is_carried))
-		hf_source_take(source, NULL, 0, "");
+	if (pool->backend_count && (!source->list->count || source->history.is_inherited))
+		hf_source_set_members(source, NULL, 0, "");
 	else
-		hf_source_take_empty(source, why);
+		hf_source_set_empty(source, reason);
 }
 
 /* Returns whether the feed's source has answered. Other trouble leaves its last answer in force. */
@@ -59,20 +59,20 @@ void hf_file_source_read(struct hf_source *source)
 {
 	const char *path = source->pool->discover.file;
 	struct hf_found_list list = { NULL, 0 };
-	char why[128];
-	const int err = hf_member_file_read(path, &list, why, sizeof(why));
+	char reason[128];
+	const int err = hf_member_file_read(path, &list, reason, sizeof(reason));
 
 	read_feed_status(source);
 	if (source->history.is_feed_empty && source->pool->discover.allows_empty)
-		hf_source_take(source, NULL, 0, "");
+		hf_source_set_members(source, NULL, 0, "");
 	else if (err == -ENODATA)
-		handle_empty_file(source, why);
+		handle_empty_file(source, reason);
 	else if (err)
-		hf_source_fail(source, why);
+		hf_source_fail(source, reason);
 	else
-		hf_source_take(source, list.member, list.count, "");
+		hf_source_set_members(source, list.member, list.count, "");
 	if ((!err || err == -ENODATA) && !hf_feed_file_is_generated(path))
-		confirm(source);
+		mark_confirmed(source);
 	hf_found_clear(&list);
 }
 
@@ -86,8 +86,8 @@ static void on_members_change(uv_fs_poll_t *poll, int status, const uv_stat_t *b
 	if (!status && source->history.is_feed_empty)
 		source->history.is_feed_empty = source->history.is_saved = false;
 	hf_file_source_read(source);
-	if (!status && !source->history.complaint[0])
-		confirm(source);
+	if (!status && !source->history.last_error[0])
+		mark_confirmed(source);
 }
 
 /* A feed that runs touches its status every few seconds. */
@@ -103,7 +103,7 @@ static void on_status_change(uv_fs_poll_t *poll, int status, const uv_stat_t *be
 		return;
 	if (source->history.is_feed_empty != was_empty || source->history.state.is_unconfirmed)
 		hf_file_source_read(source);
-	confirm(source);
+	mark_confirmed(source);
 }
 
 struct hf_file_source *hf_file_source_new(struct hf_source *source, uv_loop_t *loop)
@@ -114,12 +114,12 @@ struct hf_file_source *hf_file_source_new(struct hf_source *source, uv_loop_t *l
 	if (!file)
 		return NULL;
 	file->source = source;
-	file->members.data = file->status.data = file;
-	file->handles = 2;
-	uv_fs_poll_init(loop, &file->members);
-	uv_fs_poll_init(loop, &file->status);
-	uv_fs_poll_start(&file->members, on_members_change, path, POLL_MS);
-	uv_fs_poll_start(&file->status, on_status_change,
+	file->members_poll.data = file->status_poll.data = file;
+	file->open_handles = 2;
+	uv_fs_poll_init(loop, &file->members_poll);
+	uv_fs_poll_init(loop, &file->status_poll);
+	uv_fs_poll_start(&file->members_poll, on_members_change, path, POLL_MS);
+	uv_fs_poll_start(&file->status_poll, on_status_change,
 			 HF_FORMAT("%s" HF_FEED_STATUS_SUFFIX, path), POLL_MS);
 	/* It may have changed since it was read. */
 	hf_file_source_read(source);
@@ -130,12 +130,12 @@ static void on_poll_closed(uv_handle_t *handle)
 {
 	struct hf_file_source *file = handle->data;
 
-	if (!--file->handles)
+	if (!--file->open_handles)
 		free(file);
 }
 
 void hf_file_source_delete(struct hf_file_source *file)
 {
-	uv_close((uv_handle_t *)&file->members, on_poll_closed);
-	uv_close((uv_handle_t *)&file->status, on_poll_closed);
+	uv_close((uv_handle_t *)&file->members_poll, on_poll_closed);
+	uv_close((uv_handle_t *)&file->status_poll, on_poll_closed);
 }

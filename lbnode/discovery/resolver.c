@@ -46,7 +46,7 @@ static void take_resolved(struct hf_source *source, const Holdfast__FromResolver
 	for (size_t i = 0; found && i < message->n_addresses; i++)
 		count += hf_resolved_read(message->addresses[i], &found[count]);
 	if (count)
-		hf_source_take(source, found, count, message->failed);
+		hf_source_set_members(source, found, count, message->failed);
 	free(found);
 }
 
@@ -61,7 +61,7 @@ static void on_resolved(void *unused, const ProtobufCMessage *base)
 	if (!dns)
 		return; /* the name is no longer followed */
 	if (message->is_empty)
-		hf_source_take_empty(dns->source, message->failed);
+		hf_source_set_empty(dns->source, message->failed);
 	else if (!message->n_addresses)
 		hf_source_fail(dns->source, message->failed);
 	else
@@ -111,8 +111,8 @@ static int send_name(const struct hf_dns_source *dns)
 	follow.type = discover->type;
 	follow.name = (char *)discover->dns;
 	follow.server = (char *)(discover->server ? discover->server : "");
-	follow.ipv4 = hf_node_has_source(dns->source->node, 4);
-	follow.ipv6 = hf_node_has_source(dns->source->node, 6);
+	follow.ipv4 = hf_node_has_tunnel_source(dns->source->node, 4);
+	follow.ipv6 = hf_node_has_tunnel_source(dns->source->node, 6);
 	follow.last = hf_resolved_write(last->member, last->count);
 	follow.n_last = last->count;
 	message.what_case = HOLDFAST__TO_RESOLVER__WHAT_FOLLOW;

@@ -17,27 +17,27 @@ static const char *source_name(const struct hf_source *source)
 }
 
 /* Notes why the source fails. Returns whether that is new. */
-static bool note_complaint(struct hf_source *source, const char *why)
+static bool store_error(struct hf_source *source, const char *reason)
 {
-	char *complaint = source->history.complaint;
+	char *last_error = source->history.last_error;
 
-	if (!strncmp(complaint, why, sizeof(source->history.complaint) - 1))
+	if (!strncmp(last_error, reason, sizeof(source->history.last_error) - 1))
 		return false;
-	snprintf(complaint, sizeof(source->history.complaint), "%s", why);
+	snprintf(last_error, sizeof(source->history.last_error), "%s", reason);
 	return true;
 }
 
 void hf_source_set_state(struct hf_source *source, struct hf_source_state state)
 {
-	const struct hf_source_state former = source->history.state;
+	const struct hf_source_state old = source->history.state;
 
 	source->history.state = state;
-	if (state.is_empty != former.is_empty || state.is_unconfirmed != former.is_unconfirmed)
-		hf_discovery_notify(source->discovery);
+	if (state.is_empty != old.is_empty || state.is_unconfirmed != old.is_unconfirmed)
+		hf_discovery_notify_change(source->discovery);
 }
 
 /* A file that a feed has written is confirmed by the feed (file_source.c). */
-static void note_answer(struct hf_source *source, bool is_empty)
+static void record_answer(struct hf_source *source, bool is_empty)
 {
 	struct hf_source_state state = source->history.state;
 
@@ -64,22 +64,22 @@ static void replace_list(struct hf_source *source, struct hf_found_list *next)
 	*source->list = *next;
 }
 
-void hf_source_take(struct hf_source *source, const struct hf_found *found, uint32_t count,
-		    const char *why)
+void hf_source_set_members(struct hf_source *source, const struct hf_found *endpoints,
+			   uint32_t count, const char *reason)
 {
 	struct hf_found_list next = { NULL, 0 };
-	const bool was_failing = source->history.complaint[0];
+	const bool was_failing = source->history.last_error[0];
 	bool differs;
 
-	if (hf_found_set(&next, found, count) == -ENOMEM) {
+	if (hf_found_set(&next, endpoints, count) == -ENOMEM) {
 		hf_source_fail(source, "out of memory");
 		return;
 	}
-	if (note_complaint(source, why) && why[0])
+	if (store_error(source, reason) && reason[0])
 		hf_warning("pool %s: %s does not report all its members: %s; the last ones stay in "
 			   "use where nothing is known",
-			   source->pool->name, source_name(source), why);
-	else if (was_failing && !why[0])
+			   source->pool->name, source_name(source), reason);
+	else if (was_failing && !reason[0])
 		hf_notice("pool %s: %s reports its members again", source->pool->name,
 			  source_name(source));
 	differs = !hf_found_equal(&next, source->list);
@@ -87,40 +87,40 @@ void hf_source_take(struct hf_source *source, const struct hf_found *found, uint
 		replace_list(source, &next);
 	else
 		hf_found_clear(&next);
-	if (differs || source->history.is_carried) {
-		source->history.is_carried = source->history.is_saved = false;
-		hf_discovery_notify(source->discovery);
+	if (differs || source->history.is_inherited) {
+		source->history.is_inherited = source->history.is_saved = false;
+		hf_discovery_notify_change(source->discovery);
 	}
-	note_answer(source, source->history.is_feed_empty && count);
+	record_answer(source, source->history.is_feed_empty && count);
 }
 
 /* A name with a typing error is empty, too. So that does not end the wait for a new source. */
-void hf_source_take_empty(struct hf_source *source, const char *why)
+void hf_source_set_empty(struct hf_source *source, const char *reason)
 {
 	if (source->pool->discover.allows_empty) {
-		hf_source_take(source, NULL, 0, "");
+		hf_source_set_members(source, NULL, 0, "");
 		return;
 	}
-	hf_source_fail(source, why);
-	if (!source->history.is_carried)
-		note_answer(source, true);
+	hf_source_fail(source, reason);
+	if (!source->history.is_inherited)
+		record_answer(source, true);
 }
 
-void hf_source_fail(struct hf_source *source, const char *why)
+void hf_source_fail(struct hf_source *source, const char *reason)
 {
 	if (!source->history.failing_since.ms)
 		source->history.failing_since = hf_now();
-	if (!note_complaint(source, why))
+	if (!store_error(source, reason))
 		return;
 	hf_warning("pool %s: %s does not report its members: %s; the last %u stay in use",
-		   source->pool->name, source_name(source), why, source->list->count);
+		   source->pool->name, source_name(source), reason, source->list->count);
 }
 
-void hf_source_rollback(struct hf_source *source, const char *why)
+void hf_source_rollback(struct hf_source *source, const char *reason)
 {
 	hf_found_clear(source->list);
 	*source->list = source->applied;
 	source->applied = (struct hf_found_list){ NULL, 0 };
 	source->is_changed = false;
-	hf_source_fail(source, why);
+	hf_source_fail(source, reason);
 }

@@ -11,16 +11,16 @@
 #include "lbnode/keep/state_file.h"
 #include "lib/base/format.h"
 
-#define SOURCE	"# source: "
-#define CARRIED "# carried\n"
-#define EMPTY	"# empty\n"
+#define SOURCE_PREFIX  "# source: "
+#define INHERITED_LINE "# carried\n"
+#define EMPTY_LINE     "# empty\n"
 
 #define STATE_NAME(source) HF_FORMAT("members-%s", (source)->pool->name)
 
 /* The source's text, without the line's end. */
-static const char *describe_source(const struct hf_config_discover *d, char text[HF_FORMAT_SIZE])
+static const char *format_source_line(const struct hf_config_discover *d, char text[HF_FORMAT_SIZE])
 {
-	hf_format(text, SOURCE "%s %s",
+	hf_format(text, SOURCE_PREFIX "%s %s",
 		  d->file			 ? "file"
 		  : d->type == HF_CONFIG_DNS_SRV ? "srv"
 						 : "dns",
@@ -31,39 +31,40 @@ static const char *describe_source(const struct hf_config_discover *d, char text
 
 void hf_stored_list_save(const struct hf_source *source, const char *instance)
 {
-	char *members = hf_found_format(source->list), *text, head[HF_FORMAT_SIZE];
+	char *members = hf_found_format(source->list), *text, header[HF_FORMAT_SIZE];
 
-	if (members && asprintf(&text, "%s\n%s%s%s", describe_source(&source->pool->discover, head),
-				source->history.is_carried ? CARRIED : "",
-				source->history.is_feed_empty ? EMPTY : "", members) >= 0) {
+	if (members &&
+	    asprintf(&text, "%s\n%s%s%s", format_source_line(&source->pool->discover, header),
+		     source->history.is_inherited ? INHERITED_LINE : "",
+		     source->history.is_feed_empty ? EMPTY_LINE : "", members) >= 0) {
 		hf_state_save(instance, STATE_NAME(source), text, strlen(text));
 		free(text);
 	}
 	free(members);
 }
 
-static bool is_from(const char *text, const struct hf_config_discover *discover)
+static bool is_from_source(const char *text, const struct hf_config_discover *discover)
 {
-	char head[HF_FORMAT_SIZE];
-	const size_t length = strlen(describe_source(discover, head));
+	char header[HF_FORMAT_SIZE];
+	const size_t length = strlen(format_source_line(discover, header));
 
-	return strncmp(text, head, length) == 0 && text[length] == '\n';
+	return strncmp(text, header, length) == 0 && text[length] == '\n';
 }
 
-void hf_stored_list_load(struct hf_source *source, const char *instance, bool trusts_unlabelled)
+void hf_stored_list_load(struct hf_source *source, const char *instance, bool accept_unlabelled)
 {
 	struct hf_source_history *history = &source->history;
 	size_t length;
-	char *text = hf_state_load(instance, STATE_NAME(source), &length), why[128];
+	char *text = hf_state_load(instance, STATE_NAME(source), &length), reason[128];
 
 	if (!text)
 		return;
-	history->is_saved = is_from(text, &source->pool->discover);
+	history->is_saved = is_from_source(text, &source->pool->discover);
 	if (history->is_saved ||
-	    (trusts_unlabelled && strncmp(text, SOURCE, strlen(SOURCE)) != 0)) {
-		hf_found_parse(text, source->list, why, sizeof(why));
-		history->is_carried = source->list->count && strstr(text, "\n" CARRIED);
-		history->is_feed_empty = strstr(text, "\n" EMPTY);
+	    (accept_unlabelled && strncmp(text, SOURCE_PREFIX, strlen(SOURCE_PREFIX)) != 0)) {
+		hf_found_parse(text, source->list, reason, sizeof(reason));
+		history->is_inherited = source->list->count && strstr(text, "\n" INHERITED_LINE);
+		history->is_feed_empty = strstr(text, "\n" EMPTY_LINE);
 	}
 	free(text);
 }

@@ -41,7 +41,7 @@ static uint32_t backend_name_of(void *context, uint16_t backend)
 	const struct hf_flows *f = context;
 	const struct hf_backend_record *info = hf_backends_record(f->backends, backend);
 
-	return info->identity ? hf_backend_name(info->identity) : 0;
+	return info->identity ? hf_backend_short_identity(info->identity) : 0;
 }
 
 static uint16_t find_backend(void *context, uint32_t name)

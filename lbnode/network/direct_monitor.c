@@ -100,7 +100,7 @@ void hf_direct_monitor_on_frame(struct hf_direct_monitor *monitor, const struct 
 {
 	const struct hf_forwarding *f = monitor->deps.forwarding;
 	const uint16_t sender =
-		hf_backends_id(f->backends, hf_identity(address, HF_CONFIG_DIRECT, 0));
+		hf_backends_id(f->backends, hf_backend_identity(address, HF_CONFIG_DIRECT, 0));
 
 	monitor->backend[sender].unanswered = false;
 	for (uint32_t id = 1; monitor->count && !sender && id < f->backends->end; id++) {

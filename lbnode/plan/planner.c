@@ -115,7 +115,7 @@ static int try_discovery(struct hf_planner *planner, const struct hf_all_members
 {
 	const struct hf_config *config = planner->config;
 	uint32_t left_out[HF_CONFIG_POOLS_MAX] = { 0 };
-	struct hf_all_members *members = hf_discovery_members(planner->discovery, left_out);
+	struct hf_all_members *members = hf_discovery_build_members(planner->discovery, left_out);
 	int err = members ? apply_members(planner, members, former) : -ENOMEM;
 
 	if (err) {
@@ -140,7 +140,7 @@ static int apply_discovery(struct hf_planner *planner, const struct hf_all_membe
 
 	do
 		err = try_discovery(planner, former);
-	while (err == -ENOSPC && hf_discovery_refuse_longest(planner->discovery, TOO_MANY));
+	while (err == -ENOSPC && hf_discovery_reject_longest_list(planner->discovery, TOO_MANY));
 	if (!err)
 		hf_discovery_commit(planner->discovery);
 	return err;
@@ -280,7 +280,7 @@ int hf_planner_configure_first(struct hf_planner *planner, const struct hf_confi
 {
 	struct hf_discovery *sources =
 		hf_discovery_load(former ?: config, planner->deps.lbnode->instance);
-	struct hf_all_members *members = sources ? hf_discovery_members(sources, NULL) : NULL;
+	struct hf_all_members *members = sources ? hf_discovery_build_members(sources, NULL) : NULL;
 	int err;
 
 	hf_health_restore_members(planner->health, former ? members : NULL);

@@ -420,7 +420,7 @@ static void make_backends(void)
 		snprintf(m->name, sizeof(m->name), "be%u", b);
 		m->weight = 100;
 		m->address = (struct hf_address){ .word = { b + 1 }, .family = 4 };
-		m->identity = hf_identity(&m->address, HF_CONFIG_IPIP, 0);
+		m->identity = hf_backend_identity(&m->address, HF_CONFIG_IPIP, 0);
 	}
 }
 

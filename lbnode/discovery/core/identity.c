@@ -3,18 +3,19 @@
 
 #include <sodium.h>
 
-uint64_t hf_identity(const struct hf_address *address, enum hf_config_encapsulation encapsulation,
-		     uint16_t gue_port)
+uint64_t hf_backend_identity(const struct hf_address *address,
+			     enum hf_config_encapsulation encapsulation, uint16_t gue_port)
 {
 	static const unsigned char key[crypto_shorthash_KEYBYTES] = "holdfast backend";
 	struct {
 		struct hf_address address;
 		uint32_t encapsulation;
 		uint32_t gue_port;
-	} end = { *address, encapsulation == HF_CONFIG_GUE,
-		  encapsulation == HF_CONFIG_GUE ? gue_port : 0 };
+	} endpoint = { *address, encapsulation == HF_CONFIG_GUE,
+		       encapsulation == HF_CONFIG_GUE ? gue_port : 0 };
 	uint64_t identity;
 
-	crypto_shorthash((unsigned char *)&identity, (const unsigned char *)&end, sizeof(end), key);
+	crypto_shorthash((unsigned char *)&identity, (const unsigned char *)&endpoint,
+			 sizeof(endpoint), key);
 	return identity;
 }

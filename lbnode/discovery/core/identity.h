@@ -12,11 +12,11 @@
 
 /* Hashes a tunnel endpoint; the same on all nodes. `gue_port`, in host order, only matters with
  * GUE. A backend without a tunnel has the identity that it would have with IPIP. */
-uint64_t hf_identity(const struct hf_address *address, enum hf_config_encapsulation encapsulation,
-		     uint16_t gue_port);
+uint64_t hf_backend_identity(const struct hf_address *address,
+			     enum hf_config_encapsulation encapsulation, uint16_t gue_port);
 
 /* Returns the backend's name in records, which is the same on all nodes: never 0. */
-static inline uint32_t hf_backend_name(uint64_t identity)
+static inline uint32_t hf_backend_short_identity(uint64_t identity)
 {
 	return (uint32_t)identity ? (uint32_t)identity : 1;
 }

@@ -8,16 +8,17 @@
 #include "lbnode/discovery/core/identity.h"
 #include "lib/config/server_id.h"
 
-bool hf_pool_lists(const struct hf_config_pool *pool, const struct hf_found *found)
+bool hf_pool_has_configured_backend(const struct hf_config_pool *pool,
+				    const struct hf_found *endpoint)
 {
 	for (uint32_t i = 0; i < pool->backend_count; i++)
-		if (hf_address_equal(&pool->backends[i].address, &found->address) ||
-		    strcmp(pool->backends[i].name, found->name) == 0)
+		if (hf_address_equal(&pool->backends[i].address, &endpoint->address) ||
+		    strcmp(pool->backends[i].name, endpoint->name) == 0)
 			return true;
 	return false;
 }
 
-bool hf_node_has_source(const struct hf_config_node *node, uint32_t family)
+bool hf_node_has_tunnel_source(const struct hf_config_node *node, uint32_t family)
 {
 	if (!node->source_ipv4.address.family && !node->source_ipv6.address.family)
 		return true; /* tunnels come from the route's source address */
@@ -32,53 +33,54 @@ static struct hf_pool_member make_member(const struct hf_config_pool *pool, cons
 		.weight = weight,
 		.encapsulation = pool->encapsulation,
 		/* By the pool's encapsulation, so that it keeps its health if its own changes. */
-		.identity = hf_identity(address, pool->encapsulation, pool->gue_port),
+		.identity = hf_backend_identity(address, pool->encapsulation, pool->gue_port),
 	};
 
 	snprintf(m.name, sizeof(m.name), "%s", name);
 	return m;
 }
 
-struct hf_pool_member hf_member_of_found(const struct hf_config_pool *pool,
-					 const struct hf_found *found)
+struct hf_pool_member hf_member_from_endpoint(const struct hf_config_pool *pool,
+					      const struct hf_found *endpoint)
 {
-	struct hf_pool_member m = make_member(pool, found->name, &found->address, found->weight);
+	struct hf_pool_member m =
+		make_member(pool, endpoint->name, &endpoint->address, endpoint->weight);
 
-	m.is_drained = found->is_drained;
-	hf_server_id_of_name(found->name, m.server_id);
+	m.is_drained = endpoint->is_drained;
+	hf_server_id_of_name(endpoint->name, m.server_id);
 	if (pool->cookie_bits)
-		m.cookie_id = hf_cookie_id_of_name(found->name, pool->cookie_bits);
+		m.cookie_id = hf_cookie_id_of_name(endpoint->name, pool->cookie_bits);
 	return m;
 }
 
 /* Returns how many were left out. */
-static uint32_t add_found(struct hf_pool_members *pool, const struct hf_config *config,
-			  const struct hf_found_list *list)
+static uint32_t add_discovered(struct hf_pool_members *pool, const struct hf_config *config,
+			       const struct hf_found_list *list)
 {
-	uint32_t left_out = 0;
+	uint32_t skipped = 0;
 
 	for (uint32_t i = 0; i < list->count; i++) {
-		const struct hf_found *found = &list->member[i];
+		const struct hf_found *endpoint = &list->member[i];
 
-		if (hf_pool_lists(pool->config, found))
+		if (hf_pool_has_configured_backend(pool->config, endpoint))
 			continue;
 		if (pool->count >= pool->config->table_size ||
-		    hf_config_is_vip(config, &found->address) ||
-		    !hf_node_has_source(&config->node, found->address.family)) {
-			left_out++;
+		    hf_config_is_vip(config, &endpoint->address) ||
+		    !hf_node_has_tunnel_source(&config->node, endpoint->address.family)) {
+			skipped++;
 			continue;
 		}
-		pool->member[pool->count++] = hf_member_of_found(pool->config, found);
+		pool->member[pool->count++] = hf_member_from_endpoint(pool->config, endpoint);
 	}
-	return left_out;
+	return skipped;
 }
 
 /* Makes room for `room` members, and adds those that the configuration lists. */
-static bool begin_pool(struct hf_pool_members *pool, const struct hf_config_pool *config,
-		       uint32_t room)
+static bool init_pool(struct hf_pool_members *pool, const struct hf_config_pool *config,
+		      uint32_t capacity)
 {
 	pool->config = config;
-	pool->member = calloc(room + 1, sizeof(*pool->member));
+	pool->member = calloc(capacity + 1, sizeof(*pool->member));
 	for (uint32_t i = 0; pool->member && i < config->backend_count; i++) {
 		const struct hf_config_backend *b = &config->backends[i];
 		struct hf_pool_member *m = &pool->member[pool->count++];
@@ -96,27 +98,29 @@ static bool begin_pool(struct hf_pool_members *pool, const struct hf_config_pool
 }
 
 struct hf_all_members *hf_all_members_new(const struct hf_config *config,
-					  const struct hf_found_list *lists, uint32_t *left_out)
+					  const struct hf_found_list *lists, uint32_t *skipped)
 {
 	struct hf_all_members *members = calloc(1, sizeof(*members));
-	bool good;
+	bool ok;
 
 	if (!members)
 		return NULL;
 	members->config = config;
 	members->pools = calloc(config->pool_count + 1, sizeof(*members->pools));
-	good = members->pools;
-	for (uint32_t i = 0; good && i < config->pool_count; i++) {
-		const struct hf_found_list found = lists ? lists[i] : (struct hf_found_list){ 0 };
-		uint32_t room = config->pools[i].backend_count + found.count, left = 0;
+	ok = members->pools;
+	for (uint32_t i = 0; ok && i < config->pool_count; i++) {
+		const struct hf_found_list discovered =
+			lists ? lists[i] : (struct hf_found_list){ 0 };
+		uint32_t capacity = config->pools[i].backend_count + discovered.count,
+			 pool_skipped = 0;
 
-		good = begin_pool(&members->pools[i], &config->pools[i], room);
-		if (good)
-			left = add_found(&members->pools[i], config, &found);
-		if (left_out)
-			left_out[i] = left;
+		ok = init_pool(&members->pools[i], &config->pools[i], capacity);
+		if (ok)
+			pool_skipped = add_discovered(&members->pools[i], config, &discovered);
+		if (skipped)
+			skipped[i] = pool_skipped;
 	}
-	if (good)
+	if (ok)
 		return members;
 	hf_all_members_delete(members);
 	return NULL;

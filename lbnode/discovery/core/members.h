@@ -18,12 +18,12 @@
 
 /* What is known about a member that has left its pool's list (removed.h). */
 struct hf_removal {
-	struct hf_ms at;
-	struct hf_ms keep_until;
+	struct hf_ms removed_at;
+	struct hf_ms retain_until;
 	struct hf_ms fallback_until; /* 0: its removal was not seen when it happened */
-	uint64_t check;		     /* hf_config_check_digest() of the check that it had */
-	bool is_dropped;	     /* the pool's present source was seen to drop it */
-	bool may_fall_back;	     /* it was that source's, and could still serve */
+	uint64_t check_digest;	     /* hf_config_check_digest() of the check that it had */
+	bool is_dropped_by_source;   /* the pool's present source was seen to drop it */
+	bool can_be_fallback;	     /* it was that source's, and could still serve */
 	bool is_in_use_elsewhere;    /* as a fallback, when this node learned of it */
 	bool has_flows;		     /* on this node */
 };
@@ -49,7 +49,7 @@ struct hf_pool_member {
 struct hf_source_state {
 	bool is_empty;	     /* the source reports none, so these are its last ones */
 	bool is_unconfirmed; /* the source has not answered since this node's start */
-	bool is_cut;	     /* the pool's table has too few slots for all of them */
+	bool is_truncated;   /* the pool's table has too few slots for all of them */
 	bool has_gap;	     /* changes since the former members may have happened long ago */
 };
 
@@ -82,17 +82,18 @@ struct hf_all_members {
  * address is a VIP, or the pool's table has too few slots. `left_out` may be NULL.
  */
 struct hf_all_members *hf_all_members_new(const struct hf_config *config,
-					  const struct hf_found_list *lists, uint32_t *left_out);
+					  const struct hf_found_list *lists, uint32_t *skipped);
 void hf_all_members_delete(struct hf_all_members *members);
 
 /* Whether the configuration lists a backend of the same address or name in this pool. */
-bool hf_pool_lists(const struct hf_config_pool *pool, const struct hf_found *found);
+bool hf_pool_has_configured_backend(const struct hf_config_pool *pool,
+				    const struct hf_found *endpoint);
 
 /* Returns the member that a discovered backend is in this pool. */
-struct hf_pool_member hf_member_of_found(const struct hf_config_pool *pool,
-					 const struct hf_found *found);
+struct hf_pool_member hf_member_from_endpoint(const struct hf_config_pool *pool,
+					      const struct hf_found *endpoint);
 
 /* Whether the node can send tunnels to addresses of that family, 4 or 6. */
-bool hf_node_has_source(const struct hf_config_node *node, uint32_t family);
+bool hf_node_has_tunnel_source(const struct hf_config_node *node, uint32_t family);
 
 #endif

@@ -6,21 +6,22 @@
 
 /* These two search from *at on, because an edit leaves most entries in their order. They return
  * whether *at is the index of a match. */
-static bool find_pool(const struct hf_config *config, const char *name, uint32_t *at)
+static bool find_pool(const struct hf_config *config, const char *name, uint32_t *index)
 {
-	for (uint32_t i = 0; i < config->pool_count; i++, *at = (*at + 1) % config->pool_count)
-		if (strcmp(config->pools[*at].name, name) == 0)
+	for (uint32_t i = 0; i < config->pool_count;
+	     i++, *index = (*index + 1) % config->pool_count)
+		if (strcmp(config->pools[*index].name, name) == 0)
 			return true;
 	return false;
 }
 
 static bool find_service(const struct hf_config *config, const struct hf_config_service *service,
-			 uint32_t *at)
+			 uint32_t *index)
 {
 	const uint32_t count = config->service_count;
 
-	for (uint32_t i = 0; i < count; i++, *at = (*at + 1) % count)
-		if (hf_config_is_same_service(&config->services[*at], service))
+	for (uint32_t i = 0; i < count; i++, *index = (*index + 1) % count)
+		if (hf_config_is_same_service(&config->services[*index], service))
 			return true;
 	return false;
 }
@@ -31,35 +32,35 @@ static int compare_pairs(const void *a, const void *b)
 
 	if (x->pool != y->pool)
 		return (int)x->pool - (int)y->pool;
-	return (x->has_other_name - y->has_other_name) ?: (int)x->former - (int)y->former;
+	return (x->has_other_name - y->has_other_name) ?: (int)x->old_pool - (int)y->old_pool;
 }
 
-struct hf_predecessor *hf_predecessors_find(const struct hf_config *former,
+struct hf_predecessor *hf_predecessors_find(const struct hf_config *old,
 					    const struct hf_config *next, uint32_t *count)
 {
-	struct hf_predecessor *all =
-		calloc(next->pool_count + next->service_count + 1, sizeof(*all));
-	uint32_t found = 0;
+	struct hf_predecessor *pairs =
+		calloc(next->pool_count + next->service_count + 1, sizeof(*pairs));
+	uint32_t total = 0;
 
-	if (!all)
+	if (!pairs)
 		return NULL;
-	for (uint32_t i = 0, at = 0; i < next->pool_count; i++)
-		if (find_pool(former, next->pools[i].name, &at))
-			all[found++] = (struct hf_predecessor){ i, at, false };
-	for (uint32_t i = 0, at = 0; i < next->service_count; i++) {
+	for (uint32_t i = 0, index = 0; i < next->pool_count; i++)
+		if (find_pool(old, next->pools[i].name, &index))
+			pairs[total++] = (struct hf_predecessor){ i, index, false };
+	for (uint32_t i = 0, index = 0; i < next->service_count; i++) {
 		const uint32_t pool = next->services[i].pool;
 		uint32_t from;
 
-		if (!find_service(former, &next->services[i], &at))
+		if (!find_service(old, &next->services[i], &index))
 			continue;
-		from = former->services[at].pool;
-		if (strcmp(former->pools[from].name, next->pools[pool].name) != 0)
-			all[found++] = (struct hf_predecessor){ pool, from, true };
+		from = old->services[index].pool;
+		if (strcmp(old->pools[from].name, next->pools[pool].name) != 0)
+			pairs[total++] = (struct hf_predecessor){ pool, from, true };
 	}
-	qsort(all, found, sizeof(*all), compare_pairs);
+	qsort(pairs, total, sizeof(*pairs), compare_pairs);
 	*count = 0;
-	for (uint32_t i = 0; i < found; i++)
-		if (!*count || compare_pairs(&all[i], &all[*count - 1]) != 0)
-			all[(*count)++] = all[i];
-	return all;
+	for (uint32_t i = 0; i < total; i++)
+		if (!*count || compare_pairs(&pairs[i], &pairs[*count - 1]) != 0)
+			pairs[(*count)++] = pairs[i];
+	return pairs;
 }

@@ -9,14 +9,14 @@
 #include "lib/config/config.h"
 
 struct hf_predecessor {
-	uint32_t pool;	 /* an index in the next configuration */
-	uint32_t former; /* and one in the former */
+	uint32_t pool;	   /* an index in the next configuration */
+	uint32_t old_pool; /* and one in the former */
 	bool has_other_name;
 };
 
 /* Returns *count pairs, sorted by pool, and for each pool with that of the same name first. The
  * caller frees them. Returns NULL without memory. */
-struct hf_predecessor *hf_predecessors_find(const struct hf_config *former,
+struct hf_predecessor *hf_predecessors_find(const struct hf_config *old,
 					    const struct hf_config *next, uint32_t *count);
 
 #endif

@@ -34,10 +34,10 @@ const struct hf_pool_member *hf_pool_find_member(const struct hf_pool_members *p
 	return NULL;
 }
 
-static int make_room(struct hf_pool_members *pool, uint32_t more)
+static int grow_members(struct hf_pool_members *pool, uint32_t extra)
 {
 	struct hf_pool_member *all =
-		reallocarray(pool->member, hf_members_total(pool) + more + 1, sizeof(*all));
+		reallocarray(pool->member, hf_members_total(pool) + extra + 1, sizeof(*all));
 
 	if (!all)
 		return -ENOMEM;
@@ -46,27 +46,29 @@ static int make_room(struct hf_pool_members *pool, uint32_t more)
 }
 
 /* `check` is the digest of the pool's check. The pool has room for the member. */
-static void append_member(struct hf_pool_members *pool, struct hf_pool_member m, uint64_t check)
+static void append_removed_member(struct hf_pool_members *pool, struct hf_pool_member m,
+				  uint64_t check_digest)
 {
 	const struct hf_config_pool *config = pool->config;
 
-	m.is_unchecked |= m.removal.check != check;
-	m.removal.may_fall_back &=
+	m.is_unchecked |= m.removal.check_digest != check_digest;
+	m.removal.can_be_fallback &=
 		config->check.type && !m.is_unchecked && !m.is_drained &&
-		m.identity == hf_identity(&m.address, config->encapsulation, config->gue_port);
+		m.identity ==
+			hf_backend_identity(&m.address, config->encapsulation, config->gue_port);
 	pool->member[pool->count + pool->removed_count++] = m;
 }
 
 int hf_removed_append(struct hf_pool_members *pool, const struct hf_pool_member *member)
 {
-	const int err = make_room(pool, 1);
+	const int err = grow_members(pool, 1);
 
 	if (!err)
-		append_member(pool, *member, hf_config_check_digest(&pool->config->check));
+		append_removed_member(pool, *member, hf_config_check_digest(&pool->config->check));
 	return err;
 }
 
-static void keep_node(void *node)
+static void free_nothing(void *node)
 {
 	(void)node;
 }
@@ -85,14 +87,14 @@ int hf_removed_deduplicate(struct hf_pool_members *pool)
 			continue;
 		if (m->is_removed && tfind(m, &names, compare_names)) {
 			hf_found_name(&m->address, m->name);
-			m->removal.may_fall_back = false;
+			m->removal.can_be_fallback = false;
 		}
 		has_memory = tsearch(m, &addresses, compare_addresses) &&
 			     tsearch(m, &names, compare_names);
 		kept++;
 	}
-	tdestroy(addresses, keep_node);
-	tdestroy(names, keep_node);
+	tdestroy(addresses, free_nothing);
+	tdestroy(names, free_nothing);
 	if (!has_memory)
 		return -ENOMEM;
 	pool->removed_count = kept - pool->count;
@@ -111,81 +113,81 @@ static bool has_same_list(const struct hf_pool_members *a, const struct hf_pool_
 }
 
 /* Returns the i-th member of `former` as one that is removed from `pool` now. */
-static struct hf_pool_member mark_removed(const struct hf_pool_members *pool,
-					  const struct hf_pool_members *former, uint32_t i,
-					  uint32_t drain_ms, struct hf_ms now)
+static struct hf_pool_member make_removed_member(const struct hf_pool_members *pool,
+						 const struct hf_pool_members *old, uint32_t i,
+						 uint32_t drain_ms, struct hf_ms now)
 {
-	struct hf_pool_member m = former->member[i];
+	struct hf_pool_member m = old->member[i];
 
 	m.is_removed = m.has_just_changed = true;
 	m.removal = (struct hf_removal){
-		.at = now,
-		.keep_until = HF_MS(now.ms + MAX(drain_ms, HF_FALLBACK_MS)),
+		.removed_at = now,
+		.retain_until = HF_MS(now.ms + MAX(drain_ms, HF_FALLBACK_MS)),
 		.fallback_until = HF_MS(pool->source.has_gap ? 0 : now.ms + HF_FALLBACK_MS),
-		.is_dropped = i >= former->config->backend_count && !pool->source.has_gap,
-		.may_fall_back = i >= former->config->backend_count,
+		.is_dropped_by_source = i >= old->config->backend_count && !pool->source.has_gap,
+		.can_be_fallback = i >= old->config->backend_count,
 		.has_flows = true,
 	};
 	return m;
 }
 
 /* Appends the members of `former` from index `first` on, whether the pool lists them or not. */
-static int append_former(struct hf_pool_members *pool, const struct hf_pool_members *former,
-			 uint32_t first, uint32_t drain_ms, struct hf_ms now)
+static int append_old_members(struct hf_pool_members *pool, const struct hf_pool_members *old,
+			      uint32_t first, uint32_t drain_ms, struct hf_ms now)
 {
 	const bool has_same_source =
-		hf_config_is_same_source(&pool->config->discover, &former->config->discover);
-	const uint64_t former_check = hf_config_check_digest(&former->config->check);
-	const uint64_t check = hf_config_check_digest(&pool->config->check);
-	const int err = make_room(pool, hf_members_total(former) - first);
+		hf_config_is_same_source(&pool->config->discover, &old->config->discover);
+	const uint64_t old_check_digest = hf_config_check_digest(&old->config->check);
+	const uint64_t check_digest = hf_config_check_digest(&pool->config->check);
+	const int err = grow_members(pool, hf_members_total(old) - first);
 
-	for (uint32_t i = first; !err && i < hf_members_total(former); i++) {
-		struct hf_pool_member m = former->member[i];
+	for (uint32_t i = first; !err && i < hf_members_total(old); i++) {
+		struct hf_pool_member m = old->member[i];
 
 		m.has_just_changed = false;
 		if (!m.is_removed) {
-			m = mark_removed(pool, former, i, drain_ms, now);
-			m.removal.check = former_check;
+			m = make_removed_member(pool, old, i, drain_ms, now);
+			m.removal.check_digest = old_check_digest;
 		}
-		m.removal.is_dropped &= has_same_source;
-		m.removal.may_fall_back &= has_same_source;
-		if (now.ms < m.removal.keep_until.ms)
-			append_member(pool, m, check);
+		m.removal.is_dropped_by_source &= has_same_source;
+		m.removal.can_be_fallback &= has_same_source;
+		if (now.ms < m.removal.retain_until.ms)
+			append_removed_member(pool, m, check_digest);
 	}
 	return err;
 }
 
 /* Discovered members are sorted by address. */
-static void mark_added(struct hf_pool_members *pool, const struct hf_pool_members *former)
+static void mark_added(struct hf_pool_members *pool, const struct hf_pool_members *old)
 {
-	const uint32_t first = former->config->backend_count;
+	const uint32_t first = old->config->backend_count;
 
 	if (pool->source.has_gap)
 		return;
 	for (uint32_t i = pool->config->backend_count; i < pool->count; i++)
 		pool->member[i].has_just_changed =
-			!bsearch(&pool->member[i], former->member + first, former->count - first,
-				 sizeof(*former->member), compare_addresses);
+			!bsearch(&pool->member[i], old->member + first, old->count - first,
+				 sizeof(*old->member), compare_addresses);
 }
 
-static int inherit_pool(struct hf_all_members *next, const struct hf_all_members *former,
+static int inherit_pool(struct hf_all_members *next, const struct hf_all_members *old,
 			const struct hf_predecessor *pair, struct hf_ms now)
 {
 	struct hf_pool_members *pool = &next->pools[pair->pool];
-	const struct hf_pool_members *from = &former->pools[pair->former];
-	const bool is_unchanged = !pair->has_other_name && has_same_list(pool, from);
+	const struct hf_pool_members *old_pool = &old->pools[pair->old_pool];
+	const bool is_unchanged = !pair->has_other_name && has_same_list(pool, old_pool);
 	int err;
 
-	if (is_unchanged && !from->removed_count)
+	if (is_unchanged && !old_pool->removed_count)
 		return 0;
-	if (!is_unchanged && next->config == former->config)
-		mark_added(pool, from);
-	err = append_former(pool, from, is_unchanged ? from->count : 0,
-			    next->config->timeouts.drain_ms, now);
+	if (!is_unchanged && next->config == old->config)
+		mark_added(pool, old_pool);
+	err = append_old_members(pool, old_pool, is_unchanged ? old_pool->count : 0,
+				 next->config->timeouts.drain_ms, now);
 	return err || is_unchanged ? err : hf_removed_deduplicate(pool);
 }
 
-int hf_removed_inherit(struct hf_all_members *next, const struct hf_all_members *former,
+int hf_removed_inherit(struct hf_all_members *next, const struct hf_all_members *old,
 		       struct hf_ms now)
 {
 	struct hf_predecessor *pairs;
@@ -195,10 +197,10 @@ int hf_removed_inherit(struct hf_all_members *next, const struct hf_all_members 
 	/* A worker's check says nothing about the flows of a Service that has left it. */
 	if (next->config->is_for_kubernetes)
 		return 0;
-	pairs = hf_predecessors_find(former->config, next->config, &count);
+	pairs = hf_predecessors_find(old->config, next->config, &count);
 	err = pairs ? 0 : -ENOMEM;
 	for (uint32_t i = 0; i < count && !err; i++)
-		err = inherit_pool(next, former, &pairs[i], now);
+		err = inherit_pool(next, old, &pairs[i], now);
 	free(pairs);
 	return err;
 }

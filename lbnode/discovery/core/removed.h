@@ -20,7 +20,7 @@
 
 /* Adds the removed members to `next`, which has none yet, and marks those that sources have added.
  * Returns 0 or -ENOMEM. */
-int hf_removed_inherit(struct hf_all_members *next, const struct hf_all_members *former,
+int hf_removed_inherit(struct hf_all_members *next, const struct hf_all_members *old,
 		       struct hf_ms now);
 
 /* Returns the pool's member with this address, removed or not; or NULL. */

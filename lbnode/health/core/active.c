@@ -105,7 +105,7 @@ static const struct hf_pool_member *find_matching_member(const struct preference
 	for (uint32_t i = 0; i < hf_members_total(pool); i++) {
 		const struct hf_pool_member *m = &pool->member[i];
 
-		if ((!m->is_removed || m->removal.may_fall_back) &&
+		if ((!m->is_removed || m->removal.can_be_fallback) &&
 		    match_member(p, m) > (found ? match_member(p, found) : NO_MATCH))
 			found = m;
 	}

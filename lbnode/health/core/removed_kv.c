@@ -12,13 +12,13 @@ void hf_removed_kv_encode(struct hf_removed_kv_body *body, const char *pool,
 			  const struct hf_pool_member *m, struct hf_stamp fallback_until)
 {
 	*body = (struct hf_removed_kv_body){ .identity = m->identity,
-					     .check_digest = m->removal.check,
+					     .check_digest = m->removal.check_digest,
 					     .fallback_until = fallback_until,
 					     .weight = m->weight,
 					     .port = m->port,
 					     .family = m->address.family,
 					     .is_unchecked = m->is_unchecked,
-					     .is_dropped = m->removal.is_dropped };
+					     .is_dropped = m->removal.is_dropped_by_source };
 	memcpy(body->address, m->address.word, sizeof(body->address));
 	snprintf(body->pool, sizeof(body->pool), "%s", pool);
 	snprintf(body->name, sizeof(body->name), "%s", m->name);
@@ -60,15 +60,15 @@ struct hf_pool_member hf_removed_kv_to_member(const struct hf_removed_kv_body *b
 	struct hf_pool_member m;
 
 	memcpy(endpoint.name, body->name, sizeof(endpoint.name));
-	m = hf_member_of_found(pool, &endpoint);
+	m = hf_member_from_endpoint(pool, &endpoint);
 	m.identity = body->identity;
 	m.port = body->port;
 	m.is_unchecked = body->is_unchecked;
 	m.is_removed = true;
-	m.removal.check = body->check_digest;
+	m.removal.check_digest = body->check_digest;
 	m.removal.is_in_use_elsewhere = body->is_in_use;
-	m.removal.is_dropped = body->is_dropped;
-	m.removal.may_fall_back =
+	m.removal.is_dropped_by_source = body->is_dropped;
+	m.removal.can_be_fallback =
 		body->fallback_until.tenths && hf_config_has_source(&pool->discover);
 	return m;
 }

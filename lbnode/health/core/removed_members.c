@@ -25,7 +25,7 @@ static bool is_needed_here(const struct hf_health_target *t, const struct hf_poo
 
 bool hf_removed_can_be_fallback(const struct hf_health_target *t, struct hf_ms now)
 {
-	return t->member->removal.may_fall_back && !t->is_replaced_primary &&
+	return t->member->removal.can_be_fallback && !t->is_replaced_primary &&
 	       now.ms < t->fallback_until.ms;
 }
 
@@ -54,7 +54,7 @@ void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_me
 			continue;
 		t->can_be_fallback = u->can_be_fallback;
 		t->is_fallback = u->is_fallback;
-		if (!is_replaced || !u->member.removal.is_dropped ||
+		if (!is_replaced || !u->member.removal.is_dropped_by_source ||
 		    !hf_verdict_is_up(&u->verdict) ||
 		    hf_backend_is_drained_or_disabled(&u->member, &u->override))
 			t->replaced_since.ms = 0;
@@ -123,7 +123,7 @@ static void update_removed_member(struct hf_health *h, const char *pool, struct 
 		update_fallback(h, t, &published, now);
 	}
 	if (notice || is_needed_here(t, m, now))
-		m->removal.keep_until.ms = MAX(m->removal.keep_until.ms, now.ms + LINGER_MS);
+		m->removal.retain_until.ms = MAX(m->removal.retain_until.ms, now.ms + LINGER_MS);
 	if (!is_needed_here(t, m, now) || (!notice && !*quota))
 		return;
 	if (t && hf_removed_can_be_fallback(t, now))
@@ -160,11 +160,11 @@ static struct hf_pool_members *find_pool_missing_member(const struct hf_health *
 	if (!pool)
 		return NULL;
 	*m = hf_removed_kv_to_member(&body, pool->config);
-	m->removal.at = now;
-	m->removal.keep_until.ms = now.ms + LINGER_MS;
+	m->removal.removed_at = now;
+	m->removal.retain_until.ms = now.ms + LINGER_MS;
 	m->removal.fallback_until = read_fallback_end(h, &body, now);
 	if (hf_pool_find_member(pool, &m->address) ||
-	    !hf_node_has_source(&members->config->node, m->address.family))
+	    !hf_node_has_tunnel_source(&members->config->node, m->address.family))
 		return NULL;
 	return pool;
 }
@@ -229,9 +229,10 @@ void hf_health_update_removed(struct hf_health *h, struct hf_all_members *member
 		for (uint32_t i = pool->count; i < hf_members_total(pool); i++) {
 			struct hf_pool_member *m = &pool->member[i];
 
-			m->removal.has_flows = (m->removal.has_flows &&
-						now.ms - m->removal.at.ms < FLOW_COUNT_LAG_MS) ||
-					       has_flows(context, pool->config, m);
+			m->removal.has_flows =
+				(m->removal.has_flows &&
+				 now.ms - m->removal.removed_at.ms < FLOW_COUNT_LAG_MS) ||
+				has_flows(context, pool->config, m);
 			update_removed_member(h, pool->config->name, m, &quota, now);
 		}
 	}

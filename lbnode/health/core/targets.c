@@ -55,7 +55,8 @@ static struct hf_health_target *find_old_target(const struct hf_health *h,
 
 	if (same || !old_pool)
 		return same;
-	identity = hf_identity(&member->address, old_pool->encapsulation, old_pool->gue_port);
+	identity =
+		hf_backend_identity(&member->address, old_pool->encapsulation, old_pool->gue_port);
 	return hf_targets_find(h, hf_health_key(old_pool->name, identity));
 }
 

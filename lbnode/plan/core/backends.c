@@ -28,7 +28,7 @@ bool hf_backend_exists(const struct hf_backend_record *record)
 
 static void index_add(struct hf_backends *b, uint16_t id)
 {
-	uint32_t at = hf_backend_name(b->record[id].identity) % INDEX_CELLS;
+	uint32_t at = hf_backend_short_identity(b->record[id].identity) % INDEX_CELLS;
 
 	while (b->index[at] != HF_NO_BACKEND)
 		at = (at + 1) % INDEX_CELLS;
@@ -47,7 +47,7 @@ static void index_rebuild(struct hf_backends *b)
 
 uint16_t hf_backends_id(const struct hf_backends *b, uint64_t identity)
 {
-	uint32_t at = hf_backend_name(identity) % INDEX_CELLS;
+	uint32_t at = hf_backend_short_identity(identity) % INDEX_CELLS;
 
 	while (b->index[at] != HF_NO_BACKEND && b->record[b->index[at]].identity != identity)
 		at = (at + 1) % INDEX_CELLS;
@@ -59,7 +59,7 @@ uint16_t hf_backends_named(const struct hf_backends *b, uint32_t name)
 	uint32_t at = name % INDEX_CELLS;
 
 	while (b->index[at] != HF_NO_BACKEND &&
-	       hf_backend_name(b->record[b->index[at]].identity) != name)
+	       hf_backend_short_identity(b->record[b->index[at]].identity) != name)
 		at = (at + 1) % INDEX_CELLS;
 	return b->index[at];
 }
@@ -260,12 +260,12 @@ int hf_backends_apply(struct hf_backends *b, const struct hf_plan *plan, struct 
 uint16_t hf_backends_at(const struct hf_backends *b, const struct hf_address *address,
 			enum hf_config_encapsulation encapsulation, uint16_t gue_port)
 {
-	uint16_t id = hf_backends_id(b, hf_identity(address, encapsulation, gue_port));
+	uint16_t id = hf_backends_id(b, hf_backend_identity(address, encapsulation, gue_port));
 
 	if (id != HF_NO_BACKEND)
 		return id;
 	encapsulation = encapsulation == HF_CONFIG_GUE ? HF_CONFIG_IPIP : HF_CONFIG_GUE;
-	return hf_backends_id(b, hf_identity(address, encapsulation, gue_port));
+	return hf_backends_id(b, hf_backend_identity(address, encapsulation, gue_port));
 }
 
 uint16_t hf_backends_in_pool_of(const struct hf_backends *b, uint16_t member,
@@ -273,7 +273,8 @@ uint16_t hf_backends_in_pool_of(const struct hf_backends *b, uint16_t member,
 {
 	/* Its identity tells its pool's encapsulation, which may differ from its own. */
 	const struct hf_backend_record *known = &b->record[member];
-	const bool is_gue = known->identity != hf_identity(&known->address, HF_CONFIG_IPIP, 0);
+	const bool is_gue =
+		known->identity != hf_backend_identity(&known->address, HF_CONFIG_IPIP, 0);
 
 	return hf_backends_at(b, address, is_gue ? HF_CONFIG_GUE : HF_CONFIG_IPIP, gue_port);
 }

@@ -44,7 +44,8 @@ bool has_record(const struct client *c)
 	const struct hf_record *r = &store[c->tuple];
 
 	return is_alive(r) && !hf_record_is_end(r) && r->stamp.tenths >= c->began * TURN_MS / 100 &&
-	       r->backend == hf_backend_name(hf_identity(&address, HF_CONFIG_IPIP, 0));
+	       r->backend ==
+		       hf_backend_short_identity(hf_backend_identity(&address, HF_CONFIG_IPIP, 0));
 }
 
 static struct message *add_message(struct node *from)

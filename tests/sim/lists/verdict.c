@@ -44,7 +44,8 @@ void check_always(void)
 			const struct server *s = &world.server[at];
 
 			if (s->condition == SILENT ||
-			    now_ms().ms - MAX(s->since, u->member.removal.at.ms) < RECOVERED_MS)
+			    now_ms().ms - MAX(s->since, u->member.removal.removed_at.ms) <
+				    RECOVERED_MS)
 				continue;
 			require(!u->is_reset, n, at, "is removed and answers, but is reset");
 			require(!u->has_stopped || s->condition == REFUSING, n, at,

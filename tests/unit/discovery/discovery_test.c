@@ -116,7 +116,7 @@ static void report(const char *status)
 /* Returns the pool's state. */
 static struct hf_source_state assert_members(const char *expected)
 {
-	struct hf_all_members *members = hf_discovery_members(discovery, NULL);
+	struct hf_all_members *members = hf_discovery_build_members(discovery, NULL);
 	const struct hf_source_state state = members->pools->source;
 	char names[200] = "", *end = names;
 
@@ -129,7 +129,7 @@ static struct hf_source_state assert_members(const char *expected)
 
 static const char *failure(void)
 {
-	return hf_discovery_failure(discovery, 0) ?: "";
+	return hf_discovery_error(discovery, 0) ?: "";
 }
 
 static void a_bad_file_is_a_failure(void **state)
@@ -174,8 +174,8 @@ static void a_list_that_cannot_be_applied_is_not_stored(void **state)
 	former = discovery;
 	discovery = hf_discovery_new(in_force, former, note_change, NULL);
 	hf_discovery_delete(former);
-	assert_true(hf_discovery_refuse_longest(discovery, "too long"));
-	assert_false(hf_discovery_refuse_longest(discovery, "too long"));
+	assert_true(hf_discovery_reject_longest_list(discovery, "too long"));
+	assert_false(hf_discovery_reject_longest_list(discovery, "too long"));
 	hf_discovery_commit(discovery);
 	assert_members("b");
 	assert_string_equal(failure(), "too long");
@@ -203,7 +203,7 @@ static void former_backends_stay_until_a_new_source_answers(void **state)
 	assert_members("a");
 	reload_pool("www", BY_FILE);
 	assert_members("a");
-	assert_true(hf_discovery_is_switching(discovery, 0));
+	assert_true(hf_discovery_is_switching_source(discovery, 0));
 	put_file("members", "b 10.0.0.2\n");
 	reload_pool("www", BY_FILE);
 	assert_members("b");
@@ -229,7 +229,7 @@ static void a_list_of_an_older_release_is_used(void **state)
 	stored = strdup("10.0.0.2 10.0.0.2 100\n");
 	reload(BY_NAME("web.lab.test"));
 	assert_true(assert_members("10.0.0.2").is_unconfirmed);
-	assert_false(hf_discovery_is_switching(discovery, 0));
+	assert_false(hf_discovery_is_switching_source(discovery, 0));
 }
 
 static void only_the_feed_confirms_its_file_after_a_start(void **state)

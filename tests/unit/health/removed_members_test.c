@@ -2,7 +2,7 @@
 /* Backends that have left their pool's list, and those that only some nodes have. */
 #include <sodium.h>
 
-#include "lbnode/health/core/member_notice.h"
+#include "lbnode/health/core/member_kv.h"
 #include "lbnode/health/core/removed_kv.h"
 #include "tests/unit/health/cluster.h"
 #include "tests/unit/unit.h"
@@ -322,7 +322,7 @@ static void a_damaged_notice_is_refused_or_valid(void **state)
 	static const unsigned char seed[randombytes_SEEDBYTES] = { 1 };
 	static uint8_t chance[20000][4];
 	const struct hf_config_pool pool = { .name = "web" };
-	const struct hf_pool_member member = hf_member_of_found(
+	const struct hf_pool_member member = hf_member_from_endpoint(
 		&pool, &(struct hf_found){ "a", { { 0x0100000a }, 4 }, 100, false });
 	const struct hf_member_key key = { HF_NOTICE_REMOVED, hf_health_key("web", member.identity),
 					   0 };

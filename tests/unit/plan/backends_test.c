@@ -56,7 +56,7 @@ static int apply(uint32_t count, int64_t now)
 
 static uint16_t id_of(int i)
 {
-	return hf_backends_id(backends, hf_identity(&one[i].address, HF_CONFIG_IPIP, 0));
+	return hf_backends_id(backends, hf_backend_identity(&one[i].address, HF_CONFIG_IPIP, 0));
 }
 
 static enum hf_backend_state state_of(uint16_t id)
@@ -170,14 +170,14 @@ static void who_comes_back_is_the_same(void **state)
 static void the_tunnels_end_is_the_backend(void **state)
 {
 	const struct hf_address *address = &one[0].address;
-	uint64_t identity = hf_identity(address, HF_CONFIG_IPIP, 6080);
+	uint64_t identity = hf_backend_identity(address, HF_CONFIG_IPIP, 6080);
 
 	(void)state;
-	assert_int_not_equal(hf_identity(&one[1].address, HF_CONFIG_IPIP, 6080), identity);
-	assert_int_not_equal(hf_identity(address, HF_CONFIG_GUE, 6080), identity);
-	assert_int_not_equal(hf_identity(address, HF_CONFIG_GUE, 6080),
-			     hf_identity(address, HF_CONFIG_GUE, 1));
-	assert_int_equal(hf_identity(address, HF_CONFIG_IPIP, 1), identity);
+	assert_int_not_equal(hf_backend_identity(&one[1].address, HF_CONFIG_IPIP, 6080), identity);
+	assert_int_not_equal(hf_backend_identity(address, HF_CONFIG_GUE, 6080), identity);
+	assert_int_not_equal(hf_backend_identity(address, HF_CONFIG_GUE, 6080),
+			     hf_backend_identity(address, HF_CONFIG_GUE, 1));
+	assert_int_equal(hf_backend_identity(address, HF_CONFIG_IPIP, 1), identity);
 }
 
 /* By address, whatever else its tunnel is. */
@@ -224,7 +224,7 @@ static void a_new_agent_takes_over(void **state)
 	struct hf_backend entry = {
 		.address = { 1 },
 		.encapsulation = HF_ENCAP_IPIP_OVER_IPV4,
-		.identity = hf_identity(&one[0].address, HF_CONFIG_IPIP, 0),
+		.identity = hf_backend_identity(&one[0].address, HF_CONFIG_IPIP, 0),
 	};
 
 	(void)state;

@@ -77,7 +77,8 @@ static void apply_file(const char *text, int64_t now)
 
 static uint16_t id_of(int backend)
 {
-	return hf_backends_id(backends, hf_identity(&be[backend].address, HF_CONFIG_IPIP, 0));
+	return hf_backends_id(backends,
+			      hf_backend_identity(&be[backend].address, HF_CONFIG_IPIP, 0));
 }
 
 /* -1: it is not, and was not, in the pool. */

@@ -82,7 +82,8 @@ static uint32_t named(const struct hf_server_ids *ids, uint8_t first, uint16_t l
 
 static uint16_t id_of(int backend)
 {
-	return hf_backends_id(backends, hf_identity(&be[backend].address, HF_CONFIG_IPIP, 0));
+	return hf_backends_id(backends,
+			      hf_backend_identity(&be[backend].address, HF_CONFIG_IPIP, 0));
 }
 
 static void every_length_has_all_names(void **state)
