@@ -21,238 +21,243 @@
 /* Servers drop what does not fit their socket, so each further question waits for an answer. But a
  * server may ignore some questions, and these must not hold up the rest for their whole time-out.
  */
-#define WINDOW	   32
-#define STALLED_MS 200
+#define QUERY_WINDOW 32
+#define STALLED_MS   200
 
 /* The other questions are numbered by target and family. */
-#define SRV_QUESTION UINT32_MAX
+#define SRV_QUERY_ID UINT32_MAX
 
-struct hf_dns_follower {
+struct hf_dns_watcher {
 	const struct hf_dns_name *name;
 	uv_loop_t *loop;
 	struct hf_dns_client *client;
 	struct hf_dns_targets targets;
-	uv_timer_t timer;	 /* for the next step, whichever that is */
-	uv_getaddrinfo_t naming; /* looks the server up */
-	int handles;		 /* how many of these two are still in use */
+	uv_timer_t timer;		/* for the next step, whichever that is */
+	uv_getaddrinfo_t server_lookup; /* looks the server up */
+	int open_handles;		/* how many of these two are still in use */
 	bool closing;
 	/* About this round: */
-	bool has_answer, lacks_name;
-	uint64_t answered; /* uv_now() when its first pass ended; 0: it has not */
+	bool has_answer, is_nxdomain;
+	uint64_t first_pass_end; /* uv_now() when its first pass ended; 0: it has not */
 	/* About this pass over the questions: */
-	uint32_t next, open;
+	uint32_t next_query, outstanding;
 	uint32_t credit; /* how many more may be sent now */
-	char failed[128];
+	char last_error[128];
 };
 
-static void free_if_closed(struct hf_dns_follower *dns)
+static void free_if_closed(struct hf_dns_watcher *dns)
 {
-	if (dns->closing && !dns->handles)
+	if (dns->closing && !dns->open_handles)
 		free(dns);
 }
 
 static void on_refresh(uv_timer_t *timer);
-static void begin_pass(uv_timer_t *timer);
+static void start_pass(uv_timer_t *timer);
 
-static void try_later(struct hf_dns_follower *dns, const char *why)
+static void fail_and_retry(struct hf_dns_watcher *dns, const char *reason)
 {
-	dns->name->take(dns->name->context, NULL, 0, why);
+	dns->name->on_result(dns->name->context, NULL, 0, reason);
 	uv_timer_start(&dns->timer, on_refresh, RETRY_MS, 0);
 }
 
-static const char *describe_lack(const struct hf_dns_follower *dns, int err)
+static const char *describe_error(const struct hf_dns_watcher *dns, int err)
 {
 	if (err != -ENODATA)
 		return err == -EBADMSG ? "invalid answer" : "out of memory";
-	return dns->lacks_name ? "Domain name not found" : "the name has no addresses";
+	return dns->is_nxdomain ? "Domain name not found" : "the name has no addresses";
 }
 
 /* The round has ended without members. `failure` is that of a question; NULL or "": all were
  * answered. */
-static void end_without_members(struct hf_dns_follower *dns, const char *failure, int err)
+static void end_round_without_members(struct hf_dns_watcher *dns, const char *failure, int err)
 {
 	if (failure && failure[0]) {
-		try_later(dns, failure);
-	} else if (err == -ENODATA && dns->name->handle_empty) {
-		dns->name->handle_empty(dns->name->context, describe_lack(dns, err));
+		fail_and_retry(dns, failure);
+	} else if (err == -ENODATA && dns->name->on_empty) {
+		dns->name->on_empty(dns->name->context, describe_error(dns, err));
 		uv_timer_start(&dns->timer, on_refresh, RETRY_MS, 0);
 	} else {
-		try_later(dns, describe_lack(dns, err));
+		fail_and_retry(dns, describe_error(dns, err));
 	}
 }
 
-static void end_pass(struct hf_dns_follower *dns)
+static void end_pass(struct hf_dns_watcher *dns)
 {
 	struct hf_found_list members = { NULL, 0 };
-	const int err = dns->has_answer ? hf_dns_targets_list(&dns->targets, &members) : -ENODATA;
+	const int err =
+		dns->has_answer ? hf_dns_targets_to_members(&dns->targets, &members) : -ENODATA;
 	const uint64_t now = uv_now(dns->loop);
 	uint64_t expires;
 
 	if (err) {
-		end_without_members(dns, dns->failed, err);
+		end_round_without_members(dns, dns->last_error, err);
 		return;
 	}
-	dns->name->take(dns->name->context, members.member, members.count,
-			dns->targets.has_too_many ? "only 4,096 of its addresses are used"
-						  : dns->failed);
+	dns->name->on_result(dns->name->context, members.member, members.count,
+			     dns->targets.is_truncated ? "only 4,096 of its addresses are used"
+						       : dns->last_error);
 	hf_found_clear(&members);
-	dns->answered = dns->answered ?: now;
-	expires = dns->answered + MAX(dns->targets.ttl, TTL_MIN) * 1000ULL;
-	if (dns->failed[0] && now + RETRY_MS < expires)
-		uv_timer_start(&dns->timer, begin_pass, RETRY_MS, 0);
+	dns->first_pass_end = dns->first_pass_end ?: now;
+	expires = dns->first_pass_end + MAX(dns->targets.ttl, TTL_MIN) * 1000ULL;
+	if (dns->last_error[0] && now + RETRY_MS < expires)
+		uv_timer_start(&dns->timer, start_pass, RETRY_MS, 0);
 	else
 		uv_timer_start(&dns->timer, on_refresh, expires - MIN(expires, now), 0);
 }
 
-static void send_questions(uv_timer_t *timer)
+static void send_queries(uv_timer_t *timer)
 {
-	struct hf_dns_follower *dns = timer->data;
+	struct hf_dns_watcher *dns = timer->data;
 	const uint32_t count = dns->targets.count * HF_DNS_FAMILIES;
 
 	if (!dns->credit) /* no answer has come for STALLED_MS */
-		dns->credit = WINDOW;
-	for (; dns->credit && dns->next < count; dns->next++) {
-		const struct hf_dns_target *t = &dns->targets.target[dns->next / HF_DNS_FAMILIES];
-		const enum hf_dns_family family = dns->next % HF_DNS_FAMILIES;
+		dns->credit = QUERY_WINDOW;
+	for (; dns->credit && dns->next_query < count; dns->next_query++) {
+		const struct hf_dns_target *t =
+			&dns->targets.target[dns->next_query / HF_DNS_FAMILIES];
+		const enum hf_dns_family family = dns->next_query % HF_DNS_FAMILIES;
 
-		if (!t->of[family].is_due)
+		if (!t->addresses[family].is_query_pending)
 			continue;
 		dns->credit--;
-		dns->open++;
-		hf_dns_client_ask(dns->client, t->name, hf_dns_type_of(family), dns->next);
+		dns->outstanding++;
+		hf_dns_client_query(dns->client, t->name, hf_dns_record_type(family),
+				    dns->next_query);
 	}
-	if (dns->next < count)
-		uv_timer_start(timer, send_questions, STALLED_MS, 0);
-	else if (!dns->open)
+	if (dns->next_query < count)
+		uv_timer_start(timer, send_queries, STALLED_MS, 0);
+	else if (!dns->outstanding)
 		end_pass(dns);
 }
 
-static void begin_pass(uv_timer_t *timer)
+static void start_pass(uv_timer_t *timer)
 {
-	struct hf_dns_follower *dns = timer->data;
+	struct hf_dns_watcher *dns = timer->data;
 
-	dns->next = 0;
-	dns->credit = WINDOW;
-	dns->failed[0] = '\0';
-	send_questions(timer);
+	dns->next_query = 0;
+	dns->credit = QUERY_WINDOW;
+	dns->last_error[0] = '\0';
+	send_queries(timer);
 }
 
 /* `err` is the result of setting the targets. */
-static void ask_targets(struct hf_dns_follower *dns, int err)
+static void query_targets(struct hf_dns_watcher *dns, int err)
 {
 	if (err) {
-		end_without_members(dns, NULL, err);
+		end_round_without_members(dns, NULL, err);
 		return;
 	}
 	for (uint32_t i = 0; i < dns->targets.count; i++) {
-		dns->targets.target[i].of[HF_DNS_IPV4].is_due = dns->name->ipv4;
-		dns->targets.target[i].of[HF_DNS_IPV6].is_due = dns->name->ipv6;
+		dns->targets.target[i].addresses[HF_DNS_IPV4].is_query_pending = dns->name->ipv4;
+		dns->targets.target[i].addresses[HF_DNS_IPV6].is_query_pending = dns->name->ipv6;
 	}
-	uv_timer_start(&dns->timer, begin_pass, 0, 0);
+	uv_timer_start(&dns->timer, start_pass, 0, 0);
 }
 
-static void take_addresses(struct hf_dns_follower *dns, const struct hf_dns_answer *a)
+static void handle_address_answer(struct hf_dns_watcher *dns, const struct hf_dns_answer *a)
 {
-	const uint32_t target = a->question / HF_DNS_FAMILIES;
+	const uint32_t target = a->query_id / HF_DNS_FAMILIES;
 	const char *failure = a->failure;
 	int err;
 
 	if (!failure &&
-	    (err = hf_dns_targets_read_addresses(
-		     &dns->targets, target, a->question % HF_DNS_FAMILIES, a->message, a->length)))
-		failure = describe_lack(dns, err);
+	    (err = hf_dns_targets_parse_addresses(
+		     &dns->targets, target, a->query_id % HF_DNS_FAMILIES, a->message, a->length)))
+		failure = describe_error(dns, err);
 	if (failure)
-		snprintf(dns->failed, sizeof(dns->failed), "%s%s",
+		snprintf(dns->last_error, sizeof(dns->last_error), "%s%s",
 			 dns->name->discover.type == HF_CONFIG_DNS_SRV ? "for some targets: " : "",
 			 failure);
 	dns->has_answer |= !failure;
-	dns->open--;
-	dns->credit = MIN(dns->credit + 1, WINDOW);
-	uv_timer_start(&dns->timer, send_questions, 0, 0);
+	dns->outstanding--;
+	dns->credit = MIN(dns->credit + 1, QUERY_WINDOW);
+	uv_timer_start(&dns->timer, send_queries, 0, 0);
 }
 
 static void on_client_answer(void *context, const struct hf_dns_answer *a)
 {
-	struct hf_dns_follower *dns = context;
+	struct hf_dns_watcher *dns = context;
 
-	dns->lacks_name |= a->lacks_name;
-	if (a->question != SRV_QUESTION)
-		take_addresses(dns, a);
+	dns->is_nxdomain |= a->is_nxdomain;
+	if (a->query_id != SRV_QUERY_ID)
+		handle_address_answer(dns, a);
 	else if (a->message)
-		ask_targets(dns, hf_dns_targets_read_srv(&dns->targets, a->message, a->length));
+		query_targets(dns, hf_dns_targets_parse_srv(&dns->targets, a->message, a->length));
 	else
-		end_without_members(dns, a->failure, -ENODATA);
+		end_round_without_members(dns, a->failure, -ENODATA);
 }
 
-static void begin_round(struct hf_dns_follower *dns)
+static void start_round(struct hf_dns_watcher *dns)
 {
 	const struct hf_config_discover *d = &dns->name->discover;
 
 	dns->targets.ttl = TTL_MAX;
-	dns->answered = 0;
-	dns->has_answer = dns->lacks_name = false;
+	dns->first_pass_end = 0;
+	dns->has_answer = dns->is_nxdomain = false;
 	if (d->type == HF_CONFIG_DNS_SRV)
-		hf_dns_client_ask(dns->client, d->dns, ns_t_srv, SRV_QUESTION);
+		hf_dns_client_query(dns->client, d->dns, ns_t_srv, SRV_QUERY_ID);
 	else
-		ask_targets(dns, hf_dns_targets_set_name(&dns->targets, d->dns));
+		query_targets(dns, hf_dns_targets_set_name(&dns->targets, d->dns));
 }
 
-static void on_server(uv_getaddrinfo_t *request, int status, struct addrinfo *found)
+static void on_server_resolved(uv_getaddrinfo_t *request, int status, struct addrinfo *addresses)
 {
-	struct hf_dns_follower *dns = request->data;
+	struct hf_dns_watcher *dns = request->data;
 	struct hf_config_seed server;
-	char why[128];
+	char reason[128];
 
-	dns->handles--;
+	dns->open_handles--;
 	if (dns->closing) {
 		free_if_closed(dns);
 	} else if (status < 0) {
-		snprintf(why, sizeof(why), "no address of the DNS server %.64s: %s",
+		snprintf(reason, sizeof(reason), "no address of the DNS server %.64s: %s",
 			 dns->name->discover.server, uv_strerror(status));
-		try_later(dns, why);
+		fail_and_retry(dns, reason);
 	} else if (!hf_config_parse_seed(dns->name->discover.server, 53, &server) ||
-		   !hf_dns_client_use_server(dns->client, found, server.port)) {
-		try_later(dns, "the resolver rejects the DNS server");
+		   !hf_dns_client_set_server(dns->client, addresses, server.port)) {
+		fail_and_retry(dns, "the resolver rejects the DNS server");
 	} else {
-		begin_round(dns);
+		start_round(dns);
 	}
-	uv_freeaddrinfo(found);
+	uv_freeaddrinfo(addresses);
 }
 
 /* The server may have a name, which the system's resolvers know. */
-static void find_server(struct hf_dns_follower *dns, const char *text)
+static void resolve_server(struct hf_dns_watcher *dns, const char *text)
 {
-	const struct addrinfo datagrams = { .ai_socktype = SOCK_DGRAM };
+	const struct addrinfo hints = { .ai_socktype = SOCK_DGRAM };
 	struct hf_config_seed server;
 
-	dns->naming.data = dns;
+	dns->server_lookup.data = dns;
 	if (hf_config_parse_seed(text, 53, &server) &&
-	    uv_getaddrinfo(dns->loop, &dns->naming, on_server, server.host, NULL, &datagrams) == 0)
-		dns->handles++;
+	    uv_getaddrinfo(dns->loop, &dns->server_lookup, on_server_resolved, server.host, NULL,
+			   &hints) == 0)
+		dns->open_handles++;
 	else
-		try_later(dns, "the DNS server can't be looked up");
+		fail_and_retry(dns, "the DNS server can't be looked up");
 }
 
 static void on_refresh(uv_timer_t *timer)
 {
-	struct hf_dns_follower *dns = timer->data;
+	struct hf_dns_watcher *dns = timer->data;
 	const char *server = dns->name->discover.server;
 
 	if (!hf_dns_client_prepare(dns->client))
-		try_later(dns, "can't start the resolver");
+		fail_and_retry(dns, "can't start the resolver");
 	else if (server)
-		find_server(dns, server);
+		resolve_server(dns, server);
 	else
-		begin_round(dns);
+		start_round(dns);
 }
 
-struct hf_dns_follower *hf_dns_follow(const struct hf_dns_name *name, uv_loop_t *loop)
+struct hf_dns_watcher *hf_dns_watch(const struct hf_dns_name *name, uv_loop_t *loop)
 {
-	struct hf_dns_follower *dns = calloc(1, sizeof(*dns));
+	struct hf_dns_watcher *dns = calloc(1, sizeof(*dns));
 
 	if (!dns)
 		return NULL;
-	if (hf_found_set(&dns->targets.inherited, name->last.member, name->last.count) == -ENOMEM ||
+	if (hf_found_set(&dns->targets.inherited, name->last_known.member,
+			 name->last_known.count) == -ENOMEM ||
 	    !(dns->client = hf_dns_client_new(loop, on_client_answer, dns))) {
 		hf_dns_targets_clear(&dns->targets);
 		free(dns);
@@ -261,7 +266,7 @@ struct hf_dns_follower *hf_dns_follow(const struct hf_dns_name *name, uv_loop_t 
 	dns->name = name;
 	dns->loop = loop;
 	dns->timer.data = dns;
-	dns->handles = 1;
+	dns->open_handles = 1;
 	uv_timer_init(loop, &dns->timer);
 	uv_timer_start(&dns->timer, on_refresh, 0, 0);
 	return dns;
@@ -269,16 +274,16 @@ struct hf_dns_follower *hf_dns_follow(const struct hf_dns_name *name, uv_loop_t 
 
 static void on_dns_closed(uv_handle_t *handle)
 {
-	struct hf_dns_follower *dns = handle->data;
+	struct hf_dns_watcher *dns = handle->data;
 
-	dns->handles--;
+	dns->open_handles--;
 	free_if_closed(dns);
 }
 
-void hf_dns_leave(struct hf_dns_follower *dns)
+void hf_dns_unwatch(struct hf_dns_watcher *dns)
 {
 	dns->closing = true;
-	uv_cancel((uv_req_t *)&dns->naming);
+	uv_cancel((uv_req_t *)&dns->server_lookup);
 	uv_close((uv_handle_t *)&dns->timer, on_dns_closed);
 	hf_dns_client_delete(dns->client);
 	hf_dns_targets_clear(&dns->targets);

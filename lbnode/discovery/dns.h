@@ -12,21 +12,22 @@
 /* A name to follow, and where its addresses go. All must outlive the follower. */
 struct hf_dns_name {
 	struct hf_config_discover discover;
-	bool ipv4, ipv6;	   /* which addresses are wanted */
-	struct hf_found_list last; /* what a former process has found */
+	bool ipv4, ipv6;		 /* which addresses are wanted */
+	struct hf_found_list last_known; /* what a former process has found */
 	/* Called with the members that the name has now. `why`: why some are only the last known
 	 * ones; or "". `count` 0: they can't be found out, for that reason. */
-	void (*take)(void *context, const struct hf_found *found, uint32_t count, const char *why);
+	void (*on_result)(void *context, const struct hf_found *endpoints, uint32_t count,
+			  const char *reason);
 	/* Called instead if the server says that there are none. NULL: take() is called. */
-	void (*handle_empty)(void *context, const char *why);
+	void (*on_empty)(void *context, const char *reason);
 	void *context;
 };
 
-struct hf_dns_follower;
+struct hf_dns_watcher;
 
 /* Asks now, and whenever an answer expires. Returns NULL without memory. */
-struct hf_dns_follower *hf_dns_follow(const struct hf_dns_name *name, uv_loop_t *loop);
+struct hf_dns_watcher *hf_dns_watch(const struct hf_dns_name *name, uv_loop_t *loop);
 /* After this the loop must run once more. */
-void hf_dns_leave(struct hf_dns_follower *follower);
+void hf_dns_unwatch(struct hf_dns_watcher *watcher);
 
 #endif

@@ -13,37 +13,38 @@
 
 #define EDNS_SIZE 1232 /* bytes that pass any path without fragments */
 
-enum transport { BY_EDNS, BY_PLAIN_UDP, BY_TCP, TRANSPORTS };
+enum transport { BY_EDNS, BY_PLAIN_UDP, BY_TCP, TRANSPORT_COUNT };
 
 struct hf_dns_client {
 	uv_loop_t *loop;
-	ares_channel channel[TRANSPORTS]; /* all NULL: one could not be opened */
-	struct timespec resolver; /* time of last change of the resolv.conf that they read */
-	bool udp_is_short;	  /* an answer by TCP had more records than that by UDP */
-	struct dns_watch *watches;
+	ares_channel channel[TRANSPORT_COUNT]; /* all NULL: one could not be opened */
+	/* Time of last change of the resolv.conf that they read. */
+	struct timespec resolv_conf_mtime;
+	bool udp_omits_records; /* an answer by TCP had more records than that by UDP */
+	struct socket_watch *watches;
 	uv_timer_t timeout;
-	uint32_t open; /* questions without an answer */
+	uint32_t outstanding; /* questions without an answer */
 	bool closing;
-	void (*take)(void *context, const struct hf_dns_answer *answer);
+	void (*on_answer)(void *context, const struct hf_dns_answer *answer);
 	void *context;
 };
 
 /* A socket of c-ares that is polled. */
-struct dns_watch {
+struct socket_watch {
 	uv_poll_t poll;
 	struct hf_dns_client *dns;
 	ares_socket_t fd;
-	struct dns_watch *next;
+	struct socket_watch *next;
 };
 
-struct question {
+struct query_id {
 	struct hf_dns_client *dns;
-	uint32_t number;
+	uint32_t id;
 	int type;
 	enum transport transport;
-	uint8_t *by_udp; /* the answer that TCP is to confirm, owned; NULL: none */
+	uint8_t *udp_answer; /* the answer that TCP is to confirm, owned; NULL: none */
 	int udp_length;
-	char text[]; /* the name */
+	char name[]; /* the name */
 };
 
 static void set_timeout(struct hf_dns_client *dns);
@@ -52,14 +53,14 @@ static void set_timeout(struct hf_dns_client *dns);
 static void process_sockets(struct hf_dns_client *dns, ares_socket_t readable,
 			    ares_socket_t writable)
 {
-	for (int i = 0; i < TRANSPORTS; i++)
+	for (int i = 0; i < TRANSPORT_COUNT; i++)
 		ares_process_fd(dns->channel[i], readable, writable);
 	set_timeout(dns);
 }
 
 static void on_dns_socket(uv_poll_t *poll, int status, int events)
 {
-	struct dns_watch *watch = poll->data;
+	struct socket_watch *watch = poll->data;
 	bool failed = status < 0;
 
 	process_sockets(watch->dns, failed || events & UV_READABLE ? watch->fd : ARES_SOCKET_BAD,
@@ -73,28 +74,29 @@ static void on_timeout(uv_timer_t *timer)
 
 static void set_timeout(struct hf_dns_client *dns)
 {
-	struct timeval most = { 1, 0 }, room;
+	struct timeval most = { 1, 0 }, buffer;
 
 	uv_timer_stop(&dns->timeout);
-	if (!dns->open || dns->closing)
+	if (!dns->outstanding || dns->closing)
 		return;
-	for (int i = 0; i < TRANSPORTS; i++)
-		most = *ares_timeout(dns->channel[i], &most, &room); /* `most`, or less in `room` */
+	/* `most`, or less in `room`. */
+	for (int i = 0; i < TRANSPORT_COUNT; i++)
+		most = *ares_timeout(dns->channel[i], &most, &buffer);
 	uv_timer_start(&dns->timeout, on_timeout, most.tv_sec * 1000 + most.tv_usec / 1000 + 1, 0);
 }
 
 static void watch_dns_socket(void *context, ares_socket_t fd, int readable, int writable)
 {
 	struct hf_dns_client *dns = context;
-	struct dns_watch **at = &dns->watches, *watch;
+	struct socket_watch **link = &dns->watches, *watch;
 
-	while (*at && (*at)->fd != fd)
-		at = &(*at)->next;
-	watch = *at;
+	while (*link && (*link)->fd != fd)
+		link = &(*link)->next;
+	watch = *link;
 	if (!readable && !writable) {
 		if (!watch)
 			return;
-		*at = watch->next;
+		*link = watch->next;
 		uv_poll_stop(&watch->poll);
 		uv_close((uv_handle_t *)&watch->poll, hf_handle_free_data);
 		return;
@@ -103,7 +105,7 @@ static void watch_dns_socket(void *context, ares_socket_t fd, int readable, int 
 		watch = calloc(1, sizeof(*watch));
 		if (!watch)
 			return; /* the question times out */
-		*watch = (struct dns_watch){ .dns = dns, .fd = fd, .next = dns->watches };
+		*watch = (struct socket_watch){ .dns = dns, .fd = fd, .next = dns->watches };
 		watch->poll.data = watch;
 		dns->watches = watch;
 		uv_poll_init(dns->loop, &watch->poll, fd);
@@ -136,7 +138,7 @@ static int count_records(const uint8_t *answer, int length)
 
 /* Whether the server may have left out records: it has ignored EDNS, or the datagram is rather
  * full. An answer that is longer than a datagram had TC set, and c-ares has fetched it by TCP. */
-static bool may_be_short(const uint8_t *answer, int length)
+static bool may_be_truncated(const uint8_t *answer, int length)
 {
 	ns_msg message;
 	ns_rr rr;
@@ -149,67 +151,67 @@ static bool may_be_short(const uint8_t *answer, int length)
 	return true;
 }
 
-static void send_question(struct question *q);
+static void send_query(struct query_id *q);
 
 /* Returns whether the question was sent again, by another transport. */
-static bool change_transport(struct question *q, int status, const uint8_t *answer, int length)
+static bool retry_on_next_transport(struct query_id *q, int status, const uint8_t *answer,
+				    int length)
 {
 	if (q->transport == BY_EDNS && !is_answer(status)) {
 		q->transport = BY_PLAIN_UDP;
 	} else if (q->transport != BY_TCP && status == ARES_SUCCESS &&
-		   may_be_short(answer, length) && (q->by_udp = malloc(length))) {
-		memcpy(q->by_udp, answer, length);
+		   may_be_truncated(answer, length) && (q->udp_answer = malloc(length))) {
+		memcpy(q->udp_answer, answer, length);
 		q->udp_length = length;
 		q->transport = BY_TCP;
 	} else {
 		return false;
 	}
-	send_question(q);
+	send_query(q);
 	return true;
 }
 
 /* If TCP fails, the answer by UDP counts, unless such answers are known to lack records. */
-static void take_confirmation(const struct question *q, struct hf_dns_answer *answer)
+static void reconcile_tcp_answer(const struct query_id *q, struct hf_dns_answer *answer)
 {
 	struct hf_dns_client *dns = q->dns;
 
 	if (answer->message) {
-		dns->udp_is_short |= count_records(answer->message, answer->length) >
-				     count_records(q->by_udp, q->udp_length);
-	} else if (dns->udp_is_short) {
+		dns->udp_omits_records |= count_records(answer->message, answer->length) >
+					  count_records(q->udp_answer, q->udp_length);
+	} else if (dns->udp_omits_records) {
 		answer->failure = "no answer by TCP, and the server leaves out records by UDP";
 	} else {
-		answer->message = q->by_udp;
+		answer->message = q->udp_answer;
 		answer->length = q->udp_length;
 	}
 }
 
-static void end_dns_question(const struct question *q, int status, const uint8_t *message,
-			     int length)
+static void finish_query(const struct query_id *q, int status, const uint8_t *message, int length)
 {
 	struct hf_dns_answer answer = {
-		.question = q->number,
+		.query_id = q->id,
 		.message = status == ARES_SUCCESS ? message : NULL,
-		.lacks_name = status == ARES_ENOTFOUND,
+		.is_nxdomain = status == ARES_ENOTFOUND,
 		.length = length,
 	};
 
 	if (q->transport == BY_TCP)
-		take_confirmation(q, &answer);
+		reconcile_tcp_answer(q, &answer);
 	else if (!is_answer(status))
 		answer.failure = describe_failure(status);
-	q->dns->open--;
-	q->dns->take(q->dns->context, &answer);
+	q->dns->outstanding--;
+	q->dns->on_answer(q->dns->context, &answer);
 }
 
-static void take_dns_answer(struct question *q, int status, const uint8_t *answer, int length)
+static void handle_dns_answer(struct query_id *q, int status, const uint8_t *answer, int length)
 {
 	if (status != ARES_EDESTRUCTION && !q->dns->closing) {
-		if (change_transport(q, status, answer, length))
+		if (retry_on_next_transport(q, status, answer, length))
 			return;
-		end_dns_question(q, status, answer, length);
+		finish_query(q, status, answer, length);
 	}
-	free(q->by_udp);
+	free(q->udp_answer);
 	free(q);
 }
 
@@ -226,7 +228,7 @@ static void on_dns_answer(void *context, ares_status_t status, size_t timeouts,
 	(void)timeouts;
 	if (record && status == ARES_SUCCESS)
 		status = ares_dns_write(record, &answer, &length);
-	take_dns_answer(context, (int)status, answer, (int)length);
+	handle_dns_answer(context, (int)status, answer, (int)length);
 	ares_free_string(answer);
 }
 
@@ -244,7 +246,7 @@ static void search_name(ares_channel channel, const char *name, int type, void *
 	ares_dns_record_destroy(record);
 }
 
-static void send_question(struct question *q)
+static void send_query(struct question *q)
 {
 	ares_channel channel = q->dns->channel[q->transport];
 
@@ -259,29 +261,29 @@ static void on_dns_answer(void *context, int status, int timeouts, unsigned char
 			  int length)
 {
 	(void)timeouts;
-	take_dns_answer(context, status, answer, length);
+	handle_dns_answer(context, status, answer, length);
 }
 
-static void send_question(struct question *q)
+static void send_query(struct query_id *q)
 {
-	(strchr(q->text, '.') ? ares_query : ares_search)(q->dns->channel[q->transport], q->text,
+	(strchr(q->name, '.') ? ares_query : ares_search)(q->dns->channel[q->transport], q->name,
 							  ns_c_in, q->type, on_dns_answer, q);
 }
 #endif
 
-void hf_dns_client_ask(struct hf_dns_client *dns, const char *name, int type, uint32_t number)
+void hf_dns_client_query(struct hf_dns_client *dns, const char *name, int type, uint32_t query_id)
 {
-	struct question *question = malloc(sizeof(*question) + strlen(name) + 1);
+	struct query_id *query = malloc(sizeof(*query) + strlen(name) + 1);
 
-	if (!question) {
-		dns->take(dns->context,
-			  &(struct hf_dns_answer){ number, .failure = "out of memory" });
+	if (!query) {
+		dns->on_answer(dns->context,
+			       &(struct hf_dns_answer){ query_id, .failure = "out of memory" });
 		return;
 	}
-	*question = (struct question){ .dns = dns, .number = number, .type = type };
-	memcpy(question->text, name, strlen(name) + 1);
-	dns->open++;
-	send_question(question);
+	*query = (struct query_id){ .dns = dns, .id = query_id, .type = type };
+	memcpy(query->name, name, strlen(name) + 1);
+	dns->outstanding++;
+	send_query(query);
 	set_timeout(dns);
 }
 
@@ -290,31 +292,31 @@ static bool open_channel(struct hf_dns_client *dns, enum transport transport)
 {
 	static const struct {
 		int flags, timeout_ms;
-	} ways[] = { [BY_EDNS] = { ARES_FLAG_EDNS, 2000 },
-		     [BY_PLAIN_UDP] = { 0, 4000 },
-		     [BY_TCP] = { ARES_FLAG_USEVC, 2000 } };
+	} settings[] = { [BY_EDNS] = { ARES_FLAG_EDNS, 2000 },
+			 [BY_PLAIN_UDP] = { 0, 4000 },
+			 [BY_TCP] = { ARES_FLAG_USEVC, 2000 } };
 	struct ares_options options = {
-		.flags = ways[transport].flags,
-		.timeout = ways[transport].timeout_ms,
+		.flags = settings[transport].flags,
+		.timeout = settings[transport].timeout_ms,
 		.tries = 1,
 		.ednspsz = EDNS_SIZE,
 		.sock_state_cb = watch_dns_socket,
 		.sock_state_cb_data = dns,
 	};
-	int given = ARES_OPT_FLAGS | ARES_OPT_EDNSPSZ | ARES_OPT_TIMEOUTMS | ARES_OPT_TRIES |
-		    ARES_OPT_SOCK_STATE_CB;
+	int option_mask = ARES_OPT_FLAGS | ARES_OPT_EDNSPSZ | ARES_OPT_TIMEOUTMS | ARES_OPT_TRIES |
+			  ARES_OPT_SOCK_STATE_CB;
 
 	/* From 1.31 on c-ares keeps answers for up to an hour, unless told not to, by 0 seconds. */
 #ifdef ARES_OPT_QUERY_CACHE
 	given |= ARES_OPT_QUERY_CACHE;
 #endif
 	return ares_library_init(ARES_LIB_INIT_ALL) == ARES_SUCCESS &&
-	       ares_init_options(&dns->channel[transport], &options, given) == ARES_SUCCESS;
+	       ares_init_options(&dns->channel[transport], &options, option_mask) == ARES_SUCCESS;
 }
 
 static void close_channels(struct hf_dns_client *dns)
 {
-	for (int i = 0; i < TRANSPORTS; i++) {
+	for (int i = 0; i < TRANSPORT_COUNT; i++) {
 		ares_destroy(dns->channel[i]);
 		dns->channel[i] = NULL;
 	}
@@ -323,15 +325,15 @@ static void close_channels(struct hf_dns_client *dns)
 /* c-ares reads resolv.conf only when a channel is made, so a change of it needs a new one. */
 bool hf_dns_client_prepare(struct hf_dns_client *dns)
 {
-	struct stat about = { 0 };
+	struct stat file_stat = { 0 };
 
-	stat("/etc/resolv.conf", &about);
-	if (dns->channel[0] && dns->resolver.tv_sec == about.st_mtim.tv_sec &&
-	    dns->resolver.tv_nsec == about.st_mtim.tv_nsec)
+	stat("/etc/resolv.conf", &file_stat);
+	if (dns->channel[0] && dns->resolv_conf_mtime.tv_sec == file_stat.st_mtim.tv_sec &&
+	    dns->resolv_conf_mtime.tv_nsec == file_stat.st_mtim.tv_nsec)
 		return true;
 	close_channels(dns);
-	dns->resolver = about.st_mtim;
-	dns->udp_is_short = false;
+	dns->resolv_conf_mtime = file_stat.st_mtim;
+	dns->udp_omits_records = false;
 	if (open_channel(dns, BY_EDNS) && open_channel(dns, BY_PLAIN_UDP) &&
 	    open_channel(dns, BY_TCP))
 		return true;
@@ -341,33 +343,35 @@ bool hf_dns_client_prepare(struct hf_dns_client *dns)
 
 /* Uses all addresses of the server that there is room for, since some may be of a family that this
  * node does not have. */
-bool hf_dns_client_use_server(struct hf_dns_client *dns, const struct addrinfo *found,
+bool hf_dns_client_set_server(struct hf_dns_client *dns, const struct addrinfo *addresses,
 			      uint16_t port)
 {
 	char text[HF_ADDRESS_TEXT], servers[8 * HF_ADDRESS_TEXT];
 	struct hf_address address;
 	size_t used = 0;
 
-	for (; found && used + sizeof(text) + 10 < sizeof(servers); found = found->ai_next)
-		if (hf_sockaddr_get(found->ai_addr, &address, &(uint16_t){ 0 }))
+	for (; addresses && used + sizeof(text) + 10 < sizeof(servers);
+	     addresses = addresses->ai_next)
+		if (hf_sockaddr_get(addresses->ai_addr, &address, &(uint16_t){ 0 }))
 			used += snprintf(servers + used, sizeof(servers) - used,
-					 found->ai_family == AF_INET6 ? "%s[%s]:%u" : "%s%s:%u",
+					 addresses->ai_family == AF_INET6 ? "%s[%s]:%u" : "%s%s:%u",
 					 used ? "," : "", hf_address_format(&address, text), port);
-	for (int i = 0; i < TRANSPORTS; i++)
+	for (int i = 0; i < TRANSPORT_COUNT; i++)
 		if (!used || ares_set_servers_ports_csv(dns->channel[i], servers) != ARES_SUCCESS)
 			return false;
 	return true;
 }
 
-struct hf_dns_client *
-hf_dns_client_new(uv_loop_t *loop, void (*take)(void *context, const struct hf_dns_answer *answer),
-		  void *context)
+struct hf_dns_client *hf_dns_client_new(uv_loop_t *loop,
+					void (*on_answer)(void *context,
+							  const struct hf_dns_answer *answer),
+					void *context)
 {
 	struct hf_dns_client *dns = malloc(sizeof(*dns));
 
 	if (!dns)
 		return NULL;
-	*dns = (struct hf_dns_client){ .loop = loop, .take = take, .context = context };
+	*dns = (struct hf_dns_client){ .loop = loop, .on_answer = on_answer, .context = context };
 	uv_timer_init(loop, &dns->timeout);
 	dns->timeout.data = dns;
 	return dns;

@@ -13,29 +13,30 @@
 #include <uv.h>
 
 struct hf_dns_answer {
-	uint32_t question;	/* the caller's number for it */
+	uint32_t query_id;	/* the caller's number for it */
 	const char *failure;	/* why there is no answer, or NULL */
 	const uint8_t *message; /* NULL: there is no such record, */
-	bool lacks_name;	/* or not even the name */
+	bool is_nxdomain;	/* or not even the name */
 	int length;
 };
 
 struct hf_dns_client;
 
-/* take() is called once for each question, maybe from within hf_dns_client_ask(). Returns NULL
+/* take() is called once for each question, maybe from within hf_dns_client_query(). Returns NULL
  * without memory. */
-struct hf_dns_client *
-hf_dns_client_new(uv_loop_t *loop, void (*take)(void *context, const struct hf_dns_answer *answer),
-		  void *context);
+struct hf_dns_client *hf_dns_client_new(uv_loop_t *loop,
+					void (*on_answer)(void *context,
+							  const struct hf_dns_answer *answer),
+					void *context);
 /* Drops open questions. After this the loop must run once more. */
 void hf_dns_client_delete(struct hf_dns_client *client);
 
 /* Reads resolv.conf if that has changed. No question may be open, and none may follow a failure. */
 bool hf_dns_client_prepare(struct hf_dns_client *client);
 /* Asks this server in place of those of resolv.conf. */
-bool hf_dns_client_use_server(struct hf_dns_client *client, const struct addrinfo *addresses,
+bool hf_dns_client_set_server(struct hf_dns_client *client, const struct addrinfo *addresses,
 			      uint16_t port);
 
-void hf_dns_client_ask(struct hf_dns_client *client, const char *name, int type, uint32_t question);
+void hf_dns_client_query(struct hf_dns_client *client, const char *name, int type, uint32_t query);
 
 #endif

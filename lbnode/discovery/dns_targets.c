@@ -19,8 +19,8 @@ static void free_targets(struct hf_dns_target *list, uint32_t count)
 {
 	for (uint32_t i = 0; i < count; i++) {
 		free(list[i].name);
-		free(list[i].of[HF_DNS_IPV4].address);
-		free(list[i].of[HF_DNS_IPV6].address);
+		free(list[i].addresses[HF_DNS_IPV4].address);
+		free(list[i].addresses[HF_DNS_IPV6].address);
 	}
 	free(list);
 }
@@ -32,7 +32,7 @@ void hf_dns_targets_clear(struct hf_dns_targets *t)
 	*t = (struct hf_dns_targets){ .count = 0 };
 }
 
-static int order_dns_targets(const void *a, const void *b)
+static int compare_dns_targets(const void *a, const void *b)
 {
 	return strcasecmp(((const struct hf_dns_target *)a)->name,
 			  ((const struct hf_dns_target *)b)->name);
@@ -43,9 +43,9 @@ static void replace_targets(struct hf_dns_targets *t, struct hf_dns_target *list
 {
 	uint32_t kept = 0;
 
-	qsort(list, count, sizeof(*list), order_dns_targets);
+	qsort(list, count, sizeof(*list), compare_dns_targets);
 	for (uint32_t i = 0; i < count; i++) {
-		if (kept && order_dns_targets(&list[kept - 1], &list[i]) == 0) {
+		if (kept && compare_dns_targets(&list[kept - 1], &list[i]) == 0) {
 			list[kept - 1].weight += list[i].weight;
 			free(list[i].name);
 		} else {
@@ -53,13 +53,13 @@ static void replace_targets(struct hf_dns_targets *t, struct hf_dns_target *list
 		}
 	}
 	for (uint32_t i = 0; i < t->count; i++) {
-		struct hf_dns_target *same =
-			bsearch(&t->target[i], list, kept, sizeof(*list), order_dns_targets);
+		struct hf_dns_target *match =
+			bsearch(&t->target[i], list, kept, sizeof(*list), compare_dns_targets);
 
-		if (!same)
+		if (!match)
 			continue;
-		memcpy(same->of, t->target[i].of, sizeof(same->of));
-		memset(t->target[i].of, 0, sizeof(same->of));
+		memcpy(match->addresses, t->target[i].addresses, sizeof(match->addresses));
+		memset(t->target[i].addresses, 0, sizeof(match->addresses));
 	}
 	free_targets(t->target, t->count);
 	t->target = list;
@@ -68,13 +68,13 @@ static void replace_targets(struct hf_dns_targets *t, struct hf_dns_target *list
 
 int hf_dns_targets_set_name(struct hf_dns_targets *t, const char *name)
 {
-	struct hf_dns_target *one = calloc(1, sizeof(*one));
+	struct hf_dns_target *target = calloc(1, sizeof(*target));
 
-	if (!one || !(one->name = strdup(name))) {
-		free(one);
+	if (!target || !(target->name = strdup(name))) {
+		free(target);
 		return -ENOMEM;
 	}
-	replace_targets(t, one, 1);
+	replace_targets(t, target, 1);
 	return 0;
 }
 
@@ -103,21 +103,22 @@ static uint32_t best_priority(struct hf_dns_targets *t, ns_msg *message)
 }
 
 /* A weight of 0 means "rarely" (RFC 2782), so it becomes 1. The last dot marks a full name. */
-static int read_target(const ns_msg *message, const uint8_t *record, struct hf_dns_target *target)
+static int parse_srv_target(const ns_msg *message, const uint8_t *record,
+			    struct hf_dns_target *target)
 {
-	char name[NS_MAXDNAME], *full;
+	char name[NS_MAXDNAME], *fqdn;
 
 	if (dn_expand(ns_msg_base(*message), ns_msg_end(*message), record + SRV_TARGET, name,
 		      sizeof(name)) < 0)
 		return -EBADMSG;
-	if (asprintf(&full, "%s.", name) < 0)
+	if (asprintf(&fqdn, "%s.", name) < 0)
 		return -ENOMEM;
-	target->name = full;
+	target->name = fqdn;
 	target->weight = MAX(ns_get16(record + SRV_WEIGHT), 1);
 	return 0;
 }
 
-int hf_dns_targets_read_srv(struct hf_dns_targets *t, const uint8_t *answer, int length)
+int hf_dns_targets_parse_srv(struct hf_dns_targets *t, const uint8_t *answer, int length)
 {
 	struct hf_dns_target *list;
 	uint32_t count = 0, best;
@@ -133,7 +134,7 @@ int hf_dns_targets_read_srv(struct hf_dns_targets *t, const uint8_t *answer, int
 	best = best_priority(t, &message);
 	for (int next = 0; !err && next_record(t, &message, ns_t_srv, &next, &rr);)
 		if (ns_get16(ns_rr_rdata(rr) + SRV_PRIORITY) == best)
-			err = read_target(&message, ns_rr_rdata(rr), &list[count++]);
+			err = parse_srv_target(&message, ns_rr_rdata(rr), &list[count++]);
 	if (err)
 		free_targets(list, count);
 	else
@@ -141,36 +142,36 @@ int hf_dns_targets_read_srv(struct hf_dns_targets *t, const uint8_t *answer, int
 	return err;
 }
 
-int hf_dns_targets_read_addresses(struct hf_dns_targets *t, uint32_t target,
-				  enum hf_dns_family family, const uint8_t *answer, int length)
+int hf_dns_targets_parse_addresses(struct hf_dns_targets *t, uint32_t target,
+				   enum hf_dns_family family, const uint8_t *answer, int length)
 {
-	struct hf_dns_addresses read = { .count = 0 }, *to = &t->target[target].of[family];
+	struct hf_dns_addresses parsed = { .count = 0 }, *to = &t->target[target].addresses[family];
 	ns_msg message;
 	ns_rr rr;
 
 	if (answer && ns_initparse(answer, length, &message) < 0)
 		return -EBADMSG;
 	if (answer &&
-	    !(read.address = calloc(ns_msg_count(message, ns_s_an) + 1, sizeof(*read.address))))
+	    !(parsed.address = calloc(ns_msg_count(message, ns_s_an) + 1, sizeof(*parsed.address))))
 		return -ENOMEM;
 	for (int next = 0;
-	     answer && next_record(t, &message, hf_dns_type_of(family), &next, &rr);) {
-		struct hf_address *address = &read.address[read.count];
+	     answer && next_record(t, &message, hf_dns_record_type(family), &next, &rr);) {
+		struct hf_address *address = &parsed.address[parsed.count];
 
 		address->family = family == HF_DNS_IPV4 ? 4 : 6;
 		if (ns_rr_rdlen(rr) != hf_address_length(address->family))
 			continue;
 		memcpy(address->word, ns_rr_rdata(rr), ns_rr_rdlen(rr));
-		read.count += hf_address_is_routable(address);
+		parsed.count += hf_address_is_routable(address);
 	}
 	free(to->address);
-	*to = read;
+	*to = parsed;
 	return 0;
 }
 
 static uint32_t count_target_addresses(const struct hf_dns_target *target)
 {
-	return target->of[HF_DNS_IPV4].count + target->of[HF_DNS_IPV6].count;
+	return target->addresses[HF_DNS_IPV4].count + target->addresses[HF_DNS_IPV6].count;
 }
 
 /* A weight such as 1 can't be divided between two addresses. Returns the least factor for all
@@ -197,13 +198,14 @@ static uint32_t find_weight_factor(const struct hf_dns_targets *t)
 }
 
 /* Returns the end of what it has written. */
-static struct hf_found *list_target(const struct hf_dns_target *target, uint64_t factor,
-				    struct hf_found *to)
+static struct hf_found *append_target_members(const struct hf_dns_target *target, uint64_t factor,
+					      struct hf_found *to)
 {
 	const uint32_t count = count_target_addresses(target);
 	const uint64_t share = count ? (target->weight * factor + count / 2) / count : 0;
 
-	for (const struct hf_dns_addresses *a = target->of; a < target->of + HF_DNS_FAMILIES; a++)
+	for (const struct hf_dns_addresses *a = target->addresses;
+	     a < target->addresses + HF_DNS_FAMILIES; a++)
 		for (uint32_t i = 0; i < a->count; i++, to++) {
 			to->address = a->address[i];
 			to->weight = target->weight ? MIN(MAX(share, 1), HF_MAGLEV_WEIGHT_MAX)
@@ -213,19 +215,19 @@ static struct hf_found *list_target(const struct hf_dns_target *target, uint64_t
 	return to;
 }
 
-static int order_dns_members(const void *a, const void *b)
+static int compare_dns_members(const void *a, const void *b)
 {
 	return strcmp(((const struct hf_found *)a)->name, ((const struct hf_found *)b)->name);
 }
 
 /* An address of several targets has the sum of their weights. Returns how many members are left. */
-static uint32_t merge_members(struct hf_found *m, uint32_t count, bool adds_weights)
+static uint32_t merge_duplicate_members(struct hf_found *m, uint32_t count, bool adds_weights)
 {
 	uint32_t kept = 0;
 
-	qsort(m, count, sizeof(*m), order_dns_members);
+	qsort(m, count, sizeof(*m), compare_dns_members);
 	for (uint32_t i = 0; i < count; i++)
-		if (!kept || order_dns_members(&m[kept - 1], &m[i]) != 0)
+		if (!kept || compare_dns_members(&m[kept - 1], &m[i]) != 0)
 			m[kept++] = m[i];
 		else if (adds_weights)
 			m[kept - 1].weight =
@@ -236,41 +238,41 @@ static uint32_t merge_members(struct hf_found *m, uint32_t count, bool adds_weig
 /* An inherited member stays while it may belong to a target without an answer. */
 static void prune_inherited(struct hf_dns_targets *t, const struct hf_found *known, uint32_t count)
 {
-	bool lacks_ipv4 = false, lacks_ipv6 = false;
+	bool is_ipv4_pending = false, is_ipv6_pending = false;
 	uint32_t kept = 0;
 
 	for (uint32_t i = 0; i < t->count; i++) {
-		lacks_ipv4 |= t->target[i].of[HF_DNS_IPV4].is_due;
-		lacks_ipv6 |= t->target[i].of[HF_DNS_IPV6].is_due;
+		is_ipv4_pending |= t->target[i].addresses[HF_DNS_IPV4].is_query_pending;
+		is_ipv6_pending |= t->target[i].addresses[HF_DNS_IPV6].is_query_pending;
 	}
 	for (uint32_t i = 0; i < t->inherited.count; i++) {
 		const struct hf_found *m = &t->inherited.member[i];
 
-		if ((m->address.family == 4 ? lacks_ipv4 : lacks_ipv6) &&
-		    !bsearch(m, known, count, sizeof(*m), order_dns_members))
+		if ((m->address.family == 4 ? is_ipv4_pending : is_ipv6_pending) &&
+		    !bsearch(m, known, count, sizeof(*m), compare_dns_members))
 			t->inherited.member[kept++] = *m;
 	}
 	t->inherited.count = kept;
 }
 
-int hf_dns_targets_list(struct hf_dns_targets *t, struct hf_found_list *members)
+int hf_dns_targets_to_members(struct hf_dns_targets *t, struct hf_found_list *members)
 {
 	struct hf_found *all, *end;
-	uint32_t count = 0, listed = 0, factor;
+	uint32_t count = 0, target_count = 0, factor;
 	int err;
 
-	while (listed < t->count && count <= HF_DNS_MEMBERS_MAX)
-		count += count_target_addresses(&t->target[listed++]);
-	t->has_too_many = count > HF_DNS_MEMBERS_MAX;
+	while (target_count < t->count && count <= HF_DNS_MEMBERS_MAX)
+		count += count_target_addresses(&t->target[target_count++]);
+	t->is_truncated = count > HF_DNS_MEMBERS_MAX;
 	if (!count)
 		return -ENODATA;
 	end = all = calloc(count + t->inherited.count, sizeof(*all));
 	if (!all)
 		return -ENOMEM;
 	factor = find_weight_factor(t);
-	for (uint32_t i = 0; i < listed; i++)
-		end = list_target(&t->target[i], factor, end);
-	count = merge_members(all, count, t->target[0].weight);
+	for (uint32_t i = 0; i < target_count; i++)
+		end = append_target_members(&t->target[i], factor, end);
+	count = merge_duplicate_members(all, count, t->target[0].weight);
 	prune_inherited(t, all, count);
 	for (uint32_t i = 0; i < t->inherited.count; i++)
 		all[count++] = t->inherited.member[i];

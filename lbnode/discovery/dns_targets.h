@@ -19,7 +19,7 @@
 struct hf_dns_addresses {
 	struct hf_address *address;
 	uint32_t count;
-	bool is_due; /* its question of this round has no answer yet */
+	bool is_query_pending; /* its question of this round has no answer yet */
 };
 
 enum hf_dns_family { HF_DNS_IPV4, HF_DNS_IPV6, HF_DNS_FAMILIES };
@@ -27,7 +27,7 @@ enum hf_dns_family { HF_DNS_IPV4, HF_DNS_IPV6, HF_DNS_FAMILIES };
 struct hf_dns_target {
 	char *name;
 	uint32_t weight; /* of all its addresses together; 0: each has the default weight */
-	struct hf_dns_addresses of[HF_DNS_FAMILIES];
+	struct hf_dns_addresses addresses[HF_DNS_FAMILIES];
 };
 
 /* Starts as all zeros. */
@@ -37,22 +37,22 @@ struct hf_dns_targets {
 	/* Members that a former process has found, and whose targets are not known yet. */
 	struct hf_found_list inherited;
 	uint32_t ttl;	   /* s; each record that is read lowers it to its own */
-	bool has_too_many; /* the last list is incomplete */
+	bool is_truncated; /* the last list is incomplete */
 };
 
 /* These return 0, -EBADMSG or -ENOMEM. After an error, names and addresses are as before. */
 int hf_dns_targets_set_name(struct hf_dns_targets *targets, const char *name);
-int hf_dns_targets_read_srv(struct hf_dns_targets *targets, const uint8_t *answer, int length);
+int hf_dns_targets_parse_srv(struct hf_dns_targets *targets, const uint8_t *answer, int length);
 /* `answer` NULL: the name has no such address. */
-int hf_dns_targets_read_addresses(struct hf_dns_targets *targets, uint32_t target,
-				  enum hf_dns_family family, const uint8_t *answer, int length);
+int hf_dns_targets_parse_addresses(struct hf_dns_targets *targets, uint32_t target,
+				   enum hf_dns_family family, const uint8_t *answer, int length);
 
 /* Replaces the list, with HF_DNS_MEMBERS_MAX at most. Returns as hf_found_set(). */
-int hf_dns_targets_list(struct hf_dns_targets *targets, struct hf_found_list *members);
+int hf_dns_targets_to_members(struct hf_dns_targets *targets, struct hf_found_list *members);
 
 void hf_dns_targets_clear(struct hf_dns_targets *targets);
 
-static inline ns_type hf_dns_type_of(enum hf_dns_family family)
+static inline ns_type hf_dns_record_type(enum hf_dns_family family)
 {
 	return family == HF_DNS_IPV4 ? ns_t_a : ns_t_aaaa;
 }

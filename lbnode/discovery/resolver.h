@@ -18,8 +18,8 @@ int hf_resolver_main(void);
 
 /* Lists the addresses and weights for a message. The list points into `found`, and the caller frees
  * it. Returns NULL without memory. */
-Holdfast__ResolvedAddress **hf_resolved_write(const struct hf_found *found, uint32_t count);
+Holdfast__ResolvedAddress **hf_resolved_encode(const struct hf_found *endpoints, uint32_t count);
 /* Reads one of them. Returns false if it can't be a member. */
-bool hf_resolved_read(const Holdfast__ResolvedAddress *from, struct hf_found *found);
+bool hf_resolved_decode(const Holdfast__ResolvedAddress *from, struct hf_found *endpoint);
 
 #endif

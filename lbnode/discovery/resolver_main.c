@@ -10,97 +10,98 @@
 #include "lib/daemon/child.h"
 
 /* A name that lbnode wants to be followed. */
-struct wanted_name {
+struct watched_name {
 	Holdfast__ToResolver *message; /* has the texts of `name` */
 	struct hf_dns_name name;
-	struct hf_dns_follower *follower;
-	struct wanted_name *next;
+	struct hf_dns_watcher *watcher;
+	struct watched_name *next;
 };
 
-static struct wanted_name *names;
+static struct watched_name *names;
 
-static void report_found(void *context, const struct hf_found *found, uint32_t count,
-			 const char *why)
+static void report_members(void *context, const struct hf_found *endpoints, uint32_t count,
+			   const char *reason)
 {
-	struct wanted_name *w = context;
+	struct watched_name *w = context;
 	Holdfast__FromResolver message = HOLDFAST__FROM_RESOLVER__INIT;
 
 	message.number = w->message->follow->number;
-	message.addresses = hf_resolved_write(found, count);
+	message.addresses = hf_resolved_encode(endpoints, count);
 	message.n_addresses = count;
-	message.failed = (char *)why;
+	message.failed = (char *)reason;
 	if (!message.addresses)
 		abort();
 	hf_child_report(&message.base);
 	free(message.addresses);
 }
 
-static void report_empty(void *context, const char *why)
+static void report_empty(void *context, const char *reason)
 {
-	const struct wanted_name *w = context;
+	const struct watched_name *w = context;
 	Holdfast__FromResolver message = HOLDFAST__FROM_RESOLVER__INIT;
 
 	message.number = w->message->follow->number;
-	message.failed = (char *)why;
+	message.failed = (char *)reason;
 	message.is_empty = true;
 	hf_child_report(&message.base);
 }
 
-static void take_last(const Holdfast__FollowName *follow, struct hf_found_list *last)
+static void decode_last_known(const Holdfast__FollowName *request, struct hf_found_list *last_known)
 {
-	struct hf_found *found = calloc(follow->n_last + 1, sizeof(*found));
+	struct hf_found *endpoints = calloc(request->n_last + 1, sizeof(*endpoints));
 
-	for (size_t i = 0; found && i < follow->n_last; i++)
-		hf_resolved_read(follow->last[i], &found[i]);
-	if (!found || (follow->n_last && hf_found_set(last, found, follow->n_last) < 0))
+	for (size_t i = 0; endpoints && i < request->n_last; i++)
+		hf_resolved_decode(request->last[i], &endpoints[i]);
+	if (!endpoints ||
+	    (request->n_last && hf_found_set(last_known, endpoints, request->n_last) < 0))
 		abort();
-	free(found);
+	free(endpoints);
 }
 
 /* Takes over the message. */
-static void begin_name(Holdfast__ToResolver *message, uv_loop_t *loop)
+static void start_watching(Holdfast__ToResolver *message, uv_loop_t *loop)
 {
-	const Holdfast__FollowName *follow = message->follow;
-	struct wanted_name *w = calloc(1, sizeof(*w));
+	const Holdfast__FollowName *request = message->follow;
+	struct watched_name *w = calloc(1, sizeof(*w));
 
 	if (!w)
 		abort();
 	w->message = message;
 	w->name = (struct hf_dns_name){
-		.discover = { .type = follow->type,
-			      .dns = follow->name,
-			      .server = follow->server[0] ? follow->server : NULL },
-		.ipv4 = follow->ipv4,
-		.ipv6 = follow->ipv6,
-		.take = report_found,
-		.handle_empty = report_empty,
+		.discover = { .type = request->type,
+			      .dns = request->name,
+			      .server = request->server[0] ? request->server : NULL },
+		.ipv4 = request->ipv4,
+		.ipv6 = request->ipv6,
+		.on_result = report_members,
+		.on_empty = report_empty,
 		.context = w,
 	};
-	take_last(follow, &w->name.last);
-	w->follower = hf_dns_follow(&w->name, loop);
-	if (!w->follower)
+	decode_last_known(request, &w->name.last_known);
+	w->watcher = hf_dns_watch(&w->name, loop);
+	if (!w->watcher)
 		abort();
 	w->next = names;
 	names = w;
 }
 
-static void end_name(uint32_t number)
+static void stop_watching(uint32_t id)
 {
-	struct wanted_name **at = &names, *w;
+	struct watched_name **link = &names, *w;
 
-	while (*at && (*at)->message->follow->number != number)
-		at = &(*at)->next;
-	w = *at;
+	while (*link && (*link)->message->follow->number != id)
+		link = &(*link)->next;
+	w = *link;
 	if (!w)
 		return;
-	*at = w->next;
-	hf_dns_leave(w->follower);
-	hf_found_clear(&w->name.last);
+	*link = w->next;
+	hf_dns_unwatch(w->watcher);
+	hf_found_clear(&w->name.last_known);
 	holdfast__to_resolver__free_unpacked(w->message, NULL);
 	free(w);
 }
 
-static void on_name(uv_poll_t *poll, int status, int events)
+static void on_request(uv_poll_t *poll, int status, int events)
 {
 	ProtobufCMessage *base;
 	Holdfast__ToResolver *message;
@@ -115,10 +116,10 @@ static void on_name(uv_poll_t *poll, int status, int events)
 		_exit(EXIT_SUCCESS);
 	message = (Holdfast__ToResolver *)base;
 	if (message->what_case == HOLDFAST__TO_RESOLVER__WHAT_FOLLOW) {
-		begin_name(message, poll->loop);
+		start_watching(message, poll->loop);
 		return;
 	}
-	end_name(message->leave);
+	stop_watching(message->leave);
 	protobuf_c_message_free_unpacked(base, NULL);
 }
 
@@ -127,12 +128,12 @@ int hf_resolver_main(void)
 	/* Where resolv.conf may be, since it may be a link. */
 	static const char *const folders[] = { "/etc", "/run", "/var", "/usr/lib/systemd", NULL };
 	uv_loop_t loop;
-	uv_poll_t orders;
+	uv_poll_t requests;
 
 	uv_loop_init(&loop);
 	if (hf_child_begin(HF_RESOLVER_NAME, &loop, folders) < 0)
 		return EXIT_FAILURE;
-	uv_poll_init(&loop, &orders, HF_CHILD_PARENT);
-	uv_poll_start(&orders, UV_READABLE, on_name);
+	uv_poll_init(&loop, &requests, HF_CHILD_PARENT);
+	uv_poll_start(&requests, UV_READABLE, on_request);
 	return uv_run(&loop, UV_RUN_DEFAULT);
 }

@@ -31,8 +31,9 @@ static void read_two_targets(uint16_t first, uint16_t second)
 	begin_message();
 	add_record(ns_t_srv, (uint8_t[]){ 0, 0, second >> 8, second, 0, 80, 1, 'b', 0 }, 9);
 	add_record(ns_t_srv, (uint8_t[]){ 0, 0, first >> 8, first, 0, 80, 1, 'a', 0 }, 9);
-	assert_int_equal(hf_dns_targets_read_srv(&targets, message, length), 0);
-	targets.target[0].of[HF_DNS_IPV4].is_due = targets.target[1].of[HF_DNS_IPV4].is_due = true;
+	assert_int_equal(hf_dns_targets_parse_srv(&targets, message, length), 0);
+	targets.target[0].addresses[HF_DNS_IPV4].is_query_pending =
+		targets.target[1].addresses[HF_DNS_IPV4].is_query_pending = true;
 }
 
 /* They begin at 10.TARGET.0.0, or at the IPv6 address with the same first bytes. */
@@ -40,9 +41,9 @@ static void read_addresses(uint8_t target, enum hf_dns_family family, int count)
 {
 	begin_message();
 	for (int i = 0; i < count; i++)
-		add_record(hf_dns_type_of(family), (uint8_t[16]){ 10, target, i >> 8, i },
+		add_record(hf_dns_record_type(family), (uint8_t[16]){ 10, target, i >> 8, i },
 			   family ? 16 : 4);
-	assert_int_equal(hf_dns_targets_read_addresses(&targets, target, family, message, length),
+	assert_int_equal(hf_dns_targets_parse_addresses(&targets, target, family, message, length),
 			 0);
 }
 
@@ -52,7 +53,7 @@ static const char *list_weights(void)
 	static char text[128];
 	int used = 0;
 
-	assert_int_equal(hf_dns_targets_list(&targets, &members), 0);
+	assert_int_equal(hf_dns_targets_to_members(&targets, &members), 0);
 	for (uint32_t i = 0; i < members.count; i++)
 		used += snprintf(text + used, sizeof(text) - used, " %u", members.member[i].weight);
 	hf_found_clear(&members);
@@ -83,8 +84,8 @@ static void addresses_share_the_weight_of_their_target(void **state)
 	read_addresses(0, HF_DNS_IPV4, 2);
 	assert_string_equal(list_weights(), "100 100");
 	read_addresses(0, HF_DNS_IPV4, HF_DNS_MEMBERS_MAX + 1);
-	assert_int_equal(hf_dns_targets_list(&targets, &members), 0);
-	assert_true(members.count == HF_DNS_MEMBERS_MAX && targets.has_too_many);
+	assert_int_equal(hf_dns_targets_to_members(&targets, &members), 0);
+	assert_true(members.count == HF_DNS_MEMBERS_MAX && targets.is_truncated);
 	hf_found_clear(&members);
 	hf_dns_targets_clear(&targets);
 }
@@ -117,9 +118,9 @@ static void damaged_answers_give_only_valid_members(void **state)
 		add_record(ns_t_a, (uint8_t[]){ 10, 0, 0, 1 }, 4);
 		for (int n = 0; n < 2; n++)
 			message[hf_random_below(&random, length)] = hf_random_below(&random, 256);
-		hf_dns_targets_read_addresses(&targets, i % 2, HF_DNS_IPV4, message, length);
-		hf_dns_targets_read_srv(&targets, message, length);
-		hf_dns_targets_list(&targets, &members);
+		hf_dns_targets_parse_addresses(&targets, i % 2, HF_DNS_IPV4, message, length);
+		hf_dns_targets_parse_srv(&targets, message, length);
+		hf_dns_targets_to_members(&targets, &members);
 		for (uint32_t m = 0; m < members.count; m++) {
 			assert_in_range(members.member[m].weight, 1, UINT16_MAX);
 			assert_true(hf_address_is_routable(&members.member[m].address));

@@ -246,9 +246,9 @@ static void await_round(void)
 		uv_run(&loop, UV_RUN_ONCE);
 }
 
-static void leave(struct hf_dns_follower *dns)
+static void leave(struct hf_dns_watcher *dns)
 {
-	hf_dns_leave(dns);
+	hf_dns_unwatch(dns);
 	for (int i = 0; i < 3; i++)
 		uv_run(&loop, UV_RUN_NOWAIT);
 }
@@ -258,9 +258,9 @@ static void look_up(const char *name)
 	const struct hf_dns_name wanted = {
 		.discover = { .dns = name, .server = server },
 		.ipv4 = true,
-		.take = take,
+		.on_result = take,
 	};
-	struct hf_dns_follower *dns = hf_dns_follow(&wanted, &loop);
+	struct hf_dns_watcher *dns = hf_dns_watch(&wanted, &loop);
 
 	await_round();
 	leave(dns);
@@ -310,15 +310,15 @@ static void only_addresses_of_the_target_stay(void **state)
 	struct hf_dns_name wanted = {
 		.discover = { .type = HF_CONFIG_DNS_SRV, .dns = "_srv.lab.test", .server = server },
 		.ipv4 = true,
-		.take = take_list,
+		.on_result = take_list,
 	};
 	static const char *const rounds[][2] = { { "web", "db" }, { "web", "bad" } };
-	struct hf_dns_follower *dns = NULL;
+	struct hf_dns_watcher *dns = NULL;
 
 	(void)state;
 	for (int i = 0; i < 2; i++) {
 		memcpy(targets, rounds[i], sizeof(targets));
-		dns = dns ? dns : hf_dns_follow(&wanted, &loop);
+		dns = dns ? dns : hf_dns_watch(&wanted, &loop);
 		await_round();
 		assert_int_equal(members.count, i ? 1 : 2);
 		assert_int_equal(heard.why[0] != 0, i);
@@ -327,15 +327,15 @@ static void only_addresses_of_the_target_stay(void **state)
 	hf_found_clear(&members);
 }
 
-static struct hf_dns_follower *follow_many(struct manners manners)
+static struct hf_dns_watcher *follow_many(struct manners manners)
 {
 	static struct hf_dns_name wanted;
 
 	wanted = (struct hf_dns_name){ .discover = { .dns = "many.lab.test", .server = server },
 				       .ipv4 = true,
-				       .take = take_list };
+				       .on_result = take_list };
 	many = manners;
-	return hf_dns_follow(&wanted, &loop);
+	return hf_dns_watch(&wanted, &loop);
 }
 
 static void all_records_are_found_whatever_the_server(void **state)
@@ -356,7 +356,7 @@ static void all_records_are_found_whatever_the_server(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(servers) / sizeof(servers[0]); i++) {
-		struct hf_dns_follower *dns = follow_many(servers[i]);
+		struct hf_dns_watcher *dns = follow_many(servers[i]);
 
 		await_round();
 		leave(dns);
@@ -368,7 +368,7 @@ static void all_records_are_found_whatever_the_server(void **state)
 
 static void a_small_answer_with_edns_needs_no_connection(void **state)
 {
-	struct hf_dns_follower *dns = follow_many((struct manners){ .records = 6 });
+	struct hf_dns_watcher *dns = follow_many((struct manners){ .records = 6 });
 
 	(void)state;
 	await_round();
@@ -380,7 +380,7 @@ static void a_small_answer_with_edns_needs_no_connection(void **state)
 
 static void an_answer_that_is_known_to_be_short_removes_nobody(void **state)
 {
-	struct hf_dns_follower *dns =
+	struct hf_dns_watcher *dns =
 		follow_many((struct manners){ .records = 200, .is_consul = true });
 
 	(void)state;
@@ -426,24 +426,24 @@ static int end(void **state)
 	return uv_loop_close(&loop);
 }
 
-static struct hf_dns_follower *follow_big(int count)
+static struct hf_dns_watcher *follow_big(int count)
 {
 	static struct hf_dns_name wanted;
 
 	wanted = (struct hf_dns_name){
 		.discover = { .type = HF_CONFIG_DNS_SRV, .dns = "_big.lab.test", .server = server },
 		.ipv4 = true,
-		.take = take_list,
+		.on_result = take_list,
 	};
 	many.closes_tcp = false;
 	big.targets = count;
-	return hf_dns_follow(&wanted, &loop);
+	return hf_dns_watch(&wanted, &loop);
 }
 
 /* The server's socket holds far fewer questions. */
 static void all_of_many_targets_are_found_in_one_round(void **state)
 {
-	struct hf_dns_follower *dns = follow_big(1500);
+	struct hf_dns_watcher *dns = follow_big(1500);
 
 	(void)state;
 	await_round();
@@ -456,7 +456,7 @@ static void all_of_many_targets_are_found_in_one_round(void **state)
 
 static void only_failed_questions_are_repeated_within_the_ttl(void **state)
 {
-	struct hf_dns_follower *dns = follow_big(100);
+	struct hf_dns_watcher *dns = follow_big(100);
 
 	(void)state;
 	big.is_busy = true;
