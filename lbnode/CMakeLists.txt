@@ -268,9 +268,9 @@ target_link_libraries(lbnode_announce PUBLIC lbnode_plan lbnode_network lbnode_a
 # Whether a backend fails its clients. Without I/O.
 add_library(lbnode_passive_core STATIC
     passive/core/capacity.c
-    passive/core/cause.c
+    passive/core/diagnosis.c
     passive/core/evidence.c
-    passive/core/finding.c
+    passive/core/outlier_detection.c
     passive/core/penalty.c)
 target_link_libraries(lbnode_passive_core PUBLIC lbnode_health_core)
 

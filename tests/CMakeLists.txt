@@ -561,8 +561,8 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     set(health ${PROJECT_SOURCE_DIR}/lbnode/health)
     set(discovery ${PROJECT_SOURCE_DIR}/lbnode/discovery)
     hf_fuzz(report ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/one.report,${CMAKE_CURRENT_SOURCE_DIR}/fuzz/clients.report
-            ${PROJECT_SOURCE_DIR}/lbnode/passive/core/capacity.c ${PROJECT_SOURCE_DIR}/lbnode/passive/core/cause.c
-            ${PROJECT_SOURCE_DIR}/lbnode/passive/core/evidence.c ${PROJECT_SOURCE_DIR}/lbnode/passive/core/finding.c
+            ${PROJECT_SOURCE_DIR}/lbnode/passive/core/capacity.c ${PROJECT_SOURCE_DIR}/lbnode/passive/core/diagnosis.c
+            ${PROJECT_SOURCE_DIR}/lbnode/passive/core/evidence.c ${PROJECT_SOURCE_DIR}/lbnode/passive/core/outlier_detection.c
             ${lib}/backend/host_fault.c ${lib}/backend/service_report.c ${lib}/net/address.c ${lib}/base/text.c)
     file(GLOB rollout ${PROJECT_SOURCE_DIR}/lbnode/config/core/*.c)
     set(seeds ${stored}/lib/default.notices,${stored}/lib/bgp/default.drained)
@@ -596,7 +596,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${PROJECT_SOURCE_DIR}/lbnode/network/core/path_mtu.c)
     hf_fuzz(echo ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/ping_too_big.icmp
             ${PROJECT_SOURCE_DIR}/lbnode/network/core/path_echo.c ${PROJECT_SOURCE_DIR}/lbnode/network/core/path_mtu.c
-            ${PROJECT_SOURCE_DIR}/lbnode/network/core/path_search.c)
+            ${PROJECT_SOURCE_DIR}/lbnode/network/core/pmtu_search.c)
     set(bgp ${PROJECT_SOURCE_DIR}/bgp)
     hf_fuzz(bird ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/talk.bird ${bgp}/core/announce.c ${bgp}/core/apply.c
             ${bgp}/core/driver.c ${bgp}/core/exports.c ${bgp}/core/include.c ${bgp}/core/look.c ${bgp}/core/reply.c

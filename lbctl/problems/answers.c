@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Finds connections that get no answer, even if checks pass. Where lbhost reports, nodes have a
- * finding with its cause (lbnode/passive/core/finding.h).
+ * finding with its cause (lbnode/passive/core/outlier_detection.h).
  *
  * Of other backends a node sees only the client's packets: a client that repeats its SYN, or falls
  * silent, got no answer. SYN floods look the same, but affect all backends and all nodes alike. So

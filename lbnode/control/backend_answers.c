@@ -11,7 +11,7 @@
 #include "lbnode/homes/home_updater.h"
 #include "lbnode/network/direct_monitor.h"
 #include "lbnode/network/path_probes.h"
-#include "lbnode/passive/core/cause.h"
+#include "lbnode/passive/core/diagnosis.h"
 #include "lbnode/passive/passive.h"
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/plan/planner.h"
@@ -25,7 +25,7 @@ static struct {
 	Holdfast__OverrideState overrides[PAGE_ENTRIES];
 	Holdfast__CheckVerification verifications[PAGE_ENTRIES];
 	char addresses[PAGE_ENTRIES][HF_ADDRESS_TEXT];
-	struct hf_cause causes[PAGE_ENTRIES], own_causes[PAGE_ENTRIES], findings[PAGE_ENTRIES];
+	struct hf_diagnosis causes[PAGE_ENTRIES], own_causes[PAGE_ENTRIES], findings[PAGE_ENTRIES];
 } page;
 
 static uint32_t seconds_to_next_try(const struct hf_health_target *t,
@@ -81,10 +81,10 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 			HF_STAMPS_SECOND;
 	to->cause = (char *)backend->verdict.cause;
 	if (!to->verdict_up && !backend->has_other_role) {
-		hf_cause_explain(&page.causes[row],
-				 t->is_checked_here && !hf_health_is_locally_up(t) ? t->cause
-										   : to->cause,
-				 NULL, pool, evidence);
+		hf_diagnosis_explain(&page.causes[row],
+				     t->is_checked_here && !hf_health_is_locally_up(t) ? t->cause
+										       : to->cause,
+				     NULL, pool, evidence);
 		to->cause = page.causes[row].text;
 		to->remedy = t->is_checked_here && t->check.state == HF_RISE_FALL_RISING
 				     ? "Wait: its checks pass again."
@@ -96,7 +96,7 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 	to->check_passed = t->has_passed && !hf_health_probes_host_only(t);
 	to->check_cause = (char *)t->cause;
 	if (t->check.failures) {
-		hf_cause_explain(&page.own_causes[row], t->cause, NULL, pool, evidence);
+		hf_diagnosis_explain(&page.own_causes[row], t->cause, NULL, pool, evidence);
 		to->check_cause = page.own_causes[row].text;
 		if (!to->remedy[0] && !hf_health_is_locally_up(t))
 			to->remedy = page.own_causes[row].remedy;
@@ -112,7 +112,7 @@ static void fill_passive_health(const struct hf_flows *f, const struct hf_config
 {
 	Holdfast__BackendState *to = &page.states[row];
 	const struct hf_answer_rate *stats = &f->answer_rates.backend[id];
-	const struct hf_finding finding = hf_finding_make(evidence);
+	const struct hf_outlier_finding finding = hf_outlier_detect(evidence);
 	const struct hf_service_report *service = hf_report_find(evidence->report, &finding.key);
 
 	to->begun = stats->last_two.begun + stats->last_two.unpinned;
@@ -120,7 +120,7 @@ static void fill_passive_health(const struct hf_flows *f, const struct hf_config
 	to->unanswered = f->sweeper.last.unanswered[id];
 	if (!finding.harm || !to->weight)
 		return;
-	hf_cause_of_finding(&page.findings[row], &finding, pool, evidence);
+	hf_diagnosis_of_finding(&page.findings[row], &finding, pool, evidence);
 	to->mute = finding.harm >= HF_HARM_CERTAIN;
 	to->finding = page.findings[row].text;
 	to->finding_s = service ? service->troubled_s : 0;
@@ -132,7 +132,7 @@ static void fill_penalty(const struct hf_backend_answers_deps *n, const struct h
 			 const struct hf_usable *backend, const struct hf_evidence *evidence,
 			 uint32_t row)
 {
-	const struct hf_penalty_summary sum = hf_passive_penalties(n->passive, pool, backend);
+	const struct hf_penalty_summary sum = hf_passive_penalty_summary(n->passive, pool, backend);
 	const struct hf_stamp stamp = hf_health_stamp(n->health, hf_now());
 	const struct hf_penalty *penalty = sum.example;
 	Holdfast__BackendState *to = &page.states[row];
@@ -140,17 +140,17 @@ static void fill_penalty(const struct hf_backend_answers_deps *n, const struct h
 	to->penalty_undone = sum.was_undone;
 	if (!penalty)
 		return;
-	hf_cause_explain(&page.causes[row], hf_penalty_cause(penalty), &penalty->finding,
-			 pool->config, evidence);
+	hf_diagnosis_explain(&page.causes[row], hf_penalty_cause(penalty), &penalty->finding,
+			     pool->config, evidence);
 	to->penalties = sum.count;
 	to->cause = page.causes[row].text;
 	to->remedy = page.causes[row].remedy;
 	to->weight = sum.weight;
-	to->on_trial = penalty->state == HF_PENALTY_ON_TRIAL;
+	to->on_trial = penalty->state == HF_PENALTY_HALF_OPEN;
 	to->verdict_passed = true;
-	to->verdict_s = hf_stamp_age(penalty->began, stamp).tenths / HF_STAMPS_SECOND;
+	to->verdict_s = hf_stamp_age(penalty->started_at, stamp).tenths / HF_STAMPS_SECOND;
 	if (!to->on_trial)
-		to->next_try_s = hf_stamp_age(stamp, hf_penalty_next_trial(penalty)).tenths /
+		to->next_try_s = hf_stamp_age(stamp, hf_penalty_next_half_open(penalty)).tenths /
 					 HF_STAMPS_SECOND +
 				 1;
 	if (!sum.is_down)
@@ -186,12 +186,12 @@ static void fill_gets_clients(const struct hf_backend_answers_deps *n,
 			      const struct hf_usable *backend, Holdfast__BackendState *to)
 {
 	static char *const labels[] = { [HF_ARRIVALS_UNKNOWN] = "",
-					[HF_ARRIVALS_ASKED] = "asking",
+					[HF_ARRIVALS_REQUESTED] = "asking",
 					[HF_ARRIVALS_SEEN] = "yes",
 					[HF_ARRIVALS_NONE] = "no" };
 
 	if (hf_usable_is_out_of_service(backend) && hf_changes_is_node_missing(n->changes))
-		to->gets_clients = labels[hf_passive_ask_arrivals(n->passive, backend)];
+		to->gets_clients = labels[hf_passive_query_arrivals(n->passive, backend)];
 }
 
 /* Fills in the page's entry `at`. */
@@ -256,7 +256,7 @@ static void add_pool(const struct hf_backend_answers_deps *n, const struct hf_pl
 {
 	if (*index + hf_plan_total(pool) > start &&
 	    body->n_backends + body->n_removed < PAGE_ENTRIES)
-		hf_passive_enter(n->passive, pool);
+		hf_passive_select_pool(n->passive, pool);
 	for (uint32_t i = 0; i < hf_plan_total(pool); i++) {
 		const uint32_t row = body->n_backends + body->n_removed;
 		const struct hf_usable *backend = &pool->backends[i];

@@ -124,8 +124,8 @@ static struct hf_penalty_summary penalties_of(const struct backend_ref *s)
 {
 	const struct hf_plan *plan = hf_planner_plan(s->deps->planner);
 
-	return hf_passive_penalties(s->deps->passive, &plan->pools[s->pool - plan->config->pools],
-				    s->backend);
+	return hf_passive_penalty_summary(s->deps->passive,
+					  &plan->pools[s->pool - plan->config->pools], s->backend);
 }
 
 /* A backend's value of a metric; -1: it has none. */

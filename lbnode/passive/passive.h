@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * This folder judges backends by what happens to their clients. Start with core/finding.h, which
- * finds a fault, and then read core/penalty.h, which acts on it.
+ * This folder judges backends by what happens to their clients. Start with
+ * core/outlier_detection.h, which finds a fault, and then read core/penalty.h, which acts on it.
  *
  * Passive health (docs/setup/passive-health.md): gathers the evidence about backends that may fail
  * their clients, and gives it to core/, which makes the decisions. Reports are fetched only from
@@ -35,24 +35,29 @@ void hf_passive_stop(struct hf_passive *passive);
 void hf_passive_delete(struct hf_passive *passive);
 
 /* Does what is due. To be called 20 times a second. */
-void hf_passive_turn(struct hf_passive *passive);
+void hf_passive_tick(struct hf_passive *passive);
 
 /* Prepares hf_passive_evidence() for the members of a pool. Both results are valid until the next
  * call of this function, or until the event loop continues. */
-void hf_passive_enter(struct hf_passive *passive, const struct hf_plan_pool *pool);
+void hf_passive_select_pool(struct hf_passive *passive, const struct hf_plan_pool *pool);
 struct hf_evidence hf_passive_evidence(const struct hf_passive *passive,
 				       const struct hf_usable *member);
 
-enum hf_arrivals_at { HF_ARRIVALS_UNKNOWN, HF_ARRIVALS_ASKED, HF_ARRIVALS_SEEN, HF_ARRIVALS_NONE };
+enum hf_backend_arrivals {
+	HF_ARRIVALS_UNKNOWN,
+	HF_ARRIVALS_REQUESTED,
+	HF_ARRIVALS_SEEN,
+	HF_ARRIVALS_NONE
+};
 
 /* Whether the member has lately got new connections through any node, by its own report. Each call
- * has the next report fetched. It needs hf_passive_enter(). */
-enum hf_arrivals_at hf_passive_ask_arrivals(struct hf_passive *passive,
-					    const struct hf_usable *member);
+ * has the next report fetched. It needs hf_passive_select_pool(). */
+enum hf_backend_arrivals hf_passive_query_arrivals(struct hf_passive *passive,
+						   const struct hf_usable *member);
 
-/* The member's penalties. It needs no hf_passive_enter(), but may call it for this pool. */
-struct hf_penalty_summary hf_passive_penalties(struct hf_passive *passive,
-					       const struct hf_plan_pool *pool,
-					       const struct hf_usable *member);
+/* The member's penalties. It needs no hf_passive_select_pool(), but may call it for this pool. */
+struct hf_penalty_summary hf_passive_penalty_summary(struct hf_passive *passive,
+						     const struct hf_plan_pool *pool,
+						     const struct hf_usable *member);
 
 #endif

@@ -8,22 +8,22 @@
 #include "lbnode/homes/home_updater.h"
 #include "lbnode/homes/host_client.h"
 
-#define AT_ONCE	   16
-#define FETCH_MS   4000
-#define RECENT_MS  5000
-#define FORGET_MS  10000
-#define RETRY_MS   2000		 /* after a fetch that has failed */
-#define FAILED_MAX (AT_ONCE / 2) /* so that dead hosts leave room for the others */
+#define FETCHES_MAX	 16
+#define FETCH_TIMEOUT_MS 4000
+#define REPORT_TTL_MS	 5000
+#define HOST_IDLE_MS	 10000
+#define RETRY_MS	 2000		   /* after a fetch that has failed */
+#define FETCHES_RESERVED (FETCHES_MAX / 2) /* so that dead hosts leave room for the others */
 
 struct reporting_host {
 	TAILQ_ENTRY(reporting_host) link; /* in the order in which they get their turn */
 	uint16_t backend;
-	bool is_wanted, is_fetched;
-	uint32_t asked_count;
-	struct hf_report_key asked[HF_REPORT_ASKED_MAX];
+	bool is_requested, is_fetching;
+	uint32_t key_count;
+	struct hf_report_key keys[HF_REPORT_ASKED_MAX];
 	struct hf_host_report *report;
 	int error;
-	struct hf_ms wanted, ended;
+	struct hf_ms requested_at, fetched_at;
 };
 
 struct report_fetch {
@@ -39,10 +39,10 @@ struct hf_reports {
 	TAILQ_HEAD(, reporting_host) hosts;
 	uint32_t count;
 	struct reporting_host *host[HF_MAX_BACKENDS];
-	struct report_fetch fetch[AT_ONCE];
+	struct report_fetch fetch[FETCHES_MAX];
 };
 
-static int take_report_bytes(void *context, const uint8_t *bytes, size_t length)
+static int on_report_data(void *context, const uint8_t *bytes, size_t length)
 {
 	struct report_fetch *f = context;
 
@@ -61,8 +61,8 @@ static void on_report_ended(void *context, int err)
 	free(h->report);
 	h->report = f->report;
 	h->error = err;
-	h->ended = hf_now();
-	h->is_fetched = false;
+	h->fetched_at = hf_now();
+	h->is_fetching = false;
 	f->host = NULL;
 	f->report = NULL;
 }
@@ -75,8 +75,8 @@ struct hf_reports *hf_reports_new(const struct hf_home_updater *settling)
 		return NULL;
 	r->settling = settling;
 	TAILQ_INIT(&r->hosts);
-	for (struct report_fetch *f = r->fetch; f < r->fetch + AT_ONCE; f++)
-		f->client = (struct hf_host_client){ .on_data = take_report_bytes,
+	for (struct report_fetch *f = r->fetch; f < r->fetch + FETCHES_MAX; f++)
+		f->client = (struct hf_host_client){ .on_data = on_report_data,
 						     .on_done = on_report_ended,
 						     .context = f };
 	return r;
@@ -84,7 +84,7 @@ struct hf_reports *hf_reports_new(const struct hf_home_updater *settling)
 
 void hf_reports_stop(struct hf_reports *r)
 {
-	for (int i = 0; r && i < AT_ONCE; i++)
+	for (int i = 0; r && i < FETCHES_MAX; i++)
 		if (r->fetch[i].host)
 			hf_host_client_close(&r->fetch[i].client, -ECANCELED);
 }
@@ -103,7 +103,7 @@ void hf_reports_delete(struct hf_reports *r)
 	free(r);
 }
 
-void hf_reports_want(struct hf_reports *r, uint16_t backend, const struct hf_report_key *key)
+void hf_reports_request(struct hf_reports *r, uint16_t backend, const struct hf_report_key *key)
 {
 	struct reporting_host *h = r->host[backend];
 
@@ -115,77 +115,79 @@ void hf_reports_want(struct hf_reports *r, uint16_t backend, const struct hf_rep
 		TAILQ_INSERT_HEAD(&r->hosts, h, link);
 		r->count++;
 	}
-	h->is_wanted = true;
-	h->wanted = hf_now();
-	for (uint32_t i = 0; key && i < h->asked_count; i++)
-		if (hf_report_key_equal(&h->asked[i], key))
+	h->is_requested = true;
+	h->requested_at = hf_now();
+	for (uint32_t i = 0; key && i < h->key_count; i++)
+		if (hf_report_key_equal(&h->keys[i], key))
 			return;
-	if (key && h->asked_count < HF_REPORT_ASKED_MAX)
-		h->asked[h->asked_count++] = *key;
+	if (key && h->key_count < HF_REPORT_ASKED_MAX)
+		h->keys[h->key_count++] = *key;
 }
 
-static void begin_fetch(struct hf_reports *r, struct report_fetch *f, struct reporting_host *h)
+static void start_fetch(struct hf_reports *r, struct report_fetch *f, struct reporting_host *h)
 {
-	const struct hf_backend_host *known = hf_home_updater_host(r->settling, h->backend);
+	const struct hf_backend_host *backend_host = hf_home_updater_host(r->settling, h->backend);
 	const struct hf_list_request request = { .version = HF_RETURNS_ERRORS_TOO,
 						 .wants_report = true,
 						 .wants_clients = true,
-						 .service_count = h->asked_count,
-						 .ticket = known->ticket };
+						 .service_count = h->key_count,
+						 .ticket = backend_host->ticket };
 	uint8_t *key = f->client.request + HF_LIST_REQUEST_SIZE;
 
 	hf_list_write_request(f->client.request, &request);
-	for (uint32_t i = 0; i < h->asked_count; i++, key += HF_REPORT_KEY_SIZE)
-		hf_report_key_write(key, &h->asked[i]);
+	for (uint32_t i = 0; i < h->key_count; i++, key += HF_REPORT_KEY_SIZE)
+		hf_report_key_write(key, &h->keys[i]);
 	f->client.request_size = key - f->client.request;
 	f->host = h;
 	f->used = 0;
-	h->is_fetched = true;
-	h->is_wanted = false;
-	h->asked_count = 0;
-	hf_home_updater_connect(r->settling, &f->client, h->backend, known->report_port);
+	h->is_fetching = true;
+	h->is_requested = false;
+	h->key_count = 0;
+	hf_home_updater_connect(r->settling, &f->client, h->backend, backend_host->report_port);
 }
 
 /* Returns NULL if there is no room for this host. */
-static struct report_fetch *find_fetch_for(struct hf_reports *r, const struct reporting_host *h)
+static struct report_fetch *find_free_fetch(struct hf_reports *r, const struct reporting_host *h)
 {
-	for (int i = h->error ? FAILED_MAX : 0; i < AT_ONCE; i++)
+	for (int i = h->error ? FETCHES_RESERVED : 0; i < FETCHES_MAX; i++)
 		if (!r->fetch[i].host)
 			return &r->fetch[i];
 	return NULL;
 }
 
-void hf_reports_turn(struct hf_reports *r)
+void hf_reports_tick(struct hf_reports *r)
 {
 	const struct hf_ms now = hf_now();
 	struct reporting_host *h = TAILQ_FIRST(&r->hosts), *next;
 	struct report_fetch *f;
 
-	for (int i = 0; i < AT_ONCE; i++)
+	for (int i = 0; i < FETCHES_MAX; i++)
 		if (r->fetch[i].host)
-			hf_host_client_check_timeout(&r->fetch[i].client, HF_MS(FETCH_MS));
-	for (uint32_t left = r->count; left; left--, h = next) {
+			hf_host_client_check_timeout(&r->fetch[i].client, HF_MS(FETCH_TIMEOUT_MS));
+	for (uint32_t remaining = r->count; remaining; remaining--, h = next) {
 		next = TAILQ_NEXT(h, link);
-		if (h->is_fetched)
+		if (h->is_fetching)
 			continue;
-		if (now.ms - h->wanted.ms > FORGET_MS) {
+		if (now.ms - h->requested_at.ms > HOST_IDLE_MS) {
 			TAILQ_REMOVE(&r->hosts, h, link);
 			r->count--;
 			r->host[h->backend] = NULL;
 			free_reporting_host(h);
-		} else if (h->is_wanted && (!h->error || now.ms - h->ended.ms >= RETRY_MS) &&
-			   (f = find_fetch_for(r, h))) {
+		} else if (h->is_requested &&
+			   (!h->error || now.ms - h->fetched_at.ms >= RETRY_MS) &&
+			   (f = find_free_fetch(r, h))) {
 			TAILQ_REMOVE(&r->hosts, h, link);
 			TAILQ_INSERT_TAIL(&r->hosts, h, link);
-			begin_fetch(r, f, h);
+			start_fetch(r, f, h);
 		}
 	}
 }
 
-const struct hf_host_report *hf_reports_of(const struct hf_reports *r, uint16_t backend, int *error)
+const struct hf_host_report *hf_reports_get(const struct hf_reports *r, uint16_t backend,
+					    int *error)
 {
 	const struct reporting_host *h = r->host[backend];
 
 	*error = h ? h->error : 0;
-	return h && hf_now().ms - h->ended.ms < RECENT_MS ? h->report : NULL;
+	return h && hf_now().ms - h->fetched_at.ms < REPORT_TTL_MS ? h->report : NULL;
 }

@@ -17,14 +17,15 @@ void hf_reports_delete(struct hf_reports *reports);
 
 /* Has the backend's next report fetched, and include this service if there is room. `key` may be
  * NULL. */
-void hf_reports_want(struct hf_reports *reports, uint16_t backend, const struct hf_report_key *key);
+void hf_reports_request(struct hf_reports *reports, uint16_t backend,
+			const struct hf_report_key *key);
 
 /* Begins the fetches that there is room for. To be called 20 times a second. */
-void hf_reports_turn(struct hf_reports *reports);
+void hf_reports_tick(struct hf_reports *reports);
 
 /* Returns a recent report, valid until the event loop continues; or NULL, and then *error tells
  * why the last fetch has failed, if it has. */
-const struct hf_host_report *hf_reports_of(const struct hf_reports *reports, uint16_t backend,
-					   int *error);
+const struct hf_host_report *hf_reports_get(const struct hf_reports *reports, uint16_t backend,
+					    int *error);
 
 #endif

@@ -5,11 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbnode/passive/core/cause.h"
+#include "lbnode/passive/core/diagnosis.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 
-static void expect_printable(const struct hf_cause *cause)
+static void expect_printable(const struct hf_diagnosis *cause)
 {
 	if (strpbrk(cause->text, "\n\r\033") || strpbrk(cause->remedy, "\n\r\033"))
 		abort();
@@ -25,20 +25,20 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 						  .through = HF_CONFIG_THROUGH_TUNNEL } };
 	struct hf_evidence e = { services, 1, .peer_count = 1, .seconds = 60, .had_lbhost = true };
 	struct hf_host_report *report;
-	struct hf_finding finding;
-	struct hf_cause cause;
+	struct hf_outlier_finding finding;
+	struct hf_diagnosis cause;
 
 	if (hf_report_read(bytes, length, &report) != 0)
 		return 0;
 	e.report = e.peer[0] = report;
-	e.returns = length % 2;
+	e.returns_probes = length % 2;
 	pool.check.vip = report->count ? report->service[0].key.vip : pool.check.vip;
 	pool.check.port = report->count ? report->service[0].key.port : 0;
-	finding = hf_finding_make(&e);
-	hf_finding_review(&finding, &e);
-	hf_cause_of_finding(&cause, &finding, &pool, &e);
+	finding = hf_outlier_detect(&e);
+	hf_outlier_reevaluate(&finding, &e);
+	hf_diagnosis_of_finding(&cause, &finding, &pool, &e);
 	expect_printable(&cause);
-	hf_cause_explain(&cause, HF_CAUSE_SILENT, NULL, &pool, &e);
+	hf_diagnosis_explain(&cause, HF_CAUSE_SILENT, NULL, &pool, &e);
 	expect_printable(&cause);
 	free(report);
 	return 0;

@@ -3,14 +3,14 @@
 
 #include <sys/param.h>
 
-#define STALLING_S   60 /* TLS replies that stay short for longer may be meant to */
-#define DEVIATIONS   4	/* standard ones, which a count of failures does not reach by chance */
-#define EXCESS_LEAST 5
+#define TLS_STALL_MAX_S 60 /* TLS replies that stay short for longer may be meant to */
+#define DEVIATIONS	4  /* standard ones, which a count of failures does not reach by chance */
+#define EXCESS_LEAST	5
 
 static bool is_overloaded(const struct hf_service_report *s)
 {
 	return s->facts & (HF_IS_SLOW | HF_QUEUE_FULL) ||
-	       (s->facts & HF_TLS_STALLS && s->troubled_s < STALLING_S);
+	       (s->facts & HF_TLS_STALLS && s->troubled_s < TLS_STALL_MAX_S);
 }
 
 bool hf_peers_are_overloaded(const struct hf_evidence *e, const struct hf_report_key *key)
@@ -39,7 +39,7 @@ bool hf_service_lacks_capacity(const struct hf_evidence *e, const struct hf_serv
 
 /* Connections whose result is known, without floods and refusals. */
 struct outcomes {
-	double all, failed;
+	double total, failed;
 };
 
 static void add_outcomes(struct outcomes *sum, const struct hf_service_report *s, uint32_t seconds)
@@ -49,7 +49,7 @@ static void add_outcomes(struct outcomes *sum, const struct hf_service_report *s
 		const uint32_t waited = count[HF_RESULT_ABANDONED] + count[HF_RESULT_WAITING];
 		const uint32_t failed = s->second[i].repeated + count[HF_RESULT_CUT];
 
-		sum->all += failed + waited + count[HF_RESULT_ANSWERED] + count[HF_RESULT_OPENED];
+		sum->total += failed + waited + count[HF_RESULT_ANSWERED] + count[HF_RESULT_OPENED];
 		sum->failed += failed + (hf_waiting_is_unusual(s) ? waited : 0);
 	}
 }
@@ -58,11 +58,12 @@ static void add_peer_outcomes(struct outcomes *sum, const struct hf_evidence *e,
 			      const struct hf_host_report *peer, uint32_t seconds)
 {
 	for (uint32_t i = 0; peer && i < peer->count; i++)
-		if (hf_evidence_service(e, &peer->service[i]))
+		if (hf_evidence_find_service(e, &peer->service[i]))
 			add_outcomes(sum, &peer->service[i], seconds);
 }
 
-double hf_pool_failing_share(const struct hf_evidence *e, const struct hf_finding *f, double share)
+double hf_pool_failing_share(const struct hf_evidence *e, const struct hf_outlier_finding *f,
+			     double share)
 {
 	struct outcomes pool = { 0 }, service = { 0 };
 
@@ -70,38 +71,38 @@ double hf_pool_failing_share(const struct hf_evidence *e, const struct hf_findin
 		add_peer_outcomes(&pool, e, e->peer[i], HF_REPORT_SECONDS);
 		add_outcomes(&service, hf_report_find(e->peer[i], &f->key), HF_REPORT_SECONDS);
 	}
-	if (service.all && pool.all)
-		share *= service.all / pool.all;
+	if (service.total && pool.total)
+		share *= service.total / pool.total;
 	/* A few connections that all passed don't show that none fails (Agresti and Coull, 1998).
 	 */
-	return share * (1 - f->passing) + (1 - share) * (pool.failed + 2) / (pool.all + 4);
+	return share * (1 - f->pass_rate) + (1 - share) * (pool.failed + 2) / (pool.total + 4);
 }
 
 /* A fault of one more backend is not the penalty's doing, so most peers must suffer. */
-static bool fails_more_within(const struct hf_evidence *e, double before, uint32_t seconds)
+static bool fails_more_within(const struct hf_evidence *e, double baseline, uint32_t seconds)
 {
-	uint32_t busy = 0, suffering = 0;
+	uint32_t active = 0, worse = 0;
 	double expected = 0, excess = 0;
 
 	for (uint32_t i = 0; i < e->peer_count; i++) {
 		struct outcomes peer = { 0 };
 
 		add_peer_outcomes(&peer, e, e->peer[i], seconds);
-		if (!peer.all)
+		if (!peer.total)
 			continue;
-		busy++;
-		suffering += peer.failed > peer.all * before;
-		expected += peer.all * before;
-		excess += peer.failed - peer.all * before;
+		active++;
+		worse += peer.failed > peer.total * baseline;
+		expected += peer.total * baseline;
+		excess += peer.failed - peer.total * baseline;
 	}
-	return 2 * suffering > busy && excess >= EXCESS_LEAST &&
-	       excess * excess > DEVIATIONS * DEVIATIONS * expected * (1 - before);
+	return 2 * worse > active && excess >= EXCESS_LEAST &&
+	       excess * excess > DEVIATIONS * DEVIATIONS * expected * (1 - baseline);
 }
 
-bool hf_pool_fails_more(const struct hf_evidence *e, double before, uint32_t seconds)
+bool hf_pool_fails_more(const struct hf_evidence *e, double baseline, uint32_t seconds)
 {
 	for (uint32_t window = 2; window <= HF_REPORT_SECONDS; window *= 2)
-		if (fails_more_within(e, before, MIN(window, seconds)))
+		if (fails_more_within(e, baseline, MIN(window, seconds)))
 			return true;
 	return false;
 }

@@ -4,7 +4,7 @@
 #include <netinet/in.h>
 #include <sys/param.h>
 
-bool hf_evidence_limit(struct hf_evidence *e, const struct hf_report_key *key, uint32_t seconds)
+bool hf_evidence_add_limit(struct hf_evidence *e, const struct hf_report_key *key, uint32_t seconds)
 {
 	if (e->limit_count == HF_LIMITS_MAX)
 		return false;
@@ -23,33 +23,35 @@ uint32_t hf_evidence_seconds(const struct hf_evidence *e, const struct hf_report
 	return seconds;
 }
 
-bool hf_service_has_key(const struct hf_config_service *c, const struct hf_report_key *key)
+bool hf_service_matches_key(const struct hf_config_service *service,
+			    const struct hf_report_key *key)
 {
-	return (c->protocol == key->protocol || c->protocol == HF_PROTOCOL_ALL) &&
-	       key->port >= c->port && key->port <= c->last_port &&
-	       hf_prefix_contains(&c->vips, &key->vip);
+	return (service->protocol == key->protocol || service->protocol == HF_PROTOCOL_ALL) &&
+	       key->port >= service->port && key->port <= service->last_port &&
+	       hf_prefix_contains(&service->vips, &key->vip);
 }
 
 /* Of several ports or VIPs, many have no server, and only scanners ask for them. */
-const struct hf_config_service *hf_evidence_service(const struct hf_evidence *e,
-						    const struct hf_service_report *s)
+const struct hf_config_service *hf_evidence_find_service(const struct hf_evidence *e,
+							 const struct hf_service_report *report)
 {
-	for (uint32_t i = 0; s->key.protocol == IPPROTO_TCP && i < e->service_count; i++) {
-		const struct hf_config_service *c = e->services[i];
+	for (uint32_t i = 0; report->key.protocol == IPPROTO_TCP && i < e->service_count; i++) {
+		const struct hf_config_service *service = e->services[i];
 
-		if (hf_service_has_key(c, &s->key) &&
-		    (s->facts & HF_HAS_OPENED ||
-		     (c->port == c->last_port && hf_prefix_is_host(&c->vips))))
-			return c;
+		if (hf_service_matches_key(service, &report->key) &&
+		    (report->facts & HF_HAS_OPENED ||
+		     (service->port == service->last_port && hf_prefix_is_host(&service->vips))))
+			return service;
 	}
 	return NULL;
 }
 
-bool hf_evidence_is_in_use(const struct hf_evidence *e, const struct hf_service_report *s)
+bool hf_evidence_is_service_used(const struct hf_evidence *e,
+				 const struct hf_service_report *report)
 {
-	const struct hf_config_service *service = hf_evidence_service(e, s);
+	const struct hf_config_service *service = hf_evidence_find_service(e, report);
 
-	if (s->facts & HF_HAS_OPENED)
+	if (report->facts & HF_HAS_OPENED)
 		return true;
 	for (uint32_t i = 0; e->has_answered && i < e->service_count; i++)
 		if (e->services[i] == service)

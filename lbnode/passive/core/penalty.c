@@ -6,16 +6,16 @@
 #include <sys/param.h>
 
 #include "lbnode/passive/core/capacity.h"
-#include "lbnode/passive/core/cause.h"
+#include "lbnode/passive/core/diagnosis.h"
 
 /* In seconds. */
-#define RESTART_S     4
-#define PAUSE_LEAST_S 10
-#define PAUSE_MAX_S   60
-#define TRIAL_MAX_S   120 /* without a failure, even if no client has come */
-#define UNDONE_MAX_S  600
-#define CALM_S	      60
-#define AFTERMATH_S   5
+#define RESTART_S	4
+#define PAUSE_LEAST_S	10
+#define BACKOFF_MAX_S	60
+#define HALF_OPEN_MAX_S 120 /* without a failure, even if no client has come */
+#define UNDONE_MAX_S	600
+#define QUIET_S		60
+#define LATE_OVERLOAD_S 5
 
 static uint32_t seconds_since(struct hf_stamp then, struct hf_stamp now)
 {
@@ -27,14 +27,14 @@ static uint64_t key_of_suspect(const struct hf_suspect *s)
 	return hf_health_key(s->pool->name, s->member->member.identity);
 }
 
-static uint32_t find_first_penalty(const struct hf_penalties *p, uint64_t member)
+static uint32_t find_first_penalty(const struct hf_penalties *p, uint64_t member_key)
 {
 	uint32_t low = 0, high = p->count;
 
 	while (low < high) {
 		const uint32_t middle = (low + high) / 2;
 
-		if (p->all[middle].member < member)
+		if (p->items[middle].member_key < member_key)
 			low = middle + 1;
 		else
 			high = middle;
@@ -42,37 +42,38 @@ static uint32_t find_first_penalty(const struct hf_penalties *p, uint64_t member
 	return low;
 }
 
-uint32_t hf_penalties_of(const struct hf_penalties *p, uint64_t member,
-			 const struct hf_penalty **first)
+uint32_t hf_penalties_find(const struct hf_penalties *p, uint64_t member_key,
+			   const struct hf_penalty **first)
 {
-	const struct hf_penalty *end = *first = p->all + find_first_penalty(p, member);
+	const struct hf_penalty *end = *first = p->items + find_first_penalty(p, member_key);
 
-	while (end < p->all + p->count && end->member == member)
+	while (end < p->items + p->count && end->member_key == member_key)
 		end++;
 	return end - *first;
 }
 
-void hf_penalties_limit_evidence(const struct hf_penalties *penalties, uint64_t member,
+void hf_penalties_limit_evidence(const struct hf_penalties *penalties, uint64_t member_key,
 				 struct hf_evidence *e, struct hf_stamp stamp)
 {
 	const struct hf_penalty *p;
 
 	e->limit_count = 0;
-	for (uint32_t n = hf_penalties_of(penalties, member, &p); n; n--, p++) {
-		const uint32_t seconds = hf_penalty_holds(p) ? 0 : seconds_since(p->changed, stamp);
+	for (uint32_t n = hf_penalties_find(penalties, member_key, &p); n; n--, p++) {
+		const uint32_t seconds =
+			hf_penalty_is_active(p) ? 0 : seconds_since(p->changed_at, stamp);
 
-		if (p->is_wide)
+		if (p->is_pool_wide)
 			e->seconds = MIN(e->seconds, seconds);
 		else
-			hf_evidence_limit(e, &p->finding.key, seconds);
+			hf_evidence_add_limit(e, &p->finding.key, seconds);
 	}
 }
 
-struct hf_stamp hf_penalty_next_trial(const struct hf_penalty *p)
+struct hf_stamp hf_penalty_next_half_open(const struct hf_penalty *p)
 {
-	const uint32_t pause = MAX(seconds_since(p->began, p->changed), PAUSE_LEAST_S);
+	const uint32_t backoff = MAX(seconds_since(p->started_at, p->changed_at), PAUSE_LEAST_S);
 
-	return HF_STAMP(p->changed.tenths + MIN(pause, PAUSE_MAX_S) * HF_STAMPS_SECOND);
+	return HF_STAMP(p->changed_at.tenths + MIN(backoff, BACKOFF_MAX_S) * HF_STAMPS_SECOND);
 }
 
 const char *hf_penalty_cause(const struct hf_penalty *p)
@@ -80,7 +81,7 @@ const char *hf_penalty_cause(const struct hf_penalty *p)
 	if (p->finding.result == HF_RESULT_REFUSED)
 		return HF_CAUSE_REFUSED;
 	if (p->finding.result == HF_RESULT_CUT)
-		return HF_CAUSE_CUT;
+		return HF_CAUSE_CLOSED;
 	return p->finding.step == HF_STEP_ANSWER ? HF_CAUSE_HANGING : HF_CAUSE_CLIENTS;
 }
 
@@ -96,121 +97,125 @@ static bool may_have_penalty(const struct hf_suspect *s)
 /* No report tells when a server behind NAT listens again. */
 static bool may_be_restart(const struct hf_penalty *p)
 {
-	return p->finding.result == HF_RESULT_REFUSED && !p->finding.obstacles && !p->is_repeat;
+	return p->finding.result == HF_RESULT_REFUSED && !p->finding.blocking_facts &&
+	       !p->is_repeat;
 }
 
 /* A penalty that helps, but costs other clients, must not outlast the fault by a long pause. */
-static bool is_trial_due(const struct hf_penalty *p, const struct hf_evidence *e,
-			 struct hf_stamp stamp)
+static bool is_half_open_due(const struct hf_penalty *p, const struct hf_evidence *e,
+			     struct hf_stamp stamp)
 {
-	return stamp.tenths >= hf_penalty_next_trial(p).tenths ||
+	return stamp.tenths >= hf_penalty_next_half_open(p).tenths ||
 	       (e->seconds >= PAUSE_LEAST_S &&
-		hf_pool_fails_more(e, p->failing_before / 4, e->seconds));
+		hf_pool_fails_more(e, p->baseline_failure_rate / 4, e->seconds));
 }
 
-static enum hf_penalty_state review_held(const struct hf_penalty *p, struct hf_evidence e,
-					 struct hf_stamp stamp)
+static enum hf_penalty_state next_state_of_active(const struct hf_penalty *p, struct hf_evidence e,
+						  struct hf_stamp stamp)
 {
-	enum hf_outlook outlook;
+	enum hf_recovery recovery;
 
 	/* Queues that grow take long to shrink, so this does not wait for time-outs. */
 	if (hf_peers_are_overloaded(&e, &p->finding.key) ||
-	    hf_pool_fails_more(&e, p->failing_before, seconds_since(p->began, stamp)))
+	    hf_pool_fails_more(&e, p->baseline_failure_rate, seconds_since(p->started_at, stamp)))
 		return HF_PENALTY_UNDONE;
-	e.seconds = seconds_since(p->changed, stamp);
-	outlook = hf_finding_review(&p->finding, &e);
-	if (outlook == HF_OUTLOOK_RECOVERED || (may_be_restart(p) && e.seconds >= RESTART_S))
-		return HF_PENALTY_OVER;
-	if (outlook == HF_OUTLOOK_OBSTRUCTED)
-		return HF_PENALTY_OUT;
-	if (p->state == HF_PENALTY_OUT)
-		return is_trial_due(p, &e, stamp) ? HF_PENALTY_ON_TRIAL : HF_PENALTY_OUT;
-	if (outlook == HF_OUTLOOK_FAILS)
-		return HF_PENALTY_OUT;
-	return e.seconds >= TRIAL_MAX_S ? HF_PENALTY_OVER : HF_PENALTY_ON_TRIAL;
+	e.seconds = seconds_since(p->changed_at, stamp);
+	recovery = hf_outlier_reevaluate(&p->finding, &e);
+	if (recovery == HF_RECOVERY_DONE || (may_be_restart(p) && e.seconds >= RESTART_S))
+		return HF_PENALTY_ENDED;
+	if (recovery == HF_RECOVERY_BLOCKED)
+		return HF_PENALTY_EJECTED;
+	if (p->state == HF_PENALTY_EJECTED)
+		return is_half_open_due(p, &e, stamp) ? HF_PENALTY_HALF_OPEN : HF_PENALTY_EJECTED;
+	if (recovery == HF_RECOVERY_STILL_FAILS)
+		return HF_PENALTY_EJECTED;
+	return e.seconds >= HALF_OPEN_MAX_S ? HF_PENALTY_ENDED : HF_PENALTY_HALF_OPEN;
 }
 
 /* Overload shows only after some seconds, by which time a short penalty has ended. */
-static bool has_left_overload(const struct hf_penalty *p, const struct hf_suspect *s,
-			      struct hf_stamp stamp)
+static bool has_caused_overload(const struct hf_penalty *p, const struct hf_suspect *s,
+				struct hf_stamp stamp)
 {
-	return seconds_since(p->held, stamp) <= AFTERMATH_S &&
+	return seconds_since(p->last_active, stamp) <= LATE_OVERLOAD_S &&
 	       hf_peers_are_overloaded(&s->evidence, &p->finding.key);
 }
 
 static enum hf_penalty_state next_penalty_state(const struct hf_penalty *p,
 						const struct hf_suspect *s, struct hf_stamp stamp)
 {
-	if (s->released.tenths > p->began.tenths)
-		return HF_PENALTY_OVER;
-	if (p->state == HF_PENALTY_OVER)
-		return has_left_overload(p, s, stamp) ? HF_PENALTY_UNDONE : HF_PENALTY_OVER;
-	if (hf_penalty_holds(p))
-		return may_have_penalty(s) ? review_held(p, s->evidence, stamp) : HF_PENALTY_OVER;
-	if (seconds_since(p->troubled, stamp) >= CALM_S ||
-	    seconds_since(p->changed, stamp) >= UNDONE_MAX_S)
-		return HF_PENALTY_OVER;
+	if (s->undrained_at.tenths > p->started_at.tenths)
+		return HF_PENALTY_ENDED;
+	if (p->state == HF_PENALTY_ENDED)
+		return has_caused_overload(p, s, stamp) ? HF_PENALTY_UNDONE : HF_PENALTY_ENDED;
+	if (hf_penalty_is_active(p))
+		return may_have_penalty(s) ? next_state_of_active(p, s->evidence, stamp)
+					   : HF_PENALTY_ENDED;
+	if (seconds_since(p->last_troubled, stamp) >= QUIET_S ||
+	    seconds_since(p->changed_at, stamp) >= UNDONE_MAX_S)
+		return HF_PENALTY_ENDED;
 	return HF_PENALTY_UNDONE;
 }
 
 static uint32_t find_penalty_share(const struct hf_penalty *p, const struct hf_suspect *s,
 				   struct hf_stamp stamp)
 {
-	const uint64_t passed_ms = seconds_since(p->changed, stamp) * 1000ULL;
+	const uint64_t elapsed_ms = seconds_since(p->changed_at, stamp) * 1000ULL;
 
-	if (hf_penalty_holds(p))
-		return p->state == HF_PENALTY_ON_TRIAL;
+	if (hf_penalty_is_active(p))
+		return p->state == HF_PENALTY_HALF_OPEN;
 	if (p->state == HF_PENALTY_UNDONE || !may_have_penalty(s) ||
-	    passed_ms >= s->pool->slow_start_ms)
+	    elapsed_ms >= s->pool->slow_start_ms)
 		return HF_PENALTY_PARTS;
-	return MAX(p->share, 1 + passed_ms * HF_PENALTY_PARTS / s->pool->slow_start_ms);
+	return MAX(p->share, 1 + elapsed_ms * HF_PENALTY_PARTS / s->pool->slow_start_ms);
 }
 
-static void review_penalty(const struct hf_penalties *all, struct hf_penalty *p,
+static void update_penalty(const struct hf_penalties *penalties, struct hf_penalty *p,
 			   const struct hf_suspect *s, struct hf_stamp stamp)
 {
 	const struct hf_service_report *report =
 		hf_report_find(s->evidence.report, &p->finding.key);
-	const enum hf_penalty_state before = p->state;
+	const enum hf_penalty_state old_state = p->state;
 
-	if (hf_penalty_holds(p) || !report || hf_service_is_troubled(report))
-		p->troubled = stamp;
-	if (hf_penalty_holds(p))
-		p->held = stamp;
+	if (hf_penalty_is_active(p) || !report || hf_service_is_troubled(report))
+		p->last_troubled = stamp;
+	if (hf_penalty_is_active(p))
+		p->last_active = stamp;
 	p->state = next_penalty_state(p, s, stamp);
-	if (p->state != before) {
-		p->changed = stamp;
-		all->changed(s, p, before);
+	if (p->state != old_state) {
+		p->changed_at = stamp;
+		penalties->on_change(s, p, old_state);
 	}
 	p->share = find_penalty_share(p, s, stamp);
-	p->is_renewed = p->state != HF_PENALTY_OVER || p->share < HF_PENALTY_PARTS ||
-			seconds_since(p->changed, stamp) < CALM_S;
+	p->is_renewed = p->state != HF_PENALTY_ENDED || p->share < HF_PENALTY_PARTS ||
+			seconds_since(p->changed_at, stamp) < QUIET_S;
 }
 
 static bool is_overlapping(const struct hf_penalty *a, const struct hf_penalty *b)
 {
-	return a->is_wide || b->is_wide || hf_report_key_equal(&a->finding.key, &b->finding.key);
+	return a->is_pool_wide || b->is_pool_wide ||
+	       hf_report_key_equal(&a->finding.key, &b->finding.key);
 }
 
-static bool can_pool_afford(const struct hf_penalties *all, const struct hf_suspect *s,
-			    const struct hf_penalty *fresh)
+static bool can_pool_afford(const struct hf_penalties *penalties, const struct hf_suspect *s,
+			    const struct hf_penalty *candidate)
 {
-	uint64_t counted = fresh->member;
-	uint32_t out = 1;
+	uint64_t counted = candidate->member_key;
+	uint32_t ejected = 1;
 
-	for (const struct hf_penalty *p = all->all; p < all->all + all->count; p++) {
-		if (p->pool != fresh->pool)
+	for (const struct hf_penalty *p = penalties->items; p < penalties->items + penalties->count;
+	     p++) {
+		if (p->pool_key != candidate->pool_key)
 			continue;
 		if (p->state == HF_PENALTY_UNDONE)
 			return false;
-		if (hf_penalty_holds(p) && is_overlapping(p, fresh) && p->member != counted &&
-		    p->member != fresh->member) {
-			counted = p->member;
-			out++;
+		if (hf_penalty_is_active(p) && is_overlapping(p, candidate) &&
+		    p->member_key != counted && p->member_key != candidate->member_key) {
+			counted = p->member_key;
+			ejected++;
 		}
 	}
 	return s->pool->passive == HF_CONFIG_PASSIVE_DOWN ||
-	       hf_usable_can_lose(s->members, s->member_count, out);
+	       hf_usable_can_lose(s->members, s->member_count, ejected);
 }
 
 static double share_of_pool(const struct hf_suspect *s)
@@ -223,64 +228,66 @@ static double share_of_pool(const struct hf_suspect *s)
 }
 
 /* It replaces the member's last penalty of the same width. Returns false if there is no room. */
-static bool insert_penalty(struct hf_penalties *all, const struct hf_penalty *fresh)
+static bool insert_penalty(struct hf_penalties *penalties, const struct hf_penalty *candidate)
 {
-	struct hf_penalty *p = all->all + find_first_penalty(all, fresh->member);
-	const struct hf_penalty *end = all->all + all->count;
+	struct hf_penalty *p =
+		penalties->items + find_first_penalty(penalties, candidate->member_key);
+	const struct hf_penalty *end = penalties->items + penalties->count;
 
-	for (; p < end && p->member == fresh->member; p++)
-		if (p->is_wide == fresh->is_wide && is_overlapping(p, fresh)) {
-			*p = *fresh;
+	for (; p < end && p->member_key == candidate->member_key; p++)
+		if (p->is_pool_wide == candidate->is_pool_wide && is_overlapping(p, candidate)) {
+			*p = *candidate;
 			p->is_repeat = true;
 			return true;
 		}
-	if (all->count == HF_MAX_PENALTIES)
+	if (penalties->count == HF_MAX_PENALTIES)
 		return false;
 	memmove(p + 1, p, (end - p) * sizeof(*p));
-	*p = *fresh;
-	all->count++;
+	*p = *candidate;
+	penalties->count++;
 	return true;
 }
 
 /* Returns whether the member's other services are still to be judged. A backend that fails very
  * many services is taken to fail all. */
-static bool begin_penalty(struct hf_penalties *all, const struct hf_suspect *s,
-			  const struct hf_finding *f, struct hf_stamp stamp)
+static bool start_penalty(struct hf_penalties *penalties, const struct hf_suspect *s,
+			  const struct hf_outlier_finding *f, struct hf_stamp stamp)
 {
 	const struct hf_penalty *first;
-	const uint32_t count = hf_penalties_of(all, key_of_suspect(s), &first);
-	const struct hf_penalty fresh = {
-		.member = key_of_suspect(s),
-		.pool = hf_health_key(s->pool->name, 0),
+	const uint32_t count = hf_penalties_find(penalties, key_of_suspect(s), &first);
+	const struct hf_penalty candidate = {
+		.member_key = key_of_suspect(s),
+		.pool_key = hf_health_key(s->pool->name, 0),
 		.finding = *f,
-		.is_wide = !f->key.vip.family || count >= HF_LIMITS_MAX / 2,
-		.began = stamp,
-		.changed = stamp,
-		.failing_before = hf_pool_failing_share(&s->evidence, f, share_of_pool(s)),
+		.is_pool_wide = !f->key.vip.family || count >= HF_LIMITS_MAX / 2,
+		.started_at = stamp,
+		.changed_at = stamp,
+		.baseline_failure_rate = hf_pool_failing_share(&s->evidence, f, share_of_pool(s)),
 		.is_renewed = true,
 	};
 
-	if (can_pool_afford(all, s, &fresh) && insert_penalty(all, &fresh))
-		all->changed(s, &fresh, HF_PENALTY_OVER);
-	return !fresh.is_wide;
+	if (can_pool_afford(penalties, s, &candidate) && insert_penalty(penalties, &candidate))
+		penalties->on_change(s, &candidate, HF_PENALTY_ENDED);
+	return !candidate.is_pool_wide;
 }
 
-void hf_penalties_judge(struct hf_penalties *all, const struct hf_suspect *s, struct hf_stamp stamp)
+void hf_penalties_evaluate(struct hf_penalties *penalties, const struct hf_suspect *s,
+			   struct hf_stamp stamp)
 {
-	const uint64_t member = key_of_suspect(s);
+	const uint64_t member_key = key_of_suspect(s);
 	struct hf_evidence e = s->evidence;
-	struct hf_finding finding;
+	struct hf_outlier_finding finding;
 
-	for (uint32_t i = find_first_penalty(all, member);
-	     i < all->count && all->all[i].member == member; i++)
-		review_penalty(all, &all->all[i], s, stamp);
+	for (uint32_t i = find_first_penalty(penalties, member_key);
+	     i < penalties->count && penalties->items[i].member_key == member_key; i++)
+		update_penalty(penalties, &penalties->items[i], s, stamp);
 	if (!may_have_penalty(s))
 		return;
-	hf_penalties_limit_evidence(all, member, &e, stamp);
+	hf_penalties_limit_evidence(penalties, member_key, &e, stamp);
 	do
-		finding = hf_finding_make(&e);
-	while (finding.harm == HF_HARM_AVOIDABLE && begin_penalty(all, s, &finding, stamp) &&
-	       hf_evidence_limit(&e, &finding.key, 0));
+		finding = hf_outlier_detect(&e);
+	while (finding.harm == HF_HARM_AVOIDABLE && start_penalty(penalties, s, &finding, stamp) &&
+	       hf_evidence_add_limit(&e, &finding.key, 0));
 }
 
 void hf_penalties_end_round(struct hf_penalties *p)
@@ -288,36 +295,37 @@ void hf_penalties_end_round(struct hf_penalties *p)
 	uint32_t kept = 0;
 
 	for (uint32_t i = 0; i < p->count; i++) {
-		if (!p->all[i].is_renewed)
+		if (!p->items[i].is_renewed)
 			continue;
-		p->all[kept] = p->all[i];
-		p->all[kept++].is_renewed = false;
+		p->items[kept] = p->items[i];
+		p->items[kept++].is_renewed = false;
 	}
 	p->count = kept;
 }
 
 static bool covers_service(const struct hf_penalty *p, const struct hf_config_service *service)
 {
-	if (!hf_penalty_holds(p) || service->stateless)
+	if (!hf_penalty_is_active(p) || service->stateless)
 		return false;
-	if (p->is_wide)
+	if (p->is_pool_wide)
 		return service->protocol == IPPROTO_TCP || p->finding.lacks_tunnel;
-	return service->port == service->last_port && hf_service_has_key(service, &p->finding.key);
+	return service->port == service->last_port &&
+	       hf_service_matches_key(service, &p->finding.key);
 }
 
-struct hf_penalty_summary hf_penalties_sum_up(const struct hf_penalties *all,
-					      const struct hf_suspect *s)
+struct hf_penalty_summary hf_penalties_summarise(const struct hf_penalties *penalties,
+						 const struct hf_suspect *s)
 {
 	struct hf_penalty_summary sum = { .weight = s->member->weight };
 	const struct hf_penalty *first;
-	const uint32_t count = hf_penalties_of(all, key_of_suspect(s), &first);
+	const uint32_t count = hf_penalties_find(penalties, key_of_suspect(s), &first);
 
 	if (!may_have_penalty(s))
 		return sum;
 	for (const struct hf_penalty *p = first; p < first + count; p++) {
 		sum.was_undone |= p->state == HF_PENALTY_UNDONE;
-		sum.count += hf_penalty_holds(p);
-		if (hf_penalty_holds(p) && (!sum.example || p->is_wide))
+		sum.count += hf_penalty_is_active(p);
+		if (hf_penalty_is_active(p) && (!sum.example || p->is_pool_wide))
 			sum.example = p;
 	}
 	if (!sum.example)

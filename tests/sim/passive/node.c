@@ -40,9 +40,9 @@ static double part_kept(uint32_t b, enum service s)
 {
 	const struct hf_penalty *p;
 
-	for (uint32_t n = hf_penalties_of(&penalties, hf_health_key(pool.name, b + 1), &p); n;
+	for (uint32_t n = hf_penalties_find(&penalties, hf_health_key(pool.name, b + 1), &p); n;
 	     n--, p++)
-		if (hf_penalty_holds(p) && (p->is_wide || p->finding.key.port == 80 + s))
+		if (hf_penalty_is_active(p) && (p->is_pool_wide || p->finding.key.port == 80 + s))
 			return (double)p->share / HF_PENALTY_PARTS;
 	return usable[b].weight > 0;
 }
@@ -108,17 +108,17 @@ static void judge_backend(uint32_t b, struct hf_stamp stamp)
 	const struct hf_config_service *services[] = { &service[0], &service[1], &service[2] };
 	struct hf_suspect s = { &pool, usable, &usable[b], run.cell.backends,
 				.evidence = { services, 3, report[b], .had_lbhost = true,
-					      .returns = true } };
+					      .returns_probes = true } };
 	enum hf_harm harm;
 
 	s.evidence.seconds = hf_stamp_age(usable[b].verdict.since, stamp).tenths / HF_STAMPS_SECOND;
 	for (uint32_t peer = 0; peer < run.cell.backends; peer++)
 		if (peer != b && usable[peer].weight)
 			s.evidence.peer[s.evidence.peer_count++] = report[peer];
-	harm = hf_finding_make(&s.evidence).harm;
+	harm = hf_outlier_detect(&s.evidence).harm;
 	if (harm > run.outcome.harm)
 		run.outcome.harm = harm;
-	hf_penalties_judge(&penalties, &s, stamp);
+	hf_penalties_evaluate(&penalties, &s, stamp);
 }
 
 static void note_penalty(const struct hf_suspect *s, const struct hf_penalty *p,
@@ -127,10 +127,10 @@ static void note_penalty(const struct hf_suspect *s, const struct hf_penalty *p,
 	const struct fault *f = run.cell.fault;
 	const bool is_faulty =
 		(s->member == usable || f->schedule == IN_TURN || f->schedule == IN_QUICK_TURN) &&
-		!p->is_wide && p->finding.key.port == 80 + (f->schedule == SIDE_PORT);
+		!p->is_pool_wide && p->finding.key.port == 80 + (f->schedule == SIDE_PORT);
 
 	/* A server whose queue is too long really fails its clients. */
-	if (before == HF_PENALTY_OVER && hf_penalty_holds(p) && !run.outcome.timed_out)
+	if (before == HF_PENALTY_ENDED && hf_penalty_is_active(p) && !run.outcome.timed_out)
 		run.outcome.took_healthy |= f->expected == IS_HARMLESS || !is_faulty;
 	run.outcome.undone += p->state == HF_PENALTY_UNDONE;
 }
@@ -175,7 +175,7 @@ static void turn_node(void)
 	hf_penalties_end_round(&penalties);
 	run.outcome.keeps_penalty = false;
 	for (uint32_t i = 0; i < penalties.count; i++)
-		run.outcome.keeps_penalty |= hf_penalty_holds(&penalties.all[i]);
+		run.outcome.keeps_penalty |= hf_penalty_is_active(&penalties.items[i]);
 }
 
 struct outcome simulate(const struct cell *cell, enum hf_config_passive passive, uint64_t seed)
@@ -194,7 +194,7 @@ struct outcome simulate(const struct cell *cell, enum hf_config_passive passive,
 						     .identity = b + 1,
 						     .weight = 100 };
 	penalties.count = 0;
-	penalties.changed = note_penalty;
+	penalties.on_change = note_penalty;
 	reset_servers();
 	health = hf_health_new(&calls, NULL, seed, HF_STAMP(10000), run.now);
 	hf_health_configure(health, &all, run.now);

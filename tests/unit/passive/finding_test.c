@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "lbnode/flows/core/answer_rates.h"
-#include "lbnode/passive/core/cause.h"
+#include "lbnode/passive/core/diagnosis.h"
 #include "tests/unit/unit.h"
 
 static struct hf_config_service service;
@@ -41,7 +41,9 @@ static int begin(void **state)
 						   .port = 80, .vip = service.vips.address } };
 	own = make_report();
 	peer = make_report();
-	e = (struct hf_evidence){ services, 1, own, { peer }, 1, 60, true, true, .returns = true };
+	e = (struct hf_evidence){ services, 1,	  own,
+				  { peer }, 1,	  60,
+				  true,	    true, .returns_probes = true };
 	return 0;
 }
 
@@ -62,7 +64,7 @@ static void fill(struct hf_host_report *r, enum hf_result result, bool is_repeat
 	}
 }
 
-static void must_contain(const struct hf_cause *cause, const char *words, const char *remedy)
+static void must_contain(const struct hf_diagnosis *cause, const char *words, const char *remedy)
 {
 	if (!strstr(cause->text, words) || !strstr(cause->remedy, remedy))
 		fail_msg("\"%s\", \"%s\"; not \"%s\", \"%s\"", cause->text, cause->remedy, words,
@@ -71,19 +73,19 @@ static void must_contain(const struct hf_cause *cause, const char *words, const 
 
 static void must_find(enum hf_harm harm, const char *words, const char *remedy)
 {
-	const struct hf_finding finding = hf_finding_make(&e);
-	struct hf_cause cause;
+	const struct hf_outlier_finding finding = hf_outlier_detect(&e);
+	struct hf_diagnosis cause;
 
 	assert_int_equal(finding.harm, harm);
-	hf_cause_of_finding(&cause, &finding, &pool, &e);
+	hf_diagnosis_of_finding(&cause, &finding, &pool, &e);
 	must_contain(&cause, words, remedy);
 }
 
 static void must_explain(const char *verdict, const char *words, const char *remedy)
 {
-	struct hf_cause cause;
+	struct hf_diagnosis cause;
 
-	hf_cause_explain(&cause, verdict, NULL, &pool, &e);
+	hf_diagnosis_explain(&cause, verdict, NULL, &pool, &e);
 	must_contain(&cause, words, remedy);
 }
 
@@ -224,11 +226,11 @@ static void unread_requests_need_no_new_connections(void **state)
 static void the_report_overrules_a_nodes_counts(void **state)
 {
 	(void)state;
-	e.is_mute = true;
+	e.answers_no_client = true;
 	must_find(HF_HARM_AVOIDABLE, "", "");
 	fill(own, HF_RESULT_ANSWERED, false);
 	must_find(HF_HARM_NONE, "", "");
-	e.returns = false; /* other nodes' clients are served */
+	e.returns_probes = false; /* other nodes' clients are served */
 	must_find(HF_HARM_AVOIDABLE, "a filter on the path drops GUE", "UDP port 6080");
 }
 
@@ -241,7 +243,9 @@ static void failed_checks_are_explained(void **state)
 	must_explain(silent, "within 500 ms; its answers leave the host", "uRPF");
 	strcpy(own->service[0].unit, "web.service");
 	must_explain("status 500", "status 500", "journalctl -n 30 -u web.service");
-	e = (struct hf_evidence){ .had_lbhost = true, .had_lists = true, .is_heard = true };
+	e = (struct hf_evidence){ .had_lbhost = true,
+				  .has_sent_conn_list = true,
+				  .answers_pings = true };
 	e.error = -ECONNREFUSED;
 	must_explain(silent, "its lbhost does not run", "systemctl restart lbhost");
 	e.node = HF_PRESENCE_LEFT;

@@ -26,7 +26,7 @@ static int begin(void **state)
 {
 	(void)state;
 	penalties.count = changes = 0;
-	penalties.changed = count_change;
+	penalties.on_change = count_change;
 	pool = (struct hf_config_pool){ .name = "web", .passive = HF_CONFIG_PASSIVE_HALF };
 	for (int i = 0; i < 2; i++)
 		usable[i] = (struct hf_usable){ .member.identity = i + 1, .weight = 100 };
@@ -37,16 +37,17 @@ static int begin(void **state)
 
 static uint32_t share_after(int seconds, enum clients clients)
 {
-	suspect.evidence = (struct hf_evidence){ .seconds = 60,
-						 .is_mute = clients == UNANSWERED,
-						 .begun = clients ? 9 : 0,
-						 .answered = clients == ANSWERED ? 9 : 0 };
+	suspect.evidence =
+		(struct hf_evidence){ .seconds = 60,
+				      .answers_no_client = clients == UNANSWERED,
+				      .connections_started = clients ? 9 : 0,
+				      .connections_answered = clients == ANSWERED ? 9 : 0 };
 	for (int i = 0; i < seconds; i++) {
 		stamp.tenths += HF_STAMPS_SECOND;
-		hf_penalties_judge(&penalties, &suspect, stamp);
+		hf_penalties_evaluate(&penalties, &suspect, stamp);
 		hf_penalties_end_round(&penalties);
 	}
-	return penalties.count ? penalties.all[0].share : HF_PENALTY_PARTS;
+	return penalties.count ? penalties.items[0].share : HF_PENALTY_PARTS;
 }
 
 static void a_backend_is_tried_until_it_answers(void **state)
@@ -68,9 +69,9 @@ static void a_backend_is_tried_until_it_answers(void **state)
 static void undrain_ends_a_penalty(void **state)
 {
 	(void)state;
-	suspect.released = stamp; /* an earlier one does not */
+	suspect.undrained_at = stamp; /* an earlier one does not */
 	assert_int_equal(share_after(3, UNANSWERED), 0);
-	suspect.released = stamp;
+	suspect.undrained_at = stamp;
 	assert_int_equal(share_after(3, UNANSWERED), HF_PENALTY_PARTS);
 }
 
@@ -79,10 +80,10 @@ static void half_of_a_pool_stays(void **state)
 	(void)state;
 	share_after(1, UNANSWERED);
 	suspect.member++;
-	hf_penalties_judge(&penalties, &suspect, stamp);
+	hf_penalties_evaluate(&penalties, &suspect, stamp);
 	assert_int_equal(penalties.count, 1);
 	pool.passive = HF_CONFIG_PASSIVE_DOWN;
-	hf_penalties_judge(&penalties, &suspect, stamp);
+	hf_penalties_evaluate(&penalties, &suspect, stamp);
 	assert_int_equal(penalties.count, 2);
 }
 
@@ -96,9 +97,9 @@ static void a_backend_that_serves_udp_is_not_down(void **state)
 	share_after(1, UNANSWERED);
 	suspect.evidence.services = services;
 	suspect.evidence.service_count = 1;
-	assert_true(hf_penalties_sum_up(&penalties, &suspect).is_down);
+	assert_true(hf_penalties_summarise(&penalties, &suspect).is_down);
 	suspect.evidence.service_count = 2;
-	assert_false(hf_penalties_sum_up(&penalties, &suspect).is_down);
+	assert_false(hf_penalties_summarise(&penalties, &suspect).is_down);
 }
 
 int main(void)

@@ -1,26 +1,27 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/passive/core/finding.h"
+#include "lbnode/passive/core/outlier_detection.h"
 
 #include <sys/param.h>
 
 #include "lbnode/passive/core/capacity.h"
 
-#define LEAST  10   /* failures: so many are not there by chance */
-#define FEW    5    /* the same, if nothing passes, and nearly all does elsewhere */
-#define SOME   3    /* connections that show more than an accident */
-#define CHANCE 1e-8 /* at most, that usual failures come together like this */
+#define LEAST 10 /* failures: so many are not there by chance */
+/* The same, if nothing passes, and nearly all does elsewhere. */
+#define MIN_FAILURES_IF_TOTAL 5
+#define MIN_CONNECTIONS	      3	   /* connections that show more than an accident */
+#define CHANCE		      1e-8 /* at most, that usual failures come together like this */
 
-#define LASTING_S 2  /* between the first and the last failure, unless a fact explains them */
-#define RECENT_S  15 /* a connection that began earlier says nothing about the present */
-#define SERVED_S  5  /* the same for one that shows that a backend serves */
+#define MIN_DURATION_S	 2 /* between the first and the last failure, unless a fact explains them */
+#define RECENT_S	 15 /* a connection that began earlier says nothing about the present */
+#define SERVING_WINDOW_S 5  /* the same for one that shows that a backend serves */
 
-#define IDLE_S	 20
-#define COUNTS_S 10 /* that a node's own counts look back */
+#define IDLE_S		     20
+#define NODE_COUNTS_WINDOW_S 10 /* that a node's own counts look back */
 
 #define VIP_FACTS (HF_VIP_NOT_LOCAL | HF_VIP_NOT_NAMED)
 
 /* The facts of a service that explain such a result. */
-static uint16_t find_obstacles(const struct hf_service_report *s, enum hf_result result)
+static uint16_t find_blocking_facts(const struct hf_service_report *s, enum hf_result result)
 {
 	if (result == HF_RESULT_REFUSED)
 		return s->facts & HF_HAD_LISTENER ? s->facts & HF_NO_LISTENER : 0;
@@ -40,7 +41,7 @@ static struct hf_tally tally_of(const struct hf_service_report *s, enum hf_step 
 /* The connections of other backends to the same service. */
 struct peer_tally {
 	uint64_t passed,
-		all;	 /* at those where any has passed; the others may have the same fault */
+		total;	 /* at those where any has passed; the others may have the same fault */
 	uint64_t failed; /* at all of them */
 	uint32_t serving;
 };
@@ -57,37 +58,39 @@ static struct peer_tally tally_peers(const struct hf_evidence *e, const struct h
 		sum.serving += t.passed > 0;
 		sum.passed += t.passed;
 		/* Backends differ in how long they let a connection wait before it has failed. */
-		sum.all += t.passed ? t.passed + t.failed + (step == HF_STEP_ANSWER ? t.pending : 0)
-				    : 0;
+		sum.total +=
+			t.passed ? t.passed + t.failed + (step == HF_STEP_ANSWER ? t.pending : 0)
+				 : 0;
 	}
 	return sum;
 }
 
 /* How many of the connections would have passed elsewhere. 0 if less than half do there, since then
  * clients may be the cause. */
-static uint64_t count_due(const struct hf_tally *own, const struct peer_tally *peers)
+static uint64_t expected_passes(const struct hf_tally *own, const struct peer_tally *peers)
 {
-	if (peers->passed < SOME || peers->passed * 2 < peers->all)
+	if (peers->passed < MIN_CONNECTIONS || peers->passed * 2 < peers->total)
 		return 0;
-	return ((uint64_t)own->passed + own->failed) * peers->passed / peers->all;
+	return ((uint64_t)own->passed + own->failed) * peers->passed / peers->total;
 }
 
 /* Many connections that are not answered are idle, or block by design. So a backend hangs only if
  * it answers next to none. */
-static bool is_worse(const struct hf_tally *own, const struct peer_tally *peers,
-		     enum hf_result failure)
+static bool is_worse_than_peers(const struct hf_tally *own, const struct peer_tally *peers,
+				enum hf_result failure)
 {
-	const uint64_t times = failure == HF_RESULT_IDLE || failure >= HF_RESULT_ABANDONED ? 20 : 2;
-	const uint64_t due = count_due(own, peers);
+	const uint64_t factor =
+		failure == HF_RESULT_IDLE || failure >= HF_RESULT_ABANDONED ? 20 : 2;
+	const uint64_t expected = expected_passes(own, peers);
 
 	/* It closes on bots at once, while its answers take time. And a small site's bots may
 	 * outnumber its visitors for a while. */
 	if (failure == HF_RESULT_CUT &&
 	    (own->pending >= own->failed || (own->passed && own->failed < 2 * LEAST)))
 		return false;
-	if (!own->passed && peers->passed * 10 >= peers->all * 9)
-		return due >= FEW;
-	return due >= own->passed + LEAST && due > own->passed * times;
+	if (!own->passed && peers->passed * 10 >= peers->total * 9)
+		return expected >= MIN_FAILURES_IF_TOTAL;
+	return expected >= own->passed + LEAST && expected > own->passed * factor;
 }
 
 /* The failures of a step in the last seconds. */
@@ -111,22 +114,22 @@ static void add_failures(struct failure_sum *sum, const struct hf_second *second
 	}
 }
 
-static bool has_unobstructed_peer(const struct hf_evidence *e, const struct hf_finding *f)
+static bool has_unblocked_peer(const struct hf_evidence *e, const struct hf_outlier_finding *f)
 {
 	for (uint32_t i = 0; i < e->peer_count; i++) {
 		const struct hf_service_report *s = hf_report_find(e->peer[i], &f->key);
 		const struct hf_tally all = tally_of(s, f->step, HF_REPORT_SECONDS);
 
-		if (s && !find_obstacles(s, f->result) && all.passed &&
-		    (s->facts & HF_HAD_LISTENER || !tally_of(s, f->step, SERVED_S).failed))
+		if (s && !find_blocking_facts(s, f->result) && all.passed &&
+		    (s->facts & HF_HAD_LISTENER || !tally_of(s, f->step, SERVING_WINDOW_S).failed))
 			return true;
 	}
 	return false;
 }
 
 /* The share of connections that fail at the peers that have served in the last `seconds`. */
-static double rate_at_peers(const struct hf_evidence *e, const struct hf_finding *f,
-			    uint32_t seconds)
+static double peer_failure_rate(const struct hf_evidence *e, const struct hf_outlier_finding *f,
+				uint32_t seconds)
 {
 	double failed = 0, all = 1;
 
@@ -144,23 +147,24 @@ static double rate_at_peers(const struct hf_evidence *e, const struct hf_finding
 
 /* The share of connections that the backend closed before the last `seconds`, while it served most.
  * Its peers may not close on bots, for example because they send an error to every client. */
-static double own_former_rate(const struct hf_evidence *e, const struct hf_finding *f,
-			      uint32_t seconds)
+static double own_earlier_close_rate(const struct hf_evidence *e,
+				     const struct hf_outlier_finding *f, uint32_t seconds)
 {
 	const struct hf_service_report *s = hf_report_find(e->report, &f->key);
 	const struct hf_tally all = tally_of(s, f->step, HF_REPORT_SECONDS),
-			      lately = tally_of(s, f->step, seconds);
-	const double failed = all.failed - lately.failed, passed = all.passed - lately.passed;
+			      recent = tally_of(s, f->step, seconds);
+	const double failed = all.failed - recent.failed, passed = all.passed - recent.passed;
 
 	return f->result == HF_RESULT_CUT && passed > failed ? failed / (passed + failed) : 0;
 }
 
 /* Whether the backend may just have got more than its share of the clients that always fail. The
  * failures of the last `seconds` are then binomial, at the usual rate. */
-static bool may_be_chance(const struct hf_evidence *e, const struct hf_finding *f,
+static bool may_be_chance(const struct hf_evidence *e, const struct hf_outlier_finding *f,
 			  const struct hf_tally *own, uint32_t seconds)
 {
-	const double rate = MAX(rate_at_peers(e, f, seconds), own_former_rate(e, f, seconds + 1));
+	const double rate =
+		MAX(peer_failure_rate(e, f, seconds), own_earlier_close_rate(e, f, seconds + 1));
 	double chance = 1;
 
 	if (own->failed > LEAST * LEAST)
@@ -172,7 +176,7 @@ static bool may_be_chance(const struct hf_evidence *e, const struct hf_finding *
 }
 
 /* Only its sets of clients are filled in. A report of format 1 has none. */
-static struct hf_second unite_clients(const struct hf_service_report *s, uint32_t seconds)
+static struct hf_second merge_client_sets(const struct hf_service_report *s, uint32_t seconds)
 {
 	struct hf_second all = { .served = 0 };
 
@@ -188,8 +192,9 @@ static struct hf_second unite_clients(const struct hf_service_report *s, uint32_
 /* The set of a service's clients. If there have lately been several, it has all bits. */
 static uint64_t find_known_clients(const struct hf_service_report *s)
 {
-	return s && s->facts & HF_HAS_MANY_CLIENTS ? UINT64_MAX
-						   : unite_clients(s, HF_REPORT_SECONDS).connected;
+	return s && s->facts & HF_HAS_MANY_CLIENTS
+		       ? UINT64_MAX
+		       : merge_client_sets(s, HF_REPORT_SECONDS).connected;
 }
 
 /* Counts clients instead of connections. Old connections show that requests are answered, but not
@@ -197,71 +202,72 @@ static uint64_t find_known_clients(const struct hf_service_report *s)
 static bool do_most_clients_fail(const struct hf_evidence *e, const struct hf_service_report *s,
 				 enum hf_step step, uint32_t seconds)
 {
-	const struct hf_second own = unite_clients(s, seconds);
+	const struct hf_second own = merge_client_sets(s, seconds);
 	const uint64_t failing = step == HF_STEP_ANSWER ? own.unanswered : own.unconnected;
-	const uint64_t content = step == HF_STEP_ANSWER ? own.served : own.connected;
+	const uint64_t served = step == HF_STEP_ANSWER ? own.served : own.connected;
 	uint64_t all = find_known_clients(s);
 
 	for (uint32_t i = 0; i < e->peer_count; i++)
 		all |= find_known_clients(hf_report_find(e->peer[i], &s->key));
 	return e->report->format < 2 ||
 	       (hf_clients_are_evidence(failing, all) &&
-		__builtin_popcountll(failing) >= __builtin_popcountll(content));
+		__builtin_popcountll(failing) >= __builtin_popcountll(served));
 }
 
 /* A missing listener or VIP fails all clients, whoever has met it. */
-static bool is_evidence(const struct hf_evidence *e, const struct hf_service_report *s,
-			const struct hf_finding *f, uint32_t seconds)
+static bool are_failures_meaningful(const struct hf_evidence *e, const struct hf_service_report *s,
+				    const struct hf_outlier_finding *f, uint32_t seconds)
 {
 	if (f->result >= HF_RESULT_ABANDONED && s->facts & HF_HAS_ANSWERED &&
 	    !hf_waiting_is_unusual(s))
 		return false;
-	return f->obstacles & ~HF_NO_ROUTE || do_most_clients_fail(e, s, f->step, seconds);
+	return f->blocking_facts & ~HF_NO_ROUTE || do_most_clients_fail(e, s, f->step, seconds);
 }
 
 /* Peers that served only before the failures, or after them, may have had the same. */
-static bool is_alone(const struct hf_evidence *e, const struct hf_finding *f,
-		     const struct hf_tally *own, const struct failure_sum *failures)
+static bool is_outlier(const struct hf_evidence *e, const struct hf_outlier_finding *f,
+		       const struct hf_tally *own, const struct failure_sum *failures)
 {
 	const struct peer_tally until_now = tally_peers(e, &f->key, f->step, failures->oldest + 1);
 
 	/* One client without a route says little about the others. */
-	if (f->obstacles & ~HF_NO_ROUTE)
-		return has_unobstructed_peer(e, f);
-	return is_worse(own, &until_now, f->result) &&
+	if (f->blocking_facts & ~HF_NO_ROUTE)
+		return has_unblocked_peer(e, f);
+	return is_worse_than_peers(own, &until_now, f->result) &&
 	       !may_be_chance(e, f, own, failures->oldest) &&
 	       tally_peers(e, &f->key, f->step, failures->oldest).passed >
 		       tally_peers(e, &f->key, f->step, failures->newest + 1).passed;
 }
 
-static bool is_fine(const struct hf_tally *own)
+static bool is_healthy(const struct hf_tally *own)
 {
-	return own->passed >= SOME && own->passed > own->failed + own->pending;
+	return own->passed >= MIN_CONNECTIONS && own->passed > own->failed + own->pending;
 }
 
 /* Whether clients used to get answers, and now none does, not even on an old connection. */
 static bool has_stopped_serving(const struct hf_evidence *e, const struct hf_service_report *s)
 {
 	if (e->report->format < 2)
-		return s->facts & HF_HAS_ANSWERED && s->silent_s >= SERVED_S;
-	return s->facts & HF_LOSES_CLIENTS && !unite_clients(s, SERVED_S).served;
+		return s->facts & HF_HAS_ANSWERED && s->silent_s >= SERVING_WINDOW_S;
+	return s->facts & HF_LOSES_CLIENTS && !merge_client_sets(s, SERVING_WINDOW_S).served;
 }
 
 /* No connection passes, here or elsewhere. Floods, scans and one-way protocols look like this. */
-static enum hf_harm weigh_total_failure(const struct hf_evidence *e,
-					const struct hf_service_report *s,
-					const struct failure_sum *failures)
+static enum hf_harm classify_total_failure(const struct hf_evidence *e,
+					   const struct hf_service_report *s,
+					   const struct failure_sum *failures)
 {
-	const enum hf_harm harm = hf_evidence_is_in_use(e, s) ? HF_HARM_CERTAIN : HF_HARM_POSSIBLE;
+	const enum hf_harm harm =
+		hf_evidence_is_service_used(e, s) ? HF_HARM_CERTAIN : HF_HARM_POSSIBLE;
 
-	if (find_obstacles(s, failures->most))
+	if (find_blocking_facts(s, failures->most))
 		return harm;
 	switch (failures->most) {
 	case HF_RESULT_REFUSED:
 		return harm;
 	case HF_RESULT_DROPPED:
 	case HF_RESULT_UNCONFIRMED:
-		if (failures->repeated >= SOME)
+		if (failures->repeated >= MIN_CONNECTIONS)
 			return harm;
 		return failures->most == HF_RESULT_DROPPED ? HF_HARM_POSSIBLE : HF_HARM_NONE;
 	case HF_RESULT_CUT:
@@ -283,42 +289,44 @@ static bool should_answer(const struct hf_service_report *s, enum hf_result fail
 	       s->facts & HF_HAS_ANSWERED || peers->serving > 1;
 }
 
-static void keep_worse(struct hf_finding *worst, struct hf_finding other)
+static void update_worst(struct hf_outlier_finding *worst, struct hf_outlier_finding other)
 {
 	if (other.harm > worst->harm)
 		*worst = other;
 }
 
 /* Looks back no further than it must: a second or two for a busy service, and longer for others. */
-static struct hf_finding judge_step(const struct hf_evidence *e, const struct hf_service_report *s,
-				    enum hf_step step)
+static struct hf_outlier_finding evaluate_step(const struct hf_evidence *e,
+					       const struct hf_service_report *s, enum hf_step step)
 {
-	struct hf_finding worst = { .harm = HF_HARM_NONE }, f = { .key = s->key, .step = step };
+	struct hf_outlier_finding worst = { .harm = HF_HARM_NONE },
+				  f = { .key = s->key, .step = step };
 	struct failure_sum failures = { .repeated = 0 };
 	const uint32_t seconds = hf_evidence_seconds(e, &s->key);
 	struct hf_tally own = { 0 };
 
-	for (uint32_t ago = 0; ago < seconds && !is_fine(&own); ago++) {
+	for (uint32_t ago = 0; ago < seconds && !is_healthy(&own); ago++) {
 		const uint32_t failed = own.failed;
 		struct peer_tally peers;
 
 		hf_tally_add(&own, &s->second[ago], step);
 		add_failures(&failures, &s->second[ago], step, ago);
 		f.result = failures.most;
-		f.obstacles = find_obstacles(s, f.result);
+		f.blocking_facts = find_blocking_facts(s, f.result);
 		if (own.failed == failed || failures.newest > RECENT_S ||
-		    (!f.obstacles && failures.oldest - failures.newest < LASTING_S))
+		    (!f.blocking_facts && failures.oldest - failures.newest < MIN_DURATION_S))
 			continue;
-		if (!is_evidence(e, s, &f, ago + 1))
+		if (!are_failures_meaningful(e, s, &f, ago + 1))
 			continue;
-		f.passing = f.obstacles ? 0 : (double)own.passed / (own.passed + own.failed);
+		f.pass_rate = f.blocking_facts ? 0 : (double)own.passed / (own.passed + own.failed);
 		peers = tally_peers(e, &s->key, step, ago + 1);
-		if (is_alone(e, &f, &own, &failures))
+		if (is_outlier(e, &f, &own, &failures))
 			f.harm = should_answer(s, f.result, &peers) ? HF_HARM_AVOIDABLE
 								    : HF_HARM_POSSIBLE;
-		else if (!own.passed && own.failed >= FEW && peers.passed * 10 < peers.all + 10)
-			f.harm = weigh_total_failure(e, s, &failures);
-		keep_worse(&worst, f);
+		else if (!own.passed && own.failed >= MIN_FAILURES_IF_TOTAL &&
+			 peers.passed * 10 < peers.total + 10)
+			f.harm = classify_total_failure(e, s, &failures);
+		update_worst(&worst, f);
 	}
 	return worst;
 }
@@ -328,18 +336,19 @@ static bool has_serving_peer(const struct hf_evidence *e, const struct hf_report
 	for (uint32_t i = 0; i < e->peer_count; i++) {
 		const struct hf_service_report *s = hf_report_find(e->peer[i], key);
 
-		if (s && s->silent_s < SERVED_S && s->facts & HF_HAS_ANSWERED && !s->unaccepted &&
-		    !s->unread)
+		if (s && s->silent_s < SERVING_WINDOW_S && s->facts & HF_HAS_ANSWERED &&
+		    !s->unaccepted && !s->unread)
 			return true;
 	}
 	return false;
 }
 
 /* The nodes' checks wait in the accept queue, too. */
-static bool do_clients_wait(const struct hf_service_report *s)
+static bool are_clients_waiting(const struct hf_service_report *s)
 {
-	return s->unread || tally_of(s, HF_STEP_HANDSHAKE, HF_REPORT_SECONDS).passed >=
-				    tally_of(s, HF_STEP_ANSWER, HF_REPORT_SECONDS).passed + SOME;
+	return s->unread ||
+	       tally_of(s, HF_STEP_HANDSHAKE, HF_REPORT_SECONDS).passed >=
+		       tally_of(s, HF_STEP_ANSWER, HF_REPORT_SECONDS).passed + MIN_CONNECTIONS;
 }
 
 /* If all backends send less than usual, clients may just be asking for something else. */
@@ -349,61 +358,64 @@ static bool does_tls_stall_here(const struct hf_evidence *e, const struct hf_ser
 		const struct hf_service_report *peer = hf_report_find(e->peer[i], &s->key);
 
 		if (peer && peer->facts & HF_TLS_REPLIES)
-			return s->troubled_s >= LASTING_S;
+			return s->troubled_s >= MIN_DURATION_S;
 	}
 	return false;
 }
 
 /* Packets for a VIP that lbhost does not take are not watched, so the peers or the node must
  * show that there are clients. */
-static struct hf_finding judge_facts(const struct hf_evidence *e, const struct hf_service_report *s)
+static struct hf_outlier_finding evaluate_facts(const struct hf_evidence *e,
+						const struct hf_service_report *s)
 {
-	const struct peer_tally peers = tally_peers(e, &s->key, HF_STEP_HANDSHAKE, SERVED_S);
-	struct hf_finding found = { .key = s->key };
+	const struct peer_tally peers =
+		tally_peers(e, &s->key, HF_STEP_HANDSHAKE, SERVING_WINDOW_S);
+	struct hf_outlier_finding finding = { .key = s->key };
 
-	if (hf_service_is_stuck(s) && do_clients_wait(s)) {
-		found.harm = has_serving_peer(e, &s->key) ? HF_HARM_AVOIDABLE : HF_HARM_CERTAIN;
-		found.step = HF_STEP_ANSWER;
-		found.result = HF_RESULT_WAITING;
+	if (hf_service_is_stuck(s) && are_clients_waiting(s)) {
+		finding.harm = has_serving_peer(e, &s->key) ? HF_HARM_AVOIDABLE : HF_HARM_CERTAIN;
+		finding.step = HF_STEP_ANSWER;
+		finding.result = HF_RESULT_WAITING;
 	} else if (s->facts & VIP_FACTS && e->report->gets_other_vips &&
-		   !tally_of(s, HF_STEP_ACCEPT, SOME).passed &&
-		   (peers.passed >= SOME || e->begun >= e->answered + SOME)) {
-		found.harm = peers.passed >= SOME	   ? HF_HARM_AVOIDABLE
-			     : hf_evidence_is_in_use(e, s) ? HF_HARM_CERTAIN
-							   : HF_HARM_POSSIBLE;
-		found.result = HF_RESULT_DROPPED;
-		found.obstacles = s->facts & VIP_FACTS;
+		   !tally_of(s, HF_STEP_ACCEPT, MIN_CONNECTIONS).passed &&
+		   (peers.passed >= MIN_CONNECTIONS ||
+		    e->connections_started >= e->connections_answered + MIN_CONNECTIONS)) {
+		finding.harm = peers.passed >= MIN_CONNECTIONS	   ? HF_HARM_AVOIDABLE
+			       : hf_evidence_is_service_used(e, s) ? HF_HARM_CERTAIN
+								   : HF_HARM_POSSIBLE;
+		finding.result = HF_RESULT_DROPPED;
+		finding.blocking_facts = s->facts & VIP_FACTS;
 	} else if (does_tls_stall_here(e, s)) {
-		found.harm = HF_HARM_POSSIBLE;
-		found.obstacles = HF_TLS_STALLS;
+		finding.harm = HF_HARM_POSSIBLE;
+		finding.blocking_facts = HF_TLS_STALLS;
 	}
-	return found;
+	return finding;
 }
 
 /* Connections of a stateless service can't be sent elsewhere without moving those that exist. */
-static struct hf_finding judge_service(const struct hf_evidence *e,
-				       const struct hf_service_report *s, bool is_stateless)
+static struct hf_outlier_finding
+evaluate_service(const struct hf_evidence *e, const struct hf_service_report *s, bool is_stateless)
 {
-	struct hf_finding worst = { .harm = HF_HARM_NONE };
+	struct hf_outlier_finding worst = { .harm = HF_HARM_NONE };
 
 	for (enum hf_step step = 0; step < HF_STEPS; step++)
-		keep_worse(&worst, judge_step(e, s, step));
-	keep_worse(&worst, judge_facts(e, s));
+		update_worst(&worst, evaluate_step(e, s, step));
+	update_worst(&worst, evaluate_facts(e, s));
 	worst.lacks_capacity = hf_service_lacks_capacity(e, s);
 	if (worst.lacks_capacity || is_stateless)
 		worst.harm = MIN(worst.harm, HF_HARM_CERTAIN);
 	return worst;
 }
 
-struct hf_finding hf_finding_make(const struct hf_evidence *e)
+struct hf_outlier_finding hf_outlier_detect(const struct hf_evidence *e)
 {
-	struct hf_finding worst = { .harm = HF_HARM_NONE };
-	const bool lacks_tunnel = e->had_lbhost && !e->returns;
+	struct hf_outlier_finding worst = { .harm = HF_HARM_NONE };
+	const bool lacks_tunnel = e->had_lbhost && !e->returns_probes;
 	bool sees_clients = false;
 
 	for (uint32_t i = 0; e->report && i < e->report->count; i++) {
 		const struct hf_service_report *s = &e->report->service[i];
-		const struct hf_config_service *service = hf_evidence_service(e, s);
+		const struct hf_config_service *service = hf_evidence_find_service(e, s);
 
 		if (!service)
 			continue;
@@ -411,19 +423,22 @@ struct hf_finding hf_finding_make(const struct hf_evidence *e)
 				tally_of(s, HF_STEP_ACCEPT, RECENT_S).failed ||
 				s->facts & VIP_FACTS;
 		if (hf_evidence_seconds(e, &s->key))
-			keep_worse(&worst, judge_service(e, s, service->stateless));
+			update_worst(&worst, evaluate_service(e, s, service->stateless));
 	}
 	/* The node's own counts tell neither services nor clients apart, so a report comes first.
 	 */
-	if (e->seconds < COUNTS_S ||
-	    (e->returns && (sees_clients || (e->had_lbhost && !e->report && !e->error))))
+	if (e->seconds < NODE_COUNTS_WINDOW_S ||
+	    (e->returns_probes && (sees_clients || (e->had_lbhost && !e->report && !e->error))))
 		return worst;
-	if (e->is_mute || (lacks_tunnel && e->begun >= FEW && !e->answered))
-		keep_worse(&worst, (struct hf_finding){
-					   .harm = e->is_mute ? HF_HARM_AVOIDABLE : HF_HARM_CERTAIN,
-					   .step = HF_STEP_HANDSHAKE,
-					   .lacks_tunnel = lacks_tunnel,
-				   });
+	if (e->answers_no_client ||
+	    (lacks_tunnel && e->connections_started >= MIN_FAILURES_IF_TOTAL &&
+	     !e->connections_answered))
+		update_worst(&worst, (struct hf_outlier_finding){
+					     .harm = e->answers_no_client ? HF_HARM_AVOIDABLE
+									  : HF_HARM_CERTAIN,
+					     .step = HF_STEP_HANDSHAKE,
+					     .lacks_tunnel = lacks_tunnel,
+				     });
 	return worst;
 }
 
@@ -439,7 +454,7 @@ static uint32_t count_waiting(const struct hf_service_report *s, uint32_t second
 /* The backend has failed before, so one failure is enough where the peers have hardly any. But a
  * slow answer is one only if it has hung. */
 static bool fails_again(const struct hf_evidence *e, const struct hf_service_report *s,
-			const struct hf_finding *f)
+			const struct hf_outlier_finding *f)
 {
 	const bool has_hung = f->step == HF_STEP_ANSWER && f->result != HF_RESULT_CUT;
 
@@ -448,18 +463,18 @@ static bool fails_again(const struct hf_evidence *e, const struct hf_service_rep
 		const uint32_t slow =
 			step == HF_STEP_ANSWER && !has_hung ? count_waiting(s, e->seconds) : 0;
 		const struct peer_tally peers = tally_peers(e, &s->key, step, RECENT_S);
-		const bool is_rare = peers.passed * 10 >= peers.all * 9;
+		const bool is_rare = peers.passed * 10 >= peers.total * 9;
 
-		if (peers.passed * 2 > peers.all && own.failed > own.passed + slow + !is_rare)
+		if (peers.passed * 2 > peers.total && own.failed > own.passed + slow + !is_rare)
 			return true;
 	}
 	return false;
 }
 
 /* Then it is no better elsewhere. Failures that load can cause are left to capacity.h. */
-static bool peers_fail_too(const struct hf_evidence *e, const struct hf_finding *f)
+static bool peers_fail_too(const struct hf_evidence *e, const struct hf_outlier_finding *f)
 {
-	const struct peer_tally peers = tally_peers(e, &f->key, f->step, SERVED_S);
+	const struct peer_tally peers = tally_peers(e, &f->key, f->step, SERVING_WINDOW_S);
 
 	return f->result == HF_RESULT_REFUSED && peers.failed >= LEAST &&
 	       peers.failed > peers.passed;
@@ -471,35 +486,37 @@ static bool was_only_slow(const struct hf_evidence *e, const struct hf_service_r
 	const struct hf_tally since = tally_of(s, HF_STEP_ANSWER, e->seconds);
 	const struct hf_tally all = tally_of(s, HF_STEP_ANSWER, e->seconds + RECENT_S);
 
-	return all.passed - since.passed >= SOME && !all.failed && !hf_service_is_stuck(s);
+	return all.passed - since.passed >= MIN_CONNECTIONS && !all.failed &&
+	       !hf_service_is_stuck(s);
 }
 
-enum hf_outlook hf_finding_review(const struct hf_finding *f, const struct hf_evidence *e)
+enum hf_recovery hf_outlier_reevaluate(const struct hf_outlier_finding *f,
+				       const struct hf_evidence *e)
 {
 	const struct hf_service_report *s = hf_report_find(e->report, &f->key);
 	struct hf_tally own = tally_of(s, f->step, e->seconds);
 
 	if (f->lacks_tunnel)
-		return e->returns ? HF_OUTLOOK_RECOVERED : HF_OUTLOOK_OBSTRUCTED;
-	if (s && (f->obstacles ? !(s->facts & f->obstacles) : peers_fail_too(e, f)))
-		return HF_OUTLOOK_RECOVERED;
+		return e->returns_probes ? HF_RECOVERY_DONE : HF_RECOVERY_BLOCKED;
+	if (s && (f->blocking_facts ? !(s->facts & f->blocking_facts) : peers_fail_too(e, f)))
+		return HF_RECOVERY_DONE;
 	if (s && f->result == HF_RESULT_WAITING && was_only_slow(e, s))
-		return HF_OUTLOOK_RECOVERED;
-	if (s && (hf_service_is_stuck(s) || s->facts & f->obstacles & HF_VIP_NOT_NAMED))
-		return HF_OUTLOOK_OBSTRUCTED;
+		return HF_RECOVERY_DONE;
+	if (s && (hf_service_is_stuck(s) || s->facts & f->blocking_facts & HF_VIP_NOT_NAMED))
+		return HF_RECOVERY_BLOCKED;
 	if (s && fails_again(e, s, f))
-		return HF_OUTLOOK_FAILS;
+		return HF_RECOVERY_STILL_FAILS;
 	if (own.passed > own.failed + own.pending &&
-	    e->seconds >= (own.passed > 1 ? SOME : COUNTS_S))
-		return HF_OUTLOOK_RECOVERED;
+	    e->seconds >= (own.passed > 1 ? MIN_CONNECTIONS : NODE_COUNTS_WINDOW_S))
+		return HF_RECOVERY_DONE;
 	/* No trial can tell while the service has no clients. */
-	if (s && !f->obstacles && e->seconds >= IDLE_S && !own.failed &&
-	    !tally_peers(e, &f->key, HF_STEP_ACCEPT, IDLE_S).all)
-		return HF_OUTLOOK_RECOVERED;
+	if (s && !f->blocking_facts && e->seconds >= IDLE_S && !own.failed &&
+	    !tally_peers(e, &f->key, HF_STEP_ACCEPT, IDLE_S).total)
+		return HF_RECOVERY_DONE;
 	/* The node's own counts are up to 10 s old. */
-	if (e->seconds < SERVED_S || own.passed || own.pending)
-		return HF_OUTLOOK_UNKNOWN;
-	if (e->begun >= SOME - 1 && !e->answered)
-		return HF_OUTLOOK_FAILS;
-	return !s && e->answered ? HF_OUTLOOK_RECOVERED : HF_OUTLOOK_UNKNOWN;
+	if (e->seconds < SERVING_WINDOW_S || own.passed || own.pending)
+		return HF_RECOVERY_UNKNOWN;
+	if (e->connections_started >= MIN_CONNECTIONS - 1 && !e->connections_answered)
+		return HF_RECOVERY_STILL_FAILS;
+	return !s && e->connections_answered ? HF_RECOVERY_DONE : HF_RECOVERY_UNKNOWN;
 }

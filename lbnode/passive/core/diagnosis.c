@@ -1,0 +1,403 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/passive/core/diagnosis.h"
+
+#include <errno.h>
+#include <netinet/in.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#define UNIT_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789:_.@-"
+
+__attribute__((format(printf, 2, 3))) static void append_text(struct hf_diagnosis *out,
+							      const char *format, ...)
+{
+	const size_t used = strlen(out->text);
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(out->text + used, sizeof(out->text) - used, format, arguments);
+	va_end(arguments);
+}
+
+__attribute__((format(printf, 2, 3))) static void set_remedy(struct hf_diagnosis *out,
+							     const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(out->remedy, sizeof(out->remedy), format, arguments);
+	va_end(arguments);
+}
+
+/* Starting another kind of unit, such as poweroff.target, would mend no service. */
+static bool is_service_unit(const char *unit)
+{
+	const char *suffix = strrchr(unit, '.');
+
+	return suffix && unit[0] != '-' && !unit[strspn(unit, UNIT_CHARACTERS)] &&
+	       (strcmp(suffix, ".service") == 0 || strcmp(suffix, ".socket") == 0);
+}
+
+/* `command`: for the service's unit. Without a unit, the remedy shows the process. */
+static void set_service_remedy(struct hf_diagnosis *out, const struct hf_service_report *s,
+			       const char *command)
+{
+	const char protocol = s->key.protocol == IPPROTO_UDP ? 'u' : 't';
+
+	if (is_service_unit(s->unit))
+		set_remedy(out, "%s %s", command, s->unit);
+	else if (s->facts & HF_NO_LISTENER)
+		set_remedy(out,
+			   "Start the service, or its container, again; `ss -l%cnp` shows what "
+			   "listens.",
+			   protocol);
+	else
+		set_remedy(out, "ss -l%cnp sport = :%u", protocol, s->own_port);
+}
+
+static bool explain_vip(struct hf_diagnosis *out, const struct hf_service_report *s)
+{
+	char vip[HF_ADDRESS_TEXT];
+
+	hf_address_format(&s->key.vip, vip);
+	if (s->facts & HF_VIP_NOT_NAMED) {
+		append_text(out, "the options of its lbhost do not name the VIP %s", vip);
+		set_remedy(out, "Add `--vip %s` to its /etc/default/lbhost, and restart lbhost.",
+			   vip);
+	} else if (s->facts & HF_VIP_NOT_LOCAL) {
+		append_text(out, "it does not have the VIP %s", vip);
+		set_remedy(out, "ip address add %s/%u dev lo", vip,
+			   8 * hf_address_length(s->key.vip.family));
+	}
+	return s->facts & (HF_VIP_NOT_NAMED | HF_VIP_NOT_LOCAL);
+}
+
+/* lbhost sees only the listeners of the host's own network namespace. Docker has a proxy there,
+ * although its NAT leads clients past it. */
+static bool is_likely_in_container(const struct hf_service_report *s)
+{
+	return (s->facts & (HF_NO_LISTENER | HF_HAD_LISTENER)) == HF_NO_LISTENER ||
+	       strstr(s->unit, "docker");
+}
+
+static void explain_refused(struct hf_diagnosis *out, const struct hf_service_report *s)
+{
+	char address[HF_ADDRESS_TEXT], vip[HF_ADDRESS_TEXT];
+
+	if (!(s->facts & HF_NO_LISTENER)) {
+		append_text(out,
+			    "its service listens, but its firewall rejects connections, or NAT "
+			    "leads them to a container that does not listen");
+		set_remedy(out, "nft list ruleset");
+	} else if (s->elsewhere.family) {
+		append_text(
+			out,
+			"its service listens only on single addresses, such as %s, not on the VIP",
+			hf_endpoint_format(&s->elsewhere, s->own_port, address));
+		set_remedy(out, "Have the service listen on %s, or on the wildcard address %s.",
+			   hf_address_format(&s->key.vip, vip),
+			   s->key.vip.family == 4 ? "0.0.0.0" : "::");
+	} else {
+		append_text(out, "nothing listens on its port %u%s", s->own_port,
+			    s->facts & HF_HAD_LISTENER ? "" : ", or where its NAT leads");
+		set_service_remedy(out, s, "systemctl start");
+	}
+}
+
+static bool has_doctor_fault(const struct hf_host_report *report)
+{
+	return report->fault.code || report->quotation[0];
+}
+
+/* A backend chooses no remedy, and no words but in a quotation. */
+static bool explain_by_doctor(struct hf_diagnosis *out, const struct hf_host_report *report)
+{
+	char remedy[HF_HOST_FAULT_TEXT] = "lbhost --doctor";
+
+	if (!has_doctor_fault(report))
+		return false;
+	if (hf_host_fault_is_known(&report->fault)) {
+		append_text(out, "its lbhost finds: %s: %s", report->fault.interface,
+			    hf_host_fault_text(&report->fault));
+		hf_host_fault_remedy(&report->fault, remedy);
+	} else if (report->quotation[0]) {
+		append_text(out, "its lbhost says \"%s\"", report->quotation);
+	} else {
+		append_text(out, "its lbhost finds a fault");
+	}
+	set_remedy(out, "%s", remedy);
+	return true;
+}
+
+/* The report has no fact that explains the drop, so this names what is possible. */
+static void explain_unknown_drop(struct hf_diagnosis *out, const struct hf_service_report *s)
+{
+	if (s->half_open) {
+		append_text(out,
+			    "its answers do not leave the host: its firewall drops them, or its "
+			    "gateway does not answer");
+		set_remedy(out, "nft list ruleset");
+	} else if (is_likely_in_container(s)) {
+		append_text(out,
+			    "SYNs arrive, but get no answer: a container's accept queue may be "
+			    "full (Recv-Q above Send-Q), the container may be gone, or a "
+			    "firewall may drop them");
+		set_remedy(out, HF_REMEDY_CONTAINER_QUEUE);
+	} else {
+		append_text(out, "SYNs arrive, but get no answer: its firewall drops them, or NAT "
+				 "leads them to a container whose accept queue is full");
+		set_remedy(out, "nft list ruleset");
+	}
+}
+
+static void explain_drop(struct hf_diagnosis *out, const struct hf_service_report *s,
+			 const struct hf_host_report *report)
+{
+	char client[HF_ADDRESS_TEXT];
+
+	if (s->facts & HF_QUEUE_FULL) {
+		append_text(out, "its accept queue is full: the service is stopped, hangs, or is "
+				 "overloaded");
+		set_service_remedy(out, s, "systemctl restart");
+	} else if (s->facts & HF_NO_ROUTE) {
+		append_text(out, "it has no route for its answers to %s",
+			    hf_address_format(&s->client, client));
+		set_remedy(out, "Restore its default route; `ip -%u route` shows its routes.",
+			   s->client.family);
+	} else {
+		explain_unknown_drop(out, s);
+		append_text(out, "%s", has_doctor_fault(report) ? "; or " : "");
+		explain_by_doctor(out, report);
+	}
+}
+
+static void explain_unanswered(struct hf_diagnosis *out, const struct hf_service_report *s,
+			       enum hf_result result)
+{
+	if (s->unaccepted)
+		append_text(out,
+			    "its service is stopped or hangs: %u connections wait to be accepted",
+			    s->unaccepted);
+	else if (s->unread)
+		append_text(out,
+			    "its service is stopped or hangs: nobody reads the requests of %u "
+			    "connections",
+			    s->unread);
+	else if (result == HF_RESULT_CUT)
+		append_text(out, "its service takes requests, and closes without an answer");
+	else if (result == HF_RESULT_IDLE)
+		append_text(out, "its service accepts connections, but sends nothing");
+	else
+		append_text(out, "its service hangs: it takes requests, and does not answer");
+	set_service_remedy(out, s, "systemctl restart");
+}
+
+static void explain_result(struct hf_diagnosis *out, const struct hf_service_report *s,
+			   enum hf_result result, const struct hf_host_report *report)
+{
+	if (result == HF_RESULT_REFUSED) {
+		explain_refused(out, s);
+	} else if (result == HF_RESULT_UNCONFIRMED) {
+		append_text(out,
+			    "its answers leave the host, but do not arrive: a stateful firewall "
+			    "drops them, such as a hypervisor's, or a router does");
+		set_remedy(out, HF_REMEDY_LOST_ANSWERS);
+	} else if (result != HF_RESULT_DROPPED) {
+		explain_unanswered(out, s, result);
+	} else if (!explain_vip(out, s)) {
+		explain_drop(out, s, report);
+	}
+}
+
+static void explain_lbhost_of_node(struct hf_diagnosis *out, enum hf_presence node)
+{
+	if (node == HF_PRESENCE_ALIVE) {
+		append_text(out, "its lbhost does not run");
+		set_remedy(out, "journalctl -n 30 -u lbnode -u lbhost");
+		return;
+	}
+	append_text(out, "its lbhost has ended with its node");
+	set_remedy(out,
+		   "Make it a node again, run `lbhost enable` on it, or remove it from the pool.");
+}
+
+/* Probes don't return from a backend that had lbhost. False: nothing more is known. */
+static bool explain_tunnel(struct hf_diagnosis *out, const struct hf_config_pool *pool,
+			   const struct hf_evidence *e)
+{
+	if (e->returns_probes || !e->had_lbhost)
+		return false;
+	if (e->error == -ECONNREFUSED && e->node != HF_PRESENCE_UNKNOWN &&
+	    !pool->check.needs_lbhost) {
+		explain_lbhost_of_node(out, e->node);
+	} else if (e->error == -ECONNREFUSED || e->error == -ECONNRESET) {
+		append_text(out, "its lbhost does not run, or does not allow this node");
+		set_remedy(out, e->error == -ECONNRESET ? "lbhost --doctor"
+							: "systemctl restart lbhost");
+	} else if (e->error && (e->has_sent_conn_list || !e->answers_pings)) {
+		append_text(
+			out,
+			"the host is down, or can't be reached: its lbhost does not answer either");
+		set_remedy(out, "Check its power and its link, and the routes to it.");
+	} else if (e->report && !explain_by_doctor(out, e->report)) {
+		const bool is_gue = pool->encapsulation == HF_CONFIG_GUE;
+
+		append_text(out,
+			    "its lbhost runs, but tunnels don't get through: a filter on the path "
+			    "drops %s",
+			    is_gue ? "GUE" : "IPIP");
+		if (is_gue)
+			set_remedy(out, "Allow UDP port %u between the nodes and this backend.",
+				   pool->gue_port);
+		else
+			set_remedy(
+				out,
+				"Allow IP protocols 4 and 41 between the nodes and this backend.");
+	}
+	return out->remedy[0];
+}
+
+static bool explain_finding(struct hf_diagnosis *out, const struct hf_outlier_finding *f,
+			    const struct hf_config_pool *pool, const struct hf_evidence *e)
+{
+	const struct hf_service_report *s = hf_report_find(e->report, &f->key);
+	char service[HF_ADDRESS_TEXT];
+
+	if (!s)
+		return explain_tunnel(out, pool, e);
+	append_text(out, "at %s, ", hf_endpoint_format(&s->key.vip, s->key.port, service));
+	if (f->blocking_facts & HF_TLS_STALLS) {
+		append_text(out,
+			    "its service may hang: it completes TLS handshakes, but then sends "
+			    "less than usual, and clients wait");
+		set_service_remedy(out, s, "journalctl -n 30 -u");
+	} else if (f->lacks_capacity && s->facts & HF_IS_SLOW) {
+		append_text(out,
+			    "its answers come too late, and other backends are slow, too: the pool "
+			    "has too little capacity, or something that all backends need is slow");
+		set_remedy(out, "Add backends to the pool, or reduce its load.");
+	} else {
+		explain_result(out, s, f->result, e->report);
+		append_text(out, "%s", f->lacks_capacity ? "; other backends are overloaded" : "");
+	}
+	return true;
+}
+
+void hf_diagnosis_of_finding(struct hf_diagnosis *out, const struct hf_outlier_finding *f,
+			     const struct hf_config_pool *pool, const struct hf_evidence *e)
+{
+	*out = (struct hf_diagnosis){ .text = "" };
+	explain_finding(out, f, pool, e);
+}
+
+bool hf_diagnosis_checked_service(const struct hf_config_pool *pool, const struct hf_evidence *e,
+				  struct hf_report_key *key)
+{
+	const struct hf_config_check *check = &pool->check;
+	const bool is_udp =
+		check->type == HF_CONFIG_CHECK_UDP || check->type == HF_CONFIG_CHECK_DNS;
+
+	*key = (struct hf_report_key){ check->vip, check->port,
+				       is_udp ? IPPROTO_UDP : IPPROTO_TCP };
+	if (check->through != HF_CONFIG_THROUGH_TUNNEL && e->service_count && !check->names_port)
+		key->vip = e->services[0]->vips.address;
+	return check->type && key->vip.family && key->port;
+}
+
+static bool has_prefix(const char *cause, const char *prefix)
+{
+	return strncmp(cause, prefix, strlen(prefix)) == 0;
+}
+
+static bool explain_check(struct hf_diagnosis *out, const char *cause,
+			  const struct hf_config_pool *pool, const struct hf_evidence *e)
+{
+	const bool is_tunnelled = pool->check.through == HF_CONFIG_THROUGH_TUNNEL;
+	const bool is_silent = has_prefix(cause, HF_CAUSE_SILENT);
+	const struct hf_service_report *s = NULL;
+	struct hf_report_key key;
+
+	if (pool->check.needs_lbhost && !e->returns_probes) {
+		if (explain_tunnel(out, pool, e))
+			return true;
+		append_text(out, "its lbhost does not run, tunnelSources lacks this node, or a "
+				 "firewall drops the tunnel");
+		set_remedy(out, "systemctl status lbhost");
+		return true;
+	}
+	if (has_prefix(cause, HF_CAUSE_NO_PROXY)) {
+		append_text(out, "its rules may lead to pods that are gone");
+		set_remedy(out, "kubectl -n kube-system get pod -o wide");
+		return true;
+	}
+	if (hf_diagnosis_checked_service(pool, e, &key))
+		s = hf_report_find(e->report, &key);
+	if (is_silent && (is_tunnelled || e->error == -ETIMEDOUT) && explain_tunnel(out, pool, e))
+		return true;
+	if (!s)
+		return false;
+	if (strstr(cause, HF_CAUSE_REFUSED) &&
+	    (s->facts & HF_NO_LISTENER ? is_tunnelled || !s->elsewhere.family
+				       : is_tunnelled && s->check == HF_RESULT_REFUSED))
+		explain_refused(out, s);
+	else if (s->unaccepted || has_prefix(cause, "accepts connections"))
+		explain_unanswered(out, s, HF_RESULT_WAITING);
+	else if (is_silent && is_tunnelled && s->facts & (HF_VIP_NOT_NAMED | HF_VIP_NOT_LOCAL))
+		explain_vip(out, s);
+	else if (is_silent && (s->check == HF_RESULT_DROPPED || s->check == HF_RESULT_UNCONFIRMED))
+		explain_result(out, s, s->check, e->report);
+	else if (!is_silent && !(s->facts & HF_NO_LISTENER))
+		set_service_remedy(out, s, "journalctl -n 30 -u");
+	return out->text[0];
+}
+
+/* For a backend that has not told. */
+static const char *troubleshooting_hint(const char *cause, bool is_tunnelled,
+					const struct hf_evidence *e)
+{
+	if (e->is_direct && is_tunnelled && e->answers_pings && has_prefix(cause, HF_CAUSE_SILENT))
+		return "; its own address answers pings: look at the VIP on its loopback device, "
+		       "and at its firewall";
+	if (e->is_direct)
+		return "";
+	if (strcmp(cause, HF_CAUSE_CLIENTS) == 0)
+		return is_tunnelled
+			       ? ", though its checks through the tunnel are good: look at its "
+				 "default route, its firewall, stateful firewalls on the path, and "
+				 "routers that filter by source"
+			       : ", though its own address answers checks: look at lbhost, its "
+				 "--allow, and the VIP on the loopback device";
+	/* Any other failure shows that packets get through the tunnel. */
+	if (!is_tunnelled || !e->answers_pings || !has_prefix(cause, HF_CAUSE_SILENT))
+		return "";
+	if (!e->had_lbhost && !e->returns_probes && e->node != HF_PRESENCE_ALIVE)
+		return "; its own address answers pings, but it may not have joined yet: run "
+		       "`lbctl join` or "
+		       "`lbhost enable` there; if you have, look at lbhost, its --allow, and "
+		       "firewalls in the tunnel's way";
+	return "; its own address answers pings: look at lbhost, its --allow, and firewalls in the "
+	       "tunnel's way";
+}
+
+void hf_diagnosis_explain(struct hf_diagnosis *out, const char *cause,
+			  const struct hf_outlier_finding *f, const struct hf_config_pool *pool,
+			  const struct hf_evidence *e)
+{
+	struct hf_diagnosis detail = { .text = "" };
+	const bool is_client_failure = has_prefix(cause, "clients"); /* and not of checks */
+	const bool is_known = f ? explain_finding(&detail, f, pool, e)
+				: !is_client_failure && explain_check(&detail, cause, pool, e);
+
+	*out = (struct hf_diagnosis){ .text = "" };
+	if (is_known)
+		append_text(out, "%s; %s", cause, detail.text);
+	else
+		append_text(out, "%s%s", cause,
+			    e->had_lbhost && e->returns_probes
+				    ? ""
+				    : troubleshooting_hint(
+					      cause,
+					      pool->check.through == HF_CONFIG_THROUGH_TUNNEL, e));
+	memcpy(out->remedy, detail.remedy, sizeof(out->remedy));
+}
