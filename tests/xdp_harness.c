@@ -173,7 +173,7 @@ static void set_services(struct harness *h)
 
 static void set_backend(struct harness *h, uint16_t id, uint32_t nexthop)
 {
-	const struct hf_backend_record *record = hf_backends_record(h->backends, id);
+	const struct hf_backend_info *record = hf_backends_get(h->backends, id);
 	const struct hf_config_node *node = &h->config->node;
 	struct hf_backend entry = hf_backend_entry(
 		record, record->address.family == 4 ? &node->source_ipv4 : &node->source_ipv6,
@@ -199,10 +199,10 @@ static void set_standings(struct harness *h, int64_t now)
 	     "memberships");
 	hf_memberships_end_drains(h->memberships, HF_MS(now));
 	for (uint32_t id = 1; id < HF_MAX_BACKENDS; id++) {
-		const struct hf_backend_record *record = hf_backends_record(h->backends, id);
+		const struct hf_backend_info *record = hf_backends_get(h->backends, id);
 		const struct hf_membership *of = hf_memberships_first(h->memberships, id);
 
-		h->backends->record[id].is_divided =
+		h->backends->info[id].has_per_pool_state =
 			hf_memberships_differ(h->memberships, id, hf_backend_member_state(record));
 		for (; of; of = hf_memberships_next(h->memberships, of)) {
 			uint32_t member_state = hf_membership_member_state(of);
@@ -249,7 +249,7 @@ static void fill(struct harness *h, int64_t now)
 {
 	set_standings(h, now);
 	for (uint32_t id = 1; id < HF_MAX_BACKENDS; id++)
-		if (hf_backends_record(h->backends, id)->state != HF_BACKEND_FREE)
+		if (hf_backends_get(h->backends, id)->state != HF_BACKEND_FREE)
 			set_backend(h, id, HARNESS_NEXTHOP_BACK);
 	for (uint32_t i = 0; i < h->config->pool_count; i++)
 		set_pool(h, i);
@@ -260,11 +260,11 @@ static void fill(struct harness *h, int64_t now)
 void harness_let_answer(struct harness *h)
 {
 	for (uint32_t id = 1; id < HF_MAX_BACKENDS; id++) {
-		struct hf_backend_record *record = &h->backends->record[id];
+		struct hf_backend_info *record = &h->backends->info[id];
 
-		if (!hf_backend_exists(record) || record->answers)
+		if (!hf_backend_exists(record) || record->accepts_queries)
 			continue;
-		record->answers = true;
+		record->accepts_queries = true;
 		set_backend(h, id, HARNESS_NEXTHOP_BACK);
 	}
 }
@@ -575,9 +575,9 @@ void harness_set_slots(struct harness *h, uint16_t choice, uint16_t previous)
 	harness_fill_slots(h, (struct hf_slot){ .backend = choice, .previous = previous });
 }
 
-void harness_set_host_facts(struct harness *h, uint16_t id, struct hf_host_facts facts)
+void harness_set_host_facts(struct harness *h, uint16_t id, struct hf_lbhost_flags facts)
 {
-	h->backends->record[id].host = facts;
+	h->backends->info[id].host = facts;
 	set_backend(h, id, HARNESS_NEXTHOP_BACK);
 }
 
@@ -585,10 +585,10 @@ void harness_set_host(struct harness *h, uint16_t id, bool returns, bool lists)
 {
 	harness_set_host_facts(
 		h, id,
-		(struct hf_host_facts){ .visible = lists ? UINT32_MAX : 0,
-					.returns = returns ? HF_RETURNS_FRAGMENTS_TOO : 0,
-					.lists = lists,
-					.reports = lists });
+		(struct hf_lbhost_flags){ .visible = lists ? UINT32_MAX : 0,
+					  .returns = returns ? HF_RETURNS_FRAGMENTS_TOO : 0,
+					  .lists = lists,
+					  .reports = lists });
 }
 
 void harness_settle(struct harness *h)

@@ -94,7 +94,7 @@ void harness_fill_slots(struct harness *h, struct hf_slot slot);
 /* Settles all slots, as if all backends had listed their connections. */
 void harness_settle(struct harness *h);
 void harness_set_host(struct harness *h, uint16_t id, bool returns, bool lists);
-void harness_set_host_facts(struct harness *h, uint16_t id, struct hf_host_facts facts);
+void harness_set_host_facts(struct harness *h, uint16_t id, struct hf_lbhost_flags facts);
 /* With the next hops that the caller gave them. */
 void harness_put_cluster(struct harness *h, const struct hf_cluster *cluster);
 

@@ -47,7 +47,7 @@ static void find_macs(struct hf_filtered_backend *backend, const struct hf_forwa
 
 	for (uint32_t id = 1; id < f->backends->end && !backend->is_direct; id++) {
 		if (!hf_is_direct(f->written[id].encapsulation) ||
-		    !hf_address_equal(&hf_backends_record(f->backends, id)->address,
+		    !hf_address_equal(&hf_backends_get(f->backends, id)->address,
 				      &backend->address))
 			continue;
 		backend->is_direct = true;

@@ -21,7 +21,7 @@ static const char *write_name(const struct hf_plan_pool *pool, uint32_t backend,
 const char *hf_backend_display_name(const struct hf_plan *plan, const struct hf_backends *backends,
 				    uint16_t id, char text[HF_BACKEND_NAME_SIZE])
 {
-	const struct hf_backend_record *record = hf_backends_record(backends, id);
+	const struct hf_backend_info *record = hf_backends_get(backends, id);
 	char address[HF_ADDRESS_TEXT];
 
 	text[0] = '\0';
@@ -59,7 +59,7 @@ void hf_find_direct_backend(const struct hf_forwarding *f, const uint8_t *frame,
 	for (uint32_t id = 1; id < f->backends->end; id++)
 		if (hf_is_direct(f->written[id].encapsulation) &&
 		    memcmp(hops[f->written[id].nexthop].macs, frame, sizeof(hops->macs)) == 0)
-			*to = hf_backends_record(f->backends, id)->address;
+			*to = hf_backends_get(f->backends, id)->address;
 }
 
 const struct hf_service *hf_find_service(const struct hf_pools *pools, const struct hf_address *vip,

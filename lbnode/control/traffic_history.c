@@ -22,7 +22,7 @@ void hf_traffic_history_tick(struct hf_traffic_history *history,
 	     history->next_backend = (history->next_backend + 1) % HF_MAX_BACKENDS) {
 		const uint16_t id = history->next_backend, service = id / backends_per_service;
 
-		if (hf_backends_record(backends, id)->state != HF_BACKEND_FREE)
+		if (hf_backends_get(backends, id)->state != HF_BACKEND_FREE)
 			hf_rate_history_add(&history->backends[id],
 					    hf_dataplane_backend_traffic(dataplane, id).packets,
 					    now);

@@ -39,7 +39,7 @@ static bool is_exception(void *context, uint64_t flow_hash, uint16_t backend)
 static uint32_t backend_name_of(void *context, uint16_t backend)
 {
 	const struct hf_flows *f = context;
-	const struct hf_backend_record *info = hf_backends_record(f->backends, backend);
+	const struct hf_backend_info *info = hf_backends_get(f->backends, backend);
 
 	return info->identity ? hf_backend_short_identity(info->identity) : 0;
 }
@@ -48,7 +48,7 @@ static uint16_t find_backend(void *context, uint32_t name)
 {
 	const struct hf_flows *f = context;
 
-	return hf_backends_named(f->backends, name);
+	return hf_backends_find_by_name(f->backends, name);
 }
 
 static bool export_record(void *context, const struct hf_record *record, struct hf_age age)
@@ -262,13 +262,13 @@ static bool is_backend_gone(void *context, uint16_t id)
 {
 	const struct hf_flows *f = context;
 
-	return !hf_backend_exists(hf_backends_record(f->backends, id));
+	return !hf_backend_exists(hf_backends_get(f->backends, id));
 }
 
 static bool must_stay_tentative(void *context, uint64_t flow_hash, uint16_t backend)
 {
 	const struct hf_flows *f = context;
-	const struct hf_backend_record *info = hf_backends_record(f->backends, backend);
+	const struct hf_backend_info *info = hf_backends_get(f->backends, backend);
 
 	if (hf_hosts_may_be_dead(&f->forwarding->pools->settled.hosts, backend))
 		return true;
@@ -356,7 +356,7 @@ static bool read_backend_counters(struct hf_flows *f, uint16_t id)
 {
 	struct hf_conn_counters count;
 
-	if (id >= f->backends->end || hf_backends_record(f->backends, id)->state == HF_BACKEND_FREE)
+	if (id >= f->backends->end || hf_backends_get(f->backends, id)->state == HF_BACKEND_FREE)
 		return false;
 	count = hf_dataplane_backend_connections(f->dataplane, id);
 	hf_answer_rates_update(&f->answer_rates, id, &count);
@@ -434,8 +434,9 @@ bool hf_flows_tick(struct hf_flows *f)
 	retry_queries(f);
 	read_some_counters(f);
 	export_urgent_pins(f);
-	hf_backends_set_shared(f->backends, f->sync->status.connected ||
-						    f->forwarding->pools->settled.any_has_homes);
+	hf_backends_set_may_lack_pins(f->backends,
+				      f->sync->status.connected ||
+					      f->forwarding->pools->settled.any_has_homes);
 	f->tick_began = hf_now();
 	f->expired_udp_new = 0;
 	has_pass_ended = hf_sweeper_tick(&f->sweeper, f->tick_began, &callbacks);

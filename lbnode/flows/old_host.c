@@ -19,8 +19,8 @@ static uint16_t claiming_backend(const struct hf_backends *backends,
 {
 	const struct hf_address address = address_of(claim);
 
-	return hf_backends_in_pool_of(backends, claim->choice, &address,
-				      __builtin_bswap16(claim->port));
+	return hf_backends_find_in_pool_of(backends, claim->choice, &address,
+					   __builtin_bswap16(claim->port));
 }
 
 /* Takes a claim about no flow. One lbhost sends it for all pools that its host is
@@ -31,12 +31,12 @@ static void handle_claim_support(const struct hf_flows *f, const struct hf_claim
 	const struct hf_address address = address_of(claim);
 
 	for (int i = 0; i < 2; i++) {
-		uint16_t id = hf_backends_at(f->backends, &address, kinds[i],
-					     __builtin_bswap16(claim->port));
+		uint16_t id = hf_backends_find_by_address(f->backends, &address, kinds[i],
+							  __builtin_bswap16(claim->port));
 
 		if (id == HF_NO_BACKEND)
 			continue;
-		hf_backends_note_greeting(f->backends, id);
+		hf_backends_set_accepts_queries(f->backends, id);
 		hf_forwarding_update(f->forwarding, id);
 	}
 }

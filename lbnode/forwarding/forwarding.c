@@ -77,7 +77,7 @@ static uint32_t find_arrival(const struct hf_forwarding *f, const struct hf_rout
 
 bool hf_forwarding_is_off_link(const struct hf_forwarding *f, uint16_t id)
 {
-	const struct hf_backend_record *record = hf_backends_record(f->backends, id);
+	const struct hf_backend_info *record = hf_backends_get(f->backends, id);
 
 	return record->encapsulation == HF_CONFIG_DIRECT &&
 	       !hf_route_is_on_link(&f->route[id], &record->address);
@@ -86,7 +86,7 @@ bool hf_forwarding_is_off_link(const struct hf_forwarding *f, uint16_t id)
 /* Returns the entry that the backend should have, and claims the next hop that it names. */
 static struct hf_backend plan_backend(struct hf_forwarding *f, uint16_t id)
 {
-	const struct hf_backend_record *record = hf_backends_record(f->backends, id);
+	const struct hf_backend_info *record = hf_backends_get(f->backends, id);
 	struct hf_route route = f->route[id];
 	struct hf_prefix source = tunnel_source(f, record->address.family, &route);
 	bool has_way = route.ifindex && source.address.family == record->address.family;
@@ -117,7 +117,7 @@ static int write_entry(struct hf_forwarding *f, uint16_t id, const struct hf_bac
 
 static int write_backend(struct hf_forwarding *f, uint16_t id)
 {
-	const struct hf_backend_record *record = hf_backends_record(f->backends, id);
+	const struct hf_backend_info *record = hf_backends_get(f->backends, id);
 	struct hf_backend entry = plan_backend(f, id), *written = &f->written[id];
 	char text[HF_ADDRESS_TEXT];
 
@@ -142,7 +142,7 @@ int hf_forwarding_update(struct hf_forwarding *f, uint16_t id)
 
 	if (entry.encapsulation == HF_ENCAP_NONE)
 		return 0;
-	hf_backend_entry_update(&entry, hf_backends_record(f->backends, id));
+	hf_backend_entry_update(&entry, hf_backends_get(f->backends, id));
 	return write_entry(f, id, &entry);
 }
 
@@ -163,7 +163,7 @@ int hf_forwarding_route(struct hf_forwarding *f, const struct hf_address *to,
 static int query_routes(struct hf_forwarding *f, bool all)
 {
 	for (uint32_t id = 1; id < f->backends->end; id++) {
-		const struct hf_backend_record *record = hf_backends_record(f->backends, id);
+		const struct hf_backend_info *record = hf_backends_get(f->backends, id);
 		int err;
 
 		if (!hf_backend_exists(record) || (!all && f->is_asked[id]))
@@ -183,7 +183,7 @@ static int visit_backends(struct hf_forwarding *f,
 	int err = 0;
 
 	for (uint32_t id = 1; id < f->backends->end && !err; id++)
-		if (hf_backend_exists(hf_backends_record(f->backends, id)))
+		if (hf_backend_exists(hf_backends_get(f->backends, id)))
 			err = visit(f, id);
 	return err;
 }
@@ -270,7 +270,7 @@ static int write_member_state(struct hf_forwarding *f, uint16_t id)
 {
 	const struct hf_memberships *all = &f->pools->memberships;
 	const struct hf_membership *of = hf_memberships_first(all, id);
-	struct hf_backend_record *record = &f->backends->record[id];
+	struct hf_backend_info *record = &f->backends->info[id];
 	bool differs = hf_memberships_differ(all, id, hf_backend_member_state(record));
 	int err = 0;
 
@@ -279,7 +279,7 @@ static int write_member_state(struct hf_forwarding *f, uint16_t id)
 						    hf_membership_member_state(of));
 	if (err)
 		return err;
-	record->is_divided = differs;
+	record->has_per_pool_state = differs;
 	return hf_forwarding_update(f, id);
 }
 
@@ -288,7 +288,7 @@ static bool has_no_member_state(void *context, uint16_t pool, uint16_t backend)
 	const struct hf_forwarding *f = context;
 
 	return !hf_memberships_find(&f->pools->memberships, pool, backend) ||
-	       !hf_backends_record(f->backends, backend)->is_divided;
+	       !hf_backends_get(f->backends, backend)->has_per_pool_state;
 }
 
 static int write_standings(struct hf_forwarding *f)
@@ -355,7 +355,7 @@ int hf_forwarding_reroute(struct hf_forwarding *f)
 struct hf_backend hf_forwarding_entry_by(const struct hf_forwarding *f, uint16_t id,
 					 const struct hf_route *path)
 {
-	const struct hf_backend_record *record = hf_backends_record(f->backends, id);
+	const struct hf_backend_info *record = hf_backends_get(f->backends, id);
 	const struct hf_prefix source = tunnel_source(f, record->address.family, path);
 
 	return hf_backend_entry(record, &source, HF_NO_NEXTHOP);
@@ -364,14 +364,14 @@ struct hf_backend hf_forwarding_entry_by(const struct hf_forwarding *f, uint16_t
 const struct hf_uplink *hf_forwarding_uplink(const struct hf_forwarding *f, uint16_t id)
 {
 	return hf_uplinks_find(&f->uplinks, &f->route[id],
-			       hf_backends_record(f->backends, id)->address.family);
+			       hf_backends_get(f->backends, id)->address.family);
 }
 
 /* A router may quote any of the addresses that the tunnel's source is taken from. */
 static bool is_about(const struct hf_forwarding *f, uint16_t id,
 		     const struct hf_path_mtu_report *news)
 {
-	const struct hf_backend_record *record = hf_backends_record(f->backends, id);
+	const struct hf_backend_info *record = hf_backends_get(f->backends, id);
 	uint16_t port = record->encapsulation == HF_CONFIG_GUE ? record->gue_port : 0;
 	struct hf_prefix source;
 
@@ -403,7 +403,7 @@ void hf_forwarding_measured(struct hf_forwarding *f, uint16_t id, uint16_t mtu, 
 		return;
 	f->path[id].mtu = mtu;
 	f->learnt = true;
-	hf_address_format(&hf_backends_record(f->backends, id)->address, text);
+	hf_address_format(&hf_backends_get(f->backends, id)->address, text);
 	if (mtu && is_told)
 		hf_notice("a router reports that the path to backend %s carries packets of %u "
 			  "bytes at most",
@@ -458,7 +458,7 @@ static void forget_backend(void *context, uint16_t id)
 	char text[HF_ADDRESS_TEXT];
 
 	hf_notice("backend %s has drained and was removed",
-		  hf_address_format(&hf_backends_record(f->backends, id)->address, text));
+		  hf_address_format(&hf_backends_get(f->backends, id)->address, text));
 	f->written[id] = none;
 	f->path[id].mtu = 0;
 	f->is_asked[id] = false;
@@ -471,7 +471,7 @@ void hf_forwarding_swept(struct hf_forwarding *f, const uint32_t *pins, struct h
 {
 	while (hf_pools_forget_some(f->pools))
 		; /* otherwise ids that slots remember would be freed */
-	hf_backends_swept(f->backends, pins, began, now, forget_backend, f);
+	hf_backends_on_sweep_done(f->backends, pins, began, now, forget_backend, f);
 	for (uint32_t id = 1; id < f->backends->end; id++) {
 		if (!f->path[id].mtu || now.ms < f->path[id].until.ms)
 			continue;

@@ -247,7 +247,7 @@ uint16_t hf_pools_guess(const struct hf_pools *p, const struct hf_flow_query *q)
 		    (slot->home ? can_tell : h->visible & hf_service_bit(q->service)))
 			return HF_NO_BACKEND;
 		if (slot->home)
-			return hf_backends_record(p->backends, slot->home)->idle ? HF_NO_BACKEND
+			return hf_backends_get(p->backends, slot->home)->is_down ? HF_NO_BACKEND
 										 : slot->home;
 	}
 	return slot ? slot->backend : HF_NO_BACKEND;

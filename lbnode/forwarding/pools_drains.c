@@ -47,7 +47,7 @@ bool hf_post_drain(const struct hf_drain *drain, struct hf_ms until,
 
 struct hf_drain hf_pools_describe_member(const struct hf_pools *p, const struct hf_membership *of)
 {
-	const struct hf_backend_record *record = hf_backends_record(p->backends, of->backend);
+	const struct hf_backend_info *record = hf_backends_get(p->backends, of->backend);
 	const struct hf_prefix any_source = hf_prefix_of_host(&record->address);
 
 	return (struct hf_drain){ p->pool[of->pool].label,
@@ -70,7 +70,7 @@ void hf_pools_post_drains(const struct hf_pools *p, const struct hf_board_access
 		struct hf_drain drain;
 
 		if (of->member_state != HF_IN_POOL_DRAINING ||
-		    !hf_backend_exists(hf_backends_record(p->backends, of->backend)))
+		    !hf_backend_exists(hf_backends_get(p->backends, of->backend)))
 			continue;
 		drain = hf_pools_describe_member(p, of);
 		posts += hf_post_drain(&drain, of->until, a);

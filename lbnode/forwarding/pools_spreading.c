@@ -125,10 +125,11 @@ void hf_pools_post_all_backends(const struct hf_pools *p, const struct hf_board_
 static bool is_in_plan(const struct hf_pools *p, uint16_t pool, const struct hf_backend *entry)
 {
 	const struct hf_address address = hf_backend_entry_address(entry);
-	const uint16_t id = hf_backends_id(p->backends, entry->identity)
-				    ?: hf_backends_at(p->backends, &address,
-						      hf_backend_entry_encapsulation(entry),
-						      ntohs(entry->gue_port));
+	const uint16_t id =
+		hf_backends_id(p->backends, entry->identity)
+			?: hf_backends_find_by_address(p->backends, &address,
+						       hf_backend_entry_encapsulation(entry),
+						       ntohs(entry->gue_port));
 	const struct hf_membership *of = hf_memberships_find(&p->memberships, pool, id);
 
 	return of && of->is_in_plan;
@@ -147,7 +148,7 @@ static bool learn_for_pool(struct hf_pools *p, struct hf_backends *backends, uin
 	of.backend = hf_backends_add_draining(backends, &drain->backend, now, until);
 	if (!of.backend)
 		return false;
-	backends->record[of.backend].drain_until = until;
+	backends->info[of.backend].drain_until = until;
 	return hf_memberships_prolong(&p->memberships, &of);
 }
 

@@ -54,7 +54,7 @@ static uint32_t plan_detours(const struct hf_forwarding *f, struct hf_detour all
 		     find_other_path(f, &d->to, &d->path);
 	}
 	for (uint32_t id = 1; id < f->backends->end && d < all + HF_DETOURS_MAX; id++) {
-		const struct hf_backend_record *record = hf_backends_record(f->backends, id);
+		const struct hf_backend_info *record = hf_backends_get(f->backends, id);
 
 		d->to = record->address;
 		d += hf_backend_exists(record) && find_other_path(f, &d->to, &d->path);

@@ -60,8 +60,7 @@ struct hf_home_updater {
 static struct hf_address tunnel_source_of(const struct hf_home_updater *u, uint16_t id)
 {
 	const struct hf_backend *entry = &u->deps.forwarding->written[id];
-	struct hf_address source = { .family =
-					     hf_backends_record(u->backends, id)->address.family };
+	struct hf_address source = { .family = hf_backends_get(u->backends, id)->address.family };
 
 	memcpy(source.word, entry->source, sizeof(source.word));
 	source.word[source.family == 4 ? 0 : 3] |= entry->entropy_mask & htonl(1);
@@ -74,7 +73,7 @@ void hf_home_updater_connect(const struct hf_home_updater *u, struct hf_host_cli
 	const struct hf_address from = tunnel_source_of(u, id);
 
 	hf_host_client_start(client, u->deps.lbnode->loop, &from,
-			     &hf_backends_record(u->backends, id)->address, port);
+			     &hf_backends_get(u->backends, id)->address, port);
 }
 
 static void check_table_changes(struct hf_home_updater *u)
@@ -121,7 +120,7 @@ static void write_host_state(struct hf_home_updater *u, uint16_t id)
 {
 	struct hf_forwarding *f = u->deps.forwarding;
 	const struct hf_backend_host *h = &u->hosts->host[id];
-	const struct hf_host_facts flags = {
+	const struct hf_lbhost_flags flags = {
 		.visible = h->visible,
 		.returns = h->return_level,
 		.lists = h->can_list,
@@ -175,7 +174,7 @@ static void on_probe_returned(void *context, const struct hf_return_probe *probe
 /* Returns whether the backend exists. An id is not given again within a sweep. */
 static bool sync_backend_id(struct hf_home_updater *u, uint16_t id, struct hf_ms now)
 {
-	const struct hf_backend_record *info = hf_backends_record(u->backends, id);
+	const struct hf_backend_info *info = hf_backends_get(u->backends, id);
 	const bool exists = hf_backend_exists(info);
 
 	if (exists != (u->secret[id] != 0)) {
@@ -190,7 +189,7 @@ static bool sync_backend_id(struct hf_home_updater *u, uint16_t id, struct hf_ms
 static void probe_if_due(struct hf_home_updater *u, uint16_t id, struct hf_ms now)
 {
 	struct hf_backend_host *h = &u->hosts->host[id];
-	const struct hf_backend_record *info = hf_backends_record(u->backends, id);
+	const struct hf_backend_info *info = hf_backends_get(u->backends, id);
 	const struct hf_address *vip = hf_pools_vip_to_probe(u->pools, id);
 
 	h->is_own = hf_forwarding_is_own(u->deps.forwarding, id);
@@ -251,7 +250,7 @@ static void on_list_done(void *context, int err)
 		return;
 	if (h->list_error && !old_error && h->list_port && !f->import.request.only_services)
 		hf_notice("no list of connections from backend %s, so its flows get pins: %s",
-			  hf_endpoint_format(&hf_backends_record(u->backends, id)->address,
+			  hf_endpoint_format(&hf_backends_get(u->backends, id)->address,
 					     h->list_port, text),
 			  list_error_text(h));
 	write_host_state(u, id);

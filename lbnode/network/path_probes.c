@@ -90,7 +90,7 @@ static void send_ping(const struct hf_path_probes *probes, uint16_t id, const st
 
 static void probe_backend(struct hf_path_probes *probes, uint16_t id)
 {
-	const struct hf_backend_record *record = hf_backends_record(probes->deps.backends, id);
+	const struct hf_backend_info *record = hf_backends_get(probes->deps.backends, id);
 	uint16_t size;
 
 	if (!hf_backend_exists(record))
@@ -100,7 +100,7 @@ static void probe_backend(struct hf_path_probes *probes, uint16_t id)
 			MIN(hf_forwarding_mtu(probes->deps.forwarding, id), PACKET_MAX);
 	probes->backend_count++;
 	hf_pmtu_search_start_if_idle(&probes->search[id], probes->interval_ms, hf_now());
-	if (record->idle)
+	if (record->is_down)
 		hf_pmtu_search_start_if_idle(&probes->search[id], HF_PMTU_FAST_INTERVAL_MS,
 					     hf_now());
 	size = hf_pmtu_search_tick(&probes->search[id], probes->full_mtu[id], hf_now());

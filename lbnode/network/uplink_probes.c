@@ -100,7 +100,7 @@ static void probe_path(struct hf_uplink_probes *probes, const struct hf_probe_ro
 {
 	const uint16_t id = round->backend;
 	const struct hf_forwarding *f = probes->forwarding;
-	const struct hf_address *to = &hf_backends_record(f->backends, id)->address;
+	const struct hf_address *to = &hf_backends_get(f->backends, id)->address;
 	const struct hf_address *vip = hf_pools_vip_to_probe(f->pools, id);
 	const struct hf_backend entry = hf_forwarding_entry_by(f, id, path);
 	const struct hf_nexthop hop = resolve_path(f, path);
@@ -125,7 +125,7 @@ static void probe_path(struct hf_uplink_probes *probes, const struct hf_probe_ro
 /* Whether the backend is behind an uplink that is in no trial yet. */
 static bool needs_probing(const struct hf_forwarding *f, uint16_t id)
 {
-	const struct hf_backend_record *record = hf_backends_record(f->backends, id);
+	const struct hf_backend_info *record = hf_backends_get(f->backends, id);
 	const struct hf_route *route = &f->route[id];
 	const struct hf_uplink *uplink;
 
@@ -139,7 +139,7 @@ static bool needs_probing(const struct hf_forwarding *f, uint16_t id)
 static void probe_backend(struct hf_uplink_probes *probes, uint16_t id)
 {
 	const struct hf_forwarding *f = probes->forwarding;
-	const struct hf_address *to = &hf_backends_record(f->backends, id)->address;
+	const struct hf_address *to = &hf_backends_get(f->backends, id)->address;
 	struct hf_probe_round *round = NULL;
 	struct hf_route_match match;
 
@@ -165,11 +165,11 @@ static void probe_backends(struct hf_uplink_probes *probes, bool are_down)
 
 	for (uint32_t i = 0; i < backends->end; i++) {
 		const uint16_t id = (first + i) % backends->end;
-		const struct hf_backend_record *record = hf_backends_record(backends, id);
+		const struct hf_backend_info *record = hf_backends_get(backends, id);
 
 		probes->has_had_lbhost[id] = hf_backend_exists(record) &&
 					     (probes->has_had_lbhost[id] || record->host.returns);
-		if (record->idle == are_down)
+		if (record->is_down == are_down)
 			probe_backend(probes, id);
 	}
 }

@@ -124,8 +124,7 @@ static void write_sources(FILE *out, const struct hf_own_backend *o)
 	for (uint32_t id = 1; id < n->backends->end; id++) {
 		const struct ifaddrs *entry =
 			hf_forwarding_is_own(n->forwarding, id)
-				? hf_subnet_entry(all,
-						  &hf_backends_record(n->backends, id)->address)
+				? hf_subnet_entry(all, &hf_backends_get(n->backends, id)->address)
 				: NULL;
 
 		if (entry && hf_subnet_read(entry, &address, &subnet))
@@ -280,7 +279,7 @@ static bool lacks_own_address(struct hf_own_backend *o)
 	bool is_backend = false;
 
 	for (uint32_t id = 1; id < n->backends->end; id++) {
-		const struct hf_backend_record *record = hf_backends_record(n->backends, id);
+		const struct hf_backend_info *record = hf_backends_get(n->backends, id);
 
 		if (!hf_backend_exists(record))
 			continue;

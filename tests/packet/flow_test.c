@@ -342,7 +342,7 @@ static void flows_of_a_backend_that_is_gone_move(void **state)
 	ack(8000);
 	harness_apply(&h, HEAD BE(5));
 	for (id = 1; id < HF_MAX_BACKENDS; id++)
-		if (hf_backends_record(h.backends, id)->state == HF_BACKEND_DRAINING)
+		if (hf_backends_get(h.backends, id)->state == HF_BACKEND_DRAINING)
 			bpf_map__update_elem(h.bpf->maps.backends, &id, sizeof(id), &none,
 					     sizeof(none), 0);
 	assert_int_not_equal(before, 5);

@@ -509,7 +509,7 @@ static void traffic_is_counted_beyond_the_arrays(void **state)
 	uint16_t id;
 
 	(void)state;
-	h.backends->last_given = 50000;
+	h.backends->last_assigned = 50000;
 	for (uint32_t gone = 49000; gone < 50000; gone++)
 		assert_int_equal(hf_backend_counts_add(h.bpf, &h.more_counts, gone), 0);
 	assert_true(h.more_counts.extension > 0);

@@ -232,9 +232,9 @@ static void add_peer(void)
 /* It would keep the fragments, and reset a connection whose record another node has. */
 static void an_older_lbhost_is_not_tried(void **state)
 {
-	const struct hf_host_facts older = { .visible = UINT32_MAX,
-					     .returns = HF_RETURNS_ERRORS_TOO,
-					     .lists = true };
+	const struct hf_lbhost_flags older = { .visible = UINT32_MAX,
+					       .returns = HF_RETURNS_ERRORS_TOO,
+					       .lists = true };
 
 	(void)state;
 	add_peer();

@@ -233,8 +233,8 @@ void talk_node_hears(void)
 	assert_int_equal(talk.heard_count, 1);
 	a.family = talk.heard.family;
 	memcpy(a.word, talk.heard.address, sizeof(a.word));
-	backend = hf_backends_in_pool_of(talk.node.backends, talk.heard.choice, &a,
-					 ntohs(talk.heard.port));
+	backend = hf_backends_find_in_pool_of(talk.node.backends, talk.heard.choice, &a,
+					      ntohs(talk.heard.port));
 	hf_sharing_on_claim(&talk.sharing, talk.heard.flow_hash, backend, HF_MS(1000000));
 }
 

@@ -106,8 +106,8 @@ static enum hf_pool_member_state member_state_of(int node, uint16_t pool, uint8_
 	const struct hf_memberships *m = &nodes[node].pools->memberships;
 
 	for (const struct hf_membership *of = m->all + 1; of <= m->all + m->count; of++) {
-		const struct hf_backend_record *b =
-			hf_backends_record(nodes[node].backends, of->backend);
+		const struct hf_backend_info *b =
+			hf_backends_get(nodes[node].backends, of->backend);
 
 		if (of->pool == pool && (ntohl(b->address.word[0]) & 0xff) == host)
 			return hf_membership_member_state(of);

@@ -132,7 +132,7 @@ uint64_t hf_removed_vips_find_unused(const struct hf_all_homes *homes,
 		if (homes->pool[id].agreement == HF_TABLES_DIFFER)
 			unused &= ~homes->removed_vips.by_pool[id];
 	for (uint32_t id = 1; id < backends->end && unused; id++)
-		if (hf_backend_exists(hf_backends_record(backends, id)))
+		if (hf_backend_exists(hf_backends_get(backends, id)))
 			unused &= ~find_used_at_backend(homes, id, pin_counts[id]);
 	return unused;
 }

@@ -38,36 +38,36 @@ enum hf_backend_state {
 };
 
 /* What a backend's lbhost does, as in struct hf_backend. */
-struct hf_host_facts {
+struct hf_lbhost_flags {
 	uint32_t visible;
 	uint8_t returns;
 	bool lists, hides, reports, has_stopped, is_absent;
 };
 
-struct hf_backend_record {
+struct hf_backend_info {
 	enum hf_backend_state state;
 	uint64_t identity;
-	struct hf_ms drain_began, drain_until; /* DRAINING */
-	bool idle;			       /* SERVING, but down: no pool has slots for it */
+	struct hf_ms drain_started, drain_until; /* DRAINING */
+	bool is_down;				 /* SERVING, but down: no pool has slots for it */
 	struct hf_address address;
 	enum hf_config_encapsulation encapsulation;
 	uint16_t gue_port;
-	bool is_reserved; /* DRAINING: it is a fallback, whose checks may need its tunnel */
-	bool answers;	  /* its lbhost has said that it understands questions */
-	bool is_divided;  /* its state differs between its pools */
-	struct hf_host_facts host;
+	bool is_reserved;	 /* DRAINING: it is a fallback, whose checks may need its tunnel */
+	bool accepts_queries;	 /* its lbhost has said that it understands questions */
+	bool has_per_pool_state; /* its state differs between its pools */
+	struct hf_lbhost_flags host;
 };
 
 struct hf_backends {
-	/* forwarding/ sets their `is_divided`. */
-	struct hf_backend_record record[HF_MAX_BACKENDS];
+	/* forwarding/ sets their `has_per_pool_state`. */
+	struct hf_backend_info info[HF_MAX_BACKENDS];
 	/* Open addressing by identity. Rebuilt when a backend is gone. */
 	uint16_t index[2 * HF_MAX_BACKENDS];
-	uint16_t last_given;
+	uint16_t last_assigned;
 	uint32_t end; /* one more than the highest id given so far */
 	/* Whether flows may have no pin here, and whether their cookies name backends. In both
 	 * cases a drain lasts its whole time, even if this node has no pins of the backend. */
-	bool shared, has_cookies;
+	bool may_lack_pins, has_cookies;
 };
 
 /* Returns NULL without memory. The caller frees it with hf_backends_delete(). */
@@ -77,7 +77,7 @@ void hf_backends_delete(struct hf_backends *backends);
 /* Takes over the entry `id` of a former lbnode's map. The backend drains for `drain`, unless the
  * next plan has it. */
 void hf_backends_adopt(struct hf_backends *backends, uint16_t id, const struct hf_backend *entry,
-		       struct hf_ms now, struct hf_ms drain);
+		       struct hf_ms now, struct hf_ms drain_timeout);
 
 /* Returns the id of a backend that drains on other nodes, and adds it if it is unknown here.
  * HF_NO_BACKEND: no id is free. */
@@ -92,33 +92,34 @@ uint16_t hf_backends_add_draining(struct hf_backends *backends, const struct hf_
 int hf_backends_apply(struct hf_backends *backends, const struct hf_plan *plan, struct hf_ms now);
 
 /* Sets whether flows may have no pin on this node. */
-void hf_backends_set_shared(struct hf_backends *backends, bool shared);
+void hf_backends_set_may_lack_pins(struct hf_backends *backends, bool may_lack_pins);
 /* Sets what the backend's lbhost does. */
-void hf_backends_set_host(struct hf_backends *backends, uint16_t id, struct hf_host_facts host);
+void hf_backends_set_host(struct hf_backends *backends, uint16_t id, struct hf_lbhost_flags host);
 /* Notes that the backend's lbhost understands questions. */
-void hf_backends_note_greeting(struct hf_backends *backends, uint16_t id);
+void hf_backends_set_accepts_queries(struct hf_backends *backends, uint16_t id);
 
 /* Returns the id of the backend with this identity; HF_NO_BACKEND: it has none. */
 uint16_t hf_backends_id(const struct hf_backends *backends, uint64_t identity);
 
 /* Returns the id of the backend at an address, or HF_NO_BACKEND. One with this `encapsulation` is
  * preferred to one with the other. `gue_port` is in host order. */
-uint16_t hf_backends_at(const struct hf_backends *backends, const struct hf_address *address,
-			enum hf_config_encapsulation encapsulation, uint16_t gue_port);
+uint16_t hf_backends_find_by_address(const struct hf_backends *backends,
+				     const struct hf_address *address,
+				     enum hf_config_encapsulation encapsulation, uint16_t gue_port);
 /* The same, but prefers the id that the address has in the pool of the backend `member`. */
-uint16_t hf_backends_in_pool_of(const struct hf_backends *backends, uint16_t member,
-				const struct hf_address *address, uint16_t gue_port);
+uint16_t hf_backends_find_in_pool_of(const struct hf_backends *backends, uint16_t member,
+				     const struct hf_address *address, uint16_t gue_port);
 
 /* Returns the id of a backend by its name in records, or HF_NO_BACKEND. */
-uint16_t hf_backends_named(const struct hf_backends *backends, uint32_t name);
+uint16_t hf_backends_find_by_name(const struct hf_backends *backends, uint32_t name);
 
 /* Whether the id stands for a backend: it is SERVING or DRAINING. */
-bool hf_backend_exists(const struct hf_backend_record *record);
+bool hf_backend_exists(const struct hf_backend_info *info);
 
 /* Returns the backend's state in the pool where it is best (memberships.h). */
-enum hf_pool_member_state hf_backend_member_state(const struct hf_backend_record *record);
+enum hf_pool_member_state hf_backend_member_state(const struct hf_backend_info *info);
 
-const struct hf_backend_record *hf_backends_record(const struct hf_backends *backends, uint16_t id);
+const struct hf_backend_info *hf_backends_get(const struct hf_backends *backends, uint16_t id);
 
 /*
  * Takes the result of a whole sweep, begun at `began`, that counted pins[id] of each backend. Ends
@@ -126,7 +127,8 @@ const struct hf_backend_record *hf_backends_record(const struct hf_backends *bac
  * become GONE. A sweep that began before a drain does not end it: it may have missed the youngest
  * pins.
  */
-void hf_backends_swept(struct hf_backends *backends, const uint32_t *pins, struct hf_ms began,
-		       struct hf_ms now, void (*gone)(void *context, uint16_t id), void *context);
+void hf_backends_on_sweep_done(struct hf_backends *backends, const uint32_t *pin_counts,
+			       struct hf_ms sweep_start, struct hf_ms now,
+			       void (*on_gone)(void *context, uint16_t id), void *context);
 
 #endif

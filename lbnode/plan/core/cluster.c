@@ -36,7 +36,7 @@ static bool index_address(struct hf_cluster *c, uint16_t peer)
 static void fill_peer(struct hf_backend *peer, const struct hf_cluster_member *m,
 		      const struct hf_address *self)
 {
-	const struct hf_backend_record record = {
+	const struct hf_backend_info record = {
 		.state = HF_BACKEND_SERVING,
 		.identity = m->id,
 		.address = m->address,

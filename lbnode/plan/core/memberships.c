@@ -153,7 +153,7 @@ static int add_former_membership(struct hf_memberships *m, const struct hf_membe
 static bool is_remembered(const struct hf_membership *of, const struct hf_backends *backends,
 			  struct hf_ms now)
 {
-	return hf_backend_exists(hf_backends_record(backends, of->backend)) &&
+	return hf_backend_exists(hf_backends_get(backends, of->backend)) &&
 	       (of->member_state != HF_IN_POOL_REMOVED || now.ms < of->until.ms + LEFT_KEPT);
 }
 
@@ -204,7 +204,7 @@ static int end_former_tunnels(struct hf_memberships *m, const struct hf_plan *pl
 	for (uint32_t i = 1; i <= m->count; i++) {
 		struct hf_membership *of = &m->all[i];
 		const struct server server = { of->pool,
-					       hf_backends_record(backends, of->backend)->address };
+					       hf_backends_get(backends, of->backend)->address };
 
 		if (of->member_state != HF_IN_POOL_DRAINING || of->is_in_plan ||
 		    !bsearch(&server, ended, count, sizeof(*ended), compare_servers))

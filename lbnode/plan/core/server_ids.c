@@ -79,7 +79,7 @@ static void keep_cookies(struct hf_server_ids *ids, const struct hf_plan *plan,
 		const struct hf_named_backend *e = &now->entry[i];
 
 		if (!e->id.length &&
-		    hf_backends_record(backends, e->backend)->state == HF_BACKEND_DRAINING &&
+		    hf_backends_get(backends, e->backend)->state == HF_BACKEND_DRAINING &&
 		    is_in_plan(plan, pool_ids, e->id.pool) && !hf_server_ids_find(&listed, &e->id))
 			ids->entry[ids->count++] = *e;
 	}

@@ -241,7 +241,7 @@ void hf_slots_remember(struct hf_slot *slots, const uint16_t *choices, const str
 	}
 }
 
-static uint8_t encapsulation_of(const struct hf_backend_record *record)
+static uint8_t encapsulation_of(const struct hf_backend_info *record)
 {
 	if (record->encapsulation == HF_CONFIG_DIRECT)
 		return record->address.family == 4 ? HF_ENCAP_DIRECT_IPV4 : HF_ENCAP_DIRECT_IPV6;
@@ -268,10 +268,10 @@ static uint32_t sum_tunnel(uint32_t address)
 	       (address & 0xffff) + (address >> 16);
 }
 
-void hf_backend_entry_update(struct hf_backend *entry, const struct hf_backend_record *record)
+void hf_backend_entry_update(struct hf_backend *entry, const struct hf_backend_info *record)
 {
-	entry->has_per_pool_state = record->is_divided;
-	entry->supports_claims = record->answers;
+	entry->has_per_pool_state = record->has_per_pool_state;
+	entry->supports_claims = record->accepts_queries;
 	entry->return_support = hf_is_direct(entry->encapsulation) ? 0 : record->host.returns;
 	entry->has_conn_list = record->host.lists;
 	entry->has_hidden_sockets = record->host.hides;
@@ -281,7 +281,7 @@ void hf_backend_entry_update(struct hf_backend *entry, const struct hf_backend_r
 	entry->visible_services = record->host.visible;
 }
 
-struct hf_backend hf_backend_entry(const struct hf_backend_record *record,
+struct hf_backend hf_backend_entry(const struct hf_backend_info *record,
 				   const struct hf_prefix *source, uint32_t nexthop)
 {
 	struct hf_backend entry = {

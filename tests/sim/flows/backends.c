@@ -265,7 +265,7 @@ void ask_backend(struct node *n, uint16_t id)
 	struct fetch *f = &n->fetch[id];
 
 	hf_hosts_set_member_state(&n->pools->settled.hosts, id,
-				  hf_backend_member_state(hf_backends_record(n->backends, id)));
+				  hf_backend_member_state(hf_backends_get(n->backends, id)));
 	if (hf_hosts_start_probe(&n->pools->settled.hosts, id, NOW)) {
 		if (is_reached)
 			answer_probe(n, id);

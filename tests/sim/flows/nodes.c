@@ -18,7 +18,7 @@ uint32_t host_of_node(const struct node *n)
 
 uint16_t backend_of_id(const struct node *n, uint16_t id)
 {
-	return ntohl(hf_backends_record(n->backends, id)->address.word[0]) & 0xff;
+	return ntohl(hf_backends_get(n->backends, id)->address.word[0]) & 0xff;
 }
 
 uint16_t pool_of(uint32_t client_or_tuple)
@@ -170,13 +170,13 @@ static void write_backend(struct node *n, uint16_t id)
 {
 	const struct hf_prefix source = { { .family = 4, .word = { n->maps.address } }, 32 };
 	const struct hf_backend_host *h = &n->pools->settled.hosts.host[id];
-	struct hf_backend_record *record = &n->backends->record[id];
+	struct hf_backend_info *record = &n->backends->info[id];
 	const uint16_t b = backend_of_id(n, id);
 
-	record->host = (struct hf_host_facts){ h->visible,  h->return_level,
-					       h->can_list, h->has_hidden_sockets,
-					       false,	    h->has_stopped,
-					       h->is_absent };
+	record->host = (struct hf_lbhost_flags){ h->visible,  h->return_level,
+						 h->can_list, h->has_hidden_sockets,
+						 false,	      h->has_stopped,
+						 h->is_absent };
 	n->maps.visible_before[id] = hf_hosts_was_visible(h);
 	n->maps.backends[id] = hf_backend_entry(record, &source, has_route(n, b) ? b : 0);
 	write_member_states(n, id);
@@ -228,7 +228,7 @@ static void follow_ids(struct node *n)
 		const uint16_t id = n->backend_end;
 
 		hf_hosts_reset(&settled->hosts, id, settled->hosts.host[id].return_level, NOW);
-		if (hf_backends_record(n->backends, id)->host.is_absent)
+		if (hf_backends_get(n->backends, id)->host.is_absent)
 			hf_hosts_set_absent(&settled->hosts, id);
 		n->fetch[id] = (struct fetch){ .listing = { settled, &flows->sharing,
 							    .sweeper = &flows->sweeper } };

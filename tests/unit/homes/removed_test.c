@@ -83,7 +83,7 @@ static int set_up(void **state)
 						       .list_port = HF_LIST_PORT,
 						       .host_version = HF_RETURNS_ERRORS_TOO };
 
-		n.backends.record[id].state = HF_BACKEND_SERVING;
+		n.backends.info[id].state = HF_BACKEND_SERVING;
 		hf_memberships_adopt(
 			&n.memberships,
 			&(struct hf_membership){ .pool = id == OF_OTHER_POOL, .backend = id });

@@ -61,7 +61,7 @@ static uint16_t id_of(int i)
 
 static enum hf_backend_state state_of(uint16_t id)
 {
-	return hf_backends_record(backends, id)->state;
+	return hf_backends_get(backends, id)->state;
 }
 
 static void note_gone(void *context, uint16_t id)
@@ -74,7 +74,7 @@ static void note_gone(void *context, uint16_t id)
 /* A sweep of 2 ms. */
 static void sweep(int64_t now)
 {
-	hf_backends_swept(backends, pins, HF_MS(now - 2), HF_MS(now), note_gone, NULL);
+	hf_backends_on_sweep_done(backends, pins, HF_MS(now - 2), HF_MS(now), note_gone, NULL);
 }
 
 static void ids_last_over_reloads(void **state)
@@ -197,11 +197,17 @@ static void backends_are_found_by_their_addresses(void **state)
 	(void)state;
 	assert_int_equal(apply_config(&config, 0), 0);
 	assert_int_equal(id_of(0), ipip);
-	assert_int_equal(hf_backends_at(backends, &one[0].address, HF_CONFIG_IPIP, 7000), ipip);
-	assert_int_equal(hf_backends_at(backends, &one[0].address, HF_CONFIG_GUE, 7000), gue);
-	assert_int_equal(hf_backends_at(backends, &one[0].address, HF_CONFIG_GUE, 7001), ipip);
-	assert_int_equal(hf_backends_at(backends, &one[1].address, HF_CONFIG_IPIP, 7000), other);
-	assert_int_equal(hf_backends_at(backends, &one[1].address, HF_CONFIG_IPIP, 7001), 0);
+	assert_int_equal(
+		hf_backends_find_by_address(backends, &one[0].address, HF_CONFIG_IPIP, 7000), ipip);
+	assert_int_equal(
+		hf_backends_find_by_address(backends, &one[0].address, HF_CONFIG_GUE, 7000), gue);
+	assert_int_equal(
+		hf_backends_find_by_address(backends, &one[0].address, HF_CONFIG_GUE, 7001), ipip);
+	assert_int_equal(
+		hf_backends_find_by_address(backends, &one[1].address, HF_CONFIG_IPIP, 7000),
+		other);
+	assert_int_equal(
+		hf_backends_find_by_address(backends, &one[1].address, HF_CONFIG_IPIP, 7001), 0);
 }
 
 /* For as long as they have an id. */
@@ -212,11 +218,11 @@ static void backends_that_may_be_asked(void **state)
 	(void)state;
 	assert_int_equal(apply(1, 0), 0);
 	id = id_of(0);
-	assert_false(hf_backends_record(backends, id)->answers);
-	backends->record[id].answers = true;
+	assert_false(hf_backends_get(backends, id)->accepts_queries);
+	backends->info[id].accepts_queries = true;
 	assert_int_equal(apply(0, 1), 0);
 	assert_int_equal(apply(1, 2), 0);
-	assert_true(hf_backends_record(backends, id)->answers);
+	assert_true(hf_backends_get(backends, id)->accepts_queries);
 }
 
 static void a_new_agent_takes_over(void **state)
@@ -235,7 +241,7 @@ static void a_new_agent_takes_over(void **state)
 	assert_int_equal(id_of(0), 4711);
 	assert_int_equal(state_of(4711), HF_BACKEND_SERVING);
 	assert_int_equal(state_of(4712), HF_BACKEND_DRAINING);
-	assert_int_equal(hf_backends_record(backends, 4712)->address.family, 4);
+	assert_int_equal(hf_backends_get(backends, 4712)->address.family, 4);
 }
 
 static void too_many_change_nothing(void **state)
@@ -255,7 +261,7 @@ static void too_many_change_nothing(void **state)
 
 static void entries_say_how_to_reach_a_backend(void **state)
 {
-	struct hf_backend_record record = { .identity = 99, .gue_port = 6080 };
+	struct hf_backend_info record = { .identity = 99, .gue_port = 6080 };
 	struct hf_prefix source;
 	struct hf_backend entry;
 
@@ -295,9 +301,9 @@ static void a_member_with_its_own_encapsulation_still_tells_its_pool(void **stat
 	(void)state;
 	mixed[1].encapsulation = HF_CONFIG_IPIP;
 	assert_int_equal(apply_config(&config, 0), 0);
-	assert_int_equal(hf_backends_record(backends, odd)->encapsulation, HF_CONFIG_IPIP);
-	assert_int_equal(hf_backends_in_pool_of(backends, odd, &one[0].address, 7000), gue);
-	assert_int_equal(hf_backends_in_pool_of(backends, ipip, &one[0].address, 7000), ipip);
+	assert_int_equal(hf_backends_get(backends, odd)->encapsulation, HF_CONFIG_IPIP);
+	assert_int_equal(hf_backends_find_in_pool_of(backends, odd, &one[0].address, 7000), gue);
+	assert_int_equal(hf_backends_find_in_pool_of(backends, ipip, &one[0].address, 7000), ipip);
 }
 
 int main(void)

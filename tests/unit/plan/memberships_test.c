@@ -140,7 +140,7 @@ static void who_is_drained_by_a_file_leaves_when_it_is_gone(void **state)
 	assert_int_equal(member_state(WEB, 1), HF_IN_POOL_DRAINING);
 	assert_false(hf_memberships_end_drains(m, HF_MS(3609999)));
 	assert_true(hf_memberships_end_drains(m, HF_MS(3610000)));
-	assert_true(hf_backends_record(backends, id_of(1))->drain_until.ms == 3610000);
+	assert_true(hf_backends_get(backends, id_of(1))->drain_until.ms == 3610000);
 }
 
 /* The flows of a service that is given another pool keep their backends for as long. */
@@ -190,7 +190,7 @@ static void flows_stay_on_a_spare_backup_but_not_after_a_reset(void **state)
 	assert_int_equal(member_state(WEB, 0), HF_IN_POOL_REMOVED);
 	assert_int_equal(member_state(DNS, 0), HF_IN_POOL_DOWN);
 	assert_int_equal(member_state(WEB, 2), HF_IN_POOL_ACTIVE);
-	assert_int_equal(hf_backend_member_state(hf_backends_record(backends, id_of(2))),
+	assert_int_equal(hf_backend_member_state(hf_backends_get(backends, id_of(2))),
 			 HF_IN_POOL_ACTIVE);
 	apply(selves, 2, 1000);
 	assert_int_equal(member_state(WEB, 0), HF_IN_POOL_ACTIVE);
@@ -263,7 +263,7 @@ static void a_fallback_keeps_its_id_without_flows(void **state)
 	plan = plan_removal();
 	plan->pools[WEB].backends[2].can_be_fallback = true;
 	apply_plan(plan, selves, 1, 0);
-	hf_backends_swept(backends, pins, HF_MS(20000), HF_MS(21000), fail_if_gone, NULL);
+	hf_backends_on_sweep_done(backends, pins, HF_MS(20000), HF_MS(21000), fail_if_gone, NULL);
 	assert_int_not_equal(id_of(2), HF_NO_BACKEND);
 }
 
