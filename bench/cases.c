@@ -295,7 +295,7 @@ static void join_cluster(struct harness *h)
 {
 	static struct hf_cluster cluster;
 	static const struct hf_cluster nothing;
-	static struct hf_cluster_news news = {
+	static struct hf_cluster_report news = {
 		.self = 1,
 		.member = { { .id = 1, .address = { { 0x010200c0 }, 4 }, .ready = true },
 			    { .id = 2, .address = { { 0x020200c0 }, 4 }, .ready = true } },
@@ -306,7 +306,7 @@ static void join_cluster(struct harness *h)
 
 	for (uint32_t i = 0; i < HF_SHARDS; i++)
 		owners[i] = 1;
-	news.now = owners;
+	news.owners = owners;
 	if (hf_cluster_build(&cluster, &news, &nothing))
 		die("make a cluster");
 	cluster.hop_key_count = 1;

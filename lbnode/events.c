@@ -216,7 +216,7 @@ static void on_board(void *context, struct hf_stamp clock, const struct hf_notic
 
 static void report_presence_to_health(struct hf_parts *p)
 {
-	hf_health_set_all_nodes_suspect(p->health, hf_presences_are_all_missed(&p->presences),
+	hf_health_set_all_nodes_suspect(p->health, hf_presences_are_all_missing(&p->presences),
 					hf_now());
 	for (uint32_t i = 0; i < p->presences.count; i++) {
 		const struct hf_node_presence *n = &p->presences.node[i];
@@ -226,7 +226,7 @@ static void report_presence_to_health(struct hf_parts *p)
 	}
 }
 
-static void on_cluster_update(void *context, const struct hf_cluster_news *update)
+static void on_cluster_update(void *context, const struct hf_cluster_report *update)
 {
 	struct hf_parts *p = context;
 

@@ -147,7 +147,7 @@ static enum hf_presence find_presence_by_mac(const struct hf_l2_announcer *l2, u
 		const struct hf_neighbour *n = &network->neighbours[i];
 
 		if (n->ifindex == ifindex && memcmp(n->mac, mac, sizeof(n->mac)) == 0)
-			presence = hf_presences_at(l2->deps.presences, &n->address);
+			presence = hf_presences_find(l2->deps.presences, &n->address);
 	}
 	return presence;
 }
@@ -183,7 +183,7 @@ static void on_neighbour_frame(void *context, enum hf_neighbour_kind kind, bool 
 	if (kind != HF_NEIGHBOUR_CLAIM)
 		return;
 	hf_direct_monitor_on_frame(l2->deps.direct, address, mac);
-	if (!addr && hf_presences_at(l2->deps.presences, address) == HF_PRESENCE_UNKNOWN)
+	if (!addr && hf_presences_find(l2->deps.presences, address) == HF_PRESENCE_UNKNOWN)
 		hf_rx_check_on_host_seen(&l2->election.rx_check, ifindex, address, mac, hf_now());
 }
 

@@ -209,7 +209,7 @@ void hf_lease_client_set_lease_time(struct hf_lease_client *c, struct hf_ms leas
 	set_lease_timer(c, 0);
 }
 
-void hf_lease_client_set_speakers(struct hf_lease_client *c, const struct hf_cluster_news *report)
+void hf_lease_client_set_speakers(struct hf_lease_client *c, const struct hf_cluster_report *report)
 {
 	if (hf_lease_update_speakers(&c->speakers, report) < 0)
 		hf_error("no memory for the nodes that can announce VIPs; the former ones count");

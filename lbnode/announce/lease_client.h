@@ -69,7 +69,7 @@ bool hf_lease_client_is_withdrawn(const struct hf_lease_client *client);
 
 /* To be called when syncd has reported the nodes; NULL: syncd has gone. */
 void hf_lease_client_set_speakers(struct hf_lease_client *client,
-				  const struct hf_cluster_news *report);
+				  const struct hf_cluster_report *report);
 
 /* To be called when something in the lease may have changed. */
 void hf_lease_client_renew_soon(struct hf_lease_client *client);

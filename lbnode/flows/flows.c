@@ -245,7 +245,7 @@ void hf_flows_set_timeouts(struct hf_flows *f, const struct hf_config *c)
 	memcpy(f->sweeper.timeout, timeouts, sizeof(timeouts));
 }
 
-void hf_flows_set_cluster(struct hf_flows *f, const struct hf_cluster_news *update,
+void hf_flows_set_cluster(struct hf_flows *f, const struct hf_cluster_report *update,
 			  const struct hf_cluster *table)
 {
 	const uint64_t digest = hf_cluster_digest(update);
@@ -253,7 +253,7 @@ void hf_flows_set_cluster(struct hf_flows *f, const struct hf_cluster_news *upda
 	if (digest != f->nodes_digest)
 		hf_sharing_nodes_changed(&f->sharing, hf_now());
 	f->nodes_digest = digest;
-	f->do_peers_have_lbnode = !hf_cluster_asks_node_without_lbnode(table, update);
+	f->do_peers_have_lbnode = !hf_cluster_queries_bare_syncd(table, update);
 	hf_cluster_find_owned(update, &f->sharing.owned);
 	hf_cluster_find_led_by_others(update, &f->sharing.counted_elsewhere);
 }

@@ -28,7 +28,7 @@
 #include "lbnode/flows/core/sweeper.h"
 
 struct hf_cluster;
-struct hf_cluster_news;
+struct hf_cluster_report;
 struct hf_config;
 
 struct hf_flows_deps {
@@ -71,7 +71,7 @@ void hf_flows_stop(struct hf_flows *flows);
 void hf_flows_set_timeouts(struct hf_flows *flows, const struct hf_config *config);
 
 /* Takes the other nodes, and the shards that this one owns. `table` was built from `news`. */
-void hf_flows_set_cluster(struct hf_flows *flows, const struct hf_cluster_news *update,
+void hf_flows_set_cluster(struct hf_flows *flows, const struct hf_cluster_report *update,
 			  const struct hf_cluster *table);
 
 /* Does what is due, and sweeps a part of the table. To be called 20 times a second.

@@ -146,7 +146,8 @@ void hf_forwarding_swept(struct hf_forwarding *forwarding, const uint32_t *pins,
 			 struct hf_ms now);
 
 /* Takes syncd's report of the other nodes, and the keys that envelopes to them are tagged with. */
-int hf_forwarding_set_cluster(struct hf_forwarding *forwarding, const struct hf_cluster_news *news);
+int hf_forwarding_set_cluster(struct hf_forwarding *forwarding,
+			      const struct hf_cluster_report *news);
 void hf_forwarding_set_keys(struct hf_forwarding *forwarding, const struct hf_key_ring *keys);
 
 /* Takes what the lbnode before this one had in its table of nodes. It holds until syncd reports, so

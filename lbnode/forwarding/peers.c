@@ -28,7 +28,7 @@ void hf_forwarding_set_keys(struct hf_forwarding *f, const struct hf_key_ring *k
 	hf_peers_write(f);
 }
 
-int hf_forwarding_set_cluster(struct hf_forwarding *f, const struct hf_cluster_news *news)
+int hf_forwarding_set_cluster(struct hf_forwarding *f, const struct hf_cluster_report *news)
 {
 	struct hf_cluster next;
 	int err = hf_cluster_build(&next, news, &f->cluster);

@@ -133,8 +133,9 @@ struct hf_evidence hf_passive_evidence(const struct hf_passive *passive, const s
 		.service_count = passive->service_count,
 		.seconds = hf_stamp_age(u->verdict.since, stamp).tenths / HF_STAMPS_SECOND,
 		.is_direct = u->member.encapsulation == HF_CONFIG_DIRECT,
-		.node = host->is_own ? HF_PRESENCE_ALIVE
-				     : hf_presences_at(passive->deps.presences, &u->member.address),
+		.node = host->is_own
+				? HF_PRESENCE_ALIVE
+				: hf_presences_find(passive->deps.presences, &u->member.address),
 		.had_lbhost = host->report_port && u->member.encapsulation != HF_CONFIG_DIRECT,
 		.has_sent_conn_list = host->has_ever_listed,
 		.returns_probes = host->return_level,

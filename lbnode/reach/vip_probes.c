@@ -281,7 +281,7 @@ void hf_vip_probes_on_route_change(struct hf_vip_probes *v)
 	v->are_routers_current = false;
 }
 
-void hf_vip_probes_set_cluster(struct hf_vip_probes *v, const struct hf_cluster_news *cluster)
+void hf_vip_probes_set_cluster(struct hf_vip_probes *v, const struct hf_cluster_report *cluster)
 {
 	uint64_t others[HF_MAX_PEERS];
 	uint32_t count = 0;

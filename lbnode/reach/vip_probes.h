@@ -13,7 +13,7 @@
 #include "lbnode/reach/core/blackhole_detection.h"
 #include "lbnode/reach/core/vip_probe_frame.h"
 
-struct hf_cluster_news;
+struct hf_cluster_report;
 
 struct hf_vip_probes_deps {
 	const struct hf_lbnode *lbnode;
@@ -62,7 +62,8 @@ void hf_vip_probes_tick(struct hf_vip_probes *probes);
 /* To be called when routes may have changed. */
 void hf_vip_probes_on_route_change(struct hf_vip_probes *probes);
 /* To be called when syncd has reported the nodes. */
-void hf_vip_probes_set_cluster(struct hf_vip_probes *probes, const struct hf_cluster_news *cluster);
+void hf_vip_probes_set_cluster(struct hf_vip_probes *probes,
+			       const struct hf_cluster_report *cluster);
 
 const struct hf_probed_routers *hf_vip_probes_routers(const struct hf_vip_probes *probes,
 						      uint32_t family);

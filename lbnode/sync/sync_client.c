@@ -268,7 +268,7 @@ static bool parse_member(const Holdfast__NodeMember *from, struct hf_cluster_mem
 		.id = from->id,
 		.ready = from->ready,
 		.gone = from->gone,
-		.lost = from->lost,
+		.is_recently_lost = from->lost,
 		.can_announce = from->can_announce,
 		.weight = from->weight,
 		.config = from->config,
@@ -282,7 +282,7 @@ static bool parse_member(const Holdfast__NodeMember *from, struct hf_cluster_mem
 }
 
 /* `news` points into the message. False: that can't be understood. */
-static bool parse_owners(const Holdfast__Owners *owners, struct hf_cluster_news *update)
+static bool parse_owners(const Holdfast__Owners *owners, struct hf_cluster_report *update)
 {
 	size_t bytes = (size_t)HF_SHARDS * owners->replicas * sizeof(uint16_t);
 	bool is_valid = owners->replicas && owners->now.len == bytes &&
@@ -292,12 +292,13 @@ static bool parse_owners(const Holdfast__Owners *owners, struct hf_cluster_news 
 	if (!is_valid)
 		hf_error("syncd's table of owners is invalid: the previous one stays in force; do "
 			 "both programs have the same version?");
-	*update = (struct hf_cluster_news){
+	*update = (struct hf_cluster_report){
 		.self = owners->self,
 		.epoch = owners->epoch,
 		.replicas = owners->replicas,
-		.now = (const void *)owners->now.data,
-		.previous = owners->previous.len ? (const void *)owners->previous.data : NULL,
+		.owners = (const void *)owners->now.data,
+		.previous_owners =
+			owners->previous.len ? (const void *)owners->previous.data : NULL,
 	};
 	for (size_t i = 0; i < owners->n_members && is_valid; i++)
 		is_valid =
@@ -305,7 +306,7 @@ static bool parse_owners(const Holdfast__Owners *owners, struct hf_cluster_news 
 	return is_valid;
 }
 
-static void update_live_peers(struct hf_sync_status *status, const struct hf_cluster_news *update)
+static void update_live_peers(struct hf_sync_status *status, const struct hf_cluster_report *update)
 {
 	status->live_peer_count = 0;
 	status->has_lost_node = false;
@@ -319,7 +320,7 @@ static void update_live_peers(struct hf_sync_status *status, const struct hf_clu
 
 static void handle_owners(struct hf_sync_client *c, const Holdfast__Owners *owners)
 {
-	struct hf_cluster_news update;
+	struct hf_cluster_report update;
 	uint64_t nodes[HF_MAX_PEERS]; /* that check backends */
 	uint32_t count = 0;
 
@@ -327,8 +328,8 @@ static void handle_owners(struct hf_sync_client *c, const Holdfast__Owners *owne
 		return;
 	c->calls.cluster(c->calls.context, &update);
 	update_live_peers(&c->status, &update);
-	c->status.is_owner = hf_cluster_owns(&update);
-	c->status.has_other_owners = hf_cluster_has_others(&update);
+	c->status.is_owner = hf_cluster_owns_any_shard(&update);
+	c->status.has_other_owners = hf_cluster_has_other_owners(&update);
 	c->status.gave_up = owners->gave_up;
 	c->status.ready = owners->ready;
 	c->status.common_tables = owners->ready ? owners->tables : 0;

@@ -31,7 +31,7 @@ struct hf_sync_client_calls {
 	/* All notices, to be posted when syncd is back, or was too slow for some. */
 	const struct hf_board *kv_store;
 	/* The other nodes, and which flows each node owns. */
-	void (*cluster)(void *context, const struct hf_cluster_news *update);
+	void (*cluster)(void *context, const struct hf_cluster_report *update);
 	/* No owner knows the flow; or, if not `all` of them have answered, none yet. */
 	void (*unknown)(void *context, const struct hf_flow_query *query, bool all);
 	void *context;

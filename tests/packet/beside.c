@@ -14,14 +14,14 @@ void put_beside(struct harness *h, const char *self, const char *other)
 	static const struct hf_cluster nothing;
 	static uint16_t now[HF_SHARDS];
 	static struct hf_cluster table;
-	struct hf_cluster_news news = {
+	struct hf_cluster_report news = {
 		.self = SELF,
 		.epoch = 77,
 		.member = { { .id = SELF, .address = { .family = 4 }, .ready = true },
 			    { .id = OTHER, .address = { .family = 4 }, .ready = true } },
 		.member_count = 2,
 		.replicas = 1,
-		.now = now,
+		.owners = now,
 	};
 
 	for (uint32_t i = 0; i < HF_SHARDS; i++)

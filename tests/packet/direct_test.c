@@ -51,11 +51,11 @@ static void add_peer(bool is_on_link)
 {
 	static const struct hf_cluster nothing;
 	static struct hf_cluster table;
-	static struct hf_cluster_news news;
+	static struct hf_cluster_report news;
 	static uint16_t owners[HF_SHARDS];
 
-	news = (struct hf_cluster_news){
-		.self = 1, .member_count = 2, .replicas = 1, .now = owners
+	news = (struct hf_cluster_report){
+		.self = 1, .member_count = 2, .replicas = 1, .owners = owners
 	};
 	for (uint32_t i = 0; i < HF_SHARDS; i++)
 		owners[i] = 1;

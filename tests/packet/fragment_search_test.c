@@ -212,12 +212,12 @@ static void add_peer(void)
 	static const struct hf_cluster nothing;
 	static uint16_t owners[HF_SHARDS];
 	static struct hf_cluster table;
-	static struct hf_cluster_news news = {
+	static struct hf_cluster_report news = {
 		.self = 1,
 		.member = { { .id = 1, .ready = true }, { .id = 2, .ready = true } },
 		.member_count = 2,
 		.replicas = 1,
-		.now = owners,
+		.owners = owners,
 	};
 
 	for (uint32_t i = 0; i < HF_SHARDS; i++)

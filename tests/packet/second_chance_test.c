@@ -58,11 +58,11 @@ static void set_cluster(const uint16_t owners[2])
 {
 	static uint16_t now[HF_SHARDS * 2];
 	static const struct hf_cluster nothing;
-	static struct hf_cluster_news news;
+	static struct hf_cluster_report news;
 
 	for (uint32_t i = 0; i < HF_SHARDS; i++)
 		memcpy(&now[2 * i], owners, 2 * sizeof(*owners));
-	news = (struct hf_cluster_news){
+	news = (struct hf_cluster_report){
 		.self = 0x100000001,
 		.epoch = 77,
 		.member = { { .id = 0x100000001, .address = address(SELF), .ready = true },
@@ -70,7 +70,7 @@ static void set_cluster(const uint16_t owners[2])
 			    { .id = 0x100000003, .address = address(NODE3), .ready = true } },
 		.member_count = 3,
 		.replicas = 2,
-		.now = now,
+		.owners = now,
 	};
 	assert_int_equal(hf_cluster_build(&table, &news, &nothing), 0);
 	table.hop_key_count = 1;

@@ -102,13 +102,13 @@ static void set_cluster(bool other)
 	static const struct hf_cluster nothing;
 	static uint16_t owners[HF_SHARDS];
 	static struct hf_cluster table;
-	struct hf_cluster_news news = {
+	struct hf_cluster_report news = {
 		.self = SELF,
 		.member = { { .id = SELF, .address = { .family = 4 }, .ready = true },
 			    { .id = 0x100000002, .address = { .family = 4 }, .ready = true } },
 		.member_count = 2,
 		.replicas = 1,
-		.now = owners,
+		.owners = owners,
 	};
 
 	inet_pton(AF_INET, NODE, news.member[0].address.word);

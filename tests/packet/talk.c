@@ -92,14 +92,14 @@ static void set_cluster(void)
 	static const struct hf_cluster nothing;
 	static uint16_t now[HF_SHARDS];
 	static struct hf_cluster table;
-	struct hf_cluster_news news = {
+	struct hf_cluster_report news = {
 		.self = SELF,
 		.epoch = 77,
 		.member = { { .id = SELF, .address = talk_address(NODE4), .ready = true },
 			    { .id = 0x100000002, .address = talk_address(NODE2), .ready = true } },
 		.member_count = 2,
 		.replicas = 1,
-		.now = now,
+		.owners = now,
 	};
 
 	assert_int_equal(hf_cluster_build(&table, &news, &nothing), 0);

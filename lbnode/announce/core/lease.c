@@ -153,7 +153,7 @@ int hf_lease_add_draining(struct hf_lease_vip *vips, int count, const struct hf_
 	return count;
 }
 
-int hf_lease_update_speakers(struct hf_speakers *speakers, const struct hf_cluster_news *report)
+int hf_lease_update_speakers(struct hf_speakers *speakers, const struct hf_cluster_report *report)
 {
 	struct hf_speaker speaker[HF_MAX_PEERS];
 	uint32_t count = 0;

@@ -30,7 +30,7 @@ struct hf_lease_vip {
 
 /* Takes the speakers from what syncd reports; NULL: syncd is away, and nothing is known. Returns 0,
  * or -ENOMEM: then the speakers stay. */
-int hf_lease_update_speakers(struct hf_speakers *speakers, const struct hf_cluster_news *report);
+int hf_lease_update_speakers(struct hf_speakers *speakers, const struct hf_cluster_report *report);
 
 /* What this node knows of its way to a backend. */
 struct hf_lease_path {

@@ -9,10 +9,10 @@
 #include "lib/base/mix.h"
 #include "lib/packet/base.h"
 
-static int find_self(const struct hf_cluster_news *news)
+static int find_self(const struct hf_cluster_report *report)
 {
-	for (uint32_t i = 0; i < news->member_count; i++)
-		if (news->member[i].id == news->self)
+	for (uint32_t i = 0; i < report->member_count; i++)
+		if (report->member[i].id == report->self)
 			return i;
 	return -ENOENT;
 }
@@ -51,15 +51,16 @@ static void fill_peer(struct hf_backend *peer, const struct hf_cluster_member *m
 #define NO_MEMBER 0xffff
 
 /* A shard's list of nodes to ask, while it is made. */
-struct list {
-	const struct hf_cluster_news *news;
-	const uint16_t *member_of; /* by the former table's peers; NO_MEMBER: it has left */
+struct candidate_list {
+	const struct hf_cluster_report *report;
+	/* By the former table's peers; NO_MEMBER: it has left. */
+	const uint16_t *member_by_old_peer;
 	struct hf_shard *shard;
 	uint32_t count;
 	uint32_t self;
 };
 
-static void add_candidate(struct list *l, uint16_t member)
+static void add_candidate(struct candidate_list *l, uint16_t member)
 {
 	if (member == l->self || l->count == HF_CANDIDATES_MAX)
 		return;
@@ -69,15 +70,15 @@ static void add_candidate(struct list *l, uint16_t member)
 	l->shard->candidate[l->count++] = member + 1;
 }
 
-static void add_owners(struct list *l, const uint16_t *owners, bool ready)
+static void add_owners(struct candidate_list *l, const uint16_t *owners, bool ready)
 {
-	for (uint32_t i = 0; owners && i < l->news->replicas; i++)
-		if (owners[i] < l->news->member_count && !l->news->member[owners[i]].gone &&
-		    l->news->member[owners[i]].ready == ready)
+	for (uint32_t i = 0; owners && i < l->report->replicas; i++)
+		if (owners[i] < l->report->member_count && !l->report->member[owners[i]].gone &&
+		    l->report->member[owners[i]].ready == ready)
 			add_candidate(l, owners[i]);
 }
 
-static bool is_among(const uint16_t *owners, uint32_t count, uint32_t member)
+static bool contains_member(const uint16_t *owners, uint32_t count, uint32_t member)
 {
 	for (uint32_t i = 0; i < count; i++)
 		if (owners[i] == member)
@@ -86,138 +87,143 @@ static bool is_among(const uint16_t *owners, uint32_t count, uint32_t member)
 }
 
 /* If all owners are gone, adds those that fell silent a moment ago. */
-static void add_lost(struct list *l, const uint16_t *owners)
+static void add_recently_lost(struct candidate_list *l, const uint16_t *owners)
 {
-	const struct hf_cluster_news *news = l->news;
+	const struct hf_cluster_report *report = l->report;
 
-	for (uint32_t i = 0; i < news->replicas; i++)
-		if (owners[i] < news->member_count && !news->member[owners[i]].gone)
+	for (uint32_t i = 0; i < report->replicas; i++)
+		if (owners[i] < report->member_count && !report->member[owners[i]].gone)
 			return;
-	for (uint32_t i = 0; i < news->replicas; i++)
-		if (owners[i] < news->member_count && news->member[owners[i]].lost)
+	for (uint32_t i = 0; i < report->replicas; i++)
+		if (owners[i] < report->member_count && report->member[owners[i]].is_recently_lost)
 			add_candidate(l, owners[i]);
 }
 
-static void add_former_candidates(struct list *l, const struct hf_shard *former)
+static void add_old_candidates(struct candidate_list *l, const struct hf_shard *old)
 {
 	for (uint32_t i = 0; i < HF_CANDIDATES_MAX; i++) {
-		uint16_t member = l->member_of[former->candidate[i] % HF_MAX_PEERS];
+		uint16_t member = l->member_by_old_peer[old->candidate[i] % HF_MAX_PEERS];
 
-		if (member != NO_MEMBER && !l->news->member[member].gone)
+		if (member != NO_MEMBER && !l->report->member[member].gone)
 			add_candidate(l, member);
 	}
 }
 
-static void fill_shard(struct list l, uint32_t number, const struct hf_shard *former)
+static void fill_shard(struct candidate_list l, uint32_t number, const struct hf_shard *old)
 {
-	const struct hf_cluster_news *news = l.news;
-	const uint16_t *now = news->now + number * news->replicas;
-	const uint16_t *previous = news->previous ? news->previous + number * news->replicas : NULL;
-	bool owns = is_among(now, news->replicas, l.self);
+	const struct hf_cluster_report *report = l.report;
+	const uint16_t *current = report->owners + number * report->replicas;
+	const uint16_t *previous = report->previous_owners
+					   ? report->previous_owners + number * report->replicas
+					   : NULL;
+	bool owns = contains_member(current, report->replicas, l.self);
 
 	for (int ready = 1; ready >= 0; ready--) {
-		add_owners(&l, owns ? previous : now, ready);
-		add_owners(&l, owns ? now : previous, ready);
+		add_owners(&l, owns ? previous : current, ready);
+		add_owners(&l, owns ? current : previous, ready);
 	}
-	add_lost(&l, previous ? previous : now);
-	add_former_candidates(&l, former);
+	add_recently_lost(&l, previous ? previous : current);
+	add_old_candidates(&l, old);
 }
 
-static uint16_t find_member(const struct hf_cluster_news *news, const struct hf_backend *peer)
+static uint16_t find_member(const struct hf_cluster_report *report, const struct hf_backend *peer)
 {
-	for (uint32_t i = 0; peer->encapsulation != HF_ENCAP_NONE && i < news->member_count; i++)
-		if (news->member[i].id == peer->identity)
+	for (uint32_t i = 0; peer->encapsulation != HF_ENCAP_NONE && i < report->member_count; i++)
+		if (report->member[i].id == peer->identity)
 			return i;
 	return NO_MEMBER;
 }
 
-int hf_cluster_build(struct hf_cluster *c, const struct hf_cluster_news *news,
-		     const struct hf_cluster *former)
+int hf_cluster_build(struct hf_cluster *c, const struct hf_cluster_report *report,
+		     const struct hf_cluster *old)
 {
-	int self = find_self(news);
-	uint16_t member_of[HF_MAX_PEERS];
-	const struct hf_address *own;
+	int self = find_self(report);
+	uint16_t member_by_old_peer[HF_MAX_PEERS];
+	const struct hf_address *own_address;
 
 	memset(c, 0, sizeof(*c));
 	if (self < 0)
 		return self;
-	own = &news->member[self].address;
-	c->self = news->self;
-	c->epoch = news->epoch;
-	c->own_family = own->family;
-	memcpy(c->own_address, own->word, sizeof(c->own_address));
-	for (uint32_t i = 0; i < news->member_count && i < HF_MAX_PEERS - 1; i++) {
-		const struct hf_cluster_member *m = &news->member[i];
+	own_address = &report->member[self].address;
+	c->self = report->self;
+	c->epoch = report->epoch;
+	c->own_family = own_address->family;
+	memcpy(c->own_address, own_address->word, sizeof(c->own_address));
+	for (uint32_t i = 0; i < report->member_count && i < HF_MAX_PEERS - 1; i++) {
+		const struct hf_cluster_member *m = &report->member[i];
 
-		if (i == (uint32_t)self || m->address.family != own->family)
+		if (i == (uint32_t)self || m->address.family != own_address->family)
 			continue;
-		fill_peer(&c->peer[i + 1], m, own);
+		fill_peer(&c->peer[i + 1], m, own_address);
 		if (!index_address(c, i + 1))
 			return -ENOSPC;
 	}
 	for (uint32_t i = 0; i < HF_MAX_PEERS; i++)
-		member_of[i] = find_member(news, &former->peer[i]);
+		member_by_old_peer[i] = find_member(report, &old->peer[i]);
 	for (uint32_t i = 0; i < HF_SHARDS; i++)
-		fill_shard((struct list){ news, member_of, &c->shard[i], .self = self }, i,
-			   &former->shard[i]);
+		fill_shard((struct candidate_list){ report, member_by_old_peer, &c->shard[i],
+						    .self = self },
+			   i, &old->shard[i]);
 	return 0;
 }
 
-bool hf_cluster_asks_node_without_lbnode(const struct hf_cluster *c,
-					 const struct hf_cluster_news *news)
+bool hf_cluster_queries_bare_syncd(const struct hf_cluster *c,
+				   const struct hf_cluster_report *report)
 {
 	for (const struct hf_shard *shard = c->shard; shard < c->shard + HF_SHARDS; shard++)
 		for (uint32_t i = 0; i < HF_CANDIDATES_MAX && shard->candidate[i]; i++)
-			if (!news->member[shard->candidate[i] - 1].config)
+			if (!report->member[shard->candidate[i] - 1].config)
 				return true;
 	return false;
 }
 
-bool hf_cluster_owns(const struct hf_cluster_news *news)
+bool hf_cluster_owns_any_shard(const struct hf_cluster_report *report)
 {
-	const uint32_t count = HF_SHARDS * news->replicas;
-	int self = find_self(news);
+	const uint32_t count = HF_SHARDS * report->replicas;
+	int self = find_self(report);
 
-	return self >= 0 && (is_among(news->now, count, self) ||
-			     (news->previous && is_among(news->previous, count, self)));
+	return self >= 0 &&
+	       (contains_member(report->owners, count, self) ||
+		(report->previous_owners && contains_member(report->previous_owners, count, self)));
 }
 
-void hf_cluster_find_owned(const struct hf_cluster_news *news, struct hf_shard_set *owned)
+void hf_cluster_find_owned(const struct hf_cluster_report *report, struct hf_shard_set *owned)
 {
-	const int self = find_self(news);
+	const int self = find_self(report);
 
 	memset(owned, 0, sizeof(*owned));
-	for (uint32_t i = 0; i < HF_SHARDS * news->replicas; i++)
-		if (news->now[i] == self)
-			hf_shard_add(owned, i / news->replicas);
+	for (uint32_t i = 0; i < HF_SHARDS * report->replicas; i++)
+		if (report->owners[i] == self)
+			hf_shard_add(owned, i / report->replicas);
 }
 
-void hf_cluster_find_led_by_others(const struct hf_cluster_news *news, struct hf_shard_set *shards)
+void hf_cluster_find_led_by_others(const struct hf_cluster_report *report,
+				   struct hf_shard_set *shards)
 {
-	const int self = find_self(news);
+	const int self = find_self(report);
 
 	memset(shards, 0, sizeof(*shards));
-	for (uint32_t i = 0; i < HF_SHARDS * news->replicas; i += news->replicas)
-		if (news->now[i] < news->member_count && news->now[i] != self)
-			hf_shard_add(shards, i / news->replicas);
+	for (uint32_t i = 0; i < HF_SHARDS * report->replicas; i += report->replicas)
+		if (report->owners[i] < report->member_count && report->owners[i] != self)
+			hf_shard_add(shards, i / report->replicas);
 }
 
-uint64_t hf_cluster_digest(const struct hf_cluster_news *news)
+uint64_t hf_cluster_digest(const struct hf_cluster_report *report)
 {
-	uint64_t digest = news->epoch;
+	uint64_t digest = report->epoch;
 
-	for (uint32_t i = 0; i < news->member_count; i++)
-		if (!news->member[i].gone)
-			digest += hf_mix(news->member[i].id);
+	for (uint32_t i = 0; i < report->member_count; i++)
+		if (!report->member[i].gone)
+			digest += hf_mix(report->member[i].id);
 	return digest;
 }
 
-bool hf_cluster_has_others(const struct hf_cluster_news *news)
+bool hf_cluster_has_other_owners(const struct hf_cluster_report *report)
 {
-	const int self = find_self(news);
+	const int self = find_self(report);
 
-	for (uint32_t i = 0; i < HF_SHARDS * news->replicas; i++)
-		if (news->now[i] < news->member_count && news->now[i] != self)
+	for (uint32_t i = 0; i < HF_SHARDS * report->replicas; i++)
+		if (report->owners[i] < report->member_count && report->owners[i] != self)
 			return true;
 	return false;
 }

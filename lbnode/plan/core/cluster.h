@@ -24,10 +24,10 @@
 struct hf_cluster_member {
 	uint64_t id;
 	struct hf_address address;
-	bool ready;	   /* not suspected to be dead */
-	bool gone;	   /* not asked, but its envelopes are accepted */
-	bool lost;	   /* gone a moment ago, without having said that it leaves */
-	bool can_announce; /* it serves, and a router hears of VIPs from it */
+	bool ready;	       /* not suspected to be dead */
+	bool gone;	       /* not asked, but its envelopes are accepted */
+	bool is_recently_lost; /* gone a moment ago, without having said that it leaves */
+	bool can_announce;     /* it serves, and a router hears of VIPs from it */
 	uint32_t weight;
 	uint64_t config; /* digest of its configuration; 0: no lbnode has told its syncd yet */
 	uint64_t lacks;	 /* VIPs that it can't announce (lib/cluster/speakers.h) */
@@ -35,37 +35,39 @@ struct hf_cluster_member {
 
 /* What syncd reports. An owner is an index into `member`; an index beyond member_count means
  * none. */
-struct hf_cluster_news {
+struct hf_cluster_report {
 	uint64_t self;
 	uint32_t epoch;
 	struct hf_cluster_member member[HF_MAX_PEERS];
 	uint32_t member_count;
-	uint32_t replicas;		/* of `now` and `previous`, for each shard */
-	const uint16_t *now, *previous; /* previous NULL: the previous owners have handed over */
+	uint32_t replicas; /* of `now` and `previous`, for each shard */
+	/* Previous NULL: the previous owners have handed over. */
+	const uint16_t *owners, *previous_owners;
 };
 
 /* Fills the table, except keys and next hops. `former` is the table before it, or all 0. Returns 0,
  * -ENOENT if this node is not among the members, or -ENOSPC if the table can't tell so many
  * addresses apart. */
-int hf_cluster_build(struct hf_cluster *cluster, const struct hf_cluster_news *news,
-		     const struct hf_cluster *former);
+int hf_cluster_build(struct hf_cluster *cluster, const struct hf_cluster_report *report,
+		     const struct hf_cluster *old);
 
 /* Whether the table that was built from `news` asks a node whose syncd has not heard from an lbnode
  * since it started. Its data plane may know flows that have no record. */
-bool hf_cluster_asks_node_without_lbnode(const struct hf_cluster *cluster,
-					 const struct hf_cluster_news *news);
+bool hf_cluster_queries_bare_syncd(const struct hf_cluster *cluster,
+				   const struct hf_cluster_report *report);
 
 /* Whether this node owns a shard, or is a previous owner that has not handed over yet. */
-bool hf_cluster_owns(const struct hf_cluster_news *news);
+bool hf_cluster_owns_any_shard(const struct hf_cluster_report *report);
 
-void hf_cluster_find_owned(const struct hf_cluster_news *news, struct hf_shard_set *owned);
+void hf_cluster_find_owned(const struct hf_cluster_report *report, struct hf_shard_set *owned);
 /* Finds the shards whose first owner is another node. */
-void hf_cluster_find_led_by_others(const struct hf_cluster_news *news, struct hf_shard_set *shards);
+void hf_cluster_find_led_by_others(const struct hf_cluster_report *report,
+				   struct hf_shard_set *shards);
 
 /* Changes when a node comes or goes, or the owners change. */
-uint64_t hf_cluster_digest(const struct hf_cluster_news *news);
+uint64_t hf_cluster_digest(const struct hf_cluster_report *report);
 
 /* Whether another node owns a shard. */
-bool hf_cluster_has_others(const struct hf_cluster_news *news);
+bool hf_cluster_has_other_owners(const struct hf_cluster_report *report);
 
 #endif

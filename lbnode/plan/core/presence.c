@@ -12,36 +12,39 @@ static enum hf_presence find_presence(const struct hf_presences *all, uint64_t i
 }
 
 /* syncd tells a dead member from one that has left only at first. */
-static enum hf_presence judge_presence(const struct hf_cluster_member *m, enum hf_presence before)
+static enum hf_presence derive_presence(const struct hf_cluster_member *m,
+					enum hf_presence old_presence)
 {
 	if (!m->gone)
 		return m->ready ? HF_PRESENCE_ALIVE : HF_PRESENCE_SUSPECT;
-	return m->lost || before == HF_PRESENCE_DEAD ? HF_PRESENCE_DEAD : HF_PRESENCE_LEFT;
+	return m->is_recently_lost || old_presence == HF_PRESENCE_DEAD ? HF_PRESENCE_DEAD
+								       : HF_PRESENCE_LEFT;
 }
 
-void hf_presences_update(struct hf_presences *all, const struct hf_cluster_news *news)
+void hf_presences_update(struct hf_presences *all, const struct hf_cluster_report *report)
 {
-	const struct hf_presences former = *all;
+	const struct hf_presences old = *all;
 
 	all->count = 0;
-	for (uint32_t i = 0; news && i < news->member_count; i++) {
-		const struct hf_cluster_member *m = &news->member[i];
-		const enum hf_presence before = find_presence(&former, m->id);
-		const enum hf_presence now = judge_presence(m, before);
+	for (uint32_t i = 0; report && i < report->member_count; i++) {
+		const struct hf_cluster_member *m = &report->member[i];
+		const enum hf_presence old_presence = find_presence(&old, m->id);
+		const enum hf_presence presence = derive_presence(m, old_presence);
 
-		if (m->id == news->self)
+		if (m->id == report->self)
 			continue;
 		all->node[all->count++] = (struct hf_node_presence){
 			.id = m->id,
 			.address = m->address,
-			.presence = now,
-			.has_changed = now != before && (before != HF_PRESENCE_UNKNOWN || m->lost),
+			.presence = presence,
+			.has_changed = presence != old_presence &&
+				       (old_presence != HF_PRESENCE_UNKNOWN || m->is_recently_lost),
 		};
 	}
 }
 
 /* syncd lists living members first. */
-enum hf_presence hf_presences_at(const struct hf_presences *all, const struct hf_address *address)
+enum hf_presence hf_presences_find(const struct hf_presences *all, const struct hf_address *address)
 {
 	for (uint32_t i = 0; i < all->count; i++)
 		if (hf_address_equal(&all->node[i].address, address))
@@ -49,7 +52,7 @@ enum hf_presence hf_presences_at(const struct hf_presences *all, const struct hf
 	return HF_PRESENCE_UNKNOWN;
 }
 
-bool hf_presences_are_all_missed(const struct hf_presences *all)
+bool hf_presences_are_all_missing(const struct hf_presences *all)
 {
 	for (uint32_t i = 0; i < all->count; i++)
 		if (!hf_presence_is_absent(all->node[i].presence))

@@ -20,15 +20,16 @@ struct hf_presences {
 	uint32_t count;
 };
 
-struct hf_cluster_news;
+struct hf_cluster_report;
 
 /* Takes a report of syncd. NULL: syncd is away, so nothing is known. */
-void hf_presences_update(struct hf_presences *all, const struct hf_cluster_news *news);
+void hf_presences_update(struct hf_presences *all, const struct hf_cluster_report *report);
 
 /* Of the node with this address. If a living one has replaced another there, that one counts. */
-enum hf_presence hf_presences_at(const struct hf_presences *all, const struct hf_address *address);
+enum hf_presence hf_presences_find(const struct hf_presences *all,
+				   const struct hf_address *address);
 
 /* Whether there are other nodes, and none of them answers. */
-bool hf_presences_are_all_missed(const struct hf_presences *all);
+bool hf_presences_are_all_missing(const struct hf_presences *all);
 
 #endif

@@ -93,7 +93,7 @@ void node_boot(struct node *n)
 
 static enum hf_presence presence_at(const struct node *n, const uint8_t mac[6])
 {
-	return hf_presences_at(&n->presences, &(struct hf_address){ { 1 + mac[1] }, 4 });
+	return hf_presences_find(&n->presences, &(struct hf_address){ { 1 + mac[1] }, 4 });
 }
 
 /* `from` is NULL for a host that is not a node. */
@@ -114,10 +114,10 @@ void node_receive(struct node *n, const struct node *from, enum hf_neighbour_kin
 		hf_l2_election_on_frame(&n->steady, kind, IFINDEX, &vip, from->host->mac, now_ms());
 }
 
-static const struct hf_cluster_news *read_members(const struct node *n)
+static const struct hf_cluster_report *read_members(const struct node *n)
 {
 	const struct hf_members *members = hf_sync_members(n->gossip->sync);
-	static struct hf_cluster_news news;
+	static struct hf_cluster_report news;
 
 	news.self = n->gossip->id;
 	news.member_count = members->count;
@@ -129,7 +129,8 @@ static const struct hf_cluster_news *read_members(const struct node *n)
 			.address = { { 1 + sim_find(world.sim, m->party.id)->index }, 4 },
 			.ready = m->state == HF_MEMBER_ALIVE,
 			.gone = !hf_member_lives(m),
-			.lost = hf_member_is_lost(m, sim_local(n->gossip, world.sim->now)),
+			.is_recently_lost =
+				hf_member_is_lost(m, sim_local(n->gossip, world.sim->now)),
 			.can_announce = hf_member_may_own(m),
 			.weight = 100,
 		};
@@ -139,14 +140,14 @@ static const struct hf_cluster_news *read_members(const struct node *n)
 
 static void follow_members(struct node *n)
 {
-	const struct hf_cluster_news *news = read_members(n);
+	const struct hf_cluster_report *news = read_members(n);
 	const uint32_t before = n->speakers.count;
 	struct hf_l2_addr *hop = &n->steady.addrs[0];
 	uint64_t ids[NODES_MOST];
 	bool has_changed = false;
 
 	hf_presences_update(&n->presences, news);
-	hf_health_set_all_nodes_suspect(n->health, hf_presences_are_all_missed(&n->presences),
+	hf_health_set_all_nodes_suspect(n->health, hf_presences_are_all_missing(&n->presences),
 					now_ms());
 	if (hf_lease_update_speakers(&n->speakers, news) < 0)
 		abort();

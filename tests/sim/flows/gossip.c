@@ -14,7 +14,7 @@
 static struct hf_record store[TUPLES];
 static bool disputed[TUPLES];
 static uint16_t owners[HF_SHARDS][OWNERS];
-static struct hf_cluster_news news;
+static struct hf_cluster_report news;
 static int64_t owners_changed;
 
 /* A record or, if that has no backend, a question. */
@@ -195,9 +195,9 @@ void start_gossip(void)
 	memset(store, 0, sizeof(store));
 	memset(owners, 0xff, sizeof(owners));
 	message_count = 0;
-	news = (struct hf_cluster_news){ .member_count = w.node_count,
-					 .replicas = OWNERS,
-					 .now = owners[0] };
+	news = (struct hf_cluster_report){ .member_count = w.node_count,
+					   .replicas = OWNERS,
+					   .owners = owners[0] };
 	for (uint32_t i = 0; i < w.node_count; i++)
 		news.member[i] = (struct hf_cluster_member){
 			.id = BACKENDS + i,

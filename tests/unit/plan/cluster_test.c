@@ -10,7 +10,7 @@
 #include "tests/unit/unit.h"
 
 static struct hf_cluster c, former;
-static struct hf_cluster_news news;
+static struct hf_cluster_report news;
 static uint16_t now[HF_SHARDS * 2], previous[HF_SHARDS * 2];
 
 /* Members 0 to 3, this node being the first; each shard's owners the same. */
@@ -31,7 +31,7 @@ static void begin(uint16_t first, uint16_t second)
 		now[2 * i] = first;
 		now[2 * i + 1] = second;
 	}
-	news.now = now;
+	news.owners = now;
 }
 
 static void previously(uint16_t first, uint16_t second)
@@ -40,7 +40,7 @@ static void previously(uint16_t first, uint16_t second)
 		previous[2 * i] = first;
 		previous[2 * i + 1] = second;
 	}
-	news.previous = previous;
+	news.previous_owners = previous;
 }
 
 /* Candidates are peers, whose indices are the members' and one more. */
@@ -115,10 +115,10 @@ static void the_lost_are_asked_if_nobody_else_knows(void **state)
 	(void)state;
 	begin(0, 1);
 	previously(3, 2);
-	news.member[3].gone = news.member[3].lost = true;
-	news.member[2].gone = news.member[2].lost = true;
+	news.member[3].gone = news.member[3].is_recently_lost = true;
+	news.member[2].gone = news.member[2].is_recently_lost = true;
 	candidates_are(1, 3, 2);
-	news.member[2].lost = false;
+	news.member[2].is_recently_lost = false;
 	candidates_are(1, 3, -1);
 	/* One of them lives, or is this node. */
 	news.member[2].gone = false;
@@ -161,9 +161,9 @@ static void only_a_node_that_is_asked_needs_an_agent(void **state)
 	(void)state;
 	begin(0, 1);
 	candidates_are(1, -1, -1);
-	assert_true(hf_cluster_asks_node_without_lbnode(&c, &news));
+	assert_true(hf_cluster_queries_bare_syncd(&c, &news));
 	news.member[1].config = 7;
-	assert_false(hf_cluster_asks_node_without_lbnode(&c, &news));
+	assert_false(hf_cluster_queries_bare_syncd(&c, &news));
 }
 
 static void members_are_found_by_their_addresses(void **state)
@@ -213,19 +213,19 @@ static void a_node_owns(void **state)
 {
 	(void)state;
 	begin(2, 1);
-	assert_false(hf_cluster_owns(&news));
+	assert_false(hf_cluster_owns_any_shard(&news));
 	now[2 * (HF_SHARDS - 1) + 1] = 0;
-	assert_true(hf_cluster_owns(&news));
+	assert_true(hf_cluster_owns_any_shard(&news));
 	begin(2, 1);
 	previously(3, 0);
-	assert_true(hf_cluster_owns(&news));
+	assert_true(hf_cluster_owns_any_shard(&news));
 	previously(3, 1);
-	assert_false(hf_cluster_owns(&news));
-	assert_true(hf_cluster_has_others(&news));
+	assert_false(hf_cluster_owns_any_shard(&news));
+	assert_true(hf_cluster_has_other_owners(&news));
 	news.self = 1;
-	assert_false(hf_cluster_owns(&news));
+	assert_false(hf_cluster_owns_any_shard(&news));
 	begin(0, 99); /* 99: nobody */
-	assert_false(hf_cluster_has_others(&news));
+	assert_false(hf_cluster_has_other_owners(&news));
 }
 
 static void slots_remember(void **state)
