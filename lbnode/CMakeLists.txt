@@ -126,7 +126,7 @@ add_library(lbnode_plan_core STATIC
     plan/core/drain_notice.c
     plan/core/filters.c
     plan/core/host_options.c
-    plan/core/leaving.c
+    plan/core/service_drains.c
     plan/core/memberships.c
     plan/core/plan.c
     plan/core/presence.c

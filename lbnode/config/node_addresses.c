@@ -7,9 +7,9 @@
 #include "lbnode/bpf/maps/service_key.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/core/health.h"
-#include "lbnode/keep/notices_file.h"
+#include "lbnode/keep/kv_file.h"
 #include "lbnode/own_backend/own_backend.h"
-#include "lbnode/plan/core/address_notice.h"
+#include "lbnode/plan/core/address_kv.h"
 #include "lib/base/cleanup.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
@@ -165,7 +165,7 @@ void hf_node_addresses_end_drains(const struct hf_node_addresses *all, struct hf
 	const struct hf_ms now = hf_now();
 
 	for (uint32_t i = 0; i < pools->leaving.count; i++) {
-		struct hf_left_service *removed = &pools->leaving.all[i];
+		struct hf_draining_service *removed = &pools->leaving.all[i];
 		const struct hf_prefix vips = hf_service_vips(&removed->service);
 
 		if (removed->until.ms <= now.ms ||
@@ -174,7 +174,7 @@ void hf_node_addresses_end_drains(const struct hf_node_addresses *all, struct hf
 			continue;
 		hf_notice("removed VIP %s belongs to a node or its gateway, so its drain ends",
 			  HF_ADDRESS(&vips.address));
-		hf_leaving_end(&pools->leaving, &vips, now);
+		hf_service_drains_end(&pools->leaving, &vips, now);
 		hf_own_backend_release(own_backend, &vips);
 	}
 }

@@ -409,7 +409,8 @@ static void fill_state(const struct hf_node_status_deps *n, Holdfast__NodeFacts 
 	fill_drain(n->readiness, to);
 	to->sharing = n->sync->connected;
 	to->pins_room = hf_sweeper_capacity(&n->flows->sweeper);
-	to->removed_services_ms = hf_leaving_time_left(&n->forwarding->pools->leaving, hf_now()).ms;
+	to->removed_services_ms =
+		hf_service_drains_time_left(&n->forwarding->pools->leaving, hf_now()).ms;
 	fill_unresolved_next_hops(n, to);
 }
 

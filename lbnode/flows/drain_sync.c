@@ -107,7 +107,7 @@ static void end_drains_without_connections(struct hf_drain_sync *drains, struct 
 			continue;
 		hf_notice("removed VIP %s has no connections, so its drain ends",
 			  hf_vips_format(vips, text));
-		hf_leaving_end(&f->pools->leaving, vips, now);
+		hf_service_drains_end(&f->pools->leaving, vips, now);
 		drains->vips_drained(drains->context, vips);
 	}
 	hf_forwarding_apply(f, f->plan, NULL, now);

@@ -481,7 +481,7 @@ void hf_forwarding_swept(struct hf_forwarding *f, const uint32_t *pins, struct h
 	f->learnt |= hf_nexthops_look(&f->nexthops);
 	hf_pools_end_freshness(f->pools, now);
 	/* A service that left the configuration has drained. */
-	if (hf_leaving_is_over(&f->pools->leaving, now))
+	if (hf_service_drains_any_expired(&f->pools->leaving, now))
 		hf_pools_apply(f->pools, f->plan, now);
 	if (hf_memberships_end_drains(&f->pools->memberships, now))
 		write_standings(f);

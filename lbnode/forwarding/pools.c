@@ -54,7 +54,7 @@ void hf_pools_delete(struct hf_pools *p)
 		hf_hosts_free_lists(&p->settled.hosts.host[id]);
 	free(p->settled.old_services);
 	free(p->adopted);
-	hf_leaving_clear(&p->leaving);
+	hf_service_drains_free(&p->leaving);
 	free(p->naming.in_force.entry);
 	free(p);
 }

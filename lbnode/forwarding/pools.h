@@ -17,9 +17,9 @@
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/choices.h"
 #include "lbnode/plan/core/drain_notice.h"
-#include "lbnode/plan/core/leaving.h"
 #include "lbnode/plan/core/memberships.h"
 #include "lbnode/plan/core/server_ids.h"
+#include "lbnode/plan/core/service_drains.h"
 #include "lbnode/plan/core/tables.h"
 #include "lib/base/time.h"
 #include "lib/config/config.h"
@@ -82,7 +82,7 @@ struct hf_pools {
 	struct hf_service_ids service_ids;
 	bool stands_aside; /* the data plane gets no services (lib/system/aside.h) */
 	struct hf_service_table *services; /* in force; NULL: none are yet */
-	struct hf_leaving leaving;	   /* removed services that drain; in `services`, too */
+	struct hf_service_drains leaving;  /* removed services that drain; in `services`, too */
 	struct hf_naming naming;
 	struct hf_service_table *adopted; /* a former lbnode's, until the first plan */
 	struct hf_all_homes settled;

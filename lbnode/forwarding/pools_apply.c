@@ -152,7 +152,7 @@ static int make_services(struct hf_pools *p, const struct hf_config *config, str
 	hf_service_ids_assign(&p->service_ids, config, ids, is_new);
 	err = table ? hf_service_table_build(table, config, ids, made->pool_ids) : -ENOMEM;
 	if (!err) /* the address of a deleted Service may be another's at once */
-		err = hf_leaving_update(
+		err = hf_service_drains_update(
 			&p->leaving, p->services, table, now,
 			HF_MS(config->is_for_kubernetes ? 0 : config->timeouts.drain_ms));
 	if (err) {
@@ -253,7 +253,8 @@ static void remove_unused_pools(struct hf_pools *p, const struct made *made)
 	uint32_t count = 0;
 
 	for (uint16_t id = 0; id < HF_MAX_POOLS; id++) {
-		if (!p->pool[id].name[0] || made->has[id] || hf_leaving_has_pool(&p->leaving, id))
+		if (!p->pool[id].name[0] || made->has[id] ||
+		    hf_service_drains_has_pool(&p->leaving, id))
 			continue;
 		/* There is only one former service table, so its pools need no budget. */
 		p->pool[id].file = 0;

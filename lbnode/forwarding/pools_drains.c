@@ -59,7 +59,7 @@ void hf_pools_post_drains(const struct hf_pools *p, const struct hf_board_access
 	uint32_t posts = 0;
 
 	for (uint32_t i = 0; i < p->leaving.count && posts < HF_POSTS_A_CALL; i++) {
-		const struct hf_left_service *left = &p->leaving.all[i];
+		const struct hf_draining_service *left = &p->leaving.all[i];
 		const struct hf_drain drain = { p->pool[left->service.pool].label, true,
 						.service = left->service };
 
@@ -102,7 +102,7 @@ static bool has_drain_ended(const struct hf_pools *p, const struct hf_drain *dra
 	const struct hf_membership *of;
 
 	if (drain->is_service)
-		return !hf_leaving_has(&p->leaving, &drain->service);
+		return !hf_service_drains_has(&p->leaving, &drain->service);
 	of = find_member(p, drain);
 	if (drain->still_serves)
 		return !of || !hf_membership_is_in_use(of);
@@ -177,15 +177,16 @@ uint32_t hf_pools_learn_services(struct hf_pools *p, const struct hf_board_acces
 	while ((notice = hf_next_drain(a, &cursor, &drain)) && p->leaving.count < HF_MAX_SERVICES) {
 		int pool;
 
-		if (!drain.is_service || hf_leaving_has(&p->leaving, &drain.service) ||
-		    hf_leaving_is_served(p->services, &drain.service))
+		if (!drain.is_service || hf_service_drains_has(&p->leaving, &drain.service) ||
+		    hf_service_is_covered(p->services, &drain.service))
 			continue;
 		pool = hf_pools_find_label(p, drain.pool);
 		if (pool < 0 && (pool = add_removed_pool(p, drain.pool, tables, &added)) < 0)
 			continue;
 		drain.service.pool = pool;
 		drain.service.table_size = p->pool[pool].size;
-		count += !hf_leaving_add(&p->leaving, &drain.service, end_of_drain(notice, a));
+		count += !hf_service_drains_add(&p->leaving, &drain.service,
+						end_of_drain(notice, a));
 	}
 	hf_dataplane_set_pools(p->dataplane, tables, added);
 	while (added)

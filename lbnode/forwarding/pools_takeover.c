@@ -160,7 +160,7 @@ static void adopt_services(struct adoption *a, const struct hf_config *config,
 		struct hf_service left = table->cell[i];
 
 		if (left.protocol && !has_service(config, &left) && renumber_pool(a, &left))
-			hf_leaving_add(&a->pools->leaving, &left, a->until);
+			hf_service_drains_add(&a->pools->leaving, &left, a->until);
 	}
 	if (hf_takeover_services(a->instance, HF_SERVICES_PREVIOUS, table) == 0)
 		adopt_other_pools(a, table);

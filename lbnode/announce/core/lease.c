@@ -129,8 +129,8 @@ static bool contains_vip(const struct hf_lease_vip *vips, int count, const struc
 	return false;
 }
 
-int hf_lease_add_draining(struct hf_lease_vip *vips, int count, const struct hf_leaving *draining,
-			  uint32_t nodes)
+int hf_lease_add_draining(struct hf_lease_vip *vips, int count,
+			  const struct hf_service_drains *draining, uint32_t nodes)
 {
 	for (uint32_t i = 0; i < draining->count; i++) {
 		const struct hf_service *s = &draining->all[i].service;

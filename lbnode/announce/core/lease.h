@@ -7,8 +7,8 @@
 
 #include "lbnode/announce/core/vip_drain.h"
 #include "lbnode/plan/core/cluster.h"
-#include "lbnode/plan/core/leaving.h"
 #include "lbnode/plan/core/plan.h"
+#include "lbnode/plan/core/service_drains.h"
 #include "lib/cluster/speakers.h"
 
 /* A VIP, with the numbers of its service that has the fewest spare backends. */
@@ -53,7 +53,7 @@ bool hf_lease_is_cut_off(const struct hf_lease_vip *vips, uint32_t count);
 
 /* Adds VIPs that have no service any more, but flows that still drain. `nodes`: how many nodes
  * announce each of them. Returns how many VIPs there are then, at most count + leaving->count. */
-int hf_lease_add_draining(struct hf_lease_vip *vips, int count, const struct hf_leaving *draining,
-			  uint32_t nodes);
+int hf_lease_add_draining(struct hf_lease_vip *vips, int count,
+			  const struct hf_service_drains *draining, uint32_t nodes);
 
 #endif

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/plan/core/service_drains.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lbnode/bpf/maps/service_key.h"
+#include "lbnode/plan/core/tables.h"
+
+bool hf_service_is_covered(const struct hf_service_table *table, const struct hf_service *s)
+{
+	const struct hf_service *next =
+		hf_service_lookup_slow(table, s->address, s->family, s->port, s->protocol);
+
+	return next && !next->is_draining && next->vip_bits <= s->vip_bits &&
+	       hf_service_has_port(next, s->port) && hf_service_has_port(next, s->last_port);
+}
+
+int hf_service_drains_add(struct hf_service_drains *drains, const struct hf_service *service,
+			  struct hf_ms until)
+{
+	struct hf_draining_service *added =
+		reallocarray(drains->all, drains->count + 1, sizeof(*added));
+
+	if (!added)
+		return -ENOMEM;
+	drains->all = added;
+	added += drains->count++;
+	*added = (struct hf_draining_service){ *service, until };
+	added->service.is_draining = 1;
+	/* Another service may have its id, so its traffic is not counted. */
+	added->service.id = HF_MAX_SERVICES;
+	return 0;
+}
+
+int hf_service_drains_update(struct hf_service_drains *drains,
+			     const struct hf_service_table *old_table,
+			     struct hf_service_table *next, struct hf_ms now,
+			     struct hf_ms drain_timeout)
+{
+	const struct hf_ms end = HF_MS(now.ms + drain_timeout.ms);
+	struct hf_service_drains remaining = { .count = 0 };
+	int err = 0;
+
+	for (uint32_t i = 0; i < drains->count && !err; i++) {
+		const struct hf_ms until =
+			drains->all[i].until.ms < end.ms ? drains->all[i].until : end;
+
+		if (now.ms < until.ms && !hf_service_is_covered(next, &drains->all[i].service))
+			err = hf_service_drains_add(&remaining, &drains->all[i].service, until);
+	}
+	for (uint32_t i = 0; old_table && i < HF_SERVICE_CELLS && !err; i++) {
+		const struct hf_service *s = &old_table->cell[i];
+
+		if (s->protocol && !s->is_draining && !hf_service_is_covered(next, s) &&
+		    drain_timeout.ms)
+			err = hf_service_drains_add(&remaining, s, end);
+	}
+	if (err) {
+		hf_service_drains_free(&remaining);
+		return err;
+	}
+	for (uint32_t i = 0; i < remaining.count; i++)
+		hf_service_table_add(next, &remaining.all[i].service);
+	hf_service_drains_free(drains);
+	*drains = remaining;
+	return 0;
+}
+
+void hf_service_drains_end(struct hf_service_drains *drains, const struct hf_prefix *vips,
+			   struct hf_ms now)
+{
+	for (uint32_t i = 0; i < drains->count; i++) {
+		const struct hf_prefix service_vips = hf_service_vips(&drains->all[i].service);
+
+		if (hf_prefix_equal(&service_vips, vips))
+			drains->all[i].until = now;
+	}
+}
+
+void hf_service_drains_free(struct hf_service_drains *drains)
+{
+	free(drains->all);
+	*drains = (struct hf_service_drains){ .count = 0 };
+}
+
+bool hf_service_drains_has(const struct hf_service_drains *drains, const struct hf_service *s)
+{
+	for (uint32_t i = 0; i < drains->count; i++) {
+		const struct hf_service *draining = &drains->all[i].service;
+
+		if (draining->ports == s->ports && draining->protocol == s->protocol &&
+		    draining->vip_bits == s->vip_bits &&
+		    !memcmp(draining->address, s->address, sizeof(s->address)))
+			return true;
+	}
+	return false;
+}
+
+bool hf_service_drains_has_pool(const struct hf_service_drains *drains, uint16_t pool)
+{
+	for (uint32_t i = 0; i < drains->count; i++)
+		if (drains->all[i].service.pool == pool)
+			return true;
+	return false;
+}
+
+bool hf_service_drains_any_expired(const struct hf_service_drains *drains, struct hf_ms now)
+{
+	for (uint32_t i = 0; i < drains->count; i++)
+		if (now.ms >= drains->all[i].until.ms)
+			return true;
+	return false;
+}
+
+struct hf_ms hf_service_drains_time_left(const struct hf_service_drains *drains, struct hf_ms now)
+{
+	struct hf_ms most = { 0 };
+
+	for (uint32_t i = 0; i < drains->count; i++)
+		if (drains->all[i].until.ms - now.ms > most.ms)
+			most.ms = drains->all[i].until.ms - now.ms;
+	return most;
+}
