@@ -40,7 +40,7 @@ static void on_netlink_readable(uv_poll_t *handle, int status, int events)
 	struct hf_netlink_changes changes;
 
 	(void)events;
-	hf_forwarding_follow(p->forwarding, &changes);
+	hf_forwarding_on_netlink(p->forwarding, &changes);
 	hf_reconcile_add_changes(&p->reconcile, &changes);
 	if (changes.routes)
 		hf_vip_probes_on_route_change(&p->vip_probes);
@@ -120,7 +120,7 @@ static void on_tick(uv_timer_t *timer)
 	hf_readiness_poll_shadow_mode(&p->readiness);
 	if (hf_readiness_update_drain(&p->readiness))
 		hf_own_backend_turn(&p->own_backend);
-	hf_forwarding_refresh(p->forwarding);
+	hf_forwarding_flush(p->forwarding);
 	hf_changes_tick(p->changes);
 	hf_notices_learn(&p->drain_sync);
 	hf_home_updater_tick(p->settling);

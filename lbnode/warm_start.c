@@ -82,10 +82,10 @@ static int wait_for_neighbours(const struct hf_netlink *netlink, struct hf_forwa
 	struct hf_netlink_changes changes;
 	int err = 0;
 
-	while (!err && hf_nexthops_unresolved(&forwarding->nexthops) &&
+	while (!err && hf_nexthops_count_unresolved(&forwarding->nexthops) &&
 	       (left_ms = deadline - hf_now().ms) > 0)
 		if (poll(&fd, 1, (int)left_ms) > 0)
-			err = hf_forwarding_follow(forwarding, &changes);
+			err = hf_forwarding_on_netlink(forwarding, &changes);
 	return err;
 }
 

@@ -129,7 +129,8 @@ bool hf_l2_announcer_is_vip_abandoned(struct hf_l2_announcer *l2, const struct h
 static void classify_claimant(const struct hf_l2_announcer *l2, struct hf_l2_addr *addr,
 			      const uint8_t mac[6])
 {
-	const enum hf_claimant kind = hf_peers_identify(l2->deps.forwarding, addr->ifindex, mac);
+	const enum hf_claimant kind =
+		hf_peers_classify_mac(l2->deps.forwarding, addr->ifindex, mac);
 
 	if (addr->claimant_kind != HF_CLAIMANT_IS_NODE ||
 	    memcmp(addr->claimant_mac, mac, sizeof(addr->claimant_mac)) != 0)
@@ -195,7 +196,8 @@ static uint32_t usable_ifindex(const struct hf_l2_announcer *l2, const struct hf
 	const struct hf_forwarding *forwarding = l2->deps.forwarding;
 	const struct hf_link *link = hf_network_link(&forwarding->network, if_nametoindex(name));
 
-	return link && link->up && (!addr->is_vip || hf_forwarding_accepts(forwarding, link->mac))
+	return link && link->up &&
+			       (!addr->is_vip || hf_forwarding_accepts_mac(forwarding, link->mac))
 		       ? link->ifindex
 		       : 0;
 }

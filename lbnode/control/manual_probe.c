@@ -129,7 +129,7 @@ static bool fill_probed_backends(struct hf_manual_probe *manual, const struct hf
 		out->name = (char *)backend->member.name;
 		out->address = HF_TEXT_BY(hf_address_format, &backend->member.address);
 		out->state = (char *)hf_usable_state_name(backend->state);
-		out->is_own = hf_forwarding_is_own(
+		out->is_own = hf_forwarding_is_own_backend(
 			f, hf_backends_id(f->backends, backend->member.identity));
 		fill_result(&manual->backend[i], HF_APPEND(to, backends, out));
 	}

@@ -433,7 +433,7 @@ static void put_all(void *context, FILE *out)
 		  !hf_readiness_not_ready_reason(n->readiness));
 	hf_metric(out, "holdfast_unresolved_next_hops", HF_METRIC_GAUGE,
 		  "next hops in use whose neighbour does not answer",
-		  hf_nexthops_unresolved(&n->forwarding->nexthops));
+		  hf_nexthops_count_unresolved(&n->forwarding->nexthops));
 	put_held_addresses(n->l2_election, out);
 	put_interfaces(n->interfaces, out);
 	put_flows(n->flows, out);

@@ -249,7 +249,7 @@ static void fill_flood(const struct hf_flood *flood, Holdfast__NodeFacts *to)
 static void fill_missing_addresses(struct hf_forwarding *forwarding, Holdfast__NodeFacts *to)
 {
 	uint32_t count;
-	const struct hf_lack *missing = hf_forwarding_lacks(forwarding, &count);
+	const struct hf_lack *missing = hf_forwarding_missing_addresses(forwarding, &count);
 
 	for (uint32_t i = 0; i < count; i++) {
 		Holdfast__Lack *out = HF_APPEND(to, lacks, HF_NEW(lack));
@@ -380,7 +380,7 @@ static void fill_setup_problems(const struct hf_node_status_deps *n, Holdfast__N
 static void fill_unresolved_next_hops(const struct hf_node_status_deps *n, Holdfast__NodeFacts *to)
 {
 	const struct hf_plan *plan = hf_planner_plan(n->planner);
-	const uint32_t unresolved = hf_nexthops_unresolved(&n->forwarding->nexthops);
+	const uint32_t unresolved = hf_nexthops_count_unresolved(&n->forwarding->nexthops);
 
 	for (uint32_t i = 0; unresolved && i < plan->config->pool_count; i++)
 		for (uint32_t b = 0; b < plan->pools[i].backend_count; b++) {

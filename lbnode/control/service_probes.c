@@ -37,7 +37,7 @@ static void open_probes(struct hf_service_probes *p, const struct hf_plan_pool *
 		const struct hf_usable *backend = &pool->backends[i];
 
 		if (!backend->weight ||
-		    hf_forwarding_is_own(
+		    hf_forwarding_is_own_backend(
 			    f, hf_backends_id(f->backends, backend->member.identity)) != is_local)
 			continue;
 		p->probe[p->count] = hf_tunnel_probe_open(

@@ -27,7 +27,7 @@ static int connect_through_tunnel(const struct hf_health_setup *c, uint32_t inde
 			  : 0;
 	struct hf_address placeholder = member->address;
 	struct sockaddr_storage to;
-	const bool is_own = hf_forwarding_is_own(c->forwarding, id);
+	const bool is_own = hf_forwarding_is_own_backend(c->forwarding, id);
 	socklen_t length;
 
 	if (!mark)

@@ -450,7 +450,8 @@ bool hf_flows_tick(struct hf_flows *f)
 				hf_now());
 		if (f->flood.connections)
 			sample_flood(f);
-		hf_forwarding_swept(f->forwarding, counts->backend, counts->began, hf_now());
+		hf_forwarding_on_sweep_done(f->forwarding, counts->backend, counts->began,
+					    hf_now());
 	}
 	hf_sync_client_flush(f->sync);
 	return has_pass_ended;

@@ -37,7 +37,7 @@ static void handle_claim_support(const struct hf_flows *f, const struct hf_claim
 		if (id == HF_NO_BACKEND)
 			continue;
 		hf_backends_set_accepts_queries(f->backends, id);
-		hf_forwarding_update(f->forwarding, id);
+		hf_forwarding_update_backend(f->forwarding, id);
 	}
 }
 

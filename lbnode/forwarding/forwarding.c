@@ -13,7 +13,7 @@
 #include "lib/kernel/ask_kernel.h"
 #include "lib/packet/own_backend.h"
 
-#define LOOPBACK 1 /* ifindex */
+#define LOOPBACK_IFINDEX 1 /* ifindex */
 
 struct hf_forwarding *hf_forwarding_new(struct hf_dataplane *dataplane, struct hf_netlink *netlink,
 					struct hf_backends *backends)
@@ -65,7 +65,7 @@ static struct hf_prefix tunnel_source(const struct hf_forwarding *f, uint32_t fa
 }
 
 /* The interface of this node that packets for a local address arrive on. */
-static uint32_t find_arrival(const struct hf_forwarding *f, const struct hf_route *route)
+static uint32_t find_ingress_ifindex(const struct hf_forwarding *f, const struct hf_route *route)
 {
 	const uint32_t device = hf_network_base_device(&f->network, route->ifindex);
 
@@ -77,31 +77,31 @@ static uint32_t find_arrival(const struct hf_forwarding *f, const struct hf_rout
 
 bool hf_forwarding_is_off_link(const struct hf_forwarding *f, uint16_t id)
 {
-	const struct hf_backend_info *record = hf_backends_get(f->backends, id);
+	const struct hf_backend_info *info = hf_backends_get(f->backends, id);
 
-	return record->encapsulation == HF_CONFIG_DIRECT &&
-	       !hf_route_is_on_link(&f->route[id], &record->address);
+	return info->encapsulation == HF_CONFIG_DIRECT &&
+	       !hf_route_is_on_link(&f->route[id], &info->address);
 }
 
 /* Returns the entry that the backend should have, and claims the next hop that it names. */
-static struct hf_backend plan_backend(struct hf_forwarding *f, uint16_t id)
+static struct hf_backend build_backend_entry(struct hf_forwarding *f, uint16_t id)
 {
-	const struct hf_backend_info *record = hf_backends_get(f->backends, id);
+	const struct hf_backend_info *info = hf_backends_get(f->backends, id);
 	struct hf_route route = f->route[id];
-	struct hf_prefix source = tunnel_source(f, record->address.family, &route);
-	bool has_way = route.ifindex && source.address.family == record->address.family;
+	struct hf_prefix source = tunnel_source(f, info->address.family, &route);
+	bool has_route = route.ifindex && source.address.family == info->address.family;
 
 	if (hf_forwarding_is_off_link(f, id))
-		return hf_backend_entry(record, &source, HF_NO_NEXTHOP);
+		return hf_backend_entry(info, &source, HF_NO_NEXTHOP);
 	if (route.is_local) {
-		f->backend_interface = find_arrival(f, &route);
-		if (route.ifindex == LOOPBACK)
+		f->backend_interface = find_ingress_ifindex(f, &route);
+		if (route.ifindex == LOOPBACK_IFINDEX)
 			route.ifindex = f->backend_interface;
 	}
 	if (f->path[id].mtu && (!route.mtu || f->path[id].mtu < route.mtu))
 		route.mtu = f->path[id].mtu;
-	return hf_backend_entry(record, &source,
-				has_way ? hf_nexthops_claim(&f->nexthops, &route) : HF_NO_NEXTHOP);
+	return hf_backend_entry(
+		info, &source, has_route ? hf_nexthops_claim(&f->nexthops, &route) : HF_NO_NEXTHOP);
 }
 
 static int write_entry(struct hf_forwarding *f, uint16_t id, const struct hf_backend *entry)
@@ -117,15 +117,15 @@ static int write_entry(struct hf_forwarding *f, uint16_t id, const struct hf_bac
 
 static int write_backend(struct hf_forwarding *f, uint16_t id)
 {
-	const struct hf_backend_info *record = hf_backends_get(f->backends, id);
-	struct hf_backend entry = plan_backend(f, id), *written = &f->written[id];
+	const struct hf_backend_info *info = hf_backends_get(f->backends, id);
+	struct hf_backend entry = build_backend_entry(f, id), *written = &f->written[id];
 	char text[HF_ADDRESS_TEXT];
 
 	entry.is_on_link =
-		f->route[id].is_local || hf_route_is_on_link(&f->route[id], &record->address);
+		f->route[id].is_local || hf_route_is_on_link(&f->route[id], &info->address);
 	if (memcmp(&entry, written, sizeof(entry)) == 0)
 		return 0;
-	hf_address_format(&record->address, text);
+	hf_address_format(&info->address, text);
 	if (!entry.nexthop && (written->nexthop || !written->encapsulation))
 		hf_warning(
 			"no route to backend %s%s: its packets are dropped; see `ip route get %s`",
@@ -136,7 +136,7 @@ static int write_backend(struct hf_forwarding *f, uint16_t id)
 	return write_entry(f, id, &entry);
 }
 
-int hf_forwarding_update(struct hf_forwarding *f, uint16_t id)
+int hf_forwarding_update_backend(struct hf_forwarding *f, uint16_t id)
 {
 	struct hf_backend entry = f->written[id];
 
@@ -146,8 +146,8 @@ int hf_forwarding_update(struct hf_forwarding *f, uint16_t id)
 	return write_entry(f, id, &entry);
 }
 
-int hf_forwarding_route(struct hf_forwarding *f, const struct hf_address *to,
-			struct hf_route *route)
+int hf_forwarding_lookup_route(struct hf_forwarding *f, const struct hf_address *to,
+			       struct hf_route *route)
 {
 	int err = hf_netlink_route(f->netlink, to, route);
 
@@ -155,7 +155,7 @@ int hf_forwarding_route(struct hf_forwarding *f, const struct hf_address *to,
 		hf_error("can't ask the kernel for routes: %s", strerror(-err));
 	else
 		hf_rerouting_avoid_failed(f, to, route);
-	f->are_detours_due = true;
+	f->are_detours_stale = true;
 	return err;
 }
 
@@ -163,22 +163,22 @@ int hf_forwarding_route(struct hf_forwarding *f, const struct hf_address *to,
 static int query_routes(struct hf_forwarding *f, bool all)
 {
 	for (uint32_t id = 1; id < f->backends->end; id++) {
-		const struct hf_backend_info *record = hf_backends_get(f->backends, id);
+		const struct hf_backend_info *info = hf_backends_get(f->backends, id);
 		int err;
 
-		if (!hf_backend_exists(record) || (!all && f->is_asked[id]))
+		if (!hf_backend_exists(info) || (!all && f->has_queried_route[id]))
 			continue;
-		err = hf_forwarding_route(f, &record->address, &f->route[id]);
+		err = hf_forwarding_lookup_route(f, &info->address, &f->route[id]);
 		if (err)
 			return err;
-		f->is_asked[id] = true;
+		f->has_queried_route[id] = true;
 	}
-	f->is_looked = false;
-	return hf_peers_query(f);
+	f->are_missing_current = false;
+	return hf_peers_query_routes(f);
 }
 
-static int visit_backends(struct hf_forwarding *f,
-			  int (*visit)(struct hf_forwarding *f, uint16_t id))
+static int for_each_backend(struct hf_forwarding *f,
+			    int (*visit)(struct hf_forwarding *f, uint16_t id))
 {
 	int err = 0;
 
@@ -188,15 +188,15 @@ static int visit_backends(struct hf_forwarding *f,
 	return err;
 }
 
-static int claim(struct hf_forwarding *f, uint16_t id)
+static int claim_nexthop(struct hf_forwarding *f, uint16_t id)
 {
-	plan_backend(f, id);
+	build_backend_entry(f, id);
 	return 0;
 }
 
 static void write_macs(struct hf_forwarding *f)
 {
-	uint64_t *macs = f->macs, own[2];
+	uint64_t *macs = f->macs, link_macs[2];
 	uint32_t count = 0;
 
 	memset(f->macs, 0, sizeof(f->macs));
@@ -205,21 +205,21 @@ static void write_macs(struct hf_forwarding *f)
 
 		if (ifindex)
 			f->ifindex[i] = ifindex;
-		if (!hf_network_macs(&f->network, f->ifindex[i], own))
+		if (!hf_network_macs(&f->network, f->ifindex[i], link_macs))
 			continue;
 		for (int j = 0; j < 2; j++) {
 			uint32_t at = 0;
 
-			while (at < count && macs[at] != own[j])
+			while (at < count && macs[at] != link_macs[j])
 				at++;
 			if (at == count && count < HF_MACS_MAX)
-				macs[count++] = own[j];
+				macs[count++] = link_macs[j];
 		}
 	}
 	hf_dataplane_set_macs(f->dataplane, macs);
 }
 
-bool hf_forwarding_accepts(const struct hf_forwarding *f, const uint8_t mac[6])
+bool hf_forwarding_accepts_mac(const struct hf_forwarding *f, const uint8_t mac[6])
 {
 	for (int i = 0; i < HF_MACS_MAX; i++)
 		if (f->macs[i] == hf_read_mac(mac))
@@ -249,41 +249,41 @@ int hf_forwarding_write(struct hf_forwarding *f)
 
 	write_macs(f);
 	f->backend_interface = 0;
-	err = visit_backends(f, claim);
+	err = for_each_backend(f, claim_nexthop);
 	hf_dataplane_set_own_backend(f->dataplane, f->backend_interface,
 				     hf_ask_ifindex(HF_NODE_LINK), hf_ask_ifindex(HF_HOST_LINK));
-	hf_peers_claim(f);
+	hf_peers_claim_nexthops(f);
 	if (!err)
 		err = write_bond_members(f);
 	if (!err)
 		err = hf_nexthops_write(&f->nexthops, f->kernel_sends);
 	if (!err)
-		err = visit_backends(f, write_backend);
+		err = for_each_backend(f, write_backend);
 	if (!err)
 		err = hf_peers_write(f);
-	return err ? err : hf_nexthops_release(&f->nexthops);
+	return err ? err : hf_nexthops_release_unclaimed(&f->nexthops);
 }
 
 /* If a backend's state differs between its pools, the states are written before its entry refers to
  * them. */
 static int write_member_state(struct hf_forwarding *f, uint16_t id)
 {
-	const struct hf_memberships *all = &f->pools->memberships;
-	const struct hf_membership *of = hf_memberships_first(all, id);
-	struct hf_backend_info *record = &f->backends->info[id];
-	bool differs = hf_memberships_differ(all, id, hf_backend_member_state(record));
+	const struct hf_memberships *memberships = &f->pools->memberships;
+	const struct hf_membership *member = hf_memberships_first(memberships, id);
+	struct hf_backend_info *info = &f->backends->info[id];
+	bool differs = hf_memberships_differ(memberships, id, hf_backend_member_state(info));
 	int err = 0;
 
-	for (; differs && of && !err; of = hf_memberships_next(all, of))
-		err = hf_dataplane_set_member_state(f->dataplane, of->pool, id,
-						    hf_membership_member_state(of));
+	for (; differs && member && !err; member = hf_memberships_next(memberships, member))
+		err = hf_dataplane_set_member_state(f->dataplane, member->pool, id,
+						    hf_membership_member_state(member));
 	if (err)
 		return err;
-	record->has_per_pool_state = differs;
-	return hf_forwarding_update(f, id);
+	info->has_per_pool_state = differs;
+	return hf_forwarding_update_backend(f, id);
 }
 
-static bool has_no_member_state(void *context, uint16_t pool, uint16_t backend)
+static bool is_member_state_stale(void *context, uint16_t pool, uint16_t backend)
 {
 	const struct hf_forwarding *f = context;
 
@@ -293,13 +293,13 @@ static bool has_no_member_state(void *context, uint16_t pool, uint16_t backend)
 
 static int write_standings(struct hf_forwarding *f)
 {
-	int err = visit_backends(f, write_member_state);
+	int err = for_each_backend(f, write_member_state);
 
-	hf_dataplane_clean_standings(f->dataplane, has_no_member_state, f);
+	hf_dataplane_clean_standings(f->dataplane, is_member_state_stale, f);
 	return err;
 }
 
-static int apply(struct hf_forwarding *f, const struct hf_plan *plan, struct hf_ms now)
+static int apply_plan(struct hf_forwarding *f, const struct hf_plan *plan, struct hf_ms now)
 {
 	int err = hf_backends_apply(f->backends, plan, now);
 
@@ -320,29 +320,29 @@ static int apply(struct hf_forwarding *f, const struct hf_plan *plan, struct hf_
 }
 
 int hf_forwarding_apply(struct hf_forwarding *f, const struct hf_plan *plan,
-			const struct hf_plan *former, struct hf_ms now)
+			const struct hf_plan *old_plan, struct hf_ms now)
 {
 	HF_STEP("applying pools and services");
-	int err = apply(f, plan, now);
+	int err = apply_plan(f, plan, now);
 
-	if (err && former) {
-		f->plan = former;
-		apply(f, former, now);
+	if (err && old_plan) {
+		f->plan = old_plan;
+		apply_plan(f, old_plan, now);
 	}
 	return err;
 }
 
-int hf_forwarding_follow(struct hf_forwarding *f, struct hf_netlink_changes *news)
+int hf_forwarding_on_netlink(struct hf_forwarding *f, struct hf_netlink_changes *changes)
 {
-	int err = hf_netlink_read(f->netlink, &f->network, news);
+	int err = hf_netlink_read(f->netlink, &f->network, changes);
 
 	if (err) {
 		hf_error("can't read the kernel's network changes: %s", strerror(-err));
 		return err;
 	}
-	if (news->routes)
+	if (changes->routes)
 		err = query_routes(f, true);
-	if (!err && (news->routes || news->links_or_neighbours))
+	if (!err && (changes->routes || changes->links_or_neighbours))
 		err = hf_forwarding_write(f);
 	return err;
 }
@@ -352,13 +352,13 @@ int hf_forwarding_reroute(struct hf_forwarding *f)
 	return query_routes(f, true) ?: hf_forwarding_write(f);
 }
 
-struct hf_backend hf_forwarding_entry_by(const struct hf_forwarding *f, uint16_t id,
-					 const struct hf_route *path)
+struct hf_backend hf_forwarding_entry_for_path(const struct hf_forwarding *f, uint16_t id,
+					       const struct hf_route *path)
 {
-	const struct hf_backend_info *record = hf_backends_get(f->backends, id);
-	const struct hf_prefix source = tunnel_source(f, record->address.family, path);
+	const struct hf_backend_info *info = hf_backends_get(f->backends, id);
+	const struct hf_prefix source = tunnel_source(f, info->address.family, path);
 
-	return hf_backend_entry(record, &source, HF_NO_NEXTHOP);
+	return hf_backend_entry(info, &source, HF_NO_NEXTHOP);
 }
 
 const struct hf_uplink *hf_forwarding_uplink(const struct hf_forwarding *f, uint16_t id)
@@ -368,24 +368,25 @@ const struct hf_uplink *hf_forwarding_uplink(const struct hf_forwarding *f, uint
 }
 
 /* A router may quote any of the addresses that the tunnel's source is taken from. */
-static bool is_about(const struct hf_forwarding *f, uint16_t id,
-		     const struct hf_path_mtu_report *news)
+static bool is_report_for_backend(const struct hf_forwarding *f, uint16_t id,
+				  const struct hf_path_mtu_report *report)
 {
-	const struct hf_backend_info *record = hf_backends_get(f->backends, id);
-	uint16_t port = record->encapsulation == HF_CONFIG_GUE ? record->gue_port : 0;
+	const struct hf_backend_info *info = hf_backends_get(f->backends, id);
+	uint16_t port = info->encapsulation == HF_CONFIG_GUE ? info->gue_port : 0;
 	struct hf_prefix source;
 
-	if (!hf_backend_exists(record) || port != news->gue_port ||
-	    !hf_address_equal(&record->address, &news->destination))
+	if (!hf_backend_exists(info) || port != report->gue_port ||
+	    !hf_address_equal(&info->address, &report->destination))
 		return false;
-	source = tunnel_source(f, record->address.family, &f->route[id]);
-	return hf_prefix_contains(&source, &news->source);
+	source = tunnel_source(f, info->address.family, &f->route[id]);
+	return hf_prefix_contains(&source, &report->source);
 }
 
-bool hf_forwarding_is_doubted(const struct hf_forwarding *f, const struct hf_path_mtu_report *news,
-			      uint16_t id)
+bool hf_forwarding_should_probe_mtu(const struct hf_forwarding *f,
+				    const struct hf_path_mtu_report *report, uint16_t id)
 {
-	return id != HF_NO_BACKEND && is_about(f, id, news) && news->mtu < hf_forwarding_mtu(f, id);
+	return id != HF_NO_BACKEND && is_report_for_backend(f, id, report) &&
+	       report->mtu < hf_forwarding_mtu(f, id);
 }
 
 uint32_t hf_forwarding_mtu(const struct hf_forwarding *f, uint16_t backend)
@@ -393,8 +394,8 @@ uint32_t hf_forwarding_mtu(const struct hf_forwarding *f, uint16_t backend)
 	return f->nexthops.entry[f->written[backend].nexthop].written.mtu;
 }
 
-void hf_forwarding_measured(struct hf_forwarding *f, uint16_t id, uint16_t mtu, bool is_told,
-			    struct hf_ms now)
+void hf_forwarding_set_path_mtu(struct hf_forwarding *f, uint16_t id, uint16_t mtu,
+				bool is_from_icmp, struct hf_ms now)
 {
 	char text[HF_ADDRESS_TEXT];
 
@@ -402,9 +403,9 @@ void hf_forwarding_measured(struct hf_forwarding *f, uint16_t id, uint16_t mtu, 
 	if (mtu == f->path[id].mtu)
 		return;
 	f->path[id].mtu = mtu;
-	f->learnt = true;
+	f->needs_write = true;
 	hf_address_format(&hf_backends_get(f->backends, id)->address, text);
-	if (mtu && is_told)
+	if (mtu && is_from_icmp)
 		hf_notice("a router reports that the path to backend %s carries packets of %u "
 			  "bytes at most",
 			  text, mtu);
@@ -417,24 +418,24 @@ void hf_forwarding_measured(struct hf_forwarding *f, uint16_t id, uint16_t mtu, 
 		hf_notice("the path to backend %s carries all packets again", text);
 }
 
-int hf_forwarding_attached(struct hf_forwarding *f)
+int hf_forwarding_on_attached(struct hf_forwarding *f)
 {
-	f->learnt |= hf_nexthops_look(&f->nexthops);
-	return hf_forwarding_refresh(f);
+	f->needs_write |= hf_nexthops_check_devices(&f->nexthops);
+	return hf_forwarding_flush(f);
 }
 
-int hf_forwarding_refresh(struct hf_forwarding *f)
+int hf_forwarding_flush(struct hf_forwarding *f)
 {
 	hf_pools_forget_some(f->pools);
-	if (!f->learnt)
+	if (!f->needs_write)
 		return 0;
-	f->learnt = false;
+	f->needs_write = false;
 	return hf_forwarding_write(f);
 }
 
-bool hf_forwarding_is_own(const struct hf_forwarding *f, uint16_t backend)
+bool hf_forwarding_is_own_backend(const struct hf_forwarding *f, uint16_t backend)
 {
-	return f->is_asked[backend] && f->route[backend].is_local;
+	return f->has_queried_route[backend] && f->route[backend].is_local;
 }
 
 bool hf_forwarding_reaches(const struct hf_forwarding *f, uint16_t backend)
@@ -442,16 +443,17 @@ bool hf_forwarding_reaches(const struct hf_forwarding *f, uint16_t backend)
 	return backend != HF_NO_BACKEND && hf_forwarding_mtu(f, backend);
 }
 
-const struct hf_lack *hf_forwarding_lacks(struct hf_forwarding *f, uint32_t *count)
+const struct hf_lack *hf_forwarding_missing_addresses(struct hf_forwarding *f, uint32_t *count)
 {
-	if (!f->is_looked)
-		f->lack_count = hf_own_addresses_look(f->plan->config, f->lacks);
-	f->is_looked = true;
-	*count = f->lack_count;
-	return f->lacks;
+	if (!f->are_missing_current)
+		f->missing_address_count =
+			hf_own_addresses_look(f->plan->config, f->missing_addresses);
+	f->are_missing_current = true;
+	*count = f->missing_address_count;
+	return f->missing_addresses;
 }
 
-static void forget_backend(void *context, uint16_t id)
+static void remove_drained_backend(void *context, uint16_t id)
 {
 	struct hf_forwarding *f = context;
 	const struct hf_backend none = { 0 };
@@ -461,24 +463,25 @@ static void forget_backend(void *context, uint16_t id)
 		  hf_address_format(&hf_backends_get(f->backends, id)->address, text));
 	f->written[id] = none;
 	f->path[id].mtu = 0;
-	f->is_asked[id] = false;
+	f->has_queried_route[id] = false;
 	hf_pools_forget_backend(f->pools, id);
 	hf_dataplane_set_backend(f->dataplane, id, &none);
 }
 
-void hf_forwarding_swept(struct hf_forwarding *f, const uint32_t *pins, struct hf_ms began,
-			 struct hf_ms now)
+void hf_forwarding_on_sweep_done(struct hf_forwarding *f, const uint32_t *pin_counts,
+				 struct hf_ms sweep_start, struct hf_ms now)
 {
 	while (hf_pools_forget_some(f->pools))
 		; /* otherwise ids that slots remember would be freed */
-	hf_backends_on_sweep_done(f->backends, pins, began, now, forget_backend, f);
+	hf_backends_on_sweep_done(f->backends, pin_counts, sweep_start, now, remove_drained_backend,
+				  f);
 	for (uint32_t id = 1; id < f->backends->end; id++) {
 		if (!f->path[id].mtu || now.ms < f->path[id].until.ms)
 			continue;
 		f->path[id].mtu = 0;
-		f->learnt = true;
+		f->needs_write = true;
 	}
-	f->learnt |= hf_nexthops_look(&f->nexthops);
+	f->needs_write |= hf_nexthops_check_devices(&f->nexthops);
 	hf_pools_end_freshness(f->pools, now);
 	/* A service that left the configuration has drained. */
 	if (hf_service_drains_any_expired(&f->pools->leaving, now))

@@ -10,13 +10,14 @@
 #include "lib/kernel/ask_kernel.h"
 #include "lib/packet/own_backend.h"
 
-#define FRAME_MAX 3498 /* what fits into a page beside XDP's headroom and the kernel's own data */
+/* What fits into a page beside XDP's headroom and the kernel's own data. */
+#define SINGLE_PAGE_MTU 3498
 
 uint32_t hf_nexthops_claim(struct hf_nexthops *hops, const struct hf_route *route)
 {
-	uint32_t vacant = 0;
+	uint32_t free_id = 0;
 
-	for (uint32_t i = 1; i <= hops->last; i++) {
+	for (uint32_t i = 1; i <= hops->max_id; i++) {
 		struct hf_hop_entry *hop = &hops->entry[i];
 
 		if (hop->route.ifindex == route->ifindex && hop->route.mtu == route->mtu &&
@@ -25,20 +26,20 @@ uint32_t hf_nexthops_claim(struct hf_nexthops *hops, const struct hf_route *rout
 			hop->claimed = true;
 			return i;
 		}
-		if (!hop->used && !hop->claimed && !vacant)
-			vacant = i;
+		if (!hop->used && !hop->claimed && !free_id)
+			free_id = i;
 	}
-	if (!vacant) {
-		if (hops->last == HF_MAX_BACKENDS - 1)
+	if (!free_id) {
+		if (hops->max_id == HF_MAX_BACKENDS - 1)
 			return 0;
-		vacant = ++hops->last;
+		free_id = ++hops->max_id;
 	}
-	hops->entry[vacant] = (struct hf_hop_entry){
+	hops->entry[free_id] = (struct hf_hop_entry){
 		.route = *route,
 		.claimed = true,
-		.written = hops->entry[vacant].written,
+		.written = hops->entry[free_id].written,
 	};
-	return vacant;
+	return free_id;
 }
 
 static void log_hop(const struct hf_hop_entry *hop, bool resolved)
@@ -54,7 +55,7 @@ static void log_hop(const struct hf_hop_entry *hop, bool resolved)
 			   text);
 }
 
-static bool sends(struct hf_nexthops *hops, uint32_t ifindex, bool jumbo)
+static bool device_can_redirect(struct hf_nexthops *hops, uint32_t ifindex, bool jumbo)
 {
 	struct hf_hop_device *device = hops->device;
 
@@ -62,32 +63,32 @@ static bool sends(struct hf_nexthops *hops, uint32_t ifindex, bool jumbo)
 		return true;
 	for (uint32_t i = 0; i < hops->device_count; i++, device++)
 		if (device->ifindex == ifindex && device->jumbo == jumbo)
-			return device->sends;
+			return device->can_redirect;
 	if (hops->device_count == HF_HOP_DEVICES)
 		return hf_xdp_can_transmit(ifindex, jumbo);
 	hops->device_count++;
 	*device = (struct hf_hop_device){ ifindex, jumbo, hf_xdp_can_transmit(ifindex, jumbo),
 					  false };
-	return device->sends;
+	return device->can_redirect;
 }
 
 /* What a device can do may change with the programs on it. */
-bool hf_nexthops_look(struct hf_nexthops *hops)
+bool hf_nexthops_check_devices(struct hf_nexthops *hops)
 {
 	char name[IF_NAMESIZE] = "?";
 	bool changed = false;
 
 	for (uint32_t i = 0; i < hops->device_count; i++) {
 		struct hf_hop_device *d = &hops->device[i];
-		bool sends = hf_xdp_can_transmit(d->ifindex, d->jumbo);
+		bool can_redirect = hf_xdp_can_transmit(d->ifindex, d->jumbo);
 
-		changed |= sends != d->sends;
-		d->sends = sends;
-		if (sends != d->is_told)
+		changed |= can_redirect != d->can_redirect;
+		d->can_redirect = can_redirect;
+		if (can_redirect != d->is_logged)
 			continue;
-		d->is_told = !sends;
+		d->is_logged = !can_redirect;
 		if_indextoname(d->ifindex, name);
-		if (sends)
+		if (can_redirect)
 			hf_notice("packets leave interface %s by XDP again", name);
 		else
 			hf_notice("interface %s can't send packets that XDP redirects to it: the "
@@ -99,8 +100,8 @@ bool hf_nexthops_look(struct hf_nexthops *hops)
 
 /* Decides whether the XDP program sends a next hop's frames, or the kernel, on the device that the
  * route names. */
-static struct hf_nexthop plan_nexthop(struct hf_nexthops *hops, struct hf_hop_entry *hop,
-				      uint32_t id)
+static struct hf_nexthop build_nexthop(struct hf_nexthops *hops, struct hf_hop_entry *hop,
+				       uint32_t id)
 {
 	struct hf_nexthop nexthop = hf_network_nexthop(hops->network, &hop->route);
 
@@ -108,21 +109,23 @@ static struct hf_nexthop plan_nexthop(struct hf_nexthops *hops, struct hf_hop_en
 		nexthop.ifindex = HF_OWN_BACKEND | hf_ask_ifindex(HF_HOST_LINK);
 	if (!nexthop.ifindex || hop->route.is_local)
 		return nexthop;
-	hop->by_kernel = !sends(hops, nexthop.ifindex, nexthop.mtu > FRAME_MAX);
-	if (hop->by_kernel)
+	hop->is_sent_by_kernel =
+		!device_can_redirect(hops, nexthop.ifindex, nexthop.mtu > SINGLE_PAGE_MTU);
+	if (hop->is_sent_by_kernel)
 		hf_dataplane_send_by_kernel(hops->dataplane, id, hop->route.ifindex, &nexthop);
 	return nexthop;
 }
 
 /* Makes the kernel keep a neighbour resolved. */
-static void manage(struct hf_nexthops *hops, const struct hf_hop_entry *hop, bool is_known)
+static void keep_neighbour_resolved(struct hf_nexthops *hops, const struct hf_hop_entry *hop,
+				    bool is_known)
 {
 	int err = hf_netlink_manage_neighbour(hops->netlink, hop->route.ifindex, &hop->route.via,
 					      is_known);
 
-	if (err != -ENOBUFS || hops->is_full)
+	if (err != -ENOBUFS || hops->is_neighbour_table_full)
 		return;
-	hops->is_full = true;
+	hops->is_neighbour_table_full = true;
 	hf_error("the kernel's table of neighbours is full, so packets to some next hops are "
 		 "dropped; `sysctl -w net.ipv%u.neigh.default.gc_thresh3=16384`",
 		 hop->route.via.family);
@@ -133,17 +136,17 @@ static int write_hop(struct hf_nexthops *hops, uint32_t id)
 	struct hf_hop_entry *hop = &hops->entry[id];
 	const struct hf_neighbour *neighbour =
 		hf_network_neighbour(hops->network, hop->route.ifindex, &hop->route.via);
-	struct hf_nexthop nexthop = plan_nexthop(hops, hop, id);
+	struct hf_nexthop nexthop = build_nexthop(hops, hop, id);
 	int err = 0;
 
 	if (!hop->route.is_local && (!neighbour || (!neighbour->managed && !neighbour->permanent)))
-		manage(hops, hop, neighbour != NULL);
-	if (nexthop.ifindex ? hop->missed : hop->written.ifindex != 0)
+		keep_neighbour_resolved(hops, hop, neighbour != NULL);
+	if (nexthop.ifindex ? hop->was_unresolved : hop->written.ifindex != 0)
 		log_hop(hop, nexthop.ifindex != 0);
-	hop->missed = !nexthop.ifindex;
+	hop->was_unresolved = !nexthop.ifindex;
 	if (memcmp(&nexthop, &hop->written, sizeof(nexthop)) == 0)
 		return 0;
-	if (nexthop.ifindex && !hop->by_kernel && !hop->route.is_local)
+	if (nexthop.ifindex && !hop->is_sent_by_kernel && !hop->route.is_local)
 		err = hf_dataplane_add_device(hops->dataplane, nexthop.ifindex);
 	if (!err)
 		err = hf_dataplane_set_nexthop(hops->dataplane, id, &nexthop);
@@ -157,18 +160,18 @@ int hf_nexthops_write(struct hf_nexthops *hops, bool kernel_sends)
 	int err = 0;
 
 	hops->kernel_sends = kernel_sends;
-	for (uint32_t id = 1; id <= hops->last && !err; id++)
+	for (uint32_t id = 1; id <= hops->max_id && !err; id++)
 		if (hops->entry[id].claimed)
 			err = write_hop(hops, id);
 	return err;
 }
 
-int hf_nexthops_release(struct hf_nexthops *hops)
+int hf_nexthops_release_unclaimed(struct hf_nexthops *hops)
 {
 	const struct hf_nexthop none = { 0 };
 	int err = 0;
 
-	for (uint32_t id = 1; id <= hops->last; id++) {
+	for (uint32_t id = 1; id <= hops->max_id; id++) {
 		struct hf_hop_entry *hop = &hops->entry[id];
 
 		if (hop->used && !hop->claimed && !err) {
@@ -181,11 +184,11 @@ int hf_nexthops_release(struct hf_nexthops *hops)
 	return err;
 }
 
-uint32_t hf_nexthops_unresolved(const struct hf_nexthops *hops)
+uint32_t hf_nexthops_count_unresolved(const struct hf_nexthops *hops)
 {
 	uint32_t count = 0;
 
-	for (uint32_t id = 1; id <= hops->last; id++)
+	for (uint32_t id = 1; id <= hops->max_id; id++)
 		count += hops->entry[id].used && !hops->entry[id].written.ifindex;
 	return count;
 }

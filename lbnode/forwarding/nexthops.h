@@ -23,8 +23,8 @@ struct hf_hop_entry {
 	struct hf_route route; /* its source does not matter */
 	bool used;	       /* a backend's entry may name it */
 	bool claimed;	       /* in the current round */
-	bool missed;	       /* it was not resolved when it was last written */
-	bool by_kernel;
+	bool was_unresolved;   /* it was not resolved when it was last written */
+	bool is_sent_by_kernel;
 	struct hf_nexthop written;
 };
 
@@ -32,8 +32,8 @@ struct hf_hop_entry {
 struct hf_hop_device {
 	uint32_t ifindex;
 	bool jumbo;
-	bool sends;   /* XDP can redirect frames to it */
-	bool is_told; /* the log says that XDP can't */
+	bool can_redirect; /* XDP can redirect frames to it */
+	bool is_logged;	   /* the log says that XDP can't */
 };
 
 /* The caller sets the first three fields; the others start as 0. */
@@ -42,10 +42,10 @@ struct hf_nexthops {
 	struct hf_netlink *netlink;
 	const struct hf_network *network;
 	bool kernel_sends; /* what is redirected, by any device: in tc and in generic mode */
-	bool is_full;	   /* the kernel's neighbour table is full, which was logged */
+	bool is_neighbour_table_full; /* the kernel's neighbour table is full, which was logged */
 	struct hf_hop_device device[HF_HOP_DEVICES];
 	uint32_t device_count;
-	uint32_t last; /* the highest entry ever used */
+	uint32_t max_id; /* the highest entry ever used */
 	struct hf_hop_entry entry[HF_MAX_BACKENDS];
 };
 
@@ -58,13 +58,13 @@ uint32_t hf_nexthops_claim(struct hf_nexthops *hops, const struct hf_route *rout
 int hf_nexthops_write(struct hf_nexthops *hops, bool kernel_sends);
 
 /* Ends the round: empties entries that nobody claimed. 0 or a negative errno, logged. */
-int hf_nexthops_release(struct hf_nexthops *hops);
+int hf_nexthops_release_unclaimed(struct hf_nexthops *hops);
 
 /* Checks which devices can send what XDP redirects to them. True: that has changed, which is
  * logged, and a round is due. */
-bool hf_nexthops_look(struct hf_nexthops *hops);
+bool hf_nexthops_check_devices(struct hf_nexthops *hops);
 
 /* How many entries are in use, but not resolved. */
-uint32_t hf_nexthops_unresolved(const struct hf_nexthops *hops);
+uint32_t hf_nexthops_count_unresolved(const struct hf_nexthops *hops);
 
 #endif

@@ -9,7 +9,7 @@
 #include "lib/base/log.h"
 
 /* Replaces the table, but for its keys. */
-static void set_wanted(struct hf_forwarding *f, struct hf_cluster *next)
+static void replace_cluster_table(struct hf_forwarding *f, struct hf_cluster *next)
 {
 	memcpy(next->hop_key, f->cluster.hop_key, sizeof(next->hop_key));
 	next->hop_key_count = f->cluster.hop_key_count;
@@ -28,10 +28,10 @@ void hf_forwarding_set_keys(struct hf_forwarding *f, const struct hf_key_ring *k
 	hf_peers_write(f);
 }
 
-int hf_forwarding_set_cluster(struct hf_forwarding *f, const struct hf_cluster_report *news)
+int hf_forwarding_set_cluster(struct hf_forwarding *f, const struct hf_cluster_report *report)
 {
 	struct hf_cluster next;
-	int err = hf_cluster_build(&next, news, &f->cluster);
+	int err = hf_cluster_build(&next, report, &f->cluster);
 
 	if (err) {
 		hf_error("can't use syncd's view of the cluster: %s; the previous one stays in "
@@ -39,17 +39,17 @@ int hf_forwarding_set_cluster(struct hf_forwarding *f, const struct hf_cluster_r
 			 err == -ENOENT ? "it does not name this node" : strerror(-err));
 		return err;
 	}
-	set_wanted(f, &next);
-	err = hf_peers_query(f);
+	replace_cluster_table(f, &next);
+	err = hf_peers_query_routes(f);
 	return err ? err : hf_forwarding_write(f);
 }
 
 void hf_peers_take_over(struct hf_forwarding *f, const char *instance)
 {
-	struct hf_cluster former;
+	struct hf_cluster old_cluster;
 
-	if (hf_takeover_cluster(instance, f->dataplane->previous_tables.cluster, &former) == 0)
-		set_wanted(f, &former);
+	if (hf_takeover_cluster(instance, f->dataplane->previous_tables.cluster, &old_cluster) == 0)
+		replace_cluster_table(f, &old_cluster);
 }
 
 static bool is_peer(const struct hf_forwarding *f, uint32_t i)
@@ -57,7 +57,7 @@ static bool is_peer(const struct hf_forwarding *f, uint32_t i)
 	return f->cluster.peer[i].encapsulation != HF_ENCAP_NONE;
 }
 
-int hf_peers_query(struct hf_forwarding *f)
+int hf_peers_query_routes(struct hf_forwarding *f)
 {
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++) {
 		const struct hf_address address = hf_backend_entry_address(&f->cluster.peer[i]);
@@ -65,7 +65,7 @@ int hf_peers_query(struct hf_forwarding *f)
 
 		if (!is_peer(f, i))
 			continue;
-		err = hf_forwarding_route(f, &address, &f->peer_route[i]);
+		err = hf_forwarding_lookup_route(f, &address, &f->peer_route[i]);
 		if (err)
 			return err;
 		f->cluster.peer[i].is_on_link = hf_route_is_on_link(&f->peer_route[i], &address);
@@ -73,7 +73,7 @@ int hf_peers_query(struct hf_forwarding *f)
 	return 0;
 }
 
-void hf_peers_claim(struct hf_forwarding *f)
+void hf_peers_claim_nexthops(struct hf_forwarding *f)
 {
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++)
 		if (is_peer(f, i))
@@ -118,10 +118,10 @@ int hf_peers_write(struct hf_forwarding *f)
 	return err;
 }
 
-enum hf_claimant hf_peers_identify(const struct hf_forwarding *f, uint32_t ifindex,
-				   const uint8_t mac[6])
+enum hf_claimant hf_peers_classify_mac(const struct hf_forwarding *f, uint32_t ifindex,
+				       const uint8_t mac[6])
 {
-	bool knows_all = f->cluster.self;
+	bool knows_all_macs = f->cluster.self;
 
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++) {
 		const struct hf_address address = hf_backend_entry_address(&f->cluster.peer[i]);
@@ -131,9 +131,9 @@ enum hf_claimant hf_peers_identify(const struct hf_forwarding *f, uint32_t ifind
 			continue;
 		peer = hf_network_neighbour(&f->network, ifindex, &address);
 		if (!peer || !peer->usable)
-			knows_all = false;
+			knows_all_macs = false;
 		else if (memcmp(peer->mac, mac, sizeof(peer->mac)) == 0)
 			return HF_CLAIMANT_IS_NODE;
 	}
-	return knows_all ? HF_CLAIMANT_IS_OTHER : HF_CLAIMANT_UNKNOWN;
+	return knows_all_macs ? HF_CLAIMANT_IS_OTHER : HF_CLAIMANT_UNKNOWN;
 }

@@ -10,7 +10,8 @@
 #include "lib/base/mix.h"
 #include "lib/kernel/repairs.h"
 
-static bool has_failed(const struct hf_forwarding *f, const struct hf_route *path, uint32_t family)
+static bool has_uplink_failed(const struct hf_forwarding *f, const struct hf_route *path,
+			      uint32_t family)
 {
 	const struct hf_uplink *uplink = hf_uplinks_find(&f->uplinks, path, family);
 
@@ -28,7 +29,7 @@ static bool find_other_path(const struct hf_forwarding *f, const struct hf_addre
 	if (hf_netlink_route_paths(f->netlink, to, &match) < 0)
 		return false;
 	for (uint32_t i = 0; i < match.path_count && !other; i++)
-		if (has_failed(f, &match.path[i], to->family))
+		if (has_uplink_failed(f, &match.path[i], to->family))
 			other = hf_uplinks_choose(&f->uplinks, &match, to->family, hash);
 	if (other)
 		*path = *other;
@@ -38,28 +39,29 @@ static bool find_other_path(const struct hf_forwarding *f, const struct hf_addre
 void hf_rerouting_avoid_failed(const struct hf_forwarding *f, const struct hf_address *to,
 			       struct hf_route *route)
 {
-	if (has_failed(f, route, to->family))
+	if (has_uplink_failed(f, route, to->family))
 		find_other_path(f, to, route);
 }
 
 /* Returns their number. Nodes come first, in case there is no room for all backends. */
-static uint32_t plan_detours(const struct hf_forwarding *f, struct hf_detour all[HF_DETOURS_MAX])
+static uint32_t build_detours(const struct hf_forwarding *f,
+			      struct hf_detour detours[HF_DETOURS_MAX])
 {
-	struct hf_detour *d = all;
+	struct hf_detour *next = detours;
 
 	_Static_assert(HF_MAX_PEERS <= HF_DETOURS_MAX, "there is room for all nodes");
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++) {
-		d->to = hf_backend_entry_address(&f->cluster.peer[i]);
-		d += f->cluster.peer[i].encapsulation != HF_ENCAP_NONE &&
-		     find_other_path(f, &d->to, &d->path);
+		next->to = hf_backend_entry_address(&f->cluster.peer[i]);
+		next += f->cluster.peer[i].encapsulation != HF_ENCAP_NONE &&
+			find_other_path(f, &next->to, &next->path);
 	}
-	for (uint32_t id = 1; id < f->backends->end && d < all + HF_DETOURS_MAX; id++) {
-		const struct hf_backend_info *record = hf_backends_get(f->backends, id);
+	for (uint32_t id = 1; id < f->backends->end && next < detours + HF_DETOURS_MAX; id++) {
+		const struct hf_backend_info *info = hf_backends_get(f->backends, id);
 
-		d->to = record->address;
-		d += hf_backend_exists(record) && find_other_path(f, &d->to, &d->path);
+		next->to = info->address;
+		next += hf_backend_exists(info) && find_other_path(f, &next->to, &next->path);
 	}
-	return d - all;
+	return next - detours;
 }
 
 void hf_rerouting_update_detours(struct hf_forwarding *f)
@@ -71,10 +73,10 @@ void hf_rerouting_update_detours(struct hf_forwarding *f)
 
 	for (uint32_t i = 0; i < HF_UPLINKS_MAX; i++)
 		is_needed |= f->uplinks.uplink[i].has_failed;
-	wanted = is_needed && f->are_detours_due ? calloc(HF_DETOURS_MAX, sizeof(*wanted)) : NULL;
+	wanted = is_needed && f->are_detours_stale ? calloc(HF_DETOURS_MAX, sizeof(*wanted)) : NULL;
 	if (!wanted)
 		return;
-	count = plan_detours(f, wanted);
+	count = build_detours(f, wanted);
 	if (count != f->detour_count ||
 	    (count && memcmp(wanted, f->detours, count * sizeof(*wanted)) != 0))
 		err = hf_detours_set(wanted, count);
@@ -89,5 +91,5 @@ void hf_rerouting_update_detours(struct hf_forwarding *f)
 	free(f->detours);
 	f->detours = wanted;
 	f->detour_count = count;
-	f->are_detours_due = false;
+	f->are_detours_stale = false;
 }

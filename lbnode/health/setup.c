@@ -40,7 +40,7 @@ static enum hf_checked_host locate_backend(void *context, const struct hf_pool_m
 	const uint16_t id = hf_backends_id(setup->forwarding->backends, member->identity);
 	const bool is_probed = hf_pools_vip_to_probe(setup->forwarding->pools, id);
 
-	if (!hf_forwarding_is_own(setup->forwarding, id))
+	if (!hf_forwarding_is_own_backend(setup->forwarding, id))
 		return HF_HOST_OTHER;
 	return is_probed && !hf_backends_get(setup->forwarding->backends, id)->host.returns
 		       ? HF_HOST_OWN_UNREADY
@@ -132,7 +132,7 @@ void hf_health_setup_mark_local_backends(struct hf_check_runner *runner,
 		const uint64_t identity = hf_health_target(health, i)->member->identity;
 		const bool is_local =
 			f->backend_interface &&
-			hf_forwarding_is_own(f, hf_backends_id(f->backends, identity));
+			hf_forwarding_is_own_backend(f, hf_backends_id(f->backends, identity));
 
 		hf_health_set_local(health, i, is_local, hf_now());
 	}

@@ -134,7 +134,7 @@ static void write_host_state(struct hf_home_updater *u, uint16_t id)
 
 	hf_dataplane_set_ever_visible(f->dataplane, id, is_direct ? 0 : hf_hosts_was_visible(h));
 	hf_backends_set_host(u->backends, id, flags);
-	hf_forwarding_update(f, id);
+	hf_forwarding_update_backend(f, id);
 }
 
 /* Probes. */
@@ -192,7 +192,7 @@ static void probe_if_due(struct hf_home_updater *u, uint16_t id, struct hf_ms no
 	const struct hf_backend_info *info = hf_backends_get(u->backends, id);
 	const struct hf_address *vip = hf_pools_vip_to_probe(u->pools, id);
 
-	h->is_own = hf_forwarding_is_own(u->deps.forwarding, id);
+	h->is_own = hf_forwarding_is_own_backend(u->deps.forwarding, id);
 	hf_hosts_set_member_state(u->hosts, id, hf_backend_member_state(info));
 	/* One that has left its pools may still have connections, and workers are judged by their
 	 * probes. lbhost takes any VIP. */

@@ -213,7 +213,7 @@ int hf_interfaces_attach(struct hf_interfaces *ifaces, struct hf_forwarding *for
 	if (err)
 		return err;
 	hf_dataplane_end_takeover(ifaces->dataplane);
-	err = hf_forwarding_attached(ifaces->forwarding);
+	err = hf_forwarding_on_attached(ifaces->forwarding);
 	for (uint32_t i = 0; i < ifaces->nic_count; i++)
 		disable_lro(ifaces, i);
 	return err;
@@ -254,7 +254,7 @@ bool hf_interfaces_add(struct hf_interfaces *ifaces, const char *name)
 	snprintf(ifaces->name_storage[at], IF_NAMESIZE, "%s", name);
 	set_nic_count(ifaces, at + 1);
 	if (attach_one(ifaces, at) == 0) {
-		hf_forwarding_attached(ifaces->forwarding);
+		hf_forwarding_on_attached(ifaces->forwarding);
 		hf_hook_choice_save(ifaces);
 		return true;
 	}

@@ -3,7 +3,7 @@
  * The kernel's state that this node needs and others can change. What Holdfast has set up is
  * restored within a second or so, and a strict rp_filter is reported. Only state whose changes the
  * kernel reports is checked here; interfaces.h looks after the rest. Missing addresses are found by
- * hf_forwarding_lacks().
+ * hf_forwarding_missing_addresses().
  */
 #ifndef HF_LBNODE_NETWORK_KERNEL_RECONCILE_H
 #define HF_LBNODE_NETWORK_KERNEL_RECONCILE_H

@@ -133,7 +133,7 @@ static void handle_ping_reply(struct hf_path_probes *probes, const struct hf_pat
 		return;
 	/* What the last search found is better than what this one begins with. */
 	if (!search->size || !forwarding->path[echo->backend].mtu)
-		hf_forwarding_measured(forwarding, echo->backend, limit, false, hf_now());
+		hf_forwarding_set_path_mtu(forwarding, echo->backend, limit, false, hf_now());
 }
 
 static void on_ping_message(void *context, const struct hf_address *receiver, const void *message,
@@ -149,8 +149,8 @@ static void on_ping_message(void *context, const struct hf_address *receiver, co
 	else if (kind == HF_PATH_ECHO_TOO_BIG &&
 		 hf_pmtu_search_on_too_big(&probes->search[echo.backend], echo.size, echo.mtu,
 					   hf_now()))
-		hf_forwarding_measured(probes->deps.forwarding, echo.backend, echo.mtu, true,
-				       hf_now());
+		hf_forwarding_set_path_mtu(probes->deps.forwarding, echo.backend, echo.mtu, true,
+					   hf_now());
 }
 
 /* The flow's backend, as far as this node knows; HF_NO_BACKEND: it does not know. */
@@ -179,7 +179,7 @@ static void on_too_big_report(void *context, const struct hf_address *receiver, 
 	if (probes->window_reports++ >= REPORTS_PER_WINDOW)
 		return;
 	backend = find_backend_of(&probes->deps, &report.flow);
-	if (hf_forwarding_is_doubted(probes->deps.forwarding, &report, backend))
+	if (hf_forwarding_should_probe_mtu(probes->deps.forwarding, &report, backend))
 		hf_pmtu_search_start_if_idle(&probes->search[backend], HF_PMTU_FAST_INTERVAL_MS,
 					     now);
 }

@@ -102,7 +102,7 @@ static void probe_path(struct hf_uplink_probes *probes, const struct hf_probe_ro
 	const struct hf_forwarding *f = probes->forwarding;
 	const struct hf_address *to = &hf_backends_get(f->backends, id)->address;
 	const struct hf_address *vip = hf_pools_vip_to_probe(f->pools, id);
-	const struct hf_backend entry = hf_forwarding_entry_by(f, id, path);
+	const struct hf_backend entry = hf_forwarding_entry_for_path(f, id, path);
 	const struct hf_nexthop hop = resolve_path(f, path);
 	const struct hf_return_probe_params probe = { &entry,
 						      &hop,

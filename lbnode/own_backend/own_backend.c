@@ -35,8 +35,8 @@
 
 static bool is_own(const struct hf_own_backend *o, const struct hf_usable *u)
 {
-	return hf_forwarding_is_own(o->deps.forwarding,
-				    hf_backends_id(o->deps.backends, u->member.identity));
+	return hf_forwarding_is_own_backend(o->deps.forwarding,
+					    hf_backends_id(o->deps.backends, u->member.identity));
 }
 
 static const struct hf_usable *find_own(const void *own_backend, const struct hf_plan_pool *pool)
@@ -123,7 +123,7 @@ static void write_sources(FILE *out, const struct hf_own_backend *o)
 	getifaddrs(&all);
 	for (uint32_t id = 1; id < n->backends->end; id++) {
 		const struct ifaddrs *entry =
-			hf_forwarding_is_own(n->forwarding, id)
+			hf_forwarding_is_own_backend(n->forwarding, id)
 				? hf_subnet_entry(all, &hf_backends_get(n->backends, id)->address)
 				: NULL;
 
@@ -283,7 +283,7 @@ static bool lacks_own_address(struct hf_own_backend *o)
 
 		if (!hf_backend_exists(record))
 			continue;
-		if (hf_forwarding_is_own(n->forwarding, id)) {
+		if (hf_forwarding_is_own_backend(n->forwarding, id)) {
 			o->address = record->address;
 			o->had_address = hf_now();
 			return false;
@@ -298,7 +298,7 @@ static bool is_own_lbhost_ready(const struct hf_own_backend *o)
 	const struct hf_own_backend_deps *n = &o->deps;
 
 	for (uint32_t id = 1; id < n->backends->end; id++)
-		if (hf_forwarding_is_own(n->forwarding, id) &&
+		if (hf_forwarding_is_own_backend(n->forwarding, id) &&
 		    (hf_home_updater_host(n->settling, id)->list_port ||
 		     (o->child && !hf_pools_vip_to_probe(n->forwarding->pools, id) &&
 		      hf_now().ms > o->changed.ms + AGAIN_MS)))
@@ -392,7 +392,7 @@ bool hf_own_backend_is_busy(const struct hf_own_backend *o)
 	for (uint32_t id = 1; id < n->backends->end; id++) {
 		const struct hf_backend_host *host = hf_home_updater_host(n->settling, id);
 
-		if (hf_forwarding_is_own(n->forwarding, id) &&
+		if (hf_forwarding_is_own_backend(n->forwarding, id) &&
 		    (hf_wall_clock() - (int64_t)n->readiness->drain.at_ms < COUNTED_MS ||
 		     (host->can_list ? host->connections
 				     : hf_home_updater_has_flows(n->settling, id))))

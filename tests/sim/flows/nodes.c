@@ -140,11 +140,11 @@ static void apply_config(struct node *n)
 }
 
 /* Replaces forwarding.c, which also needs routes. */
-void hf_forwarding_swept(struct hf_forwarding *f, const uint32_t *pins, struct hf_ms began,
-			 struct hf_ms now)
+void hf_forwarding_on_sweep_done(struct hf_forwarding *f, const uint32_t *pin_counts,
+				 struct hf_ms sweep_start, struct hf_ms now)
 {
-	(void)pins;
-	(void)began;
+	(void)pin_counts;
+	(void)sweep_start;
 	hf_pools_end_freshness(f->pools, now);
 }
 
