@@ -187,12 +187,12 @@ static void set_backend(struct harness *h, uint16_t id, uint32_t nexthop)
 
 static void set_standings(struct harness *h, int64_t now)
 {
-	struct hf_heir heirs[HF_CONFIG_POOLS_MAX];
+	struct hf_pool_successor heirs[HF_CONFIG_POOLS_MAX];
 	uint16_t ids[HF_CONFIG_POOLS_MAX];
 
 	for (uint32_t i = 0; i < h->config->pool_count; i++) {
 		ids[i] = i;
-		heirs[i] = (struct hf_heir){ i, i };
+		heirs[i] = (struct hf_pool_successor){ i, i };
 	}
 	MUST(hf_memberships_apply(h->memberships, h->plan, ids, h->backends, heirs,
 				  h->config->pool_count, HF_MS(now)) == 0,
@@ -205,7 +205,7 @@ static void set_standings(struct harness *h, int64_t now)
 		h->backends->info[id].has_per_pool_state =
 			hf_memberships_differ(h->memberships, id, hf_backend_member_state(record));
 		for (; of; of = hf_memberships_next(h->memberships, of)) {
-			uint32_t member_state = hf_membership_member_state(of);
+			uint32_t member_state = hf_membership_dataplane_state(of);
 
 			set(h, h->bpf->maps.standings, hf_member_state_key(of->pool, id),
 			    &member_state, sizeof(member_state));

@@ -276,7 +276,7 @@ static int write_member_state(struct hf_forwarding *f, uint16_t id)
 
 	for (; differs && member && !err; member = hf_memberships_next(memberships, member))
 		err = hf_dataplane_set_member_state(f->dataplane, member->pool, id,
-						    hf_membership_member_state(member));
+						    hf_membership_dataplane_state(member));
 	if (err)
 		return err;
 	info->has_per_pool_state = differs;

@@ -160,7 +160,7 @@ void hf_pools_end_freshness(struct hf_pools *p, struct hf_ms now)
 
 void hf_pools_forget_backend(struct hf_pools *p, uint16_t id)
 {
-	hf_memberships_forget(&p->memberships, id);
+	hf_memberships_remove_backend(&p->memberships, id);
 	p->settled.hosts.progress++;
 	p->forgotten[id] = true;
 	p->to_forget = HF_MAX_POOLS;

@@ -293,17 +293,18 @@ static int put_in_force(struct hf_pools *p, struct made *made, struct hf_ms now)
 
 static int compare_heirs(const void *a, const void *b)
 {
-	return memcmp(a, b, sizeof(struct hf_heir));
+	return memcmp(a, b, sizeof(struct hf_pool_successor));
 }
 
 /* Finds which pools have taken the place of which others, sorted and without duplicates. Returns
  * their number. */
-static uint32_t find_heirs(const struct hf_pools *p, const struct made *made, struct hf_heir *heirs)
+static uint32_t find_heirs(const struct hf_pools *p, const struct made *made,
+			   struct hf_pool_successor *heirs)
 {
 	uint32_t found = 0, count = 0, i;
 
 	for (i = 0; i < made->pools; i++)
-		heirs[found++] = (struct hf_heir){ made->pool_ids[i], made->pool_ids[i] };
+		heirs[found++] = (struct hf_pool_successor){ made->pool_ids[i], made->pool_ids[i] };
 	for (i = 0; p->services && i < HF_SERVICE_CELLS; i++) {
 		const struct hf_service *s = &p->services->cell[i], *now = NULL;
 
@@ -311,7 +312,7 @@ static uint32_t find_heirs(const struct hf_pools *p, const struct made *made, st
 			now = hf_service_lookup_slow(made->service_table, s->address, s->family,
 						     s->port, s->protocol);
 		if (now)
-			heirs[found++] = (struct hf_heir){ s->pool, now->pool };
+			heirs[found++] = (struct hf_pool_successor){ s->pool, now->pool };
 	}
 	qsort(heirs, found, sizeof(*heirs), compare_heirs);
 	for (i = 0; i < found; i++)
@@ -329,7 +330,7 @@ static void mark_failovers(struct hf_pools *p, const struct hf_plan *plan, const
 
 int hf_pools_apply(struct hf_pools *p, const struct hf_plan *plan, struct hf_ms now)
 {
-	struct hf_heir heirs[HF_CONFIG_POOLS_MAX + HF_SERVICE_CELLS];
+	struct hf_pool_successor heirs[HF_CONFIG_POOLS_MAX + HF_SERVICE_CELLS];
 	struct made made = { .services = -1, .services_digest = plan->services_digest };
 	uint32_t count = 0;
 	int err = 0;

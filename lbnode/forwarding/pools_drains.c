@@ -211,7 +211,7 @@ uint32_t hf_pools_learn_backends(struct hf_pools *p, struct hf_backends *backend
 			continue;
 		of.backend = hf_backends_add_draining(backends, &drain.backend, a->now, of.until);
 		if (of.backend && !hf_memberships_find(&p->memberships, pool, of.backend))
-			count += !hf_memberships_adopt(&p->memberships, &of);
+			count += !hf_memberships_add(&p->memberships, &of);
 	}
 	p->settled.hosts.progress += count > 0;
 	return count;

@@ -149,7 +149,7 @@ static bool learn_for_pool(struct hf_pools *p, struct hf_backends *backends, uin
 	if (!of.backend)
 		return false;
 	backends->info[of.backend].drain_until = until;
-	return hf_memberships_prolong(&p->memberships, &of);
+	return hf_memberships_extend_drain(&p->memberships, &of);
 }
 
 static bool learn_backend(struct hf_pools *p, struct hf_backends *backends,
@@ -182,7 +182,7 @@ uint32_t hf_pools_learn_serving(struct hf_pools *p, struct hf_backends *backends
 	while (do_tables_differ && (notice = hf_next_drain(a, &cursor, &drain)))
 		if (drain.still_serves && notice->author != a->self)
 			count += learn_backend(p, backends, &drain, a->now, until);
-	count += hf_memberships_forget_checks(&p->memberships, until);
+	count += hf_memberships_expire_remote_down(&p->memberships, until);
 	p->settled.hosts.progress += count > 0;
 	return count;
 }

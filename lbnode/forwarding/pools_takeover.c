@@ -47,7 +47,7 @@ static void adopt_slots(struct adoption *a, const struct hf_config_pool *pool, u
 	/* A backend that has a slot serves the pool, or did. */
 	for (uint32_t i = 0; i < slot->size; i++)
 		if (slots[i].backend != HF_NO_BACKEND)
-			hf_memberships_adopt(
+			hf_memberships_add(
 				&p->memberships,
 				&(struct hf_membership){ a->id, slots[i].backend,
 							 .member_state = HF_IN_POOL_ACTIVE });
@@ -74,7 +74,7 @@ static void adopt_standings(const struct adoption *a, uint16_t former)
 		if (membership.pool != former)
 			continue;
 		membership.pool = a->id;
-		hf_memberships_adopt(&a->pools->memberships, &membership);
+		hf_memberships_add(&a->pools->memberships, &membership);
 	}
 }
 

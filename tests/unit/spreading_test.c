@@ -110,7 +110,7 @@ static enum hf_pool_member_state member_state_of(int node, uint16_t pool, uint8_
 			hf_backends_get(nodes[node].backends, of->backend);
 
 		if (of->pool == pool && (ntohl(b->address.word[0]) & 0xff) == host)
-			return hf_membership_member_state(of);
+			return hf_membership_dataplane_state(of);
 	}
 	return HF_IN_POOL_REMOVED;
 }

@@ -136,7 +136,7 @@ static void mark_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pi
 	const struct hf_listed_conn *entry;
 
 	if (!h->can_list || h->hidden || homes->old_services ||
-	    !hf_memberships_are_several(homes->memberships, backend)) {
+	    !hf_memberships_has_several(homes->memberships, backend)) {
 		mark_services(homes, flow_hash, backend, UINT32_MAX);
 		return;
 	}

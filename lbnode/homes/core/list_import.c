@@ -89,7 +89,7 @@ static bool store_connection(struct hf_list_import *l, struct hf_listed_conn ent
 /* Its entry only shows that its pin is not for another pool of the backend (exceptions.h). */
 static void store_without_homes(struct hf_list_import *l, struct hf_listed_conn entry)
 {
-	if (hf_memberships_are_several(l->homes->memberships, l->backend) &&
+	if (hf_memberships_has_several(l->homes->memberships, l->backend) &&
 	    hf_sharing_pin_of(l->sharing, (uint64_t)entry.flow_hash << 8))
 		hf_conn_list_add(&l->pinned_without_homes, entry);
 }

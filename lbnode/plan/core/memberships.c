@@ -9,7 +9,7 @@
 
 /* In ms: how long a pool remembers a backend after its drain. If it did so for ever, pods that move
  * would in time make every worker a former member of every pool. */
-#define LEFT_KEPT 3600000
+#define RETENTION_MS 3600000
 
 const struct hf_membership *hf_memberships_first(const struct hf_memberships *m, uint16_t backend)
 {
@@ -17,34 +17,34 @@ const struct hf_membership *hf_memberships_first(const struct hf_memberships *m,
 }
 
 const struct hf_membership *hf_memberships_next(const struct hf_memberships *m,
-						const struct hf_membership *of)
+						const struct hf_membership *member)
 {
-	return of->next ? &m->all[of->next] : NULL;
+	return member->next ? &m->all[member->next] : NULL;
 }
 
 const struct hf_membership *hf_memberships_find(const struct hf_memberships *m, uint16_t pool,
 						uint16_t backend)
 {
-	const struct hf_membership *of = hf_memberships_first(m, backend);
+	const struct hf_membership *member = hf_memberships_first(m, backend);
 
-	while (of && of->pool != pool)
-		of = hf_memberships_next(m, of);
-	return of;
+	while (member && member->pool != pool)
+		member = hf_memberships_next(m, member);
+	return member;
 }
 
-int hf_memberships_adopt(struct hf_memberships *m, const struct hf_membership *fresh)
+int hf_memberships_add(struct hf_memberships *m, const struct hf_membership *fresh)
 {
 	if (hf_memberships_find(m, fresh->pool, fresh->backend))
 		return 0;
-	if (m->count + 1 >= m->room) {
-		uint32_t room = m->room ? m->room * 2 : 64;
-		struct hf_membership *all = realloc(m->all, room * sizeof(*all));
+	if (m->count + 1 >= m->capacity) {
+		uint32_t capacity = m->capacity ? m->capacity * 2 : 64;
+		struct hf_membership *all = realloc(m->all, capacity * sizeof(*all));
 
 		if (!all)
 			return -ENOMEM;
-		memset(all + m->room, 0, (room - m->room) * sizeof(*all));
+		memset(all + m->capacity, 0, (capacity - m->capacity) * sizeof(*all));
 		m->all = all;
-		m->room = room;
+		m->capacity = capacity;
 	}
 	m->all[++m->count] = *fresh;
 	m->all[m->count].next = m->first[fresh->backend];
@@ -52,30 +52,30 @@ int hf_memberships_adopt(struct hf_memberships *m, const struct hf_membership *f
 	return 0;
 }
 
-bool hf_memberships_prolong(struct hf_memberships *m, const struct hf_membership *drain)
+bool hf_memberships_extend_drain(struct hf_memberships *m, const struct hf_membership *drain)
 {
-	struct hf_membership *of =
+	struct hf_membership *member =
 		(struct hf_membership *)hf_memberships_find(m, drain->pool, drain->backend);
-	const bool is_new = !of || of->member_state != HF_IN_POOL_DRAINING;
+	const bool is_new = !member || member->member_state != HF_IN_POOL_DRAINING;
 	bool has_changed;
 
 	m->has_new |= is_new;
 	m->has_down_elsewhere |= drain->is_down_elsewhere;
-	if (!of)
-		return !hf_memberships_adopt(m, drain);
+	if (!member)
+		return !hf_memberships_add(m, drain);
 	/* Of two notices that disagree, the first one counts. Else each look would be a change. */
-	if (!is_new && of->until.ms == drain->until.ms)
+	if (!is_new && member->until.ms == drain->until.ms)
 		return false;
-	has_changed = is_new || of->is_down_elsewhere != drain->is_down_elsewhere;
-	of->member_state = HF_IN_POOL_DRAINING;
-	of->until = drain->until;
-	of->is_down_elsewhere = drain->is_down_elsewhere;
+	has_changed = is_new || member->is_down_elsewhere != drain->is_down_elsewhere;
+	member->member_state = HF_IN_POOL_DRAINING;
+	member->until = drain->until;
+	member->is_down_elsewhere = drain->is_down_elsewhere;
 	if (is_new)
-		of->new_since = drain->new_since;
+		member->new_since = drain->new_since;
 	return has_changed;
 }
 
-uint32_t hf_memberships_forget_checks(struct hf_memberships *m, struct hf_ms until)
+uint32_t hf_memberships_expire_remote_down(struct hf_memberships *m, struct hf_ms until)
 {
 	uint32_t count = 0;
 
@@ -83,13 +83,13 @@ uint32_t hf_memberships_forget_checks(struct hf_memberships *m, struct hf_ms unt
 		return 0;
 	m->has_down_elsewhere = false;
 	for (uint32_t i = 1; i <= m->count; i++) {
-		struct hf_membership *of = &m->all[i];
+		struct hf_membership *member = &m->all[i];
 
-		if (of->is_down_elsewhere && of->until.ms != until.ms) {
-			of->is_down_elsewhere = false;
+		if (member->is_down_elsewhere && member->until.ms != until.ms) {
+			member->is_down_elsewhere = false;
 			count++;
 		}
-		m->has_down_elsewhere |= of->is_down_elsewhere;
+		m->has_down_elsewhere |= member->is_down_elsewhere;
 	}
 	return count;
 }
@@ -105,7 +105,7 @@ static struct hf_membership membership_of(const struct hf_usable *usable, struct
 		m.member_state =
 			usable->drain_left.ms > 0 ? HF_IN_POOL_DRAINING : HF_IN_POOL_REMOVED;
 		m.until.ms = now.ms + usable->drain_left.ms;
-		m.lacks_server = usable->has_stopped;
+		m.has_no_server = usable->has_stopped;
 	} else if (hf_usable_is_unused(usable)) {
 		m.member_state = HF_IN_POOL_DOWN;
 	} else if (usable->fails_only_locally) {
@@ -126,35 +126,36 @@ static int add_pool(struct hf_memberships *m, const struct hf_plan_pool *pool, u
 		fresh.pool = id;
 		fresh.backend = hf_backends_id(backends, u->member.identity);
 		if (fresh.backend != HF_NO_BACKEND) /* else its drain has ended */
-			err = hf_memberships_adopt(m, &fresh);
+			err = hf_memberships_add(m, &fresh);
 	}
 	return err;
 }
 
 /* Makes a backend that is not in the pool's successor `heir` leave that pool, or go on leaving
  * it. */
-static int add_former_membership(struct hf_memberships *m, const struct hf_membership *former,
-				 uint16_t heir, struct hf_ms until, bool is_worker)
+static int carry_over_membership(struct hf_memberships *m, const struct hf_membership *old,
+				 uint16_t successor, struct hf_ms until, bool is_worker)
 {
-	struct hf_membership fresh = *former;
+	struct hf_membership fresh = *old;
 
-	fresh.pool = heir;
+	fresh.pool = successor;
 	fresh.is_in_plan = false;
-	fresh.lacks_server |= is_worker;
+	fresh.has_no_server |= is_worker;
 	if (hf_membership_is_in_use(&fresh)) {
 		fresh.member_state = HF_IN_POOL_DRAINING;
 		fresh.until = until;
 	} else if (fresh.until.ms > until.ms) {
 		fresh.until = until;
 	}
-	return hf_memberships_adopt(m, &fresh);
+	return hf_memberships_add(m, &fresh);
 }
 
-static bool is_remembered(const struct hf_membership *of, const struct hf_backends *backends,
+static bool is_remembered(const struct hf_membership *member, const struct hf_backends *backends,
 			  struct hf_ms now)
 {
-	return hf_backend_exists(hf_backends_get(backends, of->backend)) &&
-	       (of->member_state != HF_IN_POOL_REMOVED || now.ms < of->until.ms + LEFT_KEPT);
+	return hf_backend_exists(hf_backends_get(backends, member->backend)) &&
+	       (member->member_state != HF_IN_POOL_REMOVED ||
+		now.ms < member->until.ms + RETENTION_MS);
 }
 
 /* A pool has each address once, but may still drain it under a former tunnel. */
@@ -169,8 +170,8 @@ static int compare_servers(const void *a, const void *b)
 }
 
 /* Lists the servers whose flows must end at once, in order. Returns their number. */
-static uint32_t list_ended_servers(struct server *servers, const struct hf_plan *plan,
-				   const uint16_t *pool_ids)
+static uint32_t list_terminated_servers(struct server *servers, const struct hf_plan *plan,
+					const uint16_t *pool_ids)
 {
 	uint32_t count = 0;
 
@@ -188,9 +189,9 @@ static uint32_t list_ended_servers(struct server *servers, const struct hf_plan 
 
 /* A search tries the backends that drain, too. So it would still find the connections of a server
  * that is reset or disabled, by any tunnel that has led there lately. */
-static int end_former_tunnels(struct hf_memberships *m, const struct hf_plan *plan,
-			      const uint16_t *pool_ids, const struct hf_backends *backends,
-			      struct hf_ms now)
+static int end_old_tunnels(struct hf_memberships *m, const struct hf_plan *plan,
+			   const uint16_t *pool_ids, const struct hf_backends *backends,
+			   struct hf_ms now)
 {
 	struct server *ended;
 	uint32_t count = 0;
@@ -200,17 +201,18 @@ static int end_former_tunnels(struct hf_memberships *m, const struct hf_plan *pl
 	ended = calloc(count + 1, sizeof(*ended));
 	if (!ended)
 		return -ENOMEM;
-	count = list_ended_servers(ended, plan, pool_ids);
+	count = list_terminated_servers(ended, plan, pool_ids);
 	for (uint32_t i = 1; i <= m->count; i++) {
-		struct hf_membership *of = &m->all[i];
-		const struct server server = { of->pool,
-					       hf_backends_get(backends, of->backend)->address };
+		struct hf_membership *member = &m->all[i];
+		const struct server server = {
+			member->pool, hf_backends_get(backends, member->backend)->address
+		};
 
-		if (of->member_state != HF_IN_POOL_DRAINING || of->is_in_plan ||
+		if (member->member_state != HF_IN_POOL_DRAINING || member->is_in_plan ||
 		    !bsearch(&server, ended, count, sizeof(*ended), compare_servers))
 			continue;
-		of->member_state = HF_IN_POOL_REMOVED;
-		of->until = now;
+		member->member_state = HF_IN_POOL_REMOVED;
+		member->until = now;
 	}
 	free(ended);
 	return 0;
@@ -222,58 +224,60 @@ static void mark_stopped(struct hf_memberships *m, const struct hf_plan_pool *po
 {
 	for (uint32_t i = pool->backend_count; i < hf_plan_total(pool); i++) {
 		const struct hf_usable *u = &pool->backends[i];
-		const struct hf_membership *of =
+		const struct hf_membership *member =
 			hf_memberships_find(m, id, hf_backends_id(backends, u->member.identity));
 
-		if (of && !of->is_in_plan)
-			m->all[of - m->all].lacks_server = u->has_stopped;
+		if (member && !member->is_in_plan)
+			m->all[member - m->all].has_no_server = u->has_stopped;
 	}
 }
 
 /* Nothing counts as new in a node's first plan. */
-static void find_new(struct hf_memberships *m, const struct hf_memberships *before,
-		     struct hf_ms now)
+static void mark_new_members(struct hf_memberships *m, const struct hf_memberships *old_set,
+			     struct hf_ms now)
 {
-	for (uint32_t i = 1; before->all && i <= m->count; i++) {
-		struct hf_membership *of = &m->all[i];
-		const struct hf_membership *former =
-			hf_memberships_find(before, of->pool, of->backend);
+	for (uint32_t i = 1; old_set->all && i <= m->count; i++) {
+		struct hf_membership *member = &m->all[i];
+		const struct hf_membership *old =
+			hf_memberships_find(old_set, member->pool, member->backend);
 
-		if (former && !hf_membership_is_forgotten(former))
-			of->new_since = former->new_since;
-		else if (of->is_in_plan)
-			of->new_since = now;
-		m->has_new |= of->new_since.ms != 0;
+		if (old && !hf_membership_is_forgotten(old))
+			member->new_since = old->new_since;
+		else if (member->is_in_plan)
+			member->new_since = now;
+		m->has_new |= member->new_since.ms != 0;
 	}
 }
 
 int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 			 const uint16_t *pool_ids, const struct hf_backends *backends,
-			 const struct hf_heir *heirs, uint32_t heir_count, struct hf_ms now)
+			 const struct hf_pool_successor *successors, uint32_t successor_count,
+			 struct hf_ms now)
 {
 	struct hf_memberships fresh = { .has_down_elsewhere = m->has_down_elsewhere };
 	int64_t until = now.ms + plan->config->timeouts.drain_ms;
-	uint32_t of[HF_MAX_POOLS]; /* where each pool's heirs begin */
+	uint32_t first_successor[HF_MAX_POOLS]; /* where each pool's heirs begin */
 	int err = 0;
 
 	for (uint32_t i = 0; i < plan->config->pool_count && !err; i++)
 		err = add_pool(&fresh, &plan->pools[i], pool_ids[i], backends, now);
 	for (uint32_t i = 0; i < HF_MAX_POOLS; i++)
-		of[i] = heir_count;
-	for (uint32_t h = heir_count; h-- > 0;)
-		of[heirs[h].pool] = h;
+		first_successor[i] = successor_count;
+	for (uint32_t h = successor_count; h-- > 0;)
+		first_successor[successors[h].pool] = h;
 	for (uint32_t i = 1; i <= m->count && !err; i++)
 		if (is_remembered(&m->all[i], backends, now))
-			for (uint32_t h = of[m->all[i].pool];
-			     h < heir_count && heirs[h].pool == m->all[i].pool && !err; h++)
-				err = add_former_membership(&fresh, &m->all[i], heirs[h].heir,
-							    HF_MS(until),
+			for (uint32_t h = first_successor[m->all[i].pool];
+			     h < successor_count && successors[h].pool == m->all[i].pool && !err;
+			     h++)
+				err = carry_over_membership(&fresh, &m->all[i],
+							    successors[h].successor, HF_MS(until),
 							    plan->config->is_for_kubernetes);
 	if (!err)
-		err = end_former_tunnels(&fresh, plan, pool_ids, backends, now);
+		err = end_old_tunnels(&fresh, plan, pool_ids, backends, now);
 	for (uint32_t i = 0; i < plan->config->pool_count && !err; i++)
 		mark_stopped(&fresh, &plan->pools[i], pool_ids[i], backends);
-	find_new(&fresh, m, now);
+	mark_new_members(&fresh, m, now);
 	free(err ? fresh.all : m->all);
 	if (!err)
 		*m = fresh;
@@ -293,7 +297,7 @@ bool hf_memberships_end_drains(struct hf_memberships *m, struct hf_ms now)
 	return ended;
 }
 
-void hf_memberships_forget(struct hf_memberships *m, uint16_t backend)
+void hf_memberships_remove_backend(struct hf_memberships *m, uint16_t backend)
 {
 	for (uint32_t i = m->first[backend]; i; i = m->all[i].next)
 		m->all[i].backend = HF_NO_BACKEND;
@@ -303,9 +307,9 @@ void hf_memberships_forget(struct hf_memberships *m, uint16_t backend)
 bool hf_memberships_differ(const struct hf_memberships *m, uint16_t backend,
 			   enum hf_pool_member_state best)
 {
-	const struct hf_membership *of = hf_memberships_first(m, backend);
+	const struct hf_membership *member = hf_memberships_first(m, backend);
 
-	while (of && hf_membership_member_state(of) == best)
-		of = hf_memberships_next(m, of);
-	return of;
+	while (member && hf_membership_dataplane_state(member) == best)
+		member = hf_memberships_next(m, member);
+	return member;
 }

@@ -5,9 +5,9 @@
  * other: if it is down, drained or removed in one, it keeps serving the other.
  *
  * A flow knows only its service, and so the pool that the service has now. If a service gets
- * another pool, the backends of its former pool leave the new one, too (struct hf_heir). So a pool
- * may drain one of its own servers under another tunnel. That ends if the server is reset or
- * disabled.
+ * another pool, the backends of its former pool leave the new one, too (struct hf_pool_successor).
+ * So a pool may drain one of its own servers under another tunnel. That ends if the server is reset
+ * or disabled.
  *
  * No I/O.
  */
@@ -28,44 +28,47 @@ struct hf_membership {
 	uint32_t next;	    /* index of the backend's next membership; 0: it has no more */
 	/* HF_IN_POOL_DRAINING: nothing answers datagrams there. Its server has stopped, or it is a
 	 * worker that has left the pool. */
-	bool lacks_server;
+	bool has_no_server;
 	bool is_down_elsewhere; /* HF_IN_POOL_DRAINING: by the checks of a node that still has it */
 	bool is_in_plan;
 	struct hf_ms new_since; /* 0: other nodes know of it (forwarding/pools_spreading.c) */
 };
 
 /* Whether it gets new flows, or will when it is up. */
-static inline bool hf_membership_is_in_use(const struct hf_membership *of)
+static inline bool hf_membership_is_in_use(const struct hf_membership *member)
 {
-	return of->member_state != HF_IN_POOL_DRAINING && of->member_state != HF_IN_POOL_REMOVED;
+	return member->member_state != HF_IN_POOL_DRAINING &&
+	       member->member_state != HF_IN_POOL_REMOVED;
 }
 
 /* Whether it has left both the plan and the pool, so that it would be new if it came back. */
-static inline bool hf_membership_is_forgotten(const struct hf_membership *of)
+static inline bool hf_membership_is_forgotten(const struct hf_membership *member)
 {
-	return of->member_state == HF_IN_POOL_REMOVED && !of->is_in_plan;
+	return member->member_state == HF_IN_POOL_REMOVED && !member->is_in_plan;
 }
 
 /* The state for the data plane. At a backend that is down, only TCP connections stay. */
-static inline enum hf_pool_member_state hf_membership_member_state(const struct hf_membership *of)
+static inline enum hf_pool_member_state
+hf_membership_dataplane_state(const struct hf_membership *member)
 {
-	if (of->member_state == HF_IN_POOL_DRAINING && (of->lacks_server || of->is_down_elsewhere))
+	if (member->member_state == HF_IN_POOL_DRAINING &&
+	    (member->has_no_server || member->is_down_elsewhere))
 		return HF_IN_POOL_DOWN;
-	return of->member_state;
+	return member->member_state;
 }
 
 /* All zero at first. The owner frees `all`. */
 struct hf_memberships {
 	struct hf_membership *all; /* from index 1 on */
-	uint32_t count, room;
+	uint32_t count, capacity;
 	bool has_new;			 /* any may have `new_since` */
 	bool has_down_elsewhere;	 /* the same for `is_down_elsewhere` */
 	uint32_t first[HF_MAX_BACKENDS]; /* 0: none */
 };
 
 /* The flows of `pool` now belong to its successor `heir`, which may be the same pool. */
-struct hf_heir {
-	uint16_t pool, heir;
+struct hf_pool_successor {
+	uint16_t pool, successor;
 };
 
 /*
@@ -75,26 +78,27 @@ struct hf_heir {
  */
 int hf_memberships_apply(struct hf_memberships *memberships, const struct hf_plan *plan,
 			 const uint16_t *pool_ids, const struct hf_backends *backends,
-			 const struct hf_heir *heirs, uint32_t heir_count, struct hf_ms now);
+			 const struct hf_pool_successor *successors, uint32_t successor_count,
+			 struct hf_ms now);
 
 /* Adds a membership that a former lbnode had. The next plan is compared with it. Returns 0 or
  * -ENOMEM. */
-int hf_memberships_adopt(struct hf_memberships *memberships,
-			 const struct hf_membership *membership);
+int hf_memberships_add(struct hf_memberships *memberships, const struct hf_membership *membership);
 
 /* Begins or prolongs the drain of a backend that the plan lacks. Returns whether more has changed
  * than its end. */
-bool hf_memberships_prolong(struct hf_memberships *memberships, const struct hf_membership *drain);
+bool hf_memberships_extend_drain(struct hf_memberships *memberships,
+				 const struct hf_membership *drain);
 
 /* Clears `is_down_elsewhere`, except for drains that were just prolonged to `until`: no node checks
  * the others any more. Returns how many it has cleared. */
-uint32_t hf_memberships_forget_checks(struct hf_memberships *memberships, struct hf_ms until);
+uint32_t hf_memberships_expire_remote_down(struct hf_memberships *memberships, struct hf_ms until);
 
 /* Ends the memberships whose time is up. Returns whether there were any. */
 bool hf_memberships_end_drains(struct hf_memberships *memberships, struct hf_ms now);
 
 /* Removes the backend from all pools, before its id is given again. */
-void hf_memberships_forget(struct hf_memberships *memberships, uint16_t backend);
+void hf_memberships_remove_backend(struct hf_memberships *memberships, uint16_t backend);
 
 /* Return the backend's memberships, one by one; NULL: there are no more. */
 const struct hf_membership *hf_memberships_first(const struct hf_memberships *memberships,
@@ -103,7 +107,7 @@ const struct hf_membership *hf_memberships_next(const struct hf_memberships *mem
 						const struct hf_membership *membership);
 
 /* Whether the backend has more than one. */
-static inline bool hf_memberships_are_several(const struct hf_memberships *m, uint16_t backend)
+static inline bool hf_memberships_has_several(const struct hf_memberships *m, uint16_t backend)
 {
 	return m->first[backend] && m->all[m->first[backend]].next;
 }

@@ -157,12 +157,12 @@ static void write_member_states(struct node *n, uint16_t id)
 	if (of)
 		entry->member_state = HF_IN_POOL_REMOVED;
 	for (; of; of = hf_memberships_next(m, of))
-		entry->member_state = MIN(entry->member_state, hf_membership_member_state(of));
+		entry->member_state = MIN(entry->member_state, hf_membership_dataplane_state(of));
 	entry->has_per_pool_state = hf_memberships_differ(m, id, entry->member_state);
 	for (uint16_t pool = 0; pool < POOLS; pool++) {
 		of = hf_memberships_find(m, pool, id);
 		n->maps.member_state[pool][id] =
-			of ? hf_membership_member_state(of) : entry->member_state;
+			of ? hf_membership_dataplane_state(of) : entry->member_state;
 	}
 }
 

@@ -196,8 +196,8 @@ static void a_backend_is_tried_from_a_change_until_its_next_list(void **state)
 static void a_backend_of_another_pool_can_deny_a_flow(void **state)
 {
 	(void)state;
-	hf_memberships_forget(n.memberships, THIRD);
-	hf_memberships_adopt(n.memberships, &(struct hf_membership){ .pool = 1, .backend = THIRD });
+	hf_memberships_remove_backend(n.memberships, THIRD);
+	hf_memberships_add(n.memberships, &(struct hf_membership){ .pool = 1, .backend = THIRD });
 	n.settled.pool[1].are_enabled = true;
 	give_list(THIRD, 0, 0);
 	assert_int_equal(n.settled.hosts.host[THIRD].visible, hf_service_bit(0));

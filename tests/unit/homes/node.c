@@ -116,7 +116,7 @@ int set_up(void **state)
 	for (int i = 0; i < SLOTS; i++)
 		n.slots[i] = (struct hf_slot){ .backend = HOME, .home = HOME };
 	for (int b = HOME; b < BACKEND_END; b++) {
-		hf_memberships_adopt(n.memberships, &(struct hf_membership){ .backend = b });
+		hf_memberships_add(n.memberships, &(struct hf_membership){ .backend = b });
 		answer_probe(b, 1, HF_LIST_PORT);
 	}
 	n.sharing = (struct hf_sharing){ n.buckets, n.marks, n.counters,

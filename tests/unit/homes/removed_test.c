@@ -84,7 +84,7 @@ static int set_up(void **state)
 						       .host_version = HF_RETURNS_ERRORS_TOO };
 
 		n.backends.info[id].state = HF_BACKEND_SERVING;
-		hf_memberships_adopt(
+		hf_memberships_add(
 			&n.memberships,
 			&(struct hf_membership){ .pool = id == OF_OTHER_POOL, .backend = id });
 		hf_hosts_on_probe_returned(&n.settled.hosts, &probe, n.now);

@@ -45,8 +45,8 @@ static void only_its_own_pool_looks_for_an_exception(void **state)
 static void add_twin_pool(uint16_t id)
 {
 	for (int b = HOME; b < BACKEND_END; b++)
-		hf_memberships_adopt(n.memberships,
-				     &(struct hf_membership){ .pool = id, .backend = b });
+		hf_memberships_add(n.memberships,
+				   &(struct hf_membership){ .pool = id, .backend = b });
 	n.settled.pool[id] = n.settled.pool[0];
 	n.settled.pool[id].service_bits = 1U << id;
 	n.settled.pool_end = id + 1;

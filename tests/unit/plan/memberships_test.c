@@ -13,7 +13,7 @@ static struct hf_config_backend be[3];
 static struct hf_config_pool pools[3];
 static struct hf_config config = { .pools = pools, .pool_count = 2, .timeouts.drain_ms = 10000 };
 static const uint16_t ids[] = { WEB, DNS, NEW };
-static const struct hf_heir selves[] = { { WEB, WEB }, { DNS, DNS }, { NEW, NEW } };
+static const struct hf_pool_successor selves[] = { { WEB, WEB }, { DNS, DNS }, { NEW, NEW } };
 
 static struct hf_backends *backends;
 static struct hf_memberships *m;
@@ -45,7 +45,7 @@ static int end(void **state)
 	return 0;
 }
 
-static void apply_plan(struct hf_plan *plan, const struct hf_heir *heirs, uint32_t count,
+static void apply_plan(struct hf_plan *plan, const struct hf_pool_successor *heirs, uint32_t count,
 		       int64_t now)
 {
 	assert_int_equal(hf_backends_apply(backends, plan, HF_MS(now)), 0);
@@ -53,7 +53,7 @@ static void apply_plan(struct hf_plan *plan, const struct hf_heir *heirs, uint32
 	hf_plan_delete(plan);
 }
 
-static void apply(const struct hf_heir *heirs, uint32_t count, int64_t now)
+static void apply(const struct hf_pool_successor *heirs, uint32_t count, int64_t now)
 {
 	apply_plan(hf_plan_of_config(&config, NULL, HF_MS(now)), heirs, count, now);
 }
@@ -146,7 +146,7 @@ static void who_is_drained_by_a_file_leaves_when_it_is_gone(void **state)
 /* The flows of a service that is given another pool keep their backends for as long. */
 static void what_a_service_had_leaves_its_next_pool(void **state)
 {
-	const struct hf_heir heirs[] = { { WEB, WEB }, { DNS, NEW }, { NEW, NEW } };
+	const struct hf_pool_successor heirs[] = { { WEB, WEB }, { DNS, NEW }, { NEW, NEW } };
 
 	(void)state;
 	apply(selves, 2, 0);
@@ -166,7 +166,7 @@ static void a_freed_id_is_nobodys(void **state)
 	(void)state;
 	apply(selves, 2, 0);
 	id = id_of(0);
-	hf_memberships_forget(m, id);
+	hf_memberships_remove_backend(m, id);
 	assert_null(hf_memberships_first(m, id));
 	config.pool_count = 0;
 	apply(selves, 2, 0);
@@ -238,7 +238,7 @@ static void flows_leave_a_removed_backend_that_has_stopped_or_is_disabled(void *
 	apply(selves, 2, 0);
 	plan->pools[WEB].backends[2].has_stopped = true;
 	apply_plan(plan, selves, 2, 0);
-	assert_int_equal(hf_membership_member_state(hf_memberships_find(m, WEB, id_of(2))),
+	assert_int_equal(hf_membership_dataplane_state(hf_memberships_find(m, WEB, id_of(2))),
 			 HF_IN_POOL_DOWN);
 	plan = plan_removal();
 	plan->pools[WEB].backends[2].state = HF_USABLE_DISABLED;
