@@ -86,7 +86,7 @@ static void restore_kernel_state(struct hf_parts *p)
 	hf_direct_monitor_tick(&p->direct_monitor, hf_planner_plan(p->planner));
 	hf_reconcile_run(&p->reconcile, &changes, &p->lbnode, &p->interfaces);
 	if (changes.held_addresses)
-		hf_own_backend_restore(&p->own_backend);
+		hf_own_backend_restore_vips(&p->own_backend);
 }
 
 /* After each pass over the flow table, which takes a second. */
@@ -107,7 +107,7 @@ static void run_once_a_second(struct hf_parts *p)
 	restore_kernel_state(p);
 	hf_planner_tick(p->planner, has_draining_flows, p);
 	hf_health_setup_mark_local_backends(&p->checks.runner, p->forwarding);
-	hf_own_backend_turn(&p->own_backend);
+	hf_own_backend_tick(&p->own_backend);
 	report_to_feed(p);
 }
 
@@ -119,7 +119,7 @@ static void on_tick(uv_timer_t *timer)
 
 	hf_readiness_poll_shadow_mode(&p->readiness);
 	if (hf_readiness_update_drain(&p->readiness))
-		hf_own_backend_turn(&p->own_backend);
+		hf_own_backend_tick(&p->own_backend);
 	hf_forwarding_flush(p->forwarding);
 	hf_changes_tick(p->changes);
 	hf_notices_learn(&p->drain_sync);
@@ -305,5 +305,5 @@ void hf_on_vips_drained(void *context, const struct hf_prefix *vips)
 {
 	struct hf_parts *p = context;
 
-	hf_own_backend_release(&p->own_backend, vips);
+	hf_own_backend_release_vips(&p->own_backend, vips);
 }

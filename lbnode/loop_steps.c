@@ -375,9 +375,9 @@ static int start_own_backend(struct hf_parts *p)
 		.backends = p->backends,
 		.netlink = p->netlink,
 		.readiness = &p->readiness,
-		.settling = p->settling,
+		.home_updater = p->settling,
 		.interfaces = &p->interfaces,
-		.steadying = &p->l2_announcer,
+		.l2_announcer = &p->l2_announcer,
 		.checking = &p->checks.runner,
 	};
 

@@ -56,7 +56,7 @@ int hf_lbnode_detach(const char *instance)
 	err = hf_attachment_remove(instance);
 	if (!err) {
 		hf_reconcile_set_addresses(instance, NULL);
-		hf_own_backend_end(instance, has_link);
+		hf_own_backend_tear_down(instance, has_link);
 		hf_probe_tunnel_detach(instance);
 		hf_clsact_remove_added();
 	}

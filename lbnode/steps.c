@@ -42,7 +42,7 @@ static void run_loop(struct hf_parts *p)
 	hf_hook_choice_save(&p->interfaces);
 	hf_reconcile_set_addresses(p->lbnode.instance, p->lbnode.config);
 	hf_changes_start(p->changes);
-	hf_own_backend_turn(&p->own_backend);
+	hf_own_backend_tick(&p->own_backend);
 	hf_preflight_release_signals();
 	hf_planner_log(p->planner, "forwarding");
 	hf_notify_ready();

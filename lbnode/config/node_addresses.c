@@ -175,6 +175,6 @@ void hf_node_addresses_end_drains(const struct hf_node_addresses *all, struct hf
 		hf_notice("removed VIP %s belongs to a node or its gateway, so its drain ends",
 			  HF_ADDRESS(&vips.address));
 		hf_service_drains_end(&pools->leaving, &vips, now);
-		hf_own_backend_release(own_backend, &vips);
+		hf_own_backend_release_vips(own_backend, &vips);
 	}
 }

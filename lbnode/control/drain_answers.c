@@ -34,7 +34,7 @@ bool hf_answer_state(const struct hf_drain_answers_deps *n, struct hf_connection
 	char name[HF_BACKEND_NAME_SIZE];
 
 	if (hf_readiness_update_drain(n->readiness))
-		hf_own_backend_turn(n->own_backend);
+		hf_own_backend_tick(n->own_backend);
 	body.draining = n->readiness->draining;
 	body.sharing = sync->connected;
 	body.owner = sync->is_owner;
@@ -60,7 +60,7 @@ bool hf_answer_drain(const struct hf_drain_answers_deps *n, const Holdfast__Drai
 	snprintf(drain.author, sizeof(drain.author), "%s", request->author);
 	snprintf(drain.reason, sizeof(drain.reason), "%s", request->reason);
 	hf_readiness_drain(n->readiness, &drain);
-	hf_own_backend_turn(n->own_backend);
+	hf_own_backend_tick(n->own_backend);
 	return hf_answer_state(n, to);
 }
 
@@ -68,6 +68,6 @@ bool hf_answer_undrain(const struct hf_drain_answers_deps *n, const Holdfast__Un
 		       struct hf_connection *to)
 {
 	hf_readiness_undrain(n->readiness, request->author, request->reason);
-	hf_own_backend_turn(n->own_backend);
+	hf_own_backend_tick(n->own_backend);
 	return hf_answer_state(n, to);
 }

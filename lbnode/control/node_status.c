@@ -355,10 +355,10 @@ static void fill_setup_problems(const struct hf_node_status_deps *n, Holdfast__N
 	char text[HF_SETUP_TEXT], remedy[HF_SETUP_TEXT];
 	struct hf_discovery_problem source;
 
-	if (n->own_backend->trouble)
+	if (n->own_backend->problem)
 		add_setup_problem(
 			to, HOLDFAST__PROBLEM__SETUP_NOT_RESTORED,
-			HF_FORMAT("this node is a backend, too, but %s", n->own_backend->trouble),
+			HF_FORMAT("this node is a backend, too, but %s", n->own_backend->problem),
 			n->own_backend->remedy);
 	fill_unannounced_vip(n, to);
 	fill_repairs(to);

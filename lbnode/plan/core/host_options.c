@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void write_port(FILE *out, const struct hf_config_service *s, uint32_t port)
+static void write_port_option(FILE *out, const struct hf_config_service *s, uint32_t port)
 {
 	char text[HF_ADDRESS_TEXT], protocol[HF_PROTOCOL_TEXT];
 
@@ -17,7 +17,8 @@ static void write_port(FILE *out, const struct hf_config_service *s, uint32_t po
 			hf_protocol_format(s->protocol, protocol));
 }
 
-char *hf_host_options_make(const struct hf_plan *plan, hf_own_member find, const void *context)
+char *hf_host_options_build(const struct hf_plan *plan, hf_own_member_fn find_own_member,
+			    const void *context)
 {
 	const struct hf_config *c = plan->config;
 	const struct hf_usable *own[HF_CONFIG_POOLS_MAX];
@@ -29,7 +30,7 @@ char *hf_host_options_make(const struct hf_plan *plan, hf_own_member find, const
 	if (!out)
 		return NULL;
 	for (uint32_t i = 0; i < c->pool_count; i++)
-		own[i] = find(context, &plan->pools[i]);
+		own[i] = find_own_member(context, &plan->pools[i]);
 	for (uint32_t i = 0; i < c->service_count; i++) {
 		const struct hf_config_pool *pool = &c->pools[c->services[i].pool];
 
@@ -41,7 +42,7 @@ char *hf_host_options_make(const struct hf_plan *plan, hf_own_member find, const
 			if (!own[s->pool] || !hf_prefix_equal(&s->vips, &c->services[i].vips))
 				continue;
 			is_written[s - c->services] = true;
-			write_port(out, s, own[s->pool]->member.port);
+			write_port_option(out, s, own[s->pool]->member.port);
 		}
 		if (own[c->services[i].pool]->member.encapsulation == HF_CONFIG_GUE)
 			fprintf(out, " --gue-port=%u", pool->gue_port);
@@ -51,7 +52,7 @@ char *hf_host_options_make(const struct hf_plan *plan, hf_own_member find, const
 	return options;
 }
 
-static bool passes(const char *line, hf_vip_test test, void *context)
+static bool vip_passes_test(const char *line, hf_vip_predicate test, void *context)
 {
 	struct hf_prefix vips;
 	char text[64];
@@ -60,18 +61,18 @@ static bool passes(const char *line, hf_vip_test test, void *context)
 	       test(context, &vips);
 }
 
-char *hf_host_options_keep(const char *wanted, const char *former, hf_vip_test may_drain,
-			   void *context)
+char *hf_host_options_add_draining(const char *wanted, const char *old_options,
+				   hf_vip_predicate may_drain, void *context)
 {
-	char *options = malloc(strlen(wanted) + strlen(former) + 1), *end;
+	char *options = malloc(strlen(wanted) + strlen(old_options) + 1), *end;
 
 	if (!options)
 		return NULL;
 	end = stpcpy(options, wanted);
-	for (const char *next; (next = strchr(former, '\n')); former = next + 1)
-		if (!memmem(wanted, strlen(wanted), former, strcspn(former, " \n") + 1) &&
-		    passes(former, may_drain, context))
-			end = mempcpy(end, former, next + 1 - former);
+	for (const char *next; (next = strchr(old_options, '\n')); old_options = next + 1)
+		if (!memmem(wanted, strlen(wanted), old_options, strcspn(old_options, " \n") + 1) &&
+		    vip_passes_test(old_options, may_drain, context))
+			end = mempcpy(end, old_options, next + 1 - old_options);
 	*end = '\0';
 	return options;
 }

@@ -9,15 +9,16 @@
 #include "lbnode/plan/core/plan.h"
 
 /* Returns this machine's member of the pool, or NULL. */
-typedef const struct hf_usable *(*hf_own_member)(const void *context,
-						 const struct hf_plan_pool *pool);
+typedef const struct hf_usable *(*hf_own_member_fn)(const void *context,
+						    const struct hf_plan_pool *pool);
 
-typedef bool (*hf_vip_test)(void *context, const struct hf_prefix *vips);
+typedef bool (*hf_vip_predicate)(void *context, const struct hf_prefix *vips);
 
 /* Both return a text that the caller frees, or NULL without memory. */
-char *hf_host_options_make(const struct hf_plan *plan, hf_own_member find, const void *context);
+char *hf_host_options_build(const struct hf_plan *plan, hf_own_member_fn find_own_member,
+			    const void *context);
 /* Adds the former lines of VIPs that `wanted` lacks, whose connections may still drain. */
-char *hf_host_options_keep(const char *wanted, const char *former, hf_vip_test may_drain,
-			   void *context);
+char *hf_host_options_add_draining(const char *wanted, const char *old_options,
+				   hf_vip_predicate may_drain, void *context);
 
 #endif
