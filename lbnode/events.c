@@ -272,7 +272,7 @@ void hf_on_health_changed(void *context)
 	/* Notices that were kept are loaded before there is a planner, whose first plan uses
 	 * them. */
 	if (p->planner)
-		hf_planner_plan_soon(p->planner);
+		hf_planner_schedule(p->planner);
 }
 
 void hf_on_plan_applied(void *context, const struct hf_plan *plan)

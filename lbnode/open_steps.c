@@ -265,9 +265,9 @@ static int open_planner(struct hf_parts *p)
 		.lbnode = &p->lbnode,
 		.forwarding = p->forwarding,
 		.checking = &p->checks.runner,
-		.ahead = p->plan_worker,
+		.worker = p->plan_worker,
 		.sync = &p->sync.status,
-		.applied = hf_on_plan_applied,
+		.on_applied = hf_on_plan_applied,
 		.context = p,
 	};
 

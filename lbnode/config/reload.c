@@ -121,7 +121,7 @@ bool hf_reload_validate(const struct hf_reload *r, const struct hf_config *next)
 	const struct hf_lbnode *lbnode = r->deps.lbnode;
 	struct hf_key_ring keys;
 	bool is_valid = hf_may_reload(lbnode->config_path, fixed_keys, lbnode->config, next) &&
-			hf_key_file_read_again(next, lbnode->keys, &keys) == 0 &&
+			hf_key_file_reload(next, lbnode->keys, &keys) == 0 &&
 			can_read_pool_keys(next) && can_read_client_lists(lbnode, next);
 
 	sodium_memzero(&keys, sizeof(keys));
@@ -150,7 +150,7 @@ static int apply_config_and_keys(struct hf_reload *r)
 {
 	struct hf_lbnode *lbnode = r->deps.lbnode;
 	struct hf_key_ring keys;
-	int err = hf_key_file_read_again(lbnode->config, lbnode->keys, &keys);
+	int err = hf_key_file_reload(lbnode->config, lbnode->keys, &keys);
 
 	if (!err)
 		err = apply_config(r, r->next);

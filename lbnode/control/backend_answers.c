@@ -254,10 +254,10 @@ static void fill_backend(const struct hf_backend_answers_deps *n, const struct h
 static void add_pool(const struct hf_backend_answers_deps *n, const struct hf_plan_pool *pool,
 		     uint32_t start, uint32_t *index, Holdfast__Backends *body)
 {
-	if (*index + hf_plan_total(pool) > start &&
+	if (*index + hf_plan_total_backends(pool) > start &&
 	    body->n_backends + body->n_removed < PAGE_ENTRIES)
 		hf_passive_select_pool(n->passive, pool);
-	for (uint32_t i = 0; i < hf_plan_total(pool); i++) {
+	for (uint32_t i = 0; i < hf_plan_total_backends(pool); i++) {
 		const uint32_t row = body->n_backends + body->n_removed;
 		const struct hf_usable *backend = &pool->backends[i];
 
@@ -294,6 +294,6 @@ bool hf_answer_backends(const struct hf_backend_answers_deps *n, uint32_t start,
 	body.unable = counters->not_run;
 	body.opinions = counters->opinions;
 	body.verdicts = counters->verdicts;
-	body.plans = hf_planner_count(n->planner);
+	body.plans = hf_planner_generation(n->planner);
 	return hf_connection_send(to, HF_ANSWER(BACKENDS, backends, &body)) == 0;
 }

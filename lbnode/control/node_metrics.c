@@ -445,7 +445,7 @@ static void put_all(void *context, FILE *out)
 	put_discovery(n->planner, out);
 	for (size_t i = 0; i < sizeof(backend_metrics) / sizeof(backend_metrics[0]); i++)
 		put_backends(n, &backend_metrics[i], out);
-	put_health(hf_health_counters(n->health), hf_planner_count(n->planner), out);
+	put_health(hf_health_counters(n->health), hf_planner_generation(n->planner), out);
 	put_unused_port(n->lbnode->config, out);
 	hf_status_export_write(&m->status, out);
 }

@@ -41,7 +41,7 @@ static const struct hf_usable *find_in_pool(const struct hf_plan_pool *pool, con
 
 	if (target[0] != '+' && (strncmp(name, target, length) != 0 || name[length]))
 		return NULL;
-	for (uint32_t b = 0; b < hf_plan_total(pool); b++)
+	for (uint32_t b = 0; b < hf_plan_total_backends(pool); b++)
 		if (strcmp(pool->backends[b].member.name, slash + 1) == 0)
 			return &pool->backends[b];
 	return NULL;

@@ -86,7 +86,7 @@ static int make_choices(const struct hf_pools *p, const struct pool_slot *slot,
 	else if (!has_choices(slot, choices))
 		err = to->table = hf_kernel_table_create_slots(size, &to->slots);
 	if (to->slots) {
-		hf_slots_remember(to->slots, choices, slot->slots, size);
+		hf_slots_fill(to->slots, choices, slot->slots, size);
 		mark_named(to->slots, size, pool->config->quic_count);
 	}
 	free(choices);

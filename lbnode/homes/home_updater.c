@@ -79,10 +79,10 @@ void hf_home_updater_connect(const struct hf_home_updater *u, struct hf_host_cli
 static void check_table_changes(struct hf_home_updater *u)
 {
 	if (u->sync->connected && !u->sync->all_settle &&
-	    (u->did_all_settle || u->plan_count != hf_planner_count(u->deps.planner)))
+	    (u->did_all_settle || u->plan_count != hf_planner_generation(u->deps.planner)))
 		hf_hosts_fetch_all_now(u->hosts);
 	u->did_all_settle = u->sync->all_settle;
-	u->plan_count = hf_planner_count(u->deps.planner);
+	u->plan_count = hf_planner_generation(u->deps.planner);
 	u->hosts->patience =
 		HF_MS(hf_planner_plan(u->deps.planner)->config->timeouts.tcp_established_ms);
 }

@@ -128,7 +128,7 @@ static void choose_missing(uv_work_t *work)
 
 	for (uint32_t i = 0; i < a->plan->config->pool_count; i++)
 		if (a->missing[i])
-			hf_choices_make(a->choices, &a->plan->pools[i]);
+			hf_choices_add_pool(a->choices, &a->plan->pools[i]);
 }
 
 static void on_choices_made(uv_work_t *work, int status)

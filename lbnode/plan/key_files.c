@@ -9,13 +9,13 @@
 #include "lib/base/log.h"
 #include "lib/system/groups.h"
 
-static int read_ring(const char *path, struct hf_key_ring *keys)
+static int read_key_ring(const char *path, struct hf_key_ring *keys)
 {
-	char why[512];
-	int err = hf_key_ring_read(path, keys, why, sizeof(why));
+	char error[512];
+	int err = hf_key_ring_read(path, keys, error, sizeof(error));
 
 	if (err)
-		hf_error("%s", why);
+		hf_error("%s", error);
 	return err;
 }
 
@@ -27,47 +27,47 @@ int hf_key_file_read(const struct hf_config *config, struct hf_key_ring *keys)
 		hf_key_ring_insecure(keys);
 		return 0;
 	}
-	return read_ring(config->cluster.key_file, keys);
+	return read_key_ring(config->cluster.key_file, keys);
 }
 
-int hf_key_file_read_again(const struct hf_config *config, const struct hf_key_ring *now,
-			   struct hf_key_ring *next)
+int hf_key_file_reload(const struct hf_config *config, const struct hf_key_ring *current,
+		       struct hf_key_ring *next)
 {
 	int err;
 
-	*next = *now;
+	*next = *current;
 	if (config->cluster.insecure)
 		return 0;
-	err = read_ring(config->cluster.key_file, next);
-	if (err || sodium_memcmp(&next->flow, &now->flow, sizeof(next->flow)) == 0)
+	err = read_key_ring(config->cluster.key_file, next);
+	if (err || sodium_memcmp(&next->flow, &current->flow, sizeof(next->flow)) == 0)
 		return err;
 	hf_error("the flow key in %s has changed, which needs a restart", config->cluster.key_file);
 	return -EINVAL;
 }
 
 /* `key`: the key of the configuration that names the file. */
-static bool read_pool_key(const struct hf_config_pool *pool, const char *key, const char *path,
+static bool read_pool_key(const struct hf_config_pool *pool, const char *setting, const char *path,
 			  uint8_t bytes[16])
 {
-	char why[512];
+	char error[512];
 
-	if (hf_key_read(path, bytes, 16, why, sizeof(why)) < 0) {
-		hf_error("pool %s, %s: %s", pool->name, key, why);
+	if (hf_key_read(path, bytes, 16, error, sizeof(error)) < 0) {
+		hf_error("pool %s, %s: %s", pool->name, setting, error);
 		return false;
 	}
 	if (hf_key_is_for(path, HF_GROUP_READERS))
 		hf_warning("pool %s, %s: members of the group " HF_GROUP_READERS
 			   " can read the key; `chown root:root %s`",
-			   pool->name, key, path);
+			   pool->name, setting, path);
 	return true;
 }
 
 static bool read_certificate(const struct hf_config_pool *pool, struct hf_certificate *certificate)
 {
-	char why[512];
+	char error[512];
 
-	if (hf_certificate_read(&pool->check, certificate, why, sizeof(why)) < 0)
-		hf_error("pool %s: %s", pool->name, why);
+	if (hf_certificate_read(&pool->check, certificate, error, sizeof(error)) < 0)
+		hf_error("pool %s: %s", pool->name, error);
 	else if (certificate->chain && !hf_probe_tls_can_load(certificate))
 		hf_error("pool %s: the certificate %s or its key is damaged, or they do not belong "
 			 "together; compare `openssl x509 -pubkey` with `openssl pkey -pubout`",
@@ -77,7 +77,7 @@ static bool read_certificate(const struct hf_config_pool *pool, struct hf_certif
 	return false;
 }
 
-static bool read_pool(const struct hf_config_pool *pool, struct hf_pool_keys *keys)
+static bool read_pool_secrets(const struct hf_config_pool *pool, struct hf_pool_keys *keys)
 {
 	if (!read_certificate(pool, &keys->certificate))
 		return false;
@@ -94,7 +94,7 @@ struct hf_pool_keys *hf_pool_keys_read(const struct hf_config *config)
 	struct hf_pool_keys *keys = calloc(config->pool_count + 1, sizeof(*keys));
 
 	for (uint32_t i = 0; keys && i < config->pool_count; i++) {
-		if (read_pool(&config->pools[i], &keys[i]))
+		if (read_pool_secrets(&config->pools[i], &keys[i]))
 			continue;
 		hf_pool_keys_free(keys, config);
 		return NULL;

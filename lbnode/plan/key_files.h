@@ -12,8 +12,8 @@ int hf_key_file_read(const struct hf_config *config, struct hf_key_ring *keys);
 
 /* Reads the cluster's keys again into `next`, since they may have been rotated. -EINVAL: the flow
  * key differs from that in `now`, under which the flow table was filled. */
-int hf_key_file_read_again(const struct hf_config *config, const struct hf_key_ring *now,
-			   struct hf_key_ring *next);
+int hf_key_file_reload(const struct hf_config *config, const struct hf_key_ring *current,
+		       struct hf_key_ring *next);
 
 /* Reads the keys of connection IDs and of cookies, and the client certificates of checks.
  * Returns the keys of each pool, which the caller gives to hf_pool_keys_free(); or NULL, logged. */

@@ -10,18 +10,18 @@
 struct known_nodes {
 	struct hf_health *health;
 	const struct hf_cluster *cluster;
-	bool is_filled;
-	struct ifaddrs *own;
+	bool is_loaded;
+	struct ifaddrs *own_addresses;
 	const struct hf_backend *peer[HF_MAX_PEERS];
 	uint32_t peer_count;
 };
 
-static void fill_nodes(struct known_nodes *nodes)
+static void load_known_nodes(struct known_nodes *nodes)
 {
 	const struct hf_cluster *cluster = nodes->cluster;
 
-	nodes->is_filled = true;
-	getifaddrs(&nodes->own);
+	nodes->is_loaded = true;
+	getifaddrs(&nodes->own_addresses);
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++)
 		if (cluster->peer[i].encapsulation != HF_ENCAP_NONE)
 			nodes->peer[nodes->peer_count++] = &cluster->peer[i];
@@ -29,31 +29,31 @@ static void fill_nodes(struct known_nodes *nodes)
 
 static bool is_this_host(struct known_nodes *nodes, const struct hf_pool_member *m)
 {
-	if (!nodes->is_filled)
-		fill_nodes(nodes);
-	return hf_subnet_entry(nodes->own, &m->address);
+	if (!nodes->is_loaded)
+		load_known_nodes(nodes);
+	return hf_subnet_entry(nodes->own_addresses, &m->address);
 }
 
 static bool is_node(struct known_nodes *nodes, const struct hf_config_pool *pool,
 		    const struct hf_pool_member *m)
 {
-	const uint64_t claimant = hf_self_checker_read(hf_health_board(nodes->health),
-						       hf_health_key(pool->name, m->identity));
+	const uint64_t node_id = hf_self_checker_read(hf_health_board(nodes->health),
+						      hf_health_key(pool->name, m->identity));
 
 	if (is_this_host(nodes, m))
 		return true;
 	for (uint32_t i = 0; i < nodes->peer_count; i++) {
 		const struct hf_address address = hf_backend_entry_address(nodes->peer[i]);
 
-		if ((claimant && nodes->peer[i]->identity == claimant) ||
+		if ((node_id && nodes->peer[i]->identity == node_id) ||
 		    hf_address_equal(&address, &m->address))
 			return true;
 	}
 	return false;
 }
 
-void hf_node_tunnels_give(struct hf_all_members *members, struct hf_health *health,
-			  const struct hf_cluster *cluster)
+void hf_node_tunnels_assign(struct hf_all_members *members, struct hf_health *health,
+			    const struct hf_cluster *cluster)
 {
 	struct known_nodes nodes = { .health = health, .cluster = cluster };
 
@@ -69,23 +69,23 @@ void hf_node_tunnels_give(struct hf_all_members *members, struct hf_health *heal
 			m->is_tunnelled_as_node = true;
 		}
 	}
-	freeifaddrs(nodes.own);
+	freeifaddrs(nodes.own_addresses);
 }
 
-static void claim_member(struct hf_health *health, const struct hf_config_pool *pool,
-			 const struct hf_pool_member *m)
+static void publish_own_member(struct hf_health *health, const struct hf_config_pool *pool,
+			       const struct hf_pool_member *m)
 {
 	const uint64_t key = hf_health_key(pool->name, m->identity);
-	struct hf_health_notice claim;
+	struct hf_health_notice entry;
 
 	if (hf_self_checker_read(hf_health_board(health), key) == hf_health_self_id(health))
 		return;
-	hf_self_checker_build(&claim, key);
-	hf_health_publish(health, claim.notice, hf_now());
+	hf_self_checker_build(&entry, key);
+	hf_health_publish(health, entry.notice, hf_now());
 }
 
-bool hf_node_tunnels_review(const struct hf_all_members *members, struct hf_health *health,
-			    const struct hf_cluster *cluster, bool is_in_cluster)
+bool hf_node_tunnels_check(const struct hf_all_members *members, struct hf_health *health,
+			   const struct hf_cluster *cluster, bool is_in_cluster)
 {
 	struct known_nodes nodes = { .health = health, .cluster = cluster };
 	bool has_changed = false;
@@ -101,9 +101,9 @@ bool hf_node_tunnels_review(const struct hf_all_members *members, struct hf_heal
 			if (is_in_cluster &&
 			    (m->is_tunnelled_as_node || pool->config->has_one_active) &&
 			    is_this_host(&nodes, m))
-				claim_member(health, pool->config, m);
+				publish_own_member(health, pool->config, m);
 		}
 	}
-	freeifaddrs(nodes.own);
+	freeifaddrs(nodes.own_addresses);
 	return has_changed;
 }

@@ -6,47 +6,47 @@
 
 #include "lib/base/log.h"
 
-static void log_removed(const struct hf_config_pool *pool, const struct hf_usable *before,
-			const struct hf_usable *now)
+static void log_removed_backend(const struct hf_config_pool *pool, const struct hf_usable *old,
+				const struct hf_usable *next)
 {
-	if (now->is_reset && !before->is_reset && now->is_replaced_primary)
+	if (next->is_reset && !old->is_reset && next->is_replaced_primary)
 		hf_warning("removed backend %s of pool %s is no longer the primary; its "
 			   "connections are reset",
-			   now->member.name, pool->name);
-	else if (now->is_reset && !before->is_reset)
+			   next->member.name, pool->name);
+	else if (next->is_reset && !old->is_reset)
 		hf_warning("removed backend %s of pool %s is down: %s; its connections are reset",
-			   now->member.name, pool->name, now->verdict.cause);
-	else if (now->has_stopped && !before->has_stopped)
+			   next->member.name, pool->name, next->verdict.cause);
+	else if (next->has_stopped && !old->has_stopped)
 		hf_notice("removed backend %s of pool %s has stopped: %s; its UDP flows move",
-			  now->member.name, pool->name, now->verdict.cause);
+			  next->member.name, pool->name, next->verdict.cause);
 }
 
-static void log_backend(const struct hf_config_pool *pool, const struct hf_usable *before,
-			const struct hf_usable *now)
+static void log_backend(const struct hf_config_pool *pool, const struct hf_usable *old,
+			const struct hf_usable *next)
 {
-	const char *name = now->member.name;
+	const char *name = next->member.name;
 
-	if (pool->has_one_active && now->weight && !before->weight)
+	if (pool->has_one_active && next->weight && !old->weight)
 		hf_notice("backend %s of pool %s is active", name, pool->name);
-	if (now->is_half_open && !before->is_half_open)
+	if (next->is_half_open && !old->is_half_open)
 		hf_notice("backend %s of pool %s is tried with a small share", name, pool->name);
-	else if (before->is_half_open && !now->is_half_open && now->state == HF_USABLE_DOWN)
+	else if (old->is_half_open && !next->is_half_open && next->state == HF_USABLE_DOWN)
 		hf_notice("backend %s of pool %s stays down after its trial", name, pool->name);
-	if (now->state == HF_USABLE_REMOVED)
-		log_removed(pool, before, now);
-	if (before->state == now->state &&
-	    (now->state != HF_USABLE_DOWN || (before->is_reset == now->is_reset &&
-					      !strcmp(before->verdict.cause, now->verdict.cause))))
+	if (next->state == HF_USABLE_REMOVED)
+		log_removed_backend(pool, old, next);
+	if (old->state == next->state &&
+	    (next->state != HF_USABLE_DOWN ||
+	     (old->is_reset == next->is_reset && !strcmp(old->verdict.cause, next->verdict.cause))))
 		return;
-	switch (now->state) {
+	switch (next->state) {
 	case HF_USABLE_DOWN:
-		hf_log(now->has_other_role ? HF_LOG_NOTICE : HF_LOG_WARNING,
-		       "backend %s of pool %s is down: %s%s", name, pool->name, now->verdict.cause,
-		       now->is_reset ? "; its connections are reset" : "");
+		hf_log(next->has_other_role ? HF_LOG_NOTICE : HF_LOG_WARNING,
+		       "backend %s of pool %s is down: %s%s", name, pool->name, next->verdict.cause,
+		       next->is_reset ? "; its connections are reset" : "");
 		return;
 	case HF_USABLE_STARTING:
 		hf_notice("backend %s of pool %s is up again, at first with %u of its weight of %u",
-			  name, pool->name, now->weight, now->full_weight);
+			  name, pool->name, next->weight, next->full_weight);
 		return;
 	case HF_USABLE_UP:
 		hf_notice("backend %s of pool %s is up at full weight", name, pool->name);
@@ -60,24 +60,24 @@ static void log_backend(const struct hf_config_pool *pool, const struct hf_usabl
 	case HF_USABLE_DRAINED:
 	case HF_USABLE_DISABLED:
 		hf_notice("backend %s of pool %s is %s%s%s, by %s%s%s", name, pool->name,
-			  hf_usable_state_name(now->state),
-			  now->override.hold[0] ? " for hold " : "", now->override.hold,
-			  now->override.author, now->override.reason[0] ? ": " : "",
-			  now->override.reason);
+			  hf_usable_state_name(next->state),
+			  next->override.hold[0] ? " for hold " : "", next->override.hold,
+			  next->override.author, next->override.reason[0] ? ": " : "",
+			  next->override.reason);
 		return;
 	}
 }
 
-static void log_pool(const struct hf_config_pool *pool, enum hf_pool_state before,
-		     enum hf_pool_state now)
+static void log_pool_state(const struct hf_config_pool *pool, enum hf_pool_state old,
+			   enum hf_pool_state next)
 {
-	if (before == now)
+	if (old == next)
 		return;
-	if (now == HF_POOL_FAIL_OPEN)
+	if (next == HF_POOL_FAIL_OPEN)
 		hf_error("pool %s: all backends fail their checks, so all of them are used: "
 			 "examine the backends, and the check itself",
 			 pool->name);
-	else if (now == HF_POOL_PANIC)
+	else if (next == HF_POOL_PANIC)
 		hf_error("pool %s: more than %u %% of its backends failed at once, so all of them "
 			 "are used: examine the backends, and the check itself; disable those that "
 			 "are dead",
@@ -97,43 +97,44 @@ static bool is_serving(const struct hf_plan_pool *pool)
 	       hf_usable_count_serving(pool->backends, pool->backend_count, false);
 }
 
-static void log_serving(const struct hf_plan_pool *before, const struct hf_plan_pool *now)
+static void log_serving_change(const struct hf_plan_pool *old, const struct hf_plan_pool *next)
 {
-	const char *name = now->config->name;
+	const char *name = next->config->name;
 
-	if (is_serving(before) && !is_serving(now))
+	if (is_serving(old) && !is_serving(next))
 		hf_error("pool %s: no backend takes new flows; see `lbctl backends`", name);
-	else if (!is_on_backups(before) && is_on_backups(now))
+	else if (!is_on_backups(old) && is_on_backups(next))
 		hf_warning(
 			"pool %s: too few backends serve, so its backups do; see `lbctl backends`",
 			name);
-	else if (is_on_backups(before) && !is_on_backups(now))
+	else if (is_on_backups(old) && !is_on_backups(next))
 		hf_notice(
 			"pool %s: its backups get no more new flows, and keep those that they have",
 			name);
 }
 
 /* Fallbacks change the order of a plan's backends. */
-static void log_backends(const struct hf_plan_pool *before, const struct hf_plan_pool *now)
+static void log_backends(const struct hf_plan_pool *old, const struct hf_plan_pool *next)
 {
-	uint32_t *position = calloc(hf_plan_total(before) + 1, sizeof(*position));
+	uint32_t *position = calloc(hf_plan_total_backends(old) + 1, sizeof(*position));
 
 	if (!position)
 		return;
-	for (uint32_t i = 0; i < hf_plan_total(before); i++)
-		position[before->backends[i].index] = i;
-	for (const struct hf_usable *u = now->backends; u < now->backends + hf_plan_total(now); u++)
-		log_backend(now->config, &before->backends[position[u->index]], u);
+	for (uint32_t i = 0; i < hf_plan_total_backends(old); i++)
+		position[old->backends[i].index] = i;
+	for (const struct hf_usable *u = next->backends;
+	     u < next->backends + hf_plan_total_backends(next); u++)
+		log_backend(next->config, &old->backends[position[u->index]], u);
 	free(position);
 }
 
-void hf_plan_log_fallbacks(const struct hf_plan *before, const struct hf_plan *now)
+void hf_plan_log_fallbacks(const struct hf_plan *old, const struct hf_plan *next)
 {
-	for (uint32_t p = 0; p < now->config->pool_count; p++) {
-		const uint32_t count = hf_plan_count_fallbacks(&now->pools[p]);
-		const char *name = now->pools[p].config->name;
+	for (uint32_t p = 0; p < next->config->pool_count; p++) {
+		const uint32_t count = hf_plan_count_fallbacks(&next->pools[p]);
+		const char *name = next->pools[p].config->name;
 
-		if (count == hf_plan_count_fallbacks(&before->pools[p]))
+		if (count == hf_plan_count_fallbacks(&old->pools[p]))
 			continue;
 		if (count)
 			hf_warning("pool %s: its source lists no usable backend, so %u that it has "
@@ -145,14 +146,14 @@ void hf_plan_log_fallbacks(const struct hf_plan *before, const struct hf_plan *n
 	}
 }
 
-void hf_plan_log_changes(const struct hf_plan *before, const struct hf_plan *now)
+void hf_plan_log_changes(const struct hf_plan *old, const struct hf_plan *next)
 {
-	for (uint32_t p = 0; p < now->config->pool_count; p++) {
-		const struct hf_plan_pool *pool = &now->pools[p];
+	for (uint32_t p = 0; p < next->config->pool_count; p++) {
+		const struct hf_plan_pool *pool = &next->pools[p];
 
-		log_backends(&before->pools[p], pool);
-		log_pool(pool->config, before->pools[p].state, pool->state);
-		log_serving(&before->pools[p], pool);
+		log_backends(&old->pools[p], pool);
+		log_pool_state(pool->config, old->pools[p].state, pool->state);
+		log_serving_change(&old->pools[p], pool);
 	}
-	hf_plan_log_fallbacks(before, now);
+	hf_plan_log_fallbacks(old, next);
 }

@@ -6,8 +6,8 @@
 #include "lbnode/plan/core/plan.h"
 
 /* Both plans are of the same members. */
-void hf_plan_log_changes(const struct hf_plan *before, const struct hf_plan *now);
+void hf_plan_log_changes(const struct hf_plan *old, const struct hf_plan *next);
 /* Logs only the use of fallbacks. Both plans are of the same configuration. */
-void hf_plan_log_fallbacks(const struct hf_plan *before, const struct hf_plan *now);
+void hf_plan_log_fallbacks(const struct hf_plan *old, const struct hf_plan *next);
 
 #endif

@@ -23,13 +23,14 @@
 
 /* How long the first change waits for others like it, and the least time between two changes of the
  * tables. Each costs new tables, and exceptions that must be shared. */
-#define GATHER_MS 20
-#define APART_MS  250
+#define COALESCE_MS	20
+#define MIN_INTERVAL_MS 250
 
 /* Tables differ for a moment after each change. Only after this time may the members be why. */
-#define DIFFER_MS 3000
+#define LASTING_DIFFERENCE_MS 3000
 
-#define TOO_MANY "its list exceeds the limit of 65535 backends in all pools, with those that drain"
+#define TOO_MANY_BACKENDS \
+	"its list exceeds the limit of 65535 backends in all pools, with those that drain"
 
 struct hf_planner {
 	struct hf_planner_deps deps;
@@ -40,8 +41,8 @@ struct hf_planner {
 	struct hf_all_members *members; /* that the plan was made of */
 	struct hf_plan *plan;		/* in force */
 	struct hf_plan *next;		/* being made; NULL: none */
-	uint64_t count;			/* of plans that were put in force */
-	struct hf_ms planned;		/* when the last one was made */
+	uint64_t generation;		/* of plans that were put in force */
+	struct hf_ms last_planned;	/* when the last one was made */
 	bool members_changed;		/* since then */
 	uv_timer_t timer;
 	bool is_running;
@@ -71,26 +72,26 @@ void hf_planner_delete(struct hf_planner *planner)
 }
 
 /* Keeps the plan that is now in force, and reports it. */
-static void adopt_plan(struct hf_planner *planner, struct hf_plan *plan)
+static void set_active_plan(struct hf_planner *planner, struct hf_plan *plan)
 {
 	hf_plan_delete(planner->plan);
 	planner->plan = plan;
-	planner->count++;
-	planner->deps.applied(planner->deps.context, plan);
+	planner->generation++;
+	planner->deps.on_applied(planner->deps.context, plan);
 }
 
 /* Checks these members from now on, and puts a plan of them in force. */
 static int apply_members(struct hf_planner *planner, struct hf_all_members *members,
-			 const struct hf_all_members *former)
+			 const struct hf_all_members *old_members)
 {
 	struct hf_plan *plan;
-	int err = hf_removed_inherit(members, former, hf_now());
+	int err = hf_removed_inherit(members, old_members, hf_now());
 
 	if (!err)
 		err = hf_health_add_removed(planner->health, members, hf_now());
 	if (err)
 		return err;
-	hf_node_tunnels_give(members, planner->health, &planner->deps.forwarding->cluster);
+	hf_node_tunnels_assign(members, planner->health, &planner->deps.forwarding->cluster);
 	err = hf_check_runner_configure(planner->deps.checking, members);
 	if (err)
 		return err;
@@ -103,23 +104,24 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 	}
 	if (planner->plan && planner->plan->config == plan->config)
 		hf_plan_log_fallbacks(planner->plan, plan);
-	adopt_plan(planner, plan);
+	set_active_plan(planner, plan);
 	hf_all_members_delete(planner->members);
 	planner->members = members;
-	planner->planned = hf_now();
+	planner->last_planned = hf_now();
 	hf_health_setup_mark_local_backends(planner->deps.checking, planner->deps.forwarding);
 	return 0;
 }
 
-static int try_discovery(struct hf_planner *planner, const struct hf_all_members *former)
+static int apply_discovered_members(struct hf_planner *planner,
+				    const struct hf_all_members *old_members)
 {
 	const struct hf_config *config = planner->config;
 	uint32_t left_out[HF_CONFIG_POOLS_MAX] = { 0 };
 	struct hf_all_members *members = hf_discovery_build_members(planner->discovery, left_out);
-	int err = members ? apply_members(planner, members, former) : -ENOMEM;
+	int err = members ? apply_members(planner, members, old_members) : -ENOMEM;
 
 	if (err) {
-		hf_check_runner_configure(planner->deps.checking, former);
+		hf_check_runner_configure(planner->deps.checking, old_members);
 		hf_all_members_delete(members);
 	}
 	for (uint32_t i = 0; i < config->pool_count && !err; i++)
@@ -134,20 +136,21 @@ static int try_discovery(struct hf_planner *planner, const struct hf_all_members
 
 /* Applies planner->config with the members that discovery has found. A list that is too long must
  * not hold up the others. */
-static int apply_discovery(struct hf_planner *planner, const struct hf_all_members *former)
+static int apply_discovery(struct hf_planner *planner, const struct hf_all_members *old_members)
 {
 	int err;
 
 	do
-		err = try_discovery(planner, former);
-	while (err == -ENOSPC && hf_discovery_reject_longest_list(planner->discovery, TOO_MANY));
+		err = apply_discovered_members(planner, old_members);
+	while (err == -ENOSPC &&
+	       hf_discovery_reject_longest_list(planner->discovery, TOO_MANY_BACKENDS));
 	if (!err)
 		hf_discovery_commit(planner->discovery);
 	return err;
 }
 
 /* If the plan can't be put in force, the former one stays, and the next change tries again. */
-static void on_plan_chosen(void *context)
+static void on_choices_ready(void *context)
 {
 	struct hf_planner *planner = context;
 	struct hf_plan *plan = planner->next;
@@ -155,55 +158,55 @@ static void on_plan_chosen(void *context)
 	planner->next = NULL;
 	if (hf_forwarding_apply(planner->deps.forwarding, plan, planner->plan, hf_now()) == 0) {
 		hf_plan_log_changes(planner->plan, plan);
-		adopt_plan(planner, plan);
+		set_active_plan(planner, plan);
 	} else {
 		hf_plan_delete(plan);
 	}
-	hf_ahead_end(planner->deps.ahead);
+	hf_ahead_end(planner->deps.worker);
 }
 
 /* Makes a new plan of the same members, since verdicts, overrides or weights have changed. */
-static void plan_again(struct hf_planner *planner)
+static void replan(struct hf_planner *planner)
 {
 	struct hf_plan *plan = hf_plan_new(planner->members, planner->health, hf_now());
 
-	planner->planned = hf_now();
+	planner->last_planned = hf_now();
 	/* Opinions may change without changing a verdict. */
 	if (!plan || hf_plan_equal(plan, planner->plan)) {
 		hf_plan_delete(plan);
 		return;
 	}
 	planner->next = plan;
-	hf_ahead_begin(planner->deps.ahead);
-	hf_ahead_choose(planner->deps.ahead, plan, on_plan_chosen, planner);
+	hf_ahead_begin(planner->deps.worker);
+	hf_ahead_choose(planner->deps.worker, plan, on_choices_ready, planner);
 }
 
-static void on_gathered(uv_timer_t *timer)
+static void on_plan_timer(uv_timer_t *timer)
 {
 	HF_STEP("planning a change of backends");
 	struct hf_planner *planner = timer->data;
 
-	if (hf_ahead_must_wait(planner->deps.ahead, hf_planner_plan_soon, planner))
+	if (hf_ahead_must_wait(planner->deps.worker, hf_planner_schedule, planner))
 		return;
 	if (planner->members_changed ||
 	    hf_health_has_unknown_removed(planner->health, planner->members, hf_now()))
 		apply_discovery(planner, planner->members);
 	else
-		plan_again(planner);
+		replan(planner);
 	planner->members_changed = false;
 	hf_notices_save(planner->deps.lbnode->instance, hf_health_board(planner->health));
 	hf_check_runner_reschedule(planner->deps.checking);
 }
 
-void hf_planner_plan_soon(void *context)
+void hf_planner_schedule(void *context)
 {
 	struct hf_planner *planner = context;
-	int64_t wait = planner->planned.ms + APART_MS - hf_now().ms;
+	int64_t wait = planner->last_planned.ms + MIN_INTERVAL_MS - hf_now().ms;
 
 	if (!planner->is_running || uv_is_active((uv_handle_t *)&planner->timer) ||
-	    hf_ahead_must_wait(planner->deps.ahead, hf_planner_plan_soon, planner))
+	    hf_ahead_must_wait(planner->deps.worker, hf_planner_schedule, planner))
 		return;
-	uv_timer_start(&planner->timer, on_gathered, wait < GATHER_MS ? GATHER_MS : wait, 0);
+	uv_timer_start(&planner->timer, on_plan_timer, wait < COALESCE_MS ? COALESCE_MS : wait, 0);
 }
 
 static void on_members_changed(void *context)
@@ -211,26 +214,26 @@ static void on_members_changed(void *context)
 	struct hf_planner *planner = context;
 
 	planner->members_changed = true;
-	hf_planner_plan_soon(planner);
+	hf_planner_schedule(planner);
 }
 
-static void update_differences(struct hf_planner *planner)
+static void update_differing_pools(struct hf_planner *planner)
 {
 	bool differs[HF_CONFIG_POOLS_MAX] = { false };
 
-	hf_pools_find_differing(planner->deps.forwarding->pools, planner->config, DIFFER_MS,
-				hf_now(), differs);
+	hf_pools_find_differing(planner->deps.forwarding->pools, planner->config,
+				LASTING_DIFFERENCE_MS, hf_now(), differs);
 	for (uint32_t i = 0; i < planner->config->pool_count; i++)
 		planner->members->pools[i].may_differ = differs[i];
 }
 
 void hf_planner_tick(struct hf_planner *planner, hf_has_flows_fn has_flows, void *context)
 {
-	if (hf_node_tunnels_review(planner->members, planner->health,
-				   &planner->deps.forwarding->cluster, planner->deps.sync->ready))
+	if (hf_node_tunnels_check(planner->members, planner->health,
+				  &planner->deps.forwarding->cluster, planner->deps.sync->ready))
 		on_members_changed(planner);
 	hf_health_update_removed(planner->health, planner->members, has_flows, context, hf_now());
-	update_differences(planner);
+	update_differing_pools(planner);
 }
 
 static void set_config(struct hf_planner *planner, const struct hf_config *config,
@@ -244,27 +247,29 @@ static void set_config(struct hf_planner *planner, const struct hf_config *confi
 
 /* `sources` and `members` are those of the configuration before. */
 static int configure(struct hf_planner *planner, const struct hf_config *config,
-		     const struct hf_discovery *sources, const struct hf_all_members *members)
+		     const struct hf_discovery *old_sources,
+		     const struct hf_all_members *old_members)
 {
 	HF_STEP("applying the configuration");
-	const struct hf_config *former = planner->config;
-	struct hf_discovery *former_discovery = planner->discovery;
-	struct hf_pool_keys *former_keys = planner->pool_keys;
+	const struct hf_config *old_config = planner->config;
+	struct hf_discovery *old_discovery = planner->discovery;
+	struct hf_pool_keys *old_keys = planner->pool_keys;
 	int err;
 
-	set_config(planner, config, hf_discovery_new(config, sources, on_members_changed, planner),
+	set_config(planner, config,
+		   hf_discovery_new(config, old_sources, on_members_changed, planner),
 		   hf_pool_keys_read(config));
 	err = !planner->discovery   ? -ENOMEM
 	      : !planner->pool_keys ? -EINVAL
-				    : apply_discovery(planner, members);
+				    : apply_discovery(planner, old_members);
 	if (err) {
 		hf_discovery_delete(planner->discovery);
 		hf_pool_keys_free(planner->pool_keys, config);
-		set_config(planner, former, former_discovery, former_keys);
+		set_config(planner, old_config, old_discovery, old_keys);
 		return err;
 	}
-	hf_discovery_delete(former_discovery);
-	hf_pool_keys_free(former_keys, former);
+	hf_discovery_delete(old_discovery);
+	hf_pool_keys_free(old_keys, old_config);
 	if (planner->is_running)
 		hf_discovery_start(planner->discovery, planner->deps.lbnode->loop);
 	return 0;
@@ -276,14 +281,14 @@ int hf_planner_configure(struct hf_planner *planner, const struct hf_config *con
 }
 
 int hf_planner_configure_first(struct hf_planner *planner, const struct hf_config *config,
-			       const struct hf_config *former)
+			       const struct hf_config *old_config)
 {
 	struct hf_discovery *sources =
-		hf_discovery_load(former ?: config, planner->deps.lbnode->instance);
+		hf_discovery_load(old_config ?: config, planner->deps.lbnode->instance);
 	struct hf_all_members *members = sources ? hf_discovery_build_members(sources, NULL) : NULL;
 	int err;
 
-	hf_health_restore_members(planner->health, former ? members : NULL);
+	hf_health_restore_members(planner->health, old_config ? members : NULL);
 	err = members ? configure(planner, config, sources, members) : -ENOMEM;
 	hf_all_members_delete(members);
 	hf_discovery_delete(sources);
@@ -325,18 +330,18 @@ const struct hf_plan *hf_planner_plan(const struct hf_planner *planner)
 	return planner->plan;
 }
 
-uint64_t hf_planner_count(const struct hf_planner *planner)
+uint64_t hf_planner_generation(const struct hf_planner *planner)
 {
-	return planner->count;
+	return planner->generation;
 }
 
-void hf_planner_log(const struct hf_planner *planner, const char *what)
+void hf_planner_log(const struct hf_planner *planner, const char *event)
 {
 	const struct hf_config *config = planner->config;
 	uint32_t backends = 0;
 
 	for (uint32_t i = 0; i < config->pool_count; i++)
 		backends += planner->members->pools[i].count;
-	hf_notice("%s: %u services, %u pools, %u backends", what, config->service_count,
+	hf_notice("%s: %u services, %u pools, %u backends", event, config->service_count,
 		  config->pool_count, backends);
 }

@@ -19,10 +19,10 @@ struct hf_planner_deps {
 	const struct hf_lbnode *lbnode;
 	struct hf_forwarding *forwarding;
 	struct hf_check_runner *checking;
-	struct hf_ahead *ahead;
+	struct hf_ahead *worker;
 	const struct hf_sync_status *sync;
 	/* A plan has been put in force. */
-	void (*applied)(void *context, const struct hf_plan *plan);
+	void (*on_applied)(void *context, const struct hf_plan *plan);
 	void *context;
 };
 
@@ -39,17 +39,17 @@ int hf_planner_configure(struct hf_planner *planner, const struct hf_config *con
 
 /* The same for the first configuration. `former` is that of the previous lbnode, or NULL. */
 int hf_planner_configure_first(struct hf_planner *planner, const struct hf_config *config,
-			       const struct hf_config *former);
+			       const struct hf_config *old_config);
 
 /* Verdicts, overrides or weights have changed: a new plan follows soon. */
-void hf_planner_plan_soon(void *planner);
+void hf_planner_schedule(void *planner);
 /* To be called every second. Follows which backends are nodes (node_tunnels.h), which removed ones
  * have flows, and which pools differ between nodes. */
 void hf_planner_tick(struct hf_planner *planner, hf_has_flows_fn has_flows, void *context);
 
 /* The plan in force, valid until the event loop continues; and how many have been in force. */
 const struct hf_plan *hf_planner_plan(const struct hf_planner *planner);
-uint64_t hf_planner_count(const struct hf_planner *planner);
+uint64_t hf_planner_generation(const struct hf_planner *planner);
 
 /* `pool` is one of the configuration in force. */
 const struct hf_pool_keys *hf_planner_keys(const struct hf_planner *planner,
@@ -59,6 +59,6 @@ const struct hf_pool_keys *hf_planner_keys(const struct hf_planner *planner,
 const struct hf_discovery *hf_planner_discovery(const struct hf_planner *planner);
 
 /* Logs the size of the configuration in force. `what`: what has happened to it. */
-void hf_planner_log(const struct hf_planner *planner, const char *what);
+void hf_planner_log(const struct hf_planner *planner, const char *event);
 
 #endif

@@ -256,7 +256,7 @@ void hf_vip_probes_tick(struct hf_vip_probes *v)
 	const struct hf_blackhole_callbacks callbacks = { inconclusive_reason, count_packets,
 							  send_service_probes, publish_entry,
 							  log_outage,	       v };
-	const uint64_t plans = hf_planner_count(v->deps.planner);
+	const uint64_t plans = hf_planner_generation(v->deps.planner);
 	const struct hf_ms now = hf_now();
 
 	if (now.ms - v->last_round.ms < HF_BLACKHOLE_ROUND_MS)

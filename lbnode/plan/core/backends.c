@@ -213,7 +213,7 @@ static int apply_pool(struct hf_backends *b, const struct hf_plan_pool *pool, en
 		else if (pass == PASS_NEW ||
 			 (pass == PASS_KNOWN && hf_backends_id(b, u->member.identity)))
 			err = mark_serving(b, pool->config, u);
-	for (; pass == PASS_REMOVED && u < pool->backends + hf_plan_total(pool); u++)
+	for (; pass == PASS_REMOVED && u < pool->backends + hf_plan_total_backends(pool); u++)
 		if (u->can_be_fallback)
 			reserve_backend(b, pool->config, &u->member);
 	return err;

@@ -13,11 +13,11 @@ struct hf_choices {
 	struct {
 		uint64_t key;
 		uint16_t *members;
-	} of_pool[];
+	} by_pool[];
 };
 
 /* A tenth of a weight of 1 is 1. So the others' are multiplied while such a member is on trial. */
-static uint32_t find_scale(const struct hf_plan_pool *pool)
+static uint32_t find_weight_scale(const struct hf_plan_pool *pool)
 {
 	uint32_t scale = 1;
 
@@ -38,32 +38,33 @@ static uint32_t scale_weight(const struct hf_usable *u, uint32_t scale)
 
 int hf_choose_members(uint16_t *members, const struct hf_plan_pool *pool)
 {
-	struct hf_maglev_member *turns = calloc(pool->backend_count + 1, sizeof(*turns));
-	const uint32_t scale = find_scale(pool);
+	struct hf_maglev_member *candidates = calloc(pool->backend_count + 1, sizeof(*candidates));
+	const uint32_t scale = find_weight_scale(pool);
 	uint32_t count = 0;
 	int err = 0;
 
-	if (!turns)
+	if (!candidates)
 		return -ENOMEM;
 	for (uint32_t i = 0; i < pool->backend_count; i++) {
 		const struct hf_usable *u = &pool->backends[i];
 
 		if (u->weight)
-			turns[count++] = (struct hf_maglev_member){ u->member.name,
-								    scale_weight(u, scale), i + 1 };
+			candidates[count++] =
+				(struct hf_maglev_member){ u->member.name, scale_weight(u, scale),
+							   i + 1 };
 	}
 	/* If operators took out all backends, new flows have nowhere to go. */
 	memset(members, 0, pool->config->table_size * sizeof(*members));
 	if (count)
-		err = hf_maglev_fill(turns, count, members, pool->config->table_size);
-	free(turns);
+		err = hf_maglev_fill(candidates, count, members, pool->config->table_size);
+	free(candidates);
 	return err;
 }
 
 uint64_t hf_choices_key(const struct hf_plan_pool *pool)
 {
 	uint8_t hash[crypto_generichash_BYTES_MIN];
-	const uint32_t scale = find_scale(pool);
+	const uint32_t scale = find_weight_scale(pool);
 	crypto_generichash_state state;
 	uint64_t key;
 
@@ -72,10 +73,10 @@ uint64_t hf_choices_key(const struct hf_plan_pool *pool)
 				  sizeof(pool->config->table_size));
 	for (uint32_t i = 0; i < pool->backend_count; i++) {
 		const struct hf_usable *u = &pool->backends[i];
-		const uint64_t about[] = { u->member.identity, scale_weight(u, scale) };
+		const uint64_t inputs[] = { u->member.identity, scale_weight(u, scale) };
 		const char *name = u->member.name;
 
-		crypto_generichash_update(&state, (const uint8_t *)about, sizeof(about));
+		crypto_generichash_update(&state, (const uint8_t *)inputs, sizeof(inputs));
 		crypto_generichash_update(&state, (const uint8_t *)name, strlen(name) + 1);
 	}
 	crypto_generichash_final(&state, hash, sizeof(hash));
@@ -83,20 +84,20 @@ uint64_t hf_choices_key(const struct hf_plan_pool *pool)
 	return key;
 }
 
-struct hf_choices *hf_choices_new(uint32_t pools)
+struct hf_choices *hf_choices_new(uint32_t pool_count)
 {
 	return calloc(1, sizeof(struct hf_choices) +
-				 pools * sizeof(((struct hf_choices *)0)->of_pool[0]));
+				 pool_count * sizeof(((struct hf_choices *)0)->by_pool[0]));
 }
 
 void hf_choices_delete(struct hf_choices *c)
 {
 	for (uint32_t i = 0; c && i < c->count; i++)
-		free(c->of_pool[i].members);
+		free(c->by_pool[i].members);
 	free(c);
 }
 
-void hf_choices_make(struct hf_choices *c, const struct hf_plan_pool *pool)
+void hf_choices_add_pool(struct hf_choices *c, const struct hf_plan_pool *pool)
 {
 	uint16_t *members = malloc(pool->config->table_size * sizeof(*members));
 
@@ -104,14 +105,14 @@ void hf_choices_make(struct hf_choices *c, const struct hf_plan_pool *pool)
 		free(members);
 		return;
 	}
-	c->of_pool[c->count].key = hf_choices_key(pool);
-	c->of_pool[c->count++].members = members;
+	c->by_pool[c->count].key = hf_choices_key(pool);
+	c->by_pool[c->count++].members = members;
 }
 
 const uint16_t *hf_choices_find(const struct hf_choices *c, uint64_t key)
 {
 	for (uint32_t i = 0; c && i < c->count; i++)
-		if (c->of_pool[i].key == key)
-			return c->of_pool[i].members;
+		if (c->by_pool[i].key == key)
+			return c->by_pool[i].members;
 	return NULL;
 }

@@ -25,12 +25,12 @@ struct hf_choices;
 
 /* Makes room for the choices of `pools` pools. The caller frees it with hf_choices_delete().
  * Returns NULL without memory. */
-struct hf_choices *hf_choices_new(uint32_t pools);
+struct hf_choices *hf_choices_new(uint32_t pool_count);
 void hf_choices_delete(struct hf_choices *choices);
 
 /* Adds a pool's choices. Without memory they are left out, and are made later when they are
  * needed. */
-void hf_choices_make(struct hf_choices *choices, const struct hf_plan_pool *pool);
+void hf_choices_add_pool(struct hf_choices *choices, const struct hf_plan_pool *pool);
 
 /* Returns the choices of a key as hf_choose_members() fills them in, or NULL. They belong to
  * `choices`. */

@@ -176,7 +176,7 @@ static uint32_t list_terminated_servers(struct server *servers, const struct hf_
 	uint32_t count = 0;
 
 	for (uint32_t p = 0; p < plan->config->pool_count; p++)
-		for (uint32_t i = 0; i < hf_plan_total(&plan->pools[p]); i++) {
+		for (uint32_t i = 0; i < hf_plan_total_backends(&plan->pools[p]); i++) {
 			const struct hf_usable *u = &plan->pools[p].backends[i];
 
 			if (u->is_reset || u->state == HF_USABLE_DISABLED)
@@ -197,7 +197,7 @@ static int end_old_tunnels(struct hf_memberships *m, const struct hf_plan *plan,
 	uint32_t count = 0;
 
 	for (uint32_t p = 0; p < plan->config->pool_count; p++)
-		count += hf_plan_total(&plan->pools[p]);
+		count += hf_plan_total_backends(&plan->pools[p]);
 	ended = calloc(count + 1, sizeof(*ended));
 	if (!ended)
 		return -ENOMEM;
@@ -222,7 +222,7 @@ static int end_old_tunnels(struct hf_memberships *m, const struct hf_plan *plan,
 static void mark_stopped(struct hf_memberships *m, const struct hf_plan_pool *pool, uint16_t id,
 			 const struct hf_backends *backends)
 {
-	for (uint32_t i = pool->backend_count; i < hf_plan_total(pool); i++) {
+	for (uint32_t i = pool->backend_count; i < hf_plan_total_backends(pool); i++) {
 		const struct hf_usable *u = &pool->backends[i];
 		const struct hf_membership *member =
 			hf_memberships_find(m, id, hf_backends_id(backends, u->member.identity));

@@ -6,8 +6,8 @@
 
 #include "lib/config/digest.h"
 
-static bool plan_pool(struct hf_plan *plan, const struct hf_all_members *members, uint32_t i,
-		      struct hf_health *health, struct hf_ms now)
+static bool fill_plan_pool(struct hf_plan *plan, const struct hf_all_members *members, uint32_t i,
+			   struct hf_health *health, struct hf_ms now)
 {
 	const struct hf_pool_members *from = &members->pools[i];
 	struct hf_plan_pool *pool = &plan->pools[i];
@@ -35,7 +35,7 @@ static void hash_planned_pool(struct hf_config_hash *hash, const struct hf_plan_
 				       &pool->backends[b].member.address, pool->backends[b].weight);
 }
 
-static uint64_t digest_plan(const struct hf_plan *plan)
+static uint64_t compute_plan_digest(const struct hf_plan *plan)
 {
 	struct hf_config_hash hash;
 
@@ -46,17 +46,17 @@ static uint64_t digest_plan(const struct hf_plan *plan)
 }
 
 /* Whether another service can take some of its flows. */
-static bool is_wide(const struct hf_config_service *s)
+static bool is_wildcard(const struct hf_config_service *s)
 {
 	return !hf_prefix_is_host(&s->vips) || s->port != s->last_port ||
 	       (s->protocol != IPPROTO_TCP && s->protocol != IPPROTO_UDP);
 }
 
 /* The flows of a wide service depend on all other services, so these count for its pool, too. */
-static void digest_pools(struct hf_plan *plan)
+static void compute_pool_digests(struct hf_plan *plan)
 {
 	const struct hf_config *config = plan->config;
-	bool has_wide[HF_CONFIG_POOLS_MAX] = { false };
+	bool has_wildcard[HF_CONFIG_POOLS_MAX] = { false };
 	struct hf_config_hash hash;
 
 	for (uint32_t i = 0; i < config->service_count; i++) {
@@ -68,13 +68,13 @@ static void digest_pools(struct hf_plan *plan)
 		digest = hf_config_hash_end(&hash);
 		plan->pools[s->pool].digest += digest;
 		plan->services_digest += digest;
-		has_wide[s->pool] |= is_wide(s);
+		has_wildcard[s->pool] |= is_wildcard(s);
 	}
 	for (uint32_t i = 0; i < config->pool_count; i++) {
 		hf_config_hash_init(&hash);
 		hash_planned_pool(&hash, &plan->pools[i]);
 		plan->pools[i].digest +=
-			hf_config_hash_end(&hash) + (has_wide[i] ? plan->services_digest : 0);
+			hf_config_hash_end(&hash) + (has_wildcard[i] ? plan->services_digest : 0);
 	}
 }
 
@@ -82,21 +82,21 @@ struct hf_plan *hf_plan_new(const struct hf_all_members *members, struct hf_heal
 			    struct hf_ms now)
 {
 	struct hf_plan *plan = calloc(1, sizeof(*plan));
-	bool good;
+	bool ok;
 
 	if (!plan)
 		return NULL;
 	plan->config = members->config;
 	plan->pools = calloc(plan->config->pool_count + 1, sizeof(*plan->pools));
-	good = plan->pools;
-	for (uint32_t i = 0; good && i < plan->config->pool_count; i++)
-		good = plan_pool(plan, members, i, health, now);
-	if (!good) {
+	ok = plan->pools;
+	for (uint32_t i = 0; ok && i < plan->config->pool_count; i++)
+		ok = fill_plan_pool(plan, members, i, health, now);
+	if (!ok) {
 		hf_plan_delete(plan);
 		return NULL;
 	}
-	plan->digest = digest_plan(plan);
-	digest_pools(plan);
+	plan->digest = compute_plan_digest(plan);
+	compute_pool_digests(plan);
 	return plan;
 }
 
@@ -138,7 +138,7 @@ bool hf_plan_equal(const struct hf_plan *a, const struct hf_plan *b)
 
 		if (left->state != right->state)
 			return false;
-		for (uint32_t j = 0; j < hf_plan_total(left); j++)
+		for (uint32_t j = 0; j < hf_plan_total_backends(left); j++)
 			if (!hf_usable_equal(&left->backends[j], &right->backends[j]))
 				return false;
 	}

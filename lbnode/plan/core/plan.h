@@ -20,7 +20,7 @@ struct hf_plan_pool {
 	uint64_t digest; /* as the plan's, of this pool and its services */
 };
 
-static inline uint32_t hf_plan_total(const struct hf_plan_pool *pool)
+static inline uint32_t hf_plan_total_backends(const struct hf_plan_pool *pool)
 {
 	return pool->backend_count + pool->removed_count;
 }

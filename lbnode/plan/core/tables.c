@@ -12,29 +12,29 @@
 #include "lib/packet/digest.h"
 #include "lib/packet/tunnel.h"
 
-#define SEEDS_TRIED 1000
+#define MAX_SEEDS 1000
 
 /* Returns false if there is no room for the service, or no search would find it. If there is a
  * service with the same key, that one stays. */
 static bool add_service(struct hf_service_table *table, const struct hf_service *service)
 {
-	int place = hf_service_cell_index(table, service);
+	int index = hf_service_cell_index(table, service);
 
-	if (place < 0)
+	if (index < 0)
 		return false;
-	if (!table->cell[place].pass) {
-		table->cell[place] = *service;
-		table->cell[place].pass = hf_service_pass_of(table, service);
+	if (!table->cell[index].pass) {
+		table->cell[index] = *service;
+		table->cell[index].pass = hf_service_pass_of(table, service);
 	}
 	return true;
 }
 
 /* Adds the search that finds the service, if it is missing. Returns false if there are too many. */
-static bool add_look(struct hf_service_table *table, const struct hf_service *service)
+static bool add_lookup(struct hf_service_table *table, const struct hf_service *service)
 {
-	struct hf_lookup_pass look = { .family = service->family,
-				       .vip_bits = service->vip_bits,
-				       .is_draining = service->is_draining };
+	struct hf_lookup_pass lookup = { .family = service->family,
+					 .vip_bits = service->vip_bits,
+					 .is_draining = service->is_draining };
 	uint32_t i = 0;
 
 	if (hf_service_pass_of(table, service))
@@ -44,10 +44,10 @@ static bool add_look(struct hf_service_table *table, const struct hf_service *se
 	if (i == HF_PASSES_MAX)
 		return false;
 	for (uint32_t word = 0; word < 4; word++)
-		look.mask[word] = hf_prefix_mask(look.vip_bits, word);
-	table->passes[i] = look;
-	for (uint32_t before = 0; before <= i && !look.is_draining; before++)
-		table->passes[before].has_more_prefixes = true;
+		lookup.mask[word] = hf_prefix_mask(lookup.vip_bits, word);
+	table->passes[i] = lookup;
+	for (uint32_t j = 0; j <= i && !lookup.is_draining; j++)
+		table->passes[j].has_more_prefixes = true;
 	return true;
 }
 
@@ -68,16 +68,18 @@ static bool add_vips(struct hf_service_table *table, const struct hf_service *se
 	set_vip_bit(table, key);
 	if (service->vip_bits < 8 * hf_address_length(service->family))
 		set_vip_bit(table, hf_widest_prefix_of(service->address, service->family));
-	return add_look(table, &vip) && add_service(table, &vip);
+	return add_lookup(table, &vip) && add_service(table, &vip);
 }
 
 bool hf_service_table_add(struct hf_service_table *table, const struct hf_service *service)
 {
-	return add_vips(table, service) && add_look(table, service) && add_service(table, service);
+	return add_vips(table, service) && add_lookup(table, service) &&
+	       add_service(table, service);
 }
 
-static struct hf_service cell_of(const struct hf_config *config, const struct hf_config_service *s,
-				 uint16_t id, uint16_t pool_id)
+static struct hf_service build_service_cell(const struct hf_config *config,
+					    const struct hf_config_service *s, uint16_t id,
+					    uint16_t pool_id)
 {
 	const struct hf_config_pool *pool = &config->pools[s->pool];
 	struct hf_service cell = hf_service_key(s);
@@ -113,25 +115,25 @@ static bool add_protocols(struct hf_service_table *table, struct hf_service cell
 
 /* Puts services that are searched for first in front: longer prefixes. Within a probe chain,
  * services with fewer ports, and then those of a single protocol, come first. */
-static int order_specific(const void *left, const void *right)
+static int compare_specificity(const void *left, const void *right)
 {
 	const struct hf_config_service *l = *(const struct hf_config_service *const *)left;
 	const struct hf_config_service *r = *(const struct hf_config_service *const *)right;
-	int order = (int)r->vips.length - (int)l->vips.length;
+	int cmp = (int)r->vips.length - (int)l->vips.length;
 
-	if (!order)
-		order = (l->last_port - l->port) - (r->last_port - r->port);
-	return order ? order : (int)l->protocol - (int)r->protocol;
+	if (!cmp)
+		cmp = (l->last_port - l->port) - (r->last_port - r->port);
+	return cmp ? cmp : (int)l->protocol - (int)r->protocol;
 }
 
-static bool add_all(struct hf_service_table *table, const struct hf_config *config,
-		    const struct hf_config_service *const *services, const uint16_t *service_ids,
-		    const uint16_t *pool_ids)
+static bool add_all_services(struct hf_service_table *table, const struct hf_config *config,
+			     const struct hf_config_service *const *services,
+			     const uint16_t *service_ids, const uint16_t *pool_ids)
 {
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		const struct hf_config_service *s = services[i];
-		struct hf_service cell =
-			cell_of(config, s, service_ids[s - config->services], pool_ids[s->pool]);
+		struct hf_service cell = build_service_cell(
+			config, s, service_ids[s - config->services], pool_ids[s->pool]);
 
 		if (!add_vips(table, &cell) ||
 		    !add_protocols(table, cell, config->pools[s->pool].quic_count))
@@ -140,16 +142,16 @@ static bool add_all(struct hf_service_table *table, const struct hf_config *conf
 	return true;
 }
 
-static struct hf_source_prefix own(const struct hf_prefix *prefix)
+static struct hf_source_prefix build_source_match(const struct hf_prefix *prefix)
 {
-	struct hf_source_prefix own = { 0 };
+	struct hf_source_prefix match = { 0 };
 
 	if (!prefix->address.family)
-		return own;
-	memcpy(own.address, prefix->address.word, sizeof(own.address));
+		return match;
+	memcpy(match.address, prefix->address.word, sizeof(match.address));
 	for (uint32_t i = 0; i < 4; i++)
-		own.mask[i] = hf_prefix_mask(prefix->length, i);
-	return own;
+		match.mask[i] = hf_prefix_mask(prefix->length, i);
+	return match;
 }
 
 static uint16_t find_id(const struct hf_service_ids *ids, const struct hf_config_service *s)
@@ -163,28 +165,28 @@ static uint16_t find_id(const struct hf_service_ids *ids, const struct hf_config
 }
 
 void hf_service_ids_assign(struct hf_service_ids *ids, const struct hf_config *config,
-			   uint16_t *given, bool *is_new)
+			   uint16_t *assigned, bool *is_new)
 {
-	bool kept[HF_MAX_SERVICES] = { false };
+	bool is_used[HF_MAX_SERVICES] = { false };
 	uint16_t next = 0;
 
 	for (uint32_t i = 0; i < config->service_count; i++) {
-		given[i] = find_id(ids, &config->services[i]);
-		is_new[i] = given[i] == HF_MAX_SERVICES;
+		assigned[i] = find_id(ids, &config->services[i]);
+		is_new[i] = assigned[i] == HF_MAX_SERVICES;
 		if (!is_new[i])
-			kept[given[i]] = true;
+			is_used[assigned[i]] = true;
 	}
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		if (!is_new[i])
 			continue;
-		while (kept[next])
+		while (is_used[next])
 			next++;
-		given[i] = next;
-		kept[next] = true;
+		assigned[i] = next;
+		is_used[next] = true;
 		ids->id[next].service = config->services[i];
 	}
 	for (uint32_t i = 0; i < HF_MAX_SERVICES; i++)
-		ids->id[i].used = kept[i];
+		ids->id[i].used = is_used[i];
 }
 
 int hf_service_table_build(struct hf_service_table *table, const struct hf_config *config,
@@ -195,13 +197,13 @@ int hf_service_table_build(struct hf_service_table *table, const struct hf_confi
 
 	for (uint32_t i = 0; i < config->service_count; i++)
 		services[i] = &config->services[i];
-	qsort(services, config->service_count, sizeof(void *), order_specific);
-	for (uint64_t seed = 1; seed <= SEEDS_TRIED && !done; seed++) {
+	qsort(services, config->service_count, sizeof(void *), compare_specificity);
+	for (uint64_t seed = 1; seed <= MAX_SEEDS && !done; seed++) {
 		memset(table, 0, sizeof(*table));
 		table->seed = seed;
-		table->tunnel_source4 = own(&config->node.source_ipv4);
-		table->tunnel_source6 = own(&config->node.source_ipv6);
-		done = add_all(table, config, services, service_ids, pool_ids);
+		table->tunnel_source4 = build_source_match(&config->node.source_ipv4);
+		table->tunnel_source6 = build_source_match(&config->node.source_ipv6);
+		done = add_all_services(table, config, services, service_ids, pool_ids);
 	}
 	return done ? 0 : -ENOSPC;
 }
@@ -224,19 +226,19 @@ int hf_pool_table_build(uint16_t *slots, const struct hf_plan_pool *pool,
 	return err;
 }
 
-void hf_slots_remember(struct hf_slot *slots, const uint16_t *choices, const struct hf_slot *before,
-		       uint32_t size)
+void hf_slots_fill(struct hf_slot *slots, const uint16_t *choices, const struct hf_slot *old_slots,
+		   uint32_t size)
 {
 	for (uint32_t i = 0; i < size; i++) {
 		slots[i] = (struct hf_slot){ .backend = choices[i] };
-		if (!before)
+		if (!old_slots)
 			continue;
-		slots[i].previous = before[i].previous;
-		slots[i].flags = before[i].flags;
-		slots[i].home = before[i].home;
-		if (before[i].backend == choices[i])
+		slots[i].previous = old_slots[i].previous;
+		slots[i].flags = old_slots[i].flags;
+		slots[i].home = old_slots[i].home;
+		if (old_slots[i].backend == choices[i])
 			continue;
-		slots[i].previous = before[i].backend;
+		slots[i].previous = old_slots[i].backend;
 		slots[i].flags |= HF_SLOT_RECENTLY_CHANGED;
 	}
 }
@@ -251,7 +253,7 @@ static uint8_t encapsulation_of(const struct hf_backend_info *record)
 	return record->address.family == 4 ? HF_ENCAP_GUE_OVER_IPV4 : HF_ENCAP_GUE_OVER_IPV6;
 }
 
-static uint32_t entropy_of(const struct hf_prefix *source)
+static uint32_t entropy_mask(const struct hf_prefix *source)
 {
 	uint32_t free_bits = hf_address_length(source->address.family) * 8 - source->length;
 
@@ -262,7 +264,7 @@ static uint32_t entropy_of(const struct hf_prefix *source)
 
 /* The sum of the words that all outer IPv4 headers to the address have in common. After a
  * downgrade, lbnode needs it for the nodes in the cluster's table. */
-static uint32_t sum_tunnel(uint32_t address)
+static uint32_t partial_ip_checksum(uint32_t address)
 {
 	return htons(HF_TUNNEL_VERSION << 8) + htons(HF_IPV4_DF) + htons(HF_TUNNEL_TTL << 8) +
 	       (address & 0xffff) + (address >> 16);
@@ -285,7 +287,7 @@ struct hf_backend hf_backend_entry(const struct hf_backend_info *record,
 				   const struct hf_prefix *source, uint32_t nexthop)
 {
 	struct hf_backend entry = {
-		.entropy_mask = entropy_of(source),
+		.entropy_mask = entropy_mask(source),
 		.nexthop = nexthop,
 		.gue_port = htons(record->gue_port),
 		.encapsulation = encapsulation_of(record),
@@ -297,7 +299,7 @@ struct hf_backend hf_backend_entry(const struct hf_backend_info *record,
 	memcpy(entry.address, record->address.word, sizeof(entry.address));
 	memcpy(entry.source, source->address.word, sizeof(entry.source));
 	if (record->address.family == 4)
-		entry.checksum = sum_tunnel(entry.address[0]);
+		entry.checksum = partial_ip_checksum(entry.address[0]);
 	return entry;
 }
 

@@ -22,7 +22,7 @@ struct hf_service_ids {
  * keeps it, even if its place in the file changes. is_new[i] tells which had none.
  */
 void hf_service_ids_assign(struct hf_service_ids *ids, const struct hf_config *config,
-			   uint16_t *given, bool *is_new);
+			   uint16_t *assigned, bool *is_new);
 
 /*
  * Fills the service table. service_ids[i] is the id of the configuration's i-th service,
@@ -45,8 +45,8 @@ int hf_pool_table_build(uint16_t *slots, const struct hf_plan_pool *pool,
  * Fills slots[0..size-1] from their choices. `before` is the former table, if there was one of that
  * size, or NULL. Where the choice has changed, the former one becomes the slot's previous backend.
  */
-void hf_slots_remember(struct hf_slot *slots, const uint16_t *choices, const struct hf_slot *before,
-		       uint32_t size);
+void hf_slots_fill(struct hf_slot *slots, const uint16_t *choices, const struct hf_slot *old_slots,
+		   uint32_t size);
 
 /*
  * Returns the data plane's entry of a backend. Its tunnel comes from `source`, and leaves by next

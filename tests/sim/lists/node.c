@@ -55,7 +55,7 @@ const struct hf_usable *node_backend(const struct node *n, uint32_t server)
 {
 	const struct hf_plan_pool *pool = n->plan->pools;
 
-	for (uint32_t i = 0; i < hf_plan_total(pool); i++)
+	for (uint32_t i = 0; i < hf_plan_total_backends(pool); i++)
 		if (server_of(&pool->backends[i].member) == server)
 			return &pool->backends[i];
 	return NULL;
@@ -69,7 +69,7 @@ static void make_plan(struct node *n)
 	plan = hf_plan_new(n->members, n->health, now_ms());
 	if (!plan)
 		abort();
-	for (uint32_t i = 0; n->plan && i < hf_plan_total(plan->pools); i++) {
+	for (uint32_t i = 0; n->plan && i < hf_plan_total_backends(plan->pools); i++) {
 		const struct hf_usable *u = &plan->pools->backends[i];
 		const struct hf_usable *before = node_backend(n, server_of(&u->member));
 

@@ -37,8 +37,8 @@ static void require(bool holds, const struct node *n, uint32_t server, const cha
 void check_always(void)
 {
 	EACH_NODE (n)
-		for (uint32_t i = n->plan->pools->backend_count; i < hf_plan_total(n->plan->pools);
-		     i++) {
+		for (uint32_t i = n->plan->pools->backend_count;
+		     i < hf_plan_total_backends(n->plan->pools); i++) {
 			const struct hf_usable *u = &n->plan->pools->backends[i];
 			const uint32_t at = server_of(&u->member);
 			const struct server *s = &world.server[at];

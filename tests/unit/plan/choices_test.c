@@ -33,7 +33,7 @@ static void what_is_made_ahead_is_the_same(void **state)
 
 	(void)state;
 	assert_null(hf_choices_find(choices, hf_choices_key(&pool)));
-	hf_choices_make(choices, &pool);
+	hf_choices_add_pool(choices, &pool);
 	assert_int_equal(hf_choose_members(members, &pool), 0);
 	assert_memory_equal(hf_choices_find(choices, hf_choices_key(&pool)), members,
 			    sizeof(members));

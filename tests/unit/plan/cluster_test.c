@@ -234,16 +234,16 @@ static void slots_remember(void **state)
 	struct hf_slot before[4], after[4];
 
 	(void)state;
-	hf_slots_remember(before, first, NULL, 4);
+	hf_slots_fill(before, first, NULL, 4);
 	for (int i = 0; i < 4; i++)
 		assert_true(before[i].backend == first[i] && !before[i].previous &&
 			    !before[i].flags);
-	hf_slots_remember(after, second, before, 4);
+	hf_slots_fill(after, second, before, 4);
 	assert_true(after[0].previous == 0 && !after[0].flags);
 	assert_true(after[1].backend == 4 && after[1].previous == 2 && after[1].flags);
 	/* What did not change now keeps what it was before. */
 	after[1].flags = 0;
-	hf_slots_remember(before, second, after, 4);
+	hf_slots_fill(before, second, after, 4);
 	assert_true(before[1].previous == 2 && !before[1].flags);
 }
 
