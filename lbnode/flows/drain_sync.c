@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Connects the pools to the board (forwarding/pool_notices.h). */
+/* Connects the pools to the board (forwarding/pool_kv.h). */
 #include "lbnode/flows/drain_sync.h"
 
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/forwarding/pool_notices.h"
+#include "lbnode/forwarding/pool_kv.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/base/log.h"
 #include "lib/base/step.h"
@@ -22,13 +22,14 @@ static void post_notice(void *health, struct hf_notice notice)
 static void learn_drains(struct hf_drain_sync *drains, const struct hf_board_access *access)
 {
 	struct hf_forwarding *f = drains->forwarding;
-	const uint32_t services =
-		f->plan->config->is_for_kubernetes ? 0 : hf_pools_learn_services(f->pools, access);
+	const uint32_t services = f->plan->config->is_for_kubernetes
+					  ? 0
+					  : hf_pools_learn_service_drains(f->pools, access);
 	uint32_t backends;
 
 	if (services)
 		hf_forwarding_apply(f, f->plan, NULL, access->now);
-	backends = hf_pools_learn_backends(f->pools, f->backends, access);
+	backends = hf_pools_learn_backend_drains(f->pools, f->backends, access);
 	if (backends) {
 		hf_forwarding_apply(f, f->plan, NULL, access->now);
 		hf_sync_client_fetch_again(drains->sync); /* their records have been ignored */
@@ -43,10 +44,10 @@ static void learn_drains(struct hf_drain_sync *drains, const struct hf_board_acc
 struct hf_board_access hf_access_board(struct hf_health *health)
 {
 	return (struct hf_board_access){ .board = hf_health_board(health),
-					 .self = hf_health_self_id(health),
+					 .self_id = hf_health_self_id(health),
 					 .stamp = hf_health_stamp(health, hf_now()),
 					 .now = hf_now(),
-					 .post = post_notice,
+					 .publish = post_notice,
 					 .context = health };
 }
 
@@ -74,15 +75,15 @@ void hf_notices_spread_backends(struct hf_drain_sync *drains)
 	struct hf_forwarding *f = drains->forwarding;
 	uint32_t learned;
 
-	hf_pools_post_new_backends(f->pools, !hf_peers_reach_any(f), &access);
+	hf_pools_publish_new_backends(f->pools, !hf_peers_reach_any(f), &access);
 	if (!f->pools->has_peers ||
 	    access.now.ms - drains->backends_shared_at.ms < SHARE_BACKENDS_MS)
 		return;
 	drains->backends_shared_at = access.now;
 	if (drains->sync->status.ready)
-		hf_pools_post_all_backends(f->pools, &access);
-	learned = hf_pools_learn_serving(f->pools, f->backends, f->plan->config->timeouts.drain_ms,
-					 &access);
+		hf_pools_publish_all_backends(f->pools, &access);
+	learned = hf_pools_learn_remote_backends(f->pools, f->backends,
+						 f->plan->config->timeouts.drain_ms, &access);
 	if (!learned)
 		return;
 	hf_forwarding_apply(f, f->plan, NULL, access.now);
@@ -122,11 +123,11 @@ void hf_notices_share(struct hf_drain_sync *drains)
 
 	if (!drains->ready_at.ms)
 		return;
-	hf_pools_post_udp_slots(pools, &access);
+	hf_pools_publish_udp_slots(pools, &access);
 	hf_pools_read_udp_slots(pools, &access);
 	/* Any earlier, this node would learn the drain again. */
 	if (access.now.ms - drains->ready_at.ms > LEARNING_MS)
 		end_drains_without_connections(drains, access.now);
-	hf_pools_post_drains(pools, &access);
+	hf_pools_publish_drains(pools, &access);
 	hf_pools_withdraw_drains(pools, &access);
 }

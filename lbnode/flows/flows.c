@@ -6,7 +6,7 @@
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/flows/core/fragmenter.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/forwarding/pool_notices.h"
+#include "lbnode/forwarding/pool_kv.h"
 #include "lbnode/homes/core/list_import.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/sync/sync_client.h"
@@ -323,9 +323,9 @@ static void visit_pin(void *context, uint32_t bucket, uint32_t position)
 	const uint64_t pin = hf_pin_read(&f->sharing.buckets[bucket].pin[position]);
 
 	if (hf_pin_state(pin) == HF_PIN_UDP)
-		hf_pools_note_udp_pin(f->forwarding->pools,
-				      hf_pin_flow_hash(pin, bucket, f->sharing.count),
-				      hf_pin_backend(pin));
+		hf_pools_count_udp_pin(f->forwarding->pools,
+				       hf_pin_flow_hash(pin, bucket, f->sharing.count),
+				       hf_pin_backend(pin));
 	hf_exceptions_visit(&f->forwarding->pools->settled, &f->sharing, bucket, position,
 			    f->tick_began);
 }

@@ -16,7 +16,7 @@
 #include "lbnode/homes/core/comparison.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/choices.h"
-#include "lbnode/plan/core/drain_notice.h"
+#include "lbnode/plan/core/drain_kv.h"
 #include "lbnode/plan/core/memberships.h"
 #include "lbnode/plan/core/server_ids.h"
 #include "lbnode/plan/core/service_drains.h"
@@ -205,7 +205,7 @@ void hf_pools_configure_udp(struct hf_pools *pools, const struct hf_service_tabl
 			    struct hf_ms now);
 
 /* Takes the pool's digest in the plan; 0: it is not there. */
-void hf_pools_set_digest(struct hf_pools *pools, uint16_t id, uint64_t tables, struct hf_ms now);
+void hf_pools_set_digest(struct hf_pools *pools, uint16_t id, uint64_t digest, struct hf_ms now);
 /* As hf_all_homes_move(), and removes the former service table when it can go. */
 uint64_t hf_pools_move_homes(struct hf_pools *pools, struct hf_ms now);
 

@@ -1,89 +1,93 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Posts which backends and services drain, and learns those of other nodes
- * (plan/core/drain_notice.h).
+ * (plan/core/drain_kv.h).
  */
 #include <stdio.h>
 #include <unistd.h>
 
 #include "lbnode/bpf/maps/service_key.h"
 #include "lbnode/dataplane/kernel_table.h"
-#include "lbnode/forwarding/pool_notices.h"
-#include "lbnode/plan/core/drain_notice.h"
+#include "lbnode/forwarding/pool_kv.h"
+#include "lbnode/plan/core/drain_kv.h"
 
-#define MS_A_STAMP (1000 / HF_STAMPS_SECOND)
+#define MS_PER_STAMP (1000 / HF_STAMPS_SECOND)
 /* Nodes begin a drain at slightly different times, which needs no new notice. */
-#define SAME_END (60 * HF_STAMPS_SECOND)
+#define EXPIRY_TOLERANCE (60 * HF_STAMPS_SECOND)
 
 /* Only its author turns a notice from up to down. Nodes with different checks would otherwise
  * correct each other for ever. */
-static bool is_up_to_date(const struct hf_notice *posted, const struct hf_drain *drain,
-			  struct hf_stamp expires, const struct hf_board_access *a)
+static bool is_up_to_date(const struct hf_notice *published, const struct hf_drain *drain,
+			  struct hf_stamp expires, const struct hf_board_access *kv)
 {
-	struct hf_drain former;
+	struct hf_drain old_drain;
 
-	if (!posted || !posted->body_length || posted->expires.tenths + SAME_END < expires.tenths)
+	if (!published || !published->body_length ||
+	    published->expires.tenths + EXPIRY_TOLERANCE < expires.tenths)
 		return false;
-	if (!drain->still_serves || (drain->is_down && posted->author != a->self))
+	if (!drain->still_serves || (drain->is_down && published->author != kv->self_id))
 		return true;
-	return hf_drain_read(posted, &former) && former.is_down == drain->is_down;
+	return hf_drain_decode(published, &old_drain) && old_drain.is_down == drain->is_down;
 }
 
-bool hf_post_drain(const struct hf_drain *drain, struct hf_ms until,
-		   const struct hf_board_access *a)
+bool hf_publish_drain(const struct hf_drain *drain, struct hf_ms until,
+		      const struct hf_board_access *kv)
 {
 	uint8_t key[HF_DRAIN_KEY_SIZE], body[HF_NOTICE_BODY_MAX];
-	const int64_t left = (until.ms - a->now.ms) / MS_A_STAMP;
+	const int64_t stamps_left = (until.ms - kv->now.ms) / MS_PER_STAMP;
 	struct hf_notice notice = { key, body, sizeof(key),
-				    .expires = HF_STAMP(a->stamp.tenths + left) };
+				    .expires = HF_STAMP(kv->stamp.tenths + stamps_left) };
 
 	hf_drain_key(drain, key);
-	if (!drain->pool || left <= 0 || hf_board_count(a->board) >= HF_POOL_NOTICES_MAX ||
-	    is_up_to_date(hf_board_find(a->board, key, sizeof(key)), drain, notice.expires, a))
+	if (!drain->pool_hash || stamps_left <= 0 ||
+	    hf_board_count(kv->board) >= HF_POOL_NOTICES_MAX ||
+	    is_up_to_date(hf_board_find(kv->board, key, sizeof(key)), drain, notice.expires, kv))
 		return false;
-	notice.body_length = hf_drain_write(drain, body);
-	a->post(a->context, notice);
+	notice.body_length = hf_drain_encode(drain, body);
+	kv->publish(kv->context, notice);
 	return true;
 }
 
-struct hf_drain hf_pools_describe_member(const struct hf_pools *p, const struct hf_membership *of)
+struct hf_drain hf_pools_describe_member(const struct hf_pools *p,
+					 const struct hf_membership *member)
 {
-	const struct hf_backend_info *record = hf_backends_get(p->backends, of->backend);
-	const struct hf_prefix any_source = hf_prefix_of_host(&record->address);
+	const struct hf_backend_info *info = hf_backends_get(p->backends, member->backend);
+	const struct hf_prefix any_source = hf_prefix_of_host(&info->address);
 
-	return (struct hf_drain){ p->pool[of->pool].label,
-				  .backend = hf_backend_entry(record, &any_source, 0) };
+	return (struct hf_drain){ p->pool[member->pool].label,
+				  .backend = hf_backend_entry(info, &any_source, 0) };
 }
 
-void hf_pools_post_drains(const struct hf_pools *p, const struct hf_board_access *a)
+void hf_pools_publish_drains(const struct hf_pools *p, const struct hf_board_access *kv)
 {
-	uint32_t posts = 0;
+	uint32_t published_count = 0;
 
-	for (uint32_t i = 0; i < p->leaving.count && posts < HF_POSTS_A_CALL; i++) {
-		const struct hf_draining_service *left = &p->leaving.all[i];
-		const struct hf_drain drain = { p->pool[left->service.pool].label, true,
-						.service = left->service };
+	for (uint32_t i = 0; i < p->leaving.count && published_count < HF_PUBLISH_BATCH_MAX; i++) {
+		const struct hf_draining_service *removed = &p->leaving.all[i];
+		const struct hf_drain drain = { p->pool[removed->service.pool].label, true,
+						.service = removed->service };
 
-		posts += hf_post_drain(&drain, left->until, a);
+		published_count += hf_publish_drain(&drain, removed->until, kv);
 	}
-	for (uint32_t i = 1; i <= p->memberships.count && posts < HF_POSTS_A_CALL; i++) {
-		const struct hf_membership *of = &p->memberships.all[i];
+	for (uint32_t i = 1; i <= p->memberships.count && published_count < HF_PUBLISH_BATCH_MAX;
+	     i++) {
+		const struct hf_membership *member = &p->memberships.all[i];
 		struct hf_drain drain;
 
-		if (of->member_state != HF_IN_POOL_DRAINING ||
-		    !hf_backend_exists(hf_backends_get(p->backends, of->backend)))
+		if (member->member_state != HF_IN_POOL_DRAINING ||
+		    !hf_backend_exists(hf_backends_get(p->backends, member->backend)))
 			continue;
-		drain = hf_pools_describe_member(p, of);
-		posts += hf_post_drain(&drain, of->until, a);
+		drain = hf_pools_describe_member(p, member);
+		published_count += hf_publish_drain(&drain, member->until, kv);
 	}
 }
 
-const struct hf_notice *hf_next_drain(const struct hf_board_access *a, uint64_t *cursor,
-				      struct hf_drain *drain)
+const struct hf_notice *hf_next_drain_entry(const struct hf_board_access *kv, uint64_t *cursor,
+					    struct hf_drain *drain)
 {
 	const struct hf_notice *notice;
 
-	while ((notice = hf_board_next(a->board, cursor)))
-		if (notice->expires.tenths > a->stamp.tenths && hf_drain_read(notice, drain))
+	while ((notice = hf_board_next(kv->board, cursor)))
+		if (notice->expires.tenths > kv->stamp.tenths && hf_drain_decode(notice, drain))
 			break;
 	return notice;
 }
@@ -92,59 +96,60 @@ static const struct hf_membership *find_member(const struct hf_pools *p,
 					       const struct hf_drain *drain)
 {
 	const uint16_t id = hf_backends_id(p->backends, drain->backend.identity);
-	const int pool = hf_pools_find_label(p, drain->pool);
+	const int pool = hf_pools_find_label(p, drain->pool_hash);
 
 	return pool < 0 ? NULL : hf_memberships_find(&p->memberships, pool, id);
 }
 
 static bool has_drain_ended(const struct hf_pools *p, const struct hf_drain *drain)
 {
-	const struct hf_membership *of;
+	const struct hf_membership *member;
 
 	if (drain->is_service)
 		return !hf_service_drains_has(&p->leaving, &drain->service);
-	of = find_member(p, drain);
+	member = find_member(p, drain);
 	if (drain->still_serves)
-		return !of || !hf_membership_is_in_use(of);
+		return !member || !hf_membership_is_in_use(member);
 	return !hf_backends_id(p->backends, drain->backend.identity) ||
-	       (of && of->member_state != HF_IN_POOL_DRAINING);
+	       (member && member->member_state != HF_IN_POOL_DRAINING);
 }
 
 /* Any node withdraws such a notice, because it would move UDP flows, and its author may be dead. */
 static bool is_up_again(const struct hf_pools *p, const struct hf_drain *drain)
 {
-	const struct hf_membership *of = drain->is_down ? find_member(p, drain) : NULL;
+	const struct hf_membership *member = drain->is_down ? find_member(p, drain) : NULL;
 
-	return of && of->member_state == HF_IN_POOL_ACTIVE;
+	return member && member->member_state == HF_IN_POOL_ACTIVE;
 }
 
 /* A post may make the walk skip a notice, which the next call then finds. */
-void hf_pools_withdraw_drains(const struct hf_pools *p, const struct hf_board_access *a)
+void hf_pools_withdraw_drains(const struct hf_pools *p, const struct hf_board_access *kv)
 {
 	const struct hf_notice *notice;
 	uint8_t key[HF_DRAIN_KEY_SIZE];
 	struct hf_drain drain;
 	uint64_t cursor = 0;
 
-	while ((notice = hf_board_next(a->board, &cursor))) {
-		if (!hf_drain_read(notice, &drain) ||
+	while ((notice = hf_board_next(kv->board, &cursor))) {
+		if (!hf_drain_decode(notice, &drain) ||
 		    !(is_up_again(p, &drain) ||
-		      (notice->author == a->self && has_drain_ended(p, &drain))))
+		      (notice->author == kv->self_id && has_drain_ended(p, &drain))))
 			continue;
 		memcpy(key, notice->key, sizeof(key));
-		a->post(a->context,
-			(struct hf_notice){ key, key, sizeof(key), .expires = notice->expires });
+		kv->publish(kv->context, (struct hf_notice){ key, key, sizeof(key),
+							     .expires = notice->expires });
 	}
 }
 
-static struct hf_ms end_of_drain(const struct hf_notice *notice, const struct hf_board_access *a)
+static struct hf_ms drain_deadline(const struct hf_notice *notice, const struct hf_board_access *kv)
 {
-	return HF_MS(a->now.ms + (int64_t)(notice->expires.tenths - a->stamp.tenths) * MS_A_STAMP);
+	return HF_MS(kv->now.ms +
+		     (int64_t)(notice->expires.tenths - kv->stamp.tenths) * MS_PER_STAMP);
 }
 
 /* Adds a pool that has left the configuration. Its flows all have records, so one empty slot will
  * do. Appends its table to `entries`. Returns its id, or -1. */
-static int add_removed_pool(struct hf_pools *p, uint64_t label, struct hf_outer_entry *entries,
+static int add_removed_pool(struct hf_pools *p, uint64_t name_hash, struct hf_outer_entry *entries,
 			    uint32_t *count)
 {
 	char name[24];
@@ -153,20 +158,20 @@ static int add_removed_pool(struct hf_pools *p, uint64_t label, struct hf_outer_
 	uint16_t id;
 	int table;
 
-	snprintf(name, sizeof(name), "?%llx", (unsigned long long)label);
+	snprintf(name, sizeof(name), "?%llx", (unsigned long long)name_hash);
 	id = hf_pools_find(p, &pool);
 	table = id < HF_CONFIG_POOLS_MAX ? hf_kernel_table_create_slots(1, &slots) : -1;
 	if (table < 0)
 		return -1;
 	entries[(*count)++] = (struct hf_outer_entry){ .key = id, .table = table };
 	hf_pools_name(p, id, &pool);
-	p->pool[id].label = label;
+	p->pool[id].label = name_hash;
 	p->pool[id].slots = p->settled.pool[id].slots = slots;
 	p->settled.pool[id].size = 1;
 	return id;
 }
 
-uint32_t hf_pools_learn_services(struct hf_pools *p, const struct hf_board_access *a)
+uint32_t hf_pools_learn_service_drains(struct hf_pools *p, const struct hf_board_access *kv)
 {
 	const struct hf_notice *notice;
 	struct hf_drain drain;
@@ -174,19 +179,20 @@ uint32_t hf_pools_learn_services(struct hf_pools *p, const struct hf_board_acces
 	struct hf_outer_entry tables[HF_CONFIG_POOLS_MAX];
 	uint32_t count = 0, added = 0;
 
-	while ((notice = hf_next_drain(a, &cursor, &drain)) && p->leaving.count < HF_MAX_SERVICES) {
+	while ((notice = hf_next_drain_entry(kv, &cursor, &drain)) &&
+	       p->leaving.count < HF_MAX_SERVICES) {
 		int pool;
 
 		if (!drain.is_service || hf_service_drains_has(&p->leaving, &drain.service) ||
 		    hf_service_is_covered(p->services, &drain.service))
 			continue;
-		pool = hf_pools_find_label(p, drain.pool);
-		if (pool < 0 && (pool = add_removed_pool(p, drain.pool, tables, &added)) < 0)
+		pool = hf_pools_find_label(p, drain.pool_hash);
+		if (pool < 0 && (pool = add_removed_pool(p, drain.pool_hash, tables, &added)) < 0)
 			continue;
 		drain.service.pool = pool;
 		drain.service.table_size = p->pool[pool].size;
 		count += !hf_service_drains_add(&p->leaving, &drain.service,
-						end_of_drain(notice, a));
+						drain_deadline(notice, kv));
 	}
 	hf_dataplane_set_pools(p->dataplane, tables, added);
 	while (added)
@@ -194,24 +200,25 @@ uint32_t hf_pools_learn_services(struct hf_pools *p, const struct hf_board_acces
 	return count;
 }
 
-uint32_t hf_pools_learn_backends(struct hf_pools *p, struct hf_backends *backends,
-				 const struct hf_board_access *a)
+uint32_t hf_pools_learn_backend_drains(struct hf_pools *p, struct hf_backends *backends,
+				       const struct hf_board_access *kv)
 {
 	const struct hf_notice *notice;
 	struct hf_drain drain;
 	uint64_t cursor = 0;
 	uint32_t count = 0;
 
-	while ((notice = hf_next_drain(a, &cursor, &drain))) {
-		const int pool = drain.is_service ? -1 : hf_pools_find_label(p, drain.pool);
-		struct hf_membership of = { pool, .member_state = HF_IN_POOL_DRAINING,
-					    .until = end_of_drain(notice, a) };
+	while ((notice = hf_next_drain_entry(kv, &cursor, &drain))) {
+		const int pool = drain.is_service ? -1 : hf_pools_find_label(p, drain.pool_hash);
+		struct hf_membership member = { pool, .member_state = HF_IN_POOL_DRAINING,
+						.until = drain_deadline(notice, kv) };
 
 		if (pool < 0 || drain.still_serves)
 			continue;
-		of.backend = hf_backends_add_draining(backends, &drain.backend, a->now, of.until);
-		if (of.backend && !hf_memberships_find(&p->memberships, pool, of.backend))
-			count += !hf_memberships_add(&p->memberships, &of);
+		member.backend =
+			hf_backends_add_draining(backends, &drain.backend, kv->now, member.until);
+		if (member.backend && !hf_memberships_find(&p->memberships, pool, member.backend))
+			count += !hf_memberships_add(&p->memberships, &member);
 	}
 	p->settled.hosts.progress += count > 0;
 	return count;

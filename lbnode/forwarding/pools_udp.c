@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "lbnode/bpf/maps/service_table.h"
-#include "lbnode/forwarding/pool_notices.h"
+#include "lbnode/forwarding/pool_kv.h"
 #include "lib/packet/digest.h"
 
 #define NOTICE_LIFE (120 * HF_STAMPS_SECOND) /* it is renewed after half of that */
@@ -37,14 +37,14 @@ static bool has_ever_changed(const struct hf_slot *slot)
 	return slot->previous || slot->flags & (HF_SLOT_RECENTLY_CHANGED | HF_SLOT_UDP_EXCEPTIONS);
 }
 
-static bool may_be_at_choice(const struct hf_pools *p, uint64_t digest, uint16_t backend)
+static bool may_match_choice(const struct hf_pools *p, uint64_t flow_hash, uint16_t backend)
 {
-	for (const struct hf_membership *of = hf_memberships_first(&p->memberships, backend); of;
-	     of = hf_memberships_next(&p->memberships, of))
-		if (p->pool[of->pool].udp.is_served &&
-		    (p->settled.pool[of->pool].is_by_client
-			     ? of->member_state == HF_IN_POOL_ACTIVE
-			     : hf_pools_choice(p, of->pool, hf_chooser(digest)) == backend))
+	for (const struct hf_membership *member = hf_memberships_first(&p->memberships, backend);
+	     member; member = hf_memberships_next(&p->memberships, member))
+		if (p->pool[member->pool].udp.is_served &&
+		    (p->settled.pool[member->pool].is_by_client
+			     ? member->member_state == HF_IN_POOL_ACTIVE
+			     : hf_pools_choice(p, member->pool, hf_chooser(flow_hash)) == backend))
 			return true;
 	return false;
 }
@@ -52,18 +52,18 @@ static bool may_be_at_choice(const struct hf_pools *p, uint64_t digest, uint16_t
 /* A pin does not tell its pool. If one of its backend's pools explains it, it counts in the others
  * only where slots have changed. Any pin counts in a slot that has just changed, because other
  * nodes may still have the former table. */
-void hf_pools_note_udp_pin(struct hf_pools *p, uint64_t digest, uint16_t backend)
+void hf_pools_count_udp_pin(struct hf_pools *p, uint64_t flow_hash, uint16_t backend)
 {
-	const bool is_explained = may_be_at_choice(p, digest, backend);
+	const bool is_explained = may_match_choice(p, flow_hash, backend);
 
-	for (const struct hf_membership *of = hf_memberships_first(&p->memberships, backend); of;
-	     of = hf_memberships_next(&p->memberships, of)) {
-		struct pool_slot *pool = &p->pool[of->pool];
-		const uint32_t slot = hf_slot(hf_chooser(digest), pool->size);
+	for (const struct hf_membership *member = hf_memberships_first(&p->memberships, backend);
+	     member; member = hf_memberships_next(&p->memberships, member)) {
+		struct pool_slot *pool = &p->pool[member->pool];
+		const uint32_t slot = hf_slot(hf_chooser(flow_hash), pool->size);
 
 		if (!pool->udp.is_served || !pool->slots)
 			continue;
-		if (p->settled.pool[of->pool].is_by_client)
+		if (p->settled.pool[member->pool].is_by_client)
 			pool->udp.has_pins_by_client = true;
 		else if (pool->slots[slot].flags & HF_SLOT_RECENTLY_CHANGED ||
 			 (pool->slots[slot].backend != backend &&
@@ -72,36 +72,36 @@ void hf_pools_note_udp_pin(struct hf_pools *p, uint64_t digest, uint16_t backend
 	}
 }
 
-static bool needs_notice(const struct hf_slot_set *found, const struct hf_notice *posted,
+static bool needs_notice(const struct hf_slot_set *found, const struct hf_notice *published,
 			 struct hf_stamp now)
 {
-	const bool lasts = posted && posted->body_length == sizeof(*found) &&
-			   posted->expires.tenths > now.tenths + NOTICE_LIFE / 2;
+	const bool is_current = published && published->body_length == sizeof(*found) &&
+				published->expires.tenths > now.tenths + NOTICE_LIFE / 2;
 	uint8_t missing = 0;
 
 	for (size_t i = 0; i < sizeof(*found); i++)
-		missing |= found->byte[i] & ~(lasts ? posted->body[i] : 0);
+		missing |= found->byte[i] & ~(is_current ? published->body[i] : 0);
 	return missing;
 }
 
-static void post_udp_slots(struct pool_slot *pool, const struct hf_board_access *a)
+static void publish_udp_slots(struct pool_slot *pool, const struct hf_board_access *kv)
 {
-	const struct udp_slots_key key = { HF_NOTICE_UDP_SLOTS, pool->label, a->self };
+	const struct udp_slots_key key = { HF_NOTICE_UDP_SLOTS, pool->label, kv->self_id };
 	const struct hf_notice notice = { (const uint8_t *)&key, pool->udp.found.byte, sizeof(key),
 					  sizeof(pool->udp.found),
-					  .expires = HF_STAMP(a->stamp.tenths + NOTICE_LIFE) };
-	const struct hf_notice *posted = hf_board_find(a->board, notice.key, notice.key_length);
+					  .expires = HF_STAMP(kv->stamp.tenths + NOTICE_LIFE) };
+	const struct hf_notice *published = hf_board_find(kv->board, notice.key, notice.key_length);
 
 	/* If clients' addresses select the slots, a pin may belong to any of them. */
 	for (uint32_t i = 0; pool->udp.has_pins_by_client && i < pool->size; i++)
 		if (has_ever_changed(&pool->slots[i]))
 			add_slot(&pool->udp.found, i);
-	if (needs_notice(&pool->udp.found, posted, a->stamp) &&
-	    (posted || hf_board_count(a->board) < 2 * HF_POOL_NOTICES_MAX))
-		a->post(a->context, notice);
+	if (needs_notice(&pool->udp.found, published, kv->stamp) &&
+	    (published || hf_board_count(kv->board) < 2 * HF_POOL_NOTICES_MAX))
+		kv->publish(kv->context, notice);
 }
 
-static void add_posted_slots(struct hf_pools *p, const struct hf_notice *notice)
+static void merge_published_slots(struct hf_pools *p, const struct hf_notice *notice)
 {
 	struct udp_slots_key key;
 	int id;
@@ -133,48 +133,50 @@ static bool serves_udp(const struct pool_slot *pool)
 	return pool->udp.is_served && pool->slots;
 }
 
-void hf_pools_read_udp_slots(struct hf_pools *p, const struct hf_board_access *a)
+void hf_pools_read_udp_slots(struct hf_pools *p, const struct hf_board_access *kv)
 {
 	struct pool_slot *const end = p->pool + p->settled.pool_end;
 	const struct hf_notice *notice;
 	uint64_t cursor = 0;
 
-	if (p->udp_board == (hf_board_digest(a->board) | 1))
+	if (p->udp_board == (hf_board_digest(kv->board) | 1))
 		return;
-	p->udp_board = hf_board_digest(a->board) | 1;
+	p->udp_board = hf_board_digest(kv->board) | 1;
 	for (struct pool_slot *pool = p->pool; pool < end; pool++)
 		memset(&pool->udp.posted, 0, sizeof(pool->udp.posted));
-	while ((notice = hf_board_next(a->board, &cursor)))
-		add_posted_slots(p, notice);
+	while ((notice = hf_board_next(kv->board, &cursor)))
+		merge_published_slots(p, notice);
 	for (struct pool_slot *pool = p->pool; pool < end; pool++)
 		if (serves_udp(pool))
 			mark_udp_slots(pool);
 }
 
-void hf_pools_post_udp_slots(struct hf_pools *p, const struct hf_board_access *a)
+void hf_pools_publish_udp_slots(struct hf_pools *p, const struct hf_board_access *kv)
 {
 	for (struct pool_slot *pool = p->pool; pool < p->pool + p->settled.pool_end; pool++)
 		if (serves_udp(pool)) {
-			post_udp_slots(pool, a);
+			publish_udp_slots(pool, kv);
 			memset(&pool->udp.found, 0, sizeof(pool->udp.found));
 			pool->udp.has_pins_by_client = false;
 		}
 }
 
 /* Whether the service's flows had other slots in the table `before`, which may be NULL. */
-static bool has_other_slots(const struct hf_service_table *before, const struct hf_service *s)
+static bool has_other_slots(const struct hf_service_table *old_table, const struct hf_service *s)
 {
-	const struct hf_service *was =
-		before ? hf_service_lookup_slow(before, s->address, s->family, s->port, s->protocol)
-		       : NULL;
+	const struct hf_service *old_service =
+		old_table ? hf_service_lookup_slow(old_table, s->address, s->family, s->port,
+						   s->protocol)
+			  : NULL;
 
-	return was && (was->pool != s->pool || was->client_bits != s->client_bits);
+	return old_service &&
+	       (old_service->pool != s->pool || old_service->client_bits != s->client_bits);
 }
 
 void hf_pools_configure_udp(struct hf_pools *p, const struct hf_service_table *next,
 			    struct hf_ms now)
 {
-	bool is_renumbered[HF_MAX_POOLS] = { false };
+	bool has_remapped_service[HF_MAX_POOLS] = { false };
 
 	p->udp_board = 0;
 	for (uint32_t id = 0; id < p->settled.pool_end; id++)
@@ -182,12 +184,13 @@ void hf_pools_configure_udp(struct hf_pools *p, const struct hf_service_table *n
 	for (const struct hf_service *s = next->cell; s < next->cell + HF_SERVICE_CELLS; s++)
 		if (s->protocol && s->protocol != IPPROTO_TCP && !s->is_stateless) {
 			p->pool[s->pool].udp.is_served = true;
-			is_renumbered[s->pool] |= has_other_slots(p->adopted ?: p->services, s);
+			has_remapped_service[s->pool] |=
+				has_other_slots(p->adopted ?: p->services, s);
 		}
 	for (uint32_t id = 0; id < p->settled.pool_end; id++) {
 		struct pool_slot *pool = &p->pool[id];
 
-		if (!is_renumbered[id] || !pool->slots)
+		if (!has_remapped_service[id] || !pool->slots)
 			continue;
 		pool->changed = now;
 		for (uint32_t i = 0; i < pool->size; i++)

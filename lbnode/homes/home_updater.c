@@ -9,7 +9,7 @@
 #include "lbnode/flows/drain_sync.h"
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/forwarding/pool_notices.h"
+#include "lbnode/forwarding/pool_kv.h"
 #include "lbnode/homes/core/list_import.h"
 #include "lbnode/homes/host_client.h"
 #include "lbnode/lbnode.h"
@@ -92,12 +92,12 @@ static struct hf_other_nodes describe_other_nodes(const struct hf_sync_status *s
 {
 	struct hf_other_nodes others = { .ids = sync->live_peers,
 					 .count = sync->live_peer_count,
-					 .compare_pools = sync->all_compare_pools,
-					 .accord = HF_TABLES_DIFFER,
-					 .homes = tables_digest ^ sync->common_homes };
+					 .all_compare_pools = sync->all_compare_pools,
+					 .agreement = HF_TABLES_DIFFER,
+					 .homes_digest = tables_digest ^ sync->common_homes };
 
 	if (sync->common_tables == tables_digest)
-		others.accord = sync->all_settle ? HF_TABLES_AGREE : HF_NODES_OUTDATED;
+		others.agreement = sync->all_settle ? HF_TABLES_AGREE : HF_NODES_OUTDATED;
 	return others;
 }
 
@@ -107,7 +107,7 @@ static void move_homes(struct hf_home_updater *u, struct hf_ms now)
 	const uint64_t tables_digest = hf_planner_plan(u->deps.planner)->digest;
 	const struct hf_other_nodes others = describe_other_nodes(u->sync, tables_digest);
 	const struct hf_board_access kv = hf_access_board(u->deps.health);
-	const uint64_t homes_digest = tables_digest ^ hf_pools_settle(u->pools, &others, &kv);
+	const uint64_t homes_digest = tables_digest ^ hf_pools_update_homes(u->pools, &others, &kv);
 
 	if (homes_digest == u->gossiped_digest || now.ms - u->gossiped_at.ms < GOSSIP_INTERVAL_MS)
 		return;

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbnode/plan/core/drain_notice.h"
+#include "lbnode/plan/core/drain_kv.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
@@ -13,12 +13,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	struct hf_notice notice = { key, bytes, sizeof(key), .body_length = length };
 	struct hf_drain drain;
 
-	if (!hf_drain_read(&notice, &drain))
+	if (!hf_drain_decode(&notice, &drain))
 		return 0;
 	hf_drain_key(&drain, key);
 	notice.body = body;
-	notice.body_length = hf_drain_write(&drain, body);
-	if (!hf_drain_read(&notice, &drain))
+	notice.body_length = hf_drain_encode(&drain, body);
+	if (!hf_drain_decode(&notice, &drain))
 		abort();
 	hf_drain_key(&drain, again);
 	if (memcmp(key, again, sizeof(key)) != 0)

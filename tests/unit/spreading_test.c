@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbnode/forwarding/pool_notices.h"
+#include "lbnode/forwarding/pool_kv.h"
 #include "tests/unit/config_file.h"
 #include "tests/unit/unit.h"
 
@@ -90,14 +90,15 @@ static void post_all(int node)
 {
 	const struct hf_board_access access = access_of(node);
 
-	hf_pools_post_all_backends(nodes[node].pools, &access);
+	hf_pools_publish_all_backends(nodes[node].pools, &access);
 }
 
 static uint32_t learn(int node)
 {
 	const struct hf_board_access access = access_of(node);
 
-	return hf_pools_learn_serving(nodes[node].pools, nodes[node].backends, 60000, &access);
+	return hf_pools_learn_remote_backends(nodes[node].pools, nodes[node].backends, 60000,
+					      &access);
 }
 
 /* HF_IN_POOL_REMOVED: it is not in that pool. */
@@ -179,7 +180,7 @@ static void any_node_ends_a_report_of_a_backend_that_is_up(void **state)
 	post_all(CANARY);
 	access = access_of(OTHER);
 	hf_pools_withdraw_drains(nodes[OTHER].pools, &access);
-	assert_null(hf_next_drain(&access, &cursor, &drain));
+	assert_null(hf_next_drain_entry(&access, &cursor, &drain));
 
 	/* If they go on disagreeing, the board comes to rest. */
 	post_all(CANARY);

@@ -6,24 +6,24 @@
 
 #include "lib/base/mix.h"
 
-#define LATELY_MS 3000 /* far longer than the repair of a lost notice takes */
+#define RECENT_MS 3000 /* far longer than the repair of a lost notice takes */
 
-#define REPORT_HEAD offsetof(struct hf_digest_report, digest)
+#define REPORT_HEADER_SIZE offsetof(struct hf_digest_report, digest)
 
-static uint64_t share_of_sum(struct hf_pool_digest digest)
+static uint64_t sum_term(struct hf_pool_digest digest)
 {
-	return digest.value ? hf_mix(hf_mix(digest.label) + digest.value) : 0;
+	return digest.value ? hf_mix(hf_mix(digest.name_hash) + digest.value) : 0;
 }
 
 /* Returns the place in `own` where the label is, or belongs. */
-static uint32_t find_own_place(const struct hf_comparison *c, uint64_t label)
+static uint32_t find_own_index(const struct hf_comparison *c, uint64_t name_hash)
 {
 	uint32_t low = 0, high = c->own_count;
 
 	while (low < high) {
 		const uint32_t middle = (low + high) / 2;
 
-		if (c->own[middle].label < label)
+		if (c->own[middle].name_hash < name_hash)
 			low = middle + 1;
 		else
 			high = middle;
@@ -31,22 +31,22 @@ static uint32_t find_own_place(const struct hf_comparison *c, uint64_t label)
 	return low;
 }
 
-static struct hf_pool_digest find_own(const struct hf_comparison *c, uint64_t label)
+static struct hf_pool_digest find_own(const struct hf_comparison *c, uint64_t name_hash)
 {
-	const uint32_t place = find_own_place(c, label);
+	const uint32_t index = find_own_index(c, name_hash);
 
-	if (place < c->own_count && c->own[place].label == label)
-		return c->own[place];
-	return (struct hf_pool_digest){ label, 0 };
+	if (index < c->own_count && c->own[index].name_hash == name_hash)
+		return c->own[index];
+	return (struct hf_pool_digest){ name_hash, 0 };
 }
 
-static void replace_own(struct hf_comparison *c, struct hf_pool_digest before,
+static void replace_own(struct hf_comparison *c, struct hf_pool_digest old,
 			struct hf_pool_digest next)
 {
-	struct hf_pool_digest *at = &c->own[find_own_place(c, next.label)];
+	struct hf_pool_digest *at = &c->own[find_own_index(c, next.name_hash)];
 	const size_t rest = c->own + c->own_count - at;
 
-	if (!before.value) {
+	if (!old.value) {
 		memmove(at + 1, at, rest * sizeof(*at));
 		c->own_count++;
 	}
@@ -55,15 +55,15 @@ static void replace_own(struct hf_comparison *c, struct hf_pool_digest before,
 		memmove(at, at + 1, (rest - 1) * sizeof(*at));
 		c->own_count--;
 	}
-	c->sum += share_of_sum(next) - share_of_sum(before);
+	c->sum += sum_term(next) - sum_term(old);
 }
 
 /* Returns `count` if the label is not there. */
-static uint32_t find_label(const struct hf_pool_digest *digests, uint32_t count, uint64_t label)
+static uint32_t find_pool(const struct hf_pool_digest *digests, uint32_t count, uint64_t name_hash)
 {
 	uint32_t i = 0;
 
-	while (i < count && digests[i].label != label)
+	while (i < count && digests[i].name_hash != name_hash)
 		i++;
 	return i;
 }
@@ -71,7 +71,7 @@ static uint32_t find_label(const struct hf_pool_digest *digests, uint32_t count,
 /* False: there is no room. */
 static bool add_if_missing(struct hf_differences *d, struct hf_pool_digest digest)
 {
-	if (find_label(d->digest, d->count, digest.label) < d->count)
+	if (find_pool(d->digest, d->count, digest.name_hash) < d->count)
 		return true;
 	if (d->count == HF_DIFFERENCES_MAX)
 		return false;
@@ -79,33 +79,34 @@ static bool add_if_missing(struct hf_differences *d, struct hf_pool_digest diges
 	return true;
 }
 
-static void note_changed(struct hf_comparison *c, uint64_t label, struct hf_ms now)
+static void record_change(struct hf_comparison *c, uint64_t name_hash, struct hf_ms now)
 {
 	uint32_t last = 0;
 
-	while (last < HF_REPORTED_MAX - 1 && c->changed[last].label != label)
+	while (last < HF_REPORTED_MAX - 1 && c->changed[last].name_hash != name_hash)
 		last++;
 	memmove(c->changed + 1, c->changed, last * sizeof(*c->changed));
-	c->changed[0] = (struct hf_changed_pool){ label, now };
+	c->changed[0] = (struct hf_changed_pool){ name_hash, now };
 }
 
 void hf_comparison_set(struct hf_comparison *c, struct hf_pool_digest digest, struct hf_ms now)
 {
-	const struct hf_pool_digest before = find_own(c, digest.label);
+	const struct hf_pool_digest old = find_own(c, digest.name_hash);
 
-	if (before.value == digest.value || (!before.value && c->own_count == HF_MAX_POOLS))
+	if (old.value == digest.value || (!old.value && c->own_count == HF_MAX_POOLS))
 		return;
 	/* A node that did not differ keeps the former digest. */
 	for (uint32_t i = 0; i < c->other_count; i++)
-		add_if_missing(&c->other[i].differences, before);
-	replace_own(c, before, digest);
-	note_changed(c, digest.label, now);
+		add_if_missing(&c->other[i].differences, old);
+	replace_own(c, old, digest);
+	record_change(c, digest.name_hash, now);
 }
 
-static void add_to_report(const struct hf_comparison *c, struct hf_digest_report *r, uint64_t label)
+static void add_to_report(const struct hf_comparison *c, struct hf_digest_report *r,
+			  uint64_t name_hash)
 {
-	if (r->count < HF_REPORTED_MAX && find_label(r->digest, r->count, label) == r->count)
-		r->digest[r->count++] = find_own(c, label);
+	if (r->count < HF_REPORTED_MAX && find_pool(r->digest, r->count, name_hash) == r->count)
+		r->digest[r->count++] = find_own(c, name_hash);
 }
 
 /* Pools that keep differing are for nodes that have started since they changed. */
@@ -114,10 +115,10 @@ void hf_comparison_report(const struct hf_comparison *c, struct hf_digest_report
 {
 	*r = (struct hf_digest_report){ .sum = c->sum };
 	for (const struct hf_changed_pool *p = c->changed; p < c->changed + HF_REPORTED_MAX; p++)
-		if (p->at.ms && now.ms - p->at.ms < LATELY_MS)
-			add_to_report(c, r, p->label);
-	for (uint32_t i = 0; i < c->found.count; i++)
-		add_to_report(c, r, c->found.digest[i].label);
+		if (p->at.ms && now.ms - p->at.ms < RECENT_MS)
+			add_to_report(c, r, p->name_hash);
+	for (uint32_t i = 0; i < c->differing.count; i++)
+		add_to_report(c, r, c->differing.digest[i].name_hash);
 }
 
 /* Takes the digests of a report, and drops those that this node has, too. */
@@ -127,19 +128,20 @@ static void apply_report(const struct hf_comparison *c, struct hf_differences *d
 	uint32_t kept = 0;
 
 	for (uint32_t i = 0; i < d->count; i++)
-		if (find_label(r->digest, r->count, d->digest[i].label) == r->count &&
-		    find_own(c, d->digest[i].label).value != d->digest[i].value)
+		if (find_pool(r->digest, r->count, d->digest[i].name_hash) == r->count &&
+		    find_own(c, d->digest[i].name_hash).value != d->digest[i].value)
 			d->digest[kept++] = d->digest[i];
 	d->count = kept;
 	for (uint32_t i = 0; i < r->count; i++)
-		if (find_own(c, r->digest[i].label).value != r->digest[i].value)
+		if (find_own(c, r->digest[i].name_hash).value != r->digest[i].value)
 			add_if_missing(d, r->digest[i]);
 }
 
-static bool explain_sum(const struct hf_comparison *c, const struct hf_differences *d, uint64_t sum)
+static bool explains_sum(const struct hf_comparison *c, const struct hf_differences *d,
+			 uint64_t sum)
 {
 	for (uint32_t i = 0; i < d->count; i++)
-		sum += share_of_sum(find_own(c, d->digest[i].label)) - share_of_sum(d->digest[i]);
+		sum += sum_term(find_own(c, d->digest[i].name_hash)) - sum_term(d->digest[i]);
 	return sum == c->sum;
 }
 
@@ -150,11 +152,11 @@ static bool update_differences(const struct hf_comparison *c, struct hf_differen
 	struct hf_differences reported;
 
 	apply_report(c, d, r);
-	if (explain_sum(c, d, r->sum))
+	if (explains_sum(c, d, r->sum))
 		return true;
 	reported.count = 0;
 	apply_report(c, &reported, r);
-	if (!explain_sum(c, &reported, r->sum))
+	if (!explains_sum(c, &reported, r->sum))
 		return false;
 	d->count = 0;
 	apply_report(c, d, r);
@@ -163,11 +165,12 @@ static bool update_differences(const struct hf_comparison *c, struct hf_differen
 
 void hf_comparison_begin(struct hf_comparison *c)
 {
-	c->other_count = c->found.count = 0;
-	c->is_known = true;
+	c->other_count = c->differing.count = 0;
+	c->is_conclusive = true;
 }
 
-void hf_comparison_take(struct hf_comparison *c, uint64_t node, const struct hf_digest_report *r)
+void hf_comparison_add_node(struct hf_comparison *c, uint64_t node,
+			    const struct hf_digest_report *r)
 {
 	struct hf_compared_node *other = &c->other[c->other_count++];
 	struct hf_differences *d = &other->differences;
@@ -176,28 +179,29 @@ void hf_comparison_take(struct hf_comparison *c, uint64_t node, const struct hf_
 		d->count = 0;
 	other->id = node;
 	if (!r || !update_differences(c, d, r)) {
-		c->is_known = false;
+		c->is_conclusive = false;
 		return;
 	}
 	for (uint32_t i = 0; i < d->count; i++)
-		c->is_known &= add_if_missing(&c->found, d->digest[i]);
+		c->is_conclusive &= add_if_missing(&c->differing, d->digest[i]);
 }
 
-bool hf_comparison_agrees(const struct hf_comparison *c, uint64_t label)
+bool hf_comparison_agrees(const struct hf_comparison *c, uint64_t name_hash)
 {
-	return c->is_known && find_label(c->found.digest, c->found.count, label) == c->found.count;
+	return c->is_conclusive &&
+	       find_pool(c->differing.digest, c->differing.count, name_hash) == c->differing.count;
 }
 
 size_t hf_digest_report_size(const struct hf_digest_report *r)
 {
-	return REPORT_HEAD + r->count * sizeof(*r->digest);
+	return REPORT_HEADER_SIZE + r->count * sizeof(*r->digest);
 }
 
 size_t hf_digest_report_read(struct hf_digest_report *r, const uint8_t *bytes, size_t length)
 {
-	if (length < REPORT_HEAD)
+	if (length < REPORT_HEADER_SIZE)
 		return 0;
-	memcpy(r, bytes, REPORT_HEAD);
+	memcpy(r, bytes, REPORT_HEADER_SIZE);
 	if (r->count > HF_REPORTED_MAX || length < hf_digest_report_size(r))
 		return 0;
 	memcpy(r, bytes, hf_digest_report_size(r));

@@ -18,8 +18,8 @@
 #define HF_DIFFERENCES_MAX 256
 
 struct hf_pool_digest {
-	uint64_t label; /* of the pool */
-	uint32_t value; /* 0: there is no such pool */
+	uint64_t name_hash; /* of the pool */
+	uint32_t value;	    /* 0: there is no such pool */
 } __attribute__((packed));
 
 /* It is sent as it is, little-endian, and ends after `count` digests. */
@@ -38,10 +38,10 @@ struct hf_differences {
 struct hf_comparison {
 	uint64_t sum;
 	uint32_t own_count, other_count;
-	bool is_known;
-	struct hf_differences found; /* on any node */
+	bool is_conclusive;
+	struct hf_differences differing; /* on any node */
 	struct hf_changed_pool {
-		uint64_t label;
+		uint64_t name_hash;
 		struct hf_ms at;
 	} changed[HF_REPORTED_MAX];		 /* the latest first */
 	struct hf_pool_digest own[HF_MAX_POOLS]; /* by label */
@@ -61,11 +61,11 @@ void hf_comparison_report(const struct hf_comparison *comparison, struct hf_dige
 
 /* To compare, call begin, and then take for each other node. `report`: its latest one, or NULL. */
 void hf_comparison_begin(struct hf_comparison *comparison);
-void hf_comparison_take(struct hf_comparison *comparison, uint64_t node,
-			const struct hf_digest_report *report);
+void hf_comparison_add_node(struct hf_comparison *comparison, uint64_t node,
+			    const struct hf_digest_report *report);
 
 /* After that: whether all nodes are known to have this node's digest of the pool. */
-bool hf_comparison_agrees(const struct hf_comparison *comparison, uint64_t label);
+bool hf_comparison_agrees(const struct hf_comparison *comparison, uint64_t name_hash);
 
 size_t hf_digest_report_size(const struct hf_digest_report *report);
 /* Reads a report from the start of `bytes`, and returns its size. 0: it is invalid. */

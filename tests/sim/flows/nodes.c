@@ -188,7 +188,7 @@ static void learn_from_board(struct node *n)
 {
 	const struct hf_board_access access = access_board(n);
 
-	if (hf_pools_learn_backends(n->pools, n->backends, &access))
+	if (hf_pools_learn_backend_drains(n->pools, n->backends, &access))
 		connect_to_syncd(n);
 	hf_pools_read_udp_slots(n->pools, &access);
 }
@@ -197,9 +197,9 @@ static void share_on_board(struct node *n)
 {
 	const struct hf_board_access access = access_board(n);
 
-	hf_pools_post_udp_slots(n->pools, &access);
+	hf_pools_publish_udp_slots(n->pools, &access);
 	hf_pools_read_udp_slots(n->pools, &access);
-	hf_pools_post_drains(n->pools, &access);
+	hf_pools_publish_drains(n->pools, &access);
 	hf_pools_withdraw_drains(n->pools, &access);
 	if (w.turn - n->agent_started < SECONDS(15))
 		learn_from_board(n);
@@ -210,12 +210,12 @@ static void spread_backends(struct node *n)
 	const struct hf_board_access access = access_board(n);
 	struct hf_flows *flows = n->flows;
 
-	hf_pools_post_new_backends(n->pools, is_cut_off(n), &access);
+	hf_pools_publish_new_backends(n->pools, is_cut_off(n), &access);
 	if (w.turn % 4)
 		return;
-	hf_pools_post_all_backends(n->pools, &access);
-	if (hf_pools_learn_serving(n->pools, n->backends, n->node_config->timeouts.drain_ms,
-				   &access))
+	hf_pools_publish_all_backends(n->pools, &access);
+	if (hf_pools_learn_remote_backends(n->pools, n->backends, n->node_config->timeouts.drain_ms,
+					   &access))
 		hf_sharing_import_deferred(&flows->sharing, NOW);
 }
 
@@ -347,13 +347,13 @@ static void move_homes(struct node *n)
 			continue;
 		ids[others.count++] = host_of_node(other);
 		if (other->tables[AGO(GOSSIP)] != tables)
-			others.accord = HF_TABLES_DIFFER;
+			others.agreement = HF_TABLES_DIFFER;
 		if (other->told[AGO(GOSSIP)] != homes)
 			homes = 0;
 	}
-	others.homes = tables ^ homes;
-	n->sync.status.all_compare_pools = others.compare_pools;
-	n->told[AGO(0)] = tables ^ hf_pools_settle(n->pools, &others, &access);
+	others.homes_digest = tables ^ homes;
+	n->sync.status.all_compare_pools = others.all_compare_pools;
+	n->told[AGO(0)] = tables ^ hf_pools_update_homes(n->pools, &others, &access);
 }
 
 void run_node(struct node *n)

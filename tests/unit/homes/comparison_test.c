@@ -58,7 +58,7 @@ static uint32_t compare(void)
 	uint32_t needless = 0;
 
 	hf_comparison_begin(c);
-	hf_comparison_take(c, THERE, &report);
+	hf_comparison_add_node(c, THERE, &report);
 	for (uint32_t pool = 0; pool < POOLS; pool++) {
 		const bool is_same = nodes[HERE].value[pool] == reported[pool];
 		const bool agrees = hf_comparison_agrees(c, label_of(pool));
@@ -126,7 +126,7 @@ static void lost_reports_and_bursts_hide_no_difference(void **state)
 static void a_node_without_a_report_agrees_in_nothing(void **state)
 {
 	(void)state;
-	hf_comparison_take(&nodes[HERE].comparison, THERE + 1, NULL);
+	hf_comparison_add_node(&nodes[HERE].comparison, THERE + 1, NULL);
 	assert_false(hf_comparison_agrees(&nodes[HERE].comparison, label_of(0)));
 }
 
@@ -144,7 +144,7 @@ static void arbitrary_bytes_are_refused_or_explain_nothing(void **state)
 		free(bytes);
 		assert_in_range(read, 0, length);
 		hf_comparison_begin(&nodes[HERE].comparison);
-		hf_comparison_take(&nodes[HERE].comparison, THERE, read ? &report : NULL);
+		hf_comparison_add_node(&nodes[HERE].comparison, THERE, read ? &report : NULL);
 		assert_false(hf_comparison_agrees(&nodes[HERE].comparison, label_of(0)));
 	}
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/plan/core/drain_notice.h"
+#include "lbnode/plan/core/drain_kv.h"
 
 #include "lbnode/bpf/maps/backend_entry.h"
 #include "lbnode/bpf/maps/service_key.h"
@@ -15,18 +15,18 @@ static uint64_t mix_address(uint64_t hash, const struct hf_service *s)
 void hf_drain_key(const struct hf_drain *d, uint8_t key[HF_DRAIN_KEY_SIZE])
 {
 	const struct hf_service *s = &d->service;
-	uint64_t hash = hf_mix(d->pool + d->still_serves) ^ d->backend.identity;
+	uint64_t hash = hf_mix(d->pool_hash + d->still_serves) ^ d->backend.identity;
 
 	if (d->is_service)
 		hash = mix_address(
 			hf_mix((uint64_t)s->ports << 32 | s->protocol << 8 | s->vip_bits), s);
-	for (s = d->served.all; s < d->served.all + d->served.count; s++)
+	for (s = d->services.all; s < d->services.all + d->services.count; s++)
 		hash += mix_address(hf_mix(s->port << 8 | s->protocol), s);
 	key[0] = HF_NOTICE_DRAIN;
 	memcpy(key + 1, &hash, sizeof(hash));
 }
 
-static void write_served(const struct hf_service *from, Holdfast__ServiceOfPool *to)
+static void encode_pool_service(const struct hf_service *from, Holdfast__ServiceOfPool *to)
 {
 	holdfast__service_of_pool__init(to);
 	to->address =
@@ -35,7 +35,7 @@ static void write_served(const struct hf_service *from, Holdfast__ServiceOfPool 
 	to->port = ntohs(from->port);
 }
 
-size_t hf_drain_write(const struct hf_drain *d, uint8_t body[HF_NOTICE_BODY_MAX])
+size_t hf_drain_encode(const struct hf_drain *d, uint8_t body[HF_NOTICE_BODY_MAX])
 {
 	Holdfast__DrainNotice message = HOLDFAST__DRAIN_NOTICE__INIT;
 	Holdfast__DrainingBackend backend = HOLDFAST__DRAINING_BACKEND__INIT;
@@ -44,7 +44,7 @@ size_t hf_drain_write(const struct hf_drain *d, uint8_t body[HF_NOTICE_BODY_MAX]
 	struct hf_address address = d->is_service ? hf_service_vips(&d->service).address
 						  : hf_backend_entry_address(&d->backend);
 
-	message.pool = d->pool;
+	message.pool = d->pool_hash;
 	message.address =
 		(ProtobufCBinaryData){ hf_address_length(address.family), (uint8_t *)address.word };
 	if (d->is_service) {
@@ -67,17 +67,17 @@ size_t hf_drain_write(const struct hf_drain *d, uint8_t body[HF_NOTICE_BODY_MAX]
 						    : HOLDFAST__DRAIN_NOTICE__WHAT_BACKEND;
 		message.backend = &backend; /* in a union with `serving` */
 	}
-	for (uint32_t i = 0; i < d->served.count; i++) {
+	for (uint32_t i = 0; i < d->services.count; i++) {
 		list[i] = &served[i];
-		write_served(&d->served.all[i], list[i]);
+		encode_pool_service(&d->services.all[i], list[i]);
 	}
 	message.services = list;
-	message.n_services = d->served.count;
+	message.n_services = d->services.count;
 	return holdfast__drain_notice__pack(&message, body);
 }
 
-static bool read_draining_service(const Holdfast__DrainingService *from, ProtobufCBinaryData vip,
-				  struct hf_service *to)
+static bool decode_draining_service(const Holdfast__DrainingService *from, ProtobufCBinaryData vip,
+				    struct hf_service *to)
 {
 	*to = (struct hf_service){ .port = htons(from->port),
 				   .last_port = htons(from->last_port),
@@ -95,8 +95,8 @@ static bool read_draining_service(const Holdfast__DrainingService *from, Protobu
 	       from->prefix_length <= 8 * vip.len && from->client_bits <= 8 * vip.len;
 }
 
-static bool read_draining_backend(const Holdfast__DrainingBackend *from,
-				  ProtobufCBinaryData address, struct hf_backend *to)
+static bool decode_draining_backend(const Holdfast__DrainingBackend *from,
+				    ProtobufCBinaryData address, struct hf_backend *to)
 {
 	*to = (struct hf_backend){ .gue_port = htons(from->gue_port),
 				   .encapsulation = from->encapsulation,
@@ -108,7 +108,7 @@ static bool read_draining_backend(const Holdfast__DrainingBackend *from,
 }
 
 /* A later release may name more services. */
-static bool read_served(const Holdfast__DrainNotice *m, struct hf_pool_services *to)
+static bool decode_pool_services(const Holdfast__DrainNotice *m, struct hf_pool_services *to)
 {
 	for (; to->count < m->n_services && to->count < HF_DRAIN_SERVICES_MAX; to->count++) {
 		const Holdfast__ServiceOfPool *from = m->services[to->count];
@@ -125,7 +125,7 @@ static bool read_served(const Holdfast__DrainNotice *m, struct hf_pool_services 
 	return true;
 }
 
-bool hf_drain_read(const struct hf_notice *notice, struct hf_drain *d)
+bool hf_drain_decode(const struct hf_notice *notice, struct hf_drain *d)
 {
 	Holdfast__DrainNotice *m = NULL;
 	bool is_valid = false;
@@ -139,12 +139,12 @@ bool hf_drain_read(const struct hf_notice *notice, struct hf_drain *d)
 			.still_serves = m->what_case == HOLDFAST__DRAIN_NOTICE__WHAT_SERVING,
 		};
 		if (d->is_service)
-			is_valid = read_draining_service(m->service, m->address, &d->service);
+			is_valid = decode_draining_service(m->service, m->address, &d->service);
 		else if (d->still_serves || m->what_case == HOLDFAST__DRAIN_NOTICE__WHAT_BACKEND)
-			is_valid = read_draining_backend(m->backend, m->address, &d->backend);
+			is_valid = decode_draining_backend(m->backend, m->address, &d->backend);
 		if (is_valid && d->still_serves) {
 			d->is_down = m->serving->is_down;
-			is_valid = read_served(m, &d->served);
+			is_valid = decode_pool_services(m, &d->services);
 		}
 	}
 	holdfast__drain_notice__free_unpacked(m, NULL);

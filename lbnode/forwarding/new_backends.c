@@ -11,7 +11,7 @@
  */
 #include "lbnode/bpf/maps/backend_entry.h"
 #include "lbnode/bpf/maps/service_table.h"
-#include "lbnode/forwarding/pool_notices.h"
+#include "lbnode/forwarding/pool_kv.h"
 
 /* A notice is renewed when half of this time is left. */
 #define NOTICE_MS 120000
@@ -25,10 +25,11 @@ void hf_pools_mark_new_backends(const struct hf_pools *p, uint16_t pool, struct 
 	bool is_known[HF_MAX_BACKENDS] = { [HF_NO_BACKEND] = true };
 
 	for (uint32_t i = 1; p->has_peers && i <= p->memberships.count; i++) {
-		const struct hf_membership *of = &p->memberships.all[i];
+		const struct hf_membership *member = &p->memberships.all[i];
 
-		if (of->pool == pool && !hf_membership_is_forgotten(of) && !of->new_since.ms)
-			is_known[of->backend] = true;
+		if (member->pool == pool && !hf_membership_is_forgotten(member) &&
+		    !member->new_since.ms)
+			is_known[member->backend] = true;
 	}
 	for (struct hf_slot *slot = slots; slot < slots + p->pool[pool].size; slot++) {
 		if (p->has_peers && !is_known[slot->backend])
@@ -45,50 +46,51 @@ void hf_pools_note_served(struct hf_pools *p)
 	for (uint32_t id = 0; id < p->settled.pool_end; id++)
 		p->pool[id].served.count = 0;
 	for (const struct hf_service *s = cells; s < cells + HF_SERVICE_CELLS; s++) {
-		struct hf_pool_services *served = &p->pool[s->pool].served;
+		struct hf_pool_services *services = &p->pool[s->pool].served;
 
-		if (s->protocol && !s->is_stateless && served->count < HF_DRAIN_SERVICES_MAX)
-			served->all[served->count++] = *s;
+		if (s->protocol && !s->is_stateless && services->count < HF_DRAIN_SERVICES_MAX)
+			services->all[services->count++] = *s;
 	}
 }
 
-static void post_serving(const struct hf_pools *p, const struct hf_membership *of, uint32_t most,
-			 const struct hf_board_access *a, uint32_t *posts)
+static void publish_backend(const struct hf_pools *p, const struct hf_membership *member,
+			    uint32_t most, const struct hf_board_access *kv,
+			    uint32_t *published_count)
 {
 	struct hf_drain drain;
 
-	if (!hf_membership_is_in_use(of) || !p->pool[of->pool].served.count ||
-	    *posts >= HF_POSTS_A_CALL || hf_board_count(a->board) >= most)
+	if (!hf_membership_is_in_use(member) || !p->pool[member->pool].served.count ||
+	    *published_count >= HF_PUBLISH_BATCH_MAX || hf_board_count(kv->board) >= most)
 		return;
-	drain = hf_pools_describe_member(p, of);
+	drain = hf_pools_describe_member(p, member);
 	drain.still_serves = true;
-	drain.is_down = of->member_state == HF_IN_POOL_DOWN;
-	drain.served = p->pool[of->pool].served;
-	*posts += hf_post_drain(&drain, HF_MS(a->now.ms + NOTICE_MS), a);
+	drain.is_down = member->member_state == HF_IN_POOL_DOWN;
+	drain.services = p->pool[member->pool].served;
+	*published_count += hf_publish_drain(&drain, HF_MS(kv->now.ms + NOTICE_MS), kv);
 }
 
-void hf_pools_post_new_backends(struct hf_pools *p, bool is_cut_off,
-				const struct hf_board_access *a)
+void hf_pools_publish_new_backends(struct hf_pools *p, bool is_cut_off,
+				   const struct hf_board_access *kv)
 {
 	bool has_changed[HF_MAX_POOLS] = { false };
-	uint32_t posts = 0;
+	uint32_t published_count = 0;
 
 	if (!p->memberships.has_new)
 		return;
 	p->memberships.has_new = false;
 	for (uint32_t i = 1; i <= p->memberships.count; i++) {
-		struct hf_membership *of = &p->memberships.all[i];
-		const bool do_all_know = !p->has_peers || !hf_pools_differ(p, of->pool);
+		struct hf_membership *member = &p->memberships.all[i];
+		const bool do_all_know = !p->has_peers || !hf_pools_differ(p, member->pool);
 
-		if (!of->new_since.ms)
+		if (!member->new_since.ms)
 			continue;
 		if (is_cut_off)
-			of->new_since = a->now;
+			member->new_since = kv->now;
 		if (!do_all_know)
-			post_serving(p, of, NOTICES_OF_NEW_MAX, a, &posts);
-		if (do_all_know || a->now.ms - of->new_since.ms >= HF_CHANGE_PROPAGATION_MS) {
-			of->new_since.ms = 0;
-			has_changed[of->pool] = true;
+			publish_backend(p, member, NOTICES_OF_NEW_MAX, kv, &published_count);
+		if (do_all_know || kv->now.ms - member->new_since.ms >= HF_CHANGE_PROPAGATION_MS) {
+			member->new_since.ms = 0;
+			has_changed[member->pool] = true;
 		} else {
 			p->memberships.has_new = true;
 		}
@@ -107,17 +109,17 @@ static bool does_any_pool_differ(const struct hf_pools *p)
 	return id < p->settled.pool_end;
 }
 
-void hf_pools_post_all_backends(const struct hf_pools *p, const struct hf_board_access *a)
+void hf_pools_publish_all_backends(const struct hf_pools *p, const struct hf_board_access *kv)
 {
-	uint32_t posts = 0;
+	uint32_t published_count = 0;
 
 	if (!does_any_pool_differ(p))
 		return;
 	for (uint32_t i = 1; i <= p->memberships.count; i++) {
-		const struct hf_membership *of = &p->memberships.all[i];
+		const struct hf_membership *member = &p->memberships.all[i];
 
-		if (hf_disagreement_is_lasting(&p->pool[of->pool].disagreement, a->now))
-			post_serving(p, of, NOTICES_OF_OLD_MAX, a, &posts);
+		if (hf_disagreement_is_lasting(&p->pool[member->pool].disagreement, kv->now))
+			publish_backend(p, member, NOTICES_OF_OLD_MAX, kv, &published_count);
 	}
 }
 
@@ -130,58 +132,60 @@ static bool is_in_plan(const struct hf_pools *p, uint16_t pool, const struct hf_
 			?: hf_backends_find_by_address(p->backends, &address,
 						       hf_backend_entry_encapsulation(entry),
 						       ntohs(entry->gue_port));
-	const struct hf_membership *of = hf_memberships_find(&p->memberships, pool, id);
+	const struct hf_membership *member = hf_memberships_find(&p->memberships, pool, id);
 
-	return of && of->is_in_plan;
+	return member && member->is_in_plan;
 }
 
 /* Returns whether the data plane must be told. */
 static bool learn_for_pool(struct hf_pools *p, struct hf_backends *backends, uint16_t pool,
 			   const struct hf_drain *drain, struct hf_ms now, struct hf_ms until)
 {
-	struct hf_membership of = { pool, .member_state = HF_IN_POOL_DRAINING, .until = until,
-				    .is_down_elsewhere = drain->is_down, .new_since = now };
+	struct hf_membership member = { pool, .member_state = HF_IN_POOL_DRAINING, .until = until,
+					.is_down_elsewhere = drain->is_down, .new_since = now };
 
 	if (!p->pool[pool].served.count || !hf_pools_differ(p, pool) ||
 	    is_in_plan(p, pool, &drain->backend))
 		return false;
-	of.backend = hf_backends_add_draining(backends, &drain->backend, now, until);
-	if (!of.backend)
+	member.backend = hf_backends_add_draining(backends, &drain->backend, now, until);
+	if (!member.backend)
 		return false;
-	backends->info[of.backend].drain_until = until;
-	return hf_memberships_extend_drain(&p->memberships, &of);
+	backends->info[member.backend].drain_until = until;
+	return hf_memberships_extend_drain(&p->memberships, &member);
 }
 
 static bool learn_backend(struct hf_pools *p, struct hf_backends *backends,
 			  const struct hf_drain *drain, struct hf_ms now, struct hf_ms until)
 {
-	const int same = hf_pools_find_label(p, drain->pool);
-	bool has_changed = same >= 0 && learn_for_pool(p, backends, same, drain, now, until);
+	const int same_pool = hf_pools_find_label(p, drain->pool_hash);
+	bool has_changed =
+		same_pool >= 0 && learn_for_pool(p, backends, same_pool, drain, now, until);
 
-	for (uint32_t i = 0; i < drain->served.count; i++) {
-		const struct hf_service *s = &drain->served.all[i];
-		const struct hf_service *own = hf_service_lookup_slow(
+	for (uint32_t i = 0; i < drain->services.count; i++) {
+		const struct hf_service *s = &drain->services.all[i];
+		const struct hf_service *own_service = hf_service_lookup_slow(
 			p->services, s->address, s->family, s->port, s->protocol);
 
-		if (own && own->pool != same)
-			has_changed |= learn_for_pool(p, backends, own->pool, drain, now, until);
+		if (own_service && own_service->pool != same_pool)
+			has_changed |=
+				learn_for_pool(p, backends, own_service->pool, drain, now, until);
 	}
 	return has_changed;
 }
 
-uint32_t hf_pools_learn_serving(struct hf_pools *p, struct hf_backends *backends, uint32_t drain_ms,
-				const struct hf_board_access *a)
+uint32_t hf_pools_learn_remote_backends(struct hf_pools *p, struct hf_backends *backends,
+					uint32_t drain_ms, const struct hf_board_access *kv)
 {
 	const bool do_tables_differ = p->services && does_any_pool_differ(p);
-	const struct hf_ms until = HF_MS(a->now.ms + drain_ms);
+	const struct hf_ms until = HF_MS(kv->now.ms + drain_ms);
 	const struct hf_notice *notice;
 	struct hf_drain drain;
 	uint64_t cursor = 0;
 	uint32_t count = 0;
 
-	while (do_tables_differ && (notice = hf_next_drain(a, &cursor, &drain)))
-		if (drain.still_serves && notice->author != a->self)
-			count += learn_backend(p, backends, &drain, a->now, until);
+	while (do_tables_differ && (notice = hf_next_drain_entry(kv, &cursor, &drain)))
+		if (drain.still_serves && notice->author != kv->self_id)
+			count += learn_backend(p, backends, &drain, kv->now, until);
 	count += hf_memberships_expire_remote_down(&p->memberships, until);
 	p->settled.hosts.progress += count > 0;
 	return count;

@@ -6,8 +6,8 @@
  * The key is HF_NOTICE_DRAIN and a hash of what drains. The body is a DrainNotice of
  * proto/drain.proto, or empty if the drain has ended early. The notice expires with the drain.
  */
-#ifndef HF_LBNODE_DRAIN_NOTICE_H
-#define HF_LBNODE_DRAIN_NOTICE_H
+#ifndef HF_LBNODE_PLAN_DRAIN_KV_H
+#define HF_LBNODE_PLAN_DRAIN_KV_H
 
 #include "lbnode/bpf/maps/types.h"
 #include "lib/cluster/board.h"
@@ -22,19 +22,19 @@ struct hf_pool_services {
 };
 
 struct hf_drain {
-	uint64_t pool; /* its label */
+	uint64_t pool_hash; /* its label */
 	bool is_service;
-	bool still_serves;		/* a backend that drains only on nodes that lack it */
-	bool is_down;			/* such a backend; those nodes don't check it */
-	struct hf_service service;	/* without its id, pool and table size */
-	struct hf_backend backend;	/* only address, encapsulation, port and identity */
-	struct hf_pool_services served; /* by a backend that still serves */
+	bool still_serves;		  /* a backend that drains only on nodes that lack it */
+	bool is_down;			  /* such a backend; those nodes don't check it */
+	struct hf_service service;	  /* without its id, pool and table size */
+	struct hf_backend backend;	  /* only address, encapsulation, port and identity */
+	struct hf_pool_services services; /* by a backend that still serves */
 };
 
 void hf_drain_key(const struct hf_drain *drain, uint8_t key[HF_DRAIN_KEY_SIZE]);
 /* Returns the body's length. */
-size_t hf_drain_write(const struct hf_drain *drain, uint8_t body[HF_NOTICE_BODY_MAX]);
+size_t hf_drain_encode(const struct hf_drain *drain, uint8_t body[HF_NOTICE_BODY_MAX]);
 /* False: the notice is of another kind, empty or invalid. */
-bool hf_drain_read(const struct hf_notice *notice, struct hf_drain *drain);
+bool hf_drain_decode(const struct hf_notice *notice, struct hf_drain *drain);
 
 #endif

@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/*
+ * Finds out in which pools all nodes have the same tables and homes, so that a pool that changes
+ * does not unsettle the others. syncd only tells whether nodes agree in everything.
+ *
+ * Each node posts a notice, if all nodes can read it. Its key is HF_NOTICE_DIGESTS and the node's
+ * id. Its body is a byte of flags, and two reports (homes/core/comparison.h): of tables, and of
+ * homes. A notice that is late only names tables that its node has had, as a late rumour does.
+ */
+#include <string.h>
+#include <sys/param.h>
+
+#include "lbnode/forwarding/pool_kv.h"
+
+#define NOTICE_LIFE (120 * HF_STAMPS_SECOND) /* it is renewed after half of that */
+
+/* The least time between two notices. Each is sent to all other nodes. */
+#define MIN_INTERVAL_MS	     200
+#define INTERVAL_MS_PER_NODE 5
+
+#define HAS_OLD_SERVICES 1 /* a flag: all its pools need pins (homes/core/all_homes.h) */
+
+struct digests_key {
+	uint8_t kind;
+	uint64_t node;
+} __attribute__((packed));
+
+struct digests {
+	uint8_t flags;
+	struct hf_digest_report tables, homes;
+};
+
+_Static_assert(sizeof(struct digests) <= HF_NOTICE_BODY_MAX, "it fits a notice");
+
+static const struct hf_notice *find_notice(const struct hf_board *board, uint64_t node)
+{
+	const struct digests_key key = { HF_NOTICE_DIGESTS, node };
+
+	return hf_board_find(board, (const uint8_t *)&key, sizeof(key));
+}
+
+/* False: there is no valid notice. A later release may add to its end. */
+static bool read_digests(const struct hf_notice *notice, struct digests *d)
+{
+	size_t tables_size;
+
+	if (!notice || !notice->body_length)
+		return false;
+	d->flags = notice->body[0];
+	tables_size = hf_digest_report_read(&d->tables, notice->body + 1, notice->body_length - 1);
+	return tables_size && hf_digest_report_read(&d->homes, notice->body + 1 + tables_size,
+						    notice->body_length - 1 - tables_size);
+}
+
+static bool is_published(const struct digests *own, const struct hf_board_access *kv)
+{
+	const struct hf_notice *notice = find_notice(kv->board, kv->self_id);
+	struct digests published;
+
+	return read_digests(notice, &published) &&
+	       notice->expires.tenths > kv->stamp.tenths + NOTICE_LIFE / 2 &&
+	       published.flags == own->flags && published.tables.sum == own->tables.sum &&
+	       published.homes.sum == own->homes.sum;
+}
+
+static void publish_digests(struct hf_pools *p, uint32_t other_count,
+			    const struct hf_board_access *kv)
+{
+	const struct digests_key key = { HF_NOTICE_DIGESTS, kv->self_id };
+	struct digests own = { .flags = p->settled.old_services ? HAS_OLD_SERVICES : 0 };
+	uint8_t body[sizeof(own)] = { own.flags };
+	size_t tables_size, homes_size;
+
+	hf_comparison_report(&p->compared_tables, &own.tables, kv->now);
+	hf_comparison_report(&p->compared_homes, &own.homes, kv->now);
+	if (is_published(&own, kv) ||
+	    kv->now.ms - p->digests_posted.ms <
+		    MAX(MIN_INTERVAL_MS, (int64_t)other_count * INTERVAL_MS_PER_NODE))
+		return;
+	p->digests_posted = kv->now;
+	tables_size = hf_digest_report_size(&own.tables);
+	homes_size = hf_digest_report_size(&own.homes);
+	memcpy(body + 1, &own.tables, tables_size);
+	memcpy(body + 1 + tables_size, &own.homes, homes_size);
+	kv->publish(kv->context,
+		    (struct hf_notice){ (const uint8_t *)&key, body, sizeof(key),
+					1 + tables_size + homes_size,
+					.expires = HF_STAMP(kv->stamp.tenths + NOTICE_LIFE) });
+}
+
+/* Only no digest becomes 0. */
+static uint32_t shorten_digest(uint64_t digest)
+{
+	return (uint32_t)digest ?: digest != 0;
+}
+
+static void set_own_digest(struct hf_comparison *c, uint32_t *reported, uint64_t name_hash,
+			   uint64_t digest, struct hf_ms now)
+{
+	if (*reported == shorten_digest(digest))
+		return;
+	*reported = shorten_digest(digest);
+	hf_comparison_set(c, (struct hf_pool_digest){ name_hash, *reported }, now);
+}
+
+void hf_pools_set_digest(struct hf_pools *p, uint16_t id, uint64_t digest, struct hf_ms now)
+{
+	struct pool_slot *pool = &p->pool[id];
+
+	pool->digest = digest;
+	set_own_digest(&p->compared_tables, &pool->told_tables, pool->label, digest, now);
+	if (!digest)
+		set_own_digest(&p->compared_homes, &pool->told_homes, pool->label, 0, now);
+}
+
+/* A pool whose name is not known has no label, so nothing can be said about it alone. */
+static bool does_pool_agree(const struct hf_comparison *c, const struct hf_other_nodes *others,
+			    const struct pool_slot *pool)
+{
+	return others->all_compare_pools && (pool->label || !pool->slots) &&
+	       hf_comparison_agrees(c, pool->label);
+}
+
+static void compare_tables(struct hf_pools *p, const struct hf_other_nodes *others,
+			   const struct hf_board_access *kv)
+{
+	struct digests d;
+
+	hf_comparison_begin(&p->compared_tables);
+	for (const uint64_t *node = others->ids; node < others->ids + others->count; node++)
+		hf_comparison_add_node(&p->compared_tables, *node,
+				       read_digests(find_notice(kv->board, *node), &d) ? &d.tables
+										       : NULL);
+	for (uint32_t id = 0; id < p->settled.pool_end; id++) {
+		enum hf_table_agreement agreement = others->agreement;
+
+		if (agreement == HF_TABLES_DIFFER &&
+		    does_pool_agree(&p->compared_tables, others, &p->pool[id]))
+			agreement = HF_TABLES_AGREE;
+		if (agreement != p->settled.pool[id].agreement)
+			hf_all_homes_on_pool_change(&p->settled, id, agreement, kv->now);
+	}
+}
+
+static void compare_homes(struct hf_pools *p, const struct hf_other_nodes *others,
+			  bool do_all_agree, const struct hf_board_access *kv)
+{
+	struct digests d;
+
+	for (uint32_t id = 0; id < p->settled.pool_end; id++)
+		if (p->pool[id].digest)
+			set_own_digest(&p->compared_homes, &p->pool[id].told_homes,
+				       p->pool[id].label, hf_homes_digest(&p->settled.pool[id]),
+				       kv->now);
+	hf_comparison_begin(&p->compared_homes);
+	for (const uint64_t *node = others->ids; node < others->ids + others->count; node++) {
+		const bool is_usable = read_digests(find_notice(kv->board, *node), &d) &&
+				       !(d.flags & HAS_OLD_SERVICES);
+
+		hf_comparison_add_node(&p->compared_homes, *node, is_usable ? &d.homes : NULL);
+	}
+	for (uint32_t id = 0; id < p->settled.pool_end; id++)
+		p->settled.pool[id].do_homes_agree =
+			do_all_agree || does_pool_agree(&p->compared_homes, others, &p->pool[id]);
+}
+
+static void update_disagreements(struct hf_pools *p, struct hf_ms now)
+{
+	for (uint32_t id = 0; id < p->settled.pool_end; id++) {
+		const bool differ = hf_pools_differ(p, id);
+		const bool is_lasting =
+			hf_disagreement_update(&p->pool[id].disagreement, differ, now) &&
+			p->has_peers;
+
+		if (p->dataplane->do_tables_differ[id] != is_lasting)
+			p->dataplane->do_tables_differ[id] = is_lasting;
+		p->has_any_pool_agreed |= !differ;
+	}
+}
+
+uint64_t hf_pools_update_homes(struct hf_pools *p, const struct hf_other_nodes *others,
+			       const struct hf_board_access *kv)
+{
+	uint64_t pending_digest;
+
+	compare_tables(p, others, kv);
+	update_disagreements(p, kv->now);
+	pending_digest = hf_pools_move_homes(p, kv->now);
+	compare_homes(p, others, pending_digest == others->homes_digest, kv);
+	hf_all_homes_write_modes(&p->settled);
+	if (others->all_compare_pools && others->count)
+		publish_digests(p, others->count, kv);
+	return pending_digest;
+}
