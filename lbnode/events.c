@@ -97,7 +97,7 @@ static bool has_draining_flows(void *context, const struct hf_config_pool *pool,
 	const uint16_t id = hf_backends_id(p->backends, member->identity);
 
 	return id != HF_NO_BACKEND && hf_home_updater_has_flows(p->settling, id) &&
-	       hf_pools_drains(p->forwarding->pools, pool, id);
+	       hf_pools_is_draining(p->forwarding->pools, pool, id);
 }
 
 static void run_once_a_second(struct hf_parts *p)

@@ -25,24 +25,24 @@
 void hf_readiness_init(struct hf_readiness *r, const struct hf_readiness_deps *deps)
 {
 	*r = (struct hf_readiness){ .deps = *deps, .started = hf_now() };
-	hf_pools_set_aside(deps->forwarding->pools,
-			   access(HF_ASIDE_FILE(deps->lbnode->instance), F_OK) == 0);
+	hf_pools_set_shadow_mode(deps->forwarding->pools,
+				 access(HF_ASIDE_FILE(deps->lbnode->instance), F_OK) == 0);
 }
 
 bool hf_readiness_is_shadow_mode(const struct hf_readiness *r)
 {
-	return r->deps.forwarding->pools->stands_aside;
+	return r->deps.forwarding->pools->is_shadow_mode;
 }
 
 void hf_readiness_poll_shadow_mode(struct hf_readiness *r)
 {
 	struct hf_forwarding *f = r->deps.forwarding;
 
-	if (!f->pools->stands_aside || access(HF_ASIDE_FILE(r->deps.lbnode->instance), F_OK) == 0)
+	if (!f->pools->is_shadow_mode || access(HF_ASIDE_FILE(r->deps.lbnode->instance), F_OK) == 0)
 		return;
-	hf_pools_set_aside(f->pools, false);
+	hf_pools_set_shadow_mode(f->pools, false);
 	if (hf_forwarding_apply(f, f->plan, NULL, hf_now()) < 0) {
-		hf_pools_set_aside(f->pools, true);
+		hf_pools_set_shadow_mode(f->pools, true);
 		return;
 	}
 	hf_notice("no longer standing aside: this node forwards packets for VIPs");
@@ -72,7 +72,7 @@ static const struct hf_config_pool *find_unconfirmed_pool(const struct hf_forwar
 		const struct hf_plan_pool *pool = &f->plan->pools[i];
 
 		if (pool->source.is_unconfirmed &&
-		    hf_pools_differ(f->pools, hf_pools_find(f->pools, pool->config)))
+		    hf_pools_differ(f->pools, hf_pools_find_id(f->pools, pool->config)))
 			return pool->config;
 	}
 	return NULL;

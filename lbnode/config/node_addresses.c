@@ -154,7 +154,7 @@ bool hf_node_addresses_conflict(const struct hf_node_addresses *all, const struc
 }
 
 /* A pool of a former lbnode or of another node has "?" for a name, and its file is not known. */
-static bool may_be_from_service_file(const struct pool_slot *pool)
+static bool may_be_from_service_file(const struct installed_pool *pool)
 {
 	return pool->file || pool->name[0] == '?';
 }
@@ -164,8 +164,8 @@ void hf_node_addresses_end_drains(const struct hf_node_addresses *all, struct hf
 {
 	const struct hf_ms now = hf_now();
 
-	for (uint32_t i = 0; i < pools->leaving.count; i++) {
-		struct hf_draining_service *removed = &pools->leaving.all[i];
+	for (uint32_t i = 0; i < pools->service_drains.count; i++) {
+		struct hf_draining_service *removed = &pools->service_drains.all[i];
 		const struct hf_prefix vips = hf_service_vips(&removed->service);
 
 		if (removed->until.ms <= now.ms ||
@@ -174,7 +174,7 @@ void hf_node_addresses_end_drains(const struct hf_node_addresses *all, struct hf
 			continue;
 		hf_notice("removed VIP %s belongs to a node or its gateway, so its drain ends",
 			  HF_ADDRESS(&vips.address));
-		hf_service_drains_end(&pools->leaving, &vips, now);
+		hf_service_drains_end(&pools->service_drains, &vips, now);
 		hf_own_backend_release_vips(own_backend, &vips);
 	}
 }

@@ -233,7 +233,7 @@ static void fill_backend(const struct hf_backend_answers_deps *n, const struct h
 	if (backend->member.encapsulation == HF_CONFIG_DIRECT)
 		to->why_pins = "its encapsulation is none";
 	else if (id != HF_NO_BACKEND)
-		to->why_pins = (char *)hf_pools_why_pins(n->forwarding->pools, pool->config, id);
+		to->why_pins = (char *)hf_pools_pin_reason(n->forwarding->pools, pool->config, id);
 	if (id != HF_NO_BACKEND && pool->config->settles)
 		to->list_error = (char *)hf_home_updater_list_error(n->settling, id);
 	if (pool->config->passive != HF_CONFIG_PASSIVE_OFF)

@@ -261,8 +261,9 @@ static void explain_flow(struct explain_job *e, const struct hf_key_ring *keys,
 	if (request->connection_id.len)
 		e->reply.named = backend_name(
 			e,
-			hf_naming_find(&e->deps->forwarding->pools->naming, service->pool,
-				       request->connection_id.data, request->connection_id.len),
+			hf_server_id_maps_lookup(&e->deps->forwarding->pools->server_id_maps,
+						 service->pool, request->connection_id.data,
+						 request->connection_id.len),
 			e->server_id_backend);
 }
 

@@ -410,7 +410,7 @@ static void fill_state(const struct hf_node_status_deps *n, Holdfast__NodeFacts 
 	to->sharing = n->sync->connected;
 	to->pins_room = hf_sweeper_capacity(&n->flows->sweeper);
 	to->removed_services_ms =
-		hf_service_drains_time_left(&n->forwarding->pools->leaving, hf_now()).ms;
+		hf_service_drains_time_left(&n->forwarding->pools->service_drains, hf_now()).ms;
 	fill_unresolved_next_hops(n, to);
 }
 

@@ -94,7 +94,7 @@ void hf_notices_spread_backends(struct hf_drain_sync *drains)
 static void end_drains_without_connections(struct hf_drain_sync *drains, struct hf_ms now)
 {
 	struct hf_forwarding *f = drains->forwarding;
-	const struct hf_all_homes *settled = &f->pools->settled;
+	const struct hf_all_homes *settled = &f->pools->homes;
 	const uint64_t unused = hf_removed_vips_find_unused(settled, f->backends,
 							    drains->flows->sweeper.last.backend);
 	char text[HF_ADDRESS_TEXT];
@@ -108,7 +108,7 @@ static void end_drains_without_connections(struct hf_drain_sync *drains, struct 
 			continue;
 		hf_notice("removed VIP %s has no connections, so its drain ends",
 			  hf_vips_format(vips, text));
-		hf_service_drains_end(&f->pools->leaving, vips, now);
+		hf_service_drains_end(&f->pools->service_drains, vips, now);
 		drains->vips_drained(drains->context, vips);
 	}
 	hf_forwarding_apply(f, f->plan, NULL, now);

@@ -62,7 +62,7 @@ static bool is_record_refuted(void *context, uint64_t flow_hash, uint16_t pinned
 			      struct hf_age age)
 {
 	const struct hf_flows *f = context;
-	const struct hf_backend_host *host = f->forwarding->pools->settled.hosts.host;
+	const struct hf_backend_host *host = f->forwarding->pools->homes.hosts.host;
 
 	return hf_list_import_refutes(&host[pinned], &host[recorded], flow_hash,
 				      HF_MS(hf_now().ms - age.tenths * 1000LL / HF_STAMPS_SECOND));
@@ -116,9 +116,9 @@ static uint16_t guess_udp_flow(struct hf_flows *f, const struct hf_flow_query *q
 	if (!f->do_peers_have_lbnode && !hf_sharing_pin_of(&f->sharing, q->flow_hash))
 		return HF_NO_BACKEND;
 	if ((have_all_replied && !may_be_on_peer && !q->attempts &&
-	     hf_pools_is_steady(pools, q, hf_now())) ||
+	     hf_pools_is_slot_stable(pools, q, hf_now())) ||
 	    hf_retries_on_unknown(&f->retries, q, may_be_on_peer, have_all_replied, hf_now()))
-		return hf_pools_guess(pools, q);
+		return hf_pools_guess_backend(pools, q);
 	return HF_NO_BACKEND;
 }
 
@@ -126,10 +126,10 @@ static uint16_t guess_udp_flow(struct hf_flows *f, const struct hf_flow_query *q
 static uint16_t guess_tcp_flow(struct hf_flows *f, struct hf_flow_query q, bool have_all_replied)
 {
 	const struct hf_pools *pools = f->forwarding->pools;
-	const bool is_sure = have_all_replied && hf_pools_is_steady(pools, &q, hf_now());
+	const bool is_sure = have_all_replied && hf_pools_is_slot_stable(pools, &q, hf_now());
 
 	if (!q.attempts)
-		q.tentative_backend = hf_pools_guess(pools, &q);
+		q.tentative_backend = hf_pools_guess_backend(pools, &q);
 	if (!q.tentative_backend || q.is_join || q.is_fragment ||
 	    hf_sharing_pin_of(&f->sharing, q.flow_hash))
 		return HF_NO_BACKEND;
@@ -270,12 +270,12 @@ static bool must_stay_tentative(void *context, uint64_t flow_hash, uint16_t back
 	const struct hf_flows *f = context;
 	const struct hf_backend_info *info = hf_backends_get(f->backends, backend);
 
-	if (hf_hosts_may_be_dead(&f->forwarding->pools->settled.hosts, backend))
+	if (hf_hosts_may_be_dead(&f->forwarding->pools->homes.hosts, backend))
 		return true;
 	/* A backend that returns packets silences a wrong guess, and one without a tunnel resets
 	 * the connection. Any other may be passing the packets on, as a last chance. */
 	return !info->host.returns && info->encapsulation != HF_CONFIG_DIRECT &&
-	       hf_pools_is_doubtful(f->forwarding->pools, flow_hash, backend);
+	       hf_pools_is_pin_doubtful(f->forwarding->pools, flow_hash, backend);
 }
 
 static bool is_pin_replica(void *context, uint32_t bucket, uint32_t position, uint64_t pin)
@@ -291,7 +291,7 @@ static bool is_pin_counted(void *context, uint32_t bucket, uint32_t position, ui
 	const struct hf_flows *f = context;
 
 	return hf_sharing_is_counted_here(&f->sharing, bucket, position, pin) &&
-	       !hf_hosts_has_connection(&f->forwarding->pools->settled.hosts, hf_pin_backend(pin),
+	       !hf_hosts_has_connection(&f->forwarding->pools->homes.hosts, hf_pin_backend(pin),
 					hf_pin_flow_hash(pin, bucket, f->sharing.count));
 }
 
@@ -326,7 +326,7 @@ static void visit_pin(void *context, uint32_t bucket, uint32_t position)
 		hf_pools_count_udp_pin(f->forwarding->pools,
 				       hf_pin_flow_hash(pin, bucket, f->sharing.count),
 				       hf_pin_backend(pin));
-	hf_exceptions_visit(&f->forwarding->pools->settled, &f->sharing, bucket, position,
+	hf_exceptions_visit(&f->forwarding->pools->homes, &f->sharing, bucket, position,
 			    f->tick_began);
 }
 
@@ -334,7 +334,7 @@ static void on_pinned(void *context, uint64_t flow_hash, uint64_t pin)
 {
 	const struct hf_flows *f = context;
 
-	hf_exceptions_mark_new_pin(&f->forwarding->pools->settled, flow_hash, pin);
+	hf_exceptions_mark_new_pin(&f->forwarding->pools->homes, flow_hash, pin);
 }
 
 /* Gives syncd what it had no room for until now, exceptions first. */
@@ -411,8 +411,8 @@ static void sample_flood(struct hf_flows *f)
 
 static void update_peer_flags(struct hf_flows *f)
 {
-	hf_pools_set_peers(f->forwarding->pools,
-			   f->sync->status.connected && f->sync->status.has_other_owners);
+	hf_pools_set_has_peers(f->forwarding->pools,
+			       f->sync->status.connected && f->sync->status.has_other_owners);
 	hf_dataplane_set_older_peers(f->dataplane, !f->sharing.exports_ends);
 }
 
@@ -436,14 +436,14 @@ bool hf_flows_tick(struct hf_flows *f)
 	export_urgent_pins(f);
 	hf_backends_set_may_lack_pins(f->backends,
 				      f->sync->status.connected ||
-					      f->forwarding->pools->settled.any_has_homes);
+					      f->forwarding->pools->homes.any_has_homes);
 	f->tick_began = hf_now();
 	f->expired_udp_new = 0;
 	has_pass_ended = hf_sweeper_tick(&f->sweeper, f->tick_began, &callbacks);
 	hf_dataplane_update_time(f->dataplane);
 	update_peer_flags(f);
 	if (has_pass_ended) {
-		hf_exceptions_end_pass(&f->forwarding->pools->settled);
+		hf_exceptions_end_pass(&f->forwarding->pools->homes);
 		f->sharing.is_under_pressure = hf_sweeper_is_under_pressure(&f->sweeper);
 		hf_flood_update(&f->flood, counts, hf_sweeper_capacity(&f->sweeper),
 				hf_dataplane_read_counter(f->dataplane, HF_COUNT_FLOWS_NEW),

@@ -426,7 +426,7 @@ int hf_forwarding_on_attached(struct hf_forwarding *f)
 
 int hf_forwarding_flush(struct hf_forwarding *f)
 {
-	hf_pools_forget_some(f->pools);
+	hf_pools_purge_step(f->pools);
 	if (!f->needs_write)
 		return 0;
 	f->needs_write = false;
@@ -464,14 +464,14 @@ static void remove_drained_backend(void *context, uint16_t id)
 	f->written[id] = none;
 	f->path[id].mtu = 0;
 	f->has_queried_route[id] = false;
-	hf_pools_forget_backend(f->pools, id);
+	hf_pools_purge_backend(f->pools, id);
 	hf_dataplane_set_backend(f->dataplane, id, &none);
 }
 
 void hf_forwarding_on_sweep_done(struct hf_forwarding *f, const uint32_t *pin_counts,
 				 struct hf_ms sweep_start, struct hf_ms now)
 {
-	while (hf_pools_forget_some(f->pools))
+	while (hf_pools_purge_step(f->pools))
 		; /* otherwise ids that slots remember would be freed */
 	hf_backends_on_sweep_done(f->backends, pin_counts, sweep_start, now, remove_drained_backend,
 				  f);
@@ -482,9 +482,9 @@ void hf_forwarding_on_sweep_done(struct hf_forwarding *f, const uint32_t *pin_co
 		f->needs_write = true;
 	}
 	f->needs_write |= hf_nexthops_check_devices(&f->nexthops);
-	hf_pools_end_freshness(f->pools, now);
+	hf_pools_expire_fresh_flags(f->pools, now);
 	/* A service that left the configuration has drained. */
-	if (hf_service_drains_any_expired(&f->pools->leaving, now))
+	if (hf_service_drains_any_expired(&f->pools->service_drains, now))
 		hf_pools_apply(f->pools, f->plan, now);
 	if (hf_memberships_end_drains(&f->pools->memberships, now))
 		write_standings(f);

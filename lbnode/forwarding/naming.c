@@ -9,7 +9,7 @@
 /* `pool` is NULL if none has this id. */
 static int put_pool(struct hf_pools *p, uint16_t id, const struct hf_config_pool *pool)
 {
-	struct hf_naming *n = &p->naming;
+	struct hf_server_id_maps *n = &p->server_id_maps;
 	struct hf_quic_formats formats = { 0 };
 	struct hf_cookie_format cookie = { 0 };
 	int err = 0;
@@ -29,31 +29,32 @@ static int put_pool(struct hf_pools *p, uint16_t id, const struct hf_config_pool
 	return hf_dataplane_set_cookie_format(p->dataplane, id, &cookie);
 }
 
-int hf_naming_apply(struct hf_pools *p, const struct hf_plan *plan, const uint16_t *pool_ids)
+int hf_server_id_maps_apply(struct hf_pools *p, const struct hf_plan *plan,
+			    const uint16_t *pool_ids)
 {
-	struct hf_naming *n = &p->naming;
+	struct hf_server_id_maps *n = &p->server_id_maps;
 	const struct hf_config_pool *pools[HF_MAX_POOLS] = { NULL };
 	struct hf_server_ids next;
 	int err = 0;
 
 	if (!n->keys || n->config != plan->config)
 		return 0;
-	err = hf_server_ids_list(&next, plan, pool_ids, p->backends, &n->in_force);
+	err = hf_server_ids_list(&next, plan, pool_ids, p->backends, &n->installed);
 	if (!err)
-		err = hf_server_ids_change(&n->in_force, &next, hf_dataplane_set_server_id,
+		err = hf_server_ids_change(&n->installed, &next, hf_dataplane_set_server_id,
 					   p->dataplane);
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
 		pools[pool_ids[i]] = &plan->config->pools[i];
 	for (uint32_t id = 0; id < HF_MAX_POOLS && !err; id++)
 		err = put_pool(p, id, pools[id]);
-	free(err ? next.entry : n->in_force.entry);
+	free(err ? next.entry : n->installed.entry);
 	if (!err)
-		n->in_force = next;
+		n->installed = next;
 	return err;
 }
 
-uint16_t hf_naming_find(const struct hf_naming *n, uint16_t pool, const uint8_t *bytes,
-			size_t length)
+uint16_t hf_server_id_maps_lookup(const struct hf_server_id_maps *n, uint16_t pool,
+				  const uint8_t *bytes, size_t length)
 {
 	const struct hf_quic_format *format;
 	const struct hf_named_backend *found;
@@ -69,6 +70,6 @@ uint16_t hf_naming_find(const struct hf_naming *n, uint16_t pool, const uint8_t 
 	hf_quic_lb_read(format, &id);
 	key.length = format->length;
 	memcpy(key.id, id.server_id, sizeof(key.id));
-	found = hf_server_ids_find(&n->in_force, &key);
+	found = hf_server_ids_find(&n->installed, &key);
 	return found ? found->backend : HF_NO_BACKEND;
 }

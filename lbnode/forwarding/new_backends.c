@@ -39,14 +39,14 @@ void hf_pools_mark_new_backends(const struct hf_pools *p, uint16_t pool, struct 
 	}
 }
 
-void hf_pools_note_served(struct hf_pools *p)
+void hf_pools_collect_services(struct hf_pools *p)
 {
 	const struct hf_service *cells = p->services->cell;
 
-	for (uint32_t id = 0; id < p->settled.pool_end; id++)
-		p->pool[id].served.count = 0;
+	for (uint32_t id = 0; id < p->homes.pool_end; id++)
+		p->pool[id].services.count = 0;
 	for (const struct hf_service *s = cells; s < cells + HF_SERVICE_CELLS; s++) {
-		struct hf_pool_services *services = &p->pool[s->pool].served;
+		struct hf_pool_services *services = &p->pool[s->pool].services;
 
 		if (s->protocol && !s->is_stateless && services->count < HF_DRAIN_SERVICES_MAX)
 			services->all[services->count++] = *s;
@@ -59,13 +59,13 @@ static void publish_backend(const struct hf_pools *p, const struct hf_membership
 {
 	struct hf_drain drain;
 
-	if (!hf_membership_is_in_use(member) || !p->pool[member->pool].served.count ||
+	if (!hf_membership_is_in_use(member) || !p->pool[member->pool].services.count ||
 	    *published_count >= HF_PUBLISH_BATCH_MAX || hf_board_count(kv->board) >= most)
 		return;
 	drain = hf_pools_describe_member(p, member);
 	drain.still_serves = true;
 	drain.is_down = member->member_state == HF_IN_POOL_DOWN;
-	drain.services = p->pool[member->pool].served;
+	drain.services = p->pool[member->pool].services;
 	*published_count += hf_publish_drain(&drain, HF_MS(kv->now.ms + NOTICE_MS), kv);
 }
 
@@ -95,7 +95,7 @@ void hf_pools_publish_new_backends(struct hf_pools *p, bool is_cut_off,
 			p->memberships.has_new = true;
 		}
 	}
-	for (uint32_t id = 0; id < p->settled.pool_end; id++)
+	for (uint32_t id = 0; id < p->homes.pool_end; id++)
 		if (has_changed[id] && p->pool[id].slots)
 			hf_pools_mark_new_backends(p, id, p->pool[id].slots);
 }
@@ -104,9 +104,9 @@ static bool does_any_pool_differ(const struct hf_pools *p)
 {
 	uint32_t id = 0;
 
-	while (id < p->settled.pool_end && !hf_pools_differ(p, id))
+	while (id < p->homes.pool_end && !hf_pools_differ(p, id))
 		id++;
-	return id < p->settled.pool_end;
+	return id < p->homes.pool_end;
 }
 
 void hf_pools_publish_all_backends(const struct hf_pools *p, const struct hf_board_access *kv)
@@ -144,7 +144,7 @@ static bool learn_for_pool(struct hf_pools *p, struct hf_backends *backends, uin
 	struct hf_membership member = { pool, .member_state = HF_IN_POOL_DRAINING, .until = until,
 					.is_down_elsewhere = drain->is_down, .new_since = now };
 
-	if (!p->pool[pool].served.count || !hf_pools_differ(p, pool) ||
+	if (!p->pool[pool].services.count || !hf_pools_differ(p, pool) ||
 	    is_in_plan(p, pool, &drain->backend))
 		return false;
 	member.backend = hf_backends_add_draining(backends, &drain->backend, now, until);
@@ -157,7 +157,7 @@ static bool learn_for_pool(struct hf_pools *p, struct hf_backends *backends, uin
 static bool learn_backend(struct hf_pools *p, struct hf_backends *backends,
 			  const struct hf_drain *drain, struct hf_ms now, struct hf_ms until)
 {
-	const int same_pool = hf_pools_find_label(p, drain->pool_hash);
+	const int same_pool = hf_pools_find_by_hash(p, drain->pool_hash);
 	bool has_changed =
 		same_pool >= 0 && learn_for_pool(p, backends, same_pool, drain, now, until);
 
@@ -187,6 +187,6 @@ uint32_t hf_pools_learn_remote_backends(struct hf_pools *p, struct hf_backends *
 		if (drain.still_serves && notice->author != kv->self_id)
 			count += learn_backend(p, backends, &drain, kv->now, until);
 	count += hf_memberships_expire_remote_down(&p->memberships, until);
-	p->settled.hosts.progress += count > 0;
+	p->homes.hosts.progress += count > 0;
 	return count;
 }

@@ -15,13 +15,13 @@
 #define FRESH_MS 30000
 /* How long after a slot's change no flow is taken to belong to the new choice, since a record of it
  * may still arrive. */
-#define UNSURE_MS 3000
+#define RECORD_WAIT_MS 3000
 /* How long after its start a node leaves guesses to the others, which have seen changes of slots
  * that it has not. */
-#define HISTORY_MS 300000
+#define WARM_UP_MS 300000
 
 /* How many slots are searched at a time for backends that are gone. This takes some 2 ms. */
-#define FORGET_SLOTS 1000000
+#define PURGE_BATCH_SLOTS 1000000
 
 struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_backends *backends)
 {
@@ -31,11 +31,11 @@ struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_ba
 		return NULL;
 	p->dataplane = dataplane;
 	p->backends = backends;
-	p->settled.memberships = &p->memberships;
-	p->settled.modes = dataplane->pool_modes;
-	p->settled.unlisted = dataplane->unlisted_backends;
-	p->settled.returning_backends = dataplane->returning_backends;
-	p->settled.pin_ranges = dataplane->pin_ranges;
+	p->homes.memberships = &p->memberships;
+	p->homes.modes = dataplane->pool_modes;
+	p->homes.unlisted = dataplane->unlisted_backends;
+	p->homes.returning_backends = dataplane->returning_backends;
+	p->homes.pin_ranges = dataplane->pin_ranges;
 	return p;
 }
 
@@ -45,67 +45,66 @@ void hf_pools_delete(struct hf_pools *p)
 		return;
 	for (uint32_t i = 0; i < HF_MAX_POOLS; i++) {
 		hf_kernel_table_unmap(p->pool[i].slots, p->pool[i].size * sizeof(struct hf_slot));
-		hf_kernel_table_unmap(p->settled.pool[i].summary,
-				      hf_summary_bytes(p->pool[i].size));
+		hf_kernel_table_unmap(p->homes.pool[i].summary, hf_summary_bytes(p->pool[i].size));
 	}
 	free(p->memberships.all);
 	free(p->services);
-	for (uint32_t id = 1; id < p->settled.backend_end; id++)
-		hf_hosts_free_lists(&p->settled.hosts.host[id]);
-	free(p->settled.old_services);
-	free(p->adopted);
-	hf_service_drains_free(&p->leaving);
-	free(p->naming.in_force.entry);
+	for (uint32_t id = 1; id < p->homes.backend_end; id++)
+		hf_hosts_free_lists(&p->homes.hosts.host[id]);
+	free(p->homes.old_services);
+	free(p->adopted_services);
+	hf_service_drains_free(&p->service_drains);
+	free(p->server_id_maps.installed.entry);
 	free(p);
 }
 
 void hf_pools_set_choices(struct hf_pools *pools, const struct hf_choices *choices)
 {
-	pools->ahead = choices;
+	pools->precomputed = choices;
 }
 
 void hf_pools_set_keys(struct hf_pools *pools, const struct hf_config *config,
 		       const struct hf_pool_keys *keys)
 {
-	pools->naming.config = config;
-	pools->naming.keys = keys;
+	pools->server_id_maps.config = config;
+	pools->server_id_maps.keys = keys;
 }
 
-void hf_pools_set_aside(struct hf_pools *pools, bool stands_aside)
+void hf_pools_set_shadow_mode(struct hf_pools *pools, bool is_shadow_mode)
 {
-	pools->stands_aside = stands_aside;
+	pools->is_shadow_mode = is_shadow_mode;
 }
 
-void hf_pools_set_peers(struct hf_pools *pools, bool has_peers)
+void hf_pools_set_has_peers(struct hf_pools *pools, bool has_peers)
 {
 	pools->has_peers = has_peers;
 }
 
-uint16_t hf_pools_find(const struct hf_pools *p, const struct hf_config_pool *pool)
+uint16_t hf_pools_find_id(const struct hf_pools *p, const struct hf_config_pool *pool)
 {
-	uint16_t vacant = p->settled.pool_end;
+	uint16_t free_id = p->homes.pool_end;
 
-	for (uint16_t i = p->settled.pool_end; i-- > 0;) {
+	for (uint16_t i = p->homes.pool_end; i-- > 0;) {
 		if (strcmp(p->pool[i].name, pool->name) == 0 && p->pool[i].size == pool->table_size)
 			return i;
 		if (!p->pool[i].name[0])
-			vacant = i;
+			free_id = i;
 	}
-	return vacant;
+	return free_id;
 }
 
-void hf_pools_name(struct hf_pools *p, uint16_t id, const struct hf_config_pool *pool)
+void hf_pools_init_pool(struct hf_pools *p, uint16_t id, const struct hf_config_pool *pool)
 {
-	struct pool_slot *slot = &p->pool[id];
+	struct installed_pool *installed = &p->pool[id];
 
-	p->settled.pool_end += id == p->settled.pool_end && id < HF_MAX_POOLS - 1;
-	snprintf(slot->name, sizeof(slot->name), "%s", pool->name);
-	slot->size = pool->table_size;
-	slot->disagreement =
+	p->homes.pool_end += id == p->homes.pool_end && id < HF_MAX_POOLS - 1;
+	snprintf(installed->name, sizeof(installed->name), "%s", pool->name);
+	installed->size = pool->table_size;
+	installed->disagreement =
 		(struct hf_disagreement){ .have_tables_ever_agreed = p->has_any_pool_agreed };
-	slot->label = pool->name[0] == '?' ? 0 : slot->size;
-	for (const char *c = slot->name; slot->label && *c; c++)
-		slot->label = hf_mix(slot->label ^ (uint8_t)*c);
+	installed->name_hash = pool->name[0] == '?' ? 0 : installed->size;
+	for (const char *c = installed->name; installed->name_hash && *c; c++)
+		installed->name_hash = hf_mix(installed->name_hash ^ (uint8_t)*c);
 }
 
 _Static_assert(HF_HELD_TABLES_MAX == HF_MAX_POOLS, "service files can't use up the ids");
@@ -114,19 +113,19 @@ uint64_t hf_pools_tables_digest(const struct hf_pools *p)
 {
 	uint64_t digest = 0;
 
-	for (uint32_t id = 0; id < p->settled.pool_end; id++)
+	for (uint32_t id = 0; id < p->homes.pool_end; id++)
 		if (p->pool[id].slots)
-			digest += hf_mix(p->pool[id].label + p->pool[id].file + 1);
+			digest += hf_mix(p->pool[id].name_hash + p->pool[id].file + 1);
 	return digest;
 }
 
 struct hf_held_tables *hf_pools_list_tables(const struct hf_pools *p)
 {
 	struct hf_held_tables *held =
-		calloc(1, sizeof(*held) + p->settled.pool_end * sizeof(held->table[0]));
+		calloc(1, sizeof(*held) + p->homes.pool_end * sizeof(held->table[0]));
 
-	for (uint32_t id = 0; held && id < p->settled.pool_end; id++) {
-		const struct pool_slot *pool = &p->pool[id];
+	for (uint32_t id = 0; held && id < p->homes.pool_end; id++) {
+		const struct installed_pool *pool = &p->pool[id];
 		struct hf_held_table *to = &held->table[held->count];
 
 		if (!pool->slots)
@@ -138,57 +137,57 @@ struct hf_held_tables *hf_pools_list_tables(const struct hf_pools *p)
 	return held;
 }
 
-int hf_pools_find_label(const struct hf_pools *p, uint64_t label)
+int hf_pools_find_by_hash(const struct hf_pools *p, uint64_t name_hash)
 {
-	for (int id = 0; label && id < (int)p->settled.pool_end; id++)
-		if (p->pool[id].label == label && p->pool[id].slots)
+	for (int id = 0; name_hash && id < (int)p->homes.pool_end; id++)
+		if (p->pool[id].name_hash == name_hash && p->pool[id].slots)
 			return id;
 	return -1;
 }
 
 /* The table stays in force meanwhile, since all readers and writers access a slot as one word. */
-void hf_pools_end_freshness(struct hf_pools *p, struct hf_ms now)
+void hf_pools_expire_fresh_flags(struct hf_pools *p, struct hf_ms now)
 {
-	for (struct pool_slot *pool = p->pool; pool < p->pool + p->settled.pool_end; pool++) {
-		if (!pool->changed.ms || now.ms - pool->changed.ms <= FRESH_MS)
+	for (struct installed_pool *pool = p->pool; pool < p->pool + p->homes.pool_end; pool++) {
+		if (!pool->changed_at.ms || now.ms - pool->changed_at.ms <= FRESH_MS)
 			continue;
-		pool->changed.ms = 0;
+		pool->changed_at.ms = 0;
 		for (uint32_t i = 0; i < pool->size; i++)
 			pool->slots[i].flags &= ~(HF_SLOT_RECENTLY_CHANGED | HF_SLOT_NEW_BACKEND);
 	}
 }
 
-void hf_pools_forget_backend(struct hf_pools *p, uint16_t id)
+void hf_pools_purge_backend(struct hf_pools *p, uint16_t id)
 {
 	hf_memberships_remove_backend(&p->memberships, id);
-	p->settled.hosts.progress++;
-	p->forgotten[id] = true;
-	p->to_forget = HF_MAX_POOLS;
+	p->homes.hosts.progress++;
+	p->is_purging[id] = true;
+	p->pools_to_purge = HF_MAX_POOLS;
 }
 
-bool hf_pools_forget_some(struct hf_pools *p)
+bool hf_pools_purge_step(struct hf_pools *p)
 {
 	uint32_t done = 0;
 
-	while (p->to_forget && done < FORGET_SLOTS) {
-		struct pool_slot *pool = &p->pool[--p->to_forget];
+	while (p->pools_to_purge && done < PURGE_BATCH_SLOTS) {
+		struct installed_pool *pool = &p->pool[--p->pools_to_purge];
 
 		if (!pool->slots)
 			continue;
 		for (struct hf_slot *slot = pool->slots; slot < pool->slots + pool->size; slot++) {
-			if (p->forgotten[slot->previous])
+			if (p->is_purging[slot->previous])
 				slot->previous = HF_NO_BACKEND;
-			if (p->forgotten[slot->home]) {
+			if (p->is_purging[slot->home]) {
 				slot->home = HF_NO_BACKEND;
-				p->settled.pool[p->to_forget].is_up_to_date = false;
-				p->settled.hosts.progress++;
+				p->homes.pool[p->pools_to_purge].is_up_to_date = false;
+				p->homes.hosts.progress++;
 			}
 		}
 		done += pool->size;
 	}
-	if (!p->to_forget)
-		memset(p->forgotten, 0, sizeof(p->forgotten));
-	return p->to_forget;
+	if (!p->pools_to_purge)
+		memset(p->is_purging, 0, sizeof(p->is_purging));
+	return p->pools_to_purge;
 }
 
 const struct hf_slot *hf_pools_slot(const struct hf_pools *p, uint16_t pool, uint32_t chooser)
@@ -200,28 +199,28 @@ const struct hf_slot *hf_pools_slot(const struct hf_pools *p, uint16_t pool, uin
 
 /* The slot of a pin's flow in the first pool where the backend is its choice, or NULL. Pools in
  * which the client's address selects the slot don't count, since a pin does not have that. */
-static const struct hf_slot *slot_of_pin(const struct hf_pools *p, uint64_t digest,
+static const struct hf_slot *slot_of_pin(const struct hf_pools *p, uint64_t flow_hash,
 					 uint16_t backend)
 {
-	const struct hf_membership *of = hf_memberships_first(&p->memberships, backend);
+	const struct hf_membership *member = hf_memberships_first(&p->memberships, backend);
 
-	for (; of; of = hf_memberships_next(&p->memberships, of)) {
-		const struct hf_slot *slot = hf_pools_slot(p, of->pool, hf_chooser(digest));
+	for (; member; member = hf_memberships_next(&p->memberships, member)) {
+		const struct hf_slot *slot = hf_pools_slot(p, member->pool, hf_chooser(flow_hash));
 
-		if (slot && !p->settled.pool[of->pool].is_by_client && slot->backend == backend)
+		if (slot && !p->homes.pool[member->pool].is_by_client && slot->backend == backend)
 			return slot;
 	}
 	return NULL;
 }
 
-bool hf_pools_is_exception(const struct hf_pools *p, uint64_t digest, uint16_t backend)
+bool hf_pools_is_exception(const struct hf_pools *p, uint64_t flow_hash, uint16_t backend)
 {
-	return !slot_of_pin(p, digest, backend);
+	return !slot_of_pin(p, flow_hash, backend);
 }
 
-bool hf_pools_is_doubtful(const struct hf_pools *p, uint64_t digest, uint16_t backend)
+bool hf_pools_is_pin_doubtful(const struct hf_pools *p, uint64_t flow_hash, uint16_t backend)
 {
-	const struct hf_slot *slot = slot_of_pin(p, digest, backend);
+	const struct hf_slot *slot = slot_of_pin(p, flow_hash, backend);
 
 	return !slot || slot->previous != HF_NO_BACKEND;
 }
@@ -233,18 +232,19 @@ uint16_t hf_pools_choice(const struct hf_pools *p, uint16_t pool, uint32_t choos
 	return slot ? slot->backend : HF_NO_BACKEND;
 }
 
-uint16_t hf_pools_guess(const struct hf_pools *p, const struct hf_flow_query *q)
+uint16_t hf_pools_guess_backend(const struct hf_pools *p, const struct hf_flow_query *q)
 {
 	const struct hf_slot *slot = hf_pools_slot(p, q->pool, q->chooser);
 
 	if (slot && q->state == HF_PIN_TENTATIVE) {
-		const struct hf_backend_host *h =
-			&p->settled.hosts.host[slot->home ? slot->home : slot->backend];
+		const struct hf_backend_host *host =
+			&p->homes.hosts.host[slot->home ? slot->home : slot->backend];
 		/* A backend that can tell has returned the packet, or has got a guess by now. */
-		const bool can_tell = h->return_level && !(h->hidden & hf_service_bit(q->service));
+		const bool can_deny =
+			host->return_level && !(host->hidden & hf_service_bit(q->service));
 
-		if (p->settled.old_services ||
-		    (slot->home ? can_tell : h->visible & hf_service_bit(q->service)))
+		if (p->homes.old_services ||
+		    (slot->home ? can_deny : host->visible & hf_service_bit(q->service)))
 			return HF_NO_BACKEND;
 		if (slot->home)
 			return hf_backends_get(p->backends, slot->home)->is_down ? HF_NO_BACKEND
@@ -253,54 +253,56 @@ uint16_t hf_pools_guess(const struct hf_pools *p, const struct hf_flow_query *q)
 	return slot ? slot->backend : HF_NO_BACKEND;
 }
 
-bool hf_pools_is_steady(const struct hf_pools *p, const struct hf_flow_query *q, struct hf_ms now)
+bool hf_pools_is_slot_stable(const struct hf_pools *p, const struct hf_flow_query *q,
+			     struct hf_ms now)
 {
 	const struct hf_slot *slot = hf_pools_slot(p, q->pool, q->chooser);
 
 	if (!slot || (slot->home && q->state == HF_PIN_TENTATIVE))
 		return slot;
-	if (!p->has_history && now.ms - p->began.ms < HISTORY_MS)
+	if (!p->has_history && now.ms - p->first_applied.ms < WARM_UP_MS)
 		return false;
 	return !(slot->flags & HF_SLOT_RECENTLY_CHANGED) ||
-	       now.ms - p->pool[q->pool].changed.ms >= UNSURE_MS;
+	       now.ms - p->pool[q->pool].changed_at.ms >= RECORD_WAIT_MS;
 }
 
 bool hf_pools_differ(const struct hf_pools *p, uint16_t pool)
 {
-	return pool >= HF_MAX_POOLS || p->settled.pool[pool].agreement == HF_TABLES_DIFFER;
+	return pool >= HF_MAX_POOLS || p->homes.pool[pool].agreement == HF_TABLES_DIFFER;
 }
 
-static bool is_pool(const struct pool_slot *slot, const struct hf_config_pool *pool)
+static bool is_same_pool(const struct installed_pool *installed, const struct hf_config_pool *pool)
 {
-	return slot->size == pool->table_size && strcmp(slot->name, pool->name) == 0;
+	return installed->size == pool->table_size && strcmp(installed->name, pool->name) == 0;
 }
 
 /* Pools mostly have their ids in the order of the configuration, so each search goes on from the
  * last one's end. */
-void hf_pools_find_differing(const struct hf_pools *p, const struct hf_config *config, uint32_t ms,
-			     struct hf_ms now, bool *differs)
+void hf_pools_find_differing(const struct hf_pools *p, const struct hf_config *config,
+			     uint32_t min_ms, struct hf_ms now, bool *differs)
 {
 	uint32_t at = 0;
 
-	for (uint32_t id = 0; p->has_peers && id < p->settled.pool_end; id++) {
-		const struct pool_slot *slot = &p->pool[id];
+	for (uint32_t id = 0; p->has_peers && id < p->homes.pool_end; id++) {
+		const struct installed_pool *installed = &p->pool[id];
 
-		if (!slot->disagreement.since.ms || now.ms - slot->disagreement.since.ms < ms ||
-		    !slot->digest)
+		if (!installed->disagreement.since.ms ||
+		    now.ms - installed->disagreement.since.ms < min_ms || !installed->digest)
 			continue;
-		for (uint32_t i = 0; i < config->pool_count && !is_pool(slot, &config->pools[at]);
-		     i++)
+		for (uint32_t i = 0;
+		     i < config->pool_count && !is_same_pool(installed, &config->pools[at]); i++)
 			at = (at + 1) % config->pool_count;
-		differs[at] |= config->pool_count && is_pool(slot, &config->pools[at]);
+		differs[at] |= config->pool_count && is_same_pool(installed, &config->pools[at]);
 	}
 }
 
-bool hf_pools_drains(const struct hf_pools *p, const struct hf_config_pool *pool, uint16_t backend)
+bool hf_pools_is_draining(const struct hf_pools *p, const struct hf_config_pool *pool,
+			  uint16_t backend)
 {
-	for (const struct hf_membership *of = hf_memberships_first(&p->memberships, backend); of;
-	     of = hf_memberships_next(&p->memberships, of))
-		if (is_pool(&p->pool[of->pool], pool))
-			return of->member_state == HF_IN_POOL_DRAINING;
+	for (const struct hf_membership *member = hf_memberships_first(&p->memberships, backend);
+	     member; member = hf_memberships_next(&p->memberships, member))
+		if (is_same_pool(&p->pool[member->pool], pool))
+			return member->member_state == HF_IN_POOL_DRAINING;
 	return false;
 }
 

@@ -12,255 +12,258 @@
 #include "lib/base/log.h"
 
 /* The tables of a plan: all are made before the first is put in force. */
-struct made_pool {
-	int table;	       /* -1: the one in force stays */
+struct staged_pool {
+	int table_fd;	       /* -1: the one in force stays */
 	struct hf_slot *slots; /* mapped, and not yet in force; NULL: none */
 	const struct hf_config_pool *config;
-	uint64_t key, digest;
+	uint64_t choices_key, digest;
 };
 
-struct made {
+struct staged {
 	uint16_t pool_ids[HF_CONFIG_POOLS_MAX];
-	struct made_pool pool[HF_CONFIG_POOLS_MAX];
-	bool has[HF_MAX_POOLS]; /* by id */
+	struct staged_pool pool[HF_CONFIG_POOLS_MAX];
+	bool is_in_plan[HF_MAX_POOLS]; /* by id */
 	uint16_t service_ids[HF_MAX_SERVICES];
-	int services;
+	int services_fd;
 	uint64_t services_digest;
 	struct hf_service_table *service_table; /* what is in it */
-	uint32_t pools;				/* how many are made */
+	uint32_t pool_count;			/* how many are made */
 };
 
-static void unmake(struct made *made)
+static void free_staged(struct staged *staged)
 {
-	for (uint32_t i = 0; i < made->pools; i++) {
-		if (made->pool[i].table >= 0)
-			close(made->pool[i].table);
-		hf_kernel_table_unmap(made->pool[i].slots,
-				      made->pool[i].config->table_size * sizeof(struct hf_slot));
+	for (uint32_t i = 0; i < staged->pool_count; i++) {
+		if (staged->pool[i].table_fd >= 0)
+			close(staged->pool[i].table_fd);
+		hf_kernel_table_unmap(staged->pool[i].slots,
+				      staged->pool[i].config->table_size * sizeof(struct hf_slot));
 	}
-	if (made->services >= 0)
-		close(made->services);
-	free(made->service_table);
+	if (staged->services_fd >= 0)
+		close(staged->services_fd);
+	free(staged->service_table);
 }
 
 /* Whether the table in force has these choices already. Then no new one is made, since each
  * replacement costs a grace period of the kernel, some 10 ms. */
-static bool has_choices(const struct pool_slot *slot, const uint16_t *choices)
+static bool has_same_choices(const struct installed_pool *installed, const uint16_t *choices)
 {
 	uint32_t same = 0;
 
-	if (!slot->slots || !slot->is_ours)
+	if (!installed->slots || !installed->is_in_own_dataplane)
 		return false;
-	while (same < slot->size && slot->slots[same].backend == choices[same])
+	while (same < installed->size && installed->slots[same].backend == choices[same])
 		same++;
-	return same == slot->size;
+	return same == installed->size;
 }
 
 /* Sets whether the data plane reads connection IDs of flows that it does not know. */
-static void mark_named(struct hf_slot *slots, uint32_t size, bool is_named)
+static void set_quic_lb_flags(struct hf_slot *slots, uint32_t size, bool has_quic_lb)
 {
 	for (uint32_t i = 0; i < size; i++)
 		slots[i].flags = (slots[i].flags & ~HF_SLOT_USES_SERVER_IDS) |
-				 (is_named ? HF_SLOT_USES_SERVER_IDS : 0);
+				 (has_quic_lb ? HF_SLOT_USES_SERVER_IDS : 0);
 }
 
 /* Whether the choices would be the same again. Their key tells this before they are made. */
-static bool is_as_before(const struct pool_slot *slot, uint64_t key)
+static bool has_same_key(const struct installed_pool *installed, uint64_t key)
 {
-	return slot->slots && slot->is_ours && slot->key == key;
+	return installed->slots && installed->is_in_own_dataplane && installed->choices_key == key;
 }
 
 /* Makes the pool's choices, and its table if they are new. `to->key` is set already. */
-static int make_choices(const struct hf_pools *p, const struct pool_slot *slot,
-			const struct hf_plan_pool *pool, struct made_pool *to)
+static int stage_table(const struct hf_pools *p, const struct installed_pool *installed,
+		       const struct hf_plan_pool *pool, struct staged_pool *to)
 {
 	const uint32_t size = pool->config->table_size;
 	uint16_t *choices = calloc(size, sizeof(*choices));
 	int err = choices ? hf_pool_table_build(choices, pool, p->backends,
-						hf_choices_find(p->ahead, to->key))
+						hf_choices_find(p->precomputed, to->choices_key))
 			  : -ENOMEM;
 
 	if (err)
 		hf_error("can't build the table of pool %s: %s", pool->config->name,
 			 strerror(-err));
-	else if (!has_choices(slot, choices))
-		err = to->table = hf_kernel_table_create_slots(size, &to->slots);
+	else if (!has_same_choices(installed, choices))
+		err = to->table_fd = hf_kernel_table_create_slots(size, &to->slots);
 	if (to->slots) {
-		hf_slots_fill(to->slots, choices, slot->slots, size);
-		mark_named(to->slots, size, pool->config->quic_count);
+		hf_slots_fill(to->slots, choices, installed->slots, size);
+		set_quic_lb_flags(to->slots, size, pool->config->quic_count);
 	}
 	free(choices);
 	return err < 0 ? err : 0;
 }
 
-static int make_pool(struct hf_pools *p, const struct hf_plan_pool *pool, struct made *made)
+static int stage_pool(struct hf_pools *p, const struct hf_plan_pool *pool, struct staged *staged)
 {
-	uint16_t id = hf_pools_find(p, pool->config);
-	struct pool_slot *slot = &p->pool[id];
-	struct made_pool *to = &made->pool[made->pools];
+	uint16_t id = hf_pools_find_id(p, pool->config);
+	struct installed_pool *installed = &p->pool[id];
+	struct staged_pool *to = &staged->pool[staged->pool_count];
 	int err = 0;
 
-	*to = (struct made_pool){ -1, NULL, pool->config, hf_choices_key(pool), pool->digest };
-	if (!is_as_before(slot, to->key))
-		err = make_choices(p, slot, pool, to);
+	*to = (struct staged_pool){ -1, NULL, pool->config, hf_choices_key(pool), pool->digest };
+	if (!has_same_key(installed, to->choices_key))
+		err = stage_table(p, installed, pool, to);
 	if (err)
 		return err;
-	if (to->slots && slot->slots && p->memberships.all)
+	if (to->slots && installed->slots && p->memberships.all)
 		hf_pools_mark_new_backends(p, id, to->slots);
-	if (!slot->name[0])
-		hf_pools_name(p, id, pool->config);
-	made->pool_ids[made->pools++] = id;
-	made->has[id] = true;
+	if (!installed->name[0])
+		hf_pools_init_pool(p, id, pool->config);
+	staged->pool_ids[staged->pool_count++] = id;
+	staged->is_in_plan[id] = true;
 	return 0;
 }
 
-uint32_t hf_pools_missing(const struct hf_pools *p, const struct hf_plan *plan, bool *missing)
+uint32_t hf_pools_find_outdated(const struct hf_pools *p, const struct hf_plan *plan,
+				bool *is_outdated)
 {
 	uint32_t count = 0;
 
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
 		const struct hf_plan_pool *pool = &plan->pools[i];
 
-		missing[i] = !is_as_before(&p->pool[hf_pools_find(p, pool->config)],
-					   hf_choices_key(pool));
-		count += missing[i];
+		is_outdated[i] = !has_same_key(&p->pool[hf_pools_find_id(p, pool->config)],
+					       hf_choices_key(pool));
+		count += is_outdated[i];
 	}
 	return count;
 }
 
-static int make_kernel_services(const struct hf_pools *p, const struct hf_service_table *table)
+static int create_service_map(const struct hf_pools *p, const struct hf_service_table *table)
 {
-	struct hf_service_table *empty = p->stands_aside ? calloc(1, sizeof(*empty)) : NULL;
+	struct hf_service_table *empty = p->is_shadow_mode ? calloc(1, sizeof(*empty)) : NULL;
 	int fd = -ENOMEM;
 
-	if (empty || !p->stands_aside)
+	if (empty || !p->is_shadow_mode)
 		fd = hf_kernel_table_create_single("service_table", empty ? empty : table,
 						   sizeof(*table));
 	free(empty);
 	return fd;
 }
 
-static int make_services(struct hf_pools *p, const struct hf_config *config, struct made *made,
-			 struct hf_ms now)
+static int stage_services(struct hf_pools *p, const struct hf_config *config, struct staged *staged,
+			  struct hf_ms now)
 {
-	uint16_t *const ids = made->service_ids;
+	uint16_t *const ids = staged->service_ids;
 	bool is_new[HF_MAX_SERVICES];
 	uint32_t new_bits = 0;
-	struct hf_service_table *table = made->service_table = calloc(1, sizeof(*table));
+	struct hf_service_table *table = staged->service_table = calloc(1, sizeof(*table));
 	int err;
 
 	hf_service_ids_assign(&p->service_ids, config, ids, is_new);
-	err = table ? hf_service_table_build(table, config, ids, made->pool_ids) : -ENOMEM;
+	err = table ? hf_service_table_build(table, config, ids, staged->pool_ids) : -ENOMEM;
 	if (!err) /* the address of a deleted Service may be another's at once */
 		err = hf_service_drains_update(
-			&p->leaving, p->services, table, now,
+			&p->service_drains, p->services, table, now,
 			HF_MS(config->is_for_kubernetes ? 0 : config->timeouts.drain_ms));
 	if (err) {
 		hf_error("can't build the service table: %s", strerror(-err));
 		return err;
 	}
-	made->services = make_kernel_services(p, table);
-	err = made->services < 0 ? made->services : 0;
+	staged->services_fd = create_service_map(p, table);
+	err = staged->services_fd < 0 ? staged->services_fd : 0;
 	for (uint32_t i = 0; i < config->service_count && !err; i++)
 		if (is_new[i]) {
 			err = hf_dataplane_clear_service(p->dataplane, ids[i]);
 			new_bits |= hf_service_bit(ids[i]);
 		}
 	if (new_bits)
-		hf_hosts_forget_services(&p->settled.hosts, new_bits);
+		hf_hosts_forget_services(&p->homes.hosts, new_bits);
 	return err;
 }
 
-static void change_pool(struct hf_pools *p, uint16_t id, uint64_t digest, struct hf_ms now)
+static void mark_pool_changed(struct hf_pools *p, uint16_t id, uint64_t digest, struct hf_ms now)
 {
 	hf_pools_set_digest(p, id, digest, now);
-	hf_all_homes_on_pool_change(&p->settled, id, HF_TABLES_DIFFER, now);
+	hf_all_homes_on_pool_change(&p->homes, id, HF_TABLES_DIFFER, now);
 }
 
-static void pool_is_in_force(struct hf_pools *p, struct made *made, uint32_t i, struct hf_ms now)
+static void on_pool_installed(struct hf_pools *p, struct staged *staged, uint32_t i,
+			      struct hf_ms now)
 {
-	struct pool_slot *slot = &p->pool[made->pool_ids[i]];
-	struct hf_homes *homes = &p->settled.pool[made->pool_ids[i]];
-	struct made_pool *pool = &made->pool[i];
-	const bool is_named = pool->config->quic_count;
+	struct installed_pool *installed = &p->pool[staged->pool_ids[i]];
+	struct hf_homes *homes = &p->homes.pool[staged->pool_ids[i]];
+	struct staged_pool *pool = &staged->pool[i];
+	const bool has_quic_lb = pool->config->quic_count;
 
-	slot->key = pool->key;
-	slot->file = pool->config->file;
-	if (pool->table < 0 && slot->is_named != is_named)
-		mark_named(slot->slots, slot->size, is_named);
-	slot->is_named = is_named;
+	installed->choices_key = pool->choices_key;
+	installed->file = pool->config->file;
+	if (pool->table_fd < 0 && installed->has_quic_lb != has_quic_lb)
+		set_quic_lb_flags(installed->slots, installed->size, has_quic_lb);
+	installed->has_quic_lb = has_quic_lb;
 	homes->is_by_client = pool->config->client_ipv4_bits;
-	if (pool->table >= 0 || pool->digest != slot->digest)
-		change_pool(p, made->pool_ids[i], pool->digest, now);
-	if (pool->table < 0)
+	if (pool->table_fd >= 0 || pool->digest != installed->digest)
+		mark_pool_changed(p, staged->pool_ids[i], pool->digest, now);
+	if (pool->table_fd < 0)
 		return;
-	slot->changed = slot->slots ? now : HF_MS(0);
-	hf_kernel_table_unmap(slot->slots, slot->size * sizeof(struct hf_slot));
-	slot->slots = pool->slots;
-	slot->is_ours = true;
-	homes->slots = slot->slots;
-	homes->size = slot->size;
+	installed->changed_at = installed->slots ? now : HF_MS(0);
+	hf_kernel_table_unmap(installed->slots, installed->size * sizeof(struct hf_slot));
+	installed->slots = pool->slots;
+	installed->is_in_own_dataplane = true;
+	homes->slots = installed->slots;
+	homes->size = installed->size;
 	hf_summary_set_members(homes->summary, homes->slots, homes->size);
 	pool->slots = NULL;
 }
 
-static int put_pools_in_force(struct hf_pools *p, struct made *made, struct hf_ms now)
+static int install_pools(struct hf_pools *p, struct staged *staged, struct hf_ms now)
 {
 	struct hf_outer_entry entries[HF_CONFIG_POOLS_MAX];
 	uint32_t count = 0;
 	int err;
 
-	for (uint32_t i = 0; i < made->pools; i++) {
-		if (made->pool[i].table < 0)
+	for (uint32_t i = 0; i < staged->pool_count; i++) {
+		if (staged->pool[i].table_fd < 0)
 			continue;
-		hf_summary_clear(p->settled.pool[made->pool_ids[i]].summary,
-				 p->pool[made->pool_ids[i]].size);
-		entries[count++] = (struct hf_outer_entry){ .key = made->pool_ids[i],
-							    .table = made->pool[i].table };
+		hf_summary_clear(p->homes.pool[staged->pool_ids[i]].summary,
+				 p->pool[staged->pool_ids[i]].size);
+		entries[count++] = (struct hf_outer_entry){ .key = staged->pool_ids[i],
+							    .table = staged->pool[i].table_fd };
 	}
 	err = hf_dataplane_set_pools(p->dataplane, entries, count);
-	for (uint32_t i = 0; i < made->pools && !err; i++)
-		pool_is_in_force(p, made, i, now);
+	for (uint32_t i = 0; i < staged->pool_count && !err; i++)
+		on_pool_installed(p, staged, i, now);
 	return err;
 }
 
 /* Its empty summary stays in the kernel, until one of the same size replaces it. */
-static void forget_pool(struct hf_pools *p, uint16_t id)
+static void free_pool(struct hf_pools *p, uint16_t id)
 {
-	hf_summary_clear(p->settled.pool[id].summary, p->pool[id].size);
-	hf_kernel_table_unmap(p->settled.pool[id].summary, hf_summary_bytes(p->pool[id].size));
+	hf_summary_clear(p->homes.pool[id].summary, p->pool[id].size);
+	hf_kernel_table_unmap(p->homes.pool[id].summary, hf_summary_bytes(p->pool[id].size));
 	hf_kernel_table_unmap(p->pool[id].slots, p->pool[id].size * sizeof(struct hf_slot));
-	p->pool[id] = (struct pool_slot){ .slots = NULL };
-	p->settled.pool[id] = (struct hf_homes){ .summary = NULL };
+	p->pool[id] = (struct installed_pool){ .slots = NULL };
+	p->homes.pool[id] = (struct hf_homes){ .summary = NULL };
 }
 
 /* Pools may also change by leaving the plan, or by losing flows to another pool's service. */
-static void change_other_pools(struct hf_pools *p, const struct made *made, struct hf_ms now)
+static void mark_other_pools_changed(struct hf_pools *p, const struct staged *staged,
+				     struct hf_ms now)
 {
-	for (uint32_t id = 0; id < p->settled.pool_end; id++) {
-		if (!made->has[id] && p->pool[id].digest)
-			change_pool(p, id, 0, now);
-		else if (p->settled.pool[id].has_remapped_flows &&
-			 made->services_digest != p->services_digest)
-			change_pool(p, id, p->pool[id].digest, now);
+	for (uint32_t id = 0; id < p->homes.pool_end; id++) {
+		if (!staged->is_in_plan[id] && p->pool[id].digest)
+			mark_pool_changed(p, id, 0, now);
+		else if (p->homes.pool[id].has_remapped_flows &&
+			 staged->services_digest != p->services_digest)
+			mark_pool_changed(p, id, p->pool[id].digest, now);
 	}
-	p->services_digest = made->services_digest;
+	p->services_digest = staged->services_digest;
 }
 
-static void remove_unused_pools(struct hf_pools *p, const struct made *made)
+static void remove_unused_pools(struct hf_pools *p, const struct staged *staged)
 {
 	struct hf_outer_entry entries[HF_MAX_POOLS];
 	uint32_t count = 0;
 
 	for (uint16_t id = 0; id < HF_MAX_POOLS; id++) {
-		if (!p->pool[id].name[0] || made->has[id] ||
-		    hf_service_drains_has_pool(&p->leaving, id))
+		if (!p->pool[id].name[0] || staged->is_in_plan[id] ||
+		    hf_service_drains_has_pool(&p->service_drains, id))
 			continue;
 		/* There is only one former service table, so its pools need no budget. */
 		p->pool[id].file = 0;
-		if (p->settled.pool[id].is_in_old_services)
+		if (p->homes.pool[id].is_in_old_services)
 			continue;
-		forget_pool(p, id);
+		free_pool(p, id);
 		entries[count++] = (struct hf_outer_entry){ .key = id, .table = -1 };
 	}
 	hf_dataplane_set_pools(p->dataplane, entries, count);
@@ -268,96 +271,100 @@ static void remove_unused_pools(struct hf_pools *p, const struct made *made)
 
 /* Pools come first, then the services that use them. Finally, pools that no service uses are
  * removed. */
-static int put_in_force(struct hf_pools *p, struct made *made, struct hf_ms now)
+static int install_staged(struct hf_pools *p, struct staged *staged, struct hf_ms now)
 {
-	int err = put_pools_in_force(p, made, now);
+	int err = install_pools(p, staged, now);
 
 	if (!err)
-		hf_pools_configure_udp(p, made->service_table, now);
+		hf_pools_configure_udp(p, staged->service_table, now);
 	if (!err)
-		err = hf_pools_keep_former(p, made->service_table);
+		err = hf_pools_retain_old_services(p, staged->service_table);
 	if (!err)
-		err = hf_dataplane_set_services(p->dataplane, HF_SERVICES_ACTIVE, made->services);
+		err = hf_dataplane_set_services(p->dataplane, HF_SERVICES_ACTIVE,
+						staged->services_fd);
 	if (!err) {
 		free(p->services);
-		free(p->adopted);
-		p->adopted = NULL;
-		p->services = made->service_table;
-		made->service_table = NULL;
-		change_other_pools(p, made, now);
-		remove_unused_pools(p, made);
-		hf_pools_note_served(p);
+		free(p->adopted_services);
+		p->adopted_services = NULL;
+		p->services = staged->service_table;
+		staged->service_table = NULL;
+		mark_other_pools_changed(p, staged, now);
+		remove_unused_pools(p, staged);
+		hf_pools_collect_services(p);
 	}
 	return err;
 }
 
-static int compare_heirs(const void *a, const void *b)
+static int compare_successors(const void *a, const void *b)
 {
 	return memcmp(a, b, sizeof(struct hf_pool_successor));
 }
 
 /* Finds which pools have taken the place of which others, sorted and without duplicates. Returns
  * their number. */
-static uint32_t find_heirs(const struct hf_pools *p, const struct made *made,
-			   struct hf_pool_successor *heirs)
+static uint32_t find_successors(const struct hf_pools *p, const struct staged *staged,
+				struct hf_pool_successor *successors)
 {
 	uint32_t found = 0, count = 0, i;
 
-	for (i = 0; i < made->pools; i++)
-		heirs[found++] = (struct hf_pool_successor){ made->pool_ids[i], made->pool_ids[i] };
+	for (i = 0; i < staged->pool_count; i++)
+		successors[found++] =
+			(struct hf_pool_successor){ staged->pool_ids[i], staged->pool_ids[i] };
 	for (i = 0; p->services && i < HF_SERVICE_CELLS; i++) {
-		const struct hf_service *s = &p->services->cell[i], *now = NULL;
+		const struct hf_service *s = &p->services->cell[i], *successor = NULL;
 
 		if (s->protocol)
-			now = hf_service_lookup_slow(made->service_table, s->address, s->family,
-						     s->port, s->protocol);
-		if (now)
-			heirs[found++] = (struct hf_pool_successor){ s->pool, now->pool };
+			successor = hf_service_lookup_slow(staged->service_table, s->address,
+							   s->family, s->port, s->protocol);
+		if (successor)
+			successors[found++] =
+				(struct hf_pool_successor){ s->pool, successor->pool };
 	}
-	qsort(heirs, found, sizeof(*heirs), compare_heirs);
+	qsort(successors, found, sizeof(*successors), compare_successors);
 	for (i = 0; i < found; i++)
-		if (i == 0 || compare_heirs(&heirs[i], &heirs[i - 1]) != 0)
-			heirs[count++] = heirs[i];
+		if (i == 0 || compare_successors(&successors[i], &successors[i - 1]) != 0)
+			successors[count++] = successors[i];
 	return count;
 }
 
-static void mark_failovers(struct hf_pools *p, const struct hf_plan *plan, const struct made *made)
+static void mark_failovers(struct hf_pools *p, const struct hf_plan *plan,
+			   const struct staged *staged)
 {
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
-		p->dataplane->has_failed_over[made->pool_ids[i]] = hf_usable_has_failed_over(
+		p->dataplane->has_failed_over[staged->pool_ids[i]] = hf_usable_has_failed_over(
 			plan->pools[i].backends, plan->pools[i].backend_count);
 }
 
 int hf_pools_apply(struct hf_pools *p, const struct hf_plan *plan, struct hf_ms now)
 {
-	struct hf_pool_successor heirs[HF_CONFIG_POOLS_MAX + HF_SERVICE_CELLS];
-	struct made made = { .services = -1, .services_digest = plan->services_digest };
+	struct hf_pool_successor successors[HF_CONFIG_POOLS_MAX + HF_SERVICE_CELLS];
+	struct staged staged = { .services_fd = -1, .services_digest = plan->services_digest };
 	uint32_t count = 0;
 	int err = 0;
 
 	for (uint32_t i = 0; i < plan->config->pool_count && !err; i++)
-		err = make_pool(p, &plan->pools[i], &made);
+		err = stage_pool(p, &plan->pools[i], &staged);
 	if (!err)
-		err = make_services(p, plan->config, &made, now);
+		err = stage_services(p, plan->config, &staged, now);
 	if (!err)
-		err = hf_pools_apply_filters(p, plan->config, made.service_ids);
-	if (!p->began.ms)
-		p->began = now;
+		err = hf_pools_apply_filters(p, plan->config, staged.service_ids);
+	if (!p->first_applied.ms)
+		p->first_applied = now;
 	if (!err) {
-		count = find_heirs(p, &made, heirs);
-		err = put_in_force(p, &made, now);
+		count = find_successors(p, &staged, successors);
+		err = install_staged(p, &staged, now);
 	}
 	if (!err) {
-		hf_pools_configure_homes(p, plan->config, made.pool_ids);
-		mark_failovers(p, plan, &made);
+		hf_pools_configure_homes(p, plan->config, staged.pool_ids);
+		mark_failovers(p, plan, &staged);
 	}
 	if (!err)
-		err = hf_naming_apply(p, plan, made.pool_ids);
+		err = hf_server_id_maps_apply(p, plan, staged.pool_ids);
 	if (!err)
-		err = hf_memberships_apply(&p->memberships, plan, made.pool_ids, p->backends, heirs,
-					   count, now);
-	p->settled.backend_end = p->backends->end;
-	hf_all_homes_update_stability(&p->settled, now);
-	unmake(&made);
+		err = hf_memberships_apply(&p->memberships, plan, staged.pool_ids, p->backends,
+					   successors, count, now);
+	p->homes.backend_end = p->backends->end;
+	hf_all_homes_update_stability(&p->homes, now);
+	free_staged(&staged);
 	return err;
 }

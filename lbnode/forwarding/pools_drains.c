@@ -53,7 +53,7 @@ struct hf_drain hf_pools_describe_member(const struct hf_pools *p,
 	const struct hf_backend_info *info = hf_backends_get(p->backends, member->backend);
 	const struct hf_prefix any_source = hf_prefix_of_host(&info->address);
 
-	return (struct hf_drain){ p->pool[member->pool].label,
+	return (struct hf_drain){ p->pool[member->pool].name_hash,
 				  .backend = hf_backend_entry(info, &any_source, 0) };
 }
 
@@ -61,9 +61,10 @@ void hf_pools_publish_drains(const struct hf_pools *p, const struct hf_board_acc
 {
 	uint32_t published_count = 0;
 
-	for (uint32_t i = 0; i < p->leaving.count && published_count < HF_PUBLISH_BATCH_MAX; i++) {
-		const struct hf_draining_service *removed = &p->leaving.all[i];
-		const struct hf_drain drain = { p->pool[removed->service.pool].label, true,
+	for (uint32_t i = 0; i < p->service_drains.count && published_count < HF_PUBLISH_BATCH_MAX;
+	     i++) {
+		const struct hf_draining_service *removed = &p->service_drains.all[i];
+		const struct hf_drain drain = { p->pool[removed->service.pool].name_hash, true,
 						.service = removed->service };
 
 		published_count += hf_publish_drain(&drain, removed->until, kv);
@@ -96,7 +97,7 @@ static const struct hf_membership *find_member(const struct hf_pools *p,
 					       const struct hf_drain *drain)
 {
 	const uint16_t id = hf_backends_id(p->backends, drain->backend.identity);
-	const int pool = hf_pools_find_label(p, drain->pool_hash);
+	const int pool = hf_pools_find_by_hash(p, drain->pool_hash);
 
 	return pool < 0 ? NULL : hf_memberships_find(&p->memberships, pool, id);
 }
@@ -106,7 +107,7 @@ static bool has_drain_ended(const struct hf_pools *p, const struct hf_drain *dra
 	const struct hf_membership *member;
 
 	if (drain->is_service)
-		return !hf_service_drains_has(&p->leaving, &drain->service);
+		return !hf_service_drains_has(&p->service_drains, &drain->service);
 	member = find_member(p, drain);
 	if (drain->still_serves)
 		return !member || !hf_membership_is_in_use(member);
@@ -159,15 +160,15 @@ static int add_removed_pool(struct hf_pools *p, uint64_t name_hash, struct hf_ou
 	int table;
 
 	snprintf(name, sizeof(name), "?%llx", (unsigned long long)name_hash);
-	id = hf_pools_find(p, &pool);
+	id = hf_pools_find_id(p, &pool);
 	table = id < HF_CONFIG_POOLS_MAX ? hf_kernel_table_create_slots(1, &slots) : -1;
 	if (table < 0)
 		return -1;
 	entries[(*count)++] = (struct hf_outer_entry){ .key = id, .table = table };
-	hf_pools_name(p, id, &pool);
-	p->pool[id].label = name_hash;
-	p->pool[id].slots = p->settled.pool[id].slots = slots;
-	p->settled.pool[id].size = 1;
+	hf_pools_init_pool(p, id, &pool);
+	p->pool[id].name_hash = name_hash;
+	p->pool[id].slots = p->homes.pool[id].slots = slots;
+	p->homes.pool[id].size = 1;
 	return id;
 }
 
@@ -180,18 +181,19 @@ uint32_t hf_pools_learn_service_drains(struct hf_pools *p, const struct hf_board
 	uint32_t count = 0, added = 0;
 
 	while ((notice = hf_next_drain_entry(kv, &cursor, &drain)) &&
-	       p->leaving.count < HF_MAX_SERVICES) {
+	       p->service_drains.count < HF_MAX_SERVICES) {
 		int pool;
 
-		if (!drain.is_service || hf_service_drains_has(&p->leaving, &drain.service) ||
+		if (!drain.is_service ||
+		    hf_service_drains_has(&p->service_drains, &drain.service) ||
 		    hf_service_is_covered(p->services, &drain.service))
 			continue;
-		pool = hf_pools_find_label(p, drain.pool_hash);
+		pool = hf_pools_find_by_hash(p, drain.pool_hash);
 		if (pool < 0 && (pool = add_removed_pool(p, drain.pool_hash, tables, &added)) < 0)
 			continue;
 		drain.service.pool = pool;
 		drain.service.table_size = p->pool[pool].size;
-		count += !hf_service_drains_add(&p->leaving, &drain.service,
+		count += !hf_service_drains_add(&p->service_drains, &drain.service,
 						drain_deadline(notice, kv));
 	}
 	hf_dataplane_set_pools(p->dataplane, tables, added);
@@ -209,7 +211,7 @@ uint32_t hf_pools_learn_backend_drains(struct hf_pools *p, struct hf_backends *b
 	uint32_t count = 0;
 
 	while ((notice = hf_next_drain_entry(kv, &cursor, &drain))) {
-		const int pool = drain.is_service ? -1 : hf_pools_find_label(p, drain.pool_hash);
+		const int pool = drain.is_service ? -1 : hf_pools_find_by_hash(p, drain.pool_hash);
 		struct hf_membership member = { pool, .member_state = HF_IN_POOL_DRAINING,
 						.until = drain_deadline(notice, kv) };
 
@@ -220,6 +222,6 @@ uint32_t hf_pools_learn_backend_drains(struct hf_pools *p, struct hf_backends *b
 		if (member.backend && !hf_memberships_find(&p->memberships, pool, member.backend))
 			count += !hf_memberships_add(&p->memberships, &member);
 	}
-	p->settled.hosts.progress += count > 0;
+	p->homes.hosts.progress += count > 0;
 	return count;
 }

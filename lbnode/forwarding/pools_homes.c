@@ -12,28 +12,30 @@
 #include "lib/packet/digest.h"
 
 /* They share one wait in the kernel, and filling them takes about as long as that. */
-#define SUMMARIES_AT_ONCE 64
+#define SUMMARY_BATCH_MAX 64
 
-int hf_pools_keep_former(struct hf_pools *p, const struct hf_service_table *next)
+int hf_pools_retain_old_services(struct hf_pools *p, const struct hf_service_table *next)
 {
-	struct hf_all_homes *s = &p->settled;
-	const struct hf_service_table *before = s->old_services ?: p->adopted ?: p->services;
-	int table, err;
+	struct hf_all_homes *homes = &p->homes;
+	const struct hf_service_table *old_services = homes->old_services ?: p->adopted_services ?: p->services;
+	int table_fd, err;
 
-	if (!before || !hf_all_homes_needs_old_services(s, before, next))
+	if (!old_services || !hf_all_homes_needs_old_services(homes, old_services, next))
 		return 0;
-	hf_widen_pin_ranges(s->pin_ranges);
-	if (s->old_services)
+	hf_widen_pin_ranges(homes->pin_ranges);
+	if (homes->old_services)
 		return 0;
-	table = hf_kernel_table_create_single("service_table", before, sizeof(*before));
-	if (table < 0)
-		return table;
-	s->old_services = malloc(sizeof(*before));
-	err = s->old_services ? hf_dataplane_set_services(p->dataplane, HF_SERVICES_PREVIOUS, table)
-			      : -ENOMEM;
-	close(table);
-	if (s->old_services)
-		*s->old_services = *before;
+	table_fd =
+		hf_kernel_table_create_single("service_table", old_services, sizeof(*old_services));
+	if (table_fd < 0)
+		return table_fd;
+	homes->old_services = malloc(sizeof(*old_services));
+	err = homes->old_services
+		      ? hf_dataplane_set_services(p->dataplane, HF_SERVICES_PREVIOUS, table_fd)
+		      : -ENOMEM;
+	close(table_fd);
+	if (homes->old_services)
+		*homes->old_services = *old_services;
 	return err;
 }
 
@@ -51,33 +53,33 @@ void hf_pools_configure_homes(struct hf_pools *p, const struct hf_config *config
 			p->pool[s->pool].vip = hf_service_vips(s).address;
 	}
 	p->lacks_memory = false;
-	hf_all_homes_configure(&p->settled, p->services, may_settle);
+	hf_all_homes_configure(&p->homes, p->services, may_settle);
 }
 
 static void add_summaries(struct hf_pools *p, bool are_small)
 {
-	struct hf_outer_entry entries[SUMMARIES_AT_ONCE];
+	struct hf_outer_entry entries[SUMMARY_BATCH_MAX];
 	uint32_t count = 0;
 
-	for (uint32_t id = 0; id < p->settled.pool_end && count < SUMMARIES_AT_ONCE; id++) {
-		struct hf_homes *pool = &p->settled.pool[id];
-		int table;
+	for (uint32_t id = 0; id < p->homes.pool_end && count < SUMMARY_BATCH_MAX; id++) {
+		struct hf_homes *pool = &p->homes.pool[id];
+		int table_fd;
 
 		if (!pool->has_any_home || pool->summary || p->lacks_memory ||
 		    hf_has_small_summary(pool->size) != are_small)
 			continue;
-		table = hf_kernel_table_create_summary(pool->size, &pool->summary);
-		p->lacks_memory = table < 0;
-		if (table < 0)
+		table_fd = hf_kernel_table_create_summary(pool->size, &pool->summary);
+		p->lacks_memory = table_fd < 0;
+		if (table_fd < 0)
 			break;
 		hf_summary_set_members(pool->summary, pool->slots, pool->size);
 		hf_summary_update(pool->summary, pool->slots, pool->size);
-		entries[count++] = (struct hf_outer_entry){ .key = id, .table = table };
+		entries[count++] = (struct hf_outer_entry){ .key = id, .table = table_fd };
 	}
 	if (count && hf_dataplane_set_summaries(p->dataplane, are_small, entries, count))
 		p->lacks_memory = true;
 	for (uint32_t i = 0; i < count; i++) {
-		struct hf_homes *pool = &p->settled.pool[entries[i].key];
+		struct hf_homes *pool = &p->homes.pool[entries[i].key];
 
 		close(entries[i].table);
 		if (entries[i].err) {
@@ -89,40 +91,42 @@ static void add_summaries(struct hf_pools *p, bool are_small)
 
 uint64_t hf_pools_move_homes(struct hf_pools *p, struct hf_ms now)
 {
-	p->settled.backend_end = p->backends->end;
-	if (hf_all_homes_release_old_services(&p->settled) &&
+	p->homes.backend_end = p->backends->end;
+	if (hf_all_homes_release_old_services(&p->homes) &&
 	    !hf_dataplane_set_services(p->dataplane, HF_SERVICES_PREVIOUS, -1)) {
-		free(p->settled.old_services);
-		p->settled.old_services = NULL;
+		free(p->homes.old_services);
+		p->homes.old_services = NULL;
 	}
 	add_summaries(p, true);
 	add_summaries(p, false);
-	return hf_all_homes_move(&p->settled, now);
+	return hf_all_homes_move(&p->homes, now);
 }
 
 const struct hf_address *hf_pools_vip_to_probe(const struct hf_pools *p, uint16_t backend)
 {
-	const struct hf_membership *of = hf_memberships_first(&p->memberships, backend);
+	const struct hf_membership *member = hf_memberships_first(&p->memberships, backend);
 
-	while (of && !p->settled.pool[of->pool].has_tcp)
-		of = hf_memberships_next(&p->memberships, of);
-	return of ? &p->pool[of->pool].vip : NULL;
+	while (member && !p->homes.pool[member->pool].has_tcp)
+		member = hf_memberships_next(&p->memberships, member);
+	return member ? &p->pool[member->pool].vip : NULL;
 }
 
 uint16_t hf_pools_home_of(const struct hf_pools *p, const struct hf_packet *flow)
 {
 	const struct hf_slot *slot =
-		hf_all_homes_slot(&p->settled, hf_service_find(p->services, flow), flow,
-				  hf_digest(flow, p->settled.flow_key));
+		hf_all_homes_slot(&p->homes, hf_service_find(p->services, flow), flow,
+				  hf_digest(flow, p->homes.flow_key));
 
 	return slot ? slot->home : HF_NO_BACKEND;
 }
 
-const char *hf_pools_why_pins(const struct hf_pools *p, const struct hf_config_pool *pool,
-			      uint16_t backend)
+const char *hf_pools_pin_reason(const struct hf_pools *p, const struct hf_config_pool *pool,
+				uint16_t backend)
 {
-	const struct hf_all_homes *s = &p->settled;
-	const char *why = hf_homes_pin_reason(&s->pool[hf_pools_find(p, pool)], &s->hosts, backend);
+	const struct hf_all_homes *homes = &p->homes;
+	const char *reason = hf_homes_pin_reason(&homes->pool[hf_pools_find_id(p, pool)],
+						 &homes->hosts, backend);
 
-	return why[0] || !s->old_services ? why : "a service has changed, and waits for a list";
+	return reason[0] || !homes->old_services ? reason
+						 : "a service has changed, and waits for a list";
 }

@@ -11,41 +11,41 @@
 struct adoption {
 	struct hf_pools *pools;
 	const char *instance;
-	struct hf_ms until;
+	struct hf_ms drain_until;
 	uint16_t id;			 /* of the pool that is being adopted */
 	struct hf_membership *standings; /* the former lbnode's, with its numbers of pools */
 	uint32_t member_state_count;
-	uint16_t heirs[HF_MAX_POOLS]; /* by a former pool: its number here, plus 1; 0: none */
+	uint16_t new_ids[HF_MAX_POOLS]; /* by a former pool: its number here, plus 1; 0: none */
 };
 
 /* As hf_takeover_slots(), by the former lbnode's number of the pool. */
-static int open_former_slots(const struct adoption *a, uint16_t former, struct hf_slot **slots,
-			     uint32_t *size)
+static int open_old_slots(const struct adoption *a, uint16_t old_id, struct hf_slot **slots,
+			  uint32_t *size)
 {
 	const uint32_t *ids = a->pools->dataplane->previous_tables.pools;
 
-	return hf_takeover_slots(a->instance, former < HF_MAX_POOLS ? ids[former] : 0, slots, size);
+	return hf_takeover_slots(a->instance, old_id < HF_MAX_POOLS ? ids[old_id] : 0, slots, size);
 }
 
 /* `slots` are mapped, and belong to the pools from now on. */
-static void adopt_slots(struct adoption *a, const struct hf_config_pool *pool, uint16_t former,
+static void adopt_slots(struct adoption *a, const struct hf_config_pool *pool, uint16_t old_id,
 			struct hf_slot *slots)
 {
 	struct hf_pools *p = a->pools;
-	struct pool_slot *slot = &p->pool[a->id];
-	struct hf_homes *homes = &p->settled.pool[a->id];
+	struct installed_pool *installed = &p->pool[a->id];
+	struct hf_homes *homes = &p->homes.pool[a->id];
 
-	a->heirs[former] = a->id + 1;
-	hf_pools_name(p, a->id, pool);
+	a->new_ids[old_id] = a->id + 1;
+	hf_pools_init_pool(p, a->id, pool);
 	p->has_history = true;
-	slot->slots = slots;
-	slot->is_ours = false;
-	*homes = (struct hf_homes){ .slots = slots, .size = slot->size };
-	for (uint32_t i = 0; i < slot->size && !homes->has_any_home; i++)
+	installed->slots = slots;
+	installed->is_in_own_dataplane = false;
+	*homes = (struct hf_homes){ .slots = slots, .size = installed->size };
+	for (uint32_t i = 0; i < installed->size && !homes->has_any_home; i++)
 		homes->has_any_home = slots[i].home != HF_NO_BACKEND;
-	p->settled.any_has_homes |= homes->has_any_home;
+	p->homes.any_has_homes |= homes->has_any_home;
 	/* A backend that has a slot serves the pool, or did. */
-	for (uint32_t i = 0; i < slot->size; i++)
+	for (uint32_t i = 0; i < installed->size; i++)
 		if (slots[i].backend != HF_NO_BACKEND)
 			hf_memberships_add(
 				&p->memberships,
@@ -53,8 +53,8 @@ static void adopt_slots(struct adoption *a, const struct hf_config_pool *pool, u
 							 .member_state = HF_IN_POOL_ACTIVE });
 }
 
-static void note_member_state(void *context, uint16_t pool, uint16_t backend,
-			      enum hf_pool_member_state member_state)
+static void collect_member_state(void *context, uint16_t pool, uint16_t backend,
+				 enum hf_pool_member_state member_state)
 {
 	struct adoption *a = context;
 
@@ -63,15 +63,15 @@ static void note_member_state(void *context, uint16_t pool, uint16_t backend,
 			(struct hf_membership){ .pool = pool,
 						.backend = backend,
 						.member_state = member_state,
-						.until = a->until };
+						.until = a->drain_until };
 }
 
-static void adopt_standings(const struct adoption *a, uint16_t former)
+static void adopt_standings(const struct adoption *a, uint16_t old_id)
 {
 	for (uint32_t i = 0; i < a->member_state_count; i++) {
 		struct hf_membership membership = a->standings[i];
 
-		if (membership.pool != former)
+		if (membership.pool != old_id)
 			continue;
 		membership.pool = a->id;
 		hf_memberships_add(&a->pools->memberships, &membership);
@@ -79,11 +79,11 @@ static void adopt_standings(const struct adoption *a, uint16_t former)
 }
 
 /* Adopts a pool of the configuration. False: the former lbnode had no table of the same size. */
-static bool adopt_pool(struct adoption *a, const struct hf_config_pool *pool, uint16_t former)
+static bool adopt_pool(struct adoption *a, const struct hf_config_pool *pool, uint16_t old_id)
 {
 	struct hf_slot *slots;
 	uint32_t size;
-	int table = open_former_slots(a, former, &slots, &size);
+	int table = open_old_slots(a, old_id, &slots, &size);
 
 	if (table < 0)
 		return false;
@@ -92,9 +92,9 @@ static bool adopt_pool(struct adoption *a, const struct hf_config_pool *pool, ui
 		hf_kernel_table_unmap(slots, size * sizeof(*slots));
 		return false;
 	}
-	a->id = hf_pools_find(a->pools, pool);
-	adopt_standings(a, former);
-	adopt_slots(a, pool, former, slots);
+	a->id = hf_pools_find_id(a->pools, pool);
+	adopt_standings(a, old_id);
+	adopt_slots(a, pool, old_id, slots);
 	return true;
 }
 
@@ -111,13 +111,13 @@ static void adopt_other_pools(struct adoption *a, const struct hf_service_table 
 		struct hf_slot *slots;
 		int table;
 
-		if (!s->protocol || s->pool >= HF_MAX_POOLS || a->heirs[s->pool])
+		if (!s->protocol || s->pool >= HF_MAX_POOLS || a->new_ids[s->pool])
 			continue;
-		table = open_former_slots(a, s->pool, &slots, &pool.table_size);
+		table = open_old_slots(a, s->pool, &slots, &pool.table_size);
 		if (table < 0)
 			continue;
 		snprintf(name, sizeof(name), "?%u", s->pool);
-		a->id = hf_pools_find(a->pools, &pool);
+		a->id = hf_pools_find_id(a->pools, &pool);
 		adopt_slots(a, &pool, s->pool, slots);
 		entries[count++] = (struct hf_outer_entry){ .key = a->id, .table = table };
 	}
@@ -129,9 +129,9 @@ static void adopt_other_pools(struct adoption *a, const struct hf_service_table 
 /* Gives a former lbnode's service its pool's number here. False: there is no such pool. */
 static bool renumber_pool(const struct adoption *a, struct hf_service *service)
 {
-	if (service->pool >= HF_MAX_POOLS || !a->heirs[service->pool])
+	if (service->pool >= HF_MAX_POOLS || !a->new_ids[service->pool])
 		return false;
-	service->pool = a->heirs[service->pool] - 1;
+	service->pool = a->new_ids[service->pool] - 1;
 	return true;
 }
 
@@ -157,24 +157,25 @@ static void adopt_services(struct adoption *a, const struct hf_config *config,
 {
 	adopt_other_pools(a, table);
 	for (uint32_t i = 0; i < HF_SERVICE_CELLS; i++) {
-		struct hf_service left = table->cell[i];
+		struct hf_service removed = table->cell[i];
 
-		if (left.protocol && !has_service(config, &left) && renumber_pool(a, &left))
-			hf_service_drains_add(&a->pools->leaving, &left, a->until);
+		if (removed.protocol && !has_service(config, &removed) &&
+		    renumber_pool(a, &removed))
+			hf_service_drains_add(&a->pools->service_drains, &removed, a->drain_until);
 	}
 	if (hf_takeover_services(a->instance, HF_SERVICES_PREVIOUS, table) == 0)
 		adopt_other_pools(a, table);
 	for (uint32_t i = 0; i < HF_SERVICE_CELLS; i++)
 		if (table->cell[i].protocol && !renumber_pool(a, &table->cell[i]))
 			table->cell[i].protocol = table->cell[i].pool = 0;
-	a->pools->adopted = table;
+	a->pools->adopted_services = table;
 }
 
 /* A pool is recognised by the services that use it. */
 void hf_pools_take_over(struct hf_pools *p, const char *instance, const struct hf_config *config,
 			struct hf_ms now)
 {
-	struct adoption a = { p, instance, .until.ms = now.ms + config->timeouts.drain_ms };
+	struct adoption a = { p, instance, .drain_until.ms = now.ms + config->timeouts.drain_ms };
 	struct hf_service_table *table = malloc(sizeof(*table));
 	bool done[HF_CONFIG_POOLS_MAX] = { false };
 
@@ -184,14 +185,14 @@ void hf_pools_take_over(struct hf_pools *p, const char *instance, const struct h
 		free(table);
 		return;
 	}
-	hf_takeover_standings(instance, note_member_state, &a);
+	hf_takeover_standings(instance, collect_member_state, &a);
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		const struct hf_config_service *s = &config->services[i];
 		const struct hf_service key = hf_service_key(s),
-					*former = hf_service_find_key(table, &key);
+					*old_service = hf_service_find_key(table, &key);
 
-		if (former && !done[s->pool])
-			done[s->pool] = adopt_pool(&a, &config->pools[s->pool], former->pool);
+		if (old_service && !done[s->pool])
+			done[s->pool] = adopt_pool(&a, &config->pools[s->pool], old_service->pool);
 	}
 	adopt_services(&a, config, table);
 	free(a.standings);

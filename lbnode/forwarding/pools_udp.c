@@ -41,8 +41,8 @@ static bool may_match_choice(const struct hf_pools *p, uint64_t flow_hash, uint1
 {
 	for (const struct hf_membership *member = hf_memberships_first(&p->memberships, backend);
 	     member; member = hf_memberships_next(&p->memberships, member))
-		if (p->pool[member->pool].udp.is_served &&
-		    (p->settled.pool[member->pool].is_by_client
+		if (p->pool[member->pool].udp.has_udp_service &&
+		    (p->homes.pool[member->pool].is_by_client
 			     ? member->member_state == HF_IN_POOL_ACTIVE
 			     : hf_pools_choice(p, member->pool, hf_chooser(flow_hash)) == backend))
 			return true;
@@ -58,17 +58,17 @@ void hf_pools_count_udp_pin(struct hf_pools *p, uint64_t flow_hash, uint16_t bac
 
 	for (const struct hf_membership *member = hf_memberships_first(&p->memberships, backend);
 	     member; member = hf_memberships_next(&p->memberships, member)) {
-		struct pool_slot *pool = &p->pool[member->pool];
+		struct installed_pool *pool = &p->pool[member->pool];
 		const uint32_t slot = hf_slot(hf_chooser(flow_hash), pool->size);
 
-		if (!pool->udp.is_served || !pool->slots)
+		if (!pool->udp.has_udp_service || !pool->slots)
 			continue;
-		if (p->settled.pool[member->pool].is_by_client)
+		if (p->homes.pool[member->pool].is_by_client)
 			pool->udp.has_pins_by_client = true;
 		else if (pool->slots[slot].flags & HF_SLOT_RECENTLY_CHANGED ||
 			 (pool->slots[slot].backend != backend &&
 			  (!is_explained || has_ever_changed(&pool->slots[slot]))))
-			add_slot(&pool->udp.found, slot);
+			add_slot(&pool->udp.local, slot);
 	}
 }
 
@@ -84,19 +84,19 @@ static bool needs_notice(const struct hf_slot_set *found, const struct hf_notice
 	return missing;
 }
 
-static void publish_udp_slots(struct pool_slot *pool, const struct hf_board_access *kv)
+static void publish_udp_slots(struct installed_pool *pool, const struct hf_board_access *kv)
 {
-	const struct udp_slots_key key = { HF_NOTICE_UDP_SLOTS, pool->label, kv->self_id };
-	const struct hf_notice notice = { (const uint8_t *)&key, pool->udp.found.byte, sizeof(key),
-					  sizeof(pool->udp.found),
+	const struct udp_slots_key key = { HF_NOTICE_UDP_SLOTS, pool->name_hash, kv->self_id };
+	const struct hf_notice notice = { (const uint8_t *)&key, pool->udp.local.byte, sizeof(key),
+					  sizeof(pool->udp.local),
 					  .expires = HF_STAMP(kv->stamp.tenths + NOTICE_LIFE) };
 	const struct hf_notice *published = hf_board_find(kv->board, notice.key, notice.key_length);
 
 	/* If clients' addresses select the slots, a pin may belong to any of them. */
 	for (uint32_t i = 0; pool->udp.has_pins_by_client && i < pool->size; i++)
 		if (has_ever_changed(&pool->slots[i]))
-			add_slot(&pool->udp.found, i);
-	if (needs_notice(&pool->udp.found, published, kv->stamp) &&
+			add_slot(&pool->udp.local, i);
+	if (needs_notice(&pool->udp.local, published, kv->stamp) &&
 	    (published || hf_board_count(kv->board) < 2 * HF_POOL_NOTICES_MAX))
 		kv->publish(kv->context, notice);
 }
@@ -110,53 +110,53 @@ static void merge_published_slots(struct hf_pools *p, const struct hf_notice *no
 	    notice->body_length != sizeof(struct hf_slot_set))
 		return;
 	memcpy(&key, notice->key, sizeof(key));
-	id = hf_pools_find_label(p, key.pool);
+	id = hf_pools_find_by_hash(p, key.pool);
 	for (size_t i = 0; id >= 0 && i < notice->body_length; i++)
-		p->pool[id].udp.posted.byte[i] |= notice->body[i];
+		p->pool[id].udp.published.byte[i] |= notice->body[i];
 }
 
-static void mark_udp_slots(struct pool_slot *pool)
+static void mark_udp_slots(struct installed_pool *pool)
 {
 	if (pool->udp.is_marked &&
-	    !memcmp(&pool->udp.posted, &pool->udp.marked, sizeof(pool->udp.posted)))
+	    !memcmp(&pool->udp.published, &pool->udp.marked, sizeof(pool->udp.published)))
 		return;
 	pool->udp.is_marked = true;
-	pool->udp.marked = pool->udp.posted;
+	pool->udp.marked = pool->udp.published;
 	for (uint32_t i = 0; i < pool->size; i++)
 		if (has_slot(&pool->udp.marked, i) !=
 		    !!(pool->slots[i].flags & HF_SLOT_UDP_EXCEPTIONS))
 			pool->slots[i].flags ^= HF_SLOT_UDP_EXCEPTIONS;
 }
 
-static bool serves_udp(const struct pool_slot *pool)
+static bool serves_udp(const struct installed_pool *pool)
 {
-	return pool->udp.is_served && pool->slots;
+	return pool->udp.has_udp_service && pool->slots;
 }
 
 void hf_pools_read_udp_slots(struct hf_pools *p, const struct hf_board_access *kv)
 {
-	struct pool_slot *const end = p->pool + p->settled.pool_end;
+	struct installed_pool *const end = p->pool + p->homes.pool_end;
 	const struct hf_notice *notice;
 	uint64_t cursor = 0;
 
 	if (p->udp_board == (hf_board_digest(kv->board) | 1))
 		return;
 	p->udp_board = hf_board_digest(kv->board) | 1;
-	for (struct pool_slot *pool = p->pool; pool < end; pool++)
-		memset(&pool->udp.posted, 0, sizeof(pool->udp.posted));
+	for (struct installed_pool *pool = p->pool; pool < end; pool++)
+		memset(&pool->udp.published, 0, sizeof(pool->udp.published));
 	while ((notice = hf_board_next(kv->board, &cursor)))
 		merge_published_slots(p, notice);
-	for (struct pool_slot *pool = p->pool; pool < end; pool++)
+	for (struct installed_pool *pool = p->pool; pool < end; pool++)
 		if (serves_udp(pool))
 			mark_udp_slots(pool);
 }
 
 void hf_pools_publish_udp_slots(struct hf_pools *p, const struct hf_board_access *kv)
 {
-	for (struct pool_slot *pool = p->pool; pool < p->pool + p->settled.pool_end; pool++)
+	for (struct installed_pool *pool = p->pool; pool < p->pool + p->homes.pool_end; pool++)
 		if (serves_udp(pool)) {
 			publish_udp_slots(pool, kv);
-			memset(&pool->udp.found, 0, sizeof(pool->udp.found));
+			memset(&pool->udp.local, 0, sizeof(pool->udp.local));
 			pool->udp.has_pins_by_client = false;
 		}
 }
@@ -179,20 +179,20 @@ void hf_pools_configure_udp(struct hf_pools *p, const struct hf_service_table *n
 	bool has_remapped_service[HF_MAX_POOLS] = { false };
 
 	p->udp_board = 0;
-	for (uint32_t id = 0; id < p->settled.pool_end; id++)
-		p->pool[id].udp.is_served = false;
+	for (uint32_t id = 0; id < p->homes.pool_end; id++)
+		p->pool[id].udp.has_udp_service = false;
 	for (const struct hf_service *s = next->cell; s < next->cell + HF_SERVICE_CELLS; s++)
 		if (s->protocol && s->protocol != IPPROTO_TCP && !s->is_stateless) {
-			p->pool[s->pool].udp.is_served = true;
+			p->pool[s->pool].udp.has_udp_service = true;
 			has_remapped_service[s->pool] |=
-				has_other_slots(p->adopted ?: p->services, s);
+				has_other_slots(p->adopted_services ?: p->services, s);
 		}
-	for (uint32_t id = 0; id < p->settled.pool_end; id++) {
-		struct pool_slot *pool = &p->pool[id];
+	for (uint32_t id = 0; id < p->homes.pool_end; id++) {
+		struct installed_pool *pool = &p->pool[id];
 
 		if (!has_remapped_service[id] || !pool->slots)
 			continue;
-		pool->changed = now;
+		pool->changed_at = now;
 		for (uint32_t i = 0; i < pool->size; i++)
 			pool->slots[i].flags |= HF_SLOT_RECENTLY_CHANGED;
 	}

@@ -67,17 +67,17 @@ static void publish_digests(struct hf_pools *p, uint32_t other_count,
 			    const struct hf_board_access *kv)
 {
 	const struct digests_key key = { HF_NOTICE_DIGESTS, kv->self_id };
-	struct digests own = { .flags = p->settled.old_services ? HAS_OLD_SERVICES : 0 };
+	struct digests own = { .flags = p->homes.old_services ? HAS_OLD_SERVICES : 0 };
 	uint8_t body[sizeof(own)] = { own.flags };
 	size_t tables_size, homes_size;
 
-	hf_comparison_report(&p->compared_tables, &own.tables, kv->now);
-	hf_comparison_report(&p->compared_homes, &own.homes, kv->now);
+	hf_comparison_report(&p->table_comparison, &own.tables, kv->now);
+	hf_comparison_report(&p->home_comparison, &own.homes, kv->now);
 	if (is_published(&own, kv) ||
-	    kv->now.ms - p->digests_posted.ms <
+	    kv->now.ms - p->digests_published.ms <
 		    MAX(MIN_INTERVAL_MS, (int64_t)other_count * INTERVAL_MS_PER_NODE))
 		return;
-	p->digests_posted = kv->now;
+	p->digests_published = kv->now;
 	tables_size = hf_digest_report_size(&own.tables);
 	homes_size = hf_digest_report_size(&own.homes);
 	memcpy(body + 1, &own.tables, tables_size);
@@ -105,20 +105,20 @@ static void set_own_digest(struct hf_comparison *c, uint32_t *reported, uint64_t
 
 void hf_pools_set_digest(struct hf_pools *p, uint16_t id, uint64_t digest, struct hf_ms now)
 {
-	struct pool_slot *pool = &p->pool[id];
+	struct installed_pool *pool = &p->pool[id];
 
 	pool->digest = digest;
-	set_own_digest(&p->compared_tables, &pool->told_tables, pool->label, digest, now);
+	set_own_digest(&p->table_comparison, &pool->reported_tables, pool->name_hash, digest, now);
 	if (!digest)
-		set_own_digest(&p->compared_homes, &pool->told_homes, pool->label, 0, now);
+		set_own_digest(&p->home_comparison, &pool->reported_homes, pool->name_hash, 0, now);
 }
 
 /* A pool whose name is not known has no label, so nothing can be said about it alone. */
 static bool does_pool_agree(const struct hf_comparison *c, const struct hf_other_nodes *others,
-			    const struct pool_slot *pool)
+			    const struct installed_pool *pool)
 {
-	return others->all_compare_pools && (pool->label || !pool->slots) &&
-	       hf_comparison_agrees(c, pool->label);
+	return others->all_compare_pools && (pool->name_hash || !pool->slots) &&
+	       hf_comparison_agrees(c, pool->name_hash);
 }
 
 static void compare_tables(struct hf_pools *p, const struct hf_other_nodes *others,
@@ -126,19 +126,19 @@ static void compare_tables(struct hf_pools *p, const struct hf_other_nodes *othe
 {
 	struct digests d;
 
-	hf_comparison_begin(&p->compared_tables);
+	hf_comparison_begin(&p->table_comparison);
 	for (const uint64_t *node = others->ids; node < others->ids + others->count; node++)
-		hf_comparison_add_node(&p->compared_tables, *node,
+		hf_comparison_add_node(&p->table_comparison, *node,
 				       read_digests(find_notice(kv->board, *node), &d) ? &d.tables
 										       : NULL);
-	for (uint32_t id = 0; id < p->settled.pool_end; id++) {
+	for (uint32_t id = 0; id < p->homes.pool_end; id++) {
 		enum hf_table_agreement agreement = others->agreement;
 
 		if (agreement == HF_TABLES_DIFFER &&
-		    does_pool_agree(&p->compared_tables, others, &p->pool[id]))
+		    does_pool_agree(&p->table_comparison, others, &p->pool[id]))
 			agreement = HF_TABLES_AGREE;
-		if (agreement != p->settled.pool[id].agreement)
-			hf_all_homes_on_pool_change(&p->settled, id, agreement, kv->now);
+		if (agreement != p->homes.pool[id].agreement)
+			hf_all_homes_on_pool_change(&p->homes, id, agreement, kv->now);
 	}
 }
 
@@ -147,26 +147,26 @@ static void compare_homes(struct hf_pools *p, const struct hf_other_nodes *other
 {
 	struct digests d;
 
-	for (uint32_t id = 0; id < p->settled.pool_end; id++)
+	for (uint32_t id = 0; id < p->homes.pool_end; id++)
 		if (p->pool[id].digest)
-			set_own_digest(&p->compared_homes, &p->pool[id].told_homes,
-				       p->pool[id].label, hf_homes_digest(&p->settled.pool[id]),
+			set_own_digest(&p->home_comparison, &p->pool[id].reported_homes,
+				       p->pool[id].name_hash, hf_homes_digest(&p->homes.pool[id]),
 				       kv->now);
-	hf_comparison_begin(&p->compared_homes);
+	hf_comparison_begin(&p->home_comparison);
 	for (const uint64_t *node = others->ids; node < others->ids + others->count; node++) {
 		const bool is_usable = read_digests(find_notice(kv->board, *node), &d) &&
 				       !(d.flags & HAS_OLD_SERVICES);
 
-		hf_comparison_add_node(&p->compared_homes, *node, is_usable ? &d.homes : NULL);
+		hf_comparison_add_node(&p->home_comparison, *node, is_usable ? &d.homes : NULL);
 	}
-	for (uint32_t id = 0; id < p->settled.pool_end; id++)
-		p->settled.pool[id].do_homes_agree =
-			do_all_agree || does_pool_agree(&p->compared_homes, others, &p->pool[id]);
+	for (uint32_t id = 0; id < p->homes.pool_end; id++)
+		p->homes.pool[id].do_homes_agree =
+			do_all_agree || does_pool_agree(&p->home_comparison, others, &p->pool[id]);
 }
 
 static void update_disagreements(struct hf_pools *p, struct hf_ms now)
 {
-	for (uint32_t id = 0; id < p->settled.pool_end; id++) {
+	for (uint32_t id = 0; id < p->homes.pool_end; id++) {
 		const bool differ = hf_pools_differ(p, id);
 		const bool is_lasting =
 			hf_disagreement_update(&p->pool[id].disagreement, differ, now) &&
@@ -187,7 +187,7 @@ uint64_t hf_pools_update_homes(struct hf_pools *p, const struct hf_other_nodes *
 	update_disagreements(p, kv->now);
 	pending_digest = hf_pools_move_homes(p, kv->now);
 	compare_homes(p, others, pending_digest == others->homes_digest, kv);
-	hf_all_homes_write_modes(&p->settled);
+	hf_all_homes_write_modes(&p->homes);
 	if (others->all_compare_pools && others->count)
 		publish_digests(p, others->count, kv);
 	return pending_digest;

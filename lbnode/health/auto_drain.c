@@ -73,7 +73,7 @@ static void update_shutdown_drain(const struct hf_drainer *drainer, const struct
 void hf_auto_drain_tick(const struct hf_drainer *drainer, const struct hf_plan *plan,
 			struct hf_forwarding *f)
 {
-	struct hf_hosts *hosts = &f->pools->settled.hosts;
+	struct hf_hosts *hosts = &f->pools->homes.hosts;
 
 	if (!hosts->has_drain_changed)
 		return;

@@ -50,7 +50,7 @@ static enum hf_checked_host locate_backend(void *context, const struct hf_pool_m
 static enum hf_lbhost_state get_lbhost_state(void *context, const struct hf_pool_member *member)
 {
 	const struct hf_health_setup *setup = context;
-	const struct hf_hosts *hosts = &setup->forwarding->pools->settled.hosts;
+	const struct hf_hosts *hosts = &setup->forwarding->pools->homes.hosts;
 	const uint16_t id = hf_backends_id(setup->forwarding->backends, member->identity);
 
 	if (hosts->host[id].return_level)

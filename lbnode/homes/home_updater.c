@@ -356,7 +356,7 @@ const struct hf_backend_host *hf_home_updater_host(const struct hf_home_updater 
 
 bool hf_home_updater_is_at_risk(const struct hf_home_updater *u, uint16_t id, bool answers_pings)
 {
-	return hf_all_homes_is_at_risk(&u->pools->settled, id) &&
+	return hf_all_homes_is_at_risk(&u->pools->homes, id) &&
 	       (u->hosts->host[id].return_level || answers_pings);
 }
 
@@ -383,16 +383,16 @@ struct hf_home_updater *hf_home_updater_new(const struct hf_home_updater_deps *d
 	u->rank.nodes = 1;
 	rings->on_return_probe = on_probe_returned;
 	rings->probe_context = u;
-	u->hosts = &u->pools->settled.hosts;
-	hf_key_derive(&deps->lbnode->keys->flow, HF_KEY_FLOW, &u->pools->settled.flow_key,
-		      sizeof(u->pools->settled.flow_key));
+	u->hosts = &u->pools->homes.hosts;
+	hf_key_derive(&deps->lbnode->keys->flow, HF_KEY_FLOW, &u->pools->homes.flow_key,
+		      sizeof(u->pools->homes.flow_key));
 	for (struct list_fetch *f = u->fetch; f < u->fetch + PARALLEL_FETCHES; f++)
 		*f = (struct list_fetch){
 			.client = { .on_data = on_list_data,
 				    .on_done = on_list_done,
 				    .context = f },
 			.updater = u,
-			.import = { &u->pools->settled, &deps->flows->sharing,
+			.import = { &u->pools->homes, &deps->flows->sharing,
 				    .sweeper = &deps->flows->sweeper },
 		};
 	for (uint32_t id = 1; id < u->backends->end; id++)
@@ -410,6 +410,6 @@ void hf_home_updater_stop(struct hf_home_updater *u)
 void hf_home_updater_delete(struct hf_home_updater *u)
 {
 	if (u)
-		sodium_memzero(&u->pools->settled.flow_key, sizeof(struct hf_key));
+		sodium_memzero(&u->pools->homes.flow_key, sizeof(struct hf_key));
 	free(u);
 }

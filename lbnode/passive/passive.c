@@ -349,7 +349,7 @@ static void add_penalty_entries(struct hf_passive *passive, const struct hf_pena
 	static const uint8_t protocols[] = { IPPROTO_TCP, IPPROTO_UDP, HF_OTHER_PROTOCOLS };
 	const struct hf_report_key *key = &penalty->finding.key;
 	const struct hf_pools *pools = passive->deps.forwarding->pools;
-	const uint16_t pool = hf_pools_find(pools, passive->pool->config);
+	const uint16_t pool = hf_pools_find_id(pools, passive->pool->config);
 	const struct hf_service *service;
 
 	if (penalty->is_pool_wide) {

@@ -145,7 +145,7 @@ static void on_choices_made(uv_work_t *work, int status)
 void hf_ahead_choose(struct hf_ahead *a, const struct hf_plan *plan, void (*done)(void *context),
 		     void *context)
 {
-	const uint32_t count = hf_pools_missing(a->pools, plan, a->missing);
+	const uint32_t count = hf_pools_find_outdated(a->pools, plan, a->missing);
 
 	a->plan = plan;
 	a->chosen = done;

@@ -52,7 +52,7 @@ static void start_node(int node, const char *text)
 	n->pools = hf_pools_new(&n->dataplane, n->backends);
 	n->pools->services = calloc(1, sizeof(*n->pools->services));
 	for (uint32_t i = 0; i < config->pool_count; i++) {
-		hf_pools_name(n->pools, i, &config->pools[i]);
+		hf_pools_init_pool(n->pools, i, &config->pools[i]);
 		n->pools->pool[i].slots = &slot;
 		n->pools->pool[i].disagreement.since = HF_MS(-HF_CHANGE_PROPAGATION_MS);
 	}
@@ -61,7 +61,7 @@ static void start_node(int node, const char *text)
 	assert_int_equal(
 		hf_memberships_apply(&n->pools->memberships, plan, ids, n->backends, NULL, 0, now),
 		0);
-	hf_pools_note_served(n->pools);
+	hf_pools_collect_services(n->pools);
 	hf_plan_delete(plan);
 	hf_config_free(config);
 }
@@ -162,7 +162,7 @@ static void the_canary_reports_its_checks(void **state)
 				 turn % 2 ? HF_IN_POOL_DOWN : HF_IN_POOL_DRAINING);
 	}
 	assert_int_equal(learn(OTHER), 0);
-	nodes[OTHER].pools->settled.pool[0].agreement = HF_TABLES_AGREE; /* it was rolled back */
+	nodes[OTHER].pools->homes.pool[0].agreement = HF_TABLES_AGREE; /* it was rolled back */
 	assert_int_equal(learn(OTHER), 1);
 	assert_int_equal(member_state_of(OTHER, 0, 9), HF_IN_POOL_DRAINING);
 }

@@ -204,7 +204,7 @@ static void answer_probe(struct node *n, uint16_t id)
 		probe.ticket = h->ticket;
 	}
 	if (h->version && h->kind != RETURNS_FILTERED)
-		hf_hosts_on_probe_returned(&n->pools->settled.hosts, &probe, NOW);
+		hf_hosts_on_probe_returned(&n->pools->homes.hosts, &probe, NOW);
 }
 
 static bool give_entry(struct fetch *f, enum hf_entry_kind kind, uint32_t tuple, uint32_t value)
@@ -264,13 +264,13 @@ void ask_backend(struct node *n, uint16_t id)
 	const bool is_reached = reaches_backend(n, backend_of_id(n, id));
 	struct fetch *f = &n->fetch[id];
 
-	hf_hosts_set_member_state(&n->pools->settled.hosts, id,
+	hf_hosts_set_member_state(&n->pools->homes.hosts, id,
 				  hf_backend_member_state(hf_backends_get(n->backends, id)));
-	if (hf_hosts_start_probe(&n->pools->settled.hosts, id, NOW)) {
+	if (hf_hosts_start_probe(&n->pools->homes.hosts, id, NOW)) {
 		if (is_reached)
 			answer_probe(n, id);
 		else if (!has_route(n, backend_of_id(n, id)))
-			hf_hosts_on_probe_unsent(&n->pools->settled.hosts, id);
+			hf_hosts_on_probe_unsent(&n->pools->homes.hosts, id);
 	}
 	if (f->ends == w.turn) {
 		hf_list_import_finish(&f->listing, is_reached ? give_list(f, h) : -ENETUNREACH,

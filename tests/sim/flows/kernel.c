@@ -72,7 +72,8 @@ int hf_pools_apply_filters(struct hf_pools *pools, const struct hf_config *confi
 	return 0;
 }
 
-int hf_naming_apply(struct hf_pools *pools, const struct hf_plan *plan, const uint16_t *pool_ids)
+int hf_server_id_maps_apply(struct hf_pools *pools, const struct hf_plan *plan,
+			    const uint16_t *pool_ids)
 {
 	return 0;
 }

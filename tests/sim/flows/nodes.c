@@ -145,7 +145,7 @@ void hf_forwarding_on_sweep_done(struct hf_forwarding *f, const uint32_t *pin_co
 {
 	(void)pin_counts;
 	(void)sweep_start;
-	hf_pools_end_freshness(f->pools, now);
+	hf_pools_expire_fresh_flags(f->pools, now);
 }
 
 static void write_member_states(struct node *n, uint16_t id)
@@ -169,7 +169,7 @@ static void write_member_states(struct node *n, uint16_t id)
 static void write_backend(struct node *n, uint16_t id)
 {
 	const struct hf_prefix source = { { .family = 4, .word = { n->maps.address } }, 32 };
-	const struct hf_backend_host *h = &n->pools->settled.hosts.host[id];
+	const struct hf_backend_host *h = &n->pools->homes.hosts.host[id];
 	struct hf_backend_info *record = &n->backends->info[id];
 	const uint16_t b = backend_of_id(n, id);
 
@@ -221,7 +221,7 @@ static void spread_backends(struct node *n)
 
 static void follow_ids(struct node *n)
 {
-	struct hf_all_homes *settled = &n->pools->settled;
+	struct hf_all_homes *settled = &n->pools->homes;
 	struct hf_flows *flows = n->flows;
 
 	for (; n->backend_end < n->backends->end; n->backend_end++) {
@@ -237,19 +237,19 @@ static void follow_ids(struct node *n)
 
 static void forget_comparisons(struct hf_pools *p)
 {
-	for (struct pool_slot *pool = p->pool; pool < p->pool + POOLS; pool++) {
-		pool->digest = pool->told_tables = pool->told_homes = 0;
+	for (struct installed_pool *pool = p->pool; pool < p->pool + POOLS; pool++) {
+		pool->digest = pool->reported_tables = pool->reported_homes = 0;
 		pool->disagreement = (struct hf_disagreement){ .since = HF_MS(0) };
 	}
-	memset(&p->compared_tables, 0, sizeof(p->compared_tables));
-	memset(&p->compared_homes, 0, sizeof(p->compared_homes));
+	memset(&p->table_comparison, 0, sizeof(p->table_comparison));
+	memset(&p->home_comparison, 0, sizeof(p->home_comparison));
 	p->has_any_pool_agreed = false;
 }
 
 /* It takes over the tables, and forgets all else. */
 void start_agent(struct node *n)
 {
-	struct hf_all_homes *settled = &n->pools->settled;
+	struct hf_all_homes *settled = &n->pools->homes;
 	const struct hf_flows_deps needs = { &n->dataplane, n->forwarding, n->backends, &n->sync };
 	struct hf_flows *flows = calloc(1, sizeof(*flows));
 
