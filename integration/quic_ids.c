@@ -38,9 +38,9 @@ __attribute__((constructor)) static void read_environment(void)
 		       &self.server_id_length, NULL);
 	sodium_hex2bin(self.key, sizeof(self.key), key, strlen(key), NULL, NULL, NULL);
 	self.format = hf_quic_format(self.server_id_length, nonce, key[0] == '-' ? NULL : self.key);
-	hf_aes_fill(&self.encrypt, &self.decrypt);
+	hf_aes_init_tables(&self.encrypt, &self.decrypt);
 	if (self.format.passes == 1)
-		hf_aes_expand(self.format.key, self.key, HF_AES_ENCRYPT);
+		hf_aes_expand_key(self.format.key, self.key, HF_AES_ENCRYPT);
 }
 
 /* What the reader undoes: its passes are their own reverse. */

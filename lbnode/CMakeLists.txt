@@ -123,7 +123,7 @@ add_library(lbnode_plan_core STATIC
     plan/core/backends.c
     plan/core/choices.c
     plan/core/cluster.c
-    plan/core/drain_notice.c
+    plan/core/drain_kv.c
     plan/core/filters.c
     plan/core/host_options.c
     plan/core/service_drains.c
@@ -223,15 +223,15 @@ target_link_libraries(lbnode_network PUBLIC lbnode_keep lbnode_forwarding)
 add_library(lbnode_forwarding STATIC
     forwarding/filters.c
     forwarding/forwarding.c
-    forwarding/naming.c
+    forwarding/server_id_maps.c
     forwarding/nexthops.c
     forwarding/peers.c
     forwarding/pools.c
-    forwarding/pools_accord.c
+    forwarding/table_digests.c
     forwarding/pools_apply.c
     forwarding/pools_drains.c
     forwarding/pools_homes.c
-    forwarding/pools_spreading.c
+    forwarding/new_backends.c
     forwarding/pools_takeover.c
     forwarding/pools_udp.c
     forwarding/rerouting.c)
@@ -292,7 +292,7 @@ target_link_libraries(lbnode_reach PUBLIC lbnode_plan lbnode_network lbnode_reac
 
 # This node as a backend.
 add_library(lbnode_own_backend STATIC
-    own_backend/listed_vips.c
+    own_backend/interface_vips.c
     own_backend/own_backend.c)
 target_link_libraries(lbnode_own_backend PUBLIC lbnode_homes)
 

@@ -236,7 +236,7 @@ static void set_names(struct harness *h)
 			set(h, h->bpf->maps.quic_formats, i, &formats, sizeof(formats));
 		set(h, h->bpf->maps.cookie_formats, i, &cookie, sizeof(cookie));
 	}
-	MUST(hf_server_ids_list(&names, h->plan, pool_ids, h->backends, &none) == 0, "names");
+	MUST(hf_server_ids_build(&names, h->plan, pool_ids, h->backends, &none) == 0, "names");
 	for (uint32_t i = 0; i < names.count; i++)
 		MUST(bpf_map__update_elem(h->bpf->maps.server_ids, &names.entry[i].id,
 					  sizeof(names.entry[i].id), &names.entry[i].backend,
@@ -433,7 +433,7 @@ static struct lb_bpf *load(uint32_t buckets, uint32_t backends)
 	bpf->rodata->limit_key.k1 = HARNESS_KEY0;
 	bpf->rodata->bucket_count = buckets;
 	bpf->rodata->jiffy_us = hf_tick_us();
-	hf_aes_fill(&bpf->rodata->aes_encrypt, &bpf->rodata->aes_decrypt);
+	hf_aes_init_tables(&bpf->rodata->aes_encrypt, &bpf->rodata->aes_decrypt);
 	bpf_map__set_max_entries(bpf->maps.flows, buckets);
 	bpf_map__set_max_entries(bpf->maps.marks, buckets);
 	hf_backend_counts_prepare(bpf, backends);

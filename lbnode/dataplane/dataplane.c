@@ -44,7 +44,7 @@ struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets
 	bpf->rodata->flow_key = (struct hf_key){ flow_key[0], flow_key[1] };
 	bpf->rodata->bucket_count = buckets;
 	bpf->rodata->jiffy_us = hf_tick_us();
-	hf_aes_fill(&bpf->rodata->aes_encrypt, &bpf->rodata->aes_decrypt);
+	hf_aes_init_tables(&bpf->rodata->aes_encrypt, &bpf->rodata->aes_decrypt);
 	bpf_map__set_max_entries(bpf->maps.flows, buckets); /* fails only after loading */
 	bpf_program__set_autoload(bpf->progs.holdfast_lost, may_trace);
 	bpf_program__set_autoload(bpf->progs.holdfast_unsent, may_trace);

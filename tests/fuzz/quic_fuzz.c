@@ -23,7 +23,7 @@ static void read_id(const struct hf_quic_format *format, const uint8_t *bytes, s
 	memset(id, 0, sizeof(*id));
 	memset(id->byte, beyond, sizeof(id->byte));
 	memcpy(id->byte, bytes, length);
-	hf_quic_lb_read(format, id);
+	hf_quic_lb_decode(format, id);
 }
 
 /* The bytes are lengths, whether there is a key, the key, and the ID. */

@@ -5,7 +5,7 @@
 
 /* Multiplies in the field of FIPS 197 section 4.2: bytes are polynomials, modulo x^8 + x^4 + x^3 +
  * x + 1. */
-static __u8 multiply(__u8 a, __u8 b)
+static __u8 gf_multiply(__u8 a, __u8 b)
 {
 	__u8 product = 0;
 
@@ -17,54 +17,54 @@ static __u8 multiply(__u8 a, __u8 b)
 }
 
 /* The multiplicative inverse: x^254 is x^-1, and 0 stays 0. */
-static __u8 invert(__u8 x)
+static __u8 gf_invert(__u8 x)
 {
 	__u8 power = 1;
 
 	for (int i = 0; i < 254; i++)
-		power = multiply(power, x);
+		power = gf_multiply(power, x);
 	return power;
 }
 
-static __u8 substitute(__u8 x)
+static __u8 sbox(__u8 x)
 {
-	__u8 inverse = invert(x), sum = inverse ^ 0x63;
+	__u8 inverse = gf_invert(x), sum = inverse ^ 0x63;
 
 	for (int i = 1; i < 5; i++)
 		sum ^= inverse << i | inverse >> (8 - i);
 	return sum;
 }
 
-static __u32 column(__u8 x, __u8 a, __u8 b, __u8 c, __u8 d)
+static __u32 mix_column(__u8 x, __u8 a, __u8 b, __u8 c, __u8 d)
 {
-	return multiply(x, a) | multiply(x, b) << 8 | multiply(x, c) << 16 |
-	       (__u32)multiply(x, d) << 24;
+	return gf_multiply(x, a) | gf_multiply(x, b) << 8 | gf_multiply(x, c) << 16 |
+	       (__u32)gf_multiply(x, d) << 24;
 }
 
-void hf_aes_fill(struct hf_aes_box *encrypt, struct hf_aes_box *decrypt)
+void hf_aes_init_tables(struct hf_aes_box *encrypt, struct hf_aes_box *decrypt)
 {
 	for (int x = 0; x < 256; x++) {
-		__u8 y = substitute(x);
+		__u8 y = sbox(x);
 
 		encrypt->plain[x] = y;
-		encrypt->mixed[x] = column(y, 2, 1, 1, 3);
+		encrypt->mixed[x] = mix_column(y, 2, 1, 1, 3);
 		decrypt->plain[y] = x;
-		decrypt->mixed[y] = column(x, 14, 9, 13, 11);
+		decrypt->mixed[y] = mix_column(x, 14, 9, 13, 11);
 	}
 }
 
 /* lib/packet/aes.h decrypts with the round keys in reverse order, all but the first and the last
  * with InvMixColumns applied (section 5.3.5). */
-static void reverse(__u32 words[HF_AES_KEY_WORDS])
+static void to_decryption_keys(__u32 words[HF_AES_KEY_WORDS])
 {
-	__u32 forth[HF_AES_KEY_WORDS];
+	__u32 encryption_keys[HF_AES_KEY_WORDS];
 
-	memcpy(forth, words, sizeof(forth));
+	memcpy(encryption_keys, words, sizeof(encryption_keys));
 	for (int i = 0; i < HF_AES_KEY_WORDS; i++) {
-		__u32 word = forth[HF_AES_KEY_WORDS - 4 - i / 4 * 4 + i % 4], unmixed = 0;
+		__u32 word = encryption_keys[HF_AES_KEY_WORDS - 4 - i / 4 * 4 + i % 4], unmixed = 0;
 
 		for (int row = 0; row < 4; row++) {
-			__u32 part = column(word >> 8 * row, 14, 9, 13, 11);
+			__u32 part = mix_column(word >> 8 * row, 14, 9, 13, 11);
 
 			unmixed ^= row ? part << 8 * row | part >> (32 - 8 * row) : part;
 		}
@@ -72,22 +72,22 @@ static void reverse(__u32 words[HF_AES_KEY_WORDS])
 	}
 }
 
-void hf_aes_expand(__u32 words[HF_AES_KEY_WORDS], const __u8 key[16], enum hf_aes_way way)
+void hf_aes_expand_key(__u32 words[HF_AES_KEY_WORDS], const __u8 key[16], enum hf_aes_way direction)
 {
-	__u8 constant = 1;
+	__u8 round_constant = 1;
 
 	memcpy(words, key, 16);
 	for (int i = 4; i < HF_AES_KEY_WORDS; i++) {
-		__u32 last = words[i - 1], turned = last >> 8 | last << 24;
+		__u32 last = words[i - 1], rotated = last >> 8 | last << 24;
 
 		if (i % 4 == 0) {
-			last = constant;
+			last = round_constant;
 			for (int row = 0; row < 4; row++)
-				last ^= (__u32)substitute(turned >> 8 * row) << 8 * row;
-			constant = multiply(constant, 2);
+				last ^= (__u32)sbox(rotated >> 8 * row) << 8 * row;
+			round_constant = gf_multiply(round_constant, 2);
 		}
 		words[i] = words[i - 4] ^ last;
 	}
-	if (way == HF_AES_DECRYPT)
-		reverse(words);
+	if (direction == HF_AES_DECRYPT)
+		to_decryption_keys(words);
 }

@@ -5,9 +5,10 @@
 
 #include "lib/packet/aes.h"
 
-void hf_aes_fill(struct hf_aes_box *encrypt, struct hf_aes_box *decrypt);
+void hf_aes_init_tables(struct hf_aes_box *encrypt, struct hf_aes_box *decrypt);
 
 /* Expands a key of 16 bytes for one direction. */
-void hf_aes_expand(__u32 words[HF_AES_KEY_WORDS], const __u8 key[16], enum hf_aes_way way);
+void hf_aes_expand_key(__u32 words[HF_AES_KEY_WORDS], const __u8 key[16],
+		       enum hf_aes_way direction);
 
 #endif

@@ -5,17 +5,18 @@
 
 #include "lbnode/plan/core/aes.h"
 
-struct hf_quic_format hf_quic_format(uint8_t server_id, uint8_t nonce, const uint8_t *key)
+struct hf_quic_format hf_quic_format(uint8_t server_id_length, uint8_t nonce_length,
+				     const uint8_t *key)
 {
-	const uint8_t length = server_id + nonce, half = (length + 1) / 2;
+	const uint8_t length = server_id_length + nonce_length, half = (length + 1) / 2;
 	struct hf_quic_format f = { .length = length, .right_at = length - half };
 	uint8_t *left = (uint8_t *)f.half[HF_QUIC_LEFT], *right = (uint8_t *)f.half[HF_QUIC_RIGHT];
 
-	memset(f.server_id, 0xff, server_id);
+	memset(f.server_id, 0xff, server_id_length);
 	if (!key)
 		return f;
-	f.passes = length == 16 ? 1 : server_id <= length / 2 ? 3 : 4;
-	hf_aes_expand(f.key, key, f.passes == 1 ? HF_AES_DECRYPT : HF_AES_ENCRYPT);
+	f.passes = length == 16 ? 1 : server_id_length <= length / 2 ? 3 : 4;
+	hf_aes_expand_key(f.key, key, f.passes == 1 ? HF_AES_DECRYPT : HF_AES_ENCRYPT);
 	memset(left, 0xff, half);
 	memset(right, 0xff, half);
 	if (length % 2) {
@@ -25,12 +26,12 @@ struct hf_quic_format hf_quic_format(uint8_t server_id, uint8_t nonce, const uin
 	return f;
 }
 
-void hf_quic_lb_read(const struct hf_quic_format *format, struct hf_quic_id *id)
+void hf_quic_lb_decode(const struct hf_quic_format *format, struct hf_quic_id *id)
 {
 	static struct hf_aes_box encrypt, decrypt;
 	const struct hf_quic_reader reader = { &encrypt, &decrypt };
 
 	if (!encrypt.mixed[0])
-		hf_aes_fill(&encrypt, &decrypt);
+		hf_aes_init_tables(&encrypt, &decrypt);
 	hf_quic_read(&reader, format, id);
 }

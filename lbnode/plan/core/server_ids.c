@@ -33,27 +33,27 @@ struct hf_cookie_format hf_cookie_format(const struct hf_config_pool *pool,
 	return format;
 }
 
-static int compare(const void *a, const void *b)
+static int compare_ids(const void *a, const void *b)
 {
 	return memcmp(a, b, sizeof(struct hf_server_id));
 }
 
 /* Rotations whose IDs have the same length have the same names, so these are added twice. */
-static void add_names(struct hf_server_ids *ids, const struct hf_config_pool *pool,
-		      uint16_t pool_id, const struct hf_pool_member *member, uint16_t backend)
+static void add_server_ids(struct hf_server_ids *ids, const struct hf_config_pool *pool,
+			   uint16_t pool_id, const struct hf_pool_member *member, uint16_t backend)
 {
 	for (uint32_t i = 0; i < pool->quic_count; i++) {
 		const struct hf_config_quic *q = &pool->quic[i];
-		struct hf_named_backend *entry = &ids->entry[ids->count++];
+		struct hf_server_id_entry *entry = &ids->entry[ids->count++];
 
-		*entry = (struct hf_named_backend){
+		*entry = (struct hf_server_id_entry){
 			.id = { .pool = pool_id, .length = q->server_id_length + q->nonce_length },
 			.backend = backend,
 		};
 		memcpy(entry->id.id, member->server_id, q->server_id_length);
 	}
 	if (pool->cookie_bits)
-		ids->entry[ids->count++] = (struct hf_named_backend){
+		ids->entry[ids->count++] = (struct hf_server_id_entry){
 			.id = { .pool = pool_id, .id = { member->cookie_id } },
 			.backend = backend,
 		};
@@ -69,14 +69,14 @@ static bool is_in_plan(const struct hf_plan *plan, const uint16_t *pool_ids, uin
 
 /* Keeps the names of backends that have left their pool. Their flows continue, and may arrive from
  * other nodes. */
-static void keep_cookies(struct hf_server_ids *ids, const struct hf_plan *plan,
-			 const uint16_t *pool_ids, const struct hf_backends *backends,
-			 const struct hf_server_ids *now)
+static void retain_draining_ids(struct hf_server_ids *ids, const struct hf_plan *plan,
+				const uint16_t *pool_ids, const struct hf_backends *backends,
+				const struct hf_server_ids *current)
 {
 	const struct hf_server_ids listed = *ids;
 
-	for (uint32_t i = 0; i < now->count && ids->count < HF_MAX_SERVER_IDS; i++) {
-		const struct hf_named_backend *e = &now->entry[i];
+	for (uint32_t i = 0; i < current->count && ids->count < HF_MAX_SERVER_IDS; i++) {
+		const struct hf_server_id_entry *e = &current->entry[i];
 
 		if (!e->id.length &&
 		    hf_backends_get(backends, e->backend)->state == HF_BACKEND_DRAINING &&
@@ -86,66 +86,66 @@ static void keep_cookies(struct hf_server_ids *ids, const struct hf_plan *plan,
 }
 
 /* Sorts the entries, and removes duplicates. */
-static void sort_names(struct hf_server_ids *ids)
+static void sort_unique(struct hf_server_ids *ids)
 {
 	uint32_t kept = 0;
 
-	qsort(ids->entry, ids->count, sizeof(*ids->entry), compare);
+	qsort(ids->entry, ids->count, sizeof(*ids->entry), compare_ids);
 	for (uint32_t i = 0; i < ids->count; i++)
-		if (!i || compare(&ids->entry[i], &ids->entry[i - 1]) != 0)
+		if (!i || compare_ids(&ids->entry[i], &ids->entry[i - 1]) != 0)
 			ids->entry[kept++] = ids->entry[i];
 	ids->count = kept;
 }
 
-int hf_server_ids_list(struct hf_server_ids *ids, const struct hf_plan *plan,
-		       const uint16_t *pool_ids, const struct hf_backends *backends,
-		       const struct hf_server_ids *now)
+int hf_server_ids_build(struct hf_server_ids *ids, const struct hf_plan *plan,
+			const uint16_t *pool_ids, const struct hf_backends *backends,
+			const struct hf_server_ids *current)
 {
-	uint32_t room = now->count;
+	uint32_t capacity = current->count;
 
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
-		room += plan->pools[i].backend_count * (plan->config->pools[i].quic_count + 1);
-	*ids = (struct hf_server_ids){ .entry = calloc(room + 1, sizeof(*ids->entry)) };
+		capacity += plan->pools[i].backend_count * (plan->config->pools[i].quic_count + 1);
+	*ids = (struct hf_server_ids){ .entry = calloc(capacity + 1, sizeof(*ids->entry)) };
 	if (!ids->entry)
 		return -ENOMEM;
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
 		for (uint32_t j = 0; j < plan->pools[i].backend_count; j++) {
 			const struct hf_pool_member *m = &plan->pools[i].backends[j].member;
 
-			add_names(ids, &plan->config->pools[i], pool_ids[i], m,
-				  hf_backends_id(backends, m->identity));
+			add_server_ids(ids, &plan->config->pools[i], pool_ids[i], m,
+				       hf_backends_id(backends, m->identity));
 		}
-	sort_names(ids);
-	keep_cookies(ids, plan, pool_ids, backends, now);
-	sort_names(ids);
+	sort_unique(ids);
+	retain_draining_ids(ids, plan, pool_ids, backends, current);
+	sort_unique(ids);
 	return 0;
 }
 
-const struct hf_named_backend *hf_server_ids_find(const struct hf_server_ids *ids,
-						  const struct hf_server_id *id)
+const struct hf_server_id_entry *hf_server_ids_find(const struct hf_server_ids *ids,
+						    const struct hf_server_id *id)
 {
-	return bsearch(id, ids->entry, ids->count, sizeof(*ids->entry), compare);
+	return bsearch(id, ids->entry, ids->count, sizeof(*ids->entry), compare_ids);
 }
 
-int hf_server_ids_change(const struct hf_server_ids *now, const struct hf_server_ids *next,
-			 int (*set)(void *context, const struct hf_server_id *id,
-				    const __u32 *backend),
-			 void *context)
+int hf_server_ids_apply_diff(const struct hf_server_ids *current, const struct hf_server_ids *next,
+			     int (*set)(void *context, const struct hf_server_id *id,
+					const __u32 *backend),
+			     void *context)
 {
 	uint32_t i = 0, j = 0;
 	int err = 0;
 
-	while (!err && (i < now->count || j < next->count)) {
-		int order = i == now->count    ? 1
-			    : j == next->count ? -1
-					       : compare(&now->entry[i], &next->entry[j]);
+	while (!err && (i < current->count || j < next->count)) {
+		int cmp = i == current->count ? 1
+			  : j == next->count  ? -1
+					      : compare_ids(&current->entry[i], &next->entry[j]);
 
-		if (order < 0)
-			set(context, &now->entry[i].id, NULL);
-		else if (order > 0 || now->entry[i].backend != next->entry[j].backend)
+		if (cmp < 0)
+			set(context, &current->entry[i].id, NULL);
+		else if (cmp > 0 || current->entry[i].backend != next->entry[j].backend)
 			err = set(context, &next->entry[j].id, &next->entry[j].backend);
-		i += order <= 0;
-		j += order >= 0;
+		i += cmp <= 0;
+		j += cmp >= 0;
 	}
 	return err;
 }

@@ -24,7 +24,7 @@ struct hf_cookie_format hf_cookie_format(const struct hf_config_pool *pool,
 
 /* The entries of the map, sorted by key, without duplicates. */
 struct hf_server_ids {
-	struct hf_named_backend {
+	struct hf_server_id_entry {
 		struct hf_server_id id;
 		__u32 backend;
 	} * entry;
@@ -35,19 +35,19 @@ struct hf_server_ids {
  * discovered backends share a name, one of them gets it. Backends that have left the plan and still
  * drain keep the names in cookies that they have in `now`. Returns 0 or -ENOMEM; the caller frees
  * ids->entry. */
-int hf_server_ids_list(struct hf_server_ids *ids, const struct hf_plan *plan,
-		       const uint16_t *pool_ids, const struct hf_backends *backends,
-		       const struct hf_server_ids *now);
+int hf_server_ids_build(struct hf_server_ids *ids, const struct hf_plan *plan,
+			const uint16_t *pool_ids, const struct hf_backends *backends,
+			const struct hf_server_ids *current);
 
 /* Returns the entry of that id, or NULL. */
-const struct hf_named_backend *hf_server_ids_find(const struct hf_server_ids *ids,
-						  const struct hf_server_id *id);
+const struct hf_server_id_entry *hf_server_ids_find(const struct hf_server_ids *ids,
+						    const struct hf_server_id *id);
 
 /* Calls set() for each change that turns the map's entries from `now` into `next`. An entry that is
  * to be removed has no `backend`. */
-int hf_server_ids_change(const struct hf_server_ids *now, const struct hf_server_ids *next,
-			 int (*set)(void *context, const struct hf_server_id *id,
-				    const __u32 *backend),
-			 void *context);
+int hf_server_ids_apply_diff(const struct hf_server_ids *current, const struct hf_server_ids *next,
+			     int (*set)(void *context, const struct hf_server_id *id,
+					const __u32 *backend),
+			     void *context);
 
 #endif

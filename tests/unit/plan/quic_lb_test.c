@@ -29,10 +29,10 @@ static void aes_both_ways(void **state)
 	bytes_of(text, "00112233445566778899aabbccddeeff");
 	bytes_of(cipher, "69c4e0d86a7b0430d8cdb78070b4c55a");
 	memcpy(block, text, sizeof(block));
-	hf_aes_expand(words, key, HF_AES_ENCRYPT);
+	hf_aes_expand_key(words, key, HF_AES_ENCRYPT);
 	hf_aes(&encrypting, words, HF_AES_ENCRYPT, (__u32 *)block);
 	assert_memory_equal(block, cipher, sizeof(block));
-	hf_aes_expand(words, key, HF_AES_DECRYPT);
+	hf_aes_expand_key(words, key, HF_AES_DECRYPT);
 	hf_aes(&decrypting, words, HF_AES_DECRYPT, (__u32 *)block);
 	assert_memory_equal(block, text, sizeof(block));
 }
@@ -76,6 +76,6 @@ int main(void)
 		cmocka_unit_test(server_ids_are_found),
 	};
 
-	hf_aes_fill(&encrypting, &decrypting);
+	hf_aes_init_tables(&encrypting, &decrypting);
 	return cmocka_run_group_tests_name("quic_lb", tests, NULL, NULL);
 }

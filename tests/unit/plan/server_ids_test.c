@@ -52,7 +52,7 @@ static struct hf_server_ids list_after(uint32_t count, const struct hf_server_id
 	pool.backend_count = count;
 	plan = hf_plan_of_config(&config, NULL, HF_MS(0));
 	assert_int_equal(hf_backends_apply(backends, plan, HF_MS(0)), 0);
-	assert_int_equal(hf_server_ids_list(&ids, plan, pool_ids, backends, now), 0);
+	assert_int_equal(hf_server_ids_build(&ids, plan, pool_ids, backends, now), 0);
 	hf_plan_delete(plan);
 	return ids;
 }
@@ -75,7 +75,7 @@ static struct hf_server_id name(uint8_t first, uint16_t length)
 static uint32_t named(const struct hf_server_ids *ids, uint8_t first, uint16_t length)
 {
 	const struct hf_server_id id = name(first, length);
-	const struct hf_named_backend *found = hf_server_ids_find(ids, &id);
+	const struct hf_server_id_entry *found = hf_server_ids_find(ids, &id);
 
 	return found ? found->backend : 0;
 }
@@ -150,16 +150,16 @@ static void only_what_differs_is_changed(void **state)
 	struct told told = { 0 };
 
 	(void)state;
-	assert_int_equal(hf_server_ids_change(&now, &now, put, &told), 0);
+	assert_int_equal(hf_server_ids_apply_diff(&now, &now, put, &told), 0);
 	assert_int_equal(told.calls, 0);
-	assert_int_equal(hf_server_ids_change(&now, &next, put, &told), 0);
+	assert_int_equal(hf_server_ids_apply_diff(&now, &next, put, &told), 0);
 	assert_int_equal(told.calls, 1);
 	assert_int_equal(told.put[3], id_of(2));
-	assert_int_equal(hf_server_ids_change(&next, &now, put, &told), 0);
+	assert_int_equal(hf_server_ids_apply_diff(&next, &now, put, &told), 0);
 	assert_int_equal(told.calls, 2);
 	assert_int_equal(told.removed[3], 1);
 	next.entry[0].backend = 9;
-	assert_int_equal(hf_server_ids_change(&now, &next, put, &told), 0);
+	assert_int_equal(hf_server_ids_apply_diff(&now, &next, put, &told), 0);
 	assert_int_equal(told.put[1], 9);
 	assert_int_equal(told.calls, 4);
 	free(now.entry);
@@ -172,7 +172,7 @@ static void a_full_map_is_told(void **state)
 	struct told told = { .refused = -E2BIG };
 
 	(void)state;
-	assert_int_equal(hf_server_ids_change(&none, &next, put, &told), -E2BIG);
+	assert_int_equal(hf_server_ids_apply_diff(&none, &next, put, &told), -E2BIG);
 	assert_int_equal(told.calls, 1);
 	free(next.entry);
 }
