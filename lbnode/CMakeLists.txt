@@ -137,7 +137,7 @@ target_link_libraries(lbnode_plan_core PUBLIC lbnode_health_core)
 
 # Makes plans, and puts them in force.
 add_library(lbnode_plan STATIC
-    plan/ahead.c
+    plan/worker.c
     plan/key_files.c
     plan/node_tunnels.c
     plan/plan_log.c

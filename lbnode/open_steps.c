@@ -16,9 +16,9 @@
 #include "lbnode/network/uplink_probes.h"
 #include "lbnode/parts.h"
 #include "lbnode/passive/passive.h"
-#include "lbnode/plan/ahead.h"
 #include "lbnode/plan/key_files.h"
 #include "lbnode/plan/planner.h"
+#include "lbnode/plan/worker.h"
 #include "lbnode/steps.h"
 #include "lbnode/warm_start.h"
 #include "lib/base/log.h"
@@ -250,13 +250,13 @@ static int open_readiness(struct hf_parts *p)
 
 static int open_plan_worker(struct hf_parts *p)
 {
-	p->plan_worker = hf_ahead_new(&p->lbnode, p->forwarding->pools);
+	p->plan_worker = hf_plan_worker_new(&p->lbnode, p->forwarding->pools);
 	return p->plan_worker ? 0 : -ENOMEM;
 }
 
 static void close_plan_worker(struct hf_parts *p)
 {
-	hf_ahead_delete(p->plan_worker);
+	hf_plan_worker_delete(p->plan_worker);
 }
 
 static int open_planner(struct hf_parts *p)

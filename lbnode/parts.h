@@ -44,7 +44,7 @@ struct hf_parts {
 	struct hf_backends *backends;
 	struct hf_dataplane *dataplane;
 	struct hf_forwarding *forwarding;
-	struct hf_ahead *plan_worker;
+	struct hf_plan_worker *plan_worker;
 	struct hf_planner *planner;
 	struct hf_reload reload;
 	struct hf_changes *changes;

@@ -12,11 +12,11 @@
 #include "lbnode/keep/kv_file.h"
 #include "lbnode/keep/saved_config.h"
 #include "lbnode/lbnode.h"
-#include "lbnode/plan/ahead.h"
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/plan/core/tables.h"
 #include "lbnode/plan/key_files.h"
 #include "lbnode/plan/planner.h"
+#include "lbnode/plan/worker.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/base/log.h"
 #include "lib/config/budget.h"
@@ -208,7 +208,7 @@ static void finish_change(struct hf_reload *r, int err)
 		hf_config_free(r->next);
 	r->next = NULL;
 	r->is_loading_files = false;
-	hf_ahead_end(r->deps.plan_worker);
+	hf_plan_worker_end(r->deps.plan_worker);
 }
 
 static void on_tables_ready(void *context)
@@ -263,7 +263,7 @@ static void on_watched_files_read(uv_work_t *work, int status)
 		r->work_err = -EINVAL;
 	r->plan = r->work_err ? NULL : hf_plan_of_config(r->next, r->deps.health, hf_now());
 	if (r->plan)
-		hf_ahead_choose(r->deps.plan_worker, r->plan, on_tables_ready, r);
+		hf_plan_worker_build_choices(r->deps.plan_worker, r->plan, on_tables_ready, r);
 	else
 		finish_change(r, r->work_err ? r->work_err : -ENOMEM);
 }
@@ -333,9 +333,9 @@ static void start_due_change(void *context)
 				  digest_file_stats(lbnode->config) != r->files_digest &&
 				  hf_now().ms - r->files_loaded_at.ms >= MIN_CHANGE_GAP_MS);
 
-	if (!is_due || hf_ahead_must_wait(r->deps.plan_worker, start_due_change, r))
+	if (!is_due || hf_plan_worker_must_wait(r->deps.plan_worker, start_due_change, r))
 		return;
-	hf_ahead_begin(r->deps.plan_worker);
+	hf_plan_worker_begin(r->deps.plan_worker);
 	if (!r->is_pending) {
 		start_loading_files(r, NULL);
 		return;
@@ -344,7 +344,7 @@ static void start_due_change(void *context)
 	r->is_reloading = true;
 	r->log_mark = hf_log_last();
 	hf_notify_reloading();
-	hf_ahead_read(r->deps.plan_worker, r->path, on_config_read, r);
+	hf_plan_worker_read_config(r->deps.plan_worker, r->path, on_config_read, r);
 }
 
 void hf_reload_schedule(struct hf_reload *r, const char *path,

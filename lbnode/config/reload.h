@@ -26,7 +26,7 @@ struct hf_config;
 struct hf_reload_deps {
 	struct hf_lbnode *lbnode; /* whose configuration and keys it replaces */
 	struct hf_planner *planner;
-	struct hf_ahead *plan_worker;
+	struct hf_plan_worker *plan_worker;
 	struct hf_forwarding *forwarding;
 	struct hf_health *health;
 	struct hf_own_backend *own_backend;

@@ -11,11 +11,11 @@
 #include "lbnode/health/setup.h"
 #include "lbnode/keep/kv_file.h"
 #include "lbnode/lbnode.h"
-#include "lbnode/plan/ahead.h"
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/plan/key_files.h"
 #include "lbnode/plan/node_tunnels.h"
 #include "lbnode/plan/plan_log.h"
+#include "lbnode/plan/worker.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/base/log.h"
 #include "lib/base/step.h"
@@ -162,7 +162,7 @@ static void on_choices_ready(void *context)
 	} else {
 		hf_plan_delete(plan);
 	}
-	hf_ahead_end(planner->deps.worker);
+	hf_plan_worker_end(planner->deps.worker);
 }
 
 /* Makes a new plan of the same members, since verdicts, overrides or weights have changed. */
@@ -177,8 +177,8 @@ static void replan(struct hf_planner *planner)
 		return;
 	}
 	planner->next = plan;
-	hf_ahead_begin(planner->deps.worker);
-	hf_ahead_choose(planner->deps.worker, plan, on_choices_ready, planner);
+	hf_plan_worker_begin(planner->deps.worker);
+	hf_plan_worker_build_choices(planner->deps.worker, plan, on_choices_ready, planner);
 }
 
 static void on_plan_timer(uv_timer_t *timer)
@@ -186,7 +186,7 @@ static void on_plan_timer(uv_timer_t *timer)
 	HF_STEP("planning a change of backends");
 	struct hf_planner *planner = timer->data;
 
-	if (hf_ahead_must_wait(planner->deps.worker, hf_planner_schedule, planner))
+	if (hf_plan_worker_must_wait(planner->deps.worker, hf_planner_schedule, planner))
 		return;
 	if (planner->members_changed ||
 	    hf_health_has_unknown_removed(planner->health, planner->members, hf_now()))
@@ -204,7 +204,7 @@ void hf_planner_schedule(void *context)
 	int64_t wait = planner->last_planned.ms + MIN_INTERVAL_MS - hf_now().ms;
 
 	if (!planner->is_running || uv_is_active((uv_handle_t *)&planner->timer) ||
-	    hf_ahead_must_wait(planner->deps.worker, hf_planner_schedule, planner))
+	    hf_plan_worker_must_wait(planner->deps.worker, hf_planner_schedule, planner))
 		return;
 	uv_timer_start(&planner->timer, on_plan_timer, wait < COALESCE_MS ? COALESCE_MS : wait, 0);
 }

@@ -19,7 +19,7 @@ struct hf_planner_deps {
 	const struct hf_lbnode *lbnode;
 	struct hf_forwarding *forwarding;
 	struct hf_check_runner *checking;
-	struct hf_ahead *worker;
+	struct hf_plan_worker *worker;
 	const struct hf_sync_status *sync;
 	/* A plan has been put in force. */
 	void (*on_applied)(void *context, const struct hf_plan *plan);

@@ -3,7 +3,7 @@
  * Chooses the member of a pool for each slot of its table (lib/cluster/maglev.h). The result
  * depends only on the members and their weights, and takes at least a millisecond per pool. So a
  * thread makes the choices of many pools in advance, while the event loop keeps running
- * (plan/ahead.h). No I/O.
+ * (plan/worker.h). No I/O.
  */
 #ifndef HF_LBNODE_CHOICES_H
 #define HF_LBNODE_CHOICES_H

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/plan/worker.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "lbnode/forwarding/pools.h"
+#include "lbnode/lbnode.h"
+#include "lbnode/plan/core/choices.h"
+#include "lbnode/plan/core/plan.h"
+#include "lib/config/config.h"
+
+#define WAITERS_MAX 2 /* reloads and plans */
+
+struct waiter {
+	void (*retry)(void *context);
+	void *context;
+};
+
+struct hf_plan_worker {
+	const struct hf_lbnode *lbnode;
+	struct hf_pools *pools;
+	uv_work_t work;
+	bool is_busy;
+	struct waiter waiters[WAITERS_MAX];
+	uint32_t waiter_count;
+	void *context; /* for the callback when the thread is done */
+	/* Reading: */
+	const char *path;
+	const struct hf_config *config; /* NULL: it can't be read */
+	struct hf_config_error error;
+	void (*on_read)(void *context, const struct hf_config *config,
+			const struct hf_config_error *error);
+	/* Choosing: */
+	const struct hf_plan *plan;
+	bool is_outdated[HF_CONFIG_POOLS_MAX]; /* by pool of the plan */
+	struct hf_choices *choices;
+	void (*on_built)(void *context);
+};
+
+struct hf_plan_worker *hf_plan_worker_new(const struct hf_lbnode *lbnode, struct hf_pools *pools)
+{
+	struct hf_plan_worker *w = calloc(1, sizeof(*w));
+
+	if (!w)
+		return NULL;
+	w->lbnode = lbnode;
+	w->pools = pools;
+	w->work.data = w;
+	return w;
+}
+
+void hf_plan_worker_delete(struct hf_plan_worker *w)
+{
+	if (w)
+		hf_choices_delete(w->choices);
+	free(w);
+}
+
+bool hf_plan_worker_must_wait(struct hf_plan_worker *w, void (*retry)(void *context), void *context)
+{
+	uint32_t i = 0;
+
+	if (!w->is_busy)
+		return false;
+	while (i < w->waiter_count && w->waiters[i].retry != retry)
+		i++;
+	if (i == w->waiter_count && i < WAITERS_MAX)
+		w->waiters[w->waiter_count++] = (struct waiter){ retry, context };
+	return true;
+}
+
+void hf_plan_worker_begin(struct hf_plan_worker *w)
+{
+	w->is_busy = true;
+}
+
+void hf_plan_worker_end(struct hf_plan_worker *w)
+{
+	struct waiter waiters[WAITERS_MAX];
+	uint32_t count = w->waiter_count;
+
+	hf_pools_set_choices(w->pools, NULL);
+	hf_choices_delete(w->choices);
+	w->choices = NULL;
+	w->is_busy = false;
+	/* The first of them may begin a change, for which the others wait again. */
+	memcpy(waiters, w->waiters, sizeof(waiters));
+	w->waiter_count = 0;
+	for (uint32_t i = 0; i < count; i++)
+		waiters[i].retry(waiters[i].context);
+}
+
+static void read_config(uv_work_t *work)
+{
+	struct hf_plan_worker *w = work->data;
+
+	if (hf_config_load(w->path, &w->config, &w->error))
+		w->config = NULL;
+}
+
+static void on_config_read(uv_work_t *work, int status)
+{
+	struct hf_plan_worker *w = work->data;
+
+	(void)status;
+	if (w->lbnode->is_running)
+		w->on_read(w->context, w->config, &w->error);
+	else
+		hf_config_free(w->config);
+}
+
+void hf_plan_worker_read_config(struct hf_plan_worker *w, const char *path,
+				void (*done)(void *context, const struct hf_config *config,
+					     const struct hf_config_error *error),
+				void *context)
+{
+	w->path = path;
+	w->config = NULL;
+	w->on_read = done;
+	w->context = context;
+	uv_queue_work(w->lbnode->loop, &w->work, read_config, on_config_read);
+}
+
+static void build_outdated_choices(uv_work_t *work)
+{
+	struct hf_plan_worker *w = work->data;
+
+	for (uint32_t i = 0; i < w->plan->config->pool_count; i++)
+		if (w->is_outdated[i])
+			hf_choices_add_pool(w->choices, &w->plan->pools[i]);
+}
+
+static void on_choices_built(uv_work_t *work, int status)
+{
+	struct hf_plan_worker *w = work->data;
+
+	(void)status;
+	if (!w->lbnode->is_running)
+		return;
+	hf_pools_set_choices(w->pools, w->choices);
+	w->on_built(w->context);
+}
+
+void hf_plan_worker_build_choices(struct hf_plan_worker *w, const struct hf_plan *plan,
+				  void (*done)(void *context), void *context)
+{
+	const uint32_t count = hf_pools_find_outdated(w->pools, plan, w->is_outdated);
+
+	w->plan = plan;
+	w->on_built = done;
+	w->context = context;
+	w->choices = count ? hf_choices_new(count) : NULL;
+	if (w->choices)
+		uv_queue_work(w->lbnode->loop, &w->work, build_outdated_choices, on_choices_built);
+	else
+		done(context);
+}
