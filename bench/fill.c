@@ -60,7 +60,7 @@ int main(int argc, char **argv)
 		return 1;
 	}
 	for (uint64_t i = 1; i <= flows; i++) {
-		uint64_t digest = hf_mix(i);
+		uint64_t digest = hf_hash_mix64(i);
 		uint64_t pin = hf_pin(digest, backend, HF_PIN_ESTABLISHED) & ~HF_PIN_IDLE_MASK;
 
 		missing += hf_flow_put(table, digest, pin) == HF_INSERT_FAILED;

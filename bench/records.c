@@ -127,11 +127,11 @@ static void start(struct side *side, const char *name, uint64_t records)
 
 	output.udp = side;
 	randombytes_buf(&settings.boot, sizeof(settings.boot));
-	side->sync = hf_sync_new(&settings, &keys, &output, hf_precise_now());
+	side->sync = hf_sync_new(&settings, &keys, &output, hf_now_us());
 	if (!side->sync)
 		die("no core");
 	hf_sync_set_seeds(side->sync, &sides[0].endpoint, 1);
-	hf_sync_set_self(side->sync, 0, 0, 1, true, hf_precise_now());
+	hf_sync_set_self(side->sync, 0, 0, 1, true, hf_now_us());
 }
 
 static void serve(struct side *side)
@@ -141,19 +141,19 @@ static void serve(struct side *side)
 	ssize_t length;
 
 	for (int i = 0; i < 64 && (length = recv(side->fd, bytes, sizeof(bytes), 0)) > 0; i++)
-		hf_sync_receive(side->sync, from, bytes, length, hf_precise_now());
-	if (hf_precise_now().us >= side->sync->deadline.us)
-		hf_sync_turn(side->sync, hf_precise_now());
+		hf_sync_receive(side->sync, from, bytes, length, hf_now_us());
+	if (hf_now_us().us >= side->sync->deadline.us)
+		hf_sync_turn(side->sync, hf_now_us());
 }
 
 static void join(void)
 {
-	struct hf_us until = hf_after(hf_precise_now(), HF_SECONDS(10));
+	struct hf_us until = hf_after(hf_now_us(), HF_SECONDS(10));
 
 	while (sides[0].sync->view.now.count < 2 || sides[1].sync->view.now.count < 2) {
 		serve(&sides[0]);
 		serve(&sides[1]);
-		if (hf_precise_now().us > until.us)
+		if (hf_now_us().us > until.us)
 			die("the two did not come together");
 	}
 }
@@ -162,7 +162,7 @@ static void join(void)
 static double with_cores(uint64_t from, uint64_t count)
 {
 	uint64_t before = sides[1].sync->store->count, next = from;
-	struct hf_us began = hf_precise_now();
+	struct hf_us began = hf_now_us();
 
 	while (sides[1].sync->store->count - before < count) {
 		struct hf_record records[512];
@@ -170,16 +170,16 @@ static double with_cores(uint64_t from, uint64_t count)
 
 		while (n < 512 && next < from + count && hf_sync_room(sides[0].sync) > 4096)
 			records[n++] = (struct hf_record){
-				.key = hf_mix(next++) & HF_DIGEST_MASK,
+				.key = hf_hash_mix64(next++) & HF_DIGEST_MASK,
 				.backend = 1,
-				.stamp = hf_stamp_at(sides[0].sync, hf_precise_now()),
+				.stamp = hf_stamp_at(sides[0].sync, hf_now_us()),
 			};
 		if (n)
-			hf_sync_export(sides[0].sync, records, n, hf_precise_now());
+			hf_sync_export(sides[0].sync, records, n, hf_now_us());
 		serve(&sides[1]);
 		serve(&sides[0]);
 	}
-	return (double)count * 1e6 / (double)(hf_precise_now().us - began.us);
+	return (double)count * 1e6 / (double)(hf_now_us().us - began.us);
 }
 
 /* As many datagrams of the same size, sent and received, and nothing done with them. */
@@ -189,13 +189,13 @@ static double bare(uint64_t datagrams, uint64_t count)
 	socklen_t size =
 		hf_sockaddr_set(&address, &sides[1].endpoint.address, sides[1].endpoint.port);
 	uint8_t bytes[DATAGRAM] = { 0 };
-	struct hf_us began = hf_precise_now();
+	struct hf_us began = hf_now_us();
 
 	for (uint64_t i = 0; i < datagrams; i++) {
 		sendto(sides[0].fd, bytes, sizeof(bytes), 0, (struct sockaddr *)&address, size);
 		recv(sides[1].fd, bytes, sizeof(bytes), 0);
 	}
-	return (double)count * 1e6 / (double)(hf_precise_now().us - began.us);
+	return (double)count * 1e6 / (double)(hf_now_us().us - began.us);
 }
 
 static int by_value(const void *a, const void *b)

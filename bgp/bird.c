@@ -39,7 +39,7 @@ static void lose(struct hf_bgp *b, enum hf_trouble trouble, const char *why)
 
 static void on_bird_bytes(uv_stream_t *stream, ssize_t count, const uv_buf_t *room)
 {
-	HF_STEP("reading BIRD's answer");
+	HF_TIMED_STEP("reading BIRD's answer");
 	struct hf_bird_connection *c = stream->data;
 	struct hf_bgp *b = c->bgp;
 

@@ -65,7 +65,7 @@ static struct hf_address choose_router_id(const struct bird_conf *c)
 	if (c->config->node.source_ipv4.address.family)
 		return c->config->node.source_ipv4.address;
 	for (const char *at = c->config->node.name; *at; at++)
-		hash = hf_mix(hash + (unsigned char)*at);
+		hash = hf_hash_mix64(hash + (unsigned char)*at);
 	return (struct hf_address){ { htonl(10 << 24 | (hash & 0xffffff)) }, 4 };
 }
 
@@ -78,7 +78,7 @@ static void print_head(FILE *out, const struct bird_conf *c)
 		"/etc/bird/bird.conf, replace each TODO,\n# and run `birdc configure`. The VIPs "
 		"come from the file that lbbgp writes.\n\n",
 		c->config->node.name);
-	fprintf(out, "router id %s;\n", HF_ADDRESS(&id));
+	fprintf(out, "router id %s;\n", HF_ADDRESS_STR(&id));
 	if (!c->only_announces)
 		fprintf(out, "log syslog { info, remote, warning, error, auth, fatal, bug };\n\n");
 	fprintf(out, "# Looks for interfaces; hears of most changes at once all the same.\n"
@@ -131,7 +131,7 @@ static void print_kernel(FILE *out, const struct bird_conf *c, uint32_t family)
 		"        if source != RTS_BGP || dest != RTD_UNICAST then reject;\n",
 		family);
 	if (own->family)
-		fprintf(out, "        krt_prefsrc = %s;\n", HF_ADDRESS(own));
+		fprintf(out, "        krt_prefsrc = %s;\n", HF_ADDRESS_STR(own));
 	fprintf(out, "        accept;\n    }; };\n}\n\n");
 }
 
@@ -152,7 +152,7 @@ static void print_own(FILE *out, const struct bird_conf *c)
 			fprintf(out, "    route %s blackhole;\n",
 				hf_prefix_format(sources[i], text));
 		if (own.family && !hf_prefix_contains(sources[i], &own))
-			fprintf(out, "    route %s/%u blackhole;\n", HF_ADDRESS(&own),
+			fprintf(out, "    route %s/%u blackhole;\n", HF_ADDRESS_STR(&own),
 				8 * hf_address_length(family));
 		fprintf(out, "}\n");
 	}
@@ -198,7 +198,7 @@ static const char *next_hop_options(const struct hf_config *config, uint32_t fam
 
 static int print_password(FILE *out, const char *path)
 {
-	HF_CLOSED_FILE FILE *file = fopen(path, "re");
+	HF_AUTO_FCLOSE FILE *file = fopen(path, "re");
 	char text[PASSWORD_MAX + 2] = "";
 
 	if (!file) {
@@ -248,7 +248,7 @@ static void print_path(FILE *out, const struct bird_conf *c, const struct peer *
 				s->multihop ? "bfd off" : "direct");
 	}
 	if (source.family)
-		fprintf(out, "    source address %s;\n", HF_ADDRESS(&source));
+		fprintf(out, "    source address %s;\n", HF_ADDRESS_STR(&source));
 }
 
 /* It has no export table, with which BIRD 2.0 would send no MED to another AS. */
@@ -265,7 +265,7 @@ static int print_session(FILE *out, const struct bird_conf *c, const struct peer
 	const struct hf_config *config = c->config;
 
 	fprintf(out, "protocol bgp %s from holdfast_peer {\n    neighbor %s%s as %u;\n", s->name,
-		HF_ADDRESS(&s->address), s->port ? HF_FORMAT(" port %u", s->port) : "", s->as);
+		HF_ADDRESS_STR(&s->address), s->port ? HF_FORMAT(" port %u", s->port) : "", s->as);
 	if (s->local_as)
 		fprintf(out, "    local as %u;\n", s->local_as);
 	if (config->bgp.listen_port)
@@ -337,7 +337,7 @@ static int add_peer(struct bird_conf *c, const struct hf_config_session *s, cons
 	if (is_link_local(&s->address) && !interface[0]) {
 		hf_error("session %s: a link-local address needs its interface; `lbbgp "
 			 "--print-bird-conf %s=%s%%eth0@%u`",
-			 s->name, s->name, HF_ADDRESS(&s->address), s->as);
+			 s->name, s->name, HF_ADDRESS_STR(&s->address), s->as);
 		return -EINVAL;
 	}
 	c->peer[c->peer_count++] = (struct peer){ *s, interface };

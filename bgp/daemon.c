@@ -105,7 +105,7 @@ static void log_news(struct hf_announcer *a)
 
 static void on_driver_timer(uv_timer_t *timer)
 {
-	HF_STEP("updating BIRD's configuration");
+	HF_TIMED_STEP("updating BIRD's configuration");
 
 	hf_bgp_settle(timer->data);
 }

@@ -31,7 +31,7 @@ static void add_name(struct hf_session_link *link, const char *name)
 
 static void add_lower(struct hf_session_link *link, const char *upper)
 {
-	HF_CLOSED_DIR DIR *folder = opendir(HF_FORMAT("/sys/class/net/%s", upper));
+	HF_AUTO_CLOSEDIR DIR *folder = opendir(HF_FORMAT("/sys/class/net/%s", upper));
 	struct dirent *entry;
 
 	while (folder && (entry = readdir(folder)))
@@ -61,7 +61,7 @@ static void find_link(struct hf_session_link *link, const char *neighbour,
 void hf_links_update(struct hf_session_links *links, const struct hf_sessions *sessions,
 		     struct hf_ms now)
 {
-	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *all = NULL;
 	bool is_valid = now.ms < links->valid_until.ms;
 
 	for (uint32_t i = 0; i < sessions->count; i++)

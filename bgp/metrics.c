@@ -8,36 +8,41 @@ static void fill_vips(const struct hf_announcer *a, FILE *out)
 {
 	char text[HF_ADDRESS_TEXT];
 
-	hf_metric_head(
+	hf_metric_write_header(
 		out, "holdfast_vip_announced", HF_METRIC_GAUGE,
 		"1: this node announces the VIP, or tries to, also while the VIP is being drained");
 	for (uint32_t i = 0; i < a->count; i++)
-		hf_metric_value(out, "holdfast_vip_announced", hf_vip_is_out(&a->vips[i]), "vip",
-				hf_vips_format(&a->vips[i].facts.prefix, text), (char *)NULL);
-	hf_metric_head(out, "holdfast_vip_drained", HF_METRIC_GAUGE,
-		       "1: an operator has drained the VIP or the node");
+		hf_metric_write_value(out, "holdfast_vip_announced", hf_vip_is_out(&a->vips[i]),
+				      "vip", hf_vips_format(&a->vips[i].facts.prefix, text),
+				      (char *)NULL);
+	hf_metric_write_header(out, "holdfast_vip_drained", HF_METRIC_GAUGE,
+			       "1: an operator has drained the VIP or the node");
 	for (uint32_t i = 0; i < a->count; i++)
-		hf_metric_value(out, "holdfast_vip_drained",
-				a->vips[i].why == HF_WHY_NODE_DRAINED ||
-					a->vips[i].why == HF_WHY_VIP_DRAINED,
-				"vip", hf_vips_format(&a->vips[i].facts.prefix, text),
-				(char *)NULL);
-	hf_metric_head(out, "holdfast_vip_nodes", HF_METRIC_GAUGE,
-		       "number of nodes that should announce the VIP (bgp.vip_nodes); 0: all");
+		hf_metric_write_value(out, "holdfast_vip_drained",
+				      a->vips[i].why == HF_WHY_NODE_DRAINED ||
+					      a->vips[i].why == HF_WHY_VIP_DRAINED,
+				      "vip", hf_vips_format(&a->vips[i].facts.prefix, text),
+				      (char *)NULL);
+	hf_metric_write_header(
+		out, "holdfast_vip_nodes", HF_METRIC_GAUGE,
+		"number of nodes that should announce the VIP (bgp.vip_nodes); 0: all");
 	for (uint32_t i = 0; i < a->count; i++)
-		hf_metric_value(out, "holdfast_vip_nodes", a->vips[i].facts.nodes, "vip",
-				hf_vips_format(&a->vips[i].facts.prefix, text), (char *)NULL);
-	hf_metric_head(out, "holdfast_vip_elsewhere", HF_METRIC_GAUGE,
-		       "1: other nodes announce the VIP instead of this one (bgp.vip_nodes)");
+		hf_metric_write_value(out, "holdfast_vip_nodes", a->vips[i].facts.nodes, "vip",
+				      hf_vips_format(&a->vips[i].facts.prefix, text), (char *)NULL);
+	hf_metric_write_header(
+		out, "holdfast_vip_elsewhere", HF_METRIC_GAUGE,
+		"1: other nodes announce the VIP instead of this one (bgp.vip_nodes)");
 	for (uint32_t i = 0; i < a->count; i++)
-		hf_metric_value(out, "holdfast_vip_elsewhere", a->vips[i].facts.elsewhere, "vip",
-				hf_vips_format(&a->vips[i].facts.prefix, text), (char *)NULL);
-	hf_metric_head(
+		hf_metric_write_value(out, "holdfast_vip_elsewhere", a->vips[i].facts.elsewhere,
+				      "vip", hf_vips_format(&a->vips[i].facts.prefix, text),
+				      (char *)NULL);
+	hf_metric_write_header(
 		out, "holdfast_vip_usable_backends", HF_METRIC_GAUGE,
 		"usable backends of the VIP's service with the fewest compared with its needs");
 	for (uint32_t i = 0; i < a->count; i++)
-		hf_metric_value(out, "holdfast_vip_usable_backends", a->vips[i].facts.usable, "vip",
-				hf_vips_format(&a->vips[i].facts.prefix, text), (char *)NULL);
+		hf_metric_write_value(out, "holdfast_vip_usable_backends", a->vips[i].facts.usable,
+				      "vip", hf_vips_format(&a->vips[i].facts.prefix, text),
+				      (char *)NULL);
 }
 
 static void put_sessions(const struct hf_bgp *b, FILE *out)
@@ -45,22 +50,25 @@ static void put_sessions(const struct hf_bgp *b, FILE *out)
 	const struct hf_sessions *s = &b->driver.look.sessions;
 	uint32_t count = b->driver.look.is_known ? s->count : 0;
 
-	hf_metric_head(out, "holdfast_bgp_session_up", HF_METRIC_GAUGE,
-		       "1: the session is established; absent while BIRD does not answer, and for "
-		       "sessions that are not in bgp.peers");
+	hf_metric_write_header(
+		out, "holdfast_bgp_session_up", HF_METRIC_GAUGE,
+		"1: the session is established; absent while BIRD does not answer, and for "
+		"sessions that are not in bgp.peers");
 	for (uint32_t i = 0; i < count; i++)
 		if (s->session[i].is_expected && !s->session[i].has_child)
-			hf_metric_value(out, "holdfast_bgp_session_up", s->session[i].established,
-					"session", s->session[i].name, (char *)NULL);
-	hf_metric_head(out, "holdfast_bgp_exported_vips", HF_METRIC_GAUGE,
-		       "VIPs that BIRD exports to this peer; absent while that is not known");
+			hf_metric_write_value(out, "holdfast_bgp_session_up",
+					      s->session[i].established, "session",
+					      s->session[i].name, (char *)NULL);
+	hf_metric_write_header(
+		out, "holdfast_bgp_exported_vips", HF_METRIC_GAUGE,
+		"VIPs that BIRD exports to this peer; absent while that is not known");
 	for (uint32_t i = 0; i < count; i++)
 		for (int f = HF_IPV4; f < HF_FAMILIES; f++)
 			if (s->session[i].channel[f].told)
-				hf_metric_value(out, "holdfast_bgp_exported_vips",
-						s->session[i].channel[f].exported, "session",
-						s->session[i].name, "family",
-						f == HF_IPV4 ? "ipv4" : "ipv6", (char *)NULL);
+				hf_metric_write_value(out, "holdfast_bgp_exported_vips",
+						      s->session[i].channel[f].exported, "session",
+						      s->session[i].name, "family",
+						      f == HF_IPV4 ? "ipv4" : "ipv6", (char *)NULL);
 }
 
 void hf_bgp_metrics(void *context, FILE *out)
@@ -69,32 +77,33 @@ void hf_bgp_metrics(void *context, FILE *out)
 	const struct hf_driver_counters *c = &b->driver.talk.counters;
 	int64_t left = b->announcer.lease_until.ms - hf_now().ms;
 
-	hf_metric_head(out, "holdfast_lbbgp_info", HF_METRIC_GAUGE,
-		       "always 1; the labels tell versions");
-	hf_metric_value(out, "holdfast_lbbgp_info", 1, "node", b->config->node.name, "version",
-			HF_VERSION, "bird", b->driver.talk.version, (char *)NULL);
-	hf_metric_refused(out, b->refused[0]);
-	hf_metric_head(out, "holdfast_lease_left_seconds", HF_METRIC_GAUGE,
-		       "seconds until lbnode's lease expires; 0: it has expired, and the VIPs are "
-		       "drained, and withdrawn a minute later");
-	hf_metric_seconds(out, "holdfast_lease_left_seconds", left > 0 ? (double)left / 1000 : 0,
-			  (char *)NULL);
-	hf_metric(out, "holdfast_bird_up", HF_METRIC_GAUGE, "1: BIRD answers on its control socket",
-		  b->driver.talk.version[0] != '\0');
-	hf_metric(out, "holdfast_bird_settled", HF_METRIC_GAUGE,
-		  "1: BIRD has loaded the current routes", hf_driver_is_settled(&b->driver));
-	hf_metric(out, "holdfast_bgp_problems", HF_METRIC_GAUGE,
-		  "problems with BIRD and its sessions; `lbctl bgp --here` names them",
-		  b->problems.count);
-	hf_metric(out, "holdfast_bird_configured_total", HF_METRIC_COUNTER,
-		  "times that BIRD loaded a new include", c->configured);
-	hf_metric(out, "holdfast_bird_refused_total", HF_METRIC_COUNTER,
-		  "times that BIRD refused its configuration", c->refused);
-	hf_metric(out, "holdfast_bird_timeouts_total", HF_METRIC_COUNTER,
-		  "commands that BIRD did not answer", c->timeouts);
-	hf_metric(out, "holdfast_bird_include_restored_total", HF_METRIC_COUNTER,
-		  "times that the include was restored after a change by someone else",
-		  c->restored);
+	hf_metric_write_header(out, "holdfast_lbbgp_info", HF_METRIC_GAUGE,
+			       "always 1; the labels tell versions");
+	hf_metric_write_value(out, "holdfast_lbbgp_info", 1, "node", b->config->node.name,
+			      "version", HF_VERSION, "bird", b->driver.talk.version, (char *)NULL);
+	hf_metric_write_reload_refused(out, b->refused[0]);
+	hf_metric_write_header(
+		out, "holdfast_lease_left_seconds", HF_METRIC_GAUGE,
+		"seconds until lbnode's lease expires; 0: it has expired, and the VIPs are "
+		"drained, and withdrawn a minute later");
+	hf_metric_write_seconds(out, "holdfast_lease_left_seconds",
+				left > 0 ? (double)left / 1000 : 0, (char *)NULL);
+	hf_metric_write(out, "holdfast_bird_up", HF_METRIC_GAUGE,
+			"1: BIRD answers on its control socket", b->driver.talk.version[0] != '\0');
+	hf_metric_write(out, "holdfast_bird_settled", HF_METRIC_GAUGE,
+			"1: BIRD has loaded the current routes", hf_driver_is_settled(&b->driver));
+	hf_metric_write(out, "holdfast_bgp_problems", HF_METRIC_GAUGE,
+			"problems with BIRD and its sessions; `lbctl bgp --here` names them",
+			b->problems.count);
+	hf_metric_write(out, "holdfast_bird_configured_total", HF_METRIC_COUNTER,
+			"times that BIRD loaded a new include", c->configured);
+	hf_metric_write(out, "holdfast_bird_refused_total", HF_METRIC_COUNTER,
+			"times that BIRD refused its configuration", c->refused);
+	hf_metric_write(out, "holdfast_bird_timeouts_total", HF_METRIC_COUNTER,
+			"commands that BIRD did not answer", c->timeouts);
+	hf_metric_write(out, "holdfast_bird_include_restored_total", HF_METRIC_COUNTER,
+			"times that the include was restored after a change by someone else",
+			c->restored);
 	fill_vips(&b->announcer, out);
 	put_sessions(b, out);
 }

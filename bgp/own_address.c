@@ -64,7 +64,7 @@ static enum evidence find_evidence(const struct hf_config_node *node, const stru
 struct hf_address hf_own_address_find(const struct hf_config *config, uint32_t family, bool warns)
 {
 	struct hf_address best = { .family = 0 }, address;
-	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *all = NULL;
 	enum evidence most = NO_EVIDENCE, evidence;
 	struct seeds seeds = { .count = 0 };
 	uint32_t near_count = 0;
@@ -92,6 +92,6 @@ struct hf_address hf_own_address_find(const struct hf_config *config, uint32_t f
 		hf_warning("%s on the loopback device is not announced, because other nodes may "
 			   "have it too; if it is this node's own, make it node.gossip_address, or "
 			   "add it to the protocol own%u",
-			   HF_ADDRESS(&best), family);
+			   HF_ADDRESS_STR(&best), family);
 	return (struct hf_address){ .family = 0 };
 }

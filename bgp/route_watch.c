@@ -43,7 +43,7 @@ static int take_report(const struct nlmsghdr *message, void *routes)
 /* Reports that the kernel had to drop are not missed: the first removal is enough. */
 static void on_route_reports(uv_poll_t *poll, int status, int events)
 {
-	HF_STEP("following the kernel's routes");
+	HF_TIMED_STEP("following the kernel's routes");
 	char room[8192] __attribute__((aligned(8)));
 	struct hf_bgp *b = poll->data;
 	ssize_t got;

@@ -191,7 +191,7 @@ static void report_stop(const struct feed *f)
 
 static void on_write(uv_timer_t *timer)
 {
-	HF_STEP("writing its file");
+	HF_TIMED_STEP("writing its file");
 	struct feed *f = timer->data;
 	uint64_t changes = hf_view_changes(&f->view);
 	char *text = changes && changes != f->changes ? hf_services_text(&f->view) : NULL;
@@ -278,14 +278,14 @@ static void on_ask(uv_timer_t *timer)
 
 static void write_controller_metrics(const struct feed *f, FILE *out)
 {
-	hf_metric(out, "holdfast_feed_leader", HF_METRIC_GAUGE,
-		  "1: this controller holds the Lease", f->leads);
-	hf_metric_head(out, "holdfast_feed_services", HF_METRIC_GAUGE,
-		       "Services of this controller's class, by state");
-	hf_metric_value(out, "holdfast_feed_services", f->view.served, "state", "served",
-			(char *)NULL);
-	hf_metric_value(out, "holdfast_feed_services", f->view.pending, "state", "pending",
-			(char *)NULL);
+	hf_metric_write(out, "holdfast_feed_leader", HF_METRIC_GAUGE,
+			"1: this controller holds the Lease", f->leads);
+	hf_metric_write_header(out, "holdfast_feed_services", HF_METRIC_GAUGE,
+			       "Services of this controller's class, by state");
+	hf_metric_write_value(out, "holdfast_feed_services", f->view.served, "state", "served",
+			      (char *)NULL);
+	hf_metric_write_value(out, "holdfast_feed_services", f->view.pending, "state", "pending",
+			      (char *)NULL);
 }
 
 static void write_metrics(void *context, FILE *out)
@@ -299,27 +299,29 @@ static void write_metrics(void *context, FILE *out)
 		reports &= !l->objects || !l->complaint[0];
 	if (!settings->service)
 		write_controller_metrics(f, out);
-	hf_metric_head(out, "holdfast_feed_info", HF_METRIC_GAUGE,
-		       "always 1; the labels name feed, service, file and version");
-	hf_metric_value(out, "holdfast_feed_info", 1, "name", settings->instance, "service",
-			settings->service ? settings->service : "", "file", settings->file,
-			"version", HF_VERSION, (char *)NULL);
-	hf_metric(out, "holdfast_feed_reports", HF_METRIC_GAUGE,
-		  "1: the source reports members; 0: it fails, and the file keeps the last valid "
-		  "ones",
-		  reports);
-	hf_metric_head(out, "holdfast_feed_members", HF_METRIC_GAUGE,
-		       "members of the last valid report, by state");
-	hf_metric_value(out, "holdfast_feed_members", source->members - source->drained, "state",
-			"serving", (char *)NULL);
-	hf_metric_value(out, "holdfast_feed_members", source->drained, "state", "drained",
-			(char *)NULL);
-	hf_metric(out, "holdfast_feed_requests_total", HF_METRIC_COUNTER, "requests to the source",
-		  f->requests);
-	hf_metric(out, "holdfast_feed_failures_total", HF_METRIC_COUNTER,
-		  "times that the source began to fail, or failed for another reason", f->failures);
-	hf_metric(out, "holdfast_feed_files_written_total", HF_METRIC_COUNTER,
-		  "how often the member file was replaced", f->written);
+	hf_metric_write_header(out, "holdfast_feed_info", HF_METRIC_GAUGE,
+			       "always 1; the labels name feed, service, file and version");
+	hf_metric_write_value(out, "holdfast_feed_info", 1, "name", settings->instance, "service",
+			      settings->service ? settings->service : "", "file", settings->file,
+			      "version", HF_VERSION, (char *)NULL);
+	hf_metric_write(
+		out, "holdfast_feed_reports", HF_METRIC_GAUGE,
+		"1: the source reports members; 0: it fails, and the file keeps the last valid "
+		"ones",
+		reports);
+	hf_metric_write_header(out, "holdfast_feed_members", HF_METRIC_GAUGE,
+			       "members of the last valid report, by state");
+	hf_metric_write_value(out, "holdfast_feed_members", source->members - source->drained,
+			      "state", "serving", (char *)NULL);
+	hf_metric_write_value(out, "holdfast_feed_members", source->drained, "state", "drained",
+			      (char *)NULL);
+	hf_metric_write(out, "holdfast_feed_requests_total", HF_METRIC_COUNTER,
+			"requests to the source", f->requests);
+	hf_metric_write(out, "holdfast_feed_failures_total", HF_METRIC_COUNTER,
+			"times that the source began to fail, or failed for another reason",
+			f->failures);
+	hf_metric_write(out, "holdfast_feed_files_written_total", HF_METRIC_COUNTER,
+			"how often the member file was replaced", f->written);
 }
 
 static void stop_feed(void *context)

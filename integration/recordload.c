@@ -72,12 +72,12 @@ static int64_t now_ms(void)
 
 static struct hf_record record_of(uint64_t seed, uint32_t i)
 {
-	uint64_t digest = hf_mix(seed << 32 | (i + 1));
+	uint64_t digest = hf_hash_mix64(seed << 32 | (i + 1));
 
 	return (struct hf_record){
 		.key = (digest & HF_DIGEST_MASK) | 1 |
 		       (i % EXCEPTION_EVERY == 0 ? HF_RECORD_EXCEPTION : 0),
-		.backend = 1 + hf_mix(digest) % BACKENDS,
+		.backend = 1 + hf_hash_mix64(digest) % BACKENDS,
 		.stamp = SENT_AT,
 	};
 }

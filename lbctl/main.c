@@ -16,7 +16,7 @@ static const char *choose_author(const char *named)
 {
 	const char *author = named ?: getenv("SUDO_USER") ?: getenv("USER");
 
-	if (!author || strlen(author) > HF_SAID_MAX || hf_text_why_unprintable(author))
+	if (!author || strlen(author) > HF_SAID_MAX || hf_text_unprintable_reason(author))
 		return "root";
 	return author;
 }

@@ -37,7 +37,7 @@ char *hf_write_text(const char *format, va_list arguments)
 	if (vasprintf(&text, format, arguments) < 0)
 		text = NULL;
 	must_be_there(text);
-	hf_text_calm(text);
+	hf_text_sanitize(text);
 	return text;
 }
 

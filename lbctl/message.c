@@ -57,7 +57,7 @@ static json_t *of_bytes(const ProtobufCBinaryData *bytes)
 	const struct hf_address address = hf_address_of_bytes(bytes);
 
 	if (address.family)
-		return json_string(HF_ADDRESS(&address));
+		return json_string(HF_ADDRESS_STR(&address));
 	for (size_t i = 0; i < bytes->len && i < 64; i++)
 		snprintf(text + 2 * i, 3, "%02x", bytes->data[i]);
 	return json_string(text);
@@ -182,7 +182,7 @@ void hf_message_calm(ProtobufCMessage *message)
 			char *at = values + k * sizeof(void *);
 
 			if (field->type == PROTOBUF_C_TYPE_STRING)
-				hf_text_calm(*(char **)at);
+				hf_text_sanitize(*(char **)at);
 			else if (field->type == PROTOBUF_C_TYPE_MESSAGE)
 				hf_message_calm(*(ProtobufCMessage **)at);
 		}

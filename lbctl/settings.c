@@ -83,7 +83,7 @@ static bool add_word(struct hf_words *words, const char *text, const char *optio
 
 static void check_said(const struct hf_setting *s, const char *text, char why[HF_SETTING_WHY])
 {
-	const char *fault = hf_text_why_unprintable(text);
+	const char *fault = hf_text_unprintable_reason(text);
 
 	if (fault)
 		snprintf(why, HF_SETTING_WHY, "%s %s; write one line of text in UTF-8", s->name,

@@ -91,7 +91,7 @@ static bool take_changes(struct agent *a, const struct nlmsghdr *message, int le
  * is in error and libuv has stopped polling it. */
 static void on_network(uv_poll_t *handle, int status, int events)
 {
-	HF_STEP("following changes of the network");
+	HF_TIMED_STEP("following changes of the network");
 	char report[8192] __attribute__((aligned(8)));
 	struct agent *a = handle->data;
 	bool is_stale = status < 0;
@@ -120,7 +120,7 @@ static void keep_settings(const struct hf_host_settings *settings, bool has_new_
  * program that undoes it at once. */
 static void on_second(uv_timer_t *handle)
 {
-	HF_STEP("doing periodic work");
+	HF_TIMED_STEP("doing periodic work");
 	struct agent *a = handle->data;
 	const bool has_changed = a->has_changed;
 
@@ -136,7 +136,7 @@ static void on_second(uv_timer_t *handle)
 
 static void on_settings(uv_timer_t *handle)
 {
-	HF_STEP("checking the host's settings");
+	HF_TIMED_STEP("checking the host's settings");
 
 	keep_settings(((struct agent *)handle->data)->host.settings, false);
 }
@@ -243,7 +243,7 @@ static int start_host(struct hf_host *host, const struct hf_host_settings *setti
 static int serve(struct agent *a, const struct hf_host_settings *settings)
 {
 	/* Opened before the addresses are listed, so that no change is missed in between. */
-	HF_CLOSED int network = watch_network();
+	HF_AUTO_CLOSE int network = watch_network();
 	int err = network < 0 ? network : need_interface(settings);
 
 	if (err)
@@ -292,7 +292,7 @@ int hf_host_run(const struct hf_host_settings *settings)
 {
 	struct agent a = { .network = -1 };
 	int err = hf_kernel_check(false);
-	HF_CLOSED int lock =
+	HF_AUTO_CLOSE int lock =
 		err ? err : hf_preflight_lock(HF_RUN_DIRECTORY, "lbhost", settings->instance);
 	bool was_there;
 
@@ -313,7 +313,7 @@ int hf_host_run(const struct hf_host_settings *settings)
 
 int hf_host_clean(const char *instance)
 {
-	HF_CLOSED int lock = hf_preflight_lock(HF_RUN_DIRECTORY, "lbhost", instance);
+	HF_AUTO_CLOSE int lock = hf_preflight_lock(HF_RUN_DIRECTORY, "lbhost", instance);
 
 	if (lock < 0)
 		return lock;

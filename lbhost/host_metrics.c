@@ -39,20 +39,21 @@ void hf_host_metrics(void *context, FILE *out)
 	const struct hf_host *host = context;
 	char text[64];
 
-	hf_metric_head(out, "holdfast_lbhost_info", HF_METRIC_GAUGE,
-		       "always 1; its label names the version");
-	hf_metric_value(out, "holdfast_lbhost_info", 1, "version", HF_VERSION, (char *)NULL);
-	hf_metric_head(
+	hf_metric_write_header(out, "holdfast_lbhost_info", HF_METRIC_GAUGE,
+			       "always 1; its label names the version");
+	hf_metric_write_value(out, "holdfast_lbhost_info", 1, "version", HF_VERSION, (char *)NULL);
+	hf_metric_write_header(
 		out, "holdfast_host_dropped_packets_total", HF_METRIC_COUNTER,
 		"packets from tunnels that were dropped; `lbhost --stats` explains the reasons");
 	for (int i = 0; i < HF_HOST_COUNTER_END; i++)
 		if (strncmp(counters[i].name, DROP, strlen(DROP)) == 0)
-			hf_metric_value(out, "holdfast_host_dropped_packets_total",
-					hf_host_count(host, i), "reason",
-					lower(counters[i].name + strlen(DROP), text), (char *)NULL);
+			hf_metric_write_value(out, "holdfast_host_dropped_packets_total",
+					      hf_host_count(host, i), "reason",
+					      lower(counters[i].name + strlen(DROP), text),
+					      (char *)NULL);
 	for (int i = 0; i < HF_HOST_COUNTER_END; i++)
 		if (strncmp(counters[i].name, DROP, strlen(DROP)) != 0)
-			hf_metric(
+			hf_metric_write(
 				out,
 				HF_FORMAT("holdfast_host_%s_total", lower(counters[i].name, text)),
 				HF_METRIC_COUNTER, counters[i].text, hf_host_count(host, i));
@@ -60,7 +61,7 @@ void hf_host_metrics(void *context, FILE *out)
 
 int hf_host_show_statistics(FILE *out, const char *instance, bool json)
 {
-	HF_CLOSED int map = hf_bpffs_open_map(instance, "counters", sizeof(uint64_t));
+	HF_AUTO_CLOSE int map = hf_bpffs_open_map(instance, "counters", sizeof(uint64_t));
 	char name[64];
 	uint64_t value;
 

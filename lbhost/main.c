@@ -222,7 +222,7 @@ static void check_mappings(const struct hf_host_settings *s, struct argp_state *
 	for (uint32_t i = 0; i < s->mapping_count && s->allowed_count[HF_HOST_VIP]; i++)
 		if (!hf_host_allows(s, HF_HOST_VIP, &s->mapping[i].vip))
 			argp_error(state, "--port: no --vip contains %s",
-				   HF_ADDRESS(&s->mapping[i].vip));
+				   HF_ADDRESS_STR(&s->mapping[i].vip));
 }
 
 static void check_settings(void *context, struct argp_state *state)

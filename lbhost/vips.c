@@ -36,7 +36,7 @@ static bool is_vip_in(const struct ifaddrs *list, const struct hf_address *addre
 
 bool hf_address_is_here(const struct hf_address *address)
 {
-	HF_FREED_IFADDRS struct ifaddrs *list = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *list = NULL;
 
 	return getifaddrs(&list) < 0 || hf_subnet_entry(list, address);
 }
@@ -76,13 +76,13 @@ bool hf_vips_is_any(const struct hf_address *a)
 
 bool hf_vips_find_client(const struct hf_prefix *vips, struct hf_address *client)
 {
-	HF_FREED_IFADDRS struct ifaddrs *list = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *list = NULL;
 	struct hf_proc_socket s;
 
 	if (getifaddrs(&list) < 0)
 		return !vips;
 	for (int i = 0; i < 2; i++) {
-		HF_CLOSED_FILE FILE *file = fopen(i ? "/proc/net/tcp6" : "/proc/net/tcp", "re");
+		HF_AUTO_FCLOSE FILE *file = fopen(i ? "/proc/net/tcp6" : "/proc/net/tcp", "re");
 
 		while (hf_proc_socket_next(file, &s)) {
 			*client = s.peer;

@@ -35,7 +35,7 @@ static void on_stop_signal(void *context)
 
 static void on_netlink_readable(uv_poll_t *handle, int status, int events)
 {
-	HF_STEP("following changes of the network");
+	HF_TIMED_STEP("following changes of the network");
 	struct hf_parts *p = handle->data;
 	struct hf_netlink_changes changes;
 
@@ -71,7 +71,7 @@ static void report_to_feed(struct hf_parts *p)
 
 static void restore_kernel_state(struct hf_parts *p)
 {
-	HF_STEP("restoring filters and addresses");
+	HF_TIMED_STEP("restoring filters and addresses");
 	const struct hf_netlink_changes changes = hf_reconcile_pop_changes(&p->reconcile);
 
 	if (changes.filters || hf_tc_has_tcx()) {
@@ -113,7 +113,7 @@ static void run_once_a_second(struct hf_parts *p)
 
 static void on_tick(uv_timer_t *timer)
 {
-	HF_STEP("doing periodic work");
+	HF_TIMED_STEP("doing periodic work");
 	struct hf_parts *p = timer->data;
 	const struct hf_drainer drainer = { &p->checks.runner, p->lbnode.config->node.name };
 

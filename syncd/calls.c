@@ -104,7 +104,7 @@ void hf_calls_make(struct hf_calls *calls, const Holdfast__CallAsk *ask,
 
 	if (c)
 		err = hf_call_new(calls->host->sync, ask->node, ask->program, ask->message.data,
-				  ask->message.len, hf_precise_now(), &c->call, &c->request);
+				  ask->message.len, hf_now_us(), &c->call, &c->request);
 	if (err) {
 		free(c);
 		hf_calls_refuse(asker, ask->ticket, why_not(err));

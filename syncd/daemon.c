@@ -145,9 +145,9 @@ static void on_greeted_at_seed(void *context, const struct hf_endpoint *from, in
 	if (!hf_sync_is_unknown(d->host.sync)) {
 		hf_warning("the node at %s can't join by the seed %s, because the cluster knows "
 			   "this node at %s; put that address first in its cluster.seeds",
-			   HF_ENDPOINT(&from->address, from->port),
-			   HF_ENDPOINT(&seed->address, seed->port),
-			   HF_ENDPOINT(&d->endpoint.address, d->endpoint.port));
+			   HF_ENDPOINT_STR(&from->address, from->port),
+			   HF_ENDPOINT_STR(&seed->address, seed->port),
+			   HF_ENDPOINT_STR(&d->endpoint.address, d->endpoint.port));
 		return;
 	}
 	if (hf_streams_move(&d->streams, seed) < 0)
@@ -155,10 +155,11 @@ static void on_greeted_at_seed(void *context, const struct hf_endpoint *from, in
 	hf_udp_replace(&d->udp, fd);
 	hf_udp_find_route(from, &source, &datagram);
 	d->endpoint = *seed;
-	hf_sync_move(d->host.sync, seed, datagram, hf_precise_now());
+	hf_sync_move(d->host.sync, seed, datagram, hf_now_us());
 	hf_seeds_reload(&d->seeds);
 	hf_notice("now gossiping at the seed %s, because the node at %s looks for this one there",
-		  HF_ENDPOINT(&seed->address, seed->port), HF_ENDPOINT(&from->address, from->port));
+		  HF_ENDPOINT_STR(&seed->address, seed->port),
+		  HF_ENDPOINT_STR(&from->address, from->port));
 }
 
 static void listen_at_own_seed(struct daemon *d, const struct hf_seed_route *route)
@@ -215,7 +216,7 @@ static int make_core(struct daemon *d, const struct hf_seal_keys *keys, uint32_t
 	randombytes_buf(&settings.seed, sizeof(settings.seed));
 	randombytes_buf(settings.token_key, sizeof(settings.token_key));
 	settings.boot |= 1; /* not 0 */
-	d->host.sync = hf_sync_new(&settings, keys, &output, hf_precise_now());
+	d->host.sync = hf_sync_new(&settings, keys, &output, hf_now_us());
 	if (!d->host.sync)
 		hf_error("out of memory");
 	return d->host.sync ? 0 : -ENOMEM;
@@ -233,18 +234,18 @@ static void look_at_wall(struct daemon *d)
 	clock_gettime(CLOCK_BOOTTIME, &running);
 	ahead = (wall.tv_sec - running.tv_sec) * 1000 + (wall.tv_nsec - running.tv_nsec) / 1000000;
 	if (d->wall_ahead && llabs(ahead - d->wall_ahead) > WALL_LEAP_MS)
-		hf_sync_begin_new_life(d->host.sync, hf_precise_now());
+		hf_sync_begin_new_life(d->host.sync, hf_now_us());
 	d->wall_ahead = ahead;
-	hf_sync_set_wall(d->host.sync, hf_stamp_of_wall(), hf_precise_now());
+	hf_sync_set_wall(d->host.sync, hf_stamp_of_wall(), hf_now_us());
 }
 
 static void on_core_timer(uv_timer_t *timer)
 {
-	HF_STEP("doing periodic work");
+	HF_TIMED_STEP("doing periodic work");
 	struct daemon *d = timer->data;
 
 	look_at_wall(d);
-	hf_sync_turn(d->host.sync, hf_precise_now());
+	hf_sync_turn(d->host.sync, hf_now_us());
 }
 
 /* Completes what the calls of the core since the last wait have left to do. */
@@ -258,7 +259,7 @@ static void before_waiting(uv_prepare_t *prepare)
 	if (d->stopping && sync->joiner.readiness == HF_GONE)
 		uv_stop(&d->host.loop);
 	uv_update_time(&d->host.loop);
-	wait = sync->deadline.us - hf_precise_now().us;
+	wait = sync->deadline.us - hf_now_us().us;
 	if (sync->deadline.us == HF_NEVER)
 		uv_timer_stop(&d->timer);
 	else
@@ -286,7 +287,7 @@ static void put_in_force(struct daemon *d, const struct hf_config *next,
 	d->host.sync->keys = *keys;
 	hf_seeds_reload(&d->seeds);
 	hf_sync_set_self(d->host.sync, f->config, f->tables, next->node.weight,
-			 d->host.sync->serving, hf_precise_now());
+			 d->host.sync->serving, hf_now_us());
 	hf_notice("reloaded: %u keys, %u seeds", keys->count, next->cluster.seed_count);
 }
 
@@ -333,7 +334,7 @@ static void leave_cluster(void *context)
 		return;
 	}
 	d->stopping = true;
-	hf_sync_leave(d->host.sync, hf_precise_now());
+	hf_sync_leave(d->host.sync, hf_now_us());
 }
 
 static void start_loop(struct daemon *d)
@@ -376,8 +377,8 @@ static int open_all(struct daemon *d, const struct passwd *user)
 	start_loop(d);
 	check_files(d);
 	hf_notice("node %s of cluster %s at %s, datagrams of %u bytes", d->host.config->node.name,
-		  d->host.config->cluster.name, HF_ENDPOINT(&d->endpoint.address, d->endpoint.port),
-		  route.datagram);
+		  d->host.config->cluster.name,
+		  HF_ENDPOINT_STR(&d->endpoint.address, d->endpoint.port), route.datagram);
 	return 0;
 }
 
@@ -392,7 +393,7 @@ int hf_daemon_run(const struct hf_daemon_options *options)
 	d->udp.fd = d->seed_listener.fd = -1;
 	d->host.instance = options->instance;
 	d->host.reload = reload_all;
-	d->host.started = hf_precise_now();
+	d->host.started = hf_now_us();
 	err = hf_load_config(options->config_path, &d->host.config);
 	if (err)
 		return err;

@@ -3,7 +3,7 @@
 #include "lib/base/log.h"
 #include "syncd/host.h"
 
-#define PLACE(endpoint) HF_ENDPOINT(&(endpoint).address, (endpoint).port)
+#define PLACE(endpoint) HF_ENDPOINT_STR(&(endpoint).address, (endpoint).port)
 
 static const char *name_of(const struct hf_sync *sync, uint64_t id)
 {

@@ -23,7 +23,7 @@
 
 static bool has_added(const char *path)
 {
-	HF_CLOSED_FILE FILE *file = fopen(path, "re");
+	HF_AUTO_FCLOSE FILE *file = fopen(path, "re");
 	char line[256];
 
 	while (file && fgets(line, sizeof(line), file))
@@ -70,11 +70,11 @@ static int replace_keys(const char *path, const struct hf_key_ring *ring, bool a
 	int err = -EPERM;
 
 	if (group)
-		err = hf_replace_file_by(
+		err = hf_replace_file_printed(
 			path, (struct hf_new_file){ .mode = 0640, .group = group->gr_gid },
 			print_keys, &keys);
-	return err ? hf_replace_file_by(path, (struct hf_new_file){ .mode = 0600 }, print_keys,
-					&keys)
+	return err ? hf_replace_file_printed(path, (struct hf_new_file){ .mode = 0600 }, print_keys,
+					     &keys)
 		   : 0;
 }
 

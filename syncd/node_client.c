@@ -52,7 +52,7 @@ static void send_credit(struct hf_node_client *c)
 
 static void send_owners(struct hf_node_client *c)
 {
-	int err = hf_node_send_owners(c->connection, c->host->sync, hf_precise_now());
+	int err = hf_node_send_owners(c->connection, c->host->sync, hf_now_us());
 
 	if (err == -EMSGSIZE)
 		hf_error("the table of owners does not fit a packet, so lbnode keeps the former "
@@ -114,7 +114,7 @@ static void send_keep(struct hf_node_client *c)
 	body.packed.data = packed;
 	for (int i = 0; i < KEEPS_A_TURN && (count = prepare_keep(&c->keep, sync)); i++) {
 		body.packed.len = hf_records_pack(c->keep.record, count,
-						  hf_stamp_at(sync, hf_precise_now()), packed);
+						  hf_stamp_at(sync, hf_now_us()), packed);
 		if (hf_connection_send_body(c->connection, &body.base) < 0)
 			break;
 		c->keep.count = 0;
@@ -132,7 +132,7 @@ static bool send_page(struct hf_node_client *c, const struct hf_notice *const *n
 		hf_notice_write(&notice[i], notices[i]);
 		list[i] = &notice[i];
 	}
-	body.clock = hf_sync_clock(c->host->sync, hf_precise_now()).tenths;
+	body.clock = hf_sync_clock(c->host->sync, hf_now_us()).tenths;
 	body.n_notices = count;
 	body.notices = list;
 	return !hf_connection_send_body(c->connection, &body.base);

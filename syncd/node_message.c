@@ -92,10 +92,10 @@ static void fill_member(struct page *page, const struct hf_member *m, const stru
 	n->epoch = self ? sync->view.epoch : m->epoch;
 	n->view = self ? sync->view.now.view : m->view;
 	n->tables = f->tables;
-	n->since_ms = hf_ms_of_us(hf_since(m->since, now)).ms;
+	n->since_ms = hf_us_to_ms(hf_since(m->since, now)).ms;
 	n->heard_ms = self			? 0
 		      : m->heard.us == HF_NEVER ? -1
-						: hf_ms_of_us(hf_since(m->heard, now)).ms;
+						: hf_us_to_ms(hf_since(m->heard, now)).ms;
 	n->queue = hf_channel_waiting(m->channel);
 	n->lost_size = m->loses_large ? sync->settings.datagram : 0;
 	n->loss_percent = (uint32_t)(100 * m->loss);
@@ -189,7 +189,7 @@ static void find_member_problems(struct page *page, const struct hf_sync *sync,
 	if (has_rival(m, now))
 		problem(page, HOLDFAST__PROBLEM__NODE_NAME_SHARED,
 			"%s's name is also claimed from %s: give one of the two another node.name",
-			m->facts.name, HF_ENDPOINT(&m->rival.address, m->rival.port));
+			m->facts.name, HF_ENDPOINT_STR(&m->rival.address, m->rival.port));
 	if (m->state == HF_MEMBER_DEAD)
 		problem(page, HOLDFAST__PROBLEM__NODE_DEAD,
 			"%s is dead, as far as %s knows: check it, and the network in between",
@@ -246,7 +246,7 @@ static void find_other_cluster(struct page *page, const struct hf_host *host, st
 		return;
 	problem(page, HOLDFAST__PROBLEM__CLUSTER_NAME_DIFFERS,
 		"%s, or a node behind it, belongs to a cluster with another name than %s: %s",
-		HF_ENDPOINT(&last->from.address, last->from.port), host->config->cluster.name,
+		HF_ENDPOINT_STR(&last->from.address, last->from.port), host->config->cluster.name,
 		hf_sync_is_stranger(host->sync, last)
 			? "unless it is to join this one, it must forget this address, as a seed "
 			  "or a dead node"
@@ -358,7 +358,7 @@ int hf_node_send_status(struct hf_connection *to, const struct hf_host *host, bo
 	body.seeds = fill_seeds(page, sync);
 	body.lbnode = has_lbnode;
 	body.self = sync->self->party.id;
-	body.up_ms = hf_ms_of_us(hf_since(host->started, now)).ms;
+	body.up_ms = hf_us_to_ms(hf_since(host->started, now)).ms;
 	body.key_ids.data = key_ids;
 	for (uint32_t i = 0; i < sync->keys.count; i++)
 		key_ids[body.key_ids.len++] = sync->keys.key[i].id;

@@ -20,16 +20,16 @@ static void set_serving(struct hf_node_socket *n, const Holdfast__NodeHello *hel
 	const struct hf_member_facts *f = &n->host->sync->self->facts;
 
 	hf_sync_set_self(n->host->sync, hello ? hello->config : f->config,
-			 hello ? hello->tables : f->tables, f->weight, serving, hf_precise_now());
+			 hello ? hello->tables : f->tables, f->weight, serving, hf_now_us());
 }
 
 static void on_grace_over(uv_timer_t *timer)
 {
 	struct hf_node_socket *n = timer->data;
-	struct hf_ms now = hf_ms_of_us(hf_precise_now());
+	struct hf_ms now = hf_us_to_ms(hf_now_us());
 
 	/* If syncd itself was not running, lbnode may have come back in the meantime. */
-	n->grace_until = hf_lateness_move(n->grace_until, n->grace_until, now);
+	n->grace_until = hf_deadline_extend_if_late(n->grace_until, n->grace_until, now);
 	if (n->grace_until.ms > now.ms) {
 		uv_timer_start(timer, on_grace_over, n->grace_until.ms - now.ms, 0);
 		return;
@@ -53,7 +53,7 @@ static void on_client_gone(void *context, struct hf_connection *who, const char 
 	if (n->lbnode == c) {
 		n->lbnode = NULL;
 		hf_notice("lost the connection to lbnode: %s", why);
-		n->grace_until.ms = hf_ms_of_us(hf_precise_now()).ms + GRACE_MS;
+		n->grace_until.ms = hf_us_to_ms(hf_now_us()).ms + GRACE_MS;
 		uv_timer_start(&n->grace, on_grace_over, GRACE_MS, 0);
 	}
 	free(c);
@@ -93,11 +93,9 @@ static uint32_t find_highest_protocol(const Holdfast__NodeHello *hello)
 
 static void take_state(struct hf_node_socket *n, const Holdfast__NodeHello *hello)
 {
-	hf_sync_set_homes(n->host->sync, hello->homes, find_highest_protocol(hello),
-			  hf_precise_now());
+	hf_sync_set_homes(n->host->sync, hello->homes, find_highest_protocol(hello), hf_now_us());
 	set_serving(n, hello, hello->serving);
-	hf_sync_set_can_announce(n->host->sync, hello->can_announce, hello->lacks,
-				 hf_precise_now());
+	hf_sync_set_can_announce(n->host->sync, hello->can_announce, hello->lacks, hf_now_us());
 }
 
 static bool greet_lbnode(struct hf_node_socket *n, struct hf_node_client *c,
@@ -123,7 +121,7 @@ static bool greet_lbnode(struct hf_node_socket *n, struct hf_node_client *c,
 
 static bool take_export(struct hf_node_client *c, const Holdfast__Export *message)
 {
-	int count = hf_node_take_export(c->host->sync, message, hf_precise_now());
+	int count = hf_node_take_export(c->host->sync, message, hf_now_us());
 
 	if (count < 0)
 		return false;
@@ -134,7 +132,7 @@ static bool take_export(struct hf_node_client *c, const Holdfast__Export *messag
 static void send_told(struct hf_node_client *c, uint32_t ticket, const struct hf_record *records,
 		      uint32_t count, bool all)
 {
-	struct hf_stamp now = hf_stamp_at(c->host->sync, hf_precise_now());
+	struct hf_stamp now = hf_stamp_at(c->host->sync, hf_now_us());
 	Holdfast__Told body = HOLDFAST__TOLD__INIT;
 	uint8_t packed[HF_PACKED_SIZE(HF_SYNC_LOOKUP_MAX)];
 
@@ -161,7 +159,7 @@ static bool look_up_for(struct hf_node_socket *n, struct hf_node_client *c,
 	if (asked < n->asked + HF_LOOKUPS) {
 		*asked = (struct hf_asked){ c, ++n->next_ticket, message->ticket };
 		if (hf_sync_lookup(n->host->sync, digests, count, asked->core_ticket,
-				   hf_precise_now()) == 0)
+				   hf_now_us()) == 0)
 			return true;
 		asked->client = NULL;
 	}
@@ -180,7 +178,7 @@ static void tell_done(struct hf_node_client *c, const char *error)
 /* Returns why the node can't be forgotten, or "". */
 static const char *forget_node(struct hf_sync *sync, const Holdfast__Forget *forget)
 {
-	int err = hf_sync_forget(sync, forget->name, hf_precise_now());
+	int err = hf_sync_forget(sync, forget->name, hf_now_us());
 
 	if (err == -EBUSY)
 		return "it is alive: only a node that is gone can be forgotten";
@@ -207,12 +205,11 @@ static bool take_from_program(void *context, struct hf_connection *from,
 	case HOLDFAST__TO_SYNC__BODY_EXPORT:
 		return c->is_lbnode && take_export(c, m->export);
 	case HOLDFAST__TO_SYNC__BODY_POST:
-		return c->is_lbnode &&
-		       hf_node_take_post(n->host->sync, m->post, hf_precise_now()) == 0;
+		return c->is_lbnode && hf_node_take_post(n->host->sync, m->post, hf_now_us()) == 0;
 	case HOLDFAST__TO_SYNC__BODY_ASK:
 		return look_up_for(n, c, m->ask);
 	case HOLDFAST__TO_SYNC__BODY_STATUS:
-		hf_node_send_status(from, n->host, n->lbnode != NULL, hf_precise_now());
+		hf_node_send_status(from, n->host, n->lbnode != NULL, hf_now_us());
 		return true;
 	case HOLDFAST__TO_SYNC__BODY_CALL:
 		hf_calls_make(&n->calls, m->call, from);

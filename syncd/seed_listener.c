@@ -42,5 +42,5 @@ void hf_seed_listener_open(struct hf_seed_listener *l)
 	if (err)
 		hf_warning("can't listen on UDP %s, this node's address in cluster.seeds: %s; if "
 			   "other nodes do not join, set node.gossip_address",
-			   HF_ENDPOINT(&l->endpoint.address, l->endpoint.port), strerror(-err));
+			   HF_ENDPOINT_STR(&l->endpoint.address, l->endpoint.port), strerror(-err));
 }

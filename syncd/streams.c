@@ -132,7 +132,7 @@ static bool take_request(struct served *s, size_t length)
 	struct hf_host *host = s->streams->host;
 
 	s->asked = true;
-	if (!hf_request_open(host->sync, s->request + 2, length, hf_precise_now(), &s->wants))
+	if (!hf_request_open(host->sync, s->request + 2, length, hf_now_us(), &s->wants))
 		return false;
 	if (s->wants.kind == HF_REQUEST_CALL) {
 		hf_tcp_limit(&s->tcp, ANSWER_MS);
@@ -203,7 +203,7 @@ static int listen_on(struct hf_streams *s, uv_tcp_t *listener, const struct hf_e
 		err = uv_listen((uv_stream_t *)listener, BACKLOG, on_stream_connection);
 	if (err)
 		hf_error("can't listen on TCP %s: %s; is the port free? (cluster.port)",
-			 HF_ENDPOINT(&endpoint->address, endpoint->port), uv_strerror(err));
+			 HF_ENDPOINT_STR(&endpoint->address, endpoint->port), uv_strerror(err));
 	return err;
 }
 
@@ -233,14 +233,14 @@ static void fail_fetch(void *fetched, int err)
 
 	(void)err;
 	end_fetched(f);
-	hf_sync_fetched(f->streams->host->sync, NULL, 0, hf_precise_now());
+	hf_sync_fetched(f->streams->host->sync, NULL, 0, hf_now_us());
 }
 
 static void on_stream_bytes(void *fetched, const uint8_t *bytes, size_t length)
 {
 	struct fetched *f = fetched;
 
-	if (!hf_sync_fetched(f->streams->host->sync, bytes, length, hf_precise_now()))
+	if (!hf_sync_fetched(f->streams->host->sync, bytes, length, hf_now_us()))
 		end_fetched(f);
 }
 

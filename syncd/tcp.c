@@ -41,7 +41,7 @@ void hf_tcp_limit(struct hf_tcp *t, uint64_t ms)
 
 static void on_tcp_bytes(uv_stream_t *stream, ssize_t got, const uv_buf_t *room)
 {
-	HF_STEP("reading another node's stream");
+	HF_TIMED_STEP("reading another node's stream");
 	struct hf_tcp *t = stream->data;
 
 	if (got < 0)

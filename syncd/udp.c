@@ -60,13 +60,13 @@ static int receive_datagrams(struct hf_udp *u)
 	for (int i = 0; i < count; i++)
 		if (hf_sockaddr_get((struct sockaddr *)&from[i], &endpoint.address, &endpoint.port))
 			hf_sync_receive(u->host->sync, &endpoint, u->bytes[i], messages[i].msg_len,
-					hf_precise_now());
+					hf_now_us());
 	return count;
 }
 
 static void on_datagrams(uv_poll_t *handle, int status, int events)
 {
-	HF_STEP("reading gossip");
+	HF_TIMED_STEP("reading gossip");
 	struct hf_udp *u = handle->data;
 
 	(void)events;
@@ -104,7 +104,7 @@ int hf_udp_open(struct hf_udp *u, struct hf_host *host, const struct hf_endpoint
 	if (u->fd < 0) {
 		hf_error("can't listen on UDP %s: %s; is it an address of this node, and the port "
 			 "free? (node.gossip_address, cluster.port)",
-			 HF_ENDPOINT(&endpoint->address, endpoint->port), strerror(-u->fd));
+			 HF_ENDPOINT_STR(&endpoint->address, endpoint->port), strerror(-u->fd));
 		return u->fd;
 	}
 	return uv_poll_init(&host->loop, &u->poll, u->fd)
@@ -145,7 +145,7 @@ int hf_udp_find_route(const struct hf_endpoint *to, struct hf_address *source, u
 {
 	struct sockaddr_storage address;
 	socklen_t length = hf_sockaddr_set(&address, &to->address, to->port);
-	HF_CLOSED int fd = socket(address.ss_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	HF_AUTO_CLOSE int fd = socket(address.ss_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	int mtu = 0;
 	bool v4 = to->address.family == 4;
 	struct hf_endpoint own;

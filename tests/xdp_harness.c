@@ -432,14 +432,14 @@ static struct lb_bpf *load(uint32_t buckets, uint32_t backends)
 	bpf->rodata->limit_key.k0 = HARNESS_KEY1;
 	bpf->rodata->limit_key.k1 = HARNESS_KEY0;
 	bpf->rodata->bucket_count = buckets;
-	bpf->rodata->jiffy_us = hf_tick_us();
+	bpf->rodata->jiffy_us = hf_jiffy_us();
 	hf_aes_init_tables(&bpf->rodata->aes_encrypt, &bpf->rodata->aes_decrypt);
 	bpf_map__set_max_entries(bpf->maps.flows, buckets);
 	bpf_map__set_max_entries(bpf->maps.marks, buckets);
 	hf_backend_counts_prepare(bpf, backends);
 	make_maps_handy(bpf);
 	MUST(lb_bpf__load(bpf) == 0, "load the BPF object (as root?)");
-	bpf->bss->realtime_offset_ms = hf_time_of_day();
+	bpf->bss->realtime_offset_ms = hf_wall_clock_offset();
 	return bpf;
 }
 

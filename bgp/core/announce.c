@@ -384,12 +384,13 @@ static bool waits(const struct hf_vip *vip)
 static void excuse(struct hf_ms *since, struct hf_ms grace, struct hf_ms due, struct hf_ms now)
 {
 	if (since->ms != HF_NEVER)
-		since->ms = hf_lateness_move(HF_MS(since->ms + grace.ms), due, now).ms - grace.ms;
+		since->ms = hf_deadline_extend_if_late(HF_MS(since->ms + grace.ms), due, now).ms -
+			    grace.ms;
 }
 
 void hf_announcer_excuse(struct hf_announcer *a, struct hf_ms due, struct hf_ms now)
 {
-	a->lease_until = hf_lateness_move(a->lease_until, due, now);
+	a->lease_until = hf_deadline_extend_if_late(a->lease_until, due, now);
 	for (uint32_t i = 0; i < a->count; i++) {
 		excuse(&a->vips[i].empty, HF_EMPTY_GRACE, due, now);
 		excuse(&a->vips[i].moved, HF_MOVE_GRACE, due, now);

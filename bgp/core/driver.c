@@ -147,9 +147,9 @@ void hf_driver_bytes(struct hf_driver *d, const char *bytes, size_t count, struc
 
 void hf_driver_excuse(struct hf_driver *d, struct hf_ms due, struct hf_ms now)
 {
-	d->talk.deadline = hf_lateness_move(d->talk.deadline, due, now);
-	d->talk.patience = hf_lateness_move(d->talk.patience, due, now);
-	d->apply.prove_until = hf_lateness_move(d->apply.prove_until, due, now);
+	d->talk.deadline = hf_deadline_extend_if_late(d->talk.deadline, due, now);
+	d->talk.patience = hf_deadline_extend_if_late(d->talk.patience, due, now);
+	d->apply.prove_until = hf_deadline_extend_if_late(d->apply.prove_until, due, now);
 }
 
 struct hf_ms hf_driver_turn(struct hf_driver *d, struct hf_ms now)

@@ -25,13 +25,14 @@ struct choice {
 static uint64_t digest_inputs(const struct choice *c, uint64_t self,
 			      const struct hf_vip_facts *vips, uint32_t count)
 {
-	uint64_t digest = hf_mix(self + count);
+	uint64_t digest = hf_hash_mix64(self + count);
 
 	for (uint32_t i = 0; i < c->speaker_count; i++)
-		digest = hf_mix(hf_mix(digest ^ c->speaker[i].id) ^ c->speaker[i].lacks);
+		digest = hf_hash_mix64(hf_hash_mix64(digest ^ c->speaker[i].id) ^
+				       c->speaker[i].lacks);
 	for (uint32_t i = 0; i < count; i++)
-		digest = hf_mix(hf_mix(digest ^ hf_vip_key(&vips[i].prefix)) ^ vips[i].nodes ^
-				(uint64_t)vips[i].leaving << 32);
+		digest = hf_hash_mix64(hf_hash_mix64(digest ^ hf_vip_key(&vips[i].prefix)) ^
+				       vips[i].nodes ^ (uint64_t)vips[i].leaving << 32);
 	return digest;
 }
 
@@ -116,7 +117,7 @@ static bool take(struct choice *c, const uint64_t *node, uint32_t count)
 	uint32_t at;
 
 	for (uint32_t i = 0; i < count; i++)
-		digest += hf_mix(node[i]);
+		digest += hf_hash_mix64(node[i]);
 	for (at = digest % TAKEN_ROOM; c->taken[at]; at = (at + 1) % TAKEN_ROOM)
 		if (c->taken[at] == digest)
 			return false;

@@ -11,7 +11,7 @@ static const struct hf_address no_address;
 
 static uint32_t bucket_of(const struct hf_address *a)
 {
-	return hf_mix((uint64_t)a->word[0] << 32 | a->word[3]) % HF_HOLDING_BUCKETS;
+	return hf_hash_mix64((uint64_t)a->word[0] << 32 | a->word[3]) % HF_HOLDING_BUCKETS;
 }
 
 static void index_pair(struct hf_view *v, struct hf_holding pair[2], const struct hf_balanced *s)
@@ -87,9 +87,9 @@ static bool is_free_for(const struct hf_view *v, const struct hf_balanced *s,
 
 		if (!other)
 			return !hf_format(why, "%s is a worker's address, or an API server's",
-					  HF_ADDRESS(address));
+					  HF_ADDRESS_STR(address));
 		if (other != s && refuse_sharing(s, other))
-			return !hf_format(why, "%s is in use by %s/%s; %s", HF_ADDRESS(address),
+			return !hf_format(why, "%s is in use by %s/%s; %s", HF_ADDRESS_STR(address),
 					  other->name_space, other->name, refuse_sharing(s, other));
 	}
 	return true;
@@ -225,13 +225,13 @@ static const struct hf_address *choose_requested(struct hf_allocation *a,
 	const struct hf_address *asked = &s->asked[f];
 
 	if (!hf_ranges_have(ranges, s->pool, asked))
-		hf_format(a->why, "the requested address %s is not in %s%s", HF_ADDRESS(asked),
+		hf_format(a->why, "the requested address %s is not in %s%s", HF_ADDRESS_STR(asked),
 			  s->pool[0] ? "the address pool " : "any address pool", s->pool);
 	else if (!hf_ranges_offer(ranges, s->pool, s->name_space, asked))
 		hf_format(
 			a->why,
 			"the pool of the requested address %s skips it, or is for other namespaces",
-			HF_ADDRESS(asked));
+			HF_ADDRESS_STR(asked));
 	else if (is_swapping(a->view, s, f))
 		return &no_address;
 	else if (is_free_for(a->view, s, asked, a->why))

@@ -33,7 +33,7 @@ uint64_t hf_text_hash(const char *text)
 	uint64_t hash = 0;
 
 	while (*text)
-		hash = hf_mix(hash + (uint8_t)*text++);
+		hash = hf_hash_mix64(hash + (uint8_t)*text++);
 	return hash;
 }
 

@@ -74,7 +74,7 @@ static int share_addresses(struct claim *claims, uint32_t count)
 		claims[i].total = 1;
 	rank_claims(claims, count);
 	for (const struct claim *c = claims; c < claims + count && !err; c++) {
-		const char *address = HF_ADDRESS(&c->service->has[c->family].address);
+		const char *address = HF_ADDRESS_STR(&c->service->has[c->family].address);
 
 		if (json_object_size(served) < HF_CONFIG_ARP_VIPS_MAX)
 			err = json_object_set(served, address, json_true());

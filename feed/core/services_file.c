@@ -38,7 +38,7 @@ static void add_worker(struct draft *d, struct hf_feed_list lists[], const struc
 	if ((w->is_leaving || w->lacks_network) && condition == HF_READY)
 		condition = HF_TERMINATING;
 	d->has_failed |= hf_feed_list_add(&lists[condition], w->object.key,
-					  HF_ADDRESS(&w->has[w->has[f].family ? f : !f]),
+					  HF_ADDRESS_STR(&w->has[w->has[f].family ? f : !f]),
 					  HF_CONFIG_WEIGHT_DEFAULT, false) < 0;
 }
 
@@ -163,7 +163,7 @@ static void write_pool(struct draft *d, const struct hf_balanced *s, const char 
 	for (uint32_t i = 0; pool && i < list->count; i++) {
 		const struct hf_feed_member *m = &list->member[i];
 		json_t *backend = json_pack("{ss ss so* so*}", "name", m->name, "address",
-					    HF_ADDRESS(&m->address), "drained",
+					    HF_ADDRESS_STR(&m->address), "drained",
 					    m->is_drained ? json_true() : NULL, "backup",
 					    m->is_backup ? json_true() : NULL);
 
@@ -285,10 +285,11 @@ static void add_ports(struct draft *d, struct hf_balanced *s, int f, const char 
 			s->unserved = why;
 			continue;
 		}
-		service = json_pack("{ss si ss ss sO*}", "address", HF_ADDRESS(&s->has[f].address),
-				    "port", (uint16_t)s->port[i], "protocol",
-				    s->port[i] >> 16 == IPPROTO_TCP ? "tcp" : "udp", "pool", pool,
-				    "allow", allowed);
+		service =
+			json_pack("{ss si ss ss sO*}", "address",
+				  HF_ADDRESS_STR(&s->has[f].address), "port", (uint16_t)s->port[i],
+				  "protocol", s->port[i] >> 16 == IPPROTO_TCP ? "tcp" : "udp",
+				  "pool", pool, "allow", allowed);
 		d->has_failed |= json_array_append_new(d->services, service) < 0;
 	}
 	json_decref(allowed);

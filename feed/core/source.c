@@ -89,7 +89,7 @@ void hf_feed_report(struct hf_feed_source *s, struct hf_feed_list *list)
 void hf_feed_fail(struct hf_feed_source *s, const char *why)
 {
 	snprintf(s->trouble, sizeof(s->trouble), "%s", why);
-	hf_text_calm(s->trouble);
+	hf_text_sanitize(s->trouble);
 }
 
 /* Kubernetes explains an error in a Status object, Consul in a line of text. */

@@ -37,7 +37,7 @@ static const char *explain_dead_address(const struct hf_ranges *ranges, const st
 				  : "let the Service request an address of a pool";
 
 	return hf_format(text, "its address %s is not in any address pool; add it again, or %s",
-			 HF_ADDRESS(&s->has[f].address), remedy);
+			 HF_ADDRESS_STR(&s->has[f].address), remedy);
 }
 
 const char *hf_unserved_explain(const struct hf_view *v, const struct hf_balanced *s,
@@ -66,7 +66,7 @@ static void name_unserved(struct hf_allocation *a, const struct hf_balanced *s,
 	snprintf(to->name_space, sizeof(to->name_space), "%s", s->name_space);
 	snprintf(to->name, sizeof(to->name), "%s", s->name);
 	snprintf(to->why, sizeof(to->why), "%.*s", (int)sizeof(to->why) - 1, why);
-	hf_text_calm(to->why); /* it may quote a tenant's annotation */
+	hf_text_sanitize(to->why); /* it may quote a tenant's annotation */
 }
 
 void hf_unserved_list(struct hf_view *v, struct hf_feed_status *status)

@@ -42,8 +42,8 @@ static const char *format_promise(const struct hf_balanced *s, char *text)
 {
 	const struct hf_address *v4 = &s->promised[0].address, *v6 = &s->promised[1].address;
 
-	return hf_format(text, "%s%s%s", v4->family ? HF_ADDRESS(v4) : "",
-			 v4->family && v6->family ? "," : "", v6->family ? HF_ADDRESS(v6) : "");
+	return hf_format(text, "%s%s%s", v4->family ? HF_ADDRESS_STR(v4) : "",
+			 v4->family && v6->family ? "," : "", v6->family ? HF_ADDRESS_STR(v6) : "");
 }
 
 /* Takes over the body. Without memory it is empty, and the server refuses it. */
@@ -76,7 +76,7 @@ static void queue_event(struct hf_writer *w, json_t *event, const char *type, co
 	char message[HF_FORMAT_SIZE];
 
 	hf_format(message, "%s", text);
-	hf_text_calm(message);
+	hf_text_sanitize(message);
 	json_object_update_new(
 		event, json_pack("{ss ss ss}", "type", type, "reason", reason, "message", message));
 	if (json_array_size(w->events) < EVENTS_MAX)
@@ -143,9 +143,9 @@ static void ask_status(struct hf_writer *w, struct hf_feed_question *q, struct h
 		const struct hf_address *address = &s->promised[i ^ s->is_ipv6_first].address;
 
 		if (address->family)
-			json_array_append_new(
-				ingress,
-				json_pack("{ss ss}", "ip", HF_ADDRESS(address), "ipMode", "VIP"));
+			json_array_append_new(ingress,
+					      json_pack("{ss ss}", "ip", HF_ADDRESS_STR(address),
+							"ipMode", "VIP"));
 	}
 	/* The promise ends when the watch brings the next version. Until then it is repeated. */
 	s->write_at.ms = now.ms + (PATIENCE.ms << s->failures) / 2;

@@ -77,7 +77,7 @@ static json_t *json_of_answers(const struct hf_node *n)
 static json_t *json_of_node(const struct hf_node *n)
 {
 	const char *id = n->id ? HF_FORMAT("0x%016" PRIx64, n->id) : "0";
-	const char *address = n->address.family ? HF_ADDRESS(&n->address) : "";
+	const char *address = n->address.family ? HF_ADDRESS_STR(&n->address) : "";
 	json_t *object =
 		json_pack("{s:s, s:s, s:s, s:I, s:b, s:s, s:I, s:o}", "name", n->name, "id", id,
 			  "address", address, "port", (json_int_t)n->port, "local", n->local,

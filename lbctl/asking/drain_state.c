@@ -15,7 +15,7 @@ const char *hf_drain_text(const Holdfast__NodeFacts *f, char text[HF_DRAIN_TEXT]
 	if (d)
 		snprintf(text, HF_DRAIN_TEXT, "drained by %s %s ago%s%s",
 			 d->author[0] ? d->author : "an operator",
-			 HF_DURATION(f->clock_s > set_s ? f->clock_s - set_s : 0),
+			 HF_DURATION_STR(f->clock_s > set_s ? f->clock_s - set_s : 0),
 			 d->reason[0] ? ": " : "", d->reason);
 	else
 		snprintf(text, HF_DRAIN_TEXT, "drained by an operator");

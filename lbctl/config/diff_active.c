@@ -51,7 +51,7 @@ static bool is_edited(const struct hf_running_pool *now, const Holdfast__Backend
 		      const struct hf_config_pool *next, const struct hf_config_backend *same)
 {
 	return strcmp(now->name, next->name) != 0 || strcmp(active->name, same->name) != 0 ||
-	       strcmp(active->address, HF_ADDRESS(&same->address)) != 0 ||
+	       strcmp(active->address, HF_ADDRESS_STR(&same->address)) != 0 ||
 	       now->config->encapsulation != next->encapsulation ||
 	       now->config->gue_port != next->gue_port;
 }
@@ -85,7 +85,7 @@ static void diff_active_server(const struct hf_comparison *c, const struct hf_ru
 	else if (same && chosen == same && is_edited(now, active, next, same))
 		hf_change_add(c->changes, "decision", 0,
 			      "~ %s/%s: it stays the active server, as %s/%s at %s", now->name,
-			      active->name, next->name, same->name, HF_ADDRESS(&same->address));
+			      active->name, next->name, same->name, HF_ADDRESS_STR(&same->address));
 }
 
 /* Whether backends that both pools list have another order. */
@@ -142,7 +142,7 @@ static void diff_moved_service(const struct hf_comparison *c, const struct hf_co
 	const struct hf_config_backend *chosen = predict_active(&to, next);
 	char text[HF_SERVICE_TEXT];
 
-	if (active && chosen && strcmp(active->address, HF_ADDRESS(&chosen->address)) != 0)
+	if (active && chosen && strcmp(active->address, HF_ADDRESS_STR(&chosen->address)) != 0)
 		hf_change_add(c->changes, "pool", HF_FLOWS_UNKNOWN,
 			      "~ %s: %s becomes active instead of %s/%s, for %s", next->name,
 			      chosen->name, origin->name, active->name, hf_service_text(s, text));

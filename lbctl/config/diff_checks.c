@@ -30,7 +30,7 @@ static char *describe_target(const struct hf_config_pool *pool)
 	if (uses_backend_ports(pool))
 		hf_append_text(&text, " (or the backend's own port)");
 	if (check->through == HF_CONFIG_THROUGH_TUNNEL)
-		hf_append_text(&text, " of %s", HF_ADDRESS(&check->vip));
+		hf_append_text(&text, " of %s", HF_ADDRESS_STR(&check->vip));
 	else if (check->through == HF_CONFIG_THROUGH_LOCAL)
 		hf_append_text(&text, " on each backend itself");
 	else if (check->type)

@@ -66,7 +66,7 @@ static const char *name_in_pool(const struct hf_running_pool *from, const Holdfa
 	const struct hf_config_backend *same = hf_running_pool_successor(from, pool, b);
 
 	if (same)
-		return strcmp(HF_ADDRESS(&same->address), b->address) == 0 ? same->name : NULL;
+		return strcmp(HF_ADDRESS_STR(&same->address), b->address) == 0 ? same->name : NULL;
 	return hf_running_pool_rediscovers(from, pool, b) ? b->name : NULL;
 }
 

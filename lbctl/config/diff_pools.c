@@ -90,7 +90,7 @@ static double count_moved_slots(const struct hf_running_pool *m, const struct hf
 static const char *name_tunnel(const struct hf_comparison *c, const struct hf_config_pool *pool,
 			       const struct hf_config_backend *backend)
 {
-	const bool is_node = hf_cluster_node_at(c->cluster, HF_ADDRESS(&backend->address));
+	const bool is_node = hf_cluster_node_at(c->cluster, HF_ADDRESS_STR(&backend->address));
 	const enum hf_config_encapsulation kind = hf_config_kind(pool, backend);
 
 	return hf_config_encapsulation_name(
@@ -116,7 +116,7 @@ static bool is_same_tunnel(const struct hf_comparison *c, const Holdfast__Backen
 static void diff_endpoint(const struct hf_comparison *c, const struct hf_config_pool *pool,
 			  const struct hf_config_backend *next, const Holdfast__BackendState *now)
 {
-	const char *tunnel = name_tunnel(c, pool, next), *address = HF_ADDRESS(&next->address);
+	const char *tunnel = name_tunnel(c, pool, next), *address = HF_ADDRESS_STR(&next->address);
 
 	if (strcmp(now->address, address) != 0)
 		hf_change_add(c->changes, "backend", hf_count_flows(c, now->pool, now->name),
@@ -144,7 +144,7 @@ static void diff_backend(const struct hf_comparison *c, const struct hf_running_
 
 	if (i == m->count) {
 		hf_change_add(c->changes, "backend", 0, "+ %s/%s at %s, weight %u", pool->name,
-			      next->name, HF_ADDRESS(&next->address), next->weight);
+			      next->name, HF_ADDRESS_STR(&next->address), next->weight);
 		return;
 	}
 	diff_endpoint(c, pool, next, m->list[i]);
@@ -199,7 +199,7 @@ static const struct hf_config_pool *find_other_pool(const struct hf_comparison *
 	HF_EACH_IN (pool, c->next->pools, c->next->pool_count) {
 		const struct hf_config_backend *same = hf_running_pool_successor(m, pool, b);
 
-		if (same && strcmp(HF_ADDRESS(&same->address), b->address) == 0 &&
+		if (same && strcmp(HF_ADDRESS_STR(&same->address), b->address) == 0 &&
 		    is_same_tunnel(c, b, pool, name_tunnel(c, pool, same)))
 			return pool;
 	}

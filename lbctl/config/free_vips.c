@@ -20,7 +20,7 @@
 
 static bool is_served(const struct hf_cluster *all, const struct hf_address *vip)
 {
-	const char *text = HF_ADDRESS(vip);
+	const char *text = HF_ADDRESS_STR(vip);
 
 	for (uint32_t i = 0; all && i < all->count; i++) {
 		const Holdfast__Services *list = all->nodes[i].services;
@@ -97,7 +97,7 @@ static bool are_unowned(const struct hf_address *const *vips, uint32_t count)
 			hf_error("%s is in use on this segment; choose a free address as the VIP, "
 				 "or "
 				 "stop what holds it, such as keepalived",
-				 HF_ADDRESS(vips[i]));
+				 HF_ADDRESS_STR(vips[i]));
 		are_free &= !is_taken;
 		close(asked[i].fd);
 	}

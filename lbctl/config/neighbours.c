@@ -48,8 +48,8 @@ static void read_claim(int fd, const struct hf_address *const *addresses, uint32
 bool hf_neighbours_ask(const struct hf_address *const *addresses, uint32_t count, int wait_ms,
 		       bool *is_claimed)
 {
-	HF_CLOSED int arp = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, htons(ETHERTYPE_ARP));
-	HF_CLOSED int ipv6 = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, htons(ETHERTYPE_IPV6));
+	HF_AUTO_CLOSE int arp = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, htons(ETHERTYPE_ARP));
+	HF_AUTO_CLOSE int ipv6 = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, htons(ETHERTYPE_IPV6));
 	struct pollfd both[] = { { arp, POLLIN, 0 }, { ipv6, POLLIN, 0 } };
 
 	if (arp < 0 || ipv6 < 0)

@@ -55,7 +55,7 @@ static const struct hf_config_backend *find_listed_as(const struct hf_config_poo
 uint32_t hf_running_pool_find(const struct hf_running_pool *now, const struct hf_config_pool *next,
 			      const struct hf_config_backend *backend)
 {
-	const char *address = HF_ADDRESS(&backend->address);
+	const char *address = HF_ADDRESS_STR(&backend->address);
 
 	for (uint32_t i = 0; i < now->count; i++)
 		if (strcmp(now->list[i]->address, address) == 0)
@@ -122,7 +122,7 @@ enum hf_usable_state hf_running_pool_predict(const struct hf_running_pool *now,
 	if (backend->is_drained || (b && stays_drained(now, b)))
 		return HF_USABLE_DRAINED;
 	if (!b || !next->check.type || backend->is_unchecked ||
-	    strcmp(b->address, HF_ADDRESS(&backend->address)) != 0)
+	    strcmp(b->address, HF_ADDRESS_STR(&backend->address)) != 0)
 		return HF_USABLE_UP;
 	return hf_backend_is(b, HF_USABLE_DOWN) || hf_backend_is(b, HF_USABLE_PENDING)
 		       ? HF_USABLE_DOWN

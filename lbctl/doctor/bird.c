@@ -39,7 +39,7 @@ static void look_at_bgp(struct hf_findings *findings, const Holdfast__BgpState *
 /* BIRD lets the kernel choose the source ports, for IPv6 too. */
 static void explain_bfd_down(struct hf_findings *findings)
 {
-	HF_CLOSED_FILE FILE *file = fopen("/proc/sys/net/ipv4/ip_local_port_range", "re");
+	HF_AUTO_FCLOSE FILE *file = fopen("/proc/sys/net/ipv4/ip_local_port_range", "re");
 	unsigned int first;
 
 	if (file && fscanf(file, "%u", &first) == 1 && first < BFD_FIRST_PORT)
@@ -120,7 +120,7 @@ static void look_at_session(struct hf_findings *findings, const Holdfast__Sessio
 /* BIRD does not show its filters, so this reads the file. Returns false if it can't. */
 static bool drops_med(const char *path)
 {
-	HF_CLOSED_FILE FILE *file = path[0] == '/' ? fopen(path, "re") : NULL;
+	HF_AUTO_FCLOSE FILE *file = path[0] == '/' ? fopen(path, "re") : NULL;
 	bool sets_med = false, has_table = false;
 	char line[1024];
 

@@ -61,7 +61,7 @@ static void look_at_lost_member(struct hf_findings *findings, const struct hf_no
 		hf_finding_add(findings, HF_HEALTH_BAD, m->name, "systemctl restart syncd",
 			       "it is not heard, because this node's syncd still uses %s, which "
 			       "this host no longer has",
-			       HF_ADDRESS(&here->address));
+			       HF_ADDRESS_STR(&here->address));
 	else if (!err)
 		hf_finding_add(findings, HF_HEALTH_BAD, m->name,
 			       HF_FORMAT("Open UDP port %u between the nodes. If a node's address "

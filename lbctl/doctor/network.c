@@ -46,7 +46,7 @@ static void look_at_path(struct hf_findings *findings, const struct hf_config_po
 
 	if (!is_reached)
 		hf_finding_add(findings, HF_HEALTH_BAD, about,
-			       HF_FORMAT("ip route get %s", HF_ADDRESS(&backend->address)),
+			       HF_FORMAT("ip route get %s", HF_ADDRESS_STR(&backend->address)),
 			       "there is no route to it");
 	else if (is_direct && !hf_next_hop_is_local(&backend->address) &&
 		 !hf_next_hop_is_neighbour(&backend->address))

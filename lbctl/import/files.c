@@ -63,7 +63,7 @@ static struct hf_import_file *read_import_file(struct hf_import *import, const c
 
 	if (stream && stream != stdin)
 		fclose(stream);
-	hf_text_calm(shown);
+	hf_text_sanitize(shown);
 	file->name = shown;
 	return is_good ? file : NULL;
 }

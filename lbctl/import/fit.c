@@ -132,8 +132,9 @@ static void fit_port(struct hf_import *import, const struct hf_virtual_server *s
 		  "real port %u: on %s, `lbhost enable` needs --port %s=%u/%s, and the same for "
 		  "other "
 		  "VIPs",
-		  real->port, HF_ADDRESS(&real->address), HF_ENDPOINT(&a->vips.address, a->port),
-		  real->port, server->protocol == HF_VIRTUAL_UDP ? "udp" : "tcp");
+		  real->port, HF_ADDRESS_STR(&real->address),
+		  HF_ENDPOINT_STR(&a->vips.address, a->port), real->port,
+		  server->protocol == HF_VIRTUAL_UDP ? "udp" : "tcp");
 }
 
 static int order_reals(const void *left, const void *right)
@@ -364,7 +365,7 @@ static uint32_t fit_mask(struct hf_import *import, const struct hf_persistence *
 	HF_LOSE(import, p->mask_place,
 		"mask %s is not that of a prefix, so each address is a client of its own; set "
 		"affinity_ipv4 instead",
-		HF_ADDRESS(&mask));
+		HF_ADDRESS_STR(&mask));
 	return 32;
 }
 

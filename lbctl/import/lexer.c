@@ -67,7 +67,7 @@ uint32_t hf_import_split(struct hf_import *import, const char *line, size_t leng
 		if (is_quoted || stop > start) {
 			char *word = hf_import_copy(import, start, (size_t)(stop - start));
 
-			hf_text_calm(word);
+			hf_text_sanitize(word);
 			(*words)[count++] = word;
 		}
 		line = stop + (stop < end && (is_quoted || *stop != '"'));

@@ -9,7 +9,7 @@
 
 static const char *read_script(struct hf_import *import, const char *path)
 {
-	HF_CLOSED_FILE FILE *file = NULL;
+	HF_AUTO_FCLOSE FILE *file = NULL;
 	struct stat about;
 	size_t length;
 	char *text;
@@ -60,7 +60,7 @@ static bool is_closed_to_checks(const char *path)
 
 static bool has_status_line(const char *pid, const char *beginning)
 {
-	HF_CLOSED_FILE FILE *file = fopen(HF_FORMAT("/proc/%s/status", pid), "re");
+	HF_AUTO_FCLOSE FILE *file = fopen(HF_FORMAT("/proc/%s/status", pid), "re");
 	char line[256];
 
 	while (file && fgets(line, sizeof(line), file))
@@ -71,7 +71,7 @@ static bool has_status_line(const char *pid, const char *beginning)
 
 static bool is_foreign_process(const char *name)
 {
-	HF_CLOSED_DIR DIR *all = opendir("/proc");
+	HF_AUTO_CLOSEDIR DIR *all = opendir("/proc");
 	const struct dirent *entry;
 	bool runs = false;
 

@@ -126,7 +126,7 @@ static void review_argument(struct review *r, const char *word)
 			  "service fails");
 	if (vip && r->import->groups)
 		object(r, "uses the VIP %s, which is local on the standby, too; test 127.0.0.1",
-		       HF_ADDRESS(&vip->address));
+		       HF_ADDRESS_STR(&vip->address));
 	review_path(r, skip_short_options(word));
 	if (value)
 		review_path(r, value + 1 + (value[1] == '-')); /* as in ${1:-/tmp/file} */

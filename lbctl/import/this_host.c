@@ -15,14 +15,14 @@ static bool is_forwarding(const char *interface, uint32_t family)
 {
 	const char *path = HF_FORMAT("/proc/sys/net/ipv%u/conf/%s/forwarding", family,
 				     family == 4 ? interface : "all");
-	HF_CLOSED_FILE FILE *file = fopen(path, "re");
+	HF_AUTO_FCLOSE FILE *file = fopen(path, "re");
 
 	return file && fgetc(file) != '0';
 }
 
 static void list_networks(struct hf_import *import)
 {
-	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *all = NULL;
 	struct hf_import_network *list;
 	size_t count = 1;
 

@@ -50,7 +50,7 @@ const struct hf_listed_vip *hf_vips_find(const struct hf_import *import,
 const struct hf_listed_vip *hf_vips_find_in(const struct hf_import *import, const char *text)
 {
 	for (const struct hf_listed_vip *vip = import->vips; vip; vip = vip->next)
-		if (hf_import_find_address(text, HF_ADDRESS(&vip->address)))
+		if (hf_import_find_address(text, HF_ADDRESS_STR(&vip->address)))
 			return vip;
 	return NULL;
 }

@@ -218,7 +218,7 @@ static void find_passed_over(struct hf_problems *problems, const struct hf_clust
 		       "no packet for %s has reached this node for %s, although it announces it "
 		       "and other nodes get some",
 		       HF_VIP_NAMES(first->address, alike),
-		       HF_DURATION(first->at[node].quiet_ms / 1000));
+		       HF_DURATION_STR(first->at[node].quiet_ms / 1000));
 }
 
 /* Returns how many times its share of the VIP's new flows a node gets, or 0 if a node had

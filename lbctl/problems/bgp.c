@@ -102,7 +102,7 @@ static void find_meant_vip(struct hf_problems *problems, const struct hf_node *n
 	else if (hf_vip_is(v, HF_VIP_HELD))
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_HELD, HF_FAULT, n, "lbctl events",
 			       "%s is held for another %s: %s", v->address,
-			       HF_DURATION(v->left_ms / 1000), v->why);
+			       HF_DURATION_STR(v->left_ms / 1000), v->why);
 }
 
 /* Whether lbnode is attached to one of the session's interfaces. */

@@ -14,7 +14,7 @@ static bool has_other_key(const struct hf_cluster *c, const struct hf_node *n)
 		return false;
 	for (uint32_t i = 0; i < c->count; i++)
 		if (c->nodes[i].syncd && !c->nodes[i].syncd->is_stranger &&
-		    strcmp(c->nodes[i].syncd->other_key, HF_ADDRESS(&n->address)) == 0)
+		    strcmp(c->nodes[i].syncd->other_key, HF_ADDRESS_STR(&n->address)) == 0)
 			return true;
 	return false;
 }
@@ -22,7 +22,7 @@ static bool has_other_key(const struct hf_cluster *c, const struct hf_node *n)
 static void find_dead(struct hf_problems *problems, const struct hf_cluster *c,
 		      const struct hf_node *n)
 {
-	const char *since = HF_DURATION(n->since_ms / 1000);
+	const char *since = HF_DURATION_STR(n->since_ms / 1000);
 
 	if (has_other_key(c, n))
 		return;

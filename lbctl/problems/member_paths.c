@@ -29,12 +29,12 @@ void hf_problems_of_large_packets(struct hf_problems *problems, const struct hf_
 	if (count > NAMES_MAX)
 		hf_append_text(&names, " and %u more", count - NAMES_MAX);
 	address = hf_address_of_bytes(&first->address);
-	hf_problem_add(problems, HOLDFAST__PROBLEM__MEMBER_PATH_MTU, HF_DOUBT, n,
-		       HF_ON_NODE(n, "ping -c 3 -s %u %s", first->lost_size, HF_ADDRESS(&address)),
-		       "large packets to %s get lost, though small ones arrive: the path's MTU is "
-		       "less than %u, so these nodes may fail to share flows and changes",
-		       names,
-		       first->lost_size + (address.family == 4 ? IPV4_HEADERS : IPV6_HEADERS));
+	hf_problem_add(
+		problems, HOLDFAST__PROBLEM__MEMBER_PATH_MTU, HF_DOUBT, n,
+		HF_ON_NODE(n, "ping -c 3 -s %u %s", first->lost_size, HF_ADDRESS_STR(&address)),
+		"large packets to %s get lost, though small ones arrive: the path's MTU is "
+		"less than %u, so these nodes may fail to share flows and changes",
+		names, first->lost_size + (address.family == 4 ? IPV4_HEADERS : IPV6_HEADERS));
 }
 
 const char *hf_problem_of_path(const struct hf_cluster *c, const struct hf_node *n,

@@ -110,13 +110,13 @@ static void find_complaints(struct hf_problems *problems, const struct hf_node *
 			       "lbctl history",
 			       "the configuration is not confirmed: the node is a canary, and is "
 			       "rolled back in %s unless it passes",
-			       HF_DURATION(f->confirm_ms / 1000));
+			       HF_DURATION_STR(f->confirm_ms / 1000));
 	else if (f->confirm_ms)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__CONFIG_ON_TRIAL, HF_MAINTENANCE, n,
 			       "lbctl confirm",
 			       "the configuration is not confirmed: it is rolled back in %s, or at "
 			       "once by `lbctl rollback`",
-			       HF_DURATION(f->confirm_ms / 1000));
+			       HF_DURATION_STR(f->confirm_ms / 1000));
 	if (f->changes && f->changes->lost[0])
 		hf_problem_add(problems, HOLDFAST__PROBLEM__DECISION_LOST, HF_DOUBT, n,
 			       HF_ON_NODE(n, "%s", f->changes->lost_remedy), "%s",

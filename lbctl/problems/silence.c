@@ -122,7 +122,7 @@ static const char *write_probe(const char *vip, const Holdfast__ServiceState *s,
 	hf_prefix_parse(vip, &vips);
 	address = hf_prefix_address(&vips, !hf_prefix_is_host(&vips));
 	snprintf(command, HF_VIPS_TEXT, "lbctl probe %s",
-		 s && s->port ? HF_ENDPOINT(&address, s->port) : HF_ADDRESS(&address));
+		 s && s->port ? HF_ENDPOINT_STR(&address, s->port) : HF_ADDRESS_STR(&address));
 	return command;
 }
 
@@ -132,7 +132,7 @@ static void tell_lost(struct hf_problems *problems, enum silence silence,
 		      const struct silent_vip *vip, const char *names)
 {
 	const Holdfast__ServiceState *s = vip->lost;
-	const char *since = HF_DURATION(s->lost_ms / 1000);
+	const char *since = HF_DURATION_STR(s->lost_ms / 1000);
 	const char *command = PROBE(vip->address, silence == PORT_LOST ? s : NULL);
 	struct hf_problem *problem;
 
@@ -187,8 +187,8 @@ static void tell_quiet(struct hf_problems *problems, const struct silent_vip *vi
 			       command,
 			       "no packet for %s has reached any node for %s, after %lu in the 10 "
 			       "s before; %s",
-			       names, HF_DURATION(vip->quiet_ms / 1000), (unsigned long)vip->before,
-			       probes);
+			       names, HF_DURATION_STR(vip->quiet_ms / 1000),
+			       (unsigned long)vip->before, probes);
 	else
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_UNUSED, HF_DOUBT, NULL, command,
 			       "no packet for %s has ever arrived; %s", names, probes);

@@ -157,5 +157,5 @@ void hf_dependents_forwarding(struct hf_import *import, uint32_t family, bool ha
 				"%s may be a gateway, since this host forwards packets, and "
 				"Holdfast is not a router; keep keepalived if any host routes "
 				"through it",
-				HF_ADDRESS(&vip->address));
+				HF_ADDRESS_STR(&vip->address));
 }

@@ -42,7 +42,7 @@ static bool is_closed(const struct hf_address *host, uint16_t port)
 {
 	struct sockaddr_storage to;
 	const socklen_t length = hf_sockaddr_set(&to, host, port);
-	HF_CLOSED int fd = hf_tcp_connect((struct sockaddr *)&to, length, PATIENCE_MS);
+	HF_AUTO_CLOSE int fd = hf_tcp_connect((struct sockaddr *)&to, length, PATIENCE_MS);
 
 	return fd == -ETIMEDOUT || fd == -EHOSTUNREACH || fd == -ENETUNREACH || fd == -EACCES;
 }
@@ -67,10 +67,10 @@ const char *hf_firewall_find_closed(const struct hf_config *config, const struct
 	text[0] = '\0';
 	if (lacks_gossip && lacks_lists)
 		snprintf(text, HF_CLOSED_TEXT, "TCP ports %u and %u of %s", gossip, HF_LIST_PORT,
-			 HF_ADDRESS(host));
+			 HF_ADDRESS_STR(host));
 	else if (lacks_gossip || lacks_lists)
 		snprintf(text, HF_CLOSED_TEXT, "TCP port %u of %s",
-			 lacks_gossip ? gossip : HF_LIST_PORT, HF_ADDRESS(host));
+			 lacks_gossip ? gossip : HF_LIST_PORT, HF_ADDRESS_STR(host));
 	return text;
 }
 
@@ -120,7 +120,7 @@ static void list_rules(struct rules *all, const struct hf_config *config)
 /* Writes this host's subnet that has the node, or "any". */
 static const char *name_subnet(const struct hf_address *node, char text[HF_ADDRESS_TEXT])
 {
-	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *all = NULL;
 	struct hf_address own;
 	struct hf_prefix subnet;
 

@@ -189,7 +189,7 @@ static void serve_once(int listener, const char *instance, const struct hf_join_
 			close(listener);
 			syslog(LOG_AUTH | LOG_NOTICE,
 			       "giving the cluster key to %s, which was invited",
-			       HF_ADDRESS(&peer));
+			       HF_ADDRESS_STR(&peer));
 			answer(fd, instance, token, &request, &peer);
 			return;
 		}
@@ -241,7 +241,7 @@ int hf_command_invite(const struct hf_context *c)
 	close(lock);
 	printf("To add one node, run this on it within %s; `lbctl invite` makes a new token:\n"
 	       "    lbctl join %s %s\n",
-	       HF_DURATION(seconds), HF_ADDRESS(&own),
+	       HF_DURATION_STR(seconds), HF_ADDRESS_STR(&own),
 	       sodium_bin2hex(hex, sizeof(hex), token.bytes, sizeof(token)));
 	return HF_EXIT_FINE;
 }

@@ -37,9 +37,9 @@ static void summarise_server(const struct hf_virtual_server *s, json_t *summary)
 	json_auto_t *reals = json_object();
 
 	HF_EACH_IN (real, s->reals, s->real_count)
-		HF_JSON_ADD(reals, "{s:i}", HF_ADDRESS(&real->address), (int)real->weight);
+		HF_JSON_ADD(reals, "{s:i}", HF_ADDRESS_STR(&real->address), (int)real->weight);
 	HF_EACH_IN (a, s->addresses, s->address_count) {
-		const char *name = HF_FORMAT("%s/%s", HF_ENDPOINT(&a->vips.address, a->port),
+		const char *name = HF_FORMAT("%s/%s", HF_ENDPOINT_STR(&a->vips.address, a->port),
 					     hf_import_name_protocol(s->protocol));
 
 		HF_JSON_ADD(summary, "{s:{s:{s:O}}}", name, "settings", "real_server", reals);
@@ -52,7 +52,8 @@ json_t *hf_pair_summarise(const struct hf_import *import)
 
 	for (const struct hf_vrrp_group *g = import->groups; g; g = g->next)
 		for (const struct hf_vrrp_vip *vip = g->vips; vip; vip = vip->next)
-			json_object_set_new(summary, HF_ADDRESS(&vip->address), summarise_group(g));
+			json_object_set_new(summary, HF_ADDRESS_STR(&vip->address),
+					    summarise_group(g));
 	HF_EACH_IN (s, import->servers, import->server_count)
 		summarise_server(s, summary);
 	return summary;
@@ -138,5 +139,6 @@ void hf_pair_compare(struct hf_import *import, const char *file, json_t *first)
 				"%s is in only one server's file; make the files equal", name);
 	}
 	for (const struct hf_vrrp_group *g = import->groups; g; g = g->next)
-		compare_election(import, g, json_object_get(first, HF_ADDRESS(&g->vips->address)));
+		compare_election(import, g,
+				 json_object_get(first, HF_ADDRESS_STR(&g->vips->address)));
 }

@@ -86,7 +86,7 @@ static char *write_losses(struct hf_import *import)
 /* An older release makes no offer, so it can't pass --force on, and is not refused. */
 char *hf_replace_find_objections(const struct hf_address *first, const char *offer)
 {
-	const struct hf_words others = { .list = { HF_ADDRESS(first) }, .count = 1 };
+	const struct hf_words others = { .list = { HF_ADDRESS_STR(first) }, .count = 1 };
 	json_auto_t *parsed = json_loads(offer, 0, NULL);
 	struct hf_survey survey = { .path = NULL };
 	char *losses;

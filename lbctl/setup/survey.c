@@ -49,7 +49,7 @@ static void read_listing(struct hf_survey *survey, const struct listing *listing
 /* In /proc/net/snmp, ForwDatagrams is the sixth number. */
 static bool has_forwarded(uint32_t family)
 {
-	HF_CLOSED_FILE FILE *file = fopen(family == 4 ? "/proc/net/snmp" : "/proc/net/snmp6", "re");
+	HF_AUTO_FCLOSE FILE *file = fopen(family == 4 ? "/proc/net/snmp" : "/proc/net/snmp6", "re");
 	char line[1024], digit[2];
 
 	while (file && fgets(line, sizeof(line), file))

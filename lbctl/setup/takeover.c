@@ -79,7 +79,7 @@ static bool show_objections(void)
 		return false;
 	unlink(HF_OBJECTIONS_FILE);
 	while ((line = strsep(&rest, "\n")) && line[0]) {
-		hf_text_calm(line);
+		hf_text_sanitize(line);
 		fprintf(stderr, "other server: %s\n", line);
 	}
 	hf_error("the other server has not joined, because settings would be "
@@ -136,7 +136,7 @@ static bool does_answer(const struct hf_context *c, const struct hf_cluster *clu
 			return true;
 	}
 	hf_error("no backend that serves answers at %s; see the firewalls of both servers",
-		 HF_ENDPOINT(&vips.address, port));
+		 HF_ENDPOINT_STR(&vips.address, port));
 	return false;
 }
 
@@ -155,7 +155,7 @@ static bool do_vips_answer(const struct hf_context *c)
 
 static bool has_ipvs_connections(void)
 {
-	HF_CLOSED_FILE FILE *file = fopen(IPVS_CONNECTIONS, "re");
+	HF_AUTO_FCLOSE FILE *file = fopen(IPVS_CONNECTIONS, "re");
 	struct hf_ipvs_connection connection;
 	char line[512];
 

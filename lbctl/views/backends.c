@@ -68,7 +68,7 @@ static struct hf_cell explain_state(const struct hf_backend_sum *sum)
 	else
 		append_role(&cell.text, b);
 	if (o && o->seconds_left)
-		hf_append_text(&cell.text, " (another %s)", HF_DURATION(o->seconds_left));
+		hf_append_text(&cell.text, " (another %s)", HF_DURATION_STR(o->seconds_left));
 	if (sum->dissents)
 		hf_append_text(&cell.text, "%s%s", cell.text[0] ? "; " : "", sum->dissents);
 	return cell;

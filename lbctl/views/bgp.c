@@ -87,7 +87,7 @@ static struct hf_cell explain_vip(const Holdfast__VipState *v)
 
 	if (v->left_ms)
 		hf_append_text(&cell.text, "%sfor another %s", cell.text[0] ? ", " : "",
-			       HF_DURATION((v->left_ms + 999) / 1000));
+			       HF_DURATION_STR((v->left_ms + 999) / 1000));
 	if (v->last_resort)
 		hf_append_text(&cell.text, ", but no other node takes over");
 	if (v->unsent)

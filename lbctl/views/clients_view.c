@@ -115,7 +115,7 @@ void hf_clients_print(const struct hf_clients_result *r)
 
 	print_heading(r);
 	HF_EACH_IN (client, r->sums.list, r->sums.count)
-		add_client_row(t, r, HF_ADDRESS(&client->address), client);
+		add_client_row(t, r, HF_ADDRESS_STR(&client->address), client);
 	add_client_row(t, r, "all", &r->sums.total);
 	hf_table_print(t, stdout);
 	fflush(stdout);
@@ -127,7 +127,7 @@ static json_t *json_of_client(const struct hf_clients_result *r, const struct hf
 	json_t *object = json_object(), *margins = json_object();
 
 	if (client->address.family)
-		HF_JSON_ADD(object, "{s:s}", "address", HF_ADDRESS(&client->address));
+		HF_JSON_ADD(object, "{s:s}", "address", HF_ADDRESS_STR(&client->address));
 	for (int m = 0; m < HF_MEASURES; m++) {
 		const struct hf_tally_sum *tally = &client->tally[m];
 		const char *name = hf_measure_name(m);

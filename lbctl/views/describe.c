@@ -30,13 +30,13 @@ static void print_value(const json_t *value, const json_t *other)
 static void print_since(const json_t *value, const json_t *other)
 {
 	printf("%s, %s ago", HF_CLOCK(json_integer_value(value)),
-	       HF_DURATION(json_integer_value(other)));
+	       HF_DURATION_STR(json_integer_value(other)));
 }
 
 static void print_delay(const json_t *value, const json_t *other)
 {
 	(void)other;
-	printf("in %s", HF_DURATION(json_integer_value(value)));
+	printf("in %s", HF_DURATION_STR(json_integer_value(value)));
 }
 
 /* A list of names, or of nodes or backends with their states. */

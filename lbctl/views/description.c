@@ -272,7 +272,7 @@ static void describe_node(struct description *d)
 
 	put_node_state(d, n);
 	if (n->address.family)
-		put_text(d, "address", HF_ADDRESS(&n->address));
+		put_text(d, "address", HF_ADDRESS_STR(&n->address));
 	if (n->lbnode) {
 		put_text(d, "version", hf_node_version(n));
 		put_text(d, "kernel", n->lbnode->kernel);

@@ -74,15 +74,15 @@ static void print_problems(const struct hf_status *s)
 		found->count++;
 		count += found == next;
 	}
-	hf_metric_head(
+	hf_metric_write_header(
 		stdout, name, HF_METRIC_GAUGE,
 		"problems that `lbctl status` lists, by severity, code and object; the worst "
 		"100 at most");
 	HF_EACH_IN (one, all, count)
-		hf_metric_value(stdout, name, one->count, "cluster", s->cluster->name, "severity",
-				hf_severity_name(one->problem->severity), "code",
-				hf_problem_code_name(one->problem->code), "object", one->object,
-				(char *)NULL);
+		hf_metric_write_value(stdout, name, one->count, "cluster", s->cluster->name,
+				      "severity", hf_severity_name(one->problem->severity), "code",
+				      hf_problem_code_name(one->problem->code), "object",
+				      one->object, (char *)NULL);
 }
 
 static void print_state(const struct hf_status *s)
@@ -90,15 +90,16 @@ static void print_state(const struct hf_status *s)
 	static const char name[] = "holdfast_status_state";
 	const bool is_outage = hf_status_is_outage(s);
 
-	hf_metric_head(
+	hf_metric_write_header(
 		stdout, name, HF_METRIC_GAUGE,
 		"1 for the heading of `lbctl status`, 0 for the other states; two nodes of a "
 		"cluster have it");
 	for (enum hf_state state = HF_STATE_FINE; state < HF_STATE_UNKNOWN; state++)
-		hf_metric_value(stdout, name, state == s->state && !is_outage, "cluster",
-				s->cluster->name, "state", hf_state_name(state), (char *)NULL);
-	hf_metric_value(stdout, name, is_outage, "cluster", s->cluster->name, "state", "outage",
-			(char *)NULL);
+		hf_metric_write_value(stdout, name, state == s->state && !is_outage, "cluster",
+				      s->cluster->name, "state", hf_state_name(state),
+				      (char *)NULL);
+	hf_metric_write_value(stdout, name, is_outage, "cluster", s->cluster->name, "state",
+			      "outage", (char *)NULL);
 }
 
 /* A node whose uplinks have failed finds all other nodes and all backends dead. If no client's
@@ -115,24 +116,25 @@ static void print_isolation(const struct hf_cluster *c)
 {
 	static const char name[] = "holdfast_status_isolated";
 
-	hf_metric_head(stdout, name, HF_METRIC_GAUGE,
-		       "1: nodes are missing from this node's status, and the others in it get no "
-		       "packets");
-	hf_metric_value(stdout, name, is_isolated(c), "cluster", c->name, (char *)NULL);
+	hf_metric_write_header(
+		stdout, name, HF_METRIC_GAUGE,
+		"1: nodes are missing from this node's status, and the others in it get no "
+		"packets");
+	hf_metric_write_value(stdout, name, is_isolated(c), "cluster", c->name, (char *)NULL);
 }
 
 static void print_rank(const struct hf_cluster *c)
 {
 	static const char name[] = "holdfast_status_rank";
 
-	hf_metric_head(
+	hf_metric_write_header(
 		stdout, name, HF_METRIC_GAUGE,
 		"this node's place among the nodes, by name; an outage's alert has the labels "
 		"of the first");
 	HF_EACH_NODE (n, c)
 		if (n->local)
-			hf_metric_value(stdout, name, n - c->nodes, "cluster", c->name,
-					(char *)NULL);
+			hf_metric_write_value(stdout, name, n - c->nodes, "cluster", c->name,
+					      (char *)NULL);
 }
 
 int hf_command_export_status(const struct hf_context *context)

@@ -29,7 +29,7 @@ static void add_node_row(struct hf_table *t, const struct hf_node *n)
 	const Holdfast__NodeFacts *f = n->lbnode;
 
 	hf_table_add(t, hf_cell_node(n));
-	hf_table_add(t, hf_cell_plain(n->address.family ? HF_ADDRESS(&n->address) : ""));
+	hf_table_add(t, hf_cell_plain(n->address.family ? HF_ADDRESS_STR(&n->address) : ""));
 	hf_table_add(t, hf_cell_state(hf_node_life_name(n->life)));
 	hf_table_add(t, hf_cell_duration(n->since_ms));
 	if (!f) {

@@ -165,7 +165,7 @@ static void add_reports(json_t *reports, const Holdfast__Services *all,
 			is_new &= hf_probe_number(report, "port") != (int)chosen ||
 				  strcmp(hf_json_text(report, "protocol"), protocol) != 0;
 		if (is_new)
-			HF_JSON_APPEND(reports, "{s:s, s:s, s:i}", "address", HF_ADDRESS(vip),
+			HF_JSON_APPEND(reports, "{s:s, s:s, s:i}", "address", HF_ADDRESS_STR(vip),
 				       "protocol", protocol, "port", (int)chosen);
 	}
 }

@@ -209,7 +209,7 @@ static void show_heading(FILE *out, const struct hf_status *s)
 		hf_status_is_outage(s) ? "outage" : hf_state_name(s->state), hf_colour(HF_PLAIN));
 	if (lasted_ms)
 		fprintf(out, " since %s (%s)", HF_CLOCK(began * 1000LL),
-			HF_DURATION(lasted_ms / 1000));
+			HF_DURATION_STR(lasted_ms / 1000));
 	fputc('\n', out);
 }
 

@@ -131,7 +131,7 @@ static void put_cell(FILE *out, const char *text, enum hf_colour colour, uint32_
 
 size_t hf_line_length(const char *text, size_t room)
 {
-	const size_t most = hf_text_fit(text, room);
+	const size_t most = hf_text_fitting_length(text, room);
 	size_t end = most;
 
 	if (!text[most])

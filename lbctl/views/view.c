@@ -73,7 +73,7 @@ struct hf_cell hf_cell_duration(int64_t ms)
 {
 	if (ms < 0)
 		return hf_cell_text(HF_DOUBTFUL, "never");
-	return hf_cell_text(HF_PLAIN, "%s", HF_DURATION(ms / 1000));
+	return hf_cell_text(HF_PLAIN, "%s", HF_DURATION_STR(ms / 1000));
 }
 
 struct hf_cell hf_cell_part(uint64_t part, uint64_t all)

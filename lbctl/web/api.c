@@ -145,7 +145,7 @@ void hf_api_fail(struct hf_api_answer *answer, unsigned int status, const char *
 static void run_command(struct hf_context *c, const struct hf_command *command,
 			struct hf_api_answer *answer)
 {
-	char *error = hf_log_own_error();
+	char *error = hf_log_thread_error();
 	int code;
 
 	error[0] = '\0';

@@ -49,7 +49,7 @@ static void complain(struct hf_claim_sender *s, const struct hf_address *node)
 	if (s->complained || err == EAGAIN || err == EWOULDBLOCK || err == ENOBUFS)
 		return;
 	hf_warning("can't report a connection to its node: %s; is there a route to %s?",
-		   strerror(err), HF_ADDRESS(node));
+		   strerror(err), HF_ADDRESS_STR(node));
 	s->complained = true;
 }
 

@@ -25,7 +25,7 @@
 /* Returns 0 if the kernel has no such cookies. Then no socket matches. */
 static uint64_t read_netns_cookie(void)
 {
-	HF_CLOSED int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	HF_AUTO_CLOSE int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	socklen_t length = sizeof(uint64_t);
 	uint64_t value = 0;
 
@@ -64,9 +64,9 @@ void hf_bound_prepare(struct host_bpf *bpf, bool are_there)
 static int attach_to(const char *instance, const char *pin, const struct bpf_program *program,
 		     int opened)
 {
-	HF_CLOSED int target = opened;
-	HF_CLOSED int former = -1;
-	HF_CLOSED int link = -1;
+	HF_AUTO_CLOSE int target = opened;
+	HF_AUTO_CLOSE int former = -1;
+	HF_AUTO_CLOSE int link = -1;
 
 	if (target < 0)
 		return -errno;
@@ -98,7 +98,7 @@ static int open_own_namespace(void)
 
 int hf_bound_link_namespace(const struct bpf_program *program)
 {
-	HF_CLOSED int netns = open_own_namespace();
+	HF_AUTO_CLOSE int netns = open_own_namespace();
 
 	return netns < 0 ? -errno
 			 : bpf_link_create(bpf_program__fd(program), netns, BPF_SK_LOOKUP, NULL);

@@ -32,12 +32,12 @@ int hf_cookie_setting(void)
 
 int32_t hf_cookie_lag(const struct hf_host_cookie *cookie)
 {
-	return hf_time_of_day() - (cookie->constant - cookie->mark);
+	return hf_wall_clock_offset() - (cookie->constant - cookie->mark);
 }
 
 bool hf_cookie_find(const char *instance, struct hf_host_cookie *cookie)
 {
-	HF_CLOSED int map = hf_bpffs_open_map(instance, HF_COOKIE_PIN, sizeof(*cookie));
+	HF_AUTO_CLOSE int map = hf_bpffs_open_map(instance, HF_COOKIE_PIN, sizeof(*cookie));
 
 	return map >= 0 && bpf_map_lookup_elem(map, &(uint32_t){ 0 }, cookie) == 0 && cookie->bits;
 }
@@ -45,7 +45,7 @@ bool hf_cookie_find(const char *instance, struct hf_host_cookie *cookie)
 int hf_cookie_keep(const char *instance, const struct hf_host_cookie *cookie)
 {
 	struct hf_host_cookie kept;
-	HF_CLOSED int map = -1;
+	HF_AUTO_CLOSE int map = -1;
 	int err;
 
 	if (!cookie->bits || hf_cookie_find(instance, &kept))
@@ -70,7 +70,7 @@ static int read_settings(const struct hf_cookie_settings *settings, struct hf_ho
 	}
 	cookie->bits = settings->bits;
 	cookie->mark = hf_cookie_mark(settings->id, settings->bits);
-	cookie->constant = cookie->mark + hf_time_of_day();
+	cookie->constant = cookie->mark + hf_wall_clock_offset();
 	return 0;
 }
 

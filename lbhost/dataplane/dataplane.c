@@ -302,7 +302,7 @@ int hf_host_refresh_addresses(struct hf_host *host)
 	int map = bpf_map__fd(host->bpf->maps.local_addresses), err = 0;
 	struct hf_host_address key;
 	struct hf_address address;
-	HF_FREED_IFADDRS struct ifaddrs *list = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *list = NULL;
 	uint8_t device;
 
 	if (getifaddrs(&list) < 0) {
@@ -391,7 +391,7 @@ void hf_host_restore(struct hf_host *host, bool filters_changed)
 
 bool hf_host_is_pinned(const char *instance)
 {
-	HF_CLOSED int program = hf_bpffs_open(instance, HF_PROGRAM_PIN);
+	HF_AUTO_CLOSE int program = hf_bpffs_open(instance, HF_PROGRAM_PIN);
 
 	return program >= 0;
 }

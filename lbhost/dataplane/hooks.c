@@ -52,7 +52,8 @@ bool hf_hooks_read_pin(const char *pin, char interface[IF_NAMESIZE], bool *is_in
 static bool is_held(const char *instance, const char *interface, bool is_in_tc)
 {
 	char pin[PIN_SIZE];
-	HF_CLOSED int fd = hf_bpffs_open(instance, name_interface_pin(interface, is_in_tc, pin));
+	HF_AUTO_CLOSE int fd =
+		hf_bpffs_open(instance, name_interface_pin(interface, is_in_tc, pin));
 
 	return fd >= 0 && (is_in_tc || hf_xdp_link_holds(fd, if_nametoindex(interface)));
 }

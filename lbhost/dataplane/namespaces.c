@@ -52,7 +52,7 @@ static int ask_namespace(uint16_t type, int fd, int32_t *id)
  * Inode numbers would not do, because they are reused. */
 static int find_id(const char *name)
 {
-	HF_CLOSED int fd = open_namespace(name);
+	HF_AUTO_CLOSE int fd = open_namespace(name);
 	int32_t id = -1;
 	int err = fd < 0 ? -errno : ask_namespace(RTM_NEWNSID, fd, &id);
 

@@ -53,7 +53,7 @@ static uint32_t find_listener(const struct hf_host_place *place, uint8_t protoco
 /* Other files may have the same inode. Unlike fd/, fdinfo/ needs no further capability. */
 static bool is_descriptor_of(int pid, int number, uint32_t inode)
 {
-	HF_CLOSED_FILE FILE *file = fopen(HF_FORMAT("/proc/%d/fdinfo/%d", pid, number), "re");
+	HF_AUTO_FCLOSE FILE *file = fopen(HF_FORMAT("/proc/%d/fdinfo/%d", pid, number), "re");
 	char line[80];
 
 	while (file && fgets(line, sizeof(line), file))
@@ -72,14 +72,14 @@ static bool is_socket_with(int fd, uint32_t inode)
 /* Returns a copy of the process's descriptor for the socket, or -1. */
 static int copy_from_process(int pid, uint32_t inode)
 {
-	HF_CLOSED_DIR DIR *numbers = opendir(HF_FORMAT("/proc/%d/fdinfo", pid));
+	HF_AUTO_CLOSEDIR DIR *numbers = opendir(HF_FORMAT("/proc/%d/fdinfo", pid));
 	struct dirent *entry;
 
 	for (int i = 0; numbers && i < DESCRIPTORS_MAX && (entry = readdir(numbers)); i++) {
 		const int number = (int)strtol(entry->d_name, NULL, 10);
-		HF_CLOSED int process = is_descriptor_of(pid, number, inode)
-						? (int)syscall(SYS_pidfd_open, pid, 0)
-						: -1;
+		HF_AUTO_CLOSE int process = is_descriptor_of(pid, number, inode)
+						    ? (int)syscall(SYS_pidfd_open, pid, 0)
+						    : -1;
 		const int copy =
 			process < 0 ? -1 : (int)syscall(SYS_pidfd_getfd, process, number, 0);
 
@@ -94,7 +94,7 @@ static int copy_from_process(int pid, uint32_t inode)
 
 static int copy_socket(uint32_t inode)
 {
-	HF_CLOSED_DIR DIR *processes = opendir("/proc");
+	HF_AUTO_CLOSEDIR DIR *processes = opendir("/proc");
 	struct dirent *entry;
 	int copy = -1;
 
@@ -111,7 +111,7 @@ static int copy_socket(uint32_t inode)
 static void keep_socket(int map, const struct hf_host_bound *key, uint32_t inode)
 {
 	static uint32_t failed[FAILURES_MAX], failures;
-	HF_CLOSED int copy = -1;
+	HF_AUTO_CLOSE int copy = -1;
 
 	for (int i = 0; i < FAILURES_MAX; i++)
 		if (failed[i] == inode)

@@ -115,7 +115,7 @@ static void look_at_vip(struct examination *e, const struct hf_prefix *vips, con
 static void look_at_vips(struct examination *e)
 {
 	uint32_t others[2] = { 0 }; /* of IPv4 and IPv6 */
-	HF_FREED_IFADDRS struct ifaddrs *list = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *list = NULL;
 	struct hf_address address;
 
 	if (getifaddrs(&list) < 0)
@@ -257,7 +257,7 @@ static const char *const counter_texts[] = {
 /* Whether this network namespace has MPTCP sockets. */
 static bool has_mptcp(void)
 {
-	HF_CLOSED_FILE FILE *file = fopen("/proc/net/protocols", "re");
+	HF_AUTO_FCLOSE FILE *file = fopen("/proc/net/protocols", "re");
 	char line[256];
 	long sockets, all = 0;
 
@@ -344,7 +344,7 @@ static void look_at_cookie(struct examination *e)
 /* Whatever was dropped since lbhost started, with the reason. */
 static void look_at_drops(struct examination *e)
 {
-	HF_CLOSED int map = hf_bpffs_open_map(e->instance, "counters", sizeof(uint64_t));
+	HF_AUTO_CLOSE int map = hf_bpffs_open_map(e->instance, "counters", sizeof(uint64_t));
 
 	for (uint32_t i = HF_HOST_DROP_SOURCE; map >= 0 && i < HF_HOST_COUNTER_END; i++) {
 		uint64_t count = 0;
@@ -391,10 +391,10 @@ int hf_host_examine(FILE *out, const char *instance, const struct hf_address *cl
 {
 	struct examination e = { .out = out, .instance = instance, .client = *client };
 	const char *unread_rules = hf_ruleset_find(&e.rules);
-	char options[HF_OPTIONS_SIZE];
+	char options[HF_LBHOST_OPTIONS_SIZE];
 
 	hf_pod_detect(HF_POD_FILE);
-	hf_options_read(HF_OPTIONS_FILE, options);
+	hf_lbhost_options_read(HF_LBHOST_OPTIONS_FILE, options);
 	if (access(HF_KERNEL_BTF, F_OK) < 0)
 		say(&e, BAD, "kernel", "Boot a kernel that is built with CONFIG_DEBUG_INFO_BTF.",
 		    "it has no BTF, without which lbhost's programs don't load");

@@ -51,7 +51,7 @@ static void read_listeners(const struct protocol *p, const struct hf_prefix *vip
 	struct hf_proc_socket s;
 
 	for (int i = vips->address.family == 6; i < 2; i++) {
-		HF_CLOSED_FILE FILE *file = fopen(p->files[i], "re");
+		HF_AUTO_FCLOSE FILE *file = fopen(p->files[i], "re");
 
 		while (hf_proc_socket_next(file, &s))
 			if (s.state == p->state &&
@@ -100,7 +100,7 @@ bool hf_listeners_have(const struct hf_prefix *vips, uint16_t port, bool is_udp)
 bool hf_listeners_find(uint32_t family, uint16_t port, struct hf_address *address)
 {
 	for (uint32_t i = 0; i < sizeof(protocols) / sizeof(protocols[0]); i++) {
-		HF_CLOSED_FILE FILE *file = fopen(protocols[i].files[family == 6], "re");
+		HF_AUTO_FCLOSE FILE *file = fopen(protocols[i].files[family == 6], "re");
 		struct hf_proc_socket s;
 
 		while (hf_proc_socket_next(file, &s)) {
@@ -134,7 +134,7 @@ struct hf_backlog hf_backlog_find(const struct hf_prefix *vips)
 	struct hf_backlog backlog = { 0 };
 
 	for (int i = 0; i < 2; i++) {
-		HF_CLOSED_FILE FILE *file = fopen(protocols[0].files[i], "re");
+		HF_AUTO_FCLOSE FILE *file = fopen(protocols[0].files[i], "re");
 
 		hf_backlog_read(&backlog, vips, file);
 	}

@@ -28,13 +28,13 @@ static bool find_place(const struct port_maps *maps, struct hf_host_bound key,
 static void tell_nobody_listens(struct examination *e, const char *vip,
 				const struct hf_address *place, uint16_t service)
 {
-	const char *text = HF_ENDPOINT(place, service);
+	const char *text = HF_ENDPOINT_STR(place, service);
 	struct hf_address only;
 
 	say(e, DOUBTFUL, vip,
 	    hf_listeners_find(place->family, service, &only)
 		    ? HF_FORMAT("Give lbhost the option --port %s=%s instead.", vip,
-				HF_ENDPOINT(&only, service))
+				HF_ENDPOINT_STR(&only, service))
 		    : HF_FORMAT("Have the service listen on %s, or on all addresses; `ss -ltn` "
 				"shows where it does.",
 				text),
@@ -84,7 +84,7 @@ static void look_at_port(struct examination *e, const struct port_maps *maps,
 	hf_endpoint_format(&vip, ntohs(key.port), text);
 	if (has_tcp || has_udp)
 		say(e, GOOD, text, "", "its service listens on %s",
-		    HF_ENDPOINT(&address, ntohs(place.port)));
+		    HF_ENDPOINT_STR(&address, ntohs(place.port)));
 	else if (is_published)
 		say(e, GOOD, text, "", "port %u leads to a container", ntohs(place.port));
 	else
@@ -93,8 +93,9 @@ static void look_at_port(struct examination *e, const struct port_maps *maps,
 
 void hf_examine_ports(struct examination *e)
 {
-	HF_CLOSED int ports = hf_bpffs_open_map(e->instance, "ports", sizeof(uint16_t));
-	HF_CLOSED int bound = hf_bpffs_open_map(e->instance, "bound", sizeof(struct hf_host_place));
+	HF_AUTO_CLOSE int ports = hf_bpffs_open_map(e->instance, "ports", sizeof(uint16_t));
+	HF_AUTO_CLOSE int bound =
+		hf_bpffs_open_map(e->instance, "bound", sizeof(struct hf_host_place));
 	const struct port_maps maps = { ports, bound };
 	struct hf_host_place place;
 	struct hf_host_bound kept;

@@ -40,7 +40,7 @@ static void note_dropping_chain(struct hf_ruleset *r, const json_t *object, cons
 
 	snprintf(text, sizeof(text), "%s %s %s", text_at(object, "family"),
 		 text_at(object, "table"), chain);
-	hf_text_calm(text);
+	hf_text_sanitize(text);
 	for (uint32_t i = 0; i < r->dropping_count; i++)
 		if (strcmp(r->dropping[i], text) == 0)
 			return;
@@ -127,7 +127,7 @@ bool hf_ruleset_read(struct hf_ruleset *r, FILE *json)
 /* Whether there are tables of iptables-legacy, which nft does not see. */
 static bool has_legacy(const char *path)
 {
-	HF_CLOSED_FILE FILE *file = fopen(path, "re");
+	HF_AUTO_FCLOSE FILE *file = fopen(path, "re");
 
 	return file && fgetc(file) != EOF;
 }

@@ -48,7 +48,7 @@ static void add_candidate(struct candidates *c, const struct hf_address *vip, ui
 /* Adds the ports that clients have asked for: lately, or else earlier. */
 static void add_asked_ports(const struct examination *e, struct candidates *c, bool lately)
 {
-	HF_CLOSED int map = hf_bpffs_open_map(e->instance, "last_syns", sizeof(uint64_t));
+	HF_AUTO_CLOSE int map = hf_bpffs_open_map(e->instance, "last_syns", sizeof(uint64_t));
 	struct hf_host_port key;
 	uint64_t ns;
 
@@ -122,7 +122,7 @@ static void find_own_address(const struct examination *e, const struct hf_prefix
 			     struct hf_trial_path *path)
 {
 	struct hf_address address;
-	HF_FREED_IFADDRS struct ifaddrs *list = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *list = NULL;
 
 	if (getifaddrs(&list) < 0)
 		return;
@@ -162,7 +162,8 @@ static bool look_at_way_back(struct examination *e, const struct hf_prefix *vips
 		say(e, BAD, name,
 		    "Add a default route; or, if all clients are elsewhere, name one of them by "
 		    "--from.",
-		    "there is no route for its answers to a client such as %s", HF_ADDRESS(client));
+		    "there is no route for its answers to a client such as %s",
+		    HF_ADDRESS_STR(client));
 		return false;
 	}
 	if (find_interface_below(e, hop.interface)) {
@@ -190,7 +191,7 @@ static bool is_led_to_socket(const struct examination *e, const struct hf_trial 
 static void report_silent_container(struct examination *e, enum health health,
 				    const struct hf_trial *t, const struct hf_address *client)
 {
-	const char *about = HF_ENDPOINT(&t->vip, t->port);
+	const char *about = HF_ENDPOINT_STR(&t->vip, t->port);
 
 	if (t->vip.family == 4 && !hf_ipv4_setting("all", "forwarding"))
 		say(e, health, about, "sysctl -w net.ipv4.ip_forward=1",
@@ -200,13 +201,13 @@ static void report_silent_container(struct examination *e, enum health health,
 		    "a connection from %s gets no answer behind NAT: the container's accept queue "
 		    "may be full (Recv-Q above Send-Q), the container may be gone, or a firewall "
 		    "may drop it",
-		    HF_ADDRESS(client));
+		    HF_ADDRESS_STR(client));
 }
 
 static void tell_failure(struct examination *e, enum health health, const struct hf_trial *t,
 			 const struct hf_address *client)
 {
-	const char *about = HF_ENDPOINT(&t->vip, t->port);
+	const char *about = HF_ENDPOINT_STR(&t->vip, t->port);
 
 	if (t->answer == HF_REFUSED && is_led_to_socket(e, t))
 		say(e, health, about,
@@ -228,7 +229,7 @@ static void tell_failure(struct examination *e, enum health health, const struct
 		    "--from.",
 		    "a connection from %s gets no answer: a firewall or another program drops it, "
 		    "or the service's queue is full, or the gateway does not answer",
-		    HF_ADDRESS(client));
+		    HF_ADDRESS_STR(client));
 }
 
 static void tell_answers(struct examination *e, const struct candidates *c, const char *name,

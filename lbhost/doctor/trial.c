@@ -184,9 +184,9 @@ static bool read_answers(const struct sender *s, struct hf_trial *trials, uint32
 int hf_trials_run(const struct hf_trial_path *path, struct hf_trial *trials, uint32_t count)
 {
 	const uint32_t sequence = randombytes_random();
-	HF_CLOSED int program = hf_bpffs_open(path->instance, HF_PROGRAM_PIN);
-	HF_CLOSED int map = hf_bpffs_open_map(path->instance, "trials", sizeof(uint32_t));
-	HF_CLOSED int fd = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0);
+	HF_AUTO_CLOSE int program = hf_bpffs_open(path->instance, HF_PROGRAM_PIN);
+	HF_AUTO_CLOSE int map = hf_bpffs_open_map(path->instance, "trials", sizeof(uint32_t));
+	HF_AUTO_CLOSE int fd = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0);
 	struct sender s = { path, program, map, fd, .sequence = sequence };
 	int err = prepare_sender(&s);
 	uint32_t begun = 0;

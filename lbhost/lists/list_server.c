@@ -344,7 +344,7 @@ static int bind_listener(bool is_loopback, uint16_t *port)
 
 static bool is_port_in_use(uint16_t port)
 {
-	HF_CLOSED int fd = bind_listener(false, &port);
+	HF_AUTO_CLOSE int fd = bind_listener(false, &port);
 
 	return fd == -EADDRINUSE;
 }

@@ -41,10 +41,10 @@ static bool has_flow(const struct hf_translation *one, const struct translated_f
 
 static uint32_t *find_place(const struct hf_translations *t, const struct translated_flow *flow)
 {
-	uint64_t at = hf_mix(t->seed ^ flow->ports);
+	uint64_t at = hf_hash_mix64(t->seed ^ flow->ports);
 
 	for (int i = 0; i < 4; i++)
-		at = hf_mix(at ^ ((uint64_t)flow->source[i] << 32 | flow->destination[i]));
+		at = hf_hash_mix64(at ^ ((uint64_t)flow->source[i] << 32 | flow->destination[i]));
 	for (;; at++) {
 		uint32_t *place = &t->index[at % t->index_size];
 

@@ -75,7 +75,7 @@ static void note_other_vips(struct hf_reporter *r, struct hf_ms now)
 
 static void on_report_turn(uv_timer_t *timer)
 {
-	HF_STEP("preparing the report for nodes");
+	HF_TIMED_STEP("preparing the report for nodes");
 	struct hf_reporter *r = timer->data;
 	const struct hf_ms now = hf_now();
 	bool has_services = false, is_troubled;

@@ -30,16 +30,16 @@
 /* Characters that need no quotes, neither in the file nor where systemd splits it into words. */
 #define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.,:=/[]@+"
 
-static bool add_word(char options[HF_OPTIONS_SIZE], const char *word)
+static bool add_word(char options[HF_LBHOST_OPTIONS_SIZE], const char *word)
 {
 	size_t used = strlen(options);
 
 	if (word[strspn(word, PLAIN)]) {
-		hf_error("\"%s\" has characters that " HF_OPTIONS_FILE " can't have", word);
+		hf_error("\"%s\" has characters that " HF_LBHOST_OPTIONS_FILE " can't have", word);
 		return false;
 	}
-	if (used + strlen(word) + 2 > HF_OPTIONS_SIZE) {
-		hf_error("too many options for " HF_OPTIONS_FILE "; use larger prefixes");
+	if (used + strlen(word) + 2 > HF_LBHOST_OPTIONS_SIZE) {
+		hf_error("too many options for " HF_LBHOST_OPTIONS_FILE "; use larger prefixes");
 		return false;
 	}
 	sprintf(options + used, "%s%s", used ? " " : "", word);
@@ -77,7 +77,7 @@ static bool is_uplink(const char *interface)
 static void find_uplinks(struct hf_host_settings *s)
 {
 	struct hf_address address;
-	HF_FREED_IFADDRS struct ifaddrs *list = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *list = NULL;
 
 	if (getifaddrs(&list) < 0)
 		return;
@@ -112,16 +112,16 @@ static int find_missing(const struct hf_host_settings *s)
 	return 0;
 }
 
-static bool add_instance(char options[HF_OPTIONS_SIZE], const char *instance)
+static bool add_instance(char options[HF_LBHOST_OPTIONS_SIZE], const char *instance)
 {
-	char copy[HF_OPTIONS_SIZE];
+	char copy[HF_LBHOST_OPTIONS_SIZE];
 
 	memcpy(copy, options, sizeof(copy));
-	return strcmp(instance, HF_HOST_INSTANCE) == 0 || hf_options_instance(copy) ||
+	return strcmp(instance, HF_HOST_INSTANCE) == 0 || hf_lbhost_options_instance(copy) ||
 	       (add_word(options, "--instance") && add_word(options, instance));
 }
 
-static bool write_options(char options[HF_OPTIONS_SIZE], const struct hf_host_settings *s,
+static bool write_options(char options[HF_LBHOST_OPTIONS_SIZE], const struct hf_host_settings *s,
 			  char *const *arguments, bool names_interfaces)
 {
 	if (s->cookie.key_file && s->cookie.key_file[0] != '/') {
@@ -139,12 +139,12 @@ static bool write_options(char options[HF_OPTIONS_SIZE], const struct hf_host_se
 }
 
 /* Reads the options that are in force. They are those of an enabled host, or none. */
-static int read_former(char options[HF_OPTIONS_SIZE])
+static int read_former(char options[HF_LBHOST_OPTIONS_SIZE])
 {
-	hf_options_read(HF_OPTIONS_FILE, options);
+	hf_lbhost_options_read(HF_LBHOST_OPTIONS_FILE, options);
 	if (!options[0] || strstr(options, SET_UP))
 		return 0;
-	hf_error("this backend was set up without `enable`: " HF_OPTIONS_FILE
+	hf_error("this backend was set up without `enable`: " HF_LBHOST_OPTIONS_FILE
 		 " has other options; remove them first, or keep configuring it there");
 	return -EEXIST;
 }
@@ -175,13 +175,13 @@ static int end_service(const char *instance)
 	hf_preflight_hold_signals(); /* a host that is half restored is worse than either state */
 	if (!err)
 		err = hf_host_clean(instance);
-	return err ? err : hf_options_write(HF_OPTIONS_FILE, "");
+	return err ? err : hf_lbhost_options_write(HF_LBHOST_OPTIONS_FILE, "");
 }
 
 /* Has the service run with these options. If it does not, the former ones are in force again. */
 static int start_service(const char *options, const char *former, const char *instance)
 {
-	int err = hf_options_write(HF_OPTIONS_FILE, options);
+	int err = hf_lbhost_options_write(HF_LBHOST_OPTIONS_FILE, options);
 
 	/* A node ends its own lbhost when it sees these options. */
 	for (int i = 0; i < NODE_WAIT_S && !former[0] && hf_preflight_is_locked("lbhost", instance);
@@ -196,7 +196,7 @@ static int start_service(const char *options, const char *former, const char *in
 	if (!former[0])
 		end_service(instance);
 	install("undo");
-	if (former[0] && hf_options_write(HF_OPTIONS_FILE, former) == 0)
+	if (former[0] && hf_lbhost_options_write(HF_LBHOST_OPTIONS_FILE, former) == 0)
 		run("systemctl restart lbhost");
 	hf_notice("%s", former[0] ? "the former options are in force again"
 				  : "nothing has changed: this host is not a backend");
@@ -241,7 +241,7 @@ static void show_hook(const struct hf_host_settings *s)
 
 int hf_host_enable(struct hf_host_settings *s, char *const *arguments)
 {
-	char options[HF_OPTIONS_SIZE] = "", former[HF_OPTIONS_SIZE];
+	char options[HF_LBHOST_OPTIONS_SIZE] = "", former[HF_LBHOST_OPTIONS_SIZE];
 	bool names_interfaces = s->interface_count;
 	int err = hf_preflight_rights();
 
@@ -262,28 +262,28 @@ int hf_host_enable(struct hf_host_settings *s, char *const *arguments)
 		err = start_service(options, former, s->instance);
 	if (err)
 		return err;
-	hf_options_show_removed(stdout, former, options);
+	hf_lbhost_options_print_removed(stdout, former, options);
 	show_hook(s);
 	hf_setup_show(stdout, s->instance);
 	warn_of_prefixes(s);
-	printf("This host is now a backend, also after a reboot. Options: " HF_OPTIONS_FILE
+	printf("This host is now a backend, also after a reboot. Options: " HF_LBHOST_OPTIONS_FILE
 	       "\nTo see what is missing: `lbhost --doctor`. To undo this: `lbhost disable`\n");
 	return 0;
 }
 
 const char *hf_host_enabled_instance(void)
 {
-	static char options[HF_OPTIONS_SIZE];
+	static char options[HF_LBHOST_OPTIONS_SIZE];
 	const char *instance;
 
-	hf_options_read(HF_OPTIONS_FILE, options);
-	instance = hf_options_instance(options);
+	hf_lbhost_options_read(HF_LBHOST_OPTIONS_FILE, options);
+	instance = hf_lbhost_options_instance(options);
 	return instance ? instance : HF_HOST_INSTANCE;
 }
 
 int hf_host_disable(void)
 {
-	char former[HF_OPTIONS_SIZE];
+	char former[HF_LBHOST_OPTIONS_SIZE];
 	int err = hf_preflight_rights();
 
 	hf_preflight_release_signals();

@@ -69,7 +69,7 @@ static struct record *load_record(const char *instance)
 	static struct record record;
 	struct record *r = &record;
 	struct change *c = r->change;
-	HF_CLOSED_FILE FILE *file = NULL;
+	HF_AUTO_FCLOSE FILE *file = NULL;
 
 	r->count = 0;
 	snprintf(r->path, sizeof(r->path), HF_RUN_DIRECTORY "/lbhost-%s.setup", instance);
@@ -93,7 +93,7 @@ static void print_record(FILE *out, const void *record)
 static int save_record(const struct record *r)
 {
 	const struct hf_new_file file = { .mode = 0600, .is_volatile = true };
-	const int err = hf_replace_file_by(r->path, file, print_record, r);
+	const int err = hf_replace_file_printed(r->path, file, print_record, r);
 
 	if (err)
 		hf_error("can't note this host's former settings in %s: %s", r->path,
@@ -112,7 +112,7 @@ static struct change *find_change(struct record *r, const char *name)
 /* Returns the former value, or a negative errno. */
 static int set_sysctl(const char *name, int value)
 {
-	HF_CLOSED int fd = open(HF_FORMAT("/proc/sys/%s", name), O_RDWR | O_CLOEXEC);
+	HF_AUTO_CLOSE int fd = open(HF_FORMAT("/proc/sys/%s", name), O_RDWR | O_CLOEXEC);
 	char text[16] = "";
 	int length, former;
 
@@ -349,7 +349,7 @@ static int refuse(const struct hf_prefix *vips, const struct hf_address *address
 	char prefix[HF_ADDRESS_TEXT];
 
 	hf_error("--vip %s has %s, %s: this host would be cut off; name smaller prefixes of VIPs",
-		 hf_prefix_format(vips, prefix), HF_ADDRESS(address), what);
+		 hf_prefix_format(vips, prefix), HF_ADDRESS_STR(address), what);
 	return -EINVAL;
 }
 
@@ -357,7 +357,7 @@ static int refuse(const struct hf_prefix *vips, const struct hf_address *address
 static int check_own_addresses(const struct hf_prefix *vips)
 {
 	struct hf_address own;
-	HF_FREED_IFADDRS struct ifaddrs *list = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *list = NULL;
 
 	if (getifaddrs(&list) < 0)
 		return -errno;

@@ -53,7 +53,7 @@ void hf_feed_report_turn(struct hf_feed_report *r, const struct hf_feed_facts *f
 	if (mkdir(DIRECTORY, 0755) == 0)
 		chmod(DIRECTORY, 0755); /* whatever the umask is */
 	hf_format(path, DIRECTORY "/%s.report", facts->instance);
-	err = hf_replace_file_by(path, file, print_report, facts);
+	err = hf_replace_file_printed(path, file, print_report, facts);
 	if (err && err != r->error)
 		hf_warning("can't write %s: %s; Services get no Events about workers and routers; "
 			   "`df " DIRECTORY "`",

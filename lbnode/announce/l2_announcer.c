@@ -112,7 +112,7 @@ static void run_election(void *context)
 
 static void on_election_timer(uv_timer_t *timer)
 {
-	HF_STEP("announcing addresses on the segment");
+	HF_TIMED_STEP("announcing addresses on the segment");
 
 	run_election(timer->data);
 }
@@ -339,7 +339,7 @@ void hf_l2_announcer_on_network_change(struct hf_l2_announcer *l2,
 /* Neighbours may have learnt another card's MAC address for this host. */
 static void announce_own_addresses(struct hf_l2_announcer *l2)
 {
-	HF_FREED_IFADDRS struct ifaddrs *ifaddrs = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *ifaddrs = NULL;
 
 	if (getifaddrs(&ifaddrs) < 0)
 		return;

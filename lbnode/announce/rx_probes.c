@@ -15,7 +15,7 @@
 static bool find_source_address(uint32_t ifindex, const struct hf_address *neighbour,
 				struct hf_address *source)
 {
-	HF_FREED_IFADDRS struct ifaddrs *addresses = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *addresses = NULL;
 	struct hf_prefix subnet;
 
 	if (getifaddrs(&addresses) < 0)

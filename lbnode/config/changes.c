@@ -223,7 +223,7 @@ static void start_reload(struct hf_changes *c, struct request *q)
 static void restore_and_reload(struct hf_changes *c, struct request *q, bool restores_goal)
 {
 	const struct hf_lbnode *lbnode = c->deps.lbnode;
-	const uint64_t log_mark = hf_log_last();
+	const uint64_t log_mark = hf_log_last_number();
 	int err;
 
 	q->restores_goal = restores_goal;

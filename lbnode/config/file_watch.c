@@ -87,7 +87,9 @@ void hf_file_watch_tick(struct hf_file_watch *w, struct hf_ms now)
 		return;
 	w->polled_at = now;
 	stat(w->lbnode->config_path, &s);
-	digest = hf_mix(hf_mix(hf_mix(s.st_ino) + s.st_ctim.tv_sec) + s.st_ctim.tv_nsec) | 1;
+	digest = hf_hash_mix64(hf_hash_mix64(hf_hash_mix64(s.st_ino) + s.st_ctim.tv_sec) +
+			       s.st_ctim.tv_nsec) |
+		 1;
 	if (digest == w->stat_digest)
 		return;
 	w->stat_digest = digest;

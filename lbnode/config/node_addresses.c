@@ -55,7 +55,7 @@ static void collect_host_addresses(struct hf_address_notice *own, const struct i
 static void publish_own_addresses(struct hf_health *health, struct hf_ms now)
 {
 	struct hf_address_notice own = { .length = 0 };
-	HF_FREED_IFADDRS struct ifaddrs *ifaddrs = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *ifaddrs = NULL;
 	struct hf_notice notice;
 
 	if (getifaddrs(&ifaddrs) < 0)
@@ -130,7 +130,7 @@ bool hf_node_addresses_update(struct hf_node_addresses *all, struct hf_health *h
 /* VIPs that are local have no subnet. */
 int hf_node_addresses_reserve(const struct hf_node_addresses *all, const struct hf_config *config)
 {
-	HF_FREED_IFADDRS struct ifaddrs *local = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *local = NULL;
 	struct hf_address own;
 	int err = 0;
 
@@ -173,7 +173,7 @@ void hf_node_addresses_end_drains(const struct hf_node_addresses *all, struct hf
 		    !hf_prefix_is_host(&vips) || !is_node_address(all, &vips.address))
 			continue;
 		hf_notice("removed VIP %s belongs to a node or its gateway, so its drain ends",
-			  HF_ADDRESS(&vips.address));
+			  HF_ADDRESS_STR(&vips.address));
 		hf_service_drains_end(&pools->service_drains, &vips, now);
 		hf_own_backend_release_vips(own_backend, &vips);
 	}

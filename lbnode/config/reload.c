@@ -342,7 +342,7 @@ static void start_due_change(void *context)
 	}
 	r->is_pending = false;
 	r->is_reloading = true;
-	r->log_mark = hf_log_last();
+	r->log_mark = hf_log_last_number();
 	hf_notify_reloading();
 	hf_plan_worker_read_config(r->deps.plan_worker, r->path, on_config_read, r);
 }

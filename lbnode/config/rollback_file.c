@@ -67,7 +67,8 @@ static void write_files(struct hf_rollback_file *w, const char *suffix, const ch
 			struct paths *p)
 {
 	const struct hf_new_file file = { w->text, w->length, .mode = 0644 };
-	int err = find_paths(w->config_path, suffix, p) ?: hf_write_draft(p->file, p->draft, &file);
+	int err = find_paths(w->config_path, suffix, p)
+			  ?: hf_write_temp_file(p->file, p->draft, &file);
 	const char *seconds = HF_FORMAT("%u%s", w->confirm_s, err ? "\n" : HAS_DRAFT_LINE);
 
 	if (err && !hf_is_read_only(err)) {
@@ -153,7 +154,7 @@ static int write_draft(const struct hf_restore *r, const struct paths *p)
 			 "file by other means, and run `lbctl reload`");
 		return -ENOENT;
 	}
-	err = hf_write_draft(p->file, p->draft, &file);
+	err = hf_write_temp_file(p->file, p->draft, &file);
 	return err ? report_failure(p->file, err) : 0;
 }
 

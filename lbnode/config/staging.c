@@ -99,8 +99,8 @@ int hf_staging_load(struct hf_staging *s, const struct hf_text_digest *running,
 		hf_sections_write(out, s->text, s->length, HF_SECTIONS_SHARED);
 	}
 	err = out && fclose(out) == 0
-		      ? hf_write_draft(s->path, s->next_path,
-				       &(struct hf_new_file){ text, length, .mode = 0644 })
+		      ? hf_write_temp_file(s->path, s->next_path,
+					   &(struct hf_new_file){ text, length, .mode = 0644 })
 		      : -ENOMEM;
 	free(text);
 	hf_config_free(on_disk);

@@ -35,7 +35,7 @@ static void put_counter(FILE *out, const struct hf_counter_info *info, uint64_t 
 	char lower[HF_COUNTER_NAME_SIZE], name[80];
 
 	snprintf(name, sizeof(name), "holdfast_%s_total", hf_counter_name(info->name, lower));
-	hf_metric(out, name, HF_METRIC_COUNTER, info->text, value);
+	hf_metric_write(out, name, HF_METRIC_COUNTER, info->text, value);
 }
 
 static bool is_drop(uint32_t counter)
@@ -47,11 +47,11 @@ static void put_drops(const struct hf_dataplane *d, FILE *out)
 {
 	char reason[HF_COUNTER_NAME_SIZE];
 
-	hf_metric_head(out, "holdfast_dropped_packets_total", HF_METRIC_COUNTER,
-		       "packets that were dropped; `lbctl counters` explains the reasons");
+	hf_metric_write_header(out, "holdfast_dropped_packets_total", HF_METRIC_COUNTER,
+			       "packets that were dropped; `lbctl counters` explains the reasons");
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
 		if (is_drop(i))
-			hf_metric_value(
+			hf_metric_write_value(
 				out, "holdfast_dropped_packets_total",
 				hf_dataplane_read_counter(d, i), "reason",
 				hf_counter_name(hf_counter_info[i].name + strlen(DROP_PREFIX),
@@ -76,15 +76,16 @@ static void put_flows(const struct hf_flows *f, FILE *out)
 {
 	const struct hf_sweep_counts *counts = &f->sweeper.last;
 
-	hf_metric_head(out, "holdfast_flows", HF_METRIC_GAUGE, "pins in the flow table, by state");
+	hf_metric_write_header(out, "holdfast_flows", HF_METRIC_GAUGE,
+			       "pins in the flow table, by state");
 	for (int i = HF_PIN_NONE + 1; i < HF_PIN_STATES; i++)
-		hf_metric_value(out, "holdfast_flows", counts->state[i], "state",
-				hf_pin_state_names[i], (char *)NULL);
-	hf_metric(out, "holdfast_flow_table_pins", HF_METRIC_GAUGE,
-		  "pins that the flow table has room for", hf_sweeper_capacity(&f->sweeper));
-	hf_metric(out, "holdfast_flood_connections", HF_METRIC_GAUGE,
-		  "connections that a flood has left in the flow table; 0: there is no flood",
-		  f->flood.connections);
+		hf_metric_write_value(out, "holdfast_flows", counts->state[i], "state",
+				      hf_pin_state_names[i], (char *)NULL);
+	hf_metric_write(out, "holdfast_flow_table_pins", HF_METRIC_GAUGE,
+			"pins that the flow table has room for", hf_sweeper_capacity(&f->sweeper));
+	hf_metric_write(out, "holdfast_flood_connections", HF_METRIC_GAUGE,
+			"connections that a flood has left in the flow table; 0: there is no flood",
+			f->flood.connections);
 }
 
 /* A backend of the plan. */
@@ -220,11 +221,11 @@ static void put_backend(FILE *out, const struct backend_metric *m, const struct 
 	if (value == -1)
 		return;
 	if (m->quantity == CHECK_MS)
-		hf_metric_seconds(out, m->name, (double)value / 1000, "pool", s->pool->name,
-				  "backend", s->backend->member.name, (char *)NULL);
+		hf_metric_write_seconds(out, m->name, (double)value / 1000, "pool", s->pool->name,
+					"backend", s->backend->member.name, (char *)NULL);
 	else
-		hf_metric_value(out, m->name, value, "pool", s->pool->name, "backend",
-				s->backend->member.name, (char *)NULL);
+		hf_metric_write_value(out, m->name, value, "pool", s->pool->name, "backend",
+				      s->backend->member.name, (char *)NULL);
 }
 
 static void put_backends(const struct hf_node_metrics_deps *n, const struct backend_metric *metric,
@@ -232,7 +233,7 @@ static void put_backends(const struct hf_node_metrics_deps *n, const struct back
 {
 	const struct hf_plan *plan = hf_planner_plan(n->planner);
 
-	hf_metric_head(out, metric->name, metric->type, metric->text);
+	hf_metric_write_header(out, metric->name, metric->type, metric->text);
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
 		const struct hf_plan_pool *pool = &plan->pools[i];
 
@@ -248,18 +249,18 @@ static void put_backends(const struct hf_node_metrics_deps *n, const struct back
 
 static void put_interfaces(const struct hf_interfaces *all, FILE *out)
 {
-	hf_metric_head(out, "holdfast_interface_send_errors_total", HF_METRIC_COUNTER,
-		       "packets that the interface's driver could not send for XDP");
+	hf_metric_write_header(out, "holdfast_interface_send_errors_total", HF_METRIC_COUNTER,
+			       "packets that the interface's driver could not send for XDP");
 	for (uint32_t i = 0; i < all->count; i++)
-		hf_metric_value(out, "holdfast_interface_send_errors_total",
-				all->losses[i].tx_errors.total, "interface", all->names[i],
-				(char *)NULL);
-	hf_metric_head(out, "holdfast_interface_missed_total", HF_METRIC_COUNTER,
-		       "packets that the interface lost because its queues were full");
+		hf_metric_write_value(out, "holdfast_interface_send_errors_total",
+				      all->losses[i].tx_errors.total, "interface", all->names[i],
+				      (char *)NULL);
+	hf_metric_write_header(out, "holdfast_interface_missed_total", HF_METRIC_COUNTER,
+			       "packets that the interface lost because its queues were full");
 	for (uint32_t i = 0; i < all->count; i++)
-		hf_metric_value(out, "holdfast_interface_missed_total",
-				all->losses[i].rx_missed.total, "interface", all->names[i],
-				(char *)NULL);
+		hf_metric_write_value(out, "holdfast_interface_missed_total",
+				      all->losses[i].rx_missed.total, "interface", all->names[i],
+				      (char *)NULL);
 }
 
 static const struct service_metric {
@@ -279,10 +280,10 @@ static void put_service(FILE *out, const char *name, uint64_t value, const struc
 {
 	char vips[HF_ADDRESS_TEXT], ports[HF_PORTS_TEXT], protocol[HF_PROTOCOL_TEXT];
 
-	hf_metric_value(out, name, value, "vip", hf_vips_format(&service->vips, vips), "port",
-			hf_ports_format(service->port, service->last_port, ports), "protocol",
-			hf_protocol_format(service->protocol, protocol), "pool",
-			config->pools[service->pool].name, (char *)NULL);
+	hf_metric_write_value(out, name, value, "vip", hf_vips_format(&service->vips, vips), "port",
+			      hf_ports_format(service->port, service->last_port, ports), "protocol",
+			      hf_protocol_format(service->protocol, protocol), "pool",
+			      config->pools[service->pool].name, (char *)NULL);
 }
 
 static void put_services(const struct hf_pools *pools, const struct hf_dataplane *dataplane,
@@ -291,7 +292,7 @@ static void put_services(const struct hf_pools *pools, const struct hf_dataplane
 	for (size_t i = 0; i < sizeof(service_metrics) / sizeof(service_metrics[0]); i++) {
 		const struct service_metric *metric = &service_metrics[i];
 
-		hf_metric_head(out, metric->name, HF_METRIC_COUNTER, metric->text);
+		hf_metric_write_header(out, metric->name, HF_METRIC_COUNTER, metric->text);
 		for (uint32_t s = 0; s < config->service_count; s++) {
 			const struct hf_service *entry =
 				hf_pools_service_of(pools, &config->services[s]);
@@ -312,9 +313,10 @@ static void put_reachability(const struct hf_blackhole_detector *blackhole,
 {
 	static const char name[] = "holdfast_service_reachable";
 
-	hf_metric_head(out, name, HF_METRIC_GAUGE,
-		       "1: routers deliver probes for the service to a node; 0: they don't; "
-		       "missing: unknown");
+	hf_metric_write_header(
+		out, name, HF_METRIC_GAUGE,
+		"1: routers deliver probes for the service to a node; 0: they don't; "
+		"missing: unknown");
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		const struct hf_watched_service *w =
 			hf_blackhole_find(blackhole, &config->services[i]);
@@ -327,18 +329,19 @@ static void put_reachability(const struct hf_blackhole_detector *blackhole,
 
 static void put_pools(const struct hf_plan *plan, FILE *out)
 {
-	hf_metric_head(out, "holdfast_pool_fail_open", HF_METRIC_GAUGE,
-		       "1: all backends of the pool look dead, or too many at once, so all serve");
+	hf_metric_write_header(
+		out, "holdfast_pool_fail_open", HF_METRIC_GAUGE,
+		"1: all backends of the pool look dead, or too many at once, so all serve");
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
-		hf_metric_value(out, "holdfast_pool_fail_open",
-				plan->pools[i].state != HF_POOL_NORMAL, "pool",
-				plan->pools[i].config->name, (char *)NULL);
+		hf_metric_write_value(out, "holdfast_pool_fail_open",
+				      plan->pools[i].state != HF_POOL_NORMAL, "pool",
+				      plan->pools[i].config->name, (char *)NULL);
 }
 
 static void put_primaries(const struct hf_plan *plan, FILE *out)
 {
-	hf_metric_head(out, "holdfast_pool_primaries", HF_METRIC_GAUGE,
-		       "backends that are up in a pool with role: primary");
+	hf_metric_write_header(out, "holdfast_pool_primaries", HF_METRIC_GAUGE,
+			       "backends that are up in a pool with role: primary");
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
 		const struct hf_plan_pool *pool = &plan->pools[i];
 		uint32_t count = 0;
@@ -347,8 +350,8 @@ static void put_primaries(const struct hf_plan *plan, FILE *out)
 			continue;
 		for (uint32_t b = 0; b < pool->backend_count; b++)
 			count += hf_usable_is_up(&pool->backends[b]);
-		hf_metric_value(out, "holdfast_pool_primaries", count, "pool", pool->config->name,
-				(char *)NULL);
+		hf_metric_write_value(out, "holdfast_pool_primaries", count, "pool",
+				      pool->config->name, (char *)NULL);
 	}
 }
 
@@ -357,43 +360,44 @@ static void put_discovery(const struct hf_planner *planner, FILE *out)
 	const struct hf_config *c = hf_planner_plan(planner)->config;
 	struct hf_discovery_problem problem;
 
-	hf_metric_head(
+	hf_metric_write_header(
 		out, "holdfast_pool_discovery_failing", HF_METRIC_GAUGE,
 		"1: the pool's file, feed or DNS name fails, so its backends may be outdated");
 	for (const struct hf_config_pool *pool = c->pools; pool < c->pools + c->pool_count; pool++)
-		hf_metric_value(out, "holdfast_pool_discovery_failing",
-				hf_discovery_problem_find(planner, pool - c->pools, &problem),
-				"pool", pool->name, (char *)NULL);
+		hf_metric_write_value(out, "holdfast_pool_discovery_failing",
+				      hf_discovery_problem_find(planner, pool - c->pools, &problem),
+				      "pool", pool->name, (char *)NULL);
 }
 
 static void put_health(const struct hf_health_counters *c, uint64_t plans, FILE *out)
 {
-	hf_metric(out, "holdfast_checks_total", HF_METRIC_COUNTER,
-		  "checks of backends that this node made", c->probes);
-	hf_metric(out, "holdfast_checks_failed_total", HF_METRIC_COUNTER,
-		  "checks of backends that failed", c->failures);
-	hf_metric(out, "holdfast_checks_unable_total", HF_METRIC_COUNTER,
-		  "checks that this node could not make", c->not_run);
-	hf_metric(out, "holdfast_verdicts_total", HF_METRIC_COUNTER,
-		  "verdicts that this node issued or repeated", c->verdicts);
-	hf_metric(out, "holdfast_plans_total", HF_METRIC_COUNTER,
-		  "changes of the tables that were applied", plans);
+	hf_metric_write(out, "holdfast_checks_total", HF_METRIC_COUNTER,
+			"checks of backends that this node made", c->probes);
+	hf_metric_write(out, "holdfast_checks_failed_total", HF_METRIC_COUNTER,
+			"checks of backends that failed", c->failures);
+	hf_metric_write(out, "holdfast_checks_unable_total", HF_METRIC_COUNTER,
+			"checks that this node could not make", c->not_run);
+	hf_metric_write(out, "holdfast_verdicts_total", HF_METRIC_COUNTER,
+			"verdicts that this node issued or repeated", c->verdicts);
+	hf_metric_write(out, "holdfast_plans_total", HF_METRIC_COUNTER,
+			"changes of the tables that were applied", plans);
 }
 
 static void put_held_addresses(const struct hf_l2_election *s, FILE *out)
 {
 	char text[HF_ADDRESS_TEXT];
 
-	hf_metric(out, "holdfast_virtual_next_hops", HF_METRIC_GAUGE,
-		  "virtual next hops of the cluster (bgp.steady)", s->count - s->vip_count);
-	hf_metric(out, "holdfast_virtual_next_hops_held", HF_METRIC_GAUGE,
-		  "virtual next hops that this node holds", hf_l2_election_count_held(s, false));
-	hf_metric_head(out, "holdfast_vip_held", HF_METRIC_GAUGE,
-		       "1: this node answers ARP or neighbour discovery for the VIP");
+	hf_metric_write(out, "holdfast_virtual_next_hops", HF_METRIC_GAUGE,
+			"virtual next hops of the cluster (bgp.steady)", s->count - s->vip_count);
+	hf_metric_write(out, "holdfast_virtual_next_hops_held", HF_METRIC_GAUGE,
+			"virtual next hops that this node holds",
+			hf_l2_election_count_held(s, false));
+	hf_metric_write_header(out, "holdfast_vip_held", HF_METRIC_GAUGE,
+			       "1: this node answers ARP or neighbour discovery for the VIP");
 	for (const struct hf_l2_addr *hop = s->addrs; hop < s->addrs + s->count; hop++)
 		if (hop->is_vip && hop->ifindex)
-			hf_metric_value(out, "holdfast_vip_held", hop->is_held, "vip",
-					hf_address_format(&hop->address, text), (char *)NULL);
+			hf_metric_write_value(out, "holdfast_vip_held", hop->is_held, "vip",
+					      hf_address_format(&hop->address, text), (char *)NULL);
 }
 
 /* Scrape configurations often list lbbgp's port for all nodes. */
@@ -401,12 +405,13 @@ static void put_unused_port(const struct hf_config *config, FILE *out)
 {
 	static const char name[] = "holdfast_unused_metrics_port";
 
-	hf_metric_head(out, name, HF_METRIC_GAUGE,
-		       "1 on a node without BGP; the label is the port that lbbgp would have");
+	hf_metric_write_header(
+		out, name, HF_METRIC_GAUGE,
+		"1 on a node without BGP; the label is the port that lbbgp would have");
 	if (!config->bgp.local_as)
-		hf_metric_value(out, name, 1, "port",
-				HF_FORMAT("%u", config->metrics.port + HF_METRICS_LBBGP),
-				(char *)NULL);
+		hf_metric_write_value(out, name, 1, "port",
+				      HF_FORMAT("%u", config->metrics.port + HF_METRICS_LBBGP),
+				      (char *)NULL);
 }
 
 static void put_all(void *context, FILE *out)
@@ -415,25 +420,25 @@ static void put_all(void *context, FILE *out)
 	const struct hf_node_metrics_deps *n = &m->deps;
 	uint64_t config_age_s = (hf_now().ms - n->reload->applied_at.ms) / 1000;
 
-	hf_metric_head(out, "holdfast_lbnode_info", HF_METRIC_GAUGE,
-		       "always 1; its labels name node and version");
-	hf_metric_value(out, "holdfast_lbnode_info", 1, "node", n->lbnode->config->node.name,
-			"version", HF_VERSION, (char *)NULL);
-	hf_metric_refused(out, n->reload->error[0]);
-	hf_metric_head(out, "holdfast_config_taken_timestamp_seconds", HF_METRIC_GAUGE,
-		       "when the current configuration was loaded, since 1970");
-	hf_metric_seconds(out, "holdfast_config_taken_timestamp_seconds",
-			  (double)(time(NULL) - config_age_s), (char *)NULL);
-	hf_metric(out, "holdfast_lbnode_draining", HF_METRIC_GAUGE,
-		  "1: this node is drained (`lbctl drain node`)", n->readiness->draining);
-	hf_metric(out, "holdfast_lbnode_sharing", HF_METRIC_GAUGE, "1: connected to syncd",
-		  n->sync->connected);
-	hf_metric(out, "holdfast_lbnode_ready", HF_METRIC_GAUGE,
-		  "1: this node can serve; 0: `lbctl status` says why not",
-		  !hf_readiness_not_ready_reason(n->readiness));
-	hf_metric(out, "holdfast_unresolved_next_hops", HF_METRIC_GAUGE,
-		  "next hops in use whose neighbour does not answer",
-		  hf_nexthops_count_unresolved(&n->forwarding->nexthops));
+	hf_metric_write_header(out, "holdfast_lbnode_info", HF_METRIC_GAUGE,
+			       "always 1; its labels name node and version");
+	hf_metric_write_value(out, "holdfast_lbnode_info", 1, "node", n->lbnode->config->node.name,
+			      "version", HF_VERSION, (char *)NULL);
+	hf_metric_write_reload_refused(out, n->reload->error[0]);
+	hf_metric_write_header(out, "holdfast_config_taken_timestamp_seconds", HF_METRIC_GAUGE,
+			       "when the current configuration was loaded, since 1970");
+	hf_metric_write_seconds(out, "holdfast_config_taken_timestamp_seconds",
+				(double)(time(NULL) - config_age_s), (char *)NULL);
+	hf_metric_write(out, "holdfast_lbnode_draining", HF_METRIC_GAUGE,
+			"1: this node is drained (`lbctl drain node`)", n->readiness->draining);
+	hf_metric_write(out, "holdfast_lbnode_sharing", HF_METRIC_GAUGE, "1: connected to syncd",
+			n->sync->connected);
+	hf_metric_write(out, "holdfast_lbnode_ready", HF_METRIC_GAUGE,
+			"1: this node can serve; 0: `lbctl status` says why not",
+			!hf_readiness_not_ready_reason(n->readiness));
+	hf_metric_write(out, "holdfast_unresolved_next_hops", HF_METRIC_GAUGE,
+			"next hops in use whose neighbour does not answer",
+			hf_nexthops_count_unresolved(&n->forwarding->nexthops));
 	put_held_addresses(n->l2_election, out);
 	put_interfaces(n->interfaces, out);
 	put_flows(n->flows, out);

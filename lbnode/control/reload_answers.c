@@ -120,7 +120,7 @@ static void load_dry_run(uv_work_t *work)
 /* Returns why the file can't be taken, or "". */
 static const char *evaluate_dry_run(const struct dry_run *run)
 {
-	const uint64_t log_mark = hf_log_last();
+	const uint64_t log_mark = hf_log_last_number();
 	const char *error = "";
 
 	if (!run->config)

@@ -112,7 +112,7 @@ static void poll_probes(struct hf_service_probes *p)
 
 static void on_probe_timer(uv_timer_t *timer)
 {
-	HF_STEP("probing services that answer no client");
+	HF_TIMED_STEP("probing services that answer no client");
 	struct hf_service_probes *p = timer->data;
 
 	if (p->count)

@@ -106,7 +106,7 @@ static int start_run(struct hf_status_export *e)
 
 static void on_export_timer(uv_timer_t *timer)
 {
-	HF_STEP("starting lbctl for the metrics");
+	HF_TIMED_STEP("starting lbctl for the metrics");
 	struct hf_status_export *e = timer->data;
 	int err;
 
@@ -130,11 +130,11 @@ void hf_status_export_write(struct hf_status_export *e, FILE *out)
 	e->scraped_at = hf_now();
 	if (!e->lbctl && !uv_is_active((uv_handle_t *)&e->timer))
 		uv_timer_start(&e->timer, on_export_timer, 0, 0);
-	hf_metric_head(
+	hf_metric_write_header(
 		out, name, HF_METRIC_GAUGE,
 		"1: this node or others export the cluster's status; 0: this node can't tell");
-	hf_metric_value(out, name, e->is_known, "cluster", e->lbnode->config->cluster.name,
-			(char *)NULL);
+	hf_metric_write_value(out, name, e->is_known, "cluster", e->lbnode->config->cluster.name,
+			      (char *)NULL);
 	fwrite(e->text, 1, e->length, out);
 }
 

@@ -45,7 +45,7 @@ static bool is_unused_table(void *sorted_ids, const char *bpffs_pin)
 
 void hf_bpffs_tables_prune(const char *instance, const struct hf_table_ids *used)
 {
-	HF_STEP("removing the pins of old tables");
+	HF_TIMED_STEP("removing the pins of old tables");
 	uint32_t ids[TABLES_MAX];
 
 	memcpy(ids, used, sizeof(ids));

@@ -43,7 +43,7 @@ struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets
 		return NULL;
 	bpf->rodata->flow_key = (struct hf_key){ flow_key[0], flow_key[1] };
 	bpf->rodata->bucket_count = buckets;
-	bpf->rodata->jiffy_us = hf_tick_us();
+	bpf->rodata->jiffy_us = hf_jiffy_us();
 	hf_aes_init_tables(&bpf->rodata->aes_encrypt, &bpf->rodata->aes_decrypt);
 	bpf_map__set_max_entries(bpf->maps.flows, buckets); /* fails only after loading */
 	bpf_program__set_autoload(bpf->progs.holdfast_lost, may_trace);
@@ -438,7 +438,7 @@ void hf_dataplane_advance_epoch(struct hf_dataplane *dp)
 
 void hf_dataplane_update_time(struct hf_dataplane *dp)
 {
-	*(volatile __u32 *)&dp->bpf->bss->realtime_offset_ms = hf_time_of_day();
+	*(volatile __u32 *)&dp->bpf->bss->realtime_offset_ms = hf_wall_clock_offset();
 }
 
 int hf_dataplane_set_server_id(void *dataplane, const struct hf_server_id *id, const __u32 *backend)
@@ -568,7 +568,7 @@ static int write_tables_with_bpffs_pins(struct hf_dataplane *dp, const struct bp
 
 int hf_dataplane_set_cluster(struct hf_dataplane *dp, const struct hf_cluster *cluster)
 {
-	HF_CLOSED int table =
+	HF_AUTO_CLOSE int table =
 		hf_kernel_table_create_single("cluster_table", cluster, sizeof(*cluster));
 	struct hf_outer_entry entry = { .table = table };
 

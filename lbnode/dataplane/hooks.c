@@ -25,7 +25,7 @@ static bool has_bpffs_pin(const char *instance, const char *bpffs_pin)
 
 static uint32_t tc_program_id_in_bpffs(const char *instance, const char *interface)
 {
-	HF_CLOSED int program = hf_bpffs_open(instance, HF_TC_NODE_PIN_OF(interface));
+	HF_AUTO_CLOSE int program = hf_bpffs_open(instance, HF_TC_NODE_PIN_OF(interface));
 
 	return hf_bpf_program_id(program);
 }

@@ -50,7 +50,7 @@ static void *process_entries(void *context)
  * even if none can be started. */
 static int run_outer_job(struct outer_job *job)
 {
-	HF_STEP("waiting for the kernel to access tables");
+	HF_TIMED_STEP("waiting for the kernel to access tables");
 	pthread_t threads[HF_OUTER_MAP_THREADS - 1];
 	pthread_attr_t attributes;
 	uint32_t started = 0;

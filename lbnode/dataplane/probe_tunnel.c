@@ -76,7 +76,7 @@ static bool is_within_limit(const struct hf_probe_tunnel *t, const struct ifaddr
 
 static void attach_to_new_interfaces(struct hf_probe_tunnel *t, struct hf_ms deadline)
 {
-	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *all = NULL;
 
 	t->has_pending = getifaddrs(&all) < 0;
 	for (const struct ifaddrs *a = all; a && !t->has_pending; a = a->ifa_next) {
@@ -173,7 +173,7 @@ static int load_probe_programs(struct hf_probe_tunnel *t, const struct lb_bpf *n
 int hf_probe_tunnel_open(struct hf_probe_tunnel **tunnel, const char *instance,
 			 struct hf_dataplane *dataplane)
 {
-	HF_STEP("loading the program for checks through tunnels");
+	HF_TIMED_STEP("loading the program for checks through tunnels");
 	struct hf_probe_tunnel *t = calloc(1, sizeof(*t));
 	int err = -ENOMEM;
 

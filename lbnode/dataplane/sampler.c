@@ -87,7 +87,7 @@ static int start_sampler(struct hf_sampler *s)
 int hf_sampler_open(struct hf_sampler **sampler, struct hf_tap *tap, hf_sample_handler *handler,
 		    void *context)
 {
-	HF_STEP("loading the sampling program");
+	HF_TIMED_STEP("loading the sampling program");
 	struct hf_sampler *s = calloc(1, sizeof(*s));
 	int err = -ENOMEM;
 

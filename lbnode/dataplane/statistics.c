@@ -143,7 +143,7 @@ static void show_services(struct report *s)
 
 static void show_backends(struct report *s)
 {
-	struct hf_backend *all = hf_array_read(s->backends, HF_MAX_BACKENDS, sizeof(*all));
+	struct hf_backend *all = hf_bpf_array_read(s->backends, HF_MAX_BACKENDS, sizeof(*all));
 	bool first = true;
 
 	fprintf(s->out, s->json ? "\n \"backends\": [" : "Backends\n");

@@ -79,7 +79,7 @@ static int adopt_backends(const char *instance, hf_adopt_backend_callback adopt,
 
 	if (map < 0)
 		return map;
-	all = hf_array_read(map, HF_MAX_BACKENDS, sizeof(*all));
+	all = hf_bpf_array_read(map, HF_MAX_BACKENDS, sizeof(*all));
 	close(map);
 	if (!all)
 		return -ENOMEM;
@@ -138,7 +138,7 @@ static int open_inner(const char *instance, uint32_t id, uint32_t size, uint32_t
 static int find_ids(const char *instance, const char *outer_name, struct hf_outer_entry *entries,
 		    uint32_t count, uint32_t *ids)
 {
-	HF_CLOSED int outer = hf_bpffs_open(instance, outer_name);
+	HF_AUTO_CLOSE int outer = hf_bpffs_open(instance, outer_name);
 	const int err = outer < 0 ? outer : hf_outer_map_read(outer, entries, count);
 
 	for (uint32_t i = 0; i < count && !err; i++)
@@ -163,7 +163,7 @@ int hf_takeover_extension(const char *instance, const char *outer_name)
 
 static int read_inner(const char *instance, uint32_t id, void *value, uint32_t size)
 {
-	HF_CLOSED int inner = open_inner(instance, id, size, &(uint32_t){ 0 });
+	HF_AUTO_CLOSE int inner = open_inner(instance, id, size, &(uint32_t){ 0 });
 
 	return inner < 0 ? inner : bpf_map_lookup_elem(inner, &(__u32){ 0 }, value);
 }
@@ -256,10 +256,11 @@ static bool does_standings_map_grow(int map)
 
 void hf_takeover_standings(const char *instance, hf_member_state_callback callback, void *context)
 {
-	HF_CLOSED int base = hf_bpffs_open_map(instance, "standings", sizeof(__u32));
-	HF_CLOSED int extension = does_standings_map_grow(base)
-					  ? hf_takeover_extension(instance, "standings_extension")
-					  : -ENOENT;
+	HF_AUTO_CLOSE int base = hf_bpffs_open_map(instance, "standings", sizeof(__u32));
+	HF_AUTO_CLOSE int extension =
+		does_standings_map_grow(base)
+			? hf_takeover_extension(instance, "standings_extension")
+			: -ENOENT;
 
 	take_standings(base, callback, context);
 	take_standings(extension, callback, context);

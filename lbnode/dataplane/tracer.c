@@ -96,7 +96,7 @@ static struct hf_trace_gate gate_of(const struct hf_trace_filter *filter)
 int hf_tracer_open(struct hf_tracer **tracer, struct hf_tap *tap,
 		   const struct hf_trace_filter *filter)
 {
-	HF_STEP("loading the tracing program");
+	HF_TIMED_STEP("loading the tracing program");
 	struct hf_tracer *t = calloc(1, sizeof(*t));
 	int err = t ? load_tracer(t, tap, filter) : -ENOMEM;
 

@@ -53,7 +53,7 @@ struct hf_board_access hf_access_board(struct hf_health *health)
 
 void hf_notices_learn(struct hf_drain_sync *drains)
 {
-	HF_STEP("learning drains from other nodes");
+	HF_TIMED_STEP("learning drains from other nodes");
 	const struct hf_board_access access = hf_access_board(drains->health);
 
 	if (!drains->sync->status.ready)
@@ -70,7 +70,7 @@ void hf_notices_learn(struct hf_drain_sync *drains)
 
 void hf_notices_spread_backends(struct hf_drain_sync *drains)
 {
-	HF_STEP("sharing backends that only some nodes have");
+	HF_TIMED_STEP("sharing backends that only some nodes have");
 	const struct hf_board_access access = hf_access_board(drains->health);
 	struct hf_forwarding *f = drains->forwarding;
 	uint32_t learned;
@@ -117,7 +117,7 @@ static void end_drains_without_connections(struct hf_drain_sync *drains, struct 
 
 void hf_notices_share(struct hf_drain_sync *drains)
 {
-	HF_STEP("sharing drains and exceptions");
+	HF_TIMED_STEP("sharing drains and exceptions");
 	const struct hf_board_access access = hf_access_board(drains->health);
 	struct hf_pools *pools = drains->forwarding->pools;
 

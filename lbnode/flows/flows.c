@@ -156,7 +156,7 @@ void hf_flows_on_unknown(struct hf_flows *f, const struct hf_flow_query *q, bool
 
 static void on_queries_readable(uv_poll_t *poll, int status, int events)
 {
-	HF_STEP("looking up unknown flows");
+	HF_TIMED_STEP("looking up unknown flows");
 	struct hf_flows *f = poll->data;
 
 	(void)status;
@@ -418,7 +418,7 @@ static void update_peer_flags(struct hf_flows *f)
 
 bool hf_flows_tick(struct hf_flows *f)
 {
-	HF_STEP("sweeping the flow table");
+	HF_TIMED_STEP("sweeping the flow table");
 	const struct hf_sweep_callbacks callbacks = {
 		is_backend_gone,
 		must_stay_tentative,

@@ -22,7 +22,7 @@ static int make_filter_table(const struct hf_config *config, const uint16_t *ids
 int hf_pools_apply_filters(struct hf_pools *p, const struct hf_config *config, const uint16_t *ids)
 {
 	const uint64_t key = hf_filters_key(config, ids);
-	HF_CLOSED int table = -1;
+	HF_AUTO_CLOSE int table = -1;
 	int err;
 
 	if (key == p->filters_key)

@@ -322,7 +322,7 @@ static int apply_plan(struct hf_forwarding *f, const struct hf_plan *plan, struc
 int hf_forwarding_apply(struct hf_forwarding *f, const struct hf_plan *plan,
 			const struct hf_plan *old_plan, struct hf_ms now)
 {
-	HF_STEP("applying pools and services");
+	HF_TIMED_STEP("applying pools and services");
 	int err = apply_plan(f, plan, now);
 
 	if (err && old_plan) {

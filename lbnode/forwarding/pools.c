@@ -104,7 +104,7 @@ void hf_pools_init_pool(struct hf_pools *p, uint16_t id, const struct hf_config_
 		(struct hf_disagreement){ .have_tables_ever_agreed = p->has_any_pool_agreed };
 	installed->name_hash = pool->name[0] == '?' ? 0 : installed->size;
 	for (const char *c = installed->name; installed->name_hash && *c; c++)
-		installed->name_hash = hf_mix(installed->name_hash ^ (uint8_t)*c);
+		installed->name_hash = hf_hash_mix64(installed->name_hash ^ (uint8_t)*c);
 }
 
 _Static_assert(HF_HELD_TABLES_MAX == HF_MAX_POOLS, "service files can't use up the ids");
@@ -115,7 +115,7 @@ uint64_t hf_pools_tables_digest(const struct hf_pools *p)
 
 	for (uint32_t id = 0; id < p->homes.pool_end; id++)
 		if (p->pool[id].slots)
-			digest += hf_mix(p->pool[id].name_hash + p->pool[id].file + 1);
+			digest += hf_hash_mix64(p->pool[id].name_hash + p->pool[id].file + 1);
 	return digest;
 }
 

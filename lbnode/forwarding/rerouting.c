@@ -22,7 +22,7 @@ static bool has_uplink_failed(const struct hf_forwarding *f, const struct hf_rou
 static bool find_other_path(const struct hf_forwarding *f, const struct hf_address *to,
 			    struct hf_route *path)
 {
-	const uint32_t hash = hf_mix(to->word[0] ^ to->word[1] ^ to->word[2] ^ to->word[3]);
+	const uint32_t hash = hf_hash_mix64(to->word[0] ^ to->word[1] ^ to->word[2] ^ to->word[3]);
 	const struct hf_route *other = NULL;
 	struct hf_route_match match;
 

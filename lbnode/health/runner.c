@@ -185,7 +185,7 @@ static void run_health_tick(void *context)
  * time. */
 static void on_tick_timer(uv_timer_t *timer)
 {
-	HF_STEP("starting health checks");
+	HF_TIMED_STEP("starting health checks");
 	struct hf_check_runner *runner = timer->data;
 
 	runner->is_flushing = true;

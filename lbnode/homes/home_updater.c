@@ -308,7 +308,7 @@ static void check_startup_sync(struct hf_home_updater *u, uint32_t end)
 
 void hf_home_updater_tick(struct hf_home_updater *u)
 {
-	HF_STEP("updating the homes of slots");
+	HF_TIMED_STEP("updating the homes of slots");
 	const uint32_t end = u->backends->end;
 
 	check_table_changes(u);

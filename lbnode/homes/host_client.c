@@ -34,7 +34,7 @@ void hf_host_client_check_timeout(struct hf_host_client *c, struct hf_ms most)
 
 static void on_host_readable(uv_poll_t *poll, int status, int events)
 {
-	HF_STEP("reading a backend's list or report");
+	HF_TIMED_STEP("reading a backend's list or report");
 	static uint8_t buffer[READ_SIZE];
 	struct hf_host_client *c = poll->data;
 	ssize_t length = recv(c->fd, buffer, sizeof(buffer), 0);

@@ -12,8 +12,8 @@
 /* Its writer has fewer rights than lbnode, and could put a link or a pipe there. */
 bool hf_feed_file_read(const char *service_file, struct hf_feed_status *status)
 {
-	HF_CLOSED int fd = open(HF_FORMAT("%s" HF_FEED_STATUS_SUFFIX, service_file),
-				O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
+	HF_AUTO_CLOSE int fd = open(HF_FORMAT("%s" HF_FEED_STATUS_SUFFIX, service_file),
+				    O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
 	char text[HF_FEED_STATUS_TEXT] = "";
 	struct stat info;
 	const bool exists =
@@ -27,7 +27,7 @@ bool hf_feed_file_read(const char *service_file, struct hf_feed_status *status)
 
 bool hf_feed_file_is_generated(const char *member_file)
 {
-	HF_CLOSED int fd = open(member_file, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	HF_AUTO_CLOSE int fd = open(member_file, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	char head[sizeof(HF_FEED_FILE_HEAD)] = "";
 
 	return fd >= 0 && read(fd, head, sizeof(head) - 1) > 0 &&

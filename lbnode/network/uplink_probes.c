@@ -179,7 +179,7 @@ const char *hf_uplink_describe(const struct hf_uplink *u, char text[HF_FORMAT_SI
 	char name[IF_NAMESIZE] = "?";
 
 	if_indextoname(u->ifindex, name);
-	return hf_format(text, "the uplink to %s on %s %s", HF_ADDRESS(&u->via), name,
+	return hf_format(text, "the uplink to %s on %s %s", HF_ADDRESS_STR(&u->via), name,
 			 u->has_failed ? "loses packets for backends, so this node uses another one"
 				       : "works again");
 }
@@ -202,7 +202,7 @@ static void log_uplinks(const struct hf_uplinks *before, const struct hf_uplinks
 
 static void on_round_timer(uv_timer_t *timer)
 {
-	HF_STEP("probing uplinks");
+	HF_TIMED_STEP("probing uplinks");
 	struct hf_uplink_probes *probes = timer->data;
 	const struct hf_uplinks before = *probes->uplinks;
 

@@ -37,7 +37,7 @@ static void find_wanted_vips(struct hf_interface_vips *wanted, const struct hf_c
 	     s < c->services + c->service_count && wanted->count < HF_CONFIG_ARP_VIPS_MAX; s++)
 		if ((has_port(s, DNS_PORT) || has_port(s, NTP_PORT)) &&
 		    hf_prefix_is_host(&s->vips) &&
-		    strstr(options, HF_FORMAT("--vip=%s ", HF_ADDRESS(&s->vips.address))) &&
+		    strstr(options, HF_FORMAT("--vip=%s ", HF_ADDRESS_STR(&s->vips.address))) &&
 		    !contains_vip(wanted, &s->vips.address))
 			wanted->addresses[wanted->count++] = s->vips.address;
 }
@@ -76,7 +76,7 @@ static bool is_on_host_link(const struct ifaddrs *ifaddrs, const struct hf_addre
 
 void hf_interface_vips_restore(const struct hf_interface_vips *vips, struct hf_netlink *netlink)
 {
-	HF_FREED_IFADDRS struct ifaddrs *ifaddrs = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *ifaddrs = NULL;
 	bool was_missing = false;
 
 	if (!vips->count || getifaddrs(&ifaddrs) < 0)

@@ -205,10 +205,10 @@ static void reap_lbhost(struct hf_own_backend *o)
 
 static bool has_other_lbhost(const struct hf_own_backend *o)
 {
-	char options[HF_OPTIONS_SIZE] = "", name[80];
+	char options[HF_LBHOST_OPTIONS_SIZE] = "", name[80];
 
 	if (strcmp(o->deps.lbnode->instance, "default") == 0)
-		hf_options_read(HF_OPTIONS_FILE, options);
+		hf_lbhost_options_read(HF_LBHOST_OPTIONS_FILE, options);
 	return options[0] ||
 	       (!o->child &&
 		hf_preflight_is_locked("lbhost",
@@ -324,7 +324,7 @@ void hf_own_backend_init(struct hf_own_backend *o, const struct hf_own_backend_d
 
 void hf_own_backend_tick(struct hf_own_backend *o)
 {
-	HF_STEP("setting up this node as a backend");
+	HF_TIMED_STEP("setting up this node as a backend");
 	const struct hf_own_backend_deps *deps = &o->deps;
 	const struct hf_plan *plan = hf_planner_plan(deps->planner);
 	size_t length;

@@ -183,7 +183,7 @@ static void replan(struct hf_planner *planner)
 
 static void on_plan_timer(uv_timer_t *timer)
 {
-	HF_STEP("planning a change of backends");
+	HF_TIMED_STEP("planning a change of backends");
 	struct hf_planner *planner = timer->data;
 
 	if (hf_plan_worker_must_wait(planner->deps.worker, hf_planner_schedule, planner))
@@ -250,7 +250,7 @@ static int configure(struct hf_planner *planner, const struct hf_config *config,
 		     const struct hf_discovery *old_sources,
 		     const struct hf_all_members *old_members)
 {
-	HF_STEP("applying the configuration");
+	HF_TIMED_STEP("applying the configuration");
 	const struct hf_config *old_config = planner->config;
 	struct hf_discovery *old_discovery = planner->discovery;
 	struct hf_pool_keys *old_keys = planner->pool_keys;

@@ -53,7 +53,7 @@ static const char *read_value(const char *at, char *out)
 }
 
 /* A backslash does not continue a comment, as from systemd 254 on. */
-bool hf_assignment_next(const char *text, struct hf_assignment *a)
+bool hf_env_file_next_assignment(const char *text, struct hf_env_assignment *a)
 {
 	for (; *(text += strspn(text, NEWLINES)); text += strcspn(text, NEWLINES)) {
 		const char *name = text + strspn(text, BLANKS);

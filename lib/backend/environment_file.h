@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-struct hf_assignment {
+struct hf_env_assignment {
 	const char *begin, *end; /* of its lines, the last newline included */
 	const char *name;
 	size_t name_length;
@@ -14,6 +14,6 @@ struct hf_assignment {
 };
 
 /* Finds the next assignment in `text`. Returns false if there is none. */
-bool hf_assignment_next(const char *text, struct hf_assignment *assignment);
+bool hf_env_file_next_assignment(const char *text, struct hf_env_assignment *assignment);
 
 #endif

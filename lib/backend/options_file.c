@@ -23,7 +23,7 @@ struct options_text {
 /* A missing file is empty. Returns 0 or a negative errno. */
 static int read_text(const char *path, char text[FILE_MAX + 1])
 {
-	HF_CLOSED_FILE FILE *file = fopen(path, "re");
+	HF_AUTO_FCLOSE FILE *file = fopen(path, "re");
 	const size_t length = file ? fread(text, 1, FILE_MAX, file) : 0;
 
 	text[length] = '\0';
@@ -34,9 +34,9 @@ static int read_text(const char *path, char text[FILE_MAX + 1])
 	return strlen(text) == length ? 0 : -EILSEQ;
 }
 
-static bool find_options(const char *text, struct hf_assignment *a)
+static bool find_options(const char *text, struct hf_env_assignment *a)
 {
-	for (; hf_assignment_next(text, a); text = a->end)
+	for (; hf_env_file_next_assignment(text, a); text = a->end)
 		if (a->name_length == strlen(VARIABLE) &&
 		    !strncmp(a->name, VARIABLE, a->name_length))
 			return true;
@@ -44,11 +44,11 @@ static bool find_options(const char *text, struct hf_assignment *a)
 }
 
 /* systemd splits the value at any white space, so one space can stand for it. */
-static void copy_words(const char *value, char options[HF_OPTIONS_SIZE])
+static void copy_words(const char *value, char options[HF_LBHOST_OPTIONS_SIZE])
 {
 	size_t length = 0;
 
-	for (; *value && length < HF_OPTIONS_SIZE - 1; value++)
+	for (; *value && length < HF_LBHOST_OPTIONS_SIZE - 1; value++)
 		if (!isspace((unsigned char)*value))
 			options[length++] = *value;
 		else if (length && value[1] && !isspace((unsigned char)value[1]))
@@ -56,10 +56,10 @@ static void copy_words(const char *value, char options[HF_OPTIONS_SIZE])
 	options[length] = '\0';
 }
 
-void hf_options_read(const char *path, char options[HF_OPTIONS_SIZE])
+void hf_lbhost_options_read(const char *path, char options[HF_LBHOST_OPTIONS_SIZE])
 {
 	char text[FILE_MAX + 1], value[FILE_MAX + 1];
-	struct hf_assignment a = { .end = text, .value = value };
+	struct hf_env_assignment a = { .end = text, .value = value };
 
 	options[0] = '\0';
 	read_text(path, text);
@@ -67,7 +67,7 @@ void hf_options_read(const char *path, char options[HF_OPTIONS_SIZE])
 		copy_words(value, options);
 }
 
-const char *hf_options_instance(char options[HF_OPTIONS_SIZE])
+const char *hf_lbhost_options_instance(char options[HF_LBHOST_OPTIONS_SIZE])
 {
 	static const char name[] = "--instance";
 	const char *instance = NULL;
@@ -86,7 +86,7 @@ const char *hf_options_instance(char options[HF_OPTIONS_SIZE])
 
 /* Copies the next option, with its argument after a space, and returns what follows; NULL at the
  * end. */
-static const char *take_next_option(const char *options, char option[HF_OPTIONS_SIZE])
+static const char *copy_next_option(const char *options, char option[HF_LBHOST_OPTIONS_SIZE])
 {
 	const char *end;
 	size_t name;
@@ -96,21 +96,21 @@ static const char *take_next_option(const char *options, char option[HF_OPTIONS_
 		return NULL;
 	end = strstr(options, " -");
 	end = end ? end : options + strlen(options);
-	snprintf(option, HF_OPTIONS_SIZE, "%.*s", (int)(end - options), options);
+	snprintf(option, HF_LBHOST_OPTIONS_SIZE, "%.*s", (int)(end - options), options);
 	name = strcspn(option, " =");
 	if (option[name])
 		option[name] = ' ';
 	return end;
 }
 
-void hf_options_show_removed(FILE *out, const char *former, const char *options)
+void hf_lbhost_options_print_removed(FILE *out, const char *old_options, const char *options)
 {
-	char old[HF_OPTIONS_SIZE], new[HF_OPTIONS_SIZE];
+	char old[HF_LBHOST_OPTIONS_SIZE], new[HF_LBHOST_OPTIONS_SIZE];
 
-	while ((former = take_next_option(former, old))) {
+	while ((old_options = copy_next_option(old_options, old))) {
 		const char *rest = options;
 
-		while ((rest = take_next_option(rest, new)) && strcmp(old, new) != 0)
+		while ((rest = copy_next_option(rest, new)) && strcmp(old, new) != 0)
 			;
 		if (!rest)
 			fprintf(out, "removed, since it was not given again: %s\n", old);
@@ -124,7 +124,7 @@ static void print_with_options(FILE *out, const void *context)
 	const struct options_text *file = context;
 	const char *rest = file->text;
 	char value[FILE_MAX + 1];
-	struct hf_assignment a = { .value = value };
+	struct hf_env_assignment a = { .value = value };
 
 	for (; find_options(rest, &a); rest = a.end)
 		fwrite(rest, 1, a.begin - rest, out);
@@ -138,14 +138,14 @@ static void print_with_options(FILE *out, const void *context)
 	fprintf(out, VARIABLE "=\"%s\"\n%s", file->options, rest);
 }
 
-int hf_options_write(const char *path, const char *options)
+int hf_lbhost_options_write(const char *path, const char *options)
 {
 	struct options_text file = { .options = options };
 	int err = read_text(path, file.text);
 
 	if (!err)
-		err = hf_replace_file_by(path, (struct hf_new_file){ .mode = 0644 },
-					 print_with_options, &file);
+		err = hf_replace_file_printed(path, (struct hf_new_file){ .mode = 0644 },
+					      print_with_options, &file);
 	if (err)
 		hf_error("can't write %s: %s", path, strerror(-err));
 	return err;

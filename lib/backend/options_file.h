@@ -7,21 +7,21 @@
 #include <stddef.h>
 #include <stdio.h>
 
-#define HF_OPTIONS_FILE "/etc/default/lbhost"
-#define HF_OPTIONS_SIZE 8192
+#define HF_LBHOST_OPTIONS_FILE "/etc/default/lbhost"
+#define HF_LBHOST_OPTIONS_SIZE 8192
 
 /* Reads the options; "" if there are none, or no file. */
-void hf_options_read(const char *path, char options[HF_OPTIONS_SIZE]);
+void hf_lbhost_options_read(const char *path, char options[HF_LBHOST_OPTIONS_SIZE]);
 
 /* Returns the instance that the options name, a word in `options`, which is split for this; NULL:
  * they name none. */
-const char *hf_options_instance(char options[HF_OPTIONS_SIZE]);
+const char *hf_lbhost_options_instance(char options[HF_LBHOST_OPTIONS_SIZE]);
 
 /* Replaces the options, and nothing else in the file. Creates the file if there is none.
  * Returns 0 or a negative errno, logged. */
-int hf_options_write(const char *path, const char *options);
+int hf_lbhost_options_write(const char *path, const char *options);
 
 /* Writes a line for each of the former options that the new ones lack. */
-void hf_options_show_removed(FILE *out, const char *former, const char *options);
+void hf_lbhost_options_print_removed(FILE *out, const char *old_options, const char *options);
 
 #endif

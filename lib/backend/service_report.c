@@ -44,7 +44,7 @@ uint64_t hf_client_hash(const struct hf_address *client)
 	uint64_t hash = 0;
 
 	for (int i = 0; i < 4; i++)
-		hash = hf_mix(hash ^ be32toh(client->word[i]));
+		hash = hf_hash_mix64(hash ^ be32toh(client->word[i]));
 	return hash;
 }
 
@@ -151,7 +151,7 @@ static void code_text(struct report_coder *c, char *field, size_t size)
 	if (!c->in)
 		return;
 	field[size - 1] = '\0';
-	hf_text_calm(field);
+	hf_text_sanitize(field);
 }
 
 static void code_address(struct report_coder *c, struct hf_address *field)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Local variables that are released at the end of their block: `HF_CLOSED int fd = open(...)`. Each
- * must be initialised, and may be negative or NULL. */
+/* Local variables that are released at the end of their block: `HF_AUTO_CLOSE int fd = open(...)`.
+ * Each must be initialised, and may be negative or NULL. */
 #ifndef HF_CLEANUP_H
 #define HF_CLEANUP_H
 
@@ -9,10 +9,10 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#define HF_CLOSED	 __attribute__((cleanup(hf_cleanup_fd)))
-#define HF_CLOSED_FILE	 __attribute__((cleanup(hf_cleanup_file)))
-#define HF_CLOSED_DIR	 __attribute__((cleanup(hf_cleanup_dir)))
-#define HF_FREED_IFADDRS __attribute__((cleanup(hf_cleanup_ifaddrs)))
+#define HF_AUTO_CLOSE	    __attribute__((cleanup(hf_cleanup_fd)))
+#define HF_AUTO_FCLOSE	    __attribute__((cleanup(hf_cleanup_file)))
+#define HF_AUTO_CLOSEDIR    __attribute__((cleanup(hf_cleanup_dir)))
+#define HF_AUTO_FREEIFADDRS __attribute__((cleanup(hf_cleanup_ifaddrs)))
 
 static inline void hf_cleanup_fd(const int *fd)
 {

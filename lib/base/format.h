@@ -11,10 +11,12 @@
 
 #define HF_FORMAT_SIZE 1024 /* longer texts are cut */
 
-#define HF_FORMAT(...)		   hf_format((char[HF_FORMAT_SIZE]){ "" }, __VA_ARGS__)
-#define HF_DURATION(seconds)	   hf_duration_text((uint32_t)(seconds), (char[HF_DURATION_TEXT]){ "" })
-#define HF_ADDRESS(address)	   hf_address_format(address, (char[HF_ADDRESS_TEXT]){ "" })
-#define HF_ENDPOINT(address, port) hf_endpoint_format(address, port, (char[HF_ADDRESS_TEXT]){ "" })
+#define HF_FORMAT(...) hf_format((char[HF_FORMAT_SIZE]){ "" }, __VA_ARGS__)
+#define HF_DURATION_STR(seconds) \
+	hf_duration_text((uint32_t)(seconds), (char[HF_DURATION_TEXT]){ "" })
+#define HF_ADDRESS_STR(address) hf_address_format(address, (char[HF_ADDRESS_TEXT]){ "" })
+#define HF_ENDPOINT_STR(address, port) \
+	hf_endpoint_format(address, port, (char[HF_ADDRESS_TEXT]){ "" })
 
 __attribute__((format(printf, 2, 3))) static inline const char *hf_format(char *text,
 									  const char *format, ...)

@@ -18,17 +18,17 @@
 
 /* Timers are late by a millisecond or two on an idle machine. This is also the time that a process
  * gets to read answers: longer than one iteration of any event loop. */
-#define HF_LATE_MS 20
+#define HF_TIMER_LATE_MS 20
 
 /* The most by which a deadline is extended at a time. So even a process that hardly runs finds out
  * in the end who is really gone. */
-#define HF_LATE_MAX_MS 5000
+#define HF_DEADLINE_EXTENSION_MAX_MS 5000
 
 /* Whether a timer that was due at `due` runs so late that this process can't have been running. */
-bool hf_is_late(struct hf_ms due, struct hf_ms now);
+bool hf_timer_is_late(struct hf_ms due, struct hf_ms now);
 
 /* Returns the deadline `until`, extended if a timer that was due at `due` is late. HF_NEVER
  * stays. */
-struct hf_ms hf_lateness_move(struct hf_ms until, struct hf_ms due, struct hf_ms now);
+struct hf_ms hf_deadline_extend_if_late(struct hf_ms deadline, struct hf_ms due, struct hf_ms now);
 
 #endif

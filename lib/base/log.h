@@ -35,15 +35,15 @@ struct hf_log_line {
 };
 
 /* When the log was opened, in ms since 1970. */
-uint64_t hf_log_started(void);
+uint64_t hf_log_start_time(void);
 /* The number of the last line; 0: nothing was logged yet. */
-uint64_t hf_log_last(void);
+uint64_t hf_log_last_number(void);
 /* The oldest line after this one that is still kept; NULL: there is none. Valid until the log has
  * wrapped around. */
-const struct hf_log_line *hf_log_next(uint64_t after);
+const struct hf_log_line *hf_log_next_line(uint64_t after);
 /* The first error after this line, or "". */
 const char *hf_log_error_since(uint64_t after);
 /* The last error of the calling thread, which may empty it; "": there was none. */
-char *hf_log_own_error(void);
+char *hf_log_thread_error(void);
 
 #endif

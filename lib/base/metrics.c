@@ -4,7 +4,7 @@
 #include <inttypes.h>
 #include <stdarg.h>
 
-void hf_metric_head(FILE *out, const char *name, enum hf_metric_type type, const char *help)
+void hf_metric_write_header(FILE *out, const char *name, enum hf_metric_type type, const char *help)
 {
 	fprintf(out, "# HELP %s %s\n# TYPE %s %s\n", name, help, name,
 		type == HF_METRIC_COUNTER ? "counter" : "gauge");
@@ -27,18 +27,18 @@ static void put_label(FILE *out, const char *name, const char *text)
 static void put_labels(FILE *out, const char *name, va_list labels)
 {
 	const char *label;
-	char before = '{';
+	char separator = '{';
 
 	fputs(name, out);
 	while ((label = va_arg(labels, const char *))) {
-		fputc(before, out);
+		fputc(separator, out);
 		put_label(out, label, va_arg(labels, const char *));
-		before = ',';
+		separator = ',';
 	}
-	fputs(before == ',' ? "} " : " ", out);
+	fputs(separator == ',' ? "} " : " ", out);
 }
 
-void hf_metric_value(FILE *out, const char *name, uint64_t value, ...)
+void hf_metric_write_value(FILE *out, const char *name, uint64_t value, ...)
 {
 	va_list labels;
 
@@ -48,7 +48,7 @@ void hf_metric_value(FILE *out, const char *name, uint64_t value, ...)
 	fprintf(out, "%" PRIu64 "\n", value);
 }
 
-void hf_metric_seconds(FILE *out, const char *name, double seconds, ...)
+void hf_metric_write_seconds(FILE *out, const char *name, double seconds, ...)
 {
 	va_list labels;
 
@@ -58,16 +58,17 @@ void hf_metric_seconds(FILE *out, const char *name, double seconds, ...)
 	fprintf(out, "%.3f\n", seconds);
 }
 
-void hf_metric(FILE *out, const char *name, enum hf_metric_type type, const char *help,
-	       uint64_t value)
+void hf_metric_write(FILE *out, const char *name, enum hf_metric_type type, const char *help,
+		     uint64_t value)
 {
-	hf_metric_head(out, name, type, help);
-	hf_metric_value(out, name, value, (char *)NULL);
+	hf_metric_write_header(out, name, type, help);
+	hf_metric_write_value(out, name, value, (char *)NULL);
 }
 
-void hf_metric_refused(FILE *out, bool is_refused)
+void hf_metric_write_reload_refused(FILE *out, bool is_refused)
 {
-	hf_metric(out, "holdfast_reload_refused", HF_METRIC_GAUGE,
-		  "1: the last reload was refused, and the previous configuration is in force",
-		  is_refused);
+	hf_metric_write(
+		out, "holdfast_reload_refused", HF_METRIC_GAUGE,
+		"1: the last reload was refused, and the previous configuration is in force",
+		is_refused);
 }

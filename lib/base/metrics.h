@@ -11,17 +11,20 @@
 enum hf_metric_type { HF_METRIC_COUNTER, HF_METRIC_GAUGE };
 
 /* Writes the head of a metric: once, before its values. `help` is one line. */
-void hf_metric_head(FILE *out, const char *name, enum hf_metric_type type, const char *help);
+void hf_metric_write_header(FILE *out, const char *name, enum hf_metric_type type,
+			    const char *help);
 
 /* Writes a value with labels: pairs of name and text, the last followed by NULL. */
-void hf_metric_value(FILE *out, const char *name, uint64_t value, ...) __attribute__((sentinel));
-void hf_metric_seconds(FILE *out, const char *name, double seconds, ...) __attribute__((sentinel));
+void hf_metric_write_value(FILE *out, const char *name, uint64_t value, ...)
+	__attribute__((sentinel));
+void hf_metric_write_seconds(FILE *out, const char *name, double seconds, ...)
+	__attribute__((sentinel));
 
 /* Writes head and value of a metric without labels. */
-void hf_metric(FILE *out, const char *name, enum hf_metric_type type, const char *help,
-	       uint64_t value);
+void hf_metric_write(FILE *out, const char *name, enum hf_metric_type type, const char *help,
+		     uint64_t value);
 
 /* Writes whether a daemon's last reload was refused, a metric that all daemons of a node have. */
-void hf_metric_refused(FILE *out, bool is_refused);
+void hf_metric_write_reload_refused(FILE *out, bool is_refused);
 
 #endif

@@ -6,7 +6,7 @@
 
 /* The finaliser of MurmurHash3, as improved by Stafford (mix 13): each bit of the result depends on
  * all bits of x. It has no key. Nodes must agree on its results: never change it. */
-static inline uint64_t hf_mix(uint64_t x)
+static inline uint64_t hf_hash_mix64(uint64_t x)
 {
 	x = (x ^ x >> 30) * 0xbf58476d1ce4e5b9ULL;
 	x = (x ^ x >> 27) * 0x94d049bb133111ebULL;

@@ -17,20 +17,20 @@
  * group that has no more rights than others. */
 static int set_access(int fd, const char *path, const struct hf_new_file *file)
 {
-	struct stat wanted, is;
+	struct stat wanted, actual;
 
-	if (fstat(fd, &is) < 0)
+	if (fstat(fd, &actual) < 0)
 		return -errno;
 	if (file->is_generated || stat(path, &wanted) < 0)
 		wanted = (struct stat){ .st_mode = file->mode,
-					.st_uid = is.st_uid,
-					.st_gid = file->group ? file->group : is.st_gid };
-	if (wanted.st_gid != is.st_gid && fchown(fd, (uid_t)-1, wanted.st_gid) < 0 &&
+					.st_uid = actual.st_uid,
+					.st_gid = file->group ? file->group : actual.st_gid };
+	if (wanted.st_gid != actual.st_gid && fchown(fd, (uid_t)-1, wanted.st_gid) < 0 &&
 	    (wanted.st_mode & (S_IRGRP | S_IROTH)) == S_IRGRP)
 		return -errno;
 	if (fchmod(fd, wanted.st_mode & 0777) < 0)
 		return -errno;
-	if (wanted.st_uid != is.st_uid && fchown(fd, wanted.st_uid, (gid_t)-1) < 0 &&
+	if (wanted.st_uid != actual.st_uid && fchown(fd, wanted.st_uid, (gid_t)-1) < 0 &&
 	    errno != EPERM)
 		return -errno;
 	return 0;
@@ -49,12 +49,12 @@ static int write_contents(int fd, const struct hf_new_file *file)
 	return !file->is_volatile && fsync(fd) < 0 ? -errno : 0;
 }
 
-int hf_write_draft(const char *path, const char *draft, const struct hf_new_file *file)
+int hf_write_temp_file(const char *path, const char *temp_path, const struct hf_new_file *file)
 {
 	int fd, err;
 
-	unlink(draft); /* one that a crash has left */
-	fd = open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	unlink(temp_path); /* one that a crash has left */
+	fd = open(temp_path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	if (fd < 0)
 		return -errno;
 	err = set_access(fd, path, file);
@@ -63,7 +63,7 @@ int hf_write_draft(const char *path, const char *draft, const struct hf_new_file
 	if (close(fd) < 0 && !err)
 		err = -errno;
 	if (err)
-		unlink(draft);
+		unlink(temp_path);
 	return err;
 }
 
@@ -71,7 +71,7 @@ int hf_write_draft(const char *path, const char *draft, const struct hf_new_file
 void hf_sync_directory_of(const char *path)
 {
 	char copy[PATH_MAX];
-	HF_CLOSED int fd = -1;
+	HF_AUTO_CLOSE int fd = -1;
 
 	snprintf(copy, sizeof(copy), "%s", path);
 	fd = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -81,7 +81,7 @@ void hf_sync_directory_of(const char *path)
 
 int hf_replace_file(const char *path, const struct hf_new_file *file)
 {
-	char target[PATH_MAX], draft[PATH_MAX];
+	char target[PATH_MAX], temp_path[PATH_MAX];
 	const char *slash, *name;
 	int err;
 
@@ -90,21 +90,21 @@ int hf_replace_file(const char *path, const struct hf_new_file *file)
 	slash = strrchr(path, '/');
 	name = slash ? slash + 1 : path;
 	/* The draft is hidden from programs that include all files of a directory. */
-	if (snprintf(draft, sizeof(draft), "%.*s.%s.new", (int)(name - path), path, name) >=
-	    (int)sizeof(draft))
+	if (snprintf(temp_path, sizeof(temp_path), "%.*s.%s.new", (int)(name - path), path, name) >=
+	    (int)sizeof(temp_path))
 		return -ENAMETOOLONG;
-	err = hf_write_draft(path, draft, file);
-	if (!err && rename(draft, path) < 0) {
+	err = hf_write_temp_file(path, temp_path, file);
+	if (!err && rename(temp_path, path) < 0) {
 		err = -errno;
-		unlink(draft);
+		unlink(temp_path);
 	}
 	if (!err && !file->is_volatile)
-		hf_sync_directory_of(draft);
+		hf_sync_directory_of(temp_path);
 	return err;
 }
 
-int hf_replace_file_by(const char *path, struct hf_new_file file,
-		       void (*print)(FILE *out, const void *context), const void *context)
+int hf_replace_file_printed(const char *path, struct hf_new_file file,
+			    void (*print)(FILE *out, const void *context), const void *context)
 {
 	char *text = NULL;
 	FILE *out = open_memstream(&text, &file.length);

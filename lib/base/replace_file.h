@@ -22,13 +22,13 @@ struct hf_new_file {
 int hf_replace_file(const char *path, const struct hf_new_file *file);
 
 /* The first half of that: writes `draft`, which the caller moves to `path`. */
-int hf_write_draft(const char *path, const char *draft, const struct hf_new_file *file);
+int hf_write_temp_file(const char *path, const char *temp_path, const struct hf_new_file *file);
 
 /* Waits until a rename to `path`, or its removal, is on disk. */
 void hf_sync_directory_of(const char *path);
 
 /* Replaces the file with what print() writes. `file` has no contents of its own. */
-int hf_replace_file_by(const char *path, struct hf_new_file file,
-		       void (*print)(FILE *out, const void *context), const void *context);
+int hf_replace_file_printed(const char *path, struct hf_new_file file,
+			    void (*print)(FILE *out, const void *context), const void *context);
 
 #endif

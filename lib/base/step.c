@@ -8,7 +8,7 @@ static _Thread_local const char *volatile current;
 static _Thread_local struct hf_slow_step slowest;
 static _Thread_local struct hf_ms slowest_began;
 
-struct hf_timed_step hf_step_begin(const char *name)
+struct hf_timed_step hf_timed_step_begin(const char *name)
 {
 	const struct hf_timed_step step = { name, current, hf_now() };
 
@@ -16,27 +16,27 @@ struct hf_timed_step hf_step_begin(const char *name)
 	return step;
 }
 
-void hf_step_end(const struct hf_timed_step *step)
+void hf_timed_step_end(const struct hf_timed_step *step)
 {
-	const struct hf_ms took = { hf_now().ms - step->began.ms };
-	const bool contains_slowest = slowest_began.ms >= step->began.ms;
+	const struct hf_ms duration = { hf_now().ms - step->start.ms };
+	const bool contains_slowest = slowest_began.ms >= step->start.ms;
 
 	current = step->outer_name;
-	if (took.ms <= (contains_slowest ? 2 : 1) * slowest.took.ms)
+	if (duration.ms <= (contains_slowest ? 2 : 1) * slowest.duration.ms)
 		return;
-	slowest = (struct hf_slow_step){ step->name, took };
-	slowest_began = step->began;
+	slowest = (struct hf_slow_step){ step->name, duration };
+	slowest_began = step->start;
 }
 
-const char *hf_step_current(void)
+const char *hf_timed_step_current(void)
 {
 	return current;
 }
 
-struct hf_slow_step hf_step_take_slowest(void)
+struct hf_slow_step hf_timed_step_pop_slowest(void)
 {
-	const struct hf_slow_step taken = slowest;
+	const struct hf_slow_step result = slowest;
 
 	slowest = (struct hf_slow_step){ .name = NULL };
-	return taken;
+	return result;
 }

@@ -4,7 +4,7 @@
  * (daemon/stalls.h). A step lasts from its declaration to the end of the block, and may contain
  * other steps:
  *
- *	HF_STEP("writing tables to the kernel");
+ *	HF_TIMED_STEP("writing tables to the kernel");
  */
 #ifndef HF_STEP_H
 #define HF_STEP_H
@@ -13,27 +13,27 @@
 
 struct hf_timed_step {
 	const char *name, *outer_name;
-	struct hf_ms began;
+	struct hf_ms start;
 };
 
 struct hf_slow_step {
 	const char *name; /* NULL: no step took any time */
-	struct hf_ms took;
+	struct hf_ms duration;
 };
 
 /* `name` is a string literal that continues "... while". */
-#define HF_STEP(name)                                                                        \
-	__attribute__((cleanup(hf_step_end), unused)) const struct hf_timed_step this_step = \
-		hf_step_begin(name)
+#define HF_TIMED_STEP(name)                                                                        \
+	__attribute__((cleanup(hf_timed_step_end), unused)) const struct hf_timed_step this_step = \
+		hf_timed_step_begin(name)
 
-struct hf_timed_step hf_step_begin(const char *name);
-void hf_step_end(const struct hf_timed_step *step);
+struct hf_timed_step hf_timed_step_begin(const char *name);
+void hf_timed_step_end(const struct hf_timed_step *step);
 
 /* The innermost step that this thread is in; NULL: none. Signal handlers may call it. */
-const char *hf_step_current(void);
+const char *hf_timed_step_current(void);
 
 /* This thread's slowest step since the last call. An inner step is preferred to the one around it
  * if it took at least half of that one's time. */
-struct hf_slow_step hf_step_take_slowest(void);
+struct hf_slow_step hf_timed_step_pop_slowest(void);
 
 #endif

@@ -19,7 +19,7 @@ const char *hf_duration_text(uint32_t seconds, char text[HF_DURATION_TEXT])
 
 /* Returns the length of the UTF-8 character at `text` (RFC 3629), and its number; 0: it is
  * invalid. */
-static size_t read_character(const unsigned char *text, uint32_t *number)
+static size_t read_character(const unsigned char *text, uint32_t *code_point)
 {
 	static const uint32_t least[] = { 0, 0, 0x80, 0x800, 0x10000 };
 	size_t length = *text < 0x80		 ? 1
@@ -29,35 +29,36 @@ static size_t read_character(const unsigned char *text, uint32_t *number)
 						 : 0;
 
 	if (length < 2) {
-		*number = *text;
+		*code_point = *text;
 		return length;
 	}
-	*number = *text & (0x7f >> length);
+	*code_point = *text & (0x7f >> length);
 	for (size_t i = 1; i < length; i++) {
 		if ((text[i] & 0xc0) != 0x80)
 			return 0;
-		*number = *number << 6 | (text[i] & 0x3f);
+		*code_point = *code_point << 6 | (text[i] & 0x3f);
 	}
-	if (*number < least[length] || *number > 0x10ffff)
+	if (*code_point < least[length] || *code_point > 0x10ffff)
 		return 0;
-	return *number >= 0xd800 && *number < 0xe000 ? 0 : length; /* UTF-16 surrogates */
+	return *code_point >= 0xd800 && *code_point < 0xe000 ? 0 : length; /* UTF-16 surrogates */
 }
 
-static bool is_calm(uint32_t number)
+static bool is_printable(uint32_t code_point)
 {
-	if (number < 0x20 || (number >= 0x7f && number < 0xa0))
+	if (code_point < 0x20 || (code_point >= 0x7f && code_point < 0xa0))
 		return false;
 	/* Unicode's Bidi_Control, and line and paragraph separators. */
-	return number != 0x61c && number != 0x200e && number != 0x200f &&
-	       !(number >= 0x2028 && number <= 0x202e) && !(number >= 0x2066 && number <= 0x2069);
+	return code_point != 0x61c && code_point != 0x200e && code_point != 0x200f &&
+	       !(code_point >= 0x2028 && code_point <= 0x202e) &&
+	       !(code_point >= 0x2066 && code_point <= 0x2069);
 }
 
-void hf_text_calm(char *text)
+void hf_text_sanitize(char *text)
 {
 	while (*text) {
-		uint32_t number;
-		size_t length = read_character((unsigned char *)text, &number);
-		bool good = length && is_calm(number);
+		uint32_t code_point;
+		size_t length = read_character((unsigned char *)text, &code_point);
+		bool good = length && is_printable(code_point);
 
 		for (size_t i = 0; i < (length ? length : 1); i++, text++)
 			if (!good)
@@ -65,15 +66,15 @@ void hf_text_calm(char *text)
 	}
 }
 
-const char *hf_text_why_unprintable(const char *text)
+const char *hf_text_unprintable_reason(const char *text)
 {
 	while (*text) {
-		uint32_t number;
-		const size_t length = read_character((const unsigned char *)text, &number);
+		uint32_t code_point;
+		const size_t length = read_character((const unsigned char *)text, &code_point);
 
 		if (!length)
 			return "is not valid UTF-8";
-		if (!is_calm(number))
+		if (!is_printable(code_point))
 			return "contains a control character";
 		text += length;
 	}
@@ -83,8 +84,8 @@ const char *hf_text_why_unprintable(const char *text)
 void hf_text_to_ascii(char *out, const char *text)
 {
 	while (*text) {
-		uint32_t number;
-		const size_t length = read_character((const unsigned char *)text, &number);
+		uint32_t code_point;
+		const size_t length = read_character((const unsigned char *)text, &code_point);
 
 		*out++ = (char)(length == 1 ? *text : '?');
 		text += length ?: 1;
@@ -93,30 +94,30 @@ void hf_text_to_ascii(char *out, const char *text)
 }
 
 /* wcwidth() needs a locale with Unicode. Without one, each character counts as one column. */
-static size_t character_width(uint32_t number)
+static size_t character_width(uint32_t code_point)
 {
 	static _Thread_local locale_t unicode;
-	locale_t former;
+	locale_t old_locale;
 	int width;
 
-	if (number < 0x80)
+	if (code_point < 0x80)
 		return 1;
 	if (!unicode)
 		unicode = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
-	former = uselocale(unicode);
-	width = wcwidth((wchar_t)number);
-	uselocale(former);
+	old_locale = uselocale(unicode);
+	width = wcwidth((wchar_t)code_point);
+	uselocale(old_locale);
 	return width < 0 ? 1 : (size_t)width;
 }
 
 /* Returns the width of the character at *text, and skips it. An invalid byte takes one column. */
 static size_t skip_character(const char **text)
 {
-	uint32_t number;
-	const size_t length = read_character((const unsigned char *)*text, &number);
+	uint32_t code_point;
+	const size_t length = read_character((const unsigned char *)*text, &code_point);
 
 	*text += length ?: 1;
-	return length ? character_width(number) : 1;
+	return length ? character_width(code_point) : 1;
 }
 
 size_t hf_text_width(const char *text)
@@ -128,7 +129,7 @@ size_t hf_text_width(const char *text)
 	return width;
 }
 
-size_t hf_text_fit(const char *text, size_t columns)
+size_t hf_text_fitting_length(const char *text, size_t columns)
 {
 	const char *end = text, *next = text;
 	size_t width = 0;

@@ -15,11 +15,11 @@ const char *hf_duration_text(uint32_t seconds, char text[HF_DURATION_TEXT]);
 /* Makes untrusted text safe to print as one line of a terminal, in place. Control characters (C0
  * and C1), marks that change the text's direction, line separators and invalid UTF-8 become '?',
  * one for each byte. */
-void hf_text_calm(char *text);
+void hf_text_sanitize(char *text);
 
-/* Returns why hf_text_calm() would change the text, as words that follow its name, such as "is not
- * valid UTF-8". NULL: the text is printable. */
-const char *hf_text_why_unprintable(const char *text);
+/* Returns why hf_text_sanitize() would change the text, as words that follow its name, such as "is
+ * not valid UTF-8". NULL: the text is printable. */
+const char *hf_text_unprintable_reason(const char *text);
 
 /* Copies the text with a '?' for each character beyond ASCII. `out` has room for all of `text`. */
 void hf_text_to_ascii(char *out, const char *text);
@@ -27,7 +27,7 @@ void hf_text_to_ascii(char *out, const char *text);
 /* Returns how many columns of a terminal the text takes, whatever the user's locale is. */
 size_t hf_text_width(const char *text);
 /* Returns the length in bytes of the longest run of whole characters that fits the columns. */
-size_t hf_text_fit(const char *text, size_t columns);
+size_t hf_text_fitting_length(const char *text, size_t columns);
 
 /* Whether the text has only letters, digits and "._-", and at least one of them. */
 bool hf_text_is_name(const char *text, size_t length);

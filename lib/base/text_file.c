@@ -10,7 +10,7 @@
 
 int hf_text_file_read(const char *path, size_t most, char **text)
 {
-	HF_CLOSED int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	HF_AUTO_CLOSE int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	struct stat status;
 	size_t length = 0;
 	ssize_t got;

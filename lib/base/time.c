@@ -3,7 +3,7 @@
 
 #include <time.h>
 
-struct hf_us hf_precise_now(void)
+struct hf_us hf_now_us(void)
 {
 	struct timespec now;
 
@@ -19,17 +19,17 @@ int64_t hf_wall_clock(void)
 	return now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
-uint32_t hf_time_of_day(void)
+uint32_t hf_wall_clock_offset(void)
 {
 	return hf_wall_clock() - hf_now().ms;
 }
 
 struct hf_ms hf_now(void)
 {
-	return hf_ms_of_us(hf_precise_now());
+	return hf_us_to_ms(hf_now_us());
 }
 
-uint32_t hf_tick_us(void)
+uint32_t hf_jiffy_us(void)
 {
 	struct timespec resolution = { .tv_nsec = 4000000 }; /* on most kernels */
 

@@ -27,34 +27,34 @@ struct hf_us {
 /* A deadline that never comes, in either unit. */
 #define HF_NEVER INT64_MAX
 
-static inline struct hf_us hf_us_of_ms(struct hf_ms time)
+static inline struct hf_us hf_ms_to_us(struct hf_ms time)
 {
 	return HF_US(time.ms == HF_NEVER ? HF_NEVER : time.ms * 1000);
 }
 
 /* Rounds down. */
-static inline struct hf_ms hf_ms_of_us(struct hf_us time)
+static inline struct hf_ms hf_us_to_ms(struct hf_us time)
 {
 	return HF_MS(time.us == HF_NEVER ? HF_NEVER : time.us / 1000);
 }
 
 /*
  * The monotonic clock, as uv_hrtime() reads it. Each program uses only one of these two: syncd
- * hf_precise_now(), all others hf_now(). Code that makes decisions does not read the clock, but is
+ * hf_now_us(), all others hf_now(). Code that makes decisions does not read the clock, but is
  * given `now`.
  */
 struct hf_ms hf_now(void);
-struct hf_us hf_precise_now(void);
+struct hf_us hf_now_us(void);
 
 /* Returns the time of day, in ms since 1970. */
 int64_t hf_wall_clock(void);
 
 /* Returns the difference between the time of day and the monotonic clock, in milliseconds. It has
  * only the lower 32 bits, as TCP's timestamps do (lib/packet/cookie.h). */
-uint32_t hf_time_of_day(void);
+uint32_t hf_wall_clock_offset(void);
 
 /* Returns the length of a jiffy in microseconds. BPF programs can read jiffies, but not their
  * length. */
-uint32_t hf_tick_us(void);
+uint32_t hf_jiffy_us(void);
 
 #endif

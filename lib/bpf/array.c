@@ -36,7 +36,7 @@ static void *read_batch(int map, uint32_t count, uint32_t value_size)
 	return NULL;
 }
 
-void *hf_array_read(int map, uint32_t count, uint32_t value_size)
+void *hf_bpf_array_read(int map, uint32_t count, uint32_t value_size)
 {
 	return copy_mapped(map, (size_t)count * value_size) ?: read_batch(map, count, value_size);
 }

@@ -7,6 +7,6 @@
 
 /* Returns a copy of the map's first `count` values, the caller's to free, or NULL if there is no
  * memory or the map has fewer. `value_size` must be a multiple of 8. */
-void *hf_array_read(int map, uint32_t count, uint32_t value_size);
+void *hf_bpf_array_read(int map, uint32_t count, uint32_t value_size);
 
 #endif

@@ -149,7 +149,7 @@ int hf_bpffs_each(const char *instance, void (*visit)(void *context, const char 
 		  void *context)
 {
 	char path[HF_BPFFS_PATH_SIZE];
-	HF_CLOSED_DIR DIR *directory = opendir(hf_bpffs_path(instance, NULL, path));
+	HF_AUTO_CLOSEDIR DIR *directory = opendir(hf_bpffs_path(instance, NULL, path));
 	struct dirent *entry;
 
 	if (!directory)
@@ -165,7 +165,7 @@ int hf_bpffs_unpin(const char *instance, bool (*remove)(void *context, const cha
 {
 	char path[HF_BPFFS_PATH_SIZE];
 	struct dirent *entry;
-	HF_CLOSED_DIR DIR *directory = opendir(hf_bpffs_path(instance, NULL, path));
+	HF_AUTO_CLOSEDIR DIR *directory = opendir(hf_bpffs_path(instance, NULL, path));
 	int err = 0;
 
 	if (!directory)
@@ -192,7 +192,7 @@ void hf_bpffs_remove(const char *instance)
 
 bool hf_bpf_take_info(int fd, void *info, uint32_t size)
 {
-	HF_CLOSED int object = fd;
+	HF_AUTO_CLOSE int object = fd;
 
 	return object >= 0 && bpf_obj_get_info_by_fd(object, info, &size) == 0;
 }

@@ -292,7 +292,7 @@ int hf_cls_bpf_open_node(uint32_t interface)
 static int take_new_place(const struct hf_tc_filter *filter, const struct bpf_tc_hook *hook,
 			  int program)
 {
-	HF_CLOSED int node = filter->outward ? -ENOENT : hf_cls_bpf_open_node(hook->ifindex);
+	HF_AUTO_CLOSE int node = filter->outward ? -ENOENT : hf_cls_bpf_open_node(hook->ifindex);
 	int err = 0;
 
 	if (node >= 0 && take_place(filter, hook, node) == 0) {

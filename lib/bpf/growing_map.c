@@ -23,7 +23,7 @@ void hf_growing_map_prepare_lru(struct bpf_map *base)
 
 static int add_extension(struct hf_growing_map *map)
 {
-	HF_STEP("enlarging a map");
+	HF_TIMED_STEP("enlarging a map");
 	const struct bpf_map *base = map->base;
 	LIBBPF_OPTS(bpf_map_create_opts, options, .map_flags = bpf_map__map_flags(base));
 	const int fd =

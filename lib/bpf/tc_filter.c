@@ -50,7 +50,7 @@ static int attach_first(const struct hf_tc_hook *hook, int program)
 int hf_tc_filter_attach(const struct hf_tc_filter *filter, const char *instance,
 			const char *interface, int program)
 {
-	HF_STEP("attaching a tc program");
+	HF_TIMED_STEP("attaching a tc program");
 	const struct hf_tc_hook hook = { filter, instance, if_nametoindex(interface) };
 	const int err = attach_first(&hook, program);
 
@@ -114,7 +114,7 @@ void hf_tc_filter_forget(const struct hf_tc_filter *filter, const char *instance
 uint32_t hf_tc_find_node(const char *interface)
 {
 	const uint32_t ifindex = if_nametoindex(interface);
-	HF_CLOSED int node =
+	HF_AUTO_CLOSE int node =
 		hf_tc_has_tcx() ? hf_tcx_open_node(ifindex) : hf_cls_bpf_open_node(ifindex);
 
 	return hf_bpf_program_id(node);

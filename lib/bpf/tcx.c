@@ -102,7 +102,7 @@ int hf_tcx_open_node(uint32_t ifindex)
 
 static int create_link(const struct hf_tc_hook *hook, int program)
 {
-	HF_CLOSED int node = hook->filter->outward ? -ENOENT : hf_tcx_open_node(hook->ifindex);
+	HF_AUTO_CLOSE int node = hook->filter->outward ? -ENOENT : hf_tcx_open_node(hook->ifindex);
 	LIBBPF_OPTS(bpf_link_create_opts, options, .flags = node < 0 ? TCX_FIRST : TCX_AFTER);
 
 	/* Debian 12's libbpf lacks tcx.relative_fd, which the kernel reads from the same place. */
@@ -131,7 +131,7 @@ static int replace_link(const struct hf_tc_hook *hook, const char *pin, int form
 int hf_tcx_attach(const struct hf_tc_hook *hook, int program)
 {
 	const char *pin = PIN_OF(hook);
-	HF_CLOSED int former = hf_bpffs_open(hook->instance, pin);
+	HF_AUTO_CLOSE int former = hf_bpffs_open(hook->instance, pin);
 
 	return hf_tcx_find(hook) == HF_TC_FIRST ? bpf_link_update(former, program, NULL)
 						: replace_link(hook, pin, former, program);
@@ -141,7 +141,7 @@ void hf_tcx_detach(const struct hf_tc_hook *hook)
 {
 	const char *pin = PIN_OF(hook);
 	char path[HF_BPFFS_PATH_SIZE];
-	HF_CLOSED int link = hf_bpffs_open(hook->instance, pin);
+	HF_AUTO_CLOSE int link = hf_bpffs_open(hook->instance, pin);
 
 	if (link < 0)
 		return;

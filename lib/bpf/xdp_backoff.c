@@ -31,11 +31,11 @@ struct failed_starts {
 
 static struct failed_starts read_failed_starts(const struct hf_xdp_wish *wish)
 {
-	HF_CLOSED_FILE FILE *file = fopen(PATH_OF(wish->instance), "re");
+	HF_AUTO_FCLOSE FILE *file = fopen(PATH_OF(wish->instance), "re");
 	struct failed_starts none = { .count = 0 }, noted;
 
 	for (uint32_t i = 0; i < wish->count; i++)
-		none.interfaces += hf_mix(if_nametoindex(wish->interfaces[i]));
+		none.interfaces += hf_hash_mix64(if_nametoindex(wish->interfaces[i]));
 	if (!file || fscanf(file, "%" SCNx64 " %u %" SCNd64, &noted.interfaces, &noted.count,
 			    &noted.last.ms) != 3)
 		return none;
@@ -96,9 +96,9 @@ void hf_xdp_backoff_count(void)
 		return;
 	pending.count++;
 	pending.last = hf_now();
-	hf_replace_file_by(PATH_OF(pending_instance),
-			   (struct hf_new_file){ .mode = 0644, .is_volatile = true },
-			   print_failed_starts, &pending);
+	hf_replace_file_printed(PATH_OF(pending_instance),
+				(struct hf_new_file){ .mode = 0644, .is_volatile = true },
+				print_failed_starts, &pending);
 	pending_instance = NULL;
 }
 

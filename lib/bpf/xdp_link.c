@@ -62,7 +62,7 @@ bool hf_xdp_is_generic(uint32_t ifindex)
 static int take_over_link(const char *instance, const char *pin, uint32_t ifindex, int program,
 			  bool generic, int *former)
 {
-	HF_CLOSED int link = hf_bpffs_open(instance, pin);
+	HF_AUTO_CLOSE int link = hf_bpffs_open(instance, pin);
 
 	if (link < 0)
 		return -ENOENT;
@@ -187,7 +187,7 @@ static void visit_link(void *context, const char *pin)
 	struct bpf_link_info info = { 0 };
 	__u32 length = sizeof(info);
 	char interface[16];
-	HF_CLOSED int link =
+	HF_AUTO_CLOSE int link =
 		hf_xdp_link_interface(pin, interface) ? hf_bpffs_open(visit->instance, pin) : -1;
 
 	if (link < 0 || bpf_obj_get_info_by_fd(link, &info, &length) || !info.xdp.ifindex)
@@ -248,7 +248,7 @@ bool hf_xdp_is_held_by_other(const char *instance, const char *interface)
 void hf_xdp_detach(const char *instance, const char *interface)
 {
 	char pin[HF_XDP_LINK_SIZE], path[HF_BPFFS_PATH_SIZE];
-	HF_CLOSED int link = hf_bpffs_open(instance, hf_xdp_link_pin(interface, pin));
+	HF_AUTO_CLOSE int link = hf_bpffs_open(instance, hf_xdp_link_pin(interface, pin));
 
 	if (link < 0)
 		return;
@@ -275,17 +275,17 @@ int hf_xdp_link_create(uint32_t ifindex, int program, bool generic)
 static int make_link(const char *instance, const char *pin, uint32_t ifindex, int program,
 		     bool generic)
 {
-	HF_CLOSED int link = hf_xdp_link_create(ifindex, program, generic);
+	HF_AUTO_CLOSE int link = hf_xdp_link_create(ifindex, program, generic);
 
 	return link < 0 ? link : hf_bpffs_pin(instance, pin, link);
 }
 
 int hf_xdp_attach(const char *instance, const char *interface, int program, bool generic)
 {
-	HF_STEP("attaching an XDP program");
+	HF_TIMED_STEP("attaching an XDP program");
 	uint32_t ifindex = if_nametoindex(interface);
 	char pin[HF_XDP_LINK_SIZE];
-	HF_CLOSED int former = -1;
+	HF_AUTO_CLOSE int former = -1;
 	int err;
 
 	if (!ifindex) {

@@ -43,7 +43,7 @@ static void look_for_defect(void *trial, const char *name)
 static void ask_driver(struct hf_xdp_trial *trial, const char *interface)
 {
 	const uint32_t ifindex = if_nametoindex(interface);
-	HF_CLOSED int program = load_passing_program();
+	HF_AUTO_CLOSE int program = load_passing_program();
 	char reason[HF_XDP_REASON];
 	int link;
 

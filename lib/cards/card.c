@@ -92,7 +92,7 @@ bool hf_card_is_in_bond(const struct hf_card *card)
 /* In the mode active-backup, packets leave by the card on which they have arrived. */
 static bool shares_bond(const struct hf_card *card)
 {
-	HF_CLOSED_FILE FILE *file = NULL;
+	HF_AUTO_FCLOSE FILE *file = NULL;
 	char mode[32];
 
 	if (!hf_card_is_in_bond(card))

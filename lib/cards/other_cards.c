@@ -85,7 +85,7 @@ static void find_cards(struct card_search *s)
 
 static bool write_setting(const char *interface, const char *name, int value)
 {
-	HF_CLOSED int fd = open(SETTING(interface, name), O_WRONLY | O_CLOEXEC);
+	HF_AUTO_CLOSE int fd = open(SETTING(interface, name), O_WRONLY | O_CLOEXEC);
 
 	return fd >= 0 && dprintf(fd, "%d", value) > 0;
 }
@@ -193,7 +193,7 @@ static uint32_t silence_card(const char *instance, const struct card_search *s, 
 uint32_t hf_other_cards_silence(const char *instance, const char *const *interfaces, uint32_t count)
 {
 	struct card_search search = { interfaces, count, .outside = -1 };
-	HF_FREED_IFADDRS struct ifaddrs *addresses = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *addresses = NULL;
 	uint32_t found = 0;
 
 	find_cards(&search);

@@ -48,15 +48,15 @@ const struct hf_speaker *hf_speakers_self(const struct hf_speakers *s)
 uint64_t hf_vip_key(const struct hf_prefix *vip)
 {
 	const uint32_t *word = vip->address.word;
-	uint64_t key = hf_mix((uint64_t)vip->address.family << 32 | vip->length);
+	uint64_t key = hf_hash_mix64((uint64_t)vip->address.family << 32 | vip->length);
 
-	key = hf_mix(key ^ ((uint64_t)word[0] << 32 | word[1]));
-	return hf_mix(key ^ ((uint64_t)word[2] << 32 | word[3]));
+	key = hf_hash_mix64(key ^ ((uint64_t)word[0] << 32 | word[1]));
+	return hf_hash_mix64(key ^ ((uint64_t)word[2] << 32 | word[3]));
 }
 
 uint64_t hf_speaker_score(const struct hf_speaker *speaker, uint64_t key)
 {
-	return hf_mix(speaker->id ^ hf_mix(key));
+	return hf_hash_mix64(speaker->id ^ hf_hash_mix64(key));
 }
 
 /* Divides the range of scores into `count` equal parts, with one thing in each. */

@@ -39,9 +39,9 @@ static void tidy_client_list(struct hf_client_list *list)
 		list->entry[list->count++] = *e;
 		list->ipv4_count += e->prefix.address.family == 4;
 		for (int i = 0; i < 4; i++)
-			list->hash = hf_mix(list->hash ^ e->prefix.address.word[i]);
-		list->hash =
-			hf_mix(list->hash + (e->prefix.length << 8 | e->prefix.address.family));
+			list->hash = hf_hash_mix64(list->hash ^ e->prefix.address.word[i]);
+		list->hash = hf_hash_mix64(list->hash +
+					   (e->prefix.length << 8 | e->prefix.address.family));
 	}
 	list->is_read = true;
 }

@@ -243,7 +243,7 @@ int hf_config_load(const char *path, const struct hf_config **config, struct hf_
 		snprintf(error->text, sizeof(error->text), "%s: out of memory", path);
 	else
 		hf_config_show_unseen(&text, error);
-	hf_text_calm(error->text);
+	hf_text_sanitize(error->text);
 	free(text.bytes);
 	return err;
 }

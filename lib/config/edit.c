@@ -256,7 +256,7 @@ uint64_t hf_server_hash(const struct hf_address *address)
 	uint64_t hash = address->family;
 
 	for (int i = 0; i < 4; i++)
-		hash = hf_mix(hash + ntohl(address->word[i]));
+		hash = hf_hash_mix64(hash + ntohl(address->word[i]));
 	return hash ?: 1;
 }
 

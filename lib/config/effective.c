@@ -99,7 +99,7 @@ static void add_pool_orders(struct schema_walk *walk, const char *path)
 	const struct hf_config_pool *pool = walk->pool;
 
 	if (pool->check.vip.family)
-		fputs(HF_ADDRESS(&pool->check.vip), walk->out);
+		fputs(HF_ADDRESS_STR(&pool->check.vip), walk->out);
 	add_printed(walk, HF_FORMAT("%s.check (VIP)", path), true);
 	for (uint32_t i = 0; pool->has_one_active && i < pool->backend_count; i++)
 		fprintf(walk->out, "%s%s", i ? ", " : "", pool->backends[i].name);

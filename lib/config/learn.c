@@ -27,7 +27,7 @@ static void note_fault(struct hf_config *config, struct hf_config_error *error)
 {
 	struct hf_config_learned *learned = &config->learned;
 
-	hf_text_calm(error->text);
+	hf_text_sanitize(error->text);
 	if (learned->fault_count < HF_CONFIG_FAULTS_MAX)
 		learned->faults[learned->fault_count] = *error;
 	learned->fault_count++;

@@ -108,7 +108,7 @@ void hf_config_summarize(const char *from, size_t from_length, const char *to, s
 	}
 	if (s.omitted)
 		snprintf(summary + strlen(summary), MORE_SIZE, "; %u more", s.omitted);
-	hf_text_calm(summary);
+	hf_text_sanitize(summary);
 	hf_config_values_free(&before);
 	hf_config_values_free(&after);
 }

@@ -37,7 +37,7 @@ static uint64_t sum_lines(const char *text, size_t length)
 
 static uint64_t hash_scalar(const struct hf_written *w, uint64_t path)
 {
-	return hf_mix(path + hf_text_digest_bytes(w->text, w->length));
+	return hf_hash_mix64(path + hf_text_digest_bytes(w->text, w->length));
 }
 
 /* `path` is a hash of the keys and list positions that lead to `w`. */
@@ -49,7 +49,7 @@ static uint64_t sum_values(const struct hf_written *w, uint64_t path)
 		return w->is_null ? 0 : hash_scalar(w, path);
 	if (w->type == HF_WRITTEN_LIST) {
 		for (uint32_t i = 0; i < w->count; i++)
-			sum += sum_values(w->entries[i], hf_mix(path + i + 1));
+			sum += sum_values(w->entries[i], hf_hash_mix64(path + i + 1));
 		return sum;
 	}
 	for (uint32_t i = 0; i + 1 < w->count; i += 2)

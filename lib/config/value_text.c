@@ -37,7 +37,7 @@ void hf_address_range_print(FILE *out, const struct hf_address_range *range)
 	    hf_prefix_contains(&prefix, &range->last))
 		fputs(hf_vips_format(&prefix, text), out);
 	else
-		fprintf(out, "%s-%s", HF_ADDRESS(&range->first), HF_ADDRESS(&range->last));
+		fprintf(out, "%s-%s", HF_ADDRESS_STR(&range->first), HF_ADDRESS_STR(&range->last));
 }
 
 /* Addresses and prefixes have several spellings. */
@@ -112,7 +112,7 @@ static void print_node_name(FILE *out, const struct hf_key_value *v)
 
 static void print_address(FILE *out, const struct hf_key_value *v)
 {
-	fputs(HF_ADDRESS(member_of(v)), out);
+	fputs(HF_ADDRESS_STR(member_of(v)), out);
 }
 
 static void print_ports(FILE *out, const struct hf_key_value *v)

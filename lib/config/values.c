@@ -134,7 +134,7 @@ static void list_written(FILE *out, const char *prefix, const struct hf_written 
 
 	if (w->parent && prefix[0]) {
 		hf_format(line, "%u %s%s %s", w->line, prefix, hf_written_path(w, "", path), text);
-		hf_text_calm(line);
+		hf_text_sanitize(line);
 		fprintf(out, "%s\n", line);
 	} else if (w->parent) {
 		fprintf(out, "%u %s %.*s\n", w->line, hf_written_path(w, "", path),

@@ -39,7 +39,7 @@ void hf_child_end(struct hf_child *c)
 
 static void on_child_message(uv_poll_t *poll, int status, int events)
 {
-	HF_STEP("reading the results of checks or name look-ups");
+	HF_TIMED_STEP("reading the results of checks or name look-ups");
 	struct hf_child *c = poll->data;
 	ProtobufCMessage *message;
 	int err = hf_seqpacket_receive(c->fd, c->calls->from, &message, NULL);

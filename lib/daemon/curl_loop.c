@@ -58,7 +58,7 @@ static int set_curl_timer(CURLM *multi, long ms, void *context)
 
 static void on_curl_socket(uv_poll_t *poll, int status, int events)
 {
-	HF_STEP("reading an HTTP answer");
+	HF_TIMED_STEP("reading an HTTP answer");
 	struct watch *watch = poll->data;
 	struct hf_curl_loop *curl = watch->curl;
 	int running, flags = 0;

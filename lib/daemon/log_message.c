@@ -12,7 +12,7 @@ bool hf_log_answer(uint64_t after, struct hf_connection *to)
 	Holdfast__Log body = HOLDFAST__LOG__INIT;
 	const struct hf_log_line *line;
 
-	while (body.n_entries < PAGE && (line = hf_log_next(after))) {
+	while (body.n_entries < PAGE && (line = hf_log_next_line(after))) {
 		Holdfast__LogEntry *entry = &entries[body.n_entries];
 
 		holdfast__log_entry__init(entry);
@@ -23,7 +23,7 @@ bool hf_log_answer(uint64_t after, struct hf_connection *to)
 		list[body.n_entries++] = entry;
 	}
 	body.entries = list;
-	body.last = hf_log_last();
-	body.started_ms = hf_log_started();
+	body.last = hf_log_last_number();
+	body.started_ms = hf_log_start_time();
 	return hf_connection_send_body(to, &body.base) == 0;
 }

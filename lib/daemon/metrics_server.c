@@ -41,7 +41,7 @@ struct hf_scrape {
 
 static uint64_t count_descriptors(void)
 {
-	HF_CLOSED_DIR DIR *all = opendir("/proc/self/fd");
+	HF_AUTO_CLOSEDIR DIR *all = opendir("/proc/self/fd");
 	uint64_t count = 0;
 
 	while (all && readdir(all))
@@ -51,7 +51,7 @@ static uint64_t count_descriptors(void)
 
 static uint64_t resident_bytes(void)
 {
-	HF_CLOSED_FILE FILE *file = fopen("/proc/self/statm", "re");
+	HF_AUTO_FCLOSE FILE *file = fopen("/proc/self/statm", "re");
 	unsigned long all = 0, resident = 0;
 
 	if (!file || fscanf(file, "%lu %lu", &all, &resident) != 2)
@@ -62,18 +62,18 @@ static uint64_t resident_bytes(void)
 /* About the process itself, with the names that Prometheus' client libraries use. */
 static void put_process(FILE *out)
 {
-	hf_metric_head(out, "process_cpu_seconds_total", HF_METRIC_COUNTER,
-		       "time that the process has used processors");
-	hf_metric_seconds(out, "process_cpu_seconds_total", (double)clock() / CLOCKS_PER_SEC,
-			  (char *)NULL);
-	hf_metric(out, "process_resident_memory_bytes", HF_METRIC_GAUGE,
-		  "memory of the process that is not swapped out", resident_bytes());
-	hf_metric(out, "process_open_fds", HF_METRIC_GAUGE, "open file descriptors",
-		  count_descriptors());
-	hf_metric_head(out, "process_start_time_seconds", HF_METRIC_GAUGE,
-		       "when the process started, since 1970");
-	hf_metric_seconds(out, "process_start_time_seconds", (double)hf_log_started() / 1000,
-			  (char *)NULL);
+	hf_metric_write_header(out, "process_cpu_seconds_total", HF_METRIC_COUNTER,
+			       "time that the process has used processors");
+	hf_metric_write_seconds(out, "process_cpu_seconds_total", (double)clock() / CLOCKS_PER_SEC,
+				(char *)NULL);
+	hf_metric_write(out, "process_resident_memory_bytes", HF_METRIC_GAUGE,
+			"memory of the process that is not swapped out", resident_bytes());
+	hf_metric_write(out, "process_open_fds", HF_METRIC_GAUGE, "open file descriptors",
+			count_descriptors());
+	hf_metric_write_header(out, "process_start_time_seconds", HF_METRIC_GAUGE,
+			       "when the process started, since 1970");
+	hf_metric_write_seconds(out, "process_start_time_seconds",
+				(double)hf_log_start_time() / 1000, (char *)NULL);
 }
 
 static struct hf_metrics_text *release_metrics(struct hf_metrics_text *m)
@@ -100,7 +100,7 @@ static void end_oldest_answers(struct hf_metrics_server *s)
 /* Reuses the metrics of the last second, so that many scrapers cost as much as one. */
 static struct hf_metrics_text *get_metrics(struct hf_metrics_server *s)
 {
-	HF_STEP("collecting metrics");
+	HF_TIMED_STEP("collecting metrics");
 	struct hf_metrics_text *m;
 	FILE *out;
 

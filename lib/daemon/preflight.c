@@ -123,8 +123,8 @@ int hf_preflight_lock(const char *directory, const char *program, const char *in
 
 bool hf_preflight_is_locked(const char *program, const char *instance)
 {
-	HF_CLOSED int fd = open(HF_FORMAT(HF_RUN_DIRECTORY "/%s-%s.lock", program, instance),
-				O_RDONLY | O_CLOEXEC);
+	HF_AUTO_CLOSE int fd = open(HF_FORMAT(HF_RUN_DIRECTORY "/%s-%s.lock", program, instance),
+				    O_RDONLY | O_CLOEXEC);
 
 	return fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0;
 }

@@ -95,7 +95,7 @@ void hf_notify_reloading(void)
 	/* systemd ignores the notification if this time is before that of its own request, even by
 	 * rounding. */
 	snprintf(state, sizeof(state), "RELOADING=1\nMONOTONIC_USEC=%lu",
-		 (unsigned long)hf_precise_now().us);
+		 (unsigned long)hf_now_us().us);
 	notify_systemd(state);
 }
 
@@ -107,8 +107,8 @@ void hf_notify_ready(void)
 const char *hf_run_reload(int (*take)(void *context, bool is_trial), void *context, bool is_trial,
 			  char refused[HF_LOG_TEXT])
 {
-	HF_STEP("reloading the configuration");
-	uint64_t before = hf_log_last();
+	HF_TIMED_STEP("reloading the configuration");
+	uint64_t before = hf_log_last_number();
 	int err;
 
 	if (is_trial)

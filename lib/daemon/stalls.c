@@ -26,10 +26,10 @@ static void log_stall(struct hf_ms length, struct hf_slow_step step)
 {
 	const double seconds = (double)length.ms / 1000;
 
-	if (step.took.ms >= length.ms / 4)
+	if (step.duration.ms >= length.ms / 4)
 		hf_warning("the event loop stood still for %.1f s, %.1f s of it while %s; "
 			   "`vmstat 1` shows whether this machine is overloaded",
-			   seconds, (double)step.took.ms / 1000, step.name);
+			   seconds, (double)step.duration.ms / 1000, step.name);
 	else
 		hf_warning(
 			"the event loop stood still for %.1f s, in no single step; the process may "
@@ -39,9 +39,9 @@ static void log_stall(struct hf_ms length, struct hf_slow_step step)
 
 static void on_stall_tick(uv_timer_t *timer)
 {
-	const struct hf_slow_step step = hf_step_take_slowest();
+	const struct hf_slow_step step = hf_timed_step_pop_slowest();
 	const struct hf_ms now = hf_now(), last = stalls.last_tick;
-	const struct hf_ms length = { MAX(now.ms - last.ms - TICK_MS, step.took.ms) };
+	const struct hf_ms length = { MAX(now.ms - last.ms - TICK_MS, step.duration.ms) };
 
 	(void)timer;
 	stalls.last_tick = now;
@@ -63,7 +63,7 @@ void hf_stalls_watch(uv_timer_t *timer, uv_loop_t *loop)
 static void on_abort(int number)
 {
 	static char head[] = "aborted while ", end[] = "\n";
-	const char *step = hf_step_current();
+	const char *step = hf_timed_step_current();
 
 	if (step) {
 		const struct iovec line[] = { { head, strlen(head) },
@@ -84,10 +84,10 @@ void hf_stalls_explain_abort(void)
 
 void hf_stalls_write_metrics(FILE *out)
 {
-	hf_metric(out, "holdfast_loop_stalls_total", HF_METRIC_COUNTER,
-		  "times that the event loop stood still for over a second", stalls.count);
-	hf_metric_head(out, "holdfast_loop_stalled_seconds_total", HF_METRIC_COUNTER,
-		       "how long the event loop stood still, in stalls of over a second");
-	hf_metric_seconds(out, "holdfast_loop_stalled_seconds_total",
-			  (double)stalls.total.ms / 1000, (char *)NULL);
+	hf_metric_write(out, "holdfast_loop_stalls_total", HF_METRIC_COUNTER,
+			"times that the event loop stood still for over a second", stalls.count);
+	hf_metric_write_header(out, "holdfast_loop_stalled_seconds_total", HF_METRIC_COUNTER,
+			       "how long the event loop stood still, in stalls of over a second");
+	hf_metric_write_seconds(out, "holdfast_loop_stalled_seconds_total",
+				(double)stalls.total.ms / 1000, (char *)NULL);
 }

@@ -21,7 +21,7 @@ static void read_unserved(struct hf_feed_status *s, const char *line)
 	if (sscanf(line, "unserved=%9u %63[a-z0-9-]/%63[a-z0-9-] %399[^\n]", &count, u->name_space,
 		   u->name, u->why) != 4)
 		return;
-	hf_text_calm(u->why);
+	hf_text_sanitize(u->why);
 	s->unserved = count;
 	s->named_count++;
 }
@@ -35,7 +35,7 @@ void hf_feed_status_read(struct hf_feed_status *s, const char *text)
 			read_unserved(s, text);
 		text += strcspn(text, "\n");
 	}
-	hf_text_calm(s->trouble);
+	hf_text_sanitize(s->trouble);
 }
 
 bool hf_feed_status_is_empty(const struct hf_feed_status *s)

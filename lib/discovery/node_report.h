@@ -10,8 +10,9 @@
 #define HF_NODE_REPORT_STALE_S	10
 #define HF_NODE_REPORT_MAX	(1 << 20) /* bytes */
 
-#define HF_NODE_REPORT_KEY(address, protocol, port) \
-	HF_FORMAT("%s %u %u", HF_ADDRESS(address), (unsigned int)(protocol), (unsigned int)(port))
+#define HF_NODE_REPORT_KEY(address, protocol, port)                              \
+	HF_FORMAT("%s %u %u", HF_ADDRESS_STR(address), (unsigned int)(protocol), \
+		  (unsigned int)(port))
 
 #define HF_REPORTED_SERVED	"served"
 #define HF_REPORTED_DOWN	"down"	      /* so are all backends that get its new flows */

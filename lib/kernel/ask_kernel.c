@@ -21,7 +21,7 @@ static int end_answers(const struct nlmsghdr *message, void *context)
 int hf_ask_socket(struct mnl_socket *kernel, const struct nlmsghdr *request, mnl_cb_t take,
 		  void *context)
 {
-	HF_STEP("waiting for the kernel's answer by netlink");
+	HF_TIMED_STEP("waiting for the kernel's answer by netlink");
 	static mnl_cb_t ends[] = { [NLMSG_ERROR] = end_answers, [NLMSG_DONE] = end_answers };
 	const bool has_end = request->nlmsg_flags & NLM_F_ACK ||
 			     (request->nlmsg_flags & NLM_F_DUMP) == NLM_F_DUMP;

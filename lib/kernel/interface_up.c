@@ -11,7 +11,7 @@
 
 int hf_interface_call(const char *name, unsigned long call, struct ifreq *request)
 {
-	HF_CLOSED int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	HF_AUTO_CLOSE int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 
 	snprintf(request->ifr_name, sizeof(request->ifr_name), "%s", name);
 	return fd < 0 || ioctl(fd, call, request) < 0 ? -errno : 0;

@@ -8,7 +8,7 @@
 
 int hf_sysctl_read(const char *path, int otherwise)
 {
-	HF_CLOSED_FILE FILE *file = fopen(path, "re");
+	HF_AUTO_FCLOSE FILE *file = fopen(path, "re");
 	int value;
 
 	return file && fscanf(file, "%d", &value) == 1 ? value : otherwise;

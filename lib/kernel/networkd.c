@@ -24,7 +24,7 @@ static bool means_off(const char *value)
 
 static void read_conf(const char *path, const char *key, bool *is_on)
 {
-	HF_CLOSED_FILE FILE *file = fopen(path, "re");
+	HF_AUTO_FCLOSE FILE *file = fopen(path, "re");
 	char line[1024], section[64] = "", name[64], value[16];
 
 	while (file && fgets(line, sizeof(line), file))
@@ -65,7 +65,7 @@ bool hf_networkd_setting(const char *root, const char *key)
 /* `process`: its directory in /proc. Only root may look into its namespaces. */
 static bool removes_routes(const char *process)
 {
-	HF_CLOSED_FILE FILE *file = fopen(HF_FORMAT("%s/comm", process), "re");
+	HF_AUTO_FCLOSE FILE *file = fopen(HF_FORMAT("%s/comm", process), "re");
 	const char *root = HF_FORMAT("%s/root", process);
 	struct stat own, other;
 	char name[32];

@@ -70,7 +70,7 @@ uint32_t hf_own_addresses_look(const struct hf_config *config, struct hf_lack la
 {
 	const struct hf_prefix *sources[] = { &config->node.source_ipv4,
 					      &config->node.source_ipv6 };
-	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *all = NULL;
 	uint32_t count = 0;
 
 	for (int i = 0; i < 2; i++)
@@ -100,7 +100,7 @@ static const struct hf_prefix *prefix_at(const struct hf_config *c, uint32_t i)
 bool hf_own_addresses_set(const struct hf_config *former, const struct hf_config *next)
 {
 	const struct hf_prefix *prefix, *kept;
-	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *all = NULL;
 	char text[HF_ADDRESS_TEXT];
 	bool has_added = false;
 

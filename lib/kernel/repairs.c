@@ -52,9 +52,9 @@ static void print_repairs(FILE *out, const void *context)
 static void save_repairs(void)
 {
 	if (kept_in)
-		hf_replace_file_by(kept_in,
-				   (struct hf_new_file){ .mode = 0644, .is_volatile = true },
-				   print_repairs, NULL);
+		hf_replace_file_printed(kept_in,
+					(struct hf_new_file){ .mode = 0644, .is_volatile = true },
+					print_repairs, NULL);
 }
 
 static bool note_put_back(struct hf_repair *r, struct hf_ms now)
@@ -108,7 +108,7 @@ void hf_repairs_keep(const char *path)
 
 void hf_repairs_load(const char *path)
 {
-	HF_CLOSED_FILE FILE *file = fopen(path, "re");
+	HF_AUTO_FCLOSE FILE *file = fopen(path, "re");
 	struct hf_repair r = { .count = 0 };
 
 	repair_count = 0;

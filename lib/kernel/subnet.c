@@ -59,7 +59,7 @@ int hf_subnet_search(const struct ifaddrs *all, const struct hf_prefix *prefix,
 int hf_subnet_find(const struct hf_prefix *prefix, char interface[IF_NAMESIZE],
 		   struct hf_address *own)
 {
-	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
+	HF_AUTO_FREEIFADDRS struct ifaddrs *all = NULL;
 
 	return getifaddrs(&all) < 0 ? -errno : hf_subnet_search(all, prefix, interface, own);
 }

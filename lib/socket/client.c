@@ -76,7 +76,7 @@ static int take_next(struct hf_client *c)
 
 static void on_client_message(uv_poll_t *poll, int status, int events)
 {
-	HF_STEP("reading another daemon's messages");
+	HF_TIMED_STEP("reading another daemon's messages");
 	struct hf_client *c = poll->data;
 	int err = 0;
 

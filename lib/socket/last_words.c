@@ -18,7 +18,7 @@
 void hf_last_words_keep(const char *name, const char *instance, const char *text)
 {
 	const struct hf_program *program = NULL;
-	HF_CLOSED_FILE FILE *file = NULL;
+	HF_AUTO_FCLOSE FILE *file = NULL;
 
 	for (uint32_t i = HOLDFAST__PROGRAM__PROGRAM_SYNCD; (program = hf_program_find(i)); i++)
 		if (strcmp(program->name, name) == 0)
@@ -34,12 +34,12 @@ void hf_last_words_keep(const char *name, const char *instance, const char *text
 const char *hf_last_words_find(uint32_t program, const char *instance,
 			       char text[HF_LAST_WORDS_SIZE])
 {
-	HF_CLOSED_FILE FILE *file = fopen(PATH_OF_WORDS(hf_program_find(program), instance), "re");
+	HF_AUTO_FCLOSE FILE *file = fopen(PATH_OF_WORDS(hf_program_find(program), instance), "re");
 
 	if (!file || !fgets(text, HF_LAST_WORDS_SIZE, file))
 		text[0] = '\0';
 	text[strcspn(text, "\n")] = '\0';
-	hf_text_calm(text);
+	hf_text_sanitize(text);
 	return text;
 }
 

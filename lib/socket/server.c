@@ -108,7 +108,7 @@ static int serve_message(struct hf_connection *c)
 
 static void on_server_message(uv_poll_t *poll, int status, int events)
 {
-	HF_STEP("answering lbctl or another daemon");
+	HF_TIMED_STEP("answering lbctl or another daemon");
 	struct hf_connection *c = poll->data;
 	int err = events & UV_READABLE ? 0 : -EAGAIN;
 

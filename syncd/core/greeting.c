@@ -35,7 +35,7 @@ static bool is_my_token(const struct hf_sync *s, uint64_t token)
 static bool may_answer(struct hf_sync *s, const struct hf_party *party)
 {
 	struct hf_greeter *g = &s->greeter;
-	uint64_t who = hf_mix(party->id ^ hf_mix(party->boot)) | 1;
+	uint64_t who = hf_hash_mix64(party->id ^ hf_hash_mix64(party->boot)) | 1;
 	uint32_t slot = who / 2 % HF_ANSWERED;
 
 	if (s->now.us - g->answers_since.us >= HF_SECONDS(1).us) {

@@ -51,7 +51,8 @@ bool hf_claim_counts(const struct hf_member_claim *claim, const struct hf_member
 void hf_members_count(struct hf_members *members, const struct hf_member *member, bool in)
 {
 	uint64_t share =
-		hf_mix(member->party.id ^ hf_mix(member->party.boot ^ hf_mix(member->incarnation)));
+		hf_hash_mix64(member->party.id ^ hf_hash_mix64(member->party.boot ^
+							       hf_hash_mix64(member->incarnation)));
 
 	if (!hf_member_lives(member))
 		return;
@@ -63,7 +64,7 @@ void hf_members_count(struct hf_members *members, const struct hf_member *member
 
 static uint32_t chain_of(uint64_t id)
 {
-	return hf_mix(id) % HF_MEMBERS_MAX;
+	return hf_hash_mix64(id) % HF_MEMBERS_MAX;
 }
 
 struct hf_member *hf_members_find(const struct hf_members *members, uint64_t id)

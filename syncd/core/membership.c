@@ -40,8 +40,8 @@ void hf_self_begins_new_life(struct hf_sync *s)
 	if (s->self->state == HF_MEMBER_LEFT)
 		return;
 	hf_members_count(&s->members, s->self, false);
-	s->self->party.boot = hf_mix(hf_random_next(&s->random) ^ hf_mix(s->now.us) ^
-				     hf_mix(hf_stamp_now(s).tenths)) |
+	s->self->party.boot = hf_hash_mix64(hf_random_next(&s->random) ^ hf_hash_mix64(s->now.us) ^
+					    hf_hash_mix64(hf_stamp_now(s).tenths)) |
 			      1;
 	s->counter = 0;
 	hf_members_count(&s->members, s->self, true);

@@ -19,26 +19,27 @@ bool hf_owners_has(const struct hf_owners *owners, uint64_t id)
 }
 
 /* Makes those of `ids` owners of the shard whose scores are high enough. None of them may be an
- * owner already. A member's score is hf_mix(id ^ salt), a bijection, so no two members have the
- * same. */
+ * owner already. A member's score is hf_hash_mix64(id ^ salt), a bijection, so no two members have
+ * the same. */
 static void rank_members(struct hf_owners *owners, uint32_t shard, const uint64_t *ids,
 			 uint32_t count)
 {
-	const uint64_t salt = hf_mix(shard + 1);
+	const uint64_t salt = hf_hash_mix64(shard + 1);
 	const uint32_t last = owners->replicas - 1;
 	uint64_t *owner = owners->owner[shard];
-	uint64_t least = owner[last] ? hf_mix(owner[last] ^ salt) : 0;
+	uint64_t least = owner[last] ? hf_hash_mix64(owner[last] ^ salt) : 0;
 
 	for (uint32_t i = 0; i < count; i++) {
-		uint64_t score = hf_mix(ids[i] ^ salt);
+		uint64_t score = hf_hash_mix64(ids[i] ^ salt);
 		uint32_t rank = last;
 
 		if (score < least)
 			continue;
-		for (; rank && (!owner[rank - 1] || score > hf_mix(owner[rank - 1] ^ salt)); rank--)
+		for (; rank && (!owner[rank - 1] || score > hf_hash_mix64(owner[rank - 1] ^ salt));
+		     rank--)
 			owner[rank] = owner[rank - 1];
 		owner[rank] = ids[i];
-		least = owner[last] ? hf_mix(owner[last] ^ salt) : 0;
+		least = owner[last] ? hf_hash_mix64(owner[last] ^ salt) : 0;
 	}
 }
 
@@ -65,7 +66,7 @@ void hf_owners_set(struct hf_owners *owners, uint64_t *ids, uint32_t count)
 	owners->count = count;
 	owners->view = 0;
 	for (uint32_t i = 0; i < count; i++)
-		owners->view += hf_mix(ids[i]);
+		owners->view += hf_hash_mix64(ids[i]);
 	for (uint32_t shard = 0; shard < HF_SHARDS; shard++) {
 		if (has_removed && has_lost_owner(owners, shard)) {
 			memset(owners->owner[shard], 0, sizeof(owners->owner[shard]));
@@ -78,9 +79,10 @@ void hf_owners_set(struct hf_owners *owners, uint64_t *ids, uint32_t count)
 
 bool hf_owners_would_own(const struct hf_owners *owners, uint32_t shard, uint64_t id)
 {
-	const uint64_t salt = hf_mix(shard + 1), last = owners->owner[shard][owners->replicas - 1];
+	const uint64_t salt = hf_hash_mix64(shard + 1),
+		       last = owners->owner[shard][owners->replicas - 1];
 
-	return !last || hf_mix(id ^ salt) >= hf_mix(last ^ salt);
+	return !last || hf_hash_mix64(id ^ salt) >= hf_hash_mix64(last ^ salt);
 }
 
 bool hf_owners_owns(const struct hf_owners *owners, uint32_t shard, uint64_t id)

@@ -20,7 +20,7 @@ struct hf_owners {
 	uint32_t replicas;
 	uint32_t count;
 	uint64_t members[HF_MEMBERS_MAX]; /* ids, ascending */
-	uint64_t view;			  /* a digest: the sum of hf_mix() of the ids */
+	uint64_t view;			  /* a digest: the sum of hf_hash_mix64() of the ids */
 	uint64_t owner[HF_SHARDS][HF_REPLICAS_MAX];
 };
 

@@ -6,8 +6,8 @@
 void hf_random_seed(struct hf_random *random, uint64_t seed)
 {
 	/* The two words are never both 0, whatever the seed. */
-	random->state[0] = hf_mix(seed + 0x9e3779b97f4a7c15ULL);
-	random->state[1] = hf_mix(seed + 2 * 0x9e3779b97f4a7c15ULL) | 1;
+	random->state[0] = hf_hash_mix64(seed + 0x9e3779b97f4a7c15ULL);
+	random->state[1] = hf_hash_mix64(seed + 2 * 0x9e3779b97f4a7c15ULL) | 1;
 }
 
 uint64_t hf_random_next(struct hf_random *random)

@@ -197,11 +197,11 @@ static inline void hf_wake(struct hf_sync *s, struct hf_us at)
  * (lib/base/lateness.h). */
 static inline struct hf_us hf_excused(const struct hf_sync *s, struct hf_us until, struct hf_us due)
 {
-	struct hf_ms now = hf_ms_of_us(s->now);
+	struct hf_ms now = hf_us_to_ms(s->now);
 
-	if (!hf_is_late(hf_ms_of_us(due), now))
+	if (!hf_timer_is_late(hf_us_to_ms(due), now))
 		return until;
-	return hf_us_of_ms(hf_lateness_move(hf_ms_of_us(until), hf_ms_of_us(due), now));
+	return hf_ms_to_us(hf_deadline_extend_if_late(hf_us_to_ms(until), hf_us_to_ms(due), now));
 }
 
 /* What the cluster's clock shows at `when`. */

@@ -140,7 +140,8 @@ uint32_t hf_store_shard_digest(const struct hf_store *store, uint32_t shard, str
 		uint64_t missed = r->stamp.tenths + MISSED.tenths < before.tenths;
 
 		if (r->backend && (r->key & KNOWN || r->stamp.tenths < before.tenths))
-			digest += hf_mix(hf_record_digest(r) ^ hf_mix(r->backend | missed << 32));
+			digest += hf_hash_mix64(hf_record_digest(r) ^
+						hf_hash_mix64(r->backend | missed << 32));
 	}
 	return digest ^ digest >> 32;
 }

@@ -24,7 +24,7 @@ const struct hf_sync_counter hf_sync_counter_list[] = { HF_SYNC_COUNTERS(DESCRIB
 
 uint64_t hf_sync_cluster_id(const char *name)
 {
-	return hf_mix(hf_member_id(name));
+	return hf_hash_mix64(hf_member_id(name));
 }
 
 static int make_self(struct hf_sync *s, const struct hf_sync_settings *settings)
@@ -123,7 +123,7 @@ void hf_sync_turn(struct hf_sync *s, struct hf_us now)
 		return;
 	/* Extends all deadlines when a turn runs late: answers may have arrived, but not been read
 	 * yet. */
-	if (hf_is_late(hf_ms_of_us(due), hf_ms_of_us(now))) {
+	if (hf_timer_is_late(hf_us_to_ms(due), hf_us_to_ms(now))) {
 		hf_clock_excuse(s, due);
 		hf_prober_excuse(s, due);
 		hf_join_excuse(s, due);

@@ -159,7 +159,7 @@ static void change_view(struct hf_sync *s)
 		if (!hf_member_may_own(s->members.all[i]))
 			continue;
 		ids[count] = s->members.all[i]->party.id;
-		next += hf_mix(ids[count++]);
+		next += hf_hash_mix64(ids[count++]);
 	}
 	v->dirty.us = HF_NEVER;
 	if (next == v->now.view) {

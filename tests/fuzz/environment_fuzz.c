@@ -11,9 +11,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
 	char *text = strndup((const char *)bytes, length);
-	struct hf_assignment a = { .value = malloc(strlen(text) + 1) };
+	struct hf_env_assignment a = { .value = malloc(strlen(text) + 1) };
 
-	for (const char *rest = text; hf_assignment_next(rest, &a); rest = a.end)
+	for (const char *rest = text; hf_env_file_next_assignment(rest, &a); rest = a.end)
 		if (a.begin < rest || a.end <= a.begin + strlen(a.value))
 			abort();
 	free(a.value);

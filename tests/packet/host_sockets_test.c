@@ -51,7 +51,7 @@ static int make_connections(void **state)
 static bool count_socket(void *digits, const struct hf_socket *socket)
 {
 	for (size_t i = 0; i < ADDRESSES && socket->port <= IPV4_PORT; i++)
-		if (strcmp(HF_ADDRESS(&socket->own), addresses[i]) == 0)
+		if (strcmp(HF_ADDRESS_STR(&socket->own), addresses[i]) == 0)
 			*(uint32_t *)digits += 1U << 4 * (ADDRESSES - 1 - i);
 	return true;
 }

@@ -56,7 +56,7 @@ static uint64_t draws;
 
 static uint32_t below(uint32_t n)
 {
-	return hf_mix(++draws) % n;
+	return hf_hash_mix64(++draws) % n;
 }
 
 /* Prints a line if the environment's HF_FLOW names the client's port. */

@@ -80,7 +80,7 @@ static const struct hf_all_members all_members = { &config, &in_pool };
 
 static int64_t ms(void)
 {
-	return hf_ms_of_us(world.sim->now).ms;
+	return hf_us_to_ms(world.sim->now).ms;
 }
 
 static uint32_t backend_of(const struct checker *c, uint32_t target)

@@ -23,7 +23,7 @@ static uint64_t table_digest(const struct hf_owners *owners)
 
 	for (uint32_t shard = 0; shard < HF_SHARDS; shard++)
 		for (uint32_t rank = 0; rank < owners->replicas; rank++)
-			digest = hf_mix(digest ^ owners->owner[shard][rank]);
+			digest = hf_hash_mix64(digest ^ owners->owner[shard][rank]);
 	return digest;
 }
 
@@ -31,7 +31,7 @@ static void check_table(struct sim_node *node)
 {
 	const struct hf_owners *owners = &node->sync->view.now;
 	uint64_t digest = table_digest(owners);
-	uint32_t i = hf_mix(owners->view ^ node->sim->seed) % 4096;
+	uint32_t i = hf_hash_mix64(owners->view ^ node->sim->seed) % 4096;
 
 	if (tables[i].view == owners->view && tables[i].seed == node->sim->seed &&
 	    tables[i].table != digest)

@@ -111,10 +111,10 @@ static uint64_t drops(const struct hf_sync *sync)
 /* What no copy, forgery or recording may change. */
 static uint64_t state_of(const struct hf_sync *sync)
 {
-	return hf_sync_members(sync)->digest ^ hf_mix(sync->store->count) ^
-	       hf_mix(sync->view.now.view) ^
-	       hf_mix(hf_sync_counts(sync)->records_received << 1 ^
-		      hf_sync_counts(sync)->lookups_answered);
+	return hf_sync_members(sync)->digest ^ hf_hash_mix64(sync->store->count) ^
+	       hf_hash_mix64(sync->view.now.view) ^
+	       hf_hash_mix64(hf_sync_counts(sync)->records_received << 1 ^
+			     hf_sync_counts(sync)->lookups_answered);
 }
 
 /* A datagram whose first copy was dropped, because its sender was not known yet, may be taken when
@@ -124,7 +124,7 @@ static uint64_t *untaken(struct sim *sim, const struct sim_letter *letter)
 	uint64_t word[3], key;
 
 	memcpy(word, letter->bytes + 4, sizeof(word));
-	key = hf_mix(word[0] ^ hf_mix(word[1] ^ hf_mix(word[2] ^ letter->to)));
+	key = hf_hash_mix64(word[0] ^ hf_hash_mix64(word[1] ^ hf_hash_mix64(word[2] ^ letter->to)));
 	sim->untaken_key = key ? key : 1;
 	return &sim->untaken[key % SIM_UNTAKEN];
 }

@@ -51,7 +51,7 @@ struct load {
 /* The flow's digest: those of a slice have shards of that slice. */
 static uint64_t digest_of(uint32_t node, uint32_t flow)
 {
-	uint64_t hash = hf_mix((node + 1ULL) << 32 ^ flow);
+	uint64_t hash = hf_hash_mix64((node + 1ULL) << 32 ^ flow);
 	uint64_t first = flow % SLICES * HF_SHARDS / SLICES;
 	uint64_t shard = first + hash % (HF_SHARDS / SLICES);
 

@@ -60,7 +60,7 @@ static struct hf_vip_facts vips[VIPS];
 
 static struct hf_ms now_ms(void)
 {
-	return hf_ms_of_us(world.sim->now);
+	return hf_us_to_ms(world.sim->now);
 }
 
 static void make_vips(void)

@@ -26,7 +26,7 @@ static int late_statuses; /* that were accepted when their writer had given up *
 
 static uint32_t roll(uint32_t sides)
 {
-	return hf_mix(++world.chance) % sides;
+	return hf_hash_mix64(++world.chance) % sides;
 }
 
 /* Takes over the object. */

@@ -31,7 +31,7 @@ static void begin(void)
 /* The reload is refused, since this key has changed. */
 static void must_name(const char *key)
 {
-	uint64_t before = hf_log_last();
+	uint64_t before = hf_log_last_number();
 	char text[128];
 
 	assert_false(hf_may_reload("x.yaml", keys, &now, &next));

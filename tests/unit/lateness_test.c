@@ -10,7 +10,7 @@
 
 static int64_t moved(int64_t until, int64_t at)
 {
-	return hf_lateness_move(HF_MS(until), HF_MS(1000), HF_MS(at)).ms;
+	return hf_deadline_extend_if_late(HF_MS(until), HF_MS(1000), HF_MS(at)).ms;
 }
 
 static void a_deadline_moves_by_what_was_missed(void **state)
@@ -18,15 +18,15 @@ static void a_deadline_moves_by_what_was_missed(void **state)
 	(void)state;
 	/* On time, or nearly. */
 	assert_int_equal(moved(1000, 1000), 1000);
-	assert_int_equal(moved(1000, 1000 + HF_LATE_MS), 1000);
+	assert_int_equal(moved(1000, 1000 + HF_TIMER_LATE_MS), 1000);
 	/* Never judged before there was a moment to read in. */
-	assert_int_equal(moved(1000, 1500), 1500 + HF_LATE_MS);
+	assert_int_equal(moved(1000, 1500), 1500 + HF_TIMER_LATE_MS);
 	assert_int_equal(moved(1300, 1500), 1800);
-	assert_int_equal(moved(1000, 90000), 90000 + HF_LATE_MS);
+	assert_int_equal(moved(1000, 90000), 90000 + HF_TIMER_LATE_MS);
 	/* And not put off for ever. */
-	assert_int_equal(moved(89000, 90000), 89000 + HF_LATE_MAX_MS);
+	assert_int_equal(moved(89000, 90000), 89000 + HF_DEADLINE_EXTENSION_MAX_MS);
 	assert_int_equal(moved(HF_NEVER, 90000), HF_NEVER);
-	assert_false(hf_is_late(HF_MS(HF_NEVER), HF_MS(1000)));
+	assert_false(hf_timer_is_late(HF_MS(HF_NEVER), HF_MS(1000)));
 }
 
 /* One backend, checked by this node alone. */
@@ -165,7 +165,7 @@ static void leases_that_lie_unread(void **state)
 	/* And one that is not renewed ends. */
 	now.ms += 3 * LEASE;
 	assert_int_equal(turn(announcer.lease_until), HF_VIP_ANNOUNCED);
-	now.ms += HF_LATE_MS;
+	now.ms += HF_TIMER_LATE_MS;
 	assert_int_equal(turn(now), HF_VIP_DRAINING);
 	hf_announcer_free(&announcer);
 }

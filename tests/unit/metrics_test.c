@@ -13,10 +13,11 @@ static void a_text(void **state)
 	FILE *out = open_memstream(&text, &size);
 
 	(void)state;
-	hf_metric(out, "holdfast_x_total", HF_METRIC_COUNTER, "what it is", UINT64_MAX);
-	hf_metric_head(out, "holdfast_y", HF_METRIC_GAUGE, "another");
-	hf_metric_value(out, "holdfast_y", 7, "pool", "a\"b\\c\nd", "backend", "", (char *)NULL);
-	hf_metric_seconds(out, "holdfast_z_seconds", 1.25, "a", "b", (char *)NULL);
+	hf_metric_write(out, "holdfast_x_total", HF_METRIC_COUNTER, "what it is", UINT64_MAX);
+	hf_metric_write_header(out, "holdfast_y", HF_METRIC_GAUGE, "another");
+	hf_metric_write_value(out, "holdfast_y", 7, "pool", "a\"b\\c\nd", "backend", "",
+			      (char *)NULL);
+	hf_metric_write_seconds(out, "holdfast_z_seconds", 1.25, "a", "b", (char *)NULL);
 	fclose(out);
 	assert_string_equal(text, "# HELP holdfast_x_total what it is\n"
 				  "# TYPE holdfast_x_total counter\n"

@@ -41,12 +41,12 @@ static void random_lines_hide_no_setting(void **state)
 
 	(void)state;
 	for (int round = 0; round < 200; round++) {
-		const size_t length = hf_mix(seed++) % 3000;
+		const size_t length = hf_hash_mix64(seed++) % 3000;
 
 		for (size_t i = 0; i < length; i++)
-			text[i] = hf_mix(seed++) % (round + 1)
+			text[i] = hf_hash_mix64(seed++) % (round + 1)
 					  ? 'a'
-					  : letters[hf_mix(seed++) % (sizeof(letters) - 1)];
+					  : letters[hf_hash_mix64(seed++) % (sizeof(letters) - 1)];
 		snprintf(text + length, sizeof(text) - length, "\n" OFF);
 		assert_false(is_on_with("etc", "", text));
 	}

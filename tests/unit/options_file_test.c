@@ -45,45 +45,45 @@ static void expect_file(const char *text)
 
 static void only_the_options_change(void **state)
 {
-	char options[HF_OPTIONS_SIZE];
+	char options[HF_LBHOST_OPTIONS_SIZE];
 
 	(void)state;
 	write_file(PACKAGED "LBHOST_OPTIONS=\"\"\n");
-	hf_options_read(path, options);
+	hf_lbhost_options_read(path, options);
 	assert_string_equal(options, "");
-	assert_int_equal(hf_options_write(path, "--vip 203.0.113.0/24 --set-up"), 0);
+	assert_int_equal(hf_lbhost_options_write(path, "--vip 203.0.113.0/24 --set-up"), 0);
 	expect_file(PACKAGED "LBHOST_OPTIONS=\"--vip 203.0.113.0/24 --set-up\"\n");
-	hf_options_read(path, options);
+	hf_lbhost_options_read(path, options);
 	assert_string_equal(options, "--vip 203.0.113.0/24 --set-up");
-	assert_int_equal(hf_options_write(path, ""), 0);
+	assert_int_equal(hf_lbhost_options_write(path, ""), 0);
 	expect_file(PACKAGED "LBHOST_OPTIONS=\"\"\n");
 	unlink(path);
 }
 
 static void the_file_is_never_deleted(void **state)
 {
-	char options[HF_OPTIONS_SIZE];
+	char options[HF_LBHOST_OPTIONS_SIZE];
 
 	(void)state;
-	hf_options_read(path, options);
+	hf_lbhost_options_read(path, options);
 	assert_string_equal(options, "");
-	assert_int_equal(hf_options_write(path, "--set-up"), 0);
+	assert_int_equal(hf_lbhost_options_write(path, "--set-up"), 0);
 	expect_file("LBHOST_OPTIONS=\"--set-up\"\n");
-	assert_int_equal(hf_options_write(path, ""), 0);
+	assert_int_equal(hf_lbhost_options_write(path, ""), 0);
 	expect_file("LBHOST_OPTIONS=\"\"\n");
 	unlink(path);
 }
 
 static void options_may_have_any_quotes(void **state)
 {
-	char options[HF_OPTIONS_SIZE];
+	char options[HF_LBHOST_OPTIONS_SIZE];
 
 	(void)state;
 	write_file("LBHOST_OPTIONS='--vip 203.0.113.10'\n");
-	hf_options_read(path, options);
+	hf_lbhost_options_read(path, options);
 	assert_string_equal(options, "--vip 203.0.113.10");
 	write_file("LBHOST_OPTIONS=--set-up\n");
-	hf_options_read(path, options);
+	hf_lbhost_options_read(path, options);
 	assert_string_equal(options, "--set-up");
 	unlink(path);
 }
@@ -104,14 +104,14 @@ static void the_file_is_read_as_by_systemd(void **state)
 		{ "A=1\\", "", "A=1\\\n\n" NEW },
 		{ "A='\nLBHOST_OPTIONS=-a\n'\n", "", "A='\nLBHOST_OPTIONS=-a\n'\n" NEW },
 	};
-	char options[HF_OPTIONS_SIZE];
+	char options[HF_LBHOST_OPTIONS_SIZE];
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		write_file(cases[i].text);
-		hf_options_read(path, options);
+		hf_lbhost_options_read(path, options);
 		assert_string_equal(options, cases[i].options);
-		assert_int_equal(hf_options_write(path, "--new"), 0);
+		assert_int_equal(hf_lbhost_options_write(path, "--new"), 0);
 		expect_file(cases[i].rewritten);
 	}
 	unlink(path);
@@ -127,7 +127,7 @@ static void its_mode_and_a_link_to_it_stay(void **state)
 	write_file("");
 	assert_int_equal(chmod(path, 0640), 0);
 	assert_int_equal(symlink(path, link), 0);
-	assert_int_equal(hf_options_write(link, "--new"), 0);
+	assert_int_equal(hf_lbhost_options_write(link, "--new"), 0);
 	expect_file(NEW);
 	assert_int_equal(stat(path, &about), 0);
 	assert_int_equal(about.st_mode & 0777, 0640);
@@ -161,14 +161,14 @@ static void options_name_the_instance(void **state)
 		{ "-ieu1", "eu1" },
 		{ "--inst eu1 --instance eu2 --set-up", "eu2" },
 	};
-	char options[HF_OPTIONS_SIZE];
+	char options[HF_LBHOST_OPTIONS_SIZE];
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		const char *instance;
 
 		snprintf(options, sizeof(options), "%s", cases[i].options);
-		instance = hf_options_instance(options);
+		instance = hf_lbhost_options_instance(options);
 		if (cases[i].instance)
 			assert_string_equal(instance, cases[i].instance);
 		else
@@ -182,9 +182,9 @@ static void options_that_are_not_given_again_are_named(void **state)
 	FILE *out = fmemopen(text, sizeof(text), "w");
 
 	(void)state;
-	hf_options_show_removed(out,
-				"--vip=203.0.113.10 --port 203.0.113.10:80=8080 --generic --set-up",
-				"--port=203.0.113.10:80=8081 --vip 203.0.113.10 --set-up");
+	hf_lbhost_options_print_removed(
+		out, "--vip=203.0.113.10 --port 203.0.113.10:80=8080 --generic --set-up",
+		"--port=203.0.113.10:80=8081 --vip 203.0.113.10 --set-up");
 	fclose(out);
 	assert_string_equal(text,
 			    "removed, since it was not given again: --port 203.0.113.10:80=8080\n"

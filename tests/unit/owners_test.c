@@ -35,7 +35,7 @@ static void build(struct hf_owners *owners, uint32_t replicas, uint32_t members)
 {
 	empty(owners, replicas);
 	for (uint32_t i = 1; i <= members; i++)
-		add(owners, hf_mix(i));
+		add(owners, hf_hash_mix64(i));
 }
 
 /* Random additions and removals end in the table of the set. */
@@ -55,12 +55,12 @@ static void history_does_not_matter(void **state)
 			in[hf_random_below(&random, 12)] ^= true;
 		for (uint32_t i = 0; i < 12; i++)
 			if (in[i])
-				ids[count++] = hf_mix(i + 1);
+				ids[count++] = hf_hash_mix64(i + 1);
 		hf_owners_set(&a, ids, count);
 		empty(&b, 2);
 		for (uint32_t j = 12; j-- > 0;)
 			if (in[j])
-				add(&b, hf_mix(j + 1));
+				add(&b, hf_hash_mix64(j + 1));
 		assert_int_equal(a.view, b.view);
 		assert_memory_equal(a.owner, b.owner, sizeof(a.owner));
 	}
@@ -85,7 +85,7 @@ static void few_shards_move(void **state)
 {
 	(void)state;
 	for (uint32_t n = 2; n <= 64; n *= 2) {
-		uint64_t new_one = hf_mix(n + 1);
+		uint64_t new_one = hf_hash_mix64(n + 1);
 		uint32_t moved = 0;
 
 		build(&a, 2, n);
@@ -111,7 +111,7 @@ static void loads_are_even(void **state)
 	build(&a, 2, 8);
 	for (uint32_t shard = 0; shard < HF_SHARDS; shard++)
 		for (uint32_t i = 0; i < 8; i++)
-			load[i] += hf_owners_owns(&a, shard, hf_mix(i + 1));
+			load[i] += hf_owners_owns(&a, shard, hf_hash_mix64(i + 1));
 	for (uint32_t i = 0; i < 8; i++)
 		assert_in_range(load[i], HF_SHARDS / 4 * 9 / 10, HF_SHARDS / 4 * 11 / 10);
 }

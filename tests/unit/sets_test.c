@@ -31,8 +31,10 @@ static void make_speakers(struct hf_speakers *s, uint32_t count, uint64_t self)
 	struct hf_speaker list[1000] = { 0 };
 
 	for (uint32_t i = 0; i < count; i++)
-		list[i] = (struct hf_speaker){ .id = hf_mix(i + 1), .weight = 100, .config = 1 };
-	assert_int_equal(hf_speakers_set(s, self ? hf_mix(self) : 0, list, count), 0);
+		list[i] = (struct hf_speaker){ .id = hf_hash_mix64(i + 1),
+					       .weight = 100,
+					       .config = 1 };
+	assert_int_equal(hf_speakers_set(s, self ? hf_hash_mix64(self) : 0, list, count), 0);
 }
 
 static void choose(struct hf_vip_sets *sets, const struct hf_speakers *s, uint32_t count)
@@ -122,7 +124,7 @@ static void few_vips_move(void **state)
 	for (uint32_t i = 0; i < 1000; i++) {
 		uint32_t common = count_common(&before.set[i], &after.set[i]);
 
-		moved += K - common - has_node(&before.set[i], hf_mix(40));
+		moved += K - common - has_node(&before.set[i], hf_hash_mix64(40));
 	}
 	print_message("moved needlessly: %u\n", moved);
 	assert_in_range(moved, 0, 50);

@@ -22,14 +22,14 @@ struct hf_ms read_test_clock(void)
 
 static void write_slowly(int ms)
 {
-	HF_STEP("writing");
+	HF_TIMED_STEP("writing");
 
 	clock_ms += ms;
 }
 
 static void reload_slowly(int own_ms, int writing_ms)
 {
-	HF_STEP("reloading");
+	HF_TIMED_STEP("reloading");
 
 	clock_ms += own_ms;
 	write_slowly(writing_ms);
@@ -38,7 +38,7 @@ static void reload_slowly(int own_ms, int writing_ms)
 /* What is logged if these times pass between two ticks. */
 static const char *log_of_turn(int outside_ms, int reloading_ms, int writing_ms)
 {
-	const uint64_t before = hf_log_last();
+	const uint64_t before = hf_log_last_number();
 	uv_timer_t timer;
 	uv_loop_t loop;
 
@@ -52,7 +52,7 @@ static const char *log_of_turn(int outside_ms, int reloading_ms, int writing_ms)
 	uv_close((uv_handle_t *)&timer, NULL);
 	uv_run(&loop, UV_RUN_DEFAULT);
 	assert_int_equal(uv_loop_close(&loop), 0);
-	return hf_log_next(before) ? hf_log_next(before)->text : "";
+	return hf_log_next_line(before) ? hf_log_next_line(before)->text : "";
 }
 
 static void stalls_are_logged_with_their_steps_and_counted(void **state)
@@ -80,7 +80,7 @@ static void the_watchdog_ends_a_daemon_that_names_its_step(void **state)
 	(void)state;
 	assert_int_equal(pipe(ends), 0);
 	if (fork() == 0) {
-		HF_STEP("hanging");
+		HF_TIMED_STEP("hanging");
 
 		setrlimit(RLIMIT_CORE, &(struct rlimit){ 0, 0 });
 		dup2(ends[1], STDERR_FILENO);

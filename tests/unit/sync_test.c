@@ -513,11 +513,11 @@ static void exceptions_come_first(void **state)
 	sim->network.bandwidth = 100000;
 	/* A queue of some seconds, and then one exception. */
 	for (uint32_t i = 1; i <= 20000; i++) {
-		r.key = hf_mix(i) & HF_DIGEST_MASK;
+		r.key = hf_hash_mix64(i) & HF_DIGEST_MASK;
 		r.stamp = hf_stamp_at(core(0), sim_local(&sim->nodes[0], sim->now));
 		hf_sync_export(core(0), &r, 1, sim_local(&sim->nodes[0], sim->now));
 	}
-	digest = r.key = hf_mix(999999) & HF_DIGEST_MASK;
+	digest = r.key = hf_hash_mix64(999999) & HF_DIGEST_MASK;
 	r.key |= HF_RECORD_EXCEPTION;
 	hf_sync_export(core(0), &r, 1, sim_local(&sim->nodes[0], sim->now));
 	sim_schedule(&sim->nodes[0]);
@@ -542,8 +542,9 @@ static void what_is_confirmed_has_arrived(void **state)
 
 		sim->network.loss = i < 1000 ? 0.1 : 0;
 		for (; arrived + waiting < i; arrived++)
-			assert_non_null(sim_held(core(1), hf_mix(arrived + 1) & HF_DIGEST_MASK));
-		r.key = (hf_mix(i + 1) & HF_DIGEST_MASK) | (i % 3 ? HF_RECORD_EXCEPTION : 0);
+			assert_non_null(
+				sim_held(core(1), hf_hash_mix64(arrived + 1) & HF_DIGEST_MASK));
+		r.key = (hf_hash_mix64(i + 1) & HF_DIGEST_MASK) | (i % 3 ? HF_RECORD_EXCEPTION : 0);
 		r.stamp = hf_stamp_at(core(0), now);
 		hf_sync_export(core(0), &r, 1, now);
 		sim_schedule(&sim->nodes[0]);

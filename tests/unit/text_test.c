@@ -27,7 +27,7 @@ static void what_is_no_utf8_or_controls_a_terminal_is_replaced(void **state)
 		char text[64];
 
 		snprintf(text, sizeof(text), "%s", cases[i][0]);
-		hf_text_calm(text);
+		hf_text_sanitize(text);
 		assert_string_equal(text, cases[i][1]);
 	}
 }
@@ -35,9 +35,9 @@ static void what_is_no_utf8_or_controls_a_terminal_is_replaced(void **state)
 static void a_text_that_is_not_printable_gets_a_reason(void **state)
 {
 	(void)state;
-	assert_null(hf_text_why_unprintable("Wartung für März, 保守"));
-	assert_string_equal(hf_text_why_unprintable("M\xe4rz"), "is not valid UTF-8");
-	assert_string_equal(hf_text_why_unprintable("a\tb"), "contains a control character");
+	assert_null(hf_text_unprintable_reason("Wartung für März, 保守"));
+	assert_string_equal(hf_text_unprintable_reason("M\xe4rz"), "is not valid UTF-8");
+	assert_string_equal(hf_text_unprintable_reason("a\tb"), "contains a control character");
 }
 
 static void texts_are_measured_in_columns(void **state)
@@ -46,24 +46,24 @@ static void texts_are_measured_in_columns(void **state)
 	assert_int_equal(hf_text_width("März"), 4);
 	assert_int_equal(hf_text_width("保守"), 4);
 	assert_int_equal(hf_text_width("e\xcc\x81"), 1); /* a combining accent */
-	assert_int_equal(hf_text_fit("保守", 3), strlen("保"));
-	assert_int_equal(hf_text_fit("e\xcc\x81x", 1), 3);
+	assert_int_equal(hf_text_fitting_length("保守", 3), strlen("保"));
+	assert_int_equal(hf_text_fitting_length("e\xcc\x81x", 1), 3);
 }
 
 static void check_random_text(char *text)
 {
-	const bool is_printable = !hf_text_why_unprintable(text);
+	const bool is_printable = !hf_text_unprintable_reason(text);
 	const size_t columns = (size_t)random() % 8;
 	char copy[16];
 
-	assert_int_equal(hf_text_fit(text, hf_text_width(text)), strlen(text));
+	assert_int_equal(hf_text_fitting_length(text, hf_text_width(text)), strlen(text));
 	hf_text_to_ascii(copy, text);
 	assert_int_equal(hf_text_width(copy), strlen(copy));
 	snprintf(copy, sizeof(copy), "%s", text);
-	hf_text_calm(text);
+	hf_text_sanitize(text);
 	assert_int_equal(strcmp(copy, text) == 0, is_printable);
-	text[hf_text_fit(text, columns)] = '\0';
-	assert_null(hf_text_why_unprintable(text));
+	text[hf_text_fitting_length(text, columns)] = '\0';
+	assert_null(hf_text_unprintable_reason(text));
 	assert_in_range(hf_text_width(text), 0, columns);
 }
 

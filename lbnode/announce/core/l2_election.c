@@ -54,9 +54,9 @@ struct hf_l2_addr *hf_l2_election_find(struct hf_l2_election *e, const struct hf
 static void log_move(const struct hf_l2_addr *addr, const char *action, const char *reason)
 {
 	if (addr->is_vip)
-		hf_notice("%s VIP %s: %s", action, HF_ADDRESS(&addr->address), reason);
+		hf_notice("%s VIP %s: %s", action, HF_ADDRESS_STR(&addr->address), reason);
 	else
-		hf_debug("%s next hop %s: %s", action, HF_ADDRESS(&addr->address), reason);
+		hf_debug("%s next hop %s: %s", action, HF_ADDRESS_STR(&addr->address), reason);
 }
 
 static bool is_rate_limited(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
@@ -390,7 +390,7 @@ static void acquire_address(struct hf_l2_election *e, struct hf_l2_addr *addr, s
 	err = e->ops->hold(e->context, addr, e->lifetime);
 	if (err) {
 		hf_warning("can't hold %s %s: %s", addr->is_vip ? "VIP" : "next hop",
-			   HF_ADDRESS(&addr->address), strerror(-err));
+			   HF_ADDRESS_STR(&addr->address), strerror(-err));
 		return;
 	}
 	log_move(addr, "holding",

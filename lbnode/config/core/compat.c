@@ -241,7 +241,7 @@ static uint64_t last_change_signature(const struct hf_rollout *r)
 
 	if (!v || !v->is_local || r->journal.count < 2)
 		return 0;
-	return hf_mix(last->text.lines - e[last == e].text.lines) | 1;
+	return hf_hash_mix64(last->text.lines - e[last == e].text.lines) | 1;
 }
 
 static void set_undone(struct hf_rollout *r, uint64_t change, bool undoes, const char *author,
@@ -250,7 +250,7 @@ static void set_undone(struct hf_rollout *r, uint64_t change, bool undoes, const
 	const struct hf_revision *v = hf_revisions_find(&r->history, change);
 	const uint64_t target = undoes ? change - 1 : change;
 	const struct hf_rollback_request request = {
-		hf_change_after(hf_rollout_latest_id(r), HF_STAMP(0), hf_mix(target)),
+		hf_change_after(hf_rollout_latest_id(r), HF_STAMP(0), hf_hash_mix64(target)),
 		.target = target,
 		.author = author,
 		.reason = reason,
@@ -455,7 +455,7 @@ static uint64_t find_recorded_id(const struct hf_rollout *r, const Holdfast__Cha
 	if (has_reached && log.digest[0] == record->shared)
 		return find_change_id(r, &log);
 	return hf_change_after(has_reached ? find_change_id(r, &log) : 0, HF_STAMP(0),
-			       hf_mix(edit));
+			       hf_hash_mix64(edit));
 }
 
 static void import_change(struct hf_rollout *r, const Holdfast__ChangeRecord *record,

@@ -210,7 +210,7 @@ bool hf_node_membership_next_missing(const struct hf_node_membership *m, uint64_
 			continue;
 		snprintf(missing->name, sizeof(missing->name), "%.*s", entry->body_length - 1,
 			 entry->body + 1);
-		hf_text_calm(missing->name);
+		hf_text_sanitize(missing->name);
 		return true;
 	}
 	return false;

@@ -69,8 +69,8 @@ static void unpack_revision(const Holdfast__Revision *from, uint64_t node, struc
 	};
 	snprintf(r->author, sizeof(r->author), "%s", from->author);
 	snprintf(r->summary, sizeof(r->summary), "%s", from->summary);
-	hf_text_calm(r->author);
-	hf_text_calm(r->summary);
+	hf_text_sanitize(r->author);
+	hf_text_sanitize(r->summary);
 }
 
 static void write_key(uint8_t key[KEY_LENGTH], uint64_t id)

@@ -124,8 +124,9 @@ static uint64_t choose_id(const struct hf_rollout *r, const struct hf_reload_req
 	if (same && !request->confirm_s && !request->is_applied)
 		return same->id;
 	return request->revision
-		       ?: hf_change_after(hf_rollout_latest_id(r), HF_STAMP(0),
-					  hf_mix(edit + (request->confirm_s ? r->peers.self : 0)));
+		       ?: hf_change_after(
+				  hf_rollout_latest_id(r), HF_STAMP(0),
+				  hf_hash_mix64(edit + (request->confirm_s ? r->peers.self : 0)));
 }
 
 static void publish_reload(struct hf_rollout *r, uint64_t id,
@@ -313,7 +314,7 @@ static void publish_rollback(struct hf_rollout *r, const struct hf_rollback_requ
 	created.is_local = is_copy;
 	created.digest = hf_revisions_digest_at(&r->history, request->target);
 	created.previous_digest = r->journal.list[0].text.shared;
-	created.edit = hf_mix(request->target) | 1;
+	created.edit = hf_hash_mix64(request->target) | 1;
 	if (!request->reaches_others)
 		created.isolation = hf_node_membership_isolation(&r->peers);
 	snprintf(created.summary, sizeof(created.summary), "%s", request->reason);
@@ -367,7 +368,8 @@ void hf_rollout_init(struct hf_rollout *r, const struct hf_rollout_calls *calls,
 static void repeat_rollback(struct hf_rollout *r, struct hf_journal_entry restored)
 {
 	const struct hf_rollback_request request = {
-		hf_change_after(hf_rollout_latest_id(r), HF_STAMP(0), hf_mix(restored.revision)),
+		hf_change_after(hf_rollout_latest_id(r), HF_STAMP(0),
+				hf_hash_mix64(restored.revision)),
 		.target = restored.revision,
 		.author = "lbnode",
 		.reason = "a full disk or a power cut had kept it from being recorded",

@@ -12,9 +12,9 @@
 static uint16_t *find_index_cell(struct hf_top_clients *top, const struct hf_address *address)
 {
 	const uint32_t *word = address->word;
-	uint64_t hash = hf_mix(top->seed ^ ((uint64_t)word[0] << 32 | word[1]));
+	uint64_t hash = hf_hash_mix64(top->seed ^ ((uint64_t)word[0] << 32 | word[1]));
 
-	for (hash = hf_mix(hash ^ ((uint64_t)word[2] << 32 | word[3]));; hash++) {
+	for (hash = hf_hash_mix64(hash ^ ((uint64_t)word[2] << 32 | word[3]));; hash++) {
 		uint16_t *cell = &top->index[hash % INDEX_SIZE];
 
 		if (!*cell || hf_address_equal(&top->clients[*cell - 1].address, address))

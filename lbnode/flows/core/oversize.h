@@ -25,7 +25,7 @@ struct hf_oversize {
 static inline void hf_oversize_record(struct hf_oversize *o, uint32_t sender, uint32_t longest,
 				      struct hf_ms now)
 {
-	struct hf_oversize_sender *s = &o->recent[hf_mix(sender) % HF_OVERSIZE_SENDERS];
+	struct hf_oversize_sender *s = &o->recent[hf_hash_mix64(sender) % HF_OVERSIZE_SENDERS];
 
 	if (s->sender != sender || now.ms - s->last.ms > HF_OVERSIZE_PAUSE_MS)
 		*s = (struct hf_oversize_sender){ .sender = sender };

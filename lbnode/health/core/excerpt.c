@@ -42,6 +42,6 @@ const char *hf_excerpt_format(const struct hf_excerpt *e, char text[HF_EXCERPT_T
 	while (pos < e->length)
 		*end++ = e->tail[pos++ % HF_EXCERPT_TAIL];
 	*end = '\0';
-	hf_text_calm(text);
+	hf_text_sanitize(text);
 	return text;
 }

@@ -43,7 +43,7 @@ static bool is_printable_ascii(const char *text)
 
 bool hf_override_text_is_valid(const char *text)
 {
-	return strlen(text) <= HF_OVERRIDE_TEXT_MAX && !hf_text_why_unprintable(text);
+	return strlen(text) <= HF_OVERRIDE_TEXT_MAX && !hf_text_unprintable_reason(text);
 }
 
 static bool is_valid_hold(const struct hf_override *o)

@@ -318,14 +318,14 @@ static void extend_deadlines_if_late(struct hf_health *h, struct hf_ms now)
 {
 	const struct hf_ms due = h->deadline;
 
-	if (!hf_is_late(due, now))
+	if (!hf_timer_is_late(due, now))
 		return;
-	h->alone_at = hf_lateness_move(h->alone_at, due, now);
+	h->alone_at = hf_deadline_extend_if_late(h->alone_at, due, now);
 	for (uint32_t i = 0; i < h->target_count; i++) {
 		struct hf_health_target *t = &h->targets[i];
 
 		if (t->probe_id)
-			t->probe_deadline = hf_lateness_move(t->probe_deadline, due, now);
+			t->probe_deadline = hf_deadline_extend_if_late(t->probe_deadline, due, now);
 		if (now.ms - due.ms >= FROZEN_MS)
 			t->failover.silent_since.ms += now.ms - due.ms;
 	}

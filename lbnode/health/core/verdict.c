@@ -104,7 +104,7 @@ static void read_cause(char *cause, const struct hf_notice *entry, uint16_t offs
 {
 	snprintf(cause, HF_CAUSE_MAX + 1, "%.*s", entry->body_length - offset,
 		 entry->body + offset);
-	hf_text_calm(cause);
+	hf_text_sanitize(cause);
 }
 
 static bool has_tentative_mark(const struct hf_notice *entry, uint16_t offset)

@@ -38,7 +38,7 @@ static int shut_down_reading(void *context, curl_socket_t socket, curlsocktype p
  * own, where it fails at once. The error shows how far it has come. */
 bool hf_probe_tls_can_load(const struct hf_certificate *certificate)
 {
-	HF_CLOSED int listener = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	HF_AUTO_CLOSE int listener = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	struct sockaddr_un name = { .sun_family = AF_UNIX }; /* the kernel chooses it */
 	CURLcode result;
 	CURL *easy;

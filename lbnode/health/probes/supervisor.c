@@ -28,7 +28,7 @@ enum { FD_PARENT, FD_OUTPUT, FD_SIGCHLD, FD_COUNT };
 
 static char *read_proc_file(const char *path, char text[PROC_TEXT_MAX])
 {
-	HF_CLOSED int fd = open(path, O_RDONLY | O_CLOEXEC);
+	HF_AUTO_CLOSE int fd = open(path, O_RDONLY | O_CLOEXEC);
 	const ssize_t length = fd < 0 ? 0 : read(fd, text, PROC_TEXT_MAX - 1);
 
 	text[length < 0 ? 0 : length] = '\0';

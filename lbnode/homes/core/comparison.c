@@ -12,7 +12,7 @@
 
 static uint64_t sum_term(struct hf_pool_digest digest)
 {
-	return digest.value ? hf_mix(hf_mix(digest.name_hash) + digest.value) : 0;
+	return digest.value ? hf_hash_mix64(hf_hash_mix64(digest.name_hash) + digest.value) : 0;
 }
 
 /* Returns the place in `own` where the label is, or belongs. */

@@ -58,7 +58,7 @@ bool hf_homes_move(struct hf_homes *homes, struct hf_hosts *hosts)
 			slot->home = home;
 		homes->has_any_home |= home != HF_NO_BACKEND;
 		if (home && home != slot->backend && !hf_hosts_is_stuck(hosts, home))
-			homes->pending_digest += hf_mix(i + 1);
+			homes->pending_digest += hf_hash_mix64(i + 1);
 	}
 	hf_summary_update(homes->summary, homes->slots, homes->size);
 	return true;

@@ -214,7 +214,7 @@ uint64_t hf_cluster_digest(const struct hf_cluster_report *report)
 
 	for (uint32_t i = 0; i < report->member_count; i++)
 		if (!report->member[i].gone)
-			digest += hf_mix(report->member[i].id);
+			digest += hf_hash_mix64(report->member[i].id);
 	return digest;
 }
 

@@ -8,20 +8,21 @@
 
 static uint64_t mix_address(uint64_t hash, const struct hf_service *s)
 {
-	return hf_mix(hf_mix(hash ^ hf_pair(s->address)) ^ hf_pair(s->address + 2));
+	return hf_hash_mix64(hf_hash_mix64(hash ^ hf_pair(s->address)) ^ hf_pair(s->address + 2));
 }
 
 /* Nodes on which a pool has different services post different notices. */
 void hf_drain_key(const struct hf_drain *d, uint8_t key[HF_DRAIN_KEY_SIZE])
 {
 	const struct hf_service *s = &d->service;
-	uint64_t hash = hf_mix(d->pool_hash + d->still_serves) ^ d->backend.identity;
+	uint64_t hash = hf_hash_mix64(d->pool_hash + d->still_serves) ^ d->backend.identity;
 
 	if (d->is_service)
 		hash = mix_address(
-			hf_mix((uint64_t)s->ports << 32 | s->protocol << 8 | s->vip_bits), s);
+			hf_hash_mix64((uint64_t)s->ports << 32 | s->protocol << 8 | s->vip_bits),
+			s);
 	for (s = d->services.all; s < d->services.all + d->services.count; s++)
-		hash += mix_address(hf_mix(s->port << 8 | s->protocol), s);
+		hash += mix_address(hf_hash_mix64(s->port << 8 | s->protocol), s);
 	key[0] = HF_NOTICE_DRAIN;
 	memcpy(key + 1, &hash, sizeof(hash));
 }

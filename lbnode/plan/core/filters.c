@@ -22,7 +22,7 @@ static bool has_lists(const struct hf_config_service *s)
 static uint64_t mix_rule(uint64_t key, const struct hf_client_rule *rule)
 {
 	for (int i = 0; i < 2; i++)
-		key = hf_mix(key + 1 + (rule->list[i] ? rule->list[i]->hash | 1 : 0));
+		key = hf_hash_mix64(key + 1 + (rule->list[i] ? rule->list[i]->hash | 1 : 0));
 	return key;
 }
 
@@ -35,7 +35,7 @@ uint64_t hf_filters_key(const struct hf_config *config, const uint16_t *ids)
 
 		if (!has_lists(s))
 			continue;
-		key = hf_mix(key + (ids[i] << 8 | s->vips.address.family));
+		key = hf_hash_mix64(key + (ids[i] << 8 | s->vips.address.family));
 		key = mix_rule(mix_rule(key, &s->allow), &s->deny) | 1;
 	}
 	return key;

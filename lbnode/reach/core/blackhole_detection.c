@@ -67,9 +67,9 @@ static uint32_t digest_services(const struct hf_watched_service *watched, uint32
 {
 	for (const struct hf_watched_service *w = watched; w < watched + count; w++) {
 		for (int i = 0; i < 4; i++)
-			digest = hf_mix(digest ^ w->service.vips.address.word[i]);
-		digest = hf_mix(digest ^ (uint64_t)w->service.vips.length << 40 ^
-				pack_ports(&w->service));
+			digest = hf_hash_mix64(digest ^ w->service.vips.address.word[i]);
+		digest = hf_hash_mix64(digest ^ (uint64_t)w->service.vips.length << 40 ^
+				       pack_ports(&w->service));
 	}
 	return (uint32_t)digest;
 }

@@ -13,7 +13,7 @@ uint32_t draw(uint32_t below)
 
 struct hf_ms now_ms(void)
 {
-	return HF_MS(1000000 + hf_ms_of_us(world.sim->now).ms);
+	return HF_MS(1000000 + hf_us_to_ms(world.sim->now).ms);
 }
 
 static bool reaches(const struct host *from, const struct host *to)

@@ -127,7 +127,8 @@ void run_backend(uint16_t b)
 uint32_t accept_syn(uint16_t b, const struct packet *syn)
 {
 	const struct client *c = &w.client[syn->client];
-	const uint32_t service = syn->client % SERVICES, first = hf_mix(c->connection << 8 | b);
+	const uint32_t service = syn->client % SERVICES,
+		       first = hf_hash_mix64(c->connection << 8 | b);
 	const uint32_t early = c->has_fast_open ? 1000 : 0;
 	struct backend *h = &w.backend[b];
 	const uint32_t before = h->sockets_of[service];

@@ -147,7 +147,8 @@ static uint16_t choose_owner(uint32_t shard, uint16_t except)
 
 	for (uint32_t i = 0; i < w.node_count; i++)
 		if (w.nodes[i].is_owner && i != except &&
-		    (best == UINT16_MAX || hf_mix(shard << 16 | i) > hf_mix(shard << 16 | best)))
+		    (best == UINT16_MAX ||
+		     hf_hash_mix64(shard << 16 | i) > hf_hash_mix64(shard << 16 | best)))
 			best = i;
 	return best;
 }

@@ -17,7 +17,7 @@ static bool announces(const struct node *n)
 
 struct node *route_tuple(uint32_t tuple)
 {
-	uint32_t at = hf_mix(w.router_seed + tuple) % w.node_count;
+	uint32_t at = hf_hash_mix64(w.router_seed + tuple) % w.node_count;
 
 	for (uint32_t i = 0; i < w.node_count && !announces(&w.nodes[at]); i++)
 		at = (at + 1) % w.node_count;

@@ -60,7 +60,7 @@ static uint32_t wanted_members(const struct node *n, uint16_t pool)
 
 static uint64_t digest_members(uint32_t members)
 {
-	return hf_mix((uint64_t)(w.down & members) << 32 | members);
+	return hf_hash_mix64((uint64_t)(w.down & members) << 32 | members);
 }
 
 static uint64_t digest_tables(uint32_t first, uint32_t second)

@@ -69,7 +69,7 @@ static inline uint32_t server_of(const struct hf_pool_member *member)
 
 static inline struct hf_ms now_ms(void)
 {
-	return HF_MS(1000000 + hf_ms_of_us(world.sim->now).ms);
+	return HF_MS(1000000 + hf_us_to_ms(world.sim->now).ms);
 }
 
 static inline uint32_t draw(uint32_t below)

@@ -11,7 +11,7 @@
 /* Returns the text's choice for one of its properties. */
 static uint32_t choose(uint64_t text, uint32_t property, uint32_t below)
 {
-	return world.edits && text != FIRST_TEXT ? hf_mix(text * 64 + property) % below : 0;
+	return world.edits && text != FIRST_TEXT ? hf_hash_mix64(text * 64 + property) % below : 0;
 }
 
 static void fill_backend(struct layout *l, uint64_t text, uint32_t position, uint32_t server)

@@ -11,7 +11,7 @@
 
 struct hf_ms now_at(const struct node *n)
 {
-	return hf_ms_of_us(sim_local(n->host, world.sim->now));
+	return hf_us_to_ms(sim_local(n->host, world.sim->now));
 }
 
 static struct hf_stamp wall_of(const struct node *n)
@@ -22,9 +22,9 @@ static struct hf_stamp wall_of(const struct node *n)
 /* The digest of the bytes is the file itself, so a journal is also the store of its texts. */
 static struct hf_text_digest digest_file(struct file file)
 {
-	struct hf_text_digest digest = { .shared = { file.text, hf_mix(file.text) },
-					 .own = hf_mix(file.own + 1),
-					 .lines = hf_mix(file.text) + file.own };
+	struct hf_text_digest digest = { .shared = { file.text, hf_hash_mix64(file.text) },
+					 .own = hf_hash_mix64(file.own + 1),
+					 .lines = hf_hash_mix64(file.text) + file.own };
 
 	memcpy(&digest.bytes, &file, sizeof(file));
 	return digest;

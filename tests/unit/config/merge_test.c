@@ -14,7 +14,7 @@ static struct hf_journal journal;
 
 static struct hf_text_digest text_of(uint64_t values)
 {
-	return (struct hf_text_digest){ values, .shared = { values, hf_mix(values) } };
+	return (struct hf_text_digest){ values, .shared = { values, hf_hash_mix64(values) } };
 }
 
 static void post_to_board(void *context, struct hf_notice notice)

@@ -75,7 +75,7 @@ static void each_measure_finds_its_client_in_a_flood(void **state)
 
 	(void)state;
 	for (uint32_t i = 0; i < PACKETS; i++) {
-		add(FORGED + hf_mix(i) % (SOURCES - FORGED), 60, i % 16 == 0, 1);
+		add(FORGED + hf_hash_mix64(i) % (SOURCES - FORGED), 60, i % 16 == 0, 1);
 		if (i > PACKETS / 2 && i % 300 == 0)
 			add(BY_PACKETS, 20, false, 1);
 		if (i > PACKETS / 2 && i % 10000 == 0)
@@ -95,9 +95,9 @@ static void bounds_hold_for_skewed_and_weighted_traffic(void **state)
 {
 	(void)state;
 	for (uint32_t i = 0; i < PACKETS; i++) {
-		const uint64_t random = hf_mix(i);
+		const uint64_t random = hf_hash_mix64(i);
 
-		add(hf_mix(random) % SOURCES >> random % 8, 40 + (random >> 8) % 1460,
+		add(hf_hash_mix64(random) % SOURCES >> random % 8, 40 + (random >> 8) % 1460,
 		    (random >> 32) % 9 == 0, 1U << (random >> 40) % 6);
 	}
 	hf_top_clients_report(&top, &report);

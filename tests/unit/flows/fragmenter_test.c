@@ -60,7 +60,7 @@ static void packets_and_fragments_of_any_size_arrive_whole(void **state)
 	(void)state;
 	for (uint32_t length = 600; length <= 9216; length++) {
 		uint8_t *ip = make_packet(14 + length % 3 * 4, length,
-					  500 + hf_mix(length) % (length - 500));
+					  500 + hf_hash_mix64(length) % (length - 500));
 
 		ip[6] = length % 2 ? 0x21 : 0;
 		assert_true(hf_make_fragments(packet, reassemble, NULL));
@@ -93,13 +93,13 @@ static void damaged_packets_arrive_whole_or_not_at_all(void **state)
 {
 	(void)state;
 	for (uint64_t seed = 1; seed <= 50000; seed++) {
-		const uint32_t length = 20 + hf_mix(seed) % 1500;
-		uint8_t *ip = make_packet(14, length, hf_mix(~seed) % 1500);
+		const uint32_t length = 20 + hf_hash_mix64(seed) % 1500;
+		uint8_t *ip = make_packet(14, length, hf_hash_mix64(~seed) % 1500);
 		bool is_valid;
 
 		ip[0] = 0x40 + seed % 16;
 		for (uint64_t i = 0, r = seed; i < 6; i++) {
-			r = hf_mix(r + 1);
+			r = hf_hash_mix64(r + 1);
 			ip[r % 60 % length] = r >> 32;
 		}
 		is_valid = hf_make_fragments(packet, reassemble, NULL);

@@ -431,7 +431,7 @@ static void records_leave_room_for_this_nodes_flows(void **state)
 	(void)state;
 	for (uint64_t i = 0; i < 4ULL * pins; i++) {
 		const struct hf_record r = {
-			.key = (hf_mix(i) & HF_DIGEST_MASK) | HF_PIN_ESTABLISHED,
+			.key = (hf_hash_mix64(i) & HF_DIGEST_MASK) | HF_PIN_ESTABLISHED,
 			.backend = NAME(BACKEND),
 		};
 
@@ -439,7 +439,7 @@ static void records_leave_room_for_this_nodes_flows(void **state)
 	}
 	assert_in_range(counters[HF_SHARING_RECORDS_KEPT], pins / 2, pins * 4 / 5);
 	for (uint64_t i = 0; i < pins / 8; i++) {
-		uint64_t digest = hf_mix(~i) & HF_DIGEST_MASK;
+		uint64_t digest = hf_hash_mix64(~i) & HF_DIGEST_MASK;
 
 		refused += hf_flow_insert(table, digest,
 					  hf_pin(digest, BACKEND, HF_PIN_ESTABLISHED)) ==

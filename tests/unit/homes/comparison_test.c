@@ -25,12 +25,12 @@ static uint64_t draws;
 
 static uint32_t below(uint32_t n)
 {
-	return hf_mix(++draws) % n;
+	return hf_hash_mix64(++draws) % n;
 }
 
 static uint64_t label_of(uint32_t pool)
 {
-	return hf_mix(pool + 1);
+	return hf_hash_mix64(pool + 1);
 }
 
 static void set(int node, uint32_t pool, uint32_t value)

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbnode/plan/core/address_notice.h"
+#include "lbnode/plan/core/address_kv.h"
 #include "lib/base/mix.h"
 #include "tests/unit/unit.h"
 
@@ -89,7 +89,7 @@ static void no_body_is_read_beyond_its_end(void **state)
 		uint8_t *body = malloc(notice.body_length = 1 + seed % 60);
 
 		for (size_t i = 0; i < notice.body_length; i++)
-			body[i] = 4 + hf_mix(seed << 8 | i) % 3;
+			body[i] = 4 + hf_hash_mix64(seed << 8 | i) % 3;
 		notice.body = body;
 		assert_true(count_addresses() <= notice.body_length / 5);
 		free(body);

@@ -24,7 +24,7 @@ static struct hf_random spelling;
 
 static uint32_t property(uint32_t pool, uint32_t backend, uint32_t which, uint32_t below)
 {
-	return hf_mix(content + (pool * 16 + backend) * 16 + which) % below;
+	return hf_hash_mix64(content + (pool * 16 + backend) * 16 + which) % below;
 }
 
 static bool toss(void)
