@@ -133,7 +133,7 @@ static bool is_attached(const char *instance, const char *pin)
 {
 	struct bpf_link_info info = { 0 };
 
-	return hf_bpf_take_info(hf_bpffs_open(instance, pin), &info, sizeof(info)) &&
+	return hf_bpf_get_info_and_close(hf_bpffs_open(instance, pin), &info, sizeof(info)) &&
 	       (info.type == BPF_LINK_TYPE_NETNS ? info.netns.netns_ino : info.cgroup.cgroup_id);
 }
 

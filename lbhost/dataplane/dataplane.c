@@ -251,7 +251,7 @@ static void refresh_namespaces(struct hf_host *host)
 int hf_host_open(struct hf_host *h, const struct hf_host_settings *settings,
 		 struct hf_xdp_trial *trial)
 {
-	int err = hf_bpffs_prepare(settings->instance);
+	int err = hf_bpffs_make_dir(settings->instance);
 
 	*h = (struct hf_host){ .settings = settings, .list_link = -1 };
 	hf_claim_sender_open(&h->sender);

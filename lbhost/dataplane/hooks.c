@@ -195,7 +195,7 @@ static int restore_program(const struct hf_host_settings *s, const struct host_b
 			   const char *interface)
 {
 	char what[HF_REPAIR_NAME];
-	int err = hf_bpffs_prepare(s->instance);
+	int err = hf_bpffs_make_dir(s->instance);
 
 	if (!err)
 		err = attach_programs(s, bpf, interface);
@@ -253,6 +253,6 @@ int hf_hooks_detach(const char *instance)
 
 	hf_splitter_detach(instance);
 	if (!err)
-		hf_bpffs_remove(instance);
+		hf_bpffs_remove_dir(instance);
 	return err;
 }

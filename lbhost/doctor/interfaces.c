@@ -134,5 +134,5 @@ static void look_at_interface(void *context, const char *pin)
 
 void hf_examine_interfaces(struct examination *e)
 {
-	hf_bpffs_each(e->instance, look_at_interface, e);
+	hf_bpffs_for_each(e->instance, look_at_interface, e);
 }

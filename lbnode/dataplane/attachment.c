@@ -86,7 +86,7 @@ int hf_attachment_remove(const char *instance)
 	err = hf_bpffs_unpin(instance, should_unpin,
 			     &(struct unpin_filter){ .instance = instance, .removes_all = true });
 	if (!err)
-		hf_bpffs_remove(instance);
+		hf_bpffs_remove_dir(instance);
 	hf_lro_restore(instance);
 	return err;
 }
@@ -113,7 +113,7 @@ void hf_attachment_close(struct hf_attachment *a)
 	if (a->bpf && !a->is_committed)
 		roll_back(a);
 	else if (!a->bpf && a->previous_fd == -ENOENT)
-		hf_bpffs_remove(a->instance);
+		hf_bpffs_remove_dir(a->instance);
 	if (a->previous_fd >= 0)
 		close(a->previous_fd);
 }

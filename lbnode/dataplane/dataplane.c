@@ -246,7 +246,7 @@ int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane
 	struct hf_previous_flows previous;
 	int err;
 
-	err = hf_bpffs_prepare(settings->instance);
+	err = hf_bpffs_make_dir(settings->instance);
 	if (!err)
 		err = hf_takeover_recover(settings->instance);
 	if (err)

@@ -159,7 +159,7 @@ bool hf_node_hooks_is_running(const char *instance, int program)
 	const uint32_t id = hf_bpf_program_id(program);
 	struct tc_interfaces in_tc = { .count = 0 };
 
-	hf_bpffs_each(instance, collect_tc_interface, &in_tc);
+	hf_bpffs_for_each(instance, collect_tc_interface, &in_tc);
 	/* An lbnode that dies between attaching and pinning leaves a program that is not found. */
 	for (uint32_t i = 0; i < in_tc.count; i++)
 		if (tc_program_id_in_bpffs(instance, in_tc.name[i]) == id ||
@@ -190,9 +190,9 @@ bool hf_node_hooks_switch_to(const char *instance, int program)
 {
 	struct tc_interfaces in_tc = { .count = 0 };
 	struct bpf_prog_info info = { 0 };
-	bool is_done = hf_bpf_take_info(dup(program), &info, sizeof(info));
+	bool is_done = hf_bpf_get_info_and_close(dup(program), &info, sizeof(info));
 
-	hf_bpffs_each(instance, collect_tc_interface, &in_tc);
+	hf_bpffs_for_each(instance, collect_tc_interface, &in_tc);
 	if (info.type == BPF_PROG_TYPE_XDP)
 		is_done = hf_xdp_update_all(instance, program);
 	for (uint32_t i = 0; i < in_tc.count; i++)

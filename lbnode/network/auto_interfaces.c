@@ -96,7 +96,7 @@ void hf_auto_interfaces_find(struct hf_interfaces *ifaces, const struct hf_confi
 	const int found = find_interfaces(ifaces, c, netlink);
 
 	ifaces->count = found > 0 ? found : 0;
-	hf_bpffs_each(ifaces->instance, add_attached_interface, ifaces);
+	hf_bpffs_for_each(ifaces->instance, add_attached_interface, ifaces);
 }
 
 static bool is_known(const struct hf_interfaces *ifaces, uint32_t ifindex)

@@ -296,7 +296,7 @@ static bool is_in_bpffs(const struct hf_interfaces *ifaces, const char *bpffs_pi
  * reads counters through them. */
 static int restore_bpffs_pins(struct hf_interfaces *ifaces)
 {
-	int err = hf_bpffs_prepare(ifaces->instance);
+	int err = hf_bpffs_make_dir(ifaces->instance);
 
 	if (!err)
 		err = hf_attachment_stage(&ifaces->dataplane->attachment);

@@ -16,10 +16,11 @@
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 
-const char *hf_bpffs_path(const char *instance, const char *pin, char path[HF_BPFFS_PATH_SIZE])
+const char *hf_bpffs_path(const char *instance, const char *bpffs_pin,
+			  char path[HF_BPFFS_PATH_SIZE])
 {
 	snprintf(path, HF_BPFFS_PATH_SIZE, "%s/%.100s%s%.100s", HF_BPFFS_ROOT, instance,
-		 pin ? "/" : "", pin ? pin : "");
+		 bpffs_pin ? "/" : "", bpffs_pin ? bpffs_pin : "");
 	return path;
 }
 
@@ -35,7 +36,7 @@ static int make_directory(const char *path)
 	return err;
 }
 
-int hf_bpffs_prepare(const char *instance)
+int hf_bpffs_make_dir(const char *instance)
 {
 	char path[HF_BPFFS_PATH_SIZE];
 	struct statfs fs;
@@ -51,12 +52,12 @@ int hf_bpffs_prepare(const char *instance)
 	return err ? err : make_directory(hf_bpffs_path(instance, NULL, path));
 }
 
-int hf_bpffs_pin(const char *instance, const char *pin, int fd)
+int hf_bpffs_pin(const char *instance, const char *bpffs_pin, int fd)
 {
 	char path[HF_BPFFS_PATH_SIZE];
 	int err;
 
-	hf_bpffs_path(instance, pin, path);
+	hf_bpffs_path(instance, bpffs_pin, path);
 	if (unlink(path) < 0 && errno != ENOENT)
 		err = -errno;
 	else
@@ -68,54 +69,55 @@ int hf_bpffs_pin(const char *instance, const char *pin, int fd)
 
 /* A prefix and not a suffix, because links are named after interfaces, which may end in
  * anything. */
-#define STAGED "new-"
+#define STAGED_PREFIX "new-"
 
-int hf_bpffs_stage(const char *instance, const char *pin, int fd)
+int hf_bpffs_stage(const char *instance, const char *bpffs_pin, int fd)
 {
-	return hf_bpffs_pin(instance, HF_FORMAT(STAGED "%s", pin), fd);
+	return hf_bpffs_pin(instance, HF_FORMAT(STAGED_PREFIX "%s", bpffs_pin), fd);
 }
 
-int hf_bpffs_open_staged(const char *instance, const char *pin)
+int hf_bpffs_open_staged(const char *instance, const char *bpffs_pin)
 {
-	return hf_bpffs_open(instance, HF_FORMAT(STAGED "%s", pin));
+	return hf_bpffs_open(instance, HF_FORMAT(STAGED_PREFIX "%s", bpffs_pin));
 }
 
-static int commit_pin(const char *instance, const char *pin)
+static int commit_bpffs_pin(const char *instance, const char *bpffs_pin)
 {
 	char from[HF_BPFFS_PATH_SIZE], to[HF_BPFFS_PATH_SIZE];
 	int err;
 
-	hf_bpffs_path(instance, HF_FORMAT(STAGED "%s", pin), from);
-	if (rename(from, hf_bpffs_path(instance, pin, to)) == 0)
+	hf_bpffs_path(instance, HF_FORMAT(STAGED_PREFIX "%s", bpffs_pin), from);
+	if (rename(from, hf_bpffs_path(instance, bpffs_pin, to)) == 0)
 		return 0;
 	err = -errno;
 	hf_error("can't rename %s to %s: %s", from, to, strerror(-err));
 	return err;
 }
 
-static bool is_staged(void *context, const char *pin)
+static bool is_staged(void *context, const char *bpffs_pin)
 {
 	(void)context;
-	return strncmp(pin, STAGED, strlen(STAGED)) == 0;
+	return strncmp(bpffs_pin, STAGED_PREFIX, strlen(STAGED_PREFIX)) == 0;
 }
 
 /* Lists the pins first, because a directory that changes meanwhile may be listed incompletely. */
 int hf_bpffs_commit(const char *instance, const char *last)
 {
 	char path[HF_BPFFS_PATH_SIZE];
-	struct dirent **pins = NULL;
-	int count = scandir(hf_bpffs_path(instance, NULL, path), &pins, NULL, NULL);
+	struct dirent **bpffs_pins = NULL;
+	int count = scandir(hf_bpffs_path(instance, NULL, path), &bpffs_pins, NULL, NULL);
 	int err = count < 0 && errno == ENOMEM ? -ENOMEM : 0;
 
 	for (int i = 0; i < count; i++) {
-		const char *name = pins[i]->d_name;
+		const char *name = bpffs_pins[i]->d_name;
 
-		if (!err && is_staged(NULL, name) && strcmp(name + strlen(STAGED), last) != 0)
-			err = commit_pin(instance, name + strlen(STAGED));
-		free(pins[i]);
+		if (!err && is_staged(NULL, name) &&
+		    strcmp(name + strlen(STAGED_PREFIX), last) != 0)
+			err = commit_bpffs_pin(instance, name + strlen(STAGED_PREFIX));
+		free(bpffs_pins[i]);
 	}
-	free(pins);
-	return err ? err : commit_pin(instance, last);
+	free(bpffs_pins);
+	return err ? err : commit_bpffs_pin(instance, last);
 }
 
 int hf_bpffs_rollback(const char *instance)
@@ -123,18 +125,18 @@ int hf_bpffs_rollback(const char *instance)
 	return hf_bpffs_unpin(instance, is_staged, NULL);
 }
 
-int hf_bpffs_open(const char *instance, const char *pin)
+int hf_bpffs_open(const char *instance, const char *bpffs_pin)
 {
 	char path[HF_BPFFS_PATH_SIZE];
 
-	return bpf_obj_get(hf_bpffs_path(instance, pin, path));
+	return bpf_obj_get(hf_bpffs_path(instance, bpffs_pin, path));
 }
 
-int hf_bpffs_open_map(const char *instance, const char *pin, uint32_t value_size)
+int hf_bpffs_open_map(const char *instance, const char *bpffs_pin, uint32_t value_size)
 {
 	struct bpf_map_info info = { 0 };
 	__u32 length = sizeof(info);
-	int map = hf_bpffs_open(instance, pin), err;
+	int map = hf_bpffs_open(instance, bpffs_pin), err;
 
 	if (map < 0)
 		return map;
@@ -145,8 +147,8 @@ int hf_bpffs_open_map(const char *instance, const char *pin, uint32_t value_size
 	return err ? err : -EINVAL;
 }
 
-int hf_bpffs_each(const char *instance, void (*visit)(void *context, const char *pin),
-		  void *context)
+int hf_bpffs_for_each(const char *instance, void (*visit)(void *context, const char *bpffs_pin),
+		      void *context)
 {
 	char path[HF_BPFFS_PATH_SIZE];
 	HF_AUTO_CLOSEDIR DIR *directory = opendir(hf_bpffs_path(instance, NULL, path));
@@ -160,7 +162,7 @@ int hf_bpffs_each(const char *instance, void (*visit)(void *context, const char 
 	return 0;
 }
 
-int hf_bpffs_unpin(const char *instance, bool (*remove)(void *context, const char *pin),
+int hf_bpffs_unpin(const char *instance, bool (*remove)(void *context, const char *bpffs_pin),
 		   void *context)
 {
 	char path[HF_BPFFS_PATH_SIZE];
@@ -182,7 +184,7 @@ int hf_bpffs_unpin(const char *instance, bool (*remove)(void *context, const cha
 	return err;
 }
 
-void hf_bpffs_remove(const char *instance)
+void hf_bpffs_remove_dir(const char *instance)
 {
 	char path[HF_BPFFS_PATH_SIZE];
 
@@ -190,7 +192,7 @@ void hf_bpffs_remove(const char *instance)
 		rmdir(HF_BPFFS_ROOT); /* fails while another instance is there */
 }
 
-bool hf_bpf_take_info(int fd, void *info, uint32_t size)
+bool hf_bpf_get_info_and_close(int fd, void *info, uint32_t size)
 {
 	HF_AUTO_CLOSE int object = fd;
 
@@ -201,6 +203,6 @@ uint32_t hf_bpf_program_id(int program)
 {
 	struct bpf_prog_info info = { 0 };
 
-	hf_bpf_take_info(dup(program), &info, sizeof(info));
+	hf_bpf_get_info_and_close(dup(program), &info, sizeof(info));
 	return info.id;
 }

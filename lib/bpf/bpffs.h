@@ -17,15 +17,16 @@
 
 /* Writes the path of one of the instance's pins or, if `pin` is NULL, of their directory. Returns
  * `path`. */
-const char *hf_bpffs_path(const char *instance, const char *pin, char path[HF_BPFFS_PATH_SIZE]);
+const char *hf_bpffs_path(const char *instance, const char *bpffs_pin,
+			  char path[HF_BPFFS_PATH_SIZE]);
 
 /* Creates the instance's directory. Returns 0 or a negative errno, logged: bpffs may not be
  * mounted. */
-int hf_bpffs_prepare(const char *instance);
+int hf_bpffs_make_dir(const char *instance);
 
 /* Pins a descriptor, and replaces what was pinned under this name. Returns 0 or a negative errno,
  * logged. */
-int hf_bpffs_pin(const char *instance, const char *pin, int fd);
+int hf_bpffs_pin(const char *instance, const char *bpffs_pin, int fd);
 
 /*
  * Replace pins in two steps, so that old pins are removed only when all new ones exist.
@@ -33,34 +34,34 @@ int hf_bpffs_pin(const char *instance, const char *pin, int fd);
  * after the others: as long as that one is still staged, the commit is not complete.
  * hf_bpffs_rollback() removes the staged pins instead. They return 0 or a negative errno, logged.
  */
-int hf_bpffs_stage(const char *instance, const char *pin, int fd);
+int hf_bpffs_stage(const char *instance, const char *bpffs_pin, int fd);
 int hf_bpffs_commit(const char *instance, const char *last);
 int hf_bpffs_rollback(const char *instance);
 
 /* Opens a pin that was staged and not committed; else as hf_bpffs_open(). */
-int hf_bpffs_open_staged(const char *instance, const char *pin);
+int hf_bpffs_open_staged(const char *instance, const char *bpffs_pin);
 
 /* Opens a pinned object. Returns its descriptor, or a negative errno, not logged (-ENOENT: there is
  * no such pin). */
-int hf_bpffs_open(const char *instance, const char *pin);
+int hf_bpffs_open(const char *instance, const char *bpffs_pin);
 
 /* The same for a map whose values must have `value_size` bytes, so that they fit the reader's
  * memory. -EINVAL: they have another size, because another version pinned the map. */
-int hf_bpffs_open_map(const char *instance, const char *pin, uint32_t value_size);
+int hf_bpffs_open_map(const char *instance, const char *bpffs_pin, uint32_t value_size);
 
 /* Calls visit(context, name) for each of the instance's pins. Returns 0 or a negative errno. */
-int hf_bpffs_each(const char *instance, void (*visit)(void *context, const char *pin),
-		  void *context);
+int hf_bpffs_for_each(const char *instance, void (*visit)(void *context, const char *bpffs_pin),
+		      void *context);
 
 /* Removes the pins for whose names `remove` returns true. Returns 0 or a negative errno, logged. */
-int hf_bpffs_unpin(const char *instance, bool (*remove)(void *context, const char *pin),
+int hf_bpffs_unpin(const char *instance, bool (*remove)(void *context, const char *bpffs_pin),
 		   void *context);
 
 /* Removes the instance's directory if it is empty, and the root if it was the last. */
-void hf_bpffs_remove(const char *instance);
+void hf_bpffs_remove_dir(const char *instance);
 
 /* Reads the kernel's struct bpf_*_info about `fd`, which may be a negative errno, and closes it. */
-bool hf_bpf_take_info(int fd, void *info, uint32_t size);
+bool hf_bpf_get_info_and_close(int fd, void *info, uint32_t size);
 
 /* Returns 0 if `program` is not the descriptor of one. */
 uint32_t hf_bpf_program_id(int program);

@@ -33,7 +33,7 @@ static bool is_our_program(const struct hf_tc_filter *filter, uint32_t id)
 
 	if (program == -EPERM)
 		return true;
-	return hf_bpf_take_info(program, &info, sizeof(info)) &&
+	return hf_bpf_get_info_and_close(program, &info, sizeof(info)) &&
 	       (!strcmp(info.name, filter->program) || !strcmp(info.name, hf_tc_node.program));
 }
 

@@ -44,7 +44,7 @@ static uint32_t read_link(int link)
 {
 	struct bpf_link_info info = { 0 };
 
-	hf_bpf_take_info(link, &info, sizeof(info));
+	hf_bpf_get_info_and_close(link, &info, sizeof(info));
 	return info.xdp.ifindex ? info.prog_id : 0; /* a tcx link has it in the same place */
 }
 
@@ -120,7 +120,7 @@ static int replace_link(const struct hf_tc_hook *hook, const char *pin, int form
 	link = create_link(hook, program);
 	if (link < 0)
 		return link;
-	err = hf_bpffs_prepare(hook->instance);
+	err = hf_bpffs_make_dir(hook->instance);
 	if (!err)
 		err = hf_bpffs_pin(hook->instance, pin, link);
 	close(link);

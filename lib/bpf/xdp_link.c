@@ -83,7 +83,7 @@ void hf_xdp_explain_occupied(const char *interface)
 	__u32 id = 0;
 
 	if (bpf_xdp_query_id(ifindex, 0, &id) == 0 && id)
-		hf_bpf_take_info(bpf_prog_get_fd_by_id(id), &info, sizeof(info));
+		hf_bpf_get_info_and_close(bpf_prog_get_fd_by_id(id), &info, sizeof(info));
 	/* Our programs are attached by links, which iproute2 can't detach. */
 	if (strncmp(info.name, "holdfast", strlen("holdfast")) == 0 ||
 	    hf_xdp_is_held("*", interface))
@@ -201,7 +201,7 @@ bool hf_xdp_runs(const char *instance, uint32_t id)
 {
 	struct link_visit visit = { .instance = instance, .id = id };
 
-	hf_bpffs_each(instance, visit_link, &visit);
+	hf_bpffs_for_each(instance, visit_link, &visit);
 	return visit.is_found;
 }
 
@@ -216,7 +216,7 @@ bool hf_xdp_update_all(const char *instance, int program)
 {
 	struct link_visit visit = { .instance = instance, .program = &program };
 
-	return hf_bpffs_each(instance, visit_link, &visit) == 0 && !visit.has_failed;
+	return hf_bpffs_for_each(instance, visit_link, &visit) == 0 && !visit.has_failed;
 }
 
 bool hf_xdp_is_held(const char *instance, const char *interface)
@@ -233,7 +233,8 @@ bool hf_xdp_is_held(const char *instance, const char *interface)
 	for (size_t i = 0; i < pins.gl_pathc; i++) {
 		struct bpf_link_info info = { 0 };
 
-		is_held |= hf_bpf_take_info(bpf_obj_get(pins.gl_pathv[i]), &info, sizeof(info)) &&
+		is_held |= hf_bpf_get_info_and_close(bpf_obj_get(pins.gl_pathv[i]), &info,
+						     sizeof(info)) &&
 			   info.xdp.ifindex == ifindex && info.prog_id == id;
 	}
 	globfree(&pins);

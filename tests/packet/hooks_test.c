@@ -36,7 +36,7 @@ static int begin(void **state)
 	mkdir(HF_RUN_DIRECTORY, 0755); /* as daemons do with their locks */
 	if (unshare(CLONE_NEWNET | CLONE_NEWNS) ||
 	    mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL) ||
-	    mount("bpf", "/sys/fs/bpf", "bpf", 0, NULL) || hf_bpffs_prepare(INSTANCE) ||
+	    mount("bpf", "/sys/fs/bpf", "bpf", 0, NULL) || hf_bpffs_make_dir(INSTANCE) ||
 	    system("ip link add eth0 type veth peer name eth1 && ip link add eth2 type veth"))
 		return -1;
 	capng_get_caps_process();

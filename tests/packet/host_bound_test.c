@@ -64,7 +64,7 @@ static int begin(void **state)
 		bind_service(&families[i], IPPROTO_TCP);
 		bind_service(&families[i], IPPROTO_UDP);
 	}
-	if (attach_filter() || hf_bpffs_prepare(INSTANCE) ||
+	if (attach_filter() || hf_bpffs_make_dir(INSTANCE) ||
 	    hf_bound_attach(INSTANCE, host_programs))
 		return -1;
 	return hf_bound_attach(INSTANCE, host_programs); /* as the next lbhost does */
