@@ -94,7 +94,7 @@ static bool take_speakers(struct hf_bgp *b, const Holdfast__Lease *lease)
 		speaker[i] = (struct hf_speaker){ .id = lease->nodes[i]->id,
 						  .weight = lease->nodes[i]->weight,
 						  .config = lease->nodes[i]->config,
-						  .lacks = lease->nodes[i]->lacks };
+						  .missing_vips = lease->nodes[i]->lacks };
 	if (!err)
 		err = hf_speakers_set(&b->speakers, lease->self, speaker, lease->n_nodes);
 	free(speaker);

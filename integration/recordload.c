@@ -129,7 +129,7 @@ static void export_some(struct state *s)
 	while (s->position < s->o.records && count < PACKET_RECORDS && count < s->credit) {
 		struct hf_record r = record_of(s->o.seed, s->position++);
 
-		if (hf_shard_in(&s->due, hf_shard(r.key)))
+		if (hf_shard_set_has(&s->due, hf_shard(r.key)))
 			records[count++] = r;
 	}
 	if (count) {

@@ -78,7 +78,7 @@ static int read_keys(const struct hf_config *config, struct hf_seal_keys *keys)
 			hf_error("%s", why);
 			return err;
 		}
-		if (hf_key_is_for(config->cluster.key_file, HF_GROUP_READERS))
+		if (hf_key_file_is_readable_by(config->cluster.key_file, HF_GROUP_READERS))
 			hf_warning("members of the group " HF_GROUP_READERS
 				   " can read the cluster key, and so join the cluster as a node; "
 				   "`chown root:" HF_GROUP_KEY " %s`",
@@ -202,7 +202,7 @@ static int make_core(struct daemon *d, const struct hf_seal_keys *keys, uint32_t
 		.weight = d->host.config->node.weight,
 		.datagram = datagram,
 		.records = (uint64_t)d->host.config->flows * RECORDS_A_FLOW,
-		.stamp = hf_stamp_of_wall(),
+		.stamp = hf_stamp_from_wall_clock(),
 		.join_timeout = JOIN_TIMEOUT,
 		.snapshot_timeout = SNAPSHOT_TIMEOUT,
 	};
@@ -236,7 +236,7 @@ static void look_at_wall(struct daemon *d)
 	if (d->wall_ahead && llabs(ahead - d->wall_ahead) > WALL_LEAP_MS)
 		hf_sync_begin_new_life(d->host.sync, hf_now_us());
 	d->wall_ahead = ahead;
-	hf_sync_set_wall(d->host.sync, hf_stamp_of_wall(), hf_now_us());
+	hf_sync_set_wall(d->host.sync, hf_stamp_from_wall_clock(), hf_now_us());
 }
 
 static void on_core_timer(uv_timer_t *timer)

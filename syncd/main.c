@@ -93,7 +93,7 @@ static int check_config(const char *path, const struct hf_config *config)
 
 	if (!config->cluster.insecure)
 		err = hf_key_ring_read(config->cluster.key_file, &ring, why, sizeof(why));
-	if (err == -EACCES && hf_key_is_for(config->cluster.key_file, HF_GROUP_KEY))
+	if (err == -EACCES && hf_key_file_is_readable_by(config->cluster.key_file, HF_GROUP_KEY))
 		err = 0; /* syncd can read it, only this user can't */
 	if (err)
 		fprintf(stderr, "%s\n", why);

@@ -66,13 +66,13 @@ void hf_node_keep_add(struct hf_node_keep *k, const struct hf_record *record)
 	uint32_t shard = hf_shard(record->key);
 
 	/* The whole shard will be read later. */
-	if (hf_shard_in(&k->due, shard) && !(shard == k->shard && k->cursor))
+	if (hf_shard_set_has(&k->due, shard) && !(shard == k->shard && k->cursor))
 		return;
 	if (k->count < HF_NODE_KEEP_MAX) {
 		k->record[k->count++] = *record;
 		return;
 	}
-	hf_shard_add(&k->due, shard);
+	hf_shard_set_add(&k->due, shard);
 	if (shard == k->shard)
 		k->cursor = 0;
 }
@@ -82,10 +82,10 @@ void hf_node_keep_add(struct hf_node_keep *k, const struct hf_record *record)
 static uint32_t prepare_keep(struct hf_node_keep *k, const struct hf_sync *sync)
 {
 	while (k->count < HF_NODE_KEEP_MAX) {
-		uint32_t next = hf_shard_next(&k->due, k->shard), got;
+		uint32_t next = hf_shard_set_next(&k->due, k->shard), got;
 
 		if (next == HF_SHARDS)
-			next = hf_shard_next(&k->due, 0);
+			next = hf_shard_set_next(&k->due, 0);
 		if (next == HF_SHARDS)
 			break;
 		if (next != k->shard)
@@ -95,7 +95,7 @@ static uint32_t prepare_keep(struct hf_node_keep *k, const struct hf_sync *sync)
 				    HF_NODE_KEEP_MAX - k->count);
 		k->count += got;
 		if (!got) {
-			hf_shard_remove(&k->due, next);
+			hf_shard_set_remove(&k->due, next);
 			k->cursor = 0;
 		}
 	}

@@ -351,7 +351,8 @@ int hf_node_send_status(struct hf_connection *to, const struct hf_host *host, bo
 	body.problem_codes = page->problem_codes;
 	body.n_problems = body.n_problem_codes = page->problem_count;
 	body.own_problems = page->own_problems;
-	body.shared_key = (char *)(key && hf_key_is_for(key, HF_GROUP_READERS) ? key : "");
+	body.shared_key =
+		(char *)(key && hf_key_file_is_readable_by(key, HF_GROUP_READERS) ? key : "");
 	body.other_key = (char *)find_other_key(sync, now, other_key);
 	body.is_stranger =
 		body.other_key[0] && hf_sync_is_stranger(sync, &sync->refused[HF_SEAL_KEY]);

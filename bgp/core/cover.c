@@ -3,7 +3,7 @@
 
 static uint64_t bit_of(const struct hf_vip *vip)
 {
-	return hf_vip_bit(hf_vip_key(&vip->facts.prefix));
+	return hf_vip_hash_bit(hf_vip_hash(&vip->facts.prefix));
 }
 
 /* With vip_nodes, a filtered VIP would move away for good: only its announcement shows that the
@@ -48,10 +48,10 @@ void hf_cover_update(struct hf_announcer *a, const struct hf_speakers *speakers)
 
 		if (other == self)
 			continue;
-		possible |= ~other->lacks | ambiguous;
+		possible |= ~other->missing_vips | ambiguous;
 		/* With another configuration, it may not know the VIP. */
 		if (!self || other->config == self->config)
-			certain |= ~other->lacks;
+			certain |= ~other->missing_vips;
 	}
 	for (uint32_t i = 0; i < a->count; i++) {
 		struct hf_vip *vip = &a->vips[i];

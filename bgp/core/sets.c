@@ -31,7 +31,7 @@ static uint64_t digest_inputs(const struct choice *c, uint64_t self,
 		digest = hf_hash_mix64(hf_hash_mix64(digest ^ c->speaker[i].id) ^
 				       c->speaker[i].lacks);
 	for (uint32_t i = 0; i < count; i++)
-		digest = hf_hash_mix64(hf_hash_mix64(digest ^ hf_vip_key(&vips[i].prefix)) ^
+		digest = hf_hash_mix64(hf_hash_mix64(digest ^ hf_vip_hash(&vips[i].prefix)) ^
 				       vips[i].nodes ^ (uint64_t)vips[i].leaving << 32);
 	return digest;
 }
@@ -66,7 +66,7 @@ static void list_speakers(struct choice *c, struct hf_vip_sets *sets,
 
 		if (!only_alike || s->config == self->config)
 			c->speaker[c->speaker_count++] =
-				(struct ranked){ .id = s->id, .lacks = s->lacks };
+				(struct ranked){ .id = s->id, .lacks = s->missing_vips };
 	}
 	if (!self)
 		c->speaker[c->speaker_count++] = (struct ranked){ .id = speakers->self };
@@ -84,7 +84,7 @@ static void list_ranks(struct choice *c, uint64_t key)
 			const struct ranked *s = &c->speaker[i];
 			const struct hf_speaker speaker = { .id = s->id };
 
-			if (!all && (s->lacks & hf_vip_bit(key)))
+			if (!all && (s->lacks & hf_vip_hash_bit(key)))
 				continue;
 			c->rank[c->count] = *s;
 			c->rank[c->count++].score = hf_speaker_score(&speaker, key);
@@ -173,7 +173,7 @@ static void choose(struct choice *c, struct hf_vip_set *set, const struct hf_vip
 	*set = (struct hf_vip_set){ .vip = vip->prefix, .is_mine = true };
 	if (!self || !vip->nodes)
 		return;
-	list_ranks(c, hf_vip_key(&vip->prefix));
+	list_ranks(c, hf_vip_hash(&vip->prefix));
 	if (c->count < vip->nodes)
 		return;
 	set->count = vip->nodes;

@@ -180,7 +180,7 @@ uint64_t hf_change_find_latest(const struct hf_cluster *all)
 
 uint64_t hf_change_id_after(uint64_t latest)
 {
-	return hf_change_after(latest, hf_stamp_of_wall(), randombytes_random());
+	return hf_change_id_next(latest, hf_stamp_from_wall_clock(), randombytes_random());
 }
 
 uint64_t hf_change_make_id(const struct hf_context *c, const struct hf_cluster *all)

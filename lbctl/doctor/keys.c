@@ -16,7 +16,7 @@ static void look_at_readers(struct hf_findings *findings, const char *path, cons
 	char remedy[4200];
 
 	snprintf(remedy, sizeof(remedy), "chown root:%s %s", group, path);
-	if (hf_key_is_for(path, HF_GROUP_READERS))
+	if (hf_key_file_is_readable_by(path, HF_GROUP_READERS))
 		hf_finding_add(findings, HF_HEALTH_DOUBTFUL, "keys", remedy,
 			       "members of the group " HF_GROUP_READERS
 			       ", who may only look, can read %s",

@@ -35,7 +35,7 @@ static void fill_speakers(Holdfast__Lease *body, const struct hf_speakers *speak
 		node[i].id = s->id;
 		node[i].weight = s->weight;
 		node[i].config = s->config;
-		node[i].lacks = s->lacks;
+		node[i].lacks = s->missing_vips;
 		list[i] = &node[i];
 	}
 	body->self = speakers->self;

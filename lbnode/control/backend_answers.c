@@ -78,7 +78,7 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 	if (to->verdict_passed)
 		to->verdict_s =
 			hf_stamp_age(hf_verdict_start_time(&backend->verdict), stamp).tenths /
-			HF_STAMPS_SECOND;
+			HF_STAMPS_PER_SECOND;
 	to->cause = (char *)backend->verdict.cause;
 	if (!to->verdict_up && !backend->has_other_role) {
 		hf_diagnosis_explain(&page.causes[row],
@@ -148,10 +148,10 @@ static void fill_penalty(const struct hf_backend_answers_deps *n, const struct h
 	to->weight = sum.weight;
 	to->on_trial = penalty->state == HF_PENALTY_HALF_OPEN;
 	to->verdict_passed = true;
-	to->verdict_s = hf_stamp_age(penalty->started_at, stamp).tenths / HF_STAMPS_SECOND;
+	to->verdict_s = hf_stamp_age(penalty->started_at, stamp).tenths / HF_STAMPS_PER_SECOND;
 	if (!to->on_trial)
 		to->next_try_s = hf_stamp_age(stamp, hf_penalty_next_half_open(penalty)).tenths /
-					 HF_STAMPS_SECOND +
+					 HF_STAMPS_PER_SECOND +
 				 1;
 	if (!sum.is_down)
 		return;

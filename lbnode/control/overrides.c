@@ -150,7 +150,7 @@ static const char *parse_override(const Holdfast__OverrideSet *request, struct h
 		return "it can last 31536000 seconds (a year) at most; for longer, change the "
 		       "configuration";
 	if (request->seconds && o->action != HF_OVERRIDE_NONE)
-		o->expires.tenths = stamp.tenths + request->seconds * HF_STAMPS_SECOND;
+		o->expires.tenths = stamp.tenths + request->seconds * HF_STAMPS_PER_SECOND;
 	snprintf(o->target, sizeof(o->target), "%s", request->target);
 	snprintf(o->hold, sizeof(o->hold), "%s", request->hold);
 	snprintf(o->author, sizeof(o->author), "%s", request->author);
@@ -232,8 +232,8 @@ void hf_overrides_fill(const struct hf_plan *plan, const struct hf_health *healt
 	to->reason = (char *)o->reason;
 	to->set_at = o->set_at;
 	to->seconds_left = o->expires.tenths
-				   ? (o->expires.tenths - stamp.tenths + HF_STAMPS_SECOND - 1) /
-					     HF_STAMPS_SECOND
+				   ? (o->expires.tenths - stamp.tenths + HF_STAMPS_PER_SECOND - 1) /
+					     HF_STAMPS_PER_SECOND
 				   : 0;
 	to->unknown = !is_target_known(plan, o->target);
 }

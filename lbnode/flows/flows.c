@@ -64,8 +64,9 @@ static bool is_record_refuted(void *context, uint64_t flow_hash, uint16_t pinned
 	const struct hf_flows *f = context;
 	const struct hf_backend_host *host = f->forwarding->pools->homes.hosts.host;
 
-	return hf_list_import_refutes(&host[pinned], &host[recorded], flow_hash,
-				      HF_MS(hf_now().ms - age.tenths * 1000LL / HF_STAMPS_SECOND));
+	return hf_list_import_refutes(
+		&host[pinned], &host[recorded], flow_hash,
+		HF_MS(hf_now().ms - age.tenths * 1000LL / HF_STAMPS_PER_SECOND));
 }
 
 /* Flows that the data plane does not know. */

@@ -10,9 +10,9 @@
 #include "lbnode/forwarding/pool_kv.h"
 #include "lbnode/plan/core/drain_kv.h"
 
-#define MS_PER_STAMP (1000 / HF_STAMPS_SECOND)
+#define MS_PER_STAMP (1000 / HF_STAMPS_PER_SECOND)
 /* Nodes begin a drain at slightly different times, which needs no new notice. */
-#define EXPIRY_TOLERANCE (60 * HF_STAMPS_SECOND)
+#define EXPIRY_TOLERANCE (60 * HF_STAMPS_PER_SECOND)
 
 /* Only its author turns a notice from up to down. Nodes with different checks would otherwise
  * correct each other for ever. */

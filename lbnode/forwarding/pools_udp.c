@@ -12,7 +12,7 @@
 #include "lbnode/forwarding/pool_kv.h"
 #include "lib/packet/digest.h"
 
-#define NOTICE_LIFE (120 * HF_STAMPS_SECOND) /* it is renewed after half of that */
+#define NOTICE_LIFE (120 * HF_STAMPS_PER_SECOND) /* it is renewed after half of that */
 
 struct udp_slots_key {
 	uint8_t kind;

@@ -12,7 +12,7 @@
 
 #include "lbnode/forwarding/pool_kv.h"
 
-#define NOTICE_LIFE (120 * HF_STAMPS_SECOND) /* it is renewed after half of that */
+#define NOTICE_LIFE (120 * HF_STAMPS_PER_SECOND) /* it is renewed after half of that */
 
 /* The least time between two notices. Each is sent to all other nodes. */
 #define MIN_INTERVAL_MS	     200

@@ -160,7 +160,7 @@ int hf_check_runner_init(struct hf_check_runner *runner, uv_loop_t *loop,
 	runner->callbacks = *callbacks;
 	runner->loop = loop;
 	runner->prober = hf_prober_new(loop, "/proc/self/exe");
-	runner->health = hf_health_new(&output, runner, seed, hf_stamp_of_wall(), hf_now());
+	runner->health = hf_health_new(&output, runner, seed, hf_stamp_from_wall_clock(), hf_now());
 	runner->probes = calloc(MAX_PROBES, sizeof(*runner->probes));
 	return runner->prober && runner->health && runner->probes ? 0 : -ENOMEM;
 }

@@ -131,7 +131,7 @@ struct hf_evidence hf_passive_evidence(const struct hf_passive *passive, const s
 	struct hf_evidence e = {
 		.services = passive->service,
 		.service_count = passive->service_count,
-		.seconds = hf_stamp_age(u->verdict.since, stamp).tenths / HF_STAMPS_SECOND,
+		.seconds = hf_stamp_age(u->verdict.since, stamp).tenths / HF_STAMPS_PER_SECOND,
 		.is_direct = u->member.encapsulation == HF_CONFIG_DIRECT,
 		.node = host->is_own
 				? HF_PRESENCE_ALIVE

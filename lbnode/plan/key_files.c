@@ -55,7 +55,7 @@ static bool read_pool_key(const struct hf_config_pool *pool, const char *setting
 		hf_error("pool %s, %s: %s", pool->name, setting, error);
 		return false;
 	}
-	if (hf_key_is_for(path, HF_GROUP_READERS))
+	if (hf_key_file_is_readable_by(path, HF_GROUP_READERS))
 		hf_warning("pool %s, %s: members of the group " HF_GROUP_READERS
 			   " can read the key; `chown root:root %s`",
 			   pool->name, setting, path);

@@ -8,9 +8,9 @@
 #define CHAINS	64 /* of each group */
 #define AUTHORS 8192
 
-#define DAY	    (86400 * HF_STAMPS_SECOND)
-#define STAMP_MS    (1000 / HF_STAMPS_SECOND)
-#define COUNTS_EACH (HF_STAMPS_SECOND / 2) /* tenths of a second between steps of a counter */
+#define DAY	    (86400 * HF_STAMPS_PER_SECOND)
+#define STAMP_MS    (1000 / HF_STAMPS_PER_SECOND)
+#define COUNTS_EACH (HF_STAMPS_PER_SECOND / 2) /* tenths of a second between steps of a counter */
 
 bool hf_notice_is_credible(const struct hf_notice *n, struct hf_stamp now)
 {

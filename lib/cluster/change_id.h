@@ -14,15 +14,15 @@
 #define HF_CHANGE_ID_BYTES 6
 #define HF_CHANGE_ID_MAX   ((UINT64_C(1) << 8 * HF_CHANGE_ID_BYTES) - 1)
 
-static inline uint32_t hf_change_serial(uint64_t change)
+static inline uint32_t hf_change_id_serial(uint64_t change)
 {
 	return change >> 16;
 }
 
 /* With a time of 0, the id directly follows `latest`. */
-static inline uint64_t hf_change_after(uint64_t latest, struct hf_stamp now, uint16_t random)
+static inline uint64_t hf_change_id_next(uint64_t latest, struct hf_stamp now, uint16_t random)
 {
-	const uint32_t next = hf_change_serial(latest) + 1 ?: 1;
+	const uint32_t next = hf_change_id_serial(latest) + 1 ?: 1;
 
 	return (uint64_t)(next > now.tenths ? next : now.tenths) << 16 | random;
 }

@@ -14,30 +14,31 @@
 
 _Static_assert(HF_CLUSTER_KEY_BYTES == crypto_kdf_KEYBYTES, "the cluster key is a kdf master key");
 
-#define CONTEXT	 "holdfast" /* crypto_kdf_CONTEXTBYTES long */
-#define MAKE_ONE "create one with `syncd keygen FILE`"
-#define LET_IT	 "`chown root:" HF_GROUP_KEY "` it and `chmod 640` it"
-#define FLOW	 "flow "
+#define CONTEXT		 "holdfast" /* crypto_kdf_CONTEXTBYTES long */
+#define HINT_CREATE	 "create one with `syncd keygen FILE`"
+#define HINT_PERMISSIONS "`chown root:" HF_GROUP_KEY "` it and `chmod 640` it"
+#define FLOW_PREFIX	 "flow "
 
 /* Enough for a full ring of keys, and as much again for comments. */
 #define FILE_MAX 4096
 
 /* `make_one` is the advice if the file is missing, `let_it` if its permissions are wrong. */
-static int open_private(const char *path, const char *make_one, const char *let_it, char *why,
-			size_t size)
+static int open_private(const char *path, const char *create_hint, const char *permissions_hint,
+			char *error, size_t size)
 {
 	struct stat st;
 	int fd = open(path, O_RDONLY | O_CLOEXEC), err;
 
 	if (fd < 0) {
 		err = -errno;
-		snprintf(why, size, "can't read the key file %s: %s; %s", path, strerror(errno),
-			 err == -ENOENT ? make_one : let_it);
+		snprintf(error, size, "can't read the key file %s: %s; %s", path, strerror(errno),
+			 err == -ENOENT ? create_hint : permissions_hint);
 		return err;
 	}
 	if (fstat(fd, &st) < 0 || (st.st_mode & (S_IRWXO | S_IWGRP))) {
 		close(fd);
-		snprintf(why, size, "everyone can access the key file %s; %s", path, let_it);
+		snprintf(error, size, "everyone can access the key file %s; %s", path,
+			 permissions_hint);
 		return -EPERM;
 	}
 	return fd;
@@ -60,11 +61,11 @@ static const char *read_line(const char *line, struct hf_key_ring *ring, bool *h
 {
 	if (!line[0] || line[0] == '#')
 		return NULL;
-	if (strncmp(line, FLOW, strlen(FLOW)) == 0) {
+	if (strncmp(line, FLOW_PREFIX, strlen(FLOW_PREFIX)) == 0) {
 		if (*has_flow)
 			return "a second flow key; keep one";
 		*has_flow = true;
-		return read_key(line + strlen(FLOW), &ring->flow) < 0
+		return read_key(line + strlen(FLOW_PREFIX), &ring->flow) < 0
 			       ? "`flow` needs 64 hexadecimal digits"
 			       : NULL;
 	}
@@ -76,7 +77,7 @@ static const char *read_line(const char *line, struct hf_key_ring *ring, bool *h
 	return NULL;
 }
 
-static int read_lines(const char *path, char *text, struct hf_key_ring *ring, char *why,
+static int read_lines(const char *path, char *text, struct hf_key_ring *ring, char *error,
 		      size_t size)
 {
 	bool has_flow = false;
@@ -84,16 +85,17 @@ static int read_lines(const char *path, char *text, struct hf_key_ring *ring, ch
 	char *line;
 
 	while ((line = strsep(&text, "\n"))) {
-		const char *wrong = read_line(line, ring, &has_flow);
+		const char *problem = read_line(line, ring, &has_flow);
 
 		number++;
-		if (!wrong)
+		if (!problem)
 			continue;
-		snprintf(why, size, "the key file %s, line %d: %s; " MAKE_ONE, path, number, wrong);
+		snprintf(error, size, "the key file %s, line %d: %s; " HINT_CREATE, path, number,
+			 problem);
 		return -EINVAL;
 	}
 	if (!ring->count) {
-		snprintf(why, size, "the key file %s has no key; " MAKE_ONE, path);
+		snprintf(error, size, "the key file %s has no key; " HINT_CREATE, path);
 		return -EINVAL;
 	}
 	if (!has_flow)
@@ -101,10 +103,10 @@ static int read_lines(const char *path, char *text, struct hf_key_ring *ring, ch
 	return 0;
 }
 
-int hf_key_ring_read(const char *path, struct hf_key_ring *ring, char *why, size_t size)
+int hf_key_ring_read(const char *path, struct hf_key_ring *ring, char *error, size_t size)
 {
 	char text[FILE_MAX + 1];
-	int fd = open_private(path, MAKE_ONE, LET_IT, why, size), err = -EINVAL;
+	int fd = open_private(path, HINT_CREATE, HINT_PERMISSIONS, error, size), err = -EINVAL;
 	ssize_t got;
 
 	memset(ring, 0, sizeof(*ring));
@@ -113,11 +115,11 @@ int hf_key_ring_read(const char *path, struct hf_key_ring *ring, char *why, size
 	got = read(fd, text, sizeof(text));
 	close(fd);
 	if (got < 0 || got == sizeof(text) || memchr(text, '\0', got)) {
-		snprintf(why, size, "the key file %s is not a text file with keys; " MAKE_ONE,
+		snprintf(error, size, "the key file %s is not a text file with keys; " HINT_CREATE,
 			 path);
 	} else {
 		text[got] = '\0';
-		err = read_lines(path, text, ring, why, size);
+		err = read_lines(path, text, ring, error, size);
 	}
 	sodium_memzero(text, sizeof(text));
 	if (err)
@@ -125,16 +127,16 @@ int hf_key_ring_read(const char *path, struct hf_key_ring *ring, char *why, size
 	return err;
 }
 
-int hf_key_read(const char *path, uint8_t *key, size_t bytes, char *why, size_t size)
+int hf_key_read(const char *path, uint8_t *key, size_t bytes, char *error, size_t size)
 {
-	char text[256] = "", make_one[80];
+	char text[256] = "", create_hint[80];
 	size_t length = 0;
 	const char *end;
 	int fd, err;
 
-	snprintf(make_one, sizeof(make_one),
+	snprintf(create_hint, sizeof(create_hint),
 		 "create one with `(umask 077; openssl rand -hex %zu >FILE)`", bytes);
-	fd = open_private(path, make_one, "`chown root` it and `chmod 600` it", why, size);
+	fd = open_private(path, create_hint, "`chown root` it and `chmod 600` it", error, size);
 	if (fd < 0)
 		return fd;
 	err = read(fd, text, sizeof(text) - 1) < 0 ||
@@ -144,12 +146,12 @@ int hf_key_read(const char *path, uint8_t *key, size_t bytes, char *why, size_t 
 	sodium_memzero(text, sizeof(text));
 	if (!err)
 		return 0;
-	snprintf(why, size, "the key file %s is not one line of %zu hexadecimal digits; %s", path,
-		 2 * bytes, make_one);
+	snprintf(error, size, "the key file %s is not one line of %zu hexadecimal digits; %s", path,
+		 2 * bytes, create_hint);
 	return -EINVAL;
 }
 
-bool hf_key_is_for(const char *path, const char *group)
+bool hf_key_file_is_readable_by(const char *path, const char *group)
 {
 	const struct group *g = getgrnam(group);
 	struct stat st;

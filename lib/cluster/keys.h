@@ -12,7 +12,7 @@
  * root:holdfast-key, mode 0640. Other key files are for root alone. A file that everyone can read,
  * or that others than its owner can write, is refused. One that the group `holdfast` can read,
  * whose members must not change anything, is accepted, so that such nodes start after an upgrade.
- * Daemons warn of it (hf_key_is_for()), and so do `lbctl status` and `lbctl doctor`.
+ * Daemons warn of it (hf_key_file_is_readable_by()), and so do `lbctl status` and `lbctl doctor`.
  */
 #ifndef HF_KEYS_H
 #define HF_KEYS_H
@@ -46,13 +46,13 @@ enum hf_key_use {
 
 /* Reads a key file. Returns 0, or a negative errno and in why[0..size-1] a line that says what is
  * wrong, and what to do. */
-int hf_key_ring_read(const char *path, struct hf_key_ring *ring, char *why, size_t size);
+int hf_key_ring_read(const char *path, struct hf_key_ring *ring, char *error, size_t size);
 
 /* Reads a key file that has only one key, of `bytes` bytes. Returns the same as above. */
-int hf_key_read(const char *path, uint8_t *key, size_t bytes, char *why, size_t size);
+int hf_key_read(const char *path, uint8_t *key, size_t bytes, char *error, size_t size);
 
 /* Returns whether the file has this group, which can read it. */
-bool hf_key_is_for(const char *path, const char *group);
+bool hf_key_file_is_readable_by(const char *path, const char *group);
 
 /* Fills in the key of insecure clusters, which is public and the same everywhere. */
 void hf_key_ring_insecure(struct hf_key_ring *ring);

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SLOTS_A_MEMBER 200 /* twice what keeps shares within 1 % (section 3.4 of the paper) */
-#define SIZE_SMALLEST  2003
+#define SLOTS_PER_MEMBER 200 /* twice what keeps shares within 1 % (section 3.4 of the paper) */
+#define TABLE_SIZE_MIN	 2003
 
 bool hf_maglev_size_is_valid(uint32_t size)
 {
@@ -21,12 +21,12 @@ bool hf_maglev_size_is_valid(uint32_t size)
 
 uint32_t hf_maglev_size_for(uint64_t weight, uint32_t least)
 {
-	uint64_t size = least ? weight * SLOTS_A_MEMBER / least : 0;
+	uint64_t size = least ? weight * SLOTS_PER_MEMBER / least : 0;
 
 	if (size >= HF_MAGLEV_SIZE_DEFAULT)
 		return HF_MAGLEV_SIZE_DEFAULT;
-	if (size < SIZE_SMALLEST)
-		size = SIZE_SMALLEST;
+	if (size < TABLE_SIZE_MIN)
+		size = TABLE_SIZE_MIN;
 	while (!hf_maglev_size_is_valid(size))
 		size++;
 	return size;
@@ -43,7 +43,7 @@ static uint64_t name_hash(const char *name, unsigned char purpose)
 	return hash;
 }
 
-static int by_member_name(const void *a, const void *b)
+static int compare_member_names(const void *a, const void *b)
 {
 	const struct hf_maglev_member *left = a, *right = b;
 
@@ -51,12 +51,12 @@ static int by_member_name(const void *a, const void *b)
 }
 
 /* Each member has its own order of the slots: next, next + skip, next + 2 skip, ... modulo size. */
-struct turn {
+struct permutation {
 	uint32_t next, skip;
 	uint32_t credit; /* less than a turn */
 };
 
-static uint32_t heaviest(const struct hf_maglev_member *members, uint32_t count)
+static uint32_t find_max_weight(const struct hf_maglev_member *members, uint32_t count)
 {
 	uint32_t most = 0;
 
@@ -78,42 +78,43 @@ static uint32_t next_slot(uint32_t slot, uint32_t skip, uint32_t size)
 
 /* `taken` has one bit per slot, so that it fits in the CPU's nearest cache: filling a table takes
  * about size * ln(size) lookups. */
-static uint32_t take_slot(struct turn *turn, uint64_t *taken, uint32_t size)
+static uint32_t claim_next_slot(struct permutation *permutation, uint64_t *occupied, uint32_t size)
 {
-	uint32_t slot = turn->next;
+	uint32_t slot = permutation->next;
 
-	while (taken[slot / 64] >> slot % 64 & 1)
-		slot = next_slot(slot, turn->skip, size);
-	taken[slot / 64] |= 1ULL << slot % 64;
-	turn->next = next_slot(slot, turn->skip, size);
+	while (occupied[slot / 64] >> slot % 64 & 1)
+		slot = next_slot(slot, permutation->skip, size);
+	occupied[slot / 64] |= 1ULL << slot % 64;
+	permutation->next = next_slot(slot, permutation->skip, size);
 	return slot;
 }
 
 int hf_maglev_fill(struct hf_maglev_member *members, uint32_t count, uint16_t *table, uint32_t size)
 {
-	struct turn *turns;
-	uint64_t *taken;
-	const uint32_t whole = heaviest(members, count);
+	struct permutation *permutations;
+	uint64_t *occupied;
+	const uint32_t slot_cost = find_max_weight(members, count);
 	uint32_t filled = 0;
 
-	if (!whole || count > size || !hf_maglev_size_is_valid(size))
+	if (!slot_cost || count > size || !hf_maglev_size_is_valid(size))
 		return -EINVAL;
-	qsort(members, count, sizeof(*members), by_member_name);
-	turns = calloc(count, sizeof(*turns));
-	taken = calloc(size / 64 + 1, sizeof(*taken));
-	for (uint32_t i = 0; turns && i < count; i++) {
-		turns[i].next = name_hash(members[i].name, 'o') % size;
-		turns[i].skip = name_hash(members[i].name, 's') % (size - 1) + 1;
+	qsort(members, count, sizeof(*members), compare_member_names);
+	permutations = calloc(count, sizeof(*permutations));
+	occupied = calloc(size / 64 + 1, sizeof(*occupied));
+	for (uint32_t i = 0; permutations && i < count; i++) {
+		permutations[i].next = name_hash(members[i].name, 'o') % size;
+		permutations[i].skip = name_hash(members[i].name, 's') % (size - 1) + 1;
 	}
-	for (uint32_t i = 0; turns && taken && filled < size; i = next_slot(i, 1, count)) {
-		turns[i].credit += members[i].weight;
-		if (turns[i].credit < whole)
+	for (uint32_t i = 0; permutations && occupied && filled < size;
+	     i = next_slot(i, 1, count)) {
+		permutations[i].credit += members[i].weight;
+		if (permutations[i].credit < slot_cost)
 			continue;
-		turns[i].credit -= whole;
-		table[take_slot(&turns[i], taken, size)] = members[i].value;
+		permutations[i].credit -= slot_cost;
+		table[claim_next_slot(&permutations[i], occupied, size)] = members[i].value;
 		filled++;
 	}
-	free(taken);
-	free(turns);
+	free(occupied);
+	free(permutations);
 	return filled ? 0 : -ENOMEM;
 }

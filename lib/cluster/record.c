@@ -10,8 +10,8 @@ const struct hf_shard_set hf_all_shards = { .word = { [0 ... HF_SHARDS / 64 - 1]
 
 bool hf_record_is_newer(const struct hf_record *a, const struct hf_record *b)
 {
-	const uint64_t key_a = a->key & ~(uint64_t)HF_RECORD_HOLDERS;
-	const uint64_t key_b = b->key & ~(uint64_t)HF_RECORD_HOLDERS;
+	const uint64_t key_a = a->key & ~(uint64_t)HF_RECORD_LOCAL_BITS;
+	const uint64_t key_b = b->key & ~(uint64_t)HF_RECORD_LOCAL_BITS;
 
 	if (a->stamp.tenths != b->stamp.tenths)
 		return a->stamp.tenths > b->stamp.tenths;
@@ -20,10 +20,11 @@ bool hf_record_is_newer(const struct hf_record *a, const struct hf_record *b)
 	return a->backend > b->backend;
 }
 
-bool hf_record_corrects(const struct hf_record *held, const struct hf_record *sent)
+bool hf_record_corrects(const struct hf_record *stored, const struct hf_record *received)
 {
-	return hf_record_is_newer(held, sent) &&
-	       (held->backend != sent->backend || hf_record_is_end(held) != hf_record_is_end(sent));
+	return hf_record_is_newer(stored, received) &&
+	       (stored->backend != received->backend ||
+		hf_record_is_closed(stored) != hf_record_is_closed(received));
 }
 
 /* Numbers are little-endian on the wire, and in memory (lib/packet/digest.h requires it). */
@@ -130,7 +131,7 @@ int hf_digests_unpack(const uint8_t *bytes, size_t length, uint64_t *digests, ui
 	return count;
 }
 
-uint32_t hf_shard_next(const struct hf_shard_set *set, uint32_t from)
+uint32_t hf_shard_set_next(const struct hf_shard_set *set, uint32_t from)
 {
 	while (from < HF_SHARDS) {
 		uint64_t rest = set->word[from / 64] >> (from % 64);

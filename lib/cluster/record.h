@@ -35,8 +35,8 @@
 
 /* An owner forgets a record that is not refreshed for this long. Nodes refresh each minute, so
  * two refreshes may get lost. */
-#define HF_RECORD_LIFE	  HF_AGE(200 * HF_STAMPS_SECOND)
-#define HF_RECORD_AGE_MAX 4095 /* tenths of a second, as packed */
+#define HF_RECORD_LIFETIME HF_AGE(200 * HF_STAMPS_PER_SECOND)
+#define HF_RECORD_AGE_MAX  4095 /* tenths of a second, as packed */
 
 #define HF_PACKED_HEADER  5
 #define HF_PACKED_RECORD  13
@@ -44,9 +44,9 @@
 #define HF_PACKED_DIGEST  7
 
 /* The lowest byte of a record's key. */
-#define HF_RECORD_STATE	    0x07 /* of the pin (enum hf_pin_state) */
-#define HF_RECORD_EXCEPTION 0x08 /* the backend differs from the slot's choice */
-#define HF_RECORD_HOLDERS   0xf0 /* its holder's own notes: neither sent nor compared */
+#define HF_RECORD_STATE_MASK 0x07 /* of the pin (enum hf_pin_state) */
+#define HF_RECORD_EXCEPTION  0x08 /* the backend differs from the slot's choice */
+#define HF_RECORD_LOCAL_BITS 0xf0 /* its holder's own notes: neither sent nor compared */
 
 struct hf_record {
 	uint64_t key;	  /* bits 8 to 63: the digest's; 0 to 3: state and exception */
@@ -69,21 +69,21 @@ static inline uint64_t hf_record_digest(const struct hf_record *record)
 }
 
 /* A bit for each state which says that the client has closed or reset its connection. */
-#define HF_RECORD_ENDS 0x90
+#define HF_RECORD_CLOSED_STATES 0x90
 
-static inline bool hf_record_is_end(const struct hf_record *record)
+static inline bool hf_record_is_closed(const struct hf_record *record)
 {
-	return HF_RECORD_ENDS >> (record->key & HF_RECORD_STATE) & 1;
+	return HF_RECORD_CLOSED_STATES >> (record->key & HF_RECORD_STATE_MASK) & 1;
 }
 
 /* Whether the sender of `sent` has an outdated pin, and must be told of `held`. */
-bool hf_record_corrects(const struct hf_record *held, const struct hf_record *sent);
+bool hf_record_corrects(const struct hf_record *stored, const struct hf_record *received);
 
 /* Whether a record of this age only keeps a silent flow alive (lbnode/flows/core/sharing.h). It
  * replaces no pin that another node has made. */
 static inline bool hf_record_is_silent(const struct hf_record *record, struct hf_age age)
 {
-	return !hf_record_is_end(record) && age.tenths >= 90 * HF_STAMPS_SECOND;
+	return !hf_record_is_closed(record) && age.tenths >= 90 * HF_STAMPS_PER_SECOND;
 }
 
 /* Whether `a` replaces `b`, which has the same digest. False if they are equal. */
@@ -119,22 +119,22 @@ struct hf_shard_set {
 
 extern const struct hf_shard_set hf_all_shards;
 
-static inline bool hf_shard_in(const struct hf_shard_set *set, uint32_t shard)
+static inline bool hf_shard_set_has(const struct hf_shard_set *set, uint32_t shard)
 {
 	return set->word[shard / 64] >> (shard % 64) & 1;
 }
 
-static inline void hf_shard_add(struct hf_shard_set *set, uint32_t shard)
+static inline void hf_shard_set_add(struct hf_shard_set *set, uint32_t shard)
 {
 	set->word[shard / 64] |= 1ULL << (shard % 64);
 }
 
-static inline void hf_shard_remove(struct hf_shard_set *set, uint32_t shard)
+static inline void hf_shard_set_remove(struct hf_shard_set *set, uint32_t shard)
 {
 	set->word[shard / 64] &= ~(1ULL << (shard % 64));
 }
 
 /* The first shard of the set at or after `from`; HF_SHARDS: none. */
-uint32_t hf_shard_next(const struct hf_shard_set *set, uint32_t from);
+uint32_t hf_shard_set_next(const struct hf_shard_set *set, uint32_t from);
 
 #endif

@@ -7,7 +7,7 @@
 
 #include "lib/base/mix.h"
 
-static int order_speakers(const void *a, const void *b)
+static int compare_speaker_ids(const void *a, const void *b)
 {
 	uint64_t left = ((const struct hf_speaker *)a)->id;
 	uint64_t right = ((const struct hf_speaker *)b)->id;
@@ -24,7 +24,7 @@ int hf_speakers_set(struct hf_speakers *s, uint64_t self, const struct hf_speake
 		return -ENOMEM;
 	if (count)
 		memcpy(copy, speaker, count * sizeof(*copy));
-	qsort(copy, count, sizeof(*copy), order_speakers);
+	qsort(copy, count, sizeof(*copy), compare_speaker_ids);
 	free(s->speaker);
 	*s = (struct hf_speakers){ .self = self, .count = count, .speaker = copy };
 	return 0;
@@ -42,10 +42,10 @@ const struct hf_speaker *hf_speakers_self(const struct hf_speakers *s)
 
 	if (!s->self || !s->count)
 		return NULL;
-	return bsearch(&key, s->speaker, s->count, sizeof(key), order_speakers);
+	return bsearch(&key, s->speaker, s->count, sizeof(key), compare_speaker_ids);
 }
 
-uint64_t hf_vip_key(const struct hf_prefix *vip)
+uint64_t hf_vip_hash(const struct hf_prefix *vip)
 {
 	const uint32_t *word = vip->address.word;
 	uint64_t key = hf_hash_mix64((uint64_t)vip->address.family << 32 | vip->length);
@@ -60,24 +60,24 @@ uint64_t hf_speaker_score(const struct hf_speaker *speaker, uint64_t key)
 }
 
 /* Divides the range of scores into `count` equal parts, with one thing in each. */
-uint64_t hf_speaker_even_score(const struct hf_speaker *speaker, uint32_t thing, uint32_t count)
+uint64_t hf_speaker_even_score(const struct hf_speaker *speaker, uint32_t item, uint32_t count)
 {
-	const uint64_t score = hf_speaker_score(speaker, thing);
-	uint64_t place = 0;
+	const uint64_t score = hf_speaker_score(speaker, item);
+	uint64_t rank = 0;
 
 	if (!count)
 		return score;
 	for (uint32_t other = 0; other < count; other++)
-		place += hf_speaker_score(speaker, other) < score;
-	return (uint64_t)(((unsigned __int128)place << 64 | score) / count);
+		rank += hf_speaker_score(speaker, other) < score;
+	return (uint64_t)(((unsigned __int128)rank << 64 | score) / count);
 }
 
 /* Returns the binary logarithm of x, in units of 2^-32. Its integer part is the place of the
  * highest bit; then x, as a number from 1 to 2, is squared for each bit of the fraction. */
-static uint64_t log_of(uint64_t x)
+static uint64_t log2_fixed(uint64_t x)
 {
-	uint32_t place = 63 - __builtin_clzll(x | 1);
-	uint64_t log = place, mantissa = (x | 1) << (63 - place);
+	uint32_t top_bit = 63 - __builtin_clzll(x | 1);
+	uint64_t log = top_bit, mantissa = (x | 1) << (63 - top_bit);
 
 	for (int bit = 0; bit < 32; bit++) {
 		unsigned __int128 square = (unsigned __int128)mantissa * mantissa;
@@ -95,8 +95,8 @@ bool hf_speaker_outweighs(const struct hf_speaker *a, uint64_t score_a, const st
 			  uint64_t score_b)
 {
 	const uint64_t most = 64ULL << 32;
-	unsigned __int128 wait_a = most - log_of(score_a);
-	unsigned __int128 wait_b = most - log_of(score_b);
+	unsigned __int128 wait_a = most - log2_fixed(score_a);
+	unsigned __int128 wait_b = most - log2_fixed(score_b);
 
 	wait_a *= b->weight;
 	wait_b *= a->weight;

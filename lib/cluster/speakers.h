@@ -18,9 +18,9 @@
 
 struct hf_speaker {
 	uint64_t id;
-	uint32_t weight; /* node.weight */
-	uint64_t config; /* digest of its configuration: if it differs, so may its choices */
-	uint64_t lacks;	 /* VIPs that it can't announce: a bit for each 64th of all VIPs */
+	uint32_t weight;       /* node.weight */
+	uint64_t config;       /* digest of its configuration: if it differs, so may its choices */
+	uint64_t missing_vips; /* VIPs that it can't announce: a bit for each 64th of all VIPs */
 };
 
 struct hf_speakers {
@@ -39,9 +39,9 @@ void hf_speakers_free(struct hf_speakers *speakers);
 const struct hf_speaker *hf_speakers_self(const struct hf_speakers *speakers);
 
 /* Returns a key for the VIP, which is the same on all nodes. */
-uint64_t hf_vip_key(const struct hf_prefix *vip);
+uint64_t hf_vip_hash(const struct hf_prefix *vip);
 /* Returns the bit of hf_speaker.lacks for the VIP with this key. Each bit stands for many VIPs. */
-static inline uint64_t hf_vip_bit(uint64_t key)
+static inline uint64_t hf_vip_hash_bit(uint64_t key)
 {
 	return 1ULL << (key >> 58);
 }
@@ -52,7 +52,7 @@ uint64_t hf_speaker_score(const struct hf_speaker *speaker, uint64_t key);
 /* Returns a speaker's score for one of `count` things, which have the numbers from 0 on. A
  * speaker's scores for all of them are spread evenly, so shares of few things are more even than by
  * chance. */
-uint64_t hf_speaker_even_score(const struct hf_speaker *speaker, uint32_t thing, uint32_t count);
+uint64_t hf_speaker_even_score(const struct hf_speaker *speaker, uint32_t item, uint32_t count);
 
 /* Returns whether `a` is better than `b` for a thing, by their scores for it and their weights: of
  * many things, each speaker is the best for a share in proportion to its weight. Integers only,

@@ -9,9 +9,9 @@
 
 #include <stdint.h>
 
-#define HF_STAMP_EPOCH	  1767225600 /* 2026-01-01 00:00 UTC, in seconds since 1970 */
-#define HF_STAMPS_SECOND  10
-#define HF_STAMP_EPOCH_MS (HF_STAMP_EPOCH * UINT64_C(1000))
+#define HF_STAMP_EPOCH	     1767225600 /* 2026-01-01 00:00 UTC, in seconds since 1970 */
+#define HF_STAMPS_PER_SECOND 10
+#define HF_STAMP_EPOCH_MS    (HF_STAMP_EPOCH * UINT64_C(1000))
 
 struct hf_stamp {
 	uint32_t tenths;
@@ -40,11 +40,11 @@ static inline struct hf_stamp hf_stamp_before(struct hf_stamp now, struct hf_age
 /* Returns the stamp in ms since 1970. */
 static inline uint64_t hf_stamp_to_ms(struct hf_stamp stamp)
 {
-	return HF_STAMP_EPOCH_MS + (uint64_t)stamp.tenths * (1000 / HF_STAMPS_SECOND);
+	return HF_STAMP_EPOCH_MS + (uint64_t)stamp.tenths * (1000 / HF_STAMPS_PER_SECOND);
 }
 
 /* Returns the wall clock's time, at least 1. The cluster's clock starts with it, until this node
  * has heard from others. */
-struct hf_stamp hf_stamp_of_wall(void);
+struct hf_stamp hf_stamp_from_wall_clock(void);
 
 #endif

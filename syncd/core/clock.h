@@ -19,7 +19,7 @@ static inline struct hf_us hf_since(struct hf_us then, struct hf_us now)
 	return HF_US(now.us - then.us);
 }
 
-#define HF_STAMP_US (1000000 / HF_STAMPS_SECOND)
+#define HF_STAMP_US (1000000 / HF_STAMPS_PER_SECOND)
 
 /* A reading of some machine's wall clock. */
 struct hf_wall {

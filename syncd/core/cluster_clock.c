@@ -13,10 +13,10 @@
 #define LEAD_EVERY HF_SECONDS(60)
 #define WARN_EVERY HF_SECONDS(60)
 /* Wall clocks that are closer than this agree. */
-#define WALLS_APART (60 * HF_STAMPS_SECOND)
+#define WALLS_APART (60 * HF_STAMPS_PER_SECOND)
 /* How far the cluster's clock may drift from them. Setting it makes all nodes export their flows.
  */
-#define DRIFT_MAX  (300 * HF_STAMPS_SECOND)
+#define DRIFT_MAX  (300 * HF_STAMPS_PER_SECOND)
 #define LOOK_EVERY HF_SECONDS(1)
 /* Time enough to read a full socket buffer. */
 #define BACKLOG_READ HF_SECONDS(1)
@@ -36,7 +36,7 @@ static void leap_clock(struct hf_sync *s, int64_t by)
 	}
 	hf_store_shift(s->store, by);
 	hf_board_expire(s->notices.board, hf_stamp_now(s));
-	s->expired = hf_stamp_now(s).tenths / HF_STAMPS_SECOND;
+	s->expired = hf_stamp_now(s).tenths / HF_STAMPS_PER_SECOND;
 	hf_self_begins_new_life(s);
 	/* No clock runs this slow: the machine must have been stopped in the meantime. */
 	if (by > 0)
@@ -148,7 +148,7 @@ void hf_clock_excuse(struct hf_sync *s, struct hf_us due)
 {
 	int64_t stalled = (s->now.us - due.us) / HF_STAMP_US;
 
-	if (stalled < HF_STAMPS_SECOND)
+	if (stalled < HF_STAMPS_PER_SECOND)
 		return;
 	if (s->now.us >= s->clock.backlog_until.us)
 		s->clock.backlog_from = hf_stamp_before(hf_stamp_at(s, due), HF_AGE(HF_CLOCK_LEAD));

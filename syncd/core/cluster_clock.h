@@ -28,7 +28,7 @@
 #include "syncd/core/clock.h"
 
 /* By how much members' clocks may differ, in tenths of a second. */
-#define HF_CLOCK_LEAD (5 * HF_STAMPS_SECOND)
+#define HF_CLOCK_LEAD (5 * HF_STAMPS_PER_SECOND)
 
 struct hf_member;
 struct hf_sync;

@@ -91,11 +91,11 @@ static bool rests(const struct hf_sync *s, const struct hf_exchange *x, uint32_t
 /* After a comparison: doubles the interval of each shard that differs again. */
 static void set_rests(struct hf_exchange *x)
 {
-	for (uint32_t shard = hf_shard_next(&x->shards, 0); shard < HF_SHARDS;
-	     shard = hf_shard_next(&x->shards, shard + 1)) {
+	for (uint32_t shard = hf_shard_set_next(&x->shards, 0); shard < HF_SHARDS;
+	     shard = hf_shard_set_next(&x->shards, shard + 1)) {
 		uint8_t *rest = &x->rest[shard];
 
-		if (!hf_shard_in(&x->push, shard))
+		if (!hf_shard_set_has(&x->push, shard))
 			*rest = 0;
 		else if (*rest < REST_MAX)
 			*rest = *rest ? 2 * *rest : 1;
@@ -108,7 +108,7 @@ static struct hf_stamp arrived_before(const struct hf_sync *s)
 	int64_t on_their_way = ON_THEIR_WAY.us + hf_channel_patience(s).us;
 
 	return hf_stamp_before(hf_stamp_now(s),
-			       HF_AGE(on_their_way * HF_STAMPS_SECOND / HF_SECONDS(1).us));
+			       HF_AGE(on_their_way * HF_STAMPS_PER_SECOND / HF_SECONDS(1).us));
 }
 
 /* Chooses the shards to compare in this round: those that are being handed over, or all. Returns
@@ -120,12 +120,12 @@ static uint32_t choose_shards(const struct hf_sync *s, const struct hf_member *m
 	uint32_t count = 0;
 
 	memset(&x->shards, 0, sizeof(x->shards));
-	for (uint32_t shard = hf_shard_next(held, 0); shard < HF_SHARDS;
-	     shard = hf_shard_next(held, shard + 1)) {
+	for (uint32_t shard = hf_shard_set_next(held, 0); shard < HF_SHARDS;
+	     shard = hf_shard_set_next(held, shard + 1)) {
 		if (!hf_owners_owns(&s->view.now, shard, m->party.id) ||
 		    !(all || is_handed_over(s, shard, m)) || rests(s, x, shard))
 			continue;
-		hf_shard_add(&x->shards, shard);
+		hf_shard_set_add(&x->shards, shard);
 		count++;
 	}
 	return count;
@@ -201,11 +201,11 @@ static uint64_t send_digests(struct hf_sync *s, struct hf_member *m, uint32_t pa
 	Holdfast__Compare compare = HOLDFAST__COMPARE__INIT;
 	struct hf_exchange *x = m->exchange;
 	uint8_t entries[HF_EXCHANGE_PAGE * ENTRY], *p = entries;
-	uint32_t shard = hf_shard_next(&x->shards, 0);
+	uint32_t shard = hf_shard_set_next(&x->shards, 0);
 	uint64_t records = 0;
 
 	for (uint32_t i = 0; i < (page + 1) * HF_EXCHANGE_PAGE && shard < HF_SHARDS;
-	     i++, shard = hf_shard_next(&x->shards, shard + 1)) {
+	     i++, shard = hf_shard_set_next(&x->shards, shard + 1)) {
 		uint32_t digest;
 
 		if (i < page * HF_EXCHANGE_PAGE)
@@ -245,7 +245,7 @@ static void confirm_exchange(struct hf_sync *s, struct hf_exchange *x)
 static void end_comparing(struct hf_sync *s, struct hf_exchange *x)
 {
 	set_rests(x);
-	if (hf_shard_next(&x->push, 0) == HF_SHARDS) {
+	if (hf_shard_set_next(&x->push, 0) == HF_SHARDS) {
 		confirm_exchange(s, x);
 		return;
 	}
@@ -317,7 +317,7 @@ static void push_shards(struct hf_sync *s, struct hf_member *m)
 	struct hf_exchange *x = m->exchange;
 
 	while (channel && has_room(channel)) {
-		uint32_t shard = hf_shard_next(&x->push, 0);
+		uint32_t shard = hf_shard_set_next(&x->push, 0);
 
 		if (shard == HF_SHARDS) {
 			x->is_pushed = true;
@@ -326,7 +326,7 @@ static void push_shards(struct hf_sync *s, struct hf_member *m)
 		}
 		if (!push_shard(s, shard, channel))
 			break;
-		hf_shard_remove(&x->push, shard);
+		hf_shard_set_remove(&x->push, shard);
 	}
 	if (channel)
 		hf_channel_flush(s, m);
@@ -361,7 +361,7 @@ static void note_difference(struct hf_sync *s, struct hf_member *m, uint32_t sha
 
 	if (!x || x->state == HF_EXCHANGE_PUSHING)
 		return;
-	hf_shard_add(&x->push, shard);
+	hf_shard_set_add(&x->push, shard);
 	/* Not immediately after the last round, or a member could keep this node comparing
 	 * forever. */
 	if (x->state == HF_EXCHANGE_IDLE && x->soonest.us < x->next.us && !x->rest[shard])
@@ -457,7 +457,7 @@ void hf_exchange_take_differ(struct hf_sync *s, struct hf_member *from,
 
 		memcpy(&shard, differ->shards.data + 2 * i, 2);
 		if (shard < HF_SHARDS && has_for_owner(s, shard, from->party.id))
-			hf_shard_add(&x->push, shard);
+			hf_shard_set_add(&x->push, shard);
 	}
 	x->unanswered &= ~(1U << differ->page);
 	if (!x->unanswered)

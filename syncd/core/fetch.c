@@ -66,7 +66,7 @@ static void end_fetch(struct hf_sync *s, enum hf_readiness readiness)
 static void fetch_next(struct hf_sync *s)
 {
 	struct hf_fetch *f = s->fetch;
-	uint32_t first = hf_shard_next(&f->wanted, 0);
+	uint32_t first = hf_shard_set_next(&f->wanted, 0);
 	struct hf_member *source;
 
 	if (first == HF_SHARDS) {
@@ -84,9 +84,9 @@ static void fetch_next(struct hf_sync *s)
 	}
 	memset(&f->asked, 0, sizeof(f->asked));
 	for (uint32_t shard = first; shard < HF_SHARDS; shard++)
-		if (hf_shard_in(&f->wanted, shard) &&
+		if (hf_shard_set_has(&f->wanted, shard) &&
 		    hf_owners_owns(&s->view.now, shard, source->party.id))
-			hf_shard_add(&f->asked, shard);
+			hf_shard_set_add(&f->asked, shard);
 	send_request(s, source);
 }
 
@@ -102,7 +102,7 @@ int hf_fetch_start(struct hf_sync *s)
 		return -ENOMEM;
 	for (uint32_t shard = 0; shard < HF_SHARDS; shard++)
 		if (hf_owners_would_own(&s->view.now, shard, s->self->party.id))
-			hf_shard_add(&s->fetch->wanted, shard);
+			hf_shard_set_add(&s->fetch->wanted, shard);
 	s->fetch->until = hf_after(s->now, s->settings.snapshot_timeout);
 	s->fetch->retry = s->now;
 	hf_wake(s, s->now);

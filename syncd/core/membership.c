@@ -62,7 +62,8 @@ void hf_self_leaves(struct hf_sync *s)
  * no higher incarnation left to refute it. The check allows for clocks that are wrong by a day. */
 static bool is_credible(const struct hf_sync *s, const struct hf_member_claim *claim)
 {
-	return claim->incarnation <= (uint64_t)hf_stamp_now(s).tenths + 86400 * HF_STAMPS_SECOND;
+	return claim->incarnation <=
+	       (uint64_t)hf_stamp_now(s).tenths + 86400 * HF_STAMPS_PER_SECOND;
 }
 
 static void claim_about_self(struct hf_sync *s, const struct hf_member_claim *claim)

@@ -13,14 +13,14 @@
 #define EXPIRY_GROUPS 16
 
 /* A stamp that is further ahead of the cluster's clock, in tenths of a second, is a mistake. */
-#define STAMP_AHEAD (HF_CLOCK_LEAD + HF_STAMPS_SECOND)
+#define STAMP_AHEAD (HF_CLOCK_LEAD + HF_STAMPS_PER_SECOND)
 
 static bool is_alive(const struct hf_sync *s, const struct hf_record *r)
 {
 	uint32_t now = hf_stamp_now(s).tenths;
 
 	return r->stamp.tenths <= now + STAMP_AHEAD &&
-	       r->stamp.tenths + HF_RECORD_LIFE.tenths >= now;
+	       r->stamp.tenths + HF_RECORD_LIFETIME.tenths >= now;
 }
 
 static void send_to(struct hf_sync *s, uint64_t id, const struct hf_record *r)
@@ -148,15 +148,15 @@ void hf_records_take(struct hf_sync *s, struct hf_member *from, const Holdfast__
  * second, and don't get it back from each other. */
 static void expire_records(struct hf_sync *s)
 {
-	uint32_t second = hf_stamp_now(s).tenths / HF_STAMPS_SECOND;
+	uint32_t second = hf_stamp_now(s).tenths / HF_STAMPS_PER_SECOND;
 	uint32_t late = second - s->expired;
 
 	if (late > EXPIRY_GROUPS)
 		late = EXPIRY_GROUPS;
 	for (s->expired = second - late; s->expired != second;) {
 		uint32_t first = ++s->expired % EXPIRY_GROUPS * (HF_SHARDS / EXPIRY_GROUPS);
-		struct hf_stamp oldest =
-			hf_stamp_before(HF_STAMP(s->expired * HF_STAMPS_SECOND), HF_RECORD_LIFE);
+		struct hf_stamp oldest = hf_stamp_before(
+			HF_STAMP(s->expired * HF_STAMPS_PER_SECOND), HF_RECORD_LIFETIME);
 
 		if (!oldest.tenths)
 			continue;
@@ -170,5 +170,6 @@ void hf_records_turn(struct hf_sync *s)
 	uint32_t now = hf_stamp_now(s).tenths;
 
 	expire_records(s);
-	hf_wake(s, HF_US(s->now.us + (HF_STAMPS_SECOND - now % HF_STAMPS_SECOND) * HF_STAMP_US));
+	hf_wake(s, HF_US(s->now.us +
+			 (HF_STAMPS_PER_SECOND - now % HF_STAMPS_PER_SECOND) * HF_STAMP_US));
 }

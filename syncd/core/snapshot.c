@@ -31,7 +31,7 @@ struct hf_snapshot *hf_snapshot_new(struct hf_sync *s, const struct hf_request *
 	snapshot->sync = s;
 	snapshot->shards = request->shards;
 	hf_frames_begin(&snapshot->writer, request->key);
-	snapshot->shard = hf_shard_next(&snapshot->shards, 0);
+	snapshot->shard = hf_shard_set_next(&snapshot->shards, 0);
 	s->snapshots++;
 	s->counters.snapshots_served++;
 	return snapshot;
@@ -55,7 +55,7 @@ static uint32_t gather_records(struct hf_snapshot *snapshot, struct hf_record *r
 				       HF_SNAPSHOT_RECORDS - count);
 		if (count == HF_SNAPSHOT_RECORDS)
 			break;
-		snapshot->shard = hf_shard_next(&snapshot->shards, snapshot->shard + 1);
+		snapshot->shard = hf_shard_set_next(&snapshot->shards, snapshot->shard + 1);
 		snapshot->cursor = 0;
 	}
 	return count;

@@ -10,15 +10,15 @@
 #define SLOTS_LEAST 8
 #define SHARD_MAX   32768
 
-/* A bit of HF_RECORD_HOLDERS: the flow is not new, because the record was refreshed after a
+/* A bit of HF_RECORD_LOCAL_BITS: the flow is not new, because the record was refreshed after a
  * while. */
 #define KNOWN	    0x80
-#define KNOWN_AFTER HF_AGE(3 * HF_STAMPS_SECOND)
+#define KNOWN_AFTER HF_AGE(3 * HF_STAMPS_PER_SECOND)
 /* Another such bit: records have named different backends for the flow. */
 #define DISPUTED 0x40
 /* Records of idle flows are refreshed each minute, too, but with an age of 100 s. An older record
  * has missed a refresh, and expires within half a minute. */
-#define MISSED HF_AGE(HF_RECORD_LIFE.tenths - 30 * HF_STAMPS_SECOND)
+#define MISSED HF_AGE(HF_RECORD_LIFETIME.tenths - 30 * HF_STAMPS_PER_SECOND)
 
 struct hf_store *hf_store_new(uint64_t most)
 {
@@ -105,7 +105,7 @@ enum hf_merge hf_store_merge(struct hf_store *store, const struct hf_record *rec
 	*slot = *record;
 	shard->count++;
 	store->count++;
-	hf_shard_add(&store->held, hf_shard(record->key));
+	hf_shard_set_add(&store->held, hf_shard(record->key));
 	return HF_MERGE_NEW;
 }
 
@@ -196,7 +196,7 @@ void hf_store_drop(struct hf_store *store, uint32_t shard)
 	struct hf_store_shard *s = &store->shards[shard];
 
 	store->count -= s->count;
-	hf_shard_remove(&store->held, shard);
+	hf_shard_set_remove(&store->held, shard);
 	free(s->slots);
 	memset(s, 0, sizeof(*s));
 }

@@ -54,7 +54,7 @@ static void start_timers(struct hf_sync *s)
 	s->knowledge.changed_at = s->knowledge.equal_at = s->now;
 	s->greeter.answers_since.us = s->now.us - HF_SECONDS(1).us;
 	s->greeter.protocol_told.us = HF_NEVER;
-	s->expired = hf_stamp_now(s).tenths / HF_STAMPS_SECOND;
+	s->expired = hf_stamp_now(s).tenths / HF_STAMPS_PER_SECOND;
 	s->prober.next = s->now;
 	s->next_forget = s->notices.next_expiry = s->now;
 	s->view.since = s->view.disturbed = s->now;

@@ -85,13 +85,13 @@ void hf_view_loses(struct hf_sync *s, const struct hf_member *owner)
 	for (uint32_t shard = 0; owned && shard < HF_SHARDS; shard++)
 		if (hf_owners_owns(&s->view.now, shard, id) ||
 		    (previous && hf_owners_owns(previous, shard, id)))
-			hf_shard_add(&s->view.lost, shard);
+			hf_shard_set_add(&s->view.lost, shard);
 	hf_view_changes(s);
 }
 
 static void ask_for_lost(struct hf_sync *s)
 {
-	if (hf_shard_next(&s->view.lost, 0) == HF_SHARDS)
+	if (hf_shard_set_next(&s->view.lost, 0) == HF_SHARDS)
 		return;
 	s->output.export_again(s->output.node, &s->view.lost);
 	memset(&s->view.lost, 0, sizeof(s->view.lost));
@@ -108,7 +108,7 @@ static void lose_interim_owners(struct hf_view *v, const struct hf_owners *forme
 
 			if (id && !hf_owners_owns(&v->now, shard, id) &&
 			    !hf_owners_owns(v->previous, shard, id))
-				hf_shard_add(&v->lost, shard);
+				hf_shard_set_add(&v->lost, shard);
 		}
 	}
 }
@@ -122,7 +122,7 @@ static void refresh_returned_owner(struct hf_view *v, struct hf_member *m)
 	m->has_missed_records = false;
 	for (uint32_t shard = 0; shard < HF_SHARDS; shard++)
 		if (hf_owners_owns(&v->now, shard, m->party.id))
-			hf_shard_add(&v->lost, shard);
+			hf_shard_set_add(&v->lost, shard);
 }
 
 /* Computes the new table. The current one becomes `previous`, unless an older one is still needed.
@@ -241,8 +241,8 @@ static void drop_foreign(struct hf_sync *s)
 	if (!hf_owners_has(&s->view.now, s->self->party.id) && s->joiner.readiness < HF_LEAVING)
 		return;
 	s->view.foreign = false;
-	for (uint32_t shard = hf_shard_next(held, 0); shard < HF_SHARDS;
-	     shard = hf_shard_next(held, shard + 1)) {
+	for (uint32_t shard = hf_shard_set_next(held, 0); shard < HF_SHARDS;
+	     shard = hf_shard_set_next(held, shard + 1)) {
 		if (hf_owners_owns(&s->view.now, shard, s->self->party.id))
 			continue;
 		if (is_handed_on(s, shard))

@@ -84,7 +84,7 @@ void sim_export(struct sim *sim, uint32_t node, const struct hf_shard_set *shard
 		struct sim_flow *flow = &sim->flows[i];
 
 		if (flow->holder == node &&
-		    (!shards || hf_shard_in(shards, hf_shard(flow->record.key))))
+		    (!shards || hf_shard_set_has(shards, hf_shard(flow->record.key))))
 			export_one(sim, flow);
 	}
 }

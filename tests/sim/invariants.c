@@ -227,12 +227,13 @@ static void note_seen(struct sim *sim, struct sim_flow *flow, uint32_t node)
 {
 	const struct sim_node *n = &sim->nodes[node];
 	const struct hf_record *held = sim_held(n->sync, hf_record_digest(&flow->record));
-	int64_t left = (int64_t)held->stamp.tenths + HF_RECORD_LIFE.tenths -
+	int64_t left = (int64_t)held->stamp.tenths + HF_RECORD_LIFETIME.tenths -
 		       hf_stamp_at(n->sync, sim_local(n, sim->now)).tenths;
 
 	flow->seen_at = node;
 	flow->seen_life = n->life;
-	flow->seen_until.us = sim->now.us + left * HF_SECONDS(1).us / HF_STAMPS_SECOND - LEAP.us;
+	flow->seen_until.us =
+		sim->now.us + left * HF_SECONDS(1).us / HF_STAMPS_PER_SECOND - LEAP.us;
 }
 
 /* While a node that holds a record lives on, somebody holds it, until its life is over. */

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define HOURS_3 (3 * 3600 * HF_STAMPS_SECOND) /* a wrong time zone, or a dead battery */
+#define HOURS_3 (3 * 3600 * HF_STAMPS_PER_SECOND) /* a wrong time zone, or a dead battery */
 struct hf_us sim_local(const struct sim_node *node, struct hf_us when)
 {
 	return HF_US(node->clock_offset.us + (int64_t)(when.us * node->clock_rate));

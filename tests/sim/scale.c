@@ -90,7 +90,7 @@ static void export_slice(struct load *l, struct sim_node *node)
 			l->moved && l->tick - l->moved < 2 * SLICES && l->tick - l->moved >= SLICES;
 
 		if (is_new || flow / SLICES % REFRESH == second % REFRESH ||
-		    (again && hf_shard_in(&l->again[i], hf_shard(digest))))
+		    (again && hf_shard_set_has(&l->again[i], hf_shard(digest))))
 			export_flow(l, node, digest);
 	}
 	for (uint32_t k = 0; k < NEW_FLOWS / SLICES; k++)

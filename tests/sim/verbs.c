@@ -72,7 +72,7 @@ void sim_start(struct sim *sim, uint32_t index)
 		.weight = 100,
 		.datagram = SIM_DATAGRAM,
 		.records = 4000000,
-		.stamp = { 1000000 + sim->now.us * HF_STAMPS_SECOND / HF_SECONDS(1).us +
+		.stamp = { 1000000 + sim->now.us * HF_STAMPS_PER_SECOND / HF_SECONDS(1).us +
 			   node->wall_error },
 		.join_timeout = HF_SECONDS(5),
 		.snapshot_timeout = HF_SECONDS(30),

@@ -128,7 +128,7 @@ static void follow_members(struct speaker *s)
 			list[count++] = (struct hf_speaker){ .id = m->party.id,
 							     .weight = m->facts.weight,
 							     .config = m->facts.config,
-							     .lacks = m->facts.lacks };
+							     .missing_vips = m->facts.lacks };
 	}
 	if (hf_speakers_set(&s->known, hf_sync_self(s->node->sync)->party.id, list, count) < 0)
 		abort();
@@ -208,7 +208,7 @@ static uint32_t count_announcers(uint32_t vip)
  * several VIPs share. If fewer than K nodes certainly can announce it, all that can must do so. */
 static uint32_t most_announcers(uint32_t vip)
 {
-	const uint64_t bit = hf_vip_bit(hf_vip_key(&vips[vip].prefix));
+	const uint64_t bit = hf_vip_hash_bit(hf_vip_hash(&vips[vip].prefix));
 	uint32_t certain = 0;
 
 	for (uint32_t i = 0; i < world.sim->count; i++) {

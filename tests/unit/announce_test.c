@@ -305,7 +305,7 @@ static void a_vip_that_moves(void **state)
 static void vips_that_others_must_take(void **state)
 {
 	const struct hf_prefix address = prefix_of("203.0.113.10");
-	uint64_t bit = hf_vip_bit(hf_vip_key(&address));
+	uint64_t bit = hf_vip_hash_bit(hf_vip_hash(&address));
 
 	(void)state;
 	begin(false);

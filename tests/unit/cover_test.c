@@ -209,7 +209,7 @@ static void a_vip_that_is_drained_everywhere_holds_up_no_drain(void **state)
 		for (int v = 1; v < VIPS; v++)
 			nodes[i].announcer.vips[v].drained = true;
 	assert_true(hf_cover_lacks(&nodes[1].announcer) &
-		    hf_vip_bit(hf_vip_key(&nodes[1].announcer.vips[0].facts.prefix)));
+		    hf_vip_hash_bit(hf_vip_hash(&nodes[1].announcer.vips[0].facts.prefix)));
 	nodes[0].is_draining = true;
 	pass_time(DRAIN);
 	assert_for(1000, "waa");

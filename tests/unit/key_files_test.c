@@ -97,14 +97,14 @@ static void readers_have_no_key(void **state)
 	(void)state;
 	make_key(NULL);
 	chmod(path, 0640);
-	assert_false(hf_key_is_for(path, HF_GROUP_READERS));
+	assert_false(hf_key_file_is_readable_by(path, HF_GROUP_READERS));
 	group_name = HF_GROUP_KEY;
-	assert_false(hf_key_is_for(path, HF_GROUP_READERS));
+	assert_false(hf_key_file_is_readable_by(path, HF_GROUP_READERS));
 	group_name = HF_GROUP_READERS;
-	assert_true(hf_key_is_for(path, HF_GROUP_READERS));
+	assert_true(hf_key_file_is_readable_by(path, HF_GROUP_READERS));
 	chmod(path, 0600);
-	assert_false(hf_key_is_for(path, HF_GROUP_READERS));
-	assert_false(hf_key_is_for("/nonexistent", HF_GROUP_READERS));
+	assert_false(hf_key_file_is_readable_by(path, HF_GROUP_READERS));
+	assert_false(hf_key_file_is_readable_by("/nonexistent", HF_GROUP_READERS));
 }
 
 static void the_doctor_tells_of_readers(void **state)

@@ -146,15 +146,15 @@ static void shard_sets(void **state)
 	struct hf_shard_set set = { { 0 } };
 
 	(void)state;
-	assert_int_equal(hf_shard_next(&set, 0), HF_SHARDS);
-	hf_shard_add(&set, 63);
-	hf_shard_add(&set, 64);
-	hf_shard_add(&set, HF_SHARDS - 1);
-	assert_int_equal(hf_shard_next(&set, 0), 63);
-	assert_int_equal(hf_shard_next(&set, 64), 64);
-	assert_int_equal(hf_shard_next(&set, 65), HF_SHARDS - 1);
-	hf_shard_remove(&set, HF_SHARDS - 1);
-	assert_int_equal(hf_shard_next(&set, 65), HF_SHARDS);
+	assert_int_equal(hf_shard_set_next(&set, 0), HF_SHARDS);
+	hf_shard_set_add(&set, 63);
+	hf_shard_set_add(&set, 64);
+	hf_shard_set_add(&set, HF_SHARDS - 1);
+	assert_int_equal(hf_shard_set_next(&set, 0), 63);
+	assert_int_equal(hf_shard_set_next(&set, 64), 64);
+	assert_int_equal(hf_shard_set_next(&set, 65), HF_SHARDS - 1);
+	hf_shard_set_remove(&set, HF_SHARDS - 1);
+	assert_int_equal(hf_shard_set_next(&set, 65), HF_SHARDS);
 	assert_int_equal(hf_shard(UINT64_MAX), HF_SHARDS - 1);
 }
 

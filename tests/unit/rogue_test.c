@@ -12,7 +12,7 @@
 #include "tests/sim/sim.h"
 #include "tests/unit/unit.h"
 
-#define HOURS_3 (3 * 3600 * HF_STAMPS_SECOND)
+#define HOURS_3 (3 * 3600 * HF_STAMPS_PER_SECOND)
 #define ROGUE	3
 
 static struct sim *sim;
@@ -119,7 +119,7 @@ static void who_is_said_to_be_dead_refutes(void **state)
 		m = member(ROGUE, 0);
 		/* The last one is the most that is believed. */
 		m->incarnation = incarnations[i] ? incarnations[i]
-						 : clock_of(ROGUE) + 86400 * HF_STAMPS_SECOND;
+						 : clock_of(ROGUE) + 86400 * HF_STAMPS_PER_SECOND;
 		m->party.boot ^= i & 1; /* of a former life */
 		m->state = HF_MEMBER_DEAD;
 		hf_rumour_start(core(ROGUE), m, true);
@@ -201,7 +201,7 @@ static void who_went_back_in_time_begins_anew(void **state)
 	(void)state;
 	seconds(60);
 	core(ROGUE)->counter -= core(ROGUE)->counter * 9 / 10;
-	core(ROGUE)->clock.base.tenths -= 60 * HF_STAMPS_SECOND;
+	core(ROGUE)->clock.base.tenths -= 60 * HF_STAMPS_PER_SECOND;
 	seconds(5);
 	assert_int_not_equal(core(ROGUE)->self->party.boot, boot);
 	for (uint32_t i = 0; i < 3; i++) {
@@ -224,7 +224,7 @@ static void comparisons_have_a_limit(void **state)
 	sim_add_flows(sim, 0, 30000, HF_SECONDS(300));
 	seconds(5);
 	/* One shard, over and over again. */
-	shard = hf_shard_next(&core(0)->store->held, 0);
+	shard = hf_shard_set_next(&core(0)->store->held, 0);
 	for (size_t i = 0; i < sizeof(entries); i += 6)
 		memcpy(entries + i, &shard, sizeof(shard));
 	compare.shards.data = entries;
@@ -273,7 +273,7 @@ static void rounds_have_a_pause(void **state)
 	seconds(10);
 	x = member(0, ROGUE)->exchange;
 	do
-		entry[0] = hf_shard_next(&core(0)->store->held, entry[0] + 1);
+		entry[0] = hf_shard_set_next(&core(0)->store->held, entry[0] + 1);
 	while (!hf_owners_owns(&core(0)->view.now, entry[0], member(0, ROGUE)->party.id));
 	compare.before = clock_of(0);
 	compare.shards.data = (uint8_t *)entry;

@@ -212,22 +212,22 @@ static void vips_that_nodes_lack(void **state)
 	(void)state;
 	hf_vip_sets_init(&sets, now);
 	make_vips(1, K);
-	bit = hf_vip_bit(hf_vip_key(&vips[0].prefix));
+	bit = hf_vip_hash_bit(hf_vip_hash(&vips[0].prefix));
 	make_speakers(&s, NODES, 1);
-	s.speaker[0].lacks = s.speaker[1].lacks = bit;
-	s.speaker[2].lacks = ~bit;
+	s.speaker[0].missing_vips = s.speaker[1].missing_vips = bit;
+	s.speaker[2].missing_vips = ~bit;
 	choose(&sets, &s, 1);
 	assert_false(has_node(&sets.set[0], s.speaker[0].id));
 	assert_false(has_node(&sets.set[0], s.speaker[1].id));
 	/* Too few have it: who can, announces it. */
 	for (uint32_t i = 0; i < NODES - K + 1; i++)
-		s.speaker[i].lacks = bit;
+		s.speaker[i].missing_vips = bit;
 	choose(&sets, &s, 1);
 	assert_int_equal(count_mine(1), 1);
 	assert_int_equal(sets.set[0].count, 0);
 	/* It is nowhere, so that others with its bit stay where they are. */
 	for (uint32_t i = 0; i < NODES; i++)
-		s.speaker[i].lacks = bit;
+		s.speaker[i].missing_vips = bit;
 	choose(&sets, &s, 1);
 	assert_int_equal(sets.set[0].count, K);
 	hf_vip_sets_free(&sets);

@@ -73,7 +73,7 @@ static void digests_tell_differences(void **state)
 	hf_store_merge(a, &r);
 	assert_true(are_equal(a, b, 680));
 	assert_true(are_equal(a, b, 700));
-	assert_false(are_equal(a, b, 90 + HF_RECORD_LIFE.tenths - 299));
+	assert_false(are_equal(a, b, 90 + HF_RECORD_LIFETIME.tenths - 299));
 	hf_store_delete(a);
 	hf_store_delete(b);
 }
@@ -143,7 +143,7 @@ static void agrees_with_a_model(void **state)
 		assert_int_equal(s->count, count);
 		for (i = 0; i < count; i++) {
 			r = *hf_store_find(s, model[i].key);
-			r.key &= ~(uint64_t)HF_RECORD_HOLDERS;
+			r.key &= ~(uint64_t)HF_RECORD_LOCAL_BITS;
 			assert_memory_equal(&r, &model[i], sizeof(r));
 		}
 	}

@@ -10,7 +10,7 @@
 #include "tests/unit/unit.h"
 
 #define FLOWS 1000
-#define HOUR  (3600 * HF_STAMPS_SECOND)
+#define HOUR  (3600 * HF_STAMPS_PER_SECOND)
 
 static struct sim *sim;
 
@@ -243,7 +243,7 @@ static void a_delayed_datagram_does_not_make_a_clock_look_slow(void **state)
 	(void)state;
 	begin(3, 3);
 	hf_clock_follow(core(0), member(0, 1),
-			hf_stamp_before(hf_stamp_now(core(0)), HF_AGE(8 * HF_STAMPS_SECOND)));
+			hf_stamp_before(hf_stamp_now(core(0)), HF_AGE(8 * HF_STAMPS_PER_SECOND)));
 	assert_false(member(0, 1)->clock_ahead < -HF_CLOCK_LEAD);
 }
 

@@ -11,14 +11,14 @@ bool hf_obstacle_is_unannounced(const struct hf_config *c, const struct hf_speak
 	if (!speakers->count)
 		return true;
 	for (uint32_t i = 0; i < speakers->count; i++)
-		announced |= ~speakers->speaker[i].lacks;
+		announced |= ~speakers->speaker[i].missing_vips;
 	for (uint32_t i = 0; i < c->service_count; i++) {
 		const struct hf_prefix *vips = &c->services[i].vips;
 
 		if (vips->address.family == family)
-			own |= hf_vip_bit(hf_vip_key(vips));
+			own |= hf_vip_hash_bit(hf_vip_hash(vips));
 		else
-			other |= hf_vip_bit(hf_vip_key(vips));
+			other |= hf_vip_hash_bit(hf_vip_hash(vips));
 	}
 	/* VIPs share their bits, so the other family might be the one that the nodes lack. */
 	return !(own & announced) && ((own & ~other) || (other & announced));

@@ -93,7 +93,7 @@ static void append_digest(struct log *log, uint64_t digest)
 
 static uint8_t ruling_key_of(uint64_t change)
 {
-	return hf_change_serial(change) % SERIALS + SERIALS * (change % (RULING_KEYS / SERIALS));
+	return hf_change_id_serial(change) % SERIALS + SERIALS * (change % (RULING_KEYS / SERIALS));
 }
 
 static struct ruling read_ruling_at(const struct hf_rollout *r, uint8_t index)
@@ -250,7 +250,7 @@ static void set_undone(struct hf_rollout *r, uint64_t change, bool undoes, const
 	const struct hf_revision *v = hf_revisions_find(&r->history, change);
 	const uint64_t target = undoes ? change - 1 : change;
 	const struct hf_rollback_request request = {
-		hf_change_after(hf_rollout_latest_id(r), HF_STAMP(0), hf_hash_mix64(target)),
+		hf_change_id_next(hf_rollout_latest_id(r), HF_STAMP(0), hf_hash_mix64(target)),
 		.target = target,
 		.author = author,
 		.reason = reason,
@@ -304,7 +304,7 @@ static uint64_t find_change_id(const struct hf_rollout *r, const struct log *log
 		return log->change;
 	if (r->history.count && head->digest.unordered == log->digest[0])
 		return head->id;
-	return hf_change_after(0, HF_STAMP(ms / (1000 / HF_STAMPS_SECOND)), log->digest[0]);
+	return hf_change_id_next(0, HF_STAMP(ms / (1000 / HF_STAMPS_PER_SECOND)), log->digest[0]);
 }
 
 static void import_overruling(struct hf_rollout *r, const struct log *log)
@@ -454,8 +454,8 @@ static uint64_t find_recorded_id(const struct hf_rollout *r, const Holdfast__Cha
 		return record->change;
 	if (has_reached && log.digest[0] == record->shared)
 		return find_change_id(r, &log);
-	return hf_change_after(has_reached ? find_change_id(r, &log) : 0, HF_STAMP(0),
-			       hf_hash_mix64(edit));
+	return hf_change_id_next(has_reached ? find_change_id(r, &log) : 0, HF_STAMP(0),
+				 hf_hash_mix64(edit));
 }
 
 static void import_change(struct hf_rollout *r, const Holdfast__ChangeRecord *record,

@@ -13,7 +13,7 @@
 #define FRESH_START_MS 20000 /* a node has not served on its own by then */
 /* As long as syncd remembers a dead member. */
 #define MISSING_TIMEOUT_MS (86400 * INT64_C(1000))
-#define LAPSED_TTL	   (30U * 86400 * HF_STAMPS_SECOND)
+#define LAPSED_TTL	   (30U * 86400 * HF_STAMPS_PER_SECOND)
 #define EXPIRE_INTERVAL_MS 1000
 
 enum member_state { UNKNOWN, MEMBER, FORGOTTEN, LAPSED };

@@ -9,7 +9,7 @@
 #include "lib/cluster/change_id.h"
 
 #define KEY_LENGTH 9
-#define PRUNED_TTL (60 * HF_STAMPS_SECOND) /* time enough for all nodes to hear of its end */
+#define PRUNED_TTL (60 * HF_STAMPS_PER_SECOND) /* time enough for all nodes to hear of its end */
 #define PRUNE_FROM (HF_REVISIONS_MAX - HF_REVISIONS_KEPT)
 
 void hf_shared_digest_pack(struct hf_shared_digest digest, Holdfast__SharedDigest *to)

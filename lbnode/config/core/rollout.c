@@ -124,7 +124,7 @@ static uint64_t choose_id(const struct hf_rollout *r, const struct hf_reload_req
 	if (same && !request->confirm_s && !request->is_applied)
 		return same->id;
 	return request->revision
-		       ?: hf_change_after(
+		       ?: hf_change_id_next(
 				  hf_rollout_latest_id(r), HF_STAMP(0),
 				  hf_hash_mix64(edit + (request->confirm_s ? r->peers.self : 0)));
 }
@@ -368,8 +368,8 @@ void hf_rollout_init(struct hf_rollout *r, const struct hf_rollout_calls *calls,
 static void repeat_rollback(struct hf_rollout *r, struct hf_journal_entry restored)
 {
 	const struct hf_rollback_request request = {
-		hf_change_after(hf_rollout_latest_id(r), HF_STAMP(0),
-				hf_hash_mix64(restored.revision)),
+		hf_change_id_next(hf_rollout_latest_id(r), HF_STAMP(0),
+				  hf_hash_mix64(restored.revision)),
 		.target = restored.revision,
 		.author = "lbnode",
 		.reason = "a full disk or a power cut had kept it from being recorded",

@@ -15,7 +15,7 @@
 /* A younger record announces a new flow. The margin is for differences between nodes' clocks. */
 #define NEW_FLOW_AGE HF_AGE(HF_ACTIVE_AGE.tenths / 2)
 /* An older one has not come straight from the node that refreshes it. */
-#define LATE_AGE HF_AGE(HF_SILENT_AGE.tenths + 5 * HF_STAMPS_SECOND)
+#define LATE_AGE HF_AGE(HF_SILENT_AGE.tenths + 5 * HF_STAMPS_PER_SECOND)
 
 static enum hf_existing_pin classify_pin(const struct hf_sharing *s, struct hf_cell cell)
 {
@@ -155,18 +155,18 @@ static bool offer_record(struct hf_sharing *s, enum hf_offer_kind kind, const st
 	const struct hf_offer o = { .kind = kind,
 				    .flow_hash = hf_record_digest(r),
 				    .backend = s->output->backend_by_name(s->context, r->backend),
-				    .state = r->key & HF_RECORD_STATE };
+				    .state = r->key & HF_RECORD_STATE_MASK };
 
 	s->counters[HF_SHARING_RECORDS_STRANGE] += o.backend == HF_NO_BACKEND;
 	return o.backend &&
-	       (o.state == HF_PIN_ESTABLISHED || o.state == HF_PIN_UDP || hf_record_is_end(r)) &&
+	       (o.state == HF_PIN_ESTABLISHED || o.state == HF_PIN_UDP || hf_record_is_closed(r)) &&
 	       hf_sharing_offer(s, &o);
 }
 
 static enum hf_offer_kind classify_record(const struct hf_sharing *s,
 					  const struct hf_record *record, struct hf_age age)
 {
-	if (hf_record_is_end(record))
+	if (hf_record_is_closed(record))
 		return HF_OFFER_CLOSED;
 	if (!s->exports_ends)
 		return HF_OFFER_RECORD;
@@ -179,7 +179,8 @@ static enum hf_offer_kind classify_record(const struct hf_sharing *s,
  * node refreshes the record if no other one does. */
 static void age_replica(const struct hf_sharing *s, uint64_t flow_hash, struct hf_age age)
 {
-	const int64_t late_ms = (age.tenths - (int64_t)LATE_AGE.tenths) * 1000 / HF_STAMPS_SECOND;
+	const int64_t late_ms =
+		(age.tenths - (int64_t)LATE_AGE.tenths) * 1000 / HF_STAMPS_PER_SECOND;
 	const int64_t idle =
 		HF_PIN_IDLE_SILENT + 1 + late_ms * HF_SWEEP_REPLICA_STEPS / HF_REPLICA_TIMEOUT_MS;
 	struct hf_cell cell;
@@ -197,7 +198,7 @@ void hf_sharing_import(struct hf_sharing *s, const struct hf_record *record, str
 	const struct hf_cell cell = hf_cell_find(s, hf_record_digest(record));
 	const uint16_t recorded_backend = s->output->backend_by_name(s->context, record->backend);
 	const enum hf_offer_kind kind = classify_record(s, record, age);
-	const struct hf_ms created = HF_MS(s->now.ms - age.tenths * 1000LL / HF_STAMPS_SECOND);
+	const struct hf_ms created = HF_MS(s->now.ms - age.tenths * 1000LL / HF_STAMPS_PER_SECOND);
 
 	if (cell.address && recorded_backend && recorded_backend != hf_pin_backend(cell.pin) &&
 	    s->output->is_refuted &&
@@ -232,7 +233,7 @@ static void import_if_backend_known(struct hf_sharing *s, struct hf_deferred_rec
 		return;
 	pin = hf_sharing_pin_of(s, hf_record_digest(&early->record));
 	if (age_ms < HF_REPLICA_TIMEOUT_MS && (!pin || hf_pin_backend(pin) == recorded_backend))
-		hf_sharing_import(s, &early->record, HF_AGE(age_ms * HF_STAMPS_SECOND / 1000));
+		hf_sharing_import(s, &early->record, HF_AGE(age_ms * HF_STAMPS_PER_SECOND / 1000));
 	early->record.backend = 0;
 }
 
@@ -265,7 +266,7 @@ void hf_sharing_on_reply(struct hf_sharing *s, const struct hf_record *record, b
 {
 	s->counters[HF_SHARING_FLOWS_TOLD]++;
 	/* A half-closed connection may have no record, and this one is an earlier connection's. */
-	if (hf_record_is_end(record) &&
+	if (hf_record_is_closed(record) &&
 	    hf_pin_is_closed(hf_sharing_pin_of(s, hf_record_digest(record))))
 		return;
 	offer_record(s, was_guessed ? HF_OFFER_CORRECTION : HF_OFFER_REPLY, record);

@@ -15,8 +15,10 @@
  * of a flow that has become silent, because it is dated before the last one. */
 #define IDLE_EXPIRED (HF_PIN_IDLE_EXPIRED - 9)
 
-_Static_assert(HF_PIN_STATES - 1 <= HF_RECORD_STATE, "a record has room for each state of a pin");
-_Static_assert(HF_RECORD_ENDS == (1 << HF_PIN_CLOSING | 1 << HF_PIN_RESET), "syncd knows them");
+_Static_assert(HF_PIN_STATES - 1 <= HF_RECORD_STATE_MASK,
+	       "a record has room for each state of a pin");
+_Static_assert(HF_RECORD_CLOSED_STATES == (1 << HF_PIN_CLOSING | 1 << HF_PIN_RESET),
+	       "syncd knows them");
 
 static struct hf_cell read_cell(const struct hf_sharing *s, uint32_t bucket, uint32_t position)
 {
@@ -65,8 +67,8 @@ bool hf_sharing_is_counted_here(const struct hf_sharing *s, uint32_t bucket, uin
 	if (hf_pin_is_closed(pin))
 		return false;
 	return !is_known_to_owners(s, cell) ||
-	       !hf_shard_in(&s->counted_elsewhere,
-			    hf_shard(hf_pin_flow_hash(pin, bucket, s->count)));
+	       !hf_shard_set_has(&s->counted_elsewhere,
+				 hf_shard(hf_pin_flow_hash(pin, bucket, s->count)));
 }
 
 static bool export_pin(struct hf_sharing *s, struct hf_cell cell, bool is_urgent, struct hf_age age)
@@ -135,7 +137,7 @@ static struct hf_age age_of_end(const struct hf_sharing *s, struct hf_export_inf
 
 	if (before.origin == HF_ORIGIN_LOCAL && !before.due)
 		ms = MIN(ms, (before.seconds_since_export - 1LL) * 1000 + s->now.ms % 1000 - 100);
-	return HF_AGE(MAX(ms, 0) * HF_STAMPS_SECOND / 1000);
+	return HF_AGE(MAX(ms, 0) * HF_STAMPS_PER_SECOND / 1000);
 }
 
 /* Exports the end of a connection that other nodes know. If its client has only closed its own
@@ -201,7 +203,7 @@ void hf_sharing_take_over(struct hf_sharing *s, uint32_t bucket, uint32_t positi
 
 	if (s->now.ms >= s->takeover_deadline.ms || !is_refresh_overdue(s, cell) ||
 	    hf_pin_is_closed(cell.pin) || !hf_sharing_is_replica(s, bucket, position, cell.pin) ||
-	    !hf_shard_in(&s->owned, hf_shard(flow_hash_of_cell(s, cell))))
+	    !hf_shard_set_has(&s->owned, hf_shard(flow_hash_of_cell(s, cell))))
 		return;
 	if (hf_pin_swap(cell.address, cell.pin, hf_pin_with_idle(cell.pin, HF_PIN_IDLE_WEAK + 1)))
 		hf_cell_set_info(s, cell, HF_ORIGIN_LOCAL, HF_DUE_AGAIN);
@@ -213,7 +215,7 @@ uint64_t hf_sharing_expire(struct hf_sharing *s, uint32_t bucket, uint32_t posit
 	const struct hf_export_info expired = { HF_ORIGIN_RECORD, .has_expired = true };
 
 	if (!is_exportable(s, pin) || hf_cell_get_info(s, cell).origin != HF_ORIGIN_LOCAL ||
-	    !hf_shard_in(&s->owned, hf_shard(flow_hash_of_cell(s, cell)))) {
+	    !hf_shard_set_has(&s->owned, hf_shard(flow_hash_of_cell(s, cell)))) {
 		hf_cell_clear_info(s, cell);
 		return 0;
 	}
@@ -301,7 +303,7 @@ void hf_sharing_reexport(struct hf_sharing *s, const struct hf_shard_set *shards
 		uint32_t first = shard_of_bucket(s, bucket & ~(HF_PAGE_BUCKETS - 1));
 		uint32_t last = hf_shard((hf_bucket_first_hash(page_end + 1, s->count) - 1) << 32);
 
-		while (first <= last && !hf_shard_in(shards, first))
+		while (first <= last && !hf_shard_set_has(shards, first))
 			first++;
 		if (first > last) {
 			bucket = page_end;

@@ -43,9 +43,9 @@
 #define HF_DEFERRED_MAX	      8192
 #define HF_REFRESH_MS	      60000
 #define HF_REPLICA_TIMEOUT_MS 200000 /* as long as a record's life */
-#define HF_ACTIVE_AGE	      HF_AGE(20 * HF_STAMPS_SECOND)
+#define HF_ACTIVE_AGE	      HF_AGE(20 * HF_STAMPS_PER_SECOND)
 /* More than that, HF_REFRESH_MS and all delays. See hf_record_is_silent(). */
-#define HF_SILENT_AGE HF_AGE(100 * HF_STAMPS_SECOND)
+#define HF_SILENT_AGE HF_AGE(100 * HF_STAMPS_PER_SECOND)
 
 struct hf_sharing_output {
 	/* Whether the choice of the digest's slot is another backend than this one. */

@@ -109,7 +109,7 @@ bool hf_health_disagrees_with_verdict(const struct hf_health_target *t,
 {
 	const uint32_t checks = t->rules.fall > t->rules.rise ? t->rules.fall : t->rules.rise;
 	const uint32_t patience =
-		checks * hf_rise_fall_max_period(&t->rules) / STAMP_MS + HF_STAMPS_SECOND;
+		checks * hf_rise_fall_max_period(&t->rules) / STAMP_MS + HF_STAMPS_PER_SECOND;
 
 	return hf_health_is_locally_up(t) != hf_verdict_is_up(verdict) &&
 	       hf_stamp_age(t->result_since, stamp).tenths > patience &&
@@ -121,7 +121,8 @@ bool hf_health_disagrees_with_verdict(const struct hf_health_target *t,
 static bool has_just_failed(const struct hf_health_target *t, struct hf_stamp stamp)
 {
 	return hf_stamp_age(t->result_since, stamp).tenths <=
-	       hf_rise_fall_max_period(&t->rules) * HF_STAMPS_SECOND / 1000 + HF_STAMPS_SECOND;
+	       hf_rise_fall_max_period(&t->rules) * HF_STAMPS_PER_SECOND / 1000 +
+		       HF_STAMPS_PER_SECOND;
 }
 
 bool hf_health_fails_only_here(const struct hf_health *h, const struct hf_health_target *t,

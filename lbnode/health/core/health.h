@@ -22,7 +22,7 @@
 /* In ms. If syncd is away for so long, this node counts as alone in its cluster. */
 #define HF_HEALTH_SYNCD_TIMEOUT_MS 10000
 /* In stamps. If the cluster's clock is set by more than this, it has jumped. */
-#define HF_HEALTH_CLOCK_JUMP (10 * HF_STAMPS_SECOND)
+#define HF_HEALTH_CLOCK_JUMP (10 * HF_STAMPS_PER_SECOND)
 /* In ms: for how long after a start or a jump the cluster's clock may still be corrected. */
 #define HF_HEALTH_CLOCK_TRUST_MS 600000
 

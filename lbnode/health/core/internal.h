@@ -23,12 +23,12 @@
 #include "lbnode/health/core/member_kv.h"
 #include "lib/config/edit.h"
 
-#define STAMP_MS		 (1000 / HF_STAMPS_SECOND)
+#define STAMP_MS		 (1000 / HF_STAMPS_PER_SECOND)
 #define DEPARTURES_MAX		 1024
 #define REFERENCE_CANDIDATES_MAX 16
 
 /* Of the notices about removed members, and of requests for checkers. */
-#define MEMBER_NOTICE_LIFE (30 * HF_STAMPS_SECOND)
+#define MEMBER_NOTICE_LIFE (30 * HF_STAMPS_PER_SECOND)
 #define MEMBER_NOTICES_MAX 1024
 
 /* When a member left its pool. */

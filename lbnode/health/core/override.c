@@ -12,7 +12,7 @@
 
 #define ALL_POOLS "+"
 /* In stamps: how long the end of an automatic drain is remembered. */
-#define DRAIN_TOMBSTONE_TTL (30U * 86400 * HF_STAMPS_SECOND)
+#define DRAIN_TOMBSTONE_TTL (30U * 86400 * HF_STAMPS_PER_SECOND)
 
 const char *hf_override_action_name(enum hf_override_action action)
 {
@@ -153,7 +153,7 @@ static struct hf_stamp find_expiry(const struct hf_override_parts *p,
 		return effective->expires;
 	if (p->decision.version)
 		return p->decision.forget_at;
-	return HF_STAMP(drain_began * HF_STAMPS_SECOND + DRAIN_TOMBSTONE_TTL);
+	return HF_STAMP(drain_began * HF_STAMPS_PER_SECOND + DRAIN_TOMBSTONE_TTL);
 }
 
 /* The message of one part, and room for the ASCII texts that it points to. */
@@ -382,7 +382,7 @@ struct hf_stamp hf_override_last_ended(const struct hf_board *board, const char 
 		if (find_override_of_target(board, pools[i], backend, 0, &candidate) &&
 		    candidate.action == HF_OVERRIDE_NONE && candidate.set_at > last)
 			last = candidate.set_at;
-	return HF_STAMP((last - HF_STAMP_EPOCH_MS) / (1000 / HF_STAMPS_SECOND));
+	return HF_STAMP((last - HF_STAMP_EPOCH_MS) / (1000 / HF_STAMPS_PER_SECOND));
 }
 
 struct hf_override hf_override_find_for_server(const struct hf_board *board, const char *pool,

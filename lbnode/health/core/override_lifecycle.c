@@ -23,8 +23,8 @@
 /* Deployments may give each hold another name, and their tombstones must not fill the board. Beyond
  * this number, those that are older than ENDED_HOLD_TTL stamps are forgotten. */
 #define ENDED_HOLDS_MAX 4096
-#define ENDED_HOLD_TTL	(7 * 86400 * HF_STAMPS_SECOND)
-#define TOMBSTONE_GRACE (3600 * HF_STAMPS_SECOND)
+#define ENDED_HOLD_TTL	(7 * 86400 * HF_STAMPS_PER_SECOND)
+#define TOMBSTONE_GRACE (3600 * HF_STAMPS_PER_SECOND)
 
 #define CLOCK_JUMP_MS ((uint64_t)HF_HEALTH_CLOCK_JUMP * STAMP_MS)
 

@@ -16,9 +16,9 @@
 #include "lbnode/health/core/internal.h"
 
 /* In stamps: how much sooner than this node another one may have loaded the same list. */
-#define LIST_LOAD_SKEW (5 * HF_STAMPS_SECOND)
+#define LIST_LOAD_SKEW (5 * HF_STAMPS_PER_SECOND)
 /* In stamps: for a witness, and for gossip. */
-#define VERDICT_DELAY (3 * HF_STAMPS_SECOND)
+#define VERDICT_DELAY (3 * HF_STAMPS_PER_SECOND)
 /* In ms: for how long the first probe is tried again quickly, while its tunnel is being set up. */
 #define FAST_RETRY_MS 3000
 

@@ -15,7 +15,7 @@
 			 */
 #define LINGER_MS 60000 /* after a member was last needed, or last served as a fallback */
 /* In stamps: how much later a fallback must end here for that to be posted at once. */
-#define FALLBACK_END_TOLERANCE (20 * HF_STAMPS_SECOND)
+#define FALLBACK_END_TOLERANCE (20 * HF_STAMPS_PER_SECOND)
 
 static bool is_needed_here(const struct hf_health_target *t, const struct hf_pool_member *m,
 			   struct hf_ms now)

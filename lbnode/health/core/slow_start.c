@@ -9,7 +9,7 @@
 #include "lbnode/health/core/internal.h"
 
 /* In stamps: how much later than the first node another one may get the member. */
-#define LAG_MAX	    (600 * HF_STAMPS_SECOND)
+#define LAG_MAX	    (600 * HF_STAMPS_PER_SECOND)
 #define RECOVERY_MS 60000
 /* On a fuller board, the room is left to verdicts and overrides. */
 #define BOARD_COUNT_MAX (HF_BOARD_MAX / 8)

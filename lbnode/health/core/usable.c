@@ -117,12 +117,13 @@ static struct hf_ms remaining_drain_time(const struct hf_usable *u, uint32_t dra
 static uint32_t apply_slow_start(struct hf_usable *u, uint32_t weight, uint32_t slow_start_ms,
 				 struct hf_stamp stamp, struct hf_stamp *next_change)
 {
-	uint32_t step = slow_start_ms * HF_STAMPS_SECOND / 1000 / SLOW_START_STEPS, age, tenths;
+	uint32_t step = slow_start_ms * HF_STAMPS_PER_SECOND / 1000 / SLOW_START_STEPS, age, tenths;
 	const struct hf_stamp start = HF_STAMP(
 		MAX(u->verdict.incarnation ? u->verdict.since.tenths : 0, u->joined_at.tenths));
 
 	/* A start that lies far ahead is from a clock that has been set back. */
-	if (!slow_start_ms || !start.tenths || start.tenths > stamp.tenths + 60 * HF_STAMPS_SECOND)
+	if (!slow_start_ms || !start.tenths ||
+	    start.tenths > stamp.tenths + 60 * HF_STAMPS_PER_SECOND)
 		return weight;
 	if (!step)
 		step = 1;

@@ -336,7 +336,7 @@ bool hf_verdict_build_from_votes(struct hf_health_notice *out, const struct hf_b
 {
 	struct hf_verdict verdict = hf_verdict_read(board, key);
 	/* The clock of the verdict's author may be a little ahead. */
-	const struct hf_stamp latest = HF_STAMP(stamp.tenths + HF_STAMPS_SECOND);
+	const struct hf_stamp latest = HF_STAMP(stamp.tenths + HF_STAMPS_PER_SECOND);
 	const char *cause = verdict.cause;
 	struct hf_opinion opinion[HF_CHECKERS_MAX];
 	bool awaits_first_pass = hf_verdict_awaits_first_pass(&verdict), flips;

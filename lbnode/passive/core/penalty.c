@@ -19,7 +19,7 @@
 
 static uint32_t seconds_since(struct hf_stamp then, struct hf_stamp now)
 {
-	return hf_stamp_age(then, now).tenths / HF_STAMPS_SECOND;
+	return hf_stamp_age(then, now).tenths / HF_STAMPS_PER_SECOND;
 }
 
 static uint64_t key_of_suspect(const struct hf_suspect *s)
@@ -73,7 +73,7 @@ struct hf_stamp hf_penalty_next_half_open(const struct hf_penalty *p)
 {
 	const uint32_t backoff = MAX(seconds_since(p->started_at, p->changed_at), PAUSE_LEAST_S);
 
-	return HF_STAMP(p->changed_at.tenths + MIN(backoff, BACKOFF_MAX_S) * HF_STAMPS_SECOND);
+	return HF_STAMP(p->changed_at.tenths + MIN(backoff, BACKOFF_MAX_S) * HF_STAMPS_PER_SECOND);
 }
 
 const char *hf_penalty_cause(const struct hf_penalty *p)

@@ -5,8 +5,8 @@
 #include <string.h>
 
 /* Long enough for a repair, and short enough to reuse the address of a node that has left. */
-#define LIFETIME    (24 * 3600 * HF_STAMPS_SECOND)
-#define RENEW_AFTER (3600 * HF_STAMPS_SECOND)
+#define LIFETIME    (24 * 3600 * HF_STAMPS_PER_SECOND)
+#define RENEW_AFTER (3600 * HF_STAMPS_PER_SECOND)
 
 void hf_address_notice_add(struct hf_address_notice *own, const struct hf_address *address)
 {

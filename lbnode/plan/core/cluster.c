@@ -194,7 +194,7 @@ void hf_cluster_find_owned(const struct hf_cluster_report *report, struct hf_sha
 	memset(owned, 0, sizeof(*owned));
 	for (uint32_t i = 0; i < HF_SHARDS * report->replicas; i++)
 		if (report->owners[i] == self)
-			hf_shard_add(owned, i / report->replicas);
+			hf_shard_set_add(owned, i / report->replicas);
 }
 
 void hf_cluster_find_led_by_others(const struct hf_cluster_report *report,
@@ -205,7 +205,7 @@ void hf_cluster_find_led_by_others(const struct hf_cluster_report *report,
 	memset(shards, 0, sizeof(*shards));
 	for (uint32_t i = 0; i < HF_SHARDS * report->replicas; i += report->replicas)
 		if (report->owners[i] < report->member_count && report->owners[i] != self)
-			hf_shard_add(shards, i / report->replicas);
+			hf_shard_set_add(shards, i / report->replicas);
 }
 
 uint64_t hf_cluster_digest(const struct hf_cluster_report *report)

@@ -9,7 +9,7 @@
 #include "lib/base/mix.h"
 
 #define KEY_BYTES	  13
-#define NOTICE_LIFE	  (30 * HF_STAMPS_SECOND)
+#define NOTICE_LIFE	  (30 * HF_STAMPS_PER_SECOND)
 #define REPORT_TIMEOUT_MS 3500 /* a node that has not posted for longer may be hiding probes */
 #define SUSPECT_ROUNDS	  2    /* rounds; in one, a probe's notice may just be late */
 /* Probes to each router for a suspect, since routers may send some to a node that has just died. */
@@ -189,7 +189,8 @@ static void publish_bitmap(const struct hf_blackhole_detector *s,
 		.body = bits,
 		.body_length = (s->count + 7) / 8,
 		.expires = { stamp.tenths + NOTICE_LIFE },
-		.version = HF_STAMP_EPOCH * 1000ULL + stamp.tenths * (1000ULL / HF_STAMPS_SECOND),
+		.version =
+			HF_STAMP_EPOCH * 1000ULL + stamp.tenths * (1000ULL / HF_STAMPS_PER_SECOND),
 		.author = s->self,
 	};
 

@@ -35,7 +35,7 @@ static bool owns(const struct node *n, uint64_t digest)
 
 static bool is_alive(const struct hf_record *r)
 {
-	return r->backend && hf_stamp_age(r->stamp, STAMP_NOW).tenths < HF_RECORD_LIFE.tenths;
+	return r->backend && hf_stamp_age(r->stamp, STAMP_NOW).tenths < HF_RECORD_LIFETIME.tenths;
 }
 
 bool has_record(const struct client *c)
@@ -43,7 +43,8 @@ bool has_record(const struct client *c)
 	const struct hf_address address = { .family = 4, .word = { ADDRESS_OF(c->at) } };
 	const struct hf_record *r = &store[c->tuple];
 
-	return is_alive(r) && !hf_record_is_end(r) && r->stamp.tenths >= c->began * TURN_MS / 100 &&
+	return is_alive(r) && !hf_record_is_closed(r) &&
+	       r->stamp.tenths >= c->began * TURN_MS / 100 &&
 	       r->backend ==
 		       hf_backend_short_identity(hf_backend_identity(&address, HF_CONFIG_IPIP, 0));
 }
@@ -88,8 +89,8 @@ static void take_record(struct node *from, const struct hf_record *r)
 	bool tells_all = is_alive(held) && held->backend != r->backend;
 
 	trace(tuple_of(r->key), "node %u exports state %u, %d s old", host_of_node(from),
-	      (unsigned int)(r->key & HF_RECORD_STATE),
-	      (int)(hf_stamp_age(r->stamp, STAMP_NOW).tenths / HF_STAMPS_SECOND));
+	      (unsigned int)(r->key & HF_RECORD_STATE_MASK),
+	      (int)(hf_stamp_age(r->stamp, STAMP_NOW).tenths / HF_STAMPS_PER_SECOND));
 	*is_disputed = tells_all || (*is_disputed && is_alive(held));
 	if (!hf_record_is_newer(r, held)) {
 		if (hf_record_corrects(held, r))
@@ -178,7 +179,7 @@ static void change_owners(void)
 		for (int rank = 0; rank < OWNERS; rank++)
 			if (before[shard][rank] != UINT16_MAX &&
 			    news.member[before[shard][rank]].gone)
-				hf_shard_add(&lost, shard);
+				hf_shard_set_add(&lost, shard);
 	}
 	for (struct node *n = w.nodes; n < w.nodes + w.node_count; n++) {
 		if (!has_agent(n))

@@ -111,7 +111,8 @@ static void judge_backend(uint32_t b, struct hf_stamp stamp)
 					      .returns_probes = true } };
 	enum hf_harm harm;
 
-	s.evidence.seconds = hf_stamp_age(usable[b].verdict.since, stamp).tenths / HF_STAMPS_SECOND;
+	s.evidence.seconds =
+		hf_stamp_age(usable[b].verdict.since, stamp).tenths / HF_STAMPS_PER_SECOND;
 	for (uint32_t peer = 0; peer < run.cell.backends; peer++)
 		if (peer != b && usable[peer].weight)
 			s.evidence.peer[s.evidence.peer_count++] = report[peer];

@@ -19,8 +19,8 @@ static uint64_t find_latest(const struct node *at)
 
 static uint64_t make_id(const struct node *at)
 {
-	return hf_change_after(find_latest(at), HF_STAMP(true_time().tenths + at->clock_error),
-			       draw(65536));
+	return hf_change_id_next(find_latest(at), HF_STAMP(true_time().tenths + at->clock_error),
+				 draw(65536));
 }
 
 static const struct hf_revisions *find_history(const struct node *at)

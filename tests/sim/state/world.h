@@ -29,7 +29,7 @@ enum subject { BACKEND_HOLD = WEB_BACKENDS, NODE_HOLD, VIP_DRAIN, CONFIG };
 #define HELD_BACKEND 2
 #define HELD_NODE    "n1"
 
-#define SECOND HF_STAMPS_SECOND
+#define SECOND HF_STAMPS_PER_SECOND
 #define DAY    (86400 * SECOND)
 
 struct decisions {

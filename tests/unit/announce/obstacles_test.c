@@ -12,14 +12,14 @@ static const struct hf_config config = { .services = services,
 static uint64_t set_vip(int service, const char *address)
 {
 	hf_prefix_parse(address, &services[service].vips);
-	return hf_vip_bit(hf_vip_key(&services[service].vips));
+	return hf_vip_hash_bit(hf_vip_hash(&services[service].vips));
 }
 
 static void a_family_is_unannounced_if_all_nodes_lack_it(void **state)
 {
 	const uint64_t ipv4 = set_vip(0, "203.0.113.10"), ipv6 = set_vip(1, "2001:db8::1");
-	struct hf_speaker nodes[] = { { .id = 1, .lacks = ipv4 | ipv6 },
-				      { .id = 2, .lacks = ipv6 } };
+	struct hf_speaker nodes[] = { { .id = 1, .missing_vips = ipv4 | ipv6 },
+				      { .id = 2, .missing_vips = ipv6 } };
 	struct hf_speakers speakers = { .self = 1, .count = 2, .speaker = nodes };
 
 	(void)state;
@@ -33,11 +33,11 @@ static void a_family_is_unannounced_if_all_nodes_lack_it(void **state)
 
 static void a_shared_bit_proves_nothing(void **state)
 {
-	struct hf_speaker node = { .id = 1, .lacks = set_vip(0, "203.0.113.10") };
+	struct hf_speaker node = { .id = 1, .missing_vips = set_vip(0, "203.0.113.10") };
 	const struct hf_speakers speakers = { .self = 1, .count = 1, .speaker = &node };
 
 	(void)state;
-	for (int i = 1; set_vip(1, HF_FORMAT("2001:db8::%x", i)) != node.lacks;)
+	for (int i = 1; set_vip(1, HF_FORMAT("2001:db8::%x", i)) != node.missing_vips;)
 		i++;
 	assert_false(hf_obstacle_is_unannounced(&config, &speakers, 4));
 }

@@ -609,8 +609,8 @@ static void shards_are_exported_again(void **state)
 	sweep_for(2050);
 	assert_int_equal(exported_count, 1);
 	packet(digest_of(1));
-	hf_shard_add(&shards, hf_shard(digest_of(1)));
-	hf_shard_add(&shards, hf_shard(digest_of(2)));
+	hf_shard_set_add(&shards, hf_shard(digest_of(1)));
+	hf_shard_set_add(&shards, hf_shard(digest_of(2)));
 	hf_sharing_reexport(&sharing, &shards);
 	sweep_for(2050);
 	assert_int_equal(exported_count, 3);
@@ -662,11 +662,11 @@ static void an_end_is_shared_once_and_a_half_closed_connection_is_refreshed(void
 	*cell = hf_pin_after_packet(*cell, HF_TCP_FIN);
 	sweep_for(2 * HF_REFRESH_MS);
 	assert_int_equal(exported_count, 2);
-	assert_true(hf_record_is_end(&exported[1]));
+	assert_true(hf_record_is_closed(&exported[1]));
 	packet(digest_of(1));
 	sweep_for(3000);
 	assert_int_equal(exported_count, 3);
-	assert_false(hf_record_is_end(&exported[2]));
+	assert_false(hf_record_is_closed(&exported[2]));
 }
 
 static void an_owner_takes_over_open_connections_until_their_timeout(void **state)
@@ -719,7 +719,8 @@ static void a_record_that_is_handed_over_late_is_refreshed_before_it_expires(voi
 	sharing.exports_ends = true;
 	sharing.owned = hf_all_shards;
 	hf_sharing_nodes_changed(&sharing, HF_MS(now));
-	hf_sharing_import(&sharing, &r, HF_AGE(HF_RECORD_LIFE.tenths - 30 * HF_STAMPS_SECOND));
+	hf_sharing_import(&sharing, &r,
+			  HF_AGE(HF_RECORD_LIFETIME.tenths - 30 * HF_STAMPS_PER_SECOND));
 	sweep_for(29000);
 	assert_int_equal(exported_count, 1);
 }

@@ -7,7 +7,7 @@
 #include "tests/unit/unit.h"
 
 #define POOL "{name: web, backends: [{name: a, address: 10.0.0.1}, {name: b, address: 10.0.0.2}]}"
-#define DAY  (86400 * HF_STAMPS_SECOND)
+#define DAY  (86400 * HF_STAMPS_PER_SECOND)
 
 static void set_hold(int node, const char *target, const char *name, enum hf_override_action action)
 {

@@ -8,7 +8,7 @@
 #include "proto/override.pb-c.h"
 #include "tests/unit/unit.h"
 
-#define SECOND HF_STAMPS_SECOND
+#define SECOND HF_STAMPS_PER_SECOND
 #define HOUR   (3600 * SECOND)
 #define DAY    (24 * HOUR)
 #define START  (100 * DAY)

@@ -43,7 +43,7 @@ static uint32_t share_after(int seconds, enum clients clients)
 				      .connections_started = clients ? 9 : 0,
 				      .connections_answered = clients == ANSWERED ? 9 : 0 };
 	for (int i = 0; i < seconds; i++) {
-		stamp.tenths += HF_STAMPS_SECOND;
+		stamp.tenths += HF_STAMPS_PER_SECOND;
 		hf_penalties_evaluate(&penalties, &suspect, stamp);
 		hf_penalties_end_round(&penalties);
 	}

@@ -7,7 +7,7 @@
 #include "lib/base/mix.h"
 #include "tests/unit/unit.h"
 
-#define HOURS(n) HF_STAMP((n)*3600 * HF_STAMPS_SECOND)
+#define HOURS(n) HF_STAMP((n)*3600 * HF_STAMPS_PER_SECOND)
 
 static struct hf_address_notice own;
 static struct hf_notice notice;

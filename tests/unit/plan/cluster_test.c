@@ -67,7 +67,7 @@ static bool is_led_by_others(uint16_t first, uint16_t second)
 
 	begin(first, second);
 	hf_cluster_find_led_by_others(&news, &shards);
-	return hf_shard_in(&shards, 17);
+	return hf_shard_set_has(&shards, 17);
 }
 
 static void only_the_first_owner_leads_a_shard(void **state)
