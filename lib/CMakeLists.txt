@@ -41,7 +41,7 @@ add_library(holdfast STATIC
     config/edit.c
     config/effective.c
     config/fault.c
-    config/learn.c
+    config/service_file.c
     config/locate.c
     config/read.c
     config/schema.c
@@ -50,7 +50,7 @@ add_library(holdfast STATIC
     config/show.c
     config/similar_key.c
     config/sorting.c
-    config/unseen.c
+    config/invisible_chars.c
     config/value_text.c
     config/summary.c
     config/text_digest.c

@@ -57,8 +57,8 @@ static void load_text(struct harness *h, const char *yaml)
 	close(fd);
 	MUST(hf_config_load(path, &h->config, &error) == 0, "%s", error.text);
 	unlink(path);
-	for (uint32_t i = 0; hf_config_followed(h->config, i); i++)
-		MUST(hf_config_learn(h->config, i, NULL, 0) == 0, "%s",
+	for (uint32_t i = 0; hf_config_watched_file(h->config, i); i++)
+		MUST(hf_config_merge_file(h->config, i, NULL, 0) == 0, "%s",
 		     h->config->learned.faults[0].text);
 	h->plan = hf_plan_of_config(h->config, NULL, HF_MS(0));
 	MUST(h->plan, "plan");

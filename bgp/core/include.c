@@ -63,7 +63,8 @@ static void write_community(FILE *out, const char *text)
 static void write_route(FILE *out, const struct hf_config *c, const struct route *route,
 			const struct hf_address *hop)
 {
-	const struct hf_config_vip_range *range = hf_config_range_of(c, &route->prefix->address);
+	const struct hf_config_vip_range *range =
+		hf_config_vip_range_of(c, &route->prefix->address);
 	bool draining = route->state == HF_VIP_DRAINING,
 	     weighs = c->bgp.ucmp && c->node.weight && !hop;
 	char text[HF_ADDRESS_TEXT];

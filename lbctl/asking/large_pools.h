@@ -18,12 +18,12 @@ static inline uint32_t hf_pool_size(const struct hf_pool_sum *pool)
 
 static inline bool hf_pool_is_too_large(uint32_t size)
 {
-	return size > HF_CONFIG_PROMISED_BACKENDS;
+	return size > HF_CONFIG_GUARANTEED_BACKENDS;
 }
 
 #define HF_LARGE_POOL_TEXT(size)                                                                   \
 	HF_FORMAT("it has %u backends, but the promise holds for up to %u: a few connections may " \
 		  "break when nodes and the pool change at once",                                  \
-		  size, HF_CONFIG_PROMISED_BACKENDS)
+		  size, HF_CONFIG_GUARANTEED_BACKENDS)
 
 #endif

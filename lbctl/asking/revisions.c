@@ -146,7 +146,7 @@ char *hf_revision_fetch_text(const char *instance, const struct hf_node *n,
 	do
 		ask.from = fetch_page(instance, n, &ask, &text);
 	while (ask.from && ask.from < TEXT_MAX);
-	if (text && hf_shared_equal(hf_text_digest_make(text, strlen(text)).shared, digest))
+	if (text && hf_shared_digest_equal(hf_text_digest_make(text, strlen(text)).shared, digest))
 		return text;
 	free(text);
 	return NULL;

@@ -17,10 +17,10 @@
 static bool has_values(const struct hf_node *n, struct hf_shared_digest digest)
 {
 	return n->written &&
-	       hf_shared_equal(hf_text_digest_make((const char *)n->written->text.data,
-						   n->written->text.len)
-				       .shared,
-			       digest);
+	       hf_shared_digest_equal(hf_text_digest_make((const char *)n->written->text.data,
+							  n->written->text.len)
+					      .shared,
+				      digest);
 }
 
 /* Returns a node on which the file changes a value, this one if possible; or NULL. */

@@ -97,7 +97,7 @@ static bool is_on_subnet(const struct hf_prefix *prefix, const char *section, co
 
 static bool needs_subnet(const struct hf_config *c, const struct hf_address *vip)
 {
-	const struct hf_config_vip_range *range = hf_config_range_of(c, vip);
+	const struct hf_config_vip_range *range = hf_config_vip_range_of(c, vip);
 
 	return range->by_arp && !range->interface_count && !c->is_for_kubernetes;
 }
@@ -128,8 +128,8 @@ static void find_config(const struct hf_context *context, char *path, size_t siz
 /* Warns of the entries that nodes would leave out. */
 static const struct hf_config *learn_files(const struct hf_config *config)
 {
-	for (uint32_t i = 0; hf_config_followed(config, i); i++)
-		hf_config_learn(config, i, NULL, 0);
+	for (uint32_t i = 0; hf_config_watched_file(config, i); i++)
+		hf_config_merge_file(config, i, NULL, 0);
 	for (uint32_t i = 0; i < config->learned.fault_count && i < HF_CONFIG_FAULTS_MAX; i++)
 		if (strcmp(config->learned.faults[i].text, config->learned.client_fault.text) != 0)
 			hf_warning("left out: %s", config->learned.faults[i].text);
@@ -192,7 +192,7 @@ static void warn_of_large_pool(const struct hf_config_pool *pool)
 static void warn_of_far_backends(const struct hf_config_pool *pool)
 {
 	for (uint32_t i = 0; i < pool->backend_count; i++)
-		if (hf_config_kind(pool, &pool->backends[i]) == HF_CONFIG_DIRECT &&
+		if (hf_config_backend_encapsulation(pool, &pool->backends[i]) == HF_CONFIG_DIRECT &&
 		    !hf_next_hop_is_local(&pool->backends[i].address) &&
 		    !hf_next_hop_is_neighbour(&pool->backends[i].address))
 			hf_warning("pool %s: %s " HF_OFF_LINK ". " HF_OFF_LINK_REMEDY, pool->name,
@@ -220,7 +220,7 @@ static bool has_valid_members(const struct hf_config_pool *pool, struct hf_confi
 /* Checks the files that nodes follow while they run. */
 static bool has_valid_files(const struct hf_config *config, struct hf_config_error *error)
 {
-	const char *lack = hf_config_lacks_clients(learn_files(config));
+	const char *lack = hf_config_client_file_error(learn_files(config));
 
 	if (lack) {
 		snprintf(error->text, sizeof(error->text), "%s", lack);

@@ -15,13 +15,13 @@ const struct hf_config *hf_node_config(const struct hf_node *n)
 	text.text = (char *)n->written->text.data;
 	text.text_length = n->written->text.len;
 	snprintf(text.node.name, sizeof(text.node.name), "%s", n->name);
-	return hf_config_load_again(&text, &config) == 0 ? config : NULL;
+	return hf_config_reparse(&text, &config) == 0 ? config : NULL;
 }
 
 static void learn_followed_files(const struct hf_config *config)
 {
-	for (uint32_t i = 0; config && hf_config_followed(config, i); i++)
-		hf_config_learn(config, i, NULL, 0);
+	for (uint32_t i = 0; config && hf_config_watched_file(config, i); i++)
+		hf_config_merge_file(config, i, NULL, 0);
 }
 
 bool hf_comparison_create(struct hf_comparison *c, struct hf_changes *changes,
@@ -31,7 +31,7 @@ bool hf_comparison_create(struct hf_comparison *c, struct hf_changes *changes,
 	int err;
 
 	*c = (struct hf_comparison){ changes, cluster, node, .former = hf_node_config(node) };
-	err = hf_config_load_again(next, &c->next);
+	err = hf_config_reparse(next, &c->next);
 	learn_followed_files(c->former);
 	learn_followed_files(c->next);
 	if (!err && c->former)

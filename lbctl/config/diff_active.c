@@ -62,7 +62,7 @@ static bool is_new_choice(const struct hf_running_pool *now, const struct hf_con
 {
 	const struct hf_config_backend *before = predict_active(now, now->config);
 
-	return !before || hf_config_same_backend(now->config, before, next) != chosen;
+	return !before || hf_config_matching_backend(now->config, before, next) != chosen;
 }
 
 static void diff_active_server(const struct hf_comparison *c, const struct hf_running_pool *now,
@@ -95,7 +95,7 @@ static bool is_reordered(const struct hf_config_pool *former, const struct hf_co
 
 	HF_EACH_IN (backend, former->backends, former->backend_count) {
 		const struct hf_config_backend *same =
-			hf_config_same_backend(former, backend, next);
+			hf_config_matching_backend(former, backend, next);
 
 		if (same && previous && same < previous)
 			return true;
@@ -158,7 +158,7 @@ void hf_diff_active(const struct hf_comparison *c)
 	HF_EACH_IN (s, c->next->services, c->next->service_count) {
 		const struct hf_config_pool *origin = hf_pool_of_service(c->former, s);
 
-		if (origin && origin != c->edit.former_pool[s->pool] &&
+		if (origin && origin != c->edit.old_pool[s->pool] &&
 		    c->next->pools[s->pool].has_one_active)
 			diff_moved_service(c, s, origin);
 	}

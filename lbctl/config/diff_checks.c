@@ -10,7 +10,7 @@
 /* Whether a backend's own port replaces that of the check (lbnode/health/runner.c). */
 static bool uses_backend_ports(const struct hf_config_pool *pool)
 {
-	if (pool->check.names_port || pool->check.through == HF_CONFIG_THROUGH_TUNNEL)
+	if (pool->check.has_own_port || pool->check.through == HF_CONFIG_THROUGH_TUNNEL)
 		return false;
 	HF_EACH_IN (backend, pool->backends, pool->backend_count)
 		if (backend->port)
@@ -24,7 +24,7 @@ static char *describe_target(const struct hf_config_pool *pool)
 	const struct hf_config_check *check = &pool->check;
 	char *text = NULL;
 
-	hf_append_text(&text, "%s", hf_config_check_name(check->type));
+	hf_append_text(&text, "%s", hf_config_check_type_name(check->type));
 	if (check->port)
 		hf_append_text(&text, " port %u", check->port);
 	if (uses_backend_ports(pool))
@@ -66,7 +66,7 @@ static void diff_backend_ports(const struct hf_comparison *c, const struct hf_co
 			       const struct hf_config_pool *next)
 {
 	HF_EACH_IN (b, next->backends, next->backend_count) {
-		const struct hf_config_backend *was = hf_config_same_backend(next, b, former);
+		const struct hf_config_backend *was = hf_config_matching_backend(next, b, former);
 		const uint32_t from = was ? was->port ?: former->check.port : 0;
 		const uint32_t to = b->port ?: next->check.port;
 
@@ -117,7 +117,7 @@ void hf_diff_checks(const struct hf_comparison *c)
 {
 	for (uint32_t p = 0; p < c->next->pool_count; p++) {
 		const struct hf_config_pool *former =
-			c->edit.former_pool[p] ?: find_split_origin(c, p);
+			c->edit.old_pool[p] ?: find_split_origin(c, p);
 
 		if (former)
 			diff_check(c, former, &c->next->pools[p]);

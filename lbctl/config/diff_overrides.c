@@ -29,11 +29,11 @@ static void add_successor(void *context, const char *target)
 static void diff_override(struct hf_changes *changes, const struct hf_config_edit *edit,
 			  const Holdfast__OverrideState *o)
 {
-	const uint64_t before = hf_config_server_of(edit->former, o->target);
-	const uint64_t after = hf_config_server_of(edit->next, o->target);
+	const uint64_t before = hf_config_target_address_hash(edit->old, o->target);
+	const uint64_t after = hf_config_target_address_hash(edit->next, o->target);
 	struct successors s = { .target = o->target };
 
-	hf_config_edit_follow(edit, o->target, add_successor, &s);
+	hf_config_edit_map_target(edit, o->target, add_successor, &s);
 	if (s.others)
 		hf_change_add(changes, WHAT, 0, "~ %s: its override %s %s (%s)", o->target,
 			      s.has_target ? "also applies to" : "moves to", s.others,
@@ -115,7 +115,7 @@ static bool may_have_overrides(const struct hf_node *n, const char *pool)
 /* A pool may get clients of another pool's servers if it is new, or takes a service from it. */
 static void diff_splits(const struct hf_comparison *c, uint32_t pool)
 {
-	const struct hf_config_pool *same = c->edit.former_pool[pool];
+	const struct hf_config_pool *same = c->edit.old_pool[pool];
 	HF_SCOPED bool *gives = hf_allocate(c->former->pool_count, sizeof(*gives));
 
 	HF_EACH_IN (s, c->next->services, c->next->service_count) {

@@ -91,10 +91,10 @@ static const char *name_tunnel(const struct hf_comparison *c, const struct hf_co
 			       const struct hf_config_backend *backend)
 {
 	const bool is_node = hf_cluster_node_at(c->cluster, HF_ADDRESS_STR(&backend->address));
-	const enum hf_config_encapsulation kind = hf_config_kind(pool, backend);
+	const enum hf_config_encapsulation kind = hf_config_backend_encapsulation(pool, backend);
 
 	return hf_config_encapsulation_name(
-		kind == HF_CONFIG_DIRECT && is_node ? hf_config_tunnel(pool) : kind);
+		kind == HF_CONFIG_DIRECT && is_node ? hf_config_pool_tunnel(pool) : kind);
 }
 
 static bool is_gue(const char *tunnel)
@@ -219,7 +219,7 @@ static void diff_left_backend(const struct hf_comparison *c, const struct hf_run
 		hf_change_add(c->changes, "backend", hf_count_flows(c, b->pool, b->name),
 			      "- %s/%s: its flows drain, for %u s at most%s", b->pool, b->name,
 			      c->next->timeouts.drain_ms / 1000,
-			      next && hf_config_has_source(&next->discover)
+			      next && hf_config_has_discovery(&next->discover)
 				      ? ", unless the pool's source reports it"
 				      : "");
 }

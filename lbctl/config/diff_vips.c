@@ -24,7 +24,7 @@ static unsigned int find_methods(const struct hf_config *config, const struct hf
 	const struct hf_prefix *hops =
 		vips->address.family == 4 ? &steady->prefix_ipv4 : &steady->prefix_ipv6;
 	const bool by_arp = config->by_arp && hf_prefix_is_host(vips) &&
-			    hf_config_range_of(config, &vips->address)->by_arp;
+			    hf_config_vip_range_of(config, &vips->address)->by_arp;
 
 	return (config->bgp.local_as ? BY_BGP : 0) | (by_arp ? BY_ARP : 0) |
 	       (hops->address.family && !config->bgp.local_as ? BY_NEXT_HOPS : 0);

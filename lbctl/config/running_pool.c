@@ -25,7 +25,7 @@ struct hf_running_pool hf_running_pool_of(const struct hf_comparison *c,
 					  const struct hf_config_pool *next)
 {
 	const struct hf_config_pool *former =
-		c->former ? c->edit.former_pool[next - c->next->pools] : NULL;
+		c->former ? c->edit.old_pool[next - c->next->pools] : NULL;
 
 	return hf_running_pool_named(c, (former ?: next)->name);
 }
@@ -84,9 +84,9 @@ const struct hf_config_backend *hf_running_pool_successor(const struct hf_runnin
 bool hf_running_pool_gets_source(const struct hf_running_pool *now,
 				 const struct hf_config_pool *next)
 {
-	if (!hf_config_has_source(&next->discover))
+	if (!hf_config_has_discovery(&next->discover))
 		return false;
-	return now->config ? !hf_config_is_same_source(&now->config->discover, &next->discover)
+	return now->config ? !hf_config_is_same_discovery(&now->config->discover, &next->discover)
 			   : !now->count;
 }
 
@@ -94,7 +94,8 @@ bool hf_running_pool_rediscovers(const struct hf_running_pool *now,
 				 const struct hf_config_pool *next,
 				 const Holdfast__BackendState *member)
 {
-	return hf_config_has_source(&next->discover) && !hf_running_pool_gets_source(now, next) &&
+	return hf_config_has_discovery(&next->discover) &&
+	       !hf_running_pool_gets_source(now, next) &&
 	       !(now->config && find_listed_as(now->config, member->name)) &&
 	       !hf_running_pool_successor(now, next, member);
 }

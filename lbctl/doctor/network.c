@@ -37,11 +37,12 @@ static void look_at_offloads(void *findings, const char *card)
 static void look_at_path(struct hf_findings *findings, const struct hf_config_pool *pool,
 			 const struct hf_config_backend *backend, bool has_lbhost)
 {
-	const bool is_direct = hf_config_kind(pool, backend) == HF_CONFIG_DIRECT;
+	const bool is_direct = hf_config_backend_encapsulation(pool, backend) == HF_CONFIG_DIRECT;
 	struct hf_next_hop hop;
 	bool is_reached = hf_next_hop_find(&backend->address, NULL, &hop) == 0;
-	uint32_t needed = CLIENT_MTU + (backend->address.family == 4 ? ROOM_IPV4 : ROOM_IPV6) +
-			  (hf_config_kind(pool, backend) == HF_CONFIG_GUE ? ROOM_GUE : 0);
+	uint32_t needed =
+		CLIENT_MTU + (backend->address.family == 4 ? ROOM_IPV4 : ROOM_IPV6) +
+		(hf_config_backend_encapsulation(pool, backend) == HF_CONFIG_GUE ? ROOM_GUE : 0);
 	const char *about = HF_FORMAT("%.30s/%.40s", pool->name, backend->name);
 
 	if (!is_reached)

@@ -20,7 +20,7 @@ static uint32_t find_suitable_size(const struct hf_config_pool *pool)
 	uint32_t least = UINT32_MAX;
 	uint64_t sum = 0;
 
-	if (hf_config_has_source(&pool->discover))
+	if (hf_config_has_discovery(&pool->discover))
 		return 0;
 	HF_EACH_IN (backend, pool->backends, pool->backend_count) {
 		sum += backend->weight;

@@ -141,7 +141,7 @@ static int order_reals(const void *left, const void *right)
 {
 	const struct hf_real_server *l = left, *r = right;
 
-	return hf_config_order_addresses(&l->address, &r->address);
+	return hf_config_compare_addresses(&l->address, &r->address);
 }
 
 static const char *find_fault(const struct hf_import *import, struct hf_real_server *real,

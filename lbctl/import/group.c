@@ -45,14 +45,15 @@ static bool read_last(const char *text, const struct hf_address *first, struct h
 	char *end;
 
 	if (hf_address_parse(text, last) == 0)
-		return last->family == first->family && hf_config_order_addresses(first, last) <= 0;
+		return last->family == first->family &&
+		       hf_config_compare_addresses(first, last) <= 0;
 	number = strtoul(text, &end, is_ipv4 ? 10 : 16);
 	if (*end || end == text || number > (is_ipv4 ? 255 : 65535))
 		return false;
 	*last = *first;
 	*last_word(last) &= htonl(is_ipv4 ? 0xffffff00 : 0xffff0000);
 	*last_word(last) |= htonl((uint32_t)number);
-	return hf_config_order_addresses(first, last) < 0;
+	return hf_config_compare_addresses(first, last) < 0;
 }
 
 static uint64_t count_addresses(const struct hf_address *first, struct hf_address last)

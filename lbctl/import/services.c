@@ -60,7 +60,7 @@ static int compare_services(const void *left, const void *right)
 {
 	const struct service *l = left, *r = right;
 	const struct hf_virtual_address *a = l->address, *b = r->address;
-	int order = hf_config_order_addresses(&a->vips.address, &b->vips.address);
+	int order = hf_config_compare_addresses(&a->vips.address, &b->vips.address);
 
 	if (!order)
 		order = (int)a->vips.length - (int)b->vips.length;

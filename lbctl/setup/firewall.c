@@ -111,7 +111,7 @@ static void list_rules(struct rules *all, const struct hf_config *config)
 		const bool is_udp = p->check.type == HF_CONFIG_CHECK_UDP ||
 				    p->check.type == HF_CONFIG_CHECK_DNS;
 
-		if (p->check.names_port)
+		if (p->check.has_own_port)
 			add_rule(all, (struct rule){ p->check.port, p->check.port,
 						     is_udp ? "udp" : "tcp", true });
 	}

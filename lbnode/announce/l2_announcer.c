@@ -215,7 +215,7 @@ static uint32_t find_vip_interface(const struct hf_l2_announcer *l2, const struc
 				   const struct hf_l2_addr *addr)
 {
 	const struct hf_config_vip_range *range =
-		hf_config_range_of(get_config(l2), &addr->address);
+		hf_config_vip_range_of(get_config(l2), &addr->address);
 	const struct hf_prefix prefix = hf_prefix_of_host(&addr->address);
 	char interface[IF_NAMESIZE];
 	struct hf_address own;

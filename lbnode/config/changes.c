@@ -258,7 +258,7 @@ static bool tick_rollout(struct hf_changes *c, struct hf_ms staged)
 	const enum hf_rollout_step step = hf_rollout_tick(r, staged, hf_now());
 
 	/* What is no longer wanted would count as a change of this node alone. */
-	if (!hf_shared_equal(c->catch_up.digest, r->goal.digest))
+	if (!hf_shared_digest_equal(c->catch_up.digest, r->goal.digest))
 		hf_catch_up_stop(&c->catch_up);
 	if (step == HF_ROLLOUT_FETCH)
 		hf_catch_up_run(&c->catch_up, c->deps.lbnode->loop, c->deps.lbnode->instance,
@@ -545,7 +545,7 @@ const char *hf_changes_describe_file(const struct hf_changes *c)
 
 uint64_t hf_changes_rejected_edit(const struct hf_changes *c)
 {
-	const uint64_t edit = hf_text_edit(&c->deps.reload->digest, &c->watch.file);
+	const uint64_t edit = hf_text_edit_digest(&c->deps.reload->digest, &c->watch.file);
 
 	return edit == c->watch.rejected_edit ? edit : 0;
 }

@@ -57,7 +57,7 @@ void hf_file_watch_init(struct hf_file_watch *w, const struct hf_lbnode *lbnode,
 				     .rejected_edit = hf_state_load_number(lbnode->instance,
 									   REJECTED_FILE, 16) };
 	w->work.data = w;
-	if (!hf_text_edit(running, &w->file))
+	if (!hf_text_edit_digest(running, &w->file))
 		set_rejected(w, 0);
 }
 
@@ -108,7 +108,7 @@ void hf_file_watch_on_loaded(struct hf_file_watch *w, const struct hf_text_diges
 
 void hf_file_watch_reject(struct hf_file_watch *w, const struct hf_text_digest *running)
 {
-	set_rejected(w, hf_text_edit(running, &w->file));
+	set_rejected(w, hf_text_edit_digest(running, &w->file));
 }
 
 void hf_file_watch_accept(struct hf_file_watch *w)
@@ -119,11 +119,11 @@ void hf_file_watch_accept(struct hf_file_watch *w)
 const char *hf_file_watch_describe(const struct hf_file_watch *w,
 				   const struct hf_text_digest *running)
 {
-	if (!hf_text_edit(running, &w->file))
+	if (!hf_text_edit_digest(running, &w->file))
 		return "";
 	if (!w->file.shared.ordered)
 		return "can't be read, so a restart of lbnode would fail";
-	if (hf_text_edit(running, &w->file) == w->rejected_edit)
+	if (hf_text_edit_digest(running, &w->file) == w->rejected_edit)
 		return "has a change that has not passed its canary or was not confirmed; a "
 		       "restart ignores it, but a reload would load it";
 	return "has edits that are not loaded; the next reload or restart loads them";
@@ -134,7 +134,7 @@ static uint64_t digest_edit_between(const char *from_path, const char *to_path)
 	const struct hf_text_digest from = digest_file(from_path, NULL);
 	const struct hf_text_digest to = digest_file(to_path, NULL);
 
-	return from.bytes ? hf_text_edit(&from, &to) : 0;
+	return from.bytes ? hf_text_edit_digest(&from, &to) : 0;
 }
 
 void hf_file_avoid_rejected(const char *instance, char path[PATH_MAX])

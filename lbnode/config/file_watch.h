@@ -3,8 +3,8 @@
  * Watches whether the configuration file is what lbnode runs, and keeps a start from loading a file
  * that was rejected.
  *
- * INSTANCE.rejected has the digest of the edit (hf_text_edit()) that leads from the text in force
- * to the rejected one, in hexadecimal.
+ * INSTANCE.rejected has the digest of the edit (hf_text_edit_digest()) that leads from the text in
+ * force to the rejected one, in hexadecimal.
  */
 #ifndef HF_LBNODE_FILE_WATCH_H
 #define HF_LBNODE_FILE_WATCH_H

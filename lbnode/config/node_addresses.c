@@ -137,11 +137,11 @@ int hf_node_addresses_reserve(const struct hf_node_addresses *all, const struct 
 	if (!config->service_file_count)
 		return 0;
 	for (uint32_t i = 0; i < all->count && !err; i++)
-		err = hf_config_reserve(config, &all->list[i]);
+		err = hf_config_reserve_address(config, &all->list[i]);
 	getifaddrs(&local);
 	for (const struct ifaddrs *a = local; a && !err; a = a->ifa_next)
 		if (hf_subnet_address(a->ifa_addr, &own) && !hf_subnet_is_none(a))
-			err = hf_config_reserve(config, &own);
+			err = hf_config_reserve_address(config, &own);
 	return err;
 }
 

@@ -102,7 +102,7 @@ static bool can_read_pool_keys(const struct hf_config *config)
 
 bool hf_reload_has_client_lists(const struct hf_config *config)
 {
-	const char *reason = hf_config_lacks_clients(config);
+	const char *reason = hf_config_client_file_error(config);
 
 	if (reason)
 		hf_error("%s", reason);
@@ -111,7 +111,7 @@ bool hf_reload_has_client_lists(const struct hf_config *config)
 
 static bool can_read_client_lists(const struct hf_lbnode *lbnode, const struct hf_config *next)
 {
-	for (uint32_t i = next->service_file_count; hf_config_followed(next, i); i++)
+	for (uint32_t i = next->service_file_count; hf_config_watched_file(next, i); i++)
 		hf_load_watched_file(lbnode->instance, next, i, lbnode->config);
 	return hf_reload_has_client_lists(next);
 }
@@ -229,7 +229,7 @@ static void digest_next_config(struct hf_reload *r)
 				 ? r->digest
 				 : hf_text_digest_make(next->text, next->text_length);
 	r->summary[0] = '\0';
-	if (hf_text_edit(&r->digest, &r->next_digest))
+	if (hf_text_edit_digest(&r->digest, &r->next_digest))
 		hf_config_summarize(current->text, current->text_length, next->text,
 				    next->text_length, r->summary);
 }
@@ -239,7 +239,7 @@ static void read_watched_files(uv_work_t *work)
 	struct hf_reload *r = work->data;
 	const struct hf_lbnode *lbnode = r->deps.lbnode;
 
-	r->work_err = r->next ? 0 : hf_config_load_again(lbnode->config, &r->next);
+	r->work_err = r->next ? 0 : hf_config_reparse(lbnode->config, &r->next);
 	if (!r->work_err)
 		r->work_err = r->tables_in_use
 				      ? hf_node_addresses_reserve(&r->node_addresses, r->next)
@@ -248,7 +248,7 @@ static void read_watched_files(uv_work_t *work)
 		return;
 	if (r->is_reloading)
 		digest_next_config(r);
-	hf_budget_set_held(r->next, r->tables_in_use);
+	hf_table_budget_set_held(r->next, r->tables_in_use);
 	r->work_err = hf_load_watched_files(lbnode->instance, r->next, lbnode->config);
 }
 
@@ -273,10 +273,10 @@ static uint64_t digest_file_stats(const struct hf_config *config)
 {
 	uint64_t digest = 1;
 
-	for (uint32_t i = 0; hf_config_followed(config, i); i++) {
+	for (uint32_t i = 0; hf_config_watched_file(config, i); i++) {
 		struct stat s = { .st_ino = 0 };
 
-		stat(hf_config_followed(config, i), &s);
+		stat(hf_config_watched_file(config, i), &s);
 		digest = (((digest * FNV_PRIME + s.st_ino) * FNV_PRIME + s.st_size) * FNV_PRIME +
 			  s.st_ctim.tv_sec) *
 				 FNV_PRIME +
@@ -329,7 +329,7 @@ static void start_due_change(void *context)
 	struct hf_reload *r = context;
 	const struct hf_lbnode *lbnode = r->deps.lbnode;
 	const bool is_due =
-		r->is_pending || (hf_config_followed(lbnode->config, 0) &&
+		r->is_pending || (hf_config_watched_file(lbnode->config, 0) &&
 				  digest_file_stats(lbnode->config) != r->files_digest &&
 				  hf_now().ms - r->files_loaded_at.ms >= MIN_CHANGE_GAP_MS);
 

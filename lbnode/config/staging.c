@@ -78,7 +78,8 @@ static bool would_lose_edits(const struct hf_staging *s, const struct hf_config 
 	    has_staged_sections(s, file))
 		return false;
 	digest = hf_text_digest_make(file->text, file->text_length);
-	return digest.own == running->own || !hf_shared_equal(digest.shared, running->shared);
+	return digest.own == running->own ||
+	       !hf_shared_digest_equal(digest.shared, running->shared);
 }
 
 int hf_staging_load(struct hf_staging *s, const struct hf_text_digest *running,

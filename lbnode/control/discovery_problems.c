@@ -54,7 +54,7 @@ bool hf_discovery_problem_find(const struct hf_planner *planner, uint32_t index,
 	const char *name = pool->config->name;
 
 	p->code = HOLDFAST__PROBLEM__DISCOVERY_FAILS;
-	if (!hf_config_has_source(&pool->config->discover))
+	if (!hf_config_has_discovery(&pool->config->discover))
 		return false;
 	if (find_failure(hf_planner_discovery(planner), pool, index, p))
 		return true;

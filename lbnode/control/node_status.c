@@ -302,7 +302,7 @@ static void fill_unannounced_vip(const struct hf_node_status_deps *n, Holdfast__
 		const struct hf_l2_addr *hop = hf_l2_election_find(n->l2_election, &vips->address);
 
 		if (hf_prefix_is_host(vips) &&
-		    (!hop || hop->ifindex || !hf_config_range_of(c, &vips->address)->by_arp))
+		    (!hop || hop->ifindex || !hf_config_vip_range_of(c, &vips->address)->by_arp))
 			continue;
 		add_setup_problem(
 			to, HOLDFAST__PROBLEM__SETUP_NOT_RESTORED,

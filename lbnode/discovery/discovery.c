@@ -40,7 +40,7 @@ static struct hf_discovery *allocate_discovery(const struct hf_config *config, c
 		return NULL;
 	}
 	for (uint32_t i = 0; i < config->pool_count; i++) {
-		const bool has_source = hf_config_has_source(&config->pools[i].discover);
+		const bool has_source = hf_config_has_discovery(&config->pools[i].discover);
 
 		d->sources[i] = (struct hf_source){
 			d,
@@ -58,7 +58,7 @@ struct hf_discovery *hf_discovery_load(const struct hf_config *config, const cha
 	struct hf_discovery *d = allocate_discovery(config, instance);
 
 	for (uint32_t i = 0; d && i < config->pool_count; i++)
-		if (hf_config_has_source(&config->pools[i].discover))
+		if (hf_config_has_discovery(&config->pools[i].discover))
 			hf_stored_list_load(&d->sources[i], instance, true);
 	return d;
 }
@@ -112,7 +112,8 @@ static int inherit_source(struct hf_source *source, const struct hf_discovery *o
 	for (uint32_t i = 0; i < count; i++) {
 		const struct hf_source *old_source = &old->sources[predecessors[i].old_pool];
 
-		if (hf_config_is_same_source(&source->pool->discover, &old_source->pool->discover))
+		if (hf_config_is_same_discovery(&source->pool->discover,
+						&old_source->pool->discover))
 			return copy_source_state(source, old_source) == -ENOMEM ? -ENOMEM : 0;
 	}
 	for (uint32_t i = 0; i < count && err != -ENOMEM; i++)
@@ -135,7 +136,7 @@ static int inherit_sources(struct hf_discovery *d, const struct hf_discovery *ol
 
 		while (next < count && predecessors[next].pool == i)
 			next++;
-		if (hf_config_has_source(&d->config->pools[i].discover))
+		if (hf_config_has_discovery(&d->config->pools[i].discover))
 			err = inherit_source(&d->sources[i], old, predecessors + first,
 					     next - first);
 	}
@@ -207,7 +208,7 @@ struct hf_all_members *hf_discovery_build_members(const struct hf_discovery *d, 
 void hf_discovery_commit(struct hf_discovery *d)
 {
 	for (struct hf_source *s = d->sources; s < d->sources + d->config->pool_count; s++) {
-		if (!hf_config_has_source(&s->pool->discover))
+		if (!hf_config_has_discovery(&s->pool->discover))
 			continue;
 		hf_found_clear(&s->applied);
 		s->is_changed = false;

@@ -92,7 +92,7 @@ static bool fill_probe_target(const struct hf_check_runner *runner,
 		to->address = check->vip;
 	}
 	if (check->through != HF_CONFIG_THROUGH_TUNNEL || host == HF_HOST_OWN) {
-		if (t->member->port && !check->names_port)
+		if (t->member->port && !check->has_own_port)
 			to->port = t->member->port;
 		return true;
 	}

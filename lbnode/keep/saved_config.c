@@ -30,26 +30,28 @@ void hf_saved_config_update_files(const char *instance, const struct hf_config *
 {
 	char name[NAME_MAX];
 
-	for (uint32_t i = 0; hf_config_followed(config, i); i++)
+	for (uint32_t i = 0; hf_config_watched_file(config, i); i++)
 		if (config->learned.texts[i])
-			hf_state_save(instance, name_of_copy(hf_config_followed(config, i), name),
+			hf_state_save(instance,
+				      name_of_copy(hf_config_watched_file(config, i), name),
 				      config->learned.texts[i], config->learned.lengths[i]);
 }
 
 static int load_last_good(const char *instance, const struct hf_config *config, uint32_t file,
 			  const struct hf_config *current)
 {
-	const char *path = hf_config_followed(config, file);
+	const char *path = hf_config_watched_file(config, file);
 	char name[NAME_MAX], *text;
 	size_t length;
 	int err;
 
-	for (uint32_t i = 0; current && hf_config_followed(current, i); i++)
-		if (current->learned.texts[i] && strcmp(hf_config_followed(current, i), path) == 0)
-			return hf_config_learn(config, file, current->learned.texts[i],
-					       current->learned.lengths[i]);
+	for (uint32_t i = 0; current && hf_config_watched_file(current, i); i++)
+		if (current->learned.texts[i] &&
+		    strcmp(hf_config_watched_file(current, i), path) == 0)
+			return hf_config_merge_file(config, file, current->learned.texts[i],
+						    current->learned.lengths[i]);
 	text = hf_state_load(instance, name_of_copy(path, name), &length);
-	err = text ? hf_config_learn(config, file, text, length) : -ENOENT;
+	err = text ? hf_config_merge_file(config, file, text, length) : -ENOENT;
 	free(text);
 	return err;
 }
@@ -57,7 +59,7 @@ static int load_last_good(const char *instance, const struct hf_config *config, 
 int hf_load_watched_file(const char *instance, const struct hf_config *config, uint32_t file,
 			 const struct hf_config *current)
 {
-	int err = hf_config_learn(config, file, NULL, 0);
+	int err = hf_config_merge_file(config, file, NULL, 0);
 
 	if (err && err != -ENOMEM)
 		err = load_last_good(instance, config, file, current);
@@ -69,7 +71,7 @@ int hf_load_watched_files(const char *instance, const struct hf_config *config,
 {
 	int err = 0;
 
-	for (uint32_t i = 0; hf_config_followed(config, i) && !err; i++)
+	for (uint32_t i = 0; hf_config_watched_file(config, i) && !err; i++)
 		err = hf_load_watched_file(instance, config, i, current);
 	return err;
 }
@@ -116,7 +118,7 @@ static const struct hf_config *load_copy(const char *instance, const char *suffi
 	snprintf(path, sizeof(path), HF_STATE_DIRECTORY "/%s.%s", instance, suffix);
 	if (hf_config_load(path, &config, &error) < 0)
 		return NULL;
-	for (uint32_t i = 0; hf_config_followed(config, i); i++)
+	for (uint32_t i = 0; hf_config_watched_file(config, i); i++)
 		load_last_good(instance, config, i, NULL);
 	return config;
 }

@@ -65,7 +65,7 @@ void hf_node_tunnels_assign(struct hf_all_members *members, struct hf_health *he
 			if (m->encapsulation != HF_CONFIG_DIRECT ||
 			    !is_node(&nodes, pool->config, m))
 				continue;
-			m->encapsulation = hf_config_tunnel(pool->config);
+			m->encapsulation = hf_config_pool_tunnel(pool->config);
 			m->is_tunnelled_as_node = true;
 		}
 	}

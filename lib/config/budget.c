@@ -15,31 +15,32 @@
 /* So that holdfast.yaml can still get new pools. */
 #define SPARE_TABLES 128
 
-static int order_held_tables(const void *left, const void *right)
+static int compare_held_tables(const void *left, const void *right)
 {
 	const struct hf_held_table *l = left, *r = right;
 
 	return strcmp(l->name, r->name) ?: (int)l->slots - (int)r->slots;
 }
 
-void hf_budget_set_held(const struct hf_config *config, struct hf_held_tables *held)
+void hf_table_budget_set_held(const struct hf_config *config, struct hf_held_tables *held)
 {
 	struct hf_config_learned *learned = &((struct hf_config *)config)->learned;
 
-	qsort(held->table, held->count, sizeof(held->table[0]), order_held_tables);
+	qsort(held->table, held->count, sizeof(held->table[0]), compare_held_tables);
 	learned->held = held;
 	learned->table_count = held->count;
 }
 
-struct hf_budget hf_budget_of(struct hf_config *config, uint32_t file,
-			      const struct hf_config_file_limit *limit, uint64_t pools)
+struct hf_table_budget hf_table_budget_for_file(struct hf_config *config, uint32_t file,
+						const struct hf_config_file_limit *limit,
+						uint64_t pools)
 {
 	const struct hf_held_tables *held = config->learned.held;
-	const uint64_t chosen = limit ? limit->slots : 0;
-	struct hf_budget b = { .learned = &config->learned };
+	const uint64_t configured = limit ? limit->slots : 0;
+	struct hf_table_budget b = { .learned = &config->learned };
 
-	b.slots_most = chosen ?: MIN(SPARE_SLOTS + pools * HF_MAGLEV_SIZE_DEFAULT, SLOTS_MAX);
-	b.held_slots_most = b.slots_most + (chosen ?: SLOTS_MAX);
+	b.slots_most = configured ?: MIN(SPARE_SLOTS + pools * HF_MAGLEV_SIZE_DEFAULT, SLOTS_MAX);
+	b.held_slots_most = b.slots_most + (configured ?: SLOTS_MAX);
 	for (uint32_t i = 0; held && i < held->count; i++)
 		if (held->table[i].file == file)
 			b.held_slots += held->table[i].slots;
@@ -51,22 +52,23 @@ static bool is_held(const struct hf_held_tables *held, const struct hf_config_po
 	struct hf_held_table key = { .slots = pool->table_size };
 
 	snprintf(key.name, sizeof(key.name), "%s", pool->name);
-	return held && bsearch(&key, held->table, held->count, sizeof(key), order_held_tables);
+	return held && bsearch(&key, held->table, held->count, sizeof(key), compare_held_tables);
 }
 
-enum hf_budget_verdict hf_budget_spend(struct hf_budget *b, const struct hf_config_pool *pool)
+enum hf_table_budget_verdict hf_table_budget_spend(struct hf_table_budget *b,
+						   const struct hf_config_pool *pool)
 {
 	if (b->slots + pool->table_size > b->slots_most)
-		return HF_BUDGET_TOO_LARGE;
+		return HF_TABLE_BUDGET_TOO_LARGE;
 	if (!is_held(b->learned->held, pool)) {
 		if (b->held_slots + pool->table_size > b->held_slots_most ||
 		    b->learned->table_count >= HF_HELD_TABLES_MAX - SPARE_TABLES) {
 			b->learned->waits_for_drains = true;
-			return HF_BUDGET_MUST_WAIT;
+			return HF_TABLE_BUDGET_MUST_WAIT;
 		}
 		b->held_slots += pool->table_size;
 		b->learned->table_count++;
 	}
 	b->slots += pool->table_size;
-	return HF_BUDGET_FITS;
+	return HF_TABLE_BUDGET_FITS;
 }

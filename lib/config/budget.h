@@ -26,19 +26,25 @@ struct hf_held_tables {
 
 /* Sorts the tables, and makes files that are learned later count them. They must last until then.
  */
-void hf_budget_set_held(const struct hf_config *config, struct hf_held_tables *held);
+void hf_table_budget_set_held(const struct hf_config *config, struct hf_held_tables *held);
 
-struct hf_budget {
+struct hf_table_budget {
 	struct hf_config_learned *learned;
 	uint64_t slots, slots_most; /* of the pools in the file */
 	uint64_t held_slots, held_slots_most;
 };
 
-enum hf_budget_verdict { HF_BUDGET_FITS, HF_BUDGET_TOO_LARGE, HF_BUDGET_MUST_WAIT };
+enum hf_table_budget_verdict {
+	HF_TABLE_BUDGET_FITS,
+	HF_TABLE_BUDGET_TOO_LARGE,
+	HF_TABLE_BUDGET_MUST_WAIT
+};
 
 /* For a file that lists `pools` pools. `limit` may be NULL. */
-struct hf_budget hf_budget_of(struct hf_config *config, uint32_t file,
-			      const struct hf_config_file_limit *limit, uint64_t pools);
-enum hf_budget_verdict hf_budget_spend(struct hf_budget *budget, const struct hf_config_pool *pool);
+struct hf_table_budget hf_table_budget_for_file(struct hf_config *config, uint32_t file,
+						const struct hf_config_file_limit *limit,
+						uint64_t pools);
+enum hf_table_budget_verdict hf_table_budget_spend(struct hf_table_budget *budget,
+						   const struct hf_config_pool *pool);
 
 #endif

@@ -10,20 +10,20 @@
 
 #include "lib/config/internal.h"
 
-static int check_node_name(const struct hf_written *root, struct hf_config_node *node)
+static int check_node_name(const struct hf_yaml_node *root, struct hf_config_node *node)
 {
-	const char *written = hf_written_text(root, "node.name");
+	const char *written = hf_yaml_get_text(root, "node.name");
 
 	if (written)
 		snprintf(node->name, sizeof(node->name), "%s", written);
 	else if (gethostname(node->name, sizeof(node->name) - 1) < 0 ||
-		 !hf_config_name_is_good(node->name))
+		 !hf_config_name_is_valid(node->name))
 		return hf_config_fault(root, "node.name",
 				       "missing, and the host name is not valid as a node's name");
 	return 0;
 }
 
-static int check_source(const struct hf_written *w, struct hf_config_node *node)
+static int check_source(const struct hf_yaml_node *w, struct hf_config_node *node)
 {
 	struct hf_prefix prefix, *kept;
 
@@ -43,35 +43,35 @@ static int check_source(const struct hf_written *w, struct hf_config_node *node)
 	return 0;
 }
 
-static int check_node(const struct hf_written *root, struct hf_config_node *node)
+static int check_node(const struct hf_yaml_node *root, struct hf_config_node *node)
 {
-	const struct hf_written *w;
+	const struct hf_yaml_node *w;
 
 	if (check_node_name(root, node) < 0)
 		return -EINVAL;
-	for (uint32_t i = 0; (w = hf_written_entry(root, "node.interfaces", i)); i++)
+	for (uint32_t i = 0; (w = hf_yaml_get_entry(root, "node.interfaces", i)); i++)
 		if (strlen(w->text) > 15 || strpbrk(w->text, "/: \t"))
 			return hf_config_fault(w, "", "\"%.40s\" can't be an interface's name",
 					       w->text);
-	for (uint32_t i = 0; (w = hf_written_entry(root, "node.addresses", i)); i++)
+	for (uint32_t i = 0; (w = hf_yaml_get_entry(root, "node.addresses", i)); i++)
 		if (check_source(w, node) < 0)
 			return -EINVAL;
 	return 0;
 }
 
-int hf_config_check(const struct hf_written *root, struct hf_config *config)
+int hf_config_check(const struct hf_yaml_node *root, struct hf_config *config)
 {
-	const struct hf_written *w;
+	const struct hf_yaml_node *w;
 
 	if (hf_config_check_cluster(root, config) < 0 || check_node(root, &config->node) < 0)
 		return -EINVAL;
 	if (hf_config_check_pools(root, config) < 0 || hf_config_check_services(root, config) < 0)
 		return -EINVAL;
-	for (uint32_t i = 0; (w = hf_written_entry(root, "pools", i)); i++)
+	for (uint32_t i = 0; (w = hf_yaml_get_entry(root, "pools", i)); i++)
 		if (hf_config_check_discover(w, &config->pools[i]) < 0 ||
 		    hf_config_check_health(w, config, i) < 0)
 			return -EINVAL;
-	for (uint32_t i = 0; (w = hf_written_entry(root, "service_files", i)); i++)
+	for (uint32_t i = 0; (w = hf_yaml_get_entry(root, "service_files", i)); i++)
 		if (w->text[0] != '/')
 			return hf_config_fault(w, "", "\"%.80s\" is not a full path", w->text);
 	if (hf_config_check_files(root, config) < 0)

@@ -9,7 +9,7 @@
 #define SUFFIX ".conf"
 
 /* Checks a path that BIRD reads in quotes. */
-static int check_path(const struct hf_written *w, const char *key, const char *path)
+static int check_path(const struct hf_yaml_node *w, const char *key, const char *path)
 {
 	if (path[0] == '/' && !strpbrk(path, "\"\n*?[") && strlen(path) < 100)
 		return 0;
@@ -19,18 +19,18 @@ static int check_path(const struct hf_written *w, const char *key, const char *p
 			       path);
 }
 
-static int check_bird(const struct hf_written *w, const struct hf_config_bgp *bgp)
+static int check_bird(const struct hf_yaml_node *w, const struct hf_config_bgp *bgp)
 {
 	const char *suffix = strrchr(bgp->include, '.');
 
 	for (uint32_t i = 0; i < bgp->peer_count; i++)
-		if (!hf_config_name_is_good(bgp->peers[i]))
+		if (!hf_config_name_is_valid(bgp->peers[i]))
 			return hf_config_fault(
-				hf_written_entry(w, "peers", i), "",
+				hf_yaml_get_entry(w, "peers", i), "",
 				"\"%.80s\" is not the name of a session in BIRD; `birdc "
 				"show protocols` lists them",
 				bgp->peers[i]);
-	if (!hf_config_name_is_good(bgp->device) || strlen(bgp->device) >= IF_NAMESIZE)
+	if (!hf_config_name_is_valid(bgp->device) || strlen(bgp->device) >= IF_NAMESIZE)
 		return hf_config_fault(w, "device",
 				       "\"%.80s\" is not a name for a network device; use 1 to %d "
 				       "letters, digits, '.', '_' or '-'",
@@ -47,9 +47,9 @@ static int check_bird(const struct hf_written *w, const struct hf_config_bgp *bg
 
 /* *nodes becomes 0 for all nodes. A single node is not allowed: if it died, nobody would announce
  * the VIP until the others noticed. */
-static int check_vip_nodes(const struct hf_written *w, uint32_t otherwise, uint32_t *nodes)
+static int check_vip_nodes(const struct hf_yaml_node *w, uint32_t otherwise, uint32_t *nodes)
 {
-	const char *written = hf_written_text(w, "vip_nodes");
+	const char *written = hf_yaml_get_text(w, "vip_nodes");
 
 	*nodes = written ? 0 : otherwise;
 	if (!written || strcmp(written, "all") == 0)
@@ -62,15 +62,15 @@ static int check_vip_nodes(const struct hf_written *w, uint32_t otherwise, uint3
 			       HF_CONFIG_VIP_NODES_MAX);
 }
 
-int hf_config_check_bgp(const struct hf_written *root, struct hf_config *config)
+int hf_config_check_bgp(const struct hf_yaml_node *root, struct hf_config *config)
 {
-	const struct hf_written *w = hf_written_get(root, "bgp");
+	const struct hf_yaml_node *w = hf_yaml_get(root, "bgp");
 	struct hf_config_bgp *bgp = &config->bgp;
 
 	if (check_vip_nodes(w, 0, &bgp->vip_nodes) < 0)
 		return -EINVAL;
 	for (uint32_t i = 0; i < config->service_count; i++)
-		if (check_vip_nodes(hf_written_entry(root, "services", i), bgp->vip_nodes,
+		if (check_vip_nodes(hf_yaml_get_entry(root, "services", i), bgp->vip_nodes,
 				    &config->services[i].vip_nodes) < 0)
 			return -EINVAL;
 	if (hf_config_check_steady(root, config) < 0)

@@ -7,7 +7,7 @@
 
 #include "lib/config/internal.h"
 
-static int check_key(const struct hf_written *root, const struct hf_config_cluster *cluster)
+static int check_key(const struct hf_yaml_node *root, const struct hf_config_cluster *cluster)
 {
 	if (cluster->key_file && cluster->insecure)
 		return hf_config_fault(root, "cluster.insecure",
@@ -44,14 +44,14 @@ bool hf_config_parse_seed(const char *text, uint16_t port, struct hf_config_seed
 	seed->port = number;
 	if ((rest[0] && rest[0] != ':') || number < 1 || number > 65535)
 		return false;
-	return hf_address_parse(seed->host, &address) == 0 || hf_config_host_is_good(seed->host);
+	return hf_address_parse(seed->host, &address) == 0 || hf_config_host_is_valid(seed->host);
 }
 
-static int check_seeds(const struct hf_written *root, struct hf_config_cluster *cluster)
+static int check_seeds(const struct hf_yaml_node *root, struct hf_config_cluster *cluster)
 {
-	const struct hf_written *w;
+	const struct hf_yaml_node *w;
 
-	while ((w = hf_written_entry(root, "cluster.seeds", cluster->seed_count)))
+	while ((w = hf_yaml_get_entry(root, "cluster.seeds", cluster->seed_count)))
 		if (!hf_config_parse_seed(w->text, cluster->port,
 					  &cluster->seeds[cluster->seed_count++]))
 			return hf_config_fault(
@@ -63,11 +63,11 @@ static int check_seeds(const struct hf_written *root, struct hf_config_cluster *
 	return 0;
 }
 
-static int check_tunnel_sources(const struct hf_written *root, struct hf_config_cluster *cluster)
+static int check_tunnel_sources(const struct hf_yaml_node *root, struct hf_config_cluster *cluster)
 {
-	const struct hf_written *w;
+	const struct hf_yaml_node *w;
 
-	while ((w = hf_written_entry(root, "cluster.tunnel_sources", cluster->source_count)))
+	while ((w = hf_yaml_get_entry(root, "cluster.tunnel_sources", cluster->source_count)))
 		if (hf_prefix_parse(w->text, &cluster->sources[cluster->source_count++]) < 0)
 			return hf_config_fault(w, "",
 					       "\"%.80s\" is not a prefix, such as 198.51.100.0/24",
@@ -75,9 +75,9 @@ static int check_tunnel_sources(const struct hf_written *root, struct hf_config_
 	return 0;
 }
 
-static int check_gossip_address(const struct hf_written *root, struct hf_address *address)
+static int check_gossip_address(const struct hf_yaml_node *root, struct hf_address *address)
 {
-	const struct hf_written *w = hf_written_get(root, "node.gossip_address");
+	const struct hf_yaml_node *w = hf_yaml_get(root, "node.gossip_address");
 
 	if (!w || (hf_address_parse(w->text, address) == 0 && hf_address_is_routable(address)))
 		return 0;
@@ -86,9 +86,9 @@ static int check_gossip_address(const struct hf_written *root, struct hf_address
 		w->text);
 }
 
-static int check_metrics(const struct hf_written *root, struct hf_address *address)
+static int check_metrics(const struct hf_yaml_node *root, struct hf_address *address)
 {
-	const char *text = hf_written_text(root, "metrics.address");
+	const char *text = hf_yaml_get_text(root, "metrics.address");
 
 	if (hf_address_parse(text ? text : HF_CONFIG_METRICS_ADDRESS, address) == 0)
 		return 0;
@@ -98,7 +98,7 @@ static int check_metrics(const struct hf_written *root, struct hf_address *addre
 			       text);
 }
 
-int hf_config_check_cluster(const struct hf_written *root, struct hf_config *config)
+int hf_config_check_cluster(const struct hf_yaml_node *root, struct hf_config *config)
 {
 	struct hf_config_cluster *cluster = &config->cluster;
 

@@ -6,12 +6,12 @@
 #include "lib/config/server_id.h"
 #include "lib/config/sorting.h"
 
-static int check_cookie_keys(const struct hf_written *w, struct hf_config_pool *pool,
+static int check_cookie_keys(const struct hf_yaml_node *w, struct hf_config_pool *pool,
 			     bool node_has_addresses)
 {
-	if (!hf_written_word(w, "cookie")) {
+	if (!hf_yaml_get_enum(w, "cookie")) {
 		pool->cookie_bits = 0;
-		if (!pool->cookie_key_file && !hf_written_get(w, "cookie_bits"))
+		if (!pool->cookie_key_file && !hf_yaml_get(w, "cookie_bits"))
 			return 0;
 		return hf_config_fault(
 			w, "", "cookie_key_file and cookie_bits need cookie: timestamps; add it");
@@ -29,15 +29,15 @@ static int check_cookie_keys(const struct hf_written *w, struct hf_config_pool *
 	return 0;
 }
 
-static int read_cookie_id(const struct hf_written *w, struct hf_config_backend *backend,
+static int read_cookie_id(const struct hf_yaml_node *w, struct hf_config_backend *backend,
 			  uint32_t bits)
 {
-	const struct hf_written *id = hf_written_get(w, "cookie_id");
+	const struct hf_yaml_node *id = hf_yaml_get(w, "cookie_id");
 
 	if (!bits)
 		return id ? hf_config_fault(id, "", "the pool has no cookies") : 0;
 	backend->cookie_id = hf_cookie_id_of_name(backend->name, bits);
-	return hf_config_number(id, HF_KEY_NUMBER, 0, (1U << bits) - 1, &backend->cookie_id);
+	return hf_config_read_number(id, HF_KEY_NUMBER, 0, (1U << bits) - 1, &backend->cookie_id);
 }
 
 static int order_ids(const void *left, const void *right)
@@ -47,7 +47,7 @@ static int order_ids(const void *left, const void *right)
 	return a->cookie_id < b->cookie_id ? -1 : a->cookie_id > b->cookie_id;
 }
 
-int hf_config_check_cookie(const struct hf_written *w, struct hf_config_pool *pool,
+int hf_config_check_cookie(const struct hf_yaml_node *w, struct hf_config_pool *pool,
 			   bool node_has_addresses)
 {
 	long twin;
@@ -55,16 +55,16 @@ int hf_config_check_cookie(const struct hf_written *w, struct hf_config_pool *po
 	if (check_cookie_keys(w, pool, node_has_addresses) < 0)
 		return -EINVAL;
 	for (uint32_t b = 0; b < pool->backend_count; b++)
-		if (read_cookie_id(hf_written_entry(w, "backends", b), &pool->backends[b],
+		if (read_cookie_id(hf_yaml_get_entry(w, "backends", b), &pool->backends[b],
 				   pool->cookie_bits) < 0)
 			return -EINVAL;
 	if (!pool->cookie_bits)
 		return 0;
-	twin = hf_config_find_twin(pool->backends, pool->backend_count, sizeof(*pool->backends),
-				   order_ids);
+	twin = hf_config_find_duplicate(pool->backends, pool->backend_count,
+					sizeof(*pool->backends), order_ids);
 	if (twin < 0)
 		return 0;
-	return hf_config_fault(hf_written_entry(w, "backends", twin), "cookie_id",
+	return hf_config_fault(hf_yaml_get_entry(w, "backends", twin), "cookie_id",
 			       "another backend has the ID %u, too; use another one, from 0 to %u",
 			       pool->backends[twin].cookie_id, (1U << pool->cookie_bits) - 1);
 }

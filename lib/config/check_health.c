@@ -22,17 +22,17 @@ struct key {
 #define TYPE(name) (1U << HF_CONFIG_CHECK_##name)
 #define HTTP	   (TYPE(HTTP) | TYPE(HTTPS))
 
-static int check_timeout(const struct hf_written *w, struct hf_config_check *check)
+static int check_timeout(const struct hf_yaml_node *w, struct hf_config_check *check)
 {
 	check->timeout_ms = check->interval_ms / 2 < 1000 ? check->interval_ms / 2 : 1000;
-	return hf_config_number(hf_written_get(w, "timeout"), HF_KEY_TIME, TIMEOUT_MIN, TIMEOUT_MAX,
-				&check->timeout_ms);
+	return hf_config_read_number(hf_yaml_get(w, "timeout"), HF_KEY_TIME, TIMEOUT_MIN,
+				     TIMEOUT_MAX, &check->timeout_ms);
 }
 
 /* "200", "200-399". */
-static int check_status(const struct hf_written *w, struct hf_config_check *check)
+static int check_status(const struct hf_yaml_node *w, struct hf_config_check *check)
 {
-	const char *text = hf_written_text(w, "status");
+	const char *text = hf_yaml_get_text(w, "status");
 	char first[8];
 	uint32_t least = 200, most = 399;
 	size_t dash;
@@ -70,10 +70,10 @@ static bool is_host(const char *text)
 	if (port && port - text > HF_CONFIG_HOST_MAX)
 		return false;
 	snprintf(name, sizeof(name), "%.*s", (int)(port ? port - text : HF_CONFIG_HOST_MAX), text);
-	return hf_config_host_is_good(name) && (port || strlen(text) <= HF_CONFIG_HOST_MAX);
+	return hf_config_host_is_valid(name) && (port || strlen(text) <= HF_CONFIG_HOST_MAX);
 }
 
-static int check_keys(const struct hf_written *w, const struct hf_config_check *check)
+static int check_keys(const struct hf_yaml_node *w, const struct hf_config_check *check)
 {
 	static const struct key keys[] = {
 		{ "path", HTTP, false },
@@ -90,14 +90,14 @@ static int check_keys(const struct hf_written *w, const struct hf_config_check *
 		{ "command", TYPE(COMMAND), true },
 	};
 	const struct key *end = keys + sizeof(keys) / sizeof(keys[0]);
-	const char *type = hf_config_check_name(check->type);
+	const char *type = hf_config_check_type_name(check->type);
 
 	for (const struct key *k = keys; k < end; k++)
-		if (hf_written_get(w, k->name) && !(k->types >> check->type & 1))
+		if (hf_yaml_get(w, k->name) && !(k->types >> check->type & 1))
 			return hf_config_fault(w, k->name, "a check of type %s has no such key",
 					       type);
 	for (const struct key *k = keys; k < end; k++)
-		if (k->is_needed && !hf_written_get(w, k->name) && k->types >> check->type & 1)
+		if (k->is_needed && !hf_yaml_get(w, k->name) && k->types >> check->type & 1)
 			return hf_config_fault(w, "", "a check of type %s needs the key %s", type,
 					       k->name);
 	if (check->key_file && !check->cert_file)
@@ -105,7 +105,7 @@ static int check_keys(const struct hf_written *w, const struct hf_config_check *
 	return 0;
 }
 
-static int check_texts(const struct hf_written *w, const struct hf_config_check *check)
+static int check_texts(const struct hf_yaml_node *w, const struct hf_config_check *check)
 {
 	if (check->cert_file && check->cert_file[0] != '/')
 		return hf_config_fault(w, "cert_file", "\"%.80s\" is not a full path",
@@ -171,16 +171,16 @@ static struct hf_address first_host(const struct hf_prefix *vips)
 	return hf_prefix_address(vips, hf_prefix_is_host(vips) ? 0 : 1);
 }
 
-static int check_target(const struct hf_written *w, struct hf_config_check *check,
+static int check_target(const struct hf_yaml_node *w, struct hf_config_check *check,
 			const struct hf_config_service *service)
 {
-	check->names_port = check->port;
+	check->has_own_port = check->port;
 	if (!check->port && service && service->port == service->last_port)
 		check->port = service->port;
 	if (!check->port && check->type != HF_CONFIG_CHECK_COMMAND)
 		return hf_config_fault(
 			w, "", "no service of this pool says which port to check; add port");
-	if (!hf_written_get(w, "through"))
+	if (!hf_yaml_get(w, "through"))
 		check->through = usual_way(check, service);
 	if (check->through != HF_CONFIG_THROUGH_TUNNEL)
 		return 0;
@@ -198,14 +198,14 @@ static int check_target(const struct hf_written *w, struct hf_config_check *chec
 static enum hf_config_passive choose_passive(const struct hf_config_pool *pool)
 {
 	return pool->check.type == HF_CONFIG_CHECK_NONE || pool->client_ipv4_bits ||
-			       hf_config_fails_over(pool)
+			       hf_config_pool_fails_over(pool)
 		       ? HF_CONFIG_PASSIVE_REPORT
 		       : HF_CONFIG_PASSIVE_HALF;
 }
 
-int hf_config_check_health(const struct hf_written *w, struct hf_config *config, uint32_t index)
+int hf_config_check_health(const struct hf_yaml_node *w, struct hf_config *config, uint32_t index)
 {
-	const struct hf_written *section = hf_written_get(w, "check");
+	const struct hf_yaml_node *section = hf_yaml_get(w, "check");
 	struct hf_config_pool *pool = &config->pools[index];
 	struct hf_config_check *check = &pool->check;
 
@@ -213,10 +213,10 @@ int hf_config_check_health(const struct hf_written *w, struct hf_config *config,
 		return hf_config_fault(w, "panic_threshold",
 				       "sends clients to backends that are down, which fail_open: "
 				       "false forbids; keep one of them");
-	if (hf_written_get(w, "failover_delay") && !hf_config_fails_over(pool))
+	if (hf_yaml_get(w, "failover_delay") && !hf_config_pool_fails_over(pool))
 		return hf_config_fault(w, "failover_delay",
 				       "needs active: one, or on_down: reset; add one of them");
-	if (!hf_written_get(w, "passive"))
+	if (!hf_yaml_get(w, "passive"))
 		pool->passive = choose_passive(pool);
 	if (!section && !check->needs_lbhost && pool->passive == HF_CONFIG_PASSIVE_DOWN)
 		return hf_config_fault(w, "passive",
@@ -231,7 +231,7 @@ int hf_config_check_health(const struct hf_written *w, struct hf_config *config,
 	return check_target(section, check, service_of(config, index));
 }
 
-int hf_config_check_discover(const struct hf_written *w, const struct hf_config_pool *pool)
+int hf_config_check_discover(const struct hf_yaml_node *w, const struct hf_config_pool *pool)
 {
 	const struct hf_config_discover *d = &pool->discover;
 	struct hf_config_seed server;

@@ -12,10 +12,10 @@ static bool has_sources(const struct hf_config_node *node)
 	return node->source_ipv4.address.family || node->source_ipv6.address.family;
 }
 
-static int check_backend_address(const struct hf_written *w, const struct hf_config_node *node,
+static int check_backend_address(const struct hf_yaml_node *w, const struct hf_config_node *node,
 				 struct hf_address *address)
 {
-	const char *text = hf_written_text(w, "address");
+	const char *text = hf_yaml_get_text(w, "address");
 	const struct hf_prefix *source;
 
 	if (hf_address_parse(text, address) < 0)
@@ -45,7 +45,7 @@ static int order_backend_addresses(const void *left, const void *right)
 {
 	const struct hf_config_backend *a = left, *b = right;
 
-	return hf_config_order_addresses(&a->address, &b->address);
+	return hf_config_compare_addresses(&a->address, &b->address);
 }
 
 static int order_pool_names(const void *left, const void *right)
@@ -55,61 +55,61 @@ static int order_pool_names(const void *left, const void *right)
 	return strcmp(a->name, b->name);
 }
 
-static int check_backends(const struct hf_written *w, const struct hf_config_node *node,
+static int check_backends(const struct hf_yaml_node *w, const struct hf_config_node *node,
 			  struct hf_config_pool *pool)
 {
 	long twin;
 
 	for (uint32_t b = 0; b < pool->backend_count; b++)
-		if (check_backend_address(hf_written_entry(w, "backends", b), node,
+		if (check_backend_address(hf_yaml_get_entry(w, "backends", b), node,
 					  &pool->backends[b].address) < 0)
 			return -EINVAL;
-	twin = hf_config_find_twin(pool->backends, pool->backend_count, sizeof(*pool->backends),
-				   order_backend_names);
+	twin = hf_config_find_duplicate(pool->backends, pool->backend_count,
+					sizeof(*pool->backends), order_backend_names);
 	if (twin >= 0)
-		return hf_config_fault(hf_written_entry(w, "backends", twin), "name",
+		return hf_config_fault(hf_yaml_get_entry(w, "backends", twin), "name",
 				       "\"%s\" is already a backend of this pool",
 				       pool->backends[twin].name);
-	twin = hf_config_find_twin(pool->backends, pool->backend_count, sizeof(*pool->backends),
-				   order_backend_addresses);
+	twin = hf_config_find_duplicate(pool->backends, pool->backend_count,
+					sizeof(*pool->backends), order_backend_addresses);
 	if (twin < 0)
 		return 0;
-	w = hf_written_entry(w, "backends", twin);
+	w = hf_yaml_get_entry(w, "backends", twin);
 	return hf_config_fault(w, "address", "%s is already a backend of this pool",
-			       hf_written_text(w, "address"));
+			       hf_yaml_get_text(w, "address"));
 }
 
-static int check_affinity(const struct hf_written *w, struct hf_config_pool *pool)
+static int check_affinity(const struct hf_yaml_node *w, struct hf_config_pool *pool)
 {
-	if (hf_written_word(w, "affinity"))
+	if (hf_yaml_get_enum(w, "affinity"))
 		return 0;
 	pool->client_ipv4_bits = pool->client_ipv6_bits = 0;
-	if (!hf_written_get(w, "affinity_ipv4") && !hf_written_get(w, "affinity_ipv6"))
+	if (!hf_yaml_get(w, "affinity_ipv4") && !hf_yaml_get(w, "affinity_ipv6"))
 		return 0;
 	return hf_config_fault(w, "",
 			       "affinity_ipv4 and affinity_ipv6 need affinity: client; add it");
 }
 
 /* Returns a key of the pool that would let a second server get writes, or NULL. */
-static const char *find_key_against_primary(const struct hf_written *w,
+static const char *find_key_against_primary(const struct hf_yaml_node *w,
 					    const struct hf_config_pool *pool)
 {
-	if (hf_written_get(w, "active") && !pool->has_one_active)
+	if (hf_yaml_get(w, "active") && !pool->has_one_active)
 		return "active";
-	if (hf_written_get(w, "preempt") && pool->preempts)
+	if (hf_yaml_get(w, "preempt") && pool->preempts)
 		return "preempt";
-	if (hf_written_get(w, "fail_open") && !pool->fails_closed)
+	if (hf_yaml_get(w, "fail_open") && !pool->fails_closed)
 		return "fail_open";
 	if (pool->panic_threshold != 100)
 		return "panic_threshold";
 	return pool->min_backends > 1 ? "min_backends" : NULL;
 }
 
-static int check_role(const struct hf_written *w, struct hf_config_pool *pool)
+static int check_role(const struct hf_yaml_node *w, struct hf_config_pool *pool)
 {
 	const char *key = find_key_against_primary(w, pool);
 
-	if (pool->role != HF_CONFIG_ROLE_ANY && !hf_written_get(w, "check"))
+	if (pool->role != HF_CONFIG_ROLE_ANY && !hf_yaml_get(w, "check"))
 		return hf_config_fault(w, "role",
 				       "needs a check that passes only in this role; add one");
 	if (pool->role != HF_CONFIG_ROLE_PRIMARY)
@@ -119,19 +119,19 @@ static int check_role(const struct hf_written *w, struct hf_config_pool *pool)
 	for (uint32_t b = 0; b < pool->backend_count; b++)
 		if (pool->backends[b].is_unchecked)
 			return hf_config_fault(
-				hf_written_entry(w, "backends", b), "check",
+				hf_yaml_get_entry(w, "backends", b), "check",
 				"would make this backend a primary for ever; remove this key");
 	pool->has_one_active = pool->fails_closed = true;
 	pool->preempts = false;
-	if (!hf_written_get(w, "on_down"))
+	if (!hf_yaml_get(w, "on_down"))
 		pool->on_down = HF_CONFIG_ON_DOWN_RESET;
 	return 0;
 }
 
-static int check_active(const struct hf_written *w, const struct hf_config_pool *pool)
+static int check_active(const struct hf_yaml_node *w, const struct hf_config_pool *pool)
 {
 	if (!pool->has_one_active)
-		return hf_written_get(w, "preempt")
+		return hf_yaml_get(w, "preempt")
 			       ? hf_config_fault(w, "preempt", "needs active: one; add it")
 			       : 0;
 	if (pool->min_backends > 1)
@@ -140,7 +140,7 @@ static int check_active(const struct hf_written *w, const struct hf_config_pool 
 	for (uint32_t b = 0; b < pool->backend_count; b++)
 		if (pool->backends[b].is_backup)
 			return hf_config_fault(
-				hf_written_entry(w, "backends", b), "backup",
+				hf_yaml_get_entry(w, "backends", b), "backup",
 				"with active: one, backends stand by in their order; "
 				"remove this key, and list the backend last");
 	return 0;
@@ -154,22 +154,22 @@ static bool has_direct_backends(const struct hf_config_pool *pool)
 	return pool->encapsulation == HF_CONFIG_DIRECT;
 }
 
-static int check_pool(const struct hf_written *w, const struct hf_config_node *node,
+static int check_pool(const struct hf_yaml_node *w, const struct hf_config_node *node,
 		      struct hf_config_pool *pool)
 {
-	if (hf_written_get(w, "gue_port") && pool->encapsulation != HF_CONFIG_GUE)
+	if (hf_yaml_get(w, "gue_port") && pool->encapsulation != HF_CONFIG_GUE)
 		return hf_config_fault(w, "gue_port", "the pool's encapsulation is %s",
 				       hf_config_encapsulation_name(pool->encapsulation));
 	/* With IPIP, the kernel's own tunnel device may decapsulate instead of lbhost. */
-	if (!hf_written_get(w, "last_chance"))
+	if (!hf_yaml_get(w, "last_chance"))
 		pool->last_chance =
-			pool->encapsulation == HF_CONFIG_GUE || hf_written_word(w, "cookie");
+			pool->encapsulation == HF_CONFIG_GUE || hf_yaml_get_enum(w, "cookie");
 	if (!hf_maglev_size_is_valid(pool->table_size) || pool->table_size < pool->backend_count)
 		return hf_config_fault(
 			w, "table_size",
 			"%u slots; use a prime of 3 to %d, some 100 times the backends",
 			pool->table_size, HF_MAGLEV_SIZE_MAX);
-	if (hf_written_word(w, "cookie") && has_direct_backends(pool))
+	if (hf_yaml_get_enum(w, "cookie") && has_direct_backends(pool))
 		return hf_config_fault(
 			w, "cookie",
 			"cookies need lbhost on all backends, but one has encapsulation: none");
@@ -180,13 +180,13 @@ static int check_pool(const struct hf_written *w, const struct hf_config_node *n
 	return hf_config_check_quic(w, pool);
 }
 
-int hf_config_check_pools(const struct hf_written *root, struct hf_config *config)
+int hf_config_check_pools(const struct hf_yaml_node *root, struct hf_config *config)
 {
 	uint64_t backends = 0, server_ids = 0;
 	long twin;
 
 	for (uint32_t i = 0; i < config->pool_count; i++) {
-		if (check_pool(hf_written_entry(root, "pools", i), &config->node,
+		if (check_pool(hf_yaml_get_entry(root, "pools", i), &config->node,
 			       &config->pools[i]) < 0)
 			return -EINVAL;
 		backends += config->pools[i].backend_count;
@@ -203,10 +203,10 @@ int hf_config_check_pools(const struct hf_written *root, struct hf_config *confi
 				       "their pool's quic_lb, and one in cookies; at most %d are "
 				       "possible",
 				       (unsigned long)server_ids, HF_CONFIG_SERVER_IDS_MAX);
-	twin = hf_config_find_twin(config->pools, config->pool_count, sizeof(*config->pools),
-				   order_pool_names);
+	twin = hf_config_find_duplicate(config->pools, config->pool_count, sizeof(*config->pools),
+					order_pool_names);
 	if (twin >= 0)
-		return hf_config_fault(hf_written_entry(root, "pools", twin), "name",
+		return hf_config_fault(hf_yaml_get_entry(root, "pools", twin), "name",
 				       "\"%s\" is already a pool", config->pools[twin].name);
 	return 0;
 }

@@ -13,14 +13,14 @@
 #define BOTH_MAX      19 /* of the 20 bytes of an ID the first one is taken */
 #define BOTH_IN_BLOCK 16
 
-static int check_format(const struct hf_written *w, struct hf_config_quic *all)
+static int check_format(const struct hf_yaml_node *w, struct hf_config_quic *all)
 {
 	struct hf_config_quic *q = &all[w->index];
 	const uint32_t rest = BOTH_IN_BLOCK - q->server_id_length;
 
 	q->nonce_length = rest < NONCE_MIN ? NONCE_MIN : rest;
-	if (hf_config_number(hf_written_get(w, "nonce_length"), HF_KEY_NUMBER, NONCE_MIN,
-			     BOTH_MAX - q->server_id_length, &q->nonce_length) < 0)
+	if (hf_config_read_number(hf_yaml_get(w, "nonce_length"), HF_KEY_NUMBER, NONCE_MIN,
+				  BOTH_MAX - q->server_id_length, &q->nonce_length) < 0)
 		return -EINVAL;
 	for (uint32_t i = 0; i < w->index; i++)
 		if (all[i].rotation == q->rotation)
@@ -30,10 +30,10 @@ static int check_format(const struct hf_written *w, struct hf_config_quic *all)
 	return 0;
 }
 
-static int read_server_id(const struct hf_written *w, struct hf_config_backend *backend,
+static int read_server_id(const struct hf_yaml_node *w, struct hf_config_backend *backend,
 			  uint32_t longest)
 {
-	const char *text = hf_written_text(w, "server_id"), *end;
+	const char *text = hf_yaml_get_text(w, "server_id"), *end;
 	size_t length;
 
 	hf_server_id_of_name(backend->name, backend->server_id);
@@ -70,12 +70,12 @@ static long find_namesake(const struct hf_config_pool *pool, uint32_t shortest)
 		return -1;
 	for (uint32_t i = 0; i < pool->backend_count; i++)
 		memcpy(ids[i], pool->backends[i].server_id, shortest);
-	twin = hf_config_find_twin(ids, pool->backend_count, sizeof(*ids), order_server_ids);
+	twin = hf_config_find_duplicate(ids, pool->backend_count, sizeof(*ids), order_server_ids);
 	free(ids);
 	return twin;
 }
 
-int hf_config_check_quic(const struct hf_written *w, struct hf_config_pool *pool)
+int hf_config_check_quic(const struct hf_yaml_node *w, struct hf_config_pool *pool)
 {
 	uint32_t longest = 0, shortest = HF_CONFIG_SERVER_ID_MAX;
 	long twin;
@@ -83,18 +83,18 @@ int hf_config_check_quic(const struct hf_written *w, struct hf_config_pool *pool
 	for (uint32_t q = 0; q < pool->quic_count; q++) {
 		uint32_t *length = &pool->quic[q].server_id_length;
 
-		if (check_format(hf_written_entry(w, "quic_lb", q), pool->quic) < 0)
+		if (check_format(hf_yaml_get_entry(w, "quic_lb", q), pool->quic) < 0)
 			return -EINVAL;
 		longest = *length > longest ? *length : longest;
 		shortest = *length < shortest ? *length : shortest;
 	}
 	for (uint32_t b = 0; b < pool->backend_count; b++)
-		if (read_server_id(hf_written_entry(w, "backends", b), &pool->backends[b],
+		if (read_server_id(hf_yaml_get_entry(w, "backends", b), &pool->backends[b],
 				   longest) < 0)
 			return -EINVAL;
 	twin = longest ? find_namesake(pool, shortest) : -1;
 	if (twin >= 0)
-		return hf_config_fault(hf_written_entry(w, "backends", twin), "server_id",
+		return hf_config_fault(hf_yaml_get_entry(w, "backends", twin), "server_id",
 				       "another backend's begins with the same %u byte%s; use "
 				       "another one, or a longer server_id_length",
 				       shortest, shortest == 1 ? "" : "s");

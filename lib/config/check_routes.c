@@ -24,9 +24,9 @@ static bool is_community(const char *text)
 	return parts == 3 || (parts == 2 && bits <= UINT16_MAX);
 }
 
-static int check_vip_range(const struct hf_written *w, struct hf_config_vip_range *r)
+static int check_vip_range(const struct hf_yaml_node *w, struct hf_config_vip_range *r)
 {
-	const char *text = hf_written_text(w, "addresses");
+	const char *text = hf_yaml_get_text(w, "addresses");
 
 	if (!hf_address_range_parse(text, &r->addresses))
 		return hf_config_fault(w, "addresses",
@@ -35,16 +35,17 @@ static int check_vip_range(const struct hf_written *w, struct hf_config_vip_rang
 	for (uint32_t i = 0; i < r->community_count; i++)
 		if (!is_community(r->communities[i]))
 			return hf_config_fault(
-				hf_written_entry(w, "communities", i), "",
+				hf_yaml_get_entry(w, "communities", i), "",
 				"\"%.40s\" is not a community, such as 64512:100 or 64512:1:100",
 				r->communities[i]);
 	return 0;
 }
 
-static int check_session(const struct hf_written *w, const struct hf_config_session *first,
+static int check_session(const struct hf_yaml_node *w, const struct hf_config_session *first,
 			 struct hf_config_session *s)
 {
-	const char *address = hf_written_text(w, "address"), *source = hf_written_text(w, "source");
+	const char *address = hf_yaml_get_text(w, "address"),
+		   *source = hf_yaml_get_text(w, "source");
 
 	if (strlen(s->name) < 3 || strpbrk(s->name, ".-") || isdigit((unsigned char)s->name[0]))
 		return hf_config_fault(
@@ -62,11 +63,11 @@ static int check_session(const struct hf_written *w, const struct hf_config_sess
 	return 0;
 }
 
-static int check_aggregates(const struct hf_written *root, struct hf_config_bgp *bgp)
+static int check_aggregates(const struct hf_yaml_node *root, struct hf_config_bgp *bgp)
 {
-	const struct hf_written *w;
+	const struct hf_yaml_node *w;
 
-	while ((w = hf_written_entry(root, "bgp.aggregates", bgp->aggregate_count))) {
+	while ((w = hf_yaml_get_entry(root, "bgp.aggregates", bgp->aggregate_count))) {
 		struct hf_prefix *prefix = &bgp->aggregates[bgp->aggregate_count++];
 
 		if (hf_prefix_parse(w->text, prefix) < 0 || !hf_prefix_is_exact(w->text, prefix) ||
@@ -82,13 +83,14 @@ static int check_aggregates(const struct hf_written *root, struct hf_config_bgp 
 	return 0;
 }
 
-int hf_config_check_routes(const struct hf_written *root, struct hf_config *c)
+int hf_config_check_routes(const struct hf_yaml_node *root, struct hf_config *c)
 {
 	for (uint32_t i = 0; i < c->vip_range_count; i++)
-		if (check_vip_range(hf_written_entry(root, "vip_ranges", i), &c->vip_ranges[i]) < 0)
+		if (check_vip_range(hf_yaml_get_entry(root, "vip_ranges", i), &c->vip_ranges[i]) <
+		    0)
 			return -EINVAL;
 	for (uint32_t i = 0; i < c->bgp.session_count; i++)
-		if (check_session(hf_written_entry(root, "bgp.sessions", i), c->bgp.sessions,
+		if (check_session(hf_yaml_get_entry(root, "bgp.sessions", i), c->bgp.sessions,
 				  &c->bgp.sessions[i]) < 0)
 			return -EINVAL;
 	return check_aggregates(root, &c->bgp);

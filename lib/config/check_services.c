@@ -22,9 +22,9 @@ static bool can_be_served(uint8_t protocol)
 	return !memchr(others, protocol, sizeof(others));
 }
 
-static int check_protocol(const struct hf_written *w, uint8_t *protocol)
+static int check_protocol(const struct hf_yaml_node *w, uint8_t *protocol)
 {
-	const char *text = hf_written_text(w, "protocol");
+	const char *text = hf_yaml_get_text(w, "protocol");
 
 	if (hf_protocol_parse(text, protocol) == 0 && can_be_served(*protocol))
 		return 0;
@@ -40,9 +40,9 @@ static bool has_ports(uint8_t protocol)
 	return protocol == IPPROTO_TCP || protocol == IPPROTO_UDP;
 }
 
-static int check_ports(const struct hf_written *w, struct hf_config_service *s)
+static int check_ports(const struct hf_yaml_node *w, struct hf_config_service *s)
 {
-	const char *text = hf_written_text(w, "port");
+	const char *text = hf_yaml_get_text(w, "port");
 	char protocol[HF_PROTOCOL_TEXT];
 
 	if (!text && has_ports(s->protocol))
@@ -60,10 +60,10 @@ static int check_ports(const struct hf_written *w, struct hf_config_service *s)
 			       hf_protocol_format(s->protocol, protocol));
 }
 
-static int find_service_pool(const struct hf_written *w, const struct hf_config *config,
+static int find_service_pool(const struct hf_yaml_node *w, const struct hf_config *config,
 			     uint32_t first, uint32_t *pool)
 {
-	const char *name = hf_written_text(w, "pool");
+	const char *name = hf_yaml_get_text(w, "pool");
 
 	for (*pool = first; *pool < config->pool_count; ++*pool)
 		if (strcmp(config->pools[*pool].name, name) == 0)
@@ -73,7 +73,7 @@ static int find_service_pool(const struct hf_written *w, const struct hf_config 
 }
 
 /* lbhost would mistake a client's datagrams to this port for tunnels inside tunnels. */
-static int check_tunnel_port(const struct hf_written *w, const struct hf_config *config,
+static int check_tunnel_port(const struct hf_yaml_node *w, const struct hf_config *config,
 			     const struct hf_config_service *service)
 {
 	bool taken = service->port == HF_GUE_PORT;
@@ -92,9 +92,9 @@ static int check_tunnel_port(const struct hf_written *w, const struct hf_config 
 		service->port);
 }
 
-static int check_vips(const struct hf_written *w, struct hf_prefix *vips)
+static int check_vips(const struct hf_yaml_node *w, struct hf_prefix *vips)
 {
-	const char *text = hf_written_text(w, "address");
+	const char *text = hf_yaml_get_text(w, "address");
 
 	if (hf_prefix_parse(text, vips) < 0)
 		return hf_config_fault(w, "address",
@@ -116,7 +116,7 @@ static int check_vips(const struct hf_written *w, struct hf_prefix *vips)
 	return 0;
 }
 
-int hf_config_check_service(const struct hf_written *w, struct hf_config *config,
+int hf_config_check_service(const struct hf_yaml_node *w, struct hf_config *config,
 			    uint32_t first_pool, struct hf_config_service *service)
 {
 	if (check_vips(w, &service->vips) < 0 || check_protocol(w, &service->protocol) < 0 ||
@@ -155,14 +155,14 @@ static bool is_crossing(const struct hf_config_service *a, const struct hf_confi
 
 /* The services are sorted: those with the same VIPs and protocol are adjacent, in the order of
  * their first ports. */
-static int check_overlaps(const struct hf_written *list, const struct hf_sortable *s)
+static int check_overlaps(const struct hf_yaml_node *list, const struct hf_sortable *s)
 {
 	const struct hf_sortable *ranges[RANGES_MAX];
 	uint32_t range_count = 0;
 	char text[96];
 
 	for (uint32_t i = 0; i < list->count; i++) {
-		const struct hf_written *w = list->entries[s[i].index];
+		const struct hf_yaml_node *w = list->entries[s[i].index];
 		const struct hf_config_service *now = s[i].entry,
 					       *before = i ? s[i - 1].entry : NULL;
 
@@ -199,7 +199,7 @@ struct lengths {
 	uint32_t count;
 };
 
-static int collect_lengths(const struct hf_written *list, const struct hf_config *config,
+static int collect_lengths(const struct hf_yaml_node *list, const struct hf_config *config,
 			   struct lengths *lengths)
 {
 	for (uint32_t i = 0; i < config->service_count; i++) {
@@ -224,7 +224,7 @@ static int collect_lengths(const struct hf_written *list, const struct hf_config
 
 static int order_prefixes(const struct hf_prefix *l, const struct hf_prefix *r)
 {
-	int order = hf_config_order_addresses(&l->address, &r->address);
+	int order = hf_config_compare_addresses(&l->address, &r->address);
 
 	return order ? order : (int)l->length - (int)r->length;
 }
@@ -256,7 +256,7 @@ static const struct hf_sortable *find_vips(const struct hf_address *address,
 }
 
 /* Checks that no VIP is a backend's own address. */
-static int check_circles(const struct hf_written *list, const struct hf_config *config,
+static int check_circles(const struct hf_yaml_node *list, const struct hf_config *config,
 			 const struct hf_sortable *s)
 {
 	struct lengths lengths = { .count = 0 };
@@ -294,9 +294,9 @@ static int order_services(const void *left, const void *right)
 	return order ? order : (int)r->last_port - (int)l->last_port;
 }
 
-int hf_config_check_services(const struct hf_written *root, struct hf_config *config)
+int hf_config_check_services(const struct hf_yaml_node *root, struct hf_config *config)
 {
-	const struct hf_written *list = hf_written_get(root, "services");
+	const struct hf_yaml_node *list = hf_yaml_get(root, "services");
 	struct hf_sortable *s;
 	int err;
 

@@ -28,8 +28,8 @@ static const char *find_owner(const struct hf_config *c, const struct hf_prefix 
 	return NULL;
 }
 
-static int check_prefix(const struct hf_written *w, const struct hf_config *config, uint32_t family,
-			struct hf_prefix *prefix)
+static int check_prefix(const struct hf_yaml_node *w, const struct hf_config *config,
+			uint32_t family, struct hf_prefix *prefix)
 {
 	const struct hf_config_steady *steady = &config->bgp.steady;
 	uint32_t bits = 8 * hf_address_length(family);
@@ -56,10 +56,10 @@ static int check_prefix(const struct hf_written *w, const struct hf_config *conf
 			       w->text, owner);
 }
 
-static int check_next_hops(const struct hf_written *w, struct hf_config *config)
+static int check_next_hops(const struct hf_yaml_node *w, struct hf_config *config)
 {
-	const struct hf_written *ipv4 = hf_written_get(w, "prefix");
-	const struct hf_written *ipv6 = hf_written_get(w, "prefix_ipv6");
+	const struct hf_yaml_node *ipv4 = hf_yaml_get(w, "prefix");
+	const struct hf_yaml_node *ipv6 = hf_yaml_get(w, "prefix_ipv6");
 
 	/* Each virtual next hop gets packets for all VIPs, so none can be limited to some nodes. */
 	for (uint32_t i = 0; i < config->service_count; i++)
@@ -76,7 +76,7 @@ static int check_next_hops(const struct hf_written *w, struct hf_config *config)
 	return check_prefix(ipv6, config, 6, &config->bgp.steady.prefix_ipv6);
 }
 
-static int check_arp(const struct hf_written *root, const struct hf_config *config)
+static int check_arp(const struct hf_yaml_node *root, const struct hf_config *config)
 {
 	const struct hf_config_service *all = config->services;
 	uint32_t vips = 0;
@@ -95,12 +95,12 @@ static int check_arp(const struct hf_written *root, const struct hf_config *conf
 			       vips, HF_CONFIG_ARP_VIPS_MAX);
 }
 
-int hf_config_check_steady(const struct hf_written *root, struct hf_config *config)
+int hf_config_check_steady(const struct hf_yaml_node *root, struct hf_config *config)
 {
-	const struct hf_written *own = hf_written_get(root, "announce.steady");
-	const struct hf_written *of_bgp = hf_written_get(root, "bgp.steady");
+	const struct hf_yaml_node *own = hf_yaml_get(root, "announce.steady");
+	const struct hf_yaml_node *of_bgp = hf_yaml_get(root, "bgp.steady");
 
-	config->has_announce = hf_written_get(root, "announce");
+	config->has_announce = hf_yaml_get(root, "announce");
 	config->announces = config->by_arp || own;
 	config->bgp.steady.key = own ? "announce.steady" : "bgp.steady";
 	if (config->by_arp && check_arp(root, config) < 0)

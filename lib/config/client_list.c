@@ -12,7 +12,7 @@
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
 /* A prefix comes before those that it contains. */
-static int order_client_entries(const void *left, const void *right)
+static int compare_client_entries(const void *left, const void *right)
 {
 	const struct hf_client_entry *l = left, *r = right;
 	const struct hf_address *a = &l->prefix.address, *b = &r->prefix.address;
@@ -25,11 +25,11 @@ static int order_client_entries(const void *left, const void *right)
 }
 
 /* Sorts the entries, and removes those that another one contains. */
-static void tidy_client_list(struct hf_client_list *list)
+static void normalize_client_list(struct hf_client_list *list)
 {
 	const uint32_t count = list->count;
 
-	qsort(list->entry, count, sizeof(*list->entry), order_client_entries);
+	qsort(list->entry, count, sizeof(*list->entry), compare_client_entries);
 	list->count = list->ipv4_count = 0;
 	list->hash = 0;
 	for (const struct hf_client_entry *e = list->entry; e < list->entry + count; e++) {
@@ -43,10 +43,10 @@ static void tidy_client_list(struct hf_client_list *list)
 		list->hash = hf_hash_mix64(list->hash +
 					   (e->prefix.length << 8 | e->prefix.address.family));
 	}
-	list->is_read = true;
+	list->is_loaded = true;
 }
 
-static int read_inline_list(const struct hf_written *w, struct hf_config *config,
+static int read_inline_list(const struct hf_yaml_node *w, struct hf_config *config,
 			    struct hf_client_rule *rule)
 {
 	struct hf_client_list *list;
@@ -59,7 +59,7 @@ static int read_inline_list(const struct hf_written *w, struct hf_config *config
 		return hf_config_fault(w, "", "out of memory");
 	list->entry = (struct hf_client_entry *)(list + 1);
 	for (; list->count < w->count; list->count++) {
-		const struct hf_written *text = w->entries[list->count];
+		const struct hf_yaml_node *text = w->entries[list->count];
 
 		list->entry[list->count].line = text->line;
 		if (hf_prefix_parse(text->text, &list->entry[list->count].prefix) < 0)
@@ -67,14 +67,14 @@ static int read_inline_list(const struct hf_written *w, struct hf_config *config
 					       text->text);
 	}
 	config->inline_client_count += w->count;
-	tidy_client_list(list);
+	normalize_client_list(list);
 	rule->list[0] = list;
 	return 0;
 }
 
 /* Services that name the same file share its list. */
-static int name_client_file(const struct hf_written *w, struct hf_config *config,
-			    struct hf_client_rule *rule, bool allows)
+static int register_client_file(const struct hf_yaml_node *w, struct hf_config *config,
+				struct hf_client_rule *rule, bool allows)
 {
 	uint32_t i = 0;
 
@@ -92,23 +92,23 @@ static int name_client_file(const struct hf_written *w, struct hf_config *config
 	return 0;
 }
 
-static int check_client_rule(const struct hf_written *texts, const struct hf_written *file,
-			     struct hf_config *config, struct hf_client_rule *rule, bool allows)
+static int validate_client_rule(const struct hf_yaml_node *texts, const struct hf_yaml_node *file,
+				struct hf_config *config, struct hf_client_rule *rule, bool allows)
 {
 	if (texts && read_inline_list(texts, config, rule) < 0)
 		return -EINVAL;
-	return file ? name_client_file(file, config, rule, allows) : 0;
+	return file ? register_client_file(file, config, rule, allows) : 0;
 }
 
-int hf_config_check_clients(const struct hf_written *w, struct hf_config *config,
+int hf_config_check_clients(const struct hf_yaml_node *w, struct hf_config *config,
 			    struct hf_config_service *s)
 {
 	const struct hf_client_list *allowed;
 
-	if (check_client_rule(hf_written_get(w, "allow"), hf_written_get(w, "allow_file"), config,
-			      &s->allow, true) < 0 ||
-	    check_client_rule(hf_written_get(w, "deny"), hf_written_get(w, "deny_file"), config,
-			      &s->deny, false) < 0)
+	if (validate_client_rule(hf_yaml_get(w, "allow"), hf_yaml_get(w, "allow_file"), config,
+				 &s->allow, true) < 0 ||
+	    validate_client_rule(hf_yaml_get(w, "deny"), hf_yaml_get(w, "deny_file"), config,
+				 &s->deny, false) < 0)
 		return -EINVAL;
 	allowed = s->allow.list[0];
 	if (!allowed || s->allow.file ||
@@ -137,11 +137,11 @@ static void copy_trimmed(char out[2 * HF_ADDRESS_TEXT], const char *line, const 
 	*out = '\0';
 }
 
-static int refuse_client_file(const struct hf_config_text *text, uint32_t line, const char *why,
+static int refuse_client_file(const struct hf_config_text *text, uint32_t line, const char *reason,
 			      const char *word)
 {
 	snprintf(text->error->text, sizeof(text->error->text), "%.250s:%u: %s%s", text->path, line,
-		 why, word);
+		 reason, word);
 	return -EINVAL;
 }
 
@@ -172,20 +172,20 @@ static int read_client_lines(const struct hf_config_text *text, struct hf_client
 	return 0;
 }
 
-int hf_config_learn_clients(struct hf_config *config, struct hf_client_list *list,
-			    const struct hf_config_text *text)
+int hf_config_load_client_file(struct hf_config *config, struct hf_client_list *list,
+			       const struct hf_config_text *text)
 {
-	const size_t room = MIN(text->length / 2 + 1, HF_CLIENT_LIST_MAX);
+	const size_t capacity = MIN(text->length / 2 + 1, HF_CLIENT_LIST_MAX);
 	struct hf_client_list read = { list->file, .allows = list->allows };
 	int err;
 
-	read.entry = hf_config_allocate(config, room * sizeof(*read.entry));
+	read.entry = hf_config_allocate(config, capacity * sizeof(*read.entry));
 	err = read.entry ? read_client_lines(text, &read) : -ENOMEM;
 	if (!err && read.allows && !read.count)
 		err = refuse_client_file(text, 1, "no prefixes, so it would allow no client", "");
 	if (err)
 		return err;
-	tidy_client_list(&read);
+	normalize_client_list(&read);
 	*list = read;
 	return 0;
 }

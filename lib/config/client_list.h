@@ -19,9 +19,9 @@ struct hf_client_list {
 	const char *file; /* NULL: it stands in the service itself */
 	struct hf_client_entry *entry;
 	uint32_t count, ipv4_count;
-	bool is_read;  /* false: its file has not been learned, and it has no entries */
-	bool allows;   /* a service uses it to allow clients, so it must not be empty */
-	uint64_t hash; /* of its prefixes */
+	bool is_loaded; /* false: its file has not been learned, and it has no entries */
+	bool allows;	/* a service uses it to allow clients, so it must not be empty */
+	uint64_t hash;	/* of its prefixes */
 };
 
 /* A service's keys `allow` and `allow_file`, or `deny` and `deny_file`. */

@@ -18,13 +18,13 @@ struct config_block {
 };
 
 /* A configuration with all that it points to. Callers see only the first member. */
-struct loaded {
+struct loaded_config {
 	struct hf_config config;
 	struct config_block *blocks;
 };
 
 /* Returns zeroed memory that lasts as long as the configuration, or NULL. */
-static void *allocate_block(struct loaded *loaded, size_t size)
+static void *allocate_block(struct loaded_config *loaded, size_t size)
 {
 	struct config_block *block = calloc(1, sizeof(*block) + size);
 
@@ -35,7 +35,7 @@ static void *allocate_block(struct loaded *loaded, size_t size)
 	return block->bytes;
 }
 
-static void free_loaded(struct loaded *loaded)
+static void free_loaded(struct loaded_config *loaded)
 {
 	while (loaded->blocks) {
 		struct config_block *block = loaded->blocks;
@@ -43,13 +43,13 @@ static void free_loaded(struct loaded *loaded)
 		loaded->blocks = block->next;
 		free(block);
 	}
-	for (uint32_t i = 0; i < HF_CONFIG_FOLLOWED_MAX; i++)
+	for (uint32_t i = 0; i < HF_CONFIG_WATCHED_FILES_MAX; i++)
 		free(loaded->config.learned.texts[i]);
 	free(loaded->config.text);
 	free(loaded);
 }
 
-static int keep_text(struct loaded *loaded, const struct hf_written *w, const char **to)
+static int store_text(struct loaded_config *loaded, const struct hf_yaml_node *w, const char **to)
 {
 	char *copy = allocate_block(loaded, w->length + 1);
 
@@ -59,12 +59,12 @@ static int keep_text(struct loaded *loaded, const struct hf_written *w, const ch
 	return 0;
 }
 
-static int fill_text(struct loaded *loaded, const struct hf_config_key *key,
-		     const struct hf_written *w, char *section)
+static int fill_text(struct loaded_config *loaded, const struct hf_config_key *key,
+		     const struct hf_yaml_node *w, char *section)
 {
-	const char **to = (const char **)(section + key->at);
+	const char **to = (const char **)(section + key->offset);
 
-	if (w && key->kind == HF_KEY_NAME && !hf_config_name_is_good(w->text))
+	if (w && key->kind == HF_KEY_NAME && !hf_config_name_is_valid(w->text))
 		return hf_config_fault(
 			w, "",
 			"\"%.80s\" is not a name; use 1 to %d letters, digits, '.', '_' or '-'",
@@ -72,50 +72,50 @@ static int fill_text(struct loaded *loaded, const struct hf_config_key *key,
 	if (!key->size)
 		return 0;
 	if (w && key->kind == HF_KEY_BYTES)
-		*(uint32_t *)(section + key->count_at) = w->length;
-	*to = key->usual_text;
-	return w ? keep_text(loaded, w, to) : 0;
+		*(uint32_t *)(section + key->count_offset) = w->length;
+	*to = key->default_text;
+	return w ? store_text(loaded, w, to) : 0;
 }
 
-static int fill_number(const struct hf_config_key *key, const struct hf_written *w, char *section)
+static int fill_number(const struct hf_config_key *key, const struct hf_yaml_node *w, char *section)
 {
 	uint32_t value = 0;
-	int err = hf_config_number(w, key->kind, key->lowest, key->highest, &value);
+	int err = hf_config_read_number(w, key->kind, key->lowest, key->highest, &value);
 
-	hf_config_set_number(key, section, w ? value : key->usual);
+	hf_config_set_number(key, section, w ? value : key->default_value);
 	return err;
 }
 
-static int fill_section(struct loaded *loaded, const struct hf_config_key *keys,
-			const struct hf_written *w, char *section);
+static int fill_section(struct loaded_config *loaded, const struct hf_config_key *keys,
+			const struct hf_yaml_node *w, char *section);
 
 /* A missing list of sections is empty, and a missing list of texts is NULL. */
-static int fill_list(struct loaded *loaded, const struct hf_config_key *key,
-		     const struct hf_written *w, char *section)
+static int fill_list(struct loaded_config *loaded, const struct hf_config_key *key,
+		     const struct hf_yaml_node *w, char *section)
 {
 	const size_t size = key->keys ? key->entry_size : sizeof(char *);
 	const uint32_t count = w ? w->count : 0;
-	char *entries = section + key->at;
+	char *entries = section + key->offset;
 	int err = 0;
 
 	if (!key->size || (!w && !key->keys))
 		return 0;
 	if (!key->is_array) {
 		entries = allocate_block(loaded, (count + 1) * size);
-		memcpy(section + key->at, &entries, sizeof(entries));
+		memcpy(section + key->offset, &entries, sizeof(entries));
 	}
 	if (!entries)
 		return -ENOMEM;
-	*(uint32_t *)(section + key->count_at) = count;
+	*(uint32_t *)(section + key->count_offset) = count;
 	for (uint32_t i = 0; i < count && !err; i++)
 		err = key->keys ? fill_section(loaded, key->keys, w->entries[i], entries + i * size)
-				: keep_text(loaded, w->entries[i], (const char **)entries + i);
+				: store_text(loaded, w->entries[i], (const char **)entries + i);
 	return err;
 }
 
 /* Sets a key's member to what was written, or to its default if `w` is NULL. */
-static int fill_key(struct loaded *loaded, const struct hf_config_key *key,
-		    const struct hf_written *w, char *section)
+static int fill_key(struct loaded_config *loaded, const struct hf_config_key *key,
+		    const struct hf_yaml_node *w, char *section)
 {
 	switch (key->kind) {
 	case HF_KEY_TEXT:
@@ -123,7 +123,7 @@ static int fill_key(struct loaded *loaded, const struct hf_config_key *key,
 	case HF_KEY_BYTES:
 		return fill_text(loaded, key, w, section);
 	case HF_KEY_WORD:
-		hf_config_set_number(key, section, w ? w->word : key->usual);
+		hf_config_set_number(key, section, w ? w->word : key->default_value);
 		break;
 	case HF_KEY_NUMBER:
 	case HF_KEY_TIME:
@@ -133,39 +133,39 @@ static int fill_key(struct loaded *loaded, const struct hf_config_key *key,
 	case HF_KEY_LIST:
 		return fill_list(loaded, key, w, section);
 	case HF_KEY_SECTION:
-		return fill_section(loaded, key->keys, w, section + key->at);
+		return fill_section(loaded, key->keys, w, section + key->offset);
 	case HF_KEY_PARSED:
 		break;
 	}
 	return 0;
 }
 
-static int fill_section(struct loaded *loaded, const struct hf_config_key *keys,
-			const struct hf_written *w, char *section)
+static int fill_section(struct loaded_config *loaded, const struct hf_config_key *keys,
+			const struct hf_yaml_node *w, char *section)
 {
 	int err = 0;
 
 	if (!w && keys->is_required)
 		return 0;
 	for (const struct hf_config_key *key = keys; key->name && !err; key++)
-		err = fill_key(loaded, key, hf_written_get(w, key->name), section);
+		err = fill_key(loaded, key, hf_yaml_get(w, key->name), section);
 	return err;
 }
 
-int hf_config_fill(struct hf_config *config, const struct hf_config_key *keys,
-		   const struct hf_written *w, void *section)
+int hf_config_fill_section(struct hf_config *config, const struct hf_config_key *keys,
+			   const struct hf_yaml_node *w, void *section)
 {
-	return fill_section((struct loaded *)config, keys, w, section);
+	return fill_section((struct loaded_config *)config, keys, w, section);
 }
 
 void *hf_config_allocate(struct hf_config *config, size_t size)
 {
-	return allocate_block((struct loaded *)config, size);
+	return allocate_block((struct loaded_config *)config, size);
 }
 
-int hf_config_make_room(struct hf_config *c, uint32_t services, uint32_t pools)
+int hf_config_grow(struct hf_config *c, uint32_t services, uint32_t pools)
 {
-	struct loaded *loaded = (struct loaded *)c;
+	struct loaded_config *loaded = (struct loaded_config *)c;
 	void *s = allocate_block(loaded, (c->service_count + services) * sizeof(*c->services));
 	void *p = allocate_block(loaded, (c->pool_count + pools) * sizeof(*c->pools));
 
@@ -179,18 +179,18 @@ int hf_config_make_room(struct hf_config *c, uint32_t services, uint32_t pools)
 /* If the text is valid, the configuration takes over its bytes. */
 static int load_text(struct hf_config_text *text, const struct hf_config **config)
 {
-	struct loaded *loaded = calloc(1, sizeof(*loaded));
-	struct hf_written *root;
+	struct loaded_config *loaded = calloc(1, sizeof(*loaded));
+	struct hf_yaml_node *root;
 	int err;
 
 	if (!loaded)
 		return -ENOMEM;
-	err = hf_written_read(text, &root);
+	err = hf_yaml_parse_by_schema(text, &root);
 	if (!err)
 		err = fill_section(loaded, hf_config_keys, root, (char *)&loaded->config);
 	if (!err)
 		err = hf_config_check(root, &loaded->config);
-	hf_written_free(root);
+	hf_yaml_free(root);
 	if (err) {
 		free_loaded(loaded);
 		return err;
@@ -212,7 +212,8 @@ int hf_config_copy_text(struct hf_config_text *text, const char *bytes)
 /* A pipe in the place of a service file must not block lbnode. */
 int hf_config_read_file(struct hf_config_text *text)
 {
-	const int fd = open(text->path, O_RDONLY | O_CLOEXEC | (text->is_learned ? O_NONBLOCK : 0));
+	const int fd =
+		open(text->path, O_RDONLY | O_CLOEXEC | (text->is_service_file ? O_NONBLOCK : 0));
 	FILE *file = fd < 0 ? NULL : fdopen(fd, "r");
 	int err = file ? hf_config_read_bytes(file, text) : -errno;
 
@@ -242,13 +243,13 @@ int hf_config_load(const char *path, const struct hf_config **config, struct hf_
 	if (err == -ENOMEM)
 		snprintf(error->text, sizeof(error->text), "%s: out of memory", path);
 	else
-		hf_config_show_unseen(&text, error);
+		hf_config_explain_invisible(&text, error);
 	hf_text_sanitize(error->text);
 	free(text.bytes);
 	return err;
 }
 
-int hf_config_load_again(const struct hf_config *from, const struct hf_config **config)
+int hf_config_reparse(const struct hf_config *from, const struct hf_config **config)
 {
 	struct hf_config_error error;
 	struct hf_config_text text = { .path = "", .length = from->text_length, .error = &error };
@@ -265,7 +266,7 @@ int hf_config_load_again(const struct hf_config *from, const struct hf_config **
 void hf_config_free(const struct hf_config *config)
 {
 	if (config)
-		free_loaded((struct loaded *)config);
+		free_loaded((struct loaded_config *)config);
 }
 
 bool hf_config_is_same_service(const struct hf_config_service *a, const struct hf_config_service *b)
@@ -274,8 +275,8 @@ bool hf_config_is_same_service(const struct hf_config_service *a, const struct h
 	       hf_prefix_equal(&a->vips, &b->vips);
 }
 
-bool hf_config_is_same_source(const struct hf_config_discover *a,
-			      const struct hf_config_discover *b)
+bool hf_config_is_same_discovery(const struct hf_config_discover *a,
+				 const struct hf_config_discover *b)
 {
 	if (a->file && b->file)
 		return strcmp(a->file, b->file) == 0;
@@ -290,21 +291,21 @@ bool hf_config_is_vip(const struct hf_config *config, const struct hf_address *a
 	return false;
 }
 
-const struct hf_config_vip_range *hf_config_range_of(const struct hf_config *config,
-						     const struct hf_address *vip)
+const struct hf_config_vip_range *hf_config_vip_range_of(const struct hf_config *config,
+							 const struct hf_address *vip)
 {
-	static const struct hf_config_vip_range usual = { .by_arp = true };
+	static const struct hf_config_vip_range defaults = { .by_arp = true };
 
 	for (uint32_t i = 0; i < config->vip_range_count; i++)
 		if (hf_address_range_has(&config->vip_ranges[i].addresses, vip))
 			return &config->vip_ranges[i];
-	return &usual;
+	return &defaults;
 }
 
-uint64_t hf_config_pins(uint32_t flows)
+uint64_t hf_config_pin_capacity(uint32_t flows)
 {
-	uint64_t pages = (3ULL * flows / 2 + HF_CONFIG_PINS_A_PAGE - 1) / HF_CONFIG_PINS_A_PAGE;
-	uint64_t pins = pages * HF_CONFIG_PINS_A_PAGE;
+	uint64_t pages = (3ULL * flows / 2 + HF_CONFIG_PINS_PER_PAGE - 1) / HF_CONFIG_PINS_PER_PAGE;
+	uint64_t pins = pages * HF_CONFIG_PINS_PER_PAGE;
 
 	return pins < HF_CONFIG_PINS_MIN ? HF_CONFIG_PINS_MIN : pins;
 }

@@ -25,37 +25,37 @@
 #include "lib/net/protocol.h"
 
 /* A pool may have more backends than this, but is then outside the promise. */
-#define HF_CONFIG_PROMISED_BACKENDS 256
+#define HF_CONFIG_GUARANTEED_BACKENDS 256
 
-#define HF_CONFIG_SERVICES_MAX	  4096
-#define HF_CONFIG_POOLS_MAX	  4096
-#define HF_CONFIG_BACKENDS_MAX	  65535
-#define HF_CONFIG_WEIGHT_DEFAULT  100
-#define HF_CONFIG_NAME_MAX	  63  /* as a DNS label */
-#define HF_CONFIG_HOST_MAX	  253 /* as a DNS name */
-#define HF_CONFIG_FLOWS_DEFAULT	  1000000
-#define HF_CONFIG_FLOWS_MIN	  1000
-#define HF_CONFIG_FLOWS_MAX	  64000000
-#define HF_CONFIG_PINS_MIN	  (1ULL << 19)
-#define HF_CONFIG_PINS_A_PAGE	  512
-#define HF_CONFIG_PIN_BYTES	  12 /* with its mark */
-#define HF_CONFIG_CLUSTER_DEFAULT "holdfast"
-#define HF_CONFIG_GOSSIP_PORT	  6090
-#define HF_CONFIG_OWNERS	  2
-#define HF_CONFIG_SEEDS_MAX	  16
-#define HF_CONFIG_METRICS_ADDRESS "127.0.0.1"
-#define HF_CONFIG_METRICS_PORT	  9160
-#define HF_CONFIG_PEERS_MAX	  64
-#define HF_CONFIG_AGGREGATES_MAX  64
-#define HF_CONFIG_VIP_NODES_MAX	  32
-#define HF_CONFIG_ARP_VIPS_MAX	  256
-#define HF_CONFIG_FILES_MAX	  16
-#define HF_CONFIG_FOLLOWED_MAX	  (HF_CONFIG_FILES_MAX + HF_CLIENT_FILES_MAX)
-#define HF_CONFIG_FAULTS_MAX	  8
-#define HF_CONFIG_SOURCES_MAX	  16
-#define HF_CONFIG_BIRD_SOCKET	  "/run/bird/bird.ctl"
-#define HF_CONFIG_BIRD_INCLUDE	  "/var/lib/holdfast/bgp/vips.conf"
-#define HF_CONFIG_BGP_DEVICE	  "holdfast0"
+#define HF_CONFIG_SERVICES_MAX	    4096
+#define HF_CONFIG_POOLS_MAX	    4096
+#define HF_CONFIG_BACKENDS_MAX	    65535
+#define HF_CONFIG_WEIGHT_DEFAULT    100
+#define HF_CONFIG_NAME_MAX	    63	/* as a DNS label */
+#define HF_CONFIG_HOST_MAX	    253 /* as a DNS name */
+#define HF_CONFIG_FLOWS_DEFAULT	    1000000
+#define HF_CONFIG_FLOWS_MIN	    1000
+#define HF_CONFIG_FLOWS_MAX	    64000000
+#define HF_CONFIG_PINS_MIN	    (1ULL << 19)
+#define HF_CONFIG_PINS_PER_PAGE	    512
+#define HF_CONFIG_PIN_BYTES	    12 /* with its mark */
+#define HF_CONFIG_CLUSTER_DEFAULT   "holdfast"
+#define HF_CONFIG_GOSSIP_PORT	    6090
+#define HF_CONFIG_OWNERS	    2
+#define HF_CONFIG_SEEDS_MAX	    16
+#define HF_CONFIG_METRICS_ADDRESS   "127.0.0.1"
+#define HF_CONFIG_METRICS_PORT	    9160
+#define HF_CONFIG_PEERS_MAX	    64
+#define HF_CONFIG_AGGREGATES_MAX    64
+#define HF_CONFIG_VIP_NODES_MAX	    32
+#define HF_CONFIG_ARP_VIPS_MAX	    256
+#define HF_CONFIG_FILES_MAX	    16
+#define HF_CONFIG_WATCHED_FILES_MAX (HF_CONFIG_FILES_MAX + HF_CLIENT_FILES_MAX)
+#define HF_CONFIG_FAULTS_MAX	    8
+#define HF_CONFIG_SOURCES_MAX	    16
+#define HF_CONFIG_BIRD_SOCKET	    "/run/bird/bird.ctl"
+#define HF_CONFIG_BIRD_INCLUDE	    "/var/lib/holdfast/bgp/vips.conf"
+#define HF_CONFIG_BGP_DEVICE	    "holdfast0"
 
 enum hf_config_encapsulation {
 	HF_CONFIG_IPIP,
@@ -117,8 +117,8 @@ struct hf_config_check {
 	uint32_t command_count;
 	uint32_t interval_ms, timeout_ms;
 	uint32_t fall, rise;
-	uint16_t port;	 /* 0: a command's check of a pool whose services have none */
-	bool names_port; /* `port` is the check's own, not the services' */
+	uint16_t port;	   /* 0: a command's check of a pool whose services have none */
+	bool has_own_port; /* `port` is the check's own, not the services' */
 	uint16_t status_least, status_most;
 	bool reads_weight;     /* HTTP: the answer may report the backend's weight */
 	bool needs_lbhost;     /* it fails unless the backend's lbhost returns this node's probes */
@@ -135,7 +135,7 @@ struct hf_config_discover {
 	bool allows_empty;  /* a source without members is no failure */
 };
 
-static inline bool hf_config_has_source(const struct hf_config_discover *discover)
+static inline bool hf_config_has_discovery(const struct hf_config_discover *discover)
 {
 	return discover->file || discover->dns;
 }
@@ -183,7 +183,7 @@ struct hf_config_pool {
 	bool preempts;		  /* the preferred one becomes active again when it is back */
 	enum hf_config_role role;
 	enum hf_config_on_down on_down;
-	uint32_t failover_delay_ms; /* of silence, before hf_config_fails_over() has effects */
+	uint32_t failover_delay_ms; /* of silence, before hf_config_pool_fails_over() has effects */
 	enum hf_config_passive passive;
 	uint32_t min_backends; /* with fewer usable ones, backups serve, or VIPs are withdrawn */
 	struct hf_config_quic quic[HF_CONFIG_QUIC_MAX];
@@ -198,20 +198,21 @@ struct hf_config_pool {
 };
 
 /* Whether a backend's failure has effects that can't be undone: resets, or a new active server. */
-static inline bool hf_config_fails_over(const struct hf_config_pool *pool)
+static inline bool hf_config_pool_fails_over(const struct hf_config_pool *pool)
 {
 	return pool->has_one_active || pool->on_down == HF_CONFIG_ON_DOWN_RESET;
 }
 
-static inline enum hf_config_encapsulation hf_config_kind(const struct hf_config_pool *pool,
-							  const struct hf_config_backend *backend)
+static inline enum hf_config_encapsulation
+hf_config_backend_encapsulation(const struct hf_config_pool *pool,
+				const struct hf_config_backend *backend)
 {
 	return backend->encapsulation == HF_CONFIG_AS_POOL ? pool->encapsulation
 							   : backend->encapsulation;
 }
 
 /* For a backend that is a node, and so can't have direct routing. */
-static inline enum hf_config_encapsulation hf_config_tunnel(const struct hf_config_pool *pool)
+static inline enum hf_config_encapsulation hf_config_pool_tunnel(const struct hf_config_pool *pool)
 {
 	return pool->encapsulation == HF_CONFIG_GUE ? HF_CONFIG_GUE : HF_CONFIG_IPIP;
 }
@@ -338,11 +339,11 @@ struct hf_config_reserved {
 	struct hf_config_reserved *next;
 };
 
-/* What hf_config_learn() has added. */
+/* What hf_config_merge_file() has added. */
 struct hf_config_learned {
-	uint32_t service_count, pool_count;  /* the last ones of the configuration */
-	char *texts[HF_CONFIG_FOLLOWED_MAX]; /* by followed file; NULL: it is not known */
-	size_t lengths[HF_CONFIG_FOLLOWED_MAX];
+	uint32_t service_count, pool_count;	  /* the last ones of the configuration */
+	char *texts[HF_CONFIG_WATCHED_FILES_MAX]; /* by followed file; NULL: it is not known */
+	size_t lengths[HF_CONFIG_WATCHED_FILES_MAX];
 	struct hf_config_error client_fault; /* the last of a file of clients */
 	struct hf_config_reserved *reserved;
 	const struct hf_held_tables *held; /* only while files are learned (budget.h), or NULL */
@@ -390,11 +391,11 @@ int hf_config_load(const char *path, const struct hf_config **config,
 		   struct hf_config_error *error);
 
 /* Loads the text of `from` again, without what it has learned. Returns 0 or a negative errno. */
-int hf_config_load_again(const struct hf_config *from, const struct hf_config **config);
+int hf_config_reparse(const struct hf_config *from, const struct hf_config **config);
 
 /* Returns the path of a file that nodes follow without a reload, or NULL after the last one. The
  * service files come first, and then the files of clients. */
-const char *hf_config_followed(const struct hf_config *config, uint32_t file);
+const char *hf_config_watched_file(const struct hf_config *config, uint32_t file);
 
 /*
  * Adds what a followed file has to a configuration that is not in use yet. `bytes` stand in for the
@@ -402,15 +403,15 @@ const char *hf_config_followed(const struct hf_config *config, uint32_t file);
  * ones, are left out. Returns 0; -ENOMEM, after which the configuration must not be used;
  * or another negative errno if the whole file is left out. All reasons are in `learned`.
  */
-int hf_config_learn(const struct hf_config *config, uint32_t file, const char *bytes,
-		    size_t length);
+int hf_config_merge_file(const struct hf_config *config, uint32_t file, const char *bytes,
+			 size_t length);
 
 /* Returns why a file of clients has not been learned, or NULL if all have. Without its lists, a
  * service would be open to all or to none, so the configuration must not be put in force. */
-const char *hf_config_lacks_clients(const struct hf_config *config);
+const char *hf_config_client_file_error(const struct hf_config *config);
 
 /* Keeps service files that are learned later from having this VIP. Returns 0 or -ENOMEM. */
-int hf_config_reserve(const struct hf_config *config, const struct hf_address *address);
+int hf_config_reserve_address(const struct hf_config *config, const struct hf_address *address);
 
 /* Frees what hf_config_load() returned, or nothing if `config` is NULL. */
 void hf_config_free(const struct hf_config *config);
@@ -429,15 +430,15 @@ bool hf_config_is_same_service(const struct hf_config_service *a,
 			       const struct hf_config_service *b);
 
 /* Whether both name the same file, or the same records in DNS. */
-bool hf_config_is_same_source(const struct hf_config_discover *a,
-			      const struct hf_config_discover *b);
+bool hf_config_is_same_discovery(const struct hf_config_discover *a,
+				 const struct hf_config_discover *b);
 
 /* Whether the address is a VIP of a service. */
 bool hf_config_is_vip(const struct hf_config *config, const struct hf_address *address);
 
 /* Returns the first of vip_ranges that has the address, or else the defaults. */
-const struct hf_config_vip_range *hf_config_range_of(const struct hf_config *config,
-						     const struct hf_address *vip);
+const struct hf_config_vip_range *hf_config_vip_range_of(const struct hf_config *config,
+							 const struct hf_address *vip);
 
 /* Whether ARP is all that announces VIPs. */
 static inline bool hf_config_has_only_arp(const struct hf_config *c)
@@ -446,11 +447,11 @@ static inline bool hf_config_has_only_arp(const struct hf_config *c)
 }
 
 /* Names of checks and encapsulations, as the file has them. */
-const char *hf_config_check_name(enum hf_config_check_type type);
+const char *hf_config_check_type_name(enum hf_config_check_type type);
 const char *hf_config_encapsulation_name(enum hf_config_encapsulation encapsulation);
 
 /* Returns how many pins the flow table has for this many flows: whole pages, which the flows fill
  * to two thirds at most. */
-uint64_t hf_config_pins(uint32_t flows);
+uint64_t hf_config_pin_capacity(uint32_t flows);
 
 #endif

@@ -40,9 +40,9 @@ static void hash_if_set(struct hf_config_hash *hash, const struct hf_config_key 
 			const char *section)
 {
 	if (key->kind == HF_KEY_TEXT || key->kind == HF_KEY_NAME) {
-		const char *text = *(const char *const *)(section + key->at);
+		const char *text = *(const char *const *)(section + key->offset);
 
-		if (!text || (key->usual_text && strcmp(text, key->usual_text) == 0))
+		if (!text || (key->default_text && strcmp(text, key->default_text) == 0))
 			return;
 		hash_text(hash, key->name);
 		hash_text(hash, text);
@@ -50,10 +50,11 @@ static void hash_if_set(struct hf_config_hash *hash, const struct hf_config_key 
 		   key->kind == HF_KEY_SECONDS) {
 		const int64_t value = hf_config_get_number(key, section);
 
-		if (value == key->usual)
+		if (value == key->default_value)
 			return;
 		hash_text(hash, key->name);
-		if (value != !key->usual) /* for the opposite of a default, the name is enough */
+		/* For the opposite of a default, the name is enough. */
+		if (value != !key->default_value)
 			hash_bytes(hash, &value, sizeof(value));
 	}
 }
@@ -62,7 +63,7 @@ static void hash_if_set(struct hf_config_hash *hash, const struct hf_config_key 
 static bool is_filled(const struct hf_config_key *keys, const char *section)
 {
 	for (size_t i = 0; i < keys->size; i++)
-		if (section[keys->at + i])
+		if (section[keys->offset + i])
 			return true;
 	return !keys->is_required;
 }
@@ -76,8 +77,8 @@ static void hash_keys(struct hf_config_hash *hash, const struct hf_config_key *k
 			continue;
 		if (key->kind != HF_KEY_SECTION)
 			hash_if_set(hash, key, section);
-		else if (is_filled(key->keys, (const char *)section + key->at))
-			hash_keys(hash, key->keys, (const char *)section + key->at);
+		else if (is_filled(key->keys, (const char *)section + key->offset))
+			hash_keys(hash, key->keys, (const char *)section + key->offset);
 	}
 }
 
@@ -164,8 +165,8 @@ uint64_t hf_config_hash_end(struct hf_config_hash *hash)
 	return digest ? digest : 1;
 }
 
-static void hash_listed(struct hf_config_hash *hash, const struct hf_config_pool *pool,
-			const struct hf_config_backend *backend)
+static void hash_listed_backend(struct hf_config_hash *hash, const struct hf_config_pool *pool,
+				const struct hf_config_backend *backend)
 {
 	hf_config_hash_backend(hash, backend->name, &backend->address, backend->weight);
 	if (backend->is_backup) {
@@ -199,7 +200,7 @@ uint64_t hf_config_digest(const struct hf_config *config)
 
 		hf_config_hash_pool(&hash, pool, pool->backend_count);
 		for (uint32_t b = 0; b < pool->backend_count; b++)
-			hash_listed(&hash, pool, &pool->backends[b]);
+			hash_listed_backend(&hash, pool, &pool->backends[b]);
 	}
 	if (config->announces)
 		hash_announce(&hash, config);

@@ -48,15 +48,15 @@ static const struct hf_config_pool *find_pool_of_service(const struct hf_config 
 /* Of several, it is the first by name, so that the order of services does not matter. */
 static const struct hf_config_pool *find_renamed_pool(const struct hf_config_edit *e, uint32_t pool)
 {
-	const struct hf_config_pool *found = NULL, *former;
+	const struct hf_config_pool *found = NULL, *old;
 
 	for (uint32_t i = 0; i < e->next->service_count; i++) {
 		if (e->next->services[i].pool != pool)
 			continue;
-		former = find_pool_of_service(e->former, &e->next->services[i]);
-		if (former && former != found && !find_pool(e->next, former->name) &&
-		    (!found || strcmp(former->name, found->name) < 0))
-			found = former;
+		old = find_pool_of_service(e->old, &e->next->services[i]);
+		if (old && old != found && !find_pool(e->next, old->name) &&
+		    (!found || strcmp(old->name, found->name) < 0))
+			found = old;
 	}
 	return found;
 }
@@ -81,45 +81,44 @@ static void add_changed_pools(struct hf_config_edit *e, const struct hf_config *
 			e->changed[e->changed_count++] = pool;
 }
 
-int hf_config_edit_init(struct hf_config_edit *e, const struct hf_config *former,
+int hf_config_edit_init(struct hf_config_edit *e, const struct hf_config *old,
 			const struct hf_config *next)
 {
 	const size_t size = sizeof(const struct hf_config_pool *);
 
 	*e = (struct hf_config_edit){
-		.former = former,
+		.old = old,
 		.next = next,
-		.former_pool = calloc(next->pool_count + 1, size),
-		.changed = calloc(former->pool_count + next->pool_count + 1, size),
+		.old_pool = calloc(next->pool_count + 1, size),
+		.changed = calloc(old->pool_count + next->pool_count + 1, size),
 	};
-	if (!e->former_pool || !e->changed)
+	if (!e->old_pool || !e->changed)
 		return -ENOMEM;
 	for (uint32_t i = 0; i < next->pool_count; i++)
-		e->former_pool[i] =
-			find_pool(former, next->pools[i].name) ?: find_renamed_pool(e, i);
-	add_changed_pools(e, former, next);
-	add_changed_pools(e, next, former);
+		e->old_pool[i] = find_pool(old, next->pools[i].name) ?: find_renamed_pool(e, i);
+	add_changed_pools(e, old, next);
+	add_changed_pools(e, next, old);
 	return 0;
 }
 
 void hf_config_edit_free(struct hf_config_edit *e)
 {
-	free(e->former_pool);
+	free(e->old_pool);
 	free(e->changed);
 }
 
 const struct hf_config_pool *hf_config_edit_successor(const struct hf_config_edit *e,
-						      const struct hf_config_pool *former)
+						      const struct hf_config_pool *old)
 {
 	for (uint32_t i = 0; i < e->next->pool_count; i++)
-		if (e->former_pool[i] == former)
+		if (e->old_pool[i] == old)
 			return &e->next->pools[i];
 	return NULL;
 }
 
-const struct hf_config_backend *hf_config_same_backend(const struct hf_config_pool *from,
-						       const struct hf_config_backend *backend,
-						       const struct hf_config_pool *to)
+const struct hf_config_backend *hf_config_matching_backend(const struct hf_config_pool *from,
+							   const struct hf_config_backend *backend,
+							   const struct hf_config_pool *to)
 {
 	const struct hf_config_backend *found = find_by_address(to, &backend->address);
 
@@ -150,7 +149,7 @@ static const struct hf_config_backend *find_target(const struct hf_config_pool *
 /* Whether the target may stand for a backend that the pool discovers, and that keeps its name. */
 static bool may_be_discovered(const struct hf_config_pool *pool, const char *target)
 {
-	return names_pool(target, pool) && hf_config_has_source(&pool->discover) &&
+	return names_pool(target, pool) && hf_config_has_discovery(&pool->discover) &&
 	       !find_target(pool, target);
 }
 
@@ -166,23 +165,24 @@ static const struct hf_config_backend *find_by_dns_name(const struct hf_config_p
 }
 
 /* Follows a server from a pool's `backends` to DNS, or back. DNS names it by its address. */
-static void follow_through_dns(const struct hf_config_pool *former,
-			       const struct hf_config_pool *next, const char *target,
-			       void (*found)(void *context, const char *next_target), void *context)
+static void map_target_through_dns(const struct hf_config_pool *old,
+				   const struct hf_config_pool *next, const char *target,
+				   void (*found)(void *context, const char *next_target),
+				   void *context)
 {
-	const struct hf_config_backend *before = find_target(former, target), *after;
+	const struct hf_config_backend *before = find_target(old, target), *after;
 	char name[HF_CONFIG_NAME_MAX + 1];
 
-	if (!former || hf_config_is_same_source(&former->discover, &next->discover))
+	if (!old || hf_config_is_same_discovery(&old->discover, &next->discover))
 		return;
-	if (before && next->discover.dns && !hf_config_same_backend(former, before, next)) {
+	if (before && next->discover.dns && !hf_config_matching_backend(old, before, next)) {
 		hf_found_name(&before->address, name);
 		found(context, HF_FORMAT("%s/%s", next->name, name));
 	}
-	if (!former->discover.dns || (target[0] != '+' && !names_pool(target, former)))
+	if (!old->discover.dns || (target[0] != '+' && !names_pool(target, old)))
 		return;
 	after = find_by_dns_name(next, target);
-	if (after && !find_by_address(former, &after->address))
+	if (after && !find_by_address(old, &after->address))
 		found(context, HF_FORMAT("%s/%s", next->name, after->name));
 }
 
@@ -197,39 +197,38 @@ bool hf_config_edit_touches(const struct hf_config_edit *e, const char *target)
 }
 
 /* Whether a backend is called `name` after the edit, and was called other than `former_name`. */
-static bool is_name_shared(const struct hf_config_edit *e, const char *name,
-			   const char *former_name)
+static bool is_name_shared(const struct hf_config_edit *e, const char *name, const char *old_name)
 {
 	for (uint32_t i = 0; i < e->next->pool_count; i++) {
 		const struct hf_config_pool *pool = &e->next->pools[i];
-		const struct hf_config_backend *backend = find_by_name(pool, name), *former = NULL;
+		const struct hf_config_backend *backend = find_by_name(pool, name), *old = NULL;
 
-		if (backend && e->former_pool[i])
-			former = hf_config_same_backend(pool, backend, e->former_pool[i]);
-		if (former && strcmp(former->name, former_name) != 0)
+		if (backend && e->old_pool[i])
+			old = hf_config_matching_backend(pool, backend, e->old_pool[i]);
+		if (old && strcmp(old->name, old_name) != 0)
 			return true;
 	}
 	return false;
 }
 
-void hf_config_edit_follow(const struct hf_config_edit *e, const char *target,
-			   void (*found)(void *context, const char *next_target), void *context)
+void hf_config_edit_map_target(const struct hf_config_edit *e, const char *target,
+			       void (*found)(void *context, const char *next_target), void *context)
 {
 	const char *in_all_pools = ""; /* the name that was last reported so */
 
 	for (uint32_t i = 0; i < e->next->pool_count; i++) {
 		const struct hf_config_pool *pool = &e->next->pools[i];
-		const struct hf_config_backend *former = find_target(e->former_pool[i], target);
+		const struct hf_config_backend *old = find_target(e->old_pool[i], target);
 		const struct hf_config_backend *next =
-			former ? hf_config_same_backend(e->former_pool[i], former, pool) : NULL;
+			old ? hf_config_matching_backend(e->old_pool[i], old, pool) : NULL;
 
-		if (may_be_discovered(e->former_pool[i], target))
+		if (may_be_discovered(e->old_pool[i], target))
 			found(context, HF_FORMAT("%s%s", pool->name, strchr(target, '/')));
-		follow_through_dns(e->former_pool[i], pool, target, found, context);
+		map_target_through_dns(e->old_pool[i], pool, target, found, context);
 		if (!next || strcmp(next->name, in_all_pools) == 0)
 			continue;
-		if (target[0] == '+' && (strcmp(next->name, former->name) == 0 ||
-					 !is_name_shared(e, next->name, former->name)))
+		if (target[0] == '+' && (strcmp(next->name, old->name) == 0 ||
+					 !is_name_shared(e, next->name, old->name)))
 			in_all_pools = next->name;
 		found(context, HF_FORMAT("%s/%s", in_all_pools == next->name ? "+" : pool->name,
 					 next->name));
@@ -239,19 +238,18 @@ void hf_config_edit_follow(const struct hf_config_edit *e, const char *target,
 const struct hf_config_backend *hf_config_edit_origin(const struct hf_config_edit *e,
 						      const char *target)
 {
-	const struct hf_config_backend *former = NULL;
+	const struct hf_config_backend *old = NULL;
 
-	for (uint32_t i = 0; i < e->next->pool_count && !former; i++) {
+	for (uint32_t i = 0; i < e->next->pool_count && !old; i++) {
 		const struct hf_config_backend *next = find_target(&e->next->pools[i], target);
 
-		if (next && e->former_pool[i])
-			former =
-				hf_config_same_backend(&e->next->pools[i], next, e->former_pool[i]);
+		if (next && e->old_pool[i])
+			old = hf_config_matching_backend(&e->next->pools[i], next, e->old_pool[i]);
 	}
-	return former;
+	return old;
 }
 
-uint64_t hf_server_hash(const struct hf_address *address)
+uint64_t hf_backend_address_hash(const struct hf_address *address)
 {
 	uint64_t hash = address->family;
 
@@ -260,15 +258,15 @@ uint64_t hf_server_hash(const struct hf_address *address)
 	return hash ?: 1;
 }
 
-uint64_t hf_config_server_of(const struct hf_config *config, const char *target)
+uint64_t hf_config_target_address_hash(const struct hf_config *config, const char *target)
 {
 	uint64_t greatest = 0;
 
 	for (uint32_t i = 0; i < config->pool_count; i++) {
 		const struct hf_config_backend *backend = find_target(&config->pools[i], target);
 
-		if (backend && hf_server_hash(&backend->address) > greatest)
-			greatest = hf_server_hash(&backend->address);
+		if (backend && hf_backend_address_hash(&backend->address) > greatest)
+			greatest = hf_backend_address_hash(&backend->address);
 	}
 	return greatest;
 }

@@ -17,35 +17,36 @@
 #include "lib/config/config.h"
 
 struct hf_config_edit {
-	const struct hf_config *former, *next;
-	const struct hf_config_pool **former_pool; /* for each of next->pools; NULL: it is new */
+	const struct hf_config *old, *next;
+	const struct hf_config_pool **old_pool; /* for each of next->pools; NULL: it is new */
 	/* The pools of both configurations whose name or listed backends differ in the other. */
 	const struct hf_config_pool **changed;
 	uint32_t changed_count;
 };
 
 /* Both configurations must outlive the edit. Returns 0 or -ENOMEM; free it in both cases. */
-int hf_config_edit_init(struct hf_config_edit *edit, const struct hf_config *former,
+int hf_config_edit_init(struct hf_config_edit *edit, const struct hf_config *old,
 			const struct hf_config *next);
 void hf_config_edit_free(struct hf_config_edit *edit);
 
 /* Returns the first pool that is the same as this one of the former configuration, or NULL. */
 const struct hf_config_pool *hf_config_edit_successor(const struct hf_config_edit *edit,
-						      const struct hf_config_pool *former);
+						      const struct hf_config_pool *old);
 
 /* Returns the backend of `to` that is the same as this one of `from`, or NULL. It works in both
  * directions. */
-const struct hf_config_backend *hf_config_same_backend(const struct hf_config_pool *from,
-						       const struct hf_config_backend *backend,
-						       const struct hf_config_pool *to);
+const struct hf_config_backend *hf_config_matching_backend(const struct hf_config_pool *from,
+							   const struct hf_config_backend *backend,
+							   const struct hf_config_pool *to);
 
 /* Whether the target may stand for other servers after the edit than before. */
 bool hf_config_edit_touches(const struct hf_config_edit *edit, const char *target);
 
 /* Calls found() with the targets that stand for the target's servers after the edit. It may report
  * one more than once. */
-void hf_config_edit_follow(const struct hf_config_edit *edit, const char *target,
-			   void (*found)(void *context, const char *next_target), void *context);
+void hf_config_edit_map_target(const struct hf_config_edit *edit, const char *target,
+			       void (*found)(void *context, const char *next_target),
+			       void *context);
 
 /* Returns what a backend that the target stands for after the edit was before it; NULL: it is new.
  */
@@ -53,8 +54,8 @@ const struct hf_config_backend *hf_config_edit_origin(const struct hf_config_edi
 						      const char *target);
 
 /* Returns a hash of an address, which is never 0. It is stored in notices: never change it. */
-uint64_t hf_server_hash(const struct hf_address *address);
+uint64_t hf_backend_address_hash(const struct hf_address *address);
 /* Returns the greatest such hash among the listed backends that the target stands for; 0: none. */
-uint64_t hf_config_server_of(const struct hf_config *config, const char *target);
+uint64_t hf_config_target_address_hash(const struct hf_config *config, const char *target);
 
 #endif

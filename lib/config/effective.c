@@ -24,7 +24,7 @@ struct schema_walk {
 struct walk_position {
 	const char *path, *schema_path;
 	const void *section;
-	const struct hf_written *w; /* NULL: the file does not have it */
+	const struct hf_yaml_node *w; /* NULL: the file does not have it */
 };
 
 /* Returns what was printed to walk->out since the last call. The next print overwrites it. */
@@ -68,7 +68,7 @@ static void print_backend_name(struct schema_walk *walk, const struct hf_config_
 	const struct hf_config_pool *next = pool_after_edit(walk, walk->pool);
 
 	if (next != walk->pool)
-		backend = hf_config_same_backend(walk->pool, backend, next);
+		backend = hf_config_matching_backend(walk->pool, backend, next);
 	if (backend)
 		fputs(backend->name, walk->out);
 }
@@ -78,9 +78,10 @@ static void print_backend_name(struct schema_walk *walk, const struct hf_config_
 static const char *name_entry(struct schema_walk *walk, const struct hf_config_key *keys,
 			      const struct walk_position *entry)
 {
-	const struct hf_key_value first = { walk->config,   walk->pool,
-					    keys,	    "",
-					    entry->section, hf_written_get(entry->w, keys->name) };
+	const struct hf_config_key_value first = {
+		walk->config, walk->pool,     keys,
+		"",	      entry->section, hf_yaml_get(entry->w, keys->name)
+	};
 
 	if (keys == hf_config_service_keys)
 		print_service_name(walk->out, entry->section);
@@ -89,7 +90,7 @@ static const char *name_entry(struct schema_walk *walk, const struct hf_config_k
 	else if (keys == hf_config_backend_keys)
 		print_backend_name(walk, entry->section);
 	else
-		walk->err = walk->err ?: hf_key_value_print(walk->out, &first);
+		walk->err = walk->err ?: hf_config_print_key_value(walk->out, &first);
 	return finish_text(walk);
 }
 
@@ -166,18 +167,18 @@ static void walk_key(struct schema_walk *walk, const struct hf_config_key *key,
 	const struct walk_position inner = {
 		HF_FORMAT("%s%s%s", at->path, dot, key->name),
 		HF_FORMAT("%s%s%s", at->schema_path, dot, key->name),
-		(const char *)at->section + key->at,
-		hf_written_get(at->w, key->name),
+		(const char *)at->section + key->offset,
+		hf_yaml_get(at->w, key->name),
 	};
-	const struct hf_key_value value = { walk->config,      walk->pool,  key,
-					    inner.schema_path, at->section, inner.w };
+	const struct hf_config_key_value value = { walk->config,      walk->pool,  key,
+						   inner.schema_path, at->section, inner.w };
 
 	if (key->kind == HF_KEY_SECTION) {
 		walk_section(walk, key->keys, &inner);
 	} else if (key->kind == HF_KEY_LIST) {
 		walk_list(walk, key, &inner);
 	} else {
-		walk->err = hf_key_value_print(walk->out, &value);
+		walk->err = hf_config_print_key_value(walk->out, &value);
 		add_printed(walk, inner.path, !inner.w);
 	}
 }
@@ -197,15 +198,15 @@ int hf_config_effective_values(const struct hf_config *config, const struct hf_c
 	struct hf_config_error error;
 	const struct hf_config_text text = { "", config->text, config->text_length, &error, false };
 	struct schema_walk walk = { .config = config, .edit = edit, .values = values };
-	struct hf_written *root = NULL;
+	struct hf_yaml_node *root = NULL;
 
 	*values = (struct hf_config_values){ NULL, 0 };
 	walk.out = open_memstream(&walk.buffer, &walk.length);
 	if (!walk.out)
 		return -ENOMEM;
-	walk.err = hf_written_read(&text, &root);
+	walk.err = hf_yaml_parse_by_schema(&text, &root);
 	walk_section(&walk, hf_config_keys, &(struct walk_position){ "", "", config, root });
-	hf_written_free(root);
+	hf_yaml_free(root);
 	fclose(walk.out);
 	free(walk.buffer);
 	if (!walk.err)

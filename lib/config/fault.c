@@ -11,17 +11,17 @@
 
 #define DIGITS "0123456789"
 
-int hf_config_fault(const struct hf_written *w, const char *key, const char *format, ...)
+int hf_config_fault(const struct hf_yaml_node *w, const char *key, const char *format, ...)
 {
 	struct hf_config_error *error = w->file->error;
-	char what[400], path[HF_WRITTEN_PATH];
+	char message[400], path[HF_YAML_PATH_SIZE];
 	va_list arguments;
 
 	va_start(arguments, format);
-	vsnprintf(what, sizeof(what), format, arguments);
+	vsnprintf(message, sizeof(message), format, arguments);
 	va_end(arguments);
 	snprintf(error->text, sizeof(error->text), "%s:%u: %s: %s", w->file->path,
-		 hf_written_line(w, key), hf_written_path(w, key, path), what);
+		 hf_yaml_line(w, key), hf_yaml_path(w, key, path), message);
 	return -EINVAL;
 }
 
@@ -109,7 +109,7 @@ struct number_range {
 };
 
 /* Names the form, and gives the number as it must be written if that is certain and valid. */
-static int refuse_form(const struct hf_written *w, struct number_range range)
+static int refuse_number_form(const struct hf_yaml_node *w, struct number_range range)
 {
 	const struct number_form form = find_form(w->text, range.is_time);
 	const char *unit = range.is_time ? " of seconds" : "";
@@ -125,10 +125,11 @@ static int refuse_form(const struct hf_written *w, struct number_range range)
 			       range.lowest, range.highest);
 }
 
-static int read_whole(const struct hf_written *w, struct number_range range, uint32_t *value)
+static int read_whole_number(const struct hf_yaml_node *w, struct number_range range,
+			     uint32_t *value)
 {
 	if (w->text[strspn(w->text, DIGITS)] || (w->text[0] == '0' && w->text[1]))
-		return refuse_form(w, range);
+		return refuse_number_form(w, range);
 	if (!hf_config_parse_number(w->text, value) || *value < range.lowest ||
 	    *value > range.highest)
 		return hf_config_fault(w, "", "%.40s is out of range; use %.0f to %.0f", w->text,
@@ -137,8 +138,8 @@ static int read_whole(const struct hf_written *w, struct number_range range, uin
 	return 0;
 }
 
-int hf_config_number(const struct hf_written *w, enum hf_key_kind kind, uint32_t lowest,
-		     uint32_t highest, uint32_t *value)
+int hf_config_read_number(const struct hf_yaml_node *w, enum hf_key_kind kind, uint32_t lowest,
+			  uint32_t highest, uint32_t *value)
 {
 	const double unit = kind == HF_KEY_NUMBER ? 1 : 1000;
 	const struct number_range range = { lowest / unit, highest / unit, kind != HF_KEY_NUMBER,
@@ -149,10 +150,10 @@ int hf_config_number(const struct hf_written *w, enum hf_key_kind kind, uint32_t
 	if (!w)
 		return 0;
 	if (range.is_whole)
-		return read_whole(w, range, value);
+		return read_whole_number(w, range, value);
 	seconds = strtod(w->text, &end);
 	if (*end || w->text[strspn(w->text, DIGITS ".")])
-		return refuse_form(w, range);
+		return refuse_number_form(w, range);
 	*value = seconds > 1e6 ? UINT32_MAX : (uint32_t)(seconds * 1000 + 0.5);
 	if (*value >= lowest && *value <= highest)
 		return 0;
@@ -160,7 +161,7 @@ int hf_config_number(const struct hf_written *w, enum hf_key_kind kind, uint32_t
 			       range.lowest, range.highest);
 }
 
-bool hf_config_host_is_good(const char *name)
+bool hf_config_host_is_valid(const char *name)
 {
 	size_t length = strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 				     "0123456789._-");
@@ -168,7 +169,7 @@ bool hf_config_host_is_good(const char *name)
 	return length > 0 && length <= HF_CONFIG_HOST_MAX && name[length] == '\0';
 }
 
-bool hf_config_name_is_good(const char *name)
+bool hf_config_name_is_valid(const char *name)
 {
-	return hf_config_host_is_good(name) && strlen(name) <= HF_CONFIG_NAME_MAX;
+	return hf_config_host_is_valid(name) && strlen(name) <= HF_CONFIG_NAME_MAX;
 }

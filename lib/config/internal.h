@@ -10,28 +10,29 @@
 #ifndef HF_CONFIG_INTERNAL_H
 #define HF_CONFIG_INTERNAL_H
 
+#include "lib/config/parse_tree.h"
 #include "lib/config/schema.h"
-#include "lib/config/written.h"
 
 /* config.c: these set text->bytes, which the caller frees in any case. 0 or a negative errno. */
 int hf_config_read_file(struct hf_config_text *text);
 int hf_config_copy_text(struct hf_config_text *text, const char *bytes);
 /* Fills a section, and makes room for more services and pools. 0, -EINVAL or -ENOMEM. */
-int hf_config_fill(struct hf_config *config, const struct hf_config_key *keys,
-		   const struct hf_written *w, void *section);
-int hf_config_make_room(struct hf_config *config, uint32_t services, uint32_t pools);
+int hf_config_fill_section(struct hf_config *config, const struct hf_config_key *keys,
+			   const struct hf_yaml_node *w, void *section);
+int hf_config_grow(struct hf_config *config, uint32_t services, uint32_t pools);
 /* Returns zeroed memory that lasts as long as the configuration, or NULL. */
 void *hf_config_allocate(struct hf_config *config, size_t size);
 
-/* unseen.c: adds to an error that its line has a character like a no-break space, or a tab in its
- * indentation. If such a character in another line is the cause, the error is about that line. */
-void hf_config_show_unseen(const struct hf_config_text *text, struct hf_config_error *error);
+/* invisible_chars.c: adds to an error that its line has a character like a no-break space, or a tab
+ * in its indentation. If such a character in another line is the cause, the error is about that
+ * line. */
+void hf_config_explain_invisible(const struct hf_config_text *text, struct hf_config_error *error);
 /* Whether the value begins or ends with an invisible character that is not ASCII. */
-bool hf_config_has_unseen_edge(const char *value);
+bool hf_config_has_invisible_edge(const char *value);
 
 /* fault.c: reports what is wrong with a key below `w`, or with `w` itself if the key is empty, and
  * in which line. Returns -EINVAL. */
-int hf_config_fault(const struct hf_written *w, const char *key, const char *format, ...)
+int hf_config_fault(const struct hf_yaml_node *w, const char *key, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 
 /* Reads a decimal number without sign or leading zeros. Returns false for all other texts. */
@@ -39,65 +40,65 @@ bool hf_config_parse_number(const char *text, uint32_t *value);
 
 /* Reads a NUMBER, TIME or SECONDS, and reports a fault unless it is within lowest..highest. If `w`
  * is NULL, *value stays as it is. */
-int hf_config_number(const struct hf_written *w, enum hf_key_kind kind, uint32_t lowest,
-		     uint32_t highest, uint32_t *value);
+int hf_config_read_number(const struct hf_yaml_node *w, enum hf_key_kind kind, uint32_t lowest,
+			  uint32_t highest, uint32_t *value);
 
 /* Whether the text can be the name of a host: up to 253 of the same characters as other names. */
-bool hf_config_host_is_good(const char *name);
+bool hf_config_host_is_valid(const char *name);
 
 /* Whether the name has 1 to 63 letters, digits, '.', '_' or '-'. */
-bool hf_config_name_is_good(const char *name);
+bool hf_config_name_is_valid(const char *name);
 
 /* similar_key.c: returns the key of the file that is most similar to this one, or NULL if none is
  * similar. */
-const char *hf_config_key_like(const char *key);
+const char *hf_config_similar_key(const char *key);
 
 /* check.c: everything, by all checks below. */
-int hf_config_check(const struct hf_written *root, struct hf_config *config);
+int hf_config_check(const struct hf_yaml_node *root, struct hf_config *config);
 
 /* check_pools.c: all pools and the backends that the file lists. The node must be checked. */
-int hf_config_check_pools(const struct hf_written *root, struct hf_config *config);
+int hf_config_check_pools(const struct hf_yaml_node *root, struct hf_config *config);
 
 /* check_cookie.c: the cookies of a pool. */
-int hf_config_check_cookie(const struct hf_written *w, struct hf_config_pool *pool,
+int hf_config_check_cookie(const struct hf_yaml_node *w, struct hf_config_pool *pool,
 			   bool node_has_addresses);
 
 /* check_quic.c: the connection IDs of a pool. */
-int hf_config_check_quic(const struct hf_written *w, struct hf_config_pool *pool);
+int hf_config_check_quic(const struct hf_yaml_node *w, struct hf_config_pool *pool);
 
 /* check_services.c: all services. Pools must be checked. */
-int hf_config_check_services(const struct hf_written *root, struct hf_config *config);
+int hf_config_check_services(const struct hf_yaml_node *root, struct hf_config *config);
 /* One service by itself, whose pool must be `first_pool` or a later one. */
-int hf_config_check_service(const struct hf_written *w, struct hf_config *config,
+int hf_config_check_service(const struct hf_yaml_node *w, struct hf_config *config,
 			    uint32_t first_pool, struct hf_config_service *service);
 
 /* client_list.c: a service's lists of clients, and the text of one of their files. The latter may
  * also return -ENOMEM. */
-int hf_config_check_clients(const struct hf_written *w, struct hf_config *config,
+int hf_config_check_clients(const struct hf_yaml_node *w, struct hf_config *config,
 			    struct hf_config_service *service);
-int hf_config_learn_clients(struct hf_config *config, struct hf_client_list *list,
-			    const struct hf_config_text *text);
+int hf_config_load_client_file(struct hf_config *config, struct hf_client_list *list,
+			       const struct hf_config_text *text);
 
 /* check_health.c: how a pool's backends are checked, and where its other members come from.
  * Services must be checked. */
-int hf_config_check_health(const struct hf_written *w, struct hf_config *config, uint32_t index);
-int hf_config_check_discover(const struct hf_written *w, const struct hf_config_pool *pool);
+int hf_config_check_health(const struct hf_yaml_node *w, struct hf_config *config, uint32_t index);
+int hf_config_check_discover(const struct hf_yaml_node *w, const struct hf_config_pool *pool);
 
 /* check_cluster.c: the cluster, where other nodes find this one, and metrics. */
-int hf_config_check_cluster(const struct hf_written *root, struct hf_config *config);
+int hf_config_check_cluster(const struct hf_yaml_node *root, struct hf_config *config);
 
 /* check_bgp.c: how VIPs are announced. */
-int hf_config_check_bgp(const struct hf_written *root, struct hf_config *config);
+int hf_config_check_bgp(const struct hf_yaml_node *root, struct hf_config *config);
 
 /* check_steady.c: VIPs by ARP, and virtual next hops. All else must be checked. */
-int hf_config_check_steady(const struct hf_written *root, struct hf_config *config);
+int hf_config_check_steady(const struct hf_yaml_node *root, struct hf_config *config);
 
 /* check_files.c: the limits of service files. The look-up returns NULL if a file has none. */
-int hf_config_check_files(const struct hf_written *root, struct hf_config *config);
-const struct hf_config_file_limit *hf_config_limit_of(const struct hf_config *config,
-						      const char *path);
+int hf_config_check_files(const struct hf_yaml_node *root, struct hf_config *config);
+const struct hf_config_file_limit *hf_config_find_file_limit(const struct hf_config *config,
+							     const char *path);
 
 /* check_routes.c: BGP sessions and ranges of VIPs. */
-int hf_config_check_routes(const struct hf_written *root, struct hf_config *config);
+int hf_config_check_routes(const struct hf_yaml_node *root, struct hf_config *config);
 
 #endif

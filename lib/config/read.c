@@ -16,9 +16,9 @@
 struct file_reader {
 	const struct hf_config_text *text;
 	yaml_parser_t parser;
-	struct hf_written *root;
-	struct hf_written *open; /* the list or section that gets the next value */
-	uint32_t line;		 /* of the last text, from 1 */
+	struct hf_yaml_node *root;
+	struct hf_yaml_node *open; /* the list or section that gets the next value */
+	uint32_t line;		   /* of the last text, from 1 */
 	uint32_t depth, documents, values;
 };
 
@@ -30,23 +30,23 @@ struct file_reader {
 
 int hf_config_read_bytes(FILE *file, struct hf_config_text *text)
 {
-	size_t room = 0, got;
+	size_t capacity = 0, got;
 	char *bytes;
 
 	do {
-		room = room ? 2 * room : 65536;
-		bytes = room > FILE_MAX ? NULL : realloc(text->bytes, room);
+		capacity = capacity ? 2 * capacity : 65536;
+		bytes = capacity > FILE_MAX ? NULL : realloc(text->bytes, capacity);
 		if (!bytes)
-			return room > FILE_MAX ? -EFBIG : -ENOMEM;
+			return capacity > FILE_MAX ? -EFBIG : -ENOMEM;
 		text->bytes = bytes;
-		got = fread(bytes + text->length, 1, room - text->length, file);
+		got = fread(bytes + text->length, 1, capacity - text->length, file);
 		text->length += got;
-	} while (text->length == room);
+	} while (text->length == capacity);
 	return ferror(file) ? -errno : 0;
 }
 
-__attribute__((format(printf, 3, 4))) static int fault(const struct hf_config_text *text,
-						       size_t line, const char *format, ...)
+__attribute__((format(printf, 3, 4))) static int report_fault(const struct hf_config_text *text,
+							      size_t line, const char *format, ...)
 {
 	struct hf_config_error *error = text->error;
 	size_t used = snprintf(error->text, sizeof(error->text), "%s:%zu: ", text->path, line);
@@ -66,10 +66,11 @@ static int encoding_fault(struct file_reader *r)
 
 	for (size_t i = 0; i < r->parser.problem_offset && i < r->text->length; i++)
 		line += r->text->bytes[i] == '\n';
-	return fault(r->text, line,
-		     "a character that is not UTF-8; if the file comes from Windows, convert it: "
-		     "iconv -f WINDOWS-1252 -t UTF-8 %.200s",
-		     r->text->path);
+	return report_fault(
+		r->text, line,
+		"a character that is not UTF-8; if the file comes from Windows, convert it: "
+		"iconv -f WINDOWS-1252 -t UTF-8 %.200s",
+		r->text->path);
 }
 
 /* The file is cut short in the middle of a line, or is not YAML. */
@@ -83,9 +84,9 @@ static int syntax_fault(struct file_reader *r)
 
 	if (p->error == YAML_READER_ERROR && strstr(p->problem, "UTF-8"))
 		return encoding_fault(r);
-	return fault(r->text, (is_late ? p->context_mark.line : p->problem_mark.line) + 1,
-		     "not YAML: %s%s%s", p->problem ? p->problem : "unreadable",
-		     p->context ? ", " : "", p->context ? p->context : "");
+	return report_fault(r->text, (is_late ? p->context_mark.line : p->problem_mark.line) + 1,
+			    "not YAML: %s%s%s", p->problem ? p->problem : "unreadable",
+			    p->context ? ", " : "", p->context ? p->context : "");
 }
 
 static bool is_null(const char *text, bool is_plain, const char *tag)
@@ -97,10 +98,10 @@ static bool is_null(const char *text, bool is_plain, const char *tag)
 }
 
 /* Adds a value, with room for a text, to what is open. Returns NULL if there is no memory. */
-static struct hf_written *add_written(struct file_reader *r, enum hf_written_type type, size_t line,
-				      size_t length)
+static struct hf_yaml_node *add_node(struct file_reader *r, enum hf_yaml_type type, size_t line,
+				     size_t length)
 {
-	struct hf_written *open = r->open, *w;
+	struct hf_yaml_node *open = r->open, *w;
 
 	if (open && !(open->count & (open->count - 1))) { /* it is full at each power of two */
 		void *more = reallocarray(open->entries, open->count ? 2 * open->count : 1,
@@ -114,7 +115,7 @@ static struct hf_written *add_written(struct file_reader *r, enum hf_written_typ
 	if (!w)
 		return NULL;
 	r->values++;
-	*w = (struct hf_written){
+	*w = (struct hf_yaml_node){
 		.file = r->text, .parent = open, .type = type, .line = line, .length = length
 	};
 	if (!open)
@@ -125,7 +126,7 @@ static struct hf_written *add_written(struct file_reader *r, enum hf_written_typ
 
 static int add_scalar(struct file_reader *r, const yaml_event_t *event, size_t line)
 {
-	struct hf_written *w = add_written(r, HF_WRITTEN_TEXT, line, event->data.scalar.length);
+	struct hf_yaml_node *w = add_node(r, HF_YAML_TEXT, line, event->data.scalar.length);
 	const char *tag = (const char *)event->data.scalar.tag;
 
 	if (!w)
@@ -144,22 +145,21 @@ static int add_event(struct file_reader *r, const yaml_event_t *event)
 	size_t line = event->start_mark.line + 1;
 
 	if (r->values > VALUES_MAX)
-		return fault(r->text, line, "too many values for a configuration");
+		return report_fault(r->text, line, "too many values for a configuration");
 	switch (event->type) {
 	case YAML_DOCUMENT_START_EVENT:
 		if (++r->documents > 1)
-			return fault(r->text, line, "a second document; use only one");
+			return report_fault(r->text, line, "a second document; use only one");
 		return 0;
 	case YAML_ALIAS_EVENT:
-		return fault(r->text, line, "an alias (*); write out its value");
+		return report_fault(r->text, line, "an alias (*); write out its value");
 	case YAML_SEQUENCE_START_EVENT:
 	case YAML_MAPPING_START_EVENT:
 		if (++r->depth > DEPTH_MAX)
-			return fault(r->text, line, "nested too deep for a configuration");
-		r->open = add_written(r,
-				      event->type == YAML_MAPPING_START_EVENT ? HF_WRITTEN_SECTION
-									      : HF_WRITTEN_LIST,
-				      line, 0);
+			return report_fault(r->text, line, "nested too deep for a configuration");
+		r->open = add_node(
+			r, event->type == YAML_MAPPING_START_EVENT ? HF_YAML_SECTION : HF_YAML_LIST,
+			line, 0);
 		return r->open ? 0 : -ENOMEM;
 	case YAML_SEQUENCE_END_EVENT:
 	case YAML_MAPPING_END_EVENT:
@@ -174,7 +174,7 @@ static int add_event(struct file_reader *r, const yaml_event_t *event)
 	}
 }
 
-int hf_written_parse(const struct hf_config_text *text, struct hf_written **root)
+int hf_yaml_parse(const struct hf_config_text *text, struct hf_yaml_node **root)
 {
 	struct file_reader r = { .text = text };
 	int err = yaml_parser_initialize(&r.parser) ? 0 : -ENOMEM;
@@ -192,31 +192,31 @@ int hf_written_parse(const struct hf_config_text *text, struct hf_written **root
 	return err;
 }
 
-void hf_written_free(struct hf_written *w)
+void hf_yaml_free(struct hf_yaml_node *w)
 {
 	if (!w)
 		return;
 	for (uint32_t i = 0; i < w->count; i++)
-		hf_written_free(w->entries[i]);
+		hf_yaml_free(w->entries[i]);
 	free(w->entries);
 	free(w);
 }
 
-static int refuse_type(const struct hf_written *w, const char *name, const char *needed)
+static int refuse_type(const struct hf_yaml_node *w, const char *name, const char *needed)
 {
-	return fault(w->file, w->line, "%s: %s is needed here", name, needed);
+	return report_fault(w->file, w->line, "%s: %s is needed here", name, needed);
 }
 
-static int refuse_null(const struct hf_written *w, const char *name)
+static int refuse_null(const struct hf_yaml_node *w, const char *name)
 {
-	return fault(
+	return report_fault(
 		w->file, w->line,
 		"%s: null means \"not set\", but a value is needed here; if you mean the word, "
 		"put it in quotes",
 		name);
 }
 
-static int read_bytes(struct hf_written *w, const char *name)
+static int read_bytes(struct hf_yaml_node *w, const char *name)
 {
 	size_t size = w->length;
 
@@ -227,32 +227,34 @@ static int read_bytes(struct hf_written *w, const char *name)
 	w->length = (uint32_t)size;
 	if (size)
 		return 0;
-	return fault(w->file, w->line, "%s: empty, or not the base64 that !!binary needs", name);
+	return report_fault(w->file, w->line, "%s: empty, or not the base64 that !!binary needs",
+			    name);
 }
 
-static int read_single_value(struct hf_written *w, const struct hf_config_key *key)
+static int read_single_value(struct hf_yaml_node *w, const struct hf_config_key *key)
 {
-	if (w->type != HF_WRITTEN_TEXT)
+	if (w->type != HF_YAML_TEXT)
 		return refuse_type(w, key->name, "a single value");
 	/* A value without quotes can't be meant to begin or end with a space that YAML does not
 	 * strip. */
-	if (w->is_plain && hf_config_has_unseen_edge(w->text))
-		return fault(w->file, w->line,
-			     "%s: its value begins or ends with an invisible character", key->name);
+	if (w->is_plain && hf_config_has_invisible_edge(w->text))
+		return report_fault(w->file, w->line,
+				    "%s: its value begins or ends with an invisible character",
+				    key->name);
 	if (key->kind == HF_KEY_BYTES)
 		return read_bytes(w, key->name);
 	if (!w->text[0])
-		return fault(w->file, w->line, "%s: empty; give it a value, or remove it",
-			     key->name);
+		return report_fault(w->file, w->line, "%s: empty; give it a value, or remove it",
+				    key->name);
 	return 0;
 }
 
-static int read_word(struct hf_written *w, const struct hf_config_key *key)
+static int read_word(struct hf_yaml_node *w, const struct hf_config_key *key)
 {
 	char all[128] = "";
 	size_t used = 0;
 
-	if (w->type != HF_WRITTEN_TEXT)
+	if (w->type != HF_YAML_TEXT)
 		return refuse_type(w, key->name, "a single word");
 	for (const struct hf_config_word *k = key->words; k->word && used < sizeof(all); k++) {
 		w->word = k->value;
@@ -264,33 +266,34 @@ static int read_word(struct hf_written *w, const struct hf_config_key *key)
 					     : " or ",
 				 k->word);
 	}
-	return fault(w->file, w->line, "%s: \"%.40s\" is unknown; use %s", key->name, w->text, all);
+	return report_fault(w->file, w->line, "%s: \"%.40s\" is unknown; use %s", key->name,
+			    w->text, all);
 }
 
-static int read_entries(struct hf_written *w, const struct hf_config_key *key)
+static int read_entries(struct hf_yaml_node *w, const struct hf_config_key *key)
 {
 	int err = 0;
 
-	if (w->type != HF_WRITTEN_LIST)
+	if (w->type != HF_YAML_LIST)
 		return refuse_type(w, key->name, "a list");
-	if (!w->count && !w->file->is_learned)
-		return fault(w->file, w->line, "%s: empty; give it an entry, or remove it",
-			     key->name);
+	if (!w->count && !w->file->is_service_file)
+		return report_fault(w->file, w->line, "%s: empty; give it an entry, or remove it",
+				    key->name);
 	for (uint32_t i = 0; i < w->count && !err; i++) {
-		struct hf_written *entry = w->entries[i];
+		struct hf_yaml_node *entry = w->entries[i];
 
 		if (i == key->highest)
-			return fault(w->file, entry->line, "%s: more than %u entries", key->name,
-				     i);
+			return report_fault(w->file, entry->line, "%s: more than %u entries",
+					    key->name, i);
 		if (entry->is_null)
 			return refuse_null(entry, key->name);
-		err = key->keys ? hf_written_check(entry, key->name, key->keys)
+		err = key->keys ? hf_yaml_validate_section(entry, key->name, key->keys)
 				: read_single_value(entry, key);
 	}
 	return err;
 }
 
-static int read_value(struct hf_written *w, const struct hf_config_key *key)
+static int read_value(struct hf_yaml_node *w, const struct hf_config_key *key)
 {
 	if (w->is_null)
 		return key->is_required ? refuse_null(w, key->name) : 0;
@@ -298,7 +301,7 @@ static int read_value(struct hf_written *w, const struct hf_config_key *key)
 	case HF_KEY_WORD:
 		return read_word(w, key);
 	case HF_KEY_SECTION:
-		return hf_written_check(w, key->name, key->keys);
+		return hf_yaml_validate_section(w, key->name, key->keys);
 	case HF_KEY_TEXTS:
 	case HF_KEY_LIST:
 		return read_entries(w, key);
@@ -307,56 +310,61 @@ static int read_value(struct hf_written *w, const struct hf_config_key *key)
 	}
 }
 
-static int refuse_key(const struct hf_written *w)
+static int refuse_key(const struct hf_yaml_node *w)
 {
-	const char *like = hf_config_key_like(w->text);
+	const char *similar = hf_config_similar_key(w->text);
 
-	if (!like)
-		return fault(w->file, w->line, "%.63s: unknown key; `man holdfast.yaml` lists all",
-			     w->text);
-	if (strcmp(like, w->text) == 0)
-		return fault(w->file, w->line, "%s: unknown key here; it belongs elsewhere", like);
-	return fault(w->file, w->line, "%.63s: unknown key; perhaps you mean %s", w->text, like);
+	if (!similar)
+		return report_fault(w->file, w->line,
+				    "%.63s: unknown key; `man holdfast.yaml` lists all", w->text);
+	if (strcmp(similar, w->text) == 0)
+		return report_fault(w->file, w->line, "%s: unknown key here; it belongs elsewhere",
+				    similar);
+	return report_fault(w->file, w->line, "%.63s: unknown key; perhaps you mean %s", w->text,
+			    similar);
 }
 
-int hf_written_check(struct hf_written *w, const char *name, const struct hf_config_key *keys)
+int hf_yaml_validate_section(struct hf_yaml_node *w, const char *name,
+			     const struct hf_config_key *keys)
 {
 	const struct hf_config_key *key;
 	uint64_t seen = 0;
 
-	if (w->type != HF_WRITTEN_SECTION)
+	if (w->type != HF_YAML_SECTION)
 		return refuse_type(w, name, "a section with keys");
 	for (uint32_t i = 0; i < w->count; i += 2) {
-		const struct hf_written *k = w->entries[i];
+		const struct hf_yaml_node *k = w->entries[i];
 
-		if (k->type != HF_WRITTEN_TEXT)
+		if (k->type != HF_YAML_TEXT)
 			return refuse_type(k, name, "a key");
 		for (key = keys; key->name && strcmp(key->name, k->text) != 0; key++)
 			;
 		if (!key->name)
 			return refuse_key(k);
 		if (seen >> (key - keys) & 1)
-			return fault(k->file, k->line, "%s: given twice; keep one", key->name);
+			return report_fault(k->file, k->line, "%s: given twice; keep one",
+					    key->name);
 		seen |= 1ULL << (key - keys);
 		if (read_value(w->entries[i + 1], key) < 0)
 			return -EINVAL;
 	}
 	for (key = keys; key->name; key++)
 		if (key->is_required && !(seen >> (key - keys) & 1) &&
-		    (key->kind != HF_KEY_LIST || !hf_written_get(w, "service_files")))
-			return fault(w->file, w->last_line, "%s: missing, and required", key->name);
+		    (key->kind != HF_KEY_LIST || !hf_yaml_get(w, "service_files")))
+			return report_fault(w->file, w->last_line, "%s: missing, and required",
+					    key->name);
 	return 0;
 }
 
 /* Faults of YAML come first, because others may be their consequence: wrong indentation can move a
  * key to the wrong section. */
-int hf_written_read(const struct hf_config_text *text, struct hf_written **root)
+int hf_yaml_parse_by_schema(const struct hf_config_text *text, struct hf_yaml_node **root)
 {
-	int err = hf_written_parse(text, root);
+	int err = hf_yaml_parse(text, root);
 
 	if (err)
 		return err;
 	if (!*root)
-		return fault(text, 1, "services: missing, and required: the file is empty");
-	return hf_written_check(*root, "the file", hf_config_keys);
+		return report_fault(text, 1, "services: missing, and required: the file is empty");
+	return hf_yaml_validate_section(*root, "the file", hf_config_keys);
 }

@@ -17,7 +17,7 @@
 #define BYTES	       .kind = HF_KEY_BYTES
 #define WORD(list)     .kind = HF_KEY_WORD, .words = (list)
 #define WORDS(...)     WORD(((const struct hf_config_word[]){ __VA_ARGS__, { NULL, 0 } }))
-#define RANGE(a, b, c) .usual = (a), .lowest = (b), .highest = (c)
+#define RANGE(a, b, c) .default_value = (a), .lowest = (b), .highest = (c)
 #define NUMBER(...)    .kind = HF_KEY_NUMBER, RANGE(__VA_ARGS__)
 #define TIME(...)      .kind = HF_KEY_TIME, RANGE(__VA_ARGS__)
 #define SECONDS(...)   .kind = HF_KEY_SECONDS, RANGE(__VA_ARGS__)
@@ -29,10 +29,10 @@
 
 /* Members: of a section's struct, or of `struct hf_config` itself. */
 #define MEMBER(type, member) \
-	.at = offsetof(type, member), .size = sizeof(__typeof__(((type *)0)->member))
+	.offset = offsetof(type, member), .size = sizeof(__typeof__(((type *)0)->member))
 #define IN(section, member)    MEMBER(struct hf_config_##section, member)
 #define TOP(member)	       MEMBER(struct hf_config, member)
-#define COUNT(section, member) .count_at = offsetof(struct hf_config_##section, member)
+#define COUNT(section, member) .count_offset = offsetof(struct hf_config_##section, member)
 
 #define REQUIRED .is_required = true
 #define FIXED	 .digest = HF_DIGEST_FIXED
@@ -131,7 +131,7 @@ const struct hf_config_key hf_config_backend_keys[] = {
 	{ "port", NUMBER(0, 1, 65535), IN(backend, port), UNHASHED },
 	{ "weight", NUMBER(HF_CONFIG_WEIGHT_DEFAULT, 1, HF_MAGLEV_WEIGHT_MAX), IN(backend, weight),
 	  FIXED },
-	{ "encapsulation", WORD(encapsulations), .usual = HF_CONFIG_AS_POOL,
+	{ "encapsulation", WORD(encapsulations), .default_value = HF_CONFIG_AS_POOL,
 	  IN(backend, encapsulation) },
 	{ "server_id", PARSED, IN(backend, server_id), UNHASHED },
 	{ "cookie_id", PARSED, IN(backend, cookie_id), UNHASHED },
@@ -152,14 +152,14 @@ const struct hf_config_key hf_config_pool_keys[] = {
 	{ "affinity_ipv6", NUMBER(128, 16, 128), IN(pool, client_ipv6_bits), FIXED },
 	{ "min_backends", NUMBER(1, 1, HF_CONFIG_BACKENDS_MAX), IN(pool, min_backends), FIXED },
 	{ "last_chance", WORD(booleans), IN(pool, last_chance), FIXED },
-	{ "settle", WORD(booleans), .usual = true, IN(pool, settles) },
+	{ "settle", WORD(booleans), .default_value = true, IN(pool, settles) },
 	{ "no_backend", WORDS({ "reject", HF_CONFIG_REJECT }, { "drop", HF_CONFIG_DROP }),
 	  IN(pool, no_backend), FIXED },
 	{ "slow_start", SECONDS(0, 0, HOUR), IN(pool, slow_start_ms), UNHASHED },
 	/* By default never: most often the backends are dead, not the checks. */
 	{ "panic_threshold", NUMBER(100, 1, 100), IN(pool, panic_threshold), UNHASHED },
 	{ "active", WORDS({ "all", false }, { "one", true }), IN(pool, has_one_active) },
-	{ "preempt", WORD(booleans), .usual = true, IN(pool, preempts) },
+	{ "preempt", WORD(booleans), .default_value = true, IN(pool, preempts) },
 	{ "fail_open", WORD(negations), IN(pool, fails_closed) },
 	{ "on_down",
 	  WORDS({ "keep", HF_CONFIG_ON_DOWN_KEEP }, { "reset", HF_CONFIG_ON_DOWN_RESET }),
@@ -220,7 +220,7 @@ static const struct hf_config_key node_keys[] = {
 };
 
 static const struct hf_config_key cluster_keys[] = {
-	{ "name", NAME, .usual_text = HF_CONFIG_CLUSTER_DEFAULT, IN(cluster, name), UNHASHED },
+	{ "name", NAME, .default_text = HF_CONFIG_CLUSTER_DEFAULT, IN(cluster, name), UNHASHED },
 	{ "port", NUMBER(HF_CONFIG_GOSSIP_PORT, 1, 65535), IN(cluster, port), UNHASHED },
 	{ "owners", NUMBER(HF_CONFIG_OWNERS, 1, 3), IN(cluster, owners), UNHASHED },
 	{ "seeds", TEXTS(HF_CONFIG_SEEDS_MAX), UNHASHED },
@@ -262,7 +262,7 @@ static const struct hf_config_key announce_keys[] = {
 
 static const struct hf_config_key hf_config_vip_range_keys[] = {
 	{ "addresses", PARSED, IN(vip_range, addresses), REQUIRED },
-	{ "arp", WORD(booleans), .usual = true, IN(vip_range, by_arp) },
+	{ "arp", WORD(booleans), .default_value = true, IN(vip_range, by_arp) },
 	{ "interfaces", TEXTS(16), IN(vip_range, interfaces), COUNT(vip_range, interface_count) },
 	{ "communities", TEXTS(32), IN(vip_range, communities), COUNT(vip_range, community_count) },
 	{ .name = NULL },
@@ -286,7 +286,7 @@ static const struct hf_config_key hf_config_session_keys[] = {
 	{ "multihop", NUMBER(0, 1, 255), IN(session, multihop) },
 	{ "hold_time", SECONDS(0, 3000, 65535000), IN(session, hold_time_ms) },
 	{ "password_file", TEXT, IN(session, password_file) },
-	{ "bfd", WORD(booleans), .usual = true, IN(session, has_bfd) },
+	{ "bfd", WORD(booleans), .default_value = true, IN(session, has_bfd) },
 	{ .name = NULL },
 };
 
@@ -297,10 +297,10 @@ static const struct hf_config_key bgp_keys[] = {
 	  COUNT(bgp, session_count), UNHASHED },
 	{ "aggregates", TEXTS(HF_CONFIG_AGGREGATES_MAX), UNHASHED },
 	{ "listen_port", NUMBER(0, 1, 65535), IN(bgp, listen_port), UNHASHED },
-	{ "bird_socket", TEXT, .usual_text = HF_CONFIG_BIRD_SOCKET, IN(bgp, bird_socket),
+	{ "bird_socket", TEXT, .default_text = HF_CONFIG_BIRD_SOCKET, IN(bgp, bird_socket),
 	  UNHASHED },
-	{ "include", TEXT, .usual_text = HF_CONFIG_BIRD_INCLUDE, IN(bgp, include), UNHASHED },
-	{ "device", TEXT, .usual_text = HF_CONFIG_BGP_DEVICE, IN(bgp, device), UNHASHED },
+	{ "include", TEXT, .default_text = HF_CONFIG_BIRD_INCLUDE, IN(bgp, include), UNHASHED },
+	{ "device", TEXT, .default_text = HF_CONFIG_BGP_DEVICE, IN(bgp, device), UNHASHED },
 	{ "lease_time", TIME(HF_CONFIG_LEASE_DEFAULT, 500, HOUR), IN(bgp, lease_time_ms),
 	  UNHASHED },
 	{ "sync_timeout", TIME(HF_CONFIG_SYNC_DEFAULT, 0, HOUR), IN(bgp, sync_timeout_ms),
@@ -314,7 +314,7 @@ static const struct hf_config_key bgp_keys[] = {
 	  WORDS({ "announce", HF_CONFIG_ON_ALL_DOWN_ANNOUNCE },
 		{ "withdraw", HF_CONFIG_ON_ALL_DOWN_WITHDRAW }),
 	  IN(bgp, on_all_down), UNHASHED },
-	{ "ucmp", WORD(booleans), .usual = true, IN(bgp, ucmp), UNHASHED },
+	{ "ucmp", WORD(booleans), .default_value = true, IN(bgp, ucmp), UNHASHED },
 	{ "steady", SECTION(steady_keys), IN(bgp, steady), UNHASHED },
 	{ .name = NULL },
 };
@@ -334,22 +334,22 @@ const struct hf_config_key hf_config_keys[] = {
 	{ "bgp", SECTION(bgp_keys), TOP(bgp) },
 	{ "metrics", SECTION(metrics_keys), TOP(metrics), UNHASHED },
 	{ "services", LIST(service, HF_CONFIG_SERVICES_MAX), TOP(services),
-	  .count_at = offsetof(struct hf_config, service_count), REQUIRED, FIXED },
+	  .count_offset = offsetof(struct hf_config, service_count), REQUIRED, FIXED },
 	{ "pools", LIST(pool, HF_CONFIG_POOLS_MAX), TOP(pools),
-	  .count_at = offsetof(struct hf_config, pool_count), REQUIRED, FIXED },
+	  .count_offset = offsetof(struct hf_config, pool_count), REQUIRED, FIXED },
 	{ "service_files", TEXTS(HF_CONFIG_FILES_MAX), TOP(service_files),
-	  .count_at = offsetof(struct hf_config, service_file_count), UNHASHED },
+	  .count_offset = offsetof(struct hf_config, service_file_count), UNHASHED },
 	{ "service_file_limits", LIST(file_limit, HF_CONFIG_FILES_MAX), TOP(file_limits),
-	  .count_at = offsetof(struct hf_config, file_limit_count), UNHASHED },
+	  .count_offset = offsetof(struct hf_config, file_limit_count), UNHASHED },
 	{ "kubernetes", WORD(booleans), TOP(is_for_kubernetes), UNHASHED },
 	{ "vip_ranges", LIST(vip_range, HF_CONFIG_VIP_RANGES_MAX), TOP(vip_ranges),
-	  .count_at = offsetof(struct hf_config, vip_range_count), UNHASHED },
+	  .count_offset = offsetof(struct hf_config, vip_range_count), UNHASHED },
 	{ .name = NULL },
 };
 
 int64_t hf_config_get_number(const struct hf_config_key *key, const void *section)
 {
-	const void *member = (const char *)section + key->at;
+	const void *member = (const char *)section + key->offset;
 
 	switch (key->size) {
 	case sizeof(uint8_t):
@@ -365,7 +365,7 @@ int64_t hf_config_get_number(const struct hf_config_key *key, const void *sectio
 
 void hf_config_set_number(const struct hf_config_key *key, void *section, int64_t value)
 {
-	void *member = (char *)section + key->at;
+	void *member = (char *)section + key->offset;
 
 	if (key->size == sizeof(uint8_t))
 		*(uint8_t *)member = value;
@@ -377,19 +377,19 @@ void hf_config_set_number(const struct hf_config_key *key, void *section, int64_
 		*(int64_t *)member = value;
 }
 
-static const char *name_value(const struct hf_config_word *w, int value)
+static const char *word_for_value(const struct hf_config_word *w, int value)
 {
 	while (w->word && w->value != value)
 		w++;
 	return w->word ? w->word : "none";
 }
 
-const char *hf_config_check_name(enum hf_config_check_type type)
+const char *hf_config_check_type_name(enum hf_config_check_type type)
 {
-	return name_value(check_types, type);
+	return word_for_value(check_types, type);
 }
 
 const char *hf_config_encapsulation_name(enum hf_config_encapsulation encapsulation)
 {
-	return name_value(encapsulations, encapsulation);
+	return word_for_value(encapsulations, encapsulation);
 }

@@ -17,7 +17,7 @@
 /* The type of a key's value, and what it becomes in the struct of its section. */
 enum hf_key_kind {
 	HF_KEY_TEXT,	/* char *: one character or more */
-	HF_KEY_NAME,	/* char *: see hf_config_name_is_good() */
+	HF_KEY_NAME,	/* char *: see hf_config_name_is_valid() */
 	HF_KEY_PARSED,	/* a text that a check converts itself, such as an address */
 	HF_KEY_BYTES,	/* char *, and how many: any bytes, as "\x00" in quotes or as !!binary */
 	HF_KEY_WORD,	/* an enum or bool: one of some words, in capitals or not */
@@ -50,10 +50,10 @@ struct hf_config_key {
 	bool is_required;
 	/* Its member in the section's struct. Size 0: it has none, and only checks read the value.
 	 * The keys of such a SECTION have their members in the outer struct. */
-	size_t at, size;
-	size_t count_at;		    /* BYTES, TEXTS, LIST: of a uint32_t */
-	int64_t usual;			    /* the default of numbers and words */
-	const char *usual_text;		    /* and of texts */
+	size_t offset, size;
+	size_t count_offset;		    /* BYTES, TEXTS, LIST: of a uint32_t */
+	int64_t default_value;		    /* the default of numbers and words */
+	const char *default_text;	    /* and of texts */
 	uint32_t lowest, highest;	    /* numbers; TEXTS, LIST: the most entries */
 	const struct hf_config_word *words; /* WORD */
 	const struct hf_config_key *keys;   /* SECTION, LIST */

@@ -85,7 +85,7 @@ static void end_node(struct outline *o, const yaml_event_t *e)
 }
 
 /* Returns whether more events are wanted. */
-static bool take_event(struct outline *o, const yaml_event_t *e)
+static bool handle_yaml_event(struct outline *o, const yaml_event_t *e)
 {
 	const bool opens =
 		e->type == YAML_MAPPING_START_EVENT || e->type == YAML_SEQUENCE_START_EVENT;
@@ -115,15 +115,15 @@ static void read_outline(struct outline *o, const char *text, const char *end)
 {
 	yaml_parser_t parser;
 	yaml_event_t event;
-	bool goes_on = true;
+	bool wants_more = true;
 
 	*o = (struct outline){ .at = text, .end = end };
 	if (!yaml_parser_initialize(&parser))
 		return;
 	yaml_parser_set_encoding(&parser, YAML_UTF8_ENCODING);
 	yaml_parser_set_input_string(&parser, (const unsigned char *)text, (size_t)(end - text));
-	while (goes_on && yaml_parser_parse(&parser, &event)) {
-		goes_on = take_event(o, &event);
+	while (wants_more && yaml_parser_parse(&parser, &event)) {
+		wants_more = handle_yaml_event(o, &event);
 		yaml_event_delete(&event);
 	}
 	yaml_parser_delete(&parser);

@@ -35,7 +35,7 @@ static void show_node(FILE *out, const struct hf_config *config)
 static void show_limits(FILE *out, const struct hf_config *config)
 {
 	const struct hf_config_timeouts *t = &config->timeouts;
-	uint64_t pins = hf_config_pins(config->flows);
+	uint64_t pins = hf_config_pin_capacity(config->flows);
 
 	fprintf(out, "flow table: %u flows in %lu pins, %lu MB\n", config->flows,
 		(unsigned long)pins, (unsigned long)(pins * HF_CONFIG_PIN_BYTES >> 20));
@@ -62,7 +62,7 @@ static void show_check(FILE *out, const struct hf_config_pool *pool)
 		"  checked by %s to port %u%s every %g s for %g s; down after %u failures, up "
 		"after "
 		"%u successes\n",
-		hf_config_check_name(check->type), check->port,
+		hf_config_check_type_name(check->type), check->port,
 		check->through == HF_CONFIG_THROUGH_TUNNEL  ? " of the VIP, through the tunnel,"
 		: check->through == HF_CONFIG_THROUGH_LOCAL ? ", on each backend itself,"
 							    : "",
@@ -82,7 +82,7 @@ static void show_check(FILE *out, const struct hf_config_pool *pool)
 		fprintf(out, "  does not fail open: while no backend is up, none serves\n");
 	if (pool->on_down == HF_CONFIG_ON_DOWN_RESET)
 		fprintf(out, "  connections of a backend that goes down are reset\n");
-	if (hf_config_fails_over(pool))
+	if (hf_config_pool_fails_over(pool))
 		fprintf(out, "  fails over from a silent backend after %g s\n",
 			pool->failover_delay_ms / 1000.0);
 }
@@ -127,7 +127,7 @@ static void show_pool(FILE *out, const struct hf_config_pool *pool)
 	if (pool->cookie_bits)
 		fprintf(out, "  TCP timestamps name the backend by %u bits, key in %s\n",
 			pool->cookie_bits, pool->cookie_key_file);
-	if (hf_config_has_source(&pool->discover))
+	if (hf_config_has_discovery(&pool->discover))
 		fprintf(out, "  and backends by %s\n",
 			pool->discover.file ? pool->discover.file : pool->discover.dns);
 	for (uint32_t i = 0; i < pool->backend_count; i++)

@@ -12,7 +12,7 @@ static void look_in(const struct hf_config_key *keys, struct hf_spelling *spelli
 	}
 }
 
-const char *hf_config_key_like(const char *key)
+const char *hf_config_similar_key(const char *key)
 {
 	struct hf_spelling spelling = { .word = key };
 

@@ -13,17 +13,17 @@ struct hf_sortable {
 };
 
 /* Compares the keys of two entries, as for qsort(). */
-typedef int (*hf_order_f)(const void *left, const void *right);
+typedef int (*hf_compare_f)(const void *left, const void *right);
 
 /* Returns `count` entries of `size` bytes in order; equal keys keep the order of the file. The
  * caller frees the result. NULL: no memory. */
 struct hf_sortable *hf_config_sort(const void *array, uint32_t count, size_t size,
-				   hf_order_f order);
+				   hf_compare_f compare);
 
 /* Returns the index of the first entry whose key an earlier entry has, too; -1: there is none. */
-long hf_config_find_twin(const void *array, uint32_t count, size_t size, hf_order_f order);
+long hf_config_find_duplicate(const void *array, uint32_t count, size_t size, hf_compare_f compare);
 
 /* Orders addresses (struct hf_address). */
-int hf_config_order_addresses(const void *left, const void *right);
+int hf_config_compare_addresses(const void *left, const void *right);
 
 #endif

@@ -90,8 +90,8 @@ static bool read_values(const char *text, size_t length, struct hf_config_values
 /* For texts that have the same values. */
 static bool is_reordered(const char *from, size_t from_length, const char *to, size_t to_length)
 {
-	return !hf_shared_equal(hf_text_digest_make(from, from_length).shared,
-				hf_text_digest_make(to, to_length).shared);
+	return !hf_shared_digest_equal(hf_text_digest_make(from, from_length).shared,
+				       hf_text_digest_make(to, to_length).shared);
 }
 
 void hf_config_summarize(const char *from, size_t from_length, const char *to, size_t to_length,

@@ -26,15 +26,15 @@ struct hf_text_digest hf_text_digest_make(const char *text, size_t length);
 /* Returns only hf_text_digest.bytes, which needs no parser. */
 uint64_t hf_text_digest_bytes(const char *text, size_t length);
 
-static inline bool hf_shared_equal(struct hf_shared_digest a, struct hf_shared_digest b)
+static inline bool hf_shared_digest_equal(struct hf_shared_digest a, struct hf_shared_digest b)
 {
 	return a.unordered == b.unordered && (a.ordered == b.ordered || !a.ordered || !b.ordered);
 }
 
 /* A digest of what an edit has done to the shared values, or else to the node's own. The same edit
  * has the same digest in files that differ elsewhere. 0: no value has changed. */
-static inline uint64_t hf_text_edit(const struct hf_text_digest *from,
-				    const struct hf_text_digest *to)
+static inline uint64_t hf_text_edit_digest(const struct hf_text_digest *from,
+					   const struct hf_text_digest *to)
 {
 	return to->shared.ordered - from->shared.ordered ?: to->own - from->own;
 }

@@ -17,12 +17,12 @@
 #define BGP_PORT	179
 #define BGP_HOLD_TIME_S 9
 
-static const void *member_of(const struct hf_key_value *v)
+static const void *member_of(const struct hf_config_key_value *v)
 {
-	return (const char *)v->section + v->key->at;
+	return (const char *)v->section + v->key->offset;
 }
 
-static int64_t number_of(const struct hf_key_value *v)
+static int64_t number_of(const struct hf_config_key_value *v)
 {
 	return hf_config_get_number(v->key, v->section);
 }
@@ -51,9 +51,11 @@ static void print_written(FILE *out, const char *text)
 		fputs(text, out);
 }
 
-static void print_word(FILE *out, const struct hf_key_value *v)
+static void print_word(FILE *out, const struct hf_config_key_value *v)
 {
-	const int64_t value = v->key->size ? number_of(v) : v->w ? v->w->word : v->key->usual;
+	const int64_t value = v->key->size ? number_of(v)
+			      : v->w	   ? v->w->word
+					   : v->key->default_value;
 	const struct hf_config_word *word = v->key->words;
 
 	while (word->word && word->value != value)
@@ -62,17 +64,17 @@ static void print_word(FILE *out, const struct hf_key_value *v)
 		fputs(word->word, out);
 }
 
-static void print_number(FILE *out, const struct hf_key_value *v)
+static void print_number(FILE *out, const struct hf_config_key_value *v)
 {
 	fprintf(out, "%lld", (long long)number_of(v));
 }
 
-static void print_time(FILE *out, const struct hf_key_value *v)
+static void print_time(FILE *out, const struct hf_config_key_value *v)
 {
 	fprintf(out, "%.10g", (double)number_of(v) / 1000);
 }
 
-static void print_bytes(FILE *out, const struct hf_written *w)
+static void print_bytes(FILE *out, const struct hf_yaml_node *w)
 {
 	for (uint32_t i = 0; w && i < w->length; i++) {
 		const unsigned char c = w->text[i];
@@ -81,13 +83,13 @@ static void print_bytes(FILE *out, const struct hf_written *w)
 	}
 }
 
-static void print_list(FILE *out, const struct hf_written *w)
+static void print_list(FILE *out, const struct hf_yaml_node *w)
 {
 	for (uint32_t i = 0; w && i < w->count; i++)
 		fprintf(out, "%s%s", i ? ", " : "", w->entries[i]->text);
 }
 
-static void print_by_kind(FILE *out, const struct hf_key_value *v)
+static void print_by_kind(FILE *out, const struct hf_config_key_value *v)
 {
 	const enum hf_key_kind kind = v->key->kind;
 
@@ -105,17 +107,17 @@ static void print_by_kind(FILE *out, const struct hf_key_value *v)
 		(kind == HF_KEY_NUMBER ? print_number : print_time)(out, v);
 }
 
-static void print_node_name(FILE *out, const struct hf_key_value *v)
+static void print_node_name(FILE *out, const struct hf_config_key_value *v)
 {
 	fputs(v->config->node.name, out);
 }
 
-static void print_address(FILE *out, const struct hf_key_value *v)
+static void print_address(FILE *out, const struct hf_config_key_value *v)
 {
 	fputs(HF_ADDRESS_STR(member_of(v)), out);
 }
 
-static void print_ports(FILE *out, const struct hf_key_value *v)
+static void print_ports(FILE *out, const struct hf_config_key_value *v)
 {
 	const struct hf_config_service *service = v->section;
 	char text[HF_PORTS_TEXT];
@@ -123,14 +125,14 @@ static void print_ports(FILE *out, const struct hf_key_value *v)
 	fputs(hf_ports_format(service->port, service->last_port, text), out);
 }
 
-static void print_protocol(FILE *out, const struct hf_key_value *v)
+static void print_protocol(FILE *out, const struct hf_config_key_value *v)
 {
 	char text[HF_PROTOCOL_TEXT];
 
 	fputs(hf_protocol_format(number_of(v), text), out);
 }
 
-static void print_vip_nodes(FILE *out, const struct hf_key_value *v)
+static void print_vip_nodes(FILE *out, const struct hf_config_key_value *v)
 {
 	if (number_of(v))
 		print_number(out, v);
@@ -138,7 +140,7 @@ static void print_vip_nodes(FILE *out, const struct hf_key_value *v)
 		fputs("all", out);
 }
 
-static void print_passive(FILE *out, const struct hf_key_value *v)
+static void print_passive(FILE *out, const struct hf_config_key_value *v)
 {
 	if (v->pool->passive == HF_CONFIG_PASSIVE_HALF)
 		fputs("down (up to half of the pool)", out);
@@ -146,17 +148,17 @@ static void print_passive(FILE *out, const struct hf_key_value *v)
 		print_word(out, v);
 }
 
-static void print_check_path(FILE *out, const struct hf_key_value *v)
+static void print_check_path(FILE *out, const struct hf_config_key_value *v)
 {
 	fputs(v->pool->check.path ?: "/", out);
 }
 
-static void print_check_key_file(FILE *out, const struct hf_key_value *v)
+static void print_check_key_file(FILE *out, const struct hf_config_key_value *v)
 {
 	fputs(v->pool->check.key_file ?: v->pool->check.cert_file ?: "", out);
 }
 
-static void print_check_status(FILE *out, const struct hf_key_value *v)
+static void print_check_status(FILE *out, const struct hf_config_key_value *v)
 {
 	const struct hf_config_check *check = v->section;
 
@@ -164,12 +166,13 @@ static void print_check_status(FILE *out, const struct hf_key_value *v)
 		check->status_least, check->status_most);
 }
 
-static void print_backend_encapsulation(FILE *out, const struct hf_key_value *v)
+static void print_backend_encapsulation(FILE *out, const struct hf_config_key_value *v)
 {
-	fputs(hf_config_encapsulation_name(hf_config_kind(v->pool, v->section)), out);
+	fputs(hf_config_encapsulation_name(hf_config_backend_encapsulation(v->pool, v->section)),
+	      out);
 }
 
-static void print_server_id(FILE *out, const struct hf_key_value *v)
+static void print_server_id(FILE *out, const struct hf_config_key_value *v)
 {
 	const uint8_t *id = member_of(v);
 	uint32_t length = 0;
@@ -181,30 +184,30 @@ static void print_server_id(FILE *out, const struct hf_key_value *v)
 		fprintf(out, "%02x", id[i]);
 }
 
-static void print_cookie_id(FILE *out, const struct hf_key_value *v)
+static void print_cookie_id(FILE *out, const struct hf_config_key_value *v)
 {
 	if (v->pool->cookie_bits)
 		print_number(out, v);
 }
 
-static void print_bgp_port(FILE *out, const struct hf_key_value *v)
+static void print_bgp_port(FILE *out, const struct hf_config_key_value *v)
 {
 	fprintf(out, "%u", (uint32_t)number_of(v) ?: BGP_PORT);
 }
 
-static void print_hold_time(FILE *out, const struct hf_key_value *v)
+static void print_hold_time(FILE *out, const struct hf_config_key_value *v)
 {
 	fprintf(out, "%u", (uint32_t)number_of(v) / 1000 ?: BGP_HOLD_TIME_S);
 }
 
-static void print_session_as(FILE *out, const struct hf_key_value *v)
+static void print_session_as(FILE *out, const struct hf_config_key_value *v)
 {
 	fprintf(out, "%u", (uint32_t)number_of(v) ?: v->config->bgp.local_as);
 }
 
 static const struct {
 	const char *schema_path;
-	void (*print)(FILE *out, const struct hf_key_value *value);
+	void (*print)(FILE *out, const struct hf_config_key_value *value);
 } printers[] = {
 	{ "node.name", print_node_name },
 	{ "metrics.address", print_address },
@@ -240,7 +243,7 @@ static int compare_entries(const void *a, const void *b)
 }
 
 /* Returns the entry's canonical text, which the caller frees, or NULL if there is no memory. */
-static char *copy_entry(const struct hf_key_value *v, uint32_t i)
+static char *copy_entry(const struct hf_config_key_value *v, uint32_t i)
 {
 	const struct hf_config_seed *seeds = v->config->cluster.seeds;
 	char *text = NULL;
@@ -257,7 +260,7 @@ static char *copy_entry(const struct hf_key_value *v, uint32_t i)
 	return text;
 }
 
-static int print_set(FILE *out, const struct hf_key_value *v)
+static int print_set(FILE *out, const struct hf_config_key_value *v)
 {
 	char **texts = calloc(v->w->count + 1, sizeof(*texts));
 	uint32_t count = 0;
@@ -276,7 +279,7 @@ static int print_set(FILE *out, const struct hf_key_value *v)
 	return count == v->w->count ? 0 : -ENOMEM;
 }
 
-int hf_key_value_print(FILE *out, const struct hf_key_value *v)
+int hf_config_print_key_value(FILE *out, const struct hf_config_key_value *v)
 {
 	for (size_t i = 0; v->w && i < sizeof(sets) / sizeof(*sets); i++)
 		if (strcmp(sets[i], v->schema_path) == 0)

@@ -7,7 +7,7 @@
 
 #include "lib/base/format.h"
 #include "lib/base/text.h"
-#include "lib/config/written.h"
+#include "lib/config/parse_tree.h"
 
 #define PATH_SIZE 512
 
@@ -34,27 +34,27 @@ int hf_config_values_add(struct hf_config_values *v, const char *path, const cha
 	return added->path && added->text ? 0 : -ENOMEM;
 }
 
-static const char *text_of(const struct hf_written *w)
+static const char *text_of(const struct hf_yaml_node *w)
 {
 	return w && !w->is_null ? w->text : "";
 }
 
 /* Items are identified by their names, but services, which have none, by address, port and
  * protocol. */
-static void name_item(const struct hf_written *item, char *to, size_t size)
+static void name_item(const struct hf_yaml_node *item, char *to, size_t size)
 {
-	const char *name = text_of(hf_written_get(item, "name"));
+	const char *name = text_of(hf_yaml_get(item, "name"));
 
 	if (name[0])
 		snprintf(to, size, "[%s]", name);
 	else
-		snprintf(to, size, "[%s %s %s]", text_of(hf_written_get(item, "address")),
-			 text_of(hf_written_get(item, "port")),
-			 text_of(hf_written_get(item, "protocol")));
+		snprintf(to, size, "[%s %s %s]", text_of(hf_yaml_get(item, "address")),
+			 text_of(hf_yaml_get(item, "port")),
+			 text_of(hf_yaml_get(item, "protocol")));
 }
 
 /* Adds a list of scalars as one value: "a, b". */
-static void add_texts(struct values_reading *r, const struct hf_written *list)
+static void add_texts(struct values_reading *r, const struct hf_yaml_node *list)
 {
 	char *text = NULL;
 	size_t size;
@@ -71,29 +71,29 @@ static void add_texts(struct values_reading *r, const struct hf_written *list)
 	free(text);
 }
 
-static void visit(struct values_reading *r, const struct hf_written *w)
+static void visit(struct values_reading *r, const struct hf_yaml_node *w)
 {
 	const size_t length = strlen(r->path);
 
-	if (w->type == HF_WRITTEN_SECTION) {
+	if (w->type == HF_YAML_SECTION) {
 		for (uint32_t i = 0; i < w->count && !r->err; i += 2) {
 			snprintf(r->path + length, PATH_SIZE - length, "%s%s", length ? "." : "",
 				 text_of(w->entries[i]));
 			visit(r, w->entries[i + 1]);
 		}
-	} else if (w->count && w->entries[0]->type == HF_WRITTEN_SECTION) {
+	} else if (w->count && w->entries[0]->type == HF_YAML_SECTION) {
 		for (uint32_t i = 0; i < w->count && !r->err; i++) {
 			name_item(w->entries[i], r->path + length, PATH_SIZE - length);
 			visit(r, w->entries[i]);
 		}
-	} else if (w->type == HF_WRITTEN_LIST) {
+	} else if (w->type == HF_YAML_LIST) {
 		add_texts(r, w);
 	} else if (!w->is_null) {
 		r->err = hf_config_values_add(r->values, r->path, w->text, false);
 	}
 }
 
-static int by_path(const void *a, const void *b)
+static int compare_paths(const void *a, const void *b)
 {
 	return strcmp(((const struct hf_config_value *)a)->path,
 		      ((const struct hf_config_value *)b)->path);
@@ -102,7 +102,7 @@ static int by_path(const void *a, const void *b)
 void hf_config_values_sort(struct hf_config_values *values)
 {
 	if (values->count)
-		qsort(values->list, values->count, sizeof(*values->list), by_path);
+		qsort(values->list, values->count, sizeof(*values->list), compare_paths);
 }
 
 int hf_config_values_read(FILE *from, struct hf_config_values *values)
@@ -110,14 +110,14 @@ int hf_config_values_read(FILE *from, struct hf_config_values *values)
 	struct hf_config_error error;
 	struct hf_config_text text = { .path = "", .error = &error };
 	struct values_reading r = { .values = values, .err = hf_config_read_bytes(from, &text) };
-	struct hf_written *root = NULL;
+	struct hf_yaml_node *root = NULL;
 
 	*values = (struct hf_config_values){ NULL, 0 };
 	if (!r.err)
-		r.err = hf_written_parse(&text, &root);
+		r.err = hf_yaml_parse(&text, &root);
 	if (!r.err && root)
 		visit(&r, root);
-	hf_written_free(root);
+	hf_yaml_free(root);
 	free(text.bytes);
 	if (!r.err)
 		hf_config_values_sort(values);
@@ -125,35 +125,35 @@ int hf_config_values_read(FILE *from, struct hf_config_values *values)
 }
 
 /* Only service files have a prefix. Their writers are not trusted, so their lines are cleaned. */
-static void list_written(FILE *out, const char *prefix, const struct hf_written *w)
+static void list_node(FILE *out, const char *prefix, const struct hf_yaml_node *w)
 {
-	const bool has_keys = w->type == HF_WRITTEN_SECTION;
+	const bool has_keys = w->type == HF_YAML_SECTION;
 	const bool is_binary = w->is_binary || strlen(w->text) < w->length;
 	const char *text = w->is_null ? "!!null" : is_binary ? "!!binary" : w->text;
-	char path[HF_WRITTEN_PATH], line[HF_FORMAT_SIZE];
+	char path[HF_YAML_PATH_SIZE], line[HF_FORMAT_SIZE];
 
 	if (w->parent && prefix[0]) {
-		hf_format(line, "%u %s%s %s", w->line, prefix, hf_written_path(w, "", path), text);
+		hf_format(line, "%u %s%s %s", w->line, prefix, hf_yaml_path(w, "", path), text);
 		hf_text_sanitize(line);
 		fprintf(out, "%s\n", line);
 	} else if (w->parent) {
-		fprintf(out, "%u %s %.*s\n", w->line, hf_written_path(w, "", path),
+		fprintf(out, "%u %s %.*s\n", w->line, hf_yaml_path(w, "", path),
 			(int)strcspn(text, "\n"), text);
 	}
 	for (uint32_t i = has_keys; i < w->count; i += 1 + has_keys)
-		list_written(out, prefix, w->entries[i]);
+		list_node(out, prefix, w->entries[i]);
 }
 
 static int list_text(FILE *out, const char *prefix, const char *yaml, size_t length)
 {
 	struct hf_config_error error;
 	const struct hf_config_text text = { "", (char *)yaml, length, &error, false };
-	struct hf_written *root;
-	const int err = hf_written_parse(&text, &root);
+	struct hf_yaml_node *root;
+	const int err = hf_yaml_parse(&text, &root);
 
 	if (!err)
-		list_written(out, prefix, root);
-	hf_written_free(root);
+		list_node(out, prefix, root);
+	hf_yaml_free(root);
 	return err;
 }
 

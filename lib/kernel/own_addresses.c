@@ -46,7 +46,7 @@ static bool is_left_to_arp(const struct hf_config *config, const struct hf_prefi
 	char interface[IF_NAMESIZE];
 	struct hf_address own;
 
-	if (config->by_arp && hf_config_range_of(config, &vips->address)->interface_count)
+	if (config->by_arp && hf_config_vip_range_of(config, &vips->address)->interface_count)
 		return true;
 	return (config->by_arp || config->node.sets_up) && (*all || getifaddrs(all) == 0) &&
 	       hf_subnet_search(*all, vips, interface, &own) == 0;

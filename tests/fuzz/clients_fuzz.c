@@ -39,11 +39,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	const struct hf_config from = { .text = text, .text_length = sizeof(text) - 1 };
 	const struct hf_config *config;
 
-	must(hf_config_load_again(&from, &config) == 0);
-	if (hf_config_learn(config, 0, length ? (const char *)bytes : "", length) == 0)
+	must(hf_config_reparse(&from, &config) == 0);
+	if (hf_config_merge_file(config, 0, length ? (const char *)bytes : "", length) == 0)
 		check_order(&config->client_files[0]);
 	else
-		must(!strchr(hf_config_lacks_clients(config), '\n'));
+		must(!strchr(hf_config_client_file_error(config), '\n'));
 	hf_config_free(config);
 	return 0;
 }

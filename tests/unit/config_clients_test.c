@@ -21,7 +21,7 @@ static void begin(const char *text)
 
 static int learn(const char *text)
 {
-	return hf_config_learn(config, 0, text, strlen(text));
+	return hf_config_merge_file(config, 0, text, strlen(text));
 }
 
 static uint64_t hash_of_file(const char *text)
@@ -29,9 +29,9 @@ static uint64_t hash_of_file(const char *text)
 	uint64_t hash;
 
 	begin(WITH("deny_file: /denied"));
-	assert_non_null(hf_config_lacks_clients(config));
+	assert_non_null(hf_config_client_file_error(config));
 	assert_int_equal(learn(text), 0);
-	assert_null(hf_config_lacks_clients(config));
+	assert_null(hf_config_client_file_error(config));
 	hash = config->client_files[0].hash;
 	hf_config_free(config);
 	return hash;
@@ -40,9 +40,9 @@ static uint64_t hash_of_file(const char *text)
 static void expect_file_refused(const char *yaml, const char *text, size_t length, const char *why)
 {
 	begin(yaml);
-	assert_int_equal(hf_config_learn(config, 0, text, length), -EINVAL);
-	if (!strstr(hf_config_lacks_clients(config), why))
-		fail_msg("expected \"%s\" in: %s", why, hf_config_lacks_clients(config));
+	assert_int_equal(hf_config_merge_file(config, 0, text, length), -EINVAL);
+	if (!strstr(hf_config_client_file_error(config), why))
+		fail_msg("expected \"%s\" in: %s", why, hf_config_client_file_error(config));
 	hf_config_free(config);
 }
 

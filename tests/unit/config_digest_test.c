@@ -48,10 +48,10 @@ static void toggle_member(const struct hf_config_key *key, char *section)
 	const char **text;
 
 	if (key->kind != HF_KEY_TEXT && key->kind != HF_KEY_NAME) {
-		section[key->count_at ? key->count_at : key->at] ^= 1;
+		section[key->count_offset ? key->count_offset : key->offset] ^= 1;
 		return;
 	}
-	text = (const char **)(section + key->at);
+	text = (const char **)(section + key->offset);
 	if (*text == changed) {
 		*text = former;
 	} else {
@@ -79,7 +79,7 @@ static void expect_key_counts(const struct hf_config_key *key, char *section)
 static void expect_keys_count(const struct hf_config_key *keys, char *section)
 {
 	for (const struct hf_config_key *key = keys; key->name; key++) {
-		char *member = section + key->at;
+		char *member = section + key->offset;
 
 		if (key->digest == HF_DIGEST_NEVER)
 			continue;

@@ -26,7 +26,7 @@ static void begin(const char *text)
 
 static int learn(uint32_t file, const char *text)
 {
-	return hf_config_learn(config, file, text, strlen(text));
+	return hf_config_merge_file(config, file, text, strlen(text));
 }
 
 static void expect_fault(const char *words)
@@ -104,9 +104,9 @@ static void an_invalid_file_adds_nothing(void **state)
 {
 	(void)state;
 	begin(HEAD FILES);
-	assert_int_equal(hf_config_learn(config, 0, NULL, 0), -ENOENT);
+	assert_int_equal(hf_config_merge_file(config, 0, NULL, 0), -ENOENT);
 	for (size_t length = 0; length < strlen(GOOD); length++)
-		assert_int_equal(hf_config_learn(config, 0, GOOD, length), -EINVAL);
+		assert_int_equal(hf_config_merge_file(config, 0, GOOD, length), -EINVAL);
 	assert_int_equal(learn(0, "{pools: [], services: [], node: {name: x}}"), -EINVAL);
 	assert_int_equal(config->pool_count, 0);
 	assert_null(config->learned.texts[0]);
@@ -120,7 +120,7 @@ static void nodes_keep_their_addresses(void **state)
 	(void)state;
 	begin("cluster: {insecure: true, seeds: [lb1, '192.0.2.11:7000']}\n" FILES);
 	hf_address_parse("2001:db8::12", &node);
-	assert_int_equal(hf_config_reserve(config, &node), 0);
+	assert_int_equal(hf_config_reserve_address(config, &node), 0);
 	assert_int_equal(learn(0, WITH_SERVICE("address: 192.0.2.11, port: 22, pool: shop")), 0);
 	expect_fault("192.0.2.11 belongs to a backend, node");
 	assert_int_equal(learn(1, "{pools: [{name: b}], services: [{address: '2001:db8::12', "
@@ -199,7 +199,7 @@ static bool has_room_beside(uint32_t tables, uint32_t file)
 		sprintf(held->table[held->count].name, "p%u", held->count);
 	}
 	begin(HEAD FILES LIMITS("slots: 1000"));
-	hf_budget_set_held(config, held);
+	hf_table_budget_set_held(config, held);
 	assert_int_equal(learn(0, "{services: [], pools: [{name: p3, table_size: 251}, "
 				  "{name: new, table_size: 251}]}"),
 			 0);

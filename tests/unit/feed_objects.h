@@ -106,7 +106,7 @@ static inline void assert_lbnode_takes(const char *text)
 	close(fd);
 	assert_int_equal(hf_config_load(path, &config, &error), 0);
 	unlink(path);
-	assert_int_equal(hf_config_learn(config, 0, text, strlen(text)), 0);
+	assert_int_equal(hf_config_merge_file(config, 0, text, strlen(text)), 0);
 	assert_string_equal(config->learned.faults[0].text, "");
 	hf_config_free(config);
 }

@@ -80,12 +80,12 @@ def describe(row: str) -> tuple[str, Optional[str]]:
         words = dict(re.findall(r'"(\w+)", (\w+)',
                                 read_array(arguments) if kind == "WORD" else arguments))
         zeros = ["false", *re.findall(r"enum \w+ \{\s+(\w+)", HEADERS)]
-        values = re.findall(r"\.usual = (\w+)", row) or zeros
+        values = re.findall(r"\.default_value = (\w+)", row) or zeros
         return ("(, | or )".join(f"`{word}`" for word in words),
                 next((word for word in words if words[word] in values), None))
     if kind in ("TEXTS", "LIST"):
         return f"list of up to {evaluate(arguments.split(', ')[-1])} .+", None
-    text = re.search(r"\.usual_text = (\w+)", row)
+    text = re.search(r"\.default_text = (\w+)", row)
     return (kind.lower() if kind in ("SECTION", "NAME") else ".+",
             evaluate(text[1]) if text else None)
 

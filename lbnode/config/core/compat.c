@@ -470,7 +470,7 @@ static void import_change(struct hf_rollout *r, const Holdfast__ChangeRecord *re
 	revision.is_local = record->signature;
 	revision.digest = to->text.shared;
 	revision.previous_digest = from->text.shared;
-	revision.edit = hf_text_edit(&from->text, &to->text);
+	revision.edit = hf_text_edit_digest(&from->text, &to->text);
 	snprintf(revision.summary, sizeof(revision.summary), "%s",
 		 record->is_undone ? "" : summary);
 	if (!hf_revisions_find(&r->history, revision.id))
@@ -495,7 +495,8 @@ void hf_compat_read_record(struct hf_rollout *r, const Holdfast__ChangeRecord *s
 	record.reached_version = stored->reached_version;
 	record.shared = last_text->shared.unordered;
 	if (previous_text->bytes) {
-		to->revision = find_recorded_id(r, &record, hf_text_edit(&from->text, &to->text));
+		to->revision =
+			find_recorded_id(r, &record, hf_text_edit_digest(&from->text, &to->text));
 		from->revision = to->revision - 1;
 		import_change(r, &record, from, to, summary);
 		hf_journal_push(&r->journal, previous);

@@ -24,7 +24,7 @@ const struct hf_journal_entry *hf_journal_find_values(const struct hf_journal *j
 						      struct hf_shared_digest digest)
 {
 	for (uint32_t i = 0; i < j->count; i++)
-		if (hf_shared_equal(j->list[i].text.shared, digest))
+		if (hf_shared_digest_equal(j->list[i].text.shared, digest))
 			return &j->list[i];
 	return NULL;
 }

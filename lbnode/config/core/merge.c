@@ -42,7 +42,7 @@ static bool inherits_reload(const struct hf_revisions *history, const struct hf_
 {
 	for (const struct hf_journal_entry *e = journal->list; e < journal->list + journal->count;
 	     e++)
-		if (e->revision > r->id && hf_shared_equal(e->missed_values, r->digest))
+		if (e->revision > r->id && hf_shared_digest_equal(e->missed_values, r->digest))
 			return true;
 	HF_EACH_REVISION (later, history)
 		if (hf_revision_is_active_rollback(later) && later->target < journal->joined_at &&
@@ -78,7 +78,8 @@ static bool was_reloaded_elsewhere(const struct hf_revisions *history,
 {
 	HF_EACH_REVISION (r, history)
 		if (r->id > after_id && r->kind == HF_REVISION_RELOAD &&
-		    is_effective(history, journal, r) && hf_shared_equal(r->digest, e->text.shared))
+		    is_effective(history, journal, r) &&
+		    hf_shared_digest_equal(r->digest, e->text.shared))
 			return true;
 	return false;
 }
@@ -87,8 +88,10 @@ static bool was_reloaded_elsewhere(const struct hf_revisions *history,
 static bool is_edited_by_hand(const struct hf_revisions *history, const struct hf_journal_entry *e)
 {
 	HF_EACH_REVISION (r, history)
-		if ((r->kind == HF_REVISION_APPLY && hf_shared_equal(r->digest, e->text.shared)) ||
-		    (r->id > e->revision && hf_shared_equal(r->previous_digest, e->text.shared)))
+		if ((r->kind == HF_REVISION_APPLY &&
+		     hf_shared_digest_equal(r->digest, e->text.shared)) ||
+		    (r->id > e->revision &&
+		     hf_shared_digest_equal(r->previous_digest, e->text.shared)))
 			return false;
 	return !e->is_applied;
 }
@@ -114,7 +117,7 @@ struct hf_goal hf_merge_goal(const struct hf_revisions *history, const struct hf
 		return make_missed_goal(journal, 0, find_initial_values(history));
 	if (missed && !(e && was_reloaded_elsewhere(history, journal, e, missed->id))) {
 		if (!e || !is_edited_by_hand(history, e) ||
-		    hf_shared_equal(missed->digest, e->text.shared))
+		    hf_shared_digest_equal(missed->digest, e->text.shared))
 			return make_missed_goal(journal, missed->id, missed->digest);
 		skipped = missed->id;
 	}
@@ -134,8 +137,8 @@ const struct hf_revision *hf_merge_find_origin(const struct hf_revisions *histor
 		if (r->id <= found->revision || r->kind == HF_REVISION_ROLLBACK ||
 		    hf_journal_find(journal, r->id))
 			continue;
-		existed_before |= hf_shared_equal(r->previous_digest, found->text.shared);
-		if (hf_shared_equal(r->digest, found->text.shared) &&
+		existed_before |= hf_shared_digest_equal(r->previous_digest, found->text.shared);
+		if (hf_shared_digest_equal(r->digest, found->text.shared) &&
 		    (!existed_before || (r->kind == HF_REVISION_APPLY && r->is_undone)))
 			return r;
 	}
@@ -146,7 +149,7 @@ enum hf_edit_verdict hf_merge_classify_edit(const struct hf_revisions *history,
 					    const struct hf_text_digest *running,
 					    const struct hf_text_digest *file)
 {
-	const uint64_t edit = hf_text_edit(running, file);
+	const uint64_t edit = hf_text_edit_digest(running, file);
 
 	HF_EACH_REVISION (r, history) {
 		if (!edit || !hf_revision_matches(r, edit, file->shared))

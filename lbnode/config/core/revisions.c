@@ -224,8 +224,8 @@ struct hf_shared_digest hf_revisions_digest_at(const struct hf_revisions *h, uin
 
 bool hf_revision_matches(const struct hf_revision *r, uint64_t edit, struct hf_shared_digest digest)
 {
-	return r->edit == edit ||
-	       (hf_shared_equal(r->digest, digest) && !hf_shared_equal(r->previous_digest, digest));
+	return r->edit == edit || (hf_shared_digest_equal(r->digest, digest) &&
+				   !hf_shared_digest_equal(r->previous_digest, digest));
 }
 
 static bool is_same_change(const struct hf_revision *later, const struct hf_revision *r)
@@ -273,7 +273,8 @@ static uint64_t find_id_before(const struct hf_revisions *h, const struct hf_rev
 	if (!r || change->kind != HF_REVISION_ROLLBACK || r->state == HF_REVISION_OVERRULED)
 		return change->id - 1;
 	/* Unless it had expired before the rollback, nodes were running it. */
-	if (r->state == HF_REVISION_EXPIRED && !hf_shared_equal(r->digest, change->previous_digest))
+	if (r->state == HF_REVISION_EXPIRED &&
+	    !hf_shared_digest_equal(r->digest, change->previous_digest))
 		return change->id - 1;
 	return has_returned_to_target(h, r) && r->target < change->target ? r->target : r->id;
 }

@@ -27,7 +27,7 @@ struct hf_revision {
 	enum hf_revision_kind kind;
 	enum hf_revision_state state;
 	struct hf_shared_digest digest, previous_digest; /* on the node that has posted it */
-	uint64_t edit; /* hf_text_edit(); 0: it has changed no value */
+	uint64_t edit; /* hf_text_edit_digest(); 0: it has changed no value */
 	uint32_t confirm_s;
 	bool is_canary; /* only the canary has loaded it, and has not passed */
 	bool is_local;	/* it was asked of one node, or is its copy of a lost rollback */

@@ -81,7 +81,7 @@ bool hf_rollout_admit(const struct hf_rollout *r, struct hf_reload_request *requ
 
 	request->catches_up = staged && !request->revision && !request->confirm_s &&
 			      !request->announces && r->is_behind &&
-			      hf_shared_equal(*staged, r->goal.digest);
+			      hf_shared_digest_equal(*staged, r->goal.digest);
 	if (request->catches_up) {
 		request->revision = r->goal.revision;
 		if (goal && goal->state == HF_REVISION_UNCONFIRMED &&
@@ -103,12 +103,12 @@ static const struct hf_revision *find_same_change(const struct hf_rollout *r,
 	if (!r->history.count || head->state != HF_REVISION_FINAL)
 		return NULL;
 	if (head->kind != HF_REVISION_RELOAD)
-		return hf_shared_equal(head->digest, text->shared) &&
-				       !hf_shared_equal(active->text.shared, text->shared)
+		return hf_shared_digest_equal(head->digest, text->shared) &&
+				       !hf_shared_digest_equal(active->text.shared, text->shared)
 			       ? head
 			       : NULL;
 	return head->id != active->revision &&
-			       hf_revision_matches(head, hf_text_edit(&active->text, text),
+			       hf_revision_matches(head, hf_text_edit_digest(&active->text, text),
 						   text->shared)
 		       ? head
 		       : NULL;
@@ -118,7 +118,7 @@ static const struct hf_revision *find_same_change(const struct hf_rollout *r,
 static uint64_t choose_id(const struct hf_rollout *r, const struct hf_reload_request *request,
 			  const struct hf_text_digest *text)
 {
-	const uint64_t edit = hf_text_edit(&r->journal.list[0].text, text);
+	const uint64_t edit = hf_text_edit_digest(&r->journal.list[0].text, text);
 	const struct hf_revision *same = find_same_change(r, text);
 
 	if (same && !request->confirm_s && !request->is_applied)
@@ -138,11 +138,11 @@ static void publish_reload(struct hf_rollout *r, uint64_t id,
 	struct hf_revision created =
 		known ? *known : hf_rollout_make_revision(r, id, request->author);
 
-	if (!known || (!created.edit && hf_text_edit(before, text))) {
+	if (!known || (!created.edit && hf_text_edit_digest(before, text))) {
 		created.digest = text->shared;
 		created.previous_digest =
 			r->is_behind && r->goal.is_missed ? r->goal.digest : before->shared;
-		created.edit = hf_text_edit(before, text);
+		created.edit = hf_text_edit_digest(before, text);
 		snprintf(created.summary, sizeof(created.summary), "%s", summary);
 	}
 	if (!known) {
@@ -167,7 +167,8 @@ static bool is_applied_already(const struct hf_rollout *r, const struct hf_text_
 	const struct hf_revision *head = r->history.list;
 
 	return r->history.count && head->kind == HF_REVISION_APPLY &&
-	       head->state == HF_REVISION_FINAL && hf_shared_equal(head->digest, text->shared);
+	       head->state == HF_REVISION_FINAL &&
+	       hf_shared_digest_equal(head->digest, text->shared);
 }
 
 /* Comments are no change. An edit of the node's own sections is one only if all nodes were asked to
@@ -177,7 +178,7 @@ static bool is_change(const struct hf_rollout *r, const struct hf_reload_request
 {
 	const struct hf_text_digest *before = &r->journal.list[0].text;
 
-	return !hf_shared_equal(before->shared, text->shared) ||
+	return !hf_shared_digest_equal(before->shared, text->shared) ||
 	       (before->own != text->own && (request->revision || request->confirm_s ||
 					     hf_journal_is_unconfirmed(&r->journal)));
 }
@@ -212,7 +213,7 @@ static uint64_t record_change(struct hf_rollout *r, struct hf_reload_request req
 {
 	const struct hf_journal_entry before = r->journal.list[0];
 	const struct hf_revision *replaced = hf_revisions_find(&r->history, before.revision);
-	const bool keeps_values = hf_shared_equal(before.text.shared, text->shared);
+	const bool keeps_values = hf_shared_digest_equal(before.text.shared, text->shared);
 	uint64_t id;
 
 	if (hf_journal_is_unconfirmed(&r->journal)) {
@@ -404,8 +405,8 @@ static void record_text_at_start(struct hf_rollout *r, const struct hf_text_dige
 /* A start restores the former file unless the change was confirmed, which a full disk may hide. */
 static bool still_runs_unconfirmed(const struct hf_journal *j, const struct hf_text_digest *text)
 {
-	return hf_shared_equal(j->list[0].text.shared, text->shared) &&
-	       hf_text_edit(&j->list[1].text, text);
+	return hf_shared_digest_equal(j->list[0].text.shared, text->shared) &&
+	       hf_text_edit_digest(&j->list[1].text, text);
 }
 
 void hf_rollout_start(struct hf_rollout *r, const struct hf_text_digest *text, const char *summary,

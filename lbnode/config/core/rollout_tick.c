@@ -42,7 +42,7 @@ static bool accepts_isolated_revision(const struct hf_rollout *r,
 {
 	enum hf_isolation isolation = isolated->isolation;
 
-	if (hf_shared_equal(isolated->digest, r->journal.list[0].text.shared))
+	if (hf_shared_digest_equal(isolated->digest, r->journal.list[0].text.shared))
 		return true;
 	HF_EACH_REVISION (own, &r->history)
 		if (own->node == r->peers.self && own->id > isolated->parent &&
@@ -148,7 +148,7 @@ static bool has_reached_goal(const struct hf_rollout *r)
 	const struct hf_journal *j = &r->journal;
 
 	if (r->goal.is_missed)
-		return hf_shared_equal(r->goal.digest, j->list[0].text.shared) &&
+		return hf_shared_digest_equal(r->goal.digest, j->list[0].text.shared) &&
 		       !hf_journal_is_unconfirmed(j);
 	return r->goal.stored == j->list;
 }

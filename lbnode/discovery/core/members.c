@@ -86,7 +86,7 @@ static bool init_pool(struct hf_pool_members *pool, const struct hf_config_pool 
 		struct hf_pool_member *m = &pool->member[pool->count++];
 
 		*m = make_member(config, b->name, &b->address, b->weight);
-		m->encapsulation = hf_config_kind(config, b);
+		m->encapsulation = hf_config_backend_encapsulation(config, b);
 		memcpy(m->server_id, b->server_id, sizeof(b->server_id));
 		m->cookie_id = b->cookie_id;
 		m->port = b->port;

@@ -136,7 +136,7 @@ static int append_old_members(struct hf_pool_members *pool, const struct hf_pool
 			      uint32_t first, uint32_t drain_ms, struct hf_ms now)
 {
 	const bool has_same_source =
-		hf_config_is_same_source(&pool->config->discover, &old->config->discover);
+		hf_config_is_same_discovery(&pool->config->discover, &old->config->discover);
 	const uint64_t old_check_digest = hf_config_check_digest(&old->config->check);
 	const uint64_t check_digest = hf_config_check_digest(&pool->config->check);
 	const int err = grow_members(pool, hf_members_total(old) - first);

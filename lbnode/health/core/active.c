@@ -24,7 +24,7 @@ static uint64_t hash_name(const char *name)
 
 static struct preference make_preference(const struct hf_pool_member *member, bool is_default)
 {
-	return (struct preference){ member->identity, hf_server_hash(&member->address),
+	return (struct preference){ member->identity, hf_backend_address_hash(&member->address),
 				    hash_name(member->name), is_default };
 }
 

@@ -71,7 +71,7 @@ void hf_failover_delay_on_failure(struct hf_health_target *t, struct hf_self_iso
 
 bool hf_failover_delay_is_unconfirmed(const struct hf_health_target *t)
 {
-	return hf_config_fails_over(t->pool) && !t->failover.is_confirmed;
+	return hf_config_pool_fails_over(t->pool) && !t->failover.is_confirmed;
 }
 
 bool hf_failover_delay_is_running(const struct hf_health_target *t)
@@ -82,7 +82,7 @@ bool hf_failover_delay_is_running(const struct hf_health_target *t)
 bool hf_failover_delay_may_be_isolated(const struct hf_health_target *t,
 				       const struct hf_self_isolation *isolation)
 {
-	return hf_config_fails_over(t->pool) && t->failover.is_silent &&
+	return hf_config_pool_fails_over(t->pool) && t->failover.is_silent &&
 	       isolation->node_count > 1 &&
 	       isolation->last_received.ms < t->failover.silent_since.ms;
 }

@@ -64,7 +64,7 @@ void hf_fast_fail_on_node_presence(struct hf_health_target *t, enum hf_presence 
 	t->has_node_died = presence == HF_PRESENCE_DEAD;
 	t->fast_fail_until.ms =
 		now.ms + FAST_FAIL_INTERVALS * (int64_t)hf_rise_fall_max_period(&t->rules);
-	if (hf_config_fails_over(t->pool))
+	if (hf_config_pool_fails_over(t->pool))
 		t->fast_fail_until.ms += t->pool->failover_delay_ms;
 	shorten_probe(t, now);
 }

@@ -83,7 +83,7 @@ struct hf_override hf_holds_find_override(const struct hf_holds *holds,
 					  const struct hf_board *board, const char *pool,
 					  const struct hf_pool_member *member)
 {
-	const uint64_t server = hf_server_hash(&member->address);
+	const uint64_t server = hf_backend_address_hash(&member->address);
 	const struct hf_override override =
 		hf_override_find_for_server(board, pool, member->name, server);
 	const struct hf_override *hold;

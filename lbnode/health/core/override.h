@@ -44,7 +44,7 @@ struct hf_override {
 	uint64_t set_at;	 /* when it was made, in ms since 1970 by the cluster's clock */
 	uint64_t version;	 /* orders it among those of its backend; 0: there is none */
 	uint64_t replaces;	 /* the version that its author knew; 1: none; 0: unknown */
-	uint64_t server;	 /* hf_config_server_of() its target; 0: unknown */
+	uint64_t server;	 /* hf_config_target_address_hash() its target; 0: unknown */
 	/* To another target; it stays for nodes that lack that edit (override_renames.c). */
 	bool is_moved;
 	bool is_automatic;

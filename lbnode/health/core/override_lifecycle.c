@@ -136,7 +136,8 @@ int hf_health_set_override(struct hf_health *h, const struct hf_override *overri
 	old = hf_hold_notice_of(h->board, dated.target, dated.hold);
 	if (!old || !hf_override_decode_parts(old, &parts))
 		memset(&parts, 0, sizeof(parts));
-	dated.server = h->members ? hf_config_server_of(h->members->config, dated.target) : 0;
+	dated.server =
+		h->members ? hf_config_target_address_hash(h->members->config, dated.target) : 0;
 	dated.is_moved = false;
 	dated.set_at = hf_health_version_now(h, now);
 	dated.version = hf_version_after(find_last_version(h, &dated), dated.set_at);

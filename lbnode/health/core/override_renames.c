@@ -75,7 +75,7 @@ static bool is_superseded(const struct rename_context *r, const struct hf_overri
 			  const struct hf_override *current)
 {
 	const uint64_t server =
-		current->server ?: hf_config_server_of(r->edit->former, copy->target);
+		current->server ?: hf_config_target_address_hash(r->edit->old, copy->target);
 
 	return (!server || server == copy->server ||
 		have_same_backend_name(copy->target, r->source->target)) &&
@@ -96,7 +96,7 @@ static void copy_to_target(void *context, const char *target)
 	}
 	r->is_copied = true;
 	snprintf(copy->target, sizeof(copy->target), "%s", target);
-	copy->server = hf_config_server_of(r->edit->next, target);
+	copy->server = hf_config_target_address_hash(r->edit->next, target);
 	copy->is_moved = false;
 	copy->replaces = 0;
 	current = read_matching_part(r->health->board, copy, &parts);
@@ -134,8 +134,8 @@ static struct hf_override override_for_new_server(const struct rename_context *r
 static void plan_updates(struct rename_context *r, const struct hf_override *o,
 			 const struct hf_override *displaced)
 {
-	const uint64_t old_server = hf_config_server_of(r->edit->former, o->target);
-	const uint64_t new_server = hf_config_server_of(r->edit->next, o->target);
+	const uint64_t old_server = hf_config_target_address_hash(r->edit->old, o->target);
+	const uint64_t new_server = hf_config_target_address_hash(r->edit->next, o->target);
 	struct override_update update = { *o, o->version, .is_copy = false };
 
 	if (old_server && new_server && old_server != new_server && o->server == new_server)
@@ -143,7 +143,7 @@ static void plan_updates(struct rename_context *r, const struct hf_override *o,
 	r->source = o;
 	r->is_copied = false;
 	r->keeps_target = !old_server && is_for_new_target(r, o, new_server);
-	hf_config_edit_follow(r->edit, o->target, copy_to_target, r);
+	hf_config_edit_map_target(r->edit, o->target, copy_to_target, r);
 	if (new_server && !r->keeps_target)
 		update.override = override_for_new_server(r, o, displaced, new_server);
 	update.is_reassigned = !r->keeps_target;
@@ -175,7 +175,7 @@ static void save_displaced(const struct rename_context *r, const struct override
 			   struct hf_override_parts *parts)
 {
 	const struct hf_override *o = &update->override;
-	const uint64_t old_server = hf_config_server_of(r->edit->former, o->target);
+	const uint64_t old_server = hf_config_target_address_hash(r->edit->old, o->target);
 
 	if (o->is_automatic || parts->decision.server == o->server)
 		return;

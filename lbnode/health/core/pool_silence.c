@@ -27,7 +27,7 @@
 
 bool hf_pool_silence_is_suspected(const struct hf_health_target *t)
 {
-	return hf_config_fails_over(t->pool) && t->failover.is_silent &&
+	return hf_config_pool_fails_over(t->pool) && t->failover.is_silent &&
 	       !t->failover.is_pool_outage_excluded;
 }
 

@@ -69,6 +69,6 @@ struct hf_pool_member hf_removed_kv_to_member(const struct hf_removed_kv_body *b
 	m.removal.is_in_use_elsewhere = body->is_in_use;
 	m.removal.is_dropped_by_source = body->is_dropped;
 	m.removal.can_be_fallback =
-		body->fallback_until.tenths && hf_config_has_source(&pool->discover);
+		body->fallback_until.tenths && hf_config_has_discovery(&pool->discover);
 	return m;
 }

@@ -16,7 +16,7 @@
 
 static bool has_slow_starts(const struct hf_config_pool *pool)
 {
-	return pool->slow_start_ms && hf_config_has_source(&pool->discover);
+	return pool->slow_start_ms && hf_config_has_discovery(&pool->discover);
 }
 
 struct hf_stamp hf_slow_start_read(const struct hf_health *h, const struct hf_config_pool *pool,

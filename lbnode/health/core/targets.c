@@ -43,7 +43,7 @@ struct hf_health_target *hf_targets_find(const struct hf_health *h, uint64_t key
 }
 
 /* Returns the target of the member's server from before the members were set again, or NULL.
- * `former_pool` may be NULL. */
+ * `old_pool` may be NULL. */
 static struct hf_health_target *find_old_target(const struct hf_health *h,
 						const struct hf_config_pool *pool,
 						const struct hf_config_pool *old_pool,
@@ -197,7 +197,7 @@ static bool has_new_address(const struct hf_config_pool *pool,
 			    const struct hf_config_pool *old_pool, uint32_t i)
 {
 	return old_pool && old_pool->check.type && i < pool->backend_count &&
-	       hf_config_same_backend(pool, &pool->backends[i], old_pool);
+	       hf_config_matching_backend(pool, &pool->backends[i], old_pool);
 }
 
 /* The i-th member has joined the pool. `lives`: the pool has another backend that can serve. */
@@ -313,7 +313,7 @@ static int replace_targets(struct hf_health *h, const struct hf_all_members *mem
 	targets = pools ? calloc(most, sizeof(*targets)) : NULL;
 	for (uint32_t p = 0; targets && p < members->config->pool_count; p++) {
 		pools[p].members = &members->pools[p];
-		count += fill_targets(h, &pools[p], edit ? edit->former_pool[p] : NULL,
+		count += fill_targets(h, &pools[p], edit ? edit->old_pool[p] : NULL,
 				      targets + count, now);
 	}
 	for (uint32_t i = 0; i < h->target_count; i++)
@@ -337,10 +337,10 @@ static int apply_edit_to_decisions(struct hf_health *h, const struct hf_all_memb
 	struct hf_health_notice notice;
 
 	for (uint32_t p = 0; p < members->config->pool_count; p++) {
-		const struct hf_config_pool *old = edit->former_pool[p];
+		const struct hf_config_pool *old = edit->old_pool[p];
 
 		if (old && hf_active_build_after_edit(&notice, h->board,
-						      &h->members->pools[old - edit->former->pools],
+						      &h->members->pools[old - edit->old->pools],
 						      &members->pools[p]))
 			hf_health_publish(h, notice.notice, now);
 	}

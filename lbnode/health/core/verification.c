@@ -21,8 +21,8 @@
 uint64_t hf_health_check_digest(const struct hf_health_target *t)
 {
 	const uint64_t settings = hf_config_check_digest(&t->pool->check);
-	const uint64_t others =
-		(uint64_t)t->rules.timeout << 32 | t->member->port << 1 | t->pool->check.names_port;
+	const uint64_t others = (uint64_t)t->rules.timeout << 32 | t->member->port << 1 |
+				t->pool->check.has_own_port;
 
 	return (settings ^ t->key ^ others) ?: 1;
 }

@@ -141,7 +141,7 @@ static bool is_confirmed_by_other_checker(const struct hf_health *h,
 {
 	uint64_t checkers[HF_CHECKERS_MAX];
 
-	if (!hf_config_fails_over(t->pool) || !t->failover.is_confirmed)
+	if (!hf_config_pool_fails_over(t->pool) || !t->failover.is_confirmed)
 		return false;
 	for (uint32_t i = find_checkers(h, t, checkers); i-- > 0;) {
 		const struct hf_opinion opinion = hf_opinion_read(h->board, t->key, checkers[i]);
@@ -511,7 +511,8 @@ static void recheck_failures(struct hf_health *h, struct hf_ms now)
 			continue;
 		t->check.streak = 0;
 		hf_voting_require_recheck(
-			h, t, hf_config_fails_over(t->pool) ? t->pool->failover_delay_ms : 0, now);
+			h, t, hf_config_pool_fails_over(t->pool) ? t->pool->failover_delay_ms : 0,
+			now);
 	}
 }
 

@@ -3,7 +3,7 @@
 
 #include "lib/config/config.h"
 
-_Static_assert(HF_RETURNING_PER_POOL == HF_CONFIG_PROMISED_BACKENDS, "lbctl warns of this limit");
+_Static_assert(HF_RETURNING_PER_POOL == HF_CONFIG_GUARANTEED_BACKENDS, "lbctl warns of this limit");
 
 static bool may_return_packets(const struct hf_membership *member, const struct hf_hosts *hosts)
 {

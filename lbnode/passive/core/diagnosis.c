@@ -300,7 +300,7 @@ bool hf_diagnosis_checked_service(const struct hf_config_pool *pool, const struc
 
 	*key = (struct hf_report_key){ check->vip, check->port,
 				       is_udp ? IPPROTO_UDP : IPPROTO_TCP };
-	if (check->through != HF_CONFIG_THROUGH_TUNNEL && e->service_count && !check->names_port)
+	if (check->through != HF_CONFIG_THROUGH_TUNNEL && e->service_count && !check->has_own_port)
 		key->vip = e->services[0]->vips.address;
 	return check->type && key->vip.family && key->port;
 }

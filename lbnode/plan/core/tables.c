@@ -304,12 +304,12 @@ struct hf_backend hf_backend_entry(const struct hf_backend_info *record,
 }
 
 _Static_assert((uint64_t)HF_BUCKET_PINS *HF_BUCKETS_MIN == HF_CONFIG_PINS_MIN &&
-		       HF_BUCKET_PINS * HF_PAGE_BUCKETS == HF_CONFIG_PINS_A_PAGE &&
+		       HF_BUCKET_PINS * HF_PAGE_BUCKETS == HF_CONFIG_PINS_PER_PAGE &&
 		       sizeof(__u64) + sizeof(struct hf_export_state) == HF_CONFIG_PIN_BYTES &&
 		       3ULL * HF_CONFIG_FLOWS_MAX / 2 < (uint64_t)HF_BUCKET_PINS * HF_BUCKETS_MAX,
 	       "the configuration knows how large flow tables are");
 
 uint32_t hf_flow_buckets(uint32_t flows)
 {
-	return hf_config_pins(flows) / HF_BUCKET_PINS;
+	return hf_config_pin_capacity(flows) / HF_BUCKET_PINS;
 }

@@ -47,7 +47,7 @@ static uint64_t find_edit(struct file from, struct file to)
 {
 	const struct hf_text_digest before = digest_file(from), after = digest_file(to);
 
-	return hf_text_edit(&before, &after);
+	return hf_text_edit_digest(&before, &after);
 }
 
 static struct hf_board *copy_board(const struct hf_board *from)
@@ -334,7 +334,7 @@ bool node_tick_rollout(struct node *n, bool is_asked)
 	const enum hf_rollout_step step =
 		hf_rollout_tick(&n->rollout, HF_MS(n->staged_at), now_at(n));
 
-	if (!hf_shared_equal(n->fetched, n->rollout.goal.digest))
+	if (!hf_shared_digest_equal(n->fetched, n->rollout.goal.digest))
 		n->fetched_at = 0;
 	if (step == HF_ROLLOUT_FETCH && !n->fetched_at) {
 		n->fetched = n->rollout.goal.digest;
@@ -360,10 +360,10 @@ static void watch_file(struct node *n)
 	const struct hf_text_digest running = digest_file(n->saved.in_force);
 	const struct hf_text_digest file = digest_file(n->file);
 
-	if (n->saved.rejected == hf_text_edit(&running, &file) ||
+	if (n->saved.rejected == hf_text_edit_digest(&running, &file) ||
 	    hf_merge_classify_edit(&n->rollout.history, &running, &file) != HF_EDIT_REJECTED)
 		return;
-	n->saved.rejected = hf_text_edit(&running, &file);
+	n->saved.rejected = hf_text_edit_digest(&running, &file);
 	n->is_dirty = true;
 }
 

@@ -39,7 +39,7 @@ static struct hf_revision make_change(uint64_t id, enum hf_revision_kind kind, u
 				     .state = HF_REVISION_FINAL,
 				     .digest = after.shared,
 				     .previous_digest = before.shared,
-				     .edit = hf_text_edit(&before, &after) };
+				     .edit = hf_text_edit_digest(&before, &after) };
 }
 
 static void post_rollback(uint64_t id, uint64_t parent, uint64_t target)

@@ -20,7 +20,7 @@ static uint64_t edit_of(const char *from, const char *to)
 {
 	const struct hf_text_digest before = digest_of(from), after = digest_of(to);
 
-	return hf_text_edit(&before, &after);
+	return hf_text_edit_digest(&before, &after);
 }
 
 static void comments_and_layout_are_no_change(void **state)
@@ -39,15 +39,15 @@ static void own_sections_are_not_shared(void **state)
 	const struct hf_text_digest b = digest_of(NODE(2) POOL(ONE));
 
 	(void)state;
-	assert_true(hf_shared_equal(a.shared, b.shared));
+	assert_true(hf_shared_digest_equal(a.shared, b.shared));
 	assert_int_not_equal(a.own, b.own);
 }
 
 static void the_order_of_a_list_is_a_change(void **state)
 {
 	(void)state;
-	assert_false(hf_shared_equal(digest_of(POOL(ONE "," TWO)).shared,
-				     digest_of(POOL(TWO "," ONE)).shared));
+	assert_false(hf_shared_digest_equal(digest_of(POOL(ONE "," TWO)).shared,
+					    digest_of(POOL(TWO "," ONE)).shared));
 }
 
 static void an_edit_is_the_same_in_files_that_differ_elsewhere(void **state)

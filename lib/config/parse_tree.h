@@ -3,8 +3,8 @@
  * A configuration file as it was written: a tree of texts, lists and sections with their lines.
  * Only lib/config/ sees it, and only while it loads a file.
  */
-#ifndef HF_CONFIG_WRITTEN_H
-#define HF_CONFIG_WRITTEN_H
+#ifndef HF_CONFIG_PARSE_TREE_H
+#define HF_CONFIG_PARSE_TREE_H
 
 #include <stdio.h>
 
@@ -16,19 +16,19 @@ struct hf_config_text {
 	char *bytes;
 	size_t length;
 	struct hf_config_error *error; /* gets its first fault */
-	bool is_learned;	       /* a service file: its lists may be empty */
+	bool is_service_file;	       /* a service file: its lists may be empty */
 };
 
-enum hf_written_type { HF_WRITTEN_TEXT, HF_WRITTEN_LIST, HF_WRITTEN_SECTION };
+enum hf_yaml_type { HF_YAML_TEXT, HF_YAML_LIST, HF_YAML_SECTION };
 
-struct hf_written {
+struct hf_yaml_node {
 	const struct hf_config_text *file;
-	struct hf_written *parent;   /* NULL: this is the whole file */
-	struct hf_written **entries; /* of a list; in a section, keys and values alternate */
+	struct hf_yaml_node *parent;   /* NULL: this is the whole file */
+	struct hf_yaml_node **entries; /* of a list; in a section, keys and values alternate */
 	uint32_t count;
 	uint32_t index;		  /* among its parent's entries */
 	uint32_t line, last_line; /* from 1; the last is that of its last text */
-	enum hf_written_type type;
+	enum hf_yaml_type type;
 	bool is_plain;	 /* it has no quotes */
 	bool is_null;	 /* YAML's null, which means "not set" */
 	bool is_binary;	 /* !!binary */
@@ -43,27 +43,29 @@ int hf_config_read_bytes(FILE *file, struct hf_config_text *text);
 
 /* Reads YAML with any keys. *root is NULL if the file is empty. Returns 0, -EINVAL or -ENOMEM. The
  * caller frees *root in any case. */
-int hf_written_parse(const struct hf_config_text *text, struct hf_written **root);
+int hf_yaml_parse(const struct hf_config_text *text, struct hf_yaml_node **root);
 /* The same, but the keys, words and nesting must be those of the schema. */
-int hf_written_read(const struct hf_config_text *text, struct hf_written **root);
+int hf_yaml_parse_by_schema(const struct hf_config_text *text, struct hf_yaml_node **root);
 /* Checks one section by these keys. Returns 0 or -EINVAL. */
-int hf_written_check(struct hf_written *w, const char *name, const struct hf_config_key *keys);
-void hf_written_free(struct hf_written *w);
+int hf_yaml_validate_section(struct hf_yaml_node *w, const char *name,
+			     const struct hf_config_key *keys);
+void hf_yaml_free(struct hf_yaml_node *w);
 
 /* locate.c: these find the value of a key below `w`, such as "port" or "check.port". They return
  * NULL or 0 if it is not set, or if `w` is NULL. */
-const struct hf_written *hf_written_get(const struct hf_written *w, const char *key);
-const char *hf_written_text(const struct hf_written *w, const char *key);
-int hf_written_word(const struct hf_written *w, const char *key);
+const struct hf_yaml_node *hf_yaml_get(const struct hf_yaml_node *w, const char *key);
+const char *hf_yaml_get_text(const struct hf_yaml_node *w, const char *key);
+int hf_yaml_get_enum(const struct hf_yaml_node *w, const char *key);
 /* Returns NULL after the list's last entry. */
-const struct hf_written *hf_written_entry(const struct hf_written *w, const char *key, uint32_t i);
+const struct hf_yaml_node *hf_yaml_get_entry(const struct hf_yaml_node *w, const char *key,
+					     uint32_t i);
 
 /* Returns the line of a key's value. If it is missing, that of the innermost part that exists. */
-uint32_t hf_written_line(const struct hf_written *w, const char *key);
+uint32_t hf_yaml_line(const struct hf_yaml_node *w, const char *key);
 
 /* Writes to and returns `path`, such as "services[2].port". An empty key means `w` itself. */
-#define HF_WRITTEN_PATH 96
-const char *hf_written_path(const struct hf_written *w, const char *key,
-			    char path[HF_WRITTEN_PATH]);
+#define HF_YAML_PATH_SIZE 96
+const char *hf_yaml_path(const struct hf_yaml_node *w, const char *key,
+			 char path[HF_YAML_PATH_SIZE]);
 
 #endif

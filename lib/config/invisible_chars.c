@@ -46,7 +46,7 @@ static const struct lookalike *match_lookalike(const char *at, const char *end)
 	return NULL;
 }
 
-bool hf_config_has_unseen_edge(const char *value)
+bool hf_config_has_invisible_edge(const char *value)
 {
 	const char *end = value + strlen(value);
 
@@ -89,12 +89,12 @@ static const struct lookalike *find_nearest(const struct hf_config_text *text, l
 static bool has_read_error(struct hf_config_text text, const struct hf_config_error *error)
 {
 	struct hf_config_error own = { "" };
-	struct hf_written *root;
+	struct hf_yaml_node *root;
 	int err;
 
 	text.error = &own;
-	err = hf_written_read(&text, &root);
-	hf_written_free(root);
+	err = hf_yaml_parse_by_schema(&text, &root);
+	hf_yaml_free(root);
 	return err && strcmp(own.text, error->text) == 0;
 }
 
@@ -102,20 +102,20 @@ static bool has_read_error(struct hf_config_text text, const struct hf_config_er
 static bool is_cause(const struct hf_config_text *text, const struct lookalike *l,
 		     const struct hf_config_error *error)
 {
-	struct hf_config_text mended = { .path = text->path, .bytes = malloc(text->length + 1) };
+	struct hf_config_text fixed = { .path = text->path, .bytes = malloc(text->length + 1) };
 	const char *end = text->bytes + text->length;
-	bool is;
+	bool is_the_cause;
 
-	for (const char *at = text->bytes; mended.bytes && at < end;) {
+	for (const char *at = text->bytes; fixed.bytes && at < end;) {
 		const bool matches = match_lookalike(at, end) == l;
 
-		mended.bytes[mended.length] = *(matches ? l->meant : at);
-		mended.length += matches ? strlen(l->meant) : 1;
+		fixed.bytes[fixed.length] = *(matches ? l->meant : at);
+		fixed.length += matches ? strlen(l->meant) : 1;
 		at += matches ? strlen(l->bytes) : 1;
 	}
-	is = mended.bytes && has_read_error(*text, error) && !has_read_error(mended, error);
-	free(mended.bytes);
-	return is;
+	is_the_cause = fixed.bytes && has_read_error(*text, error) && !has_read_error(fixed, error);
+	free(fixed.bytes);
+	return is_the_cause;
 }
 
 /* Whether the line begins so, after its spaces. */
@@ -130,8 +130,8 @@ static bool begins_with(const struct hf_config_text *text, long number, const ch
 	return (size_t)(end - at) >= strlen(start) && memcmp(at, start, strlen(start)) == 0;
 }
 
-static void name_lookalike(const struct hf_config_text *text, const struct lookalike *l,
-			   struct hf_config_error *error)
+static void append_lookalike_hint(const struct hf_config_text *text, const struct lookalike *l,
+				  struct hf_config_error *error)
 {
 	const size_t used = strlen(error->text);
 	char pattern[16] = "";
@@ -143,7 +143,7 @@ static void name_lookalike(const struct hf_config_text *text, const struct looka
 		 l->meant, text->path);
 }
 
-void hf_config_show_unseen(const struct hf_config_text *text, struct hf_config_error *error)
+void hf_config_explain_invisible(const struct hf_config_text *text, struct hf_config_error *error)
 {
 	const long line = strtol(error->text + strlen(text->path) + 1, NULL, 10);
 	const size_t used = strlen(error->text);
@@ -153,7 +153,7 @@ void hf_config_show_unseen(const struct hf_config_text *text, struct hf_config_e
 	if (!line)
 		return;
 	if (l && found == line) {
-		name_lookalike(text, l, error);
+		append_lookalike_hint(text, l, error);
 	} else if (begins_with(text, line, "\t")) {
 		snprintf(error->text + used, sizeof(error->text) - used,
 			 "; this line has a tab before its text, where YAML needs spaces; replace "
@@ -165,6 +165,6 @@ void hf_config_show_unseen(const struct hf_config_text *text, struct hf_config_e
 	} else if (l && is_cause(text, l, error)) {
 		snprintf(error->text, sizeof(error->text),
 			 "%s:%ld: a character that YAML reads as text", text->path, found);
-		name_lookalike(text, l, error);
+		append_lookalike_hint(text, l, error);
 	}
 }

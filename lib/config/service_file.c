@@ -12,18 +12,18 @@
 #include "lib/config/internal.h"
 #include "lib/config/sorting.h"
 
-struct learner {
+struct file_merge {
 	struct hf_config *config;
 	const struct hf_config_file_limit *limit; /* of this file; NULL: it has none */
-	struct hf_budget budget;
+	struct hf_table_budget budget;
 	uint32_t file;	     /* from 1 on */
 	uint32_t first_pool; /* of this file */
 	uint32_t backend_count, vip_count;
 	void *backends; /* a tree of their addresses, for tsearch() */
-	const struct hf_written *written[HF_CONFIG_POOLS_MAX]; /* by pool */
+	const struct hf_yaml_node *pool_nodes[HF_CONFIG_POOLS_MAX]; /* by pool */
 };
 
-static void note_fault(struct hf_config *config, struct hf_config_error *error)
+static void record_fault(struct hf_config *config, struct hf_config_error *error)
 {
 	struct hf_config_learned *learned = &config->learned;
 
@@ -35,55 +35,55 @@ static void note_fault(struct hf_config *config, struct hf_config_error *error)
 
 /* The writer of a service file may have fewer rights than lbnode, so it can't name programs or
  * files. How VIPs are announced is not its business either. */
-static int read_learned(struct hf_config *config, struct hf_written *w,
-			const struct hf_config_key *keys, void *to)
+static int read_file_entry(struct hf_config *config, struct hf_yaml_node *w,
+			   const struct hf_config_key *keys, void *to)
 {
 	static const char *const forbidden[] = {
 		"check.command", "check.cert_file", "check.key_file", "discover",   "quic_lb",
 		"cookie",	 "cookie_key_file", "vip_nodes",      "allow_file", "deny_file"
 	};
 
-	if (hf_written_check(w, "an entry", keys) < 0)
+	if (hf_yaml_validate_section(w, "an entry", keys) < 0)
 		return -EINVAL;
 	for (size_t i = 0; i < sizeof(forbidden) / sizeof(forbidden[0]); i++)
-		if (hf_written_get(w, forbidden[i]))
+		if (hf_yaml_get(w, forbidden[i]))
 			return hf_config_fault(w, forbidden[i], "not allowed in a service file");
-	return hf_config_fill(config, keys, w, to);
+	return hf_config_fill_section(config, keys, w, to);
 }
 
 /* Checks the pool as if the file had no other. */
-static int check_alone(const struct hf_config *config, struct hf_written *w,
-		       struct hf_config_pool *pool)
+static int validate_pool_alone(const struct hf_config *config, struct hf_yaml_node *w,
+			       struct hf_config_pool *pool)
 {
 	struct hf_config alone = { .node = config->node, .pools = pool, .pool_count = 1 };
-	struct hf_written list = *w->parent, root = *list.parent;
+	struct hf_yaml_node list = *w->parent, root = *list.parent;
 
 	list.entries = &w;
 	list.count = 1;
-	root.entries = (struct hf_written *[]){ root.entries[list.index - 1], &list };
+	root.entries = (struct hf_yaml_node *[]){ root.entries[list.index - 1], &list };
 	root.count = 2;
 	return hf_config_check_pools(&root, &alone);
 }
 
-static int count_backends(struct learner *l, const struct hf_config_pool *pool)
+static int index_backends(struct file_merge *l, const struct hf_config_pool *pool)
 {
 	for (uint32_t b = 0; b < pool->backend_count; b++)
-		if (!tsearch(&pool->backends[b].address, &l->backends, hf_config_order_addresses))
+		if (!tsearch(&pool->backends[b].address, &l->backends, hf_config_compare_addresses))
 			return -ENOMEM;
 	l->backend_count += pool->backend_count;
 	return 0;
 }
 
-static int spend_slots(struct learner *l, const struct hf_written *w,
+static int spend_slots(struct file_merge *l, const struct hf_yaml_node *w,
 		       const struct hf_config_pool *pool)
 {
-	switch (hf_budget_spend(&l->budget, pool)) {
-	case HF_BUDGET_TOO_LARGE:
+	switch (hf_table_budget_spend(&l->budget, pool)) {
+	case HF_TABLE_BUDGET_TOO_LARGE:
 		return hf_config_fault(w, "table_size",
 				       "the tables of this file would have more than %llu slots; "
 				       "make them smaller, or raise slots in service_file_limits",
 				       (unsigned long long)l->budget.slots_most);
-	case HF_BUDGET_MUST_WAIT:
+	case HF_TABLE_BUDGET_MUST_WAIT:
 		return hf_config_fault(w, "",
 				       "no room for its table until removed services have drained; "
 				       "wait, or raise slots in service_file_limits");
@@ -92,13 +92,13 @@ static int spend_slots(struct learner *l, const struct hf_written *w,
 	}
 }
 
-static int learn_pool(struct learner *l, struct hf_written *w)
+static int merge_pool(struct file_merge *l, struct hf_yaml_node *w)
 {
 	struct hf_config *c = l->config;
 	struct hf_config_pool pool = { .name = NULL };
-	int err = read_learned(c, w, hf_config_pool_keys, &pool);
+	int err = read_file_entry(c, w, hf_config_pool_keys, &pool);
 
-	if (err || check_alone(c, w, &pool) < 0)
+	if (err || validate_pool_alone(c, w, &pool) < 0)
 		return err ? err : -EINVAL;
 	if (c->pool_count == HF_CONFIG_POOLS_MAX ||
 	    l->backend_count + pool.backend_count > HF_CONFIG_BACKENDS_MAX)
@@ -109,14 +109,14 @@ static int learn_pool(struct learner *l, struct hf_written *w)
 			return hf_config_fault(w, "name", "\"%s\" is already a pool", pool.name);
 	for (uint32_t b = 0; b < pool.backend_count; b++)
 		if (hf_config_is_vip(c, &pool.backends[b].address))
-			return hf_config_fault(hf_written_entry(w, "backends", b), "address",
+			return hf_config_fault(hf_yaml_get_entry(w, "backends", b), "address",
 					       "it is a VIP, too: packets for it would loop");
 	if (spend_slots(l, w, &pool) < 0)
 		return -EINVAL;
 	pool.file = l->file;
-	l->written[c->pool_count] = w;
+	l->pool_nodes[c->pool_count] = w;
 	c->pools[c->pool_count++] = pool;
-	return count_backends(l, &pool);
+	return index_backends(l, &pool);
 }
 
 static bool is_new_vip(const struct hf_config *c, uint32_t count, const struct hf_prefix *vips)
@@ -143,7 +143,7 @@ static bool is_within_limit(const struct hf_config_file_limit *limit, const stru
 	return !limit || !limit->range_count;
 }
 
-static bool is_host_or_hop(const struct learner *l, const struct hf_address *vip)
+static bool is_host_or_hop(const struct file_merge *l, const struct hf_address *vip)
 {
 	const struct hf_config *c = l->config;
 
@@ -151,7 +151,7 @@ static bool is_host_or_hop(const struct learner *l, const struct hf_address *vip
 		if (hf_address_equal(vip, &c->bgp.sessions[i].address) ||
 		    hf_address_equal(vip, &c->bgp.sessions[i].source))
 			return true;
-	return tfind(vip, &l->backends, hf_config_order_addresses) || is_reserved(c, vip) ||
+	return tfind(vip, &l->backends, hf_config_compare_addresses) || is_reserved(c, vip) ||
 	       hf_address_equal(vip, &c->node.gossip_address) ||
 	       hf_prefix_contains(&c->node.source_ipv4, vip) ||
 	       hf_prefix_contains(&c->node.source_ipv6, vip) ||
@@ -160,8 +160,8 @@ static bool is_host_or_hop(const struct learner *l, const struct hf_address *vip
 }
 
 /* The narrower of two services gets the packets, so any overlap is a conflict. */
-static int check_conflicts(const struct learner *l, const struct hf_written *w,
-			   const struct hf_config_service *s)
+static int validate_no_conflicts(const struct file_merge *l, const struct hf_yaml_node *w,
+				 const struct hf_config_service *s)
 {
 	const struct hf_config *c = l->config;
 
@@ -169,31 +169,32 @@ static int check_conflicts(const struct learner *l, const struct hf_written *w,
 		return hf_config_fault(w, "", "needs one address and one port in a service file");
 	if (is_host_or_hop(l, &s->vips.address))
 		return hf_config_fault(w, "address", "%s belongs to a backend, node or next hop",
-				       hf_written_text(w, "address"));
+				       hf_yaml_get_text(w, "address"));
 	if (!is_within_limit(l->limit, &s->vips.address))
 		return hf_config_fault(
 			w, "address",
 			"%s is not among this file's addresses in service_file_limits",
-			hf_written_text(w, "address"));
+			hf_yaml_get_text(w, "address"));
 	for (const struct hf_config_service *o = c->services; o < c->services + c->service_count;
 	     o++)
 		if (o->port <= s->port && s->port <= o->last_port &&
 		    (o->protocol == s->protocol || o->protocol == HF_PROTOCOL_ALL) &&
 		    hf_prefix_contains(&o->vips, &s->vips.address))
 			return hf_config_fault(w, "", "port %u of %s is already served by pool %s",
-					       s->port, hf_written_text(w, "address"),
+					       s->port, hf_yaml_get_text(w, "address"),
 					       c->pools[o->pool].name);
 	return 0;
 }
 
-static int learn_service(struct learner *l, struct hf_written *w)
+static int merge_service(struct file_merge *l, struct hf_yaml_node *w)
 {
 	struct hf_config *c = l->config;
 	struct hf_config_service s = { .vip_nodes = c->bgp.vip_nodes };
 	bool is_new;
 
-	if (read_learned(c, w, hf_config_service_keys, &s) < 0 ||
-	    hf_config_check_service(w, c, l->first_pool, &s) < 0 || check_conflicts(l, w, &s) < 0)
+	if (read_file_entry(c, w, hf_config_service_keys, &s) < 0 ||
+	    hf_config_check_service(w, c, l->first_pool, &s) < 0 ||
+	    validate_no_conflicts(l, w, &s) < 0)
 		return -EINVAL;
 	if (c->service_count == HF_CONFIG_SERVICES_MAX)
 		return hf_config_fault(w, "", "more than %d services in all",
@@ -226,9 +227,9 @@ static void drop_pool(struct hf_config *c, uint32_t pool)
 
 /* A worker without lbhost drops clients' packets, whatever kube-proxy reports. Several probes must
  * be lost before lbhost counts as missing, so one failure is enough. */
-static int learn_health(const struct hf_written *w, struct hf_config *c, uint32_t index)
+static int set_up_health_check(const struct hf_yaml_node *w, struct hf_config *c, uint32_t index)
 {
-	static const struct hf_config_check alone = {
+	static const struct hf_config_check lbhost_only = {
 		HF_CONFIG_CHECK_LBHOST, .interval_ms = 500, .timeout_ms = 500, .fall = 1, .rise = 1,
 		.needs_lbhost = true
 	};
@@ -238,53 +239,53 @@ static int learn_health(const struct hf_written *w, struct hf_config *c, uint32_
 	if (hf_config_check_health(w, c, index) < 0)
 		return -EINVAL;
 	if (pool->check.needs_lbhost && !pool->check.type)
-		pool->check = alone;
+		pool->check = lbhost_only;
 	return 0;
 }
 
-static int learn_entries(struct hf_config *c, uint32_t file, const struct hf_written *pools,
-			 const struct hf_written *services)
+static int merge_entries(struct hf_config *c, uint32_t file, const struct hf_yaml_node *pools,
+			 const struct hf_yaml_node *services)
 {
-	const struct hf_config_file_limit *limit = hf_config_limit_of(c, pools->file->path);
-	struct learner l = { c, limit, hf_budget_of(c, file, limit, pools->count), file,
-			     .first_pool = c->pool_count };
+	const struct hf_config_file_limit *limit = hf_config_find_file_limit(c, pools->file->path);
+	struct file_merge l = { c, limit, hf_table_budget_for_file(c, file, limit, pools->count),
+				file, .first_pool = c->pool_count };
 	struct hf_config_error *error = pools->file->error;
 	int err = 0;
 
 	for (uint32_t i = 0; i < c->pool_count && !err; i++)
-		err = count_backends(&l, &c->pools[i]);
+		err = index_backends(&l, &c->pools[i]);
 	for (uint32_t i = 0; i < c->service_count && c->by_arp; i++)
 		l.vip_count += is_new_vip(c, i, &c->services[i].vips);
 	for (uint32_t i = 0; i < pools->count && err != -ENOMEM; i++)
-		if ((err = learn_pool(&l, pools->entries[i])) == -EINVAL)
-			note_fault(c, error);
+		if ((err = merge_pool(&l, pools->entries[i])) == -EINVAL)
+			record_fault(c, error);
 	for (uint32_t i = 0; i < services->count; i++)
-		if (learn_service(&l, services->entries[i]) < 0)
-			note_fault(c, error);
+		if (merge_service(&l, services->entries[i]) < 0)
+			record_fault(c, error);
 	/* A check may take its port from a service, so checks come last. */
 	for (uint32_t i = c->pool_count; i-- > l.first_pool;)
-		if (learn_health(l.written[i], c, i) < 0) {
-			note_fault(c, error);
+		if (set_up_health_check(l.pool_nodes[i], c, i) < 0) {
+			record_fault(c, error);
 			drop_pool(c, i);
 		}
 	while (l.backends)
-		tdelete(*(void **)l.backends, &l.backends, hf_config_order_addresses);
+		tdelete(*(void **)l.backends, &l.backends, hf_config_compare_addresses);
 	return err == -ENOMEM ? err : 0;
 }
 
-static int learn_text(struct hf_config *c, uint32_t file, const struct hf_config_text *text)
+static int merge_text(struct hf_config *c, uint32_t file, const struct hf_config_text *text)
 {
 	const uint32_t service_count = c->service_count, pool_count = c->pool_count;
-	struct hf_written *root;
-	int err = hf_written_parse(text, &root);
-	const struct hf_written *pools = err ? NULL : hf_written_get(root, "pools");
-	const struct hf_written *services = err ? NULL : hf_written_get(root, "services");
+	struct hf_yaml_node *root;
+	int err = hf_yaml_parse(text, &root);
+	const struct hf_yaml_node *pools = err ? NULL : hf_yaml_get(root, "pools");
+	const struct hf_yaml_node *services = err ? NULL : hf_yaml_get(root, "services");
 
-	if (pools && services && pools->type == HF_WRITTEN_LIST &&
-	    services->type == HF_WRITTEN_LIST && root->count == 4) {
-		err = hf_config_make_room(c, MIN(services->count, HF_CONFIG_SERVICES_MAX),
-					  MIN(pools->count, HF_CONFIG_POOLS_MAX));
-		err = err ? err : learn_entries(c, file, pools, services);
+	if (pools && services && pools->type == HF_YAML_LIST && services->type == HF_YAML_LIST &&
+	    root->count == 4) {
+		err = hf_config_grow(c, MIN(services->count, HF_CONFIG_SERVICES_MAX),
+				     MIN(pools->count, HF_CONFIG_POOLS_MAX));
+		err = err ? err : merge_entries(c, file, pools, services);
 	} else if (!err) {
 		snprintf(text->error->text, sizeof(text->error->text),
 			 "%s: needs the lists services and pools, and nothing else", text->path);
@@ -292,11 +293,11 @@ static int learn_text(struct hf_config *c, uint32_t file, const struct hf_config
 	}
 	c->learned.service_count += c->service_count - service_count;
 	c->learned.pool_count += c->pool_count - pool_count;
-	hf_written_free(root);
+	hf_yaml_free(root);
 	return err;
 }
 
-int hf_config_reserve(const struct hf_config *config, const struct hf_address *address)
+int hf_config_reserve_address(const struct hf_config *config, const struct hf_address *address)
 {
 	struct hf_config *c = (struct hf_config *)config;
 	struct hf_config_reserved *r = hf_config_allocate(c, sizeof(*r));
@@ -318,11 +319,11 @@ static int reserve_seeds(const struct hf_config *c)
 	for (uint32_t i = 0; i < c->cluster.seed_count && !err; i++)
 		if (hf_address_parse(c->cluster.seeds[i].host, &seed) == 0 &&
 		    !is_reserved(c, &seed))
-			err = hf_config_reserve(c, &seed);
+			err = hf_config_reserve_address(c, &seed);
 	return err;
 }
 
-const char *hf_config_followed(const struct hf_config *c, uint32_t file)
+const char *hf_config_watched_file(const struct hf_config *c, uint32_t file)
 {
 	if (file < c->service_file_count)
 		return c->service_files[file];
@@ -330,29 +331,31 @@ const char *hf_config_followed(const struct hf_config *c, uint32_t file)
 	return file < c->client_file_count ? c->client_files[file].file : NULL;
 }
 
-const char *hf_config_lacks_clients(const struct hf_config *c)
+const char *hf_config_client_file_error(const struct hf_config *c)
 {
 	for (uint32_t i = 0; i < c->client_file_count; i++)
-		if (!c->client_files[i].is_read)
+		if (!c->client_files[i].is_loaded)
 			return c->learned.client_fault.text;
 	return NULL;
 }
 
-int hf_config_learn(const struct hf_config *config, uint32_t file, const char *bytes, size_t length)
+int hf_config_merge_file(const struct hf_config *config, uint32_t file, const char *bytes,
+			 size_t length)
 {
 	struct hf_config *c = (struct hf_config *)config;
 	struct hf_config_error error = { "" };
 	const bool has_clients = file >= c->service_file_count;
-	struct hf_config_text text = { hf_config_followed(c, file), NULL, length, &error, true };
+	struct hf_config_text text = { hf_config_watched_file(c, file), NULL, length, &error,
+				       true };
 	int err = bytes ? hf_config_copy_text(&text, bytes) : hf_config_read_file(&text);
 
 	if (!err && has_clients)
-		err = hf_config_learn_clients(c, &c->client_files[file - c->service_file_count],
-					      &text);
+		err = hf_config_load_client_file(c, &c->client_files[file - c->service_file_count],
+						 &text);
 	else if (!err)
-		err = reserve_seeds(c) ?: learn_text(c, file + 1, &text);
+		err = reserve_seeds(c) ?: merge_text(c, file + 1, &text);
 	if (err) {
-		note_fault(c, &error);
+		record_fault(c, &error);
 		if (has_clients)
 			c->learned.client_fault = error;
 		free(text.bytes);
