@@ -62,15 +62,15 @@ const char *hf_firewall_find_closed(const struct hf_config *config, const struct
 	const uint16_t gossip = find_gossip_port(config);
 	const bool lacks_gossip = is_closed(host, gossip);
 	const bool lacks_lists =
-		(!config || is_backend(config, host)) && is_closed(host, HF_LIST_PORT);
+		(!config || is_backend(config, host)) && is_closed(host, HF_CONN_LIST_PORT);
 
 	text[0] = '\0';
 	if (lacks_gossip && lacks_lists)
-		snprintf(text, HF_CLOSED_TEXT, "TCP ports %u and %u of %s", gossip, HF_LIST_PORT,
-			 HF_ADDRESS_STR(host));
+		snprintf(text, HF_CLOSED_TEXT, "TCP ports %u and %u of %s", gossip,
+			 HF_CONN_LIST_PORT, HF_ADDRESS_STR(host));
 	else if (lacks_gossip || lacks_lists)
 		snprintf(text, HF_CLOSED_TEXT, "TCP port %u of %s",
-			 lacks_gossip ? gossip : HF_LIST_PORT, HF_ADDRESS_STR(host));
+			 lacks_gossip ? gossip : HF_CONN_LIST_PORT, HF_ADDRESS_STR(host));
 	return text;
 }
 
@@ -99,7 +99,7 @@ static void list_rules(struct rules *all, const struct hf_config *config)
 
 	add_rule(all, (struct rule){ gossip, gossip, "udp", true });
 	add_rule(all, (struct rule){ gossip, gossip, "tcp", true });
-	add_rule(all, (struct rule){ HF_LIST_PORT, HF_JOIN_PORT, "tcp", true });
+	add_rule(all, (struct rule){ HF_CONN_LIST_PORT, HF_JOIN_PORT, "tcp", true });
 	if (!config)
 		return;
 	HF_EACH_IN (s, config->services, config->service_count)
@@ -171,7 +171,8 @@ void hf_firewall_advise(const struct hf_config *config, const struct hf_address 
 	list_rules(&all, config);
 	hf_notice("nodes need each other's UDP port %u and TCP ports %u, %u and %u, and the "
 		  "services' ports must be open, too; on each node, run:",
-		  find_gossip_port(config), find_gossip_port(config), HF_LIST_PORT, HF_JOIN_PORT);
+		  find_gossip_port(config), find_gossip_port(config), HF_CONN_LIST_PORT,
+		  HF_JOIN_PORT);
 	if (!active || strcmp(active, "ufw") == 0)
 		advise_ufw(&all, node);
 	if (!active)

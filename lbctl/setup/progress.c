@@ -74,7 +74,7 @@ static char *explain_unreached(const struct hf_node *n, const Holdfast__BackendS
 			       b->pool, b->name, b->check_cause);
 	else if (b->list_error[0])
 		hf_append_text(&text, "%s gets no lists from TCP port %d of backend %s: %s",
-			       n->name, HF_LIST_PORT, b->name, b->list_error);
+			       n->name, HF_CONN_LIST_PORT, b->name, b->list_error);
 	*is_blocked = text && !lacks_tunnel;
 	return text;
 }

@@ -216,7 +216,7 @@ void hf_host_offer_lists(struct hf_host *host, uint16_t port)
 	host->bpf->bss->agent_runs_until = (hf_now().ms + RUNS_MS) * 1000000;
 }
 
-bool hf_host_admits(const struct hf_host *host, const struct hf_list_request *request)
+bool hf_host_admits(const struct hf_host *host, const struct hf_conn_list_request *request)
 {
 	return request->ticket == host->bpf->bss->ticket;
 }
@@ -228,8 +228,8 @@ void hf_host_list_services(const struct hf_host *host, FILE *out)
 
 	for (int err = bpf_map_get_next_key(map, NULL, &key), i = 0;
 	     !err && i < HF_HOST_SERVICES_MAX; err = bpf_map_get_next_key(map, &key, &key), i++) {
-		struct hf_list_entry entry = { .kind = HF_ENTRY_SERVICE };
-		uint8_t bytes[HF_LIST_ENTRY_MAX];
+		struct hf_conn_list_entry entry = { .kind = HF_CONN_ENTRY_SERVICE };
+		uint8_t bytes[HF_CONN_LIST_ENTRY_SIZE];
 
 		entry.flow.family = key.vip.family;
 		entry.flow.destination_port = key.port;
@@ -237,7 +237,7 @@ void hf_host_list_services(const struct hf_host *host, FILE *out)
 		bpf_map_lookup_elem(map, &key, &entry.value);
 		if (host->bpf->bss->all_are_hidden)
 			entry.value = HF_SOCKETS_HIDDEN;
-		fwrite(bytes, hf_list_write_entry(bytes, &entry), 1, out);
+		fwrite(bytes, hf_conn_list_write_entry(bytes, &entry), 1, out);
 	}
 }
 

@@ -124,7 +124,7 @@ void hf_host_restore(struct hf_host *host, bool filters_changed);
 void hf_host_offer_lists(struct hf_host *host, uint16_t port);
 
 /* Whether the request has the ticket that answers to probes carry. */
-bool hf_host_admits(const struct hf_host *host, const struct hf_list_request *request);
+bool hf_host_admits(const struct hf_host *host, const struct hf_conn_list_request *request);
 /* Writes a list's entries for the services that have opened connections since this agent started.
  */
 void hf_host_list_services(const struct hf_host *host, FILE *out);

@@ -29,9 +29,9 @@ struct list_request {
 	uv_write_t write;
 	struct hf_list_server *server;
 	struct hf_address peer;
-	uint8_t bytes[HF_LIST_REQUEST_SIZE + HF_REPORT_ASKED_MAX * HF_REPORT_KEY_SIZE];
+	uint8_t bytes[HF_CONN_LIST_REQUEST_SIZE + HF_REPORT_REQUESTED_MAX * HF_REPORT_KEY_SIZE];
 	size_t used, size;
-	struct hf_list_request asks;
+	struct hf_conn_list_request asks;
 	struct hf_ms came, oldest; /* its list must have been begun after `oldest` */
 	struct shared_list *list;  /* that is being sent */
 	uv_buf_t head;		   /* its age, and the services; or a report */
@@ -71,20 +71,21 @@ static void on_list_sent(uv_write_t *write, int status)
 /* False: there is no memory. */
 static bool write_head(struct list_request *r)
 {
-	const struct hf_list_entry age = { .kind = HF_ENTRY_AGE,
-					   .value = r->list ? hf_now().ms - r->list->began.ms : 0 };
+	const struct hf_conn_list_entry age = { .kind = HF_CONN_ENTRY_AGE,
+						.value = r->list ? hf_now().ms - r->list->began.ms
+								 : 0 };
 	FILE *out = open_memstream(&r->head.base, &r->head.len);
-	uint8_t bytes[HF_LIST_ENTRY_MAX];
+	uint8_t bytes[HF_CONN_LIST_ENTRY_SIZE];
 	bool has_failed;
 
 	if (!out)
 		return false;
-	fwrite(bytes, hf_list_write_entry(bytes, &age), 1, out);
+	fwrite(bytes, hf_conn_list_write_entry(bytes, &age), 1, out);
 	if (r->list && r->asks.wants_cost) {
-		const struct hf_list_entry cost = { .kind = HF_ENTRY_COST,
-						    .value = r->list->cost_ms };
+		const struct hf_conn_list_entry cost = { .kind = HF_CONN_ENTRY_COST,
+							 .value = r->list->cost_ms };
 
-		fwrite(bytes, hf_list_write_entry(bytes, &cost), 1, out);
+		fwrite(bytes, hf_conn_list_write_entry(bytes, &cost), 1, out);
 	}
 	hf_host_list_services(r->server->host, out);
 	has_failed = ferror(out);
@@ -94,7 +95,7 @@ static bool write_head(struct list_request *r)
 /* `list` is NULL if only services are asked for. */
 static void send_list(struct list_request *r, struct shared_list *list)
 {
-	static char end = HF_LIST_END;
+	static char end = HF_CONN_LIST_END;
 	uv_buf_t parts[] = { { NULL, 0 }, { NULL, 0 }, { &end, 1 } };
 	bool is_ready;
 
@@ -224,13 +225,13 @@ static void give_request_room(uv_handle_t *handle, size_t suggested, uv_buf_t *r
 
 static void send_report(struct list_request *r)
 {
-	struct hf_report_key asked[HF_REPORT_ASKED_MAX];
+	struct hf_report_key asked[HF_REPORT_REQUESTED_MAX];
 	bool is_ready = r->server->reporter && (r->head.base = malloc(HF_REPORT_SIZE_MAX));
 	uv_buf_t report = r->head;
 
 	for (size_t i = 0; i < r->asks.service_count; i++)
 		is_ready &= hf_report_key_read(
-			r->bytes + HF_LIST_REQUEST_SIZE + i * HF_REPORT_KEY_SIZE, &asked[i]);
+			r->bytes + HF_CONN_LIST_REQUEST_SIZE + i * HF_REPORT_KEY_SIZE, &asked[i]);
 	if (is_ready)
 		report.len = hf_reporter_write(r->server->reporter, asked, &r->asks,
 					       (uint8_t *)report.base);
@@ -245,17 +246,17 @@ static void on_request_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *ro
 	(void)room;
 	if (got >= 0 && (r->used += got) < r->size)
 		return;
-	if (got < 0 || !hf_list_read_request(r->bytes, &r->asks) ||
+	if (got < 0 || !hf_conn_list_read_request(r->bytes, &r->asks) ||
 	    !hf_host_admits(r->server->host, &r->asks) ||
-	    r->asks.service_count > HF_REPORT_ASKED_MAX) {
+	    r->asks.service_count > HF_REPORT_REQUESTED_MAX) {
 		close_request(r);
 		return;
 	}
-	r->size = HF_LIST_REQUEST_SIZE + (size_t)r->asks.service_count * HF_REPORT_KEY_SIZE;
+	r->size = HF_CONN_LIST_REQUEST_SIZE + (size_t)r->asks.service_count * HF_REPORT_KEY_SIZE;
 	if (r->used < r->size)
 		return;
 	uv_read_stop(stream);
-	r->oldest = HF_MS(hf_now().ms - r->asks.age.ms);
+	r->oldest = HF_MS(hf_now().ms - r->asks.max_age.ms);
 	if (r->asks.wants_report)
 		send_report(r);
 	else
@@ -303,7 +304,7 @@ static void on_node_came(uv_stream_t *listener, int status)
 		return;
 	r->server = s;
 	r->came = hf_now();
-	r->size = HF_LIST_REQUEST_SIZE;
+	r->size = HF_CONN_LIST_REQUEST_SIZE;
 	LIST_INSERT_HEAD(&s->requests, r, link);
 	uv_tcp_init(listener->loop, &r->tcp);
 	if (uv_accept(listener, (uv_stream_t *)r) || !is_from_node(r) ||
@@ -369,11 +370,11 @@ void hf_list_server_start(struct hf_list_server *s, uv_loop_t *loop, struct hf_h
 	if (err)
 		hf_warning("can't listen for nodes, so they keep a pin for each connection: %s",
 			   uv_strerror(err));
-	else if (is_port_in_use(HF_LIST_PORT))
+	else if (is_port_in_use(HF_CONN_LIST_PORT))
 		hf_notice("TCP port %d is in use: nodes get the list of connections from port %u",
-			  HF_LIST_PORT, port);
+			  HF_CONN_LIST_PORT, port);
 	else
-		port = HF_LIST_PORT;
+		port = HF_CONN_LIST_PORT;
 	s->port = err ? 0 : port;
 }
 

@@ -37,7 +37,7 @@ struct hf_list_server {
 };
 
 /* The rest of `server` must be zero. Listens on the loopback address, to which nodes are led from
- * HF_LIST_PORT or, if a service has that, from another port. Failures are logged. */
+ * HF_CONN_LIST_PORT or, if a service has that, from another port. Failures are logged. */
 void hf_list_server_start(struct hf_list_server *server, uv_loop_t *loop, struct hf_host *host);
 /* Ends all requests. The caller then closes the loop's other handles, and runs it once more. */
 void hf_list_server_stop(struct hf_list_server *server);

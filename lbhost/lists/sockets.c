@@ -159,21 +159,21 @@ int hf_sockets_each_at_vips(const struct hf_host_settings *s, enum hf_socket_sta
 			    s->allowed_count[HF_HOST_VIP], (struct socket_taker){ take, context });
 }
 
-static bool write_list_entry(void *out, const struct hf_list_entry *entry)
+static bool write_list_entry(void *out, const struct hf_conn_list_entry *entry)
 {
-	uint8_t bytes[HF_LIST_ENTRY_MAX];
+	uint8_t bytes[HF_CONN_LIST_ENTRY_SIZE];
 
-	return fwrite(bytes, hf_list_write_entry(bytes, entry), 1, out);
+	return fwrite(bytes, hf_conn_list_write_entry(bytes, entry), 1, out);
 }
 
 static bool write_connection(void *context, const struct hf_socket *c)
 {
 	const struct socket_dump *dump = context;
 	const struct hf_host_settings *s = dump->settings;
-	struct hf_list_entry entry = { HF_ENTRY_CONNECTION,
-				       { .family = c->own.family,
-					 .source_port = htons(c->peer_port) },
-				       c->idle_ms };
+	struct hf_conn_list_entry entry = { HF_CONN_ENTRY_CONNECTION,
+					    { .family = c->own.family,
+					      .source_port = htons(c->peer_port) },
+					    c->idle_ms };
 
 	if (s->allowed_count[HF_HOST_VIP] ? !hf_host_allows(s, HF_HOST_VIP, &c->own)
 					  : !hf_address_is_routable(&c->own))

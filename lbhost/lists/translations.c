@@ -113,7 +113,7 @@ void hf_translations_begin(struct hf_translations *t, struct hf_ms now)
 		t->known.all[i].is_in_dump = false;
 }
 
-bool hf_translations_note(struct hf_translations *t, const struct hf_list_entry *e,
+bool hf_translations_note(struct hf_translations *t, const struct hf_conn_list_entry *e,
 			  const struct hf_translated *translated)
 {
 	struct hf_translation one = { .tracked_at = t->now, .idle_ms = e->value }, *known;
@@ -141,11 +141,12 @@ void hf_translations_note_end(struct hf_translations *t, const struct hf_packet 
 		known->has_ended = true;
 }
 
-static struct hf_list_entry entry_of_untracked(const struct hf_translation *one, struct hf_ms now)
+static struct hf_conn_list_entry entry_of_untracked(const struct hf_translation *one,
+						    struct hf_ms now)
 {
 	const struct translated_flow *flow = &one->flow[TO_VIP];
-	struct hf_list_entry e = {
-		HF_ENTRY_CONNECTION,
+	struct hf_conn_list_entry e = {
+		HF_CONN_ENTRY_CONNECTION,
 		{ .ports = flow->ports, .protocol = IPPROTO_TCP, .family = flow->family },
 		MIN(one->idle_ms + now.ms - one->tracked_at.ms, INT32_MAX)
 	};
@@ -156,7 +157,7 @@ static struct hf_list_entry entry_of_untracked(const struct hf_translation *one,
 }
 
 bool hf_translations_end(struct hf_translations *t,
-			 bool (*take)(void *context, const struct hf_list_entry *entry),
+			 bool (*take)(void *context, const struct hf_conn_list_entry *entry),
 			 void *context)
 {
 	uint32_t most;
@@ -165,7 +166,7 @@ bool hf_translations_end(struct hf_translations *t,
 	most = t->next.count + t->most_tracked + UNTRACKED_SPARE;
 	for (uint32_t i = 0; i < t->known.count && t->next.count < most; i++) {
 		const struct hf_translation *one = &t->known.all[i];
-		struct hf_list_entry entry;
+		struct hf_conn_list_entry entry;
 
 		if (one->is_in_dump || one->has_ended ||
 		    t->now.ms - one->tracked_at.ms > HF_UNTRACKED_MS)

@@ -50,11 +50,12 @@ struct hf_translations {
 /* Call these three in turn for each dump of the kernel's table. A dump that fails needs no end.
  * False: there is no memory, or take() has returned false. */
 void hf_translations_begin(struct hf_translations *translations, struct hf_ms now);
-bool hf_translations_note(struct hf_translations *translations, const struct hf_list_entry *entry,
+bool hf_translations_note(struct hf_translations *translations,
+			  const struct hf_conn_list_entry *entry,
 			  const struct hf_translated *translated);
 /* Calls take() for each connection that the dump lacked, and that may still live. */
 bool hf_translations_end(struct hf_translations *translations,
-			 bool (*take)(void *context, const struct hf_list_entry *entry),
+			 bool (*take)(void *context, const struct hf_conn_list_entry *entry),
 			 void *context);
 
 /* Call this between dumps. `flow` leads from the client to the VIP or, if NAT has lost its entry,

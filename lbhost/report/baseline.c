@@ -93,7 +93,7 @@ static bool is_prompt(const struct hf_baseline *b)
 
 uint16_t hf_baseline_facts(const struct hf_baseline *b, struct hf_ms now)
 {
-	uint16_t facts = is_prompt(b) ? HF_IS_PROMPT : 0;
+	uint16_t facts = is_prompt(b) ? HF_ANSWERS_QUICKLY : 0;
 
 	if (is_learnt(&b->unanswered) && b->recent_ms > 2 * b->usual_ms + SLOWER_MS &&
 	    (b->unanswered.length || now.ms / 1000 - b->unanswered.last_s < RECENT_S))

@@ -28,8 +28,8 @@ struct hf_baseline {
 	float usual_reply; /* bytes after a TLS handshake */
 };
 
-#define HF_BASELINE_FACTS                                                                \
-	(HF_IS_PROMPT | HF_IS_SLOW | HF_LOSES_CLIENTS | HF_TLS_STALLS | HF_TLS_REPLIES | \
+#define HF_BASELINE_FACTS                                                                      \
+	(HF_ANSWERS_QUICKLY | HF_IS_SLOW | HF_LOSES_CLIENTS | HF_TLS_STALLS | HF_TLS_REPLIES | \
 	 HF_HAS_MANY_CLIENTS)
 
 /* `client`: by hf_client_bit(). */

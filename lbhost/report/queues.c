@@ -112,7 +112,7 @@ static void note_listening(struct hf_service_history *s, const struct listening 
 			   struct hf_ms now)
 {
 	s->report.facts = (s->report.facts & ~HF_QUEUE_FULL) | (l->is_full ? HF_QUEUE_FULL : 0);
-	s->report.elsewhere = l->elsewhere;
+	s->report.other_listen_address = l->elsewhere;
 	hf_results_note_listener(s, l->is_there, l->queued, now);
 	if (!l->is_there || l->cgroup == s->cgroup)
 		return;

@@ -86,7 +86,7 @@ static void on_report_turn(uv_timer_t *timer)
 	for (uint32_t i = 0; i < HF_RESULTS_SERVICES; i++) {
 		has_services |= r->results.key[i].vip.family;
 		is_troubled |= r->results.key[i].vip.family &&
-			       hf_service_is_troubled(&r->results.service[i].report);
+			       hf_service_seems_failing(&r->results.service[i].report);
 	}
 	/* The nodes' probes learn that there are reports, and whether to fetch one. */
 	r->host->bpf->bss->report_bits =
@@ -105,7 +105,7 @@ static uint16_t find_obstacles(const struct hf_host_settings *settings,
 {
 	const bool is_named = !settings->allowed_count[HF_HOST_VIP] ||
 			      hf_host_allows(settings, HF_HOST_VIP, &s->key.vip);
-	const uint16_t found = is_named ? 0 : HF_VIP_NOT_NAMED;
+	const uint16_t found = is_named ? 0 : HF_VIP_NOT_IN_OPTIONS;
 	struct hf_next_hop hop;
 
 	if (settings->translates)
@@ -122,7 +122,7 @@ static void add_service(struct hf_reporter *r, struct hf_service_history *s)
 {
 	if (r->report.count == HF_REPORT_SERVICES_MAX || hf_report_find(&r->report, &s->report.key))
 		return;
-	hf_results_note_obstacles(s, HF_VIP_NOT_NAMED | HF_VIP_NOT_LOCAL | HF_NO_ROUTE,
+	hf_results_note_obstacles(s, HF_VIP_NOT_IN_OPTIONS | HF_VIP_NOT_LOCAL | HF_NO_ROUTE,
 				  find_obstacles(r->host->settings, &s->report), hf_now());
 	r->report.service[r->report.count++] = s->report;
 }
@@ -134,13 +134,14 @@ static void add_troubled(struct hf_reporter *r, bool has_opened)
 		const struct hf_service_report *s = &r->results.service[i].report;
 
 		if (r->results.key[i].vip.family && !!(s->facts & HF_HAS_OPENED) == has_opened &&
-		    hf_service_is_troubled(s))
+		    hf_service_seems_failing(s))
 			add_service(r, &r->results.service[i]);
 	}
 }
 
 size_t hf_reporter_write(struct hf_reporter *r, const struct hf_report_key *asked,
-			 const struct hf_list_request *request, uint8_t out[HF_REPORT_SIZE_MAX])
+			 const struct hf_conn_list_request *request,
+			 uint8_t out[HF_REPORT_SIZE_MAX])
 {
 	const struct hf_ms now = hf_now();
 	const uint32_t count = request->service_count;

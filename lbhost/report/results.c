@@ -71,8 +71,8 @@ static int64_t age_of(uint32_t time, struct hf_ms now)
 	return MAX((int32_t)((uint32_t)now.ms - time), 0);
 }
 
-static enum hf_result judge_handshake(const struct hf_watched *w, bool has_unseen_answers,
-				      struct hf_ms now)
+static enum hf_conn_result judge_handshake(const struct hf_watched *w, bool has_unseen_answers,
+					   struct hf_ms now)
 {
 	if (w->is_closed && !w->is_accepted)
 		return HF_RESULT_REFUSED;
@@ -91,8 +91,8 @@ static bool is_answer_too_late(const struct hf_watched *w)
 	       (int32_t)(w->answered - w->left) > 0;
 }
 
-static enum hf_result judge_answer(const struct hf_watched *w, struct hf_ms slowest,
-				   struct hf_ms now)
+static enum hf_conn_result judge_answer(const struct hf_watched *w, struct hf_ms slowest,
+					struct hf_ms now)
 {
 	const int64_t quiet = age_of(w->asked ? w->asked : w->began, now);
 
@@ -124,7 +124,8 @@ static bool awaits_tls_reply(const struct hf_watched *w, struct hf_ms now)
 }
 
 /* A client that repeats its SYN keeps its cell, or it would be counted several times. */
-static bool is_watched_enough(const struct hf_watched *w, enum hf_result result, struct hf_ms now)
+static bool is_watched_enough(const struct hf_watched *w, enum hf_conn_result result,
+			      struct hf_ms now)
 {
 	const bool is_patient = w->is_confirmed || w->is_repeated;
 
@@ -134,7 +135,7 @@ static bool is_watched_enough(const struct hf_watched *w, enum hf_result result,
 	       age_of(w->began, now) >= (is_patient ? WATCH_MS : FLOOD_MS);
 }
 
-static void note_check(struct hf_service_history *s, enum hf_result result, struct hf_ms began)
+static void note_check(struct hf_service_history *s, enum hf_conn_result result, struct hf_ms began)
 {
 	if (result == HF_RESULT_OPENING || result == HF_RESULT_PENDING || began.ms < s->checked.ms)
 		return;
@@ -157,7 +158,7 @@ static void count_result(struct hf_service_history *s, const struct hf_counted *
 	change_count(&s->report.second[ago].count[c->result], by);
 	if (c->is_repeated &&
 	    (c->result == HF_RESULT_DROPPED || c->result == HF_RESULT_UNCONFIRMED))
-		change_count(&s->report.second[ago].repeated, by);
+		change_count(&s->report.second[ago].syn_retries, by);
 }
 
 static void note_answer(struct hf_service_history *s, int64_t took, struct hf_ms now)
@@ -170,7 +171,7 @@ static void note_answer(struct hf_service_history *s, int64_t took, struct hf_ms
 }
 
 static void note_history(struct hf_service_history *s, const struct hf_watched *w,
-			 enum hf_result result, struct hf_ms now)
+			 enum hf_conn_result result, struct hf_ms now)
 {
 	if (result == HF_RESULT_DROPPED && (!w->is_check || !s->report.client.family))
 		s->report.client = hf_address_of_key(&w->client);
@@ -194,7 +195,7 @@ static void add_client(struct hf_service_history *s, const struct hf_watched *w,
 		s->report.second[ago].connected |= hf_client_bit(&client);
 	if (c->result == HF_RESULT_ANSWERED)
 		s->report.second[0].served |= hf_client_bit(&client);
-	else if (hf_result_fails(c->result, HF_STEP_ANSWER))
+	else if (hf_result_fails_step(c->result, HF_CONN_STEP_ANSWER))
 		s->report.second[ago].unanswered |= hf_client_bit(&client);
 	else if (!w->is_confirmed && c->result > HF_RESULT_OPENING)
 		s->report.second[ago].unconnected |= hf_client_bit(&client);
@@ -202,7 +203,8 @@ static void add_client(struct hf_service_history *s, const struct hf_watched *w,
 
 /* Servers close on unwanted clients, so that counts only for clients that they have served. */
 static void learn_from_result(struct hf_results *r, struct hf_service_history *s,
-			      const struct hf_watched *w, enum hf_result result, struct hf_ms now)
+			      const struct hf_watched *w, enum hf_conn_result result,
+			      struct hf_ms now)
 {
 	const struct hf_address client = hf_address_of_key(&w->client);
 	const uint64_t hash = hf_client_hash(&client) + w->port;
@@ -229,11 +231,12 @@ static void take_cell(struct hf_results *r, struct hf_watch *watch, uint32_t i, 
 	const struct hf_report_key key = { hf_address_of_key(&w.vip), ntohs(w.port), IPPROTO_TCP };
 	const struct hf_ms began = HF_MS(now.ms - age_of(w.began, now));
 	struct hf_service_history *s = hf_results_get(r, &key, now);
-	enum hf_result result = w.is_confirmed ? judge_answer(&w, s->slowest, now)
-					       : judge_handshake(&w, s->has_unseen_answers, now);
+	enum hf_conn_result result = w.is_confirmed
+					     ? judge_answer(&w, s->slowest, now)
+					     : judge_handshake(&w, s->has_unseen_answers, now);
 	struct hf_counted counted;
 
-	if (hf_result_fails(result, HF_STEP_ACCEPT) && began.ms < s->mended.ms)
+	if (hf_result_fails_step(result, HF_CONN_STEP_ACCEPT) && began.ms < s->mended.ms)
 		result = HF_RESULT_NONE;
 	note_history(s, &w, result, now);
 	counted = (struct hf_counted){
@@ -263,7 +266,7 @@ static void take_cell(struct hf_results *r, struct hf_watch *watch, uint32_t i, 
 static void advance_seconds(struct hf_service_history *s, struct hf_ms now)
 {
 	const size_t by = MIN(now.ms / 1000 - s->newest_s, HF_REPORT_SECONDS);
-	struct hf_second *second = s->report.second;
+	struct hf_second_stats *second = s->report.second;
 
 	memmove(second + by, second, (HF_REPORT_SECONDS - by) * sizeof(*second));
 	memset(second, 0, by * sizeof(*second));
@@ -271,9 +274,9 @@ static void advance_seconds(struct hf_service_history *s, struct hf_ms now)
 	s->report.facts =
 		(s->report.facts & ~HF_BASELINE_FACTS) | hf_baseline_facts(&s->baseline, now);
 	s->report.silent_s = MIN((now.ms - s->sent.ms) / 1000, UINT16_MAX);
-	if (!hf_service_is_troubled(&s->report))
+	if (!hf_service_seems_failing(&s->report))
 		s->untroubled = now;
-	s->report.troubled_s = MIN((now.ms - s->untroubled.ms) / 1000, UINT16_MAX);
+	s->report.failing_s = MIN((now.ms - s->untroubled.ms) / 1000, UINT16_MAX);
 	if (now.ms - s->checked.ms > CHECK_MS)
 		s->report.check = HF_RESULT_NONE;
 }
@@ -300,7 +303,7 @@ void hf_results_note_obstacles(struct hf_service_history *s, uint16_t looked_for
 	s->mended = s->checked = now;
 	s->report.check = HF_RESULT_NONE;
 	for (int i = 0; i < HF_REPORT_SECONDS; i++) {
-		struct hf_second *second = &s->report.second[i];
+		struct hf_second_stats *second = &s->report.second[i];
 
 		second->count[HF_RESULT_REFUSED] = second->count[HF_RESULT_DROPPED] = 0;
 	}

@@ -123,7 +123,7 @@ static void fill_passive_health(const struct hf_flows *f, const struct hf_config
 	hf_diagnosis_of_finding(&page.findings[row], &finding, pool, evidence);
 	to->mute = finding.harm >= HF_HARM_CERTAIN;
 	to->finding = page.findings[row].text;
-	to->finding_s = service ? service->troubled_s : 0;
+	to->finding_s = service ? service->failing_s : 0;
 	to->remedy = page.findings[row].remedy;
 }
 

@@ -33,7 +33,7 @@ struct list_fetch {
 	struct hf_host_client client;
 	struct hf_home_updater *updater;
 	uint16_t backend; /* HF_NO_BACKEND: it is free */
-	struct hf_list_reader reader;
+	struct hf_conn_list_reader reader;
 	struct hf_list_import import;
 };
 
@@ -210,20 +210,20 @@ static void probe_if_due(struct hf_home_updater *u, uint16_t id, struct hf_ms no
 
 /* Lists. */
 
-static bool on_list_entry(void *context, const struct hf_list_entry *entry)
+static bool on_list_entry(void *context, const struct hf_conn_list_entry *entry)
 {
 	return hf_list_import_add(&((struct list_fetch *)context)->import, entry);
 }
 
 static int on_list_data(void *context, const uint8_t *bytes, size_t length)
 {
-	static const int results[] = { [HF_LIST_GOES_ON] = -EAGAIN,
-				       [HF_LIST_COMPLETE] = 0,
-				       [HF_LIST_INVALID] = -EPROTO,
-				       [HF_LIST_TOO_LONG] = -EDQUOT };
+	static const int results[] = { [HF_CONN_LIST_INCOMPLETE] = -EAGAIN,
+				       [HF_CONN_LIST_COMPLETE] = 0,
+				       [HF_CONN_LIST_INVALID] = -EPROTO,
+				       [HF_CONN_LIST_TOO_LONG] = -EDQUOT };
 	struct list_fetch *f = context;
 
-	return results[hf_list_read(&f->reader, bytes, length, on_list_entry, f)];
+	return results[hf_conn_list_read(&f->reader, bytes, length, on_list_entry, f)];
 }
 
 static const char *list_error_text(const struct hf_backend_host *h)
@@ -285,9 +285,9 @@ static void start_due_fetches(struct hf_home_updater *u, uint32_t end, struct hf
 		if (!u->hosts->host[id].list_port || !hf_list_import_begin(&f->import, id, now))
 			continue;
 		f->backend = id;
-		f->reader = (struct hf_list_reader){ .count = 0 };
-		hf_list_write_request(f->client.request, &f->import.request);
-		f->client.request_size = HF_LIST_REQUEST_SIZE;
+		f->reader = (struct hf_conn_list_reader){ .count = 0 };
+		hf_conn_list_write_request(f->client.request, &f->import.request);
+		f->client.request_size = HF_CONN_LIST_REQUEST_SIZE;
 		hf_home_updater_connect(u, &f->client, id, u->hosts->host[id].list_port);
 		u->next_list = id;
 		f = find_free_fetch(u);

@@ -12,7 +12,7 @@
 struct hf_host_client {
 	/* Set by the caller. take() returns -EAGAIN until the answer is complete. ended() gets 0 or
 	 * a negative errno; the client is free again then. */
-	uint8_t request[HF_LIST_REQUEST_SIZE + HF_REPORT_ASKED_MAX * HF_REPORT_KEY_SIZE];
+	uint8_t request[HF_CONN_LIST_REQUEST_SIZE + HF_REPORT_REQUESTED_MAX * HF_REPORT_KEY_SIZE];
 	size_t request_size;
 	int (*on_data)(void *context, const uint8_t *bytes, size_t length);
 	void (*on_done)(void *context, int err);

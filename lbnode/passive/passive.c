@@ -240,10 +240,10 @@ static void request_member_reports(struct hf_passive *passive, const struct hf_u
 	if (hf_diagnosis_checked_service(passive->pool->config, &e, &key))
 		hf_reports_request(passive->reports, id, &key);
 	for (uint32_t i = 0; is_compared && e.report && i < e.report->count; i++)
-		if (hf_service_is_troubled(&e.report->service[i]))
+		if (hf_service_seems_failing(&e.report->service[i]))
 			request_from_peers(passive, &e.report->service[i].key);
-	for (uint32_t i = 0; is_compared && i < passive->service_count && i < HF_REPORT_ASKED_MAX;
-	     i++) {
+	for (uint32_t i = 0;
+	     is_compared && i < passive->service_count && i < HF_REPORT_REQUESTED_MAX; i++) {
 		const struct hf_config_service *c = passive->service[i];
 
 		key = key_of_service(c);
@@ -270,8 +270,8 @@ enum hf_backend_arrivals hf_passive_query_arrivals(struct hf_passive *passive,
 	const struct hf_evidence e = hf_passive_evidence(passive, u);
 	enum hf_backend_arrivals arrivals = HF_ARRIVALS_UNKNOWN;
 
-	for (uint32_t i = 0; e.had_lbhost && i < passive->service_count && i < HF_REPORT_ASKED_MAX;
-	     i++) {
+	for (uint32_t i = 0;
+	     e.had_lbhost && i < passive->service_count && i < HF_REPORT_REQUESTED_MAX; i++) {
 		const struct hf_report_key key = key_of_service(passive->service[i]);
 		const struct hf_service_report *service = hf_report_find(e.report, &key);
 

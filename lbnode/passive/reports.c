@@ -20,7 +20,7 @@ struct reporting_host {
 	uint16_t backend;
 	bool is_requested, is_fetching;
 	uint32_t key_count;
-	struct hf_report_key keys[HF_REPORT_ASKED_MAX];
+	struct hf_report_key keys[HF_REPORT_REQUESTED_MAX];
 	struct hf_host_report *report;
 	int error;
 	struct hf_ms requested_at, fetched_at;
@@ -120,21 +120,21 @@ void hf_reports_request(struct hf_reports *r, uint16_t backend, const struct hf_
 	for (uint32_t i = 0; key && i < h->key_count; i++)
 		if (hf_report_key_equal(&h->keys[i], key))
 			return;
-	if (key && h->key_count < HF_REPORT_ASKED_MAX)
+	if (key && h->key_count < HF_REPORT_REQUESTED_MAX)
 		h->keys[h->key_count++] = *key;
 }
 
 static void start_fetch(struct hf_reports *r, struct report_fetch *f, struct reporting_host *h)
 {
 	const struct hf_backend_host *backend_host = hf_home_updater_host(r->settling, h->backend);
-	const struct hf_list_request request = { .version = HF_RETURNS_ERRORS_TOO,
-						 .wants_report = true,
-						 .wants_clients = true,
-						 .service_count = h->key_count,
-						 .ticket = backend_host->ticket };
-	uint8_t *key = f->client.request + HF_LIST_REQUEST_SIZE;
+	const struct hf_conn_list_request request = { .version = HF_RETURNS_ERRORS_TOO,
+						      .wants_report = true,
+						      .wants_clients = true,
+						      .service_count = h->key_count,
+						      .ticket = backend_host->ticket };
+	uint8_t *key = f->client.request + HF_CONN_LIST_REQUEST_SIZE;
 
-	hf_list_write_request(f->client.request, &request);
+	hf_conn_list_write_request(f->client.request, &request);
 	for (uint32_t i = 0; i < h->key_count; i++, key += HF_REPORT_KEY_SIZE)
 		hf_report_key_write(key, &h->keys[i]);
 	f->client.request_size = key - f->client.request;

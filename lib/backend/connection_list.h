@@ -27,57 +27,66 @@
 #include "lib/base/time.h"
 #include "lib/packet/parse.h"
 
-#define HF_LIST_PORT	     6091
-#define HF_LIST_REQUEST_SIZE 8
-#define HF_LIST_ENTRY_MAX    41
-#define HF_LIST_END	     0
-#define HF_LIST_MAX	     (1 << 24) /* entries */
+#define HF_CONN_LIST_PORT	  6091
+#define HF_CONN_LIST_REQUEST_SIZE 8
+#define HF_CONN_LIST_ENTRY_SIZE	  41
+#define HF_CONN_LIST_END	  0
+#define HF_CONN_LIST_MAX_ENTRIES  (1 << 24) /* entries */
 
-struct hf_list_request {
+struct hf_conn_list_request {
 	uint8_t version;
 	bool only_services;
 	bool wants_cost;	/* an older lbhost ignores this */
 	bool wants_report;	/* instead of a list (lib/backend/service_report.h) */
 	bool wants_clients;	/* in the report, which then has format 2 */
 	uint16_t service_count; /* in the age's place; their keys follow the request */
-	struct hf_ms age;
+	struct hf_ms max_age;
 	uint32_t ticket; /* as a probe has it (packet/returns.h) */
 };
 
-void hf_list_write_request(uint8_t out[HF_LIST_REQUEST_SIZE], const struct hf_list_request *r);
+void hf_conn_list_write_request(uint8_t out[HF_CONN_LIST_REQUEST_SIZE],
+				const struct hf_conn_list_request *r);
 /* False: it is not of version 2. Version 1 has no ticket, so it is no longer served. */
-bool hf_list_read_request(const uint8_t in[HF_LIST_REQUEST_SIZE], struct hf_list_request *r);
+bool hf_conn_list_read_request(const uint8_t in[HF_CONN_LIST_REQUEST_SIZE],
+			       struct hf_conn_list_request *r);
 
-enum hf_entry_kind {
-	HF_ENTRY_OF_VERSION_1 = 0, /* a connection without a value */
-	HF_ENTRY_AGE = 2,
-	HF_ENTRY_COST = 3,
-	HF_ENTRY_CONNECTION = 0x10,
-	HF_ENTRY_SERVICE = 0x20,
+enum hf_conn_entry_kind {
+	HF_CONN_ENTRY_V1 = 0, /* a connection without a value */
+	HF_CONN_ENTRY_AGE = 2,
+	HF_CONN_ENTRY_COST = 3,
+	HF_CONN_ENTRY_CONNECTION = 0x10,
+	HF_CONN_ENTRY_SERVICE = 0x20,
 };
 
-struct hf_list_entry {
-	enum hf_entry_kind kind;
+struct hf_conn_list_entry {
+	enum hf_conn_entry_kind kind;
 	struct hf_packet flow; /* a packet from the client */
 	uint32_t value;
 };
 
 /* Returns the entry's length. */
-size_t hf_list_write_entry(uint8_t out[HF_LIST_ENTRY_MAX], const struct hf_list_entry *entry);
+size_t hf_conn_list_write_entry(uint8_t out[HF_CONN_LIST_ENTRY_SIZE],
+				const struct hf_conn_list_entry *entry);
 
 /* All zero at first. */
-struct hf_list_reader {
-	uint8_t entry[HF_LIST_ENTRY_MAX];
+struct hf_conn_list_reader {
+	uint8_t entry[HF_CONN_LIST_ENTRY_SIZE];
 	uint8_t used;
 	uint32_t count; /* of entries so far */
 };
 
-enum hf_list_state { HF_LIST_GOES_ON, HF_LIST_COMPLETE, HF_LIST_INVALID, HF_LIST_TOO_LONG };
+enum hf_conn_list_state {
+	HF_CONN_LIST_INCOMPLETE,
+	HF_CONN_LIST_COMPLETE,
+	HF_CONN_LIST_INVALID,
+	HF_CONN_LIST_TOO_LONG
+};
 
 /* Reads the next bytes of a list, and calls take() for each entry, which returns false if it has no
  * room for more. */
-enum hf_list_state hf_list_read(struct hf_list_reader *reader, const uint8_t *bytes, size_t length,
-				bool (*take)(void *context, const struct hf_list_entry *entry),
-				void *context);
+enum hf_conn_list_state
+hf_conn_list_read(struct hf_conn_list_reader *reader, const uint8_t *bytes, size_t length,
+		  bool (*on_entry)(void *context, const struct hf_conn_list_entry *entry),
+		  void *context);
 
 #endif

@@ -10,32 +10,34 @@
 #include "lib/base/mix.h"
 #include "lib/base/text.h"
 
-#define STUCK_LEAST   3 /* connections */
-#define STUCK_AFTER_S 5
-#define TROUBLE_S     16
+#define STUCK_LEAST	 3 /* connections */
+#define STUCK_AFTER_S	 5
+#define FAILURE_WINDOW_S 16
 
 static const struct {
-	enum hf_result first, last; /* that fail; later ones have passed */
-	enum hf_result pending;
-} steps[HF_STEPS] = {
-	[HF_STEP_ACCEPT] = { HF_RESULT_REFUSED, HF_RESULT_DROPPED, HF_RESULT_OPENING },
-	[HF_STEP_HANDSHAKE] = { HF_RESULT_UNCONFIRMED, HF_RESULT_UNCONFIRMED, HF_RESULT_OPENING },
-	[HF_STEP_ANSWER] = { HF_RESULT_IDLE, HF_RESULT_WAITING, HF_RESULT_PENDING },
+	enum hf_conn_result first, last; /* that fail; later ones have passed */
+	enum hf_conn_result pending;
+} steps[HF_CONN_STEPS] = {
+	[HF_CONN_STEP_ACCEPT] = { HF_RESULT_REFUSED, HF_RESULT_DROPPED, HF_RESULT_OPENING },
+	[HF_CONN_STEP_HANDSHAKE] = { HF_RESULT_UNCONFIRMED, HF_RESULT_UNCONFIRMED,
+				     HF_RESULT_OPENING },
+	[HF_CONN_STEP_ANSWER] = { HF_RESULT_IDLE, HF_RESULT_WAITING, HF_RESULT_PENDING },
 };
 
-bool hf_result_fails(enum hf_result result, enum hf_step step)
+bool hf_result_fails_step(enum hf_conn_result result, enum hf_conn_step step)
 {
 	return result >= steps[step].first && result <= steps[step].last;
 }
 
-void hf_tally_add(struct hf_tally *tally, const struct hf_second *second, enum hf_step step)
+void hf_step_counts_add(struct hf_step_counts *counts, const struct hf_second_stats *second,
+			enum hf_conn_step step)
 {
-	tally->pending += second->count[steps[step].pending];
-	for (enum hf_result r = steps[step].first; r < HF_RESULTS; r++) {
-		if (hf_result_fails(r, step))
-			tally->failed += second->count[r];
-		else if (step != HF_STEP_ANSWER || r == HF_RESULT_ANSWERED)
-			tally->passed += second->count[r];
+	counts->pending += second->count[steps[step].pending];
+	for (enum hf_conn_result r = steps[step].first; r < HF_RESULTS; r++) {
+		if (hf_result_fails_step(r, step))
+			counts->failed += second->count[r];
+		else if (step != HF_CONN_STEP_ANSWER || r == HF_RESULT_ANSWERED)
+			counts->passed += second->count[r];
 	}
 }
 
@@ -58,9 +60,9 @@ bool hf_clients_are_evidence(uint64_t failing, uint64_t all)
 	return __builtin_popcountll(failing) > 1 || !(all & ~failing);
 }
 
-bool hf_waiting_is_unusual(const struct hf_service_report *s)
+bool hf_service_wait_is_failure(const struct hf_service_report *s)
 {
-	return s->facts & (HF_IS_PROMPT | HF_LOSES_CLIENTS);
+	return s->facts & (HF_ANSWERS_QUICKLY | HF_LOSES_CLIENTS);
 }
 
 bool hf_service_is_stuck(const struct hf_service_report *s)
@@ -68,18 +70,19 @@ bool hf_service_is_stuck(const struct hf_service_report *s)
 	return s->unaccepted + s->unread >= STUCK_LEAST && s->silent_s >= STUCK_AFTER_S;
 }
 
-bool hf_service_is_troubled(const struct hf_service_report *s)
+bool hf_service_seems_failing(const struct hf_service_report *s)
 {
-	for (enum hf_step step = 0; step < HF_STEPS; step++) {
-		struct hf_tally tally = { 0 };
+	for (enum hf_conn_step step = 0; step < HF_CONN_STEPS; step++) {
+		struct hf_step_counts counts = { 0 };
 
-		for (int i = 0; i < TROUBLE_S; i++) {
-			hf_tally_add(&tally, &s->second[i], step);
-			if (tally.failed > tally.passed)
+		for (int i = 0; i < FAILURE_WINDOW_S; i++) {
+			hf_step_counts_add(&counts, &s->second[i], step);
+			if (counts.failed > counts.passed)
 				return true;
 		}
 	}
-	return hf_service_is_stuck(s) || (s->facts & HF_TLS_STALLS && s->silent_s < TROUBLE_S);
+	return hf_service_is_stuck(s) ||
+	       (s->facts & HF_TLS_STALLS && s->silent_s < FAILURE_WINDOW_S);
 }
 
 bool hf_report_key_equal(const struct hf_report_key *a, const struct hf_report_key *b)
@@ -109,8 +112,9 @@ struct report_coder {
 
 #define OLD_HEAD_SIZE (3 * 2 + 2 * HF_HOST_FAULT_TEXT)
 #define HEAD_SIZE     (4 * 2 + IF_NAMESIZE)
-#define SERVICE_SIZE \
-	(HF_REPORT_KEY_SIZE + 8 * 2 + 2 * 17 + HF_REPORT_UNIT + HF_REPORT_SECONDS * HF_RESULTS * 2)
+#define SERVICE_SIZE                                                 \
+	(HF_REPORT_KEY_SIZE + 8 * 2 + 2 * 17 + HF_REPORT_UNIT_SIZE + \
+	 HF_REPORT_SECONDS * HF_RESULTS * 2)
 #define CLIENTS_SIZE (HF_REPORT_SECONDS * 4 * 8)
 
 _Static_assert(OLD_HEAD_SIZE + HF_REPORT_SERVICES_MAX * (SERVICE_SIZE + CLIENTS_SIZE) <=
@@ -180,18 +184,18 @@ static void code_key(struct report_coder *c, struct hf_report_key *key)
 static void code_service(struct report_coder *c, struct hf_service_report *s)
 {
 	uint16_t *const numbers[] = { &s->facts,  &s->check,	 &s->own_port, &s->unaccepted,
-				      &s->unread, &s->half_open, &s->silent_s, &s->troubled_s };
+				      &s->unread, &s->half_open, &s->silent_s, &s->failing_s };
 
 	code_key(c, &s->key);
 	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
 		code_number(c, numbers[i]);
-	code_address(c, &s->elsewhere);
+	code_address(c, &s->other_listen_address);
 	code_address(c, &s->client);
 	code_text(c, s->unit, sizeof(s->unit));
-	for (struct hf_second *second = s->second; second < s->second + HF_REPORT_SECONDS;
+	for (struct hf_second_stats *second = s->second; second < s->second + HF_REPORT_SECONDS;
 	     second++) {
-		code_number(c, &second->repeated);
-		for (enum hf_result r = HF_RESULT_OPENING; r < HF_RESULTS; r++)
+		code_number(c, &second->syn_retries);
+		for (enum hf_conn_result r = HF_RESULT_OPENING; r < HF_RESULTS; r++)
 			code_number(c, &second->count[r]);
 		code_clients(c, &second->unconnected);
 		code_clients(c, &second->connected);
@@ -199,12 +203,12 @@ static void code_service(struct report_coder *c, struct hf_service_report *s)
 		code_clients(c, &second->served);
 	}
 	if (c->in && !c->has_clients && s->facts & HF_HAS_ANSWERED)
-		s->facts |= HF_IS_PROMPT; /* an older lbhost does not tell */
+		s->facts |= HF_ANSWERS_QUICKLY; /* an older lbhost does not tell */
 	c->is_invalid |= s->check >= HF_RESULTS;
 }
 
 /* Older nodes print the fault and its remedy as they come. The remedy is never read here. */
-static void code_fault_in_words(struct report_coder *c, struct hf_host_report *report)
+static void code_legacy_fault_text(struct report_coder *c, struct hf_host_report *report)
 {
 	char text[HF_HOST_FAULT_TEXT] = "", remedy[HF_HOST_FAULT_TEXT] = "";
 
@@ -213,9 +217,9 @@ static void code_fault_in_words(struct report_coder *c, struct hf_host_report *r
 			 hf_host_fault_text(&report->fault));
 		hf_host_fault_remedy(&report->fault, remedy);
 	}
-	code_text(c, c->in ? report->quotation : text, sizeof(text));
+	code_text(c, c->in ? report->legacy_fault_text : text, sizeof(text));
 	code_text(c, remedy, sizeof(remedy));
-	for (char *mark = report->quotation; c->in && (mark = strpbrk(mark, "\"`"));)
+	for (char *mark = report->legacy_fault_text; c->in && (mark = strpbrk(mark, "\"`"));)
 		*mark = '\'';
 }
 
@@ -229,7 +233,7 @@ static void code_head(struct report_coder *c, struct hf_host_report *report)
 		code_number(c, &report->fault.code);
 		code_text(c, report->fault.interface, sizeof(report->fault.interface));
 	} else {
-		code_fault_in_words(c, report);
+		code_legacy_fault_text(c, report);
 	}
 	c->is_invalid |= !report->format || report->format > HF_REPORT_FORMAT ||
 			 report->count > HF_REPORT_SERVICES_MAX;

@@ -13,16 +13,16 @@
 #include "lib/backend/host_fault.h"
 #include "lib/net/address.h"
 
-#define HF_REPORT_ASKED_MAX    32
-#define HF_REPORT_SERVICES_MAX 64
-#define HF_REPORT_SECONDS      32
-#define HF_REPORT_KEY_SIZE     20
-#define HF_REPORT_UNIT	       64
-#define HF_REPORT_SIZE_MAX     131072
-#define HF_REPORT_FORMAT       2 /* 1 lacks the sets of clients, and has words for a fault */
+#define HF_REPORT_REQUESTED_MAX 32
+#define HF_REPORT_SERVICES_MAX	64
+#define HF_REPORT_SECONDS	32
+#define HF_REPORT_KEY_SIZE	20
+#define HF_REPORT_UNIT_SIZE	64
+#define HF_REPORT_SIZE_MAX	131072
+#define HF_REPORT_FORMAT	2 /* 1 lacks the sets of clients, and has words for a fault */
 
 /* What has become of a connection so far. */
-enum hf_result {
+enum hf_conn_result {
 	HF_RESULT_NONE,
 	HF_RESULT_OPENING,     /* too young to tell */
 	HF_RESULT_REFUSED,     /* the host has answered the SYN with a reset */
@@ -40,9 +40,9 @@ enum hf_result {
 
 /* Connections that began in the same second. Abandoned ones count when their client left: time-outs
  * keep coming, while clients that are stopped leave all at once. */
-struct hf_second {
+struct hf_second_stats {
 	uint16_t count[HF_RESULTS];
-	uint16_t repeated; /* failed handshakes whose SYN came again, unlike that of a flood */
+	uint16_t syn_retries; /* failed handshakes whose SYN came again, unlike that of a flood */
 	/* Sets of clients, by hf_client_bit(). Served ones got data in this second, on any
 	 * connection. */
 	uint64_t unconnected, connected, unanswered, served;
@@ -56,9 +56,9 @@ struct hf_report_key {
 
 enum hf_service_fact {
 	HF_VIP_NOT_LOCAL = 1 << 0,
-	HF_VIP_NOT_NAMED = 1 << 1, /* by --vip */
-	HF_NO_LISTENER = 1 << 2,   /* in the host's own namespace; NAT may lead elsewhere */
-	HF_NO_ROUTE = 1 << 3,	   /* to `client` */
+	HF_VIP_NOT_IN_OPTIONS = 1 << 1, /* by --vip */
+	HF_NO_LISTENER = 1 << 2,	/* in the host's own namespace; NAT may lead elsewhere */
+	HF_NO_ROUTE = 1 << 3,		/* to `client` */
 	HF_QUEUE_FULL = 1 << 4,
 	HF_HAS_OPENED = 1 << 5,	   /* a client's connection, at any time since lbhost started */
 	HF_HAS_ANSWERED = 1 << 6,  /* the same for an answer */
@@ -67,7 +67,7 @@ enum hf_service_fact {
 	HF_LOSES_CLIENTS = 1 << 9, /* far more requests in a row than usual have got no answer */
 	HF_TLS_STALLS = 1 << 10,   /* the same for the usual amount of data after a TLS handshake */
 	HF_TLS_REPLIES = 1 << 11,  /* the last such client has got it */
-	HF_IS_PROMPT = 1 << 12,	   /* it usually answers within a second */
+	HF_ANSWERS_QUICKLY = 1 << 12,  /* it usually answers within a second */
 	HF_HAS_MANY_CLIENTS = 1 << 13, /* it has answered more than one in the last minutes */
 };
 
@@ -79,12 +79,13 @@ struct hf_service_report {
 	uint16_t unaccepted; /* connections in a queue that has not shrunk for seconds */
 	uint16_t unread;     /* connections with a request that has not been read for seconds */
 	uint16_t half_open;
-	uint16_t troubled_s;	     /* for how long hf_service_is_troubled() has held */
-	uint16_t silent_s;	     /* since the service has last sent data to a client */
-	struct hf_address elsewhere; /* HF_NO_LISTENER: the port is open on this address only */
-	struct hf_address client;    /* whose SYN was last dropped */
-	char unit[HF_REPORT_UNIT];   /* of systemd, that listens or last did; may be empty */
-	struct hf_second second[HF_REPORT_SECONDS]; /* the present one first */
+	uint16_t failing_s; /* for how long hf_service_seems_failing() has held */
+	uint16_t silent_s;  /* since the service has last sent data to a client */
+	/* HF_NO_LISTENER: the port is open on this address only. */
+	struct hf_address other_listen_address;
+	struct hf_address client;	/* whose SYN was last dropped */
+	char unit[HF_REPORT_UNIT_SIZE]; /* of systemd, that listens or last did; may be empty */
+	struct hf_second_stats second[HF_REPORT_SECONDS]; /* the present one first */
 };
 
 struct hf_host_report {
@@ -93,20 +94,26 @@ struct hf_host_report {
 	uint16_t gets_other_vips;   /* lately, nodes have sent packets for VIPs that it lacks */
 	struct hf_host_fault fault; /* the first that its doctor finds */
 	/* The fault as an older lbhost has put it; may be empty. Show it only as a quotation. */
-	char quotation[HF_HOST_FAULT_TEXT];
+	char legacy_fault_text[HF_HOST_FAULT_TEXT];
 	struct hf_service_report service[];
 };
 
 /* The steps by which a connection comes to its answer. */
-enum hf_step { HF_STEP_ACCEPT, HF_STEP_HANDSHAKE, HF_STEP_ANSWER, HF_STEPS };
+enum hf_conn_step {
+	HF_CONN_STEP_ACCEPT,
+	HF_CONN_STEP_HANDSHAKE,
+	HF_CONN_STEP_ANSWER,
+	HF_CONN_STEPS
+};
 
 /* Of the connections that came as far as a step. */
-struct hf_tally {
+struct hf_step_counts {
 	uint32_t passed, failed, pending;
 };
 
-void hf_tally_add(struct hf_tally *tally, const struct hf_second *second, enum hf_step step);
-bool hf_result_fails(enum hf_result result, enum hf_step step);
+void hf_step_counts_add(struct hf_step_counts *counts, const struct hf_second_stats *second,
+			enum hf_conn_step step);
+bool hf_result_fails_step(enum hf_conn_result result, enum hf_conn_step step);
 
 /* A client is an address. In a set, one of 64 bits stands for it. */
 uint64_t hf_client_hash(const struct hf_address *client);
@@ -115,11 +122,11 @@ uint64_t hf_client_bit(const struct hf_address *client);
 bool hf_clients_are_evidence(uint64_t failing, uint64_t all);
 
 /* Whether a request that waits in vain is a failure. A long poll is not. */
-bool hf_waiting_is_unusual(const struct hf_service_report *service);
+bool hf_service_wait_is_failure(const struct hf_service_report *service);
 /* Whether connections wait for a service that has stopped sending. */
 bool hf_service_is_stuck(const struct hf_service_report *service);
 /* Whether nodes should look at the report. They need not act on it. */
-bool hf_service_is_troubled(const struct hf_service_report *service);
+bool hf_service_seems_failing(const struct hf_service_report *service);
 
 bool hf_report_key_equal(const struct hf_report_key *a, const struct hf_report_key *b);
 void hf_report_key_write(uint8_t out[HF_REPORT_KEY_SIZE], const struct hf_report_key *key);

@@ -7,11 +7,11 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 
-static bool compare(void *context, const struct hf_list_entry *read)
+static bool compare(void *context, const struct hf_conn_list_entry *read)
 {
 	const uint8_t **next = context;
-	uint8_t entry[HF_LIST_ENTRY_MAX];
-	size_t length = hf_list_write_entry(entry, read);
+	uint8_t entry[HF_CONN_LIST_ENTRY_SIZE];
+	size_t length = hf_conn_list_write_entry(entry, read);
 
 	if (memcmp(entry, *next, length) != 0)
 		abort();
@@ -22,14 +22,16 @@ static bool compare(void *context, const struct hf_list_entry *read)
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
 	const size_t piece = length ? bytes[length - 1] + 1 : 1;
-	enum hf_list_state state = HF_LIST_GOES_ON;
-	struct hf_list_reader reader = { .count = 0 };
+	enum hf_conn_list_state state = HF_CONN_LIST_INCOMPLETE;
+	struct hf_conn_list_reader reader = { .count = 0 };
 	const uint8_t *next = bytes;
 
-	for (size_t at = 0; at < length && state == HF_LIST_GOES_ON; at += piece)
-		state = hf_list_read(&reader, bytes + at, piece < length - at ? piece : length - at,
-				     compare, &next);
-	if ((state == HF_LIST_COMPLETE) != (next < bytes + length && *next == HF_LIST_END))
+	for (size_t at = 0; at < length && state == HF_CONN_LIST_INCOMPLETE; at += piece)
+		state = hf_conn_list_read(&reader, bytes + at,
+					  piece < length - at ? piece : length - at, compare,
+					  &next);
+	if ((state == HF_CONN_LIST_COMPLETE) !=
+	    (next < bytes + length && *next == HF_CONN_LIST_END))
 		abort();
 	return 0;
 }

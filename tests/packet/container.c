@@ -212,7 +212,7 @@ void container_flush_conntrack(void)
 }
 
 /* Ends the reading at the flow. */
-static bool is_other_flow(void *flow, const struct hf_list_entry *entry)
+static bool is_other_flow(void *flow, const struct hf_conn_list_entry *entry)
 {
 	return entry->flow.source_port != htons(((const struct flow *)flow)->client_port);
 }
@@ -220,14 +220,14 @@ static bool is_other_flow(void *flow, const struct hf_list_entry *entry)
 bool container_lists(const struct flow *flow)
 {
 	static const struct hf_host_settings settings;
-	struct hf_list_reader reader = { 0 };
-	enum hf_list_state state;
+	struct hf_conn_list_reader reader = { 0 };
+	enum hf_conn_list_state state;
 	size_t length;
 	char *list;
 
 	hf_ends_apply(&ends, &nat);
 	assert_int_equal(hf_sockets_list(&settings, &nat, &list, &length), 0);
-	state = hf_list_read(&reader, (uint8_t *)list, length, is_other_flow, (void *)flow);
+	state = hf_conn_list_read(&reader, (uint8_t *)list, length, is_other_flow, (void *)flow);
 	free(list);
-	return state != HF_LIST_GOES_ON;
+	return state != HF_CONN_LIST_INCOMPLETE;
 }

@@ -93,7 +93,7 @@ static void forget_all(void)
 
 /* Returns the service's report as a node gets it, and all its seconds together in *sum. The clock
  * is the first cell's, so that the test's own speed does not count. */
-static struct hf_service_report report_after(uint32_t seconds, struct hf_second *sum)
+static struct hf_service_report report_after(uint32_t seconds, struct hf_second_stats *sum)
 {
 	static uint8_t bytes[HF_REPORT_SIZE_MAX];
 	struct hf_host_report *sent = calloc(1, sizeof(*sent) + sizeof(sent->service[0])), *got;
@@ -115,9 +115,9 @@ static struct hf_service_report report_after(uint32_t seconds, struct hf_second 
 	assert_int_equal(hf_report_read(bytes, length - 1, &got), -EAGAIN);
 	assert_int_equal(hf_report_read(bytes, length, &got), 0);
 	report = *hf_report_find(got, &key);
-	*sum = (struct hf_second){ .repeated = 0 };
+	*sum = (struct hf_second_stats){ .syn_retries = 0 };
 	for (int i = 0; i < HF_REPORT_SECONDS; i++) {
-		sum->repeated += report.second[i].repeated;
+		sum->syn_retries += report.second[i].syn_retries;
 		for (int r = 0; r < HF_RESULTS; r++)
 			sum->count[r] += report.second[i].count[r];
 	}
@@ -130,7 +130,7 @@ static void connections_get_their_result(void **state)
 {
 	static const struct {
 		const char *events;
-		enum hf_result result;
+		enum hf_conn_result result;
 		bool is_repeated;
 	} cases[] = {
 		{ "S", HF_RESULT_OPENING, false },
@@ -156,7 +156,7 @@ static void connections_get_their_result(void **state)
 		{ "SsAD.......D.......", HF_RESULT_PENDING, false },
 		{ "SsA..F", HF_RESULT_IDLE, false },
 	};
-	struct hf_second sum;
+	struct hf_second_stats sum;
 
 	(void)state;
 	for (size_t i = 0; i < 2 * sizeof(cases) / sizeof(cases[0]); i++) {
@@ -169,17 +169,17 @@ static void connections_get_their_result(void **state)
 		for (const char *e = events; *e; e++)
 			seconds += *e == '.';
 		report_after(seconds, &sum);
-		for (enum hf_result r = HF_RESULT_OPENING; r < HF_RESULTS; r++)
+		for (enum hf_conn_result r = HF_RESULT_OPENING; r < HF_RESULTS; r++)
 			if (sum.count[r] != (r == cases[i / 2].result))
 				fail_msg("%s, IPv%d: %u of result %d", events, family, sum.count[r],
 					 r);
-		assert_int_equal(sum.repeated, cases[i / 2].is_repeated);
+		assert_int_equal(sum.syn_retries, cases[i / 2].is_repeated);
 	}
 }
 
 static void a_late_answer_corrects_the_count(void **state)
 {
-	struct hf_second sum;
+	struct hf_second_stats sum;
 
 	(void)state;
 	forget_all();
@@ -197,7 +197,7 @@ static void a_late_answer_corrects_the_count(void **state)
 static void clients_that_leave_together_count_in_one_second(void **state)
 {
 	struct hf_service_report report;
-	struct hf_second sum;
+	struct hf_second_stats sum;
 
 	(void)state;
 	forget_all();
@@ -216,7 +216,7 @@ static void clients_that_leave_together_count_in_one_second(void **state)
 static void checks_are_not_clients(void **state)
 {
 	struct hf_service_report report;
-	struct hf_second sum;
+	struct hf_second_stats sum;
 
 	(void)state;
 	for (int i = 0; i < 2; i++) {
@@ -233,7 +233,7 @@ static void checks_are_not_clients(void **state)
 
 static void few_clients_share_a_cell(void **state)
 {
-	struct hf_second sum;
+	struct hf_second_stats sum;
 
 	(void)state;
 	forget_all();

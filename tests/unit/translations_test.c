@@ -8,7 +8,7 @@
 static struct hf_translations nat;
 static uint32_t last_idle_ms;
 
-static bool count_entry(void *count, const struct hf_list_entry *entry)
+static bool count_entry(void *count, const struct hf_conn_list_entry *entry)
 {
 	last_idle_ms = entry->value;
 	return ++*(uint32_t *)count;
@@ -22,9 +22,9 @@ static uint32_t dump(int64_t now, uint32_t first, uint32_t end, enum hf_translat
 
 	hf_translations_begin(&nat, HF_MS(now));
 	for (uint32_t i = first; i < end; i++) {
-		const struct hf_list_entry entry = { HF_ENTRY_CONNECTION,
-						     { .source = { i }, .family = 4 },
-						     100 };
+		const struct hf_conn_list_entry entry = { HF_CONN_ENTRY_CONNECTION,
+							  { .source = { i }, .family = 4 },
+							  100 };
 
 		assert_true(hf_translations_note(&nat, &entry, &translated));
 	}

@@ -272,7 +272,7 @@ static int64_t next_list_at(const struct hf_backend_host *h)
 	return h->next_list.ms;
 }
 
-bool hf_hosts_start_fetch(struct hf_hosts *hosts, uint16_t id, struct hf_list_request *r,
+bool hf_hosts_start_fetch(struct hf_hosts *hosts, uint16_t id, struct hf_conn_list_request *r,
 			  struct hf_ms now)
 {
 	struct hf_backend_host *h = &hosts->host[id];
@@ -282,15 +282,15 @@ bool hf_hosts_start_fetch(struct hf_hosts *hosts, uint16_t id, struct hf_list_re
 	if (!h->list_port || h->is_fetching || now.ms < h->backoff_until.ms ||
 	    (!is_urgent && now.ms < MAX(next_list_at(h), hosts->list_budget_at.ms)))
 		return false;
-	*r = (struct hf_list_request){ .version = MIN(h->return_level, HF_RETURNS_ERRORS_TOO),
-				       .wants_cost = true,
-				       .ticket = h->ticket };
+	*r = (struct hf_conn_list_request){ .version = MIN(h->return_level, HF_RETURNS_ERRORS_TOO),
+					    .wants_cost = true,
+					    .ticket = h->ticket };
 	/* Old enough to be shared with other nodes, but not the same as last time. */
-	r->age.ms = (now.ms - h->backoff_until.ms) / 2;
+	r->max_age.ms = (now.ms - h->backoff_until.ms) / 2;
 	if (!h->next_list.ms)
-		r->age.ms = MIN(r->age.ms, URGENT_MAX_AGE_MS);
-	r->age.ms = MIN(r->age.ms, now.ms - h->stability.stable_at.ms);
-	h->requested_as_of.ms = now.ms - r->age.ms;
+		r->max_age.ms = MIN(r->max_age.ms, URGENT_MAX_AGE_MS);
+	r->max_age.ms = MIN(r->max_age.ms, now.ms - h->stability.stable_at.ms);
+	h->requested_as_of.ms = now.ms - r->max_age.ms;
 	h->is_fetching = true;
 	h->next_list = now;
 	if (!is_urgent)
@@ -315,7 +315,7 @@ bool hf_hosts_switch_to_records(struct hf_hosts *hosts, uint16_t id, struct hf_m
 }
 
 bool hf_hosts_is_same_lbhost(const struct hf_hosts *hosts, uint16_t id,
-			     const struct hf_list_request *r)
+			     const struct hf_conn_list_request *r)
 {
 	return hosts->host[id].list_port && hosts->host[id].ticket == r->ticket;
 }
@@ -363,8 +363,8 @@ static void update_reconciled(struct hf_hosts *hosts, struct hf_backend_host *h,
 }
 
 void hf_hosts_on_fetch_done(struct hf_hosts *hosts, uint16_t id,
-			    const struct hf_list_request *request, const struct hf_fetch_result *r,
-			    struct hf_ms now)
+			    const struct hf_conn_list_request *request,
+			    const struct hf_fetch_result *r, struct hf_ms now)
 {
 	struct hf_backend_host *h = &hosts->host[id];
 

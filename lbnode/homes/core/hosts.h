@@ -119,7 +119,7 @@ void hf_hosts_on_probe_returned(struct hf_hosts *hosts, const struct hf_return_p
 				struct hf_ms now);
 
 /* Whether a list is due, which the caller then fetches by *request. */
-bool hf_hosts_start_fetch(struct hf_hosts *hosts, uint16_t id, struct hf_list_request *request,
+bool hf_hosts_start_fetch(struct hf_hosts *hosts, uint16_t id, struct hf_conn_list_request *request,
 			  struct hf_ms now);
 /* Whether the backend's first list, or one after a change of its lbhost, is still to come. */
 bool hf_hosts_is_list_pending(const struct hf_hosts *hosts, uint16_t id);
@@ -139,9 +139,9 @@ struct hf_fetch_result {
 
 /* Whether the lbhost that got this request still runs. */
 bool hf_hosts_is_same_lbhost(const struct hf_hosts *hosts, uint16_t id,
-			     const struct hf_list_request *request);
+			     const struct hf_conn_list_request *request);
 void hf_hosts_on_fetch_done(struct hf_hosts *hosts, uint16_t id,
-			    const struct hf_list_request *request,
+			    const struct hf_conn_list_request *request,
 			    const struct hf_fetch_result *result, struct hf_ms now);
 
 /* Whether the backend lists, and its last list has the flow. */

@@ -16,7 +16,7 @@ bool hf_list_import_begin(struct hf_list_import *l, uint16_t backend, struct hf_
 {
 	struct hf_all_homes *homes = l->homes;
 	const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
-	struct hf_list_request request;
+	struct hf_conn_list_request request;
 
 	if (!hf_hosts_start_fetch(&homes->hosts, backend, &request, now))
 		return false;
@@ -95,7 +95,7 @@ static void store_without_homes(struct hf_list_import *l, struct hf_listed_conn 
 }
 
 static bool add_connection(struct hf_list_import *l, const struct hf_service *s,
-			   const struct hf_list_entry *e)
+			   const struct hf_conn_list_entry *e)
 {
 	const struct hf_all_homes *homes = l->homes;
 	const uint64_t flow_hash = hf_digest(&e->flow, homes->flow_key);
@@ -113,7 +113,7 @@ static bool add_connection(struct hf_list_import *l, const struct hf_service *s,
 		      !hf_all_homes_is_member(homes, s->pool, l->backend)))
 		return true;
 	l->result.connections++;
-	if (e->kind == HF_ENTRY_OF_VERSION_1)
+	if (e->kind == HF_CONN_ENTRY_V1)
 		add_service_visibility(l, s, HF_SOCKETS_VISIBLE);
 	if (l->backend != old_home && !homes->pool[s->pool].has_any_home &&
 	    !hf_homes_are_active(&homes->pool[s->pool])) {
@@ -126,21 +126,22 @@ static bool add_connection(struct hf_list_import *l, const struct hf_service *s,
 	return store_connection(l, entry, slot->home);
 }
 
-bool hf_list_import_add(struct hf_list_import *l, const struct hf_list_entry *e)
+bool hf_list_import_add(struct hf_list_import *l, const struct hf_conn_list_entry *e)
 {
 	const struct hf_service *s;
 
-	if (l->result.entries++ == 0 && e->kind == HF_ENTRY_AGE)
-		l->list.as_of.ms -= e->value < l->request.age.ms ? e->value : l->request.age.ms;
-	if (e->kind == HF_ENTRY_COST)
+	if (l->result.entries++ == 0 && e->kind == HF_CONN_ENTRY_AGE)
+		l->list.as_of.ms -=
+			e->value < l->request.max_age.ms ? e->value : l->request.max_age.ms;
+	if (e->kind == HF_CONN_ENTRY_COST)
 		l->result.cost_ms = e->value;
-	if (e->kind == HF_ENTRY_AGE || e->kind == HF_ENTRY_COST)
+	if (e->kind == HF_CONN_ENTRY_AGE || e->kind == HF_CONN_ENTRY_COST)
 		return true;
 	hf_removed_vips_add_entry(&l->homes->removed_vips, e, &l->result.removed_vips);
 	s = hf_service_find(l->homes->services, &e->flow);
 	if (!s || !hf_is_stateful_tcp(s))
 		return true;
-	if (e->kind != HF_ENTRY_SERVICE)
+	if (e->kind != HF_CONN_ENTRY_SERVICE)
 		return add_connection(l, s, e);
 	/* A record may name a host by its address in another pool. It can deny that flow, too. */
 	if (e->value == HF_SOCKETS_VISIBLE || hf_all_homes_is_member(l->homes, s->pool, l->backend))

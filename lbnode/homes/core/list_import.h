@@ -16,7 +16,7 @@ struct hf_list_import {
 	struct hf_sweeper *sweeper;
 
 	uint16_t backend;
-	struct hf_list_request request;
+	struct hf_conn_list_request request;
 	struct hf_fetch_result result;
 	struct hf_conn_list list, pinned_without_homes;
 	uint32_t generation, quota;
@@ -27,7 +27,7 @@ struct hf_list_import {
 /* Whether the backend's list is due. Then the caller fetches it by listing->request. */
 bool hf_list_import_begin(struct hf_list_import *import, uint16_t backend, struct hf_ms now);
 /* Takes an entry. False: the list exceeds the backend's quota, or the memory. */
-bool hf_list_import_add(struct hf_list_import *import, const struct hf_list_entry *entry);
+bool hf_list_import_add(struct hf_list_import *import, const struct hf_conn_list_entry *entry);
 /* `error`: 0 if the list is complete, or a negative errno. */
 void hf_list_import_finish(struct hf_list_import *import, int error, struct hf_ms now);
 

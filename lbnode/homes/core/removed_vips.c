@@ -67,7 +67,8 @@ void hf_removed_vips_configure(struct hf_removed_vips *r, const struct hf_servic
 		*r = next;
 }
 
-void hf_removed_vips_add_entry(const struct hf_removed_vips *r, const struct hf_list_entry *entry,
+void hf_removed_vips_add_entry(const struct hf_removed_vips *r,
+			       const struct hf_conn_list_entry *entry,
 			       struct hf_removed_vips_usage *usage)
 {
 	struct hf_address address = { .family = entry->flow.family };
@@ -77,7 +78,7 @@ void hf_removed_vips_add_entry(const struct hf_removed_vips *r, const struct hf_
 		return;
 	memcpy(address.word, entry->flow.destination, hf_address_length(address.family));
 	vip = hf_prefix_of_host(&address);
-	if (entry->kind != HF_ENTRY_SERVICE)
+	if (entry->kind != HF_CONN_ENTRY_SERVICE)
 		usage->connected |= find_overlapping(r, &vip);
 	else if (entry->value == HF_SOCKETS_VISIBLE)
 		usage->visible |= find_overlapping(r, &vip);

@@ -39,7 +39,7 @@ void hf_removed_vips_configure(struct hf_removed_vips *removed,
 
 /* Takes a list's entry for a service or a connection. */
 void hf_removed_vips_add_entry(const struct hf_removed_vips *removed,
-			       const struct hf_list_entry *entry,
+			       const struct hf_conn_list_entry *entry,
 			       struct hf_removed_vips_usage *usage);
 
 /* Takes the evidence of a backend's next list. A VIP stays visible once it has been: the backend's

@@ -10,7 +10,7 @@
 static bool is_overloaded(const struct hf_service_report *s)
 {
 	return s->facts & (HF_IS_SLOW | HF_QUEUE_FULL) ||
-	       (s->facts & HF_TLS_STALLS && s->troubled_s < TLS_STALL_MAX_S);
+	       (s->facts & HF_TLS_STALLS && s->failing_s < TLS_STALL_MAX_S);
 }
 
 bool hf_peers_are_overloaded(const struct hf_evidence *e, const struct hf_report_key *key)
@@ -47,10 +47,10 @@ static void add_outcomes(struct outcomes *sum, const struct hf_service_report *s
 	for (uint32_t i = 0; s && i < MIN(seconds, HF_REPORT_SECONDS); i++) {
 		const uint16_t *count = s->second[i].count;
 		const uint32_t waited = count[HF_RESULT_ABANDONED] + count[HF_RESULT_WAITING];
-		const uint32_t failed = s->second[i].repeated + count[HF_RESULT_CUT];
+		const uint32_t failed = s->second[i].syn_retries + count[HF_RESULT_CUT];
 
 		sum->total += failed + waited + count[HF_RESULT_ANSWERED] + count[HF_RESULT_OPENED];
-		sum->failed += failed + (hf_waiting_is_unusual(s) ? waited : 0);
+		sum->failed += failed + (hf_service_wait_is_failure(s) ? waited : 0);
 	}
 }
 

@@ -61,7 +61,7 @@ static bool explain_vip(struct hf_diagnosis *out, const struct hf_service_report
 	char vip[HF_ADDRESS_TEXT];
 
 	hf_address_format(&s->key.vip, vip);
-	if (s->facts & HF_VIP_NOT_NAMED) {
+	if (s->facts & HF_VIP_NOT_IN_OPTIONS) {
 		append_text(out, "the options of its lbhost do not name the VIP %s", vip);
 		set_remedy(out, "Add `--vip %s` to its /etc/default/lbhost, and restart lbhost.",
 			   vip);
@@ -70,7 +70,7 @@ static bool explain_vip(struct hf_diagnosis *out, const struct hf_service_report
 		set_remedy(out, "ip address add %s/%u dev lo", vip,
 			   8 * hf_address_length(s->key.vip.family));
 	}
-	return s->facts & (HF_VIP_NOT_NAMED | HF_VIP_NOT_LOCAL);
+	return s->facts & (HF_VIP_NOT_IN_OPTIONS | HF_VIP_NOT_LOCAL);
 }
 
 /* lbhost sees only the listeners of the host's own network namespace. Docker has a proxy there,
@@ -90,11 +90,11 @@ static void explain_refused(struct hf_diagnosis *out, const struct hf_service_re
 			    "its service listens, but its firewall rejects connections, or NAT "
 			    "leads them to a container that does not listen");
 		set_remedy(out, "nft list ruleset");
-	} else if (s->elsewhere.family) {
+	} else if (s->other_listen_address.family) {
 		append_text(
 			out,
 			"its service listens only on single addresses, such as %s, not on the VIP",
-			hf_endpoint_format(&s->elsewhere, s->own_port, address));
+			hf_endpoint_format(&s->other_listen_address, s->own_port, address));
 		set_remedy(out, "Have the service listen on %s, or on the wildcard address %s.",
 			   hf_address_format(&s->key.vip, vip),
 			   s->key.vip.family == 4 ? "0.0.0.0" : "::");
@@ -107,7 +107,7 @@ static void explain_refused(struct hf_diagnosis *out, const struct hf_service_re
 
 static bool has_doctor_fault(const struct hf_host_report *report)
 {
-	return report->fault.code || report->quotation[0];
+	return report->fault.code || report->legacy_fault_text[0];
 }
 
 /* A backend chooses no remedy, and no words but in a quotation. */
@@ -121,8 +121,8 @@ static bool explain_by_doctor(struct hf_diagnosis *out, const struct hf_host_rep
 		append_text(out, "its lbhost finds: %s: %s", report->fault.interface,
 			    hf_host_fault_text(&report->fault));
 		hf_host_fault_remedy(&report->fault, remedy);
-	} else if (report->quotation[0]) {
-		append_text(out, "its lbhost says \"%s\"", report->quotation);
+	} else if (report->legacy_fault_text[0]) {
+		append_text(out, "its lbhost says \"%s\"", report->legacy_fault_text);
 	} else {
 		append_text(out, "its lbhost finds a fault");
 	}
@@ -173,7 +173,7 @@ static void explain_drop(struct hf_diagnosis *out, const struct hf_service_repor
 }
 
 static void explain_unanswered(struct hf_diagnosis *out, const struct hf_service_report *s,
-			       enum hf_result result)
+			       enum hf_conn_result result)
 {
 	if (s->unaccepted)
 		append_text(out,
@@ -194,7 +194,7 @@ static void explain_unanswered(struct hf_diagnosis *out, const struct hf_service
 }
 
 static void explain_result(struct hf_diagnosis *out, const struct hf_service_report *s,
-			   enum hf_result result, const struct hf_host_report *report)
+			   enum hf_conn_result result, const struct hf_host_report *report)
 {
 	if (result == HF_RESULT_REFUSED) {
 		explain_refused(out, s);
@@ -338,12 +338,12 @@ static bool explain_check(struct hf_diagnosis *out, const char *cause,
 	if (!s)
 		return false;
 	if (strstr(cause, HF_CAUSE_REFUSED) &&
-	    (s->facts & HF_NO_LISTENER ? is_tunnelled || !s->elsewhere.family
+	    (s->facts & HF_NO_LISTENER ? is_tunnelled || !s->other_listen_address.family
 				       : is_tunnelled && s->check == HF_RESULT_REFUSED))
 		explain_refused(out, s);
 	else if (s->unaccepted || has_prefix(cause, "accepts connections"))
 		explain_unanswered(out, s, HF_RESULT_WAITING);
-	else if (is_silent && is_tunnelled && s->facts & (HF_VIP_NOT_NAMED | HF_VIP_NOT_LOCAL))
+	else if (is_silent && is_tunnelled && s->facts & (HF_VIP_NOT_IN_OPTIONS | HF_VIP_NOT_LOCAL))
 		explain_vip(out, s);
 	else if (is_silent && (s->check == HF_RESULT_DROPPED || s->check == HF_RESULT_UNCONFIRMED))
 		explain_result(out, s, s->check, e->report);

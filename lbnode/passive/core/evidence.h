@@ -8,7 +8,7 @@
 #include "lib/config/config.h"
 
 #define HF_PEERS_MAX  4
-#define HF_LIMITS_MAX HF_REPORT_ASKED_MAX
+#define HF_LIMITS_MAX HF_REPORT_REQUESTED_MAX
 
 /* What a node knows of a pool's member. */
 struct hf_evidence {

@@ -18,23 +18,23 @@
 #define IDLE_S		     20
 #define NODE_COUNTS_WINDOW_S 10 /* that a node's own counts look back */
 
-#define VIP_FACTS (HF_VIP_NOT_LOCAL | HF_VIP_NOT_NAMED)
+#define VIP_FACTS (HF_VIP_NOT_LOCAL | HF_VIP_NOT_IN_OPTIONS)
 
 /* The facts of a service that explain such a result. */
-static uint16_t find_blocking_facts(const struct hf_service_report *s, enum hf_result result)
+static uint16_t find_blocking_facts(const struct hf_service_report *s, enum hf_conn_result result)
 {
 	if (result == HF_RESULT_REFUSED)
 		return s->facts & HF_HAD_LISTENER ? s->facts & HF_NO_LISTENER : 0;
 	return result == HF_RESULT_DROPPED ? s->facts & (VIP_FACTS | HF_NO_ROUTE) : 0;
 }
 
-static struct hf_tally tally_of(const struct hf_service_report *s, enum hf_step step,
-				uint32_t seconds)
+static struct hf_step_counts tally_of(const struct hf_service_report *s, enum hf_conn_step step,
+				      uint32_t seconds)
 {
-	struct hf_tally tally = { 0 };
+	struct hf_step_counts tally = { 0 };
 
 	for (uint32_t i = 0; s && i < MIN(seconds, HF_REPORT_SECONDS); i++)
-		hf_tally_add(&tally, &s->second[i], step);
+		hf_step_counts_add(&tally, &s->second[i], step);
 	return tally;
 }
 
@@ -47,27 +47,28 @@ struct peer_tally {
 };
 
 static struct peer_tally tally_peers(const struct hf_evidence *e, const struct hf_report_key *key,
-				     enum hf_step step, uint32_t seconds)
+				     enum hf_conn_step step, uint32_t seconds)
 {
 	struct peer_tally sum = { 0 };
 
 	for (uint32_t i = 0; i < e->peer_count; i++) {
-		const struct hf_tally t = tally_of(hf_report_find(e->peer[i], key), step, seconds);
+		const struct hf_step_counts t =
+			tally_of(hf_report_find(e->peer[i], key), step, seconds);
 
 		sum.failed += t.failed;
 		sum.serving += t.passed > 0;
 		sum.passed += t.passed;
 		/* Backends differ in how long they let a connection wait before it has failed. */
-		sum.total +=
-			t.passed ? t.passed + t.failed + (step == HF_STEP_ANSWER ? t.pending : 0)
-				 : 0;
+		sum.total += t.passed ? t.passed + t.failed +
+						(step == HF_CONN_STEP_ANSWER ? t.pending : 0)
+				      : 0;
 	}
 	return sum;
 }
 
 /* How many of the connections would have passed elsewhere. 0 if less than half do there, since then
  * clients may be the cause. */
-static uint64_t expected_passes(const struct hf_tally *own, const struct peer_tally *peers)
+static uint64_t expected_passes(const struct hf_step_counts *own, const struct peer_tally *peers)
 {
 	if (peers->passed < MIN_CONNECTIONS || peers->passed * 2 < peers->total)
 		return 0;
@@ -76,8 +77,8 @@ static uint64_t expected_passes(const struct hf_tally *own, const struct peer_ta
 
 /* Many connections that are not answered are idle, or block by design. So a backend hangs only if
  * it answers next to none. */
-static bool is_worse_than_peers(const struct hf_tally *own, const struct peer_tally *peers,
-				enum hf_result failure)
+static bool is_worse_than_peers(const struct hf_step_counts *own, const struct peer_tally *peers,
+				enum hf_conn_result failure)
 {
 	const uint64_t factor =
 		failure == HF_RESULT_IDLE || failure >= HF_RESULT_ABANDONED ? 20 : 2;
@@ -96,16 +97,16 @@ static bool is_worse_than_peers(const struct hf_tally *own, const struct peer_ta
 /* The failures of a step in the last seconds. */
 struct failure_sum {
 	uint32_t count[HF_RESULTS], repeated;
-	enum hf_result most;
+	enum hf_conn_result most;
 	uint32_t newest, oldest; /* seconds ago */
 };
 
-static void add_failures(struct failure_sum *sum, const struct hf_second *second, enum hf_step step,
-			 uint32_t ago)
+static void add_failures(struct failure_sum *sum, const struct hf_second_stats *second,
+			 enum hf_conn_step step, uint32_t ago)
 {
-	sum->repeated += second->repeated;
-	for (enum hf_result r = 0; r < HF_RESULTS; r++) {
-		if (!hf_result_fails(r, step) || !second->count[r])
+	sum->repeated += second->syn_retries;
+	for (enum hf_conn_result r = 0; r < HF_RESULTS; r++) {
+		if (!hf_result_fails_step(r, step) || !second->count[r])
 			continue;
 		sum->newest = sum->most ? sum->newest : ago;
 		sum->oldest = ago;
@@ -118,7 +119,7 @@ static bool has_unblocked_peer(const struct hf_evidence *e, const struct hf_outl
 {
 	for (uint32_t i = 0; i < e->peer_count; i++) {
 		const struct hf_service_report *s = hf_report_find(e->peer[i], &f->key);
-		const struct hf_tally all = tally_of(s, f->step, HF_REPORT_SECONDS);
+		const struct hf_step_counts all = tally_of(s, f->step, HF_REPORT_SECONDS);
 
 		if (s && !find_blocking_facts(s, f->result) && all.passed &&
 		    (s->facts & HF_HAD_LISTENER || !tally_of(s, f->step, SERVING_WINDOW_S).failed))
@@ -135,7 +136,7 @@ static double peer_failure_rate(const struct hf_evidence *e, const struct hf_out
 
 	for (uint32_t i = 0; i < e->peer_count; i++) {
 		const struct hf_service_report *s = hf_report_find(e->peer[i], &f->key);
-		const struct hf_tally usual = tally_of(s, f->step, HF_REPORT_SECONDS);
+		const struct hf_step_counts usual = tally_of(s, f->step, HF_REPORT_SECONDS);
 
 		if (!tally_of(s, f->step, seconds).passed)
 			continue;
@@ -151,8 +152,8 @@ static double own_earlier_close_rate(const struct hf_evidence *e,
 				     const struct hf_outlier_finding *f, uint32_t seconds)
 {
 	const struct hf_service_report *s = hf_report_find(e->report, &f->key);
-	const struct hf_tally all = tally_of(s, f->step, HF_REPORT_SECONDS),
-			      recent = tally_of(s, f->step, seconds);
+	const struct hf_step_counts all = tally_of(s, f->step, HF_REPORT_SECONDS),
+				    recent = tally_of(s, f->step, seconds);
 	const double failed = all.failed - recent.failed, passed = all.passed - recent.passed;
 
 	return f->result == HF_RESULT_CUT && passed > failed ? failed / (passed + failed) : 0;
@@ -161,7 +162,7 @@ static double own_earlier_close_rate(const struct hf_evidence *e,
 /* Whether the backend may just have got more than its share of the clients that always fail. The
  * failures of the last `seconds` are then binomial, at the usual rate. */
 static bool may_be_chance(const struct hf_evidence *e, const struct hf_outlier_finding *f,
-			  const struct hf_tally *own, uint32_t seconds)
+			  const struct hf_step_counts *own, uint32_t seconds)
 {
 	const double rate =
 		MAX(peer_failure_rate(e, f, seconds), own_earlier_close_rate(e, f, seconds + 1));
@@ -176,9 +177,9 @@ static bool may_be_chance(const struct hf_evidence *e, const struct hf_outlier_f
 }
 
 /* Only its sets of clients are filled in. A report of format 1 has none. */
-static struct hf_second merge_client_sets(const struct hf_service_report *s, uint32_t seconds)
+static struct hf_second_stats merge_client_sets(const struct hf_service_report *s, uint32_t seconds)
 {
-	struct hf_second all = { .served = 0 };
+	struct hf_second_stats all = { .served = 0 };
 
 	for (uint32_t i = 0; s && i < MIN(seconds, HF_REPORT_SECONDS); i++) {
 		all.unconnected |= s->second[i].unconnected;
@@ -200,11 +201,11 @@ static uint64_t find_known_clients(const struct hf_service_report *s)
 /* Counts clients instead of connections. Old connections show that requests are answered, but not
  * that new connections are accepted. */
 static bool do_most_clients_fail(const struct hf_evidence *e, const struct hf_service_report *s,
-				 enum hf_step step, uint32_t seconds)
+				 enum hf_conn_step step, uint32_t seconds)
 {
-	const struct hf_second own = merge_client_sets(s, seconds);
-	const uint64_t failing = step == HF_STEP_ANSWER ? own.unanswered : own.unconnected;
-	const uint64_t served = step == HF_STEP_ANSWER ? own.served : own.connected;
+	const struct hf_second_stats own = merge_client_sets(s, seconds);
+	const uint64_t failing = step == HF_CONN_STEP_ANSWER ? own.unanswered : own.unconnected;
+	const uint64_t served = step == HF_CONN_STEP_ANSWER ? own.served : own.connected;
 	uint64_t all = find_known_clients(s);
 
 	for (uint32_t i = 0; i < e->peer_count; i++)
@@ -219,14 +220,14 @@ static bool are_failures_meaningful(const struct hf_evidence *e, const struct hf
 				    const struct hf_outlier_finding *f, uint32_t seconds)
 {
 	if (f->result >= HF_RESULT_ABANDONED && s->facts & HF_HAS_ANSWERED &&
-	    !hf_waiting_is_unusual(s))
+	    !hf_service_wait_is_failure(s))
 		return false;
 	return f->blocking_facts & ~HF_NO_ROUTE || do_most_clients_fail(e, s, f->step, seconds);
 }
 
 /* Peers that served only before the failures, or after them, may have had the same. */
 static bool is_outlier(const struct hf_evidence *e, const struct hf_outlier_finding *f,
-		       const struct hf_tally *own, const struct failure_sum *failures)
+		       const struct hf_step_counts *own, const struct failure_sum *failures)
 {
 	const struct peer_tally until_now = tally_peers(e, &f->key, f->step, failures->oldest + 1);
 
@@ -239,7 +240,7 @@ static bool is_outlier(const struct hf_evidence *e, const struct hf_outlier_find
 		       tally_peers(e, &f->key, f->step, failures->newest + 1).passed;
 }
 
-static bool is_healthy(const struct hf_tally *own)
+static bool is_healthy(const struct hf_step_counts *own)
 {
 	return own->passed >= MIN_CONNECTIONS && own->passed > own->failed + own->pending;
 }
@@ -282,10 +283,10 @@ static enum hf_harm classify_total_failure(const struct hf_evidence *e,
 
 /* A service that has never answered may not be meant to. Then a single peer that does may be the
  * broken one, and send error messages. */
-static bool should_answer(const struct hf_service_report *s, enum hf_result failure,
+static bool should_answer(const struct hf_service_report *s, enum hf_conn_result failure,
 			  const struct peer_tally *peers)
 {
-	return !hf_result_fails(failure, HF_STEP_ANSWER) || failure == HF_RESULT_CUT ||
+	return !hf_result_fails_step(failure, HF_CONN_STEP_ANSWER) || failure == HF_RESULT_CUT ||
 	       s->facts & HF_HAS_ANSWERED || peers->serving > 1;
 }
 
@@ -297,19 +298,20 @@ static void update_worst(struct hf_outlier_finding *worst, struct hf_outlier_fin
 
 /* Looks back no further than it must: a second or two for a busy service, and longer for others. */
 static struct hf_outlier_finding evaluate_step(const struct hf_evidence *e,
-					       const struct hf_service_report *s, enum hf_step step)
+					       const struct hf_service_report *s,
+					       enum hf_conn_step step)
 {
 	struct hf_outlier_finding worst = { .harm = HF_HARM_NONE },
 				  f = { .key = s->key, .step = step };
 	struct failure_sum failures = { .repeated = 0 };
 	const uint32_t seconds = hf_evidence_seconds(e, &s->key);
-	struct hf_tally own = { 0 };
+	struct hf_step_counts own = { 0 };
 
 	for (uint32_t ago = 0; ago < seconds && !is_healthy(&own); ago++) {
 		const uint32_t failed = own.failed;
 		struct peer_tally peers;
 
-		hf_tally_add(&own, &s->second[ago], step);
+		hf_step_counts_add(&own, &s->second[ago], step);
 		add_failures(&failures, &s->second[ago], step, ago);
 		f.result = failures.most;
 		f.blocking_facts = find_blocking_facts(s, f.result);
@@ -347,8 +349,8 @@ static bool has_serving_peer(const struct hf_evidence *e, const struct hf_report
 static bool are_clients_waiting(const struct hf_service_report *s)
 {
 	return s->unread ||
-	       tally_of(s, HF_STEP_HANDSHAKE, HF_REPORT_SECONDS).passed >=
-		       tally_of(s, HF_STEP_ANSWER, HF_REPORT_SECONDS).passed + MIN_CONNECTIONS;
+	       tally_of(s, HF_CONN_STEP_HANDSHAKE, HF_REPORT_SECONDS).passed >=
+		       tally_of(s, HF_CONN_STEP_ANSWER, HF_REPORT_SECONDS).passed + MIN_CONNECTIONS;
 }
 
 /* If all backends send less than usual, clients may just be asking for something else. */
@@ -358,7 +360,7 @@ static bool does_tls_stall_here(const struct hf_evidence *e, const struct hf_ser
 		const struct hf_service_report *peer = hf_report_find(e->peer[i], &s->key);
 
 		if (peer && peer->facts & HF_TLS_REPLIES)
-			return s->troubled_s >= MIN_DURATION_S;
+			return s->failing_s >= MIN_DURATION_S;
 	}
 	return false;
 }
@@ -369,15 +371,15 @@ static struct hf_outlier_finding evaluate_facts(const struct hf_evidence *e,
 						const struct hf_service_report *s)
 {
 	const struct peer_tally peers =
-		tally_peers(e, &s->key, HF_STEP_HANDSHAKE, SERVING_WINDOW_S);
+		tally_peers(e, &s->key, HF_CONN_STEP_HANDSHAKE, SERVING_WINDOW_S);
 	struct hf_outlier_finding finding = { .key = s->key };
 
 	if (hf_service_is_stuck(s) && are_clients_waiting(s)) {
 		finding.harm = has_serving_peer(e, &s->key) ? HF_HARM_AVOIDABLE : HF_HARM_CERTAIN;
-		finding.step = HF_STEP_ANSWER;
+		finding.step = HF_CONN_STEP_ANSWER;
 		finding.result = HF_RESULT_WAITING;
 	} else if (s->facts & VIP_FACTS && e->report->gets_other_vips &&
-		   !tally_of(s, HF_STEP_ACCEPT, MIN_CONNECTIONS).passed &&
+		   !tally_of(s, HF_CONN_STEP_ACCEPT, MIN_CONNECTIONS).passed &&
 		   (peers.passed >= MIN_CONNECTIONS ||
 		    e->connections_started >= e->connections_answered + MIN_CONNECTIONS)) {
 		finding.harm = peers.passed >= MIN_CONNECTIONS	   ? HF_HARM_AVOIDABLE
@@ -398,7 +400,7 @@ evaluate_service(const struct hf_evidence *e, const struct hf_service_report *s,
 {
 	struct hf_outlier_finding worst = { .harm = HF_HARM_NONE };
 
-	for (enum hf_step step = 0; step < HF_STEPS; step++)
+	for (enum hf_conn_step step = 0; step < HF_CONN_STEPS; step++)
 		update_worst(&worst, evaluate_step(e, s, step));
 	update_worst(&worst, evaluate_facts(e, s));
 	worst.lacks_capacity = hf_service_lacks_capacity(e, s);
@@ -419,8 +421,8 @@ struct hf_outlier_finding hf_outlier_detect(const struct hf_evidence *e)
 
 		if (!service)
 			continue;
-		sees_clients |= tally_of(s, HF_STEP_ACCEPT, RECENT_S).passed ||
-				tally_of(s, HF_STEP_ACCEPT, RECENT_S).failed ||
+		sees_clients |= tally_of(s, HF_CONN_STEP_ACCEPT, RECENT_S).passed ||
+				tally_of(s, HF_CONN_STEP_ACCEPT, RECENT_S).failed ||
 				s->facts & VIP_FACTS;
 		if (hf_evidence_seconds(e, &s->key))
 			update_worst(&worst, evaluate_service(e, s, service->stateless));
@@ -436,7 +438,7 @@ struct hf_outlier_finding hf_outlier_detect(const struct hf_evidence *e)
 		update_worst(&worst, (struct hf_outlier_finding){
 					     .harm = e->answers_no_client ? HF_HARM_AVOIDABLE
 									  : HF_HARM_CERTAIN,
-					     .step = HF_STEP_HANDSHAKE,
+					     .step = HF_CONN_STEP_HANDSHAKE,
 					     .lacks_tunnel = lacks_tunnel,
 				     });
 	return worst;
@@ -456,12 +458,12 @@ static uint32_t count_waiting(const struct hf_service_report *s, uint32_t second
 static bool fails_again(const struct hf_evidence *e, const struct hf_service_report *s,
 			const struct hf_outlier_finding *f)
 {
-	const bool has_hung = f->step == HF_STEP_ANSWER && f->result != HF_RESULT_CUT;
+	const bool has_hung = f->step == HF_CONN_STEP_ANSWER && f->result != HF_RESULT_CUT;
 
-	for (enum hf_step step = 0; step < HF_STEPS; step++) {
-		const struct hf_tally own = tally_of(s, step, e->seconds);
+	for (enum hf_conn_step step = 0; step < HF_CONN_STEPS; step++) {
+		const struct hf_step_counts own = tally_of(s, step, e->seconds);
 		const uint32_t slow =
-			step == HF_STEP_ANSWER && !has_hung ? count_waiting(s, e->seconds) : 0;
+			step == HF_CONN_STEP_ANSWER && !has_hung ? count_waiting(s, e->seconds) : 0;
 		const struct peer_tally peers = tally_peers(e, &s->key, step, RECENT_S);
 		const bool is_rare = peers.passed * 10 >= peers.total * 9;
 
@@ -483,8 +485,8 @@ static bool peers_fail_too(const struct hf_evidence *e, const struct hf_outlier_
 /* Whether the connections that were waiting when the penalty began have got their answers. */
 static bool was_only_slow(const struct hf_evidence *e, const struct hf_service_report *s)
 {
-	const struct hf_tally since = tally_of(s, HF_STEP_ANSWER, e->seconds);
-	const struct hf_tally all = tally_of(s, HF_STEP_ANSWER, e->seconds + RECENT_S);
+	const struct hf_step_counts since = tally_of(s, HF_CONN_STEP_ANSWER, e->seconds);
+	const struct hf_step_counts all = tally_of(s, HF_CONN_STEP_ANSWER, e->seconds + RECENT_S);
 
 	return all.passed - since.passed >= MIN_CONNECTIONS && !all.failed &&
 	       !hf_service_is_stuck(s);
@@ -494,7 +496,7 @@ enum hf_recovery hf_outlier_reevaluate(const struct hf_outlier_finding *f,
 				       const struct hf_evidence *e)
 {
 	const struct hf_service_report *s = hf_report_find(e->report, &f->key);
-	struct hf_tally own = tally_of(s, f->step, e->seconds);
+	struct hf_step_counts own = tally_of(s, f->step, e->seconds);
 
 	if (f->lacks_tunnel)
 		return e->returns_probes ? HF_RECOVERY_DONE : HF_RECOVERY_BLOCKED;
@@ -502,7 +504,7 @@ enum hf_recovery hf_outlier_reevaluate(const struct hf_outlier_finding *f,
 		return HF_RECOVERY_DONE;
 	if (s && f->result == HF_RESULT_WAITING && was_only_slow(e, s))
 		return HF_RECOVERY_DONE;
-	if (s && (hf_service_is_stuck(s) || s->facts & f->blocking_facts & HF_VIP_NOT_NAMED))
+	if (s && (hf_service_is_stuck(s) || s->facts & f->blocking_facts & HF_VIP_NOT_IN_OPTIONS))
 		return HF_RECOVERY_BLOCKED;
 	if (s && fails_again(e, s, f))
 		return HF_RECOVERY_STILL_FAILS;
@@ -511,7 +513,7 @@ enum hf_recovery hf_outlier_reevaluate(const struct hf_outlier_finding *f,
 		return HF_RECOVERY_DONE;
 	/* No trial can tell while the service has no clients. */
 	if (s && !f->blocking_facts && e->seconds >= IDLE_S && !own.failed &&
-	    !tally_peers(e, &f->key, HF_STEP_ACCEPT, IDLE_S).total)
+	    !tally_peers(e, &f->key, HF_CONN_STEP_ACCEPT, IDLE_S).total)
 		return HF_RECOVERY_DONE;
 	/* The node's own counts are up to 10 s old. */
 	if (e->seconds < SERVING_WINDOW_S || own.passed || own.pending)

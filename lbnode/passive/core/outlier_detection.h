@@ -20,12 +20,12 @@ enum hf_harm {
 struct hf_outlier_finding {
 	enum hf_harm harm;
 	struct hf_report_key key; /* family 0: no client's packets reach any service */
-	enum hf_step step;
-	enum hf_result result;	 /* the most frequent failure */
-	uint16_t blocking_facts; /* the facts of the report that explain it */
-	bool lacks_tunnel;	 /* or this does: probes did not return */
-	bool lacks_capacity;	 /* or this: peers are overloaded */
-	double pass_rate;	 /* the share of its connections that still pass */
+	enum hf_conn_step step;
+	enum hf_conn_result result; /* the most frequent failure */
+	uint16_t blocking_facts;    /* the facts of the report that explain it */
+	bool lacks_tunnel;	    /* or this does: probes did not return */
+	bool lacks_capacity;	    /* or this: peers are overloaded */
+	double pass_rate;	    /* the share of its connections that still pass */
 };
 
 /* Returns the worst finding of all services. */

@@ -82,7 +82,7 @@ const char *hf_penalty_cause(const struct hf_penalty *p)
 		return HF_CAUSE_REFUSED;
 	if (p->finding.result == HF_RESULT_CUT)
 		return HF_CAUSE_CLOSED;
-	return p->finding.step == HF_STEP_ANSWER ? HF_CAUSE_HANGING : HF_CAUSE_CLIENTS;
+	return p->finding.step == HF_CONN_STEP_ANSWER ? HF_CAUSE_HANGING : HF_CAUSE_CLIENTS;
 }
 
 /* Checks and operators come first. */
@@ -176,7 +176,7 @@ static void update_penalty(const struct hf_penalties *penalties, struct hf_penal
 		hf_report_find(s->evidence.report, &p->finding.key);
 	const enum hf_penalty_state old_state = p->state;
 
-	if (hf_penalty_is_active(p) || !report || hf_service_is_troubled(report))
+	if (hf_penalty_is_active(p) || !report || hf_service_seems_failing(report))
 		p->last_troubled = stamp;
 	if (hf_penalty_is_active(p))
 		p->last_active = stamp;

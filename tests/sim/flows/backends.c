@@ -7,7 +7,7 @@
 #include "lib/base/mix.h"
 #include "tests/sim/flows/world.h"
 
-#define ENDLESS 40000 /* in place of HF_LIST_MAX */
+#define ENDLESS 40000 /* in place of HF_CONN_LIST_MAX_ENTRIES */
 
 void start_lbhost(uint16_t b, enum hf_returns version)
 {
@@ -208,9 +208,10 @@ static void answer_probe(struct node *n, uint16_t id)
 		hf_hosts_on_probe_returned(&n->pools->homes.hosts, &probe, NOW);
 }
 
-static bool give_entry(struct fetch *f, enum hf_entry_kind kind, uint32_t tuple, uint32_t value)
+static bool give_entry(struct fetch *f, enum hf_conn_entry_kind kind, uint32_t tuple,
+		       uint32_t value)
 {
-	const struct hf_list_entry entry = { kind, flow_of(tuple), value };
+	const struct hf_conn_list_entry entry = { kind, flow_of(tuple), value };
 
 	return hf_list_import_add(&f->listing, &entry);
 }
@@ -220,7 +221,7 @@ static bool fails_by_chance(const struct backend *h, uint32_t once_in)
 	return h->kind == UNRELIABLE && !w.is_calm && !hf_random_below(&w.chance, once_in);
 }
 
-static void give_sockets(struct fetch *f, struct backend *h, enum hf_entry_kind kind)
+static void give_sockets(struct fetch *f, struct backend *h, enum hf_conn_entry_kind kind)
 {
 	for (uint32_t i = 0; i < CLIENTS; i++) {
 		struct socket then = h->socket[i], *s = &then;
@@ -232,7 +233,7 @@ static void give_sockets(struct fetch *f, struct backend *h, enum hf_entry_kind 
 		if (s->opened <= f->taken && hf_is_listed_phase(visible_end(h, s).phase)) {
 			give_entry(f, kind, s->tuple, MAX(f->taken - s->active, 0) * TURN_MS);
 		} else if (h->lists && i % SERVICES == 0) {
-			give_entry(f, HF_ENTRY_OF_VERSION_1, w.client[i].tuple, 0);
+			give_entry(f, HF_CONN_ENTRY_V1, w.client[i].tuple, 0);
 		}
 	}
 }
@@ -247,14 +248,15 @@ static int give_list(struct fetch *f, struct backend *h)
 	if (h->lists == LISTS_BLOCKED || (is_new && f->listing.request.ticket != h->ticket))
 		return -ECONNRESET;
 	if (is_new)
-		give_entry(f, HF_ENTRY_AGE, 0, f->listing.request.age.ms / TURN_MS * TURN_MS);
+		give_entry(f, HF_CONN_ENTRY_AGE, 0,
+			   f->listing.request.max_age.ms / TURN_MS * TURN_MS);
 	for (uint32_t i = 0; is_new && i < TCP_SERVICES; i++)
-		give_entry(f, HF_ENTRY_SERVICE, i, h->sockets_of[i]);
-	give_sockets(f, h, is_new ? HF_ENTRY_CONNECTION : HF_ENTRY_OF_VERSION_1);
+		give_entry(f, HF_CONN_ENTRY_SERVICE, i, h->sockets_of[i]);
+	give_sockets(f, h, is_new ? HF_CONN_ENTRY_CONNECTION : HF_CONN_ENTRY_V1);
 	if (h->kind == BEHIND_NAT)
 		give_translations(&f->listing, h);
 	for (uint32_t tuple = TUPLES; h->lists == LISTS_ENDLESS; tuple += SERVICES)
-		if (!give_entry(f, HF_ENTRY_OF_VERSION_1, tuple, 0) || tuple > TUPLES + ENDLESS)
+		if (!give_entry(f, HF_CONN_ENTRY_V1, tuple, 0) || tuple > TUPLES + ENDLESS)
 			return -EDQUOT;
 	return fails_by_chance(h, 20) ? -ETIMEDOUT : 0;
 }
@@ -282,6 +284,6 @@ void ask_backend(struct node *n, uint16_t id)
 	if (f->ends || !hf_list_import_begin(&f->listing, id, NOW))
 		return;
 	f->ends = w.turn + 1 + (fails_by_chance(h, 5) ? hf_random_below(&w.chance, 40) : 0);
-	f->listing.request.age.ms = MIN(f->listing.request.age.ms, 3000);
-	f->taken = w.turn - f->listing.request.age.ms / TURN_MS;
+	f->listing.request.max_age.ms = MIN(f->listing.request.max_age.ms, 3000);
+	f->taken = w.turn - f->listing.request.max_age.ms / TURN_MS;
 }

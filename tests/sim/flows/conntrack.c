@@ -61,7 +61,7 @@ void report_end(struct backend *h, const struct socket *s)
 		hf_translations_note_end(&h->nat, &flow);
 }
 
-static bool give_untracked(void *listing, const struct hf_list_entry *entry)
+static bool give_untracked(void *listing, const struct hf_conn_list_entry *entry)
 {
 	hf_list_import_add(listing, entry);
 	return true;
@@ -71,8 +71,9 @@ void give_translations(struct hf_list_import *listing, struct backend *h)
 {
 	hf_translations_begin(&h->nat, NOW);
 	for (struct socket *s = h->socket; s < h->socket + CLIENTS; s++) {
-		const struct hf_list_entry entry = { HF_ENTRY_CONNECTION, flow_of(s->tuple),
-						     (w.turn - s->active) * TURN_MS };
+		const struct hf_conn_list_entry entry = { HF_CONN_ENTRY_CONNECTION,
+							  flow_of(s->tuple),
+							  (w.turn - s->active) * TURN_MS };
 		const bool is_open = state_of_entry(s) == TCP_CONNTRACK_ESTABLISHED;
 		const struct hf_translated translated = {
 			.state = is_open ? HF_TRANSLATION_ESTABLISHED : HF_TRANSLATION_OTHER,

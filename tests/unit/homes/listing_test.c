@@ -59,7 +59,7 @@ static void the_lists_of_another_lbhost_end_nothing(void **state)
 {
 	(void)state;
 	give_list(OTHER, 1, 0);
-	answer_probe(OTHER, 2, HF_LIST_PORT);
+	answer_probe(OTHER, 2, HF_CONN_LIST_PORT);
 	assert_int_equal(n.settled.hosts.host[OTHER].visible, 0);
 	for (int i = 0; i < 5; i++)
 		give_list(OTHER, 0, 0);
@@ -83,7 +83,7 @@ static void a_list_corrects_a_pin_of_a_restarted_lbhost_without_new_connections(
 {
 	(void)state;
 	give_list(OTHER, 1, 0);
-	answer_probe(OTHER, 2, HF_LIST_PORT);
+	answer_probe(OTHER, 2, HF_CONN_LIST_PORT);
 	n.now.ms += 11000;
 	assert_true(hf_list_import_begin(&n.listing, OTHER, n.now));
 	hf_list_import_finish(&n.listing, 0, n.now);
@@ -96,7 +96,7 @@ static void a_list_that_fails_leaves_nothing(void **state)
 {
 	(void)state;
 	begin_list(OTHER);
-	give_entry(HF_ENTRY_CONNECTION, 1, 0);
+	give_entry(HF_CONN_ENTRY_CONNECTION, 1, 0);
 	hf_list_import_finish(&n.listing, -ETIMEDOUT, n.now);
 	assert_int_equal(pinned_to(1), HF_NO_BACKEND);
 	assert_false(n.settled.hosts.host[OTHER].can_list);
@@ -108,7 +108,7 @@ static void a_list_is_refused_beyond_its_quota(void **state)
 
 	(void)state;
 	begin_list(OTHER);
-	while (give_entry(HF_ENTRY_CONNECTION, client, 0) && client < BUCKETS * HF_BUCKET_PINS)
+	while (give_entry(HF_CONN_ENTRY_CONNECTION, client, 0) && client < BUCKETS * HF_BUCKET_PINS)
 		client++;
 	assert_int_equal(client, BUCKETS * HF_BUCKET_PINS / 3 + 1);
 	hf_list_import_finish(&n.listing, 0, n.now);
@@ -206,7 +206,7 @@ static void a_backend_of_another_pool_can_deny_a_flow(void **state)
 static void lists_can_be_hurried_while_tables_differ(void **state)
 {
 	struct hf_hosts *hosts = &n.settled.hosts;
-	struct hf_list_request request;
+	struct hf_conn_list_request request;
 
 	(void)state;
 	give_list(HOME, 0, 0);
@@ -318,7 +318,7 @@ static int wait_after_list_that_cost(uint32_t ms)
 	n.now.ms += 100000;
 	begin_list(HOME);
 	assert_true(n.listing.request.wants_cost);
-	give_entry(HF_ENTRY_COST, 0, ms);
+	give_entry(HF_CONN_ENTRY_COST, 0, ms);
 	hf_list_import_finish(&n.listing, 0, n.now);
 	for (; !hf_list_import_begin(&n.listing, HOME, n.now); seconds++)
 		n.now.ms += 1000;
@@ -338,11 +338,11 @@ static void a_costly_list_is_fetched_less_often(void **state)
 static void an_idle_backend_is_counted_soon_after_a_change(void **state)
 {
 	struct hf_hosts *hosts = &n.settled.hosts;
-	struct hf_list_request request;
+	struct hf_conn_list_request request;
 
 	(void)state;
 	begin_list(HOME);
-	give_entry(HF_ENTRY_COST, 0, UINT32_MAX);
+	give_entry(HF_CONN_ENTRY_COST, 0, UINT32_MAX);
 	hf_list_import_finish(&n.listing, 0, n.now);
 	assert_false(hf_hosts_start_fetch(hosts, HOME, &request, HF_MS(n.now.ms + 5000)));
 	change_pool(0, HF_TABLES_AGREE);

@@ -47,10 +47,10 @@ void answer_probe(uint16_t backend, uint32_t ticket, uint16_t port)
 	hf_hosts_on_probe_returned(&n.settled.hosts, &probe, n.now);
 }
 
-bool give_entry(enum hf_entry_kind kind, uint32_t client, uint32_t value)
+bool give_entry(enum hf_conn_entry_kind kind, uint32_t client, uint32_t value)
 {
 	return hf_list_import_add(&n.listing,
-				  &(struct hf_list_entry){ kind, packet_of(client), value });
+				  &(struct hf_conn_list_entry){ kind, packet_of(client), value });
 }
 
 void move_homes(void)
@@ -70,14 +70,14 @@ void begin_list(uint16_t backend)
 	n.now.ms += 11000;
 	hf_all_homes_update_stability(&n.settled, n.now);
 	assert_true(hf_list_import_begin(&n.listing, backend, n.now));
-	give_entry(HF_ENTRY_SERVICE, 0, HF_SOCKETS_VISIBLE);
+	give_entry(HF_CONN_ENTRY_SERVICE, 0, HF_SOCKETS_VISIBLE);
 }
 
 void give_list(uint16_t backend, uint32_t client, uint32_t idle_ms)
 {
 	begin_list(backend);
 	if (client)
-		give_entry(HF_ENTRY_CONNECTION, client, idle_ms);
+		give_entry(HF_CONN_ENTRY_CONNECTION, client, idle_ms);
 	hf_list_import_finish(&n.listing, 0, n.now);
 }
 
@@ -117,7 +117,7 @@ int set_up(void **state)
 		n.slots[i] = (struct hf_slot){ .backend = HOME, .home = HOME };
 	for (int b = HOME; b < BACKEND_END; b++) {
 		hf_memberships_add(n.memberships, &(struct hf_membership){ .backend = b });
-		answer_probe(b, 1, HF_LIST_PORT);
+		answer_probe(b, 1, HF_CONN_LIST_PORT);
 	}
 	n.sharing = (struct hf_sharing){ n.buckets, n.marks, n.counters,
 					 BUCKETS,   NULL,    .context = NULL };

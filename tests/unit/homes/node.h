@@ -37,7 +37,7 @@ uint16_t pinned_to(uint32_t client);
 void pin_silent_flow(uint32_t client, uint16_t backend);
 /* Port 0: the lbhost has stopped. */
 void answer_probe(uint16_t backend, uint32_t ticket, uint16_t port);
-bool give_entry(enum hf_entry_kind kind, uint32_t client, uint32_t value);
+bool give_entry(enum hf_conn_entry_kind kind, uint32_t client, uint32_t value);
 void move_homes(void);
 void change_pool(uint16_t pool, enum hf_table_agreement accord);
 void begin_list(uint16_t backend);

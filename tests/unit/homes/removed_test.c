@@ -35,13 +35,13 @@ static void add_service(uint8_t protocol, uint16_t port, uint16_t pool, bool is_
 }
 
 /* A list with one entry. */
-static void list(uint16_t backend, enum hf_entry_kind kind, uint32_t vip,
+static void list(uint16_t backend, enum hf_conn_entry_kind kind, uint32_t vip,
 		 struct hf_fetch_result result)
 {
-	const struct hf_list_entry entry = { kind,
-					     { .destination = { htonl(vip) }, .family = 4 },
-					     HF_SOCKETS_VISIBLE };
-	struct hf_list_request request;
+	const struct hf_conn_list_entry entry = { kind,
+						  { .destination = { htonl(vip) }, .family = 4 },
+						  HF_SOCKETS_VISIBLE };
+	struct hf_conn_list_request request;
 
 	n.now.ms += 60000;
 	hf_all_homes_update_stability(&n.settled, n.now);
@@ -55,7 +55,7 @@ static const struct hf_fetch_result complete;
 
 static void list_other_vip(uint16_t backend)
 {
-	list(backend, HF_ENTRY_CONNECTION, VIP + 1, complete);
+	list(backend, HF_CONN_ENTRY_CONNECTION, VIP + 1, complete);
 }
 
 static uint64_t find_unused(void)
@@ -80,7 +80,7 @@ static int set_up(void **state)
 	n.settled.backend_end = n.backends.end = BACKEND_END;
 	for (int id = ONE; id < BACKEND_END; id++) {
 		const struct hf_return_probe probe = { .backend = id,
-						       .list_port = HF_LIST_PORT,
+						       .list_port = HF_CONN_LIST_PORT,
 						       .host_version = HF_RETURNS_ERRORS_TOO };
 
 		n.backends.info[id].state = HF_BACKEND_SERVING;
@@ -107,9 +107,9 @@ static void each_backend_must_list_no_connection(void **state)
 	(void)state;
 	list_other_vip(ONE);
 	assert_int_equal(find_unused(), 0);
-	list(TWO, HF_ENTRY_CONNECTION, VIP, complete);
+	list(TWO, HF_CONN_ENTRY_CONNECTION, VIP, complete);
 	assert_int_equal(find_unused(), 0);
-	list(TWO, HF_ENTRY_SERVICE, VIP, (struct hf_fetch_result){ .error = -EPROTO });
+	list(TWO, HF_CONN_ENTRY_SERVICE, VIP, (struct hf_fetch_result){ .error = -EPROTO });
 	assert_int_equal(find_unused(), 0);
 	list_other_vip(TWO);
 	assert_int_equal(find_unused(), FIRST_VIP);
@@ -141,9 +141,9 @@ static void sockets_that_lbhost_may_not_see_keep_it(void **state)
 	(void)state;
 	n.pins[TWO] = 1;
 	assert_int_equal(find_unused_after_lists(), 0);
-	list(TWO, HF_ENTRY_SERVICE, VIP, complete);
+	list(TWO, HF_CONN_ENTRY_SERVICE, VIP, complete);
 	assert_int_equal(find_unused(), FIRST_VIP);
-	list(TWO, HF_ENTRY_SERVICE, VIP, (struct hf_fetch_result){ .hidden = 1 });
+	list(TWO, HF_CONN_ENTRY_SERVICE, VIP, (struct hf_fetch_result){ .hidden = 1 });
 	assert_int_equal(find_unused(), 0);
 }
 
@@ -152,7 +152,7 @@ static void a_backend_may_forget_the_vip_that_it_has_seen(void **state)
 {
 	(void)state;
 	n.pins[TWO] = 1;
-	list(TWO, HF_ENTRY_SERVICE, VIP, complete);
+	list(TWO, HF_CONN_ENTRY_SERVICE, VIP, complete);
 	assert_int_equal(find_unused_after_lists(), FIRST_VIP);
 	add_service(IPPROTO_TCP, 81, 0, true);
 	assert_int_equal(find_unused_after_lists(), 0);

@@ -56,10 +56,11 @@ static int end(void **state)
 }
 
 /* Five connections in each of the last ten seconds. */
-static void fill(struct hf_host_report *r, enum hf_result result, bool is_repeated)
+static void fill(struct hf_host_report *r, enum hf_conn_result result, bool is_repeated)
 {
 	for (int i = 0; i < 10; i++) {
-		r->service[0].second[i] = (struct hf_second){ .repeated = is_repeated * 5 };
+		r->service[0].second[i] =
+			(struct hf_second_stats){ .syn_retries = is_repeated * 5 };
 		r->service[0].second[i].count[result] = 5;
 	}
 }
@@ -173,7 +174,7 @@ static void idle_connections_are_no_hang(void **state)
 
 static void clients_count_more_than_connections(void **state)
 {
-	struct hf_second *now = own->service[0].second;
+	struct hf_second_stats *now = own->service[0].second;
 
 	(void)state;
 	fill(peer, HF_RESULT_ANSWERED, false);
@@ -193,7 +194,7 @@ static void overload_is_only_reported(void **state)
 	(void)state;
 	fill(peer, HF_RESULT_ANSWERED, false);
 	fill(own, HF_RESULT_ABANDONED, false);
-	own->service[0].facts |= HF_IS_PROMPT | HF_IS_SLOW;
+	own->service[0].facts |= HF_ANSWERS_QUICKLY | HF_IS_SLOW;
 	must_find(HF_HARM_AVOIDABLE, "hangs", "");
 	peer->service[0].facts |= HF_IS_SLOW;
 	must_find(HF_HARM_CERTAIN, "too little capacity", "Add backends");
