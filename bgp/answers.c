@@ -445,7 +445,7 @@ bool hf_bgp_answer(void *context, struct hf_connection *from, const ProtobufCMes
 		hf_links_update(&b->links, &b->driver.look.sessions, hf_now());
 		return answer_state(b, m->ask->from, from);
 	case HOLDFAST__TO_BGP__BODY_LOG:
-		return hf_log_answer(m->log->after, from);
+		return hf_log_send_lines(m->log->after, from);
 	case HOLDFAST__TO_BGP__BODY_RELOAD:
 	case HOLDFAST__TO_BGP__BODY_TRIAL:
 		return answer_reload(b, m->body_case == HOLDFAST__TO_BGP__BODY_TRIAL, from);

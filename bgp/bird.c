@@ -70,7 +70,7 @@ static void on_bird_connected(uv_connect_t *request, int status)
 		return;
 	}
 	hf_driver_connected(&b->driver, hf_now());
-	uv_read_start((uv_stream_t *)&c->pipe, hf_handle_give_room, on_bird_bytes);
+	uv_read_start((uv_stream_t *)&c->pipe, hf_handle_alloc_static, on_bird_bytes);
 	hf_bgp_settle(b);
 }
 

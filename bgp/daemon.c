@@ -24,7 +24,7 @@
 
 static int load_config(const char *path, const struct hf_config **config)
 {
-	int err = hf_load_config(path, config);
+	int err = hf_config_load_or_log(path, config);
 
 	if (err || (*config)->bgp.local_as)
 		return err;
@@ -165,8 +165,8 @@ static int take_config(void *context, bool is_trial)
 	struct hf_bgp *b = context;
 	const char *path = b->options.config_path;
 	const struct hf_config *next = NULL;
-	bool is_good =
-		load_config(path, &next) == 0 && hf_may_reload(path, fixed_keys, b->config, next);
+	bool is_good = load_config(path, &next) == 0 &&
+		       hf_config_may_reload(path, fixed_keys, b->config, next);
 
 	if (!is_good || is_trial) {
 		hf_config_free(next);
@@ -203,12 +203,12 @@ static void run_loop(struct hf_bgp *b)
 	uv_timer_init(&b->loop, &b->timer);
 	b->timer.data = b;
 	b->signals = (struct hf_signals){ .reload = on_reload, .stop = stop_loop, .context = b };
-	hf_signals_follow(&b->signals, &b->loop);
+	hf_signals_start(&b->signals, &b->loop);
 	hf_server_start(b->server, &b->loop);
 	hf_bgp_watch_routes(b);
 	hf_metrics_start(&b->metrics, &b->loop, &b->config->metrics, HF_METRICS_LBBGP,
 			 hf_bgp_metrics, b);
-	hf_preflight_release_signals();
+	hf_preflight_unblock_signals();
 	hf_notice("node %s, AS %u: BIRD at %s includes %s", b->config->node.name,
 		  b->config->bgp.local_as, b->config->bgp.bird_socket, b->config->bgp.include);
 	hf_notify_ready();
@@ -216,7 +216,7 @@ static void run_loop(struct hf_bgp *b)
 	uv_run(&b->loop, UV_RUN_DEFAULT);
 
 	hf_server_close(b->server);
-	hf_loop_end(&b->loop);
+	hf_loop_close_all(&b->loop);
 }
 
 /* Takes over the device of a former lbbgp, or makes a new one. */
@@ -257,9 +257,9 @@ static int open_all(struct hf_bgp *b, const struct hf_bgp_settings *settings)
 		if (!user)
 			return -EPERM;
 	}
-	err = hf_user_directory(user, HF_RUN_DIRECTORY, HF_BGP_DIRECTORY);
+	err = hf_user_make_directory(user, HF_RUN_DIRECTORY, HF_BGP_DIRECTORY);
 	if (!err)
-		err = hf_user_directory(user, HF_BGP_STATE_PARENT, HF_BGP_STATE_DIRECTORY);
+		err = hf_user_make_directory(user, HF_BGP_STATE_PARENT, HF_BGP_STATE_DIRECTORY);
 	if (!err && settings->replace)
 		err = hf_hand_over_ask(b->options.instance, &b->device);
 	if (err)
@@ -298,7 +298,7 @@ int hf_bgp_run(const struct hf_daemon_options *options, const struct hf_bgp_sett
 		run_loop(b);
 		err = b->err;
 	}
-	hf_preflight_release_signals();
+	hf_preflight_unblock_signals();
 	if (!err && b->handed_over)
 		hf_notice("handed over to a new lbbgp");
 	else if (!err)

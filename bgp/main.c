@@ -74,7 +74,7 @@ static int print_bird_conf(void *context, const struct hf_daemon_options *option
 {
 	const struct settings *s = context;
 	const struct hf_config *config;
-	int err = hf_load_config(options->config_path, &config);
+	int err = hf_config_load_or_log(options->config_path, &config);
 
 	if (err)
 		return err;
@@ -91,21 +91,21 @@ static int show_status(void *context, const struct hf_daemon_options *options)
 {
 	const struct settings *s = context;
 
-	return hf_become_lbctl(options, "bgp", "--as-daemon", s->is_json ? "--json" : NULL);
+	return hf_exec_lbctl(options, "bgp", "--as-daemon", s->is_json ? "--json" : NULL);
 }
 
 static int drain_service(void *context, const struct hf_daemon_options *options)
 {
 	const struct settings *s = context;
 
-	return hf_become_lbctl(options, "drain", "service", s->vip ? s->vip : "all");
+	return hf_exec_lbctl(options, "drain", "service", s->vip ? s->vip : "all");
 }
 
 static int undrain_service(void *context, const struct hf_daemon_options *options)
 {
 	const struct settings *s = context;
 
-	return hf_become_lbctl(options, "undrain", "service", s->vip ? s->vip : "all");
+	return hf_exec_lbctl(options, "undrain", "service", s->vip ? s->vip : "all");
 }
 
 static int run_lbbgp(void *context, const struct hf_daemon_options *options)
@@ -115,7 +115,7 @@ static int run_lbbgp(void *context, const struct hf_daemon_options *options)
 
 static struct settings settings = { .daemon = { .group = DEFAULT_GROUP } };
 
-static const struct hf_own_option own_options[] = {
+static const struct hf_program_option own_options[] = {
 	{ .name = "group",
 	  .letter = 'g',
 	  .argument = "NAME",
@@ -127,7 +127,7 @@ static const struct hf_own_option own_options[] = {
 	{ .name = "print-bird-conf",
 	  .help = "Print a configuration for BIRD, with bgp.sessions, and one for each "
 		  "NAME=ADDRESS@AS",
-	  .act = print_bird_conf },
+	  .action = print_bird_conf },
 	{ .name = "announce-only",
 	  .help = "With --print-bird-conf: announce only VIPs, and leave the host's routes and "
 		  "syslog alone",
@@ -135,7 +135,7 @@ static const struct hf_own_option own_options[] = {
 	{ .name = "status",
 	  .letter = 's',
 	  .help = "Alias of `lbctl bgp --here`; exit status: 0 no problem, 1 problems, 2 unknown",
-	  .act = show_status },
+	  .action = show_status },
 	{ .name = "json",
 	  .help = "With --status: print lbbgp's own JSON object",
 	  .flag = &settings.is_json },
@@ -144,13 +144,13 @@ static const struct hf_own_option own_options[] = {
 	  .is_optional = true,
 	  .help = "Alias of `lbctl drain service VIP --here` (default: all VIPs)",
 	  .text = &settings.vip,
-	  .act = drain_service },
+	  .action = drain_service },
 	{ .name = "undrain",
 	  .argument = "VIP",
 	  .is_optional = true,
 	  .help = "Alias of `lbctl undrain service VIP --here`",
 	  .text = &settings.vip,
-	  .act = undrain_service },
+	  .action = undrain_service },
 	{ .name = NULL },
 };
 
@@ -161,16 +161,16 @@ int main(int argc, char **argv)
 		.about = "Has BIRD announce each VIP exactly while this node can serve it, as "
 			 "lbnode reports. SIGHUP reloads the configuration. When lbbgp ends and is "
 			 "not restarted, the VIPs are withdrawn. lbctl(8) operates it.",
-		.more = "",
+		.epilog = "",
 		.arguments = "\n--print-bird-conf [NAME=ADDRESS@AS...]",
 		.instance = "default",
-		.names = "Name of the socket, /run/holdfast/bgp/NAME.control",
+		.instance_doc = "Name of the socket, /run/holdfast/bgp/NAME.control",
 		.user = "holdfast-bgp",
 		.debug = "commands for BIRD",
 		.options = own_options,
 		.abbreviations = { { "d", "debug" } },
-		.take_argument = take_neighbour,
-		.complete = check_arguments,
+		.parse_argument = take_neighbour,
+		.check_options = check_arguments,
 		.check = check_config,
 		.run = run_lbbgp,
 	};

@@ -338,7 +338,7 @@ static void run_loop(struct feed *f)
 	f->writing.data = f;
 	uv_timer_start(&f->writing, on_write, LOOK_EVERY_MS, 0);
 	f->signals = (struct hf_signals){ .stop = stop_feed, .context = f };
-	hf_signals_follow(&f->signals, &f->loop);
+	hf_signals_start(&f->signals, &f->loop);
 	hf_metrics_start(&f->metrics, &f->loop, &f->settings->metrics, HF_METRICS_FEED,
 			 write_metrics, f);
 
@@ -349,12 +349,12 @@ static void run_loop(struct feed *f)
 		hf_warning("the token is sent to %s unencrypted, so others can read it; use an "
 			   "https:// URL",
 			   f->settings->server.url);
-	hf_preflight_release_signals();
+	hf_preflight_unblock_signals();
 	hf_notify_ready();
 	uv_run(&f->loop, UV_RUN_DEFAULT);
 
 	report_stop(f);
-	hf_signals_end(&f->signals);
+	hf_signals_stop(&f->signals);
 	hf_metrics_stop(&f->metrics);
 	uv_close((uv_handle_t *)&f->writing, NULL);
 }

@@ -253,5 +253,5 @@ int hf_feed_http_begin(struct hf_feed_http *h, uv_loop_t *loop)
 void hf_feed_http_stop(struct hf_feed_http *h)
 {
 	hf_feed_http_cancel(h);
-	hf_curl_loop_delete(h->curl);
+	hf_curl_loop_free(h->curl);
 }

@@ -272,7 +272,7 @@ static bool is_over(const struct state *s, int64_t until)
 static error_t take_option(int key, char *argument, struct argp_state *state)
 {
 	struct options *o = state->input;
-	char why[HF_INSTANCE_WHY];
+	char why[HF_INSTANCE_ERROR_SIZE];
 
 	switch (key) {
 	case 'i':

@@ -207,7 +207,7 @@ static bool take_words(const struct reading *r, const struct hf_command *command
 static int choose_instance(const struct reading *r)
 {
 	struct hf_arguments *a = r->arguments;
-	char why[HF_INSTANCE_WHY];
+	char why[HF_INSTANCE_ERROR_SIZE];
 
 	if (r->pid && !hf_process_instance((pid_t)strtol(r->pid, NULL, 10), a->instance)) {
 		hf_error("--pid: the process id %.80s is not that of a running lbnode, syncd or "

@@ -165,7 +165,7 @@ static int run_loop(struct agent *a, const struct hf_host_settings *settings)
 		return err;
 	}
 	a->signals = (struct hf_signals){ .stop = stop_loop, .context = a };
-	hf_signals_follow(&a->signals, &a->loop);
+	hf_signals_start(&a->signals, &a->loop);
 	uv_poll_init(&a->loop, &a->news, a->network);
 	a->news.data = a;
 	uv_poll_start(&a->news, UV_READABLE, on_network);
@@ -184,14 +184,14 @@ static int run_loop(struct agent *a, const struct hf_host_settings *settings)
 	hf_list_server_start(&a->lists, &a->loop, &a->host);
 	hf_host_offer_lists(&a->host, a->lists.port);
 
-	hf_preflight_release_signals();
+	hf_preflight_unblock_signals();
 	hf_notify_ready();
 	uv_run(&a->loop, UV_RUN_DEFAULT);
 
 	hf_metrics_stop(&a->metrics);
 	hf_host_offer_lists(&a->host, 0);
 	hf_list_server_stop(&a->lists);
-	uv_walk(&a->loop, hf_handle_close_open, NULL);
+	uv_walk(&a->loop, hf_handle_close_if_open, NULL);
 	uv_run(&a->loop, UV_RUN_DEFAULT);
 	uv_loop_close(&a->loop);
 	free(a->lists.reporter);
@@ -254,7 +254,7 @@ static int serve(struct agent *a, const struct hf_host_settings *settings)
 	if (!err)
 		err = settings->namespace_count || hf_service_sockets_are_needed(a->host.bpf)
 			      ? hf_preflight_drop_admin()
-			      : hf_preflight_drop_rights(false);
+			      : hf_preflight_drop_capabilities(false);
 	if (!err) {
 		hf_notice("decapsulating on %u interface%s, from %u allowed source%s",
 			  settings->interface_count, settings->interface_count == 1 ? "" : "s",

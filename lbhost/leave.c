@@ -34,7 +34,7 @@ int hf_host_leave(const char *instance)
 			 strerror(-err));
 		return err;
 	}
-	hf_preflight_release_signals();
+	hf_preflight_unblock_signals();
 	for (; seconds < PATIENCE_S && (seconds < NEWS_S || hf_vips_find_client(NULL, &client));
 	     seconds++)
 		sleep(1);

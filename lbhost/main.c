@@ -300,57 +300,57 @@ static int run_host(void *context, const struct hf_daemon_options *options)
 static struct settings given = { .host = { .gue_port = HF_GUE_PORT,
 					   .metrics.port = METRICS_PORT } };
 
-static const struct hf_own_option own_options[] = {
+static const struct hf_program_option own_options[] = {
 	{ .name = "interface",
 	  .letter = 'I',
 	  .argument = "NAME",
 	  .help = "Interface on which tunnels arrive, or answers leave; may be repeated",
-	  .take = take_interface },
+	  .parse = take_interface },
 	{ .name = "allow",
 	  .letter = 'a',
 	  .argument = "PREFIX",
 	  .help = "Accept tunnels from this prefix: the nodes' node.addresses; may be repeated",
-	  .take = take_node },
-	{ .name = "nodes", .argument = "PREFIX", .help = "Alias of --allow", .take = take_node },
+	  .parse = take_node },
+	{ .name = "nodes", .argument = "PREFIX", .help = "Alias of --allow", .parse = take_node },
 	{ .name = "vip",
 	  .argument = "PREFIX",
 	  .help = "Accept packets in tunnels for this prefix, or FIRST-LAST (default: all "
 		  "addresses of this host "
 		  "except the tunnels' own destination); may be repeated",
-	  .take = take_vip },
+	  .parse = take_vip },
 	{ .name = "backend",
 	  .argument = "PREFIX",
 	  .help = "Forward packets of unknown connections only to backends in this prefix "
 		  "(default: any); may be repeated",
-	  .take = take_backend },
+	  .parse = take_backend },
 	{ .name = "port",
 	  .argument = "VIP:PORT=[ADDRESS:]PORT[/PROTOCOL]",
 	  .help = "The service of this VIP and port listens on another port of this host, as in "
 		  "203.0.113.10:80=8080, by TCP and UDP unless /tcp or /udp follows. With an "
 		  "address, such as 127.0.0.1:8080, "
 		  "it may listen on that one only; may be repeated",
-	  .take = take_mapping },
+	  .parse = take_mapping },
 	{ .name = "gue-port",
 	  .letter = 'p',
 	  .argument = "PORT",
 	  .help = "UDP port of GUE (default: 6080)",
-	  .take = take_port },
+	  .parse = take_port },
 	{ .name = "mtu",
 	  .argument = "BYTES",
 	  .help = "MTU of the path from the nodes (default: the interface's), for the MSS of "
 		  "SYN-ACKs",
-	  .take = take_mtu },
+	  .parse = take_mtu },
 	{ .name = "netns",
 	  .letter = 'n',
 	  .argument = "NAME",
 	  .help = "Look for connections in this network namespace, too: a name of ip-netns(8), or "
 		  "a path; may be repeated",
-	  .take = take_namespace },
+	  .parse = take_namespace },
 	{ .name = "cookie",
 	  .argument = "ID/BITS",
 	  .help = "ID of this backend in the timestamps of its connections, as `lbctl cookie` "
 		  "prints it (default: none)",
-	  .take = take_cookie },
+	  .parse = take_cookie },
 	{ .name = "cookie-key",
 	  .argument = "FILE",
 	  .help = "The pool's cookie_key_file, for --cookie",
@@ -373,33 +373,33 @@ static const struct hf_own_option own_options[] = {
 	{ .name = "metrics",
 	  .argument = "ADDRESS:PORT",
 	  .help = "Serve metrics for Prometheus at this address, or none (default: 127.0.0.1:9163)",
-	  .take = take_metrics },
+	  .parse = take_metrics },
 	{ .name = "doctor",
 	  .help = "Connect to each VIP and port through this host's own programs, and check "
 		  "everything else that it needs to answer clients",
-	  .act = examine },
+	  .action = examine },
 	{ .name = "from",
 	  .argument = "ADDRESS",
 	  .help = "With --doctor: connect as this client (default: one that is connected, or an "
 		  "address that only a default route leads to)",
-	  .take = take_client },
+	  .parse = take_client },
 	{ .name = "json", .help = "With --stats: print one JSON object", .flag = &given.json },
 	{ .name = "stats",
 	  .letter = 's',
 	  .help = "Print the instance's counters",
-	  .act = show_statistics },
+	  .action = show_statistics },
 	{ .name = "detach",
 	  .letter = 'D',
 	  .help = "Remove the BPF programs, which keep running when lbhost is stopped",
-	  .act = detach,
+	  .action = detach,
 	  .must_finish = true },
 	{ .name = "leave",
 	  .help = "Have the nodes drain this backend for a minute, and wait up to 10 s for its "
 		  "connections to end, as before a shutdown",
-	  .act = leave },
+	  .action = leave },
 	{ .name = "early",
 	  .help = "With --set-up: let services bind VIPs before lbhost has made them local",
-	  .act = allow_early_bind },
+	  .action = allow_early_bind },
 	{ .name = NULL },
 };
 
@@ -410,18 +410,19 @@ int main(int argc, char **argv)
 		.about = "Holdfast's agent on a backend: decapsulates the nodes' IPIP and GUE "
 			 "packets, and lowers the MSS of SYN-ACKs to what fits into the tunnel. "
 			 "Its BPF programs keep running when lbhost is stopped, until --detach.",
-		.more = "`enable` makes this host a backend, also after a reboot. It needs --nodes "
+		.epilog =
+			"`enable` makes this host a backend, also after a reboot. It needs --nodes "
 			"and --vip, and takes other options, too. `disable` undoes this. Without "
 			"`enable`, the VIPs must be addresses of this host, usually on its "
 			"loopback interface.",
 		.arguments = "\nenable --nodes=PREFIX --vip=PREFIX\ndisable",
 		.abbreviations = { { "n", "netns" }, { "s", "stats" }, { "t", "tc" } },
-		.take_argument = take_command,
+		.parse_argument = take_command,
 		.instance = HF_HOST_INSTANCE,
-		.names = "Name under /sys/fs/bpf/holdfast",
+		.instance_doc = "Name under /sys/fs/bpf/holdfast",
 		.debug = "why the kernel refuses a BPF program",
 		.options = own_options,
-		.complete = check_settings,
+		.check_options = check_settings,
 		.run = run_host,
 	};
 

@@ -156,7 +156,7 @@ int hf_events_start(struct hf_parts *p)
 	p->signals = (struct hf_signals){ .reload = on_reload_signal,
 					  .stop = on_stop_signal,
 					  .context = p };
-	hf_signals_follow(&p->signals, &p->loop);
+	hf_signals_start(&p->signals, &p->loop);
 	hf_reconcile_add_changes(&p->reconcile, &HF_NETLINK_ALL_CHANGED);
 	uv_poll_init(&p->loop, &p->netlink_poll, hf_netlink_fd(p->netlink));
 	uv_timer_init(&p->loop, &p->tick_timer);
@@ -172,7 +172,7 @@ void hf_events_stop(struct hf_parts *p)
 	uv_close((uv_handle_t *)&p->loop_prepare, NULL);
 	uv_close((uv_handle_t *)&p->tick_timer, NULL);
 	uv_close((uv_handle_t *)&p->netlink_poll, NULL);
-	hf_signals_end(&p->signals);
+	hf_signals_stop(&p->signals);
 }
 
 /* syncd's reports. */

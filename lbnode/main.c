@@ -39,16 +39,16 @@ static int run_lbnode(void *json, const struct hf_daemon_options *options)
 	return hf_lbnode_run(options->config_path, options->instance);
 }
 
-static const struct hf_own_option own_options[] = {
-	{ .name = "json", .help = "With --stats: print one JSON object", .take = set_json },
+static const struct hf_program_option own_options[] = {
+	{ .name = "json", .help = "With --stats: print one JSON object", .parse = set_json },
 	{ .name = "stats",
 	  .letter = 's',
 	  .help = "Print the instance's counters, also while lbnode does not run",
-	  .act = show_statistics },
+	  .action = show_statistics },
 	{ .name = "detach",
 	  .letter = 'D',
 	  .help = "Remove the data plane, which keeps forwarding when lbnode is stopped",
-	  .act = detach,
+	  .action = detach,
 	  .must_finish = true },
 	{ .name = NULL },
 };
@@ -61,9 +61,9 @@ int main(int argc, char **argv)
 			 "tables from the configuration and the network. SIGHUP reloads the "
 			 "configuration. SIGTERM stops lbnode, while the data plane keeps "
 			 "forwarding. lbctl(8) operates it.",
-		.more = "",
+		.epilog = "",
 		.instance = "default",
-		.names = "Name under /sys/fs/bpf/holdfast",
+		.instance_doc = "Name under /sys/fs/bpf/holdfast",
 		.debug = "why the kernel refuses a BPF program",
 		.options = own_options,
 		.check = check_config,

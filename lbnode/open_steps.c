@@ -425,7 +425,7 @@ static int drop_privileges(struct hf_parts *p)
 {
 	(void)p;
 	hf_user_join_group(HF_GROUP_READERS);
-	return hf_preflight_drop_rights(true);
+	return hf_preflight_drop_capabilities(true);
 }
 
 static int start_state_writer(struct hf_parts *p)

@@ -43,7 +43,7 @@ static void run_loop(struct hf_parts *p)
 	hf_reconcile_set_addresses(p->lbnode.instance, p->lbnode.config);
 	hf_changes_start(p->changes);
 	hf_own_backend_tick(&p->own_backend);
-	hf_preflight_release_signals();
+	hf_preflight_unblock_signals();
 	hf_planner_log(p->planner, "forwarding");
 	hf_notify_ready();
 	malloc_trim(0); /* libbpf has freed megabytes since it loaded the programs */
@@ -81,7 +81,7 @@ int hf_steps_run(const char *config_path, const char *load_path, const char *ins
 	if (!p)
 		return -ENOMEM;
 	memcpy(p->interfaces.xdp_attempt.obstacle, xdp_obstacle, HF_CARD_TEXT);
-	err = hf_load_config(load_path, &p->lbnode.config);
+	err = hf_config_load_or_log(load_path, &p->lbnode.config);
 	if (!err)
 		err = hf_reload_load_files_at_start(&p->reload, &p->lbnode);
 	if (!err && !hf_reload_has_client_lists(p->lbnode.config))

@@ -296,11 +296,11 @@ static int take_config(void *context, bool is_trial)
 	struct daemon *d = context;
 	const struct hf_config *next = NULL;
 	struct hf_seal_keys keys;
-	int err = hf_load_config(d->options.config_path, &next);
+	int err = hf_config_load_or_log(d->options.config_path, &next);
 
 	if (err)
 		return err;
-	if (!hf_may_reload(d->options.config_path, fixed_keys, d->host.config, next))
+	if (!hf_config_may_reload(d->options.config_path, fixed_keys, d->host.config, next))
 		err = -EINVAL;
 	if (!err)
 		err = read_keys(next, &keys);
@@ -345,7 +345,7 @@ static void start_loop(struct daemon *d)
 	uv_prepare_start(&d->prepare, before_waiting);
 	d->signals =
 		(struct hf_signals){ .reload = on_reload, .stop = leave_cluster, .context = d };
-	hf_signals_follow(&d->signals, &d->host.loop);
+	hf_signals_start(&d->signals, &d->host.loop);
 	hf_metrics_start(&d->metrics, &d->host.loop, &d->host.config->metrics, HF_METRICS_SYNCD,
 			 hf_syncd_metrics, &d->host);
 	hf_seeds_start(&d->seeds, &d->host);
@@ -394,24 +394,24 @@ int hf_daemon_run(const struct hf_daemon_options *options)
 	d->host.instance = options->instance;
 	d->host.reload = reload_all;
 	d->host.started = hf_now_us();
-	err = hf_load_config(options->config_path, &d->host.config);
+	err = hf_config_load_or_log(options->config_path, &d->host.config);
 	if (err)
 		return err;
-	lock = (geteuid() == 0 && !user) ||
-			       hf_user_directory(user, HF_RUN_DIRECTORY, HF_SYNCD_DIRECTORY) < 0
+	lock = (geteuid() == 0 && !user) || hf_user_make_directory(user, HF_RUN_DIRECTORY,
+								   HF_SYNCD_DIRECTORY) < 0
 		       ? -EPERM
 		       : hf_user_lock(user, HF_SYNCD_DIRECTORY, "syncd", options->instance);
 	if (lock < 0 || uv_loop_init(&d->host.loop) < 0)
 		return lock < 0 ? lock : -ENOMEM;
 	err = open_all(d, user);
-	hf_preflight_release_signals();
+	hf_preflight_unblock_signals();
 	if (!err) {
 		hf_notify_ready();
 		uv_run(&d->host.loop, UV_RUN_DEFAULT);
 		hf_notice("stopped");
 	}
 	hf_server_close(d->nodes.server);
-	hf_loop_end(&d->host.loop);
+	hf_loop_close_all(&d->host.loop);
 	hf_sync_delete(d->host.sync);
 	close(d->udp.fd);
 	close(d->seed_listener.fd);

@@ -114,16 +114,16 @@ static int show_status(void *context, const struct hf_daemon_options *options)
 {
 	const struct settings *s = context;
 
-	return hf_become_lbctl(options, "sync", "--as-daemon", s->is_json ? "--json" : NULL);
+	return hf_exec_lbctl(options, "sync", "--as-daemon", s->is_json ? "--json" : NULL);
 }
 
 static struct settings settings;
 
-static const struct hf_own_option own_options[] = {
+static const struct hf_program_option own_options[] = {
 	{ .name = "status",
 	  .letter = 's',
 	  .help = "Alias of `lbctl sync --here`; exit status: 0 no problem, 1 problems, 2 unknown",
-	  .act = show_status },
+	  .action = show_status },
 	{ .name = "json",
 	  .help = "With --status: print syncd's own JSON object",
 	  .flag = &settings.is_json },
@@ -138,18 +138,19 @@ int main(int argc, char **argv)
 			 "records of flows between them. SIGHUP reloads keys and seeds. SIGTERM "
 			 "hands over this node's records, leaves the cluster, and stops. lbctl(8) "
 			 "operates it.",
-		.more = "`keygen FILE` creates a key file that only root and syncd can read. To "
+		.epilog =
+			"`keygen FILE` creates a key file that only root and syncd can read. To "
 			"change the key of a running cluster, run `keygen FILE add`, copy the file "
 			"to all nodes, and run `lbctl reload`; then do the same with promote, and "
 			"with retire.",
 		.arguments = "\nkeygen FILE [add|promote|retire]",
 		.instance = "default",
-		.names = "Name of the socket, /run/holdfast/syncd/NAME.sock",
+		.instance_doc = "Name of the socket, /run/holdfast/syncd/NAME.sock",
 		.user = "holdfast",
 		.debug = "suspicions of members",
 		.options = own_options,
-		.take_argument = take_word,
-		.complete = check_words,
+		.parse_argument = take_word,
+		.check_options = check_words,
 		.check = check_config,
 		.run = run_syncd,
 	};

@@ -215,7 +215,7 @@ static bool take_from_program(void *context, struct hf_connection *from,
 		hf_calls_make(&n->calls, m->call, from);
 		return true;
 	case HOLDFAST__TO_SYNC__BODY_LOG:
-		hf_log_answer(m->log->after, from);
+		hf_log_send_lines(m->log->after, from);
 		return true;
 	case HOLDFAST__TO_SYNC__BODY_RELOAD:
 	case HOLDFAST__TO_SYNC__BODY_TRIAL:

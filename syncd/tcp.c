@@ -52,7 +52,7 @@ static void on_tcp_bytes(uv_stream_t *stream, ssize_t got, const uv_buf_t *room)
 
 static int start_reading(struct hf_tcp *t)
 {
-	return uv_read_start((uv_stream_t *)&t->handle, hf_handle_give_room, on_tcp_bytes);
+	return uv_read_start((uv_stream_t *)&t->handle, hf_handle_alloc_static, on_tcp_bytes);
 }
 
 int hf_tcp_accept(struct hf_tcp *t, uv_stream_t *listener)

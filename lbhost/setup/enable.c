@@ -172,7 +172,7 @@ static int end_service(const char *instance)
 {
 	int err = run("systemctl disable --quiet --now lbhost");
 
-	hf_preflight_hold_signals(); /* a host that is half restored is worse than either state */
+	hf_preflight_block_signals(); /* a host that is half restored is worse than either state */
 	if (!err)
 		err = hf_host_clean(instance);
 	return err ? err : hf_lbhost_options_write(HF_LBHOST_OPTIONS_FILE, "");
@@ -243,9 +243,9 @@ int hf_host_enable(struct hf_host_settings *s, char *const *arguments)
 {
 	char options[HF_LBHOST_OPTIONS_SIZE] = "", former[HF_LBHOST_OPTIONS_SIZE];
 	bool names_interfaces = s->interface_count;
-	int err = hf_preflight_rights();
+	int err = hf_preflight_check_capabilities();
 
-	hf_preflight_release_signals();
+	hf_preflight_unblock_signals();
 	if (!err)
 		err = read_former(former);
 	if (!err)
@@ -284,9 +284,9 @@ const char *hf_host_enabled_instance(void)
 int hf_host_disable(void)
 {
 	char former[HF_LBHOST_OPTIONS_SIZE];
-	int err = hf_preflight_rights();
+	int err = hf_preflight_check_capabilities();
 
-	hf_preflight_release_signals();
+	hf_preflight_unblock_signals();
 	if (!err)
 		err = read_former(former);
 	if (!err && install("is-there") == 0)

@@ -31,7 +31,7 @@ static void set_unprivileged_user(uv_process_options_t *options)
 {
 	const struct group *group = getgrnam(HF_GROUP_READERS);
 
-	if (!group || !hf_user_of_child(UNPRIVILEGED_USER, &options->uid, &options->gid))
+	if (!group || !hf_user_find_for_child(UNPRIVILEGED_USER, &options->uid, &options->gid))
 		return;
 	options->gid = group->gr_gid;
 	options->flags |= UV_PROCESS_SETUID | UV_PROCESS_SETGID;

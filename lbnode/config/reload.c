@@ -120,9 +120,10 @@ bool hf_reload_validate(const struct hf_reload *r, const struct hf_config *next)
 {
 	const struct hf_lbnode *lbnode = r->deps.lbnode;
 	struct hf_key_ring keys;
-	bool is_valid = hf_may_reload(lbnode->config_path, fixed_keys, lbnode->config, next) &&
-			hf_key_file_reload(next, lbnode->keys, &keys) == 0 &&
-			can_read_pool_keys(next) && can_read_client_lists(lbnode, next);
+	bool is_valid =
+		hf_config_may_reload(lbnode->config_path, fixed_keys, lbnode->config, next) &&
+		hf_key_file_reload(next, lbnode->keys, &keys) == 0 && can_read_pool_keys(next) &&
+		can_read_client_lists(lbnode, next);
 
 	sodium_memzero(&keys, sizeof(keys));
 	return is_valid;
@@ -134,7 +135,7 @@ static int apply_config(struct hf_reload *r, const struct hf_config *next)
 	const struct hf_config *old_config = lbnode->config;
 	int err;
 
-	if (!hf_may_reload(lbnode->config_path, fixed_keys, lbnode->config, next))
+	if (!hf_config_may_reload(lbnode->config_path, fixed_keys, lbnode->config, next))
 		return -EINVAL;
 	err = hf_planner_configure(r->deps.planner, next);
 	if (err)

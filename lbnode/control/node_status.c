@@ -437,5 +437,5 @@ bool hf_answer_node_status(const struct hf_node_status_deps *n, struct hf_connec
 
 bool hf_answer_log(uint64_t after, struct hf_connection *to)
 {
-	return hf_log_answer(after, to);
+	return hf_log_send_lines(after, to);
 }

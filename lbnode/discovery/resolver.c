@@ -79,9 +79,9 @@ static void on_resolver_ended(void *unused)
 		uv_timer_start(&dns->watch_timer, on_watch_timer, RESTART_DELAY_MS, 0);
 }
 
-static const struct hf_child_calls resolver_callbacks = { HF_RESOLVER_NAME,
-							  &holdfast__from_resolver__descriptor,
-							  on_resolved, on_resolver_ended };
+static const struct hf_child_callbacks resolver_callbacks = { HF_RESOLVER_NAME,
+							      &holdfast__from_resolver__descriptor,
+							      on_resolved, on_resolver_ended };
 
 Holdfast__ResolvedAddress **hf_resolved_encode(const struct hf_found *endpoints, uint32_t count)
 {
@@ -119,7 +119,7 @@ static int send_watch_request(const struct hf_dns_source *dns)
 	request.n_last = last_known->count;
 	message.what_case = HOLDFAST__TO_RESOLVER__WHAT_FOLLOW;
 	message.follow = &request;
-	err = request.last ? hf_child_tell(resolver, &message.base, -1) : -ENOMEM;
+	err = request.last ? hf_child_send(resolver, &message.base, -1) : -ENOMEM;
 	free(request.last);
 	return err;
 }
@@ -159,8 +159,8 @@ void hf_dns_source_delete(struct hf_dns_source *dns)
 	uv_close((uv_handle_t *)&dns->watch_timer, hf_handle_free_data);
 	message.what_case = HOLDFAST__TO_RESOLVER__WHAT_LEAVE;
 	message.leave = dns->id;
-	if (resolver && hf_child_tell(resolver, &message.base, -1) < 0)
-		hf_child_end(resolver);
+	if (resolver && hf_child_send(resolver, &message.base, -1) < 0)
+		hf_child_disconnect(resolver);
 	if (!LIST_EMPTY(&sources))
 		return;
 	hf_child_stop(resolver);

@@ -31,7 +31,7 @@ static void report_members(void *context, const struct hf_found *endpoints, uint
 	message.failed = (char *)reason;
 	if (!message.addresses)
 		abort();
-	hf_child_report(&message.base);
+	hf_child_send_to_parent(&message.base);
 	free(message.addresses);
 }
 
@@ -43,7 +43,7 @@ static void report_empty(void *context, const char *reason)
 	message.number = w->message->follow->number;
 	message.failed = (char *)reason;
 	message.is_empty = true;
-	hf_child_report(&message.base);
+	hf_child_send_to_parent(&message.base);
 }
 
 static void decode_last_known(const Holdfast__FollowName *request, struct hf_found_list *last_known)
@@ -105,8 +105,8 @@ static void on_request(uv_poll_t *poll, int status, int events)
 {
 	ProtobufCMessage *base;
 	Holdfast__ToResolver *message;
-	int err = hf_seqpacket_receive(HF_CHILD_PARENT, &holdfast__to_resolver__descriptor, &base,
-				       NULL);
+	int err = hf_seqpacket_receive(HF_CHILD_PARENT_FD, &holdfast__to_resolver__descriptor,
+				       &base, NULL);
 
 	(void)status;
 	(void)events;
@@ -131,9 +131,9 @@ int hf_resolver_main(void)
 	uv_poll_t requests;
 
 	uv_loop_init(&loop);
-	if (hf_child_begin(HF_RESOLVER_NAME, &loop, folders) < 0)
+	if (hf_child_init_sandbox(HF_RESOLVER_NAME, &loop, folders) < 0)
 		return EXIT_FAILURE;
-	uv_poll_init(&loop, &requests, HF_CHILD_PARENT);
+	uv_poll_init(&loop, &requests, HF_CHILD_PARENT_FD);
 	uv_poll_start(&requests, UV_READABLE, on_request);
 	return uv_run(&loop, UV_RUN_DEFAULT);
 }

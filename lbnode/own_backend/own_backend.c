@@ -99,7 +99,7 @@ static pid_t detach_lbhost(const char *instance)
 	snprintf(command, sizeof(command), "lbhost --detach --instance=%s",
 		 lbhost_instance_name(instance, name));
 	sigprocmask(SIG_BLOCK, NULL, &old_mask);
-	hf_preflight_hold_signals();
+	hf_preflight_block_signals();
 	child = spawn_lbhost(command);
 	sigprocmask(SIG_SETMASK, &old_mask, NULL);
 	return child;

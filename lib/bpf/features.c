@@ -58,7 +58,7 @@ bool hf_kernel_unmarks_tunnels(void)
 int hf_kernel_check(bool is_node)
 {
 	hf_bpf_log_open();
-	if (hf_preflight_rights())
+	if (hf_preflight_check_capabilities())
 		return -EPERM;
 	if (access(HF_KERNEL_BTF, F_OK) < 0) {
 		hf_error("the kernel has no BTF at " HF_KERNEL_BTF

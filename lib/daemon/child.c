@@ -18,21 +18,21 @@
 #define PATIENCE_S 10
 
 struct hf_child {
-	const struct hf_child_calls *calls;
+	const struct hf_child_callbacks *callbacks;
 	void *context;
 	int fd;
 	uv_process_t process;
 	uv_poll_t poll;
-	int open; /* handles that are not closed yet */
+	int open_handles; /* handles that are not closed yet */
 	bool is_stopped;
 };
 
-int hf_child_tell(struct hf_child *c, const ProtobufCMessage *message, int descriptor)
+int hf_child_send(struct hf_child *c, const ProtobufCMessage *message, int descriptor)
 {
 	return hf_seqpacket_send(c->fd, message, descriptor);
 }
 
-void hf_child_end(struct hf_child *c)
+void hf_child_disconnect(struct hf_child *c)
 {
 	shutdown(c->fd, SHUT_RDWR);
 }
@@ -42,7 +42,7 @@ static void on_child_message(uv_poll_t *poll, int status, int events)
 	HF_TIMED_STEP("reading the results of checks or name look-ups");
 	struct hf_child *c = poll->data;
 	ProtobufCMessage *message;
-	int err = hf_seqpacket_receive(c->fd, c->calls->from, &message, NULL);
+	int err = hf_seqpacket_receive(c->fd, c->callbacks->message_type, &message, NULL);
 
 	(void)status;
 	(void)events;
@@ -51,10 +51,10 @@ static void on_child_message(uv_poll_t *poll, int status, int events)
 	if (err) {
 		/* on_child_ended() does the rest. */
 		uv_poll_stop(poll);
-		hf_child_end(c);
+		hf_child_disconnect(c);
 		return;
 	}
-	c->calls->take(c->context, message);
+	c->callbacks->on_message(c->context, message);
 	protobuf_c_message_free_unpacked(message, NULL);
 }
 
@@ -62,7 +62,7 @@ static void on_child_closed(uv_handle_t *handle)
 {
 	struct hf_child *c = handle->data;
 
-	if (!--c->open)
+	if (!--c->open_handles)
 		free(c);
 }
 
@@ -85,19 +85,19 @@ static void on_child_ended(uv_process_t *process, int64_t status, int signal)
 	struct hf_child *c = process->data;
 
 	if (!c->is_stopped) {
-		hf_warning("process %s ended with %s %d, and is restarted", c->calls->name,
+		hf_warning("process %s ended with %s %d, and is restarted", c->callbacks->name,
 			   signal ? "signal" : "status", signal ? signal : (int)status);
 		hang_up(c);
-		c->calls->ended(c->context);
+		c->callbacks->on_ended(c->context);
 	}
 	uv_close((uv_handle_t *)process, on_child_closed);
 }
 
 static int spawn_child(struct hf_child *c, uv_loop_t *loop, const char *program, int socket)
 {
-	char *arguments[] = { (char *)c->calls->name, NULL };
+	char *arguments[] = { (char *)c->callbacks->name, NULL };
 	uv_stdio_container_t files[] = {
-		[HF_CHILD_PARENT] = { .flags = UV_INHERIT_FD, .data.fd = socket },
+		[HF_CHILD_PARENT_FD] = { .flags = UV_INHERIT_FD, .data.fd = socket },
 		{ .flags = UV_IGNORE },
 		{ .flags = UV_INHERIT_FD, .data.fd = STDERR_FILENO },
 	};
@@ -111,13 +111,13 @@ static int spawn_child(struct hf_child *c, uv_loop_t *loop, const char *program,
 		.flags = UV_PROCESS_DETACHED, /* a terminal's Ctrl-C is for the parent */
 	};
 
-	if (hf_user_of_child(USER, &options.uid, &options.gid))
+	if (hf_user_find_for_child(USER, &options.uid, &options.gid))
 		options.flags |= UV_PROCESS_SETUID | UV_PROCESS_SETGID;
 	return uv_spawn(loop, &c->process, &options);
 }
 
 struct hf_child *hf_child_start(uv_loop_t *loop, const char *program,
-				const struct hf_child_calls *calls, void *context)
+				const struct hf_child_callbacks *callbacks, void *context)
 {
 	struct hf_child *c = calloc(1, sizeof(*c));
 	int pair[2], err;
@@ -126,7 +126,9 @@ struct hf_child *hf_child_start(uv_loop_t *loop, const char *program,
 		free(c);
 		return NULL;
 	}
-	*c = (struct hf_child){ .calls = calls, .context = context, .fd = pair[0], .open = 2 };
+	*c = (struct hf_child){
+		.callbacks = callbacks, .context = context, .fd = pair[0], .open_handles = 2
+	};
 	c->process.data = c->poll.data = c;
 	uv_poll_init(loop, &c->poll, c->fd);
 	uv_poll_start(&c->poll, UV_READABLE, on_child_message);
@@ -134,7 +136,7 @@ struct hf_child *hf_child_start(uv_loop_t *loop, const char *program,
 	close(pair[1]);
 	if (!err)
 		return c;
-	hf_warning("can't start process %s: %s", calls->name, strerror(-err));
+	hf_warning("can't start process %s: %s", callbacks->name, strerror(-err));
 	hang_up(c);
 	uv_close((uv_handle_t *)&c->process, on_child_closed);
 	return NULL;
@@ -142,15 +144,15 @@ struct hf_child *hf_child_start(uv_loop_t *loop, const char *program,
 
 /* The parent has no right to kill a process of another user. So one that hangs ends itself, by
  * SIGALRM. */
-static void on_alive(uv_timer_t *timer)
+static void on_watchdog_timer(uv_timer_t *timer)
 {
 	(void)timer;
 	alarm(PATIENCE_S);
 }
 
-int hf_child_begin(const char *name, uv_loop_t *loop, const char *const *folders)
+int hf_child_init_sandbox(const char *name, uv_loop_t *loop, const char *const *folders)
 {
-	static uv_timer_t alive;
+	static uv_timer_t watchdog;
 
 	/* systemd stops all processes of a unit at once, but this one must outlive its parent. */
 	signal(SIGTERM, SIG_IGN);
@@ -158,15 +160,15 @@ int hf_child_begin(const char *name, uv_loop_t *loop, const char *const *folders
 	prctl(PR_SET_NAME, name);
 	if (hf_user_become(NULL) < 0)
 		return -EPERM;
-	hf_user_forbid_files(folders);
-	uv_timer_init(loop, &alive);
-	return uv_timer_start(&alive, on_alive, 0, PATIENCE_S * 1000 / 3);
+	hf_user_restrict_files(folders);
+	uv_timer_init(loop, &watchdog);
+	return uv_timer_start(&watchdog, on_watchdog_timer, 0, PATIENCE_S * 1000 / 3);
 }
 
-void hf_child_report(const ProtobufCMessage *message)
+void hf_child_send_to_parent(const ProtobufCMessage *message)
 {
-	struct pollfd writable = { .fd = HF_CHILD_PARENT, .events = POLLOUT };
+	struct pollfd writable = { .fd = HF_CHILD_PARENT_FD, .events = POLLOUT };
 
-	while (hf_seqpacket_send(HF_CHILD_PARENT, message, -1) == -EAGAIN)
+	while (hf_seqpacket_send(HF_CHILD_PARENT_FD, message, -1) == -EAGAIN)
 		poll(&writable, 1, -1);
 }

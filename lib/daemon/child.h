@@ -13,14 +13,14 @@
 #include "lib/socket/seqpacket.h"
 
 /* The child's descriptor of the connection to its parent. The child exits when it is closed. */
-#define HF_CHILD_PARENT 0
+#define HF_CHILD_PARENT_FD 0
 
-struct hf_child_calls {
+struct hf_child_callbacks {
 	const char *name; /* the child's argv[0], 15 bytes at most, by which main() recognises it */
-	const ProtobufCMessageDescriptor *from; /* messages from the child */
-	void (*take)(void *context, const ProtobufCMessage *message);
+	const ProtobufCMessageDescriptor *message_type; /* messages from the child */
+	void (*on_message)(void *context, const ProtobufCMessage *message);
 	/* The child has exited, which is logged. It is freed after this call. */
-	void (*ended)(void *context);
+	void (*on_ended)(void *context);
 };
 
 struct hf_child;
@@ -28,26 +28,26 @@ struct hf_child;
 /* Starts `program`, as the user holdfast-check, or nobody, with this process's environment. Returns
  * NULL if that fails, which is logged. Borrows `calls` and `context`. */
 struct hf_child *hf_child_start(uv_loop_t *loop, const char *program,
-				const struct hf_child_calls *calls, void *context);
+				const struct hf_child_callbacks *callbacks, void *context);
 /* Ends the child without calling ended(). The loop must run until the child has exited. Does
  * nothing for NULL. */
 void hf_child_stop(struct hf_child *child);
 /* Closes the connection to a child that does not respond any more. The child then exits, and
  * ended() is called. */
-void hf_child_end(struct hf_child *child);
+void hf_child_disconnect(struct hf_child *child);
 
 /* Sends a message, and a copy of a descriptor with it, unless that is -1. Returns 0 or a negative
  * errno. */
-int hf_child_tell(struct hf_child *child, const ProtobufCMessage *message, int descriptor);
+int hf_child_send(struct hf_child *child, const ProtobufCMessage *message, int descriptor);
 
 /* For the child itself. */
 
 /* Called before the child reads anything: gives up its remaining rights, and access to all files
  * but those in `folders`, which it may read. The list ends with NULL. If the loop then hangs for
  * ten seconds, the process ends. Returns 0 or -EPERM. */
-int hf_child_begin(const char *name, uv_loop_t *loop, const char *const *folders);
+int hf_child_init_sandbox(const char *name, uv_loop_t *loop, const char *const *folders);
 
 /* Sends a message to the parent, and blocks while the parent does not read. */
-void hf_child_report(const ProtobufCMessage *message);
+void hf_child_send_to_parent(const ProtobufCMessage *message);
 
 #endif

@@ -18,7 +18,7 @@
 #define OPTIONS_MAX    48
 #define HELP_SIZE      200
 
-enum { EXIT_WRONG = 2 };
+enum { EXIT_USAGE = 2 };
 enum { GROUP_RUN = 1, GROUP_INSTEAD };
 enum { KEY_OWN = 0x100 }; /* plus the place of an own option in its table */
 
@@ -27,7 +27,7 @@ struct command_line {
 	void *settings;
 	struct hf_daemon_options options;
 	bool is_debug, is_check;
-	const struct hf_own_option *act; /* NULL: run */
+	const struct hf_program_option *action; /* NULL: run */
 	struct argp_option table[OPTIONS_MAX];
 	uint32_t count;
 	char instance_help[HELP_SIZE], user_help[HELP_SIZE], debug_help[HELP_SIZE];
@@ -56,7 +56,7 @@ static void add_common_options(struct command_line *l)
 	const struct argp_option user = { "user", 'u', "NAME", 0, l->user_help, GROUP_RUN };
 
 	snprintf(l->instance_help, HELP_SIZE, "%s (default: $" HF_INSTANCE_VARIABLE ", or %s)",
-		 p->names, p->instance);
+		 p->instance_doc, p->instance);
 	snprintf(l->debug_help, HELP_SIZE, "Also log %s", p->debug);
 	snprintf(l->user_help, HELP_SIZE, "User to switch to when started as root (default: %s)",
 		 p->user ? p->user : "");
@@ -86,7 +86,7 @@ static void add_abbreviations(struct command_line *l)
 			const struct hf_abbreviation *a = &l->program->abbreviations[k];
 			struct argp_option option = l->table[i];
 
-			if (!a->name || !option.name || strcmp(option.name, a->of) != 0)
+			if (!a->name || !option.name || strcmp(option.name, a->full_name) != 0)
 				continue;
 			option.name = a->name;
 			option.flags |= OPTION_HIDDEN;
@@ -94,25 +94,25 @@ static void add_abbreviations(struct command_line *l)
 		}
 }
 
-static void add_own_options(struct command_line *l)
+static void add_program_options(struct command_line *l)
 {
-	const struct hf_own_option *own = l->program->options;
+	const struct hf_program_option *own = l->program->options;
 
 	for (int i = 0; own && own[i].name; i++) {
 		const struct argp_option option = {
 			own[i].name,	 own[i].letter ? own[i].letter : KEY_OWN + i,
 			own[i].argument, own[i].is_optional ? OPTION_ARG_OPTIONAL : 0,
-			own[i].help,	 own[i].act ? GROUP_INSTEAD : GROUP_RUN,
+			own[i].help,	 own[i].action ? GROUP_INSTEAD : GROUP_RUN,
 		};
 
 		add_option(l, &option);
 	}
 }
 
-static error_t take_own(struct command_line *l, int key, const char *argument,
-			struct argp_state *state)
+static error_t parse_program_option(struct command_line *l, int key, const char *argument,
+				    struct argp_state *state)
 {
-	const struct hf_own_option *own = l->program->options;
+	const struct hf_program_option *own = l->program->options;
 
 	for (int i = 0; own && own[i].name; i++) {
 		if (key != (own[i].letter ? own[i].letter : KEY_OWN + i))
@@ -121,10 +121,10 @@ static error_t take_own(struct command_line *l, int key, const char *argument,
 			*own[i].text = argument;
 		if (own[i].flag)
 			*own[i].flag = true;
-		if (own[i].take)
-			own[i].take(l->settings, argument, state);
-		if (own[i].act)
-			l->act = &own[i];
+		if (own[i].parse)
+			own[i].parse(l->settings, argument, state);
+		if (own[i].action)
+			l->action = &own[i];
 		return 0;
 	}
 	return ARGP_ERR_UNKNOWN;
@@ -132,14 +132,14 @@ static error_t take_own(struct command_line *l, int key, const char *argument,
 
 static void choose_instance(struct command_line *l, struct argp_state *state)
 {
-	char why[HF_INSTANCE_WHY];
+	char error[HF_INSTANCE_ERROR_SIZE];
 
-	l->options.instance = hf_instance_choose(l->options.instance, l->program->instance, why);
+	l->options.instance = hf_instance_choose(l->options.instance, l->program->instance, error);
 	if (!l->options.instance)
-		argp_error(state, "%s", why);
+		argp_error(state, "%s", error);
 }
 
-static error_t take_daemon_option(int key, char *argument, struct argp_state *state)
+static error_t parse_option(int key, char *argument, struct argp_state *state)
 {
 	struct command_line *l = state->input;
 	const struct hf_daemon_program *p = l->program;
@@ -161,19 +161,19 @@ static error_t take_daemon_option(int key, char *argument, struct argp_state *st
 		l->options.user = argument;
 		return 0;
 	case ARGP_KEY_ARG:
-		if (!p->take_argument)
+		if (!p->parse_argument)
 			return ARGP_ERR_UNKNOWN;
-		p->take_argument(l->settings, argument, state);
+		p->parse_argument(l->settings, argument, state);
 		return 0;
 	case ARGP_KEY_END:
-		if (p->complete && !l->act && !l->is_check)
-			p->complete(l->settings, state);
+		if (p->check_options && !l->action && !l->is_check)
+			p->check_options(l->settings, state);
 		return 0;
 	case ARGP_KEY_SUCCESS:
 		choose_instance(l, state);
 		return 0;
 	default:
-		return take_own(l, key, argument, state);
+		return parse_program_option(l, key, argument, state);
 	}
 }
 
@@ -183,18 +183,17 @@ static void parse_command_line(struct command_line *l, int argc, char **argv)
 		"Exit status: 0 done, 1 failed, 2 wrong configuration or options.";
 	const struct hf_daemon_program *p = l->program;
 	char help[2048], version[64];
-	const struct argp parser = { l->table, take_daemon_option, p->arguments, help, NULL, NULL,
-				     NULL };
+	const struct argp parser = { l->table, parse_option, p->arguments, help, NULL, NULL, NULL };
 
 	add_common_options(l);
-	add_own_options(l);
+	add_program_options(l);
 	add_heading(l, GROUP_INSTEAD, "Instead of running:");
 	add_abbreviations(l);
-	snprintf(help, sizeof(help), "%s\v%s%s%s", p->about, p->more, p->more[0] ? "\n\n" : "",
+	snprintf(help, sizeof(help), "%s\v%s%s%s", p->about, p->epilog, p->epilog[0] ? "\n\n" : "",
 		 exits);
 	snprintf(version, sizeof(version), "%s (Holdfast) " HF_VERSION, p->name);
 	argp_program_version = version;
-	argp_err_exit_status = EXIT_WRONG;
+	argp_err_exit_status = EXIT_USAGE;
 	argp_parse(&parser, argc, argv, 0, NULL, l);
 	argp_program_version = NULL;
 }
@@ -218,7 +217,7 @@ static int exit_status(int err)
 {
 	if (!err)
 		return EXIT_SUCCESS;
-	return err == -EINVAL ? EXIT_WRONG : EXIT_FAILURE;
+	return err == -EINVAL ? EXIT_USAGE : EXIT_FAILURE;
 }
 
 /* Keeps the error that ended the daemon, for `lbctl` to show. */
@@ -226,7 +225,7 @@ static int run_daemon(const struct command_line *l)
 {
 	int err;
 
-	hf_preflight_hold_signals();
+	hf_preflight_block_signals();
 	err = l->program->run(l->settings, &l->options);
 	hf_last_words_keep(l->program->name, l->options.instance, err ? hf_log_error_since(0) : "");
 	return err;
@@ -248,15 +247,15 @@ int hf_daemon_main(const struct hf_daemon_program *program, void *settings, int 
 	}
 	if (l.is_check)
 		return exit_status(check_file(&l));
-	if (l.act && l.act->must_finish)
-		hf_preflight_hold_signals();
-	if (l.act)
-		return exit_status(l.act->act(settings, &l.options));
+	if (l.action && l.action->must_finish)
+		hf_preflight_block_signals();
+	if (l.action)
+		return exit_status(l.action->action(settings, &l.options));
 	return exit_status(run_daemon(&l));
 }
 
-int hf_become_lbctl(const struct hf_daemon_options *options, const char *verb, const char *second,
-		    const char *third)
+int hf_exec_lbctl(const struct hf_daemon_options *options, const char *verb, const char *second,
+		  const char *third)
 {
 	const char *arguments[] = { "lbctl", "--here", "--instance", options->instance,
 				    verb,    second,   third,	     NULL };

@@ -25,7 +25,7 @@ struct hf_daemon_options {
 };
 
 /* An option of one program. `settings` is what the program gave to hf_daemon_main(). */
-struct hf_own_option {
+struct hf_program_option {
 	const char *name;
 	char letter;	      /* 0: none */
 	const char *argument; /* the argument's name in --help; NULL: it takes none */
@@ -34,34 +34,34 @@ struct hf_own_option {
 	const char **text; /* where the argument is stored as it is; may be NULL */
 	bool *flag;	   /* becomes true if the option is given; may be NULL */
 	/* Stores the argument. A wrong one ends the program by argp_error(). May be NULL. */
-	void (*take)(void *settings, const char *argument, struct argp_state *state);
+	void (*parse)(void *settings, const char *argument, struct argp_state *state);
 	/* Runs in the daemon's place. NULL: the option is one of the daemon. */
-	int (*act)(void *settings, const struct hf_daemon_options *options);
+	int (*action)(void *settings, const struct hf_daemon_options *options);
 	bool must_finish; /* SIGTERM, SIGINT and SIGHUP don't interrupt `act` */
 };
 
 /* An abbreviation that a release has accepted, and that a later option would make ambiguous. */
 #define HF_ABBREVIATIONS 3
 struct hf_abbreviation {
-	const char *name, *of;
+	const char *name, *full_name;
 };
 
 struct hf_daemon_program {
 	const char *name;
-	const char *about;     /* --help, before the options: what the program does */
-	const char *more;      /* --help, after the options; "": nothing */
-	const char *arguments; /* --help: the arguments besides options; NULL: it takes none */
-	const char *instance;  /* the default of --instance */
-	const char *names;     /* --help: what the instance names */
-	const char *user;      /* the default of --user; NULL: it has no such option */
-	const char *debug;     /* --help: what is logged only with --debug */
-	const struct hf_own_option *options; /* ends with one that has no name; NULL: none */
+	const char *about;	  /* --help, before the options: what the program does */
+	const char *epilog;	  /* --help, after the options; "": nothing */
+	const char *arguments;	  /* --help: the arguments besides options; NULL: it takes none */
+	const char *instance;	  /* the default of --instance */
+	const char *instance_doc; /* --help: what the instance names */
+	const char *user;	  /* the default of --user; NULL: it has no such option */
+	const char *debug;	  /* --help: what is logged only with --debug */
+	const struct hf_program_option *options; /* ends with one that has no name; NULL: none */
 	struct hf_abbreviation abbreviations[HF_ABBREVIATIONS];
 	/* Stores an argument that belongs to no option. NULL: there must be none. */
-	void (*take_argument)(void *settings, const char *argument, struct argp_state *state);
+	void (*parse_argument)(void *settings, const char *argument, struct argp_state *state);
 	/* Called before the daemon runs. If an option is missing, it ends the program by
 	 * argp_error(). May be NULL. */
-	void (*complete)(void *settings, struct argp_state *state);
+	void (*check_options)(void *settings, struct argp_state *state);
 	/* --check: prints how the program understands a configuration that is valid as such, or
 	 * returns -EINVAL. NULL: the program has no configuration file. */
 	int (*check)(const char *path, const struct hf_config *config);
@@ -75,7 +75,7 @@ int hf_daemon_main(const struct hf_daemon_program *program, void *settings, int 
 /* Replaces this process by `lbctl --here` with these words, for the daemon's instance; the last may
  * be NULL. It serves options that are now commands of lbctl, and stay for scripts. Returns only if
  * lbctl can't be run: -errno, logged. */
-int hf_become_lbctl(const struct hf_daemon_options *options, const char *verb, const char *second,
-		    const char *third);
+int hf_exec_lbctl(const struct hf_daemon_options *options, const char *verb, const char *second,
+		  const char *third);
 
 #endif

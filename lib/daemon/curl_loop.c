@@ -25,7 +25,7 @@ struct watch {
 	int events;
 };
 
-static void take_done(struct hf_curl_loop *curl)
+static void report_finished(struct hf_curl_loop *curl)
 {
 	CURLMsg *message;
 	int left;
@@ -41,7 +41,7 @@ static void on_curl_timer(uv_timer_t *timer)
 	int running;
 
 	curl_multi_socket_action(curl->multi, CURL_SOCKET_TIMEOUT, 0, &running);
-	take_done(curl);
+	report_finished(curl);
 }
 
 static int set_curl_timer(CURLM *multi, long ms, void *context)
@@ -74,16 +74,17 @@ static void on_curl_socket(uv_poll_t *poll, int status, int events)
 	if (events & UV_WRITABLE)
 		flags |= CURL_CSELECT_OUT;
 	curl_multi_socket_action(curl->multi, watch->fd, flags, &running);
-	take_done(curl);
+	report_finished(curl);
 }
 
-static int watch_curl_socket(CURL *easy, curl_socket_t fd, int what, void *context, void *former)
+static int watch_curl_socket(CURL *easy, curl_socket_t fd, int action, void *context,
+			     void *socket_data)
 {
 	struct hf_curl_loop *curl = context;
-	struct watch *watch = former;
+	struct watch *watch = socket_data;
 
 	(void)easy;
-	if (what == CURL_POLL_REMOVE) {
+	if (action == CURL_POLL_REMOVE) {
 		if (watch) {
 			uv_poll_stop(&watch->poll);
 			uv_close((uv_handle_t *)&watch->poll, hf_handle_free_data);
@@ -101,8 +102,8 @@ static int watch_curl_socket(CURL *easy, curl_socket_t fd, int what, void *conte
 		uv_poll_init(curl->loop, &watch->poll, fd);
 		curl_multi_assign(curl->multi, fd, watch);
 	}
-	watch->events =
-		(what & CURL_POLL_IN ? UV_READABLE : 0) | (what & CURL_POLL_OUT ? UV_WRITABLE : 0);
+	watch->events = (action & CURL_POLL_IN ? UV_READABLE : 0) |
+			(action & CURL_POLL_OUT ? UV_WRITABLE : 0);
 	uv_poll_start(&watch->poll, watch->events, on_curl_socket);
 	return 0;
 }
@@ -127,7 +128,7 @@ struct hf_curl_loop *hf_curl_loop_new(uv_loop_t *loop, hf_curl_done done)
 	return curl;
 }
 
-void hf_curl_loop_delete(struct hf_curl_loop *curl)
+void hf_curl_loop_free(struct hf_curl_loop *curl)
 {
 	if (!curl)
 		return;

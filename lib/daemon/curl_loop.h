@@ -14,10 +14,10 @@ struct hf_curl_loop;
  * handle; the callee removes it, now or later. */
 typedef void (*hf_curl_done)(CURL *easy, CURLcode result);
 
-/* Returns NULL if there is no memory. The caller frees it with hf_curl_loop_delete(), when no
+/* Returns NULL if there is no memory. The caller frees it with hf_curl_loop_free(), when no
  * transfer is left; the loop must run once more. */
 struct hf_curl_loop *hf_curl_loop_new(uv_loop_t *loop, hf_curl_done done);
-void hf_curl_loop_delete(struct hf_curl_loop *curl);
+void hf_curl_loop_free(struct hf_curl_loop *curl);
 
 /* Begins a transfer by HTTP or HTTPS, on a connection of its own and without a proxy. Returns 0 or
  * -ENOMEM. */

@@ -6,7 +6,7 @@
 
 #include "lib/base/log.h"
 
-int hf_load_config(const char *path, const struct hf_config **config)
+int hf_config_load_or_log(const char *path, const struct hf_config **config)
 {
 	struct hf_config_error error;
 
@@ -21,23 +21,23 @@ static bool is_same_text(const char *a, const char *b)
 	return (!a && !b) || (a && b && strcmp(a, b) == 0);
 }
 
-static bool has_changed(const struct hf_fixed_key *key, const struct hf_config *now,
+static bool has_changed(const struct hf_fixed_key *key, const struct hf_config *current,
 			const struct hf_config *next)
 {
-	const char *a = (const char *)now + key->at, *b = (const char *)next + key->at;
+	const char *a = (const char *)current + key->offset, *b = (const char *)next + key->offset;
 
 	if (key->has_changed)
-		return key->has_changed(now, next);
+		return key->has_changed(current, next);
 	if (key->is_text)
 		return !is_same_text(*(const char *const *)a, *(const char *const *)b);
 	return memcmp(a, b, key->size) != 0;
 }
 
-bool hf_may_reload(const char *path, const struct hf_fixed_key *keys, const struct hf_config *now,
-		   const struct hf_config *next)
+bool hf_config_may_reload(const char *path, const struct hf_fixed_key *keys,
+			  const struct hf_config *current, const struct hf_config *next)
 {
 	for (const struct hf_fixed_key *key = keys; key->name; key++) {
-		if (!has_changed(key, now, next))
+		if (!has_changed(key, current, next))
 			continue;
 		hf_error("%s: %s has changed, which needs a restart", path, key->name);
 		return false;

@@ -10,11 +10,11 @@
 #include "lib/config/config.h"
 
 struct hf_fixed_key {
-	const char *name; /* as in the file; NULL: the end of the table */
-	size_t at, size;  /* where struct hf_config has its value */
-	bool is_text;	  /* the value is a pointer to a text, or NULL */
+	const char *name;    /* as in the file; NULL: the end of the table */
+	size_t offset, size; /* where struct hf_config has its value */
+	bool is_text;	     /* the value is a pointer to a text, or NULL */
 	/* Compares the values, if comparing bytes or texts won't do. Else NULL. */
-	bool (*has_changed)(const struct hf_config *now, const struct hf_config *next);
+	bool (*has_changed)(const struct hf_config *current, const struct hf_config *next);
 };
 
 #define HF_FIXED_SIZE(member) sizeof(((struct hf_config *)NULL)->member)
@@ -30,11 +30,11 @@ struct hf_fixed_key {
 
 /* Loads the file, as hf_config_load() does, and logs why it can't. Returns 0, with *config the
  * caller's to free, or -EINVAL. */
-int hf_load_config(const char *path, const struct hf_config **config);
+int hf_config_load_or_log(const char *path, const struct hf_config **config);
 
 /* Returns whether a reload may replace `now` by `next`. If not, it logs which key needs a
  * restart. */
-bool hf_may_reload(const char *path, const struct hf_fixed_key *keys, const struct hf_config *now,
-		   const struct hf_config *next);
+bool hf_config_may_reload(const char *path, const struct hf_fixed_key *keys,
+			  const struct hf_config *current, const struct hf_config *next);
 
 #endif

@@ -13,13 +13,13 @@ static inline void hf_handle_free_data(uv_handle_t *handle)
 }
 
 /* Closes a handle if it was started, which its `data` shows. */
-static inline void hf_handle_close_started(uv_handle_t *handle)
+static inline void hf_handle_close_if_started(uv_handle_t *handle)
 {
 	if (handle->data)
 		uv_close(handle, NULL);
 }
 
-static inline void hf_handle_close_open(uv_handle_t *handle, void *unused)
+static inline void hf_handle_close_if_open(uv_handle_t *handle, void *unused)
 {
 	(void)unused;
 	if (!uv_is_closing(handle))
@@ -28,20 +28,20 @@ static inline void hf_handle_close_open(uv_handle_t *handle, void *unused)
 
 /* For a process that is about to exit: closes all handles of a loop that has stopped. It does not
  * wait for name look-ups, which can't be cancelled and may take long. */
-static inline void hf_loop_end(uv_loop_t *loop)
+static inline void hf_loop_close_all(uv_loop_t *loop)
 {
-	uv_walk(loop, hf_handle_close_open, NULL);
+	uv_walk(loop, hf_handle_close_if_open, NULL);
 	uv_run(loop, UV_RUN_NOWAIT);
 }
 
 /* For uv_read_start(), if the bytes are used up before the callback returns. */
-static inline void hf_handle_give_room(uv_handle_t *handle, size_t suggested, uv_buf_t *room)
+static inline void hf_handle_alloc_static(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer)
 {
 	static char bytes[65536];
 
 	(void)handle;
 	(void)suggested;
-	*room = uv_buf_init(bytes, sizeof(bytes));
+	*buffer = uv_buf_init(bytes, sizeof(bytes));
 }
 
 #endif

@@ -6,7 +6,7 @@
 
 #define PAGE 100 /* entries: these always fit in a packet */
 
-bool hf_log_answer(uint64_t after, struct hf_connection *to)
+bool hf_log_send_lines(uint64_t after, struct hf_connection *to)
 {
 	Holdfast__LogEntry entries[PAGE], *list[PAGE];
 	Holdfast__Log body = HOLDFAST__LOG__INIT;

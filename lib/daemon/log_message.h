@@ -6,6 +6,6 @@
 #include "lib/socket/server.h"
 
 /* Sends the lines that follow the line `after`, as many as fit. False: they can't be sent. */
-bool hf_log_answer(uint64_t after, struct hf_connection *to);
+bool hf_log_send_lines(uint64_t after, struct hf_connection *to);
 
 #endif

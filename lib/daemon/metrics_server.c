@@ -19,7 +19,7 @@
 #define CONNECTIONS_MAX 128U
 #define OLD_ANSWERS_MAX 16U /* each may keep its own copy of the metrics in memory */
 #define PATIENCE_S	5U
-#define FRESH_MS	1000
+#define CACHE_MS	1000
 #define TYPE		"text/plain; version=0.0.4; charset=utf-8"
 
 struct hf_metrics_text {
@@ -104,7 +104,7 @@ static struct hf_metrics_text *get_metrics(struct hf_metrics_server *s)
 	struct hf_metrics_text *m;
 	FILE *out;
 
-	if (s->metrics && hf_now().ms - s->made.ms < FRESH_MS)
+	if (s->metrics && hf_now().ms - s->generated_at.ms < CACHE_MS)
 		return s->metrics;
 	end_oldest_answers(s);
 	s->metrics = release_metrics(s->metrics);
@@ -119,7 +119,7 @@ static struct hf_metrics_text *get_metrics(struct hf_metrics_server *s)
 		put_process(out);
 	}
 	s->metrics = out && fclose(out) == 0 ? m : release_metrics(m);
-	s->made = hf_now();
+	s->generated_at = hf_now();
 	return s->metrics;
 }
 
@@ -181,20 +181,21 @@ static void answer_scrape(struct hf_scrape *c, enum hf_scrape_verdict verdict)
 }
 
 /* What is read is parsed at once, so all connections share one buffer. */
-static void give_scrape_room(uv_handle_t *handle, size_t suggested, uv_buf_t *room)
+static void alloc_read_buffer(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer)
 {
 	static char bytes[4096];
 
 	(void)handle;
 	(void)suggested;
-	*room = uv_buf_init(bytes, sizeof(bytes));
+	*buffer = uv_buf_init(bytes, sizeof(bytes));
 }
 
-static void on_scrape_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *room)
+static void on_scrape_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 {
 	struct hf_scrape *c = (struct hf_scrape *)stream;
 	const enum hf_scrape_verdict verdict =
-		got < 0 ? HF_SCRAPE_INVALID : hf_scrape_request_read(&c->request, room->base, got);
+		got < 0 ? HF_SCRAPE_INVALID
+			: hf_scrape_request_read(&c->request, buffer->base, got);
 
 	if (verdict != HF_SCRAPE_INCOMPLETE)
 		answer_scrape(c, verdict);
@@ -202,7 +203,7 @@ static void on_scrape_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *roo
 
 /* Ends the oldest connection that still lacks its request, or else the oldest of all. A scraper
  * sends its request at once, so idle connections never make it wait. */
-static void make_room_for_scrape(struct hf_metrics_server *s)
+static void evict_scrape(struct hf_metrics_server *s)
 {
 	struct hf_scrape *oldest = NULL;
 
@@ -222,18 +223,18 @@ static void accept_scrape(struct hf_metrics_server *s)
 	if (!c)
 		return;
 	if (s->scrape_count == CONNECTIONS_MAX)
-		make_room_for_scrape(s);
+		evict_scrape(s);
 	s->has_waiting = false;
 	s->scrape_count++;
 	LIST_INSERT_HEAD(&s->scrapes, c, link);
 	uv_tcp_init(s->listener.loop, &c->tcp);
 	c->tcp.data = s;
 	if (uv_accept((uv_stream_t *)&s->listener, (uv_stream_t *)c) ||
-	    uv_read_start((uv_stream_t *)c, give_scrape_room, on_scrape_read))
+	    uv_read_start((uv_stream_t *)c, alloc_read_buffer, on_scrape_read))
 		close_scrape(c);
 }
 
-static void on_scraper_came(uv_stream_t *listener, int status)
+static void on_connection(uv_stream_t *listener, int status)
 {
 	struct hf_metrics_server *s = listener->data;
 
@@ -276,7 +277,7 @@ void hf_metrics_start(struct hf_metrics_server *s, uv_loop_t *loop,
 	err = uv_tcp_bind(&s->listener, (struct sockaddr *)&at,
 			  config->address.family == 4 ? 0 : UV_TCP_IPV6ONLY);
 	if (!err)
-		err = uv_listen((uv_stream_t *)&s->listener, SOMAXCONN, on_scraper_came);
+		err = uv_listen((uv_stream_t *)&s->listener, SOMAXCONN, on_connection);
 	s->is_refused = err;
 	if (err)
 		hf_warning("can't serve metrics at %s: %s; choose another port, with "
@@ -287,8 +288,8 @@ void hf_metrics_start(struct hf_metrics_server *s, uv_loop_t *loop,
 void hf_metrics_stop(struct hf_metrics_server *s)
 {
 	s->has_waiting = false;
-	hf_handle_close_started((uv_handle_t *)&s->timer);
-	hf_handle_close_started((uv_handle_t *)&s->listener);
+	hf_handle_close_if_started((uv_handle_t *)&s->timer);
+	hf_handle_close_if_started((uv_handle_t *)&s->listener);
 	for (struct hf_scrape *c = LIST_FIRST(&s->scrapes); c; c = LIST_NEXT(c, link))
 		close_scrape(c);
 	s->metrics = release_metrics(s->metrics);

@@ -27,7 +27,7 @@ struct hf_metrics_server {
 	bool is_refused;		 /* the port could not be opened */
 	bool has_waiting;		 /* a connection is not accepted yet */
 	struct hf_metrics_text *metrics; /* the last ones; NULL: there were none */
-	struct hf_ms made;
+	struct hf_ms generated_at;
 	LIST_HEAD(, hf_scrape) scrapes;
 	uint32_t scrape_count;
 	uv_timer_t timer;

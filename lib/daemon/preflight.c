@@ -30,7 +30,7 @@ static const struct {
 
 #define NEEDED (sizeof(needed) / sizeof(needed[0]))
 
-int hf_preflight_rights(void)
+int hf_preflight_check_capabilities(void)
 {
 	for (size_t i = 0; i < NEEDED; i++) {
 		if (capng_have_capability(CAPNG_EFFECTIVE, needed[i].capability))
@@ -43,15 +43,15 @@ int hf_preflight_rights(void)
 	return 0;
 }
 
-int hf_preflight_drop_rights(bool changes_users)
+int hf_preflight_drop_capabilities(bool changes_users)
 {
 	/* These may be missing, because units that operators have written for lbnode did not need
 	 * them. */
-	bool keep = changes_users && capng_have_capability(CAPNG_PERMITTED, CAP_SETUID) &&
-		    capng_have_capability(CAPNG_PERMITTED, CAP_SETGID);
+	bool retains_setuid = changes_users && capng_have_capability(CAPNG_PERMITTED, CAP_SETUID) &&
+			      capng_have_capability(CAPNG_PERMITTED, CAP_SETGID);
 
 	capng_clear(CAPNG_SELECT_BOTH);
-	if (keep)
+	if (retains_setuid)
 		capng_updatev(CAPNG_ADD, CAPNG_EFFECTIVE | CAPNG_PERMITTED, CAP_SETUID, CAP_SETGID,
 			      -1);
 	for (size_t i = 0; i < NEEDED; i++)
@@ -82,7 +82,7 @@ void hf_preflight_raise_file_limit(void)
 	setrlimit(RLIMIT_NOFILE, &limit);
 }
 
-static void explain_locked(const char *program, const char *instance, const char *path, int fd)
+static void log_locked(const char *program, const char *instance, const char *path, int fd)
 {
 	char pid[16] = "";
 	ssize_t got = pread(fd, pid, sizeof(pid) - 1, 0);
@@ -112,7 +112,7 @@ int hf_preflight_lock(const char *directory, const char *program, const char *in
 	}
 	if (flock(fd, LOCK_EX | LOCK_NB) < 0) {
 		err = errno == EWOULDBLOCK ? -EBUSY : -errno;
-		explain_locked(program, instance, path, fd);
+		log_locked(program, instance, path, fd);
 		close(fd);
 		return err;
 	}
@@ -140,13 +140,13 @@ static void mask_signals(int how)
 	sigprocmask(how, &set, NULL);
 }
 
-void hf_preflight_hold_signals(void)
+void hf_preflight_block_signals(void)
 {
 	signal(SIGPIPE, SIG_IGN);
 	mask_signals(SIG_BLOCK);
 }
 
-void hf_preflight_release_signals(void)
+void hf_preflight_unblock_signals(void)
 {
 	mask_signals(SIG_UNBLOCK);
 }

@@ -7,7 +7,7 @@
 #include <stdbool.h>
 
 /* Checks that this process may load BPF programs and change the network. Returns -EPERM if not. */
-int hf_preflight_rights(void);
+int hf_preflight_check_capabilities(void);
 
 #define HF_RUN_DIRECTORY "/run/holdfast"
 
@@ -20,7 +20,7 @@ bool hf_preflight_is_locked(const char *program, const char *instance);
 
 /* Drops all capabilities except CAP_BPF, CAP_NET_ADMIN and CAP_PERFMON and, for programs that start
  * processes as other users, CAP_SETUID and CAP_SETGID. Returns 0 or -EPERM. */
-int hf_preflight_drop_rights(bool changes_users);
+int hf_preflight_drop_capabilities(bool changes_users);
 /* The same for CAP_SYS_ADMIN alone. */
 int hf_preflight_drop_admin(void);
 
@@ -28,8 +28,8 @@ int hf_preflight_drop_admin(void);
  * and a request to reload is carried out after it. hf_daemon_main() makes the first call, the
  * daemon the second one, when its event loop is about to run. The first call also ignores SIGPIPE,
  * so that writing to a closed connection returns an error and does not end the program. */
-void hf_preflight_hold_signals(void);
-void hf_preflight_release_signals(void);
+void hf_preflight_block_signals(void);
+void hf_preflight_unblock_signals(void);
 
 /* Raises the soft limit on open files, as far as the hard limit allows. Under systemd it is 1,024,
  * and a node needs a descriptor for each pool that changes, and for each check that runs. */

@@ -4,18 +4,18 @@
 #include <string.h>
 #include <sys/param.h>
 
-static int take_url(http_parser *parser, const char *bytes, size_t length)
+static int on_url(http_parser *parser, const char *bytes, size_t length)
 {
 	struct hf_scrape_request *r = parser->data;
-	const size_t taken = MIN(length, sizeof(r->url) - r->url_length);
+	const size_t accepted = MIN(length, sizeof(r->url) - r->url_length);
 
-	memcpy(r->url + r->url_length, bytes, taken);
-	r->url_length += taken;
+	memcpy(r->url + r->url_length, bytes, accepted);
+	r->url_length += accepted;
 	return 0;
 }
 
 /* An error stops the parser, since neither a body nor another request is read. */
-static int end_header(http_parser *parser)
+static int on_headers_complete(http_parser *parser)
 {
 	struct hf_scrape_request *r = parser->data;
 
@@ -37,16 +37,17 @@ static bool is_for_metrics(const struct hf_scrape_request *r)
 enum hf_scrape_verdict hf_scrape_request_read(struct hf_scrape_request *r, const char *bytes,
 					      size_t length)
 {
-	static const http_parser_settings calls = { .on_url = take_url,
-						    .on_headers_complete = end_header };
-	const size_t taken = MIN(length, HF_SCRAPE_HEADER_MAX - r->length);
+	static const http_parser_settings callbacks = { .on_url = on_url,
+							.on_headers_complete =
+								on_headers_complete };
+	const size_t accepted = MIN(length, HF_SCRAPE_HEADER_MAX - r->length);
 
 	if (!r->length)
 		http_parser_init(&r->parser, HTTP_REQUEST);
 	r->parser.data = r;
-	r->length += taken;
-	if (taken) /* the parser would take no bytes for the end of the connection */
-		http_parser_execute(&r->parser, &calls, bytes, taken);
+	r->length += accepted;
+	if (accepted) /* the parser would take no bytes for the end of the connection */
+		http_parser_execute(&r->parser, &callbacks, bytes, accepted);
 	if (!r->is_complete)
 		return r->parser.http_errno || r->length == HF_SCRAPE_HEADER_MAX
 			       ? HF_SCRAPE_INVALID

@@ -60,7 +60,7 @@ static void on_watchdog(uv_timer_t *timer)
 	notify_systemd("WATCHDOG=1");
 }
 
-void hf_signals_follow(struct hf_signals *signals, uv_loop_t *loop)
+void hf_signals_start(struct hf_signals *signals, uv_loop_t *loop)
 {
 	static const int numbers[] = { SIGTERM, SIGINT, SIGHUP };
 	const uint64_t watchdog_us = read_watchdog();
@@ -73,19 +73,19 @@ void hf_signals_follow(struct hf_signals *signals, uv_loop_t *loop)
 	hf_stalls_watch(&signals->stalls, loop);
 	if (!watchdog_us)
 		return;
-	hf_stalls_explain_abort();
+	hf_stalls_log_step_on_abort();
 	uv_timer_init(loop, &signals->watchdog);
 	signals->watchdog.data = signals;
 	uv_timer_start(&signals->watchdog, on_watchdog, 0,
 		       watchdog_us / 2000); /* half of it, in ms */
 }
 
-void hf_signals_end(struct hf_signals *signals)
+void hf_signals_stop(struct hf_signals *signals)
 {
 	for (int i = 0; i < 3; i++)
-		hf_handle_close_started((uv_handle_t *)&signals->handle[i]);
-	hf_handle_close_started((uv_handle_t *)&signals->watchdog);
-	hf_handle_close_started((uv_handle_t *)&signals->stalls);
+		hf_handle_close_if_started((uv_handle_t *)&signals->handle[i]);
+	hf_handle_close_if_started((uv_handle_t *)&signals->watchdog);
+	hf_handle_close_if_started((uv_handle_t *)&signals->stalls);
 }
 
 void hf_notify_reloading(void)
@@ -104,17 +104,17 @@ void hf_notify_ready(void)
 	notify_systemd("READY=1");
 }
 
-const char *hf_run_reload(int (*take)(void *context, bool is_trial), void *context, bool is_trial,
-			  char refused[HF_LOG_TEXT])
+const char *hf_run_reload(int (*apply)(void *context, bool is_dry_run), void *context,
+			  bool is_dry_run, char refused[HF_LOG_TEXT])
 {
 	HF_TIMED_STEP("reloading the configuration");
 	uint64_t before = hf_log_last_number();
 	int err;
 
-	if (is_trial)
-		return take(context, true) < 0 ? hf_log_error_since(before) : "";
+	if (is_dry_run)
+		return apply(context, true) < 0 ? hf_log_error_since(before) : "";
 	hf_notify_reloading();
-	err = take(context, false);
+	err = apply(context, false);
 	snprintf(refused, HF_LOG_TEXT, "%s", err ? hf_log_error_since(before) : "");
 	if (err)
 		hf_error("reload refused; the running configuration stays in force");

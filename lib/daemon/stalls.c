@@ -75,7 +75,7 @@ static void on_abort(int number)
 	raise(number);
 }
 
-void hf_stalls_explain_abort(void)
+void hf_stalls_log_step_on_abort(void)
 {
 	const struct sigaction once = { .sa_handler = on_abort, .sa_flags = SA_RESETHAND };
 

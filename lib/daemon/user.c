@@ -38,7 +38,7 @@ const struct passwd *hf_user_find(const char *name, const char *group)
 	return user;
 }
 
-int hf_user_directory(const struct passwd *user, const char *parent, const char *path)
+int hf_user_make_directory(const struct passwd *user, const char *parent, const char *path)
 {
 	int err;
 
@@ -107,7 +107,7 @@ void hf_user_join_group(const char *name)
 		hf_debug("can't join the group %s: %s", name, strerror(errno));
 }
 
-bool hf_user_of_child(const char *name, uid_t *uid, gid_t *gid)
+bool hf_user_find_for_child(const char *name, uid_t *uid, gid_t *gid)
 {
 	const struct passwd *user;
 
@@ -133,7 +133,7 @@ static void allow_reading(int rules, const char *folder)
 	close(beneath.parent_fd);
 }
 
-void hf_user_forbid_files(const char *const *but_in)
+void hf_user_restrict_files(const char *const *readable_folders)
 {
 	/* All access rights of Landlock's first version, which every kernel with Landlock
 	 * supports. */
@@ -144,8 +144,8 @@ void hf_user_forbid_files(const char *const *but_in)
 
 	if (rules < 0)
 		return;
-	while (*but_in)
-		allow_reading(rules, *but_in++);
+	while (*readable_folders)
+		allow_reading(rules, *readable_folders++);
 	syscall(SYS_landlock_restrict_self, rules, 0);
 	close(rules);
 }

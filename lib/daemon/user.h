@@ -15,7 +15,7 @@ const struct passwd *hf_user_find(const char *name, const char *group);
 
 /* Creates the directory and its `parent`, if they don't exist, and gives the directory to the user.
  * `parent` stays root's. Returns 0 or a negative errno. */
-int hf_user_directory(const struct passwd *user, const char *parent, const char *path);
+int hf_user_make_directory(const struct passwd *user, const char *parent, const char *path);
 
 /* Does the same as hf_preflight_lock(), but as the user: a file that root opens in somebody else's
  * directory may be a link to anywhere. */
@@ -31,11 +31,11 @@ void hf_user_join_group(const char *name);
 
 /* Finds the user whose rights a child process is to have, or else nobody's. Returns false if this
  * process may not change to another user: then the child keeps this one's. */
-bool hf_user_of_child(const char *name, uid_t *uid, gid_t *gid);
+bool hf_user_find_for_child(const char *name, uid_t *uid, gid_t *gid);
 
 /* From now on this process can read only files in these folders, and can't change or run any
  * (Landlock). Open files stay open. The list ends with NULL. On kernels without Landlock only the
  * user's rights apply. */
-void hf_user_forbid_files(const char *const *but_in);
+void hf_user_restrict_files(const char *const *readable_folders);
 
 #endif

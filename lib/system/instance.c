@@ -7,22 +7,23 @@
 
 #define LENGTH_MAX 63
 
-bool hf_instance_is_good(const char *name)
+bool hf_instance_name_is_valid(const char *name)
 {
 	return name[0] && strlen(name) <= LENGTH_MAX && !strpbrk(name, "./ \t\n\"\\");
 }
 
-const char *hf_instance_choose(const char *named, const char *otherwise, char why[HF_INSTANCE_WHY])
+const char *hf_instance_choose(const char *option, const char *fallback,
+			       char error[HF_INSTANCE_ERROR_SIZE])
 {
 	const char *environment = getenv(HF_INSTANCE_VARIABLE);
-	const char *from = named ? "--instance" : HF_INSTANCE_VARIABLE;
-	const char *name = named ? named : environment;
+	const char *from = option ? "--instance" : HF_INSTANCE_VARIABLE;
+	const char *name = option ? option : environment;
 
-	if (!name || (!named && !name[0]))
-		return otherwise;
-	if (hf_instance_is_good(name))
+	if (!name || (!option && !name[0]))
+		return fallback;
+	if (hf_instance_name_is_valid(name))
 		return name;
-	snprintf(why, HF_INSTANCE_WHY,
+	snprintf(error, HF_INSTANCE_ERROR_SIZE,
 		 "%s: \"%.80s\" is not a valid name of an instance: no dots, slashes, blanks, "
 		 "quotes or backslashes, and %d characters at most",
 		 from, name, LENGTH_MAX);

@@ -17,12 +17,13 @@
 /* Returns whether the name can be used everywhere: it has no slashes, since files are named after
  * it; no dots, which bpffs refuses; no characters that need escapes in JSON and logs; and it is
  * short enough for a socket's path. */
-bool hf_instance_is_good(const char *name);
+bool hf_instance_name_is_valid(const char *name);
 
 /* Returns the instance that the option names (`named`, may be NULL), else the one that the
  * environment names, else `otherwise`. Returns NULL if that name is invalid, with the reason in
  * `why`. */
-#define HF_INSTANCE_WHY 256
-const char *hf_instance_choose(const char *named, const char *otherwise, char why[HF_INSTANCE_WHY]);
+#define HF_INSTANCE_ERROR_SIZE 256
+const char *hf_instance_choose(const char *option, const char *fallback,
+			       char error[HF_INSTANCE_ERROR_SIZE]);
 
 #endif

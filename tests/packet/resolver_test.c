@@ -36,7 +36,7 @@ static void follows_a_link_to_systemds_file(void **state)
 	assert_int_equal(hf_seqpacket_pair(pair), 0);
 	if (fork() == 0) {
 		close(pair[0]);
-		dup2(pair[1], HF_CHILD_PARENT);
+		dup2(pair[1], HF_CHILD_PARENT_FD);
 		_exit(hf_resolver_main());
 	}
 	follow.name = "web.lab.test";

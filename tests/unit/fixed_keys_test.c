@@ -34,7 +34,7 @@ static void must_name(const char *key)
 	uint64_t before = hf_log_last_number();
 	char text[128];
 
-	assert_false(hf_may_reload("x.yaml", keys, &now, &next));
+	assert_false(hf_config_may_reload("x.yaml", keys, &now, &next));
 	snprintf(text, sizeof(text), "x.yaml: %s has changed, which needs a restart", key);
 	assert_string_equal(hf_log_error_since(before), text);
 }
@@ -48,9 +48,9 @@ static void what_is_equal_may_stay(void **state)
 	next.cluster.name = other;
 	next.flows = 501;
 	next.node.weight = 7;
-	assert_true(hf_may_reload("x.yaml", keys, &now, &next));
+	assert_true(hf_config_may_reload("x.yaml", keys, &now, &next));
 	now.cluster.name = next.cluster.name = NULL;
-	assert_true(hf_may_reload("x.yaml", keys, &now, &next));
+	assert_true(hf_config_may_reload("x.yaml", keys, &now, &next));
 }
 
 static void what_has_changed_is_named(void **state)

@@ -13,25 +13,25 @@ static void names(void **state)
 		"abcdefghijklmnopqrstuvwxyz0123456789-abcdefghijklmnopqrstuvwxyz0";
 
 	(void)state;
-	assert_true(hf_instance_is_good("default"));
-	assert_true(hf_instance_is_good("hf-lb1"));
-	assert_true(hf_instance_is_good(longest));
-	assert_true(hf_instance_is_good("eu:lb1"));
-	assert_true(hf_instance_is_good("lb@eu+1"));
-	assert_false(hf_instance_is_good(too_long));
-	assert_false(hf_instance_is_good(""));
-	assert_false(hf_instance_is_good("a/b"));
-	assert_false(hf_instance_is_good(".."));
-	assert_false(hf_instance_is_good("with.dot"));
-	assert_false(hf_instance_is_good("quo\"te"));
-	assert_false(hf_instance_is_good("back\\slash"));
-	assert_false(hf_instance_is_good("a b"));
+	assert_true(hf_instance_name_is_valid("default"));
+	assert_true(hf_instance_name_is_valid("hf-lb1"));
+	assert_true(hf_instance_name_is_valid(longest));
+	assert_true(hf_instance_name_is_valid("eu:lb1"));
+	assert_true(hf_instance_name_is_valid("lb@eu+1"));
+	assert_false(hf_instance_name_is_valid(too_long));
+	assert_false(hf_instance_name_is_valid(""));
+	assert_false(hf_instance_name_is_valid("a/b"));
+	assert_false(hf_instance_name_is_valid(".."));
+	assert_false(hf_instance_name_is_valid("with.dot"));
+	assert_false(hf_instance_name_is_valid("quo\"te"));
+	assert_false(hf_instance_name_is_valid("back\\slash"));
+	assert_false(hf_instance_name_is_valid("a b"));
 }
 
 /* The option, then the environment, then the program's own. */
 static void choice(void **state)
 {
-	char why[HF_INSTANCE_WHY];
+	char why[HF_INSTANCE_ERROR_SIZE];
 
 	(void)state;
 	unsetenv(HF_INSTANCE_VARIABLE);

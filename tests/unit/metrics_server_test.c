@@ -99,10 +99,10 @@ static void many_scrapes_cost_as_much_as_one(void **state)
 
 	(void)state;
 	assert_non_null(strstr(ask(request), "\ncomputed 1\n"));
-	server.made.ms += 60000; /* however slow this machine is, no second passes, */
+	server.generated_at.ms += 60000; /* however slow this machine is, no second passes, */
 	for (int i = 0; i < 20; i++)
 		assert_non_null(strstr(ask(request), "\ncomputed 1\n"));
-	server.made.ms -= 61000; /* until now */
+	server.generated_at.ms -= 61000; /* until now */
 	assert_non_null(strstr(ask(request), "\ncomputed 2\n"));
 }
 
@@ -145,12 +145,12 @@ static void a_slow_reader_keeps_its_metrics(void **state)
 
 	(void)state;
 	padding = LARGE;
-	server.made.ms -= 61000;
+	server.generated_at.ms -= 61000;
 	slow = send_request(GET);
 	for (const int before = computed; computed == before;)
 		uv_run(&loop, UV_RUN_ONCE);
 	padding = 0;
-	server.made.ms -= 61000;
+	server.generated_at.ms -= 61000;
 	assert_true(strlen(ask(GET)) < 8192);
 	answer = read_answer(slow);
 	assert_int_equal(sscanf(strstr(answer, "Content-Length:"), "%*s %zu", &length), 1);

@@ -31,7 +31,7 @@ static int run_while_told_to_reload(void *reloads, const struct hf_daemon_option
 	sigpending(&waiting);
 	*(int *)reloads = sigismember(&waiting, SIGHUP);
 	signal(SIGHUP, SIG_IGN);
-	hf_preflight_release_signals();
+	hf_preflight_unblock_signals();
 	return 0;
 }
 
@@ -40,9 +40,9 @@ static void reload_waits_for_the_start(void **state)
 	static const struct hf_daemon_program program = {
 		.name = "preflight",
 		.about = "",
-		.more = "",
+		.epilog = "",
 		.instance = "unit",
-		.names = "",
+		.instance_doc = "",
 		.debug = "",
 		.run = run_while_told_to_reload,
 	};

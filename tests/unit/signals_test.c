@@ -64,9 +64,9 @@ static const char *run_with_watchdog(pid_t of)
 	setenv("WATCHDOG_PID", pid, 1);
 	setenv("WATCHDOG_USEC", "30000000", 1);
 	uv_loop_init(&loop);
-	hf_signals_follow(&signals, &loop);
+	hf_signals_start(&signals, &loop);
 	uv_run(&loop, UV_RUN_NOWAIT);
-	hf_signals_end(&signals);
+	hf_signals_stop(&signals);
 	uv_run(&loop, UV_RUN_DEFAULT);
 	assert_int_equal(uv_loop_close(&loop), 0);
 	sent = receive(fd);

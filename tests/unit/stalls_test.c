@@ -84,7 +84,7 @@ static void the_watchdog_ends_a_daemon_that_names_its_step(void **state)
 
 		setrlimit(RLIMIT_CORE, &(struct rlimit){ 0, 0 });
 		dup2(ends[1], STDERR_FILENO);
-		hf_stalls_explain_abort();
+		hf_stalls_log_step_on_abort();
 		raise(SIGABRT);
 		_exit(0);
 	}

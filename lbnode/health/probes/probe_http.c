@@ -234,7 +234,7 @@ void hf_probe_http_free(struct hf_prober *prober)
 {
 	while (!LIST_EMPTY(&prober->transfers))
 		close_http(LIST_FIRST(&prober->transfers));
-	hf_curl_loop_delete(prober->curl);
+	hf_curl_loop_free(prober->curl);
 }
 
 bool hf_probe_http_init(struct hf_prober *prober)

@@ -47,7 +47,7 @@ static void on_job_done(void *context, bool passed, const char *cause,
 	result.weight = weight.value;
 	message.what_case = HOLDFAST__FROM_PROBER__WHAT_RESULT;
 	message.result = &result;
-	hf_child_report(&message.base);
+	hf_child_send_to_parent(&message.base);
 	end_job(job);
 }
 
@@ -131,7 +131,7 @@ static void on_flush_timer(uv_timer_t *timer)
 	(void)timer;
 	message.what_case = HOLDFAST__FROM_PROBER__WHAT_SETTLED;
 	message.settled = true;
-	hf_child_report(&message.base);
+	hf_child_send_to_parent(&message.base);
 }
 
 static void on_request(uv_poll_t *poll, int status, int events)
@@ -143,7 +143,7 @@ static void on_request(uv_poll_t *poll, int status, int events)
 	(void)poll;
 	(void)status;
 	(void)events;
-	err = hf_seqpacket_receive(HF_CHILD_PARENT, &holdfast__to_prober__descriptor, &base,
+	err = hf_seqpacket_receive(HF_CHILD_PARENT_FD, &holdfast__to_prober__descriptor, &base,
 				   &socket);
 	if (err == -EAGAIN)
 		return;
@@ -169,10 +169,10 @@ int hf_prober_main(void)
 	uv_loop_init(&loop);
 	prober = hf_prober_new(&loop, NULL);
 	if (!prober || !hf_probe_http_init(prober) ||
-	    hf_child_begin(HF_PROBER_NAME, &loop, (const char *[]){ NULL }) < 0)
+	    hf_child_init_sandbox(HF_PROBER_NAME, &loop, (const char *[]){ NULL }) < 0)
 		return EXIT_FAILURE;
 	uv_timer_init(&loop, &flush_timer);
-	uv_poll_init(&loop, &requests, HF_CHILD_PARENT);
+	uv_poll_init(&loop, &requests, HF_CHILD_PARENT_FD);
 	uv_poll_start(&requests, UV_READABLE, on_request);
 	return uv_run(&loop, UV_RUN_DEFAULT);
 }

@@ -77,9 +77,9 @@ static void on_prober_ended(void *context)
 /* Starts the process if it does not run, and may be started again. Returns whether it runs. */
 static bool ensure_child_running(struct hf_prober *p)
 {
-	static const struct hf_child_calls callbacks = { HF_PROBER_NAME,
-							 &holdfast__from_prober__descriptor,
-							 on_child_message, on_prober_ended };
+	static const struct hf_child_callbacks callbacks = { HF_PROBER_NAME,
+							     &holdfast__from_prober__descriptor,
+							     on_child_message, on_prober_ended };
 
 	if (!p->child && hf_now().ms >= p->child_started_at.ms + RESTART_INTERVAL_MS) {
 		p->child_started_at = hf_now();
@@ -125,7 +125,7 @@ static int send_probe_request(struct hf_prober *p, const struct hf_probe_target 
 	probe.reads_weight = check->reads_weight;
 	message.what_case = HOLDFAST__TO_PROBER__WHAT_PROBE;
 	message.probe = &probe;
-	return hf_child_tell(p->child, &message.base, socket);
+	return hf_child_send(p->child, &message.base, socket);
 }
 
 static struct hf_probe *start_in_child(struct hf_prober *p, const struct hf_probe_target *target,
@@ -149,8 +149,8 @@ static struct hf_probe *start_in_child(struct hf_prober *p, const struct hf_prob
  * ever. */
 static void send_request(const struct hf_prober *p, const Holdfast__ToProber *message)
 {
-	if (hf_child_tell(p->child, &message->base, -1) < 0)
-		hf_child_end(p->child);
+	if (hf_child_send(p->child, &message->base, -1) < 0)
+		hf_child_disconnect(p->child);
 }
 
 static void end_in_child(struct hf_probe *probe)
