@@ -24,7 +24,7 @@
 
 struct side {
 	struct hf_sync *sync;
-	struct hf_endpoint endpoint;
+	struct hf_gossip_address endpoint;
 	int fd;
 	uint64_t datagrams, bytes;
 };
@@ -37,7 +37,7 @@ static void die(const char *what)
 	exit(1);
 }
 
-static void send_datagram(void *context, const struct hf_endpoint *to, const uint8_t *bytes,
+static void send_datagram(void *context, const struct hf_gossip_address *to, const uint8_t *bytes,
 			  size_t length)
 {
 	struct side *side = context;
@@ -76,8 +76,8 @@ static void ignore_told(void *context, uint32_t ticket, const struct hf_record *
 	(void)count;
 }
 
-static void ignore_fetch(void *context, const struct hf_endpoint *from, const uint8_t *request,
-			 size_t length)
+static void ignore_fetch(void *context, const struct hf_gossip_address *from,
+			 const uint8_t *request, size_t length)
 {
 	(void)context;
 	(void)from;
@@ -137,7 +137,7 @@ static void start(struct side *side, const char *name, uint64_t records)
 static void serve(struct side *side)
 {
 	uint8_t bytes[HF_SYNC_DATAGRAM_MAX];
-	const struct hf_endpoint *from = &sides[side == &sides[0]].endpoint;
+	const struct hf_gossip_address *from = &sides[side == &sides[0]].endpoint;
 	ssize_t length;
 
 	for (int i = 0; i < 64 && (length = recv(side->fd, bytes, sizeof(bytes), 0)) > 0; i++)

@@ -145,16 +145,15 @@ static void report_to_node(struct feed *f)
 	char text[HF_FEED_STATUS_TEXT];
 
 	for (const struct line *l = f->line; l < f->line + f->lines; l++)
-		if (l->objects && l->complaint[0] && !status.trouble[0])
-			snprintf(status.trouble, sizeof(status.trouble),
-				 "%s does not report %.20s: %s",
+		if (l->objects && l->complaint[0] && !status.error[0])
+			snprintf(status.error, sizeof(status.error), "%s does not report %.20s: %s",
 				 f->settings->service ? "its source" : "the API server", l->objects,
 				 l->complaint);
-	if (lease_fault && !status.trouble[0])
-		snprintf(status.trouble, sizeof(status.trouble),
+	if (lease_fault && !status.error[0])
+		snprintf(status.error, sizeof(status.error),
 			 "it can't write its Lease to the API server: %s", lease_fault);
 	if (f->write_error)
-		snprintf(status.trouble, sizeof(status.trouble), "it can't write its file: %s",
+		snprintf(status.error, sizeof(status.error), "it can't write its file: %s",
 			 strerror(-f->write_error));
 	if (!f->settings->service)
 		hf_unserved_list(&f->view, &status);
@@ -180,7 +179,7 @@ static void hear_node(struct feed *f)
  * --node-report, an option with which older feeds do not start. */
 static void report_stop(const struct feed *f)
 {
-	const struct hf_feed_status stopped = { .trouble = "it has been stopped" };
+	const struct hf_feed_status stopped = { .error = "it has been stopped" };
 	char text[HF_FEED_STATUS_TEXT];
 
 	if (f->settings->node_report)

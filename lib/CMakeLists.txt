@@ -56,7 +56,7 @@ add_library(holdfast STATIC
     config/text_digest.c
     config/values.c
     discovery/feed_status.c
-    discovery/found.c
+    discovery/endpoint_list.c
     discovery/member_file.c
     kernel/interface_changes.c
     kernel/interface_up.c

@@ -43,12 +43,12 @@
 #define DATAGRAM_USUAL 1452
 /* Any routable address (from RFC 5737): only used to look up the route, and nothing is sent
  * there. */
-static const struct hf_endpoint somewhere = { { .word = { 0x010200c0 }, .family = 4 }, 9 };
+static const struct hf_gossip_address somewhere = { { .word = { 0x010200c0 }, .family = 4 }, 9 };
 
 struct daemon {
 	struct hf_host host;
 	struct hf_daemon_options options;
-	struct hf_endpoint endpoint;
+	struct hf_gossip_address endpoint;
 	struct hf_signals signals;
 	uv_timer_t timer;     /* the core's */
 	uv_prepare_t prepare; /* runs before the loop waits */
@@ -135,10 +135,10 @@ static int find_endpoint(struct daemon *d, struct hf_seed_route *route)
 }
 
 /* Moves gossip to this node's address in cluster.seeds, unless others know the present one. */
-static void on_greeted_at_seed(void *context, const struct hf_endpoint *from, int fd)
+static void on_greeted_at_seed(void *context, const struct hf_gossip_address *from, int fd)
 {
 	struct daemon *d = context;
-	const struct hf_endpoint *seed = &d->seed_listener.endpoint;
+	const struct hf_gossip_address *seed = &d->seed_listener.endpoint;
 	uint32_t datagram = DATAGRAM_USUAL;
 	struct hf_address source;
 

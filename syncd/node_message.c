@@ -49,7 +49,7 @@ static Holdfast__NodeMember *add_to_page(struct page *page, const struct hf_memb
 					 struct hf_us now)
 {
 	Holdfast__NodeMember *n = &page->member[page->count];
-	const struct hf_endpoint *endpoint = &m->facts.endpoint;
+	const struct hf_gossip_address *endpoint = &m->facts.endpoint;
 
 	holdfast__node_member__init(n);
 	n->id = m->party.id;
@@ -300,7 +300,7 @@ static Holdfast__Seeds *fill_seeds(struct page *page, const struct hf_sync *sync
 	holdfast__seeds__init(&page->seeds);
 	page->seeds.list = page->seed_list;
 	for (uint32_t i = 0; i < sync->joiner.seed_count; i++) {
-		const struct hf_endpoint *at = &sync->joiner.seeds[i];
+		const struct hf_gossip_address *at = &sync->joiner.seeds[i];
 		const struct hf_member *m = hf_sync_member_at(sync, at);
 		Holdfast__Seed *seed = &page->seed[i];
 

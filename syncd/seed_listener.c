@@ -14,7 +14,7 @@ static void on_seed_datagram(uv_poll_t *poll, int status, int events)
 	struct hf_seed_listener *l = poll->data;
 	uint8_t bytes[HF_SYNC_DATAGRAM_MAX];
 	struct sockaddr_storage address;
-	struct hf_endpoint from;
+	struct hf_gossip_address from;
 	const ssize_t length = recvfrom(l->fd, bytes, sizeof(bytes), 0, (struct sockaddr *)&address,
 					&(socklen_t){ sizeof(address) });
 

@@ -14,7 +14,7 @@
 
 static const struct addrinfo datagrams = { .ai_socktype = SOCK_DGRAM };
 
-static bool is_other(const struct hf_config *config, const struct hf_endpoint *seed,
+static bool is_other(const struct hf_config *config, const struct hf_gossip_address *seed,
 		     const struct hf_address *source)
 {
 	return !hf_address_equal(&seed->address, source) &&
@@ -22,7 +22,7 @@ static bool is_other(const struct hf_config *config, const struct hf_endpoint *s
 }
 
 /* Returns whether the seed is another node with a route. Otherwise it may be added to r->own. */
-static bool route_to_other(const struct hf_config *config, const struct hf_endpoint *seed,
+static bool route_to_other(const struct hf_config *config, const struct hf_gossip_address *seed,
 			   struct hf_seed_route *r)
 {
 	if (hf_udp_find_route(seed, &r->source, &r->datagram) < 0 ||
@@ -41,7 +41,7 @@ static int way_to(const struct hf_config *config, const struct hf_config_seed *s
 		  struct hf_seed_route *route)
 {
 	struct addrinfo hints = { .ai_socktype = SOCK_DGRAM, .ai_flags = flags }, *list;
-	struct hf_endpoint endpoint;
+	struct hf_gossip_address endpoint;
 	int err = getaddrinfo(seed->host, HF_FORMAT("%u", seed->port), &hints, &list);
 
 	if (err)
@@ -89,14 +89,14 @@ const struct hf_address *hf_seeds_find_unserved(const struct hf_config *config,
 
 static void tell_core(struct hf_seeds *s)
 {
-	struct hf_endpoint all[HF_SYNC_SEEDS_MAX];
+	struct hf_gossip_address all[HF_SYNC_SEEDS_MAX];
 	uint32_t count = 0;
 
 	for (uint32_t i = 0; i < s->count; i++) {
 		/* A seed without a known address counts, too: it shows that there are other
 		 * nodes. */
 		if (!s->names[i].count)
-			all[count++] = (struct hf_endpoint){ .port = 0 };
+			all[count++] = (struct hf_gossip_address){ .port = 0 };
 		for (uint32_t j = 0; j < s->names[i].count && count < HF_SYNC_SEEDS_MAX; j++)
 			all[count++] = s->names[i].found[j];
 	}
@@ -116,7 +116,7 @@ static void take_addresses(struct hf_seeds *s, struct hf_seed_name *name, int st
 		return;
 	name->count = 0;
 	for (; list && name->count < HF_SEED_ADDRESSES; list = list->ai_next) {
-		struct hf_endpoint *found = &name->found[name->count];
+		struct hf_gossip_address *found = &name->found[name->count];
 
 		name->count += hf_sockaddr_get(list->ai_addr, &found->address, &found->port);
 	}

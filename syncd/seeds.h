@@ -10,7 +10,7 @@
 
 struct hf_seed_name {
 	struct hf_config_seed seed;
-	struct hf_endpoint found[HF_SEED_ADDRESSES];
+	struct hf_gossip_address found[HF_SEED_ADDRESSES];
 	uint32_t count;
 	bool complained;
 };

@@ -190,7 +190,8 @@ static void on_stream_connection(uv_stream_t *listener, int status)
 		end_served(s);
 }
 
-static int listen_on(struct hf_streams *s, uv_tcp_t *listener, const struct hf_endpoint *endpoint)
+static int listen_on(struct hf_streams *s, uv_tcp_t *listener,
+		     const struct hf_gossip_address *endpoint)
 {
 	struct sockaddr_storage address;
 	int err;
@@ -207,13 +208,14 @@ static int listen_on(struct hf_streams *s, uv_tcp_t *listener, const struct hf_e
 	return err;
 }
 
-int hf_streams_open(struct hf_streams *s, struct hf_host *host, const struct hf_endpoint *endpoint)
+int hf_streams_open(struct hf_streams *s, struct hf_host *host,
+		    const struct hf_gossip_address *endpoint)
 {
 	s->host = host;
 	return listen_on(s, &s->listener, endpoint);
 }
 
-int hf_streams_move(struct hf_streams *s, const struct hf_endpoint *endpoint)
+int hf_streams_move(struct hf_streams *s, const struct hf_gossip_address *endpoint)
 {
 	const int err = listen_on(s, &s->moved_listener, endpoint);
 
@@ -244,7 +246,7 @@ static void on_stream_bytes(void *fetched, const uint8_t *bytes, size_t length)
 		end_fetched(f);
 }
 
-void hf_streams_fetch(void *streams, const struct hf_endpoint *from, const uint8_t *request,
+void hf_streams_fetch(void *streams, const struct hf_gossip_address *from, const uint8_t *request,
 		      size_t length)
 {
 	struct hf_streams *s = streams;

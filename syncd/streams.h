@@ -18,12 +18,12 @@ struct hf_streams {
 
 /* Listens on the node's endpoint. 0 or a negative errno, logged. */
 int hf_streams_open(struct hf_streams *streams, struct hf_host *host,
-		    const struct hf_endpoint *endpoint);
+		    const struct hf_gossip_address *endpoint);
 /* Listens on another endpoint instead, at most once. Returns as above. */
-int hf_streams_move(struct hf_streams *streams, const struct hf_endpoint *endpoint);
+int hf_streams_move(struct hf_streams *streams, const struct hf_gossip_address *endpoint);
 
 /* hf_sync_output.fetch, of a struct hf_streams. */
-void hf_streams_fetch(void *streams, const struct hf_endpoint *from, const uint8_t *request,
+void hf_streams_fetch(void *streams, const struct hf_gossip_address *from, const uint8_t *request,
 		      size_t length);
 
 #endif

@@ -85,7 +85,8 @@ static void on_tcp_connected(uv_connect_t *connect, int err)
 		t->fail(t, err);
 }
 
-int hf_tcp_ask(struct hf_tcp *t, const struct hf_endpoint *to, uint8_t *request, size_t length)
+int hf_tcp_ask(struct hf_tcp *t, const struct hf_gossip_address *to, uint8_t *request,
+	       size_t length)
 {
 	struct sockaddr_storage address;
 

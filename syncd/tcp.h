@@ -30,7 +30,8 @@ void hf_tcp_limit(struct hf_tcp *tcp, uint64_t ms);
 
 /* These return 0 or an error of libuv. Bytes must last until they are sent. */
 int hf_tcp_accept(struct hf_tcp *tcp, uv_stream_t *listener);
-int hf_tcp_ask(struct hf_tcp *tcp, const struct hf_endpoint *to, uint8_t *request, size_t length);
+int hf_tcp_ask(struct hf_tcp *tcp, const struct hf_gossip_address *to, uint8_t *request,
+	       size_t length);
 int hf_tcp_write(struct hf_tcp *tcp, uv_buf_t bytes);
 
 #endif

@@ -44,7 +44,7 @@ static int receive_datagrams(struct hf_udp *u)
 	struct sockaddr_storage from[HF_UDP_BATCH];
 	struct mmsghdr messages[HF_UDP_BATCH];
 	struct iovec parts[HF_UDP_BATCH];
-	struct hf_endpoint endpoint;
+	struct hf_gossip_address endpoint;
 	int count;
 
 	for (int i = 0; i < HF_UDP_BATCH; i++) {
@@ -78,7 +78,7 @@ static void on_datagrams(uv_poll_t *handle, int status, int events)
 		uv_poll_start(handle, UV_READABLE, on_datagrams);
 }
 
-int hf_udp_bind(const struct hf_endpoint *endpoint)
+int hf_udp_bind(const struct hf_gossip_address *endpoint)
 {
 	struct sockaddr_storage address;
 	const socklen_t length = hf_sockaddr_set(&address, &endpoint->address, endpoint->port);
@@ -96,7 +96,7 @@ int hf_udp_bind(const struct hf_endpoint *endpoint)
 	return fd;
 }
 
-int hf_udp_open(struct hf_udp *u, struct hf_host *host, const struct hf_endpoint *endpoint)
+int hf_udp_open(struct hf_udp *u, struct hf_host *host, const struct hf_gossip_address *endpoint)
 {
 	u->host = host;
 	u->poll.data = u;
@@ -119,7 +119,7 @@ void hf_udp_replace(struct hf_udp *u, int fd)
 }
 
 /* A datagram that can't be sent is treated as lost on the wire, so errors are ignored. */
-void hf_udp_send(void *udp, const struct hf_endpoint *to, const uint8_t *bytes, size_t length)
+void hf_udp_send(void *udp, const struct hf_gossip_address *to, const uint8_t *bytes, size_t length)
 {
 	struct hf_udp *u = udp;
 	struct sockaddr_storage address;
@@ -132,7 +132,8 @@ void hf_udp_send(void *udp, const struct hf_endpoint *to, const uint8_t *bytes, 
 
 /* Once an ICMP error has told the kernel of a smaller MTU, it fragments this datagram itself. So it
  * is lost again and again only where TCP's segments are. */
-void hf_udp_send_whole(void *udp, const struct hf_endpoint *to, const uint8_t *bytes, size_t length)
+void hf_udp_send_whole(void *udp, const struct hf_gossip_address *to, const uint8_t *bytes,
+		       size_t length)
 {
 	const struct hf_udp *u = udp;
 
@@ -141,14 +142,15 @@ void hf_udp_send_whole(void *udp, const struct hf_endpoint *to, const uint8_t *b
 	set_mtu_discovery(u->fd, IP_PMTUDISC_DONT);
 }
 
-int hf_udp_find_route(const struct hf_endpoint *to, struct hf_address *source, uint32_t *datagram)
+int hf_udp_find_route(const struct hf_gossip_address *to, struct hf_address *source,
+		      uint32_t *datagram)
 {
 	struct sockaddr_storage address;
 	socklen_t length = hf_sockaddr_set(&address, &to->address, to->port);
 	HF_AUTO_CLOSE int fd = socket(address.ss_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	int mtu = 0;
 	bool v4 = to->address.family == 4;
-	struct hf_endpoint own;
+	struct hf_gossip_address own;
 
 	if (fd < 0 || connect(fd, (struct sockaddr *)&address, length) < 0 ||
 	    getsockname(fd, (struct sockaddr *)&address, &length) < 0 ||

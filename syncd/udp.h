@@ -15,22 +15,24 @@ struct hf_udp {
 };
 
 /* Returns a socket for gossip that is bound to the endpoint, or a negative errno. */
-int hf_udp_bind(const struct hf_endpoint *endpoint);
+int hf_udp_bind(const struct hf_gossip_address *endpoint);
 
 /* Binds the node's endpoint, and passes received datagrams to the core. Returns 0 or a negative
  * errno, which is logged. The caller closes udp->fd. */
-int hf_udp_open(struct hf_udp *udp, struct hf_host *host, const struct hf_endpoint *endpoint);
+int hf_udp_open(struct hf_udp *udp, struct hf_host *host, const struct hf_gossip_address *endpoint);
 /* Closes the socket, and goes on with a duplicate of `fd`, which is from hf_udp_bind(). */
 void hf_udp_replace(struct hf_udp *udp, int fd);
 
 /* hf_sync_output.datagram, of a struct hf_udp. */
-void hf_udp_send(void *udp, const struct hf_endpoint *to, const uint8_t *bytes, size_t length);
+void hf_udp_send(void *udp, const struct hf_gossip_address *to, const uint8_t *bytes,
+		 size_t length);
 /* The same with "don't fragment". */
-void hf_udp_send_whole(void *udp, const struct hf_endpoint *to, const uint8_t *bytes,
+void hf_udp_send_whole(void *udp, const struct hf_gossip_address *to, const uint8_t *bytes,
 		       size_t length);
 
 /* Asks the kernel for the route to an endpoint: its source address, and how many bytes a datagram
  * may have. 0 or a negative errno: there is no route. */
-int hf_udp_find_route(const struct hf_endpoint *to, struct hf_address *source, uint32_t *datagram);
+int hf_udp_find_route(const struct hf_gossip_address *to, struct hf_address *source,
+		      uint32_t *datagram);
 
 #endif

@@ -521,7 +521,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     set(lib ${PROJECT_SOURCE_DIR}/lib)
     file(GLOB config ${lib}/config/*.c)
     list(FILTER config EXCLUDE REGEX "(certificate|digest|sections|show|summary)\\.c$")
-    list(APPEND config ${lib}/discovery/found.c)
+    list(APPEND config ${lib}/discovery/endpoint_list.c)
     list(APPEND config ${lib}/net/address.c ${lib}/net/address_range.c ${lib}/cluster/maglev.c ${lib}/net/protocol.c
          ${lib}/base/spelling.c ${lib}/base/text.c)
     hf_fuzz(config ${PROJECT_SOURCE_DIR}/docs/holdfast.yaml ${config})
@@ -552,7 +552,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${PROJECT_SOURCE_DIR}/lbctl/asking/since.c)
     hf_fuzz(list ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/one.list ${lib}/backend/connection_list.c ${lib}/net/address.c ${lib}/base/text.c)
     hf_fuzz(drain ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/service.drain,${CMAKE_CURRENT_SOURCE_DIR}/fuzz/serving.drain
-            ${PROJECT_SOURCE_DIR}/lbnode/plan/core/drain_notice.c ${lib}/net/address.c ${lib}/base/text.c)
+            ${PROJECT_SOURCE_DIR}/lbnode/plan/core/drain_kv.c ${lib}/net/address.c ${lib}/base/text.c)
     hf_fuzz(fragmenter ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/oversized.packet ${PROJECT_SOURCE_DIR}/lbnode/flows/core/fragmenter.c)
     hf_fuzz(options ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/mptcp.options)
     hf_fuzz(quic ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/server.id ${PROJECT_SOURCE_DIR}/lbnode/plan/core/aes.c ${PROJECT_SOURCE_DIR}/lbnode/plan/core/quic_lb.c)
@@ -604,12 +604,12 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${bgp}/core/kernel_routes.c ${bgp}/core/other_routes.c ${bgp}/problems.c ${config} ${lib}/base/lateness.c ${lib}/base/log.c ${lib}/base/time.c)
     file(GLOB feed ${PROJECT_SOURCE_DIR}/feed/core/*.c)
     hf_fuzz(feed ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/service.json ${feed}
-            ${lib}/discovery/found.c ${lib}/net/address.c ${lib}/net/address_range.c ${lib}/base/text.c)
+            ${lib}/discovery/endpoint_list.c ${lib}/net/address.c ${lib}/net/address_range.c ${lib}/base/text.c)
     target_link_libraries(feed_fuzz PRIVATE PkgConfig::JANSSON)
     hf_fuzz(controller ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/cluster.json ${feed} ${lib}/net/address.c ${lib}/net/address_range.c
-            ${lib}/discovery/feed_status.c ${lib}/base/text.c ${lib}/discovery/found.c)
+            ${lib}/discovery/feed_status.c ${lib}/base/text.c ${lib}/discovery/endpoint_list.c)
     target_link_libraries(controller_fuzz PRIVATE PkgConfig::JANSSON)
-    hf_fuzz(members ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/web.members ${lib}/discovery/found.c
+    hf_fuzz(members ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/web.members ${lib}/discovery/endpoint_list.c
             ${PROJECT_SOURCE_DIR}/lbnode/discovery/core/members.c ${config} ${PROJECT_SOURCE_DIR}/lbnode/discovery/core/identity.c)
     set(lbctl ${PROJECT_SOURCE_DIR}/lbctl)
     file(GLOB commands ${lbctl}/commands/*.c)

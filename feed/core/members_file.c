@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "lib/base/text.h"
+#include "lib/discovery/endpoint_list.h"
 #include "lib/discovery/feed_status.h"
-#include "lib/discovery/found.h"
 
 #define LINE_LENGTH_MAX (HF_CONFIG_NAME_MAX + HF_ADDRESS_TEXT + 24)
 
@@ -41,7 +41,7 @@ int hf_feed_list_add(struct hf_feed_list *list, const char *name, const char *ad
 	if (name && strlen(name) <= HF_CONFIG_NAME_MAX && hf_text_is_name(name, strlen(name)))
 		snprintf(m.name, sizeof(m.name), "%s", name);
 	else
-		hf_found_name(&m.address, m.name);
+		hf_endpoint_default_name(&m.address, m.name);
 	if (make_room(list, 1) < 0)
 		return -ENOMEM;
 	list->member[list->count++] = m;
@@ -107,7 +107,7 @@ static void rename_same_names(struct hf_feed_list *list)
 		struct hf_feed_member *m = &list->member[i];
 
 		if (strcmp(m->name, last) == 0)
-			hf_found_name(&m->address, m->name);
+			hf_endpoint_default_name(&m->address, m->name);
 		else
 			last = m->name;
 	}

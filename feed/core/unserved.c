@@ -57,7 +57,7 @@ static bool has_address(const struct hf_balanced *s)
 }
 
 static void name_unserved(struct hf_allocation *a, const struct hf_balanced *s,
-			  struct hf_unserved *to)
+			  struct hf_unserved_service *to)
 {
 	char text[HF_FORMAT_SIZE];
 	const char *why = has_address(s) ? hf_unserved_explain(a->view, s, text)
@@ -65,8 +65,8 @@ static void name_unserved(struct hf_allocation *a, const struct hf_balanced *s,
 
 	snprintf(to->name_space, sizeof(to->name_space), "%s", s->name_space);
 	snprintf(to->name, sizeof(to->name), "%s", s->name);
-	snprintf(to->why, sizeof(to->why), "%.*s", (int)sizeof(to->why) - 1, why);
-	hf_text_sanitize(to->why); /* it may quote a tenant's annotation */
+	snprintf(to->reason, sizeof(to->reason), "%.*s", (int)sizeof(to->reason) - 1, why);
+	hf_text_sanitize(to->reason); /* it may quote a tenant's annotation */
 }
 
 void hf_unserved_list(struct hf_view *v, struct hf_feed_status *status)
@@ -79,7 +79,7 @@ void hf_unserved_list(struct hf_view *v, struct hf_feed_status *status)
 
 		if (!s->is_ours || s->is_deleted || (has_address(s) && !s->unserved))
 			continue;
-		if (status->unserved++ < HF_FEED_STATUS_NAMED)
-			name_unserved(&allocation, s, &status->named[status->named_count++]);
+		if (status->unserved++ < HF_FEED_STATUS_LISTED_MAX)
+			name_unserved(&allocation, s, &status->listed[status->listed_count++]);
 	}
 }

@@ -8,7 +8,7 @@
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
-#include "lib/discovery/found.h"
+#include "lib/discovery/endpoint_list.h"
 
 /* Returns the node's i-th backend, removed or not; NULL after the last one. */
 static const Holdfast__BackendState *backend_at(const struct hf_node *n, size_t i)
@@ -107,7 +107,7 @@ struct hf_targets hf_targets_resolve(const char *instance, const char *name)
 	if (!t.count)
 		add_by_address(&t, instance, NULL, pool, &address);
 	prefer_name(&t, pool, backend);
-	hf_found_name(&address, own_name);
+	hf_endpoint_default_name(&address, own_name);
 	if (!t.count) /* an override may have outlived its backend */
 		add_target(&t, pool, own_name);
 	return t;

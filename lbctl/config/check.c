@@ -203,11 +203,11 @@ static void warn_of_far_backends(const struct hf_config_pool *pool)
 static bool has_valid_members(const struct hf_config_pool *pool, struct hf_config_error *error)
 {
 	const char *path = pool->discover.file;
-	struct hf_found_list list = { NULL, 0 };
+	struct hf_endpoint_list list = { NULL, 0 };
 	char why[128];
 	const int err = path ? hf_member_file_read(path, &list, why, sizeof(why)) : 0;
 
-	hf_found_clear(&list);
+	hf_endpoint_list_clear(&list);
 	if (err == -EINVAL)
 		snprintf(error->text, sizeof(error->text),
 			 "%s: %s; pool %s keeps its last backends until you correct this", path,

@@ -9,9 +9,9 @@
 /* Returns the trouble of the feed that writes the pool's file, or NULL. */
 static const char *find_feed_error(const struct hf_config_discover *d, struct hf_feed_status *feed)
 {
-	if (!d->file || !hf_feed_file_read(d->file, feed) || !feed->trouble[0])
+	if (!d->file || !hf_feed_file_read(d->file, feed) || !feed->error[0])
 		return NULL;
-	return d->allows_empty && hf_feed_status_is_empty(feed) ? NULL : feed->trouble;
+	return d->allows_empty && hf_feed_status_is_empty(feed) ? NULL : feed->error;
 }
 
 static bool find_failure(const struct hf_discovery *discovery, const struct hf_plan_pool *planned,

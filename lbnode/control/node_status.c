@@ -331,18 +331,19 @@ static void fill_feed_problems(const char *service_file, Holdfast__NodeFacts *to
 	struct hf_feed_status feed;
 
 	hf_feed_file_read(service_file, &feed);
-	if (feed.trouble[0])
+	if (feed.error[0])
 		add_setup_problem(to, HOLDFAST__PROBLEM__FEED_STUCK,
 				  HF_FORMAT("holdfast-feed does not follow changes of Services: %s",
-					    feed.trouble),
+					    feed.error),
 				  "journalctl -u 'holdfast-feed@*'");
-	for (const struct hf_unserved *u = feed.named; u < feed.named + feed.named_count; u++)
+	for (const struct hf_unserved_service *u = feed.listed; u < feed.listed + feed.listed_count;
+	     u++)
 		add_setup_problem(
 			to, HOLDFAST__PROBLEM__SERVICES_LEFT_OUT,
 			HF_FORMAT("Service %s/%s is not served: %s", u->name_space, u->name,
-				  u->why),
+				  u->reason),
 			HF_FORMAT("kubectl describe -n %s service/%s", u->name_space, u->name));
-	if (feed.unserved > feed.named_count)
+	if (feed.unserved > feed.listed_count)
 		add_setup_problem(
 			to, HOLDFAST__PROBLEM__SERVICES_LEFT_OUT,
 			HF_FORMAT("%u Services in all are not served", feed.unserved),

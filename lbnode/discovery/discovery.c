@@ -15,7 +15,7 @@ struct hf_discovery {
 	void (*on_change)(void *context);
 	void *context;
 	bool started;
-	struct hf_found_list *lists;
+	struct hf_endpoint_list *lists;
 	struct hf_source *sources;
 };
 
@@ -67,7 +67,7 @@ static int copy_source_state(struct hf_source *source, const struct hf_source *o
 {
 	source->history = old->history;
 	source->history.is_saved &= strcmp(source->pool->name, old->pool->name) == 0;
-	return hf_found_set(source->list, old->list->member, old->list->count);
+	return hf_endpoint_list_set(source->list, old->list->member, old->list->count);
 }
 
 /* Adds the backends of `former` that the source's pool does not list. A backup is left out, since a
@@ -76,7 +76,7 @@ static int inherit_backends(struct hf_source *source, const struct hf_source *ol
 {
 	const struct hf_config_pool *pool = old->pool;
 	const uint32_t most = source->list->count + old->list->count + pool->backend_count;
-	struct hf_found *merged = calloc(most + 1, sizeof(*merged));
+	struct hf_endpoint *merged = calloc(most + 1, sizeof(*merged));
 	uint32_t count = 0;
 	int err;
 
@@ -89,12 +89,12 @@ static int inherit_backends(struct hf_source *source, const struct hf_source *ol
 	for (uint32_t i = 0; i < pool->backend_count; i++) {
 		const struct hf_config_backend *b = &pool->backends[i];
 
-		merged[count] = (struct hf_found){ "", b->address, b->weight, b->is_drained };
+		merged[count] = (struct hf_endpoint){ "", b->address, b->weight, b->is_drained };
 		snprintf(merged[count].name, sizeof(merged[count].name), "%s", b->name);
 		count += !b->is_backup &&
 			 !hf_pool_has_configured_backend(source->pool, &merged[count]);
 	}
-	err = hf_found_set(source->list, merged, count);
+	err = hf_endpoint_list_set(source->list, merged, count);
 	source->history.is_inherited = source->list->count;
 	free(merged);
 	return err;
@@ -182,9 +182,9 @@ void hf_discovery_delete(struct hf_discovery *d)
 			hf_file_source_delete(d->sources[i].file);
 		if (d->sources[i].dns)
 			hf_dns_source_delete(d->sources[i].dns);
-		hf_found_clear(&d->sources[i].applied);
+		hf_endpoint_list_clear(&d->sources[i].applied);
 		if (d->lists)
-			hf_found_clear(&d->lists[i]);
+			hf_endpoint_list_clear(&d->lists[i]);
 	}
 	free(d->lists);
 	free(d->sources);
@@ -210,7 +210,7 @@ void hf_discovery_commit(struct hf_discovery *d)
 	for (struct hf_source *s = d->sources; s < d->sources + d->config->pool_count; s++) {
 		if (!hf_config_has_discovery(&s->pool->discover))
 			continue;
-		hf_found_clear(&s->applied);
+		hf_endpoint_list_clear(&s->applied);
 		s->is_changed = false;
 		s->history.state.has_gap =
 			s->history.state.is_unconfirmed || s->history.is_inherited;

@@ -83,7 +83,7 @@ static void end_round_without_members(struct hf_dns_watcher *dns, const char *fa
 
 static void end_pass(struct hf_dns_watcher *dns)
 {
-	struct hf_found_list members = { NULL, 0 };
+	struct hf_endpoint_list members = { NULL, 0 };
 	const int err =
 		dns->has_answer ? hf_dns_targets_to_members(&dns->targets, &members) : -ENODATA;
 	const uint64_t now = uv_now(dns->loop);
@@ -96,7 +96,7 @@ static void end_pass(struct hf_dns_watcher *dns)
 	dns->name->on_result(dns->name->context, members.member, members.count,
 			     dns->targets.is_truncated ? "only 4,096 of its addresses are used"
 						       : dns->last_error);
-	hf_found_clear(&members);
+	hf_endpoint_list_clear(&members);
 	dns->first_pass_end = dns->first_pass_end ?: now;
 	expires = dns->first_pass_end + MAX(dns->targets.ttl, TTL_MIN) * 1000ULL;
 	if (dns->last_error[0] && now + RETRY_MS < expires)
@@ -256,8 +256,8 @@ struct hf_dns_watcher *hf_dns_watch(const struct hf_dns_name *name, uv_loop_t *l
 
 	if (!dns)
 		return NULL;
-	if (hf_found_set(&dns->targets.inherited, name->last_known.member,
-			 name->last_known.count) == -ENOMEM ||
+	if (hf_endpoint_list_set(&dns->targets.inherited, name->last_known.member,
+				 name->last_known.count) == -ENOMEM ||
 	    !(dns->client = hf_dns_client_new(loop, on_client_answer, dns))) {
 		hf_dns_targets_clear(&dns->targets);
 		free(dns);

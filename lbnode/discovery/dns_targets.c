@@ -28,7 +28,7 @@ static void free_targets(struct hf_dns_target *list, uint32_t count)
 void hf_dns_targets_clear(struct hf_dns_targets *t)
 {
 	free_targets(t->target, t->count);
-	hf_found_clear(&t->inherited);
+	hf_endpoint_list_clear(&t->inherited);
 	*t = (struct hf_dns_targets){ .count = 0 };
 }
 
@@ -198,8 +198,8 @@ static uint32_t find_weight_factor(const struct hf_dns_targets *t)
 }
 
 /* Returns the end of what it has written. */
-static struct hf_found *append_target_members(const struct hf_dns_target *target, uint64_t factor,
-					      struct hf_found *to)
+static struct hf_endpoint *append_target_members(const struct hf_dns_target *target,
+						 uint64_t factor, struct hf_endpoint *to)
 {
 	const uint32_t count = count_target_addresses(target);
 	const uint64_t share = count ? (target->weight * factor + count / 2) / count : 0;
@@ -210,18 +210,18 @@ static struct hf_found *append_target_members(const struct hf_dns_target *target
 			to->address = a->address[i];
 			to->weight = target->weight ? MIN(MAX(share, 1), HF_MAGLEV_WEIGHT_MAX)
 						    : HF_CONFIG_WEIGHT_DEFAULT;
-			hf_found_name(&to->address, to->name);
+			hf_endpoint_default_name(&to->address, to->name);
 		}
 	return to;
 }
 
 static int compare_dns_members(const void *a, const void *b)
 {
-	return strcmp(((const struct hf_found *)a)->name, ((const struct hf_found *)b)->name);
+	return strcmp(((const struct hf_endpoint *)a)->name, ((const struct hf_endpoint *)b)->name);
 }
 
 /* An address of several targets has the sum of their weights. Returns how many members are left. */
-static uint32_t merge_duplicate_members(struct hf_found *m, uint32_t count, bool adds_weights)
+static uint32_t merge_duplicate_members(struct hf_endpoint *m, uint32_t count, bool adds_weights)
 {
 	uint32_t kept = 0;
 
@@ -236,7 +236,8 @@ static uint32_t merge_duplicate_members(struct hf_found *m, uint32_t count, bool
 }
 
 /* An inherited member stays while it may belong to a target without an answer. */
-static void prune_inherited(struct hf_dns_targets *t, const struct hf_found *known, uint32_t count)
+static void prune_inherited(struct hf_dns_targets *t, const struct hf_endpoint *known,
+			    uint32_t count)
 {
 	bool is_ipv4_pending = false, is_ipv6_pending = false;
 	uint32_t kept = 0;
@@ -246,7 +247,7 @@ static void prune_inherited(struct hf_dns_targets *t, const struct hf_found *kno
 		is_ipv6_pending |= t->target[i].addresses[HF_DNS_IPV6].is_query_pending;
 	}
 	for (uint32_t i = 0; i < t->inherited.count; i++) {
-		const struct hf_found *m = &t->inherited.member[i];
+		const struct hf_endpoint *m = &t->inherited.member[i];
 
 		if ((m->address.family == 4 ? is_ipv4_pending : is_ipv6_pending) &&
 		    !bsearch(m, known, count, sizeof(*m), compare_dns_members))
@@ -255,9 +256,9 @@ static void prune_inherited(struct hf_dns_targets *t, const struct hf_found *kno
 	t->inherited.count = kept;
 }
 
-int hf_dns_targets_to_members(struct hf_dns_targets *t, struct hf_found_list *members)
+int hf_dns_targets_to_members(struct hf_dns_targets *t, struct hf_endpoint_list *members)
 {
-	struct hf_found *all, *end;
+	struct hf_endpoint *all, *end;
 	uint32_t count = 0, target_count = 0, factor;
 	int err;
 
@@ -276,7 +277,7 @@ int hf_dns_targets_to_members(struct hf_dns_targets *t, struct hf_found_list *me
 	prune_inherited(t, all, count);
 	for (uint32_t i = 0; i < t->inherited.count; i++)
 		all[count++] = t->inherited.member[i];
-	err = hf_found_set(members, all, MIN(count, HF_DNS_MEMBERS_MAX));
+	err = hf_endpoint_list_set(members, all, MIN(count, HF_DNS_MEMBERS_MAX));
 	free(all);
 	return err;
 }

@@ -11,7 +11,7 @@
 
 #include <arpa/nameser.h>
 
-#include "lib/discovery/found.h"
+#include "lib/discovery/endpoint_list.h"
 
 #define HF_DNS_MEMBERS_MAX 4096
 
@@ -35,7 +35,7 @@ struct hf_dns_targets {
 	struct hf_dns_target *target; /* sorted by name */
 	uint32_t count;
 	/* Members that a former process has found, and whose targets are not known yet. */
-	struct hf_found_list inherited;
+	struct hf_endpoint_list inherited;
 	uint32_t ttl;	   /* s; each record that is read lowers it to its own */
 	bool is_truncated; /* the last list is incomplete */
 };
@@ -47,8 +47,8 @@ int hf_dns_targets_parse_srv(struct hf_dns_targets *targets, const uint8_t *answ
 int hf_dns_targets_parse_addresses(struct hf_dns_targets *targets, uint32_t target,
 				   enum hf_dns_family family, const uint8_t *answer, int length);
 
-/* Replaces the list, with HF_DNS_MEMBERS_MAX at most. Returns as hf_found_set(). */
-int hf_dns_targets_to_members(struct hf_dns_targets *targets, struct hf_found_list *members);
+/* Replaces the list, with HF_DNS_MEMBERS_MAX at most. Returns as hf_endpoint_list_set(). */
+int hf_dns_targets_to_members(struct hf_dns_targets *targets, struct hf_endpoint_list *members);
 
 void hf_dns_targets_clear(struct hf_dns_targets *targets);
 

@@ -48,7 +48,7 @@ static bool read_feed_status(struct hf_source *source)
 	struct hf_feed_status status;
 
 	if (!hf_feed_file_read(source->pool->discover.file, &status) ||
-	    (status.trouble[0] && !hf_feed_status_is_empty(&status)))
+	    (status.error[0] && !hf_feed_status_is_empty(&status)))
 		return false;
 	history->is_saved &= history->is_feed_empty == hf_feed_status_is_empty(&status);
 	history->is_feed_empty = hf_feed_status_is_empty(&status);
@@ -58,7 +58,7 @@ static bool read_feed_status(struct hf_source *source)
 void hf_file_source_read(struct hf_source *source)
 {
 	const char *path = source->pool->discover.file;
-	struct hf_found_list list = { NULL, 0 };
+	struct hf_endpoint_list list = { NULL, 0 };
 	char reason[128];
 	const int err = hf_member_file_read(path, &list, reason, sizeof(reason));
 
@@ -73,7 +73,7 @@ void hf_file_source_read(struct hf_source *source)
 		hf_source_set_members(source, list.member, list.count, "");
 	if ((!err || err == -ENODATA) && !hf_feed_file_is_generated(path))
 		mark_confirmed(source);
-	hf_found_clear(&list);
+	hf_endpoint_list_clear(&list);
 }
 
 static void on_members_change(uv_fs_poll_t *poll, int status, const uv_stat_t *before,

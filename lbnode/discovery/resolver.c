@@ -26,22 +26,22 @@ struct hf_dns_source {
 static struct hf_child *resolver;	   /* NULL: it does not run */
 static LIST_HEAD(, hf_dns_source) sources; /* of all configurations: at a reload there are two */
 
-bool hf_resolved_decode(const Holdfast__ResolvedAddress *from, struct hf_found *endpoint)
+bool hf_resolved_decode(const Holdfast__ResolvedAddress *from, struct hf_endpoint *endpoint)
 {
-	*endpoint = (struct hf_found){ .weight = from->weight };
+	*endpoint = (struct hf_endpoint){ .weight = from->weight };
 	if ((from->address.len != 4 && from->address.len != 16) || !from->weight ||
 	    from->weight > HF_MAGLEV_WEIGHT_MAX)
 		return false;
 	endpoint->address.family = from->address.len == 4 ? 4 : 6;
 	memcpy(endpoint->address.word, from->address.data, from->address.len);
-	hf_found_name(&endpoint->address, endpoint->name);
+	hf_endpoint_default_name(&endpoint->address, endpoint->name);
 	return hf_address_is_routable(&endpoint->address);
 }
 
 static void apply_resolved_addresses(struct hf_source *source,
 				     const Holdfast__FromResolver *message)
 {
-	struct hf_found *endpoints = calloc(message->n_addresses + 1, sizeof(*endpoints));
+	struct hf_endpoint *endpoints = calloc(message->n_addresses + 1, sizeof(*endpoints));
 	uint32_t count = 0;
 
 	for (size_t i = 0; endpoints && i < message->n_addresses; i++)
@@ -83,7 +83,7 @@ static const struct hf_child_callbacks resolver_callbacks = { HF_RESOLVER_NAME,
 							      &holdfast__from_resolver__descriptor,
 							      on_resolved, on_resolver_ended };
 
-Holdfast__ResolvedAddress **hf_resolved_encode(const struct hf_found *endpoints, uint32_t count)
+Holdfast__ResolvedAddress **hf_resolved_encode(const struct hf_endpoint *endpoints, uint32_t count)
 {
 	Holdfast__ResolvedAddress **list, *addresses;
 
@@ -104,7 +104,7 @@ Holdfast__ResolvedAddress **hf_resolved_encode(const struct hf_found *endpoints,
 static int send_watch_request(const struct hf_dns_source *dns)
 {
 	const struct hf_config_discover *discover = &dns->source->pool->discover;
-	const struct hf_found_list *last_known = dns->source->list;
+	const struct hf_endpoint_list *last_known = dns->source->list;
 	Holdfast__FollowName request = HOLDFAST__FOLLOW_NAME__INIT;
 	Holdfast__ToResolver message = HOLDFAST__TO_RESOLVER__INIT;
 	int err;

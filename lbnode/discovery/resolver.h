@@ -7,7 +7,7 @@
 #ifndef HF_LBNODE_DISCOVERY_RESOLVER_H
 #define HF_LBNODE_DISCOVERY_RESOLVER_H
 
-#include "lib/discovery/found.h"
+#include "lib/discovery/endpoint_list.h"
 #include "proto/lookup.pb-c.h"
 
 /* The name (argv[0]) by which lbnode starts itself as that process. */
@@ -18,8 +18,8 @@ int hf_resolver_main(void);
 
 /* Lists the addresses and weights for a message. The list points into `found`, and the caller frees
  * it. Returns NULL without memory. */
-Holdfast__ResolvedAddress **hf_resolved_encode(const struct hf_found *endpoints, uint32_t count);
+Holdfast__ResolvedAddress **hf_resolved_encode(const struct hf_endpoint *endpoints, uint32_t count);
 /* Reads one of them. Returns false if it can't be a member. */
-bool hf_resolved_decode(const Holdfast__ResolvedAddress *from, struct hf_found *endpoint);
+bool hf_resolved_decode(const Holdfast__ResolvedAddress *from, struct hf_endpoint *endpoint);
 
 #endif

@@ -19,7 +19,7 @@ struct watched_name {
 
 static struct watched_name *names;
 
-static void report_members(void *context, const struct hf_found *endpoints, uint32_t count,
+static void report_members(void *context, const struct hf_endpoint *endpoints, uint32_t count,
 			   const char *reason)
 {
 	struct watched_name *w = context;
@@ -46,14 +46,15 @@ static void report_empty(void *context, const char *reason)
 	hf_child_send_to_parent(&message.base);
 }
 
-static void decode_last_known(const Holdfast__FollowName *request, struct hf_found_list *last_known)
+static void decode_last_known(const Holdfast__FollowName *request,
+			      struct hf_endpoint_list *last_known)
 {
-	struct hf_found *endpoints = calloc(request->n_last + 1, sizeof(*endpoints));
+	struct hf_endpoint *endpoints = calloc(request->n_last + 1, sizeof(*endpoints));
 
 	for (size_t i = 0; endpoints && i < request->n_last; i++)
 		hf_resolved_decode(request->last[i], &endpoints[i]);
 	if (!endpoints ||
-	    (request->n_last && hf_found_set(last_known, endpoints, request->n_last) < 0))
+	    (request->n_last && hf_endpoint_list_set(last_known, endpoints, request->n_last) < 0))
 		abort();
 	free(endpoints);
 }
@@ -96,7 +97,7 @@ static void stop_watching(uint32_t id)
 		return;
 	*link = w->next;
 	hf_dns_unwatch(w->watcher);
-	hf_found_clear(&w->name.last_known);
+	hf_endpoint_list_clear(&w->name.last_known);
 	holdfast__to_resolver__free_unpacked(w->message, NULL);
 	free(w);
 }

@@ -48,7 +48,7 @@ static void record_answer(struct hf_source *source, bool is_empty)
 }
 
 /* Takes over `next`. */
-static void replace_list(struct hf_source *source, struct hf_found_list *next)
+static void replace_list(struct hf_source *source, struct hf_endpoint_list *next)
 {
 	struct hf_source_history *history = &source->history;
 
@@ -57,21 +57,21 @@ static void replace_list(struct hf_source *source, struct hf_found_list *next)
 	if (history->failing_since.ms && hf_now().ms - history->failing_since.ms > GAP_MS)
 		history->state.has_gap = true;
 	if (source->is_changed)
-		hf_found_clear(source->list);
+		hf_endpoint_list_clear(source->list);
 	else
 		source->applied = *source->list;
 	source->is_changed = true;
 	*source->list = *next;
 }
 
-void hf_source_set_members(struct hf_source *source, const struct hf_found *endpoints,
+void hf_source_set_members(struct hf_source *source, const struct hf_endpoint *endpoints,
 			   uint32_t count, const char *reason)
 {
-	struct hf_found_list next = { NULL, 0 };
+	struct hf_endpoint_list next = { NULL, 0 };
 	const bool was_failing = source->history.last_error[0];
 	bool differs;
 
-	if (hf_found_set(&next, endpoints, count) == -ENOMEM) {
+	if (hf_endpoint_list_set(&next, endpoints, count) == -ENOMEM) {
 		hf_source_fail(source, "out of memory");
 		return;
 	}
@@ -82,11 +82,11 @@ void hf_source_set_members(struct hf_source *source, const struct hf_found *endp
 	else if (was_failing && !reason[0])
 		hf_notice("pool %s: %s reports its members again", source->pool->name,
 			  source_name(source));
-	differs = !hf_found_equal(&next, source->list);
+	differs = !hf_endpoint_list_equal(&next, source->list);
 	if (differs)
 		replace_list(source, &next);
 	else
-		hf_found_clear(&next);
+		hf_endpoint_list_clear(&next);
 	if (differs || source->history.is_inherited) {
 		source->history.is_inherited = source->history.is_saved = false;
 		hf_discovery_notify_change(source->discovery);
@@ -118,9 +118,9 @@ void hf_source_fail(struct hf_source *source, const char *reason)
 
 void hf_source_rollback(struct hf_source *source, const char *reason)
 {
-	hf_found_clear(source->list);
+	hf_endpoint_list_clear(source->list);
 	*source->list = source->applied;
-	source->applied = (struct hf_found_list){ NULL, 0 };
+	source->applied = (struct hf_endpoint_list){ NULL, 0 };
 	source->is_changed = false;
 	hf_source_fail(source, reason);
 }

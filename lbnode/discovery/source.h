@@ -20,8 +20,8 @@ struct hf_source {
 	struct hf_discovery *discovery;
 	const struct hf_config_pool *pool;
 	const struct hf_config_node *node;
-	struct hf_found_list *list;   /* its last good report */
-	struct hf_found_list applied; /* the list in force, while `is_changed` */
+	struct hf_endpoint_list *list;	 /* its last good report */
+	struct hf_endpoint_list applied; /* the list in force, while `is_changed` */
 	bool is_changed;
 	struct hf_source_history history;
 	struct hf_file_source *file; /* NULL: not followed, */
@@ -34,7 +34,7 @@ void hf_discovery_notify_change(struct hf_discovery *discovery);
 /* source.c */
 /* Takes a report: it replaces the last one if it differs. `found` stays the caller's. `why`: why it
  * has some of the last members without knowing whether they are still there; or "". */
-void hf_source_set_members(struct hf_source *source, const struct hf_found *endpoints,
+void hf_source_set_members(struct hf_source *source, const struct hf_endpoint *endpoints,
 			   uint32_t count, const char *reason);
 /* Takes the answer that there are no members. Unless the pool allows that, it is a failure. */
 void hf_source_set_empty(struct hf_source *source, const char *reason);

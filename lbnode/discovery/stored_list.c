@@ -31,7 +31,7 @@ static const char *format_source_line(const struct hf_config_discover *d, char t
 
 void hf_stored_list_save(const struct hf_source *source, const char *instance)
 {
-	char *members = hf_found_format(source->list), *text, header[HF_FORMAT_SIZE];
+	char *members = hf_endpoint_list_format(source->list), *text, header[HF_FORMAT_SIZE];
 
 	if (members &&
 	    asprintf(&text, "%s\n%s%s%s", format_source_line(&source->pool->discover, header),
@@ -62,7 +62,7 @@ void hf_stored_list_load(struct hf_source *source, const char *instance, bool ac
 	history->is_saved = is_from_source(text, &source->pool->discover);
 	if (history->is_saved ||
 	    (accept_unlabelled && strncmp(text, SOURCE_PREFIX, strlen(SOURCE_PREFIX)) != 0)) {
-		hf_found_parse(text, source->list, reason, sizeof(reason));
+		hf_endpoint_list_parse(text, source->list, reason, sizeof(reason));
 		history->is_inherited = source->list->count && strstr(text, "\n" INHERITED_LINE);
 		history->is_feed_empty = strstr(text, "\n" EMPTY_LINE);
 	}

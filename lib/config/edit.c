@@ -8,7 +8,7 @@
 
 #include "lib/base/format.h"
 #include "lib/base/mix.h"
-#include "lib/discovery/found.h"
+#include "lib/discovery/endpoint_list.h"
 
 static const struct hf_config_pool *find_pool(const struct hf_config *config, const char *name)
 {
@@ -160,8 +160,9 @@ static const struct hf_config_backend *find_by_dns_name(const struct hf_config_p
 	const char *slash = strchr(target, '/');
 	struct hf_address address;
 
-	return slash && hf_found_name_parse(slash + 1, &address) ? find_by_address(pool, &address)
-								 : NULL;
+	return slash && hf_endpoint_parse_default_name(slash + 1, &address)
+		       ? find_by_address(pool, &address)
+		       : NULL;
 }
 
 /* Follows a server from a pool's `backends` to DNS, or back. DNS names it by its address. */
@@ -176,7 +177,7 @@ static void map_target_through_dns(const struct hf_config_pool *old,
 	if (!old || hf_config_is_same_discovery(&old->discover, &next->discover))
 		return;
 	if (before && next->discover.dns && !hf_config_matching_backend(old, before, next)) {
-		hf_found_name(&before->address, name);
+		hf_endpoint_default_name(&before->address, name);
 		found(context, HF_FORMAT("%s/%s", next->name, name));
 	}
 	if (!old->discover.dns || (target[0] != '+' && !names_pool(target, old)))

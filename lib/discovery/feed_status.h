@@ -9,25 +9,25 @@
 
 #include "lib/base/format.h"
 
-#define HF_FEED_STATUS_SUFFIX  ".status"
-#define HF_FEED_STATUS_STALE_S 60 /* a feed that runs touches the file every 5 s */
-#define HF_FEED_STATUS_NAMED   8
-#define HF_FEED_STATUS_TEXT    ((HF_FEED_STATUS_NAMED + 1) * HF_FORMAT_SIZE)
+#define HF_FEED_STATUS_SUFFIX	  ".status"
+#define HF_FEED_STATUS_STALE_S	  60 /* a feed that runs touches the file every 5 s */
+#define HF_FEED_STATUS_LISTED_MAX 8
+#define HF_FEED_STATUS_TEXT	  ((HF_FEED_STATUS_LISTED_MAX + 1) * HF_FORMAT_SIZE)
 
 /* Nodes read both of these texts, also from feeds of other releases, so they must not change. */
 #define HF_FEED_NO_MEMBERS "it reports no members" /* ends the trouble of an empty service */
 /* The first line of a member file that a feed has written. */
 #define HF_FEED_FILE_HEAD "# Written by holdfast-feed, which overwrites changes.\n"
 
-struct hf_unserved {
-	char name_space[64], name[64], why[400];
+struct hf_unserved_service {
+	char name_space[64], name[64], reason[400];
 };
 
 struct hf_feed_status {
-	char trouble[256]; /* why it does not follow the cluster; "": it does */
+	char error[256];   /* why it does not follow the cluster; "": it does */
 	uint32_t unserved; /* how many Services are not served */
-	struct hf_unserved named[HF_FEED_STATUS_NAMED]; /* the youngest of them */
-	uint32_t named_count;
+	struct hf_unserved_service listed[HF_FEED_STATUS_LISTED_MAX]; /* the youngest of them */
+	uint32_t listed_count;
 };
 
 const char *hf_feed_status_write(const struct hf_feed_status *status,

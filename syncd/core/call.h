@@ -24,7 +24,7 @@ struct hf_call {
 
 /* The request to send over TCP, and its destination. */
 struct hf_call_request {
-	struct hf_endpoint to;
+	struct hf_gossip_address to;
 	uint8_t bytes[2 + HF_SYNC_DATAGRAM_MAX];
 	size_t length;
 };

@@ -54,7 +54,7 @@ static bool may_answer(struct hf_sync *s, const struct hf_party *party)
 }
 
 /* `hello` has the token, the echo and the conflict. `about`: the receiver, or NULL. */
-static void send_greeting(struct hf_sync *s, const struct hf_endpoint *to,
+static void send_greeting(struct hf_sync *s, const struct hf_gossip_address *to,
 			  const struct hf_party *party, Holdfast__Hello hello,
 			  const struct hf_member *about)
 {
@@ -70,14 +70,14 @@ static void send_greeting(struct hf_sync *s, const struct hf_endpoint *to,
 	hf_send_hello(s, to, party, &hello);
 }
 
-void hf_greeting_send(struct hf_sync *s, const struct hf_endpoint *to,
+void hf_greeting_send(struct hf_sync *s, const struct hf_gossip_address *to,
 		      const struct hf_member *about)
 {
 	send_greeting(s, to, NULL, (Holdfast__Hello){ .token = token_at(s, s->now) }, about);
 }
 
 /* Whether a member, of any state, is known to be at that endpoint. */
-static bool is_known_place(const struct hf_sync *s, const struct hf_endpoint *endpoint)
+static bool is_known_place(const struct hf_sync *s, const struct hf_gossip_address *endpoint)
 {
 	for (uint32_t i = 0; i < s->members.count; i++)
 		if (hf_endpoint_equal(&s->members.all[i]->facts.endpoint, endpoint))
@@ -88,7 +88,7 @@ static bool is_known_place(const struct hf_sync *s, const struct hf_endpoint *en
 /* The answer is longer than many datagrams, so replays with a forged source address could use this
  * node as an amplifier. So only endpoints of members are answered. A node that is not a member yet
  * says hello without being asked. */
-void hf_greeting_challenge(struct hf_sync *s, const struct hf_endpoint *from,
+void hf_greeting_challenge(struct hf_sync *s, const struct hf_gossip_address *from,
 			   const struct hf_party *party)
 {
 	if (!is_known_place(s, from))
@@ -98,7 +98,8 @@ void hf_greeting_challenge(struct hf_sync *s, const struct hf_endpoint *from,
 			      NULL);
 }
 
-static void note_rival(struct hf_sync *s, struct hf_member *m, const struct hf_endpoint *rival)
+static void note_rival(struct hf_sync *s, struct hf_member *m,
+		       const struct hf_gossip_address *rival)
 {
 	bool news = !m->rival.address.family || s->now.us - m->rival_told.us > REPORT_EVERY.us;
 
@@ -159,7 +160,7 @@ static const struct hf_member *worth_telling(const struct hf_member *m,
 
 /* A hello that was received. */
 struct visit {
-	const struct hf_endpoint *from;
+	const struct hf_gossip_address *from;
 	const struct hf_sealed *sealed;
 	const Holdfast__Hello *hello;
 	struct hf_member_claim claim;
@@ -246,7 +247,7 @@ static void answer_greeting(struct hf_sync *s, const struct visit *v, bool refut
 		send_greeting(s, v->from, &v->sealed->sender, hello, about);
 }
 
-bool hf_greeting_take(struct hf_sync *s, const struct hf_endpoint *from,
+bool hf_greeting_take(struct hf_sync *s, const struct hf_gossip_address *from,
 		      const struct hf_sealed *sealed, const Holdfast__Hello *hello)
 {
 	struct visit v = { .from = from, .sealed = sealed, .hello = hello };

@@ -32,15 +32,15 @@ struct hf_sync;
 
 /* Sends a hello to an endpoint, whichever node is there. `about`: the member that is expected
  * there, which learns from the hello how this node sees it; NULL: none. */
-void hf_greeting_send(struct hf_sync *s, const struct hf_endpoint *to,
+void hf_greeting_send(struct hf_sync *s, const struct hf_gossip_address *to,
 		      const struct hf_member *about);
 
 /* True: the sender is a member in this life, and has proved that it is alive now. */
-bool hf_greeting_take(struct hf_sync *s, const struct hf_endpoint *from,
+bool hf_greeting_take(struct hf_sync *s, const struct hf_gossip_address *from,
 		      const struct hf_sealed *sealed, const Holdfast__Hello *hello);
 
 /* Answers an authentic datagram with an unknown boot id, so that its sender says hello. */
-void hf_greeting_challenge(struct hf_sync *s, const struct hf_endpoint *from,
+void hf_greeting_challenge(struct hf_sync *s, const struct hf_gossip_address *from,
 			   const struct hf_party *party);
 
 #endif

@@ -38,7 +38,7 @@ void hf_readiness_set(struct hf_sync *s, enum hf_readiness readiness)
 #define STEP_WAIT    HF_SECONDS(2)
 #define LEAVE_MAX    HF_SECONDS(5)
 
-static bool is_at(const struct hf_member *m, const struct hf_endpoint *endpoint)
+static bool is_at(const struct hf_member *m, const struct hf_gossip_address *endpoint)
 {
 	return hf_member_lives(m) && hf_endpoint_equal(&m->facts.endpoint, endpoint);
 }
@@ -47,7 +47,7 @@ static bool is_at(const struct hf_member *m, const struct hf_endpoint *endpoint)
  * first. */
 static bool has_member(struct hf_sync *s, uint32_t seed)
 {
-	const struct hf_endpoint *endpoint = &s->joiner.seeds[seed];
+	const struct hf_gossip_address *endpoint = &s->joiner.seeds[seed];
 	const struct hf_member *m = hf_members_find(&s->members, s->joiner.at_seed[seed]);
 
 	if (m && is_at(m, endpoint))
@@ -62,7 +62,7 @@ static bool has_member(struct hf_sync *s, uint32_t seed)
 }
 
 const struct hf_member *hf_sync_member_at(const struct hf_sync *s,
-					  const struct hf_endpoint *endpoint)
+					  const struct hf_gossip_address *endpoint)
 {
 	const struct hf_member *found = NULL;
 

@@ -6,7 +6,7 @@
 
 #include "syncd/core/random.h"
 
-bool hf_endpoint_equal(const struct hf_endpoint *a, const struct hf_endpoint *b)
+bool hf_endpoint_equal(const struct hf_gossip_address *a, const struct hf_gossip_address *b)
 {
 	return a->port == b->port && hf_address_equal(&a->address, &b->address);
 }

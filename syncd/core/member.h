@@ -46,10 +46,10 @@
 #define HF_PROTOCOL_SETTLES 2
 /* The same, and it exports the ends of connections (lbnode/flows/core/sharing.h). */
 #define HF_PROTOCOL_SHARES_ENDS 3
-/* The same, and it compares tables pool by pool (lbnode/forwarding/pools_accord.c). */
+/* The same, and it compares tables pool by pool (lbnode/forwarding/table_digests.c). */
 #define HF_PROTOCOL_COMPARES_POOLS 4
 
-struct hf_endpoint {
+struct hf_gossip_address {
 	struct hf_address address;
 	uint16_t port;
 };
@@ -58,7 +58,7 @@ struct hf_endpoint {
 struct hf_member_facts {
 	char name[HF_MEMBER_NAME_MAX + 1];
 	char version[24]; /* truncated: a longer one would be refused */
-	struct hf_endpoint endpoint;
+	struct hf_gossip_address endpoint;
 	uint32_t protocol_least, protocol_most;
 	uint32_t weight;
 	bool ready;			/* to own records */
@@ -111,7 +111,7 @@ struct hf_member {
 	double loss;	       /* the share of recent pings that it has not answered in time */
 	bool loses_large;      /* the path to it does (large_ping.h) */
 	/* Another endpoint from which it has greeted this node, as through NAT; family 0: none. */
-	struct hf_endpoint alias;
+	struct hf_gossip_address alias;
 	/* What it last reported. */
 	uint32_t epoch;
 	uint64_t view;
@@ -121,9 +121,9 @@ struct hf_member {
 	struct hf_life *
 		lives[HF_MEMBER_LIVES]; /* the lives in which it was heard, the present one first */
 	struct hf_probe probe;
-	struct hf_channel *channel;   /* NULL: no records for it yet */
-	struct hf_exchange *exchange; /* the same */
-	struct hf_endpoint rival;     /* another node that uses its name; family 0: none */
+	struct hf_channel *channel;	/* NULL: no records for it yet */
+	struct hf_exchange *exchange;	/* the same */
+	struct hf_gossip_address rival; /* another node that uses its name; family 0: none */
 	struct hf_us rival_seen, rival_told;
 	struct hf_us pulled;	     /* when it last sent a StatePull; 0: never */
 	struct hf_us pulled_notices; /* the same for a NoticesPull */
@@ -205,7 +205,7 @@ static inline uint32_t hf_member_group(const struct hf_member *member)
 	return member->party.id % HF_MEMBER_GROUPS;
 }
 
-bool hf_endpoint_equal(const struct hf_endpoint *a, const struct hf_endpoint *b);
+bool hf_endpoint_equal(const struct hf_gossip_address *a, const struct hf_gossip_address *b);
 
 /* What all living members have in common. */
 struct hf_common {

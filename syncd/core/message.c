@@ -52,11 +52,11 @@ static bool read_text(const char *text, char *out, size_t size)
 	return true;
 }
 
-static bool read_endpoint(const Holdfast__Member *m, struct hf_endpoint *endpoint)
+static bool read_endpoint(const Holdfast__Member *m, struct hf_gossip_address *endpoint)
 {
 	if ((m->address.len != 4 && m->address.len != 16) || m->port < 1 || m->port > 65535)
 		return false;
-	*endpoint = (struct hf_endpoint){ .port = m->port };
+	*endpoint = (struct hf_gossip_address){ .port = m->port };
 	endpoint->address.family = m->address.len == 4 ? 4 : 6;
 	memcpy(endpoint->address.word, m->address.data, m->address.len);
 	return true;
@@ -174,7 +174,7 @@ size_t hf_seal_message(struct hf_sync *s, const struct hf_party *recipient,
 	return seal_datagram(s, recipient, wrap_body(body));
 }
 
-static void send_datagram(struct hf_sync *s, const struct hf_endpoint *to,
+static void send_datagram(struct hf_sync *s, const struct hf_gossip_address *to,
 			  const struct hf_party *recipient, Holdfast__Datagram datagram)
 {
 	const bool is_padded =
@@ -253,7 +253,7 @@ void hf_send_rumours(struct hf_sync *s, struct hf_member *to, struct hf_rumour_p
 	send_datagram(s, &to->facts.endpoint, &to->party, datagram);
 }
 
-void hf_send_hello(struct hf_sync *s, const struct hf_endpoint *to,
+void hf_send_hello(struct hf_sync *s, const struct hf_gossip_address *to,
 		   const struct hf_party *recipient, const Holdfast__Hello *hello)
 {
 	send_datagram(s, to, recipient, wrap_body(&hello->base));

@@ -24,7 +24,7 @@ void hf_send_padded(struct hf_sync *s, struct hf_member *to, Holdfast__Ping ping
 
 /* Sends a hello to an endpoint, at first contact. `recipient` NULL: it is not known which node is
  * there. */
-void hf_send_hello(struct hf_sync *s, const struct hf_endpoint *to,
+void hf_send_hello(struct hf_sync *s, const struct hf_gossip_address *to,
 		   const struct hf_party *recipient, const Holdfast__Hello *hello);
 
 /* NULL: not decodable. Valid until the next one is decoded. */

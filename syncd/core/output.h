@@ -46,7 +46,7 @@ struct hf_event {
 
 /* The last datagram that could not be opened for one reason. */
 struct hf_refusal {
-	struct hf_endpoint from;
+	struct hf_gossip_address from;
 	uint64_t sender; /* the id that it claims */
 	struct hf_us at; /* 0: there was none */
 };
@@ -57,16 +57,16 @@ struct hf_refusal {
  */
 struct hf_sync_output {
 	void *udp;
-	void (*datagram)(void *udp, const struct hf_endpoint *to, const uint8_t *bytes,
+	void (*datagram)(void *udp, const struct hf_gossip_address *to, const uint8_t *bytes,
 			 size_t length);
 	/* The same with "don't fragment", as TCP sends. NULL: `datagram` is used. */
-	void (*whole_datagram)(void *udp, const struct hf_endpoint *to, const uint8_t *bytes,
+	void (*whole_datagram)(void *udp, const struct hf_gossip_address *to, const uint8_t *bytes,
 			       size_t length);
 
 	void *streams;
 	/* Open a stream to `from`, and send it these bytes; what comes back goes to
 	 * hf_sync_fetched(). Close the previous stream if it is still open. */
-	void (*fetch)(void *streams, const struct hf_endpoint *from, const uint8_t *request,
+	void (*fetch)(void *streams, const struct hf_gossip_address *from, const uint8_t *request,
 		      size_t length);
 
 	void *node; /* its data plane, and its log */

@@ -151,7 +151,7 @@ static void take_datagram(struct hf_sync *s, struct hf_member *m, const struct h
 		hf_notices_follow(s, m, d->about->board);
 }
 
-static void count_fault(struct hf_sync *s, const struct hf_endpoint *from, uint64_t sender,
+static void count_fault(struct hf_sync *s, const struct hf_gossip_address *from, uint64_t sender,
 			enum hf_seal_fault fault)
 {
 	uint64_t *const counters[] = {
@@ -167,7 +167,7 @@ static void count_fault(struct hf_sync *s, const struct hf_endpoint *from, uint6
 
 /* Takes a hello. With a known boot id it is accepted once, like all datagrams. With an unknown one,
  * the sender may become a member by it. */
-static void take_hello(struct hf_sync *s, const struct hf_endpoint *from,
+static void take_hello(struct hf_sync *s, const struct hf_gossip_address *from,
 		       const struct hf_sealed *sealed, const Holdfast__Datagram *d)
 {
 	struct hf_member *m = hf_members_find(&s->members, sealed->sender.id);
@@ -186,7 +186,7 @@ static void take_hello(struct hf_sync *s, const struct hf_endpoint *from,
 	}
 }
 
-static void take_sealed(struct hf_sync *s, const struct hf_endpoint *from,
+static void take_sealed(struct hf_sync *s, const struct hf_gossip_address *from,
 			const struct hf_sealed *sealed, size_t length)
 {
 	struct hf_member *m = hf_members_find(&s->members, sealed->sender.id);
@@ -217,7 +217,7 @@ bool hf_sync_is_from_other_node(struct hf_sync *s, const uint8_t *bytes, size_t 
 	       sealed.sender.id != s->self->party.id;
 }
 
-void hf_sync_receive(struct hf_sync *s, const struct hf_endpoint *from, const uint8_t *bytes,
+void hf_sync_receive(struct hf_sync *s, const struct hf_gossip_address *from, const uint8_t *bytes,
 		     size_t length, struct hf_us now)
 {
 	struct hf_sealed sealed = { .open = false };

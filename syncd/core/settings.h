@@ -15,13 +15,13 @@
 #define HF_SYNC_DATAGRAM_MAX 8952
 
 struct hf_sync_settings {
-	const char *name;	     /* copied, as all texts */
-	const char *version;	     /* of the program */
-	struct hf_endpoint endpoint; /* at which others reach this node */
-	uint64_t cluster;	     /* hf_sync_cluster_id() */
-	uint64_t boot;		     /* random, new with each start, not 0 */
-	uint64_t seed;		     /* random */
-	uint64_t token_key[2];	     /* random and secret */
+	const char *name;		   /* copied, as all texts */
+	const char *version;		   /* of the program */
+	struct hf_gossip_address endpoint; /* at which others reach this node */
+	uint64_t cluster;		   /* hf_sync_cluster_id() */
+	uint64_t boot;			   /* random, new with each start, not 0 */
+	uint64_t seed;			   /* random */
+	uint64_t token_key[2];		   /* random and secret */
 	uint32_t replicas; /* owners of a shard: 1 to HF_REPLICAS_MAX, the same on all nodes */
 	uint32_t weight;
 	uint32_t datagram;     /* bytes of a datagram at most: the path's MTU less the headers */

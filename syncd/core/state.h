@@ -61,7 +61,7 @@ struct hf_rumours {
 struct hf_joiner {
 	enum hf_readiness readiness;
 	struct hf_us readiness_since;
-	struct hf_endpoint seeds[HF_SYNC_SEEDS_MAX];
+	struct hf_gossip_address seeds[HF_SYNC_SEEDS_MAX];
 	uint64_t at_seed[HF_SYNC_SEEDS_MAX]; /* the member that was last found there */
 	uint32_t seed_count;
 	struct hf_us began, next_hello, next_revival;

@@ -188,7 +188,7 @@ void hf_sync_set_homes(struct hf_sync *s, uint64_t homes, uint32_t protocol, str
 	s->output.owners(s->output.node);
 }
 
-void hf_sync_set_seeds(struct hf_sync *s, const struct hf_endpoint *seeds, uint32_t count)
+void hf_sync_set_seeds(struct hf_sync *s, const struct hf_gossip_address *seeds, uint32_t count)
 {
 	s->joiner.seed_count = 0;
 	for (uint32_t i = 0; i < count && s->joiner.seed_count < HF_SYNC_SEEDS_MAX; i++)
@@ -201,7 +201,7 @@ bool hf_sync_is_unknown(const struct hf_sync *s)
 	return s->joiner.contact.us == HF_NEVER;
 }
 
-void hf_sync_move(struct hf_sync *s, const struct hf_endpoint *endpoint, uint32_t datagram,
+void hf_sync_move(struct hf_sync *s, const struct hf_gossip_address *endpoint, uint32_t datagram,
 		  struct hf_us now)
 {
 	s->now = now;

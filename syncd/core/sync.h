@@ -32,8 +32,8 @@ struct hf_sync *hf_sync_new(const struct hf_sync_settings *settings,
 void hf_sync_delete(struct hf_sync *s);
 
 /* Takes a received datagram. An invalid one is counted, and has no other effect. */
-void hf_sync_receive(struct hf_sync *sync, const struct hf_endpoint *from, const uint8_t *bytes,
-		     size_t length, struct hf_us now);
+void hf_sync_receive(struct hf_sync *sync, const struct hf_gossip_address *from,
+		     const uint8_t *bytes, size_t length, struct hf_us now);
 
 /* Does what is due. */
 void hf_sync_turn(struct hf_sync *sync, struct hf_us now);
@@ -41,19 +41,19 @@ void hf_sync_turn(struct hf_sync *sync, struct hf_us now);
 /* Sets the seeds: endpoints through which this node finds the cluster. Its own endpoint is left
  * out, and so are seeds beyond HF_SYNC_SEEDS_MAX. A node without seeds may start a cluster
  * alone. */
-void hf_sync_set_seeds(struct hf_sync *sync, const struct hf_endpoint *seeds, uint32_t count);
+void hf_sync_set_seeds(struct hf_sync *sync, const struct hf_gossip_address *seeds, uint32_t count);
 
 /* Whether another node of this cluster has sealed the datagram. It is not acted on. */
 bool hf_sync_is_from_other_node(struct hf_sync *sync, const uint8_t *bytes, size_t length);
 /* Whether this node has had no contact with another one since it started. */
 bool hf_sync_is_unknown(const struct hf_sync *sync);
 /* Changes this node's endpoint, and the size of its datagrams. Only while it is unknown. */
-void hf_sync_move(struct hf_sync *sync, const struct hf_endpoint *endpoint, uint32_t datagram,
+void hf_sync_move(struct hf_sync *sync, const struct hf_gossip_address *endpoint, uint32_t datagram,
 		  struct hf_us now);
 
 /* Returns the member at the endpoint, if possible one that lives. NULL: none is known there. */
 const struct hf_member *hf_sync_member_at(const struct hf_sync *sync,
-					  const struct hf_endpoint *endpoint);
+					  const struct hf_gossip_address *endpoint);
 /* Whether nothing shows that the sender of a refused datagram is meant to be in this cluster: it is
  * neither the member that is known at its endpoint, nor a seed. */
 bool hf_sync_is_stranger(const struct hf_sync *sync, const struct hf_refusal *refusal);

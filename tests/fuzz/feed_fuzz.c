@@ -6,7 +6,7 @@
 
 #include "feed/core/consul.h"
 #include "feed/core/slices.h"
-#include "lib/discovery/found.h"
+#include "lib/discovery/endpoint_list.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 
@@ -39,16 +39,16 @@ static void answer(struct hf_feed_source *source, const char *before, const uint
 
 static void check_file(const struct hf_feed_source *source)
 {
-	struct hf_found_list list = { NULL, 0 };
+	struct hf_endpoint_list list = { NULL, 0 };
 	char why[128];
 
 	must(source->text || source->trouble[0]);
 	if (source->text) {
-		must(hf_found_parse(source->text, &list, why, sizeof(why)) == 0);
+		must(hf_endpoint_list_parse(source->text, &list, why, sizeof(why)) == 0);
 		/* Fewer, if a pod is called like another one's address. */
 		must(list.count && list.count <= source->members);
 	}
-	hf_found_clear(&list);
+	hf_endpoint_list_clear(&list);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)

@@ -17,11 +17,11 @@ static void must(bool condition)
 		abort();
 }
 
-static void check_list(const struct hf_found_list *list)
+static void check_list(const struct hf_endpoint_list *list)
 {
 	must(list->count);
 	for (uint32_t i = 0; i < list->count; i++) {
-		const struct hf_found *m = &list->member[i];
+		const struct hf_endpoint *m = &list->member[i];
 
 		must(m->name[0] && strlen(m->name) <= HF_CONFIG_NAME_MAX);
 		must(m->weight >= 1 && m->weight <= HF_MAGLEV_WEIGHT_MAX);
@@ -30,19 +30,19 @@ static void check_list(const struct hf_found_list *list)
 	}
 }
 
-static void read_again(const struct hf_found_list *list)
+static void read_again(const struct hf_endpoint_list *list)
 {
-	char *text = hf_found_format(list), why[128];
-	struct hf_found_list again = { NULL, 0 };
+	char *text = hf_endpoint_list_format(list), why[128];
+	struct hf_endpoint_list again = { NULL, 0 };
 
-	must(text && hf_found_parse(text, &again, why, sizeof(why)) == 0);
-	must(hf_found_equal(list, &again));
-	hf_found_clear(&again);
+	must(text && hf_endpoint_list_parse(text, &again, why, sizeof(why)) == 0);
+	must(hf_endpoint_list_equal(list, &again));
+	hf_endpoint_list_clear(&again);
 	free(text);
 }
 
 /* As members of a pool that lists one backend, and whose table is small. */
-static void join_pool(const struct hf_found_list *list)
+static void join_pool(const struct hf_endpoint_list *list)
 {
 	struct hf_config_backend listed = { .name = "web1", .weight = 1 };
 	struct hf_config_pool pool = {
@@ -62,16 +62,16 @@ static void join_pool(const struct hf_found_list *list)
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
 	char *text = strndup((const char *)bytes, length), why[128] = "";
-	struct hf_found_list list = { NULL, 0 };
+	struct hf_endpoint_list list = { NULL, 0 };
 
-	if (hf_found_parse(text, &list, why, sizeof(why)) == 0) {
+	if (hf_endpoint_list_parse(text, &list, why, sizeof(why)) == 0) {
 		check_list(&list);
 		read_again(&list);
 		join_pool(&list);
 	} else {
 		must(!list.count && !strchr(why, '\n'));
 	}
-	hf_found_clear(&list);
+	hf_endpoint_list_clear(&list);
 	free(text);
 	return 0;
 }

@@ -37,18 +37,19 @@ struct sim_event sim_pop(struct sim *sim);
 
 /* network.c: what the core has to say goes out, and what has arrived goes in. */
 struct sim_letter *sim_new_letter(uint32_t from, uint32_t to, const uint8_t *bytes, size_t length);
-void sim_send(void *context, const struct hf_endpoint *to, const uint8_t *bytes, size_t length);
+void sim_send(void *context, const struct hf_gossip_address *to, const uint8_t *bytes,
+	      size_t length);
 void sim_deliver(struct sim_node *node, struct sim_letter *letter);
 void sim_on_letter(struct sim *sim, struct sim_letter *letter);
 
 /* streams.c */
-void sim_fetch(void *context, const struct hf_endpoint *from, const uint8_t *request,
+void sim_fetch(void *context, const struct hf_gossip_address *from, const uint8_t *request,
 	       size_t length);
 void sim_on_chunk(struct sim *sim, struct sim_letter *letter, bool first);
 void sim_on_part(struct sim *sim, struct sim_letter *part, bool ended);
 
 /* sim.c */
-uint32_t sim_node_at(const struct sim *sim, const struct hf_endpoint *endpoint);
+uint32_t sim_node_at(const struct sim *sim, const struct hf_gossip_address *endpoint);
 struct hf_us sim_travel(struct sim *sim);
 struct hf_sync_output sim_output_of(struct sim_node *node);
 /* After each step of a node. */

@@ -35,7 +35,7 @@ struct hf_us sim_travel(struct sim *sim)
 	return sim_between(sim, sim->network.delay_least, sim->network.delay_most);
 }
 
-uint32_t sim_node_at(const struct sim *sim, const struct hf_endpoint *endpoint)
+uint32_t sim_node_at(const struct sim *sim, const struct hf_gossip_address *endpoint)
 {
 	uint32_t index = ((const uint8_t *)endpoint->address.word)[2] << 8 |
 			 ((const uint8_t *)endpoint->address.word)[3];

@@ -69,7 +69,8 @@ static void repeat(struct sim *sim, const struct sim_letter *letter, int64_t que
 		 SIM_LETTER, twin->to, twin);
 }
 
-void sim_send(void *context, const struct hf_endpoint *to, const uint8_t *bytes, size_t length)
+void sim_send(void *context, const struct hf_gossip_address *to, const uint8_t *bytes,
+	      size_t length)
 {
 	struct sim_node *node = context;
 	struct sim *sim = node->sim;

@@ -49,7 +49,7 @@ struct sim_node {
 	uint32_t index;
 	char name[16];
 	uint64_t id; /* hf_member_id(name) */
-	struct hf_endpoint endpoint;
+	struct hf_gossip_address endpoint;
 	enum sim_condition condition;
 	struct hf_sync *sync;
 	uint32_t life; /* starts so far */

@@ -9,7 +9,8 @@
 #define STREAM_BREAK HF_SECONDS(1) /* until TCP gives up in here */
 #define STREAM_RATE  200	   /* bytes a microsecond at most: 1.6 Gbit/s */
 
-void sim_fetch(void *context, const struct hf_endpoint *from, const uint8_t *request, size_t length)
+void sim_fetch(void *context, const struct hf_gossip_address *from, const uint8_t *request,
+	       size_t length)
 {
 	struct sim_node *node = context;
 	struct sim_letter *letter =

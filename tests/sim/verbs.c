@@ -58,7 +58,7 @@ void sim_stop(struct sim_node *node)
 void sim_start(struct sim *sim, uint32_t index)
 {
 	struct sim_node *node = &sim->nodes[index];
-	struct hf_endpoint seeds[3];
+	struct hf_gossip_address seeds[3];
 	struct hf_seal_keys keys;
 	struct hf_sync_settings settings = {
 		.name = node->name,

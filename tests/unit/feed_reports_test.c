@@ -8,19 +8,19 @@ static void the_status_has_the_reason_of_each_service(void **state)
 	const struct hf_feed_status *status;
 
 	(void)state;
-	for (int i = 0; i < HF_FEED_STATUS_NAMED; i++)
+	for (int i = 0; i < HF_FEED_STATUS_LISTED_MAX; i++)
 		put(HF_SERVICES, HF_FORMAT("a%d", i), "");
 	put(HF_SERVICES, "b", NOTE("address-pool", "x\\ntrouble=forged"));
 	put(HF_SERVICES, "c", HAS("203.0.113.1"));
 	put(HF_SERVICES, "d", HAS("203.0.113.2") "," NOTE("loadBalancerIPs", "203.0.113.2"));
 	status = read_status();
-	assert_int_equal(status->unserved, HF_FEED_STATUS_NAMED + 3);
-	assert_non_null(strstr(status->named[0].why, "request an address of a pool"));
-	assert_non_null(strstr(status->named[1].why,
+	assert_int_equal(status->unserved, HF_FEED_STATUS_LISTED_MAX + 3);
+	assert_non_null(strstr(status->listed[0].reason, "request an address of a pool"));
+	assert_non_null(strstr(status->listed[1].reason,
 			       "-n n service/c --overwrite holdfast/address-pool=default`"));
-	assert_non_null(strstr(status->named[2].why, "no address pool named"));
-	assert_string_equal(status->named[3].why, "it waits for an address");
-	assert_string_equal(status->trouble, "");
+	assert_non_null(strstr(status->listed[2].reason, "no address pool named"));
+	assert_string_equal(status->listed[3].reason, "it waits for an address");
+	assert_string_equal(status->error, "");
 	assert_string_equal(outcome("c", HAS("203.0.113.1") "," NOTE("address-pool", "default")),
 			    "192.0.2.255");
 }
@@ -32,7 +32,7 @@ static void a_suggested_pool_has_both_families(void **state)
 	    "'status': {'loadBalancer': {'ingress': [{'ip': '203.0.113.1'}, {'ip': "
 	    "'2001:db8::1'}]}}");
 	hf_ranges_add(&c->settings.ranges, "both=198.18.0.1,2001:db8::1", false);
-	assert_non_null(strstr(read_status()->named[0].why, "address-pool=both"));
+	assert_non_null(strstr(read_status()->listed[0].reason, "address-pool=both"));
 }
 
 static void a_lease_that_nobody_can_write_is_a_fault(void **state)

@@ -234,7 +234,7 @@ static void the_service_with_most_ports_goes_without_and_is_named(void **state)
 		    HF_FORMAT(HAS("198.18.%d.%d"), i / 256, i % 256));
 	assert_false(file_has("192.0.3.1"));
 	assert_int_equal(read_status()->unserved, 1);
-	assert_string_equal(read_status()->named[0].name, "a");
+	assert_string_equal(read_status()->listed[0].name, "a");
 	c->settings.is_by_arp = true;
 	assert_false(file_has("198.18.1.1"));
 	assert_int_equal(c->view.served, HF_CONFIG_ARP_VIPS_MAX);

@@ -88,7 +88,7 @@ static void a_silent_member_is_no_black_hole(void **state)
 	assert_int_equal(reports, 0);
 }
 
-static bool is_stranger(const struct hf_endpoint *from, uint64_t sender)
+static bool is_stranger(const struct hf_gossip_address *from, uint64_t sender)
 {
 	return hf_sync_is_stranger(sim->nodes[0].sync,
 				   &(struct hf_refusal){ .from = *from, .sender = sender });
@@ -97,7 +97,7 @@ static bool is_stranger(const struct hf_endpoint *from, uint64_t sender)
 static void only_members_and_seeds_are_no_strangers(void **state)
 {
 	const uint64_t other = hf_member_id("other");
-	struct hf_endpoint elsewhere;
+	struct hf_gossip_address elsewhere;
 
 	(void)state;
 	begin(2);

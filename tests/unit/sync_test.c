@@ -462,7 +462,7 @@ static void recordings_change_nothing(void **state)
 
 static void noise_gets_no_answer(void **state)
 {
-	struct hf_endpoint foreign;
+	struct hf_gossip_address foreign;
 	uint8_t bytes[600];
 	uint64_t sent;
 

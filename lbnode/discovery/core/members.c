@@ -9,7 +9,7 @@
 #include "lib/config/server_id.h"
 
 bool hf_pool_has_configured_backend(const struct hf_config_pool *pool,
-				    const struct hf_found *endpoint)
+				    const struct hf_endpoint *endpoint)
 {
 	for (uint32_t i = 0; i < pool->backend_count; i++)
 		if (hf_address_equal(&pool->backends[i].address, &endpoint->address) ||
@@ -41,7 +41,7 @@ static struct hf_pool_member make_member(const struct hf_config_pool *pool, cons
 }
 
 struct hf_pool_member hf_member_from_endpoint(const struct hf_config_pool *pool,
-					      const struct hf_found *endpoint)
+					      const struct hf_endpoint *endpoint)
 {
 	struct hf_pool_member m =
 		make_member(pool, endpoint->name, &endpoint->address, endpoint->weight);
@@ -55,12 +55,12 @@ struct hf_pool_member hf_member_from_endpoint(const struct hf_config_pool *pool,
 
 /* Returns how many were left out. */
 static uint32_t add_discovered(struct hf_pool_members *pool, const struct hf_config *config,
-			       const struct hf_found_list *list)
+			       const struct hf_endpoint_list *list)
 {
 	uint32_t skipped = 0;
 
 	for (uint32_t i = 0; i < list->count; i++) {
-		const struct hf_found *endpoint = &list->member[i];
+		const struct hf_endpoint *endpoint = &list->member[i];
 
 		if (hf_pool_has_configured_backend(pool->config, endpoint))
 			continue;
@@ -98,7 +98,7 @@ static bool init_pool(struct hf_pool_members *pool, const struct hf_config_pool 
 }
 
 struct hf_all_members *hf_all_members_new(const struct hf_config *config,
-					  const struct hf_found_list *lists, uint32_t *skipped)
+					  const struct hf_endpoint_list *lists, uint32_t *skipped)
 {
 	struct hf_all_members *members = calloc(1, sizeof(*members));
 	bool ok;
@@ -109,8 +109,8 @@ struct hf_all_members *hf_all_members_new(const struct hf_config *config,
 	members->pools = calloc(config->pool_count + 1, sizeof(*members->pools));
 	ok = members->pools;
 	for (uint32_t i = 0; ok && i < config->pool_count; i++) {
-		const struct hf_found_list discovered =
-			lists ? lists[i] : (struct hf_found_list){ 0 };
+		const struct hf_endpoint_list discovered =
+			lists ? lists[i] : (struct hf_endpoint_list){ 0 };
 		uint32_t capacity = config->pools[i].backend_count + discovered.count,
 			 pool_skipped = 0;
 

@@ -14,7 +14,7 @@
 
 #include "lib/base/time.h"
 #include "lib/config/config.h"
-#include "lib/discovery/found.h"
+#include "lib/discovery/endpoint_list.h"
 
 /* What is known about a member that has left its pool's list (removed.h). */
 struct hf_removal {
@@ -82,16 +82,16 @@ struct hf_all_members {
  * address is a VIP, or the pool's table has too few slots. `left_out` may be NULL.
  */
 struct hf_all_members *hf_all_members_new(const struct hf_config *config,
-					  const struct hf_found_list *lists, uint32_t *skipped);
+					  const struct hf_endpoint_list *lists, uint32_t *skipped);
 void hf_all_members_delete(struct hf_all_members *members);
 
 /* Whether the configuration lists a backend of the same address or name in this pool. */
 bool hf_pool_has_configured_backend(const struct hf_config_pool *pool,
-				    const struct hf_found *endpoint);
+				    const struct hf_endpoint *endpoint);
 
 /* Returns the member that a discovered backend is in this pool. */
 struct hf_pool_member hf_member_from_endpoint(const struct hf_config_pool *pool,
-					      const struct hf_found *endpoint);
+					      const struct hf_endpoint *endpoint);
 
 /* Whether the node can send tunnels to addresses of that family, 4 or 6. */
 bool hf_node_has_tunnel_source(const struct hf_config_node *node, uint32_t family);

@@ -86,7 +86,7 @@ int hf_removed_deduplicate(struct hf_pool_members *pool)
 		if (m->is_removed && tfind(m, &addresses, compare_addresses))
 			continue;
 		if (m->is_removed && tfind(m, &names, compare_names)) {
-			hf_found_name(&m->address, m->name);
+			hf_endpoint_default_name(&m->address, m->name);
 			m->removal.can_be_fallback = false;
 		}
 		has_memory = tsearch(m, &addresses, compare_addresses) &&

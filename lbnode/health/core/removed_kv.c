@@ -56,7 +56,7 @@ bool hf_removed_kv_decode(const struct hf_notice *notice, struct hf_removed_kv_b
 struct hf_pool_member hf_removed_kv_to_member(const struct hf_removed_kv_body *body,
 					      const struct hf_config_pool *pool)
 {
-	struct hf_found endpoint = { .address = read_address(body), .weight = body->weight };
+	struct hf_endpoint endpoint = { .address = read_address(body), .weight = body->weight };
 	struct hf_pool_member m;
 
 	memcpy(endpoint.name, body->name, sizeof(endpoint.name));

@@ -84,15 +84,15 @@ static void make_plan(struct node *n)
 
 static void make_members(struct node *n, bool has_gap)
 {
-	struct hf_found found[SERVERS];
-	struct hf_found_list list = { found, 0 };
+	struct hf_endpoint found[SERVERS];
+	struct hf_endpoint_list list = { found, 0 };
 	struct hf_all_members *members;
 
 	for (uint32_t i = 0; i < SERVERS; i++) {
-		found[list.count] = (struct hf_found){ { 's', '0' + i },
-						       { { 10 + 256 * (1 + i) }, 4 },
-						       100,
-						       n->list.drained >> i & 1 };
+		found[list.count] = (struct hf_endpoint){ { 's', '0' + i },
+							  { { 10 + 256 * (1 + i) }, 4 },
+							  100,
+							  n->list.drained >> i & 1 };
 		list.count += n->list.listed >> i & 1;
 	}
 	members = hf_all_members_new(&world.config, &list, NULL);

@@ -49,14 +49,14 @@ static void read_addresses(uint8_t target, enum hf_dns_family family, int count)
 
 static const char *list_weights(void)
 {
-	struct hf_found_list members = { NULL, 0 };
+	struct hf_endpoint_list members = { NULL, 0 };
 	static char text[128];
 	int used = 0;
 
 	assert_int_equal(hf_dns_targets_to_members(&targets, &members), 0);
 	for (uint32_t i = 0; i < members.count; i++)
 		used += snprintf(text + used, sizeof(text) - used, " %u", members.member[i].weight);
-	hf_found_clear(&members);
+	hf_endpoint_list_clear(&members);
 	return text + 1;
 }
 
@@ -72,7 +72,7 @@ static const char *share(uint16_t first, int ipv4, int ipv6, uint16_t second)
 
 static void addresses_share_the_weight_of_their_target(void **state)
 {
-	struct hf_found_list members = { NULL, 0 };
+	struct hf_endpoint_list members = { NULL, 0 };
 
 	(void)state;
 	assert_string_equal(share(10, 1, 0, 30), "10 30");
@@ -86,14 +86,14 @@ static void addresses_share_the_weight_of_their_target(void **state)
 	read_addresses(0, HF_DNS_IPV4, HF_DNS_MEMBERS_MAX + 1);
 	assert_int_equal(hf_dns_targets_to_members(&targets, &members), 0);
 	assert_true(members.count == HF_DNS_MEMBERS_MAX && targets.is_truncated);
-	hf_found_clear(&members);
+	hf_endpoint_list_clear(&members);
 	hf_dns_targets_clear(&targets);
 }
 
 static void members_stay_until_an_answer_removes_them(void **state)
 {
 	(void)state;
-	hf_found_parse("10.0.0.0\n10.9.0.0\n", &targets.inherited, NULL, 0);
+	hf_endpoint_list_parse("10.0.0.0\n10.9.0.0\n", &targets.inherited, NULL, 0);
 	read_two_targets(1, 2);
 	read_addresses(0, HF_DNS_IPV4, 1);
 	assert_string_equal(list_weights(), "1 100");
@@ -108,7 +108,7 @@ static void members_stay_until_an_answer_removes_them(void **state)
 
 static void damaged_answers_give_only_valid_members(void **state)
 {
-	struct hf_found_list members = { NULL, 0 };
+	struct hf_endpoint_list members = { NULL, 0 };
 	struct hf_random random;
 
 	(void)state;
@@ -126,7 +126,7 @@ static void damaged_answers_give_only_valid_members(void **state)
 			assert_true(hf_address_is_routable(&members.member[m].address));
 		}
 	}
-	hf_found_clear(&members);
+	hf_endpoint_list_clear(&members);
 	hf_dns_targets_clear(&targets);
 }
 

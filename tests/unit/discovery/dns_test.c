@@ -35,7 +35,7 @@ static struct {
 	bool is_over;
 } heard;
 
-static void take(void *context, const struct hf_found *found, uint32_t count, const char *why)
+static void take(void *context, const struct hf_endpoint *found, uint32_t count, const char *why)
 {
 	(void)context;
 	snprintf(heard.why, sizeof(heard.why), "%s", why);
@@ -294,13 +294,14 @@ static void servers_that_refuse_are_told(void **state)
 	assert_non_null(strstr(heard.why, "refuse"));
 }
 
-static struct hf_found_list members;
+static struct hf_endpoint_list members;
 
-static void take_list(void *context, const struct hf_found *found, uint32_t count, const char *why)
+static void take_list(void *context, const struct hf_endpoint *found, uint32_t count,
+		      const char *why)
 {
 	(void)context;
 	snprintf(heard.why, sizeof(heard.why), "%s", why);
-	hf_found_set(&members, found, count);
+	hf_endpoint_list_set(&members, found, count);
 	heard.is_over = true;
 }
 
@@ -324,7 +325,7 @@ static void only_addresses_of_the_target_stay(void **state)
 		assert_int_equal(heard.why[0] != 0, i);
 	}
 	leave(dns);
-	hf_found_clear(&members);
+	hf_endpoint_list_clear(&members);
 }
 
 static struct hf_dns_watcher *follow_many(struct manners manners)
@@ -362,7 +363,7 @@ static void all_records_are_found_whatever_the_server(void **state)
 		leave(dns);
 		if ((int)members.count != servers[i].records || heard.why[0])
 			fail_msg("server %zu: %u members; %s", i, members.count, heard.why);
-		hf_found_clear(&members);
+		hf_endpoint_list_clear(&members);
 	}
 }
 
@@ -375,7 +376,7 @@ static void a_small_answer_with_edns_needs_no_connection(void **state)
 	leave(dns);
 	assert_int_equal(members.count, 6);
 	assert_int_equal(many.connections, 0);
-	hf_found_clear(&members);
+	hf_endpoint_list_clear(&members);
 }
 
 static void an_answer_that_is_known_to_be_short_removes_nobody(void **state)
@@ -390,7 +391,7 @@ static void an_answer_that_is_known_to_be_short_removes_nobody(void **state)
 	leave(dns);
 	assert_int_equal(members.count, 200);
 	assert_non_null(strstr(heard.why, "no answer by TCP"));
-	hf_found_clear(&members);
+	hf_endpoint_list_clear(&members);
 }
 
 static int begin(void **state)
@@ -451,7 +452,7 @@ static void all_of_many_targets_are_found_in_one_round(void **state)
 	assert_int_equal(members.count, 1501);
 	assert_string_equal(heard.why, "");
 	assert_int_equal(2 * members.member[0].weight, members.member[1].weight);
-	hf_found_clear(&members);
+	hf_endpoint_list_clear(&members);
 }
 
 static void only_failed_questions_are_repeated_within_the_ttl(void **state)
@@ -470,7 +471,7 @@ static void only_failed_questions_are_repeated_within_the_ttl(void **state)
 	assert_int_equal(members.count, 101);
 	assert_string_equal(heard.why, "");
 	assert_int_equal(big.questions, 10);
-	hf_found_clear(&members);
+	hf_endpoint_list_clear(&members);
 }
 
 int main(void)

@@ -8,18 +8,18 @@
 
 #include "tests/unit/unit.h"
 
-static struct hf_found_list list;
+static struct hf_endpoint_list list;
 static char why[128];
 
 static int parse(const char *text)
 {
-	return hf_found_parse(text, &list, why, sizeof(why));
+	return hf_endpoint_list_parse(text, &list, why, sizeof(why));
 }
 
 static int clear(void **state)
 {
 	(void)state;
-	hf_found_clear(&list);
+	hf_endpoint_list_clear(&list);
 	return 0;
 }
 
@@ -32,14 +32,14 @@ static void lines_are_read(void **state)
 			       "new\n192.0.2.1\r\n2001:db8::1\nweb3\t192.0.2.3"),
 			 0);
 	assert_int_equal(list.count, 4);
-	text = hf_found_format(&list);
+	text = hf_endpoint_list_format(&list);
 	assert_string_equal(text, "2001-db8--1 2001:db8::1 100\n192.0.2.1 192.0.2.1 100\n"
 				  "web2 192.0.2.2 7\nweb3 192.0.2.3 100\n");
 	/* What is kept is read as it was. */
-	struct hf_found_list again = { NULL, 0 };
-	assert_int_equal(hf_found_parse(text, &again, why, sizeof(why)), 0);
-	assert_true(hf_found_equal(&list, &again));
-	hf_found_clear(&again);
+	struct hf_endpoint_list again = { NULL, 0 };
+	assert_int_equal(hf_endpoint_list_parse(text, &again, why, sizeof(why)), 0);
+	assert_true(hf_endpoint_list_equal(&list, &again));
+	hf_endpoint_list_clear(&again);
 	free(text);
 }
 
@@ -51,7 +51,7 @@ static void a_line_may_end_with_drained(void **state)
 	assert_int_equal(parse("192.0.2.1 drained\nweb2 192.0.2.2 drained\n"
 			       "web3 192.0.2.3 7 drained # for now\ndrained 192.0.2.4\n"),
 			 0);
-	text = hf_found_format(&list);
+	text = hf_endpoint_list_format(&list);
 	assert_string_equal(text, "192.0.2.1 192.0.2.1 100 drained\nweb2 192.0.2.2 100 drained\n"
 				  "web3 192.0.2.3 7 drained\ndrained 192.0.2.4 100\n");
 	free(text);
@@ -59,28 +59,28 @@ static void a_line_may_end_with_drained(void **state)
 
 static void being_drained_is_a_difference(void **state)
 {
-	struct hf_found_list other = { NULL, 0 };
+	struct hf_endpoint_list other = { NULL, 0 };
 
 	(void)state;
 	parse("a 192.0.2.1\n");
-	hf_found_parse("a 192.0.2.1 drained\n", &other, why, sizeof(why));
-	assert_false(hf_found_equal(&list, &other));
+	hf_endpoint_list_parse("a 192.0.2.1 drained\n", &other, why, sizeof(why));
+	assert_false(hf_endpoint_list_equal(&list, &other));
 	/* Of two that say so and don't, in whatever order, the one that serves counts. */
-	hf_found_parse("a 192.0.2.1 drained\na 192.0.2.1\n", &other, why, sizeof(why));
-	assert_true(hf_found_equal(&list, &other));
-	hf_found_clear(&other);
+	hf_endpoint_list_parse("a 192.0.2.1 drained\na 192.0.2.1\n", &other, why, sizeof(why));
+	assert_true(hf_endpoint_list_equal(&list, &other));
+	hf_endpoint_list_clear(&other);
 }
 
 static void order_and_twins_make_no_difference(void **state)
 {
-	struct hf_found_list other = { NULL, 0 };
+	struct hf_endpoint_list other = { NULL, 0 };
 
 	(void)state;
 	parse("a 192.0.2.1\nb 192.0.2.2\nc 192.0.2.2\nb 192.0.2.2\n");
 	assert_int_equal(list.count, 2);
-	hf_found_parse("c 192.0.2.2\nb 192.0.2.2\na 192.0.2.1\n", &other, why, sizeof(why));
-	assert_true(hf_found_equal(&list, &other));
-	hf_found_clear(&other);
+	hf_endpoint_list_parse("c 192.0.2.2\nb 192.0.2.2\na 192.0.2.1\n", &other, why, sizeof(why));
+	assert_true(hf_endpoint_list_equal(&list, &other));
+	hf_endpoint_list_clear(&other);
 }
 
 /* The last good list stays. */
@@ -135,7 +135,7 @@ static void listed_ones_come_first(void **state)
 	struct hf_config config = {
 		.pools = pools, .pool_count = 2, .services = &vip, .service_count = 1
 	};
-	struct hf_found_list lists[2] = { { NULL, 0 }, { NULL, 0 } };
+	struct hf_endpoint_list lists[2] = { { NULL, 0 }, { NULL, 0 } };
 	struct hf_all_members *members;
 	uint32_t left_out[2];
 
@@ -144,12 +144,13 @@ static void listed_ones_come_first(void **state)
 	hf_prefix_parse("203.0.113.1", &vip.vips);
 	/* One of the listed one's address, one of its name, a VIP, and one more than there are
 	 * slots. */
-	hf_found_parse("x 192.0.2.1\nweb1 192.0.2.9\na 192.0.2.2\nb 192.0.2.3\nc 192.0.2.4\nv "
-		       "203.0.113.1\n",
-		       &lists[0], why, sizeof(why));
+	hf_endpoint_list_parse(
+		"x 192.0.2.1\nweb1 192.0.2.9\na 192.0.2.2\nb 192.0.2.3\nc 192.0.2.4\nv "
+		"203.0.113.1\n",
+		&lists[0], why, sizeof(why));
 	members = hf_all_members_new(&config, lists, left_out);
 	/* They last, whatever the source says next. */
-	hf_found_clear(&lists[0]);
+	hf_endpoint_list_clear(&lists[0]);
 	assert_int_equal(left_out[0], 2);
 	assert_int_equal(left_out[1], 0);
 	assert_int_equal(members->pools[0].count, 3);
@@ -166,18 +167,18 @@ static void families_without_a_tunnel_source_are_left_out(void **state)
 {
 	struct hf_config_pool pool = { .name = "web", .table_size = 65537 };
 	struct hf_config config = { .pools = &pool, .pool_count = 1 };
-	struct hf_found_list found = { NULL, 0 };
+	struct hf_endpoint_list found = { NULL, 0 };
 	struct hf_all_members *members;
 	uint32_t left_out;
 
 	(void)state;
 	hf_prefix_parse("198.51.100.1", &config.node.source_ipv4);
-	hf_found_parse("192.0.2.1\n2001:db8::1\n", &found, why, sizeof(why));
+	hf_endpoint_list_parse("192.0.2.1\n2001:db8::1\n", &found, why, sizeof(why));
 	members = hf_all_members_new(&config, &found, &left_out);
 	assert_int_equal(left_out, 1);
 	assert_int_equal(members->pools[0].count, 1);
 	hf_all_members_delete(members);
-	hf_found_clear(&found);
+	hf_endpoint_list_clear(&found);
 }
 
 int main(void)

@@ -26,7 +26,7 @@ static struct node {
 	struct hf_all_members *members;
 	struct hf_usable usable[BACKENDS_MAX];
 	struct hf_board *outbox;
-	struct hf_found_list list; /* of the first pool's source */
+	struct hf_endpoint_list list; /* of the first pool's source */
 	bool is_source_empty;
 } nodes[NODES];
 static struct hf_ms now;
@@ -106,7 +106,7 @@ static bool has_different_files(void)
 
 static void make_members(struct node *n, bool keeps_removed)
 {
-	const struct hf_found_list lists[4] = { n->list };
+	const struct hf_endpoint_list lists[4] = { n->list };
 	struct hf_all_members *former = n->members;
 
 	assert_in_range(n->config->pool_count, 1, 4);
@@ -183,7 +183,7 @@ void node_list(int node, const char *members)
 	struct node *n = &nodes[node];
 	char why[128];
 
-	n->is_source_empty = hf_found_parse(members, &n->list, why, sizeof(why)) < 0;
+	n->is_source_empty = hf_endpoint_list_parse(members, &n->list, why, sizeof(why)) < 0;
 	make_members(n, true);
 }
 
@@ -265,7 +265,7 @@ int cluster_stop(void **state)
 		hf_board_delete(n->outbox);
 		hf_all_members_delete(n->members);
 		hf_config_free(n->config);
-		hf_found_clear(&n->list);
+		hf_endpoint_list_clear(&n->list);
 	}
 	memset(nodes, 0, sizeof(nodes));
 	memset(servers, 0, sizeof(servers));

@@ -323,7 +323,7 @@ static void a_damaged_notice_is_refused_or_valid(void **state)
 	static uint8_t chance[20000][4];
 	const struct hf_config_pool pool = { .name = "web" };
 	const struct hf_pool_member member = hf_member_from_endpoint(
-		&pool, &(struct hf_found){ "a", { { 0x0100000a }, 4 }, 100, false });
+		&pool, &(struct hf_endpoint){ "a", { { 0x0100000a }, 4 }, 100, false });
 	const struct hf_member_key key = { HF_NOTICE_REMOVED, hf_health_key("web", member.identity),
 					   0 };
 	uint32_t valid = 0;

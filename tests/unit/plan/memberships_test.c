@@ -61,18 +61,18 @@ static void apply(const struct hf_pool_successor *heirs, uint32_t count, int64_t
 /* The only pool's members are those of a file, which says this. */
 static void apply_file(const char *text, int64_t now)
 {
-	struct hf_found_list list = { NULL, 0 };
+	struct hf_endpoint_list list = { NULL, 0 };
 	struct hf_all_members *members;
 	char why[128];
 
 	config.pool_count = 1;
 	pools[WEB].backend_count = 0;
 	pools[WEB].table_size = 3;
-	assert_int_equal(hf_found_parse(text, &list, why, sizeof(why)), 0);
+	assert_int_equal(hf_endpoint_list_parse(text, &list, why, sizeof(why)), 0);
 	members = hf_all_members_new(&config, &list, NULL);
 	apply_plan(hf_plan_new(members, NULL, HF_MS(now)), selves, 1, now);
 	hf_all_members_delete(members);
-	hf_found_clear(&list);
+	hf_endpoint_list_clear(&list);
 }
 
 static uint16_t id_of(int backend)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lib/discovery/found.h"
+#include "lib/discovery/endpoint_list.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -13,7 +13,7 @@
 #define LINE_MAX_LENGTH 256
 #define DRAINED		"drained"
 
-void hf_found_name(const struct hf_address *address, char name[HF_CONFIG_NAME_MAX + 1])
+void hf_endpoint_default_name(const struct hf_address *address, char name[HF_CONFIG_NAME_MAX + 1])
 {
 	char text[HF_ADDRESS_TEXT];
 
@@ -23,7 +23,7 @@ void hf_found_name(const struct hf_address *address, char name[HF_CONFIG_NAME_MA
 			*c = '-';
 }
 
-bool hf_found_name_parse(const char *name, struct hf_address *address)
+bool hf_endpoint_parse_default_name(const char *name, struct hf_address *address)
 {
 	char text[HF_CONFIG_NAME_MAX + 1];
 
@@ -35,7 +35,7 @@ bool hf_found_name_parse(const char *name, struct hf_address *address)
 }
 
 /* Returns what is wrong with the line; NULL: nothing. */
-static const char *parse_line(char *line, struct hf_found *m)
+static const char *parse_line(char *line, struct hf_endpoint *m)
 {
 	char *save = NULL, *words[5], *end;
 	int count = 0;
@@ -53,7 +53,7 @@ static const char *parse_line(char *line, struct hf_found *m)
 		return "no IPv4 or IPv6 address that a backend can have";
 	m->weight = HF_CONFIG_WEIGHT_DEFAULT;
 	if (count < 2) {
-		hf_found_name(&m->address, m->name);
+		hf_endpoint_default_name(&m->address, m->name);
 		return NULL;
 	}
 	if (strlen(words[0]) > HF_CONFIG_NAME_MAX || !hf_text_is_name(words[0], strlen(words[0])))
@@ -68,18 +68,18 @@ static const char *parse_line(char *line, struct hf_found *m)
 	return NULL;
 }
 
-static int compare_addresses(const struct hf_found *a, const struct hf_found *b)
+static int compare_addresses(const struct hf_endpoint *a, const struct hf_endpoint *b)
 {
 	return memcmp(&a->address, &b->address, sizeof(a->address));
 }
 
-static int compare_names(const struct hf_found *a, const struct hf_found *b)
+static int compare_names(const struct hf_endpoint *a, const struct hf_endpoint *b)
 {
 	return strcmp(a->name, b->name);
 }
 
 /* Of two that differ in nothing else, the one that serves comes first. */
-static int compare_weights(const struct hf_found *a, const struct hf_found *b)
+static int compare_weights(const struct hf_endpoint *a, const struct hf_endpoint *b)
 {
 	if (a->is_drained != b->is_drained)
 		return a->is_drained - b->is_drained;
@@ -105,8 +105,9 @@ static int order_by_name(const void *a, const void *b)
 
 /* Removes duplicates by `compare`, which must stand next to each other, and keeps the first of
  * each. Returns how many are left. */
-static uint32_t drop_twins(struct hf_found *m, uint32_t count,
-			   int (*compare)(const struct hf_found *, const struct hf_found *))
+static uint32_t drop_duplicates(struct hf_endpoint *m, uint32_t count,
+				int (*compare)(const struct hf_endpoint *,
+					       const struct hf_endpoint *))
 {
 	uint32_t kept = 0;
 
@@ -116,27 +117,28 @@ static uint32_t drop_twins(struct hf_found *m, uint32_t count,
 	return kept;
 }
 
-int hf_found_set(struct hf_found_list *list, const struct hf_found *found, uint32_t count)
+int hf_endpoint_list_set(struct hf_endpoint_list *list, const struct hf_endpoint *endpoints,
+			 uint32_t count)
 {
-	struct hf_found *copy;
+	struct hf_endpoint *copy;
 
 	if (!count)
 		return -ENODATA;
 	copy = malloc(count * sizeof(*copy));
 	if (!copy)
 		return -ENOMEM;
-	memcpy(copy, found, count * sizeof(*copy));
+	memcpy(copy, endpoints, count * sizeof(*copy));
 	qsort(copy, count, sizeof(*copy), order_by_name);
-	count = drop_twins(copy, count, compare_names);
+	count = drop_duplicates(copy, count, compare_names);
 	qsort(copy, count, sizeof(*copy), order_by_address);
-	count = drop_twins(copy, count, compare_addresses);
-	hf_found_clear(list);
+	count = drop_duplicates(copy, count, compare_addresses);
+	hf_endpoint_list_clear(list);
 	list->member = copy;
 	list->count = count;
 	return 0;
 }
 
-static int parse_lines(char *text, struct hf_found *members, uint32_t *count, char *why,
+static int parse_lines(char *text, struct hf_endpoint *members, uint32_t *count, char *error,
 		       size_t size)
 {
 	uint32_t number = 0;
@@ -152,7 +154,7 @@ static int parse_lines(char *text, struct hf_found *members, uint32_t *count, ch
 		fault = strlen(line) > LINE_MAX_LENGTH ? "too long"
 						       : parse_line(line, &members[*count]);
 		if (fault) {
-			snprintf(why, size, "line %u: %s", number, fault);
+			snprintf(error, size, "line %u: %s", number, fault);
 			return -EINVAL;
 		}
 		++*count;
@@ -160,11 +162,12 @@ static int parse_lines(char *text, struct hf_found *members, uint32_t *count, ch
 	return 0;
 }
 
-int hf_found_parse(const char *text, struct hf_found_list *list, char *why, size_t size)
+int hf_endpoint_list_parse(const char *text, struct hf_endpoint_list *list, char *error,
+			   size_t size)
 {
 	bool has_mark = strncmp(text, "\xef\xbb\xbf", 3) == 0; /* a byte order mark */
 	uint32_t lines = 1, count = 0;
-	struct hf_found *members;
+	struct hf_endpoint *members;
 	char *copy = strdup(text + (has_mark ? 3 : 0));
 	int err = -ENOMEM;
 
@@ -172,15 +175,15 @@ int hf_found_parse(const char *text, struct hf_found_list *list, char *why, size
 		lines += *c == '\n';
 	members = calloc(lines, sizeof(*members));
 	if (copy && members)
-		err = parse_lines(copy, members, &count, why, size);
+		err = parse_lines(copy, members, &count, error, size);
 	if (!err)
-		err = hf_found_set(list, members, count);
+		err = hf_endpoint_list_set(list, members, count);
 	free(members);
 	free(copy);
 	return err;
 }
 
-char *hf_found_format(const struct hf_found_list *list)
+char *hf_endpoint_list_format(const struct hf_endpoint_list *list)
 {
 	const size_t most = HF_CONFIG_NAME_MAX + HF_ADDRESS_TEXT + 24;
 	char *text = malloc(list->count * most + 1), address[HF_ADDRESS_TEXT];
@@ -197,7 +200,7 @@ char *hf_found_format(const struct hf_found_list *list)
 	return text;
 }
 
-bool hf_found_equal(const struct hf_found_list *a, const struct hf_found_list *b)
+bool hf_endpoint_list_equal(const struct hf_endpoint_list *a, const struct hf_endpoint_list *b)
 {
 	if (a->count != b->count)
 		return false;
@@ -207,8 +210,8 @@ bool hf_found_equal(const struct hf_found_list *a, const struct hf_found_list *b
 	return true;
 }
 
-void hf_found_clear(struct hf_found_list *list)
+void hf_endpoint_list_clear(struct hf_endpoint_list *list)
 {
 	free(list->member);
-	*list = (struct hf_found_list){ NULL, 0 };
+	*list = (struct hf_endpoint_list){ NULL, 0 };
 }
