@@ -170,7 +170,7 @@ static double with_cores(uint64_t from, uint64_t count)
 
 		while (n < 512 && next < from + count && hf_sync_room(sides[0].sync) > 4096)
 			records[n++] = (struct hf_record){
-				.key = hf_hash_mix64(next++) & HF_DIGEST_MASK,
+				.key = hf_hash_mix64(next++) & HF_FLOW_HASH_MASK,
 				.backend = 1,
 				.stamp = hf_stamp_at(sides[0].sync, hf_now_us()),
 			};

@@ -19,7 +19,7 @@
 #include "lib/bpf/bpffs.h"
 #include "lib/cluster/keys.h"
 #include "lib/net/address.h"
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 
 struct options {
 	const char *instance, *key_file;
@@ -102,7 +102,7 @@ static int read_flow(const struct options *o, struct hf_packet *p, uint64_t *dig
 	}
 	hf_key_derive(&ring.flow, HF_KEY_FLOW, words, sizeof(words));
 	key = (struct hf_key){ words[0], words[1] };
-	*digest = hf_digest(p, key);
+	*digest = hf_flow_hash(p, key);
 	return 0;
 }
 
@@ -162,7 +162,7 @@ static bool find_slot(const struct options *o, const struct hf_packet *p, uint64
 	service = hf_service_find(&table, p);
 	if (!service || service->client_bits)
 		return false;
-	*place = hf_slot(hf_chooser(digest), service->table_size);
+	*place = hf_slot_index(hf_slot_hash(digest), service->table_size);
 	return read_inner(pools, service->pool, *place, slot) == 0;
 }
 
@@ -186,7 +186,7 @@ static void show_owners(const struct options *o, uint64_t digest)
 {
 	static struct hf_cluster cluster;
 	int fd = hf_bpffs_open(o->instance, "cluster");
-	const struct hf_shard *shard = &cluster.shard[hf_shard(digest)];
+	const struct hf_shard *shard = &cluster.shard[hf_shard_of(digest)];
 	char text[HF_ADDRESS_TEXT];
 	struct hf_address address;
 
@@ -211,7 +211,7 @@ static int show(const struct options *o, const struct hf_packet *p, uint64_t dig
 	if (backends < 0)
 		return 1;
 	printf("{\"instance\": \"%s\", \"digest\": \"0x%016lx\", \"shard\": %u", o->instance,
-	       (unsigned long)digest, hf_shard(digest));
+	       (unsigned long)digest, hf_shard_of(digest));
 	if (hf_flow_find(flows, digest, &pin))
 		printf(", \"pin\": \"%s\", \"pin_state\": \"%s\", \"idle\": %u",
 		       backend_text(backends, hf_pin_backend(pin), text),

@@ -75,7 +75,7 @@ static struct hf_record record_of(uint64_t seed, uint32_t i)
 	uint64_t digest = hf_hash_mix64(seed << 32 | (i + 1));
 
 	return (struct hf_record){
-		.key = (digest & HF_DIGEST_MASK) | 1 |
+		.key = (digest & HF_FLOW_HASH_MASK) | 1 |
 		       (i % EXCEPTION_EVERY == 0 ? HF_RECORD_EXCEPTION : 0),
 		.backend = 1 + hf_hash_mix64(digest) % BACKENDS,
 		.stamp = SENT_AT,
@@ -129,7 +129,7 @@ static void export_some(struct state *s)
 	while (s->position < s->o.records && count < PACKET_RECORDS && count < s->credit) {
 		struct hf_record r = record_of(s->o.seed, s->position++);
 
-		if (hf_shard_set_has(&s->due, hf_shard(r.key)))
+		if (hf_shard_set_has(&s->due, hf_shard_of(r.key)))
 			records[count++] = r;
 	}
 	if (count) {
@@ -152,18 +152,18 @@ static void ask_some(struct state *s)
 {
 	Holdfast__ToSync message = HOLDFAST__TO_SYNC__INIT;
 	Holdfast__Ask ask = HOLDFAST__ASK__INIT;
-	uint8_t packed[ASK_AT_ONCE * HF_PACKED_DIGEST];
+	uint8_t packed[ASK_AT_ONCE * HF_PACKED_FLOW_HASH];
 	uint64_t digests[ASK_AT_ONCE];
 	uint32_t count = 0;
 
 	while (count < ASK_AT_ONCE && s->ask_position + count < s->o.ask) {
 		struct hf_record r = record_of(s->o.ask_seed, s->ask_position + count);
 
-		digests[count++] = hf_record_digest(&r);
+		digests[count++] = hf_record_flow_hash(&r);
 	}
 	ask.ticket = s->ask_position / ASK_AT_ONCE;
 	ask.digests.data = packed;
-	ask.digests.len = hf_digests_pack(digests, count, packed);
+	ask.digests.len = hf_flow_hashes_pack(digests, count, packed);
 	message.body_case = HOLDFAST__TO_SYNC__BODY_ASK;
 	message.ask = &ask;
 	if (!send_message(s, &message))
@@ -187,7 +187,7 @@ static void take_told(struct state *s, const Holdfast__Told *told)
 			struct hf_record r =
 				record_of(s->o.ask_seed, told->ticket * ASK_AT_ONCE + j);
 
-			known = hf_record_digest(&r) == hf_record_digest(&records[i]) &&
+			known = hf_record_flow_hash(&r) == hf_record_flow_hash(&records[i]) &&
 				r.backend == records[i].backend;
 		}
 		s->r.found += known;

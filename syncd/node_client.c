@@ -63,7 +63,7 @@ static void send_owners(struct hf_node_client *c)
 
 void hf_node_keep_add(struct hf_node_keep *k, const struct hf_record *record)
 {
-	uint32_t shard = hf_shard(record->key);
+	uint32_t shard = hf_shard_of(record->key);
 
 	/* The whole shard will be read later. */
 	if (hf_shard_set_has(&k->due, shard) && !(shard == k->shard && k->cursor))

@@ -45,8 +45,8 @@ int hf_node_take_post(struct hf_sync *sync, const Holdfast__Post *message, struc
 
 int hf_node_read_ask(const Holdfast__Ask *message, uint64_t digests[HF_SYNC_LOOKUP_MAX])
 {
-	int count = hf_digests_unpack(message->digests.data, message->digests.len, digests,
-				      HF_SYNC_LOOKUP_MAX);
+	int count = hf_flow_hashes_unpack(message->digests.data, message->digests.len, digests,
+					  HF_SYNC_LOOKUP_MAX);
 
 	return count < 1 ? -EBADMSG : count;
 }

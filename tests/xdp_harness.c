@@ -19,7 +19,7 @@
 #include "lbnode/plan/core/tables.h"
 #include "lib/base/time.h"
 #include "lib/bpf/percpu.h"
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 #include "lib/packet/returns.h"
 #include "tests/frame.h"
 
@@ -642,7 +642,7 @@ uint64_t harness_digest(const struct frame *f)
 	struct hf_packet packet;
 
 	frame_read(f, &packet);
-	return hf_digest(&packet, (struct hf_key){ HARNESS_KEY0, HARNESS_KEY1 });
+	return hf_flow_hash(&packet, (struct hf_key){ HARNESS_KEY0, HARNESS_KEY1 });
 }
 
 uint64_t harness_counter(const struct harness *h, enum hf_counter counter)

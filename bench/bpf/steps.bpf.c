@@ -47,7 +47,7 @@ HF_INLINE bool take_settled_steps(const struct hf_packet *p)
 		return false;
 	if (steps == 2)
 		return true;
-	id = hf_settled_home(service, hf_chooser(digest));
+	id = hf_settled_home(service, hf_slot_hash(digest));
 	backend = hf_find_backend(id);
 	sink = backend ? backend->address[0] : 0;
 	if (steps == 3)

@@ -3,7 +3,7 @@
 #ifndef HF_RECORDER_FLOW_H
 #define HF_RECORDER_FLOW_H
 
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 #include "lib/packet/glance.h"
 
 /* Makes the lesser end of the flow its source. Returns whether the two were swapped. */
@@ -27,7 +27,7 @@ HF_INLINE __u32 hf_glance_flow(const struct hf_packet *p)
 {
 	const struct hf_key key = { 0x686f6c6466617374ULL, 0x7265636f72646572ULL };
 
-	return hf_digest(p, key);
+	return hf_flow_hash(p, key);
 }
 
 #endif

@@ -23,7 +23,7 @@
 #include "lbnode/plan/planner.h"
 #include "lib/base/format.h"
 #include "lib/cluster/keys.h"
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 #include "lib/packet/shard.h"
 
 /* One question, and the memory of its answer's texts. */
@@ -71,7 +71,7 @@ static void explain_slot(struct explain_job *e, const struct hf_service *s, uint
 	const struct hf_slot *slot = hf_pools_slot(e->deps->forwarding->pools, s->pool, slot_hash);
 
 	e->reply.slots = s->table_size;
-	e->reply.slot = hf_slot(slot_hash, s->table_size);
+	e->reply.slot = hf_slot_index(slot_hash, s->table_size);
 	if (!slot)
 		return;
 	e->reply.choice = backend_name(e, slot->backend, e->choice);
@@ -95,9 +95,9 @@ static void explain_pin(struct explain_job *e, const struct hf_sharing *sharing,
 static void explain_owners(struct explain_job *e, uint64_t flow_hash)
 {
 	const struct hf_cluster *c = &e->deps->forwarding->written_cluster;
-	const uint16_t *candidate = c->shard[hf_shard(flow_hash)].candidate;
+	const uint16_t *candidate = c->shard[hf_shard_of(flow_hash)].candidate;
 
-	e->reply.shard = hf_shard(flow_hash);
+	e->reply.shard = hf_shard_of(flow_hash);
 	e->reply.may_know = e->owner_list;
 	for (int i = 0; i < HF_CANDIDATES_MAX && candidate[i]; i++) {
 		const struct hf_backend *peer = &c->peer[candidate[i]];
@@ -246,16 +246,16 @@ static void explain_flow(struct explain_job *e, const struct hf_key_ring *keys,
 	memcpy(p.source, request->source.data, request->source.len);
 	memcpy(p.destination, request->destination.data, request->destination.len);
 	hf_key_derive(&keys->flow, HF_KEY_FLOW, &flow_key, sizeof(flow_key));
-	e->run.flow_hash = e->reply.digest = hf_digest(&p, flow_key);
+	e->run.flow_hash = e->reply.digest = hf_flow_hash(&p, flow_key);
 	service = table ? hf_service_find(table, &p) : NULL;
 	if (!service)
 		return;
 	explain_service(e, service);
 	explain_filter(e, service, &p);
 	explain_slot(e, service,
-		     service->client_bits ? hf_chooser(hf_client_digest(
+		     service->client_bits ? hf_slot_hash(hf_client_affinity_hash(
 						    p.source, service->client_bits, flow_key))
-					  : hf_chooser(e->reply.digest));
+					  : hf_slot_hash(e->reply.digest));
 	explain_pin(e, sharing, e->reply.digest);
 	explain_owners(e, e->reply.digest);
 	if (request->connection_id.len)

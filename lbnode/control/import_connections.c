@@ -14,7 +14,7 @@
 #include "lbnode/sync/sync_client.h"
 #include "lib/base/log.h"
 #include "lib/cluster/keys.h"
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 
 /* Returns false if it is not a flow. */
 static bool parse_flow(const Holdfast__OpenFlow *f, struct hf_packet *p, struct hf_address *backend)
@@ -73,7 +73,7 @@ static void import_flow(const struct hf_import_deps *n, const struct hf_packet *
 		counts->without_backend++;
 	} else {
 		counts->is_late |= !hf_sharing_add_foreign_flow(
-			n->sharing, hf_digest(flow, key), backend,
+			n->sharing, hf_flow_hash(flow, key), backend,
 			flow->protocol == IPPROTO_TCP ? HF_PIN_ESTABLISHED : HF_PIN_UDP);
 		counts->taken++;
 	}

@@ -9,7 +9,7 @@
 #include "lbnode/dataplane/kernel_table.h"
 #include "lib/base/mix.h"
 #include "lib/config/budget.h"
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 
 /* How long after a slot's change UDP flows may be unknown, until pools_udp.c has marked it. */
 #define FRESH_MS 30000
@@ -194,7 +194,7 @@ const struct hf_slot *hf_pools_slot(const struct hf_pools *p, uint16_t pool, uin
 {
 	if (pool >= HF_MAX_POOLS || !p->pool[pool].slots)
 		return NULL;
-	return &p->pool[pool].slots[hf_slot(chooser, p->pool[pool].size)];
+	return &p->pool[pool].slots[hf_slot_index(chooser, p->pool[pool].size)];
 }
 
 /* The slot of a pin's flow in the first pool where the backend is its choice, or NULL. Pools in
@@ -205,7 +205,8 @@ static const struct hf_slot *slot_of_pin(const struct hf_pools *p, uint64_t flow
 	const struct hf_membership *member = hf_memberships_first(&p->memberships, backend);
 
 	for (; member; member = hf_memberships_next(&p->memberships, member)) {
-		const struct hf_slot *slot = hf_pools_slot(p, member->pool, hf_chooser(flow_hash));
+		const struct hf_slot *slot =
+			hf_pools_slot(p, member->pool, hf_slot_hash(flow_hash));
 
 		if (slot && !p->homes.pool[member->pool].is_by_client && slot->backend == backend)
 			return slot;

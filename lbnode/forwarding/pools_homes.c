@@ -9,7 +9,7 @@
 #include "lbnode/bpf/maps/service_key.h"
 #include "lbnode/dataplane/kernel_table.h"
 #include "lbnode/homes/core/summary.h"
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 
 /* They share one wait in the kernel, and filling them takes about as long as that. */
 #define SUMMARY_BATCH_MAX 64
@@ -115,7 +115,7 @@ uint16_t hf_pools_home_of(const struct hf_pools *p, const struct hf_packet *flow
 {
 	const struct hf_slot *slot =
 		hf_all_homes_slot(&p->homes, hf_service_find(p->services, flow), flow,
-				  hf_digest(flow, p->homes.flow_key));
+				  hf_flow_hash(flow, p->homes.flow_key));
 
 	return slot ? slot->home : HF_NO_BACKEND;
 }

@@ -10,7 +10,7 @@
 
 #include "lbnode/bpf/maps/service_table.h"
 #include "lbnode/forwarding/pool_kv.h"
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 
 #define NOTICE_LIFE (120 * HF_STAMPS_PER_SECOND) /* it is renewed after half of that */
 
@@ -44,7 +44,8 @@ static bool may_match_choice(const struct hf_pools *p, uint64_t flow_hash, uint1
 		if (p->pool[member->pool].udp.has_udp_service &&
 		    (p->homes.pool[member->pool].is_by_client
 			     ? member->member_state == HF_IN_POOL_ACTIVE
-			     : hf_pools_choice(p, member->pool, hf_chooser(flow_hash)) == backend))
+			     : hf_pools_choice(p, member->pool, hf_slot_hash(flow_hash)) ==
+				       backend))
 			return true;
 	return false;
 }
@@ -59,7 +60,7 @@ void hf_pools_count_udp_pin(struct hf_pools *p, uint64_t flow_hash, uint16_t bac
 	for (const struct hf_membership *member = hf_memberships_first(&p->memberships, backend);
 	     member; member = hf_memberships_next(&p->memberships, member)) {
 		struct installed_pool *pool = &p->pool[member->pool];
-		const uint32_t slot = hf_slot(hf_chooser(flow_hash), pool->size);
+		const uint32_t slot = hf_slot_index(hf_slot_hash(flow_hash), pool->size);
 
 		if (!pool->udp.has_udp_service || !pool->slots)
 			continue;

@@ -16,7 +16,7 @@
 #include "lbnode/plan/core/backends.h"
 #include "lib/base/log.h"
 #include "lib/net/sockaddr.h"
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 
 #define TICK_MS		100
 #define TICKS_PER_ROUND 10 /* each backend is looked at once a second */
@@ -157,7 +157,7 @@ static void on_ping_message(void *context, const struct hf_address *receiver, co
 static uint16_t find_backend_of(const struct hf_path_probes_deps *n, const struct hf_packet *flow)
 {
 	const struct hf_pools *pools = n->forwarding->pools;
-	uint64_t pin = hf_sharing_pin_of(n->sharing, hf_digest(flow, pools->homes.flow_key));
+	uint64_t pin = hf_sharing_pin_of(n->sharing, hf_flow_hash(flow, pools->homes.flow_key));
 
 	return pin ? hf_pin_backend(pin) : hf_pools_home_of(pools, flow);
 }

@@ -12,7 +12,7 @@
 #include "lbnode/sync/sync_client.h"
 #include "lib/base/log.h"
 #include "lib/base/text.h"
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 
 #define CONTROL_PORT	 9    /* discard */
 #define ANY_PORT	 443  /* stands for a service on all ports */
@@ -264,7 +264,7 @@ void hf_vip_probes_tick(struct hf_vip_probes *v)
 	v->last_round = now;
 	if ((plans != v->plan_count || !v->detector.watched) &&
 	    hf_blackhole_configure(&v->detector, config_in_force(v),
-				   hf_digest(&(struct hf_packet){ .family = 4 }, v->key)) == 0)
+				   hf_flow_hash(&(struct hf_packet){ .family = 4 }, v->key)) == 0)
 		v->plan_count = plans;
 	if (!v->are_routers_current && now.ms - v->last_router_lookup.ms >= ROUTER_LOOKUP_MS) {
 		find_routers(v, 4);

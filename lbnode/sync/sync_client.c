@@ -71,7 +71,7 @@ static void flush_queries(struct hf_sync_client *c)
 {
 	Holdfast__Ask body = HOLDFAST__ASK__INIT;
 	uint64_t flow_hashes[HF_QUERIES_PER_BATCH];
-	uint8_t packed[HF_QUERIES_PER_BATCH * HF_PACKED_DIGEST];
+	uint8_t packed[HF_QUERIES_PER_BATCH * HF_PACKED_FLOW_HASH];
 	struct hf_query_batch *batch = hf_flow_queries_seal(&c->queries, hf_now());
 
 	if (!batch)
@@ -80,7 +80,7 @@ static void flush_queries(struct hf_sync_client *c)
 		flow_hashes[i] = batch->query[i].flow_hash;
 	body.ticket = batch->ticket;
 	body.digests.data = packed;
-	body.digests.len = hf_digests_pack(flow_hashes, batch->count, packed);
+	body.digests.len = hf_flow_hashes_pack(flow_hashes, batch->count, packed);
 	if (SEND(c, ASK, ask, &body))
 		c->sharing->counters[HF_SHARING_FLOWS_ASKED] += batch->count;
 	else
@@ -223,7 +223,7 @@ static const struct hf_record *find_record(const struct hf_record *records, int 
 					   uint64_t flow_hash)
 {
 	for (int i = 0; i < count; i++)
-		if (hf_record_digest(&records[i]) == (flow_hash & HF_DIGEST_MASK))
+		if (hf_record_flow_hash(&records[i]) == (flow_hash & HF_FLOW_HASH_MASK))
 			return &records[i];
 	return NULL;
 }

@@ -27,7 +27,7 @@ bool hf_record_corrects(const struct hf_record *stored, const struct hf_record *
 		hf_record_is_closed(stored) != hf_record_is_closed(received));
 }
 
-/* Numbers are little-endian on the wire, and in memory (lib/packet/digest.h requires it). */
+/* Numbers are little-endian on the wire, and in memory (lib/packet/flow_hash.h requires it). */
 static void put_number(uint8_t *out, uint64_t value, size_t bytes)
 {
 	memcpy(out, &value, bytes);
@@ -96,7 +96,7 @@ int hf_records_unpack_at(const uint8_t *bytes, size_t length, struct hf_stamp no
 			.backend = get_number(p + 7, 4),
 			.stamp = hf_stamp_before(now, HF_AGE(last >> 4)),
 		};
-		if (!records[i].backend || !hf_record_digest(&records[i]))
+		if (!records[i].backend || !hf_record_flow_hash(&records[i]))
 			return -EBADMSG;
 	}
 	return count;
@@ -110,22 +110,22 @@ int hf_records_unpack(const uint8_t *bytes, size_t length, struct hf_record *rec
 				    most);
 }
 
-size_t hf_digests_pack(const uint64_t *digests, uint32_t count, uint8_t *out)
+size_t hf_flow_hashes_pack(const uint64_t *hashes, uint32_t count, uint8_t *out)
 {
 	for (uint32_t i = 0; i < count; i++)
-		put_number(out + i * HF_PACKED_DIGEST, digests[i] >> 8, HF_PACKED_DIGEST);
-	return (size_t)count * HF_PACKED_DIGEST;
+		put_number(out + i * HF_PACKED_FLOW_HASH, hashes[i] >> 8, HF_PACKED_FLOW_HASH);
+	return (size_t)count * HF_PACKED_FLOW_HASH;
 }
 
-int hf_digests_unpack(const uint8_t *bytes, size_t length, uint64_t *digests, uint32_t most)
+int hf_flow_hashes_unpack(const uint8_t *bytes, size_t length, uint64_t *hashes, uint32_t most)
 {
-	size_t count = length / HF_PACKED_DIGEST;
+	size_t count = length / HF_PACKED_FLOW_HASH;
 
-	if (length != count * HF_PACKED_DIGEST || count > most)
+	if (length != count * HF_PACKED_FLOW_HASH || count > most)
 		return -EBADMSG;
 	for (size_t i = 0; i < count; i++) {
-		digests[i] = get_number(bytes + i * HF_PACKED_DIGEST, HF_PACKED_DIGEST) << 8;
-		if (!digests[i])
+		hashes[i] = get_number(bytes + i * HF_PACKED_FLOW_HASH, HF_PACKED_FLOW_HASH) << 8;
+		if (!hashes[i])
 			return -EBADMSG;
 	}
 	return count;

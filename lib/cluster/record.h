@@ -38,10 +38,10 @@
 #define HF_RECORD_LIFETIME HF_AGE(200 * HF_STAMPS_PER_SECOND)
 #define HF_RECORD_AGE_MAX  4095 /* tenths of a second, as packed */
 
-#define HF_PACKED_HEADER  5
-#define HF_PACKED_RECORD  13
-#define HF_PACKED_SIZE(n) (HF_PACKED_HEADER + (size_t)(n)*HF_PACKED_RECORD)
-#define HF_PACKED_DIGEST  7
+#define HF_PACKED_HEADER    5
+#define HF_PACKED_RECORD    13
+#define HF_PACKED_SIZE(n)   (HF_PACKED_HEADER + (size_t)(n)*HF_PACKED_RECORD)
+#define HF_PACKED_FLOW_HASH 7
 
 /* The lowest byte of a record's key. */
 #define HF_RECORD_STATE_MASK 0x07 /* of the pin (enum hf_pin_state) */
@@ -61,11 +61,11 @@ struct hf_aged_record {
 	struct hf_age age;
 };
 
-#define HF_DIGEST_MASK (~(uint64_t)0xff)
+#define HF_FLOW_HASH_MASK (~(uint64_t)0xff)
 
-static inline uint64_t hf_record_digest(const struct hf_record *record)
+static inline uint64_t hf_record_flow_hash(const struct hf_record *record)
 {
-	return record->key & HF_DIGEST_MASK;
+	return record->key & HF_FLOW_HASH_MASK;
 }
 
 /* A bit for each state which says that the client has closed or reset its connection. */
@@ -109,8 +109,8 @@ int hf_records_unpack_at(const uint8_t *bytes, size_t length, struct hf_stamp no
 			 struct hf_record *records, uint32_t most);
 
 /* The same for digests alone, 7 bytes each, without a header. `out` has room for them. */
-size_t hf_digests_pack(const uint64_t *digests, uint32_t count, uint8_t *out);
-int hf_digests_unpack(const uint8_t *bytes, size_t length, uint64_t *digests, uint32_t most);
+size_t hf_flow_hashes_pack(const uint64_t *hashes, uint32_t count, uint8_t *out);
+int hf_flow_hashes_unpack(const uint8_t *bytes, size_t length, uint64_t *hashes, uint32_t most);
 
 /* A set of shards: a bit for each. */
 struct hf_shard_set {

@@ -23,7 +23,7 @@
 #ifndef HF_PACKET_COOKIE_H
 #define HF_PACKET_COOKIE_H
 
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 #include "lib/packet/tcp_options.h"
 
 #define HF_COOKIE_BITS_MIN 1
@@ -37,7 +37,7 @@
 /* Returns the hash of a connection. `p` is one of its client's packets. */
 HF_INLINE __u32 hf_cookie_hash(const struct hf_packet *p, struct hf_key key)
 {
-	return hf_digest(p, key);
+	return hf_flow_hash(p, key);
 }
 
 /* Returns the id's part of the constant. */

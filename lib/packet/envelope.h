@@ -91,7 +91,7 @@ struct hf_envelope {
 #define HF_ENVELOPE_WORDS (sizeof(struct hf_envelope) / 4)
 
 /* Returns the tag: SipHash-2-4 of the 12 bytes before it and of the digest. */
-HF_INLINE __u64 hf_envelope_tag(const struct hf_envelope *e, __u64 digest, struct hf_key key)
+HF_INLINE __u64 hf_envelope_tag(const struct hf_envelope *e, __u64 flow_hash, struct hf_key key)
 {
 	__u64 first = (__u64)e->flags << 24 | (__u64)e->hops << 16 | (__u64)e->kind << 8 |
 		      e->version | (__u64)e->origin << 32;
@@ -99,8 +99,8 @@ HF_INLINE __u64 hf_envelope_tag(const struct hf_envelope *e, __u64 digest, struc
 
 	hf_sip_start(&s, key);
 	hf_sip24_word(&s, first);
-	hf_sip24_word(&s, digest << 32 | e->epoch);
-	hf_sip24_word(&s, 20ULL << 56 | digest >> 32);
+	hf_sip24_word(&s, flow_hash << 32 | e->epoch);
+	hf_sip24_word(&s, 20ULL << 56 | flow_hash >> 32);
 	return hf_sip24_end(&s);
 }
 
@@ -161,7 +161,7 @@ struct hf_claim {
 /* Returns a token. Only the node that made it, `self`, checks it, so the window's number is by that
  * node's own clock. The token is the tag of an envelope of the kind "claim", with the window as its
  * epoch. */
-HF_INLINE __u64 hf_token(__u32 self, __u32 window, __u64 digest, struct hf_key key)
+HF_INLINE __u64 hf_token(__u32 self, __u32 window, __u64 flow_hash, struct hf_key key)
 {
 	const struct hf_envelope e = {
 		.version = HF_ENVELOPE_VERSION,
@@ -170,7 +170,7 @@ HF_INLINE __u64 hf_token(__u32 self, __u32 window, __u64 digest, struct hf_key k
 		.epoch = bpf_htonl(window),
 	};
 
-	return hf_envelope_tag(&e, digest, key);
+	return hf_envelope_tag(&e, flow_hash, key);
 }
 
 _Static_assert(sizeof(struct hf_envelope) == 20, "five words");

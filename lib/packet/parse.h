@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * This folder reads and writes packets, for BPF and C alike. Start here, and then read tunnel.h and
- * digest.h.
+ * flow_hash.h.
  *
  * Parses a frame: Ethernet with up to two VLAN tags, IPv4 with options, IPv6 with extension
  * headers, TCP and UDP. It is used by all BPF programs, and by tests and tools in C.

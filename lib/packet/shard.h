@@ -8,9 +8,9 @@
 #define HF_SHARD_BITS 12
 #define HF_SHARDS     (1U << HF_SHARD_BITS)
 
-HF_INLINE __u32 hf_shard(__u64 digest)
+HF_INLINE __u32 hf_shard_of(__u64 flow_hash)
 {
-	return digest >> (64 - HF_SHARD_BITS);
+	return flow_hash >> (64 - HF_SHARD_BITS);
 }
 
 #endif

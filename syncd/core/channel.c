@@ -140,7 +140,7 @@ static void note_confirmed(const struct hf_sync *s, struct hf_channel *c)
 static void add_shards(const struct hf_queue *q, struct hf_shard_set *shards)
 {
 	for (uint64_t i = q->out; i < q->in; i++)
-		hf_shard_set_add(shards, hf_shard(q->records[i % q->size].key));
+		hf_shard_set_add(shards, hf_shard_of(q->records[i % q->size].key));
 }
 
 bool hf_channel_shards(const struct hf_channel *c, struct hf_shard_set *shards)
@@ -149,7 +149,7 @@ bool hf_channel_shards(const struct hf_channel *c, struct hf_shard_set *shards)
 	add_shards(&c->others, shards);
 	for (const struct hf_batch *b = TAILQ_FIRST(&c->flight); b; b = TAILQ_NEXT(b, link))
 		for (uint32_t i = 0; i < b->count; i++)
-			hf_shard_set_add(shards, hf_shard(b->records[i].key));
+			hf_shard_set_add(shards, hf_shard_of(b->records[i].key));
 	return hf_shard_set_next(shards, 0) < HF_SHARDS;
 }
 

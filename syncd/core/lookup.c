@@ -25,7 +25,7 @@ static struct hf_member *find_candidate(struct hf_sync *s, uint64_t digest, uint
 		attempt -= owners->replicas;
 		owners = s->view.previous;
 	}
-	return owners ? hf_live_other(s, owners->owner[hf_shard(digest)][attempt]) : NULL;
+	return owners ? hf_live_other(s, owners->owner[hf_shard_of(digest)][attempt]) : NULL;
 }
 
 static void take_found(struct hf_lookup *l, uint32_t i, const struct hf_record *record)
@@ -55,11 +55,11 @@ static void send_lookup(struct hf_sync *s, struct hf_lookup *l, struct hf_member
 			const uint64_t *digests, uint32_t count)
 {
 	Holdfast__Lookup message = HOLDFAST__LOOKUP__INIT;
-	uint8_t packed[HF_SYNC_LOOKUP_MAX * HF_PACKED_DIGEST];
+	uint8_t packed[HF_SYNC_LOOKUP_MAX * HF_PACKED_FLOW_HASH];
 
 	message.ticket = wire_ticket(l);
 	message.digests.data = packed;
-	message.digests.len = hf_digests_pack(digests, count, packed);
+	message.digests.len = hf_flow_hashes_pack(digests, count, packed);
 	hf_send(s, m, &message.base);
 }
 
@@ -132,7 +132,7 @@ int hf_sync_lookup(struct hf_sync *s, const uint64_t *digests, uint32_t count, u
 	for (uint32_t i = 0; i < count; i++) {
 		const struct hf_record *record = hf_store_find(s->store, digests[i]);
 
-		l->digests[i] &= HF_DIGEST_MASK;
+		l->digests[i] &= HF_FLOW_HASH_MASK;
 		if (record)
 			take_found(l, i, record);
 	}
@@ -150,8 +150,8 @@ void hf_lookup_take(struct hf_sync *s, struct hf_member *from, const Holdfast__L
 	struct hf_record known[HF_SYNC_LOOKUP_MAX];
 	uint8_t packed[HF_PACKED_SIZE(HF_SYNC_LOOKUP_MAX)];
 	uint32_t count = 0, fits = answer_room(s);
-	int asked = hf_digests_unpack(lookup->digests.data, lookup->digests.len, digests,
-				      HF_SYNC_LOOKUP_MAX);
+	int asked = hf_flow_hashes_unpack(lookup->digests.data, lookup->digests.len, digests,
+					  HF_SYNC_LOOKUP_MAX);
 
 	if (asked < 0) {
 		s->counters.drop_undecodable++;
@@ -173,7 +173,7 @@ void hf_lookup_take(struct hf_sync *s, struct hf_member *from, const Holdfast__L
 static void add_found(struct hf_lookup *l, const struct hf_record *record)
 {
 	for (uint32_t i = 0; i < l->count; i++) {
-		if (l->digests[i] == hf_record_digest(record)) {
+		if (l->digests[i] == hf_record_flow_hash(record)) {
 			take_found(l, i, record);
 			return;
 		}

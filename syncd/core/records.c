@@ -36,7 +36,7 @@ static void send_to(struct hf_sync *s, uint64_t id, const struct hf_record *r)
  * not owners learn of the new connection only in this way. */
 static void tell_others(struct hf_sync *s, const struct hf_record *r)
 {
-	uint32_t shard = hf_shard(r->key);
+	uint32_t shard = hf_shard_of(r->key);
 
 	if (!hf_owners_owns(&s->view.now, shard, s->self->party.id))
 		return;
@@ -97,7 +97,7 @@ static void take_foreign(struct hf_sync *s, uint32_t shard)
 void hf_records_apply(struct hf_sync *s, const struct hf_record *records, uint32_t count)
 {
 	for (uint32_t i = 0; i < count; i++) {
-		uint32_t shard = hf_shard(records[i].key);
+		uint32_t shard = hf_shard_of(records[i].key);
 
 		apply_record(s, &records[i]);
 		/* Records that are fetched belong to shards that this node will own. */
@@ -114,7 +114,7 @@ void hf_sync_export(struct hf_sync *s, const struct hf_record *records, uint32_t
 	s->now = now;
 	s->counters.records_exported += count;
 	for (uint32_t i = 0; i < count; i++) {
-		const uint64_t *owner = owners->owner[hf_shard(records[i].key)];
+		const uint64_t *owner = owners->owner[hf_shard_of(records[i].key)];
 
 		for (uint32_t rank = 0; rank < owners->replicas && owner[rank]; rank++) {
 			if (owner[rank] == s->self->party.id)

@@ -50,7 +50,7 @@ static uint32_t slot_of(const struct hf_store_shard *shard, uint64_t digest)
 {
 	uint32_t i = home_of(shard, digest);
 
-	while (shard->slots[i].backend && hf_record_digest(&shard->slots[i]) != digest)
+	while (shard->slots[i].backend && hf_record_flow_hash(&shard->slots[i]) != digest)
 		i = (i + 1) & (shard->size - 1);
 	return i;
 }
@@ -64,7 +64,7 @@ static bool grow_shard(struct hf_store_shard *shard)
 		return false;
 	for (uint32_t i = 0; i < shard->size; i++)
 		if (shard->slots[i].backend)
-			larger.slots[slot_of(&larger, hf_record_digest(&shard->slots[i]))] =
+			larger.slots[slot_of(&larger, hf_record_flow_hash(&shard->slots[i]))] =
 				shard->slots[i];
 	free(shard->slots);
 	shard->slots = larger.slots;
@@ -92,12 +92,12 @@ static enum hf_merge replace_record(struct hf_record *held, const struct hf_reco
 
 enum hf_merge hf_store_merge(struct hf_store *store, const struct hf_record *record)
 {
-	struct hf_store_shard *shard = &store->shards[hf_shard(record->key)];
+	struct hf_store_shard *shard = &store->shards[hf_shard_of(record->key)];
 	struct hf_record *slot;
 
 	if ((shard->count + 1) * 4 > shard->size * 3 && !grow_shard(shard))
 		return HF_MERGE_FULL;
-	slot = &shard->slots[slot_of(shard, hf_record_digest(record))];
+	slot = &shard->slots[slot_of(shard, hf_record_flow_hash(record))];
 	if (slot->backend)
 		return replace_record(slot, record);
 	if (store->count >= store->most || shard->count >= SHARD_MAX)
@@ -105,25 +105,25 @@ enum hf_merge hf_store_merge(struct hf_store *store, const struct hf_record *rec
 	*slot = *record;
 	shard->count++;
 	store->count++;
-	hf_shard_set_add(&store->held, hf_shard(record->key));
+	hf_shard_set_add(&store->held, hf_shard_of(record->key));
 	return HF_MERGE_NEW;
 }
 
 const struct hf_record *hf_store_find(const struct hf_store *store, uint64_t digest)
 {
-	const struct hf_store_shard *shard = &store->shards[hf_shard(digest)];
+	const struct hf_store_shard *shard = &store->shards[hf_shard_of(digest)];
 	const struct hf_record *slot;
 
 	if (!shard->count)
 		return NULL;
-	slot = &shard->slots[slot_of(shard, digest & HF_DIGEST_MASK)];
+	slot = &shard->slots[slot_of(shard, digest & HF_FLOW_HASH_MASK)];
 	return slot->backend ? slot : NULL;
 }
 
 bool hf_store_end_dispute(struct hf_store *store, uint64_t digest)
 {
-	struct hf_store_shard *shard = &store->shards[hf_shard(digest)];
-	struct hf_record *held = &shard->slots[slot_of(shard, digest & HF_DIGEST_MASK)];
+	struct hf_store_shard *shard = &store->shards[hf_shard_of(digest)];
+	struct hf_record *held = &shard->slots[slot_of(shard, digest & HF_FLOW_HASH_MASK)];
 	const bool was_disputed = held->key & DISPUTED;
 
 	held->key &= ~(uint64_t)DISPUTED;
@@ -140,7 +140,7 @@ uint32_t hf_store_shard_digest(const struct hf_store *store, uint32_t shard, str
 		uint64_t missed = r->stamp.tenths + MISSED.tenths < before.tenths;
 
 		if (r->backend && (r->key & KNOWN || r->stamp.tenths < before.tenths))
-			digest += hf_hash_mix64(hf_record_digest(r) ^
+			digest += hf_hash_mix64(hf_record_flow_hash(r) ^
 						hf_hash_mix64(r->backend | missed << 32));
 	}
 	return digest ^ digest >> 32;
@@ -166,7 +166,7 @@ static void erase_slot(struct hf_store_shard *shard, uint32_t hole)
 
 	shard->count--;
 	for (uint32_t i = (hole + 1) & mask; shard->slots[i].backend; i = (i + 1) & mask) {
-		uint32_t home = home_of(shard, hf_record_digest(&shard->slots[i]));
+		uint32_t home = home_of(shard, hf_record_flow_hash(&shard->slots[i]));
 
 		if (((i - home) & mask) < ((i - hole) & mask))
 			continue;

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 #include "lib/packet/plain.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
@@ -55,7 +55,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	memcpy(frame, bytes, length);
 	if (hf_parse(frame, frame + length, &p) == HF_PARSED_FLOW) {
 		check_flow(&p, frame, frame + length);
-		must(hf_slot(hf_chooser(hf_digest(&p, key)), 65537) < 65537);
+		must(hf_slot_index(hf_slot_hash(hf_flow_hash(&p, key)), 65537) < 65537);
 	}
 	check_short_cut(frame, frame + length);
 	free(room);

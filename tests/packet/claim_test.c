@@ -42,8 +42,8 @@ static void a_guess_that_was_wrong_is_put_right(void **state)
 		/* It is an exception: the owners know of it at once. */
 		assert_int_equal(talk.exported_count, 1);
 		assert_int_equal(talk.exported.backend, harness_backend_id(&talk.node, "p", "a"));
-		assert_int_equal(hf_record_digest(&talk.exported),
-				 harness_digest(&f) & HF_DIGEST_MASK);
+		assert_int_equal(hf_record_flow_hash(&talk.exported),
+				 harness_digest(&f) & HF_FLOW_HASH_MASK);
 		assert_int_equal(talk.exported_age.tenths, 0);
 		talk_set_slots("c", "b");
 		talk_node_sends(&f, A);

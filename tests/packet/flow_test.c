@@ -10,7 +10,7 @@
 #include "lbnode/flows/core/answer_rates.h"
 #include "lbnode/flows/core/sweeper.h"
 #include "lib/bpf/percpu.h"
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 #include "lib/cluster/maglev.h"
 #include "tests/frame.h"
 #include "tests/packet/outer.h"
@@ -89,8 +89,9 @@ static int model_choice(uint16_t port, const char *const *names, uint32_t count)
 	assert_int_equal(hf_maglev_fill(m, count, slots, 65537), 0);
 	inet_pton(AF_INET, "192.0.2.99", p.source);
 	inet_pton(AF_INET, VIP, p.destination);
-	return slots[hf_slot(
-		hf_chooser(hf_digest(&p, (struct hf_key){ HARNESS_KEY0, HARNESS_KEY1 })), 65537)];
+	return slots[hf_slot_index(
+		hf_slot_hash(hf_flow_hash(&p, (struct hf_key){ HARNESS_KEY0, HARNESS_KEY1 })),
+		65537)];
 }
 
 static void new_flows_go_to_their_slots_backend(void **state)

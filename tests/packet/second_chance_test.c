@@ -13,7 +13,7 @@
 #include "lbnode/bpf/maps/flow_table.h"
 #include "lbnode/plan/core/cluster.h"
 #include "lib/packet/base.h"
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 #include "lib/packet/returns.h"
 #include "tests/packet/verdict.h"
 #include "tests/unit/unit.h"

@@ -17,7 +17,7 @@
 #include "lbnode/flows/core/sharing.h"
 #include "lbnode/flows/core/sweeper.h"
 #include "lib/packet/base.h"
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 #include "tests/packet/verdict.h"
 #include "tests/unit/unit.h"
 
@@ -165,9 +165,9 @@ static void flow(struct frame *f, uint16_t port, uint8_t flags)
 /* Another node's record of the flow comes here. */
 static void record(const struct frame *f, uint32_t backend)
 {
-	const struct hf_record r = {
-		.key = (harness_digest(f) & HF_DIGEST_MASK) | HF_PIN_ESTABLISHED, .backend = backend
-	};
+	const struct hf_record r = { .key = (harness_digest(f) & HF_FLOW_HASH_MASK) |
+					    HF_PIN_ESTABLISHED,
+				     .backend = backend };
 
 	hf_sharing_import(&sharing, &r, HF_AGE(0));
 }

@@ -11,7 +11,7 @@
 
 #include "lbhost/claims/claim.h"
 #include "lbnode/plan/core/cluster.h"
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 #include "tests/packet/verdict.h"
 #include "tests/unit/unit.h"
 

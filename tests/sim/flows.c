@@ -65,7 +65,7 @@ void sim_add_flows(struct sim *sim, uint32_t node, uint32_t count, struct hf_us 
 		}
 		flow = &sim->flows[sim->flow_count++];
 		memset(flow, 0, sizeof(*flow));
-		flow->record.key = (hf_random_next(&sim->random) & HF_DIGEST_MASK) | 1 |
+		flow->record.key = (hf_random_next(&sim->random) & HF_FLOW_HASH_MASK) | 1 |
 				   (sim_chance(sim) < 0.05 ? HF_RECORD_EXCEPTION : 0);
 		flow->record.backend = 1 + hf_random_below(&sim->random, 1000);
 		flow->holder = node;
@@ -84,7 +84,7 @@ void sim_export(struct sim *sim, uint32_t node, const struct hf_shard_set *shard
 		struct sim_flow *flow = &sim->flows[i];
 
 		if (flow->holder == node &&
-		    (!shards || hf_shard_set_has(shards, hf_shard(flow->record.key))))
+		    (!shards || hf_shard_set_has(shards, hf_shard_of(flow->record.key))))
 			export_one(sim, flow);
 	}
 }

@@ -147,7 +147,7 @@ bool sim_members_agree(struct sim *sim, void *unused)
 static bool has(const struct sim_node *node, const struct sim_flow *flow)
 {
 	const struct hf_record *held =
-		node->sync ? sim_held(node->sync, hf_record_digest(&flow->record)) : NULL;
+		node->sync ? sim_held(node->sync, hf_record_flow_hash(&flow->record)) : NULL;
 
 	return held && held->backend == flow->record.backend;
 }
@@ -156,7 +156,7 @@ static bool has(const struct sim_node *node, const struct sim_flow *flow)
 static bool has_this_or_newer(const struct sim_node *node, const struct sim_flow *flow)
 {
 	const struct hf_record *held =
-		node->sync ? sim_held(node->sync, hf_record_digest(&flow->record)) : NULL;
+		node->sync ? sim_held(node->sync, hf_record_flow_hash(&flow->record)) : NULL;
 
 	return held && (held->backend == flow->record.backend ||
 			held->stamp.tenths >= flow->record.stamp.tenths);
@@ -170,7 +170,7 @@ static void note_holders(struct sim *sim, const struct sim_flow *flow)
 	for (uint32_t i = 0; i < sim->count; i++) {
 		const struct sim_node *n = &sim->nodes[i];
 		const struct hf_record *held =
-			n->sync ? sim_held(n->sync, hf_record_digest(&flow->record)) : NULL;
+			n->sync ? sim_held(n->sync, hf_record_flow_hash(&flow->record)) : NULL;
 
 		if (held)
 			sim_note(sim, "  %s has backend %u, stamp %u", n->name, held->backend,
@@ -201,7 +201,7 @@ uint32_t sim_missing_records(struct sim *sim, struct hf_us before)
 			continue;
 		for (uint32_t rank = 0; rank < owners->replicas; rank++) {
 			const struct sim_node *owner =
-				sim_find(sim, owners->owner[hf_shard(flow->record.key)][rank]);
+				sim_find(sim, owners->owner[hf_shard_of(flow->record.key)][rank]);
 
 			if (!owner || has(owner, flow))
 				continue;
@@ -226,7 +226,7 @@ static bool holder_lives(const struct sim *sim, const struct sim_flow *flow)
 static void note_seen(struct sim *sim, struct sim_flow *flow, uint32_t node)
 {
 	const struct sim_node *n = &sim->nodes[node];
-	const struct hf_record *held = sim_held(n->sync, hf_record_digest(&flow->record));
+	const struct hf_record *held = sim_held(n->sync, hf_record_flow_hash(&flow->record));
 	int64_t left = (int64_t)held->stamp.tenths + HF_RECORD_LIFETIME.tenths -
 		       hf_stamp_at(n->sync, sim_local(n, sim->now)).tenths;
 

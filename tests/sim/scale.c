@@ -55,7 +55,7 @@ static uint64_t digest_of(uint32_t node, uint32_t flow)
 	uint64_t first = flow % SLICES * HF_SHARDS / SLICES;
 	uint64_t shard = first + hash % (HF_SHARDS / SLICES);
 
-	return (shard << (64 - HF_SHARD_BITS) | hash >> HF_SHARD_BITS) & HF_DIGEST_MASK;
+	return (shard << (64 - HF_SHARD_BITS) | hash >> HF_SHARD_BITS) & HF_FLOW_HASH_MASK;
 }
 
 /* Who has the node's flow: another one, after a rehash. */
@@ -90,7 +90,7 @@ static void export_slice(struct load *l, struct sim_node *node)
 			l->moved && l->tick - l->moved < 2 * SLICES && l->tick - l->moved >= SLICES;
 
 		if (is_new || flow / SLICES % REFRESH == second % REFRESH ||
-		    (again && hf_shard_set_has(&l->again[i], hf_shard(digest))))
+		    (again && hf_shard_set_has(&l->again[i], hf_shard_of(digest))))
 			export_flow(l, node, digest);
 	}
 	for (uint32_t k = 0; k < NEW_FLOWS / SLICES; k++)
@@ -152,7 +152,7 @@ static uint32_t count_hops(const struct sim_node *node, uint64_t digest)
 		return 0;
 	for (int i = 0; i < 2 && tables[i]; i++) {
 		for (uint32_t rank = 0; rank < tables[i]->replicas; rank++) {
-			uint64_t id = tables[i]->owner[hf_shard(digest)][rank];
+			uint64_t id = tables[i]->owner[hf_shard_of(digest)][rank];
 			const struct sim_node *owner = sim_find(node->sim, id);
 
 			if (owner == node)

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 #include "tests/unit/unit.h"
 
 static struct hf_key key_of(const char *hex)
@@ -53,8 +53,8 @@ static void golden_vectors(void **state)
 					destination, &sport, &dport, &protocol, &digest, &slot),
 				 8);
 		p = packet_of(source, destination, sport, dport, protocol);
-		assert_int_equal(hf_digest(&p, key_of(key)), digest);
-		assert_int_equal(hf_slot(hf_chooser(digest), 65537), slot);
+		assert_int_equal(hf_flow_hash(&p, key_of(key)), digest);
+		assert_int_equal(hf_slot_index(hf_slot_hash(digest), 65537), slot);
 		vectors++;
 	}
 	fclose(file);
@@ -71,45 +71,45 @@ static void clients_have_digests(void **state)
 	const struct hf_packet far6 = packet_of("2001:db8:0:80::1", "2001:db8::", 1, 80, 6);
 
 	(void)state;
-	assert_int_not_equal(hf_client_digest(near4.source, 32, key),
-			     hf_client_digest(far4.source, 32, key));
-	assert_int_not_equal(hf_client_digest(near4.source, 25, key),
-			     hf_client_digest(far4.source, 25, key));
-	assert_int_equal(hf_client_digest(near4.source, 24, key),
-			 hf_client_digest(far4.source, 24, key));
-	assert_int_not_equal(hf_client_digest(near6.source, 57, key),
-			     hf_client_digest(far6.source, 57, key));
-	assert_int_equal(hf_client_digest(near6.source, 56, key),
-			 hf_client_digest(far6.source, 56, key));
+	assert_int_not_equal(hf_client_affinity_hash(near4.source, 32, key),
+			     hf_client_affinity_hash(far4.source, 32, key));
+	assert_int_not_equal(hf_client_affinity_hash(near4.source, 25, key),
+			     hf_client_affinity_hash(far4.source, 25, key));
+	assert_int_equal(hf_client_affinity_hash(near4.source, 24, key),
+			 hf_client_affinity_hash(far4.source, 24, key));
+	assert_int_not_equal(hf_client_affinity_hash(near6.source, 57, key),
+			     hf_client_affinity_hash(far6.source, 57, key));
+	assert_int_equal(hf_client_affinity_hash(near6.source, 56, key),
+			 hf_client_affinity_hash(far6.source, 56, key));
 }
 
 static void every_field_counts(void **state)
 {
 	const struct hf_key key = { 1, 2 };
 	struct hf_packet p = packet_of("192.0.2.1", "203.0.113.10", 1000, 80, IPPROTO_TCP);
-	const uint64_t digest = hf_digest(&p, key);
+	const uint64_t digest = hf_flow_hash(&p, key);
 	struct hf_packet q;
 
 	(void)state;
 	q = p, q.source[0] ^= 1;
-	assert_int_not_equal(hf_digest(&q, key), digest);
+	assert_int_not_equal(hf_flow_hash(&q, key), digest);
 	q = p, q.destination[0] ^= 1;
-	assert_int_not_equal(hf_digest(&q, key), digest);
+	assert_int_not_equal(hf_flow_hash(&q, key), digest);
 	q = p, q.source_port ^= 1;
-	assert_int_not_equal(hf_digest(&q, key), digest);
+	assert_int_not_equal(hf_flow_hash(&q, key), digest);
 	q = p, q.destination_port ^= 1;
-	assert_int_not_equal(hf_digest(&q, key), digest);
+	assert_int_not_equal(hf_flow_hash(&q, key), digest);
 	q = p, q.protocol = IPPROTO_UDP;
-	assert_int_not_equal(hf_digest(&q, key), digest);
-	assert_int_not_equal(hf_digest(&p, (struct hf_key){ 1, 3 }), digest);
+	assert_int_not_equal(hf_flow_hash(&q, key), digest);
+	assert_int_not_equal(hf_flow_hash(&p, (struct hf_key){ 1, 3 }), digest);
 }
 
 static void slots_stay_in_the_table(void **state)
 {
 	(void)state;
-	assert_int_equal(hf_slot(0, 65537), 0);
-	assert_int_equal(hf_slot(UINT32_MAX, 65537), 65536);
-	assert_int_equal(hf_slot(UINT32_MAX, 3), 2);
+	assert_int_equal(hf_slot_index(0, 65537), 0);
+	assert_int_equal(hf_slot_index(UINT32_MAX, 65537), 65536);
+	assert_int_equal(hf_slot_index(UINT32_MAX, 3), 2);
 }
 
 int main(void)

@@ -131,14 +131,14 @@ static void digests(void **state)
 {
 	const uint64_t d[] = { 0x1122334455667700, 0xff00000000000100 };
 	uint64_t back[2];
-	uint8_t packed[2 * HF_PACKED_DIGEST];
+	uint8_t packed[2 * HF_PACKED_FLOW_HASH];
 
 	(void)state;
-	assert_int_equal(hf_digests_pack(d, 2, packed), sizeof(packed));
-	assert_int_equal(hf_digests_unpack(packed, sizeof(packed), back, 2), 2);
+	assert_int_equal(hf_flow_hashes_pack(d, 2, packed), sizeof(packed));
+	assert_int_equal(hf_flow_hashes_unpack(packed, sizeof(packed), back, 2), 2);
 	assert_memory_equal(back, d, sizeof(d));
-	assert_int_equal(hf_digests_unpack(packed, sizeof(packed) - 1, back, 2), -EBADMSG);
-	assert_int_equal(hf_digests_unpack(packed, sizeof(packed), back, 1), -EBADMSG);
+	assert_int_equal(hf_flow_hashes_unpack(packed, sizeof(packed) - 1, back, 2), -EBADMSG);
+	assert_int_equal(hf_flow_hashes_unpack(packed, sizeof(packed), back, 1), -EBADMSG);
 }
 
 static void shard_sets(void **state)
@@ -155,7 +155,7 @@ static void shard_sets(void **state)
 	assert_int_equal(hf_shard_set_next(&set, 65), HF_SHARDS - 1);
 	hf_shard_set_remove(&set, HF_SHARDS - 1);
 	assert_int_equal(hf_shard_set_next(&set, 65), HF_SHARDS);
-	assert_int_equal(hf_shard(UINT64_MAX), HF_SHARDS - 1);
+	assert_int_equal(hf_shard_of(UINT64_MAX), HF_SHARDS - 1);
 }
 
 int main(void)

@@ -10,7 +10,7 @@
 
 static struct hf_record record(uint64_t digest, uint32_t backend, uint32_t stamp)
 {
-	return (struct hf_record){ digest & HF_DIGEST_MASK, backend, { stamp } };
+	return (struct hf_record){ digest & HF_FLOW_HASH_MASK, backend, { stamp } };
 }
 
 static void merges(void **state)
@@ -122,7 +122,7 @@ static void agrees_with_a_model(void **state)
 		struct hf_record r = record(crowded(&random) | 1 << 8, 1 + step % 9, step / 10);
 		uint32_t i = 0;
 
-		while (i < count && hf_record_digest(&model[i]) != hf_record_digest(&r))
+		while (i < count && hf_record_flow_hash(&model[i]) != hf_record_flow_hash(&r))
 			i++;
 		if (i == count)
 			model[count++] = r;

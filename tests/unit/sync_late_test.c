@@ -247,7 +247,7 @@ static void a_port_that_is_used_again(void **state)
 	(void)state;
 	begin(4);
 	owners = &core(0)->view.now;
-	while (hf_owners_owns(owners, hf_shard(digest), hf_sync_self(core(former))->party.id))
+	while (hf_owners_owns(owners, hf_shard_of(digest), hf_sync_self(core(former))->party.id))
 		former++;
 	export(former, digest, 7, 0);
 	assert_int_equal(seen.backend[former], 0);
@@ -270,7 +270,8 @@ static void a_new_connection_ends_a_dispute(void **state)
 	for (uint64_t digest = 0x123456789a00, order = 0; order < 2; order++, digest += 0x100) {
 		uint32_t loser = 0;
 
-		while (hf_owners_owns(&core(0)->view.now, hf_shard(digest), sim->nodes[loser].id))
+		while (hf_owners_owns(&core(0)->view.now, hf_shard_of(digest),
+				      sim->nodes[loser].id))
 			loser++;
 		if (order == 0)
 			export(loser, digest, 7, 1100);

@@ -148,7 +148,7 @@ static void records_keep_their_ages_between_clocks_that_differ(void **state)
 	sim_run_for(sim, HF_SECONDS(10));
 	for (uint32_t i = 0; i < 2 * sim->flow_count; i++) {
 		const struct hf_record *held =
-			sim_held(core(i % 2), hf_record_digest(&sim->flows[i / 2].record));
+			sim_held(core(i % 2), hf_record_flow_hash(&sim->flows[i / 2].record));
 
 		assert_non_null(held);
 		assert_in_range(hf_stamp_at(core(i % 2), local(i % 2)).tenths - held->stamp.tenths,

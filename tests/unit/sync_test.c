@@ -182,9 +182,9 @@ static void a_joiner_is_ready_with_its_snapshot(void **state)
 	sim_run_for(sim, HF_MILLISECONDS(300));
 	owners = &core(0)->view.now;
 	for (uint32_t i = 0; i < sim->flow_count; i++) {
-		uint64_t digest = hf_record_digest(&sim->flows[i].record);
+		uint64_t digest = hf_record_flow_hash(&sim->flows[i].record);
 
-		if (!hf_owners_owns(owners, hf_shard(digest), member(0, who)->party.id))
+		if (!hf_owners_owns(owners, hf_shard_of(digest), member(0, who)->party.id))
 			continue;
 		assert_non_null(sim_held(core(who), digest));
 		held++;
@@ -340,11 +340,11 @@ static void look_ups_go_to_the_second_owner(void **state)
 	sim_run_for(sim, HF_SECONDS(1));
 	owners = &core(0)->view.now;
 	for (uint32_t i = 0; i < sim->flow_count; i++) {
-		digest = hf_record_digest(&sim->flows[i].record);
-		if (!hf_owners_owns(owners, hf_shard(digest), hf_sync_self(core(3))->party.id))
+		digest = hf_record_flow_hash(&sim->flows[i].record);
+		if (!hf_owners_owns(owners, hf_shard_of(digest), hf_sync_self(core(3))->party.id))
 			break;
 	}
-	while (member(0, first)->party.id != owners->owner[hf_shard(digest)][0])
+	while (member(0, first)->party.id != owners->owner[hf_shard_of(digest)][0])
 		first++;
 	began = sim->now;
 	assert_int_equal(hf_sync_lookup(core(3), &digest, 1, 77, sim_local(&sim->nodes[3], began)),
@@ -382,8 +382,8 @@ static void a_large_look_up_finds_all(void **state)
 	sim_run_for(sim, HF_SECONDS(2));
 	owners = &core(3)->view.now;
 	for (uint32_t i = 0; i < sim->flow_count && count < HF_SYNC_LOOKUP_MAX; i++) {
-		uint64_t digest = hf_record_digest(&sim->flows[i].record);
-		const uint64_t *owner = owners->owner[hf_shard(digest)];
+		uint64_t digest = hf_record_flow_hash(&sim->flows[i].record);
+		const uint64_t *owner = owners->owner[hf_shard_of(digest)];
 
 		if (owner[0] == member(3, 0)->party.id && owner[1] == member(3, 1)->party.id)
 			digests[count++] = digest;
@@ -513,11 +513,11 @@ static void exceptions_come_first(void **state)
 	sim->network.bandwidth = 100000;
 	/* A queue of some seconds, and then one exception. */
 	for (uint32_t i = 1; i <= 20000; i++) {
-		r.key = hf_hash_mix64(i) & HF_DIGEST_MASK;
+		r.key = hf_hash_mix64(i) & HF_FLOW_HASH_MASK;
 		r.stamp = hf_stamp_at(core(0), sim_local(&sim->nodes[0], sim->now));
 		hf_sync_export(core(0), &r, 1, sim_local(&sim->nodes[0], sim->now));
 	}
-	digest = r.key = hf_hash_mix64(999999) & HF_DIGEST_MASK;
+	digest = r.key = hf_hash_mix64(999999) & HF_FLOW_HASH_MASK;
 	r.key |= HF_RECORD_EXCEPTION;
 	hf_sync_export(core(0), &r, 1, sim_local(&sim->nodes[0], sim->now));
 	sim_schedule(&sim->nodes[0]);
@@ -543,8 +543,9 @@ static void what_is_confirmed_has_arrived(void **state)
 		sim->network.loss = i < 1000 ? 0.1 : 0;
 		for (; arrived + waiting < i; arrived++)
 			assert_non_null(
-				sim_held(core(1), hf_hash_mix64(arrived + 1) & HF_DIGEST_MASK));
-		r.key = (hf_hash_mix64(i + 1) & HF_DIGEST_MASK) | (i % 3 ? HF_RECORD_EXCEPTION : 0);
+				sim_held(core(1), hf_hash_mix64(arrived + 1) & HF_FLOW_HASH_MASK));
+		r.key = (hf_hash_mix64(i + 1) & HF_FLOW_HASH_MASK) |
+			(i % 3 ? HF_RECORD_EXCEPTION : 0);
 		r.stamp = hf_stamp_at(core(0), now);
 		hf_sync_export(core(0), &r, 1, now);
 		sim_schedule(&sim->nodes[0]);

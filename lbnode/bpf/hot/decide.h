@@ -300,7 +300,7 @@ HF_INLINE bool hf_decide_if_settled(struct hf_cached_flow *cached, const struct 
 
 	if (!hf_can_use_summary(service, 0) || HF_UNLIKELY(service->client_bits))
 		return false;
-	id = hf_settled_home(service, hf_chooser(f->flow_hash));
+	id = hf_settled_home(service, hf_slot_hash(f->flow_hash));
 	if (!HF_LIKELY(!hf_may_have_pin(&pin_ranges, f->flow_hash, service->pool) &&
 		       hf_is_valid_source(f->table, p->source, p->family) &&
 		       (home = hf_cache_backend(cached, id)) &&

@@ -6,7 +6,7 @@
 #ifndef HF_LBNODE_BPF_FLOW_H
 #define HF_LBNODE_BPF_FLOW_H
 
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 #include "lbnode/bpf/maps/rate_limit.h"
 #include "lbnode/bpf/maps/penalties.h"
 #include "lbnode/bpf/hot/source.h"
@@ -121,8 +121,8 @@ __attribute__((noinline)) __u32 hf_slot_hash_of_client(__u64 low, __u64 high, __
 {
 	const __u32 address[4] = { low, low >> 32, high, high >> 32 };
 
-	return hf_chooser(
-		hf_client_digest(address, bits, (struct hf_key){ flow_key.k0, flow_key.k1 }));
+	return hf_slot_hash(hf_client_affinity_hash(address, bits,
+						    (struct hf_key){ flow_key.k0, flow_key.k1 }));
 }
 
 /* The hash that selects the slot of the flow of `p`. */
@@ -132,7 +132,7 @@ HF_INLINE __u32 hf_chooser_of(const struct hf_service *service, const struct hf_
 	return service->client_bits
 		       ? hf_slot_hash_of_client(hf_pair(p->source), hf_pair(p->source + 2),
 						service->client_bits)
-		       : hf_chooser(flow_hash);
+		       : hf_slot_hash(flow_hash);
 }
 
 HF_INLINE const struct hf_slot *hf_find_slot(const struct hf_service *service, __u32 chooser)
@@ -143,7 +143,7 @@ HF_INLINE const struct hf_slot *hf_find_slot(const struct hf_service *service, _
 
 	if (!table)
 		return NULL;
-	index = hf_slot(chooser, service->table_size);
+	index = hf_slot_index(chooser, service->table_size);
 	return bpf_map_lookup_elem(table, &index);
 }
 
@@ -158,7 +158,7 @@ HF_INLINE const struct hf_summary *hf_lookup_summary(void *outer, __u32 pool)
 /* The slot's home if that is its choice, and the pool's summary says so. */
 HF_INLINE __u16 hf_settled_home(const struct hf_service *service, __u32 chooser)
 {
-	const __u32 index = hf_slot(chooser, service->table_size);
+	const __u32 index = hf_slot_index(chooser, service->table_size);
 	const struct hf_summary *summary;
 
 	if (hf_has_small_summary(service->table_size)) {
@@ -219,7 +219,7 @@ __attribute__((noinline)) __u32 hf_rehash_choice(const struct hf_service *servic
 		__u16 id;
 
 		next = next * 0x9e3779b97f4a7c15ULL + 1;
-		id = hf_usable_choice(service, hf_chooser(next), port);
+		id = hf_usable_choice(service, hf_slot_hash(next), port);
 		if (id != HF_NO_BACKEND && id != choice)
 			return id;
 	}
@@ -463,7 +463,7 @@ HF_INLINE void hf_prefetch_new_flow(const struct hf_flow *f)
 
 	hf_bucket_prefetch(hf_get_flow_table(), primary);
 	hf_bucket_prefetch(hf_get_flow_table(), hf_alternate_bucket(primary, f->flow_hash >> 8));
-	slot = hf_find_slot(f->service, hf_chooser(f->flow_hash));
+	slot = hf_find_slot(f->service, hf_slot_hash(f->flow_hash));
 	if (slot)
 		*(const volatile __u16 *)&slot->backend;
 }

@@ -21,11 +21,11 @@
 
 #include "lbnode/bpf/maps/maps.h"
 #include <bpf/bpf_core_read.h>
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 
 HF_INLINE __u64 hf_packet_flow_hash(const struct hf_packet *p)
 {
-	return hf_digest(p, (struct hf_key){ flow_key.k0, flow_key.k1 });
+	return hf_flow_hash(p, (struct hf_key){ flow_key.k0, flow_key.k1 });
 }
 
 /* This CPU's cache. It is never NULL, but the verifier requires the check. */

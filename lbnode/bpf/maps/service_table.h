@@ -11,7 +11,7 @@
 #ifndef HF_LBNODE_BPF_SERVICE_TABLE_H
 #define HF_LBNODE_BPF_SERVICE_TABLE_H
 
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 #include "lbnode/bpf/maps/types.h"
 
 /* What to look for in the cells. */

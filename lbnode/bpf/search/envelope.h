@@ -128,7 +128,8 @@ __attribute__((noinline)) __u32 hf_candidate_with_mac(__u64 mac, __u64 flow_hash
 
 	for (int i = 0; c && i < HF_CANDIDATES_MAX; i++) {
 		const struct hf_backend *peer =
-			&c->peer[c->shard[hf_shard(flow_hash)].candidate[i] & (HF_MAX_PEERS - 1)];
+			&c->peer[c->shard[hf_shard_of(flow_hash)].candidate[i] &
+				 (HF_MAX_PEERS - 1)];
 		const __u32 key = peer->nexthop;
 		const struct hf_nexthop *hop = bpf_map_lookup_elem(&nexthops, &key);
 

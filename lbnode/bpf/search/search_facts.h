@@ -32,7 +32,7 @@ HF_INLINE struct hf_search_facts *hf_current_facts(void)
 HF_INLINE __u16 hf_next_candidate(const struct hf_cluster *c, const struct hf_packet_meta *meta,
 				  bool *has_skipped)
 {
-	const struct hf_shard *shard = &c->shard[hf_shard(meta->flow_hash)];
+	const struct hf_shard *shard = &c->shard[hf_shard_of(meta->flow_hash)];
 
 	for (int i = 0; i < HF_CANDIDATES_MAX; i++) {
 		__u32 index = shard->candidate[i] & (HF_MAX_PEERS - 1), key;

@@ -153,7 +153,7 @@ bool hf_sharing_offer(struct hf_sharing *s, const struct hf_offer *o)
 static bool offer_record(struct hf_sharing *s, enum hf_offer_kind kind, const struct hf_record *r)
 {
 	const struct hf_offer o = { .kind = kind,
-				    .flow_hash = hf_record_digest(r),
+				    .flow_hash = hf_record_flow_hash(r),
 				    .backend = s->output->backend_by_name(s->context, r->backend),
 				    .state = r->key & HF_RECORD_STATE_MASK };
 
@@ -195,14 +195,14 @@ static void age_replica(const struct hf_sharing *s, uint64_t flow_hash, struct h
 
 void hf_sharing_import(struct hf_sharing *s, const struct hf_record *record, struct hf_age age)
 {
-	const struct hf_cell cell = hf_cell_find(s, hf_record_digest(record));
+	const struct hf_cell cell = hf_cell_find(s, hf_record_flow_hash(record));
 	const uint16_t recorded_backend = s->output->backend_by_name(s->context, record->backend);
 	const enum hf_offer_kind kind = classify_record(s, record, age);
 	const struct hf_ms created = HF_MS(s->now.ms - age.tenths * 1000LL / HF_STAMPS_PER_SECOND);
 
 	if (cell.address && recorded_backend && recorded_backend != hf_pin_backend(cell.pin) &&
 	    s->output->is_refuted &&
-	    s->output->is_refuted(s->context, hf_record_digest(record), hf_pin_backend(cell.pin),
+	    s->output->is_refuted(s->context, hf_record_flow_hash(record), hf_pin_backend(cell.pin),
 				  recorded_backend, age))
 		return;
 	/* This node does not know the new flow's backend yet. Without a pin, it asks others. */
@@ -218,7 +218,7 @@ void hf_sharing_import(struct hf_sharing *s, const struct hf_record *record, str
 	if (!offer_record(s, kind, record))
 		return;
 	s->counters[HF_SHARING_RECORDS_KEPT] += !cell.address;
-	age_replica(s, hf_record_digest(record), age);
+	age_replica(s, hf_record_flow_hash(record), age);
 }
 
 /* A pin for another backend has come later, so it stays. */
@@ -231,7 +231,7 @@ static void import_if_backend_known(struct hf_sharing *s, struct hf_deferred_rec
 
 	if (!recorded_backend)
 		return;
-	pin = hf_sharing_pin_of(s, hf_record_digest(&early->record));
+	pin = hf_sharing_pin_of(s, hf_record_flow_hash(&early->record));
 	if (age_ms < HF_REPLICA_TIMEOUT_MS && (!pin || hf_pin_backend(pin) == recorded_backend))
 		hf_sharing_import(s, &early->record, HF_AGE(age_ms * HF_STAMPS_PER_SECOND / 1000));
 	early->record.backend = 0;
@@ -252,7 +252,7 @@ bool hf_sharing_add_foreign_flow(struct hf_sharing *s, uint64_t flow_hash, uint1
 				 enum hf_pin_state state)
 {
 	const struct hf_record record = {
-		.key = (flow_hash & HF_DIGEST_MASK) | state | HF_RECORD_EXCEPTION,
+		.key = (flow_hash & HF_FLOW_HASH_MASK) | state | HF_RECORD_EXCEPTION,
 		.backend = s->output->name_of_backend(s->context, backend),
 	};
 
@@ -267,7 +267,7 @@ void hf_sharing_on_reply(struct hf_sharing *s, const struct hf_record *record, b
 	s->counters[HF_SHARING_FLOWS_TOLD]++;
 	/* A half-closed connection may have no record, and this one is an earlier connection's. */
 	if (hf_record_is_closed(record) &&
-	    hf_pin_is_closed(hf_sharing_pin_of(s, hf_record_digest(record))))
+	    hf_pin_is_closed(hf_sharing_pin_of(s, hf_record_flow_hash(record))))
 		return;
 	offer_record(s, was_guessed ? HF_OFFER_CORRECTION : HF_OFFER_REPLY, record);
 }

@@ -68,7 +68,7 @@ bool hf_sharing_is_counted_here(const struct hf_sharing *s, uint32_t bucket, uin
 		return false;
 	return !is_known_to_owners(s, cell) ||
 	       !hf_shard_set_has(&s->counted_elsewhere,
-				 hf_shard(hf_pin_flow_hash(pin, bucket, s->count)));
+				 hf_shard_of(hf_pin_flow_hash(pin, bucket, s->count)));
 }
 
 static bool export_pin(struct hf_sharing *s, struct hf_cell cell, bool is_urgent, struct hf_age age)
@@ -203,7 +203,7 @@ void hf_sharing_take_over(struct hf_sharing *s, uint32_t bucket, uint32_t positi
 
 	if (s->now.ms >= s->takeover_deadline.ms || !is_refresh_overdue(s, cell) ||
 	    hf_pin_is_closed(cell.pin) || !hf_sharing_is_replica(s, bucket, position, cell.pin) ||
-	    !hf_shard_set_has(&s->owned, hf_shard(flow_hash_of_cell(s, cell))))
+	    !hf_shard_set_has(&s->owned, hf_shard_of(flow_hash_of_cell(s, cell))))
 		return;
 	if (hf_pin_swap(cell.address, cell.pin, hf_pin_with_idle(cell.pin, HF_PIN_IDLE_WEAK + 1)))
 		hf_cell_set_info(s, cell, HF_ORIGIN_LOCAL, HF_DUE_AGAIN);
@@ -215,7 +215,7 @@ uint64_t hf_sharing_expire(struct hf_sharing *s, uint32_t bucket, uint32_t posit
 	const struct hf_export_info expired = { HF_ORIGIN_RECORD, .has_expired = true };
 
 	if (!is_exportable(s, pin) || hf_cell_get_info(s, cell).origin != HF_ORIGIN_LOCAL ||
-	    !hf_shard_set_has(&s->owned, hf_shard(flow_hash_of_cell(s, cell)))) {
+	    !hf_shard_set_has(&s->owned, hf_shard_of(flow_hash_of_cell(s, cell)))) {
 		hf_cell_clear_info(s, cell);
 		return 0;
 	}
@@ -281,7 +281,7 @@ bool hf_sharing_export_exceptions(struct hf_sharing *s, struct hf_ms now)
 /* The shard of the lowest digest that has this home bucket. */
 static uint32_t shard_of_bucket(const struct hf_sharing *s, uint32_t bucket)
 {
-	return hf_shard(hf_bucket_first_hash(bucket, s->count) << 32);
+	return hf_shard_of(hf_bucket_first_hash(bucket, s->count) << 32);
 }
 
 static void mark_due_again(struct hf_sharing *s, struct hf_cell cell)
@@ -301,7 +301,8 @@ void hf_sharing_reexport(struct hf_sharing *s, const struct hf_shard_set *shards
 	for (uint32_t bucket = 0; bucket < s->count; bucket++) {
 		uint32_t page_end = bucket | (HF_PAGE_BUCKETS - 1);
 		uint32_t first = shard_of_bucket(s, bucket & ~(HF_PAGE_BUCKETS - 1));
-		uint32_t last = hf_shard((hf_bucket_first_hash(page_end + 1, s->count) - 1) << 32);
+		uint32_t last =
+			hf_shard_of((hf_bucket_first_hash(page_end + 1, s->count) - 1) << 32);
 
 		while (first <= last && !hf_shard_set_has(shards, first))
 			first++;

@@ -5,7 +5,7 @@
 #include <sys/param.h>
 
 #include "lbnode/bpf/maps/service_key.h"
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 
 #define SLOTS_PER_TICK 1000000 /* some 3 ms */
 
@@ -262,8 +262,8 @@ const struct hf_slot *hf_all_homes_slot(const struct hf_all_homes *homes,
 	if (!pool || !pool->slots)
 		return NULL;
 	if (s->client_bits)
-		flow_hash = hf_client_digest(flow->source, s->client_bits, homes->flow_key);
-	return &pool->slots[hf_slot(hf_chooser(flow_hash), pool->size)];
+		flow_hash = hf_client_affinity_hash(flow->source, s->client_bits, homes->flow_key);
+	return &pool->slots[hf_slot_index(hf_slot_hash(flow_hash), pool->size)];
 }
 
 bool hf_all_homes_is_at_risk(const struct hf_all_homes *homes, uint16_t backend)

@@ -2,7 +2,7 @@
 #include "lbnode/homes/core/exceptions.h"
 
 #include "lbnode/homes/core/all_homes.h"
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 
 /* So many marks of other pools cost a pool about 1 % of its rate. */
 #define MAX_FOREIGN_MARKS 1024
@@ -28,7 +28,7 @@ static enum pin_kind classify_pin(const struct hf_all_homes *homes, uint64_t flo
 
 		if (!pool->has_tcp)
 			continue;
-		slot = &pool->slots[hf_slot(hf_chooser(flow_hash), pool->size)];
+		slot = &pool->slots[hf_slot_index(hf_slot_hash(flow_hash), pool->size)];
 		has_homes |= pool->has_any_home;
 		is_redundant &= homes->modes[member->pool] == HF_POOL_SETTLES &&
 				!pool->is_by_client && slot->backend == backend &&
@@ -93,7 +93,7 @@ static bool may_have_chosen(const struct hf_homes *pool, uint64_t flow_hash, uin
 
 	if (!pool->has_tcp || pool->is_by_client)
 		return pool->has_tcp;
-	slot = &pool->slots[hf_slot(hf_chooser(flow_hash), pool->size)];
+	slot = &pool->slots[hf_slot_index(hf_slot_hash(flow_hash), pool->size)];
 	return slot->backend == backend || slot->previous == backend || slot->home == backend;
 }
 

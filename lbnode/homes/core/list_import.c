@@ -4,7 +4,7 @@
 #include <errno.h>
 
 #include "lbnode/bpf/maps/service_table.h"
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 
 static bool needs_lists(const struct hf_all_homes *homes, uint16_t pool)
 {
@@ -98,7 +98,7 @@ static bool add_connection(struct hf_list_import *l, const struct hf_service *s,
 			   const struct hf_conn_list_entry *e)
 {
 	const struct hf_all_homes *homes = l->homes;
-	const uint64_t flow_hash = hf_digest(&e->flow, homes->flow_key);
+	const uint64_t flow_hash = hf_flow_hash(&e->flow, homes->flow_key);
 	const struct hf_slot *slot = hf_all_homes_slot(homes, s, &e->flow, flow_hash),
 			     *old_slot = NULL;
 	struct hf_listed_conn entry = { flow_hash >> 8, hf_listed_service(s),

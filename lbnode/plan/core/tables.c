@@ -9,7 +9,7 @@
 #include "lbnode/bpf/maps/pin.h"
 #include "lbnode/bpf/maps/service_key.h"
 #include "lbnode/plan/core/choices.h"
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 #include "lib/packet/tunnel.h"
 
 #define MAX_SEEDS 1000

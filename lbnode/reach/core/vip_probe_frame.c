@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "lbnode/bpf/hot/outer.h"
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 
 #define SEGMENT_WORDS ((sizeof(struct tcphdr) + sizeof(struct hf_vip_probe)) / 4)
 
@@ -62,7 +62,7 @@ size_t hf_vip_probe_write_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX],
 		ip.source[i] = flow.source[i] = p->source.word[i];
 		ip.destination[i] = flow.destination[i] = p->destination.address.word[i];
 	}
-	payload.tag = (uint32_t)hf_digest(&flow, key);
+	payload.tag = (uint32_t)hf_flow_hash(&flow, key);
 	payload.is_udp = flow.protocol == IPPROTO_UDP;
 	length = write_segment(packet + header_length / 4, &flow, &payload);
 	if (is_ipv4)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Clients of every kind. They keep to their schedule even if their connection has broken, so that
  * all ways see the same connections. */
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 #include "tests/sim/flows/world.h"
 
 #define REPEAT_TURNS  4 /* between retransmissions */
@@ -56,10 +56,10 @@ void make_tuples(void)
 
 		sources[i] = htonl(source);
 		p = flow_of(i);
-		digest = digests[i] = hf_digest(&p, (struct hf_key){ 0, 0 });
+		digest = digests[i] = hf_flow_hash(&p, (struct hf_key){ 0, 0 });
 		if (hf_pin_flow_hash(hf_pin(digest, 1, HF_PIN_ESTABLISHED),
 				     hf_primary_bucket(digest, BUCKETS),
-				     BUCKETS) == (digest & HF_DIGEST_MASK))
+				     BUCKETS) == (digest & HF_FLOW_HASH_MASK))
 			hf_conn_list_add(&tuples,
 					 (struct hf_listed_conn){ digest >> 8, .idle_ms = i++ });
 	}

@@ -28,7 +28,7 @@ static uint32_t message_count;
 
 static bool owns(const struct node *n, uint64_t digest)
 {
-	const uint16_t *owner = owners[hf_shard(digest)];
+	const uint16_t *owner = owners[hf_shard_of(digest)];
 
 	return owner[0] == n - w.nodes || owner[1] == n - w.nodes;
 }
@@ -158,7 +158,7 @@ static void hand_over(uint16_t before[HF_SHARDS][OWNERS])
 {
 	for (const struct hf_record *r = store; r < store + TUPLES; r++)
 		for (int rank = 0; is_alive(r) && rank < OWNERS; rank++) {
-			const uint32_t shard = hf_shard(r->key), owner = owners[shard][rank];
+			const uint32_t shard = hf_shard_of(r->key), owner = owners[shard][rank];
 
 			if (owner != UINT16_MAX && owner != before[shard][0] &&
 			    owner != before[shard][1])

@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "lib/base/mix.h"
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 #include "tests/sim/flows/world.h"
 
 uint32_t host_of_node(const struct node *n)
@@ -33,7 +33,7 @@ uint64_t pin_of(const struct node *n, uint32_t tuple)
 
 const struct hf_slot *slot_of(const struct node *n, uint32_t tuple)
 {
-	return hf_pools_slot(n->pools, pool_of(tuple), hf_chooser(digest_of(tuple)));
+	return hf_pools_slot(n->pools, pool_of(tuple), hf_slot_hash(digest_of(tuple)));
 }
 
 bool has_agent(const struct node *n)

@@ -7,7 +7,7 @@
 #include "lbhost/lists/translations.h"
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/forwarding/pool_notices.h"
+#include "lbnode/forwarding/pool_kv.h"
 #include "lbnode/homes/core/list_import.h"
 #include "lbnode/sync/sync_client.h"
 #include "syncd/core/random.h"

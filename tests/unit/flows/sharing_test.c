@@ -141,7 +141,7 @@ static void sweep_for(int64_t ms)
 
 static uint64_t digest_of(uint64_t i)
 {
-	return (i + 1) * 0x9e3779b97f4a7c15ULL & HF_DIGEST_MASK;
+	return (i + 1) * 0x9e3779b97f4a7c15ULL & HF_FLOW_HASH_MASK;
 }
 
 /* The pin's cell; NULL: there is none. */
@@ -210,7 +210,7 @@ static void a_flow_is_shared_when_it_is_older_than_a_second(void **state)
 	assert_int_equal(exported_count, 0);
 	sweep_for(1000);
 	assert_int_equal(exported_count, 1);
-	assert_int_equal(hf_record_digest(&exported[0]), digest_of(1));
+	assert_int_equal(hf_record_flow_hash(&exported[0]), digest_of(1));
 	assert_int_equal(exported[0].key & 15, HF_PIN_ESTABLISHED);
 	assert_int_equal(exported[0].backend, NAME(BACKEND));
 	assert_int_equal(ages[0], 0);
@@ -367,7 +367,7 @@ static void what_is_urgent_is_shared_at_once(void **state)
 	hf_sharing_export_now(&sharing, digest, HF_MS(now));
 	assert_int_equal(exported_count, 1);
 	assert_true(exceptions[0]);
-	assert_int_equal(hf_record_digest(&exported[0]), digest & HF_DIGEST_MASK);
+	assert_int_equal(hf_record_flow_hash(&exported[0]), digest & HF_FLOW_HASH_MASK);
 	assert_int_equal(exported[0].backend, NAME(BACKEND));
 	sweep_for(HF_REFRESH_MS / 2);
 	assert_int_equal(exported_count, 1);
@@ -431,7 +431,7 @@ static void records_leave_room_for_this_nodes_flows(void **state)
 	(void)state;
 	for (uint64_t i = 0; i < 4ULL * pins; i++) {
 		const struct hf_record r = {
-			.key = (hf_hash_mix64(i) & HF_DIGEST_MASK) | HF_PIN_ESTABLISHED,
+			.key = (hf_hash_mix64(i) & HF_FLOW_HASH_MASK) | HF_PIN_ESTABLISHED,
 			.backend = NAME(BACKEND),
 		};
 
@@ -439,7 +439,7 @@ static void records_leave_room_for_this_nodes_flows(void **state)
 	}
 	assert_in_range(counters[HF_SHARING_RECORDS_KEPT], pins / 2, pins * 4 / 5);
 	for (uint64_t i = 0; i < pins / 8; i++) {
-		uint64_t digest = hf_hash_mix64(~i) & HF_DIGEST_MASK;
+		uint64_t digest = hf_hash_mix64(~i) & HF_FLOW_HASH_MASK;
 
 		refused += hf_flow_insert(table, digest,
 					  hf_pin(digest, BACKEND, HF_PIN_ESTABLISHED)) ==
@@ -609,14 +609,14 @@ static void shards_are_exported_again(void **state)
 	sweep_for(2050);
 	assert_int_equal(exported_count, 1);
 	packet(digest_of(1));
-	hf_shard_set_add(&shards, hf_shard(digest_of(1)));
-	hf_shard_set_add(&shards, hf_shard(digest_of(2)));
+	hf_shard_set_add(&shards, hf_shard_of(digest_of(1)));
+	hf_shard_set_add(&shards, hf_shard_of(digest_of(2)));
 	hf_sharing_reexport(&sharing, &shards);
 	sweep_for(2050);
 	assert_int_equal(exported_count, 3);
 	/* What is kept for others is told as old news, once. */
 	for (uint32_t i = 1; i < 3; i++)
-		assert_int_equal(ages[i], hf_record_digest(&exported[i]) == digest_of(2)
+		assert_int_equal(ages[i], hf_record_flow_hash(&exported[i]) == digest_of(2)
 						  ? HF_SILENT_AGE.tenths
 						  : 0);
 	sweep_for(10000);

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "lbnode/plan/core/tables.h"
-#include "lib/packet/digest.h"
+#include "lib/packet/flow_hash.h"
 
 struct node n;
 
@@ -22,7 +22,7 @@ uint64_t digest_of(uint32_t client)
 {
 	const struct hf_packet p = packet_of(client);
 
-	return hf_digest(&p, n.settled.flow_key);
+	return hf_flow_hash(&p, n.settled.flow_key);
 }
 
 uint16_t pinned_to(uint32_t client)

@@ -8,8 +8,8 @@
  * shard and flow table bucket are all read off it. Of its 64 bits a pin can keep 56
  * (lbnode/bpf/maps/pin.h); what must be computed again from a pin uses only those.
  */
-#ifndef HF_PACKET_DIGEST_H
-#define HF_PACKET_DIGEST_H
+#ifndef HF_PACKET_FLOW_HASH_H
+#define HF_PACKET_FLOW_HASH_H
 
 #include "lib/packet/parse.h"
 #include "lib/packet/siphash.h"
@@ -18,10 +18,10 @@
 #error "digests are read from memory as little-endian words: a big-endian node would disagree"
 #endif
 
-#define HF_DIGEST_LENGTH_IPV4 13ULL
-#define HF_DIGEST_LENGTH_IPV6 37ULL
+#define HF_FLOW_TUPLE_LENGTH_IPV4 13ULL
+#define HF_FLOW_TUPLE_LENGTH_IPV6 37ULL
 
-HF_INLINE __u64 hf_digest(const struct hf_packet *p, struct hf_key key)
+HF_INLINE __u64 hf_flow_hash(const struct hf_packet *p, struct hf_key key)
 {
 	__u64 tail = (__u64)p->protocol << 32 | p->ports;
 	struct hf_sip s;
@@ -29,13 +29,13 @@ HF_INLINE __u64 hf_digest(const struct hf_packet *p, struct hf_key key)
 	hf_sip_start(&s, key);
 	if (p->family == 4) {
 		hf_sip_word(&s, hf_pair(p->destination) << 32 | p->source[0]);
-		hf_sip_word(&s, HF_DIGEST_LENGTH_IPV4 << 56 | tail);
+		hf_sip_word(&s, HF_FLOW_TUPLE_LENGTH_IPV4 << 56 | tail);
 	} else {
 		hf_sip_word(&s, hf_pair(p->source));
 		hf_sip_word(&s, hf_pair(p->source + 2));
 		hf_sip_word(&s, hf_pair(p->destination));
 		hf_sip_word(&s, hf_pair(p->destination + 2));
-		hf_sip_word(&s, HF_DIGEST_LENGTH_IPV6 << 56 | tail);
+		hf_sip_word(&s, HF_FLOW_TUPLE_LENGTH_IPV6 << 56 | tail);
 	}
 	return hf_sip_end(&s);
 }
@@ -50,7 +50,7 @@ HF_INLINE __u32 hf_prefix_mask(__u32 length, __u32 i)
 }
 
 /* The digest of a client: of the first `bits` bits of its address. */
-HF_INLINE __u64 hf_client_digest(const __u32 address[4], __u32 bits, struct hf_key key)
+HF_INLINE __u64 hf_client_affinity_hash(const __u32 address[4], __u32 bits, struct hf_key key)
 {
 	__u64 word[2] = { 0 };
 	struct hf_sip s;
@@ -68,14 +68,14 @@ HF_INLINE __u64 hf_client_digest(const __u32 address[4], __u32 bits, struct hf_k
  * or, if the pool keeps each client's flows together, of the client's digest. The slot is computed
  * by a multiplication, not by a division.
  */
-HF_INLINE __u32 hf_chooser(__u64 digest)
+HF_INLINE __u32 hf_slot_hash(__u64 flow_hash)
 {
-	return digest >> 32;
+	return flow_hash >> 32;
 }
 
-HF_INLINE __u32 hf_slot(__u32 chooser, __u32 size)
+HF_INLINE __u32 hf_slot_index(__u32 slot_hash, __u32 size)
 {
-	return (__u64)chooser * size >> 32;
+	return (__u64)slot_hash * size >> 32;
 }
 
 #endif
