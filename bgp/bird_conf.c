@@ -102,7 +102,7 @@ static bool relies_on_precedence(const struct hf_config *config, uint32_t family
 {
 	for (uint32_t i = 0; i < config->pool_count; i++) {
 		const struct hf_config_pool *pool = &config->pools[i];
-		struct hf_route_match match;
+		struct hf_fib_match match;
 
 		for (uint32_t b = 0; b < pool->backend_count; b++)
 			if (pool->backends[b].address.family == family &&

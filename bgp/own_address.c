@@ -36,7 +36,7 @@ static void resolve_seeds(const struct hf_config_cluster *cluster, uint32_t fami
 
 		if (getaddrinfo(cluster->seeds[i].host, NULL, &hints, &found) != 0)
 			continue;
-		seeds->count += hf_subnet_address(found->ai_addr, address);
+		seeds->count += hf_address_from_sockaddr(found->ai_addr, address);
 		freeaddrinfo(found);
 		host = hf_prefix_of_host(address);
 		seeds->are_on_link |= hf_subnet_find(&host, interface, &own) != -ENOENT;
@@ -74,9 +74,9 @@ struct hf_address hf_own_address_find(const struct hf_config *config, uint32_t f
 	if (getifaddrs(&all) < 0)
 		return best;
 	for (struct ifaddrs *i = all; i; i = i->ifa_next) {
-		if (!(i->ifa_flags & IFF_LOOPBACK) || !hf_subnet_address(i->ifa_addr, &address) ||
-		    address.family != family || !hf_address_is_routable(&address) ||
-		    hf_config_is_vip(config, &address))
+		if (!(i->ifa_flags & IFF_LOOPBACK) ||
+		    !hf_address_from_sockaddr(i->ifa_addr, &address) || address.family != family ||
+		    !hf_address_is_routable(&address) || hf_config_is_vip(config, &address))
 			continue;
 		if (!best.family)
 			resolve_seeds(&config->cluster, family, &seeds);

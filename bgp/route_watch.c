@@ -23,7 +23,7 @@ static void take_route(struct hf_kernel_routes *routes, const struct nlmsghdr *m
 	if (message->nlmsg_type == RTM_DELROUTE)
 		hf_kernel_routes_removed(routes, family, message->nlmsg_pid);
 	else if (hf_kernel_routes_added(routes, family, message->nlmsg_pid, hf_now()) &&
-		 hf_repair_note(what, HF_PUT_BACK, hf_now()))
+		 hf_repair_record(what, HF_REPAIR_RESTORED, hf_now()))
 		hf_warning("another program had removed %s from the kernel, and they are back; if "
 			   "it is systemd-networkd, set " HF_NETWORKD_ROUTES "=no in networkd.conf",
 			   what);

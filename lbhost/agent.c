@@ -261,7 +261,7 @@ static int serve(struct agent *a, const struct hf_host_settings *settings)
 			  settings->allowed_count[HF_HOST_NODE],
 			  settings->allowed_count[HF_HOST_NODE] == 1 ? "" : "s");
 		hf_xdp_backoff_end(settings->instance);
-		hf_repairs_keep(hf_host_repairs_path(settings->instance));
+		hf_repairs_persist_to(hf_host_repairs_path(settings->instance));
 		err = run_loop(a, settings);
 	}
 	hf_host_close(&a->host);

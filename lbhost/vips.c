@@ -11,7 +11,7 @@
 
 bool hf_vip_read(const struct ifaddrs *a, struct hf_address *vip)
 {
-	return (a->ifa_flags & IFF_LOOPBACK) && hf_subnet_address(a->ifa_addr, vip) &&
+	return (a->ifa_flags & IFF_LOOPBACK) && hf_address_from_sockaddr(a->ifa_addr, vip) &&
 	       hf_address_is_routable(vip);
 }
 
@@ -31,14 +31,14 @@ static bool is_vip_in(const struct ifaddrs *list, const struct hf_address *addre
 	for (const struct ifaddrs *a = list; a; a = a->ifa_next)
 		if (hf_vip_read(a, &vip) && hf_address_equal(&vip, address))
 			return true;
-	return hf_address_is_routable(address) && !hf_subnet_entry(list, address);
+	return hf_address_is_routable(address) && !hf_ifaddr_find(list, address);
 }
 
 bool hf_address_is_here(const struct hf_address *address)
 {
 	HF_AUTO_FREEIFADDRS struct ifaddrs *list = NULL;
 
-	return getifaddrs(&list) < 0 || hf_subnet_entry(list, address);
+	return getifaddrs(&list) < 0 || hf_ifaddr_find(list, address);
 }
 
 struct hf_address hf_vips_sample(const struct hf_prefix *vips)
@@ -87,7 +87,7 @@ bool hf_vips_find_client(const struct hf_prefix *vips, struct hf_address *client
 		while (hf_proc_socket_next(file, &s)) {
 			*client = s.peer;
 			if (s.state != TCP_LISTEN && s.state != TCP_TIME_WAIT &&
-			    !hf_subnet_entry(list, client) &&
+			    !hf_ifaddr_find(list, client) &&
 			    (vips ? hf_prefix_contains(vips, &s.own) &&
 					     !hf_prefix_contains(vips, client)
 				  : is_vip_in(list, &s.own)))

@@ -157,8 +157,8 @@ const struct hf_config *hf_load_meant(const struct hf_context *context, bool is_
 /* Only warns, because the file may be installed before the addresses are set up. */
 static void warn_of_lacks(const struct hf_config *config)
 {
-	struct hf_lack lacks[HF_LACKS_MAX];
-	uint32_t count = hf_own_addresses_look(config, lacks);
+	struct hf_missing_address lacks[HF_MISSING_ADDRESSES_MAX];
+	uint32_t count = hf_own_addresses_find_missing(config, lacks);
 
 	for (uint32_t i = 0; i < count; i++) {
 		char address[HF_ADDRESS_TEXT], command[80];

@@ -50,8 +50,8 @@ static bool is_new_on_segment(const struct hf_config *c, const struct hf_config_
 static bool is_own_address(const struct hf_address *vip)
 {
 	struct ifaddrs *all = NULL;
-	const struct ifaddrs *entry = getifaddrs(&all) == 0 ? hf_subnet_entry(all, vip) : NULL;
-	const bool is_own = entry && !hf_subnet_is_none(entry);
+	const struct ifaddrs *entry = getifaddrs(&all) == 0 ? hf_ifaddr_find(all, vip) : NULL;
+	const bool is_own = entry && !hf_ifaddr_has_no_subnet(entry);
 
 	freeifaddrs(all);
 	return is_own;

@@ -168,7 +168,7 @@ static void look_at_router_id(struct hf_findings *findings, const struct hf_clus
 }
 
 struct default_routes {
-	struct hf_route_match of_bird;
+	struct hf_fib_match of_bird;
 	uint32_t hidden; /* the ifindex of one that leads elsewhere; 0: there is none */
 };
 
@@ -187,13 +187,13 @@ static int take_default_route(const struct nlmsghdr *message, void *context)
 	const struct rtmsg *rt = mnl_nlmsg_get_payload(message);
 
 	if (!rt->rtm_dst_len && rt->rtm_table == RT_TABLE_MAIN && rt->rtm_protocol != RTPROT_BIRD)
-		hf_route_interfaces(message, take_default_interface, context);
+		hf_route_for_each_interface(message, take_default_interface, context);
 	return MNL_CB_OK;
 }
 
 static void look_at_default_route(struct hf_findings *findings, uint32_t family)
 {
-	const struct hf_address anywhere = hf_address_anywhere(family, 1);
+	const struct hf_address anywhere = hf_default_route_test_address(family, 1);
 	char room[256] __attribute__((aligned(8))), name[IF_NAMESIZE];
 	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
 	struct rtmsg *rt = mnl_nlmsg_put_extra_header(request, sizeof(*rt));

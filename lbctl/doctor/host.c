@@ -83,7 +83,7 @@ static void look_at_networkd(struct hf_findings *findings, const struct hf_confi
 			" For the addresses that this node holds, set "
 			"KeepConfiguration=yes in the interface's .network file.";
 	hf_finding_add(findings, HF_HEALTH_DOUBTFUL, "systemd-networkd", remedy,
-		       HF_NETWORKD_TROUBLE);
+		       HF_NETWORKD_PROBLEM);
 }
 
 void hf_doctor_host(struct hf_findings *findings, const struct hf_config *config)

@@ -73,9 +73,9 @@ static void look_at_path(struct hf_findings *findings, const struct hf_config_po
 /* A strict rp_filter drops gossip and answers to checks, but not the packets that XDP forwards. */
 static void look_at_rp_filter(struct hf_findings *findings, const char *interface)
 {
-	const bool is_for_all = hf_ipv4_setting("all", "rp_filter") == 1;
+	const bool is_for_all = hf_ipv4_sysctl_read("all", "rp_filter") == 1;
 
-	if (hf_ipv4_setting(interface, "rp_filter") != 1)
+	if (hf_ipv4_sysctl_read(interface, "rp_filter") != 1)
 		return;
 	hf_finding_add(
 		findings, HF_HEALTH_DOUBTFUL, "rp_filter",
@@ -126,8 +126,8 @@ static void look_at_interface(struct hf_findings *findings, const Holdfast__Inte
 static void look_at_addresses(struct hf_findings *findings, const struct hf_config *config,
 			      const struct hf_cluster *cluster)
 {
-	struct hf_lack lacks[HF_LACKS_MAX];
-	uint32_t count = hf_own_addresses_look(config, lacks);
+	struct hf_missing_address lacks[HF_MISSING_ADDRESSES_MAX];
+	uint32_t count = hf_own_addresses_find_missing(config, lacks);
 
 	for (uint32_t i = 0; i < count; i++) {
 		char address[HF_ADDRESS_TEXT], command[80];

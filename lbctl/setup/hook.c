@@ -37,16 +37,16 @@ static void remember_card(void *context, const char *interface)
 static void look_at_routes(const struct hf_config *c, struct node_cards *cards)
 {
 	for (uint32_t family = 4; family <= 6; family += 2) {
-		const struct hf_address anywhere = hf_address_anywhere(family, 1);
+		const struct hf_address anywhere = hf_default_route_test_address(family, 1);
 
-		hf_next_hop_interfaces(&anywhere, remember_card, cards);
+		hf_next_hop_for_each_interface(&anywhere, remember_card, cards);
 	}
 	for (uint32_t i = 0; i < c->service_count; i++)
-		hf_next_hop_interfaces(&c->services[i].vips.address, remember_card, cards);
+		hf_next_hop_for_each_interface(&c->services[i].vips.address, remember_card, cards);
 	for (uint32_t i = 0; i < c->pool_count; i++)
 		for (uint32_t k = 0; k < c->pools[i].backend_count; k++)
-			hf_next_hop_interfaces(&c->pools[i].backends[k].address, remember_card,
-					       cards);
+			hf_next_hop_for_each_interface(&c->pools[i].backends[k].address,
+						       remember_card, cards);
 }
 
 static void look_at_interfaces(const char *text, struct node_cards *cards)

@@ -292,7 +292,7 @@ static void remove_unlisted(int map, const struct ifaddrs *list)
 
 		key = next;
 		err = bpf_map_get_next_key(map, &key, &next);
-		if (!hf_subnet_entry(list, &address))
+		if (!hf_ifaddr_find(list, &address))
 			bpf_map_delete_elem(map, &key);
 	}
 }
@@ -310,7 +310,7 @@ int hf_host_refresh_addresses(struct hf_host *host)
 		return -errno;
 	}
 	for (struct ifaddrs *a = list; a && !err; a = a->ifa_next) {
-		if (!hf_subnet_address(a->ifa_addr, &address))
+		if (!hf_address_from_sockaddr(a->ifa_addr, &address))
 			continue;
 		key = hf_key_of_address(&address);
 		device = a->ifa_flags & IFF_LOOPBACK ? HF_HOST_ON_LOOPBACK : HF_HOST_ON_OTHER;
@@ -360,7 +360,8 @@ static int restore_bound(struct hf_host *host)
 
 	if (!err && !hf_bound_is_attached(host->settings->instance, host->bpf))
 		return -EIO;
-	if (!err && hf_repair_note("the programs at services' sockets", HF_PUT_BACK, hf_now()))
+	if (!err &&
+	    hf_repair_record("the programs at services' sockets", HF_REPAIR_RESTORED, hf_now()))
 		hf_warning(
 			"the programs at services' sockets were gone, and are back: somebody has "
 			"detached them, or deleted their pins");

@@ -194,13 +194,13 @@ int hf_hooks_attach(const struct hf_host_settings *s, struct host_bpf *bpf)
 static int restore_program(const struct hf_host_settings *s, const struct host_bpf *bpf,
 			   const char *interface)
 {
-	char what[HF_REPAIR_NAME];
+	char what[HF_REPAIR_NAME_SIZE];
 	int err = hf_bpffs_make_dir(s->instance);
 
 	if (!err)
 		err = attach_programs(s, bpf, interface);
 	snprintf(what, sizeof(what), "the XDP program of interface %s", interface);
-	if (!err && !uses_tc(bpf) && hf_repair_note(what, HF_PUT_BACK, hf_now()))
+	if (!err && !uses_tc(bpf) && hf_repair_record(what, HF_REPAIR_RESTORED, hf_now()))
 		hf_warning("interface %s had lost its XDP program, and has it again: somebody has "
 			   "detached it, or deleted its pin under " HF_BPFFS_ROOT
 			   ", or made the interface again",

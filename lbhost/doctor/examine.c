@@ -71,9 +71,9 @@ static bool is_named(const struct examination *e, const struct hf_address *addre
  * loopback device or has no subnet. */
 static bool is_vip(const struct examination *e, const struct ifaddrs *a, struct hf_address *vip)
 {
-	if (!hf_subnet_address(a->ifa_addr, vip) || !hf_address_is_routable(vip))
+	if (!hf_address_from_sockaddr(a->ifa_addr, vip) || !hf_address_is_routable(vip))
 		return false;
-	return e->has_named ? is_named(e, vip) : hf_vip_read(a, vip) || hf_subnet_is_none(a);
+	return e->has_named ? is_named(e, vip) : hf_vip_read(a, vip) || hf_ifaddr_has_no_subnet(a);
 }
 
 /* A short backlog is normal, so it is only reported if it is still there after 200 ms. */
@@ -376,7 +376,7 @@ static void look_at_repairs(struct examination *e)
 			    repair->name, "lbhost");
 	/* It leaves lbhost's routes alone unless it manages the loopback device. */
 	if (hf_repair_get(0) && hf_networkd_removes_routes())
-		say(e, DOUBTFUL, "systemd-networkd", HF_NETWORKD_REMEDY, HF_NETWORKD_TROUBLE);
+		say(e, DOUBTFUL, "systemd-networkd", HF_NETWORKD_REMEDY, HF_NETWORKD_PROBLEM);
 }
 
 struct hf_host_fault hf_host_find_fault(const char *instance)

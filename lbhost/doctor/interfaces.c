@@ -91,12 +91,12 @@ static void look_at_bridge(struct examination *e, const char *interface)
 
 static void look_at_settings(struct examination *e, const char *interface)
 {
-	struct hf_uppers uppers;
+	struct hf_upper_devices uppers;
 
-	hf_uppers_find(&uppers, interface);
+	hf_upper_devices_find(&uppers, interface);
 	for (uint32_t i = 0; i < uppers.count; i++) {
 		/* The kernel would drop packets whose answers leave by another interface. */
-		if (hf_ipv4_setting(uppers.name[i], "rp_filter") == 1)
+		if (hf_ipv4_sysctl_read(uppers.name[i], "rp_filter") == 1)
 			tell_fault(e, BAD, HF_HOST_STRICT_RP_FILTER, uppers.name[i]);
 		if (!hf_arp_is_quiet(uppers.name[i]))
 			tell_fault(e, BAD, HF_HOST_ANSWERS_ARP, uppers.name[i]);

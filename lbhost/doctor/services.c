@@ -106,10 +106,10 @@ static void find_candidates(const struct examination *e, struct candidates *c)
 /* The interface of lbhost's that the device gets its packets from; NULL: none. */
 static const char *find_interface_below(const struct examination *e, const char *device)
 {
-	struct hf_uppers uppers;
+	struct hf_upper_devices uppers;
 
 	for (uint32_t i = 0; i < e->interfaces; i++) {
-		hf_uppers_find(&uppers, e->interface[i]);
+		hf_upper_devices_find(&uppers, e->interface[i]);
 		for (uint32_t k = 0; k < uppers.count; k++)
 			if (strcmp(uppers.name[k], device) == 0)
 				return e->interface[i];
@@ -127,8 +127,9 @@ static void find_own_address(const struct examination *e, const struct hf_prefix
 	if (getifaddrs(&list) < 0)
 		return;
 	for (const struct ifaddrs *a = list; a; a = a->ifa_next)
-		if (hf_subnet_address(a->ifa_addr, &address) && hf_address_is_routable(&address) &&
-		    e->node[address.family == 6].family && !hf_prefix_contains(vips, &address) &&
+		if (hf_address_from_sockaddr(a->ifa_addr, &address) &&
+		    hf_address_is_routable(&address) && e->node[address.family == 6].family &&
+		    !hf_prefix_contains(vips, &address) &&
 		    (!path->own.family || strcmp(a->ifa_name, path->device) == 0))
 			path->own = address;
 	path->node = e->node[path->own.family == 6];
@@ -193,7 +194,7 @@ static void report_silent_container(struct examination *e, enum health health,
 {
 	const char *about = HF_ENDPOINT_STR(&t->vip, t->port);
 
-	if (t->vip.family == 4 && !hf_ipv4_setting("all", "forwarding"))
+	if (t->vip.family == 4 && !hf_ipv4_sysctl_read("all", "forwarding"))
 		say(e, health, about, "sysctl -w net.ipv4.ip_forward=1",
 		    "NAT leads it to another address, but this host forwards no packets");
 	else

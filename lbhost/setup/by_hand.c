@@ -18,14 +18,14 @@
 
 bool hf_arp_is_quiet(const char *interface)
 {
-	return hf_ipv4_setting(interface, "arp_ignore") >= ARP_IGNORE &&
-	       hf_ipv4_setting(interface, "arp_announce") >= ARP_ANNOUNCE;
+	return hf_ipv4_sysctl_read(interface, "arp_ignore") >= ARP_IGNORE &&
+	       hf_ipv4_sysctl_read(interface, "arp_announce") >= ARP_ANNOUNCE;
 }
 
 /* Whether to log it: it is missing, and was not before. */
 static bool is_newly_missing(const char *what, bool is_missing)
 {
-	return hf_repair_note(what, is_missing ? HF_MISSING : HF_IN_PLACE, hf_now());
+	return hf_repair_record(what, is_missing ? HF_REPAIR_MISSING : HF_REPAIR_INTACT, hf_now());
 }
 
 /* A prefix that was never local is not reported, because the host may have single addresses of
@@ -54,7 +54,7 @@ static void watch_interface(const char *interface)
 			"net.ipv4.conf.all.arp_ignore=%d net.ipv4.conf.all.arp_announce=%d`",
 			interface, ARP_IGNORE, ARP_ANNOUNCE);
 	if (is_newly_missing(HF_FORMAT("rp_filter of %s", interface),
-			     hf_ipv4_setting(interface, "rp_filter") == STRICT))
+			     hf_ipv4_sysctl_read(interface, "rp_filter") == STRICT))
 		hf_warning("interface %s has a strict rp_filter: clients whose answers leave by "
 			   "another interface get none; `sysctl -w net/ipv4/conf/%s/rp_filter=2`",
 			   interface, interface);
@@ -84,9 +84,9 @@ void hf_by_hand_look(const struct hf_host_settings *s)
 	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP] && !s->translates; i++)
 		watch_vips(&s->allowed[HF_HOST_VIP][i], &was_here[i]);
 	for (uint32_t i = 0; i < s->interface_count; i++) {
-		struct hf_uppers uppers;
+		struct hf_upper_devices uppers;
 
-		hf_uppers_find(&uppers, s->interface[i]);
+		hf_upper_devices_find(&uppers, s->interface[i]);
 		for (uint32_t k = 0; k < uppers.count; k++)
 			watch_interface(uppers.name[k]);
 	}

@@ -82,8 +82,9 @@ static void find_uplinks(struct hf_host_settings *s)
 	if (getifaddrs(&list) < 0)
 		return;
 	for (const struct ifaddrs *a = list; a; a = a->ifa_next)
-		if (hf_subnet_address(a->ifa_addr, &address) && hf_address_is_routable(&address) &&
-		    !hf_subnet_is_none(a) && is_uplink(a->ifa_name))
+		if (hf_address_from_sockaddr(a->ifa_addr, &address) &&
+		    hf_address_is_routable(&address) && !hf_ifaddr_has_no_subnet(a) &&
+		    is_uplink(a->ifa_name))
 			add_interface(s, a->ifa_name);
 }
 
@@ -92,9 +93,10 @@ static int find_interfaces(struct hf_host_settings *s)
 {
 	find_uplinks(s);
 	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_NODE]; i++)
-		hf_next_hop_interfaces(&s->allowed[HF_HOST_NODE][i].address, add_interface, s);
-	hf_next_hop_interfaces(hf_vips_client(4), add_interface, s);
-	hf_next_hop_interfaces(hf_vips_client(6), add_interface, s);
+		hf_next_hop_for_each_interface(&s->allowed[HF_HOST_NODE][i].address, add_interface,
+					       s);
+	hf_next_hop_for_each_interface(hf_vips_client(4), add_interface, s);
+	hf_next_hop_for_each_interface(hf_vips_client(6), add_interface, s);
 	if (s->interface_count)
 		return 0;
 	hf_error("there is no route to the nodes; give the interface on which tunnels arrive by "

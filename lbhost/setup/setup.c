@@ -41,8 +41,9 @@ static const struct rule {
 #define RULES	   (sizeof(rules) / sizeof(rules[0]))
 #define NAME_SIZE  80
 #define RIVALS_MAX 256
-#define CHANGES_MAX \
-	((HF_HOST_INTERFACES_MAX + HF_UPPERS_MAX) * (RULES + 1) + HF_HOST_PREFIXES_MAX + RIVALS_MAX)
+#define CHANGES_MAX                                                                             \
+	((HF_HOST_INTERFACES_MAX + HF_UPPER_DEVICES_MAX) * (RULES + 1) + HF_HOST_PREFIXES_MAX + \
+	 RIVALS_MAX)
 
 #define SYSCTL "net/"
 #define CLSACT "clsact/"
@@ -168,7 +169,7 @@ static int add_change(struct record *r, const char *name, int former, int now)
 static int put_in_force(struct record *r, const char *name, int value)
 {
 	int former = set_value(name, value);
-	char what[HF_REPAIR_NAME];
+	char what[HF_REPAIR_NAME_SIZE];
 
 	if (former == value || former == -ENOENT) /* an interface that is gone has no settings */
 		return 0;
@@ -179,7 +180,7 @@ static int put_in_force(struct record *r, const char *name, int value)
 	if (!find_change(r, name))
 		return add_change(r, name, former, value);
 	snprintf(what, sizeof(what), "%s%s", is_sysctl(name) ? "" : "the local route to ", name);
-	if (hf_repair_note(what, HF_PUT_BACK, hf_now()))
+	if (hf_repair_record(what, HF_REPAIR_RESTORED, hf_now()))
 		hf_warning("something on this host has %s %s: lbhost has put it right. To end "
 			   "that: `lbhost disable`",
 			   former ? "changed" : "reset or removed", name);
@@ -199,7 +200,7 @@ static int keep_setting(struct record *r, const char *interface, const struct ru
 	const char *name = HF_FORMAT("net/ipv4/conf/%s/%s", interface, rule->name);
 
 	want(r, name);
-	if (!(rule->wrong >> (hf_ipv4_setting(interface, rule->name) & 31) & 1))
+	if (!(rule->wrong >> (hf_ipv4_sysctl_read(interface, rule->name) & 31) & 1))
 		return 0;
 	return put_in_force(r, name, rule->right);
 }
@@ -217,10 +218,10 @@ static int add_clsact(struct record *r, const char *interface)
 /* Devices such as VLANs and bridges have settings of their own. */
 static int keep_settings_above(struct record *r, const char *interface)
 {
-	struct hf_uppers uppers;
+	struct hf_upper_devices uppers;
 	int err = 0;
 
-	hf_uppers_find(&uppers, interface);
+	hf_upper_devices_find(&uppers, interface);
 	for (uint32_t i = 0; i < uppers.count; i++)
 		for (uint32_t k = 0; k < RULES && !err; k++)
 			err = keep_setting(r, uppers.name[i], &rules[k]);
@@ -362,8 +363,8 @@ static int check_own_addresses(const struct hf_prefix *vips)
 	if (getifaddrs(&list) < 0)
 		return -errno;
 	for (const struct ifaddrs *a = list; a; a = a->ifa_next)
-		if (!(a->ifa_flags & IFF_LOOPBACK) && hf_subnet_address(a->ifa_addr, &own) &&
-		    !hf_subnet_is_none(a) && hf_prefix_contains(vips, &own))
+		if (!(a->ifa_flags & IFF_LOOPBACK) && hf_address_from_sockaddr(a->ifa_addr, &own) &&
+		    !hf_ifaddr_has_no_subnet(a) && hf_prefix_contains(vips, &own))
 			return refuse(vips, &own, "an address of this host");
 	return 0;
 }

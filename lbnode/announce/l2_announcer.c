@@ -219,7 +219,7 @@ static uint32_t find_vip_interface(const struct hf_l2_announcer *l2, const struc
 	const struct hf_prefix prefix = hf_prefix_of_host(&addr->address);
 	char interface[IF_NAMESIZE];
 	struct hf_address own;
-	const int err = hf_subnet_search(ifaddrs, &prefix, interface, &own);
+	const int err = hf_subnet_find_in(ifaddrs, &prefix, interface, &own);
 	uint32_t found = 0;
 
 	if (!range->by_arp)
@@ -253,7 +253,7 @@ static uint32_t find_interface(struct hf_l2_announcer *l2, const struct ifaddrs 
 
 	if (addr->is_vip)
 		return find_vip_interface(l2, ifaddrs, addr);
-	err = hf_subnet_search(ifaddrs, prefix, interface, &own);
+	err = hf_subnet_find_in(ifaddrs, prefix, interface, &own);
 	if (err && !l2->is_subnet_missing)
 		hf_error("can't hold next hops, because no interface is on the subnet of %s; run "
 			 "`lbctl check`",
@@ -272,8 +272,8 @@ static bool precedes_own_address(const struct ifaddrs *ifaddrs, const struct ifa
 	for (const struct ifaddrs *a = ifaddrs; a; a = a->ifa_next) {
 		has_passed |= a == held;
 		if (strcmp(a->ifa_name, held->ifa_name) == 0 &&
-		    hf_subnet_address(a->ifa_addr, &own) && own.family == 4 &&
-		    !hf_subnet_is_none(a))
+		    hf_address_from_sockaddr(a->ifa_addr, &own) && own.family == 4 &&
+		    !hf_ifaddr_has_no_subnet(a))
 			return has_passed;
 	}
 	return false;
@@ -286,7 +286,7 @@ static struct hf_address find_own_address(const struct ifaddrs *ifaddrs,
 	char interface[IF_NAMESIZE];
 	struct hf_address own;
 
-	if (hf_subnet_search(ifaddrs, &prefix, interface, &own) == 0 &&
+	if (hf_subnet_find_in(ifaddrs, &prefix, interface, &own) == 0 &&
 	    if_nametoindex(interface) == addr->ifindex)
 		return own;
 	return (struct hf_address){ .family = 0 };
@@ -302,7 +302,7 @@ static void assign_interfaces(struct hf_l2_announcer *l2, bool was_removed)
 		return;
 	for (struct hf_l2_addr *addr = l2->election.addrs;
 	     addr < l2->election.addrs + l2->election.count; addr++) {
-		const struct ifaddrs *entry = hf_subnet_entry(ifaddrs, &addr->address);
+		const struct ifaddrs *entry = hf_ifaddr_find(ifaddrs, &addr->address);
 		const uint32_t old_ifindex = addr->ifindex;
 		const struct hf_link *link;
 
@@ -313,8 +313,8 @@ static void assign_interfaces(struct hf_l2_announcer *l2, bool was_removed)
 		if (link)
 			hf_l2_election_set_mac(addr, link->mac, hf_now());
 		while (entry && if_nametoindex(entry->ifa_name) != addr->ifindex)
-			entry = hf_subnet_entry(entry->ifa_next, &addr->address);
-		addr->is_held |= !old_ifindex && entry && hf_subnet_is_none(entry);
+			entry = hf_ifaddr_find(entry->ifa_next, &addr->address);
+		addr->is_held |= !old_ifindex && entry && hf_ifaddr_has_no_subnet(entry);
 		l2->was_address_removed |=
 			was_removed && addr->is_held && !entry && !is_answered_by_lbnode(l2, addr);
 		if (addr->is_held && entry && precedes_own_address(ifaddrs, entry)) {
@@ -349,7 +349,7 @@ static void announce_own_addresses(struct hf_l2_announcer *l2)
 
 		for (uint32_t i = 0; i < l2->election.count; i++)
 			has_l2_addresses |= l2->election.addrs[i].ifindex == own.ifindex;
-		if (has_l2_addresses && hf_subnet_address(a->ifa_addr, &own.address) &&
+		if (has_l2_addresses && hf_address_from_sockaddr(a->ifa_addr, &own.address) &&
 		    own.address.family == 4)
 			send_frame(l2, HF_NEIGHBOUR_CLAIM, &own);
 	}
@@ -380,7 +380,7 @@ void hf_l2_announcer_repair(struct hf_l2_announcer *l2)
 	l2->was_address_removed = false;
 	hf_l2_election_renew_soon(&l2->election, hf_now());
 	run_election(l2);
-	if (hf_repair_note("the virtual next hops", HF_PUT_BACK, hf_now()))
+	if (hf_repair_record("the virtual next hops", HF_REPAIR_RESTORED, hf_now()))
 		hf_warning("another program had removed virtual next hops or VIPs from their "
 			   "interface: this node holds them again");
 }

@@ -20,8 +20,8 @@
 
 static void collect_gateways(struct hf_address_notice *own, uint32_t family)
 {
-	const struct hf_address anywhere = hf_address_anywhere(family, 0);
-	struct hf_route_match match;
+	const struct hf_address anywhere = hf_default_route_test_address(family, 0);
+	struct hf_fib_match match;
 
 	if (hf_route_match(NULL, &anywhere, &match) < 0)
 		return;
@@ -37,7 +37,7 @@ static bool is_primary(const struct ifaddrs *ifaddrs, const struct hf_address *a
 	char interface[IF_NAMESIZE];
 	struct hf_address first;
 
-	return address->family == 6 || hf_subnet_search(ifaddrs, &host, interface, &first) != 0;
+	return address->family == 6 || hf_subnet_find_in(ifaddrs, &host, interface, &first) != 0;
 }
 
 static void collect_host_addresses(struct hf_address_notice *own, const struct ifaddrs *ifaddrs)
@@ -47,8 +47,9 @@ static void collect_host_addresses(struct hf_address_notice *own, const struct i
 	collect_gateways(own, 4);
 	collect_gateways(own, 6);
 	for (const struct ifaddrs *a = ifaddrs; a; a = a->ifa_next)
-		if (hf_subnet_address(a->ifa_addr, &address) && !hf_subnet_is_none(a) &&
-		    !(a->ifa_flags & IFF_LOOPBACK) && is_primary(ifaddrs, &address))
+		if (hf_address_from_sockaddr(a->ifa_addr, &address) &&
+		    !hf_ifaddr_has_no_subnet(a) && !(a->ifa_flags & IFF_LOOPBACK) &&
+		    is_primary(ifaddrs, &address))
 			hf_address_notice_add(own, &address);
 }
 
@@ -140,7 +141,7 @@ int hf_node_addresses_reserve(const struct hf_node_addresses *all, const struct 
 		err = hf_config_reserve_address(config, &all->list[i]);
 	getifaddrs(&local);
 	for (const struct ifaddrs *a = local; a && !err; a = a->ifa_next)
-		if (hf_subnet_address(a->ifa_addr, &own) && !hf_subnet_is_none(a))
+		if (hf_address_from_sockaddr(a->ifa_addr, &own) && !hf_ifaddr_has_no_subnet(a))
 			err = hf_config_reserve_address(config, &own);
 	return err;
 }

@@ -249,7 +249,8 @@ static void fill_flood(const struct hf_flood *flood, Holdfast__NodeFacts *to)
 static void fill_missing_addresses(struct hf_forwarding *forwarding, Holdfast__NodeFacts *to)
 {
 	uint32_t count;
-	const struct hf_lack *missing = hf_forwarding_missing_addresses(forwarding, &count);
+	const struct hf_missing_address *missing =
+		hf_forwarding_missing_addresses(forwarding, &count);
 
 	for (uint32_t i = 0; i < count; i++) {
 		Holdfast__Lack *out = HF_APPEND(to, lacks, HF_NEW(lack));

@@ -27,7 +27,7 @@ static void disable_on_nic(void *instance, const char *card)
 {
 	if (!set_lro(card, false))
 		return;
-	hf_interface_change_note(instance, "lro", if_nametoindex(card));
+	hf_interface_change_record(instance, "lro", if_nametoindex(card));
 	hf_notice("LRO is now off on interface %s, because its packets can't be forwarded", card);
 }
 
@@ -38,7 +38,7 @@ void hf_lro_disable(const char *instance, const char *interface)
 
 static bool was_disabled_by_us(const char *instance, const char *card)
 {
-	return hf_interface_change_is_noted(instance, "lro", if_nametoindex(card));
+	return hf_interface_change_is_recorded(instance, "lro", if_nametoindex(card));
 }
 
 static void disable_again_on_nic(void *instance, const char *card)

@@ -66,9 +66,9 @@ static bool is_within_limit(const struct hf_probe_tunnel *t, const struct ifaddr
 
 	if (entry->ifa_flags & IFF_LOOPBACK)
 		return false;
-	if (hf_subnet_address(entry->ifa_addr, &address))
+	if (hf_address_from_sockaddr(entry->ifa_addr, &address))
 		return t->count < LIMIT_WITH_SUBNET && hf_address_is_routable(&address) &&
-		       !hf_subnet_is_none(entry);
+		       !hf_ifaddr_has_no_subnet(entry);
 	return t->count < LIMIT_FOR_ANY ||
 	       (t->count < INTERFACES_MAX &&
 		hf_node_hooks_is_attached(t->instance, entry->ifa_name));

@@ -443,11 +443,12 @@ bool hf_forwarding_reaches(const struct hf_forwarding *f, uint16_t backend)
 	return backend != HF_NO_BACKEND && hf_forwarding_mtu(f, backend);
 }
 
-const struct hf_lack *hf_forwarding_missing_addresses(struct hf_forwarding *f, uint32_t *count)
+const struct hf_missing_address *hf_forwarding_missing_addresses(struct hf_forwarding *f,
+								 uint32_t *count)
 {
 	if (!f->are_missing_current)
 		f->missing_address_count =
-			hf_own_addresses_look(f->plan->config, f->missing_addresses);
+			hf_own_addresses_find_missing(f->plan->config, f->missing_addresses);
 	f->are_missing_current = true;
 	*count = f->missing_address_count;
 	return f->missing_addresses;

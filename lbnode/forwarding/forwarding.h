@@ -57,7 +57,7 @@ struct hf_forwarding {
 	bool needs_write; /* a path has changed, and the maps must be written again */
 	struct hf_backend written[HF_MAX_BACKENDS]; /* as the data plane has them */
 	struct hf_pools *pools;
-	struct hf_lack missing_addresses[HF_LACKS_MAX];
+	struct hf_missing_address missing_addresses[HF_MISSING_ADDRESSES_MAX];
 	uint32_t missing_address_count;
 	bool are_missing_current; /* they are up to date with the routes */
 };
@@ -138,8 +138,8 @@ bool hf_forwarding_reaches(const struct hf_forwarding *forwarding, uint16_t back
 
 /* The addresses that this node's kernel should take as its own, and does not. Looks again only if
  * routes have changed. */
-const struct hf_lack *hf_forwarding_missing_addresses(struct hf_forwarding *forwarding,
-						      uint32_t *count);
+const struct hf_missing_address *hf_forwarding_missing_addresses(struct hf_forwarding *forwarding,
+								 uint32_t *count);
 
 /* To be called after each pass of the sweeper, with its counts: pins[id] of each backend, by a pass
  * that began at `began`. Removes backends that have drained, and path MTUs that have expired. */

@@ -24,7 +24,7 @@ static bool find_other_path(const struct hf_forwarding *f, const struct hf_addre
 {
 	const uint32_t hash = hf_hash_mix64(to->word[0] ^ to->word[1] ^ to->word[2] ^ to->word[3]);
 	const struct hf_route *other = NULL;
-	struct hf_route_match match;
+	struct hf_fib_match match;
 
 	if (hf_netlink_route_paths(f->netlink, to, &match) < 0)
 		return false;
@@ -81,7 +81,8 @@ void hf_rerouting_update_detours(struct hf_forwarding *f)
 	    (count && memcmp(wanted, f->detours, count * sizeof(*wanted)) != 0))
 		err = hf_detours_set(wanted, count);
 	else if (hf_detours_restore(wanted, count) &&
-		 hf_repair_note("the routes around a failed uplink", HF_PUT_BACK, hf_now()))
+		 hf_repair_record("the routes around a failed uplink", HF_REPAIR_RESTORED,
+				  hf_now()))
 		hf_warning("another program had removed the routes around a failed uplink, or "
 			   "their rule: they are back");
 	if (err)

@@ -23,7 +23,7 @@ static uint32_t add_subnet_interface(const struct ifaddrs *list, const struct hf
 	char name[IF_NAMESIZE];
 	struct hf_address own;
 
-	if (!address->family || hf_subnet_search(list, &host, name, &own) == -ENOENT)
+	if (!address->family || hf_subnet_find_in(list, &host, name, &own) == -ENOENT)
 		return count;
 	for (uint32_t i = 0; i < count; i++)
 		if (ifindex[i] == if_nametoindex(name))
@@ -60,9 +60,9 @@ static int find_interfaces(struct hf_interfaces *ifaces, const struct hf_config 
 /* Whether they are the same, or `upper` is the other one's bond, bridge or VLAN. */
 static bool is_upper_of(const char *upper, const char *lower)
 {
-	struct hf_uppers uppers;
+	struct hf_upper_devices uppers;
 
-	hf_uppers_find(&uppers, lower);
+	hf_upper_devices_find(&uppers, lower);
 	for (uint32_t i = 0; i < uppers.count; i++)
 		if (strcmp(uppers.name[i], upper) == 0)
 			return true;
@@ -131,8 +131,8 @@ void hf_auto_interfaces_offer(struct hf_interfaces *ifaces, uint32_t ifindex)
 void hf_auto_interfaces_update(struct hf_interfaces *ifaces)
 {
 	for (uint32_t family = 4; family <= 6 && !ifaces->are_configured; family += 2) {
-		const struct hf_address anywhere = hf_address_anywhere(family, 1);
-		struct hf_route_match match;
+		const struct hf_address anywhere = hf_default_route_test_address(family, 1);
+		struct hf_fib_match match;
 
 		if (hf_netlink_route_paths(ifaces->forwarding->netlink, &anywhere, &match) < 0 ||
 		    match.length)

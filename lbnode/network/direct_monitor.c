@@ -35,7 +35,7 @@ static uint32_t find_vip(const struct hf_config *c, uint32_t pool, const struct 
 	for (const struct hf_config_service *s = c->services; s < c->services + c->service_count;
 	     s++)
 		if (s->pool == pool && s->vips.address.family == 4 &&
-		    hf_subnet_search(ifaddrs, &s->vips, interface, own) == 0) {
+		    hf_subnet_find_in(ifaddrs, &s->vips, interface, own) == 0) {
 			*ifindex = if_nametoindex(interface);
 			return s->vips.address.word[0];
 		}

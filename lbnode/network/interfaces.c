@@ -307,12 +307,12 @@ static int restore_bpffs_pins(struct hf_interfaces *ifaces)
 
 static int restore_program(struct hf_interfaces *ifaces, uint32_t i)
 {
-	char description[HF_REPAIR_NAME];
+	char description[HF_REPAIR_NAME_SIZE];
 	int err = attach_one(ifaces, i);
 
 	snprintf(description, sizeof(description), "the XDP program of interface %s",
 		 ifaces->names[i]);
-	if (!err && hf_repair_note(description, HF_PUT_BACK, hf_now()))
+	if (!err && hf_repair_record(description, HF_REPAIR_RESTORED, hf_now()))
 		hf_warning("interface %s had lost its XDP program, and has it again",
 			   ifaces->names[i]);
 	return err;
@@ -420,7 +420,8 @@ void hf_interfaces_repair(struct hf_interfaces *ifaces)
 		missing |= repair_one(ifaces, i, &err);
 	if (err)
 		ifaces->retry_at.ms = hf_now().ms + RETRY_MS;
-	else if (missing && hf_repair_note("the pins of the data plane", HF_PUT_BACK, hf_now()))
+	else if (missing &&
+		 hf_repair_record("the pins of the data plane", HF_REPAIR_RESTORED, hf_now()))
 		hf_warning("pins of the data plane under " HF_BPFFS_ROOT
 			   "/%s were missing, and have been restored: something deletes or "
 			   "unmounts them",

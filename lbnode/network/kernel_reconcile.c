@@ -30,12 +30,12 @@ void hf_reconcile_add_changes(struct hf_reconcile *reconcile,
 static void restore_bgp_device(const struct hf_config_bgp *bgp)
 {
 	const char *device = bgp->device;
-	char name[HF_REPAIR_NAME];
+	char name[HF_REPAIR_NAME_SIZE];
 
 	if (!bgp->local_as || hf_interface_is_up(device) != 0 || hf_interface_set_up(device) < 0)
 		return;
 	snprintf(name, sizeof(name), "the device %s", device);
-	if (hf_repair_note(name, HF_PUT_BACK, hf_now()))
+	if (hf_repair_record(name, HF_REPAIR_RESTORED, hf_now()))
 		hf_warning("somebody had set the device %s down, by which BIRD announces VIPs: it "
 			   "is up again",
 			   device);
@@ -70,7 +70,7 @@ static void check_rp_filters(struct hf_reconcile *reconcile, const struct hf_int
 		const bool was_strict = reconcile->has_strict_rp_filter[i];
 
 		reconcile->has_strict_rp_filter[i] =
-			hf_ipv4_setting(interface, "rp_filter") == RP_FILTER_STRICT;
+			hf_ipv4_sysctl_read(interface, "rp_filter") == RP_FILTER_STRICT;
 		if (!reconcile->has_strict_rp_filter[i] || was_strict)
 			continue;
 		hf_explain_strict_rp_filter(interface, text, remedy);

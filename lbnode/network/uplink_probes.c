@@ -141,7 +141,7 @@ static void probe_backend(struct hf_uplink_probes *probes, uint16_t id)
 	const struct hf_forwarding *f = probes->forwarding;
 	const struct hf_address *to = &hf_backends_get(f->backends, id)->address;
 	struct hf_probe_round *round = NULL;
-	struct hf_route_match match;
+	struct hf_fib_match match;
 
 	if (probes->is_full || !needs_probing(f, id))
 		return;

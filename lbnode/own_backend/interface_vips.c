@@ -68,7 +68,7 @@ void hf_interface_vips_update(struct hf_interface_vips *vips, struct hf_netlink 
 /* The node that holds a VIP by ARP has it on its card, too. */
 static bool is_on_host_link(const struct ifaddrs *ifaddrs, const struct hf_address *vip)
 {
-	for (const struct ifaddrs *i = ifaddrs; (i = hf_subnet_entry(i, vip)); i = i->ifa_next)
+	for (const struct ifaddrs *i = ifaddrs; (i = hf_ifaddr_find(i, vip)); i = i->ifa_next)
 		if (strcmp(i->ifa_name, HF_HOST_LINK) == 0)
 			return true;
 	return false;
@@ -85,6 +85,7 @@ void hf_interface_vips_restore(const struct hf_interface_vips *vips, struct hf_n
 		if (hf_netlink_hold_address(netlink, vips->ifindex, &vips->addresses[i],
 					    LIFETIME_S) == 0)
 			was_missing |= !is_on_host_link(ifaddrs, &vips->addresses[i]);
-	if (was_missing && hf_repair_note("the VIPs on " HF_HOST_LINK, HF_PUT_BACK, hf_now()))
+	if (was_missing &&
+	    hf_repair_record("the VIPs on " HF_HOST_LINK, HF_REPAIR_RESTORED, hf_now()))
 		hf_warning("another program had removed VIPs from " HF_HOST_LINK ": they are back");
 }

@@ -125,8 +125,7 @@ static void write_allow_options(FILE *out, const struct hf_own_backend *o)
 	for (uint32_t id = 1; id < deps->backends->end; id++) {
 		const struct ifaddrs *entry =
 			hf_forwarding_is_own_backend(deps->forwarding, id)
-				? hf_subnet_entry(all,
-						  &hf_backends_get(deps->backends, id)->address)
+				? hf_ifaddr_find(all, &hf_backends_get(deps->backends, id)->address)
 				: NULL;
 
 		if (entry && hf_subnet_read(entry, &address, &subnet))

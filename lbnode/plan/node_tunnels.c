@@ -31,7 +31,7 @@ static bool is_this_host(struct known_nodes *nodes, const struct hf_pool_member 
 {
 	if (!nodes->is_loaded)
 		load_known_nodes(nodes);
-	return hf_subnet_entry(nodes->own_addresses, &m->address);
+	return hf_ifaddr_find(nodes->own_addresses, &m->address);
 }
 
 static bool is_node(struct known_nodes *nodes, const struct hf_config_pool *pool,

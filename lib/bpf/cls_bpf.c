@@ -227,7 +227,7 @@ static int remove_unused(int interface)
 		    .attach_point = BPF_TC_INGRESS | BPF_TC_EGRESS);
 	struct tc_dump dump = { .ifindex = interface };
 
-	hf_interface_change_note(name_of_namespace(), "clsact", interface);
+	hf_interface_change_record(name_of_namespace(), "clsact", interface);
 	if (dump_filters(false, &dump) || dump_filters(true, &dump) || dump.has_any_of_holdfast)
 		return -EBUSY;
 	hf_clsact_forget(interface);
@@ -311,7 +311,7 @@ int hf_cls_bpf_attach(const struct hf_tc_hook *h, int program)
 	if (err && err != -EEXIST)
 		return err;
 	if (!err)
-		hf_interface_change_note(name_of_namespace(), "clsact", h->ifindex);
+		hf_interface_change_record(name_of_namespace(), "clsact", h->ifindex);
 	if (is_misplaced(h))
 		return -EXDEV;
 	place = hf_cls_bpf_find(h);

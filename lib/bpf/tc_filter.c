@@ -74,18 +74,19 @@ void hf_tc_filter_restore(const struct hf_tc_filter *filter, const char *instanc
 	const struct hf_tc_hook hook = { filter, instance, if_nametoindex(interface) };
 	const enum hf_tc_place place =
 		hook.ifindex ? hf_tc_filter_find(filter, instance, interface) : HF_TC_FIRST;
-	char name[HF_REPAIR_NAME];
+	char name[HF_REPAIR_NAME_SIZE];
 	bool is_news;
 	int err;
 
 	snprintf(name, sizeof(name), "%s on interface %s", filter->purpose, interface);
-	is_news = hf_repair_note(name, place == HF_TC_FIRST ? HF_IN_PLACE : HF_MISSING, hf_now());
+	is_news = hf_repair_record(
+		name, place == HF_TC_FIRST ? HF_REPAIR_INTACT : HF_REPAIR_MISSING, hf_now());
 	if (place == HF_TC_FIRST)
 		return;
 	err = attach_first(&hook, program);
 	if (err && is_news)
 		explain_failure(filter, interface, err);
-	if (!err && hf_repair_note(name, HF_PUT_BACK, hf_now()))
+	if (!err && hf_repair_record(name, HF_REPAIR_RESTORED, hf_now()))
 		hf_warning("interface %s had lost %s, and has it again: %s", interface,
 			   filter->purpose,
 			   place == HF_TC_BEHIND ? "another tc program had got in front of it"

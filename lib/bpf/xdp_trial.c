@@ -123,7 +123,7 @@ static enum turn find_turn(const char *instance, const char *interface)
 {
 	if (!hf_card_any(interface, hf_card_may_take_xdp) ||
 	    (!is_vacant(interface) && !hf_xdp_is_held(instance, interface)) ||
-	    hf_interface_change_is_noted(instance, REFUSED, if_nametoindex(interface)))
+	    hf_interface_change_is_recorded(instance, REFUSED, if_nametoindex(interface)))
 		return TURN_REFUSES;
 	return hf_card_any(interface, hf_card_restarts) ? TURN_RESTARTS : TURN_KEEPS_RUNNING;
 }
@@ -144,7 +144,7 @@ void hf_xdp_trial_order(const struct hf_xdp_wish *wish, uint32_t order[HF_XDP_TR
 void hf_xdp_trial_note(const char *instance, const char *interface, bool has_refused)
 {
 	if (has_refused)
-		hf_interface_change_note(instance, REFUSED, if_nametoindex(interface));
+		hf_interface_change_record(instance, REFUSED, if_nametoindex(interface));
 	else
 		hf_interface_change_forget(instance, REFUSED, if_nametoindex(interface));
 }

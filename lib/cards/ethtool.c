@@ -19,14 +19,14 @@ bool hf_ethtool(const char *interface, void *command)
 {
 	struct ifreq request = { .ifr_data = command };
 
-	return hf_interface_call(interface, SIOCETHTOOL, &request) == 0;
+	return hf_interface_ioctl(interface, SIOCETHTOOL, &request) == 0;
 }
 
 uint32_t hf_interface_mtu(const char *interface)
 {
 	struct ifreq request = { .ifr_mtu = 0 };
 
-	return hf_interface_call(interface, SIOCGIFMTU, &request) ? 0 : (uint32_t)request.ifr_mtu;
+	return hf_interface_ioctl(interface, SIOCGIFMTU, &request) ? 0 : (uint32_t)request.ifr_mtu;
 }
 
 /* Such counters are, for veth: xdp_tx_errors, xdp_xmit_errors; virtio_net: xdp_tx_drops; mlx5:

@@ -95,14 +95,14 @@ static void keep_setting(const char *instance, const char *interface, uint32_t i
 			 const char *name, int value)
 {
 	const int was = hf_sysctl_read(SETTING(interface, name), 0);
-	const bool is_ours = hf_interface_change_is_noted(instance, name, ifindex);
+	const bool is_ours = hf_interface_change_is_recorded(instance, name, ifindex);
 
 	if (hf_sysctl_read(SETTING("all", name), 0))
 		value = 0; /* the kernel would take the higher one */
 	if (was == value || (was && !is_ours))
 		return;
 	if (value)
-		hf_interface_change_note(instance, name, ifindex);
+		hf_interface_change_record(instance, name, ifindex);
 	else
 		hf_interface_change_forget(instance, name, ifindex);
 	if (write_setting(interface, name, value))
@@ -172,16 +172,16 @@ static void silence(const char *instance, const struct card_search *s, const cha
 		     serves_other_addresses(s->addresses, interface) ? ONLY_ADDRESSES
 								     : ONLY_OWN_ADDRESSES);
 	keep_setting(instance, interface, ifindex, "arp_filter",
-		     hf_interface_change_is_noted(instance, "arp_ignore", ifindex) &&
-			     hf_ipv4_setting(interface, "arp_ignore") == ONLY_ADDRESSES);
+		     hf_interface_change_is_recorded(instance, "arp_ignore", ifindex) &&
+			     hf_ipv4_sysctl_read(interface, "arp_ignore") == ONLY_ADDRESSES);
 }
 
 /* A card below an own bond or bridge is not another one. */
 static uint32_t silence_card(const char *instance, const struct card_search *s, const char *card)
 {
-	struct hf_uppers uppers;
+	struct hf_upper_devices uppers;
 
-	hf_uppers_find(&uppers, card);
+	hf_upper_devices_find(&uppers, card);
 	for (uint32_t i = 0; i < uppers.count; i++)
 		if (is_own(s, uppers.name[i]))
 			return 0;

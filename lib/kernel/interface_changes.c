@@ -8,22 +8,22 @@
 #include "lib/base/format.h"
 #include "lib/daemon/preflight.h"
 
-#define NOTE(instance, setting, ifindex) \
+#define MARKER_PATH(instance, setting, ifindex) \
 	HF_FORMAT(HF_RUN_DIRECTORY "/%s.%s-%u", instance, setting, ifindex)
 
-void hf_interface_change_note(const char *instance, const char *setting, uint32_t ifindex)
+void hf_interface_change_record(const char *instance, const char *setting, uint32_t ifindex)
 {
-	mknod(NOTE(instance, setting, ifindex), S_IFREG | 0600, 0);
+	mknod(MARKER_PATH(instance, setting, ifindex), S_IFREG | 0600, 0);
 }
 
-bool hf_interface_change_is_noted(const char *instance, const char *setting, uint32_t ifindex)
+bool hf_interface_change_is_recorded(const char *instance, const char *setting, uint32_t ifindex)
 {
-	return access(NOTE(instance, setting, ifindex), F_OK) == 0;
+	return access(MARKER_PATH(instance, setting, ifindex), F_OK) == 0;
 }
 
 bool hf_interface_change_forget(const char *instance, const char *setting, uint32_t ifindex)
 {
-	return unlink(NOTE(instance, setting, ifindex)) == 0;
+	return unlink(MARKER_PATH(instance, setting, ifindex)) == 0;
 }
 
 void hf_interface_changes_undo(const char *instance, const char *setting,

@@ -7,9 +7,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-void hf_interface_change_note(const char *instance, const char *setting, uint32_t ifindex);
+void hf_interface_change_record(const char *instance, const char *setting, uint32_t ifindex);
 
-bool hf_interface_change_is_noted(const char *instance, const char *setting, uint32_t ifindex);
+bool hf_interface_change_is_recorded(const char *instance, const char *setting, uint32_t ifindex);
 
 /* Returns whether there was such a note. */
 bool hf_interface_change_forget(const char *instance, const char *setting, uint32_t ifindex);

@@ -9,7 +9,7 @@
 
 #include "lib/base/cleanup.h"
 
-int hf_interface_call(const char *name, unsigned long call, struct ifreq *request)
+int hf_interface_ioctl(const char *name, unsigned long call, struct ifreq *request)
 {
 	HF_AUTO_CLOSE int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 
@@ -20,7 +20,7 @@ int hf_interface_call(const char *name, unsigned long call, struct ifreq *reques
 int hf_interface_is_up(const char *name)
 {
 	struct ifreq request = { .ifr_flags = 0 };
-	int err = hf_interface_call(name, SIOCGIFFLAGS, &request);
+	int err = hf_interface_ioctl(name, SIOCGIFFLAGS, &request);
 
 	return err ? err : (request.ifr_flags & IFF_UP) != 0;
 }
@@ -28,8 +28,8 @@ int hf_interface_is_up(const char *name)
 int hf_interface_set_up(const char *name)
 {
 	struct ifreq request = { .ifr_flags = 0 };
-	int err = hf_interface_call(name, SIOCGIFFLAGS, &request);
+	int err = hf_interface_ioctl(name, SIOCGIFFLAGS, &request);
 
 	request.ifr_flags = (short)(request.ifr_flags | IFF_UP);
-	return err ? err : hf_interface_call(name, SIOCSIFFLAGS, &request);
+	return err ? err : hf_interface_ioctl(name, SIOCSIFFLAGS, &request);
 }

@@ -12,6 +12,6 @@ int hf_interface_set_up(const char *name);
 struct ifreq;
 
 /* Runs an ioctl of sockios.h for the interface. Returns 0 or a negative errno. */
-int hf_interface_call(const char *name, unsigned long call, struct ifreq *request);
+int hf_interface_ioctl(const char *name, unsigned long call, struct ifreq *request);
 
 #endif

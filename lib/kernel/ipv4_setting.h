@@ -3,10 +3,10 @@
 #define HF_IPV4_SETTING_H
 
 /* Returns the number in a file of /proc/sys, or `otherwise` if it can't be read. */
-int hf_sysctl_read(const char *path, int otherwise);
+int hf_sysctl_read(const char *path, int fallback);
 
 /* Returns the value of net.ipv4.conf.INTERFACE.NAME that the kernel uses: the larger of the
  * interface's own and that of `all`. Returns 0 if there is no such sysctl. */
-int hf_ipv4_setting(const char *interface, const char *name);
+int hf_ipv4_sysctl_read(const char *interface, const char *name);
 
 #endif

@@ -8,7 +8,7 @@
 #define HF_NETWORKD_ROUTES "ManageForeignRoutes"
 #define HF_NETWORKD_RULES  "ManageForeignRoutingPolicyRules"
 
-#define HF_NETWORKD_TROUBLE                                                                      \
+#define HF_NETWORKD_PROBLEM                                                                      \
 	"it removes other programs' routes and rules when it starts, as after `netplan apply`; " \
 	"packets may be lost until Holdfast has put them back"
 #define HF_NETWORKD_REMEDY                                                                        \

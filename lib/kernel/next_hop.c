@@ -11,14 +11,14 @@
 #include "lib/cards/ethtool.h"
 #include "lib/kernel/ask_kernel.h"
 
-#define ANYWHERE4 0xc0000080 /* 192.0.0.128 and on, which are not assigned (RFC 6890) */
-#define ANYWHERE6 0x20000000 /* 2000:: and on, likewise */
+#define UNASSIGNED_IPV4 0xc0000080 /* 192.0.0.128 and on, which are not assigned (RFC 6890) */
+#define UNASSIGNED_IPV6 0x20000000 /* 2000:: and on, likewise */
 
-struct hf_address hf_address_anywhere(uint32_t family, uint32_t number)
+struct hf_address hf_default_route_test_address(uint32_t family, uint32_t number)
 {
 	if (family == 4)
-		return (struct hf_address){ { htonl(ANYWHERE4 + number) }, 4 };
-	return (struct hf_address){ { htonl(ANYWHERE6), 0, 0, htonl(number) }, 6 };
+		return (struct hf_address){ { htonl(UNASSIGNED_IPV4 + number) }, 4 };
+	return (struct hf_address){ { htonl(UNASSIGNED_IPV6), 0, 0, htonl(number) }, 6 };
 }
 
 struct route_answer {
@@ -61,7 +61,7 @@ static int read_route_answer(const struct nlmsghdr *message, void *data)
 	return MNL_CB_OK;
 }
 
-struct route_question {
+struct route_query {
 	const struct hf_address *to, *from; /* `from` may be NULL */
 	uint32_t ifindex;		    /* 0: by any interface */
 	/* RTM_F_FIB_MATCH for the route as the table has it; 0: as a packet takes it now. */
@@ -69,30 +69,30 @@ struct route_question {
 };
 
 /* Passes the kernel's answer to `read`. `kernel` may be NULL. */
-static int ask_for_next_hop(struct mnl_socket *kernel, struct route_question q, mnl_cb_t read,
-			    void *context)
+static int query_route(struct mnl_socket *kernel, struct route_query q, mnl_cb_t read,
+		       void *context)
 {
 	const struct hf_address *to = q.to, *from = q.from;
-	char room[256] __attribute__((aligned(8)));
-	struct nlmsghdr *question = mnl_nlmsg_put_header(room);
-	struct rtmsg *rt = mnl_nlmsg_put_extra_header(question, sizeof(*rt));
+	char buffer[256] __attribute__((aligned(8)));
+	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
+	struct rtmsg *rt = mnl_nlmsg_put_extra_header(request, sizeof(*rt));
 	const uint32_t length = hf_address_length(to->family);
 	int err;
 
-	question->nlmsg_type = RTM_GETROUTE;
-	question->nlmsg_flags = NLM_F_REQUEST;
+	request->nlmsg_type = RTM_GETROUTE;
+	request->nlmsg_flags = NLM_F_REQUEST;
 	rt->rtm_family = to->family == 4 ? AF_INET : AF_INET6;
 	rt->rtm_dst_len = (uint8_t)(8 * length);
 	rt->rtm_flags = q.flags;
-	mnl_attr_put(question, RTA_DST, length, to->word);
+	mnl_attr_put(request, RTA_DST, length, to->word);
 	if (from) {
 		rt->rtm_src_len = (uint8_t)(8 * length);
-		mnl_attr_put(question, RTA_SRC, length, from->word);
+		mnl_attr_put(request, RTA_SRC, length, from->word);
 	}
 	if (q.ifindex)
-		mnl_attr_put_u32(question, RTA_OIF, q.ifindex);
-	err = kernel ? hf_ask_socket(kernel, question, read, context)
-		     : hf_ask_kernel(NETLINK_ROUTE, question, read, context);
+		mnl_attr_put_u32(request, RTA_OIF, q.ifindex);
+	err = kernel ? hf_ask_socket(kernel, request, read, context)
+		     : hf_ask_kernel(NETLINK_ROUTE, request, read, context);
 	/* By these errors the kernel says that there is no route. */
 	return err == -ENETUNREACH || err == -EHOSTUNREACH || err == -EACCES || err == -EINVAL
 		       ? 0
@@ -102,22 +102,20 @@ static int ask_for_next_hop(struct mnl_socket *kernel, struct route_question q, 
 int hf_route_find(struct mnl_socket *kernel, const struct hf_address *to, struct hf_route *route)
 {
 	struct route_answer answer = { .route.via = *to };
-	int err = ask_for_next_hop(kernel, (struct route_question){ .to = to }, read_route_answer,
-				   &answer);
+	int err = query_route(kernel, (struct route_query){ .to = to }, read_route_answer, &answer);
 
 	/* A path MTU that was learnt from a router's report hides the route's own, and the
 	 * loopback device hides the interface of a local address. */
 	if (!err && (answer.expires || answer.route.is_local))
-		err = ask_for_next_hop(kernel,
-				       (struct route_question){ to, .flags = RTM_F_FIB_MATCH },
-				       read_route_answer, &answer);
+		err = query_route(kernel, (struct route_query){ to, .flags = RTM_F_FIB_MATCH },
+				  read_route_answer, &answer);
 	if (answer.route.is_local)
 		answer.route.source = *to;
 	*route = answer.route;
 	return err;
 }
 
-static void add_path(struct hf_route_match *match, const struct rtnexthop *hop, uint8_t af,
+static void add_path(struct hf_fib_match *match, const struct rtnexthop *hop, uint8_t af,
 		     struct hf_route path)
 {
 	const struct nlattr *a[RTA_MAX + 1] = { 0 }, *attr;
@@ -137,7 +135,7 @@ static int read_route_match(const struct nlmsghdr *message, void *data)
 {
 	const struct rtmsg *rt = mnl_nlmsg_get_payload(message);
 	const struct nlattr *a[RTA_MAX + 1] = { 0 };
-	struct hf_route_match *match = data;
+	struct hf_fib_match *match = data;
 	struct route_answer common = { .route = match->path[0] };
 	const struct rtnexthop *hop;
 	int left;
@@ -162,13 +160,13 @@ static int read_route_match(const struct nlmsghdr *message, void *data)
 }
 
 int hf_route_match(struct mnl_socket *kernel, const struct hf_address *to,
-		   struct hf_route_match *match)
+		   struct hf_fib_match *match)
 {
 	int err;
 
-	*match = (struct hf_route_match){ .path[0].via = *to };
-	err = ask_for_next_hop(kernel, (struct route_question){ to, .flags = RTM_F_FIB_MATCH },
-			       read_route_match, match);
+	*match = (struct hf_fib_match){ .path[0].via = *to };
+	err = query_route(kernel, (struct route_query){ to, .flags = RTM_F_FIB_MATCH },
+			  read_route_match, match);
 	/* Unless the route names a source address, that depends on the interface. */
 	for (struct hf_route *path = match->path; !err && path < match->path + match->path_count;
 	     path++) {
@@ -176,9 +174,8 @@ int hf_route_match(struct mnl_socket *kernel, const struct hf_address *to,
 
 		if (path->source.family)
 			continue;
-		err = ask_for_next_hop(kernel,
-				       (struct route_question){ to, .ifindex = path->ifindex },
-				       read_route_answer, &answer);
+		err = query_route(kernel, (struct route_query){ to, .ifindex = path->ifindex },
+				  read_route_answer, &answer);
 		path->source = answer.route.source;
 	}
 	return err;
@@ -188,8 +185,8 @@ int hf_next_hop_find(const struct hf_address *to, const struct hf_address *from,
 		     struct hf_next_hop *hop)
 {
 	struct route_answer answer = { .expires = false };
-	const int err = ask_for_next_hop(NULL, (struct route_question){ to, .from = from },
-					 read_route_answer, &answer);
+	const int err = query_route(NULL, (struct route_query){ to, .from = from },
+				    read_route_answer, &answer);
 
 	*hop = (struct hf_next_hop){ .is_local = answer.route.is_local };
 	if (err || !answer.route.ifindex)
@@ -217,22 +214,22 @@ bool hf_next_hop_is_local(const struct hf_address *address)
 	return hf_next_hop_find(address, NULL, &hop) == 0 && hop.is_local;
 }
 
-struct interfaces {
-	void (*take)(void *context, const char *interface);
+struct interface_visitor {
+	void (*visit)(void *context, const char *interface);
 	void *context;
 };
 
 static void report_interface(void *context, uint32_t index)
 {
-	const struct interfaces *to = context;
+	const struct interface_visitor *to = context;
 	char name[IF_NAMESIZE];
 
 	if (if_indextoname(index, name))
-		to->take(to->context, name);
+		to->visit(to->context, name);
 }
 
-void hf_route_interfaces(const struct nlmsghdr *route,
-			 void (*take)(void *context, uint32_t ifindex), void *context)
+void hf_route_for_each_interface(const struct nlmsghdr *route,
+				 void (*visit)(void *context, uint32_t ifindex), void *context)
 {
 	const struct rtmsg *rt = mnl_nlmsg_get_payload(route);
 	const struct nlattr *a[RTA_MAX + 1] = { 0 };
@@ -241,29 +238,30 @@ void hf_route_interfaces(const struct nlmsghdr *route,
 		return;
 	hf_attributes(route, sizeof(*rt), a, RTA_MAX);
 	if (a[RTA_OIF])
-		take(context, hf_attribute_u32(a[RTA_OIF]));
+		visit(context, hf_attribute_u32(a[RTA_OIF]));
 	if (a[RTA_MULTIPATH]) {
 		const struct rtnexthop *hop = mnl_attr_get_payload(a[RTA_MULTIPATH]);
 		int left = mnl_attr_get_payload_len(a[RTA_MULTIPATH]);
 
 		for (; left >= (int)sizeof(*hop) && RTNH_OK(hop, left); hop = RTNH_NEXT(hop)) {
-			take(context, hop->rtnh_ifindex);
+			visit(context, hop->rtnh_ifindex);
 			left -= RTNH_ALIGN(hop->rtnh_len);
 		}
 	}
 }
 
-static int take_route_match(const struct nlmsghdr *message, void *data)
+static int report_route_interfaces(const struct nlmsghdr *message, void *data)
 {
-	hf_route_interfaces(message, report_interface, data);
+	hf_route_for_each_interface(message, report_interface, data);
 	return MNL_CB_OK;
 }
 
-void hf_next_hop_interfaces(const struct hf_address *to,
-			    void (*take)(void *context, const char *interface), void *context)
+void hf_next_hop_for_each_interface(const struct hf_address *to,
+				    void (*visit)(void *context, const char *interface),
+				    void *context)
 {
-	struct interfaces interfaces = { take, context };
+	struct interface_visitor interfaces = { visit, context };
 
-	ask_for_next_hop(NULL, (struct route_question){ to, .flags = RTM_F_FIB_MATCH },
-			 take_route_match, &interfaces);
+	query_route(NULL, (struct route_query){ to, .flags = RTM_F_FIB_MATCH },
+		    report_route_interfaces, &interfaces);
 }

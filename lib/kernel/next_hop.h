@@ -22,7 +22,7 @@ struct hf_route {
 };
 
 /* Returns an address for looking up the default route. Nothing is to be sent to it. */
-struct hf_address hf_address_anywhere(uint32_t family, uint32_t number);
+struct hf_address hf_default_route_test_address(uint32_t family, uint32_t number);
 
 /* Asks on a socket of NETLINK_ROUTE. Returns 0, even if there is no route, or a negative errno. */
 int hf_route_find(struct mnl_socket *kernel, const struct hf_address *to, struct hf_route *route);
@@ -30,7 +30,7 @@ int hf_route_find(struct mnl_socket *kernel, const struct hf_address *to, struct
 #define HF_ROUTE_PATHS_MAX 8
 
 /* The route that an address matches, as the kernel's table has it. */
-struct hf_route_match {
+struct hf_fib_match {
 	uint32_t length, metric;
 	uint8_t protocol;			  /* RTPROT_* */
 	struct hf_route path[HF_ROUTE_PATHS_MAX]; /* several if it is a multipath route */
@@ -39,11 +39,11 @@ struct hf_route_match {
 
 /* `kernel` may be NULL. Returns 0, even if there is no route, or a negative errno. */
 int hf_route_match(struct mnl_socket *kernel, const struct hf_address *to,
-		   struct hf_route_match *match);
+		   struct hf_fib_match *match);
 
 /* Calls `take` for each interface of a unicast route that the kernel has sent. */
-void hf_route_interfaces(const struct nlmsghdr *route,
-			 void (*take)(void *context, uint32_t ifindex), void *context);
+void hf_route_for_each_interface(const struct nlmsghdr *route,
+				 void (*visit)(void *context, uint32_t ifindex), void *context);
 
 struct hf_next_hop {
 	bool is_local; /* the address is this machine's own */
@@ -64,7 +64,8 @@ bool hf_next_hop_is_neighbour(const struct hf_address *address);
 
 /* Calls `take` for each interface of the route to an address: several for a multipath route, none
  * if there is no route. */
-void hf_next_hop_interfaces(const struct hf_address *to,
-			    void (*take)(void *context, const char *interface), void *context);
+void hf_next_hop_for_each_interface(const struct hf_address *to,
+				    void (*visit)(void *context, const char *interface),
+				    void *context);
 
 #endif

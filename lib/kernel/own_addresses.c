@@ -11,14 +11,14 @@
 #include "lib/kernel/next_hop.h"
 #include "lib/kernel/subnet.h"
 
-#define OF_NODE 104 /* "h": the protocol of lbnode's routes */
+#define RTPROT_LBNODE 104 /* "h": the protocol of lbnode's routes */
 
 /* Without NLM_F_EXCL, since the route that an address has goes with the address. */
 int hf_local_route_set(const struct hf_prefix *prefix, uint8_t protocol, bool wanted)
 {
 	const uint32_t family = prefix->address.family;
-	char room[256] __attribute__((aligned(8)));
-	struct nlmsghdr *message = mnl_nlmsg_put_header(room);
+	char buffer[256] __attribute__((aligned(8)));
+	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
 	struct rtmsg *rt = mnl_nlmsg_put_extra_header(message, sizeof(*rt));
 	int err;
 
@@ -49,7 +49,7 @@ static bool is_left_to_arp(const struct hf_config *config, const struct hf_prefi
 	if (config->by_arp && hf_config_vip_range_of(config, &vips->address)->interface_count)
 		return true;
 	return (config->by_arp || config->node.sets_up) && (*all || getifaddrs(all) == 0) &&
-	       hf_subnet_search(*all, vips, interface, &own) == 0;
+	       hf_subnet_find_in(*all, vips, interface, &own) == 0;
 }
 
 /* Whether the service has the VIPs of the one before it, about which the kernel was just asked. */
@@ -66,7 +66,8 @@ static uint32_t count_local_services(const struct hf_config *config)
 }
 
 /* Of a prefix, only the first address is looked up. */
-uint32_t hf_own_addresses_look(const struct hf_config *config, struct hf_lack lacks[HF_LACKS_MAX])
+uint32_t hf_own_addresses_find_missing(const struct hf_config *config,
+				       struct hf_missing_address missing[HF_MISSING_ADDRESSES_MAX])
 {
 	const struct hf_prefix *sources[] = { &config->node.source_ipv4,
 					      &config->node.source_ipv6 };
@@ -75,13 +76,14 @@ uint32_t hf_own_addresses_look(const struct hf_config *config, struct hf_lack la
 
 	for (int i = 0; i < 2; i++)
 		if (sources[i]->address.family && !hf_next_hop_is_local(&sources[i]->address))
-			lacks[count++] = (struct hf_lack){ .address = *sources[i] };
+			missing[count++] = (struct hf_missing_address){ .address = *sources[i] };
 	for (uint32_t i = 0; i < count_local_services(config); i++) {
 		if (repeats_vips(config, i) ||
 		    hf_next_hop_is_local(&config->services[i].vips.address) ||
 		    is_left_to_arp(config, &config->services[i].vips, &all))
 			continue;
-		lacks[count++] = (struct hf_lack){ config->services[i].vips, .is_vip = true };
+		missing[count++] =
+			(struct hf_missing_address){ config->services[i].vips, .is_vip = true };
 		break;
 	}
 	return count;
@@ -97,28 +99,29 @@ static const struct hf_prefix *prefix_at(const struct hf_config *c, uint32_t i)
 			: &c->services[i - 2].vips;
 }
 
-bool hf_own_addresses_set(const struct hf_config *former, const struct hf_config *next)
+bool hf_own_addresses_set(const struct hf_config *old, const struct hf_config *next)
 {
 	const struct hf_prefix *prefix, *kept;
 	HF_AUTO_FREEIFADDRS struct ifaddrs *all = NULL;
 	char text[HF_ADDRESS_TEXT];
 	bool has_added = false;
 
-	for (uint32_t i = 0, k; (prefix = prefix_at(former, i)); i++) {
+	for (uint32_t i = 0, k; (prefix = prefix_at(old, i)); i++) {
 		for (k = 0; (kept = prefix_at(next, k)) && !hf_prefix_equal(kept, prefix); k++)
 			;
 		if (!kept && prefix->address.family)
-			hf_local_route_set(prefix, OF_NODE, false);
+			hf_local_route_set(prefix, RTPROT_LBNODE, false);
 	}
 	for (uint32_t i = 0; (prefix = prefix_at(next, i)); i++) {
 		int had = 1;
 
 		if (i >= 2 && repeats_vips(next, i - 2))
 			continue;
+		/* Its subnet may be new. */
 		if (i >= 2 && is_left_to_arp(next, prefix, &all))
-			hf_local_route_set(prefix, OF_NODE, false); /* its subnet may be new */
+			hf_local_route_set(prefix, RTPROT_LBNODE, false);
 		else if (prefix->address.family && !hf_next_hop_is_local(&prefix->address))
-			had = hf_local_route_set(prefix, OF_NODE, true);
+			had = hf_local_route_set(prefix, RTPROT_LBNODE, true);
 		if (had < 0)
 			hf_error("can't make %s local: %s", hf_prefix_format(prefix, text),
 				 strerror(-had));

@@ -6,21 +6,22 @@
 #include "lib/config/config.h"
 
 /* An address that this machine lacks. */
-struct hf_lack {
+struct hf_missing_address {
 	struct hf_prefix address;
 	bool is_vip; /* else it is of node.addresses */
 };
 
-#define HF_LACKS_MAX 3 /* a prefix of each family, and a VIP */
+#define HF_MISSING_ADDRESSES_MAX 3 /* a prefix of each family, and a VIP */
 
 /* Fills in all missing addresses of node.addresses, and the first missing VIP. Returns how many
  * there are. */
-uint32_t hf_own_addresses_look(const struct hf_config *config, struct hf_lack lacks[HF_LACKS_MAX]);
+uint32_t hf_own_addresses_find_missing(const struct hf_config *config,
+				       struct hf_missing_address missing[HF_MISSING_ADDRESSES_MAX]);
 
 /* Makes them local if `next` has node.set_up, and undoes that for those that only `former` has.
  * Either may be NULL. Errors are logged.
  * Returns whether it has added a route. */
-bool hf_own_addresses_set(const struct hf_config *former, const struct hf_config *next);
+bool hf_own_addresses_set(const struct hf_config *old, const struct hf_config *next);
 
 /* Adds or removes `local PREFIX dev lo`; `protocol` tells whose route it is. Returns whether there
  * was one before, or a negative errno. */

@@ -10,13 +10,13 @@
 
 #define REPAIRS_MAX 64
 
-#define LOG_EVERY  HF_MS(60 * 1000)
-#define GAP_MAX	   HF_MS(2 * 3600 * 1000) /* some agents run once an hour */
-#define TOLD_LEAST HF_MS(60 * 1000)
+#define LOG_INTERVAL HF_MS(60 * 1000)
+#define GAP_MAX	     HF_MS(2 * 3600 * 1000) /* some agents run once an hour */
+#define TOLD_LEAST   HF_MS(60 * 1000)
 
 static struct hf_repair repairs[REPAIRS_MAX];
 static uint32_t repair_count;
-static const char *kept_in; /* a path; NULL: they are not kept */
+static const char *file_path; /* a path; NULL: they are not kept */
 
 static struct hf_repair *find_repair(const char *name)
 {
@@ -51,15 +51,15 @@ static void print_repairs(FILE *out, const void *context)
 
 static void save_repairs(void)
 {
-	if (kept_in)
-		hf_replace_file_printed(kept_in,
+	if (file_path)
+		hf_replace_file_printed(file_path,
 					(struct hf_new_file){ .mode = 0644, .is_volatile = true },
 					print_repairs, NULL);
 }
 
-static bool note_put_back(struct hf_repair *r, struct hf_ms now)
+static bool record_restore(struct hf_repair *r, struct hf_ms now)
 {
-	const bool is_logged = !r->count || now.ms - r->logged.ms >= LOG_EVERY.ms;
+	const bool is_logged = !r->count || now.ms - r->logged.ms >= LOG_INTERVAL.ms;
 
 	r->is_missing = false;
 	r->gap.ms = now.ms - r->last.ms;
@@ -71,19 +71,19 @@ static bool note_put_back(struct hf_repair *r, struct hf_ms now)
 	return is_logged;
 }
 
-bool hf_repair_note(const char *name, enum hf_repair_state state, struct hf_ms now)
+bool hf_repair_record(const char *name, enum hf_repair_state state, struct hf_ms now)
 {
 	struct hf_repair *r = find_repair(name);
 	bool was_missing;
 
-	if (!r && state == HF_IN_PLACE)
+	if (!r && state == HF_REPAIR_INTACT)
 		return false;
 	if (!r)
 		r = add_repair(name);
-	if (state == HF_PUT_BACK)
-		return note_put_back(r, now);
+	if (state == HF_REPAIR_RESTORED)
+		return record_restore(r, now);
 	was_missing = r->is_missing;
-	r->is_missing = state == HF_MISSING;
+	r->is_missing = state == HF_REPAIR_MISSING;
 	return r->is_missing && !was_missing;
 }
 
@@ -100,9 +100,9 @@ bool hf_repair_recurs(const struct hf_repair *r, struct hf_ms now)
 	       (since <= 2 * r->gap.ms || since <= TOLD_LEAST.ms);
 }
 
-void hf_repairs_keep(const char *path)
+void hf_repairs_persist_to(const char *path)
 {
-	kept_in = path;
+	file_path = path;
 	save_repairs();
 }
 

@@ -11,25 +11,25 @@
 
 #include "lib/base/time.h"
 
-#define HF_REPAIR_NAME 96
+#define HF_REPAIR_NAME_SIZE 96
 
 /* What to report about a repair that recurs, with its name and the daemon's; and what to do. */
 #define HF_REPAIR_RECURS "another program keeps removing or changing %s; %s puts it back each time"
 #define HF_REPAIR_REMEDY "Find that program, and have it leave this alone."
 
-enum hf_repair_state { HF_IN_PLACE, HF_MISSING, HF_PUT_BACK };
+enum hf_repair_state { HF_REPAIR_INTACT, HF_REPAIR_MISSING, HF_REPAIR_RESTORED };
 
 struct hf_repair {
-	char name[HF_REPAIR_NAME]; /* "the MSS clamp on interface eth0" */
-	bool is_missing;	   /* it could not be put back */
-	uint32_t count;		   /* how often it was put back, */
-	struct hf_ms last, gap;	   /* when last, and how long after the previous time */
+	char name[HF_REPAIR_NAME_SIZE]; /* "the MSS clamp on interface eth0" */
+	bool is_missing;		/* it could not be put back */
+	uint32_t count;			/* how often it was put back, */
+	struct hf_ms last, gap;		/* when last, and how long after the previous time */
 	struct hf_ms logged;
 };
 
 /* Notes the state of a thing. Returns whether to log it: when it is found missing for the first
  * time, and when it was restored, but the latter once a minute at most. */
-bool hf_repair_note(const char *name, enum hf_repair_state state, struct hf_ms now);
+bool hf_repair_record(const char *name, enum hf_repair_state state, struct hf_ms now);
 
 /* The i-th thing that was ever missing; NULL: there are no more. Valid until the next note. */
 const struct hf_repair *hf_repair_get(uint32_t i);
@@ -39,7 +39,7 @@ const struct hf_repair *hf_repair_get(uint32_t i);
 bool hf_repair_recurs(const struct hf_repair *repair, struct hf_ms now);
 
 /* From now on all notes are written to this file, too, for other processes. Borrows `path`. */
-void hf_repairs_keep(const char *path);
+void hf_repairs_persist_to(const char *path);
 /* Reads the notes from such a file. If there is no file, there are no notes. */
 void hf_repairs_load(const char *path);
 

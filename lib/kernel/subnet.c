@@ -7,7 +7,7 @@
 #include "lib/base/cleanup.h"
 #include "lib/net/sockaddr.h"
 
-bool hf_subnet_address(const struct sockaddr *from, struct hf_address *address)
+bool hf_address_from_sockaddr(const struct sockaddr *from, struct hf_address *address)
 {
 	uint16_t port;
 
@@ -21,8 +21,8 @@ bool hf_subnet_read(const struct ifaddrs *entry, struct hf_address *address,
 	struct hf_address mask;
 	uint32_t length = 0;
 
-	if (!hf_subnet_address(entry->ifa_addr, address) ||
-	    !hf_subnet_address(entry->ifa_netmask, &mask))
+	if (!hf_address_from_sockaddr(entry->ifa_addr, address) ||
+	    !hf_address_from_sockaddr(entry->ifa_netmask, &mask))
 		return false;
 	for (int i = 0; i < 4; i++)
 		length += (uint32_t)__builtin_popcount(mask.word[i]);
@@ -30,7 +30,7 @@ bool hf_subnet_read(const struct ifaddrs *entry, struct hf_address *address,
 	return true;
 }
 
-bool hf_subnet_is_none(const struct ifaddrs *entry)
+bool hf_ifaddr_has_no_subnet(const struct ifaddrs *entry)
 {
 	struct hf_address address;
 	struct hf_prefix subnet;
@@ -38,8 +38,8 @@ bool hf_subnet_is_none(const struct ifaddrs *entry)
 	return hf_subnet_read(entry, &address, &subnet) && hf_prefix_is_host(&subnet);
 }
 
-int hf_subnet_search(const struct ifaddrs *all, const struct hf_prefix *prefix,
-		     char interface[IF_NAMESIZE], struct hf_address *own)
+int hf_subnet_find_in(const struct ifaddrs *all, const struct hf_prefix *prefix,
+		      char interface[IF_NAMESIZE], struct hf_address *own)
 {
 	struct hf_address address;
 	struct hf_prefix subnet;
@@ -61,14 +61,15 @@ int hf_subnet_find(const struct hf_prefix *prefix, char interface[IF_NAMESIZE],
 {
 	HF_AUTO_FREEIFADDRS struct ifaddrs *all = NULL;
 
-	return getifaddrs(&all) < 0 ? -errno : hf_subnet_search(all, prefix, interface, own);
+	return getifaddrs(&all) < 0 ? -errno : hf_subnet_find_in(all, prefix, interface, own);
 }
 
-const struct ifaddrs *hf_subnet_entry(const struct ifaddrs *all, const struct hf_address *address)
+const struct ifaddrs *hf_ifaddr_find(const struct ifaddrs *all, const struct hf_address *address)
 {
 	struct hf_address own;
 
-	while (all && !(hf_subnet_address(all->ifa_addr, &own) && hf_address_equal(&own, address)))
+	while (all &&
+	       !(hf_address_from_sockaddr(all->ifa_addr, &own) && hf_address_equal(&own, address)))
 		all = all->ifa_next;
 	return all;
 }

@@ -10,14 +10,14 @@
 #include "lib/net/address.h"
 
 /* Reads an address from getifaddrs(). Returns false if it is neither IPv4 nor IPv6. */
-bool hf_subnet_address(const struct sockaddr *from, struct hf_address *address);
+bool hf_address_from_sockaddr(const struct sockaddr *from, struct hf_address *address);
 
 /* Reads an interface's address, and its subnet. */
 bool hf_subnet_read(const struct ifaddrs *entry, struct hf_address *address,
 		    struct hf_prefix *subnet);
 
 /* Whether an entry of getifaddrs() is an address without a subnet (/32, /128). */
-bool hf_subnet_is_none(const struct ifaddrs *entry);
+bool hf_ifaddr_has_no_subnet(const struct ifaddrs *entry);
 
 /* Finds the interface whose subnet has all of the prefix. Returns 0; -ENOENT: there is none;
  * -EADDRINUSE: the machine's own address there, *own, is one of the prefix; or another negative
@@ -25,10 +25,10 @@ bool hf_subnet_is_none(const struct ifaddrs *entry);
 int hf_subnet_find(const struct hf_prefix *prefix, char interface[IF_NAMESIZE],
 		   struct hf_address *own);
 /* The same, in a list of getifaddrs(). */
-int hf_subnet_search(const struct ifaddrs *all, const struct hf_prefix *prefix,
-		     char interface[IF_NAMESIZE], struct hf_address *own);
+int hf_subnet_find_in(const struct ifaddrs *all, const struct hf_prefix *prefix,
+		      char interface[IF_NAMESIZE], struct hf_address *own);
 
 /* Returns the list's entry of an address, or NULL. */
-const struct ifaddrs *hf_subnet_entry(const struct ifaddrs *all, const struct hf_address *address);
+const struct ifaddrs *hf_ifaddr_find(const struct ifaddrs *all, const struct hf_address *address);
 
 #endif

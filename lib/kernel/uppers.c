@@ -8,7 +8,7 @@
 
 #include "lib/kernel/ask_kernel.h"
 
-static bool has_index(const struct hf_uppers *uppers, int index)
+static bool has_index(const struct hf_upper_devices *uppers, int index)
 {
 	for (uint32_t i = 0; i < uppers->count; i++)
 		if (uppers->index[i] == index)
@@ -16,14 +16,14 @@ static bool has_index(const struct hf_uppers *uppers, int index)
 	return false;
 }
 
-static void add_upper(struct hf_uppers *uppers, int index)
+static void add_upper(struct hf_upper_devices *uppers, int index)
 {
-	if (uppers->count < HF_UPPERS_MAX && !has_index(uppers, index) &&
+	if (uppers->count < HF_UPPER_DEVICES_MAX && !has_index(uppers, index) &&
 	    if_indextoname(index, uppers->name[uppers->count]))
 		uppers->index[uppers->count++] = index;
 }
 
-static int take_link(const struct nlmsghdr *message, void *uppers)
+static int parse_link(const struct nlmsghdr *message, void *uppers)
 {
 	const struct ifinfomsg *link = mnl_nlmsg_get_payload(message);
 	bool is_stacked =
@@ -49,10 +49,10 @@ static int take_link(const struct nlmsghdr *message, void *uppers)
 	return MNL_CB_OK;
 }
 
-void hf_uppers_find(struct hf_uppers *uppers, const char *interface)
+void hf_upper_devices_find(struct hf_upper_devices *uppers, const char *interface)
 {
-	char room[256] __attribute__((aligned(8)));
-	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
+	char buffer[256] __attribute__((aligned(8)));
+	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
 	uint32_t before;
 
 	request->nlmsg_type = RTM_GETLINK;
@@ -65,6 +65,6 @@ void hf_uppers_find(struct hf_uppers *uppers, const char *interface)
 	/* A device may come before the one that it is on. */
 	do {
 		before = uppers->count;
-		hf_ask_kernel(NETLINK_ROUTE, request, take_link, uppers);
+		hf_ask_kernel(NETLINK_ROUTE, request, parse_link, uppers);
 	} while (uppers->count > before);
 }

@@ -6,14 +6,14 @@
 #include <net/if.h>
 #include <stdint.h>
 
-#define HF_UPPERS_MAX 128
+#define HF_UPPER_DEVICES_MAX 128
 
-struct hf_uppers {
-	char name[HF_UPPERS_MAX][IF_NAMESIZE]; /* the interface itself is the first */
-	int index[HF_UPPERS_MAX];
+struct hf_upper_devices {
+	char name[HF_UPPER_DEVICES_MAX][IF_NAMESIZE]; /* the interface itself is the first */
+	int index[HF_UPPER_DEVICES_MAX];
 	uint32_t count;
 };
 
-void hf_uppers_find(struct hf_uppers *uppers, const char *interface);
+void hf_upper_devices_find(struct hf_upper_devices *uppers, const char *interface);
 
 #endif

@@ -16,7 +16,7 @@
 static const char *upper_driver, *lower_driver;
 
 /* In place of the library's. It knows only the drivers' names. */
-int hf_interface_call(const char *name, unsigned long call, struct ifreq *request)
+int hf_interface_ioctl(const char *name, unsigned long call, struct ifreq *request)
 {
 	struct ethtool_drvinfo *info = (void *)request->ifr_data;
 

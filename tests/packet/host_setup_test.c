@@ -55,9 +55,9 @@ static bool is_local(const char *text)
 
 static void expect_settings(int arp_ignore, int arp_announce, int rp_filter)
 {
-	assert_int_equal(hf_ipv4_setting("eth0", "arp_ignore"), arp_ignore);
-	assert_int_equal(hf_ipv4_setting("eth0", "arp_announce"), arp_announce);
-	assert_int_equal(hf_ipv4_setting("eth0", "rp_filter"), rp_filter);
+	assert_int_equal(hf_ipv4_sysctl_read("eth0", "arp_ignore"), arp_ignore);
+	assert_int_equal(hf_ipv4_sysctl_read("eth0", "arp_announce"), arp_announce);
+	assert_int_equal(hf_ipv4_sysctl_read("eth0", "rp_filter"), rp_filter);
 }
 
 static void a_host_is_set_up_and_put_back(void **state)
@@ -99,12 +99,12 @@ static void devices_on_top_keep_quiet_too(void **state)
 			 0);
 	set_vips("203.0.113.10", "2001:db8:cafe::10");
 	assert_int_equal(hf_setup_keep(&settings, false), 0);
-	assert_int_equal(hf_ipv4_setting("upper", "arp_ignore"), 1);
-	assert_int_equal(hf_ipv4_setting("br0", "arp_announce"), 2);
-	assert_int_equal(hf_ipv4_setting("far", "arp_ignore"), 0);
+	assert_int_equal(hf_ipv4_sysctl_read("upper", "arp_ignore"), 1);
+	assert_int_equal(hf_ipv4_sysctl_read("br0", "arp_announce"), 2);
+	assert_int_equal(hf_ipv4_sysctl_read("far", "arp_ignore"), 0);
 	assert_int_equal(system("grep -q 1 /proc/sys/net/ipv6/ip_nonlocal_bind"), 0);
 	assert_int_equal(hf_setup_undo(INSTANCE), 0);
-	assert_int_equal(hf_ipv4_setting("upper", "arp_ignore"), 0);
+	assert_int_equal(hf_ipv4_sysctl_read("upper", "arp_ignore"), 0);
 	assert_int_equal(system("grep -q 0 /proc/sys/net/ipv6/ip_nonlocal_bind"), 0);
 	assert_int_equal(system("ip link del upper && ip link del br0"), 0);
 }

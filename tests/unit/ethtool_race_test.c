@@ -14,7 +14,7 @@ static struct counts {
 } counts;
 
 /* In place of the library's. Like older kernels, it ignores how much room the caller has. */
-int hf_interface_call(const char *name, unsigned long call, struct ifreq *request)
+int hf_interface_ioctl(const char *name, unsigned long call, struct ifreq *request)
 {
 	struct ethtool_sset_info *sets = (void *)request->ifr_data;
 	struct ethtool_gstrings *names = (void *)request->ifr_data;

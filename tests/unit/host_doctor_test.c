@@ -115,7 +115,7 @@ static void addresses_that_a_node_lacks_are_found(void **state)
 {
 	struct hf_config_service services[3] = { 0 };
 	struct hf_config config = { .services = services, .service_count = 3 };
-	struct hf_lack lacks[HF_LACKS_MAX];
+	struct hf_missing_address lacks[HF_MISSING_ADDRESSES_MAX];
 
 	(void)state;
 	hf_prefix_parse("127.0.0.16/28", &config.node.source_ipv4);
@@ -123,7 +123,7 @@ static void addresses_that_a_node_lacks_are_found(void **state)
 	hf_prefix_parse("127.0.0.1", &services[0].vips);
 	hf_prefix_parse("203.0.113.10", &services[1].vips);
 	hf_prefix_parse("203.0.113.64/28", &services[2].vips);
-	assert_int_equal(hf_own_addresses_look(&config, lacks), 2);
+	assert_int_equal(hf_own_addresses_find_missing(&config, lacks), 2);
 	assert_true(hf_prefix_equal(&lacks[0].address, &config.node.source_ipv6));
 	assert_true(hf_prefix_equal(&lacks[1].address, &services[1].vips));
 	assert_true(!lacks[0].is_vip && lacks[1].is_vip);

@@ -21,7 +21,7 @@ static const struct hf_repair *find(const char *name)
 
 static bool put_back(const char *name, int64_t at)
 {
-	return hf_repair_note(name, HF_PUT_BACK, HF_MS(at));
+	return hf_repair_record(name, HF_REPAIR_RESTORED, HF_MS(at));
 }
 
 static bool recurs(const char *name, int64_t at)
@@ -57,14 +57,14 @@ static void what_is_removed_again_and_again_is_told(void **state)
 static void what_stays_missing_is_logged_once(void **state)
 {
 	(void)state;
-	assert_false(hf_repair_note("filter", HF_IN_PLACE, HF_MS(1)));
+	assert_false(hf_repair_record("filter", HF_REPAIR_INTACT, HF_MS(1)));
 	assert_null(find("filter"));
-	assert_true(hf_repair_note("filter", HF_MISSING, HF_MS(2)));
-	assert_false(hf_repair_note("filter", HF_MISSING, HF_MS(3)));
+	assert_true(hf_repair_record("filter", HF_REPAIR_MISSING, HF_MS(2)));
+	assert_false(hf_repair_record("filter", HF_REPAIR_MISSING, HF_MS(3)));
 	assert_true(find("filter")->is_missing);
-	assert_false(hf_repair_note("filter", HF_IN_PLACE, HF_MS(4)));
+	assert_false(hf_repair_record("filter", HF_REPAIR_INTACT, HF_MS(4)));
 	assert_false(find("filter")->is_missing);
-	assert_true(hf_repair_note("filter", HF_MISSING, HF_MS(5)));
+	assert_true(hf_repair_record("filter", HF_REPAIR_MISSING, HF_MS(5)));
 }
 
 static void other_processes_are_told(void **state)
@@ -73,7 +73,7 @@ static void other_processes_are_told(void **state)
 
 	(void)state;
 	snprintf(path, sizeof(path), "/tmp/repairs-test-%d", getpid());
-	hf_repairs_keep(path);
+	hf_repairs_persist_to(path);
 	put_back("two words", 7000 * S);
 	put_back("two words", 7010 * S);
 	hf_repairs_load("/nothing");

@@ -34,7 +34,7 @@ static uint32_t find_or_add(struct hf_uplinks *uplinks, const struct hf_route *p
 }
 
 struct hf_probe_round *hf_uplinks_add_round(struct hf_uplinks *uplinks,
-					    const struct hf_route_match *match, uint32_t family)
+					    const struct hf_fib_match *match, uint32_t family)
 {
 	struct hf_probe_round round = { .path_count = match->path_count };
 
@@ -105,7 +105,7 @@ bool hf_uplinks_evaluate(struct hf_uplinks *uplinks)
 
 /* If all have failed, one that has answered since is better than the others. */
 const struct hf_route *hf_uplinks_choose(const struct hf_uplinks *uplinks,
-					 const struct hf_route_match *match, uint32_t family,
+					 const struct hf_fib_match *match, uint32_t family,
 					 uint32_t hash)
 {
 	const struct hf_route *good[HF_ROUTE_PATHS_MAX], *recovering = NULL;

@@ -57,7 +57,7 @@ const struct hf_uplink *hf_uplinks_find(const struct hf_uplinks *uplinks,
 
 /* Adds a trial to this round. Returns NULL if there is no room. */
 struct hf_probe_round *hf_uplinks_add_round(struct hf_uplinks *uplinks,
-					    const struct hf_route_match *match, uint32_t family);
+					    const struct hf_fib_match *match, uint32_t family);
 
 /* Whether the backend has answered by all paths, and so is a good one for the next trial. */
 bool hf_probe_round_is_clean(const struct hf_probe_round *round);
@@ -67,7 +67,7 @@ bool hf_uplinks_evaluate(struct hf_uplinks *uplinks);
 
 /* Returns a path whose uplink works, or NULL. `hash` chooses among several. */
 const struct hf_route *hf_uplinks_choose(const struct hf_uplinks *uplinks,
-					 const struct hf_route_match *match, uint32_t family,
+					 const struct hf_fib_match *match, uint32_t family,
 					 uint32_t hash);
 
 static inline bool hf_uplink_is_silent(const struct hf_uplink *uplink)

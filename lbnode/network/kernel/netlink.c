@@ -292,7 +292,7 @@ int hf_netlink_route(struct hf_netlink *nl, const struct hf_address *destination
 }
 
 int hf_netlink_route_paths(struct hf_netlink *nl, const struct hf_address *destination,
-			   struct hf_route_match *match)
+			   struct hf_fib_match *match)
 {
 	return hf_route_match(nl->queries, destination, match);
 }
@@ -397,7 +397,7 @@ static int collect_default_route(const struct nlmsghdr *message, void *data)
 	const struct rtmsg *rt = mnl_nlmsg_get_payload(message);
 
 	if (rt->rtm_dst_len == 0)
-		hf_route_interfaces(message, add_interface, data);
+		hf_route_for_each_interface(message, add_interface, data);
 	return MNL_CB_OK;
 }
 

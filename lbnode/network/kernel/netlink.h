@@ -51,7 +51,7 @@ int hf_netlink_route(struct hf_netlink *netlink, const struct hf_address *destin
 		     struct hf_route *route);
 /* Asks for all paths of that route. */
 int hf_netlink_route_paths(struct hf_netlink *netlink, const struct hf_address *destination,
-			   struct hf_route_match *match);
+			   struct hf_fib_match *match);
 
 /*
  * Asks the kernel to resolve the neighbour and to keep it resolved (NTF_EXT_MANAGED, Linux 5.16).

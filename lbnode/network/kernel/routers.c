@@ -41,7 +41,7 @@ uint32_t hf_routers_find(struct hf_netlink *netlink, const struct hf_network *ne
 	uint32_t count = 0;
 
 	for (uint32_t i = 1; i <= LOOKUPS && count < HF_ROUTERS_MAX; i++) {
-		const struct hf_address anywhere = hf_address_anywhere(family, i);
+		const struct hf_address anywhere = hf_default_route_test_address(family, i);
 		struct hf_route route;
 
 		if (hf_netlink_route(netlink, &anywhere, &route) == 0 && route.ifindex &&

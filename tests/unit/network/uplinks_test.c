@@ -5,8 +5,8 @@
 
 enum { NONE, LEFT, RIGHT, BOTH };
 
-static const struct hf_route_match route = { .path = { { .ifindex = 2 }, { .ifindex = 3 } },
-					     .path_count = 2 };
+static const struct hf_fib_match route = { .path = { { .ifindex = 2 }, { .ifindex = 3 } },
+					   .path_count = 2 };
 static struct hf_uplinks uplinks;
 static bool has_lbhost;
 
