@@ -16,7 +16,7 @@ add_library(holdfast STATIC
     base/time.c
     cards/drivers.c
     cards/ethtool.c
-    cluster/board.c
+    cluster/kv_store.c
     cluster/keys.c
     cluster/maglev.c
     cluster/record.c

@@ -6,7 +6,7 @@
 
 #include "lib/base/log.h"
 #include "lib/version.h"
-#include "proto/notice.h"
+#include "proto/kv_message.h"
 #include "syncd/core/store.h"
 #include "syncd/node_message.h"
 

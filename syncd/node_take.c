@@ -5,7 +5,7 @@
 #include <errno.h>
 #include <stdio.h>
 
-#include "proto/notice.h"
+#include "proto/kv_message.h"
 
 #define EXPORT_MAX 4096 /* records a packet */
 

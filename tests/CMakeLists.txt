@@ -578,10 +578,10 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${config}
             ${PROJECT_SOURCE_DIR}/bgp/files.c ${PROJECT_SOURCE_DIR}/bgp/core/announce.c
             ${lib}/socket/last_words.c ${lib}/socket/program.c
-            ${lib}/cluster/board.c ${lib}/base/lateness.c ${lib}/base/log.c ${lib}/cluster/record.c ${lib}/cluster/stamp.c
+            ${lib}/cluster/kv_store.c ${lib}/base/lateness.c ${lib}/base/log.c ${lib}/cluster/record.c ${lib}/cluster/stamp.c
             ${lib}/base/replace_file.c ${lib}/base/text_file.c ${lib}/base/time.c)
     target_link_options(kept_fuzz PRIVATE -Wl,--wrap=open,--wrap=fopen)
-    hf_fuzz(change ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/one.change ${rollout} ${lib}/cluster/board.c ${lib}/cluster/stamp.c
+    hf_fuzz(change ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/one.change ${rollout} ${lib}/cluster/kv_store.c ${lib}/cluster/stamp.c
             ${lib}/base/text.c ${lib}/base/time.c)
     hf_fuzz(ruleset ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/nft.ruleset ${PROJECT_SOURCE_DIR}/lbhost/doctor/ruleset.c ${lib}/base/text.c)
     target_link_libraries(ruleset_fuzz PRIVATE PkgConfig::JANSSON)
@@ -619,7 +619,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     target_link_libraries(api_fuzz PRIVATE lbctl_views)
     # syncd's, with the core as it is, on two simulated nodes.
     file(GLOB core ${PROJECT_SOURCE_DIR}/syncd/core/*.c)
-    list(APPEND core ${lib}/net/address.c ${lib}/cluster/board.c ${lib}/base/lateness.c ${lib}/cluster/record.c sim/events.c
+    list(APPEND core ${lib}/net/address.c ${lib}/cluster/kv_store.c ${lib}/base/lateness.c ${lib}/cluster/record.c sim/events.c
          sim/flows.c
          sim/invariants.c sim/loop.c sim/network.c sim/notices.c sim/streams.c sim/verbs.c)
     hf_fuzz(datagram ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/ping.datagram ${core})

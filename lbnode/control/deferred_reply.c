@@ -10,7 +10,7 @@
 #include "lbnode/keep/kv_file.h"
 #include "lbnode/keep/state_file.h"
 #include "lbnode/lbnode.h"
-#include "proto/notice.h"
+#include "proto/kv_message.h"
 
 #define POLL_MS 2
 /* lbctl waits for 5 s, and a reload has taken some of that. */

@@ -7,7 +7,7 @@
 #include <sys/queue.h>
 #include <uv.h>
 
-#include "lib/cluster/board.h"
+#include "lib/cluster/kv_store.h"
 #include "lib/socket/server.h"
 #include "proto/control.pb-c.h"
 

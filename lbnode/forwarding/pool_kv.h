@@ -5,7 +5,7 @@
 
 #include "lbnode/forwarding/pools.h"
 #include "lbnode/plan/core/drain_kv.h"
-#include "lib/cluster/board.h"
+#include "lib/cluster/kv_store.h"
 
 /* The rest of the board is left to verdicts and overrides. */
 #define HF_POOL_NOTICES_MAX (HF_BOARD_MAX / 4)

@@ -6,8 +6,8 @@
 
 #include "lbnode/keep/state_file.h"
 #include "lib/base/log.h"
+#include "proto/kv_message.h"
 #include "proto/node.pb-c.h"
-#include "proto/notice.h"
 
 #define NOTICES "notices"
 

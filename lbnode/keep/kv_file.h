@@ -4,7 +4,7 @@
 #ifndef HF_LBNODE_KEEP_KV_FILE_H
 #define HF_LBNODE_KEEP_KV_FILE_H
 
-#include "lib/cluster/board.h"
+#include "lib/cluster/kv_store.h"
 
 void hf_notices_save(const char *instance, const struct hf_board *board);
 

@@ -9,8 +9,8 @@
 #include "lib/base/time.h"
 #include "lib/socket/seqpacket.h"
 #include "lib/version.h"
+#include "proto/kv_message.h"
 #include "proto/node.pb-c.h"
-#include "proto/notice.h"
 
 /* Sends a message whose body of the kind KIND is in this `field`. False: it can't be sent now. */
 #define SEND(c, KIND, field, body)                                                               \

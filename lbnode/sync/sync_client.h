@@ -15,7 +15,7 @@
 #include "lbnode/flows/core/sharing.h"
 #include "lbnode/plan/core/cluster.h"
 #include "lbnode/sync/flow_queries.h"
-#include "lib/cluster/board.h"
+#include "lib/cluster/kv_store.h"
 #include "lib/socket/client.h"
 
 #define HF_CLIENT_BATCH	  1024 /* records in a packet */

@@ -4,7 +4,7 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "lib/cluster/board.h"
+#include "lib/cluster/kv_store.h"
 #include "syncd/core/rumour.h"
 #include "syncd/core/state.h"
 

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "proto/notice.h"
+#include "proto/kv_message.h"
 #include "syncd/core/message.h"
 #include "syncd/core/probe.h"
 #include "syncd/core/rumour.h"
@@ -74,16 +74,16 @@ static void compare_boards_soon(struct hf_sync *s)
 /* Puts a notice on the board. True: it is new. */
 static bool merge_notice(struct hf_sync *s, const struct hf_notice *notice)
 {
-	enum hf_posted posted = HF_POSTED_FULL;
+	enum hf_kv_put_result posted = HF_KV_PUT_FULL;
 
 	if (hf_notice_is_current(notice, hf_stamp_now(s)))
 		posted = hf_board_post(s->notices.board, notice);
 
-	if (posted == HF_POSTED_FULL)
+	if (posted == HF_KV_PUT_FULL)
 		s->counters.notices_refused++;
-	if (posted == HF_POSTED)
+	if (posted == HF_KV_PUT_STORED)
 		note_board_change(s);
-	return posted == HF_POSTED;
+	return posted == HF_KV_PUT_STORED;
 }
 
 void hf_sync_post(struct hf_sync *s, const struct hf_notice *notices, uint32_t count,

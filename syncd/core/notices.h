@@ -9,7 +9,7 @@
 #ifndef HF_SYNC_NOTICES_H
 #define HF_SYNC_NOTICES_H
 
-#include "lib/cluster/board.h"
+#include "lib/cluster/kv_store.h"
 #include "proto/gossip.pb-c.h"
 
 struct hf_member;

@@ -3,7 +3,7 @@
 #ifndef HF_SYNC_OUTPUT_H
 #define HF_SYNC_OUTPUT_H
 
-#include "lib/cluster/board.h"
+#include "lib/cluster/kv_store.h"
 #include "lib/cluster/record.h"
 #include "syncd/core/member.h"
 

@@ -27,7 +27,7 @@ static void post(void *context, struct hf_notice notice)
 
 	(void)context;
 	if (!notice.version) {
-		notice.version = (old ? old->version : 0) + HF_VERSION_STEP;
+		notice.version = (old ? old->version : 0) + HF_KV_VERSION_STEP;
 		notice.author = SELF;
 	}
 	hf_board_post(board, &notice);
@@ -69,7 +69,7 @@ static size_t hear(const uint8_t *key, uint8_t key_length, const uint8_t *bytes,
 	if (!length)
 		return 0;
 	post(NULL, (struct hf_notice){ key, bytes + 1, key_length, taken,
-				       .version = 100 * HF_VERSION_STEP, .author = PEER });
+				       .version = 100 * HF_KV_VERSION_STEP, .author = PEER });
 	return 1 + taken;
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* The notice board: the rule by which notices merge, and that boards of the same notices are equal.
  */
-#include "lib/cluster/board.h"
+#include "lib/cluster/kv_store.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -67,8 +67,8 @@ static void newest_wins_in_any_order(void **state)
 			hf_board_post(b, &all[i]);
 			assert_true(hf_board_digest(a) == hf_board_digest(b));
 			assert_int_equal(hf_board_count(a), 1);
-			assert_int_equal(hf_board_post(a, &all[i]), HF_POSTED_KNOWN);
-			assert_int_equal(hf_board_post(a, &all[j]), HF_POSTED_KNOWN);
+			assert_int_equal(hf_board_post(a, &all[i]), HF_KV_PUT_NOT_NEWER);
+			assert_int_equal(hf_board_post(a, &all[j]), HF_KV_PUT_NOT_NEWER);
 			/* They stand in the rule's order. */
 			kept = hf_board_find(a, (const uint8_t *)"k", 1);
 			assert_memory_equal(kept->body, all[i > j ? i : j].body,
@@ -93,7 +93,7 @@ static void digests_tell_boards_apart(void **state)
 
 		snprintf(keys[i], sizeof(keys[i]), "%d", i);
 		n = notice(keys[i], "body", 1, 1, 0);
-		assert_int_equal(hf_board_post(a, &n), HF_POSTED);
+		assert_int_equal(hf_board_post(a, &n), HF_KV_PUT_STORED);
 	}
 	for (int i = 999; i >= 0; i--) {
 		struct hf_notice n = notice(keys[i], "body", 1, 1, 0);
@@ -206,23 +206,23 @@ static void limits_hold(void **state)
 	struct hf_notice n = { .key = long_text, .body = long_text };
 
 	(void)state;
-	assert_int_equal(hf_board_post(board, &n), HF_POSTED_FULL);
+	assert_int_equal(hf_board_post(board, &n), HF_KV_PUT_FULL);
 	n.key_length = HF_NOTICE_KEY_MAX + 1;
-	assert_int_equal(hf_board_post(board, &n), HF_POSTED_FULL);
+	assert_int_equal(hf_board_post(board, &n), HF_KV_PUT_FULL);
 	n.key_length = HF_NOTICE_KEY_MAX;
 	n.body_length = HF_NOTICE_BODY_MAX + 1;
-	assert_int_equal(hf_board_post(board, &n), HF_POSTED_FULL);
+	assert_int_equal(hf_board_post(board, &n), HF_KV_PUT_FULL);
 	n.body_length = HF_NOTICE_BODY_MAX;
-	assert_int_equal(hf_board_post(board, &n), HF_POSTED);
+	assert_int_equal(hf_board_post(board, &n), HF_KV_PUT_STORED);
 	for (uint32_t i = 1; i < HF_BOARD_MAX; i++) {
 		n = (struct hf_notice){ .key = (uint8_t *)&i, .key_length = 4 };
 		if (i == HF_BOARD_MAX / 2)
-			assert_int_equal(hf_board_post(board, &n), HF_POSTED_FULL);
+			assert_int_equal(hf_board_post(board, &n), HF_KV_PUT_FULL);
 		n.author = i >= HF_BOARD_MAX / 2; /* another has the other half */
-		assert_int_equal(hf_board_post(board, &n), HF_POSTED);
+		assert_int_equal(hf_board_post(board, &n), HF_KV_PUT_STORED);
 	}
 	n = notice("another", "", 1, 1, 0);
-	assert_int_equal(hf_board_post(board, &n), HF_POSTED_FULL);
+	assert_int_equal(hf_board_post(board, &n), HF_KV_PUT_FULL);
 	assert_int_equal(hf_board_count(board), HF_BOARD_MAX);
 	hf_board_delete(board);
 }

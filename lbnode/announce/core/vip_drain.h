@@ -10,7 +10,7 @@
 #ifndef HF_LBNODE_VIP_DRAIN_H
 #define HF_LBNODE_VIP_DRAIN_H
 
-#include "lib/cluster/board.h"
+#include "lib/cluster/kv_store.h"
 #include "lib/net/address.h"
 
 struct hf_vip_drain {

@@ -82,7 +82,7 @@ void hf_node_membership_init(struct hf_node_membership *m, struct hf_publisher p
 			     struct hf_stamp stamp, struct hf_ms now)
 {
 	*m = (struct hf_node_membership){ .publisher = publisher,
-					  .self = HF_UNNAMED_AUTHOR,
+					  .self = HF_KV_UNKNOWN_AUTHOR,
 					  .started_at = now,
 					  .cluster_time = stamp };
 }
@@ -199,7 +199,7 @@ bool hf_node_membership_next_missing(const struct hf_node_membership *m, uint64_
 {
 	const struct hf_notice *entry;
 
-	while (m->self != HF_UNNAMED_AUTHOR &&
+	while (m->self != HF_KV_UNKNOWN_AUTHOR &&
 	       (entry = hf_board_next(m->publisher.board, cursor))) {
 		const struct hf_known_peer *peer;
 
@@ -221,6 +221,6 @@ bool hf_node_membership_is_incomplete(const struct hf_node_membership *m)
 	struct hf_missing_peer missing;
 	uint64_t cursor = 0;
 
-	return m->self == HF_UNNAMED_AUTHOR ||
+	return m->self == HF_KV_UNKNOWN_AUTHOR ||
 	       hf_node_membership_next_missing(m, &cursor, &missing);
 }

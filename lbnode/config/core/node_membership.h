@@ -20,7 +20,7 @@
 #define HF_LBNODE_CONFIG_NODE_MEMBERSHIP_H
 
 #include "lib/base/time.h"
-#include "lib/cluster/board.h"
+#include "lib/cluster/kv_store.h"
 
 #define HF_TRACKED_PEERS_MAX 1024
 #define HF_PEER_NAME_SIZE    64

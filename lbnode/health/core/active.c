@@ -196,7 +196,8 @@ bool hf_active_build_for_current(struct hf_health_notice *out, const struct hf_b
  * the first record, which a reinstalled node may make without knowing any other. */
 static uint64_t version_above(uint64_t a, uint64_t b)
 {
-	const uint64_t version = MAX(MAX(hf_version_outranked(a), hf_version_outranked(b)), 1) + 1;
+	const uint64_t version =
+		MAX(MAX(hf_kv_version_outranked(a), hf_kv_version_outranked(b)), 1) + 1;
 
 	return MAX(a, b) >= HF_STAMP_EPOCH_MS ? HF_STAMP_EPOCH_MS + version : version;
 }
@@ -207,14 +208,14 @@ static bool is_up_to_date(const struct hf_board *board, const struct hf_config_p
 {
 	const struct preference current = read_preference(board, next->config);
 	const struct hf_pool_member *member = find_matching_member(&current, next);
-	const uint64_t version = hf_version_outranked(read_version(board, next->config->name));
+	const uint64_t version = hf_kv_version_outranked(read_version(board, next->config->name));
 
 	if (member != next->member && version <= 1)
 		return false;
 	if (strcmp(old->name, next->config->name) == 0)
 		return member && match_member(&current, member) == EXACT_MATCH;
 	return (member || !next->count) &&
-	       version > hf_version_outranked(read_version(board, old->name));
+	       version > hf_kv_version_outranked(read_version(board, old->name));
 }
 
 bool hf_active_build_after_edit(struct hf_health_notice *out, const struct hf_board *board,

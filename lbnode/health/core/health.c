@@ -27,7 +27,7 @@ struct hf_health *hf_health_new(const struct hf_health_callbacks *callbacks, voi
 	h->stamp_base = h->overrides_reviewed_at = stamp;
 	h->stamp_at = h->started_at = h->clock_jumped_at = now;
 	h->next_weight_change.tenths = UINT32_MAX;
-	h->self = h->nodes[0] = HF_UNNAMED_AUTHOR;
+	h->self = h->nodes[0] = HF_KV_UNKNOWN_AUTHOR;
 	h->node_count = 1;
 	h->isolation = hf_self_isolation_init(now);
 	h->withheld_deadline.ms = HF_NEVER;
@@ -66,11 +66,11 @@ uint64_t hf_health_version_now(const struct hf_health *h, struct hf_ms now)
 	return hf_stamp_to_ms(hf_health_stamp(h, now)) + (now.ms - h->stamp_at.ms) % STAMP_MS;
 }
 
-enum hf_posted hf_health_put_and_send(struct hf_health *h, const struct hf_notice *notice)
+enum hf_kv_put_result hf_health_put_and_send(struct hf_health *h, const struct hf_notice *notice)
 {
-	enum hf_posted result = hf_board_post(h->board, notice);
+	enum hf_kv_put_result result = hf_board_post(h->board, notice);
 
-	if (result == HF_POSTED)
+	if (result == HF_KV_PUT_STORED)
 		h->callbacks.publish(h->context, notice);
 	return result;
 }
@@ -161,7 +161,8 @@ static bool merge_notice(struct hf_health *h, const struct hf_notice *notice, st
 
 	if (hf_is_override_notice(notice))
 		return hf_notice_is_credible(notice, stamp) && hf_overrides_merge(h, notice, now);
-	return hf_notice_is_current(notice, stamp) && hf_board_post(h->board, notice) == HF_POSTED;
+	return hf_notice_is_current(notice, stamp) &&
+	       hf_board_post(h->board, notice) == HF_KV_PUT_STORED;
 }
 
 void hf_health_merge_entries(struct hf_health *h, const struct hf_notice *notices, uint32_t count,
@@ -178,7 +179,7 @@ void hf_health_merge_entries(struct hf_health *h, const struct hf_notice *notice
 
 		if (!merge_notice(h, entry, now))
 			continue;
-		changed |= hf_notice_class_of(entry->key[0]) == HF_DECISION ||
+		changed |= hf_notice_class_of(entry->key[0]) == HF_KV_DECISION ||
 			   hf_is_weight_notice(entry) || hf_notice_is_trial(entry) ||
 			   entry->key[0] == HF_NOTICE_SLOW_START || is_new_removal;
 		hf_checkers_handle_notice(h, entry, now);
@@ -207,10 +208,10 @@ void hf_health_publish(struct hf_health *h, struct hf_notice notice, struct hf_m
 	if (!notice.version) {
 		notice.author = h->self;
 		notice.version =
-			hf_version_after(old ? old->version : 0, hf_health_version_now(h, now));
+			hf_kv_version_after(old ? old->version : 0, hf_health_version_now(h, now));
 	}
-	if (hf_health_put_and_send(h, &notice) == HF_POSTED &&
-	    hf_notice_class_of(notice.key[0]) == HF_DECISION)
+	if (hf_health_put_and_send(h, &notice) == HF_KV_PUT_STORED &&
+	    hf_notice_class_of(notice.key[0]) == HF_KV_DECISION)
 		h->callbacks.on_change(h->context);
 }
 

@@ -16,7 +16,7 @@
 #include "lbnode/health/core/usable.h"
 #include "lbnode/health/core/verdict.h"
 #include "lib/base/time.h"
-#include "lib/cluster/board.h"
+#include "lib/cluster/kv_store.h"
 
 #define HF_HEALTH_NODES_MAX 256
 /* In ms. If syncd is away for so long, this node counts as alone in its cluster. */

@@ -80,7 +80,7 @@ struct hf_health {
 /* health.c */
 uint32_t hf_health_chance(struct hf_health *h);
 uint64_t hf_health_version_now(const struct hf_health *h, struct hf_ms now);
-enum hf_posted hf_health_put_and_send(struct hf_health *h, const struct hf_notice *notice);
+enum hf_kv_put_result hf_health_put_and_send(struct hf_health *h, const struct hf_notice *notice);
 /* Posts a notice about a member, which expires after `life` stamps. */
 void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_key key, const void *body,
 				    uint16_t length, uint32_t ttl, struct hf_ms now);

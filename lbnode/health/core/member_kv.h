@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <string.h>
 
-#include "lib/cluster/board.h"
+#include "lib/cluster/kv_store.h"
 
 struct hf_member_key {
 	uint8_t kind;

@@ -18,7 +18,7 @@
 #ifndef HF_LBNODE_HEALTH_OVERRIDE_H
 #define HF_LBNODE_HEALTH_OVERRIDE_H
 
-#include "lib/cluster/board.h"
+#include "lib/cluster/kv_store.h"
 #include "proto/hold.h"
 
 #define HF_OVERRIDE_TARGET_MAX 128

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * How overrides are made, merged and ended, by the rule of lib/cluster/notice_kinds.h.
+ * How overrides are made, merged and ended, by the rule of lib/cluster/kv_kinds.h.
  *
  * The board keeps the newest notice of a target, which may be that of an automatic drain. If a node
  * knows a later decision than the one in that notice, it puts its own in.
@@ -16,9 +16,9 @@
 #include "lbnode/health/core/internal.h"
 #include "lib/base/format.h"
 
-/* By how much nodes raise the version of a decision. Both stay within HF_VERSION_STEP. */
+/* By how much nodes raise the version of a decision. Both stay within HF_KV_VERSION_STEP. */
 #define VERSION_BUMP_REDATED 1
-#define VERSION_BUMP_EXPIRED (HF_VERSION_STEP / 2)
+#define VERSION_BUMP_EXPIRED (HF_KV_VERSION_STEP / 2)
 
 /* Deployments may give each hold another name, and their tombstones must not fill the board. Beyond
  * this number, those that are older than ENDED_HOLD_TTL stamps are forgotten. */
@@ -80,7 +80,7 @@ int hf_overrides_publish(struct hf_health *h, const struct hf_override_parts *pa
 	buf.notice.author = author;
 	buf.notice.version =
 		MAX(MAX(parts->decision.version, parts->drain.version), old ? old->version + 1 : 0);
-	if (hf_health_put_and_send(h, &buf.notice) == HF_POSTED_FULL)
+	if (hf_health_put_and_send(h, &buf.notice) == HF_KV_PUT_FULL)
 		return -ENOSPC;
 	h->last_override_time = now;
 	h->callbacks.on_change(h->context);
@@ -117,7 +117,7 @@ static uint64_t find_last_version(const struct hf_health *h, const struct hf_ove
 	if (o->target[0] != '+' && h->latest_version <= o->set_at)
 		return last;
 	for (uint64_t cursor = 0; (entry = hf_board_next(h->board, &cursor));)
-		if (entry->version > last && entry->version + HF_VERSION_STEP > o->set_at &&
+		if (entry->version > last && entry->version + HF_KV_VERSION_STEP > o->set_at &&
 		    hf_override_decode_parts(entry, &parts) &&
 		    may_affect_same_server(o, hf_override_any_part(&parts)))
 			last = entry->version;
@@ -140,7 +140,7 @@ int hf_health_set_override(struct hf_health *h, const struct hf_override *overri
 		h->members ? hf_config_target_address_hash(h->members->config, dated.target) : 0;
 	dated.is_moved = false;
 	dated.set_at = hf_health_version_now(h, now);
-	dated.version = hf_version_after(find_last_version(h, &dated), dated.set_at);
+	dated.version = hf_kv_version_after(find_last_version(h, &dated), dated.set_at);
 	/* A hold that is repeated goes on, and its flows get no more time. */
 	if (dated.hold[0] && dated.action &&
 	    hf_override_is_in_force(&parts.decision, hf_health_stamp(h, now))) {
@@ -176,8 +176,8 @@ static bool is_outdated(const struct hf_notice *entry, const struct hf_override_
 /* Whether `later` has another effect than `own`, and its author did not know `own`. */
 static bool is_overwritten_unseen(const struct hf_override *own, const struct hf_override *later)
 {
-	return later->replaces && later->replaces + HF_VERSION_STEP <= own->version &&
-	       later->version >= own->version + HF_VERSION_STEP &&
+	return later->replaces && later->replaces + HF_KV_VERSION_STEP <= own->version &&
+	       later->version >= own->version + HF_KV_VERSION_STEP &&
 	       (later->action != own->action || later->weight != own->weight);
 }
 
@@ -191,14 +191,14 @@ bool hf_overrides_merge(struct hf_health *h, const struct hf_notice *notice, str
 	bool is_new;
 
 	if (!hf_override_decode_parts(notice, &received))
-		return hf_board_post(h->board, notice) == HF_POSTED;
+		return hf_board_post(h->board, notice) == HF_KV_PUT_STORED;
 	if (!stored || !hf_override_decode_parts(stored, &local))
 		local = received;
 	if (hf_override_is_in_force(&local.decision, stamp) &&
 	    is_overwritten_unseen(&local.decision, &received.decision))
 		h->conflict = (struct hf_override_conflict){ h->conflict.count + 1, local.decision,
 							     received.decision };
-	is_new = hf_board_post(h->board, notice) == HF_POSTED;
+	is_new = hf_board_post(h->board, notice) == HF_KV_PUT_STORED;
 	stored = hf_board_find(h->board, notice->key, notice->key_length);
 	newer = is_new ? &received : &local;
 	older = is_new ? &local : &received;

@@ -10,7 +10,7 @@
 #define HF_LBNODE_HEALTH_REMOVED_KV_H
 
 #include "lbnode/discovery/core/members.h"
-#include "lib/cluster/board.h"
+#include "lib/cluster/kv_store.h"
 
 struct hf_removed_kv_body {
 	uint64_t identity, check_digest;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * What a node does with the notices that it had stored, by the rule of lib/cluster/notice_kinds.h.
+ * What a node does with the notices that it had stored, by the rule of lib/cluster/kv_kinds.h.
  *
  * Verdicts are counted, so a stale one could outrank those of the running cluster. They never
  * return to the board. This node only guesses that such a backend is still down, until its own
@@ -17,14 +17,14 @@ void hf_health_restore_entry(struct hf_health *h, const struct hf_notice *stored
 	const enum hf_notice_class class = hf_notice_class_of(stored->key[0]);
 	struct hf_notice notice = *stored;
 
-	if (class != HF_DECISION && !hf_notice_is_current(stored, hf_health_stamp(h, now)))
+	if (class != HF_KV_DECISION && !hf_notice_is_current(stored, hf_health_stamp(h, now)))
 		return;
 	if (stored->key[0] == HF_NOTICE_VERDICT)
 		hf_board_post(h->restored_verdicts, stored);
-	if (class == HF_PASSING_OBSERVATION)
+	if (class == HF_KV_TRANSIENT_OBSERVATION)
 		return;
-	if (class == HF_OBSERVATION || hf_active_yields_to_live_entry(stored, config))
-		notice.version = hf_version_outranked(notice.version);
+	if (class == HF_KV_OBSERVATION || hf_active_yields_to_live_entry(stored, config))
+		notice.version = hf_kv_version_outranked(notice.version);
 	hf_health_merge_entries(h, &notice, 1, now);
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Makes all nodes agree on one verdict for each backend. No I/O: everything needed is on the notice
- * board (lib/cluster/board.h), of which every node has a copy.
+ * board (lib/cluster/kv_store.h), of which every node has a copy.
  *
  * Three nodes check a backend: those with the highest scores by rendezvous hashing. A **verdict**
  * is a number that only rises, its incarnation. Even numbers mean that the backend is up, odd ones
@@ -34,7 +34,7 @@
 #define HF_LBNODE_HEALTH_VERDICT_H
 
 #include "lbnode/health/core/failure.h"
-#include "lib/cluster/board.h"
+#include "lib/cluster/kv_store.h"
 
 #define HF_CHECKERS_MAX 3
 #define HF_CAUSE_MAX	184 /* older releases read the first 80 bytes */

@@ -556,6 +556,6 @@ void hf_health_on_reported_weight(struct hf_health *h, uint32_t target,
 	if (hf_reported_weight_publisher(h->board, t->key, checkers, count) == h->self &&
 	    hf_reported_weight_build(&notice, h->board, t->key, h->self, weight,
 				     hf_health_stamp(h, now), hf_health_version_now(h, now)) &&
-	    hf_health_put_and_send(h, &notice.notice) == HF_POSTED)
+	    hf_health_put_and_send(h, &notice.notice) == HF_KV_PUT_STORED)
 		h->callbacks.on_change(h->context);
 }

@@ -9,7 +9,7 @@
 #ifndef HF_LBNODE_PLAN_ADDRESS_KV_H
 #define HF_LBNODE_PLAN_ADDRESS_KV_H
 
-#include "lib/cluster/board.h"
+#include "lib/cluster/kv_store.h"
 #include "lib/net/address.h"
 
 /* All zero at first. */

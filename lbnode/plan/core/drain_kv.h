@@ -10,7 +10,7 @@
 #define HF_LBNODE_PLAN_DRAIN_KV_H
 
 #include "lbnode/bpf/maps/types.h"
-#include "lib/cluster/board.h"
+#include "lib/cluster/kv_store.h"
 
 #define HF_DRAIN_KEY_SIZE     9
 #define HF_DRAIN_SERVICES_MAX 8

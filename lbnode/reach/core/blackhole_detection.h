@@ -20,7 +20,7 @@
 #include "lbnode/bpf/maps/types.h"
 #include "lbnode/bpf/other/vip_probe_types.h"
 #include "lib/base/time.h"
-#include "lib/cluster/board.h"
+#include "lib/cluster/kv_store.h"
 #include "lib/config/config.h"
 
 #define HF_BLACKHOLE_ROUND_MS	 1000

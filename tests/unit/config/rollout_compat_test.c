@@ -23,7 +23,7 @@ static void post(void *context, struct hf_notice notice)
 	const struct hf_notice *old = hf_board_find(board, notice.key, notice.key_length);
 
 	(void)context;
-	notice.version = notice.version ?: (old ? old->version : 0) + HF_VERSION_STEP;
+	notice.version = notice.version ?: (old ? old->version : 0) + HF_KV_VERSION_STEP;
 	hf_board_post(board, &notice);
 }
 

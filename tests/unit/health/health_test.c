@@ -138,7 +138,7 @@ static bool say(uint64_t node, bool up, uint32_t stamp)
 	if (!hf_opinion_write(&n, board, 77, node, up, "connection refused", HF_STAMP(stamp),
 			      stamp * 100ULL))
 		return false;
-	assert_int_equal(hf_board_post(board, &n.notice), HF_POSTED);
+	assert_int_equal(hf_board_post(board, &n.notice), HF_KV_PUT_STORED);
 	return true;
 }
 
@@ -148,7 +148,7 @@ static bool settle(uint32_t nodes, uint32_t stamp)
 
 	if (!hf_verdict_build_from_votes(&n, board, 77, three, nodes, false, HF_STAMP(stamp)))
 		return false;
-	assert_int_equal(hf_board_post(board, &n.notice), HF_POSTED);
+	assert_int_equal(hf_board_post(board, &n.notice), HF_KV_PUT_STORED);
 	return true;
 }
 
@@ -685,7 +685,7 @@ static void a_node_that_has_lost_others_looks_for_a_witness(void **state)
 
 static void post_health(const struct hf_health_notice *n)
 {
-	assert_int_equal(hf_board_post(board, &n->notice), HF_POSTED);
+	assert_int_equal(hf_board_post(board, &n->notice), HF_KV_PUT_STORED);
 }
 
 static void opinions_from_before_a_return_do_not_count(void **state)

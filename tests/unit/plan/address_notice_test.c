@@ -74,7 +74,7 @@ static void it_is_posted_after_a_change_or_an_hour(void **state)
 	(void)state;
 	add("192.0.2.1");
 	assert_true(is_due(HOURS(1)));
-	assert_int_equal(hf_board_post(board, &notice), HF_POSTED);
+	assert_int_equal(hf_board_post(board, &notice), HF_KV_PUT_STORED);
 	assert_false(is_due(HOURS(2)));
 	assert_true(is_due(HOURS(3)));
 	add("192.0.2.2");

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * All kinds of notices (board.h), and the rule that they follow. tests/sim/state checks it.
+ * All kinds of notices (kv_store.h), and the rule that they follow. tests/sim/state checks it.
  *
  * A **decision** holds until a later decision replaces it. It is later if its author knew the other
  * one; a clock decides only between authors who did not know of each other. It is on disk before
@@ -40,8 +40,8 @@
  *
  * A kind that this release does not know is treated as a decision.
  */
-#ifndef HF_NOTICE_KINDS_H
-#define HF_NOTICE_KINDS_H
+#ifndef HF_CLUSTER_KV_KINDS_H
+#define HF_CLUSTER_KV_KINDS_H
 
 #include <stdint.h>
 
@@ -66,18 +66,18 @@ enum hf_notice_kind {
 	HF_NOTICE_REMOVED = 'x',      /* lbnode/health/core/removed_kv.h */
 	HF_NOTICE_REQUEST = 'q',      /* lbnode/health/core/checkers.c */
 	HF_NOTICE_LACK = 'l',	      /* the same */
-	HF_NOTICE_DRAIN = 'd',	      /* lbnode/plan/core/drain_notice.h */
+	HF_NOTICE_DRAIN = 'd',	      /* lbnode/plan/core/drain_kv.h */
 	HF_NOTICE_UDP_SLOTS = 'u',    /* lbnode/forwarding/pools_udp.c */
-	HF_NOTICE_DIGESTS = 'T',      /* lbnode/forwarding/pools_accord.c */
+	HF_NOTICE_DIGESTS = 'T',      /* lbnode/forwarding/table_digests.c */
 	HF_NOTICE_ADDRESSES = 'n',    /* lbnode/plan/core/address_kv.h */
 	HF_NOTICE_ARRIVED = 'P',      /* lbnode/reach/core/blackhole_detection.h */
 	HF_NOTICE_FILTERED = 'F',     /* the same */
 };
 
 enum hf_notice_class {
-	HF_DECISION,
-	HF_OBSERVATION,		/* a stored one returns to the board, but outranked */
-	HF_PASSING_OBSERVATION, /* a stored one does not return to the board */
+	HF_KV_DECISION,
+	HF_KV_OBSERVATION,	     /* a stored one returns to the board, but outranked */
+	HF_KV_TRANSIENT_OBSERVATION, /* a stored one does not return to the board */
 };
 
 static inline enum hf_notice_class hf_notice_class_of(uint8_t kind)
@@ -91,7 +91,7 @@ static inline enum hf_notice_class hf_notice_class_of(uint8_t kind)
 	case HF_NOTICE_DIGESTS:
 	case HF_NOTICE_ARRIVED:
 	case HF_NOTICE_FILTERED:
-		return HF_PASSING_OBSERVATION;
+		return HF_KV_TRANSIENT_OBSERVATION;
 	case HF_NOTICE_SELF_CHECKER:
 	case HF_NOTICE_WEIGHT:
 	case HF_NOTICE_SLOW_START:
@@ -99,9 +99,9 @@ static inline enum hf_notice_class hf_notice_class_of(uint8_t kind)
 	case HF_NOTICE_DRAIN:
 	case HF_NOTICE_UDP_SLOTS:
 	case HF_NOTICE_ADDRESSES:
-		return HF_OBSERVATION;
+		return HF_KV_OBSERVATION;
 	default:
-		return HF_DECISION;
+		return HF_KV_DECISION;
 	}
 }
 
@@ -111,22 +111,22 @@ static inline enum hf_notice_class hf_notice_class_of(uint8_t kind)
  * themselves, such as correcting its dates or ending it when its time is up, stays within that
  * step. So it never outranks the next decision.
  */
-#define HF_VERSION_STEP 16
+#define HF_KV_VERSION_STEP 16
 
 /* A stored notice is outranked by moving its version before the cluster's clock began. Stored ones
  * keep their order among each other. */
-static inline uint64_t hf_version_outranked(uint64_t version)
+static inline uint64_t hf_kv_version_outranked(uint64_t version)
 {
 	return version >= HF_STAMP_EPOCH_MS ? version - HF_STAMP_EPOCH_MS : version;
 }
 
 /* Returns the version of a notice that is made at `now_ms`. `former` is that of the notice which it
  * replaces, or 0. */
-static inline uint64_t hf_version_after(uint64_t former, uint64_t now_ms)
+static inline uint64_t hf_kv_version_after(uint64_t previous, uint64_t now_ms)
 {
-	if (former < HF_STAMP_EPOCH_MS)
-		former += HF_STAMP_EPOCH_MS;
-	return former + HF_VERSION_STEP > now_ms ? former + HF_VERSION_STEP : now_ms;
+	if (previous < HF_STAMP_EPOCH_MS)
+		previous += HF_STAMP_EPOCH_MS;
+	return previous + HF_KV_VERSION_STEP > now_ms ? previous + HF_KV_VERSION_STEP : now_ms;
 }
 
 #endif

@@ -3,7 +3,7 @@
  * This folder has what the nodes of a cluster share, or must compute alike: notices, records, keys,
  * the clock and the Maglev hash. Start here, and with record.h.
  *
- * The notice board: facts that all nodes must know, other than flows (notice_kinds.h). It maps keys
+ * The notice board: facts that all nodes must know, other than flows (kv_kinds.h). It maps keys
  * to notices, and every node has a copy.
  *
  * **Newest wins**, as with records. Of two notices with the same key the board keeps the greater,
@@ -19,14 +19,14 @@
  * All nodes forget a notice when it expires, by the cluster's clock (stamp.h). No author may fill
  * more than half of the board.
  */
-#ifndef HF_BOARD_H
-#define HF_BOARD_H
+#ifndef HF_CLUSTER_KV_STORE_H
+#define HF_CLUSTER_KV_STORE_H
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
-#include "lib/cluster/notice_kinds.h"
+#include "lib/cluster/kv_kinds.h"
 #include "lib/cluster/stamp.h"
 
 #define HF_NOTICE_KEY_MAX  160
@@ -35,7 +35,7 @@
 #define HF_BOARD_GROUPS	   64	 /* groups, which are compared as a whole */
 
 /* The author of a node's notices until its syncd has told it its id. No node has so small an id. */
-#define HF_UNNAMED_AUTHOR 1
+#define HF_KV_UNKNOWN_AUTHOR 1
 
 struct hf_notice {
 	const uint8_t *key, *body;
@@ -44,10 +44,10 @@ struct hf_notice {
 	uint64_t version, author;
 };
 
-enum hf_posted {
-	HF_POSTED,	 /* it is the newest of its key */
-	HF_POSTED_KNOWN, /* the board has the same notice, or a newer one */
-	HF_POSTED_FULL, /* not kept: no room for it or its author, no memory, too long, or no key */
+enum hf_kv_put_result {
+	HF_KV_PUT_STORED,    /* it is the newest of its key */
+	HF_KV_PUT_NOT_NEWER, /* the board has the same notice, or a newer one */
+	HF_KV_PUT_FULL, /* not kept: no room for it or its author, no memory, too long, or no key */
 };
 
 /* Whether the notice's version is within its limit. An observation may be a day ahead of the clock.
@@ -62,7 +62,7 @@ struct hf_board *hf_board_new(uint64_t chance);
 void hf_board_delete(struct hf_board *board);
 
 /* Puts a copy of the notice on the board, if it is the newest of its key. */
-enum hf_posted hf_board_post(struct hf_board *board, const struct hf_notice *notice);
+enum hf_kv_put_result hf_board_post(struct hf_board *board, const struct hf_notice *notice);
 
 /* The notice with this key, valid until the board changes. NULL: there is none. */
 const struct hf_notice *hf_board_find(const struct hf_board *board, const uint8_t *key,

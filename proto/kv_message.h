@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Converts notices of the board to messages and back, without copying their bytes. */
-#ifndef HF_PROTO_NOTICE_H
-#define HF_PROTO_NOTICE_H
+#ifndef HF_PROTO_KV_MESSAGE_H
+#define HF_PROTO_KV_MESSAGE_H
 
-#include "lib/cluster/board.h"
+#include "lib/cluster/kv_store.h"
 #include "proto/notice.pb-c.h"
 
 /* Bytes that a notice takes in a message, at most, besides those of its key and body. */
