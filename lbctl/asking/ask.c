@@ -10,7 +10,7 @@
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 #include "lib/socket/client.h"
-#include "lib/socket/last_words.h"
+#include "lib/socket/last_error.h"
 
 #define AT_ONCE 200 /* syncd accepts 256 open calls */
 
@@ -113,13 +113,13 @@ static void take_local_answer(void *context, const ProtobufCMessage *answer)
 static void lose_program(void *context, int err)
 {
 	struct hf_question_to *q = context;
-	char words[HF_LAST_WORDS_SIZE] = "";
+	char words[HF_LAST_ERROR_SIZE] = "";
 
 	if (q->over)
 		return;
 	q->silence = silence_of(err);
 	if (q->silence == HF_SILENCE_STOPPED)
-		hf_last_words_find(q->program, q->asking->instance, words);
+		hf_last_error_load(q->program, q->asking->instance, words);
 	end_question(q, HF_FORMAT("%s%s%.120s", why_not(err), words[0] ? "; its last error: " : "",
 				  words));
 }

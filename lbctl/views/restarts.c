@@ -7,7 +7,7 @@
 #include "lbctl/asking/logs.h"
 #include "lib/base/log.h"
 #include "lib/base/time.h"
-#include "lib/socket/last_words.h"
+#include "lib/socket/last_error.h"
 
 #define AWAY_MS	    4000 /* from the end of a program until the next one listens */
 #define START_MS    8000 /* until the next one answers, on a busy machine */
@@ -82,7 +82,7 @@ static bool is_restarting(const struct hf_node *n, const struct hf_events *logs,
 	if (n->life == HF_NODE_SUSPECT || (n->life == HF_NODE_LEFT && n->since_ms < AWAY_MS))
 		return true;
 	for (int p = HOLDFAST__PROGRAM__PROGRAM_SYNCD; n->local && p < HF_PROGRAMS; p++)
-		if (n->why[p][0] && hf_last_words_restart_at(p, instance) > since)
+		if (n->why[p][0] && hf_last_restart_time(p, instance) > since)
 			return true;
 	for (uint32_t i = logs->count; i-- && (int64_t)logs->list[i].entry->at_ms > since;)
 		if (strcmp(logs->list[i].node, n->name) == 0 &&

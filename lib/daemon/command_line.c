@@ -10,7 +10,7 @@
 
 #include "lib/base/log.h"
 #include "lib/daemon/preflight.h"
-#include "lib/socket/last_words.h"
+#include "lib/socket/last_error.h"
 #include "lib/system/instance.h"
 #include "lib/version.h"
 
@@ -227,7 +227,7 @@ static int run_daemon(const struct command_line *l)
 
 	hf_preflight_block_signals();
 	err = l->program->run(l->settings, &l->options);
-	hf_last_words_keep(l->program->name, l->options.instance, err ? hf_log_error_since(0) : "");
+	hf_last_error_save(l->program->name, l->options.instance, err ? hf_log_error_since(0) : "");
 	return err;
 }
 

@@ -18,9 +18,9 @@
 #include "bgp/files.h"
 #include "lbnode/config/journal_file.h"
 #include "lbnode/health/core/health.h"
-#include "lbnode/keep/notices_file.h"
+#include "lbnode/keep/kv_file.h"
 #include "lib/cluster/change_id.h"
-#include "lib/socket/last_words.h"
+#include "lib/socket/last_error.h"
 #include "lib/socket/program.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
@@ -125,7 +125,7 @@ static void read_drains(void)
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
-	char words[HF_LAST_WORDS_SIZE];
+	char words[HF_LAST_ERROR_SIZE];
 
 	kept = memfd_create("kept", 0);
 	must(write(kept, bytes, length) == (ssize_t)length);
@@ -133,7 +133,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	read_drains();
 	must(hf_journal_file_load("fuzz").unconfirmed <= HF_CHANGE_ID_MAX);
 	hf_lease_noted("fuzz");
-	must(!strchr(hf_last_words_find(HOLDFAST__PROGRAM__PROGRAM_SYNCD, "fuzz", words), '\n'));
+	must(!strchr(hf_last_error_load(HOLDFAST__PROGRAM__PROGRAM_SYNCD, "fuzz", words), '\n'));
 	close(kept);
 	return 0;
 }

@@ -9,7 +9,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "lib/socket/last_words.h"
+#include "lib/socket/last_error.h"
 #include "tests/unit/fake_cluster.h"
 
 static const struct {
@@ -437,9 +437,9 @@ static void status_waits_only_for_a_daemon_that_has_just_ended(void **state)
 	(void)state;
 	assert_int_equal(fake_cluster_open("no-lbbgp", FAKE_SYNCD | FAKE_LBNODE), 0);
 	assert_int_equal(count_looks_of_status("no-lbbgp"), 1);
-	hf_last_words_keep("lbbgp", "no-lbbgp", "it can't start");
+	hf_last_error_save("lbbgp", "no-lbbgp", "it can't start");
 	assert_int_equal(count_looks_of_status("no-lbbgp"), 1);
-	hf_last_words_keep("lbbgp", "no-lbbgp", "");
+	hf_last_error_save("lbbgp", "no-lbbgp", "");
 	assert_true(count_looks_of_status("no-lbbgp") > 1);
 	assert_int_equal(count_looks_of_status("no-lbbgp"), 1);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* lbctl while nodes run different versions. */
-#include "lib/socket/last_words.h"
+#include "lib/socket/last_error.h"
 #include "tests/unit/unit.h"
 
 #include <stdio.h>
@@ -48,8 +48,8 @@ static void a_restart_is_no_fault(void **state)
 	FILE *pipe;
 
 	(void)state;
-	hf_last_words_keep("syncd", "restarted", ""); /* as they do when they end */
-	hf_last_words_keep("lbnode", "restarted", "");
+	hf_last_error_save("syncd", "restarted", ""); /* as they do when they end */
+	hf_last_error_save("lbnode", "restarted", "");
 	snprintf(line, sizeof(line), "%s --instance restarted status", getenv("LBCTL"));
 	pipe = popen(line, "r");
 	assert_non_null(pipe);
