@@ -8,7 +8,7 @@
 #include "lbctl/problems/find.h"
 #include "lib/base/cleanup.h"
 #include "lib/base/format.h"
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 #include "lib/kernel/next_hop.h"
 
 #define BFD_FIRST_PORT 49152 /* RFC 5881, section 4 */
@@ -205,7 +205,7 @@ static void look_at_default_route(struct hf_findings *findings, uint32_t family)
 	request->nlmsg_type = RTM_GETROUTE;
 	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
 	rt->rtm_family = family == 4 ? AF_INET : AF_INET6;
-	hf_ask_kernel(NETLINK_ROUTE, request, take_default_route, &all);
+	hf_netlink_request(NETLINK_ROUTE, request, take_default_route, &all);
 	if (all.hidden && if_indextoname(all.hidden, name))
 		ADVISE(findings,
 		       "Add `metric 65535;` to `protocol kernel`, unless backends are reached by "

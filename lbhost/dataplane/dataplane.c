@@ -17,7 +17,7 @@
 #include "lbhost/dataplane/service_sockets.h"
 #include "lbhost/dataplane/splitter.h"
 #include "lbhost/vips.h"
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/base/cleanup.h"
 #include "lib/base/log.h"
@@ -137,7 +137,7 @@ static int load_programs(struct hf_host *host, const struct hf_host_cookie *cook
 	bpf->rodata->ports_are_mapped = s->mapping_count;
 	/* Listing those of other namespaces would take CAP_SYS_ADMIN. */
 	bpf->bss->all_are_hidden = s->namespace_count;
-	bpf->bss->host_link = hf_ask_ifindex(HF_HOST_LINK);
+	bpf->bss->host_link = hf_netlink_get_ifindex(HF_HOST_LINK);
 	bpf->bss->ticket = randombytes_random();
 	hf_bound_prepare(bpf, has_bound_services(s));
 	hf_growing_map_prepare_lru(bpf->maps.askers);
@@ -374,7 +374,7 @@ void hf_host_restore(struct hf_host *host, bool filters_changed)
 	int err;
 
 	refresh_namespaces(host); /* a container may have a new one */
-	host->bpf->bss->host_link = hf_ask_ifindex(HF_HOST_LINK);
+	host->bpf->bss->host_link = hf_netlink_get_ifindex(HF_HOST_LINK);
 	if (filters_changed || hf_tc_has_tcx())
 		hf_hooks_restore_filters(s, host->bpf);
 	hf_splitter_keep(s->instance, host->bpf);

@@ -13,7 +13,7 @@
 
 #include "lib/base/cleanup.h"
 #include "lib/base/log.h"
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 
 static int open_namespace(const char *name)
 {
@@ -45,7 +45,7 @@ static int ask_namespace(uint16_t type, int fd, int32_t *id)
 	mnl_attr_put_u32(request, NETNSA_FD, fd);
 	if (type == RTM_NEWNSID)
 		mnl_attr_put_u32(request, NETNSA_NSID, (uint32_t)-1); /* any */
-	return hf_ask_kernel(NETLINK_ROUTE, request, take_reply, id);
+	return hf_netlink_request(NETLINK_ROUTE, request, take_reply, id);
 }
 
 /* Returns the id that the namespace has in ours, or a negative errno. Assigns one if it has none.

@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "lbhost/bpf/tracked.h"
-#include "lib/kernel/ask_kernel.h"
 #include "lib/kernel/ipv4_setting.h"
+#include "lib/kernel/netlink.h"
 
 #define TIMEOUTS "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_"
 
@@ -154,7 +154,7 @@ int hf_conntrack_list(hf_socket_take take, void *context)
 	mnl_nlmsg_put_extra_header(request, sizeof(struct nfgenmsg));
 	if (!hf_sysctl_read("/proc/sys/net/ipv4/vs/conntrack", 0))
 		mnl_attr_put_u32(request, CTA_STATUS, htonl(IPS_DST_NAT));
-	return hf_ask_kernel(NETLINK_NETFILTER, request, take_tracked, &dump);
+	return hf_netlink_request(NETLINK_NETFILTER, request, take_tracked, &dump);
 }
 
 bool hf_conntrack_is_there(void)

@@ -11,7 +11,7 @@
 
 #include "lbhost/lists/conntrack.h"
 #include "lib/backend/connection_list.h"
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 #include "lib/net/sockaddr.h"
 
 static const uint32_t states_of[] = {
@@ -141,7 +141,7 @@ static int dump_sockets(uint8_t protocol, enum hf_socket_states states,
 		put_filter(request, prefixes, count);
 	for (int i = 0; i < 2 && !err; i++) {
 		wanted->sdiag_family = i ? AF_INET6 : AF_INET;
-		err = hf_ask_kernel(NETLINK_SOCK_DIAG, request, read_socket, &taker);
+		err = hf_netlink_request(NETLINK_SOCK_DIAG, request, read_socket, &taker);
 	}
 	return err;
 }

@@ -5,7 +5,7 @@
 #include <linux/rtnetlink.h>
 #include <sys/socket.h>
 
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 #include "lib/kernel/next_hop.h"
 
 static struct hf_prefix read_destination(const struct nlmsghdr *message)
@@ -69,7 +69,7 @@ static bool search_routes(struct route_search search, mnl_cb_t take)
 	question->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
 	rt->rtm_family = AF_INET;
 	if (search.vips->address.family == 4)
-		hf_ask_kernel(NETLINK_ROUTE, question, take, &search);
+		hf_netlink_request(NETLINK_ROUTE, question, take, &search);
 	return search.is_found;
 }
 

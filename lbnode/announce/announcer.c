@@ -15,7 +15,7 @@
 #include "lbnode/plan/planner.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/config/config.h"
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 
 /* If a check fails, the other nodes tell whose fault that is. Without them, the check may still be
  * wrong, so the backend must be silent altogether. */
@@ -90,7 +90,8 @@ static void on_lbbgp_reply(void *context, struct hf_lease_reply reply)
 	const struct hf_announcer_deps *deps = context;
 
 	for (size_t i = 0; i < reply.open_link_count; i++)
-		hf_auto_interfaces_offer(deps->interfaces, hf_ask_ifindex(reply.open_links[i]));
+		hf_auto_interfaces_offer(deps->interfaces,
+					 hf_netlink_get_ifindex(reply.open_links[i]));
 	hf_sync_client_set_can_announce(
 		deps->sync, reply.can_announce && !hf_l2_announcer_should_yield(deps->l2_announcer),
 		reply.lacks);

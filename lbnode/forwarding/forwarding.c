@@ -10,7 +10,7 @@
 #include "lbnode/plan/core/tables.h"
 #include "lib/base/log.h"
 #include "lib/base/step.h"
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 #include "lib/packet/own_backend.h"
 
 #define LOOPBACK_IFINDEX 1 /* ifindex */
@@ -251,7 +251,8 @@ int hf_forwarding_write(struct hf_forwarding *f)
 	f->backend_interface = 0;
 	err = for_each_backend(f, claim_nexthop);
 	hf_dataplane_set_own_backend(f->dataplane, f->backend_interface,
-				     hf_ask_ifindex(HF_NODE_LINK), hf_ask_ifindex(HF_HOST_LINK));
+				     hf_netlink_get_ifindex(HF_NODE_LINK),
+				     hf_netlink_get_ifindex(HF_HOST_LINK));
 	hf_peers_claim_nexthops(f);
 	if (!err)
 		err = write_bond_members(f);

@@ -7,7 +7,7 @@
 
 #include "lbnode/network/kernel/netlink.h"
 #include "lib/base/log.h"
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 #include "lib/packet/own_backend.h"
 
 /* What fits into a page beside XDP's headroom and the kernel's own data. */
@@ -106,7 +106,7 @@ static struct hf_nexthop build_nexthop(struct hf_nexthops *hops, struct hf_hop_e
 	struct hf_nexthop nexthop = hf_network_nexthop(hops->network, &hop->route);
 
 	if (nexthop.ifindex && hop->route.is_local)
-		nexthop.ifindex = HF_OWN_BACKEND | hf_ask_ifindex(HF_HOST_LINK);
+		nexthop.ifindex = HF_OWN_BACKEND | hf_netlink_get_ifindex(HF_HOST_LINK);
 	if (!nexthop.ifindex || hop->route.is_local)
 		return nexthop;
 	hop->is_sent_by_kernel =

@@ -10,7 +10,7 @@
 #include "lbnode/network/kernel/netlink.h"
 #include "lib/base/log.h"
 #include "lib/bpf/bpffs.h"
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 #include "lib/kernel/subnet.h"
 #include "lib/kernel/uppers.h"
 #include "lib/packet/own_backend.h"
@@ -85,7 +85,7 @@ static void add_attached_interface(void *interfaces, const char *bpffs_pin)
 	char name[IF_NAMESIZE];
 
 	if (hf_node_hooks_parse_bpffs_pin(bpffs_pin, name) && strcmp(name, HF_NODE_LINK) != 0 &&
-	    hf_ask_ifindex(name) && ifaces->count < HF_INTERFACES_MAX &&
+	    hf_netlink_get_ifindex(name) && ifaces->count < HF_INTERFACES_MAX &&
 	    !is_covered(ifaces, ifaces->count, name))
 		memcpy(ifaces->name_storage[ifaces->count++], name, sizeof(name));
 }

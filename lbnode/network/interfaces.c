@@ -20,7 +20,7 @@
 #include "lib/bpf/xdp_link.h"
 #include "lib/cards/card.h"
 #include "lib/cards/ethtool.h"
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 #include "lib/kernel/repairs.h"
 #include "lib/packet/own_backend.h"
 
@@ -30,7 +30,8 @@
 
 bool hf_interfaces_had_node_link(const char *instance)
 {
-	return hf_ask_ifindex(HF_NODE_LINK) && hf_node_hooks_is_attached(instance, HF_NODE_LINK);
+	return hf_netlink_get_ifindex(HF_NODE_LINK) &&
+	       hf_node_hooks_is_attached(instance, HF_NODE_LINK);
 }
 
 bool hf_interfaces_send_by_kernel(const struct hf_interfaces *ifaces)
@@ -73,7 +74,7 @@ int hf_interfaces_open(struct hf_interfaces *ifaces, const char *instance,
 /* An interface that the former lbnode had is not a typing error, and may come back. */
 static bool is_gone(const struct hf_interfaces *ifaces, uint32_t i)
 {
-	return !hf_ask_ifindex(ifaces->names[i]) &&
+	return !hf_netlink_get_ifindex(ifaces->names[i]) &&
 	       hf_node_hooks_is_attached(ifaces->instance, ifaces->names[i]);
 }
 

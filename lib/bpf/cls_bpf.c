@@ -18,8 +18,8 @@
 #include "lib/base/format.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/tc_node.h"
-#include "lib/kernel/ask_kernel.h"
 #include "lib/kernel/interface_changes.h"
+#include "lib/kernel/netlink.h"
 
 /* The handle that most programs use, such as Cilium, and Holdfast 0.1.0 did. */
 #define COMMON_HANDLE 1
@@ -108,7 +108,7 @@ static int dump_tc(uint16_t type, uint32_t parent, mnl_cb_t take, struct tc_dump
 	question->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
 	tc->tcm_ifindex = (int)dump->ifindex;
 	tc->tcm_parent = parent;
-	return hf_ask_kernel(NETLINK_ROUTE, question, take, dump);
+	return hf_netlink_request(NETLINK_ROUTE, question, take, dump);
 }
 
 /* The kind is the first attribute. */
@@ -167,11 +167,11 @@ static int take_filter_by_name(const struct nlmsghdr *message, void *context)
 	struct tc_dump *dump = context;
 	const char *prefix = HF_FORMAT("%s:[", dump->program);
 
-	hf_attributes(message, sizeof(*tc), a, TCA_MAX);
+	hf_netlink_parse_attrs(message, sizeof(*tc), a, TCA_MAX);
 	if (tc->tcm_handle != dump->handle || priority > HF_CLS_BPF_PRIORITIES ||
 	    !is_of_kind(message, "bpf") || !a[TCA_OPTIONS])
 		return MNL_CB_OK;
-	hf_attributes_in(a[TCA_OPTIONS], options, TCA_BPF_MAX);
+	hf_netlink_parse_nested(a[TCA_OPTIONS], options, TCA_BPF_MAX);
 	if (options[TCA_BPF_NAME] &&
 	    strncmp(mnl_attr_get_str(options[TCA_BPF_NAME]), prefix, strlen(prefix)) == 0)
 		dump->priorities |= 1U << priority;

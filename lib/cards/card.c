@@ -14,7 +14,7 @@
 #include "lib/cards/ethtool.h"
 #include "lib/cards/veth.h"
 #include "lib/cards/xdp_features.h"
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 
 static bool is_driver(const struct hf_card *card, const char *name)
 {
@@ -186,7 +186,7 @@ bool hf_card_sending_fails(const char *const *interfaces, uint32_t count)
 	uint32_t present = 0, unable = 0;
 
 	for (uint32_t i = 0; i < count; i++) {
-		if (!hf_ask_ifindex(interfaces[i]))
+		if (!hf_netlink_get_ifindex(interfaces[i]))
 			continue;
 		present++;
 		if (!hf_card_any(interfaces[i], hf_card_cannot_send))

@@ -13,9 +13,9 @@
 #include "lib/base/cleanup.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
-#include "lib/kernel/ask_kernel.h"
 #include "lib/kernel/interface_changes.h"
 #include "lib/kernel/ipv4_setting.h"
+#include "lib/kernel/netlink.h"
 #include "lib/kernel/subnet.h"
 #include "lib/kernel/uppers.h"
 
@@ -53,11 +53,11 @@ static int take_card(const struct nlmsghdr *message, void *context)
 	const char *name;
 	int peer;
 
-	hf_attributes(message, sizeof(*link), a, IFLA_MAX);
+	hf_netlink_parse_attrs(message, sizeof(*link), a, IFLA_MAX);
 	if (link->ifi_type != ARPHRD_ETHER || !a[IFLA_IFNAME])
 		return MNL_CB_OK;
 	if (a[IFLA_LINKINFO])
-		hf_attributes_in(a[IFLA_LINKINFO], info, IFLA_INFO_MAX);
+		hf_netlink_parse_nested(a[IFLA_LINKINFO], info, IFLA_INFO_MAX);
 	name = mnl_attr_get_str(a[IFLA_IFNAME]);
 	peer = a[IFLA_LINK_NETNSID] ? (int)mnl_attr_get_u32(a[IFLA_LINK_NETNSID]) : -1;
 	if (is_own(s, name))
@@ -77,9 +77,9 @@ static void find_cards(struct card_search *s)
 	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
 	mnl_nlmsg_put_extra_header(request, sizeof(struct ifinfomsg));
 	mnl_attr_put_u32(request, IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
-	for (int i = 0, err = -EINTR; i < HF_DUMP_TRIES && err == -EINTR; i++) {
+	for (int i = 0, err = -EINTR; i < HF_NETLINK_DUMP_TRIES && err == -EINTR; i++) {
 		s->count = 0;
-		err = hf_ask_kernel(NETLINK_ROUTE, request, take_card, s);
+		err = hf_netlink_request(NETLINK_ROUTE, request, take_card, s);
 	}
 }
 

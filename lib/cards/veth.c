@@ -7,14 +7,14 @@
 
 #include "lib/cards/ethtool.h"
 #include "lib/cards/xdp_features.h"
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 
 static int take_max_mtu(const struct nlmsghdr *message, void *max_mtu)
 {
 	const struct nlattr *a[IFLA_MAX + 1] = { 0 };
 
-	hf_attributes(message, sizeof(struct ifinfomsg), a, IFLA_MAX);
-	*(uint32_t *)max_mtu = hf_attribute_u32(a[IFLA_MAX_MTU]);
+	hf_netlink_parse_attrs(message, sizeof(struct ifinfomsg), a, IFLA_MAX);
+	*(uint32_t *)max_mtu = hf_netlink_attr_u32(a[IFLA_MAX_MTU]);
 	return MNL_CB_OK;
 }
 
@@ -24,7 +24,7 @@ static bool has_program_at_peer(const char *interface)
 {
 	uint32_t max_mtu = 0;
 
-	hf_ask_link(interface, take_max_mtu, &max_mtu);
+	hf_netlink_get_link(interface, take_max_mtu, &max_mtu);
 	return max_mtu && max_mtu != ETH_MAX_MTU;
 }
 

@@ -3,7 +3,7 @@
 
 #include <linux/genetlink.h>
 
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 
 /* These are from linux/netdev.h (Linux 6.3), which Debian 12 does not have. */
 #define NETDEV_FAMILY	      "netdev"
@@ -45,7 +45,7 @@ static uint64_t ask_genetlink(uint16_t family, uint8_t command, uint16_t key, co
 	request->nlmsg_flags = NLM_F_REQUEST;
 	*header = (struct genlmsghdr){ .cmd = command, .version = 1 };
 	mnl_attr_put(request, key, size, value);
-	hf_ask_kernel(NETLINK_GENERIC, request, find_attribute, &answer);
+	hf_netlink_request(NETLINK_GENERIC, request, find_attribute, &answer);
 	return answer.value;
 }
 

@@ -9,7 +9,7 @@
 #include <sys/socket.h>
 
 #include "lib/cards/ethtool.h"
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 
 #define UNASSIGNED_IPV4 0xc0000080 /* 192.0.0.128 and on, which are not assigned (RFC 6890) */
 #define UNASSIGNED_IPV6 0x20000000 /* 2000:: and on, likewise */
@@ -28,7 +28,7 @@ struct route_answer {
 
 static void read_gateway(const struct nlattr **a, uint8_t af, struct hf_route *route)
 {
-	hf_attribute_address(a[RTA_GATEWAY], af, &route->via);
+	hf_netlink_attr_address(a[RTA_GATEWAY], af, &route->via);
 	if (a[RTA_VIA] && mnl_attr_get_payload_len(a[RTA_VIA]) >= 2 + sizeof(route->via.word)) {
 		const struct rtvia *via = mnl_attr_get_payload(a[RTA_VIA]);
 
@@ -48,14 +48,14 @@ static int read_route_answer(const struct nlmsghdr *message, void *data)
 	route->is_local = rt->rtm_type == RTN_LOCAL;
 	if (rt->rtm_type != RTN_UNICAST && !route->is_local)
 		return MNL_CB_OK;
-	hf_attributes(message, sizeof(*rt), a, RTA_MAX);
+	hf_netlink_parse_attrs(message, sizeof(*rt), a, RTA_MAX);
 	if (a[RTA_OIF]) /* a multipath route in the table has none */
-		route->ifindex = hf_attribute_u32(a[RTA_OIF]);
+		route->ifindex = hf_netlink_attr_u32(a[RTA_OIF]);
 	read_gateway(a, rt->rtm_family, route);
-	hf_attribute_address(a[RTA_PREFSRC], rt->rtm_family, &route->source);
+	hf_netlink_attr_address(a[RTA_PREFSRC], rt->rtm_family, &route->source);
 	if (a[RTA_METRICS])
-		hf_attributes_in(a[RTA_METRICS], metrics, RTAX_MAX);
-	route->mtu = hf_attribute_u32(metrics[RTAX_MTU]);
+		hf_netlink_parse_nested(a[RTA_METRICS], metrics, RTAX_MAX);
+	route->mtu = hf_netlink_attr_u32(metrics[RTAX_MTU]);
 	cache = a[RTA_CACHEINFO] ? mnl_attr_get_payload(a[RTA_CACHEINFO]) : NULL;
 	answer->expires = cache && cache->rta_expires;
 	return MNL_CB_OK;
@@ -91,8 +91,8 @@ static int query_route(struct mnl_socket *kernel, struct route_query q, mnl_cb_t
 	}
 	if (q.ifindex)
 		mnl_attr_put_u32(request, RTA_OIF, q.ifindex);
-	err = kernel ? hf_ask_socket(kernel, request, read, context)
-		     : hf_ask_kernel(NETLINK_ROUTE, request, read, context);
+	err = kernel ? hf_netlink_request_on(kernel, request, read, context)
+		     : hf_netlink_request(NETLINK_ROUTE, request, read, context);
 	/* By these errors the kernel says that there is no route. */
 	return err == -ENETUNREACH || err == -EHOSTUNREACH || err == -EACCES || err == -EINVAL
 		       ? 0
@@ -141,10 +141,10 @@ static int read_route_match(const struct nlmsghdr *message, void *data)
 	int left;
 
 	read_route_answer(message, &common);
-	hf_attributes(message, sizeof(*rt), a, RTA_MAX);
+	hf_netlink_parse_attrs(message, sizeof(*rt), a, RTA_MAX);
 	match->length = rt->rtm_dst_len;
 	match->protocol = rt->rtm_protocol;
-	match->metric = hf_attribute_u32(a[RTA_PRIORITY]);
+	match->metric = hf_netlink_attr_u32(a[RTA_PRIORITY]);
 	if (!a[RTA_MULTIPATH]) {
 		match->path[0] = common.route;
 		match->path_count = common.route.ifindex != 0;
@@ -236,9 +236,9 @@ void hf_route_for_each_interface(const struct nlmsghdr *route,
 
 	if (rt->rtm_type != RTN_UNICAST)
 		return;
-	hf_attributes(route, sizeof(*rt), a, RTA_MAX);
+	hf_netlink_parse_attrs(route, sizeof(*rt), a, RTA_MAX);
 	if (a[RTA_OIF])
-		visit(context, hf_attribute_u32(a[RTA_OIF]));
+		visit(context, hf_netlink_attr_u32(a[RTA_OIF]));
 	if (a[RTA_MULTIPATH]) {
 		const struct rtnexthop *hop = mnl_attr_get_payload(a[RTA_MULTIPATH]);
 		int left = mnl_attr_get_payload_len(a[RTA_MULTIPATH]);

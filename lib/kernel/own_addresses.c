@@ -7,7 +7,7 @@
 
 #include "lib/base/cleanup.h"
 #include "lib/base/log.h"
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 #include "lib/kernel/next_hop.h"
 #include "lib/kernel/subnet.h"
 
@@ -32,7 +32,7 @@ int hf_local_route_set(const struct hf_prefix *prefix, uint8_t protocol, bool wa
 	rt->rtm_protocol = protocol;
 	mnl_attr_put(message, RTA_DST, hf_address_length(family), prefix->address.word);
 	mnl_attr_put_u32(message, RTA_OIF, if_nametoindex("lo"));
-	err = hf_ask_kernel(NETLINK_ROUTE, message, NULL, NULL);
+	err = hf_netlink_request(NETLINK_ROUTE, message, NULL, NULL);
 	if (err == (wanted ? -EEXIST : -ESRCH))
 		return wanted;
 	return err ? err : !wanted;

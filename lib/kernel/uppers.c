@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 
 static bool has_index(const struct hf_upper_devices *uppers, int index)
 {
@@ -65,6 +65,6 @@ void hf_upper_devices_find(struct hf_upper_devices *uppers, const char *interfac
 	/* A device may come before the one that it is on. */
 	do {
 		before = uppers->count;
-		hf_ask_kernel(NETLINK_ROUTE, request, parse_link, uppers);
+		hf_netlink_request(NETLINK_ROUTE, request, parse_link, uppers);
 	} while (uppers->count > before);
 }

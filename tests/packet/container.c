@@ -18,7 +18,7 @@
 #include "lbhost/lists/ends.h"
 #include "lbhost/lists/sockets.h"
 #include "lib/base/format.h"
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 #include "tests/unit/unit.h"
 
 #define SERVER4	    "198.18.200.5"
@@ -130,7 +130,7 @@ static int read_view(const struct nlmsghdr *message, void *context)
 	if (m->idiag_state == TCP_LISTEN)
 		return MNL_CB_OK;
 	view->state = m->idiag_state;
-	hf_attributes(message, sizeof(*m), table, INET_DIAG_INFO);
+	hf_netlink_parse_attrs(message, sizeof(*m), table, INET_DIAG_INFO);
 	if (!table[INET_DIAG_INFO])
 		return MNL_CB_OK;
 	info = mnl_attr_get_payload(table[INET_DIAG_INFO]);
@@ -169,8 +169,9 @@ struct socket_view container_view(const struct flow *flow)
 	put_address(wanted->id.idiag_src, flow->family, is_translated ? SERVER4 : VIP4,
 		    is_translated ? SERVER6 : VIP6);
 	put_address(wanted->id.idiag_dst, flow->family, CLIENT4, CLIENT6);
-	assert_int_equal(hf_ask_socket(server_at(flow->port)->diagnosis, request, read_view, &view),
-			 0);
+	assert_int_equal(
+		hf_netlink_request_on(server_at(flow->port)->diagnosis, request, read_view, &view),
+		0);
 	return view;
 }
 
@@ -208,7 +209,7 @@ void container_flush_conntrack(void)
 	request->nlmsg_type = NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_DELETE;
 	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;
 	mnl_nlmsg_put_extra_header(request, sizeof(struct nfgenmsg));
-	assert_int_equal(hf_ask_kernel(NETLINK_NETFILTER, request, NULL, NULL), 0);
+	assert_int_equal(hf_netlink_request(NETLINK_NETFILTER, request, NULL, NULL), 0);
 }
 
 /* Ends the reading at the flow. */

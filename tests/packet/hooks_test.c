@@ -19,7 +19,7 @@
 #include "lib/bpf/tc_node.h"
 #include "lib/bpf/xdp_link.h"
 #include "lib/daemon/preflight.h"
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 #include "tests/unit/unit.h"
 #include "others.skel.h"
 
@@ -118,7 +118,7 @@ static void add_ingress_qdisc(const char *interface)
 			      .tcm_handle = TC_H_MAJ(TC_H_INGRESS),
 			      .tcm_parent = TC_H_INGRESS };
 	mnl_attr_put_strz(request, TCA_KIND, "ingress");
-	assert_int_equal(hf_ask_kernel(NETLINK_ROUTE, request, NULL, NULL), 0);
+	assert_int_equal(hf_netlink_request(NETLINK_ROUTE, request, NULL, NULL), 0);
 }
 
 static void an_outgoing_program_never_lands_on_an_ingress_qdisc(void **state)

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 
 #define DETOUR_TABLE  18502 /* "HF" */
 #define RULE_PRIORITY 32765 /* just before the main table's rule */
@@ -42,7 +42,7 @@ static int change_rule(uint16_t type, uint32_t family)
 	mnl_attr_put_u32(request, FRA_TABLE, DETOUR_TABLE);
 	mnl_attr_put_strz(request, FRA_IIFNAME, "lo");
 	mnl_attr_put(request, FRA_DPORT_RANGE, sizeof(ports), &ports);
-	return hf_ask_kernel(NETLINK_ROUTE, request, NULL, NULL);
+	return hf_netlink_request(NETLINK_ROUTE, request, NULL, NULL);
 }
 
 static void put_path(struct nlmsghdr *request, const struct hf_route *path, uint32_t family)
@@ -80,7 +80,7 @@ static int change_route(const struct hf_address *to, const struct hf_route *path
 	mnl_attr_put(request, RTA_DST, hf_address_length(to->family), to->word);
 	if (path)
 		put_path(request, path, to->family);
-	return hf_ask_kernel(NETLINK_ROUTE, request, NULL, NULL);
+	return hf_netlink_request(NETLINK_ROUTE, request, NULL, NULL);
 }
 
 struct destinations {
@@ -94,10 +94,10 @@ static int collect_destination(const struct nlmsghdr *message, void *context)
 	const struct nlattr *a[RTA_MAX + 1] = { 0 };
 	struct destinations *all = context;
 
-	hf_attributes(message, sizeof(*rt), a, RTA_MAX);
-	if (hf_attribute_u32(a[RTA_TABLE]) == DETOUR_TABLE && all->count < HF_DETOURS_MAX)
+	hf_netlink_parse_attrs(message, sizeof(*rt), a, RTA_MAX);
+	if (hf_netlink_attr_u32(a[RTA_TABLE]) == DETOUR_TABLE && all->count < HF_DETOURS_MAX)
 		all->count +=
-			hf_attribute_address(a[RTA_DST], rt->rtm_family, &all->to[all->count]);
+			hf_netlink_attr_address(a[RTA_DST], rt->rtm_family, &all->to[all->count]);
 	return MNL_CB_OK;
 }
 
@@ -111,7 +111,7 @@ static void flush_table(uint32_t family)
 	if (!all)
 		return;
 	rt->rtm_family = af_of(family);
-	hf_ask_kernel(NETLINK_ROUTE, request, collect_destination, all);
+	hf_netlink_request(NETLINK_ROUTE, request, collect_destination, all);
 	for (uint32_t i = 0; i < all->count; i++)
 		change_route(&all->to[i], NULL);
 	free(all);

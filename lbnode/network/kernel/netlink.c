@@ -12,7 +12,7 @@
 #include <string.h>
 
 #include "lib/base/log.h"
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 #include "lib/packet/own_backend.h"
 
 #define BUFFER_SIZE    32768 /* the kernel's own dumps use as much */
@@ -85,13 +85,13 @@ static void parse_link_kind(const struct nlattr *info, struct hf_link *link)
 {
 	const struct nlattr *kind[IFLA_INFO_MAX + 1] = { 0 }, *data[IFLA_VLAN_MAX + 1] = { 0 };
 
-	hf_attributes_in(info, kind, IFLA_INFO_MAX);
+	hf_netlink_parse_nested(info, kind, IFLA_INFO_MAX);
 	if (!kind[IFLA_INFO_KIND] || !kind[IFLA_INFO_DATA])
 		return;
 	link->is_bond = strcmp(mnl_attr_get_str(kind[IFLA_INFO_KIND]), "bond") == 0;
 	if (strcmp(mnl_attr_get_str(kind[IFLA_INFO_KIND]), "vlan") != 0)
 		return;
-	hf_attributes_in(kind[IFLA_INFO_DATA], data, IFLA_VLAN_MAX);
+	hf_netlink_parse_nested(kind[IFLA_INFO_DATA], data, IFLA_VLAN_MAX);
 	if (data[IFLA_VLAN_ID])
 		link->vlan_id = mnl_attr_get_u16(data[IFLA_VLAN_ID]);
 	if (data[IFLA_VLAN_PROTOCOL])
@@ -114,10 +114,10 @@ static int apply_link_message(const struct nlmsghdr *message, struct hf_network 
 		hf_network_remove_link(network, info->ifi_index);
 		return 0;
 	}
-	hf_attributes(message, sizeof(*info), a, IFLA_MAX);
-	link.mtu = hf_attribute_u32(a[IFLA_MTU]);
-	link.parent = hf_attribute_u32(a[IFLA_LINK]);
-	link.master = hf_attribute_u32(a[IFLA_MASTER]);
+	hf_netlink_parse_attrs(message, sizeof(*info), a, IFLA_MAX);
+	link.mtu = hf_netlink_attr_u32(a[IFLA_MTU]);
+	link.parent = hf_netlink_attr_u32(a[IFLA_LINK]);
+	link.master = hf_netlink_attr_u32(a[IFLA_MASTER]);
 	if (a[IFLA_ADDRESS] && mnl_attr_get_payload_len(a[IFLA_ADDRESS]) == sizeof(link.mac))
 		memcpy(link.mac, mnl_attr_get_payload(a[IFLA_ADDRESS]), sizeof(link.mac));
 	if (a[IFLA_LINKINFO])
@@ -139,8 +139,8 @@ static int apply_neighbour_message(const struct nlmsghdr *message, struct hf_net
 
 	if (nd->ndm_family != AF_INET && nd->ndm_family != AF_INET6)
 		return 0;
-	hf_attributes(message, sizeof(*nd), a, NDA_MAX);
-	if (!hf_attribute_address(a[NDA_DST], nd->ndm_family, &neighbour.address))
+	hf_netlink_parse_attrs(message, sizeof(*nd), a, NDA_MAX);
+	if (!hf_netlink_attr_address(a[NDA_DST], nd->ndm_family, &neighbour.address))
 		return 0;
 	if (message->nlmsg_type == RTM_DELNEIGH) {
 		hf_network_remove_neighbour(network, neighbour.ifindex, &neighbour.address);
@@ -150,7 +150,7 @@ static int apply_neighbour_message(const struct nlmsghdr *message, struct hf_net
 		memcpy(neighbour.mac, mnl_attr_get_payload(a[NDA_LLADDR]), sizeof(neighbour.mac));
 	else
 		neighbour.usable = false;
-	neighbour.managed = hf_attribute_u32(a[NDA_FLAGS_EXT]) & NTF_EXT_MANAGED;
+	neighbour.managed = hf_netlink_attr_u32(a[NDA_FLAGS_EXT]) & NTF_EXT_MANAGED;
 	return hf_network_set_neighbour(network, &neighbour);
 }
 
@@ -159,7 +159,7 @@ static bool is_held(const struct nlmsghdr *message)
 {
 	const struct nlattr *a[IFA_MAX + 1] = { 0 };
 
-	hf_attributes(message, sizeof(struct ifaddrmsg), a, IFA_MAX);
+	hf_netlink_parse_attrs(message, sizeof(struct ifaddrmsg), a, IFA_MAX);
 	return a[IFA_PROTO] && mnl_attr_get_u8(a[IFA_PROTO]) == HELD_PROTO;
 }
 
@@ -237,7 +237,7 @@ static int dump(struct hf_netlink *nl, uint16_t type, size_t length, uint8_t fam
 	int err;
 
 	*header = family; /* the first byte of each */
-	err = hf_ask_socket(nl->queries, nl->request, callback, data);
+	err = hf_netlink_request_on(nl->queries, nl->request, callback, data);
 	discard_queued(nl->queries, nl->buffer);
 	return err;
 }
@@ -247,7 +247,7 @@ int hf_netlink_dump(struct hf_netlink *nl, struct hf_network *network)
 	struct event_context ctx = { .network = network };
 	int err = -EINTR;
 
-	for (int i = 0; i < HF_DUMP_TRIES && err == -EINTR; i++) {
+	for (int i = 0; i < HF_NETLINK_DUMP_TRIES && err == -EINTR; i++) {
 		hf_network_clear(network);
 		err = dump(nl, RTM_GETLINK, sizeof(struct ifinfomsg), AF_UNSPEC, handle_event,
 			   &ctx);
@@ -309,7 +309,7 @@ int hf_netlink_manage_neighbour(struct hf_netlink *nl, uint32_t ifindex,
 	nd->ndm_state = NUD_NONE;
 	mnl_attr_put(nl->request, NDA_DST, hf_address_length(address->family), address->word);
 	mnl_attr_put_u32(nl->request, NDA_FLAGS_EXT, NTF_EXT_MANAGED);
-	err = hf_ask_socket(nl->queries, nl->request, NULL, NULL);
+	err = hf_netlink_request_on(nl->queries, nl->request, NULL, NULL);
 	return err == -EEXIST ? 0 : err;
 }
 
@@ -335,7 +335,7 @@ int hf_netlink_hold_address(struct hf_netlink *nl, uint32_t ifindex,
 		mnl_attr_put(nl->request, IFA_CACHEINFO, sizeof(lifetime), &lifetime);
 		mnl_attr_put_u8(nl->request, IFA_PROTO, HELD_PROTO);
 	}
-	return hf_ask_socket(nl->queries, nl->request, NULL, NULL);
+	return hf_netlink_request_on(nl->queries, nl->request, NULL, NULL);
 }
 
 struct held_addresses {
@@ -349,10 +349,10 @@ static int collect_held_address(const struct nlmsghdr *message, void *data)
 	const struct nlattr *a[IFA_MAX + 1] = { 0 };
 	struct held_addresses *held = data;
 
-	hf_attributes(message, sizeof(*ifa), a, IFA_MAX);
+	hf_netlink_parse_attrs(message, sizeof(*ifa), a, IFA_MAX);
 	if (is_held(message) && ifa->ifa_index != if_nametoindex(HF_HOST_LINK) &&
 	    held->count < HELD_MAX &&
-	    hf_attribute_address(a[IFA_ADDRESS], ifa->ifa_family, &held->address[held->count]))
+	    hf_netlink_attr_address(a[IFA_ADDRESS], ifa->ifa_family, &held->address[held->count]))
 		held->ifindex[held->count++] = ifa->ifa_index;
 	return MNL_CB_OK;
 }
@@ -362,7 +362,7 @@ int hf_netlink_hold_all(struct hf_netlink *nl, uint32_t seconds)
 	struct held_addresses held = { .count = 0 };
 	int err = -EINTR;
 
-	for (int i = 0; i < HF_DUMP_TRIES && err == -EINTR; i++) {
+	for (int i = 0; i < HF_NETLINK_DUMP_TRIES && err == -EINTR; i++) {
 		held.count = 0;
 		err = dump(nl, RTM_GETADDR, sizeof(struct ifaddrmsg), AF_UNSPEC,
 			   collect_held_address, &held);

@@ -6,8 +6,8 @@
 #include <linux/veth.h>
 
 #include "lib/cards/ethtool.h"
-#include "lib/kernel/ask_kernel.h"
 #include "lib/kernel/interface_up.h"
+#include "lib/kernel/netlink.h"
 #include "lib/packet/own_backend.h"
 
 #define MTU 9400 /* a jumbo frame in a tunnel */
@@ -37,7 +37,7 @@ static int change_veth_pair(uint16_t type, uint16_t flags)
 	put_link(request, HF_HOST_LINK);
 	for (int i = 2; i >= 0; i--)
 		mnl_attr_nest_end(request, nest[i]);
-	return hf_ask_kernel(NETLINK_ROUTE, request, NULL, NULL);
+	return hf_netlink_request(NETLINK_ROUTE, request, NULL, NULL);
 }
 
 int hf_node_link_ensure(void)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lib/kernel/ask_kernel.h"
+#include "lib/kernel/netlink.h"
 
 #include <errno.h>
 #include <linux/rtnetlink.h>
@@ -18,50 +18,51 @@ static int end_answers(const struct nlmsghdr *message, void *context)
 	return errno ? MNL_CB_ERROR : MNL_CB_STOP;
 }
 
-int hf_ask_socket(struct mnl_socket *kernel, const struct nlmsghdr *request, mnl_cb_t take,
-		  void *context)
+int hf_netlink_request_on(struct mnl_socket *kernel, const struct nlmsghdr *request,
+			  mnl_cb_t on_answer, void *context)
 {
 	HF_TIMED_STEP("waiting for the kernel's answer by netlink");
 	static mnl_cb_t ends[] = { [NLMSG_ERROR] = end_answers, [NLMSG_DONE] = end_answers };
 	const bool has_end = request->nlmsg_flags & NLM_F_ACK ||
 			     (request->nlmsg_flags & NLM_F_DUMP) == NLM_F_DUMP;
-	char room[32768] __attribute__((aligned(8))); /* the kernel's own dumps use as much */
+	char buffer[32768] __attribute__((aligned(8))); /* the kernel's own dumps use as much */
 	ssize_t got = mnl_socket_sendto(kernel, request, request->nlmsg_len);
 
-	while (got > 0 && (got = mnl_socket_recvfrom(kernel, room, sizeof(room))) > 0) {
-		got = mnl_cb_run2(room, got, 0, 0, take, context, ends, MNL_ARRAY_SIZE(ends));
+	while (got > 0 && (got = mnl_socket_recvfrom(kernel, buffer, sizeof(buffer))) > 0) {
+		got = mnl_cb_run2(buffer, got, 0, 0, on_answer, context, ends,
+				  MNL_ARRAY_SIZE(ends));
 		if (!has_end)
 			break;
 	}
 	return got < 0 ? -errno : 0;
 }
 
-int hf_ask_kernel(int bus, const struct nlmsghdr *request, mnl_cb_t take, void *context)
+int hf_netlink_request(int bus, const struct nlmsghdr *request, mnl_cb_t on_answer, void *context)
 {
 	struct mnl_socket *kernel = mnl_socket_open2(bus, SOCK_CLOEXEC);
 	int err;
 
 	if (!kernel)
 		return -errno;
-	err = hf_ask_socket(kernel, request, take, context);
+	err = hf_netlink_request_on(kernel, request, on_answer, context);
 	mnl_socket_close(kernel);
 	return err;
 }
 
-int hf_ask_link(const char *name, mnl_cb_t take, void *context)
+int hf_netlink_get_link(const char *name, mnl_cb_t on_answer, void *context)
 {
-	char room[64] __attribute__((aligned(8))) = { 0 };
-	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
+	char buffer[64] __attribute__((aligned(8))) = { 0 };
+	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
 
 	request->nlmsg_type = RTM_GETLINK;
 	request->nlmsg_flags = NLM_F_REQUEST;
 	mnl_nlmsg_put_extra_header(request, sizeof(struct ifinfomsg));
-	if (!mnl_attr_put_strz_check(request, sizeof(room), IFLA_IFNAME, name))
+	if (!mnl_attr_put_strz_check(request, sizeof(buffer), IFLA_IFNAME, name))
 		return -ENAMETOOLONG;
-	return hf_ask_kernel(NETLINK_ROUTE, request, take, context);
+	return hf_netlink_request(NETLINK_ROUTE, request, on_answer, context);
 }
 
-static int take_ifindex(const struct nlmsghdr *answer, void *ifindex)
+static int parse_ifindex(const struct nlmsghdr *answer, void *ifindex)
 {
 	const struct ifinfomsg *link = mnl_nlmsg_get_payload(answer);
 
@@ -69,16 +70,16 @@ static int take_ifindex(const struct nlmsghdr *answer, void *ifindex)
 	return MNL_CB_OK;
 }
 
-uint32_t hf_ask_ifindex(const char *name)
+uint32_t hf_netlink_get_ifindex(const char *name)
 {
 	uint32_t ifindex = 0;
 
-	hf_ask_link(name, take_ifindex, &ifindex);
+	hf_netlink_get_link(name, parse_ifindex, &ifindex);
 	return ifindex;
 }
 
-void hf_attributes(const struct nlmsghdr *message, size_t header, const struct nlattr **table,
-		   uint16_t max)
+void hf_netlink_parse_attrs(const struct nlmsghdr *message, size_t header,
+			    const struct nlattr **table, uint16_t max)
 {
 	const struct nlattr *a;
 
@@ -87,7 +88,7 @@ void hf_attributes(const struct nlmsghdr *message, size_t header, const struct n
 			table[mnl_attr_get_type(a)] = a;
 }
 
-void hf_attributes_in(const struct nlattr *nest, const struct nlattr **table, uint16_t max)
+void hf_netlink_parse_nested(const struct nlattr *nest, const struct nlattr **table, uint16_t max)
 {
 	const struct nlattr *a;
 
@@ -96,12 +97,12 @@ void hf_attributes_in(const struct nlattr *nest, const struct nlattr **table, ui
 			table[mnl_attr_get_type(a)] = a;
 }
 
-uint32_t hf_attribute_u32(const struct nlattr *attribute)
+uint32_t hf_netlink_attr_u32(const struct nlattr *attribute)
 {
 	return attribute ? mnl_attr_get_u32(attribute) : 0;
 }
 
-bool hf_attribute_address(const struct nlattr *attribute, uint8_t af, struct hf_address *address)
+bool hf_netlink_attr_address(const struct nlattr *attribute, uint8_t af, struct hf_address *address)
 {
 	struct hf_address a = { .family = af == AF_INET ? 4 : 6 };
 
