@@ -6,7 +6,7 @@
 #ifndef HF_LBNODE_STEPS_H
 #define HF_LBNODE_STEPS_H
 
-#include "lib/cards/card.h"
+#include "lib/cards/nic.h"
 
 struct hf_parts;
 

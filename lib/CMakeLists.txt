@@ -76,11 +76,11 @@ add_dependencies(holdfast version)
 
 # What programs ask the kernel now and then.
 add_library(holdfast_next_hop STATIC
-    cards/card.c
-    cards/other_cards.c
+    cards/nic.c
+    cards/other_nics.c
     cards/veth.c
     cards/xdp_features.c
-    kernel/ask_kernel.c
+    kernel/netlink.c
     kernel/next_hop.c
     kernel/own_addresses.c
     kernel/uppers.c)
@@ -90,7 +90,7 @@ target_link_libraries(holdfast_next_hop PUBLIC holdfast PkgConfig::MNL)
 add_library(holdfast_socket STATIC
     socket/caller.c
     socket/client.c
-    socket/last_words.c
+    socket/last_error.c
     socket/program.c
     socket/seqpacket.c
     socket/server.c

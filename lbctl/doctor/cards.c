@@ -6,7 +6,7 @@
 
 #include "lbctl/doctor/doctor.h"
 #include "lib/base/format.h"
-#include "lib/cards/card.h"
+#include "lib/cards/nic.h"
 #include "lib/kernel/ipv4_setting.h"
 
 /* the value of chassis_asset_tag on Azure */

@@ -8,8 +8,8 @@
 #include "lbctl/doctor/doctor.h"
 #include "lbctl/problems/find.h"
 #include "lib/base/format.h"
-#include "lib/cards/card.h"
 #include "lib/cards/ethtool.h"
+#include "lib/cards/nic.h"
 #include "lib/kernel/ipv4_setting.h"
 #include "lib/kernel/next_hop.h"
 #include "lib/kernel/own_addresses.h"
@@ -26,7 +26,7 @@ static void look_at_offloads(void *findings, const char *card)
 {
 	struct ethtool_value flags = { .cmd = ETHTOOL_GFLAGS };
 
-	if (!hf_ethtool(card, &flags) || !(flags.data & ETH_FLAG_LRO))
+	if (!hf_ethtool_ioctl(card, &flags) || !(flags.data & ETH_FLAG_LRO))
 		return;
 	hf_finding_add(
 		findings, HF_HEALTH_BAD, card, HF_FORMAT("ethtool -K %s lro off", card),
@@ -98,9 +98,9 @@ static void look_at_interface(struct hf_findings *findings, const Holdfast__Inte
 			       "there is no such interface");
 		return;
 	}
-	if (!hf_ethtool(interface, &driver))
+	if (!hf_ethtool_ioctl(interface, &driver))
 		snprintf(driver.driver, sizeof(driver.driver), "unknown");
-	if (hf_ethtool(interface, &link) && !link.data)
+	if (hf_ethtool_ioctl(interface, &link) && !link.data)
 		hf_finding_add(findings, HF_HEALTH_BAD, interface,
 			       "Look at its cable, and at the switch.", "it has no link");
 	if (!mode[0])

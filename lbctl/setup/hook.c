@@ -7,7 +7,7 @@
 #include "lbctl/config/file.h"
 #include "lbctl/setup/host.h"
 #include "lib/base/log.h"
-#include "lib/cards/card.h"
+#include "lib/cards/nic.h"
 #include "lib/kernel/next_hop.h"
 
 #define CHOICE	  "    xdp_mode: "

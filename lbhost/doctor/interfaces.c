@@ -10,7 +10,7 @@
 #include "lib/kernel/uppers.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/xdp_link.h"
-#include "lib/cards/card.h"
+#include "lib/cards/nic.h"
 #include "lib/cards/ethtool.h"
 #include "lib/kernel/ipv4_setting.h"
 
@@ -34,7 +34,7 @@ static void look_at_receive_offload(void *context, const char *card)
 {
 	struct ethtool_value flags = { .cmd = ETHTOOL_GFLAGS };
 
-	if (hf_ethtool(card, &flags) && flags.data & ETH_FLAG_LRO)
+	if (hf_ethtool_ioctl(card, &flags) && flags.data & ETH_FLAG_LRO)
 		tell_fault(context, BAD, HF_HOST_HAS_LRO, card);
 }
 

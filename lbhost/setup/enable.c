@@ -18,7 +18,7 @@
 #include "lib/backend/options_file.h"
 #include "lbhost/setup/setup.h"
 #include "lbhost/vips.h"
-#include "lib/cards/card.h"
+#include "lib/cards/nic.h"
 #include "lib/daemon/preflight.h"
 #include "lib/base/log.h"
 #include "lib/kernel/next_hop.h"

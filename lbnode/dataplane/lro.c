@@ -4,8 +4,8 @@
 #include <linux/ethtool.h>
 
 #include "lib/base/log.h"
-#include "lib/cards/card.h"
 #include "lib/cards/ethtool.h"
+#include "lib/cards/nic.h"
 #include "lib/kernel/interface_changes.h"
 
 /* Returns whether it has changed. */
@@ -13,10 +13,10 @@ static bool set_lro(const char *card, bool on)
 {
 	struct ethtool_value flags = { .cmd = ETHTOOL_GFLAGS };
 
-	if (!hf_ethtool(card, &flags) || !!(flags.data & ETH_FLAG_LRO) == on)
+	if (!hf_ethtool_ioctl(card, &flags) || !!(flags.data & ETH_FLAG_LRO) == on)
 		return false;
 	flags = (struct ethtool_value){ ETHTOOL_SFLAGS, flags.data ^ ETH_FLAG_LRO };
-	if (hf_ethtool(card, &flags))
+	if (hf_ethtool_ioctl(card, &flags))
 		return true;
 	hf_warning("can't change LRO on interface %s; try `ethtool -K %s lro %s`", card, card,
 		   on ? "on" : "off");

@@ -18,8 +18,8 @@
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/tc_node.h"
 #include "lib/bpf/xdp_link.h"
-#include "lib/cards/card.h"
 #include "lib/cards/ethtool.h"
+#include "lib/cards/nic.h"
 #include "lib/kernel/netlink.h"
 #include "lib/kernel/repairs.h"
 #include "lib/packet/own_backend.h"
@@ -117,7 +117,7 @@ static enum hf_config_xdp_mode choose_mode(const struct hf_interfaces *ifaces, u
 	if (i == ifaces->nic_count)
 		return HF_CONFIG_XDP_NATIVE;
 	hf_card_read(&card, ifaces->names[i]);
-	if (ifaces->wanted_mode == HF_CONFIG_XDP_GENERIC || !card.has_no_room)
+	if (ifaces->wanted_mode == HF_CONFIG_XDP_GENERIC || !card.lacks_headroom)
 		return ifaces->wanted_mode;
 	hf_warning("the driver of interface %s, %s, leaves no room for a tunnel's header in native "
 		   "mode; the program runs in generic mode, which is several times slower",
@@ -368,7 +368,7 @@ static void poll_loss_counters(struct hf_interfaces *ifaces)
 		if (ifaces->mode[i] == HF_CONFIG_XDP_NATIVE)
 			update_loss_counter(&ifaces->losses[i].tx_errors,
 					    hf_ethtool_xdp_errors(name), is_first);
-		update_loss_counter(&ifaces->losses[i].rx_missed, hf_ethtool_missed(name),
+		update_loss_counter(&ifaces->losses[i].rx_missed, hf_ethtool_rx_missed(name),
 				    is_first);
 	}
 	check_veths(ifaces);

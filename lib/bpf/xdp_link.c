@@ -15,7 +15,7 @@
 #include "lib/base/step.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/xdp_backoff.h"
-#include "lib/cards/card.h"
+#include "lib/cards/nic.h"
 
 static void exchange(char *text, char from, char to)
 {

@@ -14,7 +14,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "lib/cards/card.h"
+#include "lib/cards/nic.h"
 
 #define HF_XDP_TRIALS_MAX 64
 

@@ -16,51 +16,53 @@ static const struct driver {
 	const char *name;
 
 	/* What it needs before it accepts a program. */
-	uint32_t since; /* the first kernel in which it has XDP, if that is after 6.1 */
-	uint32_t mtu;	/* the largest; 0: any */
-	uint32_t until; /* the first kernel that accepts a larger one; 0: none does */
-	bool is_half;	/* XDP needs as many more queues for sending as there are for receiving */
+	uint32_t xdp_since;	/* the first kernel in which it has XDP, if that is after 6.1 */
+	uint32_t max_mtu;	/* the largest; 0: any */
+	uint32_t max_mtu_until; /* the first kernel that accepts a larger one; 0: none does */
+	/* XDP needs as many more queues for sending as there are for receiving. */
+	bool needs_half_queues;
 	const char *features; /* arguments of `ethtool -K` */
 	const char *rings;    /* and of `ethtool -G` */
 	bool depends_on_host; /* the hypervisor's offloads decide */
 
 	/* What it does then. */
-	bool needs_peer;    /* it sends only if its other end has GRO or a program (veth.h) */
-	bool keeps_running; /* it takes a first program without a restart of the card */
+	bool needs_peer;       /* it sends only if its other end has GRO or a program (veth.h) */
+	bool attaches_hitless; /* it takes a first program without a restart of the card */
 	bool is_not_worth_restart; /* a virtual card, whose users expect no loss of the link */
-	uint32_t exchanges_since;  /* the first kernel in which later programs cause no restart */
-	bool sends_by_processor;   /* redirects use the queue with the CPU's number, if there is one
-				    */
-	uint32_t redirect_mtu; /* it truncates larger frames that are redirected to it; 0: none */
+	/* The first kernel in which later programs cause no restart. */
+	uint32_t hitless_replace_since;
+	bool uses_queue_per_cpu; /* redirects use the queue with the CPU's number, if there is one
+				  */
+	uint32_t redirect_mtu;	 /* it truncates larger frames that are redirected to it; 0: none */
 } drivers[] = {
 	{ .name = "bnxt_en",
 	  .rings = "tcp-data-split off",
-	  .exchanges_since = NEVER,
+	  .hitless_replace_since = NEVER,
 	  .redirect_mtu = 3498 },
-	{ .name = "ena", .mtu = 3498, .is_half = true },
+	{ .name = "ena", .max_mtu = 3498, .needs_half_queues = true },
 	{ .name = "gve",
-	  .mtu = 2032,
-	  .is_half = true,
+	  .max_mtu = 2032,
+	  .needs_half_queues = true,
 	  .features = "lro off",
-	  .exchanges_since = NEVER },
-	{ .name = "hv_netvsc", .features = "lro off", .keeps_running = true },
-	{ .name = "i40e", .mtu = 3046, .until = 6004, .sends_by_processor = true },
-	{ .name = "ice", .mtu = 3046, .until = 6003 },
-	{ .name = "igb", .mtu = 3046 },
-	{ .name = "igc", .mtu = 1500, .exchanges_since = 6015 },
-	{ .name = "ixgbe", .mtu = 3046, .features = "lro off" },
-	{ .name = "mlx5_core", .features = "lro off rx-gro-hw off", .sends_by_processor = true },
-	{ .name = "veth", .needs_peer = true, .keeps_running = true },
+	  .hitless_replace_since = NEVER },
+	{ .name = "hv_netvsc", .features = "lro off", .attaches_hitless = true },
+	{ .name = "i40e", .max_mtu = 3046, .max_mtu_until = 6004, .uses_queue_per_cpu = true },
+	{ .name = "ice", .max_mtu = 3046, .max_mtu_until = 6003 },
+	{ .name = "igb", .max_mtu = 3046 },
+	{ .name = "igc", .max_mtu = 1500, .hitless_replace_since = 6015 },
+	{ .name = "ixgbe", .max_mtu = 3046, .features = "lro off" },
+	{ .name = "mlx5_core", .features = "lro off rx-gro-hw off", .uses_queue_per_cpu = true },
+	{ .name = "veth", .needs_peer = true, .attaches_hitless = true },
 	{ .name = "virtio_net",
-	  .mtu = 3506,
-	  .until = 6003,
+	  .max_mtu = 3506,
+	  .max_mtu_until = 6003,
 	  .features = "rx-gro-hw off",
 	  .depends_on_host = true,
-	  .keeps_running = true },
-	{ .name = "vmxnet3", .since = 6006, .mtu = 3046, .is_not_worth_restart = true },
+	  .attaches_hitless = true },
+	{ .name = "vmxnet3", .xdp_since = 6006, .max_mtu = 3046, .is_not_worth_restart = true },
 };
 
-static const struct driver unknown_driver = { .exchanges_since = NEVER };
+static const struct driver unknown_driver = { .hitless_replace_since = NEVER };
 
 static const struct driver *find_driver(const struct hf_card *card)
 {
@@ -73,18 +75,19 @@ static const struct driver *find_driver(const struct hf_card *card)
 /* Distributions add features to old kernels, so the version counts only if nothing is reported. */
 static bool lacks_xdp(const struct hf_card *card)
 {
-	return card->reports_xdp ? !card->has_xdp : card->kernel < find_driver(card)->since;
+	return card->reports_xdp ? !card->has_xdp
+				 : card->kernel_version < find_driver(card)->xdp_since;
 }
 
 static bool exceeds_mtu(const struct hf_card *card, const struct driver *d)
 {
-	return d->mtu && card->mtu > d->mtu && !card->has_jumbo_xdp &&
-	       (!d->until || card->kernel < d->until);
+	return d->max_mtu && card->mtu > d->max_mtu && !card->has_jumbo_xdp &&
+	       (!d->max_mtu_until || card->kernel_version < d->max_mtu_until);
 }
 
 /* Appends a command, to be run after those that are there. */
-__attribute__((format(printf, 2, 3))) static void add(char command[HF_CARD_TEXT],
-						      const char *format, ...)
+__attribute__((format(printf, 2, 3))) static void append_command(char command[HF_CARD_TEXT],
+								 const char *format, ...)
 {
 	size_t length = strlen(command);
 	va_list arguments;
@@ -96,16 +99,16 @@ __attribute__((format(printf, 2, 3))) static void add(char command[HF_CARD_TEXT]
 	va_end(arguments);
 }
 
-static void add_queues(char command[HF_CARD_TEXT], const struct hf_card *card)
+static void append_queue_command(char command[HF_CARD_TEXT], const struct hf_card *card)
 {
 	uint32_t half = card->queues_max / 2;
 
 	if (card->queues <= half)
 		return;
 	if (strcmp(card->driver, "gve") == 0)
-		add(command, "ethtool -L %s rx %u tx %u", card->interface, half, half);
+		append_command(command, "ethtool -L %s rx %u tx %u", card->interface, half, half);
 	else
-		add(command, "ethtool -L %s combined %u", card->interface, half);
+		append_command(command, "ethtool -L %s combined %u", card->interface, half);
 }
 
 bool hf_card_remedy(const struct hf_card *card, bool is_refused, char command[HF_CARD_TEXT])
@@ -114,15 +117,17 @@ bool hf_card_remedy(const struct hf_card *card, bool is_refused, char command[HF
 
 	command[0] = '\0';
 	if (exceeds_mtu(card, d))
-		add(command, "ip link set dev %s mtu %u", card->mtu_of, d->mtu);
-	if (card->is_striding && card->mtu > MLX5_PAGE_MTU && card->kernel < 6004)
-		add(command, "ethtool --set-priv-flags %s rx_striding_rq off", card->interface);
-	if (d->is_half)
-		add_queues(command, card);
+		append_command(command, "ip link set dev %s mtu %u", card->mtu_interface,
+			       d->max_mtu);
+	if (card->is_striding && card->mtu > MLX5_PAGE_MTU && card->kernel_version < 6004)
+		append_command(command, "ethtool --set-priv-flags %s rx_striding_rq off",
+			       card->interface);
+	if (d->needs_half_queues)
+		append_queue_command(command, card);
 	if (d->features && is_refused)
-		add(command, "ethtool -K %s %s", card->interface, d->features);
+		append_command(command, "ethtool -K %s %s", card->interface, d->features);
 	if (d->rings && is_refused)
-		add(command, "ethtool -G %s %s", card->interface, d->rings);
+		append_command(command, "ethtool -G %s %s", card->interface, d->rings);
 	return command[0] != '\0';
 }
 
@@ -130,9 +135,9 @@ bool hf_card_hides_packets(const struct hf_card *card, char command[HF_CARD_TEXT
 {
 	command[0] = '\0';
 	/* From Linux 6.18 on programs can fetch the headers (lib/packet/l2.h). */
-	if (!card->is_striding || card->mtu <= MLX5_PAGE_MTU || card->kernel >= 6018)
+	if (!card->is_striding || card->mtu <= MLX5_PAGE_MTU || card->kernel_version >= 6018)
 		return false;
-	add(command, "ethtool --set-priv-flags %s rx_striding_rq off", card->interface);
+	append_command(command, "ethtool --set-priv-flags %s rx_striding_rq off", card->interface);
 	return true;
 }
 
@@ -140,9 +145,9 @@ const char *hf_card_tag_trouble(const struct hf_card *card, bool is_generic,
 				char command[HF_CARD_TEXT])
 {
 	command[0] = '\0';
-	if (!card->takes_tags)
+	if (!card->strips_vlan_tags)
 		return NULL;
-	add(command, "ethtool -K %s rxvlan off", card->interface);
+	append_command(command, "ethtool -K %s rxvlan off", card->interface);
 	return is_generic ? "the driver takes VLAN tags off packets, so what is forwarded leaves "
 			    "with two of them, and does not arrive"
 			  : "the driver takes VLAN tags off packets, so answers to pings, resets "
@@ -152,7 +157,7 @@ const char *hf_card_tag_trouble(const struct hf_card *card, bool is_generic,
 
 uint32_t hf_card_dropping_processors(const struct hf_card *card)
 {
-	if (!find_driver(card)->sends_by_processor)
+	if (!find_driver(card)->uses_queue_per_cpu)
 		return 0;
 	return card->queues && card->queues < card->processors ? card->processors - card->queues
 							       : 0;
@@ -162,13 +167,13 @@ const char *hf_card_xdp_defect(const struct hf_card *card)
 {
 	char command[HF_CARD_TEXT];
 
-	if (card->has_no_room)
+	if (card->lacks_headroom)
 		return "leaves native XDP no room for a tunnel's header";
 	return hf_card_hides_packets(card, command) ? "puts packets where XDP can't read them"
 						    : NULL;
 }
 
-static bool is_unconfirmed(const struct hf_card *card)
+static bool is_unconfirmed_veth(const struct hf_card *card)
 {
 	return find_driver(card)->needs_peer && !card->veth.is_confirmed;
 }
@@ -177,7 +182,7 @@ static bool is_unconfirmed(const struct hf_card *card)
  * was down. So the counters have a say. */
 bool hf_card_cannot_send(const struct hf_card *card)
 {
-	if (!is_unconfirmed(card))
+	if (!is_unconfirmed_veth(card))
 		return false;
 	if (card->reports_xdp)
 		return card->veth.has_failed || !card->veth.has_sent;
@@ -207,12 +212,12 @@ bool hf_card_restarts(const struct hf_card *card)
 {
 	const struct driver *d = find_driver(card);
 
-	return d->name && !d->keeps_running && hf_card_may_take_xdp(card);
+	return d->name && !d->attaches_hitless && hf_card_may_take_xdp(card);
 }
 
 bool hf_card_may_restart_again(const struct hf_card *card)
 {
-	return card->kernel < find_driver(card)->exchanges_since;
+	return card->kernel_version < find_driver(card)->hitless_replace_since;
 }
 
 bool hf_card_is_asked_late(const struct hf_card *card)
@@ -241,7 +246,7 @@ bool hf_card_xdp_drawback(const struct hf_card *card, bool redirects, char text[
 			text, card,
 			HF_FORMAT("has a driver (%s) that is not known to run native XDP safely",
 				  card->driver));
-	if (is_unconfirmed(card))
+	if (is_unconfirmed_veth(card))
 		return describe(text, card,
 				"is a veth whose other end is not known to take packets from XDP");
 	if (hf_card_may_restart_again(card))
@@ -252,7 +257,7 @@ bool hf_card_xdp_drawback(const struct hf_card *card, bool redirects, char text[
 	if (hf_card_remedy(card, false, command))
 		return describe(text, card,
 				HF_FORMAT("refuses native XDP without `%.160s`", command));
-	if (card->takes_tags)
+	if (card->strips_vlan_tags)
 		return describe(text, card, "hides VLAN tags from XDP");
 	if (dropping && (redirects || card->shares_bond))
 		return describe(text, card,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * What drivers of network cards do with a native XDP program, according to the sources of Linux 6.1
- * to 6.18. drivers.c has the table, by which all programs choose their hook. It does no I/O: card.h
+ * to 6.18. drivers.c has the table, by which all programs choose their hook. It does no I/O: nic.h
  * reads the facts.
  */
 #ifndef HF_DRIVERS_H
@@ -16,17 +16,17 @@
 
 struct hf_card {
 	char interface[IF_NAMESIZE];
-	char driver[HF_CARD_DRIVER]; /* as `ethtool -i` names it; "": not known */
-	uint32_t mtu;		     /* 0: not known */
-	char mtu_of[IF_NAMESIZE];    /* where to set it: on the card's bond, or the card */
-	uint32_t queues, queues_max; /* for received packets; 0: not known */
-	uint32_t processors;	     /* that are online */
-	uint32_t kernel;	     /* 6012 is Linux 6.12 */
-	bool is_striding;	     /* mlx5 packs frames into large buffers (rx_striding_rq) */
-	bool has_no_room;	     /* no headroom in front of packets: gve in GQI mode */
-	bool takes_tags;  /* strips the tags of its VLANs before a program sees the packet */
-	bool shares_bond; /* with other cards that send at the same time */
-	bool reports_xdp; /* the kernel reports the next two */
+	char driver[HF_CARD_DRIVER];	 /* as `ethtool -i` names it; "": not known */
+	uint32_t mtu;			 /* 0: not known */
+	char mtu_interface[IF_NAMESIZE]; /* where to set it: on the card's bond, or the card */
+	uint32_t queues, queues_max;	 /* for received packets; 0: not known */
+	uint32_t processors;		 /* that are online */
+	uint32_t kernel_version;	 /* 6012 is Linux 6.12 */
+	bool is_striding;		 /* mlx5 packs frames into large buffers (rx_striding_rq) */
+	bool lacks_headroom;		 /* no headroom in front of packets: gve in GQI mode */
+	bool strips_vlan_tags; /* strips the tags of its VLANs before a program sees the packet */
+	bool shares_bond;      /* with other cards that send at the same time */
+	bool reports_xdp;      /* the kernel reports the next two */
 	bool has_xdp, has_jumbo_xdp;
 	struct {
 		bool is_confirmed;	   /* the kernel says that its peer takes XDP's frames */

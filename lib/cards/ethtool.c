@@ -15,7 +15,7 @@
 
 #define ANSWER_SIZE ((size_t)4 << 20) /* for 131,000 names: more than any card is known to have */
 
-bool hf_ethtool(const char *interface, void *command)
+bool hf_ethtool_ioctl(const char *interface, void *command)
 {
 	struct ifreq request = { .ifr_data = command };
 
@@ -48,7 +48,7 @@ static uint32_t count_names(const char *interface, enum ethtool_stringset set)
 	} sets = { .info = { .cmd = ETHTOOL_GSSET_INFO, .sset_mask = 1ULL << set } };
 	uint32_t *count = sets.info.data;
 
-	return hf_ethtool(interface, &sets) && sets.info.sset_mask ? *count : 0;
+	return hf_ethtool_ioctl(interface, &sets) && sets.info.sset_mask ? *count : 0;
 }
 
 /*
@@ -81,16 +81,16 @@ static bool read_names(const char *interface, enum ethtool_stringset set,
 	const uint32_t count = count_names(interface, set);
 
 	*names = (struct ethtool_gstrings){ ETHTOOL_GSTRINGS, set, count };
-	return count && hf_ethtool(interface, names) && names->len == count;
+	return count && hf_ethtool_ioctl(interface, names) && names->len == count;
 }
 
 static bool read_values(const char *interface, uint32_t count, struct ethtool_stats *values)
 {
 	*values = (struct ethtool_stats){ ETHTOOL_GSTATS, count };
-	return hf_ethtool(interface, values) && values->n_stats == count;
+	return hf_ethtool_ioctl(interface, values) && values->n_stats == count;
 }
 
-int64_t hf_ethtool_sum(const char *interface, bool (*is_wanted)(const char *name))
+int64_t hf_ethtool_sum_counters(const char *interface, bool (*is_wanted)(const char *name))
 {
 	struct ethtool_gstrings *names = map_answer();
 	struct ethtool_stats *values = map_answer();
@@ -113,17 +113,17 @@ int64_t hf_ethtool_sum(const char *interface, bool (*is_wanted)(const char *name
 
 int64_t hf_ethtool_xdp_errors(const char *interface)
 {
-	return hf_ethtool_sum(interface, hf_ethtool_is_xdp_error);
+	return hf_ethtool_sum_counters(interface, hf_ethtool_is_xdp_error);
 }
 
-bool hf_ethtool_private_flag(const char *interface, const char *flag)
+bool hf_ethtool_has_private_flag(const char *interface, const char *flag)
 {
 	struct ethtool_gstrings *names = map_answer();
 	struct ethtool_value flags = { .cmd = ETHTOOL_GPFLAGS };
 	bool is_set = false;
 
 	if (names && read_names(interface, ETH_SS_PRIV_FLAGS, names) &&
-	    hf_ethtool(interface, &flags))
+	    hf_ethtool_ioctl(interface, &flags))
 		for (uint32_t i = 0; i < names->len && i < 32; i++)
 			is_set |= (flags.data >> i & 1) &&
 				  strncmp((char *)names->data + (size_t)i * ETH_GSTRING_LEN, flag,
@@ -132,7 +132,7 @@ bool hf_ethtool_private_flag(const char *interface, const char *flag)
 	return is_set;
 }
 
-int64_t hf_ethtool_missed(const char *interface)
+int64_t hf_ethtool_rx_missed(const char *interface)
 {
 	struct ifaddrs *all = NULL;
 	int64_t missed = -1;

@@ -8,17 +8,17 @@
 
 /* Runs a command of linux/ethtool.h. Returns false if the driver can't, or if there is no such
  * interface. */
-bool hf_ethtool(const char *interface, void *command);
+bool hf_ethtool_ioctl(const char *interface, void *command);
 
 /* Returns the MTU of an interface, or 0 if there is none of this name. */
 uint32_t hf_interface_mtu(const char *interface);
 
 /* Whether a flag of `ethtool --show-priv-flags` is on. */
-bool hf_ethtool_private_flag(const char *interface, const char *flag);
+bool hf_ethtool_has_private_flag(const char *interface, const char *flag);
 
 /* Adds up those of the driver's counters whose names are wanted. Returns -1 if it has no counters,
  * or if their number changed while they were read. */
-int64_t hf_ethtool_sum(const char *interface, bool (*is_wanted)(const char *name));
+int64_t hf_ethtool_sum_counters(const char *interface, bool (*is_wanted)(const char *name));
 
 /* The same for packets of XDP programs that the driver has failed to send since it was loaded. */
 int64_t hf_ethtool_xdp_errors(const char *interface);
@@ -26,7 +26,7 @@ int64_t hf_ethtool_xdp_errors(const char *interface);
 /* Returns how many packets the interface has dropped because its receive buffers were full
  * (rx_missed_errors), modulo 2^32. No program saw them. Returns -1 if there is no such
  * interface. */
-int64_t hf_ethtool_missed(const char *interface);
+int64_t hf_ethtool_rx_missed(const char *interface);
 
 /* Whether a driver's counter of this name counts packets that XDP programs could not send. Each
  * driver has its own names. */

@@ -9,7 +9,7 @@
 #include "lib/cards/xdp_features.h"
 #include "lib/kernel/netlink.h"
 
-static int take_max_mtu(const struct nlmsghdr *message, void *max_mtu)
+static int parse_max_mtu(const struct nlmsghdr *message, void *max_mtu)
 {
 	const struct nlattr *a[IFLA_MAX + 1] = { 0 };
 
@@ -24,7 +24,7 @@ static bool has_program_at_peer(const char *interface)
 {
 	uint32_t max_mtu = 0;
 
-	hf_netlink_get_link(interface, take_max_mtu, &max_mtu);
+	hf_netlink_get_link(interface, parse_max_mtu, &max_mtu);
 	return max_mtu && max_mtu != ETH_MAX_MTU;
 }
 
@@ -36,10 +36,10 @@ static bool counts_sent_frames(const char *name)
 
 void hf_veth_read(struct hf_card *card, uint64_t features)
 {
-	card->veth.is_confirmed =
-		card->reports_xdp ? features & HF_XDP_SENDS : has_program_at_peer(card->interface);
+	card->veth.is_confirmed = card->reports_xdp ? features & HF_XDP_SENDS_REDIRECTS
+						    : has_program_at_peer(card->interface);
 	if (card->veth.is_confirmed)
 		return;
-	card->veth.has_sent = hf_ethtool_sum(card->interface, counts_sent_frames) > 0;
+	card->veth.has_sent = hf_ethtool_sum_counters(card->interface, counts_sent_frames) > 0;
 	card->veth.has_failed = hf_ethtool_xdp_errors(card->interface) > 0;
 }

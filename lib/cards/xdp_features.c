@@ -12,14 +12,14 @@
 #define NETDEV_A_DEV_FEATURES 3
 
 /* An attribute of an answer, which holds a number. */
-struct wanted_link {
+struct wanted_attribute {
 	uint16_t type;
 	uint64_t value; /* 0: the answer does not have it */
 };
 
 static int find_attribute(const struct nlmsghdr *answer, void *data)
 {
-	struct wanted_link *wanted = data;
+	struct wanted_attribute *wanted = data;
 	const struct nlattr *a;
 
 	mnl_attr_for_each (a, answer, GENL_HDRLEN) {
@@ -33,13 +33,13 @@ static int find_attribute(const struct nlmsghdr *answer, void *data)
 
 /* Asks generic netlink one question. Returns the attribute `wanted` of the answer; 0: there is
  * none. */
-static uint64_t ask_genetlink(uint16_t family, uint8_t command, uint16_t key, const void *value,
-			      size_t size, uint16_t wanted)
+static uint64_t query_genetlink(uint16_t family, uint8_t command, uint16_t key, const void *value,
+				size_t size, uint16_t wanted)
 {
-	char room[64] __attribute__((aligned(8))) = { 0 };
-	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
+	char buffer[64] __attribute__((aligned(8))) = { 0 };
+	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
 	struct genlmsghdr *header = mnl_nlmsg_put_extra_header(request, sizeof(*header));
-	struct wanted_link answer = { .type = wanted };
+	struct wanted_attribute answer = { .type = wanted };
 
 	request->nlmsg_type = family;
 	request->nlmsg_flags = NLM_F_REQUEST;
@@ -55,18 +55,18 @@ static uint16_t find_netdev_family(void)
 	static int family = -1;
 
 	if (family < 0)
-		family = (int)ask_genetlink(GENL_ID_CTRL, CTRL_CMD_GETFAMILY, CTRL_ATTR_FAMILY_NAME,
-					    NETDEV_FAMILY, sizeof(NETDEV_FAMILY),
-					    CTRL_ATTR_FAMILY_ID);
+		family = (int)query_genetlink(GENL_ID_CTRL, CTRL_CMD_GETFAMILY,
+					      CTRL_ATTR_FAMILY_NAME, NETDEV_FAMILY,
+					      sizeof(NETDEV_FAMILY), CTRL_ATTR_FAMILY_ID);
 	return family;
 }
 
-bool hf_xdp_features(uint32_t ifindex, uint64_t *features)
+bool hf_xdp_read_features(uint32_t ifindex, uint64_t *features)
 {
 	const uint16_t netdev = find_netdev_family();
 
 	if (netdev)
-		*features = ask_genetlink(netdev, NETDEV_CMD_DEV_GET, NETDEV_A_DEV_IFINDEX,
-					  &ifindex, sizeof(ifindex), NETDEV_A_DEV_FEATURES);
+		*features = query_genetlink(netdev, NETDEV_CMD_DEV_GET, NETDEV_A_DEV_IFINDEX,
+					    &ifindex, sizeof(ifindex), NETDEV_A_DEV_FEATURES);
 	return netdev;
 }

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/cards/card.h"
+#include "lib/cards/nic.h"
 #include "lib/kernel/interface_up.h"
 #include "tests/unit/unit.h"
 

@@ -10,11 +10,11 @@ static struct hf_card make_card(const char *driver, uint32_t mtu, uint32_t queue
 	struct hf_card card = {
 		.interface = "eth0",
 		.mtu = mtu,
-		.mtu_of = "eth0",
+		.mtu_interface = "eth0",
 		.queues = queues,
 		.queues_max = queues,
 		.processors = 8,
-		.kernel = kernel,
+		.kernel_version = kernel,
 		.is_striding = strcmp(driver, "mlx5_core") == 0,
 	};
 
@@ -68,10 +68,10 @@ static void what_a_later_kernel_takes_is_no_fault(void **state)
 
 	(void)state;
 	expect_remedy(&card, "ip link set dev eth0 mtu 3046");
-	card.kernel = 6004;
+	card.kernel_version = 6004;
 	expect_remedy(&card, "");
 	card = make_card("igb", 9000, 8, 6012);
-	strcpy(card.mtu_of, "bond0");
+	strcpy(card.mtu_interface, "bond0");
 	expect_remedy(&card, "ip link set dev bond0 mtu 3046");
 }
 
@@ -83,9 +83,9 @@ static void packets_out_of_reach_are_told(void **state)
 	(void)state;
 	assert_true(hf_card_hides_packets(&card, command));
 	assert_string_equal(command, "ethtool --set-priv-flags eth0 rx_striding_rq off");
-	card.kernel = 6018;
+	card.kernel_version = 6018;
 	assert_false(hf_card_hides_packets(&card, command));
-	card.kernel = 6012;
+	card.kernel_version = 6012;
 	card.mtu = 1600;
 	assert_false(hf_card_hides_packets(&card, command));
 	card.mtu = 9000;
@@ -100,7 +100,7 @@ static void lost_tags_are_told(void **state)
 
 	(void)state;
 	assert_null(hf_card_tag_trouble(&card, false, command));
-	card.takes_tags = true;
+	card.strips_vlan_tags = true;
 	assert_non_null(strstr(hf_card_tag_trouble(&card, false, command), "without one"));
 	assert_string_equal(command, "ethtool -K eth0 rxvlan off");
 	assert_non_null(strstr(hf_card_tag_trouble(&card, true, command), "does not arrive"));
@@ -120,10 +120,10 @@ static void processors_without_a_queue(void **state)
 	assert_int_equal(hf_card_dropping_processors(&card), 0);
 }
 
-#define CARD(name, version, ...)                                                          \
-	{                                                                                 \
-		.interface = "eth0", .mtu_of = "eth0", .driver = name, .kernel = version, \
-		__VA_ARGS__                                                               \
+#define CARD(name, version, ...)                                              \
+	{                                                                     \
+		.interface = "eth0", .mtu_interface = "eth0", .driver = name, \
+		.kernel_version = version, __VA_ARGS__                        \
 	}
 #define WITH_XDP   .reports_xdp = true, .has_xdp = true
 #define FEW_QUEUES .mtu = 1500, .queues = 63, .processors = 96
@@ -135,12 +135,12 @@ static const struct {
 } choices[] = {
 	{ CARD("bnxt_en", 6008, WITH_XDP, .mtu = 1500), "at each restart" },
 	{ CARD("gve", 6008, WITH_XDP, .mtu = 1460), "at each restart" },
-	{ CARD("gve", 6008, WITH_XDP, .mtu = 1460, .has_no_room = true), "no room" },
+	{ CARD("gve", 6008, WITH_XDP, .mtu = 1460, .lacks_headroom = true), "no room" },
 	{ CARD("igc", 6012, WITH_XDP, .mtu = 1500), "at each restart" },
 	{ CARD("igc", 6018, WITH_XDP, .mtu = 1500), NULL },
 	{ CARD("igb", 6001, .mtu = 1500), NULL },
 	{ CARD("ixgbe", 6001, .mtu = 9000), "mtu 3046" },
-	{ CARD("ixgbe", 6001, .mtu = 1500, .takes_tags = true), "VLAN tags" },
+	{ CARD("ixgbe", 6001, .mtu = 1500, .strips_vlan_tags = true), "VLAN tags" },
 	{ CARD("ena", 6001, .mtu = 9001, .queues = 8, .queues_max = 8), "combined 4" },
 	{ CARD("ena", 6001, .mtu = 1500, .queues = 4, .queues_max = 8), NULL },
 	{ CARD("mlx5_core", 6008, WITH_XDP, FEW_QUEUES), NULL },

@@ -56,7 +56,7 @@ static void a_change_gives_no_result(void **state)
 		counts = changes[i];
 		assert_int_equal(hf_ethtool_xdp_errors("eth0"), -1);
 	}
-	assert_false(hf_ethtool_private_flag("eth0", "tx_xdp_err"));
+	assert_false(hf_ethtool_has_private_flag("eth0", "tx_xdp_err"));
 }
 
 int main(void)

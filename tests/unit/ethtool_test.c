@@ -39,8 +39,8 @@ static void an_interface_that_does_not_tell_is_not_called_good(void **state)
 	(void)state;
 	assert_int_equal(hf_ethtool_xdp_errors("no-such-device"), -1);
 	assert_int_equal(hf_ethtool_xdp_errors("lo"), -1);
-	assert_int_equal(hf_ethtool_missed("no-such-device"), -1);
-	assert_int_equal(hf_ethtool_missed("lo"), 0);
+	assert_int_equal(hf_ethtool_rx_missed("no-such-device"), -1);
+	assert_int_equal(hf_ethtool_rx_missed("lo"), 0);
 }
 
 int main(void)

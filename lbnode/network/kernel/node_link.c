@@ -50,7 +50,7 @@ int hf_node_link_ensure(void)
 		return 0;
 	if (hf_interface_is_up(HF_NODE_LINK) < 0)
 		err = change_veth_pair(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL);
-	hf_ethtool(HF_HOST_LINK, &no_checksums);
+	hf_ethtool_ioctl(HF_HOST_LINK, &no_checksums);
 	if (!err)
 		err = hf_interface_set_up(HF_NODE_LINK);
 	return err ? err : hf_interface_set_up(HF_HOST_LINK);

@@ -4,7 +4,7 @@
 #include <bpf/libbpf.h>
 #include <linux/if_link.h>
 
-#include "lib/cards/card.h"
+#include "lib/cards/nic.h"
 #include "lib/cards/xdp_features.h"
 
 /* Most drivers create queues for redirected frames only if the device has a program of its own. */
@@ -24,10 +24,10 @@ static bool cannot_send(uint32_t ifindex)
 
 bool hf_xdp_can_transmit(uint32_t ifindex, bool jumbo)
 {
-	const uint64_t needed = HF_XDP_SENDS | (jumbo ? HF_XDP_SENDS_JUMBO : 0);
+	const uint64_t needed = HF_XDP_SENDS_REDIRECTS | (jumbo ? HF_XDP_SENDS_JUMBO : 0);
 	uint64_t features;
 
-	if (!hf_xdp_features(ifindex, &features))
+	if (!hf_xdp_read_features(ifindex, &features))
 		return has_native_program(ifindex) && !cannot_send(ifindex);
 	return (features & needed) == needed;
 }

@@ -8,8 +8,8 @@
  * device. If the host has any, the card gets arp_ignore=3 and arp_filter=1 instead. It then answers
  * for these too, but only to hosts that it leads to.
  */
-#ifndef HF_OTHER_CARDS_H
-#define HF_OTHER_CARDS_H
+#ifndef HF_CARDS_OTHER_NICS_H
+#define HF_CARDS_OTHER_NICS_H
 
 #include <stdbool.h>
 #include <stdint.h>

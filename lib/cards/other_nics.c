@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lib/cards/other_cards.h"
+#include "lib/cards/other_nics.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -30,7 +30,8 @@
 struct card_search {
 	const char *const *own;
 	uint32_t own_count;
-	int outside; /* if this host is a container: the namespace to which its own veths lead */
+	/* If this host is a container: the namespace to which its own veths lead. */
+	int outer_netns;
 	char name[CARDS_MAX][IF_NAMESIZE];
 	uint32_t count;
 	const struct ifaddrs *addresses; /* of the host */
@@ -61,17 +62,17 @@ static int take_card(const struct nlmsghdr *message, void *context)
 	name = mnl_attr_get_str(a[IFLA_IFNAME]);
 	peer = a[IFLA_LINK_NETNSID] ? (int)mnl_attr_get_u32(a[IFLA_LINK_NETNSID]) : -1;
 	if (is_own(s, name))
-		s->outside = peer;
+		s->outer_netns = peer;
 	else if (s->count < CARDS_MAX &&
-		 (!info[IFLA_INFO_KIND] || (peer >= 0 && peer == s->outside)))
+		 (!info[IFLA_INFO_KIND] || (peer >= 0 && peer == s->outer_netns)))
 		snprintf(s->name[s->count++], IF_NAMESIZE, "%s", name);
 	return MNL_CB_OK;
 }
 
 static void find_cards(struct card_search *s)
 {
-	char room[256] __attribute__((aligned(8)));
-	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
+	char buffer[256] __attribute__((aligned(8)));
+	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
 
 	request->nlmsg_type = RTM_GETLINK;
 	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
@@ -91,22 +92,22 @@ static bool write_setting(const char *interface, const char *name, int value)
 }
 
 /* A setting that somebody else has made stays. */
-static void keep_setting(const char *instance, const char *interface, uint32_t ifindex,
-			 const char *name, int value)
+static void ensure_setting(const char *instance, const char *interface, uint32_t ifindex,
+			   const char *name, int value)
 {
-	const int was = hf_sysctl_read(SETTING(interface, name), 0);
+	const int old_value = hf_sysctl_read(SETTING(interface, name), 0);
 	const bool is_ours = hf_interface_change_is_recorded(instance, name, ifindex);
 
 	if (hf_sysctl_read(SETTING("all", name), 0))
 		value = 0; /* the kernel would take the higher one */
-	if (was == value || (was && !is_ours))
+	if (old_value == value || (old_value && !is_ours))
 		return;
 	if (value)
 		hf_interface_change_record(instance, name, ifindex);
 	else
 		hf_interface_change_forget(instance, name, ifindex);
 	if (write_setting(interface, name, value))
-		hf_notice("net/ipv4/conf/%s/%s is %d (was %d)", interface, name, value, was);
+		hf_notice("net/ipv4/conf/%s/%s is %d (was %d)", interface, name, value, old_value);
 	else if (!is_ours)
 		hf_warning("can't keep interface %s from answering ARP requests for VIPs: %s; "
 			   "`sysctl -w net/ipv4/conf/%s/%s=%d`",
@@ -114,7 +115,7 @@ static void keep_setting(const char *instance, const char *interface, uint32_t i
 }
 
 /* An address may have a label, such as eth1:0. */
-static bool is_on(const struct ifaddrs *entry, const char *interface)
+static bool is_address_of(const struct ifaddrs *entry, const char *interface)
 {
 	const size_t length = strcspn(entry->ifa_name, ":");
 
@@ -128,15 +129,16 @@ enum neighbours {
 	REACH_OTHER_CARD,     /* which has that subnet, too */
 };
 
-static enum neighbours judge_subnet(const struct ifaddrs *all, const char *card,
-				    const struct hf_prefix *subnet)
+static enum neighbours classify_subnet(const struct ifaddrs *all, const char *card,
+				       const struct hf_prefix *subnet)
 {
 	enum neighbours found = NEED_NOTHING;
 	struct hf_address address;
 	struct hf_prefix other;
 
 	for (const struct ifaddrs *i = all; i; i = i->ifa_next) {
-		if (!hf_subnet_read(i, &address, &other) || address.family != 4 || is_on(i, card) ||
+		if (!hf_subnet_read(i, &address, &other) || address.family != 4 ||
+		    is_address_of(i, card) ||
 		    ntohl(address.word[0]) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET)
 			continue;
 		if (!(i->ifa_flags & IFF_LOOPBACK) && !hf_prefix_contains(subnet, &address))
@@ -157,23 +159,24 @@ static bool serves_other_addresses(const struct ifaddrs *all, const char *card)
 	for (const struct ifaddrs *i = all; i; i = i->ifa_next) {
 		enum neighbours found;
 
-		if (!is_on(i, card) || !hf_subnet_read(i, &address, &subnet) || address.family != 4)
+		if (!is_address_of(i, card) || !hf_subnet_read(i, &address, &subnet) ||
+		    address.family != 4)
 			continue;
-		found = judge_subnet(all, card, &subnet);
+		found = classify_subnet(all, card, &subnet);
 		most = MAX(most, found);
 	}
 	return most == NEED_OTHER_ADDRESSES;
 }
 
-static void silence(const char *instance, const struct card_search *s, const char *interface,
-		    uint32_t ifindex)
+static void suppress_arp(const char *instance, const struct card_search *s, const char *interface,
+			 uint32_t ifindex)
 {
-	keep_setting(instance, interface, ifindex, "arp_ignore",
-		     serves_other_addresses(s->addresses, interface) ? ONLY_ADDRESSES
-								     : ONLY_OWN_ADDRESSES);
-	keep_setting(instance, interface, ifindex, "arp_filter",
-		     hf_interface_change_is_recorded(instance, "arp_ignore", ifindex) &&
-			     hf_ipv4_sysctl_read(interface, "arp_ignore") == ONLY_ADDRESSES);
+	ensure_setting(instance, interface, ifindex, "arp_ignore",
+		       serves_other_addresses(s->addresses, interface) ? ONLY_ADDRESSES
+								       : ONLY_OWN_ADDRESSES);
+	ensure_setting(instance, interface, ifindex, "arp_filter",
+		       hf_interface_change_is_recorded(instance, "arp_ignore", ifindex) &&
+			       hf_ipv4_sysctl_read(interface, "arp_ignore") == ONLY_ADDRESSES);
 }
 
 /* A card below an own bond or bridge is not another one. */
@@ -186,18 +189,18 @@ static uint32_t silence_card(const char *instance, const struct card_search *s, 
 		if (is_own(s, uppers.name[i]))
 			return 0;
 	for (uint32_t i = 0; i < uppers.count; i++)
-		silence(instance, s, uppers.name[i], uppers.index[i]);
+		suppress_arp(instance, s, uppers.name[i], uppers.index[i]);
 	return uppers.count;
 }
 
 uint32_t hf_other_cards_silence(const char *instance, const char *const *interfaces, uint32_t count)
 {
-	struct card_search search = { interfaces, count, .outside = -1 };
+	struct card_search search = { interfaces, count, .outer_netns = -1 };
 	HF_AUTO_FREEIFADDRS struct ifaddrs *addresses = NULL;
 	uint32_t found = 0;
 
 	find_cards(&search);
-	if (search.outside >= 0) /* some veths may have come before the own one */
+	if (search.outer_netns >= 0) /* some veths may have come before the own one */
 		find_cards(&search);
 	if (!search.count || getifaddrs(&addresses) < 0)
 		return 0;

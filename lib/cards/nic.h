@@ -5,8 +5,8 @@
  *
  * Reads the facts about network cards that drivers.h judges.
  */
-#ifndef HF_CARD_H
-#define HF_CARD_H
+#ifndef HF_CARDS_NIC_H
+#define HF_CARDS_NIC_H
 
 #include "lib/cards/drivers.h"
 
@@ -14,7 +14,7 @@
 
 /* Calls `take` for each card that receives an interface's packets: the members of a bond, or the
  * interface itself. Hyper-V's driver passes its program on to a virtual function, which follows. */
-void hf_card_each(const char *interface, void (*take)(void *context, const char *card),
+void hf_card_each(const char *interface, void (*visit)(void *context, const char *card),
 		  void *context);
 
 /* Reads the card's settings from the kernel and the driver. Those that they don't report are 0. */

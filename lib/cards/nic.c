@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lib/cards/card.h"
+#include "lib/cards/nic.h"
 
 #include <glob.h>
 #include <linux/ethtool.h>
@@ -21,7 +21,7 @@ static bool is_driver(const struct hf_card *card, const char *name)
 	return strcmp(card->driver, name) == 0;
 }
 
-static uint32_t read_kernel(void)
+static uint32_t read_kernel_version(void)
 {
 	struct utsname name;
 	unsigned int major = 0, minor = 0;
@@ -35,7 +35,7 @@ static void read_queues(struct hf_card *card)
 {
 	struct ethtool_channels channels = { .cmd = ETHTOOL_GCHANNELS };
 
-	if (!hf_ethtool(card->interface, &channels))
+	if (!hf_ethtool_ioctl(card->interface, &channels))
 		return;
 	card->queues = channels.combined_count + channels.rx_count;
 	card->queues_max = channels.max_combined ? channels.max_combined : channels.max_rx;
@@ -45,7 +45,8 @@ static void read_driver(const char *interface, char driver[HF_CARD_DRIVER])
 {
 	struct ethtool_drvinfo info = { .cmd = ETHTOOL_GDRVINFO };
 
-	snprintf(driver, HF_CARD_DRIVER, "%s", hf_ethtool(interface, &info) ? info.driver : "");
+	snprintf(driver, HF_CARD_DRIVER, "%s",
+		 hf_ethtool_ioctl(interface, &info) ? info.driver : "");
 }
 
 /* Whether there are VLANs on the interface, or on the bond or bridge that it is in. */
@@ -65,7 +66,7 @@ static bool has_vlans(const char *interface)
 	return found;
 }
 
-static void read_mtu_of(const char *interface, char name[IF_NAMESIZE])
+static void read_mtu_interface(const char *interface, char name[IF_NAMESIZE])
 {
 	char bond[128];
 	ssize_t length;
@@ -76,17 +77,17 @@ static void read_mtu_of(const char *interface, char name[IF_NAMESIZE])
 	snprintf(name, IF_NAMESIZE, "%s", length > 0 ? basename(bond) : interface);
 }
 
-static bool takes_tags(const char *interface)
+static bool strips_vlan_tags(const char *interface)
 {
 	struct ethtool_value flags = { .cmd = ETHTOOL_GFLAGS };
 
-	return hf_ethtool(interface, &flags) && (flags.data & ETH_FLAG_RXVLAN) &&
+	return hf_ethtool_ioctl(interface, &flags) && (flags.data & ETH_FLAG_RXVLAN) &&
 	       has_vlans(interface);
 }
 
 bool hf_card_is_in_bond(const struct hf_card *card)
 {
-	return strcmp(card->mtu_of, card->interface) != 0;
+	return strcmp(card->mtu_interface, card->interface) != 0;
 }
 
 /* In the mode active-backup, packets leave by the card on which they have arrived. */
@@ -97,7 +98,7 @@ static bool shares_bond(const struct hf_card *card)
 
 	if (!hf_card_is_in_bond(card))
 		return false;
-	file = fopen(HF_FORMAT("/sys/class/net/%s/bonding/mode", card->mtu_of), "re");
+	file = fopen(HF_FORMAT("/sys/class/net/%s/bonding/mode", card->mtu_interface), "re");
 	return !file || fscanf(file, "%31s", mode) != 1 || strcmp(mode, "active-backup") != 0;
 }
 
@@ -105,7 +106,7 @@ static void read_xdp_features(struct hf_card *card)
 {
 	uint64_t features = 0;
 
-	card->reports_xdp = hf_xdp_features(if_nametoindex(card->interface), &features);
+	card->reports_xdp = hf_xdp_read_features(if_nametoindex(card->interface), &features);
 	card->has_xdp = features & HF_XDP_BASIC;
 	card->has_jumbo_xdp = features & HF_XDP_RECEIVES_JUMBO;
 	if (is_driver(card, "veth"))
@@ -113,48 +114,49 @@ static void read_xdp_features(struct hf_card *card)
 }
 
 /* Calls `take` for the interfaces whose links in sysfs match. Returns false if none does. */
-static bool take_lowers(const char *pattern, void (*take)(void *context, const char *card),
-			void *context)
+static bool visit_lower_devices(const char *pattern, void (*visit)(void *context, const char *card),
+				void *context)
 {
 	glob_t lowers;
 	const bool found = glob(pattern, 0, NULL, &lowers) == 0;
 
 	for (size_t i = 0; found && i < lowers.gl_pathc; i++)
-		take(context, strstr(lowers.gl_pathv[i], "lower_") + strlen("lower_"));
+		visit(context, strstr(lowers.gl_pathv[i], "lower_") + strlen("lower_"));
 	globfree(&lowers);
 	return found;
 }
 
-void hf_card_each(const char *interface, void (*take)(void *context, const char *card),
+void hf_card_each(const char *interface, void (*visit)(void *context, const char *card),
 		  void *context)
 {
 	char driver[HF_CARD_DRIVER];
 
-	if (take_lowers(HF_FORMAT("/sys/class/net/%s/bonding/../lower_*", interface), take,
-			context))
+	if (visit_lower_devices(HF_FORMAT("/sys/class/net/%s/bonding/../lower_*", interface), visit,
+				context))
 		return;
-	take(context, interface);
+	visit(context, interface);
 	read_driver(interface, driver);
 	if (strcmp(driver, "hv_netvsc") == 0)
-		take_lowers(HF_FORMAT("/sys/class/net/%s/lower_*", interface), take, context);
+		visit_lower_devices(HF_FORMAT("/sys/class/net/%s/lower_*", interface), visit,
+				    context);
 }
 
 void hf_card_read(struct hf_card *card, const char *interface)
 {
 	struct ethtool_coalesce coalesce = { .cmd = ETHTOOL_GCOALESCE };
 
-	*card = (struct hf_card){ .kernel = read_kernel() };
+	*card = (struct hf_card){ .kernel_version = read_kernel_version() };
 	snprintf(card->interface, sizeof(card->interface), "%s", interface);
 	read_driver(interface, card->driver);
 	card->mtu = hf_interface_mtu(interface);
-	read_mtu_of(interface, card->mtu_of);
+	read_mtu_interface(interface, card->mtu_interface);
 	card->processors = (uint32_t)sysconf(_SC_NPROCESSORS_ONLN);
 	read_queues(card);
 	card->is_striding = is_driver(card, "mlx5_core") &&
-			    hf_ethtool_private_flag(interface, "rx_striding_rq");
+			    hf_ethtool_has_private_flag(interface, "rx_striding_rq");
 	/* The driver refuses this command only in GQI mode. */
-	card->has_no_room = is_driver(card, "gve") && !hf_ethtool(interface, &coalesce);
-	card->takes_tags = takes_tags(interface);
+	card->lacks_headroom = is_driver(card, "gve") && !hf_ethtool_ioctl(interface, &coalesce);
+	card->strips_vlan_tags = strips_vlan_tags(interface);
 	card->shares_bond = shares_bond(card);
 	read_xdp_features(card);
 }
