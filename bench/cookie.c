@@ -76,7 +76,7 @@ int main(void)
 	segment(&out, true);
 	/* Programs run many times on one packet, so what they write must be what was there. */
 	frame_read(&in, &p);
-	cookie.constant = -hf_cookie_hash(&p, (struct hf_key){ 1, 2 });
+	cookie.constant = -hf_cookie_hash(&p, (struct hf_sip_key){ 1, 2 });
 	without = load(&(struct hf_host_cookie){ .bits = 0 });
 	with = load(&cookie);
 	if (!without || !with || host_connect(4) < 0) {

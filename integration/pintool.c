@@ -87,7 +87,7 @@ static int parse_end(const char *text, uint32_t word[4], __be16 *port, uint8_t *
 static int read_flow(const struct options *o, struct hf_packet *p, uint64_t *digest)
 {
 	struct hf_key_ring ring;
-	struct hf_key key;
+	struct hf_sip_key key;
 	uint64_t words[2];
 	uint8_t family;
 	char why[256];
@@ -101,7 +101,7 @@ static int read_flow(const struct options *o, struct hf_packet *p, uint64_t *dig
 		return 1;
 	}
 	hf_key_derive(&ring.flow, HF_KEY_FLOW, words, sizeof(words));
-	key = (struct hf_key){ words[0], words[1] };
+	key = (struct hf_sip_key){ words[0], words[1] };
 	*digest = hf_flow_hash(p, key);
 	return 0;
 }

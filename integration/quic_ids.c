@@ -51,16 +51,16 @@ static void hide(struct hf_quic_id *id)
 
 	memcpy(id->text, id->byte + 1, 16);
 	if (f->passes == 1)
-		hf_aes(&self.encrypt, f->key, HF_AES_ENCRYPT, id->text);
+		hf_aes_crypt_block(&self.encrypt, f->key, HF_AES_ENCRYPT, id->text);
 	if (f->passes > 1) {
 		memcpy(id->half[HF_QUIC_LEFT], id->byte + 1, 16);
-		memcpy(id->half[HF_QUIC_RIGHT], id->byte + 1 + f->right_at, 16);
+		memcpy(id->half[HF_QUIC_RIGHT], id->byte + 1 + f->right_offset, 16);
 		for (int i = 0; i < 4; i++) {
 			id->half[0][i] &= f->half[0][i];
 			id->half[1][i] &= f->half[1][i];
 		}
 		for (uint32_t pass = 1; pass <= 4; pass++)
-			hf_quic_pass(&reader, f, id, pass);
+			hf_quic_feistel_pass(&reader, f, id, pass);
 		hf_quic_join_halves(f, id);
 	}
 	memcpy(id->byte + 1, id->text, f->length);

@@ -642,7 +642,7 @@ uint64_t harness_digest(const struct frame *f)
 	struct hf_packet packet;
 
 	frame_read(f, &packet);
-	return hf_flow_hash(&packet, (struct hf_key){ HARNESS_KEY0, HARNESS_KEY1 });
+	return hf_flow_hash(&packet, (struct hf_sip_key){ HARNESS_KEY0, HARNESS_KEY1 });
 }
 
 uint64_t harness_counter(const struct harness *h, enum hf_counter counter)

@@ -19,10 +19,10 @@
 SEC("xdp")
 int relay(struct xdp_md *ctx)
 {
-	struct hf_outer outer = { .source = { bpf_htonl(NODE) },
-				  .destination = { bpf_htonl(BACKEND) },
-				  .protocol = IPPROTO_IPIP,
-				  .ttl = HF_RETURN_TTL };
+	struct hf_outer_header outer = { .source = { bpf_htonl(NODE) },
+					 .destination = { bpf_htonl(BACKEND) },
+					 .protocol = IPPROTO_IPIP,
+					 .ttl = HF_RETURN_TTL };
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	struct hf_packet p;
 

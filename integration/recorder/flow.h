@@ -25,7 +25,7 @@ HF_INLINE bool hf_glance_normalise(struct hf_packet *p)
 /* Hashes a normalised flow. The hash only tells flows apart, so the key is not a secret. */
 HF_INLINE __u32 hf_glance_flow(const struct hf_packet *p)
 {
-	const struct hf_key key = { 0x686f6c6466617374ULL, 0x7265636f72646572ULL };
+	const struct hf_sip_key key = { 0x686f6c6466617374ULL, 0x7265636f72646572ULL };
 
 	return hf_flow_hash(p, key);
 }

@@ -26,7 +26,7 @@ static void send_question(int fd, const struct hf_address *address)
 
 	if (hf_subnet_find(&host, link.ifr_name, &own) || ioctl(fd, SIOCGIFHWADDR, &link) < 0)
 		return;
-	length = hf_neighbour_write(frame, HF_NEIGHBOUR_QUESTION, address,
+	length = hf_neighbour_write(frame, HF_NEIGHBOUR_PROBE, address,
 				    (const uint8_t *)link.ifr_hwaddr.sa_data);
 	to.sll_ifindex = (int)if_nametoindex(link.ifr_name);
 	sendto(fd, frame, length, 0, (struct sockaddr *)&to, sizeof(to));

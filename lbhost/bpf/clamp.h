@@ -55,7 +55,7 @@ HF_INLINE void hf_clamp_options(struct __sk_buff *skb, const struct hf_packet *p
 		return;
 	if (bpf_skb_load_bytes(skb, l4 + sizeof(struct tcphdr), &options, length))
 		return;
-	at = hf_find_option(&options, HF_TCP_OPTION_MSS);
+	at = hf_find_tcp_option(&options, HF_TCP_OPTION_MSS);
 	if (at + HF_MSS_BYTES > length)
 		return;
 	at += sizeof(struct tcphdr) + 2;
@@ -84,7 +84,7 @@ HF_INLINE int hf_take_answer(struct __sk_buff *skb)
 		return TC_ACT_UNSPEC;
 	vip = hf_host_address(p.source, p.family);
 	overhead = bpf_map_lookup_elem(&vips, &vip);
-	tcp = hf_bytes_at(hf_l4(&p, (void *)(long)skb->data), sizeof(*tcp),
+	tcp = hf_bytes_at(hf_l4_header(&p, (void *)(long)skb->data), sizeof(*tcp),
 			  (void *)(long)skb->data_end);
 	if (!overhead || !tcp)
 		return TC_ACT_UNSPEC;

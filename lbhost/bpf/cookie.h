@@ -38,7 +38,8 @@ HF_INLINE bool hf_is_plain_clock(void *ctx, const struct hf_packet *p, __u32 tim
 /* What is added to the timestamps of a connection. `p` is one of its client's packets. */
 HF_INLINE __u32 hf_cookie_of(const struct hf_packet *p)
 {
-	return cookie.constant + hf_cookie_hash(p, (struct hf_key){ cookie.key[0], cookie.key[1] });
+	return cookie.constant +
+	       hf_cookie_hash(p, (struct hf_sip_key){ cookie.key[0], cookie.key[1] });
 }
 
 /* Returns zeroed memory for the packet's options. It is never NULL, but the verifier wants a
@@ -65,15 +66,15 @@ __attribute__((noinline)) int hf_take_cookie(hf_context *ctx, const struct hf_tu
 	if (!at || !options || at->inner > HF_INNER_OFFSET_MAX ||
 	    hf_parse_inner_segment(ctx, at, &inner) != HF_PARSED_FLOW ||
 	    inner.protocol != IPPROTO_TCP || !(inner.tcp_flags & HF_TCP_ACK) ||
-	    !hf_is_for_a_vip(&inner, true) || !hf_load_options(ctx, &inner, options))
+	    !hf_is_for_a_vip(&inner, true) || !hf_load_tcp_options(ctx, &inner, options))
 		return 0;
-	place = hf_read_timestamp(options, HF_TSECR_AT, &echo);
+	place = hf_read_timestamp(options, HF_TSECR_OFFSET, &echo);
 	plain = echo - hf_cookie_of(&inner);
 	hf_enter_port(&inner);
 	if (!place || !hf_is_plain_clock(ctx, &inner, plain))
 		return 0;
 	/* Not earlier: clang 19 would lose the pointer's bounds check. */
-	tcp = hf_bytes_at(hf_l4(&inner, (void *)(long)ctx->data), sizeof(*tcp),
+	tcp = hf_bytes_at(hf_l4_header(&inner, (void *)(long)ctx->data), sizeof(*tcp),
 			  (void *)(long)ctx->data_end);
 	if (!tcp)
 		return 0;
@@ -125,7 +126,7 @@ __attribute__((noinline)) int hf_give_cookie(struct __sk_buff *skb)
 
 	if (!options || !hf_read_segment(skb, &p) || p.protocol != IPPROTO_TCP)
 		return 0;
-	tcp = hf_bytes_at(hf_l4(&p, (void *)(long)skb->data), sizeof(*tcp),
+	tcp = hf_bytes_at(hf_l4_header(&p, (void *)(long)skb->data), sizeof(*tcp),
 			  (void *)(long)skb->data_end);
 	if (!tcp)
 		return 0;
@@ -134,7 +135,7 @@ __attribute__((noinline)) int hf_give_cookie(struct __sk_buff *skb)
 	hf_reverse_tuple(&p);
 	if (!hf_is_for_a_vip(&p, true) || !hf_load_segment_options(skb, &p, tcp, options))
 		return 0;
-	place = hf_read_timestamp(options, HF_TSVAL_AT, &timestamp);
+	place = hf_read_timestamp(options, HF_TSVAL_OFFSET, &timestamp);
 	value = hf_cookie_of(&p);
 	hf_enter_port(&p);
 	if (place && hf_is_plain_clock(skb, &p, timestamp))

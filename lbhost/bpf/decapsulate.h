@@ -72,7 +72,8 @@ HF_INLINE enum hf_found hf_find_in_ipip(struct hf_tunnel *t, enum hf_parsed pars
 
 HF_INLINE enum hf_found hf_find_in_gue(struct hf_tunnel *t, void *data, void *end)
 {
-	const __u8 *gue = hf_bytes_at(hf_l4(&t->outer, data) + sizeof(struct udphdr), 4, end);
+	const __u8 *gue =
+		hf_bytes_at(hf_l4_header(&t->outer, data) + sizeof(struct udphdr), 4, end);
 
 	if (!gue || HF_GUE_VARIANT(gue[0]) != 0 || HF_GUE_CONTROL(gue[0]))
 		return HF_FOUND_MALFORMED;
@@ -147,7 +148,7 @@ HF_INLINE bool hf_combine_ecn(const struct hf_tunnel_at *at, const struct hf_pac
 	if (inside == HF_ECN_NONE || inside == HF_ECN_CE)
 		return true;
 	if (outside == HF_ECN_CE || (outside == HF_ECN_ECT1 && inside != HF_ECN_ECT1))
-		hf_set_ecn(hf_l3(inner, data), end, inner->family, inside, outside);
+		hf_set_ecn(hf_l3_header(inner, data), end, inner->family, inside, outside);
 	return true;
 }
 
@@ -220,13 +221,13 @@ __attribute__((noinline)) int hf_read_cargo(hf_context *ctx, const struct hf_tun
 	if (!t)
 		return HF_CARGO_UNREADABLE;
 	room = t->outer.length > t->outer_length ? t->outer.length - t->outer_length : 0;
-	data = hf_behind(data, t->outer.l2_length + t->outer_length);
+	data = hf_bounded_offset(data, t->outer.l2_length + t->outer_length);
 	if (t->protocol == IPPROTO_IPIP && room >= sizeof(struct iphdr) &&
 	    (l3 = hf_bytes_at(data, sizeof(struct iphdr), end)))
-		hf_take_ipv4_addresses(&inner, l3);
+		hf_copy_ipv4_addresses(&inner, l3);
 	else if (t->protocol == IPPROTO_IPV6 && room >= sizeof(struct ipv6hdr) &&
 		 (l3 = hf_bytes_at(data, sizeof(struct ipv6hdr), end)))
-		hf_take_ipv6_addresses(&inner, l3);
+		hf_copy_ipv6_addresses(&inner, l3);
 	else
 		return HF_CARGO_UNREADABLE;
 	return hf_carries_vip(&t->outer, &inner, certain) ? HF_CARGO_FOR_VIP : HF_CARGO_OTHER;
@@ -244,9 +245,9 @@ __attribute__((noinline)) int hf_parse_inner(hf_context *ctx, const struct hf_tu
 	if (!at || !inner)
 		return HF_PARSED_MALFORMED;
 	room = at->end - at->inner;
-	hf_clear(inner);
+	hf_packet_clear_optional(inner);
 	inner->l2_length = at->inner;
-	l3 = hf_l3(inner, data);
+	l3 = hf_l3_header(inner, data);
 	parsed = at->protocol == IPPROTO_IPIP ? hf_parse_ipv4(inner, l3, end, room)
 					      : hf_parse_ipv6(inner, l3, end, room);
 	if (parsed == HF_PARSED_NOT_IP || at->inner + inner->length > at->end)
@@ -259,7 +260,7 @@ __attribute__((noinline)) int hf_parse_inner_ports(hf_context *ctx, struct hf_pa
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 
-	return inner ? hf_parse_first_fragment(inner, hf_l3(inner, data), end)
+	return inner ? hf_parse_first_fragment(inner, hf_l3_header(inner, data), end)
 		     : HF_PARSED_MALFORMED;
 }
 

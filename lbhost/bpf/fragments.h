@@ -30,7 +30,7 @@ HF_INLINE __u64 hf_datagram_tag(const struct hf_packet *p)
 /* Saves whole TCP packets a second parse. */
 HF_INLINE bool hf_may_be_fragment(hf_context *ctx, const struct hf_tunnel_at *at)
 {
-	const struct iphdr *ip = hf_bytes_at(hf_behind((void *)(long)ctx->data, at->inner),
+	const struct iphdr *ip = hf_bytes_at(hf_bounded_offset((void *)(long)ctx->data, at->inner),
 					     sizeof(*ip), (void *)(long)ctx->data_end);
 
 	if (!ip)

@@ -50,11 +50,11 @@ HF_INLINE bool hf_parse_plain_inner(hf_context *ctx, const struct hf_tunnel *t,
 				    struct hf_packet *inner)
 {
 	void *end = (void *)(long)ctx->data_end, *l3;
-	const __u32 beyond = hf_bytes_beyond(ctx);
+	const __u32 beyond = hf_bytes_beyond_data_end(ctx);
 	enum hf_parsed parsed;
 
 	inner->l2_length = t->outer.l2_length + t->outer_length;
-	l3 = hf_l3(inner, (void *)(long)ctx->data);
+	l3 = hf_l3_header(inner, (void *)(long)ctx->data);
 	parsed = t->protocol == IPPROTO_IPIP ? hf_parse_plain_ipv4(inner, l3, end, beyond)
 					     : hf_parse_plain_ipv6(inner, l3, end, beyond);
 	return parsed == HF_PARSED_FLOW && t->outer_length + inner->length <= t->outer.length &&
@@ -75,18 +75,18 @@ HF_INLINE __u64 hf_replace_addresses(__u64 word[4], const struct hf_packet *p)
 {
 	if (p->family == 4)
 		return hf_replace(&word[0], (__u64)p->source[0] << 32 | p->destination[0]);
-	return hf_replace(&word[0], hf_pair(p->source)) |
-	       hf_replace(&word[1], hf_pair(p->source + 2)) |
-	       hf_replace(&word[2], hf_pair(p->destination)) |
-	       hf_replace(&word[3], hf_pair(p->destination + 2));
+	return hf_replace(&word[0], hf_get_word_pair(p->source)) |
+	       hf_replace(&word[1], hf_get_word_pair(p->source + 2)) |
+	       hf_replace(&word[2], hf_get_word_pair(p->destination)) |
+	       hf_replace(&word[3], hf_get_word_pair(p->destination + 2));
 }
 
 /* Gives the entry to the packet's flow. Returns whether the packet continues its train. */
 HF_INLINE bool hf_join_train(hf_context *ctx, struct hf_train *train, const struct hf_packet *outer,
 			     const struct hf_packet *inner, bool asks)
 {
-	const struct tcphdr *tcp = hf_bytes_at(hf_l4(inner, (void *)(long)ctx->data), sizeof(*tcp),
-					       (void *)(long)ctx->data_end);
+	const struct tcphdr *tcp = hf_bytes_at(hf_l4_header(inner, (void *)(long)ctx->data),
+					       sizeof(*tcp), (void *)(long)ctx->data_end);
 	__u64 changed = hf_replace_addresses(train->outer, outer) |
 			hf_replace_addresses(train->inner, inner) |
 			hf_replace(&train->rest, (__u64)inner->ports << 32 | asks << 24 |
@@ -114,8 +114,8 @@ HF_INLINE bool hf_is_admitted(const struct hf_packet *outer, const struct hf_pac
 	if (!a)
 		return false;
 	changed = hf_replace_addresses(a->outer, outer) |
-		  hf_replace(&a->vip[0], hf_pair(inner->destination)) |
-		  hf_replace(&a->vip[1], hf_pair(inner->destination + 2)) |
+		  hf_replace(&a->vip[0], hf_get_word_pair(inner->destination)) |
+		  hf_replace(&a->vip[1], hf_get_word_pair(inner->destination + 2)) |
 		  hf_replace(&a->families, inner->family << 8 | outer->family) |
 		  hf_replace(&a->jiffy, bpf_jiffies64());
 	if (!changed ||
@@ -188,7 +188,7 @@ HF_INLINE bool hf_accept_plain_inner(hf_context *ctx, const struct hf_tunnel *t,
 
 	if (t->option_words || !hf_parse_plain_inner(ctx, t, &inner))
 		return false;
-	asks = hf_has_return_ttl(hf_l3(&t->outer, (void *)(long)ctx->data), t->outer.family,
+	asks = hf_has_return_ttl(hf_l3_header(&t->outer, (void *)(long)ctx->data), t->outer.family,
 				 (void *)(long)ctx->data_end);
 	if (asks && inner.protocol != IPPROTO_TCP)
 		return false;
@@ -216,7 +216,7 @@ __attribute__((noinline)) int hf_take_any_plain(hf_context *ctx)
 	enum hf_parsed parsed;
 	enum hf_found found;
 
-	parsed = hf_parse_plain(data, end, hf_bytes_beyond(ctx), &t.outer);
+	parsed = hf_parse_plain(data, end, hf_bytes_beyond_data_end(ctx), &t.outer);
 	if (parsed == HF_PARSED_MALFORMED)
 		return HF_NOT_HOT;
 	found = hf_find_inner(&t, parsed, data, end);
@@ -236,7 +236,7 @@ __attribute__((noinline)) int hf_take_plain_ipip(hf_context *ctx)
 			       .outer_length = sizeof(struct iphdr),
 			       .protocol = IPPROTO_IPIP };
 
-	if (hf_parse_plain_ipv4(&t.outer, data + ETH_HLEN, end, hf_bytes_beyond(ctx)) !=
+	if (hf_parse_plain_ipv4(&t.outer, data + ETH_HLEN, end, hf_bytes_beyond_data_end(ctx)) !=
 		    HF_PARSED_OTHER ||
 	    !hf_accept_plain_inner(ctx, &t, true))
 		return HF_NOT_HOT;

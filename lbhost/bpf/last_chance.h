@@ -25,7 +25,7 @@
 HF_INLINE bool hf_takes_cookie(hf_context *ctx, const struct hf_packet *p)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
-	const struct tcphdr *at = hf_bytes_at(hf_l4(p, data), sizeof(*at), end);
+	const struct tcphdr *at = hf_bytes_at(hf_l4_header(p, data), sizeof(*at), end);
 	struct tcphdr copy, *tcp = &copy;
 	void *ip;
 
@@ -34,10 +34,10 @@ HF_INLINE bool hf_takes_cookie(hf_context *ctx, const struct hf_packet *p)
 	copy = *at;
 	copy.dest = p->destination_port; /* the service's, which the cookie was made with */
 	if (p->family == 4) {
-		ip = hf_bytes_at(hf_l3(p, data), sizeof(struct iphdr), end);
+		ip = hf_bytes_at(hf_l3_header(p, data), sizeof(struct iphdr), end);
 		return ip && bpf_tcp_raw_check_syncookie_ipv4(ip, tcp) == 0;
 	}
-	ip = hf_bytes_at(hf_l3(p, data), sizeof(struct ipv6hdr), end);
+	ip = hf_bytes_at(hf_l3_header(p, data), sizeof(struct ipv6hdr), end);
 	return ip && bpf_tcp_raw_check_syncookie_ipv6(ip, tcp) == 0;
 }
 
@@ -59,7 +59,7 @@ HF_INLINE const struct tcphdr *hf_find_tcp_header(hf_context *ctx, const struct 
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 
-	return p->l4_offset ? hf_bytes_at(hf_l4(p, data), sizeof(struct tcphdr), end) : NULL;
+	return p->l4_offset ? hf_bytes_at(hf_l4_header(p, data), sizeof(struct tcphdr), end) : NULL;
 }
 
 /* Returns an enum hf_seen. Not static, so that its stack frame does not add to that of
@@ -136,8 +136,8 @@ __attribute__((noinline)) int hf_look_for_quoted(hf_context *ctx, const struct h
 	if (!at || at->inner > HF_INNER_OFFSET_MAX / 16 ||
 	    hf_parse_inner(ctx, at, &inner) != HF_PARSED_OTHER || !hf_is_icmp(&inner))
 		return HF_SEEN_BEGINNING;
-	icmp = hf_bytes_at(hf_l4(&inner, data), sizeof(*icmp), end);
-	if (!icmp || hf_icmp_kind(inner.family, icmp) != HF_ICMP_IS_ERROR ||
+	icmp = hf_bytes_at(hf_l4_header(&inner, data), sizeof(*icmp), end);
+	if (!icmp || hf_icmp_classify(inner.family, icmp) != HF_ICMP_IS_ERROR ||
 	    hf_parse_quoted(&inner, data, end, &quoted) != HF_PARSED_FLOW ||
 	    quoted.protocol != IPPROTO_TCP)
 		return HF_SEEN_BEGINNING;
@@ -214,7 +214,7 @@ HF_INLINE bool hf_read_token(struct hf_onward *onward, const void *at, void *end
 	if (!token)
 		return false;
 	onward->token = *token;
-	onward->asks = HF_ENVELOPE_ASKING;
+	onward->asks = HF_ENVELOPE_QUERY;
 	return true;
 }
 
@@ -226,7 +226,7 @@ HF_INLINE enum hf_option_says hf_read_name(const struct hf_tunnel *t, void *opti
 	__u32 words = t->option_words;
 	bool good = true;
 
-	if (kind == HF_ENVELOPE_LAST_CHANCE_ASKING)
+	if (kind == HF_ENVELOPE_LAST_CHANCE_QUERY)
 		words -= HF_TOKEN_WORDS;
 	onward->is_ipv4 = words == HF_LAST_CHANCE4_WORDS;
 	if (onward->is_ipv4) {
@@ -236,14 +236,14 @@ HF_INLINE enum hf_option_says hf_read_name(const struct hf_tunnel *t, void *opti
 		onward->to.port = to4->port;
 		onward->to.source[0] = to4->source;
 		onward->to.address[0] = to4->address;
-		if (kind == HF_ENVELOPE_LAST_CHANCE_ASKING)
+		if (kind == HF_ENVELOPE_LAST_CHANCE_QUERY)
 			good = hf_read_token(onward, option + sizeof(*to4), end);
 	} else {
 		to6 = hf_bytes_at(option, sizeof(*to6), end);
 		if (words != HF_LAST_CHANCE6_WORDS || !to6)
 			return HF_OPTION_NOTHING;
 		onward->to = *to6;
-		if (kind == HF_ENVELOPE_LAST_CHANCE_ASKING)
+		if (kind == HF_ENVELOPE_LAST_CHANCE_QUERY)
 			good = hf_read_token(onward, option + sizeof(*to6), end);
 	}
 	return good ? HF_OPTION_NAMES : HF_OPTION_NOTHING;
@@ -252,25 +252,25 @@ HF_INLINE enum hf_option_says hf_read_name(const struct hf_tunnel *t, void *opti
 HF_INLINE enum hf_option_says hf_read_option(hf_context *ctx, const struct hf_tunnel *t,
 					     struct hf_onward *onward)
 {
-	void *option = hf_l4(&t->outer, (void *)(long)ctx->data) + HF_GUE_BYTES;
+	void *option = hf_l4_header(&t->outer, (void *)(long)ctx->data) + HF_GUE_BYTES;
 	void *end = (void *)(long)ctx->data_end;
 	/* The shortest option that is understood. */
-	const struct hf_asking_option *asking = hf_bytes_at(option, sizeof(*asking), end);
+	const struct hf_query_option *asking = hf_bytes_at(option, sizeof(*asking), end);
 
 	if (!t->is_gue || !asking || asking->version != HF_ENVELOPE_VERSION ||
 	    t->outer.length < t->outer_length)
 		return HF_OPTION_NOTHING;
 	onward->source_port = t->outer.source_port;
 	switch (asking->kind) {
-	case HF_ENVELOPE_ASKING:
+	case HF_ENVELOPE_QUERY:
 	case HF_ENVELOPE_COOKIE:
-		if (t->option_words != HF_ASKING_WORDS)
+		if (t->option_words != HF_QUERY_WORDS)
 			return HF_OPTION_NOTHING;
 		onward->token = asking->token;
-		onward->asks = HF_ENVELOPE_ASKING;
+		onward->asks = HF_ENVELOPE_QUERY;
 		return asking->kind == HF_ENVELOPE_COOKIE ? HF_OPTION_COOKIE : HF_OPTION_ASKS;
 	case HF_ENVELOPE_LAST_CHANCE:
-	case HF_ENVELOPE_LAST_CHANCE_ASKING:
+	case HF_ENVELOPE_LAST_CHANCE_QUERY:
 		return hf_read_name(t, option, end, onward, asking->kind);
 	default:
 		return HF_OPTION_NOTHING;
@@ -281,7 +281,7 @@ HF_INLINE enum hf_option_says hf_read_option(hf_context *ctx, const struct hf_tu
  * packet is returned, the node gets its own question back. */
 HF_INLINE bool hf_write_question(void *start, void *end, const struct hf_onward *o)
 {
-	struct hf_asking_option *asking = hf_bytes_at(start, sizeof(*asking), end);
+	struct hf_query_option *asking = hf_bytes_at(start, sizeof(*asking), end);
 
 	if (!asking)
 		return false;
@@ -297,9 +297,9 @@ HF_INLINE bool hf_write_question(void *start, void *end, const struct hf_onward 
 HF_INLINE bool hf_write_headers(void *start, void *end, const struct hf_tunnel_at *at,
 				const struct hf_onward *o)
 {
-	const __u32 words = o->asks ? HF_ASKING_WORDS : 0, length = at->end - at->inner;
+	const __u32 words = o->asks ? HF_QUERY_WORDS : 0, length = at->end - at->inner;
 	const __u32 payload = HF_GUE_BYTES + words * 4 + length;
-	struct hf_outer outer = {
+	struct hf_outer_header outer = {
 		.flow_label = bpf_ntohs(o->source_port),
 		.protocol = IPPROTO_UDP,
 		.tos = at->tos,
@@ -334,7 +334,7 @@ HF_INLINE bool hf_send_to_other(hf_context *ctx, const struct hf_tunnel_at *at,
 				const struct hf_onward *o)
 {
 	const __u32 outer = (o->is_ipv4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr)) +
-			    HF_GUE_BYTES + (o->asks ? sizeof(struct hf_asking_option) : 0);
+			    HF_GUE_BYTES + (o->asks ? sizeof(struct hf_query_option) : 0);
 	const __u32 l2 = at->outer;
 
 	return l2 <= HF_L2_LENGTH_MAX && at->inner <= HF_INNER_OFFSET_MAX &&

@@ -88,14 +88,14 @@ HF_INLINE void hf_replace_quoted_port(struct __sk_buff *skb, struct hf_packet *p
 	void *data = (void *)(long)skb->data, *end = (void *)(long)skb->data_end;
 	const __u32 l4 = p->l2_length + p->l4_offset;
 	struct hf_packet quoted = {};
-	const struct hf_icmp *icmp = hf_bytes_at(hf_l4(p, data), sizeof(*icmp), end);
+	const struct hf_icmp *icmp = hf_bytes_at(hf_l4_header(p, data), sizeof(*icmp), end);
 	struct hf_port_at at = {
 		.vip = outward ? quoted.destination : quoted.source,
 		.checksum = l4 + offsetof(struct hf_icmp, checksum),
 	};
 
 	p->length = skb->len - p->l2_length;
-	if (!icmp || hf_icmp_kind(p->family, icmp) != HF_ICMP_IS_ERROR ||
+	if (!icmp || hf_icmp_classify(p->family, icmp) != HF_ICMP_IS_ERROR ||
 	    hf_parse_quoted(p, data, end, &quoted) != HF_PARSED_FLOW)
 		return;
 	at.port = quoted.l2_length + quoted.l4_offset + (outward ? sizeof(__be16) : 0);

@@ -62,8 +62,8 @@ HF_INLINE int hf_return_unknown(hf_context *ctx, const struct hf_tunnel *t)
  * give IPv6 an option that limits nesting (RFC 2473 section 4.1.1). */
 HF_INLINE bool hf_is_node_tunnel(hf_context *ctx, const struct hf_tunnel *t)
 {
-	const struct iphdr *ip = hf_bytes_at(hf_l3(&t->outer, (void *)(long)ctx->data), sizeof(*ip),
-					     (void *)(long)ctx->data_end);
+	const struct iphdr *ip = hf_bytes_at(hf_l3_header(&t->outer, (void *)(long)ctx->data),
+					     sizeof(*ip), (void *)(long)ctx->data_end);
 
 	if (t->is_gue)
 		return true;

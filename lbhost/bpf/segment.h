@@ -35,7 +35,7 @@ HF_INLINE bool hf_read_segment(struct __sk_buff *skb, struct hf_packet *p)
 		ipv4 = hf_bytes_at(l3, sizeof(*ipv4), end);
 		if (!ipv4 || ipv4->frag_off & bpf_htons(HF_IPV4_OFFSET))
 			return false;
-		hf_take_ipv4_addresses(p, ipv4);
+		hf_copy_ipv4_addresses(p, ipv4);
 		p->protocol = ipv4->protocol;
 		p->l4_offset = ipv4->ihl * 4;
 		return true;
@@ -45,7 +45,7 @@ HF_INLINE bool hf_read_segment(struct __sk_buff *skb, struct hf_packet *p)
 	ipv6 = hf_bytes_at(l3, sizeof(*ipv6), end);
 	if (!ipv6)
 		return false;
-	hf_take_ipv6_addresses(p, ipv6);
+	hf_copy_ipv6_addresses(p, ipv6);
 	p->protocol = ipv6->nexthdr;
 	p->l4_offset = sizeof(*ipv6);
 	parsed = hf_skip_ipv6_extensions(p, l3, end);

@@ -16,7 +16,7 @@ __u32 ticket;
 __be16 list_port;
 __u8 report_bits; /* enum hf_report_bits */
 
-/* By VIP and port: what the service's SYN-ACKs have shown, as bits of enum hf_sockets. */
+/* By VIP and port: what the service's SYN-ACKs have shown, as bits of enum hf_socket_visibility. */
 HF_KEYED_MAP(HASH, struct hf_host_port, __u32, HF_HOST_SERVICES_MAX) services SEC(".maps");
 
 __u32 sockets_of_any; /* the same bits for all services together */
@@ -77,8 +77,9 @@ HF_INLINE void hf_note_socket(struct __sk_buff *skb, const struct hf_packet *p)
 /* Fills in the answer if the inner packet is a probe, and returns whether it is. */
 HF_INLINE bool hf_answer_probe(hf_context *ctx, const struct hf_tunnel_at *at)
 {
-	struct hf_return_probe *probe = hf_probe_in(hf_behind((void *)(long)ctx->data, at->inner),
-						    at->protocol, (void *)(long)ctx->data_end);
+	struct hf_return_probe *probe =
+		hf_find_return_probe(hf_bounded_offset((void *)(long)ctx->data, at->inner),
+				     at->protocol, (void *)(long)ctx->data_end);
 	const __u32 header =
 		at->protocol == IPPROTO_IPIP ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
 
@@ -105,7 +106,7 @@ enum hf_return_when { HF_KEEP_IT, HF_RETURN_IF_UNKNOWN, HF_RETURN_PROBE };
 __attribute__((noinline)) int hf_read_ttl(hf_context *ctx, const struct hf_tunnel_at *at,
 					  __u32 family)
 {
-	if (!at || !hf_has_return_ttl(hf_behind((void *)(long)ctx->data, at->outer), family,
+	if (!at || !hf_has_return_ttl(hf_bounded_offset((void *)(long)ctx->data, at->outer), family,
 				      (void *)(long)ctx->data_end))
 		return HF_KEEP_IT;
 	return hf_answer_probe(ctx, at) ? HF_RETURN_PROBE : HF_RETURN_IF_UNKNOWN;
@@ -136,13 +137,13 @@ __attribute__((noinline)) int hf_send_back(hf_context *ctx, const struct hf_pack
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end, *ip;
 	struct udphdr *udp;
 
-	if (!outer || !(ip = hf_bytes_at(hf_l3(outer, data), sizeof(struct ipv6hdr), end)))
+	if (!outer || !(ip = hf_bytes_at(hf_l3_header(outer, data), sizeof(struct ipv6hdr), end)))
 		return hf_drop(HF_HOST_DROP_INTERNAL);
 	if (outer->family == 4)
 		hf_turn_ipv4(ip, outer);
 	else
 		hf_turn_ipv6(ip, outer);
-	udp = hf_bytes_at(hf_l4(outer, data), sizeof(*udp), end);
+	udp = hf_bytes_at(hf_l4_header(outer, data), sizeof(*udp), end);
 	if (udp && outer->protocol == IPPROTO_UDP)
 		udp->dest = bpf_htons(HF_GUE_PORT);
 	return hf_swap_macs(ctx) ? XDP_TX : hf_drop(HF_HOST_DROP_INTERNAL);
@@ -156,7 +157,7 @@ __attribute__((noinline)) int hf_send_back(hf_context *ctx, const struct hf_pack
  */
 HF_INLINE int hf_send_probe_back(hf_context *ctx, const struct hf_packet *outer)
 {
-	struct udphdr *udp = hf_bytes_at(hf_l4(outer, (void *)(long)ctx->data), sizeof(*udp),
+	struct udphdr *udp = hf_bytes_at(hf_l4_header(outer, (void *)(long)ctx->data), sizeof(*udp),
 					 (void *)(long)ctx->data_end);
 
 	if (udp && outer->protocol == IPPROTO_UDP && bpf_ntohs(udp->source) >= HF_PRIVILEGED_PORTS)

@@ -39,7 +39,7 @@ HF_INLINE __u32 hf_watch_time(void)
 
 HF_INLINE bool hf_has_payload(const struct hf_packet *p, void *data, void *end)
 {
-	const struct tcphdr *tcp = hf_bytes_at(hf_l4(p, data), sizeof(*tcp), end);
+	const struct tcphdr *tcp = hf_bytes_at(hf_l4_header(p, data), sizeof(*tcp), end);
 
 	return tcp && p->length != p->l4_offset + tcp->doff * 4;
 }
@@ -53,7 +53,7 @@ __attribute__((noinline)) int hf_begin_watch(hf_context *ctx, const struct hf_pa
 
 	if (!p || watch.tag[i])
 		return 0;
-	ip = hf_bytes_at(hf_l3(p, (void *)(long)ctx->data), sizeof(struct iphdr),
+	ip = hf_bytes_at(hf_l3_header(p, (void *)(long)ctx->data), sizeof(struct iphdr),
 			 (void *)(long)ctx->data_end);
 	if (!ip)
 		return 0;
@@ -152,7 +152,7 @@ __attribute__((noinline)) int hf_watch_any_outward(struct __sk_buff *skb)
 
 	if (!hf_read_segment(skb, &p) || p.protocol != IPPROTO_TCP)
 		return 0;
-	tcp = hf_bytes_at(hf_l4(&p, (void *)(long)skb->data), sizeof(*tcp),
+	tcp = hf_bytes_at(hf_l4_header(&p, (void *)(long)skb->data), sizeof(*tcp),
 			  (void *)(long)skb->data_end);
 	return tcp ? hf_watch_segment(skb, p.destination, tcp, p.l2_length + p.l4_offset) : 0;
 }

@@ -69,7 +69,7 @@ static int read_settings(const struct hf_cookie_settings *settings, struct hf_ho
 		return err;
 	}
 	cookie->bits = settings->bits;
-	cookie->mark = hf_cookie_mark(settings->id, settings->bits);
+	cookie->mark = hf_cookie_id_offset(settings->id, settings->bits);
 	cookie->constant = cookie->mark + hf_wall_clock_offset();
 	return 0;
 }

@@ -67,7 +67,7 @@ static void *prepend_ip(void *payload, const void *end, const struct hf_address 
 			const struct hf_address *to, uint8_t protocol)
 {
 	void *ip = payload - (to->family == 4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr));
-	struct hf_outer header = { .protocol = protocol };
+	struct hf_outer_header header = { .protocol = protocol };
 
 	memcpy(header.source, from->word, sizeof(header.source));
 	memcpy(header.destination, to->word, sizeof(header.destination));

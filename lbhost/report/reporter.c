@@ -90,8 +90,8 @@ static void on_report_turn(uv_timer_t *timer)
 	}
 	/* The nodes' probes learn that there are reports, and whether to fetch one. */
 	r->host->bpf->bss->report_bits =
-		HF_HOST_REPORTS | (is_troubled ? HF_HOST_IS_TROUBLED : 0) |
-		(hf_host_is_leaving(r->host->settings->instance) ? HF_HOST_LEAVES : 0) |
+		HF_HOST_REPORTS | (is_troubled ? HF_HOST_SEEMS_FAILING : 0) |
+		(hf_host_is_leaving(r->host->settings->instance) ? HF_HOST_SHUTS_DOWN : 0) |
 		(access(PROXY_DOWN_FILE, F_OK) == 0 ? HF_HOST_LACKS_PROXY : 0);
 	if (!has_services)
 		return;

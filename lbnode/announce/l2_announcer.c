@@ -17,7 +17,7 @@
 #include "lib/base/cleanup.h"
 #include "lib/base/log.h"
 #include "lib/base/step.h"
-#include "lib/cards/other_cards.h"
+#include "lib/cards/other_nics.h"
 #include "lib/kernel/repairs.h"
 #include "lib/kernel/subnet.h"
 
@@ -76,7 +76,7 @@ static void send_frame(void *context, enum hf_neighbour_kind kind, const struct 
 		hf_l2_socket_join_dad_group(&l2->segment, addr->ifindex, &addr->address);
 	/* RFC 5227 allows probes only before an address is taken, so routine questions are ordinary
 	 * requests. */
-	if (kind == HF_NEIGHBOUR_QUESTION && addr->host_address.family == 4 &&
+	if (kind == HF_NEIGHBOUR_PROBE && addr->host_address.family == 4 &&
 	    (addr->is_held || is_unicast))
 		length = hf_neighbour_write_request(frame, &addr->address, &addr->host_address,
 						    link->mac, NULL);

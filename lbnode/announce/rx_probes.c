@@ -41,7 +41,7 @@ static void send_neighbour_request(void *context, uint32_t ifindex,
 	if (find_source_address(ifindex, neighbour, &source))
 		length = hf_neighbour_write_request(frame, neighbour, &source, link->mac, NULL);
 	else
-		length = hf_neighbour_write(frame, HF_NEIGHBOUR_QUESTION, neighbour, link->mac);
+		length = hf_neighbour_write(frame, HF_NEIGHBOUR_PROBE, neighbour, link->mac);
 	hf_l2_socket_listen(&announcer->segment, announcer->deps.lbnode->loop);
 	hf_l2_socket_send(&announcer->segment, ifindex, frame, length);
 }

@@ -162,7 +162,7 @@ HF_INLINE void trace_packet(hf_context *ctx, struct hf_outcome o)
 	t->time = now;
 	t->counters = incremented;
 	t->outcome = o.bits;
-	t->ifindex = hf_arrived_on(ctx);
+	t->ifindex = hf_ingress_ifindex(ctx);
 	t->length = hf_frame_length(ctx);
 	copy_head(ctx, t);
 	id = bpf_map_lookup_elem(&quic_id, &zero);

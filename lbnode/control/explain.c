@@ -241,7 +241,7 @@ static void explain_flow(struct explain_job *e, const struct hf_key_ring *keys,
 			       .protocol = request->protocol,
 			       .source_port = htons(request->source_port),
 			       .destination_port = htons(request->destination_port) };
-	struct hf_key flow_key;
+	struct hf_sip_key flow_key;
 
 	memcpy(p.source, request->source.data, request->source.len);
 	memcpy(p.destination, request->destination.data, request->destination.len);

@@ -53,7 +53,7 @@ static uint16_t find_backend_in_pool(const struct hf_plan *plan, const struct hf
 }
 
 static void import_flow(const struct hf_import_deps *n, const struct hf_packet *flow,
-			const struct hf_address *address, struct hf_key key,
+			const struct hf_address *address, struct hf_sip_key key,
 			Holdfast__Learnt *counts)
 {
 	const struct hf_address vip = { { flow->destination[0], flow->destination[1],
@@ -85,7 +85,7 @@ bool hf_answer_import(const struct hf_import_deps *n, const Holdfast__LearnFlows
 	Holdfast__Learnt body = HOLDFAST__LEARNT__INIT;
 	struct hf_address backend;
 	struct hf_packet flow;
-	struct hf_key key;
+	struct hf_sip_key key;
 
 	hf_key_derive(&n->lbnode->keys->flow, HF_KEY_FLOW, &key, sizeof(key));
 	for (size_t i = 0; i < flows->n_flows; i++) {

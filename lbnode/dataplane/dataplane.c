@@ -41,7 +41,7 @@ struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets
 
 	if (!bpf)
 		return NULL;
-	bpf->rodata->flow_key = (struct hf_key){ flow_key[0], flow_key[1] };
+	bpf->rodata->flow_key = (struct hf_sip_key){ flow_key[0], flow_key[1] };
 	bpf->rodata->bucket_count = buckets;
 	bpf->rodata->jiffy_us = hf_jiffy_us();
 	hf_aes_init_tables(&bpf->rodata->aes_encrypt, &bpf->rodata->aes_decrypt);
@@ -72,7 +72,7 @@ static int load_program(struct hf_dataplane *dp, const struct hf_dataplane_setti
 		return log_load_error(-errno);
 	dp->bpf->rodata->drops_other_ports = settings->drops_other_ports;
 	dp->bpf->rodata->limit_key =
-		(struct hf_key){ settings->limit_key[0], settings->limit_key[1] };
+		(struct hf_sip_key){ settings->limit_key[0], settings->limit_key[1] };
 	hf_backend_counts_prepare(dp->bpf, settings->backends);
 	prepare_growing_maps(dp);
 	err = bpf_map__set_max_entries(dp->bpf->maps.marks, settings->buckets);

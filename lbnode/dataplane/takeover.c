@@ -21,15 +21,15 @@
 
 struct hf_layout hf_takeover_layout(const uint64_t flow_key[2], uint32_t buckets)
 {
-	struct hf_key key = { flow_key[0], flow_key[1] };
+	struct hf_sip_key key = { flow_key[0], flow_key[1] };
 	struct hf_sip sip;
 
-	hf_sip_start(&sip, key);
-	hf_sip_word(&sip, 0);
+	hf_sip_init(&sip, key);
+	hf_sip_update(&sip, 0);
 	return (struct hf_layout){
 		.version = HF_LAYOUT_OLDEST,
 		.buckets = buckets,
-		.key_fingerprint = hf_sip_end(&sip),
+		.key_fingerprint = hf_sip_final(&sip),
 	};
 }
 

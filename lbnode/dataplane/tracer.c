@@ -85,9 +85,9 @@ static struct hf_trace_gate gate_of(const struct hf_trace_filter *filter)
 		filter->client.family ? &filter->client : &filter->vip;
 
 	return (struct hf_trace_gate){
-		.address = endpoint->family
-				   ? hf_pair(endpoint->address) + hf_pair(endpoint->address + 2)
-				   : 0,
+		.address = endpoint->family ? hf_get_word_pair(endpoint->address) +
+						      hf_get_word_pair(endpoint->address + 2)
+					    : 0,
 		.port = filter->client.port ?: filter->vip.port,
 		.drops_only = filter->drops_only,
 	};

@@ -410,6 +410,6 @@ void hf_home_updater_stop(struct hf_home_updater *u)
 void hf_home_updater_delete(struct hf_home_updater *u)
 {
 	if (u)
-		sodium_memzero(&u->pools->homes.flow_key, sizeof(struct hf_key));
+		sodium_memzero(&u->pools->homes.flow_key, sizeof(struct hf_sip_key));
 	free(u);
 }

@@ -73,7 +73,7 @@ static void read_frames(struct hf_l2_socket *s, int fd)
 		if (from.sll_pkttype != PACKET_LOOPBACK)
 			s->on_any_frame(s->context, (uint32_t)from.sll_ifindex);
 		kind = hf_neighbour_read(frame, (size_t)length, &address, mac);
-		if (kind != HF_NEIGHBOUR_NOTHING && from.sll_pkttype != PACKET_LOOPBACK)
+		if (kind != HF_NEIGHBOUR_OTHER && from.sll_pkttype != PACKET_LOOPBACK)
 			s->on_neighbour(s->context, kind, from.sll_pkttype == PACKET_HOST,
 					(uint32_t)from.sll_ifindex, &address, mac);
 		answer_request(s, (uint32_t)from.sll_ifindex, frame, (size_t)length);
@@ -170,7 +170,7 @@ static int set_membership(int fd, uint32_t ifindex, const struct hf_address *add
 
 	if (address->family == 4)
 		return 0;
-	hf_neighbour_group(address, group.ipv6mr_multiaddr.s6_addr);
+	hf_neighbour_solicited_group(address, group.ipv6mr_multiaddr.s6_addr);
 	if (setsockopt(fd, IPPROTO_IPV6, is_wanted ? IPV6_JOIN_GROUP : IPV6_LEAVE_GROUP, &group,
 		       sizeof(group)) == 0)
 		return 0;

@@ -45,7 +45,7 @@ struct hf_vip_probes {
 	struct hf_blackhole_detector detector;
 	struct hf_probed_routers routers[2]; /* of IPv4 and IPv6 */
 	struct hf_manual_probes manual;
-	struct hf_key key; /* the flow key, as the data plane has it */
+	struct hf_sip_key key; /* the flow key, as the data plane has it */
 	uint32_t sender;
 	uint64_t plan_count;	  /* that were put in force, as far as `silence` knows */
 	bool are_routers_current; /* no route has changed since they were looked up */

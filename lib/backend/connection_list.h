@@ -9,7 +9,7 @@
  *	request		| 2 | flags | the list's greatest age (2) | ticket (4) |
  *	first entry	| 2 | the list's age (4) |
  *	its cost	| 3 | the processor time that it took (4) |, only if a flag asks for it
- *	a service	| 0x20 + family | 0 (2) | port (2) | zeros | VIP | enum hf_sockets (4) |
+ *	a service	| 0x20 + family | 0 (2) | port (2) | zeros | VIP | enum hf_socket_visibility (4) |
  *	a connection	| 0x10 + family | client's port (2) | port (2) | client | VIP | idle (4) |
  *	end		| 0 |
  *

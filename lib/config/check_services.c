@@ -109,10 +109,12 @@ static int check_vips(const struct hf_yaml_node *w, struct hf_prefix *vips)
 				       "\"%.80s\" has bits beyond its length; write the address "
 				       "alone, or the prefix",
 				       text);
-	if (vips->length < (vips->address.family == 4 ? HF_WIDEST_IPV4 : HF_WIDEST_IPV6))
+	if (vips->length <
+	    (vips->address.family == 4 ? HF_VIP_PREFIX_MIN_IPV4 : HF_VIP_PREFIX_MIN_IPV6))
 		return hf_config_fault(w, "address",
 				       "%s is too large; a service can have a /%d at most", text,
-				       vips->address.family == 4 ? HF_WIDEST_IPV4 : HF_WIDEST_IPV6);
+				       vips->address.family == 4 ? HF_VIP_PREFIX_MIN_IPV4
+								 : HF_VIP_PREFIX_MIN_IPV6);
 	return 0;
 }
 

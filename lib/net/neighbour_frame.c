@@ -26,12 +26,12 @@ struct discovery_frame {
 
 _Static_assert(sizeof(struct discovery_frame) == HF_NEIGHBOUR_FRAME_MAX, "the longest frame");
 
-#define WISH	    htonl(1) /* in a solicitation's reserved field */
+#define PREEMPT	    htonl(1) /* in a solicitation's reserved field */
 #define RELEASE	    htonl(2)
 #define OPTION_SIZE (sizeof(struct nd_opt_hdr) + 6)
 
 /* The target's MAC address in ARP's release. In a wish it is the sender's. */
-static const uint8_t released[6] = { 2, 'h', 'f', 0, 0, 2 };
+static const uint8_t release_mac[6] = { 2, 'h', 'f', 0, 0, 2 };
 
 static size_t write_arp(uint8_t *frame, enum hf_neighbour_kind kind,
 			const struct hf_address *address, const uint8_t mac[6])
@@ -51,14 +51,14 @@ static size_t write_arp(uint8_t *frame, enum hf_neighbour_kind kind,
 	memcpy(f.arp.arp_tpa, address->word, 4);
 	if (kind == HF_NEIGHBOUR_CLAIM)
 		memcpy(f.arp.arp_spa, address->word, 4);
-	if (kind == HF_NEIGHBOUR_WISH || kind == HF_NEIGHBOUR_RELEASE)
-		memcpy(f.arp.arp_tha, kind == HF_NEIGHBOUR_WISH ? mac : released, 6);
+	if (kind == HF_NEIGHBOUR_PREEMPT || kind == HF_NEIGHBOUR_RELEASE)
+		memcpy(f.arp.arp_tha, kind == HF_NEIGHBOUR_PREEMPT ? mac : release_mac, 6);
 	memcpy(frame, &f, sizeof(f));
 	return sizeof(f);
 }
 
 /* ICMPv6's checksum covers the addresses, the length and the protocol, too (RFC 8200, 8.1). */
-static uint16_t sum_message(const struct discovery_frame *f, uint32_t length)
+static uint16_t icmp6_checksum(const struct discovery_frame *f, uint32_t length)
 {
 	const uint8_t *parts[] = { (const uint8_t *)&f->ip.ip6_src, (const uint8_t *)&f->message };
 	const uint32_t sizes[] = { 32, length };
@@ -74,7 +74,7 @@ static uint16_t sum_message(const struct discovery_frame *f, uint32_t length)
 	return hf_checksum_fold(sum);
 }
 
-void hf_neighbour_group(const struct hf_address *address, uint8_t group[16])
+void hf_neighbour_solicited_group(const struct hf_address *address, uint8_t group[16])
 {
 	static const uint8_t solicited[13] = { 0xff, 2, [11] = 1, [12] = 0xff };
 
@@ -85,10 +85,10 @@ void hf_neighbour_group(const struct hf_address *address, uint8_t group[16])
 static void write_solicitation(struct discovery_frame *f, const struct hf_address *address,
 			       enum hf_neighbour_kind kind)
 {
-	hf_neighbour_group(address, f->ip.ip6_dst.s6_addr);
+	hf_neighbour_solicited_group(address, f->ip.ip6_dst.s6_addr);
 	f->message.nd_na_type = ND_NEIGHBOR_SOLICIT;
-	if (kind != HF_NEIGHBOUR_QUESTION)
-		f->message.nd_na_flags_reserved = kind == HF_NEIGHBOUR_WISH ? WISH : RELEASE;
+	if (kind != HF_NEIGHBOUR_PROBE)
+		f->message.nd_na_flags_reserved = kind == HF_NEIGHBOUR_PREEMPT ? PREEMPT : RELEASE;
 }
 
 static void write_advertisement(struct discovery_frame *f, const struct hf_address *address,
@@ -119,7 +119,7 @@ static size_t write_discovery(uint8_t *frame, enum hf_neighbour_kind kind,
 		write_advertisement(&f, address, mac);
 	else
 		write_solicitation(&f, address, kind);
-	f.message.nd_na_cksum = sum_message(&f, (uint32_t)length);
+	f.message.nd_na_cksum = icmp6_checksum(&f, (uint32_t)length);
 	f.ethernet.ether_dhost[0] = f.ethernet.ether_dhost[1] = 0x33; /* RFC 2464, section 7 */
 	memcpy(f.ethernet.ether_dhost + 2, f.ip.ip6_dst.s6_addr + 12, 4);
 	memcpy(f.ethernet.ether_shost, mac, 6);
@@ -140,7 +140,7 @@ size_t hf_neighbour_write_request(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX],
 				  const uint8_t mac[6], const uint8_t *to)
 {
 	struct discovery_frame *f = (struct discovery_frame *)frame;
-	const size_t length = hf_neighbour_write(frame, HF_NEIGHBOUR_QUESTION, address, mac);
+	const size_t length = hf_neighbour_write(frame, HF_NEIGHBOUR_PROBE, address, mac);
 
 	if (to)
 		memcpy(frame, to, 6);
@@ -153,7 +153,7 @@ size_t hf_neighbour_write_request(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX],
 	f->option = (struct nd_opt_hdr){ ND_OPT_SOURCE_LINKADDR, 1 };
 	memcpy(f->mac, mac, 6);
 	f->message.nd_na_cksum = 0;
-	f->message.nd_na_cksum = sum_message(f, sizeof(f->message) + OPTION_SIZE);
+	f->message.nd_na_cksum = icmp6_checksum(f, sizeof(f->message) + OPTION_SIZE);
 	return sizeof(*f);
 }
 
@@ -166,7 +166,7 @@ size_t hf_neighbour_write_ping(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX], const stru
 
 	f->message.nd_na_hdr = (struct icmp6_hdr){ .icmp6_type = ICMP6_ECHO_REQUEST };
 	f->message.nd_na_hdr.icmp6_id = htons(HF_NEIGHBOUR_PING_ID);
-	f->message.nd_na_cksum = sum_message(f, sizeof(f->message) + OPTION_SIZE);
+	f->message.nd_na_cksum = icmp6_checksum(f, sizeof(f->message) + OPTION_SIZE);
 	return length;
 }
 
@@ -181,9 +181,9 @@ static enum hf_neighbour_kind read_arp(const struct arp_frame *f, struct hf_addr
 	memcpy(mac, f->arp.arp_sha, 6);
 	if (is_claim)
 		return HF_NEIGHBOUR_CLAIM;
-	if (memcmp(f->arp.arp_tha, released, 6) == 0)
+	if (memcmp(f->arp.arp_tha, release_mac, 6) == 0)
 		return HF_NEIGHBOUR_RELEASE;
-	return memcmp(f->arp.arp_tha, mac, 6) == 0 ? HF_NEIGHBOUR_WISH : HF_NEIGHBOUR_QUESTION;
+	return memcmp(f->arp.arp_tha, mac, 6) == 0 ? HF_NEIGHBOUR_PREEMPT : HF_NEIGHBOUR_PROBE;
 }
 
 /* Routers forward nothing from a link-local address. */
@@ -199,7 +199,7 @@ static enum hf_neighbour_kind read_discovery(const struct discovery_frame *f,
 					     struct hf_address *address, uint8_t mac[6])
 {
 	if (f->ip.ip6_nxt != IPPROTO_ICMPV6 || (f->ip.ip6_hlim != 255 && !answers_ping(f)))
-		return HF_NEIGHBOUR_NOTHING;
+		return HF_NEIGHBOUR_OTHER;
 	*address = (struct hf_address){ .family = 6 };
 	memcpy(mac, f->ethernet.ether_shost, 6);
 	if (answers_ping(f)) {
@@ -211,10 +211,11 @@ static enum hf_neighbour_kind read_discovery(const struct discovery_frame *f,
 		return HF_NEIGHBOUR_CLAIM;
 	if (f->message.nd_na_type != ND_NEIGHBOR_SOLICIT ||
 	    memcmp(&f->ip.ip6_src, &in6addr_any, sizeof(in6addr_any)) != 0)
-		return HF_NEIGHBOUR_NOTHING;
+		return HF_NEIGHBOUR_OTHER;
 	if (f->message.nd_na_flags_reserved == RELEASE)
 		return HF_NEIGHBOUR_RELEASE;
-	return f->message.nd_na_flags_reserved == WISH ? HF_NEIGHBOUR_WISH : HF_NEIGHBOUR_QUESTION;
+	return f->message.nd_na_flags_reserved == PREEMPT ? HF_NEIGHBOUR_PREEMPT
+							  : HF_NEIGHBOUR_PROBE;
 }
 
 enum hf_neighbour_kind hf_neighbour_read(const uint8_t *frame, size_t length,
@@ -228,7 +229,7 @@ enum hf_neighbour_kind hf_neighbour_read(const uint8_t *frame, size_t length,
 	if (length >= sizeof(*discovery) - OPTION_SIZE &&
 	    discovery->ethernet.ether_type == htons(ETHERTYPE_IPV6))
 		return read_discovery(discovery, address, mac);
-	return HF_NEIGHBOUR_NOTHING;
+	return HF_NEIGHBOUR_OTHER;
 }
 
 bool hf_neighbour_is_request(const uint8_t *frame, size_t length, struct hf_address *address)
@@ -267,7 +268,7 @@ static void address_advertisement(struct discovery_frame *f, const struct discov
 	memcpy(&f->ip.ip6_dst, &request->ip.ip6_src, 16);
 	f->message.nd_na_flags_reserved |= ND_NA_FLAG_SOLICITED;
 	f->message.nd_na_cksum = 0;
-	f->message.nd_na_cksum = sum_message(f, sizeof(f->message) + OPTION_SIZE);
+	f->message.nd_na_cksum = icmp6_checksum(f, sizeof(f->message) + OPTION_SIZE);
 }
 
 size_t hf_neighbour_write_answer(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX], const uint8_t *request,

@@ -26,11 +26,11 @@
 #define HF_PACED_VIPS_MAX 10
 
 enum hf_neighbour_kind {
-	HF_NEIGHBOUR_NOTHING,  /* the frame is none of these */
-	HF_NEIGHBOUR_QUESTION, /* who has the address? */
-	HF_NEIGHBOUR_WISH,     /* a question from the node that should have the address */
-	HF_NEIGHBOUR_RELEASE,  /* a question from the node that had it until now */
-	HF_NEIGHBOUR_CLAIM,    /* its sender has the address: an announcement, or an answer */
+	HF_NEIGHBOUR_OTHER,   /* the frame is none of these */
+	HF_NEIGHBOUR_PROBE,   /* who has the address? */
+	HF_NEIGHBOUR_PREEMPT, /* a question from the node that should have the address */
+	HF_NEIGHBOUR_RELEASE, /* a question from the node that had it until now */
+	HF_NEIGHBOUR_CLAIM,   /* its sender has the address: an announcement, or an answer */
 };
 
 /* Who has sent a claim. */
@@ -55,7 +55,7 @@ size_t hf_neighbour_write_ping(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX], const stru
 			       const uint8_t mac[6]);
 
 /* Reads which of these a frame is, its address, and its sender's MAC address. Ordinary requests, by
- * which hosts only resolve an address, are HF_NEIGHBOUR_NOTHING. */
+ * which hosts only resolve an address, are HF_NEIGHBOUR_OTHER. */
 enum hf_neighbour_kind hf_neighbour_read(const uint8_t *frame, size_t length,
 					 struct hf_address *address, uint8_t mac[6]);
 
@@ -66,6 +66,6 @@ size_t hf_neighbour_write_answer(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX], const ui
 				 const struct hf_address *address, const uint8_t mac[6]);
 
 /* Writes the multicast group to which solicitations for an IPv6 address go. */
-void hf_neighbour_group(const struct hf_address *address, uint8_t group[16]);
+void hf_neighbour_solicited_group(const struct hf_address *address, uint8_t group[16]);
 
 #endif

@@ -23,7 +23,7 @@ struct hf_aes_box {
 };
 
 /* How far row 1 is shifted: encrypting to the left, decrypting to the right. */
-enum hf_aes_way { HF_AES_ENCRYPT = 1, HF_AES_DECRYPT = 3 };
+enum hf_aes_direction { HF_AES_ENCRYPT = 1, HF_AES_DECRYPT = 3 };
 
 HF_INLINE __u32 hf_aes_mixed(const volatile struct hf_aes_box *box, __u32 word, int row)
 {
@@ -37,8 +37,9 @@ HF_INLINE __u32 hf_aes_plain(const volatile struct hf_aes_box *box, __u32 word, 
 	return (__u32)box->plain[word >> 8 * row & 255] << 8 * row;
 }
 
-HF_INLINE void hf_aes(const volatile struct hf_aes_box *box, const __u32 key[HF_AES_KEY_WORDS],
-		      enum hf_aes_way way, __u32 block[4])
+HF_INLINE void hf_aes_crypt_block(const volatile struct hf_aes_box *box,
+				  const __u32 key[HF_AES_KEY_WORDS],
+				  enum hf_aes_direction direction, __u32 block[4])
 {
 	__u32 s[4], next[4];
 
@@ -48,18 +49,19 @@ HF_INLINE void hf_aes(const volatile struct hf_aes_box *box, const __u32 key[HF_
 		HF_UNROLL
 		for (int i = 0; i < 4; i++)
 			next[i] = hf_aes_mixed(box, s[i], 0) ^
-				  hf_aes_mixed(box, s[(i + way) % 4], 1) ^
+				  hf_aes_mixed(box, s[(i + direction) % 4], 1) ^
 				  hf_aes_mixed(box, s[(i + 2) % 4], 2) ^
-				  hf_aes_mixed(box, s[(i + 4 - way) % 4], 3) ^ key[at + i];
+				  hf_aes_mixed(box, s[(i + 4 - direction) % 4], 3) ^ key[at + i];
 		HF_UNROLL
 		for (int i = 0; i < 4; i++)
 			s[i] = next[i];
 	}
 	for (int i = 0; i < 4; i++)
-		block[i] = (hf_aes_plain(box, s[i], 0) | hf_aes_plain(box, s[(i + way) % 4], 1) |
-			    hf_aes_plain(box, s[(i + 2) % 4], 2) |
-			    hf_aes_plain(box, s[(i + 4 - way) % 4], 3)) ^
-			   key[HF_AES_KEY_WORDS - 4 + i];
+		block[i] =
+			(hf_aes_plain(box, s[i], 0) | hf_aes_plain(box, s[(i + direction) % 4], 1) |
+			 hf_aes_plain(box, s[(i + 2) % 4], 2) |
+			 hf_aes_plain(box, s[(i + 4 - direction) % 4], 3)) ^
+			key[HF_AES_KEY_WORDS - 4 + i];
 }
 
 #endif

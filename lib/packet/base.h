@@ -55,8 +55,8 @@
 #define HF_GUE_PORT 6080 /* IANA's for GUE */
 
 /* The widest prefixes that may be VIPs: no special range begins within one. */
-#define HF_WIDEST_IPV4 16
-#define HF_WIDEST_IPV6 32
+#define HF_VIP_PREFIX_MIN_IPV4 16
+#define HF_VIP_PREFIX_MIN_IPV6 32
 
 #define HF_TCP_FIN 0x01
 #define HF_TCP_SYN 0x02

@@ -31,17 +31,17 @@
 
 /* In TCP's option: kind, length, TSval, TSecr. */
 #define HF_TIMESTAMPS_BYTES 10
-#define HF_TSVAL_AT	    2
-#define HF_TSECR_AT	    6
+#define HF_TSVAL_OFFSET	    2
+#define HF_TSECR_OFFSET	    6
 
 /* Returns the hash of a connection. `p` is one of its client's packets. */
-HF_INLINE __u32 hf_cookie_hash(const struct hf_packet *p, struct hf_key key)
+HF_INLINE __u32 hf_cookie_hash(const struct hf_packet *p, struct hf_sip_key key)
 {
 	return hf_flow_hash(p, key);
 }
 
 /* Returns the id's part of the constant. */
-HF_INLINE __u32 hf_cookie_mark(__u32 id, __u32 bits)
+HF_INLINE __u32 hf_cookie_id_offset(__u32 id, __u32 bits)
 {
 	return id << (32 - bits);
 }
@@ -57,18 +57,18 @@ HF_INLINE __u32 hf_cookie_id(__u32 rest, __u32 bits)
 
 /* Reads a timestamp, which is `behind` bytes after the beginning of its option. Returns its offset
  * in the options, or 0 if there is none. */
-HF_INLINE __u32 hf_read_timestamp(const struct hf_tcp_options *options, __u32 behind,
+HF_INLINE __u32 hf_read_timestamp(const struct hf_tcp_options *options, __u32 field_offset,
 				  __u32 *timestamp)
 {
-	__u32 at = hf_find_option(options, HF_TCP_OPTION_TIMESTAMPS);
+	__u32 at = hf_find_tcp_option(options, HF_TCP_OPTION_TIMESTAMPS);
 	const __u8 *byte;
 
 	if (at > HF_TCP_OPTIONS_MAX - HF_TIMESTAMPS_BYTES ||
 	    options->byte[at + 1] != HF_TIMESTAMPS_BYTES)
 		return 0;
-	byte = &options->byte[at + behind];
+	byte = &options->byte[at + field_offset];
 	*timestamp = (__u32)byte[0] << 24 | byte[1] << 16 | byte[2] << 8 | byte[3];
-	return at + behind;
+	return at + field_offset;
 }
 
 #endif

@@ -17,15 +17,15 @@
  * not hold all of them. They must be accessed by this pointer only. */
 HF_INLINE void *hf_bytes_at(const void *at, __u64 size, const void *end)
 {
-	const void *behind = at + size;
+	const void *past_end = at + size;
 
-	HF_OPAQUE(behind);
-	if (!HF_LIKELY(behind <= end))
+	HF_OPAQUE(past_end);
+	if (!HF_LIKELY(past_end <= end))
 		return NULL;
 	/* Tells the compiler that the caller's check for NULL is the same comparison. */
-	if (!(behind - size))
+	if (!(past_end - size))
 		__builtin_unreachable();
-	return (void *)(behind - size);
+	return (void *)(past_end - size);
 }
 
 #endif

@@ -54,8 +54,8 @@
 enum hf_envelope_kind {
 	HF_ENVELOPE_SECOND_CHANCE = 1,
 	HF_ENVELOPE_LAST_CHANCE = 2,
-	HF_ENVELOPE_LAST_CHANCE_ASKING = 3,
-	HF_ENVELOPE_ASKING = 4,
+	HF_ENVELOPE_LAST_CHANCE_QUERY = 3,
+	HF_ENVELOPE_QUERY = 4,
 	HF_ENVELOPE_CLAIM = 5,
 	HF_ENVELOPE_COOKIE = 6,
 	HF_ENVELOPE_RETURNED = 7,
@@ -91,17 +91,17 @@ struct hf_envelope {
 #define HF_ENVELOPE_WORDS (sizeof(struct hf_envelope) / 4)
 
 /* Returns the tag: SipHash-2-4 of the 12 bytes before it and of the digest. */
-HF_INLINE __u64 hf_envelope_tag(const struct hf_envelope *e, __u64 flow_hash, struct hf_key key)
+HF_INLINE __u64 hf_envelope_tag(const struct hf_envelope *e, __u64 flow_hash, struct hf_sip_key key)
 {
 	__u64 first = (__u64)e->flags << 24 | (__u64)e->hops << 16 | (__u64)e->kind << 8 |
 		      e->version | (__u64)e->origin << 32;
 	struct hf_sip s;
 
-	hf_sip_start(&s, key);
-	hf_sip24_word(&s, first);
-	hf_sip24_word(&s, flow_hash << 32 | e->epoch);
-	hf_sip24_word(&s, 20ULL << 56 | flow_hash >> 32);
-	return hf_sip24_end(&s);
+	hf_sip_init(&s, key);
+	hf_sip24_update(&s, first);
+	hf_sip24_update(&s, flow_hash << 32 | e->epoch);
+	hf_sip24_update(&s, 20ULL << 56 | flow_hash >> 32);
+	return hf_sip24_final(&s);
 }
 
 struct hf_last_chance4 {
@@ -130,14 +130,14 @@ struct hf_token {
 
 #define HF_TOKEN_WORDS (sizeof(struct hf_token) / 4)
 
-struct hf_asking_option {
+struct hf_query_option {
 	__u8 version;
 	__u8 kind;
 	__be16 reserved;
 	struct hf_token token;
 };
 
-#define HF_ASKING_WORDS (sizeof(struct hf_asking_option) / 4)
+#define HF_QUERY_WORDS (sizeof(struct hf_query_option) / 4)
 
 struct hf_claim {
 	__u8 version;
@@ -161,7 +161,7 @@ struct hf_claim {
 /* Returns a token. Only the node that made it, `self`, checks it, so the window's number is by that
  * node's own clock. The token is the tag of an envelope of the kind "claim", with the window as its
  * epoch. */
-HF_INLINE __u64 hf_token(__u32 self, __u32 window, __u64 flow_hash, struct hf_key key)
+HF_INLINE __u64 hf_token_make(__u32 self, __u32 window, __u64 flow_hash, struct hf_sip_key key)
 {
 	const struct hf_envelope e = {
 		.version = HF_ENVELOPE_VERSION,
@@ -176,7 +176,7 @@ HF_INLINE __u64 hf_token(__u32 self, __u32 window, __u64 flow_hash, struct hf_ke
 _Static_assert(sizeof(struct hf_envelope) == 20, "five words");
 _Static_assert(sizeof(struct hf_last_chance4) == 12, "three words");
 _Static_assert(sizeof(struct hf_last_chance6) == 36, "nine words");
-_Static_assert(sizeof(struct hf_asking_option) == 12, "three words");
+_Static_assert(sizeof(struct hf_query_option) == 12, "three words");
 _Static_assert(sizeof(struct hf_claim) == 52, "thirteen words");
 
 #endif

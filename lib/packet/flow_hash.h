@@ -21,23 +21,23 @@
 #define HF_FLOW_TUPLE_LENGTH_IPV4 13ULL
 #define HF_FLOW_TUPLE_LENGTH_IPV6 37ULL
 
-HF_INLINE __u64 hf_flow_hash(const struct hf_packet *p, struct hf_key key)
+HF_INLINE __u64 hf_flow_hash(const struct hf_packet *p, struct hf_sip_key key)
 {
 	__u64 tail = (__u64)p->protocol << 32 | p->ports;
 	struct hf_sip s;
 
-	hf_sip_start(&s, key);
+	hf_sip_init(&s, key);
 	if (p->family == 4) {
-		hf_sip_word(&s, hf_pair(p->destination) << 32 | p->source[0]);
-		hf_sip_word(&s, HF_FLOW_TUPLE_LENGTH_IPV4 << 56 | tail);
+		hf_sip_update(&s, hf_get_word_pair(p->destination) << 32 | p->source[0]);
+		hf_sip_update(&s, HF_FLOW_TUPLE_LENGTH_IPV4 << 56 | tail);
 	} else {
-		hf_sip_word(&s, hf_pair(p->source));
-		hf_sip_word(&s, hf_pair(p->source + 2));
-		hf_sip_word(&s, hf_pair(p->destination));
-		hf_sip_word(&s, hf_pair(p->destination + 2));
-		hf_sip_word(&s, HF_FLOW_TUPLE_LENGTH_IPV6 << 56 | tail);
+		hf_sip_update(&s, hf_get_word_pair(p->source));
+		hf_sip_update(&s, hf_get_word_pair(p->source + 2));
+		hf_sip_update(&s, hf_get_word_pair(p->destination));
+		hf_sip_update(&s, hf_get_word_pair(p->destination + 2));
+		hf_sip_update(&s, HF_FLOW_TUPLE_LENGTH_IPV6 << 56 | tail);
 	}
-	return hf_sip_end(&s);
+	return hf_sip_final(&s);
 }
 
 /* Returns a mask, in network order, of the bits of an address's word `i` that belong to a prefix of
@@ -50,17 +50,17 @@ HF_INLINE __u32 hf_prefix_mask(__u32 length, __u32 i)
 }
 
 /* The digest of a client: of the first `bits` bits of its address. */
-HF_INLINE __u64 hf_client_affinity_hash(const __u32 address[4], __u32 bits, struct hf_key key)
+HF_INLINE __u64 hf_client_affinity_hash(const __u32 address[4], __u32 bits, struct hf_sip_key key)
 {
 	__u64 word[2] = { 0 };
 	struct hf_sip s;
 
 	for (int i = 0; i < 4; i++)
 		word[i / 2] |= (__u64)(address[i] & hf_prefix_mask(bits, i)) << (i % 2 * 32);
-	hf_sip_start(&s, key);
-	hf_sip_word(&s, word[0]);
-	hf_sip_word(&s, word[1]);
-	return hf_sip_end(&s);
+	hf_sip_init(&s, key);
+	hf_sip_update(&s, word[0]);
+	hf_sip_update(&s, word[1]);
+	return hf_sip_final(&s);
 }
 
 /*

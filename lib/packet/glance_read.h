@@ -46,7 +46,7 @@ HF_INLINE bool hf_glance_ipv4(const void *frame, struct hf_reading *r)
 
 	if (!hf_glance_load(frame, r->at, &ip, sizeof(ip)) || ip.version != 4)
 		return false;
-	hf_take_ipv4_addresses(&r->packet, &ip);
+	hf_copy_ipv4_addresses(&r->packet, &ip);
 	r->packet.protocol = ip.protocol;
 	r->rest = bpf_ntohs(ip.tot_len) - ip.ihl * 4;
 	r->at += ip.ihl * 4;
@@ -60,7 +60,7 @@ HF_INLINE bool hf_glance_ipv6(const void *frame, struct hf_reading *r)
 
 	if (!hf_glance_load(frame, r->at, &ip, sizeof(ip)) || ip.version != 6)
 		return false;
-	hf_take_ipv6_addresses(&r->packet, &ip);
+	hf_copy_ipv6_addresses(&r->packet, &ip);
 	r->packet.protocol = ip.nexthdr;
 	r->rest = bpf_ntohs(ip.payload_len);
 	r->at += sizeof(ip);
@@ -87,7 +87,7 @@ HF_INLINE void hf_glance_option(const void *frame, struct hf_glance *g, __u32 at
 		g->tunnel = HF_GLANCE_SECOND_CHANCE;
 		g->hops = ((struct hf_envelope *)&option)->hops;
 	} else if (option.kind == HF_ENVELOPE_LAST_CHANCE ||
-		   option.kind == HF_ENVELOPE_LAST_CHANCE_ASKING) {
+		   option.kind == HF_ENVELOPE_LAST_CHANCE_QUERY) {
 		g->tunnel = HF_GLANCE_LAST_CHANCE;
 		if (is_long)
 			g->bits |= HF_GLANCE_OTHER6;
@@ -162,7 +162,7 @@ HF_INLINE bool hf_glance_icmp_error(const void *frame, struct hf_reading *r)
 	struct hf_icmp icmp;
 
 	if (!hf_is_icmp(&r->packet) || !hf_glance_load(frame, r->at, &icmp, sizeof(icmp)) ||
-	    hf_icmp_kind(family, &icmp) != HF_ICMP_IS_ERROR)
+	    hf_icmp_classify(family, &icmp) != HF_ICMP_IS_ERROR)
 		return false;
 	r->glance.bits |= HF_GLANCE_ICMP;
 	r->glance.icmp_type = icmp.type;

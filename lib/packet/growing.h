@@ -30,27 +30,27 @@
 	HF_MAP_OF_MAPS(struct name##_shape, 1) name##_extension SEC(".maps")
 
 /* NULL: the map has not grown. */
-HF_INLINE void *hf_extension_in(void *outer)
+HF_INLINE void *hf_growing_extension(void *outer)
 {
 	__u32 zero = 0;
 
 	return bpf_map_lookup_elem(outer, &zero);
 }
 
-HF_INLINE void *hf_look_up_in_both(void *base, void *outer, const void *key)
+HF_INLINE void *hf_growing_lookup_in(void *base, void *outer, const void *key)
 {
 	void *value = bpf_map_lookup_elem(base, key), *extension;
 
 	if (value)
 		return value;
-	extension = hf_extension_in(outer);
+	extension = hf_growing_extension(outer);
 	return extension ? bpf_map_lookup_elem(extension, key) : NULL;
 }
 
 /* This moves an entry to the extension. A look-up that misses it in the base finds it there. */
-HF_INLINE long hf_update_in_either(void *base, void *outer, const void *key, const void *value)
+HF_INLINE long hf_growing_update_in(void *base, void *outer, const void *key, const void *value)
 {
-	void *extension = hf_extension_in(outer);
+	void *extension = hf_growing_extension(outer);
 	const long err = bpf_map_update_elem(extension ? extension : base, key, value, BPF_ANY);
 
 	if (extension && !err && bpf_map_lookup_elem(base, key))
@@ -58,18 +58,18 @@ HF_INLINE long hf_update_in_either(void *base, void *outer, const void *key, con
 	return err;
 }
 
-HF_INLINE void hf_delete_from_both(void *base, void *outer, const void *key)
+HF_INLINE void hf_growing_delete_in(void *base, void *outer, const void *key)
 {
-	void *extension = hf_extension_in(outer);
+	void *extension = hf_growing_extension(outer);
 
 	bpf_map_delete_elem(base, key);
 	if (extension)
 		bpf_map_delete_elem(extension, key);
 }
 
-#define hf_growing_lookup(name, key) hf_look_up_in_both(&(name), &name##_extension, key)
+#define hf_growing_lookup(name, key) hf_growing_lookup_in(&(name), &name##_extension, key)
 #define hf_growing_update(name, key, value) \
-	hf_update_in_either(&(name), &name##_extension, key, value)
-#define hf_growing_delete(name, key) hf_delete_from_both(&(name), &name##_extension, key)
+	hf_growing_update_in(&(name), &name##_extension, key, value)
+#define hf_growing_delete(name, key) hf_growing_delete_in(&(name), &name##_extension, key)
 
 #endif

@@ -11,7 +11,7 @@
 typedef struct __sk_buff hf_context;
 #define HF_HOOK_IS_TC			      true
 #define HF_PROGRAM			      SEC("tc")
-#define hf_arrived_on(ctx)		      ((ctx)->ifindex)
+#define hf_ingress_ifindex(ctx)		      ((ctx)->ifindex)
 #define hf_frame_length(ctx)		      ((ctx)->len)
 #define hf_load_bytes			      bpf_skb_load_bytes
 #define hf_store_bytes(ctx, at, from, length) bpf_skb_store_bytes(ctx, at, from, length, 0)
@@ -22,7 +22,7 @@ typedef struct __sk_buff hf_context;
 typedef struct xdp_md hf_context;
 #define HF_HOOK_IS_TC		   false
 #define HF_PROGRAM		   SEC("xdp.frags")
-#define hf_arrived_on(ctx)	   ((ctx)->ingress_ifindex)
+#define hf_ingress_ifindex(ctx)	   ((ctx)->ingress_ifindex)
 #define hf_frame_length		   bpf_xdp_get_buff_len
 #define hf_load_bytes		   bpf_xdp_load_bytes
 #define hf_store_bytes		   bpf_xdp_store_bytes

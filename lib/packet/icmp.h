@@ -41,7 +41,7 @@ HF_INLINE bool hf_is_icmp(const struct hf_packet *p)
 	return p->protocol == (p->family == 4 ? IPPROTO_ICMP : IPPROTO_ICMPV6);
 }
 
-HF_INLINE enum hf_icmp_kind hf_icmp_kind(__u8 family, const struct hf_icmp *icmp)
+HF_INLINE enum hf_icmp_kind hf_icmp_classify(__u8 family, const struct hf_icmp *icmp)
 {
 	if (family == 4) {
 		switch (icmp->type) {
@@ -68,7 +68,7 @@ HF_INLINE enum hf_parsed hf_parse_quoted_ipv4(struct hf_packet *quoted, void *l3
 
 	if (!ip || ip->version != 4 || ip->ihl < 5)
 		return HF_PARSED_MALFORMED;
-	hf_take_ipv4_addresses(quoted, ip);
+	hf_copy_ipv4_addresses(quoted, ip);
 	quoted->protocol = ip->protocol;
 	quoted->l4_offset = ip->ihl * 4;
 	if (ip->frag_off & bpf_htons(HF_IPV4_OFFSET))
@@ -83,7 +83,7 @@ HF_INLINE enum hf_parsed hf_parse_quoted_ipv6(struct hf_packet *quoted, void *l3
 
 	if (!ip || ip->version != 6)
 		return HF_PARSED_MALFORMED;
-	hf_take_ipv6_addresses(quoted, ip);
+	hf_copy_ipv6_addresses(quoted, ip);
 	quoted->protocol = ip->nexthdr;
 	quoted->l4_offset = sizeof(*ip);
 	parsed = hf_skip_ipv6_extensions(quoted, l3, end);
@@ -101,12 +101,12 @@ HF_INLINE enum hf_parsed hf_parse_quoted_ipv6(struct hf_packet *quoted, void *l3
 HF_INLINE enum hf_parsed hf_parse_quoted(const struct hf_packet *p, void *data, void *end,
 					 struct hf_packet *quoted)
 {
-	void *l3 = hf_l4(p, data) + sizeof(struct hf_icmp);
+	void *l3 = hf_l4_header(p, data) + sizeof(struct hf_icmp);
 	__u32 at = p->l4_offset + sizeof(struct hf_icmp); /* offset in the ICMP packet */
 	enum hf_parsed parsed;
 	const __be16 *ports;
 
-	hf_clear(quoted);
+	hf_packet_clear_optional(quoted);
 	quoted->l2_length = p->l2_length + at;
 	parsed = p->family == 4 ? hf_parse_quoted_ipv4(quoted, l3, end)
 				: hf_parse_quoted_ipv6(quoted, l3, end);
@@ -114,7 +114,7 @@ HF_INLINE enum hf_parsed hf_parse_quoted(const struct hf_packet *p, void *data, 
 		return parsed;
 	if (quoted->protocol != IPPROTO_TCP && quoted->protocol != IPPROTO_UDP)
 		return HF_PARSED_OTHER;
-	ports = hf_bytes_at(hf_behind(l3, quoted->l4_offset), HF_ICMP_QUOTED_L4, end);
+	ports = hf_bytes_at(hf_bounded_offset(l3, quoted->l4_offset), HF_ICMP_QUOTED_L4, end);
 	if (!ports || at + quoted->l4_offset + HF_ICMP_QUOTED_L4 > p->length)
 		return HF_PARSED_MALFORMED;
 	quoted->ports = (__u32)ports[1] << 16 | ports[0];
@@ -125,10 +125,10 @@ HF_INLINE enum hf_parsed hf_parse_quoted(const struct hf_packet *p, void *data, 
 HF_INLINE void hf_reverse_tuple(struct hf_packet *p)
 {
 	for (int i = 0; i < 4; i += 2) {
-		__u64 pair = hf_pair(p->source + i);
+		__u64 pair = hf_get_word_pair(p->source + i);
 
-		hf_set_pair(p->source + i, hf_pair(p->destination + i));
-		hf_set_pair(p->destination + i, pair);
+		hf_set_word_pair(p->source + i, hf_get_word_pair(p->destination + i));
+		hf_set_word_pair(p->destination + i, pair);
 	}
 	p->ports = p->ports << 16 | p->ports >> 16;
 }

@@ -37,23 +37,23 @@ HF_INLINE bool hf_pull_headers(struct xdp_md *ctx)
 
 /* How many bytes after data_end a hot path accepts as part of the packet. */
 #ifdef HF_IN_TC
-HF_INLINE __u32 hf_bytes_beyond(const struct __sk_buff *skb)
+HF_INLINE __u32 hf_bytes_beyond_data_end(const struct __sk_buff *skb)
 {
-	__u64 readable = hf_distance((void *)(long)skb->data, (void *)(long)skb->data_end);
+	__u64 readable = hf_pointer_distance((void *)(long)skb->data, (void *)(long)skb->data_end);
 
 	HF_OPAQUE(readable); /* or clang adds the length to a pointer, which Linux 6.1 refuses */
 	return skb->len - readable;
 }
 #else
-#define hf_bytes_beyond(ctx) 0
+#define hf_bytes_beyond_data_end(ctx) 0
 #endif
 
 /* Parses a frame in any number of buffers. The hot path calls hf_parse(), which does not need to
  * ask for the length. */
 HF_INLINE enum hf_parsed hf_parse_frame(hf_context *ctx, struct hf_packet *p)
 {
-	return hf_parse_long((void *)(long)ctx->data, (void *)(long)ctx->data_end,
-			     hf_frame_length(ctx), p);
+	return hf_parse_multi_buffer((void *)(long)ctx->data, (void *)(long)ctx->data_end,
+				     hf_frame_length(ctx), p);
 }
 
 struct hf_l2 {
@@ -61,7 +61,7 @@ struct hf_l2 {
 };
 
 /* `length` is constant where this is inlined. */
-HF_INLINE bool hf_shift_l2_of(hf_context *ctx, __u32 length, int by, __be16 protocol)
+HF_INLINE bool hf_shift_l2_fixed(hf_context *ctx, __u32 length, int by, __be16 protocol)
 {
 	void *data = hf_bytes_at((void *)(long)ctx->data, length, (void *)(long)ctx->data_end);
 	struct hf_l2 l2;
@@ -91,11 +91,11 @@ HF_INLINE bool hf_shift_l2(hf_context *ctx, __u32 length, int by, __be16 protoco
 
 	switch (length) {
 	case ETH_HLEN:
-		return hf_shift_l2_of(ctx, ETH_HLEN, by, protocol);
+		return hf_shift_l2_fixed(ctx, ETH_HLEN, by, protocol);
 	case ETH_HLEN + tag:
-		return hf_shift_l2_of(ctx, ETH_HLEN + tag, by, protocol);
+		return hf_shift_l2_fixed(ctx, ETH_HLEN + tag, by, protocol);
 	default:
-		return hf_shift_l2_of(ctx, ETH_HLEN + 2 * tag, by, protocol);
+		return hf_shift_l2_fixed(ctx, ETH_HLEN + 2 * tag, by, protocol);
 	}
 }
 

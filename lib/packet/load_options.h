@@ -8,11 +8,11 @@
 
 /* Returns false if the packet has no options. The verifier of Linux 6.1 needs the two comparisons
  * to be separate. */
-HF_INLINE bool hf_load_options(hf_context *ctx, const struct hf_packet *p,
-			       struct hf_tcp_options *options)
+HF_INLINE bool hf_load_tcp_options(hf_context *ctx, const struct hf_packet *p,
+				   struct hf_tcp_options *options)
 {
-	const struct tcphdr *tcp = hf_bytes_at(hf_l4(p, (void *)(long)ctx->data), sizeof(*tcp),
-					       (void *)(long)ctx->data_end);
+	const struct tcphdr *tcp = hf_bytes_at(hf_l4_header(p, (void *)(long)ctx->data),
+					       sizeof(*tcp), (void *)(long)ctx->data_end);
 	__u64 length;
 
 	if (!tcp)

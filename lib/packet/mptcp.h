@@ -35,7 +35,7 @@ HF_INLINE __u32 hf_mptcp_word(const struct hf_tcp_options *o, __u32 at)
  * result is HF_MPTCP_NOTHING. */
 HF_INLINE enum hf_mptcp hf_mptcp_read(const struct hf_tcp_options *o, bool is_syn, __u32 *token)
 {
-	__u32 at = hf_find_option(o, HF_TCP_OPTION_MPTCP);
+	__u32 at = hf_find_tcp_option(o, HF_TCP_OPTION_MPTCP);
 	__u8 length, subtype;
 
 	if (at >= HF_TCP_OPTIONS_MAX)

@@ -91,7 +91,7 @@ struct hf_packet {
 
 /* Returns `at` + `offset`, within a bound that the verifier knows. hf_bytes_at() tells how much can
  * be read there. */
-HF_INLINE void *hf_behind(void *at, __u32 offset)
+HF_INLINE void *hf_bounded_offset(void *at, __u32 offset)
 {
 	if (!__builtin_constant_p(offset))
 		HF_OPAQUE(offset); /* or the compiler omits the bound, because others imply it */
@@ -99,15 +99,15 @@ HF_INLINE void *hf_behind(void *at, __u32 offset)
 }
 
 /* Returns the packet's IP header in the frame at `data`. */
-HF_INLINE void *hf_l3(const struct hf_packet *p, void *data)
+HF_INLINE void *hf_l3_header(const struct hf_packet *p, void *data)
 {
-	return hf_behind(data, p->l2_length);
+	return hf_bounded_offset(data, p->l2_length);
 }
 
 /* Returns the header of the packet's upper layer. */
-HF_INLINE void *hf_l4(const struct hf_packet *p, void *data)
+HF_INLINE void *hf_l4_header(const struct hf_packet *p, void *data)
 {
-	return hf_behind(hf_l3(p, data), p->l4_offset);
+	return hf_bounded_offset(hf_l3_header(p, data), p->l4_offset);
 }
 
 /*
@@ -116,13 +116,13 @@ HF_INLINE void *hf_l4(const struct hf_packet *p, void *data)
  * again.
  */
 #ifdef __bpf__
-__attribute__((noinline)) __u32 hf_forget(__u32 number)
+__attribute__((noinline)) __u32 hf_hide_from_verifier(__u32 number)
 {
 	HF_OPAQUE(number);
 	return number;
 }
 #else
-HF_INLINE __u32 hf_forget(__u32 number)
+HF_INLINE __u32 hf_hide_from_verifier(__u32 number)
 {
 	return number;
 }
@@ -130,7 +130,7 @@ HF_INLINE __u32 hf_forget(__u32 number)
 
 /* The same for a length, at no cost: for the verifier, the distance of two pointers may be any
  * number. */
-HF_INLINE __u32 hf_distance(const void *from, const void *to)
+HF_INLINE __u32 hf_pointer_distance(const void *from, const void *to)
 {
 	HF_OPAQUE(to); /* or the compiler computes the distance itself */
 	return to - from;
@@ -151,7 +151,7 @@ struct hf_ipv6_extension {
 
 /* Reads two words of an address at once, so that the hot path has half as many to keep. BPF can
  * read them at any offset, C needs them aligned. */
-HF_INLINE __u64 hf_pair(const __u32 *words)
+HF_INLINE __u64 hf_get_word_pair(const __u32 *words)
 {
 #ifdef __bpf__
 	typedef __u64 __attribute__((may_alias)) pair;
@@ -162,7 +162,7 @@ HF_INLINE __u64 hf_pair(const __u32 *words)
 #endif
 }
 
-HF_INLINE void hf_set_pair(__u32 *words, __u64 value)
+HF_INLINE void hf_set_word_pair(__u32 *words, __u64 value)
 {
 #ifdef __bpf__
 	typedef __u64 __attribute__((may_alias)) pair;
@@ -176,7 +176,7 @@ HF_INLINE void hf_set_pair(__u32 *words, __u64 value)
 
 /* Clears the fields that may stay unset. A compiler may copy them all the same, and the verifier
  * refuses reads of uninitialised memory. */
-HF_INLINE void hf_clear(struct hf_packet *p)
+HF_INLINE void hf_packet_clear_optional(struct hf_packet *p)
 {
 	p->l4_offset = 0;
 	p->ports = 0;
@@ -190,14 +190,14 @@ HF_INLINE void hf_clear(struct hf_packet *p)
  * flags n. Every segment but a reset and the first SYN has ACK, and SYN goes with neither FIN nor
  * RST (RFC 9293 section 3.10.7).
  */
-#define HF_TCP_SOUND_FLAGS                                                                      \
+#define HF_TCP_VALID_FLAGS                                                                      \
 	(1U << HF_TCP_SYN | 1U << HF_TCP_RST | 1U << (HF_TCP_RST | HF_TCP_FIN) |                \
 	 1U << HF_TCP_ACK | 1U << (HF_TCP_ACK | HF_TCP_SYN) | 1U << (HF_TCP_ACK | HF_TCP_FIN) | \
 	 1U << (HF_TCP_ACK | HF_TCP_RST) | 1U << (HF_TCP_ACK | HF_TCP_RST | HF_TCP_FIN))
 
-HF_INLINE bool hf_tcp_flags_are_sound(__u8 flags)
+HF_INLINE bool hf_tcp_flags_are_valid(__u8 flags)
 {
-	return HF_TCP_SOUND_FLAGS >> (flags & (HF_TCP_FIN | HF_TCP_SYN | HF_TCP_RST | HF_TCP_ACK)) &
+	return HF_TCP_VALID_FLAGS >> (flags & (HF_TCP_FIN | HF_TCP_SYN | HF_TCP_RST | HF_TCP_ACK)) &
 	       1;
 }
 
@@ -211,7 +211,7 @@ HF_INLINE enum hf_parsed hf_parse_tcp(struct hf_packet *p, void *l4, void *end)
 		return HF_PARSED_MALFORMED;
 	p->ports = *(const __u32 *)tcp;
 	p->tcp_flags = ((__u8 *)tcp)[13];
-	return HF_LIKELY(hf_tcp_flags_are_sound(p->tcp_flags)) ? HF_PARSED_FLOW
+	return HF_LIKELY(hf_tcp_flags_are_valid(p->tcp_flags)) ? HF_PARSED_FLOW
 							       : HF_PARSED_MALFORMED;
 }
 
@@ -279,7 +279,7 @@ HF_INLINE __u64 hf_sum_ipv4(const struct iphdr *ip)
 
 /* RFC 1071: the words of a valid header, with its checksum, add up to 0xffff. The header, which is
  * at least 20 bytes, lies within the frame. */
-HF_INLINE bool hf_ipv4_checksum_is_good(const struct iphdr *ip, void *end)
+HF_INLINE bool hf_ipv4_checksum_is_valid(const struct iphdr *ip, void *end)
 {
 	__u64 sum = hf_sum_ipv4(ip);
 
@@ -288,38 +288,38 @@ HF_INLINE bool hf_ipv4_checksum_is_good(const struct iphdr *ip, void *end)
 	return hf_checksum_fold(sum) == 0;
 }
 
-HF_INLINE void hf_take_ipv4_addresses(struct hf_packet *p, const struct iphdr *ip)
+HF_INLINE void hf_copy_ipv4_addresses(struct hf_packet *p, const struct iphdr *ip)
 {
 	p->family = 4;
-	hf_set_pair(p->source, ip->saddr);
-	hf_set_pair(p->source + 2, 0);
-	hf_set_pair(p->destination, ip->daddr);
-	hf_set_pair(p->destination + 2, 0);
+	hf_set_word_pair(p->source, ip->saddr);
+	hf_set_word_pair(p->source + 2, 0);
+	hf_set_word_pair(p->destination, ip->daddr);
+	hf_set_word_pair(p->destination + 2, 0);
 }
 
 /* Whether the frame holds all of the packet, and not much more. `room`: the bytes from the packet's
  * start to the frame's end. */
-HF_INLINE bool hf_is_whole(const struct hf_packet *p, __u32 room)
+HF_INLINE bool hf_packet_fits_frame(const struct hf_packet *p, __u32 available)
 {
-	return (__u64)room - p->length <= HF_PADDING_MAX;
+	return (__u64)available - p->length <= HF_PADDING_MAX;
 }
 
 /* `room`: the bytes from l3 to the end of the whole frame, in whichever buffer that is. */
-HF_INLINE enum hf_parsed hf_parse_ipv4(struct hf_packet *p, void *l3, void *end, __u32 room)
+HF_INLINE enum hf_parsed hf_parse_ipv4(struct hf_packet *p, void *l3, void *end, __u32 available)
 {
 	const struct iphdr *ip = hf_bytes_at(l3, sizeof(*ip), end);
 	__u32 header;
 
 	if (!ip)
 		return HF_PARSED_NOT_IP;
-	hf_take_ipv4_addresses(p, ip);
+	hf_copy_ipv4_addresses(p, ip);
 	p->protocol = ip->protocol;
 	p->tos = ip->tos;
 	p->length = bpf_ntohs(ip->tot_len);
 	header = ip->ihl * 4;
 	if (ip->version != 4 || header < sizeof(*ip) || p->length < header)
 		return HF_PARSED_MALFORMED;
-	if (!hf_is_whole(p, room) || !hf_ipv4_checksum_is_good(ip, end))
+	if (!hf_packet_fits_frame(p, available) || !hf_ipv4_checksum_is_valid(ip, end))
 		return HF_PARSED_MALFORMED;
 	p->l4_offset = header;
 	if (HF_UNLIKELY(ip->frag_off & bpf_htons(HF_IPV4_FRAGMENT))) {
@@ -368,7 +368,7 @@ HF_INLINE enum hf_parsed hf_walk_ipv6_extensions(struct hf_packet *p, void *l4, 
 			p->fragment_offset = bpf_ntohs(x->rest) >> 3;
 			return HF_PARSED_FRAGMENT;
 		}
-		length = hf_forget(hf_ipv6_extension_length(p->protocol, x)) & 0xfff;
+		length = hf_hide_from_verifier(hf_ipv6_extension_length(p->protocol, x)) & 0xfff;
 		l4 += length;
 		p->l4_offset += length;
 		p->protocol = x->next;
@@ -380,10 +380,10 @@ HF_INLINE enum hf_parsed hf_walk_ipv6_extensions(struct hf_packet *p, void *l4, 
  * most HF_L4_OFFSET_MAX, or the result is HF_PARSED_EXTENSIONS. */
 HF_INLINE enum hf_parsed hf_skip_ipv6_extensions(struct hf_packet *p, void *l3, void *end)
 {
-	enum hf_parsed parsed =
-		hf_forget(hf_walk_ipv6_extensions(p, hf_behind(l3, p->l4_offset), end));
+	enum hf_parsed parsed = hf_hide_from_verifier(
+		hf_walk_ipv6_extensions(p, hf_bounded_offset(l3, p->l4_offset), end));
 
-	p->l4_offset = hf_forget(p->l4_offset);
+	p->l4_offset = hf_hide_from_verifier(p->l4_offset);
 	return p->l4_offset > HF_L4_OFFSET_MAX ? HF_PARSED_EXTENSIONS : parsed;
 }
 
@@ -397,21 +397,22 @@ HF_INLINE enum hf_parsed hf_parse_first_fragment(struct hf_packet *p, void *l3, 
 		parsed = hf_skip_ipv6_extensions(p, l3, end);
 	if (parsed == HF_PARSED_FRAGMENT)
 		return HF_PARSED_MALFORMED; /* a fragment in a fragment */
-	return parsed == HF_PARSED_FLOW ? hf_parse_l4(p, hf_behind(l3, p->l4_offset), end, false)
-					: parsed;
+	return parsed == HF_PARSED_FLOW
+		       ? hf_parse_l4(p, hf_bounded_offset(l3, p->l4_offset), end, false)
+		       : parsed;
 }
 
-HF_INLINE void hf_take_ipv6_addresses(struct hf_packet *p, const struct ipv6hdr *ip)
+HF_INLINE void hf_copy_ipv6_addresses(struct hf_packet *p, const struct ipv6hdr *ip)
 {
 	p->family = 6;
 	for (int i = 0; i < 4; i += 2) {
-		hf_set_pair(p->source + i, hf_pair(ip->saddr.s6_addr32 + i));
-		hf_set_pair(p->destination + i, hf_pair(ip->daddr.s6_addr32 + i));
+		hf_set_word_pair(p->source + i, hf_get_word_pair(ip->saddr.s6_addr32 + i));
+		hf_set_word_pair(p->destination + i, hf_get_word_pair(ip->daddr.s6_addr32 + i));
 	}
 }
 
 /* As hf_parse_ipv4(). */
-HF_INLINE enum hf_parsed hf_parse_ipv6(struct hf_packet *p, void *l3, void *end, __u32 room)
+HF_INLINE enum hf_parsed hf_parse_ipv6(struct hf_packet *p, void *l3, void *end, __u32 available)
 {
 	const struct ipv6hdr *ip = hf_bytes_at(l3, sizeof(*ip), end);
 	enum hf_parsed parsed;
@@ -419,20 +420,22 @@ HF_INLINE enum hf_parsed hf_parse_ipv6(struct hf_packet *p, void *l3, void *end,
 
 	if (!ip)
 		return HF_PARSED_NOT_IP;
-	hf_take_ipv6_addresses(p, ip);
+	hf_copy_ipv6_addresses(p, ip);
 	p->protocol = ip->nexthdr;
 	p->tos = ip->priority << 4 | ip->flow_lbl[0] >> 4;
 	payload = bpf_ntohs(ip->payload_len);
 	p->length = payload + sizeof(*ip);
 	/* A payload length of 0 is a jumbogram (RFC 2675): no link of ours carries one. */
-	if (ip->version != 6 || payload == 0 || p->length < payload || !hf_is_whole(p, room))
+	if (ip->version != 6 || payload == 0 || p->length < payload ||
+	    !hf_packet_fits_frame(p, available))
 		return HF_PARSED_MALFORMED;
 	p->l4_offset = sizeof(*ip);
 	if (p->protocol == IPPROTO_TCP || p->protocol == IPPROTO_UDP)
 		return hf_parse_l4(p, l3 + sizeof(*ip), end, true);
 	parsed = hf_skip_ipv6_extensions(p, l3, end);
-	return parsed == HF_PARSED_FLOW ? hf_parse_l4(p, hf_behind(l3, p->l4_offset), end, true)
-					: parsed;
+	return parsed == HF_PARSED_FLOW
+		       ? hf_parse_l4(p, hf_bounded_offset(l3, p->l4_offset), end, true)
+		       : parsed;
 }
 
 /* Returns what follows the Ethernet header and its tags, and sets *protocol to its EtherType.
@@ -446,7 +449,7 @@ HF_INLINE void *hf_parse_ethernet(struct hf_packet *p, void *data, void *end, __
 		return NULL;
 	*protocol =
 		ethernet[ETH_HLEN / 2 - 1]; /* struct ethhdr is packed: it would be read by bytes */
-	hf_clear(p);
+	hf_packet_clear_optional(p);
 	for (int i = 0; i < HF_MAX_VLAN_TAGS; i++) {
 		const struct hf_vlan_header *vlan;
 
@@ -459,12 +462,13 @@ HF_INLINE void *hf_parse_ethernet(struct hf_packet *p, void *data, void *end, __
 		*protocol = vlan->protocol;
 		next += sizeof(*vlan);
 	}
-	p->l2_length = hf_distance(data, next);
+	p->l2_length = hf_pointer_distance(data, next);
 	return next;
 }
 
 /* `length`: the frame's, other buffers included. */
-HF_INLINE enum hf_parsed hf_parse_long(void *data, void *end, __u32 length, struct hf_packet *p)
+HF_INLINE enum hf_parsed hf_parse_multi_buffer(void *data, void *end, __u32 length,
+					       struct hf_packet *p)
 {
 	__be16 protocol = 0;
 	void *l3 = hf_parse_ethernet(p, data, end, &protocol);
@@ -479,7 +483,7 @@ HF_INLINE enum hf_parsed hf_parse_long(void *data, void *end, __u32 length, stru
 /* Parses a frame in one buffer. */
 HF_INLINE enum hf_parsed hf_parse(void *data, void *end, struct hf_packet *p)
 {
-	return hf_parse_long(data, end, end - data, p);
+	return hf_parse_multi_buffer(data, end, end - data, p);
 }
 
 #endif

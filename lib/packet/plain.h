@@ -12,7 +12,7 @@
 
 #define HF_IPV4_PLAIN 0x45 /* version and header length */
 
-HF_INLINE __u32 hf_plain_room(void *l3, void *end, __u32 beyond)
+HF_INLINE __u32 hf_plain_available_bytes(void *l3, void *end, __u32 beyond)
 {
 	__u64 readable = end - l3;
 
@@ -31,9 +31,10 @@ HF_INLINE enum hf_parsed hf_parse_plain_ipv4(struct hf_packet *p, void *l3, void
 		       !hf_checksum_fold(hf_sum_ipv4(ip))))
 		return HF_PARSED_MALFORMED;
 	p->length = bpf_ntohs(ip->tot_len);
-	if (!HF_LIKELY(p->length >= sizeof(*ip) && hf_is_whole(p, hf_plain_room(l3, end, beyond))))
+	if (!HF_LIKELY(p->length >= sizeof(*ip) &&
+		       hf_packet_fits_frame(p, hf_plain_available_bytes(l3, end, beyond))))
 		return HF_PARSED_MALFORMED;
-	hf_take_ipv4_addresses(p, ip);
+	hf_copy_ipv4_addresses(p, ip);
 	p->protocol = ip->protocol;
 	p->tos = ip->tos;
 	p->l4_offset = sizeof(*ip);
@@ -48,9 +49,10 @@ HF_INLINE enum hf_parsed hf_parse_plain_ipv6(struct hf_packet *p, void *l3, void
 	if (!HF_LIKELY(ip && ip->version == 6))
 		return HF_PARSED_MALFORMED;
 	p->length = bpf_ntohs(ip->payload_len) + sizeof(*ip);
-	if (!HF_LIKELY(p->length > sizeof(*ip) && hf_is_whole(p, hf_plain_room(l3, end, beyond))))
+	if (!HF_LIKELY(p->length > sizeof(*ip) &&
+		       hf_packet_fits_frame(p, hf_plain_available_bytes(l3, end, beyond))))
 		return HF_PARSED_MALFORMED;
-	hf_take_ipv6_addresses(p, ip);
+	hf_copy_ipv6_addresses(p, ip);
 	p->protocol = ip->nexthdr;
 	p->tos = bpf_ntohs(*(const __be16 *)ip) >> 4;
 	p->l4_offset = sizeof(*ip);

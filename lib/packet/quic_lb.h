@@ -24,9 +24,9 @@ enum { HF_QUIC_RIGHT, HF_QUIC_LEFT };
 
 /* How to read the IDs of one rotation. */
 struct hf_quic_format {
-	__u8 length;   /* of server ID and nonce; 0: there are no such IDs */
-	__u8 passes;   /* 0: in clear; 1: one block; 3: the server ID is in the left half; 4 */
-	__u8 right_at; /* offset of the right half, after the first byte */
+	__u8 length;	   /* of server ID and nonce; 0: there are no such IDs */
+	__u8 passes;	   /* 0: in clear; 1: one block; 3: the server ID is in the left half; 4 */
+	__u8 right_offset; /* offset of the right half, after the first byte */
 	__u8 reserved;
 	__u32 server_id[4]; /* masks: of the server ID, */
 	__u32 half[2][4];   /* and of both halves */
@@ -40,7 +40,7 @@ struct hf_quic_reader {
 /* A connection ID that is being read. */
 struct hf_quic_id {
 	__u8 byte[HF_QUIC_ID_MAX];
-	__u8 behind[16]; /* 0, because reads by words go beyond the ID */
+	__u8 padding[16]; /* 0, because reads by words go beyond the ID */
 	__u32 half[2][4];
 	__u32 text[8];	    /* in clear */
 	__u32 server_id[4]; /* the result: the bytes of the ID, and 0 after them */
@@ -52,15 +52,15 @@ HF_INLINE __u8 hf_quic_rotation(const struct hf_quic_id *id)
 }
 
 /* One pass, which is its own inverse: one half is XORed with a cipher of the other. */
-HF_INLINE void hf_quic_pass(const struct hf_quic_reader *r, const struct hf_quic_format *f,
-			    struct hf_quic_id *id, __u32 pass)
+HF_INLINE void hf_quic_feistel_pass(const struct hf_quic_reader *r, const struct hf_quic_format *f,
+				    struct hf_quic_id *id, __u32 pass)
 {
 	const __u32 *given = id->half[pass & 1], *mask = f->half[~pass & 1];
 	__u32 *changed = id->half[~pass & 1];
 	__u32 block[4] = { given[0], given[1], given[2],
 			   given[3] | (__u32)f->length << 16 | pass << 24 };
 
-	hf_aes(r->encrypt, f->key, HF_AES_ENCRYPT, block);
+	hf_aes_crypt_block(r->encrypt, f->key, HF_AES_ENCRYPT, block);
 	for (int i = 0; i < 4; i++)
 		changed[i] ^= block[i] & mask[i];
 }
@@ -70,29 +70,29 @@ HF_INLINE void hf_quic_join_halves(const struct hf_quic_format *f, struct hf_qui
 	__u8 *text = (__u8 *)id->text;
 
 	__builtin_memset(text, 0, sizeof(id->text));
-	__builtin_memcpy(text + (f->right_at & 15), id->half[HF_QUIC_RIGHT], 16);
+	__builtin_memcpy(text + (f->right_offset & 15), id->half[HF_QUIC_RIGHT], 16);
 	for (int i = 0; i < 4; i++)
 		id->text[i] |= id->half[HF_QUIC_LEFT][i];
 }
 
 /* Fills id->server_id. All of id->byte must be set. */
-HF_INLINE void hf_quic_read(const struct hf_quic_reader *r, const struct hf_quic_format *f,
-			    struct hf_quic_id *id)
+HF_INLINE void hf_quic_read_server_id(const struct hf_quic_reader *r,
+				      const struct hf_quic_format *f, struct hf_quic_id *id)
 {
 	const __u8 *text = id->byte + 1;
 
 	__builtin_memcpy(id->text, text, 16);
 	if (f->passes == 1)
-		hf_aes(r->decrypt, f->key, HF_AES_DECRYPT, id->text);
+		hf_aes_crypt_block(r->decrypt, f->key, HF_AES_DECRYPT, id->text);
 	if (f->passes > 1) {
 		__builtin_memcpy(id->half[HF_QUIC_LEFT], text, 16);
-		__builtin_memcpy(id->half[HF_QUIC_RIGHT], text + (f->right_at & 15), 16);
+		__builtin_memcpy(id->half[HF_QUIC_RIGHT], text + (f->right_offset & 15), 16);
 		for (int i = 0; i < 4; i++) {
 			id->half[0][i] &= f->half[0][i];
 			id->half[1][i] &= f->half[1][i];
 		}
 		for (__u32 pass = 4; pass > 0 && pass > 4U - f->passes; pass--)
-			hf_quic_pass(r, f, id, pass);
+			hf_quic_feistel_pass(r, f, id, pass);
 		hf_quic_join_halves(f, id);
 	}
 	for (int i = 0; i < 4; i++)

@@ -32,14 +32,14 @@ enum hf_returns {
 
 /* Whether lbhost can see the sockets of a service's connections. It can't behind NAT. These are
  * bits: it may have seen both kinds. */
-enum hf_sockets { HF_SOCKETS_UNKNOWN, HF_SOCKETS_VISIBLE, HF_SOCKETS_HIDDEN };
+enum hf_socket_visibility { HF_SOCKETS_UNKNOWN, HF_SOCKETS_VISIBLE, HF_SOCKETS_HIDDEN };
 
 /* In the reserved bits of a probe's `offset`. */
 enum hf_report_bits {
-	HF_HOST_REPORTS = 1,	 /* lbhost has reports (lib/backend/service_report.h), */
-	HF_HOST_IS_TROUBLED = 2, /* and nodes should fetch one */
-	HF_HOST_LEAVES = 4,	 /* its host is shutting down, and should be drained */
-	HF_HOST_LACKS_PROXY = 8, /* it is a worker whose kube-proxy has stopped */
+	HF_HOST_REPORTS = 1,	   /* lbhost has reports (lib/backend/service_report.h), */
+	HF_HOST_SEEMS_FAILING = 2, /* and nodes should fetch one */
+	HF_HOST_SHUTS_DOWN = 4,	   /* its host is shutting down, and should be drained */
+	HF_HOST_LACKS_PROXY = 8,   /* it is a worker whose kube-proxy has stopped */
 };
 
 /* The TTL of checks inside the tunnel, by which lbhost tells them from clients. */
@@ -56,8 +56,9 @@ struct hf_return_probe {
 	__u16 zero;
 	__u32 secret;	  /* the sequence number */
 	__be16 list_port; /* where lbhost lists connections; 0: it does not run */
-	__u8 sockets;	  /* of all services: enum hf_sockets, and HIDDEN if there are both kinds */
-	__u8 changes;	  /* rises when that of a single service changes */
+	/* Of all services: enum hf_socket_visibility, and HIDDEN if there are both kinds. */
+	__u8 sockets;
+	__u8 changes; /* rises when that of a single service changes */
 	__u8 offset, flags;
 	__u8 node_version, host_version;
 	union {
@@ -71,7 +72,7 @@ struct hf_return_probe {
 _Static_assert(sizeof(struct hf_return_probe) == sizeof(struct tcphdr), "it is one");
 
 /* The probe in the IP packet at `l3`, which a tunnel says is of `protocol`; NULL: it is none. */
-HF_INLINE struct hf_return_probe *hf_probe_in(void *l3, __u8 protocol, void *end)
+HF_INLINE struct hf_return_probe *hf_find_return_probe(void *l3, __u8 protocol, void *end)
 {
 	struct hf_return_probe *probe = hf_bytes_at(
 		l3 + (protocol == IPPROTO_IPIP ? sizeof(struct iphdr) : sizeof(struct ipv6hdr)),

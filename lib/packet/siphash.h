@@ -13,7 +13,7 @@
 
 #include "lib/packet/base.h"
 
-struct hf_key {
+struct hf_sip_key {
 	__u64 k0, k1;
 };
 
@@ -35,7 +35,7 @@ HF_INLINE void hf_sip_round(struct hf_sip *s)
 	s->v2 = HF_ROTL64(s->v2, 32);
 }
 
-HF_INLINE void hf_sip_start(struct hf_sip *s, struct hf_key key)
+HF_INLINE void hf_sip_init(struct hf_sip *s, struct hf_sip_key key)
 {
 	s->v0 = key.k0 ^ 0x736f6d6570736575ULL;
 	s->v1 = key.k1 ^ 0x646f72616e646f6dULL;
@@ -43,14 +43,14 @@ HF_INLINE void hf_sip_start(struct hf_sip *s, struct hf_key key)
 	s->v3 = key.k1 ^ 0x7465646279746573ULL;
 }
 
-HF_INLINE void hf_sip_word(struct hf_sip *s, __u64 word)
+HF_INLINE void hf_sip_update(struct hf_sip *s, __u64 word)
 {
 	s->v3 ^= word;
 	hf_sip_round(s);
 	s->v0 ^= word;
 }
 
-HF_INLINE __u64 hf_sip_end(struct hf_sip *s)
+HF_INLINE __u64 hf_sip_final(struct hf_sip *s)
 {
 	s->v2 ^= 0xff;
 	hf_sip_round(s);
@@ -60,7 +60,7 @@ HF_INLINE __u64 hf_sip_end(struct hf_sip *s)
 }
 
 /* SipHash-2-4. */
-HF_INLINE void hf_sip24_word(struct hf_sip *s, __u64 word)
+HF_INLINE void hf_sip24_update(struct hf_sip *s, __u64 word)
 {
 	s->v3 ^= word;
 	hf_sip_round(s);
@@ -68,7 +68,7 @@ HF_INLINE void hf_sip24_word(struct hf_sip *s, __u64 word)
 	s->v0 ^= word;
 }
 
-HF_INLINE __u64 hf_sip24_end(struct hf_sip *s)
+HF_INLINE __u64 hf_sip24_final(struct hf_sip *s)
 {
 	s->v2 ^= 0xff;
 	hf_sip_round(s);

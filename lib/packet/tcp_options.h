@@ -27,7 +27,7 @@ __attribute__((noinline))
 #else
 static inline
 #endif
-__u32 hf_find_option(const struct hf_tcp_options *o, __u32 kind)
+__u32 hf_find_tcp_option(const struct hf_tcp_options *o, __u32 kind)
 {
 	__u32 at = 0;
 
@@ -40,7 +40,7 @@ __u32 hf_find_option(const struct hf_tcp_options *o, __u32 kind)
 			return at;
 		if (found == HF_TCP_OPTION_END || (found != HF_TCP_OPTION_NOP && length < 2))
 			break;
-		at = hf_forget(at + (found == HF_TCP_OPTION_NOP ? 1 : length));
+		at = hf_hide_from_verifier(at + (found == HF_TCP_OPTION_NOP ? 1 : length));
 	}
 	return HF_TCP_OPTIONS_MAX;
 }

@@ -20,7 +20,7 @@
 #define HF_GUE_BYTES (sizeof(struct udphdr) + sizeof(struct hf_gue_header))
 
 /* The fields of an outer IP header that differ between packets, except its length. */
-struct hf_outer {
+struct hf_outer_header {
 	__u32 source[4]; /* network order; IPv4: in word 0 */
 	__u32 destination[4];
 	__u32 flow_label; /* IPv6 */
@@ -31,7 +31,7 @@ struct hf_outer {
 
 /* `length`: of the outer packet, in bytes, this header included. Its id is 0, since a datagram that
  * can't be fragmented needs none (RFC 6864 section 4.1). */
-HF_INLINE void hf_write_ipv4(struct iphdr *ip, const struct hf_outer *o, __u32 length)
+HF_INLINE void hf_write_ipv4(struct iphdr *ip, const struct hf_outer_header *o, __u32 length)
 {
 	__u32 *word = (__u32 *)ip;
 
@@ -44,7 +44,7 @@ HF_INLINE void hf_write_ipv4(struct iphdr *ip, const struct hf_outer *o, __u32 l
 }
 
 /* `payload`: the bytes after this header. */
-HF_INLINE void hf_write_ipv6(struct ipv6hdr *ip, const struct hf_outer *o, __u16 payload)
+HF_INLINE void hf_write_ipv6(struct ipv6hdr *ip, const struct hf_outer_header *o, __u16 payload)
 {
 	*(__be32 *)ip = bpf_htonl(6U << 28 | (__u32)o->tos << 20 | o->flow_label);
 	ip->payload_len = bpf_htons(payload);

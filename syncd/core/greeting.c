@@ -16,10 +16,10 @@ static uint64_t token_at(const struct hf_sync *s, struct hf_us when)
 	struct hf_sip sip;
 	uint64_t token;
 
-	hf_sip_start(&sip, s->token_key);
-	hf_sip_word(&sip, when.us / TOKEN_LIFE.us);
-	hf_sip_word(&sip, s->self->party.boot);
-	token = hf_sip_end(&sip);
+	hf_sip_init(&sip, s->token_key);
+	hf_sip_update(&sip, when.us / TOKEN_LIFE.us);
+	hf_sip_update(&sip, s->self->party.boot);
+	token = hf_sip_final(&sip);
 	return token ? token : 1;
 }
 

@@ -150,7 +150,7 @@ struct hf_sync {
 	struct hf_sync_output output;
 	struct hf_us now, deadline;
 	struct hf_random random;
-	struct hf_key token_key;
+	struct hf_sip_key token_key;
 	uint64_t counter; /* of datagrams that were sealed in this life */
 	struct hf_cluster_clock clock;
 

@@ -76,7 +76,7 @@ struct hf_sync *hf_sync_new(const struct hf_sync_settings *settings,
 	s->now = now;
 	s->clock.base = settings->stamp;
 	s->clock.set_at = now;
-	s->token_key = (struct hf_key){ settings->token_key[0], settings->token_key[1] };
+	s->token_key = (struct hf_sip_key){ settings->token_key[0], settings->token_key[1] };
 	hf_random_seed(&s->random, settings->seed);
 	TAILQ_INIT(&s->rumours.urgent);
 	TAILQ_INIT(&s->rumours.others);

@@ -77,7 +77,7 @@ HF_INLINE void write_address_end(void *at, __be32 value)
 	}
 	pair |= *(__u32 *)(at - 4);
 	HF_OPAQUE(pair);
-	hf_set_pair(at - 4, pair);
+	hf_set_word_pair(at - 4, pair);
 }
 
 /* The number's bits fill 16 bits of the source address and 12 of the port: 2^28 flows. Few flows

@@ -31,7 +31,7 @@ static void write_again(enum hf_neighbour_kind kind, const struct hf_address *ad
 	struct hf_address again;
 
 	must(length <= sizeof(frame));
-	must(hf_neighbour_read(frame, length, &again, mac_again) != HF_NEIGHBOUR_NOTHING);
+	must(hf_neighbour_read(frame, length, &again, mac_again) != HF_NEIGHBOUR_OTHER);
 	must(hf_address_equal(&again, address) && memcmp(mac_again, mac, 6) == 0);
 }
 
@@ -44,7 +44,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	must(frame != NULL);
 	memcpy(frame, bytes, length);
 	kind = hf_neighbour_read(frame, length, &address, mac);
-	if (kind != HF_NEIGHBOUR_NOTHING)
+	if (kind != HF_NEIGHBOUR_OTHER)
 		write_again(kind, &address, mac);
 	if (hf_neighbour_is_request(frame, length, &address))
 		check_answer(frame, &address);

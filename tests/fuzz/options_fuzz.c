@@ -37,12 +37,12 @@ static size_t find_plainly(const uint8_t *bytes, size_t length, uint8_t kind)
 static void check_timestamps(const struct hf_tcp_options *options, size_t length)
 {
 	size_t option = find_plainly(options->byte, length, HF_TCP_OPTION_TIMESTAMPS);
-	uint32_t value, echo, at = hf_read_timestamp(options, HF_TSVAL_AT, &value);
+	uint32_t value, echo, at = hf_read_timestamp(options, HF_TSVAL_OFFSET, &value);
 
-	must(hf_read_timestamp(options, HF_TSECR_AT, &echo) == (at ? at + 4 : 0));
+	must(hf_read_timestamp(options, HF_TSECR_OFFSET, &echo) == (at ? at + 4 : 0));
 	if (!at)
 		return;
-	must(at == option + HF_TSVAL_AT && option + HF_TIMESTAMPS_BYTES <= HF_TCP_OPTIONS_MAX);
+	must(at == option + HF_TSVAL_OFFSET && option + HF_TIMESTAMPS_BYTES <= HF_TCP_OPTIONS_MAX);
 	must(value >> 24 == options->byte[at] && (echo & 0xff) == options->byte[at + 7]);
 }
 

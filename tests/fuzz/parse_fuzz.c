@@ -27,8 +27,8 @@ static void check_flow(const struct hf_packet *p, void *frame, void *end)
 	must(frame + p->l2_length + p->length <= end);
 	must(p->l4_offset >= (p->family == 4 ? 20 : 40));
 	must(p->l4_offset + l4_header <= p->length);
-	must(memcmp(hf_l4(p, frame), &p->source_port, 2) == 0);
-	must(memcmp(hf_l4(p, frame) + 2, &p->destination_port, 2) == 0);
+	must(memcmp(hf_l4_header(p, frame), &p->source_port, 2) == 0);
+	must(memcmp(hf_l4_header(p, frame) + 2, &p->destination_port, 2) == 0);
 	if (p->family == 4)
 		must(!p->source[1] && !p->source[2] && !p->source[3] && !p->destination[1]);
 }
@@ -44,7 +44,7 @@ static void check_short_cut(void *frame, void *end)
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
-	const struct hf_key key = { 1, 2 };
+	const struct hf_sip_key key = { 1, 2 };
 	struct hf_packet p;
 	/* A copy of the exact size, so that a byte too far is seen, and placed so that IP headers
 	 * are aligned, as drivers do (NET_IP_ALIGN): C minds what BPF does not. */

@@ -70,7 +70,7 @@ static void segment(struct frame *f, int family, uint32_t id, int32_t age)
 
 	host_client_packet(f, family, HF_TCP_ACK);
 	frame_read(f, &p);
-	echo = hf_cookie_mark(id, BITS) + hf_cookie_hash(&p, (struct hf_key){ 1, 2 }) +
+	echo = hf_cookie_id_offset(id, BITS) + hf_cookie_hash(&p, (struct hf_sip_key){ 1, 2 }) +
 	       hf_wall_clock_offset() + hf_now().ms - age;
 	echo = htonl(echo);
 	memcpy(options + 8, &echo, sizeof(echo));

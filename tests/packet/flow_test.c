@@ -90,7 +90,7 @@ static int model_choice(uint16_t port, const char *const *names, uint32_t count)
 	inet_pton(AF_INET, "192.0.2.99", p.source);
 	inet_pton(AF_INET, VIP, p.destination);
 	return slots[hf_slot_index(
-		hf_slot_hash(hf_flow_hash(&p, (struct hf_key){ HARNESS_KEY0, HARNESS_KEY1 })),
+		hf_slot_hash(hf_flow_hash(&p, (struct hf_sip_key){ HARNESS_KEY0, HARNESS_KEY1 })),
 		65537)];
 }
 

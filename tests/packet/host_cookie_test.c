@@ -39,7 +39,7 @@ static uint32_t hash_of(int family)
 
 	host_client_packet(&f, family, HF_TCP_ACK);
 	frame_read(&f, &p);
-	return hf_cookie_hash(&p, (struct hf_key){ 1, 2 });
+	return hf_cookie_hash(&p, (struct hf_sip_key){ 1, 2 });
 }
 
 static void put_word(uint8_t *at, uint32_t word)

@@ -163,7 +163,7 @@ static void options(void **state)
 	struct {
 		struct hf_last_chance6 name;
 		struct hf_token token;
-	} asking = { .name = { .version = 1, .kind = HF_ENVELOPE_LAST_CHANCE_ASKING } };
+	} asking = { .name = { .version = 1, .kind = HF_ENVELOPE_LAST_CHANCE_QUERY } };
 	struct hf_glance e;
 
 	(void)state;

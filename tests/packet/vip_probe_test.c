@@ -43,7 +43,7 @@ static void make_probe(struct frame *f, uint32_t number, uint64_t key)
 	hf_address_parse(number & 2 ? "2001:db8:cafe::1" : "203.0.113.1", &p.destination.address);
 	frame_take(f, bytes,
 		   hf_vip_probe_write_frame(bytes, &(struct hf_nexthop){ .macs = { 2 } }, &p,
-					    (struct hf_key){ key, HARNESS_KEY1 }));
+					    (struct hf_sip_key){ key, HARNESS_KEY1 }));
 }
 
 static void try_all_probes(void)

@@ -7,9 +7,9 @@
 #include "lib/packet/flow_hash.h"
 #include "tests/unit/unit.h"
 
-static struct hf_key key_of(const char *hex)
+static struct hf_sip_key key_of(const char *hex)
 {
-	struct hf_key key;
+	struct hf_sip_key key;
 	unsigned char bytes[16];
 
 	for (int i = 0; i < 16; i++)
@@ -64,7 +64,7 @@ static void golden_vectors(void **state)
 /* Of a client's address only so many bits. */
 static void clients_have_digests(void **state)
 {
-	const struct hf_key key = { 1, 2 };
+	const struct hf_sip_key key = { 1, 2 };
 	const struct hf_packet near4 = packet_of("192.0.2.1", "203.0.113.10", 1, 80, 6);
 	const struct hf_packet far4 = packet_of("192.0.2.200", "203.0.113.10", 1, 80, 6);
 	const struct hf_packet near6 = packet_of("2001:db8::1", "2001:db8::", 1, 80, 6);
@@ -85,7 +85,7 @@ static void clients_have_digests(void **state)
 
 static void every_field_counts(void **state)
 {
-	const struct hf_key key = { 1, 2 };
+	const struct hf_sip_key key = { 1, 2 };
 	struct hf_packet p = packet_of("192.0.2.1", "203.0.113.10", 1000, 80, IPPROTO_TCP);
 	const uint64_t digest = hf_flow_hash(&p, key);
 	struct hf_packet q;
@@ -101,7 +101,7 @@ static void every_field_counts(void **state)
 	assert_int_not_equal(hf_flow_hash(&q, key), digest);
 	q = p, q.protocol = IPPROTO_UDP;
 	assert_int_not_equal(hf_flow_hash(&q, key), digest);
-	assert_int_not_equal(hf_flow_hash(&p, (struct hf_key){ 1, 3 }), digest);
+	assert_int_not_equal(hf_flow_hash(&p, (struct hf_sip_key){ 1, 3 }), digest);
 }
 
 static void slots_stay_in_the_table(void **state)

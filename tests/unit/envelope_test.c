@@ -13,10 +13,10 @@
 
 #define VECTORS 32
 
-static struct hf_key hop_key(const char *hex)
+static struct hf_sip_key hop_key(const char *hex)
 {
 	struct hf_cluster_key cluster;
-	struct hf_key key;
+	struct hf_sip_key key;
 	uint8_t bytes[16];
 
 	assert_int_equal(sodium_hex2bin(cluster.bytes, sizeof(cluster.bytes), hex, strlen(hex),
@@ -82,7 +82,7 @@ static void golden_claims(void **state)
 			   &digest, &family, &port[0], &port[1], &port[2], source, destination,
 			   expected) != 11)
 			continue;
-		token = hf_token(node, window, digest, hop_key(key));
+		token = hf_token_make(node, window, digest, hop_key(key));
 		memcpy(claim.token, &token, sizeof(claim.token));
 		claim.family = family;
 		claim.port = htons(port[0]);

@@ -325,7 +325,7 @@ void hf_l2_election_on_frame(struct hf_l2_election *e, enum hf_neighbour_kind ki
 {
 	struct hf_l2_addr *addr = hf_l2_election_find(e, address);
 
-	if (!addr || addr->ifindex != ifindex || kind == HF_NEIGHBOUR_QUESTION)
+	if (!addr || addr->ifindex != ifindex || kind == HF_NEIGHBOUR_PROBE)
 		return;
 	if (kind == HF_NEIGHBOUR_RELEASE) {
 		if (!addr->is_held && addr->role == HF_L2_ROLE_PRIMARY) {
@@ -338,11 +338,11 @@ void hf_l2_election_on_frame(struct hf_l2_election *e, enum hf_neighbour_kind ki
 	if (addr->is_held && !should_keep(addr)) {
 		release_address(e, addr, "it moves to another node", now);
 		addr->due = HF_MS(now.ms + BACKUP_QUERY_GAP.ms);
-		if (kind == HF_NEIGHBOUR_WISH)
+		if (kind == HF_NEIGHBOUR_PREEMPT)
 			send_frame(e, HF_NEIGHBOUR_RELEASE, addr, now);
 	}
 	/* The other node may take this one for dead, and distrust its kernel's answer. */
-	if (kind == HF_NEIGHBOUR_WISH && addr->is_held && addr->is_vip)
+	if (kind == HF_NEIGHBOUR_PREEMPT && addr->is_held && addr->is_vip)
 		send_frame(e, HF_NEIGHBOUR_CLAIM, addr, now);
 	/* A switch that answers from its cache also tells a holder its own MAC address. */
 	if (kind != HF_NEIGHBOUR_CLAIM || memcmp(mac, addr->mac, sizeof(addr->mac)) == 0)
@@ -497,7 +497,7 @@ static void query_or_acquire(struct hf_l2_election *e, struct hf_l2_addr *addr, 
 		return;
 	if (!addr->unanswered++)
 		addr->first_query = now;
-	send_frame(e, is_primary ? HF_NEIGHBOUR_WISH : HF_NEIGHBOUR_QUESTION, addr, now);
+	send_frame(e, is_primary ? HF_NEIGHBOUR_PREEMPT : HF_NEIGHBOUR_PROBE, addr, now);
 }
 
 /* Looks for other hosts with the address. A holder that should not keep it announces it instead of
@@ -509,7 +509,7 @@ static void defend_address(struct hf_l2_election *e, struct hf_l2_addr *addr, st
 		send_frame(e, HF_NEIGHBOUR_CLAIM, addr, now);
 		addr->due = HF_MS(now.ms + (ANNOUNCE_GAP.ms << addr->announcements++));
 	} else {
-		send_frame(e, should_keep(addr) ? HF_NEIGHBOUR_QUESTION : HF_NEIGHBOUR_CLAIM, addr,
+		send_frame(e, should_keep(addr) ? HF_NEIGHBOUR_PROBE : HF_NEIGHBOUR_CLAIM, addr,
 			   now);
 		addr->due = HF_MS(now.ms + CONFLICT_CHECK_GAP.ms);
 	}

@@ -40,7 +40,7 @@ __attribute__((noinline)) int hf_prepare_tail_call(struct __sk_buff *skb, __u32 
 
 	if (needs_wire_form && hf_redirect_to_segment(skb))
 		return TC_ACT_REDIRECT;
-	if (hf_bytes_beyond(skb))
+	if (hf_bytes_beyond_data_end(skb))
 		bpf_skb_pull_data(skb, length < most ? length : most);
 	return 0;
 }

@@ -60,7 +60,7 @@ HF_INLINE bool hf_make_headroom(hf_context *ctx, __u32 l2_length, const struct h
  * packets need a driver that accepts redirected ones. */
 HF_INLINE bool hf_arrived_on_bond(const hf_context *ctx, __u32 ifindex)
 {
-	__u32 member = hf_arrived_on(ctx);
+	__u32 member = hf_ingress_ifindex(ctx);
 	const __u32 *bond = bpf_map_lookup_elem(&bond_members, &member);
 
 	return bond && *bond == ifindex;
@@ -70,7 +70,7 @@ HF_INLINE struct hf_outcome hf_send_to_nexthop(hf_context *ctx, const struct hf_
 {
 	const __u32 ifindex = nexthop->ifindex;
 
-	if (HF_LIKELY(ifindex == hf_arrived_on(ctx)) ||
+	if (HF_LIKELY(ifindex == hf_ingress_ifindex(ctx)) ||
 	    (nexthop->is_bond && hf_arrived_on_bond(ctx, ifindex)))
 		return hf_final_outcome(XDP_TX, HF_COUNT_FORWARDED);
 	if (ifindex & HF_OWN_BACKEND)

@@ -27,7 +27,7 @@ __attribute__((noinline)) int hf_parse_fragment_ports(hf_context *ctx)
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	struct hf_packet_meta *meta = hf_current_packet();
 
-	return meta ? hf_parse_first_fragment(&meta->packet, hf_l3(&meta->packet, data), end)
+	return meta ? hf_parse_first_fragment(&meta->packet, hf_l3_header(&meta->packet, data), end)
 		    : HF_PARSED_MALFORMED;
 }
 

@@ -121,18 +121,18 @@ __attribute__((noinline)) __u32 hf_slot_hash_of_client(__u64 low, __u64 high, __
 {
 	const __u32 address[4] = { low, low >> 32, high, high >> 32 };
 
-	return hf_slot_hash(hf_client_affinity_hash(address, bits,
-						    (struct hf_key){ flow_key.k0, flow_key.k1 }));
+	return hf_slot_hash(hf_client_affinity_hash(
+		address, bits, (struct hf_sip_key){ flow_key.k0, flow_key.k1 }));
 }
 
 /* The hash that selects the slot of the flow of `p`. */
 HF_INLINE __u32 hf_chooser_of(const struct hf_service *service, const struct hf_packet *p,
 			      __u64 flow_hash)
 {
-	return service->client_bits
-		       ? hf_slot_hash_of_client(hf_pair(p->source), hf_pair(p->source + 2),
-						service->client_bits)
-		       : hf_slot_hash(flow_hash);
+	return service->client_bits ? hf_slot_hash_of_client(hf_get_word_pair(p->source),
+							     hf_get_word_pair(p->source + 2),
+							     service->client_bits)
+				    : hf_slot_hash(flow_hash);
 }
 
 HF_INLINE const struct hf_slot *hf_find_slot(const struct hf_service *service, __u32 chooser)

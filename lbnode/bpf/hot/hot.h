@@ -310,11 +310,11 @@ HF_INLINE int hf_run_hot_path(hf_context *ctx)
 	if (!l3 || !cache)
 		return hf_count_and_return(ctx, hf_pass());
 	if (HF_LIKELY(protocol == bpf_htons(ETH_P_IP))) {
-		if (HF_LIKELY(hf_parse_plain_ipv4(&p, l3, end, hf_bytes_beyond(ctx)) ==
+		if (HF_LIKELY(hf_parse_plain_ipv4(&p, l3, end, hf_bytes_beyond_data_end(ctx)) ==
 			      HF_PARSED_FLOW))
 			result = hf_hot_lookup(cache, &p, &cached, &fields);
 	} else if (protocol == bpf_htons(ETH_P_IPV6)) {
-		if (HF_LIKELY(hf_parse_plain_ipv6(&p, l3, end, hf_bytes_beyond(ctx)) ==
+		if (HF_LIKELY(hf_parse_plain_ipv6(&p, l3, end, hf_bytes_beyond_data_end(ctx)) ==
 			      HF_PARSED_FLOW))
 			result = hf_hot_lookup(cache, &p, &cached, &fields);
 	}

@@ -23,7 +23,7 @@ struct hf_inner_info {
 	__u8 tos;
 	__u8 family;
 	__u8 l2_length;
-	__u8 ttl;	   /* as in struct hf_outer */
+	__u8 ttl;	   /* as in struct hf_outer_header */
 	__u8 option_words; /* of private data behind the GUE header */
 	__be16 ethertype;  /* of a frame without a tunnel; 0: that of the packet's family */
 };
@@ -75,7 +75,7 @@ HF_INLINE __u32 hf_outer_length(__u8 encapsulation)
 HF_INLINE void hf_write_ipv4_to(struct iphdr *ip, const struct hf_backend *backend,
 				const struct hf_inner_info *in, __u8 protocol, __u32 length)
 {
-	const struct hf_outer o = {
+	const struct hf_outer_header o = {
 		.source = { backend->source[0] | (in->entropy & backend->entropy_mask) },
 		.destination = { backend->address[0] },
 		.protocol = protocol,
@@ -91,7 +91,7 @@ HF_INLINE void hf_write_ipv6_to(struct ipv6hdr *ip, const struct hf_backend *bac
 				const struct hf_inner_info *in, __u8 protocol, __u16 payload)
 {
 	const __u32 *from = backend->source, *to = backend->address;
-	const struct hf_outer o = {
+	const struct hf_outer_header o = {
 		.source = { from[0], from[1], from[2],
 			    from[3] | (in->entropy & backend->entropy_mask) },
 		.destination = { to[0], to[1], to[2], to[3] },

@@ -25,7 +25,7 @@
 
 HF_INLINE __u64 hf_packet_flow_hash(const struct hf_packet *p)
 {
-	return hf_flow_hash(p, (struct hf_key){ flow_key.k0, flow_key.k1 });
+	return hf_flow_hash(p, (struct hf_sip_key){ flow_key.k0, flow_key.k1 });
 }
 
 /* This CPU's cache. It is never NULL, but the verifier requires the check. */
@@ -41,7 +41,8 @@ HF_INLINE struct hf_flow_cache *hf_get_flow_cache(void)
 HF_INLINE struct hf_cached_flow *hf_cache_entry_for(struct hf_flow_cache *cache,
 						    const struct hf_packet *p)
 {
-	__u32 mix = (p->family == 4 ? p->source[0] : hf_pair(p->source + 2) >> 32) + p->ports;
+	__u32 mix =
+		(p->family == 4 ? p->source[0] : hf_get_word_pair(p->source + 2) >> 32) + p->ports;
 
 	return &cache->flow[(mix * 0x75485479U >> 16) * HF_FLOW_CACHE_SIZE >> 16];
 }
@@ -49,20 +50,20 @@ HF_INLINE struct hf_cached_flow *hf_cache_entry_for(struct hf_flow_cache *cache,
 /* Whether the entry belongs to the packet's flow. */
 HF_INLINE bool hf_cache_matches(const struct hf_cached_flow *cached, const struct hf_packet *p)
 {
-	return cached->ports == p->ports && cached->source[0] == hf_pair(p->source) &&
-	       cached->destination[0] == hf_pair(p->destination) &&
+	return cached->ports == p->ports && cached->source[0] == hf_get_word_pair(p->source) &&
+	       cached->destination[0] == hf_get_word_pair(p->destination) &&
 	       cached->protocol == p->protocol && cached->family == p->family &&
-	       (p->family == 4 || (cached->source[1] == hf_pair(p->source + 2) &&
-				   cached->destination[1] == hf_pair(p->destination + 2)));
+	       (p->family == 4 || (cached->source[1] == hf_get_word_pair(p->source + 2) &&
+				   cached->destination[1] == hf_get_word_pair(p->destination + 2)));
 }
 
 /* Gives the entry to the packet's flow. Its digest and decision are left to the caller. */
 HF_INLINE void hf_cache_set_key(struct hf_cached_flow *cached, const struct hf_packet *p)
 {
-	cached->source[0] = hf_pair(p->source);
-	cached->source[1] = hf_pair(p->source + 2);
-	cached->destination[0] = hf_pair(p->destination);
-	cached->destination[1] = hf_pair(p->destination + 2);
+	cached->source[0] = hf_get_word_pair(p->source);
+	cached->source[1] = hf_get_word_pair(p->source + 2);
+	cached->destination[0] = hf_get_word_pair(p->destination);
+	cached->destination[1] = hf_get_word_pair(p->destination + 2);
 	cached->ports = p->ports;
 	cached->protocol = p->protocol;
 	cached->family = p->family;
@@ -76,10 +77,10 @@ HF_INLINE struct hf_packet hf_cached_tuple(const struct hf_cached_flow *cached, 
 	HF_OPAQUE(cached);
 	p.ports = cached->ports;
 	p.protocol = cached->protocol;
-	hf_set_pair(p.source, cached->source[0]);
-	hf_set_pair(p.source + 2, family == 4 ? 0 : cached->source[1]);
-	hf_set_pair(p.destination, cached->destination[0]);
-	hf_set_pair(p.destination + 2, family == 4 ? 0 : cached->destination[1]);
+	hf_set_word_pair(p.source, cached->source[0]);
+	hf_set_word_pair(p.source + 2, family == 4 ? 0 : cached->source[1]);
+	hf_set_word_pair(p.destination, cached->destination[0]);
+	hf_set_word_pair(p.destination + 2, family == 4 ? 0 : cached->destination[1]);
 	return p;
 }
 

@@ -28,8 +28,8 @@
 
 /* Constants that lbnode sets before it loads the program, so that the verifier knows their values.
  */
-const volatile struct hf_key flow_key = {};
-const volatile struct hf_key limit_key = {}; /* hashes sources to their cells in `limits` */
+const volatile struct hf_sip_key flow_key = {};
+const volatile struct hf_sip_key limit_key = {}; /* hashes sources to their cells in `limits` */
 const volatile __u32 bucket_count = HF_BUCKETS_MIN;
 const volatile __u32 jiffy_us = 1000; /* length of a jiffy, which BPF can't find out */
 const volatile struct hf_aes_box aes_encrypt = {};

@@ -55,9 +55,9 @@ static inline uint8_t hf_service_pass_of(const struct hf_service_table *table,
 static inline int hf_service_cell_index(const struct hf_service_table *table,
 					const struct hf_service *key)
 {
-	const struct hf_service_query wanted = { hf_pair(key->address), hf_pair(key->address + 2),
-						 key->port, key->protocol,
-						 hf_service_pass_of(table, key) };
+	const struct hf_service_query wanted = { hf_get_word_pair(key->address),
+						 hf_get_word_pair(key->address + 2), key->port,
+						 key->protocol, hf_service_pass_of(table, key) };
 	uint32_t at = hf_service_hash(table->seed, &wanted,
 				      key->port == key->last_port ? key->port : (__be16)0);
 

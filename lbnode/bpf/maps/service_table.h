@@ -40,8 +40,9 @@ HF_INLINE __u32 hf_service_hash(__u64 seed, const struct hf_service_query *query
 /* Whether the cell matches in everything but its ports. */
 HF_INLINE bool hf_service_matches(const struct hf_service *s, const struct hf_service_query *query)
 {
-	return hf_pair(s->address) == query->low && hf_pair(s->address + 2) == query->high &&
-	       s->protocol == query->protocol && s->pass == query->pass;
+	return hf_get_word_pair(s->address) == query->low &&
+	       hf_get_word_pair(s->address + 2) == query->high && s->protocol == query->protocol &&
+	       s->pass == query->pass;
 }
 
 HF_INLINE bool hf_service_has_port(const struct hf_service *s, __be16 port)
@@ -139,9 +140,10 @@ HF_SERVICE_FUNCTION __u32 hf_service_run_extra_passes(const struct hf_service_ta
 		if (!pass->family)
 			break;
 		if (pass->family == packed_key >> 24)
-			found = hf_service_run_pass(
-				table, low & hf_pair(pass->mask), high & hf_pair(pass->mask + 2),
-				(packed_key & 0xffffff) | (HF_FIRST_EXTRA_PASS + i) << 24);
+			found = hf_service_run_pass(table, low & hf_get_word_pair(pass->mask),
+						    high & hf_get_word_pair(pass->mask + 2),
+						    (packed_key & 0xffffff) |
+							    (HF_FIRST_EXTRA_PASS + i) << 24);
 	}
 	return found;
 }
@@ -163,12 +165,12 @@ HF_INLINE const struct hf_service *hf_service_lookup_slow(const struct hf_servic
 							  __be16 port, __u8 protocol)
 {
 	__u32 packed_key = hf_pack_service_key(family, port, protocol);
-	__u32 found =
-		hf_service_run_pass(table, hf_pair(address), hf_pair(address + 2), packed_key);
+	__u32 found = hf_service_run_pass(table, hf_get_word_pair(address),
+					  hf_get_word_pair(address + 2), packed_key);
 
 	if (!found)
-		found = hf_service_run_extra_passes(table, hf_pair(address), hf_pair(address + 2),
-						    packed_key);
+		found = hf_service_run_extra_passes(table, hf_get_word_pair(address),
+						    hf_get_word_pair(address + 2), packed_key);
 	return hf_service_from_result(table, found);
 }
 
@@ -176,9 +178,9 @@ HF_INLINE const struct hf_service *hf_service_lookup_slow(const struct hf_servic
 HF_INLINE const struct hf_service *hf_service_first_probe(const struct hf_service_table *table,
 							  const struct hf_packet *p)
 {
-	const struct hf_service_query query = { hf_pair(p->destination),
-						hf_pair(p->destination + 2), p->destination_port,
-						p->protocol, p->family };
+	const struct hf_service_query query = { hf_get_word_pair(p->destination),
+						hf_get_word_pair(p->destination + 2),
+						p->destination_port, p->protocol, p->family };
 	const struct hf_service *s = &table->cell[hf_service_hash(table->seed, &query, query.port)];
 
 	HF_OPAQUE(s);
@@ -202,9 +204,9 @@ HF_INLINE const struct hf_service *hf_service_find(const struct hf_service_table
 HF_INLINE const struct hf_service *hf_service_find_fast(const struct hf_service_table *table,
 							const struct hf_packet *p)
 {
-	const struct hf_service_query query = { hf_pair(p->destination),
-						hf_pair(p->destination + 2), p->destination_port,
-						p->protocol, p->family };
+	const struct hf_service_query query = { hf_get_word_pair(p->destination),
+						hf_get_word_pair(p->destination + 2),
+						p->destination_port, p->protocol, p->family };
 	const struct hf_service *s = hf_service_on_port(table, &query);
 
 	if (!s)
@@ -234,8 +236,9 @@ HF_SERVICE_FUNCTION __u32 hf_may_be_in_prefix(const struct hf_service_table *tab
 {
 	for (__u32 i = 0; table && i < HF_PASSES_MAX && table->passes[i].has_more_prefixes; i++) {
 		const struct hf_lookup_pass *pass = &table->passes[i];
-		const struct hf_service_query first = { .low = low & hf_pair(pass->mask),
-							.high = high & hf_pair(pass->mask + 2) };
+		const struct hf_service_query first = { .low = low & hf_get_word_pair(pass->mask),
+							.high = high &
+								hf_get_word_pair(pass->mask + 2) };
 
 		if (!pass->is_draining && hf_test_vip_bit(table, &first))
 			return true;
@@ -248,7 +251,9 @@ HF_SERVICE_FUNCTION __u32 hf_may_be_in_prefix(const struct hf_service_table *tab
 HF_INLINE struct hf_service_query hf_widest_prefix_of(const __u32 address[4], __u8 family)
 {
 	return (struct hf_service_query){
-		.low = address[0] & hf_prefix_mask(family == 4 ? HF_WIDEST_IPV4 : HF_WIDEST_IPV6, 0)
+		.low = address[0] &
+		       hf_prefix_mask(family == 4 ? HF_VIP_PREFIX_MIN_IPV4 : HF_VIP_PREFIX_MIN_IPV6,
+				      0)
 	};
 }
 
@@ -256,9 +261,9 @@ HF_INLINE struct hf_service_query hf_widest_prefix_of(const __u32 address[4], __
 HF_INLINE bool hf_may_be_vip(const struct hf_service_table *table, const __u32 address[4],
 			     __u8 family)
 {
-	const struct hf_service_query query = { hf_pair(address),
-						family == 4 ? 0 : hf_pair(address + 2), 0, 0,
-						family };
+	const struct hf_service_query query = { hf_get_word_pair(address),
+						family == 4 ? 0 : hf_get_word_pair(address + 2), 0,
+						0, family };
 	const struct hf_service_query widest = hf_widest_prefix_of(address, family);
 
 	return hf_test_vip_bit(table, &query) ||

@@ -162,7 +162,7 @@ struct hf_cached_flow {
 	__u64 source[2], destination[2];
 	__u32 ports;
 	__u8 protocol, family;
-	__u8 ttl;	 /* as in struct hf_outer */
+	__u8 ttl;	 /* as in struct hf_outer_header */
 	__u8 slot_state; /* enum hf_slot_state, if the flow has no pin */
 	__u64 flow_hash;
 	__u64 pin;
@@ -319,7 +319,7 @@ struct hf_quic_formats {
 
 /* How to read the cookies of a pool (lib/packet/cookie.h). */
 struct hf_cookie_format {
-	struct hf_key key;
+	struct hf_sip_key key;
 	__u32 bits; /* length of an ID; 0: the pool has no cookies */
 	__u32 reserved;
 };
@@ -481,7 +481,7 @@ struct hf_datagram_entry {
 	__u16 peer; /* 0: none */
 	/* Not 0: the first fragment has gone nowhere yet. lbnode is splitting it to this size. */
 	__u16 split_length;
-	__u8 ttl; /* of the tunnel to the backend, as in struct hf_outer */
+	__u8 ttl; /* of the tunnel to the backend, as in struct hf_outer_header */
 	__u8 reserved;
 };
 

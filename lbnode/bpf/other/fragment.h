@@ -35,11 +35,11 @@ __attribute__((noinline)) __u64 hf_datagram_key(const struct hf_packet *p)
 	if (!p)
 		return 0;
 	protocol = p->family == 4 ? p->protocol : 0;
-	hf_sip_start(&sip, (struct hf_key){ flow_key.k0, flow_key.k1 });
+	hf_sip_init(&sip, (struct hf_sip_key){ flow_key.k0, flow_key.k1 });
 	for (int i = 0; i < (p->family == 4 ? 1 : 4); i++)
-		hf_sip_word(&sip, (__u64)p->source[i] << 32 | p->destination[i]);
-	hf_sip_word(&sip, (__u64)p->family << 56 | (__u64)protocol << 32 | p->fragment_id);
-	return hf_sip_end(&sip);
+		hf_sip_update(&sip, (__u64)p->source[i] << 32 | p->destination[i]);
+	hf_sip_update(&sip, (__u64)p->family << 56 | (__u64)protocol << 32 | p->fragment_id);
+	return hf_sip_final(&sip);
 }
 
 /* Linux 6.1's verifier forgets the bounds of a length that was kept on the stack, and understands
@@ -69,7 +69,7 @@ HF_INLINE struct hf_outcome hf_hold_packet(hf_context *ctx, const struct hf_pack
 	if (!h)
 		return hf_drop(drop_counter);
 	h->datagram_key = meta->datagram_key;
-	h->ifindex = hf_arrived_on(ctx);
+	h->ifindex = hf_ingress_ifindex(ctx);
 	h->length = length;
 	if (!hf_copy_frame(ctx, h->frame, sizeof(h->frame), length)) {
 		bpf_ringbuf_discard(h, 0);

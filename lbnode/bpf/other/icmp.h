@@ -56,9 +56,10 @@ HF_INLINE struct hf_outcome hf_reply_to_echo(hf_context *ctx, const struct hf_pa
 		return hf_pass();
 	if (!hf_is_valid_source(table, p->source, p->family))
 		return hf_drop(HF_COUNT_DROP_SOURCE);
-	if (p->family == 4 && (ip = hf_bytes_at(hf_l3(p, data), sizeof(struct iphdr), end)))
+	if (p->family == 4 && (ip = hf_bytes_at(hf_l3_header(p, data), sizeof(struct iphdr), end)))
 		hf_write_echo4(p, ip, icmp);
-	else if (p->family == 6 && (ip = hf_bytes_at(hf_l3(p, data), sizeof(struct ipv6hdr), end)))
+	else if (p->family == 6 &&
+		 (ip = hf_bytes_at(hf_l3_header(p, data), sizeof(struct ipv6hdr), end)))
 		hf_write_echo6(p, ip, icmp);
 	return hf_swap_macs(ctx) ? hf_final_outcome(XDP_TX, HF_COUNT_ECHO_ANSWERED)
 				 : hf_drop(HF_COUNT_DROP_INTERNAL);
@@ -66,8 +67,8 @@ HF_INLINE struct hf_outcome hf_reply_to_echo(hf_context *ctx, const struct hf_pa
 
 HF_INLINE bool hf_quotes_own_destination(const struct hf_packet *p, const struct hf_packet *flow)
 {
-	return hf_pair(p->destination) == hf_pair(flow->destination) &&
-	       hf_pair(p->destination + 2) == hf_pair(flow->destination + 2);
+	return hf_get_word_pair(p->destination) == hf_get_word_pair(flow->destination) &&
+	       hf_get_word_pair(p->destination + 2) == hf_get_word_pair(flow->destination + 2);
 }
 
 /* Sends an error about the flow in `r` where the flow's next packet would go. `flow`: a packet of
@@ -133,12 +134,12 @@ HF_INLINE struct hf_outcome hf_handle_icmp(hf_context *ctx, struct hf_packet_met
 					   const struct hf_service_table *table)
 {
 	const struct hf_packet *p = &meta->packet;
-	struct hf_icmp *icmp = hf_bytes_at(hf_l4(p, (void *)(long)ctx->data), sizeof(*icmp),
+	struct hf_icmp *icmp = hf_bytes_at(hf_l4_header(p, (void *)(long)ctx->data), sizeof(*icmp),
 					   (void *)(long)ctx->data_end);
 
 	if (!icmp || p->l4_offset + sizeof(*icmp) > p->length)
 		return hf_drop_if_vip(table, p, HF_COUNT_DROP_MALFORMED);
-	switch (hf_icmp_kind(p->family, icmp)) {
+	switch (hf_icmp_classify(p->family, icmp)) {
 	case HF_ICMP_IS_ECHO:
 		return hf_reply_to_echo(ctx, p, table, icmp);
 	case HF_ICMP_IS_ERROR:

@@ -59,8 +59,8 @@ HF_INLINE struct tcphdr hf_make_reset_header(const struct hf_packet *p, const st
 /* Turns the segment's frame into the reset, which is never longer. */
 HF_INLINE bool hf_reply_with_reset(hf_context *ctx, const struct hf_packet *p)
 {
-	const struct tcphdr *tcp = hf_bytes_at(hf_l4(p, (void *)(long)ctx->data), sizeof(*tcp),
-					       (void *)(long)ctx->data_end);
+	const struct tcphdr *tcp = hf_bytes_at(hf_l4_header(p, (void *)(long)ctx->data),
+					       sizeof(*tcp), (void *)(long)ctx->data_end);
 	__u64 l2 = p->l2_length,
 	      ip = p->family == 4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
 	struct hf_reset4 *reply4;
@@ -75,7 +75,8 @@ HF_INLINE bool hf_reply_with_reset(hf_context *ctx, const struct hf_packet *p)
 		return false;
 	end = (void *)(long)ctx->data_end;
 	if (p->family == 4) {
-		reply4 = hf_bytes_at(hf_l3(p, (void *)(long)ctx->data), sizeof(*reply4), end);
+		reply4 =
+			hf_bytes_at(hf_l3_header(p, (void *)(long)ctx->data), sizeof(*reply4), end);
 		if (!reply4)
 			return false;
 		hf_write_reply4(&reply4->ip, p, IPPROTO_TCP, sizeof(*reply4));
@@ -86,7 +87,7 @@ HF_INLINE bool hf_reply_with_reset(hf_context *ctx, const struct hf_packet *p)
 					      bpf_htonl(IPPROTO_TCP) + bpf_htonl(sizeof(reset)));
 		return true;
 	}
-	reply6 = hf_bytes_at(hf_l3(p, (void *)(long)ctx->data), sizeof(*reply6), end);
+	reply6 = hf_bytes_at(hf_l3_header(p, (void *)(long)ctx->data), sizeof(*reply6), end);
 	if (!reply6)
 		return false;
 	reply6->tcp = reset;

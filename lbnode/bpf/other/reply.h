@@ -37,7 +37,7 @@ HF_INLINE void *hf_resize_for_reply(hf_context *ctx, const struct hf_packet *p, 
 	if (hf_set_length(ctx, trimmed_length) || !hf_swap_macs(ctx) ||
 	    !hf_shift_l2(ctx, l2, -(int)headers, protocol))
 		return NULL;
-	return hf_bytes_at(hf_l3(p, (void *)(long)ctx->data), headers + quote,
+	return hf_bytes_at(hf_l3_header(p, (void *)(long)ctx->data), headers + quote,
 			   (void *)(long)ctx->data_end);
 }
 

@@ -89,7 +89,7 @@ HF_INLINE bool hf_copy_oversized(hf_context *ctx, const struct hf_packet_meta *m
 
 	if (!copy)
 		return false;
-	copy->ifindex = hf_arrived_on(ctx);
+	copy->ifindex = hf_ingress_ifindex(ctx);
 	copy->length = length;
 	copy->l2_length = meta->packet.l2_length;
 	copy->max_length = meta->max_length;

@@ -22,8 +22,8 @@ __attribute__((noinline)) int hf_report_vip_probe(hf_context *ctx)
 		 (p->protocol == IPPROTO_TCP ? sizeof(struct tcphdr) : sizeof(struct udphdr));
 	if (p->length != offset + sizeof(probe))
 		return false;
-	payload = hf_bytes_at(hf_behind(hf_l3(p, (void *)(long)ctx->data), offset), sizeof(probe),
-			      (void *)(long)ctx->data_end);
+	payload = hf_bytes_at(hf_bounded_offset(hf_l3_header(p, (void *)(long)ctx->data), offset),
+			      sizeof(probe), (void *)(long)ctx->data_end);
 	if (!payload)
 		return false;
 	probe = *(const struct hf_vip_probe *)payload;

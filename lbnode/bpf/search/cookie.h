@@ -31,8 +31,8 @@ __attribute__((noinline)) __u32 hf_read_cookie(hf_context *ctx)
 		return 1U << HF_COOKIE_BITS_MAX;
 	pool = service->pool;
 	format = bpf_map_lookup_elem(&cookie_formats, &pool);
-	if (!format || !hf_load_options(ctx, &meta->packet, &options) ||
-	    !hf_read_timestamp(&options, HF_TSECR_AT, &tsecr))
+	if (!format || !hf_load_tcp_options(ctx, &meta->packet, &options) ||
+	    !hf_read_timestamp(&options, HF_TSECR_OFFSET, &tsecr))
 		return 1U << HF_COOKIE_BITS_MAX;
 	return hf_cookie_id(tsecr - hf_cookie_hash(&meta->packet, format->key) -
 				    (hf_clock_ms() + realtime_offset_ms),

@@ -32,7 +32,7 @@ HF_INLINE __be16 hf_envelope_ethertype(const struct hf_gue_header *gue, const st
 HF_INLINE bool hf_is_envelope(hf_context *ctx, const struct hf_packet *p)
 {
 	const void *udp =
-		hf_bytes_at(hf_l4(p, (void *)(long)ctx->data),
+		hf_bytes_at(hf_l4_header(p, (void *)(long)ctx->data),
 			    HF_GUE_BYTES + sizeof(struct hf_envelope), (void *)(long)ctx->data_end);
 
 	HF_OPAQUE(udp); /* as below */
@@ -44,8 +44,8 @@ HF_INLINE struct hf_outcome hf_remove_envelope(hf_context *ctx, const struct hf_
 					       struct hf_envelope *e)
 {
 	const __u32 bytes = HF_GUE_BYTES + sizeof(*e);
-	const void *udp =
-		hf_bytes_at(hf_l4(p, (void *)(long)ctx->data), bytes, (void *)(long)ctx->data_end);
+	const void *udp = hf_bytes_at(hf_l4_header(p, (void *)(long)ctx->data), bytes,
+				      (void *)(long)ctx->data_end);
 	__be16 ethertype;
 
 	HF_OPAQUE(udp); /* clang 19 would test one copy of it for NULL, and read through another */
@@ -64,7 +64,7 @@ HF_INLINE struct hf_outcome hf_remove_envelope(hf_context *ctx, const struct hf_
 __attribute__((noinline)) int hf_tag_matches_key(const struct hf_envelope *e, __u64 flow_hash,
 						 __u64 k0, __u64 k1)
 {
-	return e && hf_envelope_tag(e, flow_hash, (struct hf_key){ k0, k1 }) ==
+	return e && hf_envelope_tag(e, flow_hash, (struct hf_sip_key){ k0, k1 }) ==
 			    ((__u64)e->tag[1] << 32 | e->tag[0]);
 }
 
@@ -102,7 +102,7 @@ HF_INLINE struct hf_outcome hf_handle_envelope(hf_context *ctx, struct hf_packet
 {
 	struct hf_envelope e;
 	const bool was_returned =
-		hf_has_return_ttl(hf_l3(&meta->packet, (void *)(long)ctx->data),
+		hf_has_return_ttl(hf_l3_header(&meta->packet, (void *)(long)ctx->data),
 				  meta->packet.family, (void *)(long)ctx->data_end);
 	struct hf_outcome removed = hf_remove_envelope(ctx, &meta->packet, &e);
 

@@ -35,7 +35,7 @@ HF_INLINE __u8 hf_copy_connection_id(hf_context *ctx, const struct hf_packet *p,
 				     struct hf_quic_id *id)
 {
 	void *end = (void *)(long)ctx->data_end;
-	void *at = hf_l4(p, (void *)(long)ctx->data) + sizeof(struct udphdr);
+	void *at = hf_l4_header(p, (void *)(long)ctx->data) + sizeof(struct udphdr);
 	const __u8 *quic = hf_bytes_at(at, 1 + HF_QUIC_ID_MAX, end);
 
 	if (!quic)
@@ -69,7 +69,7 @@ HF_INLINE __u16 hf_backend_of_connection_id(const struct hf_service *service, st
 	format = &formats->format[hf_quic_rotation(id)];
 	if (!format->length || format->length >= length)
 		return HF_NO_BACKEND;
-	hf_quic_read(&reader, format, id);
+	hf_quic_read_server_id(&reader, format, id);
 	key.length = format->length;
 	__builtin_memcpy(key.id, id->server_id, sizeof(key.id));
 	id_backend = hf_growing_lookup(server_ids, &key);

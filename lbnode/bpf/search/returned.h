@@ -16,8 +16,8 @@
 HF_INLINE __u16 hf_inner_protocol(hf_context *ctx, const struct hf_packet *p)
 {
 	const struct hf_gue_header *gue =
-		hf_bytes_at(hf_l4(p, (void *)(long)ctx->data) + sizeof(struct udphdr), sizeof(*gue),
-			    (void *)(long)ctx->data_end);
+		hf_bytes_at(hf_l4_header(p, (void *)(long)ctx->data) + sizeof(struct udphdr),
+			    sizeof(*gue), (void *)(long)ctx->data_end);
 
 	return p->protocol == IPPROTO_UDP && gue ? bpf_ntohs(gue->version_length_protocol)
 						 : p->protocol;
@@ -39,23 +39,23 @@ __attribute__((noinline)) int hf_is_inner_packet_ours(hf_context *ctx, __u32 inn
 
 	if (!table || !meta)
 		return false;
-	l3 = hf_bytes_at(hf_behind(hf_l3(&meta->packet, (void *)(long)ctx->data),
-				   hf_tunnel_length(&meta->packet)),
+	l3 = hf_bytes_at(hf_bounded_offset(hf_l3_header(&meta->packet, (void *)(long)ctx->data),
+					   hf_tunnel_length(&meta->packet)),
 			 sizeof(struct ipv6hdr), end);
 	if (!l3)
 		return false;
 	if (inner_protocol == IPPROTO_IPIP)
-		hf_take_ipv4_addresses(&inner, l3);
+		hf_copy_ipv4_addresses(&inner, l3);
 	else
-		hf_take_ipv6_addresses(&inner, l3);
-	return hf_probe_in(l3, inner_protocol, end) ||
+		hf_copy_ipv6_addresses(&inner, l3);
+	return hf_find_return_probe(l3, inner_protocol, end) ||
 	       hf_is_vip(table, inner.destination, inner.family);
 }
 
 /* Whether a tunnel may be for this machine's own backend, as far as its TTL tells. */
 HF_INLINE bool hf_is_for_own_backend(hf_context *ctx, const struct hf_packet *p)
 {
-	const __u8 ttl = hf_outer_ttl(hf_l3(p, (void *)(long)ctx->data), p->family,
+	const __u8 ttl = hf_outer_ttl(hf_l3_header(p, (void *)(long)ctx->data), p->family,
 				      (void *)(long)ctx->data_end);
 
 	return backend_interface && (ttl < HF_RETURNED_TTL_LEAST || ttl > HF_RETURNED_TTL);
@@ -143,8 +143,8 @@ HF_INLINE struct hf_outcome hf_handle_returned(hf_context *ctx)
 			      bpf_htons(inner_protocol == IPPROTO_IPIP ? ETH_P_IP : ETH_P_IPV6)))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	parsed = hf_parse_current(ctx);
-	probe = hf_probe_in(hf_l3(p, (void *)(long)ctx->data), inner_protocol,
-			    (void *)(long)ctx->data_end);
+	probe = hf_find_return_probe(hf_l3_header(p, (void *)(long)ctx->data), inner_protocol,
+				     (void *)(long)ctx->data_end);
 	if (probe && parsed == HF_PARSED_FLOW && !p->destination_port)
 		return hf_report_probe(probe, host) ? hf_continue() : hf_drop(HF_COUNT_DROP_TUNNEL);
 	if (!hf_classify_returned(ctx, meta, parsed))

@@ -103,8 +103,9 @@ HF_INLINE void hf_record_failed_search(const struct hf_packet_meta *meta)
 /* QUIC's long headers are those of a handshake (RFC 9000 section 17.2): they begin a flow. */
 HF_INLINE bool hf_has_quic_long_header(hf_context *ctx, const struct hf_packet *p)
 {
-	const __u8 *first = hf_bytes_at(hf_l4(p, (void *)(long)ctx->data) + sizeof(struct udphdr),
-					1, (void *)(long)ctx->data_end);
+	const __u8 *first =
+		hf_bytes_at(hf_l4_header(p, (void *)(long)ctx->data) + sizeof(struct udphdr), 1,
+			    (void *)(long)ctx->data_end);
 
 	return first && (*first & 0xc0) == 0xc0;
 }

@@ -31,7 +31,7 @@ __attribute__((noinline)) __u64 hf_read_mptcp_option(hf_context *ctx)
 	enum hf_mptcp option;
 	__u32 token = 0;
 
-	if (!meta || !hf_load_options(ctx, &meta->packet, &options))
+	if (!meta || !hf_load_tcp_options(ctx, &meta->packet, &options))
 		return HF_MPTCP_NOTHING;
 	option = hf_mptcp_read(&options, hf_starts_flow(&meta->packet), &token);
 	return (__u64)token << 32 | option;

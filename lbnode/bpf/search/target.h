@@ -18,7 +18,7 @@ struct hf_target {
 	bool is_tentative;	/* nobody knows whether the flow is that backend's */
 	bool is_pool_scan;	/* so the packet does not count as that backend's traffic */
 	bool origin_wants_back; /* by its origin, if no node knows the flow */
-	__u8 ttl;		/* as in struct hf_outer */
+	__u8 ttl;		/* as in struct hf_outer_header */
 };
 
 /* The envelope's flags for the packet in it. */
@@ -85,7 +85,7 @@ HF_INLINE struct hf_outcome hf_send_to_peer(hf_context *ctx, const struct hf_clu
 		.epoch = bpf_htonl((c->epoch & ~HF_ENVELOPE_SEND_BACK) |
 				   (to->origin_wants_back ? HF_ENVELOPE_SEND_BACK : 0)),
 	};
-	struct hf_key key = { c->hop_key[0].k0, c->hop_key[0].k1 };
+	struct hf_sip_key key = { c->hop_key[0].k0, c->hop_key[0].k1 };
 	__u64 tag = hf_envelope_tag(&envelope, meta->flow_hash, key);
 
 	envelope.tag[0] = tag;

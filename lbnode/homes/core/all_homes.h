@@ -20,8 +20,8 @@
 /* All zero at first, but for what the caller sets. */
 struct hf_all_homes {
 	const struct hf_memberships *memberships;
-	struct hf_key flow_key; /* of flows */
-	uint8_t *modes;		/* the data plane's, as in bpf/maps/maps.h */
+	struct hf_sip_key flow_key; /* of flows */
+	uint8_t *modes;		    /* the data plane's, as in bpf/maps/maps.h */
 	struct hf_unlisted_backends *unlisted;
 	struct hf_returning_backends *returning_backends;
 	struct hf_pin_ranges *pin_ranges;

@@ -244,8 +244,8 @@ void hf_hosts_on_probe_returned(struct hf_hosts *hosts, const struct hf_return_p
 	h->ticket = ticket;
 	h->changes = changes;
 	h->list_port = ntohs(probe->list_port);
-	h->has_report_pending = h->list_port && probe->offset & HF_HOST_IS_TROUBLED;
-	if (h->list_port && h->wants_drain != !!(probe->offset & HF_HOST_LEAVES)) {
+	h->has_report_pending = h->list_port && probe->offset & HF_HOST_SEEMS_FAILING;
+	if (h->list_port && h->wants_drain != !!(probe->offset & HF_HOST_SHUTS_DOWN)) {
 		h->wants_drain = !h->wants_drain;
 		h->has_drain_changed = hosts->has_drain_changed = true;
 	}

@@ -16,8 +16,9 @@ static uint16_t write_reset_packet(uint32_t *out, const struct hf_return_probe_p
 {
 	const bool is_ipv4 = p->vip.family == 4;
 	const size_t ip_length = is_ipv4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
-	struct hf_outer ip = { .source = { htonl(is_ipv4 ? PROBE_SOURCE_IPV4 : PROBE_SOURCE_IPV6) },
-			       .protocol = IPPROTO_TCP };
+	struct hf_outer_header ip = { .source = { htonl(is_ipv4 ? PROBE_SOURCE_IPV4
+								: PROBE_SOURCE_IPV6) },
+				      .protocol = IPPROTO_TCP };
 	struct hf_return_probe tcp = { .backend = p->id,
 				       .secret = p->secret,
 				       .offset = 5 << 4,

@@ -52,7 +52,7 @@ size_t hf_path_echo_frame(uint8_t frame[HF_PATH_ECHO_FRAME_MAX], const struct hf
 	uint32_t ethernet[HF_L2_LENGTH_MAX / 4 + 1], header[sizeof(struct ipv6hdr) / 4];
 	const size_t l2 = hf_write_ethernet(ethernet, hop, htons(is_ipv4 ? ETH_P_IP : ETH_P_IPV6)) -
 			  (void *)ethernet;
-	struct hf_outer ip = { .protocol = is_ipv4 ? IPPROTO_ICMP : IPPROTO_ICMPV6 };
+	struct hf_outer_header ip = { .protocol = is_ipv4 ? IPPROTO_ICMP : IPPROTO_ICMPV6 };
 	uint64_t sum = htons(IPPROTO_ICMPV6 + HF_PATH_ECHO_BYTES);
 	struct ping ping;
 

@@ -17,7 +17,7 @@ static bool parse_icmp_packet(uint32_t family, void *start, void *end, struct hf
 	if (family == 4)
 		return hf_parse_ipv4(p, start, end, length) == HF_PARSED_OTHER &&
 		       p->protocol == IPPROTO_ICMP &&
-		       hf_checksum_of(hf_l4(p, start), p->length - p->l4_offset) == 0;
+		       hf_checksum_of(hf_l4_header(p, start), p->length - p->l4_offset) == 0;
 	p->family = 6;
 	p->length = length;
 	return true;
@@ -45,7 +45,7 @@ static uint32_t read_report(uint32_t family, void *start, void *end, struct hf_p
 
 	if ((char *)end - (char *)start > UINT16_MAX || !parse_icmp_packet(family, start, end, p))
 		return 0;
-	icmp = hf_l4(p, start);
+	icmp = hf_l4_header(p, start);
 	return (void *)(icmp + 1) > end ? 0 : reported_mtu(family, icmp);
 }
 
@@ -60,8 +60,8 @@ static bool is_tunnel(enum hf_parsed parsed, const struct hf_packet *quoted)
 /* The length of the outer header of a quoted tunnel packet; 0: it is not complete. */
 static uint32_t quoted_packet_length(const struct hf_packet *quoted, void *start, const void *end)
 {
-	const struct ipv6hdr *ip6 = hf_bytes_at(hf_l3(quoted, start), sizeof(*ip6), end);
-	const struct iphdr *ip = hf_bytes_at(hf_l3(quoted, start), sizeof(*ip), end);
+	const struct ipv6hdr *ip6 = hf_bytes_at(hf_l3_header(quoted, start), sizeof(*ip6), end);
+	const struct iphdr *ip = hf_bytes_at(hf_l3_header(quoted, start), sizeof(*ip), end);
 
 	if (quoted->family == 4)
 		return ip ? ntohs(ip->tot_len) : 0;
@@ -73,7 +73,7 @@ static bool read_quoted_flow(const struct hf_packet *quoted, void *message, void
 			     struct hf_packet *flow)
 {
 	struct hf_packet wrapper = { .family = quoted->protocol == IPPROTO_IPV6 ? 6 : 4 };
-	uint8_t *start = hf_l4(quoted, message);
+	uint8_t *start = hf_l4_header(quoted, message);
 
 	if (quoted->protocol == IPPROTO_UDP) {
 		uint8_t *gue = hf_bytes_at(start + sizeof(struct udphdr), 4, end);
@@ -127,7 +127,7 @@ uint16_t hf_path_mtu_of_ping(uint32_t family, const void *message, size_t length
 	if (!mtu || hf_parse_quoted(&p, start, end, &quoted) != HF_PARSED_OTHER ||
 	    quoted.protocol != (family == 4 ? IPPROTO_ICMP : IPPROTO_ICMPV6))
 		return 0;
-	found = hf_bytes_at(hf_l4(&quoted, start), ping_length, end);
+	found = hf_bytes_at(hf_l4_header(&quoted, start), ping_length, end);
 	if (!found)
 		return 0;
 	memcpy(ping, found, ping_length);

@@ -72,7 +72,8 @@ static void to_decryption_keys(__u32 words[HF_AES_KEY_WORDS])
 	}
 }
 
-void hf_aes_expand_key(__u32 words[HF_AES_KEY_WORDS], const __u8 key[16], enum hf_aes_way direction)
+void hf_aes_expand_key(__u32 words[HF_AES_KEY_WORDS], const __u8 key[16],
+		       enum hf_aes_direction direction)
 {
 	__u8 round_constant = 1;
 

@@ -9,6 +9,6 @@ void hf_aes_init_tables(struct hf_aes_box *encrypt, struct hf_aes_box *decrypt);
 
 /* Expands a key of 16 bytes for one direction. */
 void hf_aes_expand_key(__u32 words[HF_AES_KEY_WORDS], const __u8 key[16],
-		       enum hf_aes_way direction);
+		       enum hf_aes_direction direction);
 
 #endif

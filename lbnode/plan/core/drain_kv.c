@@ -8,7 +8,8 @@
 
 static uint64_t mix_address(uint64_t hash, const struct hf_service *s)
 {
-	return hf_hash_mix64(hf_hash_mix64(hash ^ hf_pair(s->address)) ^ hf_pair(s->address + 2));
+	return hf_hash_mix64(hf_hash_mix64(hash ^ hf_get_word_pair(s->address)) ^
+			     hf_get_word_pair(s->address + 2));
 }
 
 /* Nodes on which a pool has different services post different notices. */

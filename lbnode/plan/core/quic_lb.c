@@ -9,7 +9,7 @@ struct hf_quic_format hf_quic_format(uint8_t server_id_length, uint8_t nonce_len
 				     const uint8_t *key)
 {
 	const uint8_t length = server_id_length + nonce_length, half = (length + 1) / 2;
-	struct hf_quic_format f = { .length = length, .right_at = length - half };
+	struct hf_quic_format f = { .length = length, .right_offset = length - half };
 	uint8_t *left = (uint8_t *)f.half[HF_QUIC_LEFT], *right = (uint8_t *)f.half[HF_QUIC_RIGHT];
 
 	memset(f.server_id, 0xff, server_id_length);
@@ -33,5 +33,5 @@ void hf_quic_lb_decode(const struct hf_quic_format *format, struct hf_quic_id *i
 
 	if (!encrypt.mixed[0])
 		hf_aes_init_tables(&encrypt, &decrypt);
-	hf_quic_read(&reader, format, id);
+	hf_quic_read_server_id(&reader, format, id);
 }

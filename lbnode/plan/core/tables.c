@@ -60,8 +60,8 @@ static void set_vip_bit(struct hf_service_table *table, struct hf_service_query 
 
 static bool add_vips(struct hf_service_table *table, const struct hf_service *service)
 {
-	const struct hf_service_query key = { hf_pair(service->address),
-					      hf_pair(service->address + 2), 0, 0, 0 };
+	const struct hf_service_query key = { hf_get_word_pair(service->address),
+					      hf_get_word_pair(service->address + 2), 0, 0, 0 };
 	struct hf_service vip = *service;
 
 	vip.ports = vip.protocol = vip.is_draining = 0;

@@ -39,7 +39,7 @@ static uint16_t write_segment(uint32_t out[SEGMENT_WORDS], const struct hf_packe
 
 size_t hf_vip_probe_write_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX],
 				const struct hf_nexthop *router,
-				const struct hf_vip_probe_packet *p, struct hf_key key)
+				const struct hf_vip_probe_packet *p, struct hf_sip_key key)
 {
 	const bool is_ipv4 = p->source.family == 4;
 	const size_t header_length = is_ipv4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
@@ -53,8 +53,8 @@ size_t hf_vip_probe_write_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX],
 		.family = p->source.family,
 		.protocol = p->destination.protocol,
 	};
-	struct hf_outer ip = { .flow_label = p->entropy & HF_FLOW_LABEL_MASK,
-			       .protocol = flow.protocol };
+	struct hf_outer_header ip = { .flow_label = p->entropy & HF_FLOW_LABEL_MASK,
+				      .protocol = flow.protocol };
 	struct hf_vip_probe payload = p->payload;
 	uint16_t length;
 

@@ -29,6 +29,6 @@ struct hf_vip_probe_packet {
 /* `key`: the flow key. Returns the frame's length. */
 size_t hf_vip_probe_write_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX],
 				const struct hf_nexthop *router,
-				const struct hf_vip_probe_packet *packet, struct hf_key key);
+				const struct hf_vip_probe_packet *packet, struct hf_sip_key key);
 
 #endif

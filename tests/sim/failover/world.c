@@ -70,7 +70,7 @@ void ask_host(void *node, uint32_t ifindex, const struct hf_address *neighbour)
 	if (!is_connected(n->host) ||
 	    (world.is_router_dead && hf_address_equal(neighbour, &router)))
 		return;
-	node_receive(n, NULL, HF_NEIGHBOUR_NOTHING, true);
+	node_receive(n, NULL, HF_NEIGHBOUR_OTHER, true);
 	hf_rx_check_on_host_seen(&n->steady.rx_check, ifindex, neighbour, mac, now_ms());
 }
 

@@ -56,7 +56,7 @@ void make_tuples(void)
 
 		sources[i] = htonl(source);
 		p = flow_of(i);
-		digest = digests[i] = hf_flow_hash(&p, (struct hf_key){ 0, 0 });
+		digest = digests[i] = hf_flow_hash(&p, (struct hf_sip_key){ 0, 0 });
 		if (hf_pin_flow_hash(hf_pin(digest, 1, HF_PIN_ESTABLISHED),
 				     hf_primary_bucket(digest, BUCKETS),
 				     BUCKETS) == (digest & HF_FLOW_HASH_MASK))

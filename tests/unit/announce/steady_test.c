@@ -369,7 +369,7 @@ static void frames(void **state)
 
 	(void)state;
 	for (int family = 4; family <= 6; family += 2)
-		for (int kind = HF_NEIGHBOUR_QUESTION; kind <= HF_NEIGHBOUR_CLAIM; kind++) {
+		for (int kind = HF_NEIGHBOUR_PROBE; kind <= HF_NEIGHBOUR_CLAIM; kind++) {
 			size_t length;
 
 			hf_address_parse(family == 4 ? "192.0.2.64" : "2001:db8::40", &address);
@@ -378,7 +378,7 @@ static void frames(void **state)
 			assert_true(hf_address_equal(&read, &address));
 			assert_memory_equal(from, mac, sizeof(mac));
 			assert_int_equal(hf_neighbour_read(frame, 41, &read, from),
-					 HF_NEIGHBOUR_NOTHING);
+					 HF_NEIGHBOUR_OTHER);
 		}
 	assert_memory_equal(frame + 54, advertisement, sizeof(advertisement));
 }

@@ -30,10 +30,10 @@ static void aes_both_ways(void **state)
 	bytes_of(cipher, "69c4e0d86a7b0430d8cdb78070b4c55a");
 	memcpy(block, text, sizeof(block));
 	hf_aes_expand_key(words, key, HF_AES_ENCRYPT);
-	hf_aes(&encrypting, words, HF_AES_ENCRYPT, (__u32 *)block);
+	hf_aes_crypt_block(&encrypting, words, HF_AES_ENCRYPT, (__u32 *)block);
 	assert_memory_equal(block, cipher, sizeof(block));
 	hf_aes_expand_key(words, key, HF_AES_DECRYPT);
-	hf_aes(&decrypting, words, HF_AES_DECRYPT, (__u32 *)block);
+	hf_aes_crypt_block(&decrypting, words, HF_AES_DECRYPT, (__u32 *)block);
 	assert_memory_equal(block, text, sizeof(block));
 }
 
@@ -61,7 +61,7 @@ static void server_ids_are_found(void **state)
 		format = hf_quic_format(length, bytes_of(nonce, nonce_hex), is_clear ? NULL : key);
 		bytes_of(id.byte, id_hex);
 		assert_int_equal(hf_quic_rotation(&id), rotation);
-		hf_quic_read(&reader, &format, &id);
+		hf_quic_read_server_id(&reader, &format, &id);
 		assert_memory_equal(id.server_id, server_id, sizeof(server_id));
 		vectors++;
 	}

@@ -24,10 +24,10 @@ HF_INLINE bool hf_is_token_valid(const struct hf_cluster *c, const struct hf_tok
 	__u32 window = hf_token_window();
 
 	for (__u32 i = 0; i < HF_HOP_KEYS_MAX && i < c->hop_key_count; i++) {
-		struct hf_key key = { c->hop_key[i].k0, c->hop_key[i].k1 };
+		struct hf_sip_key key = { c->hop_key[i].k0, c->hop_key[i].k1 };
 
-		if (hf_token(c->self, window, flow_hash, key) == token ||
-		    hf_token(c->self, window - 1, flow_hash, key) == token)
+		if (hf_token_make(c->self, window, flow_hash, key) == token ||
+		    hf_token_make(c->self, window - 1, flow_hash, key) == token)
 			return true;
 	}
 	return false;
@@ -99,7 +99,7 @@ HF_INLINE struct hf_outcome hf_check_claim(const struct hf_service_table *table,
 HF_INLINE bool hf_is_claim(hf_context *ctx, const struct hf_packet *p)
 {
 	const void *udp =
-		hf_bytes_at(hf_l4(p, (void *)(long)ctx->data),
+		hf_bytes_at(hf_l4_header(p, (void *)(long)ctx->data),
 			    HF_GUE_BYTES + sizeof(struct hf_claim), (void *)(long)ctx->data_end);
 	const struct hf_gue_header *gue = udp + sizeof(struct udphdr);
 	const struct hf_claim *claim = udp + HF_GUE_BYTES;
@@ -123,7 +123,7 @@ HF_INLINE struct hf_outcome hf_handle_claim(hf_context *ctx)
 
 	if (!table || !meta)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
-	claim = hf_bytes_at(hf_l4(&meta->packet, data) + HF_GUE_BYTES, sizeof(*claim), end);
+	claim = hf_bytes_at(hf_l4_header(&meta->packet, data) + HF_GUE_BYTES, sizeof(*claim), end);
 	if (!claim)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	port = claim->port;

@@ -54,14 +54,14 @@ HF_INLINE struct hf_outcome hf_send_by_cookie(hf_context *ctx, const struct hf_c
 					      const struct hf_backend *backend)
 {
 	struct hf_inner_info inner = hf_inner_of(&meta->packet, meta->flow_hash);
-	__u64 token = hf_token(c->self, hf_token_window(), meta->flow_hash,
-			       (struct hf_key){ c->hop_key[0].k0, c->hop_key[0].k1 });
+	__u64 token = hf_token_make(c->self, hf_token_window(), meta->flow_hash,
+				    (struct hf_sip_key){ c->hop_key[0].k0, c->hop_key[0].k1 });
 	struct hf_gue_option option = {
 		.word = { bpf_htonl(HF_ENVELOPE_VERSION << 24 | HF_ENVELOPE_COOKIE << 16), token,
 			  token >> 32 },
 	};
 
-	inner.option_words = HF_ASKING_WORDS;
+	inner.option_words = HF_QUERY_WORDS;
 	return hf_transmit(ctx, &inner, backend, hf_as_gue(backend->encapsulation), &option);
 }
 
@@ -72,7 +72,7 @@ HF_INLINE struct hf_outcome hf_query_by_cookie(hf_context *ctx, struct hf_packet
 	const struct hf_cluster *c = hf_active_cluster();
 
 	if (!hf_should_continue(hf_validate_unknown(meta)) ||
-	    (c && (hf_max_option_words(backend, meta->packet.length) < HF_ASKING_WORDS ||
+	    (c && (hf_max_option_words(backend, meta->packet.length) < HF_QUERY_WORDS ||
 		   !hf_may_try_cookie(meta) || hf_exceeds_peer_rate())))
 		return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 	hf_count(HF_COUNT_COOKIES);
@@ -88,10 +88,10 @@ HF_INLINE struct hf_outcome hf_query_by_cookie(hf_context *ctx, struct hf_packet
 
 HF_INLINE bool hf_is_cookie_return(hf_context *ctx, const struct hf_packet *p)
 {
-	const void *udp = hf_bytes_at(hf_l4(p, (void *)(long)ctx->data),
-				      HF_GUE_BYTES + sizeof(struct hf_asking_option),
+	const void *udp = hf_bytes_at(hf_l4_header(p, (void *)(long)ctx->data),
+				      HF_GUE_BYTES + sizeof(struct hf_query_option),
 				      (void *)(long)ctx->data_end);
-	const struct hf_asking_option *option = udp + HF_GUE_BYTES;
+	const struct hf_query_option *option = udp + HF_GUE_BYTES;
 
 	return udp && option->version == HF_ENVELOPE_VERSION &&
 	       option->kind == HF_ENVELOPE_RETURNED;
@@ -102,18 +102,18 @@ HF_INLINE bool hf_is_cookie_return(hf_context *ctx, const struct hf_packet *p)
 HF_INLINE struct hf_outcome hf_unwrap_cookie_return(hf_context *ctx, const struct hf_packet *p,
 						    struct hf_token *token)
 {
-	const __u32 bytes = HF_GUE_BYTES + sizeof(struct hf_asking_option);
-	const void *udp =
-		hf_bytes_at(hf_l4(p, (void *)(long)ctx->data), bytes, (void *)(long)ctx->data_end);
+	const __u32 bytes = HF_GUE_BYTES + sizeof(struct hf_query_option);
+	const void *udp = hf_bytes_at(hf_l4_header(p, (void *)(long)ctx->data), bytes,
+				      (void *)(long)ctx->data_end);
 	const struct hf_gue_header *gue = udp + sizeof(struct udphdr);
 	__be16 ethertype;
 
 	if (!udp)
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
-	*token = ((const struct hf_asking_option *)(udp + HF_GUE_BYTES))->token;
-	if (gue->version_length_protocol == bpf_htons(HF_ASKING_WORDS << 8 | IPPROTO_IPIP))
+	*token = ((const struct hf_query_option *)(udp + HF_GUE_BYTES))->token;
+	if (gue->version_length_protocol == bpf_htons(HF_QUERY_WORDS << 8 | IPPROTO_IPIP))
 		ethertype = bpf_htons(ETH_P_IP);
-	else if (gue->version_length_protocol == bpf_htons(HF_ASKING_WORDS << 8 | IPPROTO_IPV6))
+	else if (gue->version_length_protocol == bpf_htons(HF_QUERY_WORDS << 8 | IPPROTO_IPV6))
 		ethertype = bpf_htons(ETH_P_IPV6);
 	else
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);

@@ -65,8 +65,8 @@ HF_INLINE __u32 hf_put_claim_token(struct hf_gue_option *option, __u32 words,
 
 	if (!c || !c->hop_key_count || !to->supports_claims || meta->kind == HF_KIND_ICMP_ERROR)
 		return 0;
-	token = hf_token(c->self, hf_token_window(), meta->flow_hash,
-			 (struct hf_key){ c->hop_key[0].k0, c->hop_key[0].k1 });
+	token = hf_token_make(c->self, hf_token_window(), meta->flow_hash,
+			      (struct hf_sip_key){ c->hop_key[0].k0, c->hop_key[0].k1 });
 	if (words == HF_LAST_CHANCE4_WORDS) {
 		option->word[HF_LAST_CHANCE4_WORDS] = token;
 		option->word[HF_LAST_CHANCE4_WORDS + 1] = token >> 32;
@@ -101,7 +101,7 @@ HF_INLINE __u32 hf_put_last_chance(struct hf_gue_option *option, const struct hf
 	if (!token_words || backend_words + token_words > capacity)
 		return backend_words;
 	option->word[0] = (option->word[0] & bpf_htonl(0xff00ffff)) |
-			  bpf_htonl(HF_ENVELOPE_LAST_CHANCE_ASKING << 16);
+			  bpf_htonl(HF_ENVELOPE_LAST_CHANCE_QUERY << 16);
 	return backend_words + token_words;
 }
 
