@@ -20,8 +20,8 @@
 #include "lib/base/log.h"
 #include "lib/base/replace_file.h"
 #include "lib/kernel/next_hop.h"
-#include "lib/system/aside.h"
 #include "lib/system/groups.h"
+#include "lib/system/shadow_mode.h"
 
 #define KEY_FILE "/etc/holdfast/cluster.key"
 #define LOCK	 "/run/holdfast/invitation.lock"
@@ -235,7 +235,7 @@ bool hf_host_undo(void)
 		hf_invitation_cancel();
 	return stop_node() && hf_host_run(HF_FORMAT("mv " HF_DEFAULT_CONFIG " " HF_DEFAULT_CONFIG
 						    ".old && rm -f " KEY_FILE " %s",
-						    HF_ASIDE_FILE("default")));
+						    HF_SHADOW_MODE_FILE("default")));
 }
 
 int hf_command_reset(const struct hf_context *context)

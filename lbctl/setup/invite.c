@@ -75,7 +75,7 @@ static void write_flags(FILE *out, const Holdfast__NodeFacts *here, const struct
 
 static void append_offer(FILE *out, const char *instance)
 {
-	HF_SCOPED char *offer = hf_read_file(HF_ASIDE_FILE(instance), NULL);
+	HF_SCOPED char *offer = hf_read_file(HF_SHADOW_MODE_FILE(instance), NULL);
 
 	fprintf(out, "%c%s", 0, offer ?: "");
 }
@@ -167,7 +167,7 @@ static void answer(int fd, const char *instance, const struct hf_join_token *tok
 	crypto_kx_keypair(pair.public_key, pair.secret_key);
 	if (files && hf_join_seal(token, &pair, request, files, length, reply))
 		send(fd, reply, length + HF_JOIN_OVERHEAD, MSG_NOSIGNAL);
-	if (access(HF_ASIDE_FILE(instance), F_OK) == 0)
+	if (access(HF_SHADOW_MODE_FILE(instance), F_OK) == 0)
 		receive_objections(fd, token, &pair);
 	free(reply);
 	free(files);

@@ -19,7 +19,7 @@
 #include "lib/base/replace_file.h"
 #include "lib/base/time.h"
 #include "lib/packet/returns.h"
-#include "lib/system/aside.h"
+#include "lib/system/shadow_mode.h"
 
 #define STEP_S	     60
 #define STEADY_MS    3000 /* for which the result must hold, since keepalived's end may harm it */
@@ -42,7 +42,7 @@ static void note_interrupt(int signal)
 bool hf_takeover_prepare(const struct hf_context *c, const char *config, bool is_private,
 			 const char *keys, const char *offer)
 {
-	const char *marker = HF_ASIDE_FILE(c->instance);
+	const char *marker = HF_SHADOW_MODE_FILE(c->instance);
 	int err;
 
 	if (system("systemctl is-active --quiet keepalived") != 0) {
@@ -213,7 +213,7 @@ static bool switch_over(const struct hf_context *c)
 
 	if (has_ipvs)
 		learn_from_ipvs(c);
-	unlink(HF_ASIDE_FILE(c->instance));
+	unlink(HF_SHADOW_MODE_FILE(c->instance));
 	is_done = await_step(c, hf_takeover_lacks_forwarding, STEP_S, 0) &&
 		  hf_host_run("systemctl stop keepalived");
 	if (has_ipvs)
@@ -224,7 +224,7 @@ static bool switch_over(const struct hf_context *c)
 /* A node that has forwarded may have taken an address from keepalived, or removes one now. */
 bool hf_takeover_give_up(const struct hf_context *c)
 {
-	const bool has_forwarded = access(HF_ASIDE_FILE(c->instance), F_OK) != 0;
+	const bool has_forwarded = access(HF_SHADOW_MODE_FILE(c->instance), F_OK) != 0;
 	bool is_back = hf_host_run("systemctl start keepalived") && hf_host_undo();
 
 	if (has_forwarded)

@@ -3,7 +3,8 @@
  * Takes the VIPs over from a running keepalived. Both servers take these steps, and wait for each
  * other in between:
  *
- *  1. The node starts, but stands aside (lib/system/aside.h), until the checks have passed, and
+ *  1. The node starts, but stands aside (lib/system/shadow_mode.h), until the checks have passed,
+ *     and
  *     the VIPs answer through the tunnels.
  *  2. It learns the connections of IPVS, and begins to forward. From now on it does not matter
  *     which server has a VIP.
@@ -16,15 +17,15 @@
 #define HF_LBCTL_TAKEOVER_H
 
 #include "lbctl/command.h"
-#include "lib/system/aside.h"
+#include "lib/system/shadow_mode.h"
 
 /* The invitation's process leaves the second server's objections here, which end the takeover. */
 #define HF_OBJECTIONS_FILE HF_RUN_DIRECTORY "/replace.objections"
 
 #define HF_FORCE_ADVICE "if you can do without them, run `lbctl replace` again with --force"
 
-/* Like hf_host_set_up(), but the node stands aside. The file that says so (lib/system/aside.h)
- * holds the offer for invitations (handshake.h). */
+/* Like hf_host_set_up(), but the node stands aside. The file that says so
+ * (lib/system/shadow_mode.h) holds the offer for invitations (handshake.h). */
 bool hf_takeover_prepare(const struct hf_context *context, const char *config, bool is_private,
 			 const char *keys, const char *offer);
 

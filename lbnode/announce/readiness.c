@@ -16,7 +16,7 @@
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 #include "lib/config/config.h"
-#include "lib/system/aside.h"
+#include "lib/system/shadow_mode.h"
 
 /* After the start. */
 #define CATCH_UP_TIMEOUT_MS	30000
@@ -26,7 +26,7 @@ void hf_readiness_init(struct hf_readiness *r, const struct hf_readiness_deps *d
 {
 	*r = (struct hf_readiness){ .deps = *deps, .started = hf_now() };
 	hf_pools_set_shadow_mode(deps->forwarding->pools,
-				 access(HF_ASIDE_FILE(deps->lbnode->instance), F_OK) == 0);
+				 access(HF_SHADOW_MODE_FILE(deps->lbnode->instance), F_OK) == 0);
 }
 
 bool hf_readiness_is_shadow_mode(const struct hf_readiness *r)
@@ -38,7 +38,8 @@ void hf_readiness_poll_shadow_mode(struct hf_readiness *r)
 {
 	struct hf_forwarding *f = r->deps.forwarding;
 
-	if (!f->pools->is_shadow_mode || access(HF_ASIDE_FILE(r->deps.lbnode->instance), F_OK) == 0)
+	if (!f->pools->is_shadow_mode ||
+	    access(HF_SHADOW_MODE_FILE(r->deps.lbnode->instance), F_OK) == 0)
 		return;
 	hf_pools_set_shadow_mode(f->pools, false);
 	if (hf_forwarding_apply(f, f->plan, NULL, hf_now()) < 0) {

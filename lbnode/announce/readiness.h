@@ -48,8 +48,8 @@ struct hf_readiness {
 
 void hf_readiness_init(struct hf_readiness *readiness, const struct hf_readiness_deps *deps);
 
-/* Whether it stands aside (lib/system/aside.h). The second function ends that when it is time, and
- * is to be called 20 times a second. */
+/* Whether it stands aside (lib/system/shadow_mode.h). The second function ends that when it is
+ * time, and is to be called 20 times a second. */
 bool hf_readiness_is_shadow_mode(const struct hf_readiness *readiness);
 void hf_readiness_poll_shadow_mode(struct hf_readiness *readiness);
 

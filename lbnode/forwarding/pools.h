@@ -81,7 +81,7 @@ struct hf_pools {
 	bool is_purging[HF_MAX_BACKENDS];  /* to be removed from the slots */
 	uint32_t pools_to_purge;	   /* of how many pools they still must be removed */
 	struct hf_service_ids service_ids;
-	bool is_shadow_mode; /* the data plane gets no services (lib/system/aside.h) */
+	bool is_shadow_mode; /* the data plane gets no services (lib/system/shadow_mode.h) */
 	struct hf_service_table *services; /* in force; NULL: none are yet */
 	/* Removed services that drain; in `services`, too. */
 	struct hf_service_drains service_drains;

@@ -4,12 +4,12 @@
  * backends and meets other nodes, but leaves all packets to the kernel, and holds no VIP. That
  * lasts from its start for as long as this file exists, so not beyond a reboot.
  */
-#ifndef HF_ASIDE_H
-#define HF_ASIDE_H
+#ifndef HF_SYSTEM_SHADOW_MODE_H
+#define HF_SYSTEM_SHADOW_MODE_H
 
 #include "lib/base/format.h"
 #include "lib/daemon/preflight.h"
 
-#define HF_ASIDE_FILE(instance) HF_FORMAT(HF_RUN_DIRECTORY "/lbnode-%s.aside", instance)
+#define HF_SHADOW_MODE_FILE(instance) HF_FORMAT(HF_RUN_DIRECTORY "/lbnode-%s.aside", instance)
 
 #endif
