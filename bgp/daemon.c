@@ -248,7 +248,7 @@ static int get_device(struct hf_bgp *b)
 
 static int open_all(struct hf_bgp *b, const struct hf_bgp_settings *settings)
 {
-	static const struct hf_server_calls calls = { .take = hf_bgp_answer };
+	static const struct hf_server_callbacks calls = { .on_message = hf_bgp_answer };
 	const struct passwd *user = NULL;
 	int err;
 

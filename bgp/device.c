@@ -114,8 +114,8 @@ int hf_hand_over_ask(const char *instance, int *device)
 {
 	const struct hf_program *lbbgp = hf_program_find(HOLDFAST__PROGRAM__PROGRAM_LBBGP);
 	ProtobufCMessage *more;
-	char path[HF_SOCKET_PATH];
-	int fd = hf_seqpacket_connect(hf_program_socket(lbbgp, instance, path), PATIENCE_S);
+	char path[HF_SOCKET_PATH_SIZE];
+	int fd = hf_seqpacket_connect(hf_program_socket_path(lbbgp, instance, path), PATIENCE_S);
 	int err = fd < 0 ? fd : 0;
 
 	*device = -1;
@@ -124,7 +124,7 @@ int hf_hand_over_ask(const char *instance, int *device)
 	if (!err) {
 		err = *device = ask_for_device(fd);
 		/* The connection ends when the former lbbgp has given up its lock, too. */
-		if (err >= 0 && hf_seqpacket_receive(fd, lbbgp->from, &more, NULL) == -EAGAIN)
+		if (err >= 0 && hf_seqpacket_receive(fd, lbbgp->reply_type, &more, NULL) == -EAGAIN)
 			hf_warning("the former lbbgp has not ended yet");
 		close(fd);
 	}
@@ -132,6 +132,6 @@ int hf_hand_over_ask(const char *instance, int *device)
 		return 0;
 	hf_error("the running lbbgp at %s does not hand its device over: %s; stop it, which "
 		 "withdraws the VIPs for a moment",
-		 path, hf_seqpacket_why(err));
+		 path, hf_seqpacket_strerror(err));
 	return -EPROTO;
 }

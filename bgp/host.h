@@ -74,7 +74,7 @@ void hf_bgp_watch_routes(struct hf_bgp *bgp);
 /* metrics.c. Writes the metrics of a struct hf_bgp (lib/daemon/metrics_server.h). */
 void hf_bgp_metrics(void *bgp, FILE *out);
 
-/* answers.c. See hf_server_calls.take; the context is a struct hf_bgp. */
+/* answers.c. See hf_server_callbacks.take; the context is a struct hf_bgp. */
 bool hf_bgp_answer(void *bgp, struct hf_connection *from, const ProtobufCMessage *message);
 
 #endif

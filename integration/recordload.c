@@ -102,9 +102,10 @@ static void send_hello(struct state *s)
 
 static void connect_again(struct state *s)
 {
-	char path[HF_SOCKET_PATH];
+	char path[HF_SOCKET_PATH_SIZE];
 
-	hf_program_socket(hf_program_find(HOLDFAST__PROGRAM__PROGRAM_SYNCD), s->o.instance, path);
+	hf_program_socket_path(hf_program_find(HOLDFAST__PROGRAM__PROGRAM_SYNCD), s->o.instance,
+			       path);
 	s->fd = hf_seqpacket_connect(path, 0);
 	if (s->fd < 0)
 		return;

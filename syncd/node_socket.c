@@ -78,7 +78,7 @@ void hf_node_socket_settle(struct hf_node_socket *n)
 {
 	for (struct hf_connection *c = n->server->connections; c; c = c->next) {
 		hf_node_client_serve(c->data);
-		hf_connection_watch(c, hf_node_client_is_due(c->data));
+		hf_connection_watch_writable(c, hf_node_client_is_due(c->data));
 	}
 }
 
@@ -110,7 +110,7 @@ static bool greet_lbnode(struct hf_node_socket *n, struct hf_node_client *c,
 		return false;
 	}
 	if (n->lbnode && n->lbnode != c)
-		hf_connection_end(n->lbnode->connection, "replaced by a newer connection");
+		hf_connection_close(n->lbnode->connection, "replaced by a newer connection");
 	uv_timer_stop(&n->grace);
 	hf_notice("%s is connected%s", program, hello->serving ? "" : ", and does not serve yet");
 	n->lbnode = c;
@@ -247,11 +247,11 @@ static void refuse_program(void *context, struct hf_connection *from,
 
 int hf_node_socket_open(struct hf_node_socket *n, struct hf_host *host)
 {
-	static const struct hf_server_calls server_calls = {
-		.take = take_from_program,
-		.refuse = refuse_program,
-		.came = on_client_came,
-		.gone = on_client_gone,
+	static const struct hf_server_callbacks server_calls = {
+		.on_message = take_from_program,
+		.on_forbidden = refuse_program,
+		.on_connect = on_client_came,
+		.on_disconnect = on_client_gone,
 	};
 	int err;
 

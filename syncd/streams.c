@@ -48,7 +48,7 @@ static void end_served(struct served *s)
 	LIST_REMOVE(s, link);
 	s->streams->served_count--;
 	hf_snapshot_delete(s->snapshot);
-	hf_client_delete(s->program);
+	hf_client_free(s->program);
 	protobuf_c_message_free_unpacked(s->question, NULL);
 	hf_tcp_end(&s->tcp);
 }
@@ -81,7 +81,7 @@ static void ask_program(void *served, const Holdfast__NodeHello *hello)
 
 	(void)hello;
 	if (hf_client_send(s->program, s->question) < 0)
-		hf_client_hang_up(s->program, -EAGAIN);
+		hf_client_disconnect(s->program, -EAGAIN);
 }
 
 static void relay_answer(void *served, const ProtobufCMessage *answer)
@@ -92,7 +92,7 @@ static void relay_answer(void *served, const ProtobufCMessage *answer)
 
 	if (protobuf_c_message_get_packed_size(answer) <= sizeof(packed))
 		length = protobuf_c_message_pack(answer, packed);
-	hf_client_delete(s->program);
+	hf_client_free(s->program);
 	s->program = NULL;
 	if (!length || !send_chunk(s, hf_call_reply(&s->wants, packed, length, s->chunk)))
 		end_served(s);
@@ -110,17 +110,17 @@ static uint32_t count_relays(const struct hf_streams *streams)
 /* Passes a call's question to a program of this node. False: it can't be asked. */
 static bool start_relay(struct served *s, struct hf_host *host)
 {
-	static const struct hf_client_calls calls = {
+	static const struct hf_client_callbacks calls = {
 		.once = true,
-		.connected = ask_program,
-		.take = relay_answer,
-		.gone = fail_served,
+		.on_connect = ask_program,
+		.on_message = relay_answer,
+		.on_disconnect = fail_served,
 	};
 
-	s->question = hf_caller_unpack(s->wants.program, s->wants.message, s->wants.length);
+	s->question = hf_caller_unpack_call(s->wants.program, s->wants.message, s->wants.length);
 	/* Only passes questions that operators ask. Other nodes must not send this node's programs
 	 * anything else, such as a lease, a hand-over or lbnode's hello. */
-	if (s->question && hf_caller_needed(s->question) <= HF_CALLER_SYNCD)
+	if (s->question && hf_caller_required_for(s->question) <= HF_CALLER_SYNCD)
 		s->program =
 			hf_client_new(&host->loop, s->wants.program, host->instance, &calls, s);
 	return s->program != NULL;

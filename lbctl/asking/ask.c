@@ -29,7 +29,8 @@ struct hf_question_round {
 void hf_ask_program(struct hf_question_to *q, Holdfast__Program program, const char *name,
 		    const ProtobufCMessage *body)
 {
-	HF_SCOPED ProtobufCMessage *message = hf_message_new(hf_program_find(program)->to);
+	HF_SCOPED ProtobufCMessage *message =
+		hf_message_new(hf_program_find(program)->request_type);
 
 	hf_message_set_body(message, name, body);
 	q->program = program;
@@ -96,7 +97,7 @@ static void ask_here(void *context, const Holdfast__NodeHello *hello)
 
 	(void)hello;
 	if (err)
-		hf_client_hang_up(q->client, err);
+		hf_client_disconnect(q->client, err);
 }
 
 static void take_local_answer(void *context, const ProtobufCMessage *answer)
@@ -105,7 +106,7 @@ static void take_local_answer(void *context, const ProtobufCMessage *answer)
 
 	if (q->over)
 		return;
-	hf_client_keep(q->client);
+	hf_client_retain_message(q->client);
 	q->answer = (ProtobufCMessage *)answer;
 	end_question(q, "");
 }
@@ -166,7 +167,7 @@ static void take_call(void *context, const ProtobufCMessage *any)
 	if (q->local || q->over)
 		return;
 	if (!call->error[0])
-		q->answer = protobuf_c_message_unpack(hf_program_find(q->program)->from, NULL,
+		q->answer = protobuf_c_message_unpack(hf_program_find(q->program)->reply_type, NULL,
 						      call->message.len, call->message.data);
 	end_question(q, q->answer || call->error[0] ? call->error : why_not(-EBADMSG));
 }
@@ -200,12 +201,14 @@ static void on_time_up(uv_timer_t *timer)
 
 static void begin_question(struct hf_question_round *a, struct hf_question_to *q)
 {
-	static const struct hf_client_calls here = {
-		.once = true, .connected = ask_here, .take = take_local_answer, .gone = lose_program
-	};
-	static const struct hf_client_calls there = {
-		.once = true, .connected = ask_all_there, .take = take_call, .gone = lose_syncd
-	};
+	static const struct hf_client_callbacks here = { .once = true,
+							 .on_connect = ask_here,
+							 .on_message = take_local_answer,
+							 .on_disconnect = lose_program };
+	static const struct hf_client_callbacks there = { .once = true,
+							  .on_connect = ask_all_there,
+							  .on_message = take_call,
+							  .on_disconnect = lose_syncd };
 
 	q->asking = a;
 	q->answer = NULL;
@@ -241,9 +244,9 @@ static void ask_some(const char *instance, struct hf_question_to *questions, uin
 			end_question(&questions[i], HF_FORMAT("it has not answered within %.3g s",
 							      patience_ms / 1000.0));
 		}
-		hf_client_delete(questions[i].client);
+		hf_client_free(questions[i].client);
 	}
-	hf_client_delete(a.syncd);
+	hf_client_free(a.syncd);
 	uv_close((uv_handle_t *)&a.timer, NULL);
 	while (uv_run(&a.loop, UV_RUN_DEFAULT))
 		;

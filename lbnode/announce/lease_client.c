@@ -121,7 +121,7 @@ static void on_lease_timer(uv_timer_t *timer)
 		c->lease_expires.ms = hf_now().ms + c->lease_time.ms;
 	/* If the lease can't be sent now, it is sent again on the next connection. */
 	if (c->connected && !send_lease(c, &lease))
-		hf_client_hang_up(c->client, -EAGAIN);
+		hf_client_disconnect(c->client, -EAGAIN);
 	free(lease.vips);
 }
 
@@ -139,7 +139,7 @@ static void on_lbbgp_disconnected(void *context, int err)
 	struct hf_lease_client *c = context;
 
 	if (c->connected)
-		hf_notice("lost the connection to lbbgp: %s", hf_seqpacket_why(err));
+		hf_notice("lost the connection to lbbgp: %s", hf_seqpacket_strerror(err));
 	c->connected = c->has_reply = false;
 	c->on_reply(c->context, (struct hf_lease_reply){ .can_announce = false });
 	/* No lbbgp has ever run: even after it has ended, its socket stays there. */
@@ -155,7 +155,7 @@ static void on_lbbgp_message(void *context, const ProtobufCMessage *message)
 
 	c->has_reply = m->body_case == HOLDFAST__FROM_BGP__BODY_TAKEN;
 	if (!c->has_reply) {
-		hf_client_hang_up(c->client, -EBADMSG);
+		hf_client_disconnect(c->client, -EBADMSG);
 		return;
 	}
 	c->withdrawn = m->taken->withdrawn;
@@ -178,7 +178,7 @@ void hf_lease_client_start(struct hf_lease_client *c, uv_loop_t *loop, const cha
 
 static void disconnect_lbbgp(struct hf_lease_client *c)
 {
-	hf_client_delete(c->client);
+	hf_client_free(c->client);
 	c->client = NULL;
 	c->connected = c->has_reply = false;
 	c->lease_time.ms = 0;
@@ -187,10 +187,10 @@ static void disconnect_lbbgp(struct hf_lease_client *c)
 void hf_lease_client_set_lease_time(struct hf_lease_client *c, struct hf_ms lease_time,
 				    bool has_lbbgp)
 {
-	static const struct hf_client_calls callbacks = {
-		.connected = on_lbbgp_connected,
-		.take = on_lbbgp_message,
-		.gone = on_lbbgp_disconnected,
+	static const struct hf_client_callbacks callbacks = {
+		.on_connect = on_lbbgp_connected,
+		.on_message = on_lbbgp_message,
+		.on_disconnect = on_lbbgp_disconnected,
 	};
 
 	if (!has_lbbgp)

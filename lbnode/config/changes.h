@@ -37,7 +37,7 @@ struct hf_outcome {
 struct hf_requester {
 	void (*reply)(const struct hf_requester *requester, const struct hf_outcome *result);
 	void *context;
-	struct hf_later deferred;
+	struct hf_deferred_reply deferred;
 };
 
 /* NULL: out of memory. */

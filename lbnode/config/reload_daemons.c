@@ -26,7 +26,7 @@ static void on_reload_reply(void *context, const ProtobufCMessage *answer)
 	struct hf_daemon_reload *reload = context;
 
 	(void)answer;
-	hf_client_delete(reload->client);
+	hf_client_free(reload->client);
 	reload->client = NULL;
 }
 
@@ -40,10 +40,10 @@ static void on_daemon_gone(void *context, int err)
 void hf_daemon_reloads_start(struct hf_daemon_reloads *reloads, uv_loop_t *loop,
 			     const char *instance)
 {
-	static const struct hf_client_calls calls = { .once = true,
-						      .connected = send_reload_request,
-						      .take = on_reload_reply,
-						      .gone = on_daemon_gone };
+	static const struct hf_client_callbacks calls = { .once = true,
+							  .on_connect = send_reload_request,
+							  .on_message = on_reload_reply,
+							  .on_disconnect = on_daemon_gone };
 
 	reloads->daemon[0].program = HOLDFAST__PROGRAM__PROGRAM_SYNCD;
 	reloads->daemon[1].program = HOLDFAST__PROGRAM__PROGRAM_LBBGP;

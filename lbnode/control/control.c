@@ -112,7 +112,7 @@ static bool dispatch_command(void *context, struct hf_connection *from, const Pr
 
 int hf_control_open(struct hf_control **control, const char *instance)
 {
-	static const struct hf_server_calls calls = { .take = dispatch_command };
+	static const struct hf_server_callbacks calls = { .on_message = dispatch_command };
 	struct hf_control *c = *control = calloc(1, sizeof(*c));
 
 	if (!c)

@@ -19,7 +19,7 @@
 
 struct hf_queued_reply {
 	TAILQ_ENTRY(hf_queued_reply) link;
-	struct hf_later to;
+	struct hf_deferred_reply to;
 	uint64_t mark;
 	struct hf_ms deadline;
 	Holdfast__FromNode *message;
@@ -43,7 +43,7 @@ static void send_reply(const struct hf_queued_reply *reply, int err)
 
 	if (err)
 		*field = err == -EINPROGRESS ? "the disk is too slow" : strerror(-err);
-	hf_later_answer(&reply->to, &message->base);
+	hf_deferred_reply_send(&reply->to, &message->base);
 	*field = original;
 }
 
@@ -79,7 +79,7 @@ static Holdfast__FromNode *copy_message(const ProtobufCMessage *message)
 }
 
 static bool defer_reply(struct hf_reply_queue *replies, const ProtobufCMessage *message,
-			struct hf_later to, int64_t patience_ms)
+			struct hf_deferred_reply to, int64_t patience_ms)
 {
 	struct hf_queued_reply *reply = calloc(1, sizeof(*reply));
 
@@ -111,7 +111,7 @@ bool hf_defer_result(struct hf_reply_queue *replies, Holdfast__Result body,
 	}
 	body.decided = list;
 	body.n_decided = count;
-	return defer_reply(replies, HF_ANSWER(RESULT, result, &body), hf_connection_later(to),
+	return defer_reply(replies, HF_ANSWER(RESULT, result, &body), hf_connection_defer_reply(to),
 			   RESULT_TIMEOUT_MS);
 }
 
@@ -147,14 +147,14 @@ bool hf_answer_spread(struct hf_reply_queue *replies, const Holdfast__Spread *sp
 }
 
 void hf_defer_done(struct hf_reply_queue *replies, const char *remark, const char *warning,
-		   struct hf_later to)
+		   struct hf_deferred_reply to)
 {
 	Holdfast__Done body = HOLDFAST__DONE__INIT;
 
 	body.remark = (char *)remark;
 	body.warning = (char *)warning;
 	if (!defer_reply(replies, HF_ANSWER(DONE, done, &body), to, DONE_TIMEOUT_MS))
-		hf_later_answer(&to, HF_ANSWER(DONE, done, &body));
+		hf_deferred_reply_send(&to, HF_ANSWER(DONE, done, &body));
 }
 
 void hf_reply_queue_start(struct hf_reply_queue *replies, const struct hf_lbnode *lbnode,

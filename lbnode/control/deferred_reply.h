@@ -38,6 +38,6 @@ bool hf_answer_spread(struct hf_reply_queue *replies, const Holdfast__Spread *sp
 /* Saves the board, and then answers with a Done. That has no error if the board can't be
  * written, since the configuration file is on disk already. */
 void hf_defer_done(struct hf_reply_queue *replies, const char *remark, const char *warning,
-		   struct hf_later to);
+		   struct hf_deferred_reply to);
 
 #endif

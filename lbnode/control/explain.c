@@ -29,7 +29,7 @@
 /* One question, and the memory of its answer's texts. */
 struct explain_job {
 	const struct hf_explain_deps *deps;
-	struct hf_later deferred;
+	struct hf_deferred_reply deferred;
 	Holdfast__Explanation reply;
 	struct hf_test_run run;
 	char pool[HF_CONFIG_NAME_MAX + 1];
@@ -269,7 +269,7 @@ static void explain_flow(struct explain_job *e, const struct hf_key_ring *keys,
 
 static void send_reply(struct explain_job *e)
 {
-	hf_later_answer(&e->deferred, HF_ANSWER(EXPLANATION, explanation, &e->reply));
+	hf_deferred_reply_send(&e->deferred, HF_ANSWER(EXPLANATION, explanation, &e->reply));
 	free(e);
 }
 
@@ -301,7 +301,7 @@ bool hf_answer_explain(const struct hf_explain_deps *n, struct hf_explainer *exp
 		return false;
 	e->deps = n;
 	e->run.ifindex = hf_interfaces_any_ifindex(n->interfaces);
-	e->deferred = hf_connection_later(to);
+	e->deferred = hf_connection_defer_reply(to);
 	holdfast__explanation__init(&e->reply);
 	fill_frame(e, request);
 	if (!e->run.length) {

@@ -35,7 +35,7 @@ static void send_change_result(const struct hf_requester *requester,
 
 	body.error = (char *)result->error;
 	if (result->error[0])
-		hf_later_answer(&requester->deferred, HF_ANSWER(DONE, done, &body));
+		hf_deferred_reply_send(&requester->deferred, HF_ANSWER(DONE, done, &body));
 	else
 		hf_defer_done(requester->context, result->remark, result->warning,
 			      requester->deferred);
@@ -44,7 +44,7 @@ static void send_change_result(const struct hf_requester *requester,
 static struct hf_requester make_requester(struct hf_reply_queue *replies,
 					  const struct hf_connection *to)
 {
-	return (struct hf_requester){ send_change_result, replies, hf_connection_later(to) };
+	return (struct hf_requester){ send_change_result, replies, hf_connection_defer_reply(to) };
 }
 
 bool hf_reload_answer(const struct hf_reload_answers_deps *n, const Holdfast__Reload *request,
@@ -94,7 +94,7 @@ struct dry_run {
 	const struct hf_reload_answers_deps *deps;
 	struct hf_staging *staging;	       /* NULL: the file is tried as it is */
 	struct hf_rollback_file rollback_file; /* without a text if none is needed */
-	struct hf_later deferred;
+	struct hf_deferred_reply deferred;
 	uv_work_t work;
 	const struct hf_config *config; /* NULL: it is not valid */
 	struct hf_config_error error;
@@ -145,7 +145,7 @@ static void on_dry_run_loaded(uv_work_t *work, int status)
 			run->staging->digest = run->digest;
 			run->staging->passed_at = hf_now();
 		}
-		hf_later_answer(&run->deferred, HF_ANSWER(DONE, done, &body));
+		hf_deferred_reply_send(&run->deferred, HF_ANSWER(DONE, done, &body));
 	}
 	hf_rollback_file_free(&run->rollback_file);
 	hf_config_free(run->config);
@@ -172,7 +172,7 @@ bool hf_dry_run_answer(const struct hf_reload_answers_deps *n, const Holdfast__R
 		hf_rollback_file_prepare(&run->rollback_file, n->lbnode->instance,
 					 n->lbnode->config_path, n->lbnode->config,
 					 request->confirm_s);
-	run->deferred = hf_connection_later(to);
+	run->deferred = hf_connection_defer_reply(to);
 	run->work.data = run;
 	uv_queue_work(n->lbnode->loop, &run->work, load_dry_run, on_dry_run_loaded);
 	return true;

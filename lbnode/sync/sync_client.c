@@ -351,7 +351,7 @@ static void on_syncd_gone(void *context, int err)
 		return;
 	hf_warning("lost the connection to syncd: %s; flows are not shared with other nodes until "
 		   "it is back",
-		   hf_seqpacket_why(err));
+		   hf_seqpacket_strerror(err));
 	c->status.connected = false;
 	c->status.common_tables = 0;
 	c->status.all_compare_pools = false;
@@ -372,7 +372,7 @@ static void on_syncd_hello(void *context, const Holdfast__NodeHello *hello)
 			 hello->program, hello->protocol, HF_NODE_PROTOCOL);
 	c->has_logged_mismatch = !is_understood;
 	if (!is_understood || !send_hello(c, true)) {
-		hf_client_hang_up(c->client, -EPROTO);
+		hf_client_disconnect(c->client, -EPROTO);
 		return;
 	}
 	hf_notice("connected to syncd: flows are shared with other nodes");
@@ -418,11 +418,11 @@ static void flush_after_messages(void *context)
 void hf_sync_client_start(struct hf_sync_client *c, uv_loop_t *loop, const char *instance,
 			  struct hf_sharing *sharing, const struct hf_sync_client_calls *calls)
 {
-	static const struct hf_client_calls from_syncd = {
-		.connected = on_syncd_hello,
-		.take = handle_message,
-		.settle = flush_after_messages,
-		.gone = on_syncd_gone,
+	static const struct hf_client_callbacks from_syncd = {
+		.on_connect = on_syncd_hello,
+		.on_message = handle_message,
+		.on_batch_end = flush_after_messages,
+		.on_disconnect = on_syncd_gone,
 	};
 
 	c->sharing = sharing;
@@ -434,7 +434,7 @@ void hf_sync_client_start(struct hf_sync_client *c, uv_loop_t *loop, const char 
 
 void hf_sync_client_stop(struct hf_sync_client *c)
 {
-	hf_client_delete(c->client);
+	hf_client_free(c->client);
 	c->client = NULL;
 	c->status.connected = false;
 }

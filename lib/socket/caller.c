@@ -21,13 +21,13 @@
  * chown(2) altogether, but its files are of the right group from the beginning. */
 static bool give_to_group(const char *path, gid_t group)
 {
-	struct stat about;
+	struct stat status;
 
-	return (stat(path, &about) == 0 && about.st_gid == group) ||
+	return (stat(path, &status) == 0 && status.st_gid == group) ||
 	       chown(path, (uid_t)-1, group) == 0;
 }
 
-int hf_caller_admit(const char *path)
+int hf_caller_set_socket_access(const char *path)
 {
 	const struct group *group = getgrnam(HF_GROUP_READERS);
 
@@ -44,9 +44,9 @@ int hf_caller_admit(const char *path)
 /* syncd is recognised by the owner of its directory, which only root can set. */
 static bool is_syncd(uid_t uid)
 {
-	struct stat about;
+	struct stat status;
 
-	return stat(HF_SYNCD_DIRECTORY, &about) == 0 && about.st_uid == uid;
+	return stat(HF_SYNCD_DIRECTORY, &status) == 0 && status.st_uid == uid;
 }
 
 static bool is_in_group(int fd, gid_t primary)
@@ -67,7 +67,7 @@ static bool is_in_group(int fd, gid_t primary)
 	return false;
 }
 
-static void warn_of_caller(const struct ucred *who)
+static void warn_of_caller(const struct ucred *peer)
 {
 	static time_t warned;
 	struct timespec now;
@@ -78,23 +78,23 @@ static void warn_of_caller(const struct ucred *who)
 	warned = now.tv_sec;
 	hf_warning("process %d of user %u was refused: only root and the group " HF_GROUP_READERS
 		   " may",
-		   who->pid, who->uid);
+		   peer->pid, peer->uid);
 }
 
-enum hf_caller hf_caller_of(int fd)
+enum hf_caller hf_caller_identify(int fd)
 {
-	struct ucred who;
-	socklen_t length = sizeof(who);
+	struct ucred peer;
+	socklen_t length = sizeof(peer);
 
-	if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &who, &length) < 0)
+	if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &length) < 0)
 		return HF_CALLER_NONE;
-	if (who.uid == 0 || who.uid == geteuid())
+	if (peer.uid == 0 || peer.uid == geteuid())
 		return HF_CALLER_OPERATOR;
-	if (is_syncd(who.uid))
+	if (is_syncd(peer.uid))
 		return HF_CALLER_SYNCD;
-	if (is_in_group(fd, who.gid))
+	if (is_in_group(fd, peer.gid))
 		return HF_CALLER_READER;
-	warn_of_caller(&who);
+	warn_of_caller(&peer);
 	return HF_CALLER_NONE;
 }
 
@@ -151,10 +151,11 @@ static enum hf_caller needed_by_lbbgp(const Holdfast__ToBgp *m)
 	}
 }
 
-ProtobufCMessage *hf_caller_unpack(uint32_t program, const uint8_t *bytes, size_t length)
+ProtobufCMessage *hf_caller_unpack_call(uint32_t program, const uint8_t *bytes, size_t length)
 {
 	const struct hf_program *to = hf_program_find(program);
-	ProtobufCMessage *m = to ? protobuf_c_message_unpack(to->to, NULL, length, bytes) : NULL;
+	ProtobufCMessage *m =
+		to ? protobuf_c_message_unpack(to->request_type, NULL, length, bytes) : NULL;
 
 	if (!m || program != HOLDFAST__PROGRAM__PROGRAM_SYNCD ||
 	    ((Holdfast__ToSync *)m)->body_case != HOLDFAST__TO_SYNC__BODY_CALL)
@@ -167,8 +168,8 @@ ProtobufCMessage *hf_caller_unpack(uint32_t program, const uint8_t *bytes, size_
 static enum hf_caller needed_by_call(const Holdfast__CallAsk *call)
 {
 	ProtobufCMessage *m =
-		hf_caller_unpack(call->program, call->message.data, call->message.len);
-	bool is_question = m && hf_caller_needed(m) == HF_CALLER_READER;
+		hf_caller_unpack_call(call->program, call->message.data, call->message.len);
+	bool is_question = m && hf_caller_required_for(m) == HF_CALLER_READER;
 
 	protobuf_c_message_free_unpacked(m, NULL);
 	return is_question ? HF_CALLER_READER : HF_CALLER_OPERATOR;
@@ -197,7 +198,7 @@ static enum hf_caller needed_by_syncd(const Holdfast__ToSync *m)
 	}
 }
 
-enum hf_caller hf_caller_needed(const ProtobufCMessage *message)
+enum hf_caller hf_caller_required_for(const ProtobufCMessage *message)
 {
 	if (message->descriptor == &holdfast__to_sync__descriptor)
 		return needed_by_syncd((const Holdfast__ToSync *)message);

@@ -20,17 +20,17 @@ enum hf_caller {
 
 /* Sets the rights of a socket that this process has just bound, so that only these can connect.
  * Returns 0 or a negative errno. */
-int hf_caller_admit(const char *path);
+int hf_caller_set_socket_access(const char *path);
 
 /* Returns who is at the other end of a connection. Logs those who may send nothing, once a minute
  * at most. */
-enum hf_caller hf_caller_of(int fd);
+enum hf_caller hf_caller_identify(int fd);
 
 /* Returns the lowest of these that may send this message (a ToSync, ToNode or ToBgp). */
-enum hf_caller hf_caller_needed(const ProtobufCMessage *message);
+enum hf_caller hf_caller_required_for(const ProtobufCMessage *message);
 
 /* Unpacks the message of a call to a program, for the caller to free. Returns NULL if it is
  * invalid, or a call itself: a call within a call is never forwarded. */
-ProtobufCMessage *hf_caller_unpack(uint32_t program, const uint8_t *bytes, size_t length);
+ProtobufCMessage *hf_caller_unpack_call(uint32_t program, const uint8_t *bytes, size_t length);
 
 #endif

@@ -9,26 +9,26 @@
 #include "lib/daemon/handle.h"
 #include "lib/socket/seqpacket.h"
 
-#define RETRY_MS	100
-#define MESSAGES_A_TURN 64 /* then other handles of the loop get their turn */
+#define RETRY_MS	  100
+#define MESSAGE_BATCH_MAX 64 /* then other handles of the loop get their turn */
 
 struct hf_client {
-	const struct hf_client_calls *calls;
+	const struct hf_client_callbacks *callbacks;
 	void *context;
 	const struct hf_program *program;
-	char path[HF_SOCKET_PATH];
+	char path[HF_SOCKET_PATH_SIZE];
 	uv_timer_t retry;
 	uv_poll_t poll; /* of `fd` */
 	int fd;		/* -1: none; it stays open until libuv has closed `poll` */
 	bool is_open;
-	bool is_greeted;
+	bool is_ready;
 	bool is_deleted;
-	bool is_kept; /* `take` keeps the current message */
+	bool is_retained; /* `take` keeps the current message */
 };
 
 static void on_retry(uv_timer_t *timer);
 
-static void on_connection_over(uv_handle_t *handle)
+static void on_poll_closed(uv_handle_t *handle)
 {
 	struct hf_client *c = handle->data;
 
@@ -36,40 +36,40 @@ static void on_connection_over(uv_handle_t *handle)
 	c->fd = -1;
 	if (c->is_deleted)
 		uv_close((uv_handle_t *)&c->retry, hf_handle_free_data);
-	else if (!c->calls->once)
+	else if (!c->callbacks->once)
 		uv_timer_start(&c->retry, on_retry, RETRY_MS, 0);
 }
 
 static void end_connection(struct hf_client *c)
 {
-	c->is_open = c->is_greeted = false;
-	uv_close((uv_handle_t *)&c->poll, on_connection_over);
+	c->is_open = c->is_ready = false;
+	uv_close((uv_handle_t *)&c->poll, on_poll_closed);
 }
 
-void hf_client_hang_up(struct hf_client *c, int err)
+void hf_client_disconnect(struct hf_client *c, int err)
 {
 	if (!c->is_open)
 		return;
 	end_connection(c);
-	c->calls->gone(c->context, err);
+	c->callbacks->on_disconnect(c->context, err);
 }
 
-static int take_next(struct hf_client *c)
+static int receive_message(struct hf_client *c)
 {
 	ProtobufCMessage *message = NULL;
-	int err = hf_seqpacket_receive(c->fd, c->program->from, &message, NULL);
+	int err = hf_seqpacket_receive(c->fd, c->program->reply_type, &message, NULL);
 
 	if (err)
 		return err;
-	c->is_kept = false;
+	c->is_retained = false;
 	/* syncd greets each client. Other programs are ready as soon as they are connected. */
-	if (c->is_greeted) {
-		c->calls->take(c->context, message);
+	if (c->is_ready) {
+		c->callbacks->on_message(c->context, message);
 	} else if (((Holdfast__FromSync *)message)->body_case == HOLDFAST__FROM_SYNC__BODY_HELLO) {
-		c->is_greeted = true;
-		c->calls->connected(c->context, ((Holdfast__FromSync *)message)->hello);
+		c->is_ready = true;
+		c->callbacks->on_connect(c->context, ((Holdfast__FromSync *)message)->hello);
 	}
-	if (!c->is_kept)
+	if (!c->is_retained)
 		protobuf_c_message_free_unpacked(message, NULL);
 	return 0;
 }
@@ -81,15 +81,15 @@ static void on_client_message(uv_poll_t *poll, int status, int events)
 	int err = 0;
 
 	(void)events;
-	for (int i = 0; i < MESSAGES_A_TURN && c->is_open && !err; i++)
-		err = take_next(c);
+	for (int i = 0; i < MESSAGE_BATCH_MAX && c->is_open && !err; i++)
+		err = receive_message(c);
 	/* libuv does not say which error it is, and has stopped polling. */
 	if (status < 0 && (!err || err == -EAGAIN))
 		err = -ECONNRESET;
 	if (err && err != -EAGAIN)
-		hf_client_hang_up(c, err);
-	else if (c->is_open && c->calls->settle)
-		c->calls->settle(c->context);
+		hf_client_disconnect(c, err);
+	else if (c->is_open && c->callbacks->on_batch_end)
+		c->callbacks->on_batch_end(c->context);
 }
 
 static void on_retry(uv_timer_t *timer)
@@ -103,31 +103,31 @@ static void on_retry(uv_timer_t *timer)
 		if (c->fd >= 0)
 			close(c->fd);
 		c->fd = -1;
-		if (!c->calls->once)
+		if (!c->callbacks->once)
 			uv_timer_start(&c->retry, on_retry, RETRY_MS, 0);
-		c->calls->gone(c->context, err);
+		c->callbacks->on_disconnect(c->context, err);
 		return;
 	}
 	c->is_open = true;
 	c->poll.data = c;
 	uv_poll_start(&c->poll, UV_READABLE, on_client_message);
-	if (c->program->from == &holdfast__from_sync__descriptor)
+	if (c->program->reply_type == &holdfast__from_sync__descriptor)
 		return;
-	c->is_greeted = true;
-	c->calls->connected(c->context, NULL);
+	c->is_ready = true;
+	c->callbacks->on_connect(c->context, NULL);
 }
 
 struct hf_client *hf_client_new(uv_loop_t *loop, uint32_t program, const char *instance,
-				const struct hf_client_calls *calls, void *context)
+				const struct hf_client_callbacks *callbacks, void *context)
 {
 	struct hf_client *c = calloc(1, sizeof(*c));
 
 	if (!c)
 		return NULL;
-	c->calls = calls;
+	c->callbacks = callbacks;
 	c->context = context;
 	c->program = hf_program_find(program);
-	hf_program_socket(c->program, instance, c->path);
+	hf_program_socket_path(c->program, instance, c->path);
 	c->fd = -1;
 	uv_timer_init(loop, &c->retry);
 	c->retry.data = c;
@@ -135,7 +135,7 @@ struct hf_client *hf_client_new(uv_loop_t *loop, uint32_t program, const char *i
 	return c;
 }
 
-void hf_client_delete(struct hf_client *c)
+void hf_client_free(struct hf_client *c)
 {
 	if (!c)
 		return;
@@ -149,15 +149,15 @@ void hf_client_delete(struct hf_client *c)
 
 int hf_client_send(struct hf_client *c, const ProtobufCMessage *message)
 {
-	return c && c->is_greeted ? hf_seqpacket_send(c->fd, message, -1) : -ENOTCONN;
+	return c && c->is_ready ? hf_seqpacket_send(c->fd, message, -1) : -ENOTCONN;
 }
 
 int hf_client_send_packed(struct hf_client *c, const uint8_t *bytes, size_t length)
 {
-	return c && c->is_greeted ? hf_seqpacket_send_packed(c->fd, bytes, length) : -ENOTCONN;
+	return c && c->is_ready ? hf_seqpacket_send_packed(c->fd, bytes, length) : -ENOTCONN;
 }
 
-void hf_client_keep(struct hf_client *c)
+void hf_client_retain_message(struct hf_client *c)
 {
-	c->is_kept = true;
+	c->is_retained = true;
 }

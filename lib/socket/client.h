@@ -13,17 +13,17 @@
 
 #include "lib/socket/program.h"
 
-struct hf_client_calls {
+struct hf_client_callbacks {
 	bool once; /* for one connection: it does not try again */
 	/* The connection is ready. `hello` is syncd's greeting, and NULL for other programs. */
-	void (*connected)(void *context, const Holdfast__NodeHello *hello);
+	void (*on_connect)(void *context, const Holdfast__NodeHello *hello);
 	/* Takes a message, one of program->from, which is valid until this returns. */
-	void (*take)(void *context, const ProtobufCMessage *message);
+	void (*on_message)(void *context, const ProtobufCMessage *message);
 	/* Called when all messages that have arrived were taken. May be NULL. */
-	void (*settle)(void *context);
+	void (*on_batch_end)(void *context);
 	/* The connection has ended, or could not be made: called after each try. `err` is a
 	 * negative errno (seqpacket.h). */
-	void (*gone)(void *context, int err);
+	void (*on_disconnect)(void *context, int err);
 };
 
 struct hf_client;
@@ -31,11 +31,11 @@ struct hf_client;
 /* Makes a client of the program's instance. All calls come from the loop, none from within this.
  * Returns NULL if there is no memory. Borrows `calls` and `context`. */
 struct hf_client *hf_client_new(uv_loop_t *loop, uint32_t program, const char *instance,
-				const struct hf_client_calls *calls, void *context);
+				const struct hf_client_callbacks *callbacks, void *context);
 
 /* Ends the client: nothing is called any more. Its memory is freed when the loop has run once more.
  * Does nothing for NULL. */
-void hf_client_delete(struct hf_client *client);
+void hf_client_free(struct hf_client *client);
 
 /* Sends a message. Returns 0 or a negative errno (seqpacket.h), -ENOTCONN while there is no
  * connection, or no client. */
@@ -45,9 +45,9 @@ int hf_client_send_packed(struct hf_client *client, const uint8_t *bytes, size_t
 
 /* Called from within `take` to keep the message, which the caller then frees with
  * protobuf_c_message_free_unpacked(). */
-void hf_client_keep(struct hf_client *client);
+void hf_client_retain_message(struct hf_client *client);
 
 /* Ends the connection, and calls `gone` with this error. */
-void hf_client_hang_up(struct hf_client *client, int err);
+void hf_client_disconnect(struct hf_client *client, int err);
 
 #endif

@@ -53,10 +53,10 @@ int64_t hf_last_restart_time(uint32_t program, const char *instance)
 {
 	const struct hf_program *p = hf_program_find(program);
 	struct stat error_file = { 0 }, socket_file = { 0 };
-	char path[HF_SOCKET_PATH];
+	char path[HF_SOCKET_PATH_SIZE];
 
 	stat(ERROR_FILE_PATH(p, instance), &error_file);
-	stat(hf_program_socket(p, instance, path), &socket_file);
+	stat(hf_program_socket_path(p, instance, path), &socket_file);
 	if (error_file.st_size)
 		return 0;
 	return time_of_file(time_of_file(&error_file) > time_of_file(&socket_file) ? &error_file

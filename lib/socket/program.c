@@ -25,9 +25,10 @@ const struct hf_program *hf_program_find(uint32_t program)
 	return &programs[program];
 }
 
-const char *hf_program_socket(const struct hf_program *program, const char *instance,
-			      char path[HF_SOCKET_PATH])
+const char *hf_program_socket_path(const struct hf_program *program, const char *instance,
+				   char path[HF_SOCKET_PATH_SIZE])
 {
-	snprintf(path, HF_SOCKET_PATH, "%s/%s.%s", program->directory, instance, program->suffix);
+	snprintf(path, HF_SOCKET_PATH_SIZE, "%s/%s.%s", program->directory, instance,
+		 program->suffix);
 	return path;
 }

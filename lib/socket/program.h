@@ -15,9 +15,9 @@
 #include "lib/daemon/preflight.h"
 #include "proto/node.pb-c.h"
 
-#define HF_SYNCD_DIRECTORY HF_RUN_DIRECTORY "/syncd"
-#define HF_BGP_DIRECTORY   HF_RUN_DIRECTORY "/bgp"
-#define HF_SOCKET_PATH	   108 /* bytes of a path at most, as in sun_path (unix(7)) */
+#define HF_SYNCD_DIRECTORY  HF_RUN_DIRECTORY "/syncd"
+#define HF_BGP_DIRECTORY    HF_RUN_DIRECTORY "/bgp"
+#define HF_SOCKET_PATH_SIZE 108 /* bytes of a path at most, as in sun_path (unix(7)) */
 
 /* The version of the protocol between syncd and lbnode, which they exchange in their greetings. */
 #define HF_NODE_PROTOCOL 1
@@ -28,16 +28,17 @@
 
 struct hf_program {
 	const char *name;
-	const char *directory, *suffix;		/* parts of the path: DIRECTORY/INSTANCE.SUFFIX */
-	const ProtobufCMessageDescriptor *to;	/* messages to it: ToSync, ToNode or ToBgp */
-	const ProtobufCMessageDescriptor *from; /* messages from it */
+	const char *directory, *suffix; /* parts of the path: DIRECTORY/INSTANCE.SUFFIX */
+	/* Messages to it: ToSync, ToNode or ToBgp. */
+	const ProtobufCMessageDescriptor *request_type;
+	const ProtobufCMessageDescriptor *reply_type; /* messages from it */
 };
 
 /* Returns NULL if this version knows no such program. */
 const struct hf_program *hf_program_find(uint32_t program);
 
 /* Writes the path of an instance's socket, and returns `path`. */
-const char *hf_program_socket(const struct hf_program *program, const char *instance,
-			      char path[HF_SOCKET_PATH]);
+const char *hf_program_socket_path(const struct hf_program *program, const char *instance,
+				   char path[HF_SOCKET_PATH_SIZE]);
 
 #endif

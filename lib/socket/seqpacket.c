@@ -122,7 +122,7 @@ int hf_seqpacket_receive(int fd, const ProtobufCMessageDescriptor *kind, Protobu
 	return -EBADMSG;
 }
 
-const char *hf_seqpacket_why(int err)
+const char *hf_seqpacket_strerror(int err)
 {
 	switch (err) {
 	case -ENODATA:

@@ -34,6 +34,6 @@ int hf_seqpacket_receive(int fd, const ProtobufCMessageDescriptor *kind, Protobu
 
 /* Returns a text for such an error, to follow the name of the other end, as in "syncd has gone: it
  * closed the connection". */
-const char *hf_seqpacket_why(int err);
+const char *hf_seqpacket_strerror(int err);
 
 #endif

@@ -14,10 +14,10 @@
 #include "lib/daemon/handle.h"
 #include "lib/socket/seqpacket.h"
 
-#define CONNECTIONS_MAX 160 /* all calls that syncd serves at once, and some more of this node */
-#define BACKLOG		64
-#define MESSAGES_A_TURN 64 /* then other handles of the loop get their turn */
-#define SEND_BUFFER	(1 << 20)
+#define CONNECTIONS_MAX	  160 /* all calls that syncd serves at once, and some more of this node */
+#define BACKLOG		  64
+#define MESSAGE_BATCH_MAX 64 /* then other handles of the loop get their turn */
+#define SEND_BUFFER	  (1 << 20)
 
 static int bind_path(const char *path)
 {
@@ -32,7 +32,7 @@ static int bind_path(const char *path)
 	if (bind(fd, (struct sockaddr *)&address, sizeof(address)) < 0 || listen(fd, BACKLOG) < 0)
 		err = -errno;
 	if (!err)
-		err = hf_caller_admit(path);
+		err = hf_caller_set_socket_access(path);
 	if (!err)
 		return fd;
 	close(fd);
@@ -40,18 +40,18 @@ static int bind_path(const char *path)
 }
 
 int hf_server_open(struct hf_server **server, uint32_t program, const char *instance,
-		   const struct hf_server_calls *calls, void *context)
+		   const struct hf_server_callbacks *callbacks, void *context)
 {
 	struct hf_server *s = calloc(1, sizeof(*s));
-	char path[HF_SOCKET_PATH];
+	char path[HF_SOCKET_PATH_SIZE];
 	int err;
 
 	if (!s)
 		return -ENOMEM;
 	s->program = hf_program_find(program);
-	s->calls = calls;
+	s->callbacks = callbacks;
 	s->context = context;
-	err = s->fd = bind_path(hf_program_socket(s->program, instance, path));
+	err = s->fd = bind_path(hf_program_socket_path(s->program, instance, path));
 	if (err < 0) {
 		hf_error("can't listen on %s: %s; its directory must exist, and belong to the user "
 			 "of %s",
@@ -71,20 +71,20 @@ static void on_connection_closed(uv_handle_t *handle)
 	free(c);
 }
 
-void hf_connection_end(struct hf_connection *c, const char *why)
+void hf_connection_close(struct hf_connection *c, const char *reason)
 {
 	struct hf_server *s = c->server;
 	struct hf_connection **at = &s->connections;
 
-	if (c->is_over)
+	if (c->is_closed)
 		return;
 	while (*at != c)
 		at = &(*at)->next;
 	*at = c->next;
 	s->count--;
-	c->is_over = true;
-	if (s->calls->gone)
-		s->calls->gone(s->context, c, why);
+	c->is_closed = true;
+	if (s->callbacks->on_disconnect)
+		s->callbacks->on_disconnect(s->context, c, reason);
 	uv_close((uv_handle_t *)&c->poll, on_connection_closed);
 }
 
@@ -92,16 +92,16 @@ static int serve_message(struct hf_connection *c)
 {
 	const struct hf_server *s = c->server;
 	ProtobufCMessage *message = NULL;
-	int err = hf_seqpacket_receive(c->fd, s->program->to, &message, NULL);
-	bool may_say;
+	int err = hf_seqpacket_receive(c->fd, s->program->request_type, &message, NULL);
+	bool is_allowed;
 
 	if (err)
 		return err;
-	may_say = c->caller >= hf_caller_needed(message);
-	if (!may_say && s->calls->refuse)
-		s->calls->refuse(s->context, c, message);
-	else if (!may_say || !s->calls->take(s->context, c, message))
-		hf_connection_end(c, hf_seqpacket_why(-EBADMSG));
+	is_allowed = c->caller >= hf_caller_required_for(message);
+	if (!is_allowed && s->callbacks->on_forbidden)
+		s->callbacks->on_forbidden(s->context, c, message);
+	else if (!is_allowed || !s->callbacks->on_message(s->context, c, message))
+		hf_connection_close(c, hf_seqpacket_strerror(-EBADMSG));
 	protobuf_c_message_free_unpacked(message, NULL);
 	return 0;
 }
@@ -112,26 +112,26 @@ static void on_server_message(uv_poll_t *poll, int status, int events)
 	struct hf_connection *c = poll->data;
 	int err = events & UV_READABLE ? 0 : -EAGAIN;
 
-	for (int i = 0; i < MESSAGES_A_TURN && !c->is_over && !err; i++)
+	for (int i = 0; i < MESSAGE_BATCH_MAX && !c->is_closed && !err; i++)
 		err = serve_message(c);
 	/* libuv does not say which error it is, and has stopped polling. */
 	if (status < 0 && (!err || err == -EAGAIN))
 		err = -ECONNRESET;
 	if (err && err != -EAGAIN)
-		hf_connection_end(c, hf_seqpacket_why(err));
+		hf_connection_close(c, hf_seqpacket_strerror(err));
 }
 
 static void add_connection(struct hf_server *s, struct hf_connection *c)
 {
 	c->server = s;
-	c->number = ++s->last;
+	c->number = ++s->last_number;
 	c->next = s->connections;
 	s->connections = c;
 	s->count++;
 	c->poll.data = c;
 	uv_poll_start(&c->poll, UV_READABLE, on_server_message);
-	if (s->calls->came && !s->calls->came(s->context, c))
-		hf_connection_end(c, "too many connections");
+	if (s->callbacks->on_connect && !s->callbacks->on_connect(s->context, c))
+		hf_connection_close(c, "too many connections");
 }
 
 static void on_server_connection(uv_poll_t *handle, int status, int events)
@@ -146,7 +146,7 @@ static void on_server_connection(uv_poll_t *handle, int status, int events)
 	(void)events;
 	if (fd < 0)
 		return;
-	caller = hf_caller_of(fd);
+	caller = hf_caller_identify(fd);
 	if (s->count < CONNECTIONS_MAX && caller != HF_CALLER_NONE)
 		c = calloc(1, sizeof(*c));
 	if (!c || uv_poll_init(handle->loop, &c->poll, fd) < 0) {
@@ -172,7 +172,7 @@ void hf_server_close(struct hf_server *s)
 	if (!s)
 		return;
 	while (s->connections)
-		hf_connection_end(s->connections, "this program is stopping");
+		hf_connection_close(s->connections, "this program is stopping");
 	if (s->poll.data)
 		uv_close((uv_handle_t *)&s->poll, hf_handle_free_data);
 	close(s->fd);
@@ -187,7 +187,7 @@ int hf_connection_send(struct hf_connection *to, const ProtobufCMessage *message
 
 int hf_connection_send_body(struct hf_connection *to, const ProtobufCMessage *body)
 {
-	const ProtobufCMessageDescriptor *kind = to->server->program->from;
+	const ProtobufCMessageDescriptor *kind = to->server->program->reply_type;
 	char *message = alloca(kind->sizeof_message);
 
 	protobuf_c_message_init(kind, message);
@@ -203,23 +203,25 @@ int hf_connection_send_body(struct hf_connection *to, const ProtobufCMessage *bo
 	return -EINVAL;
 }
 
-void hf_connection_watch(struct hf_connection *c, bool is_waiting)
+void hf_connection_watch_writable(struct hf_connection *c, bool wants_writable)
 {
-	if (c->is_over || c->is_waiting == is_waiting)
+	if (c->is_closed || c->wants_writable == wants_writable)
 		return;
-	c->is_waiting = is_waiting;
-	uv_poll_start(&c->poll, UV_READABLE | (is_waiting ? UV_WRITABLE : 0), on_server_message);
+	c->wants_writable = wants_writable;
+	uv_poll_start(&c->poll, UV_READABLE | (wants_writable ? UV_WRITABLE : 0),
+		      on_server_message);
 }
 
-struct hf_later hf_connection_later(const struct hf_connection *to)
+struct hf_deferred_reply hf_connection_defer_reply(const struct hf_connection *to)
 {
-	return (struct hf_later){ to->server, to->number };
+	return (struct hf_deferred_reply){ to->server, to->number };
 }
 
-void hf_later_answer(const struct hf_later *later, const ProtobufCMessage *message)
+void hf_deferred_reply_send(const struct hf_deferred_reply *deferred,
+			    const ProtobufCMessage *message)
 {
-	for (struct hf_connection *c = later->server->connections; c; c = c->next)
-		if (c->number == later->connection) {
+	for (struct hf_connection *c = deferred->server->connections; c; c = c->next)
+		if (c->number == deferred->connection) {
 			hf_connection_send(c, message);
 			return;
 		}

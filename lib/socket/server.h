@@ -23,37 +23,39 @@ struct hf_connection {
 	uint64_t number; /* counts all connections of the server, from 1 on */
 	enum hf_caller caller;
 	int fd;
-	bool is_over, is_waiting;
+	bool is_closed, wants_writable;
 	uv_poll_t poll;
 };
 
-struct hf_server_calls {
+struct hf_server_callbacks {
 	/* Takes a message, one of program->to, which is valid until this returns. Returns false if
 	 * it can't be understood, or answered: then the connection ends. */
-	bool (*take)(void *context, struct hf_connection *from, const ProtobufCMessage *message);
+	bool (*on_message)(void *context, struct hf_connection *from,
+			   const ProtobufCMessage *message);
 	/* Answers a message that its sender may not send. NULL: the connection ends instead. */
-	void (*refuse)(void *context, struct hf_connection *from, const ProtobufCMessage *message);
+	void (*on_forbidden)(void *context, struct hf_connection *from,
+			     const ProtobufCMessage *message);
 	/* A client has connected. Returns false if there is no room for it. May be NULL. */
-	bool (*came)(void *context, struct hf_connection *who);
+	bool (*on_connect)(void *context, struct hf_connection *connection);
 	/* A connection ends. `why` says what the client did. May be NULL. */
-	void (*gone)(void *context, struct hf_connection *who, const char *why);
+	void (*on_disconnect)(void *context, struct hf_connection *connection, const char *reason);
 };
 
 struct hf_server {
 	const struct hf_program *program;
-	const struct hf_server_calls *calls;
+	const struct hf_server_callbacks *callbacks;
 	void *context;
 	int fd;
 	uv_poll_t poll; /* its `data` is NULL until the server is started */
 	struct hf_connection *connections;
 	uint32_t count;
-	uint64_t last; /* the number of the last connection */
+	uint64_t last_number; /* the number of the last connection */
 };
 
 /* Binds the program's socket, and replaces one that a former process has left. Returns 0 or a
  * negative errno, logged. Borrows `calls` and `context`. */
 int hf_server_open(struct hf_server **server, uint32_t program, const char *instance,
-		   const struct hf_server_calls *calls, void *context);
+		   const struct hf_server_callbacks *callbacks, void *context);
 /* Accepts and serves connections from now on, in this loop. */
 void hf_server_start(struct hf_server *server, uv_loop_t *loop);
 /* Ends all connections. Memory is freed when the loop has run once more. Does nothing for NULL. The
@@ -68,19 +70,20 @@ int hf_connection_send(struct hf_connection *to, const ProtobufCMessage *message
 int hf_connection_send_body(struct hf_connection *to, const ProtobufCMessage *body);
 
 /* Sets whether the loop wakes up as soon as the client can take more. */
-void hf_connection_watch(struct hf_connection *connection, bool is_waiting);
+void hf_connection_watch_writable(struct hf_connection *connection, bool wants_writable);
 
 /* Ends the connection, and calls `gone` with the reason. */
-void hf_connection_end(struct hf_connection *connection, const char *why);
+void hf_connection_close(struct hf_connection *connection, const char *reason);
 
 /* An answer that is given later, at any time before the server is closed. */
-struct hf_later {
+struct hf_deferred_reply {
 	struct hf_server *server;
 	uint64_t connection;
 };
 
-struct hf_later hf_connection_later(const struct hf_connection *to);
+struct hf_deferred_reply hf_connection_defer_reply(const struct hf_connection *to);
 /* Sends the answer, unless the client has gone meanwhile. */
-void hf_later_answer(const struct hf_later *later, const ProtobufCMessage *message);
+void hf_deferred_reply_send(const struct hf_deferred_reply *deferred,
+			    const ProtobufCMessage *message);
 
 #endif

@@ -21,12 +21,12 @@ static enum hf_caller needed(uint32_t program, const uint8_t *bytes, size_t leng
 {
 	const struct hf_program *to = hf_program_find(program);
 	ProtobufCMessage *message =
-		to ? protobuf_c_message_unpack(to->to, NULL, length, bytes) : NULL;
+		to ? protobuf_c_message_unpack(to->request_type, NULL, length, bytes) : NULL;
 	enum hf_caller caller = HF_CALLER_OPERATOR + 1;
 
 	if (!message)
 		return caller;
-	caller = hf_caller_needed(message);
+	caller = hf_caller_required_for(message);
 	protobuf_c_message_free_unpacked(message, NULL);
 	return caller;
 }
@@ -43,7 +43,7 @@ static bool has_word(const char *words, const char *name)
  * own affair. */
 static void check_all(uint32_t program, const char *questions, const char *commands)
 {
-	const ProtobufCMessageDescriptor *messages = hf_program_find(program)->to;
+	const ProtobufCMessageDescriptor *messages = hf_program_find(program)->request_type;
 
 	for (unsigned int i = 0; i < messages->n_fields; i++) {
 		const ProtobufCFieldDescriptor *f = &messages->fields[i];
@@ -138,7 +138,7 @@ static void only_the_group_can_connect(void **state)
 
 	(void)state;
 	close(mkstemp(path));
-	assert_int_equal(hf_caller_admit(path), 0);
+	assert_int_equal(hf_caller_set_socket_access(path), 0);
 	assert_int_equal(stat(path, &about), 0);
 	unlink(path);
 	assert_int_equal(about.st_mode & 07777, 0660);

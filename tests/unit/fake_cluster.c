@@ -382,7 +382,7 @@ static int open_daemon(Holdfast__Program program, const char *instance)
 	pthread_t thread;
 
 	d->program = program;
-	hf_program_socket(hf_program_find(program), instance, d->path);
+	hf_program_socket_path(hf_program_find(program), instance, d->path);
 	snprintf(address.sun_path, sizeof(address.sun_path), "%s", d->path);
 	unlink(d->path);
 	d->listener = socket(AF_UNIX, SOCK_SEQPACKET, 0);

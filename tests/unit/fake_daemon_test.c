@@ -19,7 +19,7 @@
 #include "tests/unit/unit.h"
 
 static const char *const instance = "fake-daemon-test";
-static char path[HF_SOCKET_PATH];
+static char path[HF_SOCKET_PATH_SIZE];
 static int listener;
 
 /* Writes the answer to a question: its length, or -1 to hang up. */
@@ -53,7 +53,7 @@ static int begin(void **state)
 
 	(void)state;
 	mkdir("/run/holdfast", 0755);
-	hf_program_socket(hf_program_find(HOLDFAST__PROGRAM__PROGRAM_LBNODE), instance, path);
+	hf_program_socket_path(hf_program_find(HOLDFAST__PROGRAM__PROGRAM_LBNODE), instance, path);
 	snprintf(address.sun_path, sizeof(address.sun_path), "%s", path);
 	unlink(path);
 	listener = socket(AF_UNIX, SOCK_SEQPACKET, 0);
