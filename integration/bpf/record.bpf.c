@@ -2,7 +2,7 @@
 /*
  * The flight recorder's part in the kernel. For each TCP and UDP packet and each ICMP error on a
  * lab's link, in both directions, it writes an entry into the link's ring
- * (lib/packet/glance.h). It leaves the packet as it is.
+ * (lib/packet/packet_summary.h). It leaves the packet as it is.
  *
  * Packets are read by bpf_skb_load_bytes(): their headers need not lie in the linear part.
  */
@@ -11,7 +11,7 @@
 #include <bpf/bpf_helpers.h>
 
 #include "integration/recorder/flow.h"
-#include "lib/packet/glance_read.h"
+#include "lib/packet/summary_parse.h"
 
 /* Routers' own packets are left out: a host that no longer answers would seem to have traffic. */
 #define BGP_PORT 179
@@ -24,7 +24,7 @@ struct {
 	__uint(map_flags, BPF_F_MMAPABLE);
 	__uint(max_entries, 1); /* the loader says how many: a power of 2 */
 	__type(key, __u32);
-	__type(value, struct hf_glance);
+	__type(value, struct hf_packet_summary);
 } ring SEC(".maps");
 
 /* How many entries have ever been written. */
@@ -38,7 +38,7 @@ struct {
 
 static const __u32 zero;
 
-HF_INLINE bool hf_glance_load(const void *frame, __u32 at, void *to, __u32 length)
+HF_INLINE bool hf_summary_load(const void *frame, __u32 at, void *to, __u32 length)
 {
 	return bpf_skb_load_bytes(frame, at, to, length) == 0;
 }
@@ -53,27 +53,27 @@ HF_INLINE bool is_routing(const struct hf_packet *p)
 HF_INLINE int record(struct __sk_buff *skb, __u8 bits)
 {
 	bool is_ipv6 = skb->protocol == bpf_htons(ETH_P_IPV6);
-	struct hf_reading r = { .at = ETH_HLEN };
-	struct hf_glance *cell;
+	struct hf_summary_parser r = { .at = ETH_HLEN };
+	struct hf_packet_summary *cell;
 	__u64 *written;
 	__u32 place;
 
 	if (!is_ipv6 && skb->protocol != bpf_htons(ETH_P_IP))
 		return TC_ACT_UNSPEC;
-	r.glance.bits = bits;
-	if (!hf_glance_read(skb, &r, is_ipv6) || is_routing(&r.packet))
+	r.summary.bits = bits;
+	if (!hf_summary_parse(skb, &r, is_ipv6) || is_routing(&r.packet))
 		return TC_ACT_UNSPEC;
 	if (hf_glance_normalise(&r.packet))
-		r.glance.bits |= HF_GLANCE_REVERSE;
-	r.glance.flow = hf_glance_flow(&r.packet);
+		r.summary.bits |= HF_SUMMARY_REVERSE;
+	r.summary.flow = hf_glance_flow(&r.packet);
 	written = bpf_map_lookup_elem(&cursor, &zero);
 	if (!written)
 		return TC_ACT_UNSPEC;
 	place = __sync_fetch_and_add(written, 1) & ring_mask;
 	cell = bpf_map_lookup_elem(&ring, &place);
 	if (cell) {
-		r.glance.time = bpf_ktime_get_ns();
-		*cell = r.glance;
+		r.summary.time = bpf_ktime_get_ns();
+		*cell = r.summary;
 	}
 	return TC_ACT_UNSPEC; /* on to the link's other programs */
 }
@@ -87,7 +87,7 @@ int record_in(struct __sk_buff *skb)
 SEC("tc")
 int record_out(struct __sk_buff *skb)
 {
-	return record(skb, HF_GLANCE_OUT);
+	return record(skb, HF_SUMMARY_OUT);
 }
 
 char LICENSE[] SEC("license") = "Dual BSD/GPL";

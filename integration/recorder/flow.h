@@ -4,7 +4,7 @@
 #define HF_RECORDER_FLOW_H
 
 #include "lib/packet/flow_hash.h"
-#include "lib/packet/glance.h"
+#include "lib/packet/packet_summary.h"
 
 /* Makes the lesser end of the flow its source. Returns whether the two were swapped. */
 HF_INLINE bool hf_glance_normalise(struct hf_packet *p)

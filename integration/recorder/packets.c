@@ -10,11 +10,11 @@
 #define NS_A_SECOND 1000000000
 
 static const char *const tunnel_names[] = {
-	[HF_GLANCE_PLAIN] = "none",
-	[HF_GLANCE_IPIP] = "ipip",
-	[HF_GLANCE_GUE] = "gue",
-	[HF_GLANCE_LAST_CHANCE] = "last_chance",
-	[HF_GLANCE_SECOND_CHANCE] = "second_chance",
+	[HF_SUMMARY_PLAIN] = "none",
+	[HF_SUMMARY_IPIP] = "ipip",
+	[HF_SUMMARY_GUE] = "gue",
+	[HF_SUMMARY_LAST_CHANCE] = "last_chance",
+	[HF_SUMMARY_SECOND_CHANCE] = "second_chance",
 };
 
 static int parse_end(const char *text, uint32_t address[4], __be16 *port, uint8_t *family)
@@ -42,7 +42,7 @@ int rec_wanted_parse(const char *client, const char *vip, uint8_t protocol,
 	if (parse_end(client, p.source, &p.source_port, &p.family) ||
 	    parse_end(vip, p.destination, &p.destination_port, &family) || family != p.family)
 		return -EINVAL;
-	wanted->reverse = hf_glance_normalise(&p) ? HF_GLANCE_REVERSE : 0;
+	wanted->reverse = hf_glance_normalise(&p) ? HF_SUMMARY_REVERSE : 0;
 	wanted->flow = hf_glance_flow(&p);
 	return 0;
 }
@@ -67,7 +67,7 @@ static uint64_t oldest(const struct rec_view *view)
 	return view->written > view->cells ? view->written - view->cells : 0;
 }
 
-static const struct hf_glance *entry_at(const struct rec_view *view, uint64_t number)
+static const struct hf_packet_summary *entry_at(const struct rec_view *view, uint64_t number)
 {
 	return &view->cell[number & (view->cells - 1)];
 }
@@ -80,7 +80,7 @@ int rec_packets_take(struct rec_packets *packets, const struct rec_wanted *wante
 
 	snprintf(packet.link, sizeof(packet.link), "%s", link);
 	for (uint64_t n = oldest(view); n < view->written && !err; n++) {
-		const struct hf_glance *e = entry_at(view, n);
+		const struct hf_packet_summary *e = entry_at(view, n);
 
 		if (e->flow != wanted->flow || !e->time)
 			continue;
@@ -136,7 +136,7 @@ static const char *flags_text(uint8_t flags, char text[9])
 	return text;
 }
 
-/* An IPv6 address is known by its second word only (hf_glance_short()). */
+/* An IPv6 address is known by its second word only (hf_summary_short_address()). */
 static const char *short_text(uint32_t part, bool is_ipv6, char text[INET_ADDRSTRLEN])
 {
 	if (is_ipv6)
@@ -147,26 +147,26 @@ static const char *short_text(uint32_t part, bool is_ipv6, char text[INET_ADDRST
 	return text;
 }
 
-static int tunnel_json(const struct hf_glance *e, char *text, size_t room)
+static int tunnel_json(const struct hf_packet_summary *e, char *text, size_t room)
 {
 	char source[INET_ADDRSTRLEN], destination[INET_ADDRSTRLEN], other[INET_ADDRSTRLEN];
 	int used;
 
 	used = snprintf(text, room, ", \"source\": \"%s\", \"destination\": \"%s\"",
-			short_text(e->outer_source, e->bits & HF_GLANCE_OUTER6, source),
-			short_text(e->outer_destination, e->bits & HF_GLANCE_OUTER6, destination));
-	if (e->tunnel == HF_GLANCE_SECOND_CHANCE)
+			short_text(e->outer_source, e->bits & HF_SUMMARY_OUTER6, source),
+			short_text(e->outer_destination, e->bits & HF_SUMMARY_OUTER6, destination));
+	if (e->tunnel == HF_SUMMARY_SECOND_CHANCE)
 		used += snprintf(text + used, room - used, ", \"hops\": %u", e->hops);
-	if (e->tunnel == HF_GLANCE_LAST_CHANCE)
+	if (e->tunnel == HF_SUMMARY_LAST_CHANCE)
 		used += snprintf(text + used, room - used, ", \"other\": \"%s\"",
-				 short_text(e->other, e->bits & HF_GLANCE_OTHER6, other));
+				 short_text(e->other, e->bits & HF_SUMMARY_OTHER6, other));
 	return used;
 }
 
 const char *rec_packet_json(const struct rec_packet *packet, const struct rec_wanted *wanted,
 			    int64_t offset, char line[REC_LINE_MAX])
 {
-	const struct hf_glance *e = &packet->entry;
+	const struct hf_packet_summary *e = &packet->entry;
 	uint64_t time = e->time + offset;
 	char flags[9];
 	int used;
@@ -178,13 +178,13 @@ const char *rec_packet_json(const struct rec_packet *packet, const struct rec_wa
 		"\"tunnel\": \"%s\"",
 		(unsigned long long)time / NS_A_SECOND,
 		(unsigned long long)time % NS_A_SECOND / 1000, (unsigned long long)e->time,
-		packet->link, e->bits & HF_GLANCE_OUT ? "out" : "in",
-		(e->bits & HF_GLANCE_REVERSE) == wanted->reverse ? "vip" : "client",
+		packet->link, e->bits & HF_SUMMARY_OUT ? "out" : "in",
+		(e->bits & HF_SUMMARY_REVERSE) == wanted->reverse ? "vip" : "client",
 		flags_text(e->tcp_flags, flags), e->seq, e->ack, e->length,
-		e->tunnel <= HF_GLANCE_SECOND_CHANCE ? tunnel_names[e->tunnel] : "?");
+		e->tunnel <= HF_SUMMARY_SECOND_CHANCE ? tunnel_names[e->tunnel] : "?");
 	if (e->tunnel)
 		used += tunnel_json(e, line + used, REC_LINE_MAX - used);
-	if (e->bits & HF_GLANCE_ICMP)
+	if (e->bits & HF_SUMMARY_ICMP)
 		used += snprintf(line + used, REC_LINE_MAX - used, ", \"icmp\": \"%u/%u\"",
 				 e->icmp_type, e->icmp_code);
 	snprintf(line + used, REC_LINE_MAX - used, "}");
@@ -196,8 +196,8 @@ void rec_traffic_count(struct rec_traffic *traffic, const struct rec_view *view,
 {
 	memset(traffic, 0, sizeof(*traffic));
 	for (uint64_t n = oldest(view); n < view->written; n++) {
-		const struct hf_glance *e = entry_at(view, n);
-		int way = e->bits & HF_GLANCE_OUT ? 1 : 0;
+		const struct hf_packet_summary *e = entry_at(view, n);
+		int way = e->bits & HF_SUMMARY_OUT ? 1 : 0;
 
 		if (!e->time)
 			continue;

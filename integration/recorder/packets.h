@@ -16,7 +16,7 @@
 
 /* A ring as it was when it was looked at: entry n stands in cell n % cells. */
 struct rec_view {
-	const struct hf_glance *cell;
+	const struct hf_packet_summary *cell;
 	uint32_t cells;	  /* a power of 2 */
 	uint64_t written; /* entries ever */
 };
@@ -24,11 +24,11 @@ struct rec_view {
 /* The flow that is looked for. */
 struct rec_wanted {
 	uint32_t flow;
-	uint8_t reverse; /* HF_GLANCE_REVERSE in its client's packets, or 0 */
+	uint8_t reverse; /* HF_SUMMARY_REVERSE in its client's packets, or 0 */
 };
 
 struct rec_packet {
-	struct hf_glance entry;
+	struct hf_packet_summary entry;
 	char link[REC_LINK_MAX];
 	uint64_t number; /* in its ring */
 };

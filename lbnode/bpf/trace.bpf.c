@@ -14,7 +14,7 @@
 #include "lbnode/bpf/maps/packet_meta.h"
 #include "lbnode/bpf/trace_types.h"
 #include "lbnode/bpf/maps/types.h"
-#include "lib/packet/glance_read.h"
+#include "lib/packet/summary_parse.h"
 #include <bpf/bpf_helpers.h>
 
 char LICENSE[] SEC("license") = "Dual BSD/GPL";
@@ -44,7 +44,7 @@ HF_MAP(PERCPU_ARRAY, struct hf_trace_event, 1) in_hand SEC(".maps");
 
 HF_RING(1 << 19) traced SEC(".maps");
 
-HF_INLINE bool hf_glance_load(const void *ctx, __u32 at, void *to, __u32 length)
+HF_INLINE bool hf_summary_load(const void *ctx, __u32 at, void *to, __u32 length)
 {
 	return hf_load_bytes((hf_context *)ctx, at, to, length) == 0;
 }
@@ -96,22 +96,23 @@ HF_INLINE bool matches_filter(const struct hf_packet *p, bool has_ports)
 /* Reads the frame. False: the filter excludes it. */
 HF_INLINE bool parse_and_filter(hf_context *ctx, struct hf_trace_event *t, struct hf_outcome o)
 {
-	struct hf_reading inner = { .is_tunnel = hf_outcome_counter(o) == HF_COUNT_FORWARDED },
-			  outer = {};
+	struct hf_summary_parser inner = { .is_tunnel =
+						   hf_outcome_counter(o) == HF_COUNT_FORWARDED },
+				 outer = {};
 	bool is_ipv6, has_ports;
-	__be16 type = hf_glance_ethertype(ctx, &inner.at);
+	__be16 type = hf_summary_ethertype(ctx, &inner.at);
 
 	if (type != bpf_htons(ETH_P_IP) && type != bpf_htons(ETH_P_IPV6))
 		return false;
 	is_ipv6 = type == bpf_htons(ETH_P_IPV6);
 	outer.at = inner.at;
-	if (!hf_glance_ip(ctx, &outer, is_ipv6))
+	if (!hf_summary_parse_ip(ctx, &outer, is_ipv6))
 		return false;
-	has_ports = hf_glance_read(ctx, &inner, is_ipv6);
+	has_ports = hf_summary_parse(ctx, &inner, is_ipv6);
 	__builtin_memcpy(t->outer_destination, outer.packet.destination,
 			 sizeof(t->outer_destination));
 	t->packet = inner.packet;
-	t->summary = inner.glance;
+	t->summary = inner.summary;
 	return matches_filter(&inner.packet, has_ports);
 }
 

@@ -3,7 +3,7 @@
 #ifndef HF_LBNODE_BPF_TRACE_TYPES_H
 #define HF_LBNODE_BPF_TRACE_TYPES_H
 
-#include "lib/packet/glance.h"
+#include "lib/packet/packet_summary.h"
 #include "lib/packet/quic_lb.h"
 
 #define HF_TRACE_HEAD 192 /* bytes of a frame that are kept: its headers, and little more */
@@ -27,7 +27,7 @@ struct hf_trace_event {
 	__u64 time;		 /* ns of CLOCK_MONOTONIC */
 	__u64 counters;		 /* a bit for each that it raised: 1 << enum hf_counter */
 	struct hf_packet packet; /* the flow that it belongs to, inside any tunnel */
-	struct hf_glance summary;
+	struct hf_packet_summary summary;
 	__u32 outer_destination[4];   /* the outer destination, if the packet leaves */
 	__u32 outcome;		      /* struct hf_outcome */
 	__u32 ifindex;		      /* on which it arrived */

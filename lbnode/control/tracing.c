@@ -59,7 +59,7 @@ static void write_kind(const struct hf_trace_event *t, char text[KIND_TEXT])
 		snprintf(text, KIND_TEXT, "icmp");
 	else if (p->protocol != IPPROTO_TCP && p->protocol != IPPROTO_UDP)
 		snprintf(text, KIND_TEXT, "protocol %u", p->protocol);
-	else if (t->summary.bits & HF_GLANCE_ICMP)
+	else if (t->summary.bits & HF_SUMMARY_ICMP)
 		snprintf(text, KIND_TEXT, "icmp error %u/%u about %s", t->summary.icmp_type,
 			 t->summary.icmp_code, name);
 	else if (!p->source_port && !p->destination_port)

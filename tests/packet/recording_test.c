@@ -43,12 +43,12 @@ static uint64_t written(void)
 }
 
 /* The packet goes on, and is recorded if `is_recorded`; then the entry. */
-static struct hf_glance run(const struct bpf_program *program, const struct frame *f,
-			    bool is_recorded)
+static struct hf_packet_summary run(const struct bpf_program *program, const struct frame *f,
+				    bool is_recorded)
 {
 	LIBBPF_OPTS(bpf_test_run_opts, test, .data_in = f->bytes, .data_size_in = f->length,
 		    .repeat = 1);
-	struct hf_glance entry = { 0 };
+	struct hf_packet_summary entry = { 0 };
 	uint64_t before = written();
 	uint32_t key = before % CELLS;
 
@@ -61,7 +61,7 @@ static struct hf_glance run(const struct bpf_program *program, const struct fram
 	return entry;
 }
 
-static struct hf_glance record_one(const struct frame *f)
+static struct hf_packet_summary record_one(const struct frame *f)
 {
 	return run(programs->progs.record_in, f, true);
 }
@@ -83,12 +83,12 @@ static void from_client(struct frame *f, int family)
 		   80, HF_TCP_ACK, 33);
 }
 
-static void assert_client_packet(const struct hf_glance *e, int family)
+static void assert_client_packet(const struct hf_packet_summary *e, int family)
 {
 	struct rec_wanted wanted = wanted_of(family);
 
 	assert_int_equal(e->flow, wanted.flow);
-	assert_int_equal(e->bits & HF_GLANCE_REVERSE, wanted.reverse);
+	assert_int_equal(e->bits & HF_SUMMARY_REVERSE, wanted.reverse);
 	assert_int_equal(e->tcp_flags, HF_TCP_ACK);
 	assert_int_equal(e->length, 33);
 	assert_true(e->time > 0);
@@ -97,20 +97,20 @@ static void assert_client_packet(const struct hf_glance *e, int family)
 static void plain_packets(void **state)
 {
 	struct frame f;
-	struct hf_glance e;
+	struct hf_packet_summary e;
 
 	(void)state;
 	for (int family = 4; family <= 6; family += 2) {
 		from_client(&f, family);
 		e = record_one(&f);
 		assert_client_packet(&e, family);
-		assert_int_equal(e.tunnel, HF_GLANCE_PLAIN);
+		assert_int_equal(e.tunnel, HF_SUMMARY_PLAIN);
 		frame_flow(&f, IPPROTO_TCP, family == 4 ? VIP4 : VIP6, 80,
 			   family == 4 ? CLIENT4 : CLIENT6, 1234, HF_TCP_RST, 0);
 		e = run(programs->progs.record_out, &f, true);
 		assert_int_equal(e.flow, wanted_of(family).flow);
-		assert_int_not_equal(e.bits & HF_GLANCE_REVERSE, wanted_of(family).reverse);
-		assert_true(e.bits & HF_GLANCE_OUT);
+		assert_int_not_equal(e.bits & HF_SUMMARY_REVERSE, wanted_of(family).reverse);
+		assert_true(e.bits & HF_SUMMARY_OUT);
 		assert_int_equal(e.tcp_flags, HF_TCP_RST);
 	}
 }
@@ -118,7 +118,7 @@ static void plain_packets(void **state)
 static void tunnels(void **state)
 {
 	struct frame inner, f;
-	struct hf_glance e;
+	struct hf_packet_summary e;
 
 	(void)state;
 	for (int family = 4; family <= 6; family += 2) {
@@ -126,24 +126,24 @@ static void tunnels(void **state)
 		host_ipip(&f, &inner, NODE4, BACKEND4);
 		e = record_one(&f);
 		assert_client_packet(&e, family);
-		assert_int_equal(e.tunnel, HF_GLANCE_IPIP);
+		assert_int_equal(e.tunnel, HF_SUMMARY_IPIP);
 		assert_int_equal(e.outer_source, inet_addr(NODE4));
 		assert_int_equal(e.outer_destination, inet_addr(BACKEND4));
 		host_gue(&f, &inner, "2001:db8:1b:3::9", "2001:db8:be:2::1", 0);
 		e = record_one(&f);
 		assert_client_packet(&e, family);
-		assert_int_equal(e.tunnel, HF_GLANCE_GUE);
-		assert_true(e.bits & HF_GLANCE_OUTER6);
+		assert_int_equal(e.tunnel, HF_SUMMARY_GUE);
+		assert_true(e.bits & HF_SUMMARY_OUTER6);
 		assert_int_equal(ntohl(e.outer_source), 0x001b0003);
 		assert_int_equal(ntohl(e.outer_destination), 0x00be0002);
 	}
 }
 
 /* A GUE packet over IPv4 with these bytes as its option. */
-static struct hf_glance record_option(const void *option, size_t words)
+static struct hf_packet_summary record_option(const void *option, size_t words)
 {
 	struct frame inner, f;
-	struct hf_glance e;
+	struct hf_packet_summary e;
 
 	from_client(&inner, 4);
 	host_gue(&f, &inner, NODE4, BACKEND4, words);
@@ -164,32 +164,32 @@ static void options(void **state)
 		struct hf_last_chance6 name;
 		struct hf_token token;
 	} asking = { .name = { .version = 1, .kind = HF_ENVELOPE_LAST_CHANCE_QUERY } };
-	struct hf_glance e;
+	struct hf_packet_summary e;
 
 	(void)state;
 	e = record_option(&envelope, HF_ENVELOPE_WORDS);
-	assert_int_equal(e.tunnel, HF_GLANCE_SECOND_CHANCE);
+	assert_int_equal(e.tunnel, HF_SUMMARY_SECOND_CHANCE);
 	assert_int_equal(e.hops, 1);
 	last4.address = inet_addr("192.0.2.104");
 	e = record_option(&last4, HF_LAST_CHANCE4_WORDS);
-	assert_int_equal(e.tunnel, HF_GLANCE_LAST_CHANCE);
+	assert_int_equal(e.tunnel, HF_SUMMARY_LAST_CHANCE);
 	assert_int_equal(e.other, inet_addr("192.0.2.104"));
 	last6.address[0] = htonl(0x20010db8);
 	last6.address[1] = htonl(0x00be0004);
 	e = record_option(&last6, HF_LAST_CHANCE6_WORDS);
-	assert_true(e.bits & HF_GLANCE_OTHER6);
+	assert_true(e.bits & HF_SUMMARY_OTHER6);
 	assert_int_equal(ntohl(e.other), 0x00be0004);
 	e = record_option(&asking, HF_LAST_CHANCE6_WORDS + HF_TOKEN_WORDS);
-	assert_int_equal(e.tunnel, HF_GLANCE_LAST_CHANCE);
-	assert_true(e.bits & HF_GLANCE_OTHER6);
+	assert_int_equal(e.tunnel, HF_SUMMARY_LAST_CHANCE);
+	assert_true(e.bits & HF_SUMMARY_OTHER6);
 	e = record_option(&asking, HF_LAST_CHANCE4_WORDS + HF_TOKEN_WORDS);
-	assert_int_equal(e.tunnel, HF_GLANCE_LAST_CHANCE);
+	assert_int_equal(e.tunnel, HF_SUMMARY_LAST_CHANCE);
 }
 
 static void icmp_errors(void **state)
 {
 	struct frame quoted, f = { 0 };
-	struct hf_glance e;
+	struct hf_packet_summary e;
 
 	(void)state;
 	from_client(&quoted, 4);
@@ -200,7 +200,7 @@ static void icmp_errors(void **state)
 	frame_finish(&f);
 	e = record_one(&f);
 	assert_int_equal(e.flow, wanted_of(4).flow);
-	assert_true(e.bits & HF_GLANCE_ICMP);
+	assert_true(e.bits & HF_SUMMARY_ICMP);
 	assert_int_equal(e.icmp_type, 3);
 	assert_int_equal(e.icmp_code, 4);
 }

@@ -222,7 +222,7 @@ static void tags_and_icmp_errors_are_looked_through(void **state)
 	frame_finish(&f);
 	verdict_run(&h, &f);
 	assert_int_equal(take_all(), 2);
-	assert_true(seen[1].summary.bits & HF_GLANCE_ICMP);
+	assert_true(seen[1].summary.bits & HF_SUMMARY_ICMP);
 	assert_true(has_raised(&seen[1], HF_COUNT_ICMP_ERRORS));
 }
 

@@ -54,19 +54,20 @@ static void what_is_no_end_is_refused(void **state)
 }
 
 /* Entry n of a ring, at time 100 + n, of flow 7 if n is even. */
-static void fill(struct hf_glance cell[CELLS], uint64_t written)
+static void fill(struct hf_packet_summary cell[CELLS], uint64_t written)
 {
 	memset(cell, 0, CELLS * sizeof(*cell));
 	for (uint64_t n = 0; n < written; n++)
-		cell[n % CELLS] =
-			(struct hf_glance){ .time = 100 + n, .flow = n % 2 ? 9 : 7, .seq = n };
+		cell[n % CELLS] = (struct hf_packet_summary){ .time = 100 + n,
+							      .flow = n % 2 ? 9 : 7,
+							      .seq = n };
 }
 
 static void a_ring_that_went_round_keeps_the_last(void **state)
 {
 	const struct rec_wanted wanted = { .flow = 7 };
 	struct rec_packets packets = { 0 };
-	struct hf_glance cell[CELLS];
+	struct hf_packet_summary cell[CELLS];
 	struct rec_view view = { cell, CELLS, 13 };
 
 	(void)state;
@@ -85,7 +86,7 @@ static void cells_that_were_never_written_are_left_out(void **state)
 {
 	const struct rec_wanted wanted = { .flow = 0 };
 	struct rec_packets packets = { 0 };
-	struct hf_glance cell[CELLS] = { 0 };
+	struct hf_packet_summary cell[CELLS] = { 0 };
 	struct rec_view view = { cell, CELLS, 3 }; /* counted, and not written yet */
 
 	(void)state;
@@ -98,7 +99,7 @@ static void packets_of_all_links_are_in_order(void **state)
 {
 	const struct rec_wanted wanted = { .flow = 7 };
 	struct rec_packets packets = { 0 };
-	struct hf_glance early[CELLS], late[CELLS];
+	struct hf_packet_summary early[CELLS], late[CELLS];
 	struct rec_view first = { early, CELLS, 3 }, second = { late, CELLS, 1 };
 
 	(void)state;
@@ -121,10 +122,10 @@ static void a_packet_as_json(void **state)
 	char line[REC_LINE_MAX];
 
 	(void)state;
-	p.entry = (struct hf_glance){
+	p.entry = (struct hf_packet_summary){
 		.time = 1500000000,
 		.bits = wanted.reverse,
-		.tunnel = HF_GLANCE_LAST_CHANCE,
+		.tunnel = HF_SUMMARY_LAST_CHANCE,
 		.tcp_flags = 0x18,
 		.seq = 10,
 		.ack = 20,
@@ -133,7 +134,7 @@ static void a_packet_as_json(void **state)
 		.outer_destination = htonl(0xc0000265),
 		.other = htonl(0x00be0002),
 	};
-	p.entry.bits |= HF_GLANCE_OTHER6;
+	p.entry.bits |= HF_SUMMARY_OTHER6;
 	assert_string_equal(
 		rec_packet_json(&p, &wanted, 1000000000000000000, line),
 		"{\"time\": 1000000001.500000, \"clock\": 1500000000, \"link\": \"spine1-lb2\", "
@@ -145,9 +146,9 @@ static void a_packet_as_json(void **state)
 
 static void traffic_is_counted_by_direction(void **state)
 {
-	struct hf_glance cell[CELLS] = {
-		{ .time = 10, .tunnel = HF_GLANCE_IPIP },
-		{ .time = 20, .bits = HF_GLANCE_OUT, .tcp_flags = HF_TCP_RST },
+	struct hf_packet_summary cell[CELLS] = {
+		{ .time = 10, .tunnel = HF_SUMMARY_IPIP },
+		{ .time = 20, .bits = HF_SUMMARY_OUT, .tcp_flags = HF_TCP_RST },
 		{ .time = 30 },
 		{ .time = 40 },
 	};

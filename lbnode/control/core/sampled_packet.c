@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "lbnode/bpf/maps/service_table.h"
-#include "lib/packet/glance_read.h"
+#include "lib/packet/summary_parse.h"
 
-HF_INLINE bool hf_glance_load(const void *frame, __u32 at, void *to, __u32 length)
+HF_INLINE bool hf_summary_load(const void *frame, __u32 at, void *to, __u32 length)
 {
 	const struct hf_sample *sample = frame;
 
@@ -26,22 +26,22 @@ static struct hf_address address_of(const __u32 words[4], __u8 family)
 
 /* Reads the IP header at r->at. Returns the packet's length; 0: there is no such header. Sets
  * *has_l4 if the next header follows, which it does not in a later fragment. */
-static uint32_t read_ip(const struct hf_sample *sample, struct hf_reading *r, bool is_ipv6,
+static uint32_t read_ip(const struct hf_sample *sample, struct hf_summary_parser *r, bool is_ipv6,
 			bool *has_l4)
 {
 	const uint32_t start = r->at;
 
 	r->packet.family = 0;
-	*has_l4 = hf_glance_ip(sample, r, is_ipv6);
+	*has_l4 = hf_summary_parse_ip(sample, r, is_ipv6);
 	return r->packet.family ? r->at - start + r->rest : 0;
 }
 
 bool hf_sample_parse(const struct hf_sample *sample, const struct hf_service_table *services,
 		     struct hf_sampled_packet *packet)
 {
-	struct hf_reading r = { .is_tunnel = true };
+	struct hf_summary_parser r = { .is_tunnel = true };
 	const struct hf_packet *p = &r.packet;
-	const __be16 type = hf_glance_ethertype(sample, &r.at);
+	const __be16 type = hf_summary_ethertype(sample, &r.at);
 	bool has_l4;
 
 	if (type != bpf_htons(ETH_P_IP) && type != bpf_htons(ETH_P_IPV6))
@@ -49,9 +49,9 @@ bool hf_sample_parse(const struct hf_sample *sample, const struct hf_service_tab
 	*packet = (struct hf_sampled_packet){ .is_new_connection = sample->is_new_flow };
 	packet->bytes = read_ip(sample, &r, type == bpf_htons(ETH_P_IPV6), &has_l4);
 	if (packet->bytes && !hf_is_vip(services, p->destination, p->family)) {
-		const uint8_t inner = hf_glance_unwrap(sample, &r);
+		const uint8_t inner = hf_summary_unwrap(sample, &r);
 
-		if (!inner || r.glance.tunnel == HF_GLANCE_SECOND_CHANCE)
+		if (!inner || r.summary.tunnel == HF_SUMMARY_SECOND_CHANCE)
 			return false;
 		packet->tunnel_end = address_of(p->destination, p->family);
 		packet->bytes = read_ip(sample, &r, inner == IPPROTO_IPV6, &has_l4);
@@ -59,10 +59,10 @@ bool hf_sample_parse(const struct hf_sample *sample, const struct hf_service_tab
 	if (!packet->bytes)
 		return false;
 	if (has_l4)
-		hf_glance_l4(sample, &r, false);
+		hf_summary_parse_l4(sample, &r, false);
 	if (p->protocol == IPPROTO_TCP)
 		packet->is_new_connection =
-			(r.glance.tcp_flags & (HF_TCP_SYN | HF_TCP_ACK)) == HF_TCP_SYN;
+			(r.summary.tcp_flags & (HF_TCP_SYN | HF_TCP_ACK)) == HF_TCP_SYN;
 	packet->client = address_of(p->source, p->family);
 	packet->service = hf_service_find(services, p);
 	return true;

@@ -6,49 +6,49 @@
  *
  * Invariant: both directions of a flow have the same `flow`.
  */
-#ifndef HF_PACKET_GLANCE_H
-#define HF_PACKET_GLANCE_H
+#ifndef HF_PACKET_PACKET_SUMMARY_H
+#define HF_PACKET_PACKET_SUMMARY_H
 
 #include "lib/packet/envelope.h"
 #include "lib/packet/icmp.h"
 
-enum hf_glance_tunnel {
-	HF_GLANCE_PLAIN,
-	HF_GLANCE_IPIP,
-	HF_GLANCE_GUE,
-	HF_GLANCE_LAST_CHANCE,	 /* GUE that names another backend */
-	HF_GLANCE_SECOND_CHANCE, /* GUE from node to node: an envelope */
+enum hf_summary_tunnel {
+	HF_SUMMARY_PLAIN,
+	HF_SUMMARY_IPIP,
+	HF_SUMMARY_GUE,
+	HF_SUMMARY_LAST_CHANCE,	  /* GUE that names another backend */
+	HF_SUMMARY_SECOND_CHANCE, /* GUE from node to node: an envelope */
 };
 
-#define HF_GLANCE_REVERSE 1 /* from the greater of the flow's two ends to the other */
-#define HF_GLANCE_OUT	  2 /* sent by the device, not received */
-#define HF_GLANCE_OUTER6  4 /* the outer addresses are IPv6 */
-#define HF_GLANCE_OTHER6  8 /* the other backend's address is IPv6 */
-#define HF_GLANCE_ICMP \
+#define HF_SUMMARY_REVERSE 1 /* from the greater of the flow's two ends to the other */
+#define HF_SUMMARY_OUT	   2 /* sent by the device, not received */
+#define HF_SUMMARY_OUTER6  4 /* the outer addresses are IPv6 */
+#define HF_SUMMARY_OTHER6  8 /* the other backend's address is IPv6 */
+#define HF_SUMMARY_ICMP \
 	16 /* an ICMP error that quotes the flow, in the flow's direction as quoted */
 
-struct hf_glance {
+struct hf_packet_summary {
 	__u64 time; /* ns of CLOCK_MONOTONIC; 0: the recorder's cell is empty */
 	__u32 flow; /* set by the recorder */
 	__u32 seq;
 	__u32 ack;
-	__u32 outer_source; /* hf_glance_short(), as `outer_destination` and `other` */
+	__u32 outer_source; /* hf_summary_short_address(), as `outer_destination` and `other` */
 	__u32 outer_destination;
 	__u32 other;  /* the backend that a last chance names */
 	__u16 length; /* of the payload: TCP's or UDP's */
 	__u8 tcp_flags;
 	__u8 bits;   /* HF_GLANCE_* */
-	__u8 tunnel; /* enum hf_glance_tunnel */
+	__u8 tunnel; /* enum hf_summary_tunnel */
 	__u8 hops;   /* of a second chance */
 	__u8 icmp_type, icmp_code;
 };
 
-_Static_assert(sizeof(struct hf_glance) == 40, "a cell of the recorder's rings");
+_Static_assert(sizeof(struct hf_packet_summary) == 40, "a cell of the recorder's rings");
 
 /* Returns the part of an address that tells hosts apart. Of an IPv4 address this is all of it, and
  * of an IPv6 address the second word, because the last word of a node's tunnel source holds the
  * digest (docs/internals/formats.md). */
-HF_INLINE __u32 hf_glance_short(const __u32 address[4], __u8 family)
+HF_INLINE __u32 hf_summary_short_address(const __u32 address[4], __u8 family)
 {
 	__u32 first = address[0], second = address[1];
 

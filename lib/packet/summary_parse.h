@@ -3,48 +3,48 @@
  * Takes a glance at a packet, from its outermost IP header inwards.
  *
  * The packet may be in an skb, in a driver's memory, or in a file. So the file that includes this
- * one defines how to read it: hf_glance_load() copies `length` bytes from the offset `at`, and
+ * one defines how to read it: hf_summary_load() copies `length` bytes from the offset `at`, and
  * returns false if they are not all there.
  */
-#ifndef HF_PACKET_GLANCE_READ_H
-#define HF_PACKET_GLANCE_READ_H
+#ifndef HF_PACKET_SUMMARY_PARSE_H
+#define HF_PACKET_SUMMARY_PARSE_H
 
-#include "lib/packet/glance.h"
+#include "lib/packet/packet_summary.h"
 
-HF_INLINE bool hf_glance_load(const void *frame, __u32 at, void *to, __u32 length);
+HF_INLINE bool hf_summary_load(const void *frame, __u32 at, void *to, __u32 length);
 
-#define HF_GLANCE_GUE_WORDS 0x1f /* of GUE's first byte: the length of its options */
+#define HF_SUMMARY_GUE_WORDS 0x1f /* of GUE's first byte: the length of its options */
 
-struct hf_reading {
+struct hf_summary_parser {
 	struct hf_packet packet; /* of the innermost IP header so far: addresses, protocol, ports */
-	struct hf_glance glance;
+	struct hf_packet_summary summary;
 	__u32 at;	/* in the frame: of the IP header, then of what follows it */
 	__u16 rest;	/* of the packet, in bytes, from there on */
 	bool is_tunnel; /* known to be one: UDP to any port is GUE */
 };
 
 /* The EtherType after the VLAN tags. Stores in *at where the packet begins. */
-HF_INLINE __be16 hf_glance_ethertype(const void *frame, __u32 *at)
+HF_INLINE __be16 hf_summary_ethertype(const void *frame, __u32 *at)
 {
 	__be16 type = 0;
 
 	*at = ETH_HLEN;
-	hf_glance_load(frame, ETH_HLEN - sizeof(type), &type, sizeof(type));
+	hf_summary_load(frame, ETH_HLEN - sizeof(type), &type, sizeof(type));
 	for (int i = 0; i < HF_MAX_VLAN_TAGS; i++) {
 		if (type != bpf_htons(ETH_P_8021Q) && type != bpf_htons(ETH_P_8021AD))
 			break;
-		if (!hf_glance_load(frame, *at + 2, &type, sizeof(type)))
+		if (!hf_summary_load(frame, *at + 2, &type, sizeof(type)))
 			return 0;
 		*at += 4;
 	}
 	return type;
 }
 
-HF_INLINE bool hf_glance_ipv4(const void *frame, struct hf_reading *r)
+HF_INLINE bool hf_summary_parse_ipv4(const void *frame, struct hf_summary_parser *r)
 {
 	struct iphdr ip;
 
-	if (!hf_glance_load(frame, r->at, &ip, sizeof(ip)) || ip.version != 4)
+	if (!hf_summary_load(frame, r->at, &ip, sizeof(ip)) || ip.version != 4)
 		return false;
 	hf_copy_ipv4_addresses(&r->packet, &ip);
 	r->packet.protocol = ip.protocol;
@@ -54,11 +54,11 @@ HF_INLINE bool hf_glance_ipv4(const void *frame, struct hf_reading *r)
 }
 
 /* Extension headers are not walked. */
-HF_INLINE bool hf_glance_ipv6(const void *frame, struct hf_reading *r)
+HF_INLINE bool hf_summary_parse_ipv6(const void *frame, struct hf_summary_parser *r)
 {
 	struct ipv6hdr ip;
 
-	if (!hf_glance_load(frame, r->at, &ip, sizeof(ip)) || ip.version != 6)
+	if (!hf_summary_load(frame, r->at, &ip, sizeof(ip)) || ip.version != 6)
 		return false;
 	hf_copy_ipv6_addresses(&r->packet, &ip);
 	r->packet.protocol = ip.nexthdr;
@@ -68,7 +68,8 @@ HF_INLINE bool hf_glance_ipv6(const void *frame, struct hf_reading *r)
 }
 
 /* An option of an unknown version or kind is ignored: the tunnel counts as plain GUE. */
-HF_INLINE void hf_glance_option(const void *frame, struct hf_glance *g, __u32 at, __u32 words)
+HF_INLINE void hf_summary_parse_option(const void *frame, struct hf_packet_summary *g, __u32 at,
+				       __u32 words)
 {
 	const bool is_long = words >= HF_LAST_CHANCE6_WORDS;
 	struct hf_last_chance6 option = { 0 };
@@ -76,30 +77,30 @@ HF_INLINE void hf_glance_option(const void *frame, struct hf_glance *g, __u32 at
 	/* A last chance that asks has a token after it. */
 	if (words == HF_ENVELOPE_WORDS || words == HF_LAST_CHANCE4_WORDS ||
 	    words == HF_LAST_CHANCE4_WORDS + HF_TOKEN_WORDS) {
-		if (!hf_glance_load(frame, at, &option, sizeof(struct hf_last_chance4)))
+		if (!hf_summary_load(frame, at, &option, sizeof(struct hf_last_chance4)))
 			return;
 	} else if (words == HF_LAST_CHANCE6_WORDS ||
 		   words == HF_LAST_CHANCE6_WORDS + HF_TOKEN_WORDS) {
-		if (!hf_glance_load(frame, at, &option, sizeof(option)))
+		if (!hf_summary_load(frame, at, &option, sizeof(option)))
 			return;
 	}
 	if (option.kind == HF_ENVELOPE_SECOND_CHANCE && words == HF_ENVELOPE_WORDS) {
-		g->tunnel = HF_GLANCE_SECOND_CHANCE;
+		g->tunnel = HF_SUMMARY_SECOND_CHANCE;
 		g->hops = ((struct hf_envelope *)&option)->hops;
 	} else if (option.kind == HF_ENVELOPE_LAST_CHANCE ||
 		   option.kind == HF_ENVELOPE_LAST_CHANCE_QUERY) {
-		g->tunnel = HF_GLANCE_LAST_CHANCE;
+		g->tunnel = HF_SUMMARY_LAST_CHANCE;
 		if (is_long)
-			g->bits |= HF_GLANCE_OTHER6;
+			g->bits |= HF_SUMMARY_OTHER6;
 		g->other =
 			is_long ? option.address[1] : ((struct hf_last_chance4 *)&option)->address;
 	}
 }
 
 /* If there is a tunnel, r->at becomes the inner IP header. Returns the inner protocol, or 0. */
-HF_INLINE __u8 hf_glance_unwrap(const void *frame, struct hf_reading *r)
+HF_INLINE __u8 hf_summary_unwrap(const void *frame, struct hf_summary_parser *r)
 {
-	struct hf_glance *g = &r->glance;
+	struct hf_packet_summary *g = &r->summary;
 	struct {
 		struct udphdr udp;
 		__u8 words, protocol;
@@ -107,21 +108,21 @@ HF_INLINE __u8 hf_glance_unwrap(const void *frame, struct hf_reading *r)
 	} h;
 
 	if (r->packet.protocol == IPPROTO_IPIP || r->packet.protocol == IPPROTO_IPV6) {
-		g->tunnel = HF_GLANCE_IPIP;
+		g->tunnel = HF_SUMMARY_IPIP;
 		return r->packet.protocol;
 	}
-	if (r->packet.protocol != IPPROTO_UDP || !hf_glance_load(frame, r->at, &h, sizeof(h)) ||
+	if (r->packet.protocol != IPPROTO_UDP || !hf_summary_load(frame, r->at, &h, sizeof(h)) ||
 	    (!r->is_tunnel && h.udp.dest != bpf_htons(HF_GUE_PORT)))
 		return 0;
-	g->tunnel = HF_GLANCE_GUE;
-	h.words &= HF_GLANCE_GUE_WORDS;
-	hf_glance_option(frame, g, r->at + sizeof(h), h.words);
+	g->tunnel = HF_SUMMARY_GUE;
+	h.words &= HF_SUMMARY_GUE_WORDS;
+	hf_summary_parse_option(frame, g, r->at + sizeof(h), h.words);
 	r->at += sizeof(h) + h.words * 4;
 	return h.protocol;
 }
 
 /* Reads the ports and TCP's fields. `is_quoted`: there may be only 8 bytes of TCP's header. */
-HF_INLINE bool hf_glance_l4(const void *frame, struct hf_reading *r, bool is_quoted)
+HF_INLINE bool hf_summary_parse_l4(const void *frame, struct hf_summary_parser *r, bool is_quoted)
 {
 	__u8 protocol = r->packet.protocol;
 	struct {
@@ -133,42 +134,42 @@ HF_INLINE bool hf_glance_l4(const void *frame, struct hf_reading *r, bool is_quo
 
 	if (protocol != IPPROTO_TCP && protocol != IPPROTO_UDP)
 		return false;
-	if (!hf_glance_load(frame, r->at, &tcp, 8))
+	if (!hf_summary_load(frame, r->at, &tcp, 8))
 		return false;
 	r->packet.source_port = tcp.source;
 	r->packet.destination_port = tcp.destination;
-	r->glance.length = r->rest - sizeof(struct udphdr);
+	r->summary.length = r->rest - sizeof(struct udphdr);
 	if (protocol == IPPROTO_UDP)
 		return true;
-	r->glance.seq = bpf_ntohl(tcp.seq);
+	r->summary.seq = bpf_ntohl(tcp.seq);
 	if (is_quoted)
 		return true;
-	if (!hf_glance_load(frame, r->at, &tcp, sizeof(tcp)))
+	if (!hf_summary_load(frame, r->at, &tcp, sizeof(tcp)))
 		return false;
-	r->glance.ack = bpf_ntohl(tcp.ack);
-	r->glance.tcp_flags = tcp.flags;
-	r->glance.length = r->rest - (tcp.words >> 4) * 4;
+	r->summary.ack = bpf_ntohl(tcp.ack);
+	r->summary.tcp_flags = tcp.flags;
+	r->summary.length = r->rest - (tcp.words >> 4) * 4;
 	return true;
 }
 
-HF_INLINE bool hf_glance_ip(const void *frame, struct hf_reading *r, bool is_ipv6)
+HF_INLINE bool hf_summary_parse_ip(const void *frame, struct hf_summary_parser *r, bool is_ipv6)
 {
-	return is_ipv6 ? hf_glance_ipv6(frame, r) : hf_glance_ipv4(frame, r);
+	return is_ipv6 ? hf_summary_parse_ipv6(frame, r) : hf_summary_parse_ipv4(frame, r);
 }
 
-HF_INLINE bool hf_glance_icmp_error(const void *frame, struct hf_reading *r)
+HF_INLINE bool hf_summary_parse_icmp_error(const void *frame, struct hf_summary_parser *r)
 {
 	__u8 family = r->packet.family;
 	struct hf_icmp icmp;
 
-	if (!hf_is_icmp(&r->packet) || !hf_glance_load(frame, r->at, &icmp, sizeof(icmp)) ||
+	if (!hf_is_icmp(&r->packet) || !hf_summary_load(frame, r->at, &icmp, sizeof(icmp)) ||
 	    hf_icmp_classify(family, &icmp) != HF_ICMP_IS_ERROR)
 		return false;
-	r->glance.bits |= HF_GLANCE_ICMP;
-	r->glance.icmp_type = icmp.type;
-	r->glance.icmp_code = icmp.code;
+	r->summary.bits |= HF_SUMMARY_ICMP;
+	r->summary.icmp_type = icmp.type;
+	r->summary.icmp_code = icmp.code;
 	r->at += sizeof(icmp);
-	return hf_glance_ip(frame, r, family == 6) && hf_glance_l4(frame, r, true);
+	return hf_summary_parse_ip(frame, r, family == 6) && hf_summary_parse_l4(frame, r, true);
 }
 
 /*
@@ -176,22 +177,23 @@ HF_INLINE bool hf_glance_icmp_error(const void *frame, struct hf_reading *r)
  * a flow, or quotes one: then r->packet has the flow's addresses and ports. Otherwise r->packet has
  * only the addresses and the protocol, if they could be read.
  */
-HF_INLINE bool hf_glance_read(const void *frame, struct hf_reading *r, bool is_ipv6)
+HF_INLINE bool hf_summary_parse(const void *frame, struct hf_summary_parser *r, bool is_ipv6)
 {
 	__u8 inner;
 
-	if (!hf_glance_ip(frame, r, is_ipv6))
+	if (!hf_summary_parse_ip(frame, r, is_ipv6))
 		return false;
-	inner = hf_glance_unwrap(frame, r);
+	inner = hf_summary_unwrap(frame, r);
 	if (inner) {
-		r->glance.outer_source = hf_glance_short(r->packet.source, r->packet.family);
-		r->glance.outer_destination =
-			hf_glance_short(r->packet.destination, r->packet.family);
-		r->glance.bits |= is_ipv6 ? HF_GLANCE_OUTER6 : 0;
-		if (!hf_glance_ip(frame, r, inner == IPPROTO_IPV6))
+		r->summary.outer_source =
+			hf_summary_short_address(r->packet.source, r->packet.family);
+		r->summary.outer_destination =
+			hf_summary_short_address(r->packet.destination, r->packet.family);
+		r->summary.bits |= is_ipv6 ? HF_SUMMARY_OUTER6 : 0;
+		if (!hf_summary_parse_ip(frame, r, inner == IPPROTO_IPV6))
 			return false;
 	}
-	return hf_glance_l4(frame, r, false) || hf_glance_icmp_error(frame, r);
+	return hf_summary_parse_l4(frame, r, false) || hf_summary_parse_icmp_error(frame, r);
 }
 
 #endif
