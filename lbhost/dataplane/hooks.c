@@ -25,9 +25,10 @@
 /* At a boot, lbnode may start after lbhost. */
 #define LBNODE_ENABLED "/etc/systemd/system/multi-user.target.wants/lbnode.service"
 
-static const struct hf_tc_filter clamp = { "holdfast_out", "the MSS clamp", HF_TC_LBHOST, true };
+static const struct hf_tc_filter clamp = { "holdfast_out", "the MSS clamp", HF_TC_HANDLE_LBHOST,
+					   true };
 static const struct hf_tc_filter entry = { "holdfast_ports", "the program for incoming packets",
-					   HF_TC_LBHOST, false };
+					   HF_TC_HANDLE_LBHOST, false };
 
 static bool uses_tc(const struct host_bpf *bpf)
 {
@@ -81,7 +82,7 @@ const char *hf_hooks_why_tc(const struct hf_host_settings *s, struct hf_xdp_tria
 	for (uint32_t i = 0; i < s->interface_count; i++) {
 		const uint32_t ifindex = if_nametoindex(s->interface[i]);
 
-		if (ifindex && hf_tc_find_node(s->interface[i]))
+		if (ifindex && hf_tc_node_program_id(s->interface[i]))
 			return "this host is a node, too";
 		if (ifindex && hf_xdp_is_on(ifindex) &&
 		    !is_held(s->instance, s->interface[i], false))
@@ -229,10 +230,10 @@ void hf_hooks_restore_filters(const struct hf_host_settings *s, const struct hos
 	}
 }
 
-enum hf_tc_place hf_hooks_find_filters(const char *instance, const char *interface)
+enum hf_tc_position hf_hooks_find_filters(const char *instance, const char *interface)
 {
-	const enum hf_tc_place out = hf_tc_filter_find(&clamp, instance, interface);
-	const enum hf_tc_place in = hf_tc_filter_find(&entry, instance, interface);
+	const enum hf_tc_position out = hf_tc_filter_position(&clamp, instance, interface);
+	const enum hf_tc_position in = hf_tc_filter_position(&entry, instance, interface);
 
 	return out < in ? out : in;
 }

@@ -41,6 +41,6 @@ int hf_hooks_detach(const char *instance);
 bool hf_hooks_read_pin(const char *pin, char interface[IF_NAMESIZE], bool *is_in_tc);
 
 /* The worse place of the interface's two tc programs. */
-enum hf_tc_place hf_hooks_find_filters(const char *instance, const char *interface);
+enum hf_tc_position hf_hooks_find_filters(const char *instance, const char *interface);
 
 #endif

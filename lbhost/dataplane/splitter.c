@@ -8,11 +8,11 @@
 #define LOOPBACK "lo"
 
 static const struct hf_tc_filter splitter = { "holdfast_split", "the program for split packets",
-					      HF_TC_SPLITTER, false };
+					      HF_TC_HANDLE_SPLITTER, false };
 
 static bool is_splitter_attached(const char *instance)
 {
-	return hf_tc_filter_find(&splitter, instance, LOOPBACK) != HF_TC_MISSING;
+	return hf_tc_filter_position(&splitter, instance, LOOPBACK) != HF_TC_MISSING;
 }
 
 void hf_splitter_start(const char *instance, struct host_bpf *bpf)

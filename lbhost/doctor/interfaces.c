@@ -51,12 +51,12 @@ static void look_at_mtu(struct examination *e, const char *interface)
 
 static void look_at_tc(struct examination *e, const char *interface)
 {
-	const enum hf_tc_place place = hf_hooks_find_filters(e->instance, interface);
+	const enum hf_tc_position place = hf_hooks_find_filters(e->instance, interface);
 
 	e->lacks_program |= place == HF_TC_MISSING;
 	if (place == HF_TC_MISSING)
 		tell_fault(e, BAD, HF_HOST_FILTERS_GONE, interface);
-	else if (place == HF_TC_BEHIND)
+	else if (place == HF_TC_NOT_FIRST)
 		say(e, DOUBTFUL, interface, "systemctl restart lbhost",
 		    "another tc program runs before lbhost's, and may keep packets from them");
 }

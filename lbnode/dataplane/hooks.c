@@ -14,7 +14,7 @@
 
 static const struct hf_tc_filter send_filter = { "holdfast_send",
 						 "the program that has the kernel send",
-						 HF_TC_SENDER, false };
+						 HF_TC_HANDLE_SENDER, false };
 
 static bool has_bpffs_pin(const char *instance, const char *bpffs_pin)
 {
@@ -25,22 +25,23 @@ static bool has_bpffs_pin(const char *instance, const char *bpffs_pin)
 
 static uint32_t tc_program_id_in_bpffs(const char *instance, const char *interface)
 {
-	HF_AUTO_CLOSE int program = hf_bpffs_open(instance, HF_TC_NODE_PIN_OF(interface));
+	HF_AUTO_CLOSE int program = hf_bpffs_open(instance, HF_TC_NODE_BPFFS_PIN(interface));
 
 	return hf_bpf_program_id(program);
 }
 
 static int attach_and_save_tc(const char *instance, const char *interface, int program)
 {
-	const int err = hf_tc_filter_attach(&hf_tc_node, instance, interface, program);
+	const int err = hf_tc_filter_attach(&hf_tc_node_filter, instance, interface, program);
 
-	return err ? err : hf_bpffs_pin(instance, HF_TC_NODE_PIN_OF(interface), program);
+	return err ? err : hf_bpffs_pin(instance, HF_TC_NODE_BPFFS_PIN(interface), program);
 }
 
 /* A program can only move to the front by being removed first, so another one stands in for it. */
 static int attach_in_tc(const char *instance, const char *interface, const struct lb_bpf *bpf)
 {
-	const bool must_move = hf_tc_filter_find(&hf_tc_node, instance, interface) == HF_TC_BEHIND;
+	const bool must_move =
+		hf_tc_filter_position(&hf_tc_node_filter, instance, interface) == HF_TC_NOT_FIRST;
 	int err;
 
 	if (must_move)
@@ -66,7 +67,7 @@ int hf_node_hooks_check(const char *instance, const char *interface)
 		hf_xdp_explain_occupied(interface);
 		return -EBUSY;
 	}
-	node = hf_tc_find_node(interface);
+	node = hf_tc_node_program_id(interface);
 	if (node && node != tc_program_id_in_bpffs(instance, interface)) {
 		hf_error("interface %s already has a program of another instance; stop that, and "
 			 "end it by --detach --instance NAME (`ls %s`)",
@@ -102,27 +103,28 @@ void hf_node_hooks_restore(const char *instance, const char *interface, const st
 					     bpf_program__fd(bpf->progs.holdfast_send));
 		return;
 	}
-	if (hf_tc_filter_find(&hf_tc_node, instance, interface) == HF_TC_BEHIND &&
+	if (hf_tc_filter_position(&hf_tc_node_filter, instance, interface) == HF_TC_NOT_FIRST &&
 	    attach_in_tc(instance, interface, bpf) == 0)
 		hf_notice("another tc program had got in front of the data plane on interface %s",
 			  interface);
-	hf_tc_filter_restore(&hf_tc_node, instance, interface,
+	hf_tc_filter_restore(&hf_tc_node_filter, instance, interface,
 			     bpf_program__fd(bpf->progs.holdfast));
-	if (!has_bpffs_pin(instance, HF_TC_NODE_PIN_OF(interface)) && has_bpffs_pin(instance, NULL))
-		hf_bpffs_pin(instance, HF_TC_NODE_PIN_OF(interface),
+	if (!has_bpffs_pin(instance, HF_TC_NODE_BPFFS_PIN(interface)) &&
+	    has_bpffs_pin(instance, NULL))
+		hf_bpffs_pin(instance, HF_TC_NODE_BPFFS_PIN(interface),
 			     bpf_program__fd(bpf->progs.holdfast));
 }
 
 void hf_node_hooks_detach_filters(const char *instance, const char *interface)
 {
 	hf_tc_filter_detach(&send_filter, instance, interface);
-	hf_tc_filter_detach(&hf_tc_node, instance, interface);
+	hf_tc_filter_detach(&hf_tc_node_filter, instance, interface);
 }
 
 static bool parse_tc_bpffs_pin(const char *bpffs_pin, char interface[IF_NAMESIZE])
 {
-	return strncmp(bpffs_pin, HF_TC_NODE_PIN, strlen(HF_TC_NODE_PIN)) == 0 &&
-	       hf_xdp_link_interface(bpffs_pin + strlen(HF_TC_NODE_PIN), interface);
+	return strncmp(bpffs_pin, HF_TC_NODE_BPFFS_PREFIX, strlen(HF_TC_NODE_BPFFS_PREFIX)) == 0 &&
+	       hf_xdp_link_interface(bpffs_pin + strlen(HF_TC_NODE_BPFFS_PREFIX), interface);
 }
 
 bool hf_node_hooks_parse_bpffs_pin(const char *bpffs_pin, char interface[IF_NAMESIZE])
@@ -136,7 +138,7 @@ bool hf_node_hooks_is_attached(const char *instance, const char *interface)
 	char bpffs_pin[HF_XDP_LINK_SIZE];
 
 	return has_bpffs_pin(instance, hf_xdp_link_pin(interface, bpffs_pin)) ||
-	       has_bpffs_pin(instance, HF_TC_NODE_PIN_OF(interface));
+	       has_bpffs_pin(instance, HF_TC_NODE_BPFFS_PIN(interface));
 }
 
 /* The interfaces on which an instance works from tc. */
@@ -163,7 +165,7 @@ bool hf_node_hooks_is_running(const char *instance, int program)
 	/* An lbnode that dies between attaching and pinning leaves a program that is not found. */
 	for (uint32_t i = 0; i < in_tc.count; i++)
 		if (tc_program_id_in_bpffs(instance, in_tc.name[i]) == id ||
-		    !hf_tc_find_node(in_tc.name[i]))
+		    !hf_tc_node_program_id(in_tc.name[i]))
 			return true;
 	return hf_xdp_runs(instance, id);
 }
@@ -182,8 +184,8 @@ static void detach_from_tc(const char *instance, const char *interface)
 {
 	char path[HF_BPFFS_PATH_SIZE];
 
-	hf_tc_filter_detach(&hf_tc_node, instance, interface);
-	unlink(hf_bpffs_path(instance, HF_TC_NODE_PIN_OF(interface), path));
+	hf_tc_filter_detach(&hf_tc_node_filter, instance, interface);
+	unlink(hf_bpffs_path(instance, HF_TC_NODE_BPFFS_PIN(interface), path));
 }
 
 bool hf_node_hooks_switch_to(const char *instance, int program)

@@ -46,10 +46,10 @@ struct hf_probe_tunnel {
 /* The kernel cuts programs' names at 15 letters. */
 static const struct hf_tc_filter egress_filter = { "holdfast_probe_",
 						   "the program of checks through tunnels",
-						   HF_TC_CHECKS, true };
+						   HF_TC_HANDLE_CHECKS, true };
 static const struct hf_tc_filter ingress_filter = { "holdfast_probe_",
 						    "the program of checks through tunnels",
-						    HF_TC_CHECKS, false };
+						    HF_TC_HANDLE_CHECKS, false };
 
 static bool is_attached(const struct hf_probe_tunnel *t, uint32_t interface)
 {

@@ -432,8 +432,9 @@ void hf_interfaces_repair(struct hf_interfaces *ifaces)
 bool hf_interfaces_is_attached(const struct hf_interfaces *ifaces, uint32_t i)
 {
 	if (ifaces->mode[i] == HF_CONFIG_XDP_TC)
-		return ifaces->attached[i] && hf_tc_filter_find(&hf_tc_node, ifaces->instance,
-								ifaces->names[i]) != HF_TC_MISSING;
+		return ifaces->attached[i] &&
+		       hf_tc_filter_position(&hf_tc_node_filter, ifaces->instance,
+					     ifaces->names[i]) != HF_TC_MISSING;
 	if (ifaces->link_fds[i] > 0)
 		return hf_xdp_link_holds(ifaces->link_fds[i], ifaces->attached[i]);
 	return ifaces->attached[i] && hf_xdp_is_on(ifaces->attached[i]);

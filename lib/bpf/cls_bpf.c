@@ -34,42 +34,44 @@ static bool is_our_program(const struct hf_tc_filter *filter, uint32_t id)
 	if (program == -EPERM)
 		return true;
 	return hf_bpf_get_info_and_close(program, &info, sizeof(info)) &&
-	       (!strcmp(info.name, filter->program) || !strcmp(info.name, hf_tc_node.program));
+	       (!strcmp(info.name, filter->program) ||
+		!strcmp(info.name, hf_tc_node_filter.program));
 }
 
-enum place { VACANT, OURS, TAKEN };
+enum position { PRIORITY_FREE, PRIORITY_OURS, PRIORITY_FOREIGN };
 
-static enum place look_at_place(const struct hf_tc_filter *filter, const struct bpf_tc_hook *hook,
-				uint32_t priority)
+static enum position query_priority(const struct hf_tc_filter *filter,
+				    const struct bpf_tc_hook *hook, uint32_t priority)
 {
 	LIBBPF_OPTS(bpf_tc_opts, found, .handle = filter->handle, .priority = priority);
 
 	if (bpf_tc_query(hook, &found) < 0)
-		return VACANT;
-	return is_our_program(filter, found.prog_id) ? OURS : TAKEN;
+		return PRIORITY_FREE;
+	return is_our_program(filter, found.prog_id) ? PRIORITY_OURS : PRIORITY_FOREIGN;
 }
 
 /* Removes our filters, except the one at priority `kept`. */
-static void remove_ours(const struct hf_tc_filter *filter, const struct bpf_tc_hook *hook,
-			uint32_t kept)
+static void remove_own_filters(const struct hf_tc_filter *filter, const struct bpf_tc_hook *hook,
+			       uint32_t except_priority)
 {
 	for (uint32_t priority = 1; priority <= HF_CLS_BPF_PRIORITIES; priority++) {
 		LIBBPF_OPTS(bpf_tc_opts, options, .handle = filter->handle, .priority = priority);
 
-		if (priority != kept && look_at_place(filter, hook, priority) == OURS)
+		if (priority != except_priority &&
+		    query_priority(filter, hook, priority) == PRIORITY_OURS)
 			bpf_tc_detach(hook, &options);
 	}
 }
 
-static enum bpf_tc_attach_point side(const struct hf_tc_filter *filter)
+static enum bpf_tc_attach_point attach_point_of(const struct hf_tc_filter *filter)
 {
-	return filter->outward ? BPF_TC_EGRESS : BPF_TC_INGRESS;
+	return filter->is_egress ? BPF_TC_EGRESS : BPF_TC_INGRESS;
 }
 
 /* All filters of one priority are of the same kind. If that is not bpf, the next priority is
  * tried. */
-static int take_place(const struct hf_tc_filter *filter, const struct bpf_tc_hook *hook,
-		      int program)
+static int attach_at_first_priority(const struct hf_tc_filter *filter,
+				    const struct bpf_tc_hook *hook, int program)
 {
 	int err = -EEXIST;
 
@@ -77,12 +79,12 @@ static int take_place(const struct hf_tc_filter *filter, const struct bpf_tc_hoo
 		LIBBPF_OPTS(bpf_tc_opts, options, .handle = filter->handle, .priority = priority,
 			    .prog_fd = program, .flags = BPF_TC_F_REPLACE);
 
-		if (look_at_place(filter, hook, priority) == TAKEN)
+		if (query_priority(filter, hook, priority) == PRIORITY_FOREIGN)
 			continue;
 		err = bpf_tc_attach(hook, &options);
 		if (err)
 			continue;
-		remove_ours(filter, hook, priority);
+		remove_own_filters(filter, hook, priority);
 		return 0;
 	}
 	return err;
@@ -98,17 +100,17 @@ struct tc_dump {
 	uint32_t priorities; /* a bit for each of these filters */
 };
 
-static int dump_tc(uint16_t type, uint32_t parent, mnl_cb_t take, struct tc_dump *dump)
+static int dump_tc(uint16_t type, uint32_t parent, mnl_cb_t on_message, struct tc_dump *dump)
 {
-	char room[256] __attribute__((aligned(8)));
-	struct nlmsghdr *question = mnl_nlmsg_put_header(room);
-	struct tcmsg *tc = mnl_nlmsg_put_extra_header(question, sizeof(*tc));
+	char buffer[256] __attribute__((aligned(8)));
+	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
+	struct tcmsg *tc = mnl_nlmsg_put_extra_header(request, sizeof(*tc));
 
-	question->nlmsg_type = type;
-	question->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
+	request->nlmsg_type = type;
+	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
 	tc->tcm_ifindex = (int)dump->ifindex;
 	tc->tcm_parent = parent;
-	return hf_netlink_request(NETLINK_ROUTE, question, take, dump);
+	return hf_netlink_request(NETLINK_ROUTE, request, on_message, dump);
 }
 
 /* The kind is the first attribute. */
@@ -119,7 +121,7 @@ static bool is_of_kind(const struct nlmsghdr *message, const char *kind)
 	return mnl_attr_get_type(first) == TCA_KIND && strcmp(mnl_attr_get_str(first), kind) == 0;
 }
 
-static int take_qdisc(const struct nlmsghdr *message, void *context)
+static int parse_qdisc(const struct nlmsghdr *message, void *context)
 {
 	const struct tcmsg *tc = mnl_nlmsg_get_payload(message);
 	struct tc_dump *dump = context;
@@ -130,10 +132,10 @@ static int take_qdisc(const struct nlmsghdr *message, void *context)
 }
 
 /* Filters come in the order in which they run. Holdfast's handles differ in their last bits. */
-static int take_filter(const struct nlmsghdr *message, void *context)
+static int parse_filter(const struct nlmsghdr *message, void *context)
 {
 	const struct tcmsg *tc = mnl_nlmsg_get_payload(message);
-	const bool is_of_holdfast = (tc->tcm_handle & ~0xfU) == HF_TC_HANDLES;
+	const bool is_of_holdfast = (tc->tcm_handle & ~0xfU) == HF_TC_HANDLE_BASE;
 	struct tc_dump *dump = context;
 
 	dump->has_any = true;
@@ -143,23 +145,23 @@ static int take_filter(const struct nlmsghdr *message, void *context)
 	dump->has_any_of_holdfast |= is_of_holdfast;
 	if (tc->tcm_handle == dump->handle)
 		dump->has_ours = true;
-	else if (!dump->has_ours && (dump->handle == HF_TC_NODE || !is_of_holdfast))
+	else if (!dump->has_ours && (dump->handle == HF_TC_HANDLE_NODE || !is_of_holdfast))
 		dump->has_other_first = true;
 	return MNL_CB_OK;
 }
 
-static uint32_t parent_of(bool outward)
+static uint32_t parent_of(bool is_egress)
 {
-	return TC_H_MAKE(TC_H_CLSACT, outward ? TC_H_MIN_EGRESS : TC_H_MIN_INGRESS);
+	return TC_H_MAKE(TC_H_CLSACT, is_egress ? TC_H_MIN_EGRESS : TC_H_MIN_INGRESS);
 }
 
-static int dump_filters(bool outward, struct tc_dump *dump)
+static int dump_filters(bool is_egress, struct tc_dump *dump)
 {
-	return dump_tc(RTM_GETTFILTER, parent_of(outward), take_filter, dump);
+	return dump_tc(RTM_GETTFILTER, parent_of(is_egress), parse_filter, dump);
 }
 
 /* libbpf names a filter PROGRAM:[ID], and reading that name needs no capability. */
-static int take_filter_by_name(const struct nlmsghdr *message, void *context)
+static int parse_filter_name(const struct nlmsghdr *message, void *context)
 {
 	const struct nlattr *a[TCA_MAX + 1] = { 0 }, *options[TCA_BPF_MAX + 1] = { 0 };
 	const struct tcmsg *tc = mnl_nlmsg_get_payload(message);
@@ -181,12 +183,13 @@ static int take_filter_by_name(const struct nlmsghdr *message, void *context)
 /* Removes our program's filters with a handle that others use, too. */
 static void remove_by_name(const struct hf_tc_hook *h, uint32_t handle)
 {
-	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = (int)h->ifindex, .attach_point = side(h->filter));
+	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = (int)h->ifindex,
+		    .attach_point = attach_point_of(h->filter));
 	struct tc_dump dump = { .ifindex = h->ifindex,
 				.handle = handle,
 				.program = h->filter->program };
 
-	dump_tc(RTM_GETTFILTER, parent_of(h->filter->outward), take_filter_by_name, &dump);
+	dump_tc(RTM_GETTFILTER, parent_of(h->filter->is_egress), parse_filter_name, &dump);
 	for (uint32_t priority = 1; priority <= HF_CLS_BPF_PRIORITIES; priority++) {
 		LIBBPF_OPTS(bpf_tc_opts, options, .handle = handle, .priority = priority);
 
@@ -195,16 +198,17 @@ static void remove_by_name(const struct hf_tc_hook *h, uint32_t handle)
 	}
 }
 
-static void remove_those_of_former_releases(const struct hf_tc_hook *h)
+static void remove_legacy_filters(const struct hf_tc_hook *h)
 {
 	remove_by_name(h, COMMON_HANDLE);
-	if (h->filter->handle == HF_TC_CHECKS)
-		remove_by_name(h, HF_TC_LBHOST); /* which checks shared up to 0.2.0+20261229 */
+	/* Which checks shared up to 0.2.0+20261229. */
+	if (h->filter->handle == HF_TC_HANDLE_CHECKS)
+		remove_by_name(h, HF_TC_HANDLE_LBHOST);
 }
 
 /* lbnode and lbhost share the qdisc, and the last one to leave removes it. So the note that
  * Holdfast has added it belongs to the network namespace, and not to an instance. */
-static const char *name_of_namespace(void)
+static const char *netns_name(void)
 {
 	static char name[32];
 	struct stat namespace = { 0 };
@@ -216,18 +220,18 @@ static const char *name_of_namespace(void)
 
 void hf_clsact_forget(uint32_t ifindex)
 {
-	hf_interface_change_forget(name_of_namespace(), "clsact", ifindex);
+	hf_interface_change_forget(netns_name(), "clsact", ifindex);
 }
 
 /* If the filters can't be listed, the qdisc counts as used. The note is written first, so that a
  * program that leaves at the same time either finds it, or has already removed its filters. */
-static int remove_unused(int interface)
+static int remove_clsact_if_unused(int interface)
 {
 	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = interface,
 		    .attach_point = BPF_TC_INGRESS | BPF_TC_EGRESS);
 	struct tc_dump dump = { .ifindex = interface };
 
-	hf_interface_change_record(name_of_namespace(), "clsact", interface);
+	hf_interface_change_record(netns_name(), "clsact", interface);
 	if (dump_filters(false, &dump) || dump_filters(true, &dump) || dump.has_any_of_holdfast)
 		return -EBUSY;
 	hf_clsact_forget(interface);
@@ -242,97 +246,101 @@ int hf_clsact_set(const char *interface, bool wanted)
 
 	if (!hook.ifindex)
 		return -ENOENT;
-	err = wanted ? bpf_tc_hook_create(&hook) : remove_unused(hook.ifindex);
+	err = wanted ? bpf_tc_hook_create(&hook) : remove_clsact_if_unused(hook.ifindex);
 	if (err == -EEXIST || err == -EINVAL || err == -ENOENT)
 		return wanted;
 	return err ? err : !wanted;
 }
 
 /* The qdisc `ingress` takes filters for outgoing packets, too, and runs them on incoming ones. */
-static bool is_misplaced(const struct hf_tc_hook *h)
+static bool is_egress_on_ingress_qdisc(const struct hf_tc_hook *h)
 {
 	struct tc_dump dump = { .ifindex = h->ifindex };
 
-	return h->filter->outward && dump_tc(RTM_GETQDISC, 0, take_qdisc, &dump) == 0 &&
+	return h->filter->is_egress && dump_tc(RTM_GETQDISC, 0, parse_qdisc, &dump) == 0 &&
 	       dump.has_ingress;
 }
 
-enum hf_tc_place hf_cls_bpf_find(const struct hf_tc_hook *h)
+enum hf_tc_position hf_cls_bpf_position(const struct hf_tc_hook *h)
 {
-	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = (int)h->ifindex, .attach_point = side(h->filter));
+	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = (int)h->ifindex,
+		    .attach_point = attach_point_of(h->filter));
 	struct tc_dump dump = { .ifindex = h->ifindex, .handle = h->filter->handle };
 
-	dump_filters(h->filter->outward, &dump);
-	if (!dump.has_ours || is_misplaced(h))
+	dump_filters(h->filter->is_egress, &dump);
+	if (!dump.has_ours || is_egress_on_ingress_qdisc(h))
 		return HF_TC_MISSING;
 	for (uint32_t priority = 1; priority <= HF_CLS_BPF_PRIORITIES; priority++)
-		if (look_at_place(h->filter, &hook, priority) == OURS)
-			return dump.has_other_first ? HF_TC_BEHIND : HF_TC_FIRST;
+		if (query_priority(h->filter, &hook, priority) == PRIORITY_OURS)
+			return dump.has_other_first ? HF_TC_NOT_FIRST : HF_TC_FIRST;
 	return HF_TC_MISSING;
 }
 
-int hf_cls_bpf_open_node(uint32_t interface)
+int hf_cls_bpf_open_node_program(uint32_t interface)
 {
 	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = (int)interface, .attach_point = BPF_TC_INGRESS);
-	struct tc_dump dump = { .ifindex = interface, .handle = HF_TC_NODE };
+	struct tc_dump dump = { .ifindex = interface, .handle = HF_TC_HANDLE_NODE };
 
 	dump_filters(false, &dump);
 	for (uint32_t priority = 1; dump.has_ours && priority <= HF_CLS_BPF_PRIORITIES;
 	     priority++) {
-		LIBBPF_OPTS(bpf_tc_opts, found, .handle = HF_TC_NODE, .priority = priority);
+		LIBBPF_OPTS(bpf_tc_opts, found, .handle = HF_TC_HANDLE_NODE, .priority = priority);
 
 		if (bpf_tc_query(&hook, &found) == 0)
-			return hf_tc_node_open(found.prog_id);
+			return hf_tc_node_open_program(found.prog_id);
 	}
 	return -ENOENT;
 }
 
 /* Within a priority the newest filter runs first, and one that gets another program keeps its
  * place. So the new filter runs the node's program until the node's own is in front of it again. */
-static int take_new_place(const struct hf_tc_filter *filter, const struct bpf_tc_hook *hook,
-			  int program)
+static int attach_new_filter(const struct hf_tc_filter *filter, const struct bpf_tc_hook *hook,
+			     int program)
 {
-	HF_AUTO_CLOSE int node = filter->outward ? -ENOENT : hf_cls_bpf_open_node(hook->ifindex);
+	HF_AUTO_CLOSE int node =
+		filter->is_egress ? -ENOENT : hf_cls_bpf_open_node_program(hook->ifindex);
 	int err = 0;
 
-	if (node >= 0 && take_place(filter, hook, node) == 0) {
-		remove_ours(&hf_tc_node, hook, 0);
-		err = take_place(&hf_tc_node, hook, node);
+	if (node >= 0 && attach_at_first_priority(filter, hook, node) == 0) {
+		remove_own_filters(&hf_tc_node_filter, hook, 0);
+		err = attach_at_first_priority(&hf_tc_node_filter, hook, node);
 	}
-	return err ? err : take_place(filter, hook, program);
+	return err ? err : attach_at_first_priority(filter, hook, program);
 }
 
 int hf_cls_bpf_attach(const struct hf_tc_hook *h, int program)
 {
-	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = (int)h->ifindex, .attach_point = side(h->filter));
+	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = (int)h->ifindex,
+		    .attach_point = attach_point_of(h->filter));
 	int err = bpf_tc_hook_create(&hook);
-	enum hf_tc_place place;
+	enum hf_tc_position position;
 
 	if (err && err != -EEXIST)
 		return err;
 	if (!err)
-		hf_interface_change_record(name_of_namespace(), "clsact", h->ifindex);
-	if (is_misplaced(h))
+		hf_interface_change_record(netns_name(), "clsact", h->ifindex);
+	if (is_egress_on_ingress_qdisc(h))
 		return -EXDEV;
-	place = hf_cls_bpf_find(h);
-	if (place == HF_TC_BEHIND)
-		remove_ours(h->filter, &hook, 0);
-	err = place == HF_TC_FIRST ? take_place(h->filter, &hook, program)
-				   : take_new_place(h->filter, &hook, program);
+	position = hf_cls_bpf_position(h);
+	if (position == HF_TC_NOT_FIRST)
+		remove_own_filters(h->filter, &hook, 0);
+	err = position == HF_TC_FIRST ? attach_at_first_priority(h->filter, &hook, program)
+				      : attach_new_filter(h->filter, &hook, program);
 	if (!err)
-		remove_those_of_former_releases(h);
+		remove_legacy_filters(h);
 	return err;
 }
 
 void hf_cls_bpf_detach(const struct hf_tc_hook *h)
 {
-	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = (int)h->ifindex, .attach_point = side(h->filter));
+	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = (int)h->ifindex,
+		    .attach_point = attach_point_of(h->filter));
 	struct tc_dump dump = { .ifindex = h->ifindex };
 
-	if (dump_filters(h->filter->outward, &dump) == 0 && !dump.has_any)
+	if (dump_filters(h->filter->is_egress, &dump) == 0 && !dump.has_any)
 		return;
-	remove_ours(h->filter, &hook, 0);
-	remove_those_of_former_releases(h);
+	remove_own_filters(h->filter, &hook, 0);
+	remove_legacy_filters(h);
 }
 
 static void remove_clsact(const char *interface)
@@ -342,5 +350,5 @@ static void remove_clsact(const char *interface)
 
 void hf_clsact_remove_added(void)
 {
-	hf_interface_changes_undo(name_of_namespace(), "clsact", remove_clsact);
+	hf_interface_changes_undo(netns_name(), "clsact", remove_clsact);
 }

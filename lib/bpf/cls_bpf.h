@@ -14,7 +14,7 @@
 int hf_cls_bpf_attach(const struct hf_tc_hook *hook, int program);
 
 /* Filters of other kinds than bpf don't count, since nothing can get in front of them. */
-enum hf_tc_place hf_cls_bpf_find(const struct hf_tc_hook *hook);
+enum hf_tc_position hf_cls_bpf_position(const struct hf_tc_hook *hook);
 
 /* The qdisc stays, because others may use it by now. It does nothing by itself. */
 void hf_cls_bpf_detach(const struct hf_tc_hook *hook);
@@ -30,6 +30,6 @@ void hf_clsact_remove_added(void);
 void hf_clsact_forget(uint32_t ifindex);
 
 /* Opens a node's program on the interface (tc_node.h). Returns its descriptor, or -ENOENT. */
-int hf_cls_bpf_open_node(uint32_t ifindex);
+int hf_cls_bpf_open_node_program(uint32_t ifindex);
 
 #endif

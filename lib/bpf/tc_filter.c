@@ -14,7 +14,7 @@
 #include "lib/bpf/tcx.h"
 #include "lib/kernel/repairs.h"
 
-static void explain_failure(const struct hf_tc_filter *filter, const char *interface, int err)
+static void log_attach_failure(const struct hf_tc_filter *filter, const char *interface, int err)
 {
 	if (hf_tc_has_tcx())
 		hf_error("can't attach %s to interface %s: %s", filter->purpose, interface,
@@ -32,7 +32,8 @@ static void explain_failure(const struct hf_tc_filter *filter, const char *inter
 			 "priorities 1 to %d? See `tc filter show dev %s %s`",
 			 filter->purpose, interface,
 			 err == -EEXIST ? "no place is free" : strerror(-err),
-			 HF_CLS_BPF_PRIORITIES, interface, filter->outward ? "egress" : "ingress");
+			 HF_CLS_BPF_PRIORITIES, interface,
+			 filter->is_egress ? "egress" : "ingress");
 }
 
 static int attach_first(const struct hf_tc_hook *hook, int program)
@@ -55,42 +56,43 @@ int hf_tc_filter_attach(const struct hf_tc_filter *filter, const char *instance,
 	const int err = attach_first(&hook, program);
 
 	if (err)
-		explain_failure(filter, interface, err);
+		log_attach_failure(filter, interface, err);
 	return err;
 }
 
-enum hf_tc_place hf_tc_filter_find(const struct hf_tc_filter *filter, const char *instance,
-				   const char *interface)
+enum hf_tc_position hf_tc_filter_position(const struct hf_tc_filter *filter, const char *instance,
+					  const char *interface)
 {
 	const struct hf_tc_hook hook = { filter, instance, if_nametoindex(interface) };
-	const enum hf_tc_place place = hf_tc_has_tcx() ? hf_tcx_find(&hook) : HF_TC_MISSING;
+	const enum hf_tc_position position =
+		hf_tc_has_tcx() ? hf_tcx_position(&hook) : HF_TC_MISSING;
 
-	return place == HF_TC_MISSING ? hf_cls_bpf_find(&hook) : place;
+	return position == HF_TC_MISSING ? hf_cls_bpf_position(&hook) : position;
 }
 
 void hf_tc_filter_restore(const struct hf_tc_filter *filter, const char *instance,
 			  const char *interface, int program)
 {
 	const struct hf_tc_hook hook = { filter, instance, if_nametoindex(interface) };
-	const enum hf_tc_place place =
-		hook.ifindex ? hf_tc_filter_find(filter, instance, interface) : HF_TC_FIRST;
+	const enum hf_tc_position position =
+		hook.ifindex ? hf_tc_filter_position(filter, instance, interface) : HF_TC_FIRST;
 	char name[HF_REPAIR_NAME_SIZE];
-	bool is_news;
+	bool should_log;
 	int err;
 
 	snprintf(name, sizeof(name), "%s on interface %s", filter->purpose, interface);
-	is_news = hf_repair_record(
-		name, place == HF_TC_FIRST ? HF_REPAIR_INTACT : HF_REPAIR_MISSING, hf_now());
-	if (place == HF_TC_FIRST)
+	should_log = hf_repair_record(
+		name, position == HF_TC_FIRST ? HF_REPAIR_INTACT : HF_REPAIR_MISSING, hf_now());
+	if (position == HF_TC_FIRST)
 		return;
 	err = attach_first(&hook, program);
-	if (err && is_news)
-		explain_failure(filter, interface, err);
+	if (err && should_log)
+		log_attach_failure(filter, interface, err);
 	if (!err && hf_repair_record(name, HF_REPAIR_RESTORED, hf_now()))
 		hf_warning("interface %s had lost %s, and has it again: %s", interface,
 			   filter->purpose,
-			   place == HF_TC_BEHIND ? "another tc program had got in front of it"
-						 : "another program has removed it");
+			   position == HF_TC_NOT_FIRST ? "another tc program had got in front of it"
+						       : "another program has removed it");
 }
 
 void hf_tc_filter_detach(const struct hf_tc_filter *filter, const char *instance,
@@ -112,11 +114,11 @@ void hf_tc_filter_forget(const struct hf_tc_filter *filter, const char *instance
 	hf_clsact_forget(ifindex);
 }
 
-uint32_t hf_tc_find_node(const char *interface)
+uint32_t hf_tc_node_program_id(const char *interface)
 {
 	const uint32_t ifindex = if_nametoindex(interface);
-	HF_AUTO_CLOSE int node =
-		hf_tc_has_tcx() ? hf_tcx_open_node(ifindex) : hf_cls_bpf_open_node(ifindex);
+	HF_AUTO_CLOSE int node = hf_tc_has_tcx() ? hf_tcx_open_node_program(ifindex)
+						 : hf_cls_bpf_open_node_program(ifindex);
 
 	return hf_bpf_program_id(node);
 }

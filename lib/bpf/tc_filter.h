@@ -12,19 +12,19 @@
 /* Before Linux 6.6, a daemon knows its filters by their handles alone. lbnode and lbhost may share
  * an interface, so each purpose has its own. */
 enum hf_tc_handle {
-	HF_TC_HANDLES = 0x4840, /* Holdfast has this one and the next 15 */
-	HF_TC_LBHOST = 0x4846,
-	HF_TC_SENDER = 0x4847,
-	HF_TC_CHECKS = 0x4848,
-	HF_TC_NODE = 0x4849, /* runs before the others (tc_node.h) */
-	HF_TC_SPLITTER = 0x484a,
+	HF_TC_HANDLE_BASE = 0x4840, /* Holdfast has this one and the next 15 */
+	HF_TC_HANDLE_LBHOST = 0x4846,
+	HF_TC_HANDLE_SENDER = 0x4847,
+	HF_TC_HANDLE_CHECKS = 0x4848,
+	HF_TC_HANDLE_NODE = 0x4849, /* runs before the others (tc_node.h) */
+	HF_TC_HANDLE_SPLITTER = 0x484a,
 };
 
 struct hf_tc_filter {
 	const char *program; /* its name, of 15 letters at most */
 	const char *purpose; /* for messages: "the MSS clamp" */
 	enum hf_tc_handle handle;
-	bool outward;
+	bool is_egress;
 };
 
 /* One of them on an interface. */
@@ -34,7 +34,7 @@ struct hf_tc_hook {
 	uint32_t ifindex;
 };
 
-enum hf_tc_place { HF_TC_MISSING, HF_TC_BEHIND /* another's program */, HF_TC_FIRST };
+enum hf_tc_position { HF_TC_MISSING, HF_TC_NOT_FIRST /* another's program */, HF_TC_FIRST };
 
 /* Whether the kernel has tcx. Then no qdisc is needed, and changes are not reported by netlink. */
 bool hf_tc_has_tcx(void);
@@ -44,8 +44,8 @@ bool hf_tc_has_tcx(void);
 int hf_tc_filter_attach(const struct hf_tc_filter *filter, const char *instance,
 			const char *interface, int program);
 
-enum hf_tc_place hf_tc_filter_find(const struct hf_tc_filter *filter, const char *instance,
-				   const char *interface);
+enum hf_tc_position hf_tc_filter_position(const struct hf_tc_filter *filter, const char *instance,
+					  const char *interface);
 
 /* Attaches the program again if another program has removed it or got in front of it, which is
  * logged and noted (lib/kernel/repairs.h). Call this when tc's filters or qdiscs have changed, and
@@ -60,6 +60,6 @@ void hf_tc_filter_detach(const struct hf_tc_filter *filter, const char *instance
 void hf_tc_filter_forget(const struct hf_tc_filter *filter, const char *instance, uint32_t ifindex);
 
 /* The id of the program by which a node, of any instance, works from tc here; 0: none does. */
-uint32_t hf_tc_find_node(const char *interface);
+uint32_t hf_tc_node_program_id(const char *interface);
 
 #endif

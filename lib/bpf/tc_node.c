@@ -8,17 +8,19 @@
 
 #include "lib/bpf/bpffs.h"
 
-const struct hf_tc_filter hf_tc_node = { "holdfast", "the data plane", HF_TC_NODE, false };
+const struct hf_tc_filter hf_tc_node_filter = { "holdfast", "the data plane", HF_TC_HANDLE_NODE,
+						false };
 
-int hf_tc_node_open(uint32_t id)
+int hf_tc_node_open_program(uint32_t id)
 {
 	int found = -ENOENT;
-	glob_t pins;
+	glob_t bpffs_pins;
 
-	if (glob(HF_BPFFS_ROOT "/*/" HF_TC_NODE_PIN "*", GLOB_NOSORT, NULL, &pins) != 0)
+	if (glob(HF_BPFFS_ROOT "/*/" HF_TC_NODE_BPFFS_PREFIX "*", GLOB_NOSORT, NULL, &bpffs_pins) !=
+	    0)
 		return found;
-	for (size_t i = 0; i < pins.gl_pathc && found < 0; i++) {
-		const int program = bpf_obj_get(pins.gl_pathv[i]);
+	for (size_t i = 0; i < bpffs_pins.gl_pathc && found < 0; i++) {
+		const int program = bpf_obj_get(bpffs_pins.gl_pathv[i]);
 
 		if (program < 0)
 			continue;
@@ -27,6 +29,6 @@ int hf_tc_node_open(uint32_t id)
 		else
 			close(program);
 	}
-	globfree(&pins);
+	globfree(&bpffs_pins);
 	return found;
 }

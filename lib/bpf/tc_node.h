@@ -11,13 +11,15 @@
 #include "lib/bpf/tc_filter.h"
 #include "lib/bpf/xdp_link.h"
 
-#define HF_TC_NODE_PIN "node-tc-" /* followed by the name that an XDP link's pin would have */
-#define HF_TC_NODE_PIN_OF(interface) \
-	HF_FORMAT(HF_TC_NODE_PIN "%s", hf_xdp_link_pin(interface, (char[HF_XDP_LINK_SIZE]){ "" }))
+/* Followed by the name that an XDP link's pin would have. */
+#define HF_TC_NODE_BPFFS_PREFIX "node-tc-"
+#define HF_TC_NODE_BPFFS_PIN(interface)         \
+	HF_FORMAT(HF_TC_NODE_BPFFS_PREFIX "%s", \
+		  hf_xdp_link_pin(interface, (char[HF_XDP_LINK_SIZE]){ "" }))
 
-extern const struct hf_tc_filter hf_tc_node;
+extern const struct hf_tc_filter hf_tc_node_filter;
 
 /* Opens the program with this id if it is a node's. Returns its descriptor, or -ENOENT. */
-int hf_tc_node_open(uint32_t id);
+int hf_tc_node_open_program(uint32_t id);
 
 #endif

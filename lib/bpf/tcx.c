@@ -21,13 +21,13 @@
 #define TCX_AFTER    (1U << 4)
 #define PROGRAMS_MAX 64
 
-#define PIN_OF(hook)                                              \
+#define BPFFS_PIN_OF(hook)                                        \
 	HF_FORMAT(HF_TCX_LINK "%x-%s-%u", (hook)->filter->handle, \
-		  (hook)->filter->outward ? "out" : "in", (hook)->ifindex)
+		  (hook)->filter->is_egress ? "out" : "in", (hook)->ifindex)
 
 static enum bpf_attach_type attach_type(const struct hf_tc_hook *hook)
 {
-	return hook->filter->outward ? TCX_EGRESS : TCX_INGRESS;
+	return hook->filter->is_egress ? TCX_EGRESS : TCX_INGRESS;
 }
 
 bool hf_tc_has_tcx(void)
@@ -40,7 +40,7 @@ bool hf_tc_has_tcx(void)
 }
 
 /* Closes the link, and returns the id of its program; 0: it is not attached. */
-static uint32_t read_link(int link)
+static uint32_t read_program_id_and_close(int link)
 {
 	struct bpf_link_info info = { 0 };
 
@@ -49,46 +49,48 @@ static uint32_t read_link(int link)
 }
 
 /* Programs of all instances count, since none of them ends the chain for another's packets. */
-static bool is_holdfasts(uint32_t id, uint32_t ifindex)
+static bool is_holdfast_program(uint32_t id, uint32_t ifindex)
 {
 	char pattern[HF_BPFFS_PATH_SIZE];
 	bool found = false;
-	glob_t pins;
+	glob_t bpffs_pins;
 
 	snprintf(pattern, sizeof(pattern), HF_BPFFS_ROOT "/*/" HF_TCX_LINK "*-%u", ifindex);
-	if (glob(pattern, GLOB_NOSORT, NULL, &pins) == 0)
-		for (size_t i = 0; i < pins.gl_pathc && !found; i++)
-			found = read_link(bpf_obj_get(pins.gl_pathv[i])) == id;
-	globfree(&pins);
+	if (glob(pattern, GLOB_NOSORT, NULL, &bpffs_pins) == 0)
+		for (size_t i = 0; i < bpffs_pins.gl_pathc && !found; i++)
+			found = read_program_id_and_close(bpf_obj_get(bpffs_pins.gl_pathv[i])) ==
+				id;
+	globfree(&bpffs_pins);
 	return found;
 }
 
-enum hf_tc_place hf_tcx_find(const struct hf_tc_hook *hook)
+enum hf_tc_position hf_tcx_position(const struct hf_tc_hook *hook)
 {
 	uint32_t ids[PROGRAMS_MAX];
 	LIBBPF_OPTS(bpf_prog_query_opts, query, .prog_ids = ids, .prog_cnt = PROGRAMS_MAX);
-	const uint32_t own = read_link(hf_bpffs_open(hook->instance, PIN_OF(hook)));
-	enum hf_tc_place place = HF_TC_FIRST;
+	const uint32_t own =
+		read_program_id_and_close(hf_bpffs_open(hook->instance, BPFFS_PIN_OF(hook)));
+	enum hf_tc_position position = HF_TC_FIRST;
 
 	if (!own || bpf_prog_query_opts((int)hook->ifindex, attach_type(hook), &query))
 		return HF_TC_MISSING;
 	for (uint32_t i = 0; i < query.prog_cnt; i++) {
 		if (ids[i] == own)
-			return place;
-		if (place == HF_TC_FIRST &&
-		    (hook->filter == &hf_tc_node || !is_holdfasts(ids[i], hook->ifindex)))
-			place = HF_TC_BEHIND;
+			return position;
+		if (position == HF_TC_FIRST && (hook->filter == &hf_tc_node_filter ||
+						!is_holdfast_program(ids[i], hook->ifindex)))
+			position = HF_TC_NOT_FIRST;
 	}
 	return HF_TC_MISSING;
 }
 
-static bool has_lost_interface(void *instance, const char *pin)
+static bool has_lost_interface(void *instance, const char *bpffs_pin)
 {
-	return strncmp(pin, HF_TCX_LINK, strlen(HF_TCX_LINK)) == 0 &&
-	       !read_link(hf_bpffs_open(instance, pin));
+	return strncmp(bpffs_pin, HF_TCX_LINK, strlen(HF_TCX_LINK)) == 0 &&
+	       !read_program_id_and_close(hf_bpffs_open(instance, bpffs_pin));
 }
 
-int hf_tcx_open_node(uint32_t ifindex)
+int hf_tcx_open_node_program(uint32_t ifindex)
 {
 	uint32_t ids[PROGRAMS_MAX];
 	LIBBPF_OPTS(bpf_prog_query_opts, query, .prog_ids = ids, .prog_cnt = PROGRAMS_MAX);
@@ -96,13 +98,14 @@ int hf_tcx_open_node(uint32_t ifindex)
 
 	if (bpf_prog_query_opts((int)ifindex, TCX_INGRESS, &query) == 0)
 		for (uint32_t i = 0; i < query.prog_cnt && node < 0; i++)
-			node = hf_tc_node_open(ids[i]);
+			node = hf_tc_node_open_program(ids[i]);
 	return node;
 }
 
 static int create_link(const struct hf_tc_hook *hook, int program)
 {
-	HF_AUTO_CLOSE int node = hook->filter->outward ? -ENOENT : hf_tcx_open_node(hook->ifindex);
+	HF_AUTO_CLOSE int node =
+		hook->filter->is_egress ? -ENOENT : hf_tcx_open_node_program(hook->ifindex);
 	LIBBPF_OPTS(bpf_link_create_opts, options, .flags = node < 0 ? TCX_FIRST : TCX_AFTER);
 
 	/* Debian 12's libbpf lacks tcx.relative_fd, which the kernel reads from the same place. */
@@ -111,18 +114,19 @@ static int create_link(const struct hf_tc_hook *hook, int program)
 }
 
 /* A link can't move, and a program can't be attached twice. So the former link goes first. */
-static int replace_link(const struct hf_tc_hook *hook, const char *pin, int former, int program)
+static int replace_link(const struct hf_tc_hook *hook, const char *bpffs_pin, int old_link,
+			int program)
 {
 	int link, err;
 
-	if (former >= 0)
-		bpf_link_detach(former);
+	if (old_link >= 0)
+		bpf_link_detach(old_link);
 	link = create_link(hook, program);
 	if (link < 0)
 		return link;
 	err = hf_bpffs_make_dir(hook->instance);
 	if (!err)
-		err = hf_bpffs_pin(hook->instance, pin, link);
+		err = hf_bpffs_pin(hook->instance, bpffs_pin, link);
 	close(link);
 	hf_bpffs_unpin(hook->instance, has_lost_interface, (void *)hook->instance);
 	return err;
@@ -130,21 +134,22 @@ static int replace_link(const struct hf_tc_hook *hook, const char *pin, int form
 
 int hf_tcx_attach(const struct hf_tc_hook *hook, int program)
 {
-	const char *pin = PIN_OF(hook);
-	HF_AUTO_CLOSE int former = hf_bpffs_open(hook->instance, pin);
+	const char *bpffs_pin = BPFFS_PIN_OF(hook);
+	HF_AUTO_CLOSE int old_link = hf_bpffs_open(hook->instance, bpffs_pin);
 
-	return hf_tcx_find(hook) == HF_TC_FIRST ? bpf_link_update(former, program, NULL)
-						: replace_link(hook, pin, former, program);
+	return hf_tcx_position(hook) == HF_TC_FIRST
+		       ? bpf_link_update(old_link, program, NULL)
+		       : replace_link(hook, bpffs_pin, old_link, program);
 }
 
 void hf_tcx_detach(const struct hf_tc_hook *hook)
 {
-	const char *pin = PIN_OF(hook);
+	const char *bpffs_pin = BPFFS_PIN_OF(hook);
 	char path[HF_BPFFS_PATH_SIZE];
-	HF_AUTO_CLOSE int link = hf_bpffs_open(hook->instance, pin);
+	HF_AUTO_CLOSE int link = hf_bpffs_open(hook->instance, bpffs_pin);
 
 	if (link < 0)
 		return;
 	bpf_link_detach(link);
-	unlink(hf_bpffs_path(hook->instance, pin, path));
+	unlink(hf_bpffs_path(hook->instance, bpffs_pin, path));
 }

@@ -10,11 +10,11 @@
  * a negative errno. */
 int hf_tcx_attach(const struct hf_tc_hook *hook, int program);
 
-enum hf_tc_place hf_tcx_find(const struct hf_tc_hook *hook);
+enum hf_tc_position hf_tcx_position(const struct hf_tc_hook *hook);
 
 void hf_tcx_detach(const struct hf_tc_hook *hook);
 
 /* Opens a node's program on the interface (tc_node.h). Returns its descriptor, or -ENOENT. */
-int hf_tcx_open_node(uint32_t ifindex);
+int hf_tcx_open_node_program(uint32_t ifindex);
 
 #endif

@@ -77,33 +77,33 @@ static void ours_gets_in_front_again(void **state)
 	const int program = bpf_program__fd(programs->progs.holdfast_test);
 
 	(void)state;
-	assert_int_equal(hf_tc_filter_find(&filter, INSTANCE, "eth0"), HF_TC_MISSING);
+	assert_int_equal(hf_tc_filter_position(&filter, INSTANCE, "eth0"), HF_TC_MISSING);
 	assert_int_equal(hf_tc_filter_attach(&filter, INSTANCE, "eth0", program), 0);
 	assert_int_equal(hf_tc_filter_attach(&filter, INSTANCE, "eth0", program), 0);
-	assert_int_equal(hf_tc_filter_find(&filter, INSTANCE, "eth0"), HF_TC_FIRST);
+	assert_int_equal(hf_tc_filter_position(&filter, INSTANCE, "eth0"), HF_TC_FIRST);
 	let_other_get_in_front();
-	assert_int_equal(hf_tc_filter_find(&filter, INSTANCE, "eth0"), HF_TC_BEHIND);
+	assert_int_equal(hf_tc_filter_position(&filter, INSTANCE, "eth0"), HF_TC_NOT_FIRST);
 	hf_tc_filter_restore(&filter, INSTANCE, "eth0", program);
-	assert_int_equal(hf_tc_filter_find(&filter, INSTANCE, "eth0"), HF_TC_FIRST);
+	assert_int_equal(hf_tc_filter_position(&filter, INSTANCE, "eth0"), HF_TC_FIRST);
 	hf_tc_filter_detach(&filter, INSTANCE, "eth0");
-	assert_int_equal(hf_tc_filter_find(&filter, INSTANCE, "eth0"), HF_TC_MISSING);
+	assert_int_equal(hf_tc_filter_position(&filter, INSTANCE, "eth0"), HF_TC_MISSING);
 }
 
 static void a_node_stays_in_front_of_later_programs(void **state)
 {
-	const struct hf_tc_filter later = { "holdfast_test", "the test's program", HF_TC_LBHOST,
-					    false };
+	const struct hf_tc_filter later = { "holdfast_test", "the test's program",
+					    HF_TC_HANDLE_LBHOST, false };
 	const int node = bpf_program__fd(programs->progs.accept_first);
 
 	(void)state;
-	assert_int_equal(hf_tc_filter_attach(&hf_tc_node, INSTANCE, "eth0", node), 0);
-	assert_int_equal(hf_bpffs_pin(INSTANCE, HF_TC_NODE_PIN_OF("eth0"), node), 0);
+	assert_int_equal(hf_tc_filter_attach(&hf_tc_node_filter, INSTANCE, "eth0", node), 0);
+	assert_int_equal(hf_bpffs_pin(INSTANCE, HF_TC_NODE_BPFFS_PIN("eth0"), node), 0);
 	assert_int_equal(hf_tc_filter_attach(&later, INSTANCE, "eth0",
 					     bpf_program__fd(programs->progs.holdfast_test)),
 			 0);
-	assert_int_equal(hf_tc_find_node("eth0"), hf_bpf_program_id(node));
-	assert_int_equal(hf_tc_filter_find(&hf_tc_node, INSTANCE, "eth0"), HF_TC_FIRST);
-	assert_int_equal(hf_tc_filter_find(&later, INSTANCE, "eth0"), HF_TC_FIRST);
+	assert_int_equal(hf_tc_node_program_id("eth0"), hf_bpf_program_id(node));
+	assert_int_equal(hf_tc_filter_position(&hf_tc_node_filter, INSTANCE, "eth0"), HF_TC_FIRST);
+	assert_int_equal(hf_tc_filter_position(&later, INSTANCE, "eth0"), HF_TC_FIRST);
 }
 
 static void add_ingress_qdisc(const char *interface)
@@ -128,7 +128,7 @@ static void an_outgoing_program_never_lands_on_an_ingress_qdisc(void **state)
 	assert_int_equal(hf_tc_filter_attach(&filter, INSTANCE, "eth1",
 					     bpf_program__fd(programs->progs.holdfast_test)),
 			 hf_tc_has_tcx() ? 0 : -EXDEV);
-	assert_int_equal(hf_tc_filter_find(&filter, INSTANCE, "eth1"),
+	assert_int_equal(hf_tc_filter_position(&filter, INSTANCE, "eth1"),
 			 hf_tc_has_tcx() ? HF_TC_FIRST : HF_TC_MISSING);
 }
 
@@ -141,7 +141,7 @@ static bool leave_in_turn(const struct hf_tc_hook *first, const struct hf_tc_hoo
 	assert_int_equal(hf_cls_bpf_attach(second, program), 0);
 	hf_cls_bpf_detach(first);
 	hf_clsact_remove_added();
-	assert_int_not_equal(hf_cls_bpf_find(second), HF_TC_MISSING);
+	assert_int_not_equal(hf_cls_bpf_position(second), HF_TC_MISSING);
 	hf_cls_bpf_detach(second);
 	hf_clsact_remove_added();
 	return hf_clsact_set("eth2", true);
@@ -149,7 +149,8 @@ static bool leave_in_turn(const struct hf_tc_hook *first, const struct hf_tc_hoo
 
 static void the_last_program_to_leave_removes_clsact(void **state)
 {
-	const struct hf_tc_filter checks = { "holdfast_test", "checks", HF_TC_CHECKS, false };
+	const struct hf_tc_filter checks = { "holdfast_test", "checks", HF_TC_HANDLE_CHECKS,
+					     false };
 	const struct hf_tc_hook node = { &checks, "node", if_nametoindex("eth2") };
 	const struct hf_tc_hook host = { &filter, "host", if_nametoindex("eth2") };
 
@@ -161,7 +162,7 @@ static void the_last_program_to_leave_removes_clsact(void **state)
 /* Up to 0.2.0+20261229, checks had the same handle as lbhost. */
 static void filters_with_a_former_handle_are_removed(void **state)
 {
-	const struct hf_tc_filter checks = { "holdfast_test", "checks", HF_TC_CHECKS, true };
+	const struct hf_tc_filter checks = { "holdfast_test", "checks", HF_TC_HANDLE_CHECKS, true };
 	const struct hf_tc_hook now = { &checks, INSTANCE, if_nametoindex("eth2") };
 	const struct hf_tc_hook former = { &filter, INSTANCE, if_nametoindex("eth2") };
 	const int program = bpf_program__fd(programs->progs.holdfast_test);
@@ -170,16 +171,16 @@ static void filters_with_a_former_handle_are_removed(void **state)
 	(void)state;
 	assert_int_equal(hf_cls_bpf_attach(&former, program), 0);
 	assert_int_equal(hf_cls_bpf_attach(&now, program), 0);
-	assert_int_equal(hf_cls_bpf_find(&former), HF_TC_MISSING);
+	assert_int_equal(hf_cls_bpf_position(&former), HF_TC_MISSING);
 
 	assert_int_equal(hf_cls_bpf_attach(&former, program), 0);
 	hf_cls_bpf_detach(&now);
-	assert_int_equal(hf_cls_bpf_find(&former), HF_TC_MISSING);
+	assert_int_equal(hf_cls_bpf_position(&former), HF_TC_MISSING);
 
 	assert_int_equal(hf_cls_bpf_attach(&former, of_lbhost), 0);
 	assert_int_equal(hf_cls_bpf_attach(&now, program), 0);
 	hf_cls_bpf_detach(&now);
-	assert_int_equal(hf_cls_bpf_find(&former), HF_TC_FIRST);
+	assert_int_equal(hf_cls_bpf_position(&former), HF_TC_FIRST);
 }
 
 static void a_refused_change_of_mode_leaves_the_former_program(void **state)

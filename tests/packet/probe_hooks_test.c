@@ -57,9 +57,9 @@ static void change_network(const char *command)
 
 static bool has_program(const char *interface)
 {
-	const struct hf_tc_filter out = { "holdfast_probe_", "checks", HF_TC_CHECKS, true };
+	const struct hf_tc_filter out = { "holdfast_probe_", "checks", HF_TC_HANDLE_CHECKS, true };
 
-	return hf_tc_filter_find(&out, INSTANCE, interface) == HF_TC_FIRST;
+	return hf_tc_filter_position(&out, INSTANCE, interface) == HF_TC_FIRST;
 }
 
 static size_t count_pins(void)
