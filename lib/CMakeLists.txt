@@ -24,17 +24,17 @@ add_library(holdfast STATIC
     cluster/stamp.c
     config/budget.c
     config/certificate.c
-    config/check.c
-    config/check_bgp.c
-    config/check_cluster.c
-    config/check_cookie.c
-    config/check_files.c
-    config/check_health.c
-    config/check_pools.c
-    config/check_quic.c
-    config/check_routes.c
-    config/check_services.c
-    config/check_steady.c
+    config/validate.c
+    config/validate_bgp.c
+    config/validate_cluster.c
+    config/validate_cookie.c
+    config/validate_files.c
+    config/validate_health.c
+    config/validate_pools.c
+    config/validate_quic.c
+    config/validate_routes.c
+    config/validate_services.c
+    config/validate_l2.c
     config/client_list.c
     config/config.c
     config/digest.c

@@ -577,7 +577,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${PROJECT_SOURCE_DIR}/lbnode/keep/saved_config.c ${rollout} ${lib}/config/summary.c ${lib}/config/text_digest.c
             ${config}
             ${PROJECT_SOURCE_DIR}/bgp/files.c ${PROJECT_SOURCE_DIR}/bgp/core/announce.c
-            ${lib}/socket/last_words.c ${lib}/socket/program.c
+            ${lib}/socket/last_error.c ${lib}/socket/program.c
             ${lib}/cluster/kv_store.c ${lib}/base/lateness.c ${lib}/base/log.c ${lib}/cluster/record.c ${lib}/cluster/stamp.c
             ${lib}/base/replace_file.c ${lib}/base/text_file.c ${lib}/base/time.c)
     target_link_options(kept_fuzz PRIVATE -Wl,--wrap=open,--wrap=fopen)

@@ -274,7 +274,7 @@ static void take_virtual_server(struct hf_import *import, const struct hf_statem
 	complete_reals(server);
 }
 
-/* Seconds. The limits are those of lib/config/check.c. */
+/* Seconds. The limits are those of lib/config/validate.c. */
 #define TIMEOUT_LEAST 4
 #define TIMEOUT_MAX   604800
 

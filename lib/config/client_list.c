@@ -100,8 +100,8 @@ static int validate_client_rule(const struct hf_yaml_node *texts, const struct h
 	return file ? register_client_file(file, config, rule, allows) : 0;
 }
 
-int hf_config_check_clients(const struct hf_yaml_node *w, struct hf_config *config,
-			    struct hf_config_service *s)
+int hf_config_validate_clients(const struct hf_yaml_node *w, struct hf_config *config,
+			       struct hf_config_service *s)
 {
 	const struct hf_client_list *allowed;
 

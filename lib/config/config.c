@@ -189,7 +189,7 @@ static int load_text(struct hf_config_text *text, const struct hf_config **confi
 	if (!err)
 		err = fill_section(loaded, hf_config_keys, root, (char *)&loaded->config);
 	if (!err)
-		err = hf_config_check(root, &loaded->config);
+		err = hf_config_validate(root, &loaded->config);
 	hf_yaml_free(root);
 	if (err) {
 		free_loaded(loaded);

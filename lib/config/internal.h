@@ -53,52 +53,53 @@ bool hf_config_name_is_valid(const char *name);
  * similar. */
 const char *hf_config_similar_key(const char *key);
 
-/* check.c: everything, by all checks below. */
-int hf_config_check(const struct hf_yaml_node *root, struct hf_config *config);
+/* validate.c: everything, by all checks below. */
+int hf_config_validate(const struct hf_yaml_node *root, struct hf_config *config);
 
-/* check_pools.c: all pools and the backends that the file lists. The node must be checked. */
-int hf_config_check_pools(const struct hf_yaml_node *root, struct hf_config *config);
+/* validate_pools.c: all pools and the backends that the file lists. The node must be checked. */
+int hf_config_validate_pools(const struct hf_yaml_node *root, struct hf_config *config);
 
-/* check_cookie.c: the cookies of a pool. */
-int hf_config_check_cookie(const struct hf_yaml_node *w, struct hf_config_pool *pool,
-			   bool node_has_addresses);
+/* validate_cookie.c: the cookies of a pool. */
+int hf_config_validate_cookie(const struct hf_yaml_node *w, struct hf_config_pool *pool,
+			      bool node_has_addresses);
 
-/* check_quic.c: the connection IDs of a pool. */
-int hf_config_check_quic(const struct hf_yaml_node *w, struct hf_config_pool *pool);
+/* validate_quic.c: the connection IDs of a pool. */
+int hf_config_validate_quic(const struct hf_yaml_node *w, struct hf_config_pool *pool);
 
-/* check_services.c: all services. Pools must be checked. */
-int hf_config_check_services(const struct hf_yaml_node *root, struct hf_config *config);
+/* validate_services.c: all services. Pools must be checked. */
+int hf_config_validate_services(const struct hf_yaml_node *root, struct hf_config *config);
 /* One service by itself, whose pool must be `first_pool` or a later one. */
-int hf_config_check_service(const struct hf_yaml_node *w, struct hf_config *config,
-			    uint32_t first_pool, struct hf_config_service *service);
+int hf_config_validate_service(const struct hf_yaml_node *w, struct hf_config *config,
+			       uint32_t first_pool, struct hf_config_service *service);
 
 /* client_list.c: a service's lists of clients, and the text of one of their files. The latter may
  * also return -ENOMEM. */
-int hf_config_check_clients(const struct hf_yaml_node *w, struct hf_config *config,
-			    struct hf_config_service *service);
+int hf_config_validate_clients(const struct hf_yaml_node *w, struct hf_config *config,
+			       struct hf_config_service *service);
 int hf_config_load_client_file(struct hf_config *config, struct hf_client_list *list,
 			       const struct hf_config_text *text);
 
-/* check_health.c: how a pool's backends are checked, and where its other members come from.
+/* validate_health.c: how a pool's backends are checked, and where its other members come from.
  * Services must be checked. */
-int hf_config_check_health(const struct hf_yaml_node *w, struct hf_config *config, uint32_t index);
-int hf_config_check_discover(const struct hf_yaml_node *w, const struct hf_config_pool *pool);
+int hf_config_validate_health(const struct hf_yaml_node *w, struct hf_config *config,
+			      uint32_t index);
+int hf_config_validate_discover(const struct hf_yaml_node *w, const struct hf_config_pool *pool);
 
-/* check_cluster.c: the cluster, where other nodes find this one, and metrics. */
-int hf_config_check_cluster(const struct hf_yaml_node *root, struct hf_config *config);
+/* validate_cluster.c: the cluster, where other nodes find this one, and metrics. */
+int hf_config_validate_cluster(const struct hf_yaml_node *root, struct hf_config *config);
 
-/* check_bgp.c: how VIPs are announced. */
-int hf_config_check_bgp(const struct hf_yaml_node *root, struct hf_config *config);
+/* validate_bgp.c: how VIPs are announced. */
+int hf_config_validate_bgp(const struct hf_yaml_node *root, struct hf_config *config);
 
-/* check_steady.c: VIPs by ARP, and virtual next hops. All else must be checked. */
-int hf_config_check_steady(const struct hf_yaml_node *root, struct hf_config *config);
+/* validate_l2.c: VIPs by ARP, and virtual next hops. All else must be checked. */
+int hf_config_validate_l2(const struct hf_yaml_node *root, struct hf_config *config);
 
-/* check_files.c: the limits of service files. The look-up returns NULL if a file has none. */
-int hf_config_check_files(const struct hf_yaml_node *root, struct hf_config *config);
+/* validate_files.c: the limits of service files. The look-up returns NULL if a file has none. */
+int hf_config_validate_files(const struct hf_yaml_node *root, struct hf_config *config);
 const struct hf_config_file_limit *hf_config_find_file_limit(const struct hf_config *config,
 							     const char *path);
 
-/* check_routes.c: BGP sessions and ranges of VIPs. */
-int hf_config_check_routes(const struct hf_yaml_node *root, struct hf_config *config);
+/* validate_routes.c: BGP sessions and ranges of VIPs. */
+int hf_config_validate_routes(const struct hf_yaml_node *root, struct hf_config *config);
 
 #endif

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* The keys of the configuration file: their nesting, members, defaults and ranges, and whether they
- * count in the digest. Rules that involve several keys are in check.c and its neighbours. */
+ * count in the digest. Rules that involve several keys are in validate.c and its neighbours. */
 #include "lib/config/schema.h"
 
 #include <arpa/nameser.h>

@@ -62,7 +62,7 @@ static int validate_pool_alone(const struct hf_config *config, struct hf_yaml_no
 	list.count = 1;
 	root.entries = (struct hf_yaml_node *[]){ root.entries[list.index - 1], &list };
 	root.count = 2;
-	return hf_config_check_pools(&root, &alone);
+	return hf_config_validate_pools(&root, &alone);
 }
 
 static int index_backends(struct file_merge *l, const struct hf_config_pool *pool)
@@ -193,7 +193,7 @@ static int merge_service(struct file_merge *l, struct hf_yaml_node *w)
 	bool is_new;
 
 	if (read_file_entry(c, w, hf_config_service_keys, &s) < 0 ||
-	    hf_config_check_service(w, c, l->first_pool, &s) < 0 ||
+	    hf_config_validate_service(w, c, l->first_pool, &s) < 0 ||
 	    validate_no_conflicts(l, w, &s) < 0)
 		return -EINVAL;
 	if (c->service_count == HF_CONFIG_SERVICES_MAX)
@@ -236,7 +236,7 @@ static int set_up_health_check(const struct hf_yaml_node *w, struct hf_config *c
 	struct hf_config_pool *pool = &c->pools[index];
 
 	pool->check.needs_lbhost = c->is_for_kubernetes && pool->encapsulation != HF_CONFIG_DIRECT;
-	if (hf_config_check_health(w, c, index) < 0)
+	if (hf_config_validate_health(w, c, index) < 0)
 		return -EINVAL;
 	if (pool->check.needs_lbhost && !pool->check.type)
 		pool->check = lbhost_only;

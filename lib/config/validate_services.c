@@ -22,7 +22,7 @@ static bool can_be_served(uint8_t protocol)
 	return !memchr(others, protocol, sizeof(others));
 }
 
-static int check_protocol(const struct hf_yaml_node *w, uint8_t *protocol)
+static int validate_protocol(const struct hf_yaml_node *w, uint8_t *protocol)
 {
 	const char *text = hf_yaml_get_text(w, "protocol");
 
@@ -40,7 +40,7 @@ static bool has_ports(uint8_t protocol)
 	return protocol == IPPROTO_TCP || protocol == IPPROTO_UDP;
 }
 
-static int check_ports(const struct hf_yaml_node *w, struct hf_config_service *s)
+static int validate_ports(const struct hf_yaml_node *w, struct hf_config_service *s)
 {
 	const char *text = hf_yaml_get_text(w, "port");
 	char protocol[HF_PROTOCOL_TEXT];
@@ -73,17 +73,17 @@ static int find_service_pool(const struct hf_yaml_node *w, const struct hf_confi
 }
 
 /* lbhost would mistake a client's datagrams to this port for tunnels inside tunnels. */
-static int check_tunnel_port(const struct hf_yaml_node *w, const struct hf_config *config,
-			     const struct hf_config_service *service)
+static int validate_tunnel_port(const struct hf_yaml_node *w, const struct hf_config *config,
+				const struct hf_config_service *service)
 {
-	bool taken = service->port == HF_GUE_PORT;
+	bool is_tunnel_port = service->port == HF_GUE_PORT;
 
 	if (service->protocol != IPPROTO_UDP || service->port != service->last_port)
 		return 0;
 	for (uint32_t p = 0; p < config->pool_count; p++)
-		taken |= config->pools[p].encapsulation == HF_CONFIG_GUE &&
-			 config->pools[p].gue_port == service->port;
-	if (!taken)
+		is_tunnel_port |= config->pools[p].encapsulation == HF_CONFIG_GUE &&
+				  config->pools[p].gue_port == service->port;
+	if (!is_tunnel_port)
 		return 0;
 	return hf_config_fault(
 		w, "port",
@@ -92,7 +92,7 @@ static int check_tunnel_port(const struct hf_yaml_node *w, const struct hf_confi
 		service->port);
 }
 
-static int check_vips(const struct hf_yaml_node *w, struct hf_prefix *vips)
+static int validate_vips(const struct hf_yaml_node *w, struct hf_prefix *vips)
 {
 	const char *text = hf_yaml_get_text(w, "address");
 
@@ -118,17 +118,18 @@ static int check_vips(const struct hf_yaml_node *w, struct hf_prefix *vips)
 	return 0;
 }
 
-int hf_config_check_service(const struct hf_yaml_node *w, struct hf_config *config,
-			    uint32_t first_pool, struct hf_config_service *service)
+int hf_config_validate_service(const struct hf_yaml_node *w, struct hf_config *config,
+			       uint32_t first_pool, struct hf_config_service *service)
 {
-	if (check_vips(w, &service->vips) < 0 || check_protocol(w, &service->protocol) < 0 ||
-	    check_ports(w, service) < 0 ||
+	if (validate_vips(w, &service->vips) < 0 || validate_protocol(w, &service->protocol) < 0 ||
+	    validate_ports(w, service) < 0 ||
 	    find_service_pool(w, config, first_pool, &service->pool) < 0)
 		return -EINVAL;
 	if (service->mptcp && (service->protocol != IPPROTO_TCP || service->stateless))
 		return hf_config_fault(w, "mptcp",
 				       "needs protocol tcp, and contradicts stateless; remove it");
-	return check_tunnel_port(w, config, service) ?: hf_config_check_clients(w, config, service);
+	return validate_tunnel_port(w, config, service)
+		       ?: hf_config_validate_clients(w, config, service);
 }
 
 static bool same_but_ports(const struct hf_config_service *a, const struct hf_config_service *b)
@@ -147,7 +148,8 @@ static const char *format_service(const struct hf_config_service *s, char *text,
 
 /* Whether two ranges of ports overlap in part. One may contain the other: then the narrower one
  * counts. */
-static bool is_crossing(const struct hf_config_service *a, const struct hf_config_service *b)
+static bool ports_overlap_partly(const struct hf_config_service *a,
+				 const struct hf_config_service *b)
 {
 	return a->port < b->port && b->port <= a->last_port && a->last_port < b->last_port;
 }
@@ -157,7 +159,7 @@ static bool is_crossing(const struct hf_config_service *a, const struct hf_confi
 
 /* The services are sorted: those with the same VIPs and protocol are adjacent, in the order of
  * their first ports. */
-static int check_overlaps(const struct hf_yaml_node *list, const struct hf_sortable *s)
+static int validate_overlaps(const struct hf_yaml_node *list, const struct hf_sortable *s)
 {
 	const struct hf_sortable *ranges[RANGES_MAX];
 	uint32_t range_count = 0;
@@ -165,24 +167,24 @@ static int check_overlaps(const struct hf_yaml_node *list, const struct hf_sorta
 
 	for (uint32_t i = 0; i < list->count; i++) {
 		const struct hf_yaml_node *w = list->entries[s[i].index];
-		const struct hf_config_service *now = s[i].entry,
-					       *before = i ? s[i - 1].entry : NULL;
+		const struct hf_config_service *current = s[i].entry,
+					       *previous = i ? s[i - 1].entry : NULL;
 
-		if (before && hf_config_is_same_service(before, now))
+		if (previous && hf_config_is_same_service(previous, current))
 			return hf_config_fault(w, "address", "%s is already the service in line %u",
-					       format_service(now, text, sizeof(text)),
+					       format_service(current, text, sizeof(text)),
 					       list->entries[s[i - 1].index]->line);
-		if (!before || !same_but_ports(before, now))
+		if (!previous || !same_but_ports(previous, current))
 			range_count = 0;
 		for (uint32_t r = 0; r < range_count; r++)
-			if (is_crossing(ranges[r]->entry, now))
+			if (ports_overlap_partly(ranges[r]->entry, current))
 				return hf_config_fault(
 					w, "port",
 					"%s partly overlaps the service in line %u; let one "
 					"contain the other, or separate them",
-					format_service(now, text, sizeof(text)),
+					format_service(current, text, sizeof(text)),
 					list->entries[ranges[r]->index]->line);
-		if (now->port == now->last_port)
+		if (current->port == current->last_port)
 			continue;
 		if (range_count == RANGES_MAX)
 			return hf_config_fault(
@@ -224,19 +226,19 @@ static int collect_lengths(const struct hf_yaml_node *list, const struct hf_conf
 	return 0;
 }
 
-static int order_prefixes(const struct hf_prefix *l, const struct hf_prefix *r)
+static int compare_prefixes(const struct hf_prefix *l, const struct hf_prefix *r)
 {
 	int order = hf_config_compare_addresses(&l->address, &r->address);
 
 	return order ? order : (int)l->length - (int)r->length;
 }
 
-static int order_vips_and_service(const void *vips, const void *entry)
+static int compare_vips_with_service(const void *vips, const void *entry)
 {
 	const struct hf_sortable *s = entry;
 	const struct hf_config_service *service = s->entry;
 
-	return order_prefixes(vips, &service->vips);
+	return compare_prefixes(vips, &service->vips);
 }
 
 /* Returns the service that has the address as a VIP, or NULL. */
@@ -246,20 +248,20 @@ static const struct hf_sortable *find_vips(const struct hf_address *address,
 {
 	struct hf_prefix vips = hf_prefix_of(address, 8 * hf_address_length(address->family));
 	const struct hf_sortable *found =
-		bsearch(&vips, s, count, sizeof(*s), order_vips_and_service);
+		bsearch(&vips, s, count, sizeof(*s), compare_vips_with_service);
 
 	for (uint32_t i = 0; i < lengths->count && !found; i++) {
 		if (lengths->list[i]->address.family != address->family)
 			continue;
 		vips = hf_prefix_of(address, lengths->list[i]->length);
-		found = bsearch(&vips, s, count, sizeof(*s), order_vips_and_service);
+		found = bsearch(&vips, s, count, sizeof(*s), compare_vips_with_service);
 	}
 	return found;
 }
 
 /* Checks that no VIP is a backend's own address. */
-static int check_circles(const struct hf_yaml_node *list, const struct hf_config *config,
-			 const struct hf_sortable *s)
+static int validate_no_loops(const struct hf_yaml_node *list, const struct hf_config *config,
+			     const struct hf_sortable *s)
 {
 	struct lengths lengths = { .count = 0 };
 
@@ -284,10 +286,10 @@ static int check_circles(const struct hf_yaml_node *list, const struct hf_config
 	return 0;
 }
 
-static int order_services(const void *left, const void *right)
+static int compare_services(const void *left, const void *right)
 {
 	const struct hf_config_service *l = left, *r = right;
-	int order = order_prefixes(&l->vips, &r->vips);
+	int order = compare_prefixes(&l->vips, &r->vips);
 
 	if (!order)
 		order = (int)l->protocol - (int)r->protocol;
@@ -296,7 +298,7 @@ static int order_services(const void *left, const void *right)
 	return order ? order : (int)r->last_port - (int)l->last_port;
 }
 
-int hf_config_check_services(const struct hf_yaml_node *root, struct hf_config *config)
+int hf_config_validate_services(const struct hf_yaml_node *root, struct hf_config *config)
 {
 	const struct hf_yaml_node *list = hf_yaml_get(root, "services");
 	struct hf_sortable *s;
@@ -305,15 +307,16 @@ int hf_config_check_services(const struct hf_yaml_node *root, struct hf_config *
 	if (!list)
 		return 0;
 	for (uint32_t i = 0; i < config->service_count; i++)
-		if (hf_config_check_service(list->entries[i], config, 0, &config->services[i]) < 0)
+		if (hf_config_validate_service(list->entries[i], config, 0, &config->services[i]) <
+		    0)
 			return -EINVAL;
 	s = hf_config_sort(config->services, config->service_count, sizeof(*config->services),
-			   order_services);
+			   compare_services);
 	if (!s)
 		return hf_config_fault(list, "", "out of memory");
-	err = check_overlaps(list, s);
+	err = validate_overlaps(list, s);
 	if (!err)
-		err = check_circles(list, config, s);
+		err = validate_no_loops(list, config, s);
 	free(s);
 	return err;
 }

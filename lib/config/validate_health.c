@@ -13,7 +13,7 @@
 #define PATH_LENGTH_MAX 1024
 
 /* A key that only some types of check have. */
-struct key {
+struct typed_key {
 	const char *name;
 	uint32_t types;
 	bool is_needed; /* by these types */
@@ -22,7 +22,7 @@ struct key {
 #define TYPE(name) (1U << HF_CONFIG_CHECK_##name)
 #define HTTP	   (TYPE(HTTP) | TYPE(HTTPS))
 
-static int check_timeout(const struct hf_yaml_node *w, struct hf_config_check *check)
+static int validate_timeout(const struct hf_yaml_node *w, struct hf_config_check *check)
 {
 	check->timeout_ms = check->interval_ms / 2 < 1000 ? check->interval_ms / 2 : 1000;
 	return hf_config_read_number(hf_yaml_get(w, "timeout"), HF_KEY_TIME, TIMEOUT_MIN,
@@ -30,7 +30,7 @@ static int check_timeout(const struct hf_yaml_node *w, struct hf_config_check *c
 }
 
 /* "200", "200-399". */
-static int check_status(const struct hf_yaml_node *w, struct hf_config_check *check)
+static int validate_status(const struct hf_yaml_node *w, struct hf_config_check *check)
 {
 	const char *text = hf_yaml_get_text(w, "status");
 	char first[8];
@@ -73,9 +73,9 @@ static bool is_host(const char *text)
 	return hf_config_host_is_valid(name) && (port || strlen(text) <= HF_CONFIG_HOST_MAX);
 }
 
-static int check_keys(const struct hf_yaml_node *w, const struct hf_config_check *check)
+static int validate_keys(const struct hf_yaml_node *w, const struct hf_config_check *check)
 {
-	static const struct key keys[] = {
+	static const struct typed_key keys[] = {
 		{ "path", HTTP, false },
 		{ "host", HTTP, false },
 		{ "status", HTTP, false },
@@ -89,14 +89,14 @@ static int check_keys(const struct hf_yaml_node *w, const struct hf_config_check
 		{ "key_file", TYPE(HTTPS), false },
 		{ "command", TYPE(COMMAND), true },
 	};
-	const struct key *end = keys + sizeof(keys) / sizeof(keys[0]);
+	const struct typed_key *end = keys + sizeof(keys) / sizeof(keys[0]);
 	const char *type = hf_config_check_type_name(check->type);
 
-	for (const struct key *k = keys; k < end; k++)
+	for (const struct typed_key *k = keys; k < end; k++)
 		if (hf_yaml_get(w, k->name) && !(k->types >> check->type & 1))
 			return hf_config_fault(w, k->name, "a check of type %s has no such key",
 					       type);
-	for (const struct key *k = keys; k < end; k++)
+	for (const struct typed_key *k = keys; k < end; k++)
 		if (k->is_needed && !hf_yaml_get(w, k->name) && k->types >> check->type & 1)
 			return hf_config_fault(w, "", "a check of type %s needs the key %s", type,
 					       k->name);
@@ -105,7 +105,7 @@ static int check_keys(const struct hf_yaml_node *w, const struct hf_config_check
 	return 0;
 }
 
-static int check_texts(const struct hf_yaml_node *w, const struct hf_config_check *check)
+static int validate_texts(const struct hf_yaml_node *w, const struct hf_config_check *check)
 {
 	if (check->cert_file && check->cert_file[0] != '/')
 		return hf_config_fault(w, "cert_file", "\"%.80s\" is not a full path",
@@ -134,7 +134,8 @@ static int check_texts(const struct hf_yaml_node *w, const struct hf_config_chec
 
 /* Returns the service whose port a pool's checks use, unless they name one: the first that suits
  * the type. */
-static const struct hf_config_service *service_of(const struct hf_config *config, uint32_t pool)
+static const struct hf_config_service *service_to_check(const struct hf_config *config,
+							uint32_t pool)
 {
 	enum hf_config_check_type type = config->pools[pool].check.type;
 	bool udp = type == HF_CONFIG_CHECK_UDP || type == HF_CONFIG_CHECK_DNS;
@@ -155,8 +156,8 @@ static const struct hf_config_service *service_of(const struct hf_config *config
 
 /* By default, checks go through the tunnel, as clients' packets do. Exceptions are commands, which
  * can't, and ports that clients don't use: these may be open only on the backend's own address. */
-static enum hf_config_through usual_way(const struct hf_config_check *check,
-					const struct hf_config_service *service)
+static enum hf_config_through default_through(const struct hf_config_check *check,
+					      const struct hf_config_service *service)
 {
 	return check->type != HF_CONFIG_CHECK_COMMAND && service &&
 			       (service->port <= check->port && check->port <= service->last_port)
@@ -171,8 +172,8 @@ static struct hf_address first_host(const struct hf_prefix *vips)
 	return hf_prefix_address(vips, hf_prefix_is_host(vips) ? 0 : 1);
 }
 
-static int check_target(const struct hf_yaml_node *w, struct hf_config_check *check,
-			const struct hf_config_service *service)
+static int validate_target(const struct hf_yaml_node *w, struct hf_config_check *check,
+			   const struct hf_config_service *service)
 {
 	check->has_own_port = check->port;
 	if (!check->port && service && service->port == service->last_port)
@@ -181,7 +182,7 @@ static int check_target(const struct hf_yaml_node *w, struct hf_config_check *ch
 		return hf_config_fault(
 			w, "", "no service of this pool says which port to check; add port");
 	if (!hf_yaml_get(w, "through"))
-		check->through = usual_way(check, service);
+		check->through = default_through(check, service);
 	if (check->through != HF_CONFIG_THROUGH_TUNNEL)
 		return 0;
 	if (check->type == HF_CONFIG_CHECK_COMMAND)
@@ -195,7 +196,7 @@ static int check_target(const struct hf_yaml_node *w, struct hf_config_check *ch
 
 /* With affinity, a single client that gets no answers would be enough to blame its backend. And
  * connections that are reset can't be given back. A standby must get no share. */
-static enum hf_config_passive choose_passive(const struct hf_config_pool *pool)
+static enum hf_config_passive default_passive(const struct hf_config_pool *pool)
 {
 	return pool->check.type == HF_CONFIG_CHECK_NONE || pool->client_ipv4_bits ||
 			       hf_config_pool_fails_over(pool)
@@ -203,7 +204,8 @@ static enum hf_config_passive choose_passive(const struct hf_config_pool *pool)
 		       : HF_CONFIG_PASSIVE_HALF;
 }
 
-int hf_config_check_health(const struct hf_yaml_node *w, struct hf_config *config, uint32_t index)
+int hf_config_validate_health(const struct hf_yaml_node *w, struct hf_config *config,
+			      uint32_t index)
 {
 	const struct hf_yaml_node *section = hf_yaml_get(w, "check");
 	struct hf_config_pool *pool = &config->pools[index];
@@ -217,21 +219,21 @@ int hf_config_check_health(const struct hf_yaml_node *w, struct hf_config *confi
 		return hf_config_fault(w, "failover_delay",
 				       "needs active: one, or on_down: reset; add one of them");
 	if (!hf_yaml_get(w, "passive"))
-		pool->passive = choose_passive(pool);
+		pool->passive = default_passive(pool);
 	if (!section && !check->needs_lbhost && pool->passive == HF_CONFIG_PASSIVE_DOWN)
 		return hf_config_fault(w, "passive",
 				       "down needs a check, which notices when the "
 				       "backend has recovered; add one, or use report");
 	if (!section)
 		return 0;
-	if (check_keys(section, check) < 0 || check_texts(section, check) < 0 ||
-	    check_timeout(section, check) < 0 || check_status(section, check) < 0)
+	if (validate_keys(section, check) < 0 || validate_texts(section, check) < 0 ||
+	    validate_timeout(section, check) < 0 || validate_status(section, check) < 0)
 		return -EINVAL;
 	check->node_port = config->cluster.port;
-	return check_target(section, check, service_of(config, index));
+	return validate_target(section, check, service_to_check(config, index));
 }
 
-int hf_config_check_discover(const struct hf_yaml_node *w, const struct hf_config_pool *pool)
+int hf_config_validate_discover(const struct hf_yaml_node *w, const struct hf_config_pool *pool)
 {
 	const struct hf_config_discover *d = &pool->discover;
 	struct hf_config_seed server;

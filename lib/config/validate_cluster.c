@@ -7,7 +7,7 @@
 
 #include "lib/config/internal.h"
 
-static int check_key(const struct hf_yaml_node *root, const struct hf_config_cluster *cluster)
+static int validate_key(const struct hf_yaml_node *root, const struct hf_config_cluster *cluster)
 {
 	if (cluster->key_file && cluster->insecure)
 		return hf_config_fault(root, "cluster.insecure",
@@ -47,7 +47,7 @@ bool hf_config_parse_seed(const char *text, uint16_t port, struct hf_config_seed
 	return hf_address_parse(seed->host, &address) == 0 || hf_config_host_is_valid(seed->host);
 }
 
-static int check_seeds(const struct hf_yaml_node *root, struct hf_config_cluster *cluster)
+static int validate_seeds(const struct hf_yaml_node *root, struct hf_config_cluster *cluster)
 {
 	const struct hf_yaml_node *w;
 
@@ -63,7 +63,8 @@ static int check_seeds(const struct hf_yaml_node *root, struct hf_config_cluster
 	return 0;
 }
 
-static int check_tunnel_sources(const struct hf_yaml_node *root, struct hf_config_cluster *cluster)
+static int validate_tunnel_sources(const struct hf_yaml_node *root,
+				   struct hf_config_cluster *cluster)
 {
 	const struct hf_yaml_node *w;
 
@@ -75,7 +76,7 @@ static int check_tunnel_sources(const struct hf_yaml_node *root, struct hf_confi
 	return 0;
 }
 
-static int check_gossip_address(const struct hf_yaml_node *root, struct hf_address *address)
+static int validate_gossip_address(const struct hf_yaml_node *root, struct hf_address *address)
 {
 	const struct hf_yaml_node *w = hf_yaml_get(root, "node.gossip_address");
 
@@ -86,7 +87,7 @@ static int check_gossip_address(const struct hf_yaml_node *root, struct hf_addre
 		w->text);
 }
 
-static int check_metrics(const struct hf_yaml_node *root, struct hf_address *address)
+static int validate_metrics(const struct hf_yaml_node *root, struct hf_address *address)
 {
 	const char *text = hf_yaml_get_text(root, "metrics.address");
 
@@ -98,12 +99,13 @@ static int check_metrics(const struct hf_yaml_node *root, struct hf_address *add
 			       text);
 }
 
-int hf_config_check_cluster(const struct hf_yaml_node *root, struct hf_config *config)
+int hf_config_validate_cluster(const struct hf_yaml_node *root, struct hf_config *config)
 {
 	struct hf_config_cluster *cluster = &config->cluster;
 
-	if (check_key(root, cluster) < 0 || check_metrics(root, &config->metrics.address) < 0 ||
-	    check_seeds(root, cluster) < 0 || check_tunnel_sources(root, cluster) < 0)
+	if (validate_key(root, cluster) < 0 ||
+	    validate_metrics(root, &config->metrics.address) < 0 ||
+	    validate_seeds(root, cluster) < 0 || validate_tunnel_sources(root, cluster) < 0)
 		return -EINVAL;
-	return check_gossip_address(root, &config->node.gossip_address);
+	return validate_gossip_address(root, &config->node.gossip_address);
 }

@@ -28,8 +28,8 @@ static const char *find_owner(const struct hf_config *c, const struct hf_prefix 
 	return NULL;
 }
 
-static int check_prefix(const struct hf_yaml_node *w, const struct hf_config *config,
-			uint32_t family, struct hf_prefix *prefix)
+static int validate_prefix(const struct hf_yaml_node *w, const struct hf_config *config,
+			   uint32_t family, struct hf_prefix *prefix)
 {
 	const struct hf_config_steady *steady = &config->bgp.steady;
 	uint32_t bits = 8 * hf_address_length(family);
@@ -56,7 +56,7 @@ static int check_prefix(const struct hf_yaml_node *w, const struct hf_config *co
 			       w->text, owner);
 }
 
-static int check_next_hops(const struct hf_yaml_node *w, struct hf_config *config)
+static int validate_next_hops(const struct hf_yaml_node *w, struct hf_config *config)
 {
 	const struct hf_yaml_node *ipv4 = hf_yaml_get(w, "prefix");
 	const struct hf_yaml_node *ipv6 = hf_yaml_get(w, "prefix_ipv6");
@@ -71,12 +71,12 @@ static int check_next_hops(const struct hf_yaml_node *w, struct hf_config *confi
 	if (!ipv4 && !ipv6)
 		return hf_config_fault(w, "",
 				       "needs prefix for IPv4 VIPs, or prefix_ipv6 for IPv6 VIPs");
-	if (check_prefix(ipv4, config, 4, &config->bgp.steady.prefix_ipv4) < 0)
+	if (validate_prefix(ipv4, config, 4, &config->bgp.steady.prefix_ipv4) < 0)
 		return -EINVAL;
-	return check_prefix(ipv6, config, 6, &config->bgp.steady.prefix_ipv6);
+	return validate_prefix(ipv6, config, 6, &config->bgp.steady.prefix_ipv6);
 }
 
-static int check_arp(const struct hf_yaml_node *root, const struct hf_config *config)
+static int validate_arp(const struct hf_yaml_node *root, const struct hf_config *config)
 {
 	const struct hf_config_service *all = config->services;
 	uint32_t vips = 0;
@@ -95,7 +95,7 @@ static int check_arp(const struct hf_yaml_node *root, const struct hf_config *co
 			       vips, HF_CONFIG_ARP_VIPS_MAX);
 }
 
-int hf_config_check_steady(const struct hf_yaml_node *root, struct hf_config *config)
+int hf_config_validate_l2(const struct hf_yaml_node *root, struct hf_config *config)
 {
 	const struct hf_yaml_node *own = hf_yaml_get(root, "announce.steady");
 	const struct hf_yaml_node *of_bgp = hf_yaml_get(root, "bgp.steady");
@@ -103,10 +103,10 @@ int hf_config_check_steady(const struct hf_yaml_node *root, struct hf_config *co
 	config->has_announce = hf_yaml_get(root, "announce");
 	config->announces = config->by_arp || own;
 	config->bgp.steady.key = own ? "announce.steady" : "bgp.steady";
-	if (config->by_arp && check_arp(root, config) < 0)
+	if (config->by_arp && validate_arp(root, config) < 0)
 		return -EINVAL;
 	if (own && of_bgp)
 		return hf_config_fault(of_bgp, "",
 				       "it means the same as announce.steady; keep one of them");
-	return own || of_bgp ? check_next_hops(own ? own : of_bgp, config) : 0;
+	return own || of_bgp ? validate_next_hops(own ? own : of_bgp, config) : 0;
 }

@@ -9,7 +9,7 @@
 #define SUFFIX ".conf"
 
 /* Checks a path that BIRD reads in quotes. */
-static int check_path(const struct hf_yaml_node *w, const char *key, const char *path)
+static int validate_path(const struct hf_yaml_node *w, const char *key, const char *path)
 {
 	if (path[0] == '/' && !strpbrk(path, "\"\n*?[") && strlen(path) < 100)
 		return 0;
@@ -19,7 +19,7 @@ static int check_path(const struct hf_yaml_node *w, const char *key, const char 
 			       path);
 }
 
-static int check_bird(const struct hf_yaml_node *w, const struct hf_config_bgp *bgp)
+static int validate_bird(const struct hf_yaml_node *w, const struct hf_config_bgp *bgp)
 {
 	const char *suffix = strrchr(bgp->include, '.');
 
@@ -35,8 +35,8 @@ static int check_bird(const struct hf_yaml_node *w, const struct hf_config_bgp *
 				       "\"%.80s\" is not a name for a network device; use 1 to %d "
 				       "letters, digits, '.', '_' or '-'",
 				       bgp->device, IF_NAMESIZE - 1);
-	if (check_path(w, "bird_socket", bgp->bird_socket) < 0 ||
-	    check_path(w, "include", bgp->include) < 0)
+	if (validate_path(w, "bird_socket", bgp->bird_socket) < 0 ||
+	    validate_path(w, "include", bgp->include) < 0)
 		return -EINVAL;
 	if (suffix && strcmp(suffix, SUFFIX) == 0)
 		return 0;
@@ -47,11 +47,11 @@ static int check_bird(const struct hf_yaml_node *w, const struct hf_config_bgp *
 
 /* *nodes becomes 0 for all nodes. A single node is not allowed: if it died, nobody would announce
  * the VIP until the others noticed. */
-static int check_vip_nodes(const struct hf_yaml_node *w, uint32_t otherwise, uint32_t *nodes)
+static int validate_vip_nodes(const struct hf_yaml_node *w, uint32_t fallback, uint32_t *nodes)
 {
 	const char *written = hf_yaml_get_text(w, "vip_nodes");
 
-	*nodes = written ? 0 : otherwise;
+	*nodes = written ? 0 : fallback;
 	if (!written || strcmp(written, "all") == 0)
 		return 0;
 	if (hf_config_parse_number(written, nodes) && *nodes >= 2 &&
@@ -62,21 +62,21 @@ static int check_vip_nodes(const struct hf_yaml_node *w, uint32_t otherwise, uin
 			       HF_CONFIG_VIP_NODES_MAX);
 }
 
-int hf_config_check_bgp(const struct hf_yaml_node *root, struct hf_config *config)
+int hf_config_validate_bgp(const struct hf_yaml_node *root, struct hf_config *config)
 {
 	const struct hf_yaml_node *w = hf_yaml_get(root, "bgp");
 	struct hf_config_bgp *bgp = &config->bgp;
 
-	if (check_vip_nodes(w, 0, &bgp->vip_nodes) < 0)
+	if (validate_vip_nodes(w, 0, &bgp->vip_nodes) < 0)
 		return -EINVAL;
 	for (uint32_t i = 0; i < config->service_count; i++)
-		if (check_vip_nodes(hf_yaml_get_entry(root, "services", i), bgp->vip_nodes,
-				    &config->services[i].vip_nodes) < 0)
+		if (validate_vip_nodes(hf_yaml_get_entry(root, "services", i), bgp->vip_nodes,
+				       &config->services[i].vip_nodes) < 0)
 			return -EINVAL;
-	if (hf_config_check_steady(root, config) < 0)
+	if (hf_config_validate_l2(root, config) < 0)
 		return -EINVAL;
 	if (w)
-		return check_bird(w, bgp);
+		return validate_bird(w, bgp);
 	if (config->announces) {
 		bgp->lease_time_ms = HF_CONFIG_LEASE_DEFAULT;
 		bgp->sync_timeout_ms = HF_CONFIG_SYNC_DEFAULT;

@@ -6,8 +6,8 @@
 #include "lib/config/server_id.h"
 #include "lib/config/sorting.h"
 
-static int check_cookie_keys(const struct hf_yaml_node *w, struct hf_config_pool *pool,
-			     bool node_has_addresses)
+static int validate_cookie_keys(const struct hf_yaml_node *w, struct hf_config_pool *pool,
+				bool node_has_addresses)
 {
 	if (!hf_yaml_get_enum(w, "cookie")) {
 		pool->cookie_bits = 0;
@@ -40,19 +40,19 @@ static int read_cookie_id(const struct hf_yaml_node *w, struct hf_config_backend
 	return hf_config_read_number(id, HF_KEY_NUMBER, 0, (1U << bits) - 1, &backend->cookie_id);
 }
 
-static int order_ids(const void *left, const void *right)
+static int compare_cookie_ids(const void *left, const void *right)
 {
 	const struct hf_config_backend *a = left, *b = right;
 
 	return a->cookie_id < b->cookie_id ? -1 : a->cookie_id > b->cookie_id;
 }
 
-int hf_config_check_cookie(const struct hf_yaml_node *w, struct hf_config_pool *pool,
-			   bool node_has_addresses)
+int hf_config_validate_cookie(const struct hf_yaml_node *w, struct hf_config_pool *pool,
+			      bool node_has_addresses)
 {
-	long twin;
+	long duplicate;
 
-	if (check_cookie_keys(w, pool, node_has_addresses) < 0)
+	if (validate_cookie_keys(w, pool, node_has_addresses) < 0)
 		return -EINVAL;
 	for (uint32_t b = 0; b < pool->backend_count; b++)
 		if (read_cookie_id(hf_yaml_get_entry(w, "backends", b), &pool->backends[b],
@@ -60,11 +60,11 @@ int hf_config_check_cookie(const struct hf_yaml_node *w, struct hf_config_pool *
 			return -EINVAL;
 	if (!pool->cookie_bits)
 		return 0;
-	twin = hf_config_find_duplicate(pool->backends, pool->backend_count,
-					sizeof(*pool->backends), order_ids);
-	if (twin < 0)
+	duplicate = hf_config_find_duplicate(pool->backends, pool->backend_count,
+					     sizeof(*pool->backends), compare_cookie_ids);
+	if (duplicate < 0)
 		return 0;
-	return hf_config_fault(hf_yaml_get_entry(w, "backends", twin), "cookie_id",
+	return hf_config_fault(hf_yaml_get_entry(w, "backends", duplicate), "cookie_id",
 			       "another backend has the ID %u, too; use another one, from 0 to %u",
-			       pool->backends[twin].cookie_id, (1U << pool->cookie_bits) - 1);
+			       pool->backends[duplicate].cookie_id, (1U << pool->cookie_bits) - 1);
 }

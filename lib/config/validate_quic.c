@@ -9,18 +9,18 @@
 #include "lib/config/server_id.h"
 #include "lib/config/sorting.h"
 
-#define NONCE_MIN     4
-#define BOTH_MAX      19 /* of the 20 bytes of an ID the first one is taken */
-#define BOTH_IN_BLOCK 16
+#define NONCE_MIN	   4
+#define ID_AND_NONCE_MAX   19 /* of the 20 bytes of an ID the first one is taken */
+#define ID_AND_NONCE_BLOCK 16
 
-static int check_format(const struct hf_yaml_node *w, struct hf_config_quic *all)
+static int validate_format(const struct hf_yaml_node *w, struct hf_config_quic *all)
 {
 	struct hf_config_quic *q = &all[w->index];
-	const uint32_t rest = BOTH_IN_BLOCK - q->server_id_length;
+	const uint32_t rest = ID_AND_NONCE_BLOCK - q->server_id_length;
 
 	q->nonce_length = rest < NONCE_MIN ? NONCE_MIN : rest;
 	if (hf_config_read_number(hf_yaml_get(w, "nonce_length"), HF_KEY_NUMBER, NONCE_MIN,
-				  BOTH_MAX - q->server_id_length, &q->nonce_length) < 0)
+				  ID_AND_NONCE_MAX - q->server_id_length, &q->nonce_length) < 0)
 		return -EINVAL;
 	for (uint32_t i = 0; i < w->index; i++)
 		if (all[i].rotation == q->rotation)
@@ -54,36 +54,37 @@ static int read_server_id(const struct hf_yaml_node *w, struct hf_config_backend
 	return 0;
 }
 
-static int order_server_ids(const void *left, const void *right)
+static int compare_server_ids(const void *left, const void *right)
 {
 	return memcmp(left, right, HF_CONFIG_SERVER_ID_MAX);
 }
 
 /* Returns the index of a backend whose server ID begins like that of an earlier one, in the first
  * `shortest` bytes; -1: there is none. */
-static long find_namesake(const struct hf_config_pool *pool, uint32_t shortest)
+static long find_duplicate_server_id(const struct hf_config_pool *pool, uint32_t shortest)
 {
 	uint8_t(*ids)[HF_CONFIG_SERVER_ID_MAX] = calloc(pool->backend_count + 1, sizeof(*ids));
-	long twin;
+	long duplicate;
 
 	if (!ids)
 		return -1;
 	for (uint32_t i = 0; i < pool->backend_count; i++)
 		memcpy(ids[i], pool->backends[i].server_id, shortest);
-	twin = hf_config_find_duplicate(ids, pool->backend_count, sizeof(*ids), order_server_ids);
+	duplicate = hf_config_find_duplicate(ids, pool->backend_count, sizeof(*ids),
+					     compare_server_ids);
 	free(ids);
-	return twin;
+	return duplicate;
 }
 
-int hf_config_check_quic(const struct hf_yaml_node *w, struct hf_config_pool *pool)
+int hf_config_validate_quic(const struct hf_yaml_node *w, struct hf_config_pool *pool)
 {
 	uint32_t longest = 0, shortest = HF_CONFIG_SERVER_ID_MAX;
-	long twin;
+	long duplicate;
 
 	for (uint32_t q = 0; q < pool->quic_count; q++) {
 		uint32_t *length = &pool->quic[q].server_id_length;
 
-		if (check_format(hf_yaml_get_entry(w, "quic_lb", q), pool->quic) < 0)
+		if (validate_format(hf_yaml_get_entry(w, "quic_lb", q), pool->quic) < 0)
 			return -EINVAL;
 		longest = *length > longest ? *length : longest;
 		shortest = *length < shortest ? *length : shortest;
@@ -92,9 +93,9 @@ int hf_config_check_quic(const struct hf_yaml_node *w, struct hf_config_pool *po
 		if (read_server_id(hf_yaml_get_entry(w, "backends", b), &pool->backends[b],
 				   longest) < 0)
 			return -EINVAL;
-	twin = longest ? find_namesake(pool, shortest) : -1;
-	if (twin >= 0)
-		return hf_config_fault(hf_yaml_get_entry(w, "backends", twin), "server_id",
+	duplicate = longest ? find_duplicate_server_id(pool, shortest) : -1;
+	if (duplicate >= 0)
+		return hf_config_fault(hf_yaml_get_entry(w, "backends", duplicate), "server_id",
 				       "another backend's begins with the same %u byte%s; use "
 				       "another one, or a longer server_id_length",
 				       shortest, shortest == 1 ? "" : "s");

@@ -24,7 +24,7 @@ static bool is_community(const char *text)
 	return parts == 3 || (parts == 2 && bits <= UINT16_MAX);
 }
 
-static int check_vip_range(const struct hf_yaml_node *w, struct hf_config_vip_range *r)
+static int validate_vip_range(const struct hf_yaml_node *w, struct hf_config_vip_range *r)
 {
 	const char *text = hf_yaml_get_text(w, "addresses");
 
@@ -41,8 +41,8 @@ static int check_vip_range(const struct hf_yaml_node *w, struct hf_config_vip_ra
 	return 0;
 }
 
-static int check_session(const struct hf_yaml_node *w, const struct hf_config_session *first,
-			 struct hf_config_session *s)
+static int validate_session(const struct hf_yaml_node *w, const struct hf_config_session *first,
+			    struct hf_config_session *s)
 {
 	const char *address = hf_yaml_get_text(w, "address"),
 		   *source = hf_yaml_get_text(w, "source");
@@ -63,7 +63,7 @@ static int check_session(const struct hf_yaml_node *w, const struct hf_config_se
 	return 0;
 }
 
-static int check_aggregates(const struct hf_yaml_node *root, struct hf_config_bgp *bgp)
+static int validate_aggregates(const struct hf_yaml_node *root, struct hf_config_bgp *bgp)
 {
 	const struct hf_yaml_node *w;
 
@@ -83,15 +83,15 @@ static int check_aggregates(const struct hf_yaml_node *root, struct hf_config_bg
 	return 0;
 }
 
-int hf_config_check_routes(const struct hf_yaml_node *root, struct hf_config *c)
+int hf_config_validate_routes(const struct hf_yaml_node *root, struct hf_config *c)
 {
 	for (uint32_t i = 0; i < c->vip_range_count; i++)
-		if (check_vip_range(hf_yaml_get_entry(root, "vip_ranges", i), &c->vip_ranges[i]) <
-		    0)
+		if (validate_vip_range(hf_yaml_get_entry(root, "vip_ranges", i),
+				       &c->vip_ranges[i]) < 0)
 			return -EINVAL;
 	for (uint32_t i = 0; i < c->bgp.session_count; i++)
-		if (check_session(hf_yaml_get_entry(root, "bgp.sessions", i), c->bgp.sessions,
-				  &c->bgp.sessions[i]) < 0)
+		if (validate_session(hf_yaml_get_entry(root, "bgp.sessions", i), c->bgp.sessions,
+				     &c->bgp.sessions[i]) < 0)
 			return -EINVAL;
-	return check_aggregates(root, &c->bgp);
+	return validate_aggregates(root, &c->bgp);
 }

@@ -12,8 +12,8 @@ static bool has_sources(const struct hf_config_node *node)
 	return node->source_ipv4.address.family || node->source_ipv6.address.family;
 }
 
-static int check_backend_address(const struct hf_yaml_node *w, const struct hf_config_node *node,
-				 struct hf_address *address)
+static int validate_backend_address(const struct hf_yaml_node *w, const struct hf_config_node *node,
+				    struct hf_address *address)
 {
 	const char *text = hf_yaml_get_text(w, "address");
 	const struct hf_prefix *source;
@@ -34,52 +34,52 @@ static int check_backend_address(const struct hf_yaml_node *w, const struct hf_c
 	return 0;
 }
 
-static int order_backend_names(const void *left, const void *right)
+static int compare_backend_names(const void *left, const void *right)
 {
 	const struct hf_config_backend *a = left, *b = right;
 
 	return strcmp(a->name, b->name);
 }
 
-static int order_backend_addresses(const void *left, const void *right)
+static int compare_backend_addresses(const void *left, const void *right)
 {
 	const struct hf_config_backend *a = left, *b = right;
 
 	return hf_config_compare_addresses(&a->address, &b->address);
 }
 
-static int order_pool_names(const void *left, const void *right)
+static int compare_pool_names(const void *left, const void *right)
 {
 	const struct hf_config_pool *a = left, *b = right;
 
 	return strcmp(a->name, b->name);
 }
 
-static int check_backends(const struct hf_yaml_node *w, const struct hf_config_node *node,
-			  struct hf_config_pool *pool)
+static int validate_backends(const struct hf_yaml_node *w, const struct hf_config_node *node,
+			     struct hf_config_pool *pool)
 {
-	long twin;
+	long duplicate;
 
 	for (uint32_t b = 0; b < pool->backend_count; b++)
-		if (check_backend_address(hf_yaml_get_entry(w, "backends", b), node,
-					  &pool->backends[b].address) < 0)
+		if (validate_backend_address(hf_yaml_get_entry(w, "backends", b), node,
+					     &pool->backends[b].address) < 0)
 			return -EINVAL;
-	twin = hf_config_find_duplicate(pool->backends, pool->backend_count,
-					sizeof(*pool->backends), order_backend_names);
-	if (twin >= 0)
-		return hf_config_fault(hf_yaml_get_entry(w, "backends", twin), "name",
+	duplicate = hf_config_find_duplicate(pool->backends, pool->backend_count,
+					     sizeof(*pool->backends), compare_backend_names);
+	if (duplicate >= 0)
+		return hf_config_fault(hf_yaml_get_entry(w, "backends", duplicate), "name",
 				       "\"%s\" is already a backend of this pool",
-				       pool->backends[twin].name);
-	twin = hf_config_find_duplicate(pool->backends, pool->backend_count,
-					sizeof(*pool->backends), order_backend_addresses);
-	if (twin < 0)
+				       pool->backends[duplicate].name);
+	duplicate = hf_config_find_duplicate(pool->backends, pool->backend_count,
+					     sizeof(*pool->backends), compare_backend_addresses);
+	if (duplicate < 0)
 		return 0;
-	w = hf_yaml_get_entry(w, "backends", twin);
+	w = hf_yaml_get_entry(w, "backends", duplicate);
 	return hf_config_fault(w, "address", "%s is already a backend of this pool",
 			       hf_yaml_get_text(w, "address"));
 }
 
-static int check_affinity(const struct hf_yaml_node *w, struct hf_config_pool *pool)
+static int validate_affinity(const struct hf_yaml_node *w, struct hf_config_pool *pool)
 {
 	if (hf_yaml_get_enum(w, "affinity"))
 		return 0;
@@ -105,7 +105,7 @@ static const char *find_key_against_primary(const struct hf_yaml_node *w,
 	return pool->min_backends > 1 ? "min_backends" : NULL;
 }
 
-static int check_role(const struct hf_yaml_node *w, struct hf_config_pool *pool)
+static int validate_role(const struct hf_yaml_node *w, struct hf_config_pool *pool)
 {
 	const char *key = find_key_against_primary(w, pool);
 
@@ -128,7 +128,7 @@ static int check_role(const struct hf_yaml_node *w, struct hf_config_pool *pool)
 	return 0;
 }
 
-static int check_active(const struct hf_yaml_node *w, const struct hf_config_pool *pool)
+static int validate_active(const struct hf_yaml_node *w, const struct hf_config_pool *pool)
 {
 	if (!pool->has_one_active)
 		return hf_yaml_get(w, "preempt")
@@ -154,8 +154,8 @@ static bool has_direct_backends(const struct hf_config_pool *pool)
 	return pool->encapsulation == HF_CONFIG_DIRECT;
 }
 
-static int check_pool(const struct hf_yaml_node *w, const struct hf_config_node *node,
-		      struct hf_config_pool *pool)
+static int validate_pool(const struct hf_yaml_node *w, const struct hf_config_node *node,
+			 struct hf_config_pool *pool)
 {
 	if (hf_yaml_get(w, "gue_port") && pool->encapsulation != HF_CONFIG_GUE)
 		return hf_config_fault(w, "gue_port", "the pool's encapsulation is %s",
@@ -173,21 +173,21 @@ static int check_pool(const struct hf_yaml_node *w, const struct hf_config_node 
 		return hf_config_fault(
 			w, "cookie",
 			"cookies need lbhost on all backends, but one has encapsulation: none");
-	if (check_affinity(w, pool) < 0 || check_role(w, pool) < 0 || check_active(w, pool) < 0 ||
-	    check_backends(w, node, pool) < 0 ||
-	    hf_config_check_cookie(w, pool, has_sources(node)) < 0)
+	if (validate_affinity(w, pool) < 0 || validate_role(w, pool) < 0 ||
+	    validate_active(w, pool) < 0 || validate_backends(w, node, pool) < 0 ||
+	    hf_config_validate_cookie(w, pool, has_sources(node)) < 0)
 		return -EINVAL;
-	return hf_config_check_quic(w, pool);
+	return hf_config_validate_quic(w, pool);
 }
 
-int hf_config_check_pools(const struct hf_yaml_node *root, struct hf_config *config)
+int hf_config_validate_pools(const struct hf_yaml_node *root, struct hf_config *config)
 {
 	uint64_t backends = 0, server_ids = 0;
-	long twin;
+	long duplicate;
 
 	for (uint32_t i = 0; i < config->pool_count; i++) {
-		if (check_pool(hf_yaml_get_entry(root, "pools", i), &config->node,
-			       &config->pools[i]) < 0)
+		if (validate_pool(hf_yaml_get_entry(root, "pools", i), &config->node,
+				  &config->pools[i]) < 0)
 			return -EINVAL;
 		backends += config->pools[i].backend_count;
 		server_ids += (uint64_t)config->pools[i].backend_count *
@@ -203,10 +203,10 @@ int hf_config_check_pools(const struct hf_yaml_node *root, struct hf_config *con
 				       "their pool's quic_lb, and one in cookies; at most %d are "
 				       "possible",
 				       (unsigned long)server_ids, HF_CONFIG_SERVER_IDS_MAX);
-	twin = hf_config_find_duplicate(config->pools, config->pool_count, sizeof(*config->pools),
-					order_pool_names);
-	if (twin >= 0)
-		return hf_config_fault(hf_yaml_get_entry(root, "pools", twin), "name",
-				       "\"%s\" is already a pool", config->pools[twin].name);
+	duplicate = hf_config_find_duplicate(config->pools, config->pool_count,
+					     sizeof(*config->pools), compare_pool_names);
+	if (duplicate >= 0)
+		return hf_config_fault(hf_yaml_get_entry(root, "pools", duplicate), "name",
+				       "\"%s\" is already a pool", config->pools[duplicate].name);
 	return 0;
 }

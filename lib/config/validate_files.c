@@ -21,8 +21,8 @@ const struct hf_config_file_limit *hf_config_find_file_limit(const struct hf_con
 	return NULL;
 }
 
-static int check_file_limit(const struct hf_yaml_node *w, struct hf_config *config,
-			    struct hf_config_file_limit *limit)
+static int validate_file_limit(const struct hf_yaml_node *w, struct hf_config *config,
+			       struct hf_config_file_limit *limit)
 {
 	if (!is_service_file(config, limit->file))
 		return hf_config_fault(w, "file", "\"%.200s\" is not in service_files",
@@ -42,12 +42,12 @@ static int check_file_limit(const struct hf_yaml_node *w, struct hf_config *conf
 	return 0;
 }
 
-int hf_config_check_files(const struct hf_yaml_node *root, struct hf_config *config)
+int hf_config_validate_files(const struct hf_yaml_node *root, struct hf_config *config)
 {
 	int err = 0;
 
 	for (uint32_t i = 0; i < config->file_limit_count && !err; i++)
-		err = check_file_limit(hf_yaml_get_entry(root, "service_file_limits", i), config,
-				       &config->file_limits[i]);
+		err = validate_file_limit(hf_yaml_get_entry(root, "service_file_limits", i), config,
+					  &config->file_limits[i]);
 	return err;
 }
