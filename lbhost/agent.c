@@ -209,7 +209,7 @@ static int need_interface(const struct hf_host_settings *s)
 }
 
 static int try_start(struct hf_host *host, const struct hf_host_settings *settings,
-		     struct hf_xdp_trial *trial)
+		     struct hf_xdp_attempt *trial)
 {
 	int err = hf_host_open(host, settings, trial);
 
@@ -217,14 +217,14 @@ static int try_start(struct hf_host *host, const struct hf_host_settings *settin
 		err = hf_setup_keep(settings, true);
 	if (!err)
 		err = hf_hooks_ask_drivers(settings, host->bpf, trial);
-	hf_xdp_trial_close(trial);
+	hf_xdp_attempt_close(trial);
 	return err ? err : hf_host_attach(host);
 }
 
 /* Drivers are asked last. If one refuses, the programs are loaded again, for tc. */
 static int start_host(struct hf_host *host, const struct hf_host_settings *settings)
 {
-	struct hf_xdp_trial trial = { .count = 0 };
+	struct hf_xdp_attempt trial = { .count = 0 };
 	int err = try_start(host, settings, &trial);
 
 	if (err == -ERESTART) {
@@ -260,7 +260,7 @@ static int serve(struct agent *a, const struct hf_host_settings *settings)
 			  settings->interface_count, settings->interface_count == 1 ? "" : "s",
 			  settings->allowed_count[HF_HOST_NODE],
 			  settings->allowed_count[HF_HOST_NODE] == 1 ? "" : "s");
-		hf_xdp_backoff_end(settings->instance);
+		hf_xdp_backoff_clear(settings->instance);
 		hf_repairs_persist_to(hf_host_repairs_path(settings->instance));
 		err = run_loop(a, settings);
 	}
@@ -318,8 +318,8 @@ int hf_host_clean(const char *instance)
 	if (lock < 0)
 		return lock;
 	hf_bpf_log_open();
-	hf_xdp_backoff_end(instance);
-	hf_xdp_trial_forget(instance);
+	hf_xdp_backoff_clear(instance);
+	hf_xdp_attempt_forget_refusals(instance);
 	hf_native_note_remove(instance);
 	return take_back_host(instance);
 }

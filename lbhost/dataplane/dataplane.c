@@ -145,10 +145,10 @@ static int load_programs(struct hf_host *host, const struct hf_host_cookie *cook
 	return host_bpf__load(bpf);
 }
 
-static int load_host(struct hf_host *host, struct hf_xdp_trial *trial)
+static int load_host(struct hf_host *host, struct hf_xdp_attempt *trial)
 {
 	const char *why_tc = hf_hooks_why_tc(host->settings, trial);
-	const struct hf_xdp_wish wish = hf_hooks_wish(host->settings);
+	const struct hf_xdp_request wish = hf_hooks_wish(host->settings);
 	const bool is_in_tc = why_tc;
 	struct hf_host_cookie cookie;
 	int err = hf_cookie_open(host->settings->instance, &host->settings->cookie, &cookie);
@@ -249,7 +249,7 @@ static void refresh_namespaces(struct hf_host *host)
 }
 
 int hf_host_open(struct hf_host *h, const struct hf_host_settings *settings,
-		 struct hf_xdp_trial *trial)
+		 struct hf_xdp_attempt *trial)
 {
 	int err = hf_bpffs_make_dir(settings->instance);
 
@@ -338,7 +338,8 @@ static int pin_all(const struct hf_host *host)
 	for (size_t i = 0; i < sizeof(maps) / sizeof(maps[0]) && !err; i++)
 		err = hf_bpffs_pin(instance, bpf_map__name(maps[i]), bpf_map__fd(maps[i]));
 	return err ? err
-		   : hf_bpffs_pin(instance, HF_PROGRAM_PIN, bpf_program__fd(b->progs.holdfast_in));
+		   : hf_bpffs_pin(instance, HF_PROGRAM_BPFFS_PIN,
+				  bpf_program__fd(b->progs.holdfast_in));
 }
 
 int hf_host_attach(struct hf_host *host)
@@ -392,7 +393,7 @@ void hf_host_restore(struct hf_host *host, bool filters_changed)
 
 bool hf_host_is_pinned(const char *instance)
 {
-	HF_AUTO_CLOSE int program = hf_bpffs_open(instance, HF_PROGRAM_PIN);
+	HF_AUTO_CLOSE int program = hf_bpffs_open(instance, HF_PROGRAM_BPFFS_PIN);
 
 	return program >= 0;
 }

@@ -20,7 +20,7 @@
 #include "lib/net/address.h"
 #include "lib/bpf/features.h"
 #include "lib/bpf/growing_map.h"
-#include "lib/bpf/xdp_trial.h"
+#include "lib/bpf/xdp_attempt.h"
 #include "lib/backend/connection_list.h"
 #include "lib/config/config.h"
 
@@ -107,7 +107,7 @@ struct hf_host {
 /* Begins the trial, loads the programs and fills their maps. Attaches nothing yet. The host must be
  * closed even if this fails. */
 int hf_host_open(struct hf_host *host, const struct hf_host_settings *settings,
-		 struct hf_xdp_trial *trial);
+		 struct hf_xdp_attempt *trial);
 void hf_host_close(struct hf_host *host);
 
 /* Copies the addresses that the host has now into the programs' map. */

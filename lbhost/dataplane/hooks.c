@@ -20,7 +20,7 @@
 /* Without XDP, the program is pinned under the name that the link would have, with this in front.
  */
 #define IN_TC	 "tc-"
-#define PIN_SIZE (sizeof(IN_TC) + HF_XDP_LINK_SIZE)
+#define PIN_SIZE (sizeof(IN_TC) + HF_XDP_LINK_NAME_SIZE)
 
 /* At a boot, lbnode may start after lbhost. */
 #define LBNODE_ENABLED "/etc/systemd/system/multi-user.target.wants/lbnode.service"
@@ -37,9 +37,10 @@ static bool uses_tc(const struct host_bpf *bpf)
 
 static const char *name_interface_pin(const char *interface, bool is_in_tc, char pin[PIN_SIZE])
 {
-	char link[HF_XDP_LINK_SIZE];
+	char link[HF_XDP_LINK_NAME_SIZE];
 
-	snprintf(pin, PIN_SIZE, "%s%s", is_in_tc ? IN_TC : "", hf_xdp_link_pin(interface, link));
+	snprintf(pin, PIN_SIZE, "%s%s", is_in_tc ? IN_TC : "",
+		 hf_xdp_link_bpffs_pin(interface, link));
 	return pin;
 }
 
@@ -56,12 +57,12 @@ static bool is_held(const char *instance, const char *interface, bool is_in_tc)
 	HF_AUTO_CLOSE int fd =
 		hf_bpffs_open(instance, name_interface_pin(interface, is_in_tc, pin));
 
-	return fd >= 0 && (is_in_tc || hf_xdp_link_holds(fd, if_nametoindex(interface)));
+	return fd >= 0 && (is_in_tc || hf_xdp_link_is_attached_to(fd, if_nametoindex(interface)));
 }
 
-struct hf_xdp_wish hf_hooks_wish(const struct hf_host_settings *s)
+struct hf_xdp_request hf_hooks_wish(const struct hf_host_settings *s)
 {
-	return (struct hf_xdp_wish){
+	return (struct hf_xdp_request){
 		.instance = s->instance,
 		.interfaces = s->interface,
 		.count = s->generic ? 0 : s->interface_count,
@@ -69,9 +70,9 @@ struct hf_xdp_wish hf_hooks_wish(const struct hf_host_settings *s)
 	};
 }
 
-const char *hf_hooks_why_tc(const struct hf_host_settings *s, struct hf_xdp_trial *trial)
+const char *hf_hooks_why_tc(const struct hf_host_settings *s, struct hf_xdp_attempt *trial)
 {
-	const struct hf_xdp_wish wish = hf_hooks_wish(s);
+	const struct hf_xdp_request wish = hf_hooks_wish(s);
 
 	if (s->avoids_xdp)
 		return "--tc is given";
@@ -84,11 +85,11 @@ const char *hf_hooks_why_tc(const struct hf_host_settings *s, struct hf_xdp_tria
 
 		if (ifindex && hf_tc_node_program_id(s->interface[i]))
 			return "this host is a node, too";
-		if (ifindex && hf_xdp_is_on(ifindex) &&
+		if (ifindex && hf_xdp_has_program(ifindex) &&
 		    !is_held(s->instance, s->interface[i], false))
 			return "an interface has another XDP program";
 	}
-	hf_xdp_trial_foresee(trial, &wish);
+	hf_xdp_attempt_precheck(trial, &wish);
 	return trial->obstacle[0] ? trial->obstacle : NULL;
 }
 
@@ -162,9 +163,9 @@ static int try_other_hooks(const struct hf_host_settings *s, const struct host_b
 }
 
 int hf_hooks_ask_drivers(const struct hf_host_settings *s, const struct host_bpf *bpf,
-			 struct hf_xdp_trial *trial)
+			 struct hf_xdp_attempt *trial)
 {
-	const struct hf_xdp_wish wish = hf_hooks_wish(s);
+	const struct hf_xdp_request wish = hf_hooks_wish(s);
 	int err;
 
 	if (uses_tc(bpf))
@@ -173,7 +174,7 @@ int hf_hooks_ask_drivers(const struct hf_host_settings *s, const struct host_bpf
 	if (err)
 		return err;
 	hf_xdp_backoff_begin(&wish);
-	return hf_xdp_trial_finish(trial, &wish) ? 0 : -ERESTART;
+	return hf_xdp_attempt_finish(trial, &wish) ? 0 : -ERESTART;
 }
 
 int hf_hooks_attach(const struct hf_host_settings *s, struct host_bpf *bpf)

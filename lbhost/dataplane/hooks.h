@@ -11,20 +11,20 @@
 
 #include "lbhost/dataplane/dataplane.h"
 #include "lib/bpf/tc_filter.h"
-#include "lib/bpf/xdp_trial.h"
+#include "lib/bpf/xdp_attempt.h"
 
 struct host_bpf;
 
 /* The interfaces that would get a native XDP program. */
-struct hf_xdp_wish hf_hooks_wish(const struct hf_host_settings *settings);
+struct hf_xdp_request hf_hooks_wish(const struct hf_host_settings *settings);
 
 /* Why the programs must be those for tc alone, or NULL. It disturbs no card. The caller closes the
  * trial. */
-const char *hf_hooks_why_tc(const struct hf_host_settings *settings, struct hf_xdp_trial *trial);
+const char *hf_hooks_why_tc(const struct hf_host_settings *settings, struct hf_xdp_attempt *trial);
 
 /* Finishes the trial, just before attaching. -ERESTART, not logged: a driver refuses. */
 int hf_hooks_ask_drivers(const struct hf_host_settings *settings, const struct host_bpf *bpf,
-			 struct hf_xdp_trial *trial);
+			 struct hf_xdp_attempt *trial);
 
 /* Replaces the programs of a former agent, and detaches them from other interfaces. */
 int hf_hooks_attach(const struct hf_host_settings *settings, struct host_bpf *bpf);

@@ -8,7 +8,7 @@
 
 void hf_native_note_set(const char *instance, bool stays);
 
-/* For hf_xdp_wish.tolerates. */
+/* For hf_xdp_request.tolerates. */
 bool hf_native_note_exists(const char *instance, const char *interface);
 
 /* Also removes the directory, which systemd makes for the service. */

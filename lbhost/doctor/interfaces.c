@@ -117,7 +117,7 @@ static void look_at_interface(void *context, const char *pin)
 		tell_fault(e, BAD, HF_HOST_INTERFACE_GONE, name);
 		return;
 	}
-	if (!is_in_tc && !hf_xdp_is_on(if_nametoindex(name)))
+	if (!is_in_tc && !hf_xdp_has_program(if_nametoindex(name)))
 		tell_fault(e, BAD, HF_HOST_PROGRAM_GONE, name);
 	else
 		say(e, GOOD, name, "", "packets in tunnels are taken out%s",

@@ -184,7 +184,7 @@ static bool read_answers(const struct sender *s, struct hf_trial *trials, uint32
 int hf_trials_run(const struct hf_trial_path *path, struct hf_trial *trials, uint32_t count)
 {
 	const uint32_t sequence = randombytes_random();
-	HF_AUTO_CLOSE int program = hf_bpffs_open(path->instance, HF_PROGRAM_PIN);
+	HF_AUTO_CLOSE int program = hf_bpffs_open(path->instance, HF_PROGRAM_BPFFS_PIN);
 	HF_AUTO_CLOSE int map = hf_bpffs_open_map(path->instance, "trials", sizeof(uint32_t));
 	HF_AUTO_CLOSE int fd = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0);
 	struct sender s = { path, program, map, fd, .sequence = sequence };

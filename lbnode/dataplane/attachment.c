@@ -20,7 +20,7 @@
 int hf_attachment_open(struct hf_attachment *a, const char *instance)
 {
 	snprintf(a->instance, sizeof(a->instance), "%s", instance);
-	a->previous_fd = hf_bpffs_open(instance, HF_PROGRAM_PIN);
+	a->previous_fd = hf_bpffs_open(instance, HF_PROGRAM_BPFFS_PIN);
 	if (a->previous_fd >= 0 || a->previous_fd == -ENOENT)
 		return 0;
 	hf_error("can't open the program of the previous lbnode: %s", strerror(-a->previous_fd));
@@ -58,7 +58,7 @@ int hf_attachment_stage(struct hf_attachment *a)
 			err = hf_bpffs_stage(a->instance, bpf_map__name(map), bpf_map__fd(map));
 	}
 	if (!err)
-		err = hf_bpffs_stage(a->instance, HF_PROGRAM_PIN,
+		err = hf_bpffs_stage(a->instance, HF_PROGRAM_BPFFS_PIN,
 				     bpf_program__fd(a->bpf->progs.holdfast));
 	return err;
 }
@@ -71,7 +71,7 @@ int hf_attachment_commit(struct hf_attachment *a, char *const *interfaces, uint3
 	if (!err && !hf_node_hooks_switch_to(a->instance, bpf_program__fd(a->bpf->progs.holdfast)))
 		err = -EIO;
 	if (!err)
-		err = hf_bpffs_commit(a->instance, HF_PROGRAM_PIN);
+		err = hf_bpffs_commit(a->instance, HF_PROGRAM_BPFFS_PIN);
 	a->is_committed |= !err;
 	return err;
 }

@@ -63,8 +63,8 @@ int hf_node_hooks_check(const char *instance, const char *interface)
 		hf_error("there is no interface %s; `ip link` lists them", interface);
 		return -ENODEV;
 	}
-	if (hf_xdp_is_held_by_other(instance, interface)) {
-		hf_xdp_explain_occupied(interface);
+	if (hf_xdp_is_owned_by_other(instance, interface)) {
+		hf_xdp_log_occupied(interface);
 		return -EBUSY;
 	}
 	node = hf_tc_node_program_id(interface);
@@ -135,9 +135,9 @@ bool hf_node_hooks_parse_bpffs_pin(const char *bpffs_pin, char interface[IF_NAME
 
 bool hf_node_hooks_is_attached(const char *instance, const char *interface)
 {
-	char bpffs_pin[HF_XDP_LINK_SIZE];
+	char bpffs_pin[HF_XDP_LINK_NAME_SIZE];
 
-	return has_bpffs_pin(instance, hf_xdp_link_pin(interface, bpffs_pin)) ||
+	return has_bpffs_pin(instance, hf_xdp_link_bpffs_pin(interface, bpffs_pin)) ||
 	       has_bpffs_pin(instance, HF_TC_NODE_BPFFS_PIN(interface));
 }
 
@@ -167,7 +167,7 @@ bool hf_node_hooks_is_running(const char *instance, int program)
 		if (tc_program_id_in_bpffs(instance, in_tc.name[i]) == id ||
 		    !hf_tc_node_program_id(in_tc.name[i]))
 			return true;
-	return hf_xdp_runs(instance, id);
+	return hf_xdp_runs_program(instance, id);
 }
 
 static bool switch_to_tc(const char *instance, const char *interface, int program)
@@ -200,7 +200,7 @@ bool hf_node_hooks_switch_to(const char *instance, int program)
 	for (uint32_t i = 0; i < in_tc.count; i++)
 		if (info.type != BPF_PROG_TYPE_XDP)
 			is_done &= switch_to_tc(instance, in_tc.name[i], program);
-		else if (hf_xdp_is_held(instance, in_tc.name[i]))
+		else if (hf_xdp_is_owned_by(instance, in_tc.name[i]))
 			detach_from_tc(instance, in_tc.name[i]);
 	return is_done;
 }

@@ -271,12 +271,12 @@ void hf_takeover_standings(const char *instance, hf_member_state_callback callba
  * program before any pin is removed. */
 int hf_takeover_recover(const char *instance)
 {
-	int staged = hf_bpffs_open_staged(instance, HF_PROGRAM_PIN);
+	int staged = hf_bpffs_open_staged(instance, HF_PROGRAM_BPFFS_PIN);
 	int err;
 
 	if (staged >= 0 && hf_node_hooks_is_running(instance, staged)) {
 		hf_node_hooks_switch_to(instance, staged);
-		err = hf_bpffs_commit(instance, HF_PROGRAM_PIN);
+		err = hf_bpffs_commit(instance, HF_PROGRAM_BPFFS_PIN);
 	} else {
 		err = hf_bpffs_rollback(instance);
 	}

@@ -18,7 +18,7 @@
 
 #define NATIVE_FILE "native"
 
-_Static_assert(HF_INTERFACES_MAX <= HF_XDP_TRIALS_MAX, "a trial has room for all interfaces");
+_Static_assert(HF_INTERFACES_MAX <= HF_XDP_INTERFACES_MAX, "a trial has room for all interfaces");
 
 /* Releases up to 0.3.0 wrote no such file, and used native XDP wherever a driver took it. If one
  * has run here before the last boot, the driver decides once more. */
@@ -40,9 +40,9 @@ static bool was_native(const char *instance, const char *interface)
 	return found;
 }
 
-static struct hf_xdp_wish make_request(const struct hf_interfaces *ifaces)
+static struct hf_xdp_request make_request(const struct hf_interfaces *ifaces)
 {
-	return (struct hf_xdp_wish){
+	return (struct hf_xdp_request){
 		.instance = ifaces->instance,
 		.interfaces = (const char *const *)ifaces->names,
 		.count = ifaces->nic_count,
@@ -57,17 +57,17 @@ static void check_lro(struct hf_interfaces *ifaces)
 {
 	for (uint32_t i = 0; i < ifaces->nic_count && !ifaces->xdp_attempt.obstacle[0]; i++)
 		if (hf_lro_was_disabled(ifaces->instance, ifaces->names[i]) &&
-		    !hf_xdp_is_held(ifaces->instance, ifaces->names[i]))
-			hf_xdp_trial_abort(&ifaces->xdp_attempt, ifaces->names[i],
-					   "had LRO, with which drivers refuse native XDP");
+		    !hf_xdp_is_owned_by(ifaces->instance, ifaces->names[i]))
+			hf_xdp_attempt_abort(&ifaces->xdp_attempt, ifaces->names[i],
+					     "had LRO, with which drivers refuse native XDP");
 }
 
 int hf_hook_choice_make(struct hf_interfaces *ifaces)
 {
-	const struct hf_xdp_wish request = make_request(ifaces);
+	const struct hf_xdp_request request = make_request(ifaces);
 
 	if (ifaces->wanted_mode == HF_CONFIG_XDP_AUTO) {
-		hf_xdp_trial_foresee(&ifaces->xdp_attempt, &request);
+		hf_xdp_attempt_precheck(&ifaces->xdp_attempt, &request);
 		check_lro(ifaces);
 		ifaces->wanted_mode =
 			ifaces->xdp_attempt.obstacle[0] ? HF_CONFIG_XDP_TC : HF_CONFIG_XDP_NATIVE;
@@ -77,33 +77,34 @@ int hf_hook_choice_make(struct hf_interfaces *ifaces)
 	return ifaces->wanted_mode == HF_CONFIG_XDP_NATIVE ? hf_xdp_backoff_check(&request) : 0;
 }
 
-bool hf_hook_choice_confirm(struct hf_interfaces *ifaces, uint32_t attach_order[HF_XDP_TRIALS_MAX])
+bool hf_hook_choice_confirm(struct hf_interfaces *ifaces,
+			    uint32_t attach_order[HF_XDP_INTERFACES_MAX])
 {
-	const struct hf_xdp_wish request = make_request(ifaces);
+	const struct hf_xdp_request request = make_request(ifaces);
 
-	hf_xdp_trial_order(&request, attach_order);
+	hf_xdp_attempt_order(&request, attach_order);
 	if (ifaces->wanted_mode != HF_CONFIG_XDP_NATIVE)
 		return true;
 	hf_xdp_backoff_begin(&request);
-	return ifaces->is_hook_configured || hf_xdp_trial_finish(&ifaces->xdp_attempt, &request);
+	return ifaces->is_hook_configured || hf_xdp_attempt_finish(&ifaces->xdp_attempt, &request);
 }
 
 /* An uplink with a drawback is better than one that does not forward. */
 bool hf_hook_choice_allows(struct hf_interfaces *ifaces, const char *name)
 {
-	const struct hf_xdp_wish request = {
+	const struct hf_xdp_request request = {
 		.instance = ifaces->instance,
 		.interfaces = &name,
 		.count = 1,
 		.redirects = true,
 		.is_addition = true,
 	};
-	struct hf_xdp_trial attempt = { .count = 0 };
+	struct hf_xdp_attempt attempt = { .count = 0 };
 
 	if (ifaces->is_hook_configured || ifaces->wanted_mode == HF_CONFIG_XDP_TC)
 		return true;
-	hf_xdp_trial_foresee(&attempt, &request);
-	if (!hf_xdp_trial_finish(&attempt, &request)) {
+	hf_xdp_attempt_precheck(&attempt, &request);
+	if (!hf_xdp_attempt_finish(&attempt, &request)) {
 		hf_warning("%s", attempt.obstacle);
 		return false;
 	}
@@ -117,7 +118,7 @@ void hf_hook_choice_save(const struct hf_interfaces *ifaces)
 	char text[HF_INTERFACES_MAX * IF_NAMESIZE + 1] = "";
 	size_t length = 0;
 
-	hf_xdp_backoff_end(ifaces->instance);
+	hf_xdp_backoff_clear(ifaces->instance);
 	if (ifaces->xdp_attempt.drawback[0])
 		hf_warning("the data plane stays in native XDP, although %s; `xdp_mode: tc` in the "
 			   "section `node` avoids that",
@@ -131,8 +132,8 @@ void hf_hook_choice_forget(const char *instance)
 {
 	const char *path = HF_FORMAT(HF_STATE_DIRECTORY "/%s." NATIVE_FILE, instance);
 
-	hf_xdp_backoff_end(instance);
-	hf_xdp_trial_forget(instance);
+	hf_xdp_backoff_clear(instance);
+	hf_xdp_attempt_forget_refusals(instance);
 	if (truncate(path, 0) < 0 && errno != ENOENT)
 		hf_warning("can't empty %s: %s", path, strerror(errno));
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Chooses between native XDP and tc for `xdp_mode: auto` (lib/bpf/xdp_trial.h). A node that runs in
- * native XDP may need its speed. So it stays there despite a drawback, also after a reboot: the
+ * Chooses between native XDP and tc for `xdp_mode: auto` (lib/bpf/xdp_attempt.h). A node that runs
+ * in native XDP may need its speed. So it stays there despite a drawback, also after a reboot: the
  * file INSTANCE.native then names its interfaces, and is empty otherwise.
  */
 #ifndef HF_LBNODE_HOOK_CHOICE_H
@@ -15,7 +15,7 @@ int hf_hook_choice_make(struct hf_interfaces *interfaces);
 /* Call this when only attaching is left. Writes the order in which to attach. Returns false if a
  * driver refuses, and tc must be used after all. */
 bool hf_hook_choice_confirm(struct hf_interfaces *interfaces,
-			    uint32_t attach_order[HF_XDP_TRIALS_MAX]);
+			    uint32_t attach_order[HF_XDP_INTERFACES_MAX]);
 
 /* Whether an interface that is added later can have the hook that was chosen. */
 bool hf_hook_choice_allows(struct hf_interfaces *interfaces, const char *name);

@@ -104,7 +104,7 @@ void hf_interfaces_close(struct hf_interfaces *ifaces)
 {
 	for (uint32_t i = 0; i < ifaces->count; i++)
 		close_link(ifaces, i);
-	hf_xdp_trial_close(&ifaces->xdp_attempt);
+	hf_xdp_attempt_close(&ifaces->xdp_attempt);
 }
 
 /* If the driver leaves no room in front of packets, a native program can't add headers. */
@@ -148,7 +148,7 @@ static void disable_lro(const struct hf_interfaces *ifaces, uint32_t i)
 
 static int attach_one(struct hf_interfaces *ifaces, uint32_t i)
 {
-	char bpffs_pin[HF_XDP_LINK_SIZE];
+	char bpffs_pin[HF_XDP_LINK_NAME_SIZE];
 	int err;
 
 	ifaces->mode[i] = choose_mode(ifaces, i);
@@ -159,11 +159,11 @@ static int attach_one(struct hf_interfaces *ifaces, uint32_t i)
 	disable_lro(ifaces, i);
 	if (ifaces->mode[i] == HF_CONFIG_XDP_TC)
 		return err;
-	hf_xdp_trial_note(ifaces->instance, ifaces->names[i], err);
+	hf_xdp_attempt_record_refusal(ifaces->instance, ifaces->names[i], err);
 	hf_card_each(ifaces->names[i], warn_of_vlan_tags, &ifaces->mode[i]);
 	if (!err)
-		ifaces->link_fds[i] = hf_bpffs_open(ifaces->instance,
-						    hf_xdp_link_pin(ifaces->names[i], bpffs_pin));
+		ifaces->link_fds[i] = hf_bpffs_open(
+			ifaces->instance, hf_xdp_link_bpffs_pin(ifaces->names[i], bpffs_pin));
 	return err;
 }
 
@@ -191,7 +191,7 @@ static int attach_unless_gone(struct hf_interfaces *ifaces, uint32_t i)
 
 int hf_interfaces_attach(struct hf_interfaces *ifaces, struct hf_forwarding *forwarding)
 {
-	uint32_t attach_order[HF_XDP_TRIALS_MAX];
+	uint32_t attach_order[HF_XDP_INTERFACES_MAX];
 	int err;
 
 	ifaces->forwarding = forwarding;
@@ -323,7 +323,7 @@ static int restore_program(struct hf_interfaces *ifaces, uint32_t i)
 static bool repair_one(struct hf_interfaces *ifaces, uint32_t i, int *err)
 {
 	const char *name = ifaces->names[i];
-	char bpffs_pin[HF_XDP_LINK_SIZE];
+	char bpffs_pin[HF_XDP_LINK_NAME_SIZE];
 
 	if (!if_nametoindex(name) || ifaces->mode[i] == HF_CONFIG_XDP_TC)
 		return false;
@@ -331,7 +331,7 @@ static bool repair_one(struct hf_interfaces *ifaces, uint32_t i, int *err)
 		*err = restore_program(ifaces, i);
 		return false;
 	}
-	if (ifaces->link_fds[i] <= 0 || is_in_bpffs(ifaces, hf_xdp_link_pin(name, bpffs_pin)))
+	if (ifaces->link_fds[i] <= 0 || is_in_bpffs(ifaces, hf_xdp_link_bpffs_pin(name, bpffs_pin)))
 		return false;
 	*err = hf_bpffs_pin(ifaces->instance, bpffs_pin, ifaces->link_fds[i]);
 	return true;
@@ -410,7 +410,7 @@ void hf_interfaces_repair(struct hf_interfaces *ifaces)
 	check_oversize_packets(ifaces);
 	if (hf_now().ms < ifaces->retry_at.ms)
 		return;
-	if (!is_in_bpffs(ifaces, HF_PROGRAM_PIN) || !is_in_bpffs(ifaces, "flows")) {
+	if (!is_in_bpffs(ifaces, HF_PROGRAM_BPFFS_PIN) || !is_in_bpffs(ifaces, "flows")) {
 		missing = true;
 		err = restore_bpffs_pins(ifaces);
 	}
@@ -436,8 +436,8 @@ bool hf_interfaces_is_attached(const struct hf_interfaces *ifaces, uint32_t i)
 		       hf_tc_filter_position(&hf_tc_node_filter, ifaces->instance,
 					     ifaces->names[i]) != HF_TC_MISSING;
 	if (ifaces->link_fds[i] > 0)
-		return hf_xdp_link_holds(ifaces->link_fds[i], ifaces->attached[i]);
-	return ifaces->attached[i] && hf_xdp_is_on(ifaces->attached[i]);
+		return hf_xdp_link_is_attached_to(ifaces->link_fds[i], ifaces->attached[i]);
+	return ifaces->attached[i] && hf_xdp_has_program(ifaces->attached[i]);
 }
 
 uint32_t hf_interfaces_any_ifindex(const struct hf_interfaces *ifaces)

@@ -18,7 +18,7 @@
 #include "lbnode/bpf/maps/types.h"
 #include "lbnode/flows/core/oversize.h"
 #include "lib/base/time.h"
-#include "lib/bpf/xdp_trial.h"
+#include "lib/bpf/xdp_attempt.h"
 #include "lib/config/config.h"
 
 #define HF_INTERFACES_MAX (HF_MACS_MAX / 2)
@@ -45,7 +45,7 @@ struct hf_interfaces {
 	struct hf_forwarding *forwarding;	 /* NULL until the program is attached */
 	bool are_configured, is_hook_configured; /* in the configuration at the start */
 	enum hf_config_xdp_mode wanted_mode;	 /* HF_CONFIG_XDP_AUTO has been decided */
-	struct hf_xdp_trial xdp_attempt;
+	struct hf_xdp_attempt xdp_attempt;
 	char name_storage[HF_INTERFACES_MAX][IF_NAMESIZE];
 	char *names[HF_INTERFACES_MAX]; /* in `text` */
 	uint32_t count;

@@ -15,7 +15,7 @@
 #define HF_TC_NODE_BPFFS_PREFIX "node-tc-"
 #define HF_TC_NODE_BPFFS_PIN(interface)         \
 	HF_FORMAT(HF_TC_NODE_BPFFS_PREFIX "%s", \
-		  hf_xdp_link_pin(interface, (char[HF_XDP_LINK_SIZE]){ "" }))
+		  hf_xdp_link_bpffs_pin(interface, (char[HF_XDP_LINK_NAME_SIZE]){ "" }))
 
 extern const struct hf_tc_filter hf_tc_node_filter;
 

@@ -21,8 +21,8 @@
 #define TCX_AFTER    (1U << 4)
 #define PROGRAMS_MAX 64
 
-#define BPFFS_PIN_OF(hook)                                        \
-	HF_FORMAT(HF_TCX_LINK "%x-%s-%u", (hook)->filter->handle, \
+#define BPFFS_PIN_OF(hook)                                               \
+	HF_FORMAT(HF_TCX_LINK_PREFIX "%x-%s-%u", (hook)->filter->handle, \
 		  (hook)->filter->is_egress ? "out" : "in", (hook)->ifindex)
 
 static enum bpf_attach_type attach_type(const struct hf_tc_hook *hook)
@@ -55,7 +55,7 @@ static bool is_holdfast_program(uint32_t id, uint32_t ifindex)
 	bool found = false;
 	glob_t bpffs_pins;
 
-	snprintf(pattern, sizeof(pattern), HF_BPFFS_ROOT "/*/" HF_TCX_LINK "*-%u", ifindex);
+	snprintf(pattern, sizeof(pattern), HF_BPFFS_ROOT "/*/" HF_TCX_LINK_PREFIX "*-%u", ifindex);
 	if (glob(pattern, GLOB_NOSORT, NULL, &bpffs_pins) == 0)
 		for (size_t i = 0; i < bpffs_pins.gl_pathc && !found; i++)
 			found = read_program_id_and_close(bpf_obj_get(bpffs_pins.gl_pathv[i])) ==
@@ -86,7 +86,7 @@ enum hf_tc_position hf_tcx_position(const struct hf_tc_hook *hook)
 
 static bool has_lost_interface(void *instance, const char *bpffs_pin)
 {
-	return strncmp(bpffs_pin, HF_TCX_LINK, strlen(HF_TCX_LINK)) == 0 &&
+	return strncmp(bpffs_pin, HF_TCX_LINK_PREFIX, strlen(HF_TCX_LINK_PREFIX)) == 0 &&
 	       !read_program_id_and_close(hf_bpffs_open(instance, bpffs_pin));
 }
 

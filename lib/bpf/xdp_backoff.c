@@ -29,18 +29,19 @@ struct failed_starts {
 	struct hf_ms last;
 };
 
-static struct failed_starts read_failed_starts(const struct hf_xdp_wish *wish)
+static struct failed_starts read_failed_starts(const struct hf_xdp_request *request)
 {
-	HF_AUTO_FCLOSE FILE *file = fopen(PATH_OF(wish->instance), "re");
-	struct failed_starts none = { .count = 0 }, noted;
+	HF_AUTO_FCLOSE FILE *file = fopen(PATH_OF(request->instance), "re");
+	struct failed_starts none = { .count = 0 }, stored;
 
-	for (uint32_t i = 0; i < wish->count; i++)
-		none.interfaces += hf_hash_mix64(if_nametoindex(wish->interfaces[i]));
-	if (!file || fscanf(file, "%" SCNx64 " %u %" SCNd64, &noted.interfaces, &noted.count,
-			    &noted.last.ms) != 3)
+	for (uint32_t i = 0; i < request->count; i++)
+		none.interfaces += hf_hash_mix64(if_nametoindex(request->interfaces[i]));
+	if (!file || fscanf(file, "%" SCNx64 " %u %" SCNd64, &stored.interfaces, &stored.count,
+			    &stored.last.ms) != 3)
 		return none;
 	/* A container's /run may outlast a reboot, which restarts the clock. */
-	return noted.interfaces == none.interfaces && noted.last.ms <= hf_now().ms ? noted : none;
+	return stored.interfaces == none.interfaces && stored.last.ms <= hf_now().ms ? stored
+										     : none;
 }
 
 static void print_failed_starts(FILE *out, const void *context)
@@ -51,32 +52,32 @@ static void print_failed_starts(FILE *out, const void *context)
 }
 
 /* An interface whose driver would do more than exchange one program for another, or NULL. */
-static const char *find_disturbed(const struct hf_xdp_wish *wish)
+static const char *find_disrupted_interface(const struct hf_xdp_request *request)
 {
-	for (uint32_t i = 0; i < wish->count; i++) {
-		const char *name = wish->interfaces[i];
+	for (uint32_t i = 0; i < request->count; i++) {
+		const char *name = request->interfaces[i];
 		const uint32_t ifindex = if_nametoindex(name);
 
 		if (ifindex && hf_card_any(name, hf_card_may_take_xdp) &&
-		    (!hf_xdp_is_on(ifindex) || hf_xdp_is_generic(ifindex) ||
+		    (!hf_xdp_has_program(ifindex) || hf_xdp_is_generic(ifindex) ||
 		     hf_card_any(name, hf_card_may_restart_again)))
 			return name;
 	}
 	return NULL;
 }
 
-int hf_xdp_backoff_check(const struct hf_xdp_wish *wish)
+int hf_xdp_backoff_check(const struct hf_xdp_request *request)
 {
-	const struct failed_starts f = read_failed_starts(wish);
+	const struct failed_starts f = read_failed_starts(request);
 	const int64_t left_s =
 		pause_s[MIN(f.count, FAILURES_MAX)] - (hf_now().ms - f.last.ms) / 1000;
-	const char *interface = left_s > 0 ? find_disturbed(wish) : NULL;
+	const char *interface = left_s > 0 ? find_disrupted_interface(request) : NULL;
 
 	if (!interface)
 		return 0;
 	hf_error("%u starts have failed, as logged before, and each may have restarted interface "
 		 "%s; it is left alone for %" PRId64 " s more, or until `rm %s`",
-		 f.count, interface, left_s, PATH_OF(wish->instance));
+		 f.count, interface, left_s, PATH_OF(request->instance));
 	return -EAGAIN;
 }
 
@@ -84,13 +85,13 @@ int hf_xdp_backoff_check(const struct hf_xdp_wish *wish)
 static struct failed_starts pending;
 static const char *pending_instance; /* NULL: nothing is pending */
 
-void hf_xdp_backoff_begin(const struct hf_xdp_wish *wish)
+void hf_xdp_backoff_begin(const struct hf_xdp_request *request)
 {
-	pending = read_failed_starts(wish);
-	pending_instance = find_disturbed(wish) ? wish->instance : NULL;
+	pending = read_failed_starts(request);
+	pending_instance = find_disrupted_interface(request) ? request->instance : NULL;
 }
 
-void hf_xdp_backoff_count(void)
+void hf_xdp_backoff_record_attach(void)
 {
 	if (!pending_instance)
 		return;
@@ -102,7 +103,7 @@ void hf_xdp_backoff_count(void)
 	pending_instance = NULL;
 }
 
-void hf_xdp_backoff_end(const char *instance)
+void hf_xdp_backoff_clear(const char *instance)
 {
 	pending_instance = NULL;
 	unlink(PATH_OF(instance));

@@ -7,15 +7,15 @@
 #ifndef HF_XDP_BACKOFF_H
 #define HF_XDP_BACKOFF_H
 
-#include "lib/bpf/xdp_trial.h"
+#include "lib/bpf/xdp_attempt.h"
 
 /* Returns 0, or -EAGAIN, logged, if it is too early to disturb the cards again. */
-int hf_xdp_backoff_check(const struct hf_xdp_wish *wish);
+int hf_xdp_backoff_check(const struct hf_xdp_request *request);
 
 /* Call this before attaching. */
-void hf_xdp_backoff_begin(const struct hf_xdp_wish *wish);
-/* A driver has taken a program. The start counts as failed until hf_xdp_backoff_end(). */
-void hf_xdp_backoff_count(void);
-void hf_xdp_backoff_end(const char *instance);
+void hf_xdp_backoff_begin(const struct hf_xdp_request *request);
+/* A driver has taken a program. The start counts as failed until hf_xdp_backoff_clear(). */
+void hf_xdp_backoff_record_attach(void);
+void hf_xdp_backoff_clear(const char *instance);
 
 #endif

@@ -24,24 +24,24 @@ static void exchange(char *text, char from, char to)
 			*text = to;
 }
 
-const char *hf_xdp_link_pin(const char *interface, char pin[HF_XDP_LINK_SIZE])
+const char *hf_xdp_link_bpffs_pin(const char *interface, char bpffs_pin[HF_XDP_LINK_NAME_SIZE])
 {
-	snprintf(pin, HF_XDP_LINK_SIZE, HF_XDP_LINK "%.15s", interface);
-	exchange(pin, '.', ':');
-	return pin;
+	snprintf(bpffs_pin, HF_XDP_LINK_NAME_SIZE, HF_XDP_LINK_PREFIX "%.15s", interface);
+	exchange(bpffs_pin, '.', ':');
+	return bpffs_pin;
 }
 
-bool hf_xdp_link_interface(const char *pin, char interface[16])
+bool hf_xdp_link_interface(const char *bpffs_pin, char interface[16])
 {
-	if (strncmp(pin, HF_XDP_LINK, strlen(HF_XDP_LINK)) != 0 ||
-	    strncmp(pin, HF_TCX_LINK, strlen(HF_TCX_LINK)) == 0)
+	if (strncmp(bpffs_pin, HF_XDP_LINK_PREFIX, strlen(HF_XDP_LINK_PREFIX)) != 0 ||
+	    strncmp(bpffs_pin, HF_TCX_LINK_PREFIX, strlen(HF_TCX_LINK_PREFIX)) == 0)
 		return false;
-	snprintf(interface, 16, "%.15s", pin + strlen(HF_XDP_LINK));
+	snprintf(interface, 16, "%.15s", bpffs_pin + strlen(HF_XDP_LINK_PREFIX));
 	exchange(interface, ':', '.');
 	return true;
 }
 
-bool hf_xdp_link_holds(int link, uint32_t ifindex)
+bool hf_xdp_link_is_attached_to(int link, uint32_t ifindex)
 {
 	struct bpf_link_info info = { 0 };
 	__u32 length = sizeof(info);
@@ -59,24 +59,24 @@ bool hf_xdp_is_generic(uint32_t ifindex)
 /* Replaces the program of a former daemon's link with ours. Returns 0; or -ENOENT if there is no
  * link that can run it. A link of the other mode is detached, and *former is then its program,
  * which the caller closes. It comes from its pin, since finding it by id takes CAP_SYS_ADMIN. */
-static int take_over_link(const char *instance, const char *pin, uint32_t ifindex, int program,
-			  bool generic, int *former)
+static int take_over_link(const char *instance, const char *bpffs_pin, uint32_t ifindex,
+			  int program, bool generic, int *old_program)
 {
-	HF_AUTO_CLOSE int link = hf_bpffs_open(instance, pin);
+	HF_AUTO_CLOSE int link = hf_bpffs_open(instance, bpffs_pin);
 
 	if (link < 0)
 		return -ENOENT;
 	/* A link outlives its interface, but is not attached to anything then. It can't change its
 	 * mode. */
-	if (hf_xdp_link_holds(link, ifindex) && hf_xdp_is_generic(ifindex) == generic)
+	if (hf_xdp_link_is_attached_to(link, ifindex) && hf_xdp_is_generic(ifindex) == generic)
 		return bpf_link_update(link, program, NULL);
-	if (hf_xdp_link_holds(link, ifindex))
-		*former = hf_bpffs_open(instance, HF_PROGRAM_PIN);
+	if (hf_xdp_link_is_attached_to(link, ifindex))
+		*old_program = hf_bpffs_open(instance, HF_PROGRAM_BPFFS_PIN);
 	bpf_link_detach(link);
 	return -ENOENT;
 }
 
-void hf_xdp_explain_occupied(const char *interface)
+void hf_xdp_log_occupied(const char *interface)
 {
 	const uint32_t ifindex = if_nametoindex(interface);
 	struct bpf_prog_info info = { 0 };
@@ -86,7 +86,7 @@ void hf_xdp_explain_occupied(const char *interface)
 		hf_bpf_get_info_and_close(bpf_prog_get_fd_by_id(id), &info, sizeof(info));
 	/* Our programs are attached by links, which iproute2 can't detach. */
 	if (strncmp(info.name, "holdfast", strlen("holdfast")) == 0 ||
-	    hf_xdp_is_held("*", interface))
+	    hf_xdp_is_owned_by("*", interface))
 		hf_error("interface %s already has an XDP program, \"%s\" (id %u), of another "
 			 "instance; stop that, and end it by --detach --instance NAME (`ls %s`)",
 			 interface, info.name[0] ? info.name : "holdfast", id, HF_BPFFS_ROOT);
@@ -102,7 +102,7 @@ struct refusal {
 	bool has_remedy;
 };
 
-static void tell_remedy(void *context, const char *name)
+static void log_remedy(void *context, const char *name)
 {
 	struct refusal *refusal = context;
 	char command[HF_CARD_TEXT];
@@ -116,13 +116,13 @@ static void tell_remedy(void *context, const char *name)
 		 card.driver, refusal->reason, command);
 }
 
-static void explain_native(const char *interface, uint32_t ifindex, int program, int err)
+static void log_native_refusal(const char *interface, uint32_t ifindex, int program, int err)
 {
-	char reason[HF_XDP_REASON];
-	struct refusal refusal = { hf_xdp_reason(ifindex, program, err, reason), false };
+	char reason[HF_XDP_REASON_SIZE];
+	struct refusal refusal = { hf_xdp_refusal_reason(ifindex, program, err, reason), false };
 	struct hf_card card;
 
-	hf_card_each(interface, tell_remedy, &refusal);
+	hf_card_each(interface, log_remedy, &refusal);
 	if (refusal.has_remedy)
 		return;
 	hf_card_read(&card, interface);
@@ -156,19 +156,19 @@ static void warn_of_hidden_packets(void *context, const char *name)
 }
 
 /* Whether the driver has refused. Other errors are the kernel's own, or come from pinning. */
-static bool is_by_driver(int err)
+static bool is_driver_refusal(int err)
 {
 	return err == -EOPNOTSUPP || err == -EINVAL || err == -ERANGE || err == -ENOMEM ||
 	       err == -ENOSPC;
 }
 
-static void explain_refusal(const char *interface, uint32_t ifindex, int program, bool generic,
-			    int err)
+static void log_attach_failure(const char *interface, uint32_t ifindex, int program, bool generic,
+			       int err)
 {
 	if (err == -EBUSY || err == -EEXIST)
-		hf_xdp_explain_occupied(interface);
-	else if (!generic && is_by_driver(err))
-		explain_native(interface, ifindex, program, err);
+		hf_xdp_log_occupied(interface);
+	else if (!generic && is_driver_refusal(err))
+		log_native_refusal(interface, ifindex, program, err);
 	else
 		hf_error("can't attach to interface %s: %s", interface, strerror(-err));
 }
@@ -181,14 +181,15 @@ struct link_visit {
 	bool is_found, has_failed;
 };
 
-static void visit_link(void *context, const char *pin)
+static void visit_link(void *context, const char *bpffs_pin)
 {
 	struct link_visit *visit = context;
 	struct bpf_link_info info = { 0 };
 	__u32 length = sizeof(info);
 	char interface[16];
-	HF_AUTO_CLOSE int link =
-		hf_xdp_link_interface(pin, interface) ? hf_bpffs_open(visit->instance, pin) : -1;
+	HF_AUTO_CLOSE int link = hf_xdp_link_interface(bpffs_pin, interface)
+					 ? hf_bpffs_open(visit->instance, bpffs_pin)
+					 : -1;
 
 	if (link < 0 || bpf_obj_get_info_by_fd(link, &info, &length) || !info.xdp.ifindex)
 		return;
@@ -197,7 +198,7 @@ static void visit_link(void *context, const char *pin)
 		visit->has_failed |= bpf_link_update(link, *visit->program, NULL) != 0;
 }
 
-bool hf_xdp_runs(const char *instance, uint32_t id)
+bool hf_xdp_runs_program(const char *instance, uint32_t id)
 {
 	struct link_visit visit = { .instance = instance, .id = id };
 
@@ -205,7 +206,7 @@ bool hf_xdp_runs(const char *instance, uint32_t id)
 	return visit.is_found;
 }
 
-bool hf_xdp_is_on(uint32_t ifindex)
+bool hf_xdp_has_program(uint32_t ifindex)
 {
 	uint32_t id = 0;
 
@@ -219,42 +220,43 @@ bool hf_xdp_update_all(const char *instance, int program)
 	return hf_bpffs_for_each(instance, visit_link, &visit) == 0 && !visit.has_failed;
 }
 
-bool hf_xdp_is_held(const char *instance, const char *interface)
+bool hf_xdp_is_owned_by(const char *instance, const char *interface)
 {
-	char pin[HF_XDP_LINK_SIZE], pattern[HF_BPFFS_PATH_SIZE];
+	char bpffs_pin[HF_XDP_LINK_NAME_SIZE], pattern[HF_BPFFS_PATH_SIZE];
 	const uint32_t ifindex = if_nametoindex(interface);
-	bool is_held = false;
+	bool is_owned = false;
 	uint32_t id = 0;
-	glob_t pins;
+	glob_t bpffs_pins;
 
-	hf_bpffs_path(instance, hf_xdp_link_pin(interface, pin), pattern);
-	if (bpf_xdp_query_id((int)ifindex, 0, &id) < 0 || glob(pattern, 0, NULL, &pins) != 0)
+	hf_bpffs_path(instance, hf_xdp_link_bpffs_pin(interface, bpffs_pin), pattern);
+	if (bpf_xdp_query_id((int)ifindex, 0, &id) < 0 || glob(pattern, 0, NULL, &bpffs_pins) != 0)
 		return false;
-	for (size_t i = 0; i < pins.gl_pathc; i++) {
+	for (size_t i = 0; i < bpffs_pins.gl_pathc; i++) {
 		struct bpf_link_info info = { 0 };
 
-		is_held |= hf_bpf_get_info_and_close(bpf_obj_get(pins.gl_pathv[i]), &info,
-						     sizeof(info)) &&
-			   info.xdp.ifindex == ifindex && info.prog_id == id;
+		is_owned |= hf_bpf_get_info_and_close(bpf_obj_get(bpffs_pins.gl_pathv[i]), &info,
+						      sizeof(info)) &&
+			    info.xdp.ifindex == ifindex && info.prog_id == id;
 	}
-	globfree(&pins);
-	return is_held;
+	globfree(&bpffs_pins);
+	return is_owned;
 }
 
-bool hf_xdp_is_held_by_other(const char *instance, const char *interface)
+bool hf_xdp_is_owned_by_other(const char *instance, const char *interface)
 {
-	return hf_xdp_is_held("*", interface) && !hf_xdp_is_held(instance, interface);
+	return hf_xdp_is_owned_by("*", interface) && !hf_xdp_is_owned_by(instance, interface);
 }
 
 void hf_xdp_detach(const char *instance, const char *interface)
 {
-	char pin[HF_XDP_LINK_SIZE], path[HF_BPFFS_PATH_SIZE];
-	HF_AUTO_CLOSE int link = hf_bpffs_open(instance, hf_xdp_link_pin(interface, pin));
+	char bpffs_pin[HF_XDP_LINK_NAME_SIZE], path[HF_BPFFS_PATH_SIZE];
+	HF_AUTO_CLOSE int link =
+		hf_bpffs_open(instance, hf_xdp_link_bpffs_pin(interface, bpffs_pin));
 
 	if (link < 0)
 		return;
 	bpf_link_detach(link);
-	unlink(hf_bpffs_path(instance, pin, path));
+	unlink(hf_bpffs_path(instance, bpffs_pin, path));
 }
 
 int hf_xdp_link_create(uint32_t ifindex, int program, bool generic)
@@ -269,41 +271,41 @@ int hf_xdp_link_create(uint32_t ifindex, int program, bool generic)
 	link = bpf_link_create(program, (int)ifindex, BPF_XDP, &options);
 	/* Before a bond refuses, some of its cards may have taken the program. */
 	if (!generic && (link >= 0 || hf_card_any(interface, hf_card_is_in_bond)))
-		hf_xdp_backoff_count();
+		hf_xdp_backoff_record_attach();
 	return link;
 }
 
-static int make_link(const char *instance, const char *pin, uint32_t ifindex, int program,
+static int make_link(const char *instance, const char *bpffs_pin, uint32_t ifindex, int program,
 		     bool generic)
 {
 	HF_AUTO_CLOSE int link = hf_xdp_link_create(ifindex, program, generic);
 
-	return link < 0 ? link : hf_bpffs_pin(instance, pin, link);
+	return link < 0 ? link : hf_bpffs_pin(instance, bpffs_pin, link);
 }
 
 int hf_xdp_attach(const char *instance, const char *interface, int program, bool generic)
 {
 	HF_TIMED_STEP("attaching an XDP program");
 	uint32_t ifindex = if_nametoindex(interface);
-	char pin[HF_XDP_LINK_SIZE];
-	HF_AUTO_CLOSE int former = -1;
+	char bpffs_pin[HF_XDP_LINK_NAME_SIZE];
+	HF_AUTO_CLOSE int old_program = -1;
 	int err;
 
 	if (!ifindex) {
 		hf_error("there is no interface %s; `ip link` lists them", interface);
 		return -ENODEV;
 	}
-	hf_xdp_link_pin(interface, pin);
-	err = take_over_link(instance, pin, ifindex, program, generic, &former);
+	hf_xdp_link_bpffs_pin(interface, bpffs_pin);
+	err = take_over_link(instance, bpffs_pin, ifindex, program, generic, &old_program);
 	if (!err && hf_card_any(interface, hf_card_may_restart_again))
-		hf_xdp_backoff_count();
+		hf_xdp_backoff_record_attach();
 	if (err == -ENOENT)
-		err = make_link(instance, pin, ifindex, program, generic);
+		err = make_link(instance, bpffs_pin, ifindex, program, generic);
 	/* Restores the program in the former mode if the new mode has failed. */
-	if (err && former >= 0)
-		make_link(instance, pin, ifindex, former, !generic);
+	if (err && old_program >= 0)
+		make_link(instance, bpffs_pin, ifindex, old_program, !generic);
 	if (err)
-		explain_refusal(interface, ifindex, program, generic, err);
+		log_attach_failure(interface, ifindex, program, generic, err);
 	else if (!generic)
 		hf_card_each(interface, warn_of_hidden_packets, NULL);
 	return err;

@@ -9,18 +9,18 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define HF_PROGRAM_PIN "program" /* the pin of the program that the links run */
-#define HF_XDP_LINK    "link-"	 /* followed by the interface's name: the pin of its link */
+#define HF_PROGRAM_BPFFS_PIN "program" /* the pin of the program that the links run */
+#define HF_XDP_LINK_PREFIX   "link-"   /* followed by the interface's name: the pin of its link */
 /* The pins of tcx links begin alike. So a former release, which can't take them over, removes them
  * as links of interfaces that it does not use. */
-#define HF_TCX_LINK	 HF_XDP_LINK "+"
-#define HF_XDP_LINK_SIZE (sizeof(HF_XDP_LINK) + 16)
+#define HF_TCX_LINK_PREFIX    HF_XDP_LINK_PREFIX "+"
+#define HF_XDP_LINK_NAME_SIZE (sizeof(HF_XDP_LINK_PREFIX) + 16)
 
 /* Convert an interface's name to that of its pin, and back. bpffs does not allow dots, nor
  * interfaces colons, so colons replace dots. hf_xdp_link_interface() returns false if the pin is
  * not that of a link. */
-const char *hf_xdp_link_pin(const char *interface, char pin[HF_XDP_LINK_SIZE]);
-bool hf_xdp_link_interface(const char *pin, char interface[16]);
+const char *hf_xdp_link_bpffs_pin(const char *interface, char bpffs_pin[HF_XDP_LINK_NAME_SIZE]);
+bool hf_xdp_link_interface(const char *bpffs_pin, char interface[16]);
 
 /*
  * Attaches the program to the interface, or replaces the one that a former daemon of this instance
@@ -30,7 +30,7 @@ bool hf_xdp_link_interface(const char *pin, char interface[16]);
 int hf_xdp_attach(const char *instance, const char *interface, int program, bool generic);
 
 /* Logs an error that names the program which the interface has, and how to remove it. */
-void hf_xdp_explain_occupied(const char *interface);
+void hf_xdp_log_occupied(const char *interface);
 
 /* Removes the instance's link from the interface, if it has one. */
 void hf_xdp_detach(const char *instance, const char *interface);
@@ -39,17 +39,17 @@ void hf_xdp_detach(const char *instance, const char *interface);
 int hf_xdp_link_create(uint32_t ifindex, int program, bool generic);
 
 /* Whether the interface's XDP program is that of the instance, or that of another instance. */
-bool hf_xdp_is_held(const char *instance, const char *interface);
-bool hf_xdp_is_held_by_other(const char *instance, const char *interface);
+bool hf_xdp_is_owned_by(const char *instance, const char *interface);
+bool hf_xdp_is_owned_by_other(const char *instance, const char *interface);
 
 /* Whether one of the instance's links runs the program with this id on an interface. */
-bool hf_xdp_runs(const char *instance, uint32_t id);
+bool hf_xdp_runs_program(const char *instance, uint32_t id);
 
 /* Whether the link, an open descriptor, is attached to the interface. */
-bool hf_xdp_link_holds(int link, uint32_t ifindex);
+bool hf_xdp_link_is_attached_to(int link, uint32_t ifindex);
 
 /* Whether the interface has any XDP program. True if that can't be found out. */
-bool hf_xdp_is_on(uint32_t ifindex);
+bool hf_xdp_has_program(uint32_t ifindex);
 
 bool hf_xdp_is_generic(uint32_t ifindex);
 
@@ -57,11 +57,12 @@ bool hf_xdp_is_generic(uint32_t ifindex);
  * false if that failed for one of them. */
 bool hf_xdp_update_all(const char *instance, int program);
 
-#define HF_XDP_REASON 160
+#define HF_XDP_REASON_SIZE 160
 
 /* xdp_reason.c. Attaches the program once more, by netlink, for the driver to refuse it. Returns
  * `reason`: the driver's message, or else what `err` means. The interface stays without a program.
  */
-const char *hf_xdp_reason(uint32_t ifindex, int program, int err, char reason[HF_XDP_REASON]);
+const char *hf_xdp_refusal_reason(uint32_t ifindex, int program, int err,
+				  char reason[HF_XDP_REASON_SIZE]);
 
 #endif

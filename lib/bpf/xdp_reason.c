@@ -9,21 +9,22 @@
 #include <stdio.h>
 #include <string.h>
 
-#define ANSWER 8192
+#define ANSWER_SIZE 8192
 
-static int take_words(const struct nlattr *attribute, void *reason)
+static int parse_extack_message(const struct nlattr *attribute, void *reason)
 {
 	if (mnl_attr_get_type(attribute) == NLMSGERR_ATTR_MSG)
-		snprintf(reason, HF_XDP_REASON, "%.*s", (int)mnl_attr_get_payload_len(attribute),
+		snprintf(reason, HF_XDP_REASON_SIZE, "%.*s",
+			 (int)mnl_attr_get_payload_len(attribute),
 			 (const char *)mnl_attr_get_payload(attribute));
 	return MNL_CB_OK;
 }
 
 /* `program`: its descriptor, or -1 to detach the program. Returns whether that was done. */
 static bool set_program(struct mnl_socket *socket, uint32_t ifindex, int program,
-			char reason[HF_XDP_REASON])
+			char reason[HF_XDP_REASON_SIZE])
 {
-	char buffer[ANSWER] __attribute__((aligned(8)));
+	char buffer[ANSWER_SIZE] __attribute__((aligned(8)));
 	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer), *answer = request;
 	const struct nlmsgerr *error = mnl_nlmsg_get_payload(answer);
 	struct ifinfomsg *link;
@@ -47,11 +48,12 @@ static bool set_program(struct mnl_socket *socket, uint32_t ifindex, int program
 	/* The attributes follow the header directly, because the reply does not contain the request
 	 * (NETLINK_CAP_ACK). */
 	if (answer->nlmsg_flags & NLM_F_ACK_TLVS)
-		mnl_attr_parse(answer, sizeof(*error), take_words, reason);
+		mnl_attr_parse(answer, sizeof(*error), parse_extack_message, reason);
 	return error->error == 0;
 }
 
-const char *hf_xdp_reason(uint32_t ifindex, int program, int err, char reason[HF_XDP_REASON])
+const char *hf_xdp_refusal_reason(uint32_t ifindex, int program, int err,
+				  char reason[HF_XDP_REASON_SIZE])
 {
 	struct mnl_socket *socket = mnl_socket_open2(NETLINK_ROUTE, SOCK_CLOEXEC);
 	int yes = 1;
@@ -66,6 +68,6 @@ const char *hf_xdp_reason(uint32_t ifindex, int program, int err, char reason[HF
 		mnl_socket_close(socket);
 	reason[strcspn(reason, "\n")] = '\0'; /* some drivers add a newline */
 	if (!reason[0])
-		snprintf(reason, HF_XDP_REASON, "%s", strerror(-err));
+		snprintf(reason, HF_XDP_REASON_SIZE, "%s", strerror(-err));
 	return reason;
 }

@@ -189,7 +189,7 @@ static void a_refused_change_of_mode_leaves_the_former_program(void **state)
 
 	(void)state;
 	assert_int_equal(hf_xdp_attach(INSTANCE, "lo", program, true), 0);
-	assert_int_equal(hf_bpffs_pin(INSTANCE, HF_PROGRAM_PIN, program), 0);
+	assert_int_equal(hf_bpffs_pin(INSTANCE, HF_PROGRAM_BPFFS_PIN, program), 0);
 	assert_int_equal(hf_xdp_attach(INSTANCE, "lo", program, false), -EOPNOTSUPP);
 	assert_true(hf_xdp_is_generic(if_nametoindex("lo")));
 }

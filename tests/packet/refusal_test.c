@@ -34,24 +34,25 @@ static int end(void **state)
 static void the_drivers_own_words(void **state)
 {
 	int program = bpf_program__fd(pass->progs.pass);
-	char reason[HF_XDP_REASON];
+	char reason[HF_XDP_REASON_SIZE];
 
 	(void)state;
-	hf_xdp_reason(if_nametoindex("lo"), program, -EOPNOTSUPP, reason);
+	hf_xdp_refusal_reason(if_nametoindex("lo"), program, -EOPNOTSUPP, reason);
 	assert_non_null(strstr(reason, "does not support XDP in native mode"));
-	hf_xdp_reason(9999, program, -ENODEV, reason);
+	hf_xdp_refusal_reason(9999, program, -ENODEV, reason);
 	assert_string_equal(reason, "No such device");
 }
 
 /* A driver that has changed its mind gets no program by being asked. */
 static void nothing_stays_attached(void **state)
 {
-	char reason[HF_XDP_REASON];
+	char reason[HF_XDP_REASON_SIZE];
 
 	(void)state;
-	hf_xdp_reason(if_nametoindex("wide"), bpf_program__fd(pass->progs.pass), -ERANGE, reason);
+	hf_xdp_refusal_reason(if_nametoindex("wide"), bpf_program__fd(pass->progs.pass), -ERANGE,
+			      reason);
 	assert_string_equal(reason, strerror(ERANGE));
-	assert_false(hf_xdp_is_on(if_nametoindex("wide")));
+	assert_false(hf_xdp_has_program(if_nametoindex("wide")));
 }
 
 int main(void)

@@ -10,13 +10,13 @@
 /* bpffs takes no dots, VLAN interfaces have them. */
 static void link_pins(void **state)
 {
-	char pin[HF_XDP_LINK_SIZE], interface[16];
+	char pin[HF_XDP_LINK_NAME_SIZE], interface[16];
 
 	(void)state;
-	assert_string_equal(hf_xdp_link_pin("eth0.100", pin), "link-eth0:100");
+	assert_string_equal(hf_xdp_link_bpffs_pin("eth0.100", pin), "link-eth0:100");
 	assert_true(hf_xdp_link_interface(pin, interface));
 	assert_string_equal(interface, "eth0.100");
-	assert_string_equal(hf_xdp_link_pin("averylongname15", pin), "link-averylongname15");
+	assert_string_equal(hf_xdp_link_bpffs_pin("averylongname15", pin), "link-averylongname15");
 	assert_true(hf_xdp_link_interface(pin, interface));
 	assert_string_equal(interface, "averylongname15");
 	assert_false(hf_xdp_link_interface("program", interface));

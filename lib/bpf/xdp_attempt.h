@@ -7,8 +7,8 @@
  * card for a first program, and again when the last one goes. So a daemon takes that step when all
  * else has worked, and the program stays until the real one replaces it.
  */
-#ifndef HF_XDP_TRIAL_H
-#define HF_XDP_TRIAL_H
+#ifndef HF_BPF_XDP_ATTEMPT_H
+#define HF_BPF_XDP_ATTEMPT_H
 
 #include <net/if.h>
 #include <stdbool.h>
@@ -16,10 +16,10 @@
 
 #include "lib/cards/nic.h"
 
-#define HF_XDP_TRIALS_MAX 64
+#define HF_XDP_INTERFACES_MAX 64
 
 /* An interface that does not exist is no obstacle. */
-struct hf_xdp_wish {
+struct hf_xdp_request {
 	const char *instance;
 	const char *const *interfaces;
 	uint32_t count;
@@ -30,11 +30,11 @@ struct hf_xdp_wish {
 };
 
 /* All zero at first. After an obstacle, all interfaces are as they were. */
-struct hf_xdp_trial {
+struct hf_xdp_attempt {
 	struct {
 		char interface[IF_NAMESIZE];
 		int link;
-	} taken[HF_XDP_TRIALS_MAX];
+	} attached[HF_XDP_INTERFACES_MAX];
 	uint32_t count;
 	char obstacle[HF_CARD_TEXT]; /* why native XDP is not used; "": it is */
 	char drawback[HF_CARD_TEXT]; /* despite which it is used; "": none */
@@ -42,26 +42,28 @@ struct hf_xdp_trial {
 
 /* The first step. A drawback is no obstacle where the instance runs in native XDP already,
  * unless it fails to send there. */
-void hf_xdp_trial_foresee(struct hf_xdp_trial *trial, const struct hf_xdp_wish *wish);
+void hf_xdp_attempt_precheck(struct hf_xdp_attempt *attempt, const struct hf_xdp_request *request);
 
 /* Ends the trial for the caller's own reason, which continues a sentence that begins with the
  * interface. */
-void hf_xdp_trial_abort(struct hf_xdp_trial *trial, const char *interface, const char *obstacle);
+void hf_xdp_attempt_abort(struct hf_xdp_attempt *attempt, const char *interface,
+			  const char *obstacle);
 
 /* The second step. Pins the links for hf_xdp_attach() to take over. Returns false if there is an
  * obstacle. */
-bool hf_xdp_trial_finish(struct hf_xdp_trial *trial, const struct hf_xdp_wish *wish);
+bool hf_xdp_attempt_finish(struct hf_xdp_attempt *attempt, const struct hf_xdp_request *request);
 
 /* Detaches the programs that were not pinned. */
-void hf_xdp_trial_close(struct hf_xdp_trial *trial);
+void hf_xdp_attempt_close(struct hf_xdp_attempt *attempt);
 
 /* Writes the indexes of the interfaces, in the order in which they should get a native program.
  * Cards that restart for it come last, since another interface may make that unnecessary. */
-void hf_xdp_trial_order(const struct hf_xdp_wish *wish, uint32_t order[HF_XDP_TRIALS_MAX]);
+void hf_xdp_attempt_order(const struct hf_xdp_request *request,
+			  uint32_t order[HF_XDP_INTERFACES_MAX]);
 
 /* Notes whether an interface has refused a native program. If so, it comes first next time. */
-void hf_xdp_trial_note(const char *instance, const char *interface, bool has_refused);
+void hf_xdp_attempt_record_refusal(const char *instance, const char *interface, bool has_refused);
 /* Removes those notes. */
-void hf_xdp_trial_forget(const char *instance);
+void hf_xdp_attempt_forget_refusals(const char *instance);
 
 #endif
