@@ -148,7 +148,7 @@ static void serve(struct side *side)
 
 static void join(void)
 {
-	struct hf_us until = hf_after(hf_now_us(), HF_SECONDS(10));
+	struct hf_us until = hf_time_after(hf_now_us(), HF_SECONDS(10));
 
 	while (sides[0].sync->view.now.count < 2 || sides[1].sync->view.now.count < 2) {
 		serve(&sides[0]);

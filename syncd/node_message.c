@@ -92,10 +92,10 @@ static void fill_member(struct page *page, const struct hf_member *m, const stru
 	n->epoch = self ? sync->view.epoch : m->epoch;
 	n->view = self ? sync->view.now.view : m->view;
 	n->tables = f->tables;
-	n->since_ms = hf_us_to_ms(hf_since(m->since, now)).ms;
+	n->since_ms = hf_us_to_ms(hf_time_since(m->since, now)).ms;
 	n->heard_ms = self			? 0
 		      : m->heard.us == HF_NEVER ? -1
-						: hf_us_to_ms(hf_since(m->heard, now)).ms;
+						: hf_us_to_ms(hf_time_since(m->heard, now)).ms;
 	n->queue = hf_channel_waiting(m->channel);
 	n->lost_size = m->loses_large ? sync->settings.datagram : 0;
 	n->loss_percent = (uint32_t)(100 * m->loss);
@@ -359,7 +359,7 @@ int hf_node_send_status(struct hf_connection *to, const struct hf_host *host, bo
 	body.seeds = fill_seeds(page, sync);
 	body.lbnode = has_lbnode;
 	body.self = sync->self->party.id;
-	body.up_ms = hf_us_to_ms(hf_since(host->started, now)).ms;
+	body.up_ms = hf_us_to_ms(hf_time_since(host->started, now)).ms;
 	body.key_ids.data = key_ids;
 	for (uint32_t i = 0; i < sync->keys.count; i++)
 		key_ids[body.key_ids.len++] = sync->keys.key[i].id;

@@ -211,7 +211,7 @@ static void send_batch(struct hf_sync *s, struct hf_member *member, struct hf_ba
 	message.packed.data = packed;
 	message.packed.len = hf_records_pack(batch->records, batch->count, hf_stamp_now(s), packed);
 	hf_send(s, member, &message.base);
-	due = hf_after(s->now, resend_after(c, batch));
+	due = hf_time_after(s->now, resend_after(c, batch));
 	c->next_resend.us = MIN(c->next_resend.us, due.us);
 	hf_agenda_add(s, member, c->next_resend);
 }
@@ -253,7 +253,7 @@ static struct hf_us flush_at(struct hf_sync *s)
 {
 	int64_t most = hf_channel_patience(s).us;
 
-	return hf_after(s->now, HF_US(most / 2 + hf_random_below(&s->random, most / 2)));
+	return hf_time_after(s->now, HF_US(most / 2 + hf_random_below(&s->random, most / 2)));
 }
 
 /* Sends what the window allows. A batch without exceptions waits until it is full or its time is
@@ -302,7 +302,8 @@ void hf_channels_hurry(struct hf_sync *s)
 {
 	for (uint32_t i = 0; i < s->members.live_count; i++) {
 		struct hf_member *m = s->members.live[i];
-		struct hf_us at = hf_after(s->now, HF_US(hf_random_below(&s->random, HURRY.us)));
+		struct hf_us at =
+			hf_time_after(s->now, HF_US(hf_random_below(&s->random, HURRY.us)));
 
 		if (!m->channel || m->channel->flush.us == HF_NEVER || m->channel->flush.us < at.us)
 			continue;
@@ -343,7 +344,7 @@ static void count_losses(struct hf_sync *s, struct hf_channel *c)
 	if (c->round_lost * LOSS_TOLERATED > c->round_sent && c->round_lost > 1)
 		c->threshold = c->window = MAX(c->window / 2, WINDOW_LEAST);
 	c->round_sent = c->round_lost = 0;
-	c->round_ends = hf_after(s->now, HF_US(MAX(c->round_trip.us, ROUND_LEAST.us)));
+	c->round_ends = hf_time_after(s->now, HF_US(MAX(c->round_trip.us, ROUND_LEAST.us)));
 }
 
 static void end_batch(struct hf_sync *s, struct hf_channel *c, uint32_t sequence)
@@ -357,9 +358,9 @@ static void end_batch(struct hf_sync *s, struct hf_channel *c, uint32_t sequence
 	if (!batch || batch->sequence != sequence)
 		return;
 	if (batch->tries == 1)
-		measure_path(c, hf_since(batch->sent, s->now));
+		measure_path(c, hf_time_since(batch->sent, s->now));
 	else
-		measure_resent(c, hf_since(batch->first_sent, s->now));
+		measure_resent(c, hf_time_since(batch->first_sent, s->now));
 	TAILQ_REMOVE(&c->flight, batch, link);
 	c->oldest = TAILQ_EMPTY(&c->flight) ? c->next : TAILQ_FIRST(&c->flight)->sequence;
 	free(batch);
@@ -412,7 +413,7 @@ void hf_channel_acknowledge(struct hf_sync *s, struct hf_member *member, uint32_
 		return;
 	}
 	if (c->ack_at.us == HF_NEVER)
-		c->ack_at = hf_after(s->now, ACK_AFTER);
+		c->ack_at = hf_time_after(s->now, ACK_AFTER);
 	hf_agenda_add(s, member, c->ack_at);
 }
 
@@ -423,7 +424,7 @@ static void resend_late(struct hf_sync *s, struct hf_member *member)
 	c->next_resend.us = HF_NEVER;
 	for (struct hf_batch *batch = TAILQ_FIRST(&c->flight); batch;
 	     batch = TAILQ_NEXT(batch, link)) {
-		const struct hf_us due = hf_after(batch->sent, resend_after(c, batch));
+		const struct hf_us due = hf_time_after(batch->sent, resend_after(c, batch));
 
 		if (s->now.us >= due.us) {
 			c->round_lost++;

@@ -9,12 +9,12 @@
 #define HF_MILLISECONDS(n) HF_US((n)*INT64_C(1000))
 #define HF_SECONDS(n)	   HF_US((n)*INT64_C(1000000))
 
-static inline struct hf_us hf_after(struct hf_us time, struct hf_us length)
+static inline struct hf_us hf_time_after(struct hf_us time, struct hf_us length)
 {
 	return HF_US(time.us + length.us);
 }
 
-static inline struct hf_us hf_since(struct hf_us then, struct hf_us now)
+static inline struct hf_us hf_time_since(struct hf_us then, struct hf_us now)
 {
 	return HF_US(now.us - then.us);
 }
@@ -22,17 +22,17 @@ static inline struct hf_us hf_since(struct hf_us then, struct hf_us now)
 #define HF_STAMP_US (1000000 / HF_STAMPS_PER_SECOND)
 
 /* A reading of some machine's wall clock. */
-struct hf_wall {
-	struct hf_stamp shown; /* 0: there is none */
+struct hf_wall_reading {
+	struct hf_stamp reading; /* 0: there is none */
 	struct hf_us at;
 };
 
 /* Returns what that clock shows at `now`, or 0. */
-static inline struct hf_stamp hf_wall_at(const struct hf_wall *wall, struct hf_us now)
+static inline struct hf_stamp hf_wall_time_at(const struct hf_wall_reading *wall, struct hf_us now)
 {
-	if (!wall->shown.tenths)
-		return wall->shown;
-	return HF_STAMP(wall->shown.tenths + (now.us - wall->at.us) / HF_STAMP_US);
+	if (!wall->reading.tenths)
+		return wall->reading;
+	return HF_STAMP(wall->reading.tenths + (now.us - wall->at.us) / HF_STAMP_US);
 }
 
 #endif

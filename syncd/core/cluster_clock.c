@@ -10,16 +10,16 @@
 #include "syncd/core/store.h"
 #include "syncd/core/sync.h"
 
-#define LEAD_EVERY HF_SECONDS(60)
-#define WARN_EVERY HF_SECONDS(60)
+#define ADVANCE_PERIOD HF_SECONDS(60)
+#define WARN_INTERVAL  HF_SECONDS(60)
 /* Wall clocks that are closer than this agree. */
-#define WALLS_APART (60 * HF_STAMPS_PER_SECOND)
+#define WALL_SKEW_MAX (60 * HF_STAMPS_PER_SECOND)
 /* How far the cluster's clock may drift from them. Setting it makes all nodes export their flows.
  */
-#define DRIFT_MAX  (300 * HF_STAMPS_PER_SECOND)
-#define LOOK_EVERY HF_SECONDS(1)
+#define DRIFT_MAX	    (300 * HF_STAMPS_PER_SECOND)
+#define WALL_CHECK_INTERVAL HF_SECONDS(1)
 /* Time enough to read a full socket buffer. */
-#define BACKLOG_READ HF_SECONDS(1)
+#define BACKLOG_READ_TIME HF_SECONDS(1)
 
 static void set_clock(struct hf_sync *s, struct hf_stamp clock)
 {
@@ -27,33 +27,33 @@ static void set_clock(struct hf_sync *s, struct hf_stamp clock)
 	s->clock.set_at = s->now;
 }
 
-static void leap_clock(struct hf_sync *s, int64_t by)
+static void step_clock(struct hf_sync *s, int64_t step)
 {
-	set_clock(s, HF_STAMP(hf_stamp_now(s).tenths + by));
+	set_clock(s, HF_STAMP(hf_stamp_now(s).tenths + step));
 	for (uint32_t i = 0; i < s->members.count; i++) {
-		s->members.all[i]->clock_ahead -= by;
-		hf_channel_shift(s->members.all[i]->channel, by);
+		s->members.all[i]->clock_ahead -= step;
+		hf_channel_shift(s->members.all[i]->channel, step);
 	}
-	hf_store_shift(s->store, by);
+	hf_store_shift(s->store, step);
 	hf_board_expire(s->notices.board, hf_stamp_now(s));
 	s->expired = hf_stamp_now(s).tenths / HF_STAMPS_PER_SECOND;
 	hf_self_begins_new_life(s);
 	/* No clock runs this slow: the machine must have been stopped in the meantime. */
-	if (by > 0)
+	if (step > 0)
 		hf_report(s, &(struct hf_event){ .kind = HF_EVENT_NEW_LIFE });
 	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_CLOCK_SET,
-					 .why = by > 0 ? "forward" : "back" });
+					 .why = step > 0 ? "forward" : "back" });
 }
 
 /* Follows a clock that is slightly ahead, as normal drift makes it. False: this node has already
  * been moved ahead too far within the last minute. */
-static bool follow_lead(struct hf_sync *s, int64_t ahead)
+static bool advance_clock(struct hf_sync *s, int64_t ahead)
 {
-	if (s->now.us - s->clock.led_since.us >= LEAD_EVERY.us) {
+	if (s->now.us - s->clock.led_since.us >= ADVANCE_PERIOD.us) {
 		s->clock.led_since = s->now;
 		s->clock.led_tenths = 0;
 	}
-	if (s->clock.led_tenths + ahead > HF_CLOCK_LEAD)
+	if (s->clock.led_tenths + ahead > HF_CLOCK_SKEW_MAX)
 		return false;
 	s->clock.led_tenths += ahead;
 	set_clock(s, HF_STAMP(hf_stamp_now(s).tenths + ahead));
@@ -63,7 +63,7 @@ static bool follow_lead(struct hf_sync *s, int64_t ahead)
 /* Returns how far the majority's clocks are ahead, in tenths of a second; 0: they agree with this
  * node's, or there is no majority. This is the distance to the nearest of them: if others are
  * further away, later calls get there. */
-static int64_t find_majority(const struct hf_sync *s)
+static int64_t find_majority_offset(const struct hf_sync *s)
 {
 	int64_t nearest_ahead = INT64_MAX, nearest_behind = INT64_MIN;
 	uint32_t all = 1, ahead = 0, behind = 0;
@@ -74,10 +74,10 @@ static int64_t find_majority(const struct hf_sync *s)
 		if (!m->clock_known)
 			continue;
 		all++;
-		if (m->clock_ahead > HF_CLOCK_LEAD) {
+		if (m->clock_ahead > HF_CLOCK_SKEW_MAX) {
 			ahead++;
 			nearest_ahead = MIN(nearest_ahead, m->clock_ahead);
-		} else if (m->clock_ahead < -HF_CLOCK_LEAD) {
+		} else if (m->clock_ahead < -HF_CLOCK_SKEW_MAX) {
 			behind++;
 			nearest_behind = MAX(nearest_behind, m->clock_ahead);
 		}
@@ -89,54 +89,54 @@ static int64_t find_majority(const struct hf_sync *s)
 
 /* Returns whether the wall clocks of this node and of all live members agree. If so, *ahead is how
  * far the foremost of them is ahead of the cluster's clock. */
-static bool find_wall(const struct hf_sync *s, int64_t *ahead)
+static bool wall_clocks_agree(const struct hf_sync *s, int64_t *ahead)
 {
-	uint32_t least = hf_wall_at(&s->self->wall, s->now).tenths, most = least;
+	uint32_t least = hf_wall_time_at(&s->self->wall, s->now).tenths, most = least;
 
 	for (uint32_t i = 0; i < s->members.live_count && least; i++) {
-		const uint32_t wall = hf_wall_at(&s->members.live[i]->wall, s->now).tenths;
+		const uint32_t wall = hf_wall_time_at(&s->members.live[i]->wall, s->now).tenths;
 
 		least = MIN(least, wall);
 		most = MAX(most, wall);
 	}
 	*ahead = (int64_t)most - hf_stamp_now(s).tenths;
-	return least && most - least <= WALLS_APART;
+	return least && most - least <= WALL_SKEW_MAX;
 }
 
 /* Returns by how much this node's clock must jump, because a member's is far from it; or 0. */
-static int64_t find_leap(const struct hf_sync *s)
+static int64_t find_step(const struct hf_sync *s)
 {
 	int64_t ahead;
 
-	if (!find_wall(s, &ahead))
-		return find_majority(s);
-	return llabs(ahead) > HF_CLOCK_LEAD / 2 ? ahead : 0;
+	if (!wall_clocks_agree(s, &ahead))
+		return find_majority_offset(s);
+	return llabs(ahead) > HF_CLOCK_SKEW_MAX / 2 ? ahead : 0;
 }
 
 /* A node that has lost the others keeps their clock: its own may have been wrong all the time. */
-static void follow_walls(struct hf_sync *s)
+static void correct_by_wall_clocks(struct hf_sync *s)
 {
 	int64_t ahead;
 
 	if (!s->clock.known || s->now.us < s->clock.next_look.us ||
 	    (!s->members.live_count && s->members.count > 1))
 		return;
-	s->clock.next_look = hf_after(s->now, LOOK_EVERY);
-	if (find_wall(s, &ahead) && llabs(ahead) > DRIFT_MAX)
-		leap_clock(s, ahead);
+	s->clock.next_look = hf_time_after(s->now, WALL_CHECK_INTERVAL);
+	if (wall_clocks_agree(s, &ahead) && llabs(ahead) > DRIFT_MAX)
+		step_clock(s, ahead);
 }
 
 void hf_sync_set_wall(struct hf_sync *s, struct hf_stamp wall, struct hf_us now)
 {
 	s->now = now;
 	/* All times before the cluster's clock began are 1, and certainly wrong. */
-	s->self->wall = (struct hf_wall){ wall.tenths > 1 ? wall : HF_STAMP(0), now };
-	follow_walls(s);
+	s->self->wall = (struct hf_wall_reading){ wall.tenths > 1 ? wall : HF_STAMP(0), now };
+	correct_by_wall_clocks(s);
 }
 
 static void warn_of_clock(struct hf_sync *s, struct hf_member *from)
 {
-	if (from->warned.us && s->now.us - from->warned.us < WARN_EVERY.us)
+	if (from->warned.us && s->now.us - from->warned.us < WARN_INTERVAL.us)
 		return;
 	/* Don't report the first time: this node may not have heard from the other members yet. */
 	if (from->warned.us)
@@ -144,15 +144,16 @@ static void warn_of_clock(struct hf_sync *s, struct hf_member *from)
 	from->warned = s->now;
 }
 
-void hf_clock_excuse(struct hf_sync *s, struct hf_us due)
+void hf_clock_on_late_tick(struct hf_sync *s, struct hf_us due)
 {
 	int64_t stalled = (s->now.us - due.us) / HF_STAMP_US;
 
 	if (stalled < HF_STAMPS_PER_SECOND)
 		return;
 	if (s->now.us >= s->clock.backlog_until.us)
-		s->clock.backlog_from = hf_stamp_before(hf_stamp_at(s, due), HF_AGE(HF_CLOCK_LEAD));
-	s->clock.backlog_until = hf_after(s->now, BACKLOG_READ);
+		s->clock.backlog_from =
+			hf_stamp_before(hf_stamp_at(s, due), HF_AGE(HF_CLOCK_SKEW_MAX));
+	s->clock.backlog_until = hf_time_after(s->now, BACKLOG_READ_TIME);
 }
 
 /* Whether a datagram with this time may have waited in the socket while this node was stalled. */
@@ -164,21 +165,21 @@ static bool is_backlog(const struct hf_sync *s, struct hf_stamp clock)
 }
 
 /* Whether a later datagram has arrived first. A member's clock never goes back within one life. */
-static bool is_overtaken(const struct hf_member *from, struct hf_stamp clock)
+static bool is_reordered(const struct hf_member *from, struct hf_stamp clock)
 {
 	return from->clock_known && clock.tenths < from->clock.tenths;
 }
 
 int64_t hf_clock_offset(const struct hf_member *member)
 {
-	if (!member->clock_known || llabs(member->clock_ahead) <= HF_CLOCK_LEAD)
+	if (!member->clock_known || llabs(member->clock_ahead) <= HF_CLOCK_SKEW_MAX)
 		return 0;
 	return member->clock_ahead;
 }
 
-void hf_clock_follow(struct hf_sync *s, struct hf_member *from, struct hf_stamp clock)
+void hf_clock_update(struct hf_sync *s, struct hf_member *from, struct hf_stamp clock)
 {
-	int64_t by;
+	int64_t step;
 
 	if (!clock.tenths)
 		return;
@@ -190,22 +191,22 @@ void hf_clock_follow(struct hf_sync *s, struct hf_member *from, struct hf_stamp 
 		return;
 	}
 	/* After a stall, datagrams may be read before the late turn runs. */
-	hf_clock_excuse(s, s->deadline);
-	if (is_backlog(s, clock) || is_overtaken(from, clock))
+	hf_clock_on_late_tick(s, s->deadline);
+	if (is_backlog(s, clock) || is_reordered(from, clock))
 		return;
 	from->clock = clock;
 	from->clock_ahead = (int64_t)clock.tenths - hf_stamp_now(s).tenths;
 	from->clock_known = true;
-	if (from->clock_ahead <= 0 && from->clock_ahead >= -HF_CLOCK_LEAD)
+	if (from->clock_ahead <= 0 && from->clock_ahead >= -HF_CLOCK_SKEW_MAX)
 		return;
-	if (from->clock_ahead > 0 && from->clock_ahead <= HF_CLOCK_LEAD &&
-	    follow_lead(s, from->clock_ahead)) {
+	if (from->clock_ahead > 0 && from->clock_ahead <= HF_CLOCK_SKEW_MAX &&
+	    advance_clock(s, from->clock_ahead)) {
 		from->clock_ahead = 0;
 		return;
 	}
-	by = find_leap(s);
-	if (by)
-		leap_clock(s, by);
+	step = find_step(s);
+	if (step)
+		step_clock(s, step);
 	else
 		warn_of_clock(s, from);
 }

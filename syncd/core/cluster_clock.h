@@ -28,18 +28,18 @@
 #include "syncd/core/clock.h"
 
 /* By how much members' clocks may differ, in tenths of a second. */
-#define HF_CLOCK_LEAD (5 * HF_STAMPS_PER_SECOND)
+#define HF_CLOCK_SKEW_MAX (5 * HF_STAMPS_PER_SECOND)
 
 struct hf_member;
 struct hf_sync;
 
 /* Takes the time of the cluster's clock as the member reports it; 0: it does not know it yet. */
-void hf_clock_follow(struct hf_sync *s, struct hf_member *from, struct hf_stamp clock);
+void hf_clock_update(struct hf_sync *s, struct hf_member *from, struct hf_stamp clock);
 /* See hf_prober_excuse(). */
-void hf_clock_excuse(struct hf_sync *s, struct hf_us due);
+void hf_clock_on_late_tick(struct hf_sync *s, struct hf_us due);
 
 /* How far the member's clock is ahead of this node's, in tenths of a second; negative: behind. 0 if
- * they are within HF_CLOCK_LEAD, or the member has not reported its time. */
+ * they are within HF_CLOCK_SKEW_MAX, or the member has not reported its time. */
 int64_t hf_clock_offset(const struct hf_member *member);
 
 #endif

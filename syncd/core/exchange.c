@@ -54,7 +54,7 @@ static struct hf_exchange *exchange_of(struct hf_sync *s, struct hf_member *m)
 	s->unconfirmed++;
 	/* Random, so that late answers to a former exchange don't match these rounds. */
 	x->round = (uint32_t)hf_random_next(&s->random);
-	x->next = hf_after(s->now, HF_US(hf_random_below(&s->random, SPREAD.us)));
+	x->next = hf_time_after(s->now, HF_US(hf_random_below(&s->random, SPREAD.us)));
 	hf_agenda_add(s, m, x->next);
 	return x;
 }
@@ -186,7 +186,7 @@ void hf_exchange_soon(struct hf_sync *s, struct hf_member *member)
 	/* The current round may not include the new records. */
 	x->again = true;
 	if (x->state == HF_EXCHANGE_IDLE && x->next.us > s->now.us + SOON.us)
-		x->next = hf_after(s->now, SOON);
+		x->next = hf_time_after(s->now, SOON);
 	hf_agenda_add(s, member, x->next);
 }
 
@@ -236,8 +236,8 @@ static void confirm_exchange(struct hf_sync *s, struct hf_exchange *x)
 {
 	x->state = HF_EXCHANGE_IDLE;
 	set_confirmed(s, x, !x->again);
-	x->next = hf_after(s->now, x->again ? SOON : pause_of(s));
-	x->soonest = hf_after(s->now, HF_SECONDS(1));
+	x->next = hf_time_after(s->now, x->again ? SOON : pause_of(s));
+	x->soonest = hf_time_after(s->now, HF_SECONDS(1));
 	hf_wake(s, s->now); /* the view may be settled now */
 }
 
@@ -267,7 +267,7 @@ static void ask_pages(struct hf_sync *s, struct hf_member *m)
 	if (x->page < x->pages)
 		return;
 	x->page = 0;
-	x->next = hf_after(s->now, ASK_AGAIN);
+	x->next = hf_time_after(s->now, ASK_AGAIN);
 }
 
 static void comparing_turn(struct hf_sync *s, struct hf_member *m)
@@ -351,7 +351,7 @@ void hf_exchange_turn(struct hf_sync *s, struct hf_member *m)
 	/* While records are being pushed, acknowledgements schedule the next turn. The timer is for
 	 * the case that there was no memory to send any. */
 	hf_agenda_add(s, m,
-		      x->state == HF_EXCHANGE_PUSHING ? hf_after(s->now, ASK_AGAIN) : x->next);
+		      x->state == HF_EXCHANGE_PUSHING ? hf_time_after(s->now, ASK_AGAIN) : x->next);
 }
 
 /* The member owns the shard, too, and may lack records that this node holds. */
@@ -448,7 +448,7 @@ void hf_exchange_take_differ(struct hf_sync *s, struct hf_member *from,
 	/* The member has no room for more records now. Try again later. */
 	if (differ->full && count) {
 		x->state = HF_EXCHANGE_IDLE;
-		x->next = hf_after(s->now, EVERY);
+		x->next = hf_time_after(s->now, EVERY);
 		hf_agenda_add(s, from, x->next);
 		return;
 	}

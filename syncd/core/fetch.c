@@ -79,7 +79,7 @@ static void fetch_next(struct hf_sync *s)
 		return;
 	}
 	if (!source) {
-		f->retry = hf_after(s->now, RETRY);
+		f->retry = hf_time_after(s->now, RETRY);
 		return;
 	}
 	memset(&f->asked, 0, sizeof(f->asked));
@@ -103,7 +103,7 @@ int hf_fetch_start(struct hf_sync *s)
 	for (uint32_t shard = 0; shard < HF_SHARDS; shard++)
 		if (hf_owners_would_own(&s->view.now, shard, s->self->party.id))
 			hf_shard_set_add(&s->fetch->wanted, shard);
-	s->fetch->until = hf_after(s->now, s->settings.snapshot_timeout);
+	s->fetch->until = hf_time_after(s->now, s->settings.snapshot_timeout);
 	s->fetch->retry = s->now;
 	hf_wake(s, s->now);
 	return 0;
@@ -121,7 +121,7 @@ static void fail_snapshot(struct hf_sync *s, const char *why)
 
 	f->open = false;
 	f->failures++;
-	f->retry = hf_after(s->now, RETRY);
+	f->retry = hf_time_after(s->now, RETRY);
 	hf_wake(s, f->retry);
 	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_FETCH, .why = why });
 }
@@ -133,7 +133,7 @@ void hf_fetch_excuse(struct hf_sync *s, struct hf_us due)
 	if (!f)
 		return;
 	f->until = hf_excused(s, f->until, due);
-	f->heard.us = hf_excused(s, hf_after(f->heard, SILENCE), due).us - SILENCE.us;
+	f->heard.us = hf_excused(s, hf_time_after(f->heard, SILENCE), due).us - SILENCE.us;
 }
 
 void hf_fetch_turn(struct hf_sync *s)
@@ -153,7 +153,7 @@ void hf_fetch_turn(struct hf_sync *s)
 	f = s->fetch;
 	if (!f)
 		return;
-	hf_wake(s, f->open ? hf_after(f->heard, SILENCE) : f->retry);
+	hf_wake(s, f->open ? hf_time_after(f->heard, SILENCE) : f->retry);
 	hf_wake(s, f->until);
 }
 

@@ -101,7 +101,7 @@ static void hello_to_seeds(struct hf_sync *s)
 		return;
 	for (uint32_t i = 0; i < s->joiner.seed_count; i++)
 		hello_to_seed(s, i);
-	s->joiner.next_hello = hf_after(s->now, HELLO_EVERY);
+	s->joiner.next_hello = hf_time_after(s->now, HELLO_EVERY);
 }
 
 static struct hf_member *some_dead(struct hf_sync *s)
@@ -127,7 +127,7 @@ static void greet_lost(struct hf_sync *s)
 
 	if (s->now.us < j->next_revival.us)
 		return;
-	j->next_revival = hf_after(s->now, REVIVE_EVERY);
+	j->next_revival = hf_time_after(s->now, REVIVE_EVERY);
 	dead = some_dead(s);
 	if (dead)
 		hf_greeting_send(s, &dead->facts.endpoint, dead);
@@ -152,7 +152,7 @@ static void joining_turn(struct hf_sync *s)
 		if (j->seed_count && s->now.us - j->began.us < s->settings.join_timeout.us)
 			return;
 	} else if (!s->knowledge.was_equal && s->now.us - j->contact.us < STEP_WAIT.us) {
-		hf_wake(s, hf_after(j->contact, STEP_WAIT));
+		hf_wake(s, hf_time_after(j->contact, STEP_WAIT));
 		return;
 	}
 	err = hf_fetch_start(s);
@@ -162,7 +162,7 @@ static void joining_turn(struct hf_sync *s)
 	 * seeds that have not answered yet. */
 	if (err == -ENOENT && s->now.us - j->began.us < s->settings.join_timeout.us &&
 	    !seeds_have_answered(s)) {
-		hf_wake(s, hf_after(j->began, s->settings.join_timeout));
+		hf_wake(s, hf_time_after(j->began, s->settings.join_timeout));
 		return;
 	}
 	hf_readiness_set(s, err ? HF_READY_FIRST : HF_FETCHING);
@@ -198,7 +198,7 @@ static struct hf_us excuse_wait(const struct hf_sync *s, struct hf_us since, str
 {
 	if (since.us == HF_NEVER)
 		return since;
-	return HF_US(hf_excused(s, hf_after(since, most), due).us - most.us);
+	return HF_US(hf_excused(s, hf_time_after(since, most), due).us - most.us);
 }
 
 void hf_join_excuse(struct hf_sync *s, struct hf_us due)
@@ -235,7 +235,7 @@ void hf_sync_leave(struct hf_sync *s, struct hf_us now)
 		return;
 	hf_fetch_delete(s);
 	hf_channels_hurry(s);
-	s->joiner.leave_until = hf_after(s->now, LEAVE_MAX);
+	s->joiner.leave_until = hf_time_after(s->now, LEAVE_MAX);
 	hf_readiness_set(s, HF_LEAVING);
 	hf_wake(s, s->now);
 }

@@ -13,7 +13,7 @@
 
 void hf_large_ping_start(struct hf_sync *s)
 {
-	s->large_ping.next = hf_after(s->now, TEST_EVERY);
+	s->large_ping.next = hf_time_after(s->now, TEST_EVERY);
 }
 
 /* Returns the next live member after *position, or NULL. */
@@ -53,7 +53,8 @@ static void send_round(struct hf_sync *s, struct hf_member *m)
 		ping.sequence = t->small = ++s->prober.sequence;
 		hf_send(s, m, &ping.base);
 	}
-	t->next = hf_after(s->now, HF_US(MAX(ROUND_LEAST.us, hf_health_timeout(&s->health).us)));
+	t->next =
+		hf_time_after(s->now, HF_US(MAX(ROUND_LEAST.us, hf_health_timeout(&s->health).us)));
 }
 
 static void begin_test(struct hf_sync *s)
@@ -61,7 +62,7 @@ static void begin_test(struct hf_sync *s)
 	struct hf_large_ping *t = &s->large_ping;
 	struct hf_member *m = choose_member(s);
 
-	t->next = hf_after(s->now, TEST_EVERY);
+	t->next = hf_time_after(s->now, TEST_EVERY);
 	if (!m)
 		return;
 	t->member = m->party.id;
@@ -86,7 +87,7 @@ static void end_test(struct hf_sync *s)
 	struct hf_large_ping *t = &s->large_ping;
 
 	t->member = 0;
-	t->next = hf_after(s->now, t->hurried ? ROUND_LEAST : TEST_EVERY);
+	t->next = hf_time_after(s->now, t->hurried ? ROUND_LEAST : TEST_EVERY);
 	t->hurried -= t->hurried > 0;
 	hf_wake(s, t->next);
 }

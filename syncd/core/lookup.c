@@ -107,7 +107,7 @@ static void ask_next(struct hf_sync *s, struct hf_lookup *l)
 		finish_lookup(s, l);
 		return;
 	}
-	l->until = hf_after(s->now, TIMEOUT);
+	l->until = hf_time_after(s->now, TIMEOUT);
 	hf_wake(s, l->until);
 }
 

@@ -132,7 +132,7 @@ struct hf_member {
 	struct hf_stamp clock;	     /* the latest time that it has reported */
 	int64_t clock_ahead; /* how far it was ahead of this node's, in tenths of a second */
 	bool clock_known;
-	struct hf_wall wall; /* its own clock, which older releases don't report */
+	struct hf_wall_reading wall; /* its own clock, which older releases don't report */
 
 	uint32_t index;	     /* in hf_members.all */
 	uint32_t live_index; /* in hf_members.live */

@@ -286,7 +286,7 @@ int hf_sync_forget(struct hf_sync *s, const char *name, struct hf_us now)
 void hf_membership_turn(struct hf_sync *s)
 {
 	if (s->now.us >= s->next_forget.us) {
-		s->next_forget = hf_after(s->now, FORGET_EVERY);
+		s->next_forget = hf_time_after(s->now, FORGET_EVERY);
 		for (uint32_t i = 0; i < s->members.count;) {
 			struct hf_member *m = s->members.all[i];
 

@@ -135,7 +135,7 @@ static void add_about(const struct hf_sync *s, Holdfast__Datagram *datagram, Hol
 	about->members = s->members.digest;
 	about->board = hf_board_digest(s->notices.board);
 	if (hf_carries_wall(datagram))
-		about->wall = hf_wall_at(&s->self->wall, s->now).tenths;
+		about->wall = hf_wall_time_at(&s->self->wall, s->now).tenths;
 	datagram->about = about;
 }
 

@@ -68,7 +68,7 @@ static void note_board_change(struct hf_sync *s)
 /* A ping and its answer carry both digests, and so show whether a notice was lost. */
 static void compare_boards_soon(struct hf_sync *s)
 {
-	hf_prober_hurry(s, hf_after(s->now, STEADY));
+	hf_prober_hurry(s, hf_time_after(s->now, STEADY));
 }
 
 /* Puts a notice on the board. True: it is new. */
@@ -165,7 +165,7 @@ void hf_notices_follow(struct hf_sync *s, struct hf_member *from, uint64_t diges
 		return;
 	if (!is_board_steady(s) && s->now.us - s->notices.unsteady_since.us < UNSTEADY_MAX.us)
 		return;
-	s->notices.next_pull = hf_after(s->now, PULL_EVERY);
+	s->notices.next_pull = hf_time_after(s->now, PULL_EVERY);
 	s->counters.notices_pulls++;
 	for (uint32_t i = 0; i < HF_BOARD_GROUPS; i++)
 		groups[i] = hf_board_group_digest(s->notices.board, i);
@@ -177,7 +177,7 @@ void hf_notices_follow(struct hf_sync *s, struct hf_member *from, uint64_t diges
 void hf_notices_turn(struct hf_sync *s)
 {
 	if (s->now.us >= s->notices.next_expiry.us) {
-		s->notices.next_expiry = hf_after(s->now, HF_SECONDS(1));
+		s->notices.next_expiry = hf_time_after(s->now, HF_SECONDS(1));
 		hf_board_expire(s->notices.board, hf_stamp_now(s));
 	}
 	if (hf_board_count(s->notices.board))

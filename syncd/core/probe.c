@@ -38,7 +38,7 @@ static void begin_round(struct hf_sync *s, struct hf_member *m)
 	m->probe.last = ++s->prober.sequence;
 	m->probe.relays = m->probe.nacks = 0;
 	m->probe.sent = s->now;
-	m->probe.round_ends = hf_after(s->now, hf_health_timeout(&s->health));
+	m->probe.round_ends = hf_time_after(s->now, hf_health_timeout(&s->health));
 	hf_wake(s, m->probe.round_ends);
 	send_ping(s, m, m->probe.last);
 }
@@ -168,7 +168,7 @@ static void take_pong(struct hf_sync *s, struct hf_member *m, uint32_t sequence)
 		return;
 	m->answered = s->now;
 	if (sequence == p->last)
-		hf_health_round_trip(&s->health, hf_since(p->sent, s->now));
+		hf_health_round_trip(&s->health, hf_time_since(p->sent, s->now));
 	if (p->rounds == 0) {
 		count_ping(s, m, true);
 		hf_health_good(&s->health);
@@ -310,9 +310,9 @@ void hf_prober_turn(struct hf_sync *s)
 		probe_next(s);
 		p->awaits_ping = true;
 		p->rest_until.us = s->now.us + PAIR_EVERY.us + PROBE_EVERY.us;
-		p->next = hf_after(p->next, PROBE_EVERY);
+		p->next = hf_time_after(p->next, PROBE_EVERY);
 		if (p->next.us <= s->now.us)
-			p->next = hf_after(s->now, PROBE_EVERY);
+			p->next = hf_time_after(s->now, PROBE_EVERY);
 	}
 	hf_wake(s, find_next_probe(s));
 	/* Backwards, since a probe that ends is replaced by the last one. */

@@ -54,7 +54,7 @@ static void take_about(struct hf_sync *s, struct hf_member *from, const Holdfast
 {
 	bool differs = from->view != about->view || from->settled != about->settled;
 
-	hf_clock_follow(s, from, HF_STAMP(about->clock));
+	hf_clock_update(s, from, HF_STAMP(about->clock));
 	follow_epoch(s, about);
 	from->epoch = about->epoch;
 	from->view = about->view;
@@ -142,7 +142,7 @@ static void take_datagram(struct hf_sync *s, struct hf_member *m, const struct h
 	if (m->party.boot != boot)
 		return;
 	if (d->about && hf_carries_wall(d))
-		m->wall = (struct hf_wall){ HF_STAMP(d->about->wall), s->now };
+		m->wall = (struct hf_wall_reading){ HF_STAMP(d->about->wall), s->now };
 	if (d->about)
 		take_about(s, m, d->about);
 	dispatch_datagram(s, m, d);

@@ -13,7 +13,7 @@
 #define EXPIRY_GROUPS 16
 
 /* A stamp that is further ahead of the cluster's clock, in tenths of a second, is a mistake. */
-#define STAMP_AHEAD (HF_CLOCK_LEAD + HF_STAMPS_PER_SECOND)
+#define STAMP_AHEAD (HF_CLOCK_SKEW_MAX + HF_STAMPS_PER_SECOND)
 
 static bool is_alive(const struct hf_sync *s, const struct hf_record *r)
 {

@@ -32,7 +32,7 @@ void hf_rumour_start(struct hf_sync *s, struct hf_member *about, bool urgent)
 	TAILQ_INSERT_TAIL(queue_of(s, about), about, rumour);
 	if (!urgent || s->rumours.at_once.us != HF_NEVER)
 		return;
-	s->rumours.at_once = hf_after(s->now, COALESCE);
+	s->rumours.at_once = hf_time_after(s->now, COALESCE);
 	hf_wake(s, s->rumours.at_once);
 }
 
@@ -103,7 +103,7 @@ void hf_pull_ask(struct hf_sync *s, struct hf_member *from)
 
 	if (s->now.us < s->knowledge.next_pull.us)
 		return;
-	s->knowledge.next_pull = hf_after(s->now, PULL_EVERY);
+	s->knowledge.next_pull = hf_time_after(s->now, PULL_EVERY);
 	/* The digests cover live members only. A new node also needs the others, so it asks for
 	 * all. */
 	if (s->knowledge.was_equal) {

@@ -124,7 +124,7 @@ void hf_sync_turn(struct hf_sync *s, struct hf_us now)
 	/* Extends all deadlines when a turn runs late: answers may have arrived, but not been read
 	 * yet. */
 	if (hf_timer_is_late(hf_us_to_ms(due), hf_us_to_ms(now))) {
-		hf_clock_excuse(s, due);
+		hf_clock_on_late_tick(s, due);
 		hf_prober_excuse(s, due);
 		hf_join_excuse(s, due);
 		hf_lookups_excuse(s, due);
@@ -262,5 +262,5 @@ struct hf_us hf_sync_behind(const struct hf_sync *s, struct hf_us now)
 		if (hf_channel_waiting(c) && c->confirmed.us < oldest.us)
 			oldest = c->confirmed;
 	}
-	return hf_since(oldest, now);
+	return hf_time_since(oldest, now);
 }

@@ -41,7 +41,7 @@ void hf_view_changes(struct hf_sync *s)
 {
 	s->view.disturbed = s->view.look = s->now;
 	if (s->view.dirty.us == HF_NEVER)
-		s->view.dirty = hf_after(s->now, coalesce(s));
+		s->view.dirty = hf_time_after(s->now, coalesce(s));
 	hf_wake(s, s->view.dirty);
 }
 
@@ -212,7 +212,7 @@ static bool confirm_alive(struct hf_sync *s, struct hf_member *m)
 
 	if (age > most / 2)
 		hf_probe_start(s, m);
-	hf_wake(s, hf_after(s->now, HF_US(most / 2)));
+	hf_wake(s, hf_time_after(s->now, HF_US(most / 2)));
 	return age <= most;
 }
 
@@ -309,5 +309,5 @@ void hf_view_turn(struct hf_sync *s)
 	else if (s->now.us - v->since.us >= PREVIOUS_KEPT.us)
 		end_previous(s, "it timed out");
 	else
-		hf_wake(s, hf_after(v->since, PREVIOUS_KEPT));
+		hf_wake(s, hf_time_after(v->since, PREVIOUS_KEPT));
 }

@@ -136,7 +136,7 @@ static void live_flows(struct sim *sim)
 static void live(struct sim *sim, struct hf_us until)
 {
 	while (sim->now.us < until.us && !sim->broken[0]) {
-		struct hf_us next = hf_after(sim->now, LOOK);
+		struct hf_us next = hf_time_after(sim->now, LOOK);
 
 		sim_run(sim, next.us < until.us ? next : until);
 		if (sim->broken[0])
@@ -150,16 +150,16 @@ void sim_random_faults(struct sim *sim, struct hf_us until)
 {
 	start_all(sim);
 	sim->disturbed = sim->now;
-	live(sim, hf_after(sim->now, CALM));
+	live(sim, hf_time_after(sim->now, CALM));
 	while (sim->now.us < until.us && !sim->broken[0]) {
-		struct hf_us end = hf_after(sim->now, CHAOS);
+		struct hf_us end = hf_time_after(sim->now, CHAOS);
 
 		sim->disturbed.us = HF_NEVER;
 		sim->network.replay = 0.01;
 		while (sim->now.us < end.us && !sim->broken[0]) {
 			one_fault(sim);
-			live(sim, hf_after(sim->now,
-					   sim_between(sim, HF_MILLISECONDS(10), HF_SECONDS(4))));
+			live(sim, hf_time_after(sim->now, sim_between(sim, HF_MILLISECONDS(10),
+								      HF_SECONDS(4))));
 		}
 		sim->network = quiet;
 		sim->network.replay = 0.01;
@@ -168,7 +168,7 @@ void sim_random_faults(struct sim *sim, struct hf_us until)
 		start_all(sim);
 		sim->disturbed = sim->now;
 		sim_note(sim, "calm, loss %.2f", sim->network.loss);
-		live(sim, hf_after(sim->now, CALM));
+		live(sim, hf_time_after(sim->now, CALM));
 	}
 }
 

@@ -87,7 +87,7 @@ static void crash_row(uint32_t nodes, double loss, int rounds, double aim50, dou
 		began = sim->now;
 		sim_crash(sim, who, false);
 		took[i] = sim_wait(sim, HF_SECONDS(20), is_known_dead, &who)
-				  ? hf_since(began, sim->now)
+				  ? hf_time_since(began, sim->now)
 				  : HF_SECONDS(20);
 		sim_start(sim, who);
 		sim_wait(sim, HF_SECONDS(20), sim_members_agree, NULL);
@@ -159,7 +159,7 @@ static void stall_row(uint32_t nodes)
 		for (uint32_t i = 0; i < nodes; i++) {
 			/* Not healthy until what waited is read, and refuted. */
 			if (sim->nodes[i].condition == SIM_PAUSED)
-				sim->nodes[i].up_since = hf_after(sim->now, HF_SECONDS(1));
+				sim->nodes[i].up_since = hf_time_after(sim->now, HF_SECONDS(1));
 			sim_resume(sim, i);
 		}
 		sim_run_for(sim, HF_SECONDS(3));
@@ -223,7 +223,7 @@ static void heal_row(uint32_t nodes, uint32_t count)
 	before = healed = sim->now;
 	sim_heal(sim);
 	good = sim_wait(sim, HF_SECONDS(10), sim_members_agree, NULL);
-	members = hf_since(healed, sim->now);
+	members = hf_time_since(healed, sim->now);
 	snprintf(setting, sizeof(setting), "%u nodes, split in halves for 10 s", nodes);
 	snprintf(figure, sizeof(figure), "%.0f ms", members.us / 1e3);
 	row("membership equal after a partition heals", setting, figure, "2 s",
@@ -234,7 +234,7 @@ static void heal_row(uint32_t nodes, uint32_t count)
 		good = records_agree(sim, &before);
 	}
 	snprintf(setting, sizeof(setting), "%u nodes, %u records, 1 Gbit/s", nodes, count);
-	snprintf(figure, sizeof(figure), "%.2f s", hf_since(healed, sim->now).us / 1e6);
+	snprintf(figure, sizeof(figure), "%.2f s", hf_time_since(healed, sim->now).us / 1e6);
 	row("records equal after it", setting, figure, "5 s",
 	    good && sim->now.us - healed.us <= HF_SECONDS(5).us);
 	sim_delete(sim);
@@ -335,7 +335,7 @@ static void snapshot_row(uint32_t count)
 	       sim->nodes[2].sync->joiner.readiness < HF_READY_FIRST)
 		sim_run_for(sim, HF_MILLISECONDS(1));
 	snprintf(setting, sizeof(setting), "third node, %u records in the cluster", count);
-	snprintf(figure, sizeof(figure), "%.2f s, %s", hf_since(began, sim->now).us / 1e6,
+	snprintf(figure, sizeof(figure), "%.2f s, %s", hf_time_since(began, sim->now).us / 1e6,
 		 sim->nodes[2].sync->joiner.readiness == HF_READY_SNAPSHOT ? "whole" : "not whole");
 	row("a joiner has its snapshot (1.6 Gbit/s)", setting, figure, "5 s",
 	    sim->nodes[2].sync->joiner.readiness == HF_READY_SNAPSHOT &&

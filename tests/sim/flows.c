@@ -69,7 +69,7 @@ void sim_add_flows(struct sim *sim, uint32_t node, uint32_t count, struct hf_us 
 				   (sim_chance(sim) < 0.05 ? HF_RECORD_EXCEPTION : 0);
 		flow->record.backend = 1 + hf_random_below(&sim->random, 1000);
 		flow->holder = node;
-		flow->ends = hf_after(sim->now, life);
+		flow->ends = hf_time_after(sim->now, life);
 		flow->seen_at = SIM_NODES_MAX;
 		if (sim->nodes[node].condition == SIM_UP)
 			export_one(sim, flow);

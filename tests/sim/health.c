@@ -31,7 +31,7 @@
 #define DIFFER_MOST HF_MILLISECONDS(500)
 /* After a partition, crash or join: members must agree first. A node whose seeds are down waits
  * longer than this for them (join_timeout), and its checks begin again when it has joined. */
-#define SETTLED_AFTER hf_after(HF_SECONDS(3), KNOWN_AFTER)
+#define SETTLED_AFTER hf_time_after(HF_SECONDS(3), KNOWN_AFTER)
 
 struct pending {
 	int64_t at; /* ms; 0: none */
@@ -318,7 +318,7 @@ static void cut_off_nodes(void)
 	if (stays == world.bad || sim->nodes[stays].condition != SIM_UP)
 		return;
 	world.bad_loss = sim->network.loss = 0;
-	run(hf_after(sim->now, hf_after(SETTLED_AFTER, SETTLED_AFTER)));
+	run(hf_time_after(sim->now, hf_time_after(SETTLED_AFTER, SETTLED_AFTER)));
 	for (uint32_t i = 0; i < sim->count; i++) {
 		world.checkers[i].is_cut_off =
 			i != stays && (i == world.bad || hf_random_below(&sim->random, 2));
@@ -327,13 +327,13 @@ static void cut_off_nodes(void)
 	sim_note(sim, "nodes are cut off, node %u is not", stays);
 	world.spared = true;
 	world.disturbed.us = HF_NEVER;
-	run(hf_after(sim->now, sim_between(sim, HF_SECONDS(1), HF_SECONDS(15))));
+	run(hf_time_after(sim->now, sim_between(sim, HF_SECONDS(1), HF_SECONDS(15))));
 	sim_heal(sim);
 	sim_note(sim, "they return");
 	for (uint32_t i = 0; i < sim->count; i++)
 		world.checkers[i].is_cut_off = false;
 	world.disturbed = sim->now;
-	run(hf_after(sim->now, SETTLED_AFTER));
+	run(hf_time_after(sim->now, SETTLED_AFTER));
 	world.spared = false;
 }
 
@@ -365,7 +365,7 @@ static void one_fault(void)
 		for (uint32_t i = 0; i < sim->count; i++)
 			sim->nodes[i].group = hf_random_below(&sim->random, 2);
 		world.disturbed.us = HF_NEVER;
-		run(hf_after(sim->now, sim_between(sim, HF_SECONDS(1), HF_SECONDS(8))));
+		run(hf_time_after(sim->now, sim_between(sim, HF_SECONDS(1), HF_SECONDS(8))));
 		sim_heal(sim);
 		world.disturbed = sim->now;
 		return;
@@ -403,7 +403,8 @@ static void simulate(unsigned long seed, uint32_t nodes, double minutes)
 	while (sim->now.us < (int64_t)(minutes * 60e6) && !sim->broken[0]) {
 		world.bad_loss = can_outvote_bad() ? sim_chance(sim) : 0;
 		one_fault();
-		run(hf_after(sim->now, sim_between(sim, HF_MILLISECONDS(100), HF_SECONDS(10))));
+		run(hf_time_after(sim->now,
+				  sim_between(sim, HF_MILLISECONDS(100), HF_SECONDS(10))));
 	}
 	printf("seed %lu: %u nodes, %.0f s, %lu deaths and returns of backends: %s%s\n", seed,
 	       nodes, sim->now.us / 1e6, (unsigned long)world.flips,

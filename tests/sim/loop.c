@@ -198,13 +198,13 @@ void sim_run(struct sim *sim, struct hf_us until)
 
 void sim_run_for(struct sim *sim, struct hf_us length)
 {
-	sim_run(sim, hf_after(sim->now, length));
+	sim_run(sim, hf_time_after(sim->now, length));
 }
 
 bool sim_wait(struct sim *sim, struct hf_us most, bool (*condition)(struct sim *sim, void *context),
 	      void *context)
 {
-	struct hf_us until = hf_after(sim->now, most);
+	struct hf_us until = hf_time_after(sim->now, most);
 
 	while (!condition(sim, context)) {
 		if (sim->now.us >= until.us || sim->broken[0])

@@ -54,7 +54,8 @@ static void attack(struct sim *sim, const struct sim_letter *seen)
 	if (sim_chance(sim) < 0.3)
 		again->to = hf_random_below(&sim->random, sim->count);
 	sim->replays_sent++;
-	sim_push(sim, hf_after(sim->now, sim_between(sim, HF_MILLISECONDS(200), HF_SECONDS(20))),
+	sim_push(sim,
+		 hf_time_after(sim->now, sim_between(sim, HF_MILLISECONDS(200), HF_SECONDS(20))),
 		 SIM_LETTER, again->to, again);
 }
 

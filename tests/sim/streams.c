@@ -27,7 +27,7 @@ static void end_stream(struct sim *sim, struct sim_letter *letter)
 	hf_snapshot_delete(letter->snapshot);
 	letter->snapshot = NULL;
 	letter->length = 0;
-	sim_push(sim, hf_after(sim->now, STREAM_BREAK), SIM_STREAM_END, letter->from, letter);
+	sim_push(sim, hf_time_after(sim->now, STREAM_BREAK), SIM_STREAM_END, letter->from, letter);
 }
 
 static struct hf_snapshot *open_snapshot(const struct sim_node *node,
@@ -55,8 +55,8 @@ void sim_on_chunk(struct sim *sim, struct sim_letter *letter, bool first)
 		free(letter->snapshot); /* its node is gone */
 		letter->snapshot = NULL;
 		letter->length = 0;
-		sim_push(sim, hf_after(sim->now, sim_travel(sim)), SIM_STREAM_END, letter->from,
-			 letter);
+		sim_push(sim, hf_time_after(sim->now, sim_travel(sim)), SIM_STREAM_END,
+			 letter->from, letter);
 		return;
 	}
 	if (node->condition == SIM_PAUSED || !sim_reaches(sim, letter->to, letter->from) ||
@@ -76,8 +76,8 @@ void sim_on_chunk(struct sim *sim, struct sim_letter *letter, bool first)
 	part = sim_new_letter(letter->to, letter->from, bytes, length);
 	part->stream = letter->stream;
 	part->life = letter->life;
-	sent = hf_after(sim->now, HF_US(length / STREAM_RATE + 1));
-	sim_push(sim, hf_after(sent, sim->network.delay_most), SIM_CHUNK, part->to, part);
+	sent = hf_time_after(sim->now, HF_US(length / STREAM_RATE + 1));
+	sim_push(sim, hf_time_after(sent, sim->network.delay_most), SIM_CHUNK, part->to, part);
 	sim_push(sim, sent, SIM_REQUEST, letter->to, letter);
 }
 

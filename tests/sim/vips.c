@@ -26,7 +26,7 @@
 /* A VIP may have too few announcers until all know which nodes live, and for a moment more. That a
  * node does not know the VIP shows only by its configuration. */
 #define MOMENT	   HF_MILLISECONDS(100)
-#define TOLD_APART hf_after(MOMENT, HF_MILLISECONDS(HF_SETS_PATIENCE.ms))
+#define TOLD_APART hf_time_after(MOMENT, HF_MILLISECONDS(HF_SETS_PATIENCE.ms))
 #define GROUPS	   2 /* parts of the network */
 /* Members agree again, and nodes that are not needed any more have withdrawn. */
 #define CALM_AFTER HF_MILLISECONDS(15000 + HF_MOVE_GRACE.ms + DRAIN)
@@ -317,7 +317,7 @@ static void part(void)
 	for (uint32_t i = 0; i < sim->count; i++)
 		sim->nodes[i].group = hf_random_below(&sim->random, GROUPS);
 	world.disturbed.us = HF_NEVER;
-	run(hf_after(sim->now, sim_between(sim, HF_SECONDS(1), HF_SECONDS(30))));
+	run(hf_time_after(sim->now, sim_between(sim, HF_SECONDS(1), HF_SECONDS(30))));
 	sim_heal(sim);
 }
 
@@ -336,7 +336,7 @@ static void roll_out(void)
 		hf_sync_set_self(sim->nodes[i].sync, world.config, 1, 100, true,
 				 sim_local(&sim->nodes[i], sim->now));
 		sim_schedule(&sim->nodes[i]);
-		run(hf_after(sim->now, pause));
+		run(hf_time_after(sim->now, pause));
 	}
 	world.is_mixed = false;
 	world.alike_since = sim->now;
@@ -426,10 +426,10 @@ static void simulate(unsigned long seed, const struct options *o)
 	}
 	while (sim->now.us < (int64_t)(o->seeds.minutes * 60e6) && !sim->broken[0]) {
 		one_fault(o->kinds);
-		run(hf_after(sim->now,
-			     hf_random_below(&sim->random, 4)
-				     ? sim_between(sim, HF_MILLISECONDS(100), HF_SECONDS(10))
-				     : hf_after(CALM_AFTER, HF_SECONDS(5))));
+		run(hf_time_after(sim->now,
+				  hf_random_below(&sim->random, 4)
+					  ? sim_between(sim, HF_MILLISECONDS(100), HF_SECONDS(10))
+					  : hf_time_after(CALM_AFTER, HF_SECONDS(5))));
 	}
 	printf("seed %lu: %u nodes, %.0f s, %lu deaths, %lu announcements begun, too few for %.1f "
 	       "s at most: %s%s\n",

@@ -183,10 +183,10 @@ static void a_pair_comes_to_one_clock_and_then_to_the_right_one(void **state)
 	right = hf_stamp_at(core(1), local(1)).tenths;
 	core(0)->clock.base.tenths += 72 * HOUR;
 	right = run_with_walls(right, 72 * HOUR);
-	assert_in_range(error_of_clock(1, right + 72 * HOUR), 0, HF_CLOCK_LEAD);
+	assert_in_range(error_of_clock(1, right + 72 * HOUR), 0, HF_CLOCK_SKEW_MAX);
 	right = run_with_walls(right, 0);
 	for (uint32_t n = 0; n < 2; n++)
-		assert_in_range(error_of_clock(n, right), 0, HF_CLOCK_LEAD);
+		assert_in_range(error_of_clock(n, right), 0, HF_CLOCK_SKEW_MAX);
 }
 
 static void one_wall_clock_does_not_set_the_clusters(void **state)
@@ -198,7 +198,7 @@ static void one_wall_clock_does_not_set_the_clusters(void **state)
 	right = run_with_walls(hf_stamp_at(core(1), local(1)).tenths, 72 * HOUR);
 	sim_crash(sim, 1, true);
 	right = run_with_walls(right, 72 * HOUR);
-	assert_in_range(error_of_clock(0, right), 0, HF_CLOCK_LEAD);
+	assert_in_range(error_of_clock(0, right), 0, HF_CLOCK_SKEW_MAX);
 }
 
 static void records_in_flight_follow_a_clock_that_jumps(void **state)
@@ -242,9 +242,9 @@ static void a_delayed_datagram_does_not_make_a_clock_look_slow(void **state)
 {
 	(void)state;
 	begin(3, 3);
-	hf_clock_follow(core(0), member(0, 1),
+	hf_clock_update(core(0), member(0, 1),
 			hf_stamp_before(hf_stamp_now(core(0)), HF_AGE(8 * HF_STAMPS_PER_SECOND)));
-	assert_false(member(0, 1)->clock_ahead < -HF_CLOCK_LEAD);
+	assert_false(member(0, 1)->clock_ahead < -HF_CLOCK_SKEW_MAX);
 }
 
 /* Nodes 5 and 6 own more shards during a partition. They die after it, before they have handed
