@@ -118,15 +118,15 @@ static void start(struct side *side, const char *name, uint64_t records)
 		.endpoint = side->endpoint,
 		.cluster = 1,
 		.replicas = 2,
-		.datagram = DATAGRAM,
-		.records = records * 2,
+		.datagram_size = DATAGRAM,
+		.max_records = records * 2,
 		.stamp = { 1000000 },
 		.join_timeout = HF_SECONDS(1),
 		.snapshot_timeout = HF_SECONDS(1),
 	};
 
 	output.udp = side;
-	randombytes_buf(&settings.boot, sizeof(settings.boot));
+	randombytes_buf(&settings.boot_id, sizeof(settings.boot_id));
 	side->sync = hf_sync_new(&settings, &keys, &output, hf_now_us());
 	if (!side->sync)
 		die("no core");

@@ -7,7 +7,7 @@ add_library(sync_core STATIC
     core/exchange.c
     core/fetch.c
     core/frames.c
-    core/greeting.c
+    core/handshake.c
     core/health.c
     core/join.c
     core/large_ping.c

@@ -200,8 +200,8 @@ static int make_core(struct daemon *d, const struct hf_seal_keys *keys, uint32_t
 		.cluster = hf_sync_cluster_id(d->host.config->cluster.name),
 		.replicas = d->host.config->cluster.owners,
 		.weight = d->host.config->node.weight,
-		.datagram = datagram,
-		.records = (uint64_t)d->host.config->flows * RECORDS_A_FLOW,
+		.datagram_size = datagram,
+		.max_records = (uint64_t)d->host.config->flows * RECORDS_A_FLOW,
 		.stamp = hf_stamp_from_wall_clock(),
 		.join_timeout = JOIN_TIMEOUT,
 		.snapshot_timeout = SNAPSHOT_TIMEOUT,
@@ -212,10 +212,10 @@ static int make_core(struct daemon *d, const struct hf_seal_keys *keys, uint32_t
 	output.whole_datagram = hf_udp_send_whole;
 	output.streams = &d->streams;
 	output.fetch = hf_streams_fetch;
-	randombytes_buf(&settings.boot, sizeof(settings.boot));
+	randombytes_buf(&settings.boot_id, sizeof(settings.boot_id));
 	randombytes_buf(&settings.seed, sizeof(settings.seed));
 	randombytes_buf(settings.token_key, sizeof(settings.token_key));
-	settings.boot |= 1; /* not 0 */
+	settings.boot_id |= 1; /* not 0 */
 	d->host.sync = hf_sync_new(&settings, keys, &output, hf_now_us());
 	if (!d->host.sync)
 		hf_error("out of memory");

@@ -51,7 +51,7 @@ static void log_path(const struct hf_sync *sync, const struct hf_member *m)
 	if (m->loses_large)
 		hf_warning("datagrams of %u bytes to %s get lost, though small ones arrive; check "
 			   "the MTU of the path",
-			   sync->settings.datagram, m->facts.name);
+			   sync->settings.datagram_size, m->facts.name);
 	else
 		hf_notice("large datagrams reach %s again", m->facts.name);
 }

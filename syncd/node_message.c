@@ -52,17 +52,17 @@ static Holdfast__NodeMember *add_to_page(struct page *page, const struct hf_memb
 	const struct hf_gossip_address *endpoint = &m->facts.endpoint;
 
 	holdfast__node_member__init(n);
-	n->id = m->party.id;
+	n->id = m->identity.id;
 	n->address.data = (uint8_t *)endpoint->address.word;
 	n->address.len = hf_address_length(endpoint->address.family);
 	n->port = endpoint->port;
 	n->weight = m->facts.weight;
 	n->config = m->facts.config;
-	n->gone = !hf_member_lives(m);
+	n->gone = !hf_member_is_live(m);
 	n->lost = hf_member_is_lost(m, now);
 	n->serves = hf_member_may_own(m);
 	n->can_announce = n->serves && m->facts.can_announce;
-	n->lacks = m->facts.lacks;
+	n->lacks = m->facts.lacking_vips;
 	page->list[page->count++] = n;
 	return n;
 }
@@ -88,16 +88,17 @@ static void fill_member(struct page *page, const struct hf_member *m, const stru
 	n->ready = f->ready;
 	n->version = (char *)f->version;
 	n->incarnation = m->incarnation;
-	n->boot = m->party.boot;
+	n->boot = m->identity.boot_id;
 	n->epoch = self ? sync->view.epoch : m->epoch;
 	n->view = self ? sync->view.now.view : m->view;
 	n->tables = f->tables;
 	n->since_ms = hf_us_to_ms(hf_time_since(m->since, now)).ms;
-	n->heard_ms = self			? 0
-		      : m->heard.us == HF_NEVER ? -1
-						: hf_us_to_ms(hf_time_since(m->heard, now)).ms;
+	n->heard_ms = self ? 0
+		      : m->last_received.us == HF_NEVER
+			      ? -1
+			      : hf_us_to_ms(hf_time_since(m->last_received, now)).ms;
 	n->queue = hf_channel_waiting(m->channel);
-	n->lost_size = m->loses_large ? sync->settings.datagram : 0;
+	n->lost_size = m->loses_large ? sync->settings.datagram_size : 0;
 	n->loss_percent = (uint32_t)(100 * m->loss);
 	if (has_rival(m, now))
 		n->conflict = (char *)hf_endpoint_format(&m->rival.address, m->rival.port, rival);
@@ -114,7 +115,7 @@ static void fill_owners(struct page *page, const struct hf_sync *sync, struct hf
 		for (uint32_t i = 0; i < members->count && page->count < OWNERS_MAX; i++) {
 			const struct hf_member *m = members->all[i];
 
-			if (hf_member_lives(m) == gone)
+			if (hf_member_is_live(m) == gone)
 				continue;
 			add_to_page(page, m, now)->ready = m->state == HF_MEMBER_ALIVE;
 			page->place[i] = page->count;
@@ -142,7 +143,7 @@ static ProtobufCBinaryData fill_table(const struct page *page, const struct hf_s
 int hf_node_send_owners(struct hf_connection *to, const struct hf_sync *sync, struct hf_us now)
 {
 	const struct hf_owners *owners = &sync->view.now;
-	const struct hf_common common = hf_members_common(&sync->members);
+	const struct hf_common_facts common = hf_members_common(&sync->members);
 	Holdfast__Owners body = HOLDFAST__OWNERS__INIT;
 	struct page *page = begin_page();
 
@@ -152,7 +153,7 @@ int hf_node_send_owners(struct hf_connection *to, const struct hf_sync *sync, st
 	body.members = page->list;
 	body.n_members = page->count;
 	body.replicas = owners->replicas;
-	body.self = sync->self->party.id;
+	body.self = sync->self->identity.id;
 	body.now = fill_table(page, sync, owners, page->now);
 	body.previous = fill_table(page, sync, sync->view.previous, page->previous);
 	body.gave_up = sync->view.gave_up;
@@ -310,7 +311,7 @@ static Holdfast__Seeds *fill_seeds(struct page *page, const struct hf_sync *sync
 		seed->address.data = (uint8_t *)at->address.word;
 		seed->address.len = hf_address_length(at->address.family);
 		seed->port = at->port;
-		seed->member = m ? m->party.id : 0;
+		seed->member = m ? m->identity.id : 0;
 		page->seed_list[page->seeds.n_list++] = seed;
 	}
 	return &page->seeds;
@@ -358,7 +359,7 @@ int hf_node_send_status(struct hf_connection *to, const struct hf_host *host, bo
 		body.other_key[0] && hf_sync_is_stranger(sync, &sync->refused[HF_SEAL_KEY]);
 	body.seeds = fill_seeds(page, sync);
 	body.lbnode = has_lbnode;
-	body.self = sync->self->party.id;
+	body.self = sync->self->identity.id;
 	body.up_ms = hf_us_to_ms(hf_time_since(host->started, now)).ms;
 	body.key_ids.data = key_ids;
 	for (uint32_t i = 0; i < sync->keys.count; i++)

@@ -32,9 +32,9 @@ int hf_node_take_export(struct hf_sync *sync, const Holdfast__Export *message, s
 
 int hf_node_take_post(struct hf_sync *sync, const Holdfast__Post *message, struct hf_us now)
 {
-	struct hf_notice notices[HF_SYNC_POST_MAX];
+	struct hf_notice notices[HF_SYNC_PUBLISH_MAX];
 
-	if (message->n_notices > HF_SYNC_POST_MAX)
+	if (message->n_notices > HF_SYNC_PUBLISH_MAX)
 		return -EBADMSG;
 	for (size_t i = 0; i < message->n_notices; i++)
 		if (!hf_notice_read(message->notices[i], &notices[i]))

@@ -8,7 +8,7 @@
 static void put_at(struct hf_agenda *a, uint32_t place, struct hf_member *m)
 {
 	a->heap[place] = m;
-	m->agenda_place = place + 1;
+	m->heap_position = place + 1;
 }
 
 static void move_up(struct hf_agenda *a, uint32_t place, struct hf_member *m)
@@ -34,27 +34,27 @@ void hf_agenda_add(struct hf_sync *s, struct hf_member *m, struct hf_us at)
 {
 	struct hf_agenda *a = &s->agenda;
 
-	if (at.us == HF_NEVER || (m->agenda_place && m->due.us <= at.us))
+	if (at.us == HF_NEVER || (m->heap_position && m->due.us <= at.us))
 		return;
 	m->due = at;
-	move_up(a, m->agenda_place ? m->agenda_place - 1 : a->count++, m);
+	move_up(a, m->heap_position ? m->heap_position - 1 : a->count++, m);
 	hf_wake(s, at);
 }
 
 void hf_agenda_remove(struct hf_sync *s, struct hf_member *m)
 {
 	struct hf_agenda *a = &s->agenda;
-	uint32_t place = m->agenda_place - 1;
+	uint32_t place = m->heap_position - 1;
 	struct hf_member *last;
 
-	if (!m->agenda_place)
+	if (!m->heap_position)
 		return;
-	m->agenda_place = 0;
+	m->heap_position = 0;
 	last = a->heap[--a->count];
 	if (last == m)
 		return;
 	move_up(a, place, last);
-	move_down(a, last->agenda_place - 1, last);
+	move_down(a, last->heap_position - 1, last);
 }
 
 void hf_agenda_turn(struct hf_sync *s)

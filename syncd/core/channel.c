@@ -35,7 +35,7 @@ struct hf_channel *hf_channel_of(struct hf_sync *s, struct hf_member *member)
 {
 	struct hf_channel *c = member->channel;
 
-	if (c || !hf_member_lives(member))
+	if (c || !hf_member_is_live(member))
 		return c;
 	c = calloc(1, sizeof(*c));
 	if (!c)

@@ -136,12 +136,12 @@ void hf_sync_set_wall(struct hf_sync *s, struct hf_stamp wall, struct hf_us now)
 
 static void warn_of_clock(struct hf_sync *s, struct hf_member *from)
 {
-	if (from->warned.us && s->now.us - from->warned.us < WARN_INTERVAL.us)
+	if (from->clock_warned.us && s->now.us - from->clock_warned.us < WARN_INTERVAL.us)
 		return;
 	/* Don't report the first time: this node may not have heard from the other members yet. */
-	if (from->warned.us)
+	if (from->clock_warned.us)
 		hf_report(s, &(struct hf_event){ .kind = HF_EVENT_CLOCK, .member = from });
-	from->warned = s->now;
+	from->clock_warned = s->now;
 }
 
 void hf_clock_on_late_tick(struct hf_sync *s, struct hf_us due)

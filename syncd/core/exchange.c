@@ -73,8 +73,8 @@ static bool is_handed_over(const struct hf_sync *s, uint32_t shard, const struct
 {
 	const struct hf_owners *previous = s->view.previous;
 
-	return !hf_owners_owns(&s->view.now, shard, s->self->party.id) || !previous ||
-	       !hf_owners_owns(previous, shard, m->party.id);
+	return !hf_owners_owns(&s->view.now, shard, s->self->identity.id) || !previous ||
+	       !hf_owners_owns(previous, shard, m->identity.id);
 }
 
 /* Whether to skip the shard in this turn. Turns are derived from the cluster's clock, so both
@@ -85,7 +85,7 @@ static bool rests(const struct hf_sync *s, const struct hf_exchange *x, uint32_t
 	uint32_t turn = hf_stamp_now(s).tenths / (EVERY.us / HF_STAMP_US);
 
 	return x->rest[shard] && turn % x->rest[shard] &&
-	       hf_owners_owns(&s->view.now, shard, s->self->party.id);
+	       hf_owners_owns(&s->view.now, shard, s->self->identity.id);
 }
 
 /* After a comparison: doubles the interval of each shard that differs again. */
@@ -122,7 +122,7 @@ static uint32_t choose_shards(const struct hf_sync *s, const struct hf_member *m
 	memset(&x->shards, 0, sizeof(x->shards));
 	for (uint32_t shard = hf_shard_set_next(held, 0); shard < HF_SHARDS;
 	     shard = hf_shard_set_next(held, shard + 1)) {
-		if (!hf_owners_owns(&s->view.now, shard, m->party.id) ||
+		if (!hf_owners_owns(&s->view.now, shard, m->identity.id) ||
 		    !(all || is_handed_over(s, shard, m)) || rests(s, x, shard))
 			continue;
 		hf_shard_set_add(&x->shards, shard);
@@ -155,7 +155,7 @@ static void begin_exchange(struct hf_sync *s, struct hf_member *m)
 void hf_exchanges_begin(struct hf_sync *s)
 {
 	const struct hf_owners *owners = &s->view.now;
-	uint64_t self = s->self->party.id;
+	uint64_t self = s->self->identity.id;
 
 	for (uint32_t shard = 0; shard < HF_SHARDS; shard++) {
 		if (!s->store->shards[shard].count && !hf_owners_owns(owners, shard, self))
@@ -178,7 +178,7 @@ void hf_exchanges_restart(struct hf_sync *s)
 
 void hf_exchange_soon(struct hf_sync *s, struct hf_member *member)
 {
-	struct hf_exchange *x = member && hf_member_lives(member) ? exchange_of(s, member) : NULL;
+	struct hf_exchange *x = member && hf_member_is_live(member) ? exchange_of(s, member) : NULL;
 
 	if (!x)
 		return;
@@ -384,13 +384,13 @@ static bool may_compare(const struct hf_sync *s, struct hf_member *m,
 {
 	uint64_t records = 0;
 
-	if (m->compared.us > s->now.us + HF_SECONDS(1).us)
+	if (m->compare_limit.us > s->now.us + HF_SECONDS(1).us)
 		return false;
 	for (size_t i = 0; i < count; i++)
 		records += s->store->shards[shard_of(compare, i)].count;
-	if (m->compared.us < s->now.us)
-		m->compared = s->now;
-	m->compared.us += records / READ_A_US_FOR_ANOTHER;
+	if (m->compare_limit.us < s->now.us)
+		m->compare_limit = s->now;
+	m->compare_limit.us += records / READ_A_US_FOR_ANOTHER;
 	return true;
 }
 
@@ -421,7 +421,7 @@ void hf_exchange_take_compare(struct hf_sync *s, struct hf_member *from,
 		if (hf_store_shard_digest(s->store, shard, HF_STAMP(compare->before)) == digest)
 			continue;
 		memcpy(shards + 2 * differing++, &shard, 2);
-		if (has_for_owner(s, shard, from->party.id))
+		if (has_for_owner(s, shard, from->identity.id))
 			note_difference(s, from, shard);
 	}
 	differ.round = compare->round;
@@ -456,7 +456,7 @@ void hf_exchange_take_differ(struct hf_sync *s, struct hf_member *from,
 		uint16_t shard;
 
 		memcpy(&shard, differ->shards.data + 2 * i, 2);
-		if (shard < HF_SHARDS && has_for_owner(s, shard, from->party.id))
+		if (shard < HF_SHARDS && has_for_owner(s, shard, from->identity.id))
 			hf_shard_set_add(&x->push, shard);
 	}
 	x->unanswered &= ~(1U << differ->page);

@@ -85,7 +85,7 @@ static void fetch_next(struct hf_sync *s)
 	memset(&f->asked, 0, sizeof(f->asked));
 	for (uint32_t shard = first; shard < HF_SHARDS; shard++)
 		if (hf_shard_set_has(&f->wanted, shard) &&
-		    hf_owners_owns(&s->view.now, shard, source->party.id))
+		    hf_owners_owns(&s->view.now, shard, source->identity.id))
 			hf_shard_set_add(&f->asked, shard);
 	send_request(s, source);
 }
@@ -101,7 +101,7 @@ int hf_fetch_start(struct hf_sync *s)
 	if (!s->fetch)
 		return -ENOMEM;
 	for (uint32_t shard = 0; shard < HF_SHARDS; shard++)
-		if (hf_owners_would_own(&s->view.now, shard, s->self->party.id))
+		if (hf_owners_would_own(&s->view.now, shard, s->self->identity.id))
 			hf_shard_set_add(&s->fetch->wanted, shard);
 	s->fetch->until = hf_time_after(s->now, s->settings.snapshot_timeout);
 	s->fetch->retry = s->now;

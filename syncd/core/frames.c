@@ -7,10 +7,10 @@
 #define LAST crypto_secretstream_xchacha20poly1305_TAG_FINAL
 
 void hf_frames_key(uint8_t out[HF_CIPHER_KEY], const char what[8], const struct hf_seal_key *key,
-		   const uint8_t nonce[HF_FRAME_NONCE], const struct hf_party *asker,
-		   const struct hf_party *answerer)
+		   const uint8_t nonce[HF_FRAME_NONCE], const struct hf_identity *asker,
+		   const struct hf_identity *answerer)
 {
-	uint8_t about[8 + HF_FRAME_NONCE + 2 * sizeof(struct hf_party)];
+	uint8_t about[8 + HF_FRAME_NONCE + 2 * sizeof(struct hf_identity)];
 
 	memcpy(about, what, 8);
 	memcpy(about + 8, nonce, HF_FRAME_NONCE);

@@ -31,8 +31,8 @@
 
 /* Makes the key of the answer to a request with this nonce. */
 void hf_frames_key(uint8_t out[HF_CIPHER_KEY], const char what[8], const struct hf_seal_key *key,
-		   const uint8_t nonce[HF_FRAME_NONCE], const struct hf_party *asker,
-		   const struct hf_party *answerer);
+		   const uint8_t nonce[HF_FRAME_NONCE], const struct hf_identity *asker,
+		   const struct hf_identity *answerer);
 
 struct hf_frame_writer {
 	crypto_secretstream_xchacha20poly1305_state stream;

@@ -6,7 +6,7 @@
 #include "syncd/core/channel.h"
 #include "syncd/core/exchange.h"
 #include "syncd/core/fetch.h"
-#include "syncd/core/greeting.h"
+#include "syncd/core/handshake.h"
 #include "syncd/core/membership.h"
 #include "syncd/core/message.h"
 #include "syncd/core/state.h"
@@ -33,29 +33,29 @@ void hf_readiness_set(struct hf_sync *s, enum hf_readiness readiness)
 	hf_view_changes(s);
 }
 
-#define HELLO_EVERY  HF_MILLISECONDS(200)
-#define REVIVE_EVERY HF_MILLISECONDS(250)
-#define STEP_WAIT    HF_SECONDS(2)
-#define LEAVE_MAX    HF_SECONDS(5)
+#define HELLO_INTERVAL	    HF_MILLISECONDS(200)
+#define REVIVE_INTERVAL	    HF_MILLISECONDS(250)
+#define MEMBER_LIST_TIMEOUT HF_SECONDS(2)
+#define LEAVE_TIMEOUT	    HF_SECONDS(5)
 
-static bool is_at(const struct hf_member *m, const struct hf_gossip_address *endpoint)
+static bool is_live_at(const struct hf_member *m, const struct hf_gossip_address *endpoint)
 {
-	return hf_member_lives(m) && hf_endpoint_equal(&m->facts.endpoint, endpoint);
+	return hf_member_is_live(m) && hf_endpoint_equal(&m->facts.endpoint, endpoint);
 }
 
 /* Whether a live member is at the seed's endpoint. Tries the one that was last found there
  * first. */
-static bool has_member(struct hf_sync *s, uint32_t seed)
+static bool has_member_at_seed(struct hf_sync *s, uint32_t seed)
 {
 	const struct hf_gossip_address *endpoint = &s->joiner.seeds[seed];
 	const struct hf_member *m = hf_members_find(&s->members, s->joiner.at_seed[seed]);
 
-	if (m && is_at(m, endpoint))
+	if (m && is_live_at(m, endpoint))
 		return true;
 	for (uint32_t i = 0; i < s->members.count; i++) {
-		if (!is_at(s->members.all[i], endpoint))
+		if (!is_live_at(s->members.all[i], endpoint))
 			continue;
-		s->joiner.at_seed[seed] = s->members.all[i]->party.id;
+		s->joiner.at_seed[seed] = s->members.all[i]->identity.id;
 		return true;
 	}
 	return false;
@@ -71,7 +71,7 @@ const struct hf_member *hf_sync_member_at(const struct hf_sync *s,
 		const bool is_there = hf_endpoint_equal(&m->facts.endpoint, endpoint) ||
 				      hf_endpoint_equal(&m->alias, endpoint);
 
-		if (is_there && (!found || hf_member_lives(m)))
+		if (is_there && (!found || hf_member_is_live(m)))
 			found = m;
 	}
 	return found;
@@ -82,7 +82,7 @@ bool hf_sync_is_stranger(const struct hf_sync *s, const struct hf_refusal *refus
 	const struct hf_member *m = hf_sync_member_at(s, &refusal->from);
 
 	if (m)
-		return m->party.id != refusal->sender;
+		return m->identity.id != refusal->sender;
 	for (uint32_t i = 0; i < s->joiner.seed_count; i++)
 		if (hf_endpoint_equal(&s->joiner.seeds[i], &refusal->from))
 			return false;
@@ -91,8 +91,8 @@ bool hf_sync_is_stranger(const struct hf_sync *s, const struct hf_refusal *refus
 
 static void hello_to_seed(struct hf_sync *s, uint32_t seed)
 {
-	if (!has_member(s, seed))
-		hf_greeting_send(s, &s->joiner.seeds[seed], NULL);
+	if (!has_member_at_seed(s, seed))
+		hf_handshake_send_hello(s, &s->joiner.seeds[seed], NULL);
 }
 
 static void hello_to_seeds(struct hf_sync *s)
@@ -101,10 +101,10 @@ static void hello_to_seeds(struct hf_sync *s)
 		return;
 	for (uint32_t i = 0; i < s->joiner.seed_count; i++)
 		hello_to_seed(s, i);
-	s->joiner.next_hello = hf_time_after(s->now, HELLO_EVERY);
+	s->joiner.next_hello = hf_time_after(s->now, HELLO_INTERVAL);
 }
 
-static struct hf_member *some_dead(struct hf_sync *s)
+static struct hf_member *pick_dead_member(struct hf_sync *s)
 {
 	uint32_t n = s->members.count, start = hf_random_below(&s->random, n);
 
@@ -120,17 +120,17 @@ static struct hf_member *some_dead(struct hf_sync *s)
 }
 
 /* Greets one dead member, and one seed that is not among the living members. */
-static void greet_lost(struct hf_sync *s)
+static void hello_to_unreachable(struct hf_sync *s)
 {
 	struct hf_joiner *j = &s->joiner;
 	struct hf_member *dead;
 
 	if (s->now.us < j->next_revival.us)
 		return;
-	j->next_revival = hf_time_after(s->now, REVIVE_EVERY);
-	dead = some_dead(s);
+	j->next_revival = hf_time_after(s->now, REVIVE_INTERVAL);
+	dead = pick_dead_member(s);
 	if (dead)
-		hf_greeting_send(s, &dead->facts.endpoint, dead);
+		hf_handshake_send_hello(s, &dead->facts.endpoint, dead);
 	if (j->contact.us != HF_NEVER && j->seed_count)
 		hello_to_seed(s, hf_random_below(&s->random, j->seed_count));
 }
@@ -138,12 +138,12 @@ static void greet_lost(struct hf_sync *s)
 static bool seeds_have_answered(struct hf_sync *s)
 {
 	for (uint32_t i = 0; i < s->joiner.seed_count; i++)
-		if (!has_member(s, i))
+		if (!has_member_at_seed(s, i))
 			return false;
 	return true;
 }
 
-static void joining_turn(struct hf_sync *s)
+static void joining_tick(struct hf_sync *s)
 {
 	struct hf_joiner *j = &s->joiner;
 	int err;
@@ -151,8 +151,8 @@ static void joining_turn(struct hf_sync *s)
 	if (j->contact.us == HF_NEVER) {
 		if (j->seed_count && s->now.us - j->began.us < s->settings.join_timeout.us)
 			return;
-	} else if (!s->knowledge.was_equal && s->now.us - j->contact.us < STEP_WAIT.us) {
-		hf_wake(s, hf_time_after(j->contact, STEP_WAIT));
+	} else if (!s->knowledge.was_equal && s->now.us - j->contact.us < MEMBER_LIST_TIMEOUT.us) {
+		hf_wake(s, hf_time_after(j->contact, MEMBER_LIST_TIMEOUT));
 		return;
 	}
 	err = hf_fetch_start(s);
@@ -177,7 +177,7 @@ static bool all_is_sent(const struct hf_sync *s)
 	return hf_exchanges_are_confirmed(s);
 }
 
-static void leaving_turn(struct hf_sync *s)
+static void leaving_tick(struct hf_sync *s)
 {
 	struct hf_joiner *j = &s->joiner;
 
@@ -193,7 +193,7 @@ static void leaving_turn(struct hf_sync *s)
 }
 
 /* Extends a wait that began at `since` and lasts for `most`. Returns its new beginning. */
-static struct hf_us excuse_wait(const struct hf_sync *s, struct hf_us since, struct hf_us most,
+static struct hf_us extend_wait(const struct hf_sync *s, struct hf_us since, struct hf_us most,
 				struct hf_us due)
 {
 	if (since.us == HF_NEVER)
@@ -201,31 +201,31 @@ static struct hf_us excuse_wait(const struct hf_sync *s, struct hf_us since, str
 	return HF_US(hf_excused(s, hf_time_after(since, most), due).us - most.us);
 }
 
-void hf_join_excuse(struct hf_sync *s, struct hf_us due)
+void hf_join_extend_deadlines(struct hf_sync *s, struct hf_us due)
 {
 	struct hf_joiner *j = &s->joiner;
 
-	j->began = excuse_wait(s, j->began, s->settings.join_timeout, due);
-	j->contact = excuse_wait(s, j->contact, STEP_WAIT, due);
+	j->began = extend_wait(s, j->began, s->settings.join_timeout, due);
+	j->contact = extend_wait(s, j->contact, MEMBER_LIST_TIMEOUT, due);
 	if (j->readiness == HF_LEAVING)
 		j->leave_until = hf_excused(s, j->leave_until, due);
 }
 
-void hf_join_turn(struct hf_sync *s)
+void hf_join_tick(struct hf_sync *s)
 {
 	struct hf_joiner *j = &s->joiner;
 
 	if (j->readiness == HF_GONE)
 		return;
 	hello_to_seeds(s);
-	greet_lost(s);
+	hello_to_unreachable(s);
 	hf_wake(s, j->next_revival);
 	if (j->contact.us == HF_NEVER && j->seed_count)
 		hf_wake(s, j->next_hello);
 	if (j->readiness == HF_JOINING)
-		joining_turn(s);
+		joining_tick(s);
 	if (j->readiness == HF_LEAVING)
-		leaving_turn(s);
+		leaving_tick(s);
 }
 
 void hf_sync_leave(struct hf_sync *s, struct hf_us now)
@@ -235,7 +235,7 @@ void hf_sync_leave(struct hf_sync *s, struct hf_us now)
 		return;
 	hf_fetch_delete(s);
 	hf_channels_hurry(s);
-	s->joiner.leave_until = hf_time_after(s->now, LEAVE_MAX);
+	s->joiner.leave_until = hf_time_after(s->now, LEAVE_TIMEOUT);
 	hf_readiness_set(s, HF_LEAVING);
 	hf_wake(s, s->now);
 }

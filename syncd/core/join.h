@@ -6,7 +6,7 @@
  *       |                           ^                                  all handed on, or 5 s
  *       +---------------------------+  first: there is nobody to fetch records from
  *
- * Seeds, and members that are dead, are greeted again and again (greeting.h), so that a partition
+ * Seeds, and members that are dead, are greeted again and again (handshake.h), so that a partition
  * heals by itself. A member that is greeted as dead refutes it in its answer.
  */
 #ifndef HF_SYNC_JOIN_H
@@ -16,9 +16,9 @@
 
 struct hf_sync;
 
-void hf_join_turn(struct hf_sync *s);
+void hf_join_tick(struct hf_sync *s);
 /* See hf_prober_excuse(). */
-void hf_join_excuse(struct hf_sync *s, struct hf_us due);
+void hf_join_extend_deadlines(struct hf_sync *s, struct hf_us due);
 
 /* Sets the readiness. Other nodes are told when this node starts or stops being ready to own
  * records, which also depends on whether its data plane serves. */

@@ -22,7 +22,7 @@ static struct hf_member *find_next(struct hf_sync *s, uint32_t *position, bool m
 	for (uint32_t i = 1; i <= s->members.count; i++) {
 		struct hf_member *m = s->members.all[(*position + i) % s->members.count];
 
-		if (m != s->self && hf_member_lives(m) && (m->loses_large || !must_lose)) {
+		if (m != s->self && hf_member_is_live(m) && (m->loses_large || !must_lose)) {
 			*position = m->index;
 			return m;
 		}
@@ -65,7 +65,7 @@ static void begin_test(struct hf_sync *s)
 	t->next = hf_time_after(s->now, TEST_EVERY);
 	if (!m)
 		return;
-	t->member = m->party.id;
+	t->member = m->identity.id;
 	t->rounds = t->small = 0;
 	t->evidence = 0;
 	send_round(s, m);
@@ -123,7 +123,7 @@ void hf_large_ping_take_ack(struct hf_sync *s, struct hf_member *from, const Hol
 {
 	struct hf_large_ping *t = &s->large_ping;
 
-	if (from->party.id != t->member || ack->member)
+	if (from->identity.id != t->member || ack->member)
 		return;
 	t->is_small_answered |= ack->sequence == t->small;
 	if (ack->sequence != t->large)

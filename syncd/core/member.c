@@ -12,80 +12,81 @@ bool hf_endpoint_equal(const struct hf_gossip_address *a, const struct hf_gossip
 }
 
 /* Returns the current life, and moves it to the front of the list. NULL: no memory. */
-static struct hf_life *present_life(struct hf_member *member)
+static struct hf_member_run *get_current_run(struct hf_member *member)
 {
-	struct hf_life **lives = member->lives, *life = NULL;
+	struct hf_member_run **runs = member->runs, *run = NULL;
 	int i = 0;
 
-	while (i < HF_MEMBER_LIVES - 1 && lives[i] && lives[i]->boot != member->party.boot)
+	while (i < HF_MEMBER_RUNS - 1 && runs[i] && runs[i]->boot_id != member->identity.boot_id)
 		i++;
-	life = lives[i];
-	if (!life || life->boot != member->party.boot) {
-		life = calloc(1, sizeof(*life));
-		if (!life)
+	run = runs[i];
+	if (!run || run->boot_id != member->identity.boot_id) {
+		run = calloc(1, sizeof(*run));
+		if (!run)
 			return NULL;
-		life->boot = member->party.boot;
-		free(lives[i]);
+		run->boot_id = member->identity.boot_id;
+		free(runs[i]);
 	}
-	memmove(lives + 1, lives, i * sizeof(struct hf_life *));
-	lives[0] = life;
-	return life;
+	memmove(runs + 1, runs, i * sizeof(struct hf_member_run *));
+	runs[0] = run;
+	return run;
 }
 
-bool hf_member_accept(struct hf_member *member, uint64_t counter)
+bool hf_member_accept_counter(struct hf_member *member, uint64_t counter)
 {
-	struct hf_life *life = present_life(member);
+	struct hf_member_run *run = get_current_run(member);
 
-	return life && hf_replay_accept(&life->replay, counter);
+	return run && hf_replay_accept(&run->replay, counter);
 }
 
-bool hf_claim_counts(const struct hf_member_claim *claim, const struct hf_member *known)
+bool hf_claim_supersedes(const struct hf_member_claim *claim, const struct hf_member *known)
 {
 	if (claim->incarnation != known->incarnation)
 		return claim->incarnation > known->incarnation;
 	if (claim->state != known->state)
 		return claim->state > known->state;
-	return claim->party.boot > known->party.boot;
+	return claim->identity.boot_id > known->identity.boot_id;
 }
 
-void hf_members_count(struct hf_members *members, const struct hf_member *member, bool in)
+void hf_members_update_digest(struct hf_members *members, const struct hf_member *member,
+			      bool is_added)
 {
-	uint64_t share =
-		hf_hash_mix64(member->party.id ^ hf_hash_mix64(member->party.boot ^
-							       hf_hash_mix64(member->incarnation)));
+	uint64_t share = hf_hash_mix64(
+		member->identity.id ^
+		hf_hash_mix64(member->identity.boot_id ^ hf_hash_mix64(member->incarnation)));
 
-	if (!hf_member_lives(member))
+	if (!hf_member_is_live(member))
 		return;
-	if (!in)
+	if (!is_added)
 		share = -share;
 	members->digest += share;
 	members->group[hf_member_group(member)] += share;
 }
 
-static uint32_t chain_of(uint64_t id)
+static uint32_t bucket_of(uint64_t id)
 {
 	return hf_hash_mix64(id) % HF_MEMBERS_MAX;
 }
 
 struct hf_member *hf_members_find(const struct hf_members *members, uint64_t id)
 {
-	struct hf_member *member = members->by_id[chain_of(id)];
+	struct hf_member *member = members->by_id[bucket_of(id)];
 
-	while (member && member->party.id != id)
+	while (member && member->identity.id != id)
 		member = member->next_by_id;
 	return member;
 }
 
 struct hf_member *hf_members_add(struct hf_members *members, uint64_t id)
 {
-	struct hf_member **chain = &members->by_id[chain_of(id)];
+	struct hf_member **chain = &members->by_id[bucket_of(id)];
 	struct hf_member *member =
 		members->count < HF_MEMBERS_MAX ? calloc(1, sizeof(*member)) : NULL;
 
 	if (!member)
 		return NULL;
-	member->party.id = id;
-	member->heard.us = HF_NEVER;
+	member->identity.id = id;
+	member->last_received.us = HF_NEVER;
 	member->live_index = UINT32_MAX;
 	member->index = members->count;
 	members->all[members->count++] = member;
@@ -96,7 +97,7 @@ struct hf_member *hf_members_add(struct hf_members *members, uint64_t id)
 
 void hf_members_remove(struct hf_members *members, struct hf_member *member)
 {
-	struct hf_member **at = &members->by_id[chain_of(member->party.id)];
+	struct hf_member **at = &members->by_id[bucket_of(member->identity.id)];
 
 	while (*at != member)
 		at = &(*at)->next_by_id;
@@ -104,8 +105,8 @@ void hf_members_remove(struct hf_members *members, struct hf_member *member)
 	hf_members_set_live(members, member, false);
 	members->all[member->index] = members->all[--members->count];
 	members->all[member->index]->index = member->index;
-	for (int i = 0; i < HF_MEMBER_LIVES; i++)
-		free(member->lives[i]);
+	for (int i = 0; i < HF_MEMBER_RUNS; i++)
+		free(member->runs[i]);
 	free(member);
 }
 
@@ -130,15 +131,15 @@ void hf_members_set_live(struct hf_members *members, struct hf_member *member, b
 	member->live_index = UINT32_MAX;
 }
 
-struct hf_common hf_members_common(const struct hf_members *members)
+struct hf_common_facts hf_members_common(const struct hf_members *members)
 {
-	struct hf_common common = { .protocol = UINT32_MAX };
+	struct hf_common_facts common = { .protocol = UINT32_MAX };
 	bool differ = false;
 
 	for (uint32_t i = 0; i < members->count; i++) {
 		const struct hf_member *m = members->all[i];
 
-		if (!m->party.boot || !hf_member_lives(m))
+		if (!m->identity.boot_id || !hf_member_is_live(m))
 			continue;
 		differ |= !m->facts.tables || (common.tables && common.tables != m->facts.tables);
 		common.homes =
@@ -147,5 +148,5 @@ struct hf_common hf_members_common(const struct hf_members *members)
 		if (m->facts.protocol_most < common.protocol)
 			common.protocol = m->facts.protocol_most;
 	}
-	return differ ? (struct hf_common){ .protocol = common.protocol } : common;
+	return differ ? (struct hf_common_facts){ .protocol = common.protocol } : common;
 }

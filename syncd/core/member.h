@@ -63,13 +63,13 @@ struct hf_member_facts {
 	uint32_t weight;
 	bool ready;			/* to own records */
 	bool can_announce;		/* it can announce VIPs to a router */
-	uint64_t lacks;			/* but not these VIPs (lib/cluster/speakers.h) */
+	uint64_t lacking_vips;		/* but not these VIPs (lib/cluster/speakers.h) */
 	uint64_t config, tables, homes; /* digests */
 };
 
 /* A claim about a member. */
 struct hf_member_claim {
-	struct hf_party party;
+	struct hf_identity identity;
 	uint32_t incarnation;
 	enum hf_member_state state;
 	uint64_t accuser; /* the member that calls it suspect or dead; 0: none */
@@ -91,25 +91,25 @@ struct hf_probe {
 /* Which counters have been accepted in one life of a member. They are kept after a restart: if news
  * of two lives arrive out of order, this node may take the former life for the current one for a
  * while. */
-#define HF_MEMBER_LIVES 3
-struct hf_life {
-	uint64_t boot;
+#define HF_MEMBER_RUNS 3
+struct hf_member_run {
+	uint64_t boot_id;
 	struct hf_replay replay;
 };
 
 struct hf_member {
-	struct hf_party party;
+	struct hf_identity identity;
 	struct hf_member *next_by_id; /* in its chain of hf_members.by_id */
 	uint32_t incarnation;
 	enum hf_member_state state;
 	uint64_t accuser;
 	struct hf_member_facts facts;
 
-	struct hf_us since;    /* when its current life began, or ended */
-	struct hf_us heard;    /* when its last datagram arrived; HF_NEVER: never */
-	struct hf_us answered; /* when it last answered a ping of this node; 0: never */
-	double loss;	       /* the share of recent pings that it has not answered in time */
-	bool loses_large;      /* the path to it does (large_ping.h) */
+	struct hf_us since;	    /* when its current life began, or ended */
+	struct hf_us last_received; /* when its last datagram arrived; HF_NEVER: never */
+	struct hf_us last_ack;	    /* when it last answered a ping of this node; 0: never */
+	double loss;		    /* the share of recent pings that it has not answered in time */
+	bool loses_large;	    /* the path to it does (large_ping.h) */
 	/* Another endpoint from which it has greeted this node, as through NAT; family 0: none. */
 	struct hf_gossip_address alias;
 	/* What it last reported. */
@@ -118,18 +118,18 @@ struct hf_member {
 	bool settled;
 	bool has_missed_records; /* while it was taken for dead (view.c) */
 
-	struct hf_life *
-		lives[HF_MEMBER_LIVES]; /* the lives in which it was heard, the present one first */
+	struct hf_member_run
+		*runs[HF_MEMBER_RUNS]; /* the lives in which it was heard, the present one first */
 	struct hf_probe probe;
 	struct hf_channel *channel;	/* NULL: no records for it yet */
 	struct hf_exchange *exchange;	/* the same */
 	struct hf_gossip_address rival; /* another node that uses its name; family 0: none */
-	struct hf_us rival_seen, rival_told;
-	struct hf_us pulled;	     /* when it last sent a StatePull; 0: never */
-	struct hf_us pulled_notices; /* the same for a NoticesPull */
-	struct hf_us compared;	     /* limits its comparisons (exchange.c) */
-	struct hf_us warned;	     /* when its clock was last found wrong; 0: never */
-	struct hf_stamp clock;	     /* the latest time that it has reported */
+	struct hf_us rival_seen, rival_reported;
+	struct hf_us last_state_pull; /* when it last sent a StatePull; 0: never */
+	struct hf_us pulled_notices;  /* the same for a NoticesPull */
+	struct hf_us compare_limit;   /* limits its comparisons (exchange.c) */
+	struct hf_us clock_warned;    /* when its clock was last found wrong; 0: never */
+	struct hf_stamp clock;	      /* the latest time that it has reported */
 	int64_t clock_ahead; /* how far it was ahead of this node's, in tenths of a second */
 	bool clock_known;
 	struct hf_wall_reading wall; /* its own clock, which older releases don't report */
@@ -139,7 +139,7 @@ struct hf_member {
 	/* For agenda.h: when it is due, its index in the heap plus 1, and the next member in this
 	 * turn. */
 	struct hf_us due;
-	uint32_t agenda_place;
+	uint32_t heap_position;
 	struct hf_member *due_next;
 	/* Rumours about it (rumour.h). */
 	uint32_t rumour_left;
@@ -172,47 +172,49 @@ void hf_members_clear(struct hf_members *members);
 /* Adds a member to the list of live members, or removes it. */
 void hf_members_set_live(struct hf_members *members, struct hf_member *member, bool live);
 
-static inline bool hf_member_lives(const struct hf_member *member)
+static inline bool hf_member_is_live(const struct hf_member *member)
 {
 	return member->state == HF_MEMBER_ALIVE || member->state == HF_MEMBER_SUSPECT;
 }
 
 static inline bool hf_member_may_own(const struct hf_member *member)
 {
-	return hf_member_lives(member) && member->facts.ready;
+	return hf_member_is_live(member) && member->facts.ready;
 }
 
 /* A dead member is *lost* for this long: perhaps its syncd was only not scheduled, or the network
  * was partitioned. Its data plane keeps forwarding, and still knows its flows. Stalls of machines
  * are shorter than this, and connections can't wait any longer. */
-#define HF_MEMBER_LOST HF_MILLISECONDS(2000)
+#define HF_MEMBER_LOST_TIME HF_MILLISECONDS(2000)
 static inline bool hf_member_is_lost(const struct hf_member *member, struct hf_us now)
 {
-	return member->state == HF_MEMBER_DEAD && now.us - member->since.us < HF_MEMBER_LOST.us;
+	return member->state == HF_MEMBER_DEAD &&
+	       now.us - member->since.us < HF_MEMBER_LOST_TIME.us;
 }
 
 /* hf_replay_accept() for the member's current life. Also false if there is no memory. */
-bool hf_member_accept(struct hf_member *member, uint64_t counter);
+bool hf_member_accept_counter(struct hf_member *member, uint64_t counter);
 
 /* Whether the claim replaces what is known of the member. */
-bool hf_claim_counts(const struct hf_member_claim *claim, const struct hf_member *known);
+bool hf_claim_supersedes(const struct hf_member_claim *claim, const struct hf_member *known);
 
 /* Adds a member to the digests, or removes it from them. Only live members count. */
-void hf_members_count(struct hf_members *members, const struct hf_member *member, bool in);
+void hf_members_update_digest(struct hf_members *members, const struct hf_member *member,
+			      bool is_added);
 
 static inline uint32_t hf_member_group(const struct hf_member *member)
 {
-	return member->party.id % HF_MEMBER_GROUPS;
+	return member->identity.id % HF_MEMBER_GROUPS;
 }
 
 bool hf_endpoint_equal(const struct hf_gossip_address *a, const struct hf_gossip_address *b);
 
 /* What all living members have in common. */
-struct hf_common {
+struct hf_common_facts {
 	uint64_t tables, homes; /* 0: they differ */
 	uint32_t protocol;	/* the highest */
 };
 
-struct hf_common hf_members_common(const struct hf_members *members);
+struct hf_common_facts hf_members_common(const struct hf_members *members);
 
 #endif

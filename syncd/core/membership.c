@@ -20,9 +20,9 @@
 
 static void raise_incarnation(struct hf_sync *s, uint32_t above, bool urgent)
 {
-	hf_members_count(&s->members, s->self, false);
+	hf_members_update_digest(&s->members, s->self, false);
 	s->self->incarnation = above + 1;
-	hf_members_count(&s->members, s->self, true);
+	hf_members_update_digest(&s->members, s->self, true);
 	s->knowledge.changed_at = s->now;
 	hf_rumour_start(s, s->self, urgent);
 }
@@ -39,12 +39,13 @@ void hf_self_begins_new_life(struct hf_sync *s)
 {
 	if (s->self->state == HF_MEMBER_LEFT)
 		return;
-	hf_members_count(&s->members, s->self, false);
-	s->self->party.boot = hf_hash_mix64(hf_random_next(&s->random) ^ hf_hash_mix64(s->now.us) ^
-					    hf_hash_mix64(hf_stamp_now(s).tenths)) |
-			      1;
+	hf_members_update_digest(&s->members, s->self, false);
+	s->self->identity.boot_id =
+		hf_hash_mix64(hf_random_next(&s->random) ^ hf_hash_mix64(s->now.us) ^
+			      hf_hash_mix64(hf_stamp_now(s).tenths)) |
+		1;
 	s->counter = 0;
-	hf_members_count(&s->members, s->self, true);
+	hf_members_update_digest(&s->members, s->self, true);
 	hf_self_changed(s);
 	s->output.export_again(s->output.node, &hf_all_shards);
 }
@@ -52,7 +53,7 @@ void hf_self_begins_new_life(struct hf_sync *s)
 void hf_self_leaves(struct hf_sync *s)
 {
 	hf_self_changed(s);
-	hf_members_count(&s->members, s->self, false);
+	hf_members_update_digest(&s->members, s->self, false);
 	s->self->state = HF_MEMBER_LEFT;
 	s->self->rumour_left = HF_FAREWELLS;
 }
@@ -68,7 +69,7 @@ static bool is_credible(const struct hf_sync *s, const struct hf_member_claim *c
 
 static void claim_about_self(struct hf_sync *s, const struct hf_member_claim *claim)
 {
-	bool same = claim->party.boot == s->self->party.boot;
+	bool same = claim->identity.boot_id == s->self->identity.boot_id;
 
 	if (claim->incarnation < s->self->incarnation || s->self->state == HF_MEMBER_LEFT)
 		return;
@@ -102,7 +103,7 @@ static void end_dealings(struct hf_sync *s, struct hf_member *m)
 static void forget_life(struct hf_sync *s, struct hf_member *m)
 {
 	end_dealings(s, m);
-	m->heard.us = HF_NEVER;
+	m->last_received.us = HF_NEVER;
 	m->clock_known = false;
 }
 
@@ -126,32 +127,32 @@ static void report_claim(struct hf_sync *s, const struct hf_member *m, enum hf_m
 /* Updates the member from the claim. */
 static void set_state(struct hf_sync *s, struct hf_member *m, const struct hf_member_claim *claim)
 {
-	bool lived = hf_member_lives(m), another = m->party.boot != claim->party.boot;
+	bool lived = hf_member_is_live(m), another = m->identity.boot_id != claim->identity.boot_id;
 
-	m->party = claim->party;
+	m->identity = claim->identity;
 	m->incarnation = claim->incarnation;
 	m->accuser = claim->accuser;
 	if (claim->has_facts)
 		m->facts = claim->facts;
 	m->state = claim->state;
 	/* Suspecting a member does not end its life, and a refutation does not begin one. */
-	if (another || hf_member_lives(m) != lived)
+	if (another || hf_member_is_live(m) != lived)
 		m->since = s->now;
-	hf_members_count(&s->members, m, true);
-	hf_members_set_live(&s->members, m, hf_member_lives(m));
+	hf_members_update_digest(&s->members, m, true);
+	hf_members_set_live(&s->members, m, hf_member_is_live(m));
 	s->knowledge.changed_at = s->now;
 }
 
 /* Whether both lead to the same choice of the nodes that announce each VIP. */
 static bool announce_alike(const struct hf_member_facts *a, const struct hf_member_facts *b)
 {
-	return a->can_announce == b->can_announce && a->lacks == b->lacks &&
+	return a->can_announce == b->can_announce && a->lacking_vips == b->lacking_vips &&
 	       a->weight == b->weight && a->config == b->config;
 }
 
-static bool has_in_common(const struct hf_sync *s, struct hf_common before)
+static bool has_in_common(const struct hf_sync *s, struct hf_common_facts before)
 {
-	const struct hf_common now = hf_members_common(&s->members);
+	const struct hf_common_facts now = hf_members_common(&s->members);
 
 	return now.tables == before.tables && now.homes == before.homes &&
 	       now.protocol == before.protocol;
@@ -161,15 +162,16 @@ static bool has_in_common(const struct hf_sync *s, struct hf_common before)
 static void take_claim(struct hf_sync *s, struct hf_member *m, const struct hf_member_claim *claim,
 		       const char *why)
 {
-	bool is_new = !m->party.boot, restarted = !is_new && claim->party.boot != m->party.boot;
+	bool is_new = !m->identity.boot_id,
+	     restarted = !is_new && claim->identity.boot_id != m->identity.boot_id;
 	enum hf_member_state before = m->state;
-	bool returned = !hf_member_lives(m) && claim->state == HF_MEMBER_ALIVE;
+	bool returned = !hf_member_is_live(m) && claim->state == HF_MEMBER_ALIVE;
 	bool owned = !is_new && hf_member_may_own(m), changes_view;
 	bool announces_alike = !claim->has_facts || announce_alike(&m->facts, &claim->facts);
-	const struct hf_common common = hf_members_common(&s->members);
+	const struct hf_common_facts common = hf_members_common(&s->members);
 
 	if (!is_new)
-		hf_members_count(&s->members, m, false);
+		hf_members_update_digest(&s->members, m, false);
 	if (!is_new && (restarted || claim->state >= HF_MEMBER_DEAD))
 		hf_view_loses(s, m);
 	if (restarted)
@@ -181,13 +183,13 @@ static void take_claim(struct hf_sync *s, struct hf_member *m, const struct hf_m
 	 * now. */
 	if (m->state == HF_MEMBER_ALIVE && before == HF_MEMBER_SUSPECT)
 		hf_probe_end(s, m);
-	if (!hf_member_lives(m))
+	if (!hf_member_is_live(m))
 		end_dealings(s, m);
 	changes_view = restarted || owned != hf_member_may_own(m);
-	hf_rumour_start(s, m, !hf_member_lives(m) || returned || changes_view);
+	hf_rumour_start(s, m, !hf_member_is_live(m) || returned || changes_view);
 	if (changes_view)
 		hf_view_changes(s);
-	if ((!changes_view && (!announces_alike || !hf_member_lives(m))) ||
+	if ((!changes_view && (!announces_alike || !hf_member_is_live(m))) ||
 	    !has_in_common(s, common))
 		s->output.owners(s->output.node);
 	report_claim(s, m, before, is_new, restarted, why);
@@ -200,11 +202,11 @@ void hf_claim_apply(struct hf_sync *s, const struct hf_member_claim *claim, uint
 
 	if (!is_credible(s, claim))
 		return;
-	if (c.party.id == s->self->party.id) {
+	if (c.identity.id == s->self->identity.id) {
 		claim_about_self(s, &c);
 		return;
 	}
-	m = hf_members_find(&s->members, c.party.id);
+	m = hf_members_find(&s->members, c.identity.id);
 	if (!m) {
 		/* Ignore unknown members that have left, or whose address is not known: they can't
 		 * be contacted. */
@@ -212,9 +214,9 @@ void hf_claim_apply(struct hf_sync *s, const struct hf_member_claim *claim, uint
 			return;
 		/* Members known only from others must leave room for those that say hello
 		 * themselves. */
-		if (teller != c.party.id && s->members.count >= HF_MEMBERS_MAX / 2)
+		if (teller != c.identity.id && s->members.count >= HF_MEMBERS_MAX / 2)
 			return;
-		m = hf_members_add(&s->members, c.party.id);
+		m = hf_members_add(&s->members, c.identity.id);
 		if (m)
 			take_claim(s, m, &c, NULL);
 		return;
@@ -222,12 +224,12 @@ void hf_claim_apply(struct hf_sync *s, const struct hf_member_claim *claim, uint
 	/* Rumours of a death have no facts. With facts, this is what the teller has known for a
 	 * while, perhaps on the other side of a partition. Here the member is considered alive, so
 	 * it is probed at once, and can refute the claim. */
-	if (c.state == HF_MEMBER_DEAD && c.has_facts && hf_member_lives(m)) {
+	if (c.state == HF_MEMBER_DEAD && c.has_facts && hf_member_is_live(m)) {
 		c.state = HF_MEMBER_SUSPECT;
 		c.accuser = teller;
 		hf_probe_start(s, m);
 	}
-	if (hf_claim_counts(&c, m))
+	if (hf_claim_supersedes(&c, m))
 		take_claim(s, m, &c, NULL);
 	if (c.state == HF_MEMBER_SUSPECT && c.incarnation == m->incarnation)
 		hf_probe_accused(s, m, c.accuser);
@@ -237,10 +239,10 @@ void hf_accuse(struct hf_sync *s, struct hf_member *member, enum hf_member_state
 	       const char *why)
 {
 	struct hf_member_claim claim = {
-		.party = member->party,
+		.identity = member->identity,
 		.incarnation = member->incarnation,
 		.state = state,
-		.accuser = s->self->party.id,
+		.accuser = s->self->identity.id,
 	};
 
 	if (state == HF_MEMBER_SUSPECT)
@@ -253,9 +255,9 @@ void hf_accuse(struct hf_sync *s, struct hf_member *member, enum hf_member_state
 /* A member that has never sent this node a datagram may not exist, so it is forgotten sooner. */
 static bool is_forgotten(const struct hf_sync *s, const struct hf_member *m)
 {
-	struct hf_us kept = m->heard.us == HF_NEVER ? UNHEARD_KEPT : GONE_KEPT;
+	struct hf_us kept = m->last_received.us == HF_NEVER ? UNHEARD_KEPT : GONE_KEPT;
 
-	return !hf_member_lives(m) && m != s->self && s->now.us - m->since.us > kept.us;
+	return !hf_member_is_live(m) && m != s->self && s->now.us - m->since.us > kept.us;
 }
 
 static void forget(struct hf_sync *s, struct hf_member *m)
@@ -273,7 +275,7 @@ int hf_sync_forget(struct hf_sync *s, const char *name, struct hf_us now)
 	s->now = now;
 	if (!m)
 		return 0;
-	if (m == s->self || hf_member_lives(m))
+	if (m == s->self || hf_member_is_live(m))
 		return -EBUSY;
 	if (s->view.dirty.us != HF_NEVER ||
 	    (s->view.previous && hf_owners_has(s->view.previous, id)))

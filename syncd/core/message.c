@@ -77,14 +77,14 @@ static bool read_facts(const Holdfast__Member *m, struct hf_member_facts *facts)
 	facts->tables = m->tables;
 	facts->homes = m->homes;
 	facts->can_announce = m->can_announce;
-	facts->lacks = m->lacks;
+	facts->lacking_vips = m->lacks;
 	return true;
 }
 
 bool hf_claim_read(const Holdfast__Member *m, struct hf_member_claim *claim)
 {
 	memset(claim, 0, sizeof(*claim));
-	claim->party = (struct hf_party){ m->id, m->boot };
+	claim->identity = (struct hf_identity){ m->id, m->boot };
 	claim->incarnation = m->incarnation;
 	claim->accuser = m->accuser;
 	claim->has_facts = m->name[0];
@@ -102,8 +102,8 @@ void hf_claim_write(const struct hf_member *member, Holdfast__Member *m, bool fa
 	const struct hf_member_facts *f = &member->facts;
 
 	holdfast__member__init(m);
-	m->id = member->party.id;
-	m->boot = member->party.boot;
+	m->id = member->identity.id;
+	m->boot = member->identity.boot_id;
 	m->incarnation = member->incarnation;
 	m->state = (Holdfast__State)member->state;
 	m->accuser = member->state == HF_MEMBER_ALIVE ? 0 : member->accuser;
@@ -122,7 +122,7 @@ void hf_claim_write(const struct hf_member *member, Holdfast__Member *m, bool fa
 	m->tables = f->tables;
 	m->homes = f->homes;
 	m->can_announce = f->can_announce;
-	m->lacks = f->lacks;
+	m->lacks = f->lacking_vips;
 }
 
 static void add_about(const struct hf_sync *s, Holdfast__Datagram *datagram, Holdfast__About *about)
@@ -155,7 +155,7 @@ static Holdfast__Datagram wrap_body(const ProtobufCMessage *body)
 }
 
 /* A datagram that does not fit would be a bug in this node, and is sealed without contents. */
-static size_t seal_datagram(struct hf_sync *s, const struct hf_party *recipient,
+static size_t seal_datagram(struct hf_sync *s, const struct hf_identity *recipient,
 			    Holdfast__Datagram datagram)
 {
 	Holdfast__About about;
@@ -164,18 +164,18 @@ static size_t seal_datagram(struct hf_sync *s, const struct hf_party *recipient,
 	add_about(s, &datagram, &about);
 	if (holdfast__datagram__get_packed_size(&datagram) <= sizeof(s->plain))
 		length = holdfast__datagram__pack(&datagram, s->plain);
-	return hf_seal(&s->keys, s->settings.cluster, &s->self->party, ++s->counter, recipient,
+	return hf_seal(&s->keys, s->settings.cluster, &s->self->identity, ++s->counter, recipient,
 		       s->plain, length, s->sealed);
 }
 
-size_t hf_seal_message(struct hf_sync *s, const struct hf_party *recipient,
+size_t hf_seal_message(struct hf_sync *s, const struct hf_identity *recipient,
 		       const ProtobufCMessage *body)
 {
 	return seal_datagram(s, recipient, wrap_body(body));
 }
 
 static void send_datagram(struct hf_sync *s, const struct hf_gossip_address *to,
-			  const struct hf_party *recipient, Holdfast__Datagram datagram)
+			  const struct hf_identity *recipient, Holdfast__Datagram datagram)
 {
 	const bool is_padded =
 		datagram.body_case == HOLDFAST__DATAGRAM__BODY_PING && datagram.ping->padding.len;
@@ -198,7 +198,7 @@ static void send_datagram(struct hf_sync *s, const struct hf_gossip_address *to,
 
 uint32_t hf_body_room(const struct hf_sync *s)
 {
-	return s->settings.datagram - HF_SEAL_OVERHEAD - ABOUT_ROOM - 16;
+	return s->settings.datagram_size - HF_SEAL_OVERHEAD - ABOUT_ROOM - 16;
 }
 
 static bool carries_rumours(const Holdfast__Datagram *datagram)
@@ -220,14 +220,14 @@ void hf_send(struct hf_sync *s, struct hf_member *to, const ProtobufCMessage *bo
 {
 	Holdfast__Datagram datagram = wrap_body(body);
 	struct hf_rumour_page page;
-	size_t room = s->settings.datagram - HF_SEAL_OVERHEAD - ABOUT_ROOM - WALL_ROOM;
+	size_t room = s->settings.datagram_size - HF_SEAL_OVERHEAD - ABOUT_ROOM - WALL_ROOM;
 
 	if (carries_rumours(&datagram)) {
 		hf_rumour_fill(s, to, &page, room - holdfast__datagram__get_packed_size(&datagram));
 		datagram.n_rumours = page.count;
 		datagram.rumours = page.list;
 	}
-	send_datagram(s, &to->facts.endpoint, &to->party, datagram);
+	send_datagram(s, &to->facts.endpoint, &to->identity, datagram);
 }
 
 void hf_send_padded(struct hf_sync *s, struct hf_member *to, Holdfast__Ping ping)
@@ -238,10 +238,10 @@ void hf_send_padded(struct hf_sync *s, struct hf_member *to, Holdfast__Ping ping
 	size_t surplus;
 
 	add_about(s, &datagram, &about);
-	ping.padding = (ProtobufCBinaryData){ s->settings.datagram - HF_SEAL_OVERHEAD, zeros };
+	ping.padding = (ProtobufCBinaryData){ s->settings.datagram_size - HF_SEAL_OVERHEAD, zeros };
 	surplus = holdfast__datagram__get_packed_size(&datagram) - ping.padding.len;
 	ping.padding.len -= surplus;
-	send_datagram(s, &to->facts.endpoint, &to->party, datagram);
+	send_datagram(s, &to->facts.endpoint, &to->identity, datagram);
 }
 
 void hf_send_rumours(struct hf_sync *s, struct hf_member *to, struct hf_rumour_page *page)
@@ -250,11 +250,11 @@ void hf_send_rumours(struct hf_sync *s, struct hf_member *to, struct hf_rumour_p
 
 	datagram.n_rumours = page->count;
 	datagram.rumours = page->list;
-	send_datagram(s, &to->facts.endpoint, &to->party, datagram);
+	send_datagram(s, &to->facts.endpoint, &to->identity, datagram);
 }
 
 void hf_send_hello(struct hf_sync *s, const struct hf_gossip_address *to,
-		   const struct hf_party *recipient, const Holdfast__Hello *hello)
+		   const struct hf_identity *recipient, const Holdfast__Hello *hello)
 {
 	send_datagram(s, to, recipient, wrap_body(&hello->base));
 }

@@ -25,7 +25,7 @@ void hf_send_padded(struct hf_sync *s, struct hf_member *to, Holdfast__Ping ping
 /* Sends a hello to an endpoint, at first contact. `recipient` NULL: it is not known which node is
  * there. */
 void hf_send_hello(struct hf_sync *s, const struct hf_gossip_address *to,
-		   const struct hf_party *recipient, const Holdfast__Hello *hello);
+		   const struct hf_identity *recipient, const Holdfast__Hello *hello);
 
 /* NULL: not decodable. Valid until the next one is decoded. */
 Holdfast__Datagram *hf_decode(struct hf_sync *s, const uint8_t *bytes, size_t length);
@@ -36,7 +36,7 @@ bool hf_claim_read(const Holdfast__Member *message, struct hf_member_claim *clai
 void hf_claim_write(const struct hf_member *member, Holdfast__Member *message, bool facts);
 
 /* Seals a datagram with this body into s->sealed, and returns its length. */
-size_t hf_seal_message(struct hf_sync *s, const struct hf_party *recipient,
+size_t hf_seal_message(struct hf_sync *s, const struct hf_identity *recipient,
 		       const ProtobufCMessage *body);
 
 /* The size that a message's body may have in any datagram, in bytes. */

@@ -89,7 +89,7 @@ static bool merge_notice(struct hf_sync *s, const struct hf_notice *notice)
 void hf_sync_post(struct hf_sync *s, const struct hf_notice *notices, uint32_t count,
 		  struct hf_us now)
 {
-	bool news[HF_SYNC_POST_MAX];
+	bool news[HF_SYNC_PUBLISH_MAX];
 
 	s->now = now;
 	for (uint32_t i = 0; i < count; i++)

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "syncd/core/greeting.h"
+#include "syncd/core/handshake.h"
 #include "syncd/core/membership.h"
 #include "syncd/core/message.h"
 #include "syncd/core/state.h"
@@ -75,7 +75,7 @@ static void ask_relays(struct hf_sync *s, struct hf_member *m)
 	Holdfast__Relay ask = HOLDFAST__RELAY__INIT;
 
 	ask.sequence = m->probe.last;
-	ask.member = m->party.id;
+	ask.member = m->identity.id;
 	for (uint32_t i = 0; i < n && m->probe.relays < RELAYS_ASKED; i++) {
 		struct hf_member *relay = s->members.live[(start + i) % n];
 
@@ -110,16 +110,16 @@ static void round_failed(struct hf_sync *s, struct hf_member *m)
 	}
 	if (m->probe.rounds == ROUNDS_SUSPECT && m->state == HF_MEMBER_ALIVE)
 		hf_accuse(s, m, HF_MEMBER_SUSPECT, "it answered neither pings nor relays");
-	/* It may be unable to accept this node's pings (greeting.h). */
-	if (m->heard.us == HF_NEVER || m->state == HF_MEMBER_SUSPECT)
-		hf_greeting_send(s, &m->facts.endpoint, NULL);
+	/* It may be unable to accept this node's pings (handshake.h). */
+	if (m->last_received.us == HF_NEVER || m->state == HF_MEMBER_SUSPECT)
+		hf_handshake_send_hello(s, &m->facts.endpoint, NULL);
 	begin_round(s, m);
 	ask_relays(s, m);
 }
 
 void hf_probe_accused(struct hf_sync *s, struct hf_member *m, uint64_t accuser)
 {
-	if (!m->probe.active || !m->probe.rounds || accuser == s->self->party.id)
+	if (!m->probe.active || !m->probe.rounds || accuser == s->self->identity.id)
 		return;
 	for (int i = 0; i < HF_MEMBER_ACCUSERS; i++) {
 		if (m->probe.accusers[i] == accuser)
@@ -156,7 +156,7 @@ void hf_probe_take_ping(struct hf_sync *s, struct hf_member *from, const Holdfas
 
 	ack.sequence = ping->sequence;
 	hf_send(s, from, &ack.base);
-	if (is_calm_pair(s) && hf_member_lives(from) && !ping->padding.len)
+	if (is_calm_pair(s) && hf_member_is_live(from) && !ping->padding.len)
 		take_turn(s);
 }
 
@@ -166,7 +166,7 @@ static void take_pong(struct hf_sync *s, struct hf_member *m, uint32_t sequence)
 
 	if (!p->active || sequence < p->first || sequence > p->last)
 		return;
-	m->answered = s->now;
+	m->last_ack = s->now;
 	if (sequence == p->last)
 		hf_health_round_trip(&s->health, hf_time_since(p->sent, s->now));
 	if (p->rounds == 0) {
@@ -185,7 +185,7 @@ static void report_ping(struct hf_sync *s, const struct hf_relayed_ping *relay, 
 
 	yes.sequence = no.sequence = relay->asked;
 	yes.member = no.member = relay->member;
-	if (asker && hf_member_lives(asker))
+	if (asker && hf_member_is_live(asker))
 		hf_send(s, asker, ack ? &yes.base : &no.base);
 }
 
@@ -194,7 +194,7 @@ static void answer_relays(struct hf_sync *s, const struct hf_member *m, uint32_t
 	for (int i = 0; i < HF_RELAYED_PINGS; i++) {
 		struct hf_relayed_ping *relay = &s->prober.relayed[i];
 
-		if (!relay->asked || relay->sequence != sequence || relay->member != m->party.id)
+		if (!relay->asked || relay->sequence != sequence || relay->member != m->identity.id)
 			continue;
 		report_ping(s, relay, true);
 		relay->asked = 0;
@@ -223,8 +223,8 @@ void hf_probe_take_relay(struct hf_sync *s, struct hf_member *from, const Holdfa
 	if (!m || m == s->self || !ask->sequence || relay == s->prober.relayed + HF_RELAYED_PINGS)
 		return;
 	*relay = (struct hf_relayed_ping){
-		.asker = from->party.id,
-		.member = m->party.id,
+		.asker = from->identity.id,
+		.member = m->identity.id,
 		.asked = ask->sequence,
 		.sequence = ++s->prober.sequence,
 		/* The answer must arrive before the asker's round ends. */

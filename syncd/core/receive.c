@@ -5,7 +5,7 @@
 #include "syncd/core/channel.h"
 #include "syncd/core/cluster_clock.h"
 #include "syncd/core/exchange.h"
-#include "syncd/core/greeting.h"
+#include "syncd/core/handshake.h"
 #include "syncd/core/large_ping.h"
 #include "syncd/core/lookup.h"
 #include "syncd/core/membership.h"
@@ -120,26 +120,26 @@ static void take_rumours(struct hf_sync *s, const struct hf_member *m, const Hol
 
 	for (size_t i = 0; i < d->n_rumours; i++) {
 		if (hf_claim_read(d->rumours[i], &claim))
-			hf_claim_apply(s, &claim, m->party.id);
+			hf_claim_apply(s, &claim, m->identity.id);
 		else
 			s->counters.drop_undecodable++;
 	}
 }
 
 /* Takes a datagram with a known boot id, unless it was received before. */
-static void take_datagram(struct hf_sync *s, struct hf_member *m, const struct hf_sealed *sealed,
-			  const Holdfast__Datagram *d)
+static void take_datagram(struct hf_sync *s, struct hf_member *m,
+			  const struct hf_seal_header *sealed, const Holdfast__Datagram *d)
 {
-	uint64_t boot = m->party.boot;
+	uint64_t boot = m->identity.boot_id;
 
-	if (!hf_member_accept(m, sealed->counter)) {
+	if (!hf_member_accept_counter(m, sealed->counter)) {
 		s->counters.drop_replayed++;
 		return;
 	}
-	m->heard = s->now;
+	m->last_received = s->now;
 	take_rumours(s, m, d);
 	/* The rumours may have included the sender's own restart. */
-	if (m->party.boot != boot)
+	if (m->identity.boot_id != boot)
 		return;
 	if (d->about && hf_carries_wall(d))
 		m->wall = (struct hf_wall_reading){ HF_STAMP(d->about->wall), s->now };
@@ -168,39 +168,39 @@ static void count_fault(struct hf_sync *s, const struct hf_gossip_address *from,
 /* Takes a hello. With a known boot id it is accepted once, like all datagrams. With an unknown one,
  * the sender may become a member by it. */
 static void take_hello(struct hf_sync *s, const struct hf_gossip_address *from,
-		       const struct hf_sealed *sealed, const Holdfast__Datagram *d)
+		       const struct hf_seal_header *sealed, const Holdfast__Datagram *d)
 {
 	struct hf_member *m = hf_members_find(&s->members, sealed->sender.id);
-	bool known = m && m != s->self && m->party.boot == sealed->sender.boot;
+	bool known = m && m != s->self && m->identity.boot_id == sealed->sender.boot_id;
 
-	if (known && !hf_member_accept(m, sealed->counter)) {
+	if (known && !hf_member_accept_counter(m, sealed->counter)) {
 		s->counters.drop_replayed++;
 		return;
 	}
-	if (!hf_greeting_take(s, from, sealed, d->hello))
+	if (!hf_handshake_handle_hello(s, from, sealed, d->hello))
 		return;
 	m = hf_members_find(&s->members, sealed->sender.id);
-	if ((known || hf_member_accept(m, sealed->counter)) && d->about) {
+	if ((known || hf_member_accept_counter(m, sealed->counter)) && d->about) {
 		take_about(s, m, d->about);
 		hf_notices_follow(s, m, d->about->board);
 	}
 }
 
 static void take_sealed(struct hf_sync *s, const struct hf_gossip_address *from,
-			const struct hf_sealed *sealed, size_t length)
+			const struct hf_seal_header *sealed, size_t length)
 {
 	struct hf_member *m = hf_members_find(&s->members, sealed->sender.id);
 	const Holdfast__Datagram *d = hf_decode(s, s->plain, length);
 
-	if (d && sealed->sender.boot == s->self->party.boot) {
+	if (d && sealed->sender.boot_id == s->self->identity.boot_id) {
 		s->counters.drop_replayed++; /* this node's own, sent back */
 	} else if (d && d->body_case == HOLDFAST__DATAGRAM__BODY_HELLO) {
 		take_hello(s, from, sealed, d);
-	} else if (!d || sealed->open) {
+	} else if (!d || sealed->is_unaddressed) {
 		s->counters.drop_undecodable++;
-	} else if (!m || m == s->self || m->party.boot != sealed->sender.boot) {
+	} else if (!m || m == s->self || m->identity.boot_id != sealed->sender.boot_id) {
 		s->counters.drop_unknown_boot++;
-		hf_greeting_challenge(s, from, &sealed->sender);
+		hf_handshake_challenge(s, from, &sealed->sender);
 	} else {
 		take_datagram(s, m, sealed, d);
 	}
@@ -208,19 +208,19 @@ static void take_sealed(struct hf_sync *s, const struct hf_gossip_address *from,
 
 bool hf_sync_is_from_other_node(struct hf_sync *s, const uint8_t *bytes, size_t length)
 {
-	struct hf_sealed sealed;
+	struct hf_seal_header sealed;
 	size_t plain;
 
 	return length <= sizeof(s->plain) &&
-	       hf_seal_open(&s->keys, s->settings.cluster, &s->self->party, bytes, length, &sealed,
-			    s->plain, &plain) == HF_SEAL_GOOD &&
-	       sealed.sender.id != s->self->party.id;
+	       hf_seal_open(&s->keys, s->settings.cluster, &s->self->identity, bytes, length,
+			    &sealed, s->plain, &plain) == HF_SEAL_GOOD &&
+	       sealed.sender.id != s->self->identity.id;
 }
 
 void hf_sync_receive(struct hf_sync *s, const struct hf_gossip_address *from, const uint8_t *bytes,
 		     size_t length, struct hf_us now)
 {
-	struct hf_sealed sealed = { .open = false };
+	struct hf_seal_header sealed = { .is_unaddressed = false };
 	enum hf_seal_fault fault = HF_SEAL_MALFORMED;
 	size_t plain = 0;
 
@@ -230,8 +230,8 @@ void hf_sync_receive(struct hf_sync *s, const struct hf_gossip_address *from, co
 	if (s->joiner.readiness == HF_GONE)
 		return;
 	if (length <= sizeof(s->plain))
-		fault = hf_seal_open(&s->keys, s->settings.cluster, &s->self->party, bytes, length,
-				     &sealed, s->plain, &plain);
+		fault = hf_seal_open(&s->keys, s->settings.cluster, &s->self->identity, bytes,
+				     length, &sealed, s->plain, &plain);
 	if (fault == HF_SEAL_GOOD)
 		take_sealed(s, from, &sealed, plain);
 	else

@@ -27,7 +27,7 @@ static void send_to(struct hf_sync *s, uint64_t id, const struct hf_record *r)
 {
 	struct hf_member *m = hf_members_find(&s->members, id);
 
-	if (!m || !hf_member_lives(m) || !hf_channel_send(s, m, r))
+	if (!m || !hf_member_is_live(m) || !hf_channel_send(s, m, r))
 		s->counters.records_overflowed++;
 }
 
@@ -38,11 +38,11 @@ static void tell_others(struct hf_sync *s, const struct hf_record *r)
 {
 	uint32_t shard = hf_shard_of(r->key);
 
-	if (!hf_owners_owns(&s->view.now, shard, s->self->party.id))
+	if (!hf_owners_owns(&s->view.now, shard, s->self->identity.id))
 		return;
 	for (uint32_t i = 0; i < s->members.live_count; i++)
-		if (!hf_owners_owns(&s->view.now, shard, s->members.live[i]->party.id))
-			send_to(s, s->members.live[i]->party.id, r);
+		if (!hf_owners_owns(&s->view.now, shard, s->members.live[i]->identity.id))
+			send_to(s, s->members.live[i]->identity.id, r);
 }
 
 /* Sends `from` the newer record if its own is outdated. `from` may be this node. */
@@ -53,7 +53,7 @@ static void correct_sender(struct hf_sync *s, struct hf_member *from, const stru
 	if (!held || !hf_record_corrects(held, r))
 		return;
 	if (from != s->self)
-		send_to(s, from->party.id, held);
+		send_to(s, from->identity.id, held);
 	else if (s->output.record)
 		s->output.record(s->output.node, held);
 }
@@ -101,7 +101,7 @@ void hf_records_apply(struct hf_sync *s, const struct hf_record *records, uint32
 
 		apply_record(s, &records[i]);
 		/* Records that are fetched belong to shards that this node will own. */
-		if (!s->fetch && !hf_owners_owns(&s->view.now, shard, s->self->party.id))
+		if (!s->fetch && !hf_owners_owns(&s->view.now, shard, s->self->identity.id))
 			take_foreign(s, shard);
 	}
 }
@@ -117,7 +117,7 @@ void hf_sync_export(struct hf_sync *s, const struct hf_record *records, uint32_t
 		const uint64_t *owner = owners->owner[hf_shard_of(records[i].key)];
 
 		for (uint32_t rank = 0; rank < owners->replicas && owner[rank]; rank++) {
-			if (owner[rank] == s->self->party.id)
+			if (owner[rank] == s->self->identity.id)
 				apply_record(s, &records[i]);
 			else
 				send_to(s, owner[rank], &records[i]);

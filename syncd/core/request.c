@@ -14,19 +14,19 @@ size_t hf_request_length(const uint8_t *bytes)
 }
 
 static const Holdfast__Datagram *open_request(struct hf_sync *s, const uint8_t *bytes,
-					      size_t length, struct hf_sealed *sealed)
+					      size_t length, struct hf_seal_header *sealed)
 {
 	struct hf_member *m;
 	size_t plain;
 
 	if (length > sizeof(s->plain) ||
-	    hf_seal_open(&s->keys, s->settings.cluster, &s->self->party, bytes, length, sealed,
+	    hf_seal_open(&s->keys, s->settings.cluster, &s->self->identity, bytes, length, sealed,
 			 s->plain, &plain) != HF_SEAL_GOOD ||
-	    sealed->open)
+	    sealed->is_unaddressed)
 		return NULL;
 	m = hf_members_find(&s->members, sealed->sender.id);
-	if (!m || m == s->self || m->party.boot != sealed->sender.boot ||
-	    !hf_member_accept(m, sealed->counter))
+	if (!m || m == s->self || m->identity.boot_id != sealed->sender.boot_id ||
+	    !hf_member_accept_counter(m, sealed->counter))
 		return NULL;
 	return hf_decode(s, s->plain, plain);
 }
@@ -36,7 +36,7 @@ bool hf_request_open(struct hf_sync *s, const uint8_t *bytes, size_t length, str
 {
 	const Holdfast__Datagram *d;
 	const ProtobufCBinaryData *nonce = NULL;
-	struct hf_sealed sealed;
+	struct hf_seal_header sealed;
 
 	s->now = now;
 	d = open_request(s, bytes, length, &sealed);
@@ -57,7 +57,7 @@ bool hf_request_open(struct hf_sync *s, const uint8_t *bytes, size_t length, str
 		return false;
 	}
 	hf_frames_key(r->key, r->kind == HF_REQUEST_CALL ? HF_FRAMES_CALL : HF_FRAMES_SNAPSHOT,
-		      sealed.key, nonce->data, &sealed.sender, &s->self->party);
+		      sealed.key, nonce->data, &sealed.sender, &s->self->identity);
 	return true;
 }
 
@@ -70,8 +70,8 @@ size_t hf_request_seal(struct hf_sync *s, const struct hf_member *to, const Prot
 	for (int i = 0; i < HF_FRAME_NONCE / 8; i++)
 		words[i] = hf_random_next(&s->random);
 	*nonce = (ProtobufCBinaryData){ .len = sizeof(words), .data = (uint8_t *)words };
-	hf_frames_key(key, what, &s->keys.key[0], nonce->data, &s->self->party, &to->party);
-	length = hf_seal_message(s, &to->party, body);
+	hf_frames_key(key, what, &s->keys.key[0], nonce->data, &s->self->identity, &to->identity);
+	length = hf_seal_message(s, &to->identity, body);
 	*nonce = (ProtobufCBinaryData){ 0 };
 	memmove(s->sealed + 2, s->sealed, length);
 	s->sealed[0] = length;

@@ -138,7 +138,7 @@ void hf_pull_answer(struct hf_sync *s, struct hf_member *asker, const Holdfast__
 {
 	uint32_t i = 0;
 
-	if (hf_pulls_too_soon(s, &asker->pulled, PULL_EVERY))
+	if (hf_pulls_too_soon(s, &asker->last_state_pull, PULL_EVERY))
 		return;
 	while (i < s->members.count) {
 		struct hf_rumour_page page = { .count = 0 };

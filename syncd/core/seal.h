@@ -43,15 +43,15 @@ struct hf_seal_keys {
 };
 
 /* A node in one of its lives. */
-struct hf_party {
+struct hf_identity {
 	uint64_t id;
-	uint64_t boot;
+	uint64_t boot_id;
 };
 
-struct hf_sealed {
-	struct hf_party sender;
+struct hf_seal_header {
+	struct hf_identity sender;
 	uint64_t counter;
-	bool open;
+	bool is_unaddressed;
 	const struct hf_seal_key *key; /* the key that opened it */
 };
 
@@ -66,15 +66,16 @@ enum hf_seal_fault {
 /* Seals `length` bytes into `out`, which has room for HF_SEAL_OVERHEAD bytes more. Returns the
  * length of the datagram. `recipient` NULL: the datagram is open. `counter` must be a new one each
  * time. */
-size_t hf_seal(const struct hf_seal_keys *keys, uint64_t cluster, const struct hf_party *sender,
-	       uint64_t counter, const struct hf_party *recipient, const uint8_t *plain,
+size_t hf_seal(const struct hf_seal_keys *keys, uint64_t cluster, const struct hf_identity *sender,
+	       uint64_t counter, const struct hf_identity *recipient, const uint8_t *plain,
 	       size_t length, uint8_t *out);
 
 /* Opens a datagram for `self`. `plain` has room for `length` bytes; *plain_length is how many were
  * written. sealed->key points into `keys`. Unless the datagram is malformed, sealed->sender is set
  * even if it can't be opened, and is then only a claim. */
 enum hf_seal_fault hf_seal_open(const struct hf_seal_keys *keys, uint64_t cluster,
-				const struct hf_party *self, const uint8_t *bytes, size_t length,
-				struct hf_sealed *sealed, uint8_t *plain, size_t *plain_length);
+				const struct hf_identity *self, const uint8_t *bytes, size_t length,
+				struct hf_seal_header *sealed, uint8_t *plain,
+				size_t *plain_length);
 
 #endif

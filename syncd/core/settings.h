@@ -10,7 +10,7 @@
 #define HF_SYNC_PROTOCOL     1
 #define HF_SYNC_SEEDS_MAX    64
 #define HF_SYNC_LOOKUP_MAX   128  /* digests in one look-up */
-#define HF_SYNC_POST_MAX     256  /* notices posted at once */
+#define HF_SYNC_PUBLISH_MAX  256  /* notices posted at once */
 #define HF_SYNC_DATAGRAM_MIN 1232 /* bytes that IPv6 carries on any path */
 #define HF_SYNC_DATAGRAM_MAX 8952
 
@@ -19,14 +19,14 @@ struct hf_sync_settings {
 	const char *version;		   /* of the program */
 	struct hf_gossip_address endpoint; /* at which others reach this node */
 	uint64_t cluster;		   /* hf_sync_cluster_id() */
-	uint64_t boot;			   /* random, new with each start, not 0 */
+	uint64_t boot_id;		   /* random, new with each start, not 0 */
 	uint64_t seed;			   /* random */
 	uint64_t token_key[2];		   /* random and secret */
 	uint32_t replicas; /* owners of a shard: 1 to HF_REPLICAS_MAX, the same on all nodes */
 	uint32_t weight;
-	uint32_t datagram;     /* bytes of a datagram at most: the path's MTU less the headers */
-	uint64_t records;      /* held at most */
-	struct hf_stamp stamp; /* the wall clock's time */
+	uint32_t datagram_size; /* bytes of a datagram at most: the path's MTU less the headers */
+	uint64_t max_records;	/* held at most */
+	struct hf_stamp stamp;	/* the wall clock's time */
 	/* How long to wait for an answer from a seed before the node continues alone. */
 	struct hf_us join_timeout;
 	/* How long the snapshot may take before the node becomes ready without it. */

@@ -220,7 +220,7 @@ static inline struct hf_member *hf_live_other(const struct hf_sync *s, uint64_t 
 {
 	struct hf_member *m = hf_members_find(&s->members, id);
 
-	return m && m != s->self && hf_member_lives(m) ? m : NULL;
+	return m && m != s->self && hf_member_is_live(m) ? m : NULL;
 }
 
 static inline void hf_report(struct hf_sync *s, const struct hf_event *event)

@@ -40,9 +40,9 @@ static int make_self(struct hf_sync *s, const struct hf_sync_settings *settings)
 	f->endpoint = settings->endpoint;
 	f->protocol_least = f->protocol_most = HF_SYNC_PROTOCOL;
 	f->weight = settings->weight;
-	self->party.boot = settings->boot;
-	self->since = self->heard = s->now;
-	hf_members_count(&s->members, self, true);
+	self->identity.boot_id = settings->boot_id;
+	self->since = self->last_received = s->now;
+	hf_members_update_digest(&s->members, self, true);
 	s->self = self;
 	return 0;
 }
@@ -83,7 +83,7 @@ struct hf_sync *hf_sync_new(const struct hf_sync_settings *settings,
 	hf_health_init(&s->health);
 	s->view.now.replicas = settings->replicas;
 	s->view.settled = true;
-	s->store = hf_store_new(settings->records);
+	s->store = hf_store_new(settings->max_records);
 	s->notices.board = hf_board_new(hf_random_next(&s->random));
 	if (!s->store || !s->notices.board || make_self(s, settings) < 0) {
 		hf_board_delete(s->notices.board);
@@ -126,11 +126,11 @@ void hf_sync_turn(struct hf_sync *s, struct hf_us now)
 	if (hf_timer_is_late(hf_us_to_ms(due), hf_us_to_ms(now))) {
 		hf_clock_on_late_tick(s, due);
 		hf_prober_excuse(s, due);
-		hf_join_excuse(s, due);
+		hf_join_extend_deadlines(s, due);
 		hf_lookups_excuse(s, due);
 		hf_fetch_excuse(s, due);
 	}
-	hf_join_turn(s);
+	hf_join_tick(s);
 	hf_prober_turn(s);
 	hf_large_ping_turn(s);
 	hf_membership_turn(s);
@@ -169,10 +169,10 @@ void hf_sync_set_can_announce(struct hf_sync *s, bool can_announce, uint64_t lac
 	struct hf_member_facts *facts = &s->self->facts;
 
 	s->now = now;
-	if (facts->can_announce == can_announce && facts->lacks == lacks)
+	if (facts->can_announce == can_announce && facts->lacking_vips == lacks)
 		return;
 	facts->can_announce = can_announce;
-	facts->lacks = lacks;
+	facts->lacking_vips = lacks;
 	hf_self_changed(s);
 	s->output.owners(s->output.node);
 }
@@ -206,7 +206,7 @@ void hf_sync_move(struct hf_sync *s, const struct hf_gossip_address *endpoint, u
 {
 	s->now = now;
 	s->settings.endpoint = s->self->facts.endpoint = *endpoint;
-	s->settings.datagram = datagram;
+	s->settings.datagram_size = datagram;
 	hf_self_changed(s);
 	s->output.owners(s->output.node);
 }

@@ -96,7 +96,7 @@ uint32_t hf_sync_room(const struct hf_sync *sync);
 int hf_sync_lookup(struct hf_sync *sync, const uint64_t *digests, uint32_t count, uint32_t ticket,
 		   struct hf_us now);
 
-/* Puts notices on the board, and sends new ones to all members. `count` is HF_SYNC_POST_MAX at
+/* Puts notices on the board, and sends new ones to all members. `count` is HF_SYNC_PUBLISH_MAX at
  * most. A notice that has expired or does not fit is counted, and left out. */
 void hf_sync_post(struct hf_sync *sync, const struct hf_notice *notices, uint32_t count,
 		  struct hf_us now);

@@ -79,7 +79,7 @@ bool hf_view_is_sure(const struct hf_sync *s)
 void hf_view_loses(struct hf_sync *s, const struct hf_member *owner)
 {
 	const struct hf_owners *previous = s->view.previous;
-	uint64_t id = owner->party.id;
+	uint64_t id = owner->identity.id;
 	bool owned = hf_owners_has(&s->view.now, id) || (previous && hf_owners_has(previous, id));
 
 	for (uint32_t shard = 0; owned && shard < HF_SHARDS; shard++)
@@ -117,11 +117,11 @@ static void lose_interim_owners(struct hf_view *v, const struct hf_owners *forme
  * its old copies would expire before the next refresh. */
 static void refresh_returned_owner(struct hf_view *v, struct hf_member *m)
 {
-	if (!m->has_missed_records || !hf_owners_has(&v->now, m->party.id))
+	if (!m->has_missed_records || !hf_owners_has(&v->now, m->identity.id))
 		return;
 	m->has_missed_records = false;
 	for (uint32_t shard = 0; shard < HF_SHARDS; shard++)
-		if (hf_owners_owns(&v->now, shard, m->party.id))
+		if (hf_owners_owns(&v->now, shard, m->identity.id))
 			hf_shard_set_add(&v->lost, shard);
 }
 
@@ -158,7 +158,7 @@ static void change_view(struct hf_sync *s)
 	for (uint32_t i = 0; i < s->members.count; i++) {
 		if (!hf_member_may_own(s->members.all[i]))
 			continue;
-		ids[count] = s->members.all[i]->party.id;
+		ids[count] = s->members.all[i]->identity.id;
 		next += hf_hash_mix64(ids[count++]);
 	}
 	v->dirty.us = HF_NEVER;
@@ -188,7 +188,7 @@ static bool is_settled(const struct hf_sync *s, const struct hf_member *m)
 	/* Wait for previous owners, too: a node that leaves is not ready, and has the most to hand
 	 * over. */
 	return (m->view == s->view.now.view && m->settled) ||
-	       !(m->facts.ready || hf_owners_has(s->view.previous, m->party.id));
+	       !(m->facts.ready || hf_owners_has(s->view.previous, m->identity.id));
 }
 
 /* Begins with the member that was not settled when it was last called. */
@@ -208,7 +208,7 @@ static bool all_are_settled(struct hf_sync *s)
 static bool confirm_alive(struct hf_sync *s, struct hf_member *m)
 {
 	const int64_t most = ANSWER_FRESH.us + s->health.round_trip.us;
-	const int64_t age = s->now.us - m->answered.us;
+	const int64_t age = s->now.us - m->last_ack.us;
 
 	if (age > most / 2)
 		hf_probe_start(s, m);
@@ -238,12 +238,12 @@ static void drop_foreign(struct hf_sync *s)
 	const struct hf_shard_set *held = &s->store->held;
 
 	/* The records that a joining node holds are those that it will own. */
-	if (!hf_owners_has(&s->view.now, s->self->party.id) && s->joiner.readiness < HF_LEAVING)
+	if (!hf_owners_has(&s->view.now, s->self->identity.id) && s->joiner.readiness < HF_LEAVING)
 		return;
 	s->view.foreign = false;
 	for (uint32_t shard = hf_shard_set_next(held, 0); shard < HF_SHARDS;
 	     shard = hf_shard_set_next(held, shard + 1)) {
-		if (hf_owners_owns(&s->view.now, shard, s->self->party.id))
+		if (hf_owners_owns(&s->view.now, shard, s->self->identity.id))
 			continue;
 		if (is_handed_on(s, shard))
 			hf_store_drop(s->store, shard);
@@ -275,7 +275,8 @@ static bool has_lost(struct hf_sync *s)
 		const struct hf_member *m = hf_members_find(&s->members, previous->members[i]);
 
 		if (m && hf_member_is_lost(m, s->now))
-			s->view.look.us = MIN(s->view.look.us, m->since.us + HF_MEMBER_LOST.us);
+			s->view.look.us =
+				MIN(s->view.look.us, m->since.us + HF_MEMBER_LOST_TIME.us);
 	}
 	return s->view.look.us != HF_NEVER;
 }

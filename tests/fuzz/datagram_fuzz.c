@@ -21,9 +21,9 @@ static void must(bool condition)
 		abort();
 }
 
-static const struct hf_party *party(struct sim *sim, uint32_t node)
+static const struct hf_identity *party(struct sim *sim, uint32_t node)
 {
-	return &hf_sync_self(sim->nodes[node].sync)->party;
+	return &hf_sync_self(sim->nodes[node].sync)->identity;
 }
 
 static void send(struct sim *sim, const uint8_t *bytes, size_t length, bool seal, uint64_t counter)

@@ -65,7 +65,7 @@ static bool is_known_dead(struct sim *sim, void *who)
 						    ? hf_members_find(hf_sync_members(n->sync), id)
 						    : NULL;
 
-		if (m && hf_member_lives(m))
+		if (m && hf_member_is_live(m))
 			return false;
 	}
 	return true;
@@ -112,7 +112,8 @@ static void count_accusations(struct sim_node *node, const struct hf_event *even
 {
 	struct sim *sim = node->sim;
 
-	if (event->kind != HF_EVENT_MEMBER || event->accuser != hf_sync_self(node->sync)->party.id)
+	if (event->kind != HF_EVENT_MEMBER ||
+	    event->accuser != hf_sync_self(node->sync)->identity.id)
 		return;
 	for (uint32_t i = 0; i < sim->count; i++) {
 		if (strcmp(sim->nodes[i].name, event->member->facts.name) != 0)

@@ -151,8 +151,8 @@ static void follow_members(struct checker *c)
 	uint32_t count = 0;
 
 	for (uint32_t i = 0; i < members->count; i++)
-		if (hf_member_lives(members->all[i]) && members->all[i]->facts.ready)
-			nodes[count++] = members->all[i]->party.id;
+		if (hf_member_is_live(members->all[i]) && members->all[i]->facts.ready)
+			nodes[count++] = members->all[i]->identity.id;
 	hf_health_set_clock(c->health,
 			    hf_sync_clock(c->node->sync, sim_local(c->node, world.sim->now)),
 			    HF_MS(ms()));
@@ -160,7 +160,7 @@ static void follow_members(struct checker *c)
 		return;
 	memcpy(c->nodes, nodes, count * sizeof(nodes[0]));
 	c->node_count = count;
-	hf_health_set_nodes(c->health, hf_sync_self(c->node->sync)->party.id, nodes, count,
+	hf_health_set_nodes(c->health, hf_sync_self(c->node->sync)->identity.id, nodes, count,
 			    HF_MS(ms()));
 }
 

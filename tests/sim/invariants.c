@@ -100,7 +100,7 @@ static bool knows_truth(const struct sim_node *node, char *why, size_t size)
 			if (!m || m->state != HF_MEMBER_SUSPECT)
 				return false;
 		}
-		if (other->condition == SIM_OFF && m && hf_member_lives(m)) {
+		if (other->condition == SIM_OFF && m && hf_member_is_live(m)) {
 			snprintf(why, size, "%s thinks that %s lives", node->name, other->name);
 			return false;
 		}

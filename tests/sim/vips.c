@@ -124,13 +124,14 @@ static void follow_members(struct speaker *s)
 	for (uint32_t i = 0; i < members->count; i++) {
 		const struct hf_member *m = members->all[i];
 
-		if (hf_member_lives(m) && m->facts.ready && m->facts.can_announce)
-			list[count++] = (struct hf_speaker){ .id = m->party.id,
-							     .weight = m->facts.weight,
-							     .config = m->facts.config,
-							     .missing_vips = m->facts.lacks };
+		if (hf_member_is_live(m) && m->facts.ready && m->facts.can_announce)
+			list[count++] =
+				(struct hf_speaker){ .id = m->identity.id,
+						     .weight = m->facts.weight,
+						     .config = m->facts.config,
+						     .missing_vips = m->facts.lacking_vips };
 	}
-	if (hf_speakers_set(&s->known, hf_sync_self(s->node->sync)->party.id, list, count) < 0)
+	if (hf_speakers_set(&s->known, hf_sync_self(s->node->sync)->identity.id, list, count) < 0)
 		abort();
 }
 
@@ -246,7 +247,7 @@ static bool knows_all(const struct speaker *s)
 
 		if (other->node->group != s->node->group || !is_ready(other))
 			continue;
-		if (!knows_id(s, hf_sync_self(other->node->sync)->party.id))
+		if (!knows_id(s, hf_sync_self(other->node->sync)->identity.id))
 			return false;
 		ready++;
 	}

@@ -44,7 +44,7 @@ static int end(void **state)
 
 static uint64_t id_of(int node)
 {
-	return hf_sync_self(core(node))->party.id;
+	return hf_sync_self(core(node))->identity.id;
 }
 
 /* Node 0 asks node 1's program 2. */

@@ -12,38 +12,38 @@
 
 static struct hf_member_claim claim(uint32_t incarnation, enum hf_member_state state, uint64_t boot)
 {
-	return (struct hf_member_claim){ .party = { 1, boot },
+	return (struct hf_member_claim){ .identity = { 1, boot },
 					 .incarnation = incarnation,
 					 .state = state };
 }
 
 static void hear(struct hf_member *m, const struct hf_member_claim *c)
 {
-	if (!hf_claim_counts(c, m))
+	if (!hf_claim_supersedes(c, m))
 		return;
-	m->party = c->party;
+	m->identity = c->identity;
 	m->incarnation = c->incarnation;
 	m->state = c->state;
 }
 
 static void rules(void **state)
 {
-	struct hf_member m = { .party = { 1, 5 }, .incarnation = 3, .state = HF_MEMBER_SUSPECT };
+	struct hf_member m = { .identity = { 1, 5 }, .incarnation = 3, .state = HF_MEMBER_SUSPECT };
 	struct hf_member_claim c;
 
 	(void)state;
 	c = claim(3, HF_MEMBER_ALIVE, 5);
-	assert_false(hf_claim_counts(&c, &m));
+	assert_false(hf_claim_supersedes(&c, &m));
 	c = claim(3, HF_MEMBER_SUSPECT, 5);
-	assert_false(hf_claim_counts(&c, &m));
+	assert_false(hf_claim_supersedes(&c, &m));
 	c = claim(3, HF_MEMBER_DEAD, 5);
-	assert_true(hf_claim_counts(&c, &m));
+	assert_true(hf_claim_supersedes(&c, &m));
 	c = claim(4, HF_MEMBER_ALIVE, 5);
-	assert_true(hf_claim_counts(&c, &m));
+	assert_true(hf_claim_supersedes(&c, &m));
 	c = claim(2, HF_MEMBER_LEFT, 5);
-	assert_false(hf_claim_counts(&c, &m));
+	assert_false(hf_claim_supersedes(&c, &m));
 	c = claim(3, HF_MEMBER_SUSPECT, 6);
-	assert_true(hf_claim_counts(&c, &m));
+	assert_true(hf_claim_supersedes(&c, &m));
 }
 
 /* Whatever the order in which claims are heard, the end is the same. */
@@ -67,7 +67,7 @@ static void order_does_not_matter(void **state)
 				first = m;
 			assert_int_equal(m.incarnation, first.incarnation);
 			assert_int_equal(m.state, first.state);
-			assert_true(m.party.boot == first.party.boot);
+			assert_true(m.identity.boot_id == first.identity.boot_id);
 		}
 	}
 }
@@ -113,17 +113,17 @@ static void a_life_that_returns_has_not_forgotten(void **state)
 	(void)state;
 	memset(&members, 0, sizeof(members));
 	m = hf_members_add(&members, 1);
-	m->party.boot = 10;
-	assert_true(hf_member_accept(m, 5));
-	assert_false(hf_member_accept(m, 5));
-	for (uint64_t boot = 11; boot < 10 + HF_MEMBER_LIVES; boot++) {
-		m->party.boot = boot;
-		assert_true(hf_member_accept(m, 5));
-		assert_false(hf_member_accept(m, 5));
+	m->identity.boot_id = 10;
+	assert_true(hf_member_accept_counter(m, 5));
+	assert_false(hf_member_accept_counter(m, 5));
+	for (uint64_t boot = 11; boot < 10 + HF_MEMBER_RUNS; boot++) {
+		m->identity.boot_id = boot;
+		assert_true(hf_member_accept_counter(m, 5));
+		assert_false(hf_member_accept_counter(m, 5));
 	}
-	m->party.boot = 10;
-	assert_false(hf_member_accept(m, 5));
-	assert_true(hf_member_accept(m, 6));
+	m->identity.boot_id = 10;
+	assert_false(hf_member_accept_counter(m, 5));
+	assert_true(hf_member_accept_counter(m, 6));
 	hf_members_clear(&members);
 }
 

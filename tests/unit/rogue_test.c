@@ -120,7 +120,7 @@ static void who_is_said_to_be_dead_refutes(void **state)
 		/* The last one is the most that is believed. */
 		m->incarnation = incarnations[i] ? incarnations[i]
 						 : clock_of(ROGUE) + 86400 * HF_STAMPS_PER_SECOND;
-		m->party.boot ^= i & 1; /* of a former life */
+		m->identity.boot_id ^= i & 1; /* of a former life */
 		m->state = HF_MEMBER_DEAD;
 		hf_rumour_start(core(ROGUE), m, true);
 		core(ROGUE)->deadline = local(ROGUE);
@@ -183,7 +183,7 @@ static void a_crowd_keeps_nobody_out(void **state)
 	claim.facts = member(0, 1)->facts;
 	for (uint32_t i = 0; i < HF_MEMBERS_MAX; i++) {
 		snprintf(claim.facts.name, sizeof(claim.facts.name), "fake%u", i);
-		claim.party = (struct hf_party){ hf_member_id(claim.facts.name), 7 };
+		claim.identity = (struct hf_identity){ hf_member_id(claim.facts.name), 7 };
 		hf_claim_apply(core(0), &claim, hf_member_id(sim->nodes[ROGUE].name));
 	}
 	assert_in_range(core(0)->members.count, 1000, HF_MEMBERS_MAX / 2);
@@ -196,16 +196,17 @@ static void a_crowd_keeps_nobody_out(void **state)
 /* A machine that is started from a snapshot of some minutes ago: its counters are used up. */
 static void who_went_back_in_time_begins_anew(void **state)
 {
-	uint64_t boot = core(ROGUE)->self->party.boot;
+	uint64_t boot = core(ROGUE)->self->identity.boot_id;
 
 	(void)state;
 	seconds(60);
 	core(ROGUE)->counter -= core(ROGUE)->counter * 9 / 10;
 	core(ROGUE)->clock.base.tenths -= 60 * HF_STAMPS_PER_SECOND;
 	seconds(5);
-	assert_int_not_equal(core(ROGUE)->self->party.boot, boot);
+	assert_int_not_equal(core(ROGUE)->self->identity.boot_id, boot);
 	for (uint32_t i = 0; i < 3; i++) {
-		assert_int_equal(member(i, ROGUE)->party.boot, core(ROGUE)->self->party.boot);
+		assert_int_equal(member(i, ROGUE)->identity.boot_id,
+				 core(ROGUE)->self->identity.boot_id);
 		assert_int_equal(member(i, ROGUE)->state, HF_MEMBER_ALIVE);
 	}
 }
@@ -274,7 +275,7 @@ static void rounds_have_a_pause(void **state)
 	x = member(0, ROGUE)->exchange;
 	do
 		entry[0] = hf_shard_set_next(&core(0)->store->held, entry[0] + 1);
-	while (!hf_owners_owns(&core(0)->view.now, entry[0], member(0, ROGUE)->party.id));
+	while (!hf_owners_owns(&core(0)->view.now, entry[0], member(0, ROGUE)->identity.id));
 	compare.before = clock_of(0);
 	compare.shards.data = (uint8_t *)entry;
 	compare.shards.len = sizeof(entry);

@@ -12,10 +12,10 @@
 #include "tests/unit/unit.h"
 
 static struct hf_seal_keys keys = { .count = 1 };
-static const struct hf_party alice = { 0x1111, 0xa1 }, bob = { 0x2222, 0xb1 };
+static const struct hf_identity alice = { 0x1111, 0xa1 }, bob = { 0x2222, 0xb1 };
 static const uint64_t cluster = 0x0123456789abcdef;
 static uint8_t sealed[200], plain[200];
-static struct hf_sealed header;
+static struct hf_seal_header header;
 static size_t length;
 
 static int start(void **state)
@@ -28,14 +28,14 @@ static int start(void **state)
 	return 0;
 }
 
-static enum hf_seal_fault open_as(const struct hf_party *self, uint64_t in_cluster, size_t n)
+static enum hf_seal_fault open_as(const struct hf_identity *self, uint64_t in_cluster, size_t n)
 {
 	return hf_seal_open(&keys, in_cluster, self, sealed, n, &header, plain, &length);
 }
 
 static void opens_for_its_recipient_alone(void **state)
 {
-	const struct hf_party later = { bob.id, bob.boot + 1 };
+	const struct hf_identity later = { bob.id, bob.boot_id + 1 };
 	size_t n = hf_seal(&keys, cluster, &alice, 42, &bob, (const uint8_t *)"hello", 5, sealed);
 
 	(void)state;
@@ -44,9 +44,9 @@ static void opens_for_its_recipient_alone(void **state)
 	assert_int_equal(length, 5);
 	assert_memory_equal(plain, "hello", 5);
 	assert_int_equal(header.sender.id, alice.id);
-	assert_int_equal(header.sender.boot, alice.boot);
+	assert_int_equal(header.sender.boot_id, alice.boot_id);
 	assert_int_equal(header.counter, 42);
-	assert_false(header.open);
+	assert_false(header.is_unaddressed);
 	/* Another node, its next life, the sender itself. */
 	assert_int_equal(open_as(&alice, cluster, n), HF_SEAL_FORGED);
 	assert_int_equal(open_as(&later, cluster, n), HF_SEAL_FORGED);
@@ -61,7 +61,7 @@ static void open_ones_are_for_anyone(void **state)
 
 	(void)state;
 	assert_int_equal(open_as(&bob, cluster, n), HF_SEAL_GOOD);
-	assert_true(header.open);
+	assert_true(header.is_unaddressed);
 	/* The bit can't be taken off, nor put on. */
 	sealed[0] ^= 0x10;
 	assert_int_equal(open_as(&bob, cluster, n), HF_SEAL_FORGED);
@@ -141,8 +141,8 @@ static void derived_keys(void **state)
 	static const char stream[] =
 #include "tests/golden/stream_key.inc"
 		;
-	const uint8_t about[8 + HF_FRAME_NONCE + 2 * sizeof(struct hf_party)] = "snapshot";
-	const struct hf_party nobody = { 0, 0 };
+	const uint8_t about[8 + HF_FRAME_NONCE + 2 * sizeof(struct hf_identity)] = "snapshot";
+	const struct hf_identity nobody = { 0, 0 };
 	struct hf_cluster_key key;
 	struct hf_seal_key sealing;
 	uint8_t derived[32], of_frames[32];

@@ -247,7 +247,7 @@ static void a_port_that_is_used_again(void **state)
 	(void)state;
 	begin(4);
 	owners = &core(0)->view.now;
-	while (hf_owners_owns(owners, hf_shard_of(digest), hf_sync_self(core(former))->party.id))
+	while (hf_owners_owns(owners, hf_shard_of(digest), hf_sync_self(core(former))->identity.id))
 		former++;
 	export(former, digest, 7, 0);
 	assert_int_equal(seen.backend[former], 0);
@@ -304,9 +304,9 @@ static void suspicions_begin_no_life(void **state)
 	sim_run_for(sim, HF_SECONDS(30));
 	m = member(1, 2);
 	assert_true(hf_sync_counts(core(1))->suspicions > 0);
-	assert_true(hf_member_lives(m));
+	assert_true(hf_member_is_live(m));
 	assert_true(m->since.us < sim_local(&sim->nodes[1], cut).us);
-	assert_true(m->heard.us < sim_local(&sim->nodes[1], HF_US(cut.us + 1000000)).us);
+	assert_true(m->last_received.us < sim_local(&sim->nodes[1], HF_US(cut.us + 1000000)).us);
 }
 
 /* Or a partition would have records handed to owners of a moment, again and again. If each change

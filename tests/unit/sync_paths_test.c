@@ -82,7 +82,7 @@ static void a_silent_member_is_no_black_hole(void **state)
 	/* Relays keep it alive. */
 	sim_cut(sim, 0, 1, true);
 	sim_run_for(sim, HF_SECONDS(60));
-	assert_true(hf_member_lives(member(0, 1)));
+	assert_true(hf_member_is_live(member(0, 1)));
 	sim_crash(sim, 2, true);
 	sim_run_for(sim, HF_SECONDS(60));
 	assert_int_equal(reports, 0);

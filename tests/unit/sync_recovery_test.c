@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "syncd/core/cluster_clock.h"
-#include "syncd/core/greeting.h"
+#include "syncd/core/handshake.h"
 #include "syncd/core/state.h"
 #include "tests/sim/sim.h"
 #include "tests/unit/unit.h"
@@ -95,8 +95,8 @@ static void nodes_that_begin_new_lives_together_find_each_other(void **state)
 	}
 	sim_run_for(sim, HF_MILLISECONDS(500));
 	for (uint32_t i = 0; i < 3; i++) {
-		assert_int_equal(member(i, (i + 1) % 3)->party.boot,
-				 core((i + 1) % 3)->self->party.boot);
+		assert_int_equal(member(i, (i + 1) % 3)->identity.boot_id,
+				 core((i + 1) % 3)->self->identity.boot_id);
 		assert_int_equal(hf_sync_counts(core(i))->deaths, 0);
 	}
 }
@@ -108,9 +108,9 @@ static void an_open_hello_to_a_former_life_changes_nothing(void **state)
 	(void)state;
 	begin(3, 3);
 	former = *member(0, 2);
-	former.party.boot ^= 2;
+	former.identity.boot_id ^= 2;
 	former.state = HF_MEMBER_DEAD;
-	hf_greeting_send(core(0), &former.facts.endpoint, &former);
+	hf_handshake_send_hello(core(0), &former.facts.endpoint, &former);
 	sim_run_for(sim, HF_SECONDS(1));
 	assert_int_equal(core(2)->self->incarnation, former.incarnation);
 }
@@ -207,7 +207,7 @@ static void records_in_flight_follow_a_clock_that_jumps(void **state)
 
 	(void)state;
 	begin(3, 3);
-	boot = core(2)->self->party.boot;
+	boot = core(2)->self->identity.boot_id;
 	sim_cut(sim, 2, 0, true);
 	sim_cut(sim, 2, 1, true);
 	core(2)->clock.base.tenths -= HOUR;
@@ -216,7 +216,7 @@ static void records_in_flight_follow_a_clock_that_jumps(void **state)
 	for (uint32_t i = 0; i < FLOWS; i++)
 		sim->flows[i].holder = SIM_NODES_MAX;
 	sim_run_for(sim, HF_MILLISECONDS(200));
-	assert_int_not_equal(core(2)->self->party.boot, boot);
+	assert_int_not_equal(core(2)->self->identity.boot_id, boot);
 	sim_heal(sim);
 	sim_run_for(sim, HF_SECONDS(15));
 	assert_int_equal(core(0)->store->count + core(1)->store->count + core(2)->store->count,
@@ -229,12 +229,12 @@ static void datagrams_from_a_stall_do_not_set_the_clock(void **state)
 
 	(void)state;
 	begin(3, 3);
-	boot = core(2)->self->party.boot;
+	boot = core(2)->self->identity.boot_id;
 	sim_pause(sim, 2);
 	sim_run_for(sim, HF_SECONDS(20));
 	sim_resume(sim, 2);
 	sim_run_for(sim, HF_SECONDS(2));
-	assert_int_equal(core(2)->self->party.boot, boot);
+	assert_int_equal(core(2)->self->identity.boot_id, boot);
 	assert_true(sim_members_agree(sim, NULL));
 }
 
@@ -310,7 +310,7 @@ static void records_are_kept_if_their_new_owners_are_silent(void **state)
 	sim_run_for(sim, HF_MILLISECONDS(500));
 	sim_start(sim, 3);
 	sim_start(sim, 4);
-	sim_run_for(sim, HF_US(HF_MEMBER_LOST.us - HF_MILLISECONDS(600).us));
+	sim_run_for(sim, HF_US(HF_MEMBER_LOST_TIME.us - HF_MILLISECONDS(600).us));
 	assert_int_equal(core(0)->view.now.count, 4);
 	sim_crash(sim, 3, true);
 	sim_crash(sim, 4, true);

@@ -184,7 +184,7 @@ static void a_joiner_is_ready_with_its_snapshot(void **state)
 	for (uint32_t i = 0; i < sim->flow_count; i++) {
 		uint64_t digest = hf_record_flow_hash(&sim->flows[i].record);
 
-		if (!hf_owners_owns(owners, hf_shard_of(digest), member(0, who)->party.id))
+		if (!hf_owners_owns(owners, hf_shard_of(digest), member(0, who)->identity.id))
 			continue;
 		assert_non_null(sim_held(core(who), digest));
 		held++;
@@ -220,20 +220,20 @@ static void a_restart_is_told_from_a_resurrection(void **state)
 
 	(void)state;
 	begin(3);
-	boot = member(0, 1)->party.boot;
+	boot = member(0, 1)->identity.boot_id;
 	sim_pause(sim, 1);
 	sim_run_for(sim, HF_SECONDS(3));
 	assert_int_equal(member(0, 1)->state, HF_MEMBER_DEAD);
 	sim_resume(sim, 1);
 	assert_true(sim_wait(sim, HF_SECONDS(3), sim_members_agree, NULL));
-	assert_true(member(0, 1)->party.boot == boot);
+	assert_true(member(0, 1)->identity.boot_id == boot);
 	assert_int_equal(seen.restarts, 0);
 	assert_true(seen.refuted > 0);
 	sim_crash(sim, 1, false);
 	sim_start(sim, 1);
 	assert_true(sim_wait(sim, HF_SECONDS(3), sim_members_agree, NULL));
 	sim_run_for(sim, HF_SECONDS(1));
-	assert_true(member(0, 1)->party.boot != boot);
+	assert_true(member(0, 1)->identity.boot_id != boot);
 	assert_int_equal(seen.restarts, 2);
 }
 
@@ -341,10 +341,11 @@ static void look_ups_go_to_the_second_owner(void **state)
 	owners = &core(0)->view.now;
 	for (uint32_t i = 0; i < sim->flow_count; i++) {
 		digest = hf_record_flow_hash(&sim->flows[i].record);
-		if (!hf_owners_owns(owners, hf_shard_of(digest), hf_sync_self(core(3))->party.id))
+		if (!hf_owners_owns(owners, hf_shard_of(digest),
+				    hf_sync_self(core(3))->identity.id))
 			break;
 	}
-	while (member(0, first)->party.id != owners->owner[hf_shard_of(digest)][0])
+	while (member(0, first)->identity.id != owners->owner[hf_shard_of(digest)][0])
 		first++;
 	began = sim->now;
 	assert_int_equal(hf_sync_lookup(core(3), &digest, 1, 77, sim_local(&sim->nodes[3], began)),
@@ -385,7 +386,7 @@ static void a_large_look_up_finds_all(void **state)
 		uint64_t digest = hf_record_flow_hash(&sim->flows[i].record);
 		const uint64_t *owner = owners->owner[hf_shard_of(digest)];
 
-		if (owner[0] == member(3, 0)->party.id && owner[1] == member(3, 1)->party.id)
+		if (owner[0] == member(3, 0)->identity.id && owner[1] == member(3, 1)->identity.id)
 			digests[count++] = digest;
 	}
 	assert_int_equal(count, HF_SYNC_LOOKUP_MAX);

@@ -125,10 +125,10 @@ static const struct hf_cluster_report *read_members(const struct node *n)
 		const struct hf_member *m = members->all[i];
 
 		news.member[i] = (struct hf_cluster_member){
-			.id = m->party.id,
-			.address = { { 1 + sim_find(world.sim, m->party.id)->index }, 4 },
+			.id = m->identity.id,
+			.address = { { 1 + sim_find(world.sim, m->identity.id)->index }, 4 },
 			.ready = m->state == HF_MEMBER_ALIVE,
-			.gone = !hf_member_lives(m),
+			.gone = !hf_member_is_live(m),
 			.is_recently_lost =
 				hf_member_is_lost(m, sim_local(n->gossip, world.sim->now)),
 			.can_announce = hf_member_may_own(m),

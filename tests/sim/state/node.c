@@ -375,9 +375,9 @@ static void follow_members(struct node *n)
 
 	for (uint32_t i = 0; i < sync->members.count; i++)
 		if (hf_member_may_own(sync->members.all[i]))
-			checkers[count++] = sync->members.all[i]->party.id;
+			checkers[count++] = sync->members.all[i]->identity.id;
 	for (uint32_t i = 0; i < sync->members.live_count; i++)
-		heard[i] = sync->members.live[i]->party.id;
+		heard[i] = sync->members.live[i]->identity.id;
 	if (!hf_sync_knows_owners(sync))
 		return;
 	if (count != n->checker_count ||

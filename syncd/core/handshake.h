@@ -22,8 +22,8 @@
  * If two nodes begin new lives at the same time, each seals for the other's former life, and
  * neither can open what it receives. So a node also says hello to a suspect that fails a ping.
  */
-#ifndef HF_SYNC_GREETING_H
-#define HF_SYNC_GREETING_H
+#ifndef HF_SYNCD_HANDSHAKE_H
+#define HF_SYNCD_HANDSHAKE_H
 
 #include "proto/gossip.pb-c.h"
 #include "syncd/core/member.h"
@@ -32,15 +32,15 @@ struct hf_sync;
 
 /* Sends a hello to an endpoint, whichever node is there. `about`: the member that is expected
  * there, which learns from the hello how this node sees it; NULL: none. */
-void hf_greeting_send(struct hf_sync *s, const struct hf_gossip_address *to,
-		      const struct hf_member *about);
+void hf_handshake_send_hello(struct hf_sync *s, const struct hf_gossip_address *to,
+			     const struct hf_member *about);
 
 /* True: the sender is a member in this life, and has proved that it is alive now. */
-bool hf_greeting_take(struct hf_sync *s, const struct hf_gossip_address *from,
-		      const struct hf_sealed *sealed, const Holdfast__Hello *hello);
+bool hf_handshake_handle_hello(struct hf_sync *s, const struct hf_gossip_address *from,
+			       const struct hf_seal_header *sealed, const Holdfast__Hello *hello);
 
 /* Answers an authentic datagram with an unknown boot id, so that its sender says hello. */
-void hf_greeting_challenge(struct hf_sync *s, const struct hf_gossip_address *from,
-			   const struct hf_party *party);
+void hf_handshake_challenge(struct hf_sync *s, const struct hf_gossip_address *from,
+			    const struct hf_identity *identity);
 
 #endif
