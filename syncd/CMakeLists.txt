@@ -15,7 +15,7 @@ add_library(sync_core STATIC
     core/member.c
     core/membership.c
     core/message.c
-    core/notices.c
+    core/kv_gossip.c
     core/owners.c
     core/probe.c
     core/random.c

@@ -8,10 +8,10 @@
 #include "syncd/core/cluster_clock.h"
 #include "syncd/core/fetch.h"
 #include "syncd/core/join.h"
+#include "syncd/core/kv_gossip.h"
 #include "syncd/core/large_ping.h"
 #include "syncd/core/lookup.h"
 #include "syncd/core/membership.h"
-#include "syncd/core/notices.h"
 #include "syncd/core/probe.h"
 #include "syncd/core/records.h"
 #include "syncd/core/rumour.h"
@@ -139,7 +139,7 @@ void hf_sync_turn(struct hf_sync *s, struct hf_us now)
 	hf_agenda_turn(s);
 	hf_records_turn(s);
 	hf_lookups_turn(s);
-	hf_notices_turn(s);
+	hf_kv_gossip_tick(s);
 	hf_rumours_turn(s);
 }
 

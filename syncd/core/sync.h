@@ -7,7 +7,7 @@
  *
  * Reading order: member.h (who counts as alive), probe.h (how that is found out), seal.h (what goes
  * on the wire), owners.h and view.h (who owns what), lib/cluster/record.h and store.h (what is
- * owned), channel.h (how records travel), notices.h (what all nodes are to know), exchange.h (how
+ * owned), channel.h (how records travel), kv_gossip.h (what all nodes are to know), exchange.h (how
  * replicas become equal), fetch.h (how a new one is filled). docs/internals/syncd.md gives an
  * overview.
  *

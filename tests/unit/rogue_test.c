@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "syncd/core/exchange.h"
+#include "syncd/core/kv_gossip.h"
 #include "syncd/core/membership.h"
-#include "syncd/core/notices.h"
 #include "syncd/core/rumour.h"
 #include "syncd/core/state.h"
 #include "syncd/core/store.h"

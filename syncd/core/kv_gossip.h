@@ -6,8 +6,8 @@
  * the notices of those that differ. So lost notices arrive in the same way as those that a
  * newcomer, or the other side of a partition, lacks.
  */
-#ifndef HF_SYNC_NOTICES_H
-#define HF_SYNC_NOTICES_H
+#ifndef HF_SYNCD_KV_GOSSIP_H
+#define HF_SYNCD_KV_GOSSIP_H
 
 #include "lib/cluster/kv_store.h"
 #include "proto/gossip.pb-c.h"
@@ -21,6 +21,6 @@ void hf_notices_take_pull(struct hf_sync *s, struct hf_member *from,
 /* Compares the digest of the member's board with this node's, and asks for notices if they differ.
  * 0: the member has no notices. */
 void hf_notices_follow(struct hf_sync *s, struct hf_member *from, uint64_t digest);
-void hf_notices_turn(struct hf_sync *s);
+void hf_kv_gossip_tick(struct hf_sync *s);
 
 #endif

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "syncd/core/notices.h"
+#include "syncd/core/kv_gossip.h"
 
 #include <string.h>
 
@@ -10,13 +10,13 @@
 #include "syncd/core/state.h"
 #include "syncd/core/sync.h"
 
-#define PULL_EVERY HF_MILLISECONDS(40)
-#define STEADY \
+#define PULL_INTERVAL HF_MILLISECONDS(40)
+#define QUIET_TIME \
 	HF_MILLISECONDS(20) /* after a change: the notice may still be on its way to others */
 #define ANSWER_BYTES (96 * 1024)
 /* A board that changes for longer than this is repaired all the same. A missing notice may be the
  * very reason why nodes keep posting. */
-#define UNSTEADY_MAX HF_MILLISECONDS(100)
+#define CHANGING_MAX HF_MILLISECONDS(100)
 
 struct notice_page {
 	Holdfast__Notice notice[64];
@@ -55,7 +55,7 @@ static void add_notice(struct hf_sync *s, struct hf_member *to, struct notice_pa
 
 static bool is_board_steady(const struct hf_sync *s)
 {
-	return s->now.us - s->notices.changed_at.us >= STEADY.us;
+	return s->now.us - s->notices.changed_at.us >= QUIET_TIME.us;
 }
 
 static void note_board_change(struct hf_sync *s)
@@ -68,37 +68,37 @@ static void note_board_change(struct hf_sync *s)
 /* A ping and its answer carry both digests, and so show whether a notice was lost. */
 static void compare_boards_soon(struct hf_sync *s)
 {
-	hf_prober_hurry(s, hf_time_after(s->now, STEADY));
+	hf_prober_hurry(s, hf_time_after(s->now, QUIET_TIME));
 }
 
 /* Puts a notice on the board. True: it is new. */
 static bool merge_notice(struct hf_sync *s, const struct hf_notice *notice)
 {
-	enum hf_kv_put_result posted = HF_KV_PUT_FULL;
+	enum hf_kv_put_result result = HF_KV_PUT_FULL;
 
 	if (hf_notice_is_current(notice, hf_stamp_now(s)))
-		posted = hf_board_post(s->notices.board, notice);
+		result = hf_board_post(s->notices.board, notice);
 
-	if (posted == HF_KV_PUT_FULL)
+	if (result == HF_KV_PUT_FULL)
 		s->counters.notices_refused++;
-	if (posted == HF_KV_PUT_STORED)
+	if (result == HF_KV_PUT_STORED)
 		note_board_change(s);
-	return posted == HF_KV_PUT_STORED;
+	return result == HF_KV_PUT_STORED;
 }
 
 void hf_sync_post(struct hf_sync *s, const struct hf_notice *notices, uint32_t count,
 		  struct hf_us now)
 {
-	bool news[HF_SYNC_PUBLISH_MAX];
+	bool is_new[HF_SYNC_PUBLISH_MAX];
 
 	s->now = now;
 	for (uint32_t i = 0; i < count; i++)
-		news[i] = merge_notice(s, &notices[i]);
+		is_new[i] = merge_notice(s, &notices[i]);
 	for (uint32_t i = 0; i < s->members.live_count; i++) {
 		struct notice_page page = { .count = 0 };
 
 		for (uint32_t j = 0; j < count; j++)
-			if (news[j])
+			if (is_new[j])
 				add_notice(s, s->members.live[i], &page, &notices[j]);
 		send_notices(s, s->members.live[i], &page);
 	}
@@ -133,7 +133,7 @@ void hf_notices_take_pull(struct hf_sync *s, struct hf_member *from,
 		s->counters.drop_undecodable++;
 		return;
 	}
-	if (hf_pulls_too_soon(s, &from->pulled_notices, PULL_EVERY))
+	if (hf_pulls_too_soon(s, &from->pulled_notices, PULL_INTERVAL))
 		return;
 	for (uint32_t i = 0; i < HF_BOARD_GROUPS; i++) {
 		uint32_t group = (first + i) % HF_BOARD_GROUPS;
@@ -163,9 +163,9 @@ void hf_notices_follow(struct hf_sync *s, struct hf_member *from, uint64_t diges
 	/* 0: the member has no notices, or its version does not support them. */
 	if (!digest || s->now.us < s->notices.next_pull.us)
 		return;
-	if (!is_board_steady(s) && s->now.us - s->notices.unsteady_since.us < UNSTEADY_MAX.us)
+	if (!is_board_steady(s) && s->now.us - s->notices.unsteady_since.us < CHANGING_MAX.us)
 		return;
-	s->notices.next_pull = hf_time_after(s->now, PULL_EVERY);
+	s->notices.next_pull = hf_time_after(s->now, PULL_INTERVAL);
 	s->counters.notices_pulls++;
 	for (uint32_t i = 0; i < HF_BOARD_GROUPS; i++)
 		groups[i] = hf_board_group_digest(s->notices.board, i);
@@ -174,7 +174,7 @@ void hf_notices_follow(struct hf_sync *s, struct hf_member *from, uint64_t diges
 	hf_send(s, from, &body.base);
 }
 
-void hf_notices_turn(struct hf_sync *s)
+void hf_kv_gossip_tick(struct hf_sync *s)
 {
 	if (s->now.us >= s->notices.next_expiry.us) {
 		s->notices.next_expiry = hf_time_after(s->now, HF_SECONDS(1));
