@@ -26,7 +26,7 @@ add_library(sync_core STATIC
     core/rumour.c
     core/seal.c
     core/snapshot.c
-    core/store.c
+    core/record_store.c
     core/sync.c
     core/view.c)
 target_link_libraries(sync_core PUBLIC messages holdfast m)

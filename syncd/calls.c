@@ -53,7 +53,7 @@ static void fail_call(void *calling, int err)
 	end_call(c);
 }
 
-_Static_assert(HF_CALL_ANSWER + 64 <= HF_PACKET_MAX, "every answer fits a packet");
+_Static_assert(HF_CALL_ANSWER_MAX + 64 <= HF_PACKET_MAX, "every answer fits a packet");
 
 /* Passes the answer to the client, or tries again soon if the client can't take it now. */
 static void deliver_answer(uv_timer_t *timer)
@@ -72,7 +72,7 @@ static void deliver_answer(uv_timer_t *timer)
 static void on_call_bytes(void *calling, const uint8_t *bytes, size_t length)
 {
 	struct hf_calling *c = calling;
-	int taken = hf_call_take(c->call, bytes, length);
+	int taken = hf_call_receive(c->call, bytes, length);
 
 	if (taken < 0) {
 		fail_call(c, taken);

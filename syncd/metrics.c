@@ -31,7 +31,7 @@ static void put_members(const struct hf_sync *sync, FILE *out)
 			       "records that wait to be sent to the member");
 	for (uint32_t i = 0; i < members->count; i++)
 		hf_metric_write_value(out, "holdfast_member_queued_records",
-				      hf_channel_waiting(members->all[i]->channel), "member",
+				      hf_channel_pending(members->all[i]->channel), "member",
 				      members->all[i]->facts.name, (char *)NULL);
 }
 

@@ -7,7 +7,7 @@
 #include "lib/base/log.h"
 #include "lib/version.h"
 #include "proto/kv_message.h"
-#include "syncd/core/store.h"
+#include "syncd/core/record_store.h"
 #include "syncd/node_message.h"
 
 /* The most credit that a client has, and how much must be missing before it gets more. */
@@ -91,8 +91,8 @@ static uint32_t prepare_keep(struct hf_node_keep *k, const struct hf_sync *sync)
 		if (next != k->shard)
 			k->cursor = 0;
 		k->shard = next;
-		got = hf_store_read(sync->store, next, &k->cursor, k->record + k->count,
-				    HF_NODE_KEEP_MAX - k->count);
+		got = hf_record_store_read(sync->store, next, &k->cursor, k->record + k->count,
+					   HF_NODE_KEEP_MAX - k->count);
 		k->count += got;
 		if (!got) {
 			hf_shard_set_remove(&k->due, next);

@@ -97,7 +97,7 @@ static void fill_member(struct page *page, const struct hf_member *m, const stru
 		      : m->last_received.us == HF_NEVER
 			      ? -1
 			      : hf_us_to_ms(hf_time_since(m->last_received, now)).ms;
-	n->queue = hf_channel_waiting(m->channel);
+	n->queue = hf_channel_pending(m->channel);
 	n->lost_size = m->loses_large ? sync->settings.datagram_size : 0;
 	n->loss_percent = (uint32_t)(100 * m->loss);
 	if (has_rival(m, now))

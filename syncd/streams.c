@@ -32,8 +32,8 @@ struct served {
 	struct hf_client *program;    /* that is asked; NULL: it has answered */
 	uint8_t request[2 + HF_SYNC_DATAGRAM_MAX];
 	size_t filled;
-	bool asked;		      /* the request is complete */
-	uint8_t chunk[HF_CALL_REPLY]; /* a part of a snapshot, or the whole reply to a call */
+	bool asked;			  /* the request is complete */
+	uint8_t chunk[HF_CALL_REPLY_MAX]; /* a part of a snapshot, or the whole reply to a call */
 };
 
 /* The stream that this node opened. */
@@ -87,14 +87,14 @@ static void ask_program(void *served, const Holdfast__NodeHello *hello)
 static void relay_answer(void *served, const ProtobufCMessage *answer)
 {
 	struct served *s = served;
-	uint8_t packed[HF_CALL_ANSWER];
+	uint8_t packed[HF_CALL_ANSWER_MAX];
 	size_t length = 0;
 
 	if (protobuf_c_message_get_packed_size(answer) <= sizeof(packed))
 		length = protobuf_c_message_pack(answer, packed);
 	hf_client_free(s->program);
 	s->program = NULL;
-	if (!length || !send_chunk(s, hf_call_reply(&s->wants, packed, length, s->chunk)))
+	if (!length || !send_chunk(s, hf_call_write_reply(&s->wants, packed, length, s->chunk)))
 		end_served(s);
 }
 

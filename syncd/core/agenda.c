@@ -71,8 +71,8 @@ void hf_agenda_turn(struct hf_sync *s)
 	}
 	*end = NULL;
 	for (struct hf_member *m = first; m; m = m->due_next) {
-		hf_exchange_turn(s, m);
-		hf_channel_turn(s, m);
+		hf_exchange_tick(s, m);
+		hf_channel_tick(s, m);
 	}
 	if (a->count)
 		hf_wake(s, a->heap[0]->due);

@@ -17,7 +17,7 @@ int hf_call_new(struct hf_sync *s, uint64_t id, uint32_t program, const uint8_t 
 	s->now = now;
 	if (!m)
 		return -ENOENT;
-	if (!length || length > HF_CALL_MESSAGE)
+	if (!length || length > HF_CALL_MESSAGE_MAX)
 		return -EMSGSIZE;
 	*call = calloc(1, sizeof(**call));
 	if (!*call)
@@ -44,17 +44,18 @@ static bool add_to_answer(void *call, const uint8_t *plain, size_t length, bool 
 	return !last;
 }
 
-int hf_call_take(struct hf_call *c, const uint8_t *bytes, size_t length)
+int hf_call_receive(struct hf_call *c, const uint8_t *bytes, size_t length)
 {
 	return hf_frames_read(&c->reader, bytes, length, add_to_answer, c) ? -EBADMSG : c->result;
 }
 
-size_t hf_call_reply(const struct hf_request *r, const uint8_t *answer, size_t length, uint8_t *out)
+size_t hf_call_write_reply(const struct hf_request *r, const uint8_t *answer, size_t length,
+			   uint8_t *out)
 {
 	struct hf_frame_writer writer;
 	size_t used = 0;
 
-	hf_frames_begin(&writer, r->key);
+	hf_frames_init_writer(&writer, r->key);
 	do {
 		size_t part = length < HF_FRAME_PLAIN ? length : HF_FRAME_PLAIN;
 

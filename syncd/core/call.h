@@ -11,15 +11,15 @@
 #include "syncd/core/request.h"
 #include "syncd/core/settings.h"
 
-#define HF_CALL_MESSAGE 4096 /* bytes of a question at most */
-#define HF_CALL_ANSWER	65536
-#define HF_CALL_REPLY	(HF_CALL_ANSWER + HF_FRAMES_CHUNK)
+#define HF_CALL_MESSAGE_MAX 4096 /* bytes of a question at most */
+#define HF_CALL_ANSWER_MAX  65536
+#define HF_CALL_REPLY_MAX   (HF_CALL_ANSWER_MAX + HF_FRAMES_CHUNK)
 
 struct hf_call {
 	struct hf_frame_reader reader;
-	uint8_t answer[HF_CALL_ANSWER];
+	uint8_t answer[HF_CALL_ANSWER_MAX];
 	size_t length; /* of the answer so far */
-	int result;    /* of hf_call_take() */
+	int result;    /* of hf_call_receive() */
 };
 
 /* The request to send over TCP, and its destination. */
@@ -31,18 +31,18 @@ struct hf_call_request {
 
 /* Asks a program on another node. Returns 0 and sets *call, which the caller frees; -ENOENT if
  * the node is unknown or not alive; -EMSGSIZE if the message is empty or longer than
- * HF_CALL_MESSAGE; or -ENOMEM. */
+ * HF_CALL_MESSAGE_MAX; or -ENOMEM. */
 int hf_call_new(struct hf_sync *sync, uint64_t node, uint32_t program, const uint8_t *message,
 		size_t length, struct hf_us now, struct hf_call **call,
 		struct hf_call_request *request);
 
 /* Takes received bytes. Returns 1 when the answer is complete, 0 if more must follow, or
  * -EBADMSG. */
-int hf_call_take(struct hf_call *call, const uint8_t *bytes, size_t length);
+int hf_call_receive(struct hf_call *call, const uint8_t *bytes, size_t length);
 
-/* On the answering node: writes the reply to a request to `out`, which has room for HF_CALL_REPLY
- * bytes, and returns its length. `length` is HF_CALL_ANSWER at most. */
-size_t hf_call_reply(const struct hf_request *request, const uint8_t *answer, size_t length,
-		     uint8_t *out);
+/* On the answering node: writes the reply to a request to `out`, which has room for
+ * HF_CALL_REPLY_MAX bytes, and returns its length. `length` is HF_CALL_ANSWER_MAX at most. */
+size_t hf_call_write_reply(const struct hf_request *request, const uint8_t *answer, size_t length,
+			   uint8_t *out);
 
 #endif

@@ -6,32 +6,33 @@
 
 #include "syncd/core/exchange.h"
 #include "syncd/core/message.h"
+#include "syncd/core/record_store.h"
 #include "syncd/core/state.h"
-#include "syncd/core/store.h"
 
-#define QUEUE_FIRST  16 /* records; doubles up to HF_CHANNEL_QUEUE */
-#define QUEUE_KEPT   64 /* a larger one is freed when it is empty */
-#define WINDOW_FIRST 32.0
-#define WINDOW_LEAST 4.0
+#define QUEUE_INITIAL  16 /* records; doubles up to HF_CHANNEL_QUEUE */
+#define QUEUE_KEPT     64 /* a larger one is freed when it is empty */
+#define WINDOW_INITIAL 32.0
+#define WINDOW_LEAST   4.0
 /* How long a batch waits to fill up. In a large cluster few records go to each owner, and a
  * datagram costs more than its records. So a batch waits 7 ms longer for each member beyond ten,
  * and a node sends as many datagrams to 1,000 members as to ten. The delay is harmless: until
  * tables change, a flow that is not an exception goes to the same backend without its record. When
  * tables or owners change, all batches are sent at once. Exceptions never wait. */
 #define FLUSH_AFTER	 HF_MILLISECONDS(5)
-#define FLUSH_A_MEMBER	 HF_MILLISECONDS(7)
+#define FLUSH_PER_MEMBER HF_MILLISECONDS(7)
 #define FLUSH_MAX	 HF_SECONDS(7)
 #define MEMBERS_FEW	 10
-#define HURRY		 HF_MILLISECONDS(20) /* spreads what hf_channels_hurry() sends */
+/* Spreads what hf_channels_flush_soon() sends. */
+#define FLUSH_SPREAD	 HF_MILLISECONDS(20)
 #define ACK_AFTER	 HF_MILLISECONDS(2)
 #define RESEND_LEAST	 HF_MILLISECONDS(20)
 #define RESEND_MAX	 HF_SECONDS(1)
 #define ROUND_LEAST	 HF_MILLISECONDS(5) /* shortest period in which losses are counted */
-#define PATH_LENGTH_MAX	 HF_MILLISECONDS(250)
+#define ROUND_TRIP_MAX	 HF_MILLISECONDS(250)
 #define LOSS_TOLERATED	 8 /* one lost batch in this many */
 #define MESSAGE_OVERHEAD 16
 
-struct hf_channel *hf_channel_of(struct hf_sync *s, struct hf_member *member)
+struct hf_channel *hf_channel_get(struct hf_sync *s, struct hf_member *member)
 {
 	struct hf_channel *c = member->channel;
 
@@ -42,12 +43,12 @@ struct hf_channel *hf_channel_of(struct hf_sync *s, struct hf_member *member)
 		return NULL;
 	/* Random, so that late acknowledgements for a former channel don't match these batches. */
 	c->oldest = c->next = (uint32_t)hf_random_next(&s->random);
-	TAILQ_INIT(&c->flight);
+	TAILQ_INIT(&c->unacked);
 	c->threshold = HF_CHANNEL_WINDOW;
-	c->window = WINDOW_FIRST;
+	c->window = WINDOW_INITIAL;
 	c->variation.us = RESEND_LEAST.us / 4;
-	c->flush.us = c->next_resend.us = c->ack_at.us = HF_NEVER;
-	c->confirmed = c->marked = s->now;
+	c->flush_at.us = c->next_resend.us = c->ack_at.us = HF_NEVER;
+	c->acked_until = c->marked_at = s->now;
 	member->channel = c;
 	return c;
 }
@@ -56,7 +57,7 @@ void hf_channel_delete(struct hf_channel *c)
 {
 	if (!c)
 		return;
-	for (struct hf_batch *b = TAILQ_FIRST(&c->flight), *next; b; b = next) {
+	for (struct hf_batch *b = TAILQ_FIRST(&c->unacked), *next; b; b = next) {
 		next = TAILQ_NEXT(b, link);
 		free(b);
 	}
@@ -72,7 +73,7 @@ static uint32_t count_queued(const struct hf_queue *q)
 
 static bool grow_queue(struct hf_queue *q)
 {
-	uint32_t size = q->size ? 2 * q->size : QUEUE_FIRST;
+	uint32_t size = q->size ? 2 * q->size : QUEUE_INITIAL;
 	struct hf_record *records =
 		size > HF_CHANNEL_QUEUE ? NULL : malloc(size * sizeof(*records));
 
@@ -86,7 +87,7 @@ static bool grow_queue(struct hf_queue *q)
 	return true;
 }
 
-bool hf_channel_put(struct hf_channel *c, const struct hf_record *record)
+bool hf_channel_enqueue(struct hf_channel *c, const struct hf_record *record)
 {
 	struct hf_queue *q = record->key & HF_RECORD_EXCEPTION ? &c->exceptions : &c->others;
 
@@ -96,19 +97,19 @@ bool hf_channel_put(struct hf_channel *c, const struct hf_record *record)
 	return true;
 }
 
-uint32_t hf_channel_room(const struct hf_channel *c)
+uint32_t hf_channel_free_space(const struct hf_channel *c)
 {
 	return HF_CHANNEL_QUEUE - count_queued(&c->others);
 }
 
-uint32_t hf_channel_waiting(const struct hf_channel *c)
+uint32_t hf_channel_pending(const struct hf_channel *c)
 {
 	uint32_t count;
 
 	if (!c)
 		return 0;
 	count = count_queued(&c->exceptions) + count_queued(&c->others);
-	for (const struct hf_batch *b = TAILQ_FIRST(&c->flight); b; b = TAILQ_NEXT(b, link))
+	for (const struct hf_batch *b = TAILQ_FIRST(&c->unacked); b; b = TAILQ_NEXT(b, link))
 		count += b->count;
 	return count;
 }
@@ -118,22 +119,22 @@ void hf_channel_mark(const struct hf_channel *c, struct hf_queue_mark *mark)
 	*mark = (struct hf_queue_mark){ .exceptions = c->exceptions.in, .others = c->others.in };
 }
 
-bool hf_channel_is_past(const struct hf_channel *c, struct hf_queue_mark *mark)
+bool hf_channel_is_acked(const struct hf_channel *c, struct hf_queue_mark *mark)
 {
-	if (!mark->is_cut && c->exceptions.out >= mark->exceptions &&
+	if (!mark->is_batched && c->exceptions.out >= mark->exceptions &&
 	    c->others.out >= mark->others) {
-		mark->is_cut = true;
+		mark->is_batched = true;
 		mark->batch = c->next;
 	}
-	return mark->is_cut && (int32_t)(c->oldest - mark->batch) >= 0;
+	return mark->is_batched && (int32_t)(c->oldest - mark->batch) >= 0;
 }
 
-static void note_confirmed(const struct hf_sync *s, struct hf_channel *c)
+static void update_acked_until(const struct hf_sync *s, struct hf_channel *c)
 {
-	if (!hf_channel_is_past(c, &c->mark))
+	if (!hf_channel_is_acked(c, &c->mark))
 		return;
-	c->confirmed = c->marked;
-	c->marked = s->now;
+	c->acked_until = c->marked_at;
+	c->marked_at = s->now;
 	hf_channel_mark(c, &c->mark);
 }
 
@@ -143,11 +144,11 @@ static void add_shards(const struct hf_queue *q, struct hf_shard_set *shards)
 		hf_shard_set_add(shards, hf_shard_of(q->records[i % q->size].key));
 }
 
-bool hf_channel_shards(const struct hf_channel *c, struct hf_shard_set *shards)
+bool hf_channel_pending_shards(const struct hf_channel *c, struct hf_shard_set *shards)
 {
 	add_shards(&c->exceptions, shards);
 	add_shards(&c->others, shards);
-	for (const struct hf_batch *b = TAILQ_FIRST(&c->flight); b; b = TAILQ_NEXT(b, link))
+	for (const struct hf_batch *b = TAILQ_FIRST(&c->unacked); b; b = TAILQ_NEXT(b, link))
 		for (uint32_t i = 0; i < b->count; i++)
 			hf_shard_set_add(shards, hf_shard_of(b->records[i].key));
 	return hf_shard_set_next(shards, 0) < HF_SHARDS;
@@ -159,13 +160,13 @@ static void shift_queue(struct hf_queue *q, int64_t tenths)
 		hf_records_shift(&q->records[i % q->size], 1, tenths);
 }
 
-void hf_channel_shift(struct hf_channel *c, int64_t tenths)
+void hf_channel_shift_stamps(struct hf_channel *c, int64_t tenths)
 {
 	if (!c)
 		return;
 	shift_queue(&c->exceptions, tenths);
 	shift_queue(&c->others, tenths);
-	for (struct hf_batch *b = TAILQ_FIRST(&c->flight); b; b = TAILQ_NEXT(b, link))
+	for (struct hf_batch *b = TAILQ_FIRST(&c->unacked); b; b = TAILQ_NEXT(b, link))
 		hf_records_shift(b->records, b->count, tenths);
 }
 
@@ -176,7 +177,7 @@ static uint32_t batch_size(const struct hf_sync *s)
 	return size < HF_CHANNEL_BATCH_MAX ? size : HF_CHANNEL_BATCH_MAX;
 }
 
-static void take_batch(struct hf_queue *q, struct hf_batch *batch, uint32_t most)
+static void fill_batch(struct hf_queue *q, struct hf_batch *batch, uint32_t most)
 {
 	while (batch->count < most && count_queued(q))
 		batch->records[batch->count++] = q->records[q->out++ % q->size];
@@ -187,7 +188,7 @@ static void take_batch(struct hf_queue *q, struct hf_batch *batch, uint32_t most
 	q->size = 0;
 }
 
-static struct hf_us resend_after(const struct hf_channel *c, const struct hf_batch *batch)
+static struct hf_us resend_timeout(const struct hf_channel *c, const struct hf_batch *batch)
 {
 	int64_t wait = MAX(c->round_trip.us + 4 * c->variation.us, RESEND_LEAST.us);
 
@@ -211,7 +212,7 @@ static void send_batch(struct hf_sync *s, struct hf_member *member, struct hf_ba
 	message.packed.data = packed;
 	message.packed.len = hf_records_pack(batch->records, batch->count, hf_stamp_now(s), packed);
 	hf_send(s, member, &message.base);
-	due = hf_time_after(s->now, resend_after(c, batch));
+	due = hf_time_after(s->now, resend_timeout(c, batch));
 	c->next_resend.us = MIN(c->next_resend.us, due.us);
 	hf_agenda_add(s, member, c->next_resend);
 }
@@ -221,7 +222,7 @@ static bool has_window(const struct hf_channel *c)
 	return c->in_flight < c->window && c->next - c->oldest < HF_CHANNEL_WINDOW;
 }
 
-static bool cut_batch(struct hf_sync *s, struct hf_member *member, uint32_t size)
+static bool send_new_batch(struct hf_sync *s, struct hf_member *member, uint32_t size)
 {
 	struct hf_channel *c = member->channel;
 	struct hf_batch *batch = malloc(sizeof(*batch) + size * sizeof(batch->records[0]));
@@ -229,9 +230,9 @@ static bool cut_batch(struct hf_sync *s, struct hf_member *member, uint32_t size
 	if (!batch)
 		return false;
 	*batch = (struct hf_batch){ .sequence = c->next++ };
-	take_batch(&c->exceptions, batch, size);
-	take_batch(&c->others, batch, size);
-	TAILQ_INSERT_TAIL(&c->flight, batch, link);
+	fill_batch(&c->exceptions, batch, size);
+	fill_batch(&c->others, batch, size);
+	TAILQ_INSERT_TAIL(&c->unacked, batch, link);
 	c->in_flight++;
 	s->counters.records_sent += batch->count;
 	send_batch(s, member, batch);
@@ -244,12 +245,12 @@ struct hf_us hf_channel_patience(const struct hf_sync *s)
 	int64_t wait = FLUSH_AFTER.us;
 
 	if (members > MEMBERS_FEW)
-		wait += (members - MEMBERS_FEW) * FLUSH_A_MEMBER.us;
+		wait += (members - MEMBERS_FEW) * FLUSH_PER_MEMBER.us;
 	return wait < FLUSH_MAX.us ? HF_US(wait) : FLUSH_MAX;
 }
 
 /* Random, so that batches to different members don't go out in bursts. */
-static struct hf_us flush_at(struct hf_sync *s)
+static struct hf_us choose_flush_time(struct hf_sync *s)
 {
 	int64_t most = hf_channel_patience(s).us;
 
@@ -264,77 +265,78 @@ static void send_queued(struct hf_sync *s, struct hf_member *member)
 	uint32_t size = batch_size(s), left;
 
 	while ((left = count_queued(&c->exceptions) + count_queued(&c->others)) && has_window(c)) {
-		if (left < size && !count_queued(&c->exceptions) && s->now.us < c->flush.us) {
-			if (c->flush.us == HF_NEVER)
-				c->flush = flush_at(s);
-			hf_agenda_add(s, member, c->flush);
+		if (left < size && !count_queued(&c->exceptions) && s->now.us < c->flush_at.us) {
+			if (c->flush_at.us == HF_NEVER)
+				c->flush_at = choose_flush_time(s);
+			hf_agenda_add(s, member, c->flush_at);
 			return;
 		}
-		if (!cut_batch(s, member, MIN(size, left)))
+		if (!send_new_batch(s, member, MIN(size, left)))
 			return;
 	}
 	if (!left)
-		c->flush.us = HF_NEVER;
+		c->flush_at.us = HF_NEVER;
 }
 
 void hf_channel_flush(struct hf_sync *s, struct hf_member *member)
 {
-	member->channel->flush = s->now;
+	member->channel->flush_at = s->now;
 	send_queued(s, member);
 }
 
 bool hf_channel_send(struct hf_sync *s, struct hf_member *member, const struct hf_record *record)
 {
-	struct hf_channel *c = hf_channel_of(s, member);
+	struct hf_channel *c = hf_channel_get(s, member);
 
-	if (!c || !hf_channel_put(c, record))
+	if (!c || !hf_channel_enqueue(c, record))
 		return false;
-	if (c->flush.us == HF_NEVER)
-		c->flush = flush_at(s);
+	if (c->flush_at.us == HF_NEVER)
+		c->flush_at = choose_flush_time(s);
 	if (count_queued(&c->exceptions) || count_queued(&c->others) >= batch_size(s))
 		hf_agenda_add(s, member, s->now);
 	else
-		hf_agenda_add(s, member, c->flush);
+		hf_agenda_add(s, member, c->flush_at);
 	return true;
 }
 
-void hf_channels_hurry(struct hf_sync *s)
+void hf_channels_flush_soon(struct hf_sync *s)
 {
 	for (uint32_t i = 0; i < s->members.live_count; i++) {
 		struct hf_member *m = s->members.live[i];
 		struct hf_us at =
-			hf_time_after(s->now, HF_US(hf_random_below(&s->random, HURRY.us)));
+			hf_time_after(s->now, HF_US(hf_random_below(&s->random, FLUSH_SPREAD.us)));
 
-		if (!m->channel || m->channel->flush.us == HF_NEVER || m->channel->flush.us < at.us)
+		if (!m->channel || m->channel->flush_at.us == HF_NEVER ||
+		    m->channel->flush_at.us < at.us)
 			continue;
-		m->channel->flush = at;
+		m->channel->flush_at = at;
 		hf_agenda_add(s, m, at);
 	}
 }
 
 /* Estimates the round-trip time by RFC 6298, section 2. */
-static void measure_path(struct hf_channel *c, struct hf_us took)
+static void update_round_trip(struct hf_channel *c, struct hf_us elapsed)
 {
-	int64_t off = took.us - c->round_trip.us;
+	int64_t deviation = elapsed.us - c->round_trip.us;
 
 	if (!c->measured) {
 		c->measured = true;
-		c->round_trip = took;
-		c->variation.us = took.us / 2;
+		c->round_trip = elapsed;
+		c->variation.us = elapsed.us / 2;
 		return;
 	}
-	c->round_trip.us += off / 8;
-	c->variation.us += ((off < 0 ? -off : off) - c->variation.us) / 4;
+	c->round_trip.us += deviation / 8;
+	c->variation.us += ((deviation < 0 ? -deviation : deviation) - c->variation.us) / 4;
 }
 
 /* It is ambiguous which transmission was acknowledged, so Karn's algorithm takes no sample here.
  * But if the round trip is longer than the estimate, every batch is sent twice, and there would
  * never be a sample. So the estimate grows instead. Very long times are ignored: they mean that the
  * member was stopped, not that the path is slow. */
-static void measure_resent(struct hf_channel *c, struct hf_us took)
+static void update_round_trip_resent(struct hf_channel *c, struct hf_us elapsed)
 {
-	if (took.us > c->round_trip.us && took.us < PATH_LENGTH_MAX.us)
-		c->round_trip.us += (took.us - c->round_trip.us) / 8;
+	if (elapsed.us > c->round_trip.us && elapsed.us < ROUND_TRIP_MAX.us)
+		c->round_trip.us += (elapsed.us - c->round_trip.us) / 8;
 }
 
 static void count_losses(struct hf_sync *s, struct hf_channel *c)
@@ -347,9 +349,9 @@ static void count_losses(struct hf_sync *s, struct hf_channel *c)
 	c->round_ends = hf_time_after(s->now, HF_US(MAX(c->round_trip.us, ROUND_LEAST.us)));
 }
 
-static void end_batch(struct hf_sync *s, struct hf_channel *c, uint32_t sequence)
+static void remove_acked_batch(struct hf_sync *s, struct hf_channel *c, uint32_t sequence)
 {
-	struct hf_batch *batch = TAILQ_FIRST(&c->flight);
+	struct hf_batch *batch = TAILQ_FIRST(&c->unacked);
 
 	/* Acknowledgements mostly come in order, so this passes only batches that were lost. */
 	/* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): it can't follow TAILQ_REMOVE() to the head */
@@ -358,27 +360,27 @@ static void end_batch(struct hf_sync *s, struct hf_channel *c, uint32_t sequence
 	if (!batch || batch->sequence != sequence)
 		return;
 	if (batch->tries == 1)
-		measure_path(c, hf_time_since(batch->sent, s->now));
+		update_round_trip(c, hf_time_since(batch->sent, s->now));
 	else
-		measure_resent(c, hf_time_since(batch->first_sent, s->now));
-	TAILQ_REMOVE(&c->flight, batch, link);
-	c->oldest = TAILQ_EMPTY(&c->flight) ? c->next : TAILQ_FIRST(&c->flight)->sequence;
+		update_round_trip_resent(c, hf_time_since(batch->first_sent, s->now));
+	TAILQ_REMOVE(&c->unacked, batch, link);
+	c->oldest = TAILQ_EMPTY(&c->unacked) ? c->next : TAILQ_FIRST(&c->unacked)->sequence;
 	free(batch);
 	c->in_flight--;
 	if (c->window < HF_CHANNEL_WINDOW)
 		c->window += c->window < c->threshold ? 1 : 1 / c->window;
 }
 
-void hf_channel_take_acks(struct hf_sync *s, struct hf_member *member,
-			  const Holdfast__RecordsAck *acks)
+void hf_channel_handle_acks(struct hf_sync *s, struct hf_member *member,
+			    const Holdfast__RecordsAck *acks)
 {
 	struct hf_channel *c = member->channel;
 
 	if (!c || acks->n_sequence > HF_CHANNEL_ACKS)
 		return;
 	for (size_t i = 0; i < acks->n_sequence; i++)
-		end_batch(s, c, acks->sequence[i]);
-	note_confirmed(s, c);
+		remove_acked_batch(s, c, acks->sequence[i]);
+	update_acked_until(s, c);
 	count_losses(s, c);
 	send_queued(s, member);
 	/* An exchange may wait for room in the queue or for these acknowledgements, and a node that
@@ -403,7 +405,7 @@ static void send_acks(struct hf_sync *s, struct hf_member *member)
 
 void hf_channel_acknowledge(struct hf_sync *s, struct hf_member *member, uint32_t sequence)
 {
-	struct hf_channel *c = hf_channel_of(s, member);
+	struct hf_channel *c = hf_channel_get(s, member);
 
 	if (!c)
 		return;
@@ -417,14 +419,14 @@ void hf_channel_acknowledge(struct hf_sync *s, struct hf_member *member, uint32_
 	hf_agenda_add(s, member, c->ack_at);
 }
 
-static void resend_late(struct hf_sync *s, struct hf_member *member)
+static void resend_overdue(struct hf_sync *s, struct hf_member *member)
 {
 	struct hf_channel *c = member->channel;
 
 	c->next_resend.us = HF_NEVER;
-	for (struct hf_batch *batch = TAILQ_FIRST(&c->flight); batch;
+	for (struct hf_batch *batch = TAILQ_FIRST(&c->unacked); batch;
 	     batch = TAILQ_NEXT(batch, link)) {
-		const struct hf_us due = hf_time_after(batch->sent, resend_after(c, batch));
+		const struct hf_us due = hf_time_after(batch->sent, resend_timeout(c, batch));
 
 		if (s->now.us >= due.us) {
 			c->round_lost++;
@@ -437,7 +439,7 @@ static void resend_late(struct hf_sync *s, struct hf_member *member)
 	count_losses(s, c);
 }
 
-void hf_channel_turn(struct hf_sync *s, struct hf_member *member)
+void hf_channel_tick(struct hf_sync *s, struct hf_member *member)
 {
 	struct hf_channel *c = member->channel;
 
@@ -446,7 +448,7 @@ void hf_channel_turn(struct hf_sync *s, struct hf_member *member)
 	if (s->now.us >= c->ack_at.us)
 		send_acks(s, member);
 	if (s->now.us >= c->next_resend.us)
-		resend_late(s, member);
+		resend_overdue(s, member);
 	send_queued(s, member);
 	hf_agenda_add(s, member, c->ack_at);
 	hf_agenda_add(s, member, c->next_resend);

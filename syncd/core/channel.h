@@ -44,14 +44,14 @@ struct hf_batch {
 /* A position in a channel's stream of records. */
 struct hf_queue_mark {
 	uint64_t exceptions, others; /* number of records queued before it */
-	bool is_cut;		     /* all of those have been put in batches, */
+	bool is_batched;	     /* all of those have been put in batches, */
 	uint32_t batch;		     /* with sequences below this one */
 };
 
 struct hf_channel {
 	struct hf_queue exceptions, others;
-	struct hf_us flush; /* when to send a batch that is not full; HF_NEVER: nothing waits */
-	TAILQ_HEAD(, hf_batch) flight; /* not acknowledged yet, by sequence */
+	struct hf_us flush_at; /* when to send a batch that is not full; HF_NEVER: nothing waits */
+	TAILQ_HEAD(, hf_batch) unacked; /* not acknowledged yet, by sequence */
 	uint32_t oldest, next; /* sequences: the first that is not acknowledged, the first unused */
 	uint32_t in_flight;
 	double window, threshold; /* grows fast up to the threshold */
@@ -60,8 +60,8 @@ struct hf_channel {
 	struct hf_us next_resend;
 	struct hf_us round_ends; /* of the round trip in which losses are counted */
 	uint32_t round_sent, round_lost;
-	struct hf_us confirmed; /* all records queued up to then are acknowledged */
-	struct hf_us marked;	/* a later time, at which `mark` was set */
+	struct hf_us acked_until; /* all records queued up to then are acknowledged */
+	struct hf_us marked_at;	  /* a later time, at which `mark` was set */
 	struct hf_queue_mark mark;
 	uint32_t acks[HF_CHANNEL_ACKS];
 	uint32_t ack_count;
@@ -70,7 +70,7 @@ struct hf_channel {
 
 /* Returns the member's channel, and creates it if there is none. It belongs to the member. NULL: no
  * memory, or the member is dead. */
-struct hf_channel *hf_channel_of(struct hf_sync *s, struct hf_member *member);
+struct hf_channel *hf_channel_get(struct hf_sync *s, struct hf_member *member);
 void hf_channel_delete(struct hf_channel *channel);
 
 /* Queues a record for sending: an exception goes out in the next turn, any other record when it
@@ -80,32 +80,32 @@ bool hf_channel_send(struct hf_sync *s, struct hf_member *member, const struct h
 /* How long a record that is not an exception may wait, in a cluster of this size. */
 struct hf_us hf_channel_patience(const struct hf_sync *s);
 /* Sends all records that wait for a fuller batch, to all members, within milliseconds. */
-void hf_channels_hurry(struct hf_sync *s);
+void hf_channels_flush_soon(struct hf_sync *s);
 
 /* Queues a record, but does not schedule it for sending. False: there is no room. */
-bool hf_channel_put(struct hf_channel *channel, const struct hf_record *record);
-uint32_t hf_channel_room(const struct hf_channel *channel);    /* for non-exceptions */
-uint32_t hf_channel_waiting(const struct hf_channel *channel); /* not yet acknowledged; NULL: 0 */
+bool hf_channel_enqueue(struct hf_channel *channel, const struct hf_record *record);
+uint32_t hf_channel_free_space(const struct hf_channel *channel); /* for non-exceptions */
+uint32_t hf_channel_pending(const struct hf_channel *channel); /* not yet acknowledged; NULL: 0 */
 
-/* Marks the end of what is queued now. hf_channel_is_past() returns whether everything before the
+/* Marks the end of what is queued now. hf_channel_is_acked() returns whether everything before the
  * mark has been acknowledged. */
 void hf_channel_mark(const struct hf_channel *channel, struct hf_queue_mark *mark);
-bool hf_channel_is_past(const struct hf_channel *channel, struct hf_queue_mark *mark);
+bool hf_channel_is_acked(const struct hf_channel *channel, struct hf_queue_mark *mark);
 
 /* Adds the shards of all records that are queued or not yet acknowledged. False: `shards` is
  * empty. */
-bool hf_channel_shards(const struct hf_channel *channel, struct hf_shard_set *shards);
+bool hf_channel_pending_shards(const struct hf_channel *channel, struct hf_shard_set *shards);
 
 /* hf_records_shift() for all records that are queued or not yet acknowledged. `channel` may be
  * NULL. */
-void hf_channel_shift(struct hf_channel *channel, int64_t tenths);
+void hf_channel_shift_stamps(struct hf_channel *channel, int64_t tenths);
 
 /* Sends everything that is queued, as far as the window allows. */
 void hf_channel_flush(struct hf_sync *s, struct hf_member *member);
-void hf_channel_turn(struct hf_sync *s, struct hf_member *member);
+void hf_channel_tick(struct hf_sync *s, struct hf_member *member);
 
-void hf_channel_take_acks(struct hf_sync *s, struct hf_member *member,
-			  const Holdfast__RecordsAck *acks);
+void hf_channel_handle_acks(struct hf_sync *s, struct hf_member *member,
+			    const Holdfast__RecordsAck *acks);
 /* Acknowledges a batch from the member, together with others that arrive soon after. */
 void hf_channel_acknowledge(struct hf_sync *s, struct hf_member *member, uint32_t sequence);
 

@@ -6,8 +6,8 @@
 
 #include "syncd/core/channel.h"
 #include "syncd/core/membership.h"
+#include "syncd/core/record_store.h"
 #include "syncd/core/state.h"
-#include "syncd/core/store.h"
 #include "syncd/core/sync.h"
 
 #define ADVANCE_PERIOD HF_SECONDS(60)
@@ -32,9 +32,9 @@ static void step_clock(struct hf_sync *s, int64_t step)
 	set_clock(s, HF_STAMP(hf_stamp_now(s).tenths + step));
 	for (uint32_t i = 0; i < s->members.count; i++) {
 		s->members.all[i]->clock_ahead -= step;
-		hf_channel_shift(s->members.all[i]->channel, step);
+		hf_channel_shift_stamps(s->members.all[i]->channel, step);
 	}
-	hf_store_shift(s->store, step);
+	hf_record_store_shift(s->store, step);
 	hf_board_expire(s->notices.board, hf_stamp_now(s));
 	s->expired = hf_stamp_now(s).tenths / HF_STAMPS_PER_SECOND;
 	hf_self_begins_new_life(s);

@@ -5,31 +5,31 @@
 #include <string.h>
 
 #include "syncd/core/message.h"
+#include "syncd/core/record_store.h"
 #include "syncd/core/state.h"
-#include "syncd/core/store.h"
 
-#define EVERY	     HF_SECONDS(5)
-#define ASK_AGAIN    HF_MILLISECONDS(100)
-#define TRIES	     50 /* requests without an answer, after which the round is given up */
-#define ENTRY	     6
-#define SPREAD	     HF_MILLISECONDS(20) /* so that exchanges do not all start at once */
-#define PUSH_AT_ONCE 64
-#define SOON	     HF_MILLISECONDS(50)
+#define EXCHANGE_INTERVAL HF_SECONDS(5)
+#define RESEND_INTERVAL	  HF_MILLISECONDS(100)
+#define TRIES_MAX	  50 /* requests without an answer, after which the round is given up */
+#define ENTRY_SIZE	  6
+#define SPREAD		  HF_MILLISECONDS(20) /* so that exchanges do not all start at once */
+#define PUSH_BATCH	  64
+#define SOON		  HF_MILLISECONDS(50)
 /* A comparison reads all records. It reads at most this many per turn, so that it blocks the loop
  * for a few milliseconds only, and it runs less often if there are millions. */
-#define READ_AT_ONCE  1000000
-#define READ_A_SECOND 4000000
+#define READS_PER_TICK	 1000000
+#define READS_PER_SECOND 4000000
 /* Records that this node reads per microsecond for another member's comparisons, on average. */
-#define READ_A_US_FOR_ANOTHER 32
+#define PEER_READS_PER_US 32
 /* A record may reach one owner a second or two after the other, and later if it waits for its batch
  * to fill. */
-#define ON_THEIR_WAY HF_SECONDS(3)
+#define TRANSIT_TIME HF_SECONDS(3)
 
 /* In units of EVERY: five minutes. All values of `rest` are powers of two. */
-#define REST_MAX 64
+#define BACKOFF_MAX 64
 
 /* Whether this node holds records of the shard that its owner `peer` should have, too. */
-static bool has_for_owner(const struct hf_sync *s, uint32_t shard, uint64_t peer)
+static bool has_records_for(const struct hf_sync *s, uint32_t shard, uint64_t peer)
 {
 	return s->store->shards[shard].count && hf_owners_owns(&s->view.now, shard, peer);
 }
@@ -42,7 +42,7 @@ static void set_confirmed(struct hf_sync *s, struct hf_exchange *x, bool confirm
 
 /* Returns the exchange with a member, and creates one that starts soon if there is none. NULL: no
  * memory. */
-static struct hf_exchange *exchange_of(struct hf_sync *s, struct hf_member *m)
+static struct hf_exchange *get_exchange(struct hf_sync *s, struct hf_member *m)
 {
 	struct hf_exchange *x = m->exchange;
 
@@ -80,35 +80,35 @@ static bool is_handed_over(const struct hf_sync *s, uint32_t shard, const struct
 /* Whether to skip the shard in this turn. Turns are derived from the cluster's clock, so both
  * members compare the shard in the same ones. A shard that this node does not own is never skipped,
  * because it must be handed over. */
-static bool rests(const struct hf_sync *s, const struct hf_exchange *x, uint32_t shard)
+static bool is_backed_off(const struct hf_sync *s, const struct hf_exchange *x, uint32_t shard)
 {
-	uint32_t turn = hf_stamp_now(s).tenths / (EVERY.us / HF_STAMP_US);
+	uint32_t period = hf_stamp_now(s).tenths / (EXCHANGE_INTERVAL.us / HF_STAMP_US);
 
-	return x->rest[shard] && turn % x->rest[shard] &&
+	return x->backoff[shard] && period % x->backoff[shard] &&
 	       hf_owners_owns(&s->view.now, shard, s->self->identity.id);
 }
 
 /* After a comparison: doubles the interval of each shard that differs again. */
-static void set_rests(struct hf_exchange *x)
+static void update_backoffs(struct hf_exchange *x)
 {
 	for (uint32_t shard = hf_shard_set_next(&x->shards, 0); shard < HF_SHARDS;
 	     shard = hf_shard_set_next(&x->shards, shard + 1)) {
-		uint8_t *rest = &x->rest[shard];
+		uint8_t *backoff = &x->backoff[shard];
 
 		if (!hf_shard_set_has(&x->push, shard))
-			*rest = 0;
-		else if (*rest < REST_MAX)
-			*rest = *rest ? 2 * *rest : 1;
+			*backoff = 0;
+		else if (*backoff < BACKOFF_MAX)
+			*backoff = *backoff ? 2 * *backoff : 1;
 	}
 }
 
 /* Records older than this have reached all their owners, unless they were lost. */
 static struct hf_stamp arrived_before(const struct hf_sync *s)
 {
-	int64_t on_their_way = ON_THEIR_WAY.us + hf_channel_patience(s).us;
+	int64_t transit_time = TRANSIT_TIME.us + hf_channel_patience(s).us;
 
 	return hf_stamp_before(hf_stamp_now(s),
-			       HF_AGE(on_their_way * HF_STAMPS_PER_SECOND / HF_SECONDS(1).us));
+			       HF_AGE(transit_time * HF_STAMPS_PER_SECOND / HF_SECONDS(1).us));
 }
 
 /* Chooses the shards to compare in this round: those that are being handed over, or all. Returns
@@ -123,7 +123,7 @@ static uint32_t choose_shards(const struct hf_sync *s, const struct hf_member *m
 	for (uint32_t shard = hf_shard_set_next(held, 0); shard < HF_SHARDS;
 	     shard = hf_shard_set_next(held, shard + 1)) {
 		if (!hf_owners_owns(&s->view.now, shard, m->identity.id) ||
-		    !(all || is_handed_over(s, shard, m)) || rests(s, x, shard))
+		    !(all || is_handed_over(s, shard, m)) || is_backed_off(s, x, shard))
 			continue;
 		hf_shard_set_add(&x->shards, shard);
 		count++;
@@ -131,7 +131,7 @@ static uint32_t choose_shards(const struct hf_sync *s, const struct hf_member *m
 	return count;
 }
 
-static void begin_exchange(struct hf_sync *s, struct hf_member *m)
+static void start_round(struct hf_sync *s, struct hf_member *m)
 {
 	struct hf_exchange *x = m->exchange;
 	uint32_t count = x->confirmed ? 0 : choose_shards(s, m, false);
@@ -142,7 +142,7 @@ static void begin_exchange(struct hf_sync *s, struct hf_member *m)
 		x->before = arrived_before(s);
 	}
 	x->round++;
-	x->again = false;
+	x->needs_next_round = false;
 	x->tries = x->page = 0;
 	x->pages = (count + HF_EXCHANGE_PAGE - 1) / HF_EXCHANGE_PAGE;
 	x->unanswered = (1U << x->pages) - 1;
@@ -152,7 +152,7 @@ static void begin_exchange(struct hf_sync *s, struct hf_member *m)
 	s->counters.exchanges++;
 }
 
-void hf_exchanges_begin(struct hf_sync *s)
+void hf_exchanges_start(struct hf_sync *s)
 {
 	const struct hf_owners *owners = &s->view.now;
 	uint64_t self = s->self->identity.id;
@@ -164,7 +164,7 @@ void hf_exchanges_begin(struct hf_sync *s)
 			struct hf_member *m = hf_live_other(s, owners->owner[shard][rank]);
 
 			if (m)
-				exchange_of(s, m);
+				get_exchange(s, m);
 		}
 	}
 }
@@ -173,18 +173,19 @@ void hf_exchanges_restart(struct hf_sync *s)
 {
 	for (uint32_t i = 0; i < s->members.live_count; i++)
 		hf_exchange_end(s, s->members.live[i]);
-	hf_exchanges_begin(s);
+	hf_exchanges_start(s);
 }
 
-void hf_exchange_soon(struct hf_sync *s, struct hf_member *member)
+void hf_exchange_schedule_soon(struct hf_sync *s, struct hf_member *member)
 {
-	struct hf_exchange *x = member && hf_member_is_live(member) ? exchange_of(s, member) : NULL;
+	struct hf_exchange *x =
+		member && hf_member_is_live(member) ? get_exchange(s, member) : NULL;
 
 	if (!x)
 		return;
 	set_confirmed(s, x, false);
 	/* The current round may not include the new records. */
-	x->again = true;
+	x->needs_next_round = true;
 	if (x->state == HF_EXCHANGE_IDLE && x->next.us > s->now.us + SOON.us)
 		x->next = hf_time_after(s->now, SOON);
 	hf_agenda_add(s, member, x->next);
@@ -200,7 +201,7 @@ static uint64_t send_digests(struct hf_sync *s, struct hf_member *m, uint32_t pa
 {
 	Holdfast__Compare compare = HOLDFAST__COMPARE__INIT;
 	struct hf_exchange *x = m->exchange;
-	uint8_t entries[HF_EXCHANGE_PAGE * ENTRY], *p = entries;
+	uint8_t entries[HF_EXCHANGE_PAGE * ENTRY_SIZE], *p = entries;
 	uint32_t shard = hf_shard_set_next(&x->shards, 0);
 	uint64_t records = 0;
 
@@ -210,11 +211,11 @@ static uint64_t send_digests(struct hf_sync *s, struct hf_member *m, uint32_t pa
 
 		if (i < page * HF_EXCHANGE_PAGE)
 			continue;
-		digest = hf_store_shard_digest(s->store, shard, x->before);
+		digest = hf_record_store_digest(s->store, shard, x->before);
 		records += s->store->shards[shard].count;
 		memcpy(p, &(uint16_t){ shard }, 2);
 		memcpy(p + 2, &digest, 4);
-		p += ENTRY;
+		p += ENTRY_SIZE;
 	}
 	compare.round = x->round;
 	compare.page = page;
@@ -225,9 +226,10 @@ static uint64_t send_digests(struct hf_sync *s, struct hf_member *m, uint32_t pa
 	return records;
 }
 
-static struct hf_us pause_of(struct hf_sync *s)
+static struct hf_us choose_pause(struct hf_sync *s)
 {
-	int64_t every = EVERY.us + s->store->count / READ_A_SECOND * HF_SECONDS(1).us;
+	int64_t every =
+		EXCHANGE_INTERVAL.us + s->store->count / READS_PER_SECOND * HF_SECONDS(1).us;
 
 	return HF_US(every / 2 + hf_random_below(&s->random, every));
 }
@@ -235,16 +237,16 @@ static struct hf_us pause_of(struct hf_sync *s)
 static void confirm_exchange(struct hf_sync *s, struct hf_exchange *x)
 {
 	x->state = HF_EXCHANGE_IDLE;
-	set_confirmed(s, x, !x->again);
-	x->next = hf_time_after(s->now, x->again ? SOON : pause_of(s));
-	x->soonest = hf_time_after(s->now, HF_SECONDS(1));
+	set_confirmed(s, x, !x->needs_next_round);
+	x->next = hf_time_after(s->now, x->needs_next_round ? SOON : choose_pause(s));
+	x->earliest = hf_time_after(s->now, HF_SECONDS(1));
 	hf_wake(s, s->now); /* the view may be settled now */
 }
 
 /* Ends the comparison: all pages are answered. */
 static void end_comparing(struct hf_sync *s, struct hf_exchange *x)
 {
-	set_rests(x);
+	update_backoffs(x);
 	if (hf_shard_set_next(&x->push, 0) == HF_SHARDS) {
 		confirm_exchange(s, x);
 		return;
@@ -255,22 +257,22 @@ static void end_comparing(struct hf_sync *s, struct hf_exchange *x)
 
 /* Sends the pages that are not answered yet, or only some of them if they cover very many
  * records. */
-static void ask_pages(struct hf_sync *s, struct hf_member *m)
+static void send_pages(struct hf_sync *s, struct hf_member *m)
 {
 	struct hf_exchange *x = m->exchange;
 	uint64_t records = 0;
 
-	for (; x->page < x->pages && records < READ_AT_ONCE; x->page++)
+	for (; x->page < x->pages && records < READS_PER_TICK; x->page++)
 		if (x->unanswered >> x->page & 1)
 			records += send_digests(s, m, x->page);
 	x->next = s->now;
 	if (x->page < x->pages)
 		return;
 	x->page = 0;
-	x->next = hf_time_after(s->now, ASK_AGAIN);
+	x->next = hf_time_after(s->now, RESEND_INTERVAL);
 }
 
-static void comparing_turn(struct hf_sync *s, struct hf_member *m)
+static void comparing_tick(struct hf_sync *s, struct hf_member *m)
 {
 	struct hf_exchange *x = m->exchange;
 
@@ -280,23 +282,23 @@ static void comparing_turn(struct hf_sync *s, struct hf_member *m)
 	}
 	if (s->now.us < x->next.us)
 		return;
-	if (!x->page && x->tries++ == TRIES) {
+	if (!x->page && x->tries++ == TRIES_MAX) {
 		x->state = HF_EXCHANGE_IDLE;
 		return;
 	}
-	ask_pages(s, m);
+	send_pages(s, m);
 }
 
 /* Queues all records of a shard in one call: if the shard grew between two calls, some records
  * might be missed. False: they did not fit, and all of them must be queued again. */
 static bool push_shard(struct hf_sync *s, uint32_t shard, struct hf_channel *channel)
 {
-	struct hf_record records[PUSH_AT_ONCE];
+	struct hf_record records[PUSH_BATCH];
 	uint32_t cursor = 0, count;
 
-	while ((count = hf_store_read(s->store, shard, &cursor, records, PUSH_AT_ONCE))) {
+	while ((count = hf_record_store_read(s->store, shard, &cursor, records, PUSH_BATCH))) {
 		for (uint32_t i = 0; i < count; i++)
-			if (!hf_channel_put(channel, &records[i]))
+			if (!hf_channel_enqueue(channel, &records[i]))
 				return false;
 		s->counters.records_handed_on += count;
 	}
@@ -304,19 +306,19 @@ static bool push_shard(struct hf_sync *s, uint32_t shard, struct hf_channel *cha
 }
 
 /* Half of each queue is reserved for new records. */
-static bool has_room(const struct hf_channel *channel)
+static bool can_push(const struct hf_channel *channel)
 {
-	return hf_channel_room(channel) > HF_CHANNEL_QUEUE / 2 &&
+	return hf_channel_free_space(channel) > HF_CHANNEL_QUEUE / 2 &&
 	       channel->exceptions.in - channel->exceptions.out < HF_CHANNEL_QUEUE / 2;
 }
 
 /* Queues the shards that differ, and sets the mark when all are queued. */
 static void push_shards(struct hf_sync *s, struct hf_member *m)
 {
-	struct hf_channel *channel = hf_channel_of(s, m);
+	struct hf_channel *channel = hf_channel_get(s, m);
 	struct hf_exchange *x = m->exchange;
 
-	while (channel && has_room(channel)) {
+	while (channel && can_push(channel)) {
 		uint32_t shard = hf_shard_set_next(&x->push, 0);
 
 		if (shard == HF_SHARDS) {
@@ -332,7 +334,7 @@ static void push_shards(struct hf_sync *s, struct hf_member *m)
 		hf_channel_flush(s, m);
 }
 
-void hf_exchange_turn(struct hf_sync *s, struct hf_member *m)
+void hf_exchange_tick(struct hf_sync *s, struct hf_member *m)
 {
 	struct hf_exchange *x = m->exchange;
 
@@ -340,32 +342,33 @@ void hf_exchange_turn(struct hf_sync *s, struct hf_member *m)
 	if (!x || s->joiner.readiness < HF_READY_FIRST)
 		return;
 	if (x->state == HF_EXCHANGE_IDLE && s->now.us >= x->next.us)
-		begin_exchange(s, m);
+		start_round(s, m);
 	if (x->state == HF_EXCHANGE_COMPARING)
-		comparing_turn(s, m);
+		comparing_tick(s, m);
 	if (x->state == HF_EXCHANGE_PUSHING && !x->is_pushed)
 		push_shards(s, m);
 	if (x->state == HF_EXCHANGE_PUSHING && x->is_pushed && m->channel &&
-	    hf_channel_is_past(m->channel, &x->mark))
+	    hf_channel_is_acked(m->channel, &x->mark))
 		confirm_exchange(s, x);
 	/* While records are being pushed, acknowledgements schedule the next turn. The timer is for
 	 * the case that there was no memory to send any. */
 	hf_agenda_add(s, m,
-		      x->state == HF_EXCHANGE_PUSHING ? hf_time_after(s->now, ASK_AGAIN) : x->next);
+		      x->state == HF_EXCHANGE_PUSHING ? hf_time_after(s->now, RESEND_INTERVAL)
+						      : x->next);
 }
 
 /* The member owns the shard, too, and may lack records that this node holds. */
-static void note_difference(struct hf_sync *s, struct hf_member *m, uint32_t shard)
+static void schedule_push(struct hf_sync *s, struct hf_member *m, uint32_t shard)
 {
-	struct hf_exchange *x = exchange_of(s, m);
+	struct hf_exchange *x = get_exchange(s, m);
 
 	if (!x || x->state == HF_EXCHANGE_PUSHING)
 		return;
 	hf_shard_set_add(&x->push, shard);
 	/* Not immediately after the last round, or a member could keep this node comparing
 	 * forever. */
-	if (x->state == HF_EXCHANGE_IDLE && x->soonest.us < x->next.us && !x->rest[shard])
-		x->next = x->soonest;
+	if (x->state == HF_EXCHANGE_IDLE && x->earliest.us < x->next.us && !x->backoff[shard])
+		x->next = x->earliest;
 	hf_agenda_add(s, m, x->next);
 }
 
@@ -374,7 +377,7 @@ static uint16_t shard_of(const Holdfast__Compare *compare, size_t i)
 {
 	uint16_t shard;
 
-	memcpy(&shard, compare->shards.data + i * ENTRY, sizeof(shard));
+	memcpy(&shard, compare->shards.data + i * ENTRY_SIZE, sizeof(shard));
 	return shard % HF_SHARDS;
 }
 
@@ -390,20 +393,20 @@ static bool may_compare(const struct hf_sync *s, struct hf_member *m,
 		records += s->store->shards[shard_of(compare, i)].count;
 	if (m->compare_limit.us < s->now.us)
 		m->compare_limit = s->now;
-	m->compare_limit.us += records / READ_A_US_FOR_ANOTHER;
+	m->compare_limit.us += records / PEER_READS_PER_US;
 	return true;
 }
 
-void hf_exchange_take_compare(struct hf_sync *s, struct hf_member *from,
-			      const Holdfast__Compare *compare)
+void hf_exchange_handle_compare(struct hf_sync *s, struct hf_member *from,
+				const Holdfast__Compare *compare)
 {
 	Holdfast__Differ differ = HOLDFAST__DIFFER__INIT;
 	uint8_t shards[HF_EXCHANGE_PAGE * 2];
-	size_t count = compare->shards.len / ENTRY, differing = 0;
+	size_t count = compare->shards.len / ENTRY_SIZE, differing = 0;
 	/* A member that hands records over must be told of every difference. */
 	const struct hf_exchange *x = compare->before == UINT32_MAX ? NULL : from->exchange;
 
-	if (compare->shards.len != count * ENTRY || count > HF_EXCHANGE_PAGE) {
+	if (compare->shards.len != count * ENTRY_SIZE || count > HF_EXCHANGE_PAGE) {
 		s->counters.drop_undecodable++;
 		return;
 	}
@@ -415,14 +418,14 @@ void hf_exchange_take_compare(struct hf_sync *s, struct hf_member *from,
 		uint16_t shard = shard_of(compare, i);
 		uint32_t digest;
 
-		memcpy(&digest, compare->shards.data + i * ENTRY + 2, 4);
-		if (x && rests(s, x, shard))
+		memcpy(&digest, compare->shards.data + i * ENTRY_SIZE + 2, 4);
+		if (x && is_backed_off(s, x, shard))
 			continue;
-		if (hf_store_shard_digest(s->store, shard, HF_STAMP(compare->before)) == digest)
+		if (hf_record_store_digest(s->store, shard, HF_STAMP(compare->before)) == digest)
 			continue;
 		memcpy(shards + 2 * differing++, &shard, 2);
-		if (has_for_owner(s, shard, from->identity.id))
-			note_difference(s, from, shard);
+		if (has_records_for(s, shard, from->identity.id))
+			schedule_push(s, from, shard);
 	}
 	differ.round = compare->round;
 	differ.page = compare->page;
@@ -432,8 +435,8 @@ void hf_exchange_take_compare(struct hf_sync *s, struct hf_member *from,
 	hf_send(s, from, &differ.base);
 }
 
-void hf_exchange_take_differ(struct hf_sync *s, struct hf_member *from,
-			     const Holdfast__Differ *differ)
+void hf_exchange_handle_differ(struct hf_sync *s, struct hf_member *from,
+			       const Holdfast__Differ *differ)
 {
 	struct hf_exchange *x = from->exchange;
 	size_t count = differ->shards.len / 2;
@@ -448,7 +451,7 @@ void hf_exchange_take_differ(struct hf_sync *s, struct hf_member *from,
 	/* The member has no room for more records now. Try again later. */
 	if (differ->full && count) {
 		x->state = HF_EXCHANGE_IDLE;
-		x->next = hf_time_after(s->now, EVERY);
+		x->next = hf_time_after(s->now, EXCHANGE_INTERVAL);
 		hf_agenda_add(s, from, x->next);
 		return;
 	}
@@ -456,7 +459,7 @@ void hf_exchange_take_differ(struct hf_sync *s, struct hf_member *from,
 		uint16_t shard;
 
 		memcpy(&shard, differ->shards.data + 2 * i, 2);
-		if (shard < HF_SHARDS && has_for_owner(s, shard, from->identity.id))
+		if (shard < HF_SHARDS && has_records_for(s, shard, from->identity.id))
 			hf_shard_set_add(&x->push, shard);
 	}
 	x->unanswered &= ~(1U << differ->page);

@@ -47,10 +47,10 @@ enum hf_exchange_state { HF_EXCHANGE_IDLE, HF_EXCHANGE_COMPARING, HF_EXCHANGE_PU
 
 struct hf_exchange {
 	enum hf_exchange_state state;
-	bool confirmed;	      /* since the view last changed: the member has everything */
-	bool again;	      /* records arrived after this round began */
-	struct hf_us next;    /* when to begin, or to ask again for answers */
-	struct hf_us soonest; /* earliest start of the next round, whatever the member sends */
+	bool confirmed;	       /* since the view last changed: the member has everything */
+	bool needs_next_round; /* records arrived after this round began */
+	struct hf_us next;     /* when to begin, or to ask again for answers */
+	struct hf_us earliest; /* earliest start of the next round, whatever the member sends */
 	uint32_t round;
 	struct hf_stamp before; /* flows that are newer than this are not compared in this round */
 	uint32_t pages;		/* in this round */
@@ -59,31 +59,31 @@ struct hf_exchange {
 	uint32_t tries;
 	struct hf_shard_set shards; /* compared in this round, in the order of the pages */
 	struct hf_shard_set push;
-	uint8_t rest[HF_SHARDS];   /* compare the shard only in every n-th turn; 0: it was equal */
-	bool is_pushed;		   /* all shards of `push` are queued, */
-	struct hf_queue_mark mark; /* before this mark */
+	uint8_t backoff[HF_SHARDS]; /* compare the shard only in every n-th turn; 0: it was equal */
+	bool is_pushed;		    /* all shards of `push` are queued, */
+	struct hf_queue_mark mark;  /* before this mark */
 };
 
 /* To be called when the owners have changed: starts again with every member that this node shares
  * shards with. */
 void hf_exchanges_restart(struct hf_sync *s);
 /* Starts exchanges with such members where there is none yet. */
-void hf_exchanges_begin(struct hf_sync *s);
+void hf_exchanges_start(struct hf_sync *s);
 /* Ends the member's exchange, if there is one. */
 void hf_exchange_end(struct hf_sync *s, struct hf_member *member);
 
 /* Starts a round soon, because this node holds records that the member, an owner, may lack.
  * `member` may be NULL. */
-void hf_exchange_soon(struct hf_sync *s, struct hf_member *member);
+void hf_exchange_schedule_soon(struct hf_sync *s, struct hf_member *member);
 
 /* Whether all owners have confirmed, since the view last changed, that they hold this node's
  * records. */
 bool hf_exchanges_are_confirmed(const struct hf_sync *s);
 
-void hf_exchange_take_compare(struct hf_sync *s, struct hf_member *from,
-			      const Holdfast__Compare *compare);
-void hf_exchange_take_differ(struct hf_sync *s, struct hf_member *from,
-			     const Holdfast__Differ *differ);
-void hf_exchange_turn(struct hf_sync *s, struct hf_member *member);
+void hf_exchange_handle_compare(struct hf_sync *s, struct hf_member *from,
+				const Holdfast__Compare *compare);
+void hf_exchange_handle_differ(struct hf_sync *s, struct hf_member *from,
+			       const Holdfast__Differ *differ);
+void hf_exchange_tick(struct hf_sync *s, struct hf_member *member);
 
 #endif

@@ -14,15 +14,15 @@
 #include "syncd/core/sync.h"
 #include "syncd/core/view.h"
 
-#define SILENCE HF_SECONDS(3)
-#define RETRY	HF_MILLISECONDS(200)
+#define IDLE_TIMEOUT HF_SECONDS(3)
+#define RETRY_DELAY  HF_MILLISECONDS(200)
 
 struct hf_fetch {
 	struct hf_shard_set wanted;
-	struct hf_shard_set asked; /* requested from the current source */
+	struct hf_shard_set requested; /* requested from the current source */
 	uint32_t failures;
-	bool open; /* there is a stream */
-	struct hf_us until, heard, retry;
+	bool is_open; /* there is a stream */
+	struct hf_us deadline, last_received, retry_at;
 	struct hf_frame_reader reader;
 };
 
@@ -46,13 +46,13 @@ static void send_request(struct hf_sync *s, struct hf_member *source)
 	Holdfast__Fetch message = HOLDFAST__FETCH__INIT;
 	size_t length;
 
-	message.shards.data = (uint8_t *)&f->asked;
-	message.shards.len = sizeof(f->asked);
+	message.shards.data = (uint8_t *)&f->requested;
+	message.shards.len = sizeof(f->requested);
 	memset(&f->reader, 0, sizeof(f->reader));
 	length = hf_request_seal(s, source, &message.base, &message.nonce, HF_FRAMES_SNAPSHOT,
 				 f->reader.key);
-	f->open = true;
-	f->heard = s->now;
+	f->is_open = true;
+	f->last_received = s->now;
 	s->output.fetch(s->output.streams, &source->facts.endpoint, s->sealed, length);
 }
 
@@ -79,14 +79,14 @@ static void fetch_next(struct hf_sync *s)
 		return;
 	}
 	if (!source) {
-		f->retry = hf_time_after(s->now, RETRY);
+		f->retry_at = hf_time_after(s->now, RETRY_DELAY);
 		return;
 	}
-	memset(&f->asked, 0, sizeof(f->asked));
+	memset(&f->requested, 0, sizeof(f->requested));
 	for (uint32_t shard = first; shard < HF_SHARDS; shard++)
 		if (hf_shard_set_has(&f->wanted, shard) &&
 		    hf_owners_owns(&s->view.now, shard, source->identity.id))
-			hf_shard_set_add(&f->asked, shard);
+			hf_shard_set_add(&f->requested, shard);
 	send_request(s, source);
 }
 
@@ -94,7 +94,7 @@ int hf_fetch_start(struct hf_sync *s)
 {
 	/* Apply pending changes first, so that members that have just become ready count, too. */
 	s->view.dirty = s->now;
-	hf_view_turn(s);
+	hf_view_tick(s);
 	if (!s->view.now.count)
 		return -ENOENT;
 	s->fetch = calloc(1, sizeof(*s->fetch));
@@ -103,8 +103,8 @@ int hf_fetch_start(struct hf_sync *s)
 	for (uint32_t shard = 0; shard < HF_SHARDS; shard++)
 		if (hf_owners_would_own(&s->view.now, shard, s->self->identity.id))
 			hf_shard_set_add(&s->fetch->wanted, shard);
-	s->fetch->until = hf_time_after(s->now, s->settings.snapshot_timeout);
-	s->fetch->retry = s->now;
+	s->fetch->deadline = hf_time_after(s->now, s->settings.snapshot_timeout);
+	s->fetch->retry_at = s->now;
 	hf_wake(s, s->now);
 	return 0;
 }
@@ -115,50 +115,51 @@ void hf_fetch_delete(struct hf_sync *s)
 	s->fetch = NULL;
 }
 
-static void fail_snapshot(struct hf_sync *s, const char *why)
+static void fail_snapshot(struct hf_sync *s, const char *reason)
 {
 	struct hf_fetch *f = s->fetch;
 
-	f->open = false;
+	f->is_open = false;
 	f->failures++;
-	f->retry = hf_time_after(s->now, RETRY);
-	hf_wake(s, f->retry);
-	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_FETCH, .why = why });
+	f->retry_at = hf_time_after(s->now, RETRY_DELAY);
+	hf_wake(s, f->retry_at);
+	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_FETCH, .why = reason });
 }
 
-void hf_fetch_excuse(struct hf_sync *s, struct hf_us due)
+void hf_fetch_extend_deadlines(struct hf_sync *s, struct hf_us due)
 {
 	struct hf_fetch *f = s->fetch;
 
 	if (!f)
 		return;
-	f->until = hf_excused(s, f->until, due);
-	f->heard.us = hf_excused(s, hf_time_after(f->heard, SILENCE), due).us - SILENCE.us;
+	f->deadline = hf_excused(s, f->deadline, due);
+	f->last_received.us = hf_excused(s, hf_time_after(f->last_received, IDLE_TIMEOUT), due).us -
+			      IDLE_TIMEOUT.us;
 }
 
-void hf_fetch_turn(struct hf_sync *s)
+void hf_fetch_tick(struct hf_sync *s)
 {
 	struct hf_fetch *f = s->fetch;
 
 	if (!f)
 		return;
-	if (s->now.us >= f->until.us) {
+	if (s->now.us >= f->deadline.us) {
 		end_fetch(s, HF_READY_TIMEOUT);
 		return;
 	}
-	if (f->open && s->now.us - f->heard.us >= SILENCE.us)
+	if (f->is_open && s->now.us - f->last_received.us >= IDLE_TIMEOUT.us)
 		fail_snapshot(s, "the stream was silent for 3 s");
-	if (!f->open && s->now.us >= f->retry.us)
+	if (!f->is_open && s->now.us >= f->retry_at.us)
 		fetch_next(s);
 	f = s->fetch;
 	if (!f)
 		return;
-	hf_wake(s, f->open ? hf_time_after(f->heard, SILENCE) : f->retry);
-	hf_wake(s, f->until);
+	hf_wake(s, f->is_open ? hf_time_after(f->last_received, IDLE_TIMEOUT) : f->retry_at);
+	hf_wake(s, f->deadline);
 }
 
 /* False: the stream has ended, successfully or not. */
-static bool take_frame(void *sync, const uint8_t *plain, size_t length, bool last)
+static bool handle_frame(void *sync, const uint8_t *plain, size_t length, bool last)
 {
 	struct hf_sync *s = sync;
 	struct hf_fetch *f = s->fetch;
@@ -174,10 +175,10 @@ static bool take_frame(void *sync, const uint8_t *plain, size_t length, bool las
 	if (!last)
 		return true;
 	for (uint32_t i = 0; i < HF_SHARDS / 64; i++)
-		f->wanted.word[i] &= ~f->asked.word[i];
-	f->open = false;
+		f->wanted.word[i] &= ~f->requested.word[i];
+	f->is_open = false;
 	f->failures = 0;
-	f->retry = s->now;
+	f->retry_at = s->now;
 	hf_wake(s, s->now);
 	return false;
 }
@@ -185,15 +186,15 @@ static bool take_frame(void *sync, const uint8_t *plain, size_t length, bool las
 bool hf_sync_fetched(struct hf_sync *s, const uint8_t *bytes, size_t length, struct hf_us now)
 {
 	struct hf_fetch *f = s->fetch;
-	const char *why = "the stream broke off";
+	const char *reason = "the stream broke off";
 
 	s->now = now;
-	if (!f || !f->open)
+	if (!f || !f->is_open)
 		return false;
-	f->heard = s->now;
+	f->last_received = s->now;
 	if (bytes)
-		why = hf_frames_read(&f->reader, bytes, length, take_frame, s);
-	if (why)
-		fail_snapshot(s, why);
-	return f->open;
+		reason = hf_frames_read(&f->reader, bytes, length, handle_frame, s);
+	if (reason)
+		fail_snapshot(s, reason);
+	return f->is_open;
 }

@@ -19,8 +19,8 @@ int hf_fetch_start(struct hf_sync *s);
 /* Does nothing if no fetch is in progress. */
 void hf_fetch_delete(struct hf_sync *s);
 
-void hf_fetch_turn(struct hf_sync *s);
+void hf_fetch_tick(struct hf_sync *s);
 /* See hf_prober_excuse(). */
-void hf_fetch_excuse(struct hf_sync *s, struct hf_us due);
+void hf_fetch_extend_deadlines(struct hf_sync *s, struct hf_us due);
 
 #endif

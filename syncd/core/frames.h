@@ -30,18 +30,18 @@
 #define HF_FRAMES_CALL	   "\0\0\0\0call"
 
 /* Makes the key of the answer to a request with this nonce. */
-void hf_frames_key(uint8_t out[HF_CIPHER_KEY], const char what[8], const struct hf_seal_key *key,
-		   const uint8_t nonce[HF_FRAME_NONCE], const struct hf_identity *asker,
-		   const struct hf_identity *answerer);
+void hf_frames_derive_key(uint8_t out[HF_CIPHER_KEY], const char purpose[8],
+			  const struct hf_seal_key *key, const uint8_t nonce[HF_FRAME_NONCE],
+			  const struct hf_identity *requester, const struct hf_identity *responder);
 
 struct hf_frame_writer {
 	crypto_secretstream_xchacha20poly1305_state stream;
 	uint8_t header[HF_CIPHER_STREAM_HEADER];
-	bool begun;
+	bool has_header;
 };
 
 /* Makes a random header: the only random numbers that the core does not get from its caller. */
-void hf_frames_begin(struct hf_frame_writer *writer, const uint8_t key[HF_CIPHER_KEY]);
+void hf_frames_init_writer(struct hf_frame_writer *writer, const uint8_t key[HF_CIPHER_KEY]);
 /* Writes the next frame, and the header before the first one, to `out` of HF_FRAMES_CHUNK bytes.
  * Returns the number of bytes. `length` is HF_FRAME_PLAIN at most. */
 size_t hf_frames_write(struct hf_frame_writer *writer, const uint8_t *plain, size_t length,
@@ -50,17 +50,17 @@ size_t hf_frames_write(struct hf_frame_writer *writer, const uint8_t *plain, siz
 struct hf_frame_reader {
 	uint8_t key[HF_CIPHER_KEY];
 	crypto_secretstream_xchacha20poly1305_state stream;
-	bool begun;
+	bool has_header;
 	uint8_t buffer[2 + HF_FRAME_MAX];
 	size_t filled;
 };
 
 /* Takes the contents of a frame. Returns false to stop reading. */
-typedef bool (*hf_frame_take)(void *context, const uint8_t *plain, size_t length, bool last);
+typedef bool (*hf_frame_handler)(void *context, const uint8_t *plain, size_t length, bool last);
 
 /* Calls `take` for each frame that the bytes complete. Returns what is wrong with the stream, as a
  * constant text, or NULL. */
 const char *hf_frames_read(struct hf_frame_reader *reader, const uint8_t *bytes, size_t length,
-			   hf_frame_take take, void *context);
+			   hf_frame_handler on_frame, void *context);
 
 #endif

@@ -30,7 +30,7 @@ void hf_readiness_set(struct hf_sync *s, enum hf_readiness readiness)
 		return;
 	s->self->facts.ready = ready;
 	hf_self_changed(s);
-	hf_view_changes(s);
+	hf_view_schedule_update(s);
 }
 
 #define HELLO_INTERVAL	    HF_MILLISECONDS(200)
@@ -172,7 +172,7 @@ static void joining_tick(struct hf_sync *s)
 static bool all_is_sent(const struct hf_sync *s)
 {
 	for (uint32_t i = 0; i < s->members.live_count; i++)
-		if (hf_channel_waiting(s->members.live[i]->channel))
+		if (hf_channel_pending(s->members.live[i]->channel))
 			return false;
 	return hf_exchanges_are_confirmed(s);
 }
@@ -234,7 +234,7 @@ void hf_sync_leave(struct hf_sync *s, struct hf_us now)
 	if (s->joiner.readiness >= HF_LEAVING)
 		return;
 	hf_fetch_delete(s);
-	hf_channels_hurry(s);
+	hf_channels_flush_soon(s);
 	s->joiner.leave_until = hf_time_after(s->now, LEAVE_TIMEOUT);
 	hf_readiness_set(s, HF_LEAVING);
 	hf_wake(s, s->now);

@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "syncd/core/message.h"
+#include "syncd/core/record_store.h"
 #include "syncd/core/state.h"
-#include "syncd/core/store.h"
 #include "syncd/core/sync.h"
 #include "syncd/core/view.h"
 
@@ -17,7 +17,7 @@
 _Static_assert(ATTEMPTS > 2 * HF_REPLICAS_MAX, "owners and previous owners are asked");
 
 /* The member that is asked about a digest at an attempt; NULL: nobody. */
-static struct hf_member *find_candidate(struct hf_sync *s, uint64_t digest, uint32_t attempt)
+static struct hf_member *find_candidate(struct hf_sync *s, uint64_t flow_hash, uint32_t attempt)
 {
 	const struct hf_owners *owners = &s->view.now;
 
@@ -25,10 +25,10 @@ static struct hf_member *find_candidate(struct hf_sync *s, uint64_t digest, uint
 		attempt -= owners->replicas;
 		owners = s->view.previous;
 	}
-	return owners ? hf_live_other(s, owners->owner[hf_shard_of(digest)][attempt]) : NULL;
+	return owners ? hf_live_other(s, owners->owner[hf_shard_of(flow_hash)][attempt]) : NULL;
 }
 
-static void take_found(struct hf_lookup *l, uint32_t i, const struct hf_record *record)
+static void store_result(struct hf_lookup *l, uint32_t i, const struct hf_record *record)
 {
 	l->records[l->found++] = *record;
 	l->digests[i] = 0;
@@ -40,7 +40,7 @@ static void finish_lookup(struct hf_sync *s, struct hf_lookup *l)
 	s->counters.lookups_found += l->found;
 	s->lookups[l->place] = NULL;
 	s->output.told(s->output.node, l->ticket, l->records, l->found,
-		       !l->silence && hf_view_is_sure(s));
+		       !l->silence && hf_view_is_authoritative(s));
 	free(l);
 }
 
@@ -52,56 +52,56 @@ static uint32_t wire_ticket(const struct hf_lookup *l)
 }
 
 static void send_lookup(struct hf_sync *s, struct hf_lookup *l, struct hf_member *m,
-			const uint64_t *digests, uint32_t count)
+			const uint64_t *hashes, uint32_t count)
 {
 	Holdfast__Lookup message = HOLDFAST__LOOKUP__INIT;
 	uint8_t packed[HF_SYNC_LOOKUP_MAX * HF_PACKED_FLOW_HASH];
 
 	message.ticket = wire_ticket(l);
 	message.digests.data = packed;
-	message.digests.len = hf_flow_hashes_pack(digests, count, packed);
+	message.digests.len = hf_flow_hashes_pack(hashes, count, packed);
 	hf_send(s, m, &message.base);
 }
 
 /* Records that fit in an answer. */
-static uint32_t answer_room(const struct hf_sync *s)
+static uint32_t answer_capacity(const struct hf_sync *s)
 {
 	return (hf_body_room(s) - 16) / HF_PACKED_RECORD;
 }
 
 /* Sends messages to all members that are to be asked at this attempt, each about no more digests
  * than an answer has room for; returns their number. */
-static uint32_t ask_all(struct hf_sync *s, struct hf_lookup *l)
+static uint32_t send_queries(struct hf_sync *s, struct hf_lookup *l)
 {
-	struct hf_member *whom[HF_SYNC_LOOKUP_MAX] = { NULL };
-	uint64_t digests[HF_SYNC_LOOKUP_MAX];
-	uint32_t asked = 0;
+	struct hf_member *target[HF_SYNC_LOOKUP_MAX] = { NULL };
+	uint64_t hashes[HF_SYNC_LOOKUP_MAX];
+	uint32_t sent = 0;
 
 	for (uint32_t i = 0; i < l->count; i++)
-		whom[i] = l->digests[i] ? find_candidate(s, l->digests[i], l->attempt) : NULL;
+		target[i] = l->digests[i] ? find_candidate(s, l->digests[i], l->attempt) : NULL;
 	for (uint32_t i = 0; i < l->count; i++) {
-		struct hf_member *m = whom[i];
+		struct hf_member *m = target[i];
 		uint32_t count = 0;
 
-		for (uint32_t j = i; m && j < l->count && count < answer_room(s); j++) {
-			if (whom[j] != m)
+		for (uint32_t j = i; m && j < l->count && count < answer_capacity(s); j++) {
+			if (target[j] != m)
 				continue;
-			digests[count++] = l->digests[j];
-			whom[j] = NULL;
+			hashes[count++] = l->digests[j];
+			target[j] = NULL;
 		}
 		if (count)
-			send_lookup(s, l, m, digests, count);
-		asked += count > 0;
+			send_lookup(s, l, m, hashes, count);
+		sent += count > 0;
 	}
-	return asked;
+	return sent;
 }
 
 /* Asks the next owners, or ends the look-up if there are none. */
-static void ask_next(struct hf_sync *s, struct hf_lookup *l)
+static void query_next_owners(struct hf_sync *s, struct hf_lookup *l)
 {
 	uint32_t attempts = 2 * s->view.now.replicas;
 
-	while (l->attempt < attempts && !(l->awaited = ask_all(s, l)))
+	while (l->attempt < attempts && !(l->awaited = send_queries(s, l)))
 		l->attempt++;
 	if (l->attempt == attempts) {
 		finish_lookup(s, l);
@@ -115,55 +115,56 @@ int hf_sync_lookup(struct hf_sync *s, const uint64_t *digests, uint32_t count, u
 		   struct hf_us now)
 {
 	struct hf_lookup *l;
-	uint32_t place = 0;
+	uint32_t index = 0;
 
 	s->now = now;
-	while (place < HF_LOOKUPS && s->lookups[place])
-		place++;
-	if (place == HF_LOOKUPS || !count || count > HF_SYNC_LOOKUP_MAX)
+	while (index < HF_LOOKUPS && s->lookups[index])
+		index++;
+	if (index == HF_LOOKUPS || !count || count > HF_SYNC_LOOKUP_MAX)
 		return -EAGAIN;
 	l = malloc(sizeof(*l));
 	if (!l)
 		return -EAGAIN;
 	s->counters.lookups += count;
-	*l = (struct hf_lookup){ .place = place, .ticket = ticket, .count = count, .left = count };
-	s->lookups[place] = l;
+	*l = (struct hf_lookup){ .place = index, .ticket = ticket, .count = count, .left = count };
+	s->lookups[index] = l;
 	memcpy(l->digests, digests, count * sizeof(*digests));
 	for (uint32_t i = 0; i < count; i++) {
-		const struct hf_record *record = hf_store_find(s->store, digests[i]);
+		const struct hf_record *record = hf_record_store_find(s->store, digests[i]);
 
 		l->digests[i] &= HF_FLOW_HASH_MASK;
 		if (record)
-			take_found(l, i, record);
+			store_result(l, i, record);
 	}
 	if (l->left)
-		ask_next(s, l);
+		query_next_owners(s, l);
 	else
 		finish_lookup(s, l);
 	return 0;
 }
 
-void hf_lookup_take(struct hf_sync *s, struct hf_member *from, const Holdfast__Lookup *lookup)
+void hf_lookup_handle_request(struct hf_sync *s, struct hf_member *from,
+			      const Holdfast__Lookup *lookup)
 {
 	Holdfast__Answer answer = HOLDFAST__ANSWER__INIT;
-	uint64_t digests[HF_SYNC_LOOKUP_MAX];
+	uint64_t hashes[HF_SYNC_LOOKUP_MAX];
 	struct hf_record known[HF_SYNC_LOOKUP_MAX];
 	uint8_t packed[HF_PACKED_SIZE(HF_SYNC_LOOKUP_MAX)];
-	uint32_t count = 0, fits = answer_room(s);
-	int asked = hf_flow_hashes_unpack(lookup->digests.data, lookup->digests.len, digests,
-					  HF_SYNC_LOOKUP_MAX);
+	uint32_t count = 0, capacity = answer_capacity(s);
+	int requested = hf_flow_hashes_unpack(lookup->digests.data, lookup->digests.len, hashes,
+					      HF_SYNC_LOOKUP_MAX);
 
-	if (asked < 0) {
+	if (requested < 0) {
 		s->counters.drop_undecodable++;
 		return;
 	}
-	for (int i = 0; i < asked && count < fits; i++) {
-		const struct hf_record *record = hf_store_find(s->store, digests[i]);
+	for (int i = 0; i < requested && count < capacity; i++) {
+		const struct hf_record *record = hf_record_store_find(s->store, hashes[i]);
 
 		if (record)
 			known[count++] = *record;
 	}
-	s->counters.lookups_answered += asked;
+	s->counters.lookups_answered += requested;
 	answer.ticket = lookup->ticket;
 	answer.packed.data = packed;
 	answer.packed.len = hf_records_pack(known, count, hf_stamp_now(s), packed);
@@ -174,13 +175,13 @@ static void add_found(struct hf_lookup *l, const struct hf_record *record)
 {
 	for (uint32_t i = 0; i < l->count; i++) {
 		if (l->digests[i] == hf_record_flow_hash(record)) {
-			take_found(l, i, record);
+			store_result(l, i, record);
 			return;
 		}
 	}
 }
 
-void hf_lookup_take_answer(struct hf_sync *s, const Holdfast__Answer *answer)
+void hf_lookup_handle_answer(struct hf_sync *s, const Holdfast__Answer *answer)
 {
 	struct hf_lookup *l = s->lookups[answer->ticket % HF_LOOKUPS];
 	uint32_t attempt;
@@ -203,18 +204,18 @@ void hf_lookup_take_answer(struct hf_sync *s, const Holdfast__Answer *answer)
 		finish_lookup(s, l);
 	} else if (attempt == l->attempt && --l->awaited == 0) {
 		l->attempt++;
-		ask_next(s, l);
+		query_next_owners(s, l);
 	}
 }
 
-void hf_lookups_excuse(struct hf_sync *s, struct hf_us due)
+void hf_lookups_extend_deadlines(struct hf_sync *s, struct hf_us due)
 {
 	for (uint32_t i = 0; i < HF_LOOKUPS; i++)
 		if (s->lookups[i])
 			s->lookups[i]->until = hf_excused(s, s->lookups[i]->until, due);
 }
 
-void hf_lookups_turn(struct hf_sync *s)
+void hf_lookups_tick(struct hf_sync *s)
 {
 	for (uint32_t i = 0; i < HF_LOOKUPS; i++) {
 		struct hf_lookup *l = s->lookups[i];
@@ -228,6 +229,6 @@ void hf_lookups_turn(struct hf_sync *s)
 		s->counters.lookups_timed_out++;
 		l->silence = true;
 		l->attempt++;
-		ask_next(s, l);
+		query_next_owners(s, l);
 	}
 }

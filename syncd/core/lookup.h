@@ -9,10 +9,11 @@
 struct hf_member;
 struct hf_sync;
 
-void hf_lookup_take(struct hf_sync *s, struct hf_member *from, const Holdfast__Lookup *lookup);
-void hf_lookup_take_answer(struct hf_sync *s, const Holdfast__Answer *answer);
-void hf_lookups_turn(struct hf_sync *s);
+void hf_lookup_handle_request(struct hf_sync *s, struct hf_member *from,
+			      const Holdfast__Lookup *lookup);
+void hf_lookup_handle_answer(struct hf_sync *s, const Holdfast__Answer *answer);
+void hf_lookups_tick(struct hf_sync *s);
 /* See hf_prober_excuse(). */
-void hf_lookups_excuse(struct hf_sync *s, struct hf_us due);
+void hf_lookups_extend_deadlines(struct hf_sync *s, struct hf_us due);
 
 #endif

@@ -92,7 +92,7 @@ static void end_dealings(struct hf_sync *s, struct hf_member *m)
 	struct hf_shard_set lost = { { 0 } };
 
 	hf_probe_end(s, m);
-	if (m->channel && hf_channel_shards(m->channel, &lost))
+	if (m->channel && hf_channel_pending_shards(m->channel, &lost))
 		s->output.export_again(s->output.node, &lost);
 	hf_channel_delete(m->channel);
 	m->channel = NULL;
@@ -173,7 +173,7 @@ static void take_claim(struct hf_sync *s, struct hf_member *m, const struct hf_m
 	if (!is_new)
 		hf_members_update_digest(&s->members, m, false);
 	if (!is_new && (restarted || claim->state >= HF_MEMBER_DEAD))
-		hf_view_loses(s, m);
+		hf_view_on_member_lost(s, m);
 	if (restarted)
 		forget_life(s, m);
 	m->has_missed_records |= returned && !is_new && !restarted;
@@ -188,7 +188,7 @@ static void take_claim(struct hf_sync *s, struct hf_member *m, const struct hf_m
 	changes_view = restarted || owned != hf_member_may_own(m);
 	hf_rumour_start(s, m, !hf_member_is_live(m) || returned || changes_view);
 	if (changes_view)
-		hf_view_changes(s);
+		hf_view_schedule_update(s);
 	if ((!changes_view && (!announces_alike || !hf_member_is_live(m))) ||
 	    !has_in_common(s, common))
 		s->output.owners(s->output.node);

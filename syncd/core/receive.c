@@ -84,22 +84,22 @@ static void dispatch_datagram(struct hf_sync *s, struct hf_member *m, const Hold
 		hf_pull_answer(s, m, d->state_pull);
 		return;
 	case HOLDFAST__DATAGRAM__BODY_RECORDS:
-		hf_records_take(s, m, d->records);
+		hf_records_handle_batch(s, m, d->records);
 		return;
 	case HOLDFAST__DATAGRAM__BODY_RECORDS_ACK:
-		hf_channel_take_acks(s, m, d->records_ack);
+		hf_channel_handle_acks(s, m, d->records_ack);
 		return;
 	case HOLDFAST__DATAGRAM__BODY_LOOKUP:
-		hf_lookup_take(s, m, d->lookup);
+		hf_lookup_handle_request(s, m, d->lookup);
 		return;
 	case HOLDFAST__DATAGRAM__BODY_ANSWER:
-		hf_lookup_take_answer(s, d->answer);
+		hf_lookup_handle_answer(s, d->answer);
 		return;
 	case HOLDFAST__DATAGRAM__BODY_COMPARE:
-		hf_exchange_take_compare(s, m, d->compare);
+		hf_exchange_handle_compare(s, m, d->compare);
 		return;
 	case HOLDFAST__DATAGRAM__BODY_DIFFER:
-		hf_exchange_take_differ(s, m, d->differ);
+		hf_exchange_handle_differ(s, m, d->differ);
 		return;
 	case HOLDFAST__DATAGRAM__BODY_NOTICES:
 		hf_notices_take(s, d->notices);

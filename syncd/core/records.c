@@ -4,8 +4,8 @@
 #include "syncd/core/channel.h"
 #include "syncd/core/cluster_clock.h"
 #include "syncd/core/exchange.h"
+#include "syncd/core/record_store.h"
 #include "syncd/core/state.h"
-#include "syncd/core/store.h"
 #include "syncd/core/sync.h"
 
 /* A sixteenth of all shards is looked at each second, so a record outlives its life by 16 s at
@@ -13,13 +13,13 @@
 #define EXPIRY_GROUPS 16
 
 /* A stamp that is further ahead of the cluster's clock, in tenths of a second, is a mistake. */
-#define STAMP_AHEAD (HF_CLOCK_SKEW_MAX + HF_STAMPS_PER_SECOND)
+#define STAMP_AHEAD_MAX (HF_CLOCK_SKEW_MAX + HF_STAMPS_PER_SECOND)
 
-static bool is_alive(const struct hf_sync *s, const struct hf_record *r)
+static bool has_valid_stamp(const struct hf_sync *s, const struct hf_record *r)
 {
 	uint32_t now = hf_stamp_now(s).tenths;
 
-	return r->stamp.tenths <= now + STAMP_AHEAD &&
+	return r->stamp.tenths <= now + STAMP_AHEAD_MAX &&
 	       r->stamp.tenths + HF_RECORD_LIFETIME.tenths >= now;
 }
 
@@ -34,7 +34,7 @@ static void send_to(struct hf_sync *s, uint64_t id, const struct hf_record *r)
 /* Tells the other nodes that a flow has a new backend, because a client has reused a port. Nodes
  * that saw the former connection may keep its pin for hours, and refresh its record. Those that are
  * not owners learn of the new connection only in this way. */
-static void tell_others(struct hf_sync *s, const struct hf_record *r)
+static void send_to_non_owners(struct hf_sync *s, const struct hf_record *r)
 {
 	uint32_t shard = hf_shard_of(r->key);
 
@@ -48,7 +48,7 @@ static void tell_others(struct hf_sync *s, const struct hf_record *r)
 /* Sends `from` the newer record if its own is outdated. `from` may be this node. */
 static void correct_sender(struct hf_sync *s, struct hf_member *from, const struct hf_record *r)
 {
-	const struct hf_record *held = hf_store_find(s->store, r->key);
+	const struct hf_record *held = hf_record_store_find(s->store, r->key);
 
 	if (!held || !hf_record_corrects(held, r))
 		return;
@@ -63,12 +63,13 @@ static void correct_sender(struct hf_sync *s, struct hf_member *from, const stru
 static bool end_dispute(struct hf_sync *s, const struct hf_record *r)
 {
 	return !hf_record_is_silent(r, hf_stamp_age(r->stamp, hf_stamp_now(s))) &&
-	       hf_store_end_dispute(s->store, r->key);
+	       hf_record_store_end_dispute(s->store, r->key);
 }
 
 static void apply_record(struct hf_sync *s, const struct hf_record *r)
 {
-	enum hf_merge merged = is_alive(s, r) ? hf_store_merge(s->store, r) : HF_MERGE_FULL;
+	enum hf_merge merged =
+		has_valid_stamp(s, r) ? hf_record_store_merge(s->store, r) : HF_MERGE_FULL;
 
 	if (merged == HF_MERGE_FULL) {
 		s->counters.records_refused++;
@@ -80,18 +81,19 @@ static void apply_record(struct hf_sync *s, const struct hf_record *r)
 	if (s->output.record)
 		s->output.record(s->output.node, r);
 	if (end_dispute(s, r) || merged == HF_MERGE_CHANGED)
-		tell_others(s, r);
+		send_to_non_owners(s, r);
 }
 
 /* Handles records of a shard that this node does not own, which the sender does not know yet: they
  * are kept, and handed over to the owners. */
-static void take_foreign(struct hf_sync *s, uint32_t shard)
+static void hand_over_foreign(struct hf_sync *s, uint32_t shard)
 {
 	const struct hf_owners *owners = &s->view.now;
 
 	s->view.foreign = true;
 	for (uint32_t rank = 0; rank < owners->replicas && owners->owner[shard][rank]; rank++)
-		hf_exchange_soon(s, hf_members_find(&s->members, owners->owner[shard][rank]));
+		hf_exchange_schedule_soon(s,
+					  hf_members_find(&s->members, owners->owner[shard][rank]));
 }
 
 void hf_records_apply(struct hf_sync *s, const struct hf_record *records, uint32_t count)
@@ -102,7 +104,7 @@ void hf_records_apply(struct hf_sync *s, const struct hf_record *records, uint32
 		apply_record(s, &records[i]);
 		/* Records that are fetched belong to shards that this node will own. */
 		if (!s->fetch && !hf_owners_owns(&s->view.now, shard, s->self->identity.id))
-			take_foreign(s, shard);
+			hand_over_foreign(s, shard);
 	}
 }
 
@@ -126,7 +128,8 @@ void hf_sync_export(struct hf_sync *s, const struct hf_record *records, uint32_t
 	}
 }
 
-void hf_records_take(struct hf_sync *s, struct hf_member *from, const Holdfast__Records *message)
+void hf_records_handle_batch(struct hf_sync *s, struct hf_member *from,
+			     const Holdfast__Records *message)
 {
 	struct hf_record records[HF_CHANNEL_BATCH_MAX];
 	int count = hf_records_unpack(message->packed.data, message->packed.len, records,
@@ -161,11 +164,12 @@ static void expire_records(struct hf_sync *s)
 		if (!oldest.tenths)
 			continue;
 		for (uint32_t i = 0; i < HF_SHARDS / EXPIRY_GROUPS; i++)
-			s->counters.records_expired += hf_store_expire(s->store, first + i, oldest);
+			s->counters.records_expired +=
+				hf_record_store_expire(s->store, first + i, oldest);
 	}
 }
 
-void hf_records_turn(struct hf_sync *s)
+void hf_records_tick(struct hf_sync *s)
 {
 	uint32_t now = hf_stamp_now(s).tenths;
 

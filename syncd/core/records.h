@@ -10,9 +10,10 @@
 struct hf_member;
 struct hf_sync;
 
-void hf_records_take(struct hf_sync *s, struct hf_member *from, const Holdfast__Records *records);
+void hf_records_handle_batch(struct hf_sync *s, struct hf_member *from,
+			     const Holdfast__Records *records);
 /* Merges records that another member sent. */
 void hf_records_apply(struct hf_sync *s, const struct hf_record *records, uint32_t count);
-void hf_records_turn(struct hf_sync *s);
+void hf_records_tick(struct hf_sync *s);
 
 #endif

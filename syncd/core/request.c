@@ -56,13 +56,15 @@ bool hf_request_open(struct hf_sync *s, const uint8_t *bytes, size_t length, str
 		s->counters.requests_refused++;
 		return false;
 	}
-	hf_frames_key(r->key, r->kind == HF_REQUEST_CALL ? HF_FRAMES_CALL : HF_FRAMES_SNAPSHOT,
-		      sealed.key, nonce->data, &sealed.sender, &s->self->identity);
+	hf_frames_derive_key(r->key,
+			     r->kind == HF_REQUEST_CALL ? HF_FRAMES_CALL : HF_FRAMES_SNAPSHOT,
+			     sealed.key, nonce->data, &sealed.sender, &s->self->identity);
 	return true;
 }
 
 size_t hf_request_seal(struct hf_sync *s, const struct hf_member *to, const ProtobufCMessage *body,
-		       ProtobufCBinaryData *nonce, const char what[8], uint8_t key[HF_CIPHER_KEY])
+		       ProtobufCBinaryData *nonce, const char purpose[8],
+		       uint8_t key[HF_CIPHER_KEY])
 {
 	uint64_t words[HF_FRAME_NONCE / 8];
 	size_t length;
@@ -70,7 +72,8 @@ size_t hf_request_seal(struct hf_sync *s, const struct hf_member *to, const Prot
 	for (int i = 0; i < HF_FRAME_NONCE / 8; i++)
 		words[i] = hf_random_next(&s->random);
 	*nonce = (ProtobufCBinaryData){ .len = sizeof(words), .data = (uint8_t *)words };
-	hf_frames_key(key, what, &s->keys.key[0], nonce->data, &s->self->identity, &to->identity);
+	hf_frames_derive_key(key, purpose, &s->keys.key[0], nonce->data, &s->self->identity,
+			     &to->identity);
 	length = hf_seal_message(s, &to->identity, body);
 	*nonce = (ProtobufCBinaryData){ 0 };
 	memmove(s->sealed + 2, s->sealed, length);

@@ -43,6 +43,7 @@ bool hf_request_open(struct hf_sync *sync, const uint8_t *bytes, size_t length, 
  * length, with a new nonce in its field `nonce`. Makes the `key` of the answer for the purpose
  * `what` (frames.h). Returns the number of bytes. */
 size_t hf_request_seal(struct hf_sync *s, const struct hf_member *to, const ProtobufCMessage *body,
-		       ProtobufCBinaryData *nonce, const char what[8], uint8_t key[HF_CIPHER_KEY]);
+		       ProtobufCBinaryData *nonce, const char purpose[8],
+		       uint8_t key[HF_CIPHER_KEY]);
 
 #endif

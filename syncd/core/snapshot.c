@@ -3,8 +3,8 @@
 
 #include <stdlib.h>
 
+#include "syncd/core/record_store.h"
 #include "syncd/core/state.h"
-#include "syncd/core/store.h"
 
 #define SERVED_MAX 16
 
@@ -30,7 +30,7 @@ struct hf_snapshot *hf_snapshot_new(struct hf_sync *s, const struct hf_request *
 	}
 	snapshot->sync = s;
 	snapshot->shards = request->shards;
-	hf_frames_begin(&snapshot->writer, request->key);
+	hf_frames_init_writer(&snapshot->writer, request->key);
 	snapshot->shard = hf_shard_set_next(&snapshot->shards, 0);
 	s->snapshots++;
 	s->counters.snapshots_served++;
@@ -47,12 +47,12 @@ void hf_snapshot_delete(struct hf_snapshot *snapshot)
 
 static uint32_t gather_records(struct hf_snapshot *snapshot, struct hf_record *records)
 {
-	const struct hf_store *store = snapshot->sync->store;
+	const struct hf_record_store *store = snapshot->sync->store;
 	uint32_t count = 0;
 
 	while (snapshot->shard < HF_SHARDS) {
-		count += hf_store_read(store, snapshot->shard, &snapshot->cursor, records + count,
-				       HF_SNAPSHOT_RECORDS - count);
+		count += hf_record_store_read(store, snapshot->shard, &snapshot->cursor,
+					      records + count, HF_SNAPSHOT_RECORDS - count);
 		if (count == HF_SNAPSHOT_RECORDS)
 			break;
 		snapshot->shard = hf_shard_set_next(&snapshot->shards, snapshot->shard + 1);

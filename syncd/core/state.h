@@ -142,7 +142,7 @@ struct hf_lookup {
 };
 
 struct hf_fetch; /* fetch.c */
-struct hf_store;
+struct hf_record_store;
 
 struct hf_sync {
 	struct hf_sync_settings settings;
@@ -168,7 +168,7 @@ struct hf_sync {
 	struct hf_joiner joiner;
 	struct hf_greeter greeter;
 	struct hf_view view;
-	struct hf_store *store;
+	struct hf_record_store *store;
 	uint32_t expired; /* second of the cluster's clock up to which records were expired */
 	struct hf_lookup *lookups[HF_LOOKUPS]; /* NULL: free */
 	struct hf_fetch *fetch;		       /* NULL: none is under way */

@@ -13,10 +13,10 @@
 #include "syncd/core/lookup.h"
 #include "syncd/core/membership.h"
 #include "syncd/core/probe.h"
+#include "syncd/core/record_store.h"
 #include "syncd/core/records.h"
 #include "syncd/core/rumour.h"
 #include "syncd/core/state.h"
-#include "syncd/core/store.h"
 #include "syncd/core/view.h"
 
 #define DESCRIBE(name, help) { #name, help },
@@ -83,7 +83,7 @@ struct hf_sync *hf_sync_new(const struct hf_sync_settings *settings,
 	hf_health_init(&s->health);
 	s->view.now.replicas = settings->replicas;
 	s->view.settled = true;
-	s->store = hf_store_new(settings->max_records);
+	s->store = hf_record_store_new(settings->max_records);
 	s->notices.board = hf_board_new(hf_random_next(&s->random));
 	if (!s->store || !s->notices.board || make_self(s, settings) < 0) {
 		hf_board_delete(s->notices.board);
@@ -107,7 +107,7 @@ void hf_sync_delete(struct hf_sync *s)
 		free(s->lookups[i]);
 	hf_members_clear(&s->members);
 	hf_fetch_delete(s);
-	hf_store_delete(s->store);
+	hf_record_store_delete(s->store);
 	hf_board_delete(s->notices.board);
 	free(s->view.previous);
 	free(s);
@@ -127,18 +127,18 @@ void hf_sync_turn(struct hf_sync *s, struct hf_us now)
 		hf_clock_on_late_tick(s, due);
 		hf_prober_excuse(s, due);
 		hf_join_extend_deadlines(s, due);
-		hf_lookups_excuse(s, due);
-		hf_fetch_excuse(s, due);
+		hf_lookups_extend_deadlines(s, due);
+		hf_fetch_extend_deadlines(s, due);
 	}
 	hf_join_tick(s);
 	hf_prober_turn(s);
 	hf_large_ping_turn(s);
 	hf_membership_turn(s);
-	hf_fetch_turn(s);
-	hf_view_turn(s);
+	hf_fetch_tick(s);
+	hf_view_tick(s);
 	hf_agenda_turn(s);
-	hf_records_turn(s);
-	hf_lookups_turn(s);
+	hf_records_tick(s);
+	hf_lookups_tick(s);
 	hf_kv_gossip_tick(s);
 	hf_rumours_turn(s);
 }
@@ -153,7 +153,7 @@ void hf_sync_set_self(struct hf_sync *s, uint64_t config, uint64_t tables, uint3
 	if (f->config != config || f->tables != tables || f->weight != weight) {
 		/* Flows of the former tables may be exceptions from now on. */
 		if (f->tables != tables)
-			hf_channels_hurry(s);
+			hf_channels_flush_soon(s);
 		f->config = config;
 		f->tables = tables;
 		f->weight = weight;
@@ -218,8 +218,8 @@ uint32_t hf_sync_room(const struct hf_sync *s)
 	for (uint32_t i = 0; i < s->members.live_count; i++) {
 		const struct hf_channel *channel = s->members.live[i]->channel;
 
-		if (channel && hf_channel_room(channel) < room)
-			room = hf_channel_room(channel);
+		if (channel && hf_channel_free_space(channel) < room)
+			room = hf_channel_free_space(channel);
 	}
 	return room;
 }
@@ -259,8 +259,8 @@ struct hf_us hf_sync_behind(const struct hf_sync *s, struct hf_us now)
 	for (uint32_t i = 0; i < s->members.live_count; i++) {
 		const struct hf_channel *c = s->members.live[i]->channel;
 
-		if (hf_channel_waiting(c) && c->confirmed.us < oldest.us)
-			oldest = c->confirmed;
+		if (hf_channel_pending(c) && c->acked_until.us < oldest.us)
+			oldest = c->acked_until;
 	}
 	return hf_time_since(oldest, now);
 }

@@ -6,9 +6,9 @@
  * runs a thousand of them in one thread.
  *
  * Reading order: member.h (who counts as alive), probe.h (how that is found out), seal.h (what goes
- * on the wire), owners.h and view.h (who owns what), lib/cluster/record.h and store.h (what is
- * owned), channel.h (how records travel), kv_gossip.h (what all nodes are to know), exchange.h (how
- * replicas become equal), fetch.h (how a new one is filled). docs/internals/syncd.md gives an
+ * on the wire), owners.h and view.h (who owns what), lib/cluster/record.h and record_store.h (what
+ * is owned), channel.h (how records travel), kv_gossip.h (what all nodes are to know), exchange.h
+ * (how replicas become equal), fetch.h (how a new one is filled). docs/internals/syncd.md gives an
  * overview.
  *
  * A function that takes `now` is an entry: it sets the time that all parts see until it returns.
@@ -18,8 +18,8 @@
 #ifndef HF_SYNC_SYNC_H
 #define HF_SYNC_SYNC_H
 
+#include "syncd/core/record_store.h"
 #include "syncd/core/state.h"
-#include "syncd/core/store.h"
 
 /* Derives a cluster's id from its name. */
 uint64_t hf_sync_cluster_id(const char *name);

@@ -8,46 +8,46 @@
 #include "syncd/core/channel.h"
 #include "syncd/core/exchange.h"
 #include "syncd/core/probe.h"
+#include "syncd/core/record_store.h"
 #include "syncd/core/state.h"
-#include "syncd/core/store.h"
 #include "syncd/core/sync.h"
 
 /* Changes often come together, as when two nodes crash or all nodes start, so they are delayed for
  * a moment and applied together. While they continue, as in the partition of a large cluster, the
  * delay doubles each time. Otherwise records would be handed to nodes that are owners only briefly.
  * OSPF delays its route computation in the same way (RFC 8405). */
-#define COALESCE HF_MILLISECONDS(10)
+#define COALESCE_MIN HF_MILLISECONDS(10)
 /* The longest delay grows with the number of members, up to COALESCE_MAX. */
-#define COALESCE_A_MEMBER HF_MILLISECONDS(1)
-#define COALESCE_MAX	  HF_MILLISECONDS(300)
-#define QUIET		  HF_SECONDS(1)
+#define COALESCE_PER_MEMBER HF_MILLISECONDS(1)
+#define COALESCE_MAX	    HF_MILLISECONDS(300)
+#define QUIET_TIME	    HF_SECONDS(1)
 /* After a change it takes some time until the owners have all records: nodes export them again
  * within two passes of their sweepers, which take longer on a busy machine. */
-#define SURE_AFTER    HF_SECONDS(5)
-#define PREVIOUS_KEPT HF_SECONDS(30)
+#define AUTHORITATIVE_AFTER HF_SECONDS(5)
+#define HAND_OVER_TIMEOUT   HF_SECONDS(30)
 /* How long the answer to a ping shows that a member is alive, in addition to a round trip. */
-#define ANSWER_FRESH HF_MILLISECONDS(50)
+#define ACK_VALIDITY HF_MILLISECONDS(50)
 
-static struct hf_us coalesce(struct hf_sync *s)
+static struct hf_us next_coalesce_delay(struct hf_sync *s)
 {
-	const int64_t most = MIN(s->members.live_count * COALESCE_A_MEMBER.us, COALESCE_MAX.us);
-	const int64_t wait = s->now.us - s->view.since.us > QUIET.us ? 0 : 2 * s->view.wait.us;
+	const int64_t most = MIN(s->members.live_count * COALESCE_PER_MEMBER.us, COALESCE_MAX.us);
+	const int64_t wait = s->now.us - s->view.since.us > QUIET_TIME.us ? 0 : 2 * s->view.wait.us;
 
-	s->view.wait.us = MAX(MIN(wait, most), COALESCE.us);
+	s->view.wait.us = MAX(MIN(wait, most), COALESCE_MIN.us);
 	return s->view.wait;
 }
 
-void hf_view_changes(struct hf_sync *s)
+void hf_view_schedule_update(struct hf_sync *s)
 {
 	s->view.disturbed = s->view.look = s->now;
 	if (s->view.dirty.us == HF_NEVER)
-		s->view.dirty = hf_time_after(s->now, coalesce(s));
+		s->view.dirty = hf_time_after(s->now, next_coalesce_delay(s));
 	hf_wake(s, s->view.dirty);
 }
 
 /* Whether all nodes have the same tables. One with other tables chooses other backends, and nobody
  * else knows its youngest flows. If all nodes compare their pools, lbnode judges this by pool. */
-static bool all_choose_alike(const struct hf_sync *s)
+static bool have_same_tables(const struct hf_sync *s)
 {
 	if (hf_members_common(&s->members).protocol >= HF_PROTOCOL_COMPARES_POOLS)
 		return true;
@@ -67,16 +67,16 @@ bool hf_sync_knows_owners(const struct hf_sync *s)
 	return readiness > HF_FETCHING || (readiness > HF_JOINING && s->view.now.count);
 }
 
-bool hf_view_is_sure(const struct hf_sync *s)
+bool hf_view_is_authoritative(const struct hf_sync *s)
 {
 	return hf_sync_knows_owners(s) && s->view.now.count &&
-	       s->now.us - s->view.disturbed.us >= SURE_AFTER.us && all_choose_alike(s);
+	       s->now.us - s->view.disturbed.us >= AUTHORITATIVE_AFTER.us && have_same_tables(s);
 }
 
 /* All nodes export their flows of a lost owner's shards again. It would be hard to know whether
  * another node still holds them, and merging costs little. This includes shards that it owned
  * before: it may have been about to hand them over. */
-void hf_view_loses(struct hf_sync *s, const struct hf_member *owner)
+void hf_view_on_member_lost(struct hf_sync *s, const struct hf_member *owner)
 {
 	const struct hf_owners *previous = s->view.previous;
 	uint64_t id = owner->identity.id;
@@ -86,10 +86,10 @@ void hf_view_loses(struct hf_sync *s, const struct hf_member *owner)
 		if (hf_owners_owns(&s->view.now, shard, id) ||
 		    (previous && hf_owners_owns(previous, shard, id)))
 			hf_shard_set_add(&s->view.lost, shard);
-	hf_view_changes(s);
+	hf_view_schedule_update(s);
 }
 
-static void ask_for_lost(struct hf_sync *s)
+static void request_lost_shards(struct hf_sync *s)
 {
 	if (hf_shard_set_next(&s->view.lost, 0) == HF_SHARDS)
 		return;
@@ -98,13 +98,13 @@ static void ask_for_lost(struct hf_sync *s)
 }
 
 /* An interim owner got a shard during this hand-over, and loses it again before the end. It is in
- * neither table then, so hf_view_loses() would miss the records that it takes with it if it dies.
- * Their flows are exported again at once. `former` is the table before the last change. */
-static void lose_interim_owners(struct hf_view *v, const struct hf_owners *former)
+ * neither table then, so hf_view_on_member_lost() would miss the records that it takes with it if
+ * it dies. Their flows are exported again at once. `former` is the table before the last change. */
+static void mark_interim_shards(struct hf_view *v, const struct hf_owners *old)
 {
 	for (uint32_t shard = 0; shard < HF_SHARDS; shard++) {
-		for (uint32_t rank = 0; rank < former->replicas; rank++) {
-			uint64_t id = former->owner[shard][rank];
+		for (uint32_t rank = 0; rank < old->replicas; rank++) {
+			uint64_t id = old->owner[shard][rank];
 
 			if (id && !hf_owners_owns(&v->now, shard, id) &&
 			    !hf_owners_owns(v->previous, shard, id))
@@ -130,21 +130,21 @@ static void refresh_returned_owner(struct hf_view *v, struct hf_member *m)
 static bool replace_table(struct hf_sync *s, uint64_t *ids, uint32_t count)
 {
 	struct hf_view *v = &s->view;
-	struct hf_owners *former = malloc(sizeof(*former));
+	struct hf_owners *old = malloc(sizeof(*old));
 
-	if (!former)
+	if (!old)
 		return false;
-	*former = v->now;
+	*old = v->now;
 	hf_owners_set(&v->now, ids, count);
-	if (former->count && !v->previous) {
-		v->previous = former;
+	if (old->count && !v->previous) {
+		v->previous = old;
 		return true;
 	}
-	if (former->count)
-		lose_interim_owners(v, former);
+	if (old->count)
+		mark_interim_shards(v, old);
 	else
 		v->lost = hf_all_shards;
-	free(former);
+	free(old);
 	return true;
 }
 
@@ -163,22 +163,22 @@ static void change_view(struct hf_sync *s)
 	}
 	v->dirty.us = HF_NEVER;
 	if (next == v->now.view) {
-		hf_exchanges_begin(s); /* with members that have restarted */
-		ask_for_lost(s);
+		hf_exchanges_start(s); /* with members that have restarted */
+		request_lost_shards(s);
 		return;
 	}
 	if (!replace_table(s, ids, count)) {
-		hf_view_changes(s); /* tries again, when there may be memory */
+		hf_view_schedule_update(s); /* tries again, when there may be memory */
 		return;
 	}
 	for (uint32_t i = 0; i < s->members.live_count; i++)
 		refresh_returned_owner(v, s->members.live[i]);
-	ask_for_lost(s);
+	request_lost_shards(s);
 	v->epoch = v->highest = MAX(v->highest, v->epoch) + 1;
 	v->since = s->now;
 	v->gave_up = false;
 	hf_exchanges_restart(s);
-	hf_channels_hurry(s);
+	hf_channels_flush_soon(s);
 	s->output.owners(s->output.node);
 	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_VIEW });
 }
@@ -207,7 +207,7 @@ static bool all_are_settled(struct hf_sync *s)
 /* Whether the member has answered a ping just now. Pings it if its last answer is getting old. */
 static bool confirm_alive(struct hf_sync *s, struct hf_member *m)
 {
-	const int64_t most = ANSWER_FRESH.us + s->health.round_trip.us;
+	const int64_t most = ACK_VALIDITY.us + s->health.round_trip.us;
 	const int64_t age = s->now.us - m->last_ack.us;
 
 	if (age > most / 2)
@@ -218,7 +218,7 @@ static bool confirm_alive(struct hf_sync *s, struct hf_member *m)
 
 /* Whether all owners of the shard have what this node holds. They may have confirmed that seconds
  * ago and died since, so each must also answer a ping. */
-static bool is_handed_on(struct hf_sync *s, uint32_t shard)
+static bool is_handed_over(struct hf_sync *s, uint32_t shard)
 {
 	const struct hf_owners *owners = &s->view.now;
 	bool all_live = true;
@@ -233,7 +233,7 @@ static bool is_handed_on(struct hf_sync *s, uint32_t shard)
 	return all_live && owners->owner[shard][0];
 }
 
-static void drop_foreign(struct hf_sync *s)
+static void drop_foreign_shards(struct hf_sync *s)
 {
 	const struct hf_shard_set *held = &s->store->held;
 
@@ -245,28 +245,28 @@ static void drop_foreign(struct hf_sync *s)
 	     shard = hf_shard_set_next(held, shard + 1)) {
 		if (hf_owners_owns(&s->view.now, shard, s->self->identity.id))
 			continue;
-		if (is_handed_on(s, shard))
-			hf_store_drop(s->store, shard);
+		if (is_handed_over(s, shard))
+			hf_record_store_drop(s->store, shard);
 		else
 			s->view.foreign = true;
 	}
 }
 
-static void end_previous(struct hf_sync *s, const char *why)
+static void end_hand_over(struct hf_sync *s, const char *reason)
 {
 	struct hf_view *v = &s->view;
 
 	free(v->previous);
 	v->previous = NULL;
-	v->gave_up = why != NULL;
-	drop_foreign(s);
+	v->gave_up = reason != NULL;
+	drop_foreign_shards(s);
 	s->output.owners(s->output.node);
-	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_SETTLED, .why = why });
+	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_SETTLED, .why = reason });
 }
 
 /* Whether a previous owner is lost (member.h). `previous` is kept while it is, because if no other
  * owner is left, only the lost one's data plane knows the flows. */
-static bool has_lost(struct hf_sync *s)
+static bool has_lost_owner(struct hf_sync *s)
 {
 	const struct hf_owners *previous = s->view.previous;
 
@@ -281,18 +281,18 @@ static bool has_lost(struct hf_sync *s)
 	return s->view.look.us != HF_NEVER;
 }
 
-static void follow_lost(struct hf_sync *s)
+static void update_lost_owners(struct hf_sync *s)
 {
 	bool had = s->view.has_lost;
 
 	if (s->now.us >= s->view.look.us)
-		s->view.has_lost = has_lost(s);
+		s->view.has_lost = has_lost_owner(s);
 	hf_wake(s, s->view.look);
 	if (had && !s->view.has_lost)
 		s->output.owners(s->output.node);
 }
 
-void hf_view_turn(struct hf_sync *s)
+void hf_view_tick(struct hf_sync *s)
 {
 	struct hf_view *v = &s->view;
 
@@ -301,14 +301,14 @@ void hf_view_turn(struct hf_sync *s)
 	hf_wake(s, v->dirty);
 	v->settled = hf_exchanges_are_confirmed(s);
 	if (!v->previous && v->foreign && v->settled)
-		drop_foreign(s);
+		drop_foreign_shards(s);
 	if (!v->previous)
 		return;
-	follow_lost(s);
+	update_lost_owners(s);
 	if (!v->has_lost && all_are_settled(s))
-		end_previous(s, NULL);
-	else if (s->now.us - v->since.us >= PREVIOUS_KEPT.us)
-		end_previous(s, "it timed out");
+		end_hand_over(s, NULL);
+	else if (s->now.us - v->since.us >= HAND_OVER_TIMEOUT.us)
+		end_hand_over(s, "it timed out");
 	else
-		hf_wake(s, hf_time_after(v->since, PREVIOUS_KEPT));
+		hf_wake(s, hf_time_after(v->since, HAND_OVER_TIMEOUT));
 }

@@ -17,12 +17,12 @@ struct hf_sync;
 
 /* To be called when a member has joined, died, or become ready. The owners change a moment
  * later. */
-void hf_view_changes(struct hf_sync *s);
+void hf_view_schedule_update(struct hf_sync *s);
 /* To be called when a member, perhaps an owner, has died, left or restarted. */
-void hf_view_loses(struct hf_sync *s, const struct hf_member *owner);
-void hf_view_turn(struct hf_sync *s);
+void hf_view_on_member_lost(struct hf_sync *s, const struct hf_member *owner);
+void hf_view_tick(struct hf_sync *s);
 
 /* Whether a flow that no owner knows is certainly unknown to all other nodes. */
-bool hf_view_is_sure(const struct hf_sync *s);
+bool hf_view_is_authoritative(const struct hf_sync *s);
 
 #endif

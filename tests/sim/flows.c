@@ -3,15 +3,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "syncd/core/record_store.h"
 #include "syncd/core/state.h"
-#include "syncd/core/store.h"
 #include "tests/sim/sim.h"
 
 #define REFRESH HF_SECONDS(60)
 
 const struct hf_record *sim_held(const struct hf_sync *sync, uint64_t digest)
 {
-	return hf_store_find(sync->store, digest);
+	return hf_record_store_find(sync->store, digest);
 }
 
 const struct hf_member *hf_sync_self(const struct hf_sync *s)

@@ -63,9 +63,9 @@ static void check_queues(const struct sim_node *node)
 	const uint32_t most = 2 * HF_CHANNEL_QUEUE + HF_CHANNEL_WINDOW * HF_CHANNEL_BATCH_MAX;
 
 	for (uint32_t i = 0; i < members->count; i++)
-		if (hf_channel_waiting(members->all[i]->channel) > most)
+		if (hf_channel_pending(members->all[i]->channel) > most)
 			sim_break(node->sim, "%s has %u records queued", node->name,
-				  hf_channel_waiting(members->all[i]->channel));
+				  hf_channel_pending(members->all[i]->channel));
 }
 
 static void check_next_queues(struct sim *sim)

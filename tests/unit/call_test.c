@@ -68,8 +68,8 @@ static bool open_at(int node, struct hf_request *request)
 static size_t answer(const struct hf_request *request, const uint8_t *bytes, size_t length,
 		     uint8_t **reply)
 {
-	*reply = malloc(HF_CALL_REPLY);
-	return hf_call_reply(request, bytes, length, *reply);
+	*reply = malloc(HF_CALL_REPLY_MAX);
+	return hf_call_write_reply(request, bytes, length, *reply);
 }
 
 static void a_question_arrives_and_its_answer_too(void **state)
@@ -89,8 +89,8 @@ static void a_question_arrives_and_its_answer_too(void **state)
 	length = answer(&request, (const uint8_t *)"that", 4, &reply);
 	/* Byte by byte, as TCP may bring it. */
 	for (size_t i = 0; i + 1 < length; i++)
-		assert_int_equal(hf_call_take(call, reply + i, 1), 0);
-	assert_int_equal(hf_call_take(call, reply + length - 1, 1), 1);
+		assert_int_equal(hf_call_receive(call, reply + i, 1), 0);
+	assert_int_equal(hf_call_receive(call, reply + length - 1, 1), 1);
 	told = call->answer;
 	length = call->length;
 	assert_int_equal(length, 4);
@@ -101,8 +101,8 @@ static void a_question_arrives_and_its_answer_too(void **state)
 
 static void answers_have_any_length_up_to_the_longest(void **state)
 {
-	static const size_t lengths[] = { 1, 16000, 16341, 16342, 40000, HF_CALL_ANSWER };
-	static uint8_t bytes[HF_CALL_ANSWER];
+	static const size_t lengths[] = { 1, 16000, 16341, 16342, 40000, HF_CALL_ANSWER_MAX };
+	static uint8_t bytes[HF_CALL_ANSWER_MAX];
 
 	(void)state;
 	randombytes_buf(bytes, sizeof(bytes));
@@ -115,8 +115,8 @@ static void answers_have_any_length_up_to_the_longest(void **state)
 
 		assert_true(open_at(1, &request));
 		length = answer(&request, bytes, lengths[i], &reply);
-		assert_in_range(length, lengths[i], HF_CALL_REPLY);
-		assert_int_equal(hf_call_take(call, reply, length), 1);
+		assert_in_range(length, lengths[i], HF_CALL_REPLY_MAX);
+		assert_int_equal(hf_call_receive(call, reply, length), 1);
 		told = call->answer;
 		length = call->length;
 		assert_int_equal(length, lengths[i]);
@@ -167,7 +167,7 @@ static void no_byte_can_be_changed(void **state)
 		assert_true(open_at(1, &request));
 		length = answer(&request, (const uint8_t *)"done", 4, &reply);
 		reply[randombytes_uniform(length)] ^= 1;
-		assert_int_not_equal(hf_call_take(call, reply, length), 1);
+		assert_int_not_equal(hf_call_receive(call, reply, length), 1);
 		free(call);
 		free(reply);
 	}
@@ -184,7 +184,7 @@ static void an_answer_to_another_question_is_none(void **state)
 	assert_true(open_at(1, &request));
 	length = answer(&request, (const uint8_t *)"1", 1, &reply);
 	second = ask("two?");
-	assert_int_equal(hf_call_take(second, reply, length), -EBADMSG);
+	assert_int_equal(hf_call_receive(second, reply, length), -EBADMSG);
 	free(first);
 	free(second);
 	free(reply);
@@ -192,7 +192,7 @@ static void an_answer_to_another_question_is_none(void **state)
 
 static void whom_nobody_can_ask(void **state)
 {
-	static uint8_t message[HF_CALL_MESSAGE + 1];
+	static uint8_t message[HF_CALL_MESSAGE_MAX + 1];
 	struct hf_call *call;
 
 	(void)state;
@@ -205,7 +205,7 @@ static void whom_nobody_can_ask(void **state)
 			 -EMSGSIZE);
 	assert_int_equal(hf_call_new(core(0), id_of(1), 2, message, 0, now_of(0), &call, &asked),
 			 -EMSGSIZE);
-	assert_int_equal(hf_call_new(core(0), id_of(1), 2, message, HF_CALL_MESSAGE, now_of(0),
+	assert_int_equal(hf_call_new(core(0), id_of(1), 2, message, HF_CALL_MESSAGE_MAX, now_of(0),
 				     &call, &asked),
 			 0);
 	free(call);

@@ -2,25 +2,25 @@
 /* Owners whose versions make other digests of the same records, in the simulator. */
 #include <sodium.h>
 
+#include "syncd/core/record_store.h"
 #include "syncd/core/state.h"
-#include "syncd/core/store.h"
 #include "tests/sim/sim.h"
 #include "tests/unit/unit.h"
 
 #define FLOWS 20000
 
-static const struct hf_store *other; /* whose version is another */
+static const struct hf_record_store *other; /* whose version is another */
 
 /* The linker puts it in the place of the store's own function. */
-uint32_t __real_hf_store_shard_digest(const struct hf_store *store, uint32_t shard,
-				      struct hf_stamp before);
-uint32_t __wrap_hf_store_shard_digest(const struct hf_store *store, uint32_t shard,
-				      struct hf_stamp before);
+uint32_t __real_hf_record_store_digest(const struct hf_record_store *store, uint32_t shard,
+				       struct hf_stamp before);
+uint32_t __wrap_hf_record_store_digest(const struct hf_record_store *store, uint32_t shard,
+				       struct hf_stamp before);
 
-uint32_t __wrap_hf_store_shard_digest(const struct hf_store *store, uint32_t shard,
-				      struct hf_stamp before)
+uint32_t __wrap_hf_record_store_digest(const struct hf_record_store *store, uint32_t shard,
+				       struct hf_stamp before)
 {
-	return __real_hf_store_shard_digest(store, shard, before) ^ (store == other);
+	return __real_hf_record_store_digest(store, shard, before) ^ (store == other);
 }
 
 static struct sim *begin(uint32_t nodes)

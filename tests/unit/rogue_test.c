@@ -6,9 +6,9 @@
 #include "syncd/core/exchange.h"
 #include "syncd/core/kv_gossip.h"
 #include "syncd/core/membership.h"
+#include "syncd/core/record_store.h"
 #include "syncd/core/rumour.h"
 #include "syncd/core/state.h"
-#include "syncd/core/store.h"
 #include "tests/sim/sim.h"
 #include "tests/unit/unit.h"
 
@@ -231,11 +231,11 @@ static void comparisons_have_a_limit(void **state)
 	compare.shards.data = entries;
 	compare.shards.len = sizeof(entries);
 	for (; *limited == before && answered < 1000000; answered++)
-		hf_exchange_take_compare(core(0), member(0, ROGUE), &compare);
+		hf_exchange_handle_compare(core(0), member(0, ROGUE), &compare);
 	assert_in_range(answered, 1000, 1000000 - 1);
 	seconds(3);
 	before = *limited;
-	hf_exchange_take_compare(core(0), member(0, ROGUE), &compare);
+	hf_exchange_handle_compare(core(0), member(0, ROGUE), &compare);
 	assert_int_equal(*limited, before);
 }
 
@@ -281,7 +281,7 @@ static void rounds_have_a_pause(void **state)
 	compare.shards.len = sizeof(entry);
 	round = x->round;
 	for (int i = 0; i < 5000; i++) {
-		hf_exchange_take_compare(core(0), member(0, ROGUE), &compare);
+		hf_exchange_handle_compare(core(0), member(0, ROGUE), &compare);
 		sim_schedule(&sim->nodes[0]);
 		sim_run_for(sim, HF_MILLISECONDS(1));
 	}

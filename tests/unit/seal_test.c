@@ -157,7 +157,7 @@ static void derived_keys(void **state)
 	crypto_generichash(derived, 32, about, 8, key.bytes, 32);
 	must_be(derived, 32, stream);
 	memcpy(sealing.bytes, key.bytes, 32);
-	hf_frames_key(of_frames, HF_FRAMES_SNAPSHOT, &sealing, about + 8, &nobody, &nobody);
+	hf_frames_derive_key(of_frames, HF_FRAMES_SNAPSHOT, &sealing, about + 8, &nobody, &nobody);
 	crypto_generichash(derived, 32, about, sizeof(about), key.bytes, 32);
 	assert_memory_equal(of_frames, derived, 32);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "syncd/core/store.h"
+#include "syncd/core/record_store.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -12,24 +12,24 @@
 
 /* A bit of HF_RECORD_LOCAL_BITS: the flow is not new, because the record was refreshed after a
  * while. */
-#define KNOWN	    0x80
-#define KNOWN_AFTER HF_AGE(3 * HF_STAMPS_PER_SECOND)
+#define ESTABLISHED	  0x80
+#define ESTABLISHED_AFTER HF_AGE(3 * HF_STAMPS_PER_SECOND)
 /* Another such bit: records have named different backends for the flow. */
 #define DISPUTED 0x40
 /* Records of idle flows are refreshed each minute, too, but with an age of 100 s. An older record
  * has missed a refresh, and expires within half a minute. */
-#define MISSED HF_AGE(HF_RECORD_LIFETIME.tenths - 30 * HF_STAMPS_PER_SECOND)
+#define MISSED_REFRESH_AGE HF_AGE(HF_RECORD_LIFETIME.tenths - 30 * HF_STAMPS_PER_SECOND)
 
-struct hf_store *hf_store_new(uint64_t most)
+struct hf_record_store *hf_record_store_new(uint64_t most)
 {
-	struct hf_store *store = calloc(1, sizeof(*store));
+	struct hf_record_store *store = calloc(1, sizeof(*store));
 
 	if (store)
 		store->most = most;
 	return store;
 }
 
-void hf_store_delete(struct hf_store *store)
+void hf_record_store_delete(struct hf_record_store *store)
 {
 	if (!store)
 		return;
@@ -40,31 +40,31 @@ void hf_store_delete(struct hf_store *store)
 
 /* Digests are SipHashes under a secret key, so any bits will do, except those that choose the
  * shard. */
-static uint32_t home_of(const struct hf_store_shard *shard, uint64_t digest)
+static uint32_t ideal_slot(const struct hf_record_shard *shard, uint64_t flow_hash)
 {
-	return (digest >> 16) & (shard->size - 1);
+	return (flow_hash >> 16) & (shard->size - 1);
 }
 
 /* The digest's slot, or the free one where it would be. The table always has a free one. */
-static uint32_t slot_of(const struct hf_store_shard *shard, uint64_t digest)
+static uint32_t find_slot(const struct hf_record_shard *shard, uint64_t flow_hash)
 {
-	uint32_t i = home_of(shard, digest);
+	uint32_t i = ideal_slot(shard, flow_hash);
 
-	while (shard->slots[i].backend && hf_record_flow_hash(&shard->slots[i]) != digest)
+	while (shard->slots[i].backend && hf_record_flow_hash(&shard->slots[i]) != flow_hash)
 		i = (i + 1) & (shard->size - 1);
 	return i;
 }
 
-static bool grow_shard(struct hf_store_shard *shard)
+static bool grow_shard(struct hf_record_shard *shard)
 {
-	struct hf_store_shard larger = { .size = shard->size ? 2 * shard->size : SLOTS_LEAST };
+	struct hf_record_shard larger = { .size = shard->size ? 2 * shard->size : SLOTS_LEAST };
 
 	larger.slots = calloc(larger.size, sizeof(*larger.slots));
 	if (!larger.slots)
 		return false;
 	for (uint32_t i = 0; i < shard->size; i++)
 		if (shard->slots[i].backend)
-			larger.slots[slot_of(&larger, hf_record_flow_hash(&shard->slots[i]))] =
+			larger.slots[find_slot(&larger, hf_record_flow_hash(&shard->slots[i]))] =
 				shard->slots[i];
 	free(shard->slots);
 	shard->slots = larger.slots;
@@ -74,30 +74,31 @@ static bool grow_shard(struct hf_store_shard *shard)
 
 static enum hf_merge replace_record(struct hf_record *held, const struct hf_record *record)
 {
-	const struct hf_record former = *held;
+	const struct hf_record old = *held;
 	const bool is_newer = hf_record_is_newer(record, held);
 
 	if (is_newer)
 		*held = *record;
-	if (former.key & DISPUTED || former.backend != record->backend)
+	if (old.key & DISPUTED || old.backend != record->backend)
 		held->key |= DISPUTED;
 	if (!is_newer)
 		return HF_MERGE_KNOWN;
-	if (former.backend != record->backend)
+	if (old.backend != record->backend)
 		return HF_MERGE_CHANGED;
-	if (former.key & KNOWN || held->stamp.tenths - former.stamp.tenths >= KNOWN_AFTER.tenths)
-		held->key |= KNOWN;
+	if (old.key & ESTABLISHED ||
+	    held->stamp.tenths - old.stamp.tenths >= ESTABLISHED_AFTER.tenths)
+		held->key |= ESTABLISHED;
 	return HF_MERGE_REFRESHED;
 }
 
-enum hf_merge hf_store_merge(struct hf_store *store, const struct hf_record *record)
+enum hf_merge hf_record_store_merge(struct hf_record_store *store, const struct hf_record *record)
 {
-	struct hf_store_shard *shard = &store->shards[hf_shard_of(record->key)];
+	struct hf_record_shard *shard = &store->shards[hf_shard_of(record->key)];
 	struct hf_record *slot;
 
 	if ((shard->count + 1) * 4 > shard->size * 3 && !grow_shard(shard))
 		return HF_MERGE_FULL;
-	slot = &shard->slots[slot_of(shard, hf_record_flow_hash(record))];
+	slot = &shard->slots[find_slot(shard, hf_record_flow_hash(record))];
 	if (slot->backend)
 		return replace_record(slot, record);
 	if (store->count >= store->most || shard->count >= SHARD_MAX)
@@ -109,47 +110,49 @@ enum hf_merge hf_store_merge(struct hf_store *store, const struct hf_record *rec
 	return HF_MERGE_NEW;
 }
 
-const struct hf_record *hf_store_find(const struct hf_store *store, uint64_t digest)
+const struct hf_record *hf_record_store_find(const struct hf_record_store *store,
+					     uint64_t flow_hash)
 {
-	const struct hf_store_shard *shard = &store->shards[hf_shard_of(digest)];
+	const struct hf_record_shard *shard = &store->shards[hf_shard_of(flow_hash)];
 	const struct hf_record *slot;
 
 	if (!shard->count)
 		return NULL;
-	slot = &shard->slots[slot_of(shard, digest & HF_FLOW_HASH_MASK)];
+	slot = &shard->slots[find_slot(shard, flow_hash & HF_FLOW_HASH_MASK)];
 	return slot->backend ? slot : NULL;
 }
 
-bool hf_store_end_dispute(struct hf_store *store, uint64_t digest)
+bool hf_record_store_end_dispute(struct hf_record_store *store, uint64_t flow_hash)
 {
-	struct hf_store_shard *shard = &store->shards[hf_shard_of(digest)];
-	struct hf_record *held = &shard->slots[slot_of(shard, digest & HF_FLOW_HASH_MASK)];
+	struct hf_record_shard *shard = &store->shards[hf_shard_of(flow_hash)];
+	struct hf_record *held = &shard->slots[find_slot(shard, flow_hash & HF_FLOW_HASH_MASK)];
 	const bool was_disputed = held->key & DISPUTED;
 
 	held->key &= ~(uint64_t)DISPUTED;
 	return was_disputed;
 }
 
-uint32_t hf_store_shard_digest(const struct hf_store *store, uint32_t shard, struct hf_stamp before)
+uint32_t hf_record_store_digest(const struct hf_record_store *store, uint32_t shard,
+				struct hf_stamp before)
 {
-	const struct hf_store_shard *s = &store->shards[shard];
+	const struct hf_record_shard *s = &store->shards[shard];
 	uint64_t digest = 0;
 
 	for (uint32_t i = 0; i < s->size; i++) {
 		const struct hf_record *r = &s->slots[i];
-		uint64_t missed = r->stamp.tenths + MISSED.tenths < before.tenths;
+		uint64_t missed = r->stamp.tenths + MISSED_REFRESH_AGE.tenths < before.tenths;
 
-		if (r->backend && (r->key & KNOWN || r->stamp.tenths < before.tenths))
+		if (r->backend && (r->key & ESTABLISHED || r->stamp.tenths < before.tenths))
 			digest += hf_hash_mix64(hf_record_flow_hash(r) ^
 						hf_hash_mix64(r->backend | missed << 32));
 	}
 	return digest ^ digest >> 32;
 }
 
-uint32_t hf_store_read(const struct hf_store *store, uint32_t shard, uint32_t *cursor,
-		       struct hf_record *records, uint32_t most)
+uint32_t hf_record_store_read(const struct hf_record_store *store, uint32_t shard, uint32_t *cursor,
+			      struct hf_record *records, uint32_t most)
 {
-	const struct hf_store_shard *s = &store->shards[shard];
+	const struct hf_record_shard *s = &store->shards[shard];
 	uint32_t found = 0;
 
 	for (; *cursor < s->size && found < most; ++*cursor)
@@ -160,15 +163,15 @@ uint32_t hf_store_read(const struct hf_store *store, uint32_t shard, uint32_t *c
 
 /* Removes a slot's record, and moves those behind it up, so that each is still found when the
  * search begins at its home (Knuth 6.4, algorithm R). */
-static void erase_slot(struct hf_store_shard *shard, uint32_t hole)
+static void erase_slot(struct hf_record_shard *shard, uint32_t hole)
 {
 	uint32_t mask = shard->size - 1;
 
 	shard->count--;
 	for (uint32_t i = (hole + 1) & mask; shard->slots[i].backend; i = (i + 1) & mask) {
-		uint32_t home = home_of(shard, hf_record_flow_hash(&shard->slots[i]));
+		uint32_t ideal = ideal_slot(shard, hf_record_flow_hash(&shard->slots[i]));
 
-		if (((i - home) & mask) < ((i - hole) & mask))
+		if (((i - ideal) & mask) < ((i - hole) & mask))
 			continue;
 		shard->slots[hole] = shard->slots[i];
 		hole = i;
@@ -176,24 +179,25 @@ static void erase_slot(struct hf_store_shard *shard, uint32_t hole)
 	shard->slots[hole].backend = 0;
 }
 
-uint32_t hf_store_expire(struct hf_store *store, uint32_t shard, struct hf_stamp oldest)
+uint32_t hf_record_store_expire(struct hf_record_store *store, uint32_t shard,
+				struct hf_stamp oldest)
 {
-	struct hf_store_shard *s = &store->shards[shard];
-	uint32_t before = s->count;
+	struct hf_record_shard *s = &store->shards[shard];
+	uint32_t old_count = s->count;
 
 	/* The record that was moved up into the slot must be looked at, too. */
 	for (uint32_t i = 0; i < s->size; i++)
 		while (s->slots[i].backend && s->slots[i].stamp.tenths < oldest.tenths)
 			erase_slot(s, i);
-	store->count -= before - s->count;
+	store->count -= old_count - s->count;
 	if (!s->count && s->size)
-		hf_store_drop(store, shard);
-	return before - s->count;
+		hf_record_store_drop(store, shard);
+	return old_count - s->count;
 }
 
-void hf_store_drop(struct hf_store *store, uint32_t shard)
+void hf_record_store_drop(struct hf_record_store *store, uint32_t shard)
 {
-	struct hf_store_shard *s = &store->shards[shard];
+	struct hf_record_shard *s = &store->shards[shard];
 
 	store->count -= s->count;
 	hf_shard_set_remove(&store->held, shard);
@@ -210,7 +214,7 @@ void hf_records_shift(struct hf_record *records, uint32_t count, int64_t tenths)
 	}
 }
 
-void hf_store_shift(struct hf_store *store, int64_t tenths)
+void hf_record_store_shift(struct hf_record_store *store, int64_t tenths)
 {
 	for (uint32_t i = 0; i < HF_SHARDS; i++)
 		hf_records_shift(store->shards[i].slots, store->shards[i].size, tenths);
