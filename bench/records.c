@@ -88,8 +88,8 @@ static void ignore_fetch(void *context, const struct hf_gossip_address *from,
 static struct hf_sync_output output = {
 	.datagram = send_datagram,
 	.event = ignore_event,
-	.told = ignore_told,
-	.owners = ignore_owners,
+	.lookup_done = ignore_told,
+	.owners_changed = ignore_owners,
 	.export_again = ignore_again,
 	.fetch = ignore_fetch,
 };

@@ -8,7 +8,7 @@ add_library(sync_core STATIC
     core/fetch.c
     core/frames.c
     core/handshake.c
-    core/health.c
+    core/local_health.c
     core/join.c
     core/large_ping.c
     core/lookup.c

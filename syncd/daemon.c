@@ -209,7 +209,7 @@ static int make_core(struct daemon *d, const struct hf_seal_keys *keys, uint32_t
 
 	output.udp = &d->udp;
 	output.datagram = hf_udp_send;
-	output.whole_datagram = hf_udp_send_whole;
+	output.unfragmented_datagram = hf_udp_send_whole;
 	output.streams = &d->streams;
 	output.fetch = hf_streams_fetch;
 	randombytes_buf(&settings.boot_id, sizeof(settings.boot_id));

@@ -19,16 +19,16 @@ static void log_state(const struct hf_sync *sync, const struct hf_event *e)
 
 	/* Suspicions are normal where datagrams get lost. */
 	if (m->state == HF_MEMBER_SUSPECT ||
-	    (m->state == HF_MEMBER_ALIVE && e->before == HF_MEMBER_SUSPECT)) {
-		hf_debug("member %s: %s -> %s", m->facts.name, hf_member_state_name(e->before),
+	    (m->state == HF_MEMBER_ALIVE && e->old_state == HF_MEMBER_SUSPECT)) {
+		hf_debug("member %s: %s -> %s", m->facts.name, hf_member_state_name(e->old_state),
 			 hf_member_state_name(m->state));
 		return;
 	}
 	hf_log(bad ? HF_LOG_WARNING : HF_LOG_NOTICE, "member %s (%s): %s -> %s%s%s%s%s",
-	       m->facts.name, PLACE(m->facts.endpoint), hf_member_state_name(e->before),
+	       m->facts.name, PLACE(m->facts.endpoint), hf_member_state_name(e->old_state),
 	       hf_member_state_name(m->state), bad && e->accuser ? ", says " : "",
-	       bad && e->accuser ? name_of(sync, e->accuser) : "", e->why ? ": " : "",
-	       e->why ? e->why : "");
+	       bad && e->accuser ? name_of(sync, e->accuser) : "", e->reason ? ": " : "",
+	       e->reason ? e->reason : "");
 }
 
 static void log_conflict(const struct hf_sync *sync, const struct hf_event *e)
@@ -83,26 +83,26 @@ void hf_log_event(const struct hf_sync *sync, const struct hf_event *e)
 		return;
 	case HF_EVENT_SETTLED:
 		hf_notice("epoch %u: records are handed over%s%s", sync->view.epoch,
-			  e->why ? " only in part: " : "", e->why ? e->why : "");
+			  e->reason ? " only in part: " : "", e->reason ? e->reason : "");
 		return;
 	case HF_EVENT_FETCH:
-		hf_warning("fetching a snapshot failed: %s; asking the next owner", e->why);
+		hf_warning("fetching a snapshot failed: %s; asking the next owner", e->reason);
 		return;
 	case HF_EVENT_REFUTED:
-		hf_log(e->before == HF_MEMBER_SUSPECT ? HF_LOG_DEBUG : HF_LOG_WARNING,
+		hf_log(e->old_state == HF_MEMBER_SUSPECT ? HF_LOG_DEBUG : HF_LOG_WARNING,
 		       "%s called this node %s; refuted", name_of(sync, e->accuser),
-		       hf_member_state_name(e->before));
+		       hf_member_state_name(e->old_state));
 		return;
 	case HF_EVENT_READINESS:
 		hf_notice("%s", hf_readiness_name(sync->joiner.readiness));
 		return;
-	case HF_EVENT_NEW_LIFE:
+	case HF_EVENT_NEW_BOOT_ID:
 		hf_warning("this machine was stopped for a while, or started from a snapshot: "
 			   "syncd continues as if it had restarted");
 		return;
 	case HF_EVENT_CLOCK_SET:
 		hf_warning("the cluster's clock is set %s; records and overrides keep their ages",
-			   e->why);
+			   e->reason);
 		return;
 	case HF_EVENT_PATH:
 		log_path(sync, e->member);

@@ -332,10 +332,10 @@ struct hf_sync_output hf_node_socket_output(struct hf_node_socket *n)
 	return (struct hf_sync_output){
 		.node = n,
 		.event = on_core_event,
-		.told = on_core_told,
+		.lookup_done = on_core_told,
 		.record = on_core_record,
 		.notice = on_core_notice,
-		.owners = on_core_owners,
+		.owners_changed = on_core_owners,
 		.export_again = on_core_export_again,
 	};
 }

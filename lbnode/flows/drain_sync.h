@@ -30,7 +30,7 @@ void hf_notices_spread_backends(struct hf_drain_sync *drains);
 /* Call it after each pass of the sweeper. */
 void hf_notices_share(struct hf_drain_sync *drains);
 
-/* The board, for the functions of forwarding/pool_notices.h. */
+/* The board, for the functions of forwarding/pool_kv.h. */
 struct hf_board_access hf_access_board(struct hf_health *health);
 
 #endif

@@ -172,7 +172,8 @@ void hf_channel_shift_stamps(struct hf_channel *c, int64_t tenths)
 
 static uint32_t batch_size(const struct hf_sync *s)
 {
-	uint32_t size = (hf_body_room(s) - MESSAGE_OVERHEAD - HF_PACKED_HEADER) / HF_PACKED_RECORD;
+	uint32_t size =
+		(hf_body_capacity(s) - MESSAGE_OVERHEAD - HF_PACKED_HEADER) / HF_PACKED_RECORD;
 
 	return size < HF_CHANNEL_BATCH_MAX ? size : HF_CHANNEL_BATCH_MAX;
 }
@@ -211,7 +212,7 @@ static void send_batch(struct hf_sync *s, struct hf_member *member, struct hf_ba
 	message.sequence = batch->sequence;
 	message.packed.data = packed;
 	message.packed.len = hf_records_pack(batch->records, batch->count, hf_stamp_now(s), packed);
-	hf_send(s, member, &message.base);
+	hf_send_to_member(s, member, &message.base);
 	due = hf_time_after(s->now, resend_timeout(c, batch));
 	c->next_resend.us = MIN(c->next_resend.us, due.us);
 	hf_agenda_add(s, member, c->next_resend);
@@ -398,7 +399,7 @@ static void send_acks(struct hf_sync *s, struct hf_member *member)
 
 	acks.sequence = c->acks;
 	acks.n_sequence = c->ack_count;
-	hf_send(s, member, &acks.base);
+	hf_send_to_member(s, member, &acks.base);
 	c->ack_count = 0;
 	c->ack_at.us = HF_NEVER;
 }

@@ -37,12 +37,12 @@ static void step_clock(struct hf_sync *s, int64_t step)
 	hf_record_store_shift(s->store, step);
 	hf_board_expire(s->notices.board, hf_stamp_now(s));
 	s->expired = hf_stamp_now(s).tenths / HF_STAMPS_PER_SECOND;
-	hf_self_begins_new_life(s);
+	hf_self_renew_boot_id(s);
 	/* No clock runs this slow: the machine must have been stopped in the meantime. */
 	if (step > 0)
-		hf_report(s, &(struct hf_event){ .kind = HF_EVENT_NEW_LIFE });
+		hf_report(s, &(struct hf_event){ .kind = HF_EVENT_NEW_BOOT_ID });
 	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_CLOCK_SET,
-					 .why = step > 0 ? "forward" : "back" });
+					 .reason = step > 0 ? "forward" : "back" });
 }
 
 /* Follows a clock that is slightly ahead, as normal drift makes it. False: this node has already

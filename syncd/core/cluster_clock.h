@@ -35,7 +35,7 @@ struct hf_sync;
 
 /* Takes the time of the cluster's clock as the member reports it; 0: it does not know it yet. */
 void hf_clock_update(struct hf_sync *s, struct hf_member *from, struct hf_stamp clock);
-/* See hf_prober_excuse(). */
+/* See hf_prober_extend_deadlines(). */
 void hf_clock_on_late_tick(struct hf_sync *s, struct hf_us due);
 
 /* How far the member's clock is ahead of this node's, in tenths of a second; negative: behind. 0 if

@@ -222,7 +222,7 @@ static uint64_t send_digests(struct hf_sync *s, struct hf_member *m, uint32_t pa
 	compare.before = x->before.tenths;
 	compare.shards.data = entries;
 	compare.shards.len = p - entries;
-	hf_send(s, m, &compare.base);
+	hf_send_to_member(s, m, &compare.base);
 	return records;
 }
 
@@ -432,7 +432,7 @@ void hf_exchange_handle_compare(struct hf_sync *s, struct hf_member *from,
 	differ.full = s->store->count >= s->store->most;
 	differ.shards.data = shards;
 	differ.shards.len = 2 * differing;
-	hf_send(s, from, &differ.base);
+	hf_send_to_member(s, from, &differ.base);
 }
 
 void hf_exchange_handle_differ(struct hf_sync *s, struct hf_member *from,

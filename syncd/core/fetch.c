@@ -123,7 +123,7 @@ static void fail_snapshot(struct hf_sync *s, const char *reason)
 	f->failures++;
 	f->retry_at = hf_time_after(s->now, RETRY_DELAY);
 	hf_wake(s, f->retry_at);
-	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_FETCH, .why = reason });
+	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_FETCH, .reason = reason });
 }
 
 void hf_fetch_extend_deadlines(struct hf_sync *s, struct hf_us due)

@@ -20,7 +20,7 @@ int hf_fetch_start(struct hf_sync *s);
 void hf_fetch_delete(struct hf_sync *s);
 
 void hf_fetch_tick(struct hf_sync *s);
-/* See hf_prober_excuse(). */
+/* See hf_prober_extend_deadlines(). */
 void hf_fetch_extend_deadlines(struct hf_sync *s, struct hf_us due);
 
 #endif

@@ -148,7 +148,7 @@ static void admit_member(struct hf_sync *s, const struct hf_member_claim *claim)
 		s->knowledge.next_pull = s->now;
 		hf_wake(s, s->now);
 	}
-	hf_pull_ask(s, m);
+	hf_state_pull_send(s, m);
 }
 
 /* Returns the sender as this node knows it, if that is not alive or has another boot id, so that

@@ -185,10 +185,10 @@ static void leaving_tick(struct hf_sync *s)
 		hf_wake(s, j->leave_until);
 		return;
 	}
-	hf_self_leaves(s);
+	hf_self_mark_left(s);
 	/* Tell more members than usual, because this node can't repeat the rumour. */
 	for (uint32_t i = 0; i < s->members.live_count && i < HF_FAREWELLS; i++)
-		hf_send(s, s->members.live[i], NULL);
+		hf_send_to_member(s, s->members.live[i], NULL);
 	hf_readiness_set(s, HF_GONE);
 }
 

@@ -17,7 +17,7 @@
 struct hf_sync;
 
 void hf_join_tick(struct hf_sync *s);
-/* See hf_prober_excuse(). */
+/* See hf_prober_extend_deadlines(). */
 void hf_join_extend_deadlines(struct hf_sync *s, struct hf_us due);
 
 /* Sets the readiness. Other nodes are told when this node starts or stops being ready to own

@@ -34,7 +34,7 @@ static void send_notices(struct hf_sync *s, struct hf_member *to, struct notice_
 	body.n_notices = page->count;
 	body.notices = page->list;
 	s->counters.notices_sent += page->count;
-	hf_send(s, to, &body.base);
+	hf_send_to_member(s, to, &body.base);
 	page->count = 0;
 	page->bytes = 0;
 }
@@ -45,7 +45,7 @@ static void add_notice(struct hf_sync *s, struct hf_member *to, struct notice_pa
 {
 	size_t bytes = HF_NOTICE_OVERHEAD + notice->key_length + notice->body_length;
 
-	if (page->count == 64 || page->bytes + bytes > hf_body_room(s))
+	if (page->count == 64 || page->bytes + bytes > hf_body_capacity(s))
 		send_notices(s, to, page);
 	hf_notice_write(&page->notice[page->count], notice);
 	page->list[page->count] = &page->notice[page->count];
@@ -68,7 +68,7 @@ static void note_board_change(struct hf_sync *s)
 /* A ping and its answer carry both digests, and so show whether a notice was lost. */
 static void compare_boards_soon(struct hf_sync *s)
 {
-	hf_prober_hurry(s, hf_time_after(s->now, QUIET_TIME));
+	hf_prober_ping_soon(s, hf_time_after(s->now, QUIET_TIME));
 }
 
 /* Puts a notice on the board. True: it is new. */
@@ -133,7 +133,7 @@ void hf_notices_take_pull(struct hf_sync *s, struct hf_member *from,
 		s->counters.drop_undecodable++;
 		return;
 	}
-	if (hf_pulls_too_soon(s, &from->pulled_notices, PULL_INTERVAL))
+	if (hf_pull_is_too_soon(s, &from->pulled_notices, PULL_INTERVAL))
 		return;
 	for (uint32_t i = 0; i < HF_BOARD_GROUPS; i++) {
 		uint32_t group = (first + i) % HF_BOARD_GROUPS;
@@ -171,7 +171,7 @@ void hf_notices_follow(struct hf_sync *s, struct hf_member *from, uint64_t diges
 		groups[i] = hf_board_group_digest(s->notices.board, i);
 	body.groups.data = (uint8_t *)groups;
 	body.groups.len = sizeof(groups);
-	hf_send(s, from, &body.base);
+	hf_send_to_member(s, from, &body.base);
 }
 
 void hf_kv_gossip_tick(struct hf_sync *s)

@@ -6,23 +6,23 @@
 #include "syncd/core/message.h"
 #include "syncd/core/state.h"
 
-#define TEST_EVERY  HF_SECONDS(5)
-#define ROUND_LEAST HF_MILLISECONDS(250)
-#define ROUNDS_MAX  40
-#define EVIDENCE    9.0 /* six pairs on a path without other loss */
+#define TEST_INTERVAL	HF_SECONDS(5)
+#define ROUND_LEAST	HF_MILLISECONDS(250)
+#define ROUNDS_MAX	40
+#define EVIDENCE_NEEDED 9.0 /* six pairs on a path without other loss */
 
-void hf_large_ping_start(struct hf_sync *s)
+void hf_large_ping_init(struct hf_sync *s)
 {
-	s->large_ping.next = hf_time_after(s->now, TEST_EVERY);
+	s->large_ping.next = hf_time_after(s->now, TEST_INTERVAL);
 }
 
 /* Returns the next live member after *position, or NULL. */
-static struct hf_member *find_next(struct hf_sync *s, uint32_t *position, bool must_lose)
+static struct hf_member *find_next(struct hf_sync *s, uint32_t *position, bool only_bad_paths)
 {
 	for (uint32_t i = 1; i <= s->members.count; i++) {
 		struct hf_member *m = s->members.all[(*position + i) % s->members.count];
 
-		if (m != s->self && hf_member_is_live(m) && (m->loses_large || !must_lose)) {
+		if (m != s->self && hf_member_is_live(m) && (m->loses_large || !only_bad_paths)) {
 			*position = m->index;
 			return m;
 		}
@@ -51,18 +51,18 @@ static void send_round(struct hf_sync *s, struct hf_member *m)
 	t->is_small_answered = false;
 	if (t->rounds++) {
 		ping.sequence = t->small = ++s->prober.sequence;
-		hf_send(s, m, &ping.base);
+		hf_send_to_member(s, m, &ping.base);
 	}
-	t->next =
-		hf_time_after(s->now, HF_US(MAX(ROUND_LEAST.us, hf_health_timeout(&s->health).us)));
+	t->next = hf_time_after(s->now,
+				HF_US(MAX(ROUND_LEAST.us, hf_local_health_timeout(&s->health).us)));
 }
 
-static void begin_test(struct hf_sync *s)
+static void start_test(struct hf_sync *s)
 {
 	struct hf_large_ping *t = &s->large_ping;
 	struct hf_member *m = choose_member(s);
 
-	t->next = hf_time_after(s->now, TEST_EVERY);
+	t->next = hf_time_after(s->now, TEST_INTERVAL);
 	if (!m)
 		return;
 	t->member = m->identity.id;
@@ -87,7 +87,7 @@ static void end_test(struct hf_sync *s)
 	struct hf_large_ping *t = &s->large_ping;
 
 	t->member = 0;
-	t->next = hf_time_after(s->now, t->hurried ? ROUND_LEAST : TEST_EVERY);
+	t->next = hf_time_after(s->now, t->hurried ? ROUND_LEAST : TEST_INTERVAL);
 	t->hurried -= t->hurried > 0;
 	hf_wake(s, t->next);
 }
@@ -99,8 +99,8 @@ static void end_round(struct hf_sync *s)
 	struct hf_member *m = hf_live_other(s, t->member);
 
 	if (t->is_small_answered)
-		t->evidence += hf_health_evidence(&s->health);
-	if (m && t->evidence >= EVIDENCE)
+		t->evidence += hf_local_health_evidence(&s->health);
+	if (m && t->evidence >= EVIDENCE_NEEDED)
 		set_result(s, m, true);
 	if (!m || m->loses_large || t->rounds == ROUNDS_MAX)
 		end_test(s);
@@ -108,18 +108,18 @@ static void end_round(struct hf_sync *s)
 		send_round(s, m);
 }
 
-void hf_large_ping_turn(struct hf_sync *s)
+void hf_large_ping_tick(struct hf_sync *s)
 {
 	const struct hf_large_ping *t = &s->large_ping;
 
 	if (s->now.us >= t->next.us && t->member)
 		end_round(s);
 	else if (s->now.us >= t->next.us)
-		begin_test(s);
+		start_test(s);
 	hf_wake(s, t->next);
 }
 
-void hf_large_ping_take_ack(struct hf_sync *s, struct hf_member *from, const Holdfast__Ack *ack)
+void hf_large_ping_handle_ack(struct hf_sync *s, struct hf_member *from, const Holdfast__Ack *ack)
 {
 	struct hf_large_ping *t = &s->large_ping;
 

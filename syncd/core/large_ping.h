@@ -6,8 +6,8 @@
  *
  * Every 5 s, one member gets a ping that is padded to the full size of a datagram. If that is not
  * answered, pairs of a large and a small ping follow. Each pair of which only the small one is
- * answered is evidence, with the weight of an unanswered ping (health.h). So random loss proves
- * nothing, and neither does a dead member. One answer to a large ping ends the matter.
+ * answered is evidence, with the weight of an unanswered ping (local_health.h). So random loss
+ * proves nothing, and neither does a dead member. One answer to a large ping ends the matter.
  *
  * The result is only reported. Older releases ignore the padding, and answer as usual.
  */
@@ -19,8 +19,8 @@
 struct hf_member;
 struct hf_sync;
 
-void hf_large_ping_start(struct hf_sync *s);
-void hf_large_ping_turn(struct hf_sync *s);
-void hf_large_ping_take_ack(struct hf_sync *s, struct hf_member *from, const Holdfast__Ack *ack);
+void hf_large_ping_init(struct hf_sync *s);
+void hf_large_ping_tick(struct hf_sync *s);
+void hf_large_ping_handle_ack(struct hf_sync *s, struct hf_member *from, const Holdfast__Ack *ack);
 
 #endif

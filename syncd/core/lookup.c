@@ -39,8 +39,8 @@ static void finish_lookup(struct hf_sync *s, struct hf_lookup *l)
 {
 	s->counters.lookups_found += l->found;
 	s->lookups[l->place] = NULL;
-	s->output.told(s->output.node, l->ticket, l->records, l->found,
-		       !l->silence && hf_view_is_authoritative(s));
+	s->output.lookup_done(s->output.node, l->ticket, l->records, l->found,
+			      !l->silence && hf_view_is_authoritative(s));
 	free(l);
 }
 
@@ -60,13 +60,13 @@ static void send_lookup(struct hf_sync *s, struct hf_lookup *l, struct hf_member
 	message.ticket = wire_ticket(l);
 	message.digests.data = packed;
 	message.digests.len = hf_flow_hashes_pack(hashes, count, packed);
-	hf_send(s, m, &message.base);
+	hf_send_to_member(s, m, &message.base);
 }
 
 /* Records that fit in an answer. */
 static uint32_t answer_capacity(const struct hf_sync *s)
 {
-	return (hf_body_room(s) - 16) / HF_PACKED_RECORD;
+	return (hf_body_capacity(s) - 16) / HF_PACKED_RECORD;
 }
 
 /* Sends messages to all members that are to be asked at this attempt, each about no more digests
@@ -168,7 +168,7 @@ void hf_lookup_handle_request(struct hf_sync *s, struct hf_member *from,
 	answer.ticket = lookup->ticket;
 	answer.packed.data = packed;
 	answer.packed.len = hf_records_pack(known, count, hf_stamp_now(s), packed);
-	hf_send(s, from, &answer.base);
+	hf_send_to_member(s, from, &answer.base);
 }
 
 static void add_found(struct hf_lookup *l, const struct hf_record *record)

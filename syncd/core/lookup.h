@@ -13,7 +13,7 @@ void hf_lookup_handle_request(struct hf_sync *s, struct hf_member *from,
 			      const Holdfast__Lookup *lookup);
 void hf_lookup_handle_answer(struct hf_sync *s, const Holdfast__Answer *answer);
 void hf_lookups_tick(struct hf_sync *s);
-/* See hf_prober_excuse(). */
+/* See hf_prober_extend_deadlines(). */
 void hf_lookups_extend_deadlines(struct hf_sync *s, struct hf_us due);
 
 #endif

@@ -14,9 +14,9 @@
 /* How long members that are dead or have left are remembered. During this time a dead one may
  * return without a restart, and packets from a data plane without its syncd are still recognised as
  * a node's. */
-#define GONE_KEPT    HF_SECONDS(24 * 3600)
-#define UNHEARD_KEPT HF_SECONDS(600)
-#define FORGET_EVERY HF_SECONDS(10)
+#define GONE_RETENTION	 HF_SECONDS(24 * 3600)
+#define SILENT_RETENTION HF_SECONDS(600)
+#define FORGET_INTERVAL	 HF_SECONDS(10)
 
 static void raise_incarnation(struct hf_sync *s, uint32_t above, bool urgent)
 {
@@ -35,7 +35,7 @@ void hf_self_changed(struct hf_sync *s)
 /* The boot id must change, because others may have seen higher counters with the former one, and
  * nonces must not repeat. If a snapshot is started twice, it gets the same random numbers each
  * time, so the time goes into the id, too. */
-void hf_self_begins_new_life(struct hf_sync *s)
+void hf_self_renew_boot_id(struct hf_sync *s)
 {
 	if (s->self->state == HF_MEMBER_LEFT)
 		return;
@@ -50,7 +50,7 @@ void hf_self_begins_new_life(struct hf_sync *s)
 	s->output.export_again(s->output.node, &hf_all_shards);
 }
 
-void hf_self_leaves(struct hf_sync *s)
+void hf_self_mark_left(struct hf_sync *s)
 {
 	hf_self_changed(s);
 	hf_members_update_digest(&s->members, s->self, false);
@@ -67,27 +67,27 @@ static bool is_credible(const struct hf_sync *s, const struct hf_member_claim *c
 	       (uint64_t)hf_stamp_now(s).tenths + 86400 * HF_STAMPS_PER_SECOND;
 }
 
-static void claim_about_self(struct hf_sync *s, const struct hf_member_claim *claim)
+static void handle_claim_about_self(struct hf_sync *s, const struct hf_member_claim *claim)
 {
-	bool same = claim->identity.boot_id == s->self->identity.boot_id;
+	bool is_same_boot = claim->identity.boot_id == s->self->identity.boot_id;
 
 	if (claim->incarnation < s->self->incarnation || s->self->state == HF_MEMBER_LEFT)
 		return;
-	if (same && claim->state == HF_MEMBER_ALIVE)
+	if (is_same_boot && claim->state == HF_MEMBER_ALIVE)
 		return;
 	raise_incarnation(s, claim->incarnation, claim->state != HF_MEMBER_SUSPECT);
-	if (!same || claim->state == HF_MEMBER_ALIVE)
+	if (!is_same_boot || claim->state == HF_MEMBER_ALIVE)
 		return;
 	s->counters.refutations++;
-	hf_health_bad(&s->health, 1);
+	hf_local_health_worsen(&s->health, 1);
 	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_REFUTED,
-					 .before = claim->state,
+					 .old_state = claim->state,
 					 .accuser = claim->accuser });
 }
 
 /* Ends the probe of a member, its channel and its exchange. Records that it has not acknowledged
  * may be nowhere else, so they are exported again. */
-static void end_dealings(struct hf_sync *s, struct hf_member *m)
+static void release_member_state(struct hf_sync *s, struct hf_member *m)
 {
 	struct hf_shard_set lost = { { 0 } };
 
@@ -100,19 +100,20 @@ static void end_dealings(struct hf_sync *s, struct hf_member *m)
 	hf_agenda_remove(s, m);
 }
 
-static void forget_life(struct hf_sync *s, struct hf_member *m)
+static void reset_after_restart(struct hf_sync *s, struct hf_member *m)
 {
-	end_dealings(s, m);
+	release_member_state(s, m);
 	m->last_received.us = HF_NEVER;
 	m->clock_known = false;
 }
 
 /* Reports a claim that was applied. `before`: the member's former state; `is_new`: it had none. */
-static void report_claim(struct hf_sync *s, const struct hf_member *m, enum hf_member_state before,
-			 bool is_new, bool restarted, const char *why)
+static void report_claim(struct hf_sync *s, const struct hf_member *m,
+			 enum hf_member_state old_state, bool is_new, bool restarted,
+			 const char *reason)
 {
 	struct hf_event event = {
-		.member = m, .before = before, .accuser = m->accuser, .why = why
+		.member = m, .old_state = old_state, .accuser = m->accuser, .reason = reason
 	};
 
 	if (restarted) {
@@ -120,14 +121,15 @@ static void report_claim(struct hf_sync *s, const struct hf_member *m, enum hf_m
 		hf_report(s, &event);
 	}
 	event.kind = is_new ? HF_EVENT_JOINED : HF_EVENT_MEMBER;
-	if (is_new || before != m->state)
+	if (is_new || old_state != m->state)
 		hf_report(s, &event);
 }
 
 /* Updates the member from the claim. */
 static void set_state(struct hf_sync *s, struct hf_member *m, const struct hf_member_claim *claim)
 {
-	bool lived = hf_member_is_live(m), another = m->identity.boot_id != claim->identity.boot_id;
+	bool was_live = hf_member_is_live(m),
+	     has_restarted = m->identity.boot_id != claim->identity.boot_id;
 
 	m->identity = claim->identity;
 	m->incarnation = claim->incarnation;
@@ -136,7 +138,7 @@ static void set_state(struct hf_sync *s, struct hf_member *m, const struct hf_me
 		m->facts = claim->facts;
 	m->state = claim->state;
 	/* Suspecting a member does not end its life, and a refutation does not begin one. */
-	if (another || hf_member_is_live(m) != lived)
+	if (has_restarted || hf_member_is_live(m) != was_live)
 		m->since = s->now;
 	hf_members_update_digest(&s->members, m, true);
 	hf_members_set_live(&s->members, m, hf_member_is_live(m));
@@ -144,13 +146,13 @@ static void set_state(struct hf_sync *s, struct hf_member *m, const struct hf_me
 }
 
 /* Whether both lead to the same choice of the nodes that announce each VIP. */
-static bool announce_alike(const struct hf_member_facts *a, const struct hf_member_facts *b)
+static bool has_same_announcing(const struct hf_member_facts *a, const struct hf_member_facts *b)
 {
 	return a->can_announce == b->can_announce && a->lacking_vips == b->lacking_vips &&
 	       a->weight == b->weight && a->config == b->config;
 }
 
-static bool has_in_common(const struct hf_sync *s, struct hf_common_facts before)
+static bool has_same_common_facts(const struct hf_sync *s, struct hf_common_facts before)
 {
 	const struct hf_common_facts now = hf_members_common(&s->members);
 
@@ -159,15 +161,16 @@ static bool has_in_common(const struct hf_sync *s, struct hf_common_facts before
 }
 
 /* Applies a claim that counts. A member that was just added has no boot id yet. */
-static void take_claim(struct hf_sync *s, struct hf_member *m, const struct hf_member_claim *claim,
-		       const char *why)
+static void accept_claim(struct hf_sync *s, struct hf_member *m,
+			 const struct hf_member_claim *claim, const char *reason)
 {
 	bool is_new = !m->identity.boot_id,
 	     restarted = !is_new && claim->identity.boot_id != m->identity.boot_id;
-	enum hf_member_state before = m->state;
+	enum hf_member_state old_state = m->state;
 	bool returned = !hf_member_is_live(m) && claim->state == HF_MEMBER_ALIVE;
 	bool owned = !is_new && hf_member_may_own(m), changes_view;
-	bool announces_alike = !claim->has_facts || announce_alike(&m->facts, &claim->facts);
+	bool is_same_announcing =
+		!claim->has_facts || has_same_announcing(&m->facts, &claim->facts);
 	const struct hf_common_facts common = hf_members_common(&s->members);
 
 	if (!is_new)
@@ -175,27 +178,27 @@ static void take_claim(struct hf_sync *s, struct hf_member *m, const struct hf_m
 	if (!is_new && (restarted || claim->state >= HF_MEMBER_DEAD))
 		hf_view_on_member_lost(s, m);
 	if (restarted)
-		forget_life(s, m);
+		reset_after_restart(s, m);
 	m->has_missed_records |= returned && !is_new && !restarted;
 	set_state(s, m, claim);
 
 	/* Only a refuted suspicion ends the probe: other news don't prove that the member is alive
 	 * now. */
-	if (m->state == HF_MEMBER_ALIVE && before == HF_MEMBER_SUSPECT)
+	if (m->state == HF_MEMBER_ALIVE && old_state == HF_MEMBER_SUSPECT)
 		hf_probe_end(s, m);
 	if (!hf_member_is_live(m))
-		end_dealings(s, m);
+		release_member_state(s, m);
 	changes_view = restarted || owned != hf_member_may_own(m);
 	hf_rumour_start(s, m, !hf_member_is_live(m) || returned || changes_view);
 	if (changes_view)
 		hf_view_schedule_update(s);
-	if ((!changes_view && (!announces_alike || !hf_member_is_live(m))) ||
-	    !has_in_common(s, common))
-		s->output.owners(s->output.node);
-	report_claim(s, m, before, is_new, restarted, why);
+	if ((!changes_view && (!is_same_announcing || !hf_member_is_live(m))) ||
+	    !has_same_common_facts(s, common))
+		s->output.owners_changed(s->output.node);
+	report_claim(s, m, old_state, is_new, restarted, reason);
 }
 
-void hf_claim_apply(struct hf_sync *s, const struct hf_member_claim *claim, uint64_t teller)
+void hf_claim_apply(struct hf_sync *s, const struct hf_member_claim *claim, uint64_t sender)
 {
 	struct hf_member_claim c = *claim;
 	struct hf_member *m;
@@ -203,7 +206,7 @@ void hf_claim_apply(struct hf_sync *s, const struct hf_member_claim *claim, uint
 	if (!is_credible(s, claim))
 		return;
 	if (c.identity.id == s->self->identity.id) {
-		claim_about_self(s, &c);
+		handle_claim_about_self(s, &c);
 		return;
 	}
 	m = hf_members_find(&s->members, c.identity.id);
@@ -214,11 +217,11 @@ void hf_claim_apply(struct hf_sync *s, const struct hf_member_claim *claim, uint
 			return;
 		/* Members known only from others must leave room for those that say hello
 		 * themselves. */
-		if (teller != c.identity.id && s->members.count >= HF_MEMBERS_MAX / 2)
+		if (sender != c.identity.id && s->members.count >= HF_MEMBERS_MAX / 2)
 			return;
 		m = hf_members_add(&s->members, c.identity.id);
 		if (m)
-			take_claim(s, m, &c, NULL);
+			accept_claim(s, m, &c, NULL);
 		return;
 	}
 	/* Rumours of a death have no facts. With facts, this is what the teller has known for a
@@ -226,17 +229,17 @@ void hf_claim_apply(struct hf_sync *s, const struct hf_member_claim *claim, uint
 	 * it is probed at once, and can refute the claim. */
 	if (c.state == HF_MEMBER_DEAD && c.has_facts && hf_member_is_live(m)) {
 		c.state = HF_MEMBER_SUSPECT;
-		c.accuser = teller;
+		c.accuser = sender;
 		hf_probe_start(s, m);
 	}
 	if (hf_claim_supersedes(&c, m))
-		take_claim(s, m, &c, NULL);
+		accept_claim(s, m, &c, NULL);
 	if (c.state == HF_MEMBER_SUSPECT && c.incarnation == m->incarnation)
-		hf_probe_accused(s, m, c.accuser);
+		hf_probe_add_accuser(s, m, c.accuser);
 }
 
 void hf_accuse(struct hf_sync *s, struct hf_member *member, enum hf_member_state state,
-	       const char *why)
+	       const char *reason)
 {
 	struct hf_member_claim claim = {
 		.identity = member->identity,
@@ -249,21 +252,22 @@ void hf_accuse(struct hf_sync *s, struct hf_member *member, enum hf_member_state
 		s->counters.suspicions++;
 	else
 		s->counters.deaths++;
-	take_claim(s, member, &claim, why);
+	accept_claim(s, member, &claim, reason);
 }
 
 /* A member that has never sent this node a datagram may not exist, so it is forgotten sooner. */
-static bool is_forgotten(const struct hf_sync *s, const struct hf_member *m)
+static bool should_forget(const struct hf_sync *s, const struct hf_member *m)
 {
-	struct hf_us kept = m->last_received.us == HF_NEVER ? UNHEARD_KEPT : GONE_KEPT;
+	struct hf_us retention =
+		m->last_received.us == HF_NEVER ? SILENT_RETENTION : GONE_RETENTION;
 
-	return !hf_member_is_live(m) && m != s->self && s->now.us - m->since.us > kept.us;
+	return !hf_member_is_live(m) && m != s->self && s->now.us - m->since.us > retention.us;
 }
 
-static void forget(struct hf_sync *s, struct hf_member *m)
+static void forget_member(struct hf_sync *s, struct hf_member *m)
 {
 	hf_rumour_stop(s, m);
-	end_dealings(s, m);
+	release_member_state(s, m);
 	hf_members_remove(&s->members, m);
 }
 
@@ -280,20 +284,20 @@ int hf_sync_forget(struct hf_sync *s, const char *name, struct hf_us now)
 	if (s->view.dirty.us != HF_NEVER ||
 	    (s->view.previous && hf_owners_has(s->view.previous, id)))
 		return -EAGAIN;
-	forget(s, m);
-	s->output.owners(s->output.node);
+	forget_member(s, m);
+	s->output.owners_changed(s->output.node);
 	return 0;
 }
 
-void hf_membership_turn(struct hf_sync *s)
+void hf_membership_tick(struct hf_sync *s)
 {
 	if (s->now.us >= s->next_forget.us) {
-		s->next_forget = hf_time_after(s->now, FORGET_EVERY);
+		s->next_forget = hf_time_after(s->now, FORGET_INTERVAL);
 		for (uint32_t i = 0; i < s->members.count;) {
 			struct hf_member *m = s->members.all[i];
 
-			if (is_forgotten(s, m))
-				forget(s, m);
+			if (should_forget(s, m))
+				forget_member(s, m);
 			else
 				i++;
 		}

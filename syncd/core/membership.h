@@ -13,24 +13,24 @@
 struct hf_sync;
 
 /* Applies a claim that `teller` made or passed on. */
-void hf_claim_apply(struct hf_sync *s, const struct hf_member_claim *claim, uint64_t teller);
+void hf_claim_apply(struct hf_sync *s, const struct hf_member_claim *claim, uint64_t sender);
 
 /* Declares another member suspect or dead. `why` is a constant string. */
 void hf_accuse(struct hf_sync *s, struct hf_member *member, enum hf_member_state state,
-	       const char *why);
+	       const char *reason);
 
 /* To be called after this node's facts have changed: tells the other nodes. */
 void hf_self_changed(struct hf_sync *s);
 
 /* Gives this node a new boot id, so that others treat it as restarted. This is for a machine that
  * was stopped for a while or started from a snapshot, and for a clock that jumps. */
-void hf_self_begins_new_life(struct hf_sync *s);
+void hf_self_renew_boot_id(struct hf_sync *s);
 
 /* Marks this node as having left. The caller then sends a farewell to HF_FAREWELLS members. */
 #define HF_FAREWELLS 16
-void hf_self_leaves(struct hf_sync *s);
+void hf_self_mark_left(struct hf_sync *s);
 
 /* Forgets members that have been gone for long. */
-void hf_membership_turn(struct hf_sync *s);
+void hf_membership_tick(struct hf_sync *s);
 
 #endif

@@ -30,7 +30,7 @@ static void arena_free(void *context, void *pointer)
 	(void)pointer;
 }
 
-Holdfast__Datagram *hf_decode(struct hf_sync *s, const uint8_t *bytes, size_t length)
+Holdfast__Datagram *hf_datagram_decode(struct hf_sync *s, const uint8_t *bytes, size_t length)
 {
 	ProtobufCAllocator allocator = { arena_alloc, arena_free, s };
 
@@ -97,7 +97,7 @@ bool hf_claim_read(const Holdfast__Member *m, struct hf_member_claim *claim)
 	return read_facts(m, &claim->facts);
 }
 
-void hf_claim_write(const struct hf_member *member, Holdfast__Member *m, bool facts)
+void hf_claim_write(const struct hf_member *member, Holdfast__Member *m, bool with_facts)
 {
 	const struct hf_member_facts *f = &member->facts;
 
@@ -107,7 +107,7 @@ void hf_claim_write(const struct hf_member *member, Holdfast__Member *m, bool fa
 	m->incarnation = member->incarnation;
 	m->state = (Holdfast__State)member->state;
 	m->accuser = member->state == HF_MEMBER_ALIVE ? 0 : member->accuser;
-	if (!facts)
+	if (!with_facts)
 		return;
 	m->name = (char *)f->name;
 	m->address.data = (uint8_t *)f->endpoint.address.word;
@@ -125,7 +125,8 @@ void hf_claim_write(const struct hf_member *member, Holdfast__Member *m, bool fa
 	m->lacks = f->lacking_vips;
 }
 
-static void add_about(const struct hf_sync *s, Holdfast__Datagram *datagram, Holdfast__About *about)
+static void add_state_summary(const struct hf_sync *s, Holdfast__Datagram *datagram,
+			      Holdfast__About *about)
 {
 	holdfast__about__init(about);
 	about->clock = s->clock.known ? hf_stamp_now(s).tenths : 0;
@@ -161,7 +162,7 @@ static size_t seal_datagram(struct hf_sync *s, const struct hf_identity *recipie
 	Holdfast__About about;
 	size_t length = 0;
 
-	add_about(s, &datagram, &about);
+	add_state_summary(s, &datagram, &about);
 	if (holdfast__datagram__get_packed_size(&datagram) <= sizeof(s->plain))
 		length = holdfast__datagram__pack(&datagram, s->plain);
 	return hf_seal(&s->keys, s->settings.cluster, &s->self->identity, ++s->counter, recipient,
@@ -186,19 +187,19 @@ static void send_datagram(struct hf_sync *s, const struct hf_gossip_address *to,
 	length = seal_datagram(s, recipient, datagram);
 	s->counters.datagrams_sent++;
 	s->counters.bytes_sent += length;
-	if (is_padded && s->output.whole_datagram)
-		s->output.whole_datagram(s->output.udp, to, s->sealed, length);
+	if (is_padded && s->output.unfragmented_datagram)
+		s->output.unfragmented_datagram(s->output.udp, to, s->sealed, length);
 	else
 		s->output.datagram(s->output.udp, to, s->sealed, length);
 }
 
 /* About has 40 bytes at most: 5 + 6 + 9 + 2 + 9 + 9. Its tag and length have 2. */
-#define ABOUT_ROOM 42
-#define WALL_ROOM  5 /* more, in pings and their answers */
+#define ABOUT_SIZE 42
+#define WALL_SIZE  5 /* more, in pings and their answers */
 
-uint32_t hf_body_room(const struct hf_sync *s)
+uint32_t hf_body_capacity(const struct hf_sync *s)
 {
-	return s->settings.datagram_size - HF_SEAL_OVERHEAD - ABOUT_ROOM - 16;
+	return s->settings.datagram_size - HF_SEAL_OVERHEAD - ABOUT_SIZE - 16;
 }
 
 static bool carries_rumours(const Holdfast__Datagram *datagram)
@@ -216,14 +217,15 @@ static bool carries_rumours(const Holdfast__Datagram *datagram)
 	}
 }
 
-void hf_send(struct hf_sync *s, struct hf_member *to, const ProtobufCMessage *body)
+void hf_send_to_member(struct hf_sync *s, struct hf_member *to, const ProtobufCMessage *body)
 {
 	Holdfast__Datagram datagram = wrap_body(body);
 	struct hf_rumour_page page;
-	size_t room = s->settings.datagram_size - HF_SEAL_OVERHEAD - ABOUT_ROOM - WALL_ROOM;
+	size_t capacity = s->settings.datagram_size - HF_SEAL_OVERHEAD - ABOUT_SIZE - WALL_SIZE;
 
 	if (carries_rumours(&datagram)) {
-		hf_rumour_fill(s, to, &page, room - holdfast__datagram__get_packed_size(&datagram));
+		hf_rumour_fill(s, to, &page,
+			       capacity - holdfast__datagram__get_packed_size(&datagram));
 		datagram.n_rumours = page.count;
 		datagram.rumours = page.list;
 	}
@@ -237,7 +239,7 @@ void hf_send_padded(struct hf_sync *s, struct hf_member *to, Holdfast__Ping ping
 	Holdfast__About about;
 	size_t surplus;
 
-	add_about(s, &datagram, &about);
+	add_state_summary(s, &datagram, &about);
 	ping.padding = (ProtobufCBinaryData){ s->settings.datagram_size - HF_SEAL_OVERHEAD, zeros };
 	surplus = holdfast__datagram__get_packed_size(&datagram) - ping.padding.len;
 	ping.padding.len -= surplus;

@@ -16,7 +16,7 @@ struct hf_sync;
 
 /* Sends a datagram with this body, which may be NULL, to a member. Adds this node's state
  * (receive.c), and rumours if there is room. */
-void hf_send(struct hf_sync *s, struct hf_member *to, const ProtobufCMessage *body);
+void hf_send_to_member(struct hf_sync *s, struct hf_member *to, const ProtobufCMessage *body);
 /* The same with exactly these rumours, and no body. */
 void hf_send_rumours(struct hf_sync *s, struct hf_member *to, struct hf_rumour_page *page);
 /* Sends the ping without rumours, in a datagram of the full size. */
@@ -28,19 +28,19 @@ void hf_send_hello(struct hf_sync *s, const struct hf_gossip_address *to,
 		   const struct hf_identity *recipient, const Holdfast__Hello *hello);
 
 /* NULL: not decodable. Valid until the next one is decoded. */
-Holdfast__Datagram *hf_decode(struct hf_sync *s, const uint8_t *bytes, size_t length);
+Holdfast__Datagram *hf_datagram_decode(struct hf_sync *s, const uint8_t *bytes, size_t length);
 
 /* Reads a claim about a member. False: the message is not a claim within all limits. */
 bool hf_claim_read(const Holdfast__Member *message, struct hf_member_claim *claim);
 /* `facts`: includes the member's facts. The message then points into the member. */
-void hf_claim_write(const struct hf_member *member, Holdfast__Member *message, bool facts);
+void hf_claim_write(const struct hf_member *member, Holdfast__Member *message, bool with_facts);
 
 /* Seals a datagram with this body into s->sealed, and returns its length. */
 size_t hf_seal_message(struct hf_sync *s, const struct hf_identity *recipient,
 		       const ProtobufCMessage *body);
 
 /* The size that a message's body may have in any datagram, in bytes. */
-uint32_t hf_body_room(const struct hf_sync *s);
+uint32_t hf_body_capacity(const struct hf_sync *s);
 
 /* Whether About.wall is set in such a datagram, if its sender knows the time. */
 static inline bool hf_carries_wall(const Holdfast__Datagram *datagram)

@@ -29,7 +29,7 @@ enum hf_event_kind {
 	HF_EVENT_SETTLED,   /* the previous owners' records are handed over, or time is up: `why` */
 	HF_EVENT_FETCH,	    /* a snapshot's stream failed: `why` */
 	HF_EVENT_CLOCK,	    /* the member's clock is off, and not followed */
-	HF_EVENT_NEW_LIFE,  /* this node's machine was stopped, or started from a snapshot */
+	HF_EVENT_NEW_BOOT_ID, /* this node's machine was stopped, or started from a snapshot */
 	HF_EVENT_CLOCK_SET, /* this node's clock now follows the majority's, `why`: forward or back
 			     */
 	HF_EVENT_PROTOCOL,  /* a node with an incompatible protocol was refused */
@@ -39,9 +39,9 @@ enum hf_event_kind {
 struct hf_event {
 	enum hf_event_kind kind;
 	const struct hf_member *member; /* NULL: this node */
-	enum hf_member_state before;
+	enum hf_member_state old_state;
 	uint64_t accuser;
-	const char *why; /* a constant, or NULL */
+	const char *reason; /* a constant, or NULL */
 };
 
 /* The last datagram that could not be opened for one reason. */
@@ -60,8 +60,8 @@ struct hf_sync_output {
 	void (*datagram)(void *udp, const struct hf_gossip_address *to, const uint8_t *bytes,
 			 size_t length);
 	/* The same with "don't fragment", as TCP sends. NULL: `datagram` is used. */
-	void (*whole_datagram)(void *udp, const struct hf_gossip_address *to, const uint8_t *bytes,
-			       size_t length);
+	void (*unfragmented_datagram)(void *udp, const struct hf_gossip_address *to,
+				      const uint8_t *bytes, size_t length);
 
 	void *streams;
 	/* Open a stream to `from`, and send it these bytes; what comes back goes to
@@ -74,15 +74,15 @@ struct hf_sync_output {
 	/* A look-up has ended, and these records were found. `all`: no node knows the other flows.
 	 * This is certain only if all owners have answered, none has come, gone or restarted for a
 	 * while, and all nodes have the same tables or compare them by pool. */
-	void (*told)(void *node, uint32_t ticket, const struct hf_record *records, uint32_t count,
-		     bool all);
+	void (*lookup_done)(void *node, uint32_t ticket, const struct hf_record *records,
+			    uint32_t count, bool is_complete);
 	/* This node has stored a new or newer record, which its data plane must know. May be
 	 * NULL. */
 	void (*record)(void *node, const struct hf_record *record);
 	/* A new notice has arrived from another node. May be NULL. */
 	void (*notice)(void *node, const struct hf_notice *notice);
 	/* The owners or the previous owners have changed, or which VIPs a member can announce. */
-	void (*owners)(void *node);
+	void (*owners_changed)(void *node);
 	/* Members that held records of these shards are gone: export their flows again. */
 	void (*export_again)(void *node, const struct hf_shard_set *shards);
 };

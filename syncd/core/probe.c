@@ -9,36 +9,36 @@
 #include "syncd/core/message.h"
 #include "syncd/core/state.h"
 
-#define PROBE_EVERY    HF_MILLISECONDS(50)
-#define RELAYS_ASKED   3
+#define PROBE_INTERVAL HF_MILLISECONDS(50)
+#define RELAY_COUNT    3
 #define ROUNDS_SUSPECT 2
 #define EVIDENCE_DEAD  12.0
 #define SILENCE_DEAD   HF_MILLISECONDS(300)
 /* The time from the other node's ping to this one's, in a calm pair. Up to PAIR_JITTER is added,
  * so that two pings that have crossed don't cross again. */
-#define PAIR_EVERY	   HF_MILLISECONDS(155)
+#define PAIR_INTERVAL	   HF_MILLISECONDS(155)
 #define PAIR_JITTER	   HF_MILLISECONDS(10)
 #define MEMBER_LOSS_SMOOTH (1.0 / 32)
-#define CALM_AFTER	   HF_SECONDS(2)
+#define IDLE_AFTER	   HF_SECONDS(2)
 /* If a turn is later than this, this node was stopped. All probes are then cancelled, because none
  * of their timeouts can be trusted. */
-#define LATE	   HF_MILLISECONDS(100)
-#define ACTIVE_MAX (sizeof(((struct hf_prober *)0)->active) / sizeof(struct hf_member *))
+#define STALL_THRESHOLD HF_MILLISECONDS(100)
+#define ACTIVE_MAX	(sizeof(((struct hf_prober *)0)->active) / sizeof(struct hf_member *))
 
 static void send_ping(struct hf_sync *s, struct hf_member *m, uint32_t sequence)
 {
 	Holdfast__Ping ping = HOLDFAST__PING__INIT;
 
 	ping.sequence = sequence;
-	hf_send(s, m, &ping.base);
+	hf_send_to_member(s, m, &ping.base);
 }
 
-static void begin_round(struct hf_sync *s, struct hf_member *m)
+static void start_round(struct hf_sync *s, struct hf_member *m)
 {
 	m->probe.last = ++s->prober.sequence;
 	m->probe.relays = m->probe.nacks = 0;
 	m->probe.sent = s->now;
-	m->probe.round_ends = hf_time_after(s->now, hf_health_timeout(&s->health));
+	m->probe.round_ends = hf_time_after(s->now, hf_local_health_timeout(&s->health));
 	hf_wake(s, m->probe.round_ends);
 	send_ping(s, m, m->probe.last);
 }
@@ -53,7 +53,7 @@ void hf_probe_start(struct hf_sync *s, struct hf_member *m)
 	m->probe.began = s->now;
 	s->prober.active[s->prober.active_count++] = m;
 	s->counters.probes++;
-	begin_round(s, m);
+	start_round(s, m);
 }
 
 void hf_probe_end(struct hf_sync *s, struct hf_member *m)
@@ -69,26 +69,26 @@ void hf_probe_end(struct hf_sync *s, struct hf_member *m)
 }
 
 /* Asks three random members, or all if there are fewer. */
-static void ask_relays(struct hf_sync *s, struct hf_member *m)
+static void request_relays(struct hf_sync *s, struct hf_member *m)
 {
 	uint32_t n = s->members.live_count, start = hf_random_below(&s->random, n);
-	Holdfast__Relay ask = HOLDFAST__RELAY__INIT;
+	Holdfast__Relay request = HOLDFAST__RELAY__INIT;
 
-	ask.sequence = m->probe.last;
-	ask.member = m->identity.id;
-	for (uint32_t i = 0; i < n && m->probe.relays < RELAYS_ASKED; i++) {
+	request.sequence = m->probe.last;
+	request.member = m->identity.id;
+	for (uint32_t i = 0; i < n && m->probe.relays < RELAY_COUNT; i++) {
 		struct hf_member *relay = s->members.live[(start + i) % n];
 
 		if (relay == m || (relay->probe.active && relay->probe.rounds))
 			continue;
-		hf_send(s, relay, &ask.base);
+		hf_send_to_member(s, relay, &request.base);
 		m->probe.relays++;
 	}
 }
 
 static void count_ping(struct hf_sync *s, struct hf_member *m, bool is_answered)
 {
-	hf_health_ping(&s->health, is_answered);
+	hf_local_health_count_ping(&s->health, is_answered);
 	m->loss += (!is_answered - m->loss) * MEMBER_LOSS_SMOOTH;
 }
 
@@ -96,9 +96,9 @@ static void round_failed(struct hf_sync *s, struct hf_member *m)
 {
 	int64_t patience = SILENCE_DEAD.us * (1 + s->health.awareness);
 
-	m->probe.evidence += hf_health_evidence(&s->health) * (1 + m->probe.nacks);
+	m->probe.evidence += hf_local_health_evidence(&s->health) * (1 + m->probe.nacks);
 	if (m->probe.relays && !m->probe.nacks)
-		hf_health_bad(&s->health, 1);
+		hf_local_health_worsen(&s->health, 1);
 	if (m->probe.rounds++ == 0) {
 		count_ping(s, m, false);
 		s->counters.probes_failed++;
@@ -113,11 +113,11 @@ static void round_failed(struct hf_sync *s, struct hf_member *m)
 	/* It may be unable to accept this node's pings (handshake.h). */
 	if (m->last_received.us == HF_NEVER || m->state == HF_MEMBER_SUSPECT)
 		hf_handshake_send_hello(s, &m->facts.endpoint, NULL);
-	begin_round(s, m);
-	ask_relays(s, m);
+	start_round(s, m);
+	request_relays(s, m);
 }
 
-void hf_probe_accused(struct hf_sync *s, struct hf_member *m, uint64_t accuser)
+void hf_probe_add_accuser(struct hf_sync *s, struct hf_member *m, uint64_t accuser)
 {
 	if (!m->probe.active || !m->probe.rounds || accuser == s->self->identity.id)
 		return;
@@ -126,41 +126,42 @@ void hf_probe_accused(struct hf_sync *s, struct hf_member *m, uint64_t accuser)
 			return;
 		if (!m->probe.accusers[i]) {
 			m->probe.accusers[i] = accuser;
-			m->probe.evidence += hf_health_evidence(&s->health);
+			m->probe.evidence += hf_local_health_evidence(&s->health);
 			return;
 		}
 	}
 }
 
 /* Pings also carry rumours and digests, so they stay frequent while there is anything to tell. */
-static bool is_calm_pair(const struct hf_sync *s)
+static bool is_idle_pair(const struct hf_sync *s)
 {
 	return s->members.live_count == 1 && !s->health.awareness && !s->view.previous &&
-	       s->now.us - s->knowledge.changed_at.us >= CALM_AFTER.us;
+	       s->now.us - s->knowledge.changed_at.us >= IDLE_AFTER.us;
 }
 
 /* Only the first ping counts, so that a node that pings more often is probed all the same. */
-static void take_turn(struct hf_sync *s)
+static void schedule_pair_ping(struct hf_sync *s)
 {
 	struct hf_prober *p = &s->prober;
 
 	if (!p->awaits_ping)
 		return;
 	p->awaits_ping = false;
-	p->rest_until.us = s->now.us + PAIR_EVERY.us + hf_random_below(&s->random, PAIR_JITTER.us);
+	p->rest_until.us =
+		s->now.us + PAIR_INTERVAL.us + hf_random_below(&s->random, PAIR_JITTER.us);
 }
 
-void hf_probe_take_ping(struct hf_sync *s, struct hf_member *from, const Holdfast__Ping *ping)
+void hf_probe_handle_ping(struct hf_sync *s, struct hf_member *from, const Holdfast__Ping *ping)
 {
 	Holdfast__Ack ack = HOLDFAST__ACK__INIT;
 
 	ack.sequence = ping->sequence;
-	hf_send(s, from, &ack.base);
-	if (is_calm_pair(s) && hf_member_is_live(from) && !ping->padding.len)
-		take_turn(s);
+	hf_send_to_member(s, from, &ack.base);
+	if (is_idle_pair(s) && hf_member_is_live(from) && !ping->padding.len)
+		schedule_pair_ping(s);
 }
 
-static void take_pong(struct hf_sync *s, struct hf_member *m, uint32_t sequence)
+static void apply_ack(struct hf_sync *s, struct hf_member *m, uint32_t sequence)
 {
 	const struct hf_probe *p = &m->probe;
 
@@ -168,25 +169,26 @@ static void take_pong(struct hf_sync *s, struct hf_member *m, uint32_t sequence)
 		return;
 	m->last_ack = s->now;
 	if (sequence == p->last)
-		hf_health_round_trip(&s->health, hf_time_since(p->sent, s->now));
+		hf_local_health_add_rtt(&s->health, hf_time_since(p->sent, s->now));
 	if (p->rounds == 0) {
 		count_ping(s, m, true);
-		hf_health_good(&s->health);
+		hf_local_health_improve(&s->health);
 	}
 	hf_probe_end(s, m);
 }
 
 /* Reports to the asker whether its member answered this node's ping. */
-static void report_ping(struct hf_sync *s, const struct hf_relayed_ping *relay, bool ack)
+static void report_relayed_ping(struct hf_sync *s, const struct hf_relayed_ping *relay,
+				bool is_answered)
 {
-	struct hf_member *asker = hf_members_find(&s->members, relay->asker);
-	Holdfast__Ack yes = HOLDFAST__ACK__INIT;
-	Holdfast__Nack no = HOLDFAST__NACK__INIT;
+	struct hf_member *requester = hf_members_find(&s->members, relay->asker);
+	Holdfast__Ack ack = HOLDFAST__ACK__INIT;
+	Holdfast__Nack nack = HOLDFAST__NACK__INIT;
 
-	yes.sequence = no.sequence = relay->asked;
-	yes.member = no.member = relay->member;
-	if (asker && hf_member_is_live(asker))
-		hf_send(s, asker, ack ? &yes.base : &no.base);
+	ack.sequence = nack.sequence = relay->asked;
+	ack.member = nack.member = relay->member;
+	if (requester && hf_member_is_live(requester))
+		hf_send_to_member(s, requester, is_answered ? &ack.base : &nack.base);
 }
 
 static void answer_relays(struct hf_sync *s, const struct hf_member *m, uint32_t sequence)
@@ -196,12 +198,12 @@ static void answer_relays(struct hf_sync *s, const struct hf_member *m, uint32_t
 
 		if (!relay->asked || relay->sequence != sequence || relay->member != m->identity.id)
 			continue;
-		report_ping(s, relay, true);
+		report_relayed_ping(s, relay, true);
 		relay->asked = 0;
 	}
 }
 
-void hf_probe_take_ack(struct hf_sync *s, struct hf_member *from, const Holdfast__Ack *ack)
+void hf_probe_handle_ack(struct hf_sync *s, struct hf_member *from, const Holdfast__Ack *ack)
 {
 	struct hf_member *m = from;
 
@@ -210,31 +212,33 @@ void hf_probe_take_ack(struct hf_sync *s, struct hf_member *from, const Holdfast
 	else
 		answer_relays(s, from, ack->sequence);
 	if (m)
-		take_pong(s, m, ack->sequence);
+		apply_ack(s, m, ack->sequence);
 }
 
-void hf_probe_take_relay(struct hf_sync *s, struct hf_member *from, const Holdfast__Relay *ask)
+void hf_probe_handle_relay(struct hf_sync *s, struct hf_member *from,
+			   const Holdfast__Relay *request)
 {
-	struct hf_member *m = hf_members_find(&s->members, ask->member);
+	struct hf_member *m = hf_members_find(&s->members, request->member);
 	struct hf_relayed_ping *relay = s->prober.relayed;
 
 	while (relay < s->prober.relayed + HF_RELAYED_PINGS && relay->asked)
 		relay++;
-	if (!m || m == s->self || !ask->sequence || relay == s->prober.relayed + HF_RELAYED_PINGS)
+	if (!m || m == s->self || !request->sequence ||
+	    relay == s->prober.relayed + HF_RELAYED_PINGS)
 		return;
 	*relay = (struct hf_relayed_ping){
 		.asker = from->identity.id,
 		.member = m->identity.id,
-		.asked = ask->sequence,
+		.asked = request->sequence,
 		.sequence = ++s->prober.sequence,
 		/* The answer must arrive before the asker's round ends. */
-		.until = HF_US(s->now.us + hf_health_timeout(&s->health).us * 3 / 4),
+		.until = HF_US(s->now.us + hf_local_health_timeout(&s->health).us * 3 / 4),
 	};
 	hf_wake(s, relay->until);
 	send_ping(s, m, relay->sequence);
 }
 
-void hf_probe_take_nack(struct hf_sync *s, const Holdfast__Nack *nack)
+void hf_probe_handle_nack(struct hf_sync *s, const Holdfast__Nack *nack)
 {
 	struct hf_member *m = hf_members_find(&s->members, nack->member);
 
@@ -244,7 +248,7 @@ void hf_probe_take_nack(struct hf_sync *s, const Holdfast__Nack *nack)
 		m->probe.nacks++;
 }
 
-static void relays_turn(struct hf_sync *s)
+static void relays_tick(struct hf_sync *s)
 {
 	for (int i = 0; i < HF_RELAYED_PINGS; i++) {
 		struct hf_relayed_ping *relay = &s->prober.relayed[i];
@@ -252,7 +256,7 @@ static void relays_turn(struct hf_sync *s)
 		if (!relay->asked)
 			continue;
 		if (s->now.us >= relay->until.us) {
-			report_ping(s, relay, false);
+			report_relayed_ping(s, relay, false);
 			relay->asked = 0;
 		} else {
 			hf_wake(s, relay->until);
@@ -291,10 +295,10 @@ static void probe_next(struct hf_sync *s)
 
 static struct hf_us find_next_probe(const struct hf_sync *s)
 {
-	return is_calm_pair(s) ? s->prober.rest_until : s->prober.next;
+	return is_idle_pair(s) ? s->prober.rest_until : s->prober.next;
 }
 
-void hf_prober_hurry(struct hf_sync *s, struct hf_us at)
+void hf_prober_ping_soon(struct hf_sync *s, struct hf_us at)
 {
 	struct hf_prober *p = &s->prober;
 
@@ -302,17 +306,17 @@ void hf_prober_hurry(struct hf_sync *s, struct hf_us at)
 	hf_wake(s, find_next_probe(s));
 }
 
-void hf_prober_turn(struct hf_sync *s)
+void hf_prober_tick(struct hf_sync *s)
 {
 	struct hf_prober *p = &s->prober;
 
 	if (s->now.us >= find_next_probe(s).us) {
 		probe_next(s);
 		p->awaits_ping = true;
-		p->rest_until.us = s->now.us + PAIR_EVERY.us + PROBE_EVERY.us;
-		p->next = hf_time_after(p->next, PROBE_EVERY);
+		p->rest_until.us = s->now.us + PAIR_INTERVAL.us + PROBE_INTERVAL.us;
+		p->next = hf_time_after(p->next, PROBE_INTERVAL);
 		if (p->next.us <= s->now.us)
-			p->next = hf_time_after(s->now, PROBE_EVERY);
+			p->next = hf_time_after(s->now, PROBE_INTERVAL);
 	}
 	hf_wake(s, find_next_probe(s));
 	/* Backwards, since a probe that ends is replaced by the last one. */
@@ -324,18 +328,18 @@ void hf_prober_turn(struct hf_sync *s)
 		else
 			hf_wake(s, m->probe.round_ends);
 	}
-	relays_turn(s);
+	relays_tick(s);
 }
 
-void hf_prober_excuse(struct hf_sync *s, struct hf_us due)
+void hf_prober_extend_deadlines(struct hf_sync *s, struct hf_us due)
 {
 	struct hf_prober *p = &s->prober;
 
-	if (due.us < s->now.us - LATE.us) {
+	if (due.us < s->now.us - STALL_THRESHOLD.us) {
 		while (p->active_count)
 			hf_probe_end(s, p->active[0]);
 		memset(p->relayed, 0, sizeof(p->relayed));
-		hf_health_bad(&s->health, 1);
+		hf_local_health_worsen(&s->health, 1);
 		return;
 	}
 	for (uint32_t i = 0; i < p->active_count; i++)

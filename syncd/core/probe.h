@@ -17,9 +17,9 @@
  *                                                (dead)
  *
  * Each unanswered ping is evidence against a member. Its weight follows from the loss that this
- * node has measured recently (health.h): if one ping in ten gets lost, it makes it ten times less
- * likely that the member is alive. A relay that got no answer either counts as much, and so does
- * each other member that suspects it. At 10^-12 the member is declared dead. Without loss this
+ * node has measured recently (local_health.h): if one ping in ten gets lost, it makes it ten times
+ * less likely that the member is alive. A relay that got no answer either counts as much, and so
+ * does each other member that suspects it. At 10^-12 the member is declared dead. Without loss this
  * takes 300 ms; at 20 % loss it takes half a second or more, and is as certain. A fixed time-out
  * (SWIM), or one that shrinks with confirmations (Lifeguard), is either fast or certain.
  *
@@ -42,19 +42,19 @@ struct hf_sync;
 void hf_probe_start(struct hf_sync *s, struct hf_member *member);
 void hf_probe_end(struct hf_sync *s, struct hf_member *member);
 /* Another member suspects the one that is being probed. */
-void hf_probe_accused(struct hf_sync *s, struct hf_member *member, uint64_t accuser);
+void hf_probe_add_accuser(struct hf_sync *s, struct hf_member *member, uint64_t accuser);
 
-void hf_probe_take_ping(struct hf_sync *s, struct hf_member *from, const Holdfast__Ping *ping);
-void hf_probe_take_ack(struct hf_sync *s, struct hf_member *from, const Holdfast__Ack *ack);
-void hf_probe_take_relay(struct hf_sync *s, struct hf_member *from, const Holdfast__Relay *relay);
-void hf_probe_take_nack(struct hf_sync *s, const Holdfast__Nack *nack);
-void hf_prober_turn(struct hf_sync *s);
+void hf_probe_handle_ping(struct hf_sync *s, struct hf_member *from, const Holdfast__Ping *ping);
+void hf_probe_handle_ack(struct hf_sync *s, struct hf_member *from, const Holdfast__Ack *ack);
+void hf_probe_handle_relay(struct hf_sync *s, struct hf_member *from, const Holdfast__Relay *relay);
+void hf_probe_handle_nack(struct hf_sync *s, const Holdfast__Nack *nack);
+void hf_prober_tick(struct hf_sync *s);
 /* Ends a calm pair's rest at `at`. Pings get no more frequent than in a larger cluster. */
-void hf_prober_hurry(struct hf_sync *s, struct hf_us at);
+void hf_prober_ping_soon(struct hf_sync *s, struct hf_us at);
 
 /* To be called before a turn that runs late, and was due at `due`. Answers may have arrived, but
  * not been read yet, so deadlines are extended (lib/base/lateness.h). Each part that waits for
  * answers has such a function. */
-void hf_prober_excuse(struct hf_sync *s, struct hf_us due);
+void hf_prober_extend_deadlines(struct hf_sync *s, struct hf_us due);
 
 #endif

@@ -17,15 +17,15 @@
 #include "syncd/core/state.h"
 #include "syncd/core/sync.h"
 
-#define EPOCH_LEAP  (1U << 20) /* larger jumps are ignored: no cluster changes that often */
-#define PULL_STEADY HF_MILLISECONDS(250)
-#define PULL_ANYWAY HF_SECONDS(3)
+#define EPOCH_JUMP_MAX	 (1U << 20) /* larger jumps are ignored: no cluster changes that often */
+#define PULL_AFTER_QUIET HF_MILLISECONDS(250)
+#define PULL_AFTER_MAX	 HF_SECONDS(3)
 
-static void follow_epoch(struct hf_sync *s, const Holdfast__About *about)
+static void update_epoch(struct hf_sync *s, const Holdfast__About *about)
 {
 	struct hf_view *v = &s->view;
 
-	if (about->epoch > v->highest && about->epoch - v->highest < EPOCH_LEAP)
+	if (about->epoch > v->highest && about->epoch - v->highest < EPOCH_JUMP_MAX)
 		v->highest = about->epoch;
 	/* Nodes with the same view end up with the same number for it, the highest. */
 	if (about->view == v->now.view && about->epoch > v->epoch && v->highest == about->epoch)
@@ -34,7 +34,7 @@ static void follow_epoch(struct hf_sync *s, const Holdfast__About *about)
 
 /* Most news arrives as rumours. If the digests still differ when these should have ended, this node
  * asks for the states that differ. */
-static void learn_members(struct hf_sync *s, struct hf_member *from, uint64_t digest)
+static void check_member_digest(struct hf_sync *s, struct hf_member *from, uint64_t digest)
 {
 	struct hf_knowledge *k = &s->knowledge;
 
@@ -43,45 +43,46 @@ static void learn_members(struct hf_sync *s, struct hf_member *from, uint64_t di
 		k->equal_at = s->now;
 		return;
 	}
-	if (s->now.us - k->changed_at.us >= PULL_STEADY.us ||
-	    s->now.us - k->equal_at.us >= PULL_ANYWAY.us)
-		hf_pull_ask(s, from);
+	if (s->now.us - k->changed_at.us >= PULL_AFTER_QUIET.us ||
+	    s->now.us - k->equal_at.us >= PULL_AFTER_MAX.us)
+		hf_state_pull_send(s, from);
 }
 
 /* Each datagram carries a summary of its sender's state: the clock, the view, and digests of its
  * members and its notice board. If this node's members differ, it asks for what it lacks. */
-static void take_about(struct hf_sync *s, struct hf_member *from, const Holdfast__About *about)
+static void apply_state_summary(struct hf_sync *s, struct hf_member *from,
+				const Holdfast__About *about)
 {
 	bool differs = from->view != about->view || from->settled != about->settled;
 
 	hf_clock_update(s, from, HF_STAMP(about->clock));
-	follow_epoch(s, about);
+	update_epoch(s, about);
 	from->epoch = about->epoch;
 	from->view = about->view;
 	from->settled = about->settled;
 	if (differs)
 		hf_wake(s, s->now);
-	learn_members(s, from, about->members);
+	check_member_digest(s, from, about->members);
 }
 
 static void dispatch_datagram(struct hf_sync *s, struct hf_member *m, const Holdfast__Datagram *d)
 {
 	switch (d->body_case) {
 	case HOLDFAST__DATAGRAM__BODY_PING:
-		hf_probe_take_ping(s, m, d->ping);
+		hf_probe_handle_ping(s, m, d->ping);
 		return;
 	case HOLDFAST__DATAGRAM__BODY_ACK:
-		hf_probe_take_ack(s, m, d->ack);
-		hf_large_ping_take_ack(s, m, d->ack);
+		hf_probe_handle_ack(s, m, d->ack);
+		hf_large_ping_handle_ack(s, m, d->ack);
 		return;
 	case HOLDFAST__DATAGRAM__BODY_RELAY:
-		hf_probe_take_relay(s, m, d->relay);
+		hf_probe_handle_relay(s, m, d->relay);
 		return;
 	case HOLDFAST__DATAGRAM__BODY_NACK:
-		hf_probe_take_nack(s, d->nack);
+		hf_probe_handle_nack(s, d->nack);
 		return;
 	case HOLDFAST__DATAGRAM__BODY_STATE_PULL:
-		hf_pull_answer(s, m, d->state_pull);
+		hf_state_pull_answer(s, m, d->state_pull);
 		return;
 	case HOLDFAST__DATAGRAM__BODY_RECORDS:
 		hf_records_handle_batch(s, m, d->records);
@@ -107,14 +108,14 @@ static void dispatch_datagram(struct hf_sync *s, struct hf_member *m, const Hold
 	case HOLDFAST__DATAGRAM__BODY_NOTICES_PULL:
 		hf_notices_take_pull(s, m, d->notices_pull);
 		return;
-	case HOLDFAST__DATAGRAM__BODY_HELLO: /* handled by take_hello() */
+	case HOLDFAST__DATAGRAM__BODY_HELLO: /* handled by handle_hello() */
 	case HOLDFAST__DATAGRAM__BODY_FETCH: /* only valid in streams */
 	default:			     /* of a later version */
 		return;
 	}
 }
 
-static void take_rumours(struct hf_sync *s, const struct hf_member *m, const Holdfast__Datagram *d)
+static void apply_rumours(struct hf_sync *s, const struct hf_member *m, const Holdfast__Datagram *d)
 {
 	struct hf_member_claim claim;
 
@@ -127,24 +128,24 @@ static void take_rumours(struct hf_sync *s, const struct hf_member *m, const Hol
 }
 
 /* Takes a datagram with a known boot id, unless it was received before. */
-static void take_datagram(struct hf_sync *s, struct hf_member *m,
-			  const struct hf_seal_header *sealed, const Holdfast__Datagram *d)
+static void handle_datagram(struct hf_sync *s, struct hf_member *m,
+			    const struct hf_seal_header *sealed, const Holdfast__Datagram *d)
 {
-	uint64_t boot = m->identity.boot_id;
+	uint64_t boot_id = m->identity.boot_id;
 
 	if (!hf_member_accept_counter(m, sealed->counter)) {
 		s->counters.drop_replayed++;
 		return;
 	}
 	m->last_received = s->now;
-	take_rumours(s, m, d);
+	apply_rumours(s, m, d);
 	/* The rumours may have included the sender's own restart. */
-	if (m->identity.boot_id != boot)
+	if (m->identity.boot_id != boot_id)
 		return;
 	if (d->about && hf_carries_wall(d))
 		m->wall = (struct hf_wall_reading){ HF_STAMP(d->about->wall), s->now };
 	if (d->about)
-		take_about(s, m, d->about);
+		apply_state_summary(s, m, d->about);
 	dispatch_datagram(s, m, d);
 	/* Afterwards, because the digest includes the notices of this datagram. */
 	if (d->about)
@@ -167,8 +168,8 @@ static void count_fault(struct hf_sync *s, const struct hf_gossip_address *from,
 
 /* Takes a hello. With a known boot id it is accepted once, like all datagrams. With an unknown one,
  * the sender may become a member by it. */
-static void take_hello(struct hf_sync *s, const struct hf_gossip_address *from,
-		       const struct hf_seal_header *sealed, const Holdfast__Datagram *d)
+static void handle_hello(struct hf_sync *s, const struct hf_gossip_address *from,
+			 const struct hf_seal_header *sealed, const Holdfast__Datagram *d)
 {
 	struct hf_member *m = hf_members_find(&s->members, sealed->sender.id);
 	bool known = m && m != s->self && m->identity.boot_id == sealed->sender.boot_id;
@@ -181,28 +182,28 @@ static void take_hello(struct hf_sync *s, const struct hf_gossip_address *from,
 		return;
 	m = hf_members_find(&s->members, sealed->sender.id);
 	if ((known || hf_member_accept_counter(m, sealed->counter)) && d->about) {
-		take_about(s, m, d->about);
+		apply_state_summary(s, m, d->about);
 		hf_notices_follow(s, m, d->about->board);
 	}
 }
 
-static void take_sealed(struct hf_sync *s, const struct hf_gossip_address *from,
-			const struct hf_seal_header *sealed, size_t length)
+static void handle_decrypted(struct hf_sync *s, const struct hf_gossip_address *from,
+			     const struct hf_seal_header *sealed, size_t length)
 {
 	struct hf_member *m = hf_members_find(&s->members, sealed->sender.id);
-	const Holdfast__Datagram *d = hf_decode(s, s->plain, length);
+	const Holdfast__Datagram *d = hf_datagram_decode(s, s->plain, length);
 
 	if (d && sealed->sender.boot_id == s->self->identity.boot_id) {
 		s->counters.drop_replayed++; /* this node's own, sent back */
 	} else if (d && d->body_case == HOLDFAST__DATAGRAM__BODY_HELLO) {
-		take_hello(s, from, sealed, d);
+		handle_hello(s, from, sealed, d);
 	} else if (!d || sealed->is_unaddressed) {
 		s->counters.drop_undecodable++;
 	} else if (!m || m == s->self || m->identity.boot_id != sealed->sender.boot_id) {
 		s->counters.drop_unknown_boot++;
 		hf_handshake_challenge(s, from, &sealed->sender);
 	} else {
-		take_datagram(s, m, sealed, d);
+		handle_datagram(s, m, sealed, d);
 	}
 }
 
@@ -233,7 +234,7 @@ void hf_sync_receive(struct hf_sync *s, const struct hf_gossip_address *from, co
 		fault = hf_seal_open(&s->keys, s->settings.cluster, &s->self->identity, bytes,
 				     length, &sealed, s->plain, &plain);
 	if (fault == HF_SEAL_GOOD)
-		take_sealed(s, from, &sealed, plain);
+		handle_decrypted(s, from, &sealed, plain);
 	else
 		count_fault(s, from, sealed.sender.id, fault);
 }

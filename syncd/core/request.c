@@ -28,7 +28,7 @@ static const Holdfast__Datagram *open_request(struct hf_sync *s, const uint8_t *
 	if (!m || m == s->self || m->identity.boot_id != sealed->sender.boot_id ||
 	    !hf_member_accept_counter(m, sealed->counter))
 		return NULL;
-	return hf_decode(s, s->plain, plain);
+	return hf_datagram_decode(s, s->plain, plain);
 }
 
 bool hf_request_open(struct hf_sync *s, const uint8_t *bytes, size_t length, struct hf_us now,

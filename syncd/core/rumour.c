@@ -7,10 +7,10 @@
 #include "syncd/core/message.h"
 #include "syncd/core/state.h"
 
-#define TELL_FACTOR 4
-#define FANOUT	    3
-#define COALESCE    HF_MILLISECONDS(1)
-#define PULL_EVERY  HF_MILLISECONDS(250)
+#define RETRANSMIT_FACTOR 4
+#define FANOUT		  3
+#define COALESCE_DELAY	  HF_MILLISECONDS(1)
+#define PULL_INTERVAL	  HF_MILLISECONDS(250)
 
 static struct hf_rumour_queue *queue_of(struct hf_sync *s, const struct hf_member *m)
 {
@@ -28,18 +28,18 @@ void hf_rumour_start(struct hf_sync *s, struct hf_member *about, bool urgent)
 {
 	hf_rumour_stop(s, about);
 	about->rumour_urgent = urgent;
-	about->rumour_left = TELL_FACTOR * (uint32_t)ceil(log10(s->members.live_count + 2));
+	about->rumour_left = RETRANSMIT_FACTOR * (uint32_t)ceil(log10(s->members.live_count + 2));
 	TAILQ_INSERT_TAIL(queue_of(s, about), about, rumour);
 	if (!urgent || s->rumours.at_once.us != HF_NEVER)
 		return;
-	s->rumours.at_once = hf_time_after(s->now, COALESCE);
+	s->rumours.at_once = hf_time_after(s->now, COALESCE_DELAY);
 	hf_wake(s, s->rumours.at_once);
 }
 
 /* Adds what is known about a member if it fits into *room bytes, and subtracts its size from them.
  * False: it does not fit. */
-static bool add_rumour(struct hf_rumour_page *page, const struct hf_member *about, bool facts,
-		       size_t *room)
+static bool add_rumour(struct hf_rumour_page *page, const struct hf_member *about, bool with_facts,
+		       size_t *capacity)
 {
 	Holdfast__Member *m;
 	size_t size;
@@ -47,24 +47,24 @@ static bool add_rumour(struct hf_rumour_page *page, const struct hf_member *abou
 	if (page->count == HF_RUMOURS_MAX)
 		return false;
 	m = &page->members[page->count];
-	hf_claim_write(about, m, facts);
+	hf_claim_write(about, m, with_facts);
 	size = holdfast__member__get_packed_size(m) + 3; /* with its tag and length */
-	if (size > *room)
+	if (size > *capacity)
 		return false;
-	*room -= size;
+	*capacity -= size;
 	page->list[page->count++] = m;
 	return true;
 }
 
 static void fill_from(struct hf_rumour_queue *queue, const struct hf_member *to,
-		      struct hf_rumour_page *page, size_t *room)
+		      struct hf_rumour_page *page, size_t *capacity)
 {
 	struct hf_member *end = TAILQ_LAST(queue, hf_rumour_queue), *next;
 
 	for (struct hf_member *m = TAILQ_FIRST(queue); m; m = next) {
 		next = m == end ? NULL : TAILQ_NEXT(m, rumour);
 		if (m != to || m->state == HF_MEMBER_ALIVE) {
-			if (!add_rumour(page, m, m->state == HF_MEMBER_ALIVE, room))
+			if (!add_rumour(page, m, m->state == HF_MEMBER_ALIVE, capacity))
 				return;
 			TAILQ_REMOVE(queue, m, rumour);
 			if (--m->rumour_left)
@@ -74,43 +74,44 @@ static void fill_from(struct hf_rumour_queue *queue, const struct hf_member *to,
 }
 
 void hf_rumour_fill(struct hf_sync *s, const struct hf_member *to, struct hf_rumour_page *page,
-		    size_t room)
+		    size_t capacity)
 {
 	page->count = 0;
 	/* If this node considers the recipient suspect or dead, it tells it so first, so that it
 	 * can refute that (Lifeguard's buddy system). */
 	if (to->state != HF_MEMBER_ALIVE)
-		add_rumour(page, to, false, &room);
-	fill_from(&s->rumours.urgent, to, page, &room);
-	fill_from(&s->rumours.others, to, page, &room);
+		add_rumour(page, to, false, &capacity);
+	fill_from(&s->rumours.urgent, to, page, &capacity);
+	fill_from(&s->rumours.others, to, page, &capacity);
 }
 
-void hf_rumours_turn(struct hf_sync *s)
+void hf_rumours_tick(struct hf_sync *s)
 {
 	if (s->now.us >= s->rumours.at_once.us) {
 		s->rumours.at_once.us = HF_NEVER;
 		for (int i = 0; i < FANOUT && s->members.live_count; i++)
-			hf_send(s,
+			hf_send_to_member(
+				s,
 				s->members.live[hf_random_below(&s->random, s->members.live_count)],
 				NULL);
 	}
 	hf_wake(s, s->rumours.at_once);
 }
 
-void hf_pull_ask(struct hf_sync *s, struct hf_member *from)
+void hf_state_pull_send(struct hf_sync *s, struct hf_member *from)
 {
 	Holdfast__StatePull pull = HOLDFAST__STATE_PULL__INIT;
 
 	if (s->now.us < s->knowledge.next_pull.us)
 		return;
-	s->knowledge.next_pull = hf_time_after(s->now, PULL_EVERY);
+	s->knowledge.next_pull = hf_time_after(s->now, PULL_INTERVAL);
 	/* The digests cover live members only. A new node also needs the others, so it asks for
 	 * all. */
 	if (s->knowledge.was_equal) {
 		pull.groups.data = (uint8_t *)s->members.group;
 		pull.groups.len = sizeof(s->members.group);
 	}
-	hf_send(s, from, &pull.base);
+	hf_send_to_member(s, from, &pull.base);
 }
 
 /* Whether the asker has the same digest of the member's group as this node. */
@@ -126,28 +127,30 @@ static bool knows_group(const struct hf_sync *s, const Holdfast__StatePull *pull
 	return theirs == s->members.group[group];
 }
 
-bool hf_pulls_too_soon(const struct hf_sync *s, struct hf_us *last, struct hf_us every)
+bool hf_pull_is_too_soon(const struct hf_sync *s, struct hf_us *last, struct hf_us interval)
 {
-	if (last->us && s->now.us - last->us < every.us / 2)
+	if (last->us && s->now.us - last->us < interval.us / 2)
 		return true;
 	*last = s->now;
 	return false;
 }
 
-void hf_pull_answer(struct hf_sync *s, struct hf_member *asker, const Holdfast__StatePull *pull)
+void hf_state_pull_answer(struct hf_sync *s, struct hf_member *requester,
+			  const Holdfast__StatePull *pull)
 {
 	uint32_t i = 0;
 
-	if (hf_pulls_too_soon(s, &asker->last_state_pull, PULL_EVERY))
+	if (hf_pull_is_too_soon(s, &requester->last_state_pull, PULL_INTERVAL))
 		return;
 	while (i < s->members.count) {
 		struct hf_rumour_page page = { .count = 0 };
-		size_t room = hf_body_room(s);
+		size_t capacity = hf_body_capacity(s);
 
-		while (i < s->members.count && (knows_group(s, pull, s->members.all[i]) ||
-						add_rumour(&page, s->members.all[i], true, &room)))
+		while (i < s->members.count &&
+		       (knows_group(s, pull, s->members.all[i]) ||
+			add_rumour(&page, s->members.all[i], true, &capacity)))
 			i++;
 		if (page.count)
-			hf_send_rumours(s, asker, &page);
+			hf_send_rumours(s, requester, &page);
 	}
 }

@@ -32,17 +32,18 @@ struct hf_rumour_page {
 
 /* Fills a page with rumours for a member, up to `room` bytes. */
 void hf_rumour_fill(struct hf_sync *s, const struct hf_member *to, struct hf_rumour_page *page,
-		    size_t room);
-void hf_rumours_turn(struct hf_sync *s);
+		    size_t capacity);
+void hf_rumours_tick(struct hf_sync *s);
 
 /* Asks a member for the states that differ, unless this node has asked one a moment ago. */
-void hf_pull_ask(struct hf_sync *s, struct hf_member *from);
+void hf_state_pull_send(struct hf_sync *s, struct hf_member *from);
 
 /* Sends all members of the groups that differ, with their facts, in as many datagrams as needed. */
-void hf_pull_answer(struct hf_sync *s, struct hf_member *asker, const Holdfast__StatePull *pull);
+void hf_state_pull_answer(struct hf_sync *s, struct hf_member *requester,
+			  const Holdfast__StatePull *pull);
 
 /* Whether to ignore a request, because it follows the one at *last sooner than any syncd would send
  * it. `every` is the interval at which a syncd asks. If false, *last is set to the current time. */
-bool hf_pulls_too_soon(const struct hf_sync *s, struct hf_us *last, struct hf_us every);
+bool hf_pull_is_too_soon(const struct hf_sync *s, struct hf_us *last, struct hf_us interval);
 
 #endif

@@ -10,7 +10,7 @@
 #include "lib/base/lateness.h"
 #include "lib/packet/siphash.h"
 #include "syncd/core/agenda.h"
-#include "syncd/core/health.h"
+#include "syncd/core/local_health.h"
 #include "syncd/core/output.h"
 #include "syncd/core/owners.h"
 #include "syncd/core/random.h"
@@ -161,7 +161,7 @@ struct hf_sync {
 	uint32_t unconfirmed;	  /* exchanges */
 	struct hf_us next_forget; /* of members */
 	struct hf_knowledge knowledge;
-	struct hf_health health;
+	struct hf_local_health health;
 	struct hf_rumours rumours;
 	struct hf_prober prober;
 	struct hf_large_ping large_ping;

@@ -59,7 +59,7 @@ static void start_timers(struct hf_sync *s)
 	s->next_forget = s->notices.next_expiry = s->now;
 	s->view.since = s->view.disturbed = s->now;
 	s->deadline = s->now;
-	hf_large_ping_start(s);
+	hf_large_ping_init(s);
 }
 
 struct hf_sync *hf_sync_new(const struct hf_sync_settings *settings,
@@ -80,7 +80,7 @@ struct hf_sync *hf_sync_new(const struct hf_sync_settings *settings,
 	hf_random_seed(&s->random, settings->seed);
 	TAILQ_INIT(&s->rumours.urgent);
 	TAILQ_INIT(&s->rumours.others);
-	hf_health_init(&s->health);
+	hf_local_health_init(&s->health);
 	s->view.now.replicas = settings->replicas;
 	s->view.settled = true;
 	s->store = hf_record_store_new(settings->max_records);
@@ -125,22 +125,22 @@ void hf_sync_turn(struct hf_sync *s, struct hf_us now)
 	 * yet. */
 	if (hf_timer_is_late(hf_us_to_ms(due), hf_us_to_ms(now))) {
 		hf_clock_on_late_tick(s, due);
-		hf_prober_excuse(s, due);
+		hf_prober_extend_deadlines(s, due);
 		hf_join_extend_deadlines(s, due);
 		hf_lookups_extend_deadlines(s, due);
 		hf_fetch_extend_deadlines(s, due);
 	}
 	hf_join_tick(s);
-	hf_prober_turn(s);
-	hf_large_ping_turn(s);
-	hf_membership_turn(s);
+	hf_prober_tick(s);
+	hf_large_ping_tick(s);
+	hf_membership_tick(s);
 	hf_fetch_tick(s);
 	hf_view_tick(s);
 	hf_agenda_turn(s);
 	hf_records_tick(s);
 	hf_lookups_tick(s);
 	hf_kv_gossip_tick(s);
-	hf_rumours_turn(s);
+	hf_rumours_tick(s);
 }
 
 void hf_sync_set_self(struct hf_sync *s, uint64_t config, uint64_t tables, uint32_t weight,
@@ -158,7 +158,7 @@ void hf_sync_set_self(struct hf_sync *s, uint64_t config, uint64_t tables, uint3
 		f->tables = tables;
 		f->weight = weight;
 		hf_self_changed(s);
-		s->output.owners(s->output.node);
+		s->output.owners_changed(s->output.node);
 	}
 	hf_readiness_set(s, s->joiner.readiness);
 }
@@ -174,7 +174,7 @@ void hf_sync_set_can_announce(struct hf_sync *s, bool can_announce, uint64_t lac
 	facts->can_announce = can_announce;
 	facts->lacking_vips = lacks;
 	hf_self_changed(s);
-	s->output.owners(s->output.node);
+	s->output.owners_changed(s->output.node);
 }
 
 void hf_sync_set_homes(struct hf_sync *s, uint64_t homes, uint32_t protocol, struct hf_us now)
@@ -185,7 +185,7 @@ void hf_sync_set_homes(struct hf_sync *s, uint64_t homes, uint32_t protocol, str
 	s->self->facts.homes = homes;
 	s->self->facts.protocol_most = protocol;
 	hf_self_changed(s);
-	s->output.owners(s->output.node);
+	s->output.owners_changed(s->output.node);
 }
 
 void hf_sync_set_seeds(struct hf_sync *s, const struct hf_gossip_address *seeds, uint32_t count)
@@ -208,7 +208,7 @@ void hf_sync_move(struct hf_sync *s, const struct hf_gossip_address *endpoint, u
 	s->settings.endpoint = s->self->facts.endpoint = *endpoint;
 	s->settings.datagram_size = datagram;
 	hf_self_changed(s);
-	s->output.owners(s->output.node);
+	s->output.owners_changed(s->output.node);
 }
 
 uint32_t hf_sync_room(const struct hf_sync *s)
@@ -243,8 +243,8 @@ const char *hf_readiness_name(enum hf_readiness readiness)
 void hf_sync_begin_new_life(struct hf_sync *s, struct hf_us now)
 {
 	s->now = now;
-	hf_self_begins_new_life(s);
-	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_NEW_LIFE });
+	hf_self_renew_boot_id(s);
+	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_NEW_BOOT_ID });
 }
 
 struct hf_stamp hf_sync_clock(const struct hf_sync *s, struct hf_us now)

@@ -179,7 +179,7 @@ static void change_view(struct hf_sync *s)
 	v->gave_up = false;
 	hf_exchanges_restart(s);
 	hf_channels_flush_soon(s);
-	s->output.owners(s->output.node);
+	s->output.owners_changed(s->output.node);
 	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_VIEW });
 }
 
@@ -260,8 +260,8 @@ static void end_hand_over(struct hf_sync *s, const char *reason)
 	v->previous = NULL;
 	v->gave_up = reason != NULL;
 	drop_foreign_shards(s);
-	s->output.owners(s->output.node);
-	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_SETTLED, .why = reason });
+	s->output.owners_changed(s->output.node);
+	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_SETTLED, .reason = reason });
 }
 
 /* Whether a previous owner is lost (member.h). `previous` is kept while it is, because if no other
@@ -289,7 +289,7 @@ static void update_lost_owners(struct hf_sync *s)
 		s->view.has_lost = has_lost_owner(s);
 	hf_wake(s, s->view.look);
 	if (had && !s->view.has_lost)
-		s->output.owners(s->output.node);
+		s->output.owners_changed(s->output.node);
 }
 
 void hf_view_tick(struct hf_sync *s)

@@ -51,9 +51,9 @@ static void take_event(void *context, const struct hf_event *event)
 	switch (event->kind) {
 	case HF_EVENT_MEMBER:
 		sim_note(node->sim, "%s: %s %s -> %s%s%s", node->name, who,
-			 hf_member_state_name(event->before),
-			 hf_member_state_name(event->member->state), event->why ? ": " : "",
-			 event->why ? event->why : "");
+			 hf_member_state_name(event->old_state),
+			 hf_member_state_name(event->member->state), event->reason ? ": " : "",
+			 event->reason ? event->reason : "");
 		break;
 	case HF_EVENT_READINESS:
 		sim_note(node->sim, "%s: %s", node->name,
@@ -64,12 +64,12 @@ static void take_event(void *context, const struct hf_event *event)
 			 hf_sync_epoch(node->sync), node->sync->view.now.count);
 		break;
 	case HF_EVENT_SETTLED:
-		sim_note(node->sim, "%s: handed over%s%s", node->name, event->why ? ", " : "",
-			 event->why ? event->why : "");
+		sim_note(node->sim, "%s: handed over%s%s", node->name, event->reason ? ", " : "",
+			 event->reason ? event->reason : "");
 		break;
 	default:
 		sim_note(node->sim, "%s: event %d about %s %s", node->name, event->kind, who,
-			 event->why ? event->why : "");
+			 event->reason ? event->reason : "");
 	}
 	if (node->sim->on_event)
 		node->sim->on_event(node, event);
@@ -124,10 +124,10 @@ struct hf_sync_output sim_output_of(struct sim_node *node)
 		.fetch = sim_fetch,
 		.node = node,
 		.event = take_event,
-		.told = take_told,
+		.lookup_done = take_told,
 		.record = take_record,
 		.notice = take_notice,
-		.owners = take_owners,
+		.owners_changed = take_owners,
 		.export_again = take_again,
 	};
 }

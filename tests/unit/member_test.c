@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "syncd/core/health.h"
+#include "syncd/core/local_health.h"
 #include "syncd/core/random.h"
 #include "tests/unit/unit.h"
 
@@ -138,31 +138,31 @@ static void ids(void **state)
 
 static void health(void **state)
 {
-	struct hf_health h;
+	struct hf_local_health h;
 	struct hf_us calm;
 
 	(void)state;
-	hf_health_init(&h);
-	calm = hf_health_timeout(&h);
+	hf_local_health_init(&h);
+	calm = hf_local_health_timeout(&h);
 	assert_true(calm.us >= HF_MILLISECONDS(50).us);
-	assert_true(hf_health_evidence(&h) > 1.4 && hf_health_evidence(&h) < 1.6);
+	assert_true(hf_local_health_evidence(&h) > 1.4 && hf_local_health_evidence(&h) < 1.6);
 	/* One in five pings lost, both ways: 36 %. Each proves less. */
 	for (int i = 0; i < 2000; i++)
-		hf_health_ping(&h, i * 37 % 100 >= 36);
-	assert_true(hf_health_evidence(&h) > 0.3 && hf_health_evidence(&h) < 0.65);
-	hf_health_bad(&h, 3);
-	assert_true(hf_health_timeout(&h).us == 4 * calm.us);
+		hf_local_health_count_ping(&h, i * 37 % 100 >= 36);
+	assert_true(hf_local_health_evidence(&h) > 0.3 && hf_local_health_evidence(&h) < 0.65);
+	hf_local_health_worsen(&h, 3);
+	assert_true(hf_local_health_timeout(&h).us == 4 * calm.us);
 	for (int i = 0; i < 10; i++)
-		hf_health_good(&h);
-	assert_true(hf_health_timeout(&h).us == calm.us);
-	hf_health_bad(&h, 1000);
+		hf_local_health_improve(&h);
+	assert_true(hf_local_health_timeout(&h).us == calm.us);
+	hf_local_health_worsen(&h, 1000);
 	assert_int_equal(h.awareness, HF_AWARENESS_MAX);
 	/* A slow network is waited for. */
-	hf_health_init(&h);
+	hf_local_health_init(&h);
 	for (int i = 0; i < 100; i++)
-		hf_health_round_trip(&h, HF_MILLISECONDS(80 + i % 20));
-	assert_true(hf_health_timeout(&h).us > HF_MILLISECONDS(100).us);
-	assert_true(hf_health_timeout(&h).us < HF_MILLISECONDS(200).us);
+		hf_local_health_add_rtt(&h, HF_MILLISECONDS(80 + i % 20));
+	assert_true(hf_local_health_timeout(&h).us > HF_MILLISECONDS(100).us);
+	assert_true(hf_local_health_timeout(&h).us < HF_MILLISECONDS(200).us);
 }
 
 int main(void)

@@ -3,7 +3,7 @@
  * Lets overrides and holds follow their servers through an edit (lib/config/edit.h).
  *
  * Each node does this when it loads the edit, which may be days after the others. So all steps can
- * be repeated, and none outranks a later decision (notice_kinds.h):
+ * be repeated, and none outranks a later decision (kv_kinds.h):
  *
  *	- An override is copied to its server's new target, and so is a tombstone.
  *	- It stays in force under its former target, for nodes that have not loaded the edit.

@@ -5,7 +5,7 @@
  * are the backends and lbctl. The shared values of a configuration file are a number, its text,
  * from which its pools follow (layout.c).
  *
- * The rule is that of lib/cluster/notice_kinds.h. verdict.c checks it against a record of all
+ * The rule is that of lib/cluster/kv_kinds.h. verdict.c checks it against a record of all
  * decisions, which knows nothing of versions or clocks: only who had heard of which.
  */
 #ifndef HF_TESTS_SIM_STATE_WORLD_H

@@ -8,8 +8,8 @@
  * of pings that healthy members left unanswered. It determines how much one more unanswered ping
  * proves.
  */
-#ifndef HF_SYNC_HEALTH_H
-#define HF_SYNC_HEALTH_H
+#ifndef HF_SYNCD_LOCAL_HEALTH_H
+#define HF_SYNCD_LOCAL_HEALTH_H
 
 #include <stdbool.h>
 
@@ -17,25 +17,25 @@
 
 #define HF_AWARENESS_MAX 8
 
-struct hf_health {
+struct hf_local_health {
 	uint32_t awareness; /* 0: healthy */
 	double loss;
 	struct hf_us round_trip, variation; /* of pings, smoothed (RFC 6298) */
 };
 
-void hf_health_init(struct hf_health *health);
+void hf_local_health_init(struct hf_local_health *health);
 
-void hf_health_good(struct hf_health *health);
-void hf_health_bad(struct hf_health *health, uint32_t by);
+void hf_local_health_improve(struct hf_local_health *health);
+void hf_local_health_worsen(struct hf_local_health *health, uint32_t amount);
 
 /* Takes the outcome of a ping: answered in time, or not. */
-void hf_health_ping(struct hf_health *health, bool answered);
-void hf_health_round_trip(struct hf_health *health, struct hf_us took);
+void hf_local_health_count_ping(struct hf_local_health *health, bool answered);
+void hf_local_health_add_rtt(struct hf_local_health *health, struct hf_us elapsed);
 
 /* How long to wait for an answer. */
-struct hf_us hf_health_timeout(const struct hf_health *health);
+struct hf_us hf_local_health_timeout(const struct hf_local_health *health);
 
 /* The weight of an unanswered ping as evidence, in powers of ten: 1 if one in ten gets lost. */
-double hf_health_evidence(const struct hf_health *health);
+double hf_local_health_evidence(const struct hf_local_health *health);
 
 #endif
