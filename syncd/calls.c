@@ -11,45 +11,45 @@
 
 #define CALLS_MAX   256
 #define PATIENCE_MS 20000 /* commands may give up sooner */
-#define AGAIN_MS    10
+#define RETRY_MS    10
 #define TRIES_MAX   200
 
-struct hf_calling {
+struct hf_pending_call {
 	struct hf_tcp tcp;
 	struct hf_calls *calls;
-	LIST_ENTRY(hf_calling) link;
+	LIST_ENTRY(hf_pending_call) link;
 	struct hf_call *call;
 	struct hf_call_request request;
 	uint32_t ticket, tries;
-	struct hf_connection *asker;
+	struct hf_connection *client;
 };
 
-static void end_call(struct hf_calling *c)
+static void end_call(struct hf_pending_call *c)
 {
 	LIST_REMOVE(c, link);
 	c->calls->count--;
 	free(c->call);
-	hf_tcp_end(&c->tcp);
+	hf_tcp_close(&c->tcp);
 }
 
-void hf_calls_refuse(struct hf_connection *asker, uint32_t ticket, const char *why)
+void hf_calls_refuse(struct hf_connection *client, uint32_t ticket, const char *reason)
 {
 	Holdfast__CallAnswer body = HOLDFAST__CALL_ANSWER__INIT;
 
 	body.ticket = ticket;
-	body.error = (char *)why;
-	hf_connection_send_body(asker, &body.base);
+	body.error = (char *)reason;
+	hf_connection_send_body(client, &body.base);
 }
 
-static void fail_call(void *calling, int err)
+static void fail_call(void *pending, int err)
 {
-	struct hf_calling *c = calling;
-	const char *why = err == UV_EOF	    ? HF_PROGRAM_SILENT
-			  : err == -ETIME   ? "it has not answered in time"
-			  : err == -EBADMSG ? "its answer was not authentic"
-					    : uv_strerror(err);
+	struct hf_pending_call *c = pending;
+	const char *reason = err == UV_EOF     ? HF_PROGRAM_SILENT
+			     : err == -ETIME   ? "it has not answered in time"
+			     : err == -EBADMSG ? "its answer was not authentic"
+					       : uv_strerror(err);
 
-	hf_calls_refuse(c->asker, c->ticket, why);
+	hf_calls_refuse(c->client, c->ticket, reason);
 	end_call(c);
 }
 
@@ -58,31 +58,31 @@ _Static_assert(HF_CALL_ANSWER_MAX + 64 <= HF_PACKET_MAX, "every answer fits a pa
 /* Passes the answer to the client, or tries again soon if the client can't take it now. */
 static void deliver_answer(uv_timer_t *timer)
 {
-	struct hf_calling *c = timer->data;
+	struct hf_pending_call *c = timer->data;
 	Holdfast__CallAnswer body = HOLDFAST__CALL_ANSWER__INIT;
 
 	body.ticket = c->ticket;
 	body.message = (ProtobufCBinaryData){ c->call->length, c->call->answer };
-	if (hf_connection_send_body(c->asker, &body.base) == 0 || ++c->tries == TRIES_MAX)
+	if (hf_connection_send_body(c->client, &body.base) == 0 || ++c->tries == TRIES_MAX)
 		end_call(c);
 	else
-		uv_timer_start(timer, deliver_answer, AGAIN_MS, 0);
+		uv_timer_start(timer, deliver_answer, RETRY_MS, 0);
 }
 
-static void on_call_bytes(void *calling, const uint8_t *bytes, size_t length)
+static void on_call_bytes(void *pending, const uint8_t *bytes, size_t length)
 {
-	struct hf_calling *c = calling;
-	int taken = hf_call_receive(c->call, bytes, length);
+	struct hf_pending_call *c = pending;
+	int result = hf_call_receive(c->call, bytes, length);
 
-	if (taken < 0) {
-		fail_call(c, taken);
-	} else if (taken) {
+	if (result < 0) {
+		fail_call(c, result);
+	} else if (result) {
 		uv_read_stop((uv_stream_t *)&c->tcp.handle);
 		deliver_answer(&c->tcp.timer);
 	}
 }
 
-static const char *why_not(int err)
+static const char *describe_error(int err)
 {
 	switch (err) {
 	case -ENOENT:
@@ -96,40 +96,41 @@ static const char *why_not(int err)
 	}
 }
 
-void hf_calls_make(struct hf_calls *calls, const Holdfast__CallAsk *ask,
-		   struct hf_connection *asker)
+void hf_calls_start(struct hf_calls *calls, const Holdfast__CallAsk *request,
+		    struct hf_connection *client)
 {
-	struct hf_calling *c = calls->count < CALLS_MAX ? calloc(1, sizeof(*c)) : NULL;
+	struct hf_pending_call *c = calls->count < CALLS_MAX ? calloc(1, sizeof(*c)) : NULL;
 	int err = calls->count < CALLS_MAX ? -ENOMEM : -EAGAIN;
 
 	if (c)
-		err = hf_call_new(calls->host->sync, ask->node, ask->program, ask->message.data,
-				  ask->message.len, hf_now_us(), &c->call, &c->request);
+		err = hf_call_new(calls->syncd->sync, request->node, request->program,
+				  request->message.data, request->message.len, hf_now_us(),
+				  &c->call, &c->request);
 	if (err) {
 		free(c);
-		hf_calls_refuse(asker, ask->ticket, why_not(err));
+		hf_calls_refuse(client, request->ticket, describe_error(err));
 		return;
 	}
 	c->calls = calls;
-	c->ticket = ask->ticket;
-	c->asker = asker;
-	c->tcp = (struct hf_tcp){ .take = on_call_bytes, .fail = fail_call };
-	hf_tcp_init(&c->tcp, &calls->host->loop);
-	hf_tcp_limit(&c->tcp, PATIENCE_MS);
+	c->ticket = request->ticket;
+	c->client = client;
+	c->tcp = (struct hf_tcp){ .on_data = on_call_bytes, .on_error = fail_call };
+	hf_tcp_init(&c->tcp, &calls->syncd->loop);
+	hf_tcp_set_timeout(&c->tcp, PATIENCE_MS);
 	LIST_INSERT_HEAD(&calls->all, c, link);
 	calls->count++;
-	err = hf_tcp_ask(&c->tcp, &c->request.to, c->request.bytes, c->request.length);
+	err = hf_tcp_send_request(&c->tcp, &c->request.to, c->request.bytes, c->request.length);
 	if (err)
 		fail_call(c, err);
 }
 
-void hf_calls_cancel(struct hf_calls *calls, const struct hf_connection *asker)
+void hf_calls_cancel(struct hf_calls *calls, const struct hf_connection *client)
 {
-	struct hf_calling *next;
+	struct hf_pending_call *next;
 
-	for (struct hf_calling *c = LIST_FIRST(&calls->all); c; c = next) {
+	for (struct hf_pending_call *c = LIST_FIRST(&calls->all); c; c = next) {
 		next = LIST_NEXT(c, link);
-		if (c->asker == asker)
+		if (c->client == client)
 			end_call(c);
 	}
 }

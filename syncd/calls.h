@@ -7,24 +7,24 @@
 
 #include "lib/socket/server.h"
 #include "proto/node.pb-c.h"
-#include "syncd/host.h"
+#include "syncd/daemon_state.h"
 
 /* The calls in progress. Starts zeroed, except for the host. */
 struct hf_calls {
-	struct hf_host *host;
-	LIST_HEAD(, hf_calling) all;
+	struct hf_syncd *syncd;
+	LIST_HEAD(, hf_pending_call) all;
 	uint32_t count;
 };
 
 /* Starts a call, and sends its answer or its error to `asker`, now or later. The caller keeps
  * `ask`, and may free it afterwards. */
-void hf_calls_make(struct hf_calls *calls, const Holdfast__CallAsk *ask,
-		   struct hf_connection *asker);
+void hf_calls_start(struct hf_calls *calls, const Holdfast__CallAsk *request,
+		    struct hf_connection *client);
 
 /* Answers a call with a text that says why it has failed. */
-void hf_calls_refuse(struct hf_connection *asker, uint32_t ticket, const char *why);
+void hf_calls_refuse(struct hf_connection *client, uint32_t ticket, const char *reason);
 
 /* Ends the asker's calls, without an answer. */
-void hf_calls_cancel(struct hf_calls *calls, const struct hf_connection *asker);
+void hf_calls_cancel(struct hf_calls *calls, const struct hf_connection *client);
 
 #endif

@@ -26,7 +26,7 @@
 #include "lib/socket/program.h"
 #include "lib/base/step.h"
 #include "lib/version.h"
-#include "syncd/host.h"
+#include "syncd/daemon_state.h"
 #include "syncd/node_socket.h"
 #include "syncd/seed_listener.h"
 #include "syncd/seeds.h"
@@ -38,15 +38,17 @@
 /* The number of records that a node may hold, per flow in its own table. With R owners for each
  * shard, a node holds about R times as many records as it has flows. The rest is for the time when
  * other nodes are down. */
-#define RECORDS_A_FLOW 4
+#define RECORDS_PER_FLOW 4
 /* Bytes that fit Ethernet's MTU over IPv6. */
 #define DATAGRAM_USUAL 1452
 /* Any routable address (from RFC 5737): only used to look up the route, and nothing is sent
  * there. */
-static const struct hf_gossip_address somewhere = { { .word = { 0x010200c0 }, .family = 4 }, 9 };
+static const struct hf_gossip_address route_probe_target = {
+	{ .word = { 0x010200c0 }, .family = 4 }, 9
+};
 
 struct daemon {
-	struct hf_host host;
+	struct hf_syncd syncd;
 	struct hf_daemon_options options;
 	struct hf_gossip_address endpoint;
 	struct hf_signals signals;
@@ -66,16 +68,16 @@ struct daemon {
 static int read_keys(const struct hf_config *config, struct hf_seal_keys *keys)
 {
 	struct hf_key_ring ring;
-	char why[512];
+	char error[512];
 	int err;
 
 	if (config->cluster.insecure) {
 		hf_warning("cluster.insecure: anyone can read and forge gossip; for trials only");
 		hf_key_ring_insecure(&ring);
 	} else {
-		err = hf_key_ring_read(config->cluster.key_file, &ring, why, sizeof(why));
+		err = hf_key_ring_read(config->cluster.key_file, &ring, error, sizeof(error));
 		if (err) {
-			hf_error("%s", why);
+			hf_error("%s", error);
 			return err;
 		}
 		if (hf_key_file_is_readable_by(config->cluster.key_file, HF_GROUP_READERS))
@@ -102,9 +104,9 @@ static int read_keys(const struct hf_config *config, struct hf_seal_keys *keys)
 static int find_default_route(const struct hf_config *config, struct hf_seed_route *route)
 {
 	const bool is_only_seed = route->own_count && config->cluster.seed_count == 1;
-	int err = hf_udp_find_route(&somewhere, &route->source, &route->datagram);
+	int err = hf_udp_find_route(&route_probe_target, &route->source, &route->datagram_size);
 
-	route->datagram = DATAGRAM_USUAL;
+	route->datagram_size = DATAGRAM_USUAL;
 	if ((err || !hf_address_is_routable(&route->source)) && is_only_seed) {
 		route->source = route->own[0];
 		return 0;
@@ -116,12 +118,12 @@ static int find_default_route(const struct hf_config *config, struct hf_seed_rou
  * address of the route to a seed, or else of the default route. */
 static int find_endpoint(struct daemon *d, struct hf_seed_route *route)
 {
-	int err = hf_seeds_find_route(d->host.config, route);
+	int err = hf_seeds_find_route(d->syncd.config, route);
 
 	if (err)
-		err = find_default_route(d->host.config, route);
-	d->endpoint.port = d->host.config->cluster.port;
-	d->endpoint.address = d->host.config->node.gossip_address;
+		err = find_default_route(d->syncd.config, route);
+	d->endpoint.port = d->syncd.config->cluster.port;
+	d->endpoint.address = d->syncd.config->node.gossip_address;
 	if (d->endpoint.address.family)
 		return 0;
 	if (err || !hf_address_is_routable(&route->source)) {
@@ -135,14 +137,14 @@ static int find_endpoint(struct daemon *d, struct hf_seed_route *route)
 }
 
 /* Moves gossip to this node's address in cluster.seeds, unless others know the present one. */
-static void on_greeted_at_seed(void *context, const struct hf_gossip_address *from, int fd)
+static void on_hello_at_seed(void *context, const struct hf_gossip_address *from, int fd)
 {
 	struct daemon *d = context;
 	const struct hf_gossip_address *seed = &d->seed_listener.endpoint;
 	uint32_t datagram = DATAGRAM_USUAL;
 	struct hf_address source;
 
-	if (!hf_sync_is_unknown(d->host.sync)) {
+	if (!hf_sync_is_unknown(d->syncd.sync)) {
 		hf_warning("the node at %s can't join by the seed %s, because the cluster knows "
 			   "this node at %s; put that address first in its cluster.seeds",
 			   HF_ENDPOINT_STR(&from->address, from->port),
@@ -155,7 +157,7 @@ static void on_greeted_at_seed(void *context, const struct hf_gossip_address *fr
 	hf_udp_replace(&d->udp, fd);
 	hf_udp_find_route(from, &source, &datagram);
 	d->endpoint = *seed;
-	hf_sync_move(d->host.sync, seed, datagram, hf_now_us());
+	hf_sync_move(d->syncd.sync, seed, datagram, hf_now_us());
 	hf_seeds_reload(&d->seeds);
 	hf_notice("now gossiping at the seed %s, because the node at %s looks for this one there",
 		  HF_ENDPOINT_STR(&seed->address, seed->port),
@@ -164,14 +166,14 @@ static void on_greeted_at_seed(void *context, const struct hf_gossip_address *fr
 
 static void listen_at_own_seed(struct daemon *d, const struct hf_seed_route *route)
 {
-	const struct hf_config *config = d->host.config;
+	const struct hf_config *config = d->syncd.config;
 	const struct hf_address *seed = hf_seeds_find_unserved(config, route, &d->endpoint.address);
 
 	if (!seed || config->node.gossip_address.family)
 		return;
-	d->seed_listener = (struct hf_seed_listener){ .host = &d->host,
+	d->seed_listener = (struct hf_seed_listener){ .syncd = &d->syncd,
 						      .endpoint = { *seed, d->endpoint.port },
-						      .on_greeted = on_greeted_at_seed,
+						      .on_hello = on_hello_at_seed,
 						      .context = d };
 	hf_seed_listener_open(&d->seed_listener);
 }
@@ -179,7 +181,7 @@ static void listen_at_own_seed(struct daemon *d, const struct hf_seed_route *rou
 /* Warns if syncd's user could not read a file again. */
 static void check_files(const struct daemon *d)
 {
-	const char *path = d->host.config->cluster.key_file;
+	const char *path = d->syncd.config->cluster.key_file;
 
 	if (path && access(path, R_OK) < 0)
 		hf_warning("syncd's user can't read %s, so a reload will fail; `chgrp` it to that "
@@ -190,18 +192,18 @@ static void check_files(const struct daemon *d)
 			   d->options.config_path);
 }
 
-static int make_core(struct daemon *d, const struct hf_seal_keys *keys, uint32_t datagram)
+static int create_core(struct daemon *d, const struct hf_seal_keys *keys, uint32_t datagram)
 {
 	struct hf_sync_output output = hf_node_socket_output(&d->nodes);
 	struct hf_sync_settings settings = {
-		.name = d->host.config->node.name,
+		.name = d->syncd.config->node.name,
 		.version = HF_VERSION,
 		.endpoint = d->endpoint,
-		.cluster = hf_sync_cluster_id(d->host.config->cluster.name),
-		.replicas = d->host.config->cluster.owners,
-		.weight = d->host.config->node.weight,
+		.cluster = hf_sync_cluster_id(d->syncd.config->cluster.name),
+		.replicas = d->syncd.config->cluster.owners,
+		.weight = d->syncd.config->node.weight,
 		.datagram_size = datagram,
-		.max_records = (uint64_t)d->host.config->flows * RECORDS_A_FLOW,
+		.max_records = (uint64_t)d->syncd.config->flows * RECORDS_PER_FLOW,
 		.stamp = hf_stamp_from_wall_clock(),
 		.join_timeout = JOIN_TIMEOUT,
 		.snapshot_timeout = SNAPSHOT_TIMEOUT,
@@ -209,23 +211,23 @@ static int make_core(struct daemon *d, const struct hf_seal_keys *keys, uint32_t
 
 	output.udp = &d->udp;
 	output.datagram = hf_udp_send;
-	output.unfragmented_datagram = hf_udp_send_whole;
+	output.unfragmented_datagram = hf_udp_send_unfragmented;
 	output.streams = &d->streams;
 	output.fetch = hf_streams_fetch;
 	randombytes_buf(&settings.boot_id, sizeof(settings.boot_id));
 	randombytes_buf(&settings.seed, sizeof(settings.seed));
 	randombytes_buf(settings.token_key, sizeof(settings.token_key));
 	settings.boot_id |= 1; /* not 0 */
-	d->host.sync = hf_sync_new(&settings, keys, &output, hf_now_us());
-	if (!d->host.sync)
+	d->syncd.sync = hf_sync_new(&settings, keys, &output, hf_now_us());
+	if (!d->syncd.sync)
 		hf_error("out of memory");
-	return d->host.sync ? 0 : -ENOMEM;
+	return d->syncd.sync ? 0 : -ENOMEM;
 }
 
 /* A machine that was started from a snapshot is noticed when its wall clock is corrected. If an
  * operator has set the clock instead, beginning a new life does no harm. */
 #define WALL_LEAP_MS 2000
-static void look_at_wall(struct daemon *d)
+static void check_wall_clock(struct daemon *d)
 {
 	struct timespec wall, running;
 	int64_t ahead;
@@ -234,9 +236,9 @@ static void look_at_wall(struct daemon *d)
 	clock_gettime(CLOCK_BOOTTIME, &running);
 	ahead = (wall.tv_sec - running.tv_sec) * 1000 + (wall.tv_nsec - running.tv_nsec) / 1000000;
 	if (d->wall_ahead && llabs(ahead - d->wall_ahead) > WALL_LEAP_MS)
-		hf_sync_begin_new_life(d->host.sync, hf_now_us());
+		hf_sync_begin_new_life(d->syncd.sync, hf_now_us());
 	d->wall_ahead = ahead;
-	hf_sync_set_wall(d->host.sync, hf_stamp_from_wall_clock(), hf_now_us());
+	hf_sync_set_wall(d->syncd.sync, hf_stamp_from_wall_clock(), hf_now_us());
 }
 
 static void on_core_timer(uv_timer_t *timer)
@@ -244,21 +246,21 @@ static void on_core_timer(uv_timer_t *timer)
 	HF_TIMED_STEP("doing periodic work");
 	struct daemon *d = timer->data;
 
-	look_at_wall(d);
-	hf_sync_turn(d->host.sync, hf_now_us());
+	check_wall_clock(d);
+	hf_sync_turn(d->syncd.sync, hf_now_us());
 }
 
 /* Completes what the calls of the core since the last wait have left to do. */
 static void before_waiting(uv_prepare_t *prepare)
 {
 	struct daemon *d = prepare->data;
-	const struct hf_sync *sync = d->host.sync;
+	const struct hf_sync *sync = d->syncd.sync;
 	int64_t wait;
 
-	hf_node_socket_settle(&d->nodes);
+	hf_node_socket_flush(&d->nodes);
 	if (d->stopping && sync->joiner.readiness == HF_GONE)
-		uv_stop(&d->host.loop);
-	uv_update_time(&d->host.loop);
+		uv_stop(&d->syncd.loop);
+	uv_update_time(&d->syncd.loop);
 	wait = sync->deadline.us - hf_now_us().us;
 	if (sync->deadline.us == HF_NEVER)
 		uv_timer_stop(&d->timer);
@@ -277,21 +279,21 @@ static const struct hf_fixed_key fixed_keys[] = {
 	{ .name = NULL },
 };
 
-static void put_in_force(struct daemon *d, const struct hf_config *next,
+static void apply_config(struct daemon *d, const struct hf_config *next,
 			 const struct hf_seal_keys *keys)
 {
-	const struct hf_member_facts *f = &d->host.sync->self->facts;
+	const struct hf_member_facts *f = &d->syncd.sync->self->facts;
 
-	hf_config_free(d->host.config);
-	d->host.config = next;
-	d->host.sync->keys = *keys;
+	hf_config_free(d->syncd.config);
+	d->syncd.config = next;
+	d->syncd.sync->keys = *keys;
 	hf_seeds_reload(&d->seeds);
-	hf_sync_set_self(d->host.sync, f->config, f->tables, next->node.weight,
-			 d->host.sync->serving, hf_now_us());
+	hf_sync_set_self(d->syncd.sync, f->config, f->tables, next->node.weight,
+			 d->syncd.sync->serving, hf_now_us());
 	hf_notice("reloaded: %u keys, %u seeds", keys->count, next->cluster.seed_count);
 }
 
-static int take_config(void *context, bool is_trial)
+static int reload_config(void *context, bool is_dry_run)
 {
 	struct daemon *d = context;
 	const struct hf_config *next = NULL;
@@ -300,12 +302,12 @@ static int take_config(void *context, bool is_trial)
 
 	if (err)
 		return err;
-	if (!hf_config_may_reload(d->options.config_path, fixed_keys, d->host.config, next))
+	if (!hf_config_may_reload(d->options.config_path, fixed_keys, d->syncd.config, next))
 		err = -EINVAL;
 	if (!err)
 		err = read_keys(next, &keys);
-	if (!err && !is_trial)
-		put_in_force(d, next, &keys);
+	if (!err && !is_dry_run)
+		apply_config(d, next, &keys);
 	else
 		hf_config_free(next);
 	sodium_memzero(&keys, sizeof(keys));
@@ -313,9 +315,9 @@ static int take_config(void *context, bool is_trial)
 }
 
 /* `host` is the first member of a struct daemon, so the pointers are equal. */
-static const char *reload_all(struct hf_host *host, bool is_trial)
+static const char *reload_all(struct hf_syncd *syncd, bool is_dry_run)
 {
-	return hf_run_reload(take_config, host, is_trial, host->refused);
+	return hf_run_reload(reload_config, syncd, is_dry_run, syncd->reload_error);
 }
 
 static void on_reload(void *context)
@@ -330,25 +332,25 @@ static void leave_cluster(void *context)
 
 	if (d->stopping) {
 		hf_warning("stopped before all records were handed over");
-		uv_stop(&d->host.loop);
+		uv_stop(&d->syncd.loop);
 		return;
 	}
 	d->stopping = true;
-	hf_sync_leave(d->host.sync, hf_now_us());
+	hf_sync_leave(d->syncd.sync, hf_now_us());
 }
 
 static void start_loop(struct daemon *d)
 {
-	uv_timer_init(&d->host.loop, &d->timer);
-	uv_prepare_init(&d->host.loop, &d->prepare);
+	uv_timer_init(&d->syncd.loop, &d->timer);
+	uv_prepare_init(&d->syncd.loop, &d->prepare);
 	d->timer.data = d->prepare.data = d;
 	uv_prepare_start(&d->prepare, before_waiting);
 	d->signals =
 		(struct hf_signals){ .reload = on_reload, .stop = leave_cluster, .context = d };
-	hf_signals_start(&d->signals, &d->host.loop);
-	hf_metrics_start(&d->metrics, &d->host.loop, &d->host.config->metrics, HF_METRICS_SYNCD,
-			 hf_syncd_metrics, &d->host);
-	hf_seeds_start(&d->seeds, &d->host);
+	hf_signals_start(&d->signals, &d->syncd.loop);
+	hf_metrics_start(&d->metrics, &d->syncd.loop, &d->syncd.config->metrics, HF_METRICS_SYNCD,
+			 hf_syncd_metrics, &d->syncd);
+	hf_seeds_start(&d->seeds, &d->syncd);
 }
 
 static int open_all(struct daemon *d, const struct passwd *user)
@@ -358,27 +360,27 @@ static int open_all(struct daemon *d, const struct passwd *user)
 	int err = find_endpoint(d, &route);
 
 	if (!err)
-		err = read_keys(d->host.config, &keys);
+		err = read_keys(d->syncd.config, &keys);
 	if (!err)
-		err = hf_udp_open(&d->udp, &d->host, &d->endpoint);
+		err = hf_udp_open(&d->udp, &d->syncd, &d->endpoint);
 	if (!err)
 		listen_at_own_seed(d, &route);
 	if (!err)
 		err = hf_user_become(user);
 	if (!err)
-		err = hf_node_socket_open(&d->nodes, &d->host);
+		err = hf_node_socket_open(&d->nodes, &d->syncd);
 	if (!err)
-		err = hf_streams_open(&d->streams, &d->host, &d->endpoint);
+		err = hf_streams_open(&d->streams, &d->syncd, &d->endpoint);
 	if (!err)
-		err = make_core(d, &keys, route.datagram);
+		err = create_core(d, &keys, route.datagram_size);
 	sodium_memzero(&keys, sizeof(keys));
 	if (err)
 		return err;
 	start_loop(d);
 	check_files(d);
-	hf_notice("node %s of cluster %s at %s, datagrams of %u bytes", d->host.config->node.name,
-		  d->host.config->cluster.name,
-		  HF_ENDPOINT_STR(&d->endpoint.address, d->endpoint.port), route.datagram);
+	hf_notice("node %s of cluster %s at %s, datagrams of %u bytes", d->syncd.config->node.name,
+		  d->syncd.config->cluster.name,
+		  HF_ENDPOINT_STR(&d->endpoint.address, d->endpoint.port), route.datagram_size);
 	return 0;
 }
 
@@ -391,28 +393,28 @@ int hf_daemon_run(const struct hf_daemon_options *options)
 
 	d->options = *options;
 	d->udp.fd = d->seed_listener.fd = -1;
-	d->host.instance = options->instance;
-	d->host.reload = reload_all;
-	d->host.started = hf_now_us();
-	err = hf_config_load_or_log(options->config_path, &d->host.config);
+	d->syncd.instance = options->instance;
+	d->syncd.reload = reload_all;
+	d->syncd.started = hf_now_us();
+	err = hf_config_load_or_log(options->config_path, &d->syncd.config);
 	if (err)
 		return err;
 	lock = (geteuid() == 0 && !user) || hf_user_make_directory(user, HF_RUN_DIRECTORY,
 								   HF_SYNCD_DIRECTORY) < 0
 		       ? -EPERM
 		       : hf_user_lock(user, HF_SYNCD_DIRECTORY, "syncd", options->instance);
-	if (lock < 0 || uv_loop_init(&d->host.loop) < 0)
+	if (lock < 0 || uv_loop_init(&d->syncd.loop) < 0)
 		return lock < 0 ? lock : -ENOMEM;
 	err = open_all(d, user);
 	hf_preflight_unblock_signals();
 	if (!err) {
 		hf_notify_ready();
-		uv_run(&d->host.loop, UV_RUN_DEFAULT);
+		uv_run(&d->syncd.loop, UV_RUN_DEFAULT);
 		hf_notice("stopped");
 	}
 	hf_server_close(d->nodes.server);
-	hf_loop_close_all(&d->host.loop);
-	hf_sync_delete(d->host.sync);
+	hf_loop_close_all(&d->syncd.loop);
+	hf_sync_delete(d->syncd.sync);
 	close(d->udp.fd);
 	close(d->seed_listener.fd);
 	close(lock);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lib/base/format.h"
 #include "lib/base/log.h"
-#include "syncd/host.h"
+#include "syncd/daemon_state.h"
 
 #define PLACE(endpoint) HF_ENDPOINT_STR(&(endpoint).address, (endpoint).port)
 

@@ -32,12 +32,12 @@ static bool has_added(const char *path)
 	return false;
 }
 
-static void write_key_line(FILE *file, const char *before, const struct hf_cluster_key *key)
+static void write_key_line(FILE *file, const char *prefix, const struct hf_cluster_key *key)
 {
 	char text[2 * sizeof(key->bytes) + 1];
 
 	sodium_bin2hex(text, sizeof(text), key->bytes, sizeof(key->bytes));
-	fprintf(file, "%s%s\n", before, text);
+	fprintf(file, "%s%s\n", prefix, text);
 	sodium_memzero(text, sizeof(text));
 }
 
@@ -134,7 +134,7 @@ static int change_ring(const char *path, struct hf_key_ring *ring, enum hf_keyge
 	}
 }
 
-static const char *const done[] = {
+static const char *const success_texts[] = {
 	[HF_KEYGEN_ADD] = "added a key; copy the file to all nodes, run `lbctl reload`, and only "
 			  "then promote it",
 	[HF_KEYGEN_PROMOTE] = "the new key is in force; copy the file to all nodes, run `lbctl "
@@ -146,15 +146,15 @@ static const char *const done[] = {
 int hf_keygen(const char *path, enum hf_keygen_step step)
 {
 	struct hf_key_ring ring;
-	char why[512];
+	char error[512];
 	int err;
 
 	if (step == HF_KEYGEN_NEW) {
 		err = make_file(path);
 	} else {
-		err = hf_key_ring_read(path, &ring, why, sizeof(why));
+		err = hf_key_ring_read(path, &ring, error, sizeof(error));
 		if (err)
-			hf_error("%s", why);
+			hf_error("%s", error);
 		else
 			err = change_ring(path, &ring, step);
 		if (err)
@@ -162,7 +162,7 @@ int hf_keygen(const char *path, enum hf_keygen_step step)
 		err = replace_keys(path, &ring, step == HF_KEYGEN_ADD);
 		sodium_memzero(&ring, sizeof(ring));
 		if (!err)
-			hf_notice("%s: %s", path, done[step]);
+			hf_notice("%s: %s", path, success_texts[step]);
 	}
 	if (err && err != -EEXIST)
 		hf_error("can't write %s: %s", path, strerror(-err));

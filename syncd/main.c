@@ -7,18 +7,18 @@
 #include "lib/cluster/keys.h"
 #include "lib/daemon/command_line.h"
 #include "lib/system/groups.h"
-#include "syncd/host.h"
+#include "syncd/daemon_state.h"
 #include "syncd/keygen.h"
 
 struct settings {
 	bool is_json;
 	/* Arguments that are not options: keygen FILE [add|promote|retire] */
-	unsigned int words;
+	unsigned int argument_count;
 	const char *key_file;
 	enum hf_keygen_step step;
 };
 
-static enum hf_keygen_step read_step(const char *word, struct argp_state *state)
+static enum hf_keygen_step parse_step(const char *argument, struct argp_state *state)
 {
 	static const char *const steps[] = {
 		[HF_KEYGEN_ADD] = "add",
@@ -27,38 +27,38 @@ static enum hf_keygen_step read_step(const char *word, struct argp_state *state)
 	};
 
 	for (int step = HF_KEYGEN_ADD; step <= HF_KEYGEN_RETIRE; step++)
-		if (strcmp(word, steps[step]) == 0)
+		if (strcmp(argument, steps[step]) == 0)
 			return (enum hf_keygen_step)step;
-	argp_error(state, "\"%s\" is not add, promote or retire", word);
+	argp_error(state, "\"%s\" is not add, promote or retire", argument);
 	return HF_KEYGEN_NEW;
 }
 
-static void take_word(void *context, const char *word, struct argp_state *state)
+static void parse_argument(void *context, const char *argument, struct argp_state *state)
 {
 	struct settings *s = context;
 
-	switch (s->words++) {
+	switch (s->argument_count++) {
 	case 0:
-		if (strcmp(word, "keygen") != 0)
+		if (strcmp(argument, "keygen") != 0)
 			argp_error(state, "unknown command \"%s\"; the only one is `keygen FILE`",
-				   word);
+				   argument);
 		return;
 	case 1:
-		s->key_file = word;
+		s->key_file = argument;
 		return;
 	case 2:
-		s->step = read_step(word, state);
+		s->step = parse_step(argument, state);
 		return;
 	default:
-		argp_error(state, "unexpected argument \"%s\"", word);
+		argp_error(state, "unexpected argument \"%s\"", argument);
 	}
 }
 
-static void check_words(void *context, struct argp_state *state)
+static void check_arguments(void *context, struct argp_state *state)
 {
 	const struct settings *s = context;
 
-	if (s->words && !s->key_file)
+	if (s->argument_count && !s->key_file)
 		argp_error(state, "keygen needs a file: `syncd keygen FILE`");
 }
 
@@ -88,15 +88,15 @@ static void show_sync_config(const char *path, const struct hf_config *config,
 static int check_config(const char *path, const struct hf_config *config)
 {
 	struct hf_key_ring ring = { .count = 0 };
-	char why[512];
+	char error[512];
 	int err = 0;
 
 	if (!config->cluster.insecure)
-		err = hf_key_ring_read(config->cluster.key_file, &ring, why, sizeof(why));
+		err = hf_key_ring_read(config->cluster.key_file, &ring, error, sizeof(error));
 	if (err == -EACCES && hf_key_file_is_readable_by(config->cluster.key_file, HF_GROUP_KEY))
 		err = 0; /* syncd can read it, only this user can't */
 	if (err)
-		fprintf(stderr, "%s\n", why);
+		fprintf(stderr, "%s\n", error);
 	else
 		show_sync_config(path, config, &ring);
 	sodium_memzero(&ring, sizeof(ring));
@@ -149,8 +149,8 @@ int main(int argc, char **argv)
 		.user = "holdfast",
 		.debug = "suspicions of members",
 		.options = own_options,
-		.parse_argument = take_word,
-		.check_options = check_words,
+		.parse_argument = parse_argument,
+		.check_options = check_arguments,
 		.check = check_config,
 		.run = run_syncd,
 	};

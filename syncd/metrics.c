@@ -5,7 +5,7 @@
 #include "lib/base/metrics.h"
 #include "lib/version.h"
 #include "syncd/core/channel.h"
-#include "syncd/host.h"
+#include "syncd/daemon_state.h"
 
 static void put_members(const struct hf_sync *sync, FILE *out)
 {
@@ -37,20 +37,20 @@ static void put_members(const struct hf_sync *sync, FILE *out)
 
 void hf_syncd_metrics(void *context, FILE *out)
 {
-	const struct hf_host *host = context;
-	const struct hf_sync *sync = host->sync;
+	const struct hf_syncd *syncd = context;
+	const struct hf_sync *sync = syncd->sync;
 
 	hf_metric_write_header(out, "holdfast_syncd_info", HF_METRIC_GAUGE,
 			       "always 1; the labels name node, cluster and version");
-	hf_metric_write_value(out, "holdfast_syncd_info", 1, "node", host->config->node.name,
-			      "cluster", host->config->cluster.name, "version", HF_VERSION,
+	hf_metric_write_value(out, "holdfast_syncd_info", 1, "node", syncd->config->node.name,
+			      "cluster", syncd->config->cluster.name, "version", HF_VERSION,
 			      (char *)NULL);
-	hf_metric_write_reload_refused(out, host->refused[0]);
+	hf_metric_write_reload_refused(out, syncd->reload_error[0]);
 	hf_metric_write(out, "holdfast_syncd_ready", HF_METRIC_GAUGE,
 			"1: this node is ready to own records", sync->self->facts.ready);
 	hf_metric_write(out, "holdfast_syncd_insecure", HF_METRIC_GAUGE,
 			"1: without a key, anyone can read and forge gossip",
-			host->config->cluster.insecure);
+			syncd->config->cluster.insecure);
 	hf_metric_write(
 		out, "holdfast_syncd_lbnode_serving", HF_METRIC_GAUGE,
 		"1: lbnode serves, or did so within the last ten seconds; 0 also if it is drained",

@@ -24,35 +24,35 @@ static bool send_hello(struct hf_node_client *c)
 	return !hf_connection_send_body(c->connection, &hello.base);
 }
 
-static bool send_again(struct hf_node_client *c)
+static bool send_export_again(struct hf_node_client *c)
 {
-	Holdfast__ExportAgain again = HOLDFAST__EXPORT_AGAIN__INIT;
+	Holdfast__ExportAgain export_again = HOLDFAST__EXPORT_AGAIN__INIT;
 
-	again.shards.data = (uint8_t *)&c->again;
-	again.shards.len = sizeof(c->again);
-	return !hf_connection_send_body(c->connection, &again.base);
+	export_again.shards.data = (uint8_t *)&c->export_again;
+	export_again.shards.len = sizeof(c->export_again);
+	return !hf_connection_send_body(c->connection, &export_again.base);
 }
 
 static void send_credit(struct hf_node_client *c)
 {
 	Holdfast__Credit credit = HOLDFAST__CREDIT__INIT;
-	uint32_t room;
+	uint32_t capacity;
 
 	if (CREDIT_MAX < c->credit + CREDIT_STEP)
 		return; /* don't call hf_sync_room(): it visits all members */
-	room = hf_sync_room(c->host->sync) / 2;
-	if (room > CREDIT_MAX)
-		room = CREDIT_MAX;
-	if (room < c->credit + CREDIT_STEP)
+	capacity = hf_sync_room(c->syncd->sync) / 2;
+	if (capacity > CREDIT_MAX)
+		capacity = CREDIT_MAX;
+	if (capacity < c->credit + CREDIT_STEP)
 		return;
-	credit.records = room - c->credit;
+	credit.records = capacity - c->credit;
 	if (!hf_connection_send_body(c->connection, &credit.base))
-		c->credit = room;
+		c->credit = capacity;
 }
 
 static void send_owners(struct hf_node_client *c)
 {
-	int err = hf_node_send_owners(c->connection, c->host->sync, hf_now_us());
+	int err = hf_node_send_owners(c->connection, c->syncd->sync, hf_now_us());
 
 	if (err == -EMSGSIZE)
 		hf_error("the table of owners does not fit a packet, so lbnode keeps the former "
@@ -61,14 +61,14 @@ static void send_owners(struct hf_node_client *c)
 		c->owners_due = false;
 }
 
-void hf_node_keep_add(struct hf_node_keep *k, const struct hf_record *record)
+void hf_record_outbox_add(struct hf_record_outbox *k, const struct hf_record *record)
 {
 	uint32_t shard = hf_shard_of(record->key);
 
 	/* The whole shard will be read later. */
 	if (hf_shard_set_has(&k->due, shard) && !(shard == k->shard && k->cursor))
 		return;
-	if (k->count < HF_NODE_KEEP_MAX) {
+	if (k->count < HF_NODE_RECORDS_MAX) {
 		k->record[k->count++] = *record;
 		return;
 	}
@@ -79,9 +79,9 @@ void hf_node_keep_add(struct hf_node_keep *k, const struct hf_record *record)
 
 /* Prepares the next packet, from k->record on. Returns the number of its records; 0: there are
  * none. When they are sent, the caller sets k->count to 0. */
-static uint32_t prepare_keep(struct hf_node_keep *k, const struct hf_sync *sync)
+static uint32_t prepare_records(struct hf_record_outbox *k, const struct hf_sync *sync)
 {
-	while (k->count < HF_NODE_KEEP_MAX) {
+	while (k->count < HF_NODE_RECORDS_MAX) {
 		uint32_t next = hf_shard_set_next(&k->due, k->shard), got;
 
 		if (next == HF_SHARDS)
@@ -92,7 +92,7 @@ static uint32_t prepare_keep(struct hf_node_keep *k, const struct hf_sync *sync)
 			k->cursor = 0;
 		k->shard = next;
 		got = hf_record_store_read(sync->store, next, &k->cursor, k->record + k->count,
-					   HF_NODE_KEEP_MAX - k->count);
+					   HF_NODE_RECORDS_MAX - k->count);
 		k->count += got;
 		if (!got) {
 			hf_shard_set_remove(&k->due, next);
@@ -102,28 +102,29 @@ static uint32_t prepare_keep(struct hf_node_keep *k, const struct hf_sync *sync)
 	return k->count;
 }
 
-#define KEEPS_A_TURN 64
+#define MAX_PACKETS_PER_FLUSH 64
 
-static void send_keep(struct hf_node_client *c)
+static void send_records(struct hf_node_client *c)
 {
-	const struct hf_sync *sync = c->host->sync;
+	const struct hf_sync *sync = c->syncd->sync;
 	Holdfast__Keep body = HOLDFAST__KEEP__INIT;
-	uint8_t packed[HF_PACKED_SIZE(HF_NODE_KEEP_MAX)];
+	uint8_t packed[HF_PACKED_SIZE(HF_NODE_RECORDS_MAX)];
 	uint32_t count = 0;
 
 	body.packed.data = packed;
-	for (int i = 0; i < KEEPS_A_TURN && (count = prepare_keep(&c->keep, sync)); i++) {
-		body.packed.len = hf_records_pack(c->keep.record, count,
+	for (int i = 0; i < MAX_PACKETS_PER_FLUSH && (count = prepare_records(&c->outbox, sync));
+	     i++) {
+		body.packed.len = hf_records_pack(c->outbox.record, count,
 						  hf_stamp_at(sync, hf_now_us()), packed);
 		if (hf_connection_send_body(c->connection, &body.base) < 0)
 			break;
-		c->keep.count = 0;
+		c->outbox.count = 0;
 	}
-	c->keep_due = count > 0;
+	c->outbox_due = count > 0;
 }
 
-static bool send_page(struct hf_node_client *c, const struct hf_notice *const *notices,
-		      uint32_t count)
+static bool send_kv_page(struct hf_node_client *c, const struct hf_notice *const *notices,
+			 uint32_t count)
 {
 	Holdfast__Board body = HOLDFAST__BOARD__INIT;
 	Holdfast__Notice notice[BOARD_MAX], *list[BOARD_MAX];
@@ -132,16 +133,16 @@ static bool send_page(struct hf_node_client *c, const struct hf_notice *const *n
 		hf_notice_write(&notice[i], notices[i]);
 		list[i] = &notice[i];
 	}
-	body.clock = hf_sync_clock(c->host->sync, hf_now_us()).tenths;
+	body.clock = hf_sync_clock(c->syncd->sync, hf_now_us()).tenths;
 	body.n_notices = count;
 	body.notices = list;
 	return !hf_connection_send_body(c->connection, &body.base);
 }
 
 /* Sends a group of notices. False: the client's socket is full. */
-static bool send_group(struct hf_node_client *c, uint32_t group)
+static bool send_kv_group(struct hf_node_client *c, uint32_t group)
 {
-	const struct hf_board *board = c->host->sync->notices.board;
+	const struct hf_board *board = c->syncd->sync->notices.board;
 	const struct hf_notice *notices[BOARD_MAX];
 	uint64_t cursor = 0;
 	uint32_t count;
@@ -150,7 +151,7 @@ static bool send_group(struct hf_node_client *c, uint32_t group)
 		for (count = 0; count < BOARD_MAX; count++)
 			if (!(notices[count] = hf_board_next_of(board, group, &cursor)))
 				break;
-		if (count && !send_page(c, notices, count))
+		if (count && !send_kv_page(c, notices, count))
 			return false;
 	} while (count == BOARD_MAX);
 	return true;
@@ -161,7 +162,7 @@ static void send_board(struct hf_node_client *c)
 	for (uint32_t group = 0; group < HF_BOARD_GROUPS && c->board_due; group++) {
 		if (!(c->board_due >> group & 1))
 			continue;
-		if (!send_group(c, group))
+		if (!send_kv_group(c, group))
 			return;
 		c->board_due &= ~(1ULL << group);
 	}
@@ -169,46 +170,46 @@ static void send_board(struct hf_node_client *c)
 
 void hf_node_client_notice(struct hf_node_client *c, const struct hf_notice *notice)
 {
-	if (c->hello_due || !send_page(c, &notice, 1))
+	if (c->hello_due || !send_kv_page(c, &notice, 1))
 		c->board_due |= 1ULL << hf_board_group(notice->key, notice->key_length);
 }
 
-void hf_node_client_greeted(struct hf_node_client *c)
+void hf_node_client_set_lbnode(struct hf_node_client *c)
 {
-	c->is_lbnode = c->owners_due = c->again_due = true;
-	c->again = hf_all_shards;
+	c->is_lbnode = c->owners_due = c->export_again_due = true;
+	c->export_again = hf_all_shards;
 	c->credit = 0;
 	c->board_due = UINT64_MAX;
-	c->keep.count = c->keep.shard = c->keep.cursor = 0;
-	c->keep.due = hf_all_shards;
+	c->outbox.count = c->outbox.shard = c->outbox.cursor = 0;
+	c->outbox.due = hf_all_shards;
 }
 
 bool hf_node_client_is_due(const struct hf_node_client *c)
 {
-	bool waits = c->owners_due || c->again_due || c->keep_due;
+	bool waits = c->owners_due || c->export_again_due || c->outbox_due;
 
 	return c->hello_due ||
-	       (c->is_lbnode && ((waits && hf_sync_knows_owners(c->host->sync)) || c->board_due));
+	       (c->is_lbnode && ((waits && hf_sync_knows_owners(c->syncd->sync)) || c->board_due));
 }
 
 /* Until syncd knows the owners, the data plane keeps the owners and peers that it had before syncd
  * started. */
-void hf_node_client_serve(struct hf_node_client *c)
+void hf_node_client_flush(struct hf_node_client *c)
 {
 	if (c->hello_due && send_hello(c))
 		c->hello_due = false;
 	if (!c->is_lbnode || c->hello_due)
 		return;
-	if (c->owners_due && hf_sync_knows_owners(c->host->sync))
+	if (c->owners_due && hf_sync_knows_owners(c->syncd->sync))
 		send_owners(c);
-	if (c->again_due && !c->owners_due && send_again(c)) {
-		c->again_due = false;
-		memset(&c->again, 0, sizeof(c->again));
+	if (c->export_again_due && !c->owners_due && send_export_again(c)) {
+		c->export_again_due = false;
+		memset(&c->export_again, 0, sizeof(c->export_again));
 	}
-	if (!c->again_due)
+	if (!c->export_again_due)
 		send_credit(c);
-	if (!c->owners_due || !hf_sync_knows_owners(c->host->sync))
+	if (!c->owners_due || !hf_sync_knows_owners(c->syncd->sync))
 		send_board(c);
 	if (!c->owners_due)
-		send_keep(c);
+		send_records(c);
 }

@@ -5,15 +5,15 @@
 #define HF_SYNCD_NODE_CLIENT_H
 
 #include "lib/socket/server.h"
-#include "syncd/host.h"
+#include "syncd/daemon_state.h"
 
-#define HF_NODE_KEEP_MAX 2048 /* records in a packet */
+#define HF_NODE_RECORDS_MAX 2048 /* records in a packet */
 
 /* The records of this node that must still be sent to lbnode. New ones are listed one by one. If
  * lbnode is too slow for that, whole shards are sent again, so the memory for a slow lbnode is
  * bounded. */
-struct hf_node_keep {
-	struct hf_record record[HF_NODE_KEEP_MAX]; /* the next packet */
+struct hf_record_outbox {
+	struct hf_record record[HF_NODE_RECORDS_MAX]; /* the next packet */
 	uint32_t count;
 	struct hf_shard_set due;
 	uint32_t shard, cursor; /* where to continue with the shards that are due */
@@ -21,27 +21,27 @@ struct hf_node_keep {
 
 struct hf_node_client {
 	struct hf_connection *connection;
-	struct hf_host *host;
+	struct hf_syncd *syncd;
 	bool is_lbnode;
 	/* What must still be sent to it. */
-	bool hello_due, owners_due, again_due;
-	struct hf_shard_set again;
+	bool hello_due, owners_due, export_again_due;
+	struct hf_shard_set export_again;
 	uint32_t credit; /* records that it may still export */
-	struct hf_node_keep keep;
-	bool keep_due;	    /* the socket was full before all of it was sent */
+	struct hf_record_outbox outbox;
+	bool outbox_due;    /* the socket was full before all of it was sent */
 	uint64_t board_due; /* a bit for each group of the notice board */
 };
 
 /* To be called when the client has said that it is lbnode: everything is due. */
-void hf_node_client_greeted(struct hf_node_client *client);
+void hf_node_client_set_lbnode(struct hf_node_client *client);
 
 /* Lists a new record, to be sent later. */
-void hf_node_keep_add(struct hf_node_keep *keep, const struct hf_record *record);
+void hf_record_outbox_add(struct hf_record_outbox *outbox, const struct hf_record *record);
 /* Sends a new notice, now or later. */
 void hf_node_client_notice(struct hf_node_client *client, const struct hf_notice *notice);
 
 /* Sends what is due, as far as the client takes it. */
-void hf_node_client_serve(struct hf_node_client *client);
+void hf_node_client_flush(struct hf_node_client *client);
 bool hf_node_client_is_due(const struct hf_node_client *client);
 
 #endif

@@ -27,7 +27,7 @@ struct page {
 	Holdfast__NodeMember *list[MEMBERS_MAX];
 	char rival[SHOWN_MAX][HF_ADDRESS_TEXT];
 	uint32_t count;
-	uint16_t place[HF_MEMBERS_MAX]; /* by hf_member.index: in `member`, plus 1 */
+	uint16_t position[HF_MEMBERS_MAX]; /* by hf_member.index: in `member`, plus 1 */
 	char problem[PROBLEMS_MAX][PROBLEM_TEXT];
 	char *problems[PROBLEMS_MAX];
 	Holdfast__Problem problem_codes[PROBLEMS_MAX];
@@ -37,7 +37,7 @@ struct page {
 	uint16_t now[HF_SHARDS * HF_REPLICAS_MAX], previous[HF_SHARDS * HF_REPLICAS_MAX];
 };
 
-static struct page *begin_page(void)
+static struct page *new_page(void)
 {
 	static struct page page;
 
@@ -118,7 +118,7 @@ static void fill_owners(struct page *page, const struct hf_sync *sync, struct hf
 			if (hf_member_is_live(m) == gone)
 				continue;
 			add_to_page(page, m, now)->ready = m->state == HF_MEMBER_ALIVE;
-			page->place[i] = page->count;
+			page->position[i] = page->count;
 		}
 }
 
@@ -126,7 +126,7 @@ static uint16_t index_of(const struct page *page, const struct hf_sync *sync, ui
 {
 	const struct hf_member *m = id ? hf_members_find(&sync->members, id) : NULL;
 
-	return m && page->place[m->index] ? page->place[m->index] - 1 : NO_OWNER;
+	return m && page->position[m->index] ? page->position[m->index] - 1 : NO_OWNER;
 }
 
 static ProtobufCBinaryData fill_table(const struct page *page, const struct hf_sync *sync,
@@ -145,7 +145,7 @@ int hf_node_send_owners(struct hf_connection *to, const struct hf_sync *sync, st
 	const struct hf_owners *owners = &sync->view.now;
 	const struct hf_common_facts common = hf_members_common(&sync->members);
 	Holdfast__Owners body = HOLDFAST__OWNERS__INIT;
-	struct page *page = begin_page();
+	struct page *page = new_page();
 
 	fill_owners(page, sync, now);
 	body.epoch = sync->view.epoch;
@@ -168,8 +168,8 @@ int hf_node_send_owners(struct hf_connection *to, const struct hf_sync *sync, st
 	return hf_connection_send_body(to, &body.base);
 }
 
-__attribute__((format(printf, 3, 4))) static void problem(struct page *page, Holdfast__Problem code,
-							  const char *format, ...)
+__attribute__((format(printf, 3, 4))) static void
+add_problem(struct page *page, Holdfast__Problem code, const char *format, ...)
 {
 	va_list arguments;
 
@@ -188,21 +188,22 @@ static void find_member_problems(struct page *page, const struct hf_sync *sync,
 	const struct hf_member *self = sync->self;
 
 	if (has_rival(m, now))
-		problem(page, HOLDFAST__PROBLEM__NODE_NAME_SHARED,
+		add_problem(
+			page, HOLDFAST__PROBLEM__NODE_NAME_SHARED,
 			"%s's name is also claimed from %s: give one of the two another node.name",
 			m->facts.name, HF_ENDPOINT_STR(&m->rival.address, m->rival.port));
 	if (m->state == HF_MEMBER_DEAD)
-		problem(page, HOLDFAST__PROBLEM__NODE_DEAD,
-			"%s is dead, as far as %s knows: check it, and the network in between",
-			m->facts.name, self->facts.name);
+		add_problem(page, HOLDFAST__PROBLEM__NODE_DEAD,
+			    "%s is dead, as far as %s knows: check it, and the network in between",
+			    m->facts.name, self->facts.name);
 	else if (m->state == HF_MEMBER_SUSPECT)
-		problem(page, HOLDFAST__PROBLEM__NODE_SUSPECT, "%s has not answered for a moment",
-			m->facts.name);
+		add_problem(page, HOLDFAST__PROBLEM__NODE_SUSPECT,
+			    "%s has not answered for a moment", m->facts.name);
 	else if (m->state == HF_MEMBER_ALIVE && m->facts.config && self->facts.config &&
 		 m->facts.config != self->facts.config)
-		problem(page, HOLDFAST__PROBLEM__CONFIGS_DIFFER,
-			"%s has another configuration: compare the files, and reload",
-			m->facts.name);
+		add_problem(page, HOLDFAST__PROBLEM__CONFIGS_DIFFER,
+			    "%s has another configuration: compare the files, and reload",
+			    m->facts.name);
 }
 
 /* Returns the address of a node that uses a key which is not in this node's file; "": there is
@@ -218,66 +219,67 @@ static const char *find_other_key(const struct hf_sync *sync, struct hf_us now,
 }
 
 /* Why the node has not joined, or another one can't. */
-static void find_join_problems(struct page *page, const struct hf_host *host, struct hf_us now)
+static void find_join_problems(struct page *page, const struct hf_syncd *syncd, struct hf_us now)
 {
-	const struct hf_sync *sync = host->sync;
-	const bool is_apart = sync->joiner.readiness == HF_JOINING ||
+	const struct hf_sync *sync = syncd->sync;
+	const bool is_alone = sync->joiner.readiness == HF_JOINING ||
 			      (sync->joiner.seed_count && sync->members.count < 2);
 	char text[HF_ADDRESS_TEXT];
 	const char *other_key = find_other_key(sync, now, text);
 
 	if (other_key[0])
-		problem(page, HOLDFAST__PROBLEM__KEY_UNKNOWN,
-			"%s uses a key that is not in this node's file", other_key);
-	else if (is_apart && has_rival(sync->self, now))
-		problem(page, HOLDFAST__PROBLEM__SEEDS_SILENT,
-			"no seed admits this node, because another node has its name");
-	else if (is_apart)
-		problem(page, HOLDFAST__PROBLEM__SEEDS_SILENT,
-			"no seed has answered yet: check cluster.seeds, the keys, and that "
-			"UDP and TCP port %u are open",
-			host->config->cluster.port);
+		add_problem(page, HOLDFAST__PROBLEM__KEY_UNKNOWN,
+			    "%s uses a key that is not in this node's file", other_key);
+	else if (is_alone && has_rival(sync->self, now))
+		add_problem(page, HOLDFAST__PROBLEM__SEEDS_SILENT,
+			    "no seed admits this node, because another node has its name");
+	else if (is_alone)
+		add_problem(page, HOLDFAST__PROBLEM__SEEDS_SILENT,
+			    "no seed has answered yet: check cluster.seeds, the keys, and that "
+			    "UDP and TCP port %u are open",
+			    syncd->config->cluster.port);
 }
 
-static void find_other_cluster(struct page *page, const struct hf_host *host, struct hf_us now)
+static void find_other_cluster(struct page *page, const struct hf_syncd *syncd, struct hf_us now)
 {
-	const struct hf_refusal *last = &host->sync->refused[HF_SEAL_CLUSTER];
+	const struct hf_refusal *last = &syncd->sync->refused[HF_SEAL_CLUSTER];
 
-	if (!host->sync->counters.drop_cluster || now.us - last->at.us >= RECENT.us)
+	if (!syncd->sync->counters.drop_cluster || now.us - last->at.us >= RECENT.us)
 		return;
-	problem(page, HOLDFAST__PROBLEM__CLUSTER_NAME_DIFFERS,
+	add_problem(
+		page, HOLDFAST__PROBLEM__CLUSTER_NAME_DIFFERS,
 		"%s, or a node behind it, belongs to a cluster with another name than %s: %s",
-		HF_ENDPOINT_STR(&last->from.address, last->from.port), host->config->cluster.name,
-		hf_sync_is_stranger(host->sync, last)
+		HF_ENDPOINT_STR(&last->from.address, last->from.port), syncd->config->cluster.name,
+		hf_sync_is_stranger(syncd->sync, last)
 			? "unless it is to join this one, it must forget this address, as a seed "
 			  "or a dead node"
 			: "give both the same cluster.name, or remove it from the seeds");
 }
 
-static void find_problems(struct page *page, const struct hf_host *host, bool has_lbnode,
+static void find_problems(struct page *page, const struct hf_syncd *syncd, bool has_lbnode,
 			  struct hf_us now)
 {
-	const struct hf_sync *sync = host->sync;
+	const struct hf_sync *sync = syncd->sync;
 	const struct hf_members *members = &sync->members;
 	enum hf_readiness readiness = sync->joiner.readiness;
 
-	if (host->config->cluster.insecure)
-		problem(page, HOLDFAST__PROBLEM__CLUSTER_INSECURE,
-			"INSECURE: anyone can read and forge gossip; set cluster.key_file");
+	if (syncd->config->cluster.insecure)
+		add_problem(page, HOLDFAST__PROBLEM__CLUSTER_INSECURE,
+			    "INSECURE: anyone can read and forge gossip; set cluster.key_file");
 	if (!has_lbnode)
-		problem(page, HOLDFAST__PROBLEM__LBNODE_NOT_CONNECTED,
-			"lbnode is not connected: this node can't become an owner; is it "
-			"running?");
-	find_join_problems(page, host, now);
+		add_problem(page, HOLDFAST__PROBLEM__LBNODE_NOT_CONNECTED,
+			    "lbnode is not connected: this node can't become an owner; is it "
+			    "running?");
+	find_join_problems(page, syncd, now);
 	if (readiness == HF_READY_TIMEOUT &&
 	    now.us - sync->joiner.readiness_since.us < REFRESHED.us)
-		problem(page, HOLDFAST__PROBLEM__SNAPSHOT_LATE,
-			"the snapshot took too long: records may be missing until they are "
-			"refreshed, within a minute");
-	find_other_cluster(page, host, now);
-	if (host->refused[0])
-		problem(page, HOLDFAST__PROBLEM__RELOAD_REFUSED, "the last reload was refused: %s",
-			host->refused);
+		add_problem(page, HOLDFAST__PROBLEM__SNAPSHOT_LATE,
+			    "the snapshot took too long: records may be missing until they are "
+			    "refreshed, within a minute");
+	find_other_cluster(page, syncd, now);
+	if (syncd->reload_error[0])
+		add_problem(page, HOLDFAST__PROBLEM__RELOAD_REFUSED,
+			    "the last reload was refused: %s", syncd->reload_error);
 	page->own_problems = page->problem_count;
 	for (uint32_t i = 0; i < members->count; i++)
 		find_member_problems(page, sync, members->all[i], now);
@@ -317,25 +319,25 @@ static Holdfast__Seeds *fill_seeds(struct page *page, const struct hf_sync *sync
 	return &page->seeds;
 }
 
-int hf_node_send_status(struct hf_connection *to, const struct hf_host *host, bool has_lbnode,
+int hf_node_send_status(struct hf_connection *to, const struct hf_syncd *syncd, bool has_lbnode,
 			struct hf_us now)
 {
-	const struct hf_sync *sync = host->sync;
-	const char *key = host->config->cluster.key_file;
+	const struct hf_sync *sync = syncd->sync;
+	const char *key = syncd->config->cluster.key_file;
 	Holdfast__Status body = HOLDFAST__STATUS__INIT;
 	Holdfast__NamedCount counts[HF_SYNC_COUNT], *list[HF_SYNC_COUNT];
 	uint8_t key_ids[HF_KEYS_MAX];
 	char other_key[HF_ADDRESS_TEXT];
-	struct page *page = begin_page();
+	struct page *page = new_page();
 
 	for (uint32_t i = 0; i < sync->members.count && i < SHOWN_MAX; i++)
 		fill_member(page, sync->members.all[i], sync, now);
-	find_problems(page, host, has_lbnode, now);
+	find_problems(page, syncd, has_lbnode, now);
 	fill_sync_counters(sync, counts, list);
 	body.name = (char *)sync->self->facts.name;
-	body.cluster = (char *)host->config->cluster.name;
+	body.cluster = (char *)syncd->config->cluster.name;
 	body.version = (char *)HF_VERSION;
-	body.insecure = host->config->cluster.insecure;
+	body.insecure = syncd->config->cluster.insecure;
 	body.ready = sync->self->facts.ready;
 	body.readiness = (char *)hf_readiness_name(sync->joiner.readiness);
 	body.epoch = sync->view.epoch;
@@ -360,7 +362,7 @@ int hf_node_send_status(struct hf_connection *to, const struct hf_host *host, bo
 	body.seeds = fill_seeds(page, sync);
 	body.lbnode = has_lbnode;
 	body.self = sync->self->identity.id;
-	body.up_ms = hf_us_to_ms(hf_time_since(host->started, now)).ms;
+	body.up_ms = hf_us_to_ms(hf_time_since(syncd->started, now)).ms;
 	body.key_ids.data = key_ids;
 	for (uint32_t i = 0; i < sync->keys.count; i++)
 		key_ids[body.key_ids.len++] = sync->keys.key[i].id;

@@ -5,11 +5,11 @@
 
 #include "lib/socket/server.h"
 #include "proto/node.pb-c.h"
-#include "syncd/host.h"
+#include "syncd/daemon_state.h"
 
 /* Each sends one message. Returns 0 or an error of hf_connection_send(). */
 int hf_node_send_owners(struct hf_connection *to, const struct hf_sync *sync, struct hf_us now);
-int hf_node_send_status(struct hf_connection *to, const struct hf_host *host, bool has_lbnode,
+int hf_node_send_status(struct hf_connection *to, const struct hf_syncd *syncd, bool has_lbnode,
 			struct hf_us now);
 
 #endif

@@ -13,7 +13,7 @@
 #include "syncd/calls.h"
 
 /* A client's look-up that is in progress in the core. */
-struct hf_asked {
+struct hf_client_lookup {
 	struct hf_node_client *client; /* NULL: free, or gone */
 	uint32_t core_ticket, ticket;
 };
@@ -22,20 +22,20 @@ struct hf_node_socket {
 	struct hf_server *server;
 	uv_timer_t grace;
 	struct hf_ms grace_until;
-	struct hf_host *host;
+	struct hf_syncd *syncd;
 	struct hf_calls calls;
 	struct hf_node_client *lbnode;
-	struct hf_asked asked[HF_LOOKUPS];
+	struct hf_client_lookup lookups[HF_LOOKUPS];
 	uint32_t next_ticket;
 };
 
 /* 0 or a negative errno, logged. */
-int hf_node_socket_open(struct hf_node_socket *nodes, struct hf_host *host);
+int hf_node_socket_open(struct hf_node_socket *nodes, struct hf_syncd *syncd);
 
 /* Returns the core's callbacks for the node. The caller adds those for the network. */
 struct hf_sync_output hf_node_socket_output(struct hf_node_socket *nodes);
 
 /* Sends what is due, as far as the clients take it. */
-void hf_node_socket_settle(struct hf_node_socket *nodes);
+void hf_node_socket_flush(struct hf_node_socket *nodes);
 
 #endif

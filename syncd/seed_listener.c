@@ -22,10 +22,10 @@ static void on_seed_datagram(uv_poll_t *poll, int status, int events)
 	(void)events;
 	if (length < 0 ||
 	    !hf_sockaddr_get((struct sockaddr *)&address, &from.address, &from.port) ||
-	    !hf_sync_is_from_other_node(l->host->sync, bytes, length))
+	    !hf_sync_is_from_other_node(l->syncd->sync, bytes, length))
 		return;
 	uv_close((uv_handle_t *)poll, NULL);
-	l->on_greeted(l->context, &from, l->fd);
+	l->on_hello(l->context, &from, l->fd);
 	close(l->fd);
 	l->fd = -1;
 }
@@ -36,7 +36,7 @@ void hf_seed_listener_open(struct hf_seed_listener *l)
 
 	l->poll.data = l;
 	l->fd = hf_udp_bind(&l->endpoint);
-	err = l->fd < 0 ? l->fd : uv_poll_init(&l->host->loop, &l->poll, l->fd);
+	err = l->fd < 0 ? l->fd : uv_poll_init(&l->syncd->loop, &l->poll, l->fd);
 	if (!err)
 		err = uv_poll_start(&l->poll, UV_READABLE, on_seed_datagram);
 	if (err)

@@ -10,15 +10,15 @@
 #ifndef HF_SYNCD_SEED_LISTENER_H
 #define HF_SYNCD_SEED_LISTENER_H
 
-#include "syncd/host.h"
+#include "syncd/daemon_state.h"
 
 struct hf_seed_listener {
 	/* Set by the caller. */
-	struct hf_host *host;
+	struct hf_syncd *syncd;
 	struct hf_gossip_address endpoint;
 	/* Called once, for the first datagram of another node. `fd` is the bound socket, which is
 	 * closed afterwards. */
-	void (*on_greeted)(void *context, const struct hf_gossip_address *from, int fd);
+	void (*on_hello)(void *context, const struct hf_gossip_address *from, int fd);
 	void *context;
 
 	int fd; /* negative: not listening. At the end, the caller closes it. */

@@ -10,12 +10,12 @@
 #include "lib/net/sockaddr.h"
 #include "syncd/udp.h"
 
-#define EVERY_MS 30000
+#define RESOLVE_INTERVAL_MS 30000
 
-static const struct addrinfo datagrams = { .ai_socktype = SOCK_DGRAM };
+static const struct addrinfo udp_hints = { .ai_socktype = SOCK_DGRAM };
 
-static bool is_other(const struct hf_config *config, const struct hf_gossip_address *seed,
-		     const struct hf_address *source)
+static bool is_other_node(const struct hf_config *config, const struct hf_gossip_address *seed,
+			  const struct hf_address *source)
 {
 	return !hf_address_equal(&seed->address, source) &&
 	       !hf_address_equal(&seed->address, &config->node.gossip_address);
@@ -25,10 +25,10 @@ static bool is_other(const struct hf_config *config, const struct hf_gossip_addr
 static bool route_to_other(const struct hf_config *config, const struct hf_gossip_address *seed,
 			   struct hf_seed_route *r)
 {
-	if (hf_udp_find_route(seed, &r->source, &r->datagram) < 0 ||
+	if (hf_udp_find_route(seed, &r->source, &r->datagram_size) < 0 ||
 	    !hf_address_is_routable(&r->source))
 		return false;
-	if (is_other(config, seed, &r->source))
+	if (is_other_node(config, seed, &r->source))
 		return true;
 	if (seed->port == config->cluster.port && r->own_count < HF_SYNC_SEEDS_MAX)
 		r->own[r->own_count++] = seed->address;
@@ -37,8 +37,8 @@ static bool route_to_other(const struct hf_config *config, const struct hf_gossi
 
 /* Finds the route to one of a seed's addresses that belongs to another node. Returns 0, -EAGAIN or
  * -ENOENT. */
-static int way_to(const struct hf_config *config, const struct hf_config_seed *seed, int flags,
-		  struct hf_seed_route *route)
+static int find_route_to_seed(const struct hf_config *config, const struct hf_config_seed *seed,
+			      int flags, struct hf_seed_route *route)
 {
 	struct addrinfo hints = { .ai_socktype = SOCK_DGRAM, .ai_flags = flags }, *list;
 	struct hf_gossip_address endpoint;
@@ -64,11 +64,11 @@ int hf_seeds_find_route(const struct hf_config *config, struct hf_seed_route *ro
 
 	route->own_count = 0;
 	for (uint32_t i = 0; i < cluster->seed_count && err; i++)
-		err = way_to(config, &cluster->seeds[i], AI_NUMERICHOST, route);
+		err = find_route_to_seed(config, &cluster->seeds[i], AI_NUMERICHOST, route);
 	if (!err || config->node.gossip_address.family)
 		return err;
 	for (uint32_t i = 0; i < cluster->seed_count && err && err != -EAGAIN; i++)
-		err = way_to(config, &cluster->seeds[i], 0, route);
+		err = find_route_to_seed(config, &cluster->seeds[i], 0, route);
 	return err;
 }
 
@@ -87,7 +87,7 @@ const struct hf_address *hf_seeds_find_unserved(const struct hf_config *config,
 	return is_served || !route->own_count ? NULL : &route->own[0];
 }
 
-static void tell_core(struct hf_seeds *s)
+static void pass_seeds_to_core(struct hf_seeds *s)
 {
 	struct hf_gossip_address all[HF_SYNC_SEEDS_MAX];
 	uint32_t count = 0;
@@ -100,18 +100,18 @@ static void tell_core(struct hf_seeds *s)
 		for (uint32_t j = 0; j < s->names[i].count && count < HF_SYNC_SEEDS_MAX; j++)
 			all[count++] = s->names[i].found[j];
 	}
-	hf_sync_set_seeds(s->host->sync, all, count);
+	hf_sync_set_seeds(s->syncd->sync, all, count);
 }
 
-static void look_up_next(struct hf_seeds *s);
+static void resolve_next(struct hf_seeds *s);
 
-static void take_addresses(struct hf_seeds *s, struct hf_seed_name *name, int status,
-			   const struct addrinfo *list)
+static void store_addresses(struct hf_seeds *s, struct hf_seed_name *name, int status,
+			    const struct addrinfo *list)
 {
-	if (status && !name->complained)
+	if (status && !name->has_warned)
 		hf_warning("seed %s has no address: %s; syncd tries again every 30 s",
 			   name->seed.host, uv_strerror(status));
-	name->complained = status != 0;
+	name->has_warned = status != 0;
 	if (status)
 		return;
 	name->count = 0;
@@ -120,7 +120,7 @@ static void take_addresses(struct hf_seeds *s, struct hf_seed_name *name, int st
 
 		name->count += hf_sockaddr_get(list->ai_addr, &found->address, &found->port);
 	}
-	tell_core(s);
+	pass_seeds_to_core(s);
 }
 
 static void on_addresses(uv_getaddrinfo_t *request, int status, struct addrinfo *list)
@@ -129,13 +129,13 @@ static void on_addresses(uv_getaddrinfo_t *request, int status, struct addrinfo 
 
 	s->busy = false;
 	if (!s->is_outdated)
-		take_addresses(s, &s->names[s->next++], status, list);
+		store_addresses(s, &s->names[s->next++], status, list);
 	uv_freeaddrinfo(list);
-	look_up_next(s);
+	resolve_next(s);
 }
 
 /* Looks up one name at a time, so one request is enough. */
-static void look_up_next(struct hf_seeds *s)
+static void resolve_next(struct hf_seeds *s)
 {
 	const struct hf_config_seed *seed;
 
@@ -144,8 +144,8 @@ static void look_up_next(struct hf_seeds *s)
 	seed = &s->names[s->next].seed;
 	s->request.data = s;
 	s->is_outdated = false;
-	s->busy = uv_getaddrinfo(&s->host->loop, &s->request, on_addresses, seed->host,
-				 HF_FORMAT("%u", seed->port), &datagrams) == 0;
+	s->busy = uv_getaddrinfo(&s->syncd->loop, &s->request, on_addresses, seed->host,
+				 HF_FORMAT("%u", seed->port), &udp_hints) == 0;
 }
 
 static void on_seeds_timer(uv_timer_t *timer)
@@ -155,11 +155,11 @@ static void on_seeds_timer(uv_timer_t *timer)
 	if (s->busy)
 		return;
 	s->next = 0;
-	look_up_next(s);
+	resolve_next(s);
 }
 
 /* Takes a seed that is an address, and needs no look-up. */
-static void take_literal(struct hf_seed_name *name)
+static void parse_literal(struct hf_seed_name *name)
 {
 	if (hf_address_parse(name->seed.host, &name->found[0].address) < 0)
 		return;
@@ -168,39 +168,40 @@ static void take_literal(struct hf_seed_name *name)
 }
 
 /* Keeps the addresses of a seed that was already in the former list. */
-static void carry_over(struct hf_seed_name *name, const struct hf_seed_name *before, uint32_t count)
+static void reuse_addresses(struct hf_seed_name *name, const struct hf_seed_name *old,
+			    uint32_t count)
 {
 	for (uint32_t i = 0; i < count; i++)
-		if (strcmp(before[i].seed.host, name->seed.host) == 0 &&
-		    before[i].seed.port == name->seed.port)
-			*name = before[i];
+		if (strcmp(old[i].seed.host, name->seed.host) == 0 &&
+		    old[i].seed.port == name->seed.port)
+			*name = old[i];
 }
 
 void hf_seeds_reload(struct hf_seeds *s)
 {
-	const struct hf_config_cluster *cluster = &s->host->config->cluster;
-	struct hf_seed_name before[HF_CONFIG_SEEDS_MAX];
-	uint32_t before_count = s->count;
+	const struct hf_config_cluster *cluster = &s->syncd->config->cluster;
+	struct hf_seed_name old[HF_CONFIG_SEEDS_MAX];
+	uint32_t old_count = s->count;
 
-	memcpy(before, s->names, sizeof(before));
+	memcpy(old, s->names, sizeof(old));
 	memset(s->names, 0, sizeof(s->names));
 	s->count = cluster->seed_count;
 	for (uint32_t i = 0; i < s->count; i++) {
 		s->names[i].seed = cluster->seeds[i];
-		carry_over(&s->names[i], before, before_count);
-		take_literal(&s->names[i]);
+		reuse_addresses(&s->names[i], old, old_count);
+		parse_literal(&s->names[i]);
 	}
 	s->is_outdated = true;
 	s->next = 0;
-	tell_core(s);
-	look_up_next(s);
+	pass_seeds_to_core(s);
+	resolve_next(s);
 }
 
-void hf_seeds_start(struct hf_seeds *s, struct hf_host *host)
+void hf_seeds_start(struct hf_seeds *s, struct hf_syncd *syncd)
 {
-	s->host = host;
-	uv_timer_init(&host->loop, &s->timer);
+	s->syncd = syncd;
+	uv_timer_init(&syncd->loop, &s->timer);
 	s->timer.data = s;
-	uv_timer_start(&s->timer, on_seeds_timer, EVERY_MS, EVERY_MS);
+	uv_timer_start(&s->timer, on_seeds_timer, RESOLVE_INTERVAL_MS, RESOLVE_INTERVAL_MS);
 	hf_seeds_reload(s);
 }

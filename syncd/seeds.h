@@ -4,7 +4,7 @@
 #ifndef HF_SYNCD_SEEDS_H
 #define HF_SYNCD_SEEDS_H
 
-#include "syncd/host.h"
+#include "syncd/daemon_state.h"
 
 #define HF_SEED_ADDRESSES 4 /* of one name */
 
@@ -12,11 +12,11 @@ struct hf_seed_name {
 	struct hf_config_seed seed;
 	struct hf_gossip_address found[HF_SEED_ADDRESSES];
 	uint32_t count;
-	bool complained;
+	bool has_warned;
 };
 
 struct hf_seeds {
-	struct hf_host *host;
+	struct hf_syncd *syncd;
 	uv_timer_t timer;
 	uv_getaddrinfo_t request;
 	bool busy;
@@ -28,7 +28,7 @@ struct hf_seeds {
 
 struct hf_seed_route {
 	struct hf_address source;
-	uint32_t datagram; /* bytes that one may have */
+	uint32_t datagram_size; /* bytes that one may have */
 	/* This node's own addresses among the seeds before that one; all, if there is none. */
 	struct hf_address own[HF_SYNC_SEEDS_MAX];
 	uint32_t own_count;
@@ -45,7 +45,7 @@ const struct hf_address *hf_seeds_find_unserved(const struct hf_config *config,
 						const struct hf_address *address);
 
 /* Starts to look up the names in host->config. */
-void hf_seeds_start(struct hf_seeds *seeds, struct hf_host *host);
+void hf_seeds_start(struct hf_seeds *seeds, struct hf_syncd *syncd);
 /* To be called when host->config has changed: uses its names from now on. */
 void hf_seeds_reload(struct hf_seeds *seeds);
 

@@ -15,78 +15,78 @@
 #include "lib/socket/client.h"
 #include "syncd/tcp.h"
 
-#define BACKLOG	   128
-#define SERVED_MAX 144
-#define CALLS_MAX  128	 /* for calls (`lbctl status` makes five); the rest is for snapshots */
-#define REQUEST_MS 3000	 /* to receive a request, or to send a chunk */
-#define ANSWER_MS  20000 /* for a program to answer */
+#define BACKLOG	    128
+#define INBOUND_MAX 144
+#define CALLS_MAX   128	  /* for calls (`lbctl status` makes five); the rest is for snapshots */
+#define REQUEST_MS  3000  /* to receive a request, or to send a chunk */
+#define ANSWER_MS   20000 /* for a program to answer */
 
 /* A stream that another node opened. */
-struct served {
+struct inbound {
 	struct hf_tcp tcp;
 	struct hf_streams *streams;
-	LIST_ENTRY(served) link;
-	struct hf_request wants;
+	LIST_ENTRY(inbound) link;
+	struct hf_request parsed;
 	struct hf_snapshot *snapshot; /* for HF_REQUEST_SNAPSHOT */
 	ProtobufCMessage *question;   /* for HF_REQUEST_CALL */
 	struct hf_client *program;    /* that is asked; NULL: it has answered */
 	uint8_t request[2 + HF_SYNC_DATAGRAM_MAX];
 	size_t filled;
-	bool asked;			  /* the request is complete */
+	bool has_request;		  /* the request is complete */
 	uint8_t chunk[HF_CALL_REPLY_MAX]; /* a part of a snapshot, or the whole reply to a call */
 };
 
 /* The stream that this node opened. */
-struct fetched {
+struct outbound {
 	struct hf_tcp tcp;
 	struct hf_streams *streams;
 	uint8_t request[2 + HF_SYNC_DATAGRAM_MAX];
 };
 
-static void end_served(struct served *s)
+static void close_inbound(struct inbound *s)
 {
 	LIST_REMOVE(s, link);
-	s->streams->served_count--;
+	s->streams->inbound_count--;
 	hf_snapshot_delete(s->snapshot);
 	hf_client_free(s->program);
 	protobuf_c_message_free_unpacked(s->question, NULL);
-	hf_tcp_end(&s->tcp);
+	hf_tcp_close(&s->tcp);
 }
 
-static void fail_served(void *served, int err)
+static void fail_inbound(void *inbound, int err)
 {
 	(void)err;
-	end_served(served);
+	close_inbound(inbound);
 }
 
 /* Sends so many bytes of s->chunk. False: there are none, or they can't be sent. */
-static bool send_chunk(struct served *s, size_t length)
+static bool send_chunk(struct inbound *s, size_t length)
 {
-	hf_tcp_limit(&s->tcp, REQUEST_MS);
+	hf_tcp_set_timeout(&s->tcp, REQUEST_MS);
 	return length && hf_tcp_write(&s->tcp, uv_buf_init((char *)s->chunk, length)) == 0;
 }
 
 /* A snapshot's next chunk follows when TCP has taken the last one. */
-static void on_written(void *served, int err)
+static void on_written(void *inbound, int err)
 {
-	struct served *s = served;
+	struct inbound *s = inbound;
 
 	if (err || !s->snapshot || !send_chunk(s, hf_snapshot_next(s->snapshot, s->chunk)))
-		end_served(s);
+		close_inbound(s);
 }
 
-static void ask_program(void *served, const Holdfast__NodeHello *hello)
+static void send_to_program(void *inbound, const Holdfast__NodeHello *hello)
 {
-	struct served *s = served;
+	struct inbound *s = inbound;
 
 	(void)hello;
 	if (hf_client_send(s->program, s->question) < 0)
 		hf_client_disconnect(s->program, -EAGAIN);
 }
 
-static void relay_answer(void *served, const ProtobufCMessage *answer)
+static void relay_answer(void *inbound, const ProtobufCMessage *answer)
 {
-	struct served *s = served;
+	struct inbound *s = inbound;
 	uint8_t packed[HF_CALL_ANSWER_MAX];
 	size_t length = 0;
 
@@ -94,58 +94,58 @@ static void relay_answer(void *served, const ProtobufCMessage *answer)
 		length = protobuf_c_message_pack(answer, packed);
 	hf_client_free(s->program);
 	s->program = NULL;
-	if (!length || !send_chunk(s, hf_call_write_reply(&s->wants, packed, length, s->chunk)))
-		end_served(s);
+	if (!length || !send_chunk(s, hf_call_write_reply(&s->parsed, packed, length, s->chunk)))
+		close_inbound(s);
 }
 
 static uint32_t count_relays(const struct hf_streams *streams)
 {
 	uint32_t count = 0;
 
-	for (const struct served *s = LIST_FIRST(&streams->served); s; s = LIST_NEXT(s, link))
+	for (const struct inbound *s = LIST_FIRST(&streams->inbound); s; s = LIST_NEXT(s, link))
 		count += s->question != NULL;
 	return count;
 }
 
 /* Passes a call's question to a program of this node. False: it can't be asked. */
-static bool start_relay(struct served *s, struct hf_host *host)
+static bool start_relay(struct inbound *s, struct hf_syncd *syncd)
 {
 	static const struct hf_client_callbacks calls = {
 		.once = true,
-		.on_connect = ask_program,
+		.on_connect = send_to_program,
 		.on_message = relay_answer,
-		.on_disconnect = fail_served,
+		.on_disconnect = fail_inbound,
 	};
 
-	s->question = hf_caller_unpack_call(s->wants.program, s->wants.message, s->wants.length);
+	s->question = hf_caller_unpack_call(s->parsed.program, s->parsed.message, s->parsed.length);
 	/* Only passes questions that operators ask. Other nodes must not send this node's programs
 	 * anything else, such as a lease, a hand-over or lbnode's hello. */
 	if (s->question && hf_caller_required_for(s->question) <= HF_CALLER_SYNCD)
 		s->program =
-			hf_client_new(&host->loop, s->wants.program, host->instance, &calls, s);
+			hf_client_new(&syncd->loop, s->parsed.program, syncd->instance, &calls, s);
 	return s->program != NULL;
 }
 
 /* False: it is refused. */
-static bool take_request(struct served *s, size_t length)
+static bool handle_request(struct inbound *s, size_t length)
 {
-	struct hf_host *host = s->streams->host;
+	struct hf_syncd *syncd = s->streams->syncd;
 
-	s->asked = true;
-	if (!hf_request_open(host->sync, s->request + 2, length, hf_now_us(), &s->wants))
+	s->has_request = true;
+	if (!hf_request_open(syncd->sync, s->request + 2, length, hf_now_us(), &s->parsed))
 		return false;
-	if (s->wants.kind == HF_REQUEST_CALL) {
-		hf_tcp_limit(&s->tcp, ANSWER_MS);
-		return count_relays(s->streams) < CALLS_MAX && start_relay(s, host);
+	if (s->parsed.kind == HF_REQUEST_CALL) {
+		hf_tcp_set_timeout(&s->tcp, ANSWER_MS);
+		return count_relays(s->streams) < CALLS_MAX && start_relay(s, syncd);
 	}
-	s->snapshot = hf_snapshot_new(host->sync, &s->wants);
+	s->snapshot = hf_snapshot_new(syncd->sync, &s->parsed);
 	return s->snapshot && send_chunk(s, hf_snapshot_next(s->snapshot, s->chunk));
 }
 
 /* Ends a stream that has anything but one valid request. */
-static void on_request(void *served, const uint8_t *bytes, size_t got)
+static void on_request(void *inbound, const uint8_t *bytes, size_t got)
 {
-	struct served *s = served;
+	struct inbound *s = inbound;
 	size_t length;
 
 	memcpy(s->request + s->filled, bytes, MIN(got, sizeof(s->request) - s->filled));
@@ -153,41 +153,43 @@ static void on_request(void *served, const uint8_t *bytes, size_t got)
 	length = hf_request_length(s->request);
 	if (s->filled < 2 || (length && s->filled < 2 + length))
 		return;
-	if (!length || s->asked || !take_request(s, length) || s->filled > 2 + length)
-		end_served(s);
+	if (!length || s->has_request || !handle_request(s, length) || s->filled > 2 + length)
+		close_inbound(s);
 }
 
 /* If there are too many streams, ends the oldest one without a valid request. False: all have
  * one. */
-static bool make_room(const struct served *newest)
+static bool evict_idle_stream(const struct inbound *newest)
 {
-	struct served *oldest = NULL;
+	struct inbound *oldest = NULL;
 
-	if (newest->streams->served_count <= SERVED_MAX)
+	if (newest->streams->inbound_count <= INBOUND_MAX)
 		return true;
-	for (struct served *s = LIST_NEXT(newest, link); s; s = LIST_NEXT(s, link))
+	for (struct inbound *s = LIST_NEXT(newest, link); s; s = LIST_NEXT(s, link))
 		if (!s->snapshot && !s->question)
 			oldest = s;
 	if (oldest)
-		end_served(oldest);
+		close_inbound(oldest);
 	return oldest != NULL;
 }
 
 static void on_stream_connection(uv_stream_t *listener, int status)
 {
 	struct hf_streams *streams = listener->data;
-	struct served *s = status < 0 ? NULL : calloc(1, sizeof(*s));
+	struct inbound *s = status < 0 ? NULL : calloc(1, sizeof(*s));
 
 	if (!s)
 		return;
 	s->streams = streams;
-	s->tcp = (struct hf_tcp){ .take = on_request, .fail = fail_served, .sent = on_written };
-	hf_tcp_init(&s->tcp, &streams->host->loop);
-	hf_tcp_limit(&s->tcp, REQUEST_MS);
-	LIST_INSERT_HEAD(&streams->served, s, link);
-	streams->served_count++;
-	if (hf_tcp_accept(&s->tcp, listener) < 0 || !make_room(s))
-		end_served(s);
+	s->tcp = (struct hf_tcp){ .on_data = on_request,
+				  .on_error = fail_inbound,
+				  .on_sent = on_written };
+	hf_tcp_init(&s->tcp, &streams->syncd->loop);
+	hf_tcp_set_timeout(&s->tcp, REQUEST_MS);
+	LIST_INSERT_HEAD(&streams->inbound, s, link);
+	streams->inbound_count++;
+	if (hf_tcp_accept(&s->tcp, listener) < 0 || !evict_idle_stream(s))
+		close_inbound(s);
 }
 
 static int listen_on(struct hf_streams *s, uv_tcp_t *listener,
@@ -198,7 +200,7 @@ static int listen_on(struct hf_streams *s, uv_tcp_t *listener,
 
 	listener->data = s;
 	hf_sockaddr_set(&address, &endpoint->address, endpoint->port);
-	uv_tcp_init(&s->host->loop, listener);
+	uv_tcp_init(&s->syncd->loop, listener);
 	err = uv_tcp_bind(listener, (struct sockaddr *)&address, 0);
 	if (!err)
 		err = uv_listen((uv_stream_t *)listener, BACKLOG, on_stream_connection);
@@ -208,10 +210,10 @@ static int listen_on(struct hf_streams *s, uv_tcp_t *listener,
 	return err;
 }
 
-int hf_streams_open(struct hf_streams *s, struct hf_host *host,
+int hf_streams_open(struct hf_streams *s, struct hf_syncd *syncd,
 		    const struct hf_gossip_address *endpoint)
 {
-	s->host = host;
+	s->syncd = syncd;
 	return listen_on(s, &s->listener, endpoint);
 }
 
@@ -223,45 +225,45 @@ int hf_streams_move(struct hf_streams *s, const struct hf_gossip_address *endpoi
 	return err;
 }
 
-static void end_fetched(struct fetched *f)
+static void close_outbound(struct outbound *f)
 {
-	f->streams->fetched = NULL;
-	hf_tcp_end(&f->tcp);
+	f->streams->outbound = NULL;
+	hf_tcp_close(&f->tcp);
 }
 
-static void fail_fetch(void *fetched, int err)
+static void fail_fetch(void *outbound, int err)
 {
-	struct fetched *f = fetched;
+	struct outbound *f = outbound;
 
 	(void)err;
-	end_fetched(f);
-	hf_sync_fetched(f->streams->host->sync, NULL, 0, hf_now_us());
+	close_outbound(f);
+	hf_sync_fetched(f->streams->syncd->sync, NULL, 0, hf_now_us());
 }
 
-static void on_stream_bytes(void *fetched, const uint8_t *bytes, size_t length)
+static void on_stream_bytes(void *outbound, const uint8_t *bytes, size_t length)
 {
-	struct fetched *f = fetched;
+	struct outbound *f = outbound;
 
-	if (!hf_sync_fetched(f->streams->host->sync, bytes, length, hf_now_us()))
-		end_fetched(f);
+	if (!hf_sync_fetched(f->streams->syncd->sync, bytes, length, hf_now_us()))
+		close_outbound(f);
 }
 
 void hf_streams_fetch(void *streams, const struct hf_gossip_address *from, const uint8_t *request,
 		      size_t length)
 {
 	struct hf_streams *s = streams;
-	struct fetched *f = calloc(1, sizeof(*f));
+	struct outbound *f = calloc(1, sizeof(*f));
 
-	if (s->fetched)
-		end_fetched(s->fetched);
+	if (s->outbound)
+		close_outbound(s->outbound);
 	if (!f)
 		return; /* the core notices that the stream is silent */
-	s->fetched = f;
+	s->outbound = f;
 	f->streams = s;
 	memcpy(f->request, request, length);
-	f->tcp = (struct hf_tcp){ .take = on_stream_bytes, .fail = fail_fetch };
-	hf_tcp_init(&f->tcp, &s->host->loop);
+	f->tcp = (struct hf_tcp){ .on_data = on_stream_bytes, .on_error = fail_fetch };
+	hf_tcp_init(&f->tcp, &s->syncd->loop);
 	/* The core is calling, so the loop must report the failure. */
-	if (hf_tcp_ask(&f->tcp, from, f->request, length) < 0)
-		hf_tcp_limit(&f->tcp, 0);
+	if (hf_tcp_send_request(&f->tcp, from, f->request, length) < 0)
+		hf_tcp_set_timeout(&f->tcp, 0);
 }

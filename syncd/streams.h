@@ -6,18 +6,18 @@
 
 #include <sys/queue.h>
 
-#include "syncd/host.h"
+#include "syncd/daemon_state.h"
 
 struct hf_streams {
 	uv_tcp_t listener, moved_listener;
-	struct hf_host *host;
-	LIST_HEAD(, served) served;
-	uint32_t served_count;
-	struct fetched *fetched; /* NULL: none */
+	struct hf_syncd *syncd;
+	LIST_HEAD(, inbound) inbound;
+	uint32_t inbound_count;
+	struct outbound *outbound; /* NULL: none */
 };
 
 /* Listens on the node's endpoint. 0 or a negative errno, logged. */
-int hf_streams_open(struct hf_streams *streams, struct hf_host *host,
+int hf_streams_open(struct hf_streams *streams, struct hf_syncd *syncd,
 		    const struct hf_gossip_address *endpoint);
 /* Listens on another endpoint instead, at most once. Returns as above. */
 int hf_streams_move(struct hf_streams *streams, const struct hf_gossip_address *endpoint);

@@ -21,33 +21,33 @@ static void on_tcp_closed(uv_handle_t *handle)
 		free(t);
 }
 
-void hf_tcp_end(struct hf_tcp *t)
+void hf_tcp_close(struct hf_tcp *t)
 {
 	uv_close((uv_handle_t *)&t->handle, on_tcp_closed);
 	uv_close((uv_handle_t *)&t->timer, on_tcp_closed);
 }
 
-static void on_tcp_late(uv_timer_t *timer)
+static void on_tcp_timeout(uv_timer_t *timer)
 {
 	struct hf_tcp *t = timer->data;
 
-	t->fail(t, -ETIME);
+	t->on_error(t, -ETIME);
 }
 
-void hf_tcp_limit(struct hf_tcp *t, uint64_t ms)
+void hf_tcp_set_timeout(struct hf_tcp *t, uint64_t ms)
 {
-	uv_timer_start(&t->timer, on_tcp_late, ms, 0);
+	uv_timer_start(&t->timer, on_tcp_timeout, ms, 0);
 }
 
-static void on_tcp_bytes(uv_stream_t *stream, ssize_t got, const uv_buf_t *room)
+static void on_tcp_bytes(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 {
 	HF_TIMED_STEP("reading another node's stream");
 	struct hf_tcp *t = stream->data;
 
 	if (got < 0)
-		t->fail(t, (int)got);
+		t->on_error(t, (int)got);
 	else if (got)
-		t->take(t, (uint8_t *)room->base, got);
+		t->on_data(t, (uint8_t *)buffer->base, got);
 }
 
 static int start_reading(struct hf_tcp *t)
@@ -64,8 +64,8 @@ static void on_tcp_sent(uv_write_t *write, int status)
 {
 	struct hf_tcp *t = write->data;
 
-	if (t->sent && !uv_is_closing((uv_handle_t *)&t->handle))
-		t->sent(t, status);
+	if (t->on_sent && !uv_is_closing((uv_handle_t *)&t->handle))
+		t->on_sent(t, status);
 }
 
 int hf_tcp_write(struct hf_tcp *t, uv_buf_t bytes)
@@ -82,11 +82,11 @@ static void on_tcp_connected(uv_connect_t *connect, int err)
 	if (!err)
 		err = hf_tcp_write(t, t->request) ?: start_reading(t);
 	if (err)
-		t->fail(t, err);
+		t->on_error(t, err);
 }
 
-int hf_tcp_ask(struct hf_tcp *t, const struct hf_gossip_address *to, uint8_t *request,
-	       size_t length)
+int hf_tcp_send_request(struct hf_tcp *t, const struct hf_gossip_address *to, uint8_t *request,
+			size_t length)
 {
 	struct sockaddr_storage address;
 

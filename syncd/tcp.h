@@ -8,12 +8,12 @@
 #include "syncd/core/member.h"
 
 /* The first member of its owner's struct, which is on the heap. The owner sets the callbacks. They
- * are called from the loop, and not after hf_tcp_end(). */
+ * are called from the loop, and not after hf_tcp_close(). */
 struct hf_tcp {
-	void (*take)(void *owner, const uint8_t *bytes, size_t length);
+	void (*on_data)(void *owner, const uint8_t *bytes, size_t length);
 	/* `err`: UV_EOF, -ETIME if the time is up, or another error of libuv. */
-	void (*fail)(void *owner, int err);
-	void (*sent)(void *owner, int err); /* after each write; may be NULL */
+	void (*on_error)(void *owner, int err);
+	void (*on_sent)(void *owner, int err); /* after each write; may be NULL */
 	uv_tcp_t handle;
 	uv_timer_t timer;
 	uv_connect_t connect;
@@ -24,14 +24,14 @@ struct hf_tcp {
 
 void hf_tcp_init(struct hf_tcp *tcp, uv_loop_t *loop);
 /* Closes the connection. The owner is freed when the loop has run once more. */
-void hf_tcp_end(struct hf_tcp *tcp);
+void hf_tcp_close(struct hf_tcp *tcp);
 /* Sets the time limit, from now on. */
-void hf_tcp_limit(struct hf_tcp *tcp, uint64_t ms);
+void hf_tcp_set_timeout(struct hf_tcp *tcp, uint64_t ms);
 
 /* These return 0 or an error of libuv. Bytes must last until they are sent. */
 int hf_tcp_accept(struct hf_tcp *tcp, uv_stream_t *listener);
-int hf_tcp_ask(struct hf_tcp *tcp, const struct hf_gossip_address *to, uint8_t *request,
-	       size_t length);
+int hf_tcp_send_request(struct hf_tcp *tcp, const struct hf_gossip_address *to, uint8_t *request,
+			size_t length);
 int hf_tcp_write(struct hf_tcp *tcp, uv_buf_t bytes);
 
 #endif

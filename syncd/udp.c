@@ -59,7 +59,7 @@ static int receive_datagrams(struct hf_udp *u)
 	count = recvmmsg(u->fd, messages, HF_UDP_BATCH, MSG_DONTWAIT, NULL);
 	for (int i = 0; i < count; i++)
 		if (hf_sockaddr_get((struct sockaddr *)&from[i], &endpoint.address, &endpoint.port))
-			hf_sync_receive(u->host->sync, &endpoint, u->bytes[i], messages[i].msg_len,
+			hf_sync_receive(u->syncd->sync, &endpoint, u->bytes[i], messages[i].msg_len,
 					hf_now_us());
 	return count;
 }
@@ -96,9 +96,9 @@ int hf_udp_bind(const struct hf_gossip_address *endpoint)
 	return fd;
 }
 
-int hf_udp_open(struct hf_udp *u, struct hf_host *host, const struct hf_gossip_address *endpoint)
+int hf_udp_open(struct hf_udp *u, struct hf_syncd *syncd, const struct hf_gossip_address *endpoint)
 {
-	u->host = host;
+	u->syncd = syncd;
 	u->poll.data = u;
 	u->fd = hf_udp_bind(endpoint);
 	if (u->fd < 0) {
@@ -107,7 +107,7 @@ int hf_udp_open(struct hf_udp *u, struct hf_host *host, const struct hf_gossip_a
 			 HF_ENDPOINT_STR(&endpoint->address, endpoint->port), strerror(-u->fd));
 		return u->fd;
 	}
-	return uv_poll_init(&host->loop, &u->poll, u->fd)
+	return uv_poll_init(&syncd->loop, &u->poll, u->fd)
 		       ?: uv_poll_start(&u->poll, UV_READABLE, on_datagrams);
 }
 
@@ -132,8 +132,8 @@ void hf_udp_send(void *udp, const struct hf_gossip_address *to, const uint8_t *b
 
 /* Once an ICMP error has told the kernel of a smaller MTU, it fragments this datagram itself. So it
  * is lost again and again only where TCP's segments are. */
-void hf_udp_send_whole(void *udp, const struct hf_gossip_address *to, const uint8_t *bytes,
-		       size_t length)
+void hf_udp_send_unfragmented(void *udp, const struct hf_gossip_address *to, const uint8_t *bytes,
+			      size_t length)
 {
 	const struct hf_udp *u = udp;
 
@@ -143,7 +143,7 @@ void hf_udp_send_whole(void *udp, const struct hf_gossip_address *to, const uint
 }
 
 int hf_udp_find_route(const struct hf_gossip_address *to, struct hf_address *source,
-		      uint32_t *datagram)
+		      uint32_t *datagram_size)
 {
 	struct sockaddr_storage address;
 	socklen_t length = hf_sockaddr_set(&address, &to->address, to->port);
@@ -161,6 +161,6 @@ int hf_udp_find_route(const struct hf_gossip_address *to, struct hf_address *sou
 		return -EAFNOSUPPORT;
 	*source = own.address;
 	mtu -= v4 ? IPV4_HEADERS : IPV6_HEADERS;
-	*datagram = MIN(MAX(mtu, HF_SYNC_DATAGRAM_MIN), HF_SYNC_DATAGRAM_MAX);
+	*datagram_size = MIN(MAX(mtu, HF_SYNC_DATAGRAM_MIN), HF_SYNC_DATAGRAM_MAX);
 	return 0;
 }

@@ -625,7 +625,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     hf_fuzz(datagram ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/ping.datagram ${core})
     hf_fuzz(stream ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/frame.stream ${core})
     hf_fuzz(node ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/hello.node ${core}
-            ${PROJECT_SOURCE_DIR}/syncd/node_take.c)
+            ${PROJECT_SOURCE_DIR}/syncd/node_input.c)
 endif()
 
 start_longest_first()

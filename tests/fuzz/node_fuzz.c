@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "syncd/node_take.h"
+#include "syncd/node_input.h"
 #include "tests/sim/sim.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
@@ -28,13 +28,13 @@ static void take(struct hf_sync *sync, const Holdfast__ToSync *m, struct hf_us n
 		must(memchr(program, 0, sizeof(program)));
 		break;
 	case HOLDFAST__TO_SYNC__BODY_EXPORT:
-		hf_node_take_export(sync, m->export, now);
+		hf_node_apply_export(sync, m->export, now);
 		break;
 	case HOLDFAST__TO_SYNC__BODY_POST:
-		hf_node_take_post(sync, m->post, now);
+		hf_node_apply_publish(sync, m->post, now);
 		break;
 	case HOLDFAST__TO_SYNC__BODY_ASK:
-		count = hf_node_read_ask(m->ask, digests);
+		count = hf_node_read_lookup(m->ask, digests);
 		must(count && count <= HF_SYNC_LOOKUP_MAX);
 		if (count > 0)
 			hf_sync_lookup(sync, digests, count, m->ask->ticket, now);

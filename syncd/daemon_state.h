@@ -6,8 +6,8 @@
  * The parts call the core directly, and need not do anything afterwards: before the loop waits
  * again, daemon.c sets the core's timer, and makes the parts send what is due.
  */
-#ifndef HF_SYNCD_HOST_H
-#define HF_SYNCD_HOST_H
+#ifndef HF_SYNCD_DAEMON_STATE_H
+#define HF_SYNCD_DAEMON_STATE_H
 
 #include <stdio.h>
 #include <uv.h>
@@ -17,16 +17,16 @@
 #include "syncd/core/state.h"
 #include "syncd/core/sync.h"
 
-struct hf_host {
+struct hf_syncd {
 	uv_loop_t loop;
 	struct hf_sync *sync;
 	const struct hf_config *config; /* a reload replaces it: keep no pointer into it */
 	const char *instance; /* names this syncd's sockets, and those of the node's programs */
 	struct hf_us started;
-	char refused[HF_LOG_TEXT]; /* why the last reload was refused; "": it was not */
+	char reload_error[HF_LOG_TEXT]; /* why the last reload was refused; "": it was not */
 	/* Reloads configuration, keys and seeds; a trial only checks them. If they are invalid, the
 	 * former ones stay in force. Returns the reason, which is logged, or "". */
-	const char *(*reload)(struct hf_host *host, bool is_trial);
+	const char *(*reload)(struct hf_syncd *syncd, bool is_dry_run);
 };
 
 struct hf_daemon_options;
@@ -39,7 +39,7 @@ int hf_daemon_run(const struct hf_daemon_options *options);
 /* events.c. Logs an event of the core, with the former state, the new one and the reason. */
 void hf_log_event(const struct hf_sync *sync, const struct hf_event *event);
 
-/* metrics.c. Writes the metrics of a struct hf_host (lib/daemon/metrics_server.h). */
-void hf_syncd_metrics(void *host, FILE *out);
+/* metrics.c. Writes the metrics of a struct hf_syncd (lib/daemon/metrics_server.h). */
+void hf_syncd_metrics(void *syncd, FILE *out);
 
 #endif

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "syncd/node_take.h"
+#include "syncd/node_input.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -17,7 +17,7 @@ void hf_node_read_program(const Holdfast__NodeHello *message, char program[HF_NO
 			*c = '?';
 }
 
-int hf_node_take_export(struct hf_sync *sync, const Holdfast__Export *message, struct hf_us now)
+int hf_node_apply_export(struct hf_sync *sync, const Holdfast__Export *message, struct hf_us now)
 {
 	struct hf_record records[EXPORT_MAX];
 	/* lbnode does not know the cluster's clock, so its records have ages instead of stamps. */
@@ -30,7 +30,7 @@ int hf_node_take_export(struct hf_sync *sync, const Holdfast__Export *message, s
 	return count;
 }
 
-int hf_node_take_post(struct hf_sync *sync, const Holdfast__Post *message, struct hf_us now)
+int hf_node_apply_publish(struct hf_sync *sync, const Holdfast__Post *message, struct hf_us now)
 {
 	struct hf_notice notices[HF_SYNC_PUBLISH_MAX];
 
@@ -43,9 +43,9 @@ int hf_node_take_post(struct hf_sync *sync, const Holdfast__Post *message, struc
 	return 0;
 }
 
-int hf_node_read_ask(const Holdfast__Ask *message, uint64_t digests[HF_SYNC_LOOKUP_MAX])
+int hf_node_read_lookup(const Holdfast__Ask *message, uint64_t hashes[HF_SYNC_LOOKUP_MAX])
 {
-	int count = hf_flow_hashes_unpack(message->digests.data, message->digests.len, digests,
+	int count = hf_flow_hashes_unpack(message->digests.data, message->digests.len, hashes,
 					  HF_SYNC_LOOKUP_MAX);
 
 	return count < 1 ? -EBADMSG : count;

@@ -3,8 +3,8 @@
  * Converts messages of the node's other programs (proto/node.proto, ToSync) for the core; no I/O.
  * Each function returns -EBADMSG for an invalid message, which then has no effect.
  */
-#ifndef HF_SYNCD_NODE_TAKE_H
-#define HF_SYNCD_NODE_TAKE_H
+#ifndef HF_SYNCD_NODE_INPUT_H
+#define HF_SYNCD_NODE_INPUT_H
 
 #include "proto/node.pb-c.h"
 #include "syncd/core/sync.h"
@@ -15,12 +15,12 @@
 void hf_node_read_program(const Holdfast__NodeHello *message, char program[HF_NODE_PROGRAM_TEXT]);
 
 /* Takes records of lbnode's flows. Returns their number. */
-int hf_node_take_export(struct hf_sync *sync, const Holdfast__Export *message, struct hf_us now);
+int hf_node_apply_export(struct hf_sync *sync, const Holdfast__Export *message, struct hf_us now);
 
 /* Takes notices for all nodes. Returns 0. */
-int hf_node_take_post(struct hf_sync *sync, const Holdfast__Post *message, struct hf_us now);
+int hf_node_apply_publish(struct hf_sync *sync, const Holdfast__Post *message, struct hf_us now);
 
 /* Reads the digests of the flows to look up. Returns their number, at least 1. */
-int hf_node_read_ask(const Holdfast__Ask *message, uint64_t digests[HF_SYNC_LOOKUP_MAX]);
+int hf_node_read_lookup(const Holdfast__Ask *message, uint64_t hashes[HF_SYNC_LOOKUP_MAX]);
 
 #endif
