@@ -143,14 +143,14 @@ static void serve(struct side *side)
 	for (int i = 0; i < 64 && (length = recv(side->fd, bytes, sizeof(bytes), 0)) > 0; i++)
 		hf_sync_receive(side->sync, from, bytes, length, hf_now_us());
 	if (hf_now_us().us >= side->sync->deadline.us)
-		hf_sync_turn(side->sync, hf_now_us());
+		hf_sync_tick(side->sync, hf_now_us());
 }
 
 static void join(void)
 {
 	struct hf_us until = hf_time_after(hf_now_us(), HF_SECONDS(10));
 
-	while (sides[0].sync->view.now.count < 2 || sides[1].sync->view.now.count < 2) {
+	while (sides[0].sync->view.current.count < 2 || sides[1].sync->view.current.count < 2) {
 		serve(&sides[0]);
 		serve(&sides[1]);
 		if (hf_now_us().us > until.us)
@@ -168,7 +168,8 @@ static double with_cores(uint64_t from, uint64_t count)
 		struct hf_record records[512];
 		uint32_t n = 0;
 
-		while (n < 512 && next < from + count && hf_sync_room(sides[0].sync) > 4096)
+		while (n < 512 && next < from + count &&
+		       hf_sync_export_capacity(sides[0].sync) > 4096)
 			records[n++] = (struct hf_record){
 				.key = hf_hash_mix64(next++) & HF_FLOW_HASH_MASK,
 				.backend = 1,

@@ -1,6 +1,6 @@
 # The protocol: no socket, no clock. The simulator, tests and fuzzers link it, too.
 add_library(sync_core STATIC
-    core/agenda.c
+    core/timer_heap.c
     core/call.c
     core/channel.c
     core/cluster_clock.c
@@ -41,7 +41,7 @@ add_executable(syncd
     node_client.c
     node_message.c
     node_socket.c
-    node_take.c
+    node_input.c
     seed_listener.c
     seeds.c
     streams.c

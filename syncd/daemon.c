@@ -144,7 +144,7 @@ static void on_hello_at_seed(void *context, const struct hf_gossip_address *from
 	uint32_t datagram = DATAGRAM_USUAL;
 	struct hf_address source;
 
-	if (!hf_sync_is_unknown(d->syncd.sync)) {
+	if (!hf_sync_is_uncontacted(d->syncd.sync)) {
 		hf_warning("the node at %s can't join by the seed %s, because the cluster knows "
 			   "this node at %s; put that address first in its cluster.seeds",
 			   HF_ENDPOINT_STR(&from->address, from->port),
@@ -157,7 +157,7 @@ static void on_hello_at_seed(void *context, const struct hf_gossip_address *from
 	hf_udp_replace(&d->udp, fd);
 	hf_udp_find_route(from, &source, &datagram);
 	d->endpoint = *seed;
-	hf_sync_move(d->syncd.sync, seed, datagram, hf_now_us());
+	hf_sync_set_endpoint(d->syncd.sync, seed, datagram, hf_now_us());
 	hf_seeds_reload(&d->seeds);
 	hf_notice("now gossiping at the seed %s, because the node at %s looks for this one there",
 		  HF_ENDPOINT_STR(&seed->address, seed->port),
@@ -236,9 +236,9 @@ static void check_wall_clock(struct daemon *d)
 	clock_gettime(CLOCK_BOOTTIME, &running);
 	ahead = (wall.tv_sec - running.tv_sec) * 1000 + (wall.tv_nsec - running.tv_nsec) / 1000000;
 	if (d->wall_ahead && llabs(ahead - d->wall_ahead) > WALL_LEAP_MS)
-		hf_sync_begin_new_life(d->syncd.sync, hf_now_us());
+		hf_sync_renew_boot_id(d->syncd.sync, hf_now_us());
 	d->wall_ahead = ahead;
-	hf_sync_set_wall(d->syncd.sync, hf_stamp_from_wall_clock(), hf_now_us());
+	hf_sync_set_wall_clock(d->syncd.sync, hf_stamp_from_wall_clock(), hf_now_us());
 }
 
 static void on_core_timer(uv_timer_t *timer)
@@ -247,7 +247,7 @@ static void on_core_timer(uv_timer_t *timer)
 	struct daemon *d = timer->data;
 
 	check_wall_clock(d);
-	hf_sync_turn(d->syncd.sync, hf_now_us());
+	hf_sync_tick(d->syncd.sync, hf_now_us());
 }
 
 /* Completes what the calls of the core since the last wait have left to do. */

@@ -79,7 +79,7 @@ void hf_log_event(const struct hf_sync *sync, const struct hf_event *e)
 		return;
 	case HF_EVENT_VIEW:
 		hf_notice("epoch %u: %u nodes own the records", sync->view.epoch,
-			  sync->view.now.count);
+			  sync->view.current.count);
 		return;
 	case HF_EVENT_SETTLED:
 		hf_notice("epoch %u: records are handed over%s%s", sync->view.epoch,

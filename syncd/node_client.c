@@ -39,8 +39,8 @@ static void send_credit(struct hf_node_client *c)
 	uint32_t capacity;
 
 	if (CREDIT_MAX < c->credit + CREDIT_STEP)
-		return; /* don't call hf_sync_room(): it visits all members */
-	capacity = hf_sync_room(c->syncd->sync) / 2;
+		return; /* don't call hf_sync_export_capacity(): it visits all members */
+	capacity = hf_sync_export_capacity(c->syncd->sync) / 2;
 	if (capacity > CREDIT_MAX)
 		capacity = CREDIT_MAX;
 	if (capacity < c->credit + CREDIT_STEP)

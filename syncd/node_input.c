@@ -39,7 +39,7 @@ int hf_node_apply_publish(struct hf_sync *sync, const Holdfast__Post *message, s
 	for (size_t i = 0; i < message->n_notices; i++)
 		if (!hf_notice_read(message->notices[i], &notices[i]))
 			return -EBADMSG;
-	hf_sync_post(sync, notices, message->n_notices, now);
+	hf_sync_publish(sync, notices, message->n_notices, now);
 	return 0;
 }
 

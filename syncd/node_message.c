@@ -90,7 +90,7 @@ static void fill_member(struct page *page, const struct hf_member *m, const stru
 	n->incarnation = m->incarnation;
 	n->boot = m->identity.boot_id;
 	n->epoch = self ? sync->view.epoch : m->epoch;
-	n->view = self ? sync->view.now.view : m->view;
+	n->view = self ? sync->view.current.view : m->view;
 	n->tables = f->tables;
 	n->since_ms = hf_us_to_ms(hf_time_since(m->since, now)).ms;
 	n->heard_ms = self ? 0
@@ -142,7 +142,7 @@ static ProtobufCBinaryData fill_table(const struct page *page, const struct hf_s
 
 int hf_node_send_owners(struct hf_connection *to, const struct hf_sync *sync, struct hf_us now)
 {
-	const struct hf_owners *owners = &sync->view.now;
+	const struct hf_owners *owners = &sync->view.current;
 	const struct hf_common_facts common = hf_members_common(&sync->members);
 	Holdfast__Owners body = HOLDFAST__OWNERS__INIT;
 	struct page *page = new_page();
@@ -341,11 +341,11 @@ int hf_node_send_status(struct hf_connection *to, const struct hf_syncd *syncd, 
 	body.ready = sync->self->facts.ready;
 	body.readiness = (char *)hf_readiness_name(sync->joiner.readiness);
 	body.epoch = sync->view.epoch;
-	body.view = sync->view.now.view;
+	body.view = sync->view.current.view;
 	body.settled = !sync->view.previous;
 	body.records = sync->store->count;
 	/* Rounded up, because 0 means that no record waits. */
-	body.behind_ms = (uint32_t)((hf_sync_behind(sync, now).us + 999) / 1000);
+	body.behind_ms = (uint32_t)((hf_sync_replication_lag(sync, now).us + 999) / 1000);
 	body.members = page->list;
 	body.n_members = page->count;
 	body.counters = list;

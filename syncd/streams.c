@@ -237,14 +237,14 @@ static void fail_fetch(void *outbound, int err)
 
 	(void)err;
 	close_outbound(f);
-	hf_sync_fetched(f->streams->syncd->sync, NULL, 0, hf_now_us());
+	hf_sync_receive_snapshot(f->streams->syncd->sync, NULL, 0, hf_now_us());
 }
 
 static void on_stream_bytes(void *outbound, const uint8_t *bytes, size_t length)
 {
 	struct outbound *f = outbound;
 
-	if (!hf_sync_fetched(f->streams->syncd->sync, bytes, length, hf_now_us()))
+	if (!hf_sync_receive_snapshot(f->streams->syncd->sync, bytes, length, hf_now_us()))
 		close_outbound(f);
 }
 

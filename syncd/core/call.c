@@ -12,7 +12,7 @@ int hf_call_new(struct hf_sync *s, uint64_t id, uint32_t program, const uint8_t 
 		struct hf_call_request *request)
 {
 	Holdfast__Call body = HOLDFAST__CALL__INIT;
-	const struct hf_member *m = hf_live_other(s, id);
+	const struct hf_member *m = hf_find_live_peer(s, id);
 
 	s->now = now;
 	if (!m)

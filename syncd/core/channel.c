@@ -215,7 +215,7 @@ static void send_batch(struct hf_sync *s, struct hf_member *member, struct hf_ba
 	hf_send_to_member(s, member, &message.base);
 	due = hf_time_after(s->now, resend_timeout(c, batch));
 	c->next_resend.us = MIN(c->next_resend.us, due.us);
-	hf_agenda_add(s, member, c->next_resend);
+	hf_timer_heap_schedule(s, member, c->next_resend);
 }
 
 static bool has_window(const struct hf_channel *c)
@@ -269,7 +269,7 @@ static void send_queued(struct hf_sync *s, struct hf_member *member)
 		if (left < size && !count_queued(&c->exceptions) && s->now.us < c->flush_at.us) {
 			if (c->flush_at.us == HF_NEVER)
 				c->flush_at = choose_flush_time(s);
-			hf_agenda_add(s, member, c->flush_at);
+			hf_timer_heap_schedule(s, member, c->flush_at);
 			return;
 		}
 		if (!send_new_batch(s, member, MIN(size, left)))
@@ -294,9 +294,9 @@ bool hf_channel_send(struct hf_sync *s, struct hf_member *member, const struct h
 	if (c->flush_at.us == HF_NEVER)
 		c->flush_at = choose_flush_time(s);
 	if (count_queued(&c->exceptions) || count_queued(&c->others) >= batch_size(s))
-		hf_agenda_add(s, member, s->now);
+		hf_timer_heap_schedule(s, member, s->now);
 	else
-		hf_agenda_add(s, member, c->flush_at);
+		hf_timer_heap_schedule(s, member, c->flush_at);
 	return true;
 }
 
@@ -311,7 +311,7 @@ void hf_channels_flush_soon(struct hf_sync *s)
 		    m->channel->flush_at.us < at.us)
 			continue;
 		m->channel->flush_at = at;
-		hf_agenda_add(s, m, at);
+		hf_timer_heap_schedule(s, m, at);
 	}
 }
 
@@ -387,9 +387,9 @@ void hf_channel_handle_acks(struct hf_sync *s, struct hf_member *member,
 	/* An exchange may wait for room in the queue or for these acknowledgements, and a node that
 	 * leaves waits for them, too. */
 	if (member->exchange && member->exchange->state == HF_EXCHANGE_PUSHING)
-		hf_agenda_add(s, member, s->now);
+		hf_timer_heap_schedule(s, member, s->now);
 	if (s->joiner.readiness == HF_LEAVING)
-		hf_wake(s, s->now);
+		hf_wake_at(s, s->now);
 }
 
 static void send_acks(struct hf_sync *s, struct hf_member *member)
@@ -417,7 +417,7 @@ void hf_channel_acknowledge(struct hf_sync *s, struct hf_member *member, uint32_
 	}
 	if (c->ack_at.us == HF_NEVER)
 		c->ack_at = hf_time_after(s->now, ACK_AFTER);
-	hf_agenda_add(s, member, c->ack_at);
+	hf_timer_heap_schedule(s, member, c->ack_at);
 }
 
 static void resend_overdue(struct hf_sync *s, struct hf_member *member)
@@ -451,6 +451,6 @@ void hf_channel_tick(struct hf_sync *s, struct hf_member *member)
 	if (s->now.us >= c->next_resend.us)
 		resend_overdue(s, member);
 	send_queued(s, member);
-	hf_agenda_add(s, member, c->ack_at);
-	hf_agenda_add(s, member, c->next_resend);
+	hf_timer_heap_schedule(s, member, c->ack_at);
+	hf_timer_heap_schedule(s, member, c->next_resend);
 }

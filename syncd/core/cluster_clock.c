@@ -36,26 +36,26 @@ static void step_clock(struct hf_sync *s, int64_t step)
 	}
 	hf_record_store_shift(s->store, step);
 	hf_board_expire(s->notices.board, hf_stamp_now(s));
-	s->expired = hf_stamp_now(s).tenths / HF_STAMPS_PER_SECOND;
+	s->expired_until = hf_stamp_now(s).tenths / HF_STAMPS_PER_SECOND;
 	hf_self_renew_boot_id(s);
 	/* No clock runs this slow: the machine must have been stopped in the meantime. */
 	if (step > 0)
-		hf_report(s, &(struct hf_event){ .kind = HF_EVENT_NEW_BOOT_ID });
-	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_CLOCK_SET,
-					 .reason = step > 0 ? "forward" : "back" });
+		hf_report_event(s, &(struct hf_event){ .kind = HF_EVENT_NEW_BOOT_ID });
+	hf_report_event(s, &(struct hf_event){ .kind = HF_EVENT_CLOCK_SET,
+					       .reason = step > 0 ? "forward" : "back" });
 }
 
 /* Follows a clock that is slightly ahead, as normal drift makes it. False: this node has already
  * been moved ahead too far within the last minute. */
 static bool advance_clock(struct hf_sync *s, int64_t ahead)
 {
-	if (s->now.us - s->clock.led_since.us >= ADVANCE_PERIOD.us) {
-		s->clock.led_since = s->now;
-		s->clock.led_tenths = 0;
+	if (s->now.us - s->clock.advanced_since.us >= ADVANCE_PERIOD.us) {
+		s->clock.advanced_since = s->now;
+		s->clock.advanced_tenths = 0;
 	}
-	if (s->clock.led_tenths + ahead > HF_CLOCK_SKEW_MAX)
+	if (s->clock.advanced_tenths + ahead > HF_CLOCK_SKEW_MAX)
 		return false;
-	s->clock.led_tenths += ahead;
+	s->clock.advanced_tenths += ahead;
 	set_clock(s, HF_STAMP(hf_stamp_now(s).tenths + ahead));
 	return true;
 }
@@ -118,15 +118,15 @@ static void correct_by_wall_clocks(struct hf_sync *s)
 {
 	int64_t ahead;
 
-	if (!s->clock.known || s->now.us < s->clock.next_look.us ||
+	if (!s->clock.known || s->now.us < s->clock.next_wall_check.us ||
 	    (!s->members.live_count && s->members.count > 1))
 		return;
-	s->clock.next_look = hf_time_after(s->now, WALL_CHECK_INTERVAL);
+	s->clock.next_wall_check = hf_time_after(s->now, WALL_CHECK_INTERVAL);
 	if (wall_clocks_agree(s, &ahead) && llabs(ahead) > DRIFT_MAX)
 		step_clock(s, ahead);
 }
 
-void hf_sync_set_wall(struct hf_sync *s, struct hf_stamp wall, struct hf_us now)
+void hf_sync_set_wall_clock(struct hf_sync *s, struct hf_stamp wall, struct hf_us now)
 {
 	s->now = now;
 	/* All times before the cluster's clock began are 1, and certainly wrong. */
@@ -140,7 +140,7 @@ static void warn_of_clock(struct hf_sync *s, struct hf_member *from)
 		return;
 	/* Don't report the first time: this node may not have heard from the other members yet. */
 	if (from->clock_warned.us)
-		hf_report(s, &(struct hf_event){ .kind = HF_EVENT_CLOCK, .member = from });
+		hf_report_event(s, &(struct hf_event){ .kind = HF_EVENT_CLOCK, .member = from });
 	from->clock_warned = s->now;
 }
 

@@ -31,7 +31,7 @@
 /* Whether this node holds records of the shard that its owner `peer` should have, too. */
 static bool has_records_for(const struct hf_sync *s, uint32_t shard, uint64_t peer)
 {
-	return s->store->shards[shard].count && hf_owners_owns(&s->view.now, shard, peer);
+	return s->store->shards[shard].count && hf_owners_owns(&s->view.current, shard, peer);
 }
 
 static void set_confirmed(struct hf_sync *s, struct hf_exchange *x, bool confirmed)
@@ -55,7 +55,7 @@ static struct hf_exchange *get_exchange(struct hf_sync *s, struct hf_member *m)
 	/* Random, so that late answers to a former exchange don't match these rounds. */
 	x->round = (uint32_t)hf_random_next(&s->random);
 	x->next = hf_time_after(s->now, HF_US(hf_random_below(&s->random, SPREAD.us)));
-	hf_agenda_add(s, m, x->next);
+	hf_timer_heap_schedule(s, m, x->next);
 	return x;
 }
 
@@ -73,7 +73,7 @@ static bool is_handed_over(const struct hf_sync *s, uint32_t shard, const struct
 {
 	const struct hf_owners *previous = s->view.previous;
 
-	return !hf_owners_owns(&s->view.now, shard, s->self->identity.id) || !previous ||
+	return !hf_owners_owns(&s->view.current, shard, s->self->identity.id) || !previous ||
 	       !hf_owners_owns(previous, shard, m->identity.id);
 }
 
@@ -85,7 +85,7 @@ static bool is_backed_off(const struct hf_sync *s, const struct hf_exchange *x, 
 	uint32_t period = hf_stamp_now(s).tenths / (EXCHANGE_INTERVAL.us / HF_STAMP_US);
 
 	return x->backoff[shard] && period % x->backoff[shard] &&
-	       hf_owners_owns(&s->view.now, shard, s->self->identity.id);
+	       hf_owners_owns(&s->view.current, shard, s->self->identity.id);
 }
 
 /* After a comparison: doubles the interval of each shard that differs again. */
@@ -122,7 +122,7 @@ static uint32_t choose_shards(const struct hf_sync *s, const struct hf_member *m
 	memset(&x->shards, 0, sizeof(x->shards));
 	for (uint32_t shard = hf_shard_set_next(held, 0); shard < HF_SHARDS;
 	     shard = hf_shard_set_next(held, shard + 1)) {
-		if (!hf_owners_owns(&s->view.now, shard, m->identity.id) ||
+		if (!hf_owners_owns(&s->view.current, shard, m->identity.id) ||
 		    !(all || is_handed_over(s, shard, m)) || is_backed_off(s, x, shard))
 			continue;
 		hf_shard_set_add(&x->shards, shard);
@@ -154,14 +154,14 @@ static void start_round(struct hf_sync *s, struct hf_member *m)
 
 void hf_exchanges_start(struct hf_sync *s)
 {
-	const struct hf_owners *owners = &s->view.now;
+	const struct hf_owners *owners = &s->view.current;
 	uint64_t self = s->self->identity.id;
 
 	for (uint32_t shard = 0; shard < HF_SHARDS; shard++) {
 		if (!s->store->shards[shard].count && !hf_owners_owns(owners, shard, self))
 			continue;
 		for (uint32_t rank = 0; rank < owners->replicas; rank++) {
-			struct hf_member *m = hf_live_other(s, owners->owner[shard][rank]);
+			struct hf_member *m = hf_find_live_peer(s, owners->owner[shard][rank]);
 
 			if (m)
 				get_exchange(s, m);
@@ -188,12 +188,12 @@ void hf_exchange_schedule_soon(struct hf_sync *s, struct hf_member *member)
 	x->needs_next_round = true;
 	if (x->state == HF_EXCHANGE_IDLE && x->next.us > s->now.us + SOON.us)
 		x->next = hf_time_after(s->now, SOON);
-	hf_agenda_add(s, member, x->next);
+	hf_timer_heap_schedule(s, member, x->next);
 }
 
 bool hf_exchanges_are_confirmed(const struct hf_sync *s)
 {
-	return !s->store->count || (s->view.dirty.us == HF_NEVER && !s->unconfirmed);
+	return !s->store->count || (s->view.update_at.us == HF_NEVER && !s->unconfirmed);
 }
 
 /* Returns the number of records that it read. */
@@ -240,7 +240,7 @@ static void confirm_exchange(struct hf_sync *s, struct hf_exchange *x)
 	set_confirmed(s, x, !x->needs_next_round);
 	x->next = hf_time_after(s->now, x->needs_next_round ? SOON : choose_pause(s));
 	x->earliest = hf_time_after(s->now, HF_SECONDS(1));
-	hf_wake(s, s->now); /* the view may be settled now */
+	hf_wake_at(s, s->now); /* the view may be settled now */
 }
 
 /* Ends the comparison: all pages are answered. */
@@ -352,9 +352,9 @@ void hf_exchange_tick(struct hf_sync *s, struct hf_member *m)
 		confirm_exchange(s, x);
 	/* While records are being pushed, acknowledgements schedule the next turn. The timer is for
 	 * the case that there was no memory to send any. */
-	hf_agenda_add(s, m,
-		      x->state == HF_EXCHANGE_PUSHING ? hf_time_after(s->now, RESEND_INTERVAL)
-						      : x->next);
+	hf_timer_heap_schedule(
+		s, m,
+		x->state == HF_EXCHANGE_PUSHING ? hf_time_after(s->now, RESEND_INTERVAL) : x->next);
 }
 
 /* The member owns the shard, too, and may lack records that this node holds. */
@@ -369,7 +369,7 @@ static void schedule_push(struct hf_sync *s, struct hf_member *m, uint32_t shard
 	 * forever. */
 	if (x->state == HF_EXCHANGE_IDLE && x->earliest.us < x->next.us && !x->backoff[shard])
 		x->next = x->earliest;
-	hf_agenda_add(s, m, x->next);
+	hf_timer_heap_schedule(s, m, x->next);
 }
 
 /* Maps invalid numbers to some valid shard; no syncd sends them. */
@@ -452,7 +452,7 @@ void hf_exchange_handle_differ(struct hf_sync *s, struct hf_member *from,
 	if (differ->full && count) {
 		x->state = HF_EXCHANGE_IDLE;
 		x->next = hf_time_after(s->now, EXCHANGE_INTERVAL);
-		hf_agenda_add(s, from, x->next);
+		hf_timer_heap_schedule(s, from, x->next);
 		return;
 	}
 	for (size_t i = 0; i < count; i++) {
@@ -464,5 +464,5 @@ void hf_exchange_handle_differ(struct hf_sync *s, struct hf_member *from,
 	}
 	x->unanswered &= ~(1U << differ->page);
 	if (!x->unanswered)
-		hf_agenda_add(s, from, s->now);
+		hf_timer_heap_schedule(s, from, s->now);
 }

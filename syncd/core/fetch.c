@@ -28,11 +28,11 @@ struct hf_fetch {
 
 static struct hf_member *source_for(struct hf_sync *s, uint32_t shard)
 {
-	const struct hf_owners *owners = &s->view.now;
+	const struct hf_owners *owners = &s->view.current;
 
 	for (uint32_t i = 0; i < owners->replicas; i++) {
 		uint64_t id = owners->owner[shard][(s->fetch->failures + i) % owners->replicas];
-		struct hf_member *m = hf_live_other(s, id);
+		struct hf_member *m = hf_find_live_peer(s, id);
 
 		if (m)
 			return m;
@@ -74,7 +74,7 @@ static void fetch_next(struct hf_sync *s)
 		return;
 	}
 	source = source_for(s, first);
-	if (!source && !s->view.now.count) {
+	if (!source && !s->view.current.count) {
 		end_fetch(s, HF_READY_FIRST); /* all nodes that held the records are gone */
 		return;
 	}
@@ -85,7 +85,7 @@ static void fetch_next(struct hf_sync *s)
 	memset(&f->requested, 0, sizeof(f->requested));
 	for (uint32_t shard = first; shard < HF_SHARDS; shard++)
 		if (hf_shard_set_has(&f->wanted, shard) &&
-		    hf_owners_owns(&s->view.now, shard, source->identity.id))
+		    hf_owners_owns(&s->view.current, shard, source->identity.id))
 			hf_shard_set_add(&f->requested, shard);
 	send_request(s, source);
 }
@@ -93,19 +93,19 @@ static void fetch_next(struct hf_sync *s)
 int hf_fetch_start(struct hf_sync *s)
 {
 	/* Apply pending changes first, so that members that have just become ready count, too. */
-	s->view.dirty = s->now;
+	s->view.update_at = s->now;
 	hf_view_tick(s);
-	if (!s->view.now.count)
+	if (!s->view.current.count)
 		return -ENOENT;
 	s->fetch = calloc(1, sizeof(*s->fetch));
 	if (!s->fetch)
 		return -ENOMEM;
 	for (uint32_t shard = 0; shard < HF_SHARDS; shard++)
-		if (hf_owners_would_own(&s->view.now, shard, s->self->identity.id))
+		if (hf_owners_would_own(&s->view.current, shard, s->self->identity.id))
 			hf_shard_set_add(&s->fetch->wanted, shard);
 	s->fetch->deadline = hf_time_after(s->now, s->settings.snapshot_timeout);
 	s->fetch->retry_at = s->now;
-	hf_wake(s, s->now);
+	hf_wake_at(s, s->now);
 	return 0;
 }
 
@@ -122,8 +122,8 @@ static void fail_snapshot(struct hf_sync *s, const char *reason)
 	f->is_open = false;
 	f->failures++;
 	f->retry_at = hf_time_after(s->now, RETRY_DELAY);
-	hf_wake(s, f->retry_at);
-	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_FETCH, .reason = reason });
+	hf_wake_at(s, f->retry_at);
+	hf_report_event(s, &(struct hf_event){ .kind = HF_EVENT_FETCH, .reason = reason });
 }
 
 void hf_fetch_extend_deadlines(struct hf_sync *s, struct hf_us due)
@@ -132,9 +132,10 @@ void hf_fetch_extend_deadlines(struct hf_sync *s, struct hf_us due)
 
 	if (!f)
 		return;
-	f->deadline = hf_excused(s, f->deadline, due);
-	f->last_received.us = hf_excused(s, hf_time_after(f->last_received, IDLE_TIMEOUT), due).us -
-			      IDLE_TIMEOUT.us;
+	f->deadline = hf_extend_if_late(s, f->deadline, due);
+	f->last_received.us =
+		hf_extend_if_late(s, hf_time_after(f->last_received, IDLE_TIMEOUT), due).us -
+		IDLE_TIMEOUT.us;
 }
 
 void hf_fetch_tick(struct hf_sync *s)
@@ -154,8 +155,8 @@ void hf_fetch_tick(struct hf_sync *s)
 	f = s->fetch;
 	if (!f)
 		return;
-	hf_wake(s, f->is_open ? hf_time_after(f->last_received, IDLE_TIMEOUT) : f->retry_at);
-	hf_wake(s, f->deadline);
+	hf_wake_at(s, f->is_open ? hf_time_after(f->last_received, IDLE_TIMEOUT) : f->retry_at);
+	hf_wake_at(s, f->deadline);
 }
 
 /* False: the stream has ended, successfully or not. */
@@ -179,11 +180,12 @@ static bool handle_frame(void *sync, const uint8_t *plain, size_t length, bool l
 	f->is_open = false;
 	f->failures = 0;
 	f->retry_at = s->now;
-	hf_wake(s, s->now);
+	hf_wake_at(s, s->now);
 	return false;
 }
 
-bool hf_sync_fetched(struct hf_sync *s, const uint8_t *bytes, size_t length, struct hf_us now)
+bool hf_sync_receive_snapshot(struct hf_sync *s, const uint8_t *bytes, size_t length,
+			      struct hf_us now)
 {
 	struct hf_fetch *f = s->fetch;
 	const char *reason = "the stream broke off";

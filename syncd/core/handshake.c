@@ -34,20 +34,20 @@ static bool is_my_token(const struct hf_sync *s, uint64_t token)
  * turn this node into an amplifier. */
 static bool may_answer(struct hf_sync *s, const struct hf_identity *identity)
 {
-	struct hf_greeter *g = &s->greeter;
+	struct hf_handshake_limits *g = &s->handshake;
 	uint64_t sender_hash = hf_hash_mix64(identity->id ^ hf_hash_mix64(identity->boot_id)) | 1;
-	uint32_t slot = sender_hash / 2 % HF_ANSWERED;
+	uint32_t slot = sender_hash / 2 % HF_RECENT_SENDERS;
 
 	if (s->now.us - g->answers_since.us >= HF_SECONDS(1).us) {
 		g->answers_since = s->now;
 		g->answers_left = ANSWERS_PER_SECOND;
 	}
-	if (!g->answers_left || (g->answered[slot].who == sender_hash &&
+	if (!g->answers_left || (g->answered[slot].sender_hash == sender_hash &&
 				 s->now.us - g->answered[slot].when.us < ANSWER_INTERVAL.us)) {
 		s->counters.drop_limited++;
 		return false;
 	}
-	g->answered[slot].who = sender_hash;
+	g->answered[slot].sender_hash = sender_hash;
 	g->answered[slot].when = s->now;
 	g->answers_left--;
 	return true;
@@ -110,19 +110,20 @@ static void record_rival(struct hf_sync *s, struct hf_member *m,
 	if (!should_report)
 		return;
 	m->rival_reported = s->now;
-	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_CONFLICT,
-					 .member = m == s->self ? NULL : m });
+	hf_report_event(s, &(struct hf_event){ .kind = HF_EVENT_CONFLICT,
+					       .member = m == s->self ? NULL : m });
 }
 
 static void refuse_protocol(struct hf_sync *s)
 {
-	struct hf_greeter *g = &s->greeter;
+	struct hf_handshake_limits *g = &s->handshake;
 
 	s->counters.drop_protocol++;
-	if (g->protocol_told.us != HF_NEVER && s->now.us - g->protocol_told.us < REPORT_INTERVAL.us)
+	if (g->protocol_reported.us != HF_NEVER &&
+	    s->now.us - g->protocol_reported.us < REPORT_INTERVAL.us)
 		return;
-	g->protocol_told = s->now;
-	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_PROTOCOL });
+	g->protocol_reported = s->now;
+	hf_report_event(s, &(struct hf_event){ .kind = HF_EVENT_PROTOCOL });
 }
 
 /* Whether the sender claims the name of a member that lives elsewhere. */
@@ -143,10 +144,10 @@ static void admit_member(struct hf_sync *s, const struct hf_member_claim *claim)
 	m = hf_members_find(&s->members, claim->identity.id);
 	if (!m || m->identity.boot_id != claim->identity.boot_id)
 		return;
-	if (s->joiner.contact.us == HF_NEVER) {
-		s->joiner.contact = s->now;
-		s->knowledge.next_pull = s->now;
-		hf_wake(s, s->now);
+	if (s->joiner.first_contact.us == HF_NEVER) {
+		s->joiner.first_contact = s->now;
+		s->convergence.next_pull = s->now;
+		hf_wake_at(s, s->now);
 	}
 	hf_state_pull_send(s, m);
 }

@@ -23,7 +23,7 @@ void hf_readiness_set(struct hf_sync *s, enum hf_readiness readiness)
 		/* This node may have to hand over what it has fetched, even if it does not become
 		 * an owner. */
 		hf_exchanges_restart(s);
-		hf_report(s, &(struct hf_event){ .kind = HF_EVENT_READINESS });
+		hf_report_event(s, &(struct hf_event){ .kind = HF_EVENT_READINESS });
 	}
 	s->clock.known |= ready;
 	if (ready == s->self->facts.ready)
@@ -97,7 +97,7 @@ static void hello_to_seed(struct hf_sync *s, uint32_t seed)
 
 static void hello_to_seeds(struct hf_sync *s)
 {
-	if (s->joiner.contact.us != HF_NEVER || s->now.us < s->joiner.next_hello.us)
+	if (s->joiner.first_contact.us != HF_NEVER || s->now.us < s->joiner.next_hello.us)
 		return;
 	for (uint32_t i = 0; i < s->joiner.seed_count; i++)
 		hello_to_seed(s, i);
@@ -131,7 +131,7 @@ static void hello_to_unreachable(struct hf_sync *s)
 	dead = pick_dead_member(s);
 	if (dead)
 		hf_handshake_send_hello(s, &dead->facts.endpoint, dead);
-	if (j->contact.us != HF_NEVER && j->seed_count)
+	if (j->first_contact.us != HF_NEVER && j->seed_count)
 		hello_to_seed(s, hf_random_below(&s->random, j->seed_count));
 }
 
@@ -148,11 +148,12 @@ static void joining_tick(struct hf_sync *s)
 	struct hf_joiner *j = &s->joiner;
 	int err;
 
-	if (j->contact.us == HF_NEVER) {
+	if (j->first_contact.us == HF_NEVER) {
 		if (j->seed_count && s->now.us - j->began.us < s->settings.join_timeout.us)
 			return;
-	} else if (!s->knowledge.was_equal && s->now.us - j->contact.us < MEMBER_LIST_TIMEOUT.us) {
-		hf_wake(s, hf_time_after(j->contact, MEMBER_LIST_TIMEOUT));
+	} else if (!s->convergence.was_equal &&
+		   s->now.us - j->first_contact.us < MEMBER_LIST_TIMEOUT.us) {
+		hf_wake_at(s, hf_time_after(j->first_contact, MEMBER_LIST_TIMEOUT));
 		return;
 	}
 	err = hf_fetch_start(s);
@@ -162,7 +163,7 @@ static void joining_tick(struct hf_sync *s)
 	 * seeds that have not answered yet. */
 	if (err == -ENOENT && s->now.us - j->began.us < s->settings.join_timeout.us &&
 	    !seeds_have_answered(s)) {
-		hf_wake(s, hf_time_after(j->began, s->settings.join_timeout));
+		hf_wake_at(s, hf_time_after(j->began, s->settings.join_timeout));
 		return;
 	}
 	hf_readiness_set(s, err ? HF_READY_FIRST : HF_FETCHING);
@@ -182,7 +183,7 @@ static void leaving_tick(struct hf_sync *s)
 	struct hf_joiner *j = &s->joiner;
 
 	if (s->now.us < j->leave_until.us && !all_is_sent(s)) {
-		hf_wake(s, j->leave_until);
+		hf_wake_at(s, j->leave_until);
 		return;
 	}
 	hf_self_mark_left(s);
@@ -198,7 +199,7 @@ static struct hf_us extend_wait(const struct hf_sync *s, struct hf_us since, str
 {
 	if (since.us == HF_NEVER)
 		return since;
-	return HF_US(hf_excused(s, hf_time_after(since, most), due).us - most.us);
+	return HF_US(hf_extend_if_late(s, hf_time_after(since, most), due).us - most.us);
 }
 
 void hf_join_extend_deadlines(struct hf_sync *s, struct hf_us due)
@@ -206,9 +207,9 @@ void hf_join_extend_deadlines(struct hf_sync *s, struct hf_us due)
 	struct hf_joiner *j = &s->joiner;
 
 	j->began = extend_wait(s, j->began, s->settings.join_timeout, due);
-	j->contact = extend_wait(s, j->contact, MEMBER_LIST_TIMEOUT, due);
+	j->first_contact = extend_wait(s, j->first_contact, MEMBER_LIST_TIMEOUT, due);
 	if (j->readiness == HF_LEAVING)
-		j->leave_until = hf_excused(s, j->leave_until, due);
+		j->leave_until = hf_extend_if_late(s, j->leave_until, due);
 }
 
 void hf_join_tick(struct hf_sync *s)
@@ -219,9 +220,9 @@ void hf_join_tick(struct hf_sync *s)
 		return;
 	hello_to_seeds(s);
 	hello_to_unreachable(s);
-	hf_wake(s, j->next_revival);
-	if (j->contact.us == HF_NEVER && j->seed_count)
-		hf_wake(s, j->next_hello);
+	hf_wake_at(s, j->next_revival);
+	if (j->first_contact.us == HF_NEVER && j->seed_count)
+		hf_wake_at(s, j->next_hello);
 	if (j->readiness == HF_JOINING)
 		joining_tick(s);
 	if (j->readiness == HF_LEAVING)
@@ -237,5 +238,5 @@ void hf_sync_leave(struct hf_sync *s, struct hf_us now)
 	hf_channels_flush_soon(s);
 	s->joiner.leave_until = hf_time_after(s->now, LEAVE_TIMEOUT);
 	hf_readiness_set(s, HF_LEAVING);
-	hf_wake(s, s->now);
+	hf_wake_at(s, s->now);
 }

@@ -61,7 +61,7 @@ static bool is_board_steady(const struct hf_sync *s)
 static void note_board_change(struct hf_sync *s)
 {
 	if (is_board_steady(s))
-		s->notices.unsteady_since = s->now;
+		s->notices.changing_since = s->now;
 	s->notices.changed_at = s->now;
 }
 
@@ -86,8 +86,8 @@ static bool merge_notice(struct hf_sync *s, const struct hf_notice *notice)
 	return result == HF_KV_PUT_STORED;
 }
 
-void hf_sync_post(struct hf_sync *s, const struct hf_notice *notices, uint32_t count,
-		  struct hf_us now)
+void hf_sync_publish(struct hf_sync *s, const struct hf_notice *notices, uint32_t count,
+		     struct hf_us now)
 {
 	bool is_new[HF_SYNC_PUBLISH_MAX];
 
@@ -163,7 +163,7 @@ void hf_notices_follow(struct hf_sync *s, struct hf_member *from, uint64_t diges
 	/* 0: the member has no notices, or its version does not support them. */
 	if (!digest || s->now.us < s->notices.next_pull.us)
 		return;
-	if (!is_board_steady(s) && s->now.us - s->notices.unsteady_since.us < CHANGING_MAX.us)
+	if (!is_board_steady(s) && s->now.us - s->notices.changing_since.us < CHANGING_MAX.us)
 		return;
 	s->notices.next_pull = hf_time_after(s->now, PULL_INTERVAL);
 	s->counters.notices_pulls++;
@@ -181,5 +181,5 @@ void hf_kv_gossip_tick(struct hf_sync *s)
 		hf_board_expire(s->notices.board, hf_stamp_now(s));
 	}
 	if (hf_board_count(s->notices.board))
-		hf_wake(s, s->notices.next_expiry);
+		hf_wake_at(s, s->notices.next_expiry);
 }

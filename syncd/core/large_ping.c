@@ -78,8 +78,8 @@ static void set_result(struct hf_sync *s, struct hf_member *m, bool loses_large)
 	if (m->loses_large == loses_large)
 		return;
 	m->loses_large = loses_large;
-	s->large_ping.hurried = 2;
-	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_PATH, .member = m });
+	s->large_ping.immediate_tests = 2;
+	hf_report_event(s, &(struct hf_event){ .kind = HF_EVENT_PATH, .member = m });
 }
 
 static void end_test(struct hf_sync *s)
@@ -87,16 +87,16 @@ static void end_test(struct hf_sync *s)
 	struct hf_large_ping *t = &s->large_ping;
 
 	t->member = 0;
-	t->next = hf_time_after(s->now, t->hurried ? ROUND_LEAST : TEST_INTERVAL);
-	t->hurried -= t->hurried > 0;
-	hf_wake(s, t->next);
+	t->next = hf_time_after(s->now, t->immediate_tests ? ROUND_LEAST : TEST_INTERVAL);
+	t->immediate_tests -= t->immediate_tests > 0;
+	hf_wake_at(s, t->next);
 }
 
 /* The large ping has not been answered. */
 static void end_round(struct hf_sync *s)
 {
 	struct hf_large_ping *t = &s->large_ping;
-	struct hf_member *m = hf_live_other(s, t->member);
+	struct hf_member *m = hf_find_live_peer(s, t->member);
 
 	if (t->is_small_answered)
 		t->evidence += hf_local_health_evidence(&s->health);
@@ -116,7 +116,7 @@ void hf_large_ping_tick(struct hf_sync *s)
 		end_round(s);
 	else if (s->now.us >= t->next.us)
 		start_test(s);
-	hf_wake(s, t->next);
+	hf_wake_at(s, t->next);
 }
 
 void hf_large_ping_handle_ack(struct hf_sync *s, struct hf_member *from, const Holdfast__Ack *ack)

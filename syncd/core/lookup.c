@@ -19,28 +19,28 @@ _Static_assert(ATTEMPTS > 2 * HF_REPLICAS_MAX, "owners and previous owners are a
 /* The member that is asked about a digest at an attempt; NULL: nobody. */
 static struct hf_member *find_candidate(struct hf_sync *s, uint64_t flow_hash, uint32_t attempt)
 {
-	const struct hf_owners *owners = &s->view.now;
+	const struct hf_owners *owners = &s->view.current;
 
 	if (attempt >= owners->replicas) {
 		attempt -= owners->replicas;
 		owners = s->view.previous;
 	}
-	return owners ? hf_live_other(s, owners->owner[hf_shard_of(flow_hash)][attempt]) : NULL;
+	return owners ? hf_find_live_peer(s, owners->owner[hf_shard_of(flow_hash)][attempt]) : NULL;
 }
 
 static void store_result(struct hf_lookup *l, uint32_t i, const struct hf_record *record)
 {
 	l->records[l->found++] = *record;
-	l->digests[i] = 0;
+	l->hashes[i] = 0;
 	l->left--;
 }
 
 static void finish_lookup(struct hf_sync *s, struct hf_lookup *l)
 {
 	s->counters.lookups_found += l->found;
-	s->lookups[l->place] = NULL;
+	s->lookups[l->index] = NULL;
 	s->output.lookup_done(s->output.node, l->ticket, l->records, l->found,
-			      !l->silence && hf_view_is_authoritative(s));
+			      !l->has_timed_out && hf_view_is_authoritative(s));
 	free(l);
 }
 
@@ -48,7 +48,7 @@ static void finish_lookup(struct hf_sync *s, struct hf_lookup *l)
  * place. */
 static uint32_t wire_ticket(const struct hf_lookup *l)
 {
-	return ((l->ticket & TICKET_MASK) * ATTEMPTS + l->attempt) * HF_LOOKUPS + l->place;
+	return ((l->ticket & TICKET_MASK) * ATTEMPTS + l->attempt) * HF_LOOKUPS + l->index;
 }
 
 static void send_lookup(struct hf_sync *s, struct hf_lookup *l, struct hf_member *m,
@@ -78,7 +78,7 @@ static uint32_t send_queries(struct hf_sync *s, struct hf_lookup *l)
 	uint32_t sent = 0;
 
 	for (uint32_t i = 0; i < l->count; i++)
-		target[i] = l->digests[i] ? find_candidate(s, l->digests[i], l->attempt) : NULL;
+		target[i] = l->hashes[i] ? find_candidate(s, l->hashes[i], l->attempt) : NULL;
 	for (uint32_t i = 0; i < l->count; i++) {
 		struct hf_member *m = target[i];
 		uint32_t count = 0;
@@ -86,7 +86,7 @@ static uint32_t send_queries(struct hf_sync *s, struct hf_lookup *l)
 		for (uint32_t j = i; m && j < l->count && count < answer_capacity(s); j++) {
 			if (target[j] != m)
 				continue;
-			hashes[count++] = l->digests[j];
+			hashes[count++] = l->hashes[j];
 			target[j] = NULL;
 		}
 		if (count)
@@ -99,7 +99,7 @@ static uint32_t send_queries(struct hf_sync *s, struct hf_lookup *l)
 /* Asks the next owners, or ends the look-up if there are none. */
 static void query_next_owners(struct hf_sync *s, struct hf_lookup *l)
 {
-	uint32_t attempts = 2 * s->view.now.replicas;
+	uint32_t attempts = 2 * s->view.current.replicas;
 
 	while (l->attempt < attempts && !(l->awaited = send_queries(s, l)))
 		l->attempt++;
@@ -108,10 +108,10 @@ static void query_next_owners(struct hf_sync *s, struct hf_lookup *l)
 		return;
 	}
 	l->until = hf_time_after(s->now, TIMEOUT);
-	hf_wake(s, l->until);
+	hf_wake_at(s, l->until);
 }
 
-int hf_sync_lookup(struct hf_sync *s, const uint64_t *digests, uint32_t count, uint32_t ticket,
+int hf_sync_lookup(struct hf_sync *s, const uint64_t *hashes, uint32_t count, uint32_t ticket,
 		   struct hf_us now)
 {
 	struct hf_lookup *l;
@@ -126,13 +126,13 @@ int hf_sync_lookup(struct hf_sync *s, const uint64_t *digests, uint32_t count, u
 	if (!l)
 		return -EAGAIN;
 	s->counters.lookups += count;
-	*l = (struct hf_lookup){ .place = index, .ticket = ticket, .count = count, .left = count };
+	*l = (struct hf_lookup){ .index = index, .ticket = ticket, .count = count, .left = count };
 	s->lookups[index] = l;
-	memcpy(l->digests, digests, count * sizeof(*digests));
+	memcpy(l->hashes, hashes, count * sizeof(*hashes));
 	for (uint32_t i = 0; i < count; i++) {
-		const struct hf_record *record = hf_record_store_find(s->store, digests[i]);
+		const struct hf_record *record = hf_record_store_find(s->store, hashes[i]);
 
-		l->digests[i] &= HF_FLOW_HASH_MASK;
+		l->hashes[i] &= HF_FLOW_HASH_MASK;
 		if (record)
 			store_result(l, i, record);
 	}
@@ -174,7 +174,7 @@ void hf_lookup_handle_request(struct hf_sync *s, struct hf_member *from,
 static void add_found(struct hf_lookup *l, const struct hf_record *record)
 {
 	for (uint32_t i = 0; i < l->count; i++) {
-		if (l->digests[i] == hf_record_flow_hash(record)) {
+		if (l->hashes[i] == hf_record_flow_hash(record)) {
 			store_result(l, i, record);
 			return;
 		}
@@ -212,7 +212,7 @@ void hf_lookups_extend_deadlines(struct hf_sync *s, struct hf_us due)
 {
 	for (uint32_t i = 0; i < HF_LOOKUPS; i++)
 		if (s->lookups[i])
-			s->lookups[i]->until = hf_excused(s, s->lookups[i]->until, due);
+			s->lookups[i]->until = hf_extend_if_late(s, s->lookups[i]->until, due);
 }
 
 void hf_lookups_tick(struct hf_sync *s)
@@ -223,11 +223,11 @@ void hf_lookups_tick(struct hf_sync *s)
 		if (!l)
 			continue;
 		if (s->now.us < l->until.us) {
-			hf_wake(s, l->until);
+			hf_wake_at(s, l->until);
 			continue;
 		}
 		s->counters.lookups_timed_out++;
-		l->silence = true;
+		l->has_timed_out = true;
 		l->attempt++;
 		query_next_owners(s, l);
 	}

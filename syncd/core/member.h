@@ -136,8 +136,8 @@ struct hf_member {
 
 	uint32_t index;	     /* in hf_members.all */
 	uint32_t live_index; /* in hf_members.live */
-	/* For agenda.h: when it is due, its index in the heap plus 1, and the next member in this
-	 * turn. */
+	/* For timer_heap.h: when it is due, its index in the heap plus 1, and the next member in
+	 * this turn. */
 	struct hf_us due;
 	uint32_t heap_position;
 	struct hf_member *due_next;

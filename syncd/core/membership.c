@@ -23,7 +23,7 @@ static void raise_incarnation(struct hf_sync *s, uint32_t above, bool urgent)
 	hf_members_update_digest(&s->members, s->self, false);
 	s->self->incarnation = above + 1;
 	hf_members_update_digest(&s->members, s->self, true);
-	s->knowledge.changed_at = s->now;
+	s->convergence.changed_at = s->now;
 	hf_rumour_start(s, s->self, urgent);
 }
 
@@ -80,9 +80,9 @@ static void handle_claim_about_self(struct hf_sync *s, const struct hf_member_cl
 		return;
 	s->counters.refutations++;
 	hf_local_health_worsen(&s->health, 1);
-	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_REFUTED,
-					 .old_state = claim->state,
-					 .accuser = claim->accuser });
+	hf_report_event(s, &(struct hf_event){ .kind = HF_EVENT_REFUTED,
+					       .old_state = claim->state,
+					       .accuser = claim->accuser });
 }
 
 /* Ends the probe of a member, its channel and its exchange. Records that it has not acknowledged
@@ -97,7 +97,7 @@ static void release_member_state(struct hf_sync *s, struct hf_member *m)
 	hf_channel_delete(m->channel);
 	m->channel = NULL;
 	hf_exchange_end(s, m);
-	hf_agenda_remove(s, m);
+	hf_timer_heap_remove(s, m);
 }
 
 static void reset_after_restart(struct hf_sync *s, struct hf_member *m)
@@ -118,11 +118,11 @@ static void report_claim(struct hf_sync *s, const struct hf_member *m,
 
 	if (restarted) {
 		event.kind = HF_EVENT_RESTART;
-		hf_report(s, &event);
+		hf_report_event(s, &event);
 	}
 	event.kind = is_new ? HF_EVENT_JOINED : HF_EVENT_MEMBER;
 	if (is_new || old_state != m->state)
-		hf_report(s, &event);
+		hf_report_event(s, &event);
 }
 
 /* Updates the member from the claim. */
@@ -142,7 +142,7 @@ static void set_state(struct hf_sync *s, struct hf_member *m, const struct hf_me
 		m->since = s->now;
 	hf_members_update_digest(&s->members, m, true);
 	hf_members_set_live(&s->members, m, hf_member_is_live(m));
-	s->knowledge.changed_at = s->now;
+	s->convergence.changed_at = s->now;
 }
 
 /* Whether both lead to the same choice of the nodes that announce each VIP. */
@@ -281,7 +281,7 @@ int hf_sync_forget(struct hf_sync *s, const char *name, struct hf_us now)
 		return 0;
 	if (m == s->self || hf_member_is_live(m))
 		return -EBUSY;
-	if (s->view.dirty.us != HF_NEVER ||
+	if (s->view.update_at.us != HF_NEVER ||
 	    (s->view.previous && hf_owners_has(s->view.previous, id)))
 		return -EAGAIN;
 	forget_member(s, m);
@@ -302,5 +302,5 @@ void hf_membership_tick(struct hf_sync *s)
 				i++;
 		}
 	}
-	hf_wake(s, s->next_forget);
+	hf_wake_at(s, s->next_forget);
 }

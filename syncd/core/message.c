@@ -131,7 +131,7 @@ static void add_state_summary(const struct hf_sync *s, Holdfast__Datagram *datag
 	holdfast__about__init(about);
 	about->clock = s->clock.known ? hf_stamp_now(s).tenths : 0;
 	about->epoch = s->view.epoch;
-	about->view = s->view.now.view;
+	about->view = s->view.current.view;
 	about->settled = s->view.settled;
 	about->members = s->members.digest;
 	about->board = hf_board_digest(s->notices.board);

@@ -65,7 +65,7 @@ struct hf_sync_output {
 
 	void *streams;
 	/* Open a stream to `from`, and send it these bytes; what comes back goes to
-	 * hf_sync_fetched(). Close the previous stream if it is still open. */
+	 * hf_sync_receive_snapshot(). Close the previous stream if it is still open. */
 	void (*fetch)(void *streams, const struct hf_gossip_address *from, const uint8_t *request,
 		      size_t length);
 

@@ -39,7 +39,7 @@ static void start_round(struct hf_sync *s, struct hf_member *m)
 	m->probe.relays = m->probe.nacks = 0;
 	m->probe.sent = s->now;
 	m->probe.round_ends = hf_time_after(s->now, hf_local_health_timeout(&s->health));
-	hf_wake(s, m->probe.round_ends);
+	hf_wake_at(s, m->probe.round_ends);
 	send_ping(s, m, m->probe.last);
 }
 
@@ -136,7 +136,7 @@ void hf_probe_add_accuser(struct hf_sync *s, struct hf_member *m, uint64_t accus
 static bool is_idle_pair(const struct hf_sync *s)
 {
 	return s->members.live_count == 1 && !s->health.awareness && !s->view.previous &&
-	       s->now.us - s->knowledge.changed_at.us >= IDLE_AFTER.us;
+	       s->now.us - s->convergence.changed_at.us >= IDLE_AFTER.us;
 }
 
 /* Only the first ping counts, so that a node that pings more often is probed all the same. */
@@ -147,7 +147,7 @@ static void schedule_pair_ping(struct hf_sync *s)
 	if (!p->awaits_ping)
 		return;
 	p->awaits_ping = false;
-	p->rest_until.us =
+	p->pair_next.us =
 		s->now.us + PAIR_INTERVAL.us + hf_random_below(&s->random, PAIR_JITTER.us);
 }
 
@@ -181,11 +181,11 @@ static void apply_ack(struct hf_sync *s, struct hf_member *m, uint32_t sequence)
 static void report_relayed_ping(struct hf_sync *s, const struct hf_relayed_ping *relay,
 				bool is_answered)
 {
-	struct hf_member *requester = hf_members_find(&s->members, relay->asker);
+	struct hf_member *requester = hf_members_find(&s->members, relay->requester);
 	Holdfast__Ack ack = HOLDFAST__ACK__INIT;
 	Holdfast__Nack nack = HOLDFAST__NACK__INIT;
 
-	ack.sequence = nack.sequence = relay->asked;
+	ack.sequence = nack.sequence = relay->request_sequence;
 	ack.member = nack.member = relay->member;
 	if (requester && hf_member_is_live(requester))
 		hf_send_to_member(s, requester, is_answered ? &ack.base : &nack.base);
@@ -196,10 +196,11 @@ static void answer_relays(struct hf_sync *s, const struct hf_member *m, uint32_t
 	for (int i = 0; i < HF_RELAYED_PINGS; i++) {
 		struct hf_relayed_ping *relay = &s->prober.relayed[i];
 
-		if (!relay->asked || relay->sequence != sequence || relay->member != m->identity.id)
+		if (!relay->request_sequence || relay->sequence != sequence ||
+		    relay->member != m->identity.id)
 			continue;
 		report_relayed_ping(s, relay, true);
-		relay->asked = 0;
+		relay->request_sequence = 0;
 	}
 }
 
@@ -221,20 +222,20 @@ void hf_probe_handle_relay(struct hf_sync *s, struct hf_member *from,
 	struct hf_member *m = hf_members_find(&s->members, request->member);
 	struct hf_relayed_ping *relay = s->prober.relayed;
 
-	while (relay < s->prober.relayed + HF_RELAYED_PINGS && relay->asked)
+	while (relay < s->prober.relayed + HF_RELAYED_PINGS && relay->request_sequence)
 		relay++;
 	if (!m || m == s->self || !request->sequence ||
 	    relay == s->prober.relayed + HF_RELAYED_PINGS)
 		return;
 	*relay = (struct hf_relayed_ping){
-		.asker = from->identity.id,
+		.requester = from->identity.id,
 		.member = m->identity.id,
-		.asked = request->sequence,
+		.request_sequence = request->sequence,
 		.sequence = ++s->prober.sequence,
 		/* The answer must arrive before the asker's round ends. */
 		.until = HF_US(s->now.us + hf_local_health_timeout(&s->health).us * 3 / 4),
 	};
-	hf_wake(s, relay->until);
+	hf_wake_at(s, relay->until);
 	send_ping(s, m, relay->sequence);
 }
 
@@ -253,13 +254,13 @@ static void relays_tick(struct hf_sync *s)
 	for (int i = 0; i < HF_RELAYED_PINGS; i++) {
 		struct hf_relayed_ping *relay = &s->prober.relayed[i];
 
-		if (!relay->asked)
+		if (!relay->request_sequence)
 			continue;
 		if (s->now.us >= relay->until.us) {
 			report_relayed_ping(s, relay, false);
-			relay->asked = 0;
+			relay->request_sequence = 0;
 		} else {
-			hf_wake(s, relay->until);
+			hf_wake_at(s, relay->until);
 		}
 	}
 }
@@ -295,15 +296,15 @@ static void probe_next(struct hf_sync *s)
 
 static struct hf_us find_next_probe(const struct hf_sync *s)
 {
-	return is_idle_pair(s) ? s->prober.rest_until : s->prober.next;
+	return is_idle_pair(s) ? s->prober.pair_next : s->prober.next;
 }
 
 void hf_prober_ping_soon(struct hf_sync *s, struct hf_us at)
 {
 	struct hf_prober *p = &s->prober;
 
-	p->rest_until.us = MIN(p->rest_until.us, MAX(at.us, p->next.us));
-	hf_wake(s, find_next_probe(s));
+	p->pair_next.us = MIN(p->pair_next.us, MAX(at.us, p->next.us));
+	hf_wake_at(s, find_next_probe(s));
 }
 
 void hf_prober_tick(struct hf_sync *s)
@@ -313,12 +314,12 @@ void hf_prober_tick(struct hf_sync *s)
 	if (s->now.us >= find_next_probe(s).us) {
 		probe_next(s);
 		p->awaits_ping = true;
-		p->rest_until.us = s->now.us + PAIR_INTERVAL.us + PROBE_INTERVAL.us;
+		p->pair_next.us = s->now.us + PAIR_INTERVAL.us + PROBE_INTERVAL.us;
 		p->next = hf_time_after(p->next, PROBE_INTERVAL);
 		if (p->next.us <= s->now.us)
 			p->next = hf_time_after(s->now, PROBE_INTERVAL);
 	}
-	hf_wake(s, find_next_probe(s));
+	hf_wake_at(s, find_next_probe(s));
 	/* Backwards, since a probe that ends is replaced by the last one. */
 	for (uint32_t i = p->active_count; i-- > 0;) {
 		struct hf_member *m = p->active[i];
@@ -326,7 +327,7 @@ void hf_prober_tick(struct hf_sync *s)
 		if (s->now.us >= m->probe.round_ends.us)
 			round_failed(s, m);
 		else
-			hf_wake(s, m->probe.round_ends);
+			hf_wake_at(s, m->probe.round_ends);
 	}
 	relays_tick(s);
 }
@@ -343,8 +344,9 @@ void hf_prober_extend_deadlines(struct hf_sync *s, struct hf_us due)
 		return;
 	}
 	for (uint32_t i = 0; i < p->active_count; i++)
-		p->active[i]->probe.round_ends = hf_excused(s, p->active[i]->probe.round_ends, due);
+		p->active[i]->probe.round_ends =
+			hf_extend_if_late(s, p->active[i]->probe.round_ends, due);
 	for (int i = 0; i < HF_RELAYED_PINGS; i++)
-		if (p->relayed[i].asked)
-			p->relayed[i].until = hf_excused(s, p->relayed[i].until, due);
+		if (p->relayed[i].request_sequence)
+			p->relayed[i].until = hf_extend_if_late(s, p->relayed[i].until, due);
 }

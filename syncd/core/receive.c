@@ -25,10 +25,11 @@ static void update_epoch(struct hf_sync *s, const Holdfast__About *about)
 {
 	struct hf_view *v = &s->view;
 
-	if (about->epoch > v->highest && about->epoch - v->highest < EPOCH_JUMP_MAX)
-		v->highest = about->epoch;
+	if (about->epoch > v->highest_epoch && about->epoch - v->highest_epoch < EPOCH_JUMP_MAX)
+		v->highest_epoch = about->epoch;
 	/* Nodes with the same view end up with the same number for it, the highest. */
-	if (about->view == v->now.view && about->epoch > v->epoch && v->highest == about->epoch)
+	if (about->view == v->current.view && about->epoch > v->epoch &&
+	    v->highest_epoch == about->epoch)
 		v->epoch = about->epoch;
 }
 
@@ -36,7 +37,7 @@ static void update_epoch(struct hf_sync *s, const Holdfast__About *about)
  * asks for the states that differ. */
 static void check_member_digest(struct hf_sync *s, struct hf_member *from, uint64_t digest)
 {
-	struct hf_knowledge *k = &s->knowledge;
+	struct hf_convergence *k = &s->convergence;
 
 	if (digest == s->members.digest) {
 		k->was_equal = true;
@@ -61,7 +62,7 @@ static void apply_state_summary(struct hf_sync *s, struct hf_member *from,
 	from->view = about->view;
 	from->settled = about->settled;
 	if (differs)
-		hf_wake(s, s->now);
+		hf_wake_at(s, s->now);
 	check_member_digest(s, from, about->members);
 }
 

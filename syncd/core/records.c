@@ -38,10 +38,10 @@ static void send_to_non_owners(struct hf_sync *s, const struct hf_record *r)
 {
 	uint32_t shard = hf_shard_of(r->key);
 
-	if (!hf_owners_owns(&s->view.now, shard, s->self->identity.id))
+	if (!hf_owners_owns(&s->view.current, shard, s->self->identity.id))
 		return;
 	for (uint32_t i = 0; i < s->members.live_count; i++)
-		if (!hf_owners_owns(&s->view.now, shard, s->members.live[i]->identity.id))
+		if (!hf_owners_owns(&s->view.current, shard, s->members.live[i]->identity.id))
 			send_to(s, s->members.live[i]->identity.id, r);
 }
 
@@ -88,9 +88,9 @@ static void apply_record(struct hf_sync *s, const struct hf_record *r)
  * are kept, and handed over to the owners. */
 static void hand_over_foreign(struct hf_sync *s, uint32_t shard)
 {
-	const struct hf_owners *owners = &s->view.now;
+	const struct hf_owners *owners = &s->view.current;
 
-	s->view.foreign = true;
+	s->view.has_foreign = true;
 	for (uint32_t rank = 0; rank < owners->replicas && owners->owner[shard][rank]; rank++)
 		hf_exchange_schedule_soon(s,
 					  hf_members_find(&s->members, owners->owner[shard][rank]));
@@ -103,7 +103,7 @@ void hf_records_apply(struct hf_sync *s, const struct hf_record *records, uint32
 
 		apply_record(s, &records[i]);
 		/* Records that are fetched belong to shards that this node will own. */
-		if (!s->fetch && !hf_owners_owns(&s->view.now, shard, s->self->identity.id))
+		if (!s->fetch && !hf_owners_owns(&s->view.current, shard, s->self->identity.id))
 			hand_over_foreign(s, shard);
 	}
 }
@@ -111,7 +111,7 @@ void hf_records_apply(struct hf_sync *s, const struct hf_record *records, uint32
 void hf_sync_export(struct hf_sync *s, const struct hf_record *records, uint32_t count,
 		    struct hf_us now)
 {
-	const struct hf_owners *owners = &s->view.now;
+	const struct hf_owners *owners = &s->view.current;
 
 	s->now = now;
 	s->counters.records_exported += count;
@@ -152,14 +152,14 @@ void hf_records_handle_batch(struct hf_sync *s, struct hf_member *from,
 static void expire_records(struct hf_sync *s)
 {
 	uint32_t second = hf_stamp_now(s).tenths / HF_STAMPS_PER_SECOND;
-	uint32_t late = second - s->expired;
+	uint32_t late = second - s->expired_until;
 
 	if (late > EXPIRY_GROUPS)
 		late = EXPIRY_GROUPS;
-	for (s->expired = second - late; s->expired != second;) {
-		uint32_t first = ++s->expired % EXPIRY_GROUPS * (HF_SHARDS / EXPIRY_GROUPS);
+	for (s->expired_until = second - late; s->expired_until != second;) {
+		uint32_t first = ++s->expired_until % EXPIRY_GROUPS * (HF_SHARDS / EXPIRY_GROUPS);
 		struct hf_stamp oldest = hf_stamp_before(
-			HF_STAMP(s->expired * HF_STAMPS_PER_SECOND), HF_RECORD_LIFETIME);
+			HF_STAMP(s->expired_until * HF_STAMPS_PER_SECOND), HF_RECORD_LIFETIME);
 
 		if (!oldest.tenths)
 			continue;
@@ -174,6 +174,6 @@ void hf_records_tick(struct hf_sync *s)
 	uint32_t now = hf_stamp_now(s).tenths;
 
 	expire_records(s);
-	hf_wake(s, HF_US(s->now.us +
-			 (HF_STAMPS_PER_SECOND - now % HF_STAMPS_PER_SECOND) * HF_STAMP_US));
+	hf_wake_at(s, HF_US(s->now.us +
+			    (HF_STAMPS_PER_SECOND - now % HF_STAMPS_PER_SECOND) * HF_STAMP_US));
 }

@@ -30,10 +30,10 @@ void hf_rumour_start(struct hf_sync *s, struct hf_member *about, bool urgent)
 	about->rumour_urgent = urgent;
 	about->rumour_left = RETRANSMIT_FACTOR * (uint32_t)ceil(log10(s->members.live_count + 2));
 	TAILQ_INSERT_TAIL(queue_of(s, about), about, rumour);
-	if (!urgent || s->rumours.at_once.us != HF_NEVER)
+	if (!urgent || s->rumours.urgent_at.us != HF_NEVER)
 		return;
-	s->rumours.at_once = hf_time_after(s->now, COALESCE_DELAY);
-	hf_wake(s, s->rumours.at_once);
+	s->rumours.urgent_at = hf_time_after(s->now, COALESCE_DELAY);
+	hf_wake_at(s, s->rumours.urgent_at);
 }
 
 /* Adds what is known about a member if it fits into *room bytes, and subtracts its size from them.
@@ -87,27 +87,27 @@ void hf_rumour_fill(struct hf_sync *s, const struct hf_member *to, struct hf_rum
 
 void hf_rumours_tick(struct hf_sync *s)
 {
-	if (s->now.us >= s->rumours.at_once.us) {
-		s->rumours.at_once.us = HF_NEVER;
+	if (s->now.us >= s->rumours.urgent_at.us) {
+		s->rumours.urgent_at.us = HF_NEVER;
 		for (int i = 0; i < FANOUT && s->members.live_count; i++)
 			hf_send_to_member(
 				s,
 				s->members.live[hf_random_below(&s->random, s->members.live_count)],
 				NULL);
 	}
-	hf_wake(s, s->rumours.at_once);
+	hf_wake_at(s, s->rumours.urgent_at);
 }
 
 void hf_state_pull_send(struct hf_sync *s, struct hf_member *from)
 {
 	Holdfast__StatePull pull = HOLDFAST__STATE_PULL__INIT;
 
-	if (s->now.us < s->knowledge.next_pull.us)
+	if (s->now.us < s->convergence.next_pull.us)
 		return;
-	s->knowledge.next_pull = hf_time_after(s->now, PULL_INTERVAL);
+	s->convergence.next_pull = hf_time_after(s->now, PULL_INTERVAL);
 	/* The digests cover live members only. A new node also needs the others, so it asks for
 	 * all. */
-	if (s->knowledge.was_equal) {
+	if (s->convergence.was_equal) {
 		pull.groups.data = (uint8_t *)s->members.group;
 		pull.groups.len = sizeof(s->members.group);
 	}

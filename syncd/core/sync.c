@@ -49,15 +49,15 @@ static int make_self(struct hf_sync *s, const struct hf_sync_settings *settings)
 
 static void start_timers(struct hf_sync *s)
 {
-	s->rumours.at_once.us = s->view.dirty.us = s->joiner.contact.us = HF_NEVER;
+	s->rumours.urgent_at.us = s->view.update_at.us = s->joiner.first_contact.us = HF_NEVER;
 	s->joiner.began = s->joiner.next_hello = s->joiner.next_revival = s->now;
-	s->knowledge.changed_at = s->knowledge.equal_at = s->now;
-	s->greeter.answers_since.us = s->now.us - HF_SECONDS(1).us;
-	s->greeter.protocol_told.us = HF_NEVER;
-	s->expired = hf_stamp_now(s).tenths / HF_STAMPS_PER_SECOND;
+	s->convergence.changed_at = s->convergence.equal_at = s->now;
+	s->handshake.answers_since.us = s->now.us - HF_SECONDS(1).us;
+	s->handshake.protocol_reported.us = HF_NEVER;
+	s->expired_until = hf_stamp_now(s).tenths / HF_STAMPS_PER_SECOND;
 	s->prober.next = s->now;
 	s->next_forget = s->notices.next_expiry = s->now;
-	s->view.since = s->view.disturbed = s->now;
+	s->view.since = s->view.changed_at = s->now;
 	s->deadline = s->now;
 	hf_large_ping_init(s);
 }
@@ -81,7 +81,7 @@ struct hf_sync *hf_sync_new(const struct hf_sync_settings *settings,
 	TAILQ_INIT(&s->rumours.urgent);
 	TAILQ_INIT(&s->rumours.others);
 	hf_local_health_init(&s->health);
-	s->view.now.replicas = settings->replicas;
+	s->view.current.replicas = settings->replicas;
 	s->view.settled = true;
 	s->store = hf_record_store_new(settings->max_records);
 	s->notices.board = hf_board_new(hf_random_next(&s->random));
@@ -113,7 +113,7 @@ void hf_sync_delete(struct hf_sync *s)
 	free(s);
 }
 
-void hf_sync_turn(struct hf_sync *s, struct hf_us now)
+void hf_sync_tick(struct hf_sync *s, struct hf_us now)
 {
 	struct hf_us due = s->deadline;
 
@@ -136,7 +136,7 @@ void hf_sync_turn(struct hf_sync *s, struct hf_us now)
 	hf_membership_tick(s);
 	hf_fetch_tick(s);
 	hf_view_tick(s);
-	hf_agenda_turn(s);
+	hf_timer_heap_tick(s);
 	hf_records_tick(s);
 	hf_lookups_tick(s);
 	hf_kv_gossip_tick(s);
@@ -163,16 +163,16 @@ void hf_sync_set_self(struct hf_sync *s, uint64_t config, uint64_t tables, uint3
 	hf_readiness_set(s, s->joiner.readiness);
 }
 
-void hf_sync_set_can_announce(struct hf_sync *s, bool can_announce, uint64_t lacks,
+void hf_sync_set_can_announce(struct hf_sync *s, bool can_announce, uint64_t lacking_vips,
 			      struct hf_us now)
 {
 	struct hf_member_facts *facts = &s->self->facts;
 
 	s->now = now;
-	if (facts->can_announce == can_announce && facts->lacking_vips == lacks)
+	if (facts->can_announce == can_announce && facts->lacking_vips == lacking_vips)
 		return;
 	facts->can_announce = can_announce;
-	facts->lacking_vips = lacks;
+	facts->lacking_vips = lacking_vips;
 	hf_self_changed(s);
 	s->output.owners_changed(s->output.node);
 }
@@ -196,32 +196,32 @@ void hf_sync_set_seeds(struct hf_sync *s, const struct hf_gossip_address *seeds,
 			s->joiner.seeds[s->joiner.seed_count++] = seeds[i];
 }
 
-bool hf_sync_is_unknown(const struct hf_sync *s)
+bool hf_sync_is_uncontacted(const struct hf_sync *s)
 {
-	return s->joiner.contact.us == HF_NEVER;
+	return s->joiner.first_contact.us == HF_NEVER;
 }
 
-void hf_sync_move(struct hf_sync *s, const struct hf_gossip_address *endpoint, uint32_t datagram,
-		  struct hf_us now)
+void hf_sync_set_endpoint(struct hf_sync *s, const struct hf_gossip_address *endpoint,
+			  uint32_t datagram_size, struct hf_us now)
 {
 	s->now = now;
 	s->settings.endpoint = s->self->facts.endpoint = *endpoint;
-	s->settings.datagram_size = datagram;
+	s->settings.datagram_size = datagram_size;
 	hf_self_changed(s);
 	s->output.owners_changed(s->output.node);
 }
 
-uint32_t hf_sync_room(const struct hf_sync *s)
+uint32_t hf_sync_export_capacity(const struct hf_sync *s)
 {
-	uint32_t room = HF_CHANNEL_QUEUE;
+	uint32_t capacity = HF_CHANNEL_QUEUE;
 
 	for (uint32_t i = 0; i < s->members.live_count; i++) {
 		const struct hf_channel *channel = s->members.live[i]->channel;
 
-		if (channel && hf_channel_free_space(channel) < room)
-			room = hf_channel_free_space(channel);
+		if (channel && hf_channel_free_space(channel) < capacity)
+			capacity = hf_channel_free_space(channel);
 	}
-	return room;
+	return capacity;
 }
 
 const char *hf_readiness_name(enum hf_readiness readiness)
@@ -240,11 +240,11 @@ const char *hf_readiness_name(enum hf_readiness readiness)
 	return names[readiness];
 }
 
-void hf_sync_begin_new_life(struct hf_sync *s, struct hf_us now)
+void hf_sync_renew_boot_id(struct hf_sync *s, struct hf_us now)
 {
 	s->now = now;
 	hf_self_renew_boot_id(s);
-	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_NEW_BOOT_ID });
+	hf_report_event(s, &(struct hf_event){ .kind = HF_EVENT_NEW_BOOT_ID });
 }
 
 struct hf_stamp hf_sync_clock(const struct hf_sync *s, struct hf_us now)
@@ -252,7 +252,7 @@ struct hf_stamp hf_sync_clock(const struct hf_sync *s, struct hf_us now)
 	return s->clock.known ? hf_stamp_at(s, now) : HF_STAMP(0);
 }
 
-struct hf_us hf_sync_behind(const struct hf_sync *s, struct hf_us now)
+struct hf_us hf_sync_replication_lag(const struct hf_sync *s, struct hf_us now)
 {
 	struct hf_us oldest = now;
 

@@ -13,7 +13,7 @@
  *
  * A function that takes `now` is an entry: it sets the time that all parts see until it returns.
  * `now` is a monotonic clock's. After each call of an entry the caller reads sync->deadline, which
- * says when to call hf_sync_turn() at the latest.
+ * says when to call hf_sync_tick() at the latest.
  */
 #ifndef HF_SYNC_SYNC_H
 #define HF_SYNC_SYNC_H
@@ -36,7 +36,7 @@ void hf_sync_receive(struct hf_sync *sync, const struct hf_gossip_address *from,
 		     const uint8_t *bytes, size_t length, struct hf_us now);
 
 /* Does what is due. */
-void hf_sync_turn(struct hf_sync *sync, struct hf_us now);
+void hf_sync_tick(struct hf_sync *sync, struct hf_us now);
 
 /* Sets the seeds: endpoints through which this node finds the cluster. Its own endpoint is left
  * out, and so are seeds beyond HF_SYNC_SEEDS_MAX. A node without seeds may start a cluster
@@ -46,10 +46,10 @@ void hf_sync_set_seeds(struct hf_sync *sync, const struct hf_gossip_address *see
 /* Whether another node of this cluster has sealed the datagram. It is not acted on. */
 bool hf_sync_is_from_other_node(struct hf_sync *sync, const uint8_t *bytes, size_t length);
 /* Whether this node has had no contact with another one since it started. */
-bool hf_sync_is_unknown(const struct hf_sync *sync);
+bool hf_sync_is_uncontacted(const struct hf_sync *sync);
 /* Changes this node's endpoint, and the size of its datagrams. Only while it is unknown. */
-void hf_sync_move(struct hf_sync *sync, const struct hf_gossip_address *endpoint, uint32_t datagram,
-		  struct hf_us now);
+void hf_sync_set_endpoint(struct hf_sync *sync, const struct hf_gossip_address *endpoint,
+			  uint32_t datagram_size, struct hf_us now);
 
 /* Returns the member at the endpoint, if possible one that lives. NULL: none is known there. */
 const struct hf_member *hf_sync_member_at(const struct hf_sync *sync,
@@ -64,11 +64,11 @@ void hf_sync_set_self(struct hf_sync *sync, uint64_t config, uint64_t tables, ui
 		      bool serving, struct hf_us now);
 
 /* Takes a reading of this machine's wall clock. To be called at least once a second. */
-void hf_sync_set_wall(struct hf_sync *sync, struct hf_stamp wall, struct hf_us now);
+void hf_sync_set_wall_clock(struct hf_sync *sync, struct hf_stamp wall, struct hf_us now);
 
 /* Sets whether this node can announce VIPs to a router, and which ones it can't
  * (lib/cluster/speakers.h). */
-void hf_sync_set_can_announce(struct hf_sync *sync, bool can_announce, uint64_t lacks,
+void hf_sync_set_can_announce(struct hf_sync *sync, bool can_announce, uint64_t lacking_vips,
 			      struct hf_us now);
 
 /* Starts to leave: hands over all records, and says farewell. The readiness is HF_GONE when that is
@@ -82,28 +82,29 @@ int hf_sync_forget(struct hf_sync *sync, const char *name, struct hf_us now);
 
 /* To be called if the machine may have been started from a snapshot: makes others treat this node
  * as restarted. */
-void hf_sync_begin_new_life(struct hf_sync *sync, struct hf_us now);
+void hf_sync_renew_boot_id(struct hf_sync *sync, struct hf_us now);
 
-/* Sends records to their owners. If there are more than hf_sync_room(), those that are not
- * exceptions may be lost, which is counted. */
+/* Sends records to their owners. If there are more than hf_sync_export_capacity(), those that are
+ * not exceptions may be lost, which is counted. */
 void hf_sync_export(struct hf_sync *sync, const struct hf_record *records, uint32_t count,
 		    struct hf_us now);
-uint32_t hf_sync_room(const struct hf_sync *sync);
+uint32_t hf_sync_export_capacity(const struct hf_sync *sync);
 
 /* Asks the owners for the records of at most HF_SYNC_LOOKUP_MAX digests. output->told() is called
  * with the ticket, once, perhaps from within this call. 0, or -EAGAIN when too many look-ups are
  * open: told() is not called. */
-int hf_sync_lookup(struct hf_sync *sync, const uint64_t *digests, uint32_t count, uint32_t ticket,
+int hf_sync_lookup(struct hf_sync *sync, const uint64_t *hashes, uint32_t count, uint32_t ticket,
 		   struct hf_us now);
 
 /* Puts notices on the board, and sends new ones to all members. `count` is HF_SYNC_PUBLISH_MAX at
  * most. A notice that has expired or does not fit is counted, and left out. */
-void hf_sync_post(struct hf_sync *sync, const struct hf_notice *notices, uint32_t count,
-		  struct hf_us now);
+void hf_sync_publish(struct hf_sync *sync, const struct hf_notice *notices, uint32_t count,
+		     struct hf_us now);
 
 /* Takes bytes from the stream that output->fetch() opened. `bytes` NULL: the stream has ended.
  * False: the core needs no more of it; close it. */
-bool hf_sync_fetched(struct hf_sync *sync, const uint8_t *bytes, size_t length, struct hf_us now);
+bool hf_sync_receive_snapshot(struct hf_sync *sync, const uint8_t *bytes, size_t length,
+			      struct hf_us now);
 
 /* Sets the digest of this node's homes, and the highest protocol that it names. That tells other
  * nodes what its lbnode can do, since older versions pass on no unknown fields. */
@@ -118,6 +119,6 @@ const char *hf_readiness_name(enum hf_readiness readiness);
 struct hf_stamp hf_sync_clock(const struct hf_sync *sync, struct hf_us now);
 
 /* At most how long the oldest record has waited for its acknowledgement; 0: none waits. */
-struct hf_us hf_sync_behind(const struct hf_sync *sync, struct hf_us now);
+struct hf_us hf_sync_replication_lag(const struct hf_sync *sync, struct hf_us now);
 
 #endif

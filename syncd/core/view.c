@@ -31,18 +31,19 @@
 static struct hf_us next_coalesce_delay(struct hf_sync *s)
 {
 	const int64_t most = MIN(s->members.live_count * COALESCE_PER_MEMBER.us, COALESCE_MAX.us);
-	const int64_t wait = s->now.us - s->view.since.us > QUIET_TIME.us ? 0 : 2 * s->view.wait.us;
+	const int64_t wait =
+		s->now.us - s->view.since.us > QUIET_TIME.us ? 0 : 2 * s->view.last_delay.us;
 
-	s->view.wait.us = MAX(MIN(wait, most), COALESCE_MIN.us);
-	return s->view.wait;
+	s->view.last_delay.us = MAX(MIN(wait, most), COALESCE_MIN.us);
+	return s->view.last_delay;
 }
 
 void hf_view_schedule_update(struct hf_sync *s)
 {
-	s->view.disturbed = s->view.look = s->now;
-	if (s->view.dirty.us == HF_NEVER)
-		s->view.dirty = hf_time_after(s->now, next_coalesce_delay(s));
-	hf_wake(s, s->view.dirty);
+	s->view.changed_at = s->view.next_lost_check = s->now;
+	if (s->view.update_at.us == HF_NEVER)
+		s->view.update_at = hf_time_after(s->now, next_coalesce_delay(s));
+	hf_wake_at(s, s->view.update_at);
 }
 
 /* Whether all nodes have the same tables. One with other tables chooses other backends, and nobody
@@ -64,13 +65,13 @@ bool hf_sync_knows_owners(const struct hf_sync *s)
 {
 	enum hf_readiness readiness = s->joiner.readiness;
 
-	return readiness > HF_FETCHING || (readiness > HF_JOINING && s->view.now.count);
+	return readiness > HF_FETCHING || (readiness > HF_JOINING && s->view.current.count);
 }
 
 bool hf_view_is_authoritative(const struct hf_sync *s)
 {
-	return hf_sync_knows_owners(s) && s->view.now.count &&
-	       s->now.us - s->view.disturbed.us >= AUTHORITATIVE_AFTER.us && have_same_tables(s);
+	return hf_sync_knows_owners(s) && s->view.current.count &&
+	       s->now.us - s->view.changed_at.us >= AUTHORITATIVE_AFTER.us && have_same_tables(s);
 }
 
 /* All nodes export their flows of a lost owner's shards again. It would be hard to know whether
@@ -80,21 +81,22 @@ void hf_view_on_member_lost(struct hf_sync *s, const struct hf_member *owner)
 {
 	const struct hf_owners *previous = s->view.previous;
 	uint64_t id = owner->identity.id;
-	bool owned = hf_owners_has(&s->view.now, id) || (previous && hf_owners_has(previous, id));
+	bool owned =
+		hf_owners_has(&s->view.current, id) || (previous && hf_owners_has(previous, id));
 
 	for (uint32_t shard = 0; owned && shard < HF_SHARDS; shard++)
-		if (hf_owners_owns(&s->view.now, shard, id) ||
+		if (hf_owners_owns(&s->view.current, shard, id) ||
 		    (previous && hf_owners_owns(previous, shard, id)))
-			hf_shard_set_add(&s->view.lost, shard);
+			hf_shard_set_add(&s->view.lost_shards, shard);
 	hf_view_schedule_update(s);
 }
 
 static void request_lost_shards(struct hf_sync *s)
 {
-	if (hf_shard_set_next(&s->view.lost, 0) == HF_SHARDS)
+	if (hf_shard_set_next(&s->view.lost_shards, 0) == HF_SHARDS)
 		return;
-	s->output.export_again(s->output.node, &s->view.lost);
-	memset(&s->view.lost, 0, sizeof(s->view.lost));
+	s->output.export_again(s->output.node, &s->view.lost_shards);
+	memset(&s->view.lost_shards, 0, sizeof(s->view.lost_shards));
 }
 
 /* An interim owner got a shard during this hand-over, and loses it again before the end. It is in
@@ -106,9 +108,9 @@ static void mark_interim_shards(struct hf_view *v, const struct hf_owners *old)
 		for (uint32_t rank = 0; rank < old->replicas; rank++) {
 			uint64_t id = old->owner[shard][rank];
 
-			if (id && !hf_owners_owns(&v->now, shard, id) &&
+			if (id && !hf_owners_owns(&v->current, shard, id) &&
 			    !hf_owners_owns(v->previous, shard, id))
-				hf_shard_set_add(&v->lost, shard);
+				hf_shard_set_add(&v->lost_shards, shard);
 		}
 	}
 }
@@ -117,12 +119,12 @@ static void mark_interim_shards(struct hf_view *v, const struct hf_owners *old)
  * its old copies would expire before the next refresh. */
 static void refresh_returned_owner(struct hf_view *v, struct hf_member *m)
 {
-	if (!m->has_missed_records || !hf_owners_has(&v->now, m->identity.id))
+	if (!m->has_missed_records || !hf_owners_has(&v->current, m->identity.id))
 		return;
 	m->has_missed_records = false;
 	for (uint32_t shard = 0; shard < HF_SHARDS; shard++)
-		if (hf_owners_owns(&v->now, shard, m->identity.id))
-			hf_shard_set_add(&v->lost, shard);
+		if (hf_owners_owns(&v->current, shard, m->identity.id))
+			hf_shard_set_add(&v->lost_shards, shard);
 }
 
 /* Computes the new table. The current one becomes `previous`, unless an older one is still needed.
@@ -134,8 +136,8 @@ static bool replace_table(struct hf_sync *s, uint64_t *ids, uint32_t count)
 
 	if (!old)
 		return false;
-	*old = v->now;
-	hf_owners_set(&v->now, ids, count);
+	*old = v->current;
+	hf_owners_set(&v->current, ids, count);
 	if (old->count && !v->previous) {
 		v->previous = old;
 		return true;
@@ -143,7 +145,7 @@ static bool replace_table(struct hf_sync *s, uint64_t *ids, uint32_t count)
 	if (old->count)
 		mark_interim_shards(v, old);
 	else
-		v->lost = hf_all_shards;
+		v->lost_shards = hf_all_shards;
 	free(old);
 	return true;
 }
@@ -161,8 +163,8 @@ static void change_view(struct hf_sync *s)
 		ids[count] = s->members.all[i]->identity.id;
 		next += hf_hash_mix64(ids[count++]);
 	}
-	v->dirty.us = HF_NEVER;
-	if (next == v->now.view) {
+	v->update_at.us = HF_NEVER;
+	if (next == v->current.view) {
 		hf_exchanges_start(s); /* with members that have restarted */
 		request_lost_shards(s);
 		return;
@@ -174,20 +176,20 @@ static void change_view(struct hf_sync *s)
 	for (uint32_t i = 0; i < s->members.live_count; i++)
 		refresh_returned_owner(v, s->members.live[i]);
 	request_lost_shards(s);
-	v->epoch = v->highest = MAX(v->highest, v->epoch) + 1;
+	v->epoch = v->highest_epoch = MAX(v->highest_epoch, v->epoch) + 1;
 	v->since = s->now;
 	v->gave_up = false;
 	hf_exchanges_restart(s);
 	hf_channels_flush_soon(s);
 	s->output.owners_changed(s->output.node);
-	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_VIEW });
+	hf_report_event(s, &(struct hf_event){ .kind = HF_EVENT_VIEW });
 }
 
 static bool is_settled(const struct hf_sync *s, const struct hf_member *m)
 {
 	/* Wait for previous owners, too: a node that leaves is not ready, and has the most to hand
 	 * over. */
-	return (m->view == s->view.now.view && m->settled) ||
+	return (m->view == s->view.current.view && m->settled) ||
 	       !(m->facts.ready || hf_owners_has(s->view.previous, m->identity.id));
 }
 
@@ -212,7 +214,7 @@ static bool confirm_alive(struct hf_sync *s, struct hf_member *m)
 
 	if (age > most / 2)
 		hf_probe_start(s, m);
-	hf_wake(s, hf_time_after(s->now, HF_US(most / 2)));
+	hf_wake_at(s, hf_time_after(s->now, HF_US(most / 2)));
 	return age <= most;
 }
 
@@ -220,7 +222,7 @@ static bool confirm_alive(struct hf_sync *s, struct hf_member *m)
  * ago and died since, so each must also answer a ping. */
 static bool is_handed_over(struct hf_sync *s, uint32_t shard)
 {
-	const struct hf_owners *owners = &s->view.now;
+	const struct hf_owners *owners = &s->view.current;
 	bool all_live = true;
 
 	for (uint32_t rank = 0; rank < owners->replicas && owners->owner[shard][rank]; rank++) {
@@ -238,17 +240,18 @@ static void drop_foreign_shards(struct hf_sync *s)
 	const struct hf_shard_set *held = &s->store->held;
 
 	/* The records that a joining node holds are those that it will own. */
-	if (!hf_owners_has(&s->view.now, s->self->identity.id) && s->joiner.readiness < HF_LEAVING)
+	if (!hf_owners_has(&s->view.current, s->self->identity.id) &&
+	    s->joiner.readiness < HF_LEAVING)
 		return;
-	s->view.foreign = false;
+	s->view.has_foreign = false;
 	for (uint32_t shard = hf_shard_set_next(held, 0); shard < HF_SHARDS;
 	     shard = hf_shard_set_next(held, shard + 1)) {
-		if (hf_owners_owns(&s->view.now, shard, s->self->identity.id))
+		if (hf_owners_owns(&s->view.current, shard, s->self->identity.id))
 			continue;
 		if (is_handed_over(s, shard))
 			hf_record_store_drop(s->store, shard);
 		else
-			s->view.foreign = true;
+			s->view.has_foreign = true;
 	}
 }
 
@@ -261,7 +264,7 @@ static void end_hand_over(struct hf_sync *s, const char *reason)
 	v->gave_up = reason != NULL;
 	drop_foreign_shards(s);
 	s->output.owners_changed(s->output.node);
-	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_SETTLED, .reason = reason });
+	hf_report_event(s, &(struct hf_event){ .kind = HF_EVENT_SETTLED, .reason = reason });
 }
 
 /* Whether a previous owner is lost (member.h). `previous` is kept while it is, because if no other
@@ -270,24 +273,24 @@ static bool has_lost_owner(struct hf_sync *s)
 {
 	const struct hf_owners *previous = s->view.previous;
 
-	s->view.look.us = HF_NEVER;
+	s->view.next_lost_check.us = HF_NEVER;
 	for (uint32_t i = 0; i < previous->count; i++) {
 		const struct hf_member *m = hf_members_find(&s->members, previous->members[i]);
 
 		if (m && hf_member_is_lost(m, s->now))
-			s->view.look.us =
-				MIN(s->view.look.us, m->since.us + HF_MEMBER_LOST_TIME.us);
+			s->view.next_lost_check.us = MIN(s->view.next_lost_check.us,
+							 m->since.us + HF_MEMBER_LOST_TIME.us);
 	}
-	return s->view.look.us != HF_NEVER;
+	return s->view.next_lost_check.us != HF_NEVER;
 }
 
 static void update_lost_owners(struct hf_sync *s)
 {
 	bool had = s->view.has_lost;
 
-	if (s->now.us >= s->view.look.us)
+	if (s->now.us >= s->view.next_lost_check.us)
 		s->view.has_lost = has_lost_owner(s);
-	hf_wake(s, s->view.look);
+	hf_wake_at(s, s->view.next_lost_check);
 	if (had && !s->view.has_lost)
 		s->output.owners_changed(s->output.node);
 }
@@ -296,11 +299,11 @@ void hf_view_tick(struct hf_sync *s)
 {
 	struct hf_view *v = &s->view;
 
-	if (s->now.us >= v->dirty.us)
+	if (s->now.us >= v->update_at.us)
 		change_view(s);
-	hf_wake(s, v->dirty);
+	hf_wake_at(s, v->update_at);
 	v->settled = hf_exchanges_are_confirmed(s);
-	if (!v->previous && v->foreign && v->settled)
+	if (!v->previous && v->has_foreign && v->settled)
 		drop_foreign_shards(s);
 	if (!v->previous)
 		return;
@@ -310,5 +313,5 @@ void hf_view_tick(struct hf_sync *s)
 	else if (s->now.us - v->since.us >= HAND_OVER_TIMEOUT.us)
 		end_hand_over(s, "it timed out");
 	else
-		hf_wake(s, hf_time_after(v->since, HAND_OVER_TIMEOUT));
+		hf_wake_at(s, hf_time_after(v->since, HAND_OVER_TIMEOUT));
 }

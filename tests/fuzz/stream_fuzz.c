@@ -26,7 +26,8 @@ static void as_answer(struct sim *sim, const uint8_t *bytes, size_t length)
 
 		if (part > length)
 			part = length;
-		if (!hf_sync_fetched(joiner->sync, bytes, part, sim_local(joiner, sim->now)))
+		if (!hf_sync_receive_snapshot(joiner->sync, bytes, part,
+					      sim_local(joiner, sim->now)))
 			break;
 		bytes += part;
 		length -= part;

@@ -111,7 +111,7 @@ static void post(void *context, const struct hf_notice *notice)
 {
 	struct checker *c = context;
 
-	hf_sync_post(c->node->sync, notice, 1, sim_local(c->node, world.sim->now));
+	hf_sync_publish(c->node->sync, notice, 1, sim_local(c->node, world.sim->now));
 	sim_schedule(c->node);
 }
 

@@ -29,7 +29,7 @@ static uint64_t table_digest(const struct hf_owners *owners)
 
 static void check_table(struct sim_node *node)
 {
-	const struct hf_owners *owners = &node->sync->view.now;
+	const struct hf_owners *owners = &node->sync->view.current;
 	uint64_t digest = table_digest(owners);
 	uint32_t i = hf_hash_mix64(owners->view ^ node->sim->seed) % 4096;
 
@@ -105,9 +105,9 @@ static bool knows_truth(const struct sim_node *node, char *why, size_t size)
 			return false;
 		}
 	}
-	if (node->sync->view.now.count != up) {
+	if (node->sync->view.current.count != up) {
 		snprintf(why, size, "%s has %u owners of %u nodes", node->name,
-			 node->sync->view.now.count, up);
+			 node->sync->view.current.count, up);
 		return false;
 	}
 	return true;
@@ -117,7 +117,7 @@ static bool knows_truth(const struct sim_node *node, char *why, size_t size)
 static bool knows_the_same(const struct sim_node *a, const struct sim_node *b)
 {
 	return hf_sync_members(a->sync)->digest == hf_sync_members(b->sync)->digest &&
-	       a->sync->view.now.view == b->sync->view.now.view;
+	       a->sync->view.current.view == b->sync->view.current.view;
 }
 
 static bool all_agree(struct sim *sim, char *why, size_t size)
@@ -193,7 +193,7 @@ uint32_t sim_missing_records(struct sim *sim, struct hf_us before)
 
 	for (uint32_t i = 0; reference && i < sim->flow_count; i++) {
 		const struct sim_flow *flow = &sim->flows[i];
-		const struct hf_owners *owners = &reference->sync->view.now;
+		const struct hf_owners *owners = &reference->sync->view.current;
 
 		/* What a dead machine exported its owners may all have taken with them. */
 		if (flow->exported.us > before.us || flow->holder == SIM_NODES_MAX ||

@@ -61,7 +61,7 @@ static void take_event(void *context, const struct hf_event *event)
 		break;
 	case HF_EVENT_VIEW:
 		sim_note(node->sim, "%s: epoch %u, %u owners", node->name,
-			 hf_sync_epoch(node->sync), node->sync->view.now.count);
+			 hf_sync_epoch(node->sync), node->sync->view.current.count);
 		break;
 	case HF_EVENT_SETTLED:
 		sim_note(node->sim, "%s: handed over%s%s", node->name, event->reason ? ", " : "",
@@ -157,7 +157,7 @@ static void on_timer(struct sim *sim, struct sim_node *node)
 		return;
 	node->scheduled.us = HF_NEVER;
 	if (sim_local(node, sim->now).us >= node->sync->deadline.us) {
-		hf_sync_turn(node->sync, sim_local(node, sim->now));
+		hf_sync_tick(node->sync, sim_local(node, sim->now));
 		sim_stepped(node);
 	} else {
 		sim_schedule(node);

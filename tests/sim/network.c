@@ -114,7 +114,7 @@ static uint64_t drops(const struct hf_sync *sync)
 static uint64_t state_of(const struct hf_sync *sync)
 {
 	return hf_sync_members(sync)->digest ^ hf_hash_mix64(sync->store->count) ^
-	       hf_hash_mix64(sync->view.now.view) ^
+	       hf_hash_mix64(sync->view.current.view) ^
 	       hf_hash_mix64(hf_sync_counts(sync)->records_received << 1 ^
 			     hf_sync_counts(sync)->lookups_answered);
 }

@@ -21,7 +21,7 @@ void sim_post(struct sim *sim, uint32_t node)
 		return;
 	if (notice.version >= last->version)
 		*last = (struct sim_notice){ notice.version, node, n->life };
-	hf_sync_post(n->sync, &notice, 1, sim_local(n, sim->now));
+	hf_sync_publish(n->sync, &notice, 1, sim_local(n, sim->now));
 	sim_schedule(n);
 }
 

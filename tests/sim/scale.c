@@ -145,7 +145,8 @@ static void run_slice(struct load *l)
 /* How many other nodes a packet passes that comes to a node which does not know its flow. */
 static uint32_t count_hops(const struct sim_node *node, uint64_t digest)
 {
-	const struct hf_owners *tables[2] = { &node->sync->view.now, node->sync->view.previous };
+	const struct hf_owners *tables[2] = { &node->sync->view.current,
+					      node->sync->view.previous };
 	uint32_t hops = 0;
 
 	if (sim_held(node->sync, digest))

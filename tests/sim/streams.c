@@ -87,8 +87,8 @@ void sim_on_part(struct sim *sim, struct sim_letter *part, bool ended)
 	struct sim_node *node = &sim->nodes[ended ? part->from : part->to];
 
 	if (node->condition == SIM_UP && node->life == part->life && node->stream == part->stream) {
-		hf_sync_fetched(node->sync, ended ? NULL : part->bytes, part->length,
-				sim_local(node, sim->now));
+		hf_sync_receive_snapshot(node->sync, ended ? NULL : part->bytes, part->length,
+					 sim_local(node, sim->now));
 		sim_stepped(node);
 	}
 	free(part);

@@ -142,7 +142,7 @@ void sim_resume(struct sim *sim, uint32_t index)
 	node->waiting = NULL;
 	node->waiting_end = &node->waiting;
 	if (sim_local(node, sim->now).us >= node->sync->deadline.us) {
-		hf_sync_turn(node->sync, sim_local(node, sim->now));
+		hf_sync_tick(node->sync, sim_local(node, sim->now));
 		sim_stepped(node);
 	}
 	for (uint32_t i = 0; letter; letter = next, i++) {

@@ -142,7 +142,7 @@ static void post(uint32_t node, const char *key, uint64_t version, const char *b
 		.author = node,
 	};
 
-	hf_sync_post(core(node), &n, 1, local(node));
+	hf_sync_publish(core(node), &n, 1, local(node));
 	sim_schedule(&sim->nodes[node]);
 	seconds(2);
 }
@@ -275,7 +275,7 @@ static void rounds_have_a_pause(void **state)
 	x = member(0, ROGUE)->exchange;
 	do
 		entry[0] = hf_shard_set_next(&core(0)->store->held, entry[0] + 1);
-	while (!hf_owners_owns(&core(0)->view.now, entry[0], member(0, ROGUE)->identity.id));
+	while (!hf_owners_owns(&core(0)->view.current, entry[0], member(0, ROGUE)->identity.id));
 	compare.before = clock_of(0);
 	compare.shards.data = (uint8_t *)entry;
 	compare.shards.len = sizeof(entry);

@@ -162,7 +162,7 @@ static void no_guess_when_owners_were_only_late(void **state)
 	sim_pause(sim, 1);
 	sim_pause(sim, 2);
 	sim_run_for(sim, HF_SECONDS(1));
-	assert_int_equal(core(0)->view.now.count, 1);
+	assert_int_equal(core(0)->view.current.count, 1);
 	assert_false(may_guess(0));
 	/* Their data planes are still asked. */
 	assert_int_equal(core(0)->view.previous->count, 3);
@@ -246,7 +246,7 @@ static void a_port_that_is_used_again(void **state)
 
 	(void)state;
 	begin(4);
-	owners = &core(0)->view.now;
+	owners = &core(0)->view.current;
 	while (hf_owners_owns(owners, hf_shard_of(digest), hf_sync_self(core(former))->identity.id))
 		former++;
 	export(former, digest, 7, 0);
@@ -270,7 +270,7 @@ static void a_new_connection_ends_a_dispute(void **state)
 	for (uint64_t digest = 0x123456789a00, order = 0; order < 2; order++, digest += 0x100) {
 		uint32_t loser = 0;
 
-		while (hf_owners_owns(&core(0)->view.now, hf_shard_of(digest),
+		while (hf_owners_owns(&core(0)->view.current, hf_shard_of(digest),
 				      sim->nodes[loser].id))
 			loser++;
 		if (order == 0)
@@ -320,7 +320,7 @@ static void many_changes_are_taken_up_together(void **state)
 	for (uint32_t i = 0; i < 100; i++)
 		sim->nodes[i].group = i % 2;
 	sim_run_for(sim, HF_SECONDS(3));
-	assert_int_equal(core(0)->view.now.count, 50);
+	assert_int_equal(core(0)->view.current.count, 50);
 	assert_in_range(seen.views, 100, 850);
 }
 

@@ -90,7 +90,7 @@ static void nodes_that_begin_new_lives_together_find_each_other(void **state)
 	(void)state;
 	begin(3, 3);
 	for (uint32_t i = 0; i < 3; i++) {
-		hf_sync_begin_new_life(core(i), local(i));
+		hf_sync_renew_boot_id(core(i), local(i));
 		sim_schedule(&sim->nodes[i]);
 	}
 	sim_run_for(sim, HF_MILLISECONDS(500));
@@ -121,7 +121,7 @@ static void post(uint32_t node, uint8_t key, uint64_t version)
 		.key = &key, .key_length = 1, .body = &key, .version = version
 	};
 
-	hf_sync_post(core(node), &notice, 1, local(node));
+	hf_sync_publish(core(node), &notice, 1, local(node));
 }
 
 static void a_board_that_keeps_changing_is_repaired(void **state)
@@ -166,7 +166,8 @@ static uint32_t run_with_walls(uint32_t right, int32_t error)
 {
 	for (int i = 0; i < 100; i++, right++) {
 		for (uint32_t n = 0; n < sim_count_up(sim); n++) {
-			hf_sync_set_wall(core(n), HF_STAMP(right + (n ? 0 : error)), local(n));
+			hf_sync_set_wall_clock(core(n), HF_STAMP(right + (n ? 0 : error)),
+					       local(n));
 			sim_schedule(&sim->nodes[n]);
 		}
 		sim_run_for(sim, HF_MILLISECONDS(100));
@@ -256,14 +257,14 @@ static void records_of_interim_owners_are_exported_again(void **state)
 	for (uint32_t i = 1; i <= 4; i++)
 		sim->nodes[i].group = 1;
 	sim_run_for(sim, HF_MILLISECONDS(1500));
-	assert_int_equal(core(0)->view.now.count, 4);
+	assert_int_equal(core(0)->view.current.count, 4);
 	sim_add_flows(sim, 0, FLOWS, HF_SECONDS(300));
 	sim_run_for(sim, HF_MILLISECONDS(50));
 	sim_heal(sim);
 	cut_paths(5, 1, 4, true);
 	cut_paths(6, 1, 4, true);
 	sim_run_for(sim, HF_SECONDS(2));
-	assert_int_equal(core(0)->view.now.count, 8);
+	assert_int_equal(core(0)->view.current.count, 8);
 	sim_crash(sim, 5, true);
 	sim_crash(sim, 6, true);
 	sim_run_for(sim, HF_SECONDS(15));
@@ -311,7 +312,7 @@ static void records_are_kept_if_their_new_owners_are_silent(void **state)
 	sim_start(sim, 3);
 	sim_start(sim, 4);
 	sim_run_for(sim, HF_US(HF_MEMBER_LOST_TIME.us - HF_MILLISECONDS(600).us));
-	assert_int_equal(core(0)->view.now.count, 4);
+	assert_int_equal(core(0)->view.current.count, 4);
 	sim_crash(sim, 3, true);
 	sim_crash(sim, 4, true);
 	sim_run_for(sim, HF_SECONDS(5));

@@ -180,7 +180,7 @@ static void a_joiner_is_ready_with_its_snapshot(void **state)
 	assert_int_equal(core(who)->joiner.readiness, HF_READY_SNAPSHOT);
 	/* All that it will own is there before it owns it. */
 	sim_run_for(sim, HF_MILLISECONDS(300));
-	owners = &core(0)->view.now;
+	owners = &core(0)->view.current;
 	for (uint32_t i = 0; i < sim->flow_count; i++) {
 		uint64_t digest = hf_record_flow_hash(&sim->flows[i].record);
 
@@ -256,12 +256,12 @@ static void a_second_node_of_a_name_is_refused_and_both_show_it(void **state)
 	assert_true(hf_sync_self(core(2))->rival.address.family == 4 ||
 		    member(0, 2)->rival.address.family == 4);
 	assert_int_equal(core(3)->joiner.readiness, HF_JOINING);
-	assert_int_equal(core(0)->view.now.count, 3);
+	assert_int_equal(core(0)->view.current.count, 3);
 	/* Where the first one dies the second may have the name. */
 	sim_crash(sim, 2, true);
 	sim_run_for(sim, HF_SECONDS(8));
 	assert_true(core(3)->joiner.readiness >= HF_READY_FIRST);
-	assert_int_equal(core(0)->view.now.count, 3);
+	assert_int_equal(core(0)->view.current.count, 3);
 }
 
 static void a_leaver_hands_all_on(void **state)
@@ -338,7 +338,7 @@ static void look_ups_go_to_the_second_owner(void **state)
 	begin(4);
 	sim_add_flows(sim, 0, 50, HF_SECONDS(300));
 	sim_run_for(sim, HF_SECONDS(1));
-	owners = &core(0)->view.now;
+	owners = &core(0)->view.current;
 	for (uint32_t i = 0; i < sim->flow_count; i++) {
 		digest = hf_record_flow_hash(&sim->flows[i].record);
 		if (!hf_owners_owns(owners, hf_shard_of(digest),
@@ -381,7 +381,7 @@ static void a_large_look_up_finds_all(void **state)
 	begin(4);
 	sim_add_flows(sim, 0, 5000, HF_SECONDS(300));
 	sim_run_for(sim, HF_SECONDS(2));
-	owners = &core(3)->view.now;
+	owners = &core(3)->view.current;
 	for (uint32_t i = 0; i < sim->flow_count && count < HF_SYNC_LOOKUP_MAX; i++) {
 		uint64_t digest = hf_record_flow_hash(&sim->flows[i].record);
 		const uint64_t *owner = owners->owner[hf_shard_of(digest)];
@@ -529,7 +529,7 @@ static void exceptions_come_first(void **state)
 }
 
 /* While more and more are sent, of which some get lost at first: all that is older than
- * hf_sync_behind() tells has arrived; and that is not long ago once none gets lost. */
+ * hf_sync_replication_lag() tells has arrived; and that is not long ago once none gets lost. */
 static void what_is_confirmed_has_arrived(void **state)
 {
 	struct hf_record r = { .backend = 1 };
@@ -539,7 +539,7 @@ static void what_is_confirmed_has_arrived(void **state)
 	begin(2);
 	for (uint32_t i = 0; i < 3000; i++) { /* one each millisecond */
 		const struct hf_us now = sim_local(&sim->nodes[0], sim->now);
-		const uint32_t waiting = (hf_sync_behind(core(0), now).us + 999) / 1000;
+		const uint32_t waiting = (hf_sync_replication_lag(core(0), now).us + 999) / 1000;
 
 		sim->network.loss = i < 1000 ? 0.1 : 0;
 		for (; arrived + waiting < i; arrived++)
@@ -554,7 +554,8 @@ static void what_is_confirmed_has_arrived(void **state)
 	}
 	assert_in_range(arrived, 2900, 3000);
 	sim_run_for(sim, HF_SECONDS(2));
-	assert_int_equal(hf_sync_behind(core(0), sim_local(&sim->nodes[0], sim->now)).us, 0);
+	assert_int_equal(hf_sync_replication_lag(core(0), sim_local(&sim->nodes[0], sim->now)).us,
+			 0);
 }
 
 /* lab.gossip claims the same of real daemons, but there it also depends on the machine's load. */

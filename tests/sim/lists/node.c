@@ -42,7 +42,7 @@ static void post_to_syncd(void *node, const struct hf_notice *notice)
 {
 	struct sim_node *gossip = ((struct node *)node)->gossip;
 
-	hf_sync_post(gossip->sync, notice, 1, sim_local(gossip, world.sim->now));
+	hf_sync_publish(gossip->sync, notice, 1, sim_local(gossip, world.sim->now));
 	sim_schedule(gossip);
 }
 

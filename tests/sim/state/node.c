@@ -114,7 +114,7 @@ static void post_to_syncd(void *node, const struct hf_notice *notice)
 {
 	struct node *n = node;
 
-	hf_sync_post(n->host->sync, notice, 1, sim_local(n->host, world.sim->now));
+	hf_sync_publish(n->host->sync, notice, 1, sim_local(n->host, world.sim->now));
 	sim_schedule(n->host);
 }
 
@@ -450,7 +450,7 @@ void node_tick(struct node *n)
 {
 	const struct hf_us local = sim_local(n->host, world.sim->now);
 
-	hf_sync_set_wall(n->host->sync, wall_of(n), local);
+	hf_sync_set_wall_clock(n->host->sync, wall_of(n), local);
 	sim_schedule(n->host);
 	hf_health_set_clock(n->health, hf_sync_clock(n->host->sync, local), now_at(n));
 	follow_members(n);

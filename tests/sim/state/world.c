@@ -77,7 +77,8 @@ static bool reaches(const struct node *from, const struct node *to)
 
 bool can_ask(const struct node *from, const struct node *to)
 {
-	return reaches(from, to) && (from == to || hf_live_other(from->host->sync, to->host->id));
+	return reaches(from, to) &&
+	       (from == to || hf_find_live_peer(from->host->sync, to->host->id));
 }
 
 bool is_cluster_whole(void)

@@ -3,23 +3,23 @@
  * A heap of members, ordered by when their channel or exchange has something to do next. So a turn
  * only visits the members that are due, however many there are.
  */
-#ifndef HF_SYNC_AGENDA_H
-#define HF_SYNC_AGENDA_H
+#ifndef HF_SYNCD_TIMER_HEAP_H
+#define HF_SYNCD_TIMER_HEAP_H
 
 #include "syncd/core/member.h"
 
 struct hf_sync;
 
-struct hf_agenda {
+struct hf_timer_heap {
 	struct hf_member *heap[HF_MEMBERS_MAX]; /* by hf_member.due */
 	uint32_t count;
 };
 
 /* Schedules the member for `at`, unless it is already due earlier. */
-void hf_agenda_add(struct hf_sync *s, struct hf_member *member, struct hf_us at);
-void hf_agenda_remove(struct hf_sync *s, struct hf_member *member);
+void hf_timer_heap_schedule(struct hf_sync *s, struct hf_member *member, struct hf_us at);
+void hf_timer_heap_remove(struct hf_sync *s, struct hf_member *member);
 
 /* Runs the exchanges and channels of all members that are due. */
-void hf_agenda_turn(struct hf_sync *s);
+void hf_timer_heap_tick(struct hf_sync *s);
 
 #endif
