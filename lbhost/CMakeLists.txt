@@ -24,7 +24,7 @@ add_executable(lbhost
     host_metrics.c
     leave.c
     lists/conntrack.c
-    lists/ends.c
+    lists/close_events.c
     lists/list_server.c
     lists/sockets.c
     lists/translations.c

@@ -438,7 +438,7 @@ target_sources(host_setup_test PRIVATE
 hf_test(packet host_sockets host PkgConfig::MNL)
 target_sources(host_sockets_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/lists/sockets.c ${PROJECT_SOURCE_DIR}/lbhost/lists/translations.c)
 hf_test(packet host_table host seed PkgConfig::MNL)
-target_sources(host_table_test PRIVATE packet/container.c ${PROJECT_SOURCE_DIR}/lbhost/lists/ends.c
+target_sources(host_table_test PRIVATE packet/container.c ${PROJECT_SOURCE_DIR}/lbhost/lists/close_events.c
                ${PROJECT_SOURCE_DIR}/lbhost/lists/sockets.c ${PROJECT_SOURCE_DIR}/lbhost/lists/translations.c)
 hf_test(packet cookie host verdict)
 hf_test(packet settled host verdict samples lbnode_homes_core lbnode_dataplane)

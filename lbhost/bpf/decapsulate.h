@@ -8,7 +8,7 @@
 #ifndef HF_LBHOST_BPF_DECAPSULATE_H
 #define HF_LBHOST_BPF_DECAPSULATE_H
 
-#include "lbhost/bpf/ends.h"
+#include "lbhost/bpf/close_events.h"
 #include "lbhost/bpf/trial.h"
 #include "lbhost/bpf/watch.h"
 #include "lib/packet/l2.h"
@@ -309,7 +309,7 @@ __attribute__((noinline)) int hf_check_inner(hf_context *ctx, const struct hf_tu
 	if (inner.protocol == IPPROTO_TCP && parsed == HF_PARSED_FLOW)
 		hf_watch_inward(ctx, &inner);
 	if (inner.tcp_flags & HF_TCP_RST)
-		hf_report_end(&inner);
+		hf_report_close(&inner);
 	return HF_HOST_GOOD;
 }
 

@@ -144,8 +144,8 @@ int holdfast_out(struct __sk_buff *skb)
 	tcp_flags = hf_watch_outward(skb);
 	if (tcp_flags & (HF_TCP_SYN | HF_TCP_RST) && hf_take_answer(skb) == TC_ACT_SHOT)
 		return TC_ACT_SHOT;
-	if (tcp_flags & (HF_TCP_FIN | HF_TCP_RST) && has_translations)
-		hf_report_own_end(skb);
+	if (tcp_flags & (HF_TCP_FIN | HF_TCP_RST) && has_nat_connections)
+		hf_report_local_close(skb);
 	if (cookie.bits)
 		hf_give_cookie(skb);
 	return TC_ACT_UNSPEC;

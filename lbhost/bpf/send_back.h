@@ -40,8 +40,8 @@ __attribute__((noinline)) int hf_judge_socket(struct __sk_buff *skb, const struc
 	hf_enter_port(&p);
 	if ((ct = hf_find_translation(skb, true, &p))) {
 		bpf_ct_release(ct);
-		if (!has_translations)
-			has_translations = true;
+		if (!has_nat_connections)
+			has_nat_connections = true;
 		return HF_SOCKETS_VISIBLE;
 	}
 	if (skb->ingress_ifindex)

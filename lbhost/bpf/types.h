@@ -121,8 +121,8 @@ struct hf_host_claim {
 
 _Static_assert(sizeof(struct hf_host_claim) == 92, "no padding");
 
-/* A connection that this host has closed, or its client has reset (ends.h). */
-struct hf_host_end {
+/* A connection that this host has closed, or its client has reset (close_events.h). */
+struct hf_host_close_event {
 	__u32 client[4], server[4];
 	__be16 client_port, server_port;
 	__u32 family;

@@ -154,7 +154,7 @@ static void on_list_made(uv_work_t *work, int status)
 			strerror(-list->err));
 	s->last_error = list->err;
 	if (s->nat.known.count) /* they may be older than the BPF programs */
-		s->host->bpf->bss->has_translations = true;
+		s->host->bpf->bss->has_nat_connections = true;
 	release_list(s->latest);
 	s->latest = list;
 	uv_timer_start(&s->pause, on_pause_over, hf_now().ms - list->began.ms + 1, 0);
@@ -169,7 +169,7 @@ static void begin_list(struct hf_list_server *s)
 	if (!s->next)
 		return;
 	*s->next = (struct shared_list){ .began = hf_now(), .users = 1 };
-	hf_ends_apply(&s->ends, &s->nat);
+	hf_close_events_apply(&s->ends, &s->nat);
 	uv_queue_work(s->listener.loop, &s->work, make_list, on_list_made);
 }
 
@@ -180,14 +180,14 @@ static void on_ends_readable(uv_poll_t *poll, int status, int events)
 	(void)status;
 	(void)events;
 	if (s->next)
-		hf_ends_read(&s->ends);
+		hf_close_events_read(&s->ends);
 	else
-		hf_ends_apply(&s->ends, &s->nat);
+		hf_close_events_apply(&s->ends, &s->nat);
 }
 
 static void follow_ends(struct hf_list_server *s, uv_loop_t *loop)
 {
-	const int fd = hf_ends_open(&s->ends, bpf_map__fd(s->host->bpf->maps.ends));
+	const int fd = hf_close_events_open(&s->ends, bpf_map__fd(s->host->bpf->maps.ends));
 
 	if (fd < 0) {
 		hf_warning(
@@ -393,7 +393,7 @@ void hf_list_server_stop(struct hf_list_server *s)
 	release_list(s->latest);
 	if (s->ends.ring)
 		uv_close((uv_handle_t *)&s->ends_poll, NULL);
-	hf_ends_close(&s->ends);
+	hf_close_events_close(&s->ends);
 	if (!s->next)
 		hf_translations_clear(&s->nat);
 }

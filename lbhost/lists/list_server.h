@@ -14,7 +14,7 @@
 #include <uv.h>
 
 #include "lbhost/dataplane/dataplane.h"
-#include "lbhost/lists/ends.h"
+#include "lbhost/lists/close_events.h"
 #include "lbhost/lists/translations.h"
 #include "lbhost/report/reporter.h"
 #include "lib/base/time.h"
@@ -30,7 +30,7 @@ struct hf_list_server {
 	uv_work_t work;
 	struct shared_list *latest, *next; /* `next` is being made */
 	struct hf_translations nat;	   /* used by the thread that makes it */
-	struct hf_ends ends;
+	struct hf_close_events ends;
 	uv_poll_t ends_poll;
 	LIST_HEAD(, list_request) requests; /* the newest first */
 	int last_error;

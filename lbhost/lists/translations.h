@@ -6,7 +6,7 @@
  * picks the connection up again with its next packet, if that still comes here. So a connection
  * stays in the list until it is seen to end, or for HF_UNTRACKED_MS after its entry has vanished.
  * An entry shows an end for as little as 10 s, and not at all if it is deleted. So the FINs and
- * resets themselves count, too (ends.h).
+ * resets themselves count, too (close_events.h).
  */
 #ifndef HF_LBHOST_TRANSLATIONS_H
 #define HF_LBHOST_TRANSLATIONS_H

@@ -15,7 +15,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include "lbhost/lists/ends.h"
+#include "lbhost/lists/close_events.h"
 #include "lbhost/lists/sockets.h"
 #include "lib/base/format.h"
 #include "lib/kernel/netlink.h"
@@ -36,7 +36,7 @@ static struct server {
 	struct mnl_socket *diagnosis;
 } contained, plain;
 static struct hf_translations nat;
-static struct hf_ends ends;
+static struct hf_close_events ends;
 
 static void run(const char *commands)
 {
@@ -97,7 +97,7 @@ int container_begin(void **state)
 	    "ip route add " CLIENT6 " dev wire");
 	make_container();
 	plain = open_server(PLAIN_PORT);
-	return hf_ends_open(&ends, bpf_map__fd(host_programs->maps.ends)) < 0;
+	return hf_close_events_open(&ends, bpf_map__fd(host_programs->maps.ends)) < 0;
 }
 
 static const struct server *server_at(uint16_t port)
@@ -226,7 +226,7 @@ bool container_lists(const struct flow *flow)
 	size_t length;
 	char *list;
 
-	hf_ends_apply(&ends, &nat);
+	hf_close_events_apply(&ends, &nat);
 	assert_int_equal(hf_sockets_list(&settings, &nat, &list, &length), 0);
 	state = hf_conn_list_read(&reader, (uint8_t *)list, length, is_other_flow, (void *)flow);
 	free(list);

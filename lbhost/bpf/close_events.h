@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
+/*
+ * Reports the ends of connections to the agent, on hosts with NAT. An entry of connection tracking
+ * may vanish soon after its connection has ended, or while that lives, and only these packets show
+ * which (lbhost/lists/translations.h).
+ */
+#ifndef HF_LBHOST_BPF_CLOSE_EVENTS_H
+#define HF_LBHOST_BPF_CLOSE_EVENTS_H
+
+#include "lbhost/bpf/maps.h"
+#include "lbhost/bpf/segment.h"
+#include "lib/packet/icmp.h"
+
+#define HF_CLOSE_RING_BYTES (1 << 20) /* some 20,000 of them */
+
+HF_RING(HF_CLOSE_RING_BYTES) ends SEC(".maps");
+
+/* NAT has led a connection elsewhere. With an initialiser it has the same place in both objects. */
+bool has_nat_connections = false;
+
+/* `p`: a packet from the client. The agent reads the ring before each list, and is woken only when
+ * a quarter of it is full. */
+HF_INLINE void hf_report_close(const struct hf_packet *p)
+{
+	struct hf_host_close_event *event =
+		has_nat_connections ? bpf_ringbuf_reserve(&ends, sizeof(*event), 0) : NULL;
+
+	if (!event)
+		return;
+	__builtin_memcpy(event->client, p->source, sizeof(event->client));
+	__builtin_memcpy(event->server, p->destination, sizeof(event->server));
+	event->client_port = p->source_port;
+	event->server_port = p->destination_port;
+	event->family = p->family;
+	bpf_ringbuf_submit(event,
+			   bpf_ringbuf_query(&ends, BPF_RB_AVAIL_DATA) > HF_CLOSE_RING_BYTES / 4
+				   ? BPF_RB_FORCE_WAKEUP
+				   : BPF_RB_NO_WAKEUP);
+}
+
+/* For a FIN or reset that leaves the host. Not static, so that the verifier checks it once. */
+__attribute__((noinline)) int hf_report_local_close(struct __sk_buff *skb)
+{
+	struct hf_packet p = {};
+
+	if (!hf_read_segment(skb, &p) || !hf_read_ports(skb, &p))
+		return 0;
+	hf_reverse_tuple(&p);
+	hf_report_close(&p);
+	return 0;
+}
+
+#endif

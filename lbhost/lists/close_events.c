@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbhost/lists/close_events.h"
+
+#include <bpf/libbpf.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+/* A flood of resets must neither use up memory, nor keep the agent reading. An end that is lost
+ * only lets its connection stay in the list. */
+#define PENDING_MAX (1 << 20)
+
+static bool grow_queue(struct hf_close_events *e)
+{
+	const uint32_t capacity = MAX(1024, 2 * e->capacity);
+	struct hf_host_close_event *all =
+		capacity <= PENDING_MAX ? reallocarray(e->pending, capacity, sizeof(*all)) : NULL;
+
+	if (!all)
+		return false;
+	e->pending = all;
+	e->capacity = capacity;
+	return true;
+}
+
+static int on_close_event(void *context, void *data, size_t size)
+{
+	struct hf_close_events *e = context;
+
+	if (e->count == e->capacity && !grow_queue(e))
+		return -ENOMEM; /* only ends the call */
+	memcpy(&e->pending[e->count++], data, size);
+	return 0;
+}
+
+int hf_close_events_open(struct hf_close_events *e, int map)
+{
+	*e = (struct hf_close_events){ .ring = ring_buffer__new(map, on_close_event, e, NULL) };
+	return e->ring ? ring_buffer__epoll_fd(e->ring) : -errno;
+}
+
+void hf_close_events_close(struct hf_close_events *e)
+{
+	ring_buffer__free(e->ring);
+	free(e->pending);
+	*e = (struct hf_close_events){ .ring = NULL };
+}
+
+void hf_close_events_read(struct hf_close_events *e)
+{
+	if (e->ring)
+		ring_buffer__consume(e->ring);
+}
+
+void hf_close_events_apply(struct hf_close_events *e, struct hf_translations *nat)
+{
+	hf_close_events_read(e);
+	for (const struct hf_host_close_event *event = e->pending; e->count; event++, e->count--) {
+		struct hf_packet flow = { .source_port = event->client_port,
+					  .destination_port = event->server_port,
+					  .family = event->family };
+
+		memcpy(flow.source, event->client, sizeof(flow.source));
+		memcpy(flow.destination, event->server, sizeof(flow.destination));
+		hf_translations_note_end(nat, &flow);
+	}
+	free(e->pending);
+	e->pending = NULL;
+	e->capacity = 0;
+}
