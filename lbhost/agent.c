@@ -20,7 +20,7 @@
 #include "lbhost/leave.h"
 #include "lbhost/lists/list_server.h"
 #include "lbhost/setup/local_route.h"
-#include "lbhost/dataplane/native_note.h"
+#include "lbhost/dataplane/native_marker.h"
 #include "lbhost/dataplane/service_sockets.h"
 #include "lbhost/setup/setup.h"
 #include "lib/bpf/bpf_log.h"
@@ -38,21 +38,21 @@
 
 struct agent {
 	struct hf_host host;
-	int network;	  /* a netlink socket: changes of addresses, routes, and tc's filters */
+	int netlink;	  /* a netlink socket: changes of addresses, routes, and tc's filters */
 	bool has_changed; /* any of them, since the last second began */
-	bool has_rivals;  /* routes that may hide the VIPs' local ones */
+	bool has_hiding_routes; /* routes that may hide the VIPs' local ones */
 	uv_loop_t loop;
 	struct hf_signals signals;
-	uv_poll_t news, claims;
-	uv_timer_t second, settings_timer;
+	uv_poll_t netlink_poll, claims_poll;
+	uv_timer_t tick_timer, settings_timer;
 	struct hf_metrics_server metrics;
 	struct hf_list_server lists;
 };
 
-#define SECOND_MS 1000 /* how often to check what the kernel does not report */
+#define TICK_MS	  1000 /* how often to check what the kernel does not report */
 #define SYSCTL_MS 2000 /* and how often to check sysctls */
 
-static int watch_network(void)
+static int open_netlink_monitor(void)
 {
 	struct sockaddr_nl local = {
 		.nl_family = AF_NETLINK,
@@ -71,7 +71,7 @@ static int watch_network(void)
 }
 
 /* Returns whether addresses have changed. */
-static bool take_changes(struct agent *a, const struct nlmsghdr *message, int length)
+static bool parse_changes(struct agent *a, const struct nlmsghdr *message, int length)
 {
 	const struct hf_host_settings *s = a->host.settings;
 	bool has_addresses = false;
@@ -81,8 +81,8 @@ static bool take_changes(struct agent *a, const struct nlmsghdr *message, int le
 		has_addresses |=
 			message->nlmsg_type == RTM_NEWADDR || message->nlmsg_type == RTM_DELADDR;
 		for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP]; i++)
-			a->has_rivals |= hf_local_route_is_rival(&s->allowed[HF_HOST_VIP][i],
-								 message, &route);
+			a->has_hiding_routes |= hf_local_route_is_rival(&s->allowed[HF_HOST_VIP][i],
+									message, &route);
 	}
 	return has_addresses;
 }
@@ -98,9 +98,9 @@ static void on_network(uv_poll_t *handle, int status, int events)
 	ssize_t got;
 
 	(void)events;
-	while ((got = recv(a->network, report, sizeof(report), 0)) > 0 || errno == ENOBUFS) {
-		is_stale |= got < 0 || take_changes(a, (const struct nlmsghdr *)report, (int)got);
-		a->has_rivals |= got < 0;
+	while ((got = recv(a->netlink, report, sizeof(report), 0)) > 0 || errno == ENOBUFS) {
+		is_stale |= got < 0 || parse_changes(a, (const struct nlmsghdr *)report, (int)got);
+		a->has_hiding_routes |= got < 0;
 	}
 	a->has_changed = true;
 	if (is_stale)
@@ -109,36 +109,36 @@ static void on_network(uv_poll_t *handle, int status, int events)
 		uv_poll_start(handle, UV_READABLE, on_network);
 }
 
-static void keep_settings(const struct hf_host_settings *settings, bool has_new_rivals)
+static void maintain_settings(const struct hf_host_settings *settings, bool has_hiding_routes)
 {
 	if (settings->sets_up)
-		hf_setup_keep(settings, has_new_rivals);
+		hf_setup_keep(settings, has_hiding_routes);
 	hf_by_hand_look(settings);
 }
 
 /* Restores what others have changed, but only once a second, so that lbhost does not race with a
  * program that undoes it at once. */
-static void on_second(uv_timer_t *handle)
+static void on_tick(uv_timer_t *handle)
 {
 	HF_TIMED_STEP("doing periodic work");
 	struct agent *a = handle->data;
 	const bool has_changed = a->has_changed;
 
 	a->has_changed = false;
-	hf_host_offer_lists(&a->host, a->lists.port);
+	hf_host_advertise_list_port(&a->host, a->lists.port);
 	hf_list_server_expire(&a->lists);
 	hf_growing_map_grow_if_used(&a->host.askers);
 	hf_host_restore(&a->host, has_changed);
 	if (has_changed)
-		keep_settings(a->host.settings, a->has_rivals);
-	a->has_rivals = false;
+		maintain_settings(a->host.settings, a->has_hiding_routes);
+	a->has_hiding_routes = false;
 }
 
 static void on_settings(uv_timer_t *handle)
 {
 	HF_TIMED_STEP("checking the host's settings");
 
-	keep_settings(((struct agent *)handle->data)->host.settings, false);
+	maintain_settings(((struct agent *)handle->data)->host.settings, false);
 }
 
 /* The data plane limits how many there are (bpf/claim.h). */
@@ -166,15 +166,15 @@ static int run_loop(struct agent *a, const struct hf_host_settings *settings)
 	}
 	a->signals = (struct hf_signals){ .stop = stop_loop, .context = a };
 	hf_signals_start(&a->signals, &a->loop);
-	uv_poll_init(&a->loop, &a->news, a->network);
-	a->news.data = a;
-	uv_poll_start(&a->news, UV_READABLE, on_network);
-	uv_poll_init(&a->loop, &a->claims, ring_buffer__epoll_fd(a->host.claims));
-	a->claims.data = a;
-	uv_poll_start(&a->claims, UV_READABLE, on_claims);
-	uv_timer_init(&a->loop, &a->second);
-	a->second.data = a;
-	uv_timer_start(&a->second, on_second, SECOND_MS, SECOND_MS);
+	uv_poll_init(&a->loop, &a->netlink_poll, a->netlink);
+	a->netlink_poll.data = a;
+	uv_poll_start(&a->netlink_poll, UV_READABLE, on_network);
+	uv_poll_init(&a->loop, &a->claims_poll, ring_buffer__epoll_fd(a->host.claims));
+	a->claims_poll.data = a;
+	uv_poll_start(&a->claims_poll, UV_READABLE, on_claims);
+	uv_timer_init(&a->loop, &a->tick_timer);
+	a->tick_timer.data = a;
+	uv_timer_start(&a->tick_timer, on_tick, TICK_MS, TICK_MS);
 	uv_timer_init(&a->loop, &a->settings_timer);
 	a->settings_timer.data = a;
 	uv_timer_start(&a->settings_timer, on_settings, 0, SYSCTL_MS);
@@ -182,14 +182,14 @@ static int run_loop(struct agent *a, const struct hf_host_settings *settings)
 			 hf_host_metrics, &a->host);
 	a->lists.reporter = hf_reporter_start(&a->loop, &a->host);
 	hf_list_server_start(&a->lists, &a->loop, &a->host);
-	hf_host_offer_lists(&a->host, a->lists.port);
+	hf_host_advertise_list_port(&a->host, a->lists.port);
 
 	hf_preflight_unblock_signals();
 	hf_notify_ready();
 	uv_run(&a->loop, UV_RUN_DEFAULT);
 
 	hf_metrics_stop(&a->metrics);
-	hf_host_offer_lists(&a->host, 0);
+	hf_host_advertise_list_port(&a->host, 0);
 	hf_list_server_stop(&a->lists);
 	uv_walk(&a->loop, hf_handle_close_if_open, NULL);
 	uv_run(&a->loop, UV_RUN_DEFAULT);
@@ -199,7 +199,7 @@ static int run_loop(struct agent *a, const struct hf_host_settings *settings)
 }
 
 /* One interface is enough: others may have been removed, or appear later. */
-static int need_interface(const struct hf_host_settings *s)
+static int require_interface(const struct hf_host_settings *s)
 {
 	for (uint32_t i = 0; i < s->interface_count; i++)
 		if (if_nametoindex(s->interface[i]))
@@ -209,46 +209,46 @@ static int need_interface(const struct hf_host_settings *s)
 }
 
 static int try_start(struct hf_host *host, const struct hf_host_settings *settings,
-		     struct hf_xdp_attempt *trial)
+		     struct hf_xdp_attempt *attempt)
 {
-	int err = hf_host_open(host, settings, trial);
+	int err = hf_host_open(host, settings, attempt);
 
 	if (!err && settings->sets_up)
 		err = hf_setup_keep(settings, true);
 	if (!err)
-		err = hf_hooks_ask_drivers(settings, host->bpf, trial);
-	hf_xdp_attempt_close(trial);
+		err = hf_hooks_probe_drivers(settings, host->bpf, attempt);
+	hf_xdp_attempt_close(attempt);
 	return err ? err : hf_host_attach(host);
 }
 
 /* Drivers are asked last. If one refuses, the programs are loaded again, for tc. */
 static int start_host(struct hf_host *host, const struct hf_host_settings *settings)
 {
-	struct hf_xdp_attempt trial = { .count = 0 };
-	int err = try_start(host, settings, &trial);
+	struct hf_xdp_attempt attempt = { .count = 0 };
+	int err = try_start(host, settings, &attempt);
 
 	if (err == -ERESTART) {
 		hf_host_close(host);
-		err = try_start(host, settings, &trial);
+		err = try_start(host, settings, &attempt);
 	}
 	if (err)
 		return err;
-	if (trial.drawback[0])
+	if (attempt.drawback[0])
 		hf_warning("lbhost stays in native XDP, although %s; --tc avoids that",
-			   trial.drawback);
-	hf_native_note_set(settings->instance, trial.drawback[0]);
+			   attempt.drawback);
+	hf_native_marker_set(settings->instance, attempt.drawback[0]);
 	return 0;
 }
 
 static int serve(struct agent *a, const struct hf_host_settings *settings)
 {
 	/* Opened before the addresses are listed, so that no change is missed in between. */
-	HF_AUTO_CLOSE int network = watch_network();
-	int err = network < 0 ? network : need_interface(settings);
+	HF_AUTO_CLOSE int network = open_netlink_monitor();
+	int err = network < 0 ? network : require_interface(settings);
 
 	if (err)
 		return err;
-	a->network = network;
+	a->netlink = network;
 	err = start_host(&a->host, settings);
 	/* It may have to open namespaces or sockets of other processes. */
 	if (!err)
@@ -278,7 +278,7 @@ const char *hf_host_repairs_path(const char *instance)
 
 /* Detaches the programs first, because VIPs must stay local as long as packets for them are
  * decapsulated. */
-static int take_back_host(const char *instance)
+static int undo_host(const char *instance)
 {
 	int err = hf_hooks_detach(instance), restored = hf_setup_undo(instance);
 
@@ -290,24 +290,24 @@ static int take_back_host(const char *instance)
 
 int hf_host_run(const struct hf_host_settings *settings)
 {
-	struct agent a = { .network = -1 };
+	struct agent a = { .netlink = -1 };
 	int err = hf_kernel_check(false);
 	HF_AUTO_CLOSE int lock =
 		err ? err : hf_preflight_lock(HF_RUN_DIRECTORY, "lbhost", settings->instance);
-	bool was_there;
+	bool was_attached;
 
 	if (lock < 0)
 		return lock;
 	hf_host_stay(settings->instance);
-	was_there = hf_host_is_pinned(settings->instance);
+	was_attached = hf_host_is_pinned(settings->instance);
 	err = serve(&a, settings);
 	if (!err)
 		hf_notice("stopped; packets are still decapsulated, until `lbhost --detach`");
-	else if (was_there)
+	else if (was_attached)
 		hf_warning("the programs of a former lbhost stay attached; correct this and start "
 			   "again, or `lbhost --detach`");
 	else
-		take_back_host(settings->instance);
+		undo_host(settings->instance);
 	return err;
 }
 
@@ -320,6 +320,6 @@ int hf_host_clean(const char *instance)
 	hf_bpf_log_open();
 	hf_xdp_backoff_clear(instance);
 	hf_xdp_attempt_forget_refusals(instance);
-	hf_native_note_remove(instance);
-	return take_back_host(instance);
+	hf_native_marker_remove(instance);
+	return undo_host(instance);
 }

@@ -48,7 +48,7 @@ void hf_host_metrics(void *context, FILE *out)
 	for (int i = 0; i < HF_HOST_COUNTER_END; i++)
 		if (strncmp(counters[i].name, DROP, strlen(DROP)) == 0)
 			hf_metric_write_value(out, "holdfast_host_dropped_packets_total",
-					      hf_host_count(host, i), "reason",
+					      hf_host_read_counter(host, i), "reason",
 					      lower(counters[i].name + strlen(DROP), text),
 					      (char *)NULL);
 	for (int i = 0; i < HF_HOST_COUNTER_END; i++)
@@ -56,7 +56,7 @@ void hf_host_metrics(void *context, FILE *out)
 			hf_metric_write(
 				out,
 				HF_FORMAT("holdfast_host_%s_total", lower(counters[i].name, text)),
-				HF_METRIC_COUNTER, counters[i].text, hf_host_count(host, i));
+				HF_METRIC_COUNTER, counters[i].text, hf_host_read_counter(host, i));
 }
 
 int hf_host_show_statistics(FILE *out, const char *instance, bool json)

@@ -105,8 +105,8 @@ static uint16_t read_number(const char *what, const char *text, long least,
 static bool is_mapped_twice(const struct hf_host_settings *s, const struct hf_host_mapping *m)
 {
 	for (const struct hf_host_mapping *other = s->mapping; other < m; other++)
-		if (hf_address_equal(&other->vip, &m->vip) && other->port == m->port &&
-		    (!m->protocol || hf_mapping_has(other, m->protocol)))
+		if (hf_address_equal(&other->vip, &m->vip) && other->vip_port == m->vip_port &&
+		    (!m->protocol || hf_mapping_has_protocol(other, m->protocol)))
 			return true;
 	return false;
 }
@@ -126,10 +126,10 @@ static uint8_t cut_protocol(char *text)
 static bool read_service(const char *text, struct hf_host_mapping *m, struct argp_state *state)
 {
 	if (text[strspn(text, "0123456789")]) {
-		return hf_endpoint_parse(text, &m->only, &m->service) == 0 && m->service &&
-		       m->only.family == m->vip.family;
+		return hf_endpoint_parse(text, &m->listen_address, &m->service_port) == 0 &&
+		       m->service_port && m->listen_address.family == m->vip.family;
 	}
-	m->service = read_number("port", text, 1, state);
+	m->service_port = read_number("port", text, 1, state);
 	return true;
 }
 
@@ -146,7 +146,7 @@ static void take_mapping(void *context, const char *text, struct argp_state *sta
 	service = strchr(vip, '=');
 	if (service)
 		*service++ = '\0';
-	if (!service || hf_endpoint_parse(vip, &m->vip, &m->port) < 0 || !m->port ||
+	if (!service || hf_endpoint_parse(vip, &m->vip, &m->vip_port) < 0 || !m->vip_port ||
 	    !read_service(service, m, state)) {
 		argp_error(state,
 			   "--port: \"%s\" is not VIP:PORT=[ADDRESS:]PORT[/tcp|/udp], such as "
@@ -362,10 +362,10 @@ static const struct hf_program_option own_options[] = {
 	{ .name = "translated",
 	  .help = "This host's NAT leads clients on, as with kube-proxy, so VIPs need not be "
 		  "local, and --set-up does not make them so",
-	  .flag = &given.host.translates },
+	  .flag = &given.host.vips_are_translated },
 	{ .name = "generic",
 	  .help = "Use generic XDP, which is slower than --tc",
-	  .flag = &given.host.generic },
+	  .flag = &given.host.uses_generic_xdp },
 	{ .name = "tc",
 	  .help = "Leave the XDP hook to other programs, and work from tc alone (default: if "
 		  "native XDP is not available)",

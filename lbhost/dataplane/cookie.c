@@ -25,7 +25,7 @@ bool hf_cookie_parse(const char *text, struct hf_cookie_settings *settings)
 	       settings->id < 1U << settings->bits;
 }
 
-int hf_cookie_setting(void)
+int hf_read_tcp_timestamps(void)
 {
 	return hf_sysctl_read("/proc/sys/net/ipv4/tcp_timestamps", -1);
 }
@@ -37,35 +37,35 @@ int32_t hf_cookie_lag(const struct hf_host_cookie *cookie)
 
 bool hf_cookie_find(const char *instance, struct hf_host_cookie *cookie)
 {
-	HF_AUTO_CLOSE int map = hf_bpffs_open_map(instance, HF_COOKIE_PIN, sizeof(*cookie));
+	HF_AUTO_CLOSE int map = hf_bpffs_open_map(instance, HF_COOKIE_BPFFS_PIN, sizeof(*cookie));
 
 	return map >= 0 && bpf_map_lookup_elem(map, &(uint32_t){ 0 }, cookie) == 0 && cookie->bits;
 }
 
-int hf_cookie_keep(const char *instance, const struct hf_host_cookie *cookie)
+int hf_cookie_store(const char *instance, const struct hf_host_cookie *cookie)
 {
-	struct hf_host_cookie kept;
+	struct hf_host_cookie stored;
 	HF_AUTO_CLOSE int map = -1;
 	int err;
 
-	if (!cookie->bits || hf_cookie_find(instance, &kept))
+	if (!cookie->bits || hf_cookie_find(instance, &stored))
 		return 0;
-	map = bpf_map_create(BPF_MAP_TYPE_ARRAY, HF_COOKIE_PIN, sizeof(uint32_t), sizeof(*cookie),
-			     1, NULL);
+	map = bpf_map_create(BPF_MAP_TYPE_ARRAY, HF_COOKIE_BPFFS_PIN, sizeof(uint32_t),
+			     sizeof(*cookie), 1, NULL);
 	err = map < 0 ? map : bpf_map_update_elem(map, &(uint32_t){ 0 }, cookie, BPF_ANY);
 	if (err)
 		hf_error("the kernel can't keep the cookie: %s", strerror(-err));
-	return err ? err : hf_bpffs_pin(instance, HF_COOKIE_PIN, map);
+	return err ? err : hf_bpffs_pin(instance, HF_COOKIE_BPFFS_PIN, map);
 }
 
 static int read_settings(const struct hf_cookie_settings *settings, struct hf_host_cookie *cookie)
 {
-	char why[512];
-	int err = hf_key_read(settings->key_file, (uint8_t *)cookie->key, sizeof(cookie->key), why,
-			      sizeof(why));
+	char reason[512];
+	int err = hf_key_read(settings->key_file, (uint8_t *)cookie->key, sizeof(cookie->key),
+			      reason, sizeof(reason));
 
 	if (err) {
-		hf_error("--cookie-key: %s", why);
+		hf_error("--cookie-key: %s", reason);
 		return err;
 	}
 	cookie->bits = settings->bits;
@@ -82,11 +82,11 @@ static bool is_same(const struct hf_host_cookie *a, const struct hf_host_cookie 
 
 /* Called when cookies are used for the first time. Connections that began with tcp_timestamps=2
  * look like those with a cookie: they would get one, and stall. */
-static int begin(void)
+static int check_first_use(void)
 {
 	struct hf_address client;
 
-	if (hf_cookie_setting() != 2) {
+	if (hf_read_tcp_timestamps() != 2) {
 		hf_notice("connections have cookies from `sysctl -w net.ipv4.tcp_timestamps=2` on");
 		return 0;
 	}
@@ -101,21 +101,21 @@ static int begin(void)
 int hf_cookie_open(const char *instance, const struct hf_cookie_settings *settings,
 		   struct hf_host_cookie *cookie)
 {
-	struct hf_host_cookie asked = { .bits = 0 };
-	int err = settings->bits ? read_settings(settings, &asked) : 0;
+	struct hf_host_cookie requested = { .bits = 0 };
+	int err = settings->bits ? read_settings(settings, &requested) : 0;
 
 	if (err)
 		return err;
 	if (!hf_cookie_find(instance, cookie)) {
-		*cookie = asked;
-		return asked.bits ? begin() : 0;
+		*cookie = requested;
+		return requested.bits ? check_first_use() : 0;
 	}
-	if (!asked.bits) {
+	if (!requested.bits) {
 		hf_warning("connections here have cookies, and go on to have them: drain this "
 			   "backend, then `lbhost --detach`, and start again");
 		return 0;
 	}
-	if (is_same(&asked, cookie))
+	if (is_same(&requested, cookie))
 		return 0;
 	hf_error("connections here have cookies with id %u/%u or another key, and would stall: "
 		 "drain this backend, then `lbhost --detach`, and start again",

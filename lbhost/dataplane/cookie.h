@@ -13,7 +13,7 @@
 
 #include "lbhost/bpf/types.h"
 
-#define HF_COOKIE_PIN "cookie"
+#define HF_COOKIE_BPFFS_PIN "cookie"
 
 struct hf_cookie_settings {
 	uint32_t id, bits;    /* bits 0: no cookies */
@@ -30,14 +30,14 @@ int hf_cookie_open(const char *instance, const struct hf_cookie_settings *settin
 
 /* Stores a new cookie in the kernel, once the programs that use it are loaded. Returns 0 or a
  * negative errno, logged. */
-int hf_cookie_keep(const char *instance, const struct hf_host_cookie *cookie);
+int hf_cookie_store(const char *instance, const struct hf_host_cookie *cookie);
 
 /* Reads the cookie that this instance uses. Returns false if it has none. */
 bool hf_cookie_find(const char *instance, struct hf_host_cookie *cookie);
 
 /* Returns the sysctl tcp_timestamps of this network namespace, or -1 if it can't be read. New
  * connections have cookies only if it is 2. */
-int hf_cookie_setting(void);
+int hf_read_tcp_timestamps(void);
 
 /* How far the time of day in cookies is behind the host's clock, in milliseconds. */
 int32_t hf_cookie_lag(const struct hf_host_cookie *cookie);

@@ -29,10 +29,10 @@
 #include "lib/packet/returns.h"
 #include "lib/kernel/subnet.h"
 
-#define AGAIN_MS 60000 /* until the next attempt after a failure, which is logged each time */
-#define RUNS_MS	 3000  /* how long the agent counts as running after it has said so */
+#define RETRY_MS       60000 /* until the next attempt after a failure, which is logged each time */
+#define AGENT_ALIVE_MS 3000  /* how long the agent counts as running after it has said so */
 
-static int allow_all(struct hf_host *host)
+static int store_allowed_prefixes(struct hf_host *host)
 {
 	const struct hf_host_settings *s = host->settings;
 	int err = 0;
@@ -44,7 +44,8 @@ static int allow_all(struct hf_host *host)
 
 			err = bpf_map_update_elem(
 				bpf_map__fd(host->bpf->maps.allowed), &key,
-				&(uint8_t){ s->translates ? HF_HOST_TRANSLATES : 1 }, BPF_ANY);
+				&(uint8_t){ s->vips_are_translated ? HF_HOST_TRANSLATES : 1 },
+				BPF_ANY);
 		}
 	if (err)
 		hf_error("can't note the addresses of nodes, VIPs and backends: %s",
@@ -52,65 +53,67 @@ static int allow_all(struct hf_host *host)
 	return err;
 }
 
-static int map_port(struct hf_host *host, const struct hf_host_mapping *m, uint8_t protocol,
-		    bool outward)
+static int store_port_mapping(struct hf_host *host, const struct hf_host_mapping *m,
+			      uint8_t protocol, bool outward)
 {
 	const struct hf_host_port key = { hf_key_of_address(&m->vip),
-					  htons(outward ? m->service : m->port), outward,
+					  htons(outward ? m->service_port : m->vip_port), outward,
 					  protocol };
-	const uint16_t other = htons(outward ? m->port : m->service);
+	const uint16_t other = htons(outward ? m->vip_port : m->service_port);
 
 	return bpf_map__update_elem(host->bpf->maps.ports, &key, sizeof(key), &other, sizeof(other),
 				    BPF_ANY);
 }
 
 /* Notes where the service of packets for `port` listens. */
-static int place_service(struct hf_host *host, const struct hf_host_mapping *m, uint8_t protocol,
-			 uint16_t port)
+static int store_listener(struct hf_host *host, const struct hf_host_mapping *m, uint8_t protocol,
+			  uint16_t port)
 {
-	const struct hf_address *at = m->only.family ? &m->only : &m->vip;
+	const struct hf_address *at = m->listen_address.family ? &m->listen_address : &m->vip;
 	const struct hf_host_bound key = { hf_key_of_address(&m->vip), htons(port), protocol };
-	const struct hf_host_place place = { hf_key_of_address(at), htons(m->service),
-					     m->only.family != 0 };
+	const struct hf_host_place listener = { hf_key_of_address(at), htons(m->service_port),
+						m->listen_address.family != 0 };
 
-	return bpf_map__update_elem(host->bpf->maps.bound, &key, sizeof(key), &place, sizeof(place),
-				    BPF_ANY);
+	return bpf_map__update_elem(host->bpf->maps.bound, &key, sizeof(key), &listener,
+				    sizeof(listener), BPF_ANY);
 }
 
-static int note_mapping(struct hf_host *host, const struct hf_host_mapping *m, uint8_t protocol)
+static int store_mapping(struct hf_host *host, const struct hf_host_mapping *m, uint8_t protocol)
 {
 	int err;
 
-	if (!hf_mapping_has(m, protocol))
+	if (!hf_mapping_has_protocol(m, protocol))
 		return 0;
-	if (hf_mapping_is_second(host->settings, m, protocol))
-		return place_service(host, m, protocol, m->port);
-	err = map_port(host, m, protocol, false);
+	if (hf_mapping_shares_service(host->settings, m, protocol))
+		return store_listener(host, m, protocol, m->vip_port);
+	err = store_port_mapping(host, m, protocol, false);
 	if (!err)
-		err = map_port(host, m, protocol, true);
-	return err || !m->only.family ? err : place_service(host, m, protocol, m->service);
+		err = store_port_mapping(host, m, protocol, true);
+	return err || !m->listen_address.family
+		       ? err
+		       : store_listener(host, m, protocol, m->service_port);
 }
 
-static int map_ports(struct hf_host *host)
+static int store_mappings(struct hf_host *host)
 {
 	const struct hf_host_settings *s = host->settings;
 	int err = 0;
 
 	for (uint32_t i = 0; i < s->mapping_count && !err; i++) {
-		err = note_mapping(host, &s->mapping[i], IPPROTO_TCP);
+		err = store_mapping(host, &s->mapping[i], IPPROTO_TCP);
 		if (!err)
-			err = note_mapping(host, &s->mapping[i], IPPROTO_UDP);
+			err = store_mapping(host, &s->mapping[i], IPPROTO_UDP);
 	}
 	if (err)
 		hf_error("can't note the ports of services: %s", strerror(-err));
 	return err;
 }
 
-static bool has_bound_services(const struct hf_host_settings *s)
+static bool needs_socket_steering(const struct hf_host_settings *s)
 {
 	for (const struct hf_host_mapping *m = s->mapping; m < s->mapping + s->mapping_count; m++)
-		if (m->only.family || hf_mapping_is_second(s, m, IPPROTO_TCP) ||
-		    hf_mapping_is_second(s, m, IPPROTO_UDP))
+		if (m->listen_address.family || hf_mapping_shares_service(s, m, IPPROTO_TCP) ||
+		    hf_mapping_shares_service(s, m, IPPROTO_UDP))
 			return true;
 	return false;
 }
@@ -133,32 +136,32 @@ static int load_programs(struct hf_host *host, const struct hf_host_cookie *cook
 	bpf->rodata->has_syn_cookies = hf_kernel_has("syn_cookies");
 	bpf->rodata->has_conntrack = has_conntrack;
 	bpf->rodata->unmarks_tunnels = is_in_tc && hf_kernel_unmarks_tunnels();
-	bpf->rodata->vips_are_translated = s->translates;
+	bpf->rodata->vips_are_translated = s->vips_are_translated;
 	bpf->rodata->ports_are_mapped = s->mapping_count;
 	/* Listing those of other namespaces would take CAP_SYS_ADMIN. */
 	bpf->bss->all_are_hidden = s->namespace_count;
 	bpf->bss->host_link = hf_netlink_get_ifindex(HF_HOST_LINK);
 	bpf->bss->ticket = randombytes_random();
-	hf_bound_prepare(bpf, has_bound_services(s));
+	hf_bound_prepare(bpf, needs_socket_steering(s));
 	hf_growing_map_prepare_lru(bpf->maps.askers);
 	host->askers = HF_GROWING_MAP_OF(bpf, askers, HF_HOST_ASKERS_MAX);
 	return host_bpf__load(bpf);
 }
 
-static int load_host(struct hf_host *host, struct hf_xdp_attempt *trial)
+static int load_host(struct hf_host *host, struct hf_xdp_attempt *attempt)
 {
-	const char *why_tc = hf_hooks_why_tc(host->settings, trial);
-	const struct hf_xdp_request wish = hf_hooks_wish(host->settings);
-	const bool is_in_tc = why_tc;
+	const char *tc_reason = hf_hooks_tc_reason(host->settings, attempt);
+	const struct hf_xdp_request request = hf_hooks_xdp_request(host->settings);
+	const bool is_in_tc = tc_reason;
 	struct hf_host_cookie cookie;
 	int err = hf_cookie_open(host->settings->instance, &host->settings->cookie, &cookie);
 
 	if (!err && !is_in_tc)
-		err = hf_xdp_backoff_check(&wish);
+		err = hf_xdp_backoff_check(&request);
 	if (err)
 		return err;
-	if (why_tc && !host->settings->avoids_xdp)
-		hf_notice("%s, so lbhost works from tc alone", why_tc);
+	if (tc_reason && !host->settings->avoids_xdp)
+		hf_notice("%s, so lbhost works from tc alone", tc_reason);
 	if (!hf_conntrack_is_there() || load_programs(host, &cookie, is_in_tc, true)) {
 		err = load_programs(host, &cookie, is_in_tc, false);
 		if (!err)
@@ -169,10 +172,10 @@ static int load_host(struct hf_host *host, struct hf_xdp_attempt *trial)
 	if (err)
 		hf_error("the kernel refuses the BPF programs: %s; --debug shows the reasons",
 			 strerror(-err));
-	return err ? err : hf_cookie_keep(host->settings->instance, &cookie);
+	return err ? err : hf_cookie_store(host->settings->instance, &cookie);
 }
 
-int hf_host_take_list_socket(struct hf_host *host, int socket)
+int hf_host_set_list_socket(struct hf_host *host, int socket)
 {
 	const uint64_t value = socket;
 	const int err = bpf_map_update_elem(bpf_map__fd(host->bpf->maps.list_socket),
@@ -189,7 +192,7 @@ static int on_host_claim(void *sender, void *data, size_t size)
 	return 0;
 }
 
-static int open_ring(struct hf_host *host)
+static int open_claim_ring(struct hf_host *host)
 {
 	int err;
 
@@ -202,7 +205,7 @@ static int open_ring(struct hf_host *host)
 	return err;
 }
 
-uint64_t hf_host_count(const struct hf_host *host, enum hf_host_counter counter)
+uint64_t hf_host_read_counter(const struct hf_host *host, enum hf_host_counter counter)
 {
 	uint64_t sum = 0;
 
@@ -210,13 +213,13 @@ uint64_t hf_host_count(const struct hf_host *host, enum hf_host_counter counter)
 	return sum;
 }
 
-void hf_host_offer_lists(struct hf_host *host, uint16_t port)
+void hf_host_advertise_list_port(struct hf_host *host, uint16_t port)
 {
 	host->bpf->bss->list_port = htons(port);
-	host->bpf->bss->agent_runs_until = (hf_now().ms + RUNS_MS) * 1000000;
+	host->bpf->bss->agent_runs_until = (hf_now().ms + AGENT_ALIVE_MS) * 1000000;
 }
 
-bool hf_host_admits(const struct hf_host *host, const struct hf_conn_list_request *request)
+bool hf_host_is_ticket_valid(const struct hf_host *host, const struct hf_conn_list_request *request)
 {
 	return request->ticket == host->bpf->bss->ticket;
 }
@@ -249,7 +252,7 @@ static void refresh_namespaces(struct hf_host *host)
 }
 
 int hf_host_open(struct hf_host *h, const struct hf_host_settings *settings,
-		 struct hf_xdp_attempt *trial)
+		 struct hf_xdp_attempt *attempt)
 {
 	int err = hf_bpffs_make_dir(settings->instance);
 
@@ -258,13 +261,13 @@ int hf_host_open(struct hf_host *h, const struct hf_host_settings *settings,
 	for (uint32_t i = 0; i < settings->namespace_count; i++)
 		h->namespace[i].name = settings->namespace[i];
 	if (!err)
-		err = load_host(h, trial);
+		err = load_host(h, attempt);
 	if (!err)
-		err = open_ring(h);
+		err = open_claim_ring(h);
 	if (!err)
-		err = allow_all(h);
+		err = store_allowed_prefixes(h);
 	if (!err)
-		err = map_ports(h);
+		err = store_mappings(h);
 	if (!err)
 		err = hf_host_refresh_addresses(h);
 	if (!err)
@@ -282,7 +285,7 @@ void hf_host_close(struct hf_host *host)
 	host_bpf__destroy(host->bpf);
 }
 
-static void remove_unlisted(int map, const struct ifaddrs *list)
+static void remove_stale_addresses(int map, const struct ifaddrs *list)
 {
 	struct hf_host_address key, next;
 	int err = bpf_map_get_next_key(map, NULL, &next);
@@ -319,13 +322,13 @@ int hf_host_refresh_addresses(struct hf_host *host)
 	if (err)
 		hf_error("can't note the host's addresses: %s", strerror(-err));
 	else
-		remove_unlisted(map, list);
+		remove_stale_addresses(map, list);
 	return err;
 }
 
 /* Pins the maps that other lbhost processes read, and the program, by which they see that this
  * instance exists. */
-static int pin_all(const struct hf_host *host)
+static int pin_in_bpffs(const struct hf_host *host)
 {
 	const struct host_bpf *b = host->bpf;
 	const struct bpf_map *const maps[] = {
@@ -352,10 +355,10 @@ int hf_host_attach(struct hf_host *host)
 	if (!err)
 		err = hf_bound_attach(instance, host->bpf);
 	host->has_socket_programs = hf_bound_is_attached(instance, host->bpf);
-	return err ? err : pin_all(host);
+	return err ? err : pin_in_bpffs(host);
 }
 
-static int restore_bound(struct hf_host *host)
+static int restore_socket_programs(struct hf_host *host)
 {
 	int err = hf_bound_attach(host->settings->instance, host->bpf);
 
@@ -380,15 +383,15 @@ void hf_host_restore(struct hf_host *host, bool filters_changed)
 		hf_hooks_restore_filters(s, host->bpf);
 	hf_splitter_keep(s->instance, host->bpf);
 	hf_service_sockets_keep(host->bpf);
-	if (hf_now().ms < host->again.ms)
+	if (hf_now().ms < host->retry_at.ms)
 		return;
 	err = hf_hooks_restore_links(s, host->bpf);
 	if (!err && host->has_socket_programs && !hf_bound_is_attached(s->instance, host->bpf))
-		err = restore_bound(host);
+		err = restore_socket_programs(host);
 	if (!err && !hf_host_is_pinned(s->instance))
-		err = pin_all(host);
+		err = pin_in_bpffs(host);
 	if (err)
-		host->again.ms = hf_now().ms + AGAIN_MS;
+		host->retry_at.ms = hf_now().ms + RETRY_MS;
 }
 
 bool hf_host_is_pinned(const char *instance)

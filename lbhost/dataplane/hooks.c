@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "lbhost/dataplane/bound.h"
-#include "lbhost/dataplane/native_note.h"
+#include "lbhost/dataplane/native_marker.h"
 #include "lbhost/dataplane/programs.h"
 #include "lbhost/dataplane/splitter.h"
 #include "lib/base/cleanup.h"
@@ -19,60 +19,62 @@
 
 /* Without XDP, the program is pinned under the name that the link would have, with this in front.
  */
-#define IN_TC	 "tc-"
-#define PIN_SIZE (sizeof(IN_TC) + HF_XDP_LINK_NAME_SIZE)
+#define TC_PREFIX      "tc-"
+#define BPFFS_PIN_SIZE (sizeof(TC_PREFIX) + HF_XDP_LINK_NAME_SIZE)
 
 /* At a boot, lbnode may start after lbhost. */
 #define LBNODE_ENABLED "/etc/systemd/system/multi-user.target.wants/lbnode.service"
 
-static const struct hf_tc_filter clamp = { "holdfast_out", "the MSS clamp", HF_TC_HANDLE_LBHOST,
-					   true };
-static const struct hf_tc_filter entry = { "holdfast_ports", "the program for incoming packets",
-					   HF_TC_HANDLE_LBHOST, false };
+static const struct hf_tc_filter egress_filter = { "holdfast_out", "the MSS clamp",
+						   HF_TC_HANDLE_LBHOST, true };
+static const struct hf_tc_filter ingress_filter = { "holdfast_ports",
+						    "the program for incoming packets",
+						    HF_TC_HANDLE_LBHOST, false };
 
 static bool uses_tc(const struct host_bpf *bpf)
 {
 	return bpf->progs.holdfast_in == bpf->progs.holdfast_ports;
 }
 
-static const char *name_interface_pin(const char *interface, bool is_in_tc, char pin[PIN_SIZE])
+static const char *format_bpffs_pin(const char *interface, bool is_in_tc,
+				    char bpffs_pin[BPFFS_PIN_SIZE])
 {
 	char link[HF_XDP_LINK_NAME_SIZE];
 
-	snprintf(pin, PIN_SIZE, "%s%s", is_in_tc ? IN_TC : "",
+	snprintf(bpffs_pin, BPFFS_PIN_SIZE, "%s%s", is_in_tc ? TC_PREFIX : "",
 		 hf_xdp_link_bpffs_pin(interface, link));
-	return pin;
+	return bpffs_pin;
 }
 
-bool hf_hooks_read_pin(const char *pin, char interface[IF_NAMESIZE], bool *is_in_tc)
+bool hf_hooks_parse_bpffs_pin(const char *bpffs_pin, char interface[IF_NAMESIZE], bool *is_in_tc)
 {
-	*is_in_tc = strncmp(pin, IN_TC, strlen(IN_TC)) == 0;
-	return hf_xdp_link_interface(pin + (*is_in_tc ? strlen(IN_TC) : 0), interface);
+	*is_in_tc = strncmp(bpffs_pin, TC_PREFIX, strlen(TC_PREFIX)) == 0;
+	return hf_xdp_link_interface(bpffs_pin + (*is_in_tc ? strlen(TC_PREFIX) : 0), interface);
 }
 
 /* A link lives as long as its pin, so deleting the pin detaches the program. */
-static bool is_held(const char *instance, const char *interface, bool is_in_tc)
+static bool is_attached(const char *instance, const char *interface, bool is_in_tc)
 {
-	char pin[PIN_SIZE];
+	char bpffs_pin[BPFFS_PIN_SIZE];
 	HF_AUTO_CLOSE int fd =
-		hf_bpffs_open(instance, name_interface_pin(interface, is_in_tc, pin));
+		hf_bpffs_open(instance, format_bpffs_pin(interface, is_in_tc, bpffs_pin));
 
 	return fd >= 0 && (is_in_tc || hf_xdp_link_is_attached_to(fd, if_nametoindex(interface)));
 }
 
-struct hf_xdp_request hf_hooks_wish(const struct hf_host_settings *s)
+struct hf_xdp_request hf_hooks_xdp_request(const struct hf_host_settings *s)
 {
 	return (struct hf_xdp_request){
 		.instance = s->instance,
 		.interfaces = s->interface,
-		.count = s->generic ? 0 : s->interface_count,
-		.tolerates = hf_native_note_exists,
+		.count = s->uses_generic_xdp ? 0 : s->interface_count,
+		.tolerates = hf_native_marker_exists,
 	};
 }
 
-const char *hf_hooks_why_tc(const struct hf_host_settings *s, struct hf_xdp_attempt *trial)
+const char *hf_hooks_tc_reason(const struct hf_host_settings *s, struct hf_xdp_attempt *attempt)
 {
-	const struct hf_xdp_request wish = hf_hooks_wish(s);
+	const struct hf_xdp_request request = hf_hooks_xdp_request(s);
 
 	if (s->avoids_xdp)
 		return "--tc is given";
@@ -86,26 +88,26 @@ const char *hf_hooks_why_tc(const struct hf_host_settings *s, struct hf_xdp_atte
 		if (ifindex && hf_tc_node_program_id(s->interface[i]))
 			return "this host is a node, too";
 		if (ifindex && hf_xdp_has_program(ifindex) &&
-		    !is_held(s->instance, s->interface[i], false))
+		    !is_attached(s->instance, s->interface[i], false))
 			return "an interface has another XDP program";
 	}
-	hf_xdp_attempt_precheck(trial, &wish);
-	return trial->obstacle[0] ? trial->obstacle : NULL;
+	hf_xdp_attempt_precheck(attempt, &request);
+	return attempt->obstacle[0] ? attempt->obstacle : NULL;
 }
 
 static void detach_filters(const char *instance, const char *interface)
 {
-	hf_tc_filter_detach(&clamp, instance, interface);
-	hf_tc_filter_detach(&entry, instance, interface);
+	hf_tc_filter_detach(&egress_filter, instance, interface);
+	hf_tc_filter_detach(&ingress_filter, instance, interface);
 }
 
-static bool is_of_other_interface(void *context, const char *pin)
+static bool detach_if_unconfigured(void *context, const char *bpffs_pin)
 {
 	const struct hf_host_settings *s = context;
 	char interface[IF_NAMESIZE];
 	bool is_in_tc;
 
-	if (!hf_hooks_read_pin(pin, interface, &is_in_tc))
+	if (!hf_hooks_parse_bpffs_pin(bpffs_pin, interface, &is_in_tc))
 		return false;
 	for (uint32_t i = 0; i < s->interface_count; i++)
 		if (strcmp(interface, s->interface[i]) == 0)
@@ -114,16 +116,17 @@ static bool is_of_other_interface(void *context, const char *pin)
 	return true;
 }
 
-static int take_tunnels(const struct hf_host_settings *s, const struct host_bpf *bpf,
-			const char *interface)
+static int attach_decapsulation(const struct hf_host_settings *s, const struct host_bpf *bpf,
+				const char *interface)
 {
 	const int program = bpf_program__fd(bpf->progs.holdfast_in);
-	char pin[PIN_SIZE];
+	char bpffs_pin[BPFFS_PIN_SIZE];
 	int err;
 
 	if (uses_tc(bpf))
-		return hf_bpffs_pin(s->instance, name_interface_pin(interface, true, pin), program);
-	err = hf_xdp_attach(s->instance, interface, program, s->generic);
+		return hf_bpffs_pin(s->instance, format_bpffs_pin(interface, true, bpffs_pin),
+				    program);
+	err = hf_xdp_attach(s->instance, interface, program, s->uses_generic_xdp);
 	if (err)
 		hf_notice("--tc lets lbhost do without XDP");
 	return err;
@@ -133,18 +136,18 @@ static int take_tunnels(const struct hf_host_settings *s, const struct host_bpf 
 static int attach_programs(const struct hf_host_settings *s, const struct host_bpf *bpf,
 			   const char *interface)
 {
-	char pin[PIN_SIZE], path[HF_BPFFS_PATH_SIZE];
-	int err = take_tunnels(s, bpf, interface);
+	char bpffs_pin[BPFFS_PIN_SIZE], path[HF_BPFFS_PATH_SIZE];
+	int err = attach_decapsulation(s, bpf, interface);
 
 	if (!err)
-		err = hf_tc_filter_attach(&clamp, s->instance, interface,
+		err = hf_tc_filter_attach(&egress_filter, s->instance, interface,
 					  bpf_program__fd(bpf->progs.holdfast_out));
 	if (!err)
-		err = hf_tc_filter_attach(&entry, s->instance, interface,
+		err = hf_tc_filter_attach(&ingress_filter, s->instance, interface,
 					  bpf_program__fd(bpf->progs.holdfast_ports));
 	if (!err)
-		unlink(hf_bpffs_path(s->instance, name_interface_pin(interface, !uses_tc(bpf), pin),
-				     path));
+		unlink(hf_bpffs_path(s->instance,
+				     format_bpffs_pin(interface, !uses_tc(bpf), bpffs_pin), path));
 	return err;
 }
 
@@ -155,17 +158,17 @@ static int try_other_hooks(const struct hf_host_settings *s, const struct host_b
 
 	for (uint32_t i = 0; i < s->interface_count && !err; i++)
 		if (if_nametoindex(s->interface[i])) {
-			err = hf_tc_filter_attach(&clamp, s->instance, s->interface[i],
+			err = hf_tc_filter_attach(&egress_filter, s->instance, s->interface[i],
 						  bpf_program__fd(bpf->progs.holdfast_out));
-			hf_tc_filter_detach(&clamp, s->instance, s->interface[i]);
+			hf_tc_filter_detach(&egress_filter, s->instance, s->interface[i]);
 		}
 	return err;
 }
 
-int hf_hooks_ask_drivers(const struct hf_host_settings *s, const struct host_bpf *bpf,
-			 struct hf_xdp_attempt *trial)
+int hf_hooks_probe_drivers(const struct hf_host_settings *s, const struct host_bpf *bpf,
+			   struct hf_xdp_attempt *attempt)
 {
-	const struct hf_xdp_request wish = hf_hooks_wish(s);
+	const struct hf_xdp_request request = hf_hooks_xdp_request(s);
 	int err;
 
 	if (uses_tc(bpf))
@@ -173,13 +176,13 @@ int hf_hooks_ask_drivers(const struct hf_host_settings *s, const struct host_bpf
 	err = hf_host_is_pinned(s->instance) ? 0 : try_other_hooks(s, bpf);
 	if (err)
 		return err;
-	hf_xdp_backoff_begin(&wish);
-	return hf_xdp_attempt_finish(trial, &wish) ? 0 : -ERESTART;
+	hf_xdp_backoff_begin(&request);
+	return hf_xdp_attempt_finish(attempt, &request) ? 0 : -ERESTART;
 }
 
 int hf_hooks_attach(const struct hf_host_settings *s, struct host_bpf *bpf)
 {
-	int err = hf_bpffs_unpin(s->instance, is_of_other_interface, (void *)s);
+	int err = hf_bpffs_unpin(s->instance, detach_if_unconfigured, (void *)s);
 
 	if (uses_tc(bpf))
 		hf_splitter_start(s->instance, bpf);
@@ -196,13 +199,13 @@ int hf_hooks_attach(const struct hf_host_settings *s, struct host_bpf *bpf)
 static int restore_program(const struct hf_host_settings *s, const struct host_bpf *bpf,
 			   const char *interface)
 {
-	char what[HF_REPAIR_NAME_SIZE];
+	char repair_name[HF_REPAIR_NAME_SIZE];
 	int err = hf_bpffs_make_dir(s->instance);
 
 	if (!err)
 		err = attach_programs(s, bpf, interface);
-	snprintf(what, sizeof(what), "the XDP program of interface %s", interface);
-	if (!err && !uses_tc(bpf) && hf_repair_record(what, HF_REPAIR_RESTORED, hf_now()))
+	snprintf(repair_name, sizeof(repair_name), "the XDP program of interface %s", interface);
+	if (!err && !uses_tc(bpf) && hf_repair_record(repair_name, HF_REPAIR_RESTORED, hf_now()))
 		hf_warning("interface %s had lost its XDP program, and has it again: somebody has "
 			   "detached it, or deleted its pin under " HF_BPFFS_ROOT
 			   ", or made the interface again",
@@ -216,7 +219,7 @@ int hf_hooks_restore_links(const struct hf_host_settings *s, const struct host_b
 
 	for (uint32_t i = 0; i < s->interface_count && !err; i++)
 		if (if_nametoindex(s->interface[i]) &&
-		    !is_held(s->instance, s->interface[i], uses_tc(bpf)))
+		    !is_attached(s->instance, s->interface[i], uses_tc(bpf)))
 			err = restore_program(s, bpf, s->interface[i]);
 	return err;
 }
@@ -224,34 +227,34 @@ int hf_hooks_restore_links(const struct hf_host_settings *s, const struct host_b
 void hf_hooks_restore_filters(const struct hf_host_settings *s, const struct host_bpf *bpf)
 {
 	for (uint32_t i = 0; i < s->interface_count; i++) {
-		hf_tc_filter_restore(&clamp, s->instance, s->interface[i],
+		hf_tc_filter_restore(&egress_filter, s->instance, s->interface[i],
 				     bpf_program__fd(bpf->progs.holdfast_out));
-		hf_tc_filter_restore(&entry, s->instance, s->interface[i],
+		hf_tc_filter_restore(&ingress_filter, s->instance, s->interface[i],
 				     bpf_program__fd(bpf->progs.holdfast_ports));
 	}
 }
 
 enum hf_tc_position hf_hooks_find_filters(const char *instance, const char *interface)
 {
-	const enum hf_tc_position out = hf_tc_filter_position(&clamp, instance, interface);
-	const enum hf_tc_position in = hf_tc_filter_position(&entry, instance, interface);
+	const enum hf_tc_position out = hf_tc_filter_position(&egress_filter, instance, interface);
+	const enum hf_tc_position in = hf_tc_filter_position(&ingress_filter, instance, interface);
 
 	return out < in ? out : in;
 }
 
-static bool is_ours(void *instance, const char *pin)
+static bool detach_any(void *instance, const char *bpffs_pin)
 {
 	char interface[IF_NAMESIZE];
 	bool is_in_tc;
 
-	if (hf_hooks_read_pin(pin, interface, &is_in_tc))
+	if (hf_hooks_parse_bpffs_pin(bpffs_pin, interface, &is_in_tc))
 		detach_filters(instance, interface);
 	return true;
 }
 
 int hf_hooks_detach(const char *instance)
 {
-	int err = hf_bpffs_unpin(instance, is_ours, (void *)instance);
+	int err = hf_bpffs_unpin(instance, detach_any, (void *)instance);
 
 	hf_splitter_detach(instance);
 	if (!err)

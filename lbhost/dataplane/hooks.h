@@ -16,15 +16,16 @@
 struct host_bpf;
 
 /* The interfaces that would get a native XDP program. */
-struct hf_xdp_request hf_hooks_wish(const struct hf_host_settings *settings);
+struct hf_xdp_request hf_hooks_xdp_request(const struct hf_host_settings *settings);
 
 /* Why the programs must be those for tc alone, or NULL. It disturbs no card. The caller closes the
  * trial. */
-const char *hf_hooks_why_tc(const struct hf_host_settings *settings, struct hf_xdp_attempt *trial);
+const char *hf_hooks_tc_reason(const struct hf_host_settings *settings,
+			       struct hf_xdp_attempt *attempt);
 
 /* Finishes the trial, just before attaching. -ERESTART, not logged: a driver refuses. */
-int hf_hooks_ask_drivers(const struct hf_host_settings *settings, const struct host_bpf *bpf,
-			 struct hf_xdp_attempt *trial);
+int hf_hooks_probe_drivers(const struct hf_host_settings *settings, const struct host_bpf *bpf,
+			   struct hf_xdp_attempt *attempt);
 
 /* Replaces the programs of a former agent, and detaches them from other interfaces. */
 int hf_hooks_attach(const struct hf_host_settings *settings, struct host_bpf *bpf);
@@ -38,7 +39,7 @@ void hf_hooks_restore_filters(const struct hf_host_settings *settings, const str
 int hf_hooks_detach(const char *instance);
 
 /* Each interface has one pin. Returns false for other pins. */
-bool hf_hooks_read_pin(const char *pin, char interface[IF_NAMESIZE], bool *is_in_tc);
+bool hf_hooks_parse_bpffs_pin(const char *bpffs_pin, char interface[IF_NAMESIZE], bool *is_in_tc);
 
 /* The worse place of the interface's two tc programs. */
 enum hf_tc_position hf_hooks_find_filters(const char *instance, const char *interface);

@@ -23,7 +23,7 @@ static int open_namespace(const char *name)
 	return open(strchr(name, '/') ? name : path, O_RDONLY | O_CLOEXEC);
 }
 
-static int take_reply(const struct nlmsghdr *reply, void *id)
+static int parse_nsid_reply(const struct nlmsghdr *reply, void *id)
 {
 	const struct nlattr *a;
 
@@ -34,10 +34,10 @@ static int take_reply(const struct nlmsghdr *reply, void *id)
 }
 
 /* Sends a request of this type for the namespace `fd`, and reads the id from the reply. */
-static int ask_namespace(uint16_t type, int fd, int32_t *id)
+static int request_nsid(uint16_t type, int fd, int32_t *id)
 {
-	char room[256] __attribute__((aligned(8)));
-	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
+	char buffer[256] __attribute__((aligned(8)));
+	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
 
 	request->nlmsg_type = type;
 	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;
@@ -45,19 +45,19 @@ static int ask_namespace(uint16_t type, int fd, int32_t *id)
 	mnl_attr_put_u32(request, NETNSA_FD, fd);
 	if (type == RTM_NEWNSID)
 		mnl_attr_put_u32(request, NETNSA_NSID, (uint32_t)-1); /* any */
-	return hf_netlink_request(NETLINK_ROUTE, request, take_reply, id);
+	return hf_netlink_request(NETLINK_ROUTE, request, parse_nsid_reply, id);
 }
 
 /* Returns the id that the namespace has in ours, or a negative errno. Assigns one if it has none.
  * Inode numbers would not do, because they are reused. */
-static int find_id(const char *name)
+static int find_nsid(const char *name)
 {
 	HF_AUTO_CLOSE int fd = open_namespace(name);
 	int32_t id = -1;
-	int err = fd < 0 ? -errno : ask_namespace(RTM_NEWNSID, fd, &id);
+	int err = fd < 0 ? -errno : request_nsid(RTM_NEWNSID, fd, &id);
 
 	if (!err || err == -EEXIST)
-		err = ask_namespace(RTM_GETNSID, fd, &id);
+		err = request_nsid(RTM_GETNSID, fd, &id);
 	if (!err && id < 0)
 		err = -ENOENT;
 	return err ? err : id;
@@ -65,10 +65,10 @@ static int find_id(const char *name)
 
 void hf_namespace_refresh(struct hf_namespace *ns, uint32_t i, int map)
 {
-	const int id = find_id(ns->name);
+	const int id = find_nsid(ns->name);
 	const struct hf_host_namespace now = { .is_set = id >= 0, .id = id < 0 ? 0 : id };
 
-	if (ns->looked && now.is_set == ns->last.is_set && now.id == ns->last.id)
+	if (ns->is_initialized && now.is_set == ns->stored.is_set && now.id == ns->stored.id)
 		return;
 	if (bpf_map_update_elem(map, &i, &now, BPF_ANY) < 0) {
 		hf_error("can't note network namespace %s: %s", ns->name, strerror(errno));
@@ -80,6 +80,6 @@ void hf_namespace_refresh(struct hf_namespace *ns, uint32_t i, int map)
 		hf_warning("network namespace %s: %s; its connections are not known until it is "
 			   "there",
 			   ns->name, strerror(-id));
-	ns->last = now;
-	ns->looked = true;
+	ns->stored = now;
+	ns->is_initialized = true;
 }

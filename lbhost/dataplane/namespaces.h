@@ -14,8 +14,8 @@
 /* A name of `ip netns`, or a path; ownership stays with the caller. */
 struct hf_namespace {
 	const char *name;
-	struct hf_host_namespace last; /* what the map has */
-	bool looked;
+	struct hf_host_namespace stored; /* what the map has */
+	bool is_initialized;
 };
 
 /* Finds the namespace that has this name now. If it has changed or gone, writes that to element `i`

@@ -323,7 +323,7 @@ static void tell_server_id(struct examination *e)
 static void look_at_cookie(struct examination *e)
 {
 	struct hf_host_cookie cookie;
-	int setting = hf_cookie_setting();
+	int setting = hf_read_tcp_timestamps();
 	int32_t lag;
 
 	if (!hf_cookie_find(e->instance, &cookie))

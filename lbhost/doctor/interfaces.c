@@ -109,7 +109,8 @@ static void look_at_interface(void *context, const char *pin)
 	char *name = e->interface[e->interfaces];
 	bool is_in_tc;
 
-	if (e->interfaces == HF_HOST_INTERFACES_MAX || !hf_hooks_read_pin(pin, name, &is_in_tc))
+	if (e->interfaces == HF_HOST_INTERFACES_MAX ||
+	    !hf_hooks_parse_bpffs_pin(pin, name, &is_in_tc))
 		return;
 	e->interfaces++;
 	e->is_in_tc = is_in_tc;

@@ -247,7 +247,7 @@ static void on_request_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *ro
 	if (got >= 0 && (r->used += got) < r->size)
 		return;
 	if (got < 0 || !hf_conn_list_read_request(r->bytes, &r->asks) ||
-	    !hf_host_admits(r->server->host, &r->asks) ||
+	    !hf_host_is_ticket_valid(r->server->host, &r->asks) ||
 	    r->asks.service_count > HF_REPORT_REQUESTED_MAX) {
 		close_request(r);
 		return;
@@ -366,7 +366,7 @@ void hf_list_server_start(struct hf_list_server *s, uv_loop_t *loop, struct hf_h
 	if (!err)
 		err = uv_listen((uv_stream_t *)&s->listener, REQUESTS_MAX, on_node_came);
 	if (!err)
-		err = hf_host_take_list_socket(host, fd);
+		err = hf_host_set_list_socket(host, fd);
 	if (err)
 		hf_warning("can't listen for nodes, so they keep a pin for each connection: %s",
 			   uv_strerror(err));

@@ -41,10 +41,10 @@ static void add_wanted(struct listener_dump *dump, struct hf_service_history *se
 	*l = (struct listening){ service, .address = report->key.vip };
 	report->own_port = report->key.port;
 	for (const struct hf_host_mapping *m = s->mapping; m < s->mapping + s->mapping_count; m++)
-		if (m->port == report->key.port && hf_mapping_has(m, dump->protocol) &&
+		if (m->vip_port == report->key.port && hf_mapping_has_protocol(m, dump->protocol) &&
 		    hf_address_equal(&m->vip, &report->key.vip)) {
-			report->own_port = m->service;
-			l->address = m->only.family ? m->only : l->address;
+			report->own_port = m->service_port;
+			l->address = m->listen_address.family ? m->listen_address : l->address;
 		}
 }
 

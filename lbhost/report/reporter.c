@@ -64,8 +64,8 @@ static void begin_queues(struct hf_reporter *r, struct hf_ms now)
 
 static void note_other_vips(struct hf_reporter *r, struct hf_ms now)
 {
-	const uint64_t count = hf_host_count(r->host, HF_HOST_DROP_VIP) +
-			       hf_host_count(r->host, HF_HOST_OTHER_TUNNELS);
+	const uint64_t count = hf_host_read_counter(r->host, HF_HOST_DROP_VIP) +
+			       hf_host_read_counter(r->host, HF_HOST_OTHER_TUNNELS);
 
 	if (count != r->other_vips)
 		r->other_vips_until.ms = now.ms + OTHER_VIPS_MS;
@@ -108,7 +108,7 @@ static uint16_t find_obstacles(const struct hf_host_settings *settings,
 	const uint16_t found = is_named ? 0 : HF_VIP_NOT_IN_OPTIONS;
 	struct hf_next_hop hop;
 
-	if (settings->translates)
+	if (settings->vips_are_translated)
 		return found;
 	if (!hf_next_hop_is_local(&s->key.vip))
 		return found | HF_VIP_NOT_LOCAL;

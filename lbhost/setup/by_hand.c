@@ -65,7 +65,7 @@ static void watch_interface(const char *interface)
 static void watch_cookies(void)
 {
 	static bool was_on;
-	const bool is_on = hf_cookie_setting() == 2;
+	const bool is_on = hf_read_tcp_timestamps() == 2;
 
 	was_on |= is_on;
 	if (is_newly_missing("tcp_timestamps", was_on && !is_on))
@@ -81,7 +81,7 @@ void hf_by_hand_look(const struct hf_host_settings *s)
 		watch_cookies();
 	if (s->sets_up)
 		return;
-	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP] && !s->translates; i++)
+	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP] && !s->vips_are_translated; i++)
 		watch_vips(&s->allowed[HF_HOST_VIP][i], &was_here[i]);
 	for (uint32_t i = 0; i < s->interface_count; i++) {
 		struct hf_upper_devices uppers;

@@ -223,7 +223,7 @@ static void warn_of_resets(const struct hf_host_settings *s)
 	for (uint32_t i = 0; i < s->interface_count; i++)
 		if (hf_card_find_drawback(s->interface[i], false, drawback))
 			return;
-	for (uint32_t i = 0; i < s->interface_count && !s->avoids_xdp && !s->generic; i++)
+	for (uint32_t i = 0; i < s->interface_count && !s->avoids_xdp && !s->uses_generic_xdp; i++)
 		if (!hf_xdp_has_program(if_nametoindex(s->interface[i])))
 			hf_card_warn_of_reset(s->interface[i]);
 }
@@ -233,10 +233,10 @@ static void show_hook(const struct hf_host_settings *s)
 	struct hf_xdp_attempt trial = { .count = 0 };
 
 	if (hf_xdp_is_owned_by(s->instance, s->interface[0]))
-		printf("lbhost works by %s XDP\n", s->generic ? "generic" : "native");
+		printf("lbhost works by %s XDP\n", s->uses_generic_xdp ? "generic" : "native");
 	else
 		printf("lbhost works from tc, because %s\n",
-		       hf_hooks_why_tc(s, &trial)
+		       hf_hooks_tc_reason(s, &trial)
 			       ?: "a driver refuses native XDP; see `journalctl -u lbhost`");
 	hf_xdp_attempt_close(&trial);
 }

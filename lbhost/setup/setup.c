@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "lbhost/setup/local_route.h"
-#include "lib/cards/other_cards.h"
+#include "lib/cards/other_nics.h"
 #include "lib/kernel/uppers.h"
 #include "lbhost/vips.h"
 #include "lib/bpf/cls_bpf.h"
@@ -308,7 +308,8 @@ int hf_setup_keep(const struct hf_host_settings *s, bool has_rivals)
 	}
 	if (!err)
 		hf_other_cards_silence(s->instance, s->interface, s->interface_count);
-	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP] && !s->translates && !err; i++) {
+	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP] && !s->vips_are_translated && !err;
+	     i++) {
 		err = let_services_use(r, &s->allowed[HF_HOST_VIP][i]);
 		if (!err)
 			err = keep_route(r, &s->allowed[HF_HOST_VIP][i]);

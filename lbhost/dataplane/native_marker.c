@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbhost/dataplane/native_note.h"
+#include "lbhost/dataplane/native_marker.h"
 
 #include <errno.h>
 #include <string.h>
@@ -12,11 +12,11 @@
 #define DIRECTORY	  "/var/lib/lbhost"
 #define PATH_OF(instance) HF_FORMAT(DIRECTORY "/%s.native", instance)
 
-void hf_native_note_set(const char *instance, bool stays)
+void hf_native_marker_set(const char *instance, bool stays_native)
 {
 	const char *path = PATH_OF(instance);
 
-	if (!stays) {
+	if (!stays_native) {
 		unlink(path);
 		return;
 	}
@@ -29,14 +29,14 @@ void hf_native_note_set(const char *instance, bool stays)
 			   strerror(errno));
 }
 
-bool hf_native_note_exists(const char *instance, const char *interface)
+bool hf_native_marker_exists(const char *instance, const char *interface)
 {
 	(void)interface;
 	return access(PATH_OF(instance), F_OK) == 0;
 }
 
-void hf_native_note_remove(const char *instance)
+void hf_native_marker_remove(const char *instance)
 {
-	hf_native_note_set(instance, false);
+	hf_native_marker_set(instance, false);
 	rmdir(DIRECTORY);
 }
