@@ -41,7 +41,7 @@ static void time_packets(void)
 					    { .run = receive, .context = &first } };
 	int connection = host_connect(4);
 
-	/* A packet without data continues itself (lbhost/bpf/hot.h). */
+	/* A packet without data continues itself (lbhost/bpf/fast_path.h). */
 	frame_flow(&inner, IPPROTO_TCP, CLIENT4, 1234, VIP4, 80, HF_TCP_ACK, 0);
 	host_ipip(&next, &inner, NODE6, BACKEND6);
 	host_client_packet(&inner, 4, HF_TCP_ACK);

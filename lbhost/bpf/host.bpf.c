@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only
 /*
  * This folder has what runs in a backend's kernel. Start here, and then read decapsulate.h and
- * hot.h.
+ * fast_path.h.
  *
  * The backend's programs. holdfast_in (XDP) takes packets out of tunnels, holdfast_ports (tc) leads
  * them to their services, and holdfast_out (tc) handles outgoing ones. The others run at sockets
@@ -10,7 +10,7 @@
 #include <linux/if_packet.h>
 #include "lbhost/bpf/bound.h"
 #include "lbhost/bpf/clamp.h"
-#include "lbhost/bpf/hot.h"
+#include "lbhost/bpf/fast_path.h"
 #include "lbhost/bpf/joined.h"
 #include "lbhost/bpf/receive.h"
 #include "lib/packet/own_backend.h"
@@ -22,8 +22,8 @@ int holdfast_in(struct xdp_md *ctx)
 	int verdict;
 
 	hf_pull_headers(ctx);
-	verdict = hf_take_hot(ctx);
-	return verdict == HF_NOT_HOT ? hf_decapsulate(ctx) : verdict;
+	verdict = hf_run_fast_path(ctx);
+	return verdict == HF_USE_SLOW_PATH ? hf_decapsulate(ctx) : verdict;
 }
 #endif
 
@@ -78,8 +78,8 @@ HF_INLINE int hf_receive_in_tc(struct __sk_buff *skb)
 		bpf_skb_change_type(skb, PACKET_HOST);
 	if (hf_begin_split(skb))
 		return XDP_REDIRECT;
-	verdict = hf_take_hot(skb);
-	if (verdict != HF_NOT_HOT)
+	verdict = hf_run_fast_path(skb);
+	if (verdict != HF_USE_SLOW_PATH)
 		return verdict;
 	hf_pull_all_headers(skb);
 	return hf_decapsulate(skb);

@@ -13,7 +13,7 @@
 #define HF_LBHOST_BPF_JOINED_H
 
 #include <linux/if_packet.h>
-#include "lbhost/bpf/hot.h"
+#include "lbhost/bpf/fast_path.h"
 #include "lbhost/bpf/receive.h"
 
 #define HF_LOOPBACK 1 /* its ifindex in every namespace */
@@ -93,7 +93,7 @@ __attribute__((noinline)) int hf_needs_split(struct __sk_buff *skb)
 	if (hf_parse_inner(skb, &at, &inner) != HF_PARSED_FLOW || inner.protocol != IPPROTO_TCP)
 		return false;
 	hf_enter_port(&inner);
-	return hf_leaves_host(skb, &inner) && hf_is_ours(&t.outer, &inner);
+	return hf_leaves_host(skb, &inner) && hf_is_client_traffic(&t.outer, &inner);
 }
 
 /* Redirects the packet if it needs the detour, and returns whether it did. None takes it twice. */

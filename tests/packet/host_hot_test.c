@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* What lbhost remembers of a flow (lbhost/bpf/hot.h) holds for no other packet than its next. */
+/* What lbhost remembers of a flow (lbhost/bpf/fast_path.h) holds for no other packet than its
+ * next. */
 #include <arpa/inet.h>
 #include <bpf/bpf.h>
 #include <sched.h>

@@ -218,7 +218,8 @@ static void make_frame(struct frame *f, const struct segment *s)
 	frame_finish(f);
 }
 
-/* Each comes from another address, since lbhost judges only the first of a train (bpf/hot.h). */
+/* Each comes from another address, since lbhost judges only the first of a train
+ * (bpf/fast_path.h). */
 static bool is_kept(const struct frame *inner)
 {
 	static uint16_t count;

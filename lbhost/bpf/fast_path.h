@@ -1,0 +1,264 @@
+/* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
+/*
+ * The hot path unwraps plain packets from the middle of this host's flows, and passes those without
+ * a tunnel. It leaves all others, unchanged and not counted, to receive.h.
+ *
+ * Packets of a flow arrive in trains, and all look-ups have the same result for them. So each CPU
+ * remembers the flows that it has unwrapped, until the next jiffy. A TCP packet is taken for the
+ * same connection only if it begins exactly where the last one ended, since its client may have
+ * opened another one from the same port. If this host has just ended it, its reset is right.
+ */
+#ifndef HF_LBHOST_BPF_FAST_PATH_H
+#define HF_LBHOST_BPF_FAST_PATH_H
+
+#include "lbhost/bpf/last_chance.h"
+#include "lib/packet/plain.h"
+#include "lib/packet/returns.h"
+
+#define HF_FLOW_CACHE_ENTRIES	512
+#define HF_TUNNEL_CACHE_ENTRIES 64
+#define HF_USE_SLOW_PATH	XDP_ABORTED /* in place of a verdict */
+
+struct hf_cached_flow {
+	__u64 outer[4], inner[4]; /* addresses */
+	__u64 other_fields;	  /* ports, protocol, families, and whether the node asks */
+	__u64 jiffy;		  /* of the look-ups; 0: they have failed */
+	__u32 next_sequence;	  /* sequence number */
+};
+
+HF_MAP(PERCPU_ARRAY, struct hf_cached_flow, HF_FLOW_CACHE_ENTRIES) trains SEC(".maps");
+
+/* The same for what many flows share: a node may use this tunnel for this VIP. */
+struct hf_cached_tunnel {
+	__u64 outer[4], vip[2];
+	__u64 families;
+	__u64 jiffy; /* as above */
+};
+
+HF_MAP(PERCPU_ARRAY, struct hf_cached_tunnel, HF_TUNNEL_CACHE_ENTRIES) admissions SEC(".maps");
+
+/* Global functions get these copies, so that the originals can stay in registers. The stack has no
+ * room for them. */
+struct hf_header_copies {
+	struct hf_packet outer __attribute__((aligned(8))), inner __attribute__((aligned(8)));
+};
+
+HF_MAP(PERCPU_ARRAY, struct hf_header_copies, 1) copies SEC(".maps");
+
+/* Parses the packet in a tunnel if its headers are plain, and nothing in it needs to be changed. */
+HF_INLINE bool hf_parse_plain_inner(hf_context *ctx, const struct hf_tunnel *t,
+				    struct hf_packet *inner)
+{
+	void *end = (void *)(long)ctx->data_end, *l3;
+	const __u32 nonlinear = hf_bytes_beyond_data_end(ctx);
+	enum hf_parsed parsed;
+
+	inner->l2_length = t->outer.l2_length + t->outer_length;
+	l3 = hf_l3_header(inner, (void *)(long)ctx->data);
+	parsed = t->protocol == IPPROTO_IPIP ? hf_parse_plain_ipv4(inner, l3, end, nonlinear)
+					     : hf_parse_plain_ipv6(inner, l3, end, nonlinear);
+	return parsed == HF_PARSED_FLOW && t->outer_length + inner->length <= t->outer.length &&
+	       !((t->outer.tos ^ inner->tos) & HF_ECN_MASK) &&
+	       !(inner->tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST));
+}
+
+/* Stores the value, and returns the bits that this has changed. */
+HF_INLINE __u64 hf_store_and_diff(__u64 *word, __u64 value)
+{
+	const __u64 changed = *word ^ value;
+
+	*word = value;
+	return changed;
+}
+
+HF_INLINE __u64 hf_store_and_diff_addresses(__u64 word[4], const struct hf_packet *p)
+{
+	if (p->family == 4)
+		return hf_store_and_diff(&word[0], (__u64)p->source[0] << 32 | p->destination[0]);
+	return hf_store_and_diff(&word[0], hf_get_word_pair(p->source)) |
+	       hf_store_and_diff(&word[1], hf_get_word_pair(p->source + 2)) |
+	       hf_store_and_diff(&word[2], hf_get_word_pair(p->destination)) |
+	       hf_store_and_diff(&word[3], hf_get_word_pair(p->destination + 2));
+}
+
+/* Gives the entry to the packet's flow. Returns whether the packet continues its train. */
+HF_INLINE bool hf_update_flow_cache(hf_context *ctx, struct hf_cached_flow *cached,
+				    const struct hf_packet *outer, const struct hf_packet *inner,
+				    bool wants_return)
+{
+	const struct tcphdr *tcp = hf_bytes_at(hf_l4_header(inner, (void *)(long)ctx->data),
+					       sizeof(*tcp), (void *)(long)ctx->data_end);
+	__u64 changed = hf_store_and_diff_addresses(cached->outer, outer) |
+			hf_store_and_diff_addresses(cached->inner, inner) |
+			hf_store_and_diff(&cached->other_fields,
+					  (__u64)inner->ports << 32 | wants_return << 24 |
+						  inner->protocol << 16 | inner->family << 8 |
+						  outer->family) |
+			hf_store_and_diff(&cached->jiffy, bpf_jiffies64());
+
+	if (wants_return && tcp) {
+		changed |= cached->next_sequence ^ bpf_ntohl(tcp->seq);
+		cached->next_sequence =
+			bpf_ntohl(tcp->seq) + inner->length - inner->l4_offset - tcp->doff * 4;
+	}
+	return !changed;
+}
+
+/* Whether the tunnel leads from a node to this host, and carries a packet for a VIP. */
+HF_INLINE bool hf_is_tunnel_allowed(const struct hf_packet *outer, const struct hf_packet *inner)
+{
+	const __u32 sum = outer->source[0] + outer->source[3] +
+			  31 * (inner->destination[0] + inner->destination[3]);
+	const __u32 index = (sum * 0x9e3779b1U >> 24) % HF_TUNNEL_CACHE_ENTRIES;
+	struct hf_cached_tunnel *cached = bpf_map_lookup_elem(&admissions, &index);
+	__u64 changed;
+
+	if (!cached)
+		return false;
+	changed = hf_store_and_diff_addresses(cached->outer, outer) |
+		  hf_store_and_diff(&cached->vip[0], hf_get_word_pair(inner->destination)) |
+		  hf_store_and_diff(&cached->vip[1], hf_get_word_pair(inner->destination + 2)) |
+		  hf_store_and_diff(&cached->families, inner->family << 8 | outer->family) |
+		  hf_store_and_diff(&cached->jiffy, bpf_jiffies64());
+	if (!changed ||
+	    (hf_is_local(outer) && hf_is_allowed(HF_HOST_NODE, outer->source, outer->family) &&
+	     hf_carries_vip(outer, inner, false)))
+		return true;
+	cached->jiffy = 0;
+	return false;
+}
+
+/* Whether the packet comes from a client, by a node's tunnel, for a VIP. Not static, so that the
+ * verifier checks it once. */
+__attribute__((noinline)) int hf_is_client_traffic(const struct hf_packet *outer,
+						   const struct hf_packet *inner)
+{
+	return outer && inner && hf_is_tunnel_allowed(outer, inner) &&
+	       !hf_is_nested(inner, HF_PARSED_FLOW) && hf_is_from_a_client(inner);
+}
+
+HF_INLINE bool hf_has_local_connection(hf_context *ctx, struct hf_packet *inner)
+{
+	const __be16 port = inner->destination_port;
+	int presence;
+
+	hf_enter_port(inner);
+	presence = hf_see_anywhere(ctx, inner);
+	inner->destination_port = port;
+	return presence != HF_SEEN_NOTHING;
+}
+
+/* What a packet needs beyond its train's entry. */
+struct hf_pending_work {
+	bool check_addresses, check_socket;
+	__u32 sample_tag; /* its tag, or 0 */
+};
+
+HF_INLINE bool hf_do_pending_work(hf_context *ctx, const struct hf_packet *outer,
+				  struct hf_packet *inner, struct hf_pending_work work)
+{
+	if (work.check_addresses && (!hf_is_client_traffic(outer, inner) ||
+				     (work.check_socket && !hf_has_local_connection(ctx, inner))))
+		return false;
+	if (work.sample_tag)
+		hf_note_client(ctx, inner, work.sample_tag);
+	return true;
+}
+
+HF_INLINE bool hf_do_pending_work_on_copies(hf_context *ctx, const struct hf_packet *outer,
+					    const struct hf_packet *inner,
+					    struct hf_pending_work work)
+{
+	struct hf_header_copies *c;
+
+	if (!work.check_addresses && !work.sample_tag)
+		return true;
+	if (!(c = bpf_map_lookup_elem(&copies, &(__u32){ 0 })))
+		return false;
+	*c = (struct hf_header_copies){ *outer, *inner };
+	return hf_do_pending_work(ctx, &c->outer, &c->inner, work);
+}
+
+/* Whether the tunnel only has to be removed from this packet. `is_ipv4`, a constant: both headers
+ * are, so they fit into registers. */
+HF_INLINE bool hf_accept_plain_inner(hf_context *ctx, const struct hf_tunnel *t, bool is_ipv4)
+{
+	struct hf_packet inner = { .l4_offset = 0 };
+	struct hf_cached_flow *cached;
+	struct hf_pending_work work;
+	__u32 tag, index;
+	bool wants_return, is_cache_hit;
+
+	if (t->option_words || !hf_parse_plain_inner(ctx, t, &inner))
+		return false;
+	wants_return = hf_has_return_ttl(hf_l3_header(&t->outer, (void *)(long)ctx->data),
+					 t->outer.family, (void *)(long)ctx->data_end);
+	if (wants_return && inner.protocol != IPPROTO_TCP)
+		return false;
+	tag = hf_watch_tag(inner.source, inner.source_port, inner.destination_port);
+	index = (tag >> 1) % HF_FLOW_CACHE_ENTRIES;
+	if (!(cached = bpf_map_lookup_elem(&trains, &index)))
+		return false;
+	is_cache_hit = hf_update_flow_cache(ctx, cached, &t->outer, &inner, wants_return);
+	work = (struct hf_pending_work){ .check_addresses = !is_cache_hit,
+					 .check_socket = wants_return };
+	if (inner.protocol == IPPROTO_TCP && hf_may_be_news(tag, is_cache_hit))
+		work.sample_tag = tag;
+	if (is_ipv4 ? hf_do_pending_work_on_copies(ctx, &t->outer, &inner, work)
+		    : hf_do_pending_work(ctx, &t->outer, &inner, work))
+		return true;
+	cached->jiffy = 0;
+	return false;
+}
+
+/* Returns XDP's verdict, in tc too, or HF_USE_SLOW_PATH. Not static, so that it has a stack frame
+ * of its own. */
+__attribute__((noinline)) int hf_fast_path_generic(hf_context *ctx)
+{
+	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
+	struct hf_tunnel t = { .is_gue = false };
+	enum hf_parsed parsed;
+	enum hf_found match;
+
+	parsed = hf_parse_plain(data, end, hf_bytes_beyond_data_end(ctx), &t.outer);
+	if (parsed == HF_PARSED_MALFORMED)
+		return HF_USE_SLOW_PATH;
+	match = hf_find_inner(&t, parsed, data, end);
+	if (match == HF_FOUND_NONE && parsed == HF_PARSED_FLOW)
+		return XDP_PASS;
+	if (match != HF_FOUND_TUNNEL || !hf_accept_plain_inner(ctx, &t, false))
+		return HF_USE_SLOW_PATH;
+	return hf_unwrap(ctx, &t);
+}
+
+/* The same for untagged IPv4 in IPv4, the commonest tunnel. It is faster, since all offsets are
+ * constants. */
+__attribute__((noinline)) int hf_fast_path_ipip(hf_context *ctx)
+{
+	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
+	struct hf_tunnel t = { .outer.l2_length = ETH_HLEN,
+			       .outer_length = sizeof(struct iphdr),
+			       .protocol = IPPROTO_IPIP };
+
+	if (hf_parse_plain_ipv4(&t.outer, data + ETH_HLEN, end, hf_bytes_beyond_data_end(ctx)) !=
+		    HF_PARSED_OTHER ||
+	    !hf_accept_plain_inner(ctx, &t, true))
+		return HF_USE_SLOW_PATH;
+	return hf_unwrap(ctx, &t);
+}
+
+HF_INLINE int hf_run_fast_path(hf_context *ctx)
+{
+	if (cookie.bits)
+		return HF_USE_SLOW_PATH;
+	switch (hf_peek_at_protocol((void *)(long)ctx->data, (void *)(long)ctx->data_end)) {
+	case IPPROTO_IPIP:
+		return hf_fast_path_ipip(ctx);
+	case IPPROTO_TCP:
+		return XDP_PASS;
+	default:
+		return hf_fast_path_generic(ctx);
+	}
+}
+
+#endif
