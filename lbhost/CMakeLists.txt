@@ -10,10 +10,10 @@ add_executable(lbhost
     dataplane/dataplane.c
     dataplane/hooks.c
     dataplane/namespaces.c
-    dataplane/native_note.c
+    dataplane/native_marker.c
     dataplane/programs.c
     dataplane/service_sockets.c
-    dataplane/splitter.c
+    dataplane/gro_splitter.c
     doctor/examine.c
     doctor/interfaces.c
     doctor/listeners.c

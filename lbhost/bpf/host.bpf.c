@@ -5,13 +5,13 @@
  *
  * The backend's programs. holdfast_in (XDP) takes packets out of tunnels, holdfast_ports (tc) leads
  * them to their services, and holdfast_out (tc) handles outgoing ones. The others run at sockets
- * (bound.h, answers.h), or on the loopback device (joined.h).
+ * (bound.h, answers.h), or on the loopback device (gro.h).
  */
 #include <linux/if_packet.h>
 #include "lbhost/bpf/bound.h"
 #include "lbhost/bpf/clamp.h"
 #include "lbhost/bpf/fast_path.h"
-#include "lbhost/bpf/joined.h"
+#include "lbhost/bpf/gro.h"
 #include "lbhost/bpf/receive.h"
 #include "lib/packet/own_backend.h"
 
@@ -76,7 +76,7 @@ HF_INLINE int hf_receive_in_tc(struct __sk_buff *skb)
 	if (host_link &&
 	    hf_has_node_link_mac((void *)(long)skb->data, ETH_ALEN, (void *)(long)skb->data_end))
 		bpf_skb_change_type(skb, PACKET_HOST);
-	if (hf_begin_split(skb))
+	if (hf_start_gro_split(skb))
 		return XDP_REDIRECT;
 	verdict = hf_run_fast_path(skb);
 	if (verdict != HF_USE_SLOW_PATH)
@@ -127,7 +127,7 @@ int holdfast_ports(struct __sk_buff *skb)
 SEC("tc")
 int holdfast_split(struct __sk_buff *skb)
 {
-	return hf_end_split(skb);
+	return hf_finish_gro_split(skb);
 }
 
 SEC("tc")

@@ -17,7 +17,7 @@ const volatile bool has_syn_cookies;	/* else the kernel lacks the helpers that c
 /* The compiler places variables by their first use, which differs between the two objects
  * (programs.c), unless they have initialisers. */
 const volatile bool has_conntrack = false;   /* else the kernel lacks its functions */
-const volatile bool unmarks_tunnels = false; /* the kernel can do that (joined.h) */
+const volatile bool unmarks_tunnels = false; /* the kernel can do that (gro.h) */
 const volatile bool vips_are_translated = false;
 
 const volatile struct hf_host_cookie cookie;

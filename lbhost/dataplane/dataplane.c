@@ -15,7 +15,7 @@
 #include "lbhost/lists/conntrack.h"
 #include "lbhost/dataplane/hooks.h"
 #include "lbhost/dataplane/service_sockets.h"
-#include "lbhost/dataplane/splitter.h"
+#include "lbhost/dataplane/gro_splitter.h"
 #include "lbhost/vips.h"
 #include "lib/kernel/netlink.h"
 #include "lib/bpf/bpffs.h"
@@ -381,7 +381,7 @@ void hf_host_restore(struct hf_host *host, bool filters_changed)
 	host->bpf->bss->host_link = hf_netlink_get_ifindex(HF_HOST_LINK);
 	if (filters_changed || hf_tc_has_tcx())
 		hf_hooks_restore_filters(s, host->bpf);
-	hf_splitter_keep(s->instance, host->bpf);
+	hf_gro_splitter_update(s->instance, host->bpf);
 	hf_service_sockets_keep(host->bpf);
 	if (hf_now().ms < host->retry_at.ms)
 		return;

@@ -7,9 +7,9 @@
 #include <unistd.h>
 
 #include "lbhost/dataplane/bound.h"
+#include "lbhost/dataplane/gro_splitter.h"
 #include "lbhost/dataplane/native_marker.h"
 #include "lbhost/dataplane/programs.h"
-#include "lbhost/dataplane/splitter.h"
 #include "lib/base/cleanup.h"
 #include "lib/base/log.h"
 #include "lib/bpf/bpffs.h"
@@ -185,7 +185,7 @@ int hf_hooks_attach(const struct hf_host_settings *s, struct host_bpf *bpf)
 	int err = hf_bpffs_unpin(s->instance, detach_if_unconfigured, (void *)s);
 
 	if (uses_tc(bpf))
-		hf_splitter_start(s->instance, bpf);
+		hf_gro_splitter_start(s->instance, bpf);
 	for (uint32_t i = 0; i < s->interface_count && !err; i++)
 		if (if_nametoindex(s->interface[i]))
 			err = attach_programs(s, bpf, s->interface[i]);
@@ -256,7 +256,7 @@ int hf_hooks_detach(const char *instance)
 {
 	int err = hf_bpffs_unpin(instance, detach_any, (void *)instance);
 
-	hf_splitter_detach(instance);
+	hf_gro_splitter_detach(instance);
 	if (!err)
 		hf_bpffs_remove_dir(instance);
 	return err;

@@ -9,20 +9,20 @@
  *
  *	eth0: holdfast_ports --> lo ==> lo: holdfast_split --> eth0: holdfast_ports
  */
-#ifndef HF_LBHOST_BPF_JOINED_H
-#define HF_LBHOST_BPF_JOINED_H
+#ifndef HF_LBHOST_BPF_GRO_H
+#define HF_LBHOST_BPF_GRO_H
 
 #include <linux/if_packet.h>
 #include "lbhost/bpf/fast_path.h"
 #include "lbhost/bpf/receive.h"
 
-#define HF_LOOPBACK 1 /* its ifindex in every namespace */
-#define HF_AF_INET  2
-#define HF_AF_INET6 10
+#define HF_LOOPBACK_IFINDEX 1 /* its ifindex in every namespace */
+#define HF_AF_INET	    2
+#define HF_AF_INET6	    10
 
 /* Values of skb->tc_index, which survives the detour. They differ from those of a node. */
 enum hf_split_stage {
-	HF_SPLIT_BEGUN = 0x4811, /* skb->mark is the interface on which it has arrived */
+	HF_SPLIT_STARTED = 0x4811, /* skb->mark is the interface on which it has arrived */
 	HF_SPLIT_DONE,
 };
 
@@ -30,11 +30,11 @@ enum hf_split_stage {
  * initialisers these have the same places in both objects (programs.c). */
 bool wants_split = false, can_split = false;
 
-HF_INLINE int hf_end_split(struct __sk_buff *skb)
+HF_INLINE int hf_finish_gro_split(struct __sk_buff *skb)
 {
 	const __u32 ifindex = skb->mark;
 
-	if (skb->tc_index != HF_SPLIT_BEGUN)
+	if (skb->tc_index != HF_SPLIT_STARTED)
 		return TC_ACT_UNSPEC;
 	skb->tc_index = HF_SPLIT_DONE;
 	skb->mark = 0;
@@ -61,7 +61,8 @@ HF_INLINE bool hf_is_on_other_host(struct __sk_buff *skb, const struct hf_packet
 }
 
 /* Whether NAT leads the packet to another host. Not static, so that the verifier checks it once. */
-__attribute__((noinline)) int hf_leaves_host(struct __sk_buff *skb, const struct hf_packet *p)
+__attribute__((noinline)) int hf_is_nat_to_other_host(struct __sk_buff *skb,
+						      const struct hf_packet *p)
 {
 	struct nf_conn *ct;
 	__u32 server[4];
@@ -79,7 +80,7 @@ __attribute__((noinline)) int hf_leaves_host(struct __sk_buff *skb, const struct
 }
 
 /* Not static, so that it has a stack frame of its own. */
-__attribute__((noinline)) int hf_needs_split(struct __sk_buff *skb)
+__attribute__((noinline)) int hf_needs_gro_split(struct __sk_buff *skb)
 {
 	struct hf_tunnel t = { .is_gue = false };
 	struct hf_packet inner = { .l4_offset = 0 };
@@ -93,11 +94,11 @@ __attribute__((noinline)) int hf_needs_split(struct __sk_buff *skb)
 	if (hf_parse_inner(skb, &at, &inner) != HF_PARSED_FLOW || inner.protocol != IPPROTO_TCP)
 		return false;
 	hf_enter_port(&inner);
-	return hf_leaves_host(skb, &inner) && hf_is_client_traffic(&t.outer, &inner);
+	return hf_is_nat_to_other_host(skb, &inner) && hf_is_client_traffic(&t.outer, &inner);
 }
 
 /* Redirects the packet if it needs the detour, and returns whether it did. None takes it twice. */
-HF_INLINE bool hf_begin_split(struct __sk_buff *skb)
+HF_INLINE bool hf_start_gro_split(struct __sk_buff *skb)
 {
 	if (unmarks_tunnels || (!has_conntrack && !vips_are_translated))
 		return false;
@@ -106,15 +107,15 @@ HF_INLINE bool hf_begin_split(struct __sk_buff *skb)
 		bpf_skb_change_type(skb, PACKET_HOST);
 		return false;
 	}
-	if (!skb->gso_size || skb->pkt_type != PACKET_HOST || !hf_needs_split(skb))
+	if (!skb->gso_size || skb->pkt_type != PACKET_HOST || !hf_needs_gro_split(skb))
 		return false;
 	if (!can_split) {
 		wants_split = true;
 		return false;
 	}
-	skb->tc_index = HF_SPLIT_BEGUN;
+	skb->tc_index = HF_SPLIT_STARTED;
 	skb->mark = skb->ifindex;
-	return bpf_redirect(HF_LOOPBACK, 0) == TC_ACT_REDIRECT;
+	return bpf_redirect(HF_LOOPBACK_IFINDEX, 0) == TC_ACT_REDIRECT;
 }
 #endif
 

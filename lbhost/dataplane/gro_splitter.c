@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbhost/dataplane/splitter.h"
+#include "lbhost/dataplane/gro_splitter.h"
 
 #include "lbhost/dataplane/programs.h"
 #include "lib/bpf/tc_filter.h"
@@ -15,15 +15,15 @@ static bool is_splitter_attached(const char *instance)
 	return hf_tc_filter_position(&splitter, instance, LOOPBACK) != HF_TC_MISSING;
 }
 
-void hf_splitter_start(const char *instance, struct host_bpf *bpf)
+void hf_gro_splitter_start(const char *instance, struct host_bpf *bpf)
 {
 	if (bpf->rodata->unmarks_tunnels)
 		return;
 	bpf->bss->wants_split = bpf->rodata->vips_are_translated || is_splitter_attached(instance);
-	hf_splitter_keep(instance, bpf);
+	hf_gro_splitter_update(instance, bpf);
 }
 
-void hf_splitter_keep(const char *instance, struct host_bpf *bpf)
+void hf_gro_splitter_update(const char *instance, struct host_bpf *bpf)
 {
 	const int program = bpf_program__fd(bpf->progs.holdfast_split);
 	static bool has_tried;
@@ -38,7 +38,7 @@ void hf_splitter_keep(const char *instance, struct host_bpf *bpf)
 	bpf->bss->can_split = hf_interface_is_up(LOOPBACK) > 0 && is_splitter_attached(instance);
 }
 
-void hf_splitter_detach(const char *instance)
+void hf_gro_splitter_detach(const char *instance)
 {
 	hf_tc_filter_detach(&splitter, instance, LOOPBACK);
 }
