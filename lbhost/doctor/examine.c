@@ -38,8 +38,8 @@
 #define WAITING_LEAST	 3 /* connections */
 #define COOKIE_LAG_MAX_S 5 /* nodes understand more, if cookies have few bits */
 
-void say(struct examination *e, enum health health, const char *about, const char *remedy,
-	 const char *format, ...)
+void add_finding(struct examination *e, enum severity severity, const char *subject,
+		 const char *remedy, const char *format, ...)
 {
 	static const char *const names[] = { "good", "doubtful", "BAD" };
 	char text[2200];
@@ -48,23 +48,23 @@ void say(struct examination *e, enum health health, const char *about, const cha
 	va_start(arguments, format);
 	vsnprintf(text, sizeof(text), format, arguments);
 	va_end(arguments);
-	e->is_bad |= health == BAD;
+	e->is_bad |= severity == BAD;
 	if (!e->out)
 		return;
-	fprintf(e->out, "%-8s  %s: %s\n", names[health], about, text);
+	fprintf(e->out, "%-8s  %s: %s\n", names[severity], subject, text);
 	if (remedy[0])
 		fprintf(e->out, "          %s%s\n",
 			hf_text_is_sentence(remedy) ? "" : "try: ", HF_POD_REMEDY(remedy));
 }
 
 /* Whether --vip names the address. */
-static bool is_named(const struct examination *e, const struct hf_address *address)
+static bool is_in_vip_list(const struct examination *e, const struct hf_address *address)
 {
 	const struct hf_host_prefix key =
 		hf_key_of_prefix(&(struct hf_prefix){ *address, 128 }, HF_HOST_VIP);
 	uint8_t value;
 
-	return bpf_map_lookup_elem(e->allowed, &key, &value) == 0;
+	return bpf_map_lookup_elem(e->allowed_map, &key, &value) == 0;
 }
 
 /* Whether the address is a VIP. Without --vip: whether it looks like one, because it is on the
@@ -73,11 +73,12 @@ static bool is_vip(const struct examination *e, const struct ifaddrs *a, struct 
 {
 	if (!hf_address_from_sockaddr(a->ifa_addr, vip) || !hf_address_is_routable(vip))
 		return false;
-	return e->has_named ? is_named(e, vip) : hf_vip_read(a, vip) || hf_ifaddr_has_no_subnet(a);
+	return e->has_vip_list ? is_in_vip_list(e, vip)
+			       : hf_vip_read(a, vip) || hf_ifaddr_has_no_subnet(a);
 }
 
 /* A short backlog is normal, so it is only reported if it is still there after 200 ms. */
-static void look_at_backlog(struct examination *e, const struct hf_prefix *vips, const char *text)
+static void check_backlog(struct examination *e, const struct hf_prefix *vips, const char *text)
 {
 	struct hf_backlog backlog = hf_backlog_find(vips);
 
@@ -86,33 +87,36 @@ static void look_at_backlog(struct examination *e, const struct hf_prefix *vips,
 		backlog = hf_backlog_find(vips);
 	}
 	if (backlog.unaccepted >= WAITING_LEAST)
-		say(e, BAD, text, "Restart the service; `ss -ltnp` names it.",
-		    "%u connections to port %u wait for its service to accept them: it hangs, or "
-		    "is overloaded",
-		    backlog.unaccepted, backlog.port);
+		add_finding(e, BAD, text, "Restart the service; `ss -ltnp` names it.",
+			    "%u connections to port %u wait for its service to accept them: it "
+			    "hangs, or "
+			    "is overloaded",
+			    backlog.unaccepted, backlog.port);
 	if (backlog.unconfirmed >= WAITING_LEAST)
-		say(e, DOUBTFUL, text, "Check this host's firewall. " HF_REMEDY_LOST_ANSWERS,
-		    "%u clients do not get its answers, or are a SYN flood", backlog.unconfirmed);
+		add_finding(e, DOUBTFUL, text,
+			    "Check this host's firewall. " HF_REMEDY_LOST_ANSWERS,
+			    "%u clients do not get its answers, or are a SYN flood",
+			    backlog.unconfirmed);
 }
 
-static void look_at_vip(struct examination *e, const struct hf_prefix *vips, const char *device)
+static void check_vip(struct examination *e, const struct hf_prefix *vips, const char *device)
 {
 	char text[HF_ADDRESS_TEXT], ports[200], published[200];
 
-	e->vips++;
+	e->vip_count++;
 	hf_vips_format(vips, text);
-	e->has_quic |= hf_listeners_list(vips, ports, sizeof(ports));
-	hf_published_list(&e->rules.published, published, sizeof(published));
+	e->has_quic |= hf_listeners_format(vips, ports, sizeof(ports));
+	hf_published_format(&e->rules.published, published, sizeof(published));
 	if (ports[0])
-		say(e, GOOD, text, "", "is on %s; open ports: %s", device, ports);
+		add_finding(e, GOOD, text, "", "is on %s; open ports: %s", device, ports);
 	if (published[0])
-		say(e, GOOD, text, "", "is on %s; ports that lead to containers: %s", device,
-		    published);
+		add_finding(e, GOOD, text, "", "is on %s; ports that lead to containers: %s",
+			    device, published);
 	hf_examine_services(e, vips, text);
-	look_at_backlog(e, vips, text);
+	check_backlog(e, vips, text);
 }
 
-static void look_at_vips(struct examination *e)
+static void check_vips(struct examination *e)
 {
 	uint32_t others[2] = { 0 }; /* of IPv4 and IPv6 */
 	HF_AUTO_FREEIFADDRS struct ifaddrs *list = NULL;
@@ -122,25 +126,25 @@ static void look_at_vips(struct examination *e)
 		return;
 	for (const struct ifaddrs *a = list; a; a = a->ifa_next)
 		if (is_vip(e, a, &address))
-			look_at_vip(e,
-				    &(struct hf_prefix){ address,
-							 8 * hf_address_length(address.family) },
-				    a->ifa_name);
+			check_vip(e,
+				  &(struct hf_prefix){ address,
+						       8 * hf_address_length(address.family) },
+				  a->ifa_name);
 		else if (address.family && hf_address_is_routable(&address))
 			others[address.family == 6]++;
-	if (e->vips || e->lacks_vip)
+	if (e->vip_count || e->lacks_vip)
 		return;
-	if (!e->has_named && (others[0] > 1 || others[1] > 1))
-		say(e, DOUBTFUL, "VIPs",
-		    "Name them by --vip in /etc/default/lbhost, and restart lbhost.",
-		    "it is not known which of this host's addresses are VIPs");
+	if (!e->has_vip_list && (others[0] > 1 || others[1] > 1))
+		add_finding(e, DOUBTFUL, "VIPs",
+			    "Name them by --vip in /etc/default/lbhost, and restart lbhost.",
+			    "it is not known which of this host's addresses are VIPs");
 	else
-		say(e, BAD, "VIPs", "Add each VIP by `ip address add VIP/32 dev lo`.",
-		    "this host has none: clients get no answer");
+		add_finding(e, BAD, "VIPs", "Add each VIP by `ip address add VIP/32 dev lo`.",
+			    "this host has none: clients get no answer");
 }
 
 /* Whether another route hides the local one, as it may without --set-up. */
-static void look_at_routes(struct examination *e, const struct hf_prefix *vips)
+static void check_routes(struct examination *e, const struct hf_prefix *vips)
 {
 	char text[HF_ADDRESS_TEXT];
 	struct hf_prefix route;
@@ -148,9 +152,9 @@ static void look_at_routes(struct examination *e, const struct hf_prefix *vips)
 	if (!hf_local_route_is_hidden(vips, &route))
 		return;
 	hf_vips_format(&route, text);
-	say(e, BAD, text,
-	    HF_FORMAT("Name these VIPs by a --vip of their own, too: `--vip %s`.", text),
-	    "a route of this host leads elsewhere: clients of these VIPs get no answer");
+	add_finding(e, BAD, text,
+		    HF_FORMAT("Name these VIPs by a --vip of their own, too: `--vip %s`.", text),
+		    "a route of this host leads elsewhere: clients of these VIPs get no answer");
 }
 
 static bool is_translated(const struct examination *e, const struct hf_prefix *vips)
@@ -158,42 +162,44 @@ static bool is_translated(const struct examination *e, const struct hf_prefix *v
 	const struct hf_host_prefix key = hf_key_of_prefix(vips, HF_HOST_VIP);
 	uint8_t value;
 
-	return bpf_map_lookup_elem(e->allowed, &key, &value) == 0 && value == HF_HOST_TRANSLATES;
+	return bpf_map_lookup_elem(e->allowed_map, &key, &value) == 0 &&
+	       value == HF_HOST_TRANSLATES;
 }
 
 /* Checks a VIP that --vip names. It may be local by a route only, or missing. */
-static void look_at_named(struct examination *e, const struct hf_prefix *vip)
+static void check_listed_vip(struct examination *e, const struct hf_prefix *vip)
 {
-	const struct hf_address one = hf_vips_sample(vip);
+	const struct hf_address sample = hf_vips_sample(vip);
 	char text[HF_ADDRESS_TEXT];
 	struct hf_next_hop hop;
 
 	if (is_translated(e, vip)) {
-		e->vips++;
-		say(e, DOUBTFUL, hf_vips_format(vip, text), "Connect to a Service from a client.",
-		    "is left to this host's NAT, which was not tried");
+		e->vip_count++;
+		add_finding(e, DOUBTFUL, hf_vips_format(vip, text),
+			    "Connect to a Service from a client.",
+			    "is left to this host's NAT, which was not tried");
 		return;
 	}
-	if (hf_address_is_here(&one))
+	if (hf_address_is_here(&sample))
 		return;
-	if (hf_next_hop_find(&one, NULL, &hop) == 0 && hop.is_local) {
-		look_at_vip(e, vip, hop.interface);
-		look_at_routes(e, vip);
+	if (hf_next_hop_find(&sample, NULL, &hop) == 0 && hop.is_local) {
+		check_vip(e, vip, hop.interface);
+		check_routes(e, vip);
 		if (!hf_prefix_is_host(vip))
-			say(e, DOUBTFUL, hf_vips_format(vip, text), HF_VIPS_REMEDY,
-			    HF_VIPS_ARE_LOCAL);
+			add_finding(e, DOUBTFUL, hf_vips_format(vip, text), HF_VIPS_REMEDY,
+				    HF_VIPS_ARE_LOCAL);
 		return;
 	}
 	/* The host may have single addresses of a prefix, or a route may hide just the first. */
 	if (!hf_prefix_is_host(vip)) {
 		if (hf_local_route_exists(vip))
-			look_at_routes(e, vip);
+			check_routes(e, vip);
 		return;
 	}
 	e->lacks_vip = true;
 	hf_address_format(&vip->address, text);
-	say(e, BAD, text, HF_FORMAT("ip address add %s/%u dev lo", text, vip->length),
-	    "--vip names it, and this host does not have it: its clients get no answer");
+	add_finding(e, BAD, text, HF_FORMAT("ip address add %s/%u dev lo", text, vip->length),
+		    "--vip names it, and this host does not have it: its clients get no answer");
 }
 
 /* Writes the prefixes of a role, with commas, as many as fit. */
@@ -203,8 +209,8 @@ static void list_allowed(struct examination *e, enum hf_host_role role, char *te
 	size_t used = 0;
 
 	text[0] = '\0';
-	for (int err = bpf_map_get_next_key(e->allowed, NULL, &key); !err;
-	     err = bpf_map_get_next_key(e->allowed, &key, &key)) {
+	for (int err = bpf_map_get_next_key(e->allowed_map, NULL, &key); !err;
+	     err = bpf_map_get_next_key(e->allowed_map, &key, &key)) {
 		struct hf_prefix prefix = { hf_address_of_key(&key.address),
 					    key.length - HF_HOST_FAMILY_BITS };
 		char written[HF_ADDRESS_TEXT];
@@ -216,8 +222,8 @@ static void list_allowed(struct examination *e, enum hf_host_role role, char *te
 		if (role == HF_HOST_NODE)
 			e->node[prefix.address.family == 6] = hf_vips_sample(&prefix);
 		if (role == HF_HOST_VIP) {
-			e->has_named = true;
-			look_at_named(e, &prefix);
+			e->has_vip_list = true;
+			check_listed_vip(e, &prefix);
 		}
 		if (used + strlen(written) + 6 <= size)
 			used += sprintf(text + used, "%s%s", used ? ", " : "", written);
@@ -225,28 +231,31 @@ static void list_allowed(struct examination *e, enum hf_host_role role, char *te
 }
 
 /* Prints which nodes, VIPs and backends lbhost accepts. It drops packets of others. */
-static void look_at_allowed(struct examination *e)
+static void check_allowed(struct examination *e)
 {
 	char text[2000];
 
-	e->allowed = hf_bpffs_open_map(e->instance, "allowed", sizeof(uint8_t));
-	if (e->allowed < 0)
+	e->allowed_map = hf_bpffs_open_map(e->instance, "allowed", sizeof(uint8_t));
+	if (e->allowed_map < 0)
 		return;
 	list_allowed(e, HF_HOST_NODE, text, sizeof(text));
-	say(e, GOOD, "--allow", "", "these nodes may send: %s", text);
+	add_finding(e, GOOD, "--allow", "", "these nodes may send: %s", text);
 	list_allowed(e, HF_HOST_VIP, text, sizeof(text));
-	say(e, GOOD, "--vip", "", "to %s",
-	    e->has_named ? text : "any address of this host but the one that tunnels go to");
+	add_finding(e, GOOD, "--vip", "", "to %s",
+		    e->has_vip_list ? text
+				    : "any address of this host but the one that tunnels go to");
 	list_allowed(e, HF_HOST_BACKEND, text, sizeof(text));
 	if (text[0])
-		say(e, GOOD, "--backend", "", "last chances may go to %s", text);
+		add_finding(e, GOOD, "--backend", "", "last chances may go to %s", text);
 	else if (if_nametoindex(HF_HOST_LINK))
-		say(e, GOOD, "--backend", "", "this host is a node, whose backends may change");
+		add_finding(e, GOOD, "--backend", "",
+			    "this host is a node, whose backends may change");
 	else
-		say(e, DOUBTFUL, "--backend",
-		    "If /etc/default/lbhost has options, add --backend for the other backends, and "
-		    "restart lbhost.",
-		    "last chances go to whatever host a packet from a node names");
+		add_finding(e, DOUBTFUL, "--backend",
+			    "If /etc/default/lbhost has options, add --backend for the other "
+			    "backends, and "
+			    "restart lbhost.",
+			    "last chances go to whatever host a packet from a node names");
 }
 
 static const char *const counter_texts[] = {
@@ -269,45 +278,48 @@ static bool has_mptcp(void)
 }
 
 /* Says to which address clients open more subflows: docs/setup/named-connections.md. */
-static void look_at_mptcp(struct examination *e)
+static void check_mptcp(struct examination *e)
 {
 	const int by_vip = hf_sysctl_read("/proc/sys/net/mptcp/allow_join_initial_addr_port", -1);
 
 	if (by_vip >= 0 && has_mptcp())
-		say(e, GOOD, "MPTCP",
-		    by_vip ? "Set mptcp to true for such services, in the nodes' configuration."
-			   : "ip mptcp endpoint show",
-		    "is in use, and clients open more subflows to %s",
-		    by_vip ? "the VIP" : "other addresses of this host");
+		add_finding(
+			e, GOOD, "MPTCP",
+			by_vip ? "Set mptcp to true for such services, in the nodes' configuration."
+			       : "ip mptcp endpoint show",
+			"is in use, and clients open more subflows to %s",
+			by_vip ? "the VIP" : "other addresses of this host");
 }
 
 /* Only doubtful, because the rules may well be meant to drop these packets. A firewall such as ufw
  * has many such chains, so they get one line. `next`: as hf_ruleset_find() returns it. */
-static void look_at_filters(struct examination *e, const char *next)
+static void check_firewall(struct examination *e, const char *next_command)
 {
 	const uint32_t count = e->rules.dropping_count;
 
-	if (count && e->has_accepted && !e->is_bad)
-		say(e, GOOD, "filters", "",
-		    "a firewall drops packets, but passes the TCP connections named above");
+	if (count && e->has_passed_selftest && !e->is_bad)
+		add_finding(e, GOOD, "filters", "",
+			    "a firewall drops packets, but passes the TCP connections named above");
 	else if (count == 1)
-		say(e, DOUBTFUL, "filters", HF_FORMAT("nft list chain %s", e->rules.dropping[0]),
-		    "chain %s drops packets: does it let clients in, and answers out?",
-		    e->rules.dropping[0]);
+		add_finding(e, DOUBTFUL, "filters",
+			    HF_FORMAT("nft list chain %s", e->rules.dropping_chains[0]),
+			    "chain %s drops packets: does it let clients in, and answers out?",
+			    e->rules.dropping_chains[0]);
 	else if (count)
-		say(e, DOUBTFUL, "filters", "nft list ruleset",
-		    "chain %s drops packets, and so do %u more: do they let clients in, and "
-		    "answers out?",
-		    e->rules.dropping[0], count - 1);
-	if (next)
-		say(e, DOUBTFUL, "filters", next,
-		    "there may be rules that drop packets, and could not be read");
+		add_finding(
+			e, DOUBTFUL, "filters", "nft list ruleset",
+			"chain %s drops packets, and so do %u more: do they let clients in, and "
+			"answers out?",
+			e->rules.dropping_chains[0], count - 1);
+	if (next_command)
+		add_finding(e, DOUBTFUL, "filters", next_command,
+			    "there may be rules that drop packets, and could not be read");
 	else if (!count)
-		say(e, GOOD, "filters", "", "no rule of this host drops packets");
+		add_finding(e, GOOD, "filters", "", "no rule of this host drops packets");
 }
 
 /* For a server that names itself in its connection IDs: docs/setup/named-connections.md. */
-static void tell_server_id(struct examination *e)
+static void report_server_id(struct examination *e)
 {
 	char name[HF_CONFIG_NAME_MAX + 1] = "", text[2 * HF_CONFIG_SERVER_ID_MAX + 1];
 	uint8_t id[HF_CONFIG_SERVER_ID_MAX];
@@ -315,12 +327,12 @@ static void tell_server_id(struct examination *e)
 	if (!e->has_quic || gethostname(name, sizeof(name) - 1) < 0)
 		return;
 	hf_server_id_of_name(name, id);
-	say(e, GOOD, "QUIC", "", "a backend named %s has a server ID that begins with %s", name,
-	    sodium_bin2hex(text, sizeof(text), id, sizeof(id)));
+	add_finding(e, GOOD, "QUIC", "", "a backend named %s has a server ID that begins with %s",
+		    name, sodium_bin2hex(text, sizeof(text), id, sizeof(id)));
 }
 
 /* Whether connections name this backend: docs/setup/named-connections.md. */
-static void look_at_cookie(struct examination *e)
+static void check_cookie(struct examination *e)
 {
 	struct hf_host_cookie cookie;
 	int setting = hf_read_tcp_timestamps();
@@ -330,19 +342,20 @@ static void look_at_cookie(struct examination *e)
 		return;
 	lag = hf_cookie_lag(&cookie) / 1000;
 	if (setting != 2)
-		say(e, BAD, "cookies", "sysctl -w net.ipv4.tcp_timestamps=2",
-		    "tcp_timestamps is %d: new connections have none", setting);
+		add_finding(e, BAD, "cookies", "sysctl -w net.ipv4.tcp_timestamps=2",
+			    "tcp_timestamps is %d: new connections have none", setting);
 	else if (abs(lag) > COOKIE_LAG_MAX_S)
-		say(e, BAD, "cookies",
-		    "Drain this backend, then run `lbhost --detach` and restart lbhost.",
-		    "the clock was set by %d s since lbhost fixed them: nodes misread them", lag);
+		add_finding(e, BAD, "cookies",
+			    "Drain this backend, then run `lbhost --detach` and restart lbhost.",
+			    "the clock was set by %d s since lbhost fixed them: nodes misread them",
+			    lag);
 	else
-		say(e, GOOD, "cookies", "", "connections say that their backend is %u/%u",
-		    cookie.mark >> (32 - cookie.bits), cookie.bits);
+		add_finding(e, GOOD, "cookies", "", "connections say that their backend is %u/%u",
+			    cookie.mark >> (32 - cookie.bits), cookie.bits);
 }
 
 /* Whatever was dropped since lbhost started, with the reason. */
-static void look_at_drops(struct examination *e)
+static void check_drops(struct examination *e)
 {
 	HF_AUTO_CLOSE int map = hf_bpffs_open_map(e->instance, "counters", sizeof(uint64_t));
 
@@ -351,32 +364,35 @@ static void look_at_drops(struct examination *e)
 
 		hf_percpu_read(map, i, &count, 1);
 		if (count && i == HF_HOST_OTHER_TUNNELS)
-			say(e, DOUBTFUL, "tunnels",
-			    "If no overlay network explains them, a VIP is missing from --vip.",
-			    "%lu %s", (unsigned long)count, counter_texts[i]);
+			add_finding(
+				e, DOUBTFUL, "tunnels",
+				"If no overlay network explains them, a VIP is missing from --vip.",
+				"%lu %s", (unsigned long)count, counter_texts[i]);
 		else if (count && i <= HF_HOST_DROP_INTERNAL)
-			say(e, DOUBTFUL, "drops",
-			    i == HF_HOST_DROP_SOURCE
-				    ? "Have --allow in /etc/default/lbhost name the "
-				      "node.addresses of all nodes, and any IPVS director, and "
-				      "restart lbhost."
-				    : "lbhost --stats",
-			    "%lu %s", (unsigned long)count, counter_texts[i]);
+			add_finding(
+				e, DOUBTFUL, "drops",
+				i == HF_HOST_DROP_SOURCE
+					? "Have --allow in /etc/default/lbhost name the "
+					  "node.addresses of all nodes, and any IPVS director, and "
+					  "restart lbhost."
+					: "lbhost --stats",
+				"%lu %s", (unsigned long)count, counter_texts[i]);
 	}
 }
 
-static void look_at_repairs(struct examination *e)
+static void check_repairs(struct examination *e)
 {
 	const struct hf_repair *repair;
 
 	hf_repairs_load(hf_host_repairs_path(e->instance));
 	for (uint32_t i = 0; (repair = hf_repair_get(i)); i++)
 		if (hf_repair_recurs(repair, hf_now()))
-			say(e, BAD, "other programs", HF_REPAIR_REMEDY, HF_REPAIR_RECURS,
-			    repair->name, "lbhost");
+			add_finding(e, BAD, "other programs", HF_REPAIR_REMEDY, HF_REPAIR_RECURS,
+				    repair->name, "lbhost");
 	/* It leaves lbhost's routes alone unless it manages the loopback device. */
 	if (hf_repair_get(0) && hf_networkd_removes_routes())
-		say(e, DOUBTFUL, "systemd-networkd", HF_NETWORKD_REMEDY, HF_NETWORKD_PROBLEM);
+		add_finding(e, DOUBTFUL, "systemd-networkd", HF_NETWORKD_REMEDY,
+			    HF_NETWORKD_PROBLEM);
 }
 
 struct hf_host_fault hf_host_find_fault(const char *instance)
@@ -396,25 +412,26 @@ int hf_host_examine(FILE *out, const char *instance, const struct hf_address *cl
 	hf_pod_detect(HF_POD_FILE);
 	hf_lbhost_options_read(HF_LBHOST_OPTIONS_FILE, options);
 	if (access(HF_KERNEL_BTF, F_OK) < 0)
-		say(&e, BAD, "kernel", "Boot a kernel that is built with CONFIG_DEBUG_INFO_BTF.",
-		    "it has no BTF, without which lbhost's programs don't load");
+		add_finding(&e, BAD, "kernel",
+			    "Boot a kernel that is built with CONFIG_DEBUG_INFO_BTF.",
+			    "it has no BTF, without which lbhost's programs don't load");
 	hf_examine_interfaces(&e);
-	if (!e.interfaces)
-		say(&e, BAD, "lbhost",
-		    options[0] ? "systemctl enable --now lbhost"
-			       : "Run `lbhost enable --nodes PREFIX --vip ADDRESS`.",
-		    "instance %s is not there: packets in tunnels are lost", instance);
+	if (!e.interface_count)
+		add_finding(&e, BAD, "lbhost",
+			    options[0] ? "systemctl enable --now lbhost"
+				       : "Run `lbhost enable --nodes PREFIX --vip ADDRESS`.",
+			    "instance %s is not there: packets in tunnels are lost", instance);
 	hf_examine_ports(&e);
-	look_at_allowed(&e);
-	look_at_vips(&e);
+	check_allowed(&e);
+	check_vips(&e);
 	if (e.has_idle_prefix && !e.has_service)
-		say(&e, BAD, "VIPs", "Start the service.",
-		    "none of them has a service: clients get no answer");
-	look_at_filters(&e, unread_rules);
-	look_at_mptcp(&e);
-	tell_server_id(&e);
-	look_at_cookie(&e);
-	look_at_drops(&e);
-	look_at_repairs(&e);
+		add_finding(&e, BAD, "VIPs", "Start the service.",
+			    "none of them has a service: clients get no answer");
+	check_firewall(&e, unread_rules);
+	check_mptcp(&e);
+	report_server_id(&e);
+	check_cookie(&e);
+	check_drops(&e);
+	check_repairs(&e);
 	return e.is_bad ? -EIO : 0;
 }

@@ -12,7 +12,8 @@
 static const struct protocol {
 	const char *name, *files[2];
 	unsigned int state; /* of sockets without a peer */
-	uint16_t own[8]; /* ports of the host itself: SSH, BGP; DHCP's clients, NTP, BFD, VXLAN */
+	/* Ports of the host itself: SSH, BGP; DHCP's clients, NTP, BFD, VXLAN. */
+	uint16_t host_ports[8];
 } protocols[] = {
 	{ "TCP", { "/proc/net/tcp", "/proc/net/tcp6" }, TCP_LISTEN, { 22, 179 } },
 	{ "UDP",
@@ -46,7 +47,7 @@ static void add_port(void *context, const struct hf_address *address, uint16_t p
 
 /* A socket on :: may take IPv4, but one on 0.0.0.0 takes no IPv6. */
 static void read_listeners(const struct protocol *p, const struct hf_prefix *vips,
-			   hf_listener_take take, void *context)
+			   hf_listener_visitor visit, void *context)
 {
 	struct hf_proc_socket s;
 
@@ -55,19 +56,20 @@ static void read_listeners(const struct protocol *p, const struct hf_prefix *vip
 
 		while (hf_proc_socket_next(file, &s))
 			if (s.state == p->state &&
-			    !has_port(p->own, sizeof(p->own) / sizeof(p->own[0]), s.port) &&
+			    !has_port(p->host_ports,
+				      sizeof(p->host_ports) / sizeof(p->host_ports[0]), s.port) &&
 			    (hf_vips_is_any(&s.own) || hf_prefix_contains(vips, &s.own)))
-				take(context, &s.own, s.port, p->state == TCP_CLOSE);
+				visit(context, &s.own, s.port, p->state == TCP_CLOSE);
 	}
 }
 
-void hf_listeners_each(const struct hf_prefix *vips, hf_listener_take take, void *context)
+void hf_listeners_each(const struct hf_prefix *vips, hf_listener_visitor visit, void *context)
 {
 	for (uint32_t i = 0; i < sizeof(protocols) / sizeof(protocols[0]); i++)
-		read_listeners(&protocols[i], vips, take, context);
+		read_listeners(&protocols[i], vips, visit, context);
 }
 
-bool hf_listeners_list(const struct hf_prefix *vips, char *text, size_t size)
+bool hf_listeners_format(const struct hf_prefix *vips, char *text, size_t size)
 {
 	struct ports ports = { .count = 0 };
 	size_t used = 0;

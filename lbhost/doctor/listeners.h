@@ -14,12 +14,12 @@
 /* Writes the ports as "TCP 80, 443; UDP 443", as many as fit, or "" if there are none. Ports of the
  * host itself, such as SSH's, are left out. Returns whether UDP port 443 is among them, which is
  * QUIC's. */
-bool hf_listeners_list(const struct hf_prefix *vips, char *text, size_t size);
+bool hf_listeners_format(const struct hf_prefix *vips, char *text, size_t size);
 
 /* Calls take() for each of these sockets. Its address may be the wildcard. */
-typedef void (*hf_listener_take)(void *context, const struct hf_address *address, uint16_t port,
-				 bool is_udp);
-void hf_listeners_each(const struct hf_prefix *vips, hf_listener_take take, void *context);
+typedef void (*hf_listener_visitor)(void *context, const struct hf_address *address, uint16_t port,
+				    bool is_udp);
+void hf_listeners_each(const struct hf_prefix *vips, hf_listener_visitor visit, void *context);
 
 /* Whether a service listens for the VIPs on this TCP or UDP port. */
 bool hf_listeners_have(const struct hf_prefix *vips, uint16_t port, bool is_udp);

@@ -15,80 +15,83 @@ struct port_maps {
 };
 
 /* Finds where the service of the VIP's port listens. False: no --port names it. */
-static bool find_place(const struct port_maps *maps, struct hf_host_bound key,
-		       struct hf_host_place *place)
+static bool find_listener(const struct port_maps *maps, struct hf_host_bound key,
+			  struct hf_host_place *listener)
 {
 	const struct hf_host_port from = { key.vip, key.port, false, key.protocol };
 	const bool is_replaced = bpf_map_lookup_elem(maps->ports, &from, &key.port) == 0;
 
-	*place = (struct hf_host_place){ .address = key.vip, .port = key.port };
-	return bpf_map_lookup_elem(maps->bound, &key, place) == 0 || is_replaced;
+	*listener = (struct hf_host_place){ .address = key.vip, .port = key.port };
+	return bpf_map_lookup_elem(maps->bound, &key, listener) == 0 || is_replaced;
 }
 
-static void tell_nobody_listens(struct examination *e, const char *vip,
-				const struct hf_address *place, uint16_t service)
+static void report_no_listener(struct examination *e, const char *vip,
+			       const struct hf_address *listener, uint16_t service_port)
 {
-	const char *text = HF_ENDPOINT_STR(place, service);
-	struct hf_address only;
+	const char *text = HF_ENDPOINT_STR(listener, service_port);
+	struct hf_address actual;
 
-	say(e, DOUBTFUL, vip,
-	    hf_listeners_find(place->family, service, &only)
-		    ? HF_FORMAT("Give lbhost the option --port %s=%s instead.", vip,
-				HF_ENDPOINT_STR(&only, service))
-		    : HF_FORMAT("Have the service listen on %s, or on all addresses; `ss -ltn` "
-				"shows where it does.",
-				text),
-	    "no service listens on %s, to which --port leads", text);
+	add_finding(
+		e, DOUBTFUL, vip,
+		hf_listeners_find(listener->family, service_port, &actual)
+			? HF_FORMAT("Give lbhost the option --port %s=%s instead.", vip,
+				    HF_ENDPOINT_STR(&actual, service_port))
+			: HF_FORMAT("Have the service listen on %s, or on all addresses; `ss -ltn` "
+				    "shows where it does.",
+				    text),
+		"no service listens on %s, to which --port leads", text);
 }
 
 static bool has_listener(const struct port_maps *maps, struct hf_host_bound key, uint8_t protocol)
 {
-	struct hf_host_place place;
+	struct hf_host_place listener;
 	struct hf_prefix at;
 
 	key.protocol = protocol;
-	if (!find_place(maps, key, &place))
+	if (!find_listener(maps, key, &listener))
 		return false;
-	at = (struct hf_prefix){ hf_address_of_key(&place.address),
-				 8 * hf_address_length(place.address.family) };
-	return hf_listeners_have(&at, ntohs(place.port), protocol == IPPROTO_UDP);
+	at = (struct hf_prefix){ hf_address_of_key(&listener.address),
+				 8 * hf_address_length(listener.address.family) };
+	return hf_listeners_have(&at, ntohs(listener.port), protocol == IPPROTO_UDP);
 }
 
-static void look_at_port(struct examination *e, const struct port_maps *maps,
-			 struct hf_host_bound key)
+static void check_port(struct examination *e, const struct port_maps *maps,
+		       struct hf_host_bound key)
 {
 	const bool has_tcp = has_listener(maps, key, IPPROTO_TCP),
 		   has_udp = has_listener(maps, key, IPPROTO_UDP);
 	const struct hf_address vip = hf_address_of_key(&key.vip);
 	char text[HF_ADDRESS_TEXT];
-	struct hf_host_place place, other;
+	struct hf_host_place listener, other;
 	struct hf_address address;
 	bool is_published;
 
-	if (!find_place(maps, key, &place) || e->port_count == 2 * HF_HOST_PORTS_MAX)
+	if (!find_listener(maps, key, &listener) || e->port_count == 2 * HF_HOST_PORTS_MAX)
 		return;
-	is_published = hf_published_has(&e->rules.published, ntohs(place.port));
+	is_published = hf_published_has(&e->rules.published, ntohs(listener.port));
 	e->port[e->port_count++] = (struct hf_examined_port){
 		.vip = vip,
-		.port = ntohs(key.port),
-		.service = ntohs(place.port),
+		.vip_port = ntohs(key.port),
+		.service_port = ntohs(listener.port),
 		.protocol = key.protocol,
 		.has_listener = key.protocol == IPPROTO_UDP ? has_udp : has_tcp,
-		.is_led = place.is_bound || bpf_map_lookup_elem(maps->bound, &key, &other) == 0,
+		.is_steered =
+			listener.is_bound || bpf_map_lookup_elem(maps->bound, &key, &other) == 0,
 		.is_needed = has_tcp || !(has_udp || is_published),
 	};
 	if (key.protocol == IPPROTO_UDP &&
-	    find_place(maps, (struct hf_host_bound){ key.vip, key.port, IPPROTO_TCP }, &other))
+	    find_listener(maps, (struct hf_host_bound){ key.vip, key.port, IPPROTO_TCP }, &other))
 		return; /* one line is enough for both */
-	address = hf_address_of_key(&place.address);
+	address = hf_address_of_key(&listener.address);
 	hf_endpoint_format(&vip, ntohs(key.port), text);
 	if (has_tcp || has_udp)
-		say(e, GOOD, text, "", "its service listens on %s",
-		    HF_ENDPOINT_STR(&address, ntohs(place.port)));
+		add_finding(e, GOOD, text, "", "its service listens on %s",
+			    HF_ENDPOINT_STR(&address, ntohs(listener.port)));
 	else if (is_published)
-		say(e, GOOD, text, "", "port %u leads to a container", ntohs(place.port));
+		add_finding(e, GOOD, text, "", "port %u leads to a container",
+			    ntohs(listener.port));
 	else
-		tell_nobody_listens(e, text, &address, ntohs(place.port));
+		report_no_listener(e, text, &address, ntohs(listener.port));
 }
 
 void hf_examine_ports(struct examination *e)
@@ -97,18 +100,19 @@ void hf_examine_ports(struct examination *e)
 	HF_AUTO_CLOSE int bound =
 		hf_bpffs_open_map(e->instance, "bound", sizeof(struct hf_host_place));
 	const struct port_maps maps = { ports, bound };
-	struct hf_host_place place;
-	struct hf_host_bound kept;
+	struct hf_host_place listener;
+	struct hf_host_bound steered;
 	struct hf_host_port key;
 
 	for (int err = bpf_map_get_next_key(maps.ports, NULL, &key); !err;
 	     err = bpf_map_get_next_key(maps.ports, &key, &key))
 		if (!key.outward)
-			look_at_port(e, &maps,
-				     (struct hf_host_bound){ key.vip, key.port, key.protocol });
+			check_port(e, &maps,
+				   (struct hf_host_bound){ key.vip, key.port, key.protocol });
 	/* Further ports of one service are not replaced. */
-	for (int err = bpf_map_get_next_key(maps.bound, NULL, &kept); !err;
-	     err = bpf_map_get_next_key(maps.bound, &kept, &kept))
-		if (bpf_map_lookup_elem(maps.bound, &kept, &place) == 0 && place.port != kept.port)
-			look_at_port(e, &maps, kept);
+	for (int err = bpf_map_get_next_key(maps.bound, NULL, &steered); !err;
+	     err = bpf_map_get_next_key(maps.bound, &steered, &steered))
+		if (bpf_map_lookup_elem(maps.bound, &steered, &listener) == 0 &&
+		    listener.port != steered.port)
+			check_port(e, &maps, steered);
 }

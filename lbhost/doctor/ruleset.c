@@ -34,7 +34,7 @@ static bool drops_packets(const json_t *statement)
 	return json_object_get(statement, "drop") || is_statement(statement, "reject", "REJECT");
 }
 
-static void note_dropping_chain(struct hf_ruleset *r, const json_t *object, const char *chain)
+static void add_dropping_chain(struct hf_ruleset *r, const json_t *object, const char *chain)
 {
 	char text[HF_CHAIN_TEXT];
 
@@ -42,10 +42,10 @@ static void note_dropping_chain(struct hf_ruleset *r, const json_t *object, cons
 		 text_at(object, "table"), chain);
 	hf_text_sanitize(text);
 	for (uint32_t i = 0; i < r->dropping_count; i++)
-		if (strcmp(r->dropping[i], text) == 0)
+		if (strcmp(r->dropping_chains[i], text) == 0)
 			return;
 	if (r->dropping_count < HF_DROPPING_CHAINS_MAX)
-		memcpy(r->dropping[r->dropping_count++], text, sizeof(text));
+		memcpy(r->dropping_chains[r->dropping_count++], text, sizeof(text));
 }
 
 /* Returns the value that a field of the packet must have for the rule to match, or NULL. */
@@ -82,7 +82,7 @@ static void add_published_port(struct hf_published *published, const json_t *num
 		published->port[published->count++] = (uint16_t)port;
 }
 
-static void note_translation(struct hf_published *published, const json_t *statements)
+static void add_dnat_ports(struct hf_published *published, const json_t *statements)
 {
 	const json_t *ports = find_match(statements, "dport"), *port;
 	size_t i;
@@ -101,9 +101,9 @@ static void read_rule(struct hf_ruleset *r, const json_t *rule)
 
 	json_array_foreach (statements, i, statement) {
 		if (drops_packets(statement))
-			note_dropping_chain(r, rule, text_at(rule, "chain"));
+			add_dropping_chain(r, rule, text_at(rule, "chain"));
 		else if (is_statement(statement, "dnat", "DNAT"))
-			note_translation(&r->published, statements);
+			add_dnat_ports(&r->published, statements);
 	}
 }
 
@@ -118,14 +118,14 @@ bool hf_ruleset_read(struct hf_ruleset *r, FILE *json)
 		const json_t *chain = json_object_get(object, "chain");
 
 		if (strcmp(text_at(chain, "policy"), "drop") == 0)
-			note_dropping_chain(r, chain, text_at(chain, "name"));
+			add_dropping_chain(r, chain, text_at(chain, "name"));
 		read_rule(r, json_object_get(object, "rule"));
 	}
 	return json_is_array(objects);
 }
 
 /* Whether there are tables of iptables-legacy, which nft does not see. */
-static bool has_legacy(const char *path)
+static bool has_legacy_tables(const char *path)
 {
 	HF_AUTO_FCLOSE FILE *file = fopen(path, "re");
 
@@ -143,9 +143,9 @@ const char *hf_ruleset_find(struct hf_ruleset *r)
 		return "apt-get install nftables";
 	if (status || !is_read)
 		return "nft list ruleset";
-	if (has_legacy("/proc/net/ip_tables_names"))
+	if (has_legacy_tables("/proc/net/ip_tables_names"))
 		return "iptables-legacy-save";
-	return has_legacy("/proc/net/ip6_tables_names") ? "ip6tables-legacy-save" : NULL;
+	return has_legacy_tables("/proc/net/ip6_tables_names") ? "ip6tables-legacy-save" : NULL;
 }
 
 bool hf_published_has(const struct hf_published *published, uint16_t port)
@@ -156,7 +156,7 @@ bool hf_published_has(const struct hf_published *published, uint16_t port)
 	return false;
 }
 
-void hf_published_list(const struct hf_published *published, char *text, size_t size)
+void hf_published_format(const struct hf_published *published, char *text, size_t size)
 {
 	size_t used = 0;
 

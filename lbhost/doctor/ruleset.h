@@ -21,7 +21,7 @@ struct hf_published {
 struct hf_ruleset {
 	struct hf_published published;
 	/* Chains that drop or reject some packets, each as "FAMILY TABLE CHAIN". */
-	char dropping[HF_DROPPING_CHAINS_MAX][HF_CHAIN_TEXT];
+	char dropping_chains[HF_DROPPING_CHAINS_MAX][HF_CHAIN_TEXT];
 	uint32_t dropping_count;
 };
 
@@ -35,6 +35,6 @@ const char *hf_ruleset_find(struct hf_ruleset *ruleset);
 bool hf_published_has(const struct hf_published *published, uint16_t port);
 
 /* Writes the ports as "80, 443", as many as fit, or "" if there are none. */
-void hf_published_list(const struct hf_published *published, char *text, size_t size);
+void hf_published_format(const struct hf_published *published, char *text, size_t size);
 
 #endif

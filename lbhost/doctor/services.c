@@ -68,7 +68,7 @@ static void add_asked_ports(const struct examination *e, struct candidates *c, b
 static bool is_mapped_to(const struct candidates *c, uint16_t port)
 {
 	for (const struct hf_examined_port *p = c->e->port; p < c->e->port + c->e->port_count; p++)
-		if (p->service == port && p->protocol == IPPROTO_TCP &&
+		if (p->service_port == port && p->protocol == IPPROTO_TCP &&
 		    hf_prefix_contains(c->vips, &p->vip))
 			return true;
 	return false;
@@ -92,7 +92,7 @@ static void find_candidates(const struct examination *e, struct candidates *c)
 	add_asked_ports(e, c, true);
 	for (const struct hf_examined_port *p = e->port; p < e->port + e->port_count; p++) {
 		if (p->protocol == IPPROTO_TCP)
-			add_candidate(c, &p->vip, p->port, p->is_needed);
+			add_candidate(c, &p->vip, p->vip_port, p->is_needed);
 		else
 			c->has_udp |= p->has_listener && hf_prefix_contains(c->vips, &p->vip);
 	}
@@ -108,7 +108,7 @@ static const char *find_interface_below(const struct examination *e, const char 
 {
 	struct hf_upper_devices uppers;
 
-	for (uint32_t i = 0; i < e->interfaces; i++) {
+	for (uint32_t i = 0; i < e->interface_count; i++) {
 		hf_upper_devices_find(&uppers, e->interface[i]);
 		for (uint32_t k = 0; k < uppers.count; k++)
 			if (strcmp(uppers.name[k], device) == 0)
@@ -160,77 +160,87 @@ static bool look_at_way_back(struct examination *e, const struct hf_prefix *vips
 	struct hf_next_hop hop;
 
 	if (hf_next_hop_find(client, &vip, &hop) != 0) {
-		say(e, BAD, name,
-		    "Add a default route; or, if all clients are elsewhere, name one of them by "
-		    "--from.",
-		    "there is no route for its answers to a client such as %s",
-		    HF_ADDRESS_STR(client));
+		add_finding(e, BAD, name,
+			    "Add a default route; or, if all clients are elsewhere, name one of "
+			    "them by "
+			    "--from.",
+			    "there is no route for its answers to a client such as %s",
+			    HF_ADDRESS_STR(client));
 		return false;
 	}
 	if (find_interface_below(e, hop.interface)) {
-		say(e, GOOD, name, "", "its answers leave by %s", hop.interface);
+		add_finding(e, GOOD, name, "", "its answers leave by %s", hop.interface);
 		return true;
 	}
-	say(e, e->port_count ? BAD : DOUBTFUL, name,
-	    HF_FORMAT("Give lbhost the option --interface %s, too.", hop.interface),
-	    "its answers leave by %s, where lbhost can neither lower their MSS nor restore their "
-	    "ports",
-	    hop.interface);
+	add_finding(e, e->port_count ? BAD : DOUBTFUL, name,
+		    HF_FORMAT("Give lbhost the option --interface %s, too.", hop.interface),
+		    "its answers leave by %s, where lbhost can neither lower their MSS nor restore "
+		    "their "
+		    "ports",
+		    hop.interface);
 	return false;
 }
 
 static bool is_led_to_socket(const struct examination *e, const struct hf_trial *t)
 {
 	for (const struct hf_examined_port *p = e->port; p < e->port + e->port_count; p++)
-		if (p->port == t->port && p->protocol == IPPROTO_TCP &&
+		if (p->vip_port == t->port && p->protocol == IPPROTO_TCP &&
 		    hf_address_equal(&p->vip, &t->vip))
-			return p->has_listener && p->is_led;
+			return p->has_listener && p->is_steered;
 	return false;
 }
 
 /* The listener of a published port is in another network namespace, where lbhost can't see it. */
-static void report_silent_container(struct examination *e, enum health health,
+static void report_silent_container(struct examination *e, enum severity health,
 				    const struct hf_trial *t, const struct hf_address *client)
 {
 	const char *about = HF_ENDPOINT_STR(&t->vip, t->port);
 
 	if (t->vip.family == 4 && !hf_ipv4_sysctl_read("all", "forwarding"))
-		say(e, health, about, "sysctl -w net.ipv4.ip_forward=1",
-		    "NAT leads it to another address, but this host forwards no packets");
+		add_finding(e, health, about, "sysctl -w net.ipv4.ip_forward=1",
+			    "NAT leads it to another address, but this host forwards no packets");
 	else
-		say(e, health, about, HF_REMEDY_CONTAINER_QUEUE,
-		    "a connection from %s gets no answer behind NAT: the container's accept queue "
-		    "may be full (Recv-Q above Send-Q), the container may be gone, or a firewall "
-		    "may drop it",
-		    HF_ADDRESS_STR(client));
+		add_finding(e, health, about, HF_REMEDY_CONTAINER_QUEUE,
+			    "a connection from %s gets no answer behind NAT: the container's "
+			    "accept queue "
+			    "may be full (Recv-Q above Send-Q), the container may be gone, or a "
+			    "firewall "
+			    "may drop it",
+			    HF_ADDRESS_STR(client));
 }
 
-static void tell_failure(struct examination *e, enum health health, const struct hf_trial *t,
+static void tell_failure(struct examination *e, enum severity health, const struct hf_trial *t,
 			 const struct hf_address *client)
 {
 	const char *about = HF_ENDPOINT_STR(&t->vip, t->port);
 
 	if (t->answer == HF_REFUSED && is_led_to_socket(e, t))
-		say(e, health, about,
-		    "Have the service listen on this port of the VIP, and leave out that --port.",
-		    "its service listens, but connections are refused: the firewall rejects them, "
-		    "or this host has NAT rules, "
-		    "and lbhost could not keep the socket, as `journalctl -u lbhost` says");
+		add_finding(e, health, about,
+			    "Have the service listen on this port of the VIP, and leave out that "
+			    "--port.",
+			    "its service listens, but connections are refused: the firewall "
+			    "rejects them, "
+			    "or this host has NAT rules, "
+			    "and lbhost could not keep the socket, as `journalctl -u lbhost` says");
 	else if (t->answer == HF_NO_ANSWER && hf_published_has(&e->rules.published, t->port))
 		report_silent_container(e, health, t, client);
 	else if (t->answer == HF_REFUSED)
-		say(e, health, about,
-		    "Start the service on this VIP or on all addresses; `ss -ltnp` shows what "
-		    "listens.",
-		    "this host refuses connections: no service listens, or its firewall rejects "
-		    "them");
+		add_finding(
+			e, health, about,
+			"Start the service on this VIP or on all addresses; `ss -ltnp` shows what "
+			"listens.",
+			"this host refuses connections: no service listens, or its firewall "
+			"rejects "
+			"them");
 	else
-		say(e, health, about,
-		    "Look at `nft list ruleset`; if only some clients may connect, name one by "
-		    "--from.",
-		    "a connection from %s gets no answer: a firewall or another program drops it, "
-		    "or the service's queue is full, or the gateway does not answer",
-		    HF_ADDRESS_STR(client));
+		add_finding(
+			e, health, about,
+			"Look at `nft list ruleset`; if only some clients may connect, name one by "
+			"--from.",
+			"a connection from %s gets no answer: a firewall or another program drops "
+			"it, "
+			"or the service's queue is full, or the gateway does not answer",
+			HF_ADDRESS_STR(client));
 }
 
 static void tell_answers(struct examination *e, const struct candidates *c, const char *name,
@@ -244,10 +254,10 @@ static void tell_answers(struct examination *e, const struct candidates *c, cons
 		if (t->answer == HF_ACCEPTED && used + 8 < sizeof(ports))
 			used += snprintf(ports + used, sizeof(ports) - used, "%s%u",
 					 used ? ", " : "", t->port);
-	e->has_accepted |= used != 0;
+	e->has_passed_selftest |= used != 0;
 	if (used)
-		say(e, GOOD, name, "", "connections through a tunnel are accepted on ports %s",
-		    ports);
+		add_finding(e, GOOD, name, "",
+			    "connections through a tunnel are accepted on ports %s", ports);
 	/* Not every port that is open is meant for clients, but one of them must be. */
 	for (uint32_t i = 0; i < c->count; i++) {
 		const bool is_bad = c->is_needed[i] || (!used && !c->has_udp);
@@ -262,10 +272,11 @@ static void tell_answers(struct examination *e, const struct candidates *c, cons
 	e->has_service |= used || c->has_udp || e->rules.published.count;
 	e->has_idle_prefix |= !used && !c->has_udp && !is_told && !hf_prefix_is_host(c->vips);
 	if (!used && !c->has_udp && !is_told)
-		say(e, e->has_named && hf_prefix_is_host(c->vips) ? BAD : DOUBTFUL, name,
-		    "Start the service on this VIP or on all addresses; `ss -ltunp` shows what "
-		    "listens.",
-		    "no service listens there");
+		add_finding(
+			e, e->has_vip_list && hf_prefix_is_host(c->vips) ? BAD : DOUBTFUL, name,
+			"Start the service on this VIP or on all addresses; `ss -ltunp` shows what "
+			"listens.",
+			"no service listens there");
 }
 
 void hf_examine_services(struct examination *e, const struct hf_prefix *vips, const char *name)
@@ -275,7 +286,7 @@ void hf_examine_services(struct examination *e, const struct hf_prefix *vips, co
 	struct hf_next_hop hop;
 	int err;
 
-	if (!e->interfaces || e->lacks_program)
+	if (!e->interface_count || e->lacks_tc_program)
 		return;
 	err = find_path(e, vips, &hop, &path);
 	if (!look_at_way_back(e, vips, name, &path.client))
@@ -284,11 +295,11 @@ void hf_examine_services(struct examination *e, const struct hf_prefix *vips, co
 	if (!err && c.count)
 		err = hf_trials_run(&path, c.trial, c.count);
 	if (err == -EADDRNOTAVAIL)
-		say(e, BAD, name, "Check --nodes in /etc/default/lbhost, and `ip address`.",
-		    "this host has no address that the nodes' tunnels could go to");
+		add_finding(e, BAD, name, "Check --nodes in /etc/default/lbhost, and `ip address`.",
+			    "this host has no address that the nodes' tunnels could go to");
 	else if (err)
-		say(e, DOUBTFUL, name, "systemctl restart lbhost",
-		    "no connection could be tried: %s", strerror(-err));
+		add_finding(e, DOUBTFUL, name, "systemctl restart lbhost",
+			    "no connection could be tried: %s", strerror(-err));
 	else
 		tell_answers(e, &c, name, &path.client);
 }

@@ -19,7 +19,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	if (hf_published_has(&ruleset.published, 0))
 		abort();
 	for (uint32_t i = 0; i < ruleset.dropping_count; i++)
-		if (strpbrk(ruleset.dropping[i], "\n\r\033"))
+		if (strpbrk(ruleset.dropping_chains[i], "\n\r\033"))
 			abort();
 	return 0;
 }

@@ -27,7 +27,7 @@ static int start_with_two_vips(void **state)
 {
 	(void)state;
 	begin();
-	say(GREETING);
+	add_finding(GREETING);
 	skip_look();
 	apply(TWO, STATUS("2"));
 	return 0;
@@ -38,12 +38,12 @@ static void a_disabled_session_is_disabled_again_at_once(void **state)
 	(void)state;
 	want(ONE);
 	pass_checks(DISABLED);
-	say(RECONFIGURED);
+	add_finding(RECONFIGURED);
 	expect("disable 'spine2'\n");
-	say("0009-spine2: disabled\n0000 \n");
-	say(STATUS("3"));
+	add_finding("0009-spine2: disabled\n0000 \n");
+	add_finding(STATUS("3"));
 	forget();
-	say(DISABLED);
+	add_finding(DISABLED);
 	expect("configure confirm\n");
 }
 
@@ -51,15 +51,15 @@ static void a_session_that_is_stopping_is_waited_for(void **state)
 {
 	(void)state;
 	want(ONE);
-	say(NO_TRIAL);
-	say(CHECKED);
+	add_finding(NO_TRIAL);
+	add_finding(CHECKED);
 	forget();
-	say(STOPPING);
+	add_finding(STOPPING);
 	pass_time(50);
 	expect("show protocols\n");
-	say(DISABLED);
+	add_finding(DISABLED);
 	forget();
-	say(RECONFIGURED);
+	add_finding(RECONFIGURED);
 	expect("disable 'spine2'\n");
 }
 
@@ -68,14 +68,14 @@ static void a_session_that_bird_conf_disables_is_enabled_again(void **state)
 	(void)state;
 	want(ONE);
 	pass_checks(STARTING);
-	say(IN_PROGRESS);
-	say(STATUS("3"));
-	say(STOPPING);
+	add_finding(IN_PROGRESS);
+	add_finding(STATUS("3"));
+	add_finding(STOPPING);
 	pass_time(50);
 	forget();
-	say(DISABLED);
+	add_finding(DISABLED);
 	expect("enable 'spine2'\n");
-	say("0011-spine2: enabled\n0000 \n");
+	add_finding("0011-spine2: enabled\n0000 \n");
 	expect("configure confirm\n");
 }
 
@@ -84,7 +84,7 @@ static void a_session_that_could_not_listen_may_try_again(void **state)
 	(void)state;
 	want(ONE);
 	pass_checks(WITH_SPINE2("down  19:47:44.838  Error: No listening socket"));
-	say(RECONFIGURED);
+	add_finding(RECONFIGURED);
 	expect("show status\n");
 }
 
@@ -96,10 +96,10 @@ static void disabled_sessions_are_remembered_when_the_connection_ends(void **sta
 	hf_driver_part(&d, HF_TROUBLE_SILENT, "", now);
 	pass_time(200);
 	hf_driver_connected(&d, now);
-	say(GREETING);
-	say(CHECKED);
+	add_finding(GREETING);
+	add_finding(CHECKED);
 	forget();
-	say(RECONFIGURED);
+	add_finding(RECONFIGURED);
 	expect("disable 'spine2'\n");
 }
 
@@ -108,7 +108,7 @@ static void a_change_of_vips_waits_for_the_end_of_a_trial(void **state)
 	(void)state;
 	want(ONE);
 	expect("configure status\n");
-	say(TRIAL);
+	add_finding(TRIAL);
 	expect("");
 	pass_time(5000);
 	pass_checks(PROTOCOLS);
@@ -119,11 +119,11 @@ static void a_trial_that_withdrew_all_vips_is_not_loaded_again(void **state)
 {
 	(void)state;
 	want("");
-	say(TRIAL);
+	add_finding(TRIAL);
 	forget();
 	pass_time(30000);
 	expect("configure status\n");
-	say(NO_TRIAL);
+	add_finding(NO_TRIAL);
 	expect("");
 	want(TWO);
 	expect("");

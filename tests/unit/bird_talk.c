@@ -102,7 +102,7 @@ void expect(const char *command)
 	forget();
 }
 
-void say(const char *text)
+void add_finding(const char *text)
 {
 	now.ms += 1;
 	hf_driver_bytes(&d, text, strlen(text), now);
@@ -124,11 +124,11 @@ void begin(void)
 void pass_checks(const char *protocols)
 {
 	expect("configure status\n");
-	say(NO_TRIAL);
+	add_finding(NO_TRIAL);
 	expect("configure check\n");
-	say(CHECKED);
+	add_finding(CHECKED);
 	expect("show protocols\n");
-	say(protocols);
+	add_finding(protocols);
 	expect("configure timeout 10\n");
 }
 
@@ -138,14 +138,14 @@ void apply(const char *text, const char *when)
 	hf_driver_turn(&d, now);
 	assert_string_equal(file, text);
 	pass_checks(PROTOCOLS);
-	say(RECONFIGURED);
+	add_finding(RECONFIGURED);
 	expect("show status\n");
-	say(when);
+	add_finding(when);
 	expect("show protocols\n");
-	say(PROTOCOLS);
+	add_finding(PROTOCOLS);
 	expect("configure confirm\n");
 	assert_false(hf_driver_is_settled(&d));
-	say(CONFIRMED);
+	add_finding(CONFIRMED);
 	assert_true(hf_driver_is_settled(&d));
 	assert_string_equal(in_force(), text);
 	assert_int_equal(d.talk.trouble, HF_TROUBLE_NONE);
@@ -157,11 +157,11 @@ void apply(const char *text, const char *when)
 void look(const char *when, const char *exported)
 {
 	expect("show status\n");
-	say(when);
+	add_finding(when);
 	expect("show protocols all\n");
-	say(ALL);
+	add_finding(ALL);
 	expect("show route export table 'spine1'.ipv4\n");
-	say(exported);
+	add_finding(exported);
 	expect("");
 	now.ms += 1000;
 	hf_driver_turn(&d, now);

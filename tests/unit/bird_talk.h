@@ -86,7 +86,7 @@ void forget(void);
 void skip_look(void);
 
 /* BIRD says it, 1 ms later. */
-void say(const char *text);
+void add_finding(const char *text);
 
 /* A new driver, connected, that has heard nothing. */
 void begin(void);

@@ -28,10 +28,10 @@ static void a_text_comes_in_force(void **state)
 
 	(void)state;
 	begin();
-	say(GREETING);
-	say(STATUS("1"));
-	say(ALL);
-	say(EXPORTED);
+	add_finding(GREETING);
+	add_finding(STATUS("1"));
+	add_finding(ALL);
+	add_finding(EXPORTED);
 	forget();
 	apply(TWO, STATUS("2"));
 	look(STATUS("2"), EXPORTED);
@@ -55,17 +55,17 @@ static void a_newer_text(void **state)
 {
 	(void)state;
 	begin();
-	say(GREETING);
+	add_finding(GREETING);
 	skip_look();
 	hf_apply_want(&d.apply, "first", now);
 	hf_driver_turn(&d, now);
 	pass_checks(PROTOCOLS);
 	hf_apply_want(&d.apply, TWO, now);
-	say(RECONFIGURED);
-	say(STATUS("2"));
-	say(PROTOCOLS);
+	add_finding(RECONFIGURED);
+	add_finding(STATUS("2"));
+	add_finding(PROTOCOLS);
 	forget();
-	say(CONFIRMED);
+	add_finding(CONFIRMED);
 	assert_string_equal(in_force(), "first");
 	assert_false(hf_driver_is_settled(&d));
 	expect("configure status\n");
@@ -82,11 +82,11 @@ static void what_a_filter_eats_is_told(void **state)
 
 	(void)state;
 	begin();
-	say(GREETING);
+	add_finding(GREETING);
 	forget();
-	say(STATUS("1"));
-	say(ALL);
-	say("0000 \n");
+	add_finding(STATUS("1"));
+	add_finding(ALL);
+	add_finding("0000 \n");
 	forget();
 	apply(TWO, STATUS("2"));
 	look(STATUS("2"), some);
@@ -123,7 +123,7 @@ static void routes_of_other_protocols_are_noted(void **state)
 
 	(void)state;
 	begin();
-	say(GREETING);
+	add_finding(GREETING);
 	skip_look();
 	apply(TWO, STATUS("2"));
 	assert_true(d.look.is_outdated);
@@ -157,7 +157,7 @@ static void several_next_hops(void **state)
 
 	(void)state;
 	begin();
-	say(GREETING);
+	add_finding(GREETING);
 	skip_look();
 	apply(text, STATUS("2"));
 	look(STATUS("2"), both);
@@ -177,13 +177,14 @@ static void dynamic_and_disabled(void **state)
 
 	(void)state;
 	begin();
-	say(GREETING);
-	say(STATUS("1"));
-	say(HEAD "1002-holdfast4  Static     master4    down   19:46:45.846  \n1006-\n"
-		 "1002-holdfast6  Static     master6    up     19:46:45.846  \n1006-\n"
-		 "1002-spine3     BGP        ---        start  11:12:30.211  Passive\n"
-		 "1006-  BGP state:          Passive\n     Neighbor range:   fe80::/10%eth0\n"
-		 "0000 \n");
+	add_finding(GREETING);
+	add_finding(STATUS("1"));
+	add_finding(HEAD
+		    "1002-holdfast4  Static     master4    down   19:46:45.846  \n1006-\n"
+		    "1002-holdfast6  Static     master6    up     19:46:45.846  \n1006-\n"
+		    "1002-spine3     BGP        ---        start  11:12:30.211  Passive\n"
+		    "1006-  BGP state:          Passive\n     Neighbor range:   fe80::/10%eth0\n"
+		    "0000 \n");
 	assert_true(d.look.is_known);
 	hf_problems_of_bird(&problems, &config, &d, true);
 	assert_int_equal(problems.count, 3);
@@ -195,14 +196,14 @@ static void without_an_export_table(void **state)
 {
 	(void)state;
 	begin();
-	say(GREETING);
-	say(STATUS("1"));
-	say(ALL);
-	say("8001 No export table in channel spine1.ipv4\n");
+	add_finding(GREETING);
+	add_finding(STATUS("1"));
+	add_finding(ALL);
+	add_finding("8001 No export table in channel spine1.ipv4\n");
 	assert_non_null(strstr(commands, "show route exported 'spine1' where "));
-	say("9001 syntax error\n");
+	add_finding("9001 syntax error\n");
 	assert_non_null(strstr(commands, "show route export 'spine1' where "));
-	say("0000 \n");
+	add_finding("0000 \n");
 	assert_true(d.look.is_known);
 	assert_true(d.look.sessions.session[0].channel[HF_IPV4].told);
 }

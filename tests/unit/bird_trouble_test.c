@@ -12,20 +12,20 @@ static void a_fault_of_the_configuration(void **state)
 {
 	(void)state;
 	begin();
-	say(GREETING);
+	add_finding(GREETING);
 	skip_look();
 	apply(TWO, STATUS("2"));
-	say(STATUS("2"));
-	say(ALL);
-	say(EXPORTED);
+	add_finding(STATUS("2"));
+	add_finding(ALL);
+	add_finding(EXPORTED);
 	forget();
 	/* Somebody else's: the new text stays in the file, for when they have mended theirs. */
 	assert_int_equal(hf_apply_want(&d.apply, "text", now), 0);
 	hf_driver_turn(&d, now);
 	expect("configure status\n");
-	say(NO_TRIAL);
+	add_finding(NO_TRIAL);
 	expect("configure check\n");
-	say(FAULT);
+	add_finding(FAULT);
 	assert_int_equal(d.talk.trouble, HF_TROUBLE_REFUSED);
 	assert_string_equal(d.talk.why, "/etc/bird/bird.conf:16:38 syntax error, unexpected NUM");
 	assert_string_equal(in_force(), TWO);
@@ -35,10 +35,10 @@ static void a_fault_of_the_configuration(void **state)
 	now.ms += 1000;
 	hf_driver_turn(&d, now);
 	expect("configure status\n");
-	say(NO_TRIAL);
+	add_finding(NO_TRIAL);
 	expect("configure check\n");
-	say("0002-Reading configuration from /etc/bird/bird.conf\n8002 "
-	    "/var/lib/holdfast/bgp/vips.conf:1:2 syntax error\n");
+	add_finding("0002-Reading configuration from /etc/bird/bird.conf\n8002 "
+		    "/var/lib/holdfast/bgp/vips.conf:1:2 syntax error\n");
 	assert_string_equal(file, TWO);
 	assert_int_equal(d.talk.counters.refused, 2);
 	assert_false(hf_driver_is_settled(&d));
@@ -48,16 +48,16 @@ static void an_include_that_is_not_there(void **state)
 {
 	(void)state;
 	begin();
-	say(GREETING);
+	add_finding(GREETING);
 	skip_look();
 	hf_apply_want(&d.apply, TWO, now);
 	hf_driver_turn(&d, now);
 	expect("configure status\n");
-	say(NO_TRIAL);
+	add_finding(NO_TRIAL);
 	expect("configure check\n");
 	/* Nobody opened it. */
 	is_read = false;
-	say(CHECKED);
+	add_finding(CHECKED);
 	is_read = true;
 	expect("");
 	assert_int_equal(d.talk.trouble, HF_TROUBLE_NOT_INCLUDED);
@@ -65,23 +65,23 @@ static void an_include_that_is_not_there(void **state)
 	now.ms += 1000;
 	hf_driver_turn(&d, now);
 	pass_checks(HEAD DEVICE SESSIONS "0000 \n");
-	say(RECONFIGURED);
-	say(STATUS("2"));
+	add_finding(RECONFIGURED);
+	add_finding(STATUS("2"));
 	forget();
-	say(HEAD DEVICE SESSIONS "0000 \n");
+	add_finding(HEAD DEVICE SESSIONS "0000 \n");
 	/* A reconfiguration may be in progress, for a while. */
 	expect("");
 	now.ms += 50;
 	hf_driver_turn(&d, now);
 	expect("show protocols\n");
 	now.ms += 1900;
-	say(HEAD DEVICE SESSIONS "0000 \n");
+	add_finding(HEAD DEVICE SESSIONS "0000 \n");
 	now.ms += 60;
 	hf_driver_turn(&d, now);
 	expect("show protocols\n");
-	say(HEAD DEVICE SESSIONS "0000 \n");
+	add_finding(HEAD DEVICE SESSIONS "0000 \n");
 	expect("configure undo\n");
-	say("0021-Undo requested\n0003 Reconfigured\n");
+	add_finding("0021-Undo requested\n0003 Reconfigured\n");
 	assert_int_equal(d.talk.trouble, HF_TROUBLE_NOT_INCLUDED);
 	assert_int_equal(d.talk.counters.undone, 1);
 	assert_string_equal(in_force(), "");
@@ -92,25 +92,25 @@ static void an_include_that_goes(void **state)
 {
 	(void)state;
 	begin();
-	say(GREETING);
+	add_finding(GREETING);
 	skip_look();
 	apply(TWO, STATUS("2"));
-	say(STATUS("2"));
-	say(ALL);
-	say(EXPORTED);
+	add_finding(STATUS("2"));
+	add_finding(ALL);
+	add_finding(EXPORTED);
 	forget();
 	hf_apply_want(&d.apply, "text", now);
 	hf_driver_turn(&d, now);
 	pass_checks(PROTOCOLS);
-	say(IN_PROGRESS);
-	say(STATUS("2"));
+	add_finding(IN_PROGRESS);
+	add_finding(STATUS("2"));
 	forget();
-	say(HEAD DEVICE "1002-holdfast4  Static     master4    flush  19:46:45.846  \n"
-			" holdfast6  Static     master6    flush  19:46:45.846  \n0000 \n");
+	add_finding(HEAD DEVICE "1002-holdfast4  Static     master4    flush  19:46:45.846  \n"
+				" holdfast6  Static     master6    flush  19:46:45.846  \n0000 \n");
 	now.ms += 50;
 	hf_driver_turn(&d, now);
 	expect("show protocols\n");
-	say(HEAD DEVICE "0000 \n");
+	add_finding(HEAD DEVICE "0000 \n");
 	expect("configure undo\n");
 }
 
@@ -119,28 +119,29 @@ static void a_confirmation_of_nothing(void **state)
 {
 	(void)state;
 	begin();
-	say(GREETING);
+	add_finding(GREETING);
 	skip_look();
 	hf_apply_want(&d.apply, TWO, now);
 	hf_driver_turn(&d, now);
 	pass_checks(PROTOCOLS);
-	say("0002-Reading configuration from /etc/bird/bird.conf\n0005 Reconfiguration already in "
-	    "progress, queueing new config\n");
+	add_finding("0002-Reading configuration from /etc/bird/bird.conf\n0005 Reconfiguration "
+		    "already in "
+		    "progress, queueing new config\n");
 	forget();
 	now.ms += 50;
 	hf_driver_turn(&d, now);
 	expect("configure check\n");
-	say(CHECKED);
+	add_finding(CHECKED);
 	now.ms += 2000;
-	say("0005 Reconfiguration already in progress, queueing new config\n");
+	add_finding("0005 Reconfiguration already in progress, queueing new config\n");
 	assert_int_equal(d.talk.trouble, HF_TROUBLE_DENIED);
 	now.ms += 50;
 	hf_driver_turn(&d, now);
-	say(CHECKED);
-	say(RECONFIGURED);
-	say(STATUS("2"));
-	say(PROTOCOLS);
-	say("0019 Nothing to do\n");
+	add_finding(CHECKED);
+	add_finding(RECONFIGURED);
+	add_finding(STATUS("2"));
+	add_finding(PROTOCOLS);
+	add_finding("0019 Nothing to do\n");
 	assert_false(hf_driver_is_settled(&d));
 	assert_string_equal(in_force(), "");
 }
@@ -149,18 +150,18 @@ static void a_reconfiguration_in_progress(void **state)
 {
 	(void)state;
 	begin();
-	say(GREETING);
+	add_finding(GREETING);
 	skip_look();
 	hf_apply_want(&d.apply, TWO, now);
 	hf_driver_turn(&d, now);
 	pass_checks(PROTOCOLS);
-	say(IN_PROGRESS);
-	say(STATUS("2"));
-	say(HEAD DEVICE "0000 \n");
+	add_finding(IN_PROGRESS);
+	add_finding(STATUS("2"));
+	add_finding(HEAD DEVICE "0000 \n");
 	now.ms += 50;
 	hf_driver_turn(&d, now);
-	say(PROTOCOLS);
-	say(CONFIRMED);
+	add_finding(PROTOCOLS);
+	add_finding(CONFIRMED);
 	assert_string_equal(in_force(), TWO);
 }
 
@@ -172,10 +173,10 @@ static void a_reconfiguration_in_progress(void **state)
 static void begin_with_two(void)
 {
 	begin();
-	say(GREETING);
-	say(STATUS(BEFORE));
-	say(ALL);
-	say(EXPORTED);
+	add_finding(GREETING);
+	add_finding(STATUS(BEFORE));
+	add_finding(ALL);
+	add_finding(EXPORTED);
 	forget();
 	apply(TWO, STATUS(OWN));
 	look(STATUS(OWN), EXPORTED);
@@ -189,27 +190,28 @@ static void others_reconfigure(void **state)
 	(void)state;
 	begin_with_two();
 	expect("show status\n");
-	say(STATUS(LATER));
+	add_finding(STATUS(LATER));
 	expect("configure status\n");
 	assert_int_equal(d.talk.counters.reconfigured, 1);
-	say(NO_TRIAL);
+	add_finding(NO_TRIAL);
 	expect("show protocols all\n");
-	say(ALL);
+	add_finding(ALL);
 	forget();
-	say(EXPORTED);
+	add_finding(EXPORTED);
 	expect("");
 	assert_true(hf_driver_is_settled(&d));
 	now.ms += 1000;
 	hf_driver_turn(&d, now);
-	say(STATUS(LATER));
-	say(NO_TRIAL);
-	say(ALL);
+	add_finding(STATUS(LATER));
+	add_finding(NO_TRIAL);
+	add_finding(ALL);
 	forget();
-	say("1007-Table export:\n 203.0.113.11/32  unicast [holdfast4 19:52:37] * (200)\n "
-	    "203.0.113.10/32  unicast [holdfast4 19:52:37] * (200)\n 203.0.113.12/32  unicast "
-	    "[holdfast4 19:52:37] * (200)\n0000 \n");
+	add_finding(
+		"1007-Table export:\n 203.0.113.11/32  unicast [holdfast4 19:52:37] * (200)\n "
+		"203.0.113.10/32  unicast [holdfast4 19:52:37] * (200)\n 203.0.113.12/32  unicast "
+		"[holdfast4 19:52:37] * (200)\n0000 \n");
 	expect("configure status\n");
-	say(NO_TRIAL);
+	add_finding(NO_TRIAL);
 	expect("configure check\n");
 	assert_int_equal(d.talk.counters.reconfigured, 1);
 }
@@ -220,20 +222,20 @@ static void ours_is_undone_at_once(void **state)
 {
 	(void)state;
 	begin();
-	say(GREETING);
-	say(STATUS(BEFORE));
-	say(ALL);
-	say(EXPORTED);
+	add_finding(GREETING);
+	add_finding(STATUS(BEFORE));
+	add_finding(ALL);
+	add_finding(EXPORTED);
 	forget();
 	apply(TWO, STATUS(OWN));
 	expect("show status\n");
-	say(STATUS(BEFORE));
-	say(NO_TRIAL);
-	say(ALL);
+	add_finding(STATUS(BEFORE));
+	add_finding(NO_TRIAL);
+	add_finding(ALL);
 	forget();
-	say(EXPORTED);
+	add_finding(EXPORTED);
 	expect("configure status\n");
-	say(NO_TRIAL);
+	add_finding(NO_TRIAL);
 	expect("configure check\n");
 }
 
@@ -247,12 +249,12 @@ static void a_trial_is_let_alone(void **state)
 	begin_with_two();
 	for (int i = 0; i < 3; i++) {
 		expect("show status\n");
-		say(STATUS(LATER));
+		add_finding(STATUS(LATER));
 		expect("configure status\n");
-		say(TRIAL);
-		say(ALL);
+		add_finding(TRIAL);
+		add_finding(ALL);
 		forget();
-		say("0000 \n");
+		add_finding("0000 \n");
 		expect("");
 		now.ms += 1000;
 		hf_driver_turn(&d, now);
@@ -261,10 +263,10 @@ static void a_trial_is_let_alone(void **state)
 	assert_non_null(strstr(problems.text[0], "configuration is on trial"));
 	/* It has been taken back: ours is in force, whatever BIRD's file says. */
 	forget();
-	say(STATUS(OWN));
-	say(ALL);
+	add_finding(STATUS(OWN));
+	add_finding(ALL);
 	forget();
-	say("0000 \n");
+	add_finding("0000 \n");
 	expect("");
 	assert_true(hf_driver_is_settled(&d));
 	assert_int_equal(d.talk.counters.reconfigured, 1);
@@ -274,9 +276,9 @@ static void a_wrong_file(void **state)
 {
 	(void)state;
 	begin_with_two();
-	say(STATUS(OWN));
-	say(ALL);
-	say(EXPORTED);
+	add_finding(STATUS(OWN));
+	add_finding(ALL);
+	add_finding(EXPORTED);
 	snprintf(file, sizeof(file), "wrong");
 	/* As long as ours can't be written, how BIRD is is looked at all the same. */
 	write_error = -EROFS;
@@ -286,15 +288,15 @@ static void a_wrong_file(void **state)
 	expect("show status\n");
 	assert_int_equal(d.talk.trouble, HF_TROUBLE_FILE);
 	assert_int_equal(d.talk.counters.restored, 0);
-	say(STATUS(OWN));
-	say(ALL);
-	say(EXPORTED);
+	add_finding(STATUS(OWN));
+	add_finding(ALL);
+	add_finding(EXPORTED);
 	write_error = 0;
 	now.ms += 1000;
 	forget();
 	hf_driver_turn(&d, now);
 	expect("configure status\n");
-	say(NO_TRIAL);
+	add_finding(NO_TRIAL);
 	expect("configure check\n");
 	assert_string_equal(file, TWO);
 	assert_int_equal(d.talk.counters.restored, 1);
@@ -310,16 +312,16 @@ static void a_trial_is_never_confirmed(void **state)
 	hf_driver_turn(&d, now);
 	hf_driver_connected(&d, now);
 	forget();
-	say(GREETING);
+	add_finding(GREETING);
 	expect("configure status\n");
-	say(TRIAL);
+	add_finding(TRIAL);
 	hf_driver_turn(&d, now);
 	expect("show status\n");
 	assert_int_equal(d.talk.trouble, HF_TROUBLE_NONE);
 	assert_true(d.talk.trial);
-	say(STATUS(LATER));
-	say(TRIAL);
-	say(HEAD DEVICE SESSIONS "0000 \n");
+	add_finding(STATUS(LATER));
+	add_finding(TRIAL);
+	add_finding(HEAD DEVICE SESSIONS "0000 \n");
 	assert_int_equal(d.talk.trouble, HF_TROUBLE_NOT_INCLUDED);
 	snprintf(file, sizeof(file), "wrong");
 	forget();
@@ -327,18 +329,18 @@ static void a_trial_is_never_confirmed(void **state)
 	hf_driver_turn(&d, now);
 	expect("configure status\n");
 	assert_string_equal(file, TWO);
-	say(TRIAL);
+	add_finding(TRIAL);
 	forget();
 	hf_driver_turn(&d, now);
-	say(STATUS(LATER));
-	say(TRIAL);
-	say(ALL);
-	say("0000 \n");
+	add_finding(STATUS(LATER));
+	add_finding(TRIAL);
+	add_finding(ALL);
+	add_finding("0000 \n");
 	forget();
 	assert_int_equal(hf_apply_want(&d.apply, "text", now), 0);
 	hf_driver_turn(&d, now);
 	expect("configure status\n");
-	say(TRIAL);
+	add_finding(TRIAL);
 	expect("");
 }
 
@@ -347,10 +349,10 @@ static void a_time_that_jitters(void **state)
 {
 	(void)state;
 	begin();
-	say(GREETING);
-	say(STATUS("2026-11-26 16:32:01.999"));
-	say(ALL);
-	say(EXPORTED);
+	add_finding(GREETING);
+	add_finding(STATUS("2026-11-26 16:32:01.999"));
+	add_finding(ALL);
+	add_finding(EXPORTED);
 	forget();
 	apply(TWO, STATUS("2026-11-26 16:32:05.999"));
 	look(STATUS("2026-11-26 16:32:05.999"), EXPORTED);
@@ -358,7 +360,7 @@ static void a_time_that_jitters(void **state)
 	look(STATUS("2026-11-26 16:32:05.999"), EXPORTED);
 	assert_int_equal(d.talk.counters.reconfigured, 0);
 	expect("show status\n");
-	say(STATUS("2026-11-26 16:32:06.002"));
+	add_finding(STATUS("2026-11-26 16:32:06.002"));
 	assert_int_equal(d.talk.counters.reconfigured, 1);
 }
 
@@ -366,12 +368,12 @@ static void silence(void **state)
 {
 	(void)state;
 	begin();
-	say(GREETING);
+	add_finding(GREETING);
 	skip_look();
 	hf_apply_want(&d.apply, TWO, now);
 	hf_driver_turn(&d, now);
 	expect("configure status\n");
-	say(NO_TRIAL);
+	add_finding(NO_TRIAL);
 	expect("configure check\n");
 	/* Told soon, though it may be busy for longer. */
 	now.ms += 2000;
@@ -386,7 +388,7 @@ static void silence(void **state)
 	hf_driver_turn(&d, now);
 	assert_true(connected);
 	hf_driver_connected(&d, now);
-	say(GREETING);
+	add_finding(GREETING);
 	expect("configure status\n");
 	hf_driver_part(&d, HF_TROUBLE_APART, "gone", now);
 	assert_int_equal(d.talk.trouble, HF_TROUBLE_APART);
@@ -403,28 +405,28 @@ static void what_is_no_bird(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
 		begin();
-		say(others[i]);
+		add_finding(others[i]);
 		assert_int_equal(d.talk.trouble, HF_TROUBLE_STRANGE);
 		assert_false(connected);
 	}
 	begin();
-	say("0001 BIRD 3.0.1 ready.\n");
+	add_finding("0001 BIRD 3.0.1 ready.\n");
 	assert_string_equal(d.talk.version, "3.0.1");
-	say(STATUS("1"));
+	add_finding(STATUS("1"));
 	forget();
-	say(ALL);
+	add_finding(ALL);
 	expect("show route exported 'spine1' where source != RTS_BGP && net.type = NET_IP4\n");
-	say(EXPORTED);
+	add_finding(EXPORTED);
 	/* It speaks without being asked. */
-	say("0000 \n");
+	add_finding("0000 \n");
 	assert_int_equal(d.talk.trouble, HF_TROUBLE_STRANGE);
 	/* A line that goes on, of a reply that has ended. */
 	begin();
-	say(GREETING " more\n");
+	add_finding(GREETING " more\n");
 	assert_int_equal(d.talk.trouble, HF_TROUBLE_STRANGE);
 	/* Echoed messages are no answers. */
 	begin();
-	say(GREETING "+spine1: Error\n");
+	add_finding(GREETING "+spine1: Error\n");
 	assert_true(connected);
 	hf_driver_bytes(&d, "\0\n", 2, now);
 	assert_false(connected);
@@ -434,12 +436,12 @@ static void what_it_will_not_do(void **state)
 {
 	(void)state;
 	begin();
-	say(GREETING);
+	add_finding(GREETING);
 	skip_look();
 	hf_apply_want(&d.apply, TWO, now);
 	hf_driver_turn(&d, now);
-	say("8007 Access denied\n");
-	say("8007 Access denied\n");
+	add_finding("8007 Access denied\n");
+	add_finding("8007 Access denied\n");
 	assert_int_equal(d.talk.trouble, HF_TROUBLE_DENIED);
 	forget();
 	write_error = -EROFS;
@@ -451,7 +453,7 @@ static void what_it_will_not_do(void **state)
 	forget();
 	hf_driver_turn(&d, now);
 	pass_checks(PROTOCOLS);
-	say("0006 Reconfiguration ignored, shutting down\n");
+	add_finding("0006 Reconfiguration ignored, shutting down\n");
 	assert_int_equal(d.talk.trouble, HF_TROUBLE_DENIED);
 }
 
@@ -460,11 +462,11 @@ static void a_long_line(void **state)
 {
 	(void)state;
 	begin();
-	say(GREETING);
+	add_finding(GREETING);
 	for (int i = 0; i < 10000; i++)
 		hf_driver_bytes(&d, i ? "x" : "1", 1, now);
 	assert_true(connected);
-	say("\n");
+	add_finding("\n");
 	assert_int_equal(d.talk.trouble, HF_TROUBLE_STRANGE);
 }
 

@@ -29,9 +29,9 @@ static void chains_that_drop_are_told_once(void **state)
 	(void)state;
 	read_sample_rules();
 	assert_int_equal(ruleset.dropping_count, 3);
-	assert_string_equal(ruleset.dropping[0], "ip filter FORWARD");
-	assert_string_equal(ruleset.dropping[1], "ip filter INPUT");
-	assert_string_equal(ruleset.dropping[2], "inet t states");
+	assert_string_equal(ruleset.dropping_chains[0], "ip filter FORWARD");
+	assert_string_equal(ruleset.dropping_chains[1], "ip filter INPUT");
+	assert_string_equal(ruleset.dropping_chains[2], "inet t states");
 }
 
 static void published_ports_are_found(void **state)
@@ -40,7 +40,7 @@ static void published_ports_are_found(void **state)
 
 	(void)state;
 	read_sample_rules();
-	hf_published_list(&ruleset.published, text, sizeof(text));
+	hf_published_format(&ruleset.published, text, sizeof(text));
 	assert_string_equal(text, "8080, 53, 443");
 }
 
@@ -69,10 +69,10 @@ static void ports_are_told_if_something_listens(void **state)
 	assert_int_equal(bind(fd, (struct sockaddr *)&at, length), 0);
 	getsockname(fd, (struct sockaddr *)&at, &length);
 	snprintf(port, sizeof(port), "%u", ntohs(at.sin_port));
-	hf_listeners_list(&vip, text, sizeof(text));
+	hf_listeners_format(&vip, text, sizeof(text));
 	assert_null(strstr(text, port));
 	assert_int_equal(listen(fd, 1), 0);
-	hf_listeners_list(&vip, text, sizeof(text));
+	hf_listeners_format(&vip, text, sizeof(text));
 	assert_non_null(strstr(text, port));
 	assert_memory_equal(text, "TCP ", 4);
 	assert_true(hf_listeners_find(4, ntohs(at.sin_port), &only));

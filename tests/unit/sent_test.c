@@ -38,17 +38,18 @@ static const char *bfd_state;
 /* Answers one look. `routes` are those of each IPv4 channel. */
 static void show(const char *sessions, const char *routes)
 {
-	say(STATUS("2"));
-	say(HEAD OURS_ALL);
-	say(sessions);
-	for (forget(), say("0000 \n"); commands[0]; forget(), say("0000 \n")) {
+	add_finding(STATUS("2"));
+	add_finding(HEAD OURS_ALL);
+	add_finding(sessions);
+	for (forget(), add_finding("0000 \n"); commands[0]; forget(), add_finding("0000 \n")) {
 		if (strstr(commands, "bfd")) {
-			say("1020-192.0.2.1  eth0  ");
-			say(bfd_state);
-			say("  19:47:41.339  0.100  0.300\n");
+			add_finding("1020-192.0.2.1  eth0  ");
+			add_finding(bfd_state);
+			add_finding("  19:47:41.339  0.100  0.300\n");
 		} else {
-			say(strstr(commands, "ipv4") ? routes
-						     : ROUTE("2001:db8::10/128", "holdfast6"));
+			add_finding(strstr(commands, "ipv4")
+					    ? routes
+					    : ROUTE("2001:db8::10/128", "holdfast6"));
 		}
 	}
 	hf_sent_update(&announcer, &d.look, now);
@@ -72,7 +73,7 @@ static int announce_three_vips(void **state)
 	config = (struct hf_config_bgp){ .local_as = 65001, .device = "holdfast0" };
 	begin();
 	d.look.config = &config;
-	say(GREETING);
+	add_finding(GREETING);
 	skip_look();
 	apply(TWO "    route 2001:db8::10/128 via \"holdfast0\";\n", STATUS("2"));
 	hf_announcer_free(&announcer);
