@@ -13,7 +13,7 @@
 #include <unistd.h>
 #include <uv.h>
 
-#include "lbhost/setup/by_hand.h"
+#include "lbhost/setup/manual_setup.h"
 #include "lbhost/bpf/types.h"
 #include "lbhost/dataplane/hooks.h"
 #include "lbhost/host_metrics.h"
@@ -81,7 +81,7 @@ static bool parse_changes(struct agent *a, const struct nlmsghdr *message, int l
 		has_addresses |=
 			message->nlmsg_type == RTM_NEWADDR || message->nlmsg_type == RTM_DELADDR;
 		for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP]; i++)
-			a->has_hiding_routes |= hf_local_route_is_rival(&s->allowed[HF_HOST_VIP][i],
+			a->has_hiding_routes |= hf_local_route_may_hide(&s->allowed[HF_HOST_VIP][i],
 									message, &route);
 	}
 	return has_addresses;
@@ -112,8 +112,8 @@ static void on_network(uv_poll_t *handle, int status, int events)
 static void maintain_settings(const struct hf_host_settings *settings, bool has_hiding_routes)
 {
 	if (settings->sets_up)
-		hf_setup_keep(settings, has_hiding_routes);
-	hf_by_hand_look(settings);
+		hf_setup_apply(settings, has_hiding_routes);
+	hf_manual_setup_check(settings);
 }
 
 /* Restores what others have changed, but only once a second, so that lbhost does not race with a
@@ -214,7 +214,7 @@ static int try_start(struct hf_host *host, const struct hf_host_settings *settin
 	int err = hf_host_open(host, settings, attempt);
 
 	if (!err && settings->sets_up)
-		err = hf_setup_keep(settings, true);
+		err = hf_setup_apply(settings, true);
 	if (!err)
 		err = hf_hooks_probe_drivers(settings, host->bpf, attempt);
 	hf_xdp_attempt_close(attempt);

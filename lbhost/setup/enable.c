@@ -28,21 +28,23 @@
 #define NODE_WAIT_S 5
 
 /* Characters that need no quotes, neither in the file nor where systemd splits it into words. */
-#define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.,:=/[]@+"
+#define UNQUOTED_CHARACTERS \
+	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.,:=/[]@+"
 
-static bool add_word(char options[HF_LBHOST_OPTIONS_SIZE], const char *word)
+static bool append_argument(char options[HF_LBHOST_OPTIONS_SIZE], const char *argument)
 {
 	size_t used = strlen(options);
 
-	if (word[strspn(word, PLAIN)]) {
-		hf_error("\"%s\" has characters that " HF_LBHOST_OPTIONS_FILE " can't have", word);
+	if (argument[strspn(argument, UNQUOTED_CHARACTERS)]) {
+		hf_error("\"%s\" has characters that " HF_LBHOST_OPTIONS_FILE " can't have",
+			 argument);
 		return false;
 	}
-	if (used + strlen(word) + 2 > HF_LBHOST_OPTIONS_SIZE) {
+	if (used + strlen(argument) + 2 > HF_LBHOST_OPTIONS_SIZE) {
 		hf_error("too many options for " HF_LBHOST_OPTIONS_FILE "; use larger prefixes");
 		return false;
 	}
-	sprintf(options + used, "%s%s", used ? " " : "", word);
+	sprintf(options + used, "%s%s", used ? " " : "", argument);
 	return true;
 }
 
@@ -104,7 +106,7 @@ static int find_interfaces(struct hf_host_settings *s)
 	return -ENETUNREACH;
 }
 
-static int find_missing(const struct hf_host_settings *s)
+static int check_interfaces_exist(const struct hf_host_settings *s)
 {
 	for (uint32_t i = 0; i < s->interface_count; i++)
 		if (!if_nametoindex(s->interface[i])) {
@@ -120,11 +122,11 @@ static bool add_instance(char options[HF_LBHOST_OPTIONS_SIZE], const char *insta
 
 	memcpy(copy, options, sizeof(copy));
 	return strcmp(instance, HF_HOST_INSTANCE) == 0 || hf_lbhost_options_instance(copy) ||
-	       (add_word(options, "--instance") && add_word(options, instance));
+	       (append_argument(options, "--instance") && append_argument(options, instance));
 }
 
 static bool write_options(char options[HF_LBHOST_OPTIONS_SIZE], const struct hf_host_settings *s,
-			  char *const *arguments, bool names_interfaces)
+			  char *const *arguments, bool has_interface_option)
 {
 	if (s->cookie.key_file && s->cookie.key_file[0] != '/') {
 		hf_error("--cookie-key %s: the service needs the whole path", s->cookie.key_file);
@@ -132,16 +134,17 @@ static bool write_options(char options[HF_LBHOST_OPTIONS_SIZE], const struct hf_
 	}
 	for (; *arguments; arguments++)
 		if (strcmp(*arguments, "enable") != 0 && strcmp(*arguments, SET_UP) != 0 &&
-		    !add_word(options, *arguments))
+		    !append_argument(options, *arguments))
 			return false;
-	for (uint32_t i = 0; i < s->interface_count && !names_interfaces; i++)
-		if (!add_word(options, "--interface") || !add_word(options, s->interface[i]))
+	for (uint32_t i = 0; i < s->interface_count && !has_interface_option; i++)
+		if (!append_argument(options, "--interface") ||
+		    !append_argument(options, s->interface[i]))
 			return false;
-	return add_instance(options, s->instance) && add_word(options, SET_UP);
+	return add_instance(options, s->instance) && append_argument(options, SET_UP);
 }
 
 /* Reads the options that are in force. They are those of an enabled host, or none. */
-static int read_former(char options[HF_LBHOST_OPTIONS_SIZE])
+static int read_old_options(char options[HF_LBHOST_OPTIONS_SIZE])
 {
 	hf_lbhost_options_read(HF_LBHOST_OPTIONS_FILE, options);
 	if (!options[0] || strstr(options, SET_UP))
@@ -170,7 +173,7 @@ static int install(const char *step)
 	return system(command) == 0 ? 0 : -EIO;
 }
 
-static int end_service(const char *instance)
+static int stop_service(const char *instance)
 {
 	int err = run("systemctl disable --quiet --now lbhost");
 
@@ -181,13 +184,13 @@ static int end_service(const char *instance)
 }
 
 /* Has the service run with these options. If it does not, the former ones are in force again. */
-static int start_service(const char *options, const char *former, const char *instance)
+static int start_service(const char *options, const char *old_options, const char *instance)
 {
 	int err = hf_lbhost_options_write(HF_LBHOST_OPTIONS_FILE, options);
 
 	/* A node ends its own lbhost when it sees these options. */
-	for (int i = 0; i < NODE_WAIT_S && !former[0] && hf_preflight_is_locked("lbhost", instance);
-	     i++)
+	for (int i = 0;
+	     i < NODE_WAIT_S && !old_options[0] && hf_preflight_is_locked("lbhost", instance); i++)
 		sleep(1);
 	if (!err)
 		err = run("systemctl enable --quiet lbhost");
@@ -195,13 +198,13 @@ static int start_service(const char *options, const char *former, const char *in
 		err = run("systemctl restart lbhost");
 	if (!err)
 		return install("commit");
-	if (!former[0])
-		end_service(instance);
+	if (!old_options[0])
+		stop_service(instance);
 	install("undo");
-	if (former[0] && hf_lbhost_options_write(HF_LBHOST_OPTIONS_FILE, former) == 0)
+	if (old_options[0] && hf_lbhost_options_write(HF_LBHOST_OPTIONS_FILE, old_options) == 0)
 		run("systemctl restart lbhost");
-	hf_notice("%s", former[0] ? "the former options are in force again"
-				  : "nothing has changed: this host is not a backend");
+	hf_notice("%s", old_options[0] ? "the former options are in force again"
+				       : "nothing has changed: this host is not a backend");
 	return err;
 }
 
@@ -230,41 +233,41 @@ static void warn_of_resets(const struct hf_host_settings *s)
 
 static void show_hook(const struct hf_host_settings *s)
 {
-	struct hf_xdp_attempt trial = { .count = 0 };
+	struct hf_xdp_attempt attempt = { .count = 0 };
 
 	if (hf_xdp_is_owned_by(s->instance, s->interface[0]))
 		printf("lbhost works by %s XDP\n", s->uses_generic_xdp ? "generic" : "native");
 	else
 		printf("lbhost works from tc, because %s\n",
-		       hf_hooks_tc_reason(s, &trial)
+		       hf_hooks_tc_reason(s, &attempt)
 			       ?: "a driver refuses native XDP; see `journalctl -u lbhost`");
-	hf_xdp_attempt_close(&trial);
+	hf_xdp_attempt_close(&attempt);
 }
 
 int hf_host_enable(struct hf_host_settings *s, char *const *arguments)
 {
-	char options[HF_LBHOST_OPTIONS_SIZE] = "", former[HF_LBHOST_OPTIONS_SIZE];
-	bool names_interfaces = s->interface_count;
+	char options[HF_LBHOST_OPTIONS_SIZE] = "", old_options[HF_LBHOST_OPTIONS_SIZE];
+	bool has_interface_option = s->interface_count;
 	int err = hf_preflight_check_capabilities();
 
 	hf_preflight_unblock_signals();
 	if (!err)
-		err = read_former(former);
+		err = read_old_options(old_options);
 	if (!err)
-		err = names_interfaces ? find_missing(s) : find_interfaces(s);
+		err = has_interface_option ? check_interfaces_exist(s) : find_interfaces(s);
 	if (!err)
 		err = hf_setup_check(s);
-	if (!err && !write_options(options, s, arguments, names_interfaces))
+	if (!err && !write_options(options, s, arguments, has_interface_option))
 		err = -EINVAL;
 	if (err)
 		return err;
 	warn_of_resets(s);
 	err = install("add");
 	if (!err)
-		err = start_service(options, former, s->instance);
+		err = start_service(options, old_options, s->instance);
 	if (err)
 		return err;
-	hf_lbhost_options_print_removed(stdout, former, options);
+	hf_lbhost_options_print_removed(stdout, old_options, options);
 	show_hook(s);
 	hf_setup_show(stdout, s->instance);
 	warn_of_prefixes(s);
@@ -285,14 +288,14 @@ const char *hf_host_enabled_instance(void)
 
 int hf_host_disable(void)
 {
-	char former[HF_LBHOST_OPTIONS_SIZE];
+	char old_options[HF_LBHOST_OPTIONS_SIZE];
 	int err = hf_preflight_check_capabilities();
 
 	hf_preflight_unblock_signals();
 	if (!err)
-		err = read_former(former);
+		err = read_old_options(old_options);
 	if (!err && install("is-there") == 0)
-		err = end_service(hf_host_enabled_instance());
+		err = stop_service(hf_host_enabled_instance());
 	if (!err)
 		err = install("remove");
 	if (!err)

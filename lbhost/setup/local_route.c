@@ -20,7 +20,7 @@ static struct hf_prefix read_destination(const struct nlmsghdr *message)
 	return to;
 }
 
-bool hf_local_route_is_rival(const struct hf_prefix *vips, const struct nlmsghdr *message,
+bool hf_local_route_may_hide(const struct hf_prefix *vips, const struct nlmsghdr *message,
 			     struct hf_prefix *route)
 {
 	const struct rtmsg *rt = mnl_nlmsg_get_payload(message);
@@ -38,18 +38,18 @@ struct route_search {
 	bool is_found;
 };
 
-static int take_route(const struct nlmsghdr *message, void *data)
+static int match_hiding_route(const struct nlmsghdr *message, void *data)
 {
 	struct route_search *s = data;
 	struct hf_next_hop hop;
 
-	if (!s->is_found && hf_local_route_is_rival(s->vips, message, s->route))
+	if (!s->is_found && hf_local_route_may_hide(s->vips, message, s->route))
 		s->is_found =
 			hf_next_hop_find(&s->route->address, NULL, &hop) == 0 && !hop.is_local;
 	return MNL_CB_OK;
 }
 
-static int take_local_route(const struct nlmsghdr *message, void *data)
+static int match_local_route(const struct nlmsghdr *message, void *data)
 {
 	const struct rtmsg *rt = mnl_nlmsg_get_payload(message);
 	const struct hf_prefix route = read_destination(message);
@@ -59,26 +59,27 @@ static int take_local_route(const struct nlmsghdr *message, void *data)
 	return MNL_CB_OK;
 }
 
-static bool search_routes(struct route_search search, mnl_cb_t take)
+static bool search_routes(struct route_search search, mnl_cb_t callback)
 {
-	char room[256] __attribute__((aligned(8)));
-	struct nlmsghdr *question = mnl_nlmsg_put_header(room);
-	struct rtmsg *rt = mnl_nlmsg_put_extra_header(question, sizeof(*rt));
+	char buffer[256] __attribute__((aligned(8)));
+	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
+	struct rtmsg *rt = mnl_nlmsg_put_extra_header(request, sizeof(*rt));
 
-	question->nlmsg_type = RTM_GETROUTE;
-	question->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
+	request->nlmsg_type = RTM_GETROUTE;
+	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
 	rt->rtm_family = AF_INET;
 	if (search.vips->address.family == 4)
-		hf_netlink_request(NETLINK_ROUTE, question, take, &search);
+		hf_netlink_request(NETLINK_ROUTE, request, callback, &search);
 	return search.is_found;
 }
 
 bool hf_local_route_is_hidden(const struct hf_prefix *vips, struct hf_prefix *route)
 {
-	return search_routes((struct route_search){ .vips = vips, .route = route }, take_route);
+	return search_routes((struct route_search){ .vips = vips, .route = route },
+			     match_hiding_route);
 }
 
 bool hf_local_route_exists(const struct hf_prefix *vips)
 {
-	return search_routes((struct route_search){ .vips = vips }, take_local_route);
+	return search_routes((struct route_search){ .vips = vips }, match_local_route);
 }

@@ -19,7 +19,7 @@
  */
 
 /* Whether the kernel's message has a route that may do so. If so, its prefix goes to *route. */
-bool hf_local_route_is_rival(const struct hf_prefix *vips, const struct nlmsghdr *message,
+bool hf_local_route_may_hide(const struct hf_prefix *vips, const struct nlmsghdr *message,
 			     struct hf_prefix *route);
 /* Whether there is a route that does so, which goes to *route. */
 bool hf_local_route_is_hidden(const struct hf_prefix *vips, struct hf_prefix *route);

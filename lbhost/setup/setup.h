@@ -22,9 +22,9 @@ int hf_setup_omit_bad_vips(struct hf_host_settings *settings);
  * no longer have. Call it again when routes have changed, and every few seconds for sysctls: it
  * restores what somebody else has changed, and logs it. `has_rivals`: there may be new routes that
  * hide local ones (local_route.h). Returns 0 or a negative errno, logged. */
-int hf_setup_keep(const struct hf_host_settings *settings, bool has_rivals);
+int hf_setup_apply(const struct hf_host_settings *settings, bool has_hiding_routes);
 
-/* Lets services bind any address, until hf_setup_keep() has made the VIPs local. Returns 0 or a
+/* Lets services bind any address, until hf_setup_apply() has made the VIPs local. Returns 0 or a
  * negative errno, logged. */
 int hf_setup_early(const char *instance);
 

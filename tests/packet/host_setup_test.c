@@ -65,7 +65,7 @@ static void a_host_is_set_up_and_put_back(void **state)
 	(void)state;
 	set_vips("203.0.113.0/24", "2001:db8:cafe::/64");
 	assert_int_equal(hf_setup_check(&settings), 0);
-	assert_int_equal(hf_setup_keep(&settings, false), 0);
+	assert_int_equal(hf_setup_apply(&settings, false), 0);
 	expect_settings(1, 2, 2);
 	assert_true(is_local("203.0.113.10") && is_local("2001:db8:cafe::10"));
 
@@ -73,13 +73,13 @@ static void a_host_is_set_up_and_put_back(void **state)
 	assert_int_equal(system("ip route del local 203.0.113.0/24 dev lo && "
 				"echo 0 >/proc/sys/net/ipv4/conf/eth0/arp_ignore"),
 			 0);
-	assert_int_equal(hf_setup_keep(&settings, false), 0);
+	assert_int_equal(hf_setup_apply(&settings, false), 0);
 	expect_settings(1, 2, 2);
 	assert_true(is_local("203.0.113.10"));
 
 	/* Other VIPs: what is still wanted stays. */
 	set_vips("203.0.113.0/28", "2001:db8:cafe::/64");
-	assert_int_equal(hf_setup_keep(&settings, false), 0);
+	assert_int_equal(hf_setup_apply(&settings, false), 0);
 	assert_true(is_local("203.0.113.10") && is_local("2001:db8:cafe::10"));
 	assert_false(is_local("203.0.113.100"));
 
@@ -98,7 +98,7 @@ static void devices_on_top_keep_quiet_too(void **state)
 				"ip link set upper master br0"),
 			 0);
 	set_vips("203.0.113.10", "2001:db8:cafe::10");
-	assert_int_equal(hf_setup_keep(&settings, false), 0);
+	assert_int_equal(hf_setup_apply(&settings, false), 0);
 	assert_int_equal(hf_ipv4_sysctl_read("upper", "arp_ignore"), 1);
 	assert_int_equal(hf_ipv4_sysctl_read("br0", "arp_announce"), 2);
 	assert_int_equal(hf_ipv4_sysctl_read("far", "arp_ignore"), 0);
@@ -115,9 +115,9 @@ static void a_route_to_a_vip_hides_nothing(void **state)
 	(void)state;
 	assert_int_equal(system("ip route add 203.0.113.9/32 via 192.0.2.2"), 0);
 	set_vips("203.0.113.0/24", "2001:db8:cafe::/64");
-	assert_int_equal(hf_setup_keep(&settings, true), 0);
+	assert_int_equal(hf_setup_apply(&settings, true), 0);
 	assert_true(is_local("203.0.113.9") && is_local("203.0.113.10"));
-	assert_int_equal(hf_setup_keep(&settings, false), 0);
+	assert_int_equal(hf_setup_apply(&settings, false), 0);
 	assert_true(is_local("203.0.113.9"));
 	assert_int_equal(hf_setup_undo(INSTANCE), 0);
 	assert_false(is_local("203.0.113.9") || is_local("203.0.113.10"));
@@ -133,7 +133,7 @@ static void what_was_there_before_stays(void **state)
 				"echo 2 >/proc/sys/net/ipv4/conf/all/arp_announce"),
 			 0);
 	set_vips("203.0.113.10", "203.0.113.11");
-	assert_int_equal(hf_setup_keep(&settings, false), 0);
+	assert_int_equal(hf_setup_apply(&settings, false), 0);
 	assert_true(is_local("203.0.113.10") && is_local("203.0.113.11"));
 	assert_int_equal(hf_setup_undo(INSTANCE), 0);
 	assert_true(is_local("203.0.113.10") && !is_local("203.0.113.11"));

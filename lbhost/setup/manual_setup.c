@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbhost/setup/by_hand.h"
+#include "lbhost/setup/manual_setup.h"
 
 #include "lib/kernel/uppers.h"
 #include "lbhost/vips.h"
@@ -9,7 +9,7 @@
 #include "lib/kernel/next_hop.h"
 #include "lib/kernel/repairs.h"
 
-#define STRICT 1 /* rp_filter */
+#define RP_FILTER_STRICT 1 /* rp_filter */
 
 /* From ip-sysctl.rst: answer only for addresses of the interface that the request came by, and send
  * requests only from such addresses. */
@@ -23,28 +23,28 @@ bool hf_arp_is_quiet(const char *interface)
 }
 
 /* Whether to log it: it is missing, and was not before. */
-static bool is_newly_missing(const char *what, bool is_missing)
+static bool is_newly_missing(const char *name, bool is_missing)
 {
-	return hf_repair_record(what, is_missing ? HF_REPAIR_MISSING : HF_REPAIR_INTACT, hf_now());
+	return hf_repair_record(name, is_missing ? HF_REPAIR_MISSING : HF_REPAIR_INTACT, hf_now());
 }
 
 /* A prefix that was never local is not reported, because the host may have single addresses of
  * it. */
-static void watch_vips(const struct hf_prefix *vips, bool *was_here)
+static void check_vips(const struct hf_prefix *vips, bool *was_local)
 {
-	const struct hf_address one = hf_vips_sample(vips);
-	const bool is_here = hf_next_hop_is_local(&one), is_host = hf_prefix_is_host(vips);
+	const struct hf_address sample = hf_vips_sample(vips);
+	const bool is_local = hf_next_hop_is_local(&sample), is_host = hf_prefix_is_host(vips);
 	char text[HF_ADDRESS_TEXT];
 
-	*was_here |= is_here;
+	*was_local |= is_local;
 	hf_prefix_format(vips, text);
-	if (is_newly_missing(text, !is_here && (is_host || *was_here)))
+	if (is_newly_missing(text, !is_local && (is_host || *was_local)))
 		hf_warning("--vip names %s, which is not local on this host: clients get no "
 			   "answer; `ip %s %s dev lo`",
 			   text, is_host ? "address add" : "route add local", text);
 }
 
-static void watch_interface(const char *interface)
+static void check_interface(const char *interface)
 {
 	if (is_newly_missing(HF_FORMAT("arp_ignore and arp_announce of %s", interface),
 			     !hf_arp_is_quiet(interface)))
@@ -54,7 +54,7 @@ static void watch_interface(const char *interface)
 			"net.ipv4.conf.all.arp_ignore=%d net.ipv4.conf.all.arp_announce=%d`",
 			interface, ARP_IGNORE, ARP_ANNOUNCE);
 	if (is_newly_missing(HF_FORMAT("rp_filter of %s", interface),
-			     hf_ipv4_sysctl_read(interface, "rp_filter") == STRICT))
+			     hf_ipv4_sysctl_read(interface, "rp_filter") == RP_FILTER_STRICT))
 		hf_warning("interface %s has a strict rp_filter: clients whose answers leave by "
 			   "another interface get none; `sysctl -w net/ipv4/conf/%s/rp_filter=2`",
 			   interface, interface);
@@ -62,7 +62,7 @@ static void watch_interface(const char *interface)
 
 /* Warns only after the setting has been 2 once, because lbhost is started before cookies are
  * switched on. */
-static void watch_cookies(void)
+static void check_cookies(void)
 {
 	static bool was_on;
 	const bool is_on = hf_read_tcp_timestamps() == 2;
@@ -73,21 +73,21 @@ static void watch_cookies(void)
 			   "2; `sysctl -w net.ipv4.tcp_timestamps=2`");
 }
 
-void hf_by_hand_look(const struct hf_host_settings *s)
+void hf_manual_setup_check(const struct hf_host_settings *s)
 {
-	static bool was_here[HF_HOST_PREFIXES_MAX];
+	static bool was_local[HF_HOST_PREFIXES_MAX];
 
 	if (s->cookie.bits)
-		watch_cookies();
+		check_cookies();
 	if (s->sets_up)
 		return;
 	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP] && !s->vips_are_translated; i++)
-		watch_vips(&s->allowed[HF_HOST_VIP][i], &was_here[i]);
+		check_vips(&s->allowed[HF_HOST_VIP][i], &was_local[i]);
 	for (uint32_t i = 0; i < s->interface_count; i++) {
 		struct hf_upper_devices uppers;
 
 		hf_upper_devices_find(&uppers, s->interface[i]);
 		for (uint32_t k = 0; k < uppers.count; k++)
-			watch_interface(uppers.name[k]);
+			check_interface(uppers.name[k]);
 	}
 }

@@ -2,14 +2,14 @@
 /* Watches what an operator sets up by hand on a backend: the sysctl tcp_timestamps for --cookie
  * and, without --set-up, local VIPs and the interfaces' ARP and rp_filter settings. lbhost doesn't
  * change these, but warns when one is lost. */
-#ifndef HF_LBHOST_BY_HAND_H
-#define HF_LBHOST_BY_HAND_H
+#ifndef HF_LBHOST_SETUP_MANUAL_SETUP_H
+#define HF_LBHOST_SETUP_MANUAL_SETUP_H
 
 #include "lbhost/dataplane/dataplane.h"
 
 /* Logs what has gone missing since the last call, with the command that restores it. Call this when
  * addresses or routes have changed, and every few seconds for sysctls. */
-void hf_by_hand_look(const struct hf_host_settings *settings);
+void hf_manual_setup_check(const struct hf_host_settings *settings);
 
 /* Whether the interface uses only its own addresses in ARP. By default, Linux answers requests for
  * any of its addresses on any interface. That includes VIPs on the loopback device: neighbours
