@@ -24,5 +24,5 @@ target_link_libraries(bench_fill PRIVATE holdfast_bpf)
 add_executable(bench_cookie cookie.c rounds.c)
 target_link_libraries(bench_cookie PRIVATE host PkgConfig::CMOCKA)
 
-add_executable(bench_backend backend.c rounds.c ${PROJECT_SOURCE_DIR}/lbhost/lists/sockets.c ${PROJECT_SOURCE_DIR}/lbhost/lists/translations.c)
+add_executable(bench_backend backend.c rounds.c ${PROJECT_SOURCE_DIR}/lbhost/lists/sockets.c ${PROJECT_SOURCE_DIR}/lbhost/lists/nat_connections.c)
 target_link_libraries(bench_backend PRIVATE host PkgConfig::CMOCKA PkgConfig::MNL)

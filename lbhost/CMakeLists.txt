@@ -27,13 +27,13 @@ add_executable(lbhost
     lists/close_events.c
     lists/list_server.c
     lists/sockets.c
-    lists/translations.c
+    lists/nat_connections.c
     main.c
     report/baseline.c
     report/queues.c
     report/reporter.c
     report/results.c
-    setup/by_hand.c
+    setup/manual_setup.c
     setup/enable.c
     setup/local_route.c
     setup/setup.c

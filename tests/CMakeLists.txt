@@ -74,7 +74,7 @@ hf_test(unit host_doctor holdfast_next_hop PkgConfig::JANSSON)
 target_sources(host_doctor_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/doctor/listeners.c ${PROJECT_SOURCE_DIR}/lbhost/doctor/ruleset.c
                ${PROJECT_SOURCE_DIR}/lbhost/vips.c)
 hf_test(unit translations holdfast)
-target_sources(translations_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/lists/translations.c)
+target_sources(translations_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/lists/nat_connections.c)
 hf_test(unit options_file holdfast)
 hf_test(unit preflight holdfast_bpf)
 hf_test(unit rounds)
@@ -258,7 +258,7 @@ target_link_libraries(sim_health PRIVATE sim lbnode_health_core)
 add_library(flow_world OBJECT sim/flows/backends.c sim/flows/clients.c sim/flows/gossip.c sim/flows/kernel.c
             sim/flows/network.c sim/flows/nodes.c sim/flows/trace.c sim/flows/verdict.c sim/flows/world.c
             sim/flows/boards.c sim/flows/conntrack.c sim/flows/excuses.c sim/flows/faults.c sim/flows/xdp.c
-            ${PROJECT_SOURCE_DIR}/lbhost/lists/translations.c)
+            ${PROJECT_SOURCE_DIR}/lbhost/lists/nat_connections.c)
 target_link_libraries(flow_world PUBLIC sim frame lbnode_flows m -Wl,--wrap=hf_now)
 add_executable(sim_flows sim/flows/main.c)
 target_link_libraries(sim_flows PRIVATE flow_world)
@@ -436,10 +436,10 @@ target_sources(host_setup_test PRIVATE
                ${PROJECT_SOURCE_DIR}/lbhost/setup/local_route.c ${PROJECT_SOURCE_DIR}/lbhost/setup/setup.c
                ${PROJECT_SOURCE_DIR}/lbhost/vips.c)
 hf_test(packet host_sockets host PkgConfig::MNL)
-target_sources(host_sockets_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/lists/sockets.c ${PROJECT_SOURCE_DIR}/lbhost/lists/translations.c)
+target_sources(host_sockets_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/lists/sockets.c ${PROJECT_SOURCE_DIR}/lbhost/lists/nat_connections.c)
 hf_test(packet host_table host seed PkgConfig::MNL)
 target_sources(host_table_test PRIVATE packet/container.c ${PROJECT_SOURCE_DIR}/lbhost/lists/close_events.c
-               ${PROJECT_SOURCE_DIR}/lbhost/lists/sockets.c ${PROJECT_SOURCE_DIR}/lbhost/lists/translations.c)
+               ${PROJECT_SOURCE_DIR}/lbhost/lists/sockets.c ${PROJECT_SOURCE_DIR}/lbhost/lists/nat_connections.c)
 hf_test(packet cookie host verdict)
 hf_test(packet settled host verdict samples lbnode_homes_core lbnode_dataplane)
 hf_test(packet fragment_search host verdict lbnode_flows_core)

@@ -2,7 +2,7 @@
 /*
  * Reports the ends of connections to the agent, on hosts with NAT. An entry of connection tracking
  * may vanish soon after its connection has ended, or while that lives, and only these packets show
- * which (lbhost/lists/translations.h).
+ * which (lbhost/lists/nat_connections.h).
  */
 #ifndef HF_LBHOST_BPF_CLOSE_EVENTS_H
 #define HF_LBHOST_BPF_CLOSE_EVENTS_H

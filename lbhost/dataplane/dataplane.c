@@ -162,7 +162,7 @@ static int load_host(struct hf_host *host, struct hf_xdp_attempt *attempt)
 		return err;
 	if (tc_reason && !host->settings->avoids_xdp)
 		hf_notice("%s, so lbhost works from tc alone", tc_reason);
-	if (!hf_conntrack_is_there() || load_programs(host, &cookie, is_in_tc, true)) {
+	if (!hf_conntrack_is_available() || load_programs(host, &cookie, is_in_tc, true)) {
 		err = load_programs(host, &cookie, is_in_tc, false);
 		if (!err)
 			hf_notice("connections behind NAT get pins: lbhost needs the module "

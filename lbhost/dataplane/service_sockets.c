@@ -30,10 +30,10 @@ static bool take_listener(void *context, const struct hf_socket *socket)
 {
 	struct listener_search *s = context;
 	const struct hf_address wanted = hf_address_of_key(&s->place->address);
-	int rank = hf_address_equal(&socket->own, &wanted) ? 3 : 0;
+	int rank = hf_address_equal(&socket->local, &wanted) ? 3 : 0;
 
-	if (hf_vips_is_any(&socket->own))
-		rank = socket->own.family == wanted.family ? 2 : socket->own.family == 6;
+	if (hf_vips_is_any(&socket->local))
+		rank = socket->local.family == wanted.family ? 2 : socket->local.family == 6;
 	if (socket->port == ntohs(s->place->port) && rank > s->rank) {
 		s->rank = rank;
 		s->inode = socket->inode;

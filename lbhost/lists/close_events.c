@@ -53,7 +53,7 @@ void hf_close_events_read(struct hf_close_events *e)
 		ring_buffer__consume(e->ring);
 }
 
-void hf_close_events_apply(struct hf_close_events *e, struct hf_translations *nat)
+void hf_close_events_apply(struct hf_close_events *e, struct hf_nat_table *nat)
 {
 	hf_close_events_read(e);
 	for (const struct hf_host_close_event *event = e->pending; e->count; event++, e->count--) {
@@ -63,7 +63,7 @@ void hf_close_events_apply(struct hf_close_events *e, struct hf_translations *na
 
 		memcpy(flow.source, event->client, sizeof(flow.source));
 		memcpy(flow.destination, event->server, sizeof(flow.destination));
-		hf_translations_note_end(nat, &flow);
+		hf_nat_table_mark_closed(nat, &flow);
 	}
 	free(e->pending);
 	e->pending = NULL;

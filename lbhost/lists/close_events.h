@@ -5,7 +5,7 @@
 #define HF_LBHOST_LISTS_CLOSE_EVENTS_H
 
 #include "lbhost/bpf/types.h"
-#include "lbhost/lists/translations.h"
+#include "lbhost/lists/nat_connections.h"
 
 /* It must stay in its place while it is open. */
 struct hf_close_events {
@@ -22,6 +22,6 @@ void hf_close_events_close(struct hf_close_events *events);
 /* Empties the ring. */
 void hf_close_events_read(struct hf_close_events *events);
 /* Does the same, and then passes all ends on. No other thread may be using `translations`. */
-void hf_close_events_apply(struct hf_close_events *events, struct hf_translations *nat);
+void hf_close_events_apply(struct hf_close_events *events, struct hf_nat_table *nat);
 
 #endif

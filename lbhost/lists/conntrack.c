@@ -13,12 +13,12 @@
 #define TIMEOUTS "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_"
 
 struct conntrack_dump {
-	hf_socket_take take;
+	hf_socket_visitor visit;
 	void *context;
 	uint32_t established_s, unacknowledged_s; /* timeouts */
 };
 
-static const struct nlattr *find_among(const void *first, const void *end, uint16_t type)
+static const struct nlattr *find_attribute(const void *first, const void *end, uint16_t type)
 {
 	for (const struct nlattr *a = first; mnl_attr_ok(a, (int)(end - (const void *)a));
 	     a = mnl_attr_next(a))
@@ -27,10 +27,10 @@ static const struct nlattr *find_among(const void *first, const void *end, uint1
 	return NULL;
 }
 
-static const struct nlattr *find_top(const struct nlmsghdr *message, uint16_t type)
+static const struct nlattr *find_top_level(const struct nlmsghdr *message, uint16_t type)
 {
-	return find_among(mnl_nlmsg_get_payload_offset(message, sizeof(struct nfgenmsg)),
-			  mnl_nlmsg_get_payload_tail(message), type);
+	return find_attribute(mnl_nlmsg_get_payload_offset(message, sizeof(struct nfgenmsg)),
+			      mnl_nlmsg_get_payload_tail(message), type);
 }
 
 /* `nest` may be NULL. */
@@ -38,7 +38,7 @@ static const struct nlattr *find_nested(const struct nlattr *nest, uint16_t type
 {
 	const void *first = nest ? mnl_attr_get_payload(nest) : NULL;
 
-	return first ? find_among(first, first + mnl_attr_get_payload_len(nest), type) : NULL;
+	return first ? find_attribute(first, first + mnl_attr_get_payload_len(nest), type) : NULL;
 }
 
 /* In network order, of any size. 0 if `attribute` is NULL. */
@@ -64,24 +64,25 @@ static struct hf_address read_tuple_address(const struct nlattr *addresses, uint
 }
 
 /* Each packet starts the timeout again, a shorter one while data are not acknowledged. */
-static uint32_t guess_idle_ms(const struct conntrack_dump *dump, uint8_t state, uint32_t left_s)
+static uint32_t estimate_idle_ms(const struct conntrack_dump *dump, uint8_t state,
+				 uint32_t remaining_s)
 {
-	const uint32_t whole_s =
-		left_s > dump->unacknowledged_s ? dump->established_s : dump->unacknowledged_s;
+	const uint32_t timeout_s =
+		remaining_s > dump->unacknowledged_s ? dump->established_s : dump->unacknowledged_s;
 
 	if (state != TCP_CONNTRACK_ESTABLISHED)
 		return state == TCP_CONNTRACK_SYN_RECV ? 0 : HF_CLOSED_IDLE_MS;
-	if (whole_s <= left_s)
+	if (timeout_s <= remaining_s)
 		return 0;
-	return whole_s - left_s < INT32_MAX / 1000 ? (whole_s - left_s - 1) * 1000 : INT32_MAX;
+	return timeout_s - remaining_s < INT32_MAX / 1000 ? (timeout_s - remaining_s - 1) * 1000
+							  : INT32_MAX;
 }
 
-static enum hf_translation_state classify_entry(const struct hf_tracked *tracked)
+static enum hf_nat_state classify_entry(const struct hf_tracked *ct)
 {
-	if (tracked->state != TCP_CONNTRACK_ESTABLISHED)
-		return HF_TRANSLATION_OTHER;
-	return hf_awaits_acknowledgement(tracked) ? HF_TRANSLATION_UNACKNOWLEDGED
-						  : HF_TRANSLATION_ESTABLISHED;
+	if (ct->state != TCP_CONNTRACK_ESTABLISHED)
+		return HF_NAT_OTHER;
+	return hf_awaits_acknowledgement(ct) ? HF_NAT_UNACKNOWLEDGED : HF_NAT_ESTABLISHED;
 }
 
 /* The first byte of a struct nf_ct_tcp_flags. */
@@ -91,12 +92,12 @@ static uint8_t read_side_flags(const struct nlattr *tcp, uint16_t type)
 }
 
 /* Lacks the numbers. A connection in a flow table is reported without its state and timeout. */
-static struct hf_tracked read_tracked(const struct nlmsghdr *message, const struct nlattr *tcp)
+static struct hf_tracked read_ct_state(const struct nlmsghdr *message, const struct nlattr *tcp)
 {
 	return (struct hf_tracked){
 		.client.flags = read_side_flags(tcp, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL),
 		.server.flags = read_side_flags(tcp, CTA_PROTOINFO_TCP_FLAGS_REPLY),
-		.status = read_big_endian(find_top(message, CTA_STATUS)),
+		.status = read_big_endian(find_top_level(message, CTA_STATUS)),
 		.state = tcp ? read_big_endian(find_nested(tcp, CTA_PROTOINFO_TCP_STATE))
 			     : TCP_CONNTRACK_ESTABLISHED,
 	};
@@ -104,60 +105,62 @@ static struct hf_tracked read_tracked(const struct nlmsghdr *message, const stru
 
 static void read_addresses(const struct nlmsghdr *message, struct hf_socket *c)
 {
-	const struct nlattr *request = find_top(message, CTA_TUPLE_ORIG);
-	const struct nlattr *reply = find_top(message, CTA_TUPLE_REPLY);
+	const struct nlattr *request = find_top_level(message, CTA_TUPLE_ORIG);
+	const struct nlattr *reply = find_top_level(message, CTA_TUPLE_REPLY);
 	const struct nlattr *addresses = find_nested(request, CTA_TUPLE_IP);
 	const struct nlattr *ports = find_nested(request, CTA_TUPLE_PROTO);
 
 	c->peer = read_tuple_address(addresses, CTA_IP_V4_SRC, CTA_IP_V6_SRC);
-	c->own = read_tuple_address(addresses, CTA_IP_V4_DST, CTA_IP_V6_DST);
+	c->local = read_tuple_address(addresses, CTA_IP_V4_DST, CTA_IP_V6_DST);
 	c->peer_port = read_big_endian(find_nested(ports, CTA_PROTO_SRC_PORT));
 	c->port = read_big_endian(find_nested(ports, CTA_PROTO_DST_PORT));
-	c->translated.server =
+	c->nat.server =
 		read_tuple_address(find_nested(reply, CTA_TUPLE_IP), CTA_IP_V4_SRC, CTA_IP_V6_SRC);
-	c->translated.server_port = read_big_endian(
+	c->nat.server_port = read_big_endian(
 		find_nested(find_nested(reply, CTA_TUPLE_PROTO), CTA_PROTO_SRC_PORT));
 }
 
-static int take_tracked(const struct nlmsghdr *message, void *context)
+static int parse_conntrack_entry(const struct nlmsghdr *message, void *context)
 {
 	const struct conntrack_dump *dump = context;
 	const struct nlattr *ports =
-		find_nested(find_top(message, CTA_TUPLE_ORIG), CTA_TUPLE_PROTO);
-	const struct nlattr *tcp = find_nested(find_top(message, CTA_PROTOINFO), CTA_PROTOINFO_TCP);
-	const uint32_t left_s = tcp ? read_big_endian(find_top(message, CTA_TIMEOUT)) : UINT32_MAX;
-	const struct hf_tracked tracked = read_tracked(message, tcp);
+		find_nested(find_top_level(message, CTA_TUPLE_ORIG), CTA_TUPLE_PROTO);
+	const struct nlattr *tcp =
+		find_nested(find_top_level(message, CTA_PROTOINFO), CTA_PROTOINFO_TCP);
+	const uint32_t remaining_s =
+		tcp ? read_big_endian(find_top_level(message, CTA_TIMEOUT)) : UINT32_MAX;
+	const struct hf_tracked ct = read_ct_state(message, tcp);
 	struct hf_socket c = {
-		.is_unlisted = !hf_is_listed_phase(hf_tracked_phase(&tracked)),
-		.translated.state = classify_entry(&tracked),
-		.idle_ms = guess_idle_ms(dump, tracked.state, left_s),
+		.is_unlisted = !hf_is_listed_phase(hf_tracked_phase(&ct)),
+		.nat.state = classify_entry(&ct),
+		.idle_ms = estimate_idle_ms(dump, ct.state, remaining_s),
 	};
 
-	if (read_big_endian(find_nested(ports, CTA_PROTO_NUM)) != IPPROTO_TCP || !dump->take)
+	if (read_big_endian(find_nested(ports, CTA_PROTO_NUM)) != IPPROTO_TCP || !dump->visit)
 		return MNL_CB_OK;
 	read_addresses(message, &c);
 	/* As hf_is_translated() in bpf/conntrack.h. */
-	if (!(tracked.status & IPS_DST_NAT) && hf_address_equal(&c.translated.server, &c.own))
+	if (!(ct.status & IPS_DST_NAT) && hf_address_equal(&c.nat.server, &c.local))
 		return MNL_CB_OK;
-	return dump->take(dump->context, &c) ? MNL_CB_OK : MNL_CB_ERROR;
+	return dump->visit(dump->context, &c) ? MNL_CB_OK : MNL_CB_ERROR;
 }
 
-int hf_conntrack_list(hf_socket_take take, void *context)
+int hf_conntrack_list(hf_socket_visitor visit, void *context)
 {
-	struct conntrack_dump dump = { take, context, hf_sysctl_read(TIMEOUTS "established", 0),
+	struct conntrack_dump dump = { visit, context, hf_sysctl_read(TIMEOUTS "established", 0),
 				       hf_sysctl_read(TIMEOUTS "unacknowledged", 0) };
-	char room[256] __attribute__((aligned(8)));
-	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
+	char buffer[256] __attribute__((aligned(8)));
+	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
 
 	request->nlmsg_type = NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET;
 	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
 	mnl_nlmsg_put_extra_header(request, sizeof(struct nfgenmsg));
 	if (!hf_sysctl_read("/proc/sys/net/ipv4/vs/conntrack", 0))
 		mnl_attr_put_u32(request, CTA_STATUS, htonl(IPS_DST_NAT));
-	return hf_netlink_request(NETLINK_NETFILTER, request, take_tracked, &dump);
+	return hf_netlink_request(NETLINK_NETFILTER, request, parse_conntrack_entry, &dump);
 }
 
-bool hf_conntrack_is_there(void)
+bool hf_conntrack_is_available(void)
 {
 	return hf_conntrack_list(NULL, NULL) == 0;
 }

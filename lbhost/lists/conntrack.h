@@ -11,9 +11,9 @@
 
 /* As hf_sockets_each_at_vips(), closed ones included. Each has the addresses and ports that its
  * client sees, and `idle_ms`. */
-int hf_conntrack_list(hf_socket_take take, void *context);
+int hf_conntrack_list(hf_socket_visitor visit, void *context);
 
 /* Whether they can be listed. This has the kernel load its modules for that. */
-bool hf_conntrack_is_there(void);
+bool hf_conntrack_is_available(void);
 
 #endif

@@ -13,14 +13,14 @@
 #include "lib/base/log.h"
 #include "lib/net/sockaddr.h"
 
-#define REQUESTS_MAX 256 /* 64 nodes, each by two kinds of tunnel over two families */
-#define PEER_MAX     16	 /* of one address */
-#define REQUEST_MS   30000
+#define REQUESTS_MAX	      256 /* 64 nodes, each by two kinds of tunnel over two families */
+#define REQUESTS_PER_PEER_MAX 16  /* of one address */
+#define REQUEST_TIMEOUT_MS    30000
 
 struct shared_list {
 	uv_buf_t connections;
-	struct hf_ms began;
-	uint32_t users, cost_ms;
+	struct hf_ms started_at;
+	uint32_t references, cost_ms;
 	int err;
 };
 
@@ -31,16 +31,16 @@ struct list_request {
 	struct hf_address peer;
 	uint8_t bytes[HF_CONN_LIST_REQUEST_SIZE + HF_REPORT_REQUESTED_MAX * HF_REPORT_KEY_SIZE];
 	size_t used, size;
-	struct hf_conn_list_request asks;
-	struct hf_ms came, oldest; /* its list must have been begun after `oldest` */
-	struct shared_list *list;  /* that is being sent */
-	uv_buf_t head;		   /* its age, and the services; or a report */
+	struct hf_conn_list_request parsed;
+	struct hf_ms accepted_at, min_started_at; /* its list must have been begun after `oldest` */
+	struct shared_list *list;		  /* that is being sent */
+	uv_buf_t head;				  /* its age, and the services; or a report */
 	LIST_ENTRY(list_request) link;
 };
 
 static void release_list(struct shared_list *list)
 {
-	if (!list || --list->users)
+	if (!list || --list->references)
 		return;
 	free(list->connections.base);
 	free(list);
@@ -71,9 +71,10 @@ static void on_list_sent(uv_write_t *write, int status)
 /* False: there is no memory. */
 static bool write_head(struct list_request *r)
 {
-	const struct hf_conn_list_entry age = { .kind = HF_CONN_ENTRY_AGE,
-						.value = r->list ? hf_now().ms - r->list->began.ms
-								 : 0 };
+	const struct hf_conn_list_entry age = {
+		.kind = HF_CONN_ENTRY_AGE,
+		.value = r->list ? hf_now().ms - r->list->started_at.ms : 0
+	};
 	FILE *out = open_memstream(&r->head.base, &r->head.len);
 	uint8_t bytes[HF_CONN_LIST_ENTRY_SIZE];
 	bool has_failed;
@@ -81,7 +82,7 @@ static bool write_head(struct list_request *r)
 	if (!out)
 		return false;
 	fwrite(bytes, hf_conn_list_write_entry(bytes, &age), 1, out);
-	if (r->list && r->asks.wants_cost) {
+	if (r->list && r->parsed.wants_cost) {
 		const struct hf_conn_list_entry cost = { .kind = HF_CONN_ENTRY_COST,
 							 .value = r->list->cost_ms };
 
@@ -101,7 +102,7 @@ static void send_list(struct list_request *r, struct shared_list *list)
 
 	r->list = list;
 	if (list)
-		list->users++;
+		list->references++;
 	is_ready = (!list || !list->err) && write_head(r);
 	parts[0] = r->head;
 	parts[1] = list ? list->connections : parts[1];
@@ -111,7 +112,7 @@ static void send_list(struct list_request *r, struct shared_list *list)
 
 static void serve_requests(struct hf_list_server *s);
 
-static void on_pause_over(uv_timer_t *timer)
+static void on_pause_timer(uv_timer_t *timer)
 {
 	serve_requests(timer->data);
 }
@@ -143,7 +144,7 @@ static void on_list_made(uv_work_t *work, int status)
 	(void)status;
 	s->next = NULL;
 	if (!s->port) {
-		hf_translations_clear(&s->nat);
+		hf_nat_table_clear(&s->nat);
 		release_list(list);
 		return;
 	}
@@ -157,37 +158,37 @@ static void on_list_made(uv_work_t *work, int status)
 		s->host->bpf->bss->has_nat_connections = true;
 	release_list(s->latest);
 	s->latest = list;
-	uv_timer_start(&s->pause, on_pause_over, hf_now().ms - list->began.ms + 1, 0);
+	uv_timer_start(&s->pause_timer, on_pause_timer, hf_now().ms - list->started_at.ms + 1, 0);
 	serve_requests(s);
 }
 
-static void begin_list(struct hf_list_server *s)
+static void start_list(struct hf_list_server *s)
 {
-	if (s->next || uv_is_active((uv_handle_t *)&s->pause))
+	if (s->next || uv_is_active((uv_handle_t *)&s->pause_timer))
 		return;
 	s->next = malloc(sizeof(*s->next));
 	if (!s->next)
 		return;
-	*s->next = (struct shared_list){ .began = hf_now(), .users = 1 };
-	hf_close_events_apply(&s->ends, &s->nat);
+	*s->next = (struct shared_list){ .started_at = hf_now(), .references = 1 };
+	hf_close_events_apply(&s->close_events, &s->nat);
 	uv_queue_work(s->listener.loop, &s->work, make_list, on_list_made);
 }
 
-static void on_ends_readable(uv_poll_t *poll, int status, int events)
+static void on_close_events(uv_poll_t *poll, int status, int events)
 {
 	struct hf_list_server *s = poll->data;
 
 	(void)status;
 	(void)events;
 	if (s->next)
-		hf_close_events_read(&s->ends);
+		hf_close_events_read(&s->close_events);
 	else
-		hf_close_events_apply(&s->ends, &s->nat);
+		hf_close_events_apply(&s->close_events, &s->nat);
 }
 
-static void follow_ends(struct hf_list_server *s, uv_loop_t *loop)
+static void watch_close_events(struct hf_list_server *s, uv_loop_t *loop)
 {
-	const int fd = hf_close_events_open(&s->ends, bpf_map__fd(s->host->bpf->maps.ends));
+	const int fd = hf_close_events_open(&s->close_events, bpf_map__fd(s->host->bpf->maps.ends));
 
 	if (fd < 0) {
 		hf_warning(
@@ -196,9 +197,9 @@ static void follow_ends(struct hf_list_server *s, uv_loop_t *loop)
 			strerror(-fd));
 		return;
 	}
-	uv_poll_init(loop, &s->ends_poll, fd);
-	s->ends_poll.data = s;
-	uv_poll_start(&s->ends_poll, UV_READABLE, on_ends_readable);
+	uv_poll_init(loop, &s->close_poll, fd);
+	s->close_poll.data = s;
+	uv_poll_start(&s->close_poll, UV_READABLE, on_close_events);
 }
 
 static void serve_requests(struct hf_list_server *s)
@@ -206,58 +207,58 @@ static void serve_requests(struct hf_list_server *s)
 	for (struct list_request *r = LIST_FIRST(&s->requests); r; r = LIST_NEXT(r, link)) {
 		if (r->used < r->size || r->list || r->head.base || uv_is_closing((uv_handle_t *)r))
 			continue;
-		if (r->asks.only_services)
+		if (r->parsed.only_services)
 			send_list(r, NULL);
-		else if (s->latest && s->latest->began.ms >= r->oldest.ms)
+		else if (s->latest && s->latest->started_at.ms >= r->min_started_at.ms)
 			send_list(r, s->latest);
 		else
-			begin_list(s);
+			start_list(s);
 	}
 }
 
-static void give_request_room(uv_handle_t *handle, size_t suggested, uv_buf_t *room)
+static void on_alloc_buffer(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer)
 {
 	struct list_request *r = (struct list_request *)handle;
 
 	(void)suggested;
-	*room = uv_buf_init((char *)r->bytes + r->used, r->size - r->used);
+	*buffer = uv_buf_init((char *)r->bytes + r->used, r->size - r->used);
 }
 
 static void send_report(struct list_request *r)
 {
-	struct hf_report_key asked[HF_REPORT_REQUESTED_MAX];
+	struct hf_report_key keys[HF_REPORT_REQUESTED_MAX];
 	bool is_ready = r->server->reporter && (r->head.base = malloc(HF_REPORT_SIZE_MAX));
 	uv_buf_t report = r->head;
 
-	for (size_t i = 0; i < r->asks.service_count; i++)
+	for (size_t i = 0; i < r->parsed.service_count; i++)
 		is_ready &= hf_report_key_read(
-			r->bytes + HF_CONN_LIST_REQUEST_SIZE + i * HF_REPORT_KEY_SIZE, &asked[i]);
+			r->bytes + HF_CONN_LIST_REQUEST_SIZE + i * HF_REPORT_KEY_SIZE, &keys[i]);
 	if (is_ready)
-		report.len = hf_reporter_write(r->server->reporter, asked, &r->asks,
+		report.len = hf_reporter_write(r->server->reporter, keys, &r->parsed,
 					       (uint8_t *)report.base);
 	if (!is_ready || uv_write(&r->write, (uv_stream_t *)r, &report, 1, on_list_sent))
 		close_request(r);
 }
 
-static void on_request_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *room)
+static void on_request_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 {
 	struct list_request *r = (struct list_request *)stream;
 
-	(void)room;
+	(void)buffer;
 	if (got >= 0 && (r->used += got) < r->size)
 		return;
-	if (got < 0 || !hf_conn_list_read_request(r->bytes, &r->asks) ||
-	    !hf_host_is_ticket_valid(r->server->host, &r->asks) ||
-	    r->asks.service_count > HF_REPORT_REQUESTED_MAX) {
+	if (got < 0 || !hf_conn_list_read_request(r->bytes, &r->parsed) ||
+	    !hf_host_is_ticket_valid(r->server->host, &r->parsed) ||
+	    r->parsed.service_count > HF_REPORT_REQUESTED_MAX) {
 		close_request(r);
 		return;
 	}
-	r->size = HF_CONN_LIST_REQUEST_SIZE + (size_t)r->asks.service_count * HF_REPORT_KEY_SIZE;
+	r->size = HF_CONN_LIST_REQUEST_SIZE + (size_t)r->parsed.service_count * HF_REPORT_KEY_SIZE;
 	if (r->used < r->size)
 		return;
 	uv_read_stop(stream);
-	r->oldest = HF_MS(hf_now().ms - r->asks.max_age.ms);
-	if (r->asks.wants_report)
+	r->min_started_at = HF_MS(hf_now().ms - r->parsed.max_age.ms);
+	if (r->parsed.wants_report)
 		send_report(r);
 	else
 		serve_requests(r->server);
@@ -295,7 +296,7 @@ static void limit_requests(struct hf_list_server *s, const struct hf_address *pe
 		close_request(oldest);
 }
 
-static void on_node_came(uv_stream_t *listener, int status)
+static void on_connection(uv_stream_t *listener, int status)
 {
 	struct hf_list_server *s = listener->data;
 	struct list_request *r = status ? NULL : calloc(1, sizeof(*r));
@@ -303,16 +304,16 @@ static void on_node_came(uv_stream_t *listener, int status)
 	if (!r)
 		return;
 	r->server = s;
-	r->came = hf_now();
+	r->accepted_at = hf_now();
 	r->size = HF_CONN_LIST_REQUEST_SIZE;
 	LIST_INSERT_HEAD(&s->requests, r, link);
 	uv_tcp_init(listener->loop, &r->tcp);
 	if (uv_accept(listener, (uv_stream_t *)r) || !is_from_node(r) ||
-	    uv_read_start((uv_stream_t *)r, give_request_room, on_request_read)) {
+	    uv_read_start((uv_stream_t *)r, on_alloc_buffer, on_request_read)) {
 		close_request(r);
 		return;
 	}
-	limit_requests(s, &r->peer, PEER_MAX);
+	limit_requests(s, &r->peer, REQUESTS_PER_PEER_MAX);
 	limit_requests(s, NULL, REQUESTS_MAX);
 }
 
@@ -358,13 +359,13 @@ void hf_list_server_start(struct hf_list_server *s, uv_loop_t *loop, struct hf_h
 
 	s->host = host;
 	uv_random(NULL, NULL, &s->nat.seed, sizeof(s->nat.seed), 0, NULL);
-	follow_ends(s, loop);
+	watch_close_events(s, loop);
 	uv_tcp_init(loop, &s->listener);
-	uv_timer_init(loop, &s->pause);
-	s->listener.data = s->pause.data = s->work.data = s;
+	uv_timer_init(loop, &s->pause_timer);
+	s->listener.data = s->pause_timer.data = s->work.data = s;
 	err = fd < 0 ? fd : uv_tcp_open(&s->listener, fd);
 	if (!err)
-		err = uv_listen((uv_stream_t *)&s->listener, REQUESTS_MAX, on_node_came);
+		err = uv_listen((uv_stream_t *)&s->listener, REQUESTS_MAX, on_connection);
 	if (!err)
 		err = hf_host_set_list_socket(host, fd);
 	if (err)
@@ -381,7 +382,7 @@ void hf_list_server_start(struct hf_list_server *s, uv_loop_t *loop, struct hf_h
 void hf_list_server_expire(struct hf_list_server *s)
 {
 	for (struct list_request *r = LIST_FIRST(&s->requests); r; r = LIST_NEXT(r, link))
-		if (hf_now().ms - r->came.ms > REQUEST_MS)
+		if (hf_now().ms - r->accepted_at.ms > REQUEST_TIMEOUT_MS)
 			close_request(r);
 }
 
@@ -391,9 +392,9 @@ void hf_list_server_stop(struct hf_list_server *s)
 	for (struct list_request *r = LIST_FIRST(&s->requests); r; r = LIST_NEXT(r, link))
 		close_request(r);
 	release_list(s->latest);
-	if (s->ends.ring)
-		uv_close((uv_handle_t *)&s->ends_poll, NULL);
-	hf_close_events_close(&s->ends);
+	if (s->close_events.ring)
+		uv_close((uv_handle_t *)&s->close_poll, NULL);
+	hf_close_events_close(&s->close_events);
 	if (!s->next)
-		hf_translations_clear(&s->nat);
+		hf_nat_table_clear(&s->nat);
 }

@@ -15,7 +15,7 @@
 
 #include "lbhost/dataplane/dataplane.h"
 #include "lbhost/lists/close_events.h"
-#include "lbhost/lists/translations.h"
+#include "lbhost/lists/nat_connections.h"
 #include "lbhost/report/reporter.h"
 #include "lib/base/time.h"
 
@@ -26,12 +26,12 @@ struct hf_list_server {
 	/* The rest is list_server.c's own. */
 	const struct hf_host *host;
 	uv_tcp_t listener;
-	uv_timer_t pause;
+	uv_timer_t pause_timer;
 	uv_work_t work;
 	struct shared_list *latest, *next; /* `next` is being made */
-	struct hf_translations nat;	   /* used by the thread that makes it */
-	struct hf_close_events ends;
-	uv_poll_t ends_poll;
+	struct hf_nat_table nat;	   /* used by the thread that makes it */
+	struct hf_close_events close_events;
+	uv_poll_t close_poll;
 	LIST_HEAD(, list_request) requests; /* the newest first */
 	int last_error;
 };

@@ -15,24 +15,24 @@
 #include "lib/net/sockaddr.h"
 
 static const uint32_t states_of[] = {
-	[HF_LISTENING] = 1 << TCP_LISTEN,
-	[HF_OPEN] = 1 << TCP_SYN_RECV | 1 << TCP_ESTABLISHED,
-	[HF_AWAITING] = 1 << TCP_SYN_RECV | 1 << TCP_ESTABLISHED | 1 << TCP_FIN_WAIT1 |
-			1 << TCP_FIN_WAIT2 | 1 << TCP_CLOSE_WAIT | 1 << TCP_LAST_ACK |
-			1 << TCP_CLOSING,
+	[HF_STATES_LISTENING] = 1 << TCP_LISTEN,
+	[HF_STATES_OPEN] = 1 << TCP_SYN_RECV | 1 << TCP_ESTABLISHED,
+	[HF_STATES_RECEIVING] = 1 << TCP_SYN_RECV | 1 << TCP_ESTABLISHED | 1 << TCP_FIN_WAIT1 |
+				1 << TCP_FIN_WAIT2 | 1 << TCP_CLOSE_WAIT | 1 << TCP_LAST_ACK |
+				1 << TCP_CLOSING,
 };
 
 /* Where the kernel's struct tcp_info has tcpi_data_segs_out, which the C library's may lack. */
-#define DATA_SEGMENTS_OUT 156
+#define DATA_SEGMENTS_OUT_OFFSET 156
 
 struct socket_dump {
 	const struct hf_host_settings *settings;
 	FILE *out;
-	struct hf_translations *nat; /* NULL: sockets are being read */
+	struct hf_nat_table *nat; /* NULL: sockets are being read */
 };
 
-struct socket_taker {
-	hf_socket_take take;
+struct socket_visitor {
+	hf_socket_visitor visit;
 	void *context;
 };
 
@@ -60,9 +60,9 @@ static void read_tcp_info(const struct nlattr *a, struct hf_socket *socket)
 	const struct tcp_info *info = mnl_attr_get_payload(a);
 	uint32_t segments;
 
-	if (mnl_attr_get_payload_len(a) < DATA_SEGMENTS_OUT + sizeof(segments))
+	if (mnl_attr_get_payload_len(a) < DATA_SEGMENTS_OUT_OFFSET + sizeof(segments))
 		return;
-	memcpy(&segments, (const char *)info + DATA_SEGMENTS_OUT, sizeof(segments));
+	memcpy(&segments, (const char *)info + DATA_SEGMENTS_OUT_OFFSET, sizeof(segments));
 	socket->idle_ms = MIN(info->tcpi_last_data_recv, info->tcpi_last_ack_recv);
 	socket->received_ms = info->tcpi_last_data_recv;
 	socket->sent_ms = segments ? info->tcpi_last_data_sent : UINT32_MAX;
@@ -71,9 +71,9 @@ static void read_tcp_info(const struct nlattr *a, struct hf_socket *socket)
 static int read_socket(const struct nlmsghdr *message, void *context)
 {
 	const struct inet_diag_msg *m = mnl_nlmsg_get_payload(message);
-	const struct socket_taker *taker = context;
+	const struct socket_visitor *visitor = context;
 	struct hf_socket socket = {
-		.own = read_socket_address(m->idiag_family, m->id.idiag_src),
+		.local = read_socket_address(m->idiag_family, m->id.idiag_src),
 		.peer = read_socket_address(m->idiag_family, m->id.idiag_dst),
 		.port = ntohs(m->id.idiag_sport),
 		.peer_port = ntohs(m->id.idiag_dport),
@@ -95,7 +95,7 @@ static int read_socket(const struct nlmsghdr *message, void *context)
 		else if (mnl_attr_get_type(a) == INET_DIAG_CGROUP_ID)
 			socket.cgroup = mnl_attr_get_u64(a);
 	}
-	return taker->take(taker->context, &socket) ? MNL_CB_OK : MNL_CB_ERROR;
+	return visitor->visit(visitor->context, &socket) ? MNL_CB_OK : MNL_CB_ERROR;
 }
 
 /* Writes a program by which the kernel leaves out sockets whose address is in none of the prefixes.
@@ -124,11 +124,12 @@ static void put_filter(struct nlmsghdr *request, const struct hf_prefix *prefixe
 
 /* With a `count` of 0, it takes the sockets of all addresses. */
 static int dump_sockets(uint8_t protocol, enum hf_socket_states states,
-			const struct hf_prefix *prefixes, uint32_t count, struct socket_taker taker)
+			const struct hf_prefix *prefixes, uint32_t count,
+			struct socket_visitor visitor)
 {
-	char room[256 + HF_HOST_PREFIXES_MAX * sizeof(struct filter_step)]
+	char buffer[256 + HF_HOST_PREFIXES_MAX * sizeof(struct filter_step)]
 		__attribute__((aligned(8)));
-	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
+	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
 	struct inet_diag_req_v2 *wanted = mnl_nlmsg_put_extra_header(request, sizeof(*wanted));
 	int err = 0;
 
@@ -141,22 +142,23 @@ static int dump_sockets(uint8_t protocol, enum hf_socket_states states,
 		put_filter(request, prefixes, count);
 	for (int i = 0; i < 2 && !err; i++) {
 		wanted->sdiag_family = i ? AF_INET6 : AF_INET;
-		err = hf_netlink_request(NETLINK_SOCK_DIAG, request, read_socket, &taker);
+		err = hf_netlink_request(NETLINK_SOCK_DIAG, request, read_socket, &visitor);
 	}
 	return err;
 }
 
-int hf_sockets_each_listener(uint8_t protocol, hf_socket_take take, void *context)
+int hf_sockets_each_listener(uint8_t protocol, hf_socket_visitor visit, void *context)
 {
-	return dump_sockets(protocol, HF_LISTENING, NULL, 0,
-			    (struct socket_taker){ take, context });
+	return dump_sockets(protocol, HF_STATES_LISTENING, NULL, 0,
+			    (struct socket_visitor){ visit, context });
 }
 
 int hf_sockets_each_at_vips(const struct hf_host_settings *s, enum hf_socket_states states,
-			    hf_socket_take take, void *context)
+			    hf_socket_visitor visit, void *context)
 {
 	return dump_sockets(IPPROTO_TCP, states, s->allowed[HF_HOST_VIP],
-			    s->allowed_count[HF_HOST_VIP], (struct socket_taker){ take, context });
+			    s->allowed_count[HF_HOST_VIP],
+			    (struct socket_visitor){ visit, context });
 }
 
 static bool write_list_entry(void *out, const struct hf_conn_list_entry *entry)
@@ -171,43 +173,43 @@ static bool write_connection(void *context, const struct hf_socket *c)
 	const struct socket_dump *dump = context;
 	const struct hf_host_settings *s = dump->settings;
 	struct hf_conn_list_entry entry = { HF_CONN_ENTRY_CONNECTION,
-					    { .family = c->own.family,
+					    { .family = c->local.family,
 					      .source_port = htons(c->peer_port) },
 					    c->idle_ms };
 
-	if (s->allowed_count[HF_HOST_VIP] ? !hf_host_allows(s, HF_HOST_VIP, &c->own)
-					  : !hf_address_is_routable(&c->own))
+	if (s->allowed_count[HF_HOST_VIP] ? !hf_host_allows(s, HF_HOST_VIP, &c->local)
+					  : !hf_address_is_routable(&c->local))
 		return true;
-	entry.flow.destination_port = htons(hf_host_vip_port(s, &c->own, c->port));
+	entry.flow.destination_port = htons(hf_host_vip_port(s, &c->local, c->port));
 	memcpy(entry.flow.source, c->peer.word, sizeof(c->peer.word));
-	memcpy(entry.flow.destination, c->own.word, sizeof(c->own.word));
-	if (dump->nat && !hf_translations_note(dump->nat, &entry, &c->translated))
+	memcpy(entry.flow.destination, c->local.word, sizeof(c->local.word));
+	if (dump->nat && !hf_nat_table_add(dump->nat, &entry, &c->nat))
 		return false;
 	return c->is_unlisted || write_list_entry(dump->out, &entry);
 }
 
-static int write_translations(struct socket_dump *dump)
+static int write_nat_connections(struct socket_dump *dump)
 {
 	int err;
 
-	hf_translations_begin(dump->nat, hf_now());
+	hf_nat_table_start_dump(dump->nat, hf_now());
 	err = hf_conntrack_list(write_connection, dump);
 	if (err)
 		return err;
-	return hf_translations_end(dump->nat, write_list_entry, dump->out) ? 0 : -ENOMEM;
+	return hf_nat_table_finish_dump(dump->nat, write_list_entry, dump->out) ? 0 : -ENOMEM;
 }
 
-int hf_sockets_list(const struct hf_host_settings *settings, struct hf_translations *nat,
-		    char **list, size_t *length)
+int hf_sockets_list(const struct hf_host_settings *settings, struct hf_nat_table *nat, char **list,
+		    size_t *length)
 {
 	struct socket_dump dump = { settings, open_memstream(list, length), NULL };
 	int err;
 
 	if (!dump.out)
 		return -ENOMEM;
-	err = hf_sockets_each_at_vips(settings, HF_AWAITING, write_connection, &dump);
+	err = hf_sockets_each_at_vips(settings, HF_STATES_RECEIVING, write_connection, &dump);
 	dump.nat = nat;
 	if (!err && nat)
-		err = write_translations(&dump);
+		err = write_nat_connections(&dump);
 	return fclose(dump.out) ? -ENOMEM : err;
 }

@@ -50,10 +50,10 @@ static void add_wanted(struct listener_dump *dump, struct hf_service_history *se
 
 static bool takes_address(const struct hf_socket *socket, const struct hf_address *address)
 {
-	if (!hf_vips_is_any(&socket->own))
-		return hf_address_equal(&socket->own, address);
-	return socket->own.family == address->family ||
-	       (socket->own.family == 6 && !socket->is_ipv6_only);
+	if (!hf_vips_is_any(&socket->local))
+		return hf_address_equal(&socket->local, address);
+	return socket->local.family == address->family ||
+	       (socket->local.family == 6 && !socket->is_ipv6_only);
 }
 
 /* How well an address shows an operator where a service listens, if not on the wanted one. */
@@ -74,9 +74,9 @@ static bool take_listening(void *context, const struct hf_socket *socket)
 		if (l->service->report.own_port != socket->port)
 			continue;
 		if (!takes_address(socket, &l->address)) {
-			if (rate_example(&socket->own, &l->address) >
+			if (rate_example(&socket->local, &l->address) >
 			    rate_example(&l->elsewhere, &l->address))
-				l->elsewhere = socket->own;
+				l->elsewhere = socket->local;
 			continue;
 		}
 		l->is_there = true;
@@ -142,7 +142,7 @@ static bool take_queue(void *context, const struct hf_socket *socket)
 {
 	struct hf_queues *queues = context;
 	const struct hf_report_key key = {
-		socket->own, hf_host_vip_port(queues->settings, &socket->own, socket->port),
+		socket->local, hf_host_vip_port(queues->settings, &socket->local, socket->port),
 		IPPROTO_TCP
 	};
 	const int i = hf_results_find(queues->key, &key);
@@ -160,7 +160,7 @@ static bool take_queue(void *context, const struct hf_socket *socket)
 void hf_queues_read(struct hf_queues *queues)
 {
 	memset(queues->service, 0, sizeof(queues->service));
-	hf_sockets_each_at_vips(queues->settings, HF_OPEN, take_queue, queues);
+	hf_sockets_each_at_vips(queues->settings, HF_STATES_OPEN, take_queue, queues);
 }
 
 void hf_queues_apply(const struct hf_queues *queues, struct hf_results *results, struct hf_ms now)

@@ -35,7 +35,7 @@ static struct server {
 	int listener;
 	struct mnl_socket *diagnosis;
 } contained, plain;
-static struct hf_translations nat;
+static struct hf_nat_table nat;
 static struct hf_close_events ends;
 
 static void run(const char *commands)

@@ -51,7 +51,7 @@ static int make_connections(void **state)
 static bool count_socket(void *digits, const struct hf_socket *socket)
 {
 	for (size_t i = 0; i < ADDRESSES && socket->port <= IPV4_PORT; i++)
-		if (strcmp(HF_ADDRESS_STR(&socket->own), addresses[i]) == 0)
+		if (strcmp(HF_ADDRESS_STR(&socket->local), addresses[i]) == 0)
 			*(uint32_t *)digits += 1U << 4 * (ADDRESSES - 1 - i);
 	return true;
 }
@@ -63,7 +63,7 @@ static uint32_t count_with(struct hf_host_settings *s, const char *further_vips)
 	if (further_vips)
 		hf_prefix_parse(further_vips,
 				&s->allowed[HF_HOST_VIP][s->allowed_count[HF_HOST_VIP]++]);
-	assert_int_equal(hf_sockets_each_at_vips(s, HF_AWAITING, count_socket, &digits), 0);
+	assert_int_equal(hf_sockets_each_at_vips(s, HF_STATES_RECEIVING, count_socket, &digits), 0);
 	return digits;
 }
 

@@ -86,7 +86,7 @@ void reboot_backend(uint16_t b)
 		if (c->at == b)
 			c->at = 0;
 	memset(h->socket, 0, sizeof(h->socket));
-	hf_translations_clear(&h->nat);
+	hf_nat_table_clear(&h->nat);
 	start_lbhost(b, h->version);
 }
 

@@ -58,7 +58,7 @@ void report_end(struct backend *h, const struct socket *s)
 	const struct hf_packet flow = flow_of(s->tuple);
 
 	if (s->connection)
-		hf_translations_note_end(&h->nat, &flow);
+		hf_nat_table_mark_closed(&h->nat, &flow);
 }
 
 static bool give_untracked(void *listing, const struct hf_conn_list_entry *entry)
@@ -69,20 +69,20 @@ static bool give_untracked(void *listing, const struct hf_conn_list_entry *entry
 
 void give_translations(struct hf_list_import *listing, struct backend *h)
 {
-	hf_translations_begin(&h->nat, NOW);
+	hf_nat_table_start_dump(&h->nat, NOW);
 	for (struct socket *s = h->socket; s < h->socket + CLIENTS; s++) {
 		const struct hf_conn_list_entry entry = { HF_CONN_ENTRY_CONNECTION,
 							  flow_of(s->tuple),
 							  (w.turn - s->active) * TURN_MS };
 		const bool is_open = state_of_entry(s) == TCP_CONNTRACK_ESTABLISHED;
-		const struct hf_translated translated = {
-			.state = is_open ? HF_TRANSLATION_ESTABLISHED : HF_TRANSLATION_OTHER,
+		const struct hf_nat_info translated = {
+			.state = is_open ? HF_NAT_ESTABLISHED : HF_NAT_OTHER,
 			.server_port = 1 + s->tuple % SERVICES,
 		};
 
 		if (state_of_entry(s) != TCP_CONNTRACK_NONE)
-			hf_translations_note(&h->nat, &entry, &translated);
+			hf_nat_table_add(&h->nat, &entry, &translated);
 		s->was_listed |= is_open;
 	}
-	hf_translations_end(&h->nat, give_untracked, listing);
+	hf_nat_table_finish_dump(&h->nat, give_untracked, listing);
 }

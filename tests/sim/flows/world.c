@@ -93,6 +93,6 @@ void stop_world(void)
 	for (uint32_t i = 0; i < w.node_count; i++)
 		power_off(&w.nodes[i]);
 	for (uint16_t b = 1; b < w.backend_end; b++)
-		hf_translations_clear(&w.backend[b].nat);
+		hf_nat_table_clear(&w.backend[b].nat);
 	free(w.nodes);
 }

@@ -4,7 +4,7 @@
 #define HF_TESTS_SIM_FLOWS_WORLD_H
 
 #include "lbhost/bpf/tracked.h"
-#include "lbhost/lists/translations.h"
+#include "lbhost/lists/nat_connections.h"
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/forwarding/pool_kv.h"
@@ -84,7 +84,7 @@ struct backend {
 	uint32_t ticket, sockets_of[TCP_SERVICES];
 	uint8_t changes;
 	uint32_t share; /* of new flows, by a penalty (lbnode/bpf/maps/penalties.h) */
-	struct hf_translations nat;
+	struct hf_nat_table nat;
 	struct socket socket[CLIENTS];
 };
 

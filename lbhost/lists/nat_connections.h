@@ -8,8 +8,8 @@
  * An entry shows an end for as little as 10 s, and not at all if it is deleted. So the FINs and
  * resets themselves count, too (close_events.h).
  */
-#ifndef HF_LBHOST_TRANSLATIONS_H
-#define HF_LBHOST_TRANSLATIONS_H
+#ifndef HF_LBHOST_LISTS_NAT_CONNECTIONS_H
+#define HF_LBHOST_LISTS_NAT_CONNECTIONS_H
 
 #include "lib/backend/connection_list.h"
 #include "lib/base/time.h"
@@ -17,30 +17,30 @@
 
 #define HF_UNTRACKED_MS 7200000 /* the nodes' default for timeouts.tcp_established */
 
-enum hf_translation_state {
-	HF_TRANSLATION_OTHER, /* it is being opened or closed */
-	HF_TRANSLATION_ESTABLISHED,
+enum hf_nat_state {
+	HF_NAT_OTHER, /* it is being opened or closed */
+	HF_NAT_ESTABLISHED,
 	/* The same, with data on their way. A reset behind such data leaves the entry established,
 	 * so it may have ended before any dump has named it. If not, its next packet is due. */
-	HF_TRANSLATION_UNACKNOWLEDGED,
+	HF_NAT_UNACKNOWLEDGED,
 };
 
 /* What an entry of connection tracking says besides its client's view. */
-struct hf_translated {
-	enum hf_translation_state state;
+struct hf_nat_info {
+	enum hf_nat_state state;
 	struct hf_address server;
 	uint16_t server_port;
 };
 
-struct hf_translation_array {
-	struct hf_translation *all;
-	uint32_t count, room;
+struct hf_nat_array {
+	struct hf_nat_connection *all;
+	uint32_t count, capacity;
 };
 
 /* All zero at first, but for `seed`. */
-struct hf_translations {
+struct hf_nat_table {
 	uint64_t seed; /* random, because clients choose their addresses */
-	struct hf_translation_array known, next;
+	struct hf_nat_array known, next;
 	uint32_t *index; /* into `known`, plus 1, by both forms of a flow; open addressing */
 	uint32_t index_size;
 	uint32_t most_tracked; /* at once; it bounds the untracked ones */
@@ -49,19 +49,18 @@ struct hf_translations {
 
 /* Call these three in turn for each dump of the kernel's table. A dump that fails needs no end.
  * False: there is no memory, or take() has returned false. */
-void hf_translations_begin(struct hf_translations *translations, struct hf_ms now);
-bool hf_translations_note(struct hf_translations *translations,
-			  const struct hf_conn_list_entry *entry,
-			  const struct hf_translated *translated);
+void hf_nat_table_start_dump(struct hf_nat_table *table, struct hf_ms now);
+bool hf_nat_table_add(struct hf_nat_table *table, const struct hf_conn_list_entry *entry,
+		      const struct hf_nat_info *info);
 /* Calls take() for each connection that the dump lacked, and that may still live. */
-bool hf_translations_end(struct hf_translations *translations,
-			 bool (*take)(void *context, const struct hf_conn_list_entry *entry),
-			 void *context);
+bool hf_nat_table_finish_dump(struct hf_nat_table *table,
+			      bool (*visit)(void *context, const struct hf_conn_list_entry *entry),
+			      void *context);
 
 /* Call this between dumps. `flow` leads from the client to the VIP or, if NAT has lost its entry,
  * to the server. */
-void hf_translations_note_end(struct hf_translations *translations, const struct hf_packet *flow);
+void hf_nat_table_mark_closed(struct hf_nat_table *table, const struct hf_packet *flow);
 
-void hf_translations_clear(struct hf_translations *translations);
+void hf_nat_table_clear(struct hf_nat_table *table);
 
 #endif
