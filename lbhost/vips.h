@@ -38,7 +38,7 @@ static inline struct hf_host_prefix hf_key_of_prefix(const struct hf_prefix *pre
 	struct hf_host_prefix key = { HF_HOST_FAMILY_BITS + prefix->length,
 				      hf_key_of_address(&prefix->address) };
 
-	key.address.family = hf_host_family(prefix->address.family, role);
+	key.address.family = hf_host_role_family(prefix->address.family, role);
 	return key;
 }
 

@@ -15,7 +15,7 @@
 #ifndef HF_LBHOST_BPF_BOUND_H
 #define HF_LBHOST_BPF_BOUND_H
 
-#include "lbhost/bpf/segment.h"
+#include "lbhost/bpf/skb_parse.h"
 #include "lbhost/bpf/socket.h"
 
 #define HF_AF_INET 2

@@ -15,7 +15,7 @@
 #include "lbhost/bpf/decapsulate.h"
 #include "lib/packet/envelope.h"
 
-#define HF_CLAIM_EVERY_NS (1ULL << 28)
+#define HF_CLAIM_INTERVAL_NS (1ULL << 28)
 
 HF_INLINE bool hf_may_claim(const __u32 token[2])
 {
@@ -23,13 +23,14 @@ HF_INLINE bool hf_may_claim(const __u32 token[2])
 	__u64 *last = bpf_map_lookup_elem(&claimed, &key), now = bpf_ktime_get_ns();
 
 	/* Two CPUs may let one pass each, which does no harm. */
-	if (!last || (*(volatile __u64 *)last && now - *(volatile __u64 *)last < HF_CLAIM_EVERY_NS))
+	if (!last ||
+	    (*(volatile __u64 *)last && now - *(volatile __u64 *)last < HF_CLAIM_INTERVAL_NS))
 		return false;
 	*(volatile __u64 *)last = now;
 	return true;
 }
 
-HF_INLINE struct hf_host_claim *hf_claim_in_hand(void)
+HF_INLINE struct hf_host_claim *hf_current_claim(void)
 {
 	__u32 zero = 0;
 
@@ -37,7 +38,7 @@ HF_INLINE struct hf_host_claim *hf_claim_in_hand(void)
 }
 
 /* Passes the claim to the agent, unless its cell has allowed one less than 268 ms ago. */
-HF_INLINE void hf_claim(struct hf_host_claim *claim)
+HF_INLINE void hf_enqueue_claim(struct hf_host_claim *claim)
 {
 	if (hf_may_claim(claim->token) &&
 	    bpf_ringbuf_output(&claims, claim, sizeof(*claim), 0) == 0)

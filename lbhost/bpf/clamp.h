@@ -8,7 +8,7 @@
 #define HF_LBHOST_BPF_CLAMP_H
 
 #include <linux/pkt_cls.h>
-#include "lbhost/bpf/send_back.h"
+#include "lbhost/bpf/returns.h"
 #include "lib/packet/tcp_options.h"
 
 #define HF_MSS_BYTES 4	 /* the option */
@@ -25,43 +25,45 @@ HF_INLINE __u32 hf_path_mtu(struct __sk_buff *skb)
 }
 
 /* Writes the lower MSS at `offset` in the packet, and updates the TCP checksum. */
-HF_INLINE void hf_set_mss(struct __sk_buff *skb, __u32 offset, __u32 checksum, __be16 old,
+HF_INLINE void hf_set_mss(struct __sk_buff *skb, __u32 offset, __u32 checksum_offset, __be16 old,
 			  __u16 mss)
 {
 	__be16 new = bpf_htons(mss);
 	/* An option may start at an odd offset: then the checksum has its bytes swapped. */
-	bool odd = (offset ^ checksum) & 1;
+	bool odd = (offset ^ checksum_offset) & 1;
 
 	if (bpf_skb_store_bytes(skb, offset, &new, sizeof(new), 0))
 		return;
 	if (odd)
-		bpf_l4_csum_replace(skb, checksum, bpf_htons(old), bpf_htons(new), sizeof(new));
+		bpf_l4_csum_replace(skb, checksum_offset, bpf_htons(old), bpf_htons(new),
+				    sizeof(new));
 	else
-		bpf_l4_csum_replace(skb, checksum, old, new, sizeof(new));
+		bpf_l4_csum_replace(skb, checksum_offset, old, new, sizeof(new));
 	hf_count(HF_HOST_MSS_CLAMPED);
 }
 
-HF_INLINE void hf_clamp_options(struct __sk_buff *skb, const struct hf_packet *p, __u32 l4,
-				__u32 header, __u32 overhead)
+HF_INLINE void hf_clamp_mss(struct __sk_buff *skb, const struct hf_packet *p, __u32 l4,
+			    __u32 tcp_header_length, __u32 overhead)
 {
-	__u32 length = header - sizeof(struct tcphdr);
-	__u32 ip = p->family == 4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
-	__u32 limit = hf_path_mtu(skb), taken = overhead + ip + sizeof(struct tcphdr);
+	__u32 length = tcp_header_length - sizeof(struct tcphdr);
+	__u32 ip_length = p->family == 4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
+	__u32 mtu = hf_path_mtu(skb), all_headers = overhead + ip_length + sizeof(struct tcphdr);
 	struct hf_tcp_options options = {};
 	__be16 mss;
-	__u32 at;
+	__u32 offset;
 
-	if (length < 4 || length > HF_TCP_OPTIONS_MAX || limit < taken + HF_MSS_LEAST)
+	if (length < 4 || length > HF_TCP_OPTIONS_MAX || mtu < all_headers + HF_MSS_LEAST)
 		return;
 	if (bpf_skb_load_bytes(skb, l4 + sizeof(struct tcphdr), &options, length))
 		return;
-	at = hf_find_tcp_option(&options, HF_TCP_OPTION_MSS);
-	if (at + HF_MSS_BYTES > length)
+	offset = hf_find_tcp_option(&options, HF_TCP_OPTION_MSS);
+	if (offset + HF_MSS_BYTES > length)
 		return;
-	at += sizeof(struct tcphdr) + 2;
-	if (bpf_skb_load_bytes(skb, l4 + at, &mss, sizeof(mss)) == 0 &&
-	    bpf_ntohs(mss) > limit - taken)
-		hf_set_mss(skb, l4 + at, l4 + offsetof(struct tcphdr, check), mss, limit - taken);
+	offset += sizeof(struct tcphdr) + 2;
+	if (bpf_skb_load_bytes(skb, l4 + offset, &mss, sizeof(mss)) == 0 &&
+	    bpf_ntohs(mss) > mtu - all_headers)
+		hf_set_mss(skb, l4 + offset, l4 + offsetof(struct tcphdr, check), mss,
+			   mtu - all_headers);
 }
 
 /* Not static, so that the verifier checks what follows once, and not for each form of headers. */
@@ -72,12 +74,12 @@ __attribute__((noinline)) int hf_parse_outgoing(struct __sk_buff *skb, struct hf
 }
 
 /* Handles the answers to SYNs. Returns tc's verdict. */
-HF_INLINE int hf_take_answer(struct __sk_buff *skb)
+HF_INLINE int hf_handle_syn_reply(struct __sk_buff *skb)
 {
 	struct hf_host_address vip;
 	const struct tcphdr *tcp;
 	struct hf_packet p = {};
-	__u32 *overhead, header;
+	__u32 *overhead, tcp_header_length;
 
 	if (hf_parse_outgoing(skb, &p) != HF_PARSED_FLOW || p.protocol != IPPROTO_TCP ||
 	    !(p.tcp_flags & HF_TCP_ACK) || !(p.tcp_flags & (HF_TCP_SYN | HF_TCP_RST)))
@@ -92,9 +94,9 @@ HF_INLINE int hf_take_answer(struct __sk_buff *skb)
 		return TC_ACT_SHOT;
 	if (!(p.tcp_flags & HF_TCP_SYN))
 		return TC_ACT_UNSPEC;
-	header = tcp->doff * 4;
-	hf_note_socket(skb, &p);
-	hf_clamp_options(skb, &p, p.l2_length + p.l4_offset, header, *overhead);
+	tcp_header_length = tcp->doff * 4;
+	hf_update_visibility(skb, &p);
+	hf_clamp_mss(skb, &p, p.l2_length + p.l4_offset, tcp_header_length, *overhead);
 	return TC_ACT_UNSPEC;
 }
 

@@ -8,7 +8,7 @@
 #define HF_LBHOST_BPF_CLOSE_EVENTS_H
 
 #include "lbhost/bpf/maps.h"
-#include "lbhost/bpf/segment.h"
+#include "lbhost/bpf/skb_parse.h"
 #include "lib/packet/icmp.h"
 
 #define HF_CLOSE_RING_BYTES (1 << 20) /* some 20,000 of them */
@@ -43,7 +43,7 @@ __attribute__((noinline)) int hf_report_local_close(struct __sk_buff *skb)
 {
 	struct hf_packet p = {};
 
-	if (!hf_read_segment(skb, &p) || !hf_read_ports(skb, &p))
+	if (!hf_parse_skb(skb, &p) || !hf_read_skb_ports(skb, &p))
 		return 0;
 	hf_reverse_tuple(&p);
 	hf_report_close(&p);

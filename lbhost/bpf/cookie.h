@@ -14,7 +14,7 @@
 #define HF_LBHOST_BPF_COOKIE_H
 
 #include "lbhost/bpf/decapsulate.h"
-#include "lbhost/bpf/ports.h"
+#include "lbhost/bpf/port_mapping.h"
 #include "lbhost/bpf/socket.h"
 #include "lib/packet/cookie.h"
 #include "lib/packet/icmp.h"
@@ -44,7 +44,7 @@ HF_INLINE __u32 hf_cookie_of(const struct hf_packet *p)
 
 /* Returns zeroed memory for the packet's options. It is never NULL, but the verifier wants a
  * check. */
-HF_INLINE struct hf_tcp_options *hf_clear_options(void)
+HF_INLINE struct hf_tcp_options *hf_zeroed_options(void)
 {
 	__u32 zero = 0;
 	struct hf_tcp_options *options = bpf_map_lookup_elem(&options_in_hand, &zero);
@@ -56,22 +56,23 @@ HF_INLINE struct hf_tcp_options *hf_clear_options(void)
 
 /* Subtracts the cookie from the echoed timestamp of the packet at `at`. Not static, so that the
  * verifier checks it separately. */
-__attribute__((noinline)) int hf_take_cookie(hf_context *ctx, const struct hf_tunnel_at *at)
+__attribute__((noinline)) int hf_subtract_cookie(hf_context *ctx,
+						 const struct hf_tunnel_offsets *at)
 {
 	struct hf_packet inner = { .l4_offset = 0 };
-	struct hf_tcp_options *options = hf_clear_options();
-	__u32 echo = 0, plain, place;
+	struct hf_tcp_options *options = hf_zeroed_options();
+	__u32 echo = 0, plain, ts_offset;
 	struct tcphdr *tcp;
 
 	if (!at || !options || at->inner > HF_INNER_OFFSET_MAX ||
 	    hf_parse_inner_segment(ctx, at, &inner) != HF_PARSED_FLOW ||
 	    inner.protocol != IPPROTO_TCP || !(inner.tcp_flags & HF_TCP_ACK) ||
-	    !hf_is_for_a_vip(&inner, true) || !hf_load_tcp_options(ctx, &inner, options))
+	    !hf_is_for_vip(&inner, true) || !hf_load_tcp_options(ctx, &inner, options))
 		return 0;
-	place = hf_read_timestamp(options, HF_TSECR_OFFSET, &echo);
+	ts_offset = hf_read_timestamp(options, HF_TSECR_OFFSET, &echo);
 	plain = echo - hf_cookie_of(&inner);
-	hf_enter_port(&inner);
-	if (!place || !hf_is_plain_clock(ctx, &inner, plain))
+	hf_use_service_port(&inner);
+	if (!ts_offset || !hf_is_plain_clock(ctx, &inner, plain))
 		return 0;
 	/* Not earlier: clang 19 would lose the pointer's bounds check. */
 	tcp = hf_bytes_at(hf_l4_header(&inner, (void *)(long)ctx->data), sizeof(*tcp),
@@ -80,8 +81,8 @@ __attribute__((noinline)) int hf_take_cookie(hf_context *ctx, const struct hf_tu
 		return 0;
 	echo = bpf_htonl(echo);
 	plain = bpf_htonl(plain);
-	tcp->check = hf_checksum_replace_word(tcp->check, echo, plain, place & 1);
-	hf_store_bytes(ctx, inner.l2_length + inner.l4_offset + sizeof(*tcp) + place, &plain,
+	tcp->check = hf_checksum_replace_word(tcp->check, echo, plain, ts_offset & 1);
+	hf_store_bytes(ctx, inner.l2_length + inner.l4_offset + sizeof(*tcp) + ts_offset, &plain,
 		       sizeof(plain));
 	return 1;
 }
@@ -101,13 +102,14 @@ HF_INLINE bool hf_load_segment_options(struct __sk_buff *skb, const struct hf_pa
 }
 
 /* Writes a timestamp `place` bytes into the options of the segment whose header is at `l4`. */
-HF_INLINE void hf_set_timestamp(struct __sk_buff *skb, __u32 l4, __u32 place, __u32 old, __u32 new)
+HF_INLINE void hf_set_timestamp(struct __sk_buff *skb, __u32 l4, __u32 ts_offset, __u32 old,
+				__u32 new)
 {
 	old = bpf_htonl(old);
 	new = bpf_htonl(new);
-	if (bpf_skb_store_bytes(skb, l4 + sizeof(struct tcphdr) + place, &new, sizeof(new), 0))
+	if (bpf_skb_store_bytes(skb, l4 + sizeof(struct tcphdr) + ts_offset, &new, sizeof(new), 0))
 		return;
-	if (place & 1) {
+	if (ts_offset & 1) {
 		old = __builtin_bswap32(old);
 		new = __builtin_bswap32(new);
 	}
@@ -117,14 +119,14 @@ HF_INLINE void hf_set_timestamp(struct __sk_buff *skb, __u32 l4, __u32 place, __
 }
 
 /* Adds the cookie to an outgoing segment's timestamp. Not static, as above. */
-__attribute__((noinline)) int hf_give_cookie(struct __sk_buff *skb)
+__attribute__((noinline)) int hf_add_cookie(struct __sk_buff *skb)
 {
-	struct hf_tcp_options *options = hf_clear_options();
+	struct hf_tcp_options *options = hf_zeroed_options();
 	struct hf_packet p = {};
 	const struct tcphdr *tcp;
-	__u32 timestamp = 0, place, value;
+	__u32 timestamp = 0, ts_offset, addend;
 
-	if (!options || !hf_read_segment(skb, &p) || p.protocol != IPPROTO_TCP)
+	if (!options || !hf_parse_skb(skb, &p) || p.protocol != IPPROTO_TCP)
 		return 0;
 	tcp = hf_bytes_at(hf_l4_header(&p, (void *)(long)skb->data), sizeof(*tcp),
 			  (void *)(long)skb->data_end);
@@ -133,14 +135,14 @@ __attribute__((noinline)) int hf_give_cookie(struct __sk_buff *skb)
 	p.source_port = tcp->source;
 	p.destination_port = tcp->dest;
 	hf_reverse_tuple(&p);
-	if (!hf_is_for_a_vip(&p, true) || !hf_load_segment_options(skb, &p, tcp, options))
+	if (!hf_is_for_vip(&p, true) || !hf_load_segment_options(skb, &p, tcp, options))
 		return 0;
-	place = hf_read_timestamp(options, HF_TSVAL_OFFSET, &timestamp);
-	value = hf_cookie_of(&p);
-	hf_enter_port(&p);
-	if (place && hf_is_plain_clock(skb, &p, timestamp))
-		hf_set_timestamp(skb, p.l2_length + p.l4_offset, place, timestamp,
-				 timestamp + value);
+	ts_offset = hf_read_timestamp(options, HF_TSVAL_OFFSET, &timestamp);
+	addend = hf_cookie_of(&p);
+	hf_use_service_port(&p);
+	if (ts_offset && hf_is_plain_clock(skb, &p, timestamp))
+		hf_set_timestamp(skb, p.l2_length + p.l4_offset, ts_offset, timestamp,
+				 timestamp + addend);
 	return 0;
 }
 

@@ -28,81 +28,82 @@
 
 struct hf_tunnel {
 	struct hf_packet outer;
-	__u32 outer_length; /* of all headers before the inner one */
-	__u8 protocol;	    /* IPPROTO_IPIP or IPPROTO_IPV6: what the inner packet is */
+	__u32 outer_length;  /* of all headers before the inner one */
+	__u8 inner_protocol; /* IPPROTO_IPIP or IPPROTO_IPV6: what the inner packet is */
 	bool is_gue;
 	__u8 option_words;
 };
 
 /* Offsets of the tunnel's parts, from the start of the frame. */
-struct hf_tunnel_at {
+struct hf_tunnel_offsets {
 	__u32 outer, inner;
 	__u32 end; /* of the packet, by the outer header's length */
-	__u8 protocol;
+	__u8 inner_protocol;
 	__u8 tos; /* the outer header's */
 	__u16 reserved;
 };
 
-HF_INLINE struct hf_tunnel_at hf_locate_tunnel(const struct hf_tunnel *t)
+HF_INLINE struct hf_tunnel_offsets hf_get_tunnel_offsets(const struct hf_tunnel *t)
 {
-	return (struct hf_tunnel_at){
+	return (struct hf_tunnel_offsets){
 		.outer = t->outer.l2_length,
 		.inner = t->outer.l2_length + t->outer_length,
 		.end = t->outer.l2_length + t->outer.length,
-		.protocol = t->protocol,
+		.inner_protocol = t->inner_protocol,
 		.tos = t->outer.tos,
 	};
 }
 
-enum hf_found {
-	HF_FOUND_TUNNEL,
-	HF_FOUND_NONE,
-	HF_FOUND_MALFORMED,
-	HF_FOUND_FRAGMENT, /* the first one */
+enum hf_tunnel_match {
+	HF_MATCH_TUNNEL,
+	HF_MATCH_NO_TUNNEL,
+	HF_MATCH_MALFORMED,
+	HF_MATCH_FRAGMENT, /* the first one */
 };
 
-HF_INLINE enum hf_found hf_find_in_ipip(struct hf_tunnel *t, enum hf_parsed parsed)
+HF_INLINE enum hf_tunnel_match hf_match_ipip(struct hf_tunnel *t, enum hf_parsed parsed)
 {
-	t->protocol = t->outer.protocol;
+	t->inner_protocol = t->outer.protocol;
 	t->outer_length = t->outer.l4_offset;
 	if (parsed == HF_PARSED_FRAGMENT)
-		return t->outer.fragment_offset ? HF_FOUND_NONE : HF_FOUND_FRAGMENT;
-	return parsed == HF_PARSED_OTHER ? HF_FOUND_TUNNEL : HF_FOUND_MALFORMED;
+		return t->outer.fragment_offset ? HF_MATCH_NO_TUNNEL : HF_MATCH_FRAGMENT;
+	return parsed == HF_PARSED_OTHER ? HF_MATCH_TUNNEL : HF_MATCH_MALFORMED;
 }
 
-HF_INLINE enum hf_found hf_find_in_gue(struct hf_tunnel *t, void *data, void *end)
+HF_INLINE enum hf_tunnel_match hf_match_gue(struct hf_tunnel *t, void *data, void *end)
 {
 	const __u8 *gue =
 		hf_bytes_at(hf_l4_header(&t->outer, data) + sizeof(struct udphdr), 4, end);
 
 	if (!gue || HF_GUE_VARIANT(gue[0]) != 0 || HF_GUE_CONTROL(gue[0]))
-		return HF_FOUND_MALFORMED;
+		return HF_MATCH_MALFORMED;
 	t->is_gue = true;
 	t->option_words = HF_GUE_OPTION_WORDS(gue[0]);
-	t->protocol = gue[1];
+	t->inner_protocol = gue[1];
 	t->outer_length =
 		t->outer.l4_offset + sizeof(struct udphdr) + 4 + HF_GUE_OPTION_WORDS(gue[0]) * 4;
-	return t->protocol == IPPROTO_IPIP || t->protocol == IPPROTO_IPV6 ? HF_FOUND_TUNNEL
-									  : HF_FOUND_MALFORMED;
+	return t->inner_protocol == IPPROTO_IPIP || t->inner_protocol == IPPROTO_IPV6
+		       ? HF_MATCH_TUNNEL
+		       : HF_MATCH_MALFORMED;
 }
 
 /* Where the inner packet is, if the outer headers are a tunnel's. */
-HF_INLINE enum hf_found hf_find_inner(struct hf_tunnel *t, enum hf_parsed parsed, void *data,
-				      void *end)
+HF_INLINE enum hf_tunnel_match hf_match_tunnel(struct hf_tunnel *t, enum hf_parsed parsed,
+					       void *data, void *end)
 {
 	const struct hf_packet *p = &t->outer;
 
 	if (parsed == HF_PARSED_NOT_IP)
-		return HF_FOUND_NONE;
+		return HF_MATCH_NO_TUNNEL;
 	if (p->protocol == IPPROTO_IPIP || p->protocol == IPPROTO_IPV6)
-		return hf_find_in_ipip(t, parsed);
+		return hf_match_ipip(t, parsed);
 	if (parsed == HF_PARSED_FLOW && p->protocol == IPPROTO_UDP &&
 	    p->destination_port == bpf_htons(gue_port))
-		return hf_find_in_gue(t, data, end);
-	return HF_FOUND_NONE;
+		return hf_match_gue(t, data, end);
+	return HF_MATCH_NO_TUNNEL;
 }
 
-HF_INLINE bool hf_is_local(const struct hf_packet *p)
+HF_INLINE bool hf_has_local_destination(const struct hf_packet *p)
 {
 	struct hf_host_address key = hf_host_address(p->destination, p->family);
 
@@ -116,7 +117,7 @@ HF_INLINE bool hf_is_allowed(enum hf_host_role role, const __u32 *address, __u8 
 		.address = hf_host_address(address, family),
 	};
 
-	key.address.family = hf_host_family(family, role);
+	key.address.family = hf_host_role_family(family, role);
 	return bpf_map_lookup_elem(&allowed, &key) != NULL;
 }
 
@@ -138,22 +139,23 @@ HF_INLINE void hf_set_ecn(void *inner, void *end, __u8 family, __u8 old, __u8 ne
 
 /* Combines the outer and the inner ECN field (RFC 6040 section 4.2, figure 4). Returns false if the
  * packet must be dropped. */
-HF_INLINE bool hf_combine_ecn(const struct hf_tunnel_at *at, const struct hf_packet *inner,
+HF_INLINE bool hf_combine_ecn(const struct hf_tunnel_offsets *at, const struct hf_packet *inner,
 			      void *data, void *end)
 {
-	__u8 outside = at->tos & HF_ECN_MASK, inside = inner->tos & HF_ECN_MASK;
+	__u8 outer_ecn = at->tos & HF_ECN_MASK, inner_ecn = inner->tos & HF_ECN_MASK;
 
-	if (outside == HF_ECN_CE && inside == HF_ECN_NONE)
+	if (outer_ecn == HF_ECN_CE && inner_ecn == HF_ECN_NONE)
 		return false;
-	if (inside == HF_ECN_NONE || inside == HF_ECN_CE)
+	if (inner_ecn == HF_ECN_NONE || inner_ecn == HF_ECN_CE)
 		return true;
-	if (outside == HF_ECN_CE || (outside == HF_ECN_ECT1 && inside != HF_ECN_ECT1))
-		hf_set_ecn(hf_l3_header(inner, data), end, inner->family, inside, outside);
+	if (outer_ecn == HF_ECN_CE || (outer_ecn == HF_ECN_ECT1 && inner_ecn != HF_ECN_ECT1))
+		hf_set_ecn(hf_l3_header(inner, data), end, inner->family, inner_ecn, outer_ecn);
 	return true;
 }
 
 /* Remembers which VIP a SYN came for, so that its SYN-ACK can be clamped (clamp.h). */
-HF_INLINE void hf_note_vip(const struct hf_tunnel_at *at, const struct hf_packet *inner)
+HF_INLINE void hf_store_tunnel_overhead(const struct hf_tunnel_offsets *at,
+					const struct hf_packet *inner)
 {
 	struct hf_host_address vip = hf_host_address(inner->destination, inner->family);
 	__u32 overhead = at->inner - at->outer;
@@ -175,7 +177,7 @@ HF_INLINE bool hf_is_nested(const struct hf_packet *inner, enum hf_parsed parsed
 
 /* Whether a client can have this source. It can't be an address of this host, such as the VIP, nor
  * one that no host can have. */
-HF_INLINE bool hf_is_from_a_client(const struct hf_packet *inner)
+HF_INLINE bool hf_has_valid_source(const struct hf_packet *inner)
 {
 	struct hf_host_address key = hf_host_address(inner->source, inner->family);
 
@@ -186,70 +188,70 @@ HF_INLINE bool hf_is_from_a_client(const struct hf_packet *inner)
 /* Whether the packet is for a VIP. Packets from a forged node's address must not reach what clients
  * can't reach: the loopback addresses, or hosts behind this one. Without --vip, any other address
  * of this host may be a VIP, on any device. `certain`: only those on the loopback device count. */
-HF_INLINE bool hf_is_for_a_vip(const struct hf_packet *inner, bool certain)
+HF_INLINE bool hf_is_for_vip(const struct hf_packet *inner, bool strict)
 {
 	struct hf_host_address key = hf_host_address(inner->destination, inner->family);
 	const __u8 *device;
 
 	if (!hf_is_host_address(inner->destination, inner->family))
 		return false;
-	if (vips_are_named)
+	if (has_vip_list)
 		return hf_is_allowed(HF_HOST_VIP, inner->destination, inner->family);
 	device = bpf_map_lookup_elem(&local_addresses, &key);
-	return device && (!certain || *device == HF_HOST_ON_LOOPBACK);
+	return device && (!strict || *device == HF_HOST_ON_LOOPBACK);
 }
 
 /* The address that tunnels go to is not a VIP either. */
 HF_INLINE bool hf_carries_vip(const struct hf_packet *outer, const struct hf_packet *inner,
-			      bool certain)
+			      bool strict)
 {
 	return !hf_is_same_address(inner->destination, outer->destination) &&
-	       hf_is_for_a_vip(inner, certain);
+	       hf_is_for_vip(inner, strict);
 }
 
-enum hf_cargo { HF_CARGO_UNREADABLE, HF_CARGO_FOR_VIP, HF_CARGO_OTHER };
+enum hf_inner_target { HF_TARGET_UNREADABLE, HF_TARGET_VIP, HF_TARGET_OTHER };
 
 /* Reads only the inner destination, since the packet may be none of lbhost's business. Returns an
- * enum hf_cargo. Not static, so that the verifier checks it once. */
-__attribute__((noinline)) int hf_read_cargo(hf_context *ctx, const struct hf_tunnel *t,
-					    __u32 certain)
+ * enum hf_inner_target. Not static, so that the verifier checks it once. */
+__attribute__((noinline)) int hf_classify_target(hf_context *ctx, const struct hf_tunnel *t,
+						 __u32 strict)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end, *l3;
 	struct hf_packet inner = { .family = 0 };
-	__u32 room;
+	__u32 inner_length;
 
 	if (!t)
-		return HF_CARGO_UNREADABLE;
-	room = t->outer.length > t->outer_length ? t->outer.length - t->outer_length : 0;
+		return HF_TARGET_UNREADABLE;
+	inner_length = t->outer.length > t->outer_length ? t->outer.length - t->outer_length : 0;
 	data = hf_bounded_offset(data, t->outer.l2_length + t->outer_length);
-	if (t->protocol == IPPROTO_IPIP && room >= sizeof(struct iphdr) &&
+	if (t->inner_protocol == IPPROTO_IPIP && inner_length >= sizeof(struct iphdr) &&
 	    (l3 = hf_bytes_at(data, sizeof(struct iphdr), end)))
 		hf_copy_ipv4_addresses(&inner, l3);
-	else if (t->protocol == IPPROTO_IPV6 && room >= sizeof(struct ipv6hdr) &&
+	else if (t->inner_protocol == IPPROTO_IPV6 && inner_length >= sizeof(struct ipv6hdr) &&
 		 (l3 = hf_bytes_at(data, sizeof(struct ipv6hdr), end)))
 		hf_copy_ipv6_addresses(&inner, l3);
 	else
-		return HF_CARGO_UNREADABLE;
-	return hf_carries_vip(&t->outer, &inner, certain) ? HF_CARGO_FOR_VIP : HF_CARGO_OTHER;
+		return HF_TARGET_UNREADABLE;
+	return hf_carries_vip(&t->outer, &inner, strict) ? HF_TARGET_VIP : HF_TARGET_OTHER;
 }
 
 /* Parses the inner packet, which must be complete and lie within the outer one. Returns an enum
  * hf_parsed. Not static, so that the verifier checks it once. */
-__attribute__((noinline)) int hf_parse_inner(hf_context *ctx, const struct hf_tunnel_at *at,
+__attribute__((noinline)) int hf_parse_inner(hf_context *ctx, const struct hf_tunnel_offsets *at,
 					     struct hf_packet *inner)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end, *l3;
 	enum hf_parsed parsed;
-	__u32 room;
+	__u32 inner_length;
 
 	if (!at || !inner)
 		return HF_PARSED_MALFORMED;
-	room = at->end - at->inner;
+	inner_length = at->end - at->inner;
 	hf_packet_clear_optional(inner);
 	inner->l2_length = at->inner;
 	l3 = hf_l3_header(inner, data);
-	parsed = at->protocol == IPPROTO_IPIP ? hf_parse_ipv4(inner, l3, end, room)
-					      : hf_parse_ipv6(inner, l3, end, room);
+	parsed = at->inner_protocol == IPPROTO_IPIP ? hf_parse_ipv4(inner, l3, end, inner_length)
+						    : hf_parse_ipv6(inner, l3, end, inner_length);
 	if (parsed == HF_PARSED_NOT_IP || at->inner + inner->length > at->end)
 		return HF_PARSED_MALFORMED;
 	return parsed;
@@ -265,7 +267,7 @@ __attribute__((noinline)) int hf_parse_inner_ports(hf_context *ctx, struct hf_pa
 }
 
 /* As hf_parse_inner(), but the first fragment of a TCP segment counts as a whole one. */
-HF_INLINE enum hf_parsed hf_parse_inner_segment(hf_context *ctx, const struct hf_tunnel_at *at,
+HF_INLINE enum hf_parsed hf_parse_inner_segment(hf_context *ctx, const struct hf_tunnel_offsets *at,
 						struct hf_packet *inner)
 {
 	const enum hf_parsed parsed = hf_parse_inner(ctx, at, inner);
@@ -276,14 +278,14 @@ HF_INLINE enum hf_parsed hf_parse_inner_segment(hf_context *ctx, const struct hf
 	return hf_parse_inner_ports(ctx, inner) == HF_PARSED_FLOW ? HF_PARSED_FLOW : parsed;
 }
 
-#define HF_HOST_GOOD HF_HOST_COUNTER_END
+#define HF_HOST_NO_DROP HF_HOST_COUNTER_END
 
 /*
- * Checks the inner packet, and prepares it for the host. Returns HF_HOST_GOOD, or the counter of
+ * Checks the inner packet, and prepares it for the host. Returns HF_HOST_NO_DROP, or the counter of
  * the drop. Not static, so that the verifier checks it once, and not once for each form that the
  * outer headers can have.
  */
-__attribute__((noinline)) int hf_check_inner(hf_context *ctx, const struct hf_tunnel_at *at)
+__attribute__((noinline)) int hf_check_inner(hf_context *ctx, const struct hf_tunnel_offsets *at)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	struct hf_packet inner = { .l4_offset = 0 };
@@ -296,12 +298,12 @@ __attribute__((noinline)) int hf_check_inner(hf_context *ctx, const struct hf_tu
 		return HF_HOST_DROP_MALFORMED;
 	if (hf_is_nested(&inner, parsed))
 		return HF_HOST_DROP_NESTED;
-	if (!hf_is_from_a_client(&inner))
+	if (!hf_has_valid_source(&inner))
 		return HF_HOST_DROP_CLIENT;
 	if (!hf_combine_ecn(at, &inner, data, end))
 		return HF_HOST_DROP_ECN;
 	if (inner.protocol == IPPROTO_TCP && inner.tcp_flags & HF_TCP_SYN) {
-		hf_note_vip(at, &inner);
+		hf_store_tunnel_overhead(at, &inner);
 		/* A SYN-ACK goes to a port from which this host has connected, not to a service. */
 		if (!(inner.tcp_flags & HF_TCP_ACK))
 			hf_note_syn(&inner);
@@ -310,12 +312,12 @@ __attribute__((noinline)) int hf_check_inner(hf_context *ctx, const struct hf_tu
 		hf_watch_inward(ctx, &inner);
 	if (inner.tcp_flags & HF_TCP_RST)
 		hf_report_close(&inner);
-	return HF_HOST_GOOD;
+	return HF_HOST_NO_DROP;
 }
 
-HF_INLINE int hf_drop(enum hf_host_counter why)
+HF_INLINE int hf_drop(enum hf_host_counter reason)
 {
-	hf_count(why);
+	hf_count(reason);
 	return XDP_DROP;
 }
 
@@ -329,7 +331,7 @@ HF_INLINE int hf_drop(enum hf_host_counter why)
 /* Tells the kernel which kind of tunnel is removed, and what is left. */
 HF_INLINE __u64 hf_decap_flags(const struct hf_tunnel *t)
 {
-	const __u64 inner = t->protocol == IPPROTO_IPIP ? HF_DECAP_L3_IPV4 : HF_DECAP_L3_IPV6;
+	const __u64 inner = t->inner_protocol == IPPROTO_IPIP ? HF_DECAP_L3_IPV4 : HF_DECAP_L3_IPV6;
 
 	if (t->is_gue)
 		return inner | HF_DECAP_L4_UDP;
@@ -338,22 +340,23 @@ HF_INLINE __u64 hf_decap_flags(const struct hf_tunnel *t)
 
 HF_INLINE bool hf_remove_outer(hf_context *ctx, const struct hf_tunnel *t)
 {
-	__be16 protocol = t->protocol == IPPROTO_IPIP ? bpf_htons(ETH_P_IP) : bpf_htons(ETH_P_IPV6);
+	__be16 protocol =
+		t->inner_protocol == IPPROTO_IPIP ? bpf_htons(ETH_P_IP) : bpf_htons(ETH_P_IPV6);
 
 #ifdef HF_IN_TC
-	if (unmarks_tunnels && t->outer.l2_length == ETH_HLEN)
+	if (kernel_clears_tunnel_mark && t->outer.l2_length == ETH_HLEN)
 		return hf_adjust_room(ctx, t->outer_length, protocol, hf_decap_flags(t));
 #endif
 	return hf_move_l2(ctx, t->outer.l2_length, t->outer_length, protocol);
 }
 
-bool has_had_gue;
+bool has_seen_gue;
 
 /* Returns XDP's verdict. */
-HF_INLINE int hf_unwrap(hf_context *ctx, const struct hf_tunnel *t)
+HF_INLINE int hf_strip_tunnel(hf_context *ctx, const struct hf_tunnel *t)
 {
-	if (t->is_gue && !has_had_gue)
-		has_had_gue = true;
+	if (t->is_gue && !has_seen_gue)
+		has_seen_gue = true;
 	if (!hf_remove_outer(ctx, t))
 		return hf_drop(HF_HOST_DROP_INTERNAL);
 	hf_count(t->is_gue ? HF_HOST_DECAPSULATED_GUE : HF_HOST_DECAPSULATED_IPIP);

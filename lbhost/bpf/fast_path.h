@@ -55,8 +55,8 @@ HF_INLINE bool hf_parse_plain_inner(hf_context *ctx, const struct hf_tunnel *t,
 
 	inner->l2_length = t->outer.l2_length + t->outer_length;
 	l3 = hf_l3_header(inner, (void *)(long)ctx->data);
-	parsed = t->protocol == IPPROTO_IPIP ? hf_parse_plain_ipv4(inner, l3, end, nonlinear)
-					     : hf_parse_plain_ipv6(inner, l3, end, nonlinear);
+	parsed = t->inner_protocol == IPPROTO_IPIP ? hf_parse_plain_ipv4(inner, l3, end, nonlinear)
+						   : hf_parse_plain_ipv6(inner, l3, end, nonlinear);
 	return parsed == HF_PARSED_FLOW && t->outer_length + inner->length <= t->outer.length &&
 	       !((t->outer.tos ^ inner->tos) & HF_ECN_MASK) &&
 	       !(inner->tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST));
@@ -120,9 +120,9 @@ HF_INLINE bool hf_is_tunnel_allowed(const struct hf_packet *outer, const struct 
 		  hf_store_and_diff(&cached->vip[1], hf_get_word_pair(inner->destination + 2)) |
 		  hf_store_and_diff(&cached->families, inner->family << 8 | outer->family) |
 		  hf_store_and_diff(&cached->jiffy, bpf_jiffies64());
-	if (!changed ||
-	    (hf_is_local(outer) && hf_is_allowed(HF_HOST_NODE, outer->source, outer->family) &&
-	     hf_carries_vip(outer, inner, false)))
+	if (!changed || (hf_has_local_destination(outer) &&
+			 hf_is_allowed(HF_HOST_NODE, outer->source, outer->family) &&
+			 hf_carries_vip(outer, inner, false)))
 		return true;
 	cached->jiffy = 0;
 	return false;
@@ -134,7 +134,7 @@ __attribute__((noinline)) int hf_is_client_traffic(const struct hf_packet *outer
 						   const struct hf_packet *inner)
 {
 	return outer && inner && hf_is_tunnel_allowed(outer, inner) &&
-	       !hf_is_nested(inner, HF_PARSED_FLOW) && hf_is_from_a_client(inner);
+	       !hf_is_nested(inner, HF_PARSED_FLOW) && hf_has_valid_source(inner);
 }
 
 HF_INLINE bool hf_has_local_connection(hf_context *ctx, struct hf_packet *inner)
@@ -142,10 +142,10 @@ HF_INLINE bool hf_has_local_connection(hf_context *ctx, struct hf_packet *inner)
 	const __be16 port = inner->destination_port;
 	int presence;
 
-	hf_enter_port(inner);
-	presence = hf_see_anywhere(ctx, inner);
+	hf_use_service_port(inner);
+	presence = hf_check_connection(ctx, inner);
 	inner->destination_port = port;
-	return presence != HF_SEEN_NOTHING;
+	return presence != HF_CONN_ABSENT;
 }
 
 /* What a packet needs beyond its train's entry. */
@@ -218,17 +218,17 @@ __attribute__((noinline)) int hf_fast_path_generic(hf_context *ctx)
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	struct hf_tunnel t = { .is_gue = false };
 	enum hf_parsed parsed;
-	enum hf_found match;
+	enum hf_tunnel_match match;
 
 	parsed = hf_parse_plain(data, end, hf_bytes_beyond_data_end(ctx), &t.outer);
 	if (parsed == HF_PARSED_MALFORMED)
 		return HF_USE_SLOW_PATH;
-	match = hf_find_inner(&t, parsed, data, end);
-	if (match == HF_FOUND_NONE && parsed == HF_PARSED_FLOW)
+	match = hf_match_tunnel(&t, parsed, data, end);
+	if (match == HF_MATCH_NO_TUNNEL && parsed == HF_PARSED_FLOW)
 		return XDP_PASS;
-	if (match != HF_FOUND_TUNNEL || !hf_accept_plain_inner(ctx, &t, false))
+	if (match != HF_MATCH_TUNNEL || !hf_accept_plain_inner(ctx, &t, false))
 		return HF_USE_SLOW_PATH;
-	return hf_unwrap(ctx, &t);
+	return hf_strip_tunnel(ctx, &t);
 }
 
 /* The same for untagged IPv4 in IPv4, the commonest tunnel. It is faster, since all offsets are
@@ -238,13 +238,13 @@ __attribute__((noinline)) int hf_fast_path_ipip(hf_context *ctx)
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	struct hf_tunnel t = { .outer.l2_length = ETH_HLEN,
 			       .outer_length = sizeof(struct iphdr),
-			       .protocol = IPPROTO_IPIP };
+			       .inner_protocol = IPPROTO_IPIP };
 
 	if (hf_parse_plain_ipv4(&t.outer, data + ETH_HLEN, end, hf_bytes_beyond_data_end(ctx)) !=
 		    HF_PARSED_OTHER ||
 	    !hf_accept_plain_inner(ctx, &t, true))
 		return HF_USE_SLOW_PATH;
-	return hf_unwrap(ctx, &t);
+	return hf_strip_tunnel(ctx, &t);
 }
 
 HF_INLINE int hf_run_fast_path(hf_context *ctx)

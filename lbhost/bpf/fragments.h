@@ -28,37 +28,38 @@ HF_INLINE __u64 hf_datagram_tag(const struct hf_packet *p)
 }
 
 /* Saves whole TCP packets a second parse. */
-HF_INLINE bool hf_may_be_fragment(hf_context *ctx, const struct hf_tunnel_at *at)
+HF_INLINE bool hf_may_be_fragment(hf_context *ctx, const struct hf_tunnel_offsets *at)
 {
 	const struct iphdr *ip = hf_bytes_at(hf_bounded_offset((void *)(long)ctx->data, at->inner),
 					     sizeof(*ip), (void *)(long)ctx->data_end);
 
 	if (!ip)
 		return false;
-	return at->protocol == IPPROTO_IPIP ? ip->frag_off & bpf_htons(HF_IPV4_FRAGMENT)
-					    : ((const struct ipv6hdr *)ip)->nexthdr != IPPROTO_TCP;
+	return at->inner_protocol == IPPROTO_IPIP
+		       ? ip->frag_off & bpf_htons(HF_IPV4_FRAGMENT)
+		       : ((const struct ipv6hdr *)ip)->nexthdr != IPPROTO_TCP;
 }
 
 /* Returns whether the inner packet goes back. `is_unknown`: its ports show a connection that this
  * host lacks. Not static, so that it has a stack frame of its own. */
-__attribute__((noinline)) int hf_returns_datagram(hf_context *ctx, const struct hf_tunnel_at *at,
-						  __u32 is_unknown)
+__attribute__((noinline)) int
+hf_should_return_datagram(hf_context *ctx, const struct hf_tunnel_offsets *at, __u32 is_unknown)
 {
 	struct hf_packet inner = { .l4_offset = 0 };
-	__u64 tag, *note;
+	__u64 tag, *stored_tag;
 
 	if (!at || !hf_may_be_fragment(ctx, at) ||
 	    hf_parse_inner(ctx, at, &inner) != HF_PARSED_FRAGMENT || inner.protocol != IPPROTO_TCP)
 		return is_unknown;
 	tag = hf_datagram_tag(&inner);
-	note = bpf_map_lookup_elem(&returned_datagrams,
-				   &(__u32){ (tag >> 32) % HF_HOST_DATAGRAM_CELLS });
-	if (!note)
+	stored_tag = bpf_map_lookup_elem(&returned_datagrams,
+					 &(__u32){ (tag >> 32) % HF_HOST_DATAGRAM_CELLS });
+	if (!stored_tag)
 		return false;
 	if (inner.fragment_offset)
-		return *note == tag;
-	if (is_unknown || *note == tag)
-		*note = is_unknown ? tag : 0;
+		return *stored_tag == tag;
+	if (is_unknown || *stored_tag == tag)
+		*stored_tag = is_unknown ? tag : 0;
 	return is_unknown;
 }
 

@@ -85,22 +85,22 @@ __attribute__((noinline)) int hf_needs_gro_split(struct __sk_buff *skb)
 	struct hf_tunnel t = { .is_gue = false };
 	struct hf_packet inner = { .l4_offset = 0 };
 	const enum hf_parsed parsed = hf_parse_outer(skb, &t.outer);
-	struct hf_tunnel_at at;
+	struct hf_tunnel_offsets at;
 
-	if (hf_find_inner(&t, parsed, (void *)(long)skb->data, (void *)(long)skb->data_end) !=
-	    HF_FOUND_TUNNEL)
+	if (hf_match_tunnel(&t, parsed, (void *)(long)skb->data, (void *)(long)skb->data_end) !=
+	    HF_MATCH_TUNNEL)
 		return false;
-	at = hf_locate_tunnel(&t);
+	at = hf_get_tunnel_offsets(&t);
 	if (hf_parse_inner(skb, &at, &inner) != HF_PARSED_FLOW || inner.protocol != IPPROTO_TCP)
 		return false;
-	hf_enter_port(&inner);
+	hf_use_service_port(&inner);
 	return hf_is_nat_to_other_host(skb, &inner) && hf_is_client_traffic(&t.outer, &inner);
 }
 
 /* Redirects the packet if it needs the detour, and returns whether it did. None takes it twice. */
 HF_INLINE bool hf_start_gro_split(struct __sk_buff *skb)
 {
-	if (unmarks_tunnels || (!has_conntrack && !vips_are_translated))
+	if (kernel_clears_tunnel_mark || (!has_conntrack && !vips_are_translated))
 		return false;
 	/* A bridge also accepts the MAC addresses of its ports, but not after a redirect. */
 	if (skb->tc_index == HF_SPLIT_DONE) {

@@ -23,47 +23,49 @@ int holdfast_in(struct xdp_md *ctx)
 
 	hf_pull_headers(ctx);
 	verdict = hf_run_fast_path(ctx);
-	return verdict == HF_USE_SLOW_PATH ? hf_decapsulate(ctx) : verdict;
+	return verdict == HF_USE_SLOW_PATH ? hf_run_slow_path(ctx) : verdict;
 }
 #endif
 
-HF_INLINE bool hf_needs_preparing(__u8 protocol)
+HF_INLINE bool hf_needs_delivery_setup(__u8 protocol)
 {
-	return protocol != IPPROTO_TCP || has_had_gue || services_are_bound;
+	return protocol != IPPROTO_TCP || has_seen_gue || services_are_bound;
 }
 
 /* Not static, so that the verifier checks it separately. */
 __attribute__((noinline)) int hf_prepare_delivery(struct __sk_buff *skb)
 {
-	const struct hf_host_place *place;
+	const struct hf_host_place *listener;
 	struct hf_packet p = {};
 	bool is_for_vip;
 
-	if (!hf_read_segment(skb, &p) || !hf_needs_preparing(p.protocol))
+	if (!hf_parse_skb(skb, &p) || !hf_needs_delivery_setup(p.protocol))
 		return 0;
-	is_for_vip = hf_is_for_a_vip(&p, true);
+	is_for_vip = hf_is_for_vip(&p, true);
 	/* If the card has found a checksum good, it may have been that of GUE's UDP header. */
-	if (has_had_gue && is_for_vip)
+	if (has_seen_gue && is_for_vip)
 		bpf_csum_level(skb, BPF_CSUM_LEVEL_RESET);
-	if (!hf_read_ports(skb, &p))
+	if (!hf_read_skb_ports(skb, &p))
 		return 0;
-	place = hf_prepare_socket(skb, &p);
+	listener = hf_prepare_socket(skb, &p);
 	if (p.protocol == IPPROTO_UDP)
-		hf_note_asker(&p, is_for_vip || place, place);
+		hf_note_asker(&p, is_for_vip || listener, listener);
 	return 0;
 }
 
 /* The ifindex of HF_HOST_LINK; 0: this host is not a node. With an initialiser it has the same
  * place in both objects, although only one uses it (programs.c). */
-__u32 host_link = 0;
+__u32 host_link_ifindex = 0;
 
-#define HF_QUOTING_MAX 256 /* bytes: enough for an ICMP error with the headers that it quotes */
+/* bytes: enough for an ICMP error with the headers that it quotes. */
+#define HF_HEADERS_PULL_MAX 256
 
 /* Some drivers leave headers outside the skb's linear part. */
 HF_INLINE void hf_pull_all_headers(struct __sk_buff *skb)
 {
-	if (!hf_bytes_at((void *)(long)skb->data, HF_QUOTING_MAX, (void *)(long)skb->data_end))
-		bpf_skb_pull_data(skb, skb->len < HF_QUOTING_MAX ? skb->len : HF_QUOTING_MAX);
+	if (!hf_bytes_at((void *)(long)skb->data, HF_HEADERS_PULL_MAX, (void *)(long)skb->data_end))
+		bpf_skb_pull_data(skb,
+				  skb->len < HF_HEADERS_PULL_MAX ? skb->len : HF_HEADERS_PULL_MAX);
 }
 
 #ifdef HF_IN_TC
@@ -73,7 +75,7 @@ HF_INLINE int hf_receive_in_tc(struct __sk_buff *skb)
 	int verdict;
 
 	/* The node's frame has the MAC address of the interface with the backend's address. */
-	if (host_link &&
+	if (host_link_ifindex &&
 	    hf_has_node_link_mac((void *)(long)skb->data, ETH_ALEN, (void *)(long)skb->data_end))
 		bpf_skb_change_type(skb, PACKET_HOST);
 	if (hf_start_gro_split(skb))
@@ -82,21 +84,21 @@ HF_INLINE int hf_receive_in_tc(struct __sk_buff *skb)
 	if (verdict != HF_USE_SLOW_PATH)
 		return verdict;
 	hf_pull_all_headers(skb);
-	return hf_decapsulate(skb);
+	return hf_run_slow_path(skb);
 }
 
 /* Sends a frame back to where it came from, which may be this host's own node. */
-HF_INLINE int hf_turn_back(struct __sk_buff *skb)
+HF_INLINE int hf_redirect_to_sender(struct __sk_buff *skb)
 {
 	__u32 ifindex = skb->ifindex;
 
 	HF_OPAQUE(ifindex); /* or clang keeps the field's address, which the verifier refuses */
-	if (!host_link ||
+	if (!host_link_ifindex ||
 	    !hf_has_node_link_mac((void *)(long)skb->data, 0, (void *)(long)skb->data_end))
 		return bpf_redirect(ifindex, 0);
 	if (skb->vlan_present)
 		bpf_skb_vlan_pop(skb);
-	return bpf_redirect(host_link, 0);
+	return bpf_redirect(host_link_ifindex, 0);
 }
 #endif
 
@@ -106,7 +108,7 @@ int holdfast_ports(struct __sk_buff *skb)
 #ifdef HF_IN_TC
 	switch (hf_receive_in_tc(skb)) {
 	case XDP_TX:
-		return hf_turn_back(skb);
+		return hf_redirect_to_sender(skb);
 	case XDP_REDIRECT:
 		return TC_ACT_REDIRECT;
 	case XDP_DROP:
@@ -118,7 +120,7 @@ int holdfast_ports(struct __sk_buff *skb)
 #endif
 	if (ports_are_mapped)
 		hf_map_port(skb, false);
-	if (hf_needs_preparing(
+	if (hf_needs_delivery_setup(
 		    hf_peek_at_protocol((void *)(long)skb->data, (void *)(long)skb->data_end)))
 		hf_prepare_delivery(skb);
 	return TC_ACT_UNSPEC; /* other programs run, too */
@@ -142,12 +144,12 @@ int holdfast_out(struct __sk_buff *skb)
 	if (ports_are_mapped)
 		hf_map_port(skb, true);
 	tcp_flags = hf_watch_outward(skb);
-	if (tcp_flags & (HF_TCP_SYN | HF_TCP_RST) && hf_take_answer(skb) == TC_ACT_SHOT)
+	if (tcp_flags & (HF_TCP_SYN | HF_TCP_RST) && hf_handle_syn_reply(skb) == TC_ACT_SHOT)
 		return TC_ACT_SHOT;
 	if (tcp_flags & (HF_TCP_FIN | HF_TCP_RST) && has_nat_connections)
 		hf_report_local_close(skb);
 	if (cookie.bits)
-		hf_give_cookie(skb);
+		hf_add_cookie(skb);
 	return TC_ACT_UNSPEC;
 }
 
@@ -179,7 +181,7 @@ int holdfast_list(struct bpf_sk_lookup *ctx)
 	__builtin_memcpy(p.destination, own.word, sizeof(own.word));
 	/* Tunnels may go to an address on the loopback device, so only --vip tells for certain. */
 	if (!hf_is_allowed(HF_HOST_NODE, node.word, node.family) ||
-	    (vips_are_named && hf_is_for_a_vip(&p, true)))
+	    (has_vip_list && hf_is_for_vip(&p, true)))
 		return SK_PASS;
 	return hf_select_socket(ctx, bpf_map_lookup_elem(&list_socket, &zero));
 }
@@ -187,8 +189,8 @@ int holdfast_list(struct bpf_sk_lookup *ctx)
 SEC("cgroup/sendmsg4")
 int holdfast_answer4(struct bpf_sock_addr *ctx)
 {
-	struct hf_host_asker asker = { .client = { 4, { ctx->user_ip4 } } };
-	const struct hf_host_address *vip = hf_find_asked(ctx, &asker, ctx->msg_src_ip4);
+	struct hf_host_asker key = { .client = { 4, { ctx->user_ip4 } } };
+	const struct hf_host_address *vip = hf_find_asked(ctx, &key, ctx->msg_src_ip4);
 
 	if (vip)
 		ctx->msg_src_ip4 = vip->word[0];
@@ -198,11 +200,11 @@ int holdfast_answer4(struct bpf_sock_addr *ctx)
 SEC("cgroup/sendmsg6")
 int holdfast_answer6(struct bpf_sock_addr *ctx)
 {
-	struct hf_host_asker asker = { .client = { 6,
-						   { ctx->user_ip6[0], ctx->user_ip6[1],
-						     ctx->user_ip6[2], ctx->user_ip6[3] } } };
+	struct hf_host_asker key = { .client = { 6,
+						 { ctx->user_ip6[0], ctx->user_ip6[1],
+						   ctx->user_ip6[2], ctx->user_ip6[3] } } };
 	const struct hf_host_address *vip =
-		hf_find_asked(ctx, &asker, ctx->msg_src_ip6[0] || ctx->msg_src_ip6[3]);
+		hf_find_asked(ctx, &key, ctx->msg_src_ip6[0] || ctx->msg_src_ip6[3]);
 
 	if (!vip)
 		return 1;

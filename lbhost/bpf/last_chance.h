@@ -15,23 +15,23 @@
 
 #include "lbhost/bpf/claim.h"
 #include "lbhost/bpf/conntrack.h"
-#include "lbhost/bpf/ports.h"
+#include "lbhost/bpf/port_mapping.h"
 #include "lbhost/bpf/socket.h"
 #include "lib/packet/icmp.h"
 #include "lib/packet/tunnel.h"
 
 /* Whether the packet is the ACK for a SYN cookie, of a listener, TPROXY or SYN proxy. It opens a
  * connection, which has no socket of its own yet. */
-HF_INLINE bool hf_takes_cookie(hf_context *ctx, const struct hf_packet *p)
+HF_INLINE bool hf_is_syn_cookie_ack(hf_context *ctx, const struct hf_packet *p)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
-	const struct tcphdr *at = hf_bytes_at(hf_l4_header(p, data), sizeof(*at), end);
+	const struct tcphdr *header = hf_bytes_at(hf_l4_header(p, data), sizeof(*header), end);
 	struct tcphdr copy, *tcp = &copy;
 	void *ip;
 
-	if (!has_syn_cookies || !at)
+	if (!has_syn_cookies || !header)
 		return false;
-	copy = *at;
+	copy = *header;
 	copy.dest = p->destination_port; /* the service's, which the cookie was made with */
 	if (p->family == 4) {
 		ip = hf_bytes_at(hf_l3_header(p, data), sizeof(struct iphdr), end);
@@ -42,15 +42,15 @@ HF_INLINE bool hf_takes_cookie(hf_context *ctx, const struct hf_packet *p)
 }
 
 /* What this host knows of a packet's connection. */
-enum hf_seen {
-	HF_SEEN_NOTHING,
-	HF_SEEN_BEGINNING,  /* being opened, or closed already; or not TCP */
-	HF_SEEN_CONNECTION, /* established on this host */
-	HF_SEEN_OTHER,	    /* not a packet of a flow, but perhaps an ICMP error about one */
+enum hf_conn_presence {
+	HF_CONN_ABSENT,
+	HF_CONN_UNCLAIMABLE, /* being opened, or closed already; or not TCP */
+	HF_CONN_ESTABLISHED, /* established on this host */
+	HF_CONN_NOT_A_FLOW,  /* not a packet of a flow, but perhaps an ICMP error about one */
 };
 
 /* After the handshake, and before TIME_WAIT. */
-#define HF_LIVING_STATES                                                                 \
+#define HF_ESTABLISHED_STATES                                                            \
 	(1U << BPF_TCP_ESTABLISHED | 1U << BPF_TCP_FIN_WAIT1 | 1U << BPF_TCP_FIN_WAIT2 | \
 	 1U << BPF_TCP_CLOSE_WAIT | 1U << BPF_TCP_LAST_ACK | 1U << BPF_TCP_CLOSING)
 
@@ -62,45 +62,46 @@ HF_INLINE const struct tcphdr *hf_find_tcp_header(hf_context *ctx, const struct 
 	return p->l4_offset ? hf_bytes_at(hf_l4_header(p, data), sizeof(struct tcphdr), end) : NULL;
 }
 
-/* Returns an enum hf_seen. Not static, so that its stack frame does not add to that of
- * hf_see_translated(). */
-__attribute__((noinline)) int hf_see(hf_context *ctx, const struct hf_packet *p, __u64 netns)
+/* Returns an enum hf_conn_presence. Not static, so that its stack frame does not add to that of
+ * hf_check_conntrack(). */
+__attribute__((noinline)) int hf_check_socket(hf_context *ctx, const struct hf_packet *p,
+					      __u64 netns)
 {
 	struct bpf_sock *sk = p ? hf_find_socket(ctx, p, netns) : NULL;
-	enum hf_seen seen = HF_SEEN_NOTHING;
+	enum hf_conn_presence presence = HF_CONN_ABSENT;
 	const struct tcphdr *tcp;
 
 	if (!sk)
-		return seen;
+		return presence;
 	tcp = hf_find_tcp_header(ctx, p);
 	if (sk->state != BPF_TCP_LISTEN && (!tcp || hf_fits_socket(sk, tcp)))
-		seen = HF_LIVING_STATES >> (sk->state & 31) & 1 ? HF_SEEN_CONNECTION
-								: HF_SEEN_BEGINNING;
+		presence = HF_ESTABLISHED_STATES >> (sk->state & 31) & 1 ? HF_CONN_ESTABLISHED
+									 : HF_CONN_UNCLAIMABLE;
 	bpf_sk_release(sk);
-	return seen;
+	return presence;
 }
 
 /* The same behind NAT. Not static, so that it has a stack frame of its own. */
-__attribute__((noinline)) int hf_see_translated(hf_context *ctx, const struct hf_packet *p)
+__attribute__((noinline)) int hf_check_conntrack(hf_context *ctx, const struct hf_packet *p)
 {
 	struct nf_conn *ct = p ? hf_find_translation(ctx, HF_HOOK_IS_TC, p) : NULL;
-	struct hf_tracked tracked;
+	struct hf_tracked ct_state;
 	const struct tcphdr *tcp;
-	struct hf_tcp_end end;
+	struct hf_tcp_end state;
 
 	if (!ct)
-		return HF_SEEN_NOTHING;
-	tracked = hf_read_tracked(ct);
+		return HF_CONN_ABSENT;
+	ct_state = hf_read_tracked(ct);
 	bpf_ct_release(ct);
-	end = hf_tracked_end(&tracked);
+	state = hf_tracked_end(&ct_state);
 	tcp = hf_find_tcp_header(ctx, p);
-	if (tcp ? !hf_segment_fits(&end, hf_numbers_of(tcp)) : !hf_takes_errors(end.phase))
-		return HF_SEEN_NOTHING;
-	return end.phase == HF_TCP_OPEN ? HF_SEEN_CONNECTION : HF_SEEN_BEGINNING;
+	if (tcp ? !hf_segment_fits(&state, hf_numbers_of(tcp)) : !hf_takes_errors(state.phase))
+		return HF_CONN_ABSENT;
+	return state.phase == HF_TCP_OPEN ? HF_CONN_ESTABLISHED : HF_CONN_UNCLAIMABLE;
 }
 
 /* The flow that a claim is about: the connection's ports and addresses. */
-HF_INLINE void hf_note_flow(struct hf_host_claim *claim, const struct hf_packet *inner)
+HF_INLINE void hf_set_claim_flow(struct hf_host_claim *claim, const struct hf_packet *inner)
 {
 	claim->family = inner->family;
 	claim->source_port = inner->source_port;
@@ -109,24 +110,25 @@ HF_INLINE void hf_note_flow(struct hf_host_claim *claim, const struct hf_packet 
 	__builtin_memcpy(claim->destination, inner->destination, sizeof(claim->destination));
 }
 
-/* Looks in all namespaces that services live in, and behind NAT. Returns an enum hf_seen. Not
- * static, so that the verifier checks it once, and not for each form that headers can have. */
-__attribute__((noinline)) int hf_see_anywhere(hf_context *ctx, const struct hf_packet *p)
+/* Looks in all namespaces that services live in, and behind NAT. Returns an enum hf_conn_presence.
+ * Not static, so that the verifier checks it once, and not for each form that headers can have. */
+__attribute__((noinline)) int hf_check_connection(hf_context *ctx, const struct hf_packet *p)
 {
-	enum hf_seen seen = HF_SEEN_NOTHING;
+	enum hf_conn_presence presence = HF_CONN_ABSENT;
 	__u64 netns;
 
 	if (!p)
-		return seen;
-	for (__u32 i = 0; i <= HF_HOST_NAMESPACES_MAX && seen == HF_SEEN_NOTHING; i++)
+		return presence;
+	for (__u32 i = 0; i <= HF_HOST_NAMESPACES_MAX && presence == HF_CONN_ABSENT; i++)
 		if (hf_get_namespace(i, &netns))
-			seen = hf_see(ctx, p, netns);
-	return seen == HF_SEEN_NOTHING ? hf_see_translated(ctx, p) : (int)seen;
+			presence = hf_check_socket(ctx, p, netns);
+	return presence == HF_CONN_ABSENT ? hf_check_conntrack(ctx, p) : (int)presence;
 }
 
 /* Looks for the connection that an ICMP error quotes, since only the host with that connection can
- * use the error. Returns an enum hf_seen. */
-__attribute__((noinline)) int hf_look_for_quoted(hf_context *ctx, const struct hf_tunnel_at *at)
+ * use the error. Returns an enum hf_conn_presence. */
+__attribute__((noinline)) int hf_check_quoted_connection(hf_context *ctx,
+							 const struct hf_tunnel_offsets *at)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	struct hf_packet inner = { .l4_offset = 0 }, quoted = { .l4_offset = 0 };
@@ -135,181 +137,184 @@ __attribute__((noinline)) int hf_look_for_quoted(hf_context *ctx, const struct h
 	/* Two more walks of extension headers follow, and offsets must stay within 64 KB. */
 	if (!at || at->inner > HF_INNER_OFFSET_MAX / 16 ||
 	    hf_parse_inner(ctx, at, &inner) != HF_PARSED_OTHER || !hf_is_icmp(&inner))
-		return HF_SEEN_BEGINNING;
+		return HF_CONN_UNCLAIMABLE;
 	icmp = hf_bytes_at(hf_l4_header(&inner, data), sizeof(*icmp), end);
 	if (!icmp || hf_icmp_classify(inner.family, icmp) != HF_ICMP_IS_ERROR ||
 	    hf_parse_quoted(&inner, data, end, &quoted) != HF_PARSED_FLOW ||
 	    quoted.protocol != IPPROTO_TCP)
-		return HF_SEEN_BEGINNING;
+		return HF_CONN_UNCLAIMABLE;
 	hf_reverse_tuple(&quoted);
-	hf_enter_port(&quoted);
+	hf_use_service_port(&quoted);
 	quoted.l4_offset = 0; /* the error may quote no more of the header than the ports */
-	return hf_see_anywhere(ctx, &quoted) == HF_SEEN_NOTHING ? HF_SEEN_NOTHING
-								: HF_SEEN_BEGINNING;
+	return hf_check_connection(ctx, &quoted) == HF_CONN_ABSENT ? HF_CONN_ABSENT
+								   : HF_CONN_UNCLAIMABLE;
 }
 
 /* Looks for the connection of the inner packet, and notes its flow in the current claim. Returns an
- * enum hf_seen. Not static, so that the verifier checks it separately. */
-__attribute__((noinline)) int hf_find_connection(hf_context *ctx, const struct hf_tunnel_at *at)
+ * enum hf_conn_presence. Not static, so that the verifier checks it separately. */
+__attribute__((noinline)) int hf_check_inner_connection(hf_context *ctx,
+							const struct hf_tunnel_offsets *at)
 {
-	struct hf_host_claim *claim = hf_claim_in_hand();
+	struct hf_host_claim *claim = hf_current_claim();
 	struct hf_packet inner = { .l4_offset = 0 };
 	enum hf_parsed parsed;
-	enum hf_seen seen;
+	enum hf_conn_presence presence;
 
 	if (!at || !claim || at->inner > HF_INNER_OFFSET_MAX)
-		return HF_SEEN_BEGINNING;
+		return HF_CONN_UNCLAIMABLE;
 	parsed = hf_parse_inner_segment(ctx, at, &inner);
 	if (parsed == HF_PARSED_OTHER)
-		return HF_SEEN_OTHER;
+		return HF_CONN_NOT_A_FLOW;
 	if (parsed != HF_PARSED_FLOW || inner.protocol != IPPROTO_TCP ||
 	    (inner.tcp_flags & HF_TCP_SYN))
-		return HF_SEEN_BEGINNING;
-	hf_note_flow(claim, &inner);
-	hf_enter_port(&inner);
-	seen = hf_see_anywhere(ctx, &inner);
-	if (seen == HF_SEEN_NOTHING && hf_takes_cookie(ctx, &inner))
-		return HF_SEEN_BEGINNING;
+		return HF_CONN_UNCLAIMABLE;
+	hf_set_claim_flow(claim, &inner);
+	hf_use_service_port(&inner);
+	presence = hf_check_connection(ctx, &inner);
+	if (presence == HF_CONN_ABSENT && hf_is_syn_cookie_ack(ctx, &inner))
+		return HF_CONN_UNCLAIMABLE;
 	/* A reset ends the connection. */
-	return seen == HF_SEEN_CONNECTION && inner.tcp_flags & HF_TCP_RST ? HF_SEEN_BEGINNING
-									  : seen;
+	return presence == HF_CONN_ESTABLISHED && inner.tcp_flags & HF_TCP_RST ? HF_CONN_UNCLAIMABLE
+									       : presence;
 }
 
 /* How a packet is forwarded: the headers of the new tunnel. Its source is the node's address in the
  * family of the other backend's. */
-struct hf_onward {
+struct hf_new_tunnel {
 	struct hf_last_chance6 to; /* IPv4 addresses: in the first words */
 	struct hf_token token;	   /* if the node asks */
 	bool is_ipv4;
-	__u8 asks; /* enum hf_envelope_kind of the question; 0: the node does not ask */
+	__u8 request_kind; /* enum hf_envelope_kind of the question; 0: the node does not ask */
 	__be16 source_port;
 };
 
 /* Of the current packet. It is too large for the stack. */
-HF_MAP(PERCPU_ARRAY, struct hf_onward, 1) onward_in_hand SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_new_tunnel, 1) onward_in_hand SEC(".maps");
 
-HF_INLINE struct hf_onward *hf_clear_onward(void)
+HF_INLINE struct hf_new_tunnel *hf_zeroed_new_tunnel(void)
 {
 	__u32 zero = 0;
-	struct hf_onward *onward = bpf_map_lookup_elem(&onward_in_hand, &zero);
+	struct hf_new_tunnel *tunnel = bpf_map_lookup_elem(&onward_in_hand, &zero);
 
-	if (onward)
-		__builtin_memset(onward, 0, sizeof(*onward));
-	return onward;
+	if (tunnel)
+		__builtin_memset(tunnel, 0, sizeof(*tunnel));
+	return tunnel;
 }
 
 /* What the option after a GUE header says. */
-enum hf_option_says {
-	HF_OPTION_NOTHING, /* or nothing that this version understands */
-	HF_OPTION_ASKS,	   /* asks whether the connection is here */
-	HF_OPTION_NAMES,   /* names another backend, and may ask, too */
-	HF_OPTION_COOKIE,  /* says that the packet's cookie names this backend, and asks */
+enum hf_option_kind {
+	HF_OPTION_NONE,		 /* or nothing that this version understands */
+	HF_OPTION_CLAIM_REQUEST, /* asks whether the connection is here */
+	HF_OPTION_LAST_CHANCE,	 /* names another backend, and may ask, too */
+	HF_OPTION_COOKIE,	 /* says that the packet's cookie names this backend, and asks */
 };
 
 /* Reads the token, which follows the other backend's address. */
-HF_INLINE bool hf_read_token(struct hf_onward *onward, const void *at, void *end)
+HF_INLINE bool hf_read_token(struct hf_new_tunnel *tunnel, const void *at, void *end)
 {
 	const struct hf_token *token = hf_bytes_at(at, sizeof(*token), end);
 
 	if (!token)
 		return false;
-	onward->token = *token;
-	onward->asks = HF_ENVELOPE_QUERY;
+	tunnel->token = *token;
+	tunnel->request_kind = HF_ENVELOPE_QUERY;
 	return true;
 }
 
-HF_INLINE enum hf_option_says hf_read_name(const struct hf_tunnel *t, void *option, void *end,
-					   struct hf_onward *onward, __u8 kind)
+HF_INLINE enum hf_option_kind hf_parse_last_chance(const struct hf_tunnel *t, void *option,
+						   void *end, struct hf_new_tunnel *tunnel,
+						   __u8 kind)
 {
 	const struct hf_last_chance4 *to4;
 	const struct hf_last_chance6 *to6;
 	__u32 words = t->option_words;
-	bool good = true;
+	bool is_valid = true;
 
 	if (kind == HF_ENVELOPE_LAST_CHANCE_QUERY)
 		words -= HF_TOKEN_WORDS;
-	onward->is_ipv4 = words == HF_LAST_CHANCE4_WORDS;
-	if (onward->is_ipv4) {
+	tunnel->is_ipv4 = words == HF_LAST_CHANCE4_WORDS;
+	if (tunnel->is_ipv4) {
 		to4 = hf_bytes_at(option, sizeof(*to4), end);
 		if (!to4)
-			return HF_OPTION_NOTHING;
-		onward->to.port = to4->port;
-		onward->to.source[0] = to4->source;
-		onward->to.address[0] = to4->address;
+			return HF_OPTION_NONE;
+		tunnel->to.port = to4->port;
+		tunnel->to.source[0] = to4->source;
+		tunnel->to.address[0] = to4->address;
 		if (kind == HF_ENVELOPE_LAST_CHANCE_QUERY)
-			good = hf_read_token(onward, option + sizeof(*to4), end);
+			is_valid = hf_read_token(tunnel, option + sizeof(*to4), end);
 	} else {
 		to6 = hf_bytes_at(option, sizeof(*to6), end);
 		if (words != HF_LAST_CHANCE6_WORDS || !to6)
-			return HF_OPTION_NOTHING;
-		onward->to = *to6;
+			return HF_OPTION_NONE;
+		tunnel->to = *to6;
 		if (kind == HF_ENVELOPE_LAST_CHANCE_QUERY)
-			good = hf_read_token(onward, option + sizeof(*to6), end);
+			is_valid = hf_read_token(tunnel, option + sizeof(*to6), end);
 	}
-	return good ? HF_OPTION_NAMES : HF_OPTION_NOTHING;
+	return is_valid ? HF_OPTION_LAST_CHANCE : HF_OPTION_NONE;
 }
 
-HF_INLINE enum hf_option_says hf_read_option(hf_context *ctx, const struct hf_tunnel *t,
-					     struct hf_onward *onward)
+HF_INLINE enum hf_option_kind hf_parse_gue_option(hf_context *ctx, const struct hf_tunnel *t,
+						  struct hf_new_tunnel *tunnel)
 {
 	void *option = hf_l4_header(&t->outer, (void *)(long)ctx->data) + HF_GUE_BYTES;
 	void *end = (void *)(long)ctx->data_end;
 	/* The shortest option that is understood. */
-	const struct hf_query_option *asking = hf_bytes_at(option, sizeof(*asking), end);
+	const struct hf_query_option *request = hf_bytes_at(option, sizeof(*request), end);
 
-	if (!t->is_gue || !asking || asking->version != HF_ENVELOPE_VERSION ||
+	if (!t->is_gue || !request || request->version != HF_ENVELOPE_VERSION ||
 	    t->outer.length < t->outer_length)
-		return HF_OPTION_NOTHING;
-	onward->source_port = t->outer.source_port;
-	switch (asking->kind) {
+		return HF_OPTION_NONE;
+	tunnel->source_port = t->outer.source_port;
+	switch (request->kind) {
 	case HF_ENVELOPE_QUERY:
 	case HF_ENVELOPE_COOKIE:
 		if (t->option_words != HF_QUERY_WORDS)
-			return HF_OPTION_NOTHING;
-		onward->token = asking->token;
-		onward->asks = HF_ENVELOPE_QUERY;
-		return asking->kind == HF_ENVELOPE_COOKIE ? HF_OPTION_COOKIE : HF_OPTION_ASKS;
+			return HF_OPTION_NONE;
+		tunnel->token = request->token;
+		tunnel->request_kind = HF_ENVELOPE_QUERY;
+		return request->kind == HF_ENVELOPE_COOKIE ? HF_OPTION_COOKIE
+							   : HF_OPTION_CLAIM_REQUEST;
 	case HF_ENVELOPE_LAST_CHANCE:
 	case HF_ENVELOPE_LAST_CHANCE_QUERY:
-		return hf_read_name(t, option, end, onward, asking->kind);
+		return hf_parse_last_chance(t, option, end, tunnel, request->kind);
 	default:
-		return HF_OPTION_NOTHING;
+		return HF_OPTION_NONE;
 	}
 }
 
 /* Writes the question after the GUE header. The other backend answers it to the node or, if the
  * packet is returned, the node gets its own question back. */
-HF_INLINE bool hf_write_question(void *start, void *end, const struct hf_onward *o)
+HF_INLINE bool hf_write_claim_request(void *start, void *end, const struct hf_new_tunnel *tunnel)
 {
-	struct hf_query_option *asking = hf_bytes_at(start, sizeof(*asking), end);
+	struct hf_query_option *request = hf_bytes_at(start, sizeof(*request), end);
 
-	if (!asking)
+	if (!request)
 		return false;
-	asking->version = HF_ENVELOPE_VERSION;
-	asking->kind = o->asks;
-	asking->reserved = 0;
-	asking->token = o->token;
+	request->version = HF_ENVELOPE_VERSION;
+	request->kind = tunnel->request_kind;
+	request->reserved = 0;
+	request->token = tunnel->token;
 	return true;
 }
 
 /* Writes the new tunnel's headers at `start`, in front of the inner packet. Returns false if there
  * is no room for them. That never happens, but the verifier wants the check. */
-HF_INLINE bool hf_write_headers(void *start, void *end, const struct hf_tunnel_at *at,
-				const struct hf_onward *o)
+HF_INLINE bool hf_write_new_tunnel(void *start, void *end, const struct hf_tunnel_offsets *at,
+				   const struct hf_new_tunnel *tunnel)
 {
-	const __u32 words = o->asks ? HF_QUERY_WORDS : 0, length = at->end - at->inner;
+	const __u32 words = tunnel->request_kind ? HF_QUERY_WORDS : 0, length = at->end - at->inner;
 	const __u32 payload = HF_GUE_BYTES + words * 4 + length;
 	struct hf_outer_header outer = {
-		.flow_label = bpf_ntohs(o->source_port),
+		.flow_label = bpf_ntohs(tunnel->source_port),
 		.protocol = IPPROTO_UDP,
 		.tos = at->tos,
 	};
 	struct udphdr *udp;
 	void *ip;
 
-	__builtin_memcpy(outer.source, o->to.source, sizeof(outer.source));
-	__builtin_memcpy(outer.destination, o->to.address, sizeof(outer.destination));
-	if (o->is_ipv4) {
+	__builtin_memcpy(outer.source, tunnel->to.source, sizeof(outer.source));
+	__builtin_memcpy(outer.destination, tunnel->to.address, sizeof(outer.destination));
+	if (tunnel->is_ipv4) {
 		ip = hf_bytes_at(start, sizeof(struct iphdr) + HF_GUE_BYTES, end);
 		if (!ip)
 			return false;
@@ -322,44 +327,48 @@ HF_INLINE bool hf_write_headers(void *start, void *end, const struct hf_tunnel_a
 		hf_write_ipv6(ip, &outer, payload);
 		udp = ip + sizeof(struct ipv6hdr);
 	}
-	udp->source = o->source_port;
-	udp->dest = o->to.port;
-	hf_write_gue(udp, words, length, at->protocol);
-	return !o->asks || hf_write_question((void *)udp + HF_GUE_BYTES, end, o);
+	udp->source = tunnel->source_port;
+	udp->dest = tunnel->to.port;
+	hf_write_gue(udp, words, length, at->inner_protocol);
+	return !tunnel->request_kind ||
+	       hf_write_claim_request((void *)udp + HF_GUE_BYTES, end, tunnel);
 }
 
 /* Replaces the tunnel's headers with those of a new one, which are never longer, and sends the
  * frame back the way it came. */
-HF_INLINE bool hf_send_to_other(hf_context *ctx, const struct hf_tunnel_at *at,
-				const struct hf_onward *o)
+HF_INLINE bool hf_reencapsulate(hf_context *ctx, const struct hf_tunnel_offsets *at,
+				const struct hf_new_tunnel *tunnel)
 {
-	const __u32 outer = (o->is_ipv4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr)) +
-			    HF_GUE_BYTES + (o->asks ? sizeof(struct hf_query_option) : 0);
+	const __u32 outer = (tunnel->is_ipv4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr)) +
+			    HF_GUE_BYTES +
+			    (tunnel->request_kind ? sizeof(struct hf_query_option) : 0);
 	const __u32 l2 = at->outer;
 
 	return l2 <= HF_L2_LENGTH_MAX && at->inner <= HF_INNER_OFFSET_MAX &&
 	       hf_move_l2(ctx, l2, (int)(at->inner - l2) - (int)outer,
-			  o->is_ipv4 ? bpf_htons(ETH_P_IP) : bpf_htons(ETH_P_IPV6)) &&
-	       hf_write_headers((void *)(long)ctx->data + l2, (void *)(long)ctx->data_end, at, o) &&
+			  tunnel->is_ipv4 ? bpf_htons(ETH_P_IP) : bpf_htons(ETH_P_IPV6)) &&
+	       hf_write_new_tunnel((void *)(long)ctx->data + l2, (void *)(long)ctx->data_end, at,
+				   tunnel) &&
 	       hf_swap_macs(ctx);
 }
 
 /* Forwards a packet without a socket on this host to the backend that its envelope names. Not
  * static, so that the verifier checks it separately, and it has a stack frame of its own. */
-__attribute__((noinline)) int hf_try_other(hf_context *ctx, const struct hf_tunnel_at *at,
-					   const struct hf_onward *onward)
+__attribute__((noinline)) int hf_forward_last_chance(hf_context *ctx,
+						     const struct hf_tunnel_offsets *at,
+						     const struct hf_new_tunnel *tunnel)
 {
 	__u8 family;
 
-	if (!at || !onward)
+	if (!at || !tunnel)
 		return hf_drop(HF_HOST_DROP_INTERNAL);
-	family = onward->is_ipv4 ? 4 : 6;
-	if (!hf_is_allowed(HF_HOST_NODE, onward->to.source, family))
+	family = tunnel->is_ipv4 ? 4 : 6;
+	if (!hf_is_allowed(HF_HOST_NODE, tunnel->to.source, family))
 		return hf_drop(HF_HOST_DROP_SOURCE);
-	if (!hf_is_host_address(onward->to.address, family) ||
-	    (backends_are_named && !hf_is_allowed(HF_HOST_BACKEND, onward->to.address, family)))
+	if (!hf_is_host_address(tunnel->to.address, family) ||
+	    (has_backend_list && !hf_is_allowed(HF_HOST_BACKEND, tunnel->to.address, family)))
 		return hf_drop(HF_HOST_DROP_BACKEND);
-	if (!hf_send_to_other(ctx, at, onward))
+	if (!hf_reencapsulate(ctx, at, tunnel))
 		return hf_drop(HF_HOST_DROP_INTERNAL);
 	hf_count(HF_HOST_LAST_CHANCES);
 	return XDP_TX;
@@ -367,14 +376,15 @@ __attribute__((noinline)) int hf_try_other(hf_context *ctx, const struct hf_tunn
 
 /* Sends a packet back to the node, because its cookie names this host, but there is no socket for
  * it. Not static, as above. */
-__attribute__((noinline)) int hf_return(hf_context *ctx, const struct hf_tunnel_at *at,
-					struct hf_onward *onward)
+__attribute__((noinline)) int hf_return_cookie_packet(hf_context *ctx,
+						      const struct hf_tunnel_offsets *at,
+						      struct hf_new_tunnel *tunnel)
 {
-	if (!at || !onward)
+	if (!at || !tunnel)
 		return hf_drop(HF_HOST_DROP_INTERNAL);
-	onward->asks = HF_ENVELOPE_RETURNED;
-	onward->to.port = bpf_htons(HF_GUE_PORT);
-	if (!hf_send_to_other(ctx, at, onward))
+	tunnel->request_kind = HF_ENVELOPE_RETURNED;
+	tunnel->to.port = bpf_htons(HF_GUE_PORT);
+	if (!hf_reencapsulate(ctx, at, tunnel))
 		return hf_drop(HF_HOST_DROP_INTERNAL);
 	hf_count(HF_HOST_RETURNED);
 	return XDP_TX;

@@ -10,14 +10,14 @@
 const volatile __u16 gue_port = HF_GUE_PORT; /* host order */
 const volatile __u16 tunnel_mtu;	     /* 0: the interface's */
 
-const volatile bool vips_are_named;	/* else any address of this host may be one */
-const volatile bool backends_are_named; /* else last chances go to any host */
-const volatile bool has_syn_cookies;	/* else the kernel lacks the helpers that check them */
+const volatile bool has_vip_list;     /* else any address of this host may be one */
+const volatile bool has_backend_list; /* else last chances go to any host */
+const volatile bool has_syn_cookies;  /* else the kernel lacks the helpers that check them */
 
 /* The compiler places variables by their first use, which differs between the two objects
  * (programs.c), unless they have initialisers. */
-const volatile bool has_conntrack = false;   /* else the kernel lacks its functions */
-const volatile bool unmarks_tunnels = false; /* the kernel can do that (gro.h) */
+const volatile bool has_conntrack = false;	       /* else the kernel lacks its functions */
+const volatile bool kernel_clears_tunnel_mark = false; /* the kernel can do that (gro.h) */
 const volatile bool vips_are_translated = false;
 
 const volatile struct hf_host_cookie cookie;

@@ -6,56 +6,57 @@
 #include "lbhost/bpf/cookie.h"
 #include "lbhost/bpf/fragments.h"
 #include "lbhost/bpf/last_chance.h"
-#include "lbhost/bpf/send_back.h"
+#include "lbhost/bpf/returns.h"
 
-/* Does what the envelope's option asks for. Returns the packet's enum hf_seen, or HF_SEEN_BEGINNING
- * if there is no option. */
+/* Does what the envelope's option asks for. Returns the packet's enum hf_conn_presence, or
+ * HF_CONN_UNCLAIMABLE if there is no option. */
 HF_INLINE int hf_handle_gue_option(hf_context *ctx, const struct hf_tunnel *t,
-				   const struct hf_tunnel_at *at, enum hf_option_says says,
-				   const struct hf_onward *onward)
+				   const struct hf_tunnel_offsets *at, enum hf_option_kind option,
+				   const struct hf_new_tunnel *new_tunnel)
 {
 	struct hf_host_claim *claim;
-	int seen;
+	int presence;
 
-	if (says == HF_OPTION_NOTHING || !(claim = hf_claim_in_hand()))
-		return HF_SEEN_BEGINNING;
+	if (option == HF_OPTION_NONE || !(claim = hf_current_claim()))
+		return HF_CONN_UNCLAIMABLE;
 	claim->node = hf_host_address(t->outer.source, t->outer.family);
 	claim->own = hf_host_address(t->outer.destination, t->outer.family);
-	claim->token[0] = onward->token.word[0];
-	claim->token[1] = onward->token.word[1];
+	claim->token[0] = new_tunnel->token.word[0];
+	claim->token[1] = new_tunnel->token.word[1];
 	claim->port = t->outer.destination_port;
 	/* The node did not ask. This claim tells it that it may. */
-	if (!onward->asks)
-		hf_claim(claim);
-	seen = hf_find_connection(ctx, at);
-	if (seen == HF_SEEN_OTHER)
-		return hf_look_for_quoted(ctx, at);
-	if (onward->asks && seen == HF_SEEN_CONNECTION)
-		hf_claim(claim);
-	return seen;
+	if (!new_tunnel->request_kind)
+		hf_enqueue_claim(claim);
+	presence = hf_check_inner_connection(ctx, at);
+	if (presence == HF_CONN_NOT_A_FLOW)
+		return hf_check_quoted_connection(ctx, at);
+	if (new_tunnel->request_kind && presence == HF_CONN_ESTABLISHED)
+		hf_enqueue_claim(claim);
+	return presence;
 }
 
 /* Addresses the new tunnel to the node that the packet came from. */
-HF_INLINE void hf_turn_tunnel(const struct hf_tunnel *t, struct hf_onward *onward)
+HF_INLINE void hf_reverse_tunnel(const struct hf_tunnel *t, struct hf_new_tunnel *new_tunnel)
 {
-	onward->is_ipv4 = t->outer.family == 4;
-	__builtin_memcpy(onward->to.source, t->outer.destination, sizeof(onward->to.source));
-	__builtin_memcpy(onward->to.address, t->outer.source, sizeof(onward->to.address));
+	new_tunnel->is_ipv4 = t->outer.family == 4;
+	__builtin_memcpy(new_tunnel->to.source, t->outer.destination,
+			 sizeof(new_tunnel->to.source));
+	__builtin_memcpy(new_tunnel->to.address, t->outer.source, sizeof(new_tunnel->to.address));
 }
 
-HF_INLINE bool hf_is_unknown_here(hf_context *ctx, const struct hf_tunnel_at *at)
+HF_INLINE bool hf_lacks_connection(hf_context *ctx, const struct hf_tunnel_offsets *at)
 {
-	const int seen = hf_find_connection(ctx, at);
+	const int presence = hf_check_inner_connection(ctx, at);
 
-	if (seen == HF_SEEN_OTHER)
-		return hf_look_for_quoted(ctx, at) == HF_SEEN_NOTHING;
-	return hf_returns_datagram(ctx, at, seen == HF_SEEN_NOTHING);
+	if (presence == HF_CONN_NOT_A_FLOW)
+		return hf_check_quoted_connection(ctx, at) == HF_CONN_ABSENT;
+	return hf_should_return_datagram(ctx, at, presence == HF_CONN_ABSENT);
 }
 
-HF_INLINE int hf_return_unknown(hf_context *ctx, const struct hf_tunnel *t)
+HF_INLINE int hf_return_unknown_packet(hf_context *ctx, const struct hf_tunnel *t)
 {
 	hf_count(HF_HOST_RETURNED);
-	return hf_send_back(ctx, &t->outer);
+	return hf_return_to_node(ctx, &t->outer);
 }
 
 /* Whether the outer header is as nodes write it. The kernel's own tunnels count IPv4's id up, and
@@ -73,9 +74,9 @@ HF_INLINE bool hf_is_node_tunnel(hf_context *ctx, const struct hf_tunnel *t)
 }
 
 /* A node's IPIP may belong to an overlay network, but GUE on this port is Holdfast's. */
-HF_INLINE int hf_leave_other(const struct hf_tunnel *t, enum hf_cargo cargo)
+HF_INLINE int hf_handle_non_vip(const struct hf_tunnel *t, enum hf_inner_target target)
 {
-	if (cargo == HF_CARGO_UNREADABLE)
+	if (target == HF_TARGET_UNREADABLE)
 		return hf_drop(HF_HOST_DROP_MALFORMED);
 	if (t->is_gue)
 		return hf_drop(HF_HOST_DROP_VIP);
@@ -85,65 +86,66 @@ HF_INLINE int hf_leave_other(const struct hf_tunnel *t, enum hf_cargo cargo)
 
 /* Others' tunnels pass unless they are for a VIP. So that the kernel's own IPIP can't be used to
  * reach one, that must be certain. */
-HF_INLINE int hf_take_from_stranger(hf_context *ctx, const struct hf_tunnel *t, enum hf_found found)
+HF_INLINE int hf_handle_foreign_tunnel(hf_context *ctx, const struct hf_tunnel *t,
+				       enum hf_tunnel_match match)
 {
-	const int cargo =
-		found == HF_FOUND_MALFORMED ? HF_CARGO_UNREADABLE : hf_read_cargo(ctx, t, true);
+	const int target = match == HF_MATCH_MALFORMED ? HF_TARGET_UNREADABLE
+						       : hf_classify_target(ctx, t, true);
 
-	if (cargo == HF_CARGO_OTHER ||
-	    (cargo == HF_CARGO_UNREADABLE && t->outer.protocol == IPPROTO_UDP))
+	if (target == HF_TARGET_OTHER ||
+	    (target == HF_TARGET_UNREADABLE && t->outer.protocol == IPPROTO_UDP))
 		return XDP_PASS;
 	return hf_drop(HF_HOST_DROP_SOURCE);
 }
 
 /* Handles the inner packet, once the outer headers are known to be good. */
-HF_INLINE int hf_take_inner(hf_context *ctx, const struct hf_tunnel *t)
+HF_INLINE int hf_handle_inner(hf_context *ctx, const struct hf_tunnel *t)
 {
-	struct hf_tunnel_at at = hf_locate_tunnel(t);
-	struct hf_onward *onward = NULL;
-	enum hf_option_says says = HF_OPTION_NOTHING;
-	int when = hf_read_ttl(ctx, &at, t->outer.family), found, seen;
+	struct hf_tunnel_offsets at = hf_get_tunnel_offsets(t);
+	struct hf_new_tunnel *new_tunnel = NULL;
+	enum hf_option_kind option = HF_OPTION_NONE;
+	int return_mode = hf_read_return_mode(ctx, &at, t->outer.family), result, presence;
 
-	if (when == HF_RETURN_PROBE)
-		return hf_send_probe_back(ctx, &t->outer);
-	found = hf_read_cargo(ctx, t, false);
+	if (return_mode == HF_RETURN_PROBE)
+		return hf_return_probe_reply(ctx, &t->outer);
+	result = hf_classify_target(ctx, t, false);
 	/* Nodes also search a host that has left their pool, and may have other VIPs by now. */
-	if (found == HF_CARGO_OTHER && when == HF_RETURN_IF_UNKNOWN && hf_is_node_tunnel(ctx, t) &&
-	    hf_is_unknown_here(ctx, &at))
-		return hf_return_unknown(ctx, t);
-	if (found != HF_CARGO_FOR_VIP)
-		return hf_leave_other(t, found);
-	found = hf_check_inner(ctx, &at);
-	if (found != HF_HOST_GOOD)
-		return hf_drop(found);
-	if (when == HF_RETURN_IF_UNKNOWN && hf_is_unknown_here(ctx, &at))
-		return hf_return_unknown(ctx, t);
-	if (t->option_words && (onward = hf_clear_onward()))
-		says = hf_read_option(ctx, t, onward);
-	seen = hf_handle_gue_option(ctx, t, &at, says, onward);
-	if (says == HF_OPTION_NAMES && seen == HF_SEEN_NOTHING)
-		return hf_try_other(ctx, &at, onward);
-	if (says == HF_OPTION_COOKIE && seen == HF_SEEN_NOTHING) {
-		hf_turn_tunnel(t, onward);
-		return hf_return(ctx, &at, onward);
+	if (result == HF_TARGET_OTHER && return_mode == HF_RETURN_IF_UNKNOWN &&
+	    hf_is_node_tunnel(ctx, t) && hf_lacks_connection(ctx, &at))
+		return hf_return_unknown_packet(ctx, t);
+	if (result != HF_TARGET_VIP)
+		return hf_handle_non_vip(t, result);
+	result = hf_check_inner(ctx, &at);
+	if (result != HF_HOST_NO_DROP)
+		return hf_drop(result);
+	if (return_mode == HF_RETURN_IF_UNKNOWN && hf_lacks_connection(ctx, &at))
+		return hf_return_unknown_packet(ctx, t);
+	if (t->option_words && (new_tunnel = hf_zeroed_new_tunnel()))
+		option = hf_parse_gue_option(ctx, t, new_tunnel);
+	presence = hf_handle_gue_option(ctx, t, &at, option, new_tunnel);
+	if (option == HF_OPTION_LAST_CHANCE && presence == HF_CONN_ABSENT)
+		return hf_forward_last_chance(ctx, &at, new_tunnel);
+	if (option == HF_OPTION_COOKIE && presence == HF_CONN_ABSENT) {
+		hf_reverse_tunnel(t, new_tunnel);
+		return hf_return_cookie_packet(ctx, &at, new_tunnel);
 	}
 	if (cookie.bits)
-		hf_take_cookie(ctx, &at);
-	return hf_unwrap(ctx, t);
+		hf_subtract_cookie(ctx, &at);
+	return hf_strip_tunnel(ctx, t);
 }
 
 /* Handles a packet without a tunnel. If it is for a VIP, its connection has cookies all the
  * same. */
-HF_INLINE int hf_take_plain(hf_context *ctx, const struct hf_packet *p)
+HF_INLINE int hf_handle_untunnelled(hf_context *ctx, const struct hf_packet *p)
 {
-	const struct hf_tunnel_at at = {
+	const struct hf_tunnel_offsets at = {
 		.inner = p->l2_length,
 		.end = p->l2_length + p->length,
-		.protocol = p->family == 4 ? IPPROTO_IPIP : IPPROTO_IPV6,
+		.inner_protocol = p->family == 4 ? IPPROTO_IPIP : IPPROTO_IPV6,
 	};
 
 	if (cookie.bits && p->protocol == IPPROTO_TCP)
-		hf_take_cookie(ctx, &at);
+		hf_subtract_cookie(ctx, &at);
 	return XDP_PASS;
 }
 
@@ -155,24 +157,25 @@ __attribute__((noinline)) int hf_parse_outer(hf_context *ctx, struct hf_packet *
 }
 
 /* Returns XDP's verdict, in tc too. */
-HF_INLINE int hf_decapsulate(hf_context *ctx)
+HF_INLINE int hf_run_slow_path(hf_context *ctx)
 {
 	struct hf_tunnel t = { .is_gue = false };
 	enum hf_parsed parsed = hf_parse_outer(ctx, &t.outer);
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
-	enum hf_found found = hf_find_inner(&t, parsed, data, end);
+	enum hf_tunnel_match match = hf_match_tunnel(&t, parsed, data, end);
 
-	if (found == HF_FOUND_NONE && parsed == HF_PARSED_FLOW)
-		return hf_take_plain(ctx, &t.outer);
-	if (found == HF_FOUND_NONE || !hf_is_local(&t.outer))
+	if (match == HF_MATCH_NO_TUNNEL && parsed == HF_PARSED_FLOW)
+		return hf_handle_untunnelled(ctx, &t.outer);
+	if (match == HF_MATCH_NO_TUNNEL || !hf_has_local_destination(&t.outer))
 		return XDP_PASS;
 	if (!hf_is_allowed(HF_HOST_NODE, t.outer.source, t.outer.family))
-		return hf_take_from_stranger(ctx, &t, found);
-	if (found == HF_FOUND_FRAGMENT)
-		return hf_read_cargo(ctx, &t, false) == HF_CARGO_OTHER
-			       ? hf_leave_other(&t, HF_CARGO_OTHER)
+		return hf_handle_foreign_tunnel(ctx, &t, match);
+	if (match == HF_MATCH_FRAGMENT)
+		return hf_classify_target(ctx, &t, false) == HF_TARGET_OTHER
+			       ? hf_handle_non_vip(&t, HF_TARGET_OTHER)
 			       : hf_drop(HF_HOST_DROP_FRAGMENT);
-	return found == HF_FOUND_TUNNEL ? hf_take_inner(ctx, &t) : hf_drop(HF_HOST_DROP_MALFORMED);
+	return match == HF_MATCH_TUNNEL ? hf_handle_inner(ctx, &t)
+					: hf_drop(HF_HOST_DROP_MALFORMED);
 }
 
 #endif

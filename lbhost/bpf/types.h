@@ -50,12 +50,12 @@ enum hf_host_device { HF_HOST_ON_OTHER = 1, HF_HOST_ON_LOOPBACK };
 
 struct hf_host_prefix {
 	__u32 length;			/* in bits, including the 32 of the family */
-	struct hf_host_address address; /* with the family of hf_host_family() */
+	struct hf_host_address address; /* with the family of hf_host_role_family() */
 };
 
 /* The family in a prefix includes the role, so that each role has its own prefixes. */
-static inline __attribute__((always_inline)) __u32 hf_host_family(__u32 family,
-								  enum hf_host_role role)
+static inline __attribute__((always_inline)) __u32 hf_host_role_family(__u32 family,
+								       enum hf_host_role role)
 {
 	return family | (__u32)role << 8;
 }

@@ -9,7 +9,7 @@
 #define HF_LBHOST_BPF_WATCH_H
 
 #include "lbhost/bpf/maps.h"
-#include "lbhost/bpf/segment.h"
+#include "lbhost/bpf/skb_parse.h"
 #include "lib/packet/returns.h"
 
 struct hf_watch watch;
@@ -150,7 +150,7 @@ __attribute__((noinline)) int hf_watch_any_outward(struct __sk_buff *skb)
 	const struct tcphdr *tcp;
 	struct hf_packet p = {};
 
-	if (!hf_read_segment(skb, &p) || p.protocol != IPPROTO_TCP)
+	if (!hf_parse_skb(skb, &p) || p.protocol != IPPROTO_TCP)
 		return 0;
 	tcp = hf_bytes_at(hf_l4_header(&p, (void *)(long)skb->data), sizeof(*tcp),
 			  (void *)(long)skb->data_end);

@@ -131,16 +131,16 @@ static int load_programs(struct hf_host *host, const struct hf_host_cookie *cook
 	memcpy((void *)&bpf->rodata->cookie, cookie, sizeof(*cookie));
 	bpf->rodata->gue_port = s->gue_port;
 	bpf->rodata->tunnel_mtu = s->mtu;
-	bpf->rodata->vips_are_named = s->allowed_count[HF_HOST_VIP];
-	bpf->rodata->backends_are_named = s->allowed_count[HF_HOST_BACKEND];
+	bpf->rodata->has_vip_list = s->allowed_count[HF_HOST_VIP];
+	bpf->rodata->has_backend_list = s->allowed_count[HF_HOST_BACKEND];
 	bpf->rodata->has_syn_cookies = hf_kernel_has("syn_cookies");
 	bpf->rodata->has_conntrack = has_conntrack;
-	bpf->rodata->unmarks_tunnels = is_in_tc && hf_kernel_unmarks_tunnels();
+	bpf->rodata->kernel_clears_tunnel_mark = is_in_tc && hf_kernel_unmarks_tunnels();
 	bpf->rodata->vips_are_translated = s->vips_are_translated;
 	bpf->rodata->ports_are_mapped = s->mapping_count;
 	/* Listing those of other namespaces would take CAP_SYS_ADMIN. */
-	bpf->bss->all_are_hidden = s->namespace_count;
-	bpf->bss->host_link = hf_netlink_get_ifindex(HF_HOST_LINK);
+	bpf->bss->all_sockets_hidden = s->namespace_count;
+	bpf->bss->host_link_ifindex = hf_netlink_get_ifindex(HF_HOST_LINK);
 	bpf->bss->ticket = randombytes_random();
 	hf_bound_prepare(bpf, needs_socket_steering(s));
 	hf_growing_map_prepare_lru(bpf->maps.askers);
@@ -216,7 +216,7 @@ uint64_t hf_host_read_counter(const struct hf_host *host, enum hf_host_counter c
 void hf_host_advertise_list_port(struct hf_host *host, uint16_t port)
 {
 	host->bpf->bss->list_port = htons(port);
-	host->bpf->bss->agent_runs_until = (hf_now().ms + AGENT_ALIVE_MS) * 1000000;
+	host->bpf->bss->agent_alive_until = (hf_now().ms + AGENT_ALIVE_MS) * 1000000;
 }
 
 bool hf_host_is_ticket_valid(const struct hf_host *host, const struct hf_conn_list_request *request)
@@ -238,7 +238,7 @@ void hf_host_list_services(const struct hf_host *host, FILE *out)
 		entry.flow.destination_port = key.port;
 		memcpy(entry.flow.destination, key.vip.word, sizeof(key.vip.word));
 		bpf_map_lookup_elem(map, &key, &entry.value);
-		if (host->bpf->bss->all_are_hidden)
+		if (host->bpf->bss->all_sockets_hidden)
 			entry.value = HF_SOCKETS_HIDDEN;
 		fwrite(bytes, hf_conn_list_write_entry(bytes, &entry), 1, out);
 	}
@@ -378,7 +378,7 @@ void hf_host_restore(struct hf_host *host, bool filters_changed)
 	int err;
 
 	refresh_namespaces(host); /* a container may have a new one */
-	host->bpf->bss->host_link = hf_netlink_get_ifindex(HF_HOST_LINK);
+	host->bpf->bss->host_link_ifindex = hf_netlink_get_ifindex(HF_HOST_LINK);
 	if (filters_changed || hf_tc_has_tcx())
 		hf_hooks_restore_filters(s, host->bpf);
 	hf_gro_splitter_update(s->instance, host->bpf);

@@ -17,7 +17,7 @@ static bool is_splitter_attached(const char *instance)
 
 void hf_gro_splitter_start(const char *instance, struct host_bpf *bpf)
 {
-	if (bpf->rodata->unmarks_tunnels)
+	if (bpf->rodata->kernel_clears_tunnel_mark)
 		return;
 	bpf->bss->wants_split = bpf->rodata->vips_are_translated || is_splitter_attached(instance);
 	hf_gro_splitter_update(instance, bpf);

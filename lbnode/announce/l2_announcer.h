@@ -33,7 +33,7 @@ struct hf_l2_announcer {
 	bool was_address_removed; /* somebody has removed an address that this node holds */
 	bool knows_cards;	  /* no link has changed since they were counted */
 	bool are_routers_current; /* no route has changed since they were looked up */
-	uint32_t other_cards;	  /* lib/cards/other_cards.h */
+	uint32_t other_cards;	  /* lib/cards/other_nics.h */
 	struct hf_l2_election election;
 };
 

@@ -508,7 +508,7 @@ void hf_dataplane_set_own_backend(struct hf_dataplane *dp, uint32_t interface, u
 {
 	dp->bpf->bss->backend_interface = interface;
 	dp->bpf->bss->node_link_ifindex = node_link;
-	dp->bpf->bss->host_link = host_link;
+	dp->bpf->bss->host_link_ifindex = host_link;
 }
 
 uint32_t hf_dataplane_pop_longest_too_big(struct hf_dataplane *dp, uint32_t *sender)

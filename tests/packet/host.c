@@ -102,7 +102,7 @@ int host_begin(void **state)
 	host_programs->rodata->ports_are_mapped = host_maps_ports;
 	host_programs->rodata->has_conntrack = hf_conntrack_is_available();
 	/* HF_TEST_TC takes the path of older kernels, so that both are tested. */
-	host_programs->rodata->unmarks_tunnels =
+	host_programs->rodata->kernel_clears_tunnel_mark =
 		host_is_in_tc && !getenv("HF_TEST_TC") && hf_kernel_unmarks_tunnels();
 	hf_bound_prepare(host_programs, host_maps_ports);
 	if (host_bpf__load(host_programs))

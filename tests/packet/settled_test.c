@@ -676,7 +676,7 @@ static void probes_tell_whether_lbhost_runs(void **state)
 	(void)state;
 	host_programs->bss->list_port = 77;
 	for (int i = 0; i < 8; i++) {
-		host_programs->bss->agent_runs_until = i & 4 ? UINT64_MAX : 1;
+		host_programs->bss->agent_alive_until = i & 4 ? UINT64_MAX : 1;
 		assert_int_equal(probe(i & 1 ? A : B, i & 2 ? VIP4 : VIP6, AS_SENT).list_port,
 				 i & 4 ? 77 : 0);
 	}

@@ -40,12 +40,12 @@ HF_INLINE bool hf_has_partial_checksum(struct __sk_buff *skb)
 /* Redirects the packet if it needs the detour, and returns whether it did. None takes it twice. */
 HF_INLINE bool hf_redirect_to_segment(struct __sk_buff *skb)
 {
-	if (!host_link || skb->tc_index == HF_TC_SEGMENTED ||
+	if (!host_link_ifindex || skb->tc_index == HF_TC_SEGMENTED ||
 	    (!skb->gso_size && !hf_has_partial_checksum(skb)))
 		return false;
 	skb->tc_index = HF_TC_SEGMENTING;
 	skb->mark = skb->ifindex;
-	return bpf_redirect(host_link, 0) == TC_ACT_REDIRECT;
+	return bpf_redirect(host_link_ifindex, 0) == TC_ACT_REDIRECT;
 }
 
 HF_INLINE int hf_reinject_segment(struct __sk_buff *skb)

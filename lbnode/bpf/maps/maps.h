@@ -77,7 +77,7 @@ __u32 tunnel_sources[HF_SOURCE_CELLS] = {};
 __u32 backend_interface = 0;
 /* The ifindexes of HF_NODE_LINK and HF_HOST_LINK. */
 __u32 node_link_ifindex = 0;
-__u32 host_link = 0;
+__u32 host_link_ifindex = 0;
 /* The length of the longest packet that was too big, until lbnode has read it. */
 __u32 longest_too_big = 0;
 /* hf_address_hash() of the last one's source; 0: it was fragmented. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /* Parses packets in tc programs. */
-#ifndef HF_LBHOST_BPF_SEGMENT_H
-#define HF_LBHOST_BPF_SEGMENT_H
+#ifndef HF_LBHOST_BPF_SKB_PARSE_H
+#define HF_LBHOST_BPF_SKB_PARSE_H
 
 #include "lib/packet/hook.h"
 #include "lib/packet/parse.h"
@@ -22,7 +22,7 @@ HF_INLINE __u8 hf_peek_at_protocol(void *data, void *end)
 /* Reads the addresses of a packet, and where its transport header is. Returns false if it has none,
  * as all fragments but the first. hf_parse() can't be used here, because packets that GRO has
  * joined, or that GSO will split, may be longer than an IP header can say. */
-HF_INLINE bool hf_read_segment(struct __sk_buff *skb, struct hf_packet *p)
+HF_INLINE bool hf_parse_skb(struct __sk_buff *skb, struct hf_packet *p)
 {
 	void *data = (void *)(long)skb->data, *end = (void *)(long)skb->data_end, *l3;
 	const struct ipv6hdr *ipv6;
@@ -55,7 +55,7 @@ HF_INLINE bool hf_read_segment(struct __sk_buff *skb, struct hf_packet *p)
 }
 
 /* Reads the ports, too, if the packet is TCP or UDP. */
-HF_INLINE bool hf_read_ports(struct __sk_buff *skb, struct hf_packet *p)
+HF_INLINE bool hf_read_skb_ports(struct __sk_buff *skb, struct hf_packet *p)
 {
 	return (p->protocol == IPPROTO_TCP || p->protocol == IPPROTO_UDP) &&
 	       !bpf_skb_load_bytes(skb, p->l2_length + p->l4_offset, &p->ports, sizeof(p->ports));

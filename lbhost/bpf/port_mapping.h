@@ -6,13 +6,13 @@
  *
  * The tc programs do this: the first one runs after holdfast_in, the other before the packet
  * leaves. So code that reads packets sees the VIP's port, and code that looks for sockets calls
- * hf_enter_port() first.
+ * hf_use_service_port() first.
  */
-#ifndef HF_LBHOST_BPF_PORTS_H
-#define HF_LBHOST_BPF_PORTS_H
+#ifndef HF_LBHOST_BPF_PORT_MAPPING_H
+#define HF_LBHOST_BPF_PORT_MAPPING_H
 
 #include "lbhost/bpf/answers.h"
-#include "lbhost/bpf/segment.h"
+#include "lbhost/bpf/skb_parse.h"
 #include "lib/packet/icmp.h"
 
 const volatile bool ports_are_mapped;
@@ -20,8 +20,8 @@ const volatile bool ports_are_mapped;
 HF_KEYED_MAP(HASH, struct hf_host_port, __be16, 4 * HF_HOST_PORTS_MAX) ports SEC(".maps");
 
 /* Returns the port that replaces this one, or NULL if it stays. */
-HF_INLINE const __be16 *hf_find_port(const __u32 *vip, const struct hf_packet *p, __be16 port,
-				     bool outward)
+HF_INLINE const __be16 *hf_lookup_mapped_port(const __u32 *vip, const struct hf_packet *p,
+					      __be16 port, bool outward)
 {
 	const struct hf_host_port key = {
 		.vip = hf_host_address(vip, p->family),
@@ -35,48 +35,50 @@ HF_INLINE const __be16 *hf_find_port(const __u32 *vip, const struct hf_packet *p
 
 /* Replaces the destination port of a client's packet with the one that the service listens on, so
  * that its socket can be found. */
-HF_INLINE void hf_enter_port(struct hf_packet *p)
+HF_INLINE void hf_use_service_port(struct hf_packet *p)
 {
 	const __be16 *port;
 
 	if (!ports_are_mapped)
 		return;
-	port = hf_find_port(p->destination, p, p->destination_port, false);
+	port = hf_lookup_mapped_port(p->destination, p, p->destination_port, false);
 	if (port)
 		p->destination_port = *port;
 }
 
 /* Where a packet has the VIP's port, and the checksum that covers it. */
-struct hf_port_at {
+struct hf_port_location {
 	const __u32 *vip;
 	__u32 port, checksum; /* offsets */
 	__u64 flags;	      /* of bpf_l4_csum_replace() */
 };
 
 /* The VIP's port that a datagram answers, if its service has several; else NULL. */
-HF_INLINE const __be16 *hf_find_asked_port(const struct hf_packet *p)
+HF_INLINE const __be16 *hf_lookup_reply_port(const struct hf_packet *p)
 {
-	const struct hf_host_asker asker = { hf_host_address(p->destination, p->family),
-					     p->destination_port, p->source_port };
-	const struct hf_asked *asked = hf_growing_lookup(askers, &asker);
+	const struct hf_host_asker key = { hf_host_address(p->destination, p->family),
+					   p->destination_port, p->source_port };
+	const struct hf_asked *destination = hf_growing_lookup(askers, &key);
 
-	return asked && asked->port && hf_is_same_address(asked->vip.word, p->source) ? &asked->port
-										      : NULL;
+	return destination && destination->port &&
+			       hf_is_same_address(destination->vip.word, p->source)
+		       ? &destination->port
+		       : NULL;
 }
 
 /* `other`: the new port; NULL: that of the map. */
-HF_INLINE void hf_replace_port(struct __sk_buff *skb, const struct hf_port_at *at,
-			       const struct hf_packet *p, bool outward, const __be16 *other)
+HF_INLINE void hf_replace_port(struct __sk_buff *skb, const struct hf_port_location *at,
+			       const struct hf_packet *p, bool outward, const __be16 *new_port)
 {
 	__be16 old, new;
 
 	if (bpf_skb_load_bytes(skb, at->port, &old, sizeof(old)))
 		return;
-	if (!other)
-		other = hf_find_port(at->vip, p, old, outward);
-	if (!other)
+	if (!new_port)
+		new_port = hf_lookup_mapped_port(at->vip, p, old, outward);
+	if (!new_port)
 		return;
-	new = *other;
+	new = *new_port;
 	if (bpf_skb_store_bytes(skb, at->port, &new, sizeof(new), 0) == 0)
 		bpf_l4_csum_replace(skb, at->checksum, old, new, at->flags | sizeof(new));
 }
@@ -89,7 +91,7 @@ HF_INLINE void hf_replace_quoted_port(struct __sk_buff *skb, struct hf_packet *p
 	const __u32 l4 = p->l2_length + p->l4_offset;
 	struct hf_packet quoted = {};
 	const struct hf_icmp *icmp = hf_bytes_at(hf_l4_header(p, data), sizeof(*icmp), end);
-	struct hf_port_at at = {
+	struct hf_port_location at = {
 		.vip = outward ? quoted.destination : quoted.source,
 		.checksum = l4 + offsetof(struct hf_icmp, checksum),
 	};
@@ -106,10 +108,10 @@ HF_INLINE void hf_replace_quoted_port(struct __sk_buff *skb, struct hf_packet *p
 __attribute__((noinline)) int hf_map_port(struct __sk_buff *skb, __u32 outward)
 {
 	struct hf_packet p = {};
-	struct hf_port_at at;
+	struct hf_port_location at;
 	__u32 l4;
 
-	if (!hf_read_segment(skb, &p))
+	if (!hf_parse_skb(skb, &p))
 		return 0;
 	if (hf_is_icmp(&p)) {
 		hf_replace_quoted_port(skb, &p, outward);
@@ -125,8 +127,8 @@ __attribute__((noinline)) int hf_map_port(struct __sk_buff *skb, __u32 outward)
 	/* A UDP packet without a checksum stays without one. */
 	at.flags = p.protocol == IPPROTO_UDP ? BPF_F_MARK_MANGLED_0 : 0;
 	hf_replace_port(skb, &at, &p, outward,
-			outward && p.protocol == IPPROTO_UDP && hf_read_ports(skb, &p)
-				? hf_find_asked_port(&p)
+			outward && p.protocol == IPPROTO_UDP && hf_read_skb_ports(skb, &p)
+				? hf_lookup_reply_port(&p)
 				: NULL);
 	return 0;
 }

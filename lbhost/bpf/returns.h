@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /* The backend's part of returns and their probes (lib/packet/returns.h). */
-#ifndef HF_LBHOST_BPF_SEND_BACK_H
-#define HF_LBHOST_BPF_SEND_BACK_H
+#ifndef HF_LBHOST_BPF_RETURNS_H
+#define HF_LBHOST_BPF_RETURNS_H
 
 #include "lbhost/bpf/conntrack.h"
 #include "lbhost/bpf/decapsulate.h"
-#include "lbhost/bpf/ports.h"
+#include "lbhost/bpf/port_mapping.h"
 #include "lib/packet/returns.h"
 #include "lib/packet/tunnel.h"
 
 /* Written by the agent: where it lists connections, for which ticket, and until when it counts as
  * running, in ns of CLOCK_MONOTONIC. */
-__u64 agent_runs_until;
+__u64 agent_alive_until;
 __u32 ticket;
 __be16 list_port;
 __u8 report_bits; /* enum hf_report_bits */
@@ -19,25 +19,26 @@ __u8 report_bits; /* enum hf_report_bits */
 /* By VIP and port: what the service's SYN-ACKs have shown, as bits of enum hf_socket_visibility. */
 HF_KEYED_MAP(HASH, struct hf_host_port, __u32, HF_HOST_SERVICES_MAX) services SEC(".maps");
 
-__u32 sockets_of_any; /* the same bits for all services together */
+__u32 overall_visibility; /* the same bits for all services together */
 __u8 service_changes;
-bool all_are_hidden; /* with --netns, or if the map has no room for a hidden one */
+bool all_sockets_hidden; /* with --netns, or if the map has no room for a hidden one */
 
 /* Whether the connection that the SYN-ACK `p` opens can be found by its packets. It can't if its
  * socket is bound to a device, or is elsewhere without the host's NAT leading there. A SYN cookie
  * has no socket yet. Not static, so that it has a stack frame of its own. */
-__attribute__((noinline)) int hf_judge_socket(struct __sk_buff *skb, const struct hf_packet *answer)
+__attribute__((noinline)) int hf_classify_visibility(struct __sk_buff *skb,
+						     const struct hf_packet *syn_ack)
 {
 	const struct bpf_sock *sk = skb->sk;
 	struct hf_packet p;
 	struct nf_conn *ct;
 	__u32 differs;
 
-	if (!answer)
+	if (!syn_ack)
 		return HF_SOCKETS_UNKNOWN;
-	p = *answer;
+	p = *syn_ack;
 	hf_reverse_tuple(&p);
-	hf_enter_port(&p);
+	hf_use_service_port(&p);
 	if ((ct = hf_find_translation(skb, true, &p))) {
 		bpf_ct_release(ct);
 		if (!has_nat_connections)
@@ -56,40 +57,42 @@ __attribute__((noinline)) int hf_judge_socket(struct __sk_buff *skb, const struc
 		       : HF_SOCKETS_VISIBLE;
 }
 
-HF_INLINE void hf_note_socket(struct __sk_buff *skb, const struct hf_packet *p)
+HF_INLINE void hf_update_visibility(struct __sk_buff *skb, const struct hf_packet *p)
 {
 	const struct hf_host_port key = { .vip = hf_host_address(p->source, p->family),
 					  .port = p->source_port };
 	const __u32 *known = bpf_map_lookup_elem(&services, &key);
-	const __u32 before = known ? *known : 0, sockets = before | hf_judge_socket(skb, p);
+	const __u32 old_bits = known ? *known : 0,
+		    new_bits = old_bits | hf_classify_visibility(skb, p);
 
-	if (sockets == before)
+	if (new_bits == old_bits)
 		return;
-	if (bpf_map_update_elem(&services, &key, &sockets, BPF_ANY)) {
-		if (all_are_hidden || !(sockets & HF_SOCKETS_HIDDEN))
+	if (bpf_map_update_elem(&services, &key, &new_bits, BPF_ANY)) {
+		if (all_sockets_hidden || !(new_bits & HF_SOCKETS_HIDDEN))
 			return;
-		all_are_hidden = true;
+		all_sockets_hidden = true;
 	}
-	sockets_of_any |= sockets;
+	overall_visibility |= new_bits;
 	service_changes++;
 }
 
 /* Fills in the answer if the inner packet is a probe, and returns whether it is. */
-HF_INLINE bool hf_answer_probe(hf_context *ctx, const struct hf_tunnel_at *at)
+HF_INLINE bool hf_fill_probe_reply(hf_context *ctx, const struct hf_tunnel_offsets *at)
 {
 	struct hf_return_probe *probe =
 		hf_find_return_probe(hf_bounded_offset((void *)(long)ctx->data, at->inner),
-				     at->protocol, (void *)(long)ctx->data_end);
+				     at->inner_protocol, (void *)(long)ctx->data_end);
 	const __u32 header =
-		at->protocol == IPPROTO_IPIP ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
+		at->inner_protocol == IPPROTO_IPIP ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
 
 	if (!probe || at->end != at->inner + header + sizeof(*probe))
 		return false;
 	/* A node of version 1 knows no tickets. It is offered no list, so it keeps pins. */
 	probe->list_port =
-		probe->node_version && bpf_ktime_get_ns() < agent_runs_until ? list_port : 0;
-	probe->sockets = all_are_hidden || sockets_of_any & HF_SOCKETS_HIDDEN ? HF_SOCKETS_HIDDEN
-									      : sockets_of_any;
+		probe->node_version && bpf_ktime_get_ns() < agent_alive_until ? list_port : 0;
+	probe->sockets = all_sockets_hidden || overall_visibility & HF_SOCKETS_HIDDEN
+				 ? HF_SOCKETS_HIDDEN
+				 : overall_visibility;
 	if (!probe->node_version)
 		return true;
 	probe->offset |= report_bits;
@@ -99,20 +102,20 @@ HF_INLINE bool hf_answer_probe(hf_context *ctx, const struct hf_tunnel_at *at)
 	return true;
 }
 
-enum hf_return_when { HF_KEEP_IT, HF_RETURN_IF_UNKNOWN, HF_RETURN_PROBE };
+enum hf_return_mode { HF_RETURN_NEVER, HF_RETURN_IF_UNKNOWN, HF_RETURN_PROBE };
 
-/* Returns what the node wants, as an enum hf_return_when. Not static, so that the verifier checks
+/* Returns what the node wants, as an enum hf_return_mode. Not static, so that the verifier checks
  * it separately. */
-__attribute__((noinline)) int hf_read_ttl(hf_context *ctx, const struct hf_tunnel_at *at,
-					  __u32 family)
+__attribute__((noinline)) int hf_read_return_mode(hf_context *ctx,
+						  const struct hf_tunnel_offsets *at, __u32 family)
 {
 	if (!at || !hf_has_return_ttl(hf_bounded_offset((void *)(long)ctx->data, at->outer), family,
 				      (void *)(long)ctx->data_end))
-		return HF_KEEP_IT;
-	return hf_answer_probe(ctx, at) ? HF_RETURN_PROBE : HF_RETURN_IF_UNKNOWN;
+		return HF_RETURN_NEVER;
+	return hf_fill_probe_reply(ctx, at) ? HF_RETURN_PROBE : HF_RETURN_IF_UNKNOWN;
 }
 
-HF_INLINE void hf_turn_ipv4(struct iphdr *ip, const struct hf_packet *outer)
+HF_INLINE void hf_reverse_ipv4(struct iphdr *ip, const struct hf_packet *outer)
 {
 	const __be16 before = *(__be16 *)&ip->ttl;
 
@@ -122,7 +125,7 @@ HF_INLINE void hf_turn_ipv4(struct iphdr *ip, const struct hf_packet *outer)
 	ip->daddr = outer->source[0];
 }
 
-HF_INLINE void hf_turn_ipv6(struct ipv6hdr *ip, const struct hf_packet *outer)
+HF_INLINE void hf_reverse_ipv6(struct ipv6hdr *ip, const struct hf_packet *outer)
 {
 	ip->hop_limit = HF_RETURNED_TTL;
 	for (int i = 0; i < 4; i++) {
@@ -132,7 +135,7 @@ HF_INLINE void hf_turn_ipv6(struct ipv6hdr *ip, const struct hf_packet *outer)
 }
 
 /* Not static, as above. */
-__attribute__((noinline)) int hf_send_back(hf_context *ctx, const struct hf_packet *outer)
+__attribute__((noinline)) int hf_return_to_node(hf_context *ctx, const struct hf_packet *outer)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end, *ip;
 	struct udphdr *udp;
@@ -140,9 +143,9 @@ __attribute__((noinline)) int hf_send_back(hf_context *ctx, const struct hf_pack
 	if (!outer || !(ip = hf_bytes_at(hf_l3_header(outer, data), sizeof(struct ipv6hdr), end)))
 		return hf_drop(HF_HOST_DROP_INTERNAL);
 	if (outer->family == 4)
-		hf_turn_ipv4(ip, outer);
+		hf_reverse_ipv4(ip, outer);
 	else
-		hf_turn_ipv6(ip, outer);
+		hf_reverse_ipv6(ip, outer);
 	udp = hf_bytes_at(hf_l4_header(outer, data), sizeof(*udp), end);
 	if (udp && outer->protocol == IPPROTO_UDP)
 		udp->dest = bpf_htons(HF_GUE_PORT);
@@ -155,14 +158,14 @@ __attribute__((noinline)) int hf_send_back(hf_context *ctx, const struct hf_pack
  * node's data plane still reads the ticket, while the kernel cuts it off before a UDP socket gets
  * the rest.
  */
-HF_INLINE int hf_send_probe_back(hf_context *ctx, const struct hf_packet *outer)
+HF_INLINE int hf_return_probe_reply(hf_context *ctx, const struct hf_packet *outer)
 {
 	struct udphdr *udp = hf_bytes_at(hf_l4_header(outer, (void *)(long)ctx->data), sizeof(*udp),
 					 (void *)(long)ctx->data_end);
 
 	if (udp && outer->protocol == IPPROTO_UDP && bpf_ntohs(udp->source) >= HF_PRIVILEGED_PORTS)
 		udp->len = bpf_htons(outer->length - outer->l4_offset - sizeof(ticket));
-	return hf_send_back(ctx, outer);
+	return hf_return_to_node(ctx, outer);
 }
 
 #endif
