@@ -10,7 +10,7 @@
 
 #include "lbhost/bpf/close_events.h"
 #include "lbhost/bpf/trial.h"
-#include "lbhost/bpf/watch.h"
+#include "lbhost/bpf/conn_sampling.h"
 #include "lib/packet/l2.h"
 #include "lib/packet/source.h"
 
@@ -309,7 +309,7 @@ __attribute__((noinline)) int hf_check_inner(hf_context *ctx, const struct hf_tu
 			hf_note_syn(&inner);
 	}
 	if (inner.protocol == IPPROTO_TCP && parsed == HF_PARSED_FLOW)
-		hf_watch_inward(ctx, &inner);
+		hf_sample_incoming(ctx, &inner);
 	if (inner.tcp_flags & HF_TCP_RST)
 		hf_report_close(&inner);
 	return HF_HOST_NO_DROP;

@@ -161,7 +161,7 @@ HF_INLINE bool hf_do_pending_work(hf_context *ctx, const struct hf_packet *outer
 				     (work.check_socket && !hf_has_local_connection(ctx, inner))))
 		return false;
 	if (work.sample_tag)
-		hf_note_client(ctx, inner, work.sample_tag);
+		hf_sample_client_packet(ctx, inner, work.sample_tag);
 	return true;
 }
 
@@ -195,14 +195,14 @@ HF_INLINE bool hf_accept_plain_inner(hf_context *ctx, const struct hf_tunnel *t,
 					 t->outer.family, (void *)(long)ctx->data_end);
 	if (wants_return && inner.protocol != IPPROTO_TCP)
 		return false;
-	tag = hf_watch_tag(inner.source, inner.source_port, inner.destination_port);
+	tag = hf_sample_tag(inner.source, inner.source_port, inner.destination_port);
 	index = (tag >> 1) % HF_FLOW_CACHE_ENTRIES;
 	if (!(cached = bpf_map_lookup_elem(&trains, &index)))
 		return false;
 	is_cache_hit = hf_update_flow_cache(ctx, cached, &t->outer, &inner, wants_return);
 	work = (struct hf_pending_work){ .check_addresses = !is_cache_hit,
 					 .check_socket = wants_return };
-	if (inner.protocol == IPPROTO_TCP && hf_may_be_news(tag, is_cache_hit))
+	if (inner.protocol == IPPROTO_TCP && hf_sample_needs_update(tag, is_cache_hit))
 		work.sample_tag = tag;
 	if (is_ipv4 ? hf_do_pending_work_on_copies(ctx, &t->outer, &inner, work)
 		    : hf_do_pending_work(ctx, &t->outer, &inner, work))

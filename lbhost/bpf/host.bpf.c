@@ -143,7 +143,7 @@ int holdfast_out(struct __sk_buff *skb)
 	}
 	if (ports_are_mapped)
 		hf_map_port(skb, true);
-	tcp_flags = hf_watch_outward(skb);
+	tcp_flags = hf_sample_outgoing(skb);
 	if (tcp_flags & (HF_TCP_SYN | HF_TCP_RST) && hf_handle_syn_reply(skb) == TC_ACT_SHOT)
 		return TC_ACT_SHOT;
 	if (tcp_flags & (HF_TCP_FIN | HF_TCP_RST) && has_nat_connections)

@@ -128,28 +128,28 @@ struct hf_host_close_event {
 	__u32 family;
 };
 
-/* A new connection that is watched (watch.h). Times are ms of CLOCK_MONOTONIC; 0: not yet. Each
- * field has one writer, so that both directions can run at once. */
-struct hf_watched {
+/* A new connection that is watched (conn_sampling.h). Times are ms of CLOCK_MONOTONIC; 0: not yet.
+ * Each field has one writer, so that both directions can run at once. */
+struct hf_conn_sample {
 	struct hf_host_address client, vip;
-	__u32 began;
-	__u32 asked;	/* the client's last data before the answer */
-	__u32 answered; /* the host's first data */
-	__u32 left;	/* its FIN or reset, if that came before the host's */
-	__be16 port;	/* the VIP's */
-	__u8 is_check, is_repeated,
+	__u32 syn_at;
+	__u32 request_at;	/* the client's last data before the answer */
+	__u32 answered_at;	/* the host's first data */
+	__u32 client_closed_at; /* its FIN or reset, if that came before the host's */
+	__be16 port;		/* the VIP's */
+	__u8 is_health_check, is_syn_repeated,
 		is_confirmed;	     /* the client has sent more than SYNs and resets */
 	__u8 is_accepted, is_closed; /* the host has sent a SYN; a FIN or reset */
 	__u8 first_byte;	     /* of the answer */
-	__u32 asked_again;	     /* the client's first data after the answer */
-	__u32 reply;		     /* bytes that the host has sent since */
+	__u32 second_request_at;     /* the client's first data after the answer */
+	__u32 reply_bytes;	     /* bytes that the host has sent since */
 };
 
-#define HF_WATCH_CELLS 4096
+#define HF_SAMPLE_CELLS 4096
 
-struct hf_watch {
-	__u32 tag[HF_WATCH_CELLS]; /* a hash of the cell's connection; 0: it is free */
-	struct hf_watched cell[HF_WATCH_CELLS];
+struct hf_sample_table {
+	__u32 tag[HF_SAMPLE_CELLS]; /* a hash of the cell's connection; 0: it is free */
+	struct hf_conn_sample cell[HF_SAMPLE_CELLS];
 };
 
 /* Frames that the doctor sends with this mark enter the interface instead of leaving it. */

@@ -12,20 +12,20 @@
 
 /* Failures since the last success. Each second with a success ends a run. */
 struct hf_failure_run {
-	uint32_t length, ended;
+	uint32_t length, ended_count;
 	float usual_length;
-	int64_t last_s;
+	int64_t last_success_s;
 };
 
 /* All zero at first. */
 struct hf_baseline {
 	struct hf_failure_run unanswered, stalled;
-	uint64_t served, lost; /* sets of clients: ever; since the last answer */
+	uint64_t served_clients, lost_clients; /* sets of clients: ever; since the last answer */
 	uint64_t answers;
 	uint64_t last_client;
-	struct hf_ms client_changed; /* when it last answered another one than before */
+	struct hf_ms client_changed_at; /* when it last answered another one than before */
 	float usual_ms, recent_ms;
-	float usual_reply; /* bytes after a TLS handshake */
+	float usual_reply_bytes; /* bytes after a TLS handshake */
 };
 
 #define HF_BASELINE_FACTS                                                                      \
@@ -33,13 +33,13 @@ struct hf_baseline {
 	 HF_HAS_MANY_CLIENTS)
 
 /* `client`: by hf_client_bit(). */
-void hf_baseline_note_answer(struct hf_baseline *baseline, uint64_t client, int64_t took_ms,
-			     struct hf_ms now);
-/* `client`: 0 if the service may have turned it away on purpose. */
-void hf_baseline_note_failure(struct hf_baseline *baseline, uint64_t client);
-/* Takes how much the service has sent after a TLS handshake, and whether the client still waits. */
-void hf_baseline_note_reply(struct hf_baseline *baseline, uint32_t bytes, bool is_waiting,
+void hf_baseline_add_answer(struct hf_baseline *baseline, uint64_t client, int64_t latency_ms,
 			    struct hf_ms now);
+/* `client`: 0 if the service may have turned it away on purpose. */
+void hf_baseline_add_failure(struct hf_baseline *baseline, uint64_t client);
+/* Takes how much the service has sent after a TLS handshake, and whether the client still waits. */
+void hf_baseline_add_tls_reply(struct hf_baseline *baseline, uint32_t bytes, bool is_waiting,
+			       struct hf_ms now);
 
 /* Returns those of HF_BASELINE_FACTS that hold. */
 uint16_t hf_baseline_facts(const struct hf_baseline *baseline, struct hf_ms now);

@@ -17,11 +17,11 @@
 #define SERVICES "/sys/fs/cgroup/system.slice/{,*.slice/}*.service"
 
 /* What the host has for a service. */
-struct listening {
+struct listener_state {
 	struct hf_service_history *service;
 	struct hf_address address; /* where it must listen */
 	struct hf_address elsewhere;
-	bool is_there, is_full;
+	bool is_listening, is_full;
 	uint32_t queued;
 	uint64_t cgroup;
 };
@@ -29,16 +29,16 @@ struct listening {
 struct listener_dump {
 	uint16_t protocol;
 	uint32_t count;
-	struct listening found[HF_RESULTS_SERVICES];
+	struct listener_state found[HF_RESULTS_SERVICES];
 };
 
-static void add_wanted(struct listener_dump *dump, struct hf_service_history *service,
-		       const struct hf_host_settings *s)
+static void add_expected_listener(struct listener_dump *dump, struct hf_service_history *service,
+				  const struct hf_host_settings *s)
 {
 	struct hf_service_report *report = &service->report;
-	struct listening *l = &dump->found[dump->count++];
+	struct listener_state *l = &dump->found[dump->count++];
 
-	*l = (struct listening){ service, .address = report->key.vip };
+	*l = (struct listener_state){ service, .address = report->key.vip };
 	report->own_port = report->key.port;
 	for (const struct hf_host_mapping *m = s->mapping; m < s->mapping + s->mapping_count; m++)
 		if (m->vip_port == report->key.port && hf_mapping_has_protocol(m, dump->protocol) &&
@@ -48,7 +48,7 @@ static void add_wanted(struct listener_dump *dump, struct hf_service_history *se
 		}
 }
 
-static bool takes_address(const struct hf_socket *socket, const struct hf_address *address)
+static bool accepts_address(const struct hf_socket *socket, const struct hf_address *address)
 {
 	if (!hf_vips_is_any(&socket->local))
 		return hf_address_equal(&socket->local, address);
@@ -57,29 +57,29 @@ static bool takes_address(const struct hf_socket *socket, const struct hf_addres
 }
 
 /* How well an address shows an operator where a service listens, if not on the wanted one. */
-static int rate_example(const struct hf_address *address, const struct hf_address *wanted)
+static int score_other_address(const struct hf_address *address, const struct hf_address *wanted)
 {
 	if (!address->family)
 		return 0;
 	return 1 + 2 * hf_address_is_routable(address) + (address->family == wanted->family);
 }
 
-static bool take_listening(void *context, const struct hf_socket *socket)
+static bool match_listener(void *context, const struct hf_socket *socket)
 {
 	struct listener_dump *dump = context;
 
 	for (uint32_t i = 0; i < dump->count; i++) {
-		struct listening *l = &dump->found[i];
+		struct listener_state *l = &dump->found[i];
 
 		if (l->service->report.own_port != socket->port)
 			continue;
-		if (!takes_address(socket, &l->address)) {
-			if (rate_example(&socket->local, &l->address) >
-			    rate_example(&l->elsewhere, &l->address))
+		if (!accepts_address(socket, &l->address)) {
+			if (score_other_address(&socket->local, &l->address) >
+			    score_other_address(&l->elsewhere, &l->address))
 				l->elsewhere = socket->local;
 			continue;
 		}
-		l->is_there = true;
+		l->is_listening = true;
 		l->cgroup = socket->cgroup;
 		if (dump->protocol != IPPROTO_TCP)
 			continue;
@@ -108,20 +108,20 @@ static void find_unit(uint64_t cgroup, char *name, size_t size)
 	globfree(&units);
 }
 
-static void note_listening(struct hf_service_history *s, const struct listening *l,
+static void store_listener(struct hf_service_history *s, const struct listener_state *l,
 			   struct hf_ms now)
 {
 	s->report.facts = (s->report.facts & ~HF_QUEUE_FULL) | (l->is_full ? HF_QUEUE_FULL : 0);
 	s->report.other_listen_address = l->elsewhere;
-	hf_results_note_listener(s, l->is_there, l->queued, now);
-	if (!l->is_there || l->cgroup == s->cgroup)
+	hf_results_set_listener(s, l->is_listening, l->queued, now);
+	if (!l->is_listening || l->cgroup == s->cgroup)
 		return;
 	s->cgroup = l->cgroup;
 	find_unit(s->cgroup, s->report.unit, sizeof(s->report.unit));
 }
 
-void hf_listeners_note(struct hf_results *results, const struct hf_host_settings *settings,
-		       struct hf_ms now)
+void hf_listeners_update(struct hf_results *results, const struct hf_host_settings *settings,
+			 struct hf_ms now)
 {
 	static struct listener_dump dump;
 
@@ -130,15 +130,15 @@ void hf_listeners_note(struct hf_results *results, const struct hf_host_settings
 		dump.count = 0;
 		for (uint32_t i = 0; i < HF_RESULTS_SERVICES; i++)
 			if (results->key[i].protocol == dump.protocol)
-				add_wanted(&dump, &results->service[i], settings);
-		if (!dump.count || hf_sockets_each_listener(dump.protocol, take_listening, &dump))
+				add_expected_listener(&dump, &results->service[i], settings);
+		if (!dump.count || hf_sockets_each_listener(dump.protocol, match_listener, &dump))
 			continue;
 		for (uint32_t i = 0; i < dump.count; i++)
-			note_listening(dump.found[i].service, &dump.found[i], now);
+			store_listener(dump.found[i].service, &dump.found[i], now);
 	}
 }
 
-static bool take_queue(void *context, const struct hf_socket *socket)
+static bool count_connection(void *context, const struct hf_socket *socket)
 {
 	struct hf_queues *queues = context;
 	const struct hf_report_key key = {
@@ -160,7 +160,7 @@ static bool take_queue(void *context, const struct hf_socket *socket)
 void hf_queues_read(struct hf_queues *queues)
 {
 	memset(queues->service, 0, sizeof(queues->service));
-	hf_sockets_each_at_vips(queues->settings, HF_STATES_OPEN, take_queue, queues);
+	hf_sockets_each_at_vips(queues->settings, HF_STATES_OPEN, count_connection, queues);
 }
 
 void hf_queues_apply(const struct hf_queues *queues, struct hf_results *results, struct hf_ms now)
@@ -171,11 +171,11 @@ void hf_queues_apply(const struct hf_queues *queues, struct hf_results *results,
 		if (!queues->key[i].vip.family ||
 		    !hf_report_key_equal(&queues->key[i], &results->key[i]))
 			continue;
-		hf_results_note_connections(s, queues->service[i].unread, queues->service[i].served,
-					    now);
+		hf_results_set_connections(s, queues->service[i].unread, queues->service[i].served,
+					   now);
 		if (queues->service[i].half_open)
-			s->half_opened = now;
-		if (queues->service[i].half_open || now.ms - s->half_opened.ms > HALF_OPEN_MS)
+			s->half_open_at = now;
+		if (queues->service[i].half_open || now.ms - s->half_open_at.ms > HALF_OPEN_MS)
 			s->report.half_open = MIN(queues->service[i].half_open, UINT16_MAX);
 	}
 }

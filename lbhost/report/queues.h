@@ -7,8 +7,8 @@
 #include "lbhost/report/results.h"
 
 /* Notes the listener of each service, its accept queue, and its unit. */
-void hf_listeners_note(struct hf_results *results, const struct hf_host_settings *settings,
-		       struct hf_ms now);
+void hf_listeners_update(struct hf_results *results, const struct hf_host_settings *settings,
+			 struct hf_ms now);
 
 struct hf_queues {
 	const struct hf_host_settings *settings;       /* set by the caller, */

@@ -18,26 +18,26 @@
 /* packaging/container/watch-kube-proxy keeps it. */
 #define PROXY_DOWN_FILE HF_RUN_DIRECTORY "/kube-proxy.down"
 
-#define TURN_MS	      500
-#define DOCTOR_MS     3000
-#define OTHER_VIPS_MS 12000
+#define TICK_MS	       500
+#define FAULT_CHECK_MS 3000
+#define OTHER_VIPS_MS  12000
 /* Reading all connections takes a hundredth of the time, at most. */
 #define QUEUES_MS    2000
 #define QUEUES_SHARE 100
 
 struct hf_reporter {
 	struct hf_host *host;
-	uv_timer_t turn;
+	uv_timer_t tick_timer;
 	uv_work_t work;
 	struct hf_results results;
 	struct hf_queues queues; /* the worker's, while it runs */
 	struct hf_ms queues_due; /* HF_NEVER: it runs */
-	struct hf_ms queues_began, examined, other_vips_until;
+	struct hf_ms queues_started_at, examined_at, other_vips_until;
 	uint64_t other_vips;
 	struct hf_host_report report; /* last, since its services follow */
 };
 
-static void work_on_queues(uv_work_t *work)
+static void scan_queues(uv_work_t *work)
 {
 	struct hf_reporter *r = work->data;
 
@@ -51,18 +51,19 @@ static void on_queues_read(uv_work_t *work, int status)
 
 	(void)status;
 	hf_queues_apply(&r->queues, &r->results, now);
-	r->queues_due.ms = now.ms + MAX(QUEUES_MS, (now.ms - r->queues_began.ms) * QUEUES_SHARE);
+	r->queues_due.ms =
+		now.ms + MAX(QUEUES_MS, (now.ms - r->queues_started_at.ms) * QUEUES_SHARE);
 }
 
-static void begin_queues(struct hf_reporter *r, struct hf_ms now)
+static void start_queue_scan(struct hf_reporter *r, struct hf_ms now)
 {
 	memcpy(r->queues.key, r->results.key, sizeof(r->queues.key));
 	r->queues_due.ms = HF_NEVER;
-	r->queues_began = now;
-	uv_queue_work(r->turn.loop, &r->work, work_on_queues, on_queues_read);
+	r->queues_started_at = now;
+	uv_queue_work(r->tick_timer.loop, &r->work, scan_queues, on_queues_read);
 }
 
-static void note_other_vips(struct hf_reporter *r, struct hf_ms now)
+static void update_other_vips(struct hf_reporter *r, struct hf_ms now)
 {
 	const uint64_t count = hf_host_read_counter(r->host, HF_HOST_DROP_VIP) +
 			       hf_host_read_counter(r->host, HF_HOST_OTHER_TUNNELS);
@@ -73,15 +74,15 @@ static void note_other_vips(struct hf_reporter *r, struct hf_ms now)
 	r->report.gets_other_vips = now.ms < r->other_vips_until.ms;
 }
 
-static void on_report_turn(uv_timer_t *timer)
+static void on_report_tick(uv_timer_t *timer)
 {
 	HF_TIMED_STEP("preparing the report for nodes");
 	struct hf_reporter *r = timer->data;
 	const struct hf_ms now = hf_now();
 	bool has_services = false, is_troubled;
 
-	hf_results_take(&r->results, &r->host->bpf->bss->watch, now);
-	note_other_vips(r, now);
+	hf_results_update(&r->results, &r->host->bpf->bss->samples, now);
+	update_other_vips(r, now);
 	is_troubled = r->report.gets_other_vips;
 	for (uint32_t i = 0; i < HF_RESULTS_SERVICES; i++) {
 		has_services |= r->results.key[i].vip.family;
@@ -95,17 +96,17 @@ static void on_report_turn(uv_timer_t *timer)
 		(access(PROXY_DOWN_FILE, F_OK) == 0 ? HF_HOST_LACKS_PROXY : 0);
 	if (!has_services)
 		return;
-	hf_listeners_note(&r->results, r->host->settings, now);
+	hf_listeners_update(&r->results, r->host->settings, now);
 	if (now.ms >= r->queues_due.ms)
-		begin_queues(r, now);
+		start_queue_scan(r, now);
 }
 
 static uint16_t find_obstacles(const struct hf_host_settings *settings,
 			       const struct hf_service_report *s)
 {
-	const bool is_named = !settings->allowed_count[HF_HOST_VIP] ||
-			      hf_host_allows(settings, HF_HOST_VIP, &s->key.vip);
-	const uint16_t found = is_named ? 0 : HF_VIP_NOT_IN_OPTIONS;
+	const bool is_in_vip_list = !settings->allowed_count[HF_HOST_VIP] ||
+				    hf_host_allows(settings, HF_HOST_VIP, &s->key.vip);
+	const uint16_t found = is_in_vip_list ? 0 : HF_VIP_NOT_IN_OPTIONS;
 	struct hf_next_hop hop;
 
 	if (settings->vips_are_translated)
@@ -122,8 +123,8 @@ static void add_service(struct hf_reporter *r, struct hf_service_history *s)
 {
 	if (r->report.count == HF_REPORT_SERVICES_MAX || hf_report_find(&r->report, &s->report.key))
 		return;
-	hf_results_note_obstacles(s, HF_VIP_NOT_IN_OPTIONS | HF_VIP_NOT_LOCAL | HF_NO_ROUTE,
-				  find_obstacles(r->host->settings, &s->report), hf_now());
+	hf_results_set_obstacles(s, HF_VIP_NOT_IN_OPTIONS | HF_VIP_NOT_LOCAL | HF_NO_ROUTE,
+				 find_obstacles(r->host->settings, &s->report), hf_now());
 	r->report.service[r->report.count++] = s->report;
 }
 
@@ -139,7 +140,7 @@ static void add_troubled(struct hf_reporter *r, bool has_opened)
 	}
 }
 
-size_t hf_reporter_write(struct hf_reporter *r, const struct hf_report_key *asked,
+size_t hf_reporter_write(struct hf_reporter *r, const struct hf_report_key *requested,
 			 const struct hf_conn_list_request *request,
 			 uint8_t out[HF_REPORT_SIZE_MAX])
 {
@@ -148,21 +149,21 @@ size_t hf_reporter_write(struct hf_reporter *r, const struct hf_report_key *aske
 	bool has_new = false;
 
 	/* Nodes compare the reports of several backends, so all must be of the same moment. */
-	hf_results_take(&r->results, &r->host->bpf->bss->watch, now);
+	hf_results_update(&r->results, &r->host->bpf->bss->samples, now);
 	for (uint32_t i = 0; i < count; i++) {
-		has_new |= hf_results_find(r->results.key, &asked[i]) < 0;
-		hf_results_get(&r->results, &asked[i], now);
+		has_new |= hf_results_find(r->results.key, &requested[i]) < 0;
+		hf_results_get(&r->results, &requested[i], now);
 	}
 	if (has_new)
-		hf_listeners_note(&r->results, r->host->settings, now);
-	if (now.ms - r->examined.ms >= DOCTOR_MS) {
-		r->examined = now;
+		hf_listeners_update(&r->results, r->host->settings, now);
+	if (now.ms - r->examined_at.ms >= FAULT_CHECK_MS) {
+		r->examined_at = now;
 		r->report.fault = hf_host_find_fault(r->host->settings->instance);
 	}
 	r->report.format = request->wants_clients ? HF_REPORT_FORMAT : 1;
 	r->report.count = 0;
 	for (uint32_t i = 0; i < count; i++)
-		add_service(r, hf_results_get(&r->results, &asked[i], now));
+		add_service(r, hf_results_get(&r->results, &requested[i], now));
 	add_troubled(r, true);
 	add_troubled(r, false);
 	return hf_report_write(out, &r->report);
@@ -177,8 +178,8 @@ struct hf_reporter *hf_reporter_start(uv_loop_t *loop, struct hf_host *host)
 		return NULL;
 	r->host = host;
 	r->queues.settings = host->settings;
-	uv_timer_init(loop, &r->turn);
-	r->turn.data = r->work.data = r;
-	uv_timer_start(&r->turn, on_report_turn, 0, TURN_MS);
+	uv_timer_init(loop, &r->tick_timer);
+	r->tick_timer.data = r->work.data = r;
+	uv_timer_start(&r->tick_timer, on_report_tick, 0, TICK_MS);
 	return r;
 }

@@ -20,7 +20,7 @@ struct hf_reporter;
 struct hf_reporter *hf_reporter_start(uv_loop_t *loop, struct hf_host *host);
 
 /* Writes a report on these services, and on those in trouble. Returns its length. */
-size_t hf_reporter_write(struct hf_reporter *reporter, const struct hf_report_key *asked,
+size_t hf_reporter_write(struct hf_reporter *reporter, const struct hf_report_key *requested,
 			 const struct hf_conn_list_request *request,
 			 uint8_t out[HF_REPORT_SIZE_MAX]);
 

@@ -12,7 +12,7 @@
 #define WAITED_MS  200	  /* a client that leaves sooner has not waited for an answer */
 #define WAITING_MS 11000  /* any service may be this slow, or twice as slow as it has been */
 #define SLOWEST_MS 600000 /* for which a slow answer is remembered */
-#define WATCH_MS   20000  /* a later answer is not seen */
+#define SAMPLE_MS  20000  /* a later answer is not seen */
 #define CHECK_MS   60000  /* for which a check's result is reported */
 #define QUEUED_MS  3000
 #define STALLED_MS 900 /* after a TLS handshake; many clients give up after a second */
@@ -20,49 +20,49 @@
 #define TLS_HANDSHAKE 22   /* the type of a record (RFC 8446 section 5.1) */
 #define TLS_REPLY     2000 /* bytes: more than session tickets need */
 
-#define WAYS 8 /* places that a service can have */
+#define SET_SIZE 8 /* places that a service can have */
 
-static uint32_t first_place(const struct hf_report_key *key)
+static uint32_t first_index(const struct hf_report_key *key)
 {
 	const uint32_t *word = key->vip.word;
 	const uint32_t sum = ntohl(word[0] ^ word[1] ^ word[2] ^ word[3]) * 65599 + key->port;
 
-	return (sum * 2654435761U >> 16) % (HF_RESULTS_SERVICES / WAYS) * WAYS;
+	return (sum * 2654435761U >> 16) % (HF_RESULTS_SERVICES / SET_SIZE) * SET_SIZE;
 }
 
 int hf_results_find(const struct hf_report_key keys[HF_RESULTS_SERVICES],
 		    const struct hf_report_key *key)
 {
-	for (uint32_t i = first_place(key), end = i + WAYS; i < end; i++)
+	for (uint32_t i = first_index(key), end = i + SET_SIZE; i < end; i++)
 		if (hf_report_key_equal(&keys[i], key))
 			return (int)i;
 	return -1;
 }
 
-static bool gives_way_sooner(const struct hf_service_history *a, const struct hf_service_history *b)
+static bool is_better_victim(const struct hf_service_history *a, const struct hf_service_history *b)
 {
 	const bool a_serves = a->report.facts & HF_HAS_OPENED;
 	const bool b_serves = b->report.facts & HF_HAS_OPENED;
 
-	return a_serves != b_serves ? b_serves : a->sent.ms < b->sent.ms;
+	return a_serves != b_serves ? b_serves : a->sent_at.ms < b->sent_at.ms;
 }
 
 struct hf_service_history *hf_results_get(struct hf_results *r, const struct hf_report_key *key,
 					  struct hf_ms now)
 {
 	const int found = hf_results_find(r->key, key);
-	uint32_t place = first_place(key);
+	uint32_t victim = first_index(key);
 
 	if (found >= 0)
 		return &r->service[found];
-	for (uint32_t i = place, end = i + WAYS; i < end; i++)
-		if (gives_way_sooner(&r->service[i], &r->service[place]))
-			place = i;
-	r->key[place] = *key;
-	r->service[place] = (struct hf_service_history){
-		.report.key = *key, .newest_s = now.ms / 1000, .sent = now, .untroubled = now
+	for (uint32_t i = victim, end = i + SET_SIZE; i < end; i++)
+		if (is_better_victim(&r->service[i], &r->service[victim]))
+			victim = i;
+	r->key[victim] = *key;
+	r->service[victim] = (struct hf_service_history){
+		.report.key = *key, .newest_s = now.ms / 1000, .sent_at = now, .untroubled_at = now
 	};
-	return &r->service[place];
+	return &r->service[victim];
 }
 
 /* The data plane's clock has 32 bits, and may be a tick ahead. */
@@ -71,119 +71,126 @@ static int64_t age_of(uint32_t time, struct hf_ms now)
 	return MAX((int32_t)((uint32_t)now.ms - time), 0);
 }
 
-static enum hf_conn_result judge_handshake(const struct hf_watched *w, bool has_unseen_answers,
-					   struct hf_ms now)
+static enum hf_conn_result classify_handshake(const struct hf_conn_sample *w,
+					      bool has_unseen_answers, struct hf_ms now)
 {
 	if (w->is_closed && !w->is_accepted)
 		return HF_RESULT_REFUSED;
-	if (age_of(w->began, now) < OPENING_MS)
+	if (age_of(w->syn_at, now) < OPENING_MS)
 		return HF_RESULT_OPENING;
 	/* A reset, as of a scanner, shows neither a fault nor a client. */
-	if (w->left && w->is_accepted)
+	if (w->client_closed_at && w->is_accepted)
 		return HF_RESULT_NONE;
 	return w->is_accepted || has_unseen_answers ? HF_RESULT_UNCONFIRMED : HF_RESULT_DROPPED;
 }
 
 /* A client that closes its side along with its request still waits for the answer. */
-static bool is_answer_too_late(const struct hf_watched *w)
+static bool is_answer_too_late(const struct hf_conn_sample *w)
 {
-	return w->asked && w->left && (int32_t)(w->left - w->asked) >= WAITED_MS &&
-	       (int32_t)(w->answered - w->left) > 0;
+	return w->request_at && w->client_closed_at &&
+	       (int32_t)(w->client_closed_at - w->request_at) >= WAITED_MS &&
+	       (int32_t)(w->answered_at - w->client_closed_at) > 0;
 }
 
-static enum hf_conn_result judge_answer(const struct hf_watched *w, struct hf_ms slowest,
-					struct hf_ms now)
+static enum hf_conn_result classify_answer(const struct hf_conn_sample *w, struct hf_ms slowest,
+					   struct hf_ms now)
 {
-	const int64_t quiet = age_of(w->asked ? w->asked : w->began, now);
+	const int64_t quiet_ms = age_of(w->request_at ? w->request_at : w->syn_at, now);
 
-	if (w->answered)
+	if (w->answered_at)
 		return is_answer_too_late(w) ? HF_RESULT_ABANDONED : HF_RESULT_ANSWERED;
-	if (!w->is_accepted || (w->left && quiet - age_of(w->left, now) < WAITED_MS))
+	if (!w->is_accepted ||
+	    (w->client_closed_at && quiet_ms - age_of(w->client_closed_at, now) < WAITED_MS))
 		return HF_RESULT_OPENED;
-	if (w->left)
-		return w->asked ? HF_RESULT_ABANDONED : HF_RESULT_IDLE;
+	if (w->client_closed_at)
+		return w->request_at ? HF_RESULT_ABANDONED : HF_RESULT_IDLE;
 	if (w->is_closed)
-		return w->asked ? HF_RESULT_CUT : HF_RESULT_IDLE;
-	if (quiet >= MAX(WAITING_MS, 2 * slowest.ms))
-		return w->asked ? HF_RESULT_WAITING : HF_RESULT_IDLE;
-	return age_of(w->began, now) < WATCH_MS ? HF_RESULT_PENDING : HF_RESULT_OPENED;
+		return w->request_at ? HF_RESULT_CUT : HF_RESULT_IDLE;
+	if (quiet_ms >= MAX(WAITING_MS, 2 * slowest.ms))
+		return w->request_at ? HF_RESULT_WAITING : HF_RESULT_IDLE;
+	return age_of(w->syn_at, now) < SAMPLE_MS ? HF_RESULT_PENDING : HF_RESULT_OPENED;
 }
 
-static bool has_waited_for_reply(const struct hf_watched *w, struct hf_ms now)
+static bool has_waited_for_reply(const struct hf_conn_sample *w, struct hf_ms now)
 {
-	if (!w->asked_again || (w->is_closed && !w->left))
+	if (!w->second_request_at || (w->is_closed && !w->client_closed_at))
 		return false;
-	return age_of(w->asked_again, now) - (w->left ? age_of(w->left, now) : 0) >= STALLED_MS;
+	return age_of(w->second_request_at, now) -
+		       (w->client_closed_at ? age_of(w->client_closed_at, now) : 0) >=
+	       STALLED_MS;
 }
 
-static bool awaits_tls_reply(const struct hf_watched *w, struct hf_ms now)
+static bool awaits_tls_reply(const struct hf_conn_sample *w, struct hf_ms now)
 {
-	return w->first_byte == TLS_HANDSHAKE && w->reply < TLS_REPLY && !w->left &&
-	       !w->is_closed &&
-	       age_of(w->asked_again ? w->asked_again : w->answered, now) < STALLED_MS;
+	return w->first_byte == TLS_HANDSHAKE && w->reply_bytes < TLS_REPLY &&
+	       !w->client_closed_at && !w->is_closed &&
+	       age_of(w->second_request_at ? w->second_request_at : w->answered_at, now) <
+		       STALLED_MS;
 }
 
 /* A client that repeats its SYN keeps its cell, or it would be counted several times. */
-static bool is_watched_enough(const struct hf_watched *w, enum hf_conn_result result,
-			      struct hf_ms now)
+static bool is_sample_complete(const struct hf_conn_sample *w, enum hf_conn_result result,
+			       struct hf_ms now)
 {
-	const bool is_patient = w->is_confirmed || w->is_repeated;
+	const bool is_patient = w->is_confirmed || w->is_syn_repeated;
 
-	if (w->answered)
+	if (w->answered_at)
 		return !awaits_tls_reply(w, now);
 	return (w->is_closed && result != HF_RESULT_OPENING) || result == HF_RESULT_OPENED ||
-	       age_of(w->began, now) >= (is_patient ? WATCH_MS : FLOOD_MS);
+	       age_of(w->syn_at, now) >= (is_patient ? SAMPLE_MS : FLOOD_MS);
 }
 
-static void note_check(struct hf_service_history *s, enum hf_conn_result result, struct hf_ms began)
+static void store_check_result(struct hf_service_history *s, enum hf_conn_result result,
+			       struct hf_ms started_at)
 {
-	if (result == HF_RESULT_OPENING || result == HF_RESULT_PENDING || began.ms < s->checked.ms)
+	if (result == HF_RESULT_OPENING || result == HF_RESULT_PENDING ||
+	    started_at.ms < s->checked_at.ms)
 		return;
 	s->report.check = result;
-	s->checked = began;
+	s->checked_at = started_at;
 }
 
-static void change_count(uint16_t *count, int by)
+static void change_count(uint16_t *count, int delta)
 {
-	if (by < 0 ? *count > 0 : *count < UINT16_MAX)
-		*count += by;
+	if (delta < 0 ? *count > 0 : *count < UINT16_MAX)
+		*count += delta;
 }
 
-static void count_result(struct hf_service_history *s, const struct hf_counted *c, int by)
+static void count_result(struct hf_service_history *s, const struct hf_counted *c, int delta)
 {
 	const int64_t ago = s->newest_s - c->second;
 
 	if (c->result == HF_RESULT_NONE || ago < 0 || ago >= HF_REPORT_SECONDS)
 		return;
-	change_count(&s->report.second[ago].count[c->result], by);
-	if (c->is_repeated &&
+	change_count(&s->report.second[ago].count[c->result], delta);
+	if (c->is_syn_repeated &&
 	    (c->result == HF_RESULT_DROPPED || c->result == HF_RESULT_UNCONFIRMED))
-		change_count(&s->report.second[ago].syn_retries, by);
+		change_count(&s->report.second[ago].syn_retries, delta);
 }
 
-static void note_answer(struct hf_service_history *s, int64_t took, struct hf_ms now)
+static void store_latency(struct hf_service_history *s, int64_t latency_ms, struct hf_ms now)
 {
-	s->sent = now;
-	if (took < s->slowest.ms && now.ms - s->slowest_at.ms < SLOWEST_MS)
+	s->sent_at = now;
+	if (latency_ms < s->slowest.ms && now.ms - s->slowest_at.ms < SLOWEST_MS)
 		return;
-	s->slowest.ms = took;
+	s->slowest.ms = latency_ms;
 	s->slowest_at = now;
 }
 
-static void note_history(struct hf_service_history *s, const struct hf_watched *w,
-			 enum hf_conn_result result, struct hf_ms now)
+static void update_history(struct hf_service_history *s, const struct hf_conn_sample *w,
+			   enum hf_conn_result result, struct hf_ms now)
 {
-	if (result == HF_RESULT_DROPPED && (!w->is_check || !s->report.client.family))
+	if (result == HF_RESULT_DROPPED && (!w->is_health_check || !s->report.client.family))
 		s->report.client = hf_address_of_key(&w->client);
 	if (w->is_confirmed)
 		s->has_unseen_answers = !w->is_accepted;
-	if (w->is_accepted && now.ms - age_of(w->began, now) > s->listened.ms + OPENING_MS)
+	if (w->is_accepted && now.ms - age_of(w->syn_at, now) > s->listened_at.ms + OPENING_MS)
 		s->report.facts &= ~HF_HAD_LISTENER;
-	if (!w->is_check && w->is_confirmed)
-		s->report.facts |= HF_HAS_OPENED | (w->answered ? HF_HAS_ANSWERED : 0);
+	if (!w->is_health_check && w->is_confirmed)
+		s->report.facts |= HF_HAS_OPENED | (w->answered_at ? HF_HAS_ANSWERED : 0);
 }
 
-static void add_client(struct hf_service_history *s, const struct hf_watched *w,
+static void add_client(struct hf_service_history *s, const struct hf_conn_sample *w,
 		       const struct hf_counted *c)
 {
 	const struct hf_address client = hf_address_of_key(&w->client);
@@ -203,104 +210,106 @@ static void add_client(struct hf_service_history *s, const struct hf_watched *w,
 
 /* Servers close on unwanted clients, so that counts only for clients that they have served. */
 static void learn_from_result(struct hf_results *r, struct hf_service_history *s,
-			      const struct hf_watched *w, enum hf_conn_result result,
+			      const struct hf_conn_sample *w, enum hf_conn_result result,
 			      struct hf_ms now)
 {
 	const struct hf_address client = hf_address_of_key(&w->client);
 	const uint64_t hash = hf_client_hash(&client) + w->port;
-	uint16_t *known = &r->known[hash % HF_KNOWN_CLIENTS];
+	uint16_t *known = &r->known_clients[hash % HF_KNOWN_CLIENTS];
 	const uint16_t tag = hash >> 48 | 1;
 
 	if (result == HF_RESULT_ANSWERED) {
-		const int64_t took =
-			MAX((int32_t)(w->answered - (w->asked ? w->asked : w->began)), 0);
+		const int64_t latency_ms = MAX(
+			(int32_t)(w->answered_at - (w->request_at ? w->request_at : w->syn_at)), 0);
 
 		*known = tag;
-		note_answer(s, took, now);
-		hf_baseline_note_answer(&s->baseline, hf_client_bit(&client), took, now);
+		store_latency(s, latency_ms, now);
+		hf_baseline_add_answer(&s->baseline, hf_client_bit(&client), latency_ms, now);
 	} else if (result == HF_RESULT_CUT && *known != tag) {
-		hf_baseline_note_failure(&s->baseline, 0);
+		hf_baseline_add_failure(&s->baseline, 0);
 	} else if (result >= HF_RESULT_CUT) {
-		hf_baseline_note_failure(&s->baseline, hf_client_bit(&client));
+		hf_baseline_add_failure(&s->baseline, hf_client_bit(&client));
 	}
 }
 
-static void take_cell(struct hf_results *r, struct hf_watch *watch, uint32_t i, struct hf_ms now)
+static void process_sample(struct hf_results *r, struct hf_sample_table *samples, uint32_t i,
+			   struct hf_ms now)
 {
-	const struct hf_watched w = watch->cell[i];
+	const struct hf_conn_sample w = samples->cell[i];
 	const struct hf_report_key key = { hf_address_of_key(&w.vip), ntohs(w.port), IPPROTO_TCP };
-	const struct hf_ms began = HF_MS(now.ms - age_of(w.began, now));
+	const struct hf_ms started_at = HF_MS(now.ms - age_of(w.syn_at, now));
 	struct hf_service_history *s = hf_results_get(r, &key, now);
 	enum hf_conn_result result = w.is_confirmed
-					     ? judge_answer(&w, s->slowest, now)
-					     : judge_handshake(&w, s->has_unseen_answers, now);
+					     ? classify_answer(&w, s->slowest, now)
+					     : classify_handshake(&w, s->has_unseen_answers, now);
 	struct hf_counted counted;
 
-	if (hf_result_fails_step(result, HF_CONN_STEP_ACCEPT) && began.ms < s->mended.ms)
+	if (hf_result_fails_step(result, HF_CONN_STEP_ACCEPT) && started_at.ms < s->repaired_at.ms)
 		result = HF_RESULT_NONE;
-	note_history(s, &w, result, now);
-	counted = (struct hf_counted){
-		result, w.is_repeated,
-		(result == HF_RESULT_ABANDONED ? now.ms - age_of(w.left, now) : began.ms) / 1000
-	};
-	if (w.is_check) {
-		note_check(s, result, began);
+	update_history(s, &w, result, now);
+	counted = (struct hf_counted){ result, w.is_syn_repeated,
+				       (result == HF_RESULT_ABANDONED
+						? now.ms - age_of(w.client_closed_at, now)
+						: started_at.ms) /
+					       1000 };
+	if (w.is_health_check) {
+		store_check_result(s, result, started_at);
 	} else {
 		count_result(s, &r->counted[i], -1);
 		count_result(s, &counted, 1);
 	}
-	if (!w.is_check && result != r->counted[i].result) {
+	if (!w.is_health_check && result != r->counted[i].result) {
 		add_client(s, &w, &counted);
 		learn_from_result(r, s, &w, result, now);
 	}
 	r->counted[i] = counted;
-	if (!is_watched_enough(&w, result, now))
+	if (!is_sample_complete(&w, result, now))
 		return;
-	if (!w.is_check && w.first_byte == TLS_HANDSHAKE && w.asked_again)
-		hf_baseline_note_reply(&s->baseline, MIN(w.reply, TLS_REPLY),
-				       has_waited_for_reply(&w, now), now);
+	if (!w.is_health_check && w.first_byte == TLS_HANDSHAKE && w.second_request_at)
+		hf_baseline_add_tls_reply(&s->baseline, MIN(w.reply_bytes, TLS_REPLY),
+					  has_waited_for_reply(&w, now), now);
 	r->counted[i].result = HF_RESULT_NONE;
-	__atomic_store_n(&watch->tag[i], 0, __ATOMIC_RELEASE);
+	__atomic_store_n(&samples->tag[i], 0, __ATOMIC_RELEASE);
 }
 
 static void advance_seconds(struct hf_service_history *s, struct hf_ms now)
 {
-	const size_t by = MIN(now.ms / 1000 - s->newest_s, HF_REPORT_SECONDS);
+	const size_t delta = MIN(now.ms / 1000 - s->newest_s, HF_REPORT_SECONDS);
 	struct hf_second_stats *second = s->report.second;
 
-	memmove(second + by, second, (HF_REPORT_SECONDS - by) * sizeof(*second));
-	memset(second, 0, by * sizeof(*second));
+	memmove(second + delta, second, (HF_REPORT_SECONDS - delta) * sizeof(*second));
+	memset(second, 0, delta * sizeof(*second));
 	s->newest_s = now.ms / 1000;
 	s->report.facts =
 		(s->report.facts & ~HF_BASELINE_FACTS) | hf_baseline_facts(&s->baseline, now);
-	s->report.silent_s = MIN((now.ms - s->sent.ms) / 1000, UINT16_MAX);
+	s->report.silent_s = MIN((now.ms - s->sent_at.ms) / 1000, UINT16_MAX);
 	if (!hf_service_seems_failing(&s->report))
-		s->untroubled = now;
-	s->report.failing_s = MIN((now.ms - s->untroubled.ms) / 1000, UINT16_MAX);
-	if (now.ms - s->checked.ms > CHECK_MS)
+		s->untroubled_at = now;
+	s->report.failing_s = MIN((now.ms - s->untroubled_at.ms) / 1000, UINT16_MAX);
+	if (now.ms - s->checked_at.ms > CHECK_MS)
 		s->report.check = HF_RESULT_NONE;
 }
 
-void hf_results_take(struct hf_results *r, struct hf_watch *watch, struct hf_ms now)
+void hf_results_update(struct hf_results *r, struct hf_sample_table *samples, struct hf_ms now)
 {
 	for (uint32_t i = 0; i < HF_RESULTS_SERVICES; i++)
 		if (r->key[i].vip.family)
 			advance_seconds(&r->service[i], now);
-	for (uint32_t i = 0; i < HF_WATCH_CELLS; i++)
-		if (__atomic_load_n(&watch->tag[i], __ATOMIC_ACQUIRE))
-			take_cell(r, watch, i, now);
+	for (uint32_t i = 0; i < HF_SAMPLE_CELLS; i++)
+		if (__atomic_load_n(&samples->tag[i], __ATOMIC_ACQUIRE))
+			process_sample(r, samples, i, now);
 }
 
 /* Failures that an obstacle has caused would be put down to something else once it has gone. */
-void hf_results_note_obstacles(struct hf_service_history *s, uint16_t looked_for, uint16_t found,
-			       struct hf_ms now)
+void hf_results_set_obstacles(struct hf_service_history *s, uint16_t checked, uint16_t found,
+			      struct hf_ms now)
 {
-	const bool is_mended = s->report.facts & looked_for & ~found;
+	const bool is_repaired = s->report.facts & checked & ~found;
 
-	s->report.facts = (s->report.facts & ~looked_for) | found;
-	if (!is_mended)
+	s->report.facts = (s->report.facts & ~checked) | found;
+	if (!is_repaired)
 		return;
-	s->mended = s->checked = now;
+	s->repaired_at = s->checked_at = now;
 	s->report.check = HF_RESULT_NONE;
 	for (int i = 0; i < HF_REPORT_SECONDS; i++) {
 		struct hf_second_stats *second = &s->report.second[i];
@@ -317,24 +326,25 @@ static int64_t longest_job_ms(const struct hf_service_history *s)
 	return MAX(MIN(slowest, WAITING_MS), QUEUED_MS + 2 * (int64_t)s->baseline.usual_ms);
 }
 
-void hf_results_note_connections(struct hf_service_history *s, uint32_t unread,
-				 const uint64_t served[HF_SENT_SECONDS], struct hf_ms now)
+void hf_results_set_connections(struct hf_service_history *s, uint32_t unread,
+				const uint64_t served[HF_SENT_SECONDS], struct hf_ms now)
 {
 	for (int i = 0; i < HF_SENT_SECONDS; i++) {
 		s->report.second[i].served |= served[i];
 		if (served[i])
-			s->sent = now;
+			s->sent_at = now;
 	}
-	s->report.unread = now.ms - s->sent.ms >= longest_job_ms(s) ? MIN(unread, UINT16_MAX) : 0;
+	s->report.unread =
+		now.ms - s->sent_at.ms >= longest_job_ms(s) ? MIN(unread, UINT16_MAX) : 0;
 }
 
-void hf_results_note_listener(struct hf_service_history *s, bool is_there, uint32_t queued,
-			      struct hf_ms now)
+void hf_results_set_listener(struct hf_service_history *s, bool is_listening, uint32_t queued,
+			     struct hf_ms now)
 {
-	hf_results_note_obstacles(s, HF_NO_LISTENER, is_there ? 0 : HF_NO_LISTENER, now);
-	if (is_there) {
+	hf_results_set_obstacles(s, HF_NO_LISTENER, is_listening ? 0 : HF_NO_LISTENER, now);
+	if (is_listening) {
 		s->report.facts |= HF_HAD_LISTENER;
-		s->listened = now;
+		s->listened_at = now;
 	}
 	if (!s->queued || queued < s->queued)
 		s->queued_since = now;

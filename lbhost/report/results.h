@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Turns the connections that the data plane watches (lbhost/bpf/watch.h) into counts for each
- * service and second. No I/O. */
+/* Turns the connections that the data plane watches (lbhost/bpf/conn_sampling.h) into counts for
+ * each service and second. No I/O. */
 #ifndef HF_LBHOST_REPORT_RESULTS_H
 #define HF_LBHOST_REPORT_RESULTS_H
 
@@ -17,12 +17,12 @@ struct hf_service_history {
 	struct hf_service_report report; /* its first second is `newest_s` */
 	int64_t newest_s;
 	struct hf_baseline baseline;
-	struct hf_ms sent;		  /* when it last sent data, or became known */
-	struct hf_ms checked;		  /* when the check began whose result the report has */
-	struct hf_ms half_opened;	  /* when it last had such connections */
-	struct hf_ms untroubled;	  /* when it last was */
-	struct hf_ms mended;		  /* when an obstacle has last gone */
-	struct hf_ms listened;		  /* when it last had a listener */
+	struct hf_ms sent_at;		  /* when it last sent data, or became known */
+	struct hf_ms checked_at;	  /* when the check began whose result the report has */
+	struct hf_ms half_open_at;	  /* when it last had such connections */
+	struct hf_ms untroubled_at;	  /* when it last was */
+	struct hf_ms repaired_at;	  /* when an obstacle has last gone */
+	struct hf_ms listened_at;	  /* when it last had a listener */
 	struct hf_ms slowest, slowest_at; /* the longest that it has lately taken to answer */
 	bool has_unseen_answers;	  /* they leave by an interface without lbhost's program */
 	uint32_t queued;		  /* the length of its accept queue, */
@@ -33,7 +33,7 @@ struct hf_service_history {
 /* How a watched connection is in its service's counts. */
 struct hf_counted {
 	uint8_t result;
-	bool is_repeated;
+	bool is_syn_repeated;
 	int64_t second;
 };
 
@@ -41,13 +41,15 @@ struct hf_counted {
 struct hf_results {
 	struct hf_report_key key[HF_RESULTS_SERVICES]; /* family 0: the place is free */
 	struct hf_service_history service[HF_RESULTS_SERVICES];
-	struct hf_counted counted[HF_WATCH_CELLS];
-	uint16_t known[HF_KNOWN_CLIENTS]; /* hashes of clients and ports that have had an answer */
+	struct hf_counted counted[HF_SAMPLE_CELLS];
+	/* Hashes of clients and ports that have had an answer. */
+	uint16_t known_clients[HF_KNOWN_CLIENTS];
 };
 
 /* Counts what has changed, and frees the cells of connections that will tell no more. Call it
  * about twice a second. */
-void hf_results_take(struct hf_results *results, struct hf_watch *watch, struct hf_ms now);
+void hf_results_update(struct hf_results *results, struct hf_sample_table *samples,
+		       struct hf_ms now);
 
 /* Returns the service's index in `keys`, or -1. */
 int hf_results_find(const struct hf_report_key keys[HF_RESULTS_SERVICES],
@@ -57,15 +59,15 @@ struct hf_service_history *hf_results_get(struct hf_results *results,
 					  const struct hf_report_key *key, struct hf_ms now);
 
 /* Takes which of the facts in `looked_for` hold now. */
-void hf_results_note_obstacles(struct hf_service_history *service, uint16_t looked_for,
-			       uint16_t found, struct hf_ms now);
-/* Takes whether the service has a listener now, and the length of its accept queue. */
-void hf_results_note_listener(struct hf_service_history *service, bool is_there, uint32_t queued,
+void hf_results_set_obstacles(struct hf_service_history *service, uint16_t checked, uint16_t found,
 			      struct hf_ms now);
+/* Takes whether the service has a listener now, and the length of its accept queue. */
+void hf_results_set_listener(struct hf_service_history *service, bool is_listening, uint32_t queued,
+			     struct hf_ms now);
 /* Takes how many of the service's connections have requests that nobody reads, and the clients that
  * were sent data in each of the last seconds, the present one first. */
 #define HF_SENT_SECONDS 3
-void hf_results_note_connections(struct hf_service_history *service, uint32_t unread,
-				 const uint64_t served[HF_SENT_SECONDS], struct hf_ms now);
+void hf_results_set_connections(struct hf_service_history *service, uint32_t unread,
+				const uint64_t served[HF_SENT_SECONDS], struct hf_ms now);
 
 #endif

@@ -44,13 +44,13 @@ static void end_trains(void)
 
 static void let_a_second_pass(void)
 {
-	struct hf_watched *cells = host_programs->bss->watch.cell;
+	struct hf_conn_sample *cells = host_programs->bss->samples.cell;
 
-	for (struct hf_watched *w = cells; w < cells + HF_WATCH_CELLS; w++) {
-		w->began -= 1000;
-		w->asked -= w->asked ? 1000 : 0;
-		w->left -= w->left ? 1000 : 0;
-		w->answered -= w->answered ? 1000 : 0;
+	for (struct hf_conn_sample *w = cells; w < cells + HF_SAMPLE_CELLS; w++) {
+		w->syn_at -= 1000;
+		w->request_at -= w->request_at ? 1000 : 0;
+		w->client_closed_at -= w->client_closed_at ? 1000 : 0;
+		w->answered_at -= w->answered_at ? 1000 : 0;
 	}
 }
 
@@ -86,7 +86,7 @@ static void play(const char *events, uint16_t port)
 static void forget_all(void)
 {
 	memset(&results, 0, sizeof(results));
-	memset(&host_programs->bss->watch, 0, sizeof(struct hf_watch));
+	memset(&host_programs->bss->samples, 0, sizeof(struct hf_sample_table));
 	family = 4;
 	ttl = 60;
 }
@@ -97,16 +97,16 @@ static struct hf_service_report report_after(uint32_t seconds, struct hf_second_
 {
 	static uint8_t bytes[HF_REPORT_SIZE_MAX];
 	struct hf_host_report *sent = calloc(1, sizeof(*sent) + sizeof(sent->service[0])), *got;
-	struct hf_watch *watch = &host_programs->bss->watch;
+	struct hf_sample_table *watch = &host_programs->bss->samples;
 	struct hf_report_key key = { .port = 80, .protocol = IPPROTO_TCP };
 	struct hf_service_report report;
 	struct hf_ms now = hf_now();
 	size_t length;
 
-	for (uint32_t i = 0; i < HF_WATCH_CELLS; i++)
+	for (uint32_t i = 0; i < HF_SAMPLE_CELLS; i++)
 		if (watch->tag[i])
-			now.ms = (1LL << 32) + watch->cell[i].began + seconds * 1000LL + 300;
-	hf_results_take(&results, watch, now);
+			now.ms = (1LL << 32) + watch->cell[i].syn_at + seconds * 1000LL + 300;
+	hf_results_update(&results, watch, now);
 	hf_address_parse(family == 4 ? VIP4 : VIP6, &key.vip);
 	assert_true(hf_results_find(results.key, &key) >= 0);
 	sent->service[sent->count++] = hf_results_get(&results, &key, now)->report;
@@ -190,8 +190,8 @@ static void a_late_answer_corrects_the_count(void **state)
 	report_after(13, &sum);
 	assert_int_equal(sum.count[HF_RESULT_WAITING], 0);
 	assert_int_equal(sum.count[HF_RESULT_ANSWERED], 1);
-	for (uint32_t i = 0; i < HF_WATCH_CELLS; i++)
-		assert_int_equal(host_programs->bss->watch.tag[i], 0);
+	for (uint32_t i = 0; i < HF_SAMPLE_CELLS; i++)
+		assert_int_equal(host_programs->bss->samples.tag[i], 0);
 }
 
 static void clients_that_leave_together_count_in_one_second(void **state)

@@ -19,9 +19,9 @@ struct visit {
 
 static struct server {
 	struct hf_results results;
-	struct hf_watch watch;
-	struct visit visit[HF_WATCH_CELLS];
-	uint16_t watched[HF_WATCH_CELLS];
+	struct hf_sample_table watch;
+	struct visit visit[HF_SAMPLE_CELLS];
+	uint16_t watched[HF_SAMPLE_CELLS];
 	uint32_t watched_count;
 	double free_at; /* its worker */
 	struct hf_host_report *report;
@@ -119,24 +119,24 @@ void open_connection(uint32_t b, enum service service, enum client client)
 {
 	struct server *s = &servers[b];
 	const struct visit visit = begin_visit(b, service, client);
-	const uint32_t i = hf_random_below(&run.random, HF_WATCH_CELLS);
+	const uint32_t i = hf_random_below(&run.random, HF_SAMPLE_CELLS);
 	const uint32_t host =
 		hf_random_below(&run.random, client == BANNED ? 1 : run.cell.addresses);
 
 	if (s->watch.tag[i])
 		return;
 	s->watch.tag[i] = 1;
-	s->watch.cell[i] = (struct hf_watched){ .client = { 4, { client << 24 | host } },
-						.vip = { 4, { 1 } },
-						.began = run.now.ms,
-						.port = htons(80 + service) };
+	s->watch.cell[i] = (struct hf_conn_sample){ .client = { 4, { client << 24 | host } },
+						    .vip = { 4, { 1 } },
+						    .syn_at = run.now.ms,
+						    .port = htons(80 + service) };
 	s->visit[i] = visit;
 	s->watched[s->watched_count++] = i;
 }
 
-static void advance_connection(struct hf_watched *w, const struct visit *v)
+static void advance_connection(struct hf_conn_sample *w, const struct visit *v)
 {
-	const int64_t leaves_at = w->began + run.cell.load->patience_ms;
+	const int64_t leaves_at = w->syn_at + run.cell.load->patience_ms;
 	const bool is_answered = v->manner != CUTS && run.now.ms >= v->answer_at;
 
 	w->is_closed = v->manner == IS_GONE || v->manner == REJECTS;
@@ -144,20 +144,20 @@ static void advance_connection(struct hf_watched *w, const struct visit *v)
 	if (v->client == FLOOD || w->is_closed)
 		return;
 	if (v->manner == DROPS || v->manner == LOSES_ANSWERS) {
-		w->is_repeated = run.now.ms - w->began >= 1000;
+		w->is_syn_repeated = run.now.ms - w->syn_at >= 1000;
 		return;
 	}
 	w->is_confirmed = true;
-	w->asked = w->began;
+	w->request_at = w->syn_at;
 	w->is_closed = v->manner == CUTS;
 	if (!w->is_closed && run.now.ms >= leaves_at)
-		w->left = leaves_at;
+		w->client_closed_at = leaves_at;
 	if (run.cell.load->has_tls && !w->is_closed) {
 		w->first_byte = 22;
-		w->answered = w->asked_again = w->began;
-		w->reply = TICKET_BYTES + is_answered * REPLY_BYTES;
+		w->answered_at = w->second_request_at = w->syn_at;
+		w->reply_bytes = TICKET_BYTES + is_answered * REPLY_BYTES;
 	} else if (is_answered) {
-		w->answered = v->answer_at;
+		w->answered_at = v->answer_at;
 	}
 }
 
@@ -168,7 +168,7 @@ const struct hf_host_report *turn_server(uint32_t b)
 
 	for (const uint16_t *i = s->watched; i < s->watched + s->watched_count; i++)
 		advance_connection(&s->watch.cell[*i], &s->visit[*i]);
-	hf_results_take(&s->results, &s->watch, run.now);
+	hf_results_update(&s->results, &s->watch, run.now);
 	for (const uint16_t *i = s->watched; i < s->watched + s->watched_count; i++)
 		if (s->watch.tag[*i])
 			s->watched[kept++] = *i;
@@ -179,8 +179,8 @@ const struct hf_host_report *turn_server(uint32_t b)
 		const struct hf_report_key key = { { { 1 }, 4 }, 80 + i, IPPROTO_TCP };
 		struct hf_service_history *h = hf_results_get(&s->results, &key, run.now);
 
-		hf_results_note_listener(h, !is_gone(b, i), i == MAIN ? count_queued(s) : 0,
-					 run.now);
+		hf_results_set_listener(h, !is_gone(b, i), i == MAIN ? count_queued(s) : 0,
+					run.now);
 		s->report->service[i] = h->report;
 	}
 	return s->report;
