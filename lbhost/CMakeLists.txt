@@ -20,7 +20,7 @@ add_executable(lbhost
     doctor/ports.c
     doctor/ruleset.c
     doctor/services.c
-    doctor/trial.c
+    doctor/selftest.c
     host_metrics.c
     leave.c
     lists/conntrack.c

@@ -90,7 +90,7 @@ HF_INLINE int hf_handle_syn_reply(struct __sk_buff *skb)
 			  (void *)(long)skb->data_end);
 	if (!overhead || !tcp)
 		return TC_ACT_UNSPEC;
-	if (hf_ends_trial(&p))
+	if (hf_capture_selftest_reply(&p))
 		return TC_ACT_SHOT;
 	if (!(p.tcp_flags & HF_TCP_SYN))
 		return TC_ACT_UNSPEC;

@@ -9,7 +9,7 @@
 #define HF_LBHOST_BPF_DECAPSULATE_H
 
 #include "lbhost/bpf/close_events.h"
-#include "lbhost/bpf/trial.h"
+#include "lbhost/bpf/selftest.h"
 #include "lbhost/bpf/conn_sampling.h"
 #include "lib/packet/l2.h"
 #include "lib/packet/source.h"
@@ -306,7 +306,7 @@ __attribute__((noinline)) int hf_check_inner(hf_context *ctx, const struct hf_tu
 		hf_store_tunnel_overhead(at, &inner);
 		/* A SYN-ACK goes to a port from which this host has connected, not to a service. */
 		if (!(inner.tcp_flags & HF_TCP_ACK))
-			hf_note_syn(&inner);
+			hf_update_last_syn(&inner);
 	}
 	if (inner.protocol == IPPROTO_TCP && parsed == HF_PARSED_FLOW)
 		hf_sample_incoming(ctx, &inner);

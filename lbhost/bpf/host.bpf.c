@@ -137,7 +137,7 @@ int holdfast_out(struct __sk_buff *skb)
 {
 	int tcp_flags;
 
-	if (skb->mark == HF_HOST_TRIAL_MARK) {
+	if (skb->mark == HF_HOST_SELFTEST_MARK) {
 		skb->mark = 0;
 		return bpf_redirect(skb->ifindex, BPF_F_INGRESS);
 	}

@@ -153,7 +153,7 @@ struct hf_sample_table {
 };
 
 /* Frames that the doctor sends with this mark enter the interface instead of leaving it. */
-#define HF_HOST_TRIAL_MARK 0x48545249 /* not among lbnode's marks, 0x4846xxxx */
+#define HF_HOST_SELFTEST_MARK 0x48545249 /* not among lbnode's marks, 0x4846xxxx */
 
 #define HF_HOST_FAMILY_BITS 32
 
@@ -164,7 +164,7 @@ struct hf_sample_table {
 #define HF_HOST_PORTS_MAX      256
 #define HF_HOST_SERVICES_MAX   4096
 #define HF_HOST_ASKERS_MAX     65536
-#define HF_HOST_TRIALS_MAX     1024
+#define HF_HOST_SELFTESTS_MAX  1024
 #define HF_HOST_DATAGRAM_CELLS 4096
 #define HF_HOST_CLAIM_CELLS    4096
 

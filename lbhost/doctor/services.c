@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "lbhost/doctor/examination.h"
-#include "lbhost/doctor/trial.h"
+#include "lbhost/doctor/selftest.h"
 #include "lbhost/doctor/listeners.h"
 #include "lib/kernel/uppers.h"
 #include "lbhost/vips.h"
@@ -18,14 +18,14 @@
 #include "lib/kernel/next_hop.h"
 #include "lib/kernel/subnet.h"
 
-#define TRIALS_MAX 128
-#define LATELY_MS  60000
+#define SELFTESTS_MAX 128
+#define RECENT_MS     60000
 
 struct candidates {
 	const struct examination *e;
 	const struct hf_prefix *vips;
-	struct hf_trial trial[TRIALS_MAX];
-	bool is_needed[TRIALS_MAX]; /* clients ask for it, or --port names it */
+	struct hf_selftest test[SELFTESTS_MAX];
+	bool is_needed[SELFTESTS_MAX]; /* clients ask for it, or --port names it */
 	uint32_t count;
 	bool has_udp;
 };
@@ -35,18 +35,17 @@ static void add_candidate(struct candidates *c, const struct hf_address *vip, ui
 {
 	uint32_t i = 0;
 
-	while (i < c->count &&
-	       (c->trial[i].port != port || !hf_address_equal(&c->trial[i].vip, vip)))
+	while (i < c->count && (c->test[i].port != port || !hf_address_equal(&c->test[i].vip, vip)))
 		i++;
-	if (i == TRIALS_MAX || !hf_prefix_contains(c->vips, vip))
+	if (i == SELFTESTS_MAX || !hf_prefix_contains(c->vips, vip))
 		return;
 	c->count += i == c->count;
-	c->trial[i] = (struct hf_trial){ .vip = *vip, .port = port };
+	c->test[i] = (struct hf_selftest){ .vip = *vip, .port = port };
 	c->is_needed[i] |= is_needed;
 }
 
 /* Adds the ports that clients have asked for: lately, or else earlier. */
-static void add_asked_ports(const struct examination *e, struct candidates *c, bool lately)
+static void add_requested_ports(const struct examination *e, struct candidates *c, bool recent)
 {
 	HF_AUTO_CLOSE int map = hf_bpffs_open_map(e->instance, "last_syns", sizeof(uint64_t));
 	struct hf_host_port key;
@@ -59,13 +58,13 @@ static void add_asked_ports(const struct examination *e, struct candidates *c, b
 		const struct hf_address vip = hf_address_of_key(&key.vip);
 
 		if (bpf_map_lookup_elem(map, &key, &ns) == 0 &&
-		    (hf_now().ms - (int64_t)(ns / 1000000) < LATELY_MS) == lately)
-			add_candidate(c, &vip, ntohs(key.port), lately);
+		    (hf_now().ms - (int64_t)(ns / 1000000) < RECENT_MS) == recent)
+			add_candidate(c, &vip, ntohs(key.port), recent);
 	}
 }
 
 /* The VIP's port that --port leads to can't be used by clients. */
-static bool is_mapped_to(const struct candidates *c, uint16_t port)
+static bool is_mapping_target(const struct candidates *c, uint16_t port)
 {
 	for (const struct hf_examined_port *p = c->e->port; p < c->e->port + c->e->port_count; p++)
 		if (p->service_port == port && p->protocol == IPPROTO_TCP &&
@@ -78,18 +77,18 @@ static void add_listener(void *context, const struct hf_address *address, uint16
 			 bool is_udp)
 {
 	struct candidates *c = context;
-	const struct hf_address one = hf_vips_sample(c->vips);
+	const struct hf_address sample = hf_vips_sample(c->vips);
 
 	c->has_udp |= is_udp;
-	if (!is_udp && !is_mapped_to(c, port))
-		add_candidate(c, hf_vips_is_any(address) ? &one : address, port, false);
+	if (!is_udp && !is_mapping_target(c, port))
+		add_candidate(c, hf_vips_is_any(address) ? &sample : address, port, false);
 }
 
 static void find_candidates(const struct examination *e, struct candidates *c)
 {
-	const struct hf_address one = hf_vips_sample(c->vips);
+	const struct hf_address sample = hf_vips_sample(c->vips);
 
-	add_asked_ports(e, c, true);
+	add_requested_ports(e, c, true);
 	for (const struct hf_examined_port *p = e->port; p < e->port + e->port_count; p++) {
 		if (p->protocol == IPPROTO_TCP)
 			add_candidate(c, &p->vip, p->vip_port, p->is_needed);
@@ -98,9 +97,9 @@ static void find_candidates(const struct examination *e, struct candidates *c)
 	}
 	hf_listeners_each(c->vips, add_listener, c);
 	for (uint32_t i = 0; i < e->rules.published.count; i++)
-		if (!is_mapped_to(c, e->rules.published.port[i]))
-			add_candidate(c, &one, e->rules.published.port[i], false);
-	add_asked_ports(e, c, false);
+		if (!is_mapping_target(c, e->rules.published.port[i]))
+			add_candidate(c, &sample, e->rules.published.port[i], false);
+	add_requested_ports(e, c, false);
 }
 
 /* The interface of lbhost's that the device gets its packets from; NULL: none. */
@@ -119,7 +118,7 @@ static const char *find_interface_below(const struct examination *e, const char 
 
 /* Finds an address of this host that a node's tunnel can go to, if possible on the device. */
 static void find_own_address(const struct examination *e, const struct hf_prefix *vips,
-			     struct hf_trial_path *path)
+			     struct hf_selftest_path *path)
 {
 	struct hf_address address;
 	HF_AUTO_FREEIFADDRS struct ifaddrs *list = NULL;
@@ -137,9 +136,10 @@ static void find_own_address(const struct examination *e, const struct hf_prefix
 
 /* Tunnels arrive where the route to the nodes leads. `hop` gets that route. */
 static int find_path(const struct examination *e, const struct hf_prefix *vips,
-		     struct hf_next_hop *hop, struct hf_trial_path *path)
+		     struct hf_next_hop *hop, struct hf_selftest_path *path)
 {
-	*path = (struct hf_trial_path){ e->instance, .client = e->client, .is_in_tc = e->is_in_tc };
+	*path = (struct hf_selftest_path){ e->instance, .client = e->client,
+					   .is_in_tc = e->is_in_tc };
 	for (int i = 0; i < 2 && !path->interface; i++)
 		if (e->node[i].family && hf_next_hop_find(&e->node[i], NULL, hop) == 0)
 			path->interface = find_interface_below(e, hop->interface);
@@ -153,8 +153,8 @@ static int find_path(const struct examination *e, const struct hf_prefix *vips,
 }
 
 /* Returns false if answers can't be seen, so that trials would say nothing. */
-static bool look_at_way_back(struct examination *e, const struct hf_prefix *vips, const char *name,
-			     const struct hf_address *client)
+static bool check_return_route(struct examination *e, const struct hf_prefix *vips,
+			       const char *name, const struct hf_address *client)
 {
 	const struct hf_address vip = hf_vips_sample(vips);
 	struct hf_next_hop hop;
@@ -181,7 +181,7 @@ static bool look_at_way_back(struct examination *e, const struct hf_prefix *vips
 	return false;
 }
 
-static bool is_led_to_socket(const struct examination *e, const struct hf_trial *t)
+static bool is_steered_to_socket(const struct examination *e, const struct hf_selftest *t)
 {
 	for (const struct hf_examined_port *p = e->port; p < e->port + e->port_count; p++)
 		if (p->vip_port == t->port && p->protocol == IPPROTO_TCP &&
@@ -191,16 +191,16 @@ static bool is_led_to_socket(const struct examination *e, const struct hf_trial 
 }
 
 /* The listener of a published port is in another network namespace, where lbhost can't see it. */
-static void report_silent_container(struct examination *e, enum severity health,
-				    const struct hf_trial *t, const struct hf_address *client)
+static void report_silent_container(struct examination *e, enum severity severity,
+				    const struct hf_selftest *t, const struct hf_address *client)
 {
-	const char *about = HF_ENDPOINT_STR(&t->vip, t->port);
+	const char *subject = HF_ENDPOINT_STR(&t->vip, t->port);
 
 	if (t->vip.family == 4 && !hf_ipv4_sysctl_read("all", "forwarding"))
-		add_finding(e, health, about, "sysctl -w net.ipv4.ip_forward=1",
+		add_finding(e, severity, subject, "sysctl -w net.ipv4.ip_forward=1",
 			    "NAT leads it to another address, but this host forwards no packets");
 	else
-		add_finding(e, health, about, HF_REMEDY_CONTAINER_QUEUE,
+		add_finding(e, severity, subject, HF_REMEDY_CONTAINER_QUEUE,
 			    "a connection from %s gets no answer behind NAT: the container's "
 			    "accept queue "
 			    "may be full (Recv-Q above Send-Q), the container may be gone, or a "
@@ -209,24 +209,25 @@ static void report_silent_container(struct examination *e, enum severity health,
 			    HF_ADDRESS_STR(client));
 }
 
-static void tell_failure(struct examination *e, enum severity health, const struct hf_trial *t,
-			 const struct hf_address *client)
+static void report_failure(struct examination *e, enum severity severity,
+			   const struct hf_selftest *t, const struct hf_address *client)
 {
-	const char *about = HF_ENDPOINT_STR(&t->vip, t->port);
+	const char *subject = HF_ENDPOINT_STR(&t->vip, t->port);
 
-	if (t->answer == HF_REFUSED && is_led_to_socket(e, t))
-		add_finding(e, health, about,
+	if (t->result == HF_SELFTEST_REFUSED && is_steered_to_socket(e, t))
+		add_finding(e, severity, subject,
 			    "Have the service listen on this port of the VIP, and leave out that "
 			    "--port.",
 			    "its service listens, but connections are refused: the firewall "
 			    "rejects them, "
 			    "or this host has NAT rules, "
 			    "and lbhost could not keep the socket, as `journalctl -u lbhost` says");
-	else if (t->answer == HF_NO_ANSWER && hf_published_has(&e->rules.published, t->port))
-		report_silent_container(e, health, t, client);
-	else if (t->answer == HF_REFUSED)
+	else if (t->result == HF_SELFTEST_NO_REPLY &&
+		 hf_published_has(&e->rules.published, t->port))
+		report_silent_container(e, severity, t, client);
+	else if (t->result == HF_SELFTEST_REFUSED)
 		add_finding(
-			e, health, about,
+			e, severity, subject,
 			"Start the service on this VIP or on all addresses; `ss -ltnp` shows what "
 			"listens.",
 			"this host refuses connections: no service listens, or its firewall "
@@ -234,7 +235,7 @@ static void tell_failure(struct examination *e, enum severity health, const stru
 			"them");
 	else
 		add_finding(
-			e, health, about,
+			e, severity, subject,
 			"Look at `nft list ruleset`; if only some clients may connect, name one by "
 			"--from.",
 			"a connection from %s gets no answer: a firewall or another program drops "
@@ -243,15 +244,15 @@ static void tell_failure(struct examination *e, enum severity health, const stru
 			HF_ADDRESS_STR(client));
 }
 
-static void tell_answers(struct examination *e, const struct candidates *c, const char *name,
-			 const struct hf_address *client)
+static void report_results(struct examination *e, const struct candidates *c, const char *name,
+			   const struct hf_address *client)
 {
 	char ports[200] = "";
-	bool is_told = false;
+	bool is_reported = false;
 	size_t used = 0;
 
-	for (const struct hf_trial *t = c->trial; t < c->trial + c->count; t++)
-		if (t->answer == HF_ACCEPTED && used + 8 < sizeof(ports))
+	for (const struct hf_selftest *t = c->test; t < c->test + c->count; t++)
+		if (t->result == HF_SELFTEST_ACCEPTED && used + 8 < sizeof(ports))
 			used += snprintf(ports + used, sizeof(ports) - used, "%s%u",
 					 used ? ", " : "", t->port);
 	e->has_passed_selftest |= used != 0;
@@ -262,16 +263,16 @@ static void tell_answers(struct examination *e, const struct candidates *c, cons
 	for (uint32_t i = 0; i < c->count; i++) {
 		const bool is_bad = c->is_needed[i] || (!used && !c->has_udp);
 
-		if (c->trial[i].answer == HF_ACCEPTED ||
-		    (c->trial[i].answer == HF_REFUSED && !c->is_needed[i]))
+		if (c->test[i].result == HF_SELFTEST_ACCEPTED ||
+		    (c->test[i].result == HF_SELFTEST_REFUSED && !c->is_needed[i]))
 			continue;
-		tell_failure(e, is_bad ? BAD : DOUBTFUL, &c->trial[i], client);
-		is_told |= is_bad;
+		report_failure(e, is_bad ? BAD : DOUBTFUL, &c->test[i], client);
+		is_reported |= is_bad;
 	}
 	/* A prefix may be named for later, and NAT may serve another of its addresses. */
 	e->has_service |= used || c->has_udp || e->rules.published.count;
-	e->has_idle_prefix |= !used && !c->has_udp && !is_told && !hf_prefix_is_host(c->vips);
-	if (!used && !c->has_udp && !is_told)
+	e->has_idle_prefix |= !used && !c->has_udp && !is_reported && !hf_prefix_is_host(c->vips);
+	if (!used && !c->has_udp && !is_reported)
 		add_finding(
 			e, e->has_vip_list && hf_prefix_is_host(c->vips) ? BAD : DOUBTFUL, name,
 			"Start the service on this VIP or on all addresses; `ss -ltunp` shows what "
@@ -282,18 +283,18 @@ static void tell_answers(struct examination *e, const struct candidates *c, cons
 void hf_examine_services(struct examination *e, const struct hf_prefix *vips, const char *name)
 {
 	struct candidates c = { .e = e, .vips = vips };
-	struct hf_trial_path path;
+	struct hf_selftest_path path;
 	struct hf_next_hop hop;
 	int err;
 
 	if (!e->interface_count || e->lacks_tc_program)
 		return;
 	err = find_path(e, vips, &hop, &path);
-	if (!look_at_way_back(e, vips, name, &path.client))
+	if (!check_return_route(e, vips, name, &path.client))
 		return;
 	find_candidates(e, &c);
 	if (!err && c.count)
-		err = hf_trials_run(&path, c.trial, c.count);
+		err = hf_selftests_run(&path, c.test, c.count);
 	if (err == -EADDRNOTAVAIL)
 		add_finding(e, BAD, name, "Check --nodes in /etc/default/lbhost, and `ip address`.",
 			    "this host has no address that the nodes' tunnels could go to");
@@ -301,5 +302,5 @@ void hf_examine_services(struct examination *e, const struct hf_prefix *vips, co
 		add_finding(e, DOUBTFUL, name, "systemctl restart lbhost",
 			    "no connection could be tried: %s", strerror(-err));
 	else
-		tell_answers(e, &c, name, &path.client);
+		report_results(e, &c, name, &path.client);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbhost/doctor/trial.h"
+#include "lbhost/doctor/selftest.h"
 
 #include <bpf/bpf.h>
 #include <errno.h>
@@ -21,8 +21,9 @@
 #include "lib/bpf/xdp_link.h"
 #include "lib/packet/tunnel.h"
 
-#define ANSWER_MS 1500 /* the gateway's address may have to be resolved, at the second attempt */
-#define POLL_US	  10000
+/* The gateway's address may have to be resolved, at the second attempt. */
+#define REPLY_TIMEOUT_MS 1500
+#define POLL_US		 10000
 
 /* Clients don't use ports this low, so none of a real one's connections is taken for a trial. */
 #define PORT_FIRST 2
@@ -31,15 +32,15 @@
 #define FRAME_WORDS 40
 
 struct sender {
-	const struct hf_trial_path *path;
-	int program, trials, socket;
+	const struct hf_selftest_path *path;
+	int program, test_map, socket;
 	uint8_t ethernet[HF_L2_LENGTH_MAX];
 	uint32_t l2_length, sequence;
 	uint16_t port; /* the client's */
 };
 
 /* Writes the Ethernet header for the device, with its tag if it is a VLAN. */
-static int address_device(struct sender *s)
+static int write_ethernet(struct sender *s)
 {
 	struct vlan_ioctl_args vlan = { .cmd = GET_VLAN_VID_CMD };
 	uint16_t words[3], *word = words;
@@ -78,7 +79,7 @@ static void *prepend_ip(void *payload, const void *end, const struct hf_address 
 	return ip;
 }
 
-static void write_segment(const struct sender *s, const struct hf_trial *t, uint8_t flags,
+static void write_segment(const struct sender *s, const struct hf_selftest *t, uint8_t flags,
 			  uint32_t tcp[5])
 {
 	uint64_t sum = htons(IPPROTO_TCP + sizeof(struct tcphdr));
@@ -94,20 +95,20 @@ static void write_segment(const struct sender *s, const struct hf_trial *t, uint
 }
 
 /* Runs lbhost's XDP program on the frame, and sends what comes out. holdfast_out turns it round. */
-static int enter_interface(const struct sender *s, const void *frame, uint32_t length)
+static int inject_frame(const struct sender *s, const void *frame, uint32_t length)
 {
 	const struct sockaddr_ll to = { .sll_family = AF_PACKET,
 					.sll_ifindex = (int)if_nametoindex(s->path->interface) };
-	uint8_t unwrapped[FRAME_WORDS * 4];
+	uint8_t decapsulated[FRAME_WORDS * 4];
 	LIBBPF_OPTS(bpf_test_run_opts, run, .data_in = frame, .data_size_in = length,
-		    .data_out = unwrapped, .data_size_out = sizeof(unwrapped));
+		    .data_out = decapsulated, .data_size_out = sizeof(decapsulated));
 
 	if (!s->path->is_in_tc) {
 		const int err = bpf_prog_test_run_opts(s->program, &run);
 
 		if (err || run.retval != XDP_PASS)
 			return err; /* there will be no answer */
-		frame = unwrapped;
+		frame = decapsulated;
 		length = run.data_size_out;
 	}
 	return sendto(s->socket, frame, length, 0, (const struct sockaddr *)&to, sizeof(to)) < 0
@@ -115,9 +116,9 @@ static int enter_interface(const struct sender *s, const void *frame, uint32_t l
 		       : 0;
 }
 
-static int send_segment(const struct sender *s, const struct hf_trial *t, uint8_t flags)
+static int send_segment(const struct sender *s, const struct hf_selftest *t, uint8_t flags)
 {
-	uint32_t room[FRAME_WORDS], *end = room + FRAME_WORDS;
+	uint32_t buffer[FRAME_WORDS], *end = buffer + FRAME_WORDS;
 	void *start = end - 5;
 
 	write_segment(s, t, flags, start);
@@ -125,63 +126,63 @@ static int send_segment(const struct sender *s, const struct hf_trial *t, uint8_
 	start = prepend_ip(start, end, &s->path->node, &s->path->own,
 			   t->vip.family == 4 ? IPPROTO_IPIP : IPPROTO_IPV6);
 	start = memcpy(start - s->l2_length, s->ethernet, s->l2_length);
-	return enter_interface(s, start, (void *)end - start);
+	return inject_frame(s, start, (void *)end - start);
 }
 
 static int prepare_sender(struct sender *s)
 {
 	if (s->socket < 0 || setsockopt(s->socket, SOL_SOCKET, SO_MARK,
-					&(uint32_t){ HF_HOST_TRIAL_MARK }, sizeof(uint32_t)) < 0)
+					&(uint32_t){ HF_HOST_SELFTEST_MARK }, sizeof(uint32_t)) < 0)
 		return -errno;
-	return s->program < 0 ? s->program : s->trials < 0 ? s->trials : address_device(s);
+	return s->program < 0 ? s->program : s->test_map < 0 ? s->test_map : write_ethernet(s);
 }
 
-static struct hf_host_asker key_of_trial(const struct sender *s, const struct hf_trial *t,
-					 uint32_t number)
+static struct hf_host_asker key_of_test(const struct sender *s, const struct hf_selftest *t,
+					uint32_t number)
 {
 	return (struct hf_host_asker){ hf_key_of_address(&s->path->client),
 				       htons(PORT_FIRST + (s->sequence + number) % PORTS),
 				       htons(t->port) };
 }
 
-static int begin_trial(struct sender *s, const struct hf_trial *t, uint32_t number)
+static int start_test(struct sender *s, const struct hf_selftest *t, uint32_t number)
 {
-	const struct hf_host_asker key = key_of_trial(s, t, number);
-	const int err = bpf_map_update_elem(s->trials, &key, &(uint32_t){ 0 }, BPF_ANY);
+	const struct hf_host_asker key = key_of_test(s, t, number);
+	const int err = bpf_map_update_elem(s->test_map, &key, &(uint32_t){ 0 }, BPF_ANY);
 
 	s->port = ntohs(key.port);
 	return err ? err : send_segment(s, t, HF_TCP_SYN);
 }
 
-static void end_trial(struct sender *s, const struct hf_trial *t, uint32_t number)
+static void finish_test(struct sender *s, const struct hf_selftest *t, uint32_t number)
 {
-	const struct hf_host_asker key = key_of_trial(s, t, number);
+	const struct hf_host_asker key = key_of_test(s, t, number);
 
 	s->port = ntohs(key.port);
-	if (t->answer != HF_REFUSED)
+	if (t->result != HF_SELFTEST_REFUSED)
 		send_segment(s, t, HF_TCP_RST);
-	bpf_map_delete_elem(s->trials, &key);
+	bpf_map_delete_elem(s->test_map, &key);
 }
 
 /* Returns whether all have one. */
-static bool read_answers(const struct sender *s, struct hf_trial *trials, uint32_t count)
+static bool read_results(const struct sender *s, struct hf_selftest *tests, uint32_t count)
 {
 	bool has_all = true;
 
 	for (uint32_t i = 0; i < count; i++) {
-		const struct hf_host_asker key = key_of_trial(s, &trials[i], i);
+		const struct hf_host_asker key = key_of_test(s, &tests[i], i);
 		uint32_t flags = 0;
 
-		bpf_map_lookup_elem(s->trials, &key, &flags);
-		trials[i].answer = flags & HF_TCP_SYN ? HF_ACCEPTED
-				   : flags	      ? HF_REFUSED
-						      : HF_NO_ANSWER;
+		bpf_map_lookup_elem(s->test_map, &key, &flags);
+		tests[i].result = flags & HF_TCP_SYN ? HF_SELFTEST_ACCEPTED
+				  : flags	     ? HF_SELFTEST_REFUSED
+						     : HF_SELFTEST_NO_REPLY;
 		has_all &= flags != 0;
 	}
 	return has_all;
 }
 
-int hf_trials_run(const struct hf_trial_path *path, struct hf_trial *trials, uint32_t count)
+int hf_selftests_run(const struct hf_selftest_path *path, struct hf_selftest *tests, uint32_t count)
 {
 	const uint32_t sequence = randombytes_random();
 	HF_AUTO_CLOSE int program = hf_bpffs_open(path->instance, HF_PROGRAM_BPFFS_PIN);
@@ -189,15 +190,15 @@ int hf_trials_run(const struct hf_trial_path *path, struct hf_trial *trials, uin
 	HF_AUTO_CLOSE int fd = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0);
 	struct sender s = { path, program, map, fd, .sequence = sequence };
 	int err = prepare_sender(&s);
-	uint32_t begun = 0;
-	struct hf_ms until;
+	uint32_t started = 0;
+	struct hf_ms deadline;
 
-	for (; begun < count && !err; begun++)
-		err = begin_trial(&s, &trials[begun], begun);
-	until = HF_MS(hf_now().ms + ANSWER_MS);
-	while (!err && !read_answers(&s, trials, count) && hf_now().ms < until.ms)
+	for (; started < count && !err; started++)
+		err = start_test(&s, &tests[started], started);
+	deadline = HF_MS(hf_now().ms + REPLY_TIMEOUT_MS);
+	while (!err && !read_results(&s, tests, count) && hf_now().ms < deadline.ms)
 		usleep(POLL_US);
-	for (uint32_t i = 0; i < begun; i++)
-		end_trial(&s, &trials[i], i);
+	for (uint32_t i = 0; i < started; i++)
+		finish_test(&s, &tests[i], i);
 	return err;
 }

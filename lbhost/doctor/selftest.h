@@ -4,13 +4,13 @@
  * passes lbhost's programs, the firewall and NAT. holdfast_out notes the answer, and keeps it from
  * leaving the host. A reset follows, so the service never accepts the connection.
  */
-#ifndef HF_LBHOST_DOCTOR_TRIAL_H
-#define HF_LBHOST_DOCTOR_TRIAL_H
+#ifndef HF_LBHOST_DOCTOR_SELFTEST_H
+#define HF_LBHOST_DOCTOR_SELFTEST_H
 
 #include "lib/net/address.h"
 
 /* How the tunnel arrives. */
-struct hf_trial_path {
+struct hf_selftest_path {
 	const char *instance;
 	const char *interface; /* with lbhost's programs */
 	const char *device;    /* that has the host's address: the same, or one on top of it */
@@ -18,15 +18,16 @@ struct hf_trial_path {
 	bool is_in_tc;
 };
 
-enum hf_answer { HF_NO_ANSWER, HF_REFUSED, HF_ACCEPTED };
+enum hf_selftest_result { HF_SELFTEST_NO_REPLY, HF_SELFTEST_REFUSED, HF_SELFTEST_ACCEPTED };
 
-struct hf_trial {
+struct hf_selftest {
 	struct hf_address vip;
 	uint16_t port;
-	enum hf_answer answer;
+	enum hf_selftest_result result;
 };
 
 /* Tries them all at once, and sets their answers. Returns 0 or a negative errno. */
-int hf_trials_run(const struct hf_trial_path *path, struct hf_trial *trials, uint32_t count);
+int hf_selftests_run(const struct hf_selftest_path *path, struct hf_selftest *tests,
+		     uint32_t count);
 
 #endif

@@ -1,44 +1,44 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /* For the doctor: which ports clients ask for, and how its own connections are answered
- * (lbhost/doctor/trial.h). */
-#ifndef HF_LBHOST_BPF_TRIAL_H
-#define HF_LBHOST_BPF_TRIAL_H
+ * (lbhost/doctor/selftest.h). */
+#ifndef HF_LBHOST_BPF_SELFTEST_H
+#define HF_LBHOST_BPF_SELFTEST_H
 
 #include "lbhost/bpf/maps.h"
 
 /* The doctor's connections, with the TCP flags of their answers. */
-HF_KEYED_MAP(LRU_HASH, struct hf_host_asker, __u32, HF_HOST_TRIALS_MAX) trials SEC(".maps");
+HF_KEYED_MAP(LRU_HASH, struct hf_host_asker, __u32, HF_HOST_SELFTESTS_MAX) trials SEC(".maps");
 
 /* By VIP and port: when a client's last SYN came, in ns of CLOCK_MONOTONIC. */
 HF_KEYED_MAP(LRU_HASH, struct hf_host_port, __u64, HF_HOST_SERVICES_MAX) last_syns SEC(".maps");
 
 #define HF_LAST_SYN_STEP_NS 1000000000 /* so that CPUs seldom write to the same line */
 
-HF_INLINE void hf_note_syn(const struct hf_packet *p)
+HF_INLINE void hf_update_last_syn(const struct hf_packet *p)
 {
 	const struct hf_host_port key = { .vip = hf_host_address(p->destination, p->family),
 					  .port = p->destination_port };
 	const __u64 now = bpf_ktime_get_coarse_ns(), *last = bpf_map_lookup_elem(&last_syns, &key);
-	struct hf_host_asker trial;
+	struct hf_host_asker test_key;
 
 	if (last && now - *last < HF_LAST_SYN_STEP_NS)
 		return;
-	trial = (struct hf_host_asker){ hf_host_address(p->source, p->family), p->source_port,
-					p->destination_port };
-	if (!bpf_map_lookup_elem(&trials, &trial))
+	test_key = (struct hf_host_asker){ hf_host_address(p->source, p->family), p->source_port,
+					   p->destination_port };
+	if (!bpf_map_lookup_elem(&trials, &test_key))
 		bpf_map_update_elem(&last_syns, &key, &now, BPF_ANY);
 }
 
 /* Notes an outgoing SYN-ACK or reset if it answers the doctor. Then it must not leave the host. */
-HF_INLINE bool hf_ends_trial(const struct hf_packet *p)
+HF_INLINE bool hf_capture_selftest_reply(const struct hf_packet *p)
 {
 	const struct hf_host_asker key = { hf_host_address(p->destination, p->family),
 					   p->destination_port, p->source_port };
-	__u32 *answer = bpf_map_lookup_elem(&trials, &key);
+	__u32 *reply_flags = bpf_map_lookup_elem(&trials, &key);
 
-	if (answer)
-		*answer = p->tcp_flags;
-	return answer;
+	if (reply_flags)
+		*reply_flags = p->tcp_flags;
+	return reply_flags;
 }
 
 #endif
