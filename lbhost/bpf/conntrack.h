@@ -5,7 +5,7 @@
 #define HF_LBHOST_BPF_CONNTRACK_H
 
 #include "lbhost/bpf/socket.h"
-#include "lbhost/bpf/tracked.h"
+#include "lbhost/bpf/conntrack_state.h"
 #include <bpf/bpf_core_read.h>
 
 /* The kernel's own types, reduced to the fields that are needed here (CO-RE). */
@@ -59,7 +59,7 @@ HF_INLINE bool hf_is_translated(const struct nf_conn *ct, const struct hf_packet
 }
 
 /* Returns the entry for a client's packet, which the caller releases. `is_tc` is constant. */
-HF_INLINE struct nf_conn *hf_find_translation(void *ctx, bool is_tc, const struct hf_packet *p)
+HF_INLINE struct nf_conn *hf_lookup_nat_entry(void *ctx, bool is_tc, const struct hf_packet *p)
 {
 	struct bpf_ct_opts options = { .netns_id = BPF_F_CURRENT_NETNS, .l4proto = IPPROTO_TCP };
 	struct bpf_sock_tuple tuple = {};
@@ -83,16 +83,16 @@ HF_INLINE struct nf_conn *hf_find_translation(void *ctx, bool is_tc, const struc
 	return NULL;
 }
 
-#define HF_TRACKED_BYTES 48 /* of the kernel's struct ip_ct_tcp, which hold these fields */
+#define HF_CT_TCP_BYTES 48 /* of the kernel's struct ip_ct_tcp, which hold these fields */
 
 /* The verifier of Linux 6.1 knows only the first member of a union, so TCP's is copied out. */
-HF_INLINE struct hf_tracked hf_read_tracked(const struct nf_conn *ct)
+HF_INLINE struct hf_ct_state hf_read_ct_state(const struct nf_conn *ct)
 {
-	__u64 copy[HF_TRACKED_BYTES / sizeof(__u64)];
+	__u64 copy[HF_CT_TCP_BYTES / sizeof(__u64)];
 	const struct ip_ct_tcp *tcp = (const void *)copy;
 
 	bpf_core_read(copy, sizeof(copy), &ct->proto.tcp);
-	return (struct hf_tracked){
+	return (struct hf_ct_state){
 		.client = { tcp->seen[0].td_end, tcp->seen[0].td_maxwin, tcp->seen[0].flags },
 		.server = { tcp->seen[1].td_end, tcp->seen[1].td_maxwin, tcp->seen[1].flags },
 		.status = ct->status,

@@ -32,7 +32,7 @@ HF_INLINE bool hf_is_plain_clock(void *ctx, const struct hf_packet *p, __u32 tim
 	__u32 now = bpf_ktime_get_ns() / 1000000;
 
 	return now + HF_CLOCK_AHEAD_MS - timestamp <= HF_CLOCK_AHEAD_MS + HF_CLOCK_PAST_MS &&
-	       hf_find_offset_anywhere(ctx, p) <= 0;
+	       hf_find_ts_offset_anywhere(ctx, p) <= 0;
 }
 
 /* What is added to the timestamps of a connection. `p` is one of its client's packets. */

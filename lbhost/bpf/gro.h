@@ -69,7 +69,7 @@ __attribute__((noinline)) int hf_is_nat_to_other_host(struct __sk_buff *skb,
 
 	if (!has_conntrack)
 		return vips_are_translated;
-	if (!p || !(ct = hf_find_translation(skb, true, p)))
+	if (!p || !(ct = hf_lookup_nat_entry(skb, true, p)))
 		return false;
 	server[0] = ct->tuplehash[1].tuple.src.u3.all[0];
 	server[1] = ct->tuplehash[1].tuple.src.u3.all[1];

@@ -74,7 +74,7 @@ __attribute__((noinline)) int hf_check_socket(hf_context *ctx, const struct hf_p
 	if (!sk)
 		return presence;
 	tcp = hf_find_tcp_header(ctx, p);
-	if (sk->state != BPF_TCP_LISTEN && (!tcp || hf_fits_socket(sk, tcp)))
+	if (sk->state != BPF_TCP_LISTEN && (!tcp || hf_segment_matches_socket(sk, tcp)))
 		presence = HF_ESTABLISHED_STATES >> (sk->state & 31) & 1 ? HF_CONN_ESTABLISHED
 									 : HF_CONN_UNCLAIMABLE;
 	bpf_sk_release(sk);
@@ -84,18 +84,19 @@ __attribute__((noinline)) int hf_check_socket(hf_context *ctx, const struct hf_p
 /* The same behind NAT. Not static, so that it has a stack frame of its own. */
 __attribute__((noinline)) int hf_check_conntrack(hf_context *ctx, const struct hf_packet *p)
 {
-	struct nf_conn *ct = p ? hf_find_translation(ctx, HF_HOOK_IS_TC, p) : NULL;
-	struct hf_tracked ct_state;
+	struct nf_conn *ct = p ? hf_lookup_nat_entry(ctx, HF_HOOK_IS_TC, p) : NULL;
+	struct hf_ct_state ct_state;
 	const struct tcphdr *tcp;
-	struct hf_tcp_end state;
+	struct hf_tcp_state state;
 
 	if (!ct)
 		return HF_CONN_ABSENT;
-	ct_state = hf_read_tracked(ct);
+	ct_state = hf_read_ct_state(ct);
 	bpf_ct_release(ct);
-	state = hf_tracked_end(&ct_state);
+	state = hf_ct_to_tcp_state(&ct_state);
 	tcp = hf_find_tcp_header(ctx, p);
-	if (tcp ? !hf_segment_fits(&state, hf_numbers_of(tcp)) : !hf_takes_errors(state.phase))
+	if (tcp ? !hf_segment_matches(&state, hf_read_tcp_numbers(tcp))
+		: !hf_accepts_icmp_errors(state.phase))
 		return HF_CONN_ABSENT;
 	return state.phase == HF_TCP_OPEN ? HF_CONN_ESTABLISHED : HF_CONN_UNCLAIMABLE;
 }

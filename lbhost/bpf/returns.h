@@ -39,7 +39,7 @@ __attribute__((noinline)) int hf_classify_visibility(struct __sk_buff *skb,
 	p = *syn_ack;
 	hf_reverse_tuple(&p);
 	hf_use_service_port(&p);
-	if ((ct = hf_find_translation(skb, true, &p))) {
+	if ((ct = hf_lookup_nat_entry(skb, true, &p))) {
 		bpf_ct_release(ct);
 		if (!has_nat_connections)
 			has_nat_connections = true;

@@ -3,7 +3,7 @@
 #ifndef HF_LBHOST_BPF_SOCKET_H
 #define HF_LBHOST_BPF_SOCKET_H
 
-#include "lbhost/bpf/fit.h"
+#include "lbhost/bpf/seq_check.h"
 #include "lbhost/bpf/maps.h"
 
 /* The kernel's own structs, reduced to the fields that are needed here (CO-RE). */
@@ -65,81 +65,83 @@ HF_INLINE __u32 hf_tuple_size(const struct hf_packet *p)
 	return p->family == 4 ? sizeof(tuple->ipv4) : sizeof(tuple->ipv6);
 }
 
-HF_INLINE struct hf_tcp_numbers hf_numbers_of(const struct tcphdr *segment)
+HF_INLINE struct hf_tcp_numbers hf_read_tcp_numbers(const struct tcphdr *segment)
 {
 	return (struct hf_tcp_numbers){ bpf_ntohl(segment->seq), bpf_ntohl(segment->ack_seq),
 					segment->ack, segment->rst };
 }
 
 /* With Fast Open, a half-open connection has a full socket. */
-HF_INLINE struct hf_tcp_end hf_read_full_socket(const struct tcp_sock *tcp)
+HF_INLINE struct hf_tcp_state hf_read_full_socket(const struct tcp_sock *tcp)
 {
-	return (struct hf_tcp_end){
+	return (struct hf_tcp_state){
 		.phase = tcp->fastopen_rsk ? HF_TCP_HALF_OPEN : HF_TCP_OPEN,
 		.receive_next = tcp->rcv_nxt,
 		.receive_window =
 			tcp->rcv_wnd > tcp->window_clamp ? tcp->rcv_wnd : tcp->window_clamp,
 		.send_next = tcp->snd_nxt,
-		.unacknowledged = tcp->snd_nxt - tcp->snd_una,
+		.max_unacked = tcp->snd_nxt - tcp->snd_una,
 	};
 }
 
-/* Whether a segment belongs to the socket's connection (fit.h). */
-HF_INLINE bool hf_fits_socket(struct bpf_sock *sk, const struct tcphdr *segment)
+/* Whether a segment belongs to the socket's connection (seq_check.h). */
+HF_INLINE bool hf_segment_matches_socket(struct bpf_sock *sk, const struct tcphdr *segment)
 {
-	struct tcp_request_sock *beginning;
-	struct sock_common *ending;
-	struct hf_tcp_end end;
+	struct tcp_request_sock *request;
+	struct sock_common *timewait;
+	struct hf_tcp_state state;
 	struct tcp_sock *tcp;
 
 	if ((tcp = bpf_skc_to_tcp_sock(sk)))
-		end = hf_read_full_socket(tcp);
-	else if ((beginning = bpf_skc_to_tcp_request_sock(sk)))
-		end = (struct hf_tcp_end){ HF_TCP_HALF_OPEN, .receive_next = beginning->rcv_nxt,
-					   .send_next = beginning->snt_isn + 1 };
+		state = hf_read_full_socket(tcp);
+	else if ((request = bpf_skc_to_tcp_request_sock(sk)))
+		state = (struct hf_tcp_state){ HF_TCP_HALF_OPEN, .receive_next = request->rcv_nxt,
+					       .send_next = request->snt_isn + 1 };
 	else if (sk->state != BPF_TCP_TIME_WAIT)
 		return true; /* the handshake of an MPTCP subflow, which the kernel does not show */
-	else if ((ending = (struct sock_common *)bpf_skc_to_tcp_timewait_sock(sk)))
-		end = (struct hf_tcp_end){ HF_TCP_CLOSED, .receive_next = ending->skc_tw_rcv_nxt,
-					   .send_next = ending->skc_tw_snd_nxt };
+	else if ((timewait = (struct sock_common *)bpf_skc_to_tcp_timewait_sock(sk)))
+		state = (struct hf_tcp_state){ HF_TCP_CLOSED,
+					       .receive_next = timewait->skc_tw_rcv_nxt,
+					       .send_next = timewait->skc_tw_snd_nxt };
 	else
 		return false;
-	return hf_segment_fits(&end, hf_numbers_of(segment));
+	return hf_segment_matches(&state, hf_read_tcp_numbers(segment));
 }
 
-#define HF_OFFSET_UNKNOWN (-1)
+#define HF_TS_OFFSET_UNKNOWN (-1)
 
 /* Returns the offset that the kernel adds to its clock in a connection's timestamps, or
- * HF_OFFSET_UNKNOWN if the connection is not in this namespace. `p` is a client's packet of it. */
-HF_INLINE __s64 hf_find_offset(void *ctx, const struct hf_packet *p, __u64 netns)
+ * HF_TS_OFFSET_UNKNOWN if the connection is not in this namespace. `p` is a client's packet of
+ * it. */
+HF_INLINE __s64 hf_find_ts_offset(void *ctx, const struct hf_packet *p, __u64 netns)
 {
 	struct bpf_sock *sk = hf_find_socket(ctx, p, netns);
-	__s64 offset = HF_OFFSET_UNKNOWN;
-	struct tcp_timewait_sock *ending;
-	struct tcp_request_sock *beginning;
+	__s64 offset = HF_TS_OFFSET_UNKNOWN;
+	struct tcp_timewait_sock *timewait;
+	struct tcp_request_sock *request;
 	struct tcp_sock *tcp;
 
 	if (!sk)
 		return offset;
 	if ((tcp = bpf_skc_to_tcp_sock(sk)))
-		offset = sk->state == BPF_TCP_LISTEN ? HF_OFFSET_UNKNOWN : tcp->tsoffset;
-	else if ((beginning = bpf_skc_to_tcp_request_sock(sk)))
-		offset = beginning->ts_off;
-	else if ((ending = bpf_skc_to_tcp_timewait_sock(sk)))
-		offset = ending->tw_ts_offset;
+		offset = sk->state == BPF_TCP_LISTEN ? HF_TS_OFFSET_UNKNOWN : tcp->tsoffset;
+	else if ((request = bpf_skc_to_tcp_request_sock(sk)))
+		offset = request->ts_off;
+	else if ((timewait = bpf_skc_to_tcp_timewait_sock(sk)))
+		offset = timewait->tw_ts_offset;
 	bpf_sk_release(sk);
 	return offset;
 }
 
 /* The same, in all namespaces that services live in. */
-HF_INLINE __s64 hf_find_offset_anywhere(void *ctx, const struct hf_packet *p)
+HF_INLINE __s64 hf_find_ts_offset_anywhere(void *ctx, const struct hf_packet *p)
 {
-	__s64 offset = HF_OFFSET_UNKNOWN;
+	__s64 offset = HF_TS_OFFSET_UNKNOWN;
 	__u64 netns;
 
-	for (__u32 i = 0; i <= HF_HOST_NAMESPACES_MAX && offset == HF_OFFSET_UNKNOWN; i++)
+	for (__u32 i = 0; i <= HF_HOST_NAMESPACES_MAX && offset == HF_TS_OFFSET_UNKNOWN; i++)
 		if (hf_get_namespace(i, &netns))
-			offset = hf_find_offset(ctx, p, netns);
+			offset = hf_find_ts_offset(ctx, p, netns);
 	return offset;
 }
 

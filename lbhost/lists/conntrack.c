@@ -6,7 +6,7 @@
 #include <linux/netfilter/nfnetlink_conntrack.h>
 #include <string.h>
 
-#include "lbhost/bpf/tracked.h"
+#include "lbhost/bpf/conntrack_state.h"
 #include "lib/kernel/ipv4_setting.h"
 #include "lib/kernel/netlink.h"
 
@@ -78,11 +78,11 @@ static uint32_t estimate_idle_ms(const struct conntrack_dump *dump, uint8_t stat
 							  : INT32_MAX;
 }
 
-static enum hf_nat_state classify_entry(const struct hf_tracked *ct)
+static enum hf_nat_state classify_entry(const struct hf_ct_state *ct)
 {
 	if (ct->state != TCP_CONNTRACK_ESTABLISHED)
 		return HF_NAT_OTHER;
-	return hf_awaits_acknowledgement(ct) ? HF_NAT_UNACKNOWLEDGED : HF_NAT_ESTABLISHED;
+	return hf_ct_has_unacked_data(ct) ? HF_NAT_UNACKNOWLEDGED : HF_NAT_ESTABLISHED;
 }
 
 /* The first byte of a struct nf_ct_tcp_flags. */
@@ -92,9 +92,9 @@ static uint8_t read_side_flags(const struct nlattr *tcp, uint16_t type)
 }
 
 /* Lacks the numbers. A connection in a flow table is reported without its state and timeout. */
-static struct hf_tracked read_ct_state(const struct nlmsghdr *message, const struct nlattr *tcp)
+static struct hf_ct_state read_ct_state(const struct nlmsghdr *message, const struct nlattr *tcp)
 {
-	return (struct hf_tracked){
+	return (struct hf_ct_state){
 		.client.flags = read_side_flags(tcp, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL),
 		.server.flags = read_side_flags(tcp, CTA_PROTOINFO_TCP_FLAGS_REPLY),
 		.status = read_big_endian(find_top_level(message, CTA_STATUS)),
@@ -129,9 +129,9 @@ static int parse_conntrack_entry(const struct nlmsghdr *message, void *context)
 		find_nested(find_top_level(message, CTA_PROTOINFO), CTA_PROTOINFO_TCP);
 	const uint32_t remaining_s =
 		tcp ? read_big_endian(find_top_level(message, CTA_TIMEOUT)) : UINT32_MAX;
-	const struct hf_tracked ct = read_ct_state(message, tcp);
+	const struct hf_ct_state ct = read_ct_state(message, tcp);
 	struct hf_socket c = {
-		.is_unlisted = !hf_is_listed_phase(hf_tracked_phase(&ct)),
+		.is_unlisted = !hf_is_listed_phase(hf_ct_tcp_phase(&ct)),
 		.nat.state = classify_entry(&ct),
 		.idle_ms = estimate_idle_ms(dump, ct.state, remaining_s),
 	};

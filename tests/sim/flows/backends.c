@@ -173,11 +173,12 @@ void take_packet(uint16_t b, const struct packet *packet)
 bool keeps_packet(uint16_t b, const struct packet *packet)
 {
 	const struct socket *s = &w.backend[b].socket[packet->client];
-	const struct hf_tcp_end end = visible_end(&w.backend[b], s);
+	const struct hf_tcp_state end = visible_end(&w.backend[b], s);
 
 	if (w.backend[b].version == HF_RETURNS_NOTHING || packet->tcp_flags & HF_TCP_SYN)
 		return true;
-	return s->tuple == w.client[packet->client].tuple && hf_segment_fits(&end, packet->numbers);
+	return s->tuple == w.client[packet->client].tuple &&
+	       hf_segment_matches(&end, packet->numbers);
 }
 
 /* A packet that it has kept may fit an earlier connection's socket by chance. The kernel drops that

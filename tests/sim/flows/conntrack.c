@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* The entries of connection tracking in front of a backend's sockets. lbhost's own table
- * (lbhost/bpf/tracked.h) says what they mean. */
+ * (lbhost/bpf/conntrack_state.h) says what they mean. */
 #include "tests/sim/flows/world.h"
 
 /* Linux's timeouts. */
@@ -31,25 +31,25 @@ static uint8_t state_of_entry(const struct socket *s)
 	return w.turn - s->closed < CLOSE_TURNS ? TCP_CONNTRACK_CLOSE : TCP_CONNTRACK_NONE;
 }
 
-static struct hf_tracked entry_of(const struct socket *s)
+static struct hf_ct_state entry_of(const struct socket *s)
 {
 	const uint8_t flags = s->was_picked_up ? IP_CT_TCP_FLAG_BE_LIBERAL : 0;
-	const struct hf_tracked_side answered = { s->end.send_next, s->end.receive_window, flags };
+	const struct hf_ct_side answered = { s->end.send_next, s->end.receive_window, flags };
 
-	return (struct hf_tracked){
-		.client = { s->end.receive_next, HF_WINDOW_UNSCALED, flags },
-		.server = s->end.phase == HF_TCP_ABSENT ? (struct hf_tracked_side){ 0 } : answered,
+	return (struct hf_ct_state){
+		.client = { s->end.receive_next, HF_WINDOW_UNSCALED_MAX, flags },
+		.server = s->end.phase == HF_TCP_ABSENT ? (struct hf_ct_side){ 0 } : answered,
 		.state = state_of_entry(s),
 	};
 }
 
-struct hf_tcp_end visible_end(const struct backend *h, const struct socket *s)
+struct hf_tcp_state visible_end(const struct backend *h, const struct socket *s)
 {
-	const struct hf_tracked entry = entry_of(s);
+	const struct hf_ct_state entry = entry_of(s);
 
 	if (h->kind == BEHIND_NAT)
-		return hf_tracked_end(&entry);
-	return !s->connection || s->closed || s->is_hidden ? (struct hf_tcp_end){ HF_TCP_ABSENT }
+		return hf_ct_to_tcp_state(&entry);
+	return !s->connection || s->closed || s->is_hidden ? (struct hf_tcp_state){ HF_TCP_ABSENT }
 							   : s->end;
 }
 

@@ -3,7 +3,7 @@
 #ifndef HF_TESTS_SIM_FLOWS_WORLD_H
 #define HF_TESTS_SIM_FLOWS_WORLD_H
 
-#include "lbhost/bpf/tracked.h"
+#include "lbhost/bpf/conntrack_state.h"
 #include "lbhost/lists/nat_connections.h"
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
@@ -41,7 +41,7 @@ struct socket {
 	uint32_t connection; /* 0: there is none */
 	uint32_t tuple;
 	int64_t opened, active, closed; /* turns; 0: not yet */
-	struct hf_tcp_end end;
+	struct hf_tcp_state end;
 	bool is_hidden;
 	bool is_untracked;  /* behind NAT, whose entry is lost */
 	bool was_picked_up; /* and was made again */
@@ -260,7 +260,7 @@ void run_gossip(void);
 /* conntrack.c */
 void flush_conntrack(uint16_t b);
 /* The socket's end as lbhost sees it, which is by its entry if it is behind NAT. */
-struct hf_tcp_end visible_end(const struct backend *h, const struct socket *s);
+struct hf_tcp_state visible_end(const struct backend *h, const struct socket *s);
 void report_end(struct backend *h, const struct socket *s);
 /* Gives the listing those connections that the backend remembers without an entry. */
 void give_translations(struct hf_list_import *listing, struct backend *h);

@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
+/*
+ * Judges whether a TCP segment belongs to the connection that this host has for its ports. The
+ * client may have given that one up, and opened another one from the same port. Or it has repeated
+ * its SYN, which then reached two backends, and has taken the other one's answer.
+ *
+ * This is the table in docs/internals/hosts.md, "Which packets a host keeps". No maps and no I/O:
+ * sockets (socket.h), connection tracking (conntrack_state.h) and the simulator all supply the same
+ * facts.
+ */
+#ifndef HF_LBHOST_BPF_SEQ_CHECK_H
+#define HF_LBHOST_BPF_SEQ_CHECK_H
+
+#include "lib/packet/base.h"
+
+#define HF_WINDOW_UNSCALED_MAX 65535
+#define HF_WINDOW_UNKNOWN      (1U << 31) /* any sequence number fits */
+
+enum hf_tcp_phase {
+	HF_TCP_ABSENT,	  /* there is no socket */
+	HF_TCP_HALF_OPEN, /* the client has not acknowledged the SYN-ACK */
+	HF_TCP_OPEN,
+	HF_TCP_CLOSED,	  /* it only waits for the client's FIN, or for its retransmission */
+	HF_TCP_UNCERTAIN, /* behind NAT: the entry shows no connection, but a socket may remain */
+};
+
+/* This host's end of a connection. Numbers are in host order. */
+struct hf_tcp_state {
+	enum hf_tcp_phase phase;
+	__u32 receive_next, receive_window;
+	__u32 send_next;
+	__u32 max_unacked; /* bytes at most; while half open, those of Fast Open (RFC 7413) */
+	bool is_strict;	   /* both windows are known, and a segment outside them causes a reset */
+	bool may_be_stale; /* the numbers are those of some earlier time */
+};
+
+struct hf_tcp_numbers {
+	__u32 sequence, acknowledgement;
+	bool has_ack, is_reset;
+};
+
+/* Whether lists name the connection. */
+HF_INLINE bool hf_is_listed_phase(enum hf_tcp_phase phase)
+{
+	return phase == HF_TCP_HALF_OPEN || phase == HF_TCP_OPEN;
+}
+
+/* Whether an ICMP error about the connection is kept. */
+HF_INLINE bool hf_accepts_icmp_errors(enum hf_tcp_phase phase)
+{
+	return hf_is_listed_phase(phase) || phase == HF_TCP_CLOSED;
+}
+
+/* Retransmissions lie up to a window behind the next byte. */
+HF_INLINE bool hf_is_in_window(const struct hf_tcp_state *tcp, __u32 sequence)
+{
+	const __u32 window = tcp->receive_window + HF_WINDOW_UNSCALED_MAX;
+
+	return sequence - tcp->receive_next <= window || tcp->receive_next - sequence <= window;
+}
+
+/*
+ * A segment that was delayed on its way may lie many windows behind, but its two numbers together
+ * still identify the connection. Each backend chooses its own first sequence number at random (RFC
+ * 6528), so another connection's segment passes with a probability of about 1 in 20,000.
+ */
+HF_INLINE bool hf_is_late_segment(const struct hf_tcp_state *tcp, struct hf_tcp_numbers segment)
+{
+	const __u64 received_since = tcp->receive_next - segment.sequence;
+	const __u64 sent_since = tcp->send_next - segment.acknowledgement;
+
+	return segment.has_ack && received_since < 1U << 31 &&
+	       received_since * (sent_since + 1) < 1ULL << 46;
+}
+
+HF_INLINE __u64 hf_sequence_distance(__u32 a, __u32 b)
+{
+	return a - b < 1U << 31 ? a - b : b - a;
+}
+
+/* As hf_is_late_segment(), for numbers that may have moved either way. */
+HF_INLINE bool hf_is_near_segment(const struct hf_tcp_state *tcp, struct hf_tcp_numbers segment)
+{
+	const __u64 received = hf_sequence_distance(tcp->receive_next, segment.sequence);
+	const __u64 sent = hf_sequence_distance(tcp->send_next, segment.acknowledgement);
+
+	return segment.has_ack && (received + 1) * (sent + 1) < 1ULL << 44;
+}
+
+HF_INLINE bool hf_is_in_both_windows(const struct hf_tcp_state *tcp, struct hf_tcp_numbers segment)
+{
+	return hf_is_in_window(tcp, segment.sequence) &&
+	       (!segment.has_ack || tcp->send_next - segment.acknowledgement <= tcp->max_unacked);
+}
+
+HF_INLINE bool hf_matches_open_connection(const struct hf_tcp_state *tcp,
+					  struct hf_tcp_numbers segment)
+{
+	if (tcp->is_strict ? hf_is_in_both_windows(tcp, segment)
+			   : hf_is_in_window(tcp, segment.sequence))
+		return true;
+	return hf_is_late_segment(tcp, segment) ||
+	       (tcp->may_be_stale && hf_is_near_segment(tcp, segment));
+}
+
+HF_INLINE bool hf_segment_matches(const struct hf_tcp_state *tcp, struct hf_tcp_numbers segment)
+{
+	switch (tcp->phase) {
+	case HF_TCP_OPEN:
+		return hf_matches_open_connection(tcp, segment);
+	case HF_TCP_HALF_OPEN:
+		return hf_is_in_both_windows(tcp, segment);
+	case HF_TCP_CLOSED:
+		return tcp->receive_next - segment.sequence <= 1 ||
+		       (segment.has_ack && segment.acknowledgement == tcp->send_next);
+	case HF_TCP_UNCERTAIN:
+		return segment.is_reset || (tcp->is_strict && hf_is_in_both_windows(tcp, segment));
+	default:
+		return false;
+	}
+}
+
+#endif
