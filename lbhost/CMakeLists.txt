@@ -5,7 +5,7 @@ add_executable(lbhost
     agent.c
     claims/claim.c
     claims/claim_sender.c
-    dataplane/bound.c
+    dataplane/socket_programs.c
     dataplane/cookie.c
     dataplane/dataplane.c
     dataplane/hooks.c

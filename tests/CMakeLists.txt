@@ -410,7 +410,7 @@ foreach(script features detach)
     set_tests_properties(packet.${script} PROPERTIES LABELS packet TIMEOUT ${LONG_TIMEOUT})
 endforeach()
 hf_test(packet flood xdp_harness wrapper)
-add_library(host STATIC packet/host.c ${PROJECT_SOURCE_DIR}/lbhost/dataplane/bound.c ${PROJECT_SOURCE_DIR}/lbhost/dataplane/programs.c
+add_library(host STATIC packet/host.c ${PROJECT_SOURCE_DIR}/lbhost/dataplane/socket_programs.c ${PROJECT_SOURCE_DIR}/lbhost/dataplane/programs.c
             ${PROJECT_SOURCE_DIR}/lbhost/lists/conntrack.c)
 target_link_libraries(host PUBLIC holdfast_bpf host_bpf host_tc_bpf frame)
 hf_test(packet decapsulate host)

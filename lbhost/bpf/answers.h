@@ -22,7 +22,7 @@ HF_GROWING_MAP(askers, LRU_HASH, 0, struct hf_host_asker, struct hf_asked, 4096)
 
 /* `place`: where the service listens, or NULL. Most datagrams change nothing, and take no lock. */
 HF_INLINE void hf_note_asker(const struct hf_packet *p, bool is_for_vip,
-			     const struct hf_host_place *place)
+			     const struct hf_host_listener *place)
 {
 	const struct hf_host_asker asker = { hf_host_address(p->source, p->family), p->source_port,
 					     place ? place->port : p->destination_port };
@@ -30,7 +30,7 @@ HF_INLINE void hf_note_asker(const struct hf_packet *p, bool is_for_vip,
 	const struct hf_asked now = {
 		hf_host_address(p->destination, p->family),
 		asker.service == p->destination_port ? 0 : p->destination_port,
-		place ? place->is_bound : 0,
+		place ? place->is_bound_elsewhere : 0,
 	};
 
 	if (!is_for_vip && last) /* now it asks the host's own address */

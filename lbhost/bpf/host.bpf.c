@@ -5,10 +5,10 @@
  *
  * The backend's programs. holdfast_in (XDP) takes packets out of tunnels, holdfast_ports (tc) leads
  * them to their services, and holdfast_out (tc) handles outgoing ones. The others run at sockets
- * (bound.h, answers.h), or on the loopback device (gro.h).
+ * (sk_lookup.h, answers.h), or on the loopback device (gro.h).
  */
 #include <linux/if_packet.h>
-#include "lbhost/bpf/bound.h"
+#include "lbhost/bpf/sk_lookup.h"
 #include "lbhost/bpf/clamp.h"
 #include "lbhost/bpf/fast_path.h"
 #include "lbhost/bpf/gro.h"
@@ -29,13 +29,13 @@ int holdfast_in(struct xdp_md *ctx)
 
 HF_INLINE bool hf_needs_delivery_setup(__u8 protocol)
 {
-	return protocol != IPPROTO_TCP || has_seen_gue || services_are_bound;
+	return protocol != IPPROTO_TCP || has_seen_gue || has_steered_services;
 }
 
 /* Not static, so that the verifier checks it separately. */
 __attribute__((noinline)) int hf_prepare_delivery(struct __sk_buff *skb)
 {
-	const struct hf_host_place *listener;
+	const struct hf_host_listener *listener;
 	struct hf_packet p = {};
 	bool is_for_vip;
 
@@ -47,7 +47,7 @@ __attribute__((noinline)) int hf_prepare_delivery(struct __sk_buff *skb)
 		bpf_csum_level(skb, BPF_CSUM_LEVEL_RESET);
 	if (!hf_read_skb_ports(skb, &p))
 		return 0;
-	listener = hf_prepare_socket(skb, &p);
+	listener = hf_steer_packet(skb, &p);
 	if (p.protocol == IPPROTO_UDP)
 		hf_note_asker(&p, is_for_vip || listener, listener);
 	return 0;
@@ -156,8 +156,8 @@ int holdfast_out(struct __sk_buff *skb)
 SEC("sk_lookup")
 int holdfast_socket(struct bpf_sk_lookup *ctx)
 {
-	const struct hf_host_bound key = { HF_LOOKUP_ADDRESS(ctx, local),
-					   bpf_htons(ctx->local_port), ctx->protocol };
+	const struct hf_host_steering_key key = { HF_LOOKUP_ADDRESS(ctx, local),
+						  bpf_htons(ctx->local_port), ctx->protocol };
 
 	return hf_select_socket(ctx, bpf_map_lookup_elem(&sockets, &key));
 }

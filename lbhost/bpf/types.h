@@ -76,17 +76,17 @@ struct hf_host_port {
 
 /* Packets that the kernel would find no socket for: their VIP, their port after it was replaced,
  * and their protocol. */
-struct hf_host_bound {
+struct hf_host_steering_key {
 	struct hf_host_address vip;
 	__be16 port;
 	__u16 protocol;
 };
 
 /* Where their service listens. */
-struct hf_host_place {
+struct hf_host_listener {
 	struct hf_host_address address;
 	__be16 port;
-	__u16 is_bound; /* the address is not the VIP */
+	__u16 is_bound_elsewhere; /* the address is not the VIP */
 };
 
 /* A client of a service. */

@@ -11,7 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbhost/dataplane/bound.h"
+#include "lbhost/dataplane/socket_programs.h"
 #include "lbhost/lists/conntrack.h"
 #include "lbhost/dataplane/hooks.h"
 #include "lbhost/dataplane/service_sockets.h"
@@ -70,9 +70,10 @@ static int store_listener(struct hf_host *host, const struct hf_host_mapping *m,
 			  uint16_t port)
 {
 	const struct hf_address *at = m->listen_address.family ? &m->listen_address : &m->vip;
-	const struct hf_host_bound key = { hf_key_of_address(&m->vip), htons(port), protocol };
-	const struct hf_host_place listener = { hf_key_of_address(at), htons(m->service_port),
-						m->listen_address.family != 0 };
+	const struct hf_host_steering_key key = { hf_key_of_address(&m->vip), htons(port),
+						  protocol };
+	const struct hf_host_listener listener = { hf_key_of_address(at), htons(m->service_port),
+						   m->listen_address.family != 0 };
 
 	return bpf_map__update_elem(host->bpf->maps.bound, &key, sizeof(key), &listener,
 				    sizeof(listener), BPF_ANY);
@@ -142,7 +143,7 @@ static int load_programs(struct hf_host *host, const struct hf_host_cookie *cook
 	bpf->bss->all_sockets_hidden = s->namespace_count;
 	bpf->bss->host_link_ifindex = hf_netlink_get_ifindex(HF_HOST_LINK);
 	bpf->bss->ticket = randombytes_random();
-	hf_bound_prepare(bpf, needs_socket_steering(s));
+	hf_socket_programs_prepare(bpf, needs_socket_steering(s));
 	hf_growing_map_prepare_lru(bpf->maps.askers);
 	host->askers = HF_GROWING_MAP_OF(bpf, askers, HF_HOST_ASKERS_MAX);
 	return host_bpf__load(bpf);
@@ -181,7 +182,7 @@ int hf_host_set_list_socket(struct hf_host *host, int socket)
 	const int err = bpf_map_update_elem(bpf_map__fd(host->bpf->maps.list_socket),
 					    &(uint32_t){ 0 }, &value, BPF_ANY);
 
-	host->list_link = err ? err : hf_bound_link_namespace(host->bpf->progs.holdfast_list);
+	host->list_link = err ? err : hf_socket_program_link_netns(host->bpf->progs.holdfast_list);
 	return host->list_link < 0 ? host->list_link : 0;
 }
 
@@ -350,19 +351,19 @@ int hf_host_attach(struct hf_host *host)
 	const char *instance = host->settings->instance;
 	int err;
 
-	hf_service_sockets_keep(host->bpf);
+	hf_service_sockets_update(host->bpf);
 	err = hf_hooks_attach(host->settings, host->bpf);
 	if (!err)
-		err = hf_bound_attach(instance, host->bpf);
-	host->has_socket_programs = hf_bound_is_attached(instance, host->bpf);
+		err = hf_socket_programs_attach(instance, host->bpf);
+	host->has_socket_programs = hf_socket_programs_are_attached(instance, host->bpf);
 	return err ? err : pin_in_bpffs(host);
 }
 
 static int restore_socket_programs(struct hf_host *host)
 {
-	int err = hf_bound_attach(host->settings->instance, host->bpf);
+	int err = hf_socket_programs_attach(host->settings->instance, host->bpf);
 
-	if (!err && !hf_bound_is_attached(host->settings->instance, host->bpf))
+	if (!err && !hf_socket_programs_are_attached(host->settings->instance, host->bpf))
 		return -EIO;
 	if (!err &&
 	    hf_repair_record("the programs at services' sockets", HF_REPAIR_RESTORED, hf_now()))
@@ -382,11 +383,12 @@ void hf_host_restore(struct hf_host *host, bool filters_changed)
 	if (filters_changed || hf_tc_has_tcx())
 		hf_hooks_restore_filters(s, host->bpf);
 	hf_gro_splitter_update(s->instance, host->bpf);
-	hf_service_sockets_keep(host->bpf);
+	hf_service_sockets_update(host->bpf);
 	if (hf_now().ms < host->retry_at.ms)
 		return;
 	err = hf_hooks_restore_links(s, host->bpf);
-	if (!err && host->has_socket_programs && !hf_bound_is_attached(s->instance, host->bpf))
+	if (!err && host->has_socket_programs &&
+	    !hf_socket_programs_are_attached(s->instance, host->bpf))
 		err = restore_socket_programs(host);
 	if (!err && !hf_host_is_pinned(s->instance))
 		err = pin_in_bpffs(host);

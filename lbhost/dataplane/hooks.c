@@ -6,10 +6,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbhost/dataplane/bound.h"
 #include "lbhost/dataplane/gro_splitter.h"
 #include "lbhost/dataplane/native_marker.h"
 #include "lbhost/dataplane/programs.h"
+#include "lbhost/dataplane/socket_programs.h"
 #include "lib/base/cleanup.h"
 #include "lib/base/log.h"
 #include "lib/bpf/bpffs.h"
@@ -154,7 +154,8 @@ static int attach_programs(const struct hf_host_settings *s, const struct host_b
 /* Tries what can fail besides XDP. Where a former agent runs, that has worked before. */
 static int try_other_hooks(const struct hf_host_settings *s, const struct host_bpf *bpf)
 {
-	int err = bpf->rodata->services_are_bound ? hf_bound_attach(s->instance, bpf) : 0;
+	int err =
+		bpf->rodata->has_steered_services ? hf_socket_programs_attach(s->instance, bpf) : 0;
 
 	for (uint32_t i = 0; i < s->interface_count && !err; i++)
 		if (if_nametoindex(s->interface[i])) {

@@ -21,20 +21,20 @@
 #define FAILURES_MAX	64
 
 struct listener_search {
-	const struct hf_host_place *place;
+	const struct hf_host_listener *listener;
 	uint32_t inode;
 	int rank; /* the kernel prefers the address itself, then the wildcard of its family */
 };
 
-static bool take_listener(void *context, const struct hf_socket *socket)
+static bool rank_listener(void *context, const struct hf_socket *socket)
 {
 	struct listener_search *s = context;
-	const struct hf_address wanted = hf_address_of_key(&s->place->address);
+	const struct hf_address wanted = hf_address_of_key(&s->listener->address);
 	int rank = hf_address_equal(&socket->local, &wanted) ? 3 : 0;
 
 	if (hf_vips_is_any(&socket->local))
 		rank = socket->local.family == wanted.family ? 2 : socket->local.family == 6;
-	if (socket->port == ntohs(s->place->port) && rank > s->rank) {
+	if (socket->port == ntohs(s->listener->port) && rank > s->rank) {
 		s->rank = rank;
 		s->inode = socket->inode;
 	}
@@ -42,11 +42,11 @@ static bool take_listener(void *context, const struct hf_socket *socket)
 }
 
 /* Returns the inode of the socket that listens there, or 0. */
-static uint32_t find_listener(const struct hf_host_place *place, uint8_t protocol)
+static uint32_t find_listener(const struct hf_host_listener *listener, uint8_t protocol)
 {
-	struct listener_search search = { .place = place };
+	struct listener_search search = { .listener = listener };
 
-	hf_sockets_each_listener(protocol, take_listener, &search);
+	hf_sockets_each_listener(protocol, rank_listener, &search);
 	return search.inode;
 }
 
@@ -62,7 +62,7 @@ static bool is_descriptor_of(int pid, int number, uint32_t inode)
 	return false;
 }
 
-static bool is_socket_with(int fd, uint32_t inode)
+static bool is_socket_with_inode(int fd, uint32_t inode)
 {
 	struct stat file;
 
@@ -85,7 +85,7 @@ static int copy_from_process(int pid, uint32_t inode)
 
 		if (copy < 0)
 			continue;
-		if (is_socket_with(copy, inode))
+		if (is_socket_with_inode(copy, inode))
 			return copy;
 		close(copy);
 	}
@@ -108,7 +108,7 @@ static int copy_socket(uint32_t inode)
 }
 
 /* Each socket is tried once, since the search reads the descriptors of all processes. */
-static void keep_socket(int map, const struct hf_host_bound *key, uint32_t inode)
+static void store_socket(int map, const struct hf_host_steering_key *key, uint32_t inode)
 {
 	static uint32_t failed[FAILURES_MAX], failures;
 	HF_AUTO_CLOSE int copy = -1;
@@ -129,14 +129,14 @@ static void keep_socket(int map, const struct hf_host_bound *key, uint32_t inode
 
 bool hf_service_sockets_are_needed(const struct host_bpf *bpf)
 {
-	return bpf->rodata->services_are_bound && !bpf->rodata->tc_keeps_sockets;
+	return bpf->rodata->has_steered_services && !bpf->rodata->tc_can_store_sockets;
 }
 
-void hf_service_sockets_keep(const struct host_bpf *bpf)
+void hf_service_sockets_update(const struct host_bpf *bpf)
 {
 	const int bound = bpf_map__fd(bpf->maps.bound), sockets = bpf_map__fd(bpf->maps.sockets);
-	struct hf_host_place place;
-	struct hf_host_bound key;
+	struct hf_host_listener listener;
+	struct hf_host_steering_key key;
 	uint64_t cookie;
 
 	if (!hf_service_sockets_are_needed(bpf))
@@ -146,9 +146,9 @@ void hf_service_sockets_keep(const struct host_bpf *bpf)
 		uint32_t inode = 0;
 
 		if (bpf_map_lookup_elem(sockets, &key, &cookie) &&
-		    !bpf_map_lookup_elem(bound, &key, &place))
-			inode = find_listener(&place, key.protocol);
+		    !bpf_map_lookup_elem(bound, &key, &listener))
+			inode = find_listener(&listener, key.protocol);
 		if (inode)
-			keep_socket(sockets, &key, inode);
+			store_socket(sockets, &key, inode);
 	}
 }

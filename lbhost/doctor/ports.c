@@ -15,13 +15,13 @@ struct port_maps {
 };
 
 /* Finds where the service of the VIP's port listens. False: no --port names it. */
-static bool find_listener(const struct port_maps *maps, struct hf_host_bound key,
-			  struct hf_host_place *listener)
+static bool find_listener(const struct port_maps *maps, struct hf_host_steering_key key,
+			  struct hf_host_listener *listener)
 {
 	const struct hf_host_port from = { key.vip, key.port, false, key.protocol };
 	const bool is_replaced = bpf_map_lookup_elem(maps->ports, &from, &key.port) == 0;
 
-	*listener = (struct hf_host_place){ .address = key.vip, .port = key.port };
+	*listener = (struct hf_host_listener){ .address = key.vip, .port = key.port };
 	return bpf_map_lookup_elem(maps->bound, &key, listener) == 0 || is_replaced;
 }
 
@@ -42,9 +42,10 @@ static void report_no_listener(struct examination *e, const char *vip,
 		"no service listens on %s, to which --port leads", text);
 }
 
-static bool has_listener(const struct port_maps *maps, struct hf_host_bound key, uint8_t protocol)
+static bool has_listener(const struct port_maps *maps, struct hf_host_steering_key key,
+			 uint8_t protocol)
 {
-	struct hf_host_place listener;
+	struct hf_host_listener listener;
 	struct hf_prefix at;
 
 	key.protocol = protocol;
@@ -56,13 +57,13 @@ static bool has_listener(const struct port_maps *maps, struct hf_host_bound key,
 }
 
 static void check_port(struct examination *e, const struct port_maps *maps,
-		       struct hf_host_bound key)
+		       struct hf_host_steering_key key)
 {
 	const bool has_tcp = has_listener(maps, key, IPPROTO_TCP),
 		   has_udp = has_listener(maps, key, IPPROTO_UDP);
 	const struct hf_address vip = hf_address_of_key(&key.vip);
 	char text[HF_ADDRESS_TEXT];
-	struct hf_host_place listener, other;
+	struct hf_host_listener listener, other;
 	struct hf_address address;
 	bool is_published;
 
@@ -75,12 +76,13 @@ static void check_port(struct examination *e, const struct port_maps *maps,
 		.service_port = ntohs(listener.port),
 		.protocol = key.protocol,
 		.has_listener = key.protocol == IPPROTO_UDP ? has_udp : has_tcp,
-		.is_steered =
-			listener.is_bound || bpf_map_lookup_elem(maps->bound, &key, &other) == 0,
+		.is_steered = listener.is_bound_elsewhere ||
+			      bpf_map_lookup_elem(maps->bound, &key, &other) == 0,
 		.is_needed = has_tcp || !(has_udp || is_published),
 	};
 	if (key.protocol == IPPROTO_UDP &&
-	    find_listener(maps, (struct hf_host_bound){ key.vip, key.port, IPPROTO_TCP }, &other))
+	    find_listener(maps, (struct hf_host_steering_key){ key.vip, key.port, IPPROTO_TCP },
+			  &other))
 		return; /* one line is enough for both */
 	address = hf_address_of_key(&listener.address);
 	hf_endpoint_format(&vip, ntohs(key.port), text);
@@ -98,17 +100,18 @@ void hf_examine_ports(struct examination *e)
 {
 	HF_AUTO_CLOSE int ports = hf_bpffs_open_map(e->instance, "ports", sizeof(uint16_t));
 	HF_AUTO_CLOSE int bound =
-		hf_bpffs_open_map(e->instance, "bound", sizeof(struct hf_host_place));
+		hf_bpffs_open_map(e->instance, "bound", sizeof(struct hf_host_listener));
 	const struct port_maps maps = { ports, bound };
-	struct hf_host_place listener;
-	struct hf_host_bound steered;
+	struct hf_host_listener listener;
+	struct hf_host_steering_key steered;
 	struct hf_host_port key;
 
 	for (int err = bpf_map_get_next_key(maps.ports, NULL, &key); !err;
 	     err = bpf_map_get_next_key(maps.ports, &key, &key))
 		if (!key.outward)
-			check_port(e, &maps,
-				   (struct hf_host_bound){ key.vip, key.port, key.protocol });
+			check_port(
+				e, &maps,
+				(struct hf_host_steering_key){ key.vip, key.port, key.protocol });
 	/* Further ports of one service are not replaced. */
 	for (int err = bpf_map_get_next_key(maps.bound, NULL, &steered); !err;
 	     err = bpf_map_get_next_key(maps.bound, &steered, &steered))

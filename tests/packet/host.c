@@ -13,7 +13,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "lbhost/dataplane/bound.h"
+#include "lbhost/dataplane/socket_programs.h"
 #include "lbhost/lists/conntrack.h"
 #include "lib/bpf/features.h"
 #include "lib/packet/base.h"
@@ -104,7 +104,7 @@ int host_begin(void **state)
 	/* HF_TEST_TC takes the path of older kernels, so that both are tested. */
 	host_programs->rodata->kernel_clears_tunnel_mark =
 		host_is_in_tc && !getenv("HF_TEST_TC") && hf_kernel_unmarks_tunnels();
-	hf_bound_prepare(host_programs, host_maps_ports);
+	hf_socket_programs_prepare(host_programs, host_maps_ports);
 	if (host_bpf__load(host_programs))
 		return -1;
 	if (host_maps_ports)

@@ -13,7 +13,7 @@
 #include <sys/time.h>
 #include <unistd.h>
 
-#include "lbhost/dataplane/bound.h"
+#include "lbhost/dataplane/socket_programs.h"
 #include "lib/bpf/bpffs.h"
 #include "tests/packet/host.h"
 #include "tests/unit/unit.h"
@@ -35,8 +35,8 @@ static struct hf_host_address address_of(const struct family *f, const char *tex
 
 static void bind_service(const struct family *f, uint16_t protocol)
 {
-	const struct hf_host_bound key = { address_of(f, f->vip), htons(8080), protocol };
-	const struct hf_host_place only = { address_of(f, f->only), htons(8080), true };
+	const struct hf_host_steering_key key = { address_of(f, f->vip), htons(8080), protocol };
+	const struct hf_host_listener only = { address_of(f, f->only), htons(8080), true };
 
 	assert_int_equal(bpf_map__update_elem(host_programs->maps.bound, &key, sizeof(key), &only,
 					      sizeof(only), 0),
@@ -65,9 +65,9 @@ static int begin(void **state)
 		bind_service(&families[i], IPPROTO_UDP);
 	}
 	if (attach_filter() || hf_bpffs_make_dir(INSTANCE) ||
-	    hf_bound_attach(INSTANCE, host_programs))
+	    hf_socket_programs_attach(INSTANCE, host_programs))
 		return -1;
-	return hf_bound_attach(INSTANCE, host_programs); /* as the next lbhost does */
+	return hf_socket_programs_attach(INSTANCE, host_programs); /* as the next lbhost does */
 }
 
 static struct sockaddr_in6 endpoint(const struct family *f, const char *text, uint16_t port)

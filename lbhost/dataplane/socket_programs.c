@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbhost/dataplane/bound.h"
+#include "lbhost/dataplane/socket_programs.h"
 
 #include <bpf/bpf.h>
 #include <errno.h>
@@ -18,9 +18,9 @@
 #define SO_NETNS_COOKIE 71
 #endif
 
-#define SOCKET	"socket"
-#define ANSWER4 "answer4"
-#define ANSWER6 "answer6"
+#define SK_LOOKUP_LINK "socket"
+#define SENDMSG4_LINK  "answer4"
+#define SENDMSG6_LINK  "answer6"
 
 /* Returns 0 if the kernel has no such cookies. Then no socket matches. */
 static uint64_t read_netns_cookie(void)
@@ -34,48 +34,48 @@ static uint64_t read_netns_cookie(void)
 }
 
 /* Asks the verifier, since distributions may add the restriction to kernels of any version. */
-static bool tc_keeps_sockets(void)
+static bool probe_tc_sockmap_update(void)
 {
 	libbpf_print_fn_t print = libbpf_set_print(NULL);
-	struct host_bpf *trial = hf_programs_open(false);
+	struct host_bpf *probe = hf_programs_open(false);
 	struct bpf_program *program;
 	bool loads = false;
 
-	if (trial) {
-		trial->rodata->services_are_bound = trial->rodata->tc_keeps_sockets = true;
-		bpf_object__for_each_program (program, trial->obj)
-			bpf_program__set_autoload(program, program == trial->progs.holdfast_ports);
-		loads = host_bpf__load(trial) == 0;
+	if (probe) {
+		probe->rodata->has_steered_services = probe->rodata->tc_can_store_sockets = true;
+		bpf_object__for_each_program (program, probe->obj)
+			bpf_program__set_autoload(program, program == probe->progs.holdfast_ports);
+		loads = host_bpf__load(probe) == 0;
 	}
-	host_bpf__destroy(trial);
+	host_bpf__destroy(probe);
 	libbpf_set_print(print);
 	return loads;
 }
 
-void hf_bound_prepare(struct host_bpf *bpf, bool are_there)
+void hf_socket_programs_prepare(struct host_bpf *bpf, bool has_steered_services)
 {
-	bpf->rodata->services_are_bound = are_there;
-	bpf->rodata->tc_keeps_sockets = are_there && tc_keeps_sockets();
+	bpf->rodata->has_steered_services = has_steered_services;
+	bpf->rodata->tc_can_store_sockets = has_steered_services && probe_tc_sockmap_update();
 	bpf->rodata->own_netns = read_netns_cookie();
-	bpf_program__set_autoload(bpf->progs.holdfast_socket, are_there);
+	bpf_program__set_autoload(bpf->progs.holdfast_socket, has_steered_services);
 }
 
 /* `opened`: a network namespace or a cgroup, which is closed; or -1, with errno set. */
-static int attach_to(const char *instance, const char *pin, const struct bpf_program *program,
-		     int opened)
+static int attach_to(const char *instance, const char *bpffs_pin, const struct bpf_program *program,
+		     int target_fd)
 {
-	HF_AUTO_CLOSE int target = opened;
-	HF_AUTO_CLOSE int former = -1;
+	HF_AUTO_CLOSE int target = target_fd;
+	HF_AUTO_CLOSE int old_link = -1;
 	HF_AUTO_CLOSE int link = -1;
 
 	if (target < 0)
 		return -errno;
-	former = hf_bpffs_open(instance, pin);
-	if (former >= 0 && bpf_link_update(former, bpf_program__fd(program), NULL) == 0)
+	old_link = hf_bpffs_open(instance, bpffs_pin);
+	if (old_link >= 0 && bpf_link_update(old_link, bpf_program__fd(program), NULL) == 0)
 		return 0;
 	link = bpf_link_create(bpf_program__fd(program), target,
 			       bpf_program__expected_attach_type(program), NULL);
-	return link < 0 ? link : hf_bpffs_pin(instance, pin, link);
+	return link < 0 ? link : hf_bpffs_pin(instance, bpffs_pin, link);
 }
 
 /* Opens the root of cgroup version 2, which all sockets belong to. */
@@ -96,7 +96,7 @@ static int open_own_namespace(void)
 	return open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
 }
 
-int hf_bound_link_namespace(const struct bpf_program *program)
+int hf_socket_program_link_netns(const struct bpf_program *program)
 {
 	HF_AUTO_CLOSE int netns = open_own_namespace();
 
@@ -104,16 +104,17 @@ int hf_bound_link_namespace(const struct bpf_program *program)
 			 : bpf_link_create(bpf_program__fd(program), netns, BPF_SK_LOOKUP, NULL);
 }
 
-int hf_bound_attach(const char *instance, const struct host_bpf *bpf)
+int hf_socket_programs_attach(const char *instance, const struct host_bpf *bpf)
 {
 	char path[HF_BPFFS_PATH_SIZE];
-	int err = attach_to(instance, ANSWER4, bpf->progs.holdfast_answer4, open_cgroup());
+	int err = attach_to(instance, SENDMSG4_LINK, bpf->progs.holdfast_answer4, open_cgroup());
 	const char *remedy = err == -ENODEV ? "; cgroup2 must be mounted at /sys/fs/cgroup" : "";
 
 	if (!err)
-		err = attach_to(instance, ANSWER6, bpf->progs.holdfast_answer6, open_cgroup());
-	if (!bpf->rodata->services_are_bound) {
-		unlink(hf_bpffs_path(instance, SOCKET, path));
+		err = attach_to(instance, SENDMSG6_LINK, bpf->progs.holdfast_answer6,
+				open_cgroup());
+	if (!bpf->rodata->has_steered_services) {
+		unlink(hf_bpffs_path(instance, SK_LOOKUP_LINK, path));
 		if (err)
 			hf_warning("UDP services must bind the VIP, since the source of their "
 				   "answers can't be set: %s%s",
@@ -121,7 +122,8 @@ int hf_bound_attach(const char *instance, const struct host_bpf *bpf)
 		return 0;
 	}
 	if (!err)
-		err = attach_to(instance, SOCKET, bpf->progs.holdfast_socket, open_own_namespace());
+		err = attach_to(instance, SK_LOOKUP_LINK, bpf->progs.holdfast_socket,
+				open_own_namespace());
 	if (err)
 		hf_error("can't lead packets to the services that --port names: %s%s",
 			 strerror(-err), remedy);
@@ -129,16 +131,16 @@ int hf_bound_attach(const char *instance, const struct host_bpf *bpf)
 }
 
 /* After somebody has detached it, a link still exists, but has no target. */
-static bool is_attached(const char *instance, const char *pin)
+static bool is_attached(const char *instance, const char *bpffs_pin)
 {
 	struct bpf_link_info info = { 0 };
 
-	return hf_bpf_get_info_and_close(hf_bpffs_open(instance, pin), &info, sizeof(info)) &&
+	return hf_bpf_get_info_and_close(hf_bpffs_open(instance, bpffs_pin), &info, sizeof(info)) &&
 	       (info.type == BPF_LINK_TYPE_NETNS ? info.netns.netns_ino : info.cgroup.cgroup_id);
 }
 
-bool hf_bound_is_attached(const char *instance, const struct host_bpf *bpf)
+bool hf_socket_programs_are_attached(const char *instance, const struct host_bpf *bpf)
 {
-	return (!bpf->rodata->services_are_bound || is_attached(instance, SOCKET)) &&
-	       is_attached(instance, ANSWER4) && is_attached(instance, ANSWER6);
+	return (!bpf->rodata->has_steered_services || is_attached(instance, SK_LOOKUP_LINK)) &&
+	       is_attached(instance, SENDMSG4_LINK) && is_attached(instance, SENDMSG6_LINK);
 }

@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
+/*
+ * Leads packets to a socket that the kernel would not find: that of a service which listens on one
+ * address only, such as 127.0.0.1, or which has several ports of one VIP. Clients are meant to
+ * reach it only as --port says, so lbhost never looks for such services on its own.
+ *
+ * holdfast_ports finds the socket, and keeps it in a map. When the kernel looks for a listening
+ * socket, it runs holdfast_socket first, which selects that one.
+ *
+ * Later kernels than Linux 6.18 don't let tc programs write that map, so the agent does
+ * (lbhost/dataplane/service_sockets.h). While the socket is not there, holdfast_ports assigns it to
+ * each packet. Linux 6.1 refuses that for sockets with SO_REUSEPORT, and reassembly and NAT undo
+ * it.
+ */
+#ifndef HF_LBHOST_BPF_SK_LOOKUP_H
+#define HF_LBHOST_BPF_SK_LOOKUP_H
+
+#include "lbhost/bpf/skb_parse.h"
+#include "lbhost/bpf/socket.h"
+
+#define HF_AF_INET 2
+
+const volatile bool has_steered_services;
+const volatile bool tc_can_store_sockets;
+
+HF_KEYED_MAP(HASH, struct hf_host_steering_key, struct hf_host_listener, 2 * HF_HOST_PORTS_MAX)
+bound SEC(".maps");
+
+/* Each one's socket, until it is closed. */
+HF_KEYED_MAP(SOCKHASH, struct hf_host_steering_key, __u64, 2 * HF_HOST_PORTS_MAX)
+sockets SEC(".maps");
+
+HF_INLINE struct bpf_sock *hf_find_listener(struct __sk_buff *skb,
+					    const struct hf_host_listener *listener, __u8 protocol)
+{
+	struct bpf_sock_tuple tuple = {};
+	__u32 size = sizeof(tuple.ipv4);
+
+	if (listener->address.family == 4) {
+		tuple.ipv4.daddr = listener->address.word[0];
+		tuple.ipv4.dport = listener->port;
+	} else {
+		__builtin_memcpy(tuple.ipv6.daddr, listener->address.word,
+				 sizeof(tuple.ipv6.daddr));
+		tuple.ipv6.dport = listener->port;
+		size = sizeof(tuple.ipv6);
+	}
+	return protocol == IPPROTO_TCP
+		       ? bpf_sk_lookup_tcp(skb, &tuple, size, BPF_F_CURRENT_NETNS, 0)
+		       : bpf_sk_lookup_udp(skb, &tuple, size, BPF_F_CURRENT_NETNS, 0);
+}
+
+HF_INLINE bool hf_has_connection(struct __sk_buff *skb, const struct hf_packet *p)
+{
+	struct bpf_sock *sk = hf_find_socket(skb, p, BPF_F_CURRENT_NETNS);
+	bool is_connected;
+
+	if (!sk)
+		return false;
+	is_connected = sk->state != BPF_TCP_LISTEN;
+	bpf_sk_release(sk);
+	return is_connected;
+}
+
+HF_INLINE void hf_steer_to_listener(struct __sk_buff *skb, const struct hf_packet *p,
+				    const struct hf_host_steering_key *key,
+				    const struct hf_host_listener *listener)
+{
+	struct bpf_sock *sk = bpf_map_lookup_elem(&sockets, key);
+
+	if (sk) {
+		bpf_sk_release(sk);
+		return;
+	}
+	if (p->protocol == IPPROTO_TCP && hf_has_connection(skb, p))
+		return;
+	sk = hf_find_listener(skb, listener, p->protocol);
+	if (!sk)
+		return;
+	if (!tc_can_store_sockets || bpf_map_update_elem(&sockets, key, sk, BPF_ANY))
+		bpf_sk_assign(skb, sk, 0);
+	bpf_sk_release(sk);
+}
+
+/* `p` has the service's port already. Returns where its service listens; NULL: as usual. */
+HF_INLINE const struct hf_host_listener *hf_steer_packet(struct __sk_buff *skb,
+							 const struct hf_packet *p)
+{
+	const struct hf_host_steering_key key = { hf_host_address(p->destination, p->family),
+						  p->destination_port, p->protocol };
+	const struct hf_host_listener *listener =
+		has_steered_services ? bpf_map_lookup_elem(&bound, &key) : NULL;
+
+	if (listener)
+		hf_steer_to_listener(skb, p, &key, listener);
+	return listener;
+}
+
+/* Reads the addresses of a look-up. The verifier needs each word to be read by itself. */
+#define HF_LOOKUP_ADDRESS(ctx, end)                                                    \
+	((ctx)->family == HF_AF_INET                                                   \
+		 ? (struct hf_host_address){ 4, { hf_opaque_word((ctx)->end##_ip4) } } \
+		 : (struct hf_host_address){ 6,                                        \
+					     { hf_opaque_word((ctx)->end##_ip6[0]),    \
+					       hf_opaque_word((ctx)->end##_ip6[1]),    \
+					       hf_opaque_word((ctx)->end##_ip6[2]),    \
+					       hf_opaque_word((ctx)->end##_ip6[3]) } })
+
+HF_INLINE __u32 hf_opaque_word(__u32 word)
+{
+	HF_OPAQUE(word);
+	return word;
+}
+
+/* Selects `sk`, which may be NULL, and releases it. */
+HF_INLINE int hf_select_socket(struct bpf_sk_lookup *ctx, struct bpf_sock *sk)
+{
+	if (sk) {
+		bpf_sk_assign(ctx, sk, 0);
+		bpf_sk_release(sk);
+	}
+	return SK_PASS;
+}
+
+#endif
