@@ -5,7 +5,7 @@
  *
  * The backend's programs. holdfast_in (XDP) takes packets out of tunnels, holdfast_ports (tc) leads
  * them to their services, and holdfast_out (tc) handles outgoing ones. The others run at sockets
- * (sk_lookup.h, answers.h), or on the loopback device (gro.h).
+ * (sk_lookup.h, udp_reply.h), or on the loopback device (gro.h).
  */
 #include <linux/if_packet.h>
 #include "lbhost/bpf/sk_lookup.h"
@@ -49,7 +49,7 @@ __attribute__((noinline)) int hf_prepare_delivery(struct __sk_buff *skb)
 		return 0;
 	listener = hf_steer_packet(skb, &p);
 	if (p.protocol == IPPROTO_UDP)
-		hf_note_asker(&p, is_for_vip || listener, listener);
+		hf_remember_udp_client(&p, is_for_vip || listener, listener);
 	return 0;
 }
 
@@ -189,8 +189,8 @@ int holdfast_list(struct bpf_sk_lookup *ctx)
 SEC("cgroup/sendmsg4")
 int holdfast_answer4(struct bpf_sock_addr *ctx)
 {
-	struct hf_host_asker key = { .client = { 4, { ctx->user_ip4 } } };
-	const struct hf_host_address *vip = hf_find_asked(ctx, &key, ctx->msg_src_ip4);
+	struct hf_host_client_key key = { .client = { 4, { ctx->user_ip4 } } };
+	const struct hf_host_address *vip = hf_lookup_reply_source(ctx, &key, ctx->msg_src_ip4);
 
 	if (vip)
 		ctx->msg_src_ip4 = vip->word[0];
@@ -200,11 +200,11 @@ int holdfast_answer4(struct bpf_sock_addr *ctx)
 SEC("cgroup/sendmsg6")
 int holdfast_answer6(struct bpf_sock_addr *ctx)
 {
-	struct hf_host_asker key = { .client = { 6,
-						 { ctx->user_ip6[0], ctx->user_ip6[1],
-						   ctx->user_ip6[2], ctx->user_ip6[3] } } };
+	struct hf_host_client_key key = { .client = { 6,
+						      { ctx->user_ip6[0], ctx->user_ip6[1],
+							ctx->user_ip6[2], ctx->user_ip6[3] } } };
 	const struct hf_host_address *vip =
-		hf_find_asked(ctx, &key, ctx->msg_src_ip6[0] || ctx->msg_src_ip6[3]);
+		hf_lookup_reply_source(ctx, &key, ctx->msg_src_ip6[0] || ctx->msg_src_ip6[3]);
 
 	if (!vip)
 		return 1;

@@ -11,7 +11,7 @@
 #ifndef HF_LBHOST_BPF_PORT_MAPPING_H
 #define HF_LBHOST_BPF_PORT_MAPPING_H
 
-#include "lbhost/bpf/answers.h"
+#include "lbhost/bpf/udp_reply.h"
 #include "lbhost/bpf/skb_parse.h"
 #include "lib/packet/icmp.h"
 
@@ -56,9 +56,9 @@ struct hf_port_location {
 /* The VIP's port that a datagram answers, if its service has several; else NULL. */
 HF_INLINE const __be16 *hf_lookup_reply_port(const struct hf_packet *p)
 {
-	const struct hf_host_asker key = { hf_host_address(p->destination, p->family),
-					   p->destination_port, p->source_port };
-	const struct hf_asked *destination = hf_growing_lookup(askers, &key);
+	const struct hf_host_client_key key = { hf_host_address(p->destination, p->family),
+						p->destination_port, p->source_port };
+	const struct hf_udp_destination *destination = hf_growing_lookup(askers, &key);
 
 	return destination && destination->port &&
 			       hf_is_same_address(destination->vip.word, p->source)

@@ -7,7 +7,7 @@
 #include "lbhost/bpf/maps.h"
 
 /* The doctor's connections, with the TCP flags of their answers. */
-HF_KEYED_MAP(LRU_HASH, struct hf_host_asker, __u32, HF_HOST_SELFTESTS_MAX) trials SEC(".maps");
+HF_KEYED_MAP(LRU_HASH, struct hf_host_client_key, __u32, HF_HOST_SELFTESTS_MAX) trials SEC(".maps");
 
 /* By VIP and port: when a client's last SYN came, in ns of CLOCK_MONOTONIC. */
 HF_KEYED_MAP(LRU_HASH, struct hf_host_port, __u64, HF_HOST_SERVICES_MAX) last_syns SEC(".maps");
@@ -19,12 +19,12 @@ HF_INLINE void hf_update_last_syn(const struct hf_packet *p)
 	const struct hf_host_port key = { .vip = hf_host_address(p->destination, p->family),
 					  .port = p->destination_port };
 	const __u64 now = bpf_ktime_get_coarse_ns(), *last = bpf_map_lookup_elem(&last_syns, &key);
-	struct hf_host_asker test_key;
+	struct hf_host_client_key test_key;
 
 	if (last && now - *last < HF_LAST_SYN_STEP_NS)
 		return;
-	test_key = (struct hf_host_asker){ hf_host_address(p->source, p->family), p->source_port,
-					   p->destination_port };
+	test_key = (struct hf_host_client_key){ hf_host_address(p->source, p->family),
+						p->source_port, p->destination_port };
 	if (!bpf_map_lookup_elem(&trials, &test_key))
 		bpf_map_update_elem(&last_syns, &key, &now, BPF_ANY);
 }
@@ -32,8 +32,8 @@ HF_INLINE void hf_update_last_syn(const struct hf_packet *p)
 /* Notes an outgoing SYN-ACK or reset if it answers the doctor. Then it must not leave the host. */
 HF_INLINE bool hf_capture_selftest_reply(const struct hf_packet *p)
 {
-	const struct hf_host_asker key = { hf_host_address(p->destination, p->family),
-					   p->destination_port, p->source_port };
+	const struct hf_host_client_key key = { hf_host_address(p->destination, p->family),
+						p->destination_port, p->source_port };
 	__u32 *reply_flags = bpf_map_lookup_elem(&trials, &key);
 
 	if (reply_flags)

@@ -90,9 +90,9 @@ struct hf_host_listener {
 };
 
 /* A client of a service. */
-struct hf_host_asker {
+struct hf_host_client_key {
 	struct hf_host_address client;
-	__be16 port, service;
+	__be16 client_port, service_port;
 };
 
 /* The cookie in the timestamps of this host's connections (lib/packet/cookie.h). It is pinned,
@@ -157,15 +157,15 @@ struct hf_sample_table {
 
 #define HF_HOST_FAMILY_BITS 32
 
-#define HF_HOST_PREFIXES_MAX   256 /* of each role */
-#define HF_HOST_ADDRESSES_MAX  4096
-#define HF_HOST_VIPS_MAX       4096
-#define HF_HOST_NAMESPACES_MAX 8
-#define HF_HOST_PORTS_MAX      256
-#define HF_HOST_SERVICES_MAX   4096
-#define HF_HOST_ASKERS_MAX     65536
-#define HF_HOST_SELFTESTS_MAX  1024
-#define HF_HOST_DATAGRAM_CELLS 4096
-#define HF_HOST_CLAIM_CELLS    4096
+#define HF_HOST_PREFIXES_MAX	256 /* of each role */
+#define HF_HOST_ADDRESSES_MAX	4096
+#define HF_HOST_VIPS_MAX	4096
+#define HF_HOST_NAMESPACES_MAX	8
+#define HF_HOST_PORTS_MAX	256
+#define HF_HOST_SERVICES_MAX	4096
+#define HF_HOST_UDP_CLIENTS_MAX 65536
+#define HF_HOST_SELFTESTS_MAX	1024
+#define HF_HOST_DATAGRAM_CELLS	4096
+#define HF_HOST_CLAIM_CELLS	4096
 
 #endif

@@ -145,7 +145,7 @@ static int load_programs(struct hf_host *host, const struct hf_host_cookie *cook
 	bpf->bss->ticket = randombytes_random();
 	hf_socket_programs_prepare(bpf, needs_socket_steering(s));
 	hf_growing_map_prepare_lru(bpf->maps.askers);
-	host->askers = HF_GROWING_MAP_OF(bpf, askers, HF_HOST_ASKERS_MAX);
+	host->askers = HF_GROWING_MAP_OF(bpf, askers, HF_HOST_UDP_CLIENTS_MAX);
 	return host_bpf__load(bpf);
 }
 

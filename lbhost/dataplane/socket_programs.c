@@ -56,7 +56,7 @@ void hf_socket_programs_prepare(struct host_bpf *bpf, bool has_steered_services)
 {
 	bpf->rodata->has_steered_services = has_steered_services;
 	bpf->rodata->tc_can_store_sockets = has_steered_services && probe_tc_sockmap_update();
-	bpf->rodata->own_netns = read_netns_cookie();
+	bpf->rodata->own_netns_cookie = read_netns_cookie();
 	bpf_program__set_autoload(bpf->progs.holdfast_socket, has_steered_services);
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Attaches the programs that run at sockets: one to this network namespace
- * (lbhost/bpf/sk_lookup.h), and two to all UDP sockets of the host (lbhost/bpf/answers.h). Pinned
+ * (lbhost/bpf/sk_lookup.h), and two to all UDP sockets of the host (lbhost/bpf/udp_reply.h). Pinned
  * links hold them, so they outlive the agent.
  */
 #ifndef HF_LBHOST_DATAPLANE_SOCKET_PROGRAMS_H

@@ -137,28 +137,28 @@ static int prepare_sender(struct sender *s)
 	return s->program < 0 ? s->program : s->test_map < 0 ? s->test_map : write_ethernet(s);
 }
 
-static struct hf_host_asker key_of_test(const struct sender *s, const struct hf_selftest *t,
-					uint32_t number)
+static struct hf_host_client_key key_of_test(const struct sender *s, const struct hf_selftest *t,
+					     uint32_t number)
 {
-	return (struct hf_host_asker){ hf_key_of_address(&s->path->client),
-				       htons(PORT_FIRST + (s->sequence + number) % PORTS),
-				       htons(t->port) };
+	return (struct hf_host_client_key){ hf_key_of_address(&s->path->client),
+					    htons(PORT_FIRST + (s->sequence + number) % PORTS),
+					    htons(t->port) };
 }
 
 static int start_test(struct sender *s, const struct hf_selftest *t, uint32_t number)
 {
-	const struct hf_host_asker key = key_of_test(s, t, number);
+	const struct hf_host_client_key key = key_of_test(s, t, number);
 	const int err = bpf_map_update_elem(s->test_map, &key, &(uint32_t){ 0 }, BPF_ANY);
 
-	s->port = ntohs(key.port);
+	s->port = ntohs(key.client_port);
 	return err ? err : send_segment(s, t, HF_TCP_SYN);
 }
 
 static void finish_test(struct sender *s, const struct hf_selftest *t, uint32_t number)
 {
-	const struct hf_host_asker key = key_of_test(s, t, number);
+	const struct hf_host_client_key key = key_of_test(s, t, number);
 
-	s->port = ntohs(key.port);
+	s->port = ntohs(key.client_port);
 	if (t->result != HF_SELFTEST_REFUSED)
 		send_segment(s, t, HF_TCP_RST);
 	bpf_map_delete_elem(s->test_map, &key);
@@ -170,7 +170,7 @@ static bool read_results(const struct sender *s, struct hf_selftest *tests, uint
 	bool has_all = true;
 
 	for (uint32_t i = 0; i < count; i++) {
-		const struct hf_host_asker key = key_of_test(s, &tests[i], i);
+		const struct hf_host_client_key key = key_of_test(s, &tests[i], i);
 		uint32_t flags = 0;
 
 		bpf_map_lookup_elem(s->test_map, &key, &flags);

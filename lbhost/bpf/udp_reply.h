@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
+/*
+ * A UDP service that is not bound to a VIP answers from another address, which its client does not
+ * know. So each client's last datagram to a VIP is noted, and holdfast_answer4 and holdfast_answer6
+ * make that VIP the answer's source.
+ */
+#ifndef HF_LBHOST_BPF_UDP_REPLY_H
+#define HF_LBHOST_BPF_UDP_REPLY_H
+
+#include "lbhost/bpf/maps.h"
+#include "lib/packet/growing.h"
+
+const volatile __u64 own_netns_cookie; /* the cookie of lbhost's network namespace */
+
+struct hf_udp_destination {
+	struct hf_host_address vip;
+	__be16 port;		  /* the VIP's, if the service has several; else 0 */
+	__u16 is_bound_elsewhere; /* the service listens on another address only */
+};
+
+HF_GROWING_MAP(askers, LRU_HASH, 0, struct hf_host_client_key, struct hf_udp_destination, 4096);
+
+/* `place`: where the service listens, or NULL. Most datagrams change nothing, and take no lock. */
+HF_INLINE void hf_remember_udp_client(const struct hf_packet *p, bool is_for_vip,
+				      const struct hf_host_listener *listener)
+{
+	const struct hf_host_client_key key = { hf_host_address(p->source, p->family),
+						p->source_port,
+						listener ? listener->port : p->destination_port };
+	const struct hf_udp_destination *stored = hf_growing_lookup(askers, &key);
+	const struct hf_udp_destination current = {
+		hf_host_address(p->destination, p->family),
+		key.service_port == p->destination_port ? 0 : p->destination_port,
+		listener ? listener->is_bound_elsewhere : 0,
+	};
+
+	if (!is_for_vip && stored) /* now it asks the host's own address */
+		hf_growing_delete(askers, &key);
+	else if (is_for_vip && (!stored || stored->port != current.port ||
+				!hf_is_same_address(stored->vip.word, current.vip.word)))
+		hf_growing_update(askers, &key, &current);
+}
+
+/* Returns the VIP that an answer must come from, or NULL. `asker` has the client's address.
+ * `has_source`: the service has chosen one. */
+HF_INLINE const struct hf_host_address *
+hf_lookup_reply_source(struct bpf_sock_addr *ctx, struct hf_host_client_key *key, bool has_source)
+{
+	struct bpf_sock *sk = ctx->sk;
+	const struct hf_udp_destination *destination;
+
+	if (!sk || bpf_get_netns_cookie(ctx) != own_netns_cookie)
+		return NULL;
+	key->client_port = ctx->user_port;
+	key->service_port = bpf_htons(sk->src_port);
+	destination = hf_growing_lookup(askers, key);
+	return destination && (destination->is_bound_elsewhere || !has_source) ? &destination->vip
+									       : NULL;
+}
+
+#endif
