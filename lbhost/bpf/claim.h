@@ -34,7 +34,7 @@ HF_INLINE struct hf_host_claim *hf_current_claim(void)
 {
 	__u32 zero = 0;
 
-	return bpf_map_lookup_elem(&in_hand, &zero);
+	return bpf_map_lookup_elem(&scratch, &zero);
 }
 
 /* Passes the claim to the agent, unless its cell has allowed one less than 268 ms ago. */

@@ -13,7 +13,7 @@
 
 #define HF_CLOSE_RING_BYTES (1 << 20) /* some 20,000 of them */
 
-HF_RING(HF_CLOSE_RING_BYTES) ends SEC(".maps");
+HF_RING(HF_CLOSE_RING_BYTES) close_events SEC(".maps");
 
 /* NAT has led a connection elsewhere. With an initialiser it has the same place in both objects. */
 bool has_nat_connections = false;
@@ -23,7 +23,7 @@ bool has_nat_connections = false;
 HF_INLINE void hf_report_close(const struct hf_packet *p)
 {
 	struct hf_host_close_event *event =
-		has_nat_connections ? bpf_ringbuf_reserve(&ends, sizeof(*event), 0) : NULL;
+		has_nat_connections ? bpf_ringbuf_reserve(&close_events, sizeof(*event), 0) : NULL;
 
 	if (!event)
 		return;
@@ -32,10 +32,10 @@ HF_INLINE void hf_report_close(const struct hf_packet *p)
 	event->client_port = p->source_port;
 	event->server_port = p->destination_port;
 	event->family = p->family;
-	bpf_ringbuf_submit(event,
-			   bpf_ringbuf_query(&ends, BPF_RB_AVAIL_DATA) > HF_CLOSE_RING_BYTES / 4
-				   ? BPF_RB_FORCE_WAKEUP
-				   : BPF_RB_NO_WAKEUP);
+	bpf_ringbuf_submit(event, bpf_ringbuf_query(&close_events, BPF_RB_AVAIL_DATA) >
+						  HF_CLOSE_RING_BYTES / 4
+					  ? BPF_RB_FORCE_WAKEUP
+					  : BPF_RB_NO_WAKEUP);
 }
 
 /* For a FIN or reset that leaves the host. Not static, so that the verifier checks it once. */

@@ -47,7 +47,7 @@ HF_INLINE __u32 hf_cookie_of(const struct hf_packet *p)
 HF_INLINE struct hf_tcp_options *hf_zeroed_options(void)
 {
 	__u32 zero = 0;
-	struct hf_tcp_options *options = bpf_map_lookup_elem(&options_in_hand, &zero);
+	struct hf_tcp_options *options = bpf_map_lookup_elem(&options_scratch, &zero);
 
 	if (options)
 		__builtin_memset(options, 0, sizeof(*options));

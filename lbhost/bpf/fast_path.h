@@ -26,7 +26,7 @@ struct hf_cached_flow {
 	__u32 next_sequence;	  /* sequence number */
 };
 
-HF_MAP(PERCPU_ARRAY, struct hf_cached_flow, HF_FLOW_CACHE_ENTRIES) trains SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_cached_flow, HF_FLOW_CACHE_ENTRIES) flow_cache SEC(".maps");
 
 /* The same for what many flows share: a node may use this tunnel for this VIP. */
 struct hf_cached_tunnel {
@@ -35,7 +35,7 @@ struct hf_cached_tunnel {
 	__u64 jiffy; /* as above */
 };
 
-HF_MAP(PERCPU_ARRAY, struct hf_cached_tunnel, HF_TUNNEL_CACHE_ENTRIES) admissions SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_cached_tunnel, HF_TUNNEL_CACHE_ENTRIES) tunnel_cache SEC(".maps");
 
 /* Global functions get these copies, so that the originals can stay in registers. The stack has no
  * room for them. */
@@ -110,7 +110,7 @@ HF_INLINE bool hf_is_tunnel_allowed(const struct hf_packet *outer, const struct 
 	const __u32 sum = outer->source[0] + outer->source[3] +
 			  31 * (inner->destination[0] + inner->destination[3]);
 	const __u32 index = (sum * 0x9e3779b1U >> 24) % HF_TUNNEL_CACHE_ENTRIES;
-	struct hf_cached_tunnel *cached = bpf_map_lookup_elem(&admissions, &index);
+	struct hf_cached_tunnel *cached = bpf_map_lookup_elem(&tunnel_cache, &index);
 	__u64 changed;
 
 	if (!cached)
@@ -197,7 +197,7 @@ HF_INLINE bool hf_accept_plain_inner(hf_context *ctx, const struct hf_tunnel *t,
 		return false;
 	tag = hf_sample_tag(inner.source, inner.source_port, inner.destination_port);
 	index = (tag >> 1) % HF_FLOW_CACHE_ENTRIES;
-	if (!(cached = bpf_map_lookup_elem(&trains, &index)))
+	if (!(cached = bpf_map_lookup_elem(&flow_cache, &index)))
 		return false;
 	is_cache_hit = hf_update_flow_cache(ctx, cached, &t->outer, &inner, wants_return);
 	work = (struct hf_pending_work){ .check_addresses = !is_cache_hit,

@@ -190,12 +190,12 @@ struct hf_new_tunnel {
 };
 
 /* Of the current packet. It is too large for the stack. */
-HF_MAP(PERCPU_ARRAY, struct hf_new_tunnel, 1) onward_in_hand SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_new_tunnel, 1) tunnel_scratch SEC(".maps");
 
 HF_INLINE struct hf_new_tunnel *hf_zeroed_new_tunnel(void)
 {
 	__u32 zero = 0;
-	struct hf_new_tunnel *tunnel = bpf_map_lookup_elem(&onward_in_hand, &zero);
+	struct hf_new_tunnel *tunnel = bpf_map_lookup_elem(&tunnel_scratch, &zero);
 
 	if (tunnel)
 		__builtin_memset(tunnel, 0, sizeof(*tunnel));

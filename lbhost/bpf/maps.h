@@ -46,10 +46,10 @@ HF_KEYED_MAP(LRU_HASH, struct hf_host_address, __u32, HF_HOST_VIPS_MAX) vips SEC
 HF_RING(1 << 17) claims SEC(".maps");
 
 /* The claim that the current packet may need. It is too large for the stack. */
-HF_MAP(PERCPU_ARRAY, struct hf_host_claim, 1) in_hand SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_host_claim, 1) scratch SEC(".maps");
 
 /* The TCP options of the current packet, which are too large as well. */
-HF_MAP(PERCPU_ARRAY, struct hf_tcp_options, 1) options_in_hand SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_tcp_options, 1) options_scratch SEC(".maps");
 
 /* The time of the last claim, by a part of the token (claim.h). */
 HF_MAP(ARRAY, __u64, HF_HOST_CLAIM_CELLS) claimed SEC(".maps");

@@ -188,7 +188,8 @@ static void on_close_events(uv_poll_t *poll, int status, int events)
 
 static void watch_close_events(struct hf_list_server *s, uv_loop_t *loop)
 {
-	const int fd = hf_close_events_open(&s->close_events, bpf_map__fd(s->host->bpf->maps.ends));
+	const int fd = hf_close_events_open(&s->close_events,
+					    bpf_map__fd(s->host->bpf->maps.close_events));
 
 	if (fd < 0) {
 		hf_warning(

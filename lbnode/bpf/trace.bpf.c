@@ -40,7 +40,7 @@ HF_MAP(PERCPU_ARRAY, struct hf_quic_id, 1) quic_id SEC(".maps");
 HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) before SEC(".maps");
 
 /* The current packet. */
-HF_MAP(PERCPU_ARRAY, struct hf_trace_event, 1) in_hand SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_trace_event, 1) scratch SEC(".maps");
 
 HF_RING(1 << 19) traced SEC(".maps");
 
@@ -157,7 +157,7 @@ HF_INLINE void trace_packet(hf_context *ctx, struct hf_outcome o)
 		tracing.is_on = false;
 		return;
 	}
-	t = bpf_map_lookup_elem(&in_hand, &zero);
+	t = bpf_map_lookup_elem(&scratch, &zero);
 	if (!t || is_outcome_excluded(o) || !parse_and_filter(ctx, t, o))
 		return;
 	t->time = now;

@@ -97,7 +97,7 @@ int container_begin(void **state)
 	    "ip route add " CLIENT6 " dev wire");
 	make_container();
 	plain = open_server(PLAIN_PORT);
-	return hf_close_events_open(&ends, bpf_map__fd(host_programs->maps.ends)) < 0;
+	return hf_close_events_open(&ends, bpf_map__fd(host_programs->maps.close_events)) < 0;
 }
 
 static const struct server *server_at(uint16_t port)

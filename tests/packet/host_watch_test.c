@@ -33,7 +33,7 @@ static uint8_t flags_of(char event)
 /* As the next jiffy does. */
 static void end_trains(void)
 {
-	const struct bpf_map *trains = host_programs->maps.trains;
+	const struct bpf_map *trains = host_programs->maps.flow_cache;
 	const size_t size = (size_t)bpf_map__value_size(trains) * libbpf_num_possible_cpus();
 	void *zeros = calloc(1, size);
 
