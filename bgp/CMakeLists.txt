@@ -14,7 +14,7 @@ add_library(bgp_core STATIC
     core/sent.c
     core/session_history.c
     core/sessions.c
-    core/sets.c
+    core/vip_sets.c
     core/talk.c
     problems.c)
 target_link_libraries(bgp_core PUBLIC holdfast m)

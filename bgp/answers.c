@@ -46,13 +46,13 @@ static uint32_t count_out(const struct hf_announcer *a)
 	uint32_t count = 0;
 
 	for (uint32_t i = 0; i < a->count; i++)
-		count += hf_vip_is_out(&a->vips[i]);
+		count += hf_vip_is_advertised(&a->vips[i]);
 	return count;
 }
 
 static bool take_vips(struct hf_bgp *b, const Holdfast__Lease *lease)
 {
-	struct hf_vip_facts *draft;
+	struct hf_lease_vip *draft;
 
 	if (lease->first)
 		b->draft_count = 0;
@@ -64,15 +64,15 @@ static bool take_vips(struct hf_bgp *b, const Holdfast__Lease *lease)
 	b->draft = draft;
 	for (size_t i = 0; i < lease->n_vips; i++) {
 		const Holdfast__LeaseVip *vip = lease->vips[i];
-		struct hf_vip_facts *facts = &draft[b->draft_count];
+		struct hf_lease_vip *facts = &draft[b->draft_count];
 
-		*facts = (struct hf_vip_facts){ .usable = vip->usable,
+		*facts = (struct hf_lease_vip){ .usable = vip->usable,
 						.reachable = vip->reachable,
 						.needed = vip->needed,
-						.open = vip->open,
-						.ways = vip->ways,
+						.enabled = vip->open,
+						.routable = vip->ways,
 						.nodes = vip->nodes,
-						.leaving = vip->leaving,
+						.is_removed = vip->leaving,
 						.is_cut_off = vip->is_cut_off,
 						.decision = { vip->decision, vip->is_drained } };
 		if (facts->nodes > HF_CONFIG_VIP_NODES_MAX)
@@ -109,7 +109,7 @@ static void find_open_links(struct hf_bgp *b, const Holdfast__Lease *lease,
 	const struct hf_sessions *all = &b->driver.look.sessions;
 
 	hf_links_update(&b->links, all, hf_now());
-	b->announcer.has_open_link = false;
+	b->announcer.has_unattached_link = false;
 	answer->open_links = names;
 	for (uint32_t i = 0; lease->n_interfaces && i < all->count; i++) {
 		const struct hf_session *s = &all->session[i];
@@ -118,7 +118,7 @@ static void find_open_links(struct hf_bgp *b, const Holdfast__Lease *lease,
 		    !hf_link_is_open(&b->links.link[i], lease->interfaces, lease->n_interfaces))
 			continue;
 		names[answer->n_open_links++] = b->links.link[i].name[0];
-		b->announcer.has_open_link |= s->established && s->history.has_exported;
+		b->announcer.has_unattached_link |= s->established && s->history.has_exported;
 	}
 }
 
@@ -140,8 +140,8 @@ static bool take_lease(struct hf_bgp *b, const Holdfast__Lease *lease, struct hf
 			hf_sent_shed(&b->announcer, &b->driver.look, b->draft, b->draft_count);
 		find_open_links(b, lease, &body);
 		b->announcer.is_forced = lease->is_forced;
-		if (hf_announcer_lease(&b->announcer, lease->ready, lease->draining, b->draft,
-				       b->draft_count, sent.ms < now.ms ? sent : now) < 0)
+		if (hf_announcer_renew_lease(&b->announcer, lease->ready, lease->draining, b->draft,
+					     b->draft_count, sent.ms < now.ms ? sent : now) < 0)
 			hf_error("no memory for lbnode's lease of %u VIPs", b->draft_count);
 		b->draft_count = 0;
 		if (lease->has_decisions && hf_announcer_apply_decisions(&b->announcer))
@@ -153,7 +153,7 @@ static bool take_lease(struct hf_bgp *b, const Holdfast__Lease *lease, struct hf
 			 !hf_has_restarting_router(&b->driver.look);
 	body.can_announce = b->announcer.ready && !b->announcer.drained &&
 			    hf_is_heard(&b->announcer, &b->driver.look);
-	body.lacks = hf_cover_lacks(&b->announcer);
+	body.lacks = hf_cover_lacking_vips(&b->announcer);
 	for (uint32_t i = 0; i < b->announcer.count; i++)
 		body.is_needed |= b->announcer.vips[i].is_last_resort;
 	return hf_connection_send_body(to, &body.base) == 0;
@@ -205,7 +205,7 @@ static struct {
 
 static bool is_elsewhere(const struct hf_vip *vip)
 {
-	return vip->state == HF_VIP_WITHDRAWN && vip->why == HF_WHY_ELSEWHERE;
+	return vip->state == HF_VIP_WITHDRAWN && vip->reason == HF_WHY_ELSEWHERE;
 }
 
 static Holdfast__OtherRoute *fill_other_route(const struct hf_bgp *b, const struct hf_vip *vip,
@@ -232,7 +232,7 @@ static void fill_vip(const struct hf_bgp *b, const struct hf_vip *vip, uint32_t 
 	page.vip_list[i] = to;
 	to->address = (char *)hf_vips_format(&vip->facts.prefix, page.addresses[i]);
 	to->state = (char *)hf_vip_state_name(vip->state);
-	to->why = (char *)hf_vip_why_text(vip->why);
+	to->why = (char *)hf_vip_reason_text(vip->reason);
 	to->since_ms = now.ms - vip->since.ms;
 	if ((vip->state == HF_VIP_HELD || vip->state == HF_VIP_DRAINING) && !vip->is_last_resort &&
 	    vip->until.ms > now.ms)
@@ -391,7 +391,7 @@ static bool answer_state(const struct hf_bgp *b, uint32_t from, struct hf_connec
 	body.version = HF_VERSION;
 	body.lbnode = (char *)b->lbnode;
 	body.lease_ms = a->lease_until.ms > now.ms ? a->lease_until.ms - now.ms : 0;
-	body.ready = a->leased && a->ready;
+	body.ready = a->has_lease && a->ready;
 	body.why_not = (char *)b->why_not;
 	body.draining = a->draining;
 	body.drained = a->drained;

@@ -63,20 +63,20 @@ static void log_vip(const struct hf_vip *vip, uint32_t others)
 		snprintf(more, sizeof(more), " and %u more", others);
 	if (vip->is_last_resort)
 		hf_warning("announcing %s%s as a last resort: %s, but no other node takes over",
-			   text, more, hf_vip_why_text(vip->why));
+			   text, more, hf_vip_reason_text(vip->reason));
 	else if (vip->state == HF_VIP_ANNOUNCED)
 		hf_notice("announcing %s%s", text, more);
-	else if (vip->state == HF_VIP_DRAINING && vip->why == HF_WHY_NO_LEASE)
+	else if (vip->state == HF_VIP_DRAINING && vip->reason == HF_WHY_NO_LEASE)
 		hf_warning("announcing %s%s as a last resort: %s", text, more,
-			   hf_vip_why_text(vip->why));
+			   hf_vip_reason_text(vip->reason));
 	else if (vip->state == HF_VIP_DRAINING)
-		hf_notice("draining %s%s: %s", text, more, hf_vip_why_text(vip->why));
+		hf_notice("draining %s%s: %s", text, more, hf_vip_reason_text(vip->reason));
 	else if (vip->state == HF_VIP_HELD)
-		hf_warning("holding %s%s back: %s", text, more, hf_vip_why_text(vip->why));
-	else if (vip->why >= HF_WHY_NODE_DRAINED)
-		hf_notice("withdrawing %s%s: %s", text, more, hf_vip_why_text(vip->why));
+		hf_warning("holding %s%s back: %s", text, more, hf_vip_reason_text(vip->reason));
+	else if (vip->reason >= HF_WHY_NODE_DRAINED)
+		hf_notice("withdrawing %s%s: %s", text, more, hf_vip_reason_text(vip->reason));
 	else
-		hf_warning("withdrawing %s%s: %s", text, more, hf_vip_why_text(vip->why));
+		hf_warning("withdrawing %s%s: %s", text, more, hf_vip_reason_text(vip->reason));
 }
 
 /* Logs one line for all VIPs that have changed in the same way. */
@@ -86,19 +86,20 @@ static void log_news(struct hf_announcer *a)
 		const struct hf_vip *vip = &a->vips[i];
 		uint32_t others = 0;
 
-		if (!vip->news)
+		if (!vip->has_changed)
 			continue;
 		for (uint32_t k = i + 1; k < a->count; k++) {
 			struct hf_vip *other = &a->vips[k];
 
-			if (!other->news || other->state != vip->state || other->why != vip->why ||
+			if (!other->has_changed || other->state != vip->state ||
+			    other->reason != vip->reason ||
 			    other->is_last_resort != vip->is_last_resort)
 				continue;
-			other->news = false;
+			other->has_changed = false;
 			others++;
 		}
-		a->vips[i].news = false;
-		if (vip->state != HF_VIP_HELD || vip->why == HF_WHY_DAMPED)
+		a->vips[i].has_changed = false;
+		if (vip->state != HF_VIP_HELD || vip->reason == HF_WHY_DAMPED)
 			log_vip(vip, others);
 	}
 }
@@ -122,11 +123,11 @@ void hf_bgp_settle(struct hf_bgp *b)
 		uv_stop(&b->loop);
 		return;
 	}
-	hf_announcer_excuse(&b->announcer, b->due, now);
+	hf_announcer_extend_deadlines(&b->announcer, b->due, now);
 	hf_driver_excuse(&b->driver, b->due, now);
 	hf_sent_update(&b->announcer, &b->driver.look, now);
 	hf_cover_update(&b->announcer, &b->speakers);
-	next = hf_announcer_turn(&b->announcer, now);
+	next = hf_announcer_tick(&b->announcer, now);
 	log_news(&b->announcer);
 	plan(b, now);
 	soon = hf_driver_turn(&b->driver, now);

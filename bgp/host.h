@@ -8,7 +8,7 @@
 
 #include "bgp/core/announce.h"
 #include "bgp/core/driver.h"
-#include "bgp/core/sets.h"
+#include "bgp/core/vip_sets.h"
 #include "bgp/links.h"
 #include "bgp/problems.h"
 #include "lib/config/config.h"
@@ -35,7 +35,7 @@ struct hf_bgp {
 	struct hf_session_links links;
 	struct hf_bird_connection *bird; /* NULL: none */
 	struct hf_server *server;
-	struct hf_vip_facts *draft; /* the VIPs of a lease that is not complete yet */
+	struct hf_lease_vip *draft; /* the VIPs of a lease that is not complete yet */
 	uint32_t draft_count;
 	char lbnode[64];	   /* the program and version that sent the last lease */
 	char why_not[128];	   /* why the node is not ready, as the last lease says */

@@ -12,15 +12,15 @@ static void fill_vips(const struct hf_announcer *a, FILE *out)
 		out, "holdfast_vip_announced", HF_METRIC_GAUGE,
 		"1: this node announces the VIP, or tries to, also while the VIP is being drained");
 	for (uint32_t i = 0; i < a->count; i++)
-		hf_metric_write_value(out, "holdfast_vip_announced", hf_vip_is_out(&a->vips[i]),
-				      "vip", hf_vips_format(&a->vips[i].facts.prefix, text),
-				      (char *)NULL);
+		hf_metric_write_value(out, "holdfast_vip_announced",
+				      hf_vip_is_advertised(&a->vips[i]), "vip",
+				      hf_vips_format(&a->vips[i].facts.prefix, text), (char *)NULL);
 	hf_metric_write_header(out, "holdfast_vip_drained", HF_METRIC_GAUGE,
 			       "1: an operator has drained the VIP or the node");
 	for (uint32_t i = 0; i < a->count; i++)
 		hf_metric_write_value(out, "holdfast_vip_drained",
-				      a->vips[i].why == HF_WHY_NODE_DRAINED ||
-					      a->vips[i].why == HF_WHY_VIP_DRAINED,
+				      a->vips[i].reason == HF_WHY_NODE_DRAINED ||
+					      a->vips[i].reason == HF_WHY_VIP_DRAINED,
 				      "vip", hf_vips_format(&a->vips[i].facts.prefix, text),
 				      (char *)NULL);
 	hf_metric_write_header(

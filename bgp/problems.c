@@ -249,7 +249,7 @@ void hf_problems_of_bird(struct hf_problems *p, const struct hf_config_bgp *conf
 
 static bool is_missed(const struct hf_vip *vip)
 {
-	return !hf_vip_is_out(vip) && vip->served && vip->why < HF_WHY_NODE_DRAINED;
+	return !hf_vip_is_advertised(vip) && vip->is_in_lease && vip->reason < HF_WHY_NODE_DRAINED;
 }
 
 /* One problem for each reason. */
@@ -259,8 +259,8 @@ static void add_missed_vips(struct hf_problems *p, const struct hf_announcer *a)
 	uint32_t count[HF_WHY_NODE_DRAINED] = { 0 };
 
 	for (uint32_t i = 0; i < a->count; i++)
-		if (is_missed(&a->vips[i]) && !count[a->vips[i].why]++)
-			first[a->vips[i].why] = &a->vips[i];
+		if (is_missed(&a->vips[i]) && !count[a->vips[i].reason]++)
+			first[a->vips[i].reason] = &a->vips[i];
 	for (int why = 0; why < HF_WHY_NODE_DRAINED; why++) {
 		const struct hf_vip *vip = first[why];
 		char text[HF_ADDRESS_TEXT], others[40] = " is";
@@ -274,8 +274,8 @@ static void add_missed_vips(struct hf_problems *p, const struct hf_announcer *a)
 				"%s%s withdrawn: %s (%s: %u usable, %u of them reachable, "
 				"%u needed)",
 				hf_vips_format(&vip->facts.prefix, text), others,
-				hf_vip_why_text(vip->why), vip->facts.service, vip->facts.usable,
-				vip->facts.reachable, vip->facts.needed);
+				hf_vip_reason_text(vip->reason), vip->facts.service,
+				vip->facts.usable, vip->facts.reachable, vip->facts.needed);
 	}
 }
 
@@ -286,10 +286,10 @@ void hf_problems_of_vips(struct hf_problems *p, const struct hf_announcer *a, co
 		hf_problems_add(p, HOLDFAST__PROBLEM__LEASE_MISSING,
 				"lbnode does not renew its lease, so the VIPs %s; check that it "
 				"runs, and that its configuration has a `bgp` section",
-				now.ms < a->lease_until.ms + HF_LAPSE_GRACE.ms
+				now.ms < a->lease_until.ms + HF_NO_LEASE_GRACE.ms
 					? "are announced as a last resort, for a minute"
 					: "are withdrawn");
-	else if (!a->leased)
+	else if (!a->has_lease)
 		hf_problems_add(p, HOLDFAST__PROBLEM__LEASE_MISSING,
 				"lbnode has not sent a lease yet");
 	else if (!a->ready)

@@ -29,7 +29,7 @@ void hf_announcer_set_rules(struct hf_announcer *a, const struct hf_config_bgp *
 		a->lease_until.ms = now.ms + rules->lease_time_ms;
 }
 
-int hf_vips_order(const void *first, const void *second)
+int hf_vips_compare(const void *first, const void *second)
 {
 	const struct hf_prefix *a = first, *b = second;
 	int order = (int)a->address.family - (int)b->address.family;
@@ -45,23 +45,23 @@ struct hf_vip *hf_announcer_find(const struct hf_announcer *a, const struct hf_p
 
 	if (!a->count)
 		return NULL;
-	return bsearch(&key, a->vips, a->count, sizeof(key), hf_vips_order);
+	return bsearch(&key, a->vips, a->count, sizeof(key), hf_vips_compare);
 }
 
-static bool is_to_keep(const struct hf_announcer *a, const struct hf_vip *vip)
+static bool should_retain(const struct hf_announcer *a, const struct hf_vip *vip)
 {
-	return vip->served || vip->drained || hf_vip_is_out(vip) ||
-	       (vip->decision.version && !a->leased);
+	return vip->is_in_lease || vip->drained || hf_vip_is_advertised(vip) ||
+	       (vip->decision.version && !a->has_lease);
 }
 
 /* Makes room for `more` VIPs, and drops those that are not needed any more. */
-static int make_room(struct hf_announcer *a, uint32_t more)
+static int compact_and_reserve(struct hf_announcer *a, uint32_t more)
 {
 	uint32_t kept = 0;
 	struct hf_vip *vips;
 
 	for (uint32_t i = 0; i < a->count; i++)
-		if (is_to_keep(a, &a->vips[i]))
+		if (should_retain(a, &a->vips[i]))
 			a->vips[kept++] = a->vips[i];
 	a->count = kept;
 	if (!more)
@@ -77,13 +77,13 @@ static int make_room(struct hf_announcer *a, uint32_t more)
 
 static int add_vip(struct hf_announcer *a, struct hf_vip vip)
 {
-	int err = make_room(a, 1);
+	int err = compact_and_reserve(a, 1);
 
 	if (err)
 		return err;
-	vip.empty.ms = vip.moved.ms = HF_NEVER;
+	vip.empty_since.ms = vip.moved_since.ms = HF_NEVER;
 	a->vips[a->count++] = vip;
-	qsort(a->vips, a->count, sizeof(*a->vips), hf_vips_order);
+	qsort(a->vips, a->count, sizeof(*a->vips), hf_vips_compare);
 	return 0;
 }
 
@@ -98,41 +98,41 @@ int hf_announcer_adopt(struct hf_announcer *a, const struct hf_prefix *prefix, b
 					   .until = HF_MS(now.ms + a->rules.drain_time_ms) });
 }
 
-int hf_announcer_lease(struct hf_announcer *a, bool ready, bool draining,
-		       const struct hf_vip_facts *facts, uint32_t count, struct hf_ms sent)
+int hf_announcer_renew_lease(struct hf_announcer *a, bool ready, bool draining,
+			     const struct hf_lease_vip *facts, uint32_t count, struct hf_ms sent)
 {
-	uint32_t before;
+	uint32_t old_count;
 	int err;
 
 	if (count > HF_VIPS_MAX)
 		return -ENOSPC;
-	err = make_room(a, count);
+	err = compact_and_reserve(a, count);
 	if (err)
 		return err;
 	for (uint32_t i = 0; i < a->count; i++)
-		a->vips[i].served = false;
-	before = a->count;
+		a->vips[i].is_in_lease = false;
+	old_count = a->count;
 	for (uint32_t i = 0; i < count; i++) {
-		struct hf_announcer known = { .vips = a->vips, .count = before };
+		struct hf_announcer known = { .vips = a->vips, .count = old_count };
 		struct hf_vip *vip = hf_announcer_find(&known, &facts[i].prefix);
 
 		if (!vip) {
 			vip = &a->vips[a->count++];
 			*vip = (struct hf_vip){ .since = sent,
-						.empty = HF_MS(HF_NEVER),
-						.moved = HF_MS(HF_NEVER) };
+						.empty_since = HF_MS(HF_NEVER),
+						.moved_since = HF_MS(HF_NEVER) };
 		}
 		vip->facts = facts[i];
-		vip->served = true;
-		if (facts[i].open)
-			vip->empty.ms = HF_NEVER;
-		else if (vip->empty.ms == HF_NEVER)
-			vip->empty = sent;
+		vip->is_in_lease = true;
+		if (facts[i].enabled)
+			vip->empty_since.ms = HF_NEVER;
+		else if (vip->empty_since.ms == HF_NEVER)
+			vip->empty_since = sent;
 	}
 	if (a->count)
-		qsort(a->vips, a->count, sizeof(*a->vips), hf_vips_order);
+		qsort(a->vips, a->count, sizeof(*a->vips), hf_vips_compare);
 	a->lease_until.ms = sent.ms + a->rules.lease_time_ms;
-	a->leased = true;
+	a->has_lease = true;
 	a->ready = ready;
 	a->draining = draining;
 	return 0;
@@ -180,7 +180,7 @@ bool hf_announcer_apply_decisions(struct hf_announcer *a)
 	bool has_changed = a->has_older_drains;
 
 	for (struct hf_vip *vip = a->vips; vip < a->vips + a->count; vip++) {
-		if (!vip->served || !is_new_decision(vip))
+		if (!vip->is_in_lease || !is_new_decision(vip))
 			continue;
 		vip->decision = vip->facts.decision;
 		if (!a->has_older_drains)
@@ -192,34 +192,34 @@ bool hf_announcer_apply_decisions(struct hf_announcer *a)
 }
 
 /* Returns why the VIP can't be served. Before the first lease every adopted one can. */
-static enum hf_vip_why fault_of(const struct hf_announcer *a, const struct hf_vip *vip,
-				struct hf_ms now)
+static enum hf_vip_reason find_fault(const struct hf_announcer *a, const struct hf_vip *vip,
+				     struct hf_ms now)
 {
-	const struct hf_vip_facts *f = &vip->facts;
+	const struct hf_lease_vip *f = &vip->facts;
 
-	if (now.ms >= a->lease_until.ms + HF_LAPSE_GRACE.ms)
+	if (now.ms >= a->lease_until.ms + HF_NO_LEASE_GRACE.ms)
 		return HF_WHY_NO_LEASE;
-	if (!a->leased)
-		return hf_vip_is_out(vip) ? HF_WHY_NOT_AT_ALL : HF_WHY_NO_LEASE;
+	if (!a->has_lease)
+		return hf_vip_is_advertised(vip) ? HF_WHY_NOT_AT_ALL : HF_WHY_NO_LEASE;
 	if (!a->ready)
 		return HF_WHY_NOT_READY;
-	if (!vip->served)
+	if (!vip->is_in_lease)
 		return HF_WHY_NO_SERVICE;
-	if (!f->open)
-		return hf_vip_is_out(vip) && now.ms < vip->empty.ms + HF_EMPTY_GRACE.ms
+	if (!f->enabled)
+		return hf_vip_is_advertised(vip) && now.ms < vip->empty_since.ms + HF_EMPTY_GRACE.ms
 			       ? HF_WHY_NOT_AT_ALL
 			       : HF_WHY_NO_BACKENDS;
 	/* Checks that fail everywhere are more likely to be wrong than all backends are to be dead,
 	 * and the data plane spreads flows over all of them then. */
 	if (!f->usable && a->rules.on_all_down != HF_CONFIG_ON_ALL_DOWN_WITHDRAW)
-		return f->ways ? HF_WHY_NOT_AT_ALL : HF_WHY_UNREACHABLE;
+		return f->routable ? HF_WHY_NOT_AT_ALL : HF_WHY_UNREACHABLE;
 	if (f->usable < f->needed)
 		return HF_WHY_FEW_BACKENDS;
 	return f->reachable < f->needed ? HF_WHY_UNREACHABLE : HF_WHY_NOT_AT_ALL;
 }
 
-static enum hf_vip_why drain_of(const struct hf_announcer *a, const struct hf_vip *vip,
-				struct hf_ms now)
+static enum hf_vip_reason find_drain_reason(const struct hf_announcer *a, const struct hf_vip *vip,
+					    struct hf_ms now)
 {
 	if (a->drained || a->draining)
 		return HF_WHY_NODE_DRAINED;
@@ -228,86 +228,87 @@ static enum hf_vip_why drain_of(const struct hf_announcer *a, const struct hf_vi
 	if (now.ms >= a->lease_until.ms)
 		return HF_WHY_NO_LEASE;
 	if (vip->facts.elsewhere &&
-	    (!hf_vip_is_out(vip) || now.ms >= vip->moved.ms + HF_MOVE_GRACE.ms))
+	    (!hf_vip_is_advertised(vip) || now.ms >= vip->moved_since.ms + HF_MOVE_GRACE.ms))
 		return HF_WHY_ELSEWHERE;
 	if (vip->facts.is_cut_off)
 		return HF_WHY_CUT_OFF;
-	return a->has_open_link && !vip->is_alone ? HF_WHY_OPEN_LINK : HF_WHY_NOT_AT_ALL;
+	return a->has_unattached_link && !vip->may_be_uncovered ? HF_WHY_OPEN_LINK
+								: HF_WHY_NOT_AT_ALL;
 }
 
 /* An operator who drains VIPs, or forces the node's drain, wants them gone in any case. */
 static bool is_last_resort(const struct hf_announcer *a, const struct hf_vip *vip,
-			   enum hf_vip_why drain)
+			   enum hf_vip_reason drain)
 {
 	if (drain == HF_WHY_CUT_OFF)
-		return vip->is_alone;
-	return drain == HF_WHY_NODE_DRAINED && vip->is_needed && !a->is_forced && !a->drained &&
+		return vip->may_be_uncovered;
+	return drain == HF_WHY_NODE_DRAINED && vip->is_uncovered && !a->is_forced && !a->drained &&
 	       !vip->drained;
 }
 
-static uint32_t penalty_now(const struct hf_vip *vip, struct hf_ms now)
+static uint32_t decayed_penalty(const struct hf_vip *vip, struct hf_ms now)
 {
 	return (uint32_t)(vip->penalty *
 			  exp2(-(double)(now.ms - vip->penalty_at.ms) / HF_DAMP_HALF_LIFE.ms));
 }
 
-static void punish(struct hf_vip *vip, struct hf_ms now)
+static void add_penalty(struct hf_vip *vip, struct hf_ms now)
 {
-	vip->penalty = penalty_now(vip, now) + HF_DAMP_PENALTY;
+	vip->penalty = decayed_penalty(vip, now) + HF_DAMP_PENALTY;
 	vip->penalty_at = now;
 }
 
 /* Returns until when a VIP is held although it can be served. */
 static struct hf_ms hold_until(const struct hf_announcer *a, struct hf_vip *vip, struct hf_ms now)
 {
-	uint32_t penalty = penalty_now(vip, now);
+	uint32_t penalty = decayed_penalty(vip, now);
 	int64_t until = vip->fault ? now.ms + a->rules.hold_down_ms : now.ms;
 
-	vip->why = HF_WHY_HOLD_DOWN;
+	vip->reason = HF_WHY_HOLD_DOWN;
 	vip->damped = penalty > HF_DAMP_SUPPRESS || (vip->damped && penalty > HF_DAMP_REUSE);
 	if (vip->damped) {
 		int64_t reuse = now.ms + (int64_t)(HF_DAMP_HALF_LIFE.ms *
 						   log2((double)penalty / HF_DAMP_REUSE));
 
-		vip->why = HF_WHY_DAMPED;
+		vip->reason = HF_WHY_DAMPED;
 		until = reuse > until ? reuse : until;
 	}
 	return HF_MS(until);
 }
 
-static void enter(struct hf_vip *vip, enum hf_vip_state state, struct hf_ms now)
+static void set_state(struct hf_vip *vip, enum hf_vip_state state, struct hf_ms now)
 {
 	vip->state = state;
 	vip->since = now;
-	vip->news = true;
+	vip->has_changed = true;
 	vip->is_early = vip->is_last_resort = false;
 }
 
 /* All nodes have such a fault together, so no other one can take over. */
-static bool is_fault_of_pool(enum hf_vip_why why)
+static bool is_fault_of_pool(enum hf_vip_reason reason)
 {
-	return why == HF_WHY_FEW_BACKENDS || why == HF_WHY_NO_BACKENDS;
+	return reason == HF_WHY_FEW_BACKENDS || reason == HF_WHY_NO_BACKENDS;
 }
 
-static void withdraw(struct hf_vip *vip, enum hf_vip_why fault, struct hf_ms now)
+static void withdraw(struct hf_vip *vip, enum hf_vip_reason fault, struct hf_ms now)
 {
 	if (fault == HF_WHY_UNREACHABLE && !vip->damped)
-		punish(vip, now);
+		add_penalty(vip, now);
 	vip->fault = is_fault_of_pool(fault) ? HF_WHY_NOT_AT_ALL : fault;
-	enter(vip, HF_VIP_WITHDRAWN, now);
+	set_state(vip, HF_VIP_WITHDRAWN, now);
 }
 
-static void begin_drain(const struct hf_announcer *a, struct hf_vip *vip, struct hf_ms now)
+static void start_drain(const struct hf_announcer *a, struct hf_vip *vip, struct hf_ms now)
 {
-	enter(vip, HF_VIP_DRAINING, now);
+	set_state(vip, HF_VIP_DRAINING, now);
 	vip->until.ms = now.ms + a->rules.drain_time_ms;
 }
 
 static void step_held(struct hf_vip *vip, struct hf_ms now)
 {
-	if (now.ms < vip->until.ms && !vip->is_alone)
+	if (now.ms < vip->until.ms && !vip->may_be_uncovered)
 		return;
-	enter(vip, HF_VIP_ANNOUNCED, now);
+	set_state(vip, HF_VIP_ANNOUNCED, now);
 	vip->is_early = now.ms < vip->until.ms;
 	vip->damped &= vip->is_early;
 }
@@ -321,39 +322,40 @@ static void step_early(struct hf_vip *vip, struct hf_ms now)
 			vip->penalty = 0;
 		vip->damped = false;
 		vip->is_early = age < 2 * HF_EARLY_GRACE.ms && now.ms < vip->until.ms;
-	} else if (vip->damped && !vip->is_alone) {
-		enter(vip, HF_VIP_HELD, now);
-		vip->why = HF_WHY_DAMPED;
+	} else if (vip->damped && !vip->may_be_uncovered) {
+		set_state(vip, HF_VIP_HELD, now);
+		vip->reason = HF_WHY_DAMPED;
 	}
 }
 
-static void step_draining(const struct hf_announcer *a, struct hf_vip *vip, enum hf_vip_why drain,
-			  struct hf_ms now)
+static void step_draining(const struct hf_announcer *a, struct hf_vip *vip,
+			  enum hf_vip_reason drain, struct hf_ms now)
 {
 	if (vip->is_last_resort != is_last_resort(a, vip, drain)) {
 		vip->is_last_resort = !vip->is_last_resort;
 		vip->until.ms = now.ms + a->rules.drain_time_ms;
-		vip->news = true;
+		vip->has_changed = true;
 	}
 	/* An adopted VIP stays marked until the first lease has come. */
-	if (!drain && a->leased)
-		enter(vip, HF_VIP_ANNOUNCED, now);
+	if (!drain && a->has_lease)
+		set_state(vip, HF_VIP_ANNOUNCED, now);
 	else if (drain && drain != HF_WHY_NO_LEASE && !vip->is_last_resort &&
 		 now.ms >= vip->until.ms)
 		withdraw(vip, HF_WHY_NOT_AT_ALL, now);
 }
 
 /* Takes one step of the state machine that announce.h draws. Returns whether another may follow. */
-static bool step(const struct hf_announcer *a, struct hf_vip *vip, struct hf_ms now)
+static bool step_state(const struct hf_announcer *a, struct hf_vip *vip, struct hf_ms now)
 {
-	const enum hf_vip_why fault = fault_of(a, vip, now), drain = drain_of(a, vip, now);
+	const enum hf_vip_reason fault = find_fault(a, vip, now),
+				 drain = find_drain_reason(a, vip, now);
 	const enum hf_vip_state state = vip->state;
 
 	if (state != HF_VIP_HELD || fault || drain)
-		vip->why = fault ? fault : drain;
+		vip->reason = fault ? fault : drain;
 	if (state == HF_VIP_HELD && (fault || drain)) {
-		enter(vip, HF_VIP_WITHDRAWN, now);
-		vip->news = false; /* it was not announced */
+		set_state(vip, HF_VIP_WITHDRAWN, now);
+		vip->has_changed = false; /* it was not announced */
 	} else if (state == HF_VIP_HELD) {
 		step_held(vip, now);
 	} else if (fault) {
@@ -363,9 +365,9 @@ static bool step(const struct hf_announcer *a, struct hf_vip *vip, struct hf_ms 
 		step_draining(a, vip, drain, now);
 	} else if (drain) {
 		if (state == HF_VIP_ANNOUNCED || is_last_resort(a, vip, drain))
-			begin_drain(a, vip, now);
+			start_drain(a, vip, now);
 	} else if (state == HF_VIP_WITHDRAWN) {
-		enter(vip, HF_VIP_HELD, now);
+		set_state(vip, HF_VIP_HELD, now);
 		vip->until = hold_until(a, vip, now);
 	} else if (vip->is_early) {
 		step_early(vip, now);
@@ -374,26 +376,28 @@ static bool step(const struct hf_announcer *a, struct hf_vip *vip, struct hf_ms 
 }
 
 /* Whether the VIP changes its state at `until`. */
-static bool waits(const struct hf_vip *vip)
+static bool has_deadline(const struct hf_vip *vip)
 {
-	return vip->state == HF_VIP_HELD || (vip->state == HF_VIP_DRAINING &&
-					     vip->why != HF_WHY_NO_LEASE && !vip->is_last_resort);
+	return vip->state == HF_VIP_HELD ||
+	       (vip->state == HF_VIP_DRAINING && vip->reason != HF_WHY_NO_LEASE &&
+		!vip->is_last_resort);
 }
 
 /* Extends a grace period by moving its beginning, `since`, unless it had already ended. */
-static void excuse(struct hf_ms *since, struct hf_ms grace, struct hf_ms due, struct hf_ms now)
+static void extend_grace(struct hf_ms *since, struct hf_ms grace, struct hf_ms due,
+			 struct hf_ms now)
 {
 	if (since->ms != HF_NEVER)
 		since->ms = hf_deadline_extend_if_late(HF_MS(since->ms + grace.ms), due, now).ms -
 			    grace.ms;
 }
 
-void hf_announcer_excuse(struct hf_announcer *a, struct hf_ms due, struct hf_ms now)
+void hf_announcer_extend_deadlines(struct hf_announcer *a, struct hf_ms due, struct hf_ms now)
 {
 	a->lease_until = hf_deadline_extend_if_late(a->lease_until, due, now);
 	for (uint32_t i = 0; i < a->count; i++) {
-		excuse(&a->vips[i].empty, HF_EMPTY_GRACE, due, now);
-		excuse(&a->vips[i].moved, HF_MOVE_GRACE, due, now);
+		extend_grace(&a->vips[i].empty_since, HF_EMPTY_GRACE, due, now);
+		extend_grace(&a->vips[i].moved_since, HF_MOVE_GRACE, due, now);
 	}
 }
 
@@ -403,33 +407,33 @@ static void set_earlier(struct hf_ms *next, int64_t ms, struct hf_ms now)
 		next->ms = ms;
 }
 
-struct hf_ms hf_announcer_turn(struct hf_announcer *a, struct hf_ms now)
+struct hf_ms hf_announcer_tick(struct hf_announcer *a, struct hf_ms now)
 {
 	struct hf_ms next = HF_MS(HF_NEVER);
 
 	set_earlier(&next, a->lease_until.ms, now);
-	set_earlier(&next, a->lease_until.ms + HF_LAPSE_GRACE.ms, now);
+	set_earlier(&next, a->lease_until.ms + HF_NO_LEASE_GRACE.ms, now);
 	for (uint32_t i = 0; i < a->count; i++) {
 		struct hf_vip *vip = &a->vips[i];
 
 		if (!vip->facts.elsewhere)
-			vip->moved.ms = HF_NEVER;
-		else if (vip->moved.ms == HF_NEVER)
-			vip->moved = now;
-		while (step(a, vip, now))
+			vip->moved_since.ms = HF_NEVER;
+		else if (vip->moved_since.ms == HF_NEVER)
+			vip->moved_since = now;
+		while (step_state(a, vip, now))
 			;
-		if (waits(vip))
+		if (has_deadline(vip))
 			set_earlier(&next, vip->until.ms, now);
-		if (vip->facts.elsewhere && hf_vip_is_out(vip))
-			set_earlier(&next, vip->moved.ms + HF_MOVE_GRACE.ms, now);
-		if (vip->empty.ms != HF_NEVER && hf_vip_is_out(vip))
-			set_earlier(&next, vip->empty.ms + HF_EMPTY_GRACE.ms, now);
+		if (vip->facts.elsewhere && hf_vip_is_advertised(vip))
+			set_earlier(&next, vip->moved_since.ms + HF_MOVE_GRACE.ms, now);
+		if (vip->empty_since.ms != HF_NEVER && hf_vip_is_advertised(vip))
+			set_earlier(&next, vip->empty_since.ms + HF_EMPTY_GRACE.ms, now);
 	}
 	return next;
 }
 
-enum hf_vip_state hf_announcer_aggregate(const struct hf_announcer *a,
-					 const struct hf_prefix *aggregate)
+enum hf_vip_state hf_announcer_aggregate_state(const struct hf_announcer *a,
+					       const struct hf_prefix *aggregate)
 {
 	bool has_any = false, has_all = true;
 
@@ -439,16 +443,16 @@ enum hf_vip_state hf_announcer_aggregate(const struct hf_announcer *a,
 		if (vip->facts.prefix.length <= aggregate->length ||
 		    !hf_prefix_contains(aggregate, &vip->facts.prefix.address))
 			continue;
-		has_any |= hf_vip_is_out(vip);
-		has_all &= vip->state == HF_VIP_ANNOUNCED || is_fault_of_pool(vip->why) ||
-			   vip->why == HF_WHY_NO_SERVICE || vip->why == HF_WHY_ELSEWHERE;
+		has_any |= hf_vip_is_advertised(vip);
+		has_all &= vip->state == HF_VIP_ANNOUNCED || is_fault_of_pool(vip->reason) ||
+			   vip->reason == HF_WHY_NO_SERVICE || vip->reason == HF_WHY_ELSEWHERE;
 	}
 	if (!has_any)
 		return HF_VIP_WITHDRAWN;
 	return has_all ? HF_VIP_ANNOUNCED : HF_VIP_DRAINING;
 }
 
-const char *hf_vip_why_text(enum hf_vip_why why)
+const char *hf_vip_reason_text(enum hf_vip_reason reason)
 {
 	static const char *const texts[] = {
 		[HF_WHY_NOT_AT_ALL] = "",
@@ -467,5 +471,5 @@ const char *hf_vip_why_text(enum hf_vip_why why)
 		[HF_WHY_DAMPED] = "damped: it has come and gone too often",
 	};
 
-	return texts[why];
+	return texts[reason];
 }

@@ -22,16 +22,16 @@
  * be late, and its data plane keeps forwarding. On overloaded machines all leases may expire at
  * once, and withdrawing all VIPs would do more harm than a late node.
  *
- * A VIP that other nodes are to announce (sets.h) counts as drained here. This is not a fault. It
- * takes effect after HF_MOVE_GRACE, when the others certainly announce the VIP.
+ * A VIP that other nodes are to announce (vip_sets.h) counts as drained here. This is not a fault.
+ * It takes effect after HF_MOVE_GRACE, when the others certainly announce the VIP.
  *
- * HELD lasts `hold_down` after a fault of this node, and ends at once at the first start and
- * after a drain. If the node has lost its way to the backends repeatedly, the VIP is held longer:
- * route flap damping (RFC 2439, section 4.2) with the figures below.
+ * HELD lasts `hold_down` after a fault of this node, and ends at once at the first start and after
+ * a drain. If the node has lost its way to the backends repeatedly, the VIP is held longer: route
+ * flap damping (RFC 2439, section 4.2) with the figures below.
  *
  * An operator drains a VIP on this node, or on all. The latter is the cluster's **decision**, which
- * each lease repeats. It is acted on once, so that a later command for this node alone stays
- * in force.
+ * each lease repeats. It is acted on once, so that a later command for this node alone stays in
+ * force.
  *
  * These precautions help only while another node takes over (cover.h). If none does, a held VIP is
  * announced early, and that of a drained node is DRAINING, as a last resort.
@@ -63,7 +63,7 @@
 #define HF_EARLY_GRACE HF_MS(5000)
 
 /* For this long, a VIP without a lease is still announced, as a last resort. */
-#define HF_LAPSE_GRACE HF_MS(60000)
+#define HF_NO_LEASE_GRACE HF_MS(60000)
 
 /* For this long, a VIP whose pool has no backend is still announced. After a reload with another
  * source of members, the pool may not have found them yet, and draining flows must not break. */
@@ -75,7 +75,7 @@
 #define HF_MOVE_GRACE HF_MS(10000)
 
 /* Why a VIP is not announced, or is announced as draining. */
-enum hf_vip_why {
+enum hf_vip_reason {
 	HF_WHY_NOT_AT_ALL,   /* it is announced */
 	HF_WHY_NO_LEASE,     /* lbnode has been silent for too long */
 	HF_WHY_NOT_READY,    /* lbnode says that the node is not ready */
@@ -100,42 +100,42 @@ struct hf_vip_decision {
 
 /* What lbnode reports about a VIP. The numbers are those of its service that lacks the most
  * backends. */
-struct hf_vip_facts {
+struct hf_lease_vip {
 	struct hf_prefix prefix; /* a single address, or several at once */
 	uint32_t usable;    /* backends that are up, by the cluster's verdicts, and may serve */
 	uint32_t reachable; /* those of `usable` that this node can forward to */
 	uint32_t needed;
-	uint32_t open;	 /* backends that are not disabled, whether up or down */
-	uint32_t ways;	 /* those of `open` that this node has a next hop for */
-	uint32_t nodes;	 /* how many are to announce it; 0: all */
-	bool leaving;	 /* it has no service any more, but still has flows */
-	bool elsewhere;	 /* this node is not one of them */
-	bool is_cut_off; /* no uplink to its backends passes its probes */
+	uint32_t enabled;  /* backends that are not disabled, whether up or down */
+	uint32_t routable; /* those of `open` that this node has a next hop for */
+	uint32_t nodes;	   /* how many are to announce it; 0: all */
+	bool is_removed;   /* it has no service any more, but still has flows */
+	bool elsewhere;	   /* this node is not one of them */
+	bool is_cut_off;   /* no uplink to its backends passes its probes */
 	struct hf_vip_decision decision;
 	char service[24];
 };
 
 struct hf_vip {
-	struct hf_vip_facts facts;
+	struct hf_lease_vip facts;
 	enum hf_vip_state state;
-	enum hf_vip_why why;
-	struct hf_ms since; /* of the state */
-	struct hf_ms until; /* HELD, DRAINING */
-	struct hf_ms empty; /* since when it has had no backend; HF_NEVER: it has some */
-	struct hf_ms moved; /* since when `elsewhere` has been set; HF_NEVER: it is not */
-	bool served;	    /* the lease names it */
-	bool drained;	    /* an operator has drained this VIP */
+	enum hf_vip_reason reason;
+	struct hf_ms since;	  /* of the state */
+	struct hf_ms until;	  /* HELD, DRAINING */
+	struct hf_ms empty_since; /* since when it has had no backend; HF_NEVER: it has some */
+	struct hf_ms moved_since; /* since when `elsewhere` has been set; HF_NEVER: it is not */
+	bool is_in_lease;	  /* the lease names it */
+	bool drained;		  /* an operator has drained this VIP */
 	struct hf_vip_decision decision; /* the last one that was acted on */
-	bool news;			 /* its state has changed since this was cleared */
+	bool has_changed;		 /* its state has changed since this was cleared */
 	bool damped;			 /* it is held until its penalty is low enough */
-	bool is_unheard;   /* no router takes routes of its family from this node (sent.h) */
-	bool is_filtered;  /* routers were not sent it when it was last announced (sent.h) */
-	bool was_accepted; /* a router has kept its session with this VIP (sent.h) */
-	bool is_alone;	   /* no other node is known to announce it (cover.h) */
-	bool is_needed;	   /* it is known that no other node does (cover.h) */
-	bool is_early;	   /* ANNOUNCED: before the end of HELD, less than 2 * HF_EARLY_GRACE ago */
-	bool is_last_resort;   /* DRAINING: it stays so, because no other node takes over */
-	enum hf_vip_why fault; /* why it was withdrawn: after a fault it returns later */
+	bool has_no_router;    /* no router takes routes of its family from this node (sent.h) */
+	bool is_filtered;      /* routers were not sent it when it was last announced (sent.h) */
+	bool was_accepted;     /* a router has kept its session with this VIP (sent.h) */
+	bool may_be_uncovered; /* no other node is known to announce it (cover.h) */
+	bool is_uncovered;     /* it is known that no other node does (cover.h) */
+	bool is_early; /* ANNOUNCED: before the end of HELD, less than 2 * HF_EARLY_GRACE ago */
+	bool is_last_resort;	  /* DRAINING: it stays so, because no other node takes over */
+	enum hf_vip_reason fault; /* why it was withdrawn: after a fault it returns later */
 	uint32_t penalty;
 	struct hf_ms penalty_at;
 };
@@ -145,7 +145,7 @@ struct hf_announcer {
 	struct hf_vip *vips;	    /* in the order of their prefixes */
 	uint32_t count;
 	struct hf_ms lease_until;
-	bool leased;	     /* a lease was taken since the start */
+	bool has_lease;	     /* a lease was taken since the start */
 	bool ready;	     /* the last lease says so */
 	bool draining;	     /* the last lease says that lbnode is */
 	bool drained;	     /* an operator has drained all VIPs of this node */
@@ -155,7 +155,7 @@ struct hf_announcer {
 	/* The stored drains are those of a release that ignores decisions, and may be newer. */
 	bool has_older_drains;
 	bool is_forced; /* `draining` withdraws VIPs even if no other node takes over */
-	bool has_open_link;
+	bool has_unattached_link;
 };
 
 /* Until the first lease comes, for lease_time at most, adopted VIPs stay as they are. */
@@ -173,8 +173,8 @@ int hf_announcer_adopt(struct hf_announcer *announcer, const struct hf_prefix *v
 
 /* Takes a lease, which is valid for lease_time from when it was sent. Returns 0, or -ENOMEM or
  * -ENOSPC: then the former one stays valid. */
-int hf_announcer_lease(struct hf_announcer *announcer, bool ready, bool draining,
-		       const struct hf_vip_facts *vips, uint32_t count, struct hf_ms sent);
+int hf_announcer_renew_lease(struct hf_announcer *announcer, bool ready, bool draining,
+			     const struct hf_lease_vip *vips, uint32_t count, struct hf_ms sent);
 
 /* Drains a VIP, or ends its drain, for an operator; NULL: all VIPs of the node. Returns 0, -ENOMEM
  * or -ENOSPC. */
@@ -189,24 +189,25 @@ int hf_announcer_set_decision(struct hf_announcer *announcer, const struct hf_pr
 bool hf_announcer_apply_decisions(struct hf_announcer *announcer);
 
 /* Lets every VIP change its state where that is due. Returns when to call it again. */
-struct hf_ms hf_announcer_turn(struct hf_announcer *announcer, struct hf_ms now);
+struct hf_ms hf_announcer_tick(struct hf_announcer *announcer, struct hf_ms now);
 
 /* To be called before a turn at `now` that was due at `due`. If the turn is late, leases may have
  * arrived, but not been read yet, so deadlines are extended (lib/base/lateness.h). */
-void hf_announcer_excuse(struct hf_announcer *announcer, struct hf_ms due, struct hf_ms now);
+void hf_announcer_extend_deadlines(struct hf_announcer *announcer, struct hf_ms due,
+				   struct hf_ms now);
 
 /* Returns NULL if the VIP is not known. */
 struct hf_vip *hf_announcer_find(const struct hf_announcer *announcer, const struct hf_prefix *vip);
 
 /* Compares two structs that begin with a prefix. Those within a prefix directly follow it. */
-int hf_vips_order(const void *first, const void *second);
+int hf_vips_compare(const void *first, const void *second);
 
 /* Returns the state of an aggregate. It is WITHDRAWN if all VIPs in it are. It is DRAINING, so that
  * routers prefer other nodes, if this node drains or lacks one that they may have. */
-enum hf_vip_state hf_announcer_aggregate(const struct hf_announcer *announcer,
-					 const struct hf_prefix *aggregate);
+enum hf_vip_state hf_announcer_aggregate_state(const struct hf_announcer *announcer,
+					       const struct hf_prefix *aggregate);
 
-static inline bool hf_vip_is_out(const struct hf_vip *vip)
+static inline bool hf_vip_is_advertised(const struct hf_vip *vip)
 {
 	return vip->state == HF_VIP_ANNOUNCED || vip->state == HF_VIP_DRAINING;
 }
@@ -214,10 +215,10 @@ static inline bool hf_vip_is_out(const struct hf_vip *vip)
 /* Its last service has ended, and the next lease removes it. Nobody misses its route. */
 static inline bool hf_vip_is_gone(const struct hf_vip *vip)
 {
-	return vip->why == HF_WHY_NO_SERVICE && !vip->drained;
+	return vip->reason == HF_WHY_NO_SERVICE && !vip->drained;
 }
 
 /* Returns the reason in words, or "" for HF_WHY_NOT_AT_ALL. */
-const char *hf_vip_why_text(enum hf_vip_why why);
+const char *hf_vip_reason_text(enum hf_vip_reason reason);
 
 #endif

@@ -8,30 +8,30 @@ static uint64_t bit_of(const struct hf_vip *vip)
 
 /* With vip_nodes, a filtered VIP would move away for good: only its announcement shows that the
  * filter was mended. */
-static bool is_unable(const struct hf_announcer *a, const struct hf_vip *vip)
+static bool cannot_serve(const struct hf_announcer *a, const struct hf_vip *vip)
 {
-	return vip->drained || vip->why == HF_WHY_UNREACHABLE || vip->is_unheard ||
-	       (vip->is_filtered && !vip->facts.nodes) || a->has_open_link;
+	return vip->drained || vip->reason == HF_WHY_UNREACHABLE || vip->has_no_router ||
+	       (vip->is_filtered && !vip->facts.nodes) || a->has_unattached_link;
 }
 
 static bool is_lacking(const struct hf_announcer *a, const struct hf_vip *vip)
 {
-	return is_unable(a, vip) || vip->facts.is_cut_off || vip->state == HF_VIP_HELD ||
+	return cannot_serve(a, vip) || vip->facts.is_cut_off || vip->state == HF_VIP_HELD ||
 	       vip->is_early;
 }
 
 static uint64_t collect_bits(const struct hf_announcer *a,
-			     bool (*counts)(const struct hf_announcer *, const struct hf_vip *))
+			     bool (*matches)(const struct hf_announcer *, const struct hf_vip *))
 {
 	uint64_t bits = 0;
 
 	for (uint32_t i = 0; i < a->count; i++)
-		if (a->vips[i].served && counts(a, &a->vips[i]))
+		if (a->vips[i].is_in_lease && matches(a, &a->vips[i]))
 			bits |= bit_of(&a->vips[i]);
 	return bits;
 }
 
-uint64_t hf_cover_lacks(const struct hf_announcer *a)
+uint64_t hf_cover_lacking_vips(const struct hf_announcer *a)
 {
 	return collect_bits(a, is_lacking);
 }
@@ -40,7 +40,7 @@ void hf_cover_update(struct hf_announcer *a, const struct hf_speakers *speakers)
 {
 	const struct hf_speaker *self = hf_speakers_self(speakers);
 	/* A VIP that all nodes lack must not hold up the drain of those that share its bit. */
-	const uint64_t ambiguous = collect_bits(a, is_unable);
+	const uint64_t ambiguous = collect_bits(a, cannot_serve);
 	uint64_t certain = 0, possible = 0;
 
 	for (uint32_t i = 0; i < speakers->count; i++) {
@@ -56,8 +56,8 @@ void hf_cover_update(struct hf_announcer *a, const struct hf_speakers *speakers)
 	for (uint32_t i = 0; i < a->count; i++) {
 		struct hf_vip *vip = &a->vips[i];
 
-		vip->is_alone = !(certain & bit_of(vip));
+		vip->may_be_uncovered = !(certain & bit_of(vip));
 		if (speakers->self)
-			vip->is_needed = !(possible & bit_of(vip)) && !vip->is_unheard;
+			vip->is_uncovered = !(possible & bit_of(vip)) && !vip->has_no_router;
 	}
 }

@@ -20,6 +20,6 @@ void hf_cover_update(struct hf_announcer *announcer, const struct hf_speakers *s
 
 /* Returns the bits of the VIPs for which others must not count on this node. A lack of backends is
  * left out, because all nodes have that. */
-uint64_t hf_cover_lacks(const struct hf_announcer *announcer);
+uint64_t hf_cover_lacking_vips(const struct hf_announcer *announcer);
 
 #endif

@@ -29,10 +29,10 @@ int hf_exports_expect(struct hf_exports *e, const char *include)
 		return -ENOMEM;
 	for (uint32_t i = 0; hf_include_next(&include, &vip, &draining); i++)
 		e->vips[i].vip = vip;
-	qsort(e->vips, routes, sizeof(*e->vips), hf_vips_order);
+	qsort(e->vips, routes, sizeof(*e->vips), hf_vips_compare);
 	/* Merges the routes of each VIP into one entry with their number. */
 	for (uint32_t i = 0; i < routes; i++) {
-		if (!e->count || hf_vips_order(&e->vips[i], &e->vips[e->count - 1]) != 0)
+		if (!e->count || hf_vips_compare(&e->vips[i], &e->vips[e->count - 1]) != 0)
 			e->vips[e->count++].vip = e->vips[i].vip;
 		e->vips[e->count - 1].expected++;
 	}
@@ -53,7 +53,7 @@ void hf_exports_begin(struct hf_exports *e)
 
 static struct hf_export *find_export(const struct hf_exports *e, const struct hf_prefix *vip)
 {
-	return e->count ? bsearch(vip, e->vips, e->count, sizeof(*e->vips), hf_vips_order) : NULL;
+	return e->count ? bsearch(vip, e->vips, e->count, sizeof(*e->vips), hf_vips_compare) : NULL;
 }
 
 /* Marks the VIPs in the current prefix, and returns whether there are any. */
@@ -64,7 +64,7 @@ static bool mark_contained(struct hf_exports *e, bool is_ours)
 	while (first < end) {
 		const uint32_t middle = (first + end) / 2;
 
-		if (hf_vips_order(&e->vips[middle], &e->prefix) < 0)
+		if (hf_vips_compare(&e->vips[middle], &e->prefix) < 0)
 			first = middle + 1;
 		else
 			end = middle;
@@ -186,7 +186,7 @@ bool hf_may_carry(const struct hf_announcer *a, const struct hf_exports *in_forc
 
 	for (uint32_t i = 0; i < in_force->count; i++) {
 		const struct hf_vip *vip = hf_announcer_find(a, &in_force->vips[i].vip);
-		bool out = vip && hf_vip_is_out(vip);
+		bool out = vip && hf_vip_is_advertised(vip);
 
 		all &= out;
 		any |= out;

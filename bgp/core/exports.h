@@ -20,7 +20,7 @@ struct hf_export {
 };
 
 struct hf_exports {
-	struct hf_export *vips; /* in the order of hf_vips_order() */
+	struct hf_export *vips; /* in the order of hf_vips_compare() */
 	uint32_t count;
 	struct hf_export *at;	 /* the VIP that the next lines are about; NULL: none of ours */
 	uint32_t surplus;	 /* routes of our protocols that are not expected */

@@ -118,7 +118,7 @@ static uint32_t write_family(FILE *out, const struct hf_config *c, const struct 
 	for (uint32_t i = 0; i < a->count && !a->is_disabled[family == 6]; i++) {
 		const struct hf_vip *vip = &a->vips[i];
 
-		if (vip->facts.prefix.address.family != family || !hf_vip_is_out(vip))
+		if (vip->facts.prefix.address.family != family || !hf_vip_is_advertised(vip))
 			continue;
 		write_routes(out, c, &(struct route){ ROUTE, &vip->facts.prefix, vip->state });
 		count++;
@@ -135,7 +135,7 @@ static void write_aggregates(FILE *out, const struct hf_config *c, const struct 
 		struct route route = { AGGREGATE, &c->bgp.aggregates[i], HF_VIP_WITHDRAWN };
 
 		if (route.prefix->address.family == family)
-			route.state = hf_announcer_aggregate(a, route.prefix);
+			route.state = hf_announcer_aggregate_state(a, route.prefix);
 		if (route.state != HF_VIP_WITHDRAWN)
 			write_routes(out, c, &route);
 	}

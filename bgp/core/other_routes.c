@@ -46,9 +46,9 @@ void hf_other_routes_sort(struct hf_other_routes *routes)
 
 	if (!routes->count)
 		return;
-	qsort(list, routes->count, sizeof(*list), hf_vips_order);
+	qsort(list, routes->count, sizeof(*list), hf_vips_compare);
 	for (uint32_t i = 1; i < routes->count; i++)
-		if (hf_vips_order(&list[i], &list[kept - 1]) != 0)
+		if (hf_vips_compare(&list[i], &list[kept - 1]) != 0)
 			list[kept++] = list[i];
 	routes->count = kept;
 }
@@ -62,7 +62,7 @@ const struct hf_other_route *hf_other_routes_find(const struct hf_other_routes *
 		const struct hf_prefix prefix = hf_prefix_of(&vip->address, length);
 
 		route = bsearch(&prefix, routes->list, routes->count, sizeof(*route),
-				hf_vips_order);
+				hf_vips_compare);
 	}
 	return route;
 }

@@ -32,10 +32,10 @@ void hf_sent_update(struct hf_announcer *a, const struct hf_look *look, struct h
 		struct hf_vip *vip = &a->vips[i];
 		const enum hf_family_index family = hf_family_index_of(&vip->facts.prefix);
 
-		vip->is_unheard = !is_heard[family];
+		vip->has_no_router = !is_heard[family];
 		/* Until a text of ours is in force, looks do not know which VIPs to expect. */
-		if (vip->is_unheard || !hf_vip_is_out(vip) || !look->exports.is_complete ||
-		    look->in_force_at.ms == HF_NEVER)
+		if (vip->has_no_router || !hf_vip_is_advertised(vip) ||
+		    !look->exports.is_complete || look->in_force_at.ms == HF_NEVER)
 			continue;
 		vip->was_accepted |= is_stable[family] && now.ms >= vip->since.ms + SENT_WITHIN.ms;
 		if (hf_exports_was_sent(&look->exports, &vip->facts.prefix))
@@ -59,18 +59,18 @@ static bool is_to_shed(const struct hf_announcer *a, const struct hf_look *look,
 {
 	const struct hf_vip *vip = hf_announcer_find(a, prefix);
 
-	if (!vip || !vip->served)
+	if (!vip || !vip->is_in_lease)
 		return a->is_shedding;
 	return !vip->was_accepted && is_at_limit(look, hf_family_index_of(prefix));
 }
 
-uint32_t hf_sent_shed(struct hf_announcer *a, const struct hf_look *look, struct hf_vip_facts *vips,
+uint32_t hf_sent_shed(struct hf_announcer *a, const struct hf_look *look, struct hf_lease_vip *vips,
 		      uint32_t count)
 {
 	uint32_t kept = 0;
 
 	for (uint32_t i = 0; i < count; i++)
-		if (!vips[i].leaving || !is_to_shed(a, look, &vips[i].prefix))
+		if (!vips[i].is_removed || !is_to_shed(a, look, &vips[i].prefix))
 			vips[kept++] = vips[i];
 	a->is_shedding = kept < count;
 	return kept;
@@ -81,20 +81,21 @@ bool hf_is_heard(const struct hf_announcer *a, const struct hf_look *look)
 	if (!look->is_known || look->in_force_at.ms == HF_NEVER)
 		return false;
 	for (uint32_t i = 0; i < a->count; i++)
-		if (!a->vips[i].is_unheard)
+		if (!a->vips[i].has_no_router)
 			return true;
 	return !a->count;
 }
 
 bool hf_is_unsent(const struct hf_vip *vip, const struct hf_look *look)
 {
-	return look->is_known && hf_vip_is_out(vip) && (vip->is_unheard || vip->is_filtered);
+	return look->is_known && hf_vip_is_advertised(vip) &&
+	       (vip->has_no_router || vip->is_filtered);
 }
 
 const struct hf_other_route *hf_find_other_route(const struct hf_vip *vip,
 						 const struct hf_look *look)
 {
-	if (!look->is_known || hf_vip_is_out(vip))
+	if (!look->is_known || hf_vip_is_advertised(vip))
 		return NULL;
 	return hf_other_routes_find(&look->others, &vip->facts.prefix);
 }

@@ -14,7 +14,7 @@ void hf_sent_update(struct hf_announcer *announcer, const struct hf_look *look, 
  * prefix limit from the start, it has none, and would keep the session down after a rollback. This
  * takes such VIPs out of a lease, and returns how many are left. */
 uint32_t hf_sent_shed(struct hf_announcer *announcer, const struct hf_look *look,
-		      struct hf_vip_facts *vips, uint32_t count);
+		      struct hf_lease_vip *vips, uint32_t count);
 
 /* Whether a router takes routes of a family in which this node has VIPs, or it has none. */
 bool hf_is_heard(const struct hf_announcer *announcer, const struct hf_look *look);

@@ -15,7 +15,7 @@
 
 #include "bgp/core/announce.h"
 #include "bgp/core/cover.h"
-#include "bgp/core/sets.h"
+#include "bgp/core/vip_sets.h"
 #include "tests/sim/seeds.h"
 #include "tests/sim/sim.h"
 
@@ -56,7 +56,7 @@ static struct {
 	struct hf_us alike_since; /* else: for so long they have had the same */
 } world;
 
-static struct hf_vip_facts vips[VIPS];
+static struct hf_lease_vip vips[VIPS];
 
 static struct hf_ms now_ms(void)
 {
@@ -66,13 +66,13 @@ static struct hf_ms now_ms(void)
 static void make_vips(void)
 {
 	for (uint32_t i = 0; i < VIPS; i++) {
-		vips[i] = (struct hf_vip_facts){
+		vips[i] = (struct hf_lease_vip){
 			.prefix = { .address = { .word = { i + 1 }, .family = 4 }, .length = 32 },
 			.usable = 4,
 			.reachable = 4,
 			.needed = 1,
-			.open = 4,
-			.ways = 4,
+			.enabled = 4,
+			.routable = 4,
 			.nodes = world.wanted,
 		};
 	}
@@ -84,7 +84,7 @@ static bool knows(const struct speaker *s, uint32_t vip)
 	return s->config % VIPS != vip;
 }
 
-static uint32_t list_known(const struct speaker *s, struct hf_vip_facts known[VIPS])
+static uint32_t list_known(const struct speaker *s, struct hf_lease_vip known[VIPS])
 {
 	uint32_t count = 0;
 
@@ -146,13 +146,13 @@ static uint32_t count_out(const struct speaker *s)
 	uint32_t out = 0;
 
 	for (uint32_t i = 0; i < s->announcer.count; i++)
-		out += hf_vip_is_out(&s->announcer.vips[i]);
+		out += hf_vip_is_advertised(&s->announcer.vips[i]);
 	return out;
 }
 
 static void tick(struct speaker *s)
 {
-	struct hf_vip_facts known[VIPS];
+	struct hf_lease_vip known[VIPS];
 	uint32_t before, count = list_known(s, known);
 	struct hf_us local;
 
@@ -163,13 +163,14 @@ static void tick(struct speaker *s)
 	before = count_out(s);
 	follow_members(s);
 	if (hf_vip_sets_choose(&s->sets, &s->known, known, count, now_ms()) < 0 ||
-	    hf_announcer_lease(&s->announcer, is_ready(s), false, known, count, now_ms()) < 0)
+	    hf_announcer_renew_lease(&s->announcer, is_ready(s), false, known, count, now_ms()) < 0)
 		abort();
 	hf_cover_update(&s->announcer, &s->known);
-	hf_announcer_turn(&s->announcer, now_ms());
+	hf_announcer_tick(&s->announcer, now_ms());
 	world.begun += count_out(s) > before ? count_out(s) - before : 0;
 	local = sim_local(s->node, world.sim->now);
-	hf_sync_set_can_announce(s->node->sync, is_ready(s), hf_cover_lacks(&s->announcer), local);
+	hf_sync_set_can_announce(s->node->sync, is_ready(s), hf_cover_lacking_vips(&s->announcer),
+				 local);
 	sim_schedule(s->node);
 }
 
@@ -177,7 +178,7 @@ static bool announces(const struct speaker *s, uint32_t vip)
 {
 	const struct hf_vip *v = hf_announcer_find(&s->announcer, &vips[vip].prefix);
 
-	return is_ready(s) && v && hf_vip_is_out(v);
+	return is_ready(s) && v && hf_vip_is_advertised(v);
 }
 
 /* Returns whether enough nodes of a part of the network announce the VIP. */
@@ -215,7 +216,7 @@ static uint32_t most_announcers(uint32_t vip)
 	for (uint32_t i = 0; i < world.sim->count; i++) {
 		const struct speaker *s = &world.speakers[i];
 
-		certain += is_ready(s) && !(hf_cover_lacks(&s->announcer) & bit);
+		certain += is_ready(s) && !(hf_cover_lacking_vips(&s->announcer) & bit);
 	}
 	return certain < world.wanted ? world.sim->count : world.wanted;
 }

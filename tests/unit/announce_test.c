@@ -24,14 +24,14 @@ static struct hf_prefix prefix_of(const char *text)
 	return prefix;
 }
 
-static struct hf_vip_facts facts(const char *vip, uint32_t usable, uint32_t reachable)
+static struct hf_lease_vip facts(const char *vip, uint32_t usable, uint32_t reachable)
 {
-	return (struct hf_vip_facts){ .prefix = prefix_of(vip),
+	return (struct hf_lease_vip){ .prefix = prefix_of(vip),
 				      .usable = usable,
 				      .reachable = reachable,
 				      .needed = 2,
-				      .open = 4,
-				      .ways = 4,
+				      .enabled = 4,
+				      .routable = 4,
 				      .service = "tcp/80" };
 }
 
@@ -52,10 +52,10 @@ static void begin(bool withdraw_all_down)
 
 static void lease_all(bool ready, bool draining, uint32_t usable, uint32_t reachable)
 {
-	const struct hf_vip_facts vip = facts("203.0.113.10", usable, reachable);
+	const struct hf_lease_vip vip = facts("203.0.113.10", usable, reachable);
 
-	assert_int_equal(hf_announcer_lease(&a, ready, draining, &vip, 1, now), 0);
-	hf_announcer_turn(&a, now);
+	assert_int_equal(hf_announcer_renew_lease(&a, ready, draining, &vip, 1, now), 0);
+	hf_announcer_tick(&a, now);
 }
 
 static void lease(uint32_t usable)
@@ -89,7 +89,7 @@ static const struct hf_vip *vip(void)
 #define assert_vip(its_state, its_why)                       \
 	do {                                                 \
 		assert_int_equal(vip()->state, (its_state)); \
-		assert_int_equal(vip()->why, (its_why));     \
+		assert_int_equal(vip()->reason, (its_why));  \
 	} while (0)
 
 static void a_lease_and_its_end(void **state)
@@ -99,28 +99,28 @@ static void a_lease_and_its_end(void **state)
 	assert_null(vip());
 	lease(4);
 	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
-	assert_int_equal(hf_announcer_turn(&a, HF_MS(now.ms + LEASE - 1)).ms, now.ms + LEASE);
+	assert_int_equal(hf_announcer_tick(&a, HF_MS(now.ms + LEASE - 1)).ms, now.ms + LEASE);
 	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
 	/* Its data plane keeps forwarding: others first, but not nobody. */
 	now.ms += LEASE;
-	assert_int_equal(hf_announcer_turn(&a, now).ms, now.ms + HF_LAPSE_GRACE.ms);
+	assert_int_equal(hf_announcer_tick(&a, now).ms, now.ms + HF_NO_LEASE_GRACE.ms);
 	assert_vip(HF_VIP_DRAINING, HF_WHY_NO_LEASE);
 	lease(4);
 	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
 	now.ms += LEASE;
-	hf_announcer_turn(&a, now);
-	now.ms += HF_LAPSE_GRACE.ms - 1;
-	assert_int_equal(hf_announcer_turn(&a, now).ms, now.ms + 1);
+	hf_announcer_tick(&a, now);
+	now.ms += HF_NO_LEASE_GRACE.ms - 1;
+	assert_int_equal(hf_announcer_tick(&a, now).ms, now.ms + 1);
 	assert_vip(HF_VIP_DRAINING, HF_WHY_NO_LEASE);
 	now.ms += 1;
-	assert_int_equal(hf_announcer_turn(&a, now).ms, HF_NEVER);
+	assert_int_equal(hf_announcer_tick(&a, now).ms, HF_NEVER);
 	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_NO_LEASE);
 	/* A fault: it is held for a moment. */
 	lease(4);
 	assert_vip(HF_VIP_HELD, HF_WHY_HOLD_DOWN);
-	assert_int_equal(hf_announcer_turn(&a, now).ms, now.ms + HOLD);
+	assert_int_equal(hf_announcer_tick(&a, now).ms, now.ms + HOLD);
 	now.ms += HOLD;
-	hf_announcer_turn(&a, now);
+	hf_announcer_tick(&a, now);
 	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
 }
 
@@ -134,7 +134,7 @@ static void a_shorter_lease(void **state)
 	begin(false);
 	lease(4);
 	hf_announcer_set_rules(&a, &rules, now);
-	assert_int_equal(hf_announcer_turn(&a, now).ms, now.ms + LEASE / 5);
+	assert_int_equal(hf_announcer_tick(&a, now).ms, now.ms + LEASE / 5);
 }
 
 static void a_node_that_is_not_ready(void **state)
@@ -175,7 +175,7 @@ static void too_few_backends(void **state)
 
 static void all_look_dead(void **state)
 {
-	struct hf_vip_facts none = facts("203.0.113.10", 0, 0);
+	struct hf_lease_vip none = facts("203.0.113.10", 0, 0);
 
 	(void)state;
 	begin(false);
@@ -183,30 +183,30 @@ static void all_look_dead(void **state)
 	lease(0);
 	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
 	/* Not by a node that could not send them anything. */
-	none.ways = 0;
-	assert_int_equal(hf_announcer_lease(&a, true, false, &none, 1, now), 0);
-	hf_announcer_turn(&a, now);
+	none.routable = 0;
+	assert_int_equal(hf_announcer_renew_lease(&a, true, false, &none, 1, now), 0);
+	hf_announcer_tick(&a, now);
 	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_UNREACHABLE);
 	/* And with none there is nothing to be wrong about; but there may be some soon. */
 	begin(false);
 	lease(4);
-	none.open = 0;
+	none.enabled = 0;
 	now.ms += 500;
-	assert_int_equal(hf_announcer_lease(&a, true, false, &none, 1, now), 0);
-	assert_int_equal(hf_announcer_turn(&a, now).ms, now.ms + HF_EMPTY_GRACE.ms);
+	assert_int_equal(hf_announcer_renew_lease(&a, true, false, &none, 1, now), 0);
+	assert_int_equal(hf_announcer_tick(&a, now).ms, now.ms + HF_EMPTY_GRACE.ms);
 	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
 	now.ms += HF_EMPTY_GRACE.ms - 1;
-	assert_int_equal(hf_announcer_lease(&a, true, false, &none, 1, now), 0);
-	hf_announcer_turn(&a, now);
+	assert_int_equal(hf_announcer_renew_lease(&a, true, false, &none, 1, now), 0);
+	hf_announcer_tick(&a, now);
 	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
 	now.ms += 1;
-	hf_announcer_turn(&a, now);
+	hf_announcer_tick(&a, now);
 	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_NO_BACKENDS);
 	lease(4);
 	pass_time(HOLD, 4);
 	now.ms += 60000;
-	assert_int_equal(hf_announcer_lease(&a, true, false, &none, 1, now), 0);
-	hf_announcer_turn(&a, now);
+	assert_int_equal(hf_announcer_renew_lease(&a, true, false, &none, 1, now), 0);
+	hf_announcer_tick(&a, now);
 	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
 
 	begin(true);
@@ -221,12 +221,12 @@ static void a_service_that_goes(void **state)
 	begin(false);
 	lease(4);
 	assert_false(hf_vip_is_gone(vip()));
-	assert_int_equal(hf_announcer_lease(&a, true, false, NULL, 0, now), 0);
-	hf_announcer_turn(&a, now);
+	assert_int_equal(hf_announcer_renew_lease(&a, true, false, NULL, 0, now), 0);
+	hf_announcer_tick(&a, now);
 	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_NO_SERVICE);
 	assert_true(hf_vip_is_gone(vip()));
 	/* And is forgotten. */
-	assert_int_equal(hf_announcer_lease(&a, true, false, NULL, 0, now), 0);
+	assert_int_equal(hf_announcer_renew_lease(&a, true, false, NULL, 0, now), 0);
 	assert_null(vip());
 }
 
@@ -238,7 +238,7 @@ static void drains(void **state)
 	begin(false);
 	lease(4);
 	assert_int_equal(hf_announcer_drain(&a, &address, true, now), 0);
-	assert_int_equal(hf_announcer_turn(&a, now).ms, now.ms + DRAIN);
+	assert_int_equal(hf_announcer_tick(&a, now).ms, now.ms + DRAIN);
 	assert_vip(HF_VIP_DRAINING, HF_WHY_VIP_DRAINED);
 	pass_time(DRAIN - 1, 4);
 	assert_vip(HF_VIP_DRAINING, HF_WHY_VIP_DRAINED);
@@ -246,7 +246,7 @@ static void drains(void **state)
 	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_VIP_DRAINED);
 	/* No fault: not held. */
 	assert_int_equal(hf_announcer_drain(&a, &address, false, now), 0);
-	hf_announcer_turn(&a, now);
+	hf_announcer_tick(&a, now);
 	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
 	/* Taken back in time. */
 	hf_announcer_drain(&a, NULL, true, now);
@@ -265,12 +265,12 @@ static void drains(void **state)
 
 static void lease_elsewhere(bool elsewhere, uint32_t reachable)
 {
-	struct hf_vip_facts vip = facts("203.0.113.10", 4, reachable);
+	struct hf_lease_vip vip = facts("203.0.113.10", 4, reachable);
 
 	vip.nodes = 3;
 	vip.elsewhere = elsewhere;
-	assert_int_equal(hf_announcer_lease(&a, true, false, &vip, 1, now), 0);
-	hf_announcer_turn(&a, now);
+	assert_int_equal(hf_announcer_renew_lease(&a, true, false, &vip, 1, now), 0);
+	hf_announcer_tick(&a, now);
 }
 
 static void a_vip_that_moves(void **state)
@@ -289,7 +289,7 @@ static void a_vip_that_moves(void **state)
 	/* A member that comes and goes moves nothing. */
 	lease_elsewhere(false, 4);
 	lease_elsewhere(true, 4);
-	assert_int_equal(hf_announcer_turn(&a, HF_MS(now.ms + 1)).ms, now.ms + HF_MOVE_GRACE.ms);
+	assert_int_equal(hf_announcer_tick(&a, HF_MS(now.ms + 1)).ms, now.ms + HF_MOVE_GRACE.ms);
 	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
 	now.ms += HF_MOVE_GRACE.ms;
 	lease_elsewhere(true, 4);
@@ -310,28 +310,28 @@ static void vips_that_others_must_take(void **state)
 	(void)state;
 	begin(false);
 	lease_elsewhere(false, 4);
-	assert_int_equal(hf_cover_lacks(&a), 0);
+	assert_int_equal(hf_cover_lacking_vips(&a), 0);
 	lease_elsewhere(false, 1);
 	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_UNREACHABLE);
-	assert_int_equal(hf_cover_lacks(&a), bit);
+	assert_int_equal(hf_cover_lacking_vips(&a), bit);
 	lease_elsewhere(false, 4);
 	assert_vip(HF_VIP_HELD, HF_WHY_HOLD_DOWN);
-	assert_int_equal(hf_cover_lacks(&a), bit);
+	assert_int_equal(hf_cover_lacking_vips(&a), bit);
 	now.ms += HOLD;
 	lease_elsewhere(false, 4);
-	assert_int_equal(hf_cover_lacks(&a), 0);
+	assert_int_equal(hf_cover_lacking_vips(&a), 0);
 	hf_announcer_drain(&a, &address, true, now);
 	lease_elsewhere(true, 4);
 	assert_vip(HF_VIP_DRAINING, HF_WHY_VIP_DRAINED);
 	now.ms += DRAIN;
 	lease_elsewhere(true, 4);
-	assert_int_equal(hf_cover_lacks(&a), bit);
+	assert_int_equal(hf_cover_lacking_vips(&a), bit);
 	/* All nodes lack these. */
 	begin(false);
 	lease(4);
 	lease(1);
 	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_FEW_BACKENDS);
-	assert_int_equal(hf_cover_lacks(&a), 0);
+	assert_int_equal(hf_cover_lacking_vips(&a), 0);
 }
 
 /* Before its VIP is known to have a service. */
@@ -407,7 +407,7 @@ static void a_former_lbbgp(void **state)
 	begin(false);
 	assert_int_equal(hf_announcer_adopt(&a, &address, false, now), 0);
 	assert_int_equal(hf_announcer_adopt(&a, &other, true, now), 0);
-	hf_announcer_turn(&a, HF_MS(now.ms + LEASE - 1));
+	hf_announcer_tick(&a, HF_MS(now.ms + LEASE - 1));
 	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
 	assert_int_equal(hf_announcer_find(&a, &other)->state, HF_VIP_DRAINING);
 	now.ms += LEASE - 1;
@@ -418,24 +418,24 @@ static void a_former_lbbgp(void **state)
 	begin(false);
 	assert_int_equal(hf_announcer_adopt(&a, &address, false, now), 0);
 	now.ms += LEASE;
-	hf_announcer_turn(&a, now);
+	hf_announcer_tick(&a, now);
 	assert_vip(HF_VIP_DRAINING, HF_WHY_NO_LEASE);
 	/* An operator's drain is none that waits for lbnode. */
 	hf_announcer_drain(&a, NULL, true, now);
 	now.ms += DRAIN;
-	hf_announcer_turn(&a, now);
+	hf_announcer_tick(&a, now);
 	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_NODE_DRAINED);
 
 	begin(false);
 	assert_int_equal(hf_announcer_adopt(&a, &address, false, now), 0);
-	now.ms += LEASE + HF_LAPSE_GRACE.ms;
-	hf_announcer_turn(&a, now);
+	now.ms += LEASE + HF_NO_LEASE_GRACE.ms;
+	hf_announcer_tick(&a, now);
 	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_NO_LEASE);
 }
 
 static void many_vips(void **state)
 {
-	static struct hf_vip_facts vips[HF_VIPS_MAX + 1];
+	static struct hf_lease_vip vips[HF_VIPS_MAX + 1];
 
 	(void)state;
 	begin(false);
@@ -443,16 +443,17 @@ static void many_vips(void **state)
 		vips[i] = facts("203.0.113.10", 4, 4);
 		vips[i].prefix.address.word[0] = i + 1;
 	}
-	assert_int_not_equal(hf_announcer_lease(&a, true, false, vips, HF_VIPS_MAX + 1, now), 0);
-	assert_int_equal(hf_announcer_lease(&a, true, false, vips, HF_VIPS_MAX, now), 0);
-	hf_announcer_turn(&a, now);
+	assert_int_not_equal(hf_announcer_renew_lease(&a, true, false, vips, HF_VIPS_MAX + 1, now),
+			     0);
+	assert_int_equal(hf_announcer_renew_lease(&a, true, false, vips, HF_VIPS_MAX, now), 0);
+	hf_announcer_tick(&a, now);
 	for (uint32_t i = 0; i < HF_VIPS_MAX; i++)
 		assert_int_equal(hf_announcer_find(&a, &vips[i].prefix)->state, HF_VIP_ANNOUNCED);
 	/* All others in their place. */
 	for (uint32_t i = 0; i < HF_VIPS_MAX; i++)
 		vips[i].prefix.address.word[0] += HF_VIPS_MAX;
-	assert_int_equal(hf_announcer_lease(&a, true, false, vips, HF_VIPS_MAX, now), 0);
-	hf_announcer_turn(&a, now);
+	assert_int_equal(hf_announcer_renew_lease(&a, true, false, vips, HF_VIPS_MAX, now), 0);
+	hf_announcer_tick(&a, now);
 	assert_int_equal(hf_announcer_find(&a, &vips[0].prefix)->state, HF_VIP_ANNOUNCED);
 }
 
@@ -478,7 +479,7 @@ static void read_include(const char *text)
 /* A route for each next hop, without weights; the other family is announced as ever. */
 static void virtual_next_hops(void **state)
 {
-	const struct hf_vip_facts vips[] = { facts("203.0.113.10", 4, 4),
+	const struct hf_lease_vip vips[] = { facts("203.0.113.10", 4, 4),
 					     facts("2001:db8::10", 4, 4) };
 	struct hf_config config = { .bgp.ucmp = true,
 				    .node.name = "lb1",
@@ -493,8 +494,8 @@ static void virtual_next_hops(void **state)
 	(void)state;
 	begin(false);
 	hf_prefix_parse("192.0.2.64/30", &config.bgp.steady.prefix_ipv4);
-	hf_announcer_lease(&a, true, false, vips, 2, now);
-	hf_announcer_turn(&a, now);
+	hf_announcer_renew_lease(&a, true, false, vips, 2, now);
+	hf_announcer_tick(&a, now);
 	text = hf_include_write(&config, &a, &count);
 	assert_int_equal(count, 2);
 	assert_non_null(strstr(text, "{\n    ipv4;\n    check link yes;\n"
@@ -508,7 +509,7 @@ static void virtual_next_hops(void **state)
 
 static void the_include(void **state)
 {
-	const struct hf_vip_facts vips[] = { facts("203.0.113.10", 4, 4),
+	const struct hf_lease_vip vips[] = { facts("203.0.113.10", 4, 4),
 					     facts("203.0.113.11", 4, 4),
 					     facts("203.0.113.12", 1, 1),
 					     facts("2001:db8::10", 4, 4) };
@@ -524,14 +525,14 @@ static void the_include(void **state)
 
 	(void)state;
 	begin(false);
-	hf_announcer_lease(&a, true, false, vips, 4, now);
+	hf_announcer_renew_lease(&a, true, false, vips, 4, now);
 	hf_announcer_drain(&a, &vips[1].prefix, true, now);
-	hf_announcer_turn(&a, now);
+	hf_announcer_tick(&a, now);
 	/* It was never announced, so there is nothing to drain. */
 	hf_announcer_drain(&a, &vips[1].prefix, false, now);
-	hf_announcer_turn(&a, now);
+	hf_announcer_tick(&a, now);
 	hf_announcer_drain(&a, &vips[1].prefix, true, now);
-	hf_announcer_turn(&a, now);
+	hf_announcer_tick(&a, now);
 	text = hf_include_write(&config, &a, &count);
 	assert_int_equal(count, 3);
 	/* 100 x 10,000 bytes a second are 1e6: 0x49742400. */
@@ -562,7 +563,7 @@ static void the_include(void **state)
 /* Four bytes of AS: RFC 6793's stand-in where there is room for two. */
 static void an_include_of_a_long_as(void **state)
 {
-	const struct hf_vip_facts vip = facts("203.0.113.11", 4, 4);
+	const struct hf_lease_vip vip = facts("203.0.113.11", 4, 4);
 	struct hf_config config = { .bgp.ucmp = true,
 				    .node.name = "lb1",
 				    .bgp.device = "holdfast0",
@@ -572,8 +573,8 @@ static void an_include_of_a_long_as(void **state)
 
 	(void)state;
 	begin(false);
-	hf_announcer_lease(&a, true, false, &vip, 1, now);
-	hf_announcer_turn(&a, now);
+	hf_announcer_renew_lease(&a, true, false, &vip, 1, now);
+	hf_announcer_tick(&a, now);
 	text = hf_include_write(&config, &a, &count);
 	assert_non_null(strstr(text, "    route 203.0.113.11/32 via \"holdfast0\";\n"));
 	free(text);
@@ -596,7 +597,7 @@ static void an_include_of_others(void **state)
 
 static void aggregates_follow_their_vips(void **state)
 {
-	struct hf_vip_facts vips[] = { facts("203.0.113.10", 4, 4), facts("203.0.113.11", 1, 1),
+	struct hf_lease_vip vips[] = { facts("203.0.113.10", 4, 4), facts("203.0.113.11", 1, 1),
 				       facts("203.0.113.40", 4, 0) };
 	const struct hf_config config = { .bgp = { .device = "holdfast0",
 						   .aggregates = { prefix_of("203.0.113.0/27") },
@@ -608,10 +609,10 @@ static void aggregates_follow_their_vips(void **state)
 
 	(void)state;
 	begin(false);
-	assert_int_equal(hf_announcer_lease(&a, true, false, vips, 3, now), 0);
-	hf_announcer_turn(&a, now);
-	assert_int_equal(hf_announcer_aggregate(&a, &wide), HF_VIP_DRAINING);
-	assert_int_equal(hf_announcer_aggregate(&a, &upper), HF_VIP_WITHDRAWN);
+	assert_int_equal(hf_announcer_renew_lease(&a, true, false, vips, 3, now), 0);
+	hf_announcer_tick(&a, now);
+	assert_int_equal(hf_announcer_aggregate_state(&a, &wide), HF_VIP_DRAINING);
+	assert_int_equal(hf_announcer_aggregate_state(&a, &upper), HF_VIP_WITHDRAWN);
 	text = hf_include_write(&config, &a, &count);
 	assert_non_null(strstr(text, "route 203.0.113.0/27 via \"holdfast0\";"));
 	read_back[0] = '\0';

@@ -68,7 +68,7 @@ static void what_is_withdrawn_is_not_out(void **state)
 {
 	(void)state;
 	begin("12", "12");
-	hf_announcer_turn(&a, HF_MS(10000 + HF_LAPSE_GRACE.ms));
+	hf_announcer_tick(&a, HF_MS(10000 + HF_NO_LEASE_GRACE.ms));
 	assert_non_null(hf_announcer_find(&a, &in_force.vips[0].vip));
 	assert_false(hf_may_carry(&a, &in_force, true));
 	hf_announcer_free(&a);

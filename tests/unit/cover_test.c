@@ -22,23 +22,23 @@ static struct hf_ms now;
 
 static void run_node(struct node *n, const struct hf_speakers *speakers)
 {
-	struct hf_vip_facts facts[VIPS];
+	struct hf_lease_vip facts[VIPS];
 	struct hf_prefix all;
 
 	assert_int_equal(hf_prefix_parse("203.0.113.0/24", &all), 0);
 	for (uint32_t i = 0; i < VIPS; i++)
-		facts[i] = (struct hf_vip_facts){ .prefix = { hf_prefix_address(&all, i), 32 },
+		facts[i] = (struct hf_lease_vip){ .prefix = { hf_prefix_address(&all, i), 32 },
 						  .usable = 1,
 						  .reachable = !n->has_no_route,
 						  .needed = 1,
-						  .open = 1,
+						  .enabled = 1,
 						  .is_cut_off = n->is_cut_off };
-	assert_int_equal(hf_announcer_lease(&n->announcer, true, n->is_draining, facts, VIPS, now),
-			 0);
+	assert_int_equal(
+		hf_announcer_renew_lease(&n->announcer, true, n->is_draining, facts, VIPS, now), 0);
 	for (uint32_t i = 0; i < VIPS; i++)
-		n->announcer.vips[i].is_unheard = n->has_no_session;
+		n->announcer.vips[i].has_no_router = n->has_no_session;
 	hf_cover_update(&n->announcer, speakers);
-	hf_announcer_turn(&n->announcer, now);
+	hf_announcer_tick(&n->announcer, now);
 }
 
 static void tick(void)
@@ -49,8 +49,9 @@ static void tick(void)
 	now.ms += TICK;
 	for (uint32_t i = 0; i < NODES; i++)
 		if (!nodes[i].has_no_session && !nodes[i].is_draining && !nodes[i].has_no_syncd)
-			list[count++] = (struct hf_speaker){ i + 1, 1, nodes[i].config,
-							     hf_cover_lacks(&nodes[i].announcer) };
+			list[count++] =
+				(struct hf_speaker){ i + 1, 1, nodes[i].config,
+						     hf_cover_lacking_vips(&nodes[i].announcer) };
 	for (uint32_t i = 0; i < NODES; i++) {
 		const struct hf_speakers known = { i + 1, nodes[i].hears_nobody ? 0 : count, list };
 
@@ -208,7 +209,7 @@ static void a_vip_that_is_drained_everywhere_holds_up_no_drain(void **state)
 	for (int i = 0; i < NODES; i++)
 		for (int v = 1; v < VIPS; v++)
 			nodes[i].announcer.vips[v].drained = true;
-	assert_true(hf_cover_lacks(&nodes[1].announcer) &
+	assert_true(hf_cover_lacking_vips(&nodes[1].announcer) &
 		    hf_vip_hash_bit(hf_vip_hash(&nodes[1].announcer.vips[0].facts.prefix)));
 	nodes[0].is_draining = true;
 	pass_time(DRAIN);
@@ -229,10 +230,10 @@ static void failed_uplinks_withdraw_a_vip_unless_all_nodes_have_them(void **stat
 static void an_open_link_withdraws_a_vip_unless_all_nodes_have_one(void **state)
 {
 	(void)state;
-	nodes[0].announcer.has_open_link = true;
+	nodes[0].announcer.has_unattached_link = true;
 	assert_for(DRAIN, "daa");
 	assert_for(1000, "waa");
-	nodes[1].announcer.has_open_link = nodes[2].announcer.has_open_link = true;
+	nodes[1].announcer.has_unattached_link = nodes[2].announcer.has_unattached_link = true;
 	assert_for(60000, "aaa");
 }
 

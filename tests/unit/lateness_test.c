@@ -126,18 +126,20 @@ static void a_silence_that_lasts(void **state)
 #define LEASE 10000
 
 static struct hf_announcer announcer;
-static struct hf_vip_facts vip = { .usable = 4, .reachable = 4, .needed = 1, .open = 4, .ways = 4 };
+static struct hf_lease_vip vip = {
+	.usable = 4, .reachable = 4, .needed = 1, .enabled = 4, .routable = 4
+};
 
 static void lease(uint32_t open)
 {
-	vip.open = open;
-	assert_int_equal(hf_announcer_lease(&announcer, true, false, &vip, 1, now), 0);
+	vip.enabled = open;
+	assert_int_equal(hf_announcer_renew_lease(&announcer, true, false, &vip, 1, now), 0);
 }
 
 static enum hf_vip_state turn(struct hf_ms due)
 {
-	hf_announcer_excuse(&announcer, due, now);
-	hf_announcer_turn(&announcer, now);
+	hf_announcer_extend_deadlines(&announcer, due, now);
+	hf_announcer_tick(&announcer, now);
 	return announcer.vips[0].state;
 }
 

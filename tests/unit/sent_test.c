@@ -238,13 +238,14 @@ static void each_unnumbered_link_needs_a_session(void **state)
 /* Renews the lease for the first VIP and a new one. Returns how many stay. */
 static uint32_t lease_two(bool are_leaving)
 {
-	struct hf_vip_facts vips[] = { { announcer.vips[0].facts.prefix, .leaving = are_leaving },
-				       { .leaving = are_leaving } };
+	struct hf_lease_vip vips[] = { { announcer.vips[0].facts.prefix,
+					 .is_removed = are_leaving },
+				       { .is_removed = are_leaving } };
 	uint32_t count;
 
 	assert_int_equal(hf_prefix_parse("203.0.113.65", &vips[1].prefix), 0);
 	count = hf_sent_shed(&announcer, &d.look, vips, 2);
-	assert_int_equal(hf_announcer_lease(&announcer, true, false, vips, count, now), 0);
+	assert_int_equal(hf_announcer_renew_lease(&announcer, true, false, vips, count, now), 0);
 	return count;
 }
 
@@ -259,7 +260,7 @@ static void a_removed_vip_that_exceeded_a_prefix_limit_goes_at_once(void **state
 	show_for(10, UP4 UP6, BOTH);
 	assert_int_equal(lease_two(true), 1);
 	assert_int_equal(lease_two(true), 1);
-	assert_true(announcer.vips[0].served);
+	assert_true(announcer.vips[0].is_in_lease);
 }
 
 #define TEST(name) cmocka_unit_test_setup(name, announce_three_vips)

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "bgp/core/sets.h"
+#include "bgp/core/vip_sets.h"
 #include "lib/base/mix.h"
 #include "tests/unit/unit.h"
 
@@ -12,13 +12,13 @@
 #define K     3
 #define VIPS  56 /* as many as there are ways to choose 3 of 8 nodes */
 
-static struct hf_vip_facts vips[HF_VIPS_MAX];
+static struct hf_lease_vip vips[HF_VIPS_MAX];
 static struct hf_ms now = { 1000 };
 
 static void make_vips(uint32_t count, uint32_t nodes)
 {
 	for (uint32_t i = 0; i < count; i++) {
-		vips[i] = (struct hf_vip_facts){ .nodes = nodes };
+		vips[i] = (struct hf_lease_vip){ .nodes = nodes };
 		vips[i].prefix.address.family = 4;
 		vips[i].prefix.address.word[0] = __builtin_bswap32(i);
 		vips[i].prefix.length = 32;
@@ -245,7 +245,7 @@ static void a_vip_that_leaves(void **state)
 	make_vips(VIPS, K);
 	hf_vip_sets_init(&sets, now);
 	hf_vip_sets_init(&without, now);
-	vips[0].leaving = true;
+	vips[0].is_removed = true;
 	choose(&sets, &s, VIPS);
 	assert_int_equal(hf_vip_sets_choose(&without, &s, vips + 1, VIPS - 1, now), 0);
 	for (uint32_t i = 1; i < VIPS; i++)

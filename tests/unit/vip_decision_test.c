@@ -24,14 +24,14 @@ static int end(void **state)
 
 static bool is_announced_with(uint64_t version, bool is_drained)
 {
-	const struct hf_vip_facts facts = {
-		vip,	   .usable = 1, .reachable = 1,
-		.open = 1, .ways = 1,	.decision = { version, is_drained }
+	const struct hf_lease_vip facts = {
+		vip,	      .usable = 1,   .reachable = 1,
+		.enabled = 1, .routable = 1, .decision = { version, is_drained }
 	};
 
-	assert_int_equal(hf_announcer_lease(&announcer, true, false, &facts, 1, HF_MS(0)), 0);
+	assert_int_equal(hf_announcer_renew_lease(&announcer, true, false, &facts, 1, HF_MS(0)), 0);
 	hf_announcer_apply_decisions(&announcer);
-	hf_announcer_turn(&announcer, HF_MS(0));
+	hf_announcer_tick(&announcer, HF_MS(0));
 	return hf_announcer_find(&announcer, &vip)->state == HF_VIP_ANNOUNCED;
 }
 

@@ -16,8 +16,8 @@
  *
  * No I/O.
  */
-#ifndef HF_BGP_SETS_H
-#define HF_BGP_SETS_H
+#ifndef HF_BGP_VIP_SETS_H
+#define HF_BGP_VIP_SETS_H
 
 #include "bgp/core/announce.h"
 #include "lib/cluster/speakers.h"
@@ -39,9 +39,9 @@ struct hf_vip_set {
 struct hf_vip_sets {
 	struct hf_vip_set *set; /* `count` of them, in the order of the VIPs */
 	uint32_t count;
-	uint64_t inputs;	  /* digest of what they were chosen from */
-	struct hf_ms known_until; /* when this node last knew the others, or started */
-	struct hf_ms alike_until; /* when all speakers last had this node's configuration */
+	uint64_t inputs;	      /* digest of what they were chosen from */
+	struct hf_ms others_known_at; /* when this node last knew the others, or started */
+	struct hf_ms same_config_at;  /* when all speakers last had this node's configuration */
 };
 
 void hf_vip_sets_init(struct hf_vip_sets *sets, struct hf_ms now);
@@ -51,7 +51,7 @@ void hf_vip_sets_free(struct hf_vip_sets *sets);
  * in the order of their prefixes' bytes, as those of a lease. Returns 0, or -ENOMEM: then the
  * former sets stay, and this node is to announce all VIPs. */
 int hf_vip_sets_choose(struct hf_vip_sets *sets, const struct hf_speakers *speakers,
-		       struct hf_vip_facts *vips, uint32_t count, struct hf_ms now);
+		       struct hf_lease_vip *vips, uint32_t count, struct hf_ms now);
 
 /* Returns NULL if the VIP is not known. */
 const struct hf_vip_set *hf_vip_sets_find(const struct hf_vip_sets *sets,

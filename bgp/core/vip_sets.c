@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "bgp/core/sets.h"
+#include "bgp/core/vip_sets.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -7,23 +7,23 @@
 
 #include "lib/base/mix.h"
 
-#define TAKEN_ROOM (2 * HF_VIPS_MAX) /* at most half full, so a search ends soon */
+#define USED_SETS_SIZE (2 * HF_VIPS_MAX) /* at most half full, so a search ends soon */
 
 struct ranked {
 	uint64_t id, lacks, score;
 };
 
 /* The state of a choice. */
-struct choice {
+struct selection {
 	uint32_t speaker_count;
-	struct ranked *rank;	    /* those that can announce the current VIP; */
-	uint32_t count, in_rank;    /* the first `in_rank` are sorted by score */
-	uint64_t taken[TAKEN_ROOM]; /* digests of sets; 0: free */
-	struct ranked speaker[];    /* all that may announce VIPs; `rank` follows */
+	struct ranked *rank;		    /* those that can announce the current VIP; */
+	uint32_t count, sorted_count;	    /* the first `sorted_count` are sorted by score */
+	uint64_t used_sets[USED_SETS_SIZE]; /* digests of sets; 0: free */
+	struct ranked speaker[];	    /* all that may announce VIPs; `rank` follows */
 };
 
-static uint64_t digest_inputs(const struct choice *c, uint64_t self,
-			      const struct hf_vip_facts *vips, uint32_t count)
+static uint64_t digest_inputs(const struct selection *c, uint64_t self,
+			      const struct hf_lease_vip *vips, uint32_t count)
 {
 	uint64_t digest = hf_hash_mix64(self + count);
 
@@ -32,11 +32,11 @@ static uint64_t digest_inputs(const struct choice *c, uint64_t self,
 				       c->speaker[i].lacks);
 	for (uint32_t i = 0; i < count; i++)
 		digest = hf_hash_mix64(hf_hash_mix64(digest ^ hf_vip_hash(&vips[i].prefix)) ^
-				       vips[i].nodes ^ (uint64_t)vips[i].leaving << 32);
+				       vips[i].nodes ^ (uint64_t)vips[i].is_removed << 32);
 	return digest;
 }
 
-static bool is_over(struct hf_ms since, struct hf_ms now)
+static bool has_grace_ended(struct hf_ms since, struct hf_ms now)
 {
 	return now.ms >= since.ms + HF_SETS_PATIENCE.ms;
 }
@@ -45,26 +45,26 @@ static bool is_over(struct hf_ms since, struct hf_ms now)
 static bool is_mixed_for_long(struct hf_vip_sets *sets, const struct hf_speakers *speakers,
 			      const struct hf_speaker *self, struct hf_ms now)
 {
-	bool is_alike = true;
+	bool is_same_config = true;
 
 	for (uint32_t i = 0; self && i < speakers->count; i++)
-		is_alike &= speakers->speaker[i].config == self->config;
-	if (is_alike)
-		sets->alike_until = now;
-	return is_over(sets->alike_until, now);
+		is_same_config &= speakers->speaker[i].config == self->config;
+	if (is_same_config)
+		sets->same_config_at = now;
+	return has_grace_ended(sets->same_config_at, now);
 }
 
 /* Always includes this node, even if the others do not know yet that it can announce VIPs. */
-static void list_speakers(struct choice *c, struct hf_vip_sets *sets,
+static void list_speakers(struct selection *c, struct hf_vip_sets *sets,
 			  const struct hf_speakers *speakers, struct hf_ms now)
 {
 	const struct hf_speaker *self = hf_speakers_self(speakers);
-	bool only_alike = is_mixed_for_long(sets, speakers, self, now);
+	bool same_config_only = is_mixed_for_long(sets, speakers, self, now);
 
 	for (uint32_t i = 0; i < speakers->count; i++) {
 		const struct hf_speaker *s = &speakers->speaker[i];
 
-		if (!only_alike || s->config == self->config)
+		if (!same_config_only || s->config == self->config)
 			c->speaker[c->speaker_count++] =
 				(struct ranked){ .id = s->id, .lacks = s->missing_vips };
 	}
@@ -74,11 +74,11 @@ static void list_speakers(struct choice *c, struct hf_vip_sets *sets,
 
 /* Lists the speakers that can announce the VIP. If the bits say that none can, they are ignored,
  * because a bit stands for many VIPs. */
-static void list_ranks(struct choice *c, uint64_t key)
+static void list_candidates(struct selection *c, uint64_t key)
 {
 	bool all = false;
 
-	c->count = c->in_rank = 0;
+	c->count = c->sorted_count = 0;
 	do {
 		for (uint32_t i = 0; i < c->speaker_count; i++) {
 			const struct ranked *s = &c->speaker[i];
@@ -95,39 +95,39 @@ static void list_ranks(struct choice *c, uint64_t key)
 
 /* Returns the id of the speaker with the `place`-th best score. Sorts only as far as needed, since
  * few places are. */
-static uint64_t speaker_at(struct choice *c, uint32_t place)
+static uint64_t speaker_at(struct selection *c, uint32_t place)
 {
-	for (; c->in_rank <= place; c->in_rank++) {
-		uint32_t best = c->in_rank;
+	for (; c->sorted_count <= place; c->sorted_count++) {
+		uint32_t best = c->sorted_count;
 		struct ranked before = c->rank[best];
 
 		for (uint32_t i = best + 1; i < c->count; i++)
 			if (c->rank[i].score > c->rank[best].score)
 				best = i;
-		c->rank[c->in_rank] = c->rank[best];
+		c->rank[c->sorted_count] = c->rank[best];
 		c->rank[best] = before;
 	}
 	return c->rank[place].id;
 }
 
 /* Marks a set as taken. Returns false if another VIP already has it. */
-static bool take(struct choice *c, const uint64_t *node, uint32_t count)
+static bool mark_set_used(struct selection *c, const uint64_t *node, uint32_t count)
 {
 	uint64_t digest = 0;
 	uint32_t at;
 
 	for (uint32_t i = 0; i < count; i++)
 		digest += hf_hash_mix64(node[i]);
-	for (at = digest % TAKEN_ROOM; c->taken[at]; at = (at + 1) % TAKEN_ROOM)
-		if (c->taken[at] == digest)
+	for (at = digest % USED_SETS_SIZE; c->used_sets[at]; at = (at + 1) % USED_SETS_SIZE)
+		if (c->used_sets[at] == digest)
 			return false;
-	c->taken[at] = digest;
+	c->used_sets[at] = digest;
 	return true;
 }
 
 /* Moves on to the next best combination of places: 012, 013, 023, 123, 014, ... Returns false after
  * the last one. */
-static bool next_places(uint32_t *place, uint32_t count, uint32_t most)
+static bool next_combination(uint32_t *place, uint32_t count, uint32_t most)
 {
 	uint32_t i = 0;
 
@@ -141,7 +141,7 @@ static bool next_places(uint32_t *place, uint32_t count, uint32_t most)
 	return true;
 }
 
-static void pick_nodes(struct choice *c, struct hf_vip_set *set, const uint32_t *place)
+static void pick_nodes(struct selection *c, struct hf_vip_set *set, const uint32_t *place)
 {
 	for (uint32_t i = 0; i < set->count; i++)
 		set->node[i] = speaker_at(c, place[i]);
@@ -149,17 +149,17 @@ static void pick_nodes(struct choice *c, struct hf_vip_set *set, const uint32_t 
 
 /* Each attempt that fails has found another VIP's set, so there are fewer attempts than VIPs. A VIP
  * that is `leaving` is not known to all nodes, so it does not mark its set as taken. */
-static void choose_nodes(struct choice *c, struct hf_vip_set *set, bool is_leaving)
+static void choose_nodes(struct selection *c, struct hf_vip_set *set, bool is_removed)
 {
 	uint32_t best[HF_CONFIG_VIP_NODES_MAX] = { 0 }, place[HF_CONFIG_VIP_NODES_MAX] = { 0 };
 
 	for (uint32_t i = 0; i < set->count; i++)
 		best[i] = place[i] = i;
 	pick_nodes(c, set, best);
-	if (is_leaving)
+	if (is_removed)
 		return;
-	while (!take(c, set->node, set->count)) {
-		if (!next_places(place, set->count, c->count)) {
+	while (!mark_set_used(c, set->node, set->count)) {
+		if (!next_combination(place, set->count, c->count)) {
 			pick_nodes(c, set, best);
 			return;
 		}
@@ -167,17 +167,17 @@ static void choose_nodes(struct choice *c, struct hf_vip_set *set, bool is_leavi
 	}
 }
 
-static void choose(struct choice *c, struct hf_vip_set *set, const struct hf_vip_facts *vip,
-		   uint64_t self)
+static void choose_set(struct selection *c, struct hf_vip_set *set, const struct hf_lease_vip *vip,
+		       uint64_t self)
 {
 	*set = (struct hf_vip_set){ .vip = vip->prefix, .is_mine = true };
 	if (!self || !vip->nodes)
 		return;
-	list_ranks(c, hf_vip_hash(&vip->prefix));
+	list_candidates(c, hf_vip_hash(&vip->prefix));
 	if (c->count < vip->nodes)
 		return;
 	set->count = vip->nodes;
-	choose_nodes(c, set, vip->leaving);
+	choose_nodes(c, set, vip->is_removed);
 	set->is_mine = false;
 	for (uint32_t i = 0; i < set->count; i++)
 		set->is_mine |= set->node[i] == self;
@@ -188,8 +188,8 @@ static bool is_same_set(const struct hf_vip_set *a, const struct hf_vip_set *b)
 	return a->count == b->count && !memcmp(a->node, b->node, a->count * sizeof(*a->node));
 }
 
-static int choose_all(struct hf_vip_sets *sets, struct choice *c, uint64_t self,
-		      const struct hf_vip_facts *vips, uint32_t count, struct hf_ms now)
+static int choose_all(struct hf_vip_sets *sets, struct selection *c, uint64_t self,
+		      const struct hf_lease_vip *vips, uint32_t count, struct hf_ms now)
 {
 	uint64_t inputs = digest_inputs(c, self, vips, count);
 	struct hf_vip_set *set;
@@ -200,10 +200,10 @@ static int choose_all(struct hf_vip_sets *sets, struct choice *c, uint64_t self,
 	if (!set)
 		return -ENOMEM;
 	for (uint32_t i = 0; i < count; i++) {
-		const struct hf_vip_set *former = hf_vip_sets_find(sets, &vips[i].prefix);
+		const struct hf_vip_set *previous = hf_vip_sets_find(sets, &vips[i].prefix);
 
-		choose(c, &set[i], &vips[i], self);
-		set[i].since = former && is_same_set(former, &set[i]) ? former->since : now;
+		choose_set(c, &set[i], &vips[i], self);
+		set[i].since = previous && is_same_set(previous, &set[i]) ? previous->since : now;
 	}
 	free(sets->set);
 	sets->set = set;
@@ -213,9 +213,9 @@ static int choose_all(struct hf_vip_sets *sets, struct choice *c, uint64_t self,
 }
 
 static int choose_anew(struct hf_vip_sets *sets, const struct hf_speakers *speakers,
-		       struct hf_vip_facts *vips, uint32_t count, struct hf_ms now)
+		       struct hf_lease_vip *vips, uint32_t count, struct hf_ms now)
 {
-	struct choice *c =
+	struct selection *c =
 		calloc(1, sizeof(*c) + 2 * (speakers->count + 1) * sizeof(c->speaker[0]));
 	int err = -ENOMEM;
 
@@ -231,11 +231,11 @@ static int choose_anew(struct hf_vip_sets *sets, const struct hf_speakers *speak
 }
 
 int hf_vip_sets_choose(struct hf_vip_sets *sets, const struct hf_speakers *speakers,
-		       struct hf_vip_facts *vips, uint32_t count, struct hf_ms now)
+		       struct hf_lease_vip *vips, uint32_t count, struct hf_ms now)
 {
 	if (speakers->self)
-		sets->known_until = now;
-	if (speakers->self || is_over(sets->known_until, now))
+		sets->others_known_at = now;
+	if (speakers->self || has_grace_ended(sets->others_known_at, now))
 		return choose_anew(sets, speakers, vips, count, now);
 	/* Keeps the former sets without syncd, which may be back in a moment. */
 	for (uint32_t i = 0; i < count; i++) {
@@ -248,7 +248,7 @@ int hf_vip_sets_choose(struct hf_vip_sets *sets, const struct hf_speakers *speak
 
 void hf_vip_sets_init(struct hf_vip_sets *sets, struct hf_ms now)
 {
-	*sets = (struct hf_vip_sets){ .known_until = now, .alike_until = now };
+	*sets = (struct hf_vip_sets){ .others_known_at = now, .same_config_at = now };
 }
 
 void hf_vip_sets_free(struct hf_vip_sets *sets)
@@ -258,7 +258,7 @@ void hf_vip_sets_free(struct hf_vip_sets *sets)
 	sets->count = 0;
 }
 
-static int order_sets(const void *a, const void *b)
+static int compare_sets(const void *a, const void *b)
 {
 	return memcmp(&((const struct hf_vip_set *)a)->vip, &((const struct hf_vip_set *)b)->vip,
 		      sizeof(struct hf_prefix));
@@ -271,5 +271,5 @@ const struct hf_vip_set *hf_vip_sets_find(const struct hf_vip_sets *sets,
 
 	if (!sets->set)
 		return NULL;
-	return bsearch(&key, sets->set, sets->count, sizeof(key), order_sets);
+	return bsearch(&key, sets->set, sets->count, sizeof(key), compare_sets);
 }
