@@ -20,7 +20,7 @@ add_library(bgp_core STATIC
 target_link_libraries(bgp_core PUBLIC holdfast m)
 
 add_executable(lbbgp
-    answers.c
+    requests.c
     bird.c
     bird_conf.c
     daemon.c
@@ -29,7 +29,7 @@ add_executable(lbbgp
     links.c
     main.c
     metrics.c
-    neighbour_word.c
+    neighbour_spec.c
     own_address.c
     route_watch.c)
 target_link_libraries(lbbgp PRIVATE bgp_core messages holdfast_daemon holdfast_next_hop PkgConfig::UV

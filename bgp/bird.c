@@ -5,9 +5,9 @@
 #include <sys/inotify.h>
 #include <unistd.h>
 
+#include "bgp/daemon_state.h"
 #include "bgp/device.h"
 #include "bgp/files.h"
-#include "bgp/host.h"
 #include "lib/base/step.h"
 #include "lib/daemon/handle.h"
 
@@ -30,14 +30,14 @@ static void disconnect_bird(void *bgp)
 	uv_close((uv_handle_t *)&c->pipe, hf_handle_free_data);
 }
 
-static void lose(struct hf_bgp *b, enum hf_trouble trouble, const char *why)
+static void on_connection_lost(struct hf_bgp *b, enum hf_trouble error, const char *reason)
 {
 	disconnect_bird(b);
-	hf_driver_part(&b->driver, trouble, why, hf_now());
-	hf_bgp_settle(b);
+	hf_driver_part(&b->driver, error, reason, hf_now());
+	hf_bgp_tick(b);
 }
 
-static void on_bird_bytes(uv_stream_t *stream, ssize_t count, const uv_buf_t *room)
+static void on_bird_bytes(uv_stream_t *stream, ssize_t count, const uv_buf_t *buffer)
 {
 	HF_TIMED_STEP("reading BIRD's answer");
 	struct hf_bird_connection *c = stream->data;
@@ -46,12 +46,13 @@ static void on_bird_bytes(uv_stream_t *stream, ssize_t count, const uv_buf_t *ro
 	if (!b || !count)
 		return;
 	if (count < 0) {
-		lose(b, HF_TROUBLE_APART,
-		     count == UV_EOF ? "it has closed the connection" : uv_strerror((int)count));
+		on_connection_lost(b, HF_TROUBLE_APART,
+				   count == UV_EOF ? "it has closed the connection"
+						   : uv_strerror((int)count));
 		return;
 	}
-	hf_driver_bytes(&b->driver, room->base, count, hf_now());
-	hf_bgp_settle(b);
+	hf_driver_bytes(&b->driver, buffer->base, count, hf_now());
+	hf_bgp_tick(b);
 }
 
 static void on_bird_connected(uv_connect_t *request, int status)
@@ -62,16 +63,17 @@ static void on_bird_connected(uv_connect_t *request, int status)
 	if (!b)
 		return;
 	if (status == UV_EAGAIN) {
-		lose(b, HF_TROUBLE_SILENT, ""); /* BIRD accepts no connections: it hangs */
+		/* BIRD accepts no connections: it hangs. */
+		on_connection_lost(b, HF_TROUBLE_SILENT, "");
 		return;
 	}
 	if (status < 0) {
-		lose(b, HF_TROUBLE_APART, uv_strerror(status));
+		on_connection_lost(b, HF_TROUBLE_APART, uv_strerror(status));
 		return;
 	}
 	hf_driver_connected(&b->driver, hf_now());
 	uv_read_start((uv_stream_t *)&c->pipe, hf_handle_alloc_static, on_bird_bytes);
-	hf_bgp_settle(b);
+	hf_bgp_tick(b);
 }
 
 static void connect_bird(void *bgp)
@@ -115,13 +117,13 @@ static bool was_include_read(void *context)
 	struct inotify_event events[16];
 	/* If it can't be watched, the driver finds out after `configure` whether our protocols are
 	 * there. */
-	bool was = b->readers < 0;
+	bool was_opened = b->inotify_fd < 0;
 	ssize_t got;
 
-	while (b->readers >= 0 && (got = read(b->readers, events, sizeof(events))) > 0)
+	while (b->inotify_fd >= 0 && (got = read(b->inotify_fd, events, sizeof(events))) > 0)
 		for (size_t i = 0; i < (size_t)got / sizeof(events[0]); i++)
-			was |= (events[i].mask & IN_OPEN) != 0;
-	return was;
+			was_opened |= (events[i].mask & IN_OPEN) != 0;
+	return was_opened;
 }
 
 /* The inotify descriptor is never closed, because that takes the kernel milliseconds. */
@@ -129,31 +131,31 @@ static void watch_include(void *context)
 {
 	struct hf_bgp *b = context;
 
-	if (b->readers < 0)
-		b->readers = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
-	if (b->readers < 0)
+	if (b->inotify_fd < 0)
+		b->inotify_fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
+	if (b->inotify_fd < 0)
 		return;
-	if (inotify_add_watch(b->readers, b->config->bgp.include, IN_OPEN) < 0) {
-		close(b->readers);
-		b->readers = -1;
+	if (inotify_add_watch(b->inotify_fd, b->config->bgp.include, IN_OPEN) < 0) {
+		close(b->inotify_fd);
+		b->inotify_fd = -1;
 		return;
 	}
 	was_include_read(b);
 }
 
-static bool holds_include(void *context, const char *text)
+static bool include_matches(void *context, const char *text)
 {
-	return hf_file_holds(((struct hf_bgp *)context)->config->bgp.include, text);
+	return hf_file_has_content(((struct hf_bgp *)context)->config->bgp.include, text);
 }
 
-static void report(void *context)
+static void log_problems(void *context)
 {
 	struct hf_bgp *b = context;
 	struct hf_problems before = b->problems;
 
-	if (b->driver.talk.counters.restored != b->restored)
+	if (b->driver.talk.counters.restored != b->logged_restores)
 		hf_warning("somebody had changed %s: it was written again", b->config->bgp.include);
-	b->restored = b->driver.talk.counters.restored;
+	b->logged_restores = b->driver.talk.counters.restored;
 	hf_problems_of_bird(&b->problems, &b->config->bgp, &b->driver,
 			    hf_device_is_up(b->device, b->config->bgp.device));
 	hf_problems_log(&before, &b->problems);
@@ -166,6 +168,6 @@ const struct hf_driver_output hf_bgp_driver_output = {
 	.write = write_include,
 	.watch = watch_include,
 	.was_read = was_include_read,
-	.holds = holds_include,
-	.report = report,
+	.holds = include_matches,
+	.report = log_problems,
 };

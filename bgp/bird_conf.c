@@ -18,7 +18,7 @@
 #define KERNEL_METRIC 65535 /* above those of DHCP clients and network managers */
 
 /* Names that suggest themselves for a session, but are BIRD's keywords, or are in use. */
-#define TAKEN_NAMES                                                                              \
+#define RESERVED_NAMES                                                                           \
 	" router gateway neighbor peer provider customer primary secondary internal external "   \
 	"default local remote direct multihop first last next other link public private global " \
 	"bgp ebgp ibgp bfd bird ipv4 ipv6 own4 own6 "
@@ -30,7 +30,7 @@ struct peer {
 
 struct bird_conf {
 	const struct hf_config *config;
-	bool only_announces;
+	bool announce_only;
 	struct hf_address own[2]; /* of IPv4 and IPv6; family 0: none */
 	struct peer peer[2 * HF_CONFIG_PEERS_MAX];
 	uint32_t peer_count;
@@ -79,7 +79,7 @@ static void print_head(FILE *out, const struct bird_conf *c)
 		"come from the file that lbbgp writes.\n\n",
 		c->config->node.name);
 	fprintf(out, "router id %s;\n", HF_ADDRESS_STR(&id));
-	if (!c->only_announces)
+	if (!c->announce_only)
 		fprintf(out, "log syslog { info, remote, warning, error, auth, fatal, bug };\n\n");
 	fprintf(out, "# Looks for interfaces; hears of most changes at once all the same.\n"
 		     "protocol device { scan time 10; }\n\n");
@@ -136,7 +136,7 @@ static void print_kernel(FILE *out, const struct bird_conf *c, uint32_t family)
 }
 
 /* The addresses that tunnels and gossip come from: the network must route them to this node. */
-static void print_own(FILE *out, const struct bird_conf *c)
+static void print_own_routes(FILE *out, const struct bird_conf *c)
 {
 	const struct hf_config *config = c->config;
 	const struct hf_prefix *sources[] = { &config->node.source_ipv4,
@@ -226,7 +226,7 @@ static struct hf_address find_source(const struct bird_conf *c, const struct hf_
 
 /* BIRD takes iBGP to be multihop. BFD then needs a source address and uses another port, and next
  * hops on the link are not resolved. */
-static void print_path(FILE *out, const struct bird_conf *c, const struct peer *peer)
+static void print_path_options(FILE *out, const struct bird_conf *c, const struct peer *peer)
 {
 	const struct hf_config_session *s = &peer->session;
 	const bool is_internal = s->as == (s->local_as ?: c->config->bgp.local_as);
@@ -236,7 +236,7 @@ static void print_path(FILE *out, const struct bird_conf *c, const struct peer *
 		fprintf(out, "    interface \"%s\";\n", peer->interface);
 	if (s->multihop)
 		fprintf(out, "    multihop %u;\n", s->multihop);
-	if (is_internal && !s->multihop && (s->has_bfd || !c->only_announces) &&
+	if (is_internal && !s->multihop && (s->has_bfd || !c->announce_only) &&
 	    (peer->interface[0] || is_on_link(&s->address, &own))) {
 		fprintf(out, "    direct;\n");
 	} else if (s->has_bfd && (is_internal || s->multihop) && !source.family) {
@@ -256,7 +256,7 @@ static void print_channel(FILE *out, const struct bird_conf *c, uint32_t family,
 			  const char *options)
 {
 	fprintf(out, "    ipv%u { import %s; export filter holdfast_out; %s; };\n", family,
-		c->only_announces ? "none" : "all", options);
+		c->announce_only ? "none" : "all", options);
 }
 
 static int print_session(FILE *out, const struct bird_conf *c, const struct peer *peer)
@@ -275,7 +275,7 @@ static int print_session(FILE *out, const struct bird_conf *c, const struct peer
 			s->hold_time_ms / 3000);
 	if (!s->has_bfd)
 		fprintf(out, "    bfd off;\n");
-	print_path(out, c, peer);
+	print_path_options(out, c, peer);
 	if (s->password_file && print_password(out, s->password_file) < 0)
 		return -EINVAL;
 	if (is_link_local(&s->address) && !c->has_ipv4_peer)
@@ -296,7 +296,7 @@ static void print_examples(FILE *out, const struct hf_config *config)
 		next_hop_options(config, 4));
 }
 
-static void print_more(FILE *out)
+static void print_advanced_examples(FILE *out)
 {
 	fputs("\n# Unnumbered: both families over one link's IPv6 link-local addresses (RFC 8950). "
 	      "The "
@@ -325,11 +325,11 @@ static void print_more(FILE *out)
 
 static int add_peer(struct bird_conf *c, const struct hf_config_session *s, const char *interface)
 {
-	bool is_taken = strstr(TAKEN_NAMES, HF_FORMAT(" %s ", s->name));
+	bool is_reserved = strstr(RESERVED_NAMES, HF_FORMAT(" %s ", s->name));
 
 	for (uint32_t i = 0; i < c->peer_count; i++)
-		is_taken |= strcmp(c->peer[i].session.name, s->name) == 0;
-	if (is_taken) {
+		is_reserved |= strcmp(c->peer[i].session.name, s->name) == 0;
+	if (is_reserved) {
 		hf_error("session %s: the name is one of BIRD's keywords, or is in use; try %s_v%u",
 			 s->name, s->name, s->address.family);
 		return -EINVAL;
@@ -353,12 +353,12 @@ static int print_all(FILE *out, const struct bird_conf *c)
 
 	print_head(out, c);
 	/* Otherwise BFD's ports are left to other programs. */
-	if (!c->only_announces || c->needs_bfd)
+	if (!c->announce_only || c->needs_bfd)
 		print_bfd(out);
-	if (!c->only_announces) {
+	if (!c->announce_only) {
 		print_kernel(out, c, 4);
 		print_kernel(out, c, 6);
-		print_own(out, c);
+		print_own_routes(out, c);
 	}
 	fprintf(out,
 		"# The folder must be there; the star lets BIRD start before lbbgp has written the "
@@ -369,19 +369,19 @@ static int print_all(FILE *out, const struct bird_conf *c)
 		err = print_session(out, c, &c->peer[i]);
 	if (!c->peer_count)
 		print_examples(out, c->config);
-	print_more(out);
+	print_advanced_examples(out);
 	return err;
 }
 
-int hf_print_bird_conf(FILE *out, const struct hf_config *config, bool only_announces,
-		       const struct hf_neighbour_word *neighbours, uint32_t count)
+int hf_print_bird_conf(FILE *out, const struct hf_config *config, bool announce_only,
+		       const struct hf_neighbour_spec *neighbours, uint32_t count)
 {
-	struct bird_conf c = { config, .only_announces = only_announces };
+	struct bird_conf c = { config, .announce_only = announce_only };
 	int err = 0;
 
 	for (uint32_t i = 0; i < config->bgp.session_count && !err; i++)
 		err = add_peer(&c, &config->bgp.sessions[i], "");
-	for (const struct hf_neighbour_word *n = neighbours; n < neighbours + count && !err; n++) {
+	for (const struct hf_neighbour_spec *n = neighbours; n < neighbours + count && !err; n++) {
 		const struct hf_config_session session = { n->name, .address = n->address,
 							   .as = n->as, .has_bfd = true };
 
@@ -389,7 +389,7 @@ int hf_print_bird_conf(FILE *out, const struct hf_config *config, bool only_anno
 	}
 	if (err)
 		return err;
-	c.own[0] = hf_own_address_find(config, 4, !only_announces);
-	c.own[1] = hf_own_address_find(config, 6, !only_announces);
+	c.own[0] = hf_own_address_find(config, 4, !announce_only);
+	c.own[1] = hf_own_address_find(config, 6, !announce_only);
 	return print_all(out, &c);
 }

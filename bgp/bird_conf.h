@@ -5,12 +5,12 @@
 
 #include <stdio.h>
 
-#include "bgp/neighbour_word.h"
+#include "bgp/neighbour_spec.h"
 #include "lib/config/config.h"
 
 /* Prints the configuration's sessions, and these. `only_announces`: BIRD learns no routes, and
  * announces only VIPs. Returns 0 or -EINVAL, logged. */
-int hf_print_bird_conf(FILE *out, const struct hf_config *config, bool only_announces,
-		       const struct hf_neighbour_word *neighbours, uint32_t count);
+int hf_print_bird_conf(FILE *out, const struct hf_config *config, bool announce_only,
+		       const struct hf_neighbour_spec *neighbours, uint32_t count);
 
 #endif

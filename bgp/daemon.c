@@ -4,7 +4,7 @@
  *
  * lbbgp first creates its device, which needs CAP_NET_ADMIN, and then becomes a user without any
  * capabilities. */
-#include "bgp/host.h"
+#include "bgp/daemon_state.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -36,7 +36,7 @@ static int load_config(const char *path, const struct hf_config **config)
 }
 
 /* Makes BIRD's announcements follow the states of the VIPs. */
-static void plan(struct hf_bgp *b, struct hf_ms now)
+static void update_announcements(struct hf_bgp *b, struct hf_ms now)
 {
 	uint32_t count;
 	char *text = hf_include_write(b->config, &b->announcer, &count);
@@ -80,7 +80,7 @@ static void log_vip(const struct hf_vip *vip, uint32_t others)
 }
 
 /* Logs one line for all VIPs that have changed in the same way. */
-static void log_news(struct hf_announcer *a)
+static void log_state_changes(struct hf_announcer *a)
 {
 	for (uint32_t i = 0; i < a->count; i++) {
 		const struct hf_vip *vip = &a->vips[i];
@@ -108,14 +108,14 @@ static void on_driver_timer(uv_timer_t *timer)
 {
 	HF_TIMED_STEP("updating BIRD's configuration");
 
-	hf_bgp_settle(timer->data);
+	hf_bgp_tick(timer->data);
 }
 
-void hf_bgp_settle(struct hf_bgp *b)
+void hf_bgp_tick(struct hf_bgp *b)
 {
-	struct hf_ms now = hf_now(), next, soon;
+	struct hf_ms now = hf_now(), next, driver_next;
 
-	if (!hf_device_is(b->device, b->config->bgp.device)) {
+	if (!hf_device_has_name(b->device, b->config->bgp.device)) {
 		hf_error("somebody has removed the device %s, and the routes with it: lbbgp ends, "
 			 "and systemd restarts it",
 			 b->config->bgp.device);
@@ -123,15 +123,15 @@ void hf_bgp_settle(struct hf_bgp *b)
 		uv_stop(&b->loop);
 		return;
 	}
-	hf_announcer_extend_deadlines(&b->announcer, b->due, now);
-	hf_driver_excuse(&b->driver, b->due, now);
+	hf_announcer_extend_deadlines(&b->announcer, b->next_tick, now);
+	hf_driver_excuse(&b->driver, b->next_tick, now);
 	hf_sent_update(&b->announcer, &b->driver.look, now);
 	hf_cover_update(&b->announcer, &b->speakers);
 	next = hf_announcer_tick(&b->announcer, now);
-	log_news(&b->announcer);
-	plan(b, now);
-	soon = hf_driver_turn(&b->driver, now);
-	next = b->due = soon.ms < next.ms ? soon : next;
+	log_state_changes(&b->announcer);
+	update_announcements(b, now);
+	driver_next = hf_driver_turn(&b->driver, now);
+	next = b->next_tick = driver_next.ms < next.ms ? driver_next : next;
 	uv_update_time(&b->loop);
 	uv_timer_start(&b->timer, on_driver_timer, next.ms > now.ms ? next.ms - now.ms : 0, 0);
 }
@@ -140,12 +140,12 @@ void hf_bgp_settle(struct hf_bgp *b)
 static void take_over(struct hf_bgp *b)
 {
 	char *text = hf_file_read(b->config->bgp.include);
-	struct hf_ms noted = hf_lease_noted(b->options.instance);
+	struct hf_ms saved = hf_lease_end_load(b->options.instance);
 	struct hf_prefix vip;
 	bool draining;
 
-	if (noted.ms < b->announcer.lease_until.ms)
-		b->announcer.lease_until = noted;
+	if (saved.ms < b->announcer.lease_until.ms)
+		b->announcer.lease_until = saved;
 	for (const char *rest = text; rest && hf_include_next(&rest, &vip, &draining);)
 		hf_announcer_adopt(&b->announcer, &vip, draining, hf_now());
 	free(text);
@@ -161,7 +161,7 @@ static const struct hf_fixed_key fixed_keys[] = {
 	{ .name = NULL },
 };
 
-static int take_config(void *context, bool is_trial)
+static int reload_config(void *context, bool is_dry_run)
 {
 	struct hf_bgp *b = context;
 	const char *path = b->options.config_path;
@@ -169,7 +169,7 @@ static int take_config(void *context, bool is_trial)
 	bool is_good = load_config(path, &next) == 0 &&
 		       hf_config_may_reload(path, fixed_keys, b->config, next);
 
-	if (!is_good || is_trial) {
+	if (!is_good || is_dry_run) {
 		hf_config_free(next);
 		return is_good ? 0 : -EINVAL;
 	}
@@ -182,15 +182,15 @@ static int take_config(void *context, bool is_trial)
 	return 0;
 }
 
-const char *hf_bgp_reload(struct hf_bgp *b, bool is_trial)
+const char *hf_bgp_reload(struct hf_bgp *b, bool is_dry_run)
 {
-	return hf_run_reload(take_config, b, is_trial, b->refused);
+	return hf_run_reload(reload_config, b, is_dry_run, b->reload_error);
 }
 
 static void on_reload(void *context)
 {
 	hf_bgp_reload(context, false);
-	hf_bgp_settle(context);
+	hf_bgp_tick(context);
 }
 
 static void stop_loop(void *context)
@@ -213,7 +213,7 @@ static void run_loop(struct hf_bgp *b)
 	hf_notice("node %s, AS %u: BIRD at %s includes %s", b->config->node.name,
 		  b->config->bgp.local_as, b->config->bgp.bird_socket, b->config->bgp.include);
 	hf_notify_ready();
-	hf_bgp_settle(b);
+	hf_bgp_tick(b);
 	uv_run(&b->loop, UV_RUN_DEFAULT);
 
 	hf_server_close(b->server);
@@ -224,9 +224,9 @@ static void run_loop(struct hf_bgp *b)
 static int get_device(struct hf_bgp *b)
 {
 	const char *name = b->config->bgp.device;
-	int parked = hf_device_parked(name);
+	int stored = hf_device_from_fd_store(name);
 
-	if (b->device >= 0 && !hf_device_is(b->device, name)) {
+	if (b->device >= 0 && !hf_device_has_name(b->device, name)) {
 		hf_warning("the former lbbgp had another device than %s: its VIPs are withdrawn, "
 			   "and announced again",
 			   name);
@@ -234,7 +234,7 @@ static int get_device(struct hf_bgp *b)
 		b->device = -1;
 	}
 	if (b->device < 0)
-		b->device = parked;
+		b->device = stored;
 	if (b->device >= 0) {
 		hf_interface_set_up(name);
 		take_over(b);
@@ -243,13 +243,13 @@ static int get_device(struct hf_bgp *b)
 		if (b->device < 0)
 			return b->device;
 	}
-	hf_device_park(b->device);
+	hf_device_to_fd_store(b->device);
 	return 0;
 }
 
 static int open_all(struct hf_bgp *b, const struct hf_bgp_settings *settings)
 {
-	static const struct hf_server_callbacks calls = { .on_message = hf_bgp_answer };
+	static const struct hf_server_callbacks calls = { .on_message = hf_bgp_handle_request };
 	const struct passwd *user = NULL;
 	int err;
 
@@ -262,7 +262,7 @@ static int open_all(struct hf_bgp *b, const struct hf_bgp_settings *settings)
 	if (!err)
 		err = hf_user_make_directory(user, HF_BGP_STATE_PARENT, HF_BGP_STATE_DIRECTORY);
 	if (!err && settings->replace)
-		err = hf_hand_over_ask(b->options.instance, &b->device);
+		err = hf_device_request_hand_over(b->options.instance, &b->device);
 	if (err)
 		return err;
 	b->lock = hf_user_lock(user, HF_BGP_DIRECTORY, "lbbgp", b->options.instance);
@@ -287,8 +287,8 @@ int hf_bgp_run(const struct hf_daemon_options *options, const struct hf_bgp_sett
 	int err;
 
 	b->options = *options;
-	b->lock = b->device = b->readers = -1;
-	b->due.ms = HF_NEVER;
+	b->lock = b->device = b->inotify_fd = -1;
+	b->next_tick.ms = HF_NEVER;
 	err = load_config(options->config_path, &b->config);
 	if (err)
 		return err;

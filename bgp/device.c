@@ -18,8 +18,8 @@
 #include "lib/socket/seqpacket.h"
 #include "proto/bgp.pb-c.h"
 
-#define PARKED_NAME "holdfast-device"
-#define PATIENCE_S  2
+#define FD_STORE_NAME "holdfast-device"
+#define PATIENCE_S    2
 
 int hf_device_open(const char *name)
 {
@@ -43,7 +43,7 @@ int hf_device_open(const char *name)
 	return err;
 }
 
-bool hf_device_is(int fd, const char *name)
+bool hf_device_has_name(int fd, const char *name)
 {
 	struct ifreq request = { 0 };
 
@@ -53,7 +53,7 @@ bool hf_device_is(int fd, const char *name)
 
 bool hf_device_is_up(int fd, const char *name)
 {
-	return hf_device_is(fd, name) && hf_interface_is_up(name) == 1;
+	return hf_device_has_name(fd, name) && hf_interface_is_up(name) == 1;
 }
 
 void hf_device_set_carrier(int fd, bool carrier)
@@ -64,7 +64,7 @@ void hf_device_set_carrier(int fd, bool carrier)
 		hf_error("can't switch the carrier of the device: %s", strerror(errno));
 }
 
-int hf_device_parked(const char *name)
+int hf_device_from_fd_store(const char *name)
 {
 	char **names = NULL;
 	int count = sd_listen_fds_with_names(1, &names), found = -1;
@@ -73,7 +73,8 @@ int hf_device_parked(const char *name)
 		int fd = SD_LISTEN_FDS_START + i;
 
 		fcntl(fd, F_SETFD, FD_CLOEXEC);
-		if (found < 0 && strcmp(names[i], PARKED_NAME) == 0 && hf_device_is(fd, name))
+		if (found < 0 && strcmp(names[i], FD_STORE_NAME) == 0 &&
+		    hf_device_has_name(fd, name))
 			found = fd;
 		else
 			close(fd);
@@ -82,26 +83,26 @@ int hf_device_parked(const char *name)
 	free(names);
 	/* systemd keeps one descriptor: a useless one must make room for the next. */
 	if (found < 0)
-		sd_notify(0, "FDSTOREREMOVE=1\nFDNAME=" PARKED_NAME);
+		sd_notify(0, "FDSTOREREMOVE=1\nFDNAME=" FD_STORE_NAME);
 	return found;
 }
 
-void hf_device_park(int fd)
+void hf_device_to_fd_store(int fd)
 {
-	sd_pid_notify_with_fds(0, 0, "FDSTORE=1\nFDNAME=" PARKED_NAME, &fd, 1);
+	sd_pid_notify_with_fds(0, 0, "FDSTORE=1\nFDNAME=" FD_STORE_NAME, &fd, 1);
 }
 
 /* Returns the descriptor, or a negative errno. */
-static int ask_for_device(int fd)
+static int request_device(int fd)
 {
-	Holdfast__ToBgp question = HOLDFAST__TO_BGP__INIT;
+	Holdfast__ToBgp request = HOLDFAST__TO_BGP__INIT;
 	Holdfast__HandOver body = HOLDFAST__HAND_OVER__INIT;
 	ProtobufCMessage *answer = NULL;
 	int device = -1, err;
 
-	question.body_case = HOLDFAST__TO_BGP__BODY_HAND_OVER;
-	question.hand_over = &body;
-	err = hf_seqpacket_send(fd, &question.base, -1);
+	request.body_case = HOLDFAST__TO_BGP__BODY_HAND_OVER;
+	request.hand_over = &body;
+	err = hf_seqpacket_send(fd, &request.base, -1);
 	if (!err)
 		err = hf_seqpacket_receive(fd, &holdfast__from_bgp__descriptor, &answer, &device);
 	if (err)
@@ -110,7 +111,7 @@ static int ask_for_device(int fd)
 	return device < 0 ? -EPROTO : device;
 }
 
-int hf_hand_over_ask(const char *instance, int *device)
+int hf_device_request_hand_over(const char *instance, int *device)
 {
 	const struct hf_program *lbbgp = hf_program_find(HOLDFAST__PROGRAM__PROGRAM_LBBGP);
 	ProtobufCMessage *more;
@@ -122,7 +123,7 @@ int hf_hand_over_ask(const char *instance, int *device)
 	if (err == -ENOENT || err == -ECONNREFUSED)
 		return 0;
 	if (!err) {
-		err = *device = ask_for_device(fd);
+		err = *device = request_device(fd);
 		/* The connection ends when the former lbbgp has given up its lock, too. */
 		if (err >= 0 && hf_seqpacket_receive(fd, lbbgp->reply_type, &more, NULL) == -EAGAIN)
 			hf_warning("the former lbbgp has not ended yet");

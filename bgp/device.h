@@ -18,7 +18,7 @@
 int hf_device_open(const char *name);
 
 /* Returns whether the descriptor belongs to the device of this name. */
-bool hf_device_is(int fd, const char *name);
+bool hf_device_has_name(int fd, const char *name);
 
 /* Returns whether the device is there, and nobody has set it down. */
 bool hf_device_is_up(int fd, const char *name);
@@ -30,12 +30,12 @@ void hf_device_set_carrier(int fd, bool carrier);
 /* Returns the descriptor that a former lbbgp has left with systemd (FileDescriptorStoreMax=1), or
  * -1.
  */
-int hf_device_parked(const char *name);
+int hf_device_from_fd_store(const char *name);
 /* Leaves it there for the next lbbgp. Does nothing without systemd. */
-void hf_device_park(int fd);
+void hf_device_to_fd_store(int fd);
 
 /* Replaces a running lbbgp without a withdrawal: asks it for the descriptor, after which it ends.
  * *device becomes -1 if no lbbgp runs. Returns 0 or a negative errno, logged. */
-int hf_hand_over_ask(const char *instance, int *device);
+int hf_device_request_hand_over(const char *instance, int *device);
 
 #endif

@@ -33,12 +33,12 @@ char *hf_file_read(const char *path)
 	return text;
 }
 
-bool hf_file_holds(const char *path, const char *text)
+bool hf_file_has_content(const char *path, const char *text)
 {
-	char *now = hf_file_read(path);
-	bool same = now && strcmp(now, text) == 0;
+	char *content = hf_file_read(path);
+	bool same = content && strcmp(content, text) == 0;
 
-	free(now);
+	free(content);
 	return same;
 }
 
@@ -47,7 +47,7 @@ int hf_file_write(const char *path, const char *text, bool durable)
 	const struct hf_new_file file = { text, strlen(text), .mode = 0644, .is_generated = true,
 					  .is_volatile = !durable };
 
-	return hf_file_holds(path, text) ? 0 : hf_replace_file(path, &file);
+	return hf_file_has_content(path, text) ? 0 : hf_replace_file(path, &file);
 }
 
 static void load_decision(const char *text, struct hf_announcer *a, struct hf_ms now)
@@ -122,7 +122,7 @@ int hf_drains_save(const char *instance, const struct hf_announcer *a)
 	return err;
 }
 
-struct hf_ms hf_lease_noted(const char *instance)
+struct hf_ms hf_lease_end_load(const char *instance)
 {
 	char *text = hf_file_read(LEASE_PATH(instance));
 	struct hf_ms until = HF_MS(text ? strtoll(text, NULL, 10) : HF_NEVER);
@@ -131,7 +131,7 @@ struct hf_ms hf_lease_noted(const char *instance)
 	return until;
 }
 
-void hf_lease_note(const char *instance, struct hf_ms until)
+void hf_lease_end_save(const char *instance, struct hf_ms until)
 {
 	hf_file_write(LEASE_PATH(instance), HF_FORMAT("%lld\n", (long long)until.ms), false);
 }

@@ -14,7 +14,7 @@
 /* Returns the content of a file, the caller's to free, or NULL. */
 char *hf_file_read(const char *path);
 /* Returns whether the file has this content. */
-bool hf_file_holds(const char *path, const char *text);
+bool hf_file_has_content(const char *path, const char *text);
 /* Replaces the file, unless it has this content. `path` must be absolute. `durable`: it is synced
  * to the disk. Returns 0 or a negative errno. */
 int hf_file_write(const char *path, const char *text, bool durable);
@@ -27,8 +27,8 @@ int hf_drains_save(const char *instance, const struct hf_announcer *announcer);
 
 /* Returns the end of the last lease, as a former lbbgp has saved it, or HF_NEVER if there is none.
  * lbbgp needs it after a restart, because it must not grant lbnode another full `lease_time`. */
-struct hf_ms hf_lease_noted(const char *instance);
+struct hf_ms hf_lease_end_load(const char *instance);
 /* Saves the end of the lease. */
-void hf_lease_note(const char *instance, struct hf_ms until);
+void hf_lease_end_save(const char *instance, struct hf_ms until);
 
 #endif

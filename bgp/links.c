@@ -9,8 +9,8 @@
 #include "lib/base/format.h"
 #include "lib/kernel/subnet.h"
 
-#define LOWER "lower_"
-#define VALID HF_MS(900) /* leases may come much more often than each second */
+#define LOWER_PREFIX "lower_"
+#define CACHE_TIME   HF_MS(900) /* leases may come much more often than each second */
 
 static bool is_in_network(const struct ifaddrs *a, const struct hf_address *neighbour)
 {
@@ -35,8 +35,8 @@ static void add_lower(struct hf_session_link *link, const char *upper)
 	struct dirent *entry;
 
 	while (folder && (entry = readdir(folder)))
-		if (strncmp(entry->d_name, LOWER, strlen(LOWER)) == 0)
-			add_name(link, entry->d_name + strlen(LOWER));
+		if (strncmp(entry->d_name, LOWER_PREFIX, strlen(LOWER_PREFIX)) == 0)
+			add_name(link, entry->d_name + strlen(LOWER_PREFIX));
 }
 
 static void find_link(struct hf_session_link *link, const char *neighbour,
@@ -72,10 +72,11 @@ void hf_links_update(struct hf_session_links *links, const struct hf_sessions *s
 		all = NULL;
 	for (uint32_t i = 0; i < sessions->count; i++)
 		find_link(&links->link[i], sessions->session[i].neighbour, all);
-	links->valid_until.ms = now.ms + VALID.ms;
+	links->valid_until.ms = now.ms + CACHE_TIME.ms;
 }
 
-bool hf_link_is_open(const struct hf_session_link *link, char *const *interfaces, size_t count)
+bool hf_link_is_unattached(const struct hf_session_link *link, char *const *interfaces,
+			   size_t count)
 {
 	for (uint32_t i = 0; i < link->count; i++)
 		for (size_t k = 0; k < count; k++)

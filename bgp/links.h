@@ -28,6 +28,7 @@ void hf_links_update(struct hf_session_links *links, const struct hf_sessions *s
 		     struct hf_ms now);
 
 /* Whether the link is known to have none of these interfaces. */
-bool hf_link_is_open(const struct hf_session_link *link, char *const *interfaces, size_t count);
+bool hf_link_is_unattached(const struct hf_session_link *link, char *const *interfaces,
+			   size_t count);
 
 #endif

@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "bgp/bird_conf.h"
-#include "bgp/host.h"
+#include "bgp/daemon_state.h"
 #include "lib/daemon/command_line.h"
 #include "lib/daemon/fixed_keys.h"
 
@@ -11,19 +11,20 @@
 
 struct settings {
 	struct hf_bgp_settings daemon;
-	struct hf_neighbour_word neighbours[HF_CONFIG_PEERS_MAX];
+	struct hf_neighbour_spec neighbours[HF_CONFIG_PEERS_MAX];
 	uint32_t neighbour_count;
 	const char *vip; /* to drain; NULL: all */
-	bool is_json, only_announces;
+	bool is_json, announce_only;
 };
 
-static void take_neighbour(void *context, const char *text, struct argp_state *state)
+static void parse_neighbour_argument(void *context, const char *text, struct argp_state *state)
 {
 	struct settings *s = context;
 
 	if (s->neighbour_count == HF_CONFIG_PEERS_MAX)
 		argp_error(state, "more than %d neighbours", HF_CONFIG_PEERS_MAX);
-	if (!hf_neighbour_read(text, s->neighbour_count + 1, &s->neighbours[s->neighbour_count]))
+	if (!hf_neighbour_spec_parse(text, s->neighbour_count + 1,
+				     &s->neighbours[s->neighbour_count]))
 		argp_error(state,
 			   "\"%s\" is not a neighbour; use NAME=ADDRESS@AS, with a name of three "
 			   "or more letters, digits and _, beginning with a letter",
@@ -79,7 +80,7 @@ static int print_bird_conf(void *context, const struct hf_daemon_options *option
 	if (err)
 		return err;
 	if (config->bgp.local_as)
-		err = hf_print_bird_conf(stdout, config, s->only_announces, s->neighbours,
+		err = hf_print_bird_conf(stdout, config, s->announce_only, s->neighbours,
 					 s->neighbour_count);
 	else
 		err = refuse_config(options->config_path);
@@ -131,7 +132,7 @@ static const struct hf_program_option own_options[] = {
 	{ .name = "announce-only",
 	  .help = "With --print-bird-conf: announce only VIPs, and leave the host's routes and "
 		  "syslog alone",
-	  .flag = &settings.only_announces },
+	  .flag = &settings.announce_only },
 	{ .name = "status",
 	  .letter = 's',
 	  .help = "Alias of `lbctl bgp --here`; exit status: 0 no problem, 1 problems, 2 unknown",
@@ -169,7 +170,7 @@ int main(int argc, char **argv)
 		.debug = "commands for BIRD",
 		.options = own_options,
 		.abbreviations = { { "d", "debug" } },
-		.parse_argument = take_neighbour,
+		.parse_argument = parse_neighbour_argument,
 		.check_options = check_arguments,
 		.check = check_config,
 		.run = run_lbbgp,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* lbbgp's metrics for Prometheus. */
-#include "bgp/host.h"
+#include "bgp/daemon_state.h"
 #include "lib/base/metrics.h"
 #include "lib/version.h"
 
@@ -81,7 +81,7 @@ void hf_bgp_metrics(void *context, FILE *out)
 			       "always 1; the labels tell versions");
 	hf_metric_write_value(out, "holdfast_lbbgp_info", 1, "node", b->config->node.name,
 			      "version", HF_VERSION, "bird", b->driver.talk.version, (char *)NULL);
-	hf_metric_write_reload_refused(out, b->refused[0]);
+	hf_metric_write_reload_refused(out, b->reload_error[0]);
 	hf_metric_write_header(
 		out, "holdfast_lease_left_seconds", HF_METRIC_GAUGE,
 		"seconds until lbnode's lease expires; 0: it has expired, and the VIPs are "

@@ -61,7 +61,8 @@ static enum evidence find_evidence(const struct hf_config_node *node, const stru
 	return is_near ? NEAR_SEED : NO_EVIDENCE;
 }
 
-struct hf_address hf_own_address_find(const struct hf_config *config, uint32_t family, bool warns)
+struct hf_address hf_own_address_find(const struct hf_config *config, uint32_t family,
+				      bool should_warn)
 {
 	struct hf_address best = { .family = 0 }, address;
 	HF_AUTO_FREEIFADDRS struct ifaddrs *all = NULL;
@@ -88,7 +89,7 @@ struct hf_address hf_own_address_find(const struct hf_config *config, uint32_t f
 	}
 	if (!best.family || most > NEAR_SEED || near_count == 1)
 		return best;
-	if (warns)
+	if (should_warn)
 		hf_warning("%s on the loopback device is not announced, because other nodes may "
 			   "have it too; if it is this node's own, make it node.gossip_address, or "
 			   "add it to the protocol own%u",

@@ -9,6 +9,7 @@
 /* Returns an address that does not depend on one link: node.gossip_address, or one on the loopback
  * device that the configuration shows to be this node's. Family 0: there is none. `warns`: log if
  * one was passed over. */
-struct hf_address hf_own_address_find(const struct hf_config *config, uint32_t family, bool warns);
+struct hf_address hf_own_address_find(const struct hf_config *config, uint32_t family,
+				      bool should_warn);
 
 #endif

@@ -23,8 +23,8 @@ void hf_problems_add(struct hf_problems *p, Holdfast__Problem code, const char *
 	va_end(arguments);
 }
 
-static void add_trouble(struct hf_problems *p, const struct hf_config_bgp *config,
-			const struct hf_driver *d)
+static void add_bird_error(struct hf_problems *p, const struct hf_config_bgp *config,
+			   const struct hf_driver *d)
 {
 	switch (d->talk.trouble) {
 	case HF_TROUBLE_NONE:
@@ -136,24 +136,25 @@ static bool is_down(const struct hf_session *s)
 static void add_down_session(struct hf_problems *p, const struct hf_sessions *all, uint32_t at)
 {
 	const struct hf_session *s = &all->session[at];
-	const char *why = explain_down(s);
+	const char *reason = explain_down(s);
 	char others[32] = "";
-	uint32_t alike = 0;
+	uint32_t same_reason_count = 0;
 
-	for (uint32_t i = 0; i < all->count && why[0]; i++) {
+	for (uint32_t i = 0; i < all->count && reason[0]; i++) {
 		const struct hf_session *other = &all->session[i];
 
-		if (i == at || !is_down(other) || strcmp(explain_down(other), why) != 0)
+		if (i == at || !is_down(other) || strcmp(explain_down(other), reason) != 0)
 			continue;
 		if (i < at)
 			return;
-		alike++;
+		same_reason_count++;
 	}
-	if (alike)
-		snprintf(others, sizeof(others), ", like %u other%s", alike, alike > 1 ? "s" : "");
+	if (same_reason_count)
+		snprintf(others, sizeof(others), ", like %u other%s", same_reason_count,
+			 same_reason_count > 1 ? "s" : "");
 	hf_problems_add(p, HOLDFAST__PROBLEM__SESSION_DOWN,
 			"session %s with %s is not up%s%s%s; `birdc show protocols all %s`",
-			s->name, s->neighbour, others, why[0] ? ": " : "", why, s->name);
+			s->name, s->neighbour, others, reason[0] ? ": " : "", reason, s->name);
 }
 
 static void add_session_state(struct hf_problems *p, const struct hf_sessions *all, uint32_t at)
@@ -224,7 +225,7 @@ void hf_problems_of_bird(struct hf_problems *p, const struct hf_config_bgp *conf
 			p, HOLDFAST__PROBLEM__DEVICE_DOWN,
 			"the device %s is down, so all VIPs are withdrawn; `ip link set %s up`",
 			config->device, config->device);
-	add_trouble(p, config, d);
+	add_bird_error(p, config, d);
 	if (d->talk.trial)
 		hf_problems_add(p, HOLDFAST__PROBLEM__BIRD_CONFIG_ON_TRIAL,
 				"BIRD's configuration is on trial (`birdc configure timeout`): "
@@ -247,29 +248,29 @@ void hf_problems_of_bird(struct hf_problems *p, const struct hf_config_bgp *conf
 	add_missing_peers(p, config, d);
 }
 
-static bool is_missed(const struct hf_vip *vip)
+static bool is_withdrawn_by_fault(const struct hf_vip *vip)
 {
 	return !hf_vip_is_advertised(vip) && vip->is_in_lease && vip->reason < HF_WHY_NODE_DRAINED;
 }
 
 /* One problem for each reason. */
-static void add_missed_vips(struct hf_problems *p, const struct hf_announcer *a)
+static void add_withdrawn_vips(struct hf_problems *p, const struct hf_announcer *a)
 {
 	const struct hf_vip *first[HF_WHY_NODE_DRAINED] = { NULL };
 	uint32_t count[HF_WHY_NODE_DRAINED] = { 0 };
 
 	for (uint32_t i = 0; i < a->count; i++)
-		if (is_missed(&a->vips[i]) && !count[a->vips[i].reason]++)
+		if (is_withdrawn_by_fault(&a->vips[i]) && !count[a->vips[i].reason]++)
 			first[a->vips[i].reason] = &a->vips[i];
-	for (int why = 0; why < HF_WHY_NODE_DRAINED; why++) {
-		const struct hf_vip *vip = first[why];
+	for (int reason = 0; reason < HF_WHY_NODE_DRAINED; reason++) {
+		const struct hf_vip *vip = first[reason];
 		char text[HF_ADDRESS_TEXT], others[40] = " is";
 
 		if (!vip)
 			continue;
-		if (count[why] > 1)
-			snprintf(others, sizeof(others), " and %u other%s are", count[why] - 1,
-				 count[why] > 2 ? "s" : "");
+		if (count[reason] > 1)
+			snprintf(others, sizeof(others), " and %u other%s are", count[reason] - 1,
+				 count[reason] > 2 ? "s" : "");
 		hf_problems_add(p, HOLDFAST__PROBLEM__VIP_WITHDRAWN,
 				"%s%s withdrawn: %s (%s: %u usable, %u of them reachable, "
 				"%u needed)",
@@ -279,8 +280,8 @@ static void add_missed_vips(struct hf_problems *p, const struct hf_announcer *a)
 	}
 }
 
-void hf_problems_of_vips(struct hf_problems *p, const struct hf_announcer *a, const char *why_not,
-			 struct hf_ms now)
+void hf_problems_of_vips(struct hf_problems *p, const struct hf_announcer *a,
+			 const char *not_ready_reason, struct hf_ms now)
 {
 	if (now.ms >= a->lease_until.ms)
 		hf_problems_add(p, HOLDFAST__PROBLEM__LEASE_MISSING,
@@ -294,12 +295,13 @@ void hf_problems_of_vips(struct hf_problems *p, const struct hf_announcer *a, co
 				"lbnode has not sent a lease yet");
 	else if (!a->ready)
 		hf_problems_add(p, HOLDFAST__PROBLEM__NODE_NOT_READY,
-				"the node is not ready, so all VIPs are withdrawn: %s", why_not);
+				"the node is not ready, so all VIPs are withdrawn: %s",
+				not_ready_reason);
 	else
-		add_missed_vips(p, a);
+		add_withdrawn_vips(p, a);
 }
 
-static bool has(const struct hf_problems *p, const char *text)
+static bool has_problem(const struct hf_problems *p, const char *text)
 {
 	for (uint32_t i = 0; i < p->count; i++)
 		if (strcmp(p->text[i], text) == 0)
@@ -307,12 +309,12 @@ static bool has(const struct hf_problems *p, const char *text)
 	return false;
 }
 
-void hf_problems_log(const struct hf_problems *before, const struct hf_problems *now)
+void hf_problems_log(const struct hf_problems *previous, const struct hf_problems *current)
 {
-	for (uint32_t i = 0; i < now->count; i++)
-		if (!has(before, now->text[i]) &&
-		    now->code[i] != HOLDFAST__PROBLEM__BIRD_NOT_KNOWN_YET)
-			hf_warning("%s", now->text[i]);
-	if (before->count && !now->count)
+	for (uint32_t i = 0; i < current->count; i++)
+		if (!has_problem(previous, current->text[i]) &&
+		    current->code[i] != HOLDFAST__PROBLEM__BIRD_NOT_KNOWN_YET)
+			hf_warning("%s", current->text[i]);
+	if (previous->count && !current->count)
 		hf_notice("BIRD exports all VIPs to all peers");
 }

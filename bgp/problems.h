@@ -27,9 +27,9 @@ void hf_problems_of_bird(struct hf_problems *problems, const struct hf_config_bg
 
 /* Adds the problems with the lease and with VIPs. */
 void hf_problems_of_vips(struct hf_problems *problems, const struct hf_announcer *announcer,
-			 const char *why_not, struct hf_ms now);
+			 const char *not_ready_reason, struct hf_ms now);
 
 /* Logs new problems, and when there are none any more. */
-void hf_problems_log(const struct hf_problems *before, const struct hf_problems *now);
+void hf_problems_log(const struct hf_problems *previous, const struct hf_problems *current);
 
 #endif

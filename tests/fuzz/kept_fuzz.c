@@ -132,7 +132,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	read_notices();
 	read_drains();
 	must(hf_journal_file_load("fuzz").unconfirmed <= HF_CHANGE_ID_MAX);
-	hf_lease_noted("fuzz");
+	hf_lease_end_load("fuzz");
 	must(!strchr(hf_last_error_load(HOLDFAST__PROGRAM__PROGRAM_SYNCD, "fuzz", words), '\n'));
 	close(kept);
 	return 0;

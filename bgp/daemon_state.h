@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The state that the parts of lbbgp share: answers.c, bird.c, metrics.c, route_watch.c,
+/* The state that the parts of lbbgp share: requests.c, bird.c, metrics.c, route_watch.c,
  * daemon.c. */
-#ifndef HF_BGP_HOST_H
-#define HF_BGP_HOST_H
+#ifndef HF_BGP_DAEMON_STATE_H
+#define HF_BGP_DAEMON_STATE_H
 
 #include <uv.h>
 
@@ -27,7 +27,7 @@ struct hf_bgp {
 	struct hf_daemon_options options;
 	const struct hf_config *config;
 	int lock, device;
-	int readers; /* inotify: reports that the include was opened; -1: not watched */
+	int inotify_fd; /* inotify: reports that the include was opened; -1: not watched */
 	struct hf_announcer announcer;
 	struct hf_speakers speakers;
 	struct hf_vip_sets sets;
@@ -35,22 +35,22 @@ struct hf_bgp {
 	struct hf_session_links links;
 	struct hf_bird_connection *bird; /* NULL: none */
 	struct hf_server *server;
-	struct hf_lease_vip *draft; /* the VIPs of a lease that is not complete yet */
-	uint32_t draft_count;
-	char lbnode[64];	   /* the program and version that sent the last lease */
-	char why_not[128];	   /* why the node is not ready, as the last lease says */
-	char refused[HF_LOG_TEXT]; /* why the last reload was refused; "": it was not */
+	struct hf_lease_vip *pending_vips; /* the VIPs of a lease that is not complete yet */
+	uint32_t pending_vip_count;
+	char lbnode_version[64];	/* the program and version that sent the last lease */
+	char not_ready_reason[128];	/* why the node is not ready, as the last lease says */
+	char reload_error[HF_LOG_TEXT]; /* why the last reload was refused; "": it was not */
 	struct hf_problems problems;
-	struct hf_ms due;  /* when the next turn is due; HF_NEVER: none was yet */
-	bool carrier;	   /* the device has one */
-	uint64_t restored; /* counters.restored, when it was logged last */
+	struct hf_ms next_tick;	  /* when the next turn is due; HF_NEVER: none was yet */
+	bool carrier;		  /* the device has one */
+	uint64_t logged_restores; /* counters.restored, when it was logged last */
 	struct hf_metrics_server metrics;
 	bool handed_over;
 	int err;
 	uv_loop_t loop;
 	uv_timer_t timer;
-	struct mnl_socket *kernel; /* open until the process ends */
-	uv_poll_t kernel_reports;
+	struct mnl_socket *netlink; /* open until the process ends */
+	uv_poll_t netlink_poll;
 	struct hf_signals signals;
 };
 
@@ -59,11 +59,11 @@ struct hf_bgp {
 int hf_bgp_run(const struct hf_daemon_options *options, const struct hf_bgp_settings *settings);
 
 /* Takes all steps that are due. To be called after each change. */
-void hf_bgp_settle(struct hf_bgp *bgp);
+void hf_bgp_tick(struct hf_bgp *bgp);
 
 /* Reloads the configuration; a trial only checks it. If it is invalid, the former one stays in
  * force. Returns the reason, which is logged, or "". */
-const char *hf_bgp_reload(struct hf_bgp *bgp, bool is_trial);
+const char *hf_bgp_reload(struct hf_bgp *bgp, bool is_dry_run);
 
 /* bird.c. The context is a struct hf_bgp. */
 extern const struct hf_driver_output hf_bgp_driver_output;
@@ -74,7 +74,7 @@ void hf_bgp_watch_routes(struct hf_bgp *bgp);
 /* metrics.c. Writes the metrics of a struct hf_bgp (lib/daemon/metrics_server.h). */
 void hf_bgp_metrics(void *bgp, FILE *out);
 
-/* answers.c. See hf_server_callbacks.take; the context is a struct hf_bgp. */
-bool hf_bgp_answer(void *bgp, struct hf_connection *from, const ProtobufCMessage *message);
+/* requests.c. See hf_server_callbacks.take; the context is a struct hf_bgp. */
+bool hf_bgp_handle_request(void *bgp, struct hf_connection *from, const ProtobufCMessage *message);
 
 #endif

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "bgp/neighbour_word.h"
+#include "bgp/neighbour_spec.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -8,7 +8,7 @@
 
 #include "lib/base/format.h"
 
-static bool read_address(const char *text, struct hf_neighbour_word *n)
+static bool parse_address(const char *text, struct hf_neighbour_spec *n)
 {
 	const int length = (int)strcspn(text, "%");
 	const char *interface = text[length] ? text + length + 1 : "";
@@ -19,7 +19,7 @@ static bool read_address(const char *text, struct hf_neighbour_word *n)
 	return hf_address_parse(HF_FORMAT("%.*s", length, text), &n->address) == 0;
 }
 
-bool hf_neighbour_read(const char *text, uint32_t number, struct hf_neighbour_word *n)
+bool hf_neighbour_spec_parse(const char *text, uint32_t number, struct hf_neighbour_spec *n)
 {
 	const char *equals = strchr(text, '='), *at = strrchr(text, '@');
 	char *end;
@@ -39,6 +39,6 @@ bool hf_neighbour_read(const char *text, uint32_t number, struct hf_neighbour_wo
 		return false;
 	as = strtoul(at + 1, &end, 10);
 	n->as = (uint32_t)as;
-	return read_address(HF_FORMAT("%.*s", (int)(at - text), text), n) && *end == '\0' &&
+	return parse_address(HF_FORMAT("%.*s", (int)(at - text), text), n) && *end == '\0' &&
 	       as > 0 && as <= UINT32_MAX;
 }

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* A session with a router, as operators write it: "NAME=ADDRESS@AS", or "ADDRESS@AS". A link-local
  * address has its interface: "fe80::1%eth0". */
-#ifndef HF_BGP_NEIGHBOUR_WORD_H
-#define HF_BGP_NEIGHBOUR_WORD_H
+#ifndef HF_BGP_NEIGHBOUR_SPEC_H
+#define HF_BGP_NEIGHBOUR_SPEC_H
 
 #include <net/if.h>
 
 #include "lib/net/address.h"
 
-struct hf_neighbour_word {
+struct hf_neighbour_spec {
 	char name[64];
 	struct hf_address address;
 	char interface[IF_NAMESIZE]; /* empty: none was given */
@@ -17,6 +17,7 @@ struct hf_neighbour_word {
 
 /* Parses such a text. If it has no name, one is made from `number`. Returns false if it is
  * invalid. */
-bool hf_neighbour_read(const char *text, uint32_t number, struct hf_neighbour_word *neighbour);
+bool hf_neighbour_spec_parse(const char *text, uint32_t number,
+			     struct hf_neighbour_spec *neighbour);
 
 #endif

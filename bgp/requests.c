@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "bgp/core/cover.h"
-#include "bgp/host.h"
+#include "bgp/daemon_state.h"
 #include "bgp/core/sent.h"
 #include "bgp/device.h"
 #include "bgp/files.h"
@@ -18,10 +18,10 @@
 #include "lib/version.h"
 #include "proto/bgp.pb-c.h"
 
-#define PAGE	     200 /* VIPs in an answer: far less than fits a packet */
-#define SESSIONS_MAX 64	 /* in an answer */
+#define VIPS_PER_PAGE 200 /* VIPs in an answer: far less than fits a packet */
+#define SESSIONS_MAX  64  /* in an answer */
 
-static bool answer_result(const char *error, struct hf_connection *to)
+static bool reply_result(const char *error, struct hf_connection *to)
 {
 	Holdfast__BgpResult body = HOLDFAST__BGP_RESULT__INIT;
 
@@ -30,7 +30,8 @@ static bool answer_result(const char *error, struct hf_connection *to)
 }
 
 /* `length`: 0 if it is a single address. */
-static bool read_prefix(const ProtobufCBinaryData *bytes, uint32_t length, struct hf_prefix *prefix)
+static bool parse_prefix(const ProtobufCBinaryData *bytes, uint32_t length,
+			 struct hf_prefix *prefix)
 {
 	struct hf_address address = { .family = bytes->len == 4 ? 4 : 6 };
 
@@ -41,7 +42,7 @@ static bool read_prefix(const ProtobufCBinaryData *bytes, uint32_t length, struc
 	return true;
 }
 
-static uint32_t count_out(const struct hf_announcer *a)
+static uint32_t count_advertised(const struct hf_announcer *a)
 {
 	uint32_t count = 0;
 
@@ -50,21 +51,22 @@ static uint32_t count_out(const struct hf_announcer *a)
 	return count;
 }
 
-static bool take_vips(struct hf_bgp *b, const Holdfast__Lease *lease)
+static bool parse_lease_vips(struct hf_bgp *b, const Holdfast__Lease *lease)
 {
 	struct hf_lease_vip *draft;
 
 	if (lease->first)
-		b->draft_count = 0;
-	if (b->draft_count + lease->n_vips > HF_VIPS_MAX)
+		b->pending_vip_count = 0;
+	if (b->pending_vip_count + lease->n_vips > HF_VIPS_MAX)
 		return false;
-	draft = realloc(b->draft, (b->draft_count + lease->n_vips + 1) * sizeof(*draft));
+	draft = realloc(b->pending_vips,
+			(b->pending_vip_count + lease->n_vips + 1) * sizeof(*draft));
 	if (!draft)
 		return false;
-	b->draft = draft;
+	b->pending_vips = draft;
 	for (size_t i = 0; i < lease->n_vips; i++) {
 		const Holdfast__LeaseVip *vip = lease->vips[i];
-		struct hf_lease_vip *facts = &draft[b->draft_count];
+		struct hf_lease_vip *facts = &draft[b->pending_vip_count];
 
 		*facts = (struct hf_lease_vip){ .usable = vip->usable,
 						.reachable = vip->reachable,
@@ -78,14 +80,14 @@ static bool take_vips(struct hf_bgp *b, const Holdfast__Lease *lease)
 		if (facts->nodes > HF_CONFIG_VIP_NODES_MAX)
 			facts->nodes = 0;
 		snprintf(facts->service, sizeof(facts->service), "%s", vip->service);
-		if (!read_prefix(&vip->address, vip->length, &facts->prefix))
+		if (!parse_prefix(&vip->address, vip->length, &facts->prefix))
 			return false;
-		b->draft_count++;
+		b->pending_vip_count++;
 	}
 	return true;
 }
 
-static bool take_speakers(struct hf_bgp *b, const Holdfast__Lease *lease)
+static bool parse_lease_speakers(struct hf_bgp *b, const Holdfast__Lease *lease)
 {
 	struct hf_speaker *speaker = calloc(lease->n_nodes + 1, sizeof(*speaker));
 	int err = speaker ? 0 : -ENOMEM;
@@ -102,8 +104,8 @@ static bool take_speakers(struct hf_bgp *b, const Holdfast__Lease *lease)
 }
 
 /* Names the links of sessions that lack the data plane, so that lbnode can add them. */
-static void find_open_links(struct hf_bgp *b, const Holdfast__Lease *lease,
-			    Holdfast__LeaseTaken *answer)
+static void find_unattached_links(struct hf_bgp *b, const Holdfast__Lease *lease,
+				  Holdfast__LeaseTaken *answer)
 {
 	static char *names[HF_SESSIONS_MAX];
 	const struct hf_sessions *all = &b->driver.look.sessions;
@@ -114,42 +116,44 @@ static void find_open_links(struct hf_bgp *b, const Holdfast__Lease *lease,
 	for (uint32_t i = 0; lease->n_interfaces && i < all->count; i++) {
 		const struct hf_session *s = &all->session[i];
 
-		if (!s->is_expected ||
-		    !hf_link_is_open(&b->links.link[i], lease->interfaces, lease->n_interfaces))
+		if (!s->is_expected || !hf_link_is_unattached(&b->links.link[i], lease->interfaces,
+							      lease->n_interfaces))
 			continue;
 		names[answer->n_open_links++] = b->links.link[i].name[0];
 		b->announcer.has_unattached_link |= s->established && s->history.has_exported;
 	}
 }
 
-static bool take_lease(struct hf_bgp *b, const Holdfast__Lease *lease, struct hf_connection *to)
+static bool handle_lease(struct hf_bgp *b, const Holdfast__Lease *lease, struct hf_connection *to)
 {
 	Holdfast__LeaseTaken body = HOLDFAST__LEASE_TAKEN__INIT;
 
-	if (!take_vips(b, lease) || (lease->first && !take_speakers(b, lease)))
+	if (!parse_lease_vips(b, lease) || (lease->first && !parse_lease_speakers(b, lease)))
 		return false;
 	if (lease->last) {
 		struct hf_ms now = hf_now(), sent = HF_MS(lease->sent_ms);
 
-		snprintf(b->lbnode, sizeof(b->lbnode), "%s", lease->program);
-		snprintf(b->why_not, sizeof(b->why_not), "%s", lease->why_not);
-		if (hf_vip_sets_choose(&b->sets, &b->speakers, b->draft, b->draft_count, now) < 0)
+		snprintf(b->lbnode_version, sizeof(b->lbnode_version), "%s", lease->program);
+		snprintf(b->not_ready_reason, sizeof(b->not_ready_reason), "%s", lease->why_not);
+		if (hf_vip_sets_choose(&b->sets, &b->speakers, b->pending_vips,
+				       b->pending_vip_count, now) < 0)
 			hf_error("no memory to choose which nodes announce which VIP: this one "
 				 "announces all");
-		b->draft_count =
-			hf_sent_shed(&b->announcer, &b->driver.look, b->draft, b->draft_count);
-		find_open_links(b, lease, &body);
+		b->pending_vip_count = hf_sent_shed(&b->announcer, &b->driver.look, b->pending_vips,
+						    b->pending_vip_count);
+		find_unattached_links(b, lease, &body);
 		b->announcer.is_forced = lease->is_forced;
-		if (hf_announcer_renew_lease(&b->announcer, lease->ready, lease->draining, b->draft,
-					     b->draft_count, sent.ms < now.ms ? sent : now) < 0)
-			hf_error("no memory for lbnode's lease of %u VIPs", b->draft_count);
-		b->draft_count = 0;
+		if (hf_announcer_renew_lease(&b->announcer, lease->ready, lease->draining,
+					     b->pending_vips, b->pending_vip_count,
+					     sent.ms < now.ms ? sent : now) < 0)
+			hf_error("no memory for lbnode's lease of %u VIPs", b->pending_vip_count);
+		b->pending_vip_count = 0;
 		if (lease->has_decisions && hf_announcer_apply_decisions(&b->announcer))
 			hf_drains_save(b->options.instance, &b->announcer);
-		hf_lease_note(b->options.instance, b->announcer.lease_until);
-		hf_bgp_settle(b);
+		hf_lease_end_save(b->options.instance, b->announcer.lease_until);
+		hf_bgp_tick(b);
 	}
-	body.withdrawn = !count_out(&b->announcer) && hf_driver_is_settled(&b->driver) &&
+	body.withdrawn = !count_advertised(&b->announcer) && hf_driver_is_settled(&b->driver) &&
 			 !hf_has_restarting_router(&b->driver.look);
 	body.can_announce = b->announcer.ready && !b->announcer.drained &&
 			    hf_is_heard(&b->announcer, &b->driver.look);
@@ -159,27 +163,27 @@ static bool take_lease(struct hf_bgp *b, const Holdfast__Lease *lease, struct hf
 	return hf_connection_send_body(to, &body.base) == 0;
 }
 
-static const char *drain_vip(struct hf_bgp *b, const Holdfast__DrainVip *word)
+static const char *drain_vip(struct hf_bgp *b, const Holdfast__DrainVip *request)
 {
-	bool all = !word->address.len;
+	bool all = !request->address.len;
 	struct hf_prefix prefix;
 	char text[HF_ADDRESS_TEXT];
 
-	if (!all && !read_prefix(&word->address, word->length, &prefix))
+	if (!all && !parse_prefix(&request->address, request->length, &prefix))
 		return "this is not an IP address";
 	if (!all && !hf_announcer_find(&b->announcer, &prefix))
 		return "no service of this node has this VIP";
-	if (hf_announcer_drain(&b->announcer, all ? NULL : &prefix, word->drained, hf_now()) < 0)
+	if (hf_announcer_drain(&b->announcer, all ? NULL : &prefix, request->drained, hf_now()) < 0)
 		return "out of memory";
-	if (!all && word->decision)
-		hf_announcer_set_decision(&b->announcer, &prefix,
-					  (struct hf_vip_decision){ word->decision, word->drained },
-					  hf_now());
+	if (!all && request->decision)
+		hf_announcer_set_decision(
+			&b->announcer, &prefix,
+			(struct hf_vip_decision){ request->decision, request->drained }, hf_now());
 	hf_notice("%s %s, by %s%s%s", all ? "all VIPs" : hf_vips_format(&prefix, text),
-		  word->drained ? "drained" : "not drained any more",
-		  word->author[0] ? word->author : "an operator", word->reason[0] ? ": " : "",
-		  word->reason);
-	hf_bgp_settle(b);
+		  request->drained ? "drained" : "not drained any more",
+		  request->author[0] ? request->author : "an operator",
+		  request->reason[0] ? ": " : "", request->reason);
+	hf_bgp_tick(b);
 	if (hf_drains_save(b->options.instance, &b->announcer) < 0)
 		return "done, but a restart of lbbgp will undo it; see its log";
 	return "";
@@ -187,15 +191,15 @@ static const char *drain_vip(struct hf_bgp *b, const Holdfast__DrainVip *word)
 
 /* The parts of an answer, which are too large for a stack. */
 static struct {
-	Holdfast__VipState vips[PAGE], *vip_list[PAGE];
-	char addresses[PAGE][HF_ADDRESS_TEXT];
-	Holdfast__OtherRoute other_routes[PAGE];
-	char other_prefixes[PAGE][HF_ADDRESS_TEXT];
+	Holdfast__VipState vips[VIPS_PER_PAGE], *vip_list[VIPS_PER_PAGE];
+	char addresses[VIPS_PER_PAGE][HF_ADDRESS_TEXT];
+	Holdfast__OtherRoute other_routes[VIPS_PER_PAGE];
+	char other_prefixes[VIPS_PER_PAGE][HF_ADDRESS_TEXT];
 	Holdfast__SessionState sessions[SESSIONS_MAX], *session_list[SESSIONS_MAX];
 	char *interfaces[SESSIONS_MAX][HF_LINK_INTERFACES];
 	char *families[SESSIONS_MAX][HF_FAMILIES], *missing[SESSIONS_MAX][HF_FAMILIES];
 	uint32_t exported[SESSIONS_MAX][HF_FAMILIES], announced[SESSIONS_MAX][HF_FAMILIES];
-	protobuf_c_boolean told[SESSIONS_MAX][HF_FAMILIES];
+	protobuf_c_boolean exports_known[SESSIONS_MAX][HF_FAMILIES];
 	char fixed_texts[SESSIONS_MAX][HF_FAMILIES][HF_ADDRESS_TEXT];
 	char *fixed_routes[SESSIONS_MAX][HF_FAMILIES];
 	char *problems[HF_PROBLEMS_MAX];
@@ -297,7 +301,7 @@ static void fill_session(const struct hf_bgp *b, const struct hf_session *s, uin
 			continue;
 		page.families[i][count] = f == HF_IPV4 ? "ipv4" : "ipv6";
 		page.exported[i][count] = s->channel[f].exported;
-		page.told[i][count] = s->channel[f].told;
+		page.exports_known[i][count] = s->channel[f].told;
 		page.announced[i][count] =
 			hf_exports_expected(&b->driver.look.exports, (enum hf_family_index)f);
 		page.missing[i][count++] = (char *)s->channel[f].missing;
@@ -306,7 +310,7 @@ static void fill_session(const struct hf_bgp *b, const struct hf_session *s, uin
 	to->exported = page.exported[i];
 	to->announced = page.announced[i];
 	to->missing = page.missing[i];
-	to->told = page.told[i];
+	to->told = page.exports_known[i];
 	to->n_told = to->n_families = to->n_exported = to->n_announced = to->n_missing = count;
 }
 
@@ -340,10 +344,10 @@ static void fill_problems(const struct hf_bgp *b, Holdfast__BgpState *to, struct
 {
 	hf_problems_of_bird(&page.texts, &b->config->bgp, &b->driver,
 			    hf_device_is_up(b->device, b->config->bgp.device));
-	hf_problems_of_vips(&page.texts, &b->announcer, b->why_not, now);
-	if (b->refused[0])
+	hf_problems_of_vips(&page.texts, &b->announcer, b->not_ready_reason, now);
+	if (b->reload_error[0])
 		hf_problems_add(&page.texts, HOLDFAST__PROBLEM__RELOAD_REFUSED,
-				"the last reload was refused: %s", b->refused);
+				"the last reload was refused: %s", b->reload_error);
 	for (uint32_t i = 0; i < page.texts.count; i++)
 		page.problems[i] = page.texts.text[i];
 	to->problems = page.problems;
@@ -353,29 +357,29 @@ static void fill_problems(const struct hf_bgp *b, Holdfast__BgpState *to, struct
 
 static void fill_bird(const struct hf_bgp *b, Holdfast__BgpState *to)
 {
-	const struct hf_look *look = &b->driver.look;
+	const struct hf_look *poll = &b->driver.look;
 
-	to->router_id = (char *)look->router_id;
+	to->router_id = (char *)poll->router_id;
 	to->bird_conf = (char *)b->driver.apply.bird_conf;
 	to->bird = (char *)b->driver.talk.version;
 	to->include = (char *)b->config->bgp.include;
 	to->device = (char *)b->config->bgp.device;
 	to->settled = hf_driver_is_settled(&b->driver);
-	to->is_looking = look->is_outdated;
+	to->is_looking = poll->is_outdated;
 	to->sessions = page.session_list;
-	to->n_sessions = look->is_known ? MIN(look->sessions.count, SESSIONS_MAX) : 0;
+	to->n_sessions = poll->is_known ? MIN(poll->sessions.count, SESSIONS_MAX) : 0;
 	for (uint32_t i = 0; i < to->n_sessions; i++)
-		fill_session(b, &look->sessions.session[i], i);
+		fill_session(b, &poll->sessions.session[i], i);
 }
 
-static bool answer_state(const struct hf_bgp *b, uint32_t from, struct hf_connection *to)
+static bool reply_state(const struct hf_bgp *b, uint32_t from, struct hf_connection *to)
 {
 	Holdfast__BgpState body = HOLDFAST__BGP_STATE__INIT;
 	const struct hf_announcer *a = &b->announcer;
 	struct hf_ms now = hf_now();
 	uint32_t count = 0, next;
 
-	for (next = from; next < a->count && count < PAGE; next++)
+	for (next = from; next < a->count && count < VIPS_PER_PAGE; next++)
 		if (!hf_vip_is_gone(&a->vips[next]))
 			fill_vip(b, &a->vips[next], count++, now);
 	body.vips = page.vip_list;
@@ -383,16 +387,16 @@ static bool answer_state(const struct hf_bgp *b, uint32_t from, struct hf_connec
 	body.next = next < a->count ? next : 0;
 	for (uint32_t i = 0; i < a->count; i++)
 		body.vip_count += !is_elsewhere(&a->vips[i]) && !hf_vip_is_gone(&a->vips[i]);
-	body.out_count = count_out(a);
+	body.out_count = count_advertised(a);
 	body.node = (char *)b->config->node.name;
 	body.local_as = b->config->bgp.local_as;
 	body.weight = b->config->bgp.ucmp ? b->config->node.weight : 0;
 	body.next_hops = b->config->bgp.steady.next_hops;
 	body.version = HF_VERSION;
-	body.lbnode = (char *)b->lbnode;
+	body.lbnode = (char *)b->lbnode_version;
 	body.lease_ms = a->lease_until.ms > now.ms ? a->lease_until.ms - now.ms : 0;
 	body.ready = a->has_lease && a->ready;
-	body.why_not = (char *)b->why_not;
+	body.why_not = (char *)b->not_ready_reason;
 	body.draining = a->draining;
 	body.drained = a->drained;
 	fill_bird(b, &body);
@@ -402,7 +406,7 @@ static bool answer_state(const struct hf_bgp *b, uint32_t from, struct hf_connec
 }
 
 /* Gives the successor the device's descriptor, and then the lock. */
-static bool hand_over(struct hf_bgp *b, struct hf_connection *to)
+static bool handle_hand_over(struct hf_bgp *b, struct hf_connection *to)
 {
 	Holdfast__FromBgp message = HOLDFAST__FROM_BGP__INIT;
 	Holdfast__BgpResult body = HOLDFAST__BGP_RESULT__INIT;
@@ -418,16 +422,17 @@ static bool hand_over(struct hf_bgp *b, struct hf_connection *to)
 	return true;
 }
 
-static bool answer_reload(struct hf_bgp *b, bool is_trial, struct hf_connection *to)
+static bool handle_reload(struct hf_bgp *b, bool is_dry_run, struct hf_connection *to)
 {
 	Holdfast__Done body = HOLDFAST__DONE__INIT;
 
-	body.error = (char *)hf_bgp_reload(b, is_trial);
-	hf_bgp_settle(b);
+	body.error = (char *)hf_bgp_reload(b, is_dry_run);
+	hf_bgp_tick(b);
 	return hf_connection_send_body(to, &body.base) == 0;
 }
 
-bool hf_bgp_answer(void *context, struct hf_connection *from, const ProtobufCMessage *message)
+bool hf_bgp_handle_request(void *context, struct hf_connection *from,
+			   const ProtobufCMessage *message)
 {
 	const Holdfast__ToBgp *m = (const Holdfast__ToBgp *)message;
 	struct hf_bgp *b = context;
@@ -436,19 +441,19 @@ bool hf_bgp_answer(void *context, struct hf_connection *from, const ProtobufCMes
 		return false;
 	switch (m->body_case) {
 	case HOLDFAST__TO_BGP__BODY_LEASE:
-		return take_lease(b, m->lease, from);
+		return handle_lease(b, m->lease, from);
 	case HOLDFAST__TO_BGP__BODY_DRAIN:
-		return answer_result(drain_vip(b, m->drain), from);
+		return reply_result(drain_vip(b, m->drain), from);
 	case HOLDFAST__TO_BGP__BODY_HAND_OVER:
-		return hand_over(b, from);
+		return handle_hand_over(b, from);
 	case HOLDFAST__TO_BGP__BODY_ASK:
 		hf_links_update(&b->links, &b->driver.look.sessions, hf_now());
-		return answer_state(b, m->ask->from, from);
+		return reply_state(b, m->ask->from, from);
 	case HOLDFAST__TO_BGP__BODY_LOG:
 		return hf_log_send_lines(m->log->after, from);
 	case HOLDFAST__TO_BGP__BODY_RELOAD:
 	case HOLDFAST__TO_BGP__BODY_TRIAL:
-		return answer_reload(b, m->body_case == HOLDFAST__TO_BGP__BODY_TRIAL, from);
+		return handle_reload(b, m->body_case == HOLDFAST__TO_BGP__BODY_TRIAL, from);
 	case HOLDFAST__TO_BGP__BODY__NOT_SET:
 	default: /* of a later version */
 		return false;
