@@ -33,7 +33,7 @@ static void disconnect_bird(void *bgp)
 static void on_connection_lost(struct hf_bgp *b, enum hf_trouble error, const char *reason)
 {
 	disconnect_bird(b);
-	hf_driver_part(&b->driver, error, reason, hf_now());
+	hf_driver_disconnect(&b->driver, error, reason, hf_now());
 	hf_bgp_tick(b);
 }
 
@@ -51,7 +51,7 @@ static void on_bird_bytes(uv_stream_t *stream, ssize_t count, const uv_buf_t *bu
 						   : uv_strerror((int)count));
 		return;
 	}
-	hf_driver_bytes(&b->driver, buffer->base, count, hf_now());
+	hf_driver_receive(&b->driver, buffer->base, count, hf_now());
 	hf_bgp_tick(b);
 }
 
@@ -153,9 +153,9 @@ static void log_problems(void *context)
 	struct hf_bgp *b = context;
 	struct hf_problems before = b->problems;
 
-	if (b->driver.talk.counters.restored != b->logged_restores)
+	if (b->driver.cli.counters.restored != b->logged_restores)
 		hf_warning("somebody had changed %s: it was written again", b->config->bgp.include);
-	b->logged_restores = b->driver.talk.counters.restored;
+	b->logged_restores = b->driver.cli.counters.restored;
 	hf_problems_of_bird(&b->problems, &b->config->bgp, &b->driver,
 			    hf_device_is_up(b->device, b->config->bgp.device));
 	hf_problems_log(&before, &b->problems);

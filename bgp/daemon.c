@@ -47,10 +47,10 @@ static void update_announcements(struct hf_bgp *b, struct hf_ms now)
 	}
 	/* The carrier stays as it was taken over until it is known what BIRD has in force. */
 	if (!count || b->driver.apply.in_force) {
-		b->carrier = hf_may_carry(&b->announcer, &b->driver.look.exports, b->carrier);
+		b->carrier = hf_may_carry(&b->announcer, &b->driver.poll.exports, b->carrier);
 		hf_device_set_carrier(b->device, b->carrier);
 	}
-	hf_apply_want(&b->driver.apply, text, now);
+	hf_apply_set_wanted(&b->driver.apply, text, now);
 	free(text);
 }
 
@@ -124,13 +124,13 @@ void hf_bgp_tick(struct hf_bgp *b)
 		return;
 	}
 	hf_announcer_extend_deadlines(&b->announcer, b->next_tick, now);
-	hf_driver_excuse(&b->driver, b->next_tick, now);
-	hf_sent_update(&b->announcer, &b->driver.look, now);
+	hf_driver_extend_deadlines(&b->driver, b->next_tick, now);
+	hf_sent_update(&b->announcer, &b->driver.poll, now);
 	hf_cover_update(&b->announcer, &b->speakers);
 	next = hf_announcer_tick(&b->announcer, now);
 	log_state_changes(&b->announcer);
 	update_announcements(b, now);
-	driver_next = hf_driver_turn(&b->driver, now);
+	driver_next = hf_driver_tick(&b->driver, now);
 	next = b->next_tick = driver_next.ms < next.ms ? driver_next : next;
 	uv_update_time(&b->loop);
 	uv_timer_start(&b->timer, on_driver_timer, next.ms > now.ms ? next.ms - now.ms : 0, 0);
@@ -174,7 +174,7 @@ static int reload_config(void *context, bool is_dry_run)
 		return is_good ? 0 : -EINVAL;
 	}
 	b->driver.apply.include = next->bgp.include;
-	b->driver.look.config = &next->bgp;
+	b->driver.poll.config = &next->bgp;
 	hf_config_free(b->config);
 	b->config = next;
 	hf_announcer_set_rules(&b->announcer, &next->bgp, hf_now());
@@ -293,7 +293,7 @@ int hf_bgp_run(const struct hf_daemon_options *options, const struct hf_bgp_sett
 	if (err)
 		return err;
 	hf_driver_init(&b->driver, b->config->bgp.include, &hf_bgp_driver_output, b);
-	b->driver.look.config = &b->config->bgp;
+	b->driver.poll.config = &b->config->bgp;
 	err = open_all(b, settings);
 	if (!err) {
 		run_loop(b);

@@ -47,8 +47,8 @@ static void fill_vips(const struct hf_announcer *a, FILE *out)
 
 static void put_sessions(const struct hf_bgp *b, FILE *out)
 {
-	const struct hf_sessions *s = &b->driver.look.sessions;
-	uint32_t count = b->driver.look.is_known ? s->count : 0;
+	const struct hf_sessions *s = &b->driver.poll.sessions;
+	uint32_t count = b->driver.poll.is_known ? s->count : 0;
 
 	hf_metric_write_header(
 		out, "holdfast_bgp_session_up", HF_METRIC_GAUGE,
@@ -74,13 +74,13 @@ static void put_sessions(const struct hf_bgp *b, FILE *out)
 void hf_bgp_metrics(void *context, FILE *out)
 {
 	const struct hf_bgp *b = context;
-	const struct hf_driver_counters *c = &b->driver.talk.counters;
+	const struct hf_driver_counters *c = &b->driver.cli.counters;
 	int64_t left = b->announcer.lease_until.ms - hf_now().ms;
 
 	hf_metric_write_header(out, "holdfast_lbbgp_info", HF_METRIC_GAUGE,
 			       "always 1; the labels tell versions");
 	hf_metric_write_value(out, "holdfast_lbbgp_info", 1, "node", b->config->node.name,
-			      "version", HF_VERSION, "bird", b->driver.talk.version, (char *)NULL);
+			      "version", HF_VERSION, "bird", b->driver.cli.version, (char *)NULL);
 	hf_metric_write_reload_refused(out, b->reload_error[0]);
 	hf_metric_write_header(
 		out, "holdfast_lease_left_seconds", HF_METRIC_GAUGE,
@@ -89,7 +89,7 @@ void hf_bgp_metrics(void *context, FILE *out)
 	hf_metric_write_seconds(out, "holdfast_lease_left_seconds",
 				left > 0 ? (double)left / 1000 : 0, (char *)NULL);
 	hf_metric_write(out, "holdfast_bird_up", HF_METRIC_GAUGE,
-			"1: BIRD answers on its control socket", b->driver.talk.version[0] != '\0');
+			"1: BIRD answers on its control socket", b->driver.cli.version[0] != '\0');
 	hf_metric_write(out, "holdfast_bird_settled", HF_METRIC_GAUGE,
 			"1: BIRD has loaded the current routes", hf_driver_is_settled(&b->driver));
 	hf_metric_write(out, "holdfast_bgp_problems", HF_METRIC_GAUGE,

@@ -26,14 +26,14 @@ void hf_problems_add(struct hf_problems *p, Holdfast__Problem code, const char *
 static void add_bird_error(struct hf_problems *p, const struct hf_config_bgp *config,
 			   const struct hf_driver *d)
 {
-	switch (d->talk.trouble) {
+	switch (d->cli.trouble) {
 	case HF_TROUBLE_NONE:
 		return;
 	case HF_TROUBLE_APART:
 		hf_problems_add(p, HOLDFAST__PROBLEM__BIRD_UNREACHABLE,
 				"can't reach BIRD at %s: %s; check that it runs, and that lbbgp's "
 				"user is in the group of the socket",
-				config->bird_socket, d->talk.why);
+				config->bird_socket, d->cli.why);
 		return;
 	case HF_TROUBLE_SILENT:
 		hf_problems_add(
@@ -44,20 +44,20 @@ static void add_bird_error(struct hf_problems *p, const struct hf_config_bgp *co
 	case HF_TROUBLE_STRANGE:
 		hf_problems_add(p, HOLDFAST__PROBLEM__BIRD_UNSUPPORTED,
 				"the program at %s is not BIRD 2.0 or newer: it said %.100s",
-				config->bird_socket, d->talk.why);
+				config->bird_socket, d->cli.why);
 		return;
 	case HF_TROUBLE_FILE:
 		hf_problems_add(p, HOLDFAST__PROBLEM__BIRD_FILE_UNWRITABLE,
 				"can't write %s: %s; until then single VIPs are neither announced "
 				"nor withdrawn",
-				config->include, d->talk.why);
+				config->include, d->cli.why);
 		return;
 	case HF_TROUBLE_REFUSED:
 		hf_problems_add(
 			p, HOLDFAST__PROBLEM__BIRD_CONFIG_REFUSED,
 			"BIRD refuses its configuration: %.160s; until it is corrected, single "
 			"VIPs are neither announced nor withdrawn; `birdc configure check`",
-			d->talk.why);
+			d->cli.why);
 		return;
 	case HF_TROUBLE_NOT_INCLUDED:
 		hf_problems_add(
@@ -68,7 +68,7 @@ static void add_bird_error(struct hf_problems *p, const struct hf_config_bgp *co
 		return;
 	case HF_TROUBLE_DENIED:
 		hf_problems_add(p, HOLDFAST__PROBLEM__BIRD_COMMAND_REFUSED,
-				"BIRD refused a command of lbbgp: %.160s", d->talk.why);
+				"BIRD refused a command of lbbgp: %.160s", d->cli.why);
 		return;
 	}
 }
@@ -81,12 +81,12 @@ static void add_channel(struct hf_problems *p, const struct hf_driver *d,
 
 	if (!channel->there || !s->established || (!expected && !channel->surplus))
 		return;
-	if (channel->up && !channel->told && !d->look.is_fresh)
+	if (channel->up && !channel->told && !d->poll.is_fresh)
 		hf_problems_add(p, HOLDFAST__PROBLEM__EXPORTS_NOT_KNOWN,
 				"it is not known which VIPs BIRD exports to %s; `birdc show "
 				"protocols all %s`",
 				s->name, s->name);
-	if (channel->told && channel->surplus && !d->look.is_fresh)
+	if (channel->told && channel->surplus && !d->poll.is_fresh)
 		hf_problems_add(p, HOLDFAST__PROBLEM__EXPORTS_SURPLUS,
 				"BIRD still announces %u VIPs to %s that are withdrawn",
 				channel->surplus, s->name);
@@ -100,13 +100,13 @@ static void add_channel(struct hf_problems *p, const struct hf_driver *d,
 			"BIRD exports %u of %u IPv%d VIPs to %s, because of a prefix limit: raise "
 			"the session's `export limit`; `birdc show protocols all %s`",
 			channel->exported, expected, number, s->name, s->name);
-	else if (channel->told && channel->lacks_paths && !d->look.is_fresh)
+	else if (channel->told && channel->lacks_paths && !d->poll.is_fresh)
 		hf_problems_add(p, HOLDFAST__PROBLEM__SESSION_WITHOUT_ADD_PATHS,
 				"BIRD exports %s to %s with only some of its next hops: the "
 				"session needs `add paths tx` here, and `add paths rx` on the "
 				"router; `lbbgp --print-bird-conf` has an example",
 				channel->missing, s->name);
-	else if (channel->told && channel->exported < expected && !d->look.is_fresh)
+	else if (channel->told && channel->exported < expected && !d->poll.is_fresh)
 		hf_problems_add(p, HOLDFAST__PROBLEM__EXPORTS_MISSING,
 				"BIRD exports %u of %u IPv%d VIPs to %s, but not %s, for example: "
 				"an export filter rejects them, or a better route replaces them; "
@@ -181,13 +181,13 @@ static void add_sessions(struct hf_problems *p, const struct hf_driver *d, bool 
 	uint32_t expected[HF_FAMILIES] = { 0, 0 };
 
 	for (int f = HF_IPV4; device_is_up && f < HF_FAMILIES; f++)
-		expected[f] = hf_exports_expected(&d->look.exports, (enum hf_family_index)f);
-	for (uint32_t i = 0; i < d->look.sessions.count; i++) {
-		const struct hf_session *s = &d->look.sessions.session[i];
+		expected[f] = hf_exports_expected(&d->poll.exports, (enum hf_family_index)f);
+	for (uint32_t i = 0; i < d->poll.sessions.count; i++) {
+		const struct hf_session *s = &d->poll.sessions.session[i];
 
 		if (!s->is_expected)
 			continue;
-		add_session_state(p, &d->look.sessions, i);
+		add_session_state(p, &d->poll.sessions, i);
 		for (int f = HF_IPV4; f < HF_FAMILIES; f++) {
 			carried[f] |= s->channel[f].there;
 			add_channel(p, d, s, (enum hf_family_index)f, expected[f]);
@@ -207,8 +207,8 @@ static void add_missing_peers(struct hf_problems *p, const struct hf_config_bgp 
 	for (uint32_t i = 0; i < config->peer_count; i++) {
 		bool found = false;
 
-		for (uint32_t k = 0; k < d->look.sessions.count; k++)
-			found |= strcmp(config->peers[i], d->look.sessions.session[k].name) == 0;
+		for (uint32_t k = 0; k < d->poll.sessions.count; k++)
+			found |= strcmp(config->peers[i], d->poll.sessions.session[k].name) == 0;
 		if (!found)
 			hf_problems_add(p, HOLDFAST__PROBLEM__PEER_MISSING,
 					"bgp.peers names %s, but BIRD has no such BGP session",
@@ -226,19 +226,19 @@ void hf_problems_of_bird(struct hf_problems *p, const struct hf_config_bgp *conf
 			"the device %s is down, so all VIPs are withdrawn; `ip link set %s up`",
 			config->device, config->device);
 	add_bird_error(p, config, d);
-	if (d->talk.trial)
+	if (d->cli.trial)
 		hf_problems_add(p, HOLDFAST__PROBLEM__BIRD_CONFIG_ON_TRIAL,
 				"BIRD's configuration is on trial (`birdc configure timeout`): "
 				"single VIPs are neither announced nor withdrawn until it ends; "
 				"`birdc configure status`");
-	if (!d->look.is_known) {
-		if (d->talk.trouble == HF_TROUBLE_NONE)
+	if (!d->poll.is_known) {
+		if (d->cli.trouble == HF_TROUBLE_NONE)
 			hf_problems_add(p, HOLDFAST__PROBLEM__BIRD_NOT_KNOWN_YET,
 					"it is not known yet what BIRD announces");
 		return;
 	}
 	for (int f = HF_IPV4; f < HF_FAMILIES; f++)
-		if (d->look.sessions.ours[f] && !d->look.sessions.ours_up[f])
+		if (d->poll.sessions.ours[f] && !d->poll.sessions.ours_up[f])
 			hf_problems_add(p, HOLDFAST__PROBLEM__BIRD_PROTOCOL_DISABLED,
 					"someone has disabled " HF_BIRD_STATIC
 					"%d in BIRD, so its VIPs are withdrawn; `birdc "

@@ -108,7 +108,7 @@ static void find_unattached_links(struct hf_bgp *b, const Holdfast__Lease *lease
 				  Holdfast__LeaseTaken *answer)
 {
 	static char *names[HF_SESSIONS_MAX];
-	const struct hf_sessions *all = &b->driver.look.sessions;
+	const struct hf_sessions *all = &b->driver.poll.sessions;
 
 	hf_links_update(&b->links, all, hf_now());
 	b->announcer.has_unattached_link = false;
@@ -139,7 +139,7 @@ static bool handle_lease(struct hf_bgp *b, const Holdfast__Lease *lease, struct 
 				       b->pending_vip_count, now) < 0)
 			hf_error("no memory to choose which nodes announce which VIP: this one "
 				 "announces all");
-		b->pending_vip_count = hf_sent_shed(&b->announcer, &b->driver.look, b->pending_vips,
+		b->pending_vip_count = hf_sent_shed(&b->announcer, &b->driver.poll, b->pending_vips,
 						    b->pending_vip_count);
 		find_unattached_links(b, lease, &body);
 		b->announcer.is_forced = lease->is_forced;
@@ -154,9 +154,9 @@ static bool handle_lease(struct hf_bgp *b, const Holdfast__Lease *lease, struct 
 		hf_bgp_tick(b);
 	}
 	body.withdrawn = !count_advertised(&b->announcer) && hf_driver_is_settled(&b->driver) &&
-			 !hf_has_restarting_router(&b->driver.look);
+			 !hf_has_restarting_router(&b->driver.poll);
 	body.can_announce = b->announcer.ready && !b->announcer.drained &&
-			    hf_is_heard(&b->announcer, &b->driver.look);
+			    hf_is_heard(&b->announcer, &b->driver.poll);
 	body.lacks = hf_cover_lacking_vips(&b->announcer);
 	for (uint32_t i = 0; i < b->announcer.count; i++)
 		body.is_needed |= b->announcer.vips[i].is_last_resort;
@@ -215,7 +215,7 @@ static bool is_elsewhere(const struct hf_vip *vip)
 static Holdfast__OtherRoute *fill_other_route(const struct hf_bgp *b, const struct hf_vip *vip,
 					      uint32_t i)
 {
-	const struct hf_other_route *route = hf_find_other_route(vip, &b->driver.look);
+	const struct hf_other_route *route = hf_find_other_route(vip, &b->driver.poll);
 	Holdfast__OtherRoute *to = &page.other_routes[i];
 
 	if (!route)
@@ -249,7 +249,7 @@ static void fill_vip(const struct hf_bgp *b, const struct hf_vip *vip, uint32_t 
 	to->wanted = vip->facts.nodes;
 	to->elsewhere = is_elsewhere(vip);
 	to->last_resort = vip->is_last_resort;
-	to->unsent = hf_is_unsent(vip, &b->driver.look);
+	to->unsent = hf_is_unsent(vip, &b->driver.poll);
 	to->other_route = fill_other_route(b, vip, i);
 	if (!set)
 		return;
@@ -303,7 +303,7 @@ static void fill_session(const struct hf_bgp *b, const struct hf_session *s, uin
 		page.exported[i][count] = s->channel[f].exported;
 		page.exports_known[i][count] = s->channel[f].told;
 		page.announced[i][count] =
-			hf_exports_expected(&b->driver.look.exports, (enum hf_family_index)f);
+			hf_exports_expected(&b->driver.poll.exports, (enum hf_family_index)f);
 		page.missing[i][count++] = (char *)s->channel[f].missing;
 	}
 	to->families = page.families[i];
@@ -316,7 +316,7 @@ static void fill_session(const struct hf_bgp *b, const struct hf_session *s, uin
 
 static void fill_bgp_counters(const struct hf_bgp *b, Holdfast__BgpState *to)
 {
-	const struct hf_driver_counters *c = &b->driver.talk.counters;
+	const struct hf_driver_counters *c = &b->driver.cli.counters;
 	const struct {
 		const char *name;
 		uint64_t count;
@@ -357,11 +357,11 @@ static void fill_problems(const struct hf_bgp *b, Holdfast__BgpState *to, struct
 
 static void fill_bird(const struct hf_bgp *b, Holdfast__BgpState *to)
 {
-	const struct hf_look *poll = &b->driver.look;
+	const struct hf_look *poll = &b->driver.poll;
 
 	to->router_id = (char *)poll->router_id;
 	to->bird_conf = (char *)b->driver.apply.bird_conf;
-	to->bird = (char *)b->driver.talk.version;
+	to->bird = (char *)b->driver.cli.version;
 	to->include = (char *)b->config->bgp.include;
 	to->device = (char *)b->config->bgp.device;
 	to->settled = hf_driver_is_settled(&b->driver);
@@ -447,7 +447,7 @@ bool hf_bgp_handle_request(void *context, struct hf_connection *from,
 	case HOLDFAST__TO_BGP__BODY_HAND_OVER:
 		return handle_hand_over(b, from);
 	case HOLDFAST__TO_BGP__BODY_ASK:
-		hf_links_update(&b->links, &b->driver.look.sessions, hf_now());
+		hf_links_update(&b->links, &b->driver.poll.sessions, hf_now());
 		return reply_state(b, m->ask->from, from);
 	case HOLDFAST__TO_BGP__BODY_LOG:
 		return hf_log_send_lines(m->log->after, from);

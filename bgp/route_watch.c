@@ -52,7 +52,7 @@ static void on_netlink_readable(uv_poll_t *poll, int status, int events)
 	for (int i = 0;
 	     i < MAX_BATCH && (got = mnl_socket_recvfrom(b->netlink, buffer, sizeof(buffer))) > 0;
 	     i++)
-		mnl_cb_run(buffer, got, 0, 0, handle_netlink_message, &b->driver.look.kernel);
+		mnl_cb_run(buffer, got, 0, 0, handle_netlink_message, &b->driver.poll.kernel);
 	if (status < 0) /* libuv stops polling a socket in error */
 		uv_poll_start(poll, UV_READABLE, on_netlink_readable);
 }

@@ -19,9 +19,9 @@
 #include "bgp/core/talk.h"
 
 struct hf_driver {
-	struct hf_talk talk;
+	struct hf_talk cli;
 	struct hf_apply apply;
-	struct hf_look look;
+	struct hf_look poll;
 };
 
 /* `include` is the path of the include, as BIRD names it. All arguments must outlive the driver,
@@ -32,15 +32,15 @@ void hf_driver_free(struct hf_driver *driver);
 
 void hf_driver_connected(struct hf_driver *driver, struct hf_ms now);
 /* The connection has ended, or could not be made (APART); or BIRD accepts none (SILENT). */
-void hf_driver_part(struct hf_driver *driver, enum hf_trouble trouble, const char *why,
-		    struct hf_ms now);
-void hf_driver_bytes(struct hf_driver *driver, const char *bytes, size_t count, struct hf_ms now);
+void hf_driver_disconnect(struct hf_driver *driver, enum hf_trouble error, const char *reason,
+			  struct hf_ms now);
+void hf_driver_receive(struct hf_driver *driver, const char *bytes, size_t count, struct hf_ms now);
 
 /* To be called before a turn at `now` that was due at `due`. If the turn is late, BIRD's answer may
  * have arrived, but not been read yet, so deadlines are extended (lib/base/lateness.h). */
-void hf_driver_excuse(struct hf_driver *driver, struct hf_ms due, struct hf_ms now);
+void hf_driver_extend_deadlines(struct hf_driver *driver, struct hf_ms due, struct hf_ms now);
 /* Does what is due. Returns when to call it again. */
-struct hf_ms hf_driver_turn(struct hf_driver *driver, struct hf_ms now);
+struct hf_ms hf_driver_tick(struct hf_driver *driver, struct hf_ms now);
 
 /* Returns whether the wanted text is in force, as far as is known. */
 bool hf_driver_is_settled(const struct hf_driver *driver);

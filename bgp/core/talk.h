@@ -32,7 +32,8 @@ enum hf_trouble {
 
 /* The callbacks that the driver needs from the daemon. */
 struct hf_driver_output {
-	/* The daemon answers with hf_driver_connected() or hf_driver_part(), at once or later. */
+	/* The daemon answers with hf_driver_connected() or hf_driver_disconnect(), at once or
+	 * later. */
 	void (*connect)(void *context);
 	void (*disconnect)(void *context);
 	void (*send)(void *context, const char *command); /* with its newline */

@@ -90,7 +90,7 @@ static void turn(int64_t ms)
 	struct hf_ms next;
 
 	now.ms += ms;
-	next = hf_driver_turn(&d, now);
+	next = hf_driver_tick(&d, now);
 	MUST(next.ms <= now.ms + 10000);
 	if (connecting) {
 		connecting = false;
@@ -104,16 +104,16 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	now = HF_MS(1);
 	connecting = connected = asked = false;
 	hf_driver_init(&d, config.include, &output, NULL);
-	hf_apply_want(&d.apply, WANTED, now);
+	hf_apply_set_wanted(&d.apply, WANTED, now);
 	turn(0);
 	for (size_t i = 0; i < size; i++) {
 		if (data[i] == 0xff)
 			turn(1000);
 		else if (data[i] == 0xfe && connected) {
 			connected = false;
-			hf_driver_part(&d, HF_TROUBLE_APART, "ended", now);
+			hf_driver_disconnect(&d, HF_TROUBLE_APART, "ended", now);
 		} else if (connected) {
-			hf_driver_bytes(&d, (const char *)&data[i], 1, now);
+			hf_driver_receive(&d, (const char *)&data[i], 1, now);
 		}
 	}
 	/* Whatever was said, it is asked again. */
@@ -121,7 +121,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	for (int i = 0; i < 20; i++) {
 		turn(1000);
 		if (connected)
-			hf_driver_bytes(&d, "0001 BIRD 2.0.12 ready.\n", 24, now);
+			hf_driver_receive(&d, "0001 BIRD 2.0.12 ready.\n", 24, now);
 	}
 	MUST(asked);
 	hf_driver_free(&d);

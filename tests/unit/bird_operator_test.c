@@ -13,13 +13,13 @@
 static void pass_time(int64_t ms)
 {
 	now.ms += ms;
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 }
 
 static void want(const char *text)
 {
 	skip_look();
-	assert_int_equal(hf_apply_want(&d.apply, text, now), 0);
+	assert_int_equal(hf_apply_set_wanted(&d.apply, text, now), 0);
 	pass_time(0);
 }
 
@@ -93,7 +93,7 @@ static void disabled_sessions_are_remembered_when_the_connection_ends(void **sta
 	(void)state;
 	want(ONE);
 	pass_checks(DISABLED);
-	hf_driver_part(&d, HF_TROUBLE_SILENT, "", now);
+	hf_driver_disconnect(&d, HF_TROUBLE_SILENT, "", now);
 	pass_time(200);
 	hf_driver_connected(&d, now);
 	add_finding(GREETING);

@@ -91,8 +91,8 @@ void forget(void)
 
 void skip_look(void)
 {
-	hf_look_break_off(&d.look);
-	d.talk.state = HF_TALK_IDLE;
+	hf_look_break_off(&d.poll);
+	d.cli.state = HF_TALK_IDLE;
 	forget();
 }
 
@@ -105,7 +105,7 @@ void expect(const char *command)
 void add_finding(const char *text)
 {
 	now.ms += 1;
-	hf_driver_bytes(&d, text, strlen(text), now);
+	hf_driver_receive(&d, text, strlen(text), now);
 }
 
 void begin(void)
@@ -116,7 +116,7 @@ void begin(void)
 	write_error = 0;
 	connected = false;
 	hf_driver_init(&d, "/var/lib/holdfast/bgp/vips.conf", &output, NULL);
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 	assert_true(connected);
 	hf_driver_connected(&d, now);
 }
@@ -134,8 +134,8 @@ void pass_checks(const char *protocols)
 
 void apply(const char *text, const char *when)
 {
-	assert_int_equal(hf_apply_want(&d.apply, text, now), 0);
-	hf_driver_turn(&d, now);
+	assert_int_equal(hf_apply_set_wanted(&d.apply, text, now), 0);
+	hf_driver_tick(&d, now);
 	assert_string_equal(file, text);
 	pass_checks(PROTOCOLS);
 	add_finding(RECONFIGURED);
@@ -148,10 +148,10 @@ void apply(const char *text, const char *when)
 	add_finding(CONFIRMED);
 	assert_true(hf_driver_is_settled(&d));
 	assert_string_equal(in_force(), text);
-	assert_int_equal(d.talk.trouble, HF_TROUBLE_NONE);
+	assert_int_equal(d.cli.trouble, HF_TROUBLE_NONE);
 	expect("");
 	now.ms += 300;
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 }
 
 void look(const char *when, const char *exported)
@@ -164,5 +164,5 @@ void look(const char *when, const char *exported)
 	add_finding(exported);
 	expect("");
 	now.ms += 1000;
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 }

@@ -12,19 +12,19 @@ static void lines_wherever_they_are_cut(void **state)
 	(void)state;
 	begin();
 	for (const char *at = GREETING; *at; at++)
-		hf_driver_bytes(&d, at, 1, now);
-	assert_string_equal(d.talk.version, "2.0.12");
+		hf_driver_receive(&d, at, 1, now);
+	assert_string_equal(d.cli.version, "2.0.12");
 	/* Nothing is wanted yet, so it looks. */
 	expect("show status\n");
 	for (const char *at = STATUS("2026-11-23 19:47:40.585"); *at; at++)
-		hf_driver_bytes(&d, at, 1, now);
+		hf_driver_receive(&d, at, 1, now);
 	expect("show protocols all\n");
-	assert_int_equal(d.look.times.configured, 54739);
+	assert_int_equal(d.poll.times.configured, 54739);
 }
 
 static void a_text_comes_in_force(void **state)
 {
-	const struct hf_session *s = d.look.sessions.session;
+	const struct hf_session *s = d.poll.sessions.session;
 
 	(void)state;
 	begin();
@@ -35,8 +35,8 @@ static void a_text_comes_in_force(void **state)
 	forget();
 	apply(TWO, STATUS("2"));
 	look(STATUS("2"), EXPORTED);
-	assert_true(d.look.is_known);
-	assert_int_equal(d.look.sessions.count, 2);
+	assert_true(d.poll.is_known);
+	assert_int_equal(d.poll.sessions.count, 2);
 	assert_string_equal(s[0].name, "spine1");
 	assert_string_equal(s[0].neighbour, "10.99.0.1");
 	assert_true(s[0].established && s[0].channel[HF_IPV4].up && !s[0].channel[HF_IPV6].there);
@@ -46,7 +46,7 @@ static void a_text_comes_in_force(void **state)
 	assert_true(!s[1].established && s[1].channel[HF_IPV6].there && !s[1].channel[HF_IPV6].up);
 	/* The same again is nothing new. */
 	forget();
-	assert_int_equal(hf_apply_want(&d.apply, TWO, now), 0);
+	assert_int_equal(hf_apply_set_wanted(&d.apply, TWO, now), 0);
 	assert_true(hf_driver_is_settled(&d));
 }
 
@@ -57,10 +57,10 @@ static void a_newer_text(void **state)
 	begin();
 	add_finding(GREETING);
 	skip_look();
-	hf_apply_want(&d.apply, "first", now);
-	hf_driver_turn(&d, now);
+	hf_apply_set_wanted(&d.apply, "first", now);
+	hf_driver_tick(&d, now);
 	pass_checks(PROTOCOLS);
-	hf_apply_want(&d.apply, TWO, now);
+	hf_apply_set_wanted(&d.apply, TWO, now);
 	add_finding(RECONFIGURED);
 	add_finding(STATUS("2"));
 	add_finding(PROTOCOLS);
@@ -107,7 +107,7 @@ static const char *find_other_protocol(const char *vip)
 	struct hf_prefix prefix;
 
 	assert_int_equal(hf_prefix_parse(vip, &prefix), 0);
-	route = hf_other_routes_find(&d.look.others, &prefix);
+	route = hf_other_routes_find(&d.poll.others, &prefix);
 	return route ? route->protocol : "none";
 }
 
@@ -126,9 +126,9 @@ static void routes_of_other_protocols_are_noted(void **state)
 	add_finding(GREETING);
 	skip_look();
 	apply(TWO, STATUS("2"));
-	assert_true(d.look.is_outdated);
+	assert_true(d.poll.is_outdated);
 	look(STATUS("2"), mixed);
-	assert_false(d.look.is_outdated);
+	assert_false(d.poll.is_outdated);
 	assert_string_equal(find_other_protocol("203.0.113.12"), "own_lo");
 	assert_string_equal(find_other_protocol("203.0.113.13"), "static1");
 	assert_string_equal(find_other_protocol("203.0.113.0/24"), "none");
@@ -151,7 +151,7 @@ static void several_next_hops(void **state)
 	static const char one[] =
 		"1007-Table export:\n 203.0.113.10/32  unicast [holdfast4 19:52:37] * (200)\n "
 		"\tdev holdfast0\n0000 \n";
-	const struct hf_channel *channel = &d.look.sessions.session[0].channel[HF_IPV4];
+	const struct hf_channel *channel = &d.poll.sessions.session[0].channel[HF_IPV4];
 	const struct hf_config_bgp config = { .local_as = 65001 };
 	struct hf_problems problems;
 
@@ -161,7 +161,7 @@ static void several_next_hops(void **state)
 	skip_look();
 	apply(text, STATUS("2"));
 	look(STATUS("2"), both);
-	assert_int_equal(hf_exports_expected(&d.look.exports, HF_IPV4), 1);
+	assert_int_equal(hf_exports_expected(&d.poll.exports, HF_IPV4), 1);
 	assert_int_equal(channel->exported, 1);
 	assert_int_equal(channel->surplus, 0);
 	look(STATUS("2"), one);
@@ -185,7 +185,7 @@ static void dynamic_and_disabled(void **state)
 		    "1002-spine3     BGP        ---        start  11:12:30.211  Passive\n"
 		    "1006-  BGP state:          Passive\n     Neighbor range:   fe80::/10%eth0\n"
 		    "0000 \n");
-	assert_true(d.look.is_known);
+	assert_true(d.poll.is_known);
 	hf_problems_of_bird(&problems, &config, &d, true);
 	assert_int_equal(problems.count, 3);
 	assert_non_null(strstr(problems.text[1], "someone has disabled holdfast4"));
@@ -204,8 +204,8 @@ static void without_an_export_table(void **state)
 	add_finding("9001 syntax error\n");
 	assert_non_null(strstr(commands, "show route export 'spine1' where "));
 	add_finding("0000 \n");
-	assert_true(d.look.is_known);
-	assert_true(d.look.sessions.session[0].channel[HF_IPV4].told);
+	assert_true(d.poll.is_known);
+	assert_true(d.poll.sessions.session[0].channel[HF_IPV4].told);
 }
 
 int main(void)

@@ -20,27 +20,27 @@ static void a_fault_of_the_configuration(void **state)
 	add_finding(EXPORTED);
 	forget();
 	/* Somebody else's: the new text stays in the file, for when they have mended theirs. */
-	assert_int_equal(hf_apply_want(&d.apply, "text", now), 0);
-	hf_driver_turn(&d, now);
+	assert_int_equal(hf_apply_set_wanted(&d.apply, "text", now), 0);
+	hf_driver_tick(&d, now);
 	expect("configure status\n");
 	add_finding(NO_TRIAL);
 	expect("configure check\n");
 	add_finding(FAULT);
-	assert_int_equal(d.talk.trouble, HF_TROUBLE_REFUSED);
-	assert_string_equal(d.talk.why, "/etc/bird/bird.conf:16:38 syntax error, unexpected NUM");
+	assert_int_equal(d.cli.trouble, HF_TROUBLE_REFUSED);
+	assert_string_equal(d.cli.why, "/etc/bird/bird.conf:16:38 syntax error, unexpected NUM");
 	assert_string_equal(in_force(), TWO);
 	assert_string_equal(file, "text");
 	expect("");
 	/* Tried again, later; ours: the former text is put back. */
 	now.ms += 1000;
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 	expect("configure status\n");
 	add_finding(NO_TRIAL);
 	expect("configure check\n");
 	add_finding("0002-Reading configuration from /etc/bird/bird.conf\n8002 "
 		    "/var/lib/holdfast/bgp/vips.conf:1:2 syntax error\n");
 	assert_string_equal(file, TWO);
-	assert_int_equal(d.talk.counters.refused, 2);
+	assert_int_equal(d.cli.counters.refused, 2);
 	assert_false(hf_driver_is_settled(&d));
 }
 
@@ -50,8 +50,8 @@ static void an_include_that_is_not_there(void **state)
 	begin();
 	add_finding(GREETING);
 	skip_look();
-	hf_apply_want(&d.apply, TWO, now);
-	hf_driver_turn(&d, now);
+	hf_apply_set_wanted(&d.apply, TWO, now);
+	hf_driver_tick(&d, now);
 	expect("configure status\n");
 	add_finding(NO_TRIAL);
 	expect("configure check\n");
@@ -60,10 +60,10 @@ static void an_include_that_is_not_there(void **state)
 	add_finding(CHECKED);
 	is_read = true;
 	expect("");
-	assert_int_equal(d.talk.trouble, HF_TROUBLE_NOT_INCLUDED);
+	assert_int_equal(d.cli.trouble, HF_TROUBLE_NOT_INCLUDED);
 	/* It is opened, but our protocols do not come. */
 	now.ms += 1000;
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 	pass_checks(HEAD DEVICE SESSIONS "0000 \n");
 	add_finding(RECONFIGURED);
 	add_finding(STATUS("2"));
@@ -72,18 +72,18 @@ static void an_include_that_is_not_there(void **state)
 	/* A reconfiguration may be in progress, for a while. */
 	expect("");
 	now.ms += 50;
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 	expect("show protocols\n");
 	now.ms += 1900;
 	add_finding(HEAD DEVICE SESSIONS "0000 \n");
 	now.ms += 60;
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 	expect("show protocols\n");
 	add_finding(HEAD DEVICE SESSIONS "0000 \n");
 	expect("configure undo\n");
 	add_finding("0021-Undo requested\n0003 Reconfigured\n");
-	assert_int_equal(d.talk.trouble, HF_TROUBLE_NOT_INCLUDED);
-	assert_int_equal(d.talk.counters.undone, 1);
+	assert_int_equal(d.cli.trouble, HF_TROUBLE_NOT_INCLUDED);
+	assert_int_equal(d.cli.counters.undone, 1);
 	assert_string_equal(in_force(), "");
 }
 
@@ -99,8 +99,8 @@ static void an_include_that_goes(void **state)
 	add_finding(ALL);
 	add_finding(EXPORTED);
 	forget();
-	hf_apply_want(&d.apply, "text", now);
-	hf_driver_turn(&d, now);
+	hf_apply_set_wanted(&d.apply, "text", now);
+	hf_driver_tick(&d, now);
 	pass_checks(PROTOCOLS);
 	add_finding(IN_PROGRESS);
 	add_finding(STATUS("2"));
@@ -108,7 +108,7 @@ static void an_include_that_goes(void **state)
 	add_finding(HEAD DEVICE "1002-holdfast4  Static     master4    flush  19:46:45.846  \n"
 				" holdfast6  Static     master6    flush  19:46:45.846  \n0000 \n");
 	now.ms += 50;
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 	expect("show protocols\n");
 	add_finding(HEAD DEVICE "0000 \n");
 	expect("configure undo\n");
@@ -121,22 +121,22 @@ static void a_confirmation_of_nothing(void **state)
 	begin();
 	add_finding(GREETING);
 	skip_look();
-	hf_apply_want(&d.apply, TWO, now);
-	hf_driver_turn(&d, now);
+	hf_apply_set_wanted(&d.apply, TWO, now);
+	hf_driver_tick(&d, now);
 	pass_checks(PROTOCOLS);
 	add_finding("0002-Reading configuration from /etc/bird/bird.conf\n0005 Reconfiguration "
 		    "already in "
 		    "progress, queueing new config\n");
 	forget();
 	now.ms += 50;
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 	expect("configure check\n");
 	add_finding(CHECKED);
 	now.ms += 2000;
 	add_finding("0005 Reconfiguration already in progress, queueing new config\n");
-	assert_int_equal(d.talk.trouble, HF_TROUBLE_DENIED);
+	assert_int_equal(d.cli.trouble, HF_TROUBLE_DENIED);
 	now.ms += 50;
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 	add_finding(CHECKED);
 	add_finding(RECONFIGURED);
 	add_finding(STATUS("2"));
@@ -152,14 +152,14 @@ static void a_reconfiguration_in_progress(void **state)
 	begin();
 	add_finding(GREETING);
 	skip_look();
-	hf_apply_want(&d.apply, TWO, now);
-	hf_driver_turn(&d, now);
+	hf_apply_set_wanted(&d.apply, TWO, now);
+	hf_driver_tick(&d, now);
 	pass_checks(PROTOCOLS);
 	add_finding(IN_PROGRESS);
 	add_finding(STATUS("2"));
 	add_finding(HEAD DEVICE "0000 \n");
 	now.ms += 50;
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 	add_finding(PROTOCOLS);
 	add_finding(CONFIRMED);
 	assert_string_equal(in_force(), TWO);
@@ -180,7 +180,7 @@ static void begin_with_two(void)
 	forget();
 	apply(TWO, STATUS(OWN));
 	look(STATUS(OWN), EXPORTED);
-	assert_int_equal(d.talk.counters.reconfigured, 0);
+	assert_int_equal(d.cli.counters.reconfigured, 0);
 }
 
 /* By hand: if what is exported is as it should be, that is all. If not, ours is put in force again.
@@ -192,7 +192,7 @@ static void others_reconfigure(void **state)
 	expect("show status\n");
 	add_finding(STATUS(LATER));
 	expect("configure status\n");
-	assert_int_equal(d.talk.counters.reconfigured, 1);
+	assert_int_equal(d.cli.counters.reconfigured, 1);
 	add_finding(NO_TRIAL);
 	expect("show protocols all\n");
 	add_finding(ALL);
@@ -201,7 +201,7 @@ static void others_reconfigure(void **state)
 	expect("");
 	assert_true(hf_driver_is_settled(&d));
 	now.ms += 1000;
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 	add_finding(STATUS(LATER));
 	add_finding(NO_TRIAL);
 	add_finding(ALL);
@@ -213,7 +213,7 @@ static void others_reconfigure(void **state)
 	expect("configure status\n");
 	add_finding(NO_TRIAL);
 	expect("configure check\n");
-	assert_int_equal(d.talk.counters.reconfigured, 1);
+	assert_int_equal(d.cli.counters.reconfigured, 1);
 }
 
 /* At once after ours was confirmed, before anybody looked: BIRD's time tells. All is exported, but
@@ -257,7 +257,7 @@ static void a_trial_is_let_alone(void **state)
 		add_finding("0000 \n");
 		expect("");
 		now.ms += 1000;
-		hf_driver_turn(&d, now);
+		hf_driver_tick(&d, now);
 	}
 	hf_problems_of_bird(&problems, &config, &d, true);
 	assert_non_null(strstr(problems.text[0], "configuration is on trial"));
@@ -269,7 +269,7 @@ static void a_trial_is_let_alone(void **state)
 	add_finding("0000 \n");
 	expect("");
 	assert_true(hf_driver_is_settled(&d));
-	assert_int_equal(d.talk.counters.reconfigured, 1);
+	assert_int_equal(d.cli.counters.reconfigured, 1);
 }
 
 static void a_wrong_file(void **state)
@@ -284,22 +284,22 @@ static void a_wrong_file(void **state)
 	write_error = -EROFS;
 	now.ms += 1000;
 	forget();
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 	expect("show status\n");
-	assert_int_equal(d.talk.trouble, HF_TROUBLE_FILE);
-	assert_int_equal(d.talk.counters.restored, 0);
+	assert_int_equal(d.cli.trouble, HF_TROUBLE_FILE);
+	assert_int_equal(d.cli.counters.restored, 0);
 	add_finding(STATUS(OWN));
 	add_finding(ALL);
 	add_finding(EXPORTED);
 	write_error = 0;
 	now.ms += 1000;
 	forget();
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 	expect("configure status\n");
 	add_finding(NO_TRIAL);
 	expect("configure check\n");
 	assert_string_equal(file, TWO);
-	assert_int_equal(d.talk.counters.restored, 1);
+	assert_int_equal(d.cli.counters.restored, 1);
 }
 
 /* Nor by a driver that has lost its connection, or finds the include changed, or has other VIPs. */
@@ -307,38 +307,38 @@ static void a_trial_is_never_confirmed(void **state)
 {
 	(void)state;
 	begin_with_two();
-	hf_driver_part(&d, HF_TROUBLE_APART, "gone", now);
+	hf_driver_disconnect(&d, HF_TROUBLE_APART, "gone", now);
 	now.ms += 200;
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 	hf_driver_connected(&d, now);
 	forget();
 	add_finding(GREETING);
 	expect("configure status\n");
 	add_finding(TRIAL);
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 	expect("show status\n");
-	assert_int_equal(d.talk.trouble, HF_TROUBLE_NONE);
-	assert_true(d.talk.trial);
+	assert_int_equal(d.cli.trouble, HF_TROUBLE_NONE);
+	assert_true(d.cli.trial);
 	add_finding(STATUS(LATER));
 	add_finding(TRIAL);
 	add_finding(HEAD DEVICE SESSIONS "0000 \n");
-	assert_int_equal(d.talk.trouble, HF_TROUBLE_NOT_INCLUDED);
+	assert_int_equal(d.cli.trouble, HF_TROUBLE_NOT_INCLUDED);
 	snprintf(file, sizeof(file), "wrong");
 	forget();
 	now.ms += 1000;
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 	expect("configure status\n");
 	assert_string_equal(file, TWO);
 	add_finding(TRIAL);
 	forget();
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 	add_finding(STATUS(LATER));
 	add_finding(TRIAL);
 	add_finding(ALL);
 	add_finding("0000 \n");
 	forget();
-	assert_int_equal(hf_apply_want(&d.apply, "text", now), 0);
-	hf_driver_turn(&d, now);
+	assert_int_equal(hf_apply_set_wanted(&d.apply, "text", now), 0);
+	hf_driver_tick(&d, now);
 	expect("configure status\n");
 	add_finding(TRIAL);
 	expect("");
@@ -358,10 +358,10 @@ static void a_time_that_jitters(void **state)
 	look(STATUS("2026-11-26 16:32:05.999"), EXPORTED);
 	look(STATUS("2026-11-26 16:32:06.000"), EXPORTED);
 	look(STATUS("2026-11-26 16:32:05.999"), EXPORTED);
-	assert_int_equal(d.talk.counters.reconfigured, 0);
+	assert_int_equal(d.cli.counters.reconfigured, 0);
 	expect("show status\n");
 	add_finding(STATUS("2026-11-26 16:32:06.002"));
-	assert_int_equal(d.talk.counters.reconfigured, 1);
+	assert_int_equal(d.cli.counters.reconfigured, 1);
 }
 
 static void silence(void **state)
@@ -370,28 +370,28 @@ static void silence(void **state)
 	begin();
 	add_finding(GREETING);
 	skip_look();
-	hf_apply_want(&d.apply, TWO, now);
-	hf_driver_turn(&d, now);
+	hf_apply_set_wanted(&d.apply, TWO, now);
+	hf_driver_tick(&d, now);
 	expect("configure status\n");
 	add_finding(NO_TRIAL);
 	expect("configure check\n");
 	/* Told soon, though it may be busy for longer. */
 	now.ms += 2000;
-	hf_driver_turn(&d, now);
-	assert_int_equal(d.talk.trouble, HF_TROUBLE_SILENT);
+	hf_driver_tick(&d, now);
+	assert_int_equal(d.cli.trouble, HF_TROUBLE_SILENT);
 	assert_true(connected);
 	now.ms += 8000;
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 	assert_false(connected);
 	/* All is tried again, with a new connection. */
 	now.ms += 200;
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 	assert_true(connected);
 	hf_driver_connected(&d, now);
 	add_finding(GREETING);
 	expect("configure status\n");
-	hf_driver_part(&d, HF_TROUBLE_APART, "gone", now);
-	assert_int_equal(d.talk.trouble, HF_TROUBLE_APART);
+	hf_driver_disconnect(&d, HF_TROUBLE_APART, "gone", now);
+	assert_int_equal(d.cli.trouble, HF_TROUBLE_APART);
 }
 
 static void what_is_no_bird(void **state)
@@ -406,12 +406,12 @@ static void what_is_no_bird(void **state)
 	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
 		begin();
 		add_finding(others[i]);
-		assert_int_equal(d.talk.trouble, HF_TROUBLE_STRANGE);
+		assert_int_equal(d.cli.trouble, HF_TROUBLE_STRANGE);
 		assert_false(connected);
 	}
 	begin();
 	add_finding("0001 BIRD 3.0.1 ready.\n");
-	assert_string_equal(d.talk.version, "3.0.1");
+	assert_string_equal(d.cli.version, "3.0.1");
 	add_finding(STATUS("1"));
 	forget();
 	add_finding(ALL);
@@ -419,16 +419,16 @@ static void what_is_no_bird(void **state)
 	add_finding(EXPORTED);
 	/* It speaks without being asked. */
 	add_finding("0000 \n");
-	assert_int_equal(d.talk.trouble, HF_TROUBLE_STRANGE);
+	assert_int_equal(d.cli.trouble, HF_TROUBLE_STRANGE);
 	/* A line that goes on, of a reply that has ended. */
 	begin();
 	add_finding(GREETING " more\n");
-	assert_int_equal(d.talk.trouble, HF_TROUBLE_STRANGE);
+	assert_int_equal(d.cli.trouble, HF_TROUBLE_STRANGE);
 	/* Echoed messages are no answers. */
 	begin();
 	add_finding(GREETING "+spine1: Error\n");
 	assert_true(connected);
-	hf_driver_bytes(&d, "\0\n", 2, now);
+	hf_driver_receive(&d, "\0\n", 2, now);
 	assert_false(connected);
 }
 
@@ -438,23 +438,23 @@ static void what_it_will_not_do(void **state)
 	begin();
 	add_finding(GREETING);
 	skip_look();
-	hf_apply_want(&d.apply, TWO, now);
-	hf_driver_turn(&d, now);
+	hf_apply_set_wanted(&d.apply, TWO, now);
+	hf_driver_tick(&d, now);
 	add_finding("8007 Access denied\n");
 	add_finding("8007 Access denied\n");
-	assert_int_equal(d.talk.trouble, HF_TROUBLE_DENIED);
+	assert_int_equal(d.cli.trouble, HF_TROUBLE_DENIED);
 	forget();
 	write_error = -EROFS;
 	now.ms += 1000;
-	hf_driver_turn(&d, now);
-	assert_int_equal(d.talk.trouble, HF_TROUBLE_FILE);
+	hf_driver_tick(&d, now);
+	assert_int_equal(d.cli.trouble, HF_TROUBLE_FILE);
 	write_error = 0;
 	now.ms += 1000;
 	forget();
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 	pass_checks(PROTOCOLS);
 	add_finding("0006 Reconfiguration ignored, shutting down\n");
-	assert_int_equal(d.talk.trouble, HF_TROUBLE_DENIED);
+	assert_int_equal(d.cli.trouble, HF_TROUBLE_DENIED);
 }
 
 /* A line that is longer than any: cut, and nothing else. */
@@ -464,10 +464,10 @@ static void a_long_line(void **state)
 	begin();
 	add_finding(GREETING);
 	for (int i = 0; i < 10000; i++)
-		hf_driver_bytes(&d, i ? "x" : "1", 1, now);
+		hf_driver_receive(&d, i ? "x" : "1", 1, now);
 	assert_true(connected);
 	add_finding("\n");
-	assert_int_equal(d.talk.trouble, HF_TROUBLE_STRANGE);
+	assert_int_equal(d.cli.trouble, HF_TROUBLE_STRANGE);
 }
 
 int main(void)

@@ -181,19 +181,19 @@ static void an_answer_of_birds_that_lies_unread(void **state)
 	begin();
 	add_finding(GREETING);
 	skip_look();
-	assert_int_equal(hf_apply_want(&d.apply, TWO, now), 0);
-	due = hf_driver_turn(&d, now);
+	assert_int_equal(hf_apply_set_wanted(&d.apply, TWO, now), 0);
+	due = hf_driver_tick(&d, now);
 	expect("configure status\n");
 	add_finding(NO_TRIAL);
 	expect("configure check\n");
 	now.ms += 15000;
-	hf_driver_excuse(&d, due, now);
-	due = hf_driver_turn(&d, now);
+	hf_driver_extend_deadlines(&d, due, now);
+	due = hf_driver_tick(&d, now);
 	assert_true(connected);
 	assert_true(due.ms > now.ms);
 	add_finding(CHECKED);
 	expect("show protocols\n");
-	assert_int_not_equal(d.talk.trouble, HF_TROUBLE_SILENT);
+	assert_int_not_equal(d.cli.trouble, HF_TROUBLE_SILENT);
 }
 
 int main(void)

@@ -52,10 +52,10 @@ static void show(const char *sessions, const char *routes)
 					    : ROUTE("2001:db8::10/128", "holdfast6"));
 		}
 	}
-	hf_sent_update(&announcer, &d.look, now);
+	hf_sent_update(&announcer, &d.poll, now);
 	hf_problems_of_bird(&problems, &config, &d, true);
 	now.ms += 1000;
-	hf_driver_turn(&d, now);
+	hf_driver_tick(&d, now);
 }
 
 static void show_for(int seconds, const char *sessions, const char *routes)
@@ -72,7 +72,7 @@ static int announce_three_vips(void **state)
 	(void)state;
 	config = (struct hf_config_bgp){ .local_as = 65001, .device = "holdfast0" };
 	begin();
-	d.look.config = &config;
+	d.poll.config = &config;
 	add_finding(GREETING);
 	skip_look();
 	apply(TWO "    route 2001:db8::10/128 via \"holdfast0\";\n", STATUS("2"));
@@ -92,7 +92,7 @@ static const char *sent(void)
 	static char text[4];
 
 	for (int i = 0; i < 3; i++)
-		text[i] = hf_is_unsent(&announcer.vips[i], &d.look) ? 'n' : 'y';
+		text[i] = hf_is_unsent(&announcer.vips[i], &d.poll) ? 'n' : 'y';
 	return text;
 }
 
@@ -108,10 +108,10 @@ static void each_family_needs_a_session(void **state)
 	assert_string_equal(sent(), "yyy");
 	show(DOWN4("") UP6, "");
 	assert_string_equal(sent(), "nny");
-	assert_true(hf_is_heard(&announcer, &d.look));
+	assert_true(hf_is_heard(&announcer, &d.poll));
 	show(DOWN4(""), "");
 	assert_string_equal(sent(), "nnn");
-	assert_false(hf_is_heard(&announcer, &d.look));
+	assert_false(hf_is_heard(&announcer, &d.poll));
 }
 
 static void a_filtered_vip_is_not_sent(void **state)
@@ -136,7 +136,7 @@ static void a_session_outside_bgp_peers_does_not_count(void **state)
 
 static void an_aggregate_stands_for_its_vips(void **state)
 {
-	const struct hf_prefix *fixed = &d.look.sessions.session[0].channel[HF_IPV4].fixed_route;
+	const struct hf_prefix *fixed = &d.poll.sessions.session[0].channel[HF_IPV4].fixed_route;
 
 	(void)state;
 	show(UP4 UP6, ROUTE("203.0.113.0/27", "holdfast_aggregates4"));
@@ -156,13 +156,13 @@ static void a_router_keeps_its_routes_in_a_graceful_restart(void **state)
 	(void)state;
 	show(DOWN4("Neighbor graceful restart active") UP6, "");
 	assert_string_equal(sent(), "yyy");
-	assert_true(hf_has_restarting_router(&d.look));
+	assert_true(hf_has_restarting_router(&d.poll));
 	assert_only_problem("restarts gracefully");
 }
 
 static void resets_count_for_a_minute(void **state)
 {
-	const struct hf_session_history *history = &d.look.sessions.session[0].history;
+	const struct hf_session_history *history = &d.poll.sessions.session[0].history;
 
 	(void)state;
 	show(UP_SINCE("19:47:44.839") UP6, BOTH);
@@ -202,7 +202,7 @@ static void bfd_is_a_problem_only_if_it_has_failed(void **state)
 	(void)state;
 	show_bfd("Down");
 	assert_int_equal(problems.count, 0);
-	assert_true(hf_session_lacks_bfd(&d.look.sessions.session[0]));
+	assert_true(hf_session_lacks_bfd(&d.poll.sessions.session[0]));
 	show_bfd("Up");
 	show_bfd("Down");
 	assert_only_problem("BFD with 192.0.2.1 is not up");
@@ -244,7 +244,7 @@ static uint32_t lease_two(bool are_leaving)
 	uint32_t count;
 
 	assert_int_equal(hf_prefix_parse("203.0.113.65", &vips[1].prefix), 0);
-	count = hf_sent_shed(&announcer, &d.look, vips, 2);
+	count = hf_sent_shed(&announcer, &d.poll, vips, 2);
 	assert_int_equal(hf_announcer_renew_lease(&announcer, true, false, vips, count, now), 0);
 	return count;
 }
