@@ -7,7 +7,7 @@ add_library(bgp_core STATIC
     core/exports.c
     core/include.c
     core/kernel_routes.c
-    core/look.c
+    core/bird_poll.c
     core/other_routes.c
     core/protocols.c
     core/reply.c
@@ -15,7 +15,7 @@ add_library(bgp_core STATIC
     core/session_history.c
     core/sessions.c
     core/vip_sets.c
-    core/talk.c
+    core/bird_cli.c
     problems.c)
 target_link_libraries(bgp_core PUBLIC holdfast m)
 

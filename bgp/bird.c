@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The driver's callbacks (core/talk.h): the connection to BIRD's socket, the include, the log. */
+/* The driver's callbacks (core/bird_cli.h): the connection to BIRD's socket, the include, the
+ * log. */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/inotify.h>
@@ -30,7 +31,7 @@ static void disconnect_bird(void *bgp)
 	uv_close((uv_handle_t *)&c->pipe, hf_handle_free_data);
 }
 
-static void on_connection_lost(struct hf_bgp *b, enum hf_trouble error, const char *reason)
+static void on_connection_lost(struct hf_bgp *b, enum hf_bird_error error, const char *reason)
 {
 	disconnect_bird(b);
 	hf_driver_disconnect(&b->driver, error, reason, hf_now());
@@ -46,7 +47,7 @@ static void on_bird_bytes(uv_stream_t *stream, ssize_t count, const uv_buf_t *bu
 	if (!b || !count)
 		return;
 	if (count < 0) {
-		on_connection_lost(b, HF_TROUBLE_APART,
+		on_connection_lost(b, HF_BIRD_ERROR_UNREACHABLE,
 				   count == UV_EOF ? "it has closed the connection"
 						   : uv_strerror((int)count));
 		return;
@@ -64,11 +65,11 @@ static void on_bird_connected(uv_connect_t *request, int status)
 		return;
 	if (status == UV_EAGAIN) {
 		/* BIRD accepts no connections: it hangs. */
-		on_connection_lost(b, HF_TROUBLE_SILENT, "");
+		on_connection_lost(b, HF_BIRD_ERROR_TIMEOUT, "");
 		return;
 	}
 	if (status < 0) {
-		on_connection_lost(b, HF_TROUBLE_APART, uv_strerror(status));
+		on_connection_lost(b, HF_BIRD_ERROR_UNREACHABLE, uv_strerror(status));
 		return;
 	}
 	hf_driver_connected(&b->driver, hf_now());
@@ -168,6 +169,6 @@ const struct hf_driver_output hf_bgp_driver_output = {
 	.write = write_include,
 	.watch = watch_include,
 	.was_read = was_include_read,
-	.holds = include_matches,
+	.has_text = include_matches,
 	.report = log_problems,
 };

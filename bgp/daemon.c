@@ -39,7 +39,7 @@ static int load_config(const char *path, const struct hf_config **config)
 static void update_announcements(struct hf_bgp *b, struct hf_ms now)
 {
 	uint32_t count;
-	char *text = hf_include_write(b->config, &b->announcer, &count);
+	char *text = hf_include_generate(b->config, &b->announcer, &count);
 
 	if (!text) {
 		hf_error("out of memory: announcements stay as they are for now");
@@ -47,7 +47,8 @@ static void update_announcements(struct hf_bgp *b, struct hf_ms now)
 	}
 	/* The carrier stays as it was taken over until it is known what BIRD has in force. */
 	if (!count || b->driver.apply.in_force) {
-		b->carrier = hf_may_carry(&b->announcer, &b->driver.poll.exports, b->carrier);
+		b->carrier =
+			hf_carrier_is_allowed(&b->announcer, &b->driver.poll.exports, b->carrier);
 		hf_device_set_carrier(b->device, b->carrier);
 	}
 	hf_apply_set_wanted(&b->driver.apply, text, now);
@@ -146,7 +147,7 @@ static void take_over(struct hf_bgp *b)
 
 	if (saved.ms < b->announcer.lease_until.ms)
 		b->announcer.lease_until = saved;
-	for (const char *rest = text; rest && hf_include_next(&rest, &vip, &draining);)
+	for (const char *rest = text; rest && hf_include_next_route(&rest, &vip, &draining);)
 		hf_announcer_adopt(&b->announcer, &vip, draining, hf_now());
 	free(text);
 	b->carrier = true;

@@ -64,7 +64,7 @@ static void put_sessions(const struct hf_bgp *b, FILE *out)
 		"VIPs that BIRD exports to this peer; absent while that is not known");
 	for (uint32_t i = 0; i < count; i++)
 		for (int f = HF_IPV4; f < HF_FAMILIES; f++)
-			if (s->session[i].channel[f].told)
+			if (s->session[i].channel[f].has_counts)
 				hf_metric_write_value(out, "holdfast_bgp_exported_vips",
 						      s->session[i].channel[f].exported, "session",
 						      s->session[i].name, "family",

@@ -26,49 +26,49 @@ void hf_problems_add(struct hf_problems *p, Holdfast__Problem code, const char *
 static void add_bird_error(struct hf_problems *p, const struct hf_config_bgp *config,
 			   const struct hf_driver *d)
 {
-	switch (d->cli.trouble) {
-	case HF_TROUBLE_NONE:
+	switch (d->cli.error) {
+	case HF_BIRD_ERROR_NONE:
 		return;
-	case HF_TROUBLE_APART:
+	case HF_BIRD_ERROR_UNREACHABLE:
 		hf_problems_add(p, HOLDFAST__PROBLEM__BIRD_UNREACHABLE,
 				"can't reach BIRD at %s: %s; check that it runs, and that lbbgp's "
 				"user is in the group of the socket",
-				config->bird_socket, d->cli.why);
+				config->bird_socket, d->cli.reason);
 		return;
-	case HF_TROUBLE_SILENT:
+	case HF_BIRD_ERROR_TIMEOUT:
 		hf_problems_add(
 			p, HOLDFAST__PROBLEM__BIRD_SILENT,
 			"BIRD does not answer at %s: it hangs or is busy; `systemctl restart bird`",
 			config->bird_socket);
 		return;
-	case HF_TROUBLE_STRANGE:
+	case HF_BIRD_ERROR_UNSUPPORTED:
 		hf_problems_add(p, HOLDFAST__PROBLEM__BIRD_UNSUPPORTED,
 				"the program at %s is not BIRD 2.0 or newer: it said %.100s",
-				config->bird_socket, d->cli.why);
+				config->bird_socket, d->cli.reason);
 		return;
-	case HF_TROUBLE_FILE:
+	case HF_BIRD_ERROR_FILE:
 		hf_problems_add(p, HOLDFAST__PROBLEM__BIRD_FILE_UNWRITABLE,
 				"can't write %s: %s; until then single VIPs are neither announced "
 				"nor withdrawn",
-				config->include, d->cli.why);
+				config->include, d->cli.reason);
 		return;
-	case HF_TROUBLE_REFUSED:
+	case HF_BIRD_ERROR_BAD_CONFIG:
 		hf_problems_add(
 			p, HOLDFAST__PROBLEM__BIRD_CONFIG_REFUSED,
 			"BIRD refuses its configuration: %.160s; until it is corrected, single "
 			"VIPs are neither announced nor withdrawn; `birdc configure check`",
-			d->cli.why);
+			d->cli.reason);
 		return;
-	case HF_TROUBLE_NOT_INCLUDED:
+	case HF_BIRD_ERROR_NOT_INCLUDED:
 		hf_problems_add(
 			p, HOLDFAST__PROBLEM__BIRD_FILE_NOT_INCLUDED,
 			"BIRD's configuration does not include %s; add `include \"%.*s/*.conf\";`",
 			config->include, (int)(strrchr(config->include, '/') - config->include),
 			config->include);
 		return;
-	case HF_TROUBLE_DENIED:
+	case HF_BIRD_ERROR_DENIED:
 		hf_problems_add(p, HOLDFAST__PROBLEM__BIRD_COMMAND_REFUSED,
-				"BIRD refused a command of lbbgp: %.160s", d->cli.why);
+				"BIRD refused a command of lbbgp: %.160s", d->cli.reason);
 		return;
 	}
 }
@@ -79,14 +79,14 @@ static void add_channel(struct hf_problems *p, const struct hf_driver *d,
 	const struct hf_channel *channel = &s->channel[family];
 	int number = family == HF_IPV4 ? 4 : 6;
 
-	if (!channel->there || !s->established || (!expected && !channel->surplus))
+	if (!channel->exists || !s->established || (!expected && !channel->surplus))
 		return;
-	if (channel->up && !channel->told && !d->poll.is_fresh)
+	if (channel->up && !channel->has_counts && !d->poll.is_fresh)
 		hf_problems_add(p, HOLDFAST__PROBLEM__EXPORTS_NOT_KNOWN,
 				"it is not known which VIPs BIRD exports to %s; `birdc show "
 				"protocols all %s`",
 				s->name, s->name);
-	if (channel->told && channel->surplus && !d->poll.is_fresh)
+	if (channel->has_counts && channel->surplus && !d->poll.is_fresh)
 		hf_problems_add(p, HOLDFAST__PROBLEM__EXPORTS_SURPLUS,
 				"BIRD still announces %u VIPs to %s that are withdrawn",
 				channel->surplus, s->name);
@@ -94,19 +94,19 @@ static void add_channel(struct hf_problems *p, const struct hf_driver *d,
 		hf_problems_add(p, HOLDFAST__PROBLEM__SESSION_WITHOUT_FAMILY,
 				"session %s carries no IPv%d: the peer has not enabled it", s->name,
 				number);
-	else if (channel->told && channel->is_limited && channel->exported < expected)
+	else if (channel->has_counts && channel->is_limited && channel->exported < expected)
 		hf_problems_add(
 			p, HOLDFAST__PROBLEM__EXPORTS_MISSING,
 			"BIRD exports %u of %u IPv%d VIPs to %s, because of a prefix limit: raise "
 			"the session's `export limit`; `birdc show protocols all %s`",
 			channel->exported, expected, number, s->name, s->name);
-	else if (channel->told && channel->lacks_paths && !d->poll.is_fresh)
+	else if (channel->has_counts && channel->lacks_paths && !d->poll.is_fresh)
 		hf_problems_add(p, HOLDFAST__PROBLEM__SESSION_WITHOUT_ADD_PATHS,
 				"BIRD exports %s to %s with only some of its next hops: the "
 				"session needs `add paths tx` here, and `add paths rx` on the "
 				"router; `lbbgp --print-bird-conf` has an example",
 				channel->missing, s->name);
-	else if (channel->told && channel->exported < expected && !d->poll.is_fresh)
+	else if (channel->has_counts && channel->exported < expected && !d->poll.is_fresh)
 		hf_problems_add(p, HOLDFAST__PROBLEM__EXPORTS_MISSING,
 				"BIRD exports %u of %u IPv%d VIPs to %s, but not %s, for example: "
 				"an export filter rejects them, or a better route replaces them; "
@@ -189,7 +189,7 @@ static void add_sessions(struct hf_problems *p, const struct hf_driver *d, bool 
 			continue;
 		add_session_state(p, &d->poll.sessions, i);
 		for (int f = HF_IPV4; f < HF_FAMILIES; f++) {
-			carried[f] |= s->channel[f].there;
+			carried[f] |= s->channel[f].exists;
 			add_channel(p, d, s, (enum hf_family_index)f, expected[f]);
 		}
 	}
@@ -226,19 +226,19 @@ void hf_problems_of_bird(struct hf_problems *p, const struct hf_config_bgp *conf
 			"the device %s is down, so all VIPs are withdrawn; `ip link set %s up`",
 			config->device, config->device);
 	add_bird_error(p, config, d);
-	if (d->cli.trial)
+	if (d->cli.is_unconfirmed)
 		hf_problems_add(p, HOLDFAST__PROBLEM__BIRD_CONFIG_ON_TRIAL,
 				"BIRD's configuration is on trial (`birdc configure timeout`): "
 				"single VIPs are neither announced nor withdrawn until it ends; "
 				"`birdc configure status`");
 	if (!d->poll.is_known) {
-		if (d->cli.trouble == HF_TROUBLE_NONE)
+		if (d->cli.error == HF_BIRD_ERROR_NONE)
 			hf_problems_add(p, HOLDFAST__PROBLEM__BIRD_NOT_KNOWN_YET,
 					"it is not known yet what BIRD announces");
 		return;
 	}
 	for (int f = HF_IPV4; f < HF_FAMILIES; f++)
-		if (d->poll.sessions.ours[f] && !d->poll.sessions.ours_up[f])
+		if (d->poll.sessions.has_static[f] && !d->poll.sessions.is_static_up[f])
 			hf_problems_add(p, HOLDFAST__PROBLEM__BIRD_PROTOCOL_DISABLED,
 					"someone has disabled " HF_BIRD_STATIC
 					"%d in BIRD, so its VIPs are withdrawn; `birdc "

@@ -156,7 +156,7 @@ static bool handle_lease(struct hf_bgp *b, const Holdfast__Lease *lease, struct 
 	body.withdrawn = !count_advertised(&b->announcer) && hf_driver_is_settled(&b->driver) &&
 			 !hf_has_restarting_router(&b->driver.poll);
 	body.can_announce = b->announcer.ready && !b->announcer.drained &&
-			    hf_is_heard(&b->announcer, &b->driver.poll);
+			    hf_has_accepting_router(&b->announcer, &b->driver.poll);
 	body.lacks = hf_cover_lacking_vips(&b->announcer);
 	for (uint32_t i = 0; i < b->announcer.count; i++)
 		body.is_needed |= b->announcer.vips[i].is_last_resort;
@@ -249,7 +249,7 @@ static void fill_vip(const struct hf_bgp *b, const struct hf_vip *vip, uint32_t 
 	to->wanted = vip->facts.nodes;
 	to->elsewhere = is_elsewhere(vip);
 	to->last_resort = vip->is_last_resort;
-	to->unsent = hf_is_unsent(vip, &b->driver.poll);
+	to->unsent = hf_vip_is_unsent(vip, &b->driver.poll);
 	to->other_route = fill_other_route(b, vip, i);
 	if (!set)
 		return;
@@ -297,11 +297,11 @@ static void fill_session(const struct hf_bgp *b, const struct hf_session *s, uin
 	for (size_t k = 0; k < to->n_interfaces; k++)
 		page.interfaces[i][k] = (char *)b->links.link[i].name[k];
 	for (int f = HF_IPV4; f < HF_FAMILIES; f++) {
-		if (!s->channel[f].there)
+		if (!s->channel[f].exists)
 			continue;
 		page.families[i][count] = f == HF_IPV4 ? "ipv4" : "ipv6";
 		page.exported[i][count] = s->channel[f].exported;
-		page.exports_known[i][count] = s->channel[f].told;
+		page.exports_known[i][count] = s->channel[f].has_counts;
 		page.announced[i][count] =
 			hf_exports_expected(&b->driver.poll.exports, (enum hf_family_index)f);
 		page.missing[i][count++] = (char *)s->channel[f].missing;
@@ -357,7 +357,7 @@ static void fill_problems(const struct hf_bgp *b, Holdfast__BgpState *to, struct
 
 static void fill_bird(const struct hf_bgp *b, Holdfast__BgpState *to)
 {
-	const struct hf_look *poll = &b->driver.poll;
+	const struct hf_bird_poll *poll = &b->driver.poll;
 
 	to->router_id = (char *)poll->router_id;
 	to->bird_conf = (char *)b->driver.apply.bird_conf;

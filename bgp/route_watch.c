@@ -36,7 +36,7 @@ static int handle_netlink_message(const struct nlmsghdr *message, void *routes)
 	if (message->nlmsg_type == RTM_NEWROUTE || message->nlmsg_type == RTM_DELROUTE)
 		handle_route_message(routes, message);
 	else if (address->ifa_flags & IFA_F_PERMANENT) /* unlike those that lbnode keeps renewing */
-		hf_kernel_routes_address(routes, message->nlmsg_type == RTM_NEWADDR);
+		hf_kernel_routes_address_changed(routes, message->nlmsg_type == RTM_NEWADDR);
 	return MNL_CB_OK;
 }
 

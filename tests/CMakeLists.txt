@@ -599,8 +599,8 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${PROJECT_SOURCE_DIR}/lbnode/network/core/pmtu_search.c)
     set(bgp ${PROJECT_SOURCE_DIR}/bgp)
     hf_fuzz(bird ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/talk.bird ${bgp}/core/announce.c ${bgp}/core/apply.c
-            ${bgp}/core/driver.c ${bgp}/core/exports.c ${bgp}/core/include.c ${bgp}/core/look.c ${bgp}/core/reply.c
-            ${bgp}/core/protocols.c ${bgp}/core/session_history.c ${bgp}/core/sessions.c ${bgp}/core/talk.c
+            ${bgp}/core/driver.c ${bgp}/core/exports.c ${bgp}/core/include.c ${bgp}/core/bird_poll.c ${bgp}/core/reply.c
+            ${bgp}/core/protocols.c ${bgp}/core/session_history.c ${bgp}/core/sessions.c ${bgp}/core/bird_cli.c
             ${bgp}/core/kernel_routes.c ${bgp}/core/other_routes.c ${bgp}/problems.c ${config} ${lib}/base/lateness.c ${lib}/base/log.c ${lib}/base/time.c)
     file(GLOB feed ${PROJECT_SOURCE_DIR}/feed/core/*.c)
     hf_fuzz(feed ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/service.json ${feed}

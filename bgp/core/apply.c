@@ -54,7 +54,7 @@ bool hf_apply_is_file_intact(const struct hf_apply *a)
 {
 	const char *written = a->applying ? a->applying : a->in_force;
 
-	return !written || a->cli->output->holds(a->cli->context, written);
+	return !written || a->cli->output->has_text(a->cli->context, written);
 }
 
 static void set_apply_step(struct hf_apply *a, enum hf_apply_step step)
@@ -68,15 +68,15 @@ static void set_apply_step(struct hf_apply *a, enum hf_apply_step step)
 	a->step = step;
 }
 
-static void retry_later(struct hf_apply *a, enum hf_trouble error, const char *reason,
+static void retry_later(struct hf_apply *a, enum hf_bird_error error, const char *reason,
 			struct hf_ms now)
 {
 	set_apply_step(a, HF_APPLY_IDLE);
 	/* Trouble is reported until BIRD takes a text, even if that is the former one. */
-	a->is_in_doubt |= error != HF_TROUBLE_NONE;
+	a->is_in_doubt |= error != HF_BIRD_ERROR_NONE;
 	a->has_configured = false;
 	schedule(a, HF_MS(now.ms + RETRY_INTERVAL.ms));
-	hf_talk_set_trouble(a->cli, error, reason);
+	hf_bird_cli_set_error(a->cli, error, reason);
 }
 
 /* Takes any step that has a fixed command. */
@@ -103,10 +103,10 @@ static void send_step_command(struct hf_apply *a, enum hf_apply_step step, struc
 	else if (step == HF_APPLY_CONFIGURE)
 		a->has_configured = a->is_in_doubt = true;
 	else if (step == HF_APPLY_VERIFY)
-		hf_sessions_begin(&a->listed);
+		hf_sessions_start_reply(&a->listed);
 	a->protocols.is_stopping = false;
 	set_apply_step(a, step);
-	hf_talk_ask(a->cli, commands[step], is_slow ? CONFIGURE_TIMEOUT : HF_MS(0), now);
+	hf_bird_cli_send(a->cli, commands[step], is_slow ? CONFIGURE_TIMEOUT : HF_MS(0), now);
 }
 
 static void repeat_soon(struct hf_apply *a, struct hf_ms now)
@@ -119,16 +119,17 @@ static void repeat_soon(struct hf_apply *a, struct hf_ms now)
 /* Restores the protocols that are due, and then takes the step `next`. REST follows an UNDO. */
 static void restore_protocols(struct hf_apply *a, enum hf_apply_step next, struct hf_ms now)
 {
-	const struct hf_noted_protocol *p = hf_protocols_take_due(&a->protocols);
+	const struct hf_saved_protocol *p = hf_protocols_next_due(&a->protocols);
 
 	if (p) {
 		a->next = next;
 		set_apply_step(a, HF_APPLY_RESTORE);
-		hf_talk_ask(a->cli,
-			    HF_FORMAT("%s '%s'\n", p->is_disabled ? "disable" : "enable", p->name),
-			    HF_MS(0), now);
+		hf_bird_cli_send(
+			a->cli,
+			HF_FORMAT("%s '%s'\n", p->is_disabled ? "disable" : "enable", p->name),
+			HF_MS(0), now);
 	} else if (next == HF_APPLY_IDLE) {
-		retry_later(a, HF_TROUBLE_NOT_INCLUDED, "", now);
+		retry_later(a, HF_BIRD_ERROR_NOT_INCLUDED, "", now);
 	} else {
 		send_step_command(a, next, now);
 	}
@@ -145,7 +146,7 @@ void hf_apply_start(struct hf_apply *a, struct hf_ms now)
 	if (err) {
 		free(a->applying);
 		a->applying = NULL;
-		retry_later(a, HF_TROUBLE_FILE, strerror(-err), now);
+		retry_later(a, HF_BIRD_ERROR_FILE, strerror(-err), now);
 		return;
 	}
 	a->cli->counters.restored += was_changed;
@@ -154,7 +155,7 @@ void hf_apply_start(struct hf_apply *a, struct hf_ms now)
 		a->is_due = false;
 		return;
 	}
-	a->cli->trial = false;
+	a->cli->is_unconfirmed = false;
 	/* After an interruption, the configuration on trial is our own. */
 	send_step_command(a, a->has_configured ? HF_APPLY_CHECK : HF_APPLY_QUERY, now);
 }
@@ -162,15 +163,15 @@ void hf_apply_start(struct hf_apply *a, struct hf_ms now)
 void hf_apply_parse_line(struct hf_apply *a, const struct hf_reply_line *line)
 {
 	if (a->step == HF_APPLY_QUERY) {
-		a->cli->trial |= line->code == HF_REPLY_UNCONFIRMED;
+		a->cli->is_unconfirmed |= line->code == HF_REPLY_UNCONFIRMED;
 	} else if (line->code == HF_REPLY_READING) {
 		sscanf(line->text, "Reading configuration from %255[^\n]", a->bird_conf);
 	} else if (a->step == HF_APPLY_LIST) {
-		hf_protocols_note(&a->protocols, line);
+		hf_protocols_save(&a->protocols, line);
 	} else if (a->step == HF_APPLY_TIME) {
-		hf_bird_times_take(&a->bird_times, line->text);
+		hf_bird_times_parse(&a->bird_times, line->text);
 	} else if (a->step == HF_APPLY_VERIFY) {
-		hf_sessions_take(&a->listed, line);
+		hf_sessions_parse_line(&a->listed, line);
 		hf_protocols_compare(&a->protocols, line);
 	}
 }
@@ -179,21 +180,21 @@ static void on_query_reply(struct hf_apply *a, struct hf_ms now)
 {
 	const char *text = a->applying;
 	struct hf_prefix vip;
-	bool draining, has_vips = hf_include_next(&text, &vip, &draining);
+	bool draining, has_vips = hf_include_next_route(&text, &vip, &draining);
 
-	if (a->cli->trial)
+	if (a->cli->is_unconfirmed)
 		a->unconfirmed_at = now;
 	if (a->unconfirmed_at.ms != HF_NEVER &&
 	    now.ms - a->unconfirmed_at.ms <
 		    (has_vips ? UNCONFIRMED_DELAY : UNCONFIRMED_DELAY_NO_VIPS).ms)
-		retry_later(a, HF_TROUBLE_NONE, "", now);
+		retry_later(a, HF_BIRD_ERROR_NONE, "", now);
 	else
 		send_step_command(a, HF_APPLY_CHECK, now);
 }
 
 static void on_refusal(struct hf_apply *a, struct hf_ms now)
 {
-	const struct hf_talk *t = a->cli;
+	const struct hf_bird_cli *t = a->cli;
 
 	a->cli->counters.refused++;
 	a->queued_at.ms = HF_NEVER;
@@ -204,7 +205,8 @@ static void on_refusal(struct hf_apply *a, struct hf_ms now)
 		free(a->applying);
 		a->applying = NULL;
 	}
-	retry_later(a, t->code == HF_REPLY_REFUSED ? HF_TROUBLE_REFUSED : HF_TROUBLE_DENIED,
+	retry_later(a,
+		    t->code == HF_REPLY_REFUSED ? HF_BIRD_ERROR_BAD_CONFIG : HF_BIRD_ERROR_DENIED,
 		    t->detail, now);
 }
 
@@ -217,7 +219,7 @@ static void on_check_reply(struct hf_apply *a, struct hf_ms now)
 	/* An unfinished edit of BIRD's configuration, without the include, would withdraw
 	 * everything. */
 	if (!a->cli->output->was_read(a->cli->context)) {
-		retry_later(a, HF_TROUBLE_NOT_INCLUDED, "", now);
+		retry_later(a, HF_BIRD_ERROR_NOT_INCLUDED, "", now);
 		return;
 	}
 	a->stop_until.ms = now.ms + STOP_TIMEOUT.ms;
@@ -244,8 +246,8 @@ static void on_configure_reply(struct hf_apply *a, struct hf_ms now)
 		if (a->queued_at.ms == HF_NEVER)
 			a->queued_at = now;
 		else if (now.ms >= a->queued_at.ms + QUEUED_TIMEOUT.ms)
-			hf_talk_set_trouble(a->cli, HF_TROUBLE_DENIED,
-					    "an earlier reconfiguration does not end");
+			hf_bird_cli_set_error(a->cli, HF_BIRD_ERROR_DENIED,
+					      "an earlier reconfiguration does not end");
 		set_apply_step(a, HF_APPLY_IDLE);
 		hf_apply_reschedule(a, HF_MS(now.ms + REPEAT_INTERVAL.ms));
 	} else {
@@ -262,7 +264,7 @@ static void on_time_reply(struct hf_apply *a, struct hf_ms now)
 
 static void on_verify_reply(struct hf_apply *a, struct hf_ms now)
 {
-	const bool has_ours = a->listed.ours[HF_IPV4] && a->listed.ours[HF_IPV6];
+	const bool has_ours = a->listed.has_static[HF_IPV4] && a->listed.has_static[HF_IPV6];
 
 	if ((a->protocols.is_stopping && now.ms < a->stop_until.ms) ||
 	    (!has_ours && !a->in_force && now.ms < a->verify_until.ms)) {
@@ -279,7 +281,7 @@ static bool on_confirm_reply(struct hf_apply *a, struct hf_ms now)
 {
 	/* "Nothing to do": it has been taken back, or somebody has configured something else. */
 	if (a->cli->code != HF_REPLY_CONFIRMED) {
-		retry_later(a, HF_TROUBLE_DENIED, a->cli->detail, now);
+		retry_later(a, HF_BIRD_ERROR_DENIED, a->cli->detail, now);
 		return false;
 	}
 	set_apply_step(a, HF_APPLY_IDLE);
@@ -287,7 +289,7 @@ static bool on_confirm_reply(struct hf_apply *a, struct hf_ms now)
 	a->in_force = a->applying;
 	a->applying = NULL;
 	a->is_due = strcmp(a->in_force, a->wanted) != 0;
-	a->is_in_doubt = a->has_configured = a->cli->trial = false;
+	a->is_in_doubt = a->has_configured = a->cli->is_unconfirmed = false;
 	a->unconfirmed_at.ms = HF_NEVER;
 	a->cli->counters.configured++;
 	return true;

@@ -26,9 +26,9 @@
 #ifndef HF_BGP_APPLY_H
 #define HF_BGP_APPLY_H
 
+#include "bgp/core/bird_cli.h"
 #include "bgp/core/protocols.h"
 #include "bgp/core/sessions.h"
-#include "bgp/core/talk.h"
 
 enum hf_apply_step {
 	HF_APPLY_IDLE,
@@ -45,7 +45,7 @@ enum hf_apply_step {
 };
 
 struct hf_apply {
-	struct hf_talk *cli;
+	struct hf_bird_cli *cli;
 	const char *include; /* its path, as BIRD names it */
 	char bird_conf[256]; /* the path of BIRD's own file; empty: not known */
 	enum hf_apply_step step;

@@ -4,8 +4,8 @@
  * uses it. Bytes and times come in, commands and requests go out; no I/O.
  *
  *	    driver ---- apply.h: puts a text in force ----.
- *	           \                                       +---- talk.h: one command at a time
- *	            `-- look.h: looks, each second -------'
+ *	           \                                       +---- bird_cli.h: one command at a time
+ *	            `-- bird_poll.h: looks, each second -------'
  *
  * Only one of the two state machines runs at a time. A text that is due takes precedence: a look is
  * broken off for it when the current reply has ended. If BIRD does not answer in time or the
@@ -15,13 +15,13 @@
 #define HF_BGP_DRIVER_H
 
 #include "bgp/core/apply.h"
-#include "bgp/core/look.h"
-#include "bgp/core/talk.h"
+#include "bgp/core/bird_cli.h"
+#include "bgp/core/bird_poll.h"
 
 struct hf_driver {
-	struct hf_talk cli;
+	struct hf_bird_cli cli;
 	struct hf_apply apply;
-	struct hf_look poll;
+	struct hf_bird_poll poll;
 };
 
 /* `include` is the path of the include, as BIRD names it. All arguments must outlive the driver,
@@ -32,7 +32,7 @@ void hf_driver_free(struct hf_driver *driver);
 
 void hf_driver_connected(struct hf_driver *driver, struct hf_ms now);
 /* The connection has ended, or could not be made (APART); or BIRD accepts none (SILENT). */
-void hf_driver_disconnect(struct hf_driver *driver, enum hf_trouble error, const char *reason,
+void hf_driver_disconnect(struct hf_driver *driver, enum hf_bird_error error, const char *reason,
 			  struct hf_ms now);
 void hf_driver_receive(struct hf_driver *driver, const char *bytes, size_t count, struct hf_ms now);
 

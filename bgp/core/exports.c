@@ -22,12 +22,12 @@ int hf_exports_expect(struct hf_exports *e, const char *include)
 	bool draining;
 
 	hf_exports_free(e);
-	for (const char *text = include; hf_include_next(&text, &vip, &draining);)
+	for (const char *text = include; hf_include_next_route(&text, &vip, &draining);)
 		routes++;
 	e->vips = calloc(routes + 1, sizeof(*e->vips));
 	if (!e->vips)
 		return -ENOMEM;
-	for (uint32_t i = 0; hf_include_next(&include, &vip, &draining); i++)
+	for (uint32_t i = 0; hf_include_next_route(&include, &vip, &draining); i++)
 		e->vips[i].vip = vip;
 	qsort(e->vips, routes, sizeof(*e->vips), hf_vips_compare);
 	/* Merges the routes of each VIP into one entry with their number. */
@@ -39,10 +39,10 @@ int hf_exports_expect(struct hf_exports *e, const char *include)
 	return 0;
 }
 
-void hf_exports_begin(struct hf_exports *e)
+void hf_exports_start_reply(struct hf_exports *e)
 {
 	e->surplus = 0;
-	e->at = NULL;
+	e->current = NULL;
 	e->is_other = false;
 	e->prefix.address.family = e->fixed_route.address.family = 0;
 	for (struct hf_export *x = e->vips; x && x < e->vips + e->count; x++) {
@@ -78,19 +78,19 @@ static bool mark_contained(struct hf_exports *e, bool is_ours)
 
 /* "203.0.113.10/32      unicast [holdfast4 19:46:45.846] * (200)". Further routes to a prefix have
  * blanks in its place. */
-static void take_route(struct hf_exports *e, const char *text)
+static void parse_route(struct hf_exports *e, const char *text)
 {
 	const int length = (int)strcspn(text, " \t");
 
 	if (length) {
 		if (hf_prefix_parse(HF_FORMAT("%.*s", length, text), &e->prefix) < 0)
 			e->prefix = (struct hf_prefix){ .length = 0 };
-		e->at = find_export(e, &e->prefix);
+		e->current = find_export(e, &e->prefix);
 	}
 	e->is_other = false;
 	if (strstr(text, "[" HF_BIRD_STATIC "4 ") || strstr(text, "[" HF_BIRD_STATIC "6 ")) {
-		if (e->at && e->at->seen < e->at->expected)
-			e->at->seen++;
+		if (e->current && e->current->seen < e->current->expected)
+			e->current->seen++;
 		else
 			e->surplus++;
 	} else if (e->prefix.address.family && e->prefix.length) {
@@ -104,18 +104,19 @@ static void take_route(struct hf_exports *e, const char *text)
 	}
 }
 
-void hf_exports_take(struct hf_exports *e, const struct hf_reply_line *line, const char *device)
+void hf_exports_parse_line(struct hf_exports *e, const struct hf_reply_line *line,
+			   const char *device)
 {
 	e->other_protocol[0] = '\0';
 	if (line->code != HF_REPLY_ROUTE)
 		return;
 	if (line->text[0] != '\t')
-		take_route(e, line->text);
+		parse_route(e, line->text);
 	else if (e->is_other && !strstr(line->text, device)) /* a next hop */
 		e->fixed_route = e->prefix;
 }
 
-void hf_exports_begin_look(struct hf_exports *e)
+void hf_exports_start_poll(struct hf_exports *e)
 {
 	for (uint32_t i = 0; i < e->count; i++)
 		e->vips[i].is_sent = false;
@@ -128,7 +129,7 @@ void hf_exports_add_sent(struct hf_exports *e, enum hf_family_index family, bool
 			x->is_sent |= !has_reply || x->seen || x->is_in_aggregate || x->is_in_other;
 }
 
-void hf_exports_end_look(struct hf_exports *e)
+void hf_exports_end_poll(struct hf_exports *e)
 {
 	for (uint32_t i = 0; i < e->count; i++)
 		e->vips[i].was_sent = e->vips[i].is_sent;
@@ -142,24 +143,24 @@ bool hf_exports_was_sent(const struct hf_exports *e, const struct hf_prefix *vip
 	return x && x->was_sent;
 }
 
-static uint32_t number_of(enum hf_family_index family)
+static uint32_t ip_version(enum hf_family_index family)
 {
 	return family == HF_IPV4 ? 4 : 6;
 }
 
-void hf_exports_tell(const struct hf_exports *e, enum hf_family_index family,
-		     struct hf_channel *channel)
+void hf_exports_fill_channel(const struct hf_exports *e, enum hf_family_index family,
+			     struct hf_channel *channel)
 {
 	char text[HF_ADDRESS_TEXT];
 
-	channel->told = true;
+	channel->has_counts = true;
 	channel->exported = 0;
 	channel->surplus = e->surplus;
 	channel->missing[0] = '\0';
 	channel->lacks_paths = false;
 	channel->fixed_route = e->fixed_route;
 	for (uint32_t i = 0; i < e->count; i++) {
-		if (e->vips[i].vip.address.family != number_of(family))
+		if (e->vips[i].vip.address.family != ip_version(family))
 			continue;
 		channel->lacks_paths |= e->vips[i].seen && e->vips[i].seen < e->vips[i].expected;
 		if (e->vips[i].seen == e->vips[i].expected ||
@@ -176,20 +177,21 @@ uint32_t hf_exports_expected(const struct hf_exports *e, enum hf_family_index fa
 	uint32_t count = 0;
 
 	for (uint32_t i = 0; i < e->count; i++)
-		count += e->vips[i].vip.address.family == number_of(family);
+		count += e->vips[i].vip.address.family == ip_version(family);
 	return count;
 }
 
-bool hf_may_carry(const struct hf_announcer *a, const struct hf_exports *in_force, bool carrier)
+bool hf_carrier_is_allowed(const struct hf_announcer *a, const struct hf_exports *in_force,
+			   bool carrier)
 {
 	bool all = true, any = false;
 
 	for (uint32_t i = 0; i < in_force->count; i++) {
 		const struct hf_vip *vip = hf_announcer_find(a, &in_force->vips[i].vip);
-		bool out = vip && hf_vip_is_advertised(vip);
+		bool is_advertised = vip && hf_vip_is_advertised(vip);
 
-		all &= out;
-		any |= out;
+		all &= is_advertised;
+		any |= is_advertised;
 	}
 	return any && (all || carrier);
 }

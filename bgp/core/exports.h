@@ -22,10 +22,10 @@ struct hf_export {
 struct hf_exports {
 	struct hf_export *vips; /* in the order of hf_vips_compare() */
 	uint32_t count;
-	struct hf_export *at;	 /* the VIP that the next lines are about; NULL: none of ours */
-	uint32_t surplus;	 /* routes of our protocols that are not expected */
-	struct hf_prefix prefix; /* that the next lines are about; family 0: none */
-	bool is_other;		 /* they are about somebody else's route, which contains a VIP */
+	struct hf_export *current; /* the VIP that the next lines are about; NULL: none of ours */
+	uint32_t surplus;	   /* routes of our protocols that are not expected */
+	struct hf_prefix prefix;   /* that the next lines are about; family 0: none */
+	bool is_other;		   /* they are about somebody else's route, which contains a VIP */
 	/* The protocol of the last line, if that was somebody else's route to any prefix; else "".
 	 */
 	char other_protocol[HF_PROTOCOL_NAME_SIZE];
@@ -37,21 +37,21 @@ struct hf_exports {
 int hf_exports_expect(struct hf_exports *exports, const char *include);
 void hf_exports_free(struct hf_exports *exports);
 
-/* To be called before the lines of each reply, which then go to hf_exports_take(). `device`: the
- * one that our routes lead to. */
-void hf_exports_begin(struct hf_exports *exports);
-void hf_exports_take(struct hf_exports *exports, const struct hf_reply_line *line,
-		     const char *device);
+/* To be called before the lines of each reply, which then go to hf_exports_parse_line(). `device`:
+ * the one that our routes lead to. */
+void hf_exports_start_reply(struct hf_exports *exports);
+void hf_exports_parse_line(struct hf_exports *exports, const struct hf_reply_line *line,
+			   const char *device);
 
 /* Fills in `channel` from the reply, for one family. */
-void hf_exports_tell(const struct hf_exports *exports, enum hf_family_index family,
-		     struct hf_channel *channel);
+void hf_exports_fill_channel(const struct hf_exports *exports, enum hf_family_index family,
+			     struct hf_channel *channel);
 
 /* A look begins with no VIP sent. Each session with a router then adds those of its reply, or all
  * of the family if there is no reply to go by. */
-void hf_exports_begin_look(struct hf_exports *exports);
+void hf_exports_start_poll(struct hf_exports *exports);
 void hf_exports_add_sent(struct hf_exports *exports, enum hf_family_index family, bool has_reply);
-void hf_exports_end_look(struct hf_exports *exports);
+void hf_exports_end_poll(struct hf_exports *exports);
 
 /* Whether the last whole look found a route to the VIP that a router is sent. */
 bool hf_exports_was_sent(const struct hf_exports *exports, const struct hf_prefix *vip);
@@ -69,7 +69,7 @@ uint32_t hf_exports_expected(const struct hf_exports *exports, enum hf_family_in
  * Returns whether the device may have a carrier. `in_force`: the VIPs that BIRD has in force;
  * `carrier`: whether the device has one now.
  */
-bool hf_may_carry(const struct hf_announcer *announcer, const struct hf_exports *in_force,
-		  bool carrier);
+bool hf_carrier_is_allowed(const struct hf_announcer *announcer, const struct hf_exports *in_force,
+			   bool carrier);
 
 #endif

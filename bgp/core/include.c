@@ -66,16 +66,16 @@ static void write_route(FILE *out, const struct hf_config *c, const struct route
 	const struct hf_config_vip_range *range =
 		hf_config_vip_range_of(c, &route->prefix->address);
 	bool draining = route->state == HF_VIP_DRAINING,
-	     weighs = c->bgp.ucmp && c->node.weight && !hop;
+	     has_weight = c->bgp.ucmp && c->node.weight && !hop;
 	char text[HF_ADDRESS_TEXT];
 
 	fprintf(out, "%s%s via \"%s\"", route->start, hf_prefix_format(route->prefix, text),
 		c->bgp.device);
-	if (hop || weighs || draining || range->community_count) {
+	if (hop || has_weight || draining || range->community_count) {
 		fprintf(out, " {");
 		if (hop)
 			fprintf(out, " bgp_next_hop = %s;", hf_address_format(hop, text));
-		if (weighs)
+		if (has_weight)
 			write_weight(out, c);
 		for (uint32_t i = 0; i < range->community_count; i++)
 			write_community(out, range->communities[i]);
@@ -142,8 +142,8 @@ static void write_aggregates(FILE *out, const struct hf_config *c, const struct 
 	fprintf(out, "}\n");
 }
 
-char *hf_include_write(const struct hf_config *config, const struct hf_announcer *a,
-		       uint32_t *count)
+char *hf_include_generate(const struct hf_config *config, const struct hf_announcer *a,
+			  uint32_t *count)
 {
 	char *text = NULL;
 	size_t size;
@@ -167,7 +167,7 @@ char *hf_include_write(const struct hf_config *config, const struct hf_announcer
 	return NULL;
 }
 
-bool hf_include_next(const char **text, struct hf_prefix *vip, bool *draining)
+bool hf_include_next_route(const char **text, struct hf_prefix *vip, bool *draining)
 {
 	while (**text) {
 		const char *line = *text;

@@ -32,11 +32,11 @@
 
 /* Returns the whole text, the caller's to free, or NULL if there is no memory. *count becomes the
  * number of VIPs in it. */
-char *hf_include_write(const struct hf_config *config, const struct hf_announcer *announcer,
-		       uint32_t *count);
+char *hf_include_generate(const struct hf_config *config, const struct hf_announcer *announcer,
+			  uint32_t *count);
 
 /* Finds the next route to a VIP in such a text, and moves *text past it. Ignores all other lines.
  * Returns false at the end. */
-bool hf_include_next(const char **text, struct hf_prefix *vip, bool *draining);
+bool hf_include_next_route(const char **text, struct hf_prefix *vip, bool *draining);
 
 #endif

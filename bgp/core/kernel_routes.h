@@ -18,10 +18,10 @@
 #define HF_BIRD_PORTS		4 /* a host may run several BIRDs, and they restart */
 
 struct hf_route_loss {
-	bool is_due;		  /* for a reload */
-	uint32_t port;		  /* by which routes were removed; 0: not by a single one */
-	uint32_t reloaded_for;	  /* `port` at the last reload */
-	struct hf_ms proof_until; /* a route that comes back until then shows that it was lost */
+	bool is_due;		    /* for a reload */
+	uint32_t port;		    /* by which routes were removed; 0: not by a single one */
+	uint32_t reloaded_for;	    /* `port` at the last reload */
+	struct hf_ms restore_until; /* a route that comes back until then shows that it was lost */
 };
 
 struct hf_kernel_protocol {
@@ -49,12 +49,12 @@ bool hf_kernel_routes_added(struct hf_kernel_routes *routes, enum hf_family_inde
 
 /* An IPv4 address was added or removed. The kernel silently removes routes that have it as their
  * source, and BIRD can add them again when it is back. */
-void hf_kernel_routes_address(struct hf_kernel_routes *routes, bool is_added);
+void hf_kernel_routes_address_changed(struct hf_kernel_routes *routes, bool is_added);
 
 /* Takes a line of `show protocols all`. */
-void hf_kernel_routes_take(struct hf_kernel_routes *routes, const struct hf_reply_line *line);
+void hf_kernel_routes_parse_line(struct hf_kernel_routes *routes, const struct hf_reply_line *line);
 
 /* Returns the next protocol to reload, or NULL. */
-const char *hf_kernel_routes_take_due(struct hf_kernel_routes *routes, struct hf_ms now);
+const char *hf_kernel_routes_next_reload(struct hf_kernel_routes *routes, struct hf_ms now);
 
 #endif

@@ -12,18 +12,19 @@ void hf_other_routes_free(struct hf_other_routes *routes)
 	*routes = (struct hf_other_routes){ .list = NULL };
 }
 
-static bool make_room(struct hf_other_routes *routes)
+static bool reserve_route(struct hf_other_routes *routes)
 {
-	const uint32_t room = routes->room ? 2 * routes->room : 16;
+	const uint32_t capacity = routes->capacity ? 2 * routes->capacity : 16;
 	struct hf_other_route *list;
 
-	if (routes->count < routes->room)
+	if (routes->count < routes->capacity)
 		return true;
-	list = room <= HF_OTHER_ROUTES_MAX ? reallocarray(routes->list, room, sizeof(*list)) : NULL;
+	list = capacity <= HF_OTHER_ROUTES_MAX ? reallocarray(routes->list, capacity, sizeof(*list))
+					       : NULL;
 	if (!list)
 		return false;
 	routes->list = list;
-	routes->room = room;
+	routes->capacity = capacity;
 	return true;
 }
 
@@ -32,7 +33,7 @@ void hf_other_routes_add(struct hf_other_routes *routes, const struct hf_prefix 
 {
 	struct hf_other_route *route;
 
-	if (!make_room(routes))
+	if (!reserve_route(routes))
 		return;
 	route = &routes->list[routes->count++];
 	route->prefix = *prefix;

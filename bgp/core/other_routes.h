@@ -17,7 +17,7 @@ struct hf_other_route {
 /* All zero at first. */
 struct hf_other_routes {
 	struct hf_other_route *list;
-	uint32_t count, room;
+	uint32_t count, capacity;
 };
 
 void hf_other_routes_free(struct hf_other_routes *routes);

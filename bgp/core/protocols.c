@@ -5,7 +5,7 @@
 #include <string.h>
 
 /* "19:47:44.838". Operators may have chosen a format with a date, or without milliseconds. */
-static int32_t read_time_of_day(const char *text)
+static int32_t parse_time_of_day(const char *text)
 {
 	const char *colon = strchr(text, ':');
 	unsigned int hour, minute, second, ms = 0;
@@ -18,7 +18,7 @@ static int32_t read_time_of_day(const char *text)
 }
 
 /* "spine1_v4  BGP  ---  up  19:47:44.838  Established" */
-bool hf_protocol_row_read(const struct hf_reply_line *line, struct hf_protocol_row *row)
+bool hf_protocol_row_parse(const struct hf_reply_line *line, struct hf_protocol_row *row)
 {
 	char state[16];
 	int end;
@@ -27,7 +27,7 @@ bool hf_protocol_row_read(const struct hf_reply_line *line, struct hf_protocol_r
 	    sscanf(line->text, "%64s %15s %*s %15s%n", row->name, row->kind, state, &end) < 3)
 		return false;
 	row->is_up = strcmp(state, "up") == 0;
-	row->since_ms = read_time_of_day(line->text + end);
+	row->since_ms = parse_time_of_day(line->text + end);
 	if (strcmp(state, "stop") == 0 || strcmp(state, "flush") == 0)
 		row->state = HF_PROTOCOL_STOPPING;
 	else if (strcmp(state, "down") != 0)
@@ -40,24 +40,24 @@ bool hf_protocol_row_read(const struct hf_reply_line *line, struct hf_protocol_r
 }
 
 /* Returns false unless the line shows a protocol that is either enabled or disabled. */
-static bool read_settled(struct hf_protocols *all, const struct hf_reply_line *line,
-			 struct hf_protocol_row *row)
+static bool parse_stable_row(struct hf_protocols *all, const struct hf_reply_line *line,
+			     struct hf_protocol_row *row)
 {
-	if (!hf_protocol_row_read(line, row))
+	if (!hf_protocol_row_parse(line, row))
 		return false;
 	all->is_stopping |= row->state == HF_PROTOCOL_STOPPING;
 	return row->state == HF_PROTOCOL_ENABLED || row->state == HF_PROTOCOL_DISABLED;
 }
 
-void hf_protocols_note(struct hf_protocols *all, const struct hf_reply_line *line)
+void hf_protocols_save(struct hf_protocols *all, const struct hf_reply_line *line)
 {
-	struct hf_noted_protocol *p;
+	struct hf_saved_protocol *p;
 	struct hf_protocol_row row;
 
-	if (!read_settled(all, line, &row) || all->count == HF_PROTOCOLS_MAX)
+	if (!parse_stable_row(all, line, &row) || all->count == HF_PROTOCOLS_MAX)
 		return;
 	p = &all->protocol[all->count++];
-	*p = (struct hf_noted_protocol){ .is_disabled = row.state == HF_PROTOCOL_DISABLED };
+	*p = (struct hf_saved_protocol){ .is_disabled = row.state == HF_PROTOCOL_DISABLED };
 	snprintf(p->name, sizeof(p->name), "%s", row.name);
 }
 
@@ -71,16 +71,16 @@ void hf_protocols_compare(struct hf_protocols *all, const struct hf_reply_line *
 {
 	struct hf_protocol_row row;
 
-	if (!read_settled(all, line, &row))
+	if (!parse_stable_row(all, line, &row))
 		return;
-	for (struct hf_noted_protocol *p = all->protocol; p < all->protocol + all->count; p++)
+	for (struct hf_saved_protocol *p = all->protocol; p < all->protocol + all->count; p++)
 		if (strcmp(p->name, row.name) == 0)
 			p->is_due = p->is_disabled != (row.state == HF_PROTOCOL_DISABLED);
 }
 
-const struct hf_noted_protocol *hf_protocols_take_due(struct hf_protocols *all)
+const struct hf_saved_protocol *hf_protocols_next_due(struct hf_protocols *all)
 {
-	for (struct hf_noted_protocol *p = all->protocol; p < all->protocol + all->count; p++) {
+	for (struct hf_saved_protocol *p = all->protocol; p < all->protocol + all->count; p++) {
 		if (!p->is_due)
 			continue;
 		p->is_due = false;

@@ -28,22 +28,22 @@ struct hf_protocol_row {
 };
 
 /* Returns false for any other line. */
-bool hf_protocol_row_read(const struct hf_reply_line *line, struct hf_protocol_row *row);
+bool hf_protocol_row_parse(const struct hf_reply_line *line, struct hf_protocol_row *row);
 
-struct hf_noted_protocol {
+struct hf_saved_protocol {
 	char name[HF_PROTOCOL_NAME_SIZE];
 	bool is_disabled;
 	bool is_due; /* that state must be restored */
 };
 
 struct hf_protocols {
-	struct hf_noted_protocol protocol[HF_PROTOCOLS_MAX];
+	struct hf_saved_protocol protocol[HF_PROTOCOLS_MAX];
 	uint32_t count;
 	bool is_stopping; /* a protocol of the last reply is; the caller clears this */
 };
 
 /* Adds a line of `show protocols` from before a `configure`. */
-void hf_protocols_note(struct hf_protocols *protocols, const struct hf_reply_line *line);
+void hf_protocols_save(struct hf_protocols *protocols, const struct hf_reply_line *line);
 
 /* To be called after a `configure`. Disabled protocols are due without a look, so that sessions
  * have no time to come up. */
@@ -53,6 +53,6 @@ void hf_protocols_reset(struct hf_protocols *protocols);
 void hf_protocols_compare(struct hf_protocols *protocols, const struct hf_reply_line *line);
 
 /* Returns the next protocol that is due, which the caller restores; NULL: there is none. */
-const struct hf_noted_protocol *hf_protocols_take_due(struct hf_protocols *protocols);
+const struct hf_saved_protocol *hf_protocols_next_due(struct hf_protocols *protocols);
 
 #endif

@@ -9,7 +9,7 @@
 
 #define CODE_DIGITS 4
 
-void hf_reply_begin(struct hf_reply_reader *r)
+void hf_reply_reader_init(struct hf_reply_reader *r)
 {
 	r->length = 0;
 	r->code = -1;
@@ -32,8 +32,8 @@ static bool parse_reply_line(struct hf_reply_reader *r, struct hf_reply_line *li
 	return true;
 }
 
-int hf_reply_read(struct hf_reply_reader *r, const char *bytes, size_t count, hf_reply_take take,
-		  void *context)
+int hf_reply_read(struct hf_reply_reader *r, const char *bytes, size_t count,
+		  hf_reply_handler on_line, void *context)
 {
 	struct hf_reply_line line;
 
@@ -51,14 +51,14 @@ int hf_reply_read(struct hf_reply_reader *r, const char *bytes, size_t count, hf
 			continue;
 		if (!parse_reply_line(r, &line))
 			return -EPROTO;
-		if (!take(context, &line))
+		if (!on_line(context, &line))
 			break;
 	}
 	return 0;
 }
 
 /* Returns "2026-11-26 16:32:01.256" in ms, or -1 for another format. */
-static int64_t read_time(const char *text)
+static int64_t parse_time(const char *text)
 {
 	struct tm tm = { 0 };
 	unsigned int ms = 0;
@@ -69,16 +69,16 @@ static int64_t read_time(const char *text)
 	return (int64_t)timegm(&tm) * 1000 + ms;
 }
 
-void hf_bird_times_take(struct hf_bird_times *t, const char *line)
+void hf_bird_times_parse(struct hf_bird_times *t, const char *line)
 {
 	static const char started[] = "Last reboot on ";
 	static const char configured[] = "Last reconfiguration on ";
 	int64_t when;
 
 	if (strncmp(line, started, strlen(started)) == 0) {
-		t->started = read_time(line + strlen(started));
+		t->started = parse_time(line + strlen(started));
 	} else if (strncmp(line, configured, strlen(configured)) == 0) {
-		when = read_time(line + strlen(configured));
+		when = parse_time(line + strlen(configured));
 		t->configured = when < 0 || t->started < 0 ? -1 : when - t->started;
 	}
 }

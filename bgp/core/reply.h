@@ -49,13 +49,13 @@ struct hf_reply_reader {
 };
 
 /* Takes a line. Returns false to stop reading: the reader may be gone then. */
-typedef bool (*hf_reply_take)(void *context, const struct hf_reply_line *line);
+typedef bool (*hf_reply_handler)(void *context, const struct hf_reply_line *line);
 
-void hf_reply_begin(struct hf_reply_reader *reader);
+void hf_reply_reader_init(struct hf_reply_reader *reader);
 
 /* Calls `take` for each line that the bytes complete. Returns 0, or -EPROTO if this is not BIRD. */
 int hf_reply_read(struct hf_reply_reader *reader, const char *bytes, size_t count,
-		  hf_reply_take take, void *context);
+		  hf_reply_handler on_line, void *context);
 
 /*
  * When BIRD was started and configured, as `show status` reports it. BIRD computes these times for
@@ -71,6 +71,6 @@ struct hf_bird_times {
 #define HF_BIRD_TIMES_UNKNOWN ((struct hf_bird_times){ -1, -1 })
 
 /* Takes a line of the reply; ignores those without a time. */
-void hf_bird_times_take(struct hf_bird_times *times, const char *line);
+void hf_bird_times_parse(struct hf_bird_times *times, const char *line);
 
 #endif

@@ -22,12 +22,12 @@ static const struct hf_session *find_by_name(const struct hf_sessions *all, cons
 }
 
 /* A session may also go down and come back between two looks. */
-static bool was_reset(const struct hf_session *s, const struct hf_session *before)
+static bool was_reset(const struct hf_session *s, const struct hf_session *previous)
 {
-	if (!before->established || s->is_disabled || s->is_restarting)
+	if (!previous->established || s->is_disabled || s->is_restarting)
 		return false;
-	return !s->established || (s->since_ms >= 0 && before->since_ms >= 0 &&
-				   abs(s->since_ms - before->since_ms) > JITTER_MS);
+	return !s->established || (s->since_ms >= 0 && previous->since_ms >= 0 &&
+				   abs(s->since_ms - previous->since_ms) > JITTER_MS);
 }
 
 static void add_reset(struct hf_session_history *h, struct hf_ms now)
@@ -38,38 +38,39 @@ static void add_reset(struct hf_session_history *h, struct hf_ms now)
 }
 
 /* A router that ends the session for another reason may come back without BFD. */
-static bool has_bfd_failed(const struct hf_session *s, const struct hf_session *before)
+static bool has_bfd_failed(const struct hf_session *s, const struct hf_session *previous)
 {
 	if (!s->established)
 		return strstr(s->error, BFD_FAILURE);
-	return before && before->established && !was_reset(s, before) && before->bfd == HF_BFD_UP &&
-	       s->bfd == HF_BFD_DOWN;
+	return previous && previous->established && !was_reset(s, previous) &&
+	       previous->bfd == HF_BFD_UP && s->bfd == HF_BFD_DOWN;
 }
 
-static void update_session(struct hf_session *s, const struct hf_session *before, struct hf_ms now)
+static void update_session(struct hf_session *s, const struct hf_session *previous,
+			   struct hf_ms now)
 {
 	struct hf_session_history *h = &s->history;
 
-	if (before)
-		*h = before->history;
-	if (before && was_reset(s, before))
+	if (previous)
+		*h = previous->history;
+	if (previous && was_reset(s, previous))
 		add_reset(h, now);
 	while (h->resets && now.ms - h->reset_at[h->resets - 1].ms >= HF_RESETS_WINDOW.ms)
 		h->resets--;
-	if (!before || !s->established)
+	if (!previous || !s->established)
 		h->unstable_at = now;
 	h->is_stable = now.ms - h->unstable_at.ms >= HF_SESSION_STABLE.ms;
 	h->hit_prefix_limit = !h->is_stable && !s->is_disabled &&
 			      (h->hit_prefix_limit || strcmp(s->error, PREFIX_LIMIT) == 0);
-	h->has_lost_bfd = s->bfd != HF_BFD_UP && (h->has_lost_bfd || has_bfd_failed(s, before));
+	h->has_lost_bfd = s->bfd != HF_BFD_UP && (h->has_lost_bfd || has_bfd_failed(s, previous));
 	h->has_exported |= s->channel[HF_IPV4].exported || s->channel[HF_IPV6].exported;
 }
 
-void hf_session_history_update(struct hf_sessions *all, const struct hf_sessions *before,
+void hf_session_history_update(struct hf_sessions *all, const struct hf_sessions *previous,
 			       struct hf_ms now)
 {
 	for (struct hf_session *s = all->session; s < all->session + all->count; s++)
-		update_session(s, find_by_name(before, s->name), now);
+		update_session(s, find_by_name(previous, s->name), now);
 }
 
 bool hf_session_lacks_bfd(const struct hf_session *s)

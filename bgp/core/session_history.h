@@ -29,7 +29,7 @@ struct hf_session_history {
 };
 
 /* Continues the histories of the look `before` in the sessions of a new one. */
-void hf_session_history_update(struct hf_sessions *sessions, const struct hf_sessions *before,
+void hf_session_history_update(struct hf_sessions *sessions, const struct hf_sessions *previous,
 			       struct hf_ms now);
 
 /* Whether BFD is down although it has had the time to come up. Unless the session `has_lost_bfd`,

@@ -10,34 +10,34 @@
 
 #define WITHOUT_SCOPE(address) HF_FORMAT("%.*s", (int)strcspn(address, "%"), address)
 
-void hf_sessions_begin(struct hf_sessions *s)
+void hf_sessions_start_reply(struct hf_sessions *s)
 {
 	*s = (struct hf_sessions){ .channel = -1 };
 }
 
-static void take_protocol(struct hf_sessions *s, const struct hf_reply_line *line)
+static void parse_protocol(struct hf_sessions *s, const struct hf_reply_line *line)
 {
 	struct hf_protocol_row row;
 
-	s->now = NULL;
+	s->current = NULL;
 	s->channel = -1;
-	if (!hf_protocol_row_read(line, &row))
+	if (!hf_protocol_row_parse(line, &row))
 		return;
 	for (int f = HF_IPV4; f < HF_FAMILIES && strcmp(row.kind, "Static") == 0; f++) {
 		if (strcmp(row.name, f == HF_IPV4 ? HF_BIRD_STATIC "4" : HF_BIRD_STATIC "6") != 0)
 			continue;
 		/* BIRD still lists a protocol for a moment while it removes it. */
-		s->ours[f] = row.state != HF_PROTOCOL_STOPPING;
-		s->ours_up[f] = row.is_up;
+		s->has_static[f] = row.state != HF_PROTOCOL_STOPPING;
+		s->is_static_up[f] = row.is_up;
 	}
 	s->has_bfd |= strcmp(row.kind, "BFD") == 0;
 	if (strcmp(row.kind, "BGP") != 0 || s->count == HF_SESSIONS_MAX)
 		return;
-	s->now = &s->session[s->count++];
-	*s->now = (struct hf_session){ .state = "down",
-				       .is_disabled = row.state == HF_PROTOCOL_DISABLED,
-				       .since_ms = row.since_ms };
-	snprintf(s->now->name, sizeof(s->now->name), "%s", row.name);
+	s->current = &s->session[s->count++];
+	*s->current = (struct hf_session){ .state = "down",
+					   .is_disabled = row.state == HF_PROTOCOL_DISABLED,
+					   .since_ms = row.since_ms };
+	snprintf(s->current->name, sizeof(s->current->name), "%s", row.name);
 }
 
 /* Returns the text after "LABEL:" and blanks, or NULL if the line has another label. */
@@ -52,25 +52,25 @@ static const char *value_of(const char *text, const char *label)
 	return text + strspn(text, " \t");
 }
 
-static void take_restart_detail(struct hf_sessions *s, const char *text)
+static void parse_restart_detail(struct hf_sessions *s, const char *text)
 {
 	text += strspn(text, " \t");
 	if (strcmp(text, "Neighbor graceful restart active") == 0) {
-		s->now->is_restarting = true;
+		s->current->is_restarting = true;
 	} else if (strcmp(text, "Local capabilities") == 0) {
 		s->in_own_capabilities = true;
-		s->now->restart_mode = HF_RESTART_OFF;
+		s->current->restart_mode = HF_RESTART_OFF;
 	} else if (strcmp(text, "Neighbor capabilities") == 0) {
 		s->in_own_capabilities = false;
 	} else if (s->in_own_capabilities && strcmp(text, "Graceful restart") == 0) {
-		s->now->restart_mode = HF_RESTART_AWARE;
+		s->current->restart_mode = HF_RESTART_AWARE;
 	} else if (s->in_own_capabilities && value_of(text, "Restart time")) {
-		s->now->restart_mode = HF_RESTART_ON;
+		s->current->restart_mode = HF_RESTART_ON;
 	}
 }
 
 /* BIRD marks a limit that is hit, but forgets that at each `configure`. So routes are counted. */
-static void take_channel_detail(struct hf_channel *channel, const char *text)
+static void parse_channel_detail(struct hf_channel *channel, const char *text)
 {
 	const char *value, *count;
 
@@ -85,46 +85,46 @@ static void take_channel_detail(struct hf_channel *channel, const char *text)
 	}
 }
 
-static void take_detail(struct hf_sessions *s, const char *text)
+static void parse_detail(struct hf_sessions *s, const char *text)
 {
-	struct hf_session *now = s->now;
+	struct hf_session *session = s->current;
 	const char *value;
 	char name[16];
 
-	if (!now)
+	if (!session)
 		return;
 	if (sscanf(text, " Channel %15s", name) == 1) {
 		s->channel = strcmp(name, "ipv4") == 0	 ? HF_IPV4
 			     : strcmp(name, "ipv6") == 0 ? HF_IPV6
 							 : -1;
 		if (s->channel >= 0)
-			now->channel[s->channel].there = true;
+			session->channel[s->channel].exists = true;
 	} else if (s->channel >= 0) {
-		take_channel_detail(&now->channel[s->channel], text);
+		parse_channel_detail(&session->channel[s->channel], text);
 	} else if ((value = value_of(text, "BGP state"))) {
-		snprintf(now->state, sizeof(now->state), "%s", value);
-		now->established = strcmp(value, "Established") == 0;
+		snprintf(session->state, sizeof(session->state), "%s", value);
+		session->established = strcmp(value, "Established") == 0;
 	} else if ((value = value_of(text, "Last error"))) {
-		snprintf(now->error, sizeof(now->error), "%.*s", (int)sizeof(now->error) - 1,
-			 value);
+		snprintf(session->error, sizeof(session->error), "%.*s",
+			 (int)sizeof(session->error) - 1, value);
 	} else if ((value = value_of(text, "Neighbor address"))) {
-		snprintf(now->neighbour, sizeof(now->neighbour), "%s", value);
+		snprintf(session->neighbour, sizeof(session->neighbour), "%s", value);
 	} else if ((value = value_of(text, "Neighbor range"))) {
-		now->dynamic = true;
-		hf_prefix_parse(WITHOUT_SCOPE(value), &now->range);
+		session->dynamic = true;
+		hf_prefix_parse(WITHOUT_SCOPE(value), &session->range);
 	} else if ((value = value_of(text, "Session"))) {
-		now->is_internal = strstr(value, "internal");
+		session->is_internal = strstr(value, "internal");
 	} else {
-		take_restart_detail(s, text);
+		parse_restart_detail(s, text);
 	}
 }
 
-void hf_sessions_take(struct hf_sessions *s, const struct hf_reply_line *line)
+void hf_sessions_parse_line(struct hf_sessions *s, const struct hf_reply_line *line)
 {
 	if (line->code == HF_REPLY_PROTOCOL)
-		take_protocol(s, line);
+		parse_protocol(s, line);
 	else if (line->code == HF_REPLY_PROTOCOL_MORE)
-		take_detail(s, line->text);
+		parse_detail(s, line->text);
 }
 
 static bool is_named_in(const struct hf_config_bgp *config, const char *name)
@@ -159,7 +159,7 @@ static void find_children(struct hf_sessions *all, struct hf_session *parent, bo
 	}
 }
 
-void hf_sessions_end(struct hf_sessions *all, const struct hf_config_bgp *config)
+void hf_sessions_end_reply(struct hf_sessions *all, const struct hf_config_bgp *config)
 {
 	struct hf_session *const end = all->session + all->count;
 
@@ -174,7 +174,7 @@ void hf_sessions_end(struct hf_sessions *all, const struct hf_config_bgp *config
 }
 
 /* "192.0.2.1   eth0   Up   19:47:41.339   0.100   0.300" */
-void hf_sessions_take_bfd(struct hf_sessions *all, const struct hf_reply_line *line)
+void hf_sessions_parse_bfd(struct hf_sessions *all, const struct hf_reply_line *line)
 {
 	char address[48], interface[16], state[16];
 
@@ -192,5 +192,5 @@ bool hf_session_carries(const struct hf_session *s, enum hf_family_index family)
 	const struct hf_channel *channel = &s->channel[family];
 
 	return s->is_expected &&
-	       (s->established ? channel->up : s->is_restarting && channel->there);
+	       (s->established ? channel->up : s->is_restarting && channel->exists);
 }

@@ -18,8 +18,8 @@ enum hf_family_index { HF_IPV4, HF_IPV6, HF_FAMILIES };
 
 /* A session's channel for routes of a family. */
 struct hf_channel {
-	bool there, up;
-	bool told;	   /* the numbers below are known */
+	bool exists, up;
+	bool has_counts;   /* the numbers below are known */
 	uint32_t exported; /* VIPs of ours that BIRD exports */
 	uint32_t surplus;  /* routes of ours that it exports and should not */
 	char missing[44];  /* a VIP that it does not export; empty: none */
@@ -57,23 +57,23 @@ struct hf_session {
 struct hf_sessions {
 	struct hf_session session[HF_SESSIONS_MAX];
 	uint32_t count;
-	bool ours[HF_FAMILIES];	   /* our static protocols are there */
-	bool ours_up[HF_FAMILIES]; /* they are not disabled */
-	bool has_bfd;		   /* BIRD has a BFD protocol */
-	bool in_own_capabilities;  /* the next lines list them */
-	struct hf_session *now;	   /* the session that the next lines are about; NULL: none */
-	int channel;		   /* the family that they are about; -1: none */
+	bool has_static[HF_FAMILIES];	/* our static protocols are there */
+	bool is_static_up[HF_FAMILIES]; /* they are not disabled */
+	bool has_bfd;			/* BIRD has a BFD protocol */
+	bool in_own_capabilities;	/* the next lines list them */
+	struct hf_session *current;	/* the session that the next lines are about; NULL: none */
+	int channel;			/* the family that they are about; -1: none */
 };
 
-/* To be called before the lines of each reply, which then go to hf_sessions_take(). */
-void hf_sessions_begin(struct hf_sessions *sessions);
+/* To be called before the lines of each reply, which then go to hf_sessions_parse_line(). */
+void hf_sessions_start_reply(struct hf_sessions *sessions);
 /* Ignores unknown lines, because they differ between versions of BIRD. */
-void hf_sessions_take(struct hf_sessions *sessions, const struct hf_reply_line *line);
+void hf_sessions_parse_line(struct hf_sessions *sessions, const struct hf_reply_line *line);
 /* To be called after the last line. Without a `config`, all sessions are expected. */
-void hf_sessions_end(struct hf_sessions *sessions, const struct hf_config_bgp *config);
+void hf_sessions_end_reply(struct hf_sessions *sessions, const struct hf_config_bgp *config);
 
 /* Takes a line of `show bfd sessions`. */
-void hf_sessions_take_bfd(struct hf_sessions *sessions, const struct hf_reply_line *line);
+void hf_sessions_parse_bfd(struct hf_sessions *sessions, const struct hf_reply_line *line);
 
 static inline enum hf_family_index hf_family_index_of(const struct hf_prefix *prefix)
 {

@@ -81,7 +81,7 @@ static const struct hf_driver_output output = {
 	.write = write_it,
 	.watch = watch_it,
 	.was_read = was_read,
-	.holds = holds_it,
+	.has_text = holds_it,
 	.report = report,
 };
 
@@ -111,7 +111,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 			turn(1000);
 		else if (data[i] == 0xfe && connected) {
 			connected = false;
-			hf_driver_disconnect(&d, HF_TROUBLE_APART, "ended", now);
+			hf_driver_disconnect(&d, HF_BIRD_ERROR_UNREACHABLE, "ended", now);
 		} else if (connected) {
 			hf_driver_receive(&d, (const char *)&data[i], 1, now);
 		}

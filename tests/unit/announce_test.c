@@ -472,7 +472,7 @@ static void read_include(const char *text)
 	struct hf_prefix prefix;
 	bool draining;
 
-	while (hf_include_next(&text, &prefix, &draining))
+	while (hf_include_next_route(&text, &prefix, &draining))
 		note(&prefix, draining);
 }
 
@@ -496,7 +496,7 @@ static void virtual_next_hops(void **state)
 	hf_prefix_parse("192.0.2.64/30", &config.bgp.steady.prefix_ipv4);
 	hf_announcer_renew_lease(&a, true, false, vips, 2, now);
 	hf_announcer_tick(&a, now);
-	text = hf_include_write(&config, &a, &count);
+	text = hf_include_generate(&config, &a, &count);
 	assert_int_equal(count, 2);
 	assert_non_null(strstr(text, "{\n    ipv4;\n    check link yes;\n"
 				     "    route 203.0.113.10/32 via \"holdfast0\" { bgp_next_hop = "
@@ -533,7 +533,7 @@ static void the_include(void **state)
 	hf_announcer_tick(&a, now);
 	hf_announcer_drain(&a, &vips[1].prefix, true, now);
 	hf_announcer_tick(&a, now);
-	text = hf_include_write(&config, &a, &count);
+	text = hf_include_generate(&config, &a, &count);
 	assert_int_equal(count, 3);
 	/* 100 x 10,000 bytes a second are 1e6: 0x49742400. */
 	assert_string_equal(
@@ -575,11 +575,11 @@ static void an_include_of_a_long_as(void **state)
 	begin(false);
 	hf_announcer_renew_lease(&a, true, false, &vip, 1, now);
 	hf_announcer_tick(&a, now);
-	text = hf_include_write(&config, &a, &count);
+	text = hf_include_generate(&config, &a, &count);
 	assert_non_null(strstr(text, "    route 203.0.113.11/32 via \"holdfast0\";\n"));
 	free(text);
 	config.node.weight = 1;
-	text = hf_include_write(&config, &a, &count);
+	text = hf_include_generate(&config, &a, &count);
 	assert_non_null(strstr(text, "(generic, 0x00045ba0, 0x461c4000)"));
 	assert_non_null(strstr(text, "(4200000000, 1, 1)"));
 	free(text);
@@ -613,7 +613,7 @@ static void aggregates_follow_their_vips(void **state)
 	hf_announcer_tick(&a, now);
 	assert_int_equal(hf_announcer_aggregate_state(&a, &wide), HF_VIP_DRAINING);
 	assert_int_equal(hf_announcer_aggregate_state(&a, &upper), HF_VIP_WITHDRAWN);
-	text = hf_include_write(&config, &a, &count);
+	text = hf_include_generate(&config, &a, &count);
 	assert_non_null(strstr(text, "route 203.0.113.0/27 via \"holdfast0\";"));
 	read_back[0] = '\0';
 	read_include(text);

@@ -93,7 +93,7 @@ static void disabled_sessions_are_remembered_when_the_connection_ends(void **sta
 	(void)state;
 	want(ONE);
 	pass_checks(DISABLED);
-	hf_driver_disconnect(&d, HF_TROUBLE_SILENT, "", now);
+	hf_driver_disconnect(&d, HF_BIRD_ERROR_TIMEOUT, "", now);
 	pass_time(200);
 	hf_driver_connected(&d, now);
 	add_finding(GREETING);

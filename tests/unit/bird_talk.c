@@ -80,7 +80,7 @@ static const struct hf_driver_output output = {
 	.write = write_it,
 	.watch = watch_it,
 	.was_read = was_read,
-	.holds = holds_it,
+	.has_text = holds_it,
 	.report = report,
 };
 
@@ -91,8 +91,8 @@ void forget(void)
 
 void skip_look(void)
 {
-	hf_look_break_off(&d.poll);
-	d.cli.state = HF_TALK_IDLE;
+	hf_poll_abort(&d.poll);
+	d.cli.state = HF_CLI_IDLE;
 	forget();
 }
 
@@ -148,7 +148,7 @@ void apply(const char *text, const char *when)
 	add_finding(CONFIRMED);
 	assert_true(hf_driver_is_settled(&d));
 	assert_string_equal(in_force(), text);
-	assert_int_equal(d.cli.trouble, HF_TROUBLE_NONE);
+	assert_int_equal(d.cli.error, HF_BIRD_ERROR_NONE);
 	expect("");
 	now.ms += 300;
 	hf_driver_tick(&d, now);

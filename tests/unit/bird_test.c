@@ -39,11 +39,11 @@ static void a_text_comes_in_force(void **state)
 	assert_int_equal(d.poll.sessions.count, 2);
 	assert_string_equal(s[0].name, "spine1");
 	assert_string_equal(s[0].neighbour, "10.99.0.1");
-	assert_true(s[0].established && s[0].channel[HF_IPV4].up && !s[0].channel[HF_IPV6].there);
+	assert_true(s[0].established && s[0].channel[HF_IPV4].up && !s[0].channel[HF_IPV6].exists);
 	assert_int_equal(s[0].channel[HF_IPV4].exported, 2);
 	assert_string_equal(s[1].neighbour, "fe80::1%eth0");
 	assert_string_equal(s[1].state, "Active");
-	assert_true(!s[1].established && s[1].channel[HF_IPV6].there && !s[1].channel[HF_IPV6].up);
+	assert_true(!s[1].established && s[1].channel[HF_IPV6].exists && !s[1].channel[HF_IPV6].up);
 	/* The same again is nothing new. */
 	forget();
 	assert_int_equal(hf_apply_set_wanted(&d.apply, TWO, now), 0);
@@ -205,7 +205,7 @@ static void without_an_export_table(void **state)
 	assert_non_null(strstr(commands, "show route export 'spine1' where "));
 	add_finding("0000 \n");
 	assert_true(d.poll.is_known);
-	assert_true(d.poll.sessions.session[0].channel[HF_IPV4].told);
+	assert_true(d.poll.sessions.session[0].channel[HF_IPV4].has_counts);
 }
 
 int main(void)

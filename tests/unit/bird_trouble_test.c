@@ -26,8 +26,8 @@ static void a_fault_of_the_configuration(void **state)
 	add_finding(NO_TRIAL);
 	expect("configure check\n");
 	add_finding(FAULT);
-	assert_int_equal(d.cli.trouble, HF_TROUBLE_REFUSED);
-	assert_string_equal(d.cli.why, "/etc/bird/bird.conf:16:38 syntax error, unexpected NUM");
+	assert_int_equal(d.cli.error, HF_BIRD_ERROR_BAD_CONFIG);
+	assert_string_equal(d.cli.reason, "/etc/bird/bird.conf:16:38 syntax error, unexpected NUM");
 	assert_string_equal(in_force(), TWO);
 	assert_string_equal(file, "text");
 	expect("");
@@ -60,7 +60,7 @@ static void an_include_that_is_not_there(void **state)
 	add_finding(CHECKED);
 	is_read = true;
 	expect("");
-	assert_int_equal(d.cli.trouble, HF_TROUBLE_NOT_INCLUDED);
+	assert_int_equal(d.cli.error, HF_BIRD_ERROR_NOT_INCLUDED);
 	/* It is opened, but our protocols do not come. */
 	now.ms += 1000;
 	hf_driver_tick(&d, now);
@@ -82,7 +82,7 @@ static void an_include_that_is_not_there(void **state)
 	add_finding(HEAD DEVICE SESSIONS "0000 \n");
 	expect("configure undo\n");
 	add_finding("0021-Undo requested\n0003 Reconfigured\n");
-	assert_int_equal(d.cli.trouble, HF_TROUBLE_NOT_INCLUDED);
+	assert_int_equal(d.cli.error, HF_BIRD_ERROR_NOT_INCLUDED);
 	assert_int_equal(d.cli.counters.undone, 1);
 	assert_string_equal(in_force(), "");
 }
@@ -134,7 +134,7 @@ static void a_confirmation_of_nothing(void **state)
 	add_finding(CHECKED);
 	now.ms += 2000;
 	add_finding("0005 Reconfiguration already in progress, queueing new config\n");
-	assert_int_equal(d.cli.trouble, HF_TROUBLE_DENIED);
+	assert_int_equal(d.cli.error, HF_BIRD_ERROR_DENIED);
 	now.ms += 50;
 	hf_driver_tick(&d, now);
 	add_finding(CHECKED);
@@ -286,7 +286,7 @@ static void a_wrong_file(void **state)
 	forget();
 	hf_driver_tick(&d, now);
 	expect("show status\n");
-	assert_int_equal(d.cli.trouble, HF_TROUBLE_FILE);
+	assert_int_equal(d.cli.error, HF_BIRD_ERROR_FILE);
 	assert_int_equal(d.cli.counters.restored, 0);
 	add_finding(STATUS(OWN));
 	add_finding(ALL);
@@ -307,7 +307,7 @@ static void a_trial_is_never_confirmed(void **state)
 {
 	(void)state;
 	begin_with_two();
-	hf_driver_disconnect(&d, HF_TROUBLE_APART, "gone", now);
+	hf_driver_disconnect(&d, HF_BIRD_ERROR_UNREACHABLE, "gone", now);
 	now.ms += 200;
 	hf_driver_tick(&d, now);
 	hf_driver_connected(&d, now);
@@ -317,12 +317,12 @@ static void a_trial_is_never_confirmed(void **state)
 	add_finding(TRIAL);
 	hf_driver_tick(&d, now);
 	expect("show status\n");
-	assert_int_equal(d.cli.trouble, HF_TROUBLE_NONE);
-	assert_true(d.cli.trial);
+	assert_int_equal(d.cli.error, HF_BIRD_ERROR_NONE);
+	assert_true(d.cli.is_unconfirmed);
 	add_finding(STATUS(LATER));
 	add_finding(TRIAL);
 	add_finding(HEAD DEVICE SESSIONS "0000 \n");
-	assert_int_equal(d.cli.trouble, HF_TROUBLE_NOT_INCLUDED);
+	assert_int_equal(d.cli.error, HF_BIRD_ERROR_NOT_INCLUDED);
 	snprintf(file, sizeof(file), "wrong");
 	forget();
 	now.ms += 1000;
@@ -378,7 +378,7 @@ static void silence(void **state)
 	/* Told soon, though it may be busy for longer. */
 	now.ms += 2000;
 	hf_driver_tick(&d, now);
-	assert_int_equal(d.cli.trouble, HF_TROUBLE_SILENT);
+	assert_int_equal(d.cli.error, HF_BIRD_ERROR_TIMEOUT);
 	assert_true(connected);
 	now.ms += 8000;
 	hf_driver_tick(&d, now);
@@ -390,8 +390,8 @@ static void silence(void **state)
 	hf_driver_connected(&d, now);
 	add_finding(GREETING);
 	expect("configure status\n");
-	hf_driver_disconnect(&d, HF_TROUBLE_APART, "gone", now);
-	assert_int_equal(d.cli.trouble, HF_TROUBLE_APART);
+	hf_driver_disconnect(&d, HF_BIRD_ERROR_UNREACHABLE, "gone", now);
+	assert_int_equal(d.cli.error, HF_BIRD_ERROR_UNREACHABLE);
 }
 
 static void what_is_no_bird(void **state)
@@ -406,7 +406,7 @@ static void what_is_no_bird(void **state)
 	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
 		begin();
 		add_finding(others[i]);
-		assert_int_equal(d.cli.trouble, HF_TROUBLE_STRANGE);
+		assert_int_equal(d.cli.error, HF_BIRD_ERROR_UNSUPPORTED);
 		assert_false(connected);
 	}
 	begin();
@@ -419,11 +419,11 @@ static void what_is_no_bird(void **state)
 	add_finding(EXPORTED);
 	/* It speaks without being asked. */
 	add_finding("0000 \n");
-	assert_int_equal(d.cli.trouble, HF_TROUBLE_STRANGE);
+	assert_int_equal(d.cli.error, HF_BIRD_ERROR_UNSUPPORTED);
 	/* A line that goes on, of a reply that has ended. */
 	begin();
 	add_finding(GREETING " more\n");
-	assert_int_equal(d.cli.trouble, HF_TROUBLE_STRANGE);
+	assert_int_equal(d.cli.error, HF_BIRD_ERROR_UNSUPPORTED);
 	/* Echoed messages are no answers. */
 	begin();
 	add_finding(GREETING "+spine1: Error\n");
@@ -442,19 +442,19 @@ static void what_it_will_not_do(void **state)
 	hf_driver_tick(&d, now);
 	add_finding("8007 Access denied\n");
 	add_finding("8007 Access denied\n");
-	assert_int_equal(d.cli.trouble, HF_TROUBLE_DENIED);
+	assert_int_equal(d.cli.error, HF_BIRD_ERROR_DENIED);
 	forget();
 	write_error = -EROFS;
 	now.ms += 1000;
 	hf_driver_tick(&d, now);
-	assert_int_equal(d.cli.trouble, HF_TROUBLE_FILE);
+	assert_int_equal(d.cli.error, HF_BIRD_ERROR_FILE);
 	write_error = 0;
 	now.ms += 1000;
 	forget();
 	hf_driver_tick(&d, now);
 	pass_checks(PROTOCOLS);
 	add_finding("0006 Reconfiguration ignored, shutting down\n");
-	assert_int_equal(d.cli.trouble, HF_TROUBLE_DENIED);
+	assert_int_equal(d.cli.error, HF_BIRD_ERROR_DENIED);
 }
 
 /* A line that is longer than any: cut, and nothing else. */
@@ -467,7 +467,7 @@ static void a_long_line(void **state)
 		hf_driver_receive(&d, i ? "x" : "1", 1, now);
 	assert_true(connected);
 	add_finding("\n");
-	assert_int_equal(d.cli.trouble, HF_TROUBLE_STRANGE);
+	assert_int_equal(d.cli.error, HF_BIRD_ERROR_UNSUPPORTED);
 }
 
 int main(void)

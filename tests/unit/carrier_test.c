@@ -37,30 +37,30 @@ static void it_comes_with_what_is_to_be_out_alone(void **state)
 {
 	(void)state;
 	begin("12", "12");
-	assert_true(hf_may_carry(&a, &in_force, false));
+	assert_true(hf_carrier_is_allowed(&a, &in_force, false));
 	begin("12", "1");
-	assert_true(hf_may_carry(&a, &in_force, false));
+	assert_true(hf_carrier_is_allowed(&a, &in_force, false));
 	/* 2 is withdrawn, but BIRD has not taken that yet. */
 	begin("1", "12");
-	assert_false(hf_may_carry(&a, &in_force, false));
+	assert_false(hf_carrier_is_allowed(&a, &in_force, false));
 }
 
 static void it_stays_for_what_is_still_out(void **state)
 {
 	(void)state;
 	begin("1", "12");
-	assert_true(hf_may_carry(&a, &in_force, true));
+	assert_true(hf_carrier_is_allowed(&a, &in_force, true));
 }
 
 static void it_goes_when_nothing_is(void **state)
 {
 	(void)state;
 	begin("", "12");
-	assert_false(hf_may_carry(&a, &in_force, true));
+	assert_false(hf_carrier_is_allowed(&a, &in_force, true));
 	begin("3", "12");
-	assert_false(hf_may_carry(&a, &in_force, true));
+	assert_false(hf_carrier_is_allowed(&a, &in_force, true));
 	begin("1", "");
-	assert_false(hf_may_carry(&a, &in_force, true));
+	assert_false(hf_carrier_is_allowed(&a, &in_force, true));
 }
 
 /* In force, known to the announcer, and withdrawn: as good as unknown. */
@@ -70,7 +70,7 @@ static void what_is_withdrawn_is_not_out(void **state)
 	begin("12", "12");
 	hf_announcer_tick(&a, HF_MS(10000 + HF_NO_LEASE_GRACE.ms));
 	assert_non_null(hf_announcer_find(&a, &in_force.vips[0].vip));
-	assert_false(hf_may_carry(&a, &in_force, true));
+	assert_false(hf_carrier_is_allowed(&a, &in_force, true));
 	hf_announcer_free(&a);
 	hf_exports_free(&in_force);
 }

@@ -25,8 +25,8 @@ static const char *look(struct hf_kernel_routes *routes)
 
 	names[0] = '\0';
 	for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++)
-		hf_kernel_routes_take(routes, &lines[i]);
-	while ((name = hf_kernel_routes_take_due(routes, HF_MS(1000))))
+		hf_kernel_routes_parse_line(routes, &lines[i]);
+	while ((name = hf_kernel_routes_next_reload(routes, HF_MS(1000))))
 		strncat(names, name, 10);
 	return names;
 }
@@ -73,10 +73,10 @@ static void routes_come_back_with_their_source(void **state)
 	struct hf_kernel_routes r = { .due_count = 0 };
 
 	(void)state;
-	hf_kernel_routes_address(&r, true);
-	hf_kernel_routes_address(&r, false);
+	hf_kernel_routes_address_changed(&r, true);
+	hf_kernel_routes_address_changed(&r, false);
 	assert_string_equal(look(&r), "");
-	hf_kernel_routes_address(&r, true);
+	hf_kernel_routes_address_changed(&r, true);
 	assert_string_equal(look(&r), "four");
 }
 

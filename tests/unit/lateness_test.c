@@ -193,7 +193,7 @@ static void an_answer_of_birds_that_lies_unread(void **state)
 	assert_true(due.ms > now.ms);
 	add_finding(CHECKED);
 	expect("show protocols\n");
-	assert_int_not_equal(d.cli.trouble, HF_TROUBLE_SILENT);
+	assert_int_not_equal(d.cli.error, HF_BIRD_ERROR_TIMEOUT);
 }
 
 int main(void)

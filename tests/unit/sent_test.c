@@ -92,7 +92,7 @@ static const char *sent(void)
 	static char text[4];
 
 	for (int i = 0; i < 3; i++)
-		text[i] = hf_is_unsent(&announcer.vips[i], &d.poll) ? 'n' : 'y';
+		text[i] = hf_vip_is_unsent(&announcer.vips[i], &d.poll) ? 'n' : 'y';
 	return text;
 }
 
@@ -108,10 +108,10 @@ static void each_family_needs_a_session(void **state)
 	assert_string_equal(sent(), "yyy");
 	show(DOWN4("") UP6, "");
 	assert_string_equal(sent(), "nny");
-	assert_true(hf_is_heard(&announcer, &d.poll));
+	assert_true(hf_has_accepting_router(&announcer, &d.poll));
 	show(DOWN4(""), "");
 	assert_string_equal(sent(), "nnn");
-	assert_false(hf_is_heard(&announcer, &d.poll));
+	assert_false(hf_has_accepting_router(&announcer, &d.poll));
 }
 
 static void a_filtered_vip_is_not_sent(void **state)

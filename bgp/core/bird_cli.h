@@ -10,24 +10,24 @@
  *	      |                  v                 v                           v
  *	      `---- the connection ends, or BIRD is late, or sends an invalid reply
  */
-#ifndef HF_BGP_TALK_H
-#define HF_BGP_TALK_H
+#ifndef HF_BGP_BIRD_CLI_H
+#define HF_BGP_BIRD_CLI_H
 
 #include "bgp/core/reply.h"
 #include "lib/base/time.h"
 
-enum hf_talk_state { HF_TALK_APART, HF_TALK_WELCOME, HF_TALK_IDLE, HF_TALK_ASKED };
+enum hf_bird_cli_state { HF_CLI_CLOSED, HF_CLI_WELCOME, HF_CLI_IDLE, HF_CLI_BUSY };
 
 /* Why the text is not in force. Some have a text in `why`. */
-enum hf_trouble {
-	HF_TROUBLE_NONE,
-	HF_TROUBLE_APART,	 /* there is no connection; `why` is the error */
-	HF_TROUBLE_SILENT,	 /* BIRD does not answer */
-	HF_TROUBLE_STRANGE,	 /* this is not BIRD 2.0 or newer; `why` has details */
-	HF_TROUBLE_FILE,	 /* the include can't be written; `why` is the error */
-	HF_TROUBLE_REFUSED,	 /* BIRD's configuration has a fault, which `why` names */
-	HF_TROUBLE_NOT_INCLUDED, /* BIRD's configuration does not include our file */
-	HF_TROUBLE_DENIED,	 /* BIRD refused a command; `why` is its answer */
+enum hf_bird_error {
+	HF_BIRD_ERROR_NONE,
+	HF_BIRD_ERROR_UNREACHABLE,  /* there is no connection; `why` is the error */
+	HF_BIRD_ERROR_TIMEOUT,	    /* BIRD does not answer */
+	HF_BIRD_ERROR_UNSUPPORTED,  /* this is not BIRD 2.0 or newer; `why` has details */
+	HF_BIRD_ERROR_FILE,	    /* the include can't be written; `why` is the error */
+	HF_BIRD_ERROR_BAD_CONFIG,   /* BIRD's configuration has a fault, which `why` names */
+	HF_BIRD_ERROR_NOT_INCLUDED, /* BIRD's configuration does not include our file */
+	HF_BIRD_ERROR_DENIED,	    /* BIRD refused a command; `why` is its answer */
 };
 
 /* The callbacks that the driver needs from the daemon. */
@@ -43,7 +43,7 @@ struct hf_driver_output {
 	void (*watch)(void *context);
 	bool (*was_read)(void *context);
 	/* Returns whether the include holds this text. */
-	bool (*holds)(void *context, const char *text);
+	bool (*has_text)(void *context, const char *text);
 	/* The state of the driver has changed, or may have. */
 	void (*report)(void *context);
 };
@@ -58,40 +58,41 @@ struct hf_driver_counters {
 	uint64_t connections;
 };
 
-struct hf_talk {
+struct hf_bird_cli {
 	const struct hf_driver_output *output;
 	void *context;
-	enum hf_talk_state state;
+	enum hf_bird_cli_state state;
 	struct hf_ms deadline; /* of each state but IDLE */
 	struct hf_ms patience; /* ASKED: how long BIRD may be busy with the command */
 	struct hf_reply_reader reader;
-	char version[32]; /* BIRD's; empty: not known */
-	int code;	  /* of the last line of the last reply */
-	char detail[256]; /* the text of that line */
-	bool trial;	  /* BIRD will undo its configuration unless somebody confirms it */
-	enum hf_trouble trouble;
-	char why[256];
+	char version[32];    /* BIRD's; empty: not known */
+	int code;	     /* of the last line of the last reply */
+	char detail[256];    /* the text of that line */
+	bool is_unconfirmed; /* BIRD will undo its configuration unless somebody confirms it */
+	enum hf_bird_error error;
+	char reason[256];
 	struct hf_driver_counters counters;
 };
 
 /* Sends a command, which ends with a newline. BIRD may take as long as `busy` to answer, and at
  * least two seconds. After two seconds its silence is reported as trouble. */
-void hf_talk_ask(struct hf_talk *talk, const char *command, struct hf_ms busy, struct hf_ms now);
+void hf_bird_cli_send(struct hf_bird_cli *cli, const char *command, struct hf_ms max_wait,
+		      struct hf_ms now);
 
-void hf_talk_connected(struct hf_talk *talk, struct hf_ms now);
+void hf_bird_cli_connected(struct hf_bird_cli *cli, struct hf_ms now);
 
 /* Takes a line from BIRD. The last line of a reply makes the talk IDLE. Returns false if this is
  * not BIRD 2.0 or newer, or if the line does not answer a command. */
-bool hf_talk_take(struct hf_talk *talk, const struct hf_reply_line *line);
+bool hf_bird_cli_parse_line(struct hf_bird_cli *cli, const struct hf_reply_line *line);
 
 /* To be called after the deadline. Connects again, or keeps waiting. Returns false if BIRD has not
  * answered in time. */
-bool hf_talk_wait_on(struct hf_talk *talk, struct hf_ms now);
+bool hf_bird_cli_on_deadline(struct hf_bird_cli *cli, struct hf_ms now);
 
 /* Ends the connection, if there is one. */
-void hf_talk_part(struct hf_talk *talk, struct hf_ms now);
+void hf_bird_cli_close(struct hf_bird_cli *cli, struct hf_ms now);
 
 /* Sets the trouble, and reports it. */
-void hf_talk_set_trouble(struct hf_talk *talk, enum hf_trouble trouble, const char *why);
+void hf_bird_cli_set_error(struct hf_bird_cli *cli, enum hf_bird_error error, const char *reason);
 
 #endif
