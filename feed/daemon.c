@@ -30,54 +30,54 @@
 #include "lib/discovery/node_report.h"
 #include "lib/version.h"
 
-#define LOOK_EVERY_MS 5000 /* checks the file, which others may change, or can't be written */
+#define FILE_CHECK_MS 5000 /* checks the file, which others may change, or can't be written */
 /* The controller collects changes for so long, because each new file makes lbnode plan again. */
 #define COLLECT_MS 200
 
 /* A source, and the requests that it makes. */
-struct line {
+struct channel {
 	struct feed *feed;
 	const char *objects; /* that it follows; NULL: it is the controller's writer */
 	struct hf_feed_http http;
-	uv_timer_t asking;
-	char complaint[200]; /* the source's trouble, as logged */
+	uv_timer_t request_timer;
+	char logged_error[200]; /* the source's trouble, as logged */
 };
 
 struct feed {
 	const struct hf_feed_settings *settings;
 	struct hf_feed_source *source; /* that of the first line, which has the file's text */
-	struct line line[1 + HF_TABLES];
-	uint32_t lines;
+	struct channel channel[1 + HF_TABLES];
+	uint32_t channel_count;
 	struct hf_view view;
 	struct hf_writer writer;
 	uint64_t changes;		      /* of the view, which the text has */
-	bool leads;			      /* as logged */
+	bool is_leader;			      /* as logged */
 	uint64_t requests, failures, written; /* counters for the metrics */
 	int write_error;		      /* as logged; 0: none */
 	uv_loop_t loop;
-	uv_timer_t writing;
+	uv_timer_t write_timer;
 	struct hf_signals signals;
 	struct hf_metrics_server metrics;
 };
 
 /* Returns whether the source's trouble has begun, changed or ended. */
-static bool log_trouble(struct line *l)
+static bool log_source_error(struct channel *l)
 {
 	const struct hf_feed_settings *s = l->feed->settings;
-	const char *trouble = l->http.source->trouble;
+	const char *error = l->http.source->error;
 
-	if (strcmp(trouble, l->complaint) == 0)
+	if (strcmp(error, l->logged_error) == 0)
 		return false;
-	l->feed->failures += trouble[0] != '\0';
-	if (trouble[0] && !l->objects)
-		hf_warning("can't write to %s%s: %s", s->server.url, l->feed->writer.path, trouble);
-	else if (trouble[0])
+	l->feed->failures += error[0] != '\0';
+	if (error[0] && !l->objects)
+		hf_warning("can't write to %s%s: %s", s->server.url, l->feed->writer.path, error);
+	else if (error[0])
 		hf_warning("%s does not report changes of %s: %s; %s keeps the last good %s",
-			   s->server.url, l->objects, trouble, s->file,
+			   s->server.url, l->objects, error, s->file,
 			   s->service ? "members" : "services");
 	else if (l->objects)
 		hf_notice("%s reports changes of %s again", s->server.url, l->objects);
-	snprintf(l->complaint, sizeof(l->complaint), "%s", trouble);
+	snprintf(l->logged_error, sizeof(l->logged_error), "%s", error);
 	return true;
 }
 
@@ -125,7 +125,7 @@ static int write_members(struct feed *f)
 
 /* Keeps a file beside that of services or members. Its time shows that this program runs.
  * write_members() reports a directory that can't be written. */
-static void write_beside(const struct feed *f, const char *suffix, const char *text)
+static void write_side_file(const struct feed *f, const char *suffix, const char *text)
 {
 	const char *path = HF_FORMAT("%s%s", f->settings->file, suffix);
 
@@ -140,36 +140,37 @@ static void report_to_node(struct feed *f)
 	const struct hf_worker *own = name && !f->settings->service
 					      ? hf_objects_find(&f->view.table[HF_WORKERS], name)
 					      : NULL;
-	const char *lease_fault = hf_writer_lease_fault(&f->writer);
+	const char *lease_error = hf_writer_lease_fault(&f->writer);
 	struct hf_feed_status status = { .unserved = 0 };
 	char text[HF_FEED_STATUS_TEXT];
 
-	for (const struct line *l = f->line; l < f->line + f->lines; l++)
-		if (l->objects && l->complaint[0] && !status.error[0])
+	for (const struct channel *l = f->channel; l < f->channel + f->channel_count; l++)
+		if (l->objects && l->logged_error[0] && !status.error[0])
 			snprintf(status.error, sizeof(status.error), "%s does not report %.20s: %s",
 				 f->settings->service ? "its source" : "the API server", l->objects,
-				 l->complaint);
-	if (lease_fault && !status.error[0])
+				 l->logged_error);
+	if (lease_error && !status.error[0])
 		snprintf(status.error, sizeof(status.error),
-			 "it can't write its Lease to the API server: %s", lease_fault);
+			 "it can't write its Lease to the API server: %s", lease_error);
 	if (f->write_error)
 		snprintf(status.error, sizeof(status.error), "it can't write its file: %s",
 			 strerror(-f->write_error));
 	if (!f->settings->service)
 		hf_unserved_list(&f->view, &status);
-	write_beside(f, HF_FEED_STATUS_SUFFIX, hf_feed_status_write(&status, text));
+	write_side_file(f, HF_FEED_STATUS_SUFFIX, hf_feed_status_write(&status, text));
 	if (own)
-		write_beside(f, ".labels", own->labels[0] ? own->labels : "{}");
+		write_side_file(f, ".labels", own->labels[0] ? own->labels : "{}");
 }
 
 /* A node that has stopped or hangs leaves a stale report, which proves nothing. */
-static void hear_node(struct feed *f)
+static void read_node_report(struct feed *f)
 {
 	const char *path = f->settings->node_report;
 	char *report = NULL;
-	struct stat about;
+	struct stat file_stat;
 
-	if (path && stat(path, &about) == 0 && time(NULL) - about.st_mtime < HF_NODE_REPORT_STALE_S)
+	if (path && stat(path, &file_stat) == 0 &&
+	    time(NULL) - file_stat.st_mtime < HF_NODE_REPORT_STALE_S)
 		hf_text_file_read(path, HF_NODE_REPORT_MAX, &report);
 	hf_obstacles_note(&f->view, report, hf_now());
 	free(report);
@@ -183,12 +184,12 @@ static void report_stop(const struct feed *f)
 	char text[HF_FEED_STATUS_TEXT];
 
 	if (f->settings->node_report)
-		write_beside(f, HF_FEED_STATUS_SUFFIX, hf_feed_status_write(&stopped, text));
+		write_side_file(f, HF_FEED_STATUS_SUFFIX, hf_feed_status_write(&stopped, text));
 	else
 		unlink(HF_FORMAT("%s" HF_FEED_STATUS_SUFFIX, f->settings->file));
 }
 
-static void on_write(uv_timer_t *timer)
+static void on_write_timer(uv_timer_t *timer)
 {
 	HF_TIMED_STEP("writing its file");
 	struct feed *f = timer->data;
@@ -203,82 +204,82 @@ static void on_write(uv_timer_t *timer)
 	f->write_error = write_members(f);
 	/* Nodes take a fresh status without trouble as proof that the member file is current. So
 	 * the status is written second, and only after the source has answered or failed. */
-	if (!f->settings->service || f->source->text || f->source->trouble[0])
+	if (!f->settings->service || f->source->text || f->source->error[0])
 		report_to_node(f);
-	hear_node(f);
+	read_node_report(f);
 	f->source->is_new = false;
-	uv_timer_start(&f->writing, on_write, LOOK_EVERY_MS, 0);
+	uv_timer_start(&f->write_timer, on_write_timer, FILE_CHECK_MS, 0);
 }
 
-static void on_ask(uv_timer_t *timer);
+static void on_request_timer(uv_timer_t *timer);
 
-static void follow_controller(struct feed *f)
+static void update_controller(struct feed *f)
 {
-	if (f->leads != f->writer.leads)
-		hf_notice("%s the Lease %s/%s", f->leads ? "no longer holding" : "holding",
+	if (f->is_leader != f->writer.leads)
+		hf_notice("%s the Lease %s/%s", f->is_leader ? "no longer holding" : "holding",
 			  f->settings->name_space, f->settings->controller.lease);
-	f->leads = f->writer.leads;
-	if (f->writer.is_leaving && !f->leads)
+	f->is_leader = f->writer.leads;
+	if (f->writer.is_leaving && !f->is_leader)
 		uv_stop(&f->loop);
-	for (struct line *l = f->line; l < f->line + f->lines; l++) {
-		if (l->http.source->is_void)
+	for (struct channel *l = f->channel; l < f->channel + f->channel_count; l++) {
+		if (l->http.source->must_cancel)
 			hf_feed_http_cancel(&l->http);
-		if (l->http.source->is_void || (!l->objects && !l->http.easy))
-			uv_timer_start(&l->asking, on_ask, 0, 0);
-		l->http.source->is_void = false;
+		if (l->http.source->must_cancel || (!l->objects && !l->http.easy))
+			uv_timer_start(&l->request_timer, on_request_timer, 0, 0);
+		l->http.source->must_cancel = false;
 	}
 	if (!f->source->is_new && hf_view_changes(&f->view) > f->changes) {
 		f->source->is_new = true;
-		uv_timer_start(&f->writing, on_write, COLLECT_MS, 0);
+		uv_timer_start(&f->write_timer, on_write_timer, COLLECT_MS, 0);
 	}
 }
 
-static void on_taken(void *context)
+static void on_body_data(void *context)
 {
-	struct line *l = context;
+	struct channel *l = context;
 	struct feed *f = l->feed;
-	const bool has_trouble_changed = log_trouble(l);
+	const bool has_error_changed = log_source_error(l);
 
 	if (!f->settings->service)
-		follow_controller(f);
-	else if (f->source->is_new || has_trouble_changed)
-		uv_timer_start(&f->writing, on_write, 0, 0);
+		update_controller(f);
+	else if (f->source->is_new || has_error_changed)
+		uv_timer_start(&f->write_timer, on_write_timer, 0, 0);
 }
 
-static void on_ended(void *context, const struct hf_feed_answer *answer)
+static void on_response_end(void *context, const struct hf_feed_response *response)
 {
-	struct line *l = context;
+	struct channel *l = context;
 	struct hf_ms now = hf_now(), next;
 
-	next = l->http.source->kind->end(l->http.source, answer, now, randombytes_random());
-	on_taken(l);
-	uv_timer_start(&l->asking, on_ask, next.ms - now.ms, 0);
+	next = l->http.source->ops->on_end(l->http.source, response, now, randombytes_random());
+	on_body_data(l);
+	uv_timer_start(&l->request_timer, on_request_timer, next.ms - now.ms, 0);
 }
 
-static void on_ask(uv_timer_t *timer)
+static void on_request_timer(uv_timer_t *timer)
 {
-	struct line *l = timer->data;
-	struct hf_feed_question question;
-	struct hf_feed_answer none = { .status = 0 };
-	char why[256];
+	struct channel *l = timer->data;
+	struct hf_feed_request request;
+	struct hf_feed_response none = { .status = 0 };
+	char error[256];
 
-	l->http.source->kind->ask(l->http.source, &question, hf_now());
-	if (!question.path) {
-		uv_timer_start(timer, on_ask, question.patience.ms, 0);
+	l->http.source->ops->next_request(l->http.source, &request, hf_now());
+	if (!request.path) {
+		uv_timer_start(timer, on_request_timer, request.patience.ms, 0);
 		return;
 	}
 	l->feed->requests++;
-	hf_debug("asking %s%s", l->http.server->url, question.path);
-	if (hf_feed_http_ask(&l->http, &question, why, sizeof(why)) == 0)
+	hf_debug("asking %s%s", l->http.server->url, request.path);
+	if (hf_feed_http_send(&l->http, &request, error, sizeof(error)) == 0)
 		return;
-	none.error = why;
-	on_ended(l, &none);
+	none.error = error;
+	on_response_end(l, &none);
 }
 
 static void write_controller_metrics(const struct feed *f, FILE *out)
 {
 	hf_metric_write(out, "holdfast_feed_leader", HF_METRIC_GAUGE,
-			"1: this controller holds the Lease", f->leads);
+			"1: this controller holds the Lease", f->is_leader);
 	hf_metric_write_header(out, "holdfast_feed_services", HF_METRIC_GAUGE,
 			       "Services of this controller's class, by state");
 	hf_metric_write_value(out, "holdfast_feed_services", f->view.served, "state", "served",
@@ -292,10 +293,10 @@ static void write_metrics(void *context, FILE *out)
 	const struct feed *f = context;
 	const struct hf_feed_settings *settings = f->settings;
 	const struct hf_feed_source *source = f->source;
-	bool reports = source->text;
+	bool is_reporting = source->text;
 
-	for (const struct line *l = f->line; l < f->line + f->lines; l++)
-		reports &= !l->objects || !l->complaint[0];
+	for (const struct channel *l = f->channel; l < f->channel + f->channel_count; l++)
+		is_reporting &= !l->objects || !l->logged_error[0];
 	if (!settings->service)
 		write_controller_metrics(f, out);
 	hf_metric_write_header(out, "holdfast_feed_info", HF_METRIC_GAUGE,
@@ -307,7 +308,7 @@ static void write_metrics(void *context, FILE *out)
 		out, "holdfast_feed_reports", HF_METRIC_GAUGE,
 		"1: the source reports members; 0: it fails, and the file keeps the last valid "
 		"ones",
-		reports);
+		is_reporting);
 	hf_metric_write_header(out, "holdfast_feed_members", HF_METRIC_GAUGE,
 			       "members of the last valid report, by state");
 	hf_metric_write_value(out, "holdfast_feed_members", source->members - source->drained,
@@ -328,14 +329,14 @@ static void stop_feed(void *context)
 	struct feed *f = context;
 
 	f->writer.is_leaving = true;
-	follow_controller(f);
+	update_controller(f);
 }
 
 static void run_loop(struct feed *f)
 {
-	uv_timer_init(&f->loop, &f->writing);
-	f->writing.data = f;
-	uv_timer_start(&f->writing, on_write, LOOK_EVERY_MS, 0);
+	uv_timer_init(&f->loop, &f->write_timer);
+	f->write_timer.data = f;
+	uv_timer_start(&f->write_timer, on_write_timer, FILE_CHECK_MS, 0);
 	f->signals = (struct hf_signals){ .stop = stop_feed, .context = f };
 	hf_signals_start(&f->signals, &f->loop);
 	hf_metrics_start(&f->metrics, &f->loop, &f->settings->metrics, HF_METRICS_FEED,
@@ -344,7 +345,7 @@ static void run_loop(struct feed *f)
 	hf_notice("following %s at %s for %s",
 		  f->settings->service ? f->settings->service : "Services", f->settings->server.url,
 		  f->settings->file);
-	if (f->settings->server.token_file && hf_feed_http_is_readable(f->settings->server.url))
+	if (f->settings->server.token_file && hf_feed_http_is_cleartext(f->settings->server.url))
 		hf_warning("the token is sent to %s unencrypted, so others can read it; use an "
 			   "https:// URL",
 			   f->settings->server.url);
@@ -355,70 +356,70 @@ static void run_loop(struct feed *f)
 	report_stop(f);
 	hf_signals_stop(&f->signals);
 	hf_metrics_stop(&f->metrics);
-	uv_close((uv_handle_t *)&f->writing, NULL);
+	uv_close((uv_handle_t *)&f->write_timer, NULL);
 }
 
 static int serve_feed(struct feed *f)
 {
 	int err = uv_loop_init(&f->loop);
-	struct line *l = f->line;
+	struct channel *l = f->channel;
 
 	if (err) {
 		hf_error("can't create an event loop: %s", uv_strerror(err));
 		return err;
 	}
-	for (; l < f->line + f->lines; l++) {
-		err = hf_feed_http_begin(&l->http, &f->loop);
+	for (; l < f->channel + f->channel_count; l++) {
+		err = hf_feed_http_init(&l->http, &f->loop);
 		if (err)
 			break;
-		uv_timer_init(&f->loop, &l->asking);
-		l->asking.data = l;
-		uv_timer_start(&l->asking, on_ask, 0, 0);
+		uv_timer_init(&f->loop, &l->request_timer);
+		l->request_timer.data = l;
+		uv_timer_start(&l->request_timer, on_request_timer, 0, 0);
 	}
 	if (!err)
 		run_loop(f);
-	while (l > f->line) {
+	while (l > f->channel) {
 		hf_feed_http_stop(&(--l)->http);
-		uv_close((uv_handle_t *)&l->asking, NULL);
+		uv_close((uv_handle_t *)&l->request_timer, NULL);
 	}
 	uv_run(&f->loop, UV_RUN_DEFAULT);
 	uv_loop_close(&f->loop);
 	return err;
 }
 
-static int add_line(struct feed *f, struct hf_feed_source *source, const char *objects)
+static int add_channel(struct feed *f, struct hf_feed_source *source, const char *objects)
 {
-	struct line *l = &f->line[f->lines];
+	struct channel *l = &f->channel[f->channel_count];
 
 	if (!source)
 		return -ENOMEM;
-	*l = (struct line){ .feed = f,
-			    .objects = objects,
-			    .http = { .server = &f->settings->server,
-				      .source = source,
-				      .ended = on_ended,
-				      .taken = on_taken,
-				      .context = l } };
-	f->lines++;
-	f->source = f->line[0].http.source;
+	*l = (struct channel){ .feed = f,
+			       .objects = objects,
+			       .http = { .server = &f->settings->server,
+					 .source = source,
+					 .on_end = on_response_end,
+					 .on_data = on_body_data,
+					 .context = l } };
+	f->channel_count++;
+	f->source = f->channel[0].http.source;
 	return 0;
 }
 
-static int add_lines(struct feed *f)
+static int add_channels(struct feed *f)
 {
 	const struct hf_feed_settings *s = f->settings;
 	int err;
 
 	if (s->is_consul)
-		return add_line(f, hf_consul_new(s->service, &s->tags), s->service);
+		return add_channel(f, hf_consul_new(s->service, &s->tags), s->service);
 	if (s->service)
-		return add_line(f, hf_slices_follow(s->name_space, s->service, s->port),
-				s->service);
+		return add_channel(f, hf_slices_follow(s->name_space, s->service, s->port),
+				   s->service);
 	err = hf_view_begin(&f->view, &s->controller);
 	hf_writer_begin(&f->writer, &f->view);
-	add_line(f, &f->writer.source, NULL);
+	add_channel(f, &f->writer.source, NULL);
 	for (struct hf_objects *t = f->view.table; t < f->view.table + HF_TABLES; t++)
-		add_line(f, &t->watch.source, t->watch.kind->objects);
+		add_channel(f, &t->watch.source, t->watch.kind->objects);
 	return err;
 }
 
@@ -433,12 +434,12 @@ int hf_feed_run(const struct hf_feed_settings *settings, const char *name)
 	err = hf_user_become(user);
 	if (err)
 		return err;
-	err = add_lines(&f);
+	err = add_channels(&f);
 	if (err)
 		hf_error("out of memory");
 	else
 		err = serve_feed(&f);
-	for (uint32_t i = 0; i < f.lines; i++)
-		f.line[i].http.source->kind->free(f.line[i].http.source);
+	for (uint32_t i = 0; i < f.channel_count; i++)
+		f.channel[i].http.source->ops->free(f.channel[i].http.source);
 	return err;
 }

@@ -12,10 +12,10 @@
 
 #define TOKEN_MAX	16384
 #define CONNECT_SECONDS 10L
-/* A connection ends if the server acknowledges nothing for LOST_MS. While it is idle, a keepalive
- * probe is sent every KEEPALIVE_SECONDS. */
+/* A connection ends if the server acknowledges nothing for USER_TIMEOUT_MS. While it is idle, a
+ * keepalive probe is sent every KEEPALIVE_SECONDS. */
 #define KEEPALIVE_SECONDS 15L
-#define LOST_MS		  30000U
+#define USER_TIMEOUT_MS	  30000U
 
 void hf_feed_http_cancel(struct hf_feed_http *h)
 {
@@ -28,7 +28,7 @@ void hf_feed_http_cancel(struct hf_feed_http *h)
 	h->headers = NULL;
 }
 
-static size_t take_field(char *line, size_t size, size_t count, void *context)
+static size_t on_header(char *line, size_t size, size_t count, void *context)
 {
 	struct hf_feed_http *h = context;
 
@@ -37,38 +37,38 @@ static size_t take_field(char *line, size_t size, size_t count, void *context)
 	return size * count;
 }
 
-static void end_answer(CURL *easy, CURLcode result)
+static void on_transfer_done(CURL *easy, CURLcode result)
 {
 	struct hf_feed_http *h;
-	struct hf_feed_answer answer = { .error = NULL };
+	struct hf_feed_response response = { .error = NULL };
 	char index[32], error[CURL_ERROR_SIZE];
 	curl_off_t retry_after = 0;
 
 	curl_easy_getinfo(easy, CURLINFO_PRIVATE, (char **)&h);
-	curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &answer.status);
+	curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &response.status);
 	curl_easy_getinfo(easy, CURLINFO_RETRY_AFTER, &retry_after);
-	answer.retry_after_s = retry_after;
+	response.retry_after_s = retry_after;
 	snprintf(index, sizeof(index), "%.31s", h->index.value);
-	answer.index = index;
-	answer.is_filtered = strcasecmp(h->filtered.value, "true") == 0;
+	response.index = index;
+	response.is_filtered = strcasecmp(h->filtered.value, "true") == 0;
 	if (result != CURLE_OK) {
 		snprintf(error, sizeof(error), "%s",
 			 h->error[0] ? h->error : curl_easy_strerror(result));
-		answer.error = error;
+		response.error = error;
 	}
 	hf_feed_http_cancel(h);
-	h->ended(h->context, &answer);
+	h->on_end(h->context, &response);
 }
 
-static size_t take_part(char *bytes, size_t size, size_t count, void *context)
+static size_t on_body_part(char *bytes, size_t size, size_t count, void *context)
 {
 	struct hf_feed_http *h = context;
 	long status = 0;
 	bool wants_more;
 
 	curl_easy_getinfo(h->easy, CURLINFO_RESPONSE_CODE, &status);
-	wants_more = h->source->kind->take(h->source, status, bytes, size * count);
-	h->taken(h->context);
+	wants_more = h->source->ops->on_data(h->source, status, bytes, size * count);
+	h->on_data(h->context);
 	return wants_more ? size * count : 0;
 }
 
@@ -84,23 +84,23 @@ static bool is_this_machine(const char *host)
 	return hf_endpoint_parse(text, &address, &port) == 0 && hf_address_is_loopback(&address);
 }
 
-bool hf_feed_http_is_readable(const char *url)
+bool hf_feed_http_is_cleartext(const char *url)
 {
 	CURLU *parts = curl_url();
 	char *host = NULL;
-	bool is_readable;
+	bool is_cleartext;
 
-	is_readable = strncmp(url, "https://", 8) != 0 &&
-		      curl_url_set(parts, CURLUPART_URL, url, 0) == CURLUE_OK &&
-		      curl_url_get(parts, CURLUPART_HOST, &host, 0) == CURLUE_OK &&
-		      !is_this_machine(host);
+	is_cleartext = strncmp(url, "https://", 8) != 0 &&
+		       curl_url_set(parts, CURLUPART_URL, url, 0) == CURLUE_OK &&
+		       curl_url_get(parts, CURLUPART_HOST, &host, 0) == CURLUE_OK &&
+		       !is_this_machine(host);
 	curl_free(host);
 	curl_url_cleanup(parts);
-	return is_readable;
+	return is_cleartext;
 }
 
 /* The file is read for each request, since tokens are replaced while they are in use. */
-static int add_token(struct hf_feed_http *h, char *why, size_t size)
+static int add_token(struct hf_feed_http *h, char *error, size_t size)
 {
 	char token[TOKEN_MAX] = "", header[TOKEN_MAX + 32];
 	FILE *file;
@@ -109,7 +109,7 @@ static int add_token(struct hf_feed_http *h, char *why, size_t size)
 		return 0;
 	file = fopen(h->server->token_file, "re");
 	if (!file || !fgets(token, sizeof(token), file)) {
-		snprintf(why, size, "can't read a token from %s: %s", h->server->token_file,
+		snprintf(error, size, "can't read a token from %s: %s", h->server->token_file,
 			 file ? "it is empty" : strerror(errno));
 		if (file)
 			fclose(file);
@@ -151,13 +151,13 @@ static bool add_parameter(CURLU *url, const char *name, const char *value)
 	return good;
 }
 
-static bool set_url(struct hf_feed_http *h, const struct hf_feed_question *q)
+static bool set_url(struct hf_feed_http *h, const struct hf_feed_request *q)
 {
 	CURLU *url = curl_url();
 	char *text = NULL;
 	bool good = url && set_base(url, h->server->url, q->path);
 
-	for (uint32_t i = 0; good && i < q->parameters; i++)
+	for (uint32_t i = 0; good && i < q->parameter_count; i++)
 		good = add_parameter(url, q->parameter[i].name, q->parameter[i].value);
 	good = good && curl_url_get(url, CURLUPART_URL, &text, 0) == CURLUE_OK &&
 	       curl_easy_setopt(h->easy, CURLOPT_URL, text) == CURLE_OK;
@@ -167,9 +167,9 @@ static bool set_url(struct hf_feed_http *h, const struct hf_feed_question *q)
 }
 
 /* Sets TCP_USER_TIMEOUT, for which libcurl has no option. */
-static int limit_silence(void *context, curl_socket_t fd, curlsocktype purpose)
+static int set_user_timeout(void *context, curl_socket_t fd, curlsocktype purpose)
 {
-	const unsigned int limit = LOST_MS;
+	const unsigned int limit = USER_TIMEOUT_MS;
 
 	(void)context;
 	(void)purpose;
@@ -190,13 +190,13 @@ static void set_request_options(struct hf_feed_http *h, struct hf_ms patience)
 	curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
 	curl_easy_setopt(easy, CURLOPT_TCP_KEEPIDLE, KEEPALIVE_SECONDS);
 	curl_easy_setopt(easy, CURLOPT_TCP_KEEPINTVL, KEEPALIVE_SECONDS);
-	curl_easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, limit_silence);
+	curl_easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, set_user_timeout);
 	curl_easy_setopt(easy, CURLOPT_USERAGENT, "holdfast-feed/" HF_VERSION);
 	curl_easy_setopt(easy, CURLOPT_HTTPHEADER, h->headers);
 	curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, h->error);
-	curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, take_part);
+	curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, on_body_part);
 	curl_easy_setopt(easy, CURLOPT_WRITEDATA, h);
-	curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, take_field);
+	curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, on_header);
 	curl_easy_setopt(easy, CURLOPT_HEADERDATA, h);
 	if (h->server->ca_file) {
 		curl_easy_setopt(easy, CURLOPT_CAINFO, h->server->ca_file);
@@ -208,7 +208,7 @@ static void set_request_options(struct hf_feed_http *h, struct hf_ms patience)
 }
 
 /* Writes come in bursts, so they share a connection. By HTTP/1.1 a timeout closes it. */
-static bool set_body(struct hf_feed_http *h, const struct hf_feed_question *q)
+static bool set_body(struct hf_feed_http *h, const struct hf_feed_request *q)
 {
 	const char *type = strcmp(q->method, "PATCH") == 0
 				   ? "Content-Type: application/merge-patch+json"
@@ -226,14 +226,14 @@ static bool set_body(struct hf_feed_http *h, const struct hf_feed_question *q)
 	return true;
 }
 
-int hf_feed_http_ask(struct hf_feed_http *h, const struct hf_feed_question *q, char *why,
-		     size_t size)
+int hf_feed_http_send(struct hf_feed_http *h, const struct hf_feed_request *q, char *error,
+		      size_t size)
 {
-	int err = add_token(h, why, size);
+	int err = add_token(h, error, size);
 
 	if (err)
 		return err;
-	snprintf(why, size, "out of memory, or %s is no URL", h->server->url);
+	snprintf(error, size, "out of memory, or %s is no URL", h->server->url);
 	h->easy = curl_easy_init();
 	if (h->easy && set_url(h, q)) {
 		set_request_options(h, q->patience);
@@ -244,9 +244,9 @@ int hf_feed_http_ask(struct hf_feed_http *h, const struct hf_feed_question *q, c
 	return -ENOMEM;
 }
 
-int hf_feed_http_begin(struct hf_feed_http *h, uv_loop_t *loop)
+int hf_feed_http_init(struct hf_feed_http *h, uv_loop_t *loop)
 {
-	h->curl = hf_curl_loop_new(loop, end_answer);
+	h->curl = hf_curl_loop_new(loop, on_transfer_done);
 	return h->curl ? 0 : -ENOMEM;
 }
 

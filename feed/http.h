@@ -14,15 +14,15 @@ struct hf_feed_server {
 
 /* Whether others can read what is sent to the server: it goes by plain HTTP, and leaves this
  * machine. */
-bool hf_feed_http_is_readable(const char *url);
+bool hf_feed_http_is_cleartext(const char *url);
 
 struct hf_feed_http {
 	const struct hf_feed_server *server;
 	struct hf_feed_source *source;
-	/* Called at the end of each answer, but never from within hf_feed_http_ask(). */
-	void (*ended)(void *context, const struct hf_feed_answer *answer);
+	/* Called at the end of each answer, but never from within hf_feed_http_send(). */
+	void (*on_end)(void *context, const struct hf_feed_response *response);
 	/* Called after each part of a body. */
-	void (*taken)(void *context);
+	void (*on_data)(void *context);
 	void *context;
 	struct hf_curl_loop *curl;
 	CURL *easy; /* NULL: no request is in progress */
@@ -33,14 +33,14 @@ struct hf_feed_http {
 
 /* The caller has set the first five members, and what they point to must outlive `http`. Returns 0
  * or -ENOMEM. */
-int hf_feed_http_begin(struct hf_feed_http *http, uv_loop_t *loop);
+int hf_feed_http_init(struct hf_feed_http *http, uv_loop_t *loop);
 /* Cancels the current request. The loop must run once more. */
 void hf_feed_http_stop(struct hf_feed_http *http);
 
 /* Ends the current request, if there is one, without a call of ended(). */
 void hf_feed_http_cancel(struct hf_feed_http *http);
 /* Starts a request. Returns 0, or a negative errno with `why` set. */
-int hf_feed_http_ask(struct hf_feed_http *http, const struct hf_feed_question *question, char *why,
-		     size_t size);
+int hf_feed_http_send(struct hf_feed_http *http, const struct hf_feed_request *request, char *error,
+		      size_t size);
 
 #endif

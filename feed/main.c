@@ -11,19 +11,19 @@
 #define ACCOUNT "/var/run/secrets/kubernetes.io/serviceaccount/"
 
 /* Names are not encoded in URLs, so only these characters are allowed. */
-static const char *read_name(const char *text, const char *what, struct argp_state *state)
+static const char *validate_name(const char *text, const char *option, struct argp_state *state)
 {
 	static const char letters[] =
 		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.";
 
 	if (!*text || text[strspn(text, letters)] || text[0] == '.')
 		argp_error(state, "--%s: \"%s\" is not a name of letters, digits, '-', '_' and '.'",
-			   what, text);
+			   option, text);
 	return text;
 }
 
-static void take_url(struct hf_feed_settings *s, const char *text, bool is_consul,
-		     struct argp_state *state)
+static void set_url(struct hf_feed_settings *s, const char *text, bool is_consul,
+		    struct argp_state *state)
 {
 	if (strncmp(text, "http://", 7) != 0 && strncmp(text, "https://", 8) != 0)
 		argp_error(state, "\"%s\" must begin with https:// or http://", text);
@@ -33,24 +33,24 @@ static void take_url(struct hf_feed_settings *s, const char *text, bool is_consu
 	s->is_consul = is_consul;
 }
 
-static void take_kubernetes_url(void *context, const char *text, struct argp_state *state)
+static void set_kubernetes_url(void *context, const char *text, struct argp_state *state)
 {
-	take_url(context, text, false, state);
+	set_url(context, text, false, state);
 }
 
-static void take_consul_url(void *context, const char *text, struct argp_state *state)
+static void set_consul_url(void *context, const char *text, struct argp_state *state)
 {
-	take_url(context, text, true, state);
+	set_url(context, text, true, state);
 }
 
-static void take_namespace(void *context, const char *text, struct argp_state *state)
+static void set_namespace(void *context, const char *text, struct argp_state *state)
 {
-	((struct hf_feed_settings *)context)->name_space = read_name(text, "namespace", state);
+	((struct hf_feed_settings *)context)->name_space = validate_name(text, "namespace", state);
 }
 
-static void take_service(void *context, const char *text, struct argp_state *state)
+static void set_service(void *context, const char *text, struct argp_state *state)
 {
-	((struct hf_feed_settings *)context)->service = read_name(text, "service", state);
+	((struct hf_feed_settings *)context)->service = validate_name(text, "service", state);
 }
 
 static void add_tag(void *context, const char *text, struct argp_state *state)
@@ -65,7 +65,7 @@ static void add_tag(void *context, const char *text, struct argp_state *state)
 		tags->tag[tags->count++] = text;
 }
 
-static void take_metrics(void *context, const char *text, struct argp_state *state)
+static void parse_metrics(void *context, const char *text, struct argp_state *state)
 {
 	struct hf_config_metrics *metrics = &((struct hf_feed_settings *)context)->metrics;
 	uint16_t port = 0;
@@ -86,17 +86,17 @@ static void add_ranges(struct hf_feed_settings *s, const char *text, bool is_res
 			text, HF_RANGES_MAX);
 }
 
-static void take_addresses(void *context, const char *text, struct argp_state *state)
+static void parse_addresses(void *context, const char *text, struct argp_state *state)
 {
 	add_ranges(context, text, false, state);
 }
 
-static void take_reserved(void *context, const char *text, struct argp_state *state)
+static void parse_reserved(void *context, const char *text, struct argp_state *state)
 {
 	add_ranges(context, text, true, state);
 }
 
-static void take_limit(void *context, const char *text, struct argp_state *state)
+static void parse_only(void *context, const char *text, struct argp_state *state)
 {
 	if (!hf_ranges_limit(&((struct hf_feed_settings *)context)->controller.ranges, text))
 		argp_error(state,
@@ -104,13 +104,13 @@ static void take_limit(void *context, const char *text, struct argp_state *state
 			   text);
 }
 
-static void take_skipping(void *context, const char *text, struct argp_state *state)
+static void parse_omit_edges(void *context, const char *text, struct argp_state *state)
 {
 	if (!hf_ranges_skip_edges(&((struct hf_feed_settings *)context)->controller.ranges, text))
 		argp_error(state, "--omit-edges: no earlier option names the pool \"%s\"", text);
 }
 
-static void take_each_pool(void *context, const char *text, struct argp_state *state)
+static void parse_each_pool(void *context, const char *text, struct argp_state *state)
 {
 	json_t **keys = &((struct hf_feed_settings *)context)->controller.each_pool;
 
@@ -121,7 +121,7 @@ static void take_each_pool(void *context, const char *text, struct argp_state *s
 }
 
 /* In a pod, the server and the service account are known. Its token goes to no other server. */
-static void take_pod_defaults(struct hf_feed_settings *s)
+static void apply_pod_defaults(struct hf_feed_settings *s)
 {
 	static char url[HF_FORMAT_SIZE], name_space[64];
 	const char *host = getenv("KUBERNETES_SERVICE_HOST"),
@@ -148,8 +148,8 @@ static void check_settings(void *context, struct argp_state *state)
 	struct hf_feed_settings *s = context;
 	bool is_controller = s->controller.ranges.count;
 
-	take_pod_defaults(s);
-	read_name(s->controller.lease, "lease", state);
+	apply_pod_defaults(s);
+	validate_name(s->controller.lease, "lease", state);
 	if (is_controller && (!s->server.url || !s->file || s->service || s->port || s->is_consul))
 		argp_error(state, "--addresses needs --kubernetes and --file, and contradicts "
 				  "--service and --port");
@@ -187,22 +187,22 @@ static const struct hf_program_option own_options[] = {
 	{ .name = "kubernetes",
 	  .argument = "URL",
 	  .help = "URL of the API server, such as https://192.0.2.5:6443 (default: the pod's)",
-	  .parse = take_kubernetes_url },
+	  .parse = set_kubernetes_url },
 	{ .name = "consul",
 	  .argument = "URL",
 	  .help = "URL of a Consul agent, such as http://127.0.0.1:8500",
-	  .parse = take_consul_url },
+	  .parse = set_consul_url },
 	{ .name = "service",
 	  .letter = 's',
 	  .argument = "NAME",
 	  .help = "Service to follow",
-	  .parse = take_service },
+	  .parse = set_service },
 	{ .name = "namespace",
 	  .letter = 'n',
 	  .argument = "NAME",
 	  .help = "Namespace of the service in Kubernetes, or of the Lease (default: the pod's, or "
 		  "default)",
-	  .parse = take_namespace },
+	  .parse = set_namespace },
 	{ .name = "port",
 	  .letter = 'p',
 	  .argument = "NAME",
@@ -230,24 +230,24 @@ static const struct hf_program_option own_options[] = {
 	{ .name = "metrics",
 	  .argument = "ADDRESS:PORT",
 	  .help = "Serve metrics for Prometheus at this address (default: none)",
-	  .parse = take_metrics },
+	  .parse = parse_metrics },
 	{ .name = "addresses",
 	  .argument = "[POOL=]LIST",
 	  .help = "Be the controller of Services of type LoadBalancer, with these prefixes, ranges "
 		  "and addresses; may be repeated",
-	  .parse = take_addresses },
+	  .parse = parse_addresses },
 	{ .name = "reserved",
 	  .argument = "POOL=LIST",
 	  .help = "The same, but only for Services that ask for the pool or the address",
-	  .parse = take_reserved },
+	  .parse = parse_reserved },
 	{ .name = "only",
 	  .argument = "POOL=NAMESPACES",
 	  .help = "Give the pool's addresses only to Services of these namespaces, with commas",
-	  .parse = take_limit },
+	  .parse = parse_only },
 	{ .name = "omit-edges",
 	  .argument = "POOL",
 	  .help = "Do not give out the pool's IPv4 addresses that end in .0 or .255",
-	  .parse = take_skipping },
+	  .parse = parse_omit_edges },
 	{ .name = "omit-proxy-check",
 	  .help = "Do not check kube-proxy's port 10256; for nodes with `kubernetes: true`",
 	  .flag = &settings.controller.omits_proxy_check },
@@ -279,7 +279,7 @@ static const struct hf_program_option own_options[] = {
 	{ .name = "each-pool",
 	  .argument = "JSON",
 	  .help = "Keys to add to each pool of the file, such as {\"encapsulation\": \"gue\"}",
-	  .parse = take_each_pool },
+	  .parse = parse_each_pool },
 	{ .name = "lease",
 	  .argument = "NAME",
 	  .help = "Lease whose holder gives out addresses (default: holdfast)",

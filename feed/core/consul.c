@@ -23,36 +23,37 @@ struct consul {
 	struct hf_consul_tags tags;
 	uint64_t index; /* of the last answer; 0: the server answers the next query at once */
 	char index_text[24];
-	struct hf_ms paid; /* rate limit: each query moves it by PERIOD */
+	struct hf_ms rate_limit_at; /* rate limit: each query moves it by PERIOD */
 };
 
-static void ask_consul(struct hf_feed_source *source, struct hf_feed_question *q, struct hf_ms now)
+static void build_consul_request(struct hf_feed_source *source, struct hf_feed_request *q,
+				 struct hf_ms now)
 {
 	struct consul *c = (struct consul *)source;
 
 	source->length = 0;
-	source->why[0] = '\0';
-	if (c->paid.ms < now.ms - (BURST - 1) * PERIOD)
-		c->paid.ms = now.ms - (BURST - 1) * PERIOD;
-	c->paid.ms += PERIOD;
-	*q = (struct hf_feed_question){ .path = c->path, .patience = TIMEOUT };
+	source->abort_reason[0] = '\0';
+	if (c->rate_limit_at.ms < now.ms - (BURST - 1) * PERIOD)
+		c->rate_limit_at.ms = now.ms - (BURST - 1) * PERIOD;
+	c->rate_limit_at.ms += PERIOD;
+	*q = (struct hf_feed_request){ .path = c->path, .patience = TIMEOUT };
 	for (uint32_t i = 0; i < c->tags.count; i++)
-		hf_feed_parameter(q, "tag", c->tags.tag[i]);
+		hf_feed_add_parameter(q, "tag", c->tags.tag[i]);
 	if (!c->index)
 		return;
 	snprintf(c->index_text, sizeof(c->index_text), "%llu", (unsigned long long)c->index);
-	hf_feed_parameter(q, "index", c->index_text);
-	hf_feed_parameter(q, "wait", WAIT);
+	hf_feed_add_parameter(q, "index", c->index_text);
+	hf_feed_add_parameter(q, "wait", WAIT);
 	/* With the streaming backend, an agent answers blocking queries from its own copy, even if
 	 * the servers are frozen. A query with `near` always goes to a server. */
-	hf_feed_parameter(q, "near", "_agent");
+	hf_feed_add_parameter(q, "near", "_agent");
 }
 
-static bool take_consul(struct hf_feed_source *source, long status, const char *bytes,
-			size_t length)
+static bool on_consul_data(struct hf_feed_source *source, long status, const char *bytes,
+			   size_t length)
 {
 	(void)status;
-	return hf_feed_keep(source, bytes, length);
+	return hf_feed_append_body(source, bytes, length);
 }
 
 struct health {
@@ -119,7 +120,7 @@ static int add_entry(struct hf_feed_list *list, const json_t *entry)
 				health.is_in_maintenance || !weight);
 }
 
-static bool take_health(struct consul *c)
+static bool parse_health(struct consul *c)
 {
 	json_t *entries = hf_feed_parse(c->source.body, c->source.length);
 	struct hf_feed_list list = { .member = NULL };
@@ -131,7 +132,7 @@ static bool take_health(struct consul *c)
 		if (good)
 			good = add_entry(&list, entry) == 0;
 	if (good)
-		hf_feed_report(&c->source, &list);
+		hf_feed_set_members(&c->source, &list);
 	else
 		hf_feed_fail(&c->source, "its answer is not a service's health");
 	hf_feed_list_clear(&list);
@@ -139,7 +140,7 @@ static bool take_health(struct consul *c)
 	return good;
 }
 
-static void take_index(struct consul *c, const char *text)
+static void update_index(struct consul *c, const char *text)
 {
 	uint64_t index = text ? strtoull(text, NULL, 10) : 0;
 
@@ -148,28 +149,29 @@ static void take_index(struct consul *c, const char *text)
 	c->index = index < c->index ? 0 : index;
 }
 
-static struct hf_ms end_consul(struct hf_feed_source *source, const struct hf_feed_answer *answer,
-			       struct hf_ms now, uint32_t chance)
+static struct hf_ms on_consul_end(struct hf_feed_source *source,
+				  const struct hf_feed_response *response, struct hf_ms now,
+				  uint32_t chance)
 {
 	struct consul *c = (struct consul *)source;
-	bool good = hf_feed_answer_is_good(answer);
+	bool good = hf_feed_response_is_ok(response);
 
 	if (!good) {
-		hf_feed_refuse(source, answer);
-	} else if (answer->is_filtered) {
+		hf_feed_fail_response(source, response);
+	} else if (response->is_filtered) {
 		hf_feed_fail(source, "its access rules hide members; give the token "
 				     "service:read and node:read");
 		good = false;
 	} else {
-		good = take_health(c);
+		good = parse_health(c);
 	}
 	if (!good) {
 		c->index = 0; /* so that the server answers at once, and the trouble ends */
 		return hf_feed_back_off(source, now, chance);
 	}
 	source->failures = 0;
-	take_index(c, answer->index);
-	return c->paid.ms > now.ms ? c->paid : now;
+	update_index(c, response->index);
+	return c->rate_limit_at.ms > now.ms ? c->rate_limit_at : now;
 }
 
 static void free_consul(struct hf_feed_source *source)
@@ -181,7 +183,8 @@ static void free_consul(struct hf_feed_source *source)
 	free(c);
 }
 
-static const struct hf_feed_kind consul_kind = { ask_consul, take_consul, end_consul, free_consul };
+static const struct hf_feed_ops consul_ops = { build_consul_request, on_consul_data, on_consul_end,
+					       free_consul };
 
 struct hf_feed_source *hf_consul_new(const char *service, const struct hf_consul_tags *tags)
 {
@@ -189,7 +192,7 @@ struct hf_feed_source *hf_consul_new(const char *service, const struct hf_consul
 
 	if (!c)
 		return NULL;
-	c->source.kind = &consul_kind;
+	c->source.ops = &consul_ops;
 	if (tags)
 		c->tags = *tags;
 	if (asprintf(&c->path, "/v1/health/service/%s", service) >= 0)

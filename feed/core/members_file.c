@@ -14,18 +14,18 @@
 
 static const char head[] = HF_FEED_FILE_HEAD;
 
-static int make_room(struct hf_feed_list *list, uint32_t more)
+static int reserve_members(struct hf_feed_list *list, uint32_t more)
 {
-	uint32_t room = 2 * (list->count + more);
+	uint32_t capacity = 2 * (list->count + more);
 	struct hf_feed_member *all;
 
-	if (list->count + more <= list->room)
+	if (list->count + more <= list->capacity)
 		return 0;
-	all = realloc(list->member, (size_t)room * sizeof(*all));
+	all = realloc(list->member, (size_t)capacity * sizeof(*all));
 	if (!all)
 		return -ENOMEM;
 	list->member = all;
-	list->room = room;
+	list->capacity = capacity;
 	return 0;
 }
 
@@ -42,18 +42,18 @@ int hf_feed_list_add(struct hf_feed_list *list, const char *name, const char *ad
 		snprintf(m.name, sizeof(m.name), "%s", name);
 	else
 		hf_endpoint_default_name(&m.address, m.name);
-	if (make_room(list, 1) < 0)
+	if (reserve_members(list, 1) < 0)
 		return -ENOMEM;
 	list->member[list->count++] = m;
 	return 0;
 }
 
-int hf_feed_list_join(struct hf_feed_list *list, const struct hf_feed_list *other)
+int hf_feed_list_append(struct hf_feed_list *list, const struct hf_feed_list *other)
 {
 	list->left_out += other->left_out;
 	if (!other->count)
 		return 0;
-	if (make_room(list, other->count) < 0)
+	if (reserve_members(list, other->count) < 0)
 		return -ENOMEM;
 	memcpy(&list->member[list->count], other->member, other->count * sizeof(*other->member));
 	list->count += other->count;
@@ -68,7 +68,7 @@ void hf_feed_list_clear(struct hf_feed_list *list)
 
 /* Orders by address, with the serving member first. The name decides last, so that the order in
  * which members were found makes no difference. */
-static int order_by_address(const void *a, const void *b)
+static int compare_by_address(const void *a, const void *b)
 {
 	const struct hf_feed_member *left = a, *right = b;
 	int order = memcmp(&left->address, &right->address, sizeof(left->address));
@@ -78,14 +78,14 @@ static int order_by_address(const void *a, const void *b)
 	return order ? order : strcmp(left->name, right->name);
 }
 
-static int order_by_name(const void *a, const void *b)
+static int compare_by_name(const void *a, const void *b)
 {
 	const struct hf_feed_member *left = a, *right = b;
 	int order = strcmp(left->name, right->name);
 
 	if (!order)
 		order = left->is_drained - right->is_drained;
-	return order ? order : order_by_address(a, b);
+	return order ? order : compare_by_address(a, b);
 }
 
 static void drop_same_addresses(struct hf_feed_list *list)
@@ -113,18 +113,18 @@ static void rename_same_names(struct hf_feed_list *list)
 	}
 }
 
-void hf_feed_list_tidy(struct hf_feed_list *list)
+void hf_feed_list_normalize(struct hf_feed_list *list)
 {
 	if (!list->count)
 		return;
-	qsort(list->member, list->count, sizeof(*list->member), order_by_address);
+	qsort(list->member, list->count, sizeof(*list->member), compare_by_address);
 	drop_same_addresses(list);
-	qsort(list->member, list->count, sizeof(*list->member), order_by_name);
+	qsort(list->member, list->count, sizeof(*list->member), compare_by_name);
 	rename_same_names(list);
-	qsort(list->member, list->count, sizeof(*list->member), order_by_address);
+	qsort(list->member, list->count, sizeof(*list->member), compare_by_address);
 }
 
-uint32_t hf_feed_list_drained(const struct hf_feed_list *list)
+uint32_t hf_feed_list_count_drained(const struct hf_feed_list *list)
 {
 	uint32_t drained = 0;
 

@@ -17,7 +17,7 @@ struct hf_feed_member {
 /* Starts as { NULL, 0 }; the owner frees it with hf_feed_list_clear(). */
 struct hf_feed_list {
 	struct hf_feed_member *member;
-	uint32_t count, room;
+	uint32_t count, capacity;
 	uint32_t left_out; /* members whose addresses a backend can't have */
 };
 
@@ -27,7 +27,7 @@ struct hf_feed_list {
 int hf_feed_list_add(struct hf_feed_list *list, const char *name, const char *address,
 		     uint32_t weight, bool is_drained);
 /* Adds all members of another list. Returns 0 or -ENOMEM. */
-int hf_feed_list_join(struct hf_feed_list *list, const struct hf_feed_list *other);
+int hf_feed_list_append(struct hf_feed_list *list, const struct hf_feed_list *other);
 void hf_feed_list_clear(struct hf_feed_list *list);
 
 /*
@@ -35,10 +35,10 @@ void hf_feed_list_clear(struct hf_feed_list *list);
  * one address, the one that serves stays. Of two with one name, the one that serves keeps it, and
  * the other is named by its address.
  */
-void hf_feed_list_tidy(struct hf_feed_list *list);
+void hf_feed_list_normalize(struct hf_feed_list *list);
 
 /* Returns how many members are drained. */
-uint32_t hf_feed_list_drained(const struct hf_feed_list *list);
+uint32_t hf_feed_list_count_drained(const struct hf_feed_list *list);
 
 /* Writes the member file of a tidy list. The caller frees the text. NULL: no memory. */
 char *hf_feed_list_text(const struct hf_feed_list *list);

@@ -425,7 +425,7 @@ static void end_objects(struct hf_watch *watch, bool is_complete)
 static void count_change(struct hf_watch *watch)
 {
 	((struct hf_objects *)watch)->changes++;
-	watch->source.trouble[0] = '\0';
+	watch->source.error[0] = '\0';
 }
 
 static void free_objects(struct hf_watch *watch)
@@ -466,7 +466,7 @@ int hf_view_begin(struct hf_view *v, const struct hf_controller_settings *settin
 	for (int i = 0; i < HF_TABLES; i++) {
 		v->table[i].settings = settings;
 		v->table[i].watch.source.is_urgent = true;
-		if (hf_watch_begin(&v->table[i].watch, &kinds[i], paths[i], selectors[i]) < 0)
+		if (hf_watch_init(&v->table[i].watch, &kinds[i], paths[i], selectors[i]) < 0)
 			err = -ENOMEM;
 	}
 	return err;

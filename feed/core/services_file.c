@@ -117,10 +117,10 @@ static void list_backends(struct draft *d, struct hf_feed_list *all, const struc
 	for (int condition = HF_READY; condition; condition--) {
 		for (uint32_t i = 0; i < lists[condition].count; i++)
 			lists[condition].member[i].is_drained = all->count;
-		d->has_failed |= hf_feed_list_join(all, &lists[condition]) < 0;
+		d->has_failed |= hf_feed_list_append(all, &lists[condition]) < 0;
 		hf_feed_list_clear(&lists[condition]);
 	}
-	hf_feed_list_tidy(all);
+	hf_feed_list_normalize(all);
 }
 
 static bool has_value(const json_t *object, const char *key, const char *value)

@@ -180,8 +180,8 @@ int hf_slices_members(const struct hf_feed_slices *slices, struct hf_feed_list *
 	int err = 0;
 
 	for (const struct hf_feed_slice *s = slices->first; s && !err; s = s->next)
-		err = hf_feed_list_join(list, &s->members);
-	if (!err && hf_feed_list_drained(list) == list->count)
+		err = hf_feed_list_append(list, &s->members);
+	if (!err && hf_feed_list_count_drained(list) == list->count)
 		for (uint32_t i = 0; i < list->count; i++)
 			list->member[i].is_drained = false;
 	return err;
@@ -222,7 +222,7 @@ static void report_slices(struct hf_watch *watch)
 	if (hf_slices_members(&((struct followed *)watch)->slices, &list) < 0)
 		hf_feed_fail(&watch->source, "out of memory");
 	else
-		hf_feed_report(&watch->source, &list);
+		hf_feed_set_members(&watch->source, &list);
 	hf_feed_list_clear(&list);
 }
 
@@ -245,11 +245,11 @@ struct hf_feed_source *hf_slices_follow(const char *name_space, const char *serv
 	if (!f)
 		return NULL;
 	f->slices.port = f->listed.port = port;
-	if (hf_watch_begin(
+	if (hf_watch_init(
 		    &f->watch, &kind,
 		    HF_FORMAT("/apis/discovery.k8s.io/v1/namespaces/%s/endpointslices", name_space),
 		    HF_FORMAT("kubernetes.io/service-name=%s", service)) == 0)
 		return &f->watch.source;
-	f->watch.source.kind->free(&f->watch.source);
+	f->watch.source.ops->free(&f->watch.source);
 	return NULL;
 }

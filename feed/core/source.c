@@ -16,29 +16,29 @@
 #define RETRY_AFTER_MAX_S 300
 #define URGENT_STEPS	  2
 
-void hf_feed_parameter(struct hf_feed_question *q, const char *name, const char *value)
+void hf_feed_add_parameter(struct hf_feed_request *q, const char *name, const char *value)
 {
-	q->parameter[q->parameters].name = name;
-	q->parameter[q->parameters++].value = value;
+	q->parameter[q->parameter_count].name = name;
+	q->parameter[q->parameter_count++].value = value;
 }
 
-bool hf_feed_keep(struct hf_feed_source *s, const char *bytes, size_t length)
+bool hf_feed_append_body(struct hf_feed_source *s, const char *bytes, size_t length)
 {
-	size_t room = s->room ? s->room : 4096;
+	size_t capacity = s->capacity ? s->capacity : 4096;
 	char *body = s->body;
 
 	if (length > BODY_MAX - s->length) {
-		hf_feed_drop(s, "it answers with more than 64 MB");
+		hf_feed_abort(s, "it answers with more than 64 MB");
 		return false;
 	}
-	while (room < s->length + length)
-		room *= 2;
-	if (room != s->room)
-		body = realloc(s->body, room);
+	while (capacity < s->length + length)
+		capacity *= 2;
+	if (capacity != s->capacity)
+		body = realloc(s->body, capacity);
 	if (!body)
 		return false;
 	s->body = body;
-	s->room = room;
+	s->capacity = capacity;
 	memcpy(s->body + s->length, bytes, length);
 	s->length += length;
 	return true;
@@ -50,16 +50,16 @@ json_t *hf_feed_parse(const char *bytes, size_t length)
 	return json_loadb(bytes ? bytes : "", length, JSON_ALLOW_NUL, NULL);
 }
 
-void hf_feed_drop(struct hf_feed_source *s, const char *format, ...)
+void hf_feed_abort(struct hf_feed_source *s, const char *format, ...)
 {
 	va_list arguments;
 
 	va_start(arguments, format);
-	vsnprintf(s->why, sizeof(s->why), format, arguments);
+	vsnprintf(s->abort_reason, sizeof(s->abort_reason), format, arguments);
 	va_end(arguments);
 }
 
-void hf_feed_report(struct hf_feed_source *s, struct hf_feed_list *list)
+void hf_feed_set_members(struct hf_feed_source *s, struct hf_feed_list *list)
 {
 	char *text;
 
@@ -67,7 +67,7 @@ void hf_feed_report(struct hf_feed_source *s, struct hf_feed_list *list)
 		hf_feed_fail(s, HF_FEED_TOO_MANY);
 		return;
 	}
-	hf_feed_list_tidy(list);
+	hf_feed_list_normalize(list);
 	if (!list->count) {
 		hf_feed_fail(s, HF_FEED_NO_MEMBERS);
 		return;
@@ -81,15 +81,15 @@ void hf_feed_report(struct hf_feed_source *s, struct hf_feed_list *list)
 	free(s->text);
 	s->text = text;
 	s->members = list->count;
-	s->drained = hf_feed_list_drained(list);
+	s->drained = hf_feed_list_count_drained(list);
 	s->left_out = list->left_out;
-	s->trouble[0] = '\0';
+	s->error[0] = '\0';
 }
 
-void hf_feed_fail(struct hf_feed_source *s, const char *why)
+void hf_feed_fail(struct hf_feed_source *s, const char *reason)
 {
-	snprintf(s->trouble, sizeof(s->trouble), "%s", why);
-	hf_text_sanitize(s->trouble);
+	snprintf(s->error, sizeof(s->error), "%s", reason);
+	hf_text_sanitize(s->error);
 }
 
 /* Kubernetes explains an error in a Status object, Consul in a line of text. */
@@ -105,22 +105,23 @@ static void write_explanation(const struct hf_feed_source *s, char *out, size_t 
 	json_decref(status);
 }
 
-void hf_feed_refuse(struct hf_feed_source *s, const struct hf_feed_answer *answer)
+void hf_feed_fail_response(struct hf_feed_source *s, const struct hf_feed_response *response)
 {
-	char explanation[150] = "", why[200];
+	char explanation[150] = "", reason[200];
 
-	if (s->why[0] || !answer->status || answer->status == 200) {
-		hf_feed_fail(s, s->why[0] ? s->why : answer->error);
+	if (s->abort_reason[0] || !response->status || response->status == 200) {
+		hf_feed_fail(s, s->abort_reason[0] ? s->abort_reason : response->error);
 		return;
 	}
 	write_explanation(s, explanation, sizeof(explanation));
-	snprintf(why, sizeof(why), "it answers with status %ld%s", answer->status, explanation);
-	hf_feed_fail(s, why);
+	snprintf(reason, sizeof(reason), "it answers with status %ld%s", response->status,
+		 explanation);
+	hf_feed_fail(s, reason);
 }
 
-bool hf_feed_answer_is_good(const struct hf_feed_answer *answer)
+bool hf_feed_response_is_ok(const struct hf_feed_response *response)
 {
-	return answer->status == 200 && !answer->error;
+	return response->status == 200 && !response->error;
 }
 
 struct hf_ms hf_feed_back_off(struct hf_feed_source *s, struct hf_ms now, uint32_t chance)
@@ -132,9 +133,9 @@ struct hf_ms hf_feed_back_off(struct hf_feed_source *s, struct hf_ms now, uint32
 	return HF_MS(now.ms + (int64_t)(((uint64_t)most * chance) >> 32));
 }
 
-struct hf_ms hf_feed_retry_at(const struct hf_feed_answer *answer, struct hf_ms now)
+struct hf_ms hf_feed_retry_at(const struct hf_feed_response *response, struct hf_ms now)
 {
-	return HF_MS(now.ms + 1000 * MIN(MAX(answer->retry_after_s, 0), RETRY_AFTER_MAX_S));
+	return HF_MS(now.ms + 1000 * MIN(MAX(response->retry_after_s, 0), RETRY_AFTER_MAX_S));
 }
 
 void hf_feed_source_clear(struct hf_feed_source *s)

@@ -21,18 +21,18 @@
 
 /* A request. Its texts are not URL-encoded. They belong to the source, and are valid until
  * the next call. */
-struct hf_feed_question {
+struct hf_feed_request {
 	const char *path;	   /* NULL: there is nothing to ask for as long as `patience` */
 	const char *method, *body; /* POST or PATCH, with JSON; NULL: GET */
 	struct {
 		const char *name, *value;
 	} parameter[HF_FEED_PARAMETERS_MAX];
-	uint32_t parameters;
+	uint32_t parameter_count;
 	struct hf_ms patience; /* how long the whole answer may take */
 };
 
 /* How an answer ended. */
-struct hf_feed_answer {
+struct hf_feed_response {
 	long status;	       /* HTTP's; 0: there was none */
 	const char *error;     /* why the answer is not whole; NULL: it is */
 	const char *index;     /* the header X-Consul-Index; NULL or "": there was none */
@@ -42,63 +42,65 @@ struct hf_feed_answer {
 
 struct hf_feed_source;
 
-struct hf_feed_kind {
-	void (*ask)(struct hf_feed_source *source, struct hf_feed_question *question,
-		    struct hf_ms now);
+struct hf_feed_ops {
+	void (*next_request)(struct hf_feed_source *source, struct hf_feed_request *request,
+			     struct hf_ms now);
 	/* Takes a part of the body of an answer with this status. Returns false if the rest is not
 	 * wanted. */
-	bool (*take)(struct hf_feed_source *source, long status, const char *bytes, size_t length);
+	bool (*on_data)(struct hf_feed_source *source, long status, const char *bytes,
+			size_t length);
 	/* `chance` is a random number. Returns when to ask again. */
-	struct hf_ms (*end)(struct hf_feed_source *source, const struct hf_feed_answer *answer,
-			    struct hf_ms now, uint32_t chance);
+	struct hf_ms (*on_end)(struct hf_feed_source *source,
+			       const struct hf_feed_response *response, struct hf_ms now,
+			       uint32_t chance);
 	void (*free)(struct hf_feed_source *source);
 };
 
 /* The first member of each source's own struct. */
 struct hf_feed_source {
-	const struct hf_feed_kind *kind;
+	const struct hf_feed_ops *ops;
 	char *text;  /* the member file by the last good report; NULL: there was none */
 	bool is_new; /* `text` has changed; to be cleared when it is written */
 	uint32_t members, drained; /* in it; `members` includes the drained ones */
 	uint32_t left_out;	   /* those whose addresses can't be backends' */
-	char trouble[200];	   /* why there is no good report now; "": there is */
-	char why[150];		   /* the rest of this answer is not needed; "": it is */
+	char error[200];	   /* why there is no good report now; "": there is */
+	char abort_reason[150];	   /* the rest of this answer is not needed; "": it is */
 	uint32_t failures;	   /* since the last success, for the back-off */
 	bool is_urgent;		   /* the back-off ends at 2 s */
-	bool is_void;		   /* the request in progress is to be cancelled, without end() */
+	bool must_cancel;	   /* the request in progress is to be cancelled, without end() */
 	char *body;		   /* what was received, but not parsed yet */
-	size_t length, room;
+	size_t length, capacity;
 };
 
 /* Adds a parameter, of which there is room for HF_FEED_PARAMETERS_MAX. */
-void hf_feed_parameter(struct hf_feed_question *question, const char *name, const char *value);
+void hf_feed_add_parameter(struct hf_feed_request *request, const char *name, const char *value);
 
 /* Appends bytes to the body. Returns false if there are too many, or there is no memory. */
-bool hf_feed_keep(struct hf_feed_source *source, const char *bytes, size_t length);
+bool hf_feed_append_body(struct hf_feed_source *source, const char *bytes, size_t length);
 
 /* Parses JSON. Returns NULL if it is invalid. */
 json_t *hf_feed_parse(const char *bytes, size_t length);
 
 /* Notes why the rest of this answer is not needed. */
-__attribute__((format(printf, 2, 3))) void hf_feed_drop(struct hf_feed_source *source,
-							const char *format, ...);
+__attribute__((format(printf, 2, 3))) void hf_feed_abort(struct hf_feed_source *source,
+							 const char *format, ...);
 
 /* Takes a report, and tidies the list. If it is empty, or has more members than a configuration can
  * have backends, that is reported as trouble, and the last good report stays. */
-void hf_feed_report(struct hf_feed_source *source, struct hf_feed_list *list);
+void hf_feed_set_members(struct hf_feed_source *source, struct hf_feed_list *list);
 
 /* Notes why the source does not report. */
-void hf_feed_fail(struct hf_feed_source *source, const char *why);
+void hf_feed_fail(struct hf_feed_source *source, const char *reason);
 /* The same for an answer that is not good. The body may have the server's explanation. */
-void hf_feed_refuse(struct hf_feed_source *source, const struct hf_feed_answer *answer);
-bool hf_feed_answer_is_good(const struct hf_feed_answer *answer);
+void hf_feed_fail_response(struct hf_feed_source *source, const struct hf_feed_response *response);
+bool hf_feed_response_is_ok(const struct hf_feed_response *response);
 
 /* Returns when to ask again after something that may fail again: after a random time, of which the
  * longest doubles each time, from 0.5 to 32 s. So feeds don't all come back at once. */
 struct hf_ms hf_feed_back_off(struct hf_feed_source *source, struct hf_ms now, uint32_t chance);
 
 /* Returns when the server allows the next request, but in five minutes at the latest. */
-struct hf_ms hf_feed_retry_at(const struct hf_feed_answer *answer, struct hf_ms now);
+struct hf_ms hf_feed_retry_at(const struct hf_feed_response *response, struct hf_ms now);
 
 /* Frees the parts that all sources have. */
 void hf_feed_source_clear(struct hf_feed_source *source);

@@ -20,9 +20,9 @@ struct hf_watch;
 
 /* What is followed, and how it is kept. */
 struct hf_watch_kind {
-	const char *objects; /* their name in messages */
-	const char *selects; /* the parameter that has the selector */
-	const char *page;    /* how many objects an answer may have */
+	const char *objects;	   /* their name in messages */
+	const char *selector_name; /* the parameter that has the selector */
+	const char *page_size;	   /* how many objects an answer may have */
 	uint32_t pages_most;
 	/* Adds or replaces an object, of a list if the watch has no version. Returns 0, -EINVAL,
 	 * -E2BIG or -ENOMEM. */
@@ -40,22 +40,22 @@ struct hf_watch {
 	struct hf_feed_source source;
 	const struct hf_watch_kind *kind;
 	char *path, *selector;
-	char *version;	      /* that the next watch begins after; NULL: LISTING */
-	char *page;	      /* the token of the list's next page; NULL: the first one */
-	uint32_t pages;	      /* number of pages so far */
-	uint32_t short_pages; /* so many more have a single object, after one that was too large */
-	bool is_oversized;    /* this page is too large */
-	bool has_heard;	      /* this watch has brought an event */
-	bool is_gone;	      /* the watch has said that its version is too old */
-	bool has_changed;     /* the objects have changed since the last report */
-	char fault[200];      /* of the last watch; reported until one succeeds; "": none */
-	struct hf_ms asked;
+	char *version;	       /* that the next watch begins after; NULL: LISTING */
+	char *continue_token;  /* the token of the list's next page; NULL: the first one */
+	uint32_t pages;	       /* number of pages so far */
+	uint32_t short_pages;  /* so many more have a single object, after one that was too large */
+	bool is_oversized;     /* this page is too large */
+	bool has_event;	       /* this watch has brought an event */
+	bool is_gone;	       /* the watch has said that its version is too old */
+	bool has_changed;      /* the objects have changed since the last report */
+	char watch_error[200]; /* of the last watch; reported until one succeeds; "": none */
+	struct hf_ms requested_at;
 };
 
 /* `selector` NULL: all objects. Returns 0 or -ENOMEM; the source must be freed in both cases. */
-int hf_watch_begin(struct hf_watch *watch, const struct hf_watch_kind *kind, const char *path,
-		   const char *selector);
+int hf_watch_init(struct hf_watch *watch, const struct hf_watch_kind *kind, const char *path,
+		  const char *selector);
 /* Starts to list everything again. The last report stays valid. */
-void hf_watch_list_again(struct hf_watch *watch);
+void hf_watch_relist(struct hf_watch *watch);
 
 #endif

@@ -47,17 +47,17 @@ static const char *format_promise(const struct hf_balanced *s, char *text)
 }
 
 /* Takes over the body. Without memory it is empty, and the server refuses it. */
-static void set_request(struct hf_writer *w, struct hf_feed_question *q, const char *method,
+static void set_request(struct hf_writer *w, struct hf_feed_request *q, const char *method,
 			json_t *body)
 {
 	free(w->body);
 	w->body = json_dumps(body, JSON_COMPACT);
 	json_decref(body);
 	w->source.length = 0;
-	*q = (struct hf_feed_question){ .path = w->path,
-					.method = method,
-					.body = w->body ? w->body : "",
-					.patience = PATIENCE };
+	*q = (struct hf_feed_request){ .path = w->path,
+				       .method = method,
+				       .body = w->body ? w->body : "",
+				       .patience = PATIENCE };
 }
 
 static json_t *begin_event(const struct hf_writer *w, const struct hf_balanced *s)
@@ -84,7 +84,7 @@ static void queue_event(struct hf_writer *w, json_t *event, const char *type, co
 	json_decref(event);
 }
 
-static void ask_event(struct hf_writer *w, struct hf_feed_question *q)
+static void ask_event(struct hf_writer *w, struct hf_feed_request *q)
 {
 	json_t *event = json_incref(json_array_get(w->events, 0));
 	const char *name_space = "";
@@ -115,7 +115,7 @@ static char *write_promises(const struct hf_writer *w)
 	return text;
 }
 
-static void ask_lease(struct hf_writer *w, struct hf_feed_question *q)
+static void ask_lease(struct hf_writer *w, struct hf_feed_request *q)
 {
 	const struct hf_controller_settings *settings = w->view->settings;
 	const char *version = w->version[0] ? w->version : NULL;
@@ -134,7 +134,7 @@ static void ask_lease(struct hf_writer *w, struct hf_feed_question *q)
 	free(promises);
 }
 
-static void ask_status(struct hf_writer *w, struct hf_feed_question *q, struct hf_balanced *s,
+static void ask_status(struct hf_writer *w, struct hf_feed_request *q, struct hf_balanced *s,
 		       struct hf_ms now)
 {
 	json_t *ingress = json_array();
@@ -262,13 +262,13 @@ static struct hf_balanced *find_due(const struct hf_writer *w, struct hf_ms now)
 	return due;
 }
 
-static void ask_writer(struct hf_feed_source *source, struct hf_feed_question *q, struct hf_ms now)
+static void ask_writer(struct hf_feed_source *source, struct hf_feed_request *q, struct hf_ms now)
 {
 	struct hf_writer *w = (struct hf_writer *)source;
 	uint64_t changes = hf_view_changes(w->view);
 	struct hf_balanced *due;
 
-	*q = (struct hf_feed_question){ .patience = IDLE };
+	*q = (struct hf_feed_request){ .patience = IDLE };
 	if (now.ms < w->retry_at.ms && !w->is_leaving)
 		return;
 	if (w->leads ? w->is_leaving || now.ms >= w->lease_at.ms : may_lead(w, now)) {
@@ -292,7 +292,7 @@ static bool take_writer(struct hf_feed_source *source, long status, const char *
 			size_t length)
 {
 	(void)status;
-	return hf_feed_keep(source, bytes, length);
+	return hf_feed_append_body(source, bytes, length);
 }
 
 /* After any failure it no longer leads, so it keeps no promise that the Lease may lack. */
@@ -305,15 +305,15 @@ static void end_lease(struct hf_writer *w, bool is_written, struct hf_ms now)
 	json_unpack(lease, "{s{ss}}", "metadata", "resourceVersion", &version);
 	snprintf(w->version, sizeof(w->version), "%s", version);
 	json_decref(lease);
-	snprintf(w->lease_fault, sizeof(w->lease_fault), "%s", w->source.trouble);
+	snprintf(w->lease_fault, sizeof(w->lease_fault), "%s", w->source.error);
 	w->lease_changes = w->view->table[HF_ELECTIONS].changes;
 	w->leads = w->version[0] && w->writes != HF_WRITES_RELEASE;
 	w->lease_at.ms = now.ms + (w->leads ? RENEW_MS : RETRY_MS);
 	if (w->leads && !led) {
 		struct hf_objects *services = &w->view->table[HF_SERVICES];
 
-		hf_watch_list_again(&services->watch);
-		services->watch.source.is_void = true;
+		hf_watch_relist(&services->watch);
+		services->watch.source.must_cancel = true;
 		services->is_whole = false;
 	}
 	if (!w->leads && !w->inherited)
@@ -331,7 +331,7 @@ static void end_event(struct hf_writer *w, long status, struct hf_ms now)
 	json_array_remove(w->events, 0);
 }
 
-static struct hf_ms end_writer(struct hf_feed_source *source, const struct hf_feed_answer *answer,
+static struct hf_ms end_writer(struct hf_feed_source *source, const struct hf_feed_response *answer,
 			       struct hf_ms now, uint32_t chance)
 {
 	struct hf_writer *w = (struct hf_writer *)source;
@@ -339,10 +339,10 @@ static struct hf_ms end_writer(struct hf_feed_source *source, const struct hf_fe
 
 	(void)chance;
 	w->retry_at = hf_feed_retry_at(answer, now);
-	source->trouble[0] = '\0';
+	source->error[0] = '\0';
 	if (!is_written && answer->status != CONFLICT &&
 	    (answer->status != NOT_FOUND || w->writes == HF_WRITES_LEASE))
-		hf_feed_refuse(source, answer);
+		hf_feed_fail_response(source, answer);
 	if (w->writes == HF_WRITES_LEASE || w->writes == HF_WRITES_RELEASE)
 		end_lease(w, is_written, now);
 	else if (w->writes == HF_WRITES_EVENT)
@@ -353,10 +353,10 @@ static struct hf_ms end_writer(struct hf_feed_source *source, const struct hf_fe
 	else if (w->writes == HF_WRITES_STATUS && is_written)
 		queue_event(w, json_incref(w->event), "Normal", "IPAllocated",
 			    HF_FORMAT("assigned %s", w->addresses));
-	else if (w->writes == HF_WRITES_STATUS && source->trouble[0])
+	else if (w->writes == HF_WRITES_STATUS && source->error[0])
 		queue_event(
 			w, json_incref(w->event), "Warning", "AllocationFailed",
-			HF_FORMAT("can't write the status to the API server: %s", source->trouble));
+			HF_FORMAT("can't write the status to the API server: %s", source->error));
 	return now;
 }
 
@@ -380,10 +380,9 @@ static void free_writer(struct hf_feed_source *source)
 
 void hf_writer_begin(struct hf_writer *w, struct hf_view *view)
 {
-	static const struct hf_feed_kind kind = { ask_writer, take_writer, end_writer,
-						  free_writer };
+	static const struct hf_feed_ops kind = { ask_writer, take_writer, end_writer, free_writer };
 
-	w->source.kind = &kind;
+	w->source.ops = &kind;
 	w->view = view;
 	w->events = json_array();
 }

@@ -22,13 +22,13 @@ static void let_write(struct controller *c, struct hf_ms now)
 {
 	static const char body[] = "{\"metadata\": {\"resourceVersion\": \"9\"}}";
 	struct hf_feed_source *s = &c->writer.source;
-	struct hf_feed_question question;
+	struct hf_feed_request question;
 
-	s->kind->ask(s, &question, now);
+	s->ops->next_request(s, &question, now);
 	if (!question.path)
 		return;
-	s->kind->take(s, 200, body, strlen(body));
-	s->kind->end(s, &(struct hf_feed_answer){ .status = 200 }, now, 0);
+	s->ops->on_data(s, 200, body, strlen(body));
+	s->ops->on_end(s, &(struct hf_feed_response){ .status = 200 }, now, 0);
 }
 
 /* The same bytes as the files that the feed and its node write for each other. */

@@ -19,22 +19,22 @@ static void must(bool condition)
 static void answer(struct hf_feed_source *source, const char *before, const uint8_t *bytes,
 		   size_t length, const char *after)
 {
-	const struct hf_feed_answer whole = { .status = 200, .index = "7" };
-	const struct hf_feed_answer broken = { .status = 200, .error = "not wanted" };
-	struct hf_feed_question question;
+	const struct hf_feed_response whole = { .status = 200, .index = "7" };
+	const struct hf_feed_response broken = { .status = 200, .error = "not wanted" };
+	struct hf_feed_request question;
 	bool good;
 
-	source->kind->ask(source, &question, HF_MS(1));
-	good = source->kind->take(source, 200, before, strlen(before));
+	source->ops->next_request(source, &question, HF_MS(1));
+	good = source->ops->on_data(source, 200, before, strlen(before));
 	/* The parts end somewhere. */
 	for (size_t at = 0, part; good && at < length; at += part) {
 		part = 1 + bytes[at] % 200;
 		if (part > length - at)
 			part = length - at;
-		good = source->kind->take(source, 200, (const char *)bytes + at, part);
+		good = source->ops->on_data(source, 200, (const char *)bytes + at, part);
 	}
-	good = good && source->kind->take(source, 200, after, strlen(after));
-	source->kind->end(source, good ? &whole : &broken, HF_MS(2), 0);
+	good = good && source->ops->on_data(source, 200, after, strlen(after));
+	source->ops->on_end(source, good ? &whole : &broken, HF_MS(2), 0);
 }
 
 static void check_file(const struct hf_feed_source *source)
@@ -42,7 +42,7 @@ static void check_file(const struct hf_feed_source *source)
 	struct hf_endpoint_list list = { NULL, 0 };
 	char why[128];
 
-	must(source->text || source->trouble[0]);
+	must(source->text || source->error[0]);
 	if (source->text) {
 		must(hf_endpoint_list_parse(source->text, &list, why, sizeof(why)) == 0);
 		/* Fewer, if a pod is called like another one's address. */
@@ -64,7 +64,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	check_file(kubernetes);
 	answer(consul, "[", bytes, length, "]");
 	check_file(consul);
-	kubernetes->kind->free(kubernetes);
-	consul->kind->free(consul);
+	kubernetes->ops->free(kubernetes);
+	consul->ops->free(consul);
 	return 0;
 }

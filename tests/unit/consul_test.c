@@ -15,7 +15,7 @@
 #define WEIGHTS		  ", \"Weights\": {\"Passing\": 5, \"Warning\": 0}"
 
 static struct hf_feed_source *source;
-static struct hf_feed_question question;
+static struct hf_feed_request question;
 static struct hf_ms now;
 
 static int begin(void **state)
@@ -29,25 +29,25 @@ static int begin(void **state)
 static int end(void **state)
 {
 	(void)state;
-	source->kind->free(source);
+	source->ops->free(source);
 	return 0;
 }
 
 /* Asks once, and gets this answer. Returns after how many ms to ask again. */
 static int64_t answer(long status, const char *index, const char *body)
 {
-	const struct hf_feed_answer answer = { .status = status, .index = index };
+	const struct hf_feed_response answer = { .status = status, .index = index };
 
-	source->kind->ask(source, &question, now);
-	source->kind->take(source, status, body, strlen(body));
-	return source->kind->end(source, &answer, now, UINT32_MAX).ms - now.ms;
+	source->ops->next_request(source, &question, now);
+	source->ops->on_data(source, status, body, strlen(body));
+	return source->ops->on_end(source, &answer, now, UINT32_MAX).ms - now.ms;
 }
 
 /* The index that the next query has; "": it waits for nothing. */
 static const char *next_index(void)
 {
-	source->kind->ask(source, &question, now);
-	return question.parameters ? question.parameter[0].value : "";
+	source->ops->next_request(source, &question, now);
+	return question.parameter_count ? question.parameter[0].value : "";
 }
 
 /* The values of a parameter in the last query, each followed by '|'. */
@@ -56,7 +56,7 @@ static const char *values_of(const char *name)
 	static char values[200];
 	char *end = stpcpy(values, "");
 
-	for (uint32_t i = 0; i < question.parameters; i++)
+	for (uint32_t i = 0; i < question.parameter_count; i++)
 		if (strcmp(question.parameter[i].name, name) == 0)
 			end = stpcpy(stpcpy(end, question.parameter[i].value), "|");
 	return values;
@@ -116,16 +116,16 @@ static void an_index_is_followed(void **state)
 	answer(200, "5", one);
 	assert_string_equal(next_index(), "5");
 	/* 0 would not wait. */
-	source->kind->free(source);
+	source->ops->free(source);
 	source = hf_consul_new("web", NULL);
 	answer(200, "0", one);
 	assert_string_equal(next_index(), "1");
 	/* What comes after a fault comes at once. */
 	answer(500, NULL, "rpc error");
-	assert_string_equal(source->trouble, "it answers with status 500: rpc error");
+	assert_string_equal(source->error, "it answers with status 500: rpc error");
 	assert_string_equal(next_index(), "");
 	answer(200, "9", one);
-	assert_string_equal(source->trouble, "");
+	assert_string_equal(source->error, "");
 }
 
 static void a_query_ends_within_half_a_minute(void **state)
@@ -159,14 +159,14 @@ static void each_query_has_all_tags(void **state)
 	(void)state;
 	next_index();
 	assert_string_equal(values_of("tag"), "");
-	source->kind->free(source);
+	source->ops->free(source);
 	source = hf_consul_new("web", &tags);
 	answer(200, "7", "[" ENTRY("n1", "10.0.0.1", "", "") "]");
 	assert_string_equal(values_of("tag"), "primary|a&b|3|4|5|6|7|8|");
-	source->kind->ask(source, &question, now);
+	source->ops->next_request(source, &question, now);
 	assert_string_equal(values_of("tag"), "primary|a&b|3|4|5|6|7|8|");
 	assert_string_equal(values_of("index"), "7|");
-	assert_in_range(question.parameters, 0, HF_FEED_PARAMETERS_MAX);
+	assert_in_range(question.parameter_count, 0, HF_FEED_PARAMETERS_MAX);
 }
 
 static void a_server_that_never_waits_is_asked_once_a_second(void **state)
@@ -187,7 +187,7 @@ static void nonsense_changes_nothing(void **state)
 	answer(200, "7", "[" ENTRY("n1", "10.0.0.1", "", "") "]");
 	for (size_t i = 0; i < sizeof(bodies) / sizeof(bodies[0]); i++) {
 		answer(200, "8", bodies[i]);
-		assert_string_not_equal(source->trouble, "");
+		assert_string_not_equal(source->error, "");
 		assert_non_null(strstr(source->text, "10.0.0.1"));
 	}
 }
@@ -198,7 +198,7 @@ static void texts_that_nodes_read_do_not_change(void **state)
 	(void)state;
 	answer(200, "7", "[" ENTRY("n1", "10.0.0.1", "", "") "]");
 	answer(200, "8", "[]");
-	assert_string_equal(source->trouble, "it reports no members");
+	assert_string_equal(source->error, "it reports no members");
 	assert_string_equal(source->text, "# Written by holdfast-feed, which overwrites changes.\n"
 					  "n1.web 10.0.0.1 100\n");
 }
@@ -207,15 +207,17 @@ static void texts_that_nodes_read_do_not_change(void **state)
 static void a_filtered_list_changes_nothing(void **state)
 {
 	static const char one[] = "[" ENTRY("n1", "10.0.0.1", "", "") "]";
-	const struct hf_feed_answer filtered = { .status = 200, .index = "8", .is_filtered = true };
+	const struct hf_feed_response filtered = { .status = 200,
+						   .index = "8",
+						   .is_filtered = true };
 
 	(void)state;
 	answer(200, "7",
 	       "[" ENTRY("n1", "10.0.0.1", "", "") "," ENTRY("n2", "10.0.0.2", "", "") "]");
-	source->kind->ask(source, &question, now);
-	source->kind->take(source, 200, one, strlen(one));
-	source->kind->end(source, &filtered, now, 0);
-	assert_non_null(strstr(source->trouble, "access rules"));
+	source->ops->next_request(source, &question, now);
+	source->ops->on_data(source, 200, one, strlen(one));
+	source->ops->on_end(source, &filtered, now, 0);
+	assert_non_null(strstr(source->error, "access rules"));
 	assert_non_null(strstr(source->text, "10.0.0.2"));
 }
 
@@ -232,7 +234,7 @@ static void too_many_members_change_nothing(void **state)
 				 i >> 8, i & 255);
 	snprintf(many + used, sizeof(many) - used, "]");
 	answer(200, "8", many);
-	assert_non_null(strstr(source->trouble, "more than 65535 members"));
+	assert_non_null(strstr(source->error, "more than 65535 members"));
 	assert_non_null(strstr(source->text, "n1.web 10.0.0.1"));
 }
 

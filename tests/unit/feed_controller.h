@@ -41,8 +41,8 @@ static inline struct controller *controller_new(const char *identity, const char
 static inline void controller_delete(struct controller *c)
 {
 	for (int i = 0; i < HF_TABLES; i++)
-		c->view.table[i].watch.source.kind->free(&c->view.table[i].watch.source);
-	c->writer.source.kind->free(&c->writer.source);
+		c->view.table[i].watch.source.ops->free(&c->view.table[i].watch.source);
+	c->writer.source.ops->free(&c->writer.source);
 	free(c);
 }
 
@@ -52,13 +52,13 @@ static inline void controller_list(struct controller *c, int table, json_t *item
 	struct hf_feed_source *s = &c->view.table[table].watch.source;
 	json_t *list = json_pack("{s{ss} so}", "metadata", "resourceVersion", "1", "items", items);
 	char *text = json_dumps(list, 0);
-	struct hf_feed_question question;
+	struct hf_feed_request question;
 
-	hf_watch_list_again(&c->view.table[table].watch);
-	s->kind->ask(s, &question, HF_MS(0));
-	s->kind->take(s, 200, text, strlen(text));
-	s->kind->end(s, &(struct hf_feed_answer){ .status = 200 }, HF_MS(0), 0);
-	s->kind->ask(s, &question, HF_MS(0));
+	hf_watch_relist(&c->view.table[table].watch);
+	s->ops->next_request(s, &question, HF_MS(0));
+	s->ops->on_data(s, 200, text, strlen(text));
+	s->ops->on_end(s, &(struct hf_feed_response){ .status = 200 }, HF_MS(0), 0);
+	s->ops->next_request(s, &question, HF_MS(0));
 	free(text);
 	json_decref(list);
 }
@@ -70,8 +70,8 @@ static inline void controller_hear(struct controller *c, int table, const char *
 	json_t *event = json_pack("{ss sO}", "type", type, "object", object);
 	char *text = json_dumps(event, 0);
 
-	s->kind->take(s, 200, text, strlen(text));
-	s->kind->take(s, 200, "\n", 1);
+	s->ops->on_data(s, 200, text, strlen(text));
+	s->ops->on_data(s, 200, "\n", 1);
 	free(text);
 	json_decref(event);
 }

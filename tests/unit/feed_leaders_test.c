@@ -96,9 +96,10 @@ static void answer_actor(struct actor *a, long status)
 	const char *body =
 		HF_FORMAT("{\"metadata\": {\"resourceVersion\": \"%d\"}}", world.version);
 
-	s->kind->take(s, status, body, strlen(body));
-	s->kind->end(
-		s, &(struct hf_feed_answer){ .status = status, .error = status ? NULL : "timeout" },
+	s->ops->on_data(s, status, body, strlen(body));
+	s->ops->on_end(
+		s,
+		&(struct hf_feed_response){ .status = status, .error = status ? NULL : "timeout" },
 		world.now, 0);
 	a->flight = -1;
 }
@@ -125,11 +126,11 @@ static void land_flight(int i)
 static void let_write(struct actor *a)
 {
 	int i = (int)roll(FLIGHTS);
-	struct hf_feed_question q;
+	struct hf_feed_request q;
 
 	if (a->flight >= 0 || world.flight[i])
 		return;
-	a->c->writer.source.kind->ask(&a->c->writer.source, &q, world.now);
+	a->c->writer.source.ops->next_request(&a->c->writer.source, &q, world.now);
 	if (!q.path)
 		return;
 	world.flight[i] = json_pack("[so]", q.path, json_loads(q.body, 0, NULL));

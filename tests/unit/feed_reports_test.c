@@ -38,14 +38,14 @@ static void a_suggested_pool_has_both_families(void **state)
 static void a_lease_that_nobody_can_write_is_a_fault(void **state)
 {
 	struct hf_feed_source *s = &c->writer.source;
-	struct hf_feed_question q;
+	struct hf_feed_request q;
 
 	(void)state;
-	s->kind->ask(s, &q, HF_MS(1));
-	s->kind->end(s, &(struct hf_feed_answer){ .status = 409 }, HF_MS(2), 0);
+	s->ops->next_request(s, &q, HF_MS(1));
+	s->ops->on_end(s, &(struct hf_feed_response){ .status = 409 }, HF_MS(2), 0);
 	assert_null(hf_writer_lease_fault(&c->writer));
-	s->kind->ask(s, &q, HF_MS(1000));
-	s->kind->end(s, &(struct hf_feed_answer){ .error = "timed out" }, HF_MS(6000), 0);
+	s->ops->next_request(s, &q, HF_MS(1000));
+	s->ops->on_end(s, &(struct hf_feed_response){ .error = "timed out" }, HF_MS(6000), 0);
 	assert_string_equal(hf_writer_lease_fault(&c->writer), "timed out");
 	put(HF_ELECTIONS, "holdfast", "'spec': {'holderIdentity': 'other_1'}");
 	assert_null(hf_writer_lease_fault(&c->writer));
@@ -90,16 +90,16 @@ static void an_event_outlasts_a_busy_server(void **state)
 	c->writer.leads = true;
 	put(HF_SERVICES, "a", NOTE("address-pool", "none"));
 	for (struct hf_ms now = HF_MS(1); now.ms < 20000; now.ms += 100) {
-		struct hf_feed_answer answer = { .status = 201 };
-		struct hf_feed_question q;
+		struct hf_feed_response answer = { .status = 201 };
+		struct hf_feed_request q;
 
-		s->kind->ask(s, &q, now);
+		s->ops->next_request(s, &q, now);
 		if (!q.path)
 			continue;
 		if (strstr(q.path, "/events") && !events++)
 			answer.status = 429;
-		s->kind->take(s, answer.status, lease, strlen(lease));
-		s->kind->end(s, &answer, now, 0);
+		s->ops->on_data(s, answer.status, lease, strlen(lease));
+		s->ops->on_end(s, &answer, now, 0);
 	}
 	assert_int_equal(events, 2);
 }

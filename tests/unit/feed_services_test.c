@@ -134,14 +134,14 @@ static void a_new_leader_lists_again_before_it_allocates(void **state)
 {
 	static const char lease[] = "{\"metadata\": {\"resourceVersion\": \"9\"}}";
 	struct hf_feed_source *s = &c->writer.source;
-	struct hf_feed_question q;
+	struct hf_feed_request q;
 
 	(void)state;
 	put(HF_SERVICES, "a", "");
-	s->kind->ask(s, &q, HF_MS(1));
-	s->kind->take(s, 201, lease, strlen(lease));
-	s->kind->end(s, &(struct hf_feed_answer){ .status = 201 }, HF_MS(2), 0);
-	s->kind->ask(s, &q, HF_MS(3));
+	s->ops->next_request(s, &q, HF_MS(1));
+	s->ops->on_data(s, 201, lease, strlen(lease));
+	s->ops->on_end(s, &(struct hf_feed_response){ .status = 201 }, HF_MS(2), 0);
+	s->ops->next_request(s, &q, HF_MS(3));
 	assert_true(c->writer.leads);
 	assert_null(q.path);
 	assert_null(c->view.table[HF_SERVICES].watch.version);

@@ -18,9 +18,9 @@ static void plain_http_is_readable_beyond_this_machine(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(safe) / sizeof(safe[0]); i++)
-		assert_false(hf_feed_http_is_readable(safe[i]));
+		assert_false(hf_feed_http_is_cleartext(safe[i]));
 	for (size_t i = 0; i < sizeof(readable) / sizeof(readable[0]); i++)
-		assert_true(hf_feed_http_is_readable(readable[i]));
+		assert_true(hf_feed_http_is_cleartext(readable[i]));
 }
 
 int main(void)

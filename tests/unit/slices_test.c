@@ -44,7 +44,7 @@ static void must_be(const char *lines)
 	char *text, wanted[1024];
 
 	assert_int_equal(hf_slices_members(&slices, &list), 0);
-	hf_feed_list_tidy(&list);
+	hf_feed_list_normalize(&list);
 	text = hf_feed_list_text(&list);
 	snprintf(wanted, sizeof(wanted), HEAD "%s", lines);
 	assert_string_equal(text, wanted);

@@ -17,7 +17,7 @@
 #define GONE		    "{\"kind\": \"Status\", \"code\": 410, \"message\": \"too old\"}"
 
 static struct hf_feed_source *source;
-static struct hf_feed_question question;
+static struct hf_feed_request question;
 static struct hf_ms now;
 
 static int begin(void **state)
@@ -31,13 +31,13 @@ static int begin(void **state)
 static int end(void **state)
 {
 	(void)state;
-	source->kind->free(source);
+	source->ops->free(source);
 	return 0;
 }
 
 static const char *parameter(const char *name)
 {
-	for (uint32_t i = 0; i < question.parameters; i++)
+	for (uint32_t i = 0; i < question.parameter_count; i++)
 		if (strcmp(question.parameter[i].name, name) == 0)
 			return question.parameter[i].value;
 	return "";
@@ -45,20 +45,20 @@ static const char *parameter(const char *name)
 
 static void ask(void)
 {
-	source->kind->ask(source, &question, now);
+	source->ops->next_request(source, &question, now);
 }
 
 static bool take(const char *text)
 {
-	return source->kind->take(source, 200, text, strlen(text));
+	return source->ops->on_data(source, 200, text, strlen(text));
 }
 
 /* Returns after how many ms to ask again. */
 static int64_t finish(long status, const char *error)
 {
-	const struct hf_feed_answer answer = { .status = status, .error = error };
+	const struct hf_feed_response answer = { .status = status, .error = error };
 
-	return source->kind->end(source, &answer, now, UINT32_MAX).ms - now.ms;
+	return source->ops->on_end(source, &answer, now, UINT32_MAX).ms - now.ms;
 }
 
 /* Asks once, and gets this whole answer. */
@@ -105,7 +105,7 @@ static void events_change_the_list(void **state)
 	ask();
 	/* They come in parts, wherever these end. */
 	for (; *both; both++)
-		assert_true(source->kind->take(source, 200, both, 1));
+		assert_true(source->ops->on_data(source, 200, both, 1));
 	assert_true(has("10.0.0.2") && has("10.0.0.3") && !has("10.0.0.1"));
 	take(EVENT("DELETED", SLICE("b", "10", "10.0.0.2")));
 	assert_false(has("10.0.0.2"));
@@ -125,7 +125,7 @@ static void what_is_gone_is_listed_again(void **state)
 		if (form)
 			assert_false(take(EVENT("ERROR", GONE)));
 		finish(form ? 200 : 410, form ? "the rest was not wanted" : NULL);
-		assert_string_equal(source->trouble, "");
+		assert_string_equal(source->error, "");
 		assert_true(has("10.0.0.1"));
 		ask();
 		assert_string_equal(parameter("watch"), "");
@@ -147,11 +147,11 @@ static void a_cut_watch_is_no_trouble(void **state)
 	ask();
 	take("{\"type\": \"DEL");
 	finish(200, "the connection ended");
-	assert_string_equal(source->trouble, "");
+	assert_string_equal(source->error, "");
 	ask();
 	assert_string_equal(parameter("watch"), "");
 	finish(200, "the connection ended");
-	assert_string_equal(source->trouble, "the connection ended");
+	assert_string_equal(source->error, "the connection ended");
 }
 
 /* Proxies do that after 20 s or so, again and again. */
@@ -181,10 +181,10 @@ static void an_empty_list_changes_nothing(void **state)
 	ask();
 	take(EVENT("DELETED", SLICE("a", "8", "10.0.0.1")));
 	assert_true(has("10.0.0.1"));
-	assert_string_equal(source->trouble, "it reports no members");
+	assert_string_equal(source->error, "it reports no members");
 	take(EVENT("ADDED", SLICE("a", "9", "10.0.0.2")));
 	assert_true(has("10.0.0.2") && !has("10.0.0.1"));
-	assert_string_equal(source->trouble, "");
+	assert_string_equal(source->error, "");
 }
 
 static void faults_are_explained_and_tried_less_and_less(void **state)
@@ -194,9 +194,9 @@ static void faults_are_explained_and_tried_less_and_less(void **state)
 	(void)state;
 	answer(LIST("7", "", SLICE("a", "1", "10.0.0.1")));
 	ask();
-	source->kind->take(source, 403, "{\"message\": \"you may not\"}", 26);
+	source->ops->on_data(source, 403, "{\"message\": \"you may not\"}", 26);
 	finish(403, NULL);
-	assert_string_equal(source->trouble, "it answers with status 403: you may not");
+	assert_string_equal(source->error, "it answers with status 403: you may not");
 	for (int i = 0; i < 10; i++) {
 		int64_t wait;
 
@@ -206,7 +206,7 @@ static void faults_are_explained_and_tried_less_and_less(void **state)
 		last = wait;
 	}
 	assert_true(last > 10000);
-	assert_string_equal(source->trouble, "connection refused");
+	assert_string_equal(source->error, "connection refused");
 	assert_true(has("10.0.0.1"));
 }
 
@@ -216,17 +216,17 @@ static void trouble_lasts_until_a_watch_is_good(void **state)
 	(void)state;
 	for (int i = 1; i < 5; i++) {
 		answer(LIST("9", "", SLICE("a", "1", "10.0.0.1")));
-		assert_string_equal(source->trouble,
+		assert_string_equal(source->error,
 				    i == 1 ? "" : "it answers with status 403: no watch");
 		ask();
-		source->kind->take(source, 403, "no watch", 8);
+		source->ops->on_data(source, 403, "no watch", 8);
 		assert_true(finish(403, NULL) > 200 << i);
 	}
 	answer(LIST("9", "", SLICE("a", "1", "10.0.0.2")));
 	assert_true(has("10.0.0.2"));
 	ask();
 	assert_true(take(EVENT("BOOKMARK", "{\"metadata\": {\"resourceVersion\": \"99\"}}")));
-	assert_string_equal(source->trouble, "");
+	assert_string_equal(source->error, "");
 }
 
 static void a_list_without_end_is_refused(void **state)
@@ -241,7 +241,7 @@ static void a_list_without_end_is_refused(void **state)
 	/* The same page again. */
 	assert_int_equal(answer(LIST("8", "next", SLICE("b", "1", "10.0.0.2"))), 0);
 	assert_true(answer(LIST("8", "next", SLICE("b", "1", "10.0.0.2"))) > 0);
-	assert_non_null(strstr(source->trouble, "repeats a page"));
+	assert_non_null(strstr(source->error, "repeats a page"));
 	ask();
 	assert_string_equal(parameter("continue"), "");
 	finish(200, "cut");
@@ -250,7 +250,7 @@ static void a_list_without_end_is_refused(void **state)
 		snprintf(page, sizeof(page), LIST("8", "%d", ""), ++pages);
 	while (answer(page) == 0);
 	assert_int_equal(pages, 100);
-	assert_non_null(strstr(source->trouble, "more than 100 pages"));
+	assert_non_null(strstr(source->error, "more than 100 pages"));
 	assert_true(has("10.0.0.1") && !has("10.0.0.2"));
 }
 
@@ -263,11 +263,11 @@ static void an_event_without_end_is_refused(void **state)
 	answer(LIST("7", "", SLICE("a", "1", "10.0.0.1")));
 	ask();
 	memset(part, ' ', sizeof(part));
-	while (source->kind->take(source, 200, part, sizeof(part)))
+	while (source->ops->on_data(source, 200, part, sizeof(part)))
 		parts++;
 	assert_int_equal(parts, 11);
 	finish(200, "the rest was not wanted");
-	assert_non_null(strstr(source->trouble, "an event of more than 10 MB"));
+	assert_non_null(strstr(source->error, "an event of more than 10 MB"));
 	assert_true(has("10.0.0.1"));
 }
 
@@ -286,14 +286,14 @@ static void nonsense_is_refused(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(lists) / sizeof(lists[0]); i++) {
 		answer(lists[i]);
-		assert_string_not_equal(source->trouble, "");
+		assert_string_not_equal(source->error, "");
 	}
 	for (size_t i = 0; i < sizeof(events) / sizeof(events[0]); i++) {
 		answer(LIST("7", "", SLICE("a", "1", "10.0.0.1")));
 		ask();
 		assert_false(take(events[i]));
 		finish(200, "the rest was not wanted");
-		assert_string_not_equal(source->trouble, "");
+		assert_string_not_equal(source->error, "");
 		assert_true(has("10.0.0.1"));
 	}
 }
@@ -315,23 +315,23 @@ static void a_large_page_is_fetched_in_parts(void **state)
 	(void)state;
 	answer(LIST("7", "next", SLICE("a", "1", "10.0.0.1")));
 	ask();
-	while (source->kind->take(source, 200, part, sizeof(part)))
+	while (source->ops->on_data(source, 200, part, sizeof(part)))
 		continue;
 	assert_int_equal(finish(200, "the rest was not wanted"), 0);
 	ask();
 	assert_string_equal(parameter("limit"), "1");
 	assert_string_equal(parameter("continue"), "next");
-	assert_string_equal(source->trouble, "");
+	assert_string_equal(source->error, "");
 }
 
 static void a_busy_server_gets_the_same_watch_later(void **state)
 {
-	const struct hf_feed_answer busy = { .status = 429, .retry_after_s = 20 };
+	const struct hf_feed_response busy = { .status = 429, .retry_after_s = 20 };
 
 	(void)state;
 	answer(LIST("7", "", SLICE("a", "1", "10.0.0.1")));
 	ask();
-	assert_int_equal(source->kind->end(source, &busy, now, 0).ms, now.ms + 20000);
+	assert_int_equal(source->ops->on_end(source, &busy, now, 0).ms, now.ms + 20000);
 	ask();
 	assert_string_equal(parameter("resourceVersion"), "7");
 }
