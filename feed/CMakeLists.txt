@@ -7,7 +7,7 @@ add_library(feed_core STATIC
     core/objects.c
     core/obstacles.c
     core/ranges.c
-    core/room.c
+    core/quota.c
     core/services_file.c
     core/slices.c
     core/source.c

@@ -140,7 +140,7 @@ static void report_to_node(struct feed *f)
 	const struct hf_worker *own = name && !f->settings->service
 					      ? hf_objects_find(&f->view.table[HF_WORKERS], name)
 					      : NULL;
-	const char *lease_error = hf_writer_lease_fault(&f->writer);
+	const char *lease_error = hf_writer_lease_error(&f->writer);
 	struct hf_feed_status status = { .unserved = 0 };
 	char text[HF_FEED_STATUS_TEXT];
 
@@ -172,7 +172,7 @@ static void read_node_report(struct feed *f)
 	if (path && stat(path, &file_stat) == 0 &&
 	    time(NULL) - file_stat.st_mtime < HF_NODE_REPORT_STALE_S)
 		hf_text_file_read(path, HF_NODE_REPORT_MAX, &report);
-	hf_obstacles_note(&f->view, report, hf_now());
+	hf_obstacles_update(&f->view, report, hf_now());
 	free(report);
 }
 
@@ -194,7 +194,7 @@ static void on_write_timer(uv_timer_t *timer)
 	HF_TIMED_STEP("writing its file");
 	struct feed *f = timer->data;
 	uint64_t changes = hf_view_changes(&f->view);
-	char *text = changes && changes != f->changes ? hf_services_text(&f->view) : NULL;
+	char *text = changes && changes != f->changes ? hf_services_file_text(&f->view) : NULL;
 
 	if (text) {
 		free(f->source->text);
@@ -215,11 +215,11 @@ static void on_request_timer(uv_timer_t *timer);
 
 static void update_controller(struct feed *f)
 {
-	if (f->is_leader != f->writer.leads)
+	if (f->is_leader != f->writer.is_leader)
 		hf_notice("%s the Lease %s/%s", f->is_leader ? "no longer holding" : "holding",
 			  f->settings->name_space, f->settings->controller.lease);
-	f->is_leader = f->writer.leads;
-	if (f->writer.is_leaving && !f->is_leader)
+	f->is_leader = f->writer.is_leader;
+	if (f->writer.is_resigning && !f->is_leader)
 		uv_stop(&f->loop);
 	for (struct channel *l = f->channel; l < f->channel + f->channel_count; l++) {
 		if (l->http.source->must_cancel)
@@ -328,7 +328,7 @@ static void stop_feed(void *context)
 {
 	struct feed *f = context;
 
-	f->writer.is_leaving = true;
+	f->writer.is_resigning = true;
 	update_controller(f);
 }
 
@@ -413,10 +413,10 @@ static int add_channels(struct feed *f)
 	if (s->is_consul)
 		return add_channel(f, hf_consul_new(s->service, &s->tags), s->service);
 	if (s->service)
-		return add_channel(f, hf_slices_follow(s->name_space, s->service, s->port),
+		return add_channel(f, hf_slices_watch(s->name_space, s->service, s->port),
 				   s->service);
-	err = hf_view_begin(&f->view, &s->controller);
-	hf_writer_begin(&f->writer, &f->view);
+	err = hf_view_init(&f->view, &s->controller);
+	hf_writer_init(&f->writer, &f->view);
 	add_channel(f, &f->writer.source, NULL);
 	for (struct hf_objects *t = f->view.table; t < f->view.table + HF_TABLES; t++)
 		add_channel(f, &t->watch.source, t->watch.kind->objects);

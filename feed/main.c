@@ -98,7 +98,8 @@ static void parse_reserved(void *context, const char *text, struct argp_state *s
 
 static void parse_only(void *context, const char *text, struct argp_state *state)
 {
-	if (!hf_ranges_limit(&((struct hf_feed_settings *)context)->controller.ranges, text))
+	if (!hf_ranges_set_namespaces(&((struct hf_feed_settings *)context)->controller.ranges,
+				      text))
 		argp_error(state,
 			   "--only: \"%s\" is not POOL=NAMESPACES with a pool of an earlier option",
 			   text);
@@ -272,10 +273,10 @@ static const struct hf_program_option own_options[] = {
 	  .text = &settings.controller.class_name },
 	{ .name = "without-class",
 	  .help = "Also take Services that have no class",
-	  .flag = &settings.controller.takes_classless },
+	  .flag = &settings.controller.accepts_classless },
 	{ .name = "all-workers",
 	  .help = "Also use workers that a label excludes from load balancers",
-	  .flag = &settings.controller.takes_all_workers },
+	  .flag = &settings.controller.uses_all_workers },
 	{ .name = "each-pool",
 	  .argument = "JSON",
 	  .help = "Keys to add to each pool of the file, such as {\"encapsulation\": \"gue\"}",

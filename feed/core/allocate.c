@@ -11,50 +11,52 @@ static const struct hf_address no_address;
 
 static uint32_t bucket_of(const struct hf_address *a)
 {
-	return hf_hash_mix64((uint64_t)a->word[0] << 32 | a->word[3]) % HF_HOLDING_BUCKETS;
+	return hf_hash_mix64((uint64_t)a->word[0] << 32 | a->word[3]) % HF_ADDRESS_USE_BUCKETS;
 }
 
-static void index_pair(struct hf_view *v, struct hf_holding pair[2], const struct hf_balanced *s)
+static void index_pair(struct hf_view *v, struct hf_address_use pair[2],
+		       const struct hf_k8s_service *s)
 {
-	for (struct hf_holding *c = pair; c < pair + 2; c++) {
+	for (struct hf_address_use *c = pair; c < pair + 2; c++) {
 		if (!c->address.family)
 			continue;
 		c->service = s;
-		c->next = v->holdings[bucket_of(&c->address)];
-		v->holdings[bucket_of(&c->address)] = c;
+		c->next = v->address_uses[bucket_of(&c->address)];
+		v->address_uses[bucket_of(&c->address)] = c;
 	}
 }
 
-void hf_holdings_index(struct hf_view *v)
+void hf_address_uses_index(struct hf_view *v)
 {
-	memset(v->holdings, 0, sizeof(v->holdings));
+	memset(v->address_uses, 0, sizeof(v->address_uses));
 	for (uint32_t i = 0; i < HF_API_SERVERS_MAX; i += 2)
-		index_pair(v, &v->table[HF_PLACEMENTS].api_servers[i], NULL);
+		index_pair(v, &v->table[HF_ENDPOINT_SLICES].api_servers[i], NULL);
 	for (uint32_t i = 0; i < v->table[HF_WORKERS].count; i++) {
 		struct hf_worker *w = v->table[HF_WORKERS].record[i];
 
 		for (uint32_t k = 0; k < HF_WORKER_ADDRESSES; k += 2)
-			index_pair(v, &w->holds[k], NULL);
+			index_pair(v, &w->all_addresses[k], NULL);
 	}
 	for (uint32_t i = 0; i < v->table[HF_SERVICES].count; i++) {
-		struct hf_balanced *s = v->table[HF_SERVICES].record[i];
+		struct hf_k8s_service *s = v->table[HF_SERVICES].record[i];
 
-		index_pair(v, s->has, s);
+		index_pair(v, s->assigned, s);
 		if (s->has_promise)
 			index_pair(v, s->promised, s);
 	}
 }
 
-const struct hf_holding *hf_holdings_next(const struct hf_view *v, const struct hf_address *address,
-					  const struct hf_holding *holding)
+const struct hf_address_use *hf_address_uses_next(const struct hf_view *v,
+						  const struct hf_address *address,
+						  const struct hf_address_use *use)
 {
-	holding = holding ? holding->next : v->holdings[bucket_of(address)];
-	while (holding && !hf_address_equal(&holding->address, address))
-		holding = holding->next;
-	return holding;
+	use = use ? use->next : v->address_uses[bucket_of(address)];
+	while (use && !hf_address_equal(&use->address, address))
+		use = use->next;
+	return use;
 }
 
-static bool have_common_port(const struct hf_balanced *s, const struct hf_balanced *other)
+static bool have_common_port(const struct hf_k8s_service *s, const struct hf_k8s_service *other)
 {
 	for (uint32_t i = 0, k = 0; i < s->port_count && k < other->port_count;) {
 		if (s->sorted[i] == other->sorted[k])
@@ -69,9 +71,9 @@ static bool have_common_port(const struct hf_balanced *s, const struct hf_balanc
 
 /* Returns why two Services can't have one address, or NULL. Unlike with MetalLB, their pods may
  * differ, because each port has its own pool. */
-static const char *refuse_sharing(const struct hf_balanced *s, const struct hf_balanced *other)
+static const char *sharing_error(const struct hf_k8s_service *s, const struct hf_k8s_service *other)
 {
-	if (!s->sharing || s->sharing != other->sharing || !other->is_ours)
+	if (!s->sharing_key || s->sharing_key != other->sharing_key || !other->is_ours)
 		return "to share it, both need the same annotation holdfast/allow-shared-ip";
 	if (have_common_port(s, other))
 		return "they can't share it, because they have a port in common";
@@ -79,36 +81,38 @@ static const char *refuse_sharing(const struct hf_balanced *s, const struct hf_b
 }
 
 /* Whether no other has the address, or all share it. If not, writes why. */
-static bool is_free_for(const struct hf_view *v, const struct hf_balanced *s,
-			const struct hf_address *address, char why[HF_FORMAT_SIZE])
+static bool is_free_for(const struct hf_view *v, const struct hf_k8s_service *s,
+			const struct hf_address *address, char reason[HF_FORMAT_SIZE])
 {
-	for (const struct hf_holding *c = NULL; (c = hf_holdings_next(v, address, c));) {
-		const struct hf_balanced *other = c->service;
+	for (const struct hf_address_use *c = NULL; (c = hf_address_uses_next(v, address, c));) {
+		const struct hf_k8s_service *other = c->service;
 
 		if (!other)
-			return !hf_format(why, "%s is a worker's address, or an API server's",
+			return !hf_format(reason, "%s is a worker's address, or an API server's",
 					  HF_ADDRESS_STR(address));
-		if (other != s && refuse_sharing(s, other))
-			return !hf_format(why, "%s is in use by %s/%s; %s", HF_ADDRESS_STR(address),
-					  other->name_space, other->name, refuse_sharing(s, other));
+		if (other != s && sharing_error(s, other))
+			return !hf_format(reason, "%s is in use by %s/%s; %s",
+					  HF_ADDRESS_STR(address), other->name_space, other->name,
+					  sharing_error(s, other));
 	}
 	return true;
 }
 
 /* Returns an address that others with the same sharing key have, or NULL. */
-static const struct hf_address *find_shared(const struct hf_view *v, const struct hf_balanced *s,
+static const struct hf_address *find_shared(const struct hf_view *v, const struct hf_k8s_service *s,
 					    int f)
 {
-	char why[HF_FORMAT_SIZE];
+	char reason[HF_FORMAT_SIZE];
 
-	for (uint32_t i = 0; s->sharing && i < v->table[HF_SERVICES].count; i++) {
-		const struct hf_balanced *other = v->table[HF_SERVICES].record[i];
-		const struct hf_holding *c =
-			other->has_promise ? &other->promised[f] : &other->has[f];
+	for (uint32_t i = 0; s->sharing_key && i < v->table[HF_SERVICES].count; i++) {
+		const struct hf_k8s_service *other = v->table[HF_SERVICES].record[i];
+		const struct hf_address_use *c =
+			other->has_promise ? &other->promised[f] : &other->assigned[f];
 
-		if (other->sharing == s->sharing && !refuse_sharing(s, other) &&
-		    hf_ranges_offer(&v->settings->ranges, s->pool, s->name_space, &c->address) &&
-		    is_free_for(v, s, &c->address, why))
+		if (other->sharing_key == s->sharing_key && !sharing_error(s, other) &&
+		    hf_ranges_can_assign(&v->settings->ranges, s->pool, s->name_space,
+					 &c->address) &&
+		    is_free_for(v, s, &c->address, reason))
 			return &c->address;
 	}
 	return NULL;
@@ -118,11 +122,11 @@ static const struct hf_address *find_shared(const struct hf_view *v, const struc
 static bool is_requested(const struct hf_view *v, const struct hf_address *address)
 {
 	for (uint32_t i = 0; i < v->table[HF_SERVICES].count; i++) {
-		const struct hf_balanced *s = v->table[HF_SERVICES].record[i];
+		const struct hf_k8s_service *s = v->table[HF_SERVICES].record[i];
 
-		if (s->is_ours && !s->mistake &&
-		    hf_address_equal(&s->asked[address->family == 6], address) &&
-		    hf_ranges_offer(&v->settings->ranges, s->pool, s->name_space, address))
+		if (s->is_ours && !s->request_error &&
+		    hf_address_equal(&s->requested[address->family == 6], address) &&
+		    hf_ranges_can_assign(&v->settings->ranges, s->pool, s->name_space, address))
 			return true;
 	}
 	return false;
@@ -132,20 +136,20 @@ static bool is_requested(const struct hf_view *v, const struct hf_address *addre
 static bool find_in_range(const struct hf_view *v, const struct hf_range *r,
 			  struct hf_address *next)
 {
-	while (next->family && (hf_range_skips(r, next) || hf_holdings_next(v, next, NULL) ||
+	while (next->family && (hf_range_skips(r, next) || hf_address_uses_next(v, next, NULL) ||
 				is_requested(v, next)))
 		hf_address_range_step(&r->addresses, next);
 	return next->family;
 }
 
-static bool is_range_for(const struct hf_range *r, const struct hf_balanced *s, int f)
+static bool is_range_for(const struct hf_range *r, const struct hf_k8s_service *s, int f)
 {
 	return (r->addresses.first.family == 6) == f && hf_range_admits(r, s->name_space) &&
 	       (s->pool[0] ? strcmp(s->pool, r->pool) == 0 : !r->is_reserved);
 }
 
 /* Pools that name the Service's namespace come first. */
-static const struct hf_address *find_unused(struct hf_allocation *a, const struct hf_balanced *s,
+static const struct hf_address *find_unused(struct hf_allocation *a, const struct hf_k8s_service *s,
 					    int f)
 {
 	const struct hf_ranges *ranges = &a->view->settings->ranges;
@@ -162,7 +166,7 @@ static const struct hf_address *find_unused(struct hf_allocation *a, const struc
 				return &a->next[i];
 		}
 	hf_format(
-		a->why,
+		a->reason,
 		"%s%s%s has %s IPv%d address for this namespace; add some to Holdfast's addresses",
 		s->pool[0] ? "no address pool named \"" : "no address pool", s->pool,
 		s->pool[0] ? "\"" : "", has_range ? "a free" : "an", f ? 6 : 4);
@@ -171,10 +175,11 @@ static const struct hf_address *find_unused(struct hf_allocation *a, const struc
 
 /* Whether another Service with its address has one of its ports, and had it first. If no edit was
  * seen, that is the older one. */
-static bool must_give_way(const struct hf_view *v, const struct hf_balanced *s, int f)
+static bool loses_port_conflict(const struct hf_view *v, const struct hf_k8s_service *s, int f)
 {
-	for (const struct hf_holding *c = NULL; (c = hf_holdings_next(v, &s->has[f].address, c));) {
-		const struct hf_balanced *other = c->service;
+	for (const struct hf_address_use *c = NULL;
+	     (c = hf_address_uses_next(v, &s->assigned[f].address, c));) {
+		const struct hf_k8s_service *other = c->service;
 
 		if (!other || other == s || !other->is_ours || other->has_promise ||
 		    !have_common_port(s, other))
@@ -188,28 +193,28 @@ static bool must_give_way(const struct hf_view *v, const struct hf_balanced *s, 
 }
 
 /* Writes the addresses that the Service keeps. Returns whether it loses one. */
-static bool give_way(const struct hf_view *v, const struct hf_balanced *s,
-		     struct hf_holding pair[2])
+static bool drop_conflicts(const struct hf_view *v, const struct hf_k8s_service *s,
+			   struct hf_address_use pair[2])
 {
-	const bool loses[2] = { must_give_way(v, s, 0), must_give_way(v, s, 1) };
+	const bool loses[2] = { loses_port_conflict(v, s, 0), loses_port_conflict(v, s, 1) };
 
 	for (int f = 0; f < 2; f++)
-		pair[f].address = loses[f] ? no_address : s->has[f].address;
+		pair[f].address = loses[f] ? no_address : s->assigned[f].address;
 	return loses[0] || loses[1];
 }
 
 /* Whether Services wait for each other's addresses in a circle, which `s` is part of. */
-static bool is_swapping(const struct hf_view *v, const struct hf_balanced *s, int f)
+static bool is_swapping(const struct hf_view *v, const struct hf_k8s_service *s, int f)
 {
-	const struct hf_balanced *next = s;
+	const struct hf_k8s_service *next = s;
 
 	for (int i = 0; i < SWAPS_MAX; i++) {
-		const struct hf_holding *c = hf_holdings_next(v, &next->asked[f], NULL);
+		const struct hf_address_use *c = hf_address_uses_next(v, &next->requested[f], NULL);
 
-		if (!c || !c->service || !c->service->is_ours || next->mistake ||
+		if (!c || !c->service || !c->service->is_ours || next->request_error ||
 		    next->has_promise ||
-		    !hf_ranges_offer(&v->settings->ranges, next->pool, next->name_space,
-				     &next->asked[f]))
+		    !hf_ranges_can_assign(&v->settings->ranges, next->pool, next->name_space,
+					  &next->requested[f]))
 			return false;
 		next = c->service;
 		if (next == s)
@@ -219,77 +224,80 @@ static bool is_swapping(const struct hf_view *v, const struct hf_balanced *s, in
 }
 
 static const struct hf_address *choose_requested(struct hf_allocation *a,
-						 const struct hf_balanced *s, int f)
+						 const struct hf_k8s_service *s, int f)
 {
 	const struct hf_ranges *ranges = &a->view->settings->ranges;
-	const struct hf_address *asked = &s->asked[f];
+	const struct hf_address *requested = &s->requested[f];
 
-	if (!hf_ranges_have(ranges, s->pool, asked))
-		hf_format(a->why, "the requested address %s is not in %s%s", HF_ADDRESS_STR(asked),
+	if (!hf_ranges_contain(ranges, s->pool, requested))
+		hf_format(a->reason, "the requested address %s is not in %s%s",
+			  HF_ADDRESS_STR(requested),
 			  s->pool[0] ? "the address pool " : "any address pool", s->pool);
-	else if (!hf_ranges_offer(ranges, s->pool, s->name_space, asked))
+	else if (!hf_ranges_can_assign(ranges, s->pool, s->name_space, requested))
 		hf_format(
-			a->why,
+			a->reason,
 			"the pool of the requested address %s skips it, or is for other namespaces",
-			HF_ADDRESS_STR(asked));
+			HF_ADDRESS_STR(requested));
 	else if (is_swapping(a->view, s, f))
 		return &no_address;
-	else if (is_free_for(a->view, s, asked, a->why))
-		return asked;
+	else if (is_free_for(a->view, s, requested, a->reason))
+		return requested;
 	return NULL;
 }
 
 /* Returns the address of a family that the Service is to have, or NULL if it stays as it is. */
-static const struct hf_address *choose_address(struct hf_allocation *a, const struct hf_balanced *s,
-					       int f)
+static const struct hf_address *choose_address(struct hf_allocation *a,
+					       const struct hf_k8s_service *s, int f)
 {
 	const struct hf_ranges *ranges = &a->view->settings->ranges;
-	const struct hf_address *has = &s->has[f].address, *asked = &s->asked[f], *shared;
+	const struct hf_address *has = &s->assigned[f].address, *requested = &s->requested[f],
+				*shared;
 
 	if (!s->wants[f])
 		return &no_address;
-	if (asked->family ? hf_address_equal(asked, has)
-			  : has->family && (!s->pool[0] || hf_ranges_have(ranges, s->pool, has))) {
-		is_free_for(a->view, s, has, a->why); /* edits may have made a conflict */
+	if (requested->family
+		    ? hf_address_equal(requested, has)
+		    : has->family && (!s->pool[0] || hf_ranges_contain(ranges, s->pool, has))) {
+		is_free_for(a->view, s, has, a->reason); /* edits may have made a conflict */
 		return NULL;
 	}
-	if (asked->family)
+	if (requested->family)
 		return choose_requested(a, s, f);
 	shared = find_shared(a->view, s, f);
 	return shared ? shared : find_unused(a, s, f);
 }
 
-void hf_allocation_begin(struct hf_allocation *a, struct hf_view *v)
+void hf_allocation_init(struct hf_allocation *a, struct hf_view *v)
 {
 	a->view = v;
 	for (uint32_t i = 0; i < v->settings->ranges.count; i++)
 		a->next[i] = v->settings->ranges.range[i].addresses.first;
-	hf_holdings_index(v);
+	hf_address_uses_index(v);
 }
 
 /* Sets `why`, and returns whether the Service's status is to change. */
-static bool choose_pair(struct hf_allocation *a, const struct hf_balanced *s,
-			struct hf_holding pair[2])
+static bool choose_pair(struct hf_allocation *a, const struct hf_k8s_service *s,
+			struct hf_address_use pair[2])
 {
 	bool differs = s->is_proxied;
 
-	hf_format(a->why, "%s", s->mistake ? s->mistake : "");
+	hf_format(a->reason, "%s", s->request_error ? s->request_error : "");
 	if (s->is_deleted || s->has_promise)
 		return false;
-	if (give_way(a->view, s, pair))
+	if (drop_conflicts(a->view, s, pair))
 		return true;
-	if (s->mistake)
+	if (s->request_error)
 		return false;
 	for (int f = 0; f < 2; f++) {
 		const struct hf_address *chosen = choose_address(a, s, f);
 
-		pair[f].address = chosen ? *chosen : s->has[f].address;
-		differs |= !hf_address_equal(&pair[f].address, &s->has[f].address);
+		pair[f].address = chosen ? *chosen : s->assigned[f].address;
+		differs |= !hf_address_equal(&pair[f].address, &s->assigned[f].address);
 	}
-	return differs && !(s->needs_both && a->why[0]);
+	return differs && !(s->needs_both && a->reason[0]);
 }
 
-void hf_allocate(struct hf_allocation *a, struct hf_balanced *s)
+void hf_allocate(struct hf_allocation *a, struct hf_k8s_service *s)
 {
 	if (!choose_pair(a, s, s->promised))
 		return;
@@ -297,9 +305,9 @@ void hf_allocate(struct hf_allocation *a, struct hf_balanced *s)
 	index_pair(a->view, s->promised, s);
 }
 
-const char *hf_allocation_explain(struct hf_allocation *a, const struct hf_balanced *s)
+const char *hf_allocation_explain(struct hf_allocation *a, const struct hf_k8s_service *s)
 {
-	struct hf_holding pair[2];
+	struct hf_address_use pair[2];
 
-	return choose_pair(a, s, pair) || !a->why[0] ? "it waits for an address" : a->why;
+	return choose_pair(a, s, pair) || !a->reason[0] ? "it waits for an address" : a->reason;
 }

@@ -11,22 +11,22 @@
 struct hf_allocation {
 	struct hf_view *view;
 	struct hf_address next[HF_RANGES_MAX]; /* all before it in the range are taken */
-	char why[HF_FORMAT_SIZE]; /* what is wrong with the last Service; "": nothing */
+	char reason[HF_FORMAT_SIZE]; /* what is wrong with the last Service; "": nothing */
 };
 
 /* Indexes the addresses of workers, statuses and promises, until the tables change. */
-void hf_holdings_index(struct hf_view *view);
+void hf_address_uses_index(struct hf_view *view);
 /* Returns the address's next holding after `holding`, or its first one after NULL. NULL: no more.
  */
-const struct hf_holding *hf_holdings_next(const struct hf_view *view,
-					  const struct hf_address *address,
-					  const struct hf_holding *holding);
+const struct hf_address_use *hf_address_uses_next(const struct hf_view *view,
+						  const struct hf_address *address,
+						  const struct hf_address_use *use);
 
-void hf_allocation_begin(struct hf_allocation *allocation, struct hf_view *view);
+void hf_allocation_init(struct hf_allocation *allocation, struct hf_view *view);
 /* Gives the Service a promise if its status is to change, and sets `why`. */
-void hf_allocate(struct hf_allocation *allocation, struct hf_balanced *service);
+void hf_allocate(struct hf_allocation *allocation, struct hf_k8s_service *service);
 /* Returns why the Service has no address, and makes no promise. */
 const char *hf_allocation_explain(struct hf_allocation *allocation,
-				  const struct hf_balanced *service);
+				  const struct hf_k8s_service *service);
 
 #endif

@@ -11,12 +11,12 @@
 #include "lib/base/mix.h"
 
 /* A member of a member, and so on. One that is missing is NULL, or as a text "". */
-#define AT(json, ...)	    follow_path(json, (const char *[]){ __VA_ARGS__, NULL })
+#define AT(json, ...)	    get_path(json, (const char *[]){ __VA_ARGS__, NULL })
 #define TEXT(...)	    text_or_empty(AT(__VA_ARGS__))
 #define IS(json, what, ...) (strcmp(TEXT(json, __VA_ARGS__), what) == 0)
 #define COPY(to, text)	    snprintf(to, sizeof(to), "%s", text)
 
-static const json_t *follow_path(const json_t *json, const char *const *path)
+static const json_t *get_path(const json_t *json, const char *const *path)
 {
 	while (*path)
 		json = json_object_get(json, *path++);
@@ -68,7 +68,7 @@ static const char *read_annotation(const json_t *json, const char *name)
 	return text;
 }
 
-static void read_request(struct hf_balanced *s, const json_t *json)
+static void read_request(struct hf_k8s_service *s, const json_t *json)
 {
 	const char *annotated = read_annotation(json, "loadBalancerIPs");
 	const char *specified = TEXT(json, "spec", "loadBalancerIP");
@@ -79,26 +79,28 @@ static void read_request(struct hf_balanced *s, const json_t *json)
 	s->wants[!s->is_ipv6_first] = json_array_size(families) > 1;
 	s->needs_both = IS(json, "RequireDualStack", "spec", "ipFamilyPolicy");
 	COPY(s->pool, read_annotation(json, "address-pool"));
-	s->sharing = hf_text_hash(read_annotation(json, "allow-shared-ip"));
+	s->sharing_key = hf_text_hash(read_annotation(json, "allow-shared-ip"));
 	if (*annotated && *specified && strcmp(annotated, specified) != 0)
-		s->mistake =
+		s->request_error =
 			"spec.loadBalancerIP and the annotation loadBalancerIPs differ; remove one";
-	else if (!hf_pair_parse(*annotated ? annotated : specified, s->asked))
-		s->mistake = "the requested address is invalid; give at most one of each family";
-	else if ((s->asked[0].family && !s->wants[0]) || (s->asked[1].family && !s->wants[1]))
-		s->mistake = "the family of the requested address is not in spec.ipFamilies";
+	else if (!hf_pair_parse(*annotated ? annotated : specified, s->requested))
+		s->request_error =
+			"the requested address is invalid; give at most one of each family";
+	else if ((s->requested[0].family && !s->wants[0]) ||
+		 (s->requested[1].family && !s->wants[1]))
+		s->request_error = "the family of the requested address is not in spec.ipFamilies";
 }
 
-static int order_ports(const void *a, const void *b)
+static int compare_port_values(const void *a, const void *b)
 {
 	const uint32_t left = *(const uint32_t *)a, right = *(const uint32_t *)b;
 
 	return (left > right) - (left < right);
 }
 
-bool hf_balanced_has_port(const struct hf_balanced *s, uint32_t port)
+bool hf_k8s_service_has_port(const struct hf_k8s_service *s, uint32_t port)
 {
-	return bsearch(&port, s->sorted, s->port_count, sizeof(port), order_ports);
+	return bsearch(&port, s->sorted, s->port_count, sizeof(port), compare_port_values);
 }
 
 static uint32_t read_port(const json_t *json)
@@ -112,13 +114,13 @@ static uint32_t read_port(const json_t *json)
 	return port;
 }
 
-static void read_ports(struct hf_balanced *s, const json_t *ports)
+static void read_ports(struct hf_k8s_service *s, const json_t *ports)
 {
 	const size_t count = json_array_size(ports);
 
 	for (size_t i = 0; i < count; i++)
 		s->port[i] = s->sorted[i] = read_port(json_array_get(ports, i));
-	qsort(s->sorted, count, sizeof(*s->sorted), order_ports);
+	qsort(s->sorted, count, sizeof(*s->sorted), compare_port_values);
 	for (size_t i = 0; i < count; i++)
 		if (!i || s->sorted[i] != s->sorted[s->port_count - 1])
 			s->sorted[s->port_count++] = s->sorted[i];
@@ -128,7 +130,7 @@ static void read_ports(struct hf_balanced *s, const json_t *ports)
 
 /* Kubernetes allows blanks around a range. Without all ranges, the nodes would shut out too much.
  */
-static void read_sources(struct hf_balanced *s, const json_t *ranges)
+static void read_sources(struct hf_k8s_service *s, const json_t *ranges)
 {
 	char text[HF_ADDRESS_TEXT + 8], more;
 	const json_t *range;
@@ -141,13 +143,13 @@ static void read_sources(struct hf_balanced *s, const json_t *ranges)
 	s->source_count = json_array_size(ranges);
 }
 
-static int read_balanced(struct hf_objects *t, const json_t *json, void **record)
+static int read_service(struct hf_objects *t, const json_t *json, void **record)
 {
 	const json_t *ports = AT(json, "spec", "ports"), *entry;
 	const json_t *ranges = AT(json, "spec", "loadBalancerSourceRanges");
 	const char *class_name = TEXT(json, "spec", "loadBalancerClass");
 	struct hf_address has[2] = { 0 };
-	struct hf_balanced *s;
+	struct hf_k8s_service *s;
 	size_t i;
 
 	if (!IS(json, "LoadBalancer", "spec", "type"))
@@ -162,7 +164,7 @@ static int read_balanced(struct hf_objects *t, const json_t *json, void **record
 	COPY(s->name_space, TEXT(json, "metadata", "namespace"));
 	COPY(s->name, TEXT(json, "metadata", "name"));
 	s->is_ours = *class_name ? strcmp(class_name, t->settings->class_name) == 0
-				 : t->settings->takes_classless;
+				 : t->settings->accepts_classless;
 	s->is_deleted = *TEXT(json, "metadata", "deletionTimestamp");
 	s->has_affinity = IS(json, "ClientIP", "spec", "sessionAffinity");
 	if (IS(json, "Local", "spec", "externalTrafficPolicy"))
@@ -175,7 +177,7 @@ static int read_balanced(struct hf_objects *t, const json_t *json, void **record
 		s->is_proxied |= IS(entry, "Proxy", "ipMode");
 	}
 	for (i = 0; i < 2; i++)
-		s->has[i].address = has[i];
+		s->assigned[i].address = has[i];
 	return 0;
 }
 
@@ -191,10 +193,10 @@ static void read_api_servers(struct hf_objects *t, const json_t *endpoints)
 	}
 }
 
-static int read_placement(struct hf_objects *t, const json_t *json, void **record)
+static int read_endpoint_slice(struct hf_objects *t, const json_t *json, void **record)
 {
 	const json_t *endpoints = AT(json, "endpoints"), *entry;
-	size_t i, size = sizeof(struct hf_placement);
+	size_t i, size = sizeof(struct hf_endpoint_slice);
 	char *at;
 
 	if (IS(json, "default", "metadata", "namespace") &&
@@ -205,7 +207,7 @@ static int read_placement(struct hf_objects *t, const json_t *json, void **recor
 	*record = calloc(1, size);
 	if (!*record)
 		return -ENOMEM;
-	at = (char *)*record + offsetof(struct hf_placement, endpoints);
+	at = (char *)*record + offsetof(struct hf_endpoint_slice, endpoints);
 	json_array_foreach (endpoints, i, entry) {
 		*at++ = (char)hf_condition_of(entry);
 		at = stpcpy(at, TEXT(entry, "nodeName")) + 1;
@@ -243,16 +245,16 @@ static void read_worker_addresses(struct hf_worker *w, const json_t *addresses)
 	const json_t *entry;
 	size_t i, count = 0;
 
-	for (int round = 0; round < 2 && !w->has[0].family && !w->has[1].family; round++)
+	for (int round = 0; round < 2 && !w->address[0].family && !w->address[1].family; round++)
 		json_array_foreach (addresses, i, entry)
 			if (IS(entry, round ? "ExternalIP" : "InternalIP", "type"))
-				add_to_pair(TEXT(entry, "address"), w->has);
-	w->holds[count++].address = w->has[0];
-	w->holds[count++].address = w->has[1];
+				add_to_pair(TEXT(entry, "address"), w->address);
+	w->all_addresses[count++].address = w->address[0];
+	w->all_addresses[count++].address = w->address[1];
 	json_array_foreach (addresses, i, entry)
 		if (count < HF_WORKER_ADDRESSES &&
 		    hf_address_parse(TEXT(entry, "address"), &address) == 0)
-			w->holds[count++].address = address;
+			w->all_addresses[count++].address = address;
 }
 
 static int read_worker(struct hf_objects *t, const json_t *json, void **record)
@@ -263,24 +265,24 @@ static int read_worker(struct hf_objects *t, const json_t *json, void **record)
 
 	if (!w)
 		return -ENOMEM;
-	w->is_excluded = !t->settings->takes_all_workers &&
+	w->is_excluded = !t->settings->uses_all_workers &&
 			 AT(json, "metadata", "labels",
 			    "node.kubernetes.io/exclude-from-external-load-balancers");
 	w->lacks_network = has_condition(json, "NetworkUnavailable", "True");
 	w->is_unready = w->lacks_network || has_condition(json, "Ready", "False");
 	w->is_avoided = json_is_true(AT(json, "spec", "unschedulable")) ||
 			has_condition(json, "Ready", "Unknown");
-	w->is_leaving = *TEXT(json, "metadata", "deletionTimestamp");
+	w->is_being_deleted = *TEXT(json, "metadata", "deletionTimestamp");
 	json_array_foreach (AT(json, "spec", "taints"), i, entry)
-		w->is_leaving |= IS(entry, "ToBeDeletedByClusterAutoscaler", "key");
+		w->is_being_deleted |= IS(entry, "ToBeDeletedByClusterAutoscaler", "key");
 	read_worker_addresses(w, AT(json, "status", "addresses"));
 	return 0;
 }
 
-static int read_election(struct hf_objects *t, const json_t *json, void **record)
+static int read_lease(struct hf_objects *t, const json_t *json, void **record)
 {
 	const char *promises = TEXT(json, "metadata", "annotations", HF_PROMISES);
-	struct hf_election *e = *record = calloc(1, sizeof(*e) + strlen(promises) + 1);
+	struct hf_k8s_lease *e = *record = calloc(1, sizeof(*e) + strlen(promises) + 1);
 
 	(void)t;
 	if (!e)
@@ -296,22 +298,22 @@ static const char *write_key(const struct hf_objects *t, const json_t *json,
 	const char *name = TEXT(json, "metadata", "name");
 	const char *name_space = TEXT(json, "metadata", "namespace");
 
-	if (t->read == read_balanced)
+	if (t->read == read_service)
 		return hf_format(key, "%s/%s/%s", TEXT(json, "metadata", "creationTimestamp"),
 				 name_space, name);
-	if (t->read == read_placement)
+	if (t->read == read_endpoint_slice)
 		return hf_format(key, "%s/%s/%s/%s", name_space,
 				 TEXT(json, "metadata", "labels", "kubernetes.io/service-name"),
 				 TEXT(json, "addressType"), name);
 	return hf_format(key, "%s", name);
 }
 
-static struct hf_object *object_at(const struct hf_objects *t, uint32_t place)
+static struct hf_object *object_at(const struct hf_objects *t, uint32_t index)
 {
-	return t->record[place];
+	return t->record[index];
 }
 
-uint32_t hf_objects_place(const struct hf_objects *t, const char *key)
+uint32_t hf_objects_lower_bound(const struct hf_objects *t, const char *key)
 {
 	uint32_t low = 0;
 
@@ -328,7 +330,7 @@ uint32_t hf_objects_place(const struct hf_objects *t, const char *key)
 
 void *hf_objects_find(const struct hf_objects *t, const char *key)
 {
-	uint32_t at = hf_objects_place(t, key);
+	uint32_t at = hf_objects_lower_bound(t, key);
 
 	return at < t->count && strcmp(object_at(t, at)->key, key) == 0 ? t->record[at] : NULL;
 }
@@ -362,7 +364,7 @@ static int insert_record(struct hf_objects *t, struct hf_object *o, const char *
 		free(o);
 		return -ENOMEM;
 	}
-	at = hf_objects_place(t, key);
+	at = hf_objects_lower_bound(t, key);
 	if (hf_objects_find(t, key))
 		remove_record(t, at);
 	memmove(&all[at + 1], &all[at], (t->count++ - at) * sizeof(*all));
@@ -370,14 +372,13 @@ static int insert_record(struct hf_objects *t, struct hf_object *o, const char *
 	return 0;
 }
 
-static void compare_ports(const struct hf_objects *t, const struct hf_balanced *former,
-			  struct hf_balanced *s)
+static void compare_ports(const struct hf_objects *t, const struct hf_k8s_service *old,
+			  struct hf_k8s_service *s)
 {
-	const bool are_same =
-		s->port_count == former->port_count &&
-		!memcmp(s->sorted, former->sorted, s->port_count * sizeof(s->port[0]));
+	const bool are_same = s->port_count == old->port_count &&
+			      !memcmp(s->sorted, old->sorted, s->port_count * sizeof(s->port[0]));
 
-	s->ports_changed = are_same ? former->ports_changed : t->changes;
+	s->ports_changed = are_same ? old->ports_changed : t->changes;
 }
 
 static int put_object(struct hf_watch *watch, const json_t *json)
@@ -390,15 +391,15 @@ static int put_object(struct hf_watch *watch, const json_t *json)
 
 	if (!*version || strlen(version) >= sizeof(o->version))
 		return -EINVAL;
-	t->is_whole &= watch->version != NULL;
+	t->is_synced &= watch->version != NULL;
 	if (o && strcmp(o->version, version) == 0) { /* it keeps the leader's notes */
 		o->is_listed = !watch->version;
 		return 0;
 	}
 	if (t->read(t, json, &record) < 0)
 		return -ENOMEM;
-	if (t->read == read_balanced && o && record)
-		compare_ports(t, (struct hf_balanced *)o, record);
+	if (t->read == read_service && o && record)
+		compare_ports(t, (struct hf_k8s_service *)o, record);
 	if (watch->version && (!o || !record))
 		remove_object(watch, json);
 	o = record;
@@ -419,7 +420,7 @@ static void end_objects(struct hf_watch *watch, bool is_complete)
 			remove_record(t, at);
 		else
 			object_at(t, at)->is_listed = false;
-	t->is_whole |= is_complete;
+	t->is_synced |= is_complete;
 }
 
 static void count_change(struct hf_watch *watch)
@@ -444,7 +445,7 @@ static void free_objects(struct hf_watch *watch)
 			count_change, free_objects                                     \
 	}
 
-int hf_view_begin(struct hf_view *v, const struct hf_controller_settings *settings)
+int hf_view_init(struct hf_view *v, const struct hf_controller_settings *settings)
 {
 	static const struct hf_watch_kind kinds[] = { KIND("Services", NULL),
 						      KIND("EndpointSlices", "labelSelector"),
@@ -459,10 +460,10 @@ int hf_view_begin(struct hf_view *v, const struct hf_controller_settings *settin
 	int err = 0;
 
 	v->settings = settings;
-	v->table[HF_SERVICES].read = read_balanced;
-	v->table[HF_PLACEMENTS].read = read_placement;
+	v->table[HF_SERVICES].read = read_service;
+	v->table[HF_ENDPOINT_SLICES].read = read_endpoint_slice;
 	v->table[HF_WORKERS].read = read_worker;
-	v->table[HF_ELECTIONS].read = read_election;
+	v->table[HF_K8S_LEASES].read = read_lease;
 	for (int i = 0; i < HF_TABLES; i++) {
 		v->table[i].settings = settings;
 		v->table[i].watch.source.is_urgent = true;
@@ -476,8 +477,8 @@ uint64_t hf_view_changes(const struct hf_view *v)
 {
 	uint64_t changes = 0;
 
-	for (int i = 0; i < HF_ELECTIONS; i++) {
-		if (!v->table[i].is_whole)
+	for (int i = 0; i < HF_K8S_LEASES; i++) {
+		if (!v->table[i].is_synced)
 			return 0;
 		changes += v->table[i].changes;
 	}

@@ -39,35 +39,36 @@ static const char *explain_state(const char *state, int f)
 	return NULL;
 }
 
-static const char *find_obstacle(const json_t *states, const struct hf_balanced *s)
+static const char *find_obstacle(const json_t *states, const struct hf_k8s_service *s)
 {
-	const char *why = NULL;
+	const char *reason = NULL;
 
 	if (!states || !s->is_ours || s->unserved)
 		return NULL;
 	for (int f = 0; f < 2; f++)
-		for (uint32_t i = 0; !why && s->has[f].address.family && i < s->port_count; i++) {
-			const char *key = HF_NODE_REPORT_KEY(&s->has[f].address, s->port[i] >> 16,
-							     (uint16_t)s->port[i]);
+		for (uint32_t i = 0; !reason && s->assigned[f].address.family && i < s->port_count;
+		     i++) {
+			const char *key = HF_NODE_REPORT_KEY(
+				&s->assigned[f].address, s->port[i] >> 16, (uint16_t)s->port[i]);
 
-			why = explain_state(json_string_value(json_object_get(states, key)), f);
+			reason = explain_state(json_string_value(json_object_get(states, key)), f);
 		}
-	return why;
+	return reason;
 }
 
-void hf_obstacles_note(struct hf_view *v, char *report, struct hf_ms now)
+void hf_obstacles_update(struct hf_view *v, char *report, struct hf_ms now)
 {
 	json_t *states = read_report(report);
 
 	for (uint32_t i = 0; i < v->table[HF_SERVICES].count; i++) {
-		struct hf_balanced *s = v->table[HF_SERVICES].record[i];
-		const char *why = find_obstacle(states, s);
+		struct hf_k8s_service *s = v->table[HF_SERVICES].record[i];
+		const char *reason = find_obstacle(states, s);
 
-		if (!why)
+		if (!reason)
 			s->grace_ends = HF_MS(0);
 		else if (!s->grace_ends.ms)
 			s->grace_ends.ms = now.ms + HF_OBSTACLE_GRACE_MS;
-		s->obstacle = now.ms >= s->grace_ends.ms ? why : NULL;
+		s->obstacle = now.ms >= s->grace_ends.ms ? reason : NULL;
 	}
 	json_decref(states);
 }

@@ -9,6 +9,6 @@
 #define HF_OBSTACLE_GRACE_MS 12000
 
 /* Sets each Service's `obstacle`. The report is overwritten; NULL: there is no fresh one. */
-void hf_obstacles_note(struct hf_view *view, char *report, struct hf_ms now);
+void hf_obstacles_update(struct hf_view *view, char *report, struct hf_ms now);
 
 #endif

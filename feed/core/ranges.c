@@ -34,8 +34,8 @@ static bool pool_has(const struct hf_range *r, const char *pool, const struct hf
 	       hf_address_range_has(&r->addresses, address);
 }
 
-bool hf_ranges_have(const struct hf_ranges *ranges, const char *pool,
-		    const struct hf_address *address)
+bool hf_ranges_contain(const struct hf_ranges *ranges, const char *pool,
+		       const struct hf_address *address)
 {
 	for (const struct hf_range *r = ranges->range; r < ranges->range + ranges->count; r++)
 		if (pool_has(r, pool, address))
@@ -43,7 +43,7 @@ bool hf_ranges_have(const struct hf_ranges *ranges, const char *pool,
 	return false;
 }
 
-bool hf_ranges_limit(struct hf_ranges *ranges, const char *text)
+bool hf_ranges_set_namespaces(struct hf_ranges *ranges, const char *text)
 {
 	bool is_known = false;
 
@@ -87,8 +87,8 @@ bool hf_range_skips(const struct hf_range *r, const struct hf_address *address)
 	return r->skips_edges && address->family == 4 && (last == 0 || last == 255);
 }
 
-bool hf_ranges_offer(const struct hf_ranges *ranges, const char *pool, const char *name_space,
-		     const struct hf_address *address)
+bool hf_ranges_can_assign(const struct hf_ranges *ranges, const char *pool, const char *name_space,
+			  const struct hf_address *address)
 {
 	for (const struct hf_range *r = ranges->range; r < ranges->range + ranges->count; r++)
 		if (pool_has(r, pool, address) && hf_range_admits(r, name_space) &&

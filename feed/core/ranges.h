@@ -24,18 +24,18 @@ struct hf_ranges {
 /* Adds [POOL=]LIST, a list of prefixes, ranges and addresses. Returns whether it is valid. */
 bool hf_ranges_add(struct hf_ranges *ranges, const char *text, bool is_reserved);
 /* Whether the pool of this name has the address. "": any pool. */
-bool hf_ranges_have(const struct hf_ranges *ranges, const char *pool,
-		    const struct hf_address *address);
+bool hf_ranges_contain(const struct hf_ranges *ranges, const char *pool,
+		       const struct hf_address *address);
 
 /* These set a rule for a pool that was added before, and return false if there is none. The text,
  * POOL=NAMESPACE[,NAMESPACE...], must outlive the ranges. */
-bool hf_ranges_limit(struct hf_ranges *ranges, const char *text);
+bool hf_ranges_set_namespaces(struct hf_ranges *ranges, const char *text);
 bool hf_ranges_skip_edges(struct hf_ranges *ranges, const char *pool);
 
 bool hf_range_admits(const struct hf_range *range, const char *name_space);
 bool hf_range_skips(const struct hf_range *range, const struct hf_address *address);
-/* As hf_ranges_have(), but only if a Service of this namespace may be given the address. */
-bool hf_ranges_offer(const struct hf_ranges *ranges, const char *pool, const char *name_space,
-		     const struct hf_address *address);
+/* As hf_ranges_contain(), but only if a Service of this namespace may be given the address. */
+bool hf_ranges_can_assign(const struct hf_ranges *ranges, const char *pool, const char *name_space,
+			  const struct hf_address *address);
 
 #endif

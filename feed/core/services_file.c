@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "feed/core/allocate.h"
-#include "feed/core/room.h"
+#include "feed/core/quota.h"
 #include "feed/core/slices.h"
 #include "lib/packet/base.h"
 
@@ -35,14 +35,15 @@ static void add_worker(struct draft *d, struct hf_feed_list lists[], const struc
 {
 	if (!w || w->is_excluded)
 		return;
-	if ((w->is_leaving || w->lacks_network) && condition == HF_READY)
+	if ((w->is_being_deleted || w->lacks_network) && condition == HF_READY)
 		condition = HF_TERMINATING;
-	d->has_failed |= hf_feed_list_add(&lists[condition], w->object.key,
-					  HF_ADDRESS_STR(&w->has[w->has[f].family ? f : !f]),
-					  HF_CONFIG_WEIGHT_DEFAULT, false) < 0;
+	d->has_failed |=
+		hf_feed_list_add(&lists[condition], w->object.key,
+				 HF_ADDRESS_STR(&w->address[w->address[f].family ? f : !f]),
+				 HF_CONFIG_WEIGHT_DEFAULT, false) < 0;
 }
 
-static bool has_udp_port(const struct hf_balanced *s)
+static bool has_udp_port(const struct hf_k8s_service *s)
 {
 	for (uint32_t i = 0; i < s->port_count; i++)
 		if (s->port[i] >> 16 == IPPROTO_UDP)
@@ -50,14 +51,15 @@ static bool has_udp_port(const struct hf_balanced *s)
 	return false;
 }
 
-static void add_placed(struct draft *d, struct hf_feed_list lists[], const struct hf_balanced *s,
-		       int f)
+static void add_workers_with_pods(struct draft *d, struct hf_feed_list lists[],
+				  const struct hf_k8s_service *s, int f)
 {
-	const struct hf_objects *t = &d->view->table[HF_PLACEMENTS];
+	const struct hf_objects *t = &d->view->table[HF_ENDPOINT_SLICES];
 	const char *key = HF_FORMAT("%s/%s/IPv%d/", s->name_space, s->name, f ? 6 : 4);
 
-	for (uint32_t i = hf_objects_place(t, key); i < t->count; i++) {
-		const char *at = (char *)t->record[i] + offsetof(struct hf_placement, endpoints);
+	for (uint32_t i = hf_objects_lower_bound(t, key); i < t->count; i++) {
+		const char *at =
+			(char *)t->record[i] + offsetof(struct hf_endpoint_slice, endpoints);
 
 		if (strncmp(((struct hf_object *)t->record[i])->key, key, strlen(key)) != 0)
 			break;
@@ -75,7 +77,7 @@ static bool can_avoid_workers(const struct hf_objects *workers)
 	for (uint32_t i = 0; i < workers->count; i++) {
 		const struct hf_worker *w = workers->record[i];
 
-		if (w->is_excluded || w->is_leaving || w->is_unready)
+		if (w->is_excluded || w->is_being_deleted || w->is_unready)
 			continue;
 		usable++;
 		preferred += !w->is_avoided;
@@ -101,13 +103,13 @@ static void add_all_workers(struct draft *d, struct hf_feed_list lists[], int f)
 }
 
 /* The workers in the best condition serve. The others are drained, and so keep their flows. */
-static void list_backends(struct draft *d, struct hf_feed_list *all, const struct hf_balanced *s,
+static void list_backends(struct draft *d, struct hf_feed_list *all, const struct hf_k8s_service *s,
 			  int f)
 {
 	struct hf_feed_list lists[HF_READY + 1] = { 0 };
 
 	if (s->health_port)
-		add_placed(d, lists, s, f);
+		add_workers_with_pods(d, lists, s, f);
 	else
 		add_all_workers(d, lists, f);
 	/* kube-proxy takes UDP flows from a pod that is not ready, so they must leave its worker.
@@ -140,7 +142,7 @@ static bool omits_check(const struct hf_controller_settings *settings)
 
 /* Returns NULL if the pool has none. */
 static json_t *make_check(const struct hf_controller_settings *settings,
-			  const struct hf_balanced *s)
+			  const struct hf_k8s_service *s)
 {
 	if (!s->health_port && omits_check(settings))
 		return NULL;
@@ -151,7 +153,7 @@ static json_t *make_check(const struct hf_controller_settings *settings,
 
 /* Passive checks are off: a Service without pods, or with loadBalancerSourceRanges, leaves clients
  * unanswered on healthy workers. */
-static void write_pool(struct draft *d, const struct hf_balanced *s, const char *name,
+static void write_pool(struct draft *d, const struct hf_k8s_service *s, const char *name,
 		       const struct hf_feed_list *list)
 {
 	json_t *backends = json_array(), *each = json_deep_copy(d->view->settings->each_pool);
@@ -178,7 +180,7 @@ static void write_pool(struct draft *d, const struct hf_balanced *s, const char 
 }
 
 /* Names of namespaces and Services have no dots, so no two pools get the same name. */
-static void name_pool(const struct draft *d, const struct hf_balanced *s, int f,
+static void name_pool(const struct draft *d, const struct hf_k8s_service *s, int f,
 		      char name[HF_FORMAT_SIZE])
 {
 	const char *prefix = d->view->settings->prefix;
@@ -194,31 +196,31 @@ static void name_pool(const struct draft *d, const struct hf_balanced *s, int f,
 
 /* Returns why the pool is left out, or NULL. An empty one would make the nodes withdraw the
  * address, which others may share. */
-static const char *add_pool(struct draft *d, struct hf_balanced *s, int f, const char *name)
+static const char *add_pool(struct draft *d, struct hf_k8s_service *s, int f, const char *name)
 {
 	struct hf_feed_list list = { .member = NULL };
-	const char *why = NULL;
+	const char *reason = NULL;
 
 	if (!s->health_port && d->has_shared[f][s->has_affinity])
 		return NULL;
 	list_backends(d, &list, s, f);
 	if (!list.count)
 		s->unserved = NO_BACKEND;
-	if (!list.count && (s->sharing || !s->health_port))
-		why = NO_BACKEND;
+	if (!list.count && (s->sharing_key || !s->health_port))
+		reason = NO_BACKEND;
 	else if (d->pool_count == HF_CONFIG_POOLS_MAX ||
 		 d->backend_count + list.count > HF_CONFIG_BACKENDS_MAX)
-		why = TOO_LARGE;
+		reason = TOO_LARGE;
 	else
 		write_pool(d, s, name, &list);
-	d->has_shared[f][s->has_affinity] |= !why && !s->health_port;
+	d->has_shared[f][s->has_affinity] |= !reason && !s->health_port;
 	hf_feed_list_clear(&list);
-	return why;
+	return reason;
 }
 
 /* Returns why a port of the Service's address can't be served, or NULL. */
-static const char *refuse_port(const struct draft *d, const struct hf_balanced *s, int f,
-			       uint32_t port)
+static const char *port_error(const struct draft *d, const struct hf_k8s_service *s, int f,
+			      uint32_t port)
 {
 	const json_t *gue = json_object_get(d->view->settings->each_pool, "gue_port");
 
@@ -227,14 +229,14 @@ static const char *refuse_port(const struct draft *d, const struct hf_balanced *
 	if (port >> 16 == IPPROTO_UDP &&
 	    ((uint16_t)port == HF_GUE_PORT || (uint16_t)port == json_integer_value(gue)))
 		return "the UDP port of GUE tunnels is not served; use another";
-	for (const struct hf_holding *c = NULL;
-	     (c = hf_holdings_next(d->view, &s->has[f].address, c));) {
-		const struct hf_balanced *other = c->service;
+	for (const struct hf_address_use *c = NULL;
+	     (c = hf_address_uses_next(d->view, &s->assigned[f].address, c));) {
+		const struct hf_k8s_service *other = c->service;
 
 		if (!other)
 			return "its address is a worker's, or an API server's; ask for another";
-		if (other != s && c == &other->has[f] && other->is_ours &&
-		    hf_balanced_has_port(other, port) &&
+		if (other != s && c == &other->assigned[f] && other->is_ours &&
+		    hf_k8s_service_has_port(other, port) &&
 		    strcmp(other->object.key, s->object.key) < 0)
 			return "an older Service has the same address and port";
 	}
@@ -242,16 +244,16 @@ static const char *refuse_port(const struct draft *d, const struct hf_balanced *
 }
 
 /* Returns why none of the address's ports can be served, or NULL. */
-static const char *refuse_address(const struct draft *d, const struct hf_balanced *s, int f)
+static const char *address_error(const struct draft *d, const struct hf_k8s_service *s, int f)
 {
-	if (!hf_ranges_have(&d->view->settings->ranges, "", &s->has[f].address))
+	if (!hf_ranges_contain(&d->view->settings->ranges, "", &s->assigned[f].address))
 		return NOT_IN_POOL;
-	return s->no_room[f];
+	return s->over_quota[f];
 }
 
 /* Returns the list `allow` for each port of the address, or NULL. Like kube-proxy, it filters only
  * a family that has ranges. Those for which there is no room are left to kube-proxy. */
-static json_t *list_allowed(struct draft *d, const struct hf_balanced *s, int f)
+static json_t *list_allowed(struct draft *d, const struct hf_k8s_service *s, int f)
 {
 	const uint64_t most = (uint64_t)s->source_count * s->port_count;
 	char text[HF_ADDRESS_TEXT];
@@ -262,7 +264,7 @@ static json_t *list_allowed(struct draft *d, const struct hf_balanced *s, int f)
 		return NULL;
 	allowed = json_array();
 	for (uint32_t i = 0; i < s->source_count; i++)
-		if (s->source[i].address.family == s->has[f].address.family)
+		if (s->source[i].address.family == s->assigned[f].address.family)
 			d->has_failed |=
 				json_array_append_new(allowed, json_string(hf_prefix_format(
 								       &s->source[i], text))) < 0;
@@ -273,37 +275,37 @@ static json_t *list_allowed(struct draft *d, const struct hf_balanced *s, int f)
 	return NULL;
 }
 
-static void add_ports(struct draft *d, struct hf_balanced *s, int f, const char *pool)
+static void add_ports(struct draft *d, struct hf_k8s_service *s, int f, const char *pool)
 {
 	json_t *allowed = list_allowed(d, s, f);
 
 	for (uint32_t i = 0; i < s->port_count; i++) {
-		const char *why = refuse_port(d, s, f, s->port[i]);
+		const char *reason = port_error(d, s, f, s->port[i]);
 		json_t *service;
 
-		if (why) {
-			s->unserved = why;
+		if (reason) {
+			s->unserved = reason;
 			continue;
 		}
-		service =
-			json_pack("{ss si ss ss sO*}", "address",
-				  HF_ADDRESS_STR(&s->has[f].address), "port", (uint16_t)s->port[i],
-				  "protocol", s->port[i] >> 16 == IPPROTO_TCP ? "tcp" : "udp",
-				  "pool", pool, "allow", allowed);
+		service = json_pack("{ss si ss ss sO*}", "address",
+				    HF_ADDRESS_STR(&s->assigned[f].address), "port",
+				    (uint16_t)s->port[i], "protocol",
+				    s->port[i] >> 16 == IPPROTO_TCP ? "tcp" : "udp", "pool", pool,
+				    "allow", allowed);
 		d->has_failed |= json_array_append_new(d->services, service) < 0;
 	}
 	json_decref(allowed);
 }
 
-static void add_address(struct draft *d, struct hf_balanced *s, int f)
+static void add_address(struct draft *d, struct hf_k8s_service *s, int f)
 {
 	char pool[HF_FORMAT_SIZE];
-	const char *why;
+	const char *reason;
 
 	name_pool(d, s, f, pool);
-	why = refuse_address(d, s, f) ?: add_pool(d, s, f, pool);
-	if (why) {
-		s->unserved = why;
+	reason = address_error(d, s, f) ?: add_pool(d, s, f, pool);
+	if (reason) {
+		s->unserved = reason;
 		return;
 	}
 	add_ports(d, s, f, pool);
@@ -313,25 +315,25 @@ static void add_services(struct draft *d)
 {
 	struct hf_view *v = d->view;
 
-	hf_holdings_index(v);
-	d->has_failed |= hf_room_share(v) < 0;
+	hf_address_uses_index(v);
+	d->has_failed |= hf_quota_apply(v) < 0;
 	v->served = v->pending = 0;
 	for (uint32_t i = 0; i < v->table[HF_SERVICES].count; i++) {
-		struct hf_balanced *s = v->table[HF_SERVICES].record[i];
+		struct hf_k8s_service *s = v->table[HF_SERVICES].record[i];
 		size_t before = json_array_size(d->services);
 
 		if (!s->is_ours)
 			continue;
 		s->unserved = NULL;
 		for (int f = 0; f < 2; f++)
-			if (s->has[f].address.family)
+			if (s->assigned[f].address.family)
 				add_address(d, s, f);
 		v->served += json_array_size(d->services) > before;
 		v->pending += json_array_size(d->services) == before;
 	}
 }
 
-char *hf_services_text(struct hf_view *v)
+char *hf_services_file_text(struct hf_view *v)
 {
 	char *text = NULL;
 	size_t size;

@@ -8,6 +8,6 @@
 
 /* Also sets the view's counts, and each Service's `unserved`. The caller frees the text. NULL: no
  * memory. */
-char *hf_services_text(struct hf_view *view);
+char *hf_services_file_text(struct hf_view *view);
 
 #endif

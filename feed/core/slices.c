@@ -119,7 +119,7 @@ static struct hf_feed_slice *new_slice(const json_t *object, const char *name, c
 }
 
 /* Whether there is room for a slice, which may replace another one. */
-static bool has_room(struct hf_feed_slices *slices, const struct hf_feed_slice *slice)
+static bool has_capacity(struct hf_feed_slices *slices, const struct hf_feed_slice *slice)
 {
 	const struct hf_feed_slice *old = *find_slice(slices, slice->name);
 	uint64_t members = (uint64_t)slices->members + slice->members.count;
@@ -138,7 +138,7 @@ int hf_slices_put(struct hf_feed_slices *slices, const json_t *object)
 	slice = new_slice(object, name, slices->port);
 	if (!slice)
 		return -ENOMEM;
-	if (!has_room(slices, slice)) {
+	if (!has_capacity(slices, slice)) {
 		free_slice(slice);
 		return -E2BIG;
 	}
@@ -187,7 +187,7 @@ int hf_slices_members(const struct hf_feed_slices *slices, struct hf_feed_list *
 	return err;
 }
 
-struct followed {
+struct slice_watch {
 	struct hf_watch watch;
 	struct hf_feed_slices slices; /* of WATCHING */
 	struct hf_feed_slices listed; /* from the pages of LISTING so far */
@@ -195,19 +195,19 @@ struct followed {
 
 static int put_slice(struct hf_watch *watch, const json_t *object)
 {
-	struct followed *f = (struct followed *)watch;
+	struct slice_watch *f = (struct slice_watch *)watch;
 
 	return hf_slices_put(watch->version ? &f->slices : &f->listed, object);
 }
 
 static void remove_slice(struct hf_watch *watch, const json_t *object)
 {
-	hf_slices_remove(&((struct followed *)watch)->slices, object);
+	hf_slices_remove(&((struct slice_watch *)watch)->slices, object);
 }
 
 static void end_slices(struct hf_watch *watch, bool is_complete)
 {
-	struct followed *f = (struct followed *)watch;
+	struct slice_watch *f = (struct slice_watch *)watch;
 
 	hf_slices_clear(is_complete ? &f->slices : &f->listed);
 	if (is_complete)
@@ -219,28 +219,28 @@ static void report_slices(struct hf_watch *watch)
 {
 	struct hf_feed_list list = { .member = NULL };
 
-	if (hf_slices_members(&((struct followed *)watch)->slices, &list) < 0)
+	if (hf_slices_members(&((struct slice_watch *)watch)->slices, &list) < 0)
 		hf_feed_fail(&watch->source, "out of memory");
 	else
 		hf_feed_set_members(&watch->source, &list);
 	hf_feed_list_clear(&list);
 }
 
-static void free_followed(struct hf_watch *watch)
+static void free_slice_watch(struct hf_watch *watch)
 {
-	hf_slices_clear(&((struct followed *)watch)->slices);
+	hf_slices_clear(&((struct slice_watch *)watch)->slices);
 	free(watch);
 }
 
-struct hf_feed_source *hf_slices_follow(const char *name_space, const char *service,
-					const char *port)
+struct hf_feed_source *hf_slices_watch(const char *name_space, const char *service,
+				       const char *port)
 {
 	/* Pages are as long as kubectl's. Full ones are 9, but the server may send shorter ones. */
 	static const struct hf_watch_kind kind = {
-		"EndpointSlices", "labelSelector", "500",	  100,		put_slice,
-		remove_slice,	  end_slices,	   report_slices, free_followed
+		"EndpointSlices", "labelSelector", "500",	    100, put_slice, remove_slice,
+		end_slices,	  report_slices,   free_slice_watch
 	};
-	struct followed *f = calloc(1, sizeof(*f));
+	struct slice_watch *f = calloc(1, sizeof(*f));
 
 	if (!f)
 		return NULL;

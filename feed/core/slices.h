@@ -44,7 +44,7 @@ int hf_slices_members(const struct hf_feed_slices *slices, struct hf_feed_list *
 
 /* Returns a source that follows a service's slices, or NULL if there is no memory. `port` must
  * outlive it; NULL: any. */
-struct hf_feed_source *hf_slices_follow(const char *name_space, const char *service,
-					const char *port);
+struct hf_feed_source *hf_slices_watch(const char *name_space, const char *service,
+				       const char *port);
 
 #endif

@@ -7,7 +7,7 @@
 #include "lib/discovery/feed_status.h"
 
 /* Returns why the Service is not served at the addresses that it has, or NULL. */
-const char *hf_unserved_explain(const struct hf_view *view, const struct hf_balanced *service,
+const char *hf_unserved_explain(const struct hf_view *view, const struct hf_k8s_service *service,
 				char text[HF_FORMAT_SIZE]);
 
 /* Notes the Services that the last file lacks, in whole or in part. */

@@ -38,7 +38,7 @@ static const char *format_now(const struct hf_writer *w, char *text)
 	return hf_format(text, "%s.%03d000Z", date, (int)(ms % 1000));
 }
 
-static const char *format_promise(const struct hf_balanced *s, char *text)
+static const char *format_promise(const struct hf_k8s_service *s, char *text)
 {
 	const struct hf_address *v4 = &s->promised[0].address, *v6 = &s->promised[1].address;
 
@@ -60,7 +60,7 @@ static void set_request(struct hf_writer *w, struct hf_feed_request *q, const ch
 				       .patience = PATIENCE };
 }
 
-static json_t *begin_event(const struct hf_writer *w, const struct hf_balanced *s)
+static json_t *new_event(const struct hf_writer *w, const struct hf_k8s_service *s)
 {
 	return json_pack("{s{ss+} s{ss ss ss ss ss} s{ss} ss ss si}", "metadata", "generateName",
 			 s->name, ".", "involvedObject", "apiVersion", "v1", "kind", "Service",
@@ -84,7 +84,7 @@ static void queue_event(struct hf_writer *w, json_t *event, const char *type, co
 	json_decref(event);
 }
 
-static void ask_event(struct hf_writer *w, struct hf_feed_request *q)
+static void build_event_request(struct hf_writer *w, struct hf_feed_request *q)
 {
 	json_t *event = json_incref(json_array_get(w->events, 0));
 	const char *name_space = "";
@@ -104,7 +104,7 @@ static char *write_promises(const struct hf_writer *w)
 	int err = 0;
 
 	for (uint32_t i = 0; !w->inherited && i < services->count; i++) {
-		const struct hf_balanced *s = services->record[i];
+		const struct hf_k8s_service *s = services->record[i];
 
 		if (s->has_promise)
 			err |= json_object_set_new(all, s->object.version,
@@ -115,27 +115,27 @@ static char *write_promises(const struct hf_writer *w)
 	return text;
 }
 
-static void ask_lease(struct hf_writer *w, struct hf_feed_request *q)
+static void build_lease_request(struct hf_writer *w, struct hf_feed_request *q)
 {
 	const struct hf_controller_settings *settings = w->view->settings;
 	const char *version = w->version[0] ? w->version : NULL;
 	char *promises = write_promises(w);
 
-	hf_format(w->path, "%s%s%s", w->view->table[HF_ELECTIONS].watch.path, version ? "/" : "",
+	hf_format(w->path, "%s%s%s", w->view->table[HF_K8S_LEASES].watch.path, version ? "/" : "",
 		  version ? settings->lease : "");
-	w->writes = w->is_leaving ? HF_WRITES_RELEASE : HF_WRITES_LEASE;
+	w->writes = w->is_resigning ? HF_WRITES_RELEASE : HF_WRITES_LEASE;
 	set_request(w, q, version ? "PATCH" : "POST",
 		    json_pack("{s{ss ss* s{ss}} s{ss si ss ss*}}", "metadata", "name",
 			      settings->lease, "resourceVersion", version, "annotations",
 			      HF_PROMISES, promises, "spec", "holderIdentity",
-			      w->is_leaving ? "" : settings->identity, "leaseDurationSeconds",
+			      w->is_resigning ? "" : settings->identity, "leaseDurationSeconds",
 			      LEASE_SECONDS, "renewTime", NOW(w), "acquireTime",
-			      w->leads ? NULL : NOW(w)));
+			      w->is_leader ? NULL : NOW(w)));
 	free(promises);
 }
 
-static void ask_status(struct hf_writer *w, struct hf_feed_request *q, struct hf_balanced *s,
-		       struct hf_ms now)
+static void build_status_request(struct hf_writer *w, struct hf_feed_request *q,
+				 struct hf_k8s_service *s, struct hf_ms now)
 {
 	json_t *ingress = json_array();
 
@@ -151,7 +151,7 @@ static void ask_status(struct hf_writer *w, struct hf_feed_request *q, struct hf
 	s->write_at.ms = now.ms + (PATIENCE.ms << s->failures) / 2;
 	s->failures += s->failures < 6;
 	json_decref(w->event);
-	w->event = begin_event(w, s);
+	w->event = new_event(w, s);
 	format_promise(s, w->addresses);
 	hf_format(w->path, "/api/v1/namespaces/%s/services/%s/status", s->name_space, s->name);
 	w->writes = HF_WRITES_STATUS;
@@ -163,11 +163,11 @@ static void ask_status(struct hf_writer *w, struct hf_feed_request *q, struct hf
 /* Whether to try for the Lease. One that this host held before a restart is taken at once. */
 static bool may_lead(struct hf_writer *w, struct hf_ms now)
 {
-	const struct hf_objects *elections = &w->view->table[HF_ELECTIONS];
-	const struct hf_election *e = hf_objects_find(elections, w->view->settings->lease);
+	const struct hf_objects *leases = &w->view->table[HF_K8S_LEASES];
+	const struct hf_k8s_lease *e = hf_objects_find(leases, w->view->settings->lease);
 	const char *identity = w->view->settings->identity;
 
-	if (!elections->is_whole || w->is_leaving)
+	if (!leases->is_synced || w->is_resigning)
 		return false;
 	if (e && strcmp(e->object.version, w->version) != 0) {
 		size_t compared = w->inherited ? sizeof(e->holder) : strcspn(identity, "_") + 1;
@@ -188,7 +188,7 @@ static void inherit_promises(struct hf_writer *w)
 	const struct hf_objects *services = &w->view->table[HF_SERVICES];
 
 	for (uint32_t i = 0; i < services->count; i++) {
-		struct hf_balanced *s = services->record[i];
+		struct hf_k8s_service *s = services->record[i];
 		const char *text =
 			json_string_value(json_object_get(w->inherited, s->object.version));
 		struct hf_address pair[2] = { 0 };
@@ -204,23 +204,23 @@ static void inherit_promises(struct hf_writer *w)
 
 /* `why` is what is wrong with its allocation, or "". An Event is repeated only when the Service's
  * warnings change, or the server is about to forget it. */
-static void warn_about(struct hf_writer *w, struct hf_balanced *s, const char *why,
+static void warn_about(struct hf_writer *w, struct hf_k8s_service *s, const char *reason,
 		       struct hf_ms now)
 {
 	char text[HF_FORMAT_SIZE];
 	const char *unserved = hf_unserved_explain(w->view, s, text) ?: "";
-	const uint64_t warning = hf_text_hash(why) ^ hf_text_hash(unserved);
+	const uint64_t warning = hf_text_hash(reason) ^ hf_text_hash(unserved);
 
 	if (warning == s->warning && now.ms < s->warn_at.ms)
 		return;
 	s->warning = warning;
 	s->warn_at.ms = now.ms + WARN_AGAIN_MS;
-	if (*why)
-		queue_event(w, begin_event(w, s), "Warning", "AllocationFailed", why);
+	if (*reason)
+		queue_event(w, new_event(w, s), "Warning", "AllocationFailed", reason);
 	if (*unserved)
-		queue_event(w, begin_event(w, s), "Warning", "NotServed", unserved);
+		queue_event(w, new_event(w, s), "Warning", "NotServed", unserved);
 	else if (s->has_affinity)
-		queue_event(w, begin_event(w, s), "Warning", "AffinityLimited", AFFINITY_LIMIT);
+		queue_event(w, new_event(w, s), "Warning", "AffinityLimited", AFFINITY_LIMIT);
 }
 
 /* Returns whether there are new promises. */
@@ -230,9 +230,9 @@ static bool review_services(struct hf_writer *w, struct hf_ms now)
 	struct hf_allocation a;
 	uint32_t promises = 0;
 
-	hf_allocation_begin(&a, w->view);
+	hf_allocation_init(&a, w->view);
 	for (uint32_t i = 0; i < services->count && promises < PROMISES_MAX; i++) {
-		struct hf_balanced *s = services->record[i];
+		struct hf_k8s_service *s = services->record[i];
 
 		if (!s->is_ours || s->has_promise)
 			continue;
@@ -240,20 +240,20 @@ static bool review_services(struct hf_writer *w, struct hf_ms now)
 		if (s->has_promise)
 			promises++;
 		else
-			warn_about(w, s, a.why, now);
+			warn_about(w, s, a.reason, now);
 	}
 	w->reviewed = promises ? 0 : hf_view_changes(w->view);
 	return promises;
 }
 
 /* Returns the Service whose status has waited longest, so that one that fails delays no new one. */
-static struct hf_balanced *find_due(const struct hf_writer *w, struct hf_ms now)
+static struct hf_k8s_service *find_due(const struct hf_writer *w, struct hf_ms now)
 {
 	const struct hf_objects *services = &w->view->table[HF_SERVICES];
-	struct hf_balanced *due = NULL;
+	struct hf_k8s_service *due = NULL;
 
 	for (uint32_t i = 0; i < services->count; i++) {
-		struct hf_balanced *s = services->record[i];
+		struct hf_k8s_service *s = services->record[i];
 
 		if (s->has_promise && s->write_at.ms <= now.ms &&
 		    (!due || s->write_at.ms < due->write_at.ms))
@@ -262,34 +262,35 @@ static struct hf_balanced *find_due(const struct hf_writer *w, struct hf_ms now)
 	return due;
 }
 
-static void ask_writer(struct hf_feed_source *source, struct hf_feed_request *q, struct hf_ms now)
+static void build_writer_request(struct hf_feed_source *source, struct hf_feed_request *q,
+				 struct hf_ms now)
 {
 	struct hf_writer *w = (struct hf_writer *)source;
 	uint64_t changes = hf_view_changes(w->view);
-	struct hf_balanced *due;
+	struct hf_k8s_service *due;
 
 	*q = (struct hf_feed_request){ .patience = IDLE };
-	if (now.ms < w->retry_at.ms && !w->is_leaving)
+	if (now.ms < w->retry_at.ms && !w->is_resigning)
 		return;
-	if (w->leads ? w->is_leaving || now.ms >= w->lease_at.ms : may_lead(w, now)) {
-		ask_lease(w, q);
+	if (w->is_leader ? w->is_resigning || now.ms >= w->lease_at.ms : may_lead(w, now)) {
+		build_lease_request(w, q);
 		return;
 	}
-	if (!w->leads || !changes)
+	if (!w->is_leader || !changes)
 		return;
 	if (w->inherited)
 		inherit_promises(w);
 	due = find_due(w, now);
 	if ((!due || due->write_at.ms) && changes != w->reviewed && review_services(w, now))
-		ask_lease(w, q);
+		build_lease_request(w, q);
 	else if (due)
-		ask_status(w, q, due, now);
+		build_status_request(w, q, due, now);
 	else if (json_array_size(w->events) && now.ms >= w->event_at.ms)
-		ask_event(w, q);
+		build_event_request(w, q);
 }
 
-static bool take_writer(struct hf_feed_source *source, long status, const char *bytes,
-			size_t length)
+static bool on_writer_data(struct hf_feed_source *source, long status, const char *bytes,
+			   size_t length)
 {
 	(void)status;
 	return hf_feed_append_body(source, bytes, length);
@@ -300,23 +301,23 @@ static void end_lease(struct hf_writer *w, bool is_written, struct hf_ms now)
 {
 	json_t *lease = is_written ? hf_feed_parse(w->source.body, w->source.length) : NULL;
 	const char *version = "";
-	bool led = w->leads;
+	bool was_leader = w->is_leader;
 
 	json_unpack(lease, "{s{ss}}", "metadata", "resourceVersion", &version);
 	snprintf(w->version, sizeof(w->version), "%s", version);
 	json_decref(lease);
-	snprintf(w->lease_fault, sizeof(w->lease_fault), "%s", w->source.error);
-	w->lease_changes = w->view->table[HF_ELECTIONS].changes;
-	w->leads = w->version[0] && w->writes != HF_WRITES_RELEASE;
-	w->lease_at.ms = now.ms + (w->leads ? RENEW_MS : RETRY_MS);
-	if (w->leads && !led) {
+	snprintf(w->lease_error, sizeof(w->lease_error), "%s", w->source.error);
+	w->lease_changes = w->view->table[HF_K8S_LEASES].changes;
+	w->is_leader = w->version[0] && w->writes != HF_WRITES_RELEASE;
+	w->lease_at.ms = now.ms + (w->is_leader ? RENEW_MS : RETRY_MS);
+	if (w->is_leader && !was_leader) {
 		struct hf_objects *services = &w->view->table[HF_SERVICES];
 
 		hf_watch_relist(&services->watch);
 		services->watch.source.must_cancel = true;
-		services->is_whole = false;
+		services->is_synced = false;
 	}
-	if (!w->leads && !w->inherited)
+	if (!w->is_leader && !w->inherited)
 		w->inherited = json_object();
 	w->reviewed = 0; /* warnings fall due, even if nothing changes */
 }
@@ -331,22 +332,23 @@ static void end_event(struct hf_writer *w, long status, struct hf_ms now)
 	json_array_remove(w->events, 0);
 }
 
-static struct hf_ms end_writer(struct hf_feed_source *source, const struct hf_feed_response *answer,
-			       struct hf_ms now, uint32_t chance)
+static struct hf_ms on_writer_end(struct hf_feed_source *source,
+				  const struct hf_feed_response *response, struct hf_ms now,
+				  uint32_t chance)
 {
 	struct hf_writer *w = (struct hf_writer *)source;
-	bool is_written = answer->status / 100 == 2 && !answer->error;
+	bool is_written = response->status / 100 == 2 && !response->error;
 
 	(void)chance;
-	w->retry_at = hf_feed_retry_at(answer, now);
+	w->retry_at = hf_feed_retry_at(response, now);
 	source->error[0] = '\0';
-	if (!is_written && answer->status != CONFLICT &&
-	    (answer->status != NOT_FOUND || w->writes == HF_WRITES_LEASE))
-		hf_feed_fail_response(source, answer);
+	if (!is_written && response->status != CONFLICT &&
+	    (response->status != NOT_FOUND || w->writes == HF_WRITES_LEASE))
+		hf_feed_fail_response(source, response);
 	if (w->writes == HF_WRITES_LEASE || w->writes == HF_WRITES_RELEASE)
 		end_lease(w, is_written, now);
 	else if (w->writes == HF_WRITES_EVENT)
-		end_event(w, answer->status, now);
+		end_event(w, response->status, now);
 	else if (w->writes == HF_WRITES_STATUS && is_written && !w->addresses[0])
 		queue_event(w, json_incref(w->event), "Normal", "IPReleased",
 			    "released its address, which another Service needs");
@@ -360,11 +362,11 @@ static struct hf_ms end_writer(struct hf_feed_source *source, const struct hf_fe
 	return now;
 }
 
-const char *hf_writer_lease_fault(const struct hf_writer *w)
+const char *hf_writer_lease_error(const struct hf_writer *w)
 {
-	if (!w->lease_fault[0] || w->lease_changes != w->view->table[HF_ELECTIONS].changes)
+	if (!w->lease_error[0] || w->lease_changes != w->view->table[HF_K8S_LEASES].changes)
 		return NULL;
-	return w->lease_fault;
+	return w->lease_error;
 }
 
 static void free_writer(struct hf_feed_source *source)
@@ -378,11 +380,12 @@ static void free_writer(struct hf_feed_source *source)
 	free(w->body);
 }
 
-void hf_writer_begin(struct hf_writer *w, struct hf_view *view)
+void hf_writer_init(struct hf_writer *w, struct hf_view *view)
 {
-	static const struct hf_feed_ops kind = { ask_writer, take_writer, end_writer, free_writer };
+	static const struct hf_feed_ops ops = { build_writer_request, on_writer_data, on_writer_end,
+						free_writer };
 
-	w->source.ops = &kind;
+	w->source.ops = &ops;
 	w->view = view;
 	w->events = json_array();
 }

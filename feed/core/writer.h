@@ -20,16 +20,16 @@
 struct hf_writer {
 	struct hf_feed_source source;
 	struct hf_view *view;
-	bool leads;
-	bool is_leaving;  /* set by its user: it gives up the Lease */
-	char version[40]; /* of the Lease: as last seen, or as last written while it leads */
+	bool is_leader;
+	bool is_resigning; /* set by its user: it gives up the Lease */
+	char version[40];  /* of the Lease: as last seen, or as last written while it leads */
 	struct hf_ms expires, lease_at; /* when another's Lease ends; when to write it next */
 	struct hf_ms retry_at;		/* the server wants no request before */
 	json_t *inherited;		/* the Lease's promises, until the Services are listed */
 	json_t *events;			/* to send */
 	struct hf_ms event_at;		/* none is sent before */
 	uint64_t reviewed;		/* the view's changes at the last allocation */
-	char lease_fault[200];		/* why the last write of the Lease failed; "": it did not */
+	char lease_error[200];		/* why the last write of the Lease failed; "": it did not */
 	uint64_t lease_changes;		/* those of the Lease's table at that time */
 	/* The request in progress. */
 	enum { HF_WRITES_LEASE, HF_WRITES_RELEASE, HF_WRITES_STATUS, HF_WRITES_EVENT } writes;
@@ -39,10 +39,10 @@ struct hf_writer {
 };
 
 /* Its source must be asked again whenever the view has changed. */
-void hf_writer_begin(struct hf_writer *writer, struct hf_view *view);
+void hf_writer_init(struct hf_writer *writer, struct hf_view *view);
 
 /* Returns why the Lease can't be written, unless another controller has written it since; or NULL.
  * This shows within seconds that the API server hangs, whereas a watch just stays silent. */
-const char *hf_writer_lease_fault(const struct hf_writer *writer);
+const char *hf_writer_lease_error(const struct hf_writer *writer);
 
 #endif

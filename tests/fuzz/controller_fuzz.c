@@ -40,7 +40,7 @@ static void read_reports(struct controller *c, const uint8_t *bytes, size_t leng
 	hf_unserved_list(&c->view, &status);
 	hf_feed_status_read(&status, hf_feed_status_write(&status, written));
 	hf_feed_status_read(&status, text);
-	hf_obstacles_note(&c->view, text, HF_MS(1));
+	hf_obstacles_update(&c->view, text, HF_MS(1));
 	free(text);
 }
 
@@ -53,11 +53,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	c = controller_new("host_1", "192.0.2.0/30,2001:db8::/126");
 	for (int round = 0; round < 12; round++) {
 		for (int i = 0; i < HF_TABLES; i++)
-			if (json_array_get(lists, i) && !c->view.table[i].is_whole)
+			if (json_array_get(lists, i) && !c->view.table[i].is_synced)
 				controller_list(c, i, json_incref(json_array_get(lists, i)));
 		let_write(c, HF_MS(round * 900LL));
 	}
-	text = hf_services_text(&c->view);
+	text = hf_services_file_text(&c->view);
 	if (text)
 		must_be_json(text);
 	free(text);

@@ -54,7 +54,7 @@ static void check_file(const struct hf_feed_source *source)
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
 	static const char list[] = "{\"metadata\": {\"resourceVersion\": \"7\"}, \"items\": [";
-	struct hf_feed_source *kubernetes = hf_slices_follow("default", "web", NULL);
+	struct hf_feed_source *kubernetes = hf_slices_watch("default", "web", NULL);
 	struct hf_feed_source *consul = hf_consul_new("web", NULL);
 
 	answer(kubernetes, list, bytes, length, "]}");

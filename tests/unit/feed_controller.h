@@ -26,15 +26,15 @@ static inline struct controller *controller_new(const char *identity, const char
 	if (!c)
 		abort();
 	c->settings = (struct hf_controller_settings){ .class_name = "holdfast",
-						       .takes_classless = true,
+						       .accepts_classless = true,
 						       .name_space = "system",
 						       .lease = "holdfast",
 						       .wall_clock = fixed_wall_clock };
 	snprintf(c->settings.identity, sizeof(c->settings.identity), "%s", identity);
 	if (!hf_ranges_add(&c->settings.ranges, addresses, false) ||
-	    hf_view_begin(&c->view, &c->settings) < 0)
+	    hf_view_init(&c->view, &c->settings) < 0)
 		abort();
-	hf_writer_begin(&c->writer, &c->view);
+	hf_writer_init(&c->writer, &c->view);
 	return c;
 }
 

@@ -71,15 +71,16 @@ static void check_status(json_t *old, json_t *patch)
 static long apply_write(const char *path, json_t *patch)
 {
 	char name[64] = "holdfast";
-	int table = sscanf(path, "/api/v1/namespaces/n/services/%63[^/]", name) == 1 ? HF_SERVICES
-										     : HF_ELECTIONS;
+	int table = sscanf(path, "/api/v1/namespaces/n/services/%63[^/]", name) == 1
+			    ? HF_SERVICES
+			    : HF_K8S_LEASES;
 	json_t *old = json_object_get(world.objects[table], name), *next;
 
 	if (strstr(path, "/events"))
 		return 201;
 	if (!old && (table == HF_SERVICES || version_of(patch)))
 		return 404;
-	if (old && (version_of(patch) || table == HF_ELECTIONS) &&
+	if (old && (version_of(patch) || table == HF_K8S_LEASES) &&
 	    !json_equal(version_of(old), version_of(patch)))
 		return 409;
 	if (table == HF_SERVICES)
@@ -160,7 +161,7 @@ static void start_actor(struct actor *a)
 	*a = (struct actor){ .flight = -1 };
 	a->c = controller_new(HF_FORMAT("host%d_%u", (int)(a - world.actor), roll(1 << 30)),
 			      "192.0.2.1-192.0.2.6");
-	let_read(a, HF_PLACEMENTS, true);
+	let_read(a, HF_ENDPOINT_SLICES, true);
 	let_read(a, HF_WORKERS, true);
 }
 
@@ -194,7 +195,7 @@ static void take_step(bool is_calm)
 		if (a->flight >= 0)
 			land_flight(a->flight);
 	} else if (what < 88) {
-		let_read(a, roll(2) ? HF_SERVICES : HF_ELECTIONS, !roll(100));
+		let_read(a, roll(2) ? HF_SERVICES : HF_K8S_LEASES, !roll(100));
 	} else if (what < 90) {
 		land_flight((int)roll(FLIGHTS));
 	} else if (what < 96) {

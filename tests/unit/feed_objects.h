@@ -85,14 +85,14 @@ static inline void put_ports(const char *name, const char *more, int first, int 
 static inline const char *outcome(const char *name, const char *more)
 {
 	static char address[HF_ADDRESS_TEXT];
-	struct hf_balanced *s;
+	struct hf_k8s_service *s;
 
 	put(HF_SERVICES, name, more);
 	s = hf_objects_find(&c->view.table[HF_SERVICES], HF_FORMAT("/n/%s", name));
-	hf_allocation_begin(&allocation, &c->view);
+	hf_allocation_init(&allocation, &c->view);
 	hf_allocate(&allocation, s);
 	return s->has_promise ? hf_address_format(&s->promised[0].address, address)
-			      : allocation.why;
+			      : allocation.reason;
 }
 
 static inline void assert_lbnode_takes(const char *text)
@@ -113,7 +113,7 @@ static inline void assert_lbnode_takes(const char *text)
 
 static inline bool file_has(const char *part)
 {
-	char *text = hf_services_text(&c->view);
+	char *text = hf_services_file_text(&c->view);
 	bool has = strstr(text, part);
 
 	assert_lbnode_takes(text);
@@ -128,7 +128,7 @@ static inline const struct hf_feed_status *read_status(void)
 	struct hf_feed_status found = { .unserved = 0 };
 	char text[HF_FEED_STATUS_TEXT];
 
-	free(hf_services_text(&c->view));
+	free(hf_services_file_text(&c->view));
 	hf_unserved_list(&c->view, &found);
 	hf_feed_status_read(&read, hf_feed_status_write(&found, text));
 	return &read;

@@ -43,12 +43,12 @@ static void a_lease_that_nobody_can_write_is_a_fault(void **state)
 	(void)state;
 	s->ops->next_request(s, &q, HF_MS(1));
 	s->ops->on_end(s, &(struct hf_feed_response){ .status = 409 }, HF_MS(2), 0);
-	assert_null(hf_writer_lease_fault(&c->writer));
+	assert_null(hf_writer_lease_error(&c->writer));
 	s->ops->next_request(s, &q, HF_MS(1000));
 	s->ops->on_end(s, &(struct hf_feed_response){ .error = "timed out" }, HF_MS(6000), 0);
-	assert_string_equal(hf_writer_lease_fault(&c->writer), "timed out");
-	put(HF_ELECTIONS, "holdfast", "'spec': {'holderIdentity': 'other_1'}");
-	assert_null(hf_writer_lease_fault(&c->writer));
+	assert_string_equal(hf_writer_lease_error(&c->writer), "timed out");
+	put(HF_K8S_LEASES, "holdfast", "'spec': {'holderIdentity': 'other_1'}");
+	assert_null(hf_writer_lease_error(&c->writer));
 }
 
 /* Returns what the Event about the Service a says, or "". */
@@ -57,7 +57,7 @@ static const char *after_report(const char *report, int64_t ms)
 	static char text[HF_FORMAT_SIZE];
 	char *copy = report ? strdup(report) : NULL;
 
-	hf_obstacles_note(&c->view, copy, HF_MS(ms));
+	hf_obstacles_update(&c->view, copy, HF_MS(ms));
 	free(copy);
 	return hf_unserved_explain(&c->view, c->view.table[HF_SERVICES].record[0], text) ?: "";
 }
@@ -87,7 +87,7 @@ static void an_event_outlasts_a_busy_server(void **state)
 	int events = 0;
 
 	(void)state;
-	c->writer.leads = true;
+	c->writer.is_leader = true;
 	put(HF_SERVICES, "a", NOTE("address-pool", "none"));
 	for (struct hf_ms now = HF_MS(1); now.ms < 20000; now.ms += 100) {
 		struct hf_feed_response answer = { .status = 201 };

@@ -38,8 +38,8 @@ static void wrong_pools_are_refused(void **state)
 		assert_false(hf_ranges_add(&c->settings.ranges, wrong[i], false));
 	assert_true(hf_ranges_add(&c->settings.ranges, "six=2001:db8::/119", false));
 	hf_address_parse("2001:db8::1ff", &last);
-	assert_true(hf_ranges_have(&c->settings.ranges, "six", &last));
-	assert_false(hf_ranges_have(&c->settings.ranges, "default", &last));
+	assert_true(hf_ranges_contain(&c->settings.ranges, "six", &last));
+	assert_false(hf_ranges_contain(&c->settings.ranges, "default", &last));
 }
 
 static void addresses_are_given_in_order_until_none_is_left(void **state)
@@ -142,14 +142,14 @@ static void a_new_leader_lists_again_before_it_allocates(void **state)
 	s->ops->on_data(s, 201, lease, strlen(lease));
 	s->ops->on_end(s, &(struct hf_feed_response){ .status = 201 }, HF_MS(2), 0);
 	s->ops->next_request(s, &q, HF_MS(3));
-	assert_true(c->writer.leads);
+	assert_true(c->writer.is_leader);
 	assert_null(q.path);
 	assert_null(c->view.table[HF_SERVICES].watch.version);
 }
 
 static bool is_released(const char *name, const char *more)
 {
-	const struct hf_balanced *s;
+	const struct hf_k8s_service *s;
 
 	outcome(name, more);
 	s = hf_objects_find(&c->view.table[HF_SERVICES], HF_FORMAT("/n/%s", name));
@@ -185,10 +185,10 @@ static void pools_have_namespaces_and_skip_edges(void **state)
 	struct hf_ranges *ranges = &c->settings.ranges;
 
 	(void)state;
-	assert_false(hf_ranges_limit(ranges, "dea=n"));
+	assert_false(hf_ranges_set_namespaces(ranges, "dea=n"));
 	hf_ranges_add(ranges, "own=198.51.100.9", false);
-	hf_ranges_limit(ranges, "own=m,n");
-	hf_ranges_limit(ranges, "dear=nn,on");
+	hf_ranges_set_namespaces(ranges, "own=m,n");
+	hf_ranges_set_namespaces(ranges, "dear=nn,on");
 	hf_ranges_skip_edges(ranges, "default");
 	assert_string_equal(outcome("a", ""), "198.51.100.9");
 	assert_string_equal(outcome("b", ""), "192.0.3.1");
@@ -200,7 +200,7 @@ static void pools_have_namespaces_and_skip_edges(void **state)
 static void the_api_server_keeps_its_address(void **state)
 {
 	(void)state;
-	put(HF_PLACEMENTS, "kubernetes",
+	put(HF_ENDPOINT_SLICES, "kubernetes",
 	    "'metadata': {'namespace': 'default'}, 'endpoints': [{'addresses': ['192.0.2.255']}]");
 	assert_string_equal(outcome("a", ""), "192.0.3.0");
 }
@@ -263,10 +263,10 @@ static void many_ports_at_one_address_do_not_stall_the_leader(void **state)
 	for (int i = 0; i < 32; i++)
 		put_ports(HF_FORMAT("s%d", i), shared, 2000 * i + 1, 2000 * i + 2000);
 	began = clock();
-	hf_allocation_begin(&allocation, &c->view);
+	hf_allocation_init(&allocation, &c->view);
 	for (uint32_t i = 0; i < services->count; i++) {
 		hf_allocate(&allocation, services->record[i]);
-		assert_string_equal(allocation.why, "");
+		assert_string_equal(allocation.reason, "");
 	}
 	assert_in_range(clock() - began, 0, CLOCKS_PER_SEC);
 	assert_true(is_released("t", HF_FORMAT("%s," PORT("TCP", 33333), shared)));
@@ -307,7 +307,7 @@ static void a_local_service_avoids_a_worker_without_network(void **state)
 {
 	(void)state;
 	put(HF_SERVICES, "a", HAS("192.0.3.1") "," LOCAL);
-	put(HF_PLACEMENTS, "a-1",
+	put(HF_ENDPOINT_SLICES, "a-1",
 	    "'metadata': {'labels': {'kubernetes.io/service-name': 'a'}}, 'addressType': 'IPv4', "
 	    "'endpoints': [{'nodeName': 'w1'}, {'nodeName': 'w2'}]");
 	put(HF_WORKERS, "w1",

@@ -24,7 +24,7 @@ static int begin(void **state)
 {
 	(void)state;
 	now = HF_MS(1000);
-	source = hf_slices_follow("shop", "web", NULL);
+	source = hf_slices_watch("shop", "web", NULL);
 	return source ? 0 : -1;
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "feed/core/room.h"
+#include "feed/core/quota.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -15,13 +15,13 @@
 
 /* One address of a Service. */
 struct claim {
-	struct hf_balanced *service;
+	struct hf_k8s_service *service;
 	int family;	/* its index in pairs */
 	uint64_t total; /* what it needs; once ranked, together with its namespace's earlier claims
 			 */
 };
 
-static int order_by_total(const void *left, const void *right)
+static int compare_by_total(const void *left, const void *right)
 {
 	const struct claim *a = left, *b = right;
 
@@ -30,36 +30,36 @@ static int order_by_total(const void *left, const void *right)
 	return strcmp(a->service->object.key, b->service->object.key) ?: a->family - b->family;
 }
 
-static int order_by_namespace(const void *left, const void *right)
+static int compare_by_namespace(const void *left, const void *right)
 {
 	const struct claim *a = left, *b = right;
 
-	return strcmp(a->service->name_space, b->service->name_space) ?: order_by_total(a, b);
+	return strcmp(a->service->name_space, b->service->name_space) ?: compare_by_total(a, b);
 }
 
 static void rank_claims(struct claim *claims, uint32_t count)
 {
-	qsort(claims, count, sizeof(*claims), order_by_namespace);
+	qsort(claims, count, sizeof(*claims), compare_by_namespace);
 	for (uint32_t i = 1; i < count; i++)
 		if (strcmp(claims[i].service->name_space, claims[i - 1].service->name_space) == 0)
 			claims[i].total += claims[i - 1].total;
-	qsort(claims, count, sizeof(*claims), order_by_total);
+	qsort(claims, count, sizeof(*claims), compare_by_total);
 }
 
 /* Keeps the claims that fit, and returns their number. */
 static uint32_t share_ports(struct claim *claims, uint32_t count)
 {
-	uint32_t room = HF_CONFIG_SERVICES_MAX, kept = 0;
+	uint32_t remaining = HF_CONFIG_SERVICES_MAX, kept = 0;
 
 	for (uint32_t i = 0; i < count; i++)
 		claims[i].total = claims[i].service->port_count;
 	rank_claims(claims, count);
 	for (const struct claim *c = claims; c < claims + count; c++) {
-		if (c->service->port_count > room) {
-			c->service->no_room[c->family] = TOO_MANY_PORTS;
+		if (c->service->port_count > remaining) {
+			c->service->over_quota[c->family] = TOO_MANY_PORTS;
 			continue;
 		}
-		room -= c->service->port_count;
+		remaining -= c->service->port_count;
 		claims[kept++] = *c;
 	}
 	return kept;
@@ -74,18 +74,18 @@ static int share_addresses(struct claim *claims, uint32_t count)
 		claims[i].total = 1;
 	rank_claims(claims, count);
 	for (const struct claim *c = claims; c < claims + count && !err; c++) {
-		const char *address = HF_ADDRESS_STR(&c->service->has[c->family].address);
+		const char *address = HF_ADDRESS_STR(&c->service->assigned[c->family].address);
 
 		if (json_object_size(served) < HF_CONFIG_ARP_VIPS_MAX)
 			err = json_object_set(served, address, json_true());
 		else if (!json_object_get(served, address))
-			c->service->no_room[c->family] = TOO_MANY_FOR_ARP;
+			c->service->over_quota[c->family] = TOO_MANY_FOR_ARP;
 	}
 	json_decref(served);
 	return err ? -ENOMEM : 0;
 }
 
-int hf_room_share(struct hf_view *v)
+int hf_quota_apply(struct hf_view *v)
 {
 	const struct hf_objects *services = &v->table[HF_SERVICES];
 	struct claim *claims = calloc(2 * (size_t)services->count + 1, sizeof(*claims));
@@ -95,11 +95,11 @@ int hf_room_share(struct hf_view *v)
 	if (!claims)
 		return -ENOMEM;
 	for (uint32_t i = 0; i < services->count; i++) {
-		struct hf_balanced *s = services->record[i];
+		struct hf_k8s_service *s = services->record[i];
 
 		for (int f = 0; s->is_ours && f < 2; f++) {
-			s->no_room[f] = NULL;
-			if (hf_ranges_have(&v->settings->ranges, "", &s->has[f].address))
+			s->over_quota[f] = NULL;
+			if (hf_ranges_contain(&v->settings->ranges, "", &s->assigned[f].address))
 				claims[count++] = (struct claim){ .service = s, .family = f };
 		}
 	}
