@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbctl/asking/light_backends.h"
+#include "lbctl/asking/slotless_backends.h"
 
 #include <stdlib.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Finds backends whose weight is too small for a slot in their pool's table. */
-#ifndef HF_LBCTL_LIGHT_BACKENDS_H
-#define HF_LBCTL_LIGHT_BACKENDS_H
+#ifndef HF_LBCTL_ASKING_SLOTLESS_BACKENDS_H
+#define HF_LBCTL_ASKING_SLOTLESS_BACKENDS_H
 
 #include <stdbool.h>
 

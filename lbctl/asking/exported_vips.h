@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Judges by lbbgp's answer which VIPs a node's routers are sent. No I/O. */
-#ifndef HF_LBCTL_SENT_VIPS_H
-#define HF_LBCTL_SENT_VIPS_H
+#ifndef HF_LBCTL_ASKING_EXPORTED_VIPS_H
+#define HF_LBCTL_ASKING_EXPORTED_VIPS_H
 
 #include "lbctl/asking/cluster.h"
 #include "lib/base/format.h"

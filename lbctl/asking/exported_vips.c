@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbctl/asking/sent_vips.h"
+#include "lbctl/asking/exported_vips.h"
 
 #include <string.h>
 
