@@ -9,13 +9,13 @@ add_library(lbctl_asking STATIC
     asking/daemon_status.c
     asking/drain_state.c
     asking/gather.c
-    asking/light_backends.c
+    asking/slotless_backends.c
     asking/logs.c
     asking/merged_events.c
     asking/override_text.c
     asking/rates.c
     asking/revisions.c
-    asking/sent_vips.c
+    asking/exported_vips.c
     asking/since.c
     asking/sums.c
     asking/takeover.c
@@ -111,7 +111,7 @@ add_library(lbctl_changes STATIC
     changes/canary_probes.c
     changes/change.c
     changes/confirm.c
-    changes/connections.c
+    changes/ipvs_connections.c
     changes/drain.c
     changes/drain_node.c
     changes/forget.c

@@ -591,7 +591,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     hf_fuzz(neighbour ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/arp.frame
             ${PROJECT_SOURCE_DIR}/lib/net/neighbour_frame.c ${lib}/net/address.c ${lib}/base/text.c)
     hf_fuzz(connections ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/open.connection
-            ${PROJECT_SOURCE_DIR}/lbctl/changes/connections.c ${lib}/net/address.c ${lib}/base/text.c)
+            ${PROJECT_SOURCE_DIR}/lbctl/changes/ipvs_connections.c ${lib}/net/address.c ${lib}/base/text.c)
     hf_fuzz(path_mtu ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/too_big.icmp
             ${PROJECT_SOURCE_DIR}/lbnode/network/core/path_mtu.c)
     hf_fuzz(echo ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/ping_too_big.icmp

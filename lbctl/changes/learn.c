@@ -9,7 +9,7 @@
 #include <time.h>
 
 #include "lbctl/changes/change.h"
-#include "lbctl/changes/connections.h"
+#include "lbctl/changes/ipvs_connections.h"
 #include "lbctl/message.h"
 #include "lib/base/log.h"
 #include "lib/base/time.h"

@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "lbctl/asking/gather.h"
-#include "lbctl/changes/connections.h"
+#include "lbctl/changes/ipvs_connections.h"
 #include "lbctl/config/file.h"
 #include "lbctl/memory.h"
 #include "lbctl/setup/host.h"

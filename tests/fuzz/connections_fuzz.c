@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbctl/changes/connections.h"
+#include "lbctl/changes/ipvs_connections.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 

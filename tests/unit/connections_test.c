@@ -3,7 +3,7 @@
 #include <netinet/in.h>
 #include <string.h>
 
-#include "lbctl/changes/connections.h"
+#include "lbctl/changes/ipvs_connections.h"
 #include "tests/unit/unit.h"
 
 static struct hf_ipvs_connection c;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Connections of IPVS, as `ipvsadm -Lnc` lists them. No I/O. */
-#ifndef HF_LBCTL_CONNECTIONS_H
-#define HF_LBCTL_CONNECTIONS_H
+#ifndef HF_LBCTL_CHANGES_IPVS_CONNECTIONS_H
+#define HF_LBCTL_CHANGES_IPVS_CONNECTIONS_H
 
 #include <stdbool.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbctl/changes/connections.h"
+#include "lbctl/changes/ipvs_connections.h"
 
 #include <netinet/in.h>
 #include <stdio.h>
