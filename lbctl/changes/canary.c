@@ -15,13 +15,14 @@
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 
-#define WATCH_MS    10000
-#define EVIDENCE_MS 20000 /* how long missing evidence is awaited, unless a check is slower */
-#define POLL_MS	    1000
-#define MARGIN_MS   4000 /* for the start of a probe, and for one poll */
+#define WATCH_MS 10000
+/* How long missing evidence is awaited, unless a check is slower. */
+#define EVIDENCE_TIMEOUT_MS 20000
+#define POLL_MS		    1000
+#define MARGIN_MS	    4000 /* for the start of a probe, and for one poll */
 
 struct canary_watch {
-	const struct hf_context *all;
+	const struct hf_context *context;
 	const struct hf_node *canary;
 	const struct hf_status *before;
 	struct hf_canary_probes probes;
@@ -64,29 +65,29 @@ static bool is_same_config(const struct hf_node *a, const struct hf_node *b)
  * change already, as after an interrupted command. */
 static const struct hf_node *find_baseline(const struct canary_watch *w, const struct hf_node *now)
 {
-	const struct hf_node *own = hf_cluster_node(w->before->cluster, w->canary->name);
+	const struct hf_node *old_self = hf_cluster_node(w->before->cluster, w->canary->name);
 
-	if (!own || !now || !is_same_config(own, now))
-		return own;
+	if (!old_self || !now || !is_same_config(old_self, now))
+		return old_self;
 	HF_EACH_NODE (other, w->before->cluster)
 		if (has_answered(other) && other->lbnode && !other->lbnode->draining &&
 		    !is_same_config(other, now))
 			return other;
-	return own;
+	return old_self;
 }
 
 /* A failed canary gets its former file back, so a second reload would not test the others' files.
  */
 static void check_rejected_files(struct canary_watch *w, const struct hf_node *now)
 {
-	const Holdfast__ChangeState *tried = now->lbnode ? now->lbnode->changes : NULL;
+	const Holdfast__ChangeState *canary_state = now->lbnode ? now->lbnode->changes : NULL;
 
 	HF_EACH_NODE (n, w->before->cluster) {
 		const Holdfast__ChangeState *s = n->lbnode ? n->lbnode->changes : NULL;
 
-		if (s && tried && s->rejected_edit && s->rejected_edit != tried->trial_edit &&
-		    strcmp(n->name, now->name) != 0)
-			hf_evidence_note(
+		if (s && canary_state && s->rejected_edit &&
+		    s->rejected_edit != canary_state->trial_edit && strcmp(n->name, now->name) != 0)
+			hf_evidence_record(
 				&w->report.fault,
 				"the file of %s has a change that has failed before, and that "
 				"the canary does not test; correct it, or run `lbctl apply`",
@@ -100,15 +101,15 @@ static void collect_evidence(struct canary_watch *w, const struct hf_cluster *cl
 	const struct hf_node *before = find_baseline(w, now);
 
 	if (!has_answered(before) || !has_answered(now)) {
-		hf_evidence_note(&w->report.missing,
-				 "its lbnode has not listed its services and backends");
+		hf_evidence_record(&w->report.missing,
+				   "its lbnode has not listed its services and backends");
 		return;
 	}
-	if (!w->all->applied)
+	if (!w->context->applied)
 		check_rejected_files(w, now);
-	hf_evidence_of_checks(&w->report, before, now);
+	hf_evidence_add_checks(&w->report, before, now);
 	w->probes.cluster = cluster;
-	hf_canary_probe(&w->probes, w->all->instance, before, now, &w->report);
+	hf_canary_probe(&w->probes, w->context->instance, before, now, &w->report);
 }
 
 /* Renews w->report. Returns whether the cluster has a new fault, which is then the report's. */
@@ -118,10 +119,10 @@ static bool poll_cluster(struct canary_watch *w)
 	struct hf_status now;
 
 	hf_evidence_report_free(&w->report);
-	hf_status_open(&now, w->all);
+	hf_status_open(&now, w->context);
 	fault = find_new_fault(&w->before->problems, &now.problems);
 	if (fault)
-		hf_evidence_note(&w->report.fault, "%s", fault->text);
+		hf_evidence_record(&w->report.fault, "%s", fault->text);
 	else
 		collect_evidence(w, now.cluster);
 	hf_status_close(&now);
@@ -132,21 +133,21 @@ static bool poll_cluster(struct canary_watch *w)
 static bool renew_timer(const struct canary_watch *w, int64_t *deadline_ms)
 {
 	static struct hf_question_to q;
-	const int64_t asked = hf_now().ms;
+	const int64_t sent_ms = hf_now().ms;
 	Holdfast__Reload reload = HOLDFAST__RELOAD__INIT;
 	bool is_renewed;
 
-	if (asked >= *deadline_ms)
+	if (sent_ms >= *deadline_ms)
 		return false;
-	reload.change = w->all->change;
+	reload.change = w->context->change;
 	reload.confirm_s = HF_CANARY_CONFIRM_S;
 	reload.is_canary = true;
 	hf_address_question(w->canary, &q);
 	hf_ask_lbnode(&q, "reload", &reload.base);
-	is_renewed = !hf_change_ask(w->all, &q);
+	is_renewed = !hf_change_ask(w->context, &q);
 	hf_ask_free(&q, 1);
 	if (is_renewed)
-		*deadline_ms = asked + HF_CANARY_CONFIRM_S * 1000 - HF_CHANGE_PATIENCE_MS;
+		*deadline_ms = sent_ms + HF_CANARY_CONFIRM_S * 1000 - HF_CHANGE_PATIENCE_MS;
 	return is_renewed;
 }
 
@@ -155,7 +156,7 @@ static bool is_decided(const struct hf_evidence_report *report, int64_t elapsed_
 {
 	if (report->fault || !report->missing)
 		return elapsed_ms >= WATCH_MS;
-	return elapsed_ms >= MAX(EVIDENCE_MS, 2 * (int64_t)report->timeout_ms + MARGIN_MS);
+	return elapsed_ms >= MAX(EVIDENCE_TIMEOUT_MS, 2 * (int64_t)report->timeout_ms + MARGIN_MS);
 }
 
 static void watch_cluster(struct canary_watch *w, int64_t *deadline_ms)
@@ -164,9 +165,9 @@ static void watch_cluster(struct canary_watch *w, int64_t *deadline_ms)
 	bool is_extended = false;
 
 	for (;;) {
-		const int64_t left = start + WATCH_MS - hf_now().ms;
+		const int64_t remaining_ms = start + WATCH_MS - hf_now().ms;
 
-		usleep(1000 * (left > 0 ? MIN(left, POLL_MS) : POLL_MS));
+		usleep(1000 * (remaining_ms > 0 ? MIN(remaining_ms, POLL_MS) : POLL_MS));
 		if (poll_cluster(w) || is_decided(&w->report, hf_now().ms - start))
 			return;
 		if (!is_extended && w->report.missing && hf_now().ms - start >= WATCH_MS) {
@@ -178,10 +179,10 @@ static void watch_cluster(struct canary_watch *w, int64_t *deadline_ms)
 	}
 }
 
-char *hf_canary_watch(const struct hf_context *all, const struct hf_node *canary,
+char *hf_canary_watch(const struct hf_context *context, const struct hf_node *canary,
 		      const struct hf_status *before, int64_t *deadline_ms)
 {
-	struct canary_watch w = { all, canary, .before = before };
+	struct canary_watch w = { context, canary, .before = before };
 	char *reason = NULL;
 
 	hf_notice("%s has reloaded; watching the cluster for %d s", canary->name, WATCH_MS / 1000);

@@ -16,7 +16,7 @@
  * *deadline_ms is the last time (hf_now()) at which a verdict reaches the canary before it rolls
  * itself back. It is moved if slow checks make it necessary to restart the canary's timer.
  */
-char *hf_canary_watch(const struct hf_context *all, const struct hf_node *canary,
+char *hf_canary_watch(const struct hf_context *context, const struct hf_node *canary,
 		      const struct hf_status *before, int64_t *deadline_ms);
 
 #endif

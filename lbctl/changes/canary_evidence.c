@@ -26,7 +26,7 @@ struct pool_tally {
 	const Holdfast__BackendState *failed; /* an example */
 };
 
-void hf_evidence_note(char **text, const char *format, ...)
+void hf_evidence_record(char **text, const char *format, ...)
 {
 	va_list arguments;
 
@@ -54,49 +54,50 @@ static bool has_pool(const struct hf_node *n, const char *pool)
 }
 
 /* Finds a backend from before the change: by address, or else by name, or in a renamed pool. */
-static const Holdfast__BackendState *find_former(const struct hf_node *before,
-						 const struct hf_node *now,
-						 const Holdfast__BackendState *b)
+static const Holdfast__BackendState *find_old_backend(const struct hf_node *before,
+						      const struct hf_node *now,
+						      const Holdfast__BackendState *b)
 {
 	const Holdfast__BackendState *similar = NULL;
 
-	HF_EACH (former, before->backends, backends) {
-		const bool is_same_pool = strcmp(former->pool, b->pool) == 0;
-		const bool is_same_address = strcmp(former->address, b->address) == 0;
+	HF_EACH (old, before->backends, backends) {
+		const bool is_same_pool = strcmp(old->pool, b->pool) == 0;
+		const bool is_same_address = strcmp(old->address, b->address) == 0;
 
 		if (is_same_pool && is_same_address)
-			return former;
-		if (is_same_pool ? strcmp(former->name, b->name) == 0
-				 : is_same_address && !similar && !has_pool(now, former->pool))
-			similar = former;
+			return old;
+		if (is_same_pool ? strcmp(old->name, b->name) == 0
+				 : is_same_address && !similar && !has_pool(now, old->pool))
+			similar = old;
 	}
 	return similar;
 }
 
 /* The same, but it tries the backend at *next first, since most keep their order. */
-static const Holdfast__BackendState *find_next_former(const struct hf_node *before,
-						      const struct hf_node *now,
-						      const Holdfast__BackendState *b, size_t *next)
+static const Holdfast__BackendState *find_old_backend_hinted(const struct hf_node *before,
+							     const struct hf_node *now,
+							     const Holdfast__BackendState *b,
+							     size_t *next)
 {
 	Holdfast__BackendState *const *list = before->backends->backends;
 	const size_t count = before->backends->n_backends;
 
 	for (size_t tried = 0; tried < count; tried++) {
-		const Holdfast__BackendState *former = list[(*next)++ % count];
+		const Holdfast__BackendState *old = list[(*next)++ % count];
 
-		if (strcmp(former->pool, b->pool) == 0 && strcmp(former->address, b->address) == 0)
-			return former;
+		if (strcmp(old->pool, b->pool) == 0 && strcmp(old->address, b->address) == 0)
+			return old;
 	}
-	return find_former(before, now, b);
+	return find_old_backend(before, now, b);
 }
 
 /* Releases up to 0.4.0 show only regular checks, and not whether these have changed. */
-static enum check_result read_old_result(const Holdfast__BackendState *b,
-					 const Holdfast__BackendState *former)
+static enum check_result classify_legacy_check(const Holdfast__BackendState *b,
+					       const Holdfast__BackendState *old)
 {
-	const bool is_new = !former || !former->checked || strcmp(former->address, b->address) != 0;
+	const bool is_new = !old || !old->checked || strcmp(old->address, b->address) != 0;
 
-	if (b->failed_checks && (is_new || !former->failed_checks)) {
+	if (b->failed_checks && (is_new || !old->failed_checks)) {
 		if (b->other_role)
 			return RESULT_OTHER_ROLE;
 		return strcmp(b->check, "down") == 0 ? RESULT_FAILED : RESULT_FAILING;
@@ -106,14 +107,14 @@ static enum check_result read_old_result(const Holdfast__BackendState *b,
 	return b->check_passed ? RESULT_PASSED : RESULT_UNKNOWN;
 }
 
-static enum check_result read_result(const Holdfast__BackendState *b,
-				     const Holdfast__BackendState *former)
+static enum check_result classify_check(const Holdfast__BackendState *b,
+					const Holdfast__BackendState *old)
 {
 	const Holdfast__CheckVerification *v = b->verification;
 
 	if (!v)
-		return b->checked ? read_old_result(b, former) : RESULT_UNCHANGED;
-	if (former && former->verification && former->verification->digest == v->digest)
+		return b->checked ? classify_legacy_check(b, old) : RESULT_UNCHANGED;
+	if (old && old->verification && old->verification->digest == v->digest)
 		return RESULT_UNCHANGED;
 	if (v->passed)
 		return RESULT_PASSED;
@@ -136,7 +137,7 @@ static bool is_down(const Holdfast__BackendState *b)
 	return b && b->checked && !b->verdict_up;
 }
 
-static bool is_taken_out(const char *state)
+static bool is_drained_or_disabled(const char *state)
 {
 	return strcmp(state, hf_usable_state_name(HF_USABLE_DRAINED)) == 0 ||
 	       strcmp(state, hf_usable_state_name(HF_USABLE_DISABLED)) == 0;
@@ -148,20 +149,21 @@ static void report_backend(struct hf_evidence_report *r, const Holdfast__Backend
 	const char *name = HF_FORMAT("backend %s/%s", b->pool, b->name);
 
 	if (result == RESULT_FAILED)
-		hf_evidence_note(&r->fault, "%s fails its check: %s", name, cause_of(b));
+		hf_evidence_record(&r->fault, "%s fails its check: %s", name, cause_of(b));
 	else if (result == RESULT_FAILING)
-		hf_evidence_note(&r->missing, "%s has not passed its check: %s", name, cause_of(b));
+		hf_evidence_record(&r->missing, "%s has not passed its check: %s", name,
+				   cause_of(b));
 	else if (result == RESULT_AWAITED)
-		hf_evidence_note(&r->missing, "the check of %s has no result", name);
+		hf_evidence_record(&r->missing, "the check of %s has no result", name);
 	else if (result == RESULT_UNKNOWN)
-		hf_evidence_note(&r->unverified, "the check of %s, which the canary has not run",
-				 name);
+		hf_evidence_record(&r->unverified, "the check of %s, which the canary has not run",
+				   name);
 	if (b->verification && result == RESULT_AWAITED)
 		r->timeout_ms = MAX(r->timeout_ms, b->verification->timeout_ms);
 }
 
 static void tally_backend(struct pool_tally *t, const Holdfast__BackendState *b,
-			  const Holdfast__BackendState *former, enum check_result result)
+			  const Holdfast__BackendState *old, enum check_result result)
 {
 	const bool is_unchanged = result == RESULT_UNCHANGED;
 	const bool has_failed = result == RESULT_FAILED || result == RESULT_OTHER_ROLE;
@@ -169,18 +171,19 @@ static void tally_backend(struct pool_tally *t, const Holdfast__BackendState *b,
 	t->may_serve += is_unchanged ? !is_down(b) : !has_failed;
 	t->passing += is_unchanged ? b->checked && b->verdict_up : result == RESULT_PASSED;
 	t->other_role += is_unchanged ? b->other_role : result == RESULT_OTHER_ROLE;
-	t->has_new_pass |= result == RESULT_PASSED && (!former || is_down(former));
-	t->has_new_other_role |= result == RESULT_OTHER_ROLE && !is_down(former);
-	if (has_failed && (!t->failed || !is_down(former)))
+	t->has_new_pass |= result == RESULT_PASSED && (!old || is_down(old));
+	t->has_new_other_role |= result == RESULT_OTHER_ROLE && !is_down(old);
+	if (has_failed && (!t->failed || !is_down(old)))
 		t->failed = b;
 }
 
-static bool was_all_down(const struct hf_node *before, const Holdfast__BackendState *former)
+static bool was_all_down(const struct hf_node *before, const Holdfast__BackendState *old)
 {
-	if (!former)
+	if (!old)
 		return false;
 	HF_EACH (b, before->backends, backends)
-		if (strcmp(b->pool, former->pool) == 0 && !is_down(b) && !is_taken_out(b->state))
+		if (strcmp(b->pool, old->pool) == 0 && !is_down(b) &&
+		    !is_drained_or_disabled(b->state))
 			return false;
 	return true;
 }
@@ -194,39 +197,41 @@ static void evaluate_pool(struct hf_evidence_report *r, const struct hf_node *be
 
 	for (size_t i = 0; i < count; i++) {
 		const Holdfast__BackendState *b = list[i],
-					     *former = find_next_former(before, now, b, &next);
-		const enum check_result result = read_result(b, former);
+					     *old = find_old_backend_hinted(before, now, b, &next);
+		const enum check_result result = classify_check(b, old);
 
-		if (is_taken_out(b->state))
+		if (is_drained_or_disabled(b->state))
 			continue;
-		tally_backend(&t, b, former, result);
-		if (!is_down(former) || former->other_role)
+		tally_backend(&t, b, old, result);
+		if (!is_down(old) || old->other_role)
 			report_backend(r, b, result);
 	}
-	if (t.failed && !t.may_serve && !was_all_down(before, find_former(before, now, t.failed)))
-		hf_evidence_note(&r->fault, "no backend of pool %s passes its check; %s: %s",
-				 t.failed->pool, t.failed->name, cause_of(t.failed));
+	if (t.failed && !t.may_serve &&
+	    !was_all_down(before, find_old_backend(before, now, t.failed)))
+		hf_evidence_record(&r->fault, "no backend of pool %s passes its check; %s: %s",
+				   t.failed->pool, t.failed->name, cause_of(t.failed));
 	else if (list[0]->one_primary && list[0]->one_active && t.has_new_pass && t.passing > 1)
-		hf_evidence_note(&r->fault, "%u backends of pool %s pass the check as its primary",
-				 t.passing, list[0]->pool);
+		hf_evidence_record(&r->fault,
+				   "%u backends of pool %s pass the check as its primary",
+				   t.passing, list[0]->pool);
 	else if (!list[0]->one_primary && t.has_new_other_role && t.other_role > 1)
-		hf_evidence_note(&r->fault, "%u backends of pool %s fail the check of replicas",
-				 t.other_role, list[0]->pool);
+		hf_evidence_record(&r->fault, "%u backends of pool %s fail the check of replicas",
+				   t.other_role, list[0]->pool);
 }
 
 static const Holdfast__ServiceState *find_service(const struct hf_node *n,
-						  const Holdfast__ServiceState *like)
+						  const Holdfast__ServiceState *wanted)
 {
 	HF_EACH (s, n->services, services)
-		if (s->port == like->port && s->last_port == like->last_port &&
-		    strcmp(s->address, like->address) == 0 &&
-		    strcmp(s->protocol, like->protocol) == 0)
+		if (s->port == wanted->port && s->last_port == wanted->last_port &&
+		    strcmp(s->address, wanted->address) == 0 &&
+		    strcmp(s->protocol, wanted->protocol) == 0)
 			return s;
 	return NULL;
 }
 
-void hf_evidence_of_checks(struct hf_evidence_report *r, const struct hf_node *before,
-			   const struct hf_node *now)
+void hf_evidence_add_checks(struct hf_evidence_report *r, const struct hf_node *before,
+			    const struct hf_node *now)
 {
 	Holdfast__BackendState *const *list = now->backends->backends;
 	const size_t count = now->backends->n_backends;
@@ -238,20 +243,20 @@ void hf_evidence_of_checks(struct hf_evidence_report *r, const struct hf_node *b
 		evaluate_pool(r, before, now, list + first, end - first);
 	}
 	HF_EACH (s, now->services, services) {
-		const Holdfast__ServiceState *former = s->total ? NULL : find_service(before, s);
+		const Holdfast__ServiceState *old = s->total ? NULL : find_service(before, s);
 
-		if (!s->total && (!former || former->total))
-			hf_evidence_note(&r->missing, "pool %s has no backends", s->pool);
+		if (!s->total && (!old || old->total))
+			hf_evidence_record(&r->missing, "pool %s has no backends", s->pool);
 	}
 }
 
 /* Whether the pool reaches this server by the same tunnel. */
 static bool has_server(const struct hf_node *n, const char *pool,
-		       const Holdfast__BackendState *like)
+		       const Holdfast__BackendState *wanted)
 {
 	HF_EACH (b, n->backends, backends)
-		if (strcmp(b->pool, pool) == 0 && strcmp(b->address, like->address) == 0 &&
-		    (b->endpoint == like->endpoint || !b->endpoint || !like->endpoint))
+		if (strcmp(b->pool, pool) == 0 && strcmp(b->address, wanted->address) == 0 &&
+		    (b->endpoint == wanted->endpoint || !b->endpoint || !wanted->endpoint))
 			return true;
 	return false;
 }
@@ -259,12 +264,12 @@ static bool has_server(const struct hf_node *n, const char *pool,
 bool hf_evidence_needs_probe(const struct hf_node *before, const struct hf_node *now,
 			     const Holdfast__ServiceState *s)
 {
-	const Holdfast__ServiceState *former = find_service(before, s);
+	const Holdfast__ServiceState *old = find_service(before, s);
 
-	if (!former || !s->total)
+	if (!old || !s->total)
 		return s->total;
 	HF_EACH (b, now->backends, backends)
-		if (strcmp(b->pool, s->pool) == 0 && has_server(before, former->pool, b))
+		if (strcmp(b->pool, s->pool) == 0 && has_server(before, old->pool, b))
 			return false;
 	return true;
 }
@@ -277,13 +282,13 @@ static bool has_remote_backend(const Holdfast__Probed *probed)
 	return false;
 }
 
-enum hf_probe_outcome hf_evidence_outcome(const Holdfast__Probed *probed)
+enum hf_probe_outcome hf_evidence_probe_outcome(const Holdfast__Probed *probed)
 {
 	enum hf_probe_outcome best = HF_OUTCOME_NOT_SENT;
 
 	HF_EACH (b, probed, backends) {
 		/* Firewalls that drop clients usually accept their own machine's connections. */
-		if (is_taken_out(b->state) || (b->is_own && has_remote_backend(probed)))
+		if (is_drained_or_disabled(b->state) || (b->is_own && has_remote_backend(probed)))
 			continue;
 		if (strcmp(b->result, "answers") == 0)
 			return HF_OUTCOME_ANSWERED;
@@ -295,8 +300,8 @@ enum hf_probe_outcome hf_evidence_outcome(const Holdfast__Probed *probed)
 	return best;
 }
 
-void hf_evidence_of_probe(struct hf_evidence_report *r, const Holdfast__ServiceState *s,
-			  enum hf_probe_outcome outcome, bool has_control)
+void hf_evidence_add_probe(struct hf_evidence_report *r, const Holdfast__ServiceState *s,
+			   enum hf_probe_outcome outcome, bool control_answered)
 {
 	const char *name = HF_FORMAT("%s %s port %s", s->address, s->protocol, HF_PORTS(s));
 	/* Of a range of ports or addresses, backends need not serve the one that was probed. */
@@ -306,17 +311,17 @@ void hf_evidence_of_probe(struct hf_evidence_report *r, const Holdfast__ServiceS
 	if (outcome == HF_OUTCOME_ANSWERED)
 		return;
 	if (is_conclusive && outcome == HF_OUTCOME_REFUSED)
-		hf_evidence_note(&r->fault, "%s: no backend of pool %s accepts connections", name,
-				 s->pool);
-	else if (is_conclusive && outcome == HF_OUTCOME_SILENT && has_control)
-		hf_evidence_note(&r->missing, "%s: no backend of pool %s has answered a probe",
-				 name, s->pool);
+		hf_evidence_record(&r->fault, "%s: no backend of pool %s accepts connections", name,
+				   s->pool);
+	else if (is_conclusive && outcome == HF_OUTCOME_SILENT && control_answered)
+		hf_evidence_record(&r->missing, "%s: no backend of pool %s has answered a probe",
+				   name, s->pool);
 	else if (!is_conclusive)
-		hf_evidence_note(&r->unverified, "%s, because probes test only single TCP ports",
-				 name);
+		hf_evidence_record(&r->unverified, "%s, because probes test only single TCP ports",
+				   name);
 	else
-		hf_evidence_note(&r->unverified, "%s, because %s", name,
-				 outcome == HF_OUTCOME_SILENT
-					 ? "routers or firewalls may drop the answers to probes"
-					 : "the canary has sent no probe");
+		hf_evidence_record(&r->unverified, "%s, because %s", name,
+				   outcome == HF_OUTCOME_SILENT
+					   ? "routers or firewalls may drop the answers to probes"
+					   : "the canary has sent no probe");
 }

@@ -18,12 +18,12 @@ struct hf_evidence_report {
 };
 
 /* Sets a text of a report, unless it is set. */
-__attribute__((format(printf, 2, 3))) void hf_evidence_note(char **text, const char *format, ...);
+__attribute__((format(printf, 2, 3))) void hf_evidence_record(char **text, const char *format, ...);
 void hf_evidence_report_free(struct hf_evidence_report *report);
 
 /* Adds the findings about new and changed checks, and about pools that have no backends. */
-void hf_evidence_of_checks(struct hf_evidence_report *report, const struct hf_node *before,
-			   const struct hf_node *now);
+void hf_evidence_add_checks(struct hf_evidence_report *report, const struct hf_node *before,
+			    const struct hf_node *now);
 
 /* Whether a service of `now` is new, or has none of its former backends left. */
 bool hf_evidence_needs_probe(const struct hf_node *before, const struct hf_node *now,
@@ -38,11 +38,11 @@ enum hf_probe_outcome {
 	HF_OUTCOME_ANSWERED,
 };
 
-enum hf_probe_outcome hf_evidence_outcome(const Holdfast__Probed *probed);
+enum hf_probe_outcome hf_evidence_probe_outcome(const Holdfast__Probed *probed);
 
 /* Adds the finding about a service's probe. `has_control`: the probe of an unchanged service was
  * answered, so routers and firewalls let such answers reach the canary. */
-void hf_evidence_of_probe(struct hf_evidence_report *report, const Holdfast__ServiceState *service,
-			  enum hf_probe_outcome outcome, bool has_control);
+void hf_evidence_add_probe(struct hf_evidence_report *report, const Holdfast__ServiceState *service,
+			   enum hf_probe_outcome outcome, bool control_answered);
 
 #endif

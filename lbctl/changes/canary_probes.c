@@ -12,48 +12,48 @@
 #include "lbctl/message.h"
 #include "lib/base/time.h"
 
-#define ROUND_MS  700 /* no further service is probed after this time */
-#define ANSWER_MS 500 /* a lost SYN is made up for in the next round */
-#define PAUSE_MS  20
-#define ANY_PORT  443
+#define ROUND_MS	  700 /* no further service is probed after this time */
+#define ANSWER_TIMEOUT_MS 500 /* a lost SYN is made up for in the next round */
+#define POLL_MS		  20
+#define DEFAULT_PORT	  443
 
 /* Sets *next to the first backend of the next part, or 0. */
-static enum hf_probe_outcome ask_probe(const char *instance, const struct hf_node *n,
-				       const Holdfast__ProbeAsk *ask, uint32_t *next)
+static enum hf_probe_outcome query_probe(const char *instance, const struct hf_node *n,
+					 const Holdfast__ProbeAsk *request, uint32_t *next)
 {
 	static struct hf_question_to q;
 	enum hf_probe_outcome outcome = HF_OUTCOME_NOT_SENT;
 	const Holdfast__Probed *probed;
 
 	hf_address_question(n, &q);
-	hf_ask_lbnode(&q, "probe", &ask->base);
+	hf_ask_lbnode(&q, "probe", &request->base);
 	hf_ask(instance, &q, 1, HF_CHANGE_PATIENCE_MS);
 	probed = hf_answer_body(&q, "probed");
 	if (probed && !probed->error[0])
-		outcome = hf_evidence_outcome(probed);
-	*next = probed && probed->next > ask->from ? probed->next : 0;
+		outcome = hf_evidence_probe_outcome(probed);
+	*next = probed && probed->next > request->from ? probed->next : 0;
 	hf_ask_free(&q, 1);
 	return outcome;
 }
 
 /* Probes the backends from ask->from on, and moves that to the next part, or to 0. */
-static enum hf_probe_outcome probe_part(const char *instance, const struct hf_node *n,
-					Holdfast__ProbeAsk *ask)
+static enum hf_probe_outcome probe_page(const char *instance, const struct hf_node *n,
+					Holdfast__ProbeAsk *request)
 {
 	enum hf_probe_outcome outcome;
 	uint32_t next;
 
-	ask->session = randombytes_random() | 1;
-	ask->begin = true;
-	outcome = ask_probe(instance, n, ask, &next);
-	ask->begin = false;
-	for (const int64_t until = hf_now().ms + ANSWER_MS;
+	request->session = randombytes_random() | 1;
+	request->begin = true;
+	outcome = query_probe(instance, n, request, &next);
+	request->begin = false;
+	for (const int64_t deadline = hf_now().ms + ANSWER_TIMEOUT_MS;
 	     (outcome == HF_OUTCOME_SILENT || outcome == HF_OUTCOME_REFUSED) &&
-	     hf_now().ms < until;) {
-		usleep(PAUSE_MS * 1000);
-		outcome = ask_probe(instance, n, ask, &next);
+	     hf_now().ms < deadline;) {
+		usleep(POLL_MS * 1000);
+		outcome = query_probe(instance, n, request, &next);
 	}
-	ask->from = next;
+	request->from = next;
 	return outcome;
 }
 
@@ -67,21 +67,21 @@ static bool can_probe(const struct hf_node *n, const Holdfast__ServiceState *s)
 static enum hf_probe_outcome probe_service(const char *instance, const struct hf_node *n,
 					   const Holdfast__ServiceState *s)
 {
-	Holdfast__ProbeAsk ask = HOLDFAST__PROBE_ASK__INIT;
+	Holdfast__ProbeAsk request = HOLDFAST__PROBE_ASK__INIT;
 	enum hf_probe_outcome best = HF_OUTCOME_NOT_SENT;
 	struct hf_prefix vips;
 
 	if ((strcmp(s->protocol, "tcp") != 0 && strcmp(s->protocol, "all") != 0) ||
 	    !can_probe(n, s) || hf_prefix_parse(s->address, &vips) < 0)
 		return best;
-	ask.vip = hf_bytes_of_address(&vips.address);
-	ask.port = s->port ?: ANY_PORT;
-	ask.protocol = IPPROTO_TCP;
+	request.vip = hf_bytes_of_address(&vips.address);
+	request.port = s->port ?: DEFAULT_PORT;
+	request.protocol = IPPROTO_TCP;
 	do {
-		const enum hf_probe_outcome outcome = probe_part(instance, n, &ask);
+		const enum hf_probe_outcome outcome = probe_page(instance, n, &request);
 
 		best = MAX(best, outcome);
-	} while (ask.from && best != HF_OUTCOME_ANSWERED);
+	} while (request.from && best != HF_OUTCOME_ANSWERED);
 	return best;
 }
 
@@ -124,8 +124,8 @@ char *hf_probe_find_failure(const char *instance, const struct hf_node *n,
 	const enum hf_probe_outcome outcome = probe_service(instance, n, s);
 	struct hf_evidence_report report = { .fault = NULL };
 
-	hf_evidence_of_probe(&report, s, outcome,
-			     outcome == HF_OUTCOME_SILENT && probe_control(instance, n, n, s));
+	hf_evidence_add_probe(&report, s, outcome,
+			      outcome == HF_OUTCOME_SILENT && probe_control(instance, n, n, s));
 	free(report.unverified);
 	return report.fault ?: report.missing;
 }
@@ -133,9 +133,9 @@ char *hf_probe_find_failure(const char *instance, const struct hf_node *n,
 static void probe_round(struct hf_canary_probes *p, const char *instance,
 			const struct hf_node *before, const struct hf_node *now)
 {
-	const int64_t until = hf_now().ms + ROUND_MS;
+	const int64_t deadline = hf_now().ms + ROUND_MS;
 
-	for (size_t done = 0; done < p->count && hf_now().ms < until; done++) {
+	for (size_t done = 0; done < p->count && hf_now().ms < deadline; done++) {
 		const size_t i = p->next++ % p->count;
 		const Holdfast__ServiceState *s = now->services->services[i];
 		enum hf_probe_outcome outcome;
@@ -144,8 +144,8 @@ static void probe_round(struct hf_canary_probes *p, const char *instance,
 			continue;
 		outcome = probe_service(instance, now, s);
 		p->outcomes[i] = MAX(p->outcomes[i], outcome);
-		if (outcome == HF_OUTCOME_SILENT && !p->has_control)
-			p->has_control = probe_controls(p, instance, before, now, s);
+		if (outcome == HF_OUTCOME_SILENT && !p->control_answered)
+			p->control_answered = probe_controls(p, instance, before, now, s);
 	}
 }
 
@@ -167,5 +167,6 @@ void hf_canary_probe(struct hf_canary_probes *p, const char *instance, const str
 	probe_round(p, instance, before, now);
 	for (size_t i = 0; i < p->count; i++)
 		if (services[i]->total)
-			hf_evidence_of_probe(report, services[i], p->outcomes[i], p->has_control);
+			hf_evidence_add_probe(report, services[i], p->outcomes[i],
+					      p->control_answered);
 }

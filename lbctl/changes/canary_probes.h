@@ -13,7 +13,7 @@ struct hf_canary_probes {
 	const struct hf_cluster *cluster; /* the canary's, as it is now; set before each call */
 	enum hf_probe_outcome *outcomes;  /* for each service of the canary */
 	size_t count, next;
-	bool has_control; /* as in hf_evidence_of_probe() */
+	bool control_answered; /* as in hf_evidence_add_probe() */
 };
 
 /* Probes services that have not answered yet, for about a second, and adds the findings so far. */

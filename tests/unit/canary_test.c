@@ -51,7 +51,7 @@ static const char *evaluate(void)
 {
 	struct hf_evidence_report r = { .fault = NULL };
 
-	hf_evidence_of_checks(&r, &before.node, &now.node);
+	hf_evidence_add_checks(&r, &before.node, &now.node);
 	return conclude(&r);
 }
 
@@ -101,7 +101,7 @@ static const char *evaluate_probe(char *protocol, enum hf_probe_outcome outcome,
 
 	s.protocol = protocol;
 	s.port = 80;
-	hf_evidence_of_probe(&r, &s, outcome, has_control);
+	hf_evidence_add_probe(&r, &s, outcome, has_control);
 	return conclude(&r);
 }
 
