@@ -17,25 +17,26 @@
 #include "lib/base/log.h"
 #include "lib/config/sections.h"
 
-#define PIECE (HF_QUESTION_MAX - 64)
+#define CHUNK_SIZE (HF_QUESTION_MAX - 64)
 
 /* The caller frees to->text. */
-static void pick_shared(const char *text, size_t length, struct hf_applied *to)
+static void extract_shared_sections(const char *text, size_t length, struct hf_applied *to)
 {
 	to->text = hf_pick_sections(text, length, HF_SECTIONS_SHARED);
 	to->length = strlen(to->text);
 	crypto_generichash(to->hash, sizeof(to->hash), (uint8_t *)to->text, to->length, NULL, 0);
 }
 
-bool hf_apply_changes(const struct hf_applied *applied, const struct hf_node *n)
+bool hf_apply_differs(const struct hf_applied *applied, const struct hf_node *n)
 {
-	struct hf_applied now;
+	struct hf_applied running;
 
 	if (!n->written || !n->written->text.len)
 		return true;
-	pick_shared((const char *)n->written->text.data, n->written->text.len, &now);
-	free(now.text);
-	return memcmp(now.hash, applied->hash, sizeof(now.hash)) != 0;
+	extract_shared_sections((const char *)n->written->text.data, n->written->text.len,
+				&running);
+	free(running.text);
+	return memcmp(running.hash, applied->hash, sizeof(running.hash)) != 0;
 }
 
 bool hf_apply_send(const struct hf_context *c, const struct hf_node *n)
@@ -44,23 +45,23 @@ bool hf_apply_send(const struct hf_context *c, const struct hf_node *n)
 	Holdfast__Stage body = HOLDFAST__STAGE__INIT;
 	const char *error = NULL;
 
-	for (; body.from < c->applied->length && !error; body.from += PIECE) {
+	for (; body.from < c->applied->length && !error; body.from += CHUNK_SIZE) {
 		body.text.data = (uint8_t *)c->applied->text + body.from;
-		body.text.len = MIN(c->applied->length - body.from, PIECE);
+		body.text.len = MIN(c->applied->length - body.from, CHUNK_SIZE);
 		hf_address_question(n, &q);
 		hf_ask_lbnode(&q, "stage", &body.base);
-		error = hf_change_ask(c, &q);
+		error = hf_change_request(c, &q);
 		if (error)
-			hf_change_tell(c, false, n->name, "%s", error);
+			hf_change_report(c, false, n->name, "%s", error);
 		hf_ask_free(&q, 1);
 	}
 	return !error;
 }
 
 /* The file is checked here first, so that errors name its lines. */
-static const struct hf_config *load_applied(const char *path, const struct hf_node *here)
+static const struct hf_config *load_applied(const char *path, const struct hf_node *local)
 {
-	HF_SCOPED char *own = hf_pick_sections(here->written->text.data, here->written->text.len,
+	HF_SCOPED char *own = hf_pick_sections(local->written->text.data, local->written->text.len,
 					       HF_SECTIONS_OWN);
 	const struct hf_config *config = hf_load_file_sections(path, own);
 	HF_SCOPED char *given =
@@ -83,7 +84,7 @@ static int apply_and_report(const struct hf_context *c, const struct hf_config *
 		hf_changes_of_decisions(&changes, &before->nodes[0], config);
 	status = hf_command_reload(c);
 	for (uint32_t i = 0; (status == HF_EXIT_FINE || c->force) && i < changes.count; i++)
-		hf_change_tell(c, true, changes.list[i].what, "%s", changes.list[i].text);
+		hf_change_report(c, true, changes.list[i].what, "%s", changes.list[i].text);
 	hf_changes_free(&changes);
 	return status;
 }
@@ -92,18 +93,18 @@ int hf_command_apply(const struct hf_context *context)
 {
 	HF_SCOPED_CLUSTER *all =
 		hf_gather_patiently(context->instance, HF_PART_WRITTEN | HF_PART_SERVICES, NULL);
-	const struct hf_node *here = hf_cluster_local(all);
+	const struct hf_node *local = hf_cluster_local(all);
 	const struct hf_config *config = NULL;
 	struct hf_applied applied = { .text = NULL };
 	struct hf_context c = *context;
 	int status = HF_EXIT_FAILED;
 
-	if (!here || !here->written || !here->written->text.len)
+	if (!local || !local->written || !local->written->text.len)
 		hf_error("this node's lbnode does not answer; see `lbctl status`");
-	else if (!(config = load_applied(c.word_count ? c.words[0] : HF_DEFAULT_CONFIG, here)))
+	else if (!(config = load_applied(c.word_count ? c.words[0] : HF_DEFAULT_CONFIG, local)))
 		status = HF_EXIT_WRONG;
 	if (config && (c.force || hf_vips_are_free(config, all))) {
-		pick_shared(config->text, config->text_length, &applied);
+		extract_shared_sections(config->text, config->text_length, &applied);
 		c.applied = &applied;
 		applied.is_summarized = !c.json && isatty(STDOUT_FILENO);
 		status = applied.is_summarized ? hf_apply_and_summarize(&c, config)
@@ -115,7 +116,7 @@ int hf_command_apply(const struct hf_context *context)
 }
 
 /* Returns a copy of the node's configuration in force, or NULL. */
-static char *copy_written(const struct hf_node *n)
+static char *copy_config_text(const struct hf_node *n)
 {
 	if (!n->written || !n->written->text.len)
 		return NULL;
@@ -131,7 +132,7 @@ static char *find_text(const char *instance, const struct hf_cluster *all, const
 	struct hf_shared_digest digest = { .unordered = strtoull(name, &rest, 16) };
 
 	if (named)
-		return copy_written(named);
+		return copy_config_text(named);
 	if (*rest == '-')
 		digest.ordered = strtoull(rest + 1, NULL, 16);
 	HF_EACH_NODE (n, all)
@@ -155,7 +156,7 @@ int hf_command_catch_up(const struct hf_context *context)
 			 c.words[0]);
 		return HF_EXIT_FAILED;
 	}
-	pick_shared(text, strlen(text), &applied);
+	extract_shared_sections(text, strlen(text), &applied);
 	free(text);
 	applied.is_fetched = !hf_cluster_node(all, c.words[0]) && strchr(c.words[0], '-');
 	c.applied = &applied;

@@ -12,9 +12,9 @@
 #include "lbctl/views/table.h"
 #include "lib/config/sections.h"
 
-#define CHANGES_SHOWN 40
+#define MAX_CHANGES_SHOWN 40
 
-static bool has_values(const struct hf_node *n, struct hf_shared_digest digest)
+static bool runs_config(const struct hf_node *n, struct hf_shared_digest digest)
 {
 	return n->written &&
 	       hf_shared_digest_equal(hf_text_digest_make((const char *)n->written->text.data,
@@ -24,13 +24,13 @@ static bool has_values(const struct hf_node *n, struct hf_shared_digest digest)
 }
 
 /* Returns a node on which the file changes a value, this one if possible; or NULL. */
-static const struct hf_node *find_changed(const struct hf_cluster *all,
-					  struct hf_shared_digest digest)
+static const struct hf_node *find_changed_node(const struct hf_cluster *all,
+					       struct hf_shared_digest digest)
 {
 	const struct hf_node *changed = NULL;
 
 	HF_EACH_NODE (n, all)
-		if (n->written && (!changed || n->local) && !has_values(n, digest))
+		if (n->written && (!changed || n->local) && !runs_config(n, digest))
 			changed = n;
 	return changed;
 }
@@ -40,7 +40,7 @@ static uint32_t count_nodes_with(const struct hf_cluster *all, struct hf_shared_
 	uint32_t count = 0;
 
 	HF_EACH_NODE (n, all)
-		count += has_values(n, digest);
+		count += runs_config(n, digest);
 	return count;
 }
 
@@ -59,10 +59,10 @@ static void compare_with_node(struct hf_changes *changes, const struct hf_cluste
 
 static void show_changes(const struct hf_changes *changes)
 {
-	HF_EACH_IN (change, changes->list, MIN(changes->count, CHANGES_SHOWN))
+	HF_EACH_IN (change, changes->list, MIN(changes->count, MAX_CHANGES_SHOWN))
 		printf("  %s: %s\n", change->what, change->text);
-	if (changes->count > CHANGES_SHOWN)
-		printf("  and %u more changes\n", changes->count - CHANGES_SHOWN);
+	if (changes->count > MAX_CHANGES_SHOWN)
+		printf("  and %u more changes\n", changes->count - MAX_CHANGES_SHOWN);
 }
 
 static void show_success(const struct hf_context *c, const struct hf_cluster *now, uint32_t count)
@@ -105,7 +105,7 @@ int hf_apply_and_summarize(const struct hf_context *c, const struct hf_config *c
 	HF_SCOPED_CLUSTER *before = hf_gather(c->instance, HF_DIFF_PARTS, c->node);
 	const struct hf_shared_digest digest =
 		hf_text_digest_make(config->text, config->text_length).shared;
-	const struct hf_node *changed = find_changed(before, digest);
+	const struct hf_node *changed = find_changed_node(before, digest);
 	struct hf_changes changes = { .count = 0 };
 	int status;
 

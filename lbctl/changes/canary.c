@@ -144,7 +144,7 @@ static bool renew_timer(const struct canary_watch *w, int64_t *deadline_ms)
 	reload.is_canary = true;
 	hf_address_question(w->canary, &q);
 	hf_ask_lbnode(&q, "reload", &reload.base);
-	is_renewed = !hf_change_ask(w->context, &q);
+	is_renewed = !hf_change_request(w->context, &q);
 	hf_ask_free(&q, 1);
 	if (is_renewed)
 		*deadline_ms = sent_ms + HF_CANARY_CONFIRM_S * 1000 - HF_CHANGE_PATIENCE_MS;

@@ -15,13 +15,13 @@
 #include "lib/version.h"
 #include "proto/hold.h"
 
-const char *hf_change_ask(const struct hf_context *c, struct hf_question_to *q)
+const char *hf_change_request(const struct hf_context *c, struct hf_question_to *q)
 {
 	hf_ask(c->instance, q, 1, HF_CHANGE_PATIENCE_MS);
 	return hf_change_error(q);
 }
 
-void hf_ask_drain_state(struct hf_question_to *q)
+void hf_query_set_drain_state_request(struct hf_question_to *q)
 {
 	Holdfast__StateAsk body = HOLDFAST__STATE_ASK__INIT;
 
@@ -30,7 +30,7 @@ void hf_ask_drain_state(struct hf_question_to *q)
 
 /* The node has just answered another question, so its programs run. If one of an older version does
  * not answer this question, it does not know it. */
-static const char *explain_silence(struct hf_question_to *q)
+static const char *explain_missing_answer(struct hf_question_to *q)
 {
 	const struct hf_node *n = q->about;
 
@@ -49,43 +49,44 @@ const char *hf_change_error(struct hf_question_to *q)
 	const char *error;
 
 	if (!q->answer)
-		return explain_silence(q);
+		return explain_missing_answer(q);
 	if (!result && !done)
 		return NULL;
 	error = *(char **)hf_message_field(result ? result : done, "error");
 	return error[0] ? error : NULL;
 }
 
-static void print_json(const char *about, bool done, const char *text)
+static void print_json(const char *subject, bool done, const char *text)
 {
-	json_auto_t *line = json_pack("{s:o, s:b, s:s}", "about", hf_json_clean(about), "done",
+	json_auto_t *line = json_pack("{s:o, s:b, s:s}", "about", hf_json_clean(subject), "done",
 				      done, "text", text);
 
 	json_dumpf(line, stdout, JSON_PRESERVE_ORDER);
 	putchar('\n');
 }
 
-void hf_change_tell_skipped(const struct hf_context *c, const char *node, const char *why)
+void hf_change_report_skipped(const struct hf_context *c, const char *node, const char *reason)
 {
 	if (c->json)
-		print_json(node, false, why);
+		print_json(node, false, reason);
 	fflush(stdout);
-	hf_warning("%s: %s", node, why);
+	hf_warning("%s: %s", node, reason);
 }
 
 /* "+/" means all pools. Users write the names of backends and nodes without their prefixes. */
-static const char *name_for_users(const char *about)
+static const char *display_name(const char *subject)
 {
-	if (strncmp(about, "+/", 2) == 0)
-		return about + 2;
+	if (strncmp(subject, "+/", 2) == 0)
+		return subject + 2;
 	/* A text such as "node: lbnode" is about a daemon of the node that is called "node". */
-	return hf_hold_node_of(about) && !strchr(about, ' ') ? hf_hold_node_of(about) : about;
+	return hf_hold_node_of(subject) && !strchr(subject, ' ') ? hf_hold_node_of(subject)
+								 : subject;
 }
 
-void hf_change_tell(const struct hf_context *c, bool done, const char *about, const char *format,
-		    ...)
+void hf_change_report(const struct hf_context *c, bool done, const char *subject,
+		      const char *format, ...)
 {
-	const char *name = name_for_users(about);
+	const char *name = display_name(subject);
 	va_list arguments;
 	HF_SCOPED char *text = NULL;
 
@@ -93,7 +94,7 @@ void hf_change_tell(const struct hf_context *c, bool done, const char *about, co
 	text = hf_write_text(format, arguments);
 	va_end(arguments);
 	if (c->json)
-		print_json(about, done, text);
+		print_json(subject, done, text);
 	else if (done)
 		printf("%s: %s\n", name, text);
 	fflush(stdout);
@@ -101,7 +102,7 @@ void hf_change_tell(const struct hf_context *c, bool done, const char *about, co
 		hf_error("%s: %s", name, text);
 }
 
-void hf_change_warn(const struct hf_node *node, const Holdfast__Done *answer)
+void hf_change_print_warnings(const struct hf_node *node, const Holdfast__Done *answer)
 {
 	if (answer && answer->warning[0])
 		hf_warning("%s: %s", node->name, answer->warning);
@@ -111,60 +112,62 @@ void hf_change_warn(const struct hf_node *node, const Holdfast__Done *answer)
 			   node->name, answer->keep_error);
 }
 
-bool hf_change_at(const struct hf_context *c, const struct hf_node *node, Holdfast__Program program,
-		  const char *name, const ProtobufCMessage *body, const char *done)
+bool hf_change_on_node(const struct hf_context *c, const struct hf_node *node,
+		       Holdfast__Program program, const char *name, const ProtobufCMessage *body,
+		       const char *success_text)
 {
 	static struct hf_question_to q;
 	const Holdfast__Done *answer;
 	const char *error;
 
-	if (!hf_change_can(c, node))
+	if (!hf_change_require_node(c, node))
 		return false;
 	hf_address_question(node, &q);
 	hf_ask_program(&q, program, name, body);
-	error = hf_change_ask(c, &q);
+	error = hf_change_request(c, &q);
 	answer = hf_answer_body(&q, "done");
 	if (answer && answer->remark[0])
-		done = answer->remark;
+		success_text = answer->remark;
 	if (error && program != HOLDFAST__PROGRAM__PROGRAM_LBNODE)
-		hf_change_tell(c, false, node->name, "%s: %s", hf_program_find(program)->name,
-			       error);
+		hf_change_report(c, false, node->name, "%s: %s", hf_program_find(program)->name,
+				 error);
 	else
-		hf_change_tell(c, !error, node->name, "%s", error ? error : done);
-	hf_change_warn(node, answer);
+		hf_change_report(c, !error, node->name, "%s", error ? error : success_text);
+	hf_change_print_warnings(node, answer);
 	hf_ask_free(&q, 1);
 	return !error;
 }
 
-bool hf_change_can(const struct hf_context *c, const struct hf_node *node)
+bool hf_change_require_node(const struct hf_context *c, const struct hf_node *node)
 {
 	if (hf_node_can_ask(node))
 		return true;
-	hf_change_tell(c, false, node->name, "can't be asked, because it is %s",
-		       hf_node_life_name(node->life));
+	hf_change_report(c, false, node->name, "can't be asked, because it is %s",
+			 hf_node_life_name(node->life));
 	return false;
 }
 
-bool hf_change_sees_all(const struct hf_context *c, const struct hf_cluster *cluster)
+bool hf_change_require_members(const struct hf_context *c, const struct hf_cluster *cluster)
 {
 	if (c->node || !cluster->blind[0])
 		return true;
-	hf_change_tell(c, false, "all nodes",
-		       "only this node can be asked, because syncd: %s; to change this node only, "
-		       "add --here",
-		       cluster->blind);
+	hf_change_report(
+		c, false, "all nodes",
+		"only this node can be asked, because syncd: %s; to change this node only, "
+		"add --here",
+		cluster->blind);
 	return false;
 }
 
-int hf_change_nodes(const struct hf_context *c, unsigned int parts,
-		    bool (*change)(const struct hf_context *c, const struct hf_cluster *all))
+int hf_change_run(const struct hf_context *c, unsigned int parts,
+		  bool (*change)(const struct hf_context *c, const struct hf_cluster *all))
 {
 	HF_SCOPED_CLUSTER *all = hf_gather_patiently(c->instance, HF_PART_FACTS | parts, c->node);
 
-	if (!hf_change_sees_all(c, all))
+	if (!hf_change_require_members(c, all))
 		return HF_EXIT_FAILED;
 	if (!all->count)
-		hf_change_tell(c, false, c->node, HF_NO_SUCH_NODE);
+		hf_change_report(c, false, c->node, HF_NO_SUCH_NODE);
 	return all->count && change(c, all) ? HF_EXIT_FINE : HF_EXIT_FAILED;
 }
 

@@ -9,41 +9,41 @@
 
 /* Sends a question to one daemon. Returns NULL if the daemon has done what it says, or else an
  * error. The text belongs to the question, which the caller frees with hf_ask_free(). */
-const char *hf_change_ask(const struct hf_context *context, struct hf_question_to *question);
+const char *hf_change_request(const struct hf_context *context, struct hf_question_to *query);
 
 /* Returns the same for a question that has already been sent. */
-const char *hf_change_error(struct hf_question_to *question);
+const char *hf_change_error(struct hf_question_to *query);
 
 /* Makes it the question for the progress of a node's drain: a NodeState. */
-void hf_ask_drain_state(struct hf_question_to *question);
+void hf_query_set_drain_state_request(struct hf_question_to *query);
 
 #define HF_NO_SUCH_NODE "there is no such node; `lbctl nodes` lists them"
 
 /* Prints the result of a change: a line, or with --json an object on a line. If the change failed,
  * also logs an error. */
-__attribute__((format(printf, 4, 5))) void hf_change_tell(const struct hf_context *context,
-							  bool done, const char *about,
-							  const char *format, ...);
+__attribute__((format(printf, 4, 5))) void hf_change_report(const struct hf_context *context,
+							    bool done, const char *subject,
+							    const char *format, ...);
 /* The same for a node that is left out on purpose, which is no error. */
-void hf_change_tell_skipped(const struct hf_context *c, const char *node, const char *why);
+void hf_change_report_skipped(const struct hf_context *c, const char *node, const char *reason);
 
 /* Sends `body`, in the field `name`, to a program of the node, if that can be asked. Prints `done`,
  * or the program's remark; or the error, after the program's name unless that is lbnode. Returns
  * whether it is done. */
-bool hf_change_at(const struct hf_context *context, const struct hf_node *node,
-		  Holdfast__Program program, const char *name, const ProtobufCMessage *body,
-		  const char *done);
+bool hf_change_on_node(const struct hf_context *context, const struct hf_node *node,
+		       Holdfast__Program program, const char *name, const ProtobufCMessage *body,
+		       const char *success_text);
 
 /* Returns whether the node can be asked. If not, prints an error. */
-bool hf_change_can(const struct hf_context *context, const struct hf_node *node);
+bool hf_change_require_node(const struct hf_context *context, const struct hf_node *node);
 
 /* Returns false, and prints an error, if the change is for all nodes but the others are unknown. */
-bool hf_change_sees_all(const struct hf_context *context, const struct hf_cluster *cluster);
+bool hf_change_require_members(const struct hf_context *context, const struct hf_cluster *cluster);
 
 /* Gathers the facts and these parts of all nodes, or of that of --node or --here, and calls
  * change(). Returns the exit status. */
-int hf_change_nodes(const struct hf_context *context, unsigned int parts,
-		    bool (*change)(const struct hf_context *context, const struct hf_cluster *all));
+int hf_change_run(const struct hf_context *context, unsigned int parts,
+		  bool (*change)(const struct hf_context *context, const struct hf_cluster *all));
 
 /* Returns the greatest id of a revision that any of these nodes knows (lib/cluster/change_id.h). */
 uint64_t hf_change_find_latest(const struct hf_cluster *all);
@@ -52,7 +52,7 @@ uint64_t hf_change_id_after(uint64_t latest);
 uint64_t hf_change_make_id(const struct hf_context *context, const struct hf_cluster *all);
 
 /* Prints what a daemon of this node has added to its answer, which may be NULL. */
-void hf_change_warn(const struct hf_node *node, const Holdfast__Done *answer);
+void hf_change_print_warnings(const struct hf_node *node, const Holdfast__Done *answer);
 
 /* The shared sections of the file that `lbctl apply` puts on all nodes. */
 struct hf_applied {
@@ -66,7 +66,7 @@ struct hf_applied {
 /* Sends context->applied to the node, for a trial. Prints only errors. */
 bool hf_apply_send(const struct hf_context *context, const struct hf_node *node);
 /* Whether they differ from those that the node had in force (HF_PART_WRITTEN). */
-bool hf_apply_changes(const struct hf_applied *applied, const struct hf_node *node);
+bool hf_apply_differs(const struct hf_applied *applied, const struct hf_node *node);
 
 /* Prints the result, and returns the exit status. */
 int hf_drain_node(const struct hf_context *context, const char *name, bool drain);
@@ -77,12 +77,12 @@ void hf_warn_of_other_route(const struct hf_context *context, const char *node);
 /* These print the result, and return the exit status. They are about context->hold, if that is set.
  * `name` is "POOL/BACKEND", or "BACKEND" for all pools that have it. `action` is "drain" or
  * "disable". */
-int hf_override_take_out(const struct hf_context *context, const char *name, const char *action);
+int hf_override_set(const struct hf_context *context, const char *name, const char *action);
 /* Without a hold, this fails if there is no such override: a misspelt name must not look like
  * success. */
 int hf_override_end(const struct hf_context *context, const char *name);
 /* The same for a target as in OverrideSet of control.proto, which may be a node. */
 int hf_hold_set(const struct hf_context *context, const char *target);
-int hf_target_end(const struct hf_context *context, const char *target);
+int hf_override_end_target(const struct hf_context *context, const char *target);
 
 #endif

@@ -18,8 +18,8 @@ static bool confirm_nodes(const struct hf_context *c, const struct hf_cluster *a
 		if (n->lbnode && n->lbnode->changes && !c->node)
 			body.change = MAX(body.change, n->lbnode->changes->trial);
 	HF_EACH_NODE (n, all)
-		done &= hf_change_at(c, n, HOLDFAST__PROGRAM__PROGRAM_LBNODE, "confirm", &body.base,
-				     "confirmed");
+		done &= hf_change_on_node(c, n, HOLDFAST__PROGRAM__PROGRAM_LBNODE, "confirm",
+					  &body.base, "confirmed");
 	if (missed && body.change)
 		hf_warning("not reached: %s; nodes that roll back meanwhile take the change again "
 			   "when they return",
@@ -29,5 +29,5 @@ static bool confirm_nodes(const struct hf_context *c, const struct hf_cluster *a
 
 int hf_command_confirm(const struct hf_context *c)
 {
-	return hf_change_nodes(c, 0, confirm_nodes);
+	return hf_change_run(c, 0, confirm_nodes);
 }

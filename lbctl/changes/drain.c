@@ -12,16 +12,16 @@
 #include "proto/hold.h"
 
 /* `vips` of family 0 means all VIPs of the node. `decision` is as in DrainVip. */
-static bool drain_vip_at(const struct hf_context *c, const struct hf_node *node,
-			 const struct hf_prefix *vips, bool drain, uint64_t decision)
+static bool drain_vip_on_node(const struct hf_context *c, const struct hf_node *node,
+			      const struct hf_prefix *vips, bool drain, uint64_t decision)
 {
 	Holdfast__DrainVip body = HOLDFAST__DRAIN_VIP__INIT;
 
 	if (node->lbnode && !node->lbnode->bgp) {
-		hf_change_tell(c, false, node->name,
-			       "single VIPs can be drained only with BGP; `lbctl drain node %s` "
-			       "moves all of them",
-			       node->name);
+		hf_change_report(c, false, node->name,
+				 "single VIPs can be drained only with BGP; `lbctl drain node %s` "
+				 "moves all of them",
+				 node->name);
 		return false;
 	}
 	body.address = hf_bytes_of_address(&vips->address);
@@ -30,7 +30,7 @@ static bool drain_vip_at(const struct hf_context *c, const struct hf_node *node,
 	body.decision = decision;
 	body.author = (char *)c->by;
 	body.reason = (char *)c->reason;
-	return hf_change_at(
+	return hf_change_on_node(
 		c, node, HOLDFAST__PROGRAM__PROGRAM_LBBGP, "drain", &body.base,
 		drain ? "drained: routers move to other paths, and then it is withdrawn (lbctl bgp)"
 		      : "not drained any more (lbctl bgp)");
@@ -38,7 +38,7 @@ static bool drain_vip_at(const struct hf_context *c, const struct hf_node *node,
 
 /* Parses "all", "203.0.113.10", "203.0.113.0/28", "203.0.113.10:80" or "[2001:db8::1]:80". The port
  * is ignored, because routes are for addresses. */
-static bool read_vips(const char *text, struct hf_prefix *vips)
+static bool parse_vips(const char *text, struct hf_prefix *vips)
 {
 	char copy[HF_ADDRESS_TEXT];
 	const char *colon = strchr(text, ':');
@@ -86,8 +86,9 @@ static const struct hf_node *find_recorder(const struct hf_cluster *cluster)
 
 /* Makes it the cluster's decision, for nodes that are away. Returns its version, or 0 if it was not
  * recorded: the VIP is unknown, or no node can. */
-static uint64_t decide_for_all(const struct hf_context *c, const struct hf_cluster *cluster,
-			       const struct hf_prefix *vips, bool drain)
+static uint64_t record_cluster_decision(const struct hf_context *c,
+					const struct hf_cluster *cluster,
+					const struct hf_prefix *vips, bool drain)
 {
 	static struct hf_question_to q;
 	const struct hf_node *recorder = find_recorder(cluster);
@@ -102,7 +103,7 @@ static uint64_t decide_for_all(const struct hf_context *c, const struct hf_clust
 	body.drained = drain;
 	hf_address_question(recorder, &q);
 	hf_ask_lbnode(&q, "decide_vip", &body.base);
-	result = hf_change_ask(c, &q) ? NULL : hf_answer_body(&q, "result");
+	result = hf_change_request(c, &q) ? NULL : hf_answer_body(&q, "result");
 	if (result && result->n_decided) {
 		struct hf_reach reach = hf_reach_spread(c, cluster, result);
 
@@ -122,11 +123,11 @@ static uint64_t decide_for_all(const struct hf_context *c, const struct hf_clust
 static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 {
 	HF_SCOPED_CLUSTER *cluster = NULL;
-	int code = HF_EXIT_FINE;
+	int status = HF_EXIT_FINE;
 	uint64_t decision = 0;
 	struct hf_prefix vips;
 
-	if (!read_vips(name, &vips)) {
+	if (!parse_vips(name, &vips)) {
 		hf_error("\"%s\" is not the address of a service; `lbctl services` lists them",
 			 name);
 		return HF_EXIT_WRONG;
@@ -137,25 +138,25 @@ static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 		return HF_EXIT_WRONG;
 	}
 	cluster = hf_gather(c->instance, HF_PART_FACTS, c->node);
-	if (!hf_change_sees_all(c, cluster))
+	if (!hf_change_require_members(c, cluster))
 		return HF_EXIT_FAILED;
 	if (drain && c->node && cluster->count)
 		warn_of_last_node(c, cluster->nodes[0].name, &vips);
 	if (!c->node && vips.address.family)
-		decision = decide_for_all(c, cluster, &vips, drain);
+		decision = record_cluster_decision(c, cluster, &vips, drain);
 	HF_EACH_NODE (n, cluster)
-		if (!drain_vip_at(c, n, &vips, drain, decision))
-			code = HF_EXIT_FAILED;
-	if (drain && !c->node && (code == HF_EXIT_FINE || decision))
+		if (!drain_vip_on_node(c, n, &vips, drain, decision))
+			status = HF_EXIT_FAILED;
+	if (drain && !c->node && (status == HF_EXIT_FINE || decision))
 		hf_warning(
 			"all nodes withdraw this VIP, so its clients lose it on all ports unless "
 			"another site announces it; `lbctl undrain service %s` brings it back",
 			name);
 	if (!cluster->count) {
-		hf_change_tell(c, false, c->node, HF_NO_SUCH_NODE);
-		code = HF_EXIT_FAILED;
+		hf_change_report(c, false, c->node, HF_NO_SUCH_NODE);
+		status = HF_EXIT_FAILED;
 	}
-	return code;
+	return status;
 }
 
 static int set_drained(const struct hf_context *c, bool drain)
@@ -181,7 +182,7 @@ static int set_drained(const struct hf_context *c, bool drain)
 	if (strcmp(kind, "node") == 0)
 		return hf_drain_node(c, name, drain);
 	if (strcmp(kind, "backend") == 0)
-		return drain ? hf_override_take_out(c, name, "drain") : hf_override_end(c, name);
+		return drain ? hf_override_set(c, name, "drain") : hf_override_end(c, name);
 	if (strcmp(kind, "service") == 0)
 		return drain_vip(c, name, drain);
 	hf_error("can't drain a \"%s\"; use node, backend or service", kind);

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "lbctl/asking/drain_state.h"
-#include "lbctl/asking/sent_vips.h"
+#include "lbctl/asking/exported_vips.h"
 #include "lbctl/asking/takeover.h"
 #include "lbctl/asking/vip_nodes.h"
 #include "lbctl/changes/change.h"
@@ -49,10 +49,10 @@ static void ask_drain(const struct hf_context *c, struct hf_question_to *q, bool
 /* Prints why the node's lbnode has not done it, and returns false then. */
 static bool ask_node_to(const struct hf_context *c, struct hf_question_to *q)
 {
-	const char *error = hf_change_ask(c, q);
+	const char *error = hf_change_request(c, q);
 
 	if (error)
-		hf_change_tell(c, false, q->about->name, "lbnode: %s", error);
+		hf_change_report(c, false, q->about->name, "lbnode: %s", error);
 	return !error;
 }
 
@@ -64,8 +64,9 @@ static bool set_drain(const struct hf_context *c, struct hf_question_to *q, bool
 
 	if (!c->hold)
 		ask_drain(c, q, drain);
-	else if ((drain ? hf_hold_set(c, target) : hf_target_end(c, target)) == HF_EXIT_FINE)
-		hf_ask_drain_state(q);
+	else if ((drain ? hf_hold_set(c, target) : hf_override_end_target(c, target)) ==
+		 HF_EXIT_FINE)
+		hf_query_set_drain_state_request(q);
 	else
 		return false;
 	return ask_node_to(c, q);
@@ -77,22 +78,23 @@ static bool tell_end(const struct hf_context *c, const char *name, const Holdfas
 		     const char *note)
 {
 	if (!state) {
-		hf_change_tell(c, false, name,
-			       "unexpected answer from lbnode; does it have another version?");
+		hf_change_report(c, false, name,
+				 "unexpected answer from lbnode; does it have another version?");
 	} else if (!state->draining) {
-		hf_change_tell(c, false, name, "someone has put it back into service");
+		hf_change_report(c, false, name, "someone has put it back into service");
 	} else if (hf_drain_left(state)) {
-		hf_change_tell(c, false, name,
-			       "not done after %u s: %s; it stays drained until `lbctl undrain "
-			       "node %s%s`%s",
-			       c->timeout_s, hf_drain_left(state), name, HOLD_OPTION(c), note);
+		hf_change_report(c, false, name,
+				 "not done after %u s: %s; it stays drained until `lbctl undrain "
+				 "node %s%s`%s",
+				 c->timeout_s, hf_drain_left(state), name, HOLD_OPTION(c), note);
 	} else if (hf_drain_risk(state)) {
-		hf_change_tell(c, false, name, "drained, but %s", hf_drain_risk(state));
+		hf_change_report(c, false, name, "drained, but %s", hf_drain_risk(state));
 	} else {
-		hf_change_tell(c, true, name,
-			       "drained: you can stop lbnode and syncd there, and then run `lbnode "
-			       "--detach`%s",
-			       note);
+		hf_change_report(
+			c, true, name,
+			"drained: you can stop lbnode and syncd there, and then run `lbnode "
+			"--detach`%s",
+			note);
 		return true;
 	}
 	return false;
@@ -115,7 +117,7 @@ static bool wait_until_drained(const struct hf_context *c, const char *name,
 		fflush(stdout);
 		last = left;
 		hf_ask_free(q, 1);
-		hf_ask_drain_state(q);
+		hf_query_set_drain_state_request(q);
 		if (!ask_node_to(c, q))
 			return false;
 	}
@@ -138,10 +140,11 @@ static bool needs_trial(const struct hf_cluster *cluster, const struct hf_node *
 
 static void tell_last_node(const struct hf_context *c, const struct hf_node *node, const char *vip)
 {
-	hf_change_tell(c, false, node->name,
-		       "not drained: routers reach %s by no other node, so its clients would lose "
-		       "it; `lbctl status` says why, and --force drains the node anyway",
-		       vip);
+	hf_change_report(
+		c, false, node->name,
+		"not drained: routers reach %s by no other node, so its clients would lose "
+		"it; `lbctl status` says why, and --force drains the node anyway",
+		vip);
 }
 
 /* Prints why the drain would take a VIP off all nodes, and returns false then. */
@@ -259,9 +262,9 @@ static bool take_out(const struct hf_context *c, const struct hf_cluster *cluste
 	if (!set_drain(c, q, true) || (is_trial && !pass_trial(c, cluster, node, q)))
 		return false;
 	if (!c->timeout_s) {
-		hf_change_tell(c, true, node->name,
-			       "draining; `lbctl drain node %s%s` waits until it is done%s",
-			       node->name, HOLD_OPTION(c), note);
+		hf_change_report(c, true, node->name,
+				 "draining; `lbctl drain node %s%s` waits until it is done%s",
+				 node->name, HOLD_OPTION(c), note);
 		return true;
 	}
 	is_drained = wait_until_drained(c, node->name, q, note);
@@ -289,17 +292,18 @@ static bool put_back(const struct hf_context *c, const struct hf_node *node,
 		return false;
 	state = hf_answer_body(q, "state");
 	if (c->hold && state && state->draining)
-		hf_change_tell(c, true, node->name,
-			       "it stays drained; `lbctl status` says by whom");
+		hf_change_report(c, true, node->name,
+				 "it stays drained; `lbctl status` says by whom");
 	else if (c->hold || !print_holds(c, node))
-		hf_change_tell(c, true, node->name, "back in service");
+		hf_change_report(c, true, node->name, "back in service");
 	return true;
 }
 
 /* A hold is the cluster's decision, so its node need not run. */
 static int hold_absent_node(const struct hf_context *c, const char *name, bool drain)
 {
-	return drain ? hf_hold_set(c, HOLD_TARGET(name)) : hf_target_end(c, HOLD_TARGET(name));
+	return drain ? hf_hold_set(c, HOLD_TARGET(name))
+		     : hf_override_end_target(c, HOLD_TARGET(name));
 }
 
 /* Whether the node is a member that syncd no longer lists, or has left a hold behind. */
@@ -329,7 +333,7 @@ int hf_drain_node(const struct hf_context *c, const char *name, bool drain)
 			     : is_remembered(cluster, name)))
 		return hold_absent_node(c, name, drain);
 	if (!node) {
-		hf_change_tell(
+		hf_change_report(
 			c, false, name, "there is no such node%s%s; `lbctl nodes` lists them",
 			cluster->blind[0] ? ", as far as is known: syncd: " : "", cluster->blind);
 		return HF_EXIT_FAILED;
@@ -355,15 +359,15 @@ int hf_command_leave(const struct hf_context *c)
 	bool has_answered, is_needed, is_done;
 
 	hf_address_question(node, &q);
-	hf_ask_drain_state(&q);
+	hf_query_set_drain_state_request(&q);
 	has_answered = ask_node_to(c, &q);
 	is_needed = has_answered && has_successor(hf_answer_body(&q, "state"));
 	hf_ask_free(&q, 1);
 	if (!has_answered)
 		return HF_EXIT_FAILED;
 	if (!is_needed) {
-		hf_change_tell(c, true, node->name,
-			       "not drained: it knows no other node that serves");
+		hf_change_report(c, true, node->name,
+				 "not drained: it knows no other node that serves");
 		return HF_EXIT_FINE;
 	}
 	body.author = (char *)c->by;

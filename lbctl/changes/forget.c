@@ -9,10 +9,11 @@
 
 /* Returns the id of a member that this node has known, and no longer hears; or 0. A node that has
  * no record of its former peers must accept the operator's word for their names. */
-static uint64_t find_missed(const struct hf_cluster *cluster, const char *name)
+static uint64_t find_missing_member(const struct hf_cluster *cluster, const char *name)
 {
-	const struct hf_node *here = hf_cluster_local(cluster);
-	const Holdfast__ChangeState *changes = here && here->lbnode ? here->lbnode->changes : NULL;
+	const struct hf_node *local = hf_cluster_local(cluster);
+	const Holdfast__ChangeState *changes =
+		local && local->lbnode ? local->lbnode->changes : NULL;
 
 	HF_EACH (peer, changes, missed)
 		if (strcmp(peer->name, name) == 0)
@@ -22,25 +23,25 @@ static uint64_t find_missed(const struct hf_cluster *cluster, const char *name)
 
 /* lbnode remembers members through restarts, which syncd does not. Returns whether it has stored
  * that this one is gone. An older one has nothing to store. */
-static bool forget_for_good(const struct hf_context *c, const struct hf_cluster *cluster,
-			    uint64_t id)
+static bool forget_persistently(const struct hf_context *c, const struct hf_cluster *cluster,
+				uint64_t id)
 {
 	static struct hf_question_to q = { .local = true };
-	const struct hf_node *here = hf_cluster_local(cluster);
+	const struct hf_node *local = hf_cluster_local(cluster);
 	Holdfast__ForgetPeer body = HOLDFAST__FORGET_PEER__INIT;
 	struct hf_reach reach = { .is_on_disk = false };
 	const char *error;
 
-	if (!here || !here->lbnode || !here->lbnode->changes)
+	if (!local || !local->lbnode || !local->lbnode->changes)
 		return true;
 	body.id = id;
 	hf_ask_lbnode(&q, "forget", &body.base);
-	error = hf_change_ask(c, &q);
+	error = hf_change_request(c, &q);
 	if (!error)
 		reach = hf_reach_spread(c, cluster, hf_answer_body(&q, "result"));
 	if (!reach.is_on_disk)
-		hf_change_tell(c, false, here->name, "lbnode: %s",
-			       error ?: "it is on no disk; free some space in /var/lib/holdfast");
+		hf_change_report(c, false, local->name, "lbnode: %s",
+				 error ?: "it is on no disk; free some space in /var/lib/holdfast");
 	hf_reach_free(&reach);
 	hf_ask_free(&q, 1);
 	return reach.is_on_disk;
@@ -51,25 +52,26 @@ static bool forget_everywhere(const struct hf_context *c, const char *name)
 {
 	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_FACTS, NULL);
 	const struct hf_node *gone = hf_cluster_node(cluster, name);
-	const uint64_t id = gone ? gone->id : find_missed(cluster, name);
+	const uint64_t id = gone ? gone->id : find_missing_member(cluster, name);
 	Holdfast__Forget body = HOLDFAST__FORGET__INIT;
 	bool is_done;
 
-	if (!hf_change_sees_all(c, cluster))
+	if (!hf_change_require_members(c, cluster))
 		return false;
 	if (!id || (gone && hf_node_can_ask(gone))) {
-		hf_change_tell(c, false, name, "%s; `lbctl nodes` lists them",
-			       gone ? "it is alive, and only a node that is gone can be forgotten"
-				    : "there is no such node");
+		hf_change_report(c, false, name, "%s; `lbctl nodes` lists them",
+				 gone ? "it is alive, and only a node that is gone can be forgotten"
+				      : "there is no such node");
 		return false;
 	}
-	is_done = forget_for_good(c, cluster, id);
+	is_done = forget_persistently(c, cluster, id);
 	body.name = (char *)name;
 	body.author = (char *)c->by;
 	HF_EACH_NODE (n, cluster)
 		if (hf_node_can_ask(n))
-			is_done &= hf_change_at(c, n, HOLDFAST__PROGRAM__PROGRAM_SYNCD, "forget",
-						&body.base, HF_FORMAT("%s is forgotten", name));
+			is_done &=
+				hf_change_on_node(c, n, HOLDFAST__PROGRAM__PROGRAM_SYNCD, "forget",
+						  &body.base, HF_FORMAT("%s is forgotten", name));
 	return is_done;
 }
 

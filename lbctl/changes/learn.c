@@ -55,7 +55,7 @@ static const char *ask(const struct lesson *l, struct hf_question_to *q,
 		memset(q, 0, sizeof(*q));
 		q->local = true;
 		hf_ask_lbnode(q, "learn", &body->base);
-		why = hf_change_ask(l->context, q);
+		why = hf_change_request(l->context, q);
 		if (why)
 			return why;
 		*learnt = *((Holdfast__FromNode *)q->answer)->learnt;
@@ -151,32 +151,33 @@ static int tell_result(const struct lesson *l)
 	uint32_t lost = l->without_service + l->without_backend;
 
 	if (l->error[0]) {
-		hf_change_tell(l->context, false, ABOUT, "lbnode: %s", l->error);
+		hf_change_report(l->context, false, ABOUT, "lbnode: %s", l->error);
 		return HF_EXIT_FAILED;
 	}
 	if (!l->taken && !lost) {
-		hf_change_tell(
+		hf_change_report(
 			l->context, false, ABOUT,
 			"no open connections; the input must be the output of `ipvsadm -Lnc`%s",
 			l->strange ? ", but has other lines" : "");
 		return HF_EXIT_FAILED;
 	}
-	hf_change_tell(l->context, true, ABOUT, "%u are known %s", l->taken,
-		       l->is_alone	   ? "to this node only, because its syncd does not answer"
-		       : l->is_unconfirmed ? "here, but some nodes have not confirmed them; `lbctl "
-					     "sync --here` shows which"
-					   : "to the cluster");
+	hf_change_report(l->context, true, ABOUT, "%u are known %s", l->taken,
+			 l->is_alone ? "to this node only, because its syncd does not answer"
+			 : l->is_unconfirmed
+				 ? "here, but some nodes have not confirmed them; `lbctl "
+				   "sync --here` shows which"
+				 : "to the cluster");
 	if (l->without_service)
-		hf_change_tell(l->context, false, ABOUT,
-			       "%u are for no service here (lbctl services)", l->without_service);
+		hf_change_report(l->context, false, ABOUT,
+				 "%u are for no service here (lbctl services)", l->without_service);
 	if (l->without_backend)
-		hf_change_tell(
+		hf_change_report(
 			l->context, false, ABOUT,
 			"%u are with servers that are not backends of their pool (lbctl backends)",
 			l->without_backend);
 	if (l->strange)
-		hf_change_tell(l->context, false, ABOUT,
-			       "%u lines are not output of `ipvsadm -Lnc`", l->strange);
+		hf_change_report(l->context, false, ABOUT,
+				 "%u lines are not output of `ipvsadm -Lnc`", l->strange);
 	return lost || l->strange || l->is_alone || l->is_unconfirmed ? HF_EXIT_FAILED
 								      : HF_EXIT_FINE;
 }

@@ -11,8 +11,8 @@
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 
-#define NEW_CHECK_MS 1000
-#define POLL_MS	     20
+#define NEW_CHECK_TIMEOUT_MS 1000
+#define POLL_MS		     20
 
 bool hf_target_has_backend(const char *target, const Holdfast__BackendState *b)
 {
@@ -35,7 +35,7 @@ char *hf_describe_displaced(const Holdfast__OverrideSet *set, const Holdfast__Re
 }
 
 /* Whether the targets are equal, or are one backend's in a single pool and in all pools. */
-static bool overlap(const char *a, const char *b)
+static bool targets_overlap(const char *a, const char *b)
 {
 	const char *x = strchr(a, '/'), *y = strchr(b, '/');
 
@@ -48,11 +48,11 @@ uint32_t hf_print_remaining_overrides(const struct hf_context *c,
 	uint32_t count = 0;
 
 	HF_EACH (o, overrides, overrides) {
-		if (!overlap(target, o->target) ||
+		if (!targets_overlap(target, o->target) ||
 		    (strcmp(target, o->target) == 0 && strcmp(o->hold, c->hold ?: "") == 0))
 			continue;
-		hf_change_tell(c, true, o->target, "still in force: %s; `%s` ends it",
-			       HF_OVERRIDE_DESCRIBED(o), HF_OVERRIDE_REMEDY(o));
+		hf_change_report(c, true, o->target, "still in force: %s; `%s` ends it",
+				 HF_OVERRIDE_DESCRIBED(o), HF_OVERRIDE_REMEDY(o));
 		count++;
 	}
 	return count;
@@ -105,9 +105,10 @@ void hf_warn_of_last_backend(const struct hf_node *before, const char *target)
 }
 
 /* Returns a backend of the target that waits for a check, or NULL. */
-static const Holdfast__BackendState *find_waiting(const struct hf_cluster *here, const char *target)
+static const Holdfast__BackendState *find_waiting(const struct hf_cluster *local,
+						  const char *target)
 {
-	HF_EACH_NODE (n, here)
+	HF_EACH_NODE (n, local)
 		HF_EACH (b, n->backends, backends)
 			if (b->awaits_check && hf_target_has_backend(target, b))
 				return b;
@@ -116,11 +117,11 @@ static const Holdfast__BackendState *find_waiting(const struct hf_cluster *here,
 
 void hf_wait_for_new_check(const struct hf_context *c, const char *target)
 {
-	for (const int64_t until = hf_now().ms + NEW_CHECK_MS;; usleep(POLL_MS * 1000)) {
-		HF_SCOPED_CLUSTER *here = hf_gather(c->instance, HF_PART_BACKENDS, HF_HERE);
-		const Holdfast__BackendState *b = find_waiting(here, target);
+	for (const int64_t deadline = hf_now().ms + NEW_CHECK_TIMEOUT_MS;; usleep(POLL_MS * 1000)) {
+		HF_SCOPED_CLUSTER *local = hf_gather(c->instance, HF_PART_BACKENDS, HF_HERE);
+		const Holdfast__BackendState *b = find_waiting(local, target);
 
-		if (b && hf_now().ms < until)
+		if (b && hf_now().ms < deadline)
 			continue;
 		if (b && b->failed_checks)
 			hf_warning("%s/%s has failed its new check: %s; `lbctl wait up backend "

@@ -12,38 +12,39 @@
 #include "lib/base/log.h"
 
 /* Tells on which nodes a decision of this one is in force. Returns whether it is on a disk. */
-static bool tell_reach(const struct hf_context *c, const Holdfast__OverrideSet *set,
-		       const char *what, const Holdfast__Result *decided)
+static bool propagate_and_report(const struct hf_context *c, const Holdfast__OverrideSet *set,
+				 const char *description, const Holdfast__Result *decided)
 {
 	const bool is_listed = strcmp(set->action, "activate") != 0;
 	HF_SCOPED char *displaced = hf_describe_displaced(set, decided);
 	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_FACTS, NULL);
-	struct hf_reach reach = hf_reach_spread(c, cluster, decided);
+	struct hf_reach propagation = hf_reach_spread(c, cluster, decided);
 	HF_SCOPED char *where = NULL;
 
 	if (cluster->blind[0])
 		hf_append_text(&where,
 			       "on this node only, until its lbnode is connected to syncd again");
-	else if (reach.missed)
-		hf_append_text(&where, "on %s; not reached: %s", reach.reached, reach.missed);
+	else if (propagation.missed)
+		hf_append_text(&where, "on %s; not reached: %s", propagation.reached,
+			       propagation.missed);
 	else
 		hf_append_text(&where, "on all nodes%s", is_listed ? " (lbctl overrides)" : "");
-	hf_change_tell(c, reach.is_on_disk, set->target, "%s, %s%s%s", what, where,
-		       reach.is_on_disk
-			       ? ""
-			       : "; but it is on no disk, so a restart would undo it: free "
-				 "some space in /var/lib/holdfast",
-		       displaced ?: "");
-	if (reach.missed && !cluster->blind[0])
+	hf_change_report(c, propagation.is_on_disk, set->target, "%s, %s%s%s", description, where,
+			 propagation.is_on_disk
+				 ? ""
+				 : "; but it is on no disk, so a restart would undo it: free "
+				   "some space in /var/lib/holdfast",
+			 displaced ?: "");
+	if (propagation.missed && !cluster->blind[0])
 		hf_warning("nodes that were not reached take it when they return; if they are only "
 			   "cut off, they go on without it until then");
-	hf_reach_free(&reach);
-	return reach.is_on_disk;
+	hf_reach_free(&propagation);
+	return propagation.is_on_disk;
 }
 
 /* `what`: how to call it. */
-static int post_override(const struct hf_context *c, const char *target, const char *action,
-			 uint32_t weight, const char *what)
+static int publish_override(const struct hf_context *c, const char *target, const char *action,
+			    uint32_t weight, const char *description)
 {
 	static struct hf_question_to q;
 	Holdfast__OverrideSet body = HOLDFAST__OVERRIDE_SET__INIT;
@@ -61,35 +62,35 @@ static int post_override(const struct hf_context *c, const char *target, const c
 	body.is_forced = c->force;
 	q.local = true;
 	hf_ask_lbnode(&q, "override", &body.base);
-	error = hf_change_ask(c, &q);
+	error = hf_change_request(c, &q);
 	if (error && hf_answer_body(&q, "result") &&
 	    hf_target_is_only_elsewhere(c->instance, target)) {
 		body.is_known_elsewhere = true;
 		hf_ask_free(&q, 1);
 		hf_ask_lbnode(&q, "override", &body.base);
-		error = hf_change_ask(c, &q);
+		error = hf_change_request(c, &q);
 	}
 	decided = hf_answer_body(&q, "result");
 	if (error || !decided)
-		hf_change_tell(c, false, target, "%s", error ?: "unexpected answer from lbnode");
+		hf_change_report(c, false, target, "%s", error ?: "unexpected answer from lbnode");
 	else
-		is_done = tell_reach(c, &body, what, decided);
+		is_done = propagate_and_report(c, &body, description, decided);
 	hf_ask_free(&q, 1);
 	return is_done ? HF_EXIT_FINE : HF_EXIT_FAILED;
 }
 
 /* An older lbnode would take a hold for a plain drain, and its end for that of any override. And
  * one on another node would ignore it. `only` is as for hf_gather(). */
-static bool do_nodes_know_holds(const struct hf_context *c, const char *target, const char *only)
+static bool require_hold_support(const struct hf_context *c, const char *target, const char *only)
 {
 	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_FACTS, only);
 
 	HF_EACH_NODE (n, cluster) {
 		if (!n->lbnode || n->lbnode->knows_holds)
 			continue;
-		hf_change_tell(c, false, target,
-			       "%s has version %s, which knows no --hold; upgrade it first",
-			       n->name, hf_node_version(n));
+		hf_change_report(c, false, target,
+				 "%s has version %s, which knows no --hold; upgrade it first",
+				 n->name, hf_node_version(n));
 		return false;
 	}
 	return true;
@@ -97,32 +98,32 @@ static bool do_nodes_know_holds(const struct hf_context *c, const char *target, 
 
 int hf_hold_set(const struct hf_context *c, const char *target)
 {
-	if (!do_nodes_know_holds(c, target, NULL))
+	if (!require_hold_support(c, target, NULL))
 		return HF_EXIT_FAILED;
-	return post_override(c, target, "drain", 0, HF_FORMAT("hold %s", c->hold));
+	return publish_override(c, target, "drain", 0, HF_FORMAT("hold %s", c->hold));
 }
 
-static int take_out_target(const struct hf_context *c, const char *target, const char *action)
+static int set_target_override(const struct hf_context *c, const char *target, const char *action)
 {
 	HF_SCOPED_CLUSTER *before =
 		hf_gather(c->instance, HF_PART_BACKENDS | HF_PART_OVERRIDES, HF_HERE);
-	const struct hf_node *here = hf_cluster_local(before);
-	const int code =
-		c->hold ? hf_hold_set(c, target) : post_override(c, target, action, 0, action);
+	const struct hf_node *local = hf_cluster_local(before);
+	const int status =
+		c->hold ? hf_hold_set(c, target) : publish_override(c, target, action, 0, action);
 
-	if (code == HF_EXIT_FINE && here)
-		hf_warn_of_last_backend(here, target);
-	return code;
+	if (status == HF_EXIT_FINE && local)
+		hf_warn_of_last_backend(local, target);
+	return status;
 }
 
-int hf_override_take_out(const struct hf_context *c, const char *name, const char *action)
+int hf_override_set(const struct hf_context *c, const char *name, const char *action)
 {
 	HF_SCOPED_TARGETS targets = hf_targets_resolve(c->instance, name);
-	int code = HF_EXIT_FINE;
+	int status = HF_EXIT_FINE;
 
 	for (uint32_t i = 0; i < targets.count; i++)
-		code = take_out_target(c, targets.text[i], action) ?: code;
-	return code;
+		status = set_target_override(c, targets.text[i], action) ?: status;
+	return status;
 }
 
 static bool is_overridden(const Holdfast__Overrides *overrides, const char *target,
@@ -159,9 +160,9 @@ static int end_hold(const struct hf_context *c, const char *target,
 {
 	const bool is_in_force = is_overridden(known, target, c->hold);
 
-	if (!do_nodes_know_holds(c, target, HF_HERE))
+	if (!require_hold_support(c, target, HF_HERE))
 		return HF_EXIT_FAILED;
-	return post_override(
+	return publish_override(
 		c, target, "none", 0,
 		HF_FORMAT("hold %s %s", c->hold, is_in_force ? "ended" : "was not in force"));
 }
@@ -172,38 +173,39 @@ static int end_override(const struct hf_context *c, const char *target,
 	if (c->hold)
 		return end_hold(c, target, known);
 	if (is_overridden(known, target, ""))
-		return post_override(c, target, "none", 0, "override ended");
+		return publish_override(c, target, "none", 0, "override ended");
 	if (has_penalty(c, target))
-		return post_override(c, target, "none", 0, "penalty ended");
-	hf_change_tell(c, false, target, "it has no override to end; `lbctl overrides` lists them");
+		return publish_override(c, target, "none", 0, "penalty ended");
+	hf_change_report(c, false, target,
+			 "it has no override to end; `lbctl overrides` lists them");
 	return HF_EXIT_FAILED;
 }
 
-int hf_target_end(const struct hf_context *c, const char *target)
+int hf_override_end_target(const struct hf_context *c, const char *target)
 {
 	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_OVERRIDES, HF_HERE);
-	const struct hf_node *here = hf_cluster_local(cluster);
-	int code;
+	const struct hf_node *local = hf_cluster_local(cluster);
+	int status;
 
-	if (!here || !here->overrides) {
-		hf_change_tell(c, false, target, "lbnode: %s",
-			       here ? here->why[HOLDFAST__PROGRAM__PROGRAM_LBNODE] : "?");
+	if (!local || !local->overrides) {
+		hf_change_report(c, false, target, "lbnode: %s",
+				 local ? local->why[HOLDFAST__PROGRAM__PROGRAM_LBNODE] : "?");
 		return HF_EXIT_FAILED;
 	}
-	code = end_override(c, target, here->overrides);
-	hf_print_remaining_overrides(c, here->overrides, target);
-	return code;
+	status = end_override(c, target, local->overrides);
+	hf_print_remaining_overrides(c, local->overrides, target);
+	return status;
 }
 
 /* An address may have several names, of which only some were drained. One target always stays. */
-static void keep_overridden(const struct hf_context *c, struct hf_targets *targets)
+static void filter_overridden(const struct hf_context *c, struct hf_targets *targets)
 {
 	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_OVERRIDES, HF_HERE);
-	const struct hf_node *here = hf_cluster_local(cluster);
+	const struct hf_node *local = hf_cluster_local(cluster);
 	uint32_t kept = 0;
 
-	for (uint32_t i = 0; here && i < targets->count; i++)
-		if (is_overridden(here->overrides, targets->text[i], c->hold ?: ""))
+	for (uint32_t i = 0; local && i < targets->count; i++)
+		if (is_overridden(local->overrides, targets->text[i], c->hold ?: ""))
 			memmove(targets->text[kept++], targets->text[i], sizeof(targets->text[i]));
 	targets->count = kept ?: 1;
 }
@@ -211,34 +213,35 @@ static void keep_overridden(const struct hf_context *c, struct hf_targets *targe
 int hf_override_end(const struct hf_context *c, const char *name)
 {
 	HF_SCOPED_TARGETS targets = hf_targets_resolve(c->instance, name);
-	int code = HF_EXIT_FINE;
+	int status = HF_EXIT_FINE;
 
 	if (targets.count > 1)
-		keep_overridden(c, &targets);
+		filter_overridden(c, &targets);
 	for (uint32_t i = 0; i < targets.count; i++) {
-		const int ended = hf_target_end(c, targets.text[i]);
+		const int ended = hf_override_end_target(c, targets.text[i]);
 
 		if (ended == HF_EXIT_FINE)
 			hf_wait_for_new_check(c, targets.text[i]);
-		code = ended ?: code;
+		status = ended ?: status;
 	}
-	return code;
+	return status;
 }
 
 static int override_backend(const struct hf_context *c, const char *action, uint32_t weight,
-			    const char *what)
+			    const char *description)
 {
 	HF_SCOPED_TARGETS targets = hf_targets_resolve(c->instance, c->words[0]);
-	int code = HF_EXIT_FINE;
+	int status = HF_EXIT_FINE;
 
 	for (uint32_t i = 0; i < targets.count; i++)
-		code = post_override(c, targets.text[i], action, weight, what) ?: code;
-	return code;
+		status =
+			publish_override(c, targets.text[i], action, weight, description) ?: status;
+	return status;
 }
 
 int hf_command_disable(const struct hf_context *c)
 {
-	return hf_override_take_out(c, c->words[0], "disable");
+	return hf_override_set(c, c->words[0], "disable");
 }
 
 int hf_command_activate(const struct hf_context *c)

@@ -64,11 +64,11 @@ static bool tell_reader(const struct hf_context *c, struct hf_question_to *q, co
 	const char *error = hf_change_error(q);
 
 	if (error || done)
-		hf_change_tell(
+		hf_change_report(
 			c, !error,
 			HF_FORMAT("%s: %s", q->about->name, hf_program_find(q->program)->name),
 			"%s", error ? error : done);
-	hf_change_warn(q->about, hf_answer_body(q, "done"));
+	hf_change_print_warnings(q->about, hf_answer_body(q, "done"));
 	return !error;
 }
 
@@ -88,10 +88,11 @@ static bool try_nodes(const struct hf_context *c, const struct hf_cluster *clust
 
 	HF_EACH_NODE (n, cluster)
 		if (catches_up_later(c, n))
-			hf_change_tell_skipped(c, n->name,
-					       "it is away, and catches up when it returns, unless "
-					       "its file was edited");
-		else if (hf_change_can(c, n) && (!c->applied || hf_apply_send(c, n)))
+			hf_change_report_skipped(
+				c, n->name,
+				"it is away, and catches up when it returns, unless "
+				"its file was edited");
+		else if (hf_change_require_node(c, n) && (!c->applied || hf_apply_send(c, n)))
 			count += ask_readers(c, n, TRIAL, questions + count);
 		else
 			all_can = false;
@@ -111,10 +112,10 @@ static bool reload_node(const struct hf_context *c, const struct hf_node *n, enu
 {
 	struct hf_question_to questions[PROGRAMS];
 	const uint32_t count = ask_readers(c, n, step, questions);
-	bool done = hf_change_can(c, n);
+	bool done = hf_change_require_node(c, n);
 
 	for (uint32_t i = 0; i < count && done; i++) {
-		hf_change_ask(c, &questions[i]);
+		hf_change_request(c, &questions[i]);
 		done = tell_reader(c, &questions[i], is_summarized(c) ? NULL : "reloaded");
 		hf_ask_free(&questions[i], 1);
 	}
@@ -149,7 +150,7 @@ static bool approve_canary(const struct hf_context *c, const struct hf_node *n)
 		hf_ask_lbnode(&q, "reload", &reload.base);
 	else
 		hf_ask_lbnode(&q, "confirm", &confirm.base);
-	hf_change_ask(c, &q);
+	hf_change_request(c, &q);
 	done = tell_reader(c, &q, NULL);
 	hf_ask_free(&q, 1);
 	return done;
@@ -182,13 +183,14 @@ static bool try_canary(const struct hf_context *c, const struct hf_node *n)
 		fault = hf_canary_watch(&all, n, &before, &deadline);
 	hf_status_close(&before);
 	if (done && hf_now().ms < deadline && is_superseded(c, n)) {
-		hf_change_tell(c, false, n->name,
-			       "another command has replaced or undone the canary's change, so no "
-			       "other node gets it; see `lbctl history`");
+		hf_change_report(
+			c, false, n->name,
+			"another command has replaced or undone the canary's change, so no "
+			"other node gets it; see `lbctl history`");
 		return false;
 	}
 	if (fault)
-		hf_change_tell(c, false, n->name, "%s", fault);
+		hf_change_report(c, false, n->name, "%s", fault);
 	/* Later, the canary may have rolled back, and a second rollback would undo that. */
 	if (done && hf_now().ms < deadline) {
 		if (!fault && approve_canary(c, n))
@@ -206,7 +208,7 @@ static void undo_applied(const struct hf_context *c, const struct hf_cluster *al
 			 const struct hf_node *canary, const struct hf_node *failed)
 {
 	HF_EACH_NODE (n, all)
-		if ((n < failed || n == canary) && hf_apply_changes(c->applied, n))
+		if ((n < failed || n == canary) && hf_apply_differs(c->applied, n))
 			roll_back_node(c, n, "another node has refused it");
 }
 
@@ -227,7 +229,7 @@ static const struct hf_node *find_announcer(const struct hf_context *c,
 		if (n == canary)
 			continue;
 		last = n;
-		if (!first && hf_apply_changes(c->applied, n))
+		if (!first && hf_apply_differs(c->applied, n))
 			first = n;
 	}
 	return first && !has_older ? first : last;
@@ -240,7 +242,7 @@ static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *al
 	bool done;
 
 	if (c->canary && !canary) {
-		hf_change_tell(c, false, c->canary, HF_NO_SUCH_NODE);
+		hf_change_report(c, false, c->canary, HF_NO_SUCH_NODE);
 		return false;
 	}
 	done = (c->force && !c->applied) || try_nodes(c, all);
@@ -272,7 +274,7 @@ static bool may_leave_out_unlisted(const struct hf_context *c, const struct hf_c
 	HF_SCOPED char *unlisted = c->node ? NULL : hf_reach_find_unlisted(all);
 
 	if (unlisted && c->applied && !c->force && all->count == 1) {
-		hf_change_tell(
+		hf_change_report(
 			c, false, all->nodes[0].name,
 			"nothing was changed, because this node hears no other, and misses %s; "
 			"--force applies the file here, and `lbctl forget node NAME` removes a "
@@ -314,5 +316,5 @@ static bool make_change(const struct hf_context *context, const struct hf_cluste
 
 int hf_command_reload(const struct hf_context *c)
 {
-	return hf_change_nodes(c, c->applied ? HF_PART_WRITTEN : 0, make_change);
+	return hf_change_run(c, c->applied ? HF_PART_WRITTEN : 0, make_change);
 }

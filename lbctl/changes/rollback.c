@@ -22,9 +22,9 @@ bool hf_rollback_send(const struct hf_context *c, const struct hf_node *n,
 {
 	request.author = (char *)c->by;
 	request.reason = (char *)reason;
-	return hf_change_at(c, n, HOLDFAST__PROGRAM__PROGRAM_LBNODE, "rollback", &request.base,
-			    c->revision ? HF_FORMAT("rolled back to revision %s", c->revision)
-					: "rolled back to the previous configuration");
+	return hf_change_on_node(c, n, HOLDFAST__PROGRAM__PROGRAM_LBNODE, "rollback", &request.base,
+				 c->revision ? HF_FORMAT("rolled back to revision %s", c->revision)
+					     : "rolled back to the previous configuration");
 }
 
 void hf_rollback_warn_of_missed(const struct hf_cluster *all)
@@ -82,8 +82,8 @@ static bool roll_back_each_node(const struct hf_context *c, const struct hf_clus
 		if (!is_own_edit || !hf_node_has_history(n) || has_own_edit(n))
 			done &= hf_rollback_send(c, n, request, c->reason);
 		else
-			hf_change_tell(c, true, n->name,
-				       "left as it is: the last change did not change it");
+			hf_change_report(c, true, n->name,
+					 "left as it is: the last change did not change it");
 	return done;
 }
 
@@ -126,15 +126,16 @@ static bool check_result(const struct hf_context *c, const struct hf_cluster *be
 			    "the revisions for `lbctl rollback --to REVISION`";
 
 	if (behind) {
-		hf_change_tell(c, false, behind->name,
-			       "it has not found that configuration on any node, and keeps trying; "
-			       "`lbctl apply FILE` puts it back");
+		hf_change_report(
+			c, false, behind->name,
+			"it has not found that configuration on any node, and keeps trying; "
+			"`lbctl apply FILE` puts it back");
 		return false;
 	}
 	if (do_nodes_differ(before) || !do_nodes_differ(now))
 		return true;
 	if (!c->revision && h->entries[0]->revision->is_local) {
-		hf_change_tell(c, false, "all nodes", "%s", split);
+		hf_change_report(c, false, "all nodes", "%s", split);
 		return false;
 	}
 	hf_warning("%s", split);
@@ -150,9 +151,9 @@ static bool has_source(const struct hf_context *c, const Holdfast__History *h, u
 		e = hf_revision_at(h, target = e->target);
 	if (!e || e->is_stored)
 		return true;
-	hf_change_tell(c, false, HF_FORMAT("revision %s", HF_REVISION(h, e)),
-		       "nothing was changed, because no node that can be asked has its file; "
-		       "`lbctl apply FILE` puts it back");
+	hf_change_report(c, false, HF_FORMAT("revision %s", HF_REVISION(h, e)),
+			 "nothing was changed, because no node that can be asked has its file; "
+			 "`lbctl apply FILE` puts it back");
 	return false;
 }
 
@@ -187,12 +188,12 @@ static bool roll_back_to_named(const struct hf_context *c, const struct hf_clust
 	const char *about = HF_FORMAT("revision %.40s", c->revision);
 
 	if (!wanted) {
-		hf_change_tell(c, false, about,
-			       "there is no such revision; `lbctl history` lists them");
+		hf_change_report(c, false, about,
+				 "there is no such revision; `lbctl history` lists them");
 		return false;
 	}
 	if (wanted == h->entries[0] && !wanted->has_failed) {
-		hf_change_tell(c, true, about, "it is in force already");
+		hf_change_report(c, true, about, "it is in force already");
 		return true;
 	}
 	return roll_back_to(c, all, h, wanted->target);
@@ -215,13 +216,14 @@ static bool undo_last_change(const struct hf_context *c, const struct hf_cluster
 		return roll_back_each_node(c, all);
 	}
 	if (h->is_redo && h->entries[0]->revision->is_canary) {
-		hf_change_tell(c, false, HF_FORMAT("revision %s", HF_REVISION(h, h->entries[0])),
-			       "nothing was changed, because its canary has failed, and is rolled "
-			       "back already; see `lbctl history`");
+		hf_change_report(
+			c, false, HF_FORMAT("revision %s", HF_REVISION(h, h->entries[0])),
+			"nothing was changed, because its canary has failed, and is rolled "
+			"back already; see `lbctl history`");
 		return false;
 	}
 	if (edited && target) {
-		hf_change_tell(
+		hf_change_report(
 			c, false, edited->name,
 			"nothing was changed, because its own sections were edited after the "
 			"cluster's last change; `lbctl rollback --to %s` undoes that change, "
@@ -245,12 +247,13 @@ static bool roll_back_cluster(const struct hf_context *c, const struct hf_cluste
 		return c->revision ? roll_back_to_named(c, all, history)
 				   : undo_last_change(c, all, history);
 	if (older)
-		hf_change_tell(c, false, older->name,
-			       "nothing was changed, because version %s keeps no history; upgrade "
-			       "it, or run `lbctl rollback` without --to",
-			       hf_node_version(older));
+		hf_change_report(
+			c, false, older->name,
+			"nothing was changed, because version %s keeps no history; upgrade "
+			"it, or run `lbctl rollback` without --to",
+			hf_node_version(older));
 	else
-		hf_change_tell(
+		hf_change_report(
 			c, false, "all nodes",
 			"nothing was changed, because no lbnode answers; see `lbctl status`");
 	return false;
@@ -263,6 +266,6 @@ int hf_command_rollback(const struct hf_context *c)
 		return HF_EXIT_WRONG;
 	}
 	if (c->node)
-		return hf_change_nodes(c, 0, roll_back_each_node);
-	return hf_change_nodes(c, HF_PART_WRITTEN, roll_back_cluster);
+		return hf_change_run(c, 0, roll_back_each_node);
+	return hf_change_run(c, HF_PART_WRITTEN, roll_back_cluster);
 }

@@ -72,8 +72,8 @@ static bool send_to_nodes(const struct hf_context *c, const struct hf_cluster *a
 
 	HF_EACH_NODE (n, all)
 		if (has_no_record(n) && is_there_already(all, n, request->change))
-			hf_change_tell(c, true, n->name,
-				       "left as it is: it has the previous configuration");
+			hf_change_report(c, true, n->name,
+					 "left as it is: it has the previous configuration");
 		else if (has_no_record(n))
 			done &= hf_rollback_send(c, n, *request, c->reason);
 	HF_EACH_NODE (n, all)
@@ -89,7 +89,7 @@ static bool can_roll_back(const struct hf_context *c, const struct hf_cluster *a
 	bool has_source = !last->id || last->has_source;
 
 	if (missed && hf_change_find_latest(all) > last->id) {
-		hf_change_tell(
+		hf_change_report(
 			c, false, missed,
 			"the last change was made there, and changed no node that can be asked; "
 			"`lbctl rollback --node NAME` undoes an earlier one");
@@ -98,10 +98,11 @@ static bool can_roll_back(const struct hf_context *c, const struct hf_cluster *a
 	HF_EACH_NODE (n, all)
 		has_source |= has_no_record(n);
 	if (!has_source)
-		hf_change_tell(c, false, all->nodes[0].name,
-			       "nothing was changed, because all nodes that can be asked were away "
-			       "while the previous configuration was in force; `lbctl apply FILE` "
-			       "puts it back");
+		hf_change_report(
+			c, false, all->nodes[0].name,
+			"nothing was changed, because all nodes that can be asked were away "
+			"while the previous configuration was in force; `lbctl apply FILE` "
+			"puts it back");
 	return has_source;
 }
 

@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "lbctl/asking/drain_state.h"
-#include "lbctl/asking/sent_vips.h"
+#include "lbctl/asking/exported_vips.h"
 #include "lbctl/changes/canary_probes.h"
 #include "lbctl/changes/change.h"
 #include "lbctl/changes/reach.h"
@@ -231,7 +231,7 @@ static void look_at_drained_node(struct waiting *w, const struct hf_node *n)
 	const Holdfast__NodeState *state;
 
 	hf_address_question(n, &q);
-	hf_ask_drain_state(&q);
+	hf_query_set_drain_state_request(&q);
 	hf_ask(w->context->instance, &q, 1, HF_PATIENCE_MS);
 	state = hf_answer_body(&q, "state");
 	if (!state) {
@@ -395,14 +395,14 @@ int hf_command_wait(const struct hf_context *c)
 		hf_warn_of_other_route(c, w.name);
 	free(w.missed);
 	if (!w.left) {
-		hf_change_tell(c, true, w.name, "%s", goal_names[w.goal]);
+		hf_change_report(c, true, w.name, "%s", goal_names[w.goal]);
 		return HF_EXIT_FINE;
 	}
 	if (w.is_final)
-		hf_change_tell(c, false, w.name, "%s", w.left);
+		hf_change_report(c, false, w.name, "%s", w.left);
 	else
-		hf_change_tell(c, false, w.name, "not %s after %u s: %s", goal_names[w.goal],
-			       c->timeout_s, w.left);
+		hf_change_report(c, false, w.name, "not %s after %u s: %s", goal_names[w.goal],
+				 c->timeout_s, w.left);
 	free(w.left);
 	return w.code;
 }
