@@ -14,14 +14,14 @@
 
 #define DEFAULT_TIMEOUT_S 300
 
-/* With the dash, getopt_long() returns the other words, too, in their order, as KEY_WORD. */
-#define OWN_LETTERS "-?hi:V"
-#define KEY_WORD    1
+/* With the dash, getopt_long() returns the other words, too, in their order, as KEY_POSITIONAL. */
+#define COMMON_SHORT_OPTIONS "-?hi:V"
+#define KEY_POSITIONAL	     1
 
 enum { KEY_AS_DAEMON = 0x80, KEY_PID, KEY_FIRST_SETTING = 0x100 };
 
 /* The options that are not in hf_settings. */
-static const struct option own_options[] = {
+static const struct option common_options[] = {
 	{ "instance", required_argument, NULL, 'i' },
 	{ "pid", required_argument, NULL, KEY_PID },
 	{ "help", no_argument, NULL, 'h' },
@@ -29,130 +29,130 @@ static const struct option own_options[] = {
 	{ "version", no_argument, NULL, 'V' },
 	{ "as-daemon", no_argument, NULL, KEY_AS_DAEMON },
 };
-#define OWN_OPTIONS (sizeof(own_options) / sizeof(own_options[0]))
+#define COMMON_OPTION_COUNT (sizeof(common_options) / sizeof(common_options[0]))
 
 /* Releases have accepted these abbreviations, which later options have made ambiguous. */
-#define ABBREVIATIONS 2
+#define ABBREVIATION_COUNT 2
 
-struct reading {
+struct parser {
 	struct hf_arguments *arguments;
-	struct option options[OWN_OPTIONS + HF_SETTINGS + ABBREVIATIONS + 1];
-	char **words; /* the command's name, and its arguments */
-	int word_count;
-	bool is_given[HF_SETTINGS];
+	struct option options[COMMON_OPTION_COUNT + HF_SETTING_COUNT + ABBREVIATION_COUNT + 1];
+	char **args; /* the command's name, and its arguments */
+	int arg_count;
+	bool is_given[HF_SETTING_COUNT];
 	bool wants_help, wants_version;
 	const char *pid;
-	const char *bad_option;	  /* the first word that getopt_long() has refused; NULL: none */
-	char why[HF_SETTING_WHY]; /* the first value that is invalid; "": none */
+	const char *bad_option; /* the first word that getopt_long() has refused; NULL: none */
+	char error[HF_SETTING_ERROR_SIZE]; /* the first value that is invalid; "": none */
 };
 
-static int key_of(const struct hf_setting *s)
+static int getopt_key(const struct hf_setting *s)
 {
 	return s->letter ? s->letter : KEY_FIRST_SETTING + (int)(s - hf_settings);
 }
 
-static void list_options(struct option *o)
+static void build_long_options(struct option *o)
 {
-	o = mempcpy(o, own_options, sizeof(own_options));
-	HF_EACH_IN (s, hf_settings, HF_SETTINGS)
+	o = mempcpy(o, common_options, sizeof(common_options));
+	HF_EACH_IN (s, hf_settings, HF_SETTING_COUNT)
 		*o++ = (struct option){ s->name, s->argument ? required_argument : no_argument,
-					NULL, key_of(s) };
-	*o++ = (struct option){ "a", no_argument, NULL, key_of(hf_setting_find("all")) };
+					NULL, getopt_key(s) };
+	*o++ = (struct option){ "a", no_argument, NULL, getopt_key(hf_setting_find("all")) };
 	*o = (struct option){ "v", no_argument, NULL, 'V' };
 }
 
-static void list_letters(char *letters)
+static void build_short_options(char *letters)
 {
-	letters = stpcpy(letters, OWN_LETTERS);
-	HF_EACH_IN (s, hf_settings, HF_SETTINGS)
+	letters = stpcpy(letters, COMMON_SHORT_OPTIONS);
+	HF_EACH_IN (s, hf_settings, HF_SETTING_COUNT)
 		if (s->letter)
 			letters += sprintf(letters, "%c%s", s->letter, s->argument ? ":" : "");
 }
 
-static void take_setting(struct reading *r, int key, const char *value)
+static void apply_setting(struct parser *p, int key, const char *value)
 {
-	HF_EACH_IN (s, hf_settings, HF_SETTINGS) {
-		if (key_of(s) != key || r->why[0])
+	HF_EACH_IN (s, hf_settings, HF_SETTING_COUNT) {
+		if (getopt_key(s) != key || p->error[0])
 			continue;
-		r->is_given[s - hf_settings] = true;
-		hf_setting_take(&r->arguments->context, s, value, r->why);
+		p->is_given[s - hf_settings] = true;
+		hf_setting_parse(&p->arguments->context, s, value, p->error);
 	}
 }
 
 /* `word`: the one in which the option stands. */
-static void take_option(struct reading *r, int key, const char *word)
+static void apply_option(struct parser *p, int key, const char *arg)
 {
 	switch (key) {
-	case KEY_WORD:
-		r->words[r->word_count++] = optarg;
+	case KEY_POSITIONAL:
+		p->args[p->arg_count++] = optarg;
 		break;
 	case 'i':
-		r->arguments->context.instance = optarg;
-		r->pid = NULL;
+		p->arguments->context.instance = optarg;
+		p->pid = NULL;
 		break;
 	case KEY_PID:
-		r->pid = optarg;
+		p->pid = optarg;
 		break;
 	case 'h':
-		r->wants_help = true;
+		p->wants_help = true;
 		break;
 	case 'V':
-		r->wants_version = true;
+		p->wants_version = true;
 		break;
 	case KEY_AS_DAEMON:
-		r->arguments->context.as_daemon = true;
+		p->arguments->context.as_daemon = true;
 		break;
 	case '?':
-		if (strcmp(word, "-?") == 0)
-			r->wants_help = true;
-		else if (!r->bad_option)
-			r->bad_option = word;
+		if (strcmp(arg, "-?") == 0)
+			p->wants_help = true;
+		else if (!p->bad_option)
+			p->bad_option = arg;
 		break;
 	default:
-		take_setting(r, key, optarg);
+		apply_setting(p, key, optarg);
 	}
 }
 
 /* Moves the words that are no options to the front of argv, behind the program's name. */
-static void read_words(struct reading *r, int argc, char **argv)
+static void parse_argv(struct parser *p, int argc, char **argv)
 {
-	char letters[sizeof(OWN_LETTERS) + 2 * (size_t)HF_SETTINGS];
+	char letters[sizeof(COMMON_SHORT_OPTIONS) + 2 * (size_t)HF_SETTING_COUNT];
 
-	list_options(r->options);
-	list_letters(letters);
-	r->words = argv + 1;
+	build_long_options(p->options);
+	build_short_options(letters);
+	p->args = argv + 1;
 	argv[0] = "lbctl"; /* for getopt's messages */
 	while (optind < argc) {
-		const char *word = argv[optind];
-		const int key = getopt_long(argc, argv, letters, r->options, NULL);
+		const char *arg = argv[optind];
+		const int key = getopt_long(argc, argv, letters, p->options, NULL);
 
 		if (key < 0) /* after "--" */
 			break;
-		take_option(r, key, word);
+		apply_option(p, key, arg);
 	}
 	while (optind < argc)
-		r->words[r->word_count++] = argv[optind++];
-	r->words[r->word_count] = NULL;
+		p->args[p->arg_count++] = argv[optind++];
+	p->args[p->arg_count] = NULL;
 }
 
-static const char *suggest_option(const struct hf_command *command, const char *word)
+static const char *suggest_option(const struct hf_command *command, const char *arg)
 {
 	char name[64];
 	struct hf_spelling spelling = { .word = name };
 
-	word += strspn(word, "-");
-	snprintf(name, sizeof(name), "%.*s", (int)strcspn(word, "="), word);
+	arg += strspn(arg, "-");
+	snprintf(name, sizeof(name), "%.*s", (int)strcspn(arg, "="), arg);
 	for (const struct hf_option *o = command->options; o && o->name; o++)
 		hf_spelling_consider(&spelling, o->name);
-	HF_EACH_IN (o, own_options, OWN_OPTIONS)
+	HF_EACH_IN (o, common_options, COMMON_OPTION_COUNT)
 		hf_spelling_consider(&spelling, o->name);
 	return spelling.edits ? spelling.nearest : NULL;
 }
 
 /* getopt_long() has said what is wrong with the option. */
-static void help_with_option(const struct hf_command *command, const char *word)
+static void print_option_hint(const struct hf_command *command, const char *arg)
 {
-	const char *suggestion = suggest_option(command, word);
+	const char *suggestion = suggest_option(command, arg);
 
 	if (suggestion)
 		hf_notice("perhaps you mean --%s", suggestion);
@@ -160,18 +160,18 @@ static void help_with_option(const struct hf_command *command, const char *word)
 		hf_notice("`lbctl %s --help` lists its options", command->name);
 }
 
-static bool has_valid_options(const struct reading *r, const struct hf_command *command)
+static bool has_valid_options(const struct parser *p, const struct hf_command *command)
 {
-	if (r->bad_option) {
-		help_with_option(command, r->bad_option);
+	if (p->bad_option) {
+		print_option_hint(command, p->bad_option);
 		return false;
 	}
-	if (r->why[0]) {
-		hf_error("--%s", r->why);
+	if (p->error[0]) {
+		hf_error("--%s", p->error);
 		return false;
 	}
-	HF_EACH_IN (s, hf_settings, HF_SETTINGS) {
-		if (!r->is_given[s - hf_settings] || hf_command_option(command, s->name))
+	HF_EACH_IN (s, hf_settings, HF_SETTING_COUNT) {
+		if (!p->is_given[s - hf_settings] || hf_command_option(command, s->name))
 			continue;
 		hf_error("%s takes no --%s%s; `lbctl %s --help` lists its options", command->name,
 			 s->name, s->letter ? HF_FORMAT(" (-%c)", s->letter) : "", command->name);
@@ -181,82 +181,82 @@ static bool has_valid_options(const struct reading *r, const struct hf_command *
 }
 
 /* A backend may be called "backend", so that word is skipped only if there is one too many. */
-static bool take_words(const struct reading *r, const struct hf_command *command)
+static bool set_command_args(const struct parser *p, const struct hf_command *command)
 {
-	struct hf_context *c = &r->arguments->context;
+	struct hf_context *c = &p->arguments->context;
 
-	c->words = r->words + 1;
-	c->word_count = r->word_count - 1;
-	if (command->kind && c->word_count > command->most &&
-	    strcmp(c->words[0], command->kind) == 0) {
-		c->words++;
-		c->word_count--;
+	c->args = p->args + 1;
+	c->arg_count = p->arg_count - 1;
+	if (command->optional_keyword && c->arg_count > command->most &&
+	    strcmp(c->args[0], command->optional_keyword) == 0) {
+		c->args++;
+		c->arg_count--;
 	}
-	if (c->word_count >= command->least && c->word_count <= command->most)
+	if (c->arg_count >= command->least && c->arg_count <= command->most)
 		return true;
-	if (command->words)
-		hf_error("usage: lbctl %s %s; see `lbctl %s --help`", command->name, command->words,
-			 command->name);
+	if (command->synopsis)
+		hf_error("usage: lbctl %s %s; see `lbctl %s --help`", command->name,
+			 command->synopsis, command->name);
 	else
 		hf_error("%s takes no argument \"%.80s\"; see `lbctl %s --help`", command->name,
-			 c->words[0], command->name);
+			 c->args[0], command->name);
 	return false;
 }
 
 /* Returns the exit status if it fails, and else 0. */
-static int choose_instance(const struct reading *r)
+static int choose_instance(const struct parser *p)
 {
-	struct hf_arguments *a = r->arguments;
-	char why[HF_INSTANCE_ERROR_SIZE];
+	struct hf_arguments *a = p->arguments;
+	char error[HF_INSTANCE_ERROR_SIZE];
 
-	if (r->pid && !hf_process_instance((pid_t)strtol(r->pid, NULL, 10), a->instance)) {
+	if (p->pid && !hf_find_instance_by_pid((pid_t)strtol(p->pid, NULL, 10), a->instance)) {
 		hf_error("--pid: the process id %.80s is not that of a running lbnode, syncd or "
 			 "lbbgp",
-			 r->pid);
+			 p->pid);
 		return HF_EXIT_FAILED;
 	}
-	a->context.instance = hf_instance_choose(r->pid ? a->instance : a->context.instance,
-						 HF_DEFAULT_INSTANCE, why);
+	a->context.instance = hf_instance_choose(p->pid ? a->instance : a->context.instance,
+						 HF_DEFAULT_INSTANCE, error);
 	if (a->context.instance)
 		return 0;
-	hf_error("%s", why);
-	return HF_EXIT_WRONG;
+	hf_error("%s", error);
+	return HF_EXIT_USAGE;
 }
 
-static int read_without_command(const struct reading *r)
+static int handle_missing_command(const struct parser *p)
 {
-	if (r->bad_option) {
+	if (p->bad_option) {
 		hf_notice("see `lbctl --help`");
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	}
-	hf_help_show_overview(r->wants_help ? stdout : stderr);
-	return r->wants_help ? HF_EXIT_FINE : HF_EXIT_WRONG;
+	hf_help_show_overview(p->wants_help ? stdout : stderr);
+	return p->wants_help ? HF_EXIT_OK : HF_EXIT_USAGE;
 }
 
-int hf_arguments_read(struct hf_arguments *arguments, int argc, char **argv)
+int hf_arguments_parse(struct hf_arguments *arguments, int argc, char **argv)
 {
-	struct reading r = { .arguments = arguments };
+	struct parser p = { .arguments = arguments };
 	const struct hf_command *command;
 	int status;
 
 	*arguments = (struct hf_arguments){
 		.context = { .out = stdout, .reason = "", .timeout_s = DEFAULT_TIMEOUT_S },
 	};
-	read_words(&r, argc, argv);
-	if (r.wants_version && !r.wants_help)
+	parse_argv(&p, argc, argv);
+	if (p.wants_version && !p.wants_help)
 		return hf_command_version(&arguments->context);
-	if (!r.word_count)
-		return read_without_command(&r);
-	command = hf_command_require(r.words[0]);
+	if (!p.arg_count)
+		return handle_missing_command(&p);
+	command = hf_command_require(p.args[0]);
 	if (!command)
-		return HF_EXIT_WRONG;
-	if (r.wants_help) {
+		return HF_EXIT_USAGE;
+	if (p.wants_help) {
 		hf_help_show_command(stdout, command);
-		return HF_EXIT_FINE;
+		return HF_EXIT_OK;
 	}
-	if (!has_valid_options(&r, command) || !take_words(&r, command))
-		return HF_EXIT_WRONG;
-	status = choose_instance(&r);
+	if (!has_valid_options(&p, command) || !set_command_args(&p, command))
+		return HF_EXIT_USAGE;
+	status = choose_instance(&p);
 	if (!status)
 		arguments->command = command;
 	return status;

@@ -16,10 +16,10 @@ struct hf_arguments {
 
 /* Fills in `arguments`, which then point into argv. If there is no command to run, it has printed
  * help or an error, and returns the exit status. */
-int hf_arguments_read(struct hf_arguments *arguments, int argc, char **argv);
+int hf_arguments_parse(struct hf_arguments *arguments, int argc, char **argv);
 
 /* process.c: looks for the daemon's socket on which the process listens. Returns false if there is
  * none. */
-bool hf_process_instance(pid_t pid, char instance[NAME_MAX + 1]);
+bool hf_find_instance_by_pid(pid_t pid, char instance[NAME_MAX + 1]);
 
 #endif

@@ -9,19 +9,19 @@
 
 /* Documented in `lbctl help all` and docs/reference/exit-statuses.md. */
 enum {
-	HF_EXIT_FINE = 0,
+	HF_EXIT_OK = 0,
 	HF_EXIT_DEGRADED = 1,
 	HF_EXIT_FAILED = 1,
-	HF_EXIT_WRONG = 2,
+	HF_EXIT_USAGE = 2,
 	HF_EXIT_UNKNOWN = 3,
 	HF_EXIT_MAINTENANCE = 4
 };
 
-#define HF_WORDS_MAX 64
+#define HF_OPTION_VALUES_MAX 64
 
 /* The values of an option that may be repeated. */
-struct hf_words {
-	const char *list[HF_WORDS_MAX];
+struct hf_option_values {
+	const char *list[HF_OPTION_VALUES_MAX];
 	uint32_t count;
 };
 
@@ -39,17 +39,17 @@ struct hf_context {
 	const char *revision; /* --to */
 	uint32_t count;	      /* 0: the command's own default */
 	bool as_daemon;	      /* for `syncd --status` and `lbbgp --status` (daemon_status.c) */
-	bool json, follow, all, syn, drops, force, offline, strict;
+	bool json, streaming, all, syn, drops, force, offline, strict;
 	const char *file; /* --write */
 	const char *id;	  /* a connection ID, in hex */
 	const char *echo; /* TSecr, as tcpdump prints it */
 	const char *listen, *token_file, *tls_cert, *tls_key;
-	struct hf_words vips, backends;
+	struct hf_option_values vips, backends;
 	const struct hf_applied *applied; /* NULL: nodes reload their files as they are */
-	uint64_t change;		  /* the id of that change (lib/cluster/change_id.h) */
-	bool reaches_several;		  /* nodes, with that change */
-	char **words;			  /* arguments after the command's name */
-	int word_count;
+	uint64_t change_id;		  /* the id of that change (lib/cluster/change_id.h) */
+	bool is_multi_node;		  /* nodes, with that change */
+	char **args;			  /* arguments after the command's name */
+	int arg_count;
 };
 
 /* All return the exit status. */

@@ -19,11 +19,11 @@ const struct hf_command_group hf_command_groups[] = {
 	{ .task = NULL },
 };
 
-const struct hf_command *hf_command_at(size_t number)
+const struct hf_command *hf_command_at(size_t index)
 {
 	for (const struct hf_command_group *g = hf_command_groups; g->task; g++)
 		for (const struct hf_command *c = g->commands; c->name; c++)
-			if (!number--)
+			if (!index--)
 				return c;
 	return NULL;
 }

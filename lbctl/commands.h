@@ -21,7 +21,7 @@ struct hf_option {
 	{                        \
 		.name = (option) \
 	}
-#define HF_OPTION_THAT(option, text)             \
+#define HF_OPTION_WITH_HELP(option, text)        \
 	{                                        \
 		.name = (option), .help = (text) \
 	}
@@ -35,10 +35,10 @@ struct hf_option {
 
 struct hf_command {
 	const char *name;
-	const char *words; /* its arguments, as the help shows them; NULL: it takes none */
-	int least, most;   /* number of arguments */
+	const char *synopsis; /* its arguments, as the help shows them; NULL: it takes none */
+	int least, most;      /* number of arguments */
 	/* A word that may stand before them, as in `disable backend web1`. NULL: none. */
-	const char *kind;
+	const char *optional_keyword;
 	int (*run)(const struct hf_context *context);
 	const struct hf_option *options; /* in addition to --instance and --pid; NULL: none */
 
@@ -51,7 +51,7 @@ struct hf_command {
 
 	/* Names of the arguments in the API, separated by spaces. NULL: the API does not serve the
 	 * command. */
-	const char *parameters;
+	const char *api_parameters;
 };
 
 struct hf_command_group {
@@ -67,7 +67,7 @@ extern const struct hf_command hf_monitoring_commands[], hf_maintenance_commands
 	hf_help_commands[];
 
 /* Returns a command by its number, which begins at 0. NULL: there are no more. */
-const struct hf_command *hf_command_at(size_t number);
+const struct hf_command *hf_command_at(size_t index);
 /* Returns NULL if there is no such command. */
 const struct hf_command *hf_command_find(const char *name);
 /* The same, but logs an error for NULL, with a suggestion if there is one. */

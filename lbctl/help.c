@@ -137,8 +137,8 @@ static void show_examples(FILE *out, const char *examples)
 void hf_help_show_command(FILE *out, const struct hf_command *c)
 {
 	fprintf(out, "Usage: lbctl %s", c->name);
-	if (c->words)
-		fprintf(out, " %s", c->words);
+	if (c->synopsis)
+		fprintf(out, " %s", c->synopsis);
 	fprintf(out, "%s\n%s.\n", c->options ? " [OPTION...]" : "", c->summary);
 	if (c->details) {
 		fputc('\n', out);
@@ -157,24 +157,24 @@ int hf_command_help(const struct hf_context *context)
 {
 	const struct hf_command *command;
 
-	if (!context->word_count) {
+	if (!context->arg_count) {
 		hf_help_show_overview(stdout);
-		return HF_EXIT_FINE;
+		return HF_EXIT_OK;
 	}
-	if (strcmp(context->words[0], "all") == 0) {
+	if (strcmp(context->args[0], "all") == 0) {
 		show_all(stdout);
-		return HF_EXIT_FINE;
+		return HF_EXIT_OK;
 	}
-	command = hf_command_require(context->words[0]);
+	command = hf_command_require(context->args[0]);
 	if (!command)
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	hf_help_show_command(stdout, command);
-	return HF_EXIT_FINE;
+	return HF_EXIT_OK;
 }
 
 int hf_command_version(const struct hf_context *context)
 {
 	(void)context;
 	puts("lbctl (Holdfast) " HF_VERSION);
-	return HF_EXIT_FINE;
+	return HF_EXIT_OK;
 }

@@ -12,11 +12,11 @@
 #include "lib/base/text.h"
 #include "lib/system/pod.h"
 
-static const char *choose_author(const char *named)
+static const char *choose_author(const char *given)
 {
-	const char *author = named ?: getenv("SUDO_USER") ?: getenv("USER");
+	const char *author = given ?: getenv("SUDO_USER") ?: getenv("USER");
 
-	if (!author || strlen(author) > HF_SAID_MAX || hf_text_unprintable_reason(author))
+	if (!author || strlen(author) > HF_ANNOTATION_MAX || hf_text_unprintable_reason(author))
 		return "root";
 	return author;
 }
@@ -28,7 +28,7 @@ int main(int argc, char **argv)
 	int status;
 
 	hf_log_open("lbctl", HF_LOG_NOTICE);
-	status = hf_arguments_read(&arguments, argc, argv);
+	status = hf_arguments_parse(&arguments, argc, argv);
 	if (!arguments.command)
 		return status;
 	if (sodium_init() < 0)

@@ -14,7 +14,7 @@
 
 #define PATIENCE_S 1
 
-static bool listens(pid_t pid, const char *path)
+static bool is_listener(pid_t pid, const char *path)
 {
 	struct ucred listener = { .pid = 0 };
 	socklen_t size = sizeof(listener);
@@ -27,7 +27,7 @@ static bool listens(pid_t pid, const char *path)
 	return listener.pid == pid;
 }
 
-bool hf_process_instance(pid_t pid, char instance[NAME_MAX + 1])
+bool hf_find_instance_by_pid(pid_t pid, char instance[NAME_MAX + 1])
 {
 	const struct hf_program *program;
 	bool found = false;
@@ -40,7 +40,7 @@ bool hf_process_instance(pid_t pid, char instance[NAME_MAX + 1])
 			const char *name = strrchr(sockets.gl_pathv[i], '/') + 1;
 
 			snprintf(instance, NAME_MAX + 1, "%.*s", (int)strcspn(name, "."), name);
-			found = listens(pid, sockets.gl_pathv[i]);
+			found = is_listener(pid, sockets.gl_pathv[i]);
 		}
 		globfree(&sockets);
 	}

@@ -30,7 +30,7 @@ const struct hf_setting hf_settings[] = {
 	{ "count", "NUMBER", NULL, SETS(NUMBER, count), 'c' },
 	{ "drops", NULL, NULL, SETS(FLAG, drops), 0 },
 	{ "echo", "NUMBER", NULL, SETS(TEXT, echo), 0 },
-	{ "follow", NULL, NULL, SETS(FLAG, follow), 'f' },
+	{ "follow", NULL, NULL, SETS(FLAG, streaming), 'f' },
 	{ "for", "SECONDS", NULL, SETS(NUMBER, for_s), 0 },
 	{ "force", NULL, NULL, SETS(FLAG, force), 0 },
 	{ "hold", "NAME", NULL, SETS(TEXT, hold), 0 },
@@ -52,17 +52,17 @@ const struct hf_setting hf_settings[] = {
 	{ "write", "FILE", NULL, SETS(TEXT, file), 'w' },
 };
 
-_Static_assert(sizeof(hf_settings) / sizeof(hf_settings[0]) == HF_SETTINGS, "HF_SETTINGS");
+_Static_assert(sizeof(hf_settings) / sizeof(hf_settings[0]) == HF_SETTING_COUNT, "HF_SETTINGS");
 
 const struct hf_setting *hf_setting_find(const char *name)
 {
-	HF_EACH_IN (s, hf_settings, HF_SETTINGS)
+	HF_EACH_IN (s, hf_settings, HF_SETTING_COUNT)
 		if (strcmp(s->name, name) == 0)
 			return s;
 	return NULL;
 }
 
-static bool read_number(const char *text, uint32_t *number)
+static bool parse_number(const char *text, uint32_t *number)
 {
 	char *end;
 	unsigned long value = strtoul(text, &end, 10);
@@ -71,59 +71,61 @@ static bool read_number(const char *text, uint32_t *number)
 	return text[0] >= '0' && text[0] <= '9' && !*end && value <= 1000000000;
 }
 
-static bool add_word(struct hf_words *words, const char *text, const char *option,
-		     char why[HF_SETTING_WHY])
+static bool add_value(struct hf_option_values *values, const char *text, const char *option,
+		      char error[HF_SETTING_ERROR_SIZE])
 {
-	if (words->count < HF_WORDS_MAX)
-		words->list[words->count++] = text;
+	if (values->count < HF_OPTION_VALUES_MAX)
+		values->list[values->count++] = text;
 	else
-		snprintf(why, HF_SETTING_WHY, "%s may be given %d times", option, HF_WORDS_MAX);
-	return !why[0];
+		snprintf(error, HF_SETTING_ERROR_SIZE, "%s may be given %d times", option,
+			 HF_OPTION_VALUES_MAX);
+	return !error[0];
 }
 
-static void check_said(const struct hf_setting *s, const char *text, char why[HF_SETTING_WHY])
+static void validate_annotation(const struct hf_setting *s, const char *text,
+				char error[HF_SETTING_ERROR_SIZE])
 {
 	const char *fault = hf_text_unprintable_reason(text);
 
 	if (fault)
-		snprintf(why, HF_SETTING_WHY, "%s %s; write one line of text in UTF-8", s->name,
-			 fault);
-	else if (strlen(text) > HF_SAID_MAX)
-		snprintf(why, HF_SETTING_WHY,
+		snprintf(error, HF_SETTING_ERROR_SIZE, "%s %s; write one line of text in UTF-8",
+			 s->name, fault);
+	else if (strlen(text) > HF_ANNOTATION_MAX)
+		snprintf(error, HF_SETTING_ERROR_SIZE,
 			 "%s is too long: it has %zu bytes in UTF-8, and may have %d", s->name,
-			 strlen(text), HF_SAID_MAX);
+			 strlen(text), HF_ANNOTATION_MAX);
 }
 
-bool hf_setting_take(struct hf_context *context, const struct hf_setting *s, const char *text,
-		     char why[HF_SETTING_WHY])
+bool hf_setting_parse(struct hf_context *context, const struct hf_setting *s, const char *text,
+		      char error[HF_SETTING_ERROR_SIZE])
 {
-	void *field = (char *)context + s->at;
+	void *field = (char *)context + s->offset;
 
-	why[0] = '\0';
-	if (field == &context->backend && !add_word(&context->backends, text, s->name, why))
+	error[0] = '\0';
+	if (field == &context->backend && !add_value(&context->backends, text, s->name, error))
 		return false;
 	switch (s->kind) {
 	case HF_SETTING_WORDS:
-		return add_word(field, text, s->name, why);
+		return add_value(field, text, s->name, error);
 	case HF_SETTING_FLAG:
 		*(bool *)field = true;
 		return true;
 	case HF_SETTING_NUMBER:
-		if (!read_number(text, field))
-			snprintf(why, HF_SETTING_WHY, "%s must be a number, not \"%.60s\"", s->name,
-				 text);
-		return !why[0];
+		if (!parse_number(text, field))
+			snprintf(error, HF_SETTING_ERROR_SIZE, "%s must be a number, not \"%.60s\"",
+				 s->name, text);
+		return !error[0];
 	case HF_SETTING_ANNOTATION:
-		check_said(s, text, why);
+		validate_annotation(s, text, error);
 		break;
 	case HF_SETTING_TEXT:
 		if (!text[0])
-			snprintf(why, HF_SETTING_WHY, "%s needs a value", s->name);
+			snprintf(error, HF_SETTING_ERROR_SIZE, "%s needs a value", s->name);
 		break;
 	case HF_SETTING_HERE:
 		text = HF_HERE;
 		break;
 	}
 	*(const char **)field = text;
-	return !why[0];
+	return !error[0];
 }

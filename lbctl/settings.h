@@ -9,34 +9,34 @@
 
 #define HF_DEFAULT_INSTANCE "default"
 #define HF_DEFAULT_LISTEN   "127.0.0.1:9180"
-#define HF_SAID_MAX	    120 /* bytes of an author or a reason */
+#define HF_ANNOTATION_MAX   120 /* bytes of an author or a reason */
 
 struct hf_setting {
 	const char *name;
 	const char *argument; /* NULL: none */
 	const char *help;     /* NULL: it depends on the command */
-	size_t at;	      /* in struct hf_context */
+	size_t offset;	      /* in struct hf_context */
 	enum {
 		HF_SETTING_FLAG,
 		HF_SETTING_NUMBER,
 		HF_SETTING_TEXT,
 		HF_SETTING_WORDS,
-		HF_SETTING_ANNOTATION, /* text of up to HF_SAID_MAX characters, for daemons */
+		HF_SETTING_ANNOTATION, /* text of up to HF_ANNOTATION_MAX characters, for daemons */
 		HF_SETTING_HERE
 	} kind;
 	char letter; /* 0: none */
 };
 
-#define HF_SETTINGS 34
+#define HF_SETTING_COUNT 34
 extern const struct hf_setting hf_settings[];
 
 /* Returns NULL if there is no such option. */
 const struct hf_setting *hf_setting_find(const char *name);
 
-#define HF_SETTING_WHY 160
+#define HF_SETTING_ERROR_SIZE 160
 /* Sets the field of the context, which keeps a pointer to `text`. Returns false if the value is
  * invalid, with the reason in `why`. */
-bool hf_setting_take(struct hf_context *context, const struct hf_setting *setting, const char *text,
-		     char why[HF_SETTING_WHY]);
+bool hf_setting_parse(struct hf_context *context, const struct hf_setting *setting,
+		      const char *text, char error[HF_SETTING_ERROR_SIZE]);
 
 #endif

@@ -44,7 +44,7 @@ static const struct {
 	{ "configuration.txt", "@ check" },
 };
 
-static bool run(const char *self, const char *folder, size_t i)
+static bool capture_part(const char *self, const char *folder, size_t i)
 {
 	const char *command = parts[i].command;
 
@@ -76,7 +76,7 @@ int hf_command_support_bundle(const struct hf_context *c)
 	localtime_r(&now, &tm);
 	strftime(name, sizeof(name), "holdfast-%Y%m%d-%H%M%S", &tm);
 	snprintf(file, sizeof(file), "%s",
-		 c->word_count ? c->words[0] : HF_FORMAT("%s.tar.gz", name));
+		 c->arg_count ? c->args[0] : HF_FORMAT("%s.tar.gz", name));
 	self[length < 0 ? 0 : length] = '\0';
 	if (strchr(file, '\'') || length < 0 || strpbrk(self, "'\"$`\\") || !mkdtemp(folder)) {
 		hf_error("can't create a directory in /tmp, or the file's name is not usable");
@@ -88,7 +88,7 @@ int hf_command_support_bundle(const struct hf_context *c)
 	setenv(HF_INSTANCE_VARIABLE, c->instance, 1); /* in a command, it would need quotes */
 	for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]) && !err; i++) {
 		fprintf(stderr, "%s\n", parts[i].file);
-		run(self, inner, i);
+		capture_part(self, inner, i);
 	}
 	if (!err)
 		err = pack_bundle(folder, name, file);
@@ -97,5 +97,5 @@ int hf_command_support_bundle(const struct hf_context *c)
 		return HF_EXIT_FAILED;
 	}
 	printf("%s\n", file);
-	return HF_EXIT_FINE;
+	return HF_EXIT_OK;
 }

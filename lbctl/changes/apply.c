@@ -83,7 +83,7 @@ static int apply_and_report(const struct hf_context *c, const struct hf_config *
 	if (before->count)
 		hf_changes_of_decisions(&changes, &before->nodes[0], config);
 	status = hf_command_reload(c);
-	for (uint32_t i = 0; (status == HF_EXIT_FINE || c->force) && i < changes.count; i++)
+	for (uint32_t i = 0; (status == HF_EXIT_OK || c->force) && i < changes.count; i++)
 		hf_change_report(c, true, changes.list[i].what, "%s", changes.list[i].text);
 	hf_changes_free(&changes);
 	return status;
@@ -101,8 +101,8 @@ int hf_command_apply(const struct hf_context *context)
 
 	if (!local || !local->written || !local->written->text.len)
 		hf_error("this node's lbnode does not answer; see `lbctl status`");
-	else if (!(config = load_applied(c.word_count ? c.words[0] : HF_DEFAULT_CONFIG, local)))
-		status = HF_EXIT_WRONG;
+	else if (!(config = load_applied(c.arg_count ? c.args[0] : HF_DEFAULT_CONFIG, local)))
+		status = HF_EXIT_USAGE;
 	if (config && (c.force || hf_vips_are_free(config, all))) {
 		extract_shared_sections(config->text, config->text_length, &applied);
 		c.applied = &applied;
@@ -145,7 +145,7 @@ int hf_command_catch_up(const struct hf_context *context)
 {
 	HF_SCOPED_CLUSTER *all =
 		hf_gather_patiently(context->instance, HF_PART_FACTS | HF_PART_WRITTEN, NULL);
-	char *text = find_text(context->instance, all, context->words[0]);
+	char *text = find_text(context->instance, all, context->args[0]);
 	struct hf_applied applied = { .text = NULL };
 	struct hf_context c = *context;
 	int status;
@@ -153,12 +153,12 @@ int hf_command_catch_up(const struct hf_context *context)
 	if (!text) {
 		hf_error("no node that answers has the name or the configuration \"%.80s\"; see "
 			 "`lbctl nodes`",
-			 c.words[0]);
+			 c.args[0]);
 		return HF_EXIT_FAILED;
 	}
 	extract_shared_sections(text, strlen(text), &applied);
 	free(text);
-	applied.is_fetched = !hf_cluster_node(all, c.words[0]) && strchr(c.words[0], '-');
+	applied.is_fetched = !hf_cluster_node(all, c.args[0]) && strchr(c.args[0], '-');
 	c.applied = &applied;
 	c.node = HF_HERE;
 	status = hf_command_reload(&c);

@@ -89,9 +89,9 @@ static void show_result(const struct hf_context *c, int status, struct hf_shared
 		hf_gather_patiently(c->instance, HF_PART_FACTS | HF_PART_WRITTEN, c->node);
 	const uint32_t count = count_nodes_with(now, digest);
 
-	if (changes && count && (status == HF_EXIT_FINE || c->force))
+	if (changes && count && (status == HF_EXIT_OK || c->force))
 		show_changes(changes);
-	if (status != HF_EXIT_FINE)
+	if (status != HF_EXIT_OK)
 		printf("%sfailed%s: %u of %u nodes run this file; see `lbctl status`\n",
 		       hf_colour(HF_BAD), hf_colour(HF_PLAIN), count, now->count);
 	else if (changes || c->confirm_s)

@@ -139,7 +139,7 @@ static bool renew_timer(const struct canary_watch *w, int64_t *deadline_ms)
 
 	if (sent_ms >= *deadline_ms)
 		return false;
-	reload.change = w->context->change;
+	reload.change = w->context->change_id;
 	reload.confirm_s = HF_CANARY_CONFIRM_S;
 	reload.is_canary = true;
 	hf_address_question(w->canary, &q);

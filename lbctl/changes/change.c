@@ -168,7 +168,7 @@ int hf_change_run(const struct hf_context *c, unsigned int parts,
 		return HF_EXIT_FAILED;
 	if (!all->count)
 		hf_change_report(c, false, c->node, HF_NO_SUCH_NODE);
-	return all->count && change(c, all) ? HF_EXIT_FINE : HF_EXIT_FAILED;
+	return all->count && change(c, all) ? HF_EXIT_OK : HF_EXIT_FAILED;
 }
 
 uint64_t hf_change_find_latest(const struct hf_cluster *all)

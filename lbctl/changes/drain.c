@@ -110,7 +110,7 @@ static uint64_t record_cluster_decision(const struct hf_context *c,
 		version = result->decided[0]->version;
 		if (reach.missed)
 			hf_warning("not reached: %s; they %s %s when they return", reach.missed,
-				   drain ? "withdraw" : "announce", c->words[1]);
+				   drain ? "withdraw" : "announce", c->args[1]);
 		hf_reach_free(&reach);
 	} else if (!result) {
 		hf_warning("%s can't record it, so nodes that are away will not follow: %s",
@@ -123,19 +123,19 @@ static uint64_t record_cluster_decision(const struct hf_context *c,
 static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 {
 	HF_SCOPED_CLUSTER *cluster = NULL;
-	int status = HF_EXIT_FINE;
+	int status = HF_EXIT_OK;
 	uint64_t decision = 0;
 	struct hf_prefix vips;
 
 	if (!parse_vips(name, &vips)) {
 		hf_error("\"%s\" is not the address of a service; `lbctl services` lists them",
 			 name);
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	}
 	if (drain && !vips.address.family && !c->node) {
 		hf_error("refused to drain all services on all nodes, because clients could not "
 			 "reach them; add --node or --here");
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	}
 	cluster = hf_gather(c->instance, HF_PART_FACTS, c->node);
 	if (!hf_change_require_members(c, cluster))
@@ -147,7 +147,7 @@ static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 	HF_EACH_NODE (n, cluster)
 		if (!drain_vip_on_node(c, n, &vips, drain, decision))
 			status = HF_EXIT_FAILED;
-	if (drain && !c->node && (status == HF_EXIT_FINE || decision))
+	if (drain && !c->node && (status == HF_EXIT_OK || decision))
 		hf_warning(
 			"all nodes withdraw this VIP, so its clients lose it on all ports unless "
 			"another site announces it; `lbctl undrain service %s` brings it back",
@@ -161,23 +161,23 @@ static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 
 static int set_drained(const struct hf_context *c, bool drain)
 {
-	const char *kind = c->words[0], *name = c->words[1];
+	const char *kind = c->args[0], *name = c->args[1];
 
 	if (c->node && strcmp(kind, "service") != 0) {
 		hf_error("--node and --here are for services; backends are always drained on all "
 			 "nodes");
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	}
 	if (c->for_s && strcmp(kind, "backend") != 0) {
 		hf_error("--for is for backends; nodes and services stay drained until `lbctl "
 			 "undrain`");
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	}
 	if (c->hold && (strcmp(kind, "service") == 0 || !hf_hold_name_is_valid(c->hold))) {
 		hf_error("--hold is for backends and nodes, and takes a name of up to %d letters, "
 			 "digits and \"._-\", as in `--hold deploy`",
 			 HF_HOLD_NAME_MAX);
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	}
 	if (strcmp(kind, "node") == 0)
 		return hf_drain_node(c, name, drain);
@@ -186,7 +186,7 @@ static int set_drained(const struct hf_context *c, bool drain)
 	if (strcmp(kind, "service") == 0)
 		return drain_vip(c, name, drain);
 	hf_error("can't drain a \"%s\"; use node, backend or service", kind);
-	return HF_EXIT_WRONG;
+	return HF_EXIT_USAGE;
 }
 
 int hf_command_drain(const struct hf_context *c)

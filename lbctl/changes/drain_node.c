@@ -64,8 +64,7 @@ static bool set_drain(const struct hf_context *c, struct hf_question_to *q, bool
 
 	if (!c->hold)
 		ask_drain(c, q, drain);
-	else if ((drain ? hf_hold_set(c, target) : hf_override_end_target(c, target)) ==
-		 HF_EXIT_FINE)
+	else if ((drain ? hf_hold_set(c, target) : hf_override_end_target(c, target)) == HF_EXIT_OK)
 		hf_query_set_drain_state_request(q);
 	else
 		return false;
@@ -341,7 +340,7 @@ int hf_drain_node(const struct hf_context *c, const char *name, bool drain)
 	hf_address_question(node, &q);
 	is_done = drain ? take_out(c, cluster, node, &q) : put_back(c, node, &q);
 	hf_ask_free(&q, 1);
-	return is_done ? HF_EXIT_FINE : HF_EXIT_FAILED;
+	return is_done ? HF_EXIT_OK : HF_EXIT_FAILED;
 }
 
 /* Without another node, a drain would only turn clients away sooner. */
@@ -368,7 +367,7 @@ int hf_command_leave(const struct hf_context *c)
 	if (!is_needed) {
 		hf_change_report(c, true, node->name,
 				 "not drained: it knows no other node that serves");
-		return HF_EXIT_FINE;
+		return HF_EXIT_OK;
 	}
 	body.author = (char *)c->by;
 	body.reason = (char *)c->reason;
@@ -376,5 +375,5 @@ int hf_command_leave(const struct hf_context *c)
 	hf_ask_lbnode(&q, "drain", &body.base);
 	is_done = ask_node_to(c, &q) && wait_until_drained(c, node->name, &q, "");
 	hf_ask_free(&q, 1);
-	return is_done ? HF_EXIT_FINE : HF_EXIT_FAILED;
+	return is_done ? HF_EXIT_OK : HF_EXIT_FAILED;
 }

@@ -77,9 +77,9 @@ static bool forget_everywhere(const struct hf_context *c, const char *name)
 
 int hf_command_forget(const struct hf_context *c)
 {
-	if (strcmp(c->words[0], "node") != 0) {
-		hf_error("can't forget a \"%s\"; use node", c->words[0]);
-		return HF_EXIT_WRONG;
+	if (strcmp(c->args[0], "node") != 0) {
+		hf_error("can't forget a \"%s\"; use node", c->args[0]);
+		return HF_EXIT_USAGE;
 	}
-	return forget_everywhere(c, c->words[1]) ? HF_EXIT_FINE : HF_EXIT_FAILED;
+	return forget_everywhere(c, c->args[1]) ? HF_EXIT_OK : HF_EXIT_FAILED;
 }

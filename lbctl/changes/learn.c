@@ -178,19 +178,18 @@ static int tell_result(const struct lesson *l)
 	if (l->strange)
 		hf_change_report(l->context, false, ABOUT,
 				 "%u lines are not output of `ipvsadm -Lnc`", l->strange);
-	return lost || l->strange || l->is_alone || l->is_unconfirmed ? HF_EXIT_FAILED
-								      : HF_EXIT_FINE;
+	return lost || l->strange || l->is_alone || l->is_unconfirmed ? HF_EXIT_FAILED : HF_EXIT_OK;
 }
 
 int hf_command_learn(const struct hf_context *context)
 {
-	bool is_input = strcmp(context->words[0], "-") == 0;
-	FILE *file = is_input ? stdin : fopen(context->words[0], "re");
+	bool is_input = strcmp(context->args[0], "-") == 0;
+	FILE *file = is_input ? stdin : fopen(context->args[0], "re");
 	struct lesson lesson = { .context = context };
 
 	if (!file) {
-		hf_error("can't read %s: %s", context->words[0], strerror(errno));
-		return HF_EXIT_WRONG;
+		hf_error("can't read %s: %s", context->args[0], strerror(errno));
+		return HF_EXIT_USAGE;
 	}
 	read_list(&lesson, file);
 	if (!is_input)

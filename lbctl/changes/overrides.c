@@ -76,7 +76,7 @@ static int publish_override(const struct hf_context *c, const char *target, cons
 	else
 		is_done = propagate_and_report(c, &body, description, decided);
 	hf_ask_free(&q, 1);
-	return is_done ? HF_EXIT_FINE : HF_EXIT_FAILED;
+	return is_done ? HF_EXIT_OK : HF_EXIT_FAILED;
 }
 
 /* An older lbnode would take a hold for a plain drain, and its end for that of any override. And
@@ -111,7 +111,7 @@ static int set_target_override(const struct hf_context *c, const char *target, c
 	const int status =
 		c->hold ? hf_hold_set(c, target) : publish_override(c, target, action, 0, action);
 
-	if (status == HF_EXIT_FINE && local)
+	if (status == HF_EXIT_OK && local)
 		hf_warn_of_last_backend(local, target);
 	return status;
 }
@@ -119,7 +119,7 @@ static int set_target_override(const struct hf_context *c, const char *target, c
 int hf_override_set(const struct hf_context *c, const char *name, const char *action)
 {
 	HF_SCOPED_TARGETS targets = hf_targets_resolve(c->instance, name);
-	int status = HF_EXIT_FINE;
+	int status = HF_EXIT_OK;
 
 	for (uint32_t i = 0; i < targets.count; i++)
 		status = set_target_override(c, targets.text[i], action) ?: status;
@@ -213,14 +213,14 @@ static void filter_overridden(const struct hf_context *c, struct hf_targets *tar
 int hf_override_end(const struct hf_context *c, const char *name)
 {
 	HF_SCOPED_TARGETS targets = hf_targets_resolve(c->instance, name);
-	int status = HF_EXIT_FINE;
+	int status = HF_EXIT_OK;
 
 	if (targets.count > 1)
 		filter_overridden(c, &targets);
 	for (uint32_t i = 0; i < targets.count; i++) {
 		const int ended = hf_override_end_target(c, targets.text[i]);
 
-		if (ended == HF_EXIT_FINE)
+		if (ended == HF_EXIT_OK)
 			hf_wait_for_new_check(c, targets.text[i]);
 		status = ended ?: status;
 	}
@@ -230,8 +230,8 @@ int hf_override_end(const struct hf_context *c, const char *name)
 static int override_backend(const struct hf_context *c, const char *action, uint32_t weight,
 			    const char *description)
 {
-	HF_SCOPED_TARGETS targets = hf_targets_resolve(c->instance, c->words[0]);
-	int status = HF_EXIT_FINE;
+	HF_SCOPED_TARGETS targets = hf_targets_resolve(c->instance, c->args[0]);
+	int status = HF_EXIT_OK;
 
 	for (uint32_t i = 0; i < targets.count; i++)
 		status =
@@ -241,7 +241,7 @@ static int override_backend(const struct hf_context *c, const char *action, uint
 
 int hf_command_disable(const struct hf_context *c)
 {
-	return hf_override_set(c, c->words[0], "disable");
+	return hf_override_set(c, c->args[0], "disable");
 }
 
 int hf_command_activate(const struct hf_context *c)
@@ -252,15 +252,15 @@ int hf_command_activate(const struct hf_context *c)
 int hf_command_weight(const struct hf_context *c)
 {
 	char *end;
-	unsigned long weight = strtoul(c->words[1], &end, 10);
+	unsigned long weight = strtoul(c->args[1], &end, 10);
 
-	if (strcmp(c->words[1], "default") == 0)
-		return hf_override_end(c, c->words[0]);
+	if (strcmp(c->args[1], "default") == 0)
+		return hf_override_end(c, c->args[0]);
 	if (*end || weight < 1 || weight > 65535) {
 		hf_error("a weight is a number from 1 to 65535, or \"default\", not \"%s\"; to "
 			 "give it no new flows: lbctl drain backend %s",
-			 c->words[1], c->words[0]);
-		return HF_EXIT_WRONG;
+			 c->args[1], c->args[0]);
+		return HF_EXIT_USAGE;
 	}
 	return override_backend(c, "weight", (uint32_t)weight, HF_FORMAT("weight %lu", weight));
 }

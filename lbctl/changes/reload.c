@@ -35,11 +35,12 @@ static uint32_t ask_readers(const struct hf_context *c, const struct hf_node *n,
 									       : c->confirm_s;
 	/* A trial is announced by whichever node is confirmed first. An older one would not wait.
 	 */
-	body.announces = step == ANNOUNCED_RELOAD || (step == RELOAD && c->confirm_s && c->change &&
-						      n->lbnode && n->lbnode->changes);
-	body.change = c->change;
+	body.announces =
+		step == ANNOUNCED_RELOAD ||
+		(step == RELOAD && c->confirm_s && c->change_id && n->lbnode && n->lbnode->changes);
+	body.change = c->change_id;
 	body.author = (char *)c->by;
-	body.reaches_others = c->reaches_several;
+	body.reaches_others = c->is_multi_node;
 	body.is_canary = step == CANARY_RELOAD;
 	body.is_fetched = c->applied && c->applied->is_fetched;
 	if (c->applied)
@@ -127,9 +128,9 @@ static bool roll_back_node(const struct hf_context *c, const struct hf_node *n, 
 {
 	Holdfast__Rollback request = HOLDFAST__ROLLBACK__INIT;
 
-	request.change = c->change;
-	request.aborts = c->change;
-	if (c->change)
+	request.change = c->change_id;
+	request.aborts = c->change_id;
+	if (c->change_id)
 		request.way = HOLDFAST__ROLLBACK_WAY__ROLLBACK_UNDO;
 	return hf_rollback_send(c, n, request, reason);
 }
@@ -143,7 +144,7 @@ static bool approve_canary(const struct hf_context *c, const struct hf_node *n)
 	bool done;
 
 	confirm.author = reload.author = (char *)c->by;
-	confirm.change = reload.change = c->change;
+	confirm.change = reload.change = c->change_id;
 	reload.confirm_s = c->confirm_s;
 	hf_address_question(n, &q);
 	if (c->confirm_s)
@@ -163,7 +164,7 @@ static bool is_superseded(const struct hf_context *c, const struct hf_node *cana
 	const Holdfast__ChangeState *s =
 		now->count && hf_node_has_history(now->nodes) ? now->nodes->lbnode->changes : NULL;
 
-	return s && c->change && s->trial != c->change && s->latest > c->change;
+	return s && c->change_id && s->trial != c->change_id && s->latest > c->change_id;
 }
 
 /* Reloads one node, and rolls it back if the cluster has a new fault. */
@@ -306,8 +307,8 @@ static bool make_change(const struct hf_context *context, const struct hf_cluste
 	struct hf_context c = *context;
 	bool done;
 
-	c.reaches_several = hf_reach_has_several(all);
-	c.change = hf_change_make_id(context, all);
+	c.is_multi_node = hf_reach_has_several(all);
+	c.change_id = hf_change_make_id(context, all);
 	done = may_leave_out_unlisted(&c, all) && reload_nodes(&c, all);
 	if (done && !c.node)
 		warn_of_consequences(&c, all);

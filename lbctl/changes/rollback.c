@@ -263,7 +263,7 @@ int hf_command_rollback(const struct hf_context *c)
 {
 	if (c->node && c->revision) {
 		hf_error("--to is for all nodes, and can't be combined with --node or --here");
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	}
 	if (c->node)
 		return hf_change_run(c, 0, roll_back_each_node);

@@ -317,7 +317,7 @@ static void look_at_subjects(struct waiting *w)
 	if (count)
 		return;
 	w->is_final = hf_subjects_known_by(w->status.cluster, w->kind);
-	w->code = w->is_final ? HF_EXIT_WRONG : HF_EXIT_UNKNOWN;
+	w->code = w->is_final ? HF_EXIT_USAGE : HF_EXIT_UNKNOWN;
 	if (w->is_final)
 		hf_append_text(&w->left, "there is no such %s; `lbctl %ss` lists them", kind, kind);
 	else
@@ -337,7 +337,7 @@ static void look_once(struct waiting *w)
 	if (w->context->node && !s->cluster->count) {
 		hf_append_text(&w->left, "there is no node %s; `lbctl nodes` lists them",
 			       w->context->node);
-		w->code = HF_EXIT_WRONG;
+		w->code = HF_EXIT_USAGE;
 		w->is_final = true;
 	} else if (s->cluster->blind[0] || (w->kind == HF_KINDS && s->state > HF_STATE_DOUBTFUL)) {
 		if (s->problems.count)
@@ -376,8 +376,8 @@ int hf_command_wait(const struct hf_context *c)
 	const struct hf_ms until = HF_MS(hf_now().ms + c->timeout_s * 1000LL);
 	struct waiting w = { .context = c };
 
-	if (!read_goal(&w, c->words, c->word_count))
-		return HF_EXIT_WRONG;
+	if (!read_goal(&w, c->args, c->arg_count))
+		return HF_EXIT_USAGE;
 	look_once(&w);
 	if (w.left && !w.is_final && c->timeout_s && isatty(STDERR_FILENO))
 		hf_notice("waiting for up to %u s: %s", c->timeout_s, w.left);
@@ -396,7 +396,7 @@ int hf_command_wait(const struct hf_context *c)
 	free(w.missed);
 	if (!w.left) {
 		hf_change_report(c, true, w.name, "%s", goal_names[w.goal]);
-		return HF_EXIT_FINE;
+		return HF_EXIT_OK;
 	}
 	if (w.is_final)
 		hf_change_report(c, false, w.name, "%s", w.left);

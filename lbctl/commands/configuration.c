@@ -3,23 +3,23 @@
 #include "lbctl/commands.h"
 #include "lbctl/config/file.h"
 
-#define CHANGE_SOME_NODES                                \
-	HF_OPTION_THAT("node", "Change only this node"), \
-		HF_OPTION_THAT("here", "Change only the local node")
+#define CHANGE_SOME_NODES                                     \
+	HF_OPTION_WITH_HELP("node", "Change only this node"), \
+		HF_OPTION_WITH_HELP("here", "Change only the local node")
 #define ROLLOUT_OPTIONS HF_OPTION("canary"), HF_OPTION("confirm")
 
 const struct hf_command hf_configuration_commands[] = {
 	{
 		.name = "check",
 		.synonyms = "config validate test",
-		.words = "[FILE]",
+		.synopsis = "[FILE]",
 		.most = 1,
 		.run = hf_command_check,
-		.options =
-			HF_OPTIONS(HF_OPTION_THAT("all", "List all values, defaults included"),
-				   HF_OPTION_THAT("offline", "Ignore the key file and this host, "
-							     "for machines that are not nodes"),
-				   HF_OPTION("json")),
+		.options = HF_OPTIONS(
+			HF_OPTION_WITH_HELP("all", "List all values, defaults included"),
+			HF_OPTION_WITH_HELP("offline", "Ignore the key file and this host, "
+						       "for machines that are not nodes"),
+			HF_OPTION("json")),
 		.summary = "Check a configuration file",
 		.details =
 			"Without FILE, this checks the file that the local node uses, and prints "
@@ -29,7 +29,7 @@ const struct hf_command hf_configuration_commands[] = {
 	},
 	{
 		.name = "diff",
-		.words = "[FILE]",
+		.synopsis = "[FILE]",
 		.most = 1,
 		.run = hf_command_diff,
 		.options = HF_OPTIONS(HF_VIEW_OPTIONS),
@@ -38,18 +38,19 @@ const struct hf_command hf_configuration_commands[] = {
 			   "shows what differs between the nodes. The exit status is 1 if anything "
 			   "differs.",
 		.examples = "lbctl diff " HF_DEFAULT_CONFIG,
-		.parameters = "",
+		.api_parameters = "",
 	},
 	{
 		.name = "apply",
 		.synonyms = "edit set add remove delete",
-		.words = "[FILE]",
+		.synopsis = "[FILE]",
 		.most = 1,
 		.run = hf_command_apply,
 		.options = HF_OPTIONS(
 			ROLLOUT_OPTIONS,
-			HF_OPTION_THAT("force", "Go on even if some nodes are away or refuse the "
-						"file, or another host has one of its VIPs"),
+			HF_OPTION_WITH_HELP("force",
+					    "Go on even if some nodes are away or refuse the "
+					    "file, or another host has one of its VIPs"),
 			CHANGE_SOME_NODES, HF_OPTION("by"), HF_OPTION("json"),
 			HF_IGNORED_OPTION("reason")),
 		.summary = "Put a file's services and pools on all nodes",
@@ -70,9 +71,9 @@ const struct hf_command hf_configuration_commands[] = {
 		.synonyms = "undo revert",
 		.run = hf_command_rollback,
 		.options = HF_OPTIONS(
-			HF_OPTION_THAT("to", "Return to this revision of `lbctl history`"),
-			HF_OPTION_THAT("node", "Undo the last change of this node alone"),
-			HF_OPTION_THAT("here", "Undo the last change of the local node alone"),
+			HF_OPTION_WITH_HELP("to", "Return to this revision of `lbctl history`"),
+			HF_OPTION_WITH_HELP("node", "Undo the last change of this node alone"),
+			HF_OPTION_WITH_HELP("here", "Undo the last change of the local node alone"),
 			HF_CHANGE_OPTIONS),
 		.summary = "Undo the last apply or reload",
 		.details = "All nodes return to the previous configuration, and their files are "
@@ -95,7 +96,8 @@ const struct hf_command hf_configuration_commands[] = {
 		.run = hf_command_reload,
 		.options = HF_OPTIONS(
 			ROLLOUT_OPTIONS,
-			HF_OPTION_THAT("force", "Go on even if some nodes can't load their file"),
+			HF_OPTION_WITH_HELP("force",
+					    "Go on even if some nodes can't load their file"),
 			CHANGE_SOME_NODES, HF_OPTION("by"), HF_OPTION("json"),
 			HF_IGNORED_OPTION("reason")),
 		.summary = "Make each node load its own configuration file",
@@ -108,15 +110,15 @@ const struct hf_command hf_configuration_commands[] = {
 		.name = "confirm",
 		.run = hf_command_confirm,
 		.options =
-			HF_OPTIONS(HF_OPTION_THAT("node", "Confirm only on this node"),
-				   HF_OPTION_THAT("here", "Confirm only on the local node"),
+			HF_OPTIONS(HF_OPTION_WITH_HELP("node", "Confirm only on this node"),
+				   HF_OPTION_WITH_HELP("here", "Confirm only on the local node"),
 				   HF_OPTION("by"), HF_OPTION("json"), HF_IGNORED_OPTION("reason")),
 		.summary = "Keep a change that would be rolled back by its timer",
 		.is_rare = true,
 	},
 	{
 		.name = "catch-up",
-		.words = "NODE|DIGEST",
+		.synopsis = "NODE|DIGEST",
 		.least = 1,
 		.most = 1,
 		.run = hf_command_catch_up,

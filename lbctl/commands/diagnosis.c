@@ -7,8 +7,9 @@ const struct hf_command hf_diagnosis_commands[] = {
 		.name = "doctor",
 		.run = hf_command_doctor,
 		.options = HF_OPTIONS(
-			HF_OPTION_THAT("config",
-				       "Configuration file (default: the one that the node uses)"),
+			HF_OPTION_WITH_HELP(
+				"config",
+				"Configuration file (default: the one that the node uses)"),
 			HF_OPTION("json")),
 		.summary = "Check this node's kernel, network, keys and BIRD",
 		.details = "The exit status is 1 if a finding is bad. On a backend, run `lbhost "
@@ -16,7 +17,7 @@ const struct hf_command hf_diagnosis_commands[] = {
 	},
 	{
 		.name = "probe",
-		.words = "VIP[:PORT]",
+		.synopsis = "VIP[:PORT]",
 		.least = 1,
 		.most = 1,
 		.run = hf_command_probe,
@@ -30,14 +31,15 @@ const struct hf_command hf_diagnosis_commands[] = {
 	},
 	{
 		.name = "trace",
-		.words = "[CLIENT[:PORT]|any] [VIP[:PORT]]",
+		.synopsis = "[CLIENT[:PORT]|any] [VIP[:PORT]]",
 		.most = 2,
 		.run = hf_command_trace,
 		.options = HF_OPTIONS(
-			HF_OPTION_THAT("drops", "Show only packets that are dropped"),
-			HF_OPTION_THAT("write", "Also write the packets to FILE, for Wireshark"),
-			HF_OPTION_THAT("count", "End after NUMBER packets"),
-			HF_OPTION_THAT("for", "End after SECONDS"), HF_VIEW_OPTIONS),
+			HF_OPTION_WITH_HELP("drops", "Show only packets that are dropped"),
+			HF_OPTION_WITH_HELP("write",
+					    "Also write the packets to FILE, for Wireshark"),
+			HF_OPTION_WITH_HELP("count", "End after NUMBER packets"),
+			HF_OPTION_WITH_HELP("for", "End after SECONDS"), HF_VIEW_OPTIONS),
 		.summary = "Show clients' packets on all nodes, live",
 		.details = "Use this in place of tcpdump, which does not see packets that XDP "
 			   "forwards. Answers do not pass the nodes, so they are not shown. This "
@@ -46,17 +48,20 @@ const struct hf_command hf_diagnosis_commands[] = {
 	},
 	{
 		.name = "clients",
-		.words = "[backend|service NAME]",
+		.synopsis = "[backend|service NAME]",
 		.most = 2,
 		.synonyms = "talkers sources",
 		.run = hf_command_clients,
 		.options = HF_OPTIONS(
-			HF_OPTION_THAT("service", "Count only the packets for this service"),
-			HF_OPTION_THAT("backend", "Count only the packets for this backend"),
-			HF_OPTION_THAT("pool", "Count only the packets for this pool"),
-			HF_OPTION_THAT("sort", "Sort by packets (default), bytes or connections"),
-			HF_OPTION_THAT("count", "Show the NUMBER busiest clients (default: 10)"),
-			HF_OPTION_THAT("for", "Count for SECONDS (default: 2)"), HF_VIEW_OPTIONS),
+			HF_OPTION_WITH_HELP("service", "Count only the packets for this service"),
+			HF_OPTION_WITH_HELP("backend", "Count only the packets for this backend"),
+			HF_OPTION_WITH_HELP("pool", "Count only the packets for this pool"),
+			HF_OPTION_WITH_HELP("sort",
+					    "Sort by packets (default), bytes or connections"),
+			HF_OPTION_WITH_HELP("count",
+					    "Show the NUMBER busiest clients (default: 10)"),
+			HF_OPTION_WITH_HELP("for", "Count for SECONDS (default: 2)"),
+			HF_VIEW_OPTIONS),
 		.summary = "Show the busiest clients",
 		.details = "The nodes count the packets that they send to backends, while this "
 			   "command runs. Services and backends have the same names as in `lbctl "
@@ -67,32 +72,32 @@ const struct hf_command hf_diagnosis_commands[] = {
 			   "The exit status is 1 if a node has not counted, and 3 if none has.",
 		.examples = "lbctl clients backend web/web1\n"
 			    "lbctl clients service 203.0.113.10:443 --sort connections",
-		.parameters = "",
+		.api_parameters = "",
 	},
 	{
 		.name = "explain",
-		.words = "CLIENT:PORT VIP:PORT [PROTOCOL]",
+		.synopsis = "CLIENT:PORT VIP:PORT [PROTOCOL]",
 		.least = 2,
 		.most = 3,
 		.run = hf_command_explain,
 		.options = HF_OPTIONS(
-			HF_OPTION_THAT("syn", "The packet opens a connection"),
-			HF_OPTION_THAT(
+			HF_OPTION_WITH_HELP("syn", "The packet opens a connection"),
+			HF_OPTION_WITH_HELP(
 				"id",
 				"It is a QUIC packet with this connection ID in its short header"),
-			HF_OPTION_THAT("echo", "It is a TCP packet with this `ecr` in its "
-					       "timestamps, as tcpdump prints it"),
+			HF_OPTION_WITH_HELP("echo", "It is a TCP packet with this `ecr` in its "
+						    "timestamps, as tcpdump prints it"),
 			HF_VIEW_OPTIONS),
 		.summary = "Show what each node would do with a packet, and why",
 		.details = "Nothing is sent, counted or stored. By default, the packet is part of "
 			   "an open TCP connection.",
 		.examples = "lbctl explain 198.51.100.7:4242 203.0.113.10:80 --syn",
 		.is_rare = true,
-		.parameters = "client vip protocol",
+		.api_parameters = "client vip protocol",
 	},
 	{
 		.name = "support-bundle",
-		.words = "[FILE]",
+		.synopsis = "[FILE]",
 		.most = 1,
 		.run = hf_command_support_bundle,
 		.summary = "Write the cluster's logs and state to one file",

@@ -5,12 +5,13 @@
 const struct hf_command hf_installation_commands[] = {
 	{
 		.name = "init",
-		.words = "[FILE]",
+		.synopsis = "[FILE]",
 		.most = 1,
 		.run = hf_command_init,
 		.options = HF_OPTIONS(
-			HF_OPTION_THAT("vip", "A TCP service; may be repeated"),
-			HF_OPTION_THAT("backend", "ADDRESS[:PORT] of a server; may be repeated")),
+			HF_OPTION_WITH_HELP("vip", "A TCP service; may be repeated"),
+			HF_OPTION_WITH_HELP("backend",
+					    "ADDRESS[:PORT] of a server; may be repeated")),
 		.summary = "Make this host the first node of a cluster",
 		.details = "Give either a FILE with services and pools, or --vip and --backend. "
 			   "The command writes a key and the configuration, starts the daemons, "
@@ -22,13 +23,13 @@ const struct hf_command hf_installation_commands[] = {
 	{
 		.name = "invite",
 		.run = hf_command_invite,
-		.options = HF_OPTIONS(
-			HF_OPTION_THAT("for", "The token is valid for SECONDS (default: 3600)")),
+		.options = HF_OPTIONS(HF_OPTION_WITH_HELP(
+			"for", "The token is valid for SECONDS (default: 3600)")),
 		.summary = "Print the command with which one more host can join",
 	},
 	{
 		.name = "join",
-		.words = "NODE TOKEN",
+		.synopsis = "NODE TOKEN",
 		.least = 2,
 		.most = 2,
 		.run = hf_command_join,
@@ -48,14 +49,15 @@ const struct hf_command hf_installation_commands[] = {
 	},
 	{
 		.name = "import",
-		.words = "keepalived|ipvsadm|metallb FILE [ID]",
+		.synopsis = "keepalived|ipvsadm|metallb FILE [ID]",
 		.least = 2,
 		.most = 3,
 		.run = hf_command_import,
 		.options = HF_OPTIONS(
-			HF_OPTION_THAT("backend",
-				       "ADDRESS of a server that runs VRRP; may be repeated"),
-			HF_OPTION_THAT("strict", "Print no configuration if a setting is lost"),
+			HF_OPTION_WITH_HELP("backend",
+					    "ADDRESS of a server that runs VRRP; may be repeated"),
+			HF_OPTION_WITH_HELP("strict",
+					    "Print no configuration if a setting is lost"),
 			HF_OPTION("json")),
 		.summary = "Translate a configuration of keepalived, IPVS or MetalLB",
 		.details = "The result goes to standard output, and a report of all differences to "
@@ -68,15 +70,16 @@ const struct hf_command hf_installation_commands[] = {
 	},
 	{
 		.name = "replace",
-		.words = "keepalived [FILE [ID]]",
+		.synopsis = "keepalived [FILE [ID]]",
 		.least = 1,
 		.most = 3,
 		.run = hf_command_replace,
 		.options = HF_OPTIONS(
-			HF_OPTION_THAT("backend", "ADDRESS of the other server, if keepalived's "
-						  "file does not have it"),
-			HF_OPTION_THAT("force",
-				       "Go on even if settings are lost on either server")),
+			HF_OPTION_WITH_HELP("backend",
+					    "ADDRESS of the other server, if keepalived's "
+					    "file does not have it"),
+			HF_OPTION_WITH_HELP("force",
+					    "Go on even if settings are lost on either server")),
 		.summary = "Take over from keepalived, and keep its connections",
 		.details = "Run this on one of keepalived's two servers. It prints the command for "
 			   "the other one, and waits for that. By default, FILE and ID are those "
@@ -86,7 +89,7 @@ const struct hf_command hf_installation_commands[] = {
 	},
 	{
 		.name = "learn",
-		.words = "FILE",
+		.synopsis = "FILE",
 		.least = 1,
 		.most = 1,
 		.run = hf_command_learn,
@@ -101,7 +104,7 @@ const struct hf_command hf_installation_commands[] = {
 	},
 	{
 		.name = "quic",
-		.words = "[FILE]",
+		.synopsis = "[FILE]",
 		.most = 1,
 		.run = hf_command_quic,
 		.options = HF_OPTIONS(HF_OPTION("json")),
@@ -111,7 +114,7 @@ const struct hf_command hf_installation_commands[] = {
 	},
 	{
 		.name = "cookie",
-		.words = "[FILE]",
+		.synopsis = "[FILE]",
 		.most = 1,
 		.run = hf_command_cookie,
 		.options = HF_OPTIONS(HF_OPTION("json")),

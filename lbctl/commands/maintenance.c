@@ -10,24 +10,25 @@ const struct hf_command hf_maintenance_commands[] = {
 	{
 		.name = "drain",
 		.synonyms = "cordon stop",
-		.words = "backend|node|service NAME",
+		.synopsis = "backend|node|service NAME",
 		.least = 2,
 		.most = 2,
 		.run = hf_command_drain,
 		.options = HF_OPTIONS(
-			HF_OPTION_THAT("hold", "For a backend or node: drain it beside other "
-					       "overrides, until `lbctl undrain --hold NAME`"),
-			HF_OPTION_THAT(
+			HF_OPTION_WITH_HELP("hold", "For a backend or node: drain it beside other "
+						    "overrides, until `lbctl undrain --hold NAME`"),
+			HF_OPTION_WITH_HELP(
 				"for",
 				"For a backend: end the drain after SECONDS (default: never)"),
-			HF_OPTION_THAT(
+			HF_OPTION_WITH_HELP(
 				"timeout",
 				"For a node: wait at most SECONDS (default: 300; 0: do not wait)"),
-			HF_OPTION_THAT(
+			HF_OPTION_WITH_HELP(
 				"force",
 				"For a node: drain it even if no other node announces its VIPs"),
-			HF_OPTION_THAT("node", "For a service: withdraw it only on this node"),
-			HF_OPTION_THAT("here", "For a service: withdraw it only on the local node"),
+			HF_OPTION_WITH_HELP("node", "For a service: withdraw it only on this node"),
+			HF_OPTION_WITH_HELP("here",
+					    "For a service: withdraw it only on the local node"),
 			HF_CHANGE_OPTIONS),
 		.summary = "Take a backend, node or service out of service",
 		.details =
@@ -51,17 +52,17 @@ const struct hf_command hf_maintenance_commands[] = {
 	{
 		.name = "undrain",
 		.synonyms = "enable uncordon resume start",
-		.words = "backend|node|service NAME",
+		.synopsis = "backend|node|service NAME",
 		.least = 2,
 		.most = 2,
 		.run = hf_command_undrain,
 		.options = HF_OPTIONS(
-			HF_OPTION_THAT("hold",
-				       "For a backend or node: end only the drain of this name"),
-			HF_OPTION_THAT("node",
-				       "For a service: announce it again only on this node"),
-			HF_OPTION_THAT("here",
-				       "For a service: announce it again only on the local node"),
+			HF_OPTION_WITH_HELP(
+				"hold", "For a backend or node: end only the drain of this name"),
+			HF_OPTION_WITH_HELP("node",
+					    "For a service: announce it again only on this node"),
+			HF_OPTION_WITH_HELP(
+				"here", "For a service: announce it again only on the local node"),
 			HF_CHANGE_OPTIONS),
 		.summary = "Put it back: undo drain, disable or weight",
 		.details = "Name a backend as it was named when it was taken out. `lbctl "
@@ -73,13 +74,13 @@ const struct hf_command hf_maintenance_commands[] = {
 	},
 	{
 		.name = "disable",
-		.words = "[backend] NAME",
+		.synopsis = "[backend] NAME",
 		.least = 1,
 		.most = 1,
-		.kind = "backend",
+		.optional_keyword = "backend",
 		.run = hf_command_disable,
 		.options = HF_OPTIONS(
-			HF_OPTION_THAT("for", "Put it back after SECONDS (default: never)"),
+			HF_OPTION_WITH_HELP("for", "Put it back after SECONDS (default: never)"),
 			HF_CHANGE_OPTIONS),
 		.summary = "Take a backend out, and end its connections",
 		.details = BACKEND_NAME "\n"
@@ -88,13 +89,13 @@ const struct hf_command hf_maintenance_commands[] = {
 	},
 	{
 		.name = "weight",
-		.words = "[backend] NAME NUMBER|default",
+		.synopsis = "[backend] NAME NUMBER|default",
 		.least = 2,
 		.most = 2,
-		.kind = "backend",
+		.optional_keyword = "backend",
 		.run = hf_command_weight,
 		.options = HF_OPTIONS(
-			HF_OPTION_THAT(
+			HF_OPTION_WITH_HELP(
 				"for",
 				"Restore the configured weight after SECONDS (default: never)"),
 			HF_CHANGE_OPTIONS),
@@ -114,17 +115,18 @@ const struct hf_command hf_maintenance_commands[] = {
 			   "backend in all of its pools. `lbctl undrain backend NAME` ends an "
 			   "override. A hold also needs its --hold. Holds of nodes are listed as "
 			   "\"node:NAME\".",
-		.parameters = "",
+		.api_parameters = "",
 	},
 	{
 		.name = "wait",
-		.words = "fine|drained|up|down [backend|service|node NAME]",
+		.synopsis = "fine|drained|up|down [backend|service|node NAME]",
 		.least = 1,
 		.most = 3,
 		.run = hf_command_wait,
 		.options = HF_OPTIONS(
-			HF_OPTION_THAT("timeout",
-				       "Wait at most SECONDS (default: 300; 0: look only once)"),
+			HF_OPTION_WITH_HELP(
+				"timeout",
+				"Wait at most SECONDS (default: 300; 0: look only once)"),
 			HF_VIEW_OPTIONS),
 		.summary = "Wait until something is drained, up, down or fine",
 		.details = "Only backends are up or down. Without a NAME, \"fine\" is about the "
@@ -136,10 +138,10 @@ const struct hf_command hf_maintenance_commands[] = {
 	},
 	{
 		.name = "activate",
-		.words = "[backend] NAME",
+		.synopsis = "[backend] NAME",
 		.least = 1,
 		.most = 1,
-		.kind = "backend",
+		.optional_keyword = "backend",
 		.run = hf_command_activate,
 		.options = HF_OPTIONS(HF_CHANGE_OPTIONS),
 		.summary = "Switch a pool with `active: one` over to this backend",
@@ -153,8 +155,8 @@ const struct hf_command hf_maintenance_commands[] = {
 		.name = "leave",
 		.run = hf_command_leave,
 		.options = HF_OPTIONS(
-			HF_OPTION_THAT("timeout",
-				       "Wait at most SECONDS (default: 300; 0: do not wait)"),
+			HF_OPTION_WITH_HELP("timeout",
+					    "Wait at most SECONDS (default: 300; 0: do not wait)"),
 			HF_CHANGE_OPTIONS),
 		.summary = "Drain this node before it stops, if another one serves",
 		.details = "The unit lbnode-leave.service runs this when the machine shuts down.",
@@ -163,7 +165,7 @@ const struct hf_command hf_maintenance_commands[] = {
 	},
 	{
 		.name = "forget",
-		.words = "node NAME",
+		.synopsis = "node NAME",
 		.least = 2,
 		.most = 2,
 		.run = hf_command_forget,

@@ -16,7 +16,7 @@ const struct hf_command hf_monitoring_commands[] = {
 			"ones.\n"
 			"The exit status is 0 if all is fine or there are only doubts, 1 for a "
 			"fault or an outage, 3 if the state is unknown, and 4 during maintenance.",
-		.parameters = "",
+		.api_parameters = "",
 	},
 	{
 		.name = "services",
@@ -25,17 +25,17 @@ const struct hf_command hf_monitoring_commands[] = {
 		.summary = "Show the services, their pools and their traffic",
 		.details = "A service is a virtual IP address (VIP) with a protocol and a port. "
 			   "Its pool is the set of backends that serve it.",
-		.parameters = "",
+		.api_parameters = "",
 	},
 	{
 		.name = "backends",
 		.synonyms = "pool pools servers list ls get",
 		.run = hf_command_backends,
-		.options = HF_OPTIONS(HF_OPTION("pool"), HF_OPTION("backend"),
-				      HF_OPTION_THAT("state",
-						     "Show only those that are up, starting, "
+		.options = HF_OPTIONS(
+			HF_OPTION("pool"), HF_OPTION("backend"),
+			HF_OPTION_WITH_HELP("state", "Show only those that are up, starting, "
 						     "pending, down, drained, disabled or removed"),
-				      HF_VIEW_OPTIONS),
+			HF_VIEW_OPTIONS),
 		.summary = "Show which backends serve, and why others don't",
 		.details = "A backend is a server in a pool. Other commands name it as POOL/NAME, "
 			   "or as NAME for all of its pools. Its address will do for its name. "
@@ -45,7 +45,7 @@ const struct hf_command hf_monitoring_commands[] = {
 			   "`lbctl wait drained` tells when no connection is open. A terminal also "
 			   "gets rates, if it is wide enough.",
 		.examples = "lbctl backends --pool web --state down",
-		.parameters = "",
+		.api_parameters = "",
 	},
 	{
 		.name = "nodes",
@@ -54,16 +54,16 @@ const struct hf_command hf_monitoring_commands[] = {
 		.summary = "Show the nodes, which are the load balancers",
 		.details = "Each row has a node's version and readiness, and digests of its "
 			   "configuration and tables. The digests should be the same on all nodes.",
-		.parameters = "",
+		.api_parameters = "",
 	},
 	{
 		.name = "describe",
-		.words = "backend|service|node NAME",
+		.synopsis = "backend|service|node NAME",
 		.least = 2,
 		.most = 2,
 		.run = hf_command_describe,
 		.options = HF_OPTIONS(
-			HF_OPTION_THAT("count", "Show the last NUMBER changes (default: 10)"),
+			HF_OPTION_WITH_HELP("count", "Show the last NUMBER changes (default: 10)"),
 			HF_VIEW_OPTIONS),
 		.summary = "Show one backend, service or node in detail",
 		.details = "This shows its state, the reason, since when it holds, and its last "
@@ -76,11 +76,12 @@ const struct hf_command hf_monitoring_commands[] = {
 		.synonyms = "log logs history",
 		.run = hf_command_events,
 		.options = HF_OPTIONS(
-			HF_OPTION_THAT("count",
-				       "Show the last NUMBER messages (default: 30, or all "
-				       "with --since)"),
-			HF_OPTION_THAT("since", "Show only messages from TIME on"),
-			HF_OPTION_THAT("follow", "Keep printing new messages"), HF_VIEW_OPTIONS),
+			HF_OPTION_WITH_HELP("count",
+					    "Show the last NUMBER messages (default: 30, or all "
+					    "with --since)"),
+			HF_OPTION_WITH_HELP("since", "Show only messages from TIME on"),
+			HF_OPTION_WITH_HELP("follow", "Keep printing new messages"),
+			HF_VIEW_OPTIONS),
 		.summary = "Show the latest log messages of all nodes",
 		.details = "TIME is a duration such as 10m or 1h30m, a time such as 14:05 or "
 			   "\"2026-03-01 14:05\", today or yesterday. Each daemon keeps its last "
@@ -89,7 +90,7 @@ const struct hf_command hf_monitoring_commands[] = {
 			   "counts once. A pipe and --json get each node's message.",
 		.examples = "lbctl events -f\n"
 			    "lbctl events --since 10m",
-		.parameters = "",
+		.api_parameters = "",
 	},
 	{
 		.name = "top",
@@ -102,12 +103,12 @@ const struct hf_command hf_monitoring_commands[] = {
 	{
 		.name = "serve",
 		.run = hf_command_serve,
-		.options = HF_OPTIONS(HF_OPTION_THAT("listen",
-						     "Listen at this address, or on a Unix socket "
-						     "(default: " HF_DEFAULT_LISTEN ")"),
-				      HF_OPTION_THAT("token-file", "Require the token in FILE"),
-				      HF_OPTION_THAT("tls-cert", "Certificate, in PEM"),
-				      HF_OPTION_THAT("tls-key", "Key of the certificate, in PEM")),
+		.options = HF_OPTIONS(
+			HF_OPTION_WITH_HELP("listen", "Listen at this address, or on a Unix socket "
+						      "(default: " HF_DEFAULT_LISTEN ")"),
+			HF_OPTION_WITH_HELP("token-file", "Require the token in FILE"),
+			HF_OPTION_WITH_HELP("tls-cert", "Certificate, in PEM"),
+			HF_OPTION_WITH_HELP("tls-key", "Key of the certificate, in PEM")),
 		.summary = "Serve the status page and the API by HTTP",
 		.details = "Both are read-only. Access from other machines needs a token and TLS.",
 		.examples = "lbctl serve --listen 127.0.0.1:9180",
@@ -118,22 +119,23 @@ const struct hf_command hf_monitoring_commands[] = {
 		.run = hf_command_flows,
 		.options = HF_OPTIONS(
 			HF_OPTION("pool"), HF_OPTION("backend"),
-			HF_OPTION_THAT("state", "Show only flows in this state"),
-			HF_OPTION_THAT("count", "Show only the NUMBER backends with most flows"),
-			HF_OPTION_THAT("all", "Include counts that are 0"), HF_VIEW_OPTIONS),
+			HF_OPTION_WITH_HELP("state", "Show only flows in this state"),
+			HF_OPTION_WITH_HELP("count",
+					    "Show only the NUMBER backends with most flows"),
+			HF_OPTION_WITH_HELP("all", "Include counts that are 0"), HF_VIEW_OPTIONS),
 		.summary = "Count flows by state and by backend",
 		.details = "Nodes store hashes of flows, so they can't list them by client.",
 		.is_rare = true,
-		.parameters = "",
+		.api_parameters = "",
 	},
 	{
 		.name = "counters",
 		.run = hf_command_counters,
-		.options = HF_OPTIONS(HF_OPTION_THAT("all", "Include counters that are 0"),
+		.options = HF_OPTIONS(HF_OPTION_WITH_HELP("all", "Include counters that are 0"),
 				      HF_VIEW_OPTIONS),
 		.summary = "Count packets forwarded, answered and dropped",
 		.is_rare = true,
-		.parameters = "",
+		.api_parameters = "",
 	},
 	{
 		.name = "bgp",
@@ -142,7 +144,7 @@ const struct hf_command hf_monitoring_commands[] = {
 		.summary = "Show BGP sessions, and which VIPs are announced",
 		.details = "The exit status is 1 if a node's lbbgp reports a problem.",
 		.is_rare = true,
-		.parameters = "",
+		.api_parameters = "",
 	},
 	{
 		.name = "vips",
@@ -158,7 +160,7 @@ const struct hf_command hf_monitoring_commands[] = {
 		.summary = "Show how the nodes hear each other and share flows",
 		.details = "The exit status is 1 if a node's syncd reports a problem.",
 		.is_rare = true,
-		.parameters = "",
+		.api_parameters = "",
 	},
 	{
 		.name = "export-status",

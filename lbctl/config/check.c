@@ -11,7 +11,7 @@
 #include "lbctl/config/file.h"
 #include "lbctl/asking/gather.h"
 #include "lbctl/asking/large_pools.h"
-#include "lbctl/asking/light_backends.h"
+#include "lbctl/asking/slotless_backends.h"
 #include "lbctl/message.h"
 #include "lbctl/problems/find.h"
 #include "lbctl/views/view.h"
@@ -141,8 +141,8 @@ const struct hf_config *hf_load_meant(const struct hf_context *context, bool is_
 {
 	const struct hf_config *config = NULL;
 
-	if (context->word_count)
-		snprintf(path, size, "%s", context->words[0]);
+	if (context->arg_count)
+		snprintf(path, size, "%s", context->args[0]);
 	else
 		find_config(context, path, size);
 	if (hf_config_load(path, &config, error) < 0)
@@ -235,7 +235,7 @@ static bool has_valid_files(const struct hf_config *config, struct hf_config_err
 int hf_command_check(const struct hf_context *context)
 {
 	struct hf_config_error error = { 0 };
-	int code = HF_EXIT_FINE;
+	int code = HF_EXIT_OK;
 	char path[4096];
 	const struct hf_config *config =
 		hf_load_meant(context, context->offline, path, sizeof(path), &error);
@@ -310,7 +310,7 @@ static json_t *json_of_changes(const struct hf_changes *changes)
 static int end_diff(const struct hf_context *context, struct hf_changes *changes,
 		    void (*show)(const struct hf_changes *changes))
 {
-	int code = changes->count ? HF_EXIT_DEGRADED : HF_EXIT_FINE;
+	int code = changes->count ? HF_EXIT_DEGRADED : HF_EXIT_OK;
 
 	if (context->json)
 		hf_print_json(context, json_of_changes(changes));
@@ -368,11 +368,11 @@ int hf_command_diff(const struct hf_context *context)
 	const struct hf_config *config;
 	int code;
 
-	if (!context->word_count)
+	if (!context->arg_count)
 		return compare_configurations(context);
-	if (hf_config_load(context->words[0], &config, &error) < 0) {
+	if (hf_config_load(context->args[0], &config, &error) < 0) {
 		fprintf(stderr, "%s\n", error.text);
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	}
 	code = compare_with_running(context, learn_files(config));
 	hf_config_free(config);

@@ -98,7 +98,7 @@ static int print_names(const struct hf_context *context, struct hf_table *t, add
 	}
 	json_decref(list);
 	hf_config_free(config);
-	return HF_EXIT_FINE;
+	return HF_EXIT_OK;
 }
 
 int hf_command_cookie(const struct hf_context *context)

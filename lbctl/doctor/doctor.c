@@ -144,5 +144,5 @@ int hf_command_doctor(const struct hf_context *context)
 	if (config)
 		hf_config_free(config);
 	json_decref(findings.list);
-	return findings.is_bad ? HF_EXIT_DEGRADED : HF_EXIT_FINE;
+	return findings.is_bad ? HF_EXIT_DEGRADED : HF_EXIT_OK;
 }

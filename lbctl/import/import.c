@@ -47,11 +47,11 @@ static int run_import(const struct hf_context *context, struct hf_import *import
 	uint32_t services = 0;
 	bool is_lossy;
 
-	if (strcmp(context->words[0], "ipvsadm") == 0)
+	if (strcmp(context->args[0], "ipvsadm") == 0)
 		hf_import_ipvsadm(import, file->name, file->text);
 	else
 		hf_import_keepalived(import, file->name, file->text,
-				     context->word_count > 2 ? context->words[2] : NULL);
+				     context->arg_count > 2 ? context->args[2] : NULL);
 	if (!import->count_of[HF_IMPORT_REFUSED])
 		services = hf_import_fit(import);
 	is_lossy = import->count_of[HF_IMPORT_LOST] || !services;
@@ -59,8 +59,8 @@ static int run_import(const struct hf_context *context, struct hf_import *import
 		hf_import_write(import, file->name, stdout);
 	report(context, import, "services", services);
 	if (import->count_of[HF_IMPORT_REFUSED])
-		return HF_EXIT_WRONG;
-	return is_lossy ? HF_EXIT_FAILED : HF_EXIT_FINE;
+		return HF_EXIT_USAGE;
+	return is_lossy ? HF_EXIT_FAILED : HF_EXIT_OK;
 }
 
 static int run_metallb_import(const struct hf_context *context, struct hf_import *import,
@@ -71,30 +71,30 @@ static int run_metallb_import(const struct hf_context *context, struct hf_import
 
 	report(context, import, "pools", json_object_size(json_object_get(values, "pools")));
 	if (import->count_of[HF_IMPORT_REFUSED])
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	if (!is_lossy || !context->strict) {
 		json_dumpf(values, stdout, JSON_INDENT(2));
 		putchar('\n');
 	}
-	return is_lossy ? HF_EXIT_FAILED : HF_EXIT_FINE;
+	return is_lossy ? HF_EXIT_FAILED : HF_EXIT_OK;
 }
 
 int hf_command_import(const struct hf_context *context)
 {
-	const bool is_metallb = strcmp(context->words[0], "metallb") == 0;
+	const bool is_metallb = strcmp(context->args[0], "metallb") == 0;
 	struct hf_import import = { .notes = NULL };
 	const struct hf_import_file *file;
-	int status = HF_EXIT_WRONG;
+	int status = HF_EXIT_USAGE;
 
-	if (!is_metallb && strcmp(context->words[0], "keepalived") != 0 &&
-	    strcmp(context->words[0], "ipvsadm") != 0) {
+	if (!is_metallb && strcmp(context->args[0], "keepalived") != 0 &&
+	    strcmp(context->args[0], "ipvsadm") != 0) {
 		fprintf(stderr, "lbctl: import takes keepalived, ipvsadm or metallb, not \"%s\"\n",
-			context->words[0]);
+			context->args[0]);
 		return status;
 	}
-	file = hf_import_find_files(&import, context->words[1], NULL);
+	file = hf_import_find_files(&import, context->args[1], NULL);
 	if (!file)
-		fprintf(stderr, "lbctl: can't read %s\n", context->words[1]);
+		fprintf(stderr, "lbctl: can't read %s\n", context->args[1]);
 	else if (hf_import_begin_here(&import, &context->backends))
 		status = (is_metallb ? run_metallb_import : run_import)(context, &import, file);
 	hf_import_free(&import);

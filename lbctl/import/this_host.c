@@ -44,7 +44,7 @@ static void list_networks(struct hf_import *import)
 	}
 }
 
-bool hf_import_begin_here(struct hf_import *import, const struct hf_words *servers)
+bool hf_import_begin_here(struct hf_import *import, const struct hf_option_values *servers)
 {
 	struct hf_address *given =
 		hf_import_allocate(import, (servers->count + 1) * sizeof(*given));

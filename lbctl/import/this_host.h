@@ -8,6 +8,6 @@
 
 /* Prepares an import that is all zeros. `servers` are the values of --backend. Returns false, after
  * an error, if one is not an address. */
-bool hf_import_begin_here(struct hf_import *import, const struct hf_words *servers);
+bool hf_import_begin_here(struct hf_import *import, const struct hf_option_values *servers);
 
 #endif

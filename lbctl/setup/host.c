@@ -116,8 +116,8 @@ static bool is_valid(const struct hf_context *context)
 	const struct hf_config *config;
 	bool is_good;
 
-	named.words = words;
-	named.word_count = 1;
+	named.args = words;
+	named.arg_count = 1;
 	config = hf_load_meant(&named, false, path, sizeof(path), &error);
 	if (!config)
 		hf_error("%s", error.text);
@@ -246,7 +246,7 @@ int hf_command_reset(const struct hf_context *context)
 	(void)context;
 	if (!present) {
 		printf("This host is not a node.\n");
-		return HF_EXIT_FINE;
+		return HF_EXIT_OK;
 	}
 	if (!is_ours)
 		hf_error("neither `lbctl init` nor `lbctl join` wrote " HF_DEFAULT_CONFIG
@@ -260,5 +260,5 @@ int hf_command_reset(const struct hf_context *context)
 	       "\nmoved the configuration to " HF_DEFAULT_CONFIG
 	       ".old\nIf other nodes remain, remove this host from their pools, and run `lbctl "
 	       "forget node NAME` and `lbctl apply` on one of them.\n");
-	return HF_EXIT_FINE;
+	return HF_EXIT_OK;
 }

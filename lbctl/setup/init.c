@@ -27,7 +27,8 @@ struct endpoint {
 	uint16_t port;		    /* 0: none was given */
 };
 
-static bool read_endpoints(const struct hf_words *words, bool are_vips, struct endpoint *list)
+static bool read_endpoints(const struct hf_option_values *words, bool are_vips,
+			   struct endpoint *list)
 {
 	for (uint32_t i = 0; i < words->count; i++) {
 		struct hf_config_seed seed;
@@ -89,7 +90,7 @@ static void write_outside_vips(FILE *out, const struct endpoint *vips, uint32_t 
 static bool write_from_options(FILE *out, const struct hf_context *c,
 			       struct hf_config_cluster *cluster)
 {
-	struct endpoint vips[HF_WORDS_MAX], backends[HF_WORDS_MAX];
+	struct endpoint vips[HF_OPTION_VALUES_MAX], backends[HF_OPTION_VALUES_MAX];
 	bool has_pool[UINT16_MAX + 1] = { false };
 	char interface[IF_NAMESIZE];
 	struct hf_prefix first;
@@ -153,7 +154,7 @@ static bool may_use_vips(const char *text)
 
 static int start_cluster(const struct hf_context *c, const char *config)
 {
-	const bool is_private = c->word_count && hf_file_is_private(c->words[0]);
+	const bool is_private = c->arg_count && hf_file_is_private(c->args[0]);
 
 	if (!hf_host_is_free(config) || !may_use_vips(config) ||
 	    !hf_host_set_up(c, config, is_private, NULL))
@@ -170,14 +171,14 @@ int hf_command_init(const struct hf_context *c)
 					     .port = HF_CONFIG_GOSSIP_PORT,
 					     .owners = HF_CONFIG_OWNERS };
 	char *config = NULL;
-	int status = HF_EXIT_WRONG;
+	int status = HF_EXIT_USAGE;
 	size_t size;
 	FILE *out = open_memstream(&config, &size);
 	bool is_written = false;
 
-	if (c->word_count && !c->vips.count && !c->backends.count)
-		is_written = write_from_file(out, c->words[0]);
-	else if (!c->word_count && c->vips.count && c->backends.count)
+	if (c->arg_count && !c->vips.count && !c->backends.count)
+		is_written = write_from_file(out, c->args[0]);
+	else if (!c->arg_count && c->vips.count && c->backends.count)
 		is_written = write_from_options(out, c, &cluster);
 	else
 		hf_error("init takes either a file, or --vip and --backend; see `lbctl init "

@@ -243,5 +243,5 @@ int hf_command_invite(const struct hf_context *c)
 	       "    lbctl join %s %s\n",
 	       HF_DURATION_STR(seconds), HF_ADDRESS_STR(&own),
 	       sodium_bin2hex(hex, sizeof(hex), token.bytes, sizeof(token)));
-	return HF_EXIT_FINE;
+	return HF_EXIT_OK;
 }

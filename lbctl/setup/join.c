@@ -179,19 +179,19 @@ int hf_command_join(const struct hf_context *c)
 	bool done;
 	int fd;
 
-	if (sodium_hex2bin(token.bytes, sizeof(token), c->words[1], strlen(c->words[1]), NULL,
+	if (sodium_hex2bin(token.bytes, sizeof(token), c->args[1], strlen(c->args[1]), NULL,
 			   &length, NULL) < 0 ||
 	    length != sizeof(token)) {
 		hf_error("a token has %zu hexadecimal digits; `lbctl invite` on a node prints one",
 			 2 * sizeof(token));
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	}
-	fd = hf_host_is_free(NULL) ? connect_to_inviter(c->words[0], &inviter) : -1;
+	fd = hf_host_is_free(NULL) ? connect_to_inviter(c->args[0], &inviter) : -1;
 	if (fd >= 0) {
-		files = accept_invitation(fd, c->words[0], &inviter, &token);
+		files = accept_invitation(fd, c->args[0], &inviter, &token);
 		close(fd);
 	}
 	done = files && join_with(c, &inviter, files);
 	free(files);
-	return done ? HF_EXIT_FINE : HF_EXIT_FAILED;
+	return done ? HF_EXIT_OK : HF_EXIT_FAILED;
 }

@@ -86,7 +86,7 @@ static char *write_losses(struct hf_import *import)
 /* An older release makes no offer, so it can't pass --force on, and is not refused. */
 char *hf_replace_find_objections(const struct hf_address *first, const char *offer)
 {
-	const struct hf_words others = { .list = { HF_ADDRESS_STR(first) }, .count = 1 };
+	const struct hf_option_values others = { .list = { HF_ADDRESS_STR(first) }, .count = 1 };
 	json_auto_t *parsed = json_loads(offer, 0, NULL);
 	struct hf_survey survey = { .path = NULL };
 	char *losses;
@@ -140,14 +140,14 @@ static bool prepare_first(const struct hf_context *c, struct hf_survey *survey)
 int hf_command_replace(const struct hf_context *c)
 {
 	struct hf_survey survey = {
-		.path = c->word_count > 1 ? c->words[1] : NULL,
-		.id = c->word_count > 2 ? c->words[2] : NULL,
+		.path = c->arg_count > 1 ? c->args[1] : NULL,
+		.id = c->arg_count > 2 ? c->args[2] : NULL,
 	};
 	bool is_prepared;
 
-	if (strcmp(c->words[0], "keepalived") != 0) {
-		hf_error("replace takes keepalived, not \"%.80s\"", c->words[0]);
-		return HF_EXIT_WRONG;
+	if (strcmp(c->args[0], "keepalived") != 0) {
+		hf_error("replace takes keepalived, not \"%.80s\"", c->args[0]);
+		return HF_EXIT_USAGE;
 	}
 	if (!hf_host_is_free(NULL))
 		return HF_EXIT_FAILED;
@@ -155,11 +155,11 @@ int hf_command_replace(const struct hf_context *c)
 	hf_import_free(&survey.import);
 	if (!is_prepared)
 		return HF_EXIT_FAILED;
-	if (hf_command_invite(c) != HF_EXIT_FINE) {
+	if (hf_command_invite(c) != HF_EXIT_OK) {
 		hf_takeover_give_up(c);
 		return HF_EXIT_FAILED;
 	}
 	printf("keepalived stays in charge until the other server has joined. "
 	       "Waiting; Ctrl-C undoes everything.\n");
-	return hf_takeover_finish(c, HF_INVITATION_S) ? HF_EXIT_FINE : HF_EXIT_FAILED;
+	return hf_takeover_finish(c, HF_INVITATION_S) ? HF_EXIT_OK : HF_EXIT_FAILED;
 }

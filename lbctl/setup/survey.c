@@ -90,7 +90,7 @@ static const char *find_default_id(struct hf_import *import)
 	return hf_import_copy(import, name, strcspn(name, "."));
 }
 
-bool hf_survey_take(struct hf_survey *survey, const struct hf_words *other_servers)
+bool hf_survey_take(struct hf_survey *survey, const struct hf_option_values *other_servers)
 {
 	struct hf_import *import = &survey->import;
 	const struct hf_import_file *file;

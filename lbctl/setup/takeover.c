@@ -199,8 +199,8 @@ static void learn_from_ipvs(const struct hf_context *c)
 	struct hf_context learning = *c;
 
 	delay_new_connections(c);
-	learning.words = (char *[]){ (char[]){ IPVS_CONNECTIONS } };
-	learning.word_count = 1;
+	learning.args = (char *[]){ (char[]){ IPVS_CONNECTIONS } };
+	learning.arg_count = 1;
 	hf_command_learn(&learning);
 }
 

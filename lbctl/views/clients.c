@@ -32,19 +32,19 @@ struct survey {
 /* Makes `service NAME` and `backend NAME` the same as the options. */
 static bool parse_words(struct hf_context *c)
 {
-	const enum hf_kind kind = c->word_count == 2 ? hf_kind_parse(c->words[0]) : HF_KINDS;
+	const enum hf_kind kind = c->arg_count == 2 ? hf_kind_parse(c->args[0]) : HF_KINDS;
 	const char **name = kind == HF_KIND_SERVICE ? &c->service : &c->backend;
 
-	if (c->word_count && kind != HF_KIND_SERVICE && kind != HF_KIND_BACKEND) {
+	if (c->arg_count && kind != HF_KIND_SERVICE && kind != HF_KIND_BACKEND) {
 		hf_error("usage: lbctl clients [backend|service NAME]; see `lbctl clients --help`");
 		return false;
 	}
-	if (c->backends.count > 1 || (c->word_count && *name)) {
+	if (c->backends.count > 1 || (c->arg_count && *name)) {
 		hf_error("clients takes one backend and one service; see `lbctl clients --help`");
 		return false;
 	}
-	if (c->word_count)
-		*name = c->words[1];
+	if (c->arg_count)
+		*name = c->args[1];
 	return true;
 }
 
@@ -153,7 +153,7 @@ static int check_nodes(const struct survey *s)
 	for (uint32_t i = 0; i < cluster->count; i++)
 		if (s->result.errors[i][0])
 			hf_warning("%s: %s", cluster->nodes[i].name, s->result.errors[i]);
-	return sees_all && s->count == cluster->count ? HF_EXIT_FINE : HF_EXIT_DEGRADED;
+	return sees_all && s->count == cluster->count ? HF_EXIT_OK : HF_EXIT_DEGRADED;
 }
 
 static void show_result(struct survey *s)
@@ -181,12 +181,12 @@ static int run_survey(struct survey *s)
 
 	randombytes_buf(&s->session, sizeof(s->session));
 	if (!hf_clients_scope_pack(s->result.scope, s->session, &first))
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	s->questions = hf_allocate(nodes, sizeof(*s->questions));
 	s->result.errors = hf_allocate(nodes, sizeof(*s->result.errors));
 	count_clients(s, &first);
 	status = check_nodes(s);
-	s->result.is_complete = status == HF_EXIT_FINE;
+	s->result.is_complete = status == HF_EXIT_OK;
 	if (s->count)
 		show_result(s);
 	hf_ask_free(s->questions, s->count);
@@ -224,12 +224,12 @@ int hf_command_clients(const struct hf_context *context)
 	int status;
 
 	if (!parse_words(&c) || !parse_options(&c, &s.result.measure))
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	s.result.cluster = cluster = hf_gather(c.instance, parts_for_names(&c), c.node);
 	if (!can_ask(&c, cluster))
 		return HF_EXIT_UNKNOWN;
 	status = hf_clients_scope_find(&scope, &c, cluster);
-	if (status == HF_EXIT_FINE)
+	if (status == HF_EXIT_OK)
 		status = run_survey(&s);
 	hf_clients_scope_free(&scope);
 	return status;

@@ -57,13 +57,13 @@ int hf_clients_scope_find(struct hf_clients_scope *scope, const struct hf_contex
 	*scope = (struct hf_clients_scope){ .pool = c->pool };
 	if (c->pool && !is_pool_known(cluster, c->pool)) {
 		hf_error("there is no pool %.80s; `lbctl backends` lists them", c->pool);
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	}
 	if (c->service) {
 		scope->services = find_subjects(scope, cluster, HF_KIND_SERVICE, c->service,
 						&scope->service_count);
 		if (!scope->service_count)
-			return HF_EXIT_WRONG;
+			return HF_EXIT_USAGE;
 		/* The name of a pool stands for all of its services, which may be thousands. */
 		if (scope->pool && strcmp(scope->pool, c->service) == 0)
 			scope->service_count = 0;
@@ -71,7 +71,7 @@ int hf_clients_scope_find(struct hf_clients_scope *scope, const struct hf_contex
 	if (c->backend)
 		scope->backends = find_subjects(scope, cluster, HF_KIND_BACKEND, c->backend,
 						&scope->backend_count);
-	return c->backend && !scope->backend_count ? HF_EXIT_WRONG : HF_EXIT_FINE;
+	return c->backend && !scope->backend_count ? HF_EXIT_USAGE : HF_EXIT_OK;
 }
 
 void hf_clients_scope_free(struct hf_clients_scope *scope)

@@ -143,7 +143,7 @@ static void show_each(const struct hf_context *c, struct hf_event_feed *feed,
 		      struct hf_events *first, uint32_t max)
 {
 	show_events(c, first, max);
-	while (c->follow) {
+	while (c->streaming) {
 		usleep(LOOK_MS * 1000);
 		hf_event_feed_print(feed, c, UINT32_MAX);
 	}
@@ -158,7 +158,7 @@ static void show_merged(const struct hf_context *c, struct hf_event_feed *feed,
 	merge_events(&merged, first);
 	hf_merged_events_keep_last(&merged, max);
 	flush_merged_events(&merged, 0);
-	while (c->follow) {
+	while (c->streaming) {
 		struct hf_events events;
 
 		usleep(LOOK_MS * 1000);
@@ -180,7 +180,7 @@ int hf_command_events(const struct hf_context *c)
 		hf_error("--since needs a duration such as 10m, or a time such as 14:05 or "
 			 "\"2026-03-01 14:05\", not \"%.60s\"; see `lbctl events --help`",
 			 c->since);
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	}
 	find_sources(c, &feed);
 	events = hf_logs_read(c->instance, &feed.sources);
@@ -190,7 +190,7 @@ int hf_command_events(const struct hf_context *c)
 		hf_error("no daemon has answered; do they run, and are you root or in the group "
 			 "holdfast?");
 	else
-		code = is_any_silent(&feed) ? HF_EXIT_DEGRADED : HF_EXIT_FINE;
+		code = is_any_silent(&feed) ? HF_EXIT_DEGRADED : HF_EXIT_OK;
 	hf_events_drop_before(&events, feed.since_ms);
 	if (code == HF_EXIT_UNKNOWN)
 		hf_events_free(&events);

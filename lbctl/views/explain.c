@@ -58,7 +58,7 @@ static bool read_echo(const char *text, struct packet *p)
 
 static bool read_packet(const struct hf_context *c, struct packet *p)
 {
-	const char *protocol = c->word_count > 2 ? c->words[2] : "tcp";
+	const char *protocol = c->arg_count > 2 ? c->args[2] : "tcp";
 	bool has_ports;
 
 	*p = (struct packet){ .syn = c->syn };
@@ -67,8 +67,8 @@ static bool read_packet(const struct hf_context *c, struct packet *p)
 		return false;
 	}
 	has_ports = p->protocol == IPPROTO_TCP || p->protocol == IPPROTO_UDP;
-	if (hf_endpoint_parse(c->words[0], &p->source, &p->source_port) < 0 ||
-	    hf_endpoint_parse(c->words[1], &p->destination, &p->destination_port) < 0 ||
+	if (hf_endpoint_parse(c->args[0], &p->source, &p->source_port) < 0 ||
+	    hf_endpoint_parse(c->args[1], &p->destination, &p->destination_port) < 0 ||
 	    !p->source_port == has_ports || !p->destination_port == has_ports) {
 		hf_error(
 			has_ports
@@ -192,7 +192,7 @@ static int find_code(const struct hf_ways *ways)
 		known += ways->list[i].steps[0].explained != NULL;
 	if (!known)
 		return HF_EXIT_UNKNOWN;
-	return known < ways->count || ways->cluster->blind[0] ? HF_EXIT_DEGRADED : HF_EXIT_FINE;
+	return known < ways->count || ways->cluster->blind[0] ? HF_EXIT_DEGRADED : HF_EXIT_OK;
 }
 
 int hf_command_explain(const struct hf_context *context)
@@ -204,7 +204,7 @@ int hf_command_explain(const struct hf_context *context)
 	int code;
 
 	if (!read_packet(context, &p))
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	c = hf_gather(context->instance, 0, NULL);
 	ways = (struct hf_ways){ .cluster = c, .has_id = p.id_length };
 	hf_view_sees_all(c);
@@ -214,12 +214,12 @@ int hf_command_explain(const struct hf_context *context)
 	code = find_code(&ways);
 	if (context->json) {
 		hf_print_json(context,
-			      json_pack("{s:s, s:s, s:s, s:b, s:o}", "source", context->words[0],
-					"destination", context->words[1], "protocol",
+			      json_pack("{s:s, s:s, s:s, s:b, s:o}", "source", context->args[0],
+					"destination", context->args[1], "protocol",
 					hf_protocol_format(p.protocol, protocol), "syn", p.syn,
 					"ways", hf_json_of_ways(&ways)));
 	} else {
-		printf("%s -> %s, %s\n\n", context->words[0], context->words[1],
+		printf("%s -> %s, %s\n\n", context->args[0], context->args[1],
 		       p.id_length		   ? "a packet of an open QUIC connection"
 		       : p.protocol == IPPROTO_UDP ? "a datagram"
 		       : p.protocol != IPPROTO_TCP ? "a packet"

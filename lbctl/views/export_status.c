@@ -145,7 +145,7 @@ int hf_command_export_status(const struct hf_context *context)
 	/* lbnode has no right to kill a process of another user. */
 	alarm(TIMEOUT_S);
 	if (is_left_to_others(context->instance))
-		return HF_EXIT_FINE;
+		return HF_EXIT_OK;
 	hf_status_open_problems(&s, context);
 	is_known = s.state != HF_STATE_UNKNOWN;
 	if (is_known) {
@@ -155,5 +155,5 @@ int hf_command_export_status(const struct hf_context *context)
 		print_rank(s.cluster);
 	}
 	hf_status_close(&s);
-	return is_known ? HF_EXIT_FINE : HF_EXIT_UNKNOWN;
+	return is_known ? HF_EXIT_OK : HF_EXIT_UNKNOWN;
 }

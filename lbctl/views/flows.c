@@ -77,7 +77,7 @@ int hf_command_flows(const struct hf_context *context)
 
 	if (context->state && by_backend) {
 		hf_error("use either --state or a backend: flows are not counted by both");
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	}
 	asked.state = NULL; /* it is the state of flows here, not of backends */
 	c = hf_view_gather_or_print(&asked, HF_PART_FACTS | HF_PART_BACKENDS, &status);

@@ -199,7 +199,7 @@ json_t *hf_probe_port(const struct hf_context *context, const struct hf_cluster 
 /* Returns the exit status: a failure counts more than what is unknown. */
 static int probe_services(struct probe_run *r, json_t *reports)
 {
-	int status = HF_EXIT_FINE;
+	int status = HF_EXIT_OK;
 	json_t *report;
 	size_t i;
 
@@ -209,7 +209,7 @@ static int probe_services(struct probe_run *r, json_t *reports)
 
 		probe_service(r, report);
 		found = hf_probe_conclude(report);
-		status = status == HF_EXIT_FINE || found == HF_EXIT_DEGRADED ? found : status;
+		status = status == HF_EXIT_OK || found == HF_EXIT_DEGRADED ? found : status;
 		if (r->context->json)
 			continue;
 		fputs(i ? "\n" : "", stdout);
@@ -228,11 +228,11 @@ int hf_command_probe(const struct hf_context *context)
 	json_auto_t *reports = NULL;
 	uint16_t port;
 
-	if (hf_endpoint_parse(context->words[0], &run.vip, &port) < 0) {
+	if (hf_endpoint_parse(context->args[0], &run.vip, &port) < 0) {
 		hf_error("\"%.60s\" is not a VIP: write ADDRESS, ADDRESS:PORT, or [ADDRESS]:PORT "
 			 "for IPv6",
-			 context->words[0]);
-		return HF_EXIT_WRONG;
+			 context->args[0]);
+		return HF_EXIT_USAGE;
 	}
 	run.cluster = c = hf_gather(context->instance, HF_PART_SERVICES, NULL);
 	reports = json_array();
@@ -245,6 +245,6 @@ int hf_command_probe(const struct hf_context *context)
 		return HF_EXIT_UNKNOWN;
 	}
 	hf_error("there is no TCP or UDP service at %s; `lbctl services` lists them",
-		 context->words[0]);
-	return HF_EXIT_WRONG;
+		 context->args[0]);
+	return HF_EXIT_USAGE;
 }

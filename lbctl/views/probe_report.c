@@ -61,7 +61,7 @@ static int end_at(json_t *report, const char *where, const char *text, const cha
 	HF_JSON_ADD(report, "{s:s, s:s, s:s}", "ends", where, "text", text, "remedy", remedy);
 	if (strcmp(where, "unknown") == 0)
 		return HF_EXIT_UNKNOWN;
-	return strcmp(where, "service") == 0 ? HF_EXIT_FINE : HF_EXIT_DEGRADED;
+	return strcmp(where, "service") == 0 ? HF_EXIT_OK : HF_EXIT_DEGRADED;
 }
 
 /* Returns the router that loses most probes, or NULL. Those that fail the control come last. */

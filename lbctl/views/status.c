@@ -10,7 +10,7 @@
 #include "lbctl/asking/cluster_json.h"
 #include "lbctl/asking/gather.h"
 #include "lbctl/asking/large_pools.h"
-#include "lbctl/asking/sent_vips.h"
+#include "lbctl/asking/exported_vips.h"
 #include "lbctl/message.h"
 #include "lbctl/problems/find.h"
 #include "lbctl/asking/rates.h"
@@ -274,8 +274,8 @@ static json_t *json_of_status(const struct hf_status *s)
 
 int hf_command_status(const struct hf_context *context)
 {
-	static const int codes[] = { HF_EXIT_FINE, HF_EXIT_FINE, HF_EXIT_MAINTENANCE,
-				     HF_EXIT_DEGRADED, HF_EXIT_UNKNOWN };
+	static const int codes[] = { HF_EXIT_OK, HF_EXIT_OK, HF_EXIT_MAINTENANCE, HF_EXIT_DEGRADED,
+				     HF_EXIT_UNKNOWN };
 	struct hf_status s;
 
 	hf_status_open(&s, context);

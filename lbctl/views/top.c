@@ -82,7 +82,7 @@ int hf_command_top(const struct hf_context *context)
 
 	if (!isatty(STDOUT_FILENO) || tcgetattr(STDIN_FILENO, &before) < 0) {
 		hf_error("this needs a terminal; `lbctl status` prints the same");
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	}
 	raw = before;
 	raw.c_lflag &= ~(ICANON | ECHO | ISIG); /* Ctrl-C is a key, so the screen is restored */
@@ -94,5 +94,5 @@ int hf_command_top(const struct hf_context *context)
 	fputs(SCREEN_END, stdout);
 	fflush(stdout);
 	tcsetattr(STDIN_FILENO, TCSANOW, &before);
-	return HF_EXIT_FINE;
+	return HF_EXIT_OK;
 }

@@ -64,14 +64,14 @@ static bool read_ends(struct watching *w)
 {
 	const struct hf_context *c = w->context;
 
-	if (!c->word_count && !c->drops) {
+	if (!c->arg_count && !c->drops) {
 		hf_error("give a client: `lbctl trace CLIENT`, or `any`; or --drops");
 		return false;
 	}
-	for (int i = 0; i < c->word_count; i++)
-		if (!read_watched(c->words[i], i ? &w->vip : &w->client)) {
+	for (int i = 0; i < c->arg_count; i++)
+		if (!read_watched(c->args[i], i ? &w->vip : &w->client)) {
 			hf_error("\"%s\" is not ADDRESS, ADDRESS:PORT, [ADDRESS]:PORT or any",
-				 c->words[i]);
+				 c->args[i]);
 			return false;
 		}
 	if (w->client.address.family && w->vip.address.family &&
@@ -207,7 +207,7 @@ static int watch_packets(struct watching *w)
 		more = look(w, GO_ON, &lost);
 	}
 	look(w, END, &lost);
-	return answers < w->cluster->count ? HF_EXIT_DEGRADED : HF_EXIT_FINE;
+	return answers < w->cluster->count ? HF_EXIT_DEGRADED : HF_EXIT_OK;
 }
 
 /* Removes nodes that are dead, with a warning. */
@@ -280,7 +280,7 @@ int hf_command_trace(const struct hf_context *context)
 	int code = HF_EXIT_FAILED;
 
 	if (!read_ends(&ends))
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	signal(SIGINT, on_interrupt);
 	signal(SIGTERM, on_interrupt);
 	w = hf_trace_feed_open(context);
@@ -316,5 +316,5 @@ int hf_drops_print(const struct hf_context *context)
 	sleep(1);
 	hf_trace_feed_print(feed);
 	hf_trace_feed_close(feed);
-	return HF_EXIT_FINE;
+	return HF_EXIT_OK;
 }

@@ -184,7 +184,7 @@ struct hf_cluster *hf_view_gather(const struct hf_context *context, unsigned int
 			good &= say_problems(n, n->lbbgp->problems, n->lbbgp->n_problems);
 		any |= hf_node_has(n, parts);
 	}
-	*status = !any ? HF_EXIT_UNKNOWN : good ? HF_EXIT_FINE : HF_EXIT_DEGRADED;
+	*status = !any ? HF_EXIT_UNKNOWN : good ? HF_EXIT_OK : HF_EXIT_DEGRADED;
 	return c;
 }
 

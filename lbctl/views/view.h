@@ -46,7 +46,7 @@ void hf_print_json_line(const struct hf_context *context, json_t *json);
 bool hf_view_sees_all(const struct hf_cluster *cluster);
 bool hf_view_can_ask(const struct hf_node *node);
 
-/* Like hf_gather(), but also logs who did not answer. Sets *status to HF_EXIT_FINE if all have
+/* Like hf_gather(), but also logs who did not answer. Sets *status to HF_EXIT_OK if all have
  * answered and report no problems, to HF_EXIT_UNKNOWN if none has answered, and otherwise to
  * HF_EXIT_DEGRADED. The caller frees the result. */
 struct hf_cluster *hf_view_gather(const struct hf_context *context, unsigned int parts,

@@ -25,15 +25,15 @@
 /* For the status page only. lbctl has no such commands. */
 static const struct hf_command own[] = {
 	{ .name = "totals",
-	  .parameters = "",
+	  .api_parameters = "",
 	  .summary = "Services, backends and BGP sessions, with sums over all nodes",
 	  .run = hf_totals_print },
 	{ .name = "past",
-	  .parameters = "",
+	  .api_parameters = "",
 	  .summary = "Packets a second of each node in the last ten minutes",
 	  .run = hf_past_print },
 	{ .name = "drops",
-	  .parameters = "",
+	  .api_parameters = "",
 	  .summary = "Dropped packets and why, as they arrive",
 	  .run = hf_drops_print },
 };
@@ -53,7 +53,7 @@ const struct hf_command *hf_api_command(size_t number)
 	const struct hf_command *command;
 
 	for (size_t i = 0; (command = hf_command_at(i)); i++)
-		if (command->parameters && !number--)
+		if (command->api_parameters && !number--)
 			return command;
 	return number < OWN ? &own[number] : NULL;
 }
@@ -77,7 +77,7 @@ bool hf_api_takes(const struct hf_option *option)
 /* Returns the index of the word with this name in the API, or -1. */
 static int find_word(const struct hf_command *command, const char *name)
 {
-	const char *at = command->parameters;
+	const char *at = command->api_parameters;
 	size_t length = strlen(name);
 
 	for (int i = 0; *at; i++) {
@@ -96,39 +96,39 @@ static bool is_yes(const char *value)
 }
 
 static bool take_parameter(struct hf_context *c, const struct hf_command *command,
-			   const struct hf_parameter *p, char why[HF_SETTING_WHY])
+			   const struct hf_parameter *p, char why[HF_SETTING_ERROR_SIZE])
 {
 	const struct hf_option *option = hf_command_option(command, p->name);
 	const struct hf_setting *s = hf_setting_find(p->name);
 	int word = find_word(command, p->name);
 
 	if (word >= 0) {
-		c->words[word] = (char *)p->value;
+		c->args[word] = (char *)p->value;
 		return true;
 	}
 	if (!option || !hf_api_takes(option))
-		snprintf(why, HF_SETTING_WHY, "%s has no parameter \"%.60s\"", command->name,
+		snprintf(why, HF_SETTING_ERROR_SIZE, "%s has no parameter \"%.60s\"", command->name,
 			 p->name);
 	else if (s->kind == HF_SETTING_FLAG && !is_yes(p->value))
-		snprintf(why, HF_SETTING_WHY, "%s must be 1, or left out", s->name);
+		snprintf(why, HF_SETTING_ERROR_SIZE, "%s must be 1, or left out", s->name);
 	else
-		return hf_setting_take(c, s, p->value, why);
+		return hf_setting_parse(c, s, p->value, why);
 	return false;
 }
 
 static bool take_parameters(struct hf_context *c, const struct hf_command *command,
 			    const struct hf_parameter *parameters, size_t count,
-			    char why[HF_SETTING_WHY])
+			    char why[HF_SETTING_ERROR_SIZE])
 {
 	for (size_t i = 0; i < count; i++)
 		if (!take_parameter(c, command, &parameters[i], why))
 			return false;
-	while (c->word_count < WORDS_MAX && c->words[c->word_count])
-		c->word_count++;
-	if (c->word_count >= command->least)
+	while (c->arg_count < WORDS_MAX && c->args[c->arg_count])
+		c->arg_count++;
+	if (c->arg_count >= command->least)
 		return true;
-	snprintf(why, HF_SETTING_WHY, "%s needs more parameters: %s", command->name,
-		 command->parameters);
+	snprintf(why, HF_SETTING_ERROR_SIZE, "%s needs more parameters: %s", command->name,
+		 command->api_parameters);
 	return false;
 }
 
@@ -158,10 +158,10 @@ static void run_command(struct hf_context *c, const struct hf_command *command,
 	code = command->run(c);
 	fclose(c->out);
 	answer->status = STATUS_FINE;
-	if ((answer->size || code == HF_EXIT_FINE) && !error[0])
+	if ((answer->size || code == HF_EXIT_OK) && !error[0])
 		return;
 	free(answer->text);
-	hf_api_fail(answer, code == HF_EXIT_WRONG || c->node ? STATUS_WRONG : STATUS_NOTHING,
+	hf_api_fail(answer, code == HF_EXIT_USAGE || c->node ? STATUS_WRONG : STATUS_NOTHING,
 		    error[0] ? error : "no daemon that knows has answered");
 }
 
@@ -191,8 +191,8 @@ static struct view *find_view(const struct hf_command *command)
 void hf_api_ask(const char *instance, const struct hf_command *command,
 		const struct hf_parameter *parameters, size_t count, struct hf_api_answer *answer)
 {
-	char *words[WORDS_MAX + 1] = { NULL }, *question, why[HF_SETTING_WHY] = "";
-	struct hf_context c = { .instance = instance, .reason = "", .json = true, .words = words };
+	char *words[WORDS_MAX + 1] = { NULL }, *question, why[HF_SETTING_ERROR_SIZE] = "";
+	struct hf_context c = { .instance = instance, .reason = "", .json = true, .args = words };
 	struct view *v = find_view(command);
 
 	if (!take_parameters(&c, command, parameters, count, why)) {

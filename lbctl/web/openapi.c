@@ -109,14 +109,14 @@ static json_t *describe_option(const struct hf_option *option)
 /* Describes the command's words, which are parameters in the API. */
 static void describe_words(json_t *list, const struct hf_command *command)
 {
-	const char *at = command->parameters;
+	const char *at = command->api_parameters;
 
 	for (int i = 0; *at; i++) {
 		int length = (int)strcspn(at, " ");
 
 		HF_JSON_APPEND(list, "{s:s%, s:s, s:b, s:s, s:{s:s}}", "name", at, (size_t)length,
 			       "in", "query", "required", i < command->least, "description",
-			       command->words, "schema", "type", "string");
+			       command->synopsis, "schema", "type", "string");
 		at += length + (at[length] == ' ');
 	}
 }

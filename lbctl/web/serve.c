@@ -204,13 +204,13 @@ int hf_command_serve(const struct hf_context *context)
 	if (!c.listen)
 		c.listen = HF_DEFAULT_LISTEN;
 	if (!read_place(c.listen, &place) || !is_guarded(&c, &place))
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	web.guard.is_open = !is_private(&place);
 	web.guard.has_tls = c.tls_cert != NULL;
 	why = c.token_file ? hf_guard_read_token(&web.guard, c.token_file) : NULL;
 	if (why) {
 		hf_error("can't use the token in %s: %s", c.token_file, why);
-		return HF_EXIT_WRONG;
+		return HF_EXIT_USAGE;
 	}
 	signal(SIGPIPE, SIG_IGN);
 	fd = listen_there(c.listen, &place);

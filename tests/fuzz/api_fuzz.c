@@ -73,13 +73,13 @@ void hf_address_question(const struct hf_node *node, struct hf_question_to *ques
 /* In the place of all commands but `explain`. */
 static int show(const struct hf_context *c)
 {
-	must(c->json && c->out && c->words && !c->follow && !c->force && !c->confirm_s);
+	must(c->json && c->out && c->args && !c->streaming && !c->force && !c->confirm_s);
 	must(!c->by && !c->reason[0] && !c->file && !c->config && !c->canary && !c->listen);
 	must((!c->node || c->node[0]) && c->count <= 1000000000);
-	for (int i = 0; i < c->word_count; i++)
-		must(c->words[i]);
+	for (int i = 0; i < c->arg_count; i++)
+		must(c->args[i]);
 	fputs("{}\n", c->out);
-	return HF_EXIT_FINE;
+	return HF_EXIT_OK;
 }
 
 #define SHOW(command)                                 \

@@ -164,8 +164,8 @@ static void lbctl_probe_finds_where_packets_end(void **state)
 		const char *from_a, *from_b, *state, *ends;
 		int status;
 	} cases[] = {
-		{ "tcp", 16, true, true, "answers", "answers", "up", "service", HF_EXIT_FINE },
-		{ "tcp", 16, true, false, "answers", "answers", "up", "service", HF_EXIT_FINE },
+		{ "tcp", 16, true, true, "answers", "answers", "up", "service", HF_EXIT_OK },
+		{ "tcp", 16, true, false, "answers", "answers", "up", "service", HF_EXIT_OK },
 		{ "tcp", 8, true, true, "answers", "answers", "up", "router", HF_EXIT_DEGRADED },
 		{ "tcp", 8, true, false, "answers", "answers", "up", "unknown", HF_EXIT_UNKNOWN },
 		{ "tcp", 0, false, true, "answers", "answers", "up", "unknown", HF_EXIT_UNKNOWN },
@@ -175,7 +175,7 @@ static void lbctl_probe_finds_where_packets_end(void **state)
 		{ "tcp", 16, true, true, "not sent", "answers", "up", "node", HF_EXIT_DEGRADED },
 		{ "tcp", 16, true, true, "answers", "answers", "drained", "node",
 		  HF_EXIT_DEGRADED },
-		{ "udp", 16, true, true, "refuses", "refuses", "up", "service", HF_EXIT_FINE },
+		{ "udp", 16, true, true, "refuses", "refuses", "up", "service", HF_EXIT_OK },
 		{ "udp", 16, true, true, "silent", "silent", "up", "unknown", HF_EXIT_UNKNOWN },
 	};
 
