@@ -65,25 +65,25 @@ static void end_question(struct hf_question_to *q, const char *why)
 }
 
 /* Daemons hang up on users who may not ask. Root always may, so its daemon has just ended. */
-static enum hf_silence silence_of(int err)
+static enum hf_query_failure silence_of(int err)
 {
 	if (err == -ECONNRESET || err == -EPIPE)
-		return geteuid() ? HF_SILENCE_DENIED : HF_SILENCE_STOPPED;
+		return geteuid() ? HF_QUERY_DENIED : HF_QUERY_NOT_RUNNING;
 	if (err == -ENOENT || err == -ECONNREFUSED)
-		return HF_SILENCE_STOPPED;
+		return HF_QUERY_NOT_RUNNING;
 	if (err == -EACCES || (err == -ENODATA && geteuid()))
-		return HF_SILENCE_DENIED;
-	return HF_SILENCE_OTHER;
+		return HF_QUERY_DENIED;
+	return HF_QUERY_OTHER_ERROR;
 }
 
 static const char *why_not(int err)
 {
-	if (silence_of(err) == HF_SILENCE_STOPPED)
+	if (silence_of(err) == HF_QUERY_NOT_RUNNING)
 		return "it does not run";
 	if (err == -ENODATA)
 		return geteuid() ? "permission denied; use sudo"
 				 : "it does not know this request; does it have another version?";
-	if (silence_of(err) == HF_SILENCE_DENIED)
+	if (silence_of(err) == HF_QUERY_DENIED)
 		return "permission denied; use sudo, or join the group holdfast";
 	if (err == -EAGAIN)
 		return "it hangs: it accepts no connections";
@@ -119,7 +119,7 @@ static void lose_program(void *context, int err)
 	if (q->over)
 		return;
 	q->silence = silence_of(err);
-	if (q->silence == HF_SILENCE_STOPPED)
+	if (q->silence == HF_QUERY_NOT_RUNNING)
 		hf_last_error_load(q->program, q->asking->instance, words);
 	end_question(q, HF_FORMAT("%s%s%.120s", why_not(err), words[0] ? "; its last error: " : "",
 				  words));
@@ -214,7 +214,7 @@ static void begin_question(struct hf_question_round *a, struct hf_question_to *q
 	q->answer = NULL;
 	q->client = NULL;
 	q->over = false;
-	q->silence = HF_SILENCE_OTHER;
+	q->silence = HF_QUERY_OTHER_ERROR;
 	if (!q->length)
 		end_question(q, "the question is too long");
 	else if (q->local)
@@ -240,7 +240,7 @@ static void ask_some(const char *instance, struct hf_question_to *questions, uin
 	uv_run(&a.loop, UV_RUN_DEFAULT);
 	for (uint32_t i = 0; i < count; i++) {
 		if (!questions[i].over) {
-			questions[i].silence = HF_SILENCE_LATE;
+			questions[i].silence = HF_QUERY_TIMED_OUT;
 			end_question(&questions[i], HF_FORMAT("it has not answered within %.3g s",
 							      patience_ms / 1000.0));
 		}

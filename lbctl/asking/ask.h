@@ -19,8 +19,8 @@ struct hf_question_to {
 	size_t length;			  /* 0: the message is too long */
 	/* A FromSync, FromNode or FromBgp, freed by hf_ask_free(). NULL: `why` has the reason. */
 	ProtobufCMessage *answer;
-	char why[HF_WHY_SIZE];
-	enum hf_silence silence;
+	char why[HF_QUERY_ERROR_SIZE];
+	enum hf_query_failure silence;
 	/* Used by hf_ask(): */
 	struct hf_question_round *asking;
 	struct hf_client *client; /* connection to a local daemon */

@@ -6,12 +6,12 @@
 
 #include "lbctl/message.h"
 
-/* syncd hears each member at least every PROBE_MS times the number of members. HEARD_MS is added to
- * that. */
-#define HEARD_MS 10000
-#define PROBE_MS 100
+/* syncd hears each member at least every PROBE_INTERVAL_MS times the number of members.
+ * CONTACT_MARGIN_MS is added to that. */
+#define CONTACT_MARGIN_MS 10000
+#define PROBE_INTERVAL_MS 100
 
-void hf_node_drop(struct hf_node *n, unsigned int parts)
+void hf_node_free_parts(struct hf_node *n, unsigned int parts)
 {
 #define DROP(part, message, field)                                    \
 	if (parts & (part)) {                                         \
@@ -24,25 +24,25 @@ void hf_node_drop(struct hf_node *n, unsigned int parts)
 	DROP(HF_PART_BACKENDS, backends, backends)
 	DROP(HF_PART_OVERRIDES, overrides, overrides)
 	DROP(HF_PART_BGP, bgp_state, lbbgp)
-	DROP(HF_PART_WRITTEN, written, written)
-	DROP(HF_PART_PAST, past, past)
+	DROP(HF_PART_CONFIG_TEXT, written, written)
+	DROP(HF_PART_RATE_HISTORY, past, past)
 #undef DROP
 }
 
 void hf_cluster_free(struct hf_cluster *c)
 {
 	for (uint32_t i = 0; c && i < c->count; i++) {
-		hf_node_drop(&c->nodes[i], ~0U);
-		if (c->nodes[i].later)
-			hf_node_drop(c->nodes[i].later, ~0U);
-		free(c->nodes[i].later);
+		hf_node_free_parts(&c->nodes[i], ~0U);
+		if (c->nodes[i].second_sample)
+			hf_node_free_parts(c->nodes[i].second_sample, ~0U);
+		free(c->nodes[i].second_sample);
 	}
 	if (c)
 		free(c->nodes);
 	free(c);
 }
 
-bool hf_node_is_meant(const struct hf_node *n, const char *name)
+bool hf_node_matches(const struct hf_node *n, const char *name)
 {
 	if (!name)
 		return true;
@@ -57,7 +57,8 @@ const struct hf_node *hf_cluster_node(const struct hf_cluster *c, const char *na
 	return NULL;
 }
 
-const struct hf_node *hf_cluster_node_at(const struct hf_cluster *cluster, const char *address)
+const struct hf_node *hf_cluster_node_by_address(const struct hf_cluster *cluster,
+						 const char *address)
 {
 	struct hf_address wanted;
 
@@ -77,49 +78,51 @@ const struct hf_node *hf_cluster_local(const struct hf_cluster *c)
 	return NULL;
 }
 
-const char *hf_node_life_name(enum hf_node_life life)
+const char *hf_node_liveness_name(enum hf_node_liveness liveness)
 {
-	return life == HF_NODE_UNKNOWN
+	return liveness == HF_NODE_UNKNOWN
 		       ? "unknown"
-		       : hf_member_state_name((enum hf_member_state)(life - HF_NODE_ALIVE));
+		       : hf_member_state_name((enum hf_member_state)(liveness - HF_NODE_ALIVE));
 }
 
-bool hf_node_can_ask(const struct hf_node *n)
+bool hf_node_can_query(const struct hf_node *n)
 {
-	return n->local || n->life == HF_NODE_ALIVE || n->life == HF_NODE_SUSPECT;
+	return n->local || n->liveness == HF_NODE_ALIVE || n->liveness == HF_NODE_SUSPECT;
 }
 
-bool hf_node_has(const struct hf_node *n, unsigned int parts)
+bool hf_node_has_part(const struct hf_node *n, unsigned int parts)
 {
 	return (parts & HF_PART_SYNCD && n->syncd) || (parts & HF_PART_FACTS && n->lbnode) ||
 	       (parts & HF_PART_SERVICES && n->services) ||
 	       (parts & HF_PART_BACKENDS && n->backends) ||
 	       (parts & HF_PART_OVERRIDES && n->overrides) || (parts & HF_PART_BGP && n->lbbgp) ||
-	       (parts & HF_PART_WRITTEN && n->written) || (parts & HF_PART_PAST && n->past);
+	       (parts & HF_PART_CONFIG_TEXT && n->written) ||
+	       (parts & HF_PART_RATE_HISTORY && n->past);
 }
 
-bool hf_cluster_is_told(const struct hf_cluster *c, enum hf_part part)
+bool hf_cluster_all_answered(const struct hf_cluster *c, enum hf_part part)
 {
-	if (c->blind[0] && !c->only[0])
+	if (c->members_error[0] && !c->only_node[0])
 		return false;
 	HF_EACH_NODE (n, c)
-		if (hf_node_can_ask(n) && !hf_node_has(n, part))
+		if (hf_node_can_query(n) && !hf_node_has_part(n, part))
 			return false;
 	return true;
 }
 
-bool hf_cluster_is_whole(const struct hf_cluster *c, enum hf_part part)
+bool hf_cluster_has_all_samples(const struct hf_cluster *c, enum hf_part part)
 {
 	HF_EACH_NODE (n, c)
-		if (hf_node_can_ask(n) && n->later && !hf_node_has(n->later, part))
+		if (hf_node_can_query(n) && n->second_sample &&
+		    !hf_node_has_part(n->second_sample, part))
 			return false;
-	return hf_cluster_is_told(c, part);
+	return hf_cluster_all_answered(c, part);
 }
 
-const struct hf_node *hf_cluster_first(const struct hf_cluster *c, enum hf_part part)
+const struct hf_node *hf_cluster_first_with(const struct hf_cluster *c, enum hf_part part)
 {
 	HF_EACH_NODE (n, c)
-		if (hf_node_has(n, part))
+		if (hf_node_has_part(n, part))
 			return n;
 	return NULL;
 }
@@ -132,18 +135,18 @@ Holdfast__Program hf_part_program(enum hf_part part)
 				   : HOLDFAST__PROGRAM__PROGRAM_LBNODE;
 }
 
-bool hf_member_is_heard(const Holdfast__Status *syncd, const Holdfast__NodeMember *m)
+bool hf_member_has_direct_contact(const Holdfast__Status *syncd, const Holdfast__NodeMember *m)
 {
-	int64_t silent = m->heard_ms;
+	int64_t silent_ms = m->heard_ms;
 
 	/* A new member may not have been heard yet. */
-	if (silent < 0 || silent > m->since_ms)
-		silent = m->since_ms;
-	return silent < HEARD_MS + (int64_t)syncd->n_members * PROBE_MS;
+	if (silent_ms < 0 || silent_ms > m->since_ms)
+		silent_ms = m->since_ms;
+	return silent_ms < CONTACT_MARGIN_MS + (int64_t)syncd->n_members * PROBE_INTERVAL_MS;
 }
 
-const Holdfast__BackendState *hf_backend_at(const struct hf_node *n,
-					    const Holdfast__BackendState *b)
+const Holdfast__BackendState *hf_backend_on_node(const struct hf_node *n,
+						 const Holdfast__BackendState *b)
 {
 	HF_EACH (own, n->backends, backends)
 		if (strcmp(own->name, b->name) == 0 && strcmp(own->pool, b->pool) == 0)
@@ -154,7 +157,7 @@ const Holdfast__BackendState *hf_backend_at(const struct hf_node *n,
 	return NULL;
 }
 
-const Holdfast__VipState *hf_vip_at(const struct hf_node *n, const Holdfast__ServiceState *s)
+const Holdfast__VipState *hf_vip_on_node(const struct hf_node *n, const Holdfast__ServiceState *s)
 {
 	HF_EACH (v, n->lbbgp, vips)
 		if (strcmp(v->address, s->address) == 0)
@@ -162,7 +165,7 @@ const Holdfast__VipState *hf_vip_at(const struct hf_node *n, const Holdfast__Ser
 	return NULL;
 }
 
-const Holdfast__NodeMember *hf_member_at(const struct hf_node *n, uint64_t id)
+const Holdfast__NodeMember *hf_member_on_node(const struct hf_node *n, uint64_t id)
 {
 	HF_EACH (m, n->syncd, members)
 		if (m->id == id)
@@ -170,17 +173,17 @@ const Holdfast__NodeMember *hf_member_at(const struct hf_node *n, uint64_t id)
 	return NULL;
 }
 
-const Holdfast__NextHop *hf_hop_at(const struct hf_node *n, const char *address)
+const Holdfast__NextHop *hf_hop_on_node(const struct hf_node *n, const char *address)
 {
 	const Holdfast__NodeFacts *f = n->lbnode;
 
 	for (size_t i = 0; f && i < f->n_next_hops + f->n_arp_vips; i++)
-		if (strcmp(hf_hop_of(f, i)->address, address) == 0)
-			return hf_hop_of(f, i);
+		if (strcmp(hf_hop_by_index(f, i)->address, address) == 0)
+			return hf_hop_by_index(f, i);
 	return NULL;
 }
 
-uint32_t hf_hops_held(Holdfast__NextHop *const *hops, size_t count)
+uint32_t hf_count_held_hops(Holdfast__NextHop *const *hops, size_t count)
 {
 	uint32_t held = 0;
 
@@ -201,7 +204,7 @@ const char *hf_member_endpoint(const Holdfast__NodeMember *m, char *text)
 	return address.family ? hf_endpoint_format(&address, (uint16_t)m->port, text) : "-";
 }
 
-uint64_t hf_records_waiting(const Holdfast__Status *syncd)
+uint64_t hf_count_queued_records(const Holdfast__Status *syncd)
 {
 	uint64_t sum = 0;
 
@@ -210,7 +213,7 @@ uint64_t hf_records_waiting(const Holdfast__Status *syncd)
 	return sum;
 }
 
-bool hf_bgp_is_known(const Holdfast__BgpState *b)
+bool hf_bgp_is_in_sync(const Holdfast__BgpState *b)
 {
 	return b->bird[0] && b->settled && b->n_sessions;
 }
@@ -240,7 +243,7 @@ bool hf_session_is_established(const Holdfast__SessionState *s)
 	return strcmp(s->state, HF_BGP_ESTABLISHED) == 0;
 }
 
-bool hf_node_is_apart(const struct hf_node *n)
+bool hf_node_reaches_no_seed(const struct hf_node *n)
 {
 	for (size_t i = 0; n->syncd && i < n->syncd->n_problem_codes; i++)
 		if (n->syncd->problem_codes[i] == HOLDFAST__PROBLEM__SEEDS_SILENT)
@@ -282,7 +285,7 @@ const char *hf_problem_code_name(Holdfast__Problem code)
 	return value ? value->name : hf_problem_code_name(HOLDFAST__PROBLEM__OTHER_PROBLEM);
 }
 
-uint32_t hf_bgp_established(const Holdfast__BgpState *b)
+uint32_t hf_bgp_count_established(const Holdfast__BgpState *b)
 {
 	uint32_t count = 0;
 
@@ -296,7 +299,7 @@ int hf_compare_keys(const void *a, const void *b)
 	return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-bool hf_node_sees_rival(const struct hf_node *n)
+bool hf_node_has_name_conflict(const struct hf_node *n)
 {
 	HF_EACH (m, n->syncd, members)
 		if (m->conflict[0])
@@ -307,7 +310,8 @@ bool hf_node_sees_rival(const struct hf_node *n)
 bool hf_cluster_lacks_node(const struct hf_cluster *cluster)
 {
 	HF_EACH_NODE (n, cluster)
-		if (hf_node_is_apart(n) || !hf_node_can_ask(n) || hf_node_sees_rival(n))
+		if (hf_node_reaches_no_seed(n) || !hf_node_can_query(n) ||
+		    hf_node_has_name_conflict(n))
 			return true;
 	return false;
 }

@@ -16,9 +16,9 @@
 #include "proto/node.pb-c.h"
 #include "proto/state.h"
 
-#define HF_NAME_SIZE 64	 /* of a node, or a cluster */
-#define HF_WHY_SIZE  240 /* why a daemon gave no answer */
-#define HF_PROGRAMS  4	 /* values of Holdfast__Program */
+#define HF_NAME_SIZE	    64	/* of a node, or a cluster */
+#define HF_QUERY_ERROR_SIZE 240 /* why a daemon gave no answer */
+#define HF_PROGRAM_COUNT    4	/* values of Holdfast__Program */
 
 /* The parts of a node's state. Each is the answer of one daemon (hf_part_program()). */
 enum hf_part {
@@ -28,16 +28,21 @@ enum hf_part {
 	HF_PART_BACKENDS = 1 << 3,
 	HF_PART_OVERRIDES = 1 << 4,
 	HF_PART_BGP = 1 << 5,
-	HF_PART_WRITTEN = 1 << 6,
-	HF_PART_PAST = 1 << 7,
+	HF_PART_CONFIG_TEXT = 1 << 6,
+	HF_PART_RATE_HISTORY = 1 << 7,
 };
-#define HF_PARTS 8
+#define HF_PART_COUNT 8
 
 /* Why a daemon did not answer. */
-enum hf_silence { HF_SILENCE_OTHER, HF_SILENCE_STOPPED, HF_SILENCE_DENIED, HF_SILENCE_LATE };
+enum hf_query_failure {
+	HF_QUERY_OTHER_ERROR,
+	HF_QUERY_NOT_RUNNING,
+	HF_QUERY_DENIED,
+	HF_QUERY_TIMED_OUT
+};
 
 /* A node's state, as reported by this node's syncd. */
-enum hf_node_life {
+enum hf_node_liveness {
 	HF_NODE_UNKNOWN, /* syncd does not answer */
 	HF_NODE_ALIVE,	 /* from here on in the order of enum hf_member_state */
 	HF_NODE_SUSPECT,
@@ -51,7 +56,7 @@ struct hf_node {
 	struct hf_address address; /* family 0: unknown */
 	uint32_t port;
 	bool local; /* lbctl runs on it */
-	enum hf_node_life life;
+	enum hf_node_liveness liveness;
 	int64_t since_ms; /* how long it has been alive, or gone */
 
 	/* The daemons' answers, owned by the node. NULL: not asked, or no answer. */
@@ -63,20 +68,21 @@ struct hf_node {
 	Holdfast__Overrides *overrides;
 	Holdfast__Written *written;
 	Holdfast__Past *past;
-	char why[HF_PROGRAMS][HF_WHY_SIZE]; /* error of each program, or "" */
-	enum hf_silence silence[HF_PROGRAMS];
+	char error[HF_PROGRAM_COUNT][HF_QUERY_ERROR_SIZE]; /* error of each program, or "" */
+	enum hf_query_failure failure[HF_PROGRAM_COUNT];
 
 	/* The answers a moment later, from which rates are computed. NULL: asked only once. */
-	struct hf_node *later;
+	struct hf_node *second_sample;
 };
 
 struct hf_cluster {
-	char name[HF_NAME_SIZE];  /* "": unknown */
-	char asked[HF_NAME_SIZE]; /* this node's name */
-	char blind[HF_WHY_SIZE];  /* why other nodes are unknown; "": they are known */
-	enum hf_silence blindness;
-	char only[HF_NAME_SIZE]; /* the only node that was asked; "": all were */
-	struct hf_node *nodes;	 /* sorted by name */
+	char name[HF_NAME_SIZE];       /* "": unknown */
+	char local_name[HF_NAME_SIZE]; /* this node's name */
+	/* Why other nodes are unknown; "": they are known. */
+	char members_error[HF_QUERY_ERROR_SIZE];
+	enum hf_query_failure members_failure;
+	char only_node[HF_NAME_SIZE]; /* the only node that was asked; "": all were */
+	struct hf_node *nodes;	      /* sorted by name */
 	uint32_t count;
 	uint32_t patience_ms; /* time-out for each answer */
 };
@@ -85,8 +91,8 @@ struct hf_cluster {
 void hf_cluster_free(struct hf_cluster *cluster);
 
 /* The type of a cluster that is freed when its block ends, like jansson's json_auto_t. */
-#define HF_SCOPED_CLUSTER __attribute__((cleanup(hf_cluster_free_at))) struct hf_cluster
-static inline void hf_cluster_free_at(struct hf_cluster **cluster)
+#define HF_SCOPED_CLUSTER __attribute__((cleanup(hf_cluster_free_indirect))) struct hf_cluster
+static inline void hf_cluster_free_indirect(struct hf_cluster **cluster)
 {
 	hf_cluster_free(*cluster);
 }
@@ -95,50 +101,52 @@ static inline void hf_cluster_free_at(struct hf_cluster **cluster)
 #define HF_HERE ""
 
 /* Whether `name` is that of the node, or HF_HERE and it is this node. NULL matches all nodes. */
-bool hf_node_is_meant(const struct hf_node *node, const char *name);
+bool hf_node_matches(const struct hf_node *node, const char *name);
 /* Returns NULL if there is no such node. */
 const struct hf_node *hf_cluster_node(const struct hf_cluster *cluster, const char *name);
 /* Returns the node that gossips by this address, or NULL. */
-const struct hf_node *hf_cluster_node_at(const struct hf_cluster *cluster, const char *address);
+const struct hf_node *hf_cluster_node_by_address(const struct hf_cluster *cluster,
+						 const char *address);
 /* Returns this node, or NULL if only another one was asked. */
 const struct hf_node *hf_cluster_local(const struct hf_cluster *cluster);
 
 /* "alive", "dead" and so on, as in messages. */
-const char *hf_node_life_name(enum hf_node_life life);
+const char *hf_node_liveness_name(enum hf_node_liveness liveness);
 /* Whether the node may answer: it is this one, or it is alive, or only suspected to be dead. */
-bool hf_node_can_ask(const struct hf_node *node);
+bool hf_node_can_query(const struct hf_node *node);
 /* Whether the node has answered any of these parts. */
-bool hf_node_has(const struct hf_node *node, unsigned int parts);
+bool hf_node_has_part(const struct hf_node *node, unsigned int parts);
 /* Frees the answers to these parts, and sets them to NULL. */
-void hf_node_drop(struct hf_node *node, unsigned int parts);
+void hf_node_free_parts(struct hf_node *node, unsigned int parts);
 /* Whether all nodes that can be asked have answered the part. */
-bool hf_cluster_is_told(const struct hf_cluster *cluster, enum hf_part part);
+bool hf_cluster_all_answered(const struct hf_cluster *cluster, enum hf_part part);
 /* The same for both answers of nodes that were asked twice (hf_gather_later()). */
-bool hf_cluster_is_whole(const struct hf_cluster *cluster, enum hf_part part);
+bool hf_cluster_has_all_samples(const struct hf_cluster *cluster, enum hf_part part);
 /* Returns the first node that has answered the part, or NULL. */
-const struct hf_node *hf_cluster_first(const struct hf_cluster *cluster, enum hf_part part);
+const struct hf_node *hf_cluster_first_with(const struct hf_cluster *cluster, enum hf_part part);
 
 /* Returns the daemon that answers the part. */
 Holdfast__Program hf_part_program(enum hf_part part);
 
 /* Return the node's own view of the backend or VIP, or NULL if it has none. */
-const Holdfast__BackendState *hf_backend_at(const struct hf_node *node,
-					    const Holdfast__BackendState *backend);
-const Holdfast__VipState *hf_vip_at(const struct hf_node *node,
-				    const Holdfast__ServiceState *service);
+const Holdfast__BackendState *hf_backend_on_node(const struct hf_node *node,
+						 const Holdfast__BackendState *backend);
+const Holdfast__VipState *hf_vip_on_node(const struct hf_node *node,
+					 const Holdfast__ServiceState *service);
 /* Returns what the node's syncd knows about a member; NULL: nothing, or it has not answered. */
-const Holdfast__NodeMember *hf_member_at(const struct hf_node *node, uint64_t id);
+const Holdfast__NodeMember *hf_member_on_node(const struct hf_node *node, uint64_t id);
 /* Returns the version of the node's lbnode, which must have answered. */
 const char *hf_node_version(const struct hf_node *node);
 /* Whether syncd has recently received packets from the member itself, not only news about it. */
-bool hf_member_is_heard(const Holdfast__Status *syncd, const Holdfast__NodeMember *member);
+bool hf_member_has_direct_contact(const Holdfast__Status *syncd,
+				  const Holdfast__NodeMember *member);
 /* Returns the member's address and port, written to `text` (HF_ADDRESS_TEXT bytes), or "-" if syncd
  * does not know them. */
 const char *hf_member_endpoint(const Holdfast__NodeMember *member, char *text);
 /* Returns how many records syncd has not sent to other nodes yet, or they have not confirmed. */
-uint64_t hf_records_waiting(const Holdfast__Status *syncd);
+uint64_t hf_count_queued_records(const Holdfast__Status *syncd);
 /* Whether BIRD announces what lbbgp wants: it answers, has sessions, and has applied everything. */
-bool hf_bgp_is_known(const Holdfast__BgpState *lbbgp);
+bool hf_bgp_is_in_sync(const Holdfast__BgpState *lbbgp);
 /* Compare a state with its name in a message. */
 bool hf_backend_is(const Holdfast__BackendState *backend, enum hf_usable_state state);
 bool hf_pool_is(const char *pool_state, enum hf_pool_state state);
@@ -154,22 +162,22 @@ Holdfast__Problem hf_problem_of_lbbgp(const Holdfast__BgpState *lbbgp, size_t i)
 const char *hf_problem_code_name(Holdfast__Problem code);
 
 /* Returns the number of established sessions. */
-uint32_t hf_bgp_established(const Holdfast__BgpState *lbbgp);
+uint32_t hf_bgp_count_established(const Holdfast__BgpState *lbbgp);
 
 /* A node's VIPs by ARP, and after them its virtual next hops. */
-static inline const Holdfast__NextHop *hf_hop_of(const Holdfast__NodeFacts *f, size_t i)
+static inline const Holdfast__NextHop *hf_hop_by_index(const Holdfast__NodeFacts *f, size_t i)
 {
 	return i < f->n_arp_vips ? f->arp_vips[i] : f->next_hops[i - f->n_arp_vips];
 }
 
 /* Returns one of these as the node has it, or NULL. */
-const Holdfast__NextHop *hf_hop_at(const struct hf_node *node, const char *address);
-uint32_t hf_hops_held(Holdfast__NextHop *const *hops, size_t count);
+const Holdfast__NextHop *hf_hop_on_node(const struct hf_node *node, const char *address);
+uint32_t hf_count_held_hops(Holdfast__NextHop *const *hops, size_t count);
 
 /* Whether none of its seeds has answered. A host that it does not know may then be a node. */
-bool hf_node_is_apart(const struct hf_node *node);
+bool hf_node_reaches_no_seed(const struct hf_node *node);
 /* Whether it knows of two nodes with one name. One of them is not a member then. */
-bool hf_node_sees_rival(const struct hf_node *node);
+bool hf_node_has_name_conflict(const struct hf_node *node);
 /* Whether a node is apart, is dead, has left, or has lost its name to another. One that is out of
  * touch may still hold VIPs. */
 bool hf_cluster_lacks_node(const struct hf_cluster *cluster);
@@ -181,7 +189,7 @@ int hf_compare_keys(const void *a, const void *b);
 static inline bool hf_lbnode_is_starting(const struct hf_node *n)
 {
 	return n->syncd && !n->syncd->lbnode &&
-	       n->silence[HOLDFAST__PROGRAM__PROGRAM_LBNODE] == HF_SILENCE_LATE;
+	       n->failure[HOLDFAST__PROGRAM__PROGRAM_LBNODE] == HF_QUERY_TIMED_OUT;
 }
 
 #endif

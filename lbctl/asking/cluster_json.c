@@ -17,10 +17,10 @@ json_t *hf_json_of_errors(const struct hf_node *n)
 {
 	json_t *errors = json_object();
 
-	for (int i = HOLDFAST__PROGRAM__PROGRAM_SYNCD; i < HF_PROGRAMS; i++)
-		if (n->why[i][0])
+	for (int i = HOLDFAST__PROGRAM__PROGRAM_SYNCD; i < HF_PROGRAM_COUNT; i++)
+		if (n->error[i][0])
 			json_object_set_new(errors, hf_program_find(i)->name,
-					    json_string(n->why[i]));
+					    json_string(n->error[i]));
 	return errors;
 }
 
@@ -81,8 +81,8 @@ static json_t *json_of_node(const struct hf_node *n)
 	json_t *object =
 		json_pack("{s:s, s:s, s:s, s:I, s:b, s:s, s:I, s:o}", "name", n->name, "id", id,
 			  "address", address, "port", (json_int_t)n->port, "local", n->local,
-			  "state", hf_node_life_name(n->life), "since_ms", (json_int_t)n->since_ms,
-			  "errors", hf_json_of_errors(n));
+			  "state", hf_node_liveness_name(n->liveness), "since_ms",
+			  (json_int_t)n->since_ms, "errors", hf_json_of_errors(n));
 
 	json_object_update_new(object, json_of_answers(n));
 	return object;
@@ -94,7 +94,7 @@ json_t *hf_json_of_cluster(const struct hf_cluster *c)
 
 	HF_EACH_NODE (n, c)
 		json_array_append_new(nodes, json_of_node(n));
-	return json_pack("{s:s, s:s, s:o, s:o, s:s*}", "cluster", c->name, "asked", c->asked,
-			 "blind", hf_json_or_null(c->blind), "nodes", nodes, "only",
-			 c->only[0] ? c->only : NULL);
+	return json_pack("{s:s, s:s, s:o, s:o, s:s*}", "cluster", c->name, "asked", c->local_name,
+			 "blind", hf_json_or_null(c->members_error), "nodes", nodes, "only",
+			 c->only_node[0] ? c->only_node : NULL);
 }

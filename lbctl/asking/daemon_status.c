@@ -103,7 +103,7 @@ static json_t *of_lbbgp(const Holdfast__BgpState *b)
 	HF_EACH (counter, b, counters)
 		json_object_set_new(counters, counter->name,
 				    json_integer((json_int_t)counter->count));
-	if (!hf_bgp_is_known(b))
+	if (!hf_bgp_is_in_sync(b))
 		json_object_set_new(status, "announced", json_null());
 	json_object_set_new(
 		status, "lease",

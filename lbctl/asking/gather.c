@@ -20,7 +20,7 @@ static const struct part {
 	const char *question, *answer;		/* their fields in the program's messages */
 	/* The answer's field that further pages continue. NULL: it has one page. */
 	const char *list;
-} part_table[HF_PARTS] = {
+} part_table[HF_PART_COUNT] = {
 #define PART(part, field, type) \
 	part, offsetof(struct hf_node, field), &holdfast__##type##__descriptor
 	{ PART(HF_PART_SYNCD, syncd, status_ask), "status", "status", NULL },
@@ -30,8 +30,8 @@ static const struct part {
 	{ PART(HF_PART_OVERRIDES, overrides, overrides_ask), "overrides", "overrides",
 	  "overrides" },
 	{ PART(HF_PART_BGP, lbbgp, bgp_ask), "ask", "state", "vips" },
-	{ PART(HF_PART_WRITTEN, written, written_ask), "written", "written", "text" },
-	{ PART(HF_PART_PAST, past, past_ask), "past", "past", "rates" },
+	{ PART(HF_PART_CONFIG_TEXT, written, written_ask), "written", "written", "text" },
+	{ PART(HF_PART_RATE_HISTORY, past, past_ask), "past", "past", "rates" },
 #undef PART
 };
 
@@ -81,14 +81,14 @@ void hf_address_question(const struct hf_node *n, struct hf_question_to *q)
 	q->about = n;
 }
 
-static void fail_job(struct job *job, enum hf_silence silence, const char *why)
+static void fail_job(struct job *job, enum hf_query_failure silence, const char *why)
 {
 	Holdfast__Program program = hf_part_program(job->part->part);
 
 	job->over = true;
-	hf_node_drop(job->node, job->part->part);
-	job->node->silence[program] = silence;
-	snprintf(job->node->why[program], HF_WHY_SIZE, "%s", why);
+	hf_node_free_parts(job->node, job->part->part);
+	job->node->failure[program] = silence;
+	snprintf(job->node->error[program], HF_QUERY_ERROR_SIZE, "%s", why);
 }
 
 static void take_answer(struct job *job, const struct hf_question_to *q, struct hf_ms until)
@@ -99,7 +99,7 @@ static void take_answer(struct job *job, const struct hf_question_to *q, struct 
 		fail_job(job, q->silence,
 			 q->why[0] ? q->why : "unexpected answer; does it have another version?");
 	else if (next && (next <= job->from || hf_now().ms > until.ms))
-		fail_job(job, HF_SILENCE_OTHER, "its answer does not end; restart it");
+		fail_job(job, HF_QUERY_OTHER_ERROR, "its answer does not end; restart it");
 	job->over |= !next;
 	job->from = (uint32_t)next;
 }
@@ -131,25 +131,26 @@ static void do_jobs(const char *instance, struct job *jobs, uint32_t count, uint
  * not answer the first time. */
 static void fetch_parts(const char *instance, struct hf_cluster *c, unsigned int parts)
 {
-	HF_SCOPED struct job *jobs = hf_allocate((size_t)c->count * HF_PARTS, sizeof(*jobs));
+	HF_SCOPED struct job *jobs = hf_allocate((size_t)c->count * HF_PART_COUNT, sizeof(*jobs));
 	uint32_t count = 0;
 
 	HF_EACH_NODE (n, c) {
-		struct hf_node *to = n->later ? n->later : n;
+		struct hf_node *to = n->second_sample ? n->second_sample : n;
 
-		HF_EACH_IN (p, part_table, HF_PARTS)
-			if (parts & p->part && hf_node_can_ask(n) && !hf_node_has(to, p->part) &&
-			    !n->why[hf_part_program(p->part)][0])
+		HF_EACH_IN (p, part_table, HF_PART_COUNT)
+			if (parts & p->part && hf_node_can_query(n) &&
+			    !hf_node_has_part(to, p->part) &&
+			    !n->error[hf_part_program(p->part)][0])
 				jobs[count++] = (struct job){ .node = to, .part = p };
 	}
 	do_jobs(instance, jobs, count, c->patience_ms);
 }
 
-static enum hf_node_life read_life(const char *state)
+static enum hf_node_liveness read_life(const char *state)
 {
 	for (int life = HF_NODE_ALIVE; life <= HF_NODE_LEFT; life++)
-		if (strcmp(state, hf_node_life_name((enum hf_node_life)life)) == 0)
-			return (enum hf_node_life)life;
+		if (strcmp(state, hf_node_liveness_name((enum hf_node_liveness)life)) == 0)
+			return (enum hf_node_liveness)life;
 	return HF_NODE_UNKNOWN;
 }
 
@@ -169,7 +170,7 @@ static void add_members(struct hf_cluster *c, Holdfast__Status *status)
 		n->id = m->id;
 		n->address = hf_address_of_bytes(&m->address);
 		n->port = m->port;
-		n->life = read_life(m->state);
+		n->liveness = read_life(m->state);
 		n->since_ms = m->since_ms;
 		n->local = m->id == status->self;
 	}
@@ -187,9 +188,10 @@ static void add_self(const char *instance, struct hf_cluster *c, const struct hf
 	fetch_parts(instance, c, HF_PART_FACTS);
 	if (n->lbnode)
 		snprintf(n->name, HF_NAME_SIZE, "%s", n->lbnode->node);
-	snprintf(c->asked, sizeof(c->asked), "%s", n->name);
-	snprintf(c->blind, sizeof(c->blind), "%s", self->why[HOLDFAST__PROGRAM__PROGRAM_SYNCD]);
-	c->blindness = self->silence[HOLDFAST__PROGRAM__PROGRAM_SYNCD];
+	snprintf(c->local_name, sizeof(c->local_name), "%s", n->name);
+	snprintf(c->members_error, sizeof(c->members_error), "%s",
+		 self->error[HOLDFAST__PROGRAM__PROGRAM_SYNCD]);
+	c->members_failure = self->failure[HOLDFAST__PROGRAM__PROGRAM_SYNCD];
 }
 
 /* Asks this node's syncd for the members of the cluster. */
@@ -206,7 +208,7 @@ static struct hf_cluster *find_nodes(const char *instance, uint32_t patience_ms)
 		return c;
 	}
 	snprintf(c->name, sizeof(c->name), "%s", self.syncd->cluster);
-	snprintf(c->asked, sizeof(c->asked), "%s", self.syncd->name);
+	snprintf(c->local_name, sizeof(c->local_name), "%s", self.syncd->name);
 	add_members(c, self.syncd);
 	HF_EACH_NODE (n, c) {
 		if (!n->local)
@@ -214,7 +216,7 @@ static struct hf_cluster *find_nodes(const char *instance, uint32_t patience_ms)
 		n->syncd = self.syncd;
 		return c;
 	}
-	hf_node_drop(&self, HF_PART_SYNCD);
+	hf_node_free_parts(&self, HF_PART_SYNCD);
 	return c;
 }
 
@@ -224,15 +226,15 @@ static void keep_only(struct hf_cluster *c, const char *only)
 	uint32_t count = 0;
 
 	for (uint32_t i = 0; i < c->count; i++) {
-		if (hf_node_is_meant(&c->nodes[i], only))
+		if (hf_node_matches(&c->nodes[i], only))
 			c->nodes[count++] = c->nodes[i];
 		else
-			hf_node_drop(&c->nodes[i], ~0U);
+			hf_node_free_parts(&c->nodes[i], ~0U);
 	}
 	c->count = count;
-	snprintf(c->only, sizeof(c->only), "%s", only);
+	snprintf(c->only_node, sizeof(c->only_node), "%s", only);
 	if (!only[0])
-		c->blind[0] = '\0';
+		c->members_error[0] = '\0';
 }
 
 /* If neither syncd nor lbnode answers, this node's name comes from lbbgp. */
@@ -242,8 +244,8 @@ static void name_here(struct hf_cluster *c)
 
 	if (n->lbbgp && !n->syncd && !n->lbnode)
 		snprintf(n->name, sizeof(n->name), "%s", n->lbbgp->node);
-	memcpy(c->asked, n->name, sizeof(c->asked));
-	memcpy(c->only, n->name, sizeof(c->only));
+	memcpy(c->local_name, n->name, sizeof(c->local_name));
+	memcpy(c->only_node, n->name, sizeof(c->only_node));
 }
 
 static struct hf_cluster *gather_within(uint32_t patience_ms, const char *instance,
@@ -273,8 +275,9 @@ void hf_gather_later(const char *instance, struct hf_cluster *c, unsigned int pa
 {
 	usleep(SAMPLE_MS * 1000);
 	HF_EACH_NODE (n, c) {
-		n->later = hf_allocate(1, sizeof(*n->later));
-		*n->later = (struct hf_node){ .local = n->local, .id = n->id, .life = n->life };
+		n->second_sample = hf_allocate(1, sizeof(*n->second_sample));
+		*n->second_sample =
+			(struct hf_node){ .local = n->local, .id = n->id, .liveness = n->liveness };
 	}
 	fetch_parts(instance, c, parts);
 }

@@ -80,7 +80,8 @@ void hf_logs_add_node(struct hf_log_sources *sources, const struct hf_node *n)
 	for (uint32_t i = 0; i < sources->count; i++)
 		if (sources->list[i].node.id == n->id)
 			return;
-	for (int p = HOLDFAST__PROGRAM__PROGRAM_SYNCD; p < HF_PROGRAMS && hf_node_can_ask(n); p++)
+	for (int p = HOLDFAST__PROGRAM__PROGRAM_SYNCD; p < HF_PROGRAM_COUNT && hf_node_can_query(n);
+	     p++)
 		add_source(sources, n, p, false);
 }
 
@@ -125,8 +126,8 @@ struct hf_events hf_logs_of_cluster(const char *instance, const struct hf_cluste
 	struct hf_events lines;
 
 	HF_EACH_NODE (n, c)
-		for (int p = HOLDFAST__PROGRAM__PROGRAM_SYNCD; p < HF_PROGRAMS; p++)
-			if (hf_node_can_ask(n) && !n->why[p][0])
+		for (int p = HOLDFAST__PROGRAM__PROGRAM_SYNCD; p < HF_PROGRAM_COUNT; p++)
+			if (hf_node_can_query(n) && !n->error[p][0])
 				add_source(&sources, n, p, true);
 	lines = hf_logs_read(instance, &sources);
 	free(sources.list);

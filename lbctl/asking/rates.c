@@ -23,8 +23,8 @@ double hf_node_seconds(const struct hf_node *n)
 {
 	int64_t ms = 0;
 
-	if (n->lbnode && n->later && n->later->lbnode)
-		ms = (int64_t)(n->later->lbnode->up_ms - n->lbnode->up_ms);
+	if (n->lbnode && n->second_sample && n->second_sample->lbnode)
+		ms = (int64_t)(n->second_sample->lbnode->up_ms - n->lbnode->up_ms);
 	return ms > 0 ? (double)ms / 1000 : 0;
 }
 
@@ -42,7 +42,7 @@ double hf_counter_rate(const struct hf_node *n, const char *name)
 
 	if (!hf_node_seconds(n))
 		return 0;
-	later = hf_counter_find(n->later->lbnode, name);
+	later = hf_counter_find(n->second_sample->lbnode, name);
 	return later ? grow_rate(n, later) : 0;
 }
 
@@ -53,7 +53,7 @@ bool hf_node_rates(const struct hf_node *n, struct hf_node_rates *rates)
 	*rates = (struct hf_node_rates){ .forwarded = 0 };
 	if (!hf_node_seconds(n))
 		return false;
-	HF_EACH (c, n->later->lbnode, counters) {
+	HF_EACH (c, n->second_sample->lbnode, counters) {
 		double rate = grow_rate(n, c);
 
 		if (strcmp(c->name, "forwarded") == 0)

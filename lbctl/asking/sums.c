@@ -70,7 +70,7 @@ static void add_traffic(void **tree, const Holdfast__Services *list, bool later)
 
 struct hf_service_sum *hf_sum_services(const struct hf_cluster *c, uint32_t *count)
 {
-	const struct hf_node *first = hf_cluster_first(c, HF_PART_SERVICES);
+	const struct hf_node *first = hf_cluster_first_with(c, HF_PART_SERVICES);
 	struct hf_service_sum *sums;
 	void *tree = NULL;
 
@@ -82,8 +82,8 @@ struct hf_service_sum *hf_sum_services(const struct hf_cluster *c, uint32_t *cou
 	}
 	HF_EACH_NODE (n, c) {
 		add_traffic(&tree, n->services, false);
-		if (n->later)
-			add_traffic(&tree, n->later->services, true);
+		if (n->second_sample)
+			add_traffic(&tree, n->second_sample->services, true);
 	}
 	tdestroy(tree, hf_keep_entry);
 	return sums;
@@ -177,7 +177,7 @@ static void add_to_sum(struct backend_sums *s, const struct hf_node *n,
 
 struct hf_backend_sum *hf_sum_backends(const struct hf_cluster *c, uint32_t *count)
 {
-	const struct hf_node *first = hf_cluster_first(c, HF_PART_BACKENDS);
+	const struct hf_node *first = hf_cluster_first_with(c, HF_PART_BACKENDS);
 	const Holdfast__Backends *own = first ? first->backends : NULL;
 	struct backend_sums s = { .list = hf_allocate(own ? own->n_backends : 0, sizeof(*s.list)) };
 
@@ -265,7 +265,8 @@ static void *index_backends(const Holdfast__Backends *answer)
 static void add_backend_rates(const struct hf_node *n, struct hf_backend_sum *sums, uint32_t count)
 {
 	const double seconds = hf_node_seconds(n);
-	void *first = index_backends(n->backends), *second = index_backends(n->later->backends);
+	void *first = index_backends(n->backends),
+	     *second = index_backends(n->second_sample->backends);
 
 	for (struct hf_backend_sum *sum = sums; sum < sums + count; sum++) {
 		const Holdfast__BackendState *before = find_sum(sum->first, &first, by_state);
@@ -285,7 +286,7 @@ static void add_backend_rates(const struct hf_node *n, struct hf_backend_sum *su
 void hf_sum_backend_rates(const struct hf_cluster *c, struct hf_backend_sum *sums, uint32_t count)
 {
 	HF_EACH_NODE (n, c)
-		if (hf_node_seconds(n) && n->backends && n->later->backends)
+		if (hf_node_seconds(n) && n->backends && n->second_sample->backends)
 			add_backend_rates(n, sums, count);
 }
 
@@ -349,10 +350,10 @@ static void add_rates(struct pool_sums *p, const struct hf_node *n)
 {
 	double seconds = hf_node_seconds(n);
 
-	if (!seconds || !n->later->backends || !n->backends)
+	if (!seconds || !n->second_sample->backends || !n->backends)
 		return;
 	p->rates = true;
-	add_packets(p, n->later->backends, 1);
+	add_packets(p, n->second_sample->backends, 1);
 	add_packets(p, n->backends, -1);
 	for (uint32_t i = 0; i < p->count; i++) {
 		p->list[i].packets_per_second += (double)p->packets[i] / seconds;
@@ -387,7 +388,7 @@ static void add_backends(struct pool_sums *p, const Holdfast__Backends *list, bo
 
 struct hf_pool_sum *hf_sum_pools(const struct hf_cluster *c, uint32_t *count)
 {
-	const struct hf_node *first = hf_cluster_first(c, HF_PART_BACKENDS);
+	const struct hf_node *first = hf_cluster_first_with(c, HF_PART_BACKENDS);
 	struct pool_sums p = { .count = 0 };
 
 	HF_EACH_NODE (n, c)

@@ -91,8 +91,8 @@ static int apply_and_report(const struct hf_context *c, const struct hf_config *
 
 int hf_command_apply(const struct hf_context *context)
 {
-	HF_SCOPED_CLUSTER *all =
-		hf_gather_patiently(context->instance, HF_PART_WRITTEN | HF_PART_SERVICES, NULL);
+	HF_SCOPED_CLUSTER *all = hf_gather_patiently(context->instance,
+						     HF_PART_CONFIG_TEXT | HF_PART_SERVICES, NULL);
 	const struct hf_node *local = hf_cluster_local(all);
 	const struct hf_config *config = NULL;
 	struct hf_applied applied = { .text = NULL };
@@ -144,7 +144,7 @@ static char *find_text(const char *instance, const struct hf_cluster *all, const
 int hf_command_catch_up(const struct hf_context *context)
 {
 	HF_SCOPED_CLUSTER *all =
-		hf_gather_patiently(context->instance, HF_PART_FACTS | HF_PART_WRITTEN, NULL);
+		hf_gather_patiently(context->instance, HF_PART_FACTS | HF_PART_CONFIG_TEXT, NULL);
 	char *text = find_text(context->instance, all, context->args[0]);
 	struct hf_applied applied = { .text = NULL };
 	struct hf_context c = *context;

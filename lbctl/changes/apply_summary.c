@@ -86,7 +86,7 @@ static void show_result(const struct hf_context *c, int status, struct hf_shared
 			const struct hf_changes *changes)
 {
 	HF_SCOPED_CLUSTER *now =
-		hf_gather_patiently(c->instance, HF_PART_FACTS | HF_PART_WRITTEN, c->node);
+		hf_gather_patiently(c->instance, HF_PART_FACTS | HF_PART_CONFIG_TEXT, c->node);
 	const uint32_t count = count_nodes_with(now, digest);
 
 	if (changes && count && (status == HF_EXIT_OK || c->force))

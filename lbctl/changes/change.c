@@ -140,22 +140,22 @@ bool hf_change_on_node(const struct hf_context *c, const struct hf_node *node,
 
 bool hf_change_require_node(const struct hf_context *c, const struct hf_node *node)
 {
-	if (hf_node_can_ask(node))
+	if (hf_node_can_query(node))
 		return true;
 	hf_change_report(c, false, node->name, "can't be asked, because it is %s",
-			 hf_node_life_name(node->life));
+			 hf_node_liveness_name(node->liveness));
 	return false;
 }
 
 bool hf_change_require_members(const struct hf_context *c, const struct hf_cluster *cluster)
 {
-	if (c->node || !cluster->blind[0])
+	if (c->node || !cluster->members_error[0])
 		return true;
 	hf_change_report(
 		c, false, "all nodes",
 		"only this node can be asked, because syncd: %s; to change this node only, "
 		"add --here",
-		cluster->blind);
+		cluster->members_error);
 	return false;
 }
 

@@ -65,7 +65,7 @@ struct hf_applied {
 
 /* Sends context->applied to the node, for a trial. Prints only errors. */
 bool hf_apply_send(const struct hf_context *context, const struct hf_node *node);
-/* Whether they differ from those that the node had in force (HF_PART_WRITTEN). */
+/* Whether they differ from those that the node had in force (HF_PART_CONFIG_TEXT). */
 bool hf_apply_differs(const struct hf_applied *applied, const struct hf_node *node);
 
 /* Prints the result, and returns the exit status. */

@@ -63,7 +63,7 @@ static void warn_of_last_node(const struct hf_context *c, const char *name,
 	const Holdfast__VipState *last;
 	char text[HF_ADDRESS_TEXT];
 
-	if (!node || all->blind[0])
+	if (!node || all->members_error[0])
 		return;
 	last = hf_vip_nodes_find_last(
 		all, node, vips->address.family ? hf_vips_format(vips, text) : NULL, NULL);

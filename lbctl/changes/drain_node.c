@@ -154,9 +154,9 @@ static bool may_drain(const struct hf_context *c, const struct hf_cluster *clust
 
 	if (!last)
 		return true;
-	if (cluster->blind[0]) {
+	if (cluster->members_error[0]) {
 		hf_warning("can't tell whether another node announces the VIPs: syncd: %s",
-			   cluster->blind);
+			   cluster->members_error);
 		return true;
 	}
 	tell_last_node(c, node, last->address);
@@ -252,7 +252,8 @@ static bool take_out(const struct hf_context *c, const struct hf_cluster *cluste
 		     const struct hf_node *node, struct hf_question_to *q)
 {
 	const bool is_guarded = !c->force && node->lbbgp && !node->lbbgp->draining;
-	const bool is_trial = is_guarded && !cluster->blind[0] && needs_trial(cluster, node);
+	const bool is_trial =
+		is_guarded && !cluster->members_error[0] && needs_trial(cluster, node);
 	const char *note = c->hold ? "" : ENDS_AT_RESTART;
 	bool is_drained;
 
@@ -328,13 +329,14 @@ int hf_drain_node(const struct hf_context *c, const char *name, bool drain)
 	const struct hf_node *node = hf_cluster_node(cluster, name);
 	bool is_done;
 
-	if (c->hold && (node ? !hf_node_can_ask(node) || (!drain && !node->lbnode)
+	if (c->hold && (node ? !hf_node_can_query(node) || (!drain && !node->lbnode)
 			     : is_remembered(cluster, name)))
 		return hold_absent_node(c, name, drain);
 	if (!node) {
-		hf_change_report(
-			c, false, name, "there is no such node%s%s; `lbctl nodes` lists them",
-			cluster->blind[0] ? ", as far as is known: syncd: " : "", cluster->blind);
+		hf_change_report(c, false, name,
+				 "there is no such node%s%s; `lbctl nodes` lists them",
+				 cluster->members_error[0] ? ", as far as is known: syncd: " : "",
+				 cluster->members_error);
 		return HF_EXIT_FAILED;
 	}
 	hf_address_question(node, &q);

@@ -58,7 +58,7 @@ static bool forget_everywhere(const struct hf_context *c, const char *name)
 
 	if (!hf_change_require_members(c, cluster))
 		return false;
-	if (!id || (gone && hf_node_can_ask(gone))) {
+	if (!id || (gone && hf_node_can_query(gone))) {
 		hf_change_report(c, false, name, "%s; `lbctl nodes` lists them",
 				 gone ? "it is alive, and only a node that is gone can be forgotten"
 				      : "there is no such node");
@@ -68,7 +68,7 @@ static bool forget_everywhere(const struct hf_context *c, const char *name)
 	body.name = (char *)name;
 	body.author = (char *)c->by;
 	HF_EACH_NODE (n, cluster)
-		if (hf_node_can_ask(n))
+		if (hf_node_can_query(n))
 			is_done &=
 				hf_change_on_node(c, n, HOLDFAST__PROGRAM__PROGRAM_SYNCD, "forget",
 						  &body.base, HF_FORMAT("%s is forgotten", name));

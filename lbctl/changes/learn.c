@@ -29,7 +29,7 @@ struct lesson {
 	uint32_t strange;   /* lines that are not ipvsadm's */
 	uint32_t confirmed; /* those of `taken` that have reached their owners */
 	bool is_alone, is_unconfirmed;
-	char error[HF_WHY_SIZE]; /* "": none */
+	char error[HF_QUERY_ERROR_SIZE]; /* "": none */
 };
 
 static void fill_flow(const struct hf_ipvs_connection *c, Holdfast__OpenFlow *f)

@@ -21,7 +21,7 @@ static bool propagate_and_report(const struct hf_context *c, const Holdfast__Ove
 	struct hf_reach propagation = hf_reach_spread(c, cluster, decided);
 	HF_SCOPED char *where = NULL;
 
-	if (cluster->blind[0])
+	if (cluster->members_error[0])
 		hf_append_text(&where,
 			       "on this node only, until its lbnode is connected to syncd again");
 	else if (propagation.missed)
@@ -35,7 +35,7 @@ static bool propagate_and_report(const struct hf_context *c, const Holdfast__Ove
 				 : "; but it is on no disk, so a restart would undo it: free "
 				   "some space in /var/lib/holdfast",
 			 displaced ?: "");
-	if (propagation.missed && !cluster->blind[0])
+	if (propagation.missed && !cluster->members_error[0])
 		hf_warning("nodes that were not reached take it when they return; if they are only "
 			   "cut off, they go on without it until then");
 	hf_reach_free(&propagation);
@@ -189,7 +189,7 @@ int hf_override_end_target(const struct hf_context *c, const char *target)
 
 	if (!local || !local->overrides) {
 		hf_change_report(c, false, target, "lbnode: %s",
-				 local ? local->why[HOLDFAST__PROGRAM__PROGRAM_LBNODE] : "?");
+				 local ? local->error[HOLDFAST__PROGRAM__PROGRAM_LBNODE] : "?");
 		return HF_EXIT_FAILED;
 	}
 	status = end_override(c, target, local->overrides);

@@ -14,7 +14,7 @@ bool hf_reach_misses_unnamed(const struct hf_cluster *cluster)
 	const struct hf_node *here = hf_cluster_local(cluster);
 	const Holdfast__ChangeState *changes = here && here->lbnode ? here->lbnode->changes : NULL;
 
-	return here && hf_node_is_apart(here) &&
+	return here && hf_node_reaches_no_seed(here) &&
 	       !(changes && (changes->n_missed || changes->has_forgotten));
 }
 
@@ -38,7 +38,7 @@ char *hf_reach_find_missed(const struct hf_cluster *cluster)
 	char *names = NULL;
 
 	HF_EACH_NODE (n, cluster)
-		if (!hf_node_can_ask(n))
+		if (!hf_node_can_query(n))
 			add_name(&names, n->name);
 	if (unlisted)
 		add_name(&names, unlisted);
@@ -57,7 +57,7 @@ bool hf_reach_has_several(const struct hf_cluster *cluster)
 void hf_reach_warn_if_alone(const struct hf_cluster *cluster)
 {
 	HF_EACH_NODE (n, cluster)
-		if (!n->local && hf_node_can_ask(n))
+		if (!n->local && hf_node_can_query(n))
 			return;
 	hf_warning("this node hears no other; if they have kept running without it, their "
 		   "configuration may replace this one when they meet again");

@@ -27,7 +27,7 @@ static uint32_t ask_readers(const struct hf_context *c, const struct hf_node *n,
 			    enum reload_step step, struct hf_question_to *questions)
 {
 	const char *name = step == TRIAL ? "trial" : "reload";
-	const bool is_canary = c->canary && hf_node_is_meant(n, c->canary);
+	const bool is_canary = c->canary && hf_node_matches(n, c->canary);
 	Holdfast__Reload body = HOLDFAST__RELOAD__INIT;
 	uint32_t count = 0;
 
@@ -47,7 +47,7 @@ static uint32_t ask_readers(const struct hf_context *c, const struct hf_node *n,
 		body.staged = (ProtobufCBinaryData){ sizeof(c->applied->hash),
 						     (uint8_t *)c->applied->hash };
 	hf_ask_lbnode(&questions[count++], name, &body.base);
-	if (!n->why[HOLDFAST__PROGRAM__PROGRAM_SYNCD][0])
+	if (!n->error[HOLDFAST__PROGRAM__PROGRAM_SYNCD][0])
 		hf_ask_program(&questions[count++], HOLDFAST__PROGRAM__PROGRAM_SYNCD, name,
 			       &body.base);
 	if (n->lbnode && n->lbnode->bgp)
@@ -76,7 +76,7 @@ static bool tell_reader(const struct hf_context *c, struct hf_question_to *q, co
 /* Whether the node is away, and the operator leaves it to fetch the applied file later. */
 static bool catches_up_later(const struct hf_context *c, const struct hf_node *n)
 {
-	return c->applied && c->force && !c->node && !hf_node_can_ask(n);
+	return c->applied && c->force && !c->node && !hf_node_can_query(n);
 }
 
 /* Returns whether all daemons of these nodes can load their files. Prints only errors. */
@@ -255,7 +255,7 @@ static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *al
 		return false;
 	HF_EACH_NODE (n, all) {
 		/* The trial has reported those that are away. */
-		if (n != canary && (!c->applied || hf_node_can_ask(n)))
+		if (n != canary && (!c->applied || hf_node_can_query(n)))
 			done &= reload_node(c, n, n == announcer ? ANNOUNCED_RELOAD : RELOAD);
 		if (!done && c->applied && !c->force) {
 			undo_applied(c, all, canary, n);
@@ -317,5 +317,5 @@ static bool make_change(const struct hf_context *context, const struct hf_cluste
 
 int hf_command_reload(const struct hf_context *c)
 {
-	return hf_change_run(c, c->applied ? HF_PART_WRITTEN : 0, make_change);
+	return hf_change_run(c, c->applied ? HF_PART_CONFIG_TEXT : 0, make_change);
 }

@@ -267,5 +267,5 @@ int hf_command_rollback(const struct hf_context *c)
 	}
 	if (c->node)
 		return hf_change_run(c, 0, roll_back_each_node);
-	return hf_change_run(c, HF_PART_WRITTEN, roll_back_cluster);
+	return hf_change_run(c, HF_PART_CONFIG_TEXT, roll_back_cluster);
 }

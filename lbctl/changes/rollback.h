@@ -12,7 +12,7 @@ bool hf_rollback_send(const struct hf_context *context, const struct hf_node *no
 		      Holdfast__Rollback request, const char *reason);
 void hf_rollback_warn_of_missed(const struct hf_cluster *all);
 
-/* rollback_compat.c. The nodes have been asked for HF_PART_WRITTEN. */
+/* rollback_compat.c. The nodes have been asked for HF_PART_CONFIG_TEXT. */
 bool hf_rollback_mixed_cluster(const struct hf_context *context, const struct hf_cluster *all);
 
 #endif

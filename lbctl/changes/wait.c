@@ -52,7 +52,7 @@ static void note_problem(struct waiting *w, const struct hf_problem *p)
 /* A node that does not answer may see it otherwise. Dead ones are not asked. */
 static bool is_told_by_all(struct waiting *w, enum hf_part part)
 {
-	if (hf_cluster_is_told(w->status.cluster, part))
+	if (hf_cluster_all_answered(w->status.cluster, part))
 		return true;
 	hf_append_text(&w->left, "not all nodes answer; `lbctl status` says why");
 	return false;
@@ -82,7 +82,7 @@ static bool is_backend_in(struct waiting *w, const struct hf_subject *s, enum hf
 	const struct hf_cluster *c = w->status.cluster;
 
 	HF_EACH_NODE (n, c) {
-		const Holdfast__BackendState *b = hf_backend_at(n, s->backend);
+		const Holdfast__BackendState *b = hf_backend_on_node(n, s->backend);
 
 		if (b && state == HF_USABLE_UP && !has_new_check(w, b))
 			return false;
@@ -120,7 +120,7 @@ static uint64_t count_open_flows(const struct hf_cluster *c, const Holdfast__Bac
 	bool is_listed = true;
 
 	HF_EACH_NODE (n, c) {
-		const Holdfast__BackendState *b = hf_backend_at(n, backend);
+		const Holdfast__BackendState *b = hf_backend_on_node(n, backend);
 
 		if (!b)
 			continue;
@@ -138,7 +138,7 @@ static void look_at_arrivals(struct waiting *w, const struct hf_subject *s)
 	bool is_answered = false;
 
 	HF_EACH_NODE (n, w->status.cluster) {
-		const Holdfast__BackendState *b = hf_backend_at(n, s->backend);
+		const Holdfast__BackendState *b = hf_backend_on_node(n, s->backend);
 
 		if (b && strcmp(b->gets_clients, "yes") == 0) {
 			hf_append_text(&w->left, "%s still gets new connections; not reached: %s",
@@ -216,7 +216,7 @@ static void look_at_drained_service(struct waiting *w, const struct hf_subject *
 
 	for (uint32_t i = 0; i < c->count && !w->left; i++) {
 		const struct hf_node *n = &c->nodes[i];
-		const Holdfast__VipState *v = hf_vip_at(n, s->service);
+		const Holdfast__VipState *v = hf_vip_on_node(n, s->service);
 
 		if (v)
 			look_at_drained_vip(w, n, v);
@@ -256,7 +256,7 @@ static bool has_flapping_route(const struct hf_cluster *c, const Holdfast__Servi
 	HF_EACH_NODE (n, c) {
 		if (!hf_service_is_announced_at(n, service))
 			continue;
-		if (hf_vip_has_stable_session(n->lbbgp, hf_vip_at(n, service)))
+		if (hf_vip_has_stable_session(n->lbbgp, hf_vip_on_node(n, service)))
 			return false;
 		is_sent = true;
 	}
@@ -339,13 +339,14 @@ static void look_once(struct waiting *w)
 			       w->context->node);
 		w->code = HF_EXIT_USAGE;
 		w->is_final = true;
-	} else if (s->cluster->blind[0] || (w->kind == HF_KINDS && s->state > HF_STATE_DOUBTFUL)) {
+	} else if (s->cluster->members_error[0] ||
+		   (w->kind == HF_KINDS && s->state > HF_STATE_DOUBTFUL)) {
 		if (s->problems.count)
 			note_problem(w, &s->problems.list[0]);
 		else
 			hf_append_text(&w->left, "no daemon has answered");
 		w->code = s->state == HF_STATE_UNKNOWN ? HF_EXIT_UNKNOWN : HF_EXIT_FAILED;
-		w->is_final = s->cluster->blindness == HF_SILENCE_DENIED && geteuid();
+		w->is_final = s->cluster->members_failure == HF_QUERY_DENIED && geteuid();
 	} else if (w->kind != HF_KINDS) {
 		look_at_subjects(w);
 	} else {

@@ -348,7 +348,7 @@ static void show_dissent(const struct hf_changes *changes)
 static int compare_configurations(const struct hf_context *context)
 {
 	int status;
-	struct hf_cluster *c = hf_view_gather(context, HF_PART_WRITTEN, &status);
+	struct hf_cluster *c = hf_view_gather(context, HF_PART_CONFIG_TEXT, &status);
 	struct hf_changes changes = { .count = 0 };
 
 	if (status != HF_EXIT_UNKNOWN) {

@@ -51,7 +51,7 @@ void hf_comparison_destroy(struct hf_comparison *c)
 uint64_t hf_count_flows(const struct hf_comparison *c, const char *pool, const char *backend)
 {
 	const bool is_complete =
-		!c->cluster->only[0] && hf_cluster_is_told(c->cluster, HF_PART_BACKENDS);
+		!c->cluster->only_node[0] && hf_cluster_all_answered(c->cluster, HF_PART_BACKENDS);
 	uint64_t sum = 0;
 
 	HF_EACH_NODE (n, c->cluster)

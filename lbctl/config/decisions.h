@@ -5,7 +5,8 @@
 
 #include "lbctl/config/diff.h"
 
-#define HF_DECISIONS_PARTS (HF_PART_FACTS | HF_PART_WRITTEN | HF_PART_OVERRIDES | HF_PART_BACKENDS)
+#define HF_DECISIONS_PARTS \
+	(HF_PART_FACTS | HF_PART_CONFIG_TEXT | HF_PART_OVERRIDES | HF_PART_BACKENDS)
 
 /* Adds a change for each override that moves or no longer applies, and for each active server that
  * is renamed or replaced. It adds none unless the node has answered HF_DECISIONS_PARTS. */

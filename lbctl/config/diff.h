@@ -6,8 +6,9 @@
 #include "lbctl/asking/cluster.h"
 #include "lib/config/config.h"
 
-#define HF_DIFF_PARTS \
-	(HF_PART_FACTS | HF_PART_WRITTEN | HF_PART_SERVICES | HF_PART_BACKENDS | HF_PART_OVERRIDES)
+#define HF_DIFF_PARTS                                                                \
+	(HF_PART_FACTS | HF_PART_CONFIG_TEXT | HF_PART_SERVICES | HF_PART_BACKENDS | \
+	 HF_PART_OVERRIDES)
 
 #define HF_FLOWS_UNKNOWN UINT64_MAX /* for hf_change_add() */
 

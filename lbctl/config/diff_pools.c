@@ -90,7 +90,8 @@ static double count_moved_slots(const struct hf_running_pool *m, const struct hf
 static const char *name_tunnel(const struct hf_comparison *c, const struct hf_config_pool *pool,
 			       const struct hf_config_backend *backend)
 {
-	const bool is_node = hf_cluster_node_at(c->cluster, HF_ADDRESS_STR(&backend->address));
+	const bool is_node =
+		hf_cluster_node_by_address(c->cluster, HF_ADDRESS_STR(&backend->address));
 	const enum hf_config_encapsulation kind = hf_config_backend_encapsulation(pool, backend);
 
 	return hf_config_encapsulation_name(

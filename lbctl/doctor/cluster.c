@@ -23,14 +23,14 @@
 static void look_at_daemon(struct hf_findings *findings, const struct hf_node *n, enum hf_part part)
 {
 	const Holdfast__Program asked = hf_part_program(part);
-	const char *program = hf_program_find(asked)->name, *why = n->why[asked];
+	const char *program = hf_program_find(asked)->name, *why = n->error[asked];
 	char remedy[64];
 
-	if (hf_node_has(n, part))
+	if (hf_node_has_part(n, part))
 		hf_finding_add(findings, HF_HEALTH_GOOD, program, "", "it answers");
 	else
 		hf_finding_add(findings, HF_HEALTH_BAD, program,
-			       hf_problem_of_silence(program, n->silence[asked], remedy), "%s",
+			       hf_problem_of_silence(program, n->failure[asked], remedy), "%s",
 			       why[0] ? why : "it can't be asked");
 }
 
@@ -100,8 +100,9 @@ static void look_at_member(struct hf_findings *findings, const struct hf_cluster
 {
 	const struct hf_node *n = hf_cluster_node(cluster, m->name);
 	bool lives = !m->gone;
-	bool heard = hf_member_is_heard(status, m), answers = n && n->syncd;
-	const char *path = n ? hf_problem_of_path(cluster, n, (char[HF_WHY_SIZE]){ "" }) : NULL;
+	bool heard = hf_member_has_direct_contact(status, m), answers = n && n->syncd;
+	const char *path =
+		n ? hf_problem_of_path(cluster, n, (char[HF_QUERY_ERROR_SIZE]){ "" }) : NULL;
 	const char *remedy = HF_FORMAT("Open UDP and TCP port %u between the nodes.", m->port);
 
 	if (strcmp(m->state, hf_member_state_name(HF_MEMBER_LEFT)) == 0)
@@ -124,7 +125,7 @@ static void look_at_member(struct hf_findings *findings, const struct hf_cluster
 			       "does not answer by TCP, because %s", path);
 	else if (lives)
 		look_at_silent_member(findings, m,
-				      n ? n->why[HOLDFAST__PROGRAM__PROGRAM_SYNCD] : "", remedy);
+				      n ? n->error[HOLDFAST__PROGRAM__PROGRAM_SYNCD] : "", remedy);
 	else
 		look_at_lost_member(findings, hf_cluster_local(cluster), m);
 }
@@ -230,11 +231,11 @@ void hf_doctor_cluster(struct hf_findings *findings, const struct hf_config *con
 	HF_EACH (m, local->syncd, members)
 		if (m->id != local->id)
 			look_at_member(findings, cluster, local->syncd, m);
-	if (config && hf_node_is_apart(local) && hf_node_sees_rival(local))
+	if (config && hf_node_reaches_no_seed(local) && hf_node_has_name_conflict(local))
 		hf_finding_add(findings, HF_HEALTH_BAD, "name",
 			       "Give one of the two another node.name.",
 			       "the cluster refuses this node, because another one has its name");
-	else if (config && hf_node_is_apart(local))
+	else if (config && hf_node_reaches_no_seed(local))
 		hf_finding_add(findings, HF_HEALTH_BAD, "seeds",
 			       HF_FORMAT("Open UDP and TCP port %u between the nodes, and see "
 					 "cluster.seeds.",

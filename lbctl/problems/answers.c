@@ -172,7 +172,7 @@ static void tell_mute(struct hf_problems *problems, const struct hf_node *node,
 static const struct hf_node *find_cut_off(const struct hf_backend_sum *b)
 {
 	const struct hf_node *n = b->mute_nodes ? b->mute_at : b->unanswered_at;
-	const Holdfast__BackendState *there = n ? hf_backend_at(n, b->first) : NULL;
+	const Holdfast__BackendState *there = n ? hf_backend_on_node(n, b->first) : NULL;
 
 	if (b->mute_nodes > 1 || !there || there->answered || there->returns || b->answered < LEAST)
 		return NULL;

@@ -52,7 +52,7 @@ static bool is_in_the_way(const struct hf_node *n)
 {
 	const Holdfast__NodeFacts *f = n->lbnode;
 
-	return !f || !f->n_next_hops || hf_hops_held(f->next_hops, f->n_next_hops);
+	return !f || !f->n_next_hops || hf_count_held_hops(f->next_hops, f->n_next_hops);
 }
 
 static void add_announcements(void **tree, const struct hf_node *n, uint32_t node)
@@ -125,7 +125,7 @@ static uint64_t others_flows(const struct hf_cluster *c, const struct arrival *l
 /* Returns the node's weight, or 0 if its syncd has not answered. */
 static uint32_t weight_of(const struct hf_node *n)
 {
-	const Holdfast__NodeMember *self = n->syncd ? hf_member_at(n, n->syncd->self) : NULL;
+	const Holdfast__NodeMember *self = n->syncd ? hf_member_on_node(n, n->syncd->self) : NULL;
 
 	return self ? self->weight : 0;
 }
@@ -284,7 +284,7 @@ static struct vip_arrivals *list_arrivals(const struct hf_cluster *c, const Hold
 
 void hf_problems_of_arrivals(struct hf_problems *problems, const struct hf_cluster *c)
 {
-	const struct hf_node *first = hf_cluster_first(c, HF_PART_BGP);
+	const struct hf_node *first = hf_cluster_first_with(c, HF_PART_BGP);
 	HF_SCOPED struct vip_arrivals *vips = NULL;
 	size_t count;
 

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbctl/asking/sent_vips.h"
+#include "lbctl/asking/exported_vips.h"
 #include "lbctl/problems/find.h"
 #include "lbctl/asking/vip_nodes.h"
 #include "lib/base/format.h"
@@ -196,7 +196,7 @@ void hf_problems_of_vips(struct hf_problems *problems, const struct hf_cluster *
 	uint32_t count;
 
 	/* Nodes that were not asked may announce them. */
-	if (c->only[0])
+	if (c->only_node[0])
 		return;
 	vips = hf_vip_nodes_list(c, &count);
 	for (uint32_t i = 0, timed = 0; i < count; i++) {
@@ -211,7 +211,7 @@ void hf_problems_of_vips(struct hf_problems *problems, const struct hf_cluster *
 		if (timed++ < TIMED_VIPS)
 			problem->lasted_ms = withdrawn_ms(c, vips[i].address);
 	}
-	if (hf_cluster_is_told(c, HF_PART_BGP))
+	if (hf_cluster_all_answered(c, HF_PART_BGP))
 		find_vips_on_few(problems, vips, count);
 	hf_vip_nodes_free(vips, count);
 }

@@ -26,20 +26,20 @@ static void find_dead(struct hf_problems *problems, const struct hf_cluster *c,
 
 	if (has_other_key(c, n))
 		return;
-	if (n->life == HF_NODE_DEAD)
+	if (n->liveness == HF_NODE_DEAD)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_DEAD, HF_FAULT, n,
 			       HF_ON_NODE(n, "lbctl doctor"),
 			       "the node is dead, or can't be reached: no other node has heard it "
 			       "on UDP port %u for %s",
 			       n->port, since);
-	else if (n->life == HF_NODE_LEFT)
+	else if (n->liveness == HF_NODE_LEFT)
 		hf_problem_add(
 			problems, HOLDFAST__PROBLEM__NODE_LEFT, HF_MAINTENANCE, n,
 			HF_ON_NODE(n, "systemctl start syncd"),
 			"its syncd was stopped %s ago, so nothing is known about the node, which "
 			"may still forward packets; if it is gone for good: lbctl forget node %s",
 			since, n->name);
-	else if (n->life == HF_NODE_SUSPECT)
+	else if (n->liveness == HF_NODE_SUSPECT)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_SUSPECT, HF_FAULT, n,
 			       "lbctl events", "the node has not answered for a moment");
 }
@@ -47,7 +47,7 @@ static void find_dead(struct hf_problems *problems, const struct hf_cluster *c,
 /* Whether the node should run lbbgp. If its lbnode does not answer, this depends on other nodes. */
 static bool has_bgp(const struct hf_cluster *c, const struct hf_node *n)
 {
-	return n->lbnode ? n->lbnode->bgp : hf_cluster_first(c, HF_PART_BGP) != NULL;
+	return n->lbnode ? n->lbnode->bgp : hf_cluster_first_with(c, HF_PART_BGP) != NULL;
 }
 
 /* Questions to other nodes go through their syncd. If that is alive, gossip arrives by UDP, and
@@ -55,27 +55,27 @@ static bool has_bgp(const struct hf_cluster *c, const struct hf_node *n)
 static void tell_silent_node(struct hf_problems *problems, const struct hf_cluster *c,
 			     const struct hf_node *n)
 {
-	const char *path = hf_problem_of_path(c, n, (char[HF_WHY_SIZE]){ "" });
+	const char *path = hf_problem_of_path(c, n, (char[HF_QUERY_ERROR_SIZE]){ "" });
 
 	hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_SILENT, HF_FAULT, n,
-		       n->life == HF_NODE_ALIVE ? "lbctl doctor"
-						: HF_ON_NODE(n, "systemctl restart syncd"),
+		       n->liveness == HF_NODE_ALIVE ? "lbctl doctor"
+						    : HF_ON_NODE(n, "systemctl restart syncd"),
 		       "its syncd can't be asked, so nothing is known about the node: %s",
-		       path ?: n->why[HOLDFAST__PROGRAM__PROGRAM_SYNCD]);
+		       path ?: n->error[HOLDFAST__PROGRAM__PROGRAM_SYNCD]);
 }
 
 /* Whether the fault may lie between the nodes, and not with the program. A syncd that can't reach
  * a program of its node says so. */
 static bool may_be_lost_on_path(const struct hf_node *n, Holdfast__Program program)
 {
-	return !n->local && strcmp(n->why[program], HF_PROGRAM_SILENT) != 0;
+	return !n->local && strcmp(n->error[program], HF_PROGRAM_SILENT) != 0;
 }
 
 static void tell_silent_program(struct hf_problems *problems, const struct hf_cluster *c,
 				const struct hf_node *n, Holdfast__Program program)
 {
 	const char *name = hf_program_find(program)->name;
-	const char *path = hf_problem_of_path(c, n, (char[HF_WHY_SIZE]){ "" });
+	const char *path = hf_problem_of_path(c, n, (char[HF_QUERY_ERROR_SIZE]){ "" });
 	char command[64];
 
 	if (program == HOLDFAST__PROGRAM__PROGRAM_LBNODE && hf_lbnode_is_starting(n))
@@ -86,8 +86,8 @@ static void tell_silent_program(struct hf_problems *problems, const struct hf_cl
 		hf_problem_add(
 			problems, HOLDFAST__PROBLEM__PROGRAM_SILENT, HF_FAULT, n,
 			HF_ON_NODE(n, "%s",
-				   hf_problem_of_silence(name, n->silence[program], command)),
-			"%s does not answer: %s", name, n->why[program]);
+				   hf_problem_of_silence(name, n->failure[program], command)),
+			"%s does not answer: %s", name, n->error[program]);
 	else if (path)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__PROGRAM_SILENT, HF_FAULT, n,
 			       "lbctl doctor", "no answer of %s has arrived, because %s", name,
@@ -97,25 +97,25 @@ static void tell_silent_program(struct hf_problems *problems, const struct hf_cl
 			       HF_ON_NODE(n, "lbctl status --here"),
 			       "%s does not answer: %s; either it hangs, or packets between the "
 			       "nodes get lost",
-			       name, n->why[program]);
+			       name, n->error[program]);
 }
 
 static void find_silent(struct hf_problems *problems, const struct hf_cluster *c,
 			const struct hf_node *n)
 {
 	/* find_dead() has already reported this. */
-	if (n->life == HF_NODE_SUSPECT && !n->local)
+	if (n->liveness == HF_NODE_SUSPECT && !n->local)
 		return;
-	if (n->why[HOLDFAST__PROGRAM__PROGRAM_SYNCD][0] && !n->local) {
+	if (n->error[HOLDFAST__PROGRAM__PROGRAM_SYNCD][0] && !n->local) {
 		tell_silent_node(problems, c, n);
 		return;
 	}
-	for (int i = HOLDFAST__PROGRAM__PROGRAM_SYNCD; i < HF_PROGRAMS; i++) {
-		if (!n->why[i][0] || (i == HOLDFAST__PROGRAM__PROGRAM_LBBGP && !has_bgp(c, n)))
+	for (int i = HOLDFAST__PROGRAM__PROGRAM_SYNCD; i < HF_PROGRAM_COUNT; i++) {
+		if (!n->error[i][0] || (i == HOLDFAST__PROGRAM__PROGRAM_LBBGP && !has_bgp(c, n)))
 			continue;
 		/* CLUSTER_UNKNOWN already reports this. */
-		if ((i == HOLDFAST__PROGRAM__PROGRAM_SYNCD && c->blind[0]) ||
-		    c->blindness == HF_SILENCE_DENIED)
+		if ((i == HOLDFAST__PROGRAM__PROGRAM_SYNCD && c->members_error[0]) ||
+		    c->members_failure == HF_QUERY_DENIED)
 			continue;
 		tell_silent_program(problems, c, n, (Holdfast__Program)i);
 	}
@@ -126,12 +126,12 @@ void hf_problems_find(struct hf_problems *problems, const struct hf_cluster *c)
 	char command[64];
 
 	*problems = (struct hf_problems){ .count = 0 };
-	if (c->blind[0])
+	if (c->members_error[0])
 		hf_problem_add(problems, HOLDFAST__PROBLEM__CLUSTER_UNKNOWN, HF_OUTAGE, NULL,
-			       hf_problem_of_silence("syncd", c->blindness, command),
+			       hf_problem_of_silence("syncd", c->members_failure, command),
 			       "nothing is known about other nodes, because this node's syncd "
 			       "can't be asked: %s",
-			       c->blind);
+			       c->members_error);
 	for (uint32_t i = 0; i < c->count; i++) {
 		find_dead(problems, c, &c->nodes[i]);
 		find_silent(problems, c, &c->nodes[i]);

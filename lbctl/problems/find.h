@@ -43,7 +43,7 @@ void hf_problems_of_large_packets(struct hf_problems *problems, const struct hf_
 /* Returns what is known to be wrong with the path between this node and that one, or NULL. It may
  * use `text`. */
 const char *hf_problem_of_path(const struct hf_cluster *cluster, const struct hf_node *node,
-			       char text[HF_WHY_SIZE]);
+			       char text[HF_QUERY_ERROR_SIZE]);
 /* seeds.c: nodes that would not find the others after a restart. */
 void hf_problems_of_seeds(struct hf_problems *problems, const struct hf_cluster *cluster);
 /* answers.c: connections that get no answer, even if checks pass. */

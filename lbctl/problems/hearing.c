@@ -9,15 +9,15 @@ void hf_problems_of_hearing(struct hf_problems *problems, const struct hf_cluste
 {
 	HF_EACH (m, n->syncd, members) {
 		const struct hf_node *other = hf_cluster_node(c, m->name);
-		const Holdfast__NodeMember *back = other ? hf_member_at(other, n->id) : NULL;
+		const Holdfast__NodeMember *back = other ? hf_member_on_node(other, n->id) : NULL;
 
-		if (m->gone || hf_member_is_heard(n->syncd, m))
+		if (m->gone || hf_member_has_direct_contact(n->syncd, m))
 			continue;
 		hf_problem_add(
 			problems, HOLDFAST__PROBLEM__MEMBER_NOT_HEARD, HF_FAULT, n,
 			HF_ON_NODE(n, "lbctl doctor"), "it has not heard %s by UDP for a while%s",
 			m->name,
-			back && hf_member_is_heard(other->syncd, back)
+			back && hf_member_has_direct_contact(other->syncd, back)
 				? ", although that node hears it: packets from there get lost"
 				: HF_FORMAT(": is port %u open in both directions?", n->port));
 	}

@@ -7,7 +7,7 @@
 /* The units that may run the backend's lbhost. */
 static const char *name_units(const struct hf_cluster *c, const Holdfast__BackendState *b)
 {
-	return hf_cluster_node_at(c, b->address) ? "lbhost lbnode" : "lbhost";
+	return hf_cluster_node_by_address(c, b->address) ? "lbhost lbnode" : "lbhost";
 }
 
 static void find_in_backend(struct hf_problems *problems, const struct hf_cluster *c,

@@ -38,17 +38,17 @@ void hf_problems_of_large_packets(struct hf_problems *problems, const struct hf_
 }
 
 const char *hf_problem_of_path(const struct hf_cluster *c, const struct hf_node *n,
-			       char text[HF_WHY_SIZE])
+			       char text[HF_QUERY_ERROR_SIZE])
 {
 	const struct hf_node *here = hf_cluster_local(c);
-	const Holdfast__NodeMember *there = here ? hf_member_at(here, n->id) : NULL;
-	const Holdfast__NodeMember *back = here ? hf_member_at(n, here->id) : NULL;
+	const Holdfast__NodeMember *there = here ? hf_member_on_node(here, n->id) : NULL;
+	const Holdfast__NodeMember *back = here ? hf_member_on_node(n, here->id) : NULL;
 
 	if ((there && there->lost_size) || (back && back->lost_size))
 		return "large packets between the nodes get lost";
 	if (!there || there->loss_percent < LOSS_PERCENT)
 		return NULL;
-	snprintf(text, HF_WHY_SIZE, "%u %% of the pings to it get no answer in time",
+	snprintf(text, HF_QUERY_ERROR_SIZE, "%u %% of the pings to it get no answer in time",
 		 there->loss_percent);
 	return text;
 }

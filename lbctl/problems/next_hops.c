@@ -15,7 +15,7 @@
 static bool is_a_node(const struct hf_cluster *c, const char *address, const char *mac)
 {
 	HF_EACH_NODE (n, c) {
-		const Holdfast__NextHop *hop = hf_hop_at(n, address);
+		const Holdfast__NextHop *hop = hf_hop_on_node(n, address);
 
 		if (n->lbnode && (strcmp(n->lbnode->segment_mac, mac) == 0 ||
 				  (hop && strcmp(hop->mac, mac) == 0)))
@@ -45,7 +45,7 @@ static struct holders find_holders(const struct hf_cluster *c, const char *addre
 	struct holders h = { .is_steady = true };
 
 	HF_EACH_NODE (n, c) {
-		const Holdfast__NextHop *hop = hf_hop_at(n, address);
+		const Holdfast__NextHop *hop = hf_hop_on_node(n, address);
 
 		if (!hop)
 			continue;
@@ -67,7 +67,7 @@ static void tell_rival(struct hf_problems *problems, const struct hf_cluster *c,
 				       "remove %s from it, or use another address.",
 				       what);
 
-	if (hf_cluster_lacks_node(c) || !hf_cluster_is_told(c, HF_PART_FACTS))
+	if (hf_cluster_lacks_node(c) || !hf_cluster_all_answered(c, HF_PART_FACTS))
 		hf_problem_add(
 			problems, HOLDFAST__PROBLEM__NEXT_HOP_TAKEN, HF_FAULT, NULL, remedy,
 			"the host with MAC address %s has %s, but is not a node that answers: it "
@@ -89,7 +89,7 @@ static void judge_next_hop(struct hf_problems *problems, const struct hf_cluster
 	const uint32_t known = problems->count;
 
 	/* A node that does not answer may hold it. */
-	if (!h.is_steady || (!h.first && !hf_cluster_is_told(c, HF_PART_FACTS)))
+	if (!h.is_steady || (!h.first && !hf_cluster_all_answered(c, HF_PART_FACTS)))
 		return;
 	if (h.rival)
 		tell_rival(problems, c, &h, HF_FORMAT("%s %s", noun, address));
@@ -148,13 +148,13 @@ static void find_deaf_routers(struct hf_problems *problems, const struct hf_node
 
 void hf_problems_of_next_hops(struct hf_problems *problems, const struct hf_cluster *c)
 {
-	const struct hf_node *first = hf_cluster_first(c, HF_PART_FACTS);
+	const struct hf_node *first = hf_cluster_first_with(c, HF_PART_FACTS);
 
 	HF_EACH_NODE (n, c)
 		if (n->lbnode)
 			find_deaf_routers(problems, n);
 	/* Nodes that were not asked may hold them. */
-	if (!first || c->only[0])
+	if (!first || c->only_node[0])
 		return;
 	HF_EACH (hop, first->lbnode, next_hops)
 		judge_next_hop(problems, c, hop->address, false);

@@ -385,9 +385,10 @@ static void find_drops(struct hf_problems *problems, const struct hf_node *n)
 		return;
 	for (size_t i = 0; i < sizeof(own_faults) / sizeof(own_faults[0]); i++)
 		if (hf_counter_rate(n, own_faults[i]) >= 1 && !is_explained(n, own_faults[i]))
-			hf_problem_add(problems, HOLDFAST__PROBLEM__FAULT_COUNTED, HF_FAULT, n,
-				       "lbctl counters", "the counter %s grows: %s", own_faults[i],
-				       hf_counter_find(n->later->lbnode, own_faults[i])->text);
+			hf_problem_add(
+				problems, HOLDFAST__PROBLEM__FAULT_COUNTED, HF_FAULT, n,
+				"lbctl counters", "the counter %s grows: %s", own_faults[i],
+				hf_counter_find(n->second_sample->lbnode, own_faults[i])->text);
 	if (!rates.worst || rates.lost < DROPPED_LEAST ||
 	    rates.lost * 100 < (rates.lost + rates.forwarded) * DROPPED_PERCENT)
 		return;

@@ -132,7 +132,7 @@ static void tell_second_primary(struct hf_problems *problems, const Holdfast__Ba
 
 void hf_problems_of_pools(struct hf_problems *problems, const struct hf_cluster *c)
 {
-	const struct hf_node *first = hf_cluster_first(c, HF_PART_BACKENDS);
+	const struct hf_node *first = hf_cluster_first_with(c, HF_PART_BACKENDS);
 	struct hf_backend_sum *backends;
 	HF_SCOPED struct hf_pool_sum *pools = NULL;
 	uint32_t count, pool_count;

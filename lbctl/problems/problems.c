@@ -181,13 +181,13 @@ const char *hf_problem_name_vips(const char *first, uint32_t count, char out[HF_
 	return out;
 }
 
-const char *hf_problem_of_silence(const char *program, enum hf_silence silence, char out[64])
+const char *hf_problem_of_silence(const char *program, enum hf_query_failure silence, char out[64])
 {
-	if (silence == HF_SILENCE_DENIED)
+	if (silence == HF_QUERY_DENIED)
 		snprintf(out, 64, "sudo lbctl status");
 	else
 		snprintf(out, 64, "systemctl %s %s",
-			 silence == HF_SILENCE_STOPPED ? "enable --now" : "restart", program);
+			 silence == HF_QUERY_NOT_RUNNING ? "enable --now" : "restart", program);
 	return out;
 }
 

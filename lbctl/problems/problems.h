@@ -14,9 +14,10 @@ struct hf_problem {
 	enum hf_severity severity;
 	const struct hf_node **nodes; /* nodes that have it; none: the whole cluster */
 	uint32_t node_count;
-	char *text, *remedy; /* the remedy: one command, after "on NODE: " if it is for another
-			      * node, or a sentence (lib/base/text.h) */
-	char *pools;	     /* separated by commas; hf_problems_sort() puts them before the text */
+	/* The remedy: one command, after "on NODE: " if it is for another node, or a sentence
+	 * (lib/base/text.h). */
+	char *text, *remedy;
+	char *pools; /* separated by commas; hf_problems_sort() puts them before the text */
 	/* What it is about. NULL: none. */
 	const char *pool, *backend, *vip;
 	const Holdfast__ServiceState **services; /* the text names the first one */
@@ -65,7 +66,7 @@ const char *hf_problem_nodes(const struct hf_problem *problem, char *out, size_t
 const char *hf_problem_name_vips(const char *first, uint32_t count, char out[HF_VIPS_TEXT]);
 #define HF_VIP_NAMES(first, count) hf_problem_name_vips(first, count, (char[HF_VIPS_TEXT]){ "" })
 /* Writes the command that helps if a program did not answer for this reason. Returns `out`. */
-const char *hf_problem_of_silence(const char *program, enum hf_silence silence, char out[64]);
+const char *hf_problem_of_silence(const char *program, enum hf_query_failure silence, char out[64]);
 /* Returns what happens if a VIP, or one of node.addresses, is not local on its node. Writes the
  * command that adds it. */
 const char *hf_problem_of_lack(const char *address, bool is_vip, char command[80]);

@@ -6,7 +6,7 @@
 
 static bool is_present(const struct hf_node *n)
 {
-	return hf_node_can_ask(n) || n->since_ms < RESTART_MS;
+	return hf_node_can_query(n) || n->since_ms < RESTART_MS;
 }
 
 static bool has_seed(const struct hf_node *n, const struct hf_node *seed)

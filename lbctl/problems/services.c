@@ -67,7 +67,7 @@ void hf_problems_of_services(struct hf_problems *problems, const struct hf_clust
 		if (counts(n) && n->lbnode->reloaded_ms < SETTLE_MS)
 			return;
 	HF_EACH_NODE (n, c) {
-		const Holdfast__VipState *v = s ? hf_vip_at(n, s) : NULL;
+		const Holdfast__VipState *v = s ? hf_vip_on_node(n, s) : NULL;
 
 		if (v && counts(n) && !has_service(n, s) && hf_vip_is(v, HF_VIP_ANNOUNCED))
 			hf_problem_add(

@@ -52,7 +52,7 @@ static void add_to_vip(struct silent_vip *vip, const Holdfast__ServiceState *s)
 static void take_node(void **tree, struct silent_vip *vips, size_t *count, const struct hf_node *n)
 {
 	HF_EACH (s, n->services, services) {
-		const Holdfast__NextHop *hop = hf_hop_at(n, s->address);
+		const Holdfast__NextHop *hop = hf_hop_on_node(n, s->address);
 		struct silent_vip **vip;
 
 		vips[*count] = (struct silent_vip){ .address = s->address, .quiet_ms = UINT64_MAX };
@@ -278,7 +278,7 @@ static void add_lost_services(struct hf_problem *problem, enum silence silence, 
 
 void hf_problems_of_silent_vips(struct hf_problems *problems, const struct hf_cluster *c)
 {
-	const bool is_whole = hf_cluster_is_told(c, HF_PART_SERVICES) && !c->only[0];
+	const bool is_whole = hf_cluster_all_answered(c, HF_PART_SERVICES) && !c->only_node[0];
 	const struct silent_vip *first[SILENCES] = { NULL };
 	uint32_t alike[SILENCES] = { 0 };
 	HF_SCOPED struct silent_vip *vips = NULL;
@@ -301,7 +301,7 @@ void hf_problems_of_silent_vips(struct hf_problems *problems, const struct hf_cl
 		tell_silence(problems, silence, first[silence], alike[silence]);
 		if (silence == VIP_LOST || silence == PORT_LOST)
 			add_lost_services(&problems->list[problems->count - 1], silence, &tree,
-					  hf_cluster_first(c, HF_PART_SERVICES));
+					  hf_cluster_first_with(c, HF_PART_SERVICES));
 	}
 	tdestroy(tree, hf_keep_entry);
 	if (is_whole)

@@ -35,7 +35,7 @@ static void write_seeded_head(FILE *out, const struct hf_cluster *all,
 	hf_address_format(&hf_cluster_local(all)->address, cluster.seeds[0].host);
 	cluster.seed_count = 1;
 	HF_EACH_NODE (n, all)
-		if (!n->local && n->life != HF_NODE_LEFT &&
+		if (!n->local && n->liveness != HF_NODE_LEFT &&
 		    cluster.seed_count < HF_CONFIG_SEEDS_MAX)
 			hf_address_format(&n->address, cluster.seeds[cluster.seed_count++].host);
 	hf_host_write_head(out, &cluster);
@@ -46,7 +46,7 @@ static bool is_taken(const struct hf_cluster *all, const char *name)
 {
 	const struct hf_node *n = hf_cluster_node(all, name);
 
-	return n && hf_node_can_ask(n);
+	return n && hf_node_can_query(n);
 }
 
 /* Cloned machines have the same host name, but nodes must not. The name of a dead node is free. */

@@ -10,7 +10,7 @@
 bool hf_vip_is_held(const struct hf_cluster *cluster, const char *vip)
 {
 	HF_EACH_NODE (n, cluster) {
-		const Holdfast__NextHop *hop = hf_hop_at(n, vip);
+		const Holdfast__NextHop *hop = hf_hop_on_node(n, vip);
 
 		if (hop && hop->held)
 			return true;
@@ -29,9 +29,9 @@ static const Holdfast__NextHop *find_unheld(const struct hf_cluster *cluster,
 
 static bool is_living_node(const struct hf_cluster *cluster, const Holdfast__BackendState *b)
 {
-	const struct hf_node *n = hf_cluster_node_at(cluster, b->address);
+	const struct hf_node *n = hf_cluster_node_by_address(cluster, b->address);
 
-	return n && hf_node_can_ask(n);
+	return n && hf_node_can_query(n);
 }
 
 static bool is_meant_to_serve(const struct hf_cluster *cluster, const Holdfast__BackendState *b)

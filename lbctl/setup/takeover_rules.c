@@ -25,7 +25,7 @@ char *hf_takeover_lacks_node(const struct hf_cluster *cluster)
 bool hf_takeover_is_abandoned(const struct hf_cluster *cluster)
 {
 	HF_EACH_NODE (n, cluster)
-		if (n->life == HF_NODE_LEFT)
+		if (n->liveness == HF_NODE_LEFT)
 			return true;
 	return false;
 }
@@ -34,7 +34,7 @@ bool hf_takeover_is_abandoned(const struct hf_cluster *cluster)
 static bool has_passed(const struct hf_cluster *cluster, const Holdfast__BackendState *b)
 {
 	HF_EACH_NODE (n, cluster) {
-		const Holdfast__BackendState *there = hf_backend_at(n, b);
+		const Holdfast__BackendState *there = hf_backend_on_node(n, b);
 
 		if (there && there->check_passed && !there->failed_checks)
 			return true;
@@ -50,7 +50,7 @@ static bool is_proven(const struct hf_cluster *cluster, const Holdfast__BackendS
 /* A node starts its lbhost only after it is ready. */
 static bool lacks_tunnel(const struct hf_cluster *cluster, const Holdfast__BackendState *b)
 {
-	return !b->returns && (b->one_active || hf_cluster_node_at(cluster, b->address));
+	return !b->returns && (b->one_active || hf_cluster_node_by_address(cluster, b->address));
 }
 
 /* Any backend of a pool will do. But if only one is active, that must be the first, which has

@@ -39,7 +39,7 @@ static enum contact look_for_others(const char *instance)
 	enum contact contact = UNHEARD;
 
 	HF_EACH_NODE (n, cluster)
-		if (!n->local && hf_node_can_ask(n))
+		if (!n->local && hf_node_can_query(n))
 			contact = MAX(contact, n->syncd ? ANSWERED : HEARD);
 	return contact;
 }
@@ -67,7 +67,7 @@ static void try_other_nodes(char **closed, const char *instance, const struct hf
 	char text[HF_CLOSED_TEXT];
 
 	HF_EACH_NODE (n, cluster)
-		if (!n->local && n->life == HF_NODE_ALIVE &&
+		if (!n->local && n->liveness == HF_NODE_ALIVE &&
 		    !hf_address_equal(&n->address, inviter))
 			add_closed(closed, hf_firewall_find_closed(config, &n->address, text));
 }

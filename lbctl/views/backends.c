@@ -135,7 +135,7 @@ int hf_command_backends(const struct hf_context *context)
 
 	if (!c)
 		return status;
-	whole = hf_cluster_is_whole(c, HF_PART_BACKENDS);
+	whole = hf_cluster_has_all_samples(c, HF_PART_BACKENDS);
 	sums = hf_sum_all_backends(c, &count);
 	if (shows_rates && count) {
 		hf_gather_later(context->instance, c, parts);

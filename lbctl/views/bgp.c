@@ -2,7 +2,7 @@
 /* lbctl bgp: which VIPs are announced to which peers, and why others are withdrawn.
  * lbctl vips: which node holds which address on its segment. */
 #include "lbctl/asking/gather.h"
-#include "lbctl/asking/sent_vips.h"
+#include "lbctl/asking/exported_vips.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/view.h"
 #include "lbctl/asking/vip_nodes.h"
@@ -35,8 +35,8 @@ static void add_speaker_row(struct hf_table *t, const struct hf_node *n)
 				: hf_cell_text(HF_BAD, "over"));
 	hf_table_add(t,
 		     b->bird[0] ? hf_cell_plain(b->bird) : hf_cell_text(HF_BAD, "not connected"));
-	hf_table_add(t, hf_bgp_is_known(b) ? hf_cell_part(hf_vips_count_sent(b), b->vip_count)
-					   : HF_NOT_KNOWN);
+	hf_table_add(t, hf_bgp_is_in_sync(b) ? hf_cell_part(hf_vips_count_sent(b), b->vip_count)
+					     : HF_NOT_KNOWN);
 	hf_table_add(t, hf_cell_text(HF_DOUBTFUL, "%s",
 				     b->draining  ? "the node is drained"
 				     : b->drained ? "all VIPs are drained"
@@ -111,7 +111,7 @@ static void add_vip_row(struct hf_table *t, const struct hf_node *n, const Holdf
 {
 	hf_table_add(t, hf_cell_node(n));
 	hf_table_add(t, hf_cell_plain(v->address));
-	hf_table_add(t, hf_bgp_is_known(n->lbbgp) && !v->unsent
+	hf_table_add(t, hf_bgp_is_in_sync(n->lbbgp) && !v->unsent
 				? hf_cell_state(v->state)
 				: hf_cell_text(HF_DOUBTFUL, "to be %s", v->state));
 	hf_table_add(t, hf_cell_duration(v->since_ms));
@@ -184,13 +184,13 @@ static void show_holders(const struct hf_cluster *c, const char *heading,
 		bool is_held = false;
 
 		HF_EACH_NODE (n, c) {
-			const Holdfast__NextHop *hop = hf_hop_at(n, hops[i]->address);
+			const Holdfast__NextHop *hop = hf_hop_on_node(n, hops[i]->address);
 
 			if (hop && hop->held)
 				add_hop_row(table, hop, hf_cell_node(n));
 			is_held |= hop && hop->held;
 		}
-		if (!is_held && !c->only[0])
+		if (!is_held && !c->only_node[0])
 			add_hop_row(table, hops[i], hf_cell_text(HF_BAD, "nobody"));
 	}
 	hf_table_print(table, stdout);
@@ -200,7 +200,7 @@ int hf_command_vips(const struct hf_context *context)
 {
 	int status;
 	HF_SCOPED_CLUSTER *c = hf_view_gather_or_print(context, HF_PART_FACTS, &status);
-	const struct hf_node *first = c ? hf_cluster_first(c, HF_PART_FACTS) : NULL;
+	const struct hf_node *first = c ? hf_cluster_first_with(c, HF_PART_FACTS) : NULL;
 	const Holdfast__NodeFacts *f = first ? first->lbnode : NULL;
 
 	if (f && f->n_arp_vips)
@@ -254,16 +254,16 @@ int hf_command_bgp(const struct hf_context *context)
 	HF_EACH_NODE (n, c) {
 		if (n->lbbgp)
 			hf_show_complaints(n, n->lbbgp->problems, n->lbbgp->n_problems);
-		add_node(nodes, sessions, vips, n, c->only[0]);
+		add_node(nodes, sessions, vips, n, c->only_node[0]);
 	}
 	hf_table_print(nodes, stdout);
 	printf("\n");
 	hf_table_print(sessions, stdout);
 	printf("\n");
 	hf_table_print(vips, stdout);
-	if (!c->only[0])
+	if (!c->only_node[0])
 		print_sets(c);
-	first = hf_cluster_first(c, HF_PART_FACTS);
+	first = hf_cluster_first_with(c, HF_PART_FACTS);
 	if (first && first->lbnode->n_next_hops) {
 		printf("\n");
 		show_holders(c, "next hop", first->lbnode->next_hops, first->lbnode->n_next_hops);

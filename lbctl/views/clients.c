@@ -68,7 +68,7 @@ static bool parse_options(struct hf_context *c, enum hf_measure *measure)
 
 static void set_error(struct survey *s, const struct hf_node *node, const char *why)
 {
-	snprintf(s->result.errors[node - s->result.cluster->nodes], HF_WHY_SIZE, "%s", why);
+	snprintf(s->result.errors[node - s->result.cluster->nodes], HF_QUERY_ERROR_SIZE, "%s", why);
 }
 
 /* Keeps the questions whose nodes are counting, with their answers. */
@@ -98,8 +98,9 @@ static void drop_failed_nodes(struct survey *s)
 static void begin_sessions(struct survey *s, const struct hf_question_to *first)
 {
 	HF_EACH_NODE (n, s->result.cluster) {
-		if (!hf_node_can_ask(n)) {
-			set_error(s, n, HF_FORMAT("the node is %s", hf_node_life_name(n->life)));
+		if (!hf_node_can_query(n)) {
+			set_error(s, n,
+				  HF_FORMAT("the node is %s", hf_node_liveness_name(n->liveness)));
 			continue;
 		}
 		s->questions[s->count] = *first;

@@ -32,9 +32,9 @@ bool hf_clients_scope_pack(const struct hf_clients_scope *scope, uint64_t sessio
 struct hf_clients_result {
 	const struct hf_cluster *cluster;
 	const struct hf_clients_scope *scope;
-	char (*errors)[HF_WHY_SIZE]; /* for each node: why it has not counted, or "" */
-	bool is_complete;	     /* all nodes have counted */
-	enum hf_measure measure;     /* by which the clients are sorted */
+	char (*errors)[HF_QUERY_ERROR_SIZE]; /* for each node: why it has not counted, or "" */
+	bool is_complete;		     /* all nodes have counted */
+	enum hf_measure measure;	     /* by which the clients are sorted */
 	struct hf_client_sums sums;
 };
 

@@ -90,8 +90,8 @@ static void print_heading(const struct hf_clients_result *r)
 	append_names(&text, scope->services, scope->service_count);
 	if (scope->pool && !scope->backend_count && !scope->service_count)
 		hf_append_text(&text, " of pool %s", scope->pool);
-	if (r->cluster->only[0])
-		hf_append_text(&text, " on %s", r->cluster->only);
+	if (r->cluster->only_node[0])
+		hf_append_text(&text, " on %s", r->cluster->only_node);
 	hf_notice("%s in %.1f s, by %s", text, r->sums.seconds, hf_measure_name(r->measure));
 }
 

@@ -61,7 +61,8 @@ int hf_command_counters(const struct hf_context *context)
 	t = HF_TABLE(columns);
 	for (uint32_t i = 0; i < sums.count; i++)
 		if (sums.list[i].count || context->all)
-			add_counter_row(t, &sums.list[i], hf_cluster_is_whole(c, HF_PART_FACTS));
+			add_counter_row(t, &sums.list[i],
+					hf_cluster_has_all_samples(c, HF_PART_FACTS));
 	hf_table_print(t, stdout);
 	free(sums.list);
 	return status;

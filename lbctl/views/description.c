@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* What `lbctl describe` says about a subject, as JSON. The text is printed from this. No I/O. */
+#include "lbctl/asking/exported_vips.h"
 #include "lbctl/asking/override_text.h"
-#include "lbctl/asking/sent_vips.h"
 #include "lbctl/views/status.h"
 
 #include <string.h>
@@ -110,7 +110,7 @@ static void put_backend_views(struct description *d)
 	uint64_t flows = 0, next_try = 0;
 
 	HF_EACH_NODE (n, c) {
-		const Holdfast__BackendState *b = hf_backend_at(n, d->subject->backend);
+		const Holdfast__BackendState *b = hf_backend_on_node(n, d->subject->backend);
 
 		if (!b)
 			continue;
@@ -165,7 +165,7 @@ static void describe_backend(struct description *d)
 /* Returns the time since the last verdict on a backend of the pool, or the last override. */
 static int64_t put_service_backends(struct description *d)
 {
-	const struct hf_node *first = hf_cluster_first(d->status->cluster, HF_PART_BACKENDS);
+	const struct hf_node *first = hf_cluster_first_with(d->status->cluster, HF_PART_BACKENDS);
 	json_t *list = json_array();
 	int64_t age = NO_AGE;
 	uint32_t next_try = 0;
@@ -192,7 +192,7 @@ static int64_t put_service_nodes(struct description *d)
 	bool is_drained = true;
 
 	HF_EACH_NODE (n, c) {
-		const Holdfast__VipState *v = hf_vip_at(n, d->subject->service);
+		const Holdfast__VipState *v = hf_vip_on_node(n, d->subject->service);
 
 		if (hf_service_is_announced_at(n, d->subject->service))
 			json_array_append_new(list, json_string(n->name));
@@ -245,8 +245,8 @@ static void put_node_state(struct description *d, const struct hf_node *n)
 {
 	const Holdfast__NodeFacts *f = n->lbnode;
 
-	if (!hf_node_can_ask(n)) {
-		put_text(d, "state", hf_node_life_name(n->life));
+	if (!hf_node_can_query(n)) {
+		put_text(d, "state", hf_node_liveness_name(n->liveness));
 		put_age(d, n->since_ms);
 	} else if (!f) {
 		put_text(d, "state", "silent");
@@ -278,8 +278,8 @@ static void describe_node(struct description *d)
 		put_text(d, "kernel", n->lbnode->kernel);
 		put_field(d, "flows", json_integer((json_int_t)n->lbnode->pins));
 	}
-	if (n->lbbgp && hf_bgp_is_known(n->lbbgp)) {
-		const uint32_t established = hf_bgp_established(n->lbbgp);
+	if (n->lbbgp && hf_bgp_is_in_sync(n->lbbgp)) {
+		const uint32_t established = hf_bgp_count_established(n->lbbgp);
 
 		put_field(d, "sessions_established", json_integer(established));
 		put_field(d, "sessions", json_integer((json_int_t)n->lbbgp->n_sessions));

@@ -166,7 +166,7 @@ static void find_ways(struct hf_ways *ways, const struct hf_context *context, st
 	HF_SCOPED struct hf_question_to *questions = hf_allocate(c->count, sizeof(*questions));
 
 	HF_EACH_NODE (n, c)
-		if (hf_node_is_meant(n, context->node) && hf_view_can_ask(n))
+		if (hf_node_matches(n, context->node) && hf_view_can_ask(n))
 			ask_node(&questions[ways->count++], n, p, NULL);
 	hf_ask(context->instance, questions, ways->count, PATIENCE_MS);
 	ways->list = hf_allocate(ways->count, sizeof(*ways->list));
@@ -192,7 +192,8 @@ static int find_code(const struct hf_ways *ways)
 		known += ways->list[i].steps[0].explained != NULL;
 	if (!known)
 		return HF_EXIT_UNKNOWN;
-	return known < ways->count || ways->cluster->blind[0] ? HF_EXIT_DEGRADED : HF_EXIT_OK;
+	return known < ways->count || ways->cluster->members_error[0] ? HF_EXIT_DEGRADED
+								      : HF_EXIT_OK;
 }
 
 int hf_command_explain(const struct hf_context *context)

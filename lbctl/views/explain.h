@@ -16,7 +16,7 @@ struct hf_step {
 	Holdfast__FromNode *answer;		/* owned */
 	const Holdfast__Explanation *explained; /* part of the answer; NULL: see `error` */
 	const struct hf_node *to;		/* the node that would get it next; NULL: none */
-	char error[HF_WHY_SIZE];
+	char error[HF_QUERY_ERROR_SIZE];
 };
 
 /* A path: the first step is at the node to which a router sends the packet. */

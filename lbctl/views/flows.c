@@ -50,7 +50,7 @@ static void show_backend_flows(const struct hf_context *context, const struct hf
 	struct hf_table *t = HF_TABLE(columns);
 	uint32_t count;
 	struct hf_backend_sum *sums = hf_sum_all_backends(c, &count);
-	const bool whole = hf_cluster_is_whole(c, HF_PART_BACKENDS);
+	const bool whole = hf_cluster_has_all_samples(c, HF_PART_BACKENDS);
 
 	qsort(sums, count, sizeof(*sums), by_flows);
 	for (uint32_t i = 0; i < count && (!context->count || i < context->count); i++) {

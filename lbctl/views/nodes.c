@@ -30,7 +30,7 @@ static void add_node_row(struct hf_table *t, const struct hf_node *n)
 
 	hf_table_add(t, hf_cell_node(n));
 	hf_table_add(t, hf_cell_plain(n->address.family ? HF_ADDRESS_STR(&n->address) : ""));
-	hf_table_add(t, hf_cell_state(hf_node_life_name(n->life)));
+	hf_table_add(t, hf_cell_state(hf_node_liveness_name(n->liveness)));
 	hf_table_add(t, hf_cell_duration(n->since_ms));
 	if (!f) {
 		hf_table_end_silent(t, hf_why_silent(n, HOLDFAST__PROGRAM__PROGRAM_LBNODE));

@@ -43,7 +43,7 @@ static struct hf_cluster *gather_overrides(const struct hf_context *c, int *stat
 		return hf_view_gather(c, HF_PART_OVERRIDES, status);
 	here.node = HF_HERE;
 	cluster = hf_view_gather(&here, HF_PART_OVERRIDES, status);
-	if (hf_cluster_first(cluster, HF_PART_OVERRIDES))
+	if (hf_cluster_first_with(cluster, HF_PART_OVERRIDES))
 		return cluster;
 	hf_cluster_free(cluster);
 	return hf_view_gather(c, HF_PART_OVERRIDES, status);
@@ -53,13 +53,13 @@ int hf_command_overrides(const struct hf_context *c)
 {
 	int status;
 	HF_SCOPED_CLUSTER *cluster = gather_overrides(c, &status);
-	const struct hf_node *first = hf_cluster_first(cluster, HF_PART_OVERRIDES);
+	const struct hf_node *first = hf_cluster_first_with(cluster, HF_PART_OVERRIDES);
 	const struct hf_node *here = hf_cluster_local(cluster);
 	const Holdfast__Overrides *known = first ? first->overrides : NULL;
 
 	if (!c->node && known && here && !here->syncd) {
 		hf_warning("other nodes may have newer ones: this node's syncd: %s",
-			   here->why[HOLDFAST__PROGRAM__PROGRAM_SYNCD]);
+			   here->error[HOLDFAST__PROGRAM__PROGRAM_SYNCD]);
 		status = HF_EXIT_DEGRADED;
 	}
 	if (c->json)

@@ -121,12 +121,13 @@ static void probe_service(struct probe_run *r, json_t *report)
 	HF_JSON_ADD(report, "{s:s, s:[], s:o}", "pool", "", "backends", "errors", r->errors);
 	/* The data plane of a node that has left may still get probes. */
 	HF_EACH_NODE (n, r->cluster)
-		if (!hf_node_can_ask(n))
+		if (!hf_node_can_query(n))
 			json_object_set_new(r->errors, n->name,
 					    json_sprintf("not asked, because it is %s",
-							 hf_node_life_name(n->life)));
-	if (r->cluster->blind[0])
-		json_object_set_new(r->errors, "other nodes", json_string(r->cluster->blind));
+							 hf_node_liveness_name(n->liveness)));
+	if (r->cluster->members_error[0])
+		json_object_set_new(r->errors, "other nodes",
+				    json_string(r->cluster->members_error));
 	r->ask.port = hf_probe_number(report, "port");
 	r->ask.protocol =
 		strcmp(hf_json_text(report, "protocol"), "udp") == 0 ? IPPROTO_UDP : IPPROTO_TCP;
@@ -240,7 +241,7 @@ int hf_command_probe(const struct hf_context *context)
 		add_reports(reports, n->services, &run.vip, port);
 	if (json_array_size(reports))
 		return probe_services(&run, reports);
-	if (!hf_cluster_first(c, HF_PART_SERVICES)) {
+	if (!hf_cluster_first_with(c, HF_PART_SERVICES)) {
 		hf_error("no lbnode answers, so nothing was sent; `lbctl status`");
 		return HF_EXIT_UNKNOWN;
 	}

@@ -37,7 +37,7 @@ static bool may_come_from_restart(const struct hf_problem *p)
 
 static bool may_all_come_from_restarts(const struct hf_status *s)
 {
-	bool may = s->state > HF_STATE_DOUBTFUL && s->cluster->blindness != HF_SILENCE_DENIED;
+	bool may = s->state > HF_STATE_DOUBTFUL && s->cluster->members_failure != HF_QUERY_DENIED;
 
 	for (uint32_t i = 0; i < s->problems.count && may; i++)
 		may = may_come_from_restart(&s->problems.list[i]);
@@ -61,15 +61,15 @@ static bool tells_of_end(const char *text)
 static bool is_lbnode_ending(const struct hf_node *n)
 {
 	return n->syncd && n->syncd->lbnode && !n->lbnode &&
-	       n->silence[HOLDFAST__PROGRAM__PROGRAM_LBNODE] != HF_SILENCE_LATE;
+	       n->failure[HOLDFAST__PROGRAM__PROGRAM_LBNODE] != HF_QUERY_TIMED_OUT;
 }
 
 /* The list of members is older than the questions to them, so a syncd may have left in between. */
 static bool may_syncd_be_ending(const struct hf_node *n)
 {
-	return !n->local && n->life == HF_NODE_ALIVE &&
-	       n->why[HOLDFAST__PROGRAM__PROGRAM_SYNCD][0] &&
-	       n->silence[HOLDFAST__PROGRAM__PROGRAM_SYNCD] != HF_SILENCE_LATE;
+	return !n->local && n->liveness == HF_NODE_ALIVE &&
+	       n->error[HOLDFAST__PROGRAM__PROGRAM_SYNCD][0] &&
+	       n->failure[HOLDFAST__PROGRAM__PROGRAM_SYNCD] != HF_QUERY_TIMED_OUT;
 }
 
 /* Whether a program of the node has ended or started within the last seconds. */
@@ -79,10 +79,11 @@ static bool is_restarting(const struct hf_node *n, const struct hf_events *logs,
 	const int64_t since =
 		hf_wall_clock() - (hf_lbnode_is_starting(n) ? AWAY_MS + START_MS : AWAY_MS);
 
-	if (n->life == HF_NODE_SUSPECT || (n->life == HF_NODE_LEFT && n->since_ms < AWAY_MS))
+	if (n->liveness == HF_NODE_SUSPECT ||
+	    (n->liveness == HF_NODE_LEFT && n->since_ms < AWAY_MS))
 		return true;
-	for (int p = HOLDFAST__PROGRAM__PROGRAM_SYNCD; n->local && p < HF_PROGRAMS; p++)
-		if (n->why[p][0] && hf_last_restart_time(p, instance) > since)
+	for (int p = HOLDFAST__PROGRAM__PROGRAM_SYNCD; n->local && p < HF_PROGRAM_COUNT; p++)
+		if (n->error[p][0] && hf_last_restart_time(p, instance) > since)
 			return true;
 	for (uint32_t i = logs->count; i-- && (int64_t)logs->list[i].entry->at_ms > since;)
 		if (strcmp(logs->list[i].node, n->name) == 0 &&
@@ -110,7 +111,7 @@ static uint64_t name_restart(const struct hf_node *n)
 {
 	int program = HOLDFAST__PROGRAM__PROGRAM_SYNCD;
 
-	while (program < HF_PROGRAMS && !n->why[program][0])
+	while (program < HF_PROGRAM_COUNT && !n->error[program][0])
 		program++;
 	return n->id + program;
 }

@@ -76,7 +76,8 @@ int hf_command_services(const struct hf_context *context)
 	sums = hf_sum_services(c, &count);
 	t = HF_TABLE(columns);
 	for (uint32_t i = 0; i < count; i++)
-		add_service_row(t, &sums[i], seconds, hf_cluster_is_whole(c, HF_PART_SERVICES));
+		add_service_row(t, &sums[i], seconds,
+				hf_cluster_has_all_samples(c, HF_PART_SERVICES));
 	hf_table_print(t, stdout);
 	return status;
 }

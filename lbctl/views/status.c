@@ -35,8 +35,8 @@ static enum hf_state find_state(const struct hf_status *s)
 	bool known = false;
 
 	HF_EACH_NODE (n, s->cluster)
-		known |= hf_node_has(n, HF_PROBLEMS_PARTS);
-	if (!known || s->cluster->blind[0])
+		known |= hf_node_has_part(n, HF_PROBLEMS_PARTS);
+	if (!known || s->cluster->members_error[0])
 		return HF_STATE_UNKNOWN;
 	if (!s->problems.count)
 		return HF_STATE_FINE;
@@ -157,10 +157,11 @@ static json_t *json_of_lbnode(const struct hf_node *n)
 
 	if (f->n_arp_vips && !f->bgp)
 		HF_JSON_ADD(object, "{s:i, s:i}", "vips", (int)f->n_arp_vips, "vips_announced",
-			    (int)hf_hops_held(f->arp_vips, f->n_arp_vips));
+			    (int)hf_count_held_hops(f->arp_vips, f->n_arp_vips));
 	if (f->n_next_hops)
 		HF_JSON_ADD(object, "{s:i, s:i}", "next_hops", (int)f->n_next_hops,
-			    "next_hops_held", (int)hf_hops_held(f->next_hops, f->n_next_hops));
+			    "next_hops_held",
+			    (int)hf_count_held_hops(f->next_hops, f->n_next_hops));
 	if (f->drain)
 		json_object_set_new(object, "drain", hf_json_of_message(&f->drain->base));
 	return object;
@@ -169,11 +170,11 @@ static json_t *json_of_lbnode(const struct hf_node *n)
 /* Leaves out announcements if BIRD has not applied what lbbgp wants. */
 static json_t *json_of_lbbgp(const Holdfast__BgpState *b)
 {
-	if (!hf_bgp_is_known(b))
+	if (!hf_bgp_is_in_sync(b))
 		return json_pack("{s:I}", "vips", (json_int_t)b->vip_count);
 	return json_pack("{s:I, s:I, s:I, s:I}", "vips", (json_int_t)b->vip_count, "sessions",
 			 (json_int_t)b->n_sessions, "sessions_established",
-			 (json_int_t)hf_bgp_established(b), "vips_announced",
+			 (json_int_t)hf_bgp_count_established(b), "vips_announced",
 			 (json_int_t)hf_vips_count_sent(b));
 }
 
@@ -183,7 +184,7 @@ static json_t *json_of_summary(const struct hf_status *s, const struct hf_node *
 	bool known = hf_node_rates(n, &rates);
 	json_t *object =
 		json_pack("{s:s, s:s, s:b, s:b, s:o}", "name", n->name, "state",
-			  hf_node_life_name(n->life), "local", n->local, "loses_packets",
+			  hf_node_liveness_name(n->liveness), "local", n->local, "loses_packets",
 			  hf_problems_blame(&s->problems, n), "errors", hf_json_of_errors(n));
 
 	if (n->lbnode)
@@ -192,7 +193,7 @@ static json_t *json_of_summary(const struct hf_status *s, const struct hf_node *
 		json_object_update_new(object,
 				       hf_json_pick(&n->syncd->base, "epoch settled records"));
 		json_object_set_new(object, "records_waiting",
-				    json_integer((json_int_t)hf_records_waiting(n->syncd)));
+				    json_integer((json_int_t)hf_count_queued_records(n->syncd)));
 	}
 	if (n->lbbgp)
 		json_object_update_new(object, json_of_lbbgp(n->lbbgp));
@@ -208,7 +209,7 @@ static json_t *json_of_arp_vip(const struct hf_cluster *c, const char *address)
 	json_t *holding = json_array(), *chosen = json_array();
 
 	HF_EACH_NODE (n, c) {
-		const Holdfast__NextHop *hop = hf_hop_at(n, address);
+		const Holdfast__NextHop *hop = hf_hop_on_node(n, address);
 
 		if (hop && hop->held)
 			json_array_append_new(holding, json_string(n->name));
@@ -237,7 +238,7 @@ static json_t *json_of_bgp_vip(const struct hf_cluster *c, const struct hf_vip_n
 /* Lists VIPs that only some nodes should announce: by ARP, or for bgp.vip_nodes. */
 static json_t *json_of_vips(const struct hf_cluster *c)
 {
-	const struct hf_node *first = hf_cluster_first(c, HF_PART_FACTS);
+	const struct hf_node *first = hf_cluster_first_with(c, HF_PART_FACTS);
 	json_t *list = json_array();
 	uint32_t count;
 	struct hf_vip_nodes *vips = hf_vip_nodes_list(c, &count);
@@ -255,7 +256,7 @@ static json_t *json_of_vips(const struct hf_cluster *c)
 static json_t *json_of_status(const struct hf_status *s)
 {
 	json_t *problems = json_array(), *nodes = json_array(), *pools = json_array();
-	bool whole = hf_cluster_is_whole(s->cluster, HF_PART_BACKENDS);
+	bool whole = hf_cluster_has_all_samples(s->cluster, HF_PART_BACKENDS);
 
 	HF_EACH_IN (p, s->problems.list, s->problems.count)
 		json_array_append_new(problems, json_of_problem(p));
@@ -264,9 +265,9 @@ static json_t *json_of_status(const struct hf_status *s)
 	for (uint32_t i = 0; i < s->pool_count; i++)
 		json_array_append_new(pools, json_of_pool(&s->pools[i], whole));
 	return json_pack("{s:s, s:s, s:o, s:s, s:b, s:o?, s:o, s:o, s:o, s:o, s:o}", "cluster",
-			 s->cluster->name, "asked", s->cluster->asked, "blind",
-			 hf_json_or_null(s->cluster->blind), "state", hf_state_name(s->state),
-			 "outage", hf_status_is_outage(s), "outage_since",
+			 s->cluster->name, "asked", s->cluster->local_name, "blind",
+			 hf_json_or_null(s->cluster->members_error), "state",
+			 hf_state_name(s->state), "outage", hf_status_is_outage(s), "outage_since",
 			 json_of_start(hf_status_outage_ms(s)), "problems", problems, "nodes",
 			 nodes, "pools", pools, "vips", json_of_vips(s->cluster), "versions",
 			 hf_json_of_versions(s->cluster));

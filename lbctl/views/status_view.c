@@ -5,7 +5,7 @@
 
 #include "lbctl/asking/cluster_json.h"
 #include "lbctl/asking/large_pools.h"
-#include "lbctl/asking/sent_vips.h"
+#include "lbctl/asking/exported_vips.h"
 #include "lbctl/memory.h"
 #include "lbctl/asking/rates.h"
 #include "lbctl/views/overrides.h"
@@ -29,21 +29,21 @@ static struct hf_cell tell_service(const Holdfast__NodeFacts *f, bool loses_pack
 static struct hf_cell tell_held(const Holdfast__NodeFacts *f)
 {
 	if (f->n_arp_vips)
-		return hf_cell_text(HF_PLAIN, "%u/%zu", hf_hops_held(f->arp_vips, f->n_arp_vips),
-				    f->n_arp_vips);
-	return f->n_next_hops
-		       ? hf_cell_text(HF_PLAIN, "%u/%zu hops",
-				      hf_hops_held(f->next_hops, f->n_next_hops), f->n_next_hops)
-		       : HF_NOT_KNOWN;
+		return hf_cell_text(HF_PLAIN, "%u/%zu",
+				    hf_count_held_hops(f->arp_vips, f->n_arp_vips), f->n_arp_vips);
+	return f->n_next_hops ? hf_cell_text(HF_PLAIN, "%u/%zu hops",
+					     hf_count_held_hops(f->next_hops, f->n_next_hops),
+					     f->n_next_hops)
+			      : HF_NOT_KNOWN;
 }
 
 /* A pipe has two columns for the state: whether the node lives, and whether it serves. A screen has
  * only the first, and there it says whichever matters. */
 static struct hf_cell tell_state(const struct hf_node *n, bool loses_packets)
 {
-	const char *life = hf_node_life_name(n->life);
+	const char *life = hf_node_liveness_name(n->liveness);
 
-	if (hf_screen_width() && n->life <= HF_NODE_ALIVE)
+	if (hf_screen_width() && n->liveness <= HF_NODE_ALIVE)
 		return n->lbnode ? tell_service(n->lbnode, loses_packets)
 				 : hf_cell_text(HF_BAD, "no answer");
 	return loses_packets ? hf_cell_text(HF_BAD, "%s", life) : hf_cell_state(life);
@@ -55,8 +55,8 @@ static void add_summary_row(struct hf_table *t, const struct hf_status *status,
 	const bool loses_packets = hf_problems_blame(&status->problems, n);
 	const Holdfast__NodeFacts *f = n->lbnode;
 	const Holdfast__Status *s = n->syncd;
-	const Holdfast__BgpState *b = n->lbbgp && hf_bgp_is_known(n->lbbgp) ? n->lbbgp : NULL;
-	const uint32_t sessions = b ? hf_bgp_established(b) : 0;
+	const Holdfast__BgpState *b = n->lbbgp && hf_bgp_is_in_sync(n->lbbgp) ? n->lbbgp : NULL;
+	const uint32_t sessions = b ? hf_bgp_count_established(b) : 0;
 	struct hf_node_rates rates;
 	const bool has_rates = hf_node_rates(n, &rates);
 
@@ -73,7 +73,7 @@ static void add_summary_row(struct hf_table *t, const struct hf_status *status,
 	}
 	hf_table_add(t, s ? hf_cell_count(s->epoch) : HF_NOT_KNOWN);
 	hf_table_add(t, s ? hf_cell_number((double)s->records) : HF_NOT_KNOWN);
-	hf_table_add(t, s ? hf_cell_number((double)hf_records_waiting(s)) : HF_NOT_KNOWN);
+	hf_table_add(t, s ? hf_cell_number((double)hf_count_queued_records(s)) : HF_NOT_KNOWN);
 	hf_table_add(t, f ? hf_cell_number((double)f->pins) : HF_NOT_KNOWN);
 	hf_table_add(t, has_rates ? hf_cell_number(rates.forwarded) : HF_NOT_KNOWN);
 	hf_table_add(t, has_rates ? hf_cell_number(rates.dropped) : HF_NOT_KNOWN);
@@ -215,7 +215,7 @@ static void show_heading(FILE *out, const struct hf_status *s)
 
 static void show_drains(FILE *out, const struct hf_cluster *c)
 {
-	const struct hf_node *first = hf_cluster_first(c, HF_PART_OVERRIDES);
+	const struct hf_node *first = hf_cluster_first_with(c, HF_PART_OVERRIDES);
 
 	if (!first || !first->overrides->n_overrides)
 		return;
@@ -225,7 +225,7 @@ static void show_drains(FILE *out, const struct hf_cluster *c)
 
 void hf_status_show(FILE *out, const struct hf_status *s)
 {
-	const bool whole = hf_cluster_is_whole(s->cluster, HF_PART_BACKENDS);
+	const bool whole = hf_cluster_has_all_samples(s->cluster, HF_PART_BACKENDS);
 	struct hf_table *t;
 
 	show_heading(out, s);

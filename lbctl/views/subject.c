@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbctl/asking/sent_vips.h"
+#include "lbctl/asking/exported_vips.h"
 #include "lbctl/asking/sums.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
@@ -76,7 +76,7 @@ const struct hf_node *hf_subjects_known_by(const struct hf_cluster *c, enum hf_k
 {
 	static const enum hf_part parts[] = { HF_PART_BACKENDS, HF_PART_SERVICES, HF_PART_SYNCD };
 
-	return hf_cluster_first(c, parts[kind]);
+	return hf_cluster_first_with(c, parts[kind]);
 }
 
 static void add_backend(struct hf_subject **list, uint32_t *count, const char *name,
@@ -133,7 +133,7 @@ struct hf_subject *hf_subjects_find(const struct hf_cluster *c, enum hf_kind kin
 
 bool hf_service_is_announced_at(const struct hf_node *n, const Holdfast__ServiceState *s)
 {
-	const Holdfast__VipState *v = hf_vip_at(n, s);
+	const Holdfast__VipState *v = hf_vip_on_node(n, s);
 
 	return v && (hf_vip_is_sent(n->lbbgp, v) || hf_vip_has_other_route(v));
 }

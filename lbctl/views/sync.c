@@ -25,7 +25,7 @@ static struct hf_cell list_unheard(const Holdfast__Status *s)
 	HF_EACH (m, s, members) {
 		bool alive = strcmp(m->state, hf_member_state_name(HF_MEMBER_ALIVE)) == 0;
 
-		if (!alive || !hf_member_is_heard(s, m))
+		if (!alive || !hf_member_has_direct_contact(s, m))
 			hf_append_text(&text, "%s%s %s", text ? ", " : "", m->name,
 				       alive ? "not heard" : m->state);
 	}
@@ -55,7 +55,7 @@ static void add_syncd_row(struct hf_table *t, const struct hf_node *n)
 	hf_table_add(t, s->settled ? hf_cell_text(HF_GOOD, "yes")
 				   : hf_cell_text(HF_DOUBTFUL, "not yet"));
 	hf_table_add(t, hf_cell_number((double)s->records));
-	hf_table_add(t, hf_cell_number((double)hf_records_waiting(s)));
+	hf_table_add(t, hf_cell_number((double)hf_count_queued_records(s)));
 	hf_table_add(t, s->lbnode ? hf_cell_text(HF_GOOD, "connected")
 				  : hf_cell_text(HF_BAD, "missing"));
 	hf_table_add(t, list_keys(s));

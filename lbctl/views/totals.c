@@ -90,7 +90,8 @@ static uint32_t count_answers(const struct hf_cluster *c)
 	uint32_t count = 0;
 
 	HF_EACH_NODE (n, c)
-		count += hf_node_has(n, HF_PART_SERVICES) && hf_node_has(n, HF_PART_BACKENDS);
+		count += hf_node_has_part(n, HF_PART_SERVICES) &&
+			 hf_node_has_part(n, HF_PART_BACKENDS);
 	return count;
 }
 
@@ -104,9 +105,10 @@ int hf_totals_print(const struct hf_context *context)
 	hf_print_json(context,
 		      json_pack("{s:I, s:I, s:b, s:o, s:o, s:o, s:o}", "at_ms",
 				(json_int_t)hf_now().ms, "nodes", (json_int_t)count_answers(c),
-				"whole", hf_cluster_is_whole(c, HF_PART_BACKENDS), "services",
-				list_service_totals(c), "backends", list_backend_totals(c),
-				"sessions", list_sessions(c), "drops", list_drops(c)));
+				"whole", hf_cluster_has_all_samples(c, HF_PART_BACKENDS),
+				"services", list_service_totals(c), "backends",
+				list_backend_totals(c), "sessions", list_sessions(c), "drops",
+				list_drops(c)));
 	return status;
 }
 
@@ -114,6 +116,6 @@ int hf_past_print(const struct hf_context *context)
 {
 	int status;
 
-	hf_cluster_free(hf_view_gather_or_print(context, HF_PART_PAST, &status));
+	hf_cluster_free(hf_view_gather_or_print(context, HF_PART_RATE_HISTORY, &status));
 	return status;
 }

@@ -219,7 +219,7 @@ static void keep_asked(struct hf_cluster *c)
 		if (hf_view_can_ask(&c->nodes[i]))
 			c->nodes[count++] = c->nodes[i];
 		else
-			hf_node_drop(&c->nodes[i], ~0U);
+			hf_node_free_parts(&c->nodes[i], ~0U);
 	c->count = count;
 }
 

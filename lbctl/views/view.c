@@ -84,7 +84,7 @@ struct hf_cell hf_cell_part(uint64_t part, uint64_t all)
 
 const char *hf_why_silent(const struct hf_node *n, Holdfast__Program program)
 {
-	return n->why[program][0] ? n->why[program] : "not asked";
+	return n->error[program][0] ? n->error[program] : "not asked";
 }
 
 struct hf_cell hf_cell_node(const struct hf_node *n)
@@ -125,7 +125,7 @@ void hf_print_json_line(const struct hf_context *context, json_t *json)
 
 static bool is_asked(Holdfast__Program program, unsigned int parts)
 {
-	for (unsigned int part = 1; part < 1U << HF_PARTS; part <<= 1)
+	for (unsigned int part = 1; part < 1U << HF_PART_COUNT; part <<= 1)
 		if (parts & part && hf_part_program((enum hf_part)part) == program)
 			return true;
 	return false;
@@ -133,16 +133,18 @@ static bool is_asked(Holdfast__Program program, unsigned int parts)
 
 bool hf_view_sees_all(const struct hf_cluster *c)
 {
-	if (c->blind[0])
-		hf_warning("nothing is known about other nodes: this node's syncd: %s", c->blind);
-	return !c->blind[0];
+	if (c->members_error[0])
+		hf_warning("nothing is known about other nodes: this node's syncd: %s",
+			   c->members_error);
+	return !c->members_error[0];
 }
 
 bool hf_view_can_ask(const struct hf_node *n)
 {
-	if (!hf_node_can_ask(n))
-		hf_warning("%s: not asked, because it is %s", n->name, hf_node_life_name(n->life));
-	return hf_node_can_ask(n);
+	if (!hf_node_can_query(n))
+		hf_warning("%s: not asked, because it is %s", n->name,
+			   hf_node_liveness_name(n->liveness));
+	return hf_node_can_query(n);
 }
 
 /* Returns whether the node has answered all questions. If not, logs the reason. */
@@ -150,12 +152,12 @@ static bool say_of_node(const struct hf_node *n, unsigned int parts)
 {
 	bool good = hf_view_can_ask(n);
 
-	for (int i = HOLDFAST__PROGRAM__PROGRAM_SYNCD; i < HF_PROGRAMS; i++) {
+	for (int i = HOLDFAST__PROGRAM__PROGRAM_SYNCD; i < HF_PROGRAM_COUNT; i++) {
 		Holdfast__Program program = (Holdfast__Program)i;
 
-		if (!n->why[i][0] || !is_asked(program, parts))
+		if (!n->error[i][0] || !is_asked(program, parts))
 			continue;
-		hf_warning("%s: %s: %s", n->name, hf_program_find(program)->name, n->why[i]);
+		hf_warning("%s: %s: %s", n->name, hf_program_find(program)->name, n->error[i]);
 		good = false;
 	}
 	return good;
@@ -182,7 +184,7 @@ struct hf_cluster *hf_view_gather(const struct hf_context *context, unsigned int
 			good &= say_problems(n, n->syncd->problems, n->syncd->n_problems);
 		if (parts & HF_PART_BGP && n->lbbgp)
 			good &= say_problems(n, n->lbbgp->problems, n->lbbgp->n_problems);
-		any |= hf_node_has(n, parts);
+		any |= hf_node_has_part(n, parts);
 	}
 	*status = !any ? HF_EXIT_UNKNOWN : good ? HF_EXIT_OK : HF_EXIT_DEGRADED;
 	return c;

@@ -12,7 +12,7 @@ static void set_node(struct hf_node *n, struct fake_node *fake, int number)
 	static const char *const names[] = { "a", "b" };
 
 	fake_node_init(fake, number);
-	*n = (struct hf_node){ .id = fake->syncd.self, .port = 6090, .life = HF_NODE_ALIVE };
+	*n = (struct hf_node){ .id = fake->syncd.self, .port = 6090, .liveness = HF_NODE_ALIVE };
 	snprintf(n->name, sizeof(n->name), "%s", names[number]);
 	n->local = number == 0;
 	n->syncd = &fake->syncd;
@@ -26,7 +26,9 @@ void reset(void)
 {
 	set_node(&nodes[0], &a, 0);
 	set_node(&nodes[1], &b, 1);
-	cluster = (struct hf_cluster){ .name = "fake", .asked = "a", .nodes = nodes, .count = 2 };
+	cluster = (struct hf_cluster){
+		.name = "fake", .local_name = "a", .nodes = nodes, .count = 2
+	};
 }
 
 void reset_later(void)
@@ -34,8 +36,8 @@ void reset_later(void)
 	set_node(&later[0], &a_later, 0);
 	set_node(&later[1], &b_later, 1);
 	a_later.lbnode.up_ms = b_later.lbnode.up_ms = a.lbnode.up_ms + 500;
-	nodes[0].later = &later[0];
-	nodes[1].later = &later[1];
+	nodes[0].second_sample = &later[0];
+	nodes[1].second_sample = &later[1];
 }
 
 void must_tell(const char *name, const char *words)

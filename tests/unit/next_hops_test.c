@@ -28,7 +28,7 @@ static int begin(void **state)
 		facts[i].next_hops = hops[i];
 		facts[i].n_next_hops = 1;
 		facts[i].segment_mac = i ? "02:00:00:00:00:0b" : "02:00:00:00:00:0a";
-		nodes[i] = (struct hf_node){ .life = HF_NODE_ALIVE, .lbnode = &facts[i] };
+		nodes[i] = (struct hf_node){ .liveness = HF_NODE_ALIVE, .lbnode = &facts[i] };
 		strcpy(nodes[i].name, i ? "b" : "a");
 	}
 	hop[0].held = hop[0].own = true;

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "lbctl/asking/large_pools.h"
-#include "lbctl/asking/light_backends.h"
+#include "lbctl/asking/slotless_backends.h"
 #include "lbctl/message.h"
 #include "lbctl/problems/find.h"
 #include "lbctl/asking/rates.h"
@@ -466,7 +466,7 @@ static void a_nodes_fault_is_told_of_that_node(void **state)
 
 	(void)state;
 	reset();
-	nodes[1].life = HF_NODE_DEAD;
+	nodes[1].liveness = HF_NODE_DEAD;
 	must_tell("b", "the node is dead, or can't be reached: no other node has heard it on UDP "
 		       "port 6090");
 
@@ -474,8 +474,8 @@ static void a_nodes_fault_is_told_of_that_node(void **state)
 	nodes[1].syncd = NULL;
 	nodes[1].lbnode = NULL;
 	nodes[1].lbbgp = NULL;
-	for (int i = 1; i < HF_PROGRAMS; i++)
-		snprintf(nodes[1].why[i], HF_WHY_SIZE, "silent");
+	for (int i = 1; i < HF_PROGRAM_COUNT; i++)
+		snprintf(nodes[1].error[i], HF_QUERY_ERROR_SIZE, "silent");
 	must_tell("b", "its syncd can't be asked");
 
 	/* As others say it is alive; one that is new is given time. */
@@ -492,9 +492,9 @@ static void a_nodes_fault_is_told_of_that_node(void **state)
 	b.lbnode.clock_s = a.lbnode.clock_s + 3604;
 	must_tell("", "the clock of b is 3604 s ahead of that of a");
 
-	nodes[1].life = HF_NODE_LEFT;
+	nodes[1].liveness = HF_NODE_LEFT;
 	must_tell("b", "its syncd was stopped");
-	nodes[1].life = HF_NODE_LEFT; /* as far as a can tell, which does not understand it */
+	nodes[1].liveness = HF_NODE_LEFT; /* as far as a can tell, which does not understand it */
 	a.syncd.other_key = "192.0.2.12";
 	hf_address_parse("192.0.2.12", &nodes[1].address);
 	must_tell_nothing();
@@ -611,7 +611,7 @@ static void vips_that_are_announced_are_no_outage(void **state)
 	(void)state;
 	reset();
 	a.vip.state = b.vip.state = "withdrawn";
-	snprintf(cluster.only, sizeof(cluster.only), "a");
+	snprintf(cluster.only_node, sizeof(cluster.only_node), "a");
 	must_tell_nothing();
 
 	a.vip.state = "withdrawn";
@@ -641,7 +641,7 @@ static void what_is_no_nodes_own_is_told_once(void **state)
 {
 	(void)state;
 	reset();
-	snprintf(cluster.blind, sizeof(cluster.blind), "it does not run");
+	snprintf(cluster.members_error, sizeof(cluster.members_error), "it does not run");
 	must_tell("", "nothing is known about other nodes");
 
 	a.vip.state = b.vip.state = "withdrawn";

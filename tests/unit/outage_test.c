@@ -11,7 +11,9 @@
 
 static struct fake_node fakes[2];
 static struct hf_node nodes[2];
-static struct hf_cluster cluster = { .name = "fake", .asked = "a", .nodes = nodes, .count = 2 };
+static struct hf_cluster cluster = {
+	.name = "fake", .local_name = "a", .nodes = nodes, .count = 2
+};
 static struct hf_problems problems;
 
 /* Both nodes had many packets until `quiet_ms` ago. */
@@ -24,7 +26,7 @@ static void set_nodes(uint64_t quiet_ms, char *probes)
 		nodes[i] = (struct hf_node){ .name = { 'a' + i },
 					     .id = f->syncd.self,
 					     .local = !i,
-					     .life = HF_NODE_ALIVE,
+					     .liveness = HF_NODE_ALIVE,
 					     .syncd = &f->syncd,
 					     .lbnode = &f->lbnode,
 					     .lbbgp = &f->lbbgp,

@@ -10,7 +10,9 @@
 
 static struct fake_node fakes[2];
 static struct hf_node nodes[2];
-static struct hf_cluster cluster = { .name = "fake", .asked = "a", .nodes = nodes, .count = 2 };
+static struct hf_cluster cluster = {
+	.name = "fake", .local_name = "a", .nodes = nodes, .count = 2
+};
 static Holdfast__NextHop vip[2], *vips[] = { &vip[0], &vip[1] };
 
 /* Node a is backend be1, and node b is be2, which holds the VIP. */
@@ -24,7 +26,7 @@ static int begin(void **state)
 		nodes[i] = (struct hf_node){ .name = { 'a' + i },
 					     .id = f->syncd.self,
 					     .local = !i,
-					     .life = HF_NODE_ALIVE,
+					     .liveness = HF_NODE_ALIVE,
 					     .syncd = &f->syncd,
 					     .lbnode = &f->lbnode,
 					     .services = &f->services,
@@ -98,7 +100,7 @@ static void a_holder_that_is_not_heard_is_no_outage(void **state)
 	vip[1].held = false;
 	fakes[0].service.probes = "lost";
 	assert_int_equal(find_worst(), HF_OUTAGE);
-	nodes[1] = (struct hf_node){ .name = "b", .life = HF_NODE_DEAD };
+	nodes[1] = (struct hf_node){ .name = "b", .liveness = HF_NODE_DEAD };
 	assert_int_equal(find_worst(), HF_FAULT);
 }
 

@@ -15,7 +15,8 @@ static void lose_lbnode(int node, const char *why)
 	nodes[node].lbnode = NULL;
 	nodes[node].services = NULL;
 	nodes[node].backends = NULL;
-	snprintf(nodes[node].why[HOLDFAST__PROGRAM__PROGRAM_LBNODE], HF_WHY_SIZE, "%s", why);
+	snprintf(nodes[node].error[HOLDFAST__PROGRAM__PROGRAM_LBNODE], HF_QUERY_ERROR_SIZE, "%s",
+		 why);
 }
 
 /* Checks the problem with this code, and leaves a good cluster. */
