@@ -97,7 +97,7 @@ add_library(lbctl_config STATIC
     config/diff_vips.c
     config/file.c
     config/free_vips.c
-    config/names.c
+    config/server_ids.c
     config/neighbours.c
     config/running_pool.c)
 target_link_libraries(lbctl_config PUBLIC lbctl_views holdfast_next_hop)

@@ -84,7 +84,7 @@ static int apply_and_report(const struct hf_context *c, const struct hf_config *
 		hf_changes_of_decisions(&changes, &before->nodes[0], config);
 	status = hf_command_reload(c);
 	for (uint32_t i = 0; (status == HF_EXIT_OK || c->force) && i < changes.count; i++)
-		hf_change_report(c, true, changes.list[i].what, "%s", changes.list[i].text);
+		hf_change_report(c, true, changes.list[i].category, "%s", changes.list[i].text);
 	hf_changes_free(&changes);
 	return status;
 }

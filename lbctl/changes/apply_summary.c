@@ -60,7 +60,7 @@ static void compare_with_node(struct hf_changes *changes, const struct hf_cluste
 static void show_changes(const struct hf_changes *changes)
 {
 	HF_EACH_IN (change, changes->list, MIN(changes->count, MAX_CHANGES_SHOWN))
-		printf("  %s: %s\n", change->what, change->text);
+		printf("  %s: %s\n", change->category, change->text);
 	if (changes->count > MAX_CHANGES_SHOWN)
 		printf("  and %u more changes\n", changes->count - MAX_CHANGES_SHOWN);
 }

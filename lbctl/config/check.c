@@ -27,7 +27,7 @@
 
 /* Whether a key file is valid. `err` is the result of reading it. Users who may not read keys can
  * still check the rest of the configuration. */
-static bool is_good_key(const char *path, int err)
+static bool is_key_acceptable(const char *path, int err)
 {
 	if (err != -EACCES || geteuid() == 0)
 		return !err;
@@ -35,38 +35,38 @@ static bool is_good_key(const char *path, int err)
 	return true;
 }
 
-static bool has_certificate(const struct hf_config_check *check, char *why, size_t size)
+static bool has_valid_certificate(const struct hf_config_check *check, char *reason, size_t size)
 {
 	struct hf_certificate certificate;
-	const int err = hf_certificate_read(check, &certificate, why, size);
+	const int err = hf_certificate_read(check, &certificate, reason, size);
 
 	hf_certificate_clear(&certificate);
-	return is_good_key(check->key_file ?: check->cert_file, err);
+	return is_key_acceptable(check->key_file ?: check->cert_file, err);
 }
 
 /* Whether all key files in the configuration are valid. If not, writes the reason to `why`. */
-static bool has_keys(const struct hf_config *config, char *why, size_t size)
+static bool has_valid_keys(const struct hf_config *config, char *reason, size_t size)
 {
 	const char *path = config->cluster.key_file;
 	struct hf_key_ring ring;
 	uint8_t key[16];
 
-	if (path && !is_good_key(path, hf_key_ring_read(path, &ring, why, size)))
+	if (path && !is_key_acceptable(path, hf_key_ring_read(path, &ring, reason, size)))
 		return false;
 	for (uint32_t i = 0; i < config->pool_count; i++) {
 		const struct hf_config_pool *pool = &config->pools[i];
 
 		for (uint32_t k = 0; k < pool->quic_count; k++) {
 			path = pool->quic[k].key_file;
-			if (path &&
-			    !is_good_key(path, hf_key_read(path, key, sizeof(key), why, size)))
+			if (path && !is_key_acceptable(path, hf_key_read(path, key, sizeof(key),
+									 reason, size)))
 				return false;
 		}
-		if (!has_certificate(&pool->check, why, size))
+		if (!has_valid_certificate(&pool->check, reason, size))
 			return false;
 		path = pool->cookie_key_file;
 		if (pool->cookie_bits &&
-		    !is_good_key(path, hf_key_read(path, key, sizeof(key), why, size)))
+		    !is_key_acceptable(path, hf_key_read(path, key, sizeof(key), reason, size)))
 			return false;
 	}
 	return true;
@@ -102,7 +102,7 @@ static bool needs_subnet(const struct hf_config *c, const struct hf_address *vip
 	return range->by_arp && !range->interface_count && !c->is_for_kubernetes;
 }
 
-static bool fits_host(const struct hf_config *c, struct hf_config_error *error)
+static bool is_valid_on_host(const struct hf_config *c, struct hf_config_error *error)
 {
 	const struct hf_config_steady *steady = &c->bgp.steady;
 
@@ -118,15 +118,15 @@ static bool fits_host(const struct hf_config *c, struct hf_config_error *error)
 static void find_config(const struct hf_context *context, char *path, size_t size)
 {
 	struct hf_cluster *c = hf_gather(context->instance, HF_PART_FACTS, HF_HERE);
-	const struct hf_node *here = hf_cluster_local(c);
+	const struct hf_node *local = hf_cluster_local(c);
 
 	snprintf(path, size, "%s",
-		 here && here->lbnode ? here->lbnode->config_path : HF_DEFAULT_CONFIG);
+		 local && local->lbnode ? local->lbnode->config_path : HF_DEFAULT_CONFIG);
 	hf_cluster_free(c);
 }
 
 /* Warns of the entries that nodes would leave out. */
-static const struct hf_config *learn_files(const struct hf_config *config)
+static const struct hf_config *load_service_files(const struct hf_config *config)
 {
 	for (uint32_t i = 0; hf_config_watched_file(config, i); i++)
 		hf_config_merge_file(config, i, NULL, 0);
@@ -136,8 +136,9 @@ static const struct hf_config *learn_files(const struct hf_config *config)
 	return config;
 }
 
-const struct hf_config *hf_load_meant(const struct hf_context *context, bool is_offline, char *path,
-				      size_t size, struct hf_config_error *error)
+const struct hf_config *hf_load_selected_config(const struct hf_context *context, bool is_offline,
+						char *path, size_t size,
+						struct hf_config_error *error)
 {
 	const struct hf_config *config = NULL;
 
@@ -147,39 +148,39 @@ const struct hf_config *hf_load_meant(const struct hf_context *context, bool is_
 		find_config(context, path, size);
 	if (hf_config_load(path, &config, error) < 0)
 		return NULL;
-	if (is_offline ||
-	    (has_keys(config, error->text, sizeof(error->text)) && fits_host(config, error)))
+	if (is_offline || (has_valid_keys(config, error->text, sizeof(error->text)) &&
+			   is_valid_on_host(config, error)))
 		return config;
 	hf_config_free(config);
 	return NULL;
 }
 
 /* Only warns, because the file may be installed before the addresses are set up. */
-static void warn_of_lacks(const struct hf_config *config)
+static void warn_of_missing_addresses(const struct hf_config *config)
 {
-	struct hf_missing_address lacks[HF_MISSING_ADDRESSES_MAX];
-	uint32_t count = hf_own_addresses_find_missing(config, lacks);
+	struct hf_missing_address missing[HF_MISSING_ADDRESSES_MAX];
+	uint32_t count = hf_own_addresses_find_missing(config, missing);
 
 	for (uint32_t i = 0; i < count; i++) {
 		char address[HF_ADDRESS_TEXT], command[80];
 		const char *consequence = hf_problem_of_lack(
-			hf_prefix_format(&lacks[i].address, address), lacks[i].is_vip, command);
+			hf_prefix_format(&missing[i].address, address), missing[i].is_vip, command);
 
 		hf_warning("%s %s; `%s`", address, consequence, command);
 	}
 }
 
-static void warn_of_light_backends(const struct hf_config_pool *pool)
+static void warn_of_slotless_backends(const struct hf_config_pool *pool)
 {
-	bool *is_light = hf_find_light_backends(pool);
+	bool *is_slotless = hf_find_light_backends(pool);
 
 	for (uint32_t i = 0; i < pool->backend_count; i++)
-		if (is_light[i])
+		if (is_slotless[i])
 			hf_warning("pool %s: %s gets no connections: its weight of %u is less than "
 				   "one of %u slots; raise the weight or table_size",
 				   pool->name, pool->backends[i].name, pool->backends[i].weight,
 				   pool->table_size);
-	free(is_light);
+	free(is_slotless);
 }
 
 static void warn_of_large_pool(const struct hf_config_pool *pool)
@@ -189,7 +190,7 @@ static void warn_of_large_pool(const struct hf_config_pool *pool)
 			   HF_LARGE_POOL_TEXT(pool->backend_count));
 }
 
-static void warn_of_far_backends(const struct hf_config_pool *pool)
+static void warn_of_off_link_backends(const struct hf_config_pool *pool)
 {
 	for (uint32_t i = 0; i < pool->backend_count; i++)
 		if (hf_config_backend_encapsulation(pool, &pool->backends[i]) == HF_CONFIG_DIRECT &&
@@ -204,26 +205,26 @@ static bool has_valid_members(const struct hf_config_pool *pool, struct hf_confi
 {
 	const char *path = pool->discover.file;
 	struct hf_endpoint_list list = { NULL, 0 };
-	char why[128];
-	const int err = path ? hf_member_file_read(path, &list, why, sizeof(why)) : 0;
+	char reason[128];
+	const int err = path ? hf_member_file_read(path, &list, reason, sizeof(reason)) : 0;
 
 	hf_endpoint_list_clear(&list);
 	if (err == -EINVAL)
 		snprintf(error->text, sizeof(error->text),
 			 "%s: %s; pool %s keeps its last backends until you correct this", path,
-			 why, pool->name);
+			 reason, pool->name);
 	else if (err && !(err == -ENODATA && pool->discover.allows_empty))
-		hf_warning("pool %s: %s: %s", pool->name, path, why);
+		hf_warning("pool %s: %s: %s", pool->name, path, reason);
 	return err != -EINVAL;
 }
 
 /* Checks the files that nodes follow while they run. */
 static bool has_valid_files(const struct hf_config *config, struct hf_config_error *error)
 {
-	const char *lack = hf_config_client_file_error(learn_files(config));
+	const char *reason = hf_config_client_file_error(load_service_files(config));
 
-	if (lack) {
-		snprintf(error->text, sizeof(error->text), "%s", lack);
+	if (reason) {
+		snprintf(error->text, sizeof(error->text), "%s", reason);
 		return false;
 	}
 	for (uint32_t i = 0; i < config->pool_count; i++)
@@ -235,10 +236,10 @@ static bool has_valid_files(const struct hf_config *config, struct hf_config_err
 int hf_command_check(const struct hf_context *context)
 {
 	struct hf_config_error error = { 0 };
-	int code = HF_EXIT_OK;
+	int status = HF_EXIT_OK;
 	char path[4096];
 	const struct hf_config *config =
-		hf_load_meant(context, context->offline, path, sizeof(path), &error);
+		hf_load_selected_config(context, context->offline, path, sizeof(path), &error);
 
 	if (config && !context->offline && !has_valid_files(config, &error)) {
 		hf_config_free(config);
@@ -251,21 +252,21 @@ int hf_command_check(const struct hf_context *context)
 	else if (config && !context->all)
 		hf_show_config(stdout, path, config);
 	else if (config && hf_config_values_list(stdout, config) < 0)
-		code = HF_EXIT_UNKNOWN;
+		status = HF_EXIT_UNKNOWN;
 	if (!config) {
 		fprintf(stderr, "%s\n", error.text);
 		return HF_EXIT_FAILED;
 	}
 	if (!context->offline && !config->node.sets_up)
-		warn_of_lacks(config);
+		warn_of_missing_addresses(config);
 	for (uint32_t i = 0; i < config->pool_count; i++) {
-		warn_of_light_backends(&config->pools[i]);
+		warn_of_slotless_backends(&config->pools[i]);
 		warn_of_large_pool(&config->pools[i]);
 		if (!context->offline)
-			warn_of_far_backends(&config->pools[i]);
+			warn_of_off_link_backends(&config->pools[i]);
 	}
 	hf_config_free(config);
-	return code;
+	return status;
 }
 
 static const struct hf_column columns[] = {
@@ -281,7 +282,7 @@ static void show_changes(const struct hf_changes *changes)
 	for (uint32_t i = 0; i < changes->count; i++) {
 		const struct hf_change *c = &changes->list[i];
 
-		hf_table_add(t, hf_cell_plain(c->what));
+		hf_table_add(t, hf_cell_plain(c->category));
 		if (c->are_flows_known)
 			hf_table_add(t, hf_cell_text(c->flows ? HF_BAD : HF_PLAIN, "%lu",
 						     (unsigned long)c->flows));
@@ -301,23 +302,23 @@ static json_t *json_of_changes(const struct hf_changes *changes)
 
 	HF_EACH_IN (c, changes->list, changes->count)
 		json_array_append_new(list,
-				      json_pack("{s:s, s:s, s:I, s:b}", "what", c->what, "change",
-						c->text, "flows", (json_int_t)c->flows,
+				      json_pack("{s:s, s:s, s:I, s:b}", "what", c->category,
+						"change", c->text, "flows", (json_int_t)c->flows,
 						"flows_known", c->are_flows_known));
 	return list;
 }
 
-static int end_diff(const struct hf_context *context, struct hf_changes *changes,
-		    void (*show)(const struct hf_changes *changes))
+static int finish_diff(const struct hf_context *context, struct hf_changes *changes,
+		       void (*show)(const struct hf_changes *changes))
 {
-	int code = changes->count ? HF_EXIT_DEGRADED : HF_EXIT_OK;
+	int status = changes->count ? HF_EXIT_DEGRADED : HF_EXIT_OK;
 
 	if (context->json)
 		hf_print_json(context, json_of_changes(changes));
 	else
 		show(changes);
 	hf_changes_free(changes);
-	return code;
+	return status;
 }
 
 static int compare_with_running(const struct hf_context *context, const struct hf_config *config)
@@ -325,19 +326,19 @@ static int compare_with_running(const struct hf_context *context, const struct h
 	struct hf_cluster *c = hf_gather(context->instance, HF_DIFF_PARTS, context->node);
 	const struct hf_node *n = hf_cluster_local(c);
 	struct hf_changes changes = { .count = 0 };
-	int code = HF_EXIT_UNKNOWN;
+	int status = HF_EXIT_UNKNOWN;
 
 	if (context->node)
 		n = c->count ? &c->nodes[0] : NULL;
 	if (!n || !n->backends || !n->services)
 		hf_error("lbnode does not answer, so what is in force is not known");
 	else if (hf_changes_of_config(&changes, c, n, config))
-		code = end_diff(context, &changes, show_changes);
+		status = finish_diff(context, &changes, show_changes);
 	hf_cluster_free(c);
-	return code;
+	return status;
 }
 
-static void show_dissent(const struct hf_changes *changes)
+static void show_node_differences(const struct hf_changes *changes)
 {
 	for (uint32_t i = 0; i < changes->count; i++)
 		printf("%s\n", changes->list[i].text);
@@ -355,7 +356,7 @@ static int compare_configurations(const struct hf_context *context)
 		int differs;
 
 		hf_changes_between_nodes(&changes, c);
-		differs = end_diff(context, &changes, show_dissent);
+		differs = finish_diff(context, &changes, show_node_differences);
 		status = status ? status : differs;
 	}
 	hf_cluster_free(c);
@@ -366,7 +367,7 @@ int hf_command_diff(const struct hf_context *context)
 {
 	struct hf_config_error error = { 0 };
 	const struct hf_config *config;
-	int code;
+	int status;
 
 	if (!context->arg_count)
 		return compare_configurations(context);
@@ -374,7 +375,7 @@ int hf_command_diff(const struct hf_context *context)
 		fprintf(stderr, "%s\n", error.text);
 		return HF_EXIT_USAGE;
 	}
-	code = compare_with_running(context, learn_files(config));
+	status = compare_with_running(context, load_service_files(config));
 	hf_config_free(config);
-	return code;
+	return status;
 }

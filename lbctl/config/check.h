@@ -11,8 +11,9 @@
  * writes its name to `path`. With `is_offline`, neither its key files nor the subnets of its next
  * hops are checked. The caller frees the result with hf_config_free(). NULL: error->text has the
  * reason. */
-const struct hf_config *hf_load_meant(const struct hf_context *context, bool is_offline, char *path,
-				      size_t size, struct hf_config_error *error);
+const struct hf_config *hf_load_selected_config(const struct hf_context *context, bool is_offline,
+						char *path, size_t size,
+						struct hf_config_error *error);
 
 /* Whether no host has one of the VIPs that nodes are to hold by ARP. Those that the nodes of `all`
  * serve already (HF_PART_SERVICES) are not tried; it may be NULL. Errors are logged. */

@@ -18,24 +18,24 @@ const struct hf_config *hf_node_config(const struct hf_node *n)
 	return hf_config_reparse(&text, &config) == 0 ? config : NULL;
 }
 
-static void learn_followed_files(const struct hf_config *config)
+static void load_service_files(const struct hf_config *config)
 {
 	for (uint32_t i = 0; config && hf_config_watched_file(config, i); i++)
 		hf_config_merge_file(config, i, NULL, 0);
 }
 
-bool hf_comparison_create(struct hf_comparison *c, struct hf_changes *changes,
-			  const struct hf_cluster *cluster, const struct hf_node *node,
-			  const struct hf_config *next)
+bool hf_comparison_init(struct hf_comparison *c, struct hf_changes *changes,
+			const struct hf_cluster *cluster, const struct hf_node *node,
+			const struct hf_config *next)
 {
 	int err;
 
-	*c = (struct hf_comparison){ changes, cluster, node, .former = hf_node_config(node) };
+	*c = (struct hf_comparison){ changes, cluster, node, .old = hf_node_config(node) };
 	err = hf_config_reparse(next, &c->next);
-	learn_followed_files(c->former);
-	learn_followed_files(c->next);
-	if (!err && c->former)
-		err = hf_config_edit_init(&c->edit, c->former, c->next);
+	load_service_files(c->old);
+	load_service_files(c->next);
+	if (!err && c->old)
+		err = hf_config_edit_init(&c->edit, c->old, c->next);
 	if (err)
 		hf_error("can't compare the configurations: %s", strerror(-err));
 	return !err;
@@ -44,7 +44,7 @@ bool hf_comparison_create(struct hf_comparison *c, struct hf_changes *changes,
 void hf_comparison_destroy(struct hf_comparison *c)
 {
 	hf_config_edit_free(&c->edit);
-	hf_config_free(c->former);
+	hf_config_free(c->old);
 	hf_config_free(c->next);
 }
 
@@ -81,7 +81,7 @@ const struct hf_config_pool *hf_pool_of_service(const struct hf_config *config,
 
 const struct hf_config_pool *hf_next_pool(const struct hf_comparison *c, const char *name)
 {
-	const struct hf_config_pool *former = hf_pool_by_name(c->former, name);
+	const struct hf_config_pool *old = hf_pool_by_name(c->old, name);
 
-	return former ? hf_config_edit_successor(&c->edit, former) : hf_pool_by_name(c->next, name);
+	return old ? hf_config_edit_successor(&c->edit, old) : hf_pool_by_name(c->next, name);
 }

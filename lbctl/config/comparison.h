@@ -16,7 +16,7 @@ struct hf_comparison {
 	const struct hf_node *node;
 	/* Both have learned the local service files. `former` is NULL, and `edit` is empty, if the
 	 * node does not send its configuration, or this version can't load it. */
-	const struct hf_config *former, *next;
+	const struct hf_config *old, *next;
 	struct hf_config_edit edit;
 };
 
@@ -29,9 +29,9 @@ struct hf_running_pool {
 };
 
 /* comparison.c: returns false after logging an error. Destroy the comparison in both cases. */
-bool hf_comparison_create(struct hf_comparison *c, struct hf_changes *changes,
-			  const struct hf_cluster *cluster, const struct hf_node *node,
-			  const struct hf_config *next);
+bool hf_comparison_init(struct hf_comparison *c, struct hf_changes *changes,
+			const struct hf_cluster *cluster, const struct hf_node *node,
+			const struct hf_config *next);
 void hf_comparison_destroy(struct hf_comparison *c);
 
 /* Returns the configuration in force, without service files, or NULL. The caller frees it. */
@@ -50,9 +50,9 @@ const struct hf_config_pool *hf_next_pool(const struct hf_comparison *c, const c
 
 /* running_pool.c: return a pool by its present name, or by what it is in the next configuration.
  * The caller frees `list`. */
-struct hf_running_pool hf_running_pool_named(const struct hf_comparison *c, const char *name);
-struct hf_running_pool hf_running_pool_of(const struct hf_comparison *c,
-					  const struct hf_config_pool *next);
+struct hf_running_pool hf_running_pool_by_name(const struct hf_comparison *c, const char *name);
+struct hf_running_pool hf_running_pool_for_next(const struct hf_comparison *c,
+						const struct hf_config_pool *next);
 
 /* Returns the index of the member that is the same as a backend of `next` (lib/config/edit.h), or
  * now->count if the backend is new. */

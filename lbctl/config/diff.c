@@ -7,8 +7,8 @@
 #include "lbctl/config/decisions.h"
 #include "lbctl/memory.h"
 
-void hf_change_add(struct hf_changes *changes, const char *what, uint64_t flows, const char *format,
-		   ...)
+void hf_change_add(struct hf_changes *changes, const char *category, uint64_t flows,
+		   const char *format, ...)
 {
 	const bool is_known = flows != HF_FLOWS_UNKNOWN;
 	va_list arguments;
@@ -19,7 +19,7 @@ void hf_change_add(struct hf_changes *changes, const char *what, uint64_t flows,
 	va_end(arguments);
 	changes->list = hf_grow(changes->list, changes->count + 1, sizeof(*changes->list));
 	changes->list[changes->count++] =
-		(struct hf_change){ what, is_known ? flows : 0, is_known, text };
+		(struct hf_change){ category, is_known ? flows : 0, is_known, text };
 }
 
 void hf_changes_free(struct hf_changes *changes)
@@ -32,7 +32,7 @@ void hf_changes_free(struct hf_changes *changes)
 static void diff_decisions(const struct hf_comparison *c)
 {
 	/* Older releases move no decision. */
-	if (!c->former || !c->node->lbnode || !c->node->lbnode->knows_holds)
+	if (!c->old || !c->node->lbnode || !c->node->lbnode->knows_holds)
 		return;
 	hf_diff_overrides(c);
 	hf_diff_active(c);
@@ -46,12 +46,12 @@ bool hf_changes_of_config(struct hf_changes *changes, const struct hf_cluster *c
 
 	if (!node->services || !node->backends)
 		return false;
-	is_compared = hf_comparison_create(&c, changes, cluster, node, next);
+	is_compared = hf_comparison_init(&c, changes, cluster, node, next);
 	if (is_compared) {
 		hf_diff_services(&c);
 		hf_diff_pools(&c);
 		hf_diff_values(&c);
-		if (c.former) {
+		if (c.old) {
 			hf_diff_checks(&c);
 			hf_diff_vips(&c);
 		}
@@ -64,10 +64,10 @@ bool hf_changes_of_config(struct hf_changes *changes, const struct hf_cluster *c
 void hf_changes_of_decisions(struct hf_changes *changes, const struct hf_node *node,
 			     const struct hf_config *next)
 {
-	const struct hf_cluster alone = { .nodes = (struct hf_node *)node, .count = 1 };
+	const struct hf_cluster single_node = { .nodes = (struct hf_node *)node, .count = 1 };
 	struct hf_comparison c;
 
-	if (hf_comparison_create(&c, changes, &alone, node, next) && node->backends)
+	if (hf_comparison_init(&c, changes, &single_node, node, next) && node->backends)
 		diff_decisions(&c);
 	hf_comparison_destroy(&c);
 }

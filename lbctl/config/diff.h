@@ -13,8 +13,8 @@
 #define HF_FLOWS_UNKNOWN UINT64_MAX /* for hf_change_add() */
 
 struct hf_change {
-	const char *what; /* "service", "pool", "backend", "key", "check", "vip", "decision" */
-	uint64_t flows;	  /* affected flows, on all nodes; 0 if they are not known */
+	const char *category; /* "service", "pool", "backend", "key", "check", "vip", "decision" */
+	uint64_t flows;	      /* affected flows, on all nodes; 0 if they are not known */
 	bool are_flows_known;
 	char *text;
 };
@@ -37,7 +37,7 @@ bool hf_changes_of_config(struct hf_changes *changes, const struct hf_cluster *c
 void hf_changes_between_nodes(struct hf_changes *changes, const struct hf_cluster *cluster);
 
 __attribute__((format(printf, 4, 5))) void hf_change_add(struct hf_changes *changes,
-							 const char *what, uint64_t flows,
+							 const char *category, uint64_t flows,
 							 const char *format, ...);
 void hf_changes_free(struct hf_changes *changes);
 

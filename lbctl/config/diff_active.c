@@ -89,13 +89,13 @@ static void diff_active_server(const struct hf_comparison *c, const struct hf_ru
 }
 
 /* Whether backends that both pools list have another order. */
-static bool is_reordered(const struct hf_config_pool *former, const struct hf_config_pool *next)
+static bool is_reordered(const struct hf_config_pool *old, const struct hf_config_pool *next)
 {
 	const struct hf_config_backend *previous = NULL;
 
-	HF_EACH_IN (backend, former->backends, former->backend_count) {
+	HF_EACH_IN (backend, old->backends, old->backend_count) {
 		const struct hf_config_backend *same =
-			hf_config_matching_backend(former, backend, next);
+			hf_config_matching_backend(old, backend, next);
 
 		if (same && previous && same < previous)
 			return true;
@@ -116,7 +116,7 @@ static void add_failover_order(const struct hf_comparison *c, const struct hf_co
 
 static void diff_active_pool(const struct hf_comparison *c, const struct hf_config_pool *next)
 {
-	const struct hf_running_pool now = hf_running_pool_of(c, next);
+	const struct hf_running_pool now = hf_running_pool_for_next(c, next);
 	const Holdfast__BackendState *active = find_active(&now);
 	const struct hf_config_backend *chosen = predict_active(&now, next);
 
@@ -136,8 +136,8 @@ static void diff_moved_service(const struct hf_comparison *c, const struct hf_co
 			       const struct hf_config_pool *origin)
 {
 	const struct hf_config_pool *next = &c->next->pools[s->pool];
-	const struct hf_running_pool from = hf_running_pool_named(c, origin->name);
-	const struct hf_running_pool to = hf_running_pool_of(c, next);
+	const struct hf_running_pool from = hf_running_pool_by_name(c, origin->name);
+	const struct hf_running_pool to = hf_running_pool_for_next(c, next);
 	const Holdfast__BackendState *active = find_active(&from);
 	const struct hf_config_backend *chosen = predict_active(&to, next);
 	char text[HF_SERVICE_TEXT];
@@ -156,7 +156,7 @@ void hf_diff_active(const struct hf_comparison *c)
 		if (pool->has_one_active)
 			diff_active_pool(c, pool);
 	HF_EACH_IN (s, c->next->services, c->next->service_count) {
-		const struct hf_config_pool *origin = hf_pool_of_service(c->former, s);
+		const struct hf_config_pool *origin = hf_pool_of_service(c->old, s);
 
 		if (origin && origin != c->edit.old_pool[s->pool] &&
 		    c->next->pools[s->pool].has_one_active)

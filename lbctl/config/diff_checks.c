@@ -47,11 +47,11 @@ static bool is_same_test(struct hf_config_check a, struct hf_config_check b)
 }
 
 /* `former` is the pool whose flows are at stake. */
-static void add_check_change(const struct hf_comparison *c, const struct hf_config_pool *former,
+static void add_check_change(const struct hf_comparison *c, const struct hf_config_pool *old,
 			     const struct hf_config_pool *next, const char *change)
 {
 	if (next->on_down == HF_CONFIG_ON_DOWN_RESET)
-		hf_change_add(c->changes, "check", hf_count_flows(c, former->name, NULL),
+		hf_change_add(c->changes, "check", hf_count_flows(c, old->name, NULL),
 			      "~ %s: %s; backends that fail it go down, and their connections are "
 			      "reset",
 			      next->name, change);
@@ -62,44 +62,45 @@ static void add_check_change(const struct hf_comparison *c, const struct hf_conf
 }
 
 /* Reports the first backend that is checked on another port, because its own port changes. */
-static void diff_backend_ports(const struct hf_comparison *c, const struct hf_config_pool *former,
+static void diff_backend_ports(const struct hf_comparison *c, const struct hf_config_pool *old,
 			       const struct hf_config_pool *next)
 {
 	HF_EACH_IN (b, next->backends, next->backend_count) {
-		const struct hf_config_backend *was = hf_config_matching_backend(next, b, former);
-		const uint32_t from = was ? was->port ?: former->check.port : 0;
+		const struct hf_config_backend *old_backend =
+			hf_config_matching_backend(next, b, old);
+		const uint32_t from = old_backend ? old_backend->port ?: old->check.port : 0;
 		const uint32_t to = b->port ?: next->check.port;
 
-		if (!was || from == to)
+		if (!old_backend || from == to)
 			continue;
-		add_check_change(c, former, next,
+		add_check_change(c, old, next,
 				 HF_FORMAT("its check of %s moves from port %u to port %u", b->name,
 					   from, to));
 		return;
 	}
 }
 
-static void diff_check(const struct hf_comparison *c, const struct hf_config_pool *former,
+static void diff_check(const struct hf_comparison *c, const struct hf_config_pool *old,
 		       const struct hf_config_pool *next)
 {
-	HF_SCOPED char *from = describe_target(former);
+	HF_SCOPED char *from = describe_target(old);
 	HF_SCOPED char *to = describe_target(next);
 
-	if (!former->check.type && !next->check.type)
+	if (!old->check.type && !next->check.type)
 		return;
 	if (!next->check.type)
 		hf_change_add(c->changes, "check", 0,
 			      "- %s: it has no check any more, so all its backends count as up",
 			      next->name);
-	else if (!former->check.type)
-		add_check_change(c, former, next, HF_FORMAT("it gets a check, by %s", to));
+	else if (!old->check.type)
+		add_check_change(c, old, next, HF_FORMAT("it gets a check, by %s", to));
 	else if (strcmp(from, to) != 0)
-		add_check_change(c, former, next,
+		add_check_change(c, old, next,
 				 HF_FORMAT("its check moves from %s to %s", from, to));
-	else if (!is_same_test(former->check, next->check))
-		add_check_change(c, former, next, "its check sends or expects something else");
+	else if (!is_same_test(old->check, next->check))
+		add_check_change(c, old, next, "its check sends or expects something else");
 	else if (uses_backend_ports(next))
-		diff_backend_ports(c, former, next);
+		diff_backend_ports(c, old, next);
 }
 
 /* Returns the first pool from which a new pool takes a service, or NULL. */
@@ -109,17 +110,16 @@ static const struct hf_config_pool *find_split_origin(const struct hf_comparison
 
 	HF_EACH_IN (service, c->next->services, c->next->service_count)
 		if (!origin && service->pool == pool)
-			origin = hf_pool_of_service(c->former, service);
+			origin = hf_pool_of_service(c->old, service);
 	return origin;
 }
 
 void hf_diff_checks(const struct hf_comparison *c)
 {
 	for (uint32_t p = 0; p < c->next->pool_count; p++) {
-		const struct hf_config_pool *former =
-			c->edit.old_pool[p] ?: find_split_origin(c, p);
+		const struct hf_config_pool *old = c->edit.old_pool[p] ?: find_split_origin(c, p);
 
-		if (former)
-			diff_check(c, former, &c->next->pools[p]);
+		if (old)
+			diff_check(c, old, &c->next->pools[p]);
 	}
 }

@@ -10,7 +10,7 @@
 struct values_reader {
 	const char *node;
 	struct hf_config_values values;
-	uint32_t at;
+	uint32_t position;
 	const char *text; /* value at the current path; NULL: not set */
 };
 
@@ -21,9 +21,9 @@ static const char *find_next_path(const struct values_reader *readers, uint32_t 
 	for (uint32_t i = 0; i < count; i++) {
 		const struct values_reader *r = &readers[i];
 
-		if (r->at < r->values.count &&
-		    (!first || strcmp(r->values.list[r->at].path, first) < 0))
-			first = r->values.list[r->at].path;
+		if (r->position < r->values.count &&
+		    (!first || strcmp(r->values.list[r->position].path, first) < 0))
+			first = r->values.list[r->position].path;
 	}
 	return first;
 }
@@ -34,7 +34,7 @@ static bool is_equal(const char *a, const char *b)
 }
 
 /* Returns a text such as "300 on lb1, lb2; not set on lb3". The caller frees it. */
-static char *name_readers(const struct values_reader *readers, uint32_t count)
+static char *describe_values(const struct values_reader *readers, uint32_t count)
 {
 	char *text = NULL;
 
@@ -54,7 +54,7 @@ static char *name_readers(const struct values_reader *readers, uint32_t count)
 	return text;
 }
 
-static bool is_nodes_own(const char *path)
+static bool is_per_node_key(const char *path)
 {
 	return strncmp(path, "node.", 5) == 0 || strcmp(path, "bgp.local_as") == 0 ||
 	       strcmp(path, "metrics.address") == 0 || strncmp(path, "cluster.seeds", 13) == 0;
@@ -69,21 +69,22 @@ static void compare_path(struct hf_changes *changes, struct values_reader *reade
 
 	for (uint32_t i = 0; i < count; i++) {
 		struct values_reader *r = &readers[i];
-		bool has = r->at < r->values.count && strcmp(r->values.list[r->at].path, path) == 0;
+		bool has = r->position < r->values.count &&
+			   strcmp(r->values.list[r->position].path, path) == 0;
 
-		r->text = has ? r->values.list[r->at].text : NULL;
+		r->text = has ? r->values.list[r->position].text : NULL;
 		first = first ?: r->text;
 		differs |= has && !is_equal(r->text, first);
 		is_missing |= !has;
-		is_written |= has && !r->values.list[r->at].is_default;
+		is_written |= has && !r->values.list[r->position].is_default;
 	}
-	if ((differs || (is_missing && is_written)) && !is_nodes_own(path)) {
-		groups = name_readers(readers, count);
+	if ((differs || (is_missing && is_written)) && !is_per_node_key(path)) {
+		groups = describe_values(readers, count);
 		hf_change_add(changes, "key", HF_FLOWS_UNKNOWN, "%s: %s", path, groups);
 		free(groups);
 	}
 	for (uint32_t i = 0; i < count; i++)
-		readers[i].at += readers[i].text != NULL;
+		readers[i].position += readers[i].text != NULL;
 }
 
 static bool can_load_all(const struct hf_cluster *c)

@@ -7,7 +7,7 @@
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 
-#define WHAT "decision"
+#define CATEGORY "decision"
 
 /* Where an override's servers are after the edit. */
 struct successors {
@@ -35,19 +35,20 @@ static void diff_override(struct hf_changes *changes, const struct hf_config_edi
 
 	hf_config_edit_map_target(edit, o->target, add_successor, &s);
 	if (s.others)
-		hf_change_add(changes, WHAT, 0, "~ %s: its override %s %s (%s)", o->target,
+		hf_change_add(changes, CATEGORY, 0, "~ %s: its override %s %s (%s)", o->target,
 			      s.has_target ? "also applies to" : "moves to", s.others,
 			      HF_OVERRIDE_DESCRIBED(o));
 	else if (before && !s.has_target)
-		hf_change_add(changes, WHAT, 0,
+		hf_change_add(changes, CATEGORY, 0,
 			      "- %s: its override no longer applies, because %s (%s)", o->target,
 			      after ? "another server gets that name" : "it is no longer listed",
 			      HF_OVERRIDE_DESCRIBED(o));
 	else if (before && before != after)
-		hf_change_add(changes, WHAT, 0, "~ %s: its override moves to its new address (%s)",
-			      o->target, HF_OVERRIDE_DESCRIBED(o));
+		hf_change_add(changes, CATEGORY, 0,
+			      "~ %s: its override moves to its new address (%s)", o->target,
+			      HF_OVERRIDE_DESCRIBED(o));
 	else if (!before && after && o->unknown)
-		hf_change_add(changes, WHAT, 0, "+ %s: its earlier override applies again (%s)",
+		hf_change_add(changes, CATEGORY, 0, "+ %s: its earlier override applies again (%s)",
 			      o->target, HF_OVERRIDE_DESCRIBED(o));
 	free(s.others);
 }
@@ -70,12 +71,12 @@ static const char *name_in_pool(const struct hf_running_pool *from, const Holdfa
 	return hf_running_pool_rediscovers(from, pool, b) ? b->name : NULL;
 }
 
-static bool has_like_override(const struct hf_node *n, const Holdfast__OverrideState *like,
-			      const char *pool, const char *backend)
+static bool has_equal_override(const struct hf_node *n, const Holdfast__OverrideState *wanted,
+			       const char *pool, const char *backend)
 {
 	HF_EACH (o, n->overrides, overrides)
-		if (is_target(o, pool, backend) && strcmp(o->action, like->action) == 0 &&
-		    o->weight == like->weight)
+		if (is_target(o, pool, backend) && strcmp(o->action, wanted->action) == 0 &&
+		    o->weight == wanted->weight)
 			return true;
 	return false;
 }
@@ -84,7 +85,7 @@ static bool has_like_override(const struct hf_node *n, const Holdfast__OverrideS
 static void diff_split(const struct hf_comparison *c, const struct hf_config_pool *origin,
 		       const struct hf_config_pool *next)
 {
-	const struct hf_running_pool from = hf_running_pool_named(c, origin->name);
+	const struct hf_running_pool from = hf_running_pool_by_name(c, origin->name);
 
 	for (uint32_t i = 0; i < from.count; i++) {
 		const Holdfast__BackendState *b = from.list[i];
@@ -92,9 +93,9 @@ static void diff_split(const struct hf_comparison *c, const struct hf_config_poo
 
 		HF_EACH (o, c->node->overrides, overrides)
 			if (name && is_target(o, b->pool, b->name) &&
-			    !has_like_override(c->node, o, next->name, name))
+			    !has_equal_override(c->node, o, next->name, name))
 				hf_change_add(
-					c->changes, WHAT, 0,
+					c->changes, CATEGORY, 0,
 					"~ %s: its override does not apply to %s/%s, which is "
 					"the same server (%s)",
 					o->target, next->name, name, HF_OVERRIDE_DESCRIBED(o));
@@ -116,18 +117,18 @@ static bool may_have_overrides(const struct hf_node *n, const char *pool)
 static void diff_splits(const struct hf_comparison *c, uint32_t pool)
 {
 	const struct hf_config_pool *same = c->edit.old_pool[pool];
-	HF_SCOPED bool *gives = hf_allocate(c->former->pool_count, sizeof(*gives));
+	HF_SCOPED bool *is_origin = hf_allocate(c->old->pool_count, sizeof(*is_origin));
 
 	HF_EACH_IN (s, c->next->services, c->next->service_count) {
 		const struct hf_config_pool *origin =
-			s->pool == pool ? hf_pool_of_service(c->former, s) : NULL;
+			s->pool == pool ? hf_pool_of_service(c->old, s) : NULL;
 
 		if (origin && origin != same)
-			gives[origin - c->former->pools] = true;
+			is_origin[origin - c->old->pools] = true;
 	}
-	for (uint32_t p = 0; p < c->former->pool_count; p++)
-		if ((!same || gives[p]) && may_have_overrides(c->node, c->former->pools[p].name))
-			diff_split(c, &c->former->pools[p], &c->next->pools[pool]);
+	for (uint32_t p = 0; p < c->old->pool_count; p++)
+		if ((!same || is_origin[p]) && may_have_overrides(c->node, c->old->pools[p].name))
+			diff_split(c, &c->old->pools[p], &c->next->pools[pool]);
 }
 
 void hf_diff_overrides(const struct hf_comparison *c)

@@ -12,17 +12,18 @@ static bool is_spare_backup(const Holdfast__BackendState *b)
 	return b->backup && !b->weight && hf_backend_is(b, HF_USABLE_UP);
 }
 
-static bool is_undrained(const struct hf_running_pool *m, const struct hf_config_pool *pool,
+static bool is_undrained(const struct hf_running_pool *running, const struct hf_config_pool *pool,
 			 const struct hf_config_backend *next, const Holdfast__BackendState *now)
 {
 	return hf_backend_is(now, HF_USABLE_DRAINED) &&
-	       hf_running_pool_predict(m, pool, next) == HF_USABLE_UP;
+	       hf_running_pool_predict(running, pool, next) == HF_USABLE_UP;
 }
 
 /* Writes the listed backups that could serve to `next`, or the other listed backends. Returns their
  * number. */
-static uint32_t list_listed(const struct hf_running_pool *m, const struct hf_config_pool *pool,
-			    bool are_backups, struct hf_maglev_member *next)
+static uint32_t collect_listed_backends(const struct hf_running_pool *running,
+					const struct hf_config_pool *pool, bool are_backups,
+					struct hf_maglev_member *next)
 {
 	uint32_t count = 0;
 
@@ -32,51 +33,56 @@ static uint32_t list_listed(const struct hf_running_pool *m, const struct hf_con
 
 		if (backend->is_backup != are_backups || backend->is_drained)
 			continue;
-		i = hf_running_pool_find(m, pool, backend);
+		i = hf_running_pool_find(running, pool, backend);
 		/* Backends that are down, or whose weight was overridden or reported, keep their
 		 * present weight. */
-		if (i < m->count && m->list[i]->configured_weight == weight &&
-		    !is_spare_backup(m->list[i]) && !is_undrained(m, pool, backend, m->list[i]))
-			weight = m->list[i]->weight;
+		if (i < running->count && running->list[i]->configured_weight == weight &&
+		    !is_spare_backup(running->list[i]) &&
+		    !is_undrained(running, pool, backend, running->list[i]))
+			weight = running->list[i]->weight;
 		if (weight)
 			next[count++] = (struct hf_maglev_member){
 				backend->name, weight,
-				(uint16_t)(i < m->count ? i + 1 : m->count + b + 1)
+				(uint16_t)(i < running->count ? i + 1 : running->count + b + 1)
 			};
 	}
 	return count;
 }
 
 /* Writes the members that the pool's table would have to `next`. Returns their number. */
-static uint32_t list_next(const struct hf_running_pool *m, const struct hf_config_pool *pool,
-			  struct hf_maglev_member *next)
+static uint32_t collect_next_members(const struct hf_running_pool *running,
+				     const struct hf_config_pool *pool,
+				     struct hf_maglev_member *next)
 {
-	uint32_t count = list_listed(m, pool, false, next);
+	uint32_t count = collect_listed_backends(running, pool, false, next);
 
 	/* Members from a file or DNS stay. */
-	for (uint32_t i = 0; i < m->count; i++)
-		if (m->list[i]->weight && hf_running_pool_rediscovers(m, pool, m->list[i]))
-			next[count++] =
-				(struct hf_maglev_member){ m->list[i]->name, m->list[i]->weight,
-							   (uint16_t)(i + 1) };
+	for (uint32_t i = 0; i < running->count; i++)
+		if (running->list[i]->weight &&
+		    hf_running_pool_rediscovers(running, pool, running->list[i]))
+			next[count++] = (struct hf_maglev_member){ running->list[i]->name,
+								   running->list[i]->weight,
+								   (uint16_t)(i + 1) };
 	if (count < pool->min_backends)
-		count += list_listed(m, pool, true, next + count);
+		count += collect_listed_backends(running, pool, true, next + count);
 	return count;
 }
 
 /* Returns the percentage of slots that would get another backend. 0: none, or it is unknown. */
-static double count_moved_slots(const struct hf_running_pool *m, const struct hf_config_pool *pool)
+static double moved_slots_percent(const struct hf_running_pool *running,
+				  const struct hf_config_pool *pool)
 {
-	struct hf_maglev_member *now = hf_allocate(m->count, sizeof(*now));
-	struct hf_maglev_member *next = hf_allocate(pool->backend_count + m->count, sizeof(*next));
+	struct hf_maglev_member *now = hf_allocate(running->count, sizeof(*now));
+	struct hf_maglev_member *next =
+		hf_allocate(pool->backend_count + running->count, sizeof(*next));
 	uint16_t *slots = hf_allocate(2UL * pool->table_size, sizeof(*slots));
-	uint32_t now_count = 0, next_count = list_next(m, pool, next), moved = 0;
+	uint32_t now_count = 0, next_count = collect_next_members(running, pool, next), moved = 0;
 
-	for (uint32_t i = 0; i < m->count; i++)
-		if (m->list[i]->weight)
-			now[now_count++] =
-				(struct hf_maglev_member){ m->list[i]->name, m->list[i]->weight,
-							   (uint16_t)(i + 1) };
+	for (uint32_t i = 0; i < running->count; i++)
+		if (running->list[i]->weight)
+			now[now_count++] = (struct hf_maglev_member){ running->list[i]->name,
+								      running->list[i]->weight,
+								      (uint16_t)(i + 1) };
 	if (now_count && next_count && !hf_maglev_fill(now, now_count, slots, pool->table_size) &&
 	    !hf_maglev_fill(next, next_count, slots + pool->table_size, pool->table_size))
 		for (uint32_t k = 0; k < pool->table_size; k++)
@@ -107,11 +113,11 @@ static bool is_gue(const char *tunnel)
 static bool is_same_tunnel(const struct hf_comparison *c, const Holdfast__BackendState *now,
 			   const struct hf_config_pool *pool, const char *tunnel)
 {
-	const struct hf_config_pool *former = hf_pool_by_name(c->former, now->pool);
+	const struct hf_config_pool *old = hf_pool_by_name(c->old, now->pool);
 
 	if (is_gue(tunnel) != is_gue(now->encapsulation))
 		return false;
-	return !is_gue(tunnel) || !former || former->gue_port == pool->gue_port;
+	return !is_gue(tunnel) || !old || old->gue_port == pool->gue_port;
 }
 
 static void diff_endpoint(const struct hf_comparison *c, const struct hf_config_pool *pool,
@@ -138,20 +144,21 @@ static void diff_endpoint(const struct hf_comparison *c, const struct hf_config_
 			      pool->name, next->name);
 }
 
-static void diff_backend(const struct hf_comparison *c, const struct hf_running_pool *m,
+static void diff_backend(const struct hf_comparison *c, const struct hf_running_pool *running,
 			 const struct hf_config_pool *pool, const struct hf_config_backend *next)
 {
-	const uint32_t i = hf_running_pool_find(m, pool, next);
+	const uint32_t i = hf_running_pool_find(running, pool, next);
 
-	if (i == m->count) {
+	if (i == running->count) {
 		hf_change_add(c->changes, "backend", 0, "+ %s/%s at %s, weight %u", pool->name,
 			      next->name, HF_ADDRESS_STR(&next->address), next->weight);
 		return;
 	}
-	diff_endpoint(c, pool, next, m->list[i]);
-	if (m->list[i]->configured_weight != next->weight)
+	diff_endpoint(c, pool, next, running->list[i]);
+	if (running->list[i]->configured_weight != next->weight)
 		hf_change_add(c->changes, "backend", 0, "~ %s/%s weight %u instead of %u",
-			      pool->name, next->name, next->weight, m->list[i]->configured_weight);
+			      pool->name, next->name, next->weight,
+			      running->list[i]->configured_weight);
 }
 
 static bool has_stateless_service(const struct hf_config *config, const struct hf_config_pool *pool)
@@ -162,11 +169,11 @@ static bool has_stateless_service(const struct hf_config *config, const struct h
 	return false;
 }
 
-static void diff_slots(const struct hf_comparison *c, const struct hf_running_pool *m,
+static void diff_slots(const struct hf_comparison *c, const struct hf_running_pool *running,
 		       const struct hf_config_pool *pool)
 {
-	const double moved = count_moved_slots(m, pool);
-	const uint64_t flows = hf_count_flows(c, m->name, NULL);
+	const double moved = moved_slots_percent(running, pool);
+	const uint64_t flows = hf_count_flows(c, running->name, NULL);
 	const bool is_stateless = has_stateless_service(c->next, pool);
 
 	if (moved > 0)
@@ -181,24 +188,25 @@ static void diff_slots(const struct hf_comparison *c, const struct hf_running_po
 
 static void diff_pool(const struct hf_comparison *c, const struct hf_config_pool *pool)
 {
-	const struct hf_running_pool m = hf_running_pool_of(c, pool);
+	const struct hf_running_pool running = hf_running_pool_for_next(c, pool);
 
-	if (strcmp(m.name, pool->name) != 0)
-		hf_change_add(c->changes, "pool", 0, "~ %s is renamed to %s", m.name, pool->name);
+	if (strcmp(running.name, pool->name) != 0)
+		hf_change_add(c->changes, "pool", 0, "~ %s is renamed to %s", running.name,
+			      pool->name);
 	HF_EACH_IN (backend, pool->backends, pool->backend_count)
-		diff_backend(c, &m, pool, backend);
-	if (!pool->has_one_active && !hf_running_pool_gets_source(&m, pool))
-		diff_slots(c, &m, pool);
-	free(m.list);
+		diff_backend(c, &running, pool, backend);
+	if (!pool->has_one_active && !hf_running_pool_gets_source(&running, pool))
+		diff_slots(c, &running, pool);
+	free(running.list);
 }
 
 /* Returns a pool of the next configuration that has the member's server and tunnel, or NULL. */
 static const struct hf_config_pool *find_other_pool(const struct hf_comparison *c,
-						    const struct hf_running_pool *m,
+						    const struct hf_running_pool *running,
 						    const Holdfast__BackendState *b)
 {
 	HF_EACH_IN (pool, c->next->pools, c->next->pool_count) {
-		const struct hf_config_backend *same = hf_running_pool_successor(m, pool, b);
+		const struct hf_config_backend *same = hf_running_pool_successor(running, pool, b);
 
 		if (same && strcmp(HF_ADDRESS_STR(&same->address), b->address) == 0 &&
 		    is_same_tunnel(c, b, pool, name_tunnel(c, pool, same)))
@@ -207,10 +215,11 @@ static const struct hf_config_pool *find_other_pool(const struct hf_comparison *
 	return NULL;
 }
 
-static void diff_left_backend(const struct hf_comparison *c, const struct hf_running_pool *m,
-			      const struct hf_config_pool *next, const Holdfast__BackendState *b)
+static void diff_removed_backend(const struct hf_comparison *c,
+				 const struct hf_running_pool *running,
+				 const struct hf_config_pool *next, const Holdfast__BackendState *b)
 {
-	const struct hf_config_pool *other = find_other_pool(c, m, b);
+	const struct hf_config_pool *other = find_other_pool(c, running, b);
 
 	if (other)
 		hf_change_add(c->changes, "backend", 0,
@@ -225,16 +234,16 @@ static void diff_left_backend(const struct hf_comparison *c, const struct hf_run
 				      : "");
 }
 
-static void diff_left_backends(const struct hf_comparison *c, const char *pool)
+static void diff_removed_backends(const struct hf_comparison *c, const char *pool)
 {
-	const struct hf_running_pool m = hf_running_pool_named(c, pool);
+	const struct hf_running_pool running = hf_running_pool_by_name(c, pool);
 	const struct hf_config_pool *next = hf_next_pool(c, pool);
 
-	for (uint32_t i = 0; i < m.count; i++)
-		if (!next || (!hf_running_pool_successor(&m, next, m.list[i]) &&
-			      !hf_running_pool_rediscovers(&m, next, m.list[i])))
-			diff_left_backend(c, &m, next, m.list[i]);
-	free(m.list);
+	for (uint32_t i = 0; i < running.count; i++)
+		if (!next || (!hf_running_pool_successor(&running, next, running.list[i]) &&
+			      !hf_running_pool_rediscovers(&running, next, running.list[i])))
+			diff_removed_backend(c, &running, next, running.list[i]);
+	free(running.list);
 }
 
 void hf_diff_pools(const struct hf_comparison *c)
@@ -246,7 +255,7 @@ void hf_diff_pools(const struct hf_comparison *c)
 	HF_EACH (b, c->node->backends, backends) {
 		if (strcmp(b->pool, previous) == 0 || hf_backend_is(b, HF_USABLE_REMOVED))
 			continue;
-		diff_left_backends(c, b->pool);
+		diff_removed_backends(c, b->pool);
 		previous = b->pool;
 	}
 }

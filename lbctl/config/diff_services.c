@@ -7,8 +7,8 @@
 #include "lbctl/config/comparison.h"
 #include "lbctl/memory.h"
 
-static char *write_service(const char *vips, const char *protocol, const char *ports,
-			   char text[HF_SERVICE_TEXT])
+static char *format_service(const char *vips, const char *protocol, const char *ports,
+			    char text[HF_SERVICE_TEXT])
 {
 	snprintf(text, HF_SERVICE_TEXT, "%s port %s %s", vips, ports, protocol);
 	return text;
@@ -18,21 +18,21 @@ char *hf_service_text(const struct hf_config_service *s, char text[HF_SERVICE_TE
 {
 	char vips[HF_ADDRESS_TEXT], protocol[HF_PROTOCOL_TEXT], ports[HF_PORTS_TEXT];
 
-	return write_service(hf_vips_format(&s->vips, vips),
-			     hf_protocol_format(s->protocol, protocol),
-			     hf_ports_format(s->port, s->last_port, ports), text);
+	return format_service(hf_vips_format(&s->vips, vips),
+			      hf_protocol_format(s->protocol, protocol),
+			      hf_ports_format(s->port, s->last_port, ports), text);
 }
 
-static char *write_present(const Holdfast__ServiceState *s, char text[HF_SERVICE_TEXT])
+static char *format_running_service(const Holdfast__ServiceState *s, char text[HF_SERVICE_TEXT])
 {
 	char ports[HF_PORTS_TEXT];
 
-	return write_service(s->address, s->protocol, hf_service_ports(s, ports), text);
+	return format_service(s->address, s->protocol, hf_service_ports(s, ports), text);
 }
 
 /* Adds the removal of a service. Flows are only counted by backend, so the number is that of the
  * whole pool. */
-static void diff_left_service(const struct hf_comparison *c, const Holdfast__ServiceState *s)
+static void diff_removed_service(const struct hf_comparison *c, const Holdfast__ServiceState *s)
 {
 	char text[HF_SERVICE_TEXT];
 	struct hf_prefix vips;
@@ -44,7 +44,7 @@ static void diff_left_service(const struct hf_comparison *c, const Holdfast__Ser
 	hf_change_add(
 		c->changes, "service", hf_count_flows(c, s->pool, NULL),
 		"- %s: new connections are refused, and open ones in pool %s end after %u s%s",
-		write_present(s, text), s->pool, c->next->timeouts.drain_ms / 1000,
+		format_running_service(s, text), s->pool, c->next->timeouts.drain_ms / 1000,
 		has_others ? "" : "; then the address is withdrawn");
 }
 
@@ -59,7 +59,7 @@ static void diff_service(const struct hf_comparison *c, bool *stays,
 
 	hf_service_text(next, text);
 	for (size_t i = 0; i < list->n_services && !now; i++) {
-		if (strcmp(write_present(list->services[i], present), text) != 0)
+		if (strcmp(format_running_service(list->services[i], present), text) != 0)
 			continue;
 		now = list->services[i];
 		stays[i] = true;
@@ -82,5 +82,5 @@ void hf_diff_services(const struct hf_comparison *c)
 		diff_service(c, stays, service);
 	for (size_t i = 0; i < list->n_services; i++)
 		if (!stays[i])
-			diff_left_service(c, list->services[i]);
+			diff_removed_service(c, list->services[i]);
 }

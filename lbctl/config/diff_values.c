@@ -102,8 +102,8 @@ void hf_diff_values(const struct hf_comparison *c)
 	struct hf_config_values now = { NULL, 0 }, next = { NULL, 0 };
 	bool is_read;
 
-	if (c->former)
-		is_read = hf_config_effective_values(c->former, &c->edit, &now) == 0 &&
+	if (c->old)
+		is_read = hf_config_effective_values(c->old, &c->edit, &now) == 0 &&
 			  hf_config_effective_values(c->next, NULL, &next) == 0;
 	else
 		is_read = hf_node_written(c->node, &now) &&
@@ -112,7 +112,7 @@ void hf_diff_values(const struct hf_comparison *c)
 		hf_warning("%s does not tell its configuration: only services, pools and backends "
 			   "are compared",
 			   c->node->name);
-	else if (!c->former)
+	else if (!c->old)
 		hf_warning("this version can't load the configuration of %s: keys are compared as "
 			   "written, without defaults or consequences",
 			   c->node->name);

@@ -7,7 +7,7 @@
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 
-#define VIPS(prefix) hf_vips_format(prefix, (char[HF_ADDRESS_TEXT]){ "" })
+#define VIPS_TEXT(prefix) hf_vips_format(prefix, (char[HF_ADDRESS_TEXT]){ "" })
 
 enum announce_method { BY_BGP = 1 << 0, BY_ARP = 1 << 1, BY_NEXT_HOPS = 1 << 2 };
 
@@ -46,17 +46,17 @@ static const char *name_methods(unsigned int methods)
 /* Flows are only counted by backend, so the number is that of all the VIP's pools. */
 static uint64_t count_vip_flows(const struct hf_comparison *c, const struct hf_prefix *vips)
 {
-	HF_SCOPED bool *is_counted = hf_allocate(c->former->pool_count, sizeof(*is_counted));
+	HF_SCOPED bool *is_counted = hf_allocate(c->old->pool_count, sizeof(*is_counted));
 	uint64_t sum = 0;
 	bool is_known = true;
 
-	HF_EACH_IN (s, c->former->services, c->former->service_count) {
+	HF_EACH_IN (s, c->old->services, c->old->service_count) {
 		uint64_t flows;
 
 		if (is_counted[s->pool] || !hf_prefix_equal(&s->vips, vips))
 			continue;
 		is_counted[s->pool] = true;
-		flows = hf_count_flows(c, c->former->pools[s->pool].name, NULL);
+		flows = hf_count_flows(c, c->old->pools[s->pool].name, NULL);
 		is_known &= flows != HF_FLOWS_UNKNOWN;
 		sum += flows == HF_FLOWS_UNKNOWN ? 0 : flows;
 	}
@@ -65,16 +65,16 @@ static uint64_t count_vip_flows(const struct hf_comparison *c, const struct hf_p
 
 static void diff_methods(const struct hf_comparison *c, const struct hf_prefix *vips)
 {
-	const unsigned int now = find_methods(c->former, vips), next = find_methods(c->next, vips);
+	const unsigned int now = find_methods(c->old, vips), next = find_methods(c->next, vips);
 
 	if (now && !next)
 		hf_change_add(c->changes, "vip", count_vip_flows(c, vips),
 			      "- %s would be withdrawn: it is no longer announced by %s",
-			      VIPS(vips), name_methods(now));
+			      VIPS_TEXT(vips), name_methods(now));
 	else if (now & ~next)
 		hf_change_add(c->changes, "vip", HF_FLOWS_UNKNOWN,
-			      "~ %s would be withdrawn from %s, and announced by %s", VIPS(vips),
-			      name_methods(now & ~next), name_methods(next));
+			      "~ %s would be withdrawn from %s, and announced by %s",
+			      VIPS_TEXT(vips), name_methods(now & ~next), name_methods(next));
 }
 
 static void count_backend(struct backend_counts *n, enum hf_usable_state state, bool is_backup)
@@ -127,14 +127,15 @@ struct vip_shortage {
 };
 
 static struct vip_shortage find_vip_shortage(const struct hf_config *config,
-					     const enum pool_shortage *of_pools,
+					     const enum pool_shortage *pool_shortages,
 					     const struct hf_prefix *vips)
 {
 	struct vip_shortage worst = { .pool = NULL };
 
 	HF_EACH_IN (s, config->services, config->service_count) {
-		const struct vip_shortage found = { &config->pools[s->pool], of_pools[s->pool],
-						    withdraws(config, of_pools[s->pool]) };
+		const struct vip_shortage found = { &config->pools[s->pool],
+						    pool_shortages[s->pool],
+						    withdraws(config, pool_shortages[s->pool]) };
 
 		if (hf_prefix_equal(&s->vips, vips) &&
 		    (!worst.pool || found.is_withdrawn > worst.is_withdrawn ||
@@ -147,18 +148,19 @@ static struct vip_shortage find_vip_shortage(const struct hf_config *config,
 static void diff_shortage(const struct hf_comparison *c, const struct hf_prefix *vips,
 			  const struct vip_shortage *now, const struct vip_shortage *next)
 {
-	const char *lack = next->kind == SHORTAGE_TOO_FEW
-				   ? HF_FORMAT("fewer usable backends than its min_backends of %u",
-					       next->pool->min_backends)
-				   : "no usable backend";
+	const char *description =
+		next->kind == SHORTAGE_TOO_FEW
+			? HF_FORMAT("fewer usable backends than its min_backends of %u",
+				    next->pool->min_backends)
+			: "no usable backend";
 
 	if (next->is_withdrawn && !now->is_withdrawn)
 		hf_change_add(c->changes, "vip", count_vip_flows(c, vips),
-			      "- %s would be withdrawn: pool %s would have %s", VIPS(vips),
-			      next->pool->name, lack);
+			      "- %s would be withdrawn: pool %s would have %s", VIPS_TEXT(vips),
+			      next->pool->name, description);
 	else if (next->kind > SHORTAGE_TOO_FEW && now->kind <= SHORTAGE_TOO_FEW)
 		hf_change_add(c->changes, "vip", HF_FLOWS_UNKNOWN, "~ %s: pool %s would have %s",
-			      VIPS(vips), next->pool->name, lack);
+			      VIPS_TEXT(vips), next->pool->name, description);
 }
 
 static bool is_first_of_vip(const struct hf_config *config, const struct hf_config_service *service)
@@ -172,25 +174,26 @@ static bool is_first_of_vip(const struct hf_config *config, const struct hf_conf
 
 void hf_diff_vips(const struct hf_comparison *c)
 {
-	const struct hf_config *former = c->former, *next = c->next;
-	HF_SCOPED enum pool_shortage *before = hf_allocate(former->pool_count, sizeof(*before));
+	const struct hf_config *old = c->old, *next = c->next;
+	HF_SCOPED enum pool_shortage *before = hf_allocate(old->pool_count, sizeof(*before));
 	HF_SCOPED enum pool_shortage *after = hf_allocate(next->pool_count, sizeof(*after));
 
-	for (uint32_t p = 0; p < former->pool_count; p++)
-		before[p] = find_shortage(hf_running_pool_named(c, former->pools[p].name),
-					  &former->pools[p]);
+	for (uint32_t p = 0; p < old->pool_count; p++)
+		before[p] = find_shortage(hf_running_pool_by_name(c, old->pools[p].name),
+					  &old->pools[p]);
 	for (uint32_t p = 0; p < next->pool_count; p++)
-		after[p] = find_shortage(hf_running_pool_of(c, &next->pools[p]), &next->pools[p]);
-	HF_EACH_IN (s, former->services, former->service_count) {
-		struct vip_shortage now, then;
+		after[p] = find_shortage(hf_running_pool_for_next(c, &next->pools[p]),
+					 &next->pools[p]);
+	HF_EACH_IN (s, old->services, old->service_count) {
+		struct vip_shortage old_shortage, next_shortage;
 
-		if (!is_first_of_vip(former, s))
+		if (!is_first_of_vip(old, s))
 			continue;
-		now = find_vip_shortage(former, before, &s->vips);
-		then = find_vip_shortage(next, after, &s->vips);
-		if (!then.pool) /* diff_services.c reports it */
+		old_shortage = find_vip_shortage(old, before, &s->vips);
+		next_shortage = find_vip_shortage(next, after, &s->vips);
+		if (!next_shortage.pool) /* diff_services.c reports it */
 			continue;
 		diff_methods(c, &s->vips);
-		diff_shortage(c, &s->vips, &now, &then);
+		diff_shortage(c, &s->vips, &old_shortage, &next_shortage);
 	}
 }

@@ -43,7 +43,7 @@ char *hf_pick_sections(const void *text, size_t length, unsigned int kinds)
 	return picked;
 }
 
-static void log_renamed(const char *error, const char *path, const char *name)
+static void log_error_with_name(const char *error, const char *path, const char *name)
 {
 	char *text = NULL;
 
@@ -86,7 +86,7 @@ const struct hf_config *hf_load_sections(const char *name, const char *text, siz
 			 "translates keepalived's files",
 			 name);
 	else if (hf_config_load(path, &config, &error) < 0)
-		log_renamed(error.text, path, name);
+		log_error_with_name(error.text, path, name);
 	fclose(file);
 	return config;
 }

@@ -15,8 +15,8 @@
 #include "lib/net/neighbour_frame.h"
 #include "lib/net/sockaddr.h"
 
-#define ANSWER_MS    700
-#define DISCARD_PORT 9
+#define ANSWER_TIMEOUT_MS 700
+#define DISCARD_PORT	  9
 
 static bool is_served(const struct hf_cluster *all, const struct hf_address *vip)
 {
@@ -58,7 +58,7 @@ static bool is_own_address(const struct hf_address *vip)
 }
 
 /* Returns a socket that becomes ready if the VIP is taken, or -1 if there is nothing to ask. */
-static int ask_for_owner(const struct hf_address *vip)
+static int start_connect_probe(const struct hf_address *vip)
 {
 	struct sockaddr_storage to;
 	const socklen_t length = hf_sockaddr_set(&to, vip, DISCARD_PORT);
@@ -71,35 +71,38 @@ static int ask_for_owner(const struct hf_address *vip)
 	return fd;
 }
 
-static bool has_owner(const struct pollfd *asked)
+static bool has_owner(const struct pollfd *probe)
 {
 	socklen_t size = sizeof(int);
 	int err = 0;
 
-	getsockopt(asked->fd, SOL_SOCKET, SO_ERROR, &err, &size);
-	return asked->revents && err != EHOSTUNREACH;
+	getsockopt(probe->fd, SOL_SOCKET, SO_ERROR, &err, &size);
+	return probe->revents && err != EHOSTUNREACH;
 }
 
 /* Asks for all of these at once. */
 static bool are_unowned(const struct hf_address *const *vips, uint32_t count)
 {
-	struct pollfd asked[HF_CONFIG_ARP_VIPS_MAX];
+	struct pollfd probes[HF_CONFIG_ARP_VIPS_MAX];
 	bool is_claimed[HF_CONFIG_ARP_VIPS_MAX] = { false };
 	bool are_free = true;
 
 	for (uint32_t i = 0; i < count; i++)
-		asked[i] = (struct pollfd){ ask_for_owner(vips[i]), POLLOUT, 0 };
-	poll(asked, count, hf_neighbours_ask(vips, count, ANSWER_MS, is_claimed) ? 0 : ANSWER_MS);
+		probes[i] = (struct pollfd){ start_connect_probe(vips[i]), POLLOUT, 0 };
+	poll(probes, count,
+	     hf_neighbours_probe(vips, count, ANSWER_TIMEOUT_MS, is_claimed) ? 0
+									     : ANSWER_TIMEOUT_MS);
 	for (uint32_t i = 0; i < count; i++) {
-		const bool is_taken = asked[i].fd >= 0 && (is_claimed[i] || has_owner(&asked[i]));
+		const bool is_in_use =
+			probes[i].fd >= 0 && (is_claimed[i] || has_owner(&probes[i]));
 
-		if (is_taken)
+		if (is_in_use)
 			hf_error("%s is in use on this segment; choose a free address as the VIP, "
 				 "or "
 				 "stop what holds it, such as keepalived",
 				 HF_ADDRESS_STR(vips[i]));
-		are_free &= !is_taken;
-		close(asked[i].fd);
+		are_free &= !is_in_use;
+		close(probes[i].fd);
 	}
 	return are_free;
 }

@@ -15,7 +15,7 @@
 
 #define ROUNDS 2 /* a frame may be lost */
 
-static void send_question(int fd, const struct hf_address *address)
+static void send_probe(int fd, const struct hf_address *address)
 {
 	const struct hf_prefix host = hf_prefix_of_host(address);
 	struct sockaddr_ll to = { .sll_family = AF_PACKET };
@@ -45,22 +45,23 @@ static void read_claim(int fd, const struct hf_address *const *addresses, uint32
 		is_claimed[i] |= hf_address_equal(&claimed, addresses[i]);
 }
 
-bool hf_neighbours_ask(const struct hf_address *const *addresses, uint32_t count, int wait_ms,
-		       bool *is_claimed)
+bool hf_neighbours_probe(const struct hf_address *const *addresses, uint32_t count, int wait_ms,
+			 bool *is_claimed)
 {
 	HF_AUTO_CLOSE int arp = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, htons(ETHERTYPE_ARP));
 	HF_AUTO_CLOSE int ipv6 = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, htons(ETHERTYPE_IPV6));
-	struct pollfd both[] = { { arp, POLLIN, 0 }, { ipv6, POLLIN, 0 } };
+	struct pollfd fds[] = { { arp, POLLIN, 0 }, { ipv6, POLLIN, 0 } };
 
 	if (arp < 0 || ipv6 < 0)
 		return false;
 	for (int round = 0; round < ROUNDS; round++) {
-		const int64_t until = hf_now().ms + wait_ms / ROUNDS;
-		int64_t left;
+		const int64_t deadline = hf_now().ms + wait_ms / ROUNDS;
+		int64_t remaining_ms;
 
 		for (uint32_t i = 0; i < count; i++)
-			send_question(arp, addresses[i]);
-		while ((left = until - hf_now().ms) > 0 && poll(both, 2, (int)left) > 0) {
+			send_probe(arp, addresses[i]);
+		while ((remaining_ms = deadline - hf_now().ms) > 0 &&
+		       poll(fds, 2, (int)remaining_ms) > 0) {
 			read_claim(arp, addresses, count, is_claimed);
 			read_claim(ipv6, addresses, count, is_claimed);
 		}

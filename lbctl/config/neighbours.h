@@ -7,7 +7,7 @@
 
 /* Sets is_claimed[i] if a host answers for addresses[i] within `wait_ms`. Returns false at once if
  * this process may not ask. */
-bool hf_neighbours_ask(const struct hf_address *const *addresses, uint32_t count, int wait_ms,
-		       bool *is_claimed);
+bool hf_neighbours_probe(const struct hf_address *const *addresses, uint32_t count, int wait_ms,
+			 bool *is_claimed);
 
 #endif

@@ -6,11 +6,11 @@
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 
-struct hf_running_pool hf_running_pool_named(const struct hf_comparison *c, const char *name)
+struct hf_running_pool hf_running_pool_by_name(const struct hf_comparison *c, const char *name)
 {
 	struct hf_running_pool now = {
 		.name = name,
-		.config = hf_pool_by_name(c->former, name),
+		.config = hf_pool_by_name(c->old, name),
 		.list = hf_allocate(c->node->backends->n_backends,
 				    sizeof(Holdfast__BackendState *)),
 	};
@@ -21,17 +21,16 @@ struct hf_running_pool hf_running_pool_named(const struct hf_comparison *c, cons
 	return now;
 }
 
-struct hf_running_pool hf_running_pool_of(const struct hf_comparison *c,
-					  const struct hf_config_pool *next)
+struct hf_running_pool hf_running_pool_for_next(const struct hf_comparison *c,
+						const struct hf_config_pool *next)
 {
-	const struct hf_config_pool *former =
-		c->former ? c->edit.old_pool[next - c->next->pools] : NULL;
+	const struct hf_config_pool *old = c->old ? c->edit.old_pool[next - c->next->pools] : NULL;
 
-	return hf_running_pool_named(c, (former ?: next)->name);
+	return hf_running_pool_by_name(c, (old ?: next)->name);
 }
 
-static const struct hf_config_backend *find_listed_at(const struct hf_config_pool *pool,
-						      const char *text)
+static const struct hf_config_backend *find_listed_by_address(const struct hf_config_pool *pool,
+							      const char *text)
 {
 	struct hf_address address;
 
@@ -43,8 +42,8 @@ static const struct hf_config_backend *find_listed_at(const struct hf_config_poo
 	return NULL;
 }
 
-static const struct hf_config_backend *find_listed_as(const struct hf_config_pool *pool,
-						      const char *name)
+static const struct hf_config_backend *find_listed_by_name(const struct hf_config_pool *pool,
+							   const char *name)
 {
 	HF_EACH_IN (backend, pool->backends, pool->backend_count)
 		if (strcmp(backend->name, name) == 0)
@@ -62,7 +61,7 @@ uint32_t hf_running_pool_find(const struct hf_running_pool *now, const struct hf
 			return i;
 	for (uint32_t i = 0; i < now->count; i++)
 		if (strcmp(now->list[i]->name, backend->name) == 0 &&
-		    !find_listed_at(next, now->list[i]->address))
+		    !find_listed_by_address(next, now->list[i]->address))
 			return i;
 	return now->count;
 }
@@ -71,12 +70,12 @@ const struct hf_config_backend *hf_running_pool_successor(const struct hf_runnin
 							  const struct hf_config_pool *next,
 							  const Holdfast__BackendState *member)
 {
-	const struct hf_config_backend *found = find_listed_at(next, member->address);
+	const struct hf_config_backend *found = find_listed_by_address(next, member->address);
 	uint32_t i;
 
 	if (found)
 		return found;
-	found = find_listed_as(next, member->name);
+	found = find_listed_by_name(next, member->name);
 	i = found ? hf_running_pool_find(now, next, found) : now->count;
 	return i < now->count && now->list[i] == member ? found : NULL;
 }
@@ -96,7 +95,7 @@ bool hf_running_pool_rediscovers(const struct hf_running_pool *now,
 {
 	return hf_config_has_discovery(&next->discover) &&
 	       !hf_running_pool_gets_source(now, next) &&
-	       !(now->config && find_listed_as(now->config, member->name)) &&
+	       !(now->config && find_listed_by_name(now->config, member->name)) &&
 	       !hf_running_pool_successor(now, next, member);
 }
 
@@ -104,7 +103,7 @@ bool hf_running_pool_rediscovers(const struct hf_running_pool *now,
 static bool stays_drained(const struct hf_running_pool *now, const Holdfast__BackendState *b)
 {
 	const struct hf_config_backend *listed =
-		now->config ? find_listed_as(now->config, b->name) : NULL;
+		now->config ? find_listed_by_name(now->config, b->name) : NULL;
 
 	return hf_backend_is(b, HF_USABLE_DRAINED) &&
 	       (!listed || !listed->is_drained ||

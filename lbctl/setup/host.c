@@ -118,7 +118,7 @@ static bool is_valid(const struct hf_context *context)
 
 	named.args = words;
 	named.arg_count = 1;
-	config = hf_load_meant(&named, false, path, sizeof(path), &error);
+	config = hf_load_selected_config(&named, false, path, sizeof(path), &error);
 	if (!config)
 		hf_error("%s", error.text);
 	is_good = config && !lacks_lbhost(config);

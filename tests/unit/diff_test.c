@@ -123,7 +123,7 @@ static const char *report(struct hf_changes *changes)
 	free(r.report);
 	out = open_memstream(&r.report, &(size_t){ 0 });
 	HF_EACH_IN (c, changes->list, changes->count)
-		fprintf(out, "%s %s %s\n", c->what,
+		fprintf(out, "%s %s %s\n", c->category,
 			c->are_flows_known ? HF_FORMAT("%lu", (unsigned long)c->flows) : "?",
 			c->text);
 	fclose(out);

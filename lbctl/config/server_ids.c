@@ -9,7 +9,7 @@
 #include "lbctl/views/view.h"
 
 /* Adds the rows of a pool to both the table and the list for --json. */
-typedef void (*add_names_f)(struct hf_table *t, json_t *list, const struct hf_config_pool *pool);
+typedef void (*add_rows_f)(struct hf_table *t, json_t *list, const struct hf_config_pool *pool);
 
 static const struct hf_column cookie_columns[] = {
 	{ "pool", 0 },
@@ -69,14 +69,15 @@ static void add_server_ids(struct hf_table *t, json_t *list, const struct hf_con
 			add_server_id(t, list, pool->name, &pool->backends[b], &pool->quic[q]);
 }
 
-/* Prints the rows for the configuration that hf_load_meant() finds, or `nothing` if there are none.
- * Frees the table. Returns the exit status. */
-static int print_names(const struct hf_context *context, struct hf_table *t, add_names_f add,
-		       const char *nothing)
+/* Prints the rows for the configuration that hf_load_selected_config() finds, or `nothing` if there
+ * are none. Frees the table. Returns the exit status. */
+static int print_ids(const struct hf_context *context, struct hf_table *t, add_rows_f add,
+		     const char *empty_message)
 {
 	struct hf_config_error error = { 0 };
 	char path[4096];
-	const struct hf_config *config = hf_load_meant(context, true, path, sizeof(path), &error);
+	const struct hf_config *config =
+		hf_load_selected_config(context, true, path, sizeof(path), &error);
 	json_t *list;
 
 	if (!config) {
@@ -94,7 +95,7 @@ static int print_names(const struct hf_context *context, struct hf_table *t, add
 		if (context->json)
 			hf_print_json(context, json_incref(list));
 		else
-			printf("%s: %s\n", path, nothing);
+			printf("%s: %s\n", path, empty_message);
 	}
 	json_decref(list);
 	hf_config_free(config);
@@ -103,12 +104,12 @@ static int print_names(const struct hf_context *context, struct hf_table *t, add
 
 int hf_command_cookie(const struct hf_context *context)
 {
-	return print_names(context, HF_TABLE(cookie_columns), add_cookies,
-			   "no pool has cookie: timestamps");
+	return print_ids(context, HF_TABLE(cookie_columns), add_cookies,
+			 "no pool has cookie: timestamps");
 }
 
 int hf_command_quic(const struct hf_context *context)
 {
-	return print_names(context, HF_TABLE(quic_columns), add_server_ids,
-			   "no pool has quic_lb, so connection IDs are not read");
+	return print_ids(context, HF_TABLE(quic_columns), add_server_ids,
+			 "no pool has quic_lb, so connection IDs are not read");
 }
