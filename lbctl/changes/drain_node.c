@@ -19,10 +19,10 @@
 #include "lib/base/log.h"
 #include "proto/hold.h"
 
-#define LOOK_MS 200
+#define POLL_MS 200
 
 /* A trial waits at least so long for the withdrawal, whatever --timeout says. */
-#define TRIAL_S 60
+#define MIN_WITHDRAWAL_WAIT_S 60
 /* After the withdrawal: for routers to follow, and for a round of probes. */
 #define TAKEOVER_MS 2000
 
@@ -32,7 +32,7 @@
 
 #define ENDS_AT_RESTART "; a restart of its lbnode ends this drain, unlike one with --hold"
 
-static void ask_drain(const struct hf_context *c, struct hf_question_to *q, bool drain)
+static void set_drain_request(const struct hf_context *c, struct hf_question_to *q, bool drain)
 {
 	Holdfast__Drain drained = HOLDFAST__DRAIN__INIT;
 	Holdfast__Undrain undrained = HOLDFAST__UNDRAIN__INIT;
@@ -47,7 +47,7 @@ static void ask_drain(const struct hf_context *c, struct hf_question_to *q, bool
 }
 
 /* Prints why the node's lbnode has not done it, and returns false then. */
-static bool ask_node_to(const struct hf_context *c, struct hf_question_to *q)
+static bool send_to_lbnode(const struct hf_context *c, struct hf_question_to *q)
 {
 	const char *error = hf_change_request(c, q);
 
@@ -63,18 +63,18 @@ static bool set_drain(const struct hf_context *c, struct hf_question_to *q, bool
 	const char *target = HOLD_TARGET(q->about->name);
 
 	if (!c->hold)
-		ask_drain(c, q, drain);
+		set_drain_request(c, q, drain);
 	else if ((drain ? hf_hold_set(c, target) : hf_override_end_target(c, target)) == HF_EXIT_OK)
 		hf_query_set_drain_state_request(q);
 	else
 		return false;
-	return ask_node_to(c, q);
+	return send_to_lbnode(c, q);
 }
 
 /* Prints how the drain has ended, or why it is useless to wait any longer. Returns whether the node
  * can be stopped. `note` ends the line then. */
-static bool tell_end(const struct hf_context *c, const char *name, const Holdfast__NodeState *state,
-		     const char *note)
+static bool report_drain_result(const struct hf_context *c, const char *name,
+				const Holdfast__NodeState *state, const char *suffix)
 {
 	if (!state) {
 		hf_change_report(c, false, name,
@@ -85,7 +85,7 @@ static bool tell_end(const struct hf_context *c, const char *name, const Holdfas
 		hf_change_report(c, false, name,
 				 "not done after %u s: %s; it stays drained until `lbctl undrain "
 				 "node %s%s`%s",
-				 c->timeout_s, hf_drain_left(state), name, HOLD_OPTION(c), note);
+				 c->timeout_s, hf_drain_left(state), name, HOLD_OPTION(c), suffix);
 	} else if (hf_drain_risk(state)) {
 		hf_change_report(c, false, name, "drained, but %s", hf_drain_risk(state));
 	} else {
@@ -93,7 +93,7 @@ static bool tell_end(const struct hf_context *c, const char *name, const Holdfas
 			c, true, name,
 			"drained: you can stop lbnode and syncd there, and then run `lbnode "
 			"--detach`%s",
-			note);
+			suffix);
 		return true;
 	}
 	return false;
@@ -101,29 +101,29 @@ static bool tell_end(const struct hf_context *c, const char *name, const Holdfas
 
 /* `q` has the answer to the drain, and is used again to ask for the state. */
 static bool wait_until_drained(const struct hf_context *c, const char *name,
-			       struct hf_question_to *q, const char *note)
+			       struct hf_question_to *q, const char *suffix)
 {
-	const time_t end = time(NULL) + c->timeout_s;
+	const time_t deadline = time(NULL) + c->timeout_s;
 
-	for (const char *last = NULL;; usleep(LOOK_MS * 1000)) {
+	for (const char *last = NULL;; usleep(POLL_MS * 1000)) {
 		const Holdfast__NodeState *state = hf_answer_body(q, "state");
-		const char *left = state && state->draining ? hf_drain_left(state) : NULL;
+		const char *pending = state && state->draining ? hf_drain_left(state) : NULL;
 
-		if (!left || time(NULL) >= end)
-			return tell_end(c, name, state, note);
-		if (left != last && !c->json)
-			printf("%s: %s\n", name, left);
+		if (!pending || time(NULL) >= deadline)
+			return report_drain_result(c, name, state, suffix);
+		if (pending != last && !c->json)
+			printf("%s: %s\n", name, pending);
 		fflush(stdout);
-		last = left;
+		last = pending;
 		hf_ask_free(q, 1);
 		hf_query_set_drain_state_request(q);
-		if (!ask_node_to(c, q))
+		if (!send_to_lbnode(c, q))
 			return false;
 	}
 }
 
 /* Whether a VIP would be left to nodes that routers send no packets to (takeover.h). */
-static bool needs_trial(const struct hf_cluster *cluster, const struct hf_node *node)
+static bool needs_test_withdrawal(const struct hf_cluster *cluster, const struct hf_node *node)
 {
 	HF_SCOPED bool *is_ignored = hf_allocate(cluster->count, sizeof(*is_ignored));
 	struct hf_problems problems;
@@ -137,7 +137,8 @@ static bool needs_trial(const struct hf_cluster *cluster, const struct hf_node *
 	return hf_vip_nodes_find_last(cluster, node, NULL, is_ignored);
 }
 
-static void tell_last_node(const struct hf_context *c, const struct hf_node *node, const char *vip)
+static void report_last_node(const struct hf_context *c, const struct hf_node *node,
+			     const char *vip)
 {
 	hf_change_report(
 		c, false, node->name,
@@ -159,21 +160,21 @@ static bool may_drain(const struct hf_context *c, const struct hf_cluster *clust
 			   cluster->members_error);
 		return true;
 	}
-	tell_last_node(c, node, last->address);
+	report_last_node(c, node, last->address);
 	return false;
 }
 
 /* Returns the former mask. */
-static sigset_t hold_signals(void)
+static sigset_t block_signals(void)
 {
-	sigset_t held, former;
+	sigset_t blocked, old_mask;
 
-	sigemptyset(&held);
-	sigaddset(&held, SIGHUP);
-	sigaddset(&held, SIGINT);
-	sigaddset(&held, SIGTERM);
-	sigprocmask(SIG_BLOCK, &held, &former);
-	return former;
+	sigemptyset(&blocked);
+	sigaddset(&blocked, SIGHUP);
+	sigaddset(&blocked, SIGINT);
+	sigaddset(&blocked, SIGTERM);
+	sigprocmask(SIG_BLOCK, &blocked, &old_mask);
+	return old_mask;
 }
 
 static bool is_interrupted(void)
@@ -199,18 +200,19 @@ static const char *watch_takeover(const struct hf_context *c, const struct hf_cl
 	const struct hf_ms start = hf_now();
 	struct hf_ms announced = { 0 };
 
-	for (; announced.ms < 1000LL * MAX(c->timeout_s, TRIAL_S); usleep(LOOK_MS * 1000)) {
-		const struct hf_ms age = HF_MS(hf_now().ms - start.ms);
+	for (; announced.ms < 1000LL * MAX(c->timeout_s, MIN_WITHDRAWAL_WAIT_S);
+	     usleep(POLL_MS * 1000)) {
+		const struct hf_ms elapsed = HF_MS(hf_now().ms - start.ms);
 		HF_SCOPED_CLUSTER *now =
 			hf_gather(c->instance, HF_PART_SERVICES | HF_PART_BGP, NULL);
-		const struct hf_takeover found = hf_takeover_find(before, now, node, announced);
+		const struct hf_takeover takeover = hf_takeover_find(before, now, node, announced);
 
-		if (!found.left || is_interrupted())
-			return found.left;
+		if (!takeover.left || is_interrupted())
+			return takeover.left;
 		if (is_announcing(now, node->name))
-			announced = age;
-		else if (age.ms - announced.ms >= TAKEOVER_MS)
-			return found.moved ? found.missed : found.left;
+			announced = elapsed;
+		else if (elapsed.ms - announced.ms >= TAKEOVER_MS)
+			return takeover.moved ? takeover.missed : takeover.left;
 	}
 	return NULL;
 }
@@ -221,53 +223,53 @@ static bool undo_drain(const struct hf_context *c, const char *name, struct hf_q
 	hf_ask_free(q, 1);
 	if (!set_drain(c, q, false))
 		return false;
-	for (int waited = 0; waited < HF_CHANGE_PATIENCE_MS; waited += LOOK_MS) {
+	for (int waited = 0; waited < HF_CHANGE_PATIENCE_MS; waited += POLL_MS) {
 		HF_SCOPED_CLUSTER *now = hf_gather(c->instance, HF_PART_BGP, name);
 
 		if (is_announcing(now, name))
 			break;
-		usleep(LOOK_MS * 1000);
+		usleep(POLL_MS * 1000);
 	}
 	return true;
 }
 
 /* Ends the drain if it turns out to lose a VIP. Prints that, and returns false then. */
-static bool pass_trial(const struct hf_context *c, const struct hf_cluster *before,
-		       const struct hf_node *node, struct hf_question_to *q)
+static bool run_test_withdrawal(const struct hf_context *c, const struct hf_cluster *before,
+				const struct hf_node *node, struct hf_question_to *q)
 {
-	const sigset_t former = hold_signals(); /* an untried drain must not stay behind */
+	const sigset_t old_mask = block_signals(); /* an untried drain must not stay behind */
 	const char *lost;
 	bool is_undone;
 
 	hf_notice("the other nodes get no packets; the drain is undone unless they take over");
 	lost = watch_takeover(c, before, node);
 	is_undone = lost && undo_drain(c, node->name, q);
-	sigprocmask(SIG_SETMASK, &former, NULL);
+	sigprocmask(SIG_SETMASK, &old_mask, NULL);
 	if (is_undone)
-		tell_last_node(c, node, lost);
+		report_last_node(c, node, lost);
 	return !lost;
 }
 
-static bool take_out(const struct hf_context *c, const struct hf_cluster *cluster,
-		     const struct hf_node *node, struct hf_question_to *q)
+static bool drain_node(const struct hf_context *c, const struct hf_cluster *cluster,
+		       const struct hf_node *node, struct hf_question_to *q)
 {
 	const bool is_guarded = !c->force && node->lbbgp && !node->lbbgp->draining;
-	const bool is_trial =
-		is_guarded && !cluster->members_error[0] && needs_trial(cluster, node);
-	const char *note = c->hold ? "" : ENDS_AT_RESTART;
+	const bool needs_test =
+		is_guarded && !cluster->members_error[0] && needs_test_withdrawal(cluster, node);
+	const char *suffix = c->hold ? "" : ENDS_AT_RESTART;
 	bool is_drained;
 
 	if (is_guarded && !may_drain(c, cluster, node))
 		return false;
-	if (!set_drain(c, q, true) || (is_trial && !pass_trial(c, cluster, node, q)))
+	if (!set_drain(c, q, true) || (needs_test && !run_test_withdrawal(c, cluster, node, q)))
 		return false;
 	if (!c->timeout_s) {
 		hf_change_report(c, true, node->name,
 				 "draining; `lbctl drain node %s%s` waits until it is done%s",
-				 node->name, HOLD_OPTION(c), note);
+				 node->name, HOLD_OPTION(c), suffix);
 		return true;
 	}
-	is_drained = wait_until_drained(c, node->name, q, note);
+	is_drained = wait_until_drained(c, node->name, q, suffix);
 	if (node->lbbgp)
 		hf_warn_of_other_route(c, node->name);
 	return is_drained;
@@ -276,15 +278,15 @@ static bool take_out(const struct hf_context *c, const struct hf_cluster *cluste
 /* Returns how many holds the node has. */
 static uint32_t print_holds(const struct hf_context *c, const struct hf_node *node)
 {
-	HF_SCOPED_CLUSTER *asked = hf_gather(c->instance, HF_PART_OVERRIDES, node->name);
+	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_OVERRIDES, node->name);
 
-	return asked->count ? hf_print_remaining_overrides(c, asked->nodes[0].overrides,
-							   HOLD_TARGET(node->name))
-			    : 0;
+	return cluster->count ? hf_print_remaining_overrides(c, cluster->nodes[0].overrides,
+							     HOLD_TARGET(node->name))
+			      : 0;
 }
 
-static bool put_back(const struct hf_context *c, const struct hf_node *node,
-		     struct hf_question_to *q)
+static bool undrain_node(const struct hf_context *c, const struct hf_node *node,
+			 struct hf_question_to *q)
 {
 	const Holdfast__NodeState *state;
 
@@ -340,7 +342,7 @@ int hf_drain_node(const struct hf_context *c, const char *name, bool drain)
 		return HF_EXIT_FAILED;
 	}
 	hf_address_question(node, &q);
-	is_done = drain ? take_out(c, cluster, node, &q) : put_back(c, node, &q);
+	is_done = drain ? drain_node(c, cluster, node, &q) : undrain_node(c, node, &q);
 	hf_ask_free(&q, 1);
 	return is_done ? HF_EXIT_OK : HF_EXIT_FAILED;
 }
@@ -361,7 +363,7 @@ int hf_command_leave(const struct hf_context *c)
 
 	hf_address_question(node, &q);
 	hf_query_set_drain_state_request(&q);
-	has_answered = ask_node_to(c, &q);
+	has_answered = send_to_lbnode(c, &q);
 	is_needed = has_answered && has_successor(hf_answer_body(&q, "state"));
 	hf_ask_free(&q, 1);
 	if (!has_answered)
@@ -375,7 +377,7 @@ int hf_command_leave(const struct hf_context *c)
 	body.reason = (char *)c->reason;
 	body.is_leaving = true;
 	hf_ask_lbnode(&q, "drain", &body.base);
-	is_done = ask_node_to(c, &q) && wait_until_drained(c, node->name, &q, "");
+	is_done = send_to_lbnode(c, &q) && wait_until_drained(c, node->name, &q, "");
 	hf_ask_free(&q, 1);
 	return is_done ? HF_EXIT_OK : HF_EXIT_FAILED;
 }

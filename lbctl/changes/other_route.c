@@ -2,16 +2,16 @@
 /* Warns if routers have a route to a drained node that lbbgp can't withdraw. */
 #include <unistd.h>
 
-#include "lbctl/asking/sent_vips.h"
+#include "lbctl/asking/exported_vips.h"
 #include "lbctl/changes/change.h"
 #include "lib/base/log.h"
 
-#define AGAIN_MS   100
-#define EXPORTS_MS 2000 /* lbbgp looks at BIRD each second */
+#define POLL_MS		   100
+#define EXPORTS_TIMEOUT_MS 2000 /* lbbgp looks at BIRD each second */
 
 void hf_warn_of_other_route(const struct hf_context *c, const char *node)
 {
-	for (int waited_ms = 0;; waited_ms += AGAIN_MS) {
+	for (int waited_ms = 0;; waited_ms += POLL_MS) {
 		HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_BGP, node);
 		const Holdfast__BgpState *lbbgp = cluster->count ? cluster->nodes[0].lbbgp : NULL;
 		const Holdfast__VipState *v = hf_vips_find_other_route(lbbgp);
@@ -20,8 +20,8 @@ void hf_warn_of_other_route(const struct hf_context *c, const char *node)
 			hf_warning("on %s, %s; unless routers prefer the other nodes, stopping it "
 				   "breaks connections",
 				   node, HF_OTHER_ROUTE(v));
-		if (v || !lbbgp || !lbbgp->is_looking || waited_ms >= EXPORTS_MS)
+		if (v || !lbbgp || !lbbgp->is_looking || waited_ms >= EXPORTS_TIMEOUT_MS)
 			return;
-		usleep(AGAIN_MS * 1000);
+		usleep(POLL_MS * 1000);
 	}
 }
