@@ -7,7 +7,7 @@
 
 #include "lib/base/text.h"
 
-static void *must_be_there(void *memory)
+static void *exit_if_null(void *memory)
 {
 	if (memory)
 		return memory;
@@ -17,26 +17,26 @@ static void *must_be_there(void *memory)
 
 void *hf_allocate(size_t count, size_t size)
 {
-	return must_be_there(calloc(count ? count : 1, size));
+	return exit_if_null(calloc(count ? count : 1, size));
 }
 
-void *hf_grow(void *list, size_t count, size_t size)
+void *hf_resize_array(void *list, size_t count, size_t size)
 {
-	return must_be_there(reallocarray(list, count ? count : 1, size));
+	return exit_if_null(reallocarray(list, count ? count : 1, size));
 }
 
-void hf_keep_entry(void *entry)
+void hf_free_nothing(void *entry)
 {
 	(void)entry;
 }
 
-char *hf_write_text(const char *format, va_list arguments)
+char *hf_vformat_text(const char *format, va_list arguments)
 {
 	char *text = NULL;
 
 	if (vasprintf(&text, format, arguments) < 0)
 		text = NULL;
-	must_be_there(text);
+	exit_if_null(text);
 	hf_text_sanitize(text);
 	return text;
 }
@@ -45,12 +45,12 @@ void hf_append_text(char **text, const char *format, ...)
 {
 	size_t used = *text ? strlen(*text) : 0;
 	va_list arguments;
-	char *more;
+	char *suffix;
 
 	va_start(arguments, format);
-	more = hf_write_text(format, arguments);
+	suffix = hf_vformat_text(format, arguments);
 	va_end(arguments);
-	*text = hf_grow(*text, used + strlen(more) + 1, 1);
-	memcpy(*text + used, more, strlen(more) + 1);
-	free(more);
+	*text = hf_resize_array(*text, used + strlen(suffix) + 1, 1);
+	memcpy(*text + used, suffix, strlen(suffix) + 1);
+	free(suffix);
 }

@@ -8,8 +8,8 @@
 #include <stdlib.h>
 
 /* Marks a pointer that is freed when its block ends. It must be initialised. */
-#define HF_SCOPED __attribute__((cleanup(hf_free_at)))
-static inline void hf_free_at(void *pointer)
+#define HF_SCOPED __attribute__((cleanup(hf_free_indirect)))
+static inline void hf_free_indirect(void *pointer)
 {
 	free(*(void **)pointer);
 }
@@ -18,13 +18,13 @@ static inline void hf_free_at(void *pointer)
 void *hf_allocate(size_t count, size_t size);
 
 /* Resizes a list, which is NULL or from malloc(3), to `count` entries. New ones are not zeroed. */
-void *hf_grow(void *list, size_t count, size_t size);
+void *hf_resize_array(void *list, size_t count, size_t size);
 
 /* Does nothing: for tdestroy(3), if the tree's entries are part of a list. */
-void hf_keep_entry(void *entry);
+void hf_free_nothing(void *entry);
 
 /* Formats a text, and makes it safe for terminals and JSON (lib/base/text.h). */
-char *hf_write_text(const char *format, va_list arguments) __attribute__((format(printf, 1, 0)));
+char *hf_vformat_text(const char *format, va_list arguments) __attribute__((format(printf, 1, 0)));
 
 /* Appends to *text, which is NULL or from malloc(3). */
 void hf_append_text(char **text, const char *format, ...) __attribute__((format(printf, 2, 3)));

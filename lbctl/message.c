@@ -10,7 +10,7 @@
 #include "lib/base/format.h"
 #include "lib/base/text.h"
 
-json_t *hf_json_clean(const char *text)
+json_t *hf_json_sanitized(const char *text)
 {
 	HF_SCOPED char *copy = NULL;
 
@@ -40,18 +40,18 @@ ProtobufCBinaryData hf_bytes_of_address(const struct hf_address *a)
 				      (uint8_t *)a->word };
 }
 
-const char *hf_bytes_text(const ProtobufCBinaryData *bytes, uint32_t port, const char *none,
+const char *hf_bytes_text(const ProtobufCBinaryData *bytes, uint32_t port, const char *fallback,
 			  char text[HF_ADDRESS_TEXT])
 {
 	const struct hf_address address = hf_address_of_bytes(bytes);
 
 	if (!address.family)
-		return none;
+		return fallback;
 	return port ? hf_endpoint_format(&address, (uint16_t)port, text)
 		    : hf_address_format(&address, text);
 }
 
-static json_t *of_bytes(const ProtobufCBinaryData *bytes)
+static json_t *bytes_to_json(const ProtobufCBinaryData *bytes)
 {
 	char text[2 * 64 + 1] = "";
 	const struct hf_address address = hf_address_of_bytes(bytes);
@@ -63,7 +63,7 @@ static json_t *of_bytes(const ProtobufCBinaryData *bytes)
 	return json_string(text);
 }
 
-static json_t *of_value(const ProtobufCFieldDescriptor *field, const void *at)
+static json_t *value_to_json(const ProtobufCFieldDescriptor *field, const void *at)
 {
 	const ProtobufCEnumValue *value;
 
@@ -81,7 +81,7 @@ static json_t *of_value(const ProtobufCFieldDescriptor *field, const void *at)
 	case PROTOBUF_C_TYPE_STRING:
 		return json_string(*(char *const *)at);
 	case PROTOBUF_C_TYPE_BYTES:
-		return of_bytes(at);
+		return bytes_to_json(at);
 	case PROTOBUF_C_TYPE_MESSAGE:
 		return hf_json_of_message(*(ProtobufCMessage *const *)at);
 	case PROTOBUF_C_TYPE_ENUM:
@@ -92,7 +92,7 @@ static json_t *of_value(const ProtobufCFieldDescriptor *field, const void *at)
 	}
 }
 
-static size_t size_of(ProtobufCType type)
+static size_t element_size(ProtobufCType type)
 {
 	switch (type) {
 	case PROTOBUF_C_TYPE_FIXED64:
@@ -111,7 +111,7 @@ static size_t size_of(ProtobufCType type)
 	}
 }
 
-static json_t *of_list(const ProtobufCMessage *message, const ProtobufCFieldDescriptor *field)
+static json_t *list_to_json(const ProtobufCMessage *message, const ProtobufCFieldDescriptor *field)
 {
 	const char *base = (const char *)message;
 	size_t count = *(const size_t *)(base + field->quantifier_offset);
@@ -119,11 +119,12 @@ static json_t *of_list(const ProtobufCMessage *message, const ProtobufCFieldDesc
 	json_t *list = json_array();
 
 	for (size_t i = 0; i < count; i++)
-		json_array_append_new(list, of_value(field, values + i * size_of(field->type)));
+		json_array_append_new(list,
+				      value_to_json(field, values + i * element_size(field->type)));
 	return list;
 }
 
-static bool is_there(const ProtobufCMessage *message, const ProtobufCFieldDescriptor *field)
+static bool is_field_set(const ProtobufCMessage *message, const ProtobufCFieldDescriptor *field)
 {
 	const char *base = (const char *)message;
 
@@ -140,13 +141,13 @@ json_t *hf_json_of_message(const ProtobufCMessage *message)
 	for (unsigned int i = 0; i < message->descriptor->n_fields; i++) {
 		const ProtobufCFieldDescriptor *field = &message->descriptor->fields[i];
 
-		if (!is_there(message, field))
+		if (!is_field_set(message, field))
 			continue;
 		json_object_set_new(
 			object, field->name,
 			field->label == PROTOBUF_C_LABEL_REPEATED
-				? of_list(message, field)
-				: of_value(field, (const char *)message + field->offset));
+				? list_to_json(message, field)
+				: value_to_json(field, (const char *)message + field->offset));
 	}
 	return object;
 }
@@ -166,7 +167,7 @@ json_t *hf_json_pick(const ProtobufCMessage *message, const char *fields)
 	return picked;
 }
 
-void hf_message_calm(ProtobufCMessage *message)
+void hf_message_sanitize(ProtobufCMessage *message)
 {
 	char *base = (char *)message;
 
@@ -176,7 +177,7 @@ void hf_message_calm(ProtobufCMessage *message)
 		size_t count = repeated ? *(size_t *)(base + field->quantifier_offset) : 1;
 		char *values = repeated ? *(char **)(base + field->offset) : base + field->offset;
 
-		if (!is_there(message, field))
+		if (!is_field_set(message, field))
 			continue;
 		for (size_t k = 0; k < count; k++) {
 			char *at = values + k * sizeof(void *);
@@ -184,7 +185,7 @@ void hf_message_calm(ProtobufCMessage *message)
 			if (field->type == PROTOBUF_C_TYPE_STRING)
 				hf_text_sanitize(*(char **)at);
 			else if (field->type == PROTOBUF_C_TYPE_MESSAGE)
-				hf_message_calm(*(ProtobufCMessage **)at);
+				hf_message_sanitize(*(ProtobufCMessage **)at);
 		}
 	}
 }
@@ -202,7 +203,7 @@ void *hf_message_field(ProtobufCMessage *message, const char *name)
 	const ProtobufCFieldDescriptor *field =
 		protobuf_c_message_descriptor_get_field_by_name(message->descriptor, name);
 
-	return field && is_there(message, field) ? (char *)message + field->offset : NULL;
+	return field && is_field_set(message, field) ? (char *)message + field->offset : NULL;
 }
 
 void hf_message_set_body(ProtobufCMessage *message, const char *name, const ProtobufCMessage *body)
@@ -215,7 +216,7 @@ void hf_message_set_body(ProtobufCMessage *message, const char *name, const Prot
 	*(const void **)(base + field->offset) = body;
 }
 
-void hf_message_join(ProtobufCMessage *message, ProtobufCMessage *more, const char *name)
+void hf_message_append_field(ProtobufCMessage *message, ProtobufCMessage *source, const char *name)
 {
 	const ProtobufCFieldDescriptor *field =
 		protobuf_c_message_descriptor_get_field_by_name(message->descriptor, name);
@@ -225,13 +226,13 @@ void hf_message_join(ProtobufCMessage *message, ProtobufCMessage *more, const ch
 					: field->offset + offsetof(ProtobufCBinaryData, len);
 	const size_t data_at = field->offset + (is_list ? 0 : offsetof(ProtobufCBinaryData, data));
 	size_t *count = (size_t *)((char *)message + count_at);
-	size_t *added = (size_t *)((char *)more + count_at);
+	size_t *added = (size_t *)((char *)source + count_at);
 	void **data = (void **)((char *)message + data_at);
 
 	if (!*added)
 		return;
-	*data = hf_grow(*data, *count + *added, size);
-	memcpy((char *)*data + *count * size, *(void **)((char *)more + data_at), *added * size);
+	*data = hf_resize_array(*data, *count + *added, size);
+	memcpy((char *)*data + *count * size, *(void **)((char *)source + data_at), *added * size);
 	*count += *added;
 	*added = 0;
 }

@@ -16,7 +16,7 @@ void *hf_message_field(ProtobufCMessage *message, const char *name);
 /* Sets this field of the message's oneof, or with NULL none. Does not free the former value. */
 void hf_message_set_body(ProtobufCMessage *message, const char *name, const ProtobufCMessage *body);
 /* Moves the bytes or submessages of a field of `more` to the end of the same field of `message`. */
-void hf_message_join(ProtobufCMessage *message, ProtobufCMessage *more, const char *name);
+void hf_message_append_field(ProtobufCMessage *message, ProtobufCMessage *source, const char *name);
 
 /* Returns the address in 4 or 16 bytes. For other lengths, its family is 0. */
 struct hf_address hf_address_of_bytes(const ProtobufCBinaryData *bytes);
@@ -24,14 +24,14 @@ struct hf_address hf_address_of_bytes(const ProtobufCBinaryData *bytes);
 /* The reverse. The bytes point into the address; for family 0 there are none. */
 ProtobufCBinaryData hf_bytes_of_address(const struct hf_address *address);
 /* Returns the address as text, with the port unless that is 0; or `none` for other lengths. */
-const char *hf_bytes_text(const ProtobufCBinaryData *bytes, uint32_t port, const char *none,
+const char *hf_bytes_text(const ProtobufCBinaryData *bytes, uint32_t port, const char *fallback,
 			  char text[HF_ADDRESS_TEXT]);
-#define HF_BYTES_TEXT(bytes, port, none) \
-	hf_bytes_text(bytes, port, none, (char[HF_ADDRESS_TEXT]){ "" })
+#define HF_BYTES_TEXT(bytes, port, fallback) \
+	hf_bytes_text(bytes, port, fallback, (char[HF_ADDRESS_TEXT]){ "" })
 
 /* Makes all strings in a message and its submessages safe for terminals and JSON (lib/base/text.h).
  */
-void hf_message_calm(ProtobufCMessage *message);
+void hf_message_sanitize(ProtobufCMessage *message);
 
 /*
  * Returns a new object with a member for each field, named as in proto/. Missing submessages are
@@ -49,7 +49,7 @@ json_t *hf_json_pick(const ProtobufCMessage *message, const char *fields);
 #define HF_JSON_ADD(object, ...)  json_object_update_new(object, json_pack(__VA_ARGS__))
 
 /* Returns a new string from untrusted text, with "?" for what JSON and terminals can't take. */
-json_t *hf_json_clean(const char *text);
+json_t *hf_json_sanitized(const char *text);
 
 /* Returns the text of an object's member, or "". */
 const char *hf_json_text(const json_t *object, const char *key);

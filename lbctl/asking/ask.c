@@ -57,7 +57,7 @@ void *hf_answer_body(const struct hf_question_to *q, const char *name)
 static void end_question(struct hf_question_to *q, const char *why)
 {
 	if (q->answer)
-		hf_message_calm(q->answer);
+		hf_message_sanitize(q->answer);
 	snprintf(q->why, sizeof(q->why), "%s", why);
 	q->over = true;
 	if (--q->asking->open == 0)

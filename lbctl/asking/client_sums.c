@@ -48,7 +48,7 @@ static struct listing *list_clients(const Holdfast__Clients *const *answers, uin
 
 	*count = 0;
 	for (uint32_t i = 0; i < answer_count; i++) {
-		list = hf_grow(list, *count + answers[i]->n_clients, sizeof(*list));
+		list = hf_resize_array(list, *count + answers[i]->n_clients, sizeof(*list));
 		HF_EACH (load, answers[i], clients)
 			list[(*count)++] =
 				(struct listing){ hf_address_of_bytes(&load->address), i, load };

@@ -57,9 +57,9 @@ static int64_t take_page(struct hf_node *n, const struct part *part, const struc
 	if (!page)
 		return -1;
 	if (*have && part->list) {
-		hf_message_join(*have, page, part->list);
+		hf_message_append_field(*have, page, part->list);
 		if (part->part == HF_PART_BACKENDS)
-			hf_message_join(*have, page, "removed");
+			hf_message_append_field(*have, page, "removed");
 	} else {
 		*have = page;
 		hf_message_set_body(q->answer, part->answer, NULL);

@@ -30,7 +30,8 @@ static void say_silent(struct hf_log_source *s, const char *why)
 /* Moves the entries of the log to `lines`. */
 static void take_log(struct hf_log_source *s, Holdfast__Log *log, struct hf_events *lines)
 {
-	lines->list = hf_grow(lines->list, lines->count + log->n_entries, sizeof(*lines->list));
+	lines->list =
+		hf_resize_array(lines->list, lines->count + log->n_entries, sizeof(*lines->list));
 	for (size_t i = 0; i < log->n_entries; i++) {
 		struct hf_event *e = &lines->list[lines->count++];
 
@@ -67,7 +68,7 @@ static void add_source(struct hf_log_sources *sources, const struct hf_node *n, 
 {
 	struct hf_log_source *s;
 
-	sources->list = hf_grow(sources->list, sources->count + 1, sizeof(*sources->list));
+	sources->list = hf_resize_array(sources->list, sources->count + 1, sizeof(*sources->list));
 	s = &sources->list[sources->count++];
 	*s = (struct hf_log_source){ .program = (Holdfast__Program)program, .silent = is_quiet };
 	memcpy(s->node.name, n->name, sizeof(s->node.name));

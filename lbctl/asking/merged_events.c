@@ -41,7 +41,7 @@ static struct hf_merged_event *append_event(struct hf_merged_events *merged,
 {
 	struct hf_merged_event *event;
 
-	merged->list = hf_grow(merged->list, merged->count + 1, sizeof(*merged->list));
+	merged->list = hf_resize_array(merged->list, merged->count + 1, sizeof(*merged->list));
 	event = &merged->list[merged->count++];
 	*event = (struct hf_merged_event){ .at_ms = (int64_t)message->entry->at_ms,
 					   .program = message->program,
@@ -55,7 +55,7 @@ void hf_merged_events_add(struct hf_merged_events *merged, const struct hf_event
 	struct hf_merged_event *event =
 		find_event(merged, message) ?: append_event(merged, message);
 
-	event->nodes = hf_grow(event->nodes, event->node_count + 1, sizeof(*event->nodes));
+	event->nodes = hf_resize_array(event->nodes, event->node_count + 1, sizeof(*event->nodes));
 	memcpy(event->nodes[event->node_count++], message->node, sizeof(*event->nodes));
 }
 

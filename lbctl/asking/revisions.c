@@ -124,7 +124,7 @@ static uint32_t fetch_page(const char *instance, const struct hf_node *n,
 	hf_ask(instance, &q, 1, HF_CHANGE_PATIENCE_MS);
 	page = hf_answer_body(&q, "written");
 	if (page && page->text.len) {
-		*text = hf_grow(*text, ask->from + page->text.len + 1, 1);
+		*text = hf_resize_array(*text, ask->from + page->text.len + 1, 1);
 		memcpy(*text + ask->from, page->text.data, page->text.len);
 		(*text)[ask->from + page->text.len] = '\0';
 		next = page->next == ask->from + page->text.len ? page->next : 0;

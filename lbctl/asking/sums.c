@@ -85,7 +85,7 @@ struct hf_service_sum *hf_sum_services(const struct hf_cluster *c, uint32_t *cou
 		if (n->second_sample)
 			add_traffic(&tree, n->second_sample->services, true);
 	}
-	tdestroy(tree, hf_keep_entry);
+	tdestroy(tree, hf_free_nothing);
 	return sums;
 }
 
@@ -186,7 +186,7 @@ struct hf_backend_sum *hf_sum_backends(const struct hf_cluster *c, uint32_t *cou
 	HF_EACH_NODE (n, c)
 		HF_EACH (b, n->backends, backends)
 			add_to_sum(&s, n, b, true);
-	tdestroy(s.tree, hf_keep_entry);
+	tdestroy(s.tree, hf_free_nothing);
 	*count = s.count;
 	return s.list;
 }
@@ -218,7 +218,7 @@ static struct hf_backend_sum *group_by_pool(const struct hf_backend_sum *sums, u
 		tsearch(&sums[i], &pools, by_pool);
 	}
 	qsort_r(sorted, count, sizeof(*sorted), by_first_of_pool, &pools);
-	tdestroy(pools, hf_keep_entry);
+	tdestroy(pools, hf_free_nothing);
 	return sorted;
 }
 
@@ -241,7 +241,7 @@ struct hf_backend_sum *hf_sum_all_backends(const struct hf_cluster *c, uint32_t 
 			add_new_sum(&s, b);
 			add_to_sum(&s, n, b, false);
 		}
-	tdestroy(s.tree, hf_keep_entry);
+	tdestroy(s.tree, hf_free_nothing);
 	*count = s.count;
 	return group_by_pool(list, s.count);
 }
@@ -279,8 +279,8 @@ static void add_backend_rates(const struct hf_node *n, struct hf_backend_sum *su
 		sum->flows_per_second += (double)(later->flows - before->flows) / seconds;
 		sum->rated_nodes++;
 	}
-	tdestroy(first, hf_keep_entry);
-	tdestroy(second, hf_keep_entry);
+	tdestroy(first, hf_free_nothing);
+	tdestroy(second, hf_free_nothing);
 }
 
 void hf_sum_backend_rates(const struct hf_cluster *c, struct hf_backend_sum *sums, uint32_t count)
@@ -367,7 +367,7 @@ static void add_backends(struct pool_sums *p, const Holdfast__Backends *list, bo
 		struct hf_pool_sum *pool;
 
 		if (find_pool(p, b->pool) == p->count) {
-			p->list = hf_grow(p->list, p->count + 1, sizeof(*p->list));
+			p->list = hf_resize_array(p->list, p->count + 1, sizeof(*p->list));
 			p->list[p->count++] =
 				(struct hf_pool_sum){ .name = b->pool, .state = b->pool_state };
 		}

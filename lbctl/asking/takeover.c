@@ -3,7 +3,7 @@
 
 #include <search.h>
 
-#include "lbctl/asking/sent_vips.h"
+#include "lbctl/asking/exported_vips.h"
 #include "lbctl/memory.h"
 
 /* With a new flow or a probe this often, a pause is not by chance. */
@@ -57,7 +57,7 @@ struct hf_takeover hf_takeover_find(const struct hf_cluster *before, const struc
 		tsearch(&vips[count++], &tree, hf_compare_keys);
 	}
 	count_traffic(&tree, before, now, node);
-	tdestroy(tree, hf_keep_entry);
+	tdestroy(tree, hf_free_nothing);
 
 	HF_EACH_IN (vip, vips, count) {
 		if (vip->elsewhere > 0) {

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbctl/asking/sent_vips.h"
+#include "lbctl/asking/exported_vips.h"
 #include "lbctl/memory.h"
 
 /* Whether BIRD has applied what lbbgp wants, or at least exports a VIP to some router. */
@@ -66,7 +66,7 @@ struct hf_vip_nodes *hf_vip_nodes_list(const struct hf_cluster *c, uint32_t *cou
 				(v->drained || b->drained) && hf_vip_has_other_route(v);
 		}
 	}
-	tdestroy(tree, hf_keep_entry);
+	tdestroy(tree, hf_free_nothing);
 	return vips;
 }
 

@@ -33,7 +33,7 @@ void hf_evidence_record(char **text, const char *format, ...)
 	if (*text)
 		return;
 	va_start(arguments, format);
-	*text = hf_write_text(format, arguments);
+	*text = hf_vformat_text(format, arguments);
 	va_end(arguments);
 }
 

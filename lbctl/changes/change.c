@@ -58,8 +58,8 @@ const char *hf_change_error(struct hf_question_to *q)
 
 static void print_json(const char *subject, bool done, const char *text)
 {
-	json_auto_t *line = json_pack("{s:o, s:b, s:s}", "about", hf_json_clean(subject), "done",
-				      done, "text", text);
+	json_auto_t *line = json_pack("{s:o, s:b, s:s}", "about", hf_json_sanitized(subject),
+				      "done", done, "text", text);
 
 	json_dumpf(line, stdout, JSON_PRESERVE_ORDER);
 	putchar('\n');
@@ -91,7 +91,7 @@ void hf_change_report(const struct hf_context *c, bool done, const char *subject
 	HF_SCOPED char *text = NULL;
 
 	va_start(arguments, format);
-	text = hf_write_text(format, arguments);
+	text = hf_vformat_text(format, arguments);
 	va_end(arguments);
 	if (c->json)
 		print_json(subject, done, text);

@@ -45,7 +45,7 @@ static void add_target(struct hf_targets *t, const char *pool, const char *name)
 	for (uint32_t i = 0; i < t->count; i++)
 		if (strcmp(t->text[i], target) == 0)
 			return;
-	t->text = hf_grow(t->text, t->count + 1, sizeof(*t->text));
+	t->text = hf_resize_array(t->text, t->count + 1, sizeof(*t->text));
 	snprintf(t->text[t->count++], sizeof(t->text[0]), "%.159s", target);
 }
 

@@ -247,8 +247,8 @@ int hf_command_check(const struct hf_context *context)
 	}
 	if (context->json)
 		hf_print_json(context,
-			      json_pack("{s:o, s:b, s:o}", "file", hf_json_clean(path), "good",
-					config != NULL, "error", hf_json_clean(error.text)));
+			      json_pack("{s:o, s:b, s:o}", "file", hf_json_sanitized(path), "good",
+					config != NULL, "error", hf_json_sanitized(error.text)));
 	else if (config && !context->all)
 		hf_show_config(stdout, path, config);
 	else if (config && hf_config_values_list(stdout, config) < 0)

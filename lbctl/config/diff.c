@@ -15,9 +15,9 @@ void hf_change_add(struct hf_changes *changes, const char *category, uint64_t fl
 	char *text;
 
 	va_start(arguments, format);
-	text = hf_write_text(format, arguments);
+	text = hf_vformat_text(format, arguments);
 	va_end(arguments);
-	changes->list = hf_grow(changes->list, changes->count + 1, sizeof(*changes->list));
+	changes->list = hf_resize_array(changes->list, changes->count + 1, sizeof(*changes->list));
 	changes->list[changes->count++] =
 		(struct hf_change){ category, is_known ? flows : 0, is_known, text };
 }

@@ -38,14 +38,14 @@ void hf_finding_add(struct hf_findings *findings, enum hf_health health, const c
 	HF_SCOPED char *text = NULL;
 
 	va_start(arguments, format);
-	text = hf_write_text(format, arguments);
+	text = hf_vformat_text(format, arguments);
 	va_end(arguments);
 	if (!is_told_once || !has_finding(findings, text)) {
 		json_array_append_new(findings->list,
 				      json_pack("{s:o, s:s, s:s, s:o}", "about",
-						hf_json_clean(about), "state", health_names[health],
-						"text", text, "remedy",
-						hf_json_clean(HF_POD_REMEDY(remedy))));
+						hf_json_sanitized(about), "state",
+						health_names[health], "text", text, "remedy",
+						hf_json_sanitized(HF_POD_REMEDY(remedy))));
 		findings->is_bad |= health == HF_HEALTH_BAD;
 	}
 }

@@ -44,7 +44,7 @@ static bool read_to_end(struct hf_import *import, FILE *file, const char **text)
 	HF_SCOPED char *bytes = NULL;
 
 	do {
-		bytes = hf_grow(bytes, used + 65536, 1);
+		bytes = hf_resize_array(bytes, used + 65536, 1);
 		got = fread(bytes + used, 1, 65536, file);
 		used += got;
 	} while (got && used <= FILE_MAX);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Reduces virtual servers to what Holdfast supports, with a note for everything that is left out.
- * The limits are those of lib/config/check_pools.c, so that the result is valid. */
+ * The limits are those of lib/config/validate_pools.c, so that the result is valid. */
 #include <arpa/inet.h>
 #include <search.h>
 #include <stdlib.h>
@@ -372,7 +372,7 @@ static uint32_t fit_mask(struct hf_import *import, const struct hf_persistence *
 /*
  * Decides whether all connections of a client go to one backend. IPVS remembers clients for a while
  * (persistence), or hashes their addresses (schedulers sh and mh). With affinity, Holdfast hashes
- * them, too. The limits are those of check_affinity() in lib/config/check_pools.c.
+ * them, too. The limits are those of check_affinity() in lib/config/validate_pools.c.
  */
 static void fit_affinity(struct hf_import *import, struct hf_virtual_server *server)
 {
@@ -405,7 +405,7 @@ static void fit_server(struct hf_import *import, struct hf_virtual_server *serve
 	fit_scheduler(import, server);
 	HF_EACH_IN (real, server->reals, server->real_count)
 		fit_real(import, server, real, &seen);
-	tdestroy(seen, hf_keep_entry);
+	tdestroy(seen, hf_free_nothing);
 	if (before == import->backend_count) {
 		HF_LOSE(import, server->place, "no backend is left, so it is not written");
 		server->is_left_out = true;

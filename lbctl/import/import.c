@@ -15,9 +15,10 @@ static void print_json_notes(const struct hf_import *import)
 	json_auto_t *list = json_array();
 
 	HF_EACH_IN (n, import->notes, import->note_count)
-		HF_JSON_APPEND(list, "{s:o, s:i, s:s, s:o}", "file", hf_json_clean(n->place.file),
-			       "line", (int)n->place.line, "verdict",
-			       hf_import_verdict_name(n->verdict), "text", hf_json_clean(n->text));
+		HF_JSON_APPEND(list, "{s:o, s:i, s:s, s:o}", "file",
+			       hf_json_sanitized(n->place.file), "line", (int)n->place.line,
+			       "verdict", hf_import_verdict_name(n->verdict), "text",
+			       hf_json_sanitized(n->text));
 	json_dumpf(list, stderr, JSON_INDENT(2));
 	fputc('\n', stderr);
 }

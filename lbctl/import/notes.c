@@ -11,7 +11,7 @@
 
 void *hf_import_grow(void *list, size_t count, size_t size)
 {
-	return count & (count - 1) ? list : hf_grow(list, 2 * count + 1, size);
+	return count & (count - 1) ? list : hf_resize_array(list, 2 * count + 1, size);
 }
 
 void *hf_import_allocate(struct hf_import *import, size_t size)
@@ -41,7 +41,7 @@ void hf_import_note(struct hf_import *import, struct hf_place place, enum hf_imp
 	if (place.statement)
 		place.statement->is_reported = true;
 	va_start(arguments, format);
-	*note = (struct hf_import_note){ place, verdict, hf_write_text(format, arguments) };
+	*note = (struct hf_import_note){ place, verdict, hf_vformat_text(format, arguments) };
 	va_end(arguments);
 }
 

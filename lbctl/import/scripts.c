@@ -48,7 +48,7 @@ __attribute__((format(printf, 2, 3))) static void object(struct review *r, const
 	if (r->is_lost)
 		return;
 	va_start(arguments, format);
-	text = hf_write_text(format, arguments);
+	text = hf_vformat_text(format, arguments);
 	va_end(arguments);
 	HF_LOSE(r->import, r->place, "%s %s", r->script, text);
 	r->is_lost = true;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Converts virtual servers to services. The limits are those of lib/config/check_services.c. */
+/* Converts virtual servers to services. The limits are those of lib/config/validate_services.c. */
 #include <search.h>
 #include <string.h>
 
@@ -204,5 +204,5 @@ void hf_import_fit_services(struct hf_import *import)
 		if (!server->is_left_out)
 			fit_addresses(s, server);
 	}
-	tdestroy(s->tree, hf_keep_entry);
+	tdestroy(s->tree, hf_free_nothing);
 }

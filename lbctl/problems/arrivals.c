@@ -278,7 +278,7 @@ static struct vip_arrivals *list_arrivals(const struct hf_cluster *c, const Hold
 		add_announcements(&tree, &c->nodes[i], i);
 		add_services(&tree, &c->nodes[i], i);
 	}
-	tdestroy(tree, hf_keep_entry);
+	tdestroy(tree, hf_free_nothing);
 	return vips;
 }
 

@@ -27,21 +27,21 @@ struct hf_problem *hf_problem_add(struct hf_problems *problems, Holdfast__Proble
 	char *text;
 
 	va_start(arguments, format);
-	text = hf_write_text(format, arguments);
+	text = hf_vformat_text(format, arguments);
 	va_end(arguments);
 	p = find_alike(problems, text);
 	if (p) {
 		free(text);
 	} else {
-		problems->list =
-			hf_grow(problems->list, problems->count + 1, sizeof(*problems->list));
+		problems->list = hf_resize_array(problems->list, problems->count + 1,
+						 sizeof(*problems->list));
 		p = &problems->list[problems->count++];
 		*p = (struct hf_problem){ .code = code, .severity = severity, .text = text };
 		hf_append_text(&p->remedy, "%s", HF_POD_REMEDY(remedy));
 	}
 	if (!node || (p->node_count && p->nodes[p->node_count - 1] == node))
 		return p; /* another program of the node has reported it */
-	p->nodes = hf_grow(p->nodes, p->node_count + 1, sizeof(struct hf_node *));
+	p->nodes = hf_resize_array(p->nodes, p->node_count + 1, sizeof(struct hf_node *));
 	p->nodes[p->node_count++] = node;
 	return p;
 }
@@ -70,7 +70,7 @@ static void begin_with_pools(struct hf_problem *p)
 
 void hf_problem_add_service(struct hf_problem *p, const Holdfast__ServiceState *service)
 {
-	p->services = hf_grow(p->services, p->service_count + 1, sizeof(void *));
+	p->services = hf_resize_array(p->services, p->service_count + 1, sizeof(void *));
 	p->services[p->service_count++] = service;
 }
 

@@ -44,7 +44,7 @@ static const Holdfast__ServiceState *find_missing(const struct hf_cluster *c)
 		if (!counts(n))
 			continue;
 		nodes++;
-		all = hf_grow(all, count + n->services->n_services, sizeof(void *));
+		all = hf_resize_array(all, count + n->services->n_services, sizeof(void *));
 		HF_EACH (s, n->services, services)
 			all[count++] = s;
 	}

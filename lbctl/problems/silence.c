@@ -303,7 +303,7 @@ void hf_problems_of_silent_vips(struct hf_problems *problems, const struct hf_cl
 			add_lost_services(&problems->list[problems->count - 1], silence, &tree,
 					  hf_cluster_first_with(c, HF_PART_SERVICES));
 	}
-	tdestroy(tree, hf_keep_entry);
+	tdestroy(tree, hf_free_nothing);
 	if (is_whole)
 		find_dropping_router(problems, c);
 }

@@ -18,7 +18,7 @@ static json_t *summarise_group(const struct hf_vrrp_group *g)
 	const struct hf_vrrp_check *c = &g->check;
 	json_t *settings = json_object(), *summary = json_object();
 
-	HF_JSON_ADD(settings, "{s:o}", "script", hf_json_clean(c->command ?: ""));
+	HF_JSON_ADD(settings, "{s:o}", "script", hf_json_sanitized(c->command ?: ""));
 	HF_JSON_ADD(settings, "{s:i}", "interval", (int)c->interval_ms);
 	HF_JSON_ADD(settings, "{s:i}", "fall", (int)c->fall);
 	HF_JSON_ADD(settings, "{s:i}", "rise", (int)c->rise);

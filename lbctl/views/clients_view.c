@@ -145,7 +145,7 @@ static json_t *json_of_names(const struct hf_subject *list, uint32_t count)
 	json_t *names = json_array();
 
 	HF_EACH_IN (s, list, count)
-		json_array_append_new(names, hf_json_clean(s->name));
+		json_array_append_new(names, hf_json_sanitized(s->name));
 	return names;
 }
 
@@ -156,7 +156,7 @@ json_t *hf_json_of_clients(const struct hf_clients_result *r)
 
 	for (uint32_t i = 0; i < r->cluster->count; i++)
 		HF_JSON_APPEND(nodes, "{s:s, s:o}", "name", r->cluster->nodes[i].name, "error",
-			       r->errors[i][0] ? hf_json_clean(r->errors[i]) : json_null());
+			       r->errors[i][0] ? hf_json_sanitized(r->errors[i]) : json_null());
 	HF_EACH_IN (client, r->sums.list, r->sums.count)
 		json_array_append_new(clients, json_of_client(r, client));
 	HF_JSON_ADD(object, "{s:s?, s:o, s:o}", "pool", scope->pool, "services",

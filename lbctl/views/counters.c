@@ -32,7 +32,7 @@ static void add_counters(struct sums *sums, Holdfast__Counter *const *counters, 
 			sums->list[k].count += counters[i]->count;
 			continue;
 		}
-		sums->list = hf_grow(sums->list, sums->count + 1, sizeof(*sums->list));
+		sums->list = hf_resize_array(sums->list, sums->count + 1, sizeof(*sums->list));
 		sums->list[sums->count++] = *counters[i];
 	}
 }

@@ -34,7 +34,7 @@ static void put_field(struct description *d, const char *key, json_t *value)
 static void put_text(struct description *d, const char *key, const char *text)
 {
 	if (text[0])
-		put_field(d, key, hf_json_clean(text));
+		put_field(d, key, hf_json_sanitized(text));
 }
 
 static void put_nonzero(struct description *d, const char *key, uint64_t number)

@@ -95,9 +95,9 @@ static json_t *json_of_history(const Holdfast__History *h)
 
 		HF_JSON_APPEND(list, "{s:s, s:I, s:o, s:s, s:s, s:o}", "revision",
 			       HF_REVISION(h, e), "time", (json_int_t)time_ms_of(e->revision),
-			       "author", hf_json_clean(e->revision->author), "command",
+			       "author", hf_json_sanitized(e->revision->author), "command",
 			       name_command(h, e), "state", name_state(h, e), "summary",
-			       hf_json_clean(summary));
+			       hf_json_sanitized(summary));
 	}
 	return list;
 }

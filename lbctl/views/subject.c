@@ -68,7 +68,7 @@ static bool matches_service(const char *name, const Holdfast__ServiceState *s)
 
 static void add_subject(struct hf_subject **list, uint32_t *count, const struct hf_subject *subject)
 {
-	*list = hf_grow(*list, *count + 1, sizeof(**list));
+	*list = hf_resize_array(*list, *count + 1, sizeof(**list));
 	(*list)[(*count)++] = *subject;
 }
 

@@ -67,7 +67,7 @@ struct hf_cell hf_cell_text(enum hf_colour colour, const char *format, ...)
 	va_list arguments;
 
 	va_start(arguments, format);
-	cell.text = hf_write_text(format, arguments);
+	cell.text = hf_vformat_text(format, arguments);
 	va_end(arguments);
 	return cell;
 }
@@ -76,7 +76,7 @@ void hf_table_add(struct hf_table *t, struct hf_cell cell)
 {
 	if (t->count == t->room) {
 		t->room = 2 * t->room + COLUMNS_MAX;
-		t->cells = hf_grow(t->cells, t->room, sizeof(*t->cells));
+		t->cells = hf_resize_array(t->cells, t->room, sizeof(*t->cells));
 	}
 	t->cells[t->count++] = cell.text ? cell : hf_cell_text(HF_DOUBTFUL, "?");
 }

@@ -171,7 +171,7 @@ static bool look(struct watching *w, enum question question, uint32_t *answers)
 			continue;
 		*answers += !trace->error[0];
 		more |= trace->more;
-		list = hf_grow(list, count + trace->n_packets, sizeof(*list));
+		list = hf_resize_array(list, count + trace->n_packets, sizeof(*list));
 		HF_EACH (packet, trace, packets)
 			list[count++] = (struct seen_packet){ &w->cluster->nodes[i], packet };
 	}

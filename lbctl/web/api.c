@@ -134,7 +134,7 @@ static bool take_parameters(struct hf_context *c, const struct hf_command *comma
 
 void hf_api_fail(struct hf_api_answer *answer, unsigned int status, const char *error)
 {
-	json_auto_t *object = json_pack("{s:o}", "error", hf_json_clean(error));
+	json_auto_t *object = json_pack("{s:o}", "error", hf_json_sanitized(error));
 
 	answer->status = status;
 	answer->text = json_dumps(object, 0);

@@ -924,15 +924,15 @@ static void must_read(double number, const char *text)
 
 static void texts_are_fit_for_terminals(void **state)
 {
-	json_t *json = hf_json_clean("a\033[2J\xff\xc3\xa4\n");
+	json_t *json = hf_json_sanitized("a\033[2J\xff\xc3\xa4\n");
 
 	(void)state;
 	assert_string_equal(json_string_value(json), "a?[2J?\xc3\xa4?");
 	json_decref(json);
 	/* C1's "control sequence", "right to left", and the bidi isolates. */
-	json = hf_json_clean("\xc2\x9b"
-			     "2J\xe2\x80\xae"
-			     "b\xe2\x81\xa6\xf0\x9f\x98\x80\xc0\x80");
+	json = hf_json_sanitized("\xc2\x9b"
+				 "2J\xe2\x80\xae"
+				 "b\xe2\x81\xa6\xf0\x9f\x98\x80\xc0\x80");
 	assert_string_equal(json_string_value(json), "??2J???b???\xf0\x9f\x98\x80??");
 	json_decref(json);
 }
@@ -948,7 +948,7 @@ static void messages_are_fit_for_terminals(void **state)
 	backend.cause = cause;
 	list.backends = backends;
 	list.n_backends = 1;
-	hf_message_calm(&list.base);
+	hf_message_sanitize(&list.base);
 	assert_string_equal(name, "x?[2J");
 	assert_string_equal(cause, "?");
 }
