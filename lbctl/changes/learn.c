@@ -14,21 +14,21 @@
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 
-#define A_MESSAGE  60	 /* connections in a message; as many of IPv6 fit */
-#define AT_ONCE	   30000 /* half of syncd's queue for a member (HF_CHANNEL_QUEUE) */
-#define CONFIRM_MS 10000
-#define ABOUT	   "connections"
+#define BATCH_SIZE	   60	 /* connections in a message; as many of IPv6 fit */
+#define MAX_UNCONFIRMED	   30000 /* half of syncd's queue for a member (HF_CHANNEL_QUEUE) */
+#define CONFIRM_TIMEOUT_MS 10000
+#define SUBJECT		   "connections"
 
-static const struct timespec a_moment = { .tv_nsec = 20000000 };
+static const struct timespec poll_interval = { .tv_nsec = 20000000 };
 
-struct lesson {
+struct state {
 	const struct hf_context *context;
-	struct hf_ipvs_connection next[A_MESSAGE]; /* not sent yet */
+	struct hf_ipvs_connection batch[BATCH_SIZE]; /* not sent yet */
 	uint32_t count;
-	uint32_t taken, without_service, without_backend;
-	uint32_t strange;   /* lines that are not ipvsadm's */
-	uint32_t confirmed; /* those of `taken` that have reached their owners */
-	bool is_alone, is_unconfirmed;
+	uint32_t imported, without_service, without_backend;
+	uint32_t invalid_lines; /* lines that are not ipvsadm's */
+	uint32_t confirmed;	/* those of `taken` that have reached their owners */
+	bool is_local_only, is_unconfirmed;
 	char error[HF_QUERY_ERROR_SIZE]; /* "": none */
 };
 
@@ -45,23 +45,23 @@ static void fill_flow(const struct hf_ipvs_connection *c, Holdfast__OpenFlow *f)
 
 /* Returns NULL if the node has learnt the connections, and has passed them to its syncd, if it
  * runs. Returns an error otherwise. */
-static const char *ask(const struct lesson *l, struct hf_question_to *q,
-		       const Holdfast__LearnFlows *body, Holdfast__Learnt *learnt)
+static const char *send_with_retry(const struct state *s, struct hf_question_to *q,
+				   const Holdfast__LearnFlows *body, Holdfast__Learnt *learnt)
 {
-	const struct hf_ms began = hf_now();
-	const char *why;
+	const struct hf_ms start = hf_now();
+	const char *error;
 
-	for (;; nanosleep(&a_moment, NULL)) {
+	for (;; nanosleep(&poll_interval, NULL)) {
 		memset(q, 0, sizeof(*q));
 		q->local = true;
 		hf_ask_lbnode(q, "learn", &body->base);
-		why = hf_change_request(l->context, q);
-		if (why)
-			return why;
+		error = hf_change_request(s->context, q);
+		if (error)
+			return error;
 		*learnt = *((Holdfast__FromNode *)q->answer)->learnt;
 		if (!learnt->is_late)
 			return NULL;
-		if (hf_now().ms - began.ms > CONFIRM_MS)
+		if (hf_now().ms - start.ms > CONFIRM_TIMEOUT_MS)
 			return "its syncd accepts no more records; is it stopped?";
 		hf_ask_free(q, 1);
 	}
@@ -69,130 +69,131 @@ static const char *ask(const struct lesson *l, struct hf_question_to *q,
 
 /* Sends the connections in l->next. `total` is the sum of all, in the last message only: the node
  * logs it. */
-static void tell(struct lesson *l, uint32_t total)
+static void send_batch(struct state *s, uint32_t total)
 {
 	static struct hf_question_to q;
-	Holdfast__OpenFlow flows[A_MESSAGE], *list[A_MESSAGE];
+	Holdfast__OpenFlow flows[BATCH_SIZE], *list[BATCH_SIZE];
 	Holdfast__LearnFlows body = HOLDFAST__LEARN_FLOWS__INIT;
 	Holdfast__Learnt learnt = HOLDFAST__LEARNT__INIT;
-	const char *why;
+	const char *error;
 
-	if (l->error[0] || (!l->count && !total))
+	if (s->error[0] || (!s->count && !total))
 		return;
-	for (uint32_t i = 0; i < l->count; i++) {
-		fill_flow(&l->next[i], &flows[i]);
+	for (uint32_t i = 0; i < s->count; i++) {
+		fill_flow(&s->batch[i], &flows[i]);
 		list[i] = &flows[i];
 	}
 	body.flows = list;
-	body.n_flows = l->count;
+	body.n_flows = s->count;
 	body.total = total;
-	body.author = (char *)l->context->by;
-	l->count = 0;
-	why = ask(l, &q, &body, &learnt);
-	if (why)
-		snprintf(l->error, sizeof(l->error), "%s", why);
-	l->taken += learnt.taken;
-	l->without_service += learnt.without_service;
-	l->without_backend += learnt.without_backend;
-	l->is_alone |= learnt.is_alone;
+	body.author = (char *)s->context->by;
+	s->count = 0;
+	error = send_with_retry(s, &q, &body, &learnt);
+	if (error)
+		snprintf(s->error, sizeof(s->error), "%s", error);
+	s->imported += learnt.taken;
+	s->without_service += learnt.without_service;
+	s->without_backend += learnt.without_backend;
+	s->is_local_only |= learnt.is_alone;
 	hf_ask_free(&q, 1);
 }
 
 /* Whether other nodes have confirmed all records that this node's syncd got before `since`. */
-static bool is_confirmed(const struct lesson *l, struct hf_ms since)
+static bool is_confirmed(const struct state *s, struct hf_ms since)
 {
-	HF_SCOPED_CLUSTER *c = hf_gather(l->context->instance, HF_PART_SYNCD, HF_HERE);
-	const struct hf_node *here = hf_cluster_local(c);
+	HF_SCOPED_CLUSTER *c = hf_gather(s->context->instance, HF_PART_SYNCD, HF_HERE);
+	const struct hf_node *local = hf_cluster_local(c);
 
-	return here && here->syncd && here->syncd->behind_ms < hf_now().ms - since.ms;
+	return local && local->syncd && local->syncd->behind_ms < hf_now().ms - since.ms;
 }
 
 /* Waits until the owners have all records sent so far. The first is_confirmed() only makes sure
  * that syncd has read them. At the end, each lbnode is asked for its facts: it answers after it has
  * read the records that its syncd sent before. */
-static void wait_for_owners(struct lesson *l)
+static void wait_for_owners(struct state *s)
 {
-	struct hf_ms began = hf_now(), since;
+	struct hf_ms start = hf_now(), since;
 
-	if (l->error[0] || l->is_alone || l->is_unconfirmed || l->confirmed == l->taken)
+	if (s->error[0] || s->is_local_only || s->is_unconfirmed || s->confirmed == s->imported)
 		return;
-	is_confirmed(l, began);
+	is_confirmed(s, start);
 	since = hf_now();
 	do {
-		nanosleep(&a_moment, NULL);
-		l->is_unconfirmed = hf_now().ms - began.ms > CONFIRM_MS;
-	} while (!l->is_unconfirmed && !is_confirmed(l, since));
-	hf_cluster_free(hf_gather(l->context->instance, HF_PART_FACTS, NULL));
-	l->confirmed = l->taken;
+		nanosleep(&poll_interval, NULL);
+		s->is_unconfirmed = hf_now().ms - start.ms > CONFIRM_TIMEOUT_MS;
+	} while (!s->is_unconfirmed && !is_confirmed(s, since));
+	hf_cluster_free(hf_gather(s->context->instance, HF_PART_FACTS, NULL));
+	s->confirmed = s->imported;
 }
 
-static void read_list(struct lesson *l, FILE *file)
+static void import_connections(struct state *s, FILE *file)
 {
 	enum hf_ipvs_line kind;
 	char *line = NULL;
-	size_t room = 0;
+	size_t capacity = 0;
 
-	while (!l->error[0] && getline(&line, &room, file) >= 0) {
+	while (!s->error[0] && getline(&line, &capacity, file) >= 0) {
 		line[strcspn(line, "\n")] = '\0';
-		kind = hf_ipvs_read(line, &l->next[l->count]);
-		l->strange += kind == HF_IPVS_STRANGE;
-		if (kind == HF_IPVS_OPEN && ++l->count == A_MESSAGE)
-			tell(l, 0);
-		if (l->taken - l->confirmed >= AT_ONCE)
-			wait_for_owners(l);
+		kind = hf_ipvs_read(line, &s->batch[s->count]);
+		s->invalid_lines += kind == HF_IPVS_STRANGE;
+		if (kind == HF_IPVS_OPEN && ++s->count == BATCH_SIZE)
+			send_batch(s, 0);
+		if (s->imported - s->confirmed >= MAX_UNCONFIRMED)
+			wait_for_owners(s);
 	}
 	free(line);
-	tell(l, l->taken + l->count);
-	wait_for_owners(l);
+	send_batch(s, s->imported + s->count);
+	wait_for_owners(s);
 }
 
-static int tell_result(const struct lesson *l)
+static int report_result(const struct state *s)
 {
-	uint32_t lost = l->without_service + l->without_backend;
+	uint32_t lost = s->without_service + s->without_backend;
 
-	if (l->error[0]) {
-		hf_change_report(l->context, false, ABOUT, "lbnode: %s", l->error);
+	if (s->error[0]) {
+		hf_change_report(s->context, false, SUBJECT, "lbnode: %s", s->error);
 		return HF_EXIT_FAILED;
 	}
-	if (!l->taken && !lost) {
+	if (!s->imported && !lost) {
 		hf_change_report(
-			l->context, false, ABOUT,
+			s->context, false, SUBJECT,
 			"no open connections; the input must be the output of `ipvsadm -Lnc`%s",
-			l->strange ? ", but has other lines" : "");
+			s->invalid_lines ? ", but has other lines" : "");
 		return HF_EXIT_FAILED;
 	}
-	hf_change_report(l->context, true, ABOUT, "%u are known %s", l->taken,
-			 l->is_alone ? "to this node only, because its syncd does not answer"
-			 : l->is_unconfirmed
+	hf_change_report(s->context, true, SUBJECT, "%u are known %s", s->imported,
+			 s->is_local_only ? "to this node only, because its syncd does not answer"
+			 : s->is_unconfirmed
 				 ? "here, but some nodes have not confirmed them; `lbctl "
 				   "sync --here` shows which"
 				 : "to the cluster");
-	if (l->without_service)
-		hf_change_report(l->context, false, ABOUT,
-				 "%u are for no service here (lbctl services)", l->without_service);
-	if (l->without_backend)
+	if (s->without_service)
+		hf_change_report(s->context, false, SUBJECT,
+				 "%u are for no service here (lbctl services)", s->without_service);
+	if (s->without_backend)
 		hf_change_report(
-			l->context, false, ABOUT,
+			s->context, false, SUBJECT,
 			"%u are with servers that are not backends of their pool (lbctl backends)",
-			l->without_backend);
-	if (l->strange)
-		hf_change_report(l->context, false, ABOUT,
-				 "%u lines are not output of `ipvsadm -Lnc`", l->strange);
-	return lost || l->strange || l->is_alone || l->is_unconfirmed ? HF_EXIT_FAILED : HF_EXIT_OK;
+			s->without_backend);
+	if (s->invalid_lines)
+		hf_change_report(s->context, false, SUBJECT,
+				 "%u lines are not output of `ipvsadm -Lnc`", s->invalid_lines);
+	return lost || s->invalid_lines || s->is_local_only || s->is_unconfirmed ? HF_EXIT_FAILED
+										 : HF_EXIT_OK;
 }
 
 int hf_command_learn(const struct hf_context *context)
 {
-	bool is_input = strcmp(context->args[0], "-") == 0;
-	FILE *file = is_input ? stdin : fopen(context->args[0], "re");
-	struct lesson lesson = { .context = context };
+	bool is_stdin = strcmp(context->args[0], "-") == 0;
+	FILE *file = is_stdin ? stdin : fopen(context->args[0], "re");
+	struct state state = { .context = context };
 
 	if (!file) {
 		hf_error("can't read %s: %s", context->args[0], strerror(errno));
 		return HF_EXIT_USAGE;
 	}
-	read_list(&lesson, file);
-	if (!is_input)
+	import_connections(&state, file);
+	if (!is_stdin)
 		fclose(file);
-	return tell_result(&lesson);
+	return report_result(&state);
 }
