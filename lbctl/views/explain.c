@@ -27,7 +27,7 @@ struct packet {
 	uint32_t echo;
 };
 
-static bool read_id(const char *hex, struct packet *p)
+static bool parse_connection_id(const char *hex, struct packet *p)
 {
 	const char *end;
 
@@ -41,7 +41,7 @@ static bool read_id(const char *hex, struct packet *p)
 	return false;
 }
 
-static bool read_echo(const char *text, struct packet *p)
+static bool parse_echo(const char *text, struct packet *p)
 {
 	char *end;
 	unsigned long echo = strtoul(text, &end, 10);
@@ -56,7 +56,7 @@ static bool read_echo(const char *text, struct packet *p)
 	return false;
 }
 
-static bool read_packet(const struct hf_context *c, struct packet *p)
+static bool parse_packet(const struct hf_context *c, struct packet *p)
 {
 	const char *protocol = c->arg_count > 2 ? c->args[2] : "tcp";
 	bool has_ports;
@@ -80,12 +80,12 @@ static bool read_packet(const struct hf_context *c, struct packet *p)
 		hf_error("client and VIP must both be IPv4, or both IPv6");
 		return false;
 	}
-	return (!c->id || read_id(c->id, p)) && (!c->echo || read_echo(c->echo, p));
+	return (!c->id || parse_connection_id(c->id, p)) && (!c->echo || parse_echo(c->echo, p));
 }
 
 /* `frame` is the packet as another node would send it; NULL: it comes from the client. */
-static void ask_node(struct hf_question_to *q, const struct hf_node *n, struct packet *p,
-		     const ProtobufCBinaryData *frame)
+static void set_explain_request(struct hf_question_to *q, const struct hf_node *n, struct packet *p,
+				const ProtobufCBinaryData *frame)
 {
 	Holdfast__ExplainAsk body = HOLDFAST__EXPLAIN_ASK__INIT;
 
@@ -104,7 +104,8 @@ static void ask_node(struct hf_question_to *q, const struct hf_node *n, struct p
 	hf_ask_lbnode(q, "explain", &body.base);
 }
 
-const struct hf_node *hf_node_at(const struct hf_cluster *c, const ProtobufCBinaryData *bytes)
+const struct hf_node *hf_node_by_address_bytes(const struct hf_cluster *c,
+					       const ProtobufCBinaryData *bytes)
 {
 	const struct hf_address address = hf_address_of_bytes(bytes);
 
@@ -125,100 +126,102 @@ static bool goes_to_backend(const Holdfast__Explanation *e)
 }
 
 /* Adds a step, which takes the answer from the question. */
-static void add_step(struct hf_way *way, const struct hf_cluster *c, struct hf_question_to *q)
+static void add_step(struct hf_packet_path *path, const struct hf_cluster *c,
+		     struct hf_question_to *q)
 {
-	struct hf_step *step = &way->steps[way->count++];
+	struct hf_step *step = &path->steps[path->count++];
 	const Holdfast__Explanation *e = hf_answer_body(q, "explanation");
-	const char *why =
+	const char *error =
 		q->why[0] ? q->why : "it does not know this request; does it have another version?";
 
 	*step = (struct hf_step){ .node = q->about, .answer = (Holdfast__FromNode *)q->answer };
 	q->answer = NULL;
 	if (e && !e->error[0]) {
-		step->explained = e;
-		step->to = goes_to_backend(e) ? NULL : hf_node_at(c, &e->to);
+		step->explanation = e;
+		step->next_node = goes_to_backend(e) ? NULL : hf_node_by_address_bytes(c, &e->to);
 	} else {
-		snprintf(step->error, sizeof(step->error), "%s", e ? e->error : why);
+		snprintf(step->error, sizeof(step->error), "%s", e ? e->error : error);
 	}
 }
 
 /* Adds a step for each further node to which the packet would be sent. */
-static void follow_packet(const struct hf_context *context, const struct hf_cluster *c,
-			  struct packet *p, struct hf_way *way)
+static void add_further_steps(const struct hf_context *context, const struct hf_cluster *c,
+			      struct packet *p, struct hf_packet_path *path)
 {
 	static struct hf_question_to q;
 
-	while (way->count < HF_STEPS_MAX) {
-		const struct hf_step *last = &way->steps[way->count - 1];
+	while (path->count < HF_STEPS_MAX) {
+		const struct hf_step *last = &path->steps[path->count - 1];
 
-		if (!last->to || last->explained->frame.len > HF_QUESTION_MAX / 2)
+		if (!last->next_node || last->explanation->frame.len > HF_QUESTION_MAX / 2)
 			return;
-		ask_node(&q, last->to, p, &last->explained->frame);
+		set_explain_request(&q, last->next_node, p, &last->explanation->frame);
 		hf_ask(context->instance, &q, 1, PATIENCE_MS);
-		add_step(way, c, &q);
+		add_step(path, c, &q);
 	}
 }
 
 /* Asks every node, because routers may send the packet to any of them. */
-static void find_ways(struct hf_ways *ways, const struct hf_context *context, struct packet *p)
+static void find_paths(struct hf_packet_paths *paths, const struct hf_context *context,
+		       struct packet *p)
 {
-	const struct hf_cluster *c = ways->cluster;
-	HF_SCOPED struct hf_question_to *questions = hf_allocate(c->count, sizeof(*questions));
+	const struct hf_cluster *c = paths->cluster;
+	HF_SCOPED struct hf_question_to *queries = hf_allocate(c->count, sizeof(*queries));
 
 	HF_EACH_NODE (n, c)
 		if (hf_node_matches(n, context->node) && hf_view_can_ask(n))
-			ask_node(&questions[ways->count++], n, p, NULL);
-	hf_ask(context->instance, questions, ways->count, PATIENCE_MS);
-	ways->list = hf_allocate(ways->count, sizeof(*ways->list));
-	for (uint32_t i = 0; i < ways->count; i++) {
-		add_step(&ways->list[i], c, &questions[i]);
-		follow_packet(context, c, p, &ways->list[i]);
+			set_explain_request(&queries[paths->count++], n, p, NULL);
+	hf_ask(context->instance, queries, paths->count, PATIENCE_MS);
+	paths->list = hf_allocate(paths->count, sizeof(*paths->list));
+	for (uint32_t i = 0; i < paths->count; i++) {
+		add_step(&paths->list[i], c, &queries[i]);
+		add_further_steps(context, c, p, &paths->list[i]);
 	}
 }
 
-static void free_ways(struct hf_ways *ways)
+static void free_paths(struct hf_packet_paths *paths)
 {
-	for (uint32_t i = 0; i < ways->count; i++)
-		for (uint32_t k = 0; k < ways->list[i].count; k++)
-			holdfast__from_node__free_unpacked(ways->list[i].steps[k].answer, NULL);
-	free(ways->list);
+	for (uint32_t i = 0; i < paths->count; i++)
+		for (uint32_t k = 0; k < paths->list[i].count; k++)
+			holdfast__from_node__free_unpacked(paths->list[i].steps[k].answer, NULL);
+	free(paths->list);
 }
 
-static int find_code(const struct hf_ways *ways)
+static int exit_status_of(const struct hf_packet_paths *paths)
 {
 	uint32_t known = 0;
 
-	for (uint32_t i = 0; i < ways->count; i++)
-		known += ways->list[i].steps[0].explained != NULL;
+	for (uint32_t i = 0; i < paths->count; i++)
+		known += paths->list[i].steps[0].explanation != NULL;
 	if (!known)
 		return HF_EXIT_UNKNOWN;
-	return known < ways->count || ways->cluster->members_error[0] ? HF_EXIT_DEGRADED
-								      : HF_EXIT_OK;
+	return known < paths->count || paths->cluster->members_error[0] ? HF_EXIT_DEGRADED
+									: HF_EXIT_OK;
 }
 
 int hf_command_explain(const struct hf_context *context)
 {
 	HF_SCOPED_CLUSTER *c = NULL;
 	char protocol[HF_PROTOCOL_TEXT];
-	struct hf_ways ways;
+	struct hf_packet_paths paths;
 	struct packet p;
-	int code;
+	int status;
 
-	if (!read_packet(context, &p))
+	if (!parse_packet(context, &p))
 		return HF_EXIT_USAGE;
 	c = hf_gather(context->instance, 0, NULL);
-	ways = (struct hf_ways){ .cluster = c, .has_id = p.id_length };
+	paths = (struct hf_packet_paths){ .cluster = c, .has_id = p.id_length };
 	hf_view_sees_all(c);
-	find_ways(&ways, context, &p);
-	if (context->node && !ways.count)
+	find_paths(&paths, context, &p);
+	if (context->node && !paths.count)
 		hf_error("node %s is unknown or can't be asked", context->node);
-	code = find_code(&ways);
+	status = exit_status_of(&paths);
 	if (context->json) {
 		hf_print_json(context,
 			      json_pack("{s:s, s:s, s:s, s:b, s:o}", "source", context->args[0],
 					"destination", context->args[1], "protocol",
 					hf_protocol_format(p.protocol, protocol), "syn", p.syn,
-					"ways", hf_json_of_ways(&ways)));
+					"ways", hf_json_of_packet_paths(&paths)));
 	} else {
 		printf("%s -> %s, %s\n\n", context->args[0], context->args[1],
 		       p.id_length		   ? "a packet of an open QUIC connection"
@@ -226,8 +229,8 @@ int hf_command_explain(const struct hf_context *context)
 		       : p.protocol != IPPROTO_TCP ? "a packet"
 		       : p.syn			   ? "a SYN"
 						   : "a packet of an open TCP connection");
-		hf_ways_show(&ways);
+		hf_packet_paths_show(&paths);
 	}
-	free_ways(&ways);
-	return code;
+	free_paths(&paths);
+	return status;
 }

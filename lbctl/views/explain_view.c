@@ -14,7 +14,7 @@
 static const char *name_address(const struct hf_cluster *c, const ProtobufCBinaryData *bytes,
 				char text[HF_ADDRESS_TEXT])
 {
-	const struct hf_node *n = hf_node_at(c, bytes);
+	const struct hf_node *n = hf_node_by_address_bytes(c, bytes);
 
 	return n ? n->name : hf_bytes_text(bytes, 0, "", text);
 }
@@ -22,7 +22,7 @@ static const char *name_address(const struct hf_cluster *c, const ProtobufCBinar
 /* Converts a step, with names of nodes in place of addresses, and without the packet itself. */
 static json_t *json_of_step(const struct hf_cluster *c, const struct hf_step *step)
 {
-	const Holdfast__Explanation *e = step->explained;
+	const Holdfast__Explanation *e = step->explanation;
 	json_t *object =
 		e ? hf_json_of_message(&e->base) : json_pack("{s:s}", "error", step->error);
 	json_t *names = json_array();
@@ -32,20 +32,21 @@ static json_t *json_of_step(const struct hf_cluster *c, const struct hf_step *st
 		json_array_append_new(names, json_string(name_address(c, &e->may_know[i], text)));
 	json_object_set_new(object, "node", json_string(step->node->name));
 	json_object_set_new(object, "may_know", names);
-	json_object_set_new(object, "to_node", json_string(step->to ? step->to->name : ""));
+	json_object_set_new(object, "to_node",
+			    json_string(step->next_node ? step->next_node->name : ""));
 	json_object_del(object, "frame");
 	return object;
 }
 
-json_t *hf_json_of_ways(const struct hf_ways *ways)
+json_t *hf_json_of_packet_paths(const struct hf_packet_paths *paths)
 {
 	json_t *list = json_array();
 
-	HF_EACH_IN (way, ways->list, ways->count) {
+	HF_EACH_IN (path, paths->list, paths->count) {
 		json_t *steps = json_array();
 
-		for (uint32_t k = 0; k < way->count; k++)
-			json_array_append_new(steps, json_of_step(ways->cluster, &way->steps[k]));
+		for (uint32_t k = 0; k < path->count; k++)
+			json_array_append_new(steps, json_of_step(paths->cluster, &path->steps[k]));
 		json_array_append_new(list, steps);
 	}
 	return list;
@@ -57,20 +58,20 @@ static bool is_verdict(const Holdfast__Explanation *e, enum xdp_action action)
 }
 
 /* Prints where this node sends the packet, or why it drops it. */
-static void print_end(const struct hf_step *step)
+static void print_destination(const struct hf_step *step)
 {
-	const Holdfast__Explanation *e = step->explained;
-	const char *why = "";
+	const Holdfast__Explanation *e = step->explanation;
+	const char *reason = "";
 
 	HF_EACH (counter, e, counters)
-		if (hf_counter_is_drop(counter) || !why[0])
-			why = counter->name;
+		if (hf_counter_is_drop(counter) || !reason[0])
+			reason = counter->name;
 	if (!e)
 		printf("? (%s)", step->error);
 	else if (is_verdict(e, XDP_ABORTED))
 		printf("DROPPED (the program aborted)");
 	else if (is_verdict(e, XDP_DROP))
-		printf("DROPPED (%s)", why);
+		printf("DROPPED (%s)", reason);
 	else if (is_verdict(e, XDP_PASS))
 		printf("the node's own kernel");
 	else if (e->to_backend[0])
@@ -79,14 +80,14 @@ static void print_end(const struct hf_step *step)
 		printf("%s", HF_BYTES_TEXT(&e->to, 0, ""));
 }
 
-static void show_way(const struct hf_way *way)
+static void show_path(const struct hf_packet_path *path)
 {
 	printf("  client");
-	for (uint32_t i = 0; i < way->count; i++)
+	for (uint32_t i = 0; i < path->count; i++)
 		printf(" %s %s%s%s", i ? "==second chance==>" : "-->", hf_colour(HF_BOLD),
-		       way->steps[i].node->name, hf_colour(HF_PLAIN));
+		       path->steps[i].node->name, hf_colour(HF_PLAIN));
 	printf(" --> ");
-	print_end(&way->steps[way->count - 1]);
+	print_destination(&path->steps[path->count - 1]);
 	printf("\n");
 }
 
@@ -125,22 +126,23 @@ static void show_service(const Holdfast__Explanation *e, bool has_id)
 
 static void show_verdict(const struct hf_step *step)
 {
-	const Holdfast__Explanation *e = step->explained;
+	const Holdfast__Explanation *e = step->explanation;
 
-	printf("  => %s", step->to || e->to.len ? "sent to " : "");
-	if (step->to)
-		printf("node %s", step->to->name);
+	printf("  => %s", step->next_node || e->to.len ? "sent to " : "");
+	if (step->next_node)
+		printf("node %s", step->next_node->name);
 	else
-		print_end(step);
+		print_destination(step);
 	if (e->next_hop[0])
 		printf(", by %s to %s", e->device[0] ? e->device : "?", e->next_hop);
 	printf("\n");
 }
 
-static void show_step(const struct hf_ways *ways, const struct hf_step *step, bool from_node)
+static void show_step(const struct hf_packet_paths *paths, const struct hf_step *step,
+		      bool from_node)
 {
-	const struct hf_cluster *c = ways->cluster;
-	const Holdfast__Explanation *e = step->explained;
+	const struct hf_cluster *c = paths->cluster;
+	const Holdfast__Explanation *e = step->explanation;
 	char text[HF_ADDRESS_TEXT];
 
 	printf("\n%s%s%s%s\n", hf_colour(HF_BOLD), step->node->name, hf_colour(HF_PLAIN),
@@ -151,7 +153,7 @@ static void show_step(const struct hf_ways *ways, const struct hf_step *step, bo
 	}
 	if (e->holds_vip)
 		printf("  this node holds the VIP by ARP, so packets arrive here\n");
-	show_service(e, ways->has_id);
+	show_service(e, paths->has_id);
 	if (e->n_may_know)
 		printf("  nodes that may know it, in the order in which they are asked:");
 	for (size_t i = 0; i < e->n_may_know; i++)
@@ -165,7 +167,8 @@ static void show_step(const struct hf_ways *ways, const struct hf_step *step, bo
 	show_verdict(step);
 }
 
-static bool is_alike(const struct hf_cluster *c, const struct hf_step *a, const struct hf_step *b)
+static bool is_same_step(const struct hf_cluster *c, const struct hf_step *a,
+			 const struct hf_step *b)
 {
 	json_auto_t *x = json_of_step(c, a), *y = json_of_step(c, b);
 
@@ -173,24 +176,25 @@ static bool is_alike(const struct hf_cluster *c, const struct hf_step *a, const 
 }
 
 /* Whether the step was already shown as part of an earlier path. */
-static bool is_shown(const struct hf_ways *ways, uint32_t way, const struct hf_step *step)
+static bool is_shown(const struct hf_packet_paths *paths, uint32_t path_index,
+		     const struct hf_step *step)
 {
-	for (uint32_t i = 0; i < way; i++)
-		for (uint32_t k = 1; k < ways->list[i].count; k++)
-			if (ways->list[i].steps[k].node == step->node &&
-			    is_alike(ways->cluster, &ways->list[i].steps[k], step))
+	for (uint32_t i = 0; i < path_index; i++)
+		for (uint32_t k = 1; k < paths->list[i].count; k++)
+			if (paths->list[i].steps[k].node == step->node &&
+			    is_same_step(paths->cluster, &paths->list[i].steps[k], step))
 				return true;
 	return false;
 }
 
-void hf_ways_show(const struct hf_ways *ways)
+void hf_packet_paths_show(const struct hf_packet_paths *paths)
 {
-	for (uint32_t i = 0; i < ways->count; i++)
-		show_way(&ways->list[i]);
-	for (uint32_t i = 0; i < ways->count; i++)
-		show_step(ways, &ways->list[i].steps[0], false);
-	for (uint32_t i = 0; i < ways->count; i++)
-		for (uint32_t k = 1; k < ways->list[i].count; k++)
-			if (!is_shown(ways, i, &ways->list[i].steps[k]))
-				show_step(ways, &ways->list[i].steps[k], true);
+	for (uint32_t i = 0; i < paths->count; i++)
+		show_path(&paths->list[i]);
+	for (uint32_t i = 0; i < paths->count; i++)
+		show_step(paths, &paths->list[i].steps[0], false);
+	for (uint32_t i = 0; i < paths->count; i++)
+		for (uint32_t k = 1; k < paths->list[i].count; k++)
+			if (!is_shown(paths, i, &paths->list[i].steps[k]))
+				show_step(paths, &paths->list[i].steps[k], true);
 }

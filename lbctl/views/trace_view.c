@@ -23,7 +23,7 @@ static const char *write_time(uint64_t at_us, char text[32])
 char *hf_trace_line(const struct hf_cluster *c, const struct hf_node *n,
 		    const Holdfast__TracedPacket *p)
 {
-	const struct hf_node *next = hf_node_at(c, &p->to);
+	const struct hf_node *next = hf_node_by_address_bytes(c, &p->to);
 	const char *to = HF_BYTES_TEXT(&p->to, 0, "?");
 	char when[32], *line = NULL;
 
@@ -48,7 +48,7 @@ json_t *hf_json_of_traced(const struct hf_cluster *c, const struct hf_node *n,
 			  const Holdfast__TracedPacket *p)
 {
 	json_t *object = hf_json_of_message(&p->base);
-	const struct hf_node *to = hf_node_at(c, &p->to);
+	const struct hf_node *to = hf_node_by_address_bytes(c, &p->to);
 
 	json_object_set_new(object, "node", json_string(n->name));
 	json_object_set_new(object, "to_node", json_string(to ? to->name : ""));
