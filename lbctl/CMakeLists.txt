@@ -27,22 +27,22 @@ target_link_libraries(lbctl_asking PUBLIC holdfast_socket PkgConfig::JANSSON m)
 # What is wrong with a cluster, in words. Without I/O.
 add_library(lbctl_problems STATIC
     problems/addresses.c
-    problems/agreement.c
-    problems/answers.c
-    problems/arrivals.c
+    problems/consistency.c
+    problems/unanswered.c
+    problems/ecmp_share.c
     problems/bgp.c
     problems/direct.c
     problems/find.c
-    problems/hearing.c
-    problems/lists.c
+    problems/gossip_loss.c
+    problems/conn_lists.c
     problems/member_paths.c
     problems/next_hops.c
     problems/node.c
-    problems/paths.c
+    problems/link_mtu.c
     problems/pools.c
     problems/seeds.c
     problems/services.c
-    problems/silence.c
+    problems/silent_vips.c
     problems/problems.c)
 target_link_libraries(lbctl_problems PUBLIC lbctl_asking)
 

@@ -45,7 +45,7 @@ static void note_problem(struct waiting *w, const struct hf_problem *p)
 {
 	char nodes[200];
 
-	hf_problem_nodes(p, nodes, sizeof(nodes));
+	hf_problem_format_nodes(p, nodes, sizeof(nodes));
 	hf_append_text(&w->left, "%s%s%s", nodes, nodes[0] ? ": " : "", p->text);
 }
 

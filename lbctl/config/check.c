@@ -163,7 +163,7 @@ static void warn_of_missing_addresses(const struct hf_config *config)
 
 	for (uint32_t i = 0; i < count; i++) {
 		char address[HF_ADDRESS_TEXT], command[80];
-		const char *consequence = hf_problem_of_lack(
+		const char *consequence = hf_describe_missing_address(
 			hf_prefix_format(&missing[i].address, address), missing[i].is_vip, command);
 
 		hf_warning("%s %s; `%s`", address, consequence, command);

@@ -24,7 +24,7 @@ static void look_at_bgp(struct hf_findings *findings, const Holdfast__BgpState *
 			       "lbbgp can't reach it");
 	for (size_t i = 0; i < b->n_problems && b->bird[0]; i++) {
 		char command[HF_COMMAND_SIZE] = "lbctl bgp";
-		int length = hf_problem_split(b->problems[i], command);
+		int length = hf_problem_split_command(b->problems[i], command);
 
 		if (hf_problem_of_lbbgp(b, i) != HOLDFAST__PROBLEM__BFD_DOWN) /* see below */
 			hf_finding_add(findings, HF_HEALTH_BAD, "BGP", command, "%.*s", length,

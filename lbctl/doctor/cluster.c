@@ -30,8 +30,8 @@ static void look_at_daemon(struct hf_findings *findings, const struct hf_node *n
 		hf_finding_add(findings, HF_HEALTH_GOOD, program, "", "it answers");
 	else
 		hf_finding_add(findings, HF_HEALTH_BAD, program,
-			       hf_problem_of_silence(program, n->failure[asked], remedy), "%s",
-			       why[0] ? why : "it can't be asked");
+			       hf_remedy_for_query_failure(program, n->failure[asked], remedy),
+			       "%s", why[0] ? why : "it can't be asked");
 }
 
 /* Returns 0 if the member accepts TCP connections, or a negative errno. */
@@ -102,7 +102,7 @@ static void look_at_member(struct hf_findings *findings, const struct hf_cluster
 	bool lives = !m->gone;
 	bool heard = hf_member_has_direct_contact(status, m), answers = n && n->syncd;
 	const char *path =
-		n ? hf_problem_of_path(cluster, n, (char[HF_QUERY_ERROR_SIZE]){ "" }) : NULL;
+		n ? hf_describe_path_problem(cluster, n, (char[HF_QUERY_ERROR_SIZE]){ "" }) : NULL;
 	const char *remedy = HF_FORMAT("Open UDP and TCP port %u between the nodes.", m->port);
 
 	if (strcmp(m->state, hf_member_state_name(HF_MEMBER_LEFT)) == 0)
@@ -157,11 +157,12 @@ static void look_at_risks(struct hf_findings *findings, const struct hf_cluster 
 	struct hf_problems problems = { .count = 0 };
 	char names[200];
 
-	hf_problems_of_large_packets(&problems, here);
-	hf_problems_of_seeds(&problems, cluster);
+	hf_find_member_mtu_problems(&problems, here);
+	hf_find_seed_problems(&problems, cluster);
 	HF_EACH_IN (p, problems.list, problems.count)
 		hf_finding_add(findings, HF_HEALTH_DOUBTFUL,
-			       hf_problem_nodes(p, names, sizeof(names)), p->remedy, "%s", p->text);
+			       hf_problem_format_nodes(p, names, sizeof(names)), p->remedy, "%s",
+			       p->text);
 	hf_problems_free(&problems);
 }
 
@@ -169,7 +170,7 @@ static void look_at_keys(struct hf_findings *findings, const struct hf_cluster *
 			 const Holdfast__Status *ours)
 {
 	if (ours->other_key[0])
-		hf_finding_add(findings, HF_HEALTH_BAD, "keys", hf_problem_of_key(ours),
+		hf_finding_add(findings, HF_HEALTH_BAD, "keys", hf_remedy_for_unknown_key(ours),
 			       "%s uses a key that is not in this node's file", ours->other_key);
 	HF_EACH_NODE (n, cluster) {
 		const Holdfast__Status *s = n->syncd;
@@ -195,7 +196,7 @@ static void look_at_held(struct hf_findings *findings, const struct hf_cluster *
 		if (setup->code == HOLDFAST__PROBLEM__SETUP_NOT_RESTORED)
 			hf_finding_add(findings, HF_HEALTH_BAD, "lbnode", setup->remedy, "%s",
 				       setup->text);
-	hf_problems_of_next_hops(&problems, cluster);
+	hf_find_next_hop_problems(&problems, cluster);
 	HF_EACH_IN (p, problems.list, problems.count)
 		hf_finding_add(findings, HF_HEALTH_BAD, "ARP", p->remedy, "%s", p->text);
 	if (!problems.count && f->n_arp_vips + f->n_next_hops)

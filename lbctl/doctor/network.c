@@ -131,12 +131,12 @@ static void look_at_addresses(struct hf_findings *findings, const struct hf_conf
 
 	for (uint32_t i = 0; i < count; i++) {
 		char address[HF_ADDRESS_TEXT], command[80];
-		const char *consequence = hf_problem_of_lack(
+		const char *consequence = hf_describe_missing_address(
 			hf_prefix_format(&lacks[i].address, address), lacks[i].is_vip, command);
 		const struct hf_node *rival =
-			lacks[i].is_vip
-				? NULL
-				: hf_problem_rival(cluster, hf_cluster_local(cluster), address);
+			lacks[i].is_vip ? NULL
+					: hf_find_node_sharing_address(
+						  cluster, hf_cluster_local(cluster), address);
 
 		if (rival)
 			hf_finding_add(findings, HF_HEALTH_BAD, address,

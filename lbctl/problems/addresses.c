@@ -5,7 +5,7 @@
 
 #include "lbctl/problems/find.h"
 
-const char *hf_problem_of_lack(const char *address, bool is_vip, char command[80])
+const char *hf_describe_missing_address(const char *address, bool is_vip, char command[80])
 {
 	struct hf_prefix prefix;
 	bool is_host = hf_prefix_parse(address, &prefix) == 0 && hf_prefix_is_host(&prefix);
@@ -29,8 +29,8 @@ static bool is_shared(const char *a, const char *b)
 		hf_prefix_contains(&second, &first.address));
 }
 
-const struct hf_node *hf_problem_rival(const struct hf_cluster *c, const struct hf_node *self,
-				       const char *address)
+const struct hf_node *hf_find_node_sharing_address(const struct hf_cluster *c,
+						   const struct hf_node *self, const char *address)
 {
 	HF_EACH_NODE (n, c)
 		for (size_t k = 0; n != self && n->lbnode && k < n->lbnode->n_tunnel_sources; k++)
@@ -39,18 +39,20 @@ const struct hf_node *hf_problem_rival(const struct hf_cluster *c, const struct 
 	return NULL;
 }
 
-static void find_lacks(struct hf_problems *problems, const struct hf_cluster *c,
-		       const struct hf_node *n)
+static void find_missing_addresses(struct hf_problems *problems, const struct hf_cluster *c,
+				   const struct hf_node *n)
 {
-	HF_EACH (lack, n->lbnode, lacks) {
+	HF_EACH (missing, n->lbnode, lacks) {
 		char command[80];
-		const char *consequence = hf_problem_of_lack(lack->address, lack->is_vip, command);
+		const char *consequence =
+			hf_describe_missing_address(missing->address, missing->is_vip, command);
 
 		/* The other node would be cut off from this one. */
-		if (!lack->is_vip && hf_problem_rival(c, n, lack->address))
+		if (!missing->is_vip && hf_find_node_sharing_address(c, n, missing->address))
 			continue;
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_ADDRESS_MISSING, HF_DOUBT, n,
-			       HF_ON_NODE(n, "%s", command), "%s %s", lack->address, consequence);
+			       HF_ON_NODE(n, "%s", command), "%s %s", missing->address,
+			       consequence);
 	}
 }
 
@@ -68,10 +70,10 @@ static void compare_sources(struct hf_problems *problems, const struct hf_node *
 					a->name, b->name, source);
 }
 
-void hf_problems_of_addresses(struct hf_problems *problems, const struct hf_cluster *c)
+void hf_find_address_problems(struct hf_problems *problems, const struct hf_cluster *c)
 {
 	HF_EACH_NODE (n, c)
-		find_lacks(problems, c, n);
+		find_missing_addresses(problems, c, n);
 	for (uint32_t i = 0; i < c->count; i++)
 		for (uint32_t k = i + 1; k < c->count; k++)
 			if (c->nodes[i].lbnode && c->nodes[k].lbnode)

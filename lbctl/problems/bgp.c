@@ -24,13 +24,13 @@ static bool is_consequence(const struct hf_node *n, Holdfast__Problem code)
 	       (code == HOLDFAST__PROBLEM__VIP_WITHDRAWN && lacks_backends(n));
 }
 
-static void find_of_bird(struct hf_problems *problems, const struct hf_node *n)
+static void find_lbbgp_problems(struct hf_problems *problems, const struct hf_node *n)
 {
 	for (size_t i = 0; i < n->lbbgp->n_problems; i++) {
 		const Holdfast__Problem code = hf_problem_of_lbbgp(n->lbbgp, i);
 		const char *text = n->lbbgp->problems[i];
 		char command[HF_COMMAND_SIZE] = "";
-		const int length = hf_problem_split(text, command);
+		const int length = hf_problem_split_command(text, command);
 
 		if (code == HOLDFAST__PROBLEM__BIRD_UNREACHABLE)
 			snprintf(command, sizeof(command), "systemctl restart bird");
@@ -92,8 +92,8 @@ static void find_other_route(struct hf_problems *problems, const struct hf_node 
 			       HF_OTHER_ROUTE(v));
 }
 
-static void find_meant_vip(struct hf_problems *problems, const struct hf_node *n,
-			   const Holdfast__VipState *v)
+static void find_drained_or_held_vip(struct hf_problems *problems, const struct hf_node *n,
+				     const Holdfast__VipState *v)
 {
 	if (v->drained)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_DRAINED, HF_MAINTENANCE, n,
@@ -106,7 +106,7 @@ static void find_meant_vip(struct hf_problems *problems, const struct hf_node *n
 }
 
 /* Whether lbnode is attached to one of the session's interfaces. */
-static bool is_looked_after(const Holdfast__NodeFacts *f, const Holdfast__SessionState *s)
+static bool is_attached(const Holdfast__NodeFacts *f, const Holdfast__SessionState *s)
 {
 	HF_EACH (interface, f, interfaces)
 		HF_EACH (name, s, interfaces)
@@ -117,10 +117,10 @@ static bool is_looked_after(const Holdfast__NodeFacts *f, const Holdfast__Sessio
 
 /* Reports sessions that announce VIPs on an interface where lbnode has no program: the router sends
  * packets for VIPs there. */
-static void find_open_interfaces(struct hf_problems *problems, const struct hf_node *n)
+static void find_unattached_interfaces(struct hf_problems *problems, const struct hf_node *n)
 {
 	HF_EACH (s, n->lbbgp, sessions) {
-		if (!s->expected || !s->n_interfaces || is_looked_after(n->lbnode, s))
+		if (!s->expected || !s->n_interfaces || is_attached(n->lbnode, s))
 			continue;
 		hf_problem_add(problems, HOLDFAST__PROBLEM__SESSION_ON_FOREIGN_INTERFACE, HF_FAULT,
 			       n, "Add it to the node's node.interfaces, then restart its lbnode.",
@@ -132,9 +132,9 @@ static void find_open_interfaces(struct hf_problems *problems, const struct hf_n
 
 /* lbbgp does not report drains and hold-downs as problems, because they are intended. For the whole
  * cluster, they are listed. */
-void hf_problems_of_bgp(struct hf_problems *problems, const struct hf_node *n)
+void hf_find_bgp_problems(struct hf_problems *problems, const struct hf_node *n)
 {
-	find_of_bird(problems, n);
+	find_lbbgp_problems(problems, n);
 	find_flapping_sessions(problems, n);
 	find_routers_without_bfd(problems, n);
 	find_last_resort(problems, n);
@@ -142,26 +142,26 @@ void hf_problems_of_bgp(struct hf_problems *problems, const struct hf_node *n)
 	if (n->lbnode && n->lbnode->draining)
 		return;
 	if (n->lbnode)
-		find_open_interfaces(problems, n);
+		find_unattached_interfaces(problems, n);
 	if (n->lbbgp->drained)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_DRAINED, HF_MAINTENANCE, n,
 			       HF_FORMAT("lbctl undrain service all --node %s", n->name),
 			       "all of its VIPs are drained by an operator");
 	HF_EACH (v, n->lbbgp, vips)
-		find_meant_vip(problems, n, v);
+		find_drained_or_held_vip(problems, n, v);
 }
 
 /* Nodes need a moment to adapt their announcements after one has joined or left. */
-#define MOMENT_MS 5000
+#define SETTLE_MS 5000
 
-static void find_vips_on_few(struct hf_problems *problems, const struct hf_vip_nodes *vips,
-			     uint32_t count)
+static void find_vips_on_few_nodes(struct hf_problems *problems, const struct hf_vip_nodes *vips,
+				   uint32_t count)
 {
 	const struct hf_vip_nodes *first = NULL;
 	uint32_t few = 0;
 
 	HF_EACH_IN (v, vips, count)
-		if (v->count && v->count < v->chosen->wanted && v->chosen->chosen_ms > MOMENT_MS)
+		if (v->count && v->count < v->chosen->wanted && v->chosen->chosen_ms > SETTLE_MS)
 			first = few++ ? first : v;
 	if (first)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_ON_FEW_NODES, HF_FAULT, NULL,
@@ -170,7 +170,7 @@ static void find_vips_on_few(struct hf_problems *problems, const struct hf_vip_n
 			       few > 1 ? HF_FORMAT(", and %u other VIPs by too few", few - 1) : "");
 }
 
-#define TIMED_VIPS 64 /* since each takes a search through all VIPs of all nodes */
+#define MAX_TIMED_VIPS 64 /* since each takes a search through all VIPs of all nodes */
 
 /* Returns the time since the last node withdrew the VIP; 0: unknown. */
 static uint64_t withdrawn_ms(const struct hf_cluster *c, const char *address)
@@ -190,7 +190,7 @@ static uint64_t withdrawn_ms(const struct hf_cluster *c, const char *address)
 }
 
 /* Nodes that do not answer may still announce the VIPs that are reported here. */
-void hf_problems_of_vips(struct hf_problems *problems, const struct hf_cluster *c)
+void hf_find_unannounced_vips(struct hf_problems *problems, const struct hf_cluster *c)
 {
 	struct hf_vip_nodes *vips;
 	uint32_t count;
@@ -208,10 +208,10 @@ void hf_problems_of_vips(struct hf_problems *problems, const struct hf_cluster *
 			problems, HOLDFAST__PROBLEM__VIP_NOT_ANNOUNCED, HF_OUTAGE, NULL,
 			"lbctl bgp", "%s is announced by no node that answers", vips[i].address);
 		problem->vip = vips[i].address;
-		if (timed++ < TIMED_VIPS)
+		if (timed++ < MAX_TIMED_VIPS)
 			problem->lasted_ms = withdrawn_ms(c, vips[i].address);
 	}
 	if (hf_cluster_all_answered(c, HF_PART_BGP))
-		find_vips_on_few(problems, vips, count);
+		find_vips_on_few_nodes(problems, vips, count);
 	hf_vip_nodes_free(vips, count);
 }

@@ -52,10 +52,10 @@ static bool has_bgp(const struct hf_cluster *c, const struct hf_node *n)
 
 /* Questions to other nodes go through their syncd. If that is alive, gossip arrives by UDP, and
  * `lbctl doctor` checks TCP. */
-static void tell_silent_node(struct hf_problems *problems, const struct hf_cluster *c,
-			     const struct hf_node *n)
+static void report_silent_node(struct hf_problems *problems, const struct hf_cluster *c,
+			       const struct hf_node *n)
 {
-	const char *path = hf_problem_of_path(c, n, (char[HF_QUERY_ERROR_SIZE]){ "" });
+	const char *path = hf_describe_path_problem(c, n, (char[HF_QUERY_ERROR_SIZE]){ "" });
 
 	hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_SILENT, HF_FAULT, n,
 		       n->liveness == HF_NODE_ALIVE ? "lbctl doctor"
@@ -71,11 +71,11 @@ static bool may_be_lost_on_path(const struct hf_node *n, Holdfast__Program progr
 	return !n->local && strcmp(n->error[program], HF_PROGRAM_SILENT) != 0;
 }
 
-static void tell_silent_program(struct hf_problems *problems, const struct hf_cluster *c,
-				const struct hf_node *n, Holdfast__Program program)
+static void report_silent_program(struct hf_problems *problems, const struct hf_cluster *c,
+				  const struct hf_node *n, Holdfast__Program program)
 {
 	const char *name = hf_program_find(program)->name;
-	const char *path = hf_problem_of_path(c, n, (char[HF_QUERY_ERROR_SIZE]){ "" });
+	const char *path = hf_describe_path_problem(c, n, (char[HF_QUERY_ERROR_SIZE]){ "" });
 	char command[64];
 
 	if (program == HOLDFAST__PROGRAM__PROGRAM_LBNODE && hf_lbnode_is_starting(n))
@@ -86,7 +86,7 @@ static void tell_silent_program(struct hf_problems *problems, const struct hf_cl
 		hf_problem_add(
 			problems, HOLDFAST__PROBLEM__PROGRAM_SILENT, HF_FAULT, n,
 			HF_ON_NODE(n, "%s",
-				   hf_problem_of_silence(name, n->failure[program], command)),
+				   hf_remedy_for_query_failure(name, n->failure[program], command)),
 			"%s does not answer: %s", name, n->error[program]);
 	else if (path)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__PROGRAM_SILENT, HF_FAULT, n,
@@ -100,14 +100,14 @@ static void tell_silent_program(struct hf_problems *problems, const struct hf_cl
 			       name, n->error[program]);
 }
 
-static void find_silent(struct hf_problems *problems, const struct hf_cluster *c,
-			const struct hf_node *n)
+static void find_silent_daemons(struct hf_problems *problems, const struct hf_cluster *c,
+				const struct hf_node *n)
 {
 	/* find_dead() has already reported this. */
 	if (n->liveness == HF_NODE_SUSPECT && !n->local)
 		return;
 	if (n->error[HOLDFAST__PROGRAM__PROGRAM_SYNCD][0] && !n->local) {
-		tell_silent_node(problems, c, n);
+		report_silent_node(problems, c, n);
 		return;
 	}
 	for (int i = HOLDFAST__PROGRAM__PROGRAM_SYNCD; i < HF_PROGRAM_COUNT; i++) {
@@ -117,7 +117,7 @@ static void find_silent(struct hf_problems *problems, const struct hf_cluster *c
 		if ((i == HOLDFAST__PROGRAM__PROGRAM_SYNCD && c->members_error[0]) ||
 		    c->members_failure == HF_QUERY_DENIED)
 			continue;
-		tell_silent_program(problems, c, n, (Holdfast__Program)i);
+		report_silent_program(problems, c, n, (Holdfast__Program)i);
 	}
 }
 
@@ -128,35 +128,35 @@ void hf_problems_find(struct hf_problems *problems, const struct hf_cluster *c)
 	*problems = (struct hf_problems){ .count = 0 };
 	if (c->members_error[0])
 		hf_problem_add(problems, HOLDFAST__PROBLEM__CLUSTER_UNKNOWN, HF_OUTAGE, NULL,
-			       hf_problem_of_silence("syncd", c->members_failure, command),
+			       hf_remedy_for_query_failure("syncd", c->members_failure, command),
 			       "nothing is known about other nodes, because this node's syncd "
 			       "can't be asked: %s",
 			       c->members_error);
 	for (uint32_t i = 0; i < c->count; i++) {
 		find_dead(problems, c, &c->nodes[i]);
-		find_silent(problems, c, &c->nodes[i]);
+		find_silent_daemons(problems, c, &c->nodes[i]);
 	}
-	hf_problems_of_vips(problems, c);
-	hf_problems_of_pools(problems, c);
-	hf_problems_of_lists(problems, c);
-	hf_problems_of_services(problems, c);
-	hf_problems_of_silent_vips(problems, c);
-	hf_problems_of_arrivals(problems, c);
-	hf_problems_of_paths(problems, c);
-	hf_problems_of_next_hops(problems, c);
+	hf_find_unannounced_vips(problems, c);
+	hf_find_pool_problems(problems, c);
+	hf_find_conn_list_problems(problems, c);
+	hf_find_missing_services(problems, c);
+	hf_find_silent_vips(problems, c);
+	hf_find_ecmp_problems(problems, c);
+	hf_find_link_mtu_problems(problems, c);
+	hf_find_next_hop_problems(problems, c);
 	for (uint32_t i = 0; i < c->count; i++) {
-		hf_problems_of_node(problems, &c->nodes[i]);
+		hf_find_node_problems(problems, &c->nodes[i]);
 		for (size_t k = 0; c->nodes[i].backends && k < c->nodes[i].backends->n_backends;
 		     k++)
-			hf_problems_of_direct(problems, &c->nodes[i],
-					      c->nodes[i].backends->backends[k]);
+			hf_find_direct_routing_problems(problems, &c->nodes[i],
+							c->nodes[i].backends->backends[k]);
 		if (!c->nodes[i].syncd)
 			continue;
-		hf_problems_of_hearing(problems, c, &c->nodes[i]);
-		hf_problems_of_large_packets(problems, &c->nodes[i]);
+		hf_find_gossip_loss(problems, c, &c->nodes[i]);
+		hf_find_member_mtu_problems(problems, &c->nodes[i]);
 	}
-	hf_problems_of_seeds(problems, c);
-	hf_problems_of_addresses(problems, c);
-	hf_problems_of_agreement(problems, c);
+	hf_find_seed_problems(problems, c);
+	hf_find_address_problems(problems, c);
+	hf_find_inconsistencies(problems, c);
 	hf_problems_sort(problems);
 }

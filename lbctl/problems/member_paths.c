@@ -10,7 +10,7 @@
 #define IPV4_HEADERS 28 /* with that of UDP, or of ICMP, which has the same size */
 #define IPV6_HEADERS 48
 
-void hf_problems_of_large_packets(struct hf_problems *problems, const struct hf_node *n)
+void hf_find_member_mtu_problems(struct hf_problems *problems, const struct hf_node *n)
 {
 	const Holdfast__NodeMember *first = NULL;
 	HF_SCOPED char *names = NULL;
@@ -37,18 +37,18 @@ void hf_problems_of_large_packets(struct hf_problems *problems, const struct hf_
 		names, first->lost_size + (address.family == 4 ? IPV4_HEADERS : IPV6_HEADERS));
 }
 
-const char *hf_problem_of_path(const struct hf_cluster *c, const struct hf_node *n,
-			       char text[HF_QUERY_ERROR_SIZE])
+const char *hf_describe_path_problem(const struct hf_cluster *c, const struct hf_node *n,
+				     char text[HF_QUERY_ERROR_SIZE])
 {
-	const struct hf_node *here = hf_cluster_local(c);
-	const Holdfast__NodeMember *there = here ? hf_member_on_node(here, n->id) : NULL;
-	const Holdfast__NodeMember *back = here ? hf_member_on_node(n, here->id) : NULL;
+	const struct hf_node *local = hf_cluster_local(c);
+	const Holdfast__NodeMember *forward = local ? hf_member_on_node(local, n->id) : NULL;
+	const Holdfast__NodeMember *reverse = local ? hf_member_on_node(n, local->id) : NULL;
 
-	if ((there && there->lost_size) || (back && back->lost_size))
+	if ((forward && forward->lost_size) || (reverse && reverse->lost_size))
 		return "large packets between the nodes get lost";
-	if (!there || there->loss_percent < LOSS_PERCENT)
+	if (!forward || forward->loss_percent < LOSS_PERCENT)
 		return NULL;
 	snprintf(text, HF_QUERY_ERROR_SIZE, "%u %% of the pings to it get no answer in time",
-		 there->loss_percent);
+		 forward->loss_percent);
 	return text;
 }

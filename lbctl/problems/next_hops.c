@@ -6,11 +6,11 @@
 #include "lbctl/problems/find.h"
 #include "lib/base/format.h"
 
-#define CHANGE_MS  5000	 /* a next hop may be moving between nodes */
-#define MOMENT_MS  1000	 /* the former holder's last answer may arrive late */
-#define RIVAL_MS   15000 /* each holder looks for rivals every 10 s */
-#define ROUTER_MS  15000 /* for routers to apply an announcement */
-#define PACKETS_MS 10000 /* longer than the 5 s to which quiet_ms is exact */
+#define CHANGE_MS     5000  /* a next hop may be moving between nodes */
+#define LATE_REPLY_MS 1000  /* the former holder's last answer may arrive late */
+#define RIVAL_MS      15000 /* each holder looks for rivals every 10 s */
+#define ROUTER_MS     15000 /* for routers to apply an announcement */
+#define PACKETS_MS    10000 /* longer than the 5 s to which quiet_ms is exact */
 
 static bool is_a_node(const struct hf_cluster *c, const char *address, const char *mac)
 {
@@ -30,26 +30,26 @@ static bool has_rival(const Holdfast__NextHop *hop)
 {
 	if (!hop->rival[0])
 		return false;
-	return hop->held ? hop->rival_ms < RIVAL_MS && hop->rival_ms + MOMENT_MS < hop->since_ms
+	return hop->held ? hop->rival_ms < RIVAL_MS && hop->rival_ms + LATE_REPLY_MS < hop->since_ms
 			 : hop->own && hop->rival_ms < CHANGE_MS;
 }
 
 struct holders {
 	const struct hf_node *first, *second;
 	const char *rival; /* MAC address of a host that has it, but is not a node */
-	bool is_steady;	   /* unchanged for so long that it is not being handed over */
+	bool is_stable;	   /* unchanged for so long that it is not being handed over */
 };
 
 static struct holders find_holders(const struct hf_cluster *c, const char *address)
 {
-	struct holders h = { .is_steady = true };
+	struct holders h = { .is_stable = true };
 
 	HF_EACH_NODE (n, c) {
 		const Holdfast__NextHop *hop = hf_hop_on_node(n, address);
 
 		if (!hop)
 			continue;
-		h.is_steady &= hop->since_ms >= CHANGE_MS;
+		h.is_stable &= hop->since_ms >= CHANGE_MS;
 		if (has_rival(hop) && !is_a_node(c, address, hop->rival))
 			h.rival = hop->rival;
 		if (hop->held && !h.first)
@@ -60,39 +60,39 @@ static struct holders find_holders(const struct hf_cluster *c, const char *addre
 	return h;
 }
 
-static void tell_rival(struct hf_problems *problems, const struct hf_cluster *c,
-		       const struct holders *h, const char *what)
+static void report_rival(struct hf_problems *problems, const struct hf_cluster *c,
+			 const struct holders *h, const char *description)
 {
 	const char *remedy = HF_FORMAT("If that is a node, run `lbctl doctor` on it. Otherwise "
 				       "remove %s from it, or use another address.",
-				       what);
+				       description);
 
 	if (hf_cluster_lacks_node(c) || !hf_cluster_all_answered(c, HF_PART_FACTS))
 		hf_problem_add(
 			problems, HOLDFAST__PROBLEM__NEXT_HOP_TAKEN, HF_FAULT, NULL, remedy,
 			"the host with MAC address %s has %s, but is not a node that answers: it "
 			"may be one that is out of touch, and still serves clients",
-			h->rival, what);
+			h->rival, description);
 	else
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_TAKEN,
 			       h->first ? HF_FAULT : HF_OUTAGE, NULL, remedy,
 			       "the host with MAC address %s has %s, but is not a node that "
 			       "answers: it gets packets for VIPs",
-			       h->rival, what);
+			       h->rival, description);
 }
 
-static void judge_next_hop(struct hf_problems *problems, const struct hf_cluster *c,
-			   const char *address, bool is_vip)
+static void evaluate_next_hop(struct hf_problems *problems, const struct hf_cluster *c,
+			      const char *address, bool is_vip)
 {
 	const struct holders h = find_holders(c, address);
 	const char *noun = is_vip ? "VIP" : "next hop";
-	const uint32_t known = problems->count;
+	const uint32_t old_count = problems->count;
 
 	/* A node that does not answer may hold it. */
-	if (!h.is_steady || (!h.first && !hf_cluster_all_answered(c, HF_PART_FACTS)))
+	if (!h.is_stable || (!h.first && !hf_cluster_all_answered(c, HF_PART_FACTS)))
 		return;
 	if (h.rival)
-		tell_rival(problems, c, &h, HF_FORMAT("%s %s", noun, address));
+		report_rival(problems, c, &h, HF_FORMAT("%s %s", noun, address));
 	else if (h.second)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_SHARED, HF_FAULT, h.first,
 			       "Check that the segment carries ARP between the two.",
@@ -103,8 +103,8 @@ static void judge_next_hop(struct hf_problems *problems, const struct hf_cluster
 			       "lbctl vips",
 			       "no node holds %s %s: flows that routers send there are lost", noun,
 			       address);
-	if (is_vip && problems->count > known)
-		problems->list[known].vip = address;
+	if (is_vip && problems->count > old_count)
+		problems->list[old_count].vip = address;
 }
 
 static bool is_ipv6(const char *address)
@@ -132,7 +132,7 @@ static bool gets_packets(const struct hf_node *n)
 }
 
 /* Finds routers that ignored the gratuitous ARP of new holders, and still send to this node. */
-static void find_deaf_routers(struct hf_problems *problems, const struct hf_node *n)
+static void find_stale_routers(struct hf_problems *problems, const struct hf_node *n)
 {
 	const Holdfast__NodeFacts *f = n->lbnode;
 
@@ -146,18 +146,18 @@ static void find_deaf_routers(struct hf_problems *problems, const struct hf_node
 			       "packets for VIPs: the router ignores gratuitous ARP");
 }
 
-void hf_problems_of_next_hops(struct hf_problems *problems, const struct hf_cluster *c)
+void hf_find_next_hop_problems(struct hf_problems *problems, const struct hf_cluster *c)
 {
 	const struct hf_node *first = hf_cluster_first_with(c, HF_PART_FACTS);
 
 	HF_EACH_NODE (n, c)
 		if (n->lbnode)
-			find_deaf_routers(problems, n);
+			find_stale_routers(problems, n);
 	/* Nodes that were not asked may hold them. */
 	if (!first || c->only_node[0])
 		return;
 	HF_EACH (hop, first->lbnode, next_hops)
-		judge_next_hop(problems, c, hop->address, false);
+		evaluate_next_hop(problems, c, hop->address, false);
 	HF_EACH (vip, first->lbnode, arp_vips)
-		judge_next_hop(problems, c, vip->address, true);
+		evaluate_next_hop(problems, c, vip->address, true);
 }

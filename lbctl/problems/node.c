@@ -14,7 +14,7 @@
 #define DROPPED_PERCENT 1  /* of a node's packets */
 #define DROPPED_LEAST	10 /* a second */
 #define MISSED_LEAST	10 /* in 10 s */
-#define TUNNEL_ROOM	60 /* bytes, enough for any outer header */
+#define TUNNEL_OVERHEAD 60 /* bytes, enough for any outer header */
 
 /* A command, as a format for the configuration's path. */
 #define USE_TC_FOR(mode) \
@@ -57,7 +57,7 @@ static void find_losses(struct hf_problems *problems, const struct hf_node *n,
 			       interface->name, interface->missed);
 }
 
-static void find_interfaces(struct hf_problems *problems, const struct hf_node *n)
+static void find_interface_problems(struct hf_problems *problems, const struct hf_node *n)
 {
 	HF_EACH (interface, n->lbnode, interfaces) {
 		find_losses(problems, n, interface);
@@ -81,7 +81,7 @@ static void add_drained_node(struct hf_problems *problems, const struct hf_node 
 }
 
 /* Reports problems that lbnode describes itself, with a command that shows more. */
-static void find_complaints(struct hf_problems *problems, const struct hf_node *n)
+static void find_reported_problems(struct hf_problems *problems, const struct hf_node *n)
 {
 	const Holdfast__NodeFacts *f = n->lbnode;
 
@@ -162,7 +162,7 @@ static void find_full_table(struct hf_problems *problems, const struct hf_node *
 }
 
 /* A tenant's mistake, or an API server that is away, harms no Service that is served. */
-static enum hf_severity judge_setup_problem(Holdfast__Problem code)
+static enum hf_severity setup_problem_severity(Holdfast__Problem code)
 {
 	return code == HOLDFAST__PROBLEM__SETUP_MISSING ||
 			       code == HOLDFAST__PROBLEM__SERVICES_LEFT_OUT ||
@@ -176,18 +176,18 @@ static enum hf_severity judge_setup_problem(Holdfast__Problem code)
 static void find_setup_problems(struct hf_problems *problems, const struct hf_node *n)
 {
 	HF_EACH (setup, n->lbnode, setup_problems)
-		hf_problem_add(problems, setup->code, judge_setup_problem(setup->code), n,
+		hf_problem_add(problems, setup->code, setup_problem_severity(setup->code), n,
 			       hf_text_is_sentence(setup->remedy)
 				       ? setup->remedy
 				       : HF_ON_NODE(n, "%s", setup->remedy),
 			       "%s", setup->text);
 }
 
-static void find_of_lbnode(struct hf_problems *problems, const struct hf_node *n)
+static void find_lbnode_problems(struct hf_problems *problems, const struct hf_node *n)
 {
 	const Holdfast__NodeFacts *f = n->lbnode;
 
-	find_complaints(problems, n);
+	find_reported_problems(problems, n);
 	if (!f->sharing && n->syncd)
 		hf_problem_add(
 			problems, HOLDFAST__PROBLEM__LBNODE_NOT_CONNECTED, HF_FAULT, n,
@@ -200,7 +200,7 @@ static void find_of_lbnode(struct hf_problems *problems, const struct hf_node *n
 			       f->unresolved_backend[0] ? "; it can't reach " : "",
 			       f->unresolved_backend);
 	find_full_table(problems, n);
-	find_interfaces(problems, n);
+	find_interface_problems(problems, n);
 	find_setup_problems(problems, n);
 }
 
@@ -215,7 +215,7 @@ static void find_conflicts(struct hf_problems *problems, const Holdfast__Status 
 }
 
 /* This is only a doubt, because the group may have no members. */
-static void find_shared_key(struct hf_problems *problems, const struct hf_node *n)
+static void find_readable_key(struct hf_problems *problems, const struct hf_node *n)
 {
 	if (!n->syncd->shared_key[0])
 		return;
@@ -225,7 +225,7 @@ static void find_shared_key(struct hf_problems *problems, const struct hf_node *
 		       "join the cluster as a node");
 }
 
-const char *hf_problem_of_key(const Holdfast__Status *s)
+const char *hf_remedy_for_unknown_key(const Holdfast__Status *s)
 {
 	if (s->is_stranger)
 		return "It is neither a member nor a seed of this node, so it may belong to "
@@ -239,40 +239,42 @@ const char *hf_problem_of_key(const Holdfast__Status *s)
 	       "key file to this node, and restart syncd here.";
 }
 
-static void find_of_syncd(struct hf_problems *problems, const struct hf_node *n)
+static void find_syncd_problems(struct hf_problems *problems, const struct hf_node *n)
 {
 	const Holdfast__Status *s = n->syncd;
 
 	find_conflicts(problems, s);
-	find_shared_key(problems, n);
+	find_readable_key(problems, n);
 	for (size_t i = 0; i < s->n_problems && i < s->own_problems; i++) {
 		const Holdfast__Problem code = hf_problem_of_syncd(s, i);
 
-		/* find_of_lbnode() already reports this. */
+		/* find_lbnode_problems() already reports this. */
 		if (code != HOLDFAST__PROBLEM__LBNODE_NOT_CONNECTED)
 			hf_problem_add(problems, code, HF_FAULT, n,
-				       code == HOLDFAST__PROBLEM__KEY_UNKNOWN ? hf_problem_of_key(s)
-									      : "lbctl sync",
+				       code == HOLDFAST__PROBLEM__KEY_UNKNOWN
+					       ? hf_remedy_for_unknown_key(s)
+					       : "lbctl sync",
 				       "%s", s->problems[i]);
 	}
 }
 
 /* If the backend answers pings, the path works, but not the tunnel. */
-static const char *choose_remedy(const Holdfast__BackendState *b, char remedy[HF_BACKEND_REMEDY])
+static const char *choose_remedy(const Holdfast__BackendState *b,
+				 char remedy[HF_BACKEND_REMEDY_SIZE])
 {
 	if (b->remedy[0] || b->answers_pings)
-		return hf_problem_on_backend(b, remedy);
-	snprintf(remedy, HF_BACKEND_REMEDY,
+		return hf_backend_remedy_text(b, remedy);
+	snprintf(remedy, HF_BACKEND_REMEDY_SIZE,
 		 "Check the route to %.45s, and the firewall of %.60s: `lbhost --doctor` there.",
 		 b->address, b->name);
 	return remedy;
 }
 
-static void find_dissent(struct hf_problems *problems, const struct hf_node *n)
+static void find_disputed_backends(struct hf_problems *problems, const struct hf_node *n)
 {
 	const Holdfast__BackendState *last = NULL;
 	struct hf_problem *problem;
-	char remedy[HF_BACKEND_REMEDY];
+	char remedy[HF_BACKEND_REMEDY_SIZE];
 	uint32_t count = 0;
 	bool is_up;
 
@@ -293,11 +295,11 @@ static void find_dissent(struct hf_problems *problems, const struct hf_node *n)
 		last->name, is_up ? "up" : "down", is_up ? "down" : "up",
 		count > 1 ? HF_FORMAT(" (and so for %u more)", count - 1) : "",
 		is_up || !last->check_cause[0] ? "" : ": ", is_up ? "" : last->check_cause);
-	hf_problem_about_backend(problem, last);
+	hf_problem_set_backend(problem, last);
 }
 
 /* Whether the node's own link loses large packets, which limits all of its paths. */
-static bool has_narrow_link(const struct hf_problems *problems, const struct hf_node *n)
+static bool has_low_link_mtu(const struct hf_problems *problems, const struct hf_node *n)
 {
 	HF_EACH_IN (p, problems->list, problems->count)
 		if (p->code == HOLDFAST__PROBLEM__NODE_PATH_MTU && p->nodes[0] == n)
@@ -306,14 +308,14 @@ static bool has_narrow_link(const struct hf_problems *problems, const struct hf_
 }
 
 /* Clients get ICMP errors, but some ignore them, and then their large packets are lost. */
-static void find_narrow_paths(struct hf_problems *problems, const struct hf_node *n)
+static void find_low_path_mtu(struct hf_problems *problems, const struct hf_node *n)
 {
 	const Holdfast__BackendState *narrowest = NULL;
 
 	HF_EACH (b, n->backends, backends)
 		if (b->learnt_mtu && (!narrowest || b->learnt_mtu < narrowest->learnt_mtu))
 			narrowest = b;
-	if (!narrowest || has_narrow_link(problems, n))
+	if (!narrowest || has_low_link_mtu(problems, n))
 		return;
 	hf_problem_add(problems, HOLDFAST__PROBLEM__BACKEND_PATH_MTU, HF_FAULT, n,
 		       HF_FORMAT("If `ping %s` loses nothing, raise the path's MTU; or, on %s, add "
@@ -334,7 +336,7 @@ static void find_big_packets(struct hf_problems *problems, const struct hf_node 
 		problems, HOLDFAST__PROBLEM__PACKETS_TOO_BIG, HF_DOUBT, n,
 		HF_FORMAT("Raise the MTU between nodes and backends to %u, or make the clients "
 			  "send smaller packets.",
-			  longest + TUNNEL_ROOM),
+			  longest + TUNNEL_OVERHEAD),
 		"packets of up to %u bytes keep being too big for the tunnel: they are fragmented "
 		"at a limited rate, or dropped if they are IPv6 or have \"don't fragment\"",
 		longest);
@@ -354,16 +356,17 @@ static void find_unreached(struct hf_problems *problems, const struct hf_node *n
 			problems, HOLDFAST__PROBLEM__BACKEND_NO_ROUTE, HF_FAULT, n,
 			HF_ON_NODE(n, "ip route get %s", b->address),
 			"no route to backend %s: its connections through this node hang", b->name);
-		hf_problem_about_backend(problem, b);
-		hf_problem_in_pool(problem, b->pool);
+		hf_problem_set_backend(problem, b);
+		hf_problem_add_pool(problem, b->pool);
 	}
 }
 
 /* Counters that do not grow on a healthy node. Others also count packets of clients and unknown
  * senders. */
-static const char *const own_faults[] = { "drop_no_backend", "drop_no_nexthop", "drop_redirect",
-					  "drop_too_big",    "drop_internal",	"drop_envelope_tag",
-					  "flows_unpinned" };
+static const char *const fault_counters[] = { "drop_no_backend", "drop_no_nexthop",
+					      "drop_redirect",	 "drop_too_big",
+					      "drop_internal",	 "drop_envelope_tag",
+					      "flows_unpinned" };
 
 /* Whether the counter grows because of an unknown key or a missing route, which is already
  * reported. */
@@ -383,12 +386,13 @@ static void find_drops(struct hf_problems *problems, const struct hf_node *n)
 
 	if (!hf_node_rates(n, &rates))
 		return;
-	for (size_t i = 0; i < sizeof(own_faults) / sizeof(own_faults[0]); i++)
-		if (hf_counter_rate(n, own_faults[i]) >= 1 && !is_explained(n, own_faults[i]))
+	for (size_t i = 0; i < sizeof(fault_counters) / sizeof(fault_counters[0]); i++)
+		if (hf_counter_rate(n, fault_counters[i]) >= 1 &&
+		    !is_explained(n, fault_counters[i]))
 			hf_problem_add(
 				problems, HOLDFAST__PROBLEM__FAULT_COUNTED, HF_FAULT, n,
-				"lbctl counters", "the counter %s grows: %s", own_faults[i],
-				hf_counter_find(n->second_sample->lbnode, own_faults[i])->text);
+				"lbctl counters", "the counter %s grows: %s", fault_counters[i],
+				hf_counter_find(n->second_sample->lbnode, fault_counters[i])->text);
 	if (!rates.worst || rates.lost < DROPPED_LEAST ||
 	    rates.lost * 100 < (rates.lost + rates.forwarded) * DROPPED_PERCENT)
 		return;
@@ -397,19 +401,19 @@ static void find_drops(struct hf_problems *problems, const struct hf_node *n)
 		       rates.worst->name, rates.worst->text);
 }
 
-void hf_problems_of_node(struct hf_problems *problems, const struct hf_node *n)
+void hf_find_node_problems(struct hf_problems *problems, const struct hf_node *n)
 {
 	if (n->lbnode) {
-		find_of_lbnode(problems, n);
+		find_lbnode_problems(problems, n);
 		find_big_packets(problems, n);
 	}
 	if (n->lbbgp)
-		hf_problems_of_bgp(problems, n);
+		hf_find_bgp_problems(problems, n);
 	if (n->syncd)
-		find_of_syncd(problems, n);
+		find_syncd_problems(problems, n);
 	if (n->backends) {
-		find_dissent(problems, n);
-		find_narrow_paths(problems, n);
+		find_disputed_backends(problems, n);
+		find_low_path_mtu(problems, n);
 		if (n->lbnode && !n->lbnode->unresolved)
 			find_unreached(problems, n);
 	}

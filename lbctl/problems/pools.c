@@ -13,11 +13,12 @@
 
 #define PENDING_S 10 /* a new backend that no node could check for so long counts as down */
 
-const char *hf_problem_on_backend(const Holdfast__BackendState *b, char out[HF_BACKEND_REMEDY])
+const char *hf_backend_remedy_text(const Holdfast__BackendState *b,
+				   char out[HF_BACKEND_REMEDY_SIZE])
 {
 	if (hf_text_is_sentence(b->remedy))
 		return b->remedy;
-	snprintf(out, HF_BACKEND_REMEDY, "on %.100s: %.200s", b->name,
+	snprintf(out, HF_BACKEND_REMEDY_SIZE, "on %.100s: %.200s", b->name,
 		 b->remedy[0] ? b->remedy : "lbhost --doctor");
 	return out;
 }
@@ -40,8 +41,9 @@ static void find_empty_pools(struct hf_problems *problems, const struct hf_node 
 }
 
 /* Names the backend that went down last. */
-static void tell_none_serves(struct hf_problems *problems, const struct hf_backend_sum *backends,
-			     uint32_t count, const char *pool)
+static void report_no_serving_backend(struct hf_problems *problems,
+				      const struct hf_backend_sum *backends, uint32_t count,
+				      const char *pool)
 {
 	const Holdfast__BackendState *last = NULL;
 	struct hf_problem *problem;
@@ -62,11 +64,11 @@ static void tell_none_serves(struct hf_problems *problems, const struct hf_backe
 }
 
 /* If so many backends are down that all are used, this is one problem, not one for each backend. */
-static void tell_all_used(struct hf_problems *problems, const struct hf_backend_sum *backends,
-			  uint32_t count, const struct hf_pool_sum *pool)
+static void report_fail_open(struct hf_problems *problems, const struct hf_backend_sum *backends,
+			     uint32_t count, const struct hf_pool_sum *pool)
 {
 	const Holdfast__BackendState *first = NULL;
-	uint32_t down = 0, used = 0, alike = 0, lasted_s = UINT32_MAX;
+	uint32_t down = 0, used = 0, same_cause = 0, lasted_s = UINT32_MAX;
 	struct hf_problem *problem;
 
 	for (uint32_t i = 0; i < count; i++) {
@@ -78,32 +80,33 @@ static void tell_all_used(struct hf_problems *problems, const struct hf_backend_
 		down++;
 		used += b->weight > 0;
 		lasted_s = MIN(lasted_s, b->verdict_s);
-		alike += strcmp(b->cause, first->cause) == 0;
+		same_cause += strcmp(b->cause, first->cause) == 0;
 	}
 	if (!first)
 		return;
 	problem = hf_problem_add(
-		problems, HOLDFAST__PROBLEM__BACKENDS_DOWN, HF_OUTAGE, NULL, HF_ON_BACKEND(first),
+		problems, HOLDFAST__PROBLEM__BACKENDS_DOWN, HF_OUTAGE, NULL,
+		HF_BACKEND_REMEDY_TEXT(first),
 		"%u of %u backends are down, and traffic still goes to %s of them%s%s: %s", down,
 		pool->total, used < down ? HF_FORMAT("%u", used) : "all",
-		alike < down ? "; for example " : "", alike < down ? first->name : "",
+		same_cause < down ? "; for example " : "", same_cause < down ? first->name : "",
 		first->cause);
 	problem->lasted_ms = first->verdict_passed ? lasted_s * 1000ULL : 0;
 	problem->pool = pool->name;
-	hf_problem_in_pool(problem, pool->name);
+	hf_problem_add_pool(problem, pool->name);
 }
 
-static void tell_down(struct hf_problems *problems, const Holdfast__BackendState *b)
+static void report_backend_down(struct hf_problems *problems, const Holdfast__BackendState *b)
 {
 	struct hf_problem *problem = hf_problem_add(
-		problems, HOLDFAST__PROBLEM__BACKEND_DOWN, HF_FAULT, NULL, HF_ON_BACKEND(b),
-		"backend %s is down%s: %s", b->name,
+		problems, HOLDFAST__PROBLEM__BACKEND_DOWN, HF_FAULT, NULL,
+		HF_BACKEND_REMEDY_TEXT(b), "backend %s is down%s: %s", b->name,
 		hf_backend_is(b, HF_USABLE_DOWN) || !b->penalties ? "" : " for some services",
 		b->cause);
 
 	problem->lasted_ms = b->verdict_passed ? b->verdict_s * 1000ULL : 0;
-	hf_problem_about_backend(problem, b);
-	hf_problem_in_pool(problem, b->pool);
+	hf_problem_set_backend(problem, b);
+	hf_problem_add_pool(problem, b->pool);
 }
 
 static bool is_never_checked(const Holdfast__BackendState *b)
@@ -119,18 +122,18 @@ static bool is_second_primary(const Holdfast__BackendState *b)
 	       (b->check_passed || !b->check[0]);
 }
 
-static void tell_second_primary(struct hf_problems *problems, const Holdfast__BackendState *b)
+static void report_second_primary(struct hf_problems *problems, const Holdfast__BackendState *b)
 {
 	struct hf_problem *problem = hf_problem_add(
 		problems, HOLDFAST__PROBLEM__SEVERAL_PRIMARIES, HF_FAULT, NULL, "lbctl backends",
 		"backend %s passes the check as a second primary, and gets no clients", b->name);
 
 	problem->lasted_ms = b->verdict_passed ? b->verdict_s * 1000ULL : 0;
-	hf_problem_about_backend(problem, b);
-	hf_problem_in_pool(problem, b->pool);
+	hf_problem_set_backend(problem, b);
+	hf_problem_add_pool(problem, b->pool);
 }
 
-void hf_problems_of_pools(struct hf_problems *problems, const struct hf_cluster *c)
+void hf_find_pool_problems(struct hf_problems *problems, const struct hf_cluster *c)
 {
 	const struct hf_node *first = hf_cluster_first_with(c, HF_PART_BACKENDS);
 	struct hf_backend_sum *backends;
@@ -144,21 +147,21 @@ void hf_problems_of_pools(struct hf_problems *problems, const struct hf_cluster 
 	find_empty_pools(problems, first, pools, pool_count);
 	for (uint32_t i = 0; i < pool_count; i++) {
 		if (pools[i].total && !pools[i].serving)
-			tell_none_serves(problems, backends, count, pools[i].name);
+			report_no_serving_backend(problems, backends, count, pools[i].name);
 		if (!hf_pool_is(pools[i].state, HF_POOL_NORMAL))
-			tell_all_used(problems, backends, count, &pools[i]);
+			report_fail_open(problems, backends, count, &pools[i]);
 	}
 	for (uint32_t i = 0; i < count; i++)
 		if (hf_backend_is(backends[i].explained, HF_USABLE_DOWN) &&
 		    !backends[i].explained->other_role &&
 		    hf_pool_is(backends[i].explained->pool_state, HF_POOL_NORMAL))
-			tell_down(problems, backends[i].explained);
+			report_backend_down(problems, backends[i].explained);
 		else if (is_never_checked(backends[i].explained))
-			tell_down(problems, backends[i].explained);
+			report_backend_down(problems, backends[i].explained);
 		else if (backends[i].penalised)
-			tell_down(problems, backends[i].penalised);
+			report_backend_down(problems, backends[i].penalised);
 		else if (is_second_primary(backends[i].explained))
-			tell_second_primary(problems, backends[i].explained);
-	hf_problems_of_answers(problems, c, backends, count, pools, pool_count);
+			report_second_primary(problems, backends[i].explained);
+	hf_find_unanswered_connections(problems, c, backends, count, pools, pool_count);
 	hf_free_backend_sums(backends, count);
 }

@@ -10,7 +10,7 @@
 #include "lbctl/memory.h"
 #include "lib/system/pod.h"
 
-static struct hf_problem *find_alike(const struct hf_problems *problems, const char *text)
+static struct hf_problem *find_by_text(const struct hf_problems *problems, const char *text)
 {
 	HF_EACH_IN (p, problems->list, problems->count)
 		if (strcmp(p->text, text) == 0)
@@ -29,7 +29,7 @@ struct hf_problem *hf_problem_add(struct hf_problems *problems, Holdfast__Proble
 	va_start(arguments, format);
 	text = hf_vformat_text(format, arguments);
 	va_end(arguments);
-	p = find_alike(problems, text);
+	p = find_by_text(problems, text);
 	if (p) {
 		free(text);
 	} else {
@@ -46,7 +46,7 @@ struct hf_problem *hf_problem_add(struct hf_problems *problems, Holdfast__Proble
 	return p;
 }
 
-void hf_problem_in_pool(struct hf_problem *p, const char *pool)
+void hf_problem_add_pool(struct hf_problem *p, const char *pool)
 {
 	const size_t length = strlen(pool);
 
@@ -57,7 +57,7 @@ void hf_problem_in_pool(struct hf_problem *p, const char *pool)
 	hf_append_text(&p->pools, "%s%s", p->pools ? ", " : "", pool);
 }
 
-static void begin_with_pools(struct hf_problem *p)
+static void prepend_pools(struct hf_problem *p)
 {
 	char *text = NULL;
 
@@ -74,7 +74,7 @@ void hf_problem_add_service(struct hf_problem *p, const Holdfast__ServiceState *
 	p->services[p->service_count++] = service;
 }
 
-void hf_problem_about_backend(struct hf_problem *p, const Holdfast__BackendState *b)
+void hf_problem_set_backend(struct hf_problem *p, const Holdfast__BackendState *b)
 {
 	p->pool = b->pool;
 	p->backend = b->name;
@@ -127,7 +127,7 @@ static bool costs_packets(const struct hf_problem *p)
 	}
 }
 
-bool hf_problems_blame(const struct hf_problems *problems, const struct hf_node *node)
+bool hf_problems_show_packet_loss(const struct hf_problems *problems, const struct hf_node *node)
 {
 	HF_EACH_IN (p, problems->list, problems->count)
 		for (uint32_t i = 0; i < p->node_count; i++)
@@ -156,7 +156,7 @@ const char *hf_severity_name(enum hf_severity severity)
 	return names[severity];
 }
 
-const char *hf_problem_nodes(const struct hf_problem *problem, char *out, size_t size)
+const char *hf_problem_format_nodes(const struct hf_problem *problem, char *out, size_t size)
 {
 	size_t used = 0;
 
@@ -181,17 +181,18 @@ const char *hf_problem_name_vips(const char *first, uint32_t count, char out[HF_
 	return out;
 }
 
-const char *hf_problem_of_silence(const char *program, enum hf_query_failure silence, char out[64])
+const char *hf_remedy_for_query_failure(const char *program, enum hf_query_failure failure,
+					char out[64])
 {
-	if (silence == HF_QUERY_DENIED)
+	if (failure == HF_QUERY_DENIED)
 		snprintf(out, 64, "sudo lbctl status");
 	else
 		snprintf(out, 64, "systemctl %s %s",
-			 silence == HF_QUERY_NOT_RUNNING ? "enable --now" : "restart", program);
+			 failure == HF_QUERY_NOT_RUNNING ? "enable --now" : "restart", program);
 	return out;
 }
 
-int hf_problem_split(const char *text, char command[HF_COMMAND_SIZE])
+int hf_problem_split_command(const char *text, char command[HF_COMMAND_SIZE])
 {
 	const char *mark = strstr(text, "; `");
 	int length = (int)strlen(text);
@@ -202,7 +203,7 @@ int hf_problem_split(const char *text, char command[HF_COMMAND_SIZE])
 	return (int)(mark - text);
 }
 
-const char *hf_problem_on_node(const struct hf_node *node, const char *command, char out[160])
+const char *hf_remedy_on_node(const struct hf_node *node, const char *command, char out[160])
 {
 	if (node->local)
 		snprintf(out, 160, "%s", command);
@@ -217,7 +218,7 @@ void hf_problems_sort(struct hf_problems *problems)
 	uint32_t count = 0;
 
 	HF_EACH_IN (p, problems->list, problems->count)
-		begin_with_pools(p);
+		prepend_pools(p);
 	for (int severity = HF_OUTAGE; severity <= HF_DOUBT; severity++)
 		for (uint32_t i = 0; i < problems->count; i++)
 			if ((int)problems->list[i].severity == severity)

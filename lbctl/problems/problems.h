@@ -27,7 +27,7 @@ struct hf_problem {
 
 /* What helps if this node has heard one whose key is not in its key file. A node that knows no
  * other one may have the wrong key itself. A stranger must neither give nor get a key. */
-const char *hf_problem_of_key(const Holdfast__Status *status);
+const char *hf_remedy_for_unknown_key(const Holdfast__Status *status);
 
 /* Must be zeroed before use. Problems point into the cluster, which must outlive them. */
 struct hf_problems {
@@ -42,17 +42,17 @@ struct hf_problem *hf_problem_add(struct hf_problems *problems, Holdfast__Proble
 				  const char *remedy, const char *format, ...)
 	__attribute__((format(printf, 6, 7)));
 /* Adds a pool to those that have the problem. */
-void hf_problem_in_pool(struct hf_problem *problem, const char *pool);
+void hf_problem_add_pool(struct hf_problem *problem, const char *pool);
 /* Adds a service to those that have the problem. */
 void hf_problem_add_service(struct hf_problem *problem, const Holdfast__ServiceState *service);
 /* Sets the backend that the problem is about, and its pool. */
-void hf_problem_about_backend(struct hf_problem *problem, const Holdfast__BackendState *backend);
+void hf_problem_set_backend(struct hf_problem *problem, const Holdfast__BackendState *backend);
 
 /* Whether both are the same problem, even if a number in its text has changed. They may be of
  * different clusters. */
 bool hf_problem_is_same(const struct hf_problem *a, const struct hf_problem *b);
 /* Whether a problem shows that the node loses packets of its clients. */
-bool hf_problems_blame(const struct hf_problems *problems, const struct hf_node *node);
+bool hf_problems_show_packet_loss(const struct hf_problems *problems, const struct hf_node *node);
 
 /* Moves the worst problems to the front, and otherwise keeps the order. */
 void hf_problems_sort(struct hf_problems *problems);
@@ -60,25 +60,26 @@ void hf_problems_free(struct hf_problems *problems);
 
 const char *hf_severity_name(enum hf_severity severity);
 /* Writes the names of the problem's nodes to `out`, separated by commas. Returns `out`. */
-const char *hf_problem_nodes(const struct hf_problem *problem, char *out, size_t size);
+const char *hf_problem_format_nodes(const struct hf_problem *problem, char *out, size_t size);
 /* Writes "VIP" or "VIP and 2 others" for `count` VIPs. Returns `out`. */
 #define HF_VIPS_TEXT (HF_ADDRESS_TEXT + 32)
 const char *hf_problem_name_vips(const char *first, uint32_t count, char out[HF_VIPS_TEXT]);
 #define HF_VIP_NAMES(first, count) hf_problem_name_vips(first, count, (char[HF_VIPS_TEXT]){ "" })
 /* Writes the command that helps if a program did not answer for this reason. Returns `out`. */
-const char *hf_problem_of_silence(const char *program, enum hf_query_failure silence, char out[64]);
+const char *hf_remedy_for_query_failure(const char *program, enum hf_query_failure failure,
+					char out[64]);
 /* Returns what happens if a VIP, or one of node.addresses, is not local on its node. Writes the
  * command that adds it. */
-const char *hf_problem_of_lack(const char *address, bool is_vip, char command[80]);
+const char *hf_describe_missing_address(const char *address, bool is_vip, char command[80]);
 /* The other node that has this one of node.addresses, too; NULL: none. */
-const struct hf_node *hf_problem_rival(const struct hf_cluster *cluster, const struct hf_node *self,
-				       const char *address);
+const struct hf_node *hf_find_node_sharing_address(const struct hf_cluster *cluster,
+						   const struct hf_node *self, const char *address);
 /* Daemons' texts may end with a command in backquotes. Copies it to `command`, which is unchanged
  * if there is none. Returns the length of the text before it. */
 #define HF_COMMAND_SIZE 200
-int hf_problem_split(const char *text, char command[HF_COMMAND_SIZE]);
+int hf_problem_split_command(const char *text, char command[HF_COMMAND_SIZE]);
 /* Writes the command, after "on NODE: " if it is for another node. Returns `out`. */
-const char *hf_problem_on_node(const struct hf_node *node, const char *command, char out[160]);
-#define HF_ON_NODE(node, ...) hf_problem_on_node(node, HF_FORMAT(__VA_ARGS__), (char[160]){ "" })
+const char *hf_remedy_on_node(const struct hf_node *node, const char *command, char out[160]);
+#define HF_ON_NODE(node, ...) hf_remedy_on_node(node, HF_FORMAT(__VA_ARGS__), (char[160]){ "" })
 
 #endif

@@ -34,7 +34,7 @@ static bool can_rejoin(const struct hf_cluster *c, const struct hf_node *n)
 	return is_alone;
 }
 
-void hf_problems_of_seeds(struct hf_problems *problems, const struct hf_cluster *c)
+void hf_find_seed_problems(struct hf_problems *problems, const struct hf_cluster *c)
 {
 	HF_EACH_NODE (n, c)
 		if (n->syncd && n->syncd->seeds && !can_rejoin(c, n))

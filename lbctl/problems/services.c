@@ -8,7 +8,7 @@
 
 #define SETTLE_MS 15000 /* a reload of all nodes takes no longer */
 
-static int order_served(const void *left, const void *right)
+static int compare_services(const void *left, const void *right)
 {
 	const Holdfast__ServiceState *a = *(const Holdfast__ServiceState *const *)left;
 	const Holdfast__ServiceState *b = *(const Holdfast__ServiceState *const *)right;
@@ -21,7 +21,7 @@ static int order_served(const void *left, const void *right)
 }
 
 /* Drained nodes may have other services. */
-static bool counts(const struct hf_node *n)
+static bool is_comparable(const struct hf_node *n)
 {
 	return n->services && n->lbnode && !n->lbnode->draining;
 }
@@ -29,7 +29,7 @@ static bool counts(const struct hf_node *n)
 static bool has_service(const struct hf_node *n, const Holdfast__ServiceState *service)
 {
 	for (size_t i = 0; i < n->services->n_services; i++)
-		if (order_served(&service, &n->services->services[i]) == 0)
+		if (compare_services(&service, &n->services->services[i]) == 0)
 			return true;
 	return false;
 }
@@ -41,16 +41,16 @@ static const Holdfast__ServiceState *find_missing(const struct hf_cluster *c)
 	size_t count = 0, nodes = 0;
 
 	HF_EACH_NODE (n, c) {
-		if (!counts(n))
+		if (!is_comparable(n))
 			continue;
 		nodes++;
 		all = hf_resize_array(all, count + n->services->n_services, sizeof(void *));
 		HF_EACH (s, n->services, services)
 			all[count++] = s;
 	}
-	qsort(all, count, sizeof(void *), order_served);
+	qsort(all, count, sizeof(void *), compare_services);
 	for (size_t i = 0, same; i < count; i += same) {
-		for (same = 1; i + same < count && order_served(&all[i], &all[i + same]) == 0;)
+		for (same = 1; i + same < count && compare_services(&all[i], &all[i + same]) == 0;)
 			same++;
 		if (same < nodes && same * 2 >= nodes)
 			missing = all[i];
@@ -59,17 +59,17 @@ static const Holdfast__ServiceState *find_missing(const struct hf_cluster *c)
 	return missing;
 }
 
-void hf_problems_of_services(struct hf_problems *problems, const struct hf_cluster *c)
+void hf_find_missing_services(struct hf_problems *problems, const struct hf_cluster *c)
 {
 	const Holdfast__ServiceState *s = find_missing(c);
 
 	HF_EACH_NODE (n, c)
-		if (counts(n) && n->lbnode->reloaded_ms < SETTLE_MS)
+		if (is_comparable(n) && n->lbnode->reloaded_ms < SETTLE_MS)
 			return;
 	HF_EACH_NODE (n, c) {
 		const Holdfast__VipState *v = s ? hf_vip_on_node(n, s) : NULL;
 
-		if (v && counts(n) && !has_service(n, s) && hf_vip_is(v, HF_VIP_ANNOUNCED))
+		if (v && is_comparable(n) && !has_service(n, s) && hf_vip_is(v, HF_VIP_ANNOUNCED))
 			hf_problem_add(
 				problems, HOLDFAST__PROBLEM__CONFIGS_DIFFER, HF_OUTAGE, n,
 				"lbctl diff",

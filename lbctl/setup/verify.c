@@ -111,7 +111,7 @@ static bool find_faults(const struct hf_cluster *cluster, bool warns)
 		if (!hf_progress_concerns_nodes(cluster, p))
 			continue;
 		has_faults = true;
-		hf_problem_nodes(p, nodes, sizeof(nodes));
+		hf_problem_format_nodes(p, nodes, sizeof(nodes));
 		if (warns)
 			hf_warning("%s%s%s; see `lbctl status`", nodes, nodes[0] ? ": " : "",
 				   p->text);

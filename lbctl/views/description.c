@@ -296,7 +296,7 @@ static void put_problems(struct description *d)
 	HF_EACH_IN (p, d->status->problems.list, d->status->problems.count) {
 		if (!hf_subject_has_problem(d->subject, p))
 			continue;
-		hf_problem_nodes(p, nodes, sizeof(nodes));
+		hf_problem_format_nodes(p, nodes, sizeof(nodes));
 		HF_JSON_APPEND(list, "{s:s, s:s, s:s++, s:s}", "code",
 			       hf_problem_code_name(p->code), "severity",
 			       hf_severity_name(p->severity), "text", nodes, nodes[0] ? ": " : "",

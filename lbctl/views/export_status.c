@@ -49,7 +49,7 @@ static void name_object(const struct hf_problem *p, char object[OBJECT_MAX])
 	else if (p->pool)
 		snprintf(object, OBJECT_MAX, "%s", p->pool);
 	else
-		hf_problem_nodes(p, object, OBJECT_MAX);
+		hf_problem_format_nodes(p, object, OBJECT_MAX);
 }
 
 static bool has_same_labels(const struct series *a, const struct series *b)

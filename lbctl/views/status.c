@@ -182,10 +182,10 @@ static json_t *json_of_summary(const struct hf_status *s, const struct hf_node *
 {
 	struct hf_node_rates rates;
 	bool known = hf_node_rates(n, &rates);
-	json_t *object =
-		json_pack("{s:s, s:s, s:b, s:b, s:o}", "name", n->name, "state",
-			  hf_node_liveness_name(n->liveness), "local", n->local, "loses_packets",
-			  hf_problems_blame(&s->problems, n), "errors", hf_json_of_errors(n));
+	json_t *object = json_pack("{s:s, s:s, s:b, s:b, s:o}", "name", n->name, "state",
+				   hf_node_liveness_name(n->liveness), "local", n->local,
+				   "loses_packets", hf_problems_show_packet_loss(&s->problems, n),
+				   "errors", hf_json_of_errors(n));
 
 	if (n->lbnode)
 		json_object_update_new(object, json_of_lbnode(n));

@@ -52,7 +52,7 @@ static struct hf_cell tell_state(const struct hf_node *n, bool loses_packets)
 static void add_summary_row(struct hf_table *t, const struct hf_status *status,
 			    const struct hf_node *n)
 {
-	const bool loses_packets = hf_problems_blame(&status->problems, n);
+	const bool loses_packets = hf_problems_show_packet_loss(&status->problems, n);
 	const Holdfast__NodeFacts *f = n->lbnode;
 	const Holdfast__Status *s = n->syncd;
 	const Holdfast__BgpState *b = n->lbbgp && hf_bgp_is_in_sync(n->lbbgp) ? n->lbbgp : NULL;
@@ -152,7 +152,7 @@ static void show_problem(FILE *out, const struct hf_problem *p)
 	static const char *const marks[] = { "!! ", "! ", "- ", "? " };
 	char nodes[200], text[1400];
 
-	hf_problem_nodes(p, nodes, sizeof(nodes));
+	hf_problem_format_nodes(p, nodes, sizeof(nodes));
 	snprintf(text, sizeof(text), "%s%s%s", nodes, nodes[0] ? ": " : "", p->text);
 	show_line(out, marks[p->severity], text, p->severity == HF_OUTAGE ? HF_BAD : HF_DOUBTFUL);
 	show_line(out, hf_text_is_sentence(p->remedy) ? "    " : "    try: ", p->remedy, HF_FAINT);

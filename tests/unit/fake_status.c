@@ -50,7 +50,7 @@ void must_tell(const char *name, const char *words)
 		fprintf(stderr, "%s\n", problems.list[i].text);
 	if (problems.count != 1 || !strstr(problems.list[0].text, words))
 		fail_msg("not just \"%s\"", words);
-	assert_string_equal(hf_problem_nodes(&problems.list[0], names, sizeof(names)), name);
+	assert_string_equal(hf_problem_format_nodes(&problems.list[0], names, sizeof(names)), name);
 	assert_true(strlen(problems.list[0].remedy) > 0);
 	hf_problems_free(&problems);
 	reset();

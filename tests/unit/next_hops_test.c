@@ -37,7 +37,7 @@ static int begin(void **state)
 
 static void expect_problem(const char *text)
 {
-	hf_problems_of_next_hops(&problems, &cluster);
+	hf_find_next_hop_problems(&problems, &cluster);
 	assert_int_equal(problems.count, text ? 1 : 0);
 	if (text && !strstr(problems.list[0].text, text))
 		fail_msg("%s", problems.list[0].text);

@@ -117,8 +117,8 @@ static void a_node_that_loses_its_probes_is_blamed(void **state)
 	expect_problem(HF_FAULT, NULL); /* its clients' packets arrive */
 	fakes[1].service.quiet_ms = 11000;
 	expect_problem(HF_FAULT, "has reached this node for 11 s");
-	assert_false(hf_problems_blame(&problems, &nodes[0]));
-	assert_true(hf_problems_blame(&problems, &nodes[1]));
+	assert_false(hf_problems_show_packet_loss(&problems, &nodes[0]));
+	assert_true(hf_problems_show_packet_loss(&problems, &nodes[1]));
 	fakes[1].member[1].weight = 1;
 	expect_problem(HF_FAULT, NULL);
 }

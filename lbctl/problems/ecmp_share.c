@@ -13,42 +13,43 @@
 #include "lbctl/problems/find.h"
 #include "lib/base/format.h"
 
-#define QUIET_MS    60000
-#define GONE_MS	    7000  /* a node that is silent for longer may be left out */
-#define LOOK_MS	    5000  /* nodes read their counters this often, at different times */
-#define SETTLE_MS   15000 /* for routers and clients to follow an announcement */
-#define FLOWS	    30	  /* new flows that a node must miss, so that it is not by chance */
-#define ROUNDS	    8	  /* the same for rounds of probes */
-#define SHARE_FLOWS 100	  /* new flows of each node in 10 s, to compare shares */
+#define QUIET_MS	60000
+#define GONE_MS		7000  /* a node that is silent for longer may be left out */
+#define COUNTER_POLL_MS 5000  /* nodes read their counters this often, at different times */
+#define SETTLE_MS	15000 /* for routers and clients to follow an announcement */
+/* New flows that a node must miss, so that it is not by chance. */
+#define MIN_MISSED_FLOWS  30
+#define MIN_MISSED_ROUNDS 8   /* the same for rounds of probes */
+#define MIN_SHARE_FLOWS	  100 /* new flows of each node in 10 s, to compare shares */
 
 /* A VIP's packets at one node, for all of its services. */
 struct arrival {
 	uint32_t services;     /* that the node has for the VIP; 0: it has not reported any */
 	uint64_t announced_ms; /* for how long; 0: not, or not to a next hop that the node holds */
 	uint64_t quiet_ms;     /* since the last packet for any of its services */
-	uint64_t lately;       /* new flows, in 10 s */
+	uint64_t recent_flows; /* new flows, in 10 s */
 	uint64_t busy_ms;      /* how long packets had come without a pause, for any service */
 	uint32_t probed;       /* services whose probes reach a node */
-	uint32_t passed_over;  /* those whose probes have stopped reaching this one */
+	uint32_t skipped;      /* those whose probes have stopped reaching this one */
 };
 
 /* A VIP, and its packets at each node. */
 struct vip_arrivals {
 	const char *address; /* the key of the tree */
-	struct arrival *at;
+	struct arrival *per_node;
 };
 
 /* Returns NULL if the VIP is not in the tree. */
 static struct arrival *arrival_at(void **tree, const char *address, uint32_t node)
 {
-	const struct vip_arrivals like = { .address = address };
-	struct vip_arrivals **found = tfind(&like, tree, hf_compare_keys);
+	const struct vip_arrivals key = { .address = address };
+	struct vip_arrivals **found = tfind(&key, tree, hf_compare_keys);
 
-	return found ? &(*found)->at[node] : NULL;
+	return found ? &(*found)->per_node[node] : NULL;
 }
 
 /* Whether routers send packets to the node. With virtual next hops, it must hold one. */
-static bool is_in_the_way(const struct hf_node *n)
+static bool is_routed_to(const struct hf_node *n)
 {
 	const Holdfast__NodeFacts *f = n->lbnode;
 
@@ -61,7 +62,7 @@ static void add_announcements(void **tree, const struct hf_node *n, uint32_t nod
 		struct arrival *a = arrival_at(tree, v->address, node);
 
 		if (a && hf_vip_is(v, HF_VIP_ANNOUNCED))
-			a->announced_ms = is_in_the_way(n) ? v->since_ms : 0;
+			a->announced_ms = is_routed_to(n) ? v->since_ms : 0;
 	}
 }
 
@@ -77,9 +78,9 @@ static void add_services(void **tree, const struct hf_node *n, uint32_t node)
 		a->busy_ms = MAX(a->busy_ms, s->busy_ms);
 		if (strcmp(s->probes, "arrive") == 0) {
 			a->probed++;
-			a->passed_over += s->passed_over >= ROUNDS;
+			a->skipped += s->passed_over >= MIN_MISSED_ROUNDS;
 		}
-		a->lately += s->flows_lately;
+		a->recent_flows += s->flows_lately;
 	}
 }
 
@@ -96,17 +97,17 @@ static uint64_t missing_ms(const struct hf_cluster *c, const struct arrival *lis
 		if (list[i].services > list[node].services)
 			return 0;
 	for (uint32_t i = 0; i < c->count; i++)
-		if (i != node && list[i].quiet_ms + LOOK_MS < list[node].quiet_ms &&
+		if (i != node && list[i].quiet_ms + COUNTER_POLL_MS < list[node].quiet_ms &&
 		    list[i].busy_ms > busy_ms)
 			busy_ms = list[i].busy_ms;
 	return MIN(busy_ms, MIN(list[node].quiet_ms, list[node].announced_ms));
 }
 
 /* A node whose drain was just undone has had its flows all along. */
-static bool is_in_use(const struct arrival *at)
+static bool is_in_use(const struct arrival *arrival)
 {
-	return at->announced_ms >= SETTLE_MS ||
-	       (at->announced_ms && at->busy_ms > at->announced_ms);
+	return arrival->announced_ms >= SETTLE_MS ||
+	       (arrival->announced_ms && arrival->busy_ms > arrival->announced_ms);
 }
 
 /* Returns the other nodes' new flows in 10 s, on average. */
@@ -116,7 +117,7 @@ static uint64_t others_flows(const struct hf_cluster *c, const struct arrival *l
 
 	for (uint32_t i = 0; i < c->count; i++)
 		if (i != node && is_in_use(&list[i])) {
-			flows += list[i].lately;
+			flows += list[i].recent_flows;
 			count++;
 		}
 	return count ? flows / count : 0;
@@ -132,21 +133,22 @@ static uint32_t weight_of(const struct hf_node *n)
 
 /* Whether the node has lost its share of the VIP's probes, which shows however few clients there
  * are. A node that has been given a small weight loses most of them anyway. */
-static bool misses_probes(const struct hf_cluster *c, const struct arrival *at, uint32_t node)
+static bool misses_probes(const struct hf_cluster *c, const struct arrival *arrival, uint32_t node)
 {
-	for (uint32_t i = 0; at->passed_over && i < c->count; i++)
+	for (uint32_t i = 0; arrival->skipped && i < c->count; i++)
 		if (weight_of(&c->nodes[i]) > 2 * weight_of(&c->nodes[node]))
 			return false;
-	return at->probed && at->passed_over == at->probed && at->announced_ms >= SETTLE_MS &&
-	       at->quiet_ms >= GONE_MS;
+	return arrival->probed && arrival->skipped == arrival->probed &&
+	       arrival->announced_ms >= SETTLE_MS && arrival->quiet_ms >= GONE_MS;
 }
 
 /* Whether routers leave out the node, while the others get enough flows to be sure. */
-static bool is_passed_over(const struct hf_cluster *c, const struct arrival *list, uint32_t node)
+static bool is_skipped(const struct hf_cluster *c, const struct arrival *list, uint32_t node)
 {
 	uint64_t missing = missing_ms(c, list, node);
 
-	return missing >= GONE_MS && others_flows(c, list, node) * missing >= FLOWS * 10000;
+	return missing >= GONE_MS &&
+	       others_flows(c, list, node) * missing >= MIN_MISSED_FLOWS * 10000;
 }
 
 /* Whether routers leave out the node for all VIPs that have packets at others. Together these have
@@ -157,14 +159,14 @@ static bool is_starved(const struct hf_cluster *c, const struct vip_arrivals *vi
 	uint64_t flows = 0;
 
 	for (size_t i = 0; i < count; i++) {
-		uint64_t missing = missing_ms(c, vips[i].at, node);
-		uint64_t others = others_flows(c, vips[i].at, node);
+		uint64_t missing = missing_ms(c, vips[i].per_node, node);
+		uint64_t others = others_flows(c, vips[i].per_node, node);
 
 		if (others && missing < GONE_MS)
 			return false;
 		flows += others * missing;
 	}
-	return flows >= FLOWS * 10000;
+	return flows >= MIN_MISSED_FLOWS * 10000;
 }
 
 /* Whether all packets for a VIP arrive at one node, but not at the same node for all VIPs. This
@@ -176,33 +178,34 @@ static bool is_hashed_by_address(const struct hf_cluster *c, const struct vip_ar
 	bool differ = false;
 
 	for (size_t i = 0; i < count; i++) {
-		uint32_t at = c->count;
+		uint32_t receiver = c->count;
 
 		for (uint32_t n = 0; n < c->count; n++) {
-			if (!vips[i].at[n].services || vips[i].at[n].quiet_ms >= GONE_MS)
+			if (!vips[i].per_node[n].services ||
+			    vips[i].per_node[n].quiet_ms >= GONE_MS)
 				continue;
-			if (at != c->count)
+			if (receiver != c->count)
 				return false;
-			at = n;
+			receiver = n;
 		}
-		differ |= at != c->count && first != c->count && at != first;
-		first = at != c->count ? at : first;
+		differ |= receiver != c->count && first != c->count && receiver != first;
+		first = receiver != c->count ? receiver : first;
 	}
 	return differ;
 }
 
-static void find_passed_over(struct hf_problems *problems, const struct hf_cluster *c,
-			     const struct vip_arrivals *vips, size_t count, uint32_t node)
+static void find_skipped_node(struct hf_problems *problems, const struct hf_cluster *c,
+			      const struct vip_arrivals *vips, size_t count, uint32_t node)
 {
 	const bool starves = is_starved(c, vips, count, node);
 	const struct vip_arrivals *first = NULL;
-	uint32_t alike = 0;
+	uint32_t affected = 0;
 
 	for (size_t i = 0; i < count; i++)
-		if (is_passed_over(c, vips[i].at, node) ||
-		    misses_probes(c, &vips[i].at[node], node) ||
-		    (starves && missing_ms(c, vips[i].at, node) >= GONE_MS))
-			first = alike++ ? first : &vips[i];
+		if (is_skipped(c, vips[i].per_node, node) ||
+		    misses_probes(c, &vips[i].per_node[node], node) ||
+		    (starves && missing_ms(c, vips[i].per_node, node) >= GONE_MS))
+			first = affected++ ? first : &vips[i];
 	if (!first)
 		return;
 	if (is_hashed_by_address(c, vips, count)) {
@@ -217,28 +220,29 @@ static void find_passed_over(struct hf_problems *problems, const struct hf_clust
 		       "and ports, and drop nothing on the way; until then, drain this node.",
 		       "no packet for %s has reached this node for %s, although it announces it "
 		       "and other nodes get some",
-		       HF_VIP_NAMES(first->address, alike),
-		       HF_DURATION_STR(first->at[node].quiet_ms / 1000));
+		       HF_VIP_NAMES(first->address, affected),
+		       HF_DURATION_STR(first->per_node[node].quiet_ms / 1000));
 }
 
 /* Returns how many times its share of the VIP's new flows a node gets, or 0 if a node had
  * none, or they are too few to compare. Routers may not know the nodes' weights, so an equal share
  * is fair, too. */
-static double count_shares(const struct hf_cluster *c, const struct arrival *list, uint32_t node)
+static double share_ratio(const struct hf_cluster *c, const struct arrival *list, uint32_t node)
 {
 	uint64_t flows = 0, weight = 0;
 	double fair;
 
 	for (uint32_t i = 0; i < c->count; i++) {
-		if (!list[i].lately || list[i].announced_ms < QUIET_MS || !weight_of(&c->nodes[i]))
+		if (!list[i].recent_flows || list[i].announced_ms < QUIET_MS ||
+		    !weight_of(&c->nodes[i]))
 			return 0;
-		flows += list[i].lately;
+		flows += list[i].recent_flows;
 		weight += weight_of(&c->nodes[i]);
 	}
-	if (flows < (uint64_t)c->count * SHARE_FLOWS)
+	if (flows < (uint64_t)c->count * MIN_SHARE_FLOWS)
 		return 0;
 	fair = MAX((double)weight_of(&c->nodes[node]) / (double)weight, 1.0 / c->count);
-	return (double)list[node].lately / (double)flows / fair;
+	return (double)list[node].recent_flows / (double)flows / fair;
 }
 
 /* Reports a node that gets too many flows: routers hash only addresses, or use other weights. */
@@ -246,18 +250,19 @@ static void find_overloaded(struct hf_problems *problems, const struct hf_cluste
 			    const struct vip_arrivals *vips, size_t count, uint32_t node)
 {
 	const struct vip_arrivals *first = NULL;
-	uint32_t alike = 0;
+	uint32_t affected = 0;
 
 	for (size_t i = 0; i < count; i++)
-		if (count_shares(c, vips[i].at, node) >= 1.5)
-			first = alike++ ? first : &vips[i];
+		if (share_ratio(c, vips[i].per_node, node) >= 1.5)
+			first = affected++ ? first : &vips[i];
 	if (first)
-		hf_problem_add(
-			problems, HOLDFAST__PROBLEM__VIP_SHARE_UNFAIR, HF_DOUBT, &c->nodes[node],
-			"Check that routers hash flows by addresses and ports, and which "
-			"weights they give the nodes.",
-			"this node gets %.1f times its share of the new flows to %s",
-			count_shares(c, first->at, node), HF_VIP_NAMES(first->address, alike));
+		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_SHARE_UNFAIR, HF_DOUBT,
+			       &c->nodes[node],
+			       "Check that routers hash flows by addresses and ports, and which "
+			       "weights they give the nodes.",
+			       "this node gets %.1f times its share of the new flows to %s",
+			       share_ratio(c, first->per_node, node),
+			       HF_VIP_NAMES(first->address, affected));
 }
 
 /* Lists the VIPs that the first node reports, and their packets at each node. The caller frees the
@@ -282,7 +287,7 @@ static struct vip_arrivals *list_arrivals(const struct hf_cluster *c, const Hold
 	return vips;
 }
 
-void hf_problems_of_arrivals(struct hf_problems *problems, const struct hf_cluster *c)
+void hf_find_ecmp_problems(struct hf_problems *problems, const struct hf_cluster *c)
 {
 	const struct hf_node *first = hf_cluster_first_with(c, HF_PART_BGP);
 	HF_SCOPED struct vip_arrivals *vips = NULL;
@@ -293,8 +298,8 @@ void hf_problems_of_arrivals(struct hf_problems *problems, const struct hf_clust
 	vips = list_arrivals(c, first->lbbgp);
 	count = first->lbbgp->n_vips;
 	for (uint32_t n = 0; n < c->count; n++) {
-		find_passed_over(problems, c, vips, count, n);
+		find_skipped_node(problems, c, vips, count, n);
 		find_overloaded(problems, c, vips, count, n);
 	}
-	free(vips[0].at);
+	free(vips[0].per_node);
 }

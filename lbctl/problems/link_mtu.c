@@ -11,7 +11,7 @@
 
 /* Returns the largest MTU of the node's paths to backends. 0: a path has no limit below CLIENT_MTU,
  * or there are too few backends. */
-static uint32_t find_limit(const struct hf_node *n)
+static uint32_t find_mtu_limit(const struct hf_node *n)
 {
 	uint32_t limit = 0;
 
@@ -23,24 +23,24 @@ static uint32_t find_limit(const struct hf_node *n)
 	return n->backends->n_backends < LEAST ? 0 : limit;
 }
 
-void hf_problems_of_paths(struct hf_problems *problems, const struct hf_cluster *c)
+void hf_find_link_mtu_problems(struct hf_problems *problems, const struct hf_cluster *c)
 {
-	const struct hf_node *narrow = NULL;
-	uint32_t asked = 0, limit = 0;
+	const struct hf_node *limited_node = NULL;
+	uint32_t answered = 0, limit = 0;
 
 	HF_EACH_NODE (n, c) {
-		uint32_t own = n->backends ? find_limit(n) : 0;
+		uint32_t own = n->backends ? find_mtu_limit(n) : 0;
 
-		asked += n->backends != NULL;
+		answered += n->backends != NULL;
 		if (!own)
 			continue;
-		if (narrow)
+		if (limited_node)
 			return;
-		narrow = n;
+		limited_node = n;
 		limit = own;
 	}
-	if (narrow && asked > 1)
-		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_PATH_MTU, HF_OUTAGE, narrow,
+	if (limited_node && answered > 1)
+		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_PATH_MTU, HF_OUTAGE, limited_node,
 			       "Look at the MTU and the error counters of the links and switch "
 			       "ports that lead to it.",
 			       "packets of more than %u bytes get lost on the path to this node, "

@@ -10,55 +10,56 @@
 #include "lbctl/problems/find.h"
 #include "lib/base/format.h"
 
-#define SAID_SIZE      80
-#define CLOCKS_APART_S 5
-#define MOMENT_S       5
+#define VALUE_SIZE	 80
+#define MAX_CLOCK_SKEW_S 5
+#define SETTLE_S	 5
 
 /* Writes the value that is compared for this problem, or nothing if it is unknown. Drained nodes
  * may have another configuration and other tables. */
-static void write_compared(const struct hf_node *n, Holdfast__Problem code, char said[SAID_SIZE])
+static void format_compared_value(const struct hf_node *n, Holdfast__Problem code,
+				  char value[VALUE_SIZE])
 {
 	const Holdfast__NodeFacts *f = n->lbnode && !n->lbnode->draining ? n->lbnode : NULL;
 
 	if (code == HOLDFAST__PROBLEM__CONFIGS_DIFFER && f)
-		snprintf(said, SAID_SIZE, "%" PRIx64, f->config);
+		snprintf(value, VALUE_SIZE, "%" PRIx64, f->config);
 	if (code == HOLDFAST__PROBLEM__SETTINGS_DIFFER && f && f->shared)
-		snprintf(said, SAID_SIZE, "%" PRIx64, f->shared);
+		snprintf(value, VALUE_SIZE, "%" PRIx64, f->shared);
 	if (code == HOLDFAST__PROBLEM__TABLES_DIFFER && f)
-		snprintf(said, SAID_SIZE, "%" PRIx64, f->tables);
+		snprintf(value, VALUE_SIZE, "%" PRIx64, f->tables);
 	if (code == HOLDFAST__PROBLEM__OWNERS_DIFFER && n->syncd)
-		snprintf(said, SAID_SIZE, "%" PRIx64, n->syncd->view);
+		snprintf(value, VALUE_SIZE, "%" PRIx64, n->syncd->view);
 	if (code != HOLDFAST__PROBLEM__KEYS_DIFFER || !n->syncd)
 		return;
-	snprintf(said, SAID_SIZE, "-");
-	for (size_t i = 0; i < n->syncd->key_ids.len && i < SAID_SIZE / 2 - 1; i++)
-		snprintf(said + 2 * i, 3, "%02x", n->syncd->key_ids.data[i]);
+	snprintf(value, VALUE_SIZE, "-");
+	for (size_t i = 0; i < n->syncd->key_ids.len && i < VALUE_SIZE / 2 - 1; i++)
+		snprintf(value + 2 * i, 3, "%02x", n->syncd->key_ids.data[i]);
 }
 
 /* Returns whether all nodes agree. If not, adds a problem that ends like "a, b against c". */
 static bool compare_nodes(struct hf_problems *problems, const struct hf_cluster *c,
-			  Holdfast__Problem code, const char *what, const char *remedy)
+			  Holdfast__Problem code, const char *description, const char *remedy)
 {
-	HF_SCOPED char(*said)[SAID_SIZE] = hf_allocate(c->count, sizeof(*said));
+	HF_SCOPED char(*values)[VALUE_SIZE] = hf_allocate(c->count, sizeof(*values));
 	HF_SCOPED char *text = NULL;
 	uint32_t groups = 0;
 
 	for (uint32_t i = 0; i < c->count; i++)
-		write_compared(&c->nodes[i], code, said[i]);
+		format_compared_value(&c->nodes[i], code, values[i]);
 	for (uint32_t i = 0; i < c->count; i++) {
-		if (!said[i][0])
+		if (!values[i][0])
 			continue;
 		hf_append_text(&text, "%s%s", groups++ ? " against " : "", c->nodes[i].name);
 		for (uint32_t k = i + 1; k < c->count; k++)
-			if (strcmp(said[k], said[i]) == 0) {
+			if (strcmp(values[k], values[i]) == 0) {
 				hf_append_text(&text, ", %s", c->nodes[k].name);
-				said[k][0] = '\0'; /* it starts no group */
+				values[k][0] = '\0'; /* it starts no group */
 			}
 	}
 	if (groups > 1)
 		hf_problem_add(problems, code,
 			       code == HOLDFAST__PROBLEM__SETTINGS_DIFFER ? HF_DOUBT : HF_FAULT,
-			       NULL, remedy, "%s: %s", what, text);
+			       NULL, remedy, "%s: %s", description, text);
 	return groups <= 1;
 }
 
@@ -70,7 +71,7 @@ static bool is_settling(const struct hf_cluster *c)
 			return true;
 	HF_EACH_NODE (n, c)
 		HF_EACH (b, n->backends, backends)
-			if (b->verdict_passed && b->verdict_s < MOMENT_S)
+			if (b->verdict_passed && b->verdict_s < SETTLE_S)
 				return true;
 	return false;
 }
@@ -133,7 +134,7 @@ static void compare_tables(struct hf_problems *problems, const struct hf_cluster
 static void compare_clocks(struct hf_problems *problems, const struct hf_cluster *c)
 {
 	const struct hf_node *first = NULL, *last = NULL;
-	uint64_t apart_s;
+	uint64_t skew_s;
 
 	HF_EACH_NODE (n, c) {
 		if (!n->lbnode || !n->lbnode->clock_s)
@@ -143,15 +144,15 @@ static void compare_clocks(struct hf_problems *problems, const struct hf_cluster
 		if (!last || n->lbnode->clock_s > last->lbnode->clock_s)
 			last = n;
 	}
-	apart_s = first ? last->lbnode->clock_s - first->lbnode->clock_s : 0;
-	if (apart_s >= CLOCKS_APART_S)
+	skew_s = first ? last->lbnode->clock_s - first->lbnode->clock_s : 0;
+	if (skew_s >= MAX_CLOCK_SKEW_S)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__CLOCKS_DIFFER, HF_FAULT, NULL,
 			       "Have chrony or systemd-timesyncd set the clocks of both.",
 			       "the clock of %s is %" PRIu64 " s ahead of that of %s", last->name,
-			       apart_s, first->name);
+			       skew_s, first->name);
 }
 
-void hf_problems_of_agreement(struct hf_problems *problems, const struct hf_cluster *c)
+void hf_find_inconsistencies(struct hf_problems *problems, const struct hf_cluster *c)
 {
 	const bool are_equal = compare_nodes(
 		problems, c, HOLDFAST__PROBLEM__CONFIGS_DIFFER,

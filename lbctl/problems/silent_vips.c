@@ -10,16 +10,16 @@
 #include "lbctl/problems/find.h"
 #include "lib/base/format.h"
 
-#define FOLLOW_MS    7000    /* for routers to follow an announcement, and probes to show it */
-#define QUIET_MS     10000   /* nodes read their counters every 5 s */
-#define UNUSED_MS    60000   /* for the first client */
-#define NOTE_MS	     3600000 /* after this, silence is not reported any more */
-#define MISSED	     3	     /* rounds of probes that a node may miss by chance */
-#define MISSED_MORE  8	     /* and that all nodes together must miss beyond those */
-#define PACKETS	     100     /* in 10 s; with fewer, pauses are usual */
-#define BUSY_PACKETS 100000
+#define CONVERGENCE_MS	    7000  /* for routers to follow an announcement, and probes to show it */
+#define QUIET_MS	    10000 /* nodes read their counters every 5 s */
+#define UNUSED_MS	    60000 /* for the first client */
+#define REPORT_MAX_MS	    3600000 /* after this, silence is not reported any more */
+#define MIN_MISSED_ROUNDS   3	    /* rounds of probes that a node may miss by chance */
+#define EXTRA_MISSED_ROUNDS 8	    /* and that all nodes together must miss beyond those */
+#define MIN_PACKETS	    100	    /* in 10 s; with fewer, pauses are usual */
+#define BUSY_PACKETS	    100000
 
-enum silence { NOTHING, VIP_LOST, PORT_LOST, PORT_CLOSED, QUIET, NEVER_USED, SILENCES };
+enum silence { NOT_SILENT, VIP_LOST, PORT_LOST, PORT_CLOSED, QUIET, NEVER_USED, SILENCE_COUNT };
 
 /* A VIP, at all nodes together. */
 struct silent_vip {
@@ -28,28 +28,29 @@ struct silent_vip {
 	uint64_t quiet_ms;     /* the shortest silence */
 	bool is_by_arp;
 	bool is_held, has_rival; /* at any node that answers */
-	uint64_t before;	 /* packets in the last 10 s with any */
+	uint64_t packets_before; /* packets in the last 10 s with any */
 	/* One of its services whose probes arrive, are lost, have never arrived, or prove nothing.
 	 */
-	const Holdfast__ServiceState *open, *lost, *never, *unknown;
+	const Holdfast__ServiceState *arriving, *lost, *never_arrived, *unknown;
 	enum silence silence;
 };
 
 static void add_to_vip(struct silent_vip *vip, const Holdfast__ServiceState *s)
 {
 	vip->quiet_ms = MIN(vip->quiet_ms, s->quiet_ms);
-	vip->before += s->packets_before;
+	vip->packets_before += s->packets_before;
 	if (strcmp(s->probes, "arrive") == 0)
-		vip->open = vip->open ? vip->open : s;
+		vip->arriving = vip->arriving ? vip->arriving : s;
 	else if (strcmp(s->probes, "lost") == 0)
 		vip->lost = vip->lost && vip->lost->lost_ms >= s->lost_ms ? vip->lost : s;
 	else if (strcmp(s->probes, "never arrived") == 0)
-		vip->never = s;
+		vip->never_arrived = s;
 	else
 		vip->unknown = s;
 }
 
-static void take_node(void **tree, struct silent_vip *vips, size_t *count, const struct hf_node *n)
+static void add_node_state(void **tree, struct silent_vip *vips, size_t *count,
+			   const struct hf_node *n)
 {
 	HF_EACH (s, n->services, services) {
 		const Holdfast__NextHop *hop = hf_hop_on_node(n, s->address);
@@ -85,36 +86,36 @@ static bool is_same_port(const Holdfast__ServiceState *a, const Holdfast__Servic
 }
 
 /* `is_whole`: all nodes have reported their packets. */
-static enum silence judge_silence(const struct silent_vip *vip, bool is_whole)
+static enum silence classify_silence(const struct silent_vip *vip, bool is_complete)
 {
 	/* A VIP that no node announces, or that another host has, is reported as that. */
-	if (vip->announced_ms < FOLLOW_MS || (vip->has_rival && !vip->is_held && is_whole))
-		return NOTHING;
+	if (vip->announced_ms < CONVERGENCE_MS || (vip->has_rival && !vip->is_held && is_complete))
+		return NOT_SILENT;
 	/* One node may learn a moment before another that probes arrive again. */
-	if (vip->lost && !(vip->open && is_same_port(vip->open, vip->lost)))
-		return vip->open || vip->quiet_ms + QUIET_MS < vip->lost->lost_ms ? PORT_LOST
-										  : VIP_LOST;
-	if (vip->never && vip->never->lost_ms < NOTE_MS)
+	if (vip->lost && !(vip->arriving && is_same_port(vip->arriving, vip->lost)))
+		return vip->arriving || vip->quiet_ms + QUIET_MS < vip->lost->lost_ms ? PORT_LOST
+										      : VIP_LOST;
+	if (vip->never_arrived && vip->never_arrived->lost_ms < REPORT_MAX_MS)
 		return PORT_CLOSED;
-	if (!is_whole || vip->quiet_ms < QUIET_MS || vip->quiet_ms >= NOTE_MS ||
+	if (!is_complete || vip->quiet_ms < QUIET_MS || vip->quiet_ms >= REPORT_MAX_MS ||
 	    vip->announced_ms < QUIET_MS)
-		return NOTHING;
+		return NOT_SILENT;
 	/* If probes arrive, it only lacks visitors, unless it was too busy for that. So does a VIP
 	 * that a node holds, and that clients have reached: they may need no router. */
-	if ((vip->open || (vip->is_by_arp && vip->is_held && vip->before)) &&
-	    vip->before < BUSY_PACKETS)
-		return NOTHING;
-	if (vip->before)
-		return vip->before >= PACKETS ? QUIET : NOTHING;
+	if ((vip->arriving || (vip->is_by_arp && vip->is_held && vip->packets_before)) &&
+	    vip->packets_before < BUSY_PACKETS)
+		return NOT_SILENT;
+	if (vip->packets_before)
+		return vip->packets_before >= MIN_PACKETS ? QUIET : NOT_SILENT;
 	return vip->quiet_ms >= UNUSED_MS && vip->announced_ms >= UNUSED_MS &&
-			       vip->announced_ms < NOTE_MS
+			       vip->announced_ms < REPORT_MAX_MS
 		       ? NEVER_USED
-		       : NOTHING;
+		       : NOT_SILENT;
 }
 
 /* Writes the command that probes the VIP, and the port of `s` unless that is NULL. */
-static const char *write_probe(const char *vip, const Holdfast__ServiceState *s,
-			       char command[HF_VIPS_TEXT])
+static const char *format_probe_command(const char *vip, const Holdfast__ServiceState *s,
+					char command[HF_VIPS_TEXT])
 {
 	struct hf_prefix vips = { .length = 0 };
 	struct hf_address address;
@@ -126,14 +127,14 @@ static const char *write_probe(const char *vip, const Holdfast__ServiceState *s,
 	return command;
 }
 
-#define PROBE(vip, s) write_probe(vip, s, (char[HF_VIPS_TEXT]){ "" })
+#define PROBE_COMMAND(vip, s) format_probe_command(vip, s, (char[HF_VIPS_TEXT]){ "" })
 
-static void tell_lost(struct hf_problems *problems, enum silence silence,
-		      const struct silent_vip *vip, const char *names)
+static void report_lost(struct hf_problems *problems, enum silence silence,
+			const struct silent_vip *vip, const char *names)
 {
 	const Holdfast__ServiceState *s = vip->lost;
 	const char *since = HF_DURATION_STR(s->lost_ms / 1000);
-	const char *command = PROBE(vip->address, silence == PORT_LOST ? s : NULL);
+	const char *command = PROBE_COMMAND(vip->address, silence == PORT_LOST ? s : NULL);
 	struct hf_problem *problem;
 
 	if (silence == VIP_LOST)
@@ -157,64 +158,66 @@ static void tell_lost(struct hf_problems *problems, enum silence silence,
 	hf_problem_add_service(problem, s);
 }
 
-static void tell_closed(struct hf_problems *problems, const struct silent_vip *vip,
-			const char *names)
+static void report_closed_port(struct hf_problems *problems, const struct silent_vip *vip,
+			       const char *names)
 {
-	const Holdfast__ServiceState *s = vip->never;
-	struct hf_problem *problem = hf_problem_add(
-		problems, HOLDFAST__PROBLEM__VIP_UNUSED, HF_DOUBT, NULL, PROBE(vip->address, s),
-		"no probe for %s port %s of %s has ever arrived: the routers drop "
-		"it, or let only some sources pass",
-		s->protocol, HF_PORTS(s), names);
+	const Holdfast__ServiceState *s = vip->never_arrived;
+	struct hf_problem *problem =
+		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_UNUSED, HF_DOUBT, NULL,
+			       PROBE_COMMAND(vip->address, s),
+			       "no probe for %s port %s of %s has ever arrived: the routers drop "
+			       "it, or let only some sources pass",
+			       s->protocol, HF_PORTS(s), names);
 
 	hf_problem_add_service(problem, s);
 }
 
-static void tell_quiet(struct hf_problems *problems, const struct silent_vip *vip,
-		       const char *names)
+static void report_quiet(struct hf_problems *problems, const struct silent_vip *vip,
+			 const char *names)
 {
-	const char *why = vip->unknown && vip->unknown->why_unknown[0]
-				  ? vip->unknown->why_unknown
-				  : "a node is too old for probes";
+	const char *reason = vip->unknown && vip->unknown->why_unknown[0]
+				     ? vip->unknown->why_unknown
+				     : "a node is too old for probes";
 	const char *probes =
-		vip->open ? "the routers deliver probes, so it has no clients, or their packets "
-			    "are lost before these routers"
-			  : HF_FORMAT("it is unknown whether the routers deliver any: %s", why);
-	const char *command = PROBE(vip->address, NULL);
+		vip->arriving
+			? "the routers deliver probes, so it has no clients, or their packets "
+			  "are lost before these routers"
+			: HF_FORMAT("it is unknown whether the routers deliver any: %s", reason);
+	const char *command = PROBE_COMMAND(vip->address, NULL);
 
-	if (vip->before)
+	if (vip->packets_before)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_WITHOUT_PACKETS, HF_DOUBT, NULL,
 			       command,
 			       "no packet for %s has reached any node for %s, after %lu in the 10 "
 			       "s before; %s",
 			       names, HF_DURATION_STR(vip->quiet_ms / 1000),
-			       (unsigned long)vip->before, probes);
+			       (unsigned long)vip->packets_before, probes);
 	else
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_UNUSED, HF_DOUBT, NULL, command,
 			       "no packet for %s has ever arrived; %s", names, probes);
 }
 
 /* Reports `count` VIPs with the same problem, by the first of them. */
-static void tell_silence(struct hf_problems *problems, enum silence silence,
-			 const struct silent_vip *first, uint32_t count)
+static void report_silence(struct hf_problems *problems, enum silence silence,
+			   const struct silent_vip *first, uint32_t count)
 {
 	const char *names = HF_VIP_NAMES(first->address, count);
 
 	if (silence == VIP_LOST || silence == PORT_LOST)
-		tell_lost(problems, silence, first, names);
+		report_lost(problems, silence, first, names);
 	else if (silence == PORT_CLOSED)
-		tell_closed(problems, first, names);
+		report_closed_port(problems, first, names);
 	else
-		tell_quiet(problems, first, names);
+		report_quiet(problems, first, names);
 }
 
 /* Returns the node's report on the same service, if it has one on the routers that deliver it. */
-static const Holdfast__ServiceState *find_witness(const struct hf_node *n,
-						  const Holdfast__ServiceState *like)
+static const Holdfast__ServiceState *find_router_report(const struct hf_node *n,
+							const Holdfast__ServiceState *service)
 {
 	HF_EACH (s, n->services, services)
-		if (is_same_port(s, like) && strcmp(s->address, like->address) == 0)
-			return s->worst_router[0] && s->passed_over < MISSED &&
+		if (is_same_port(s, service) && strcmp(s->address, service->address) == 0)
+			return s->worst_router[0] && s->passed_over < MIN_MISSED_ROUNDS &&
 					       strcmp(s->probes, "arrive") == 0
 				       ? s
 				       : NULL;
@@ -223,18 +226,18 @@ static const Holdfast__ServiceState *find_witness(const struct hf_node *n,
 
 /* Whether all nodes that get the service's probes have lost those through a router. If only some
  * have, the router may just send the packets to other nodes. */
-static bool is_dropped_by_router(const struct hf_cluster *c, const Holdfast__ServiceState *like)
+static bool is_dropped_by_router(const struct hf_cluster *c, const Holdfast__ServiceState *service)
 {
-	uint32_t witnesses = 0, least = UINT32_MAX;
+	uint32_t reporters = 0, least = UINT32_MAX;
 
-	for (uint32_t i = 0; i < c->count && least >= MISSED; i++) {
-		const Holdfast__ServiceState *s = find_witness(&c->nodes[i], like);
+	for (uint32_t i = 0; i < c->count && least >= MIN_MISSED_ROUNDS; i++) {
+		const Holdfast__ServiceState *s = find_router_report(&c->nodes[i], service);
 
-		witnesses += s != NULL;
+		reporters += s != NULL;
 		if (s && s->router_missed < least)
 			least = s->router_missed;
 	}
-	return witnesses && least >= MISSED + MISSED_MORE / witnesses;
+	return reporters && least >= MIN_MISSED_ROUNDS + EXTRA_MISSED_ROUNDS / reporters;
 }
 
 /* Reports the first service that one of several routers drops. */
@@ -244,12 +247,12 @@ static void find_dropping_router(struct hf_problems *problems, const struct hf_c
 
 	HF_EACH_NODE (n, c)
 		HF_EACH (s, n->services, services) {
-			if (s->router_missed < MISSED || s->passed_over >= MISSED ||
-			    !is_dropped_by_router(c, s))
+			if (s->router_missed < MIN_MISSED_ROUNDS ||
+			    s->passed_over >= MIN_MISSED_ROUNDS || !is_dropped_by_router(c, s))
 				continue;
 			problem = hf_problem_add(
 				problems, HOLDFAST__PROBLEM__ROUTER_DROPS_SERVICE, HF_FAULT, NULL,
-				PROBE(s->address, s),
+				PROBE_COMMAND(s->address, s),
 				"router %s of %s drops %s port %s of %s, so clients that come "
 				"through it fail: probes arrive only through other routers",
 				s->worst_router, n->name, s->protocol, HF_PORTS(s), s->address);
@@ -276,34 +279,34 @@ static void add_lost_services(struct hf_problem *problem, enum silence silence, 
 	}
 }
 
-void hf_problems_of_silent_vips(struct hf_problems *problems, const struct hf_cluster *c)
+void hf_find_silent_vips(struct hf_problems *problems, const struct hf_cluster *c)
 {
-	const bool is_whole = hf_cluster_all_answered(c, HF_PART_SERVICES) && !c->only_node[0];
-	const struct silent_vip *first[SILENCES] = { NULL };
-	uint32_t alike[SILENCES] = { 0 };
+	const bool is_complete = hf_cluster_all_answered(c, HF_PART_SERVICES) && !c->only_node[0];
+	const struct silent_vip *first[SILENCE_COUNT] = { NULL };
+	uint32_t counts[SILENCE_COUNT] = { 0 };
 	HF_SCOPED struct silent_vip *vips = NULL;
-	size_t room = 1, count = 0;
+	size_t capacity = 1, count = 0;
 	void *tree = NULL;
 
 	HF_EACH_NODE (n, c)
-		room += n->services ? n->services->n_services : 0;
-	vips = hf_allocate(room, sizeof(*vips));
+		capacity += n->services ? n->services->n_services : 0;
+	vips = hf_allocate(capacity, sizeof(*vips));
 	HF_EACH_NODE (n, c)
-		take_node(&tree, vips, &count, n);
+		add_node_state(&tree, vips, &count, n);
 	HF_EACH_IN (vip, vips, count) {
-		vip->silence = judge_silence(vip, is_whole);
-		if (!alike[vip->silence]++)
+		vip->silence = classify_silence(vip, is_complete);
+		if (!counts[vip->silence]++)
 			first[vip->silence] = vip;
 	}
-	for (enum silence silence = VIP_LOST; silence < SILENCES; silence++) {
+	for (enum silence silence = VIP_LOST; silence < SILENCE_COUNT; silence++) {
 		if (!first[silence])
 			continue;
-		tell_silence(problems, silence, first[silence], alike[silence]);
+		report_silence(problems, silence, first[silence], counts[silence]);
 		if (silence == VIP_LOST || silence == PORT_LOST)
 			add_lost_services(&problems->list[problems->count - 1], silence, &tree,
 					  hf_cluster_first_with(c, HF_PART_SERVICES));
 	}
 	tdestroy(tree, hf_free_nothing);
-	if (is_whole)
+	if (is_complete)
 		find_dropping_router(problems, c);
 }

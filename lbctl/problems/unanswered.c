@@ -14,18 +14,18 @@
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 
-#define LEAST 10 /* fewer connections prove nothing */
-#define SOME  3	 /* enough, if probes fail too */
-#define TIMES 4	 /* how much worse than the others a backend must be */
+#define LEAST		    10 /* fewer connections prove nothing */
+#define MIN_CONNS_IF_PROVED 3  /* enough, if probes fail too */
+#define OUTLIER_FACTOR	    4  /* how much worse than the others a backend must be */
 
 #define PROBES_FAIL  "; the nodes' own connections to its backends fail, too"
 #define MAY_BE_FLOOD " (if nobody uses the pool yet, it may be a SYN flood)"
 #define MAY_BE_SCAN  " (if nobody uses it yet, it may be a scan or a SYN flood)"
 
-#define LOOK_AT_THE_SERVICE                                                                     \
+#define REMEDY_SERVICE                                                                          \
 	"Check that the VIP is local on its backends, that a program listens on the port, and " \
 	"that no firewall or router drops the answers."
-#define LOOK_AT_THE_WAY_BACK                                                            \
+#define REMEDY_RETURN_PATH                                                              \
 	"Check the path from the backend to clients: its default route, its firewall, " \
 	"stateful firewalls such as its hypervisor's, and routers that filter by source."
 
@@ -43,16 +43,17 @@ static bool is_checked_like_clients(const Holdfast__BackendState *b)
 	return b->tunnelled && b->verdict_up;
 }
 
-#define WHERE_TO_LOOK(b) \
-	(is_checked_like_clients(b) && !(b)->remedy[0] ? LOOK_AT_THE_WAY_BACK : HF_ON_BACKEND(b))
+#define BACKEND_REMEDY(b)                                                   \
+	(is_checked_like_clients(b) && !(b)->remedy[0] ? REMEDY_RETURN_PATH \
+						       : HF_BACKEND_REMEDY_TEXT(b))
 
-static const char *what_checks_say(const Holdfast__BackendState *b)
+static const char *check_result_suffix(const Holdfast__BackendState *b)
 {
 	return is_checked_like_clients(b) ? "; its checks through the tunnel are good" : "";
 }
 
 /* A pool, with its backends and what they have in common. */
-struct judged_pool {
+struct pool_view {
 	const struct hf_pool_sum *sum;
 	const struct hf_backend_sum *backends;
 	uint32_t count;
@@ -66,8 +67,8 @@ struct judged_pool {
 	bool are_failing;
 };
 
-static void tell_silent_service(struct hf_problems *problems, const struct judged_pool *pool,
-				enum hf_severity severity, const char *remedy, const char *why)
+static void report_silent_service(struct hf_problems *problems, const struct pool_view *pool,
+				  enum hf_severity severity, const char *remedy, const char *suffix)
 {
 	const Holdfast__ServiceState *s = pool->silent[0]->first;
 	const uint32_t others = pool->silent_count - 1;
@@ -75,112 +76,114 @@ static void tell_silent_service(struct hf_problems *problems, const struct judge
 		problems, HOLDFAST__PROBLEM__SERVICE_NOT_ANSWERING, severity, NULL, remedy,
 		"%s %s port %s%s: no client gets an answer%s", s->address, s->protocol, HF_PORTS(s),
 		others ? HF_FORMAT(" and %u other service%s", others, others > 1 ? "s" : "") : "",
-		why);
+		suffix);
 
 	for (uint32_t i = 0; i < pool->silent_count; i++)
 		hf_problem_add_service(problem, pool->silent[i]->first);
 	problem->lasted_ms = pool->silent[0]->silent_ms;
 }
 
-static void tell_mute_pool(struct hf_problems *problems, const struct judged_pool *pool,
-			   enum hf_severity severity, const char *remedy, const char *why)
+static void report_mute_pool(struct hf_problems *problems, const struct pool_view *pool,
+			     enum hf_severity severity, const char *remedy, const char *suffix)
 {
 	struct hf_problem *problem =
 		hf_problem_add(problems, HOLDFAST__PROBLEM__POOL_NOT_ANSWERING, severity, NULL,
-			       remedy, "no backend answers new connections%s", why);
+			       remedy, "no backend answers new connections%s", suffix);
 
 	problem->pool = pool->sum->name;
-	hf_problem_in_pool(problem, pool->sum->name);
+	hf_problem_add_pool(problem, pool->sum->name);
 	problem->lasted_ms = pool->example	  ? pool->example->finding_s * 1000ULL
 			     : pool->silent_count ? pool->silent[0]->silent_ms
 						  : 0;
 }
 
 /* All backends have a finding. */
-static void tell_common_cause(struct hf_problems *problems, const struct judged_pool *pool)
+static void report_common_cause(struct hf_problems *problems, const struct pool_view *pool)
 {
 	const Holdfast__BackendState *b = pool->example;
 	const enum hf_severity severity = b->mute || pool->has_failed_probe ? HF_OUTAGE : HF_DOUBT;
-	const char *why = HF_FORMAT("; for example %.100s: %.450s", b->name, b->finding);
+	const char *suffix = HF_FORMAT("; for example %.100s: %.450s", b->name, b->finding);
 
 	if (pool->silent_count && (pool->sum->answered || (pool->has_failed_probe && !b->mute)))
-		tell_silent_service(problems, pool, severity, WHERE_TO_LOOK(b), why);
+		report_silent_service(problems, pool, severity, BACKEND_REMEDY(b), suffix);
 	else
-		tell_mute_pool(problems, pool, severity, WHERE_TO_LOOK(b), why);
+		report_mute_pool(problems, pool, severity, BACKEND_REMEDY(b), suffix);
 }
 
 /* Without reports, silence is an outage only where there have been answers, or probes fail. Returns
  * whether the whole pool is silent. */
-static bool find_silence(struct hf_problems *problems, const struct judged_pool *pool)
+static bool check_pool_silence(struct hf_problems *problems, const struct pool_view *pool)
 {
 	const Holdfast__BackendState *b = pool->backends[0].first;
 	const bool is_proved = pool->has_failed_probe;
-	const char *about_pool = HF_FORMAT("%s" MAY_BE_FLOOD, what_checks_say(b));
+	const char *about_pool = HF_FORMAT("%s" MAY_BE_FLOOD, check_result_suffix(b));
 
 	if (is_mute_pool(pool->sum))
-		tell_mute_pool(problems, pool,
-			       pool->had_answers || is_proved ? HF_OUTAGE : HF_DOUBT,
-			       WHERE_TO_LOOK(b), is_proved ? PROBES_FAIL : about_pool);
+		report_mute_pool(problems, pool,
+				 pool->had_answers || is_proved ? HF_OUTAGE : HF_DOUBT,
+				 BACKEND_REMEDY(b), is_proved ? PROBES_FAIL : about_pool);
 	else if (pool->silent_count)
-		tell_silent_service(problems, pool, pool->are_failing ? HF_OUTAGE : HF_DOUBT,
-				    LOOK_AT_THE_SERVICE, is_proved ? PROBES_FAIL : MAY_BE_SCAN);
+		report_silent_service(problems, pool, pool->are_failing ? HF_OUTAGE : HF_DOUBT,
+				      REMEDY_SERVICE, is_proved ? PROBES_FAIL : MAY_BE_SCAN);
 	return is_mute_pool(pool->sum);
 }
 
 /* Whether the unanswered connections are old: recently there were none, or nearly all were
  * answered. */
-static bool is_old(const struct hf_backend_sum *b)
+static bool is_stale(const struct hf_backend_sum *b)
 {
 	return !b->begun || (b->answered && b->answered + 2 + b->begun / 50 > b->begun);
 }
 
-static bool is_mute(const struct hf_backend_sum *b, const struct hf_pool_sum *pool)
+static bool is_mute_backend(const struct hf_backend_sum *b, const struct hf_pool_sum *pool)
 {
-	double waiting = (double)b->unanswered, weight = b->first->weight;
+	double unanswered = (double)b->unanswered, weight = b->first->weight;
 	double share = weight / ((double)pool->weight - weight); /* relative to all others */
-	double others_wait = (double)pool->unanswered - waiting;
-	double others_got = (double)(pool->answered - b->answered);
+	double others_unanswered = (double)pool->unanswered - unanswered;
+	double others_answered = (double)(pool->answered - b->answered);
 
-	if (waiting < LEAST || is_old(b) || !weight || (double)pool->weight <= weight)
+	if (unanswered < LEAST || is_stale(b) || !weight || (double)pool->weight <= weight)
 		return false;
-	return waiting >= LEAST + TIMES * others_wait * share ||
-	       (others_got * share >= LEAST && (double)b->answered * TIMES < others_got * share);
+	return unanswered >= LEAST + OUTLIER_FACTOR * others_unanswered * share ||
+	       (others_answered * share >= LEAST &&
+		(double)b->answered * OUTLIER_FACTOR < others_answered * share);
 }
 
 /* Reports a backend that does not answer clients, which is an outage until it is down. `node` is
  * NULL if this is so on all nodes. */
-static void tell_mute(struct hf_problems *problems, const struct hf_node *node,
-		      const Holdfast__BackendState *b)
+static void report_mute_backend(struct hf_problems *problems, const struct hf_node *node,
+				const Holdfast__BackendState *b)
 {
 	struct hf_problem *problem = hf_problem_add(
 		problems, HOLDFAST__PROBLEM__BACKEND_NOT_ANSWERING,
-		b->finding[0] && !b->mute ? HF_DOUBT : HF_OUTAGE, node, WHERE_TO_LOOK(b),
+		b->finding[0] && !b->mute ? HF_DOUBT : HF_OUTAGE, node, BACKEND_REMEDY(b),
 		"backend %s does not answer new connections%s%s%s", b->name,
 		b->finding[0] ? ": " : ", but others do",
-		b->finding[0] ? b->finding : what_checks_say(b),
+		b->finding[0] ? b->finding : check_result_suffix(b),
 		b->penalty_undone ? "; it stays in use, because the pool did worse without it"
 				  : "");
 
 	problem->lasted_ms = b->finding_s * 1000ULL;
-	hf_problem_about_backend(problem, b);
-	hf_problem_in_pool(problem, b->pool);
+	hf_problem_set_backend(problem, b);
+	hf_problem_add_pool(problem, b->pool);
 }
 
 /* Returns the node if only connections through a single one get no answer. Nodes count at different
  * times, so the one that notices a fault first must have had no answer for all of its 10 s, and the
  * others nearly all of theirs. */
-static const struct hf_node *find_cut_off(const struct hf_backend_sum *b)
+static const struct hf_node *find_cut_off_node(const struct hf_backend_sum *b)
 {
 	const struct hf_node *n = b->mute_nodes ? b->mute_at : b->unanswered_at;
-	const Holdfast__BackendState *there = n ? hf_backend_on_node(n, b->first) : NULL;
+	const Holdfast__BackendState *on_node = n ? hf_backend_on_node(n, b->first) : NULL;
 
-	if (b->mute_nodes > 1 || !there || there->answered || there->returns || b->answered < LEAST)
+	if (b->mute_nodes > 1 || !on_node || on_node->answered || on_node->returns ||
+	    b->answered < LEAST)
 		return NULL;
-	return b->answered * 10 >= (b->begun - there->begun) * 9 ? n : NULL;
+	return b->answered * 10 >= (b->begun - on_node->begun) * 9 ? n : NULL;
 }
 
-static void tell_cut_off(struct hf_problems *problems, const struct hf_node *node,
-			 const Holdfast__BackendState *b)
+static void report_broken_path(struct hf_problems *problems, const struct hf_node *node,
+			       const Holdfast__BackendState *b)
 {
 	struct hf_problem *problem = hf_problem_add(
 		problems, HOLDFAST__PROBLEM__BACKEND_PATH_BROKEN, HF_OUTAGE, node,
@@ -189,20 +192,20 @@ static void tell_cut_off(struct hf_problems *problems, const struct hf_node *nod
 		"nodes: the path between the two is broken, or lbhost does not allow this node",
 		b->name);
 
-	hf_problem_about_backend(problem, b);
-	hf_problem_in_pool(problem, b->pool);
+	hf_problem_set_backend(problem, b);
+	hf_problem_add_pool(problem, b->pool);
 }
 
 /* Connections through one node, to all backends. */
-struct by_node {
+struct node_totals {
 	uint64_t begun, answered, unanswered;
 	bool returns;  /* a backend returns its probes, so its tunnels work */
 	bool dissents; /* its checks disagree with the verdict, which is already reported */
 };
 
-static struct by_node sum_node(const struct hf_node *n)
+static struct node_totals sum_node(const struct hf_node *n)
 {
-	struct by_node sum = { 0 };
+	struct node_totals sum = { 0 };
 
 	HF_EACH (b, n->backends, backends) {
 		sum.begun += b->begun;
@@ -219,13 +222,13 @@ static void find_mute_nodes(struct hf_problems *problems, const struct hf_cluste
 	uint64_t answered = 0, begun = 0;
 
 	HF_EACH_NODE (n, c) {
-		const struct by_node sum = sum_node(n);
+		const struct node_totals sum = sum_node(n);
 
 		answered += sum.answered;
 		begun += sum.answered ? sum.begun : 0;
 	}
 	HF_EACH_NODE (node, c) {
-		const struct by_node sum = sum_node(node);
+		const struct node_totals sum = sum_node(node);
 
 		if (sum.answered || sum.begun < LEAST || sum.unanswered < LEAST ||
 		    answered < LEAST || answered * 10 < begun * 9 || sum.returns || sum.dissents)
@@ -239,26 +242,27 @@ static void find_mute_nodes(struct hf_problems *problems, const struct hf_cluste
 	}
 }
 
-static void judge_backend(struct hf_problems *problems, const struct hf_cluster *c,
-			  const struct hf_backend_sum *b, const struct hf_pool_sum *pool)
+static void evaluate_backend(struct hf_problems *problems, const struct hf_cluster *c,
+			     const struct hf_backend_sum *b, const struct hf_pool_sum *pool)
 {
 	/* If it is down, that is already reported. */
 	if (hf_backend_is(b->first, HF_USABLE_DOWN))
 		return;
 	if (!b->mute_nodes && !b->explained->finding[0] &&
-	    (b->first->reports || b->penalised || !is_mute(b, pool)))
+	    (b->first->reports || b->penalised || !is_mute_backend(b, pool)))
 		return;
-	if (c->count > 1 && find_cut_off(b))
-		tell_cut_off(problems, find_cut_off(b), b->first);
+	if (c->count > 1 && find_cut_off_node(b))
+		report_broken_path(problems, find_cut_off_node(b), b->first);
 	else
-		tell_mute(problems,
-			  b->unanswered_nodes == 1 && c->count > 1 && !b->explained->finding[0]
-				  ? b->unanswered_at
-				  : NULL,
-			  b->explained);
+		report_mute_backend(problems,
+				    b->unanswered_nodes == 1 && c->count > 1 &&
+						    !b->explained->finding[0]
+					    ? b->unanswered_at
+					    : NULL,
+				    b->explained);
 }
 
-static void add_judged_backend(struct judged_pool *pool, const struct hf_backend_sum *b)
+static void add_backend_to_view(struct pool_view *pool, const struct hf_backend_sum *b)
 {
 	pool->count++;
 	if (!b->first->weight || hf_backend_is(b->first, HF_USABLE_DOWN))
@@ -272,12 +276,12 @@ static void add_judged_backend(struct judged_pool *pool, const struct hf_backend
 		pool->example = b->explained;
 }
 
-static void add_silent_service(struct judged_pool *pool, const struct hf_service_sum *s)
+static void add_silent_service(struct pool_view *pool, const struct hf_service_sum *s)
 {
 	const bool is_proved = s->probe_failed && !s->probe_passed;
 	const bool is_failing = is_proved || s->has_answered;
 
-	if (s->answered || s->silent < (is_proved ? SOME : LEAST) ||
+	if (s->answered || s->silent < (is_proved ? MIN_CONNS_IF_PROVED : LEAST) ||
 	    (pool->are_failing && !is_failing))
 		return;
 	if (is_failing && !pool->are_failing)
@@ -287,8 +291,8 @@ static void add_silent_service(struct judged_pool *pool, const struct hf_service
 	pool->silent[pool->silent_count++] = s;
 }
 
-static void add_judged_services(struct judged_pool *pool, const struct hf_service_sum *services,
-				uint32_t count)
+static void add_services_to_view(struct pool_view *pool, const struct hf_service_sum *services,
+				 uint32_t count)
 {
 	HF_EACH_IN (s, services, count) {
 		if (strcmp(s->first->pool, pool->sum->name) != 0)
@@ -298,23 +302,23 @@ static void add_judged_services(struct judged_pool *pool, const struct hf_servic
 	}
 }
 
-static void judge_answers(struct hf_problems *problems, const struct hf_cluster *c,
-			  const struct judged_pool *pool)
+static void evaluate_pool(struct hf_problems *problems, const struct hf_cluster *c,
+			  const struct pool_view *pool)
 {
 	/* If its backends are down, that is already reported. */
 	if (!hf_pool_is(pool->sum->state, HF_POOL_NORMAL))
 		return;
 	if (pool->explained && pool->explained == pool->serving)
-		tell_common_cause(problems, pool);
+		report_common_cause(problems, pool);
 	else if ((pool->reporting == pool->serving && !pool->has_failed_probe) ||
-		 !find_silence(problems, pool))
+		 !check_pool_silence(problems, pool))
 		for (uint32_t i = 0; i < pool->count; i++)
-			judge_backend(problems, c, &pool->backends[i], pool->sum);
+			evaluate_backend(problems, c, &pool->backends[i], pool->sum);
 }
 
-void hf_problems_of_answers(struct hf_problems *problems, const struct hf_cluster *c,
-			    const struct hf_backend_sum *backends, uint32_t backend_count,
-			    const struct hf_pool_sum *pools, uint32_t pool_count)
+void hf_find_unanswered_connections(struct hf_problems *problems, const struct hf_cluster *c,
+				    const struct hf_backend_sum *backends, uint32_t backend_count,
+				    const struct hf_pool_sum *pools, uint32_t pool_count)
 {
 	uint32_t service_count;
 	HF_SCOPED struct hf_service_sum *services = hf_sum_services(c, &service_count);
@@ -323,15 +327,15 @@ void hf_problems_of_answers(struct hf_problems *problems, const struct hf_cluste
 	find_mute_nodes(problems, c);
 	for (uint32_t i = 0; i < backend_count;) {
 		const char *name = backends[i].first->pool;
-		struct judged_pool pool = { .sum = hf_find_pool_sum(pools, pool_count, name),
-					    .backends = &backends[i],
-					    .silent = silent };
+		struct pool_view pool = { .sum = hf_find_pool_sum(pools, pool_count, name),
+					  .backends = &backends[i],
+					  .silent = silent };
 
 		for (; i < backend_count && strcmp(backends[i].first->pool, name) == 0; i++)
-			add_judged_backend(&pool, &backends[i]);
+			add_backend_to_view(&pool, &backends[i]);
 		if (!pool.sum)
 			continue;
-		add_judged_services(&pool, services, service_count);
-		judge_answers(problems, c, &pool);
+		add_services_to_view(&pool, services, service_count);
+		evaluate_pool(problems, c, &pool);
 	}
 }

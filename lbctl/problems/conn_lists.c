@@ -14,7 +14,7 @@ static void find_in_backend(struct hf_problems *problems, const struct hf_cluste
 			    const struct hf_node *node, const Holdfast__BackendState *b)
 {
 	if (b->list_error[0])
-		hf_problem_about_backend(
+		hf_problem_set_backend(
 			hf_problem_add(
 				problems, HOLDFAST__PROBLEM__BACKEND_LIST_FAILS, HF_DOUBT, node,
 				b->reports ? "lbctl flows"
@@ -25,7 +25,7 @@ static void find_in_backend(struct hf_problems *problems, const struct hf_cluste
 				b->name, b->list_error),
 			b);
 	if (b->at_risk)
-		hf_problem_about_backend(
+		hf_problem_set_backend(
 			hf_problem_add(
 				problems, HOLDFAST__PROBLEM__CONNECTIONS_AT_RISK, HF_DOUBT, node,
 				"lbctl flows",
@@ -36,7 +36,7 @@ static void find_in_backend(struct hf_problems *problems, const struct hf_cluste
 			b);
 }
 
-void hf_problems_of_lists(struct hf_problems *problems, const struct hf_cluster *c)
+void hf_find_conn_list_problems(struct hf_problems *problems, const struct hf_cluster *c)
 {
 	HF_EACH_NODE (n, c)
 		HF_EACH (b, n->backends, backends)

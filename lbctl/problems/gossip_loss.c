@@ -4,12 +4,13 @@
 #include "lbctl/problems/find.h"
 #include "lib/base/format.h"
 
-void hf_problems_of_hearing(struct hf_problems *problems, const struct hf_cluster *c,
-			    const struct hf_node *n)
+void hf_find_gossip_loss(struct hf_problems *problems, const struct hf_cluster *c,
+			 const struct hf_node *n)
 {
 	HF_EACH (m, n->syncd, members) {
 		const struct hf_node *other = hf_cluster_node(c, m->name);
-		const Holdfast__NodeMember *back = other ? hf_member_on_node(other, n->id) : NULL;
+		const Holdfast__NodeMember *reverse =
+			other ? hf_member_on_node(other, n->id) : NULL;
 
 		if (m->gone || hf_member_has_direct_contact(n->syncd, m))
 			continue;
@@ -17,7 +18,7 @@ void hf_problems_of_hearing(struct hf_problems *problems, const struct hf_cluste
 			problems, HOLDFAST__PROBLEM__MEMBER_NOT_HEARD, HF_FAULT, n,
 			HF_ON_NODE(n, "lbctl doctor"), "it has not heard %s by UDP for a while%s",
 			m->name,
-			back && hf_member_has_direct_contact(other->syncd, back)
+			reverse && hf_member_has_direct_contact(other->syncd, reverse)
 				? ", although that node hears it: packets from there get lost"
 				: HF_FORMAT(": is port %u open in both directions?", n->port));
 	}
