@@ -119,7 +119,7 @@ add_library(lbctl_changes STATIC
     changes/other_route.c
     changes/override_effects.c
     changes/overrides.c
-    changes/reach.c
+    changes/propagation.c
     changes/reload.c
     changes/rollback.c
     changes/rollback_compat.c

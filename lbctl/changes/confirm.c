@@ -3,14 +3,14 @@
 #include <sys/param.h>
 
 #include "lbctl/changes/change.h"
-#include "lbctl/changes/reach.h"
+#include "lbctl/changes/propagation.h"
 #include "lbctl/memory.h"
 #include "lib/base/log.h"
 
 static bool confirm_nodes(const struct hf_context *c, const struct hf_cluster *all)
 {
 	Holdfast__Confirm body = HOLDFAST__CONFIRM__INIT;
-	HF_SCOPED char *missed = c->node ? NULL : hf_reach_find_missed(all);
+	HF_SCOPED char *missed = c->node ? NULL : hf_name_unreached_nodes(all);
 	bool done = true;
 
 	body.author = (char *)c->by;

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "lbctl/changes/change.h"
-#include "lbctl/changes/reach.h"
+#include "lbctl/changes/propagation.h"
 #include "lbctl/asking/vip_nodes.h"
 #include "lbctl/message.h"
 #include "lib/net/address.h"
@@ -105,13 +105,13 @@ static uint64_t record_cluster_decision(const struct hf_context *c,
 	hf_ask_lbnode(&q, "decide_vip", &body.base);
 	result = hf_change_request(c, &q) ? NULL : hf_answer_body(&q, "result");
 	if (result && result->n_decided) {
-		struct hf_reach reach = hf_reach_spread(c, cluster, result);
+		struct hf_propagation reach = hf_propagate_decision(c, cluster, result);
 
 		version = result->decided[0]->version;
 		if (reach.missed)
 			hf_warning("not reached: %s; they %s %s when they return", reach.missed,
 				   drain ? "withdraw" : "announce", c->args[1]);
-		hf_reach_free(&reach);
+		hf_propagation_free(&reach);
 	} else if (!result) {
 		hf_warning("%s can't record it, so nodes that are away will not follow: %s",
 			   recorder->name, hf_change_error(&q) ?: "unexpected answer");

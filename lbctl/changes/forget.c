@@ -2,7 +2,7 @@
 /* lbctl forget: removes nodes that are gone for good from the list of members. */
 #include <string.h>
 
-#include "lbctl/changes/reach.h"
+#include "lbctl/changes/propagation.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 #include "lib/cluster/member_id.h"
@@ -18,7 +18,7 @@ static uint64_t find_missing_member(const struct hf_cluster *cluster, const char
 	HF_EACH (peer, changes, missed)
 		if (strcmp(peer->name, name) == 0)
 			return peer->id;
-	return hf_reach_misses_unnamed(cluster) ? hf_member_id(name) : 0;
+	return hf_may_miss_unknown_nodes(cluster) ? hf_member_id(name) : 0;
 }
 
 /* lbnode remembers members through restarts, which syncd does not. Returns whether it has stored
@@ -29,7 +29,7 @@ static bool forget_persistently(const struct hf_context *c, const struct hf_clus
 	static struct hf_question_to q = { .local = true };
 	const struct hf_node *local = hf_cluster_local(cluster);
 	Holdfast__ForgetPeer body = HOLDFAST__FORGET_PEER__INIT;
-	struct hf_reach reach = { .is_on_disk = false };
+	struct hf_propagation reach = { .is_on_disk = false };
 	const char *error;
 
 	if (!local || !local->lbnode || !local->lbnode->changes)
@@ -38,11 +38,11 @@ static bool forget_persistently(const struct hf_context *c, const struct hf_clus
 	hf_ask_lbnode(&q, "forget", &body.base);
 	error = hf_change_request(c, &q);
 	if (!error)
-		reach = hf_reach_spread(c, cluster, hf_answer_body(&q, "result"));
+		reach = hf_propagate_decision(c, cluster, hf_answer_body(&q, "result"));
 	if (!reach.is_on_disk)
 		hf_change_report(c, false, local->name, "lbnode: %s",
 				 error ?: "it is on no disk; free some space in /var/lib/holdfast");
-	hf_reach_free(&reach);
+	hf_propagation_free(&reach);
 	hf_ask_free(&q, 1);
 	return reach.is_on_disk;
 }

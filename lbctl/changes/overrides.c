@@ -4,7 +4,7 @@
 
 #include "lbctl/changes/change.h"
 #include "lbctl/changes/override_effects.h"
-#include "lbctl/changes/reach.h"
+#include "lbctl/changes/propagation.h"
 #include "lbctl/changes/targets.h"
 #include "lbctl/memory.h"
 #include "lbctl/each.h"
@@ -18,7 +18,7 @@ static bool propagate_and_report(const struct hf_context *c, const Holdfast__Ove
 	const bool is_listed = strcmp(set->action, "activate") != 0;
 	HF_SCOPED char *displaced = hf_describe_displaced(set, decided);
 	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_FACTS, NULL);
-	struct hf_reach propagation = hf_reach_spread(c, cluster, decided);
+	struct hf_propagation propagation = hf_propagate_decision(c, cluster, decided);
 	HF_SCOPED char *where = NULL;
 
 	if (cluster->members_error[0])
@@ -38,7 +38,7 @@ static bool propagate_and_report(const struct hf_context *c, const Holdfast__Ove
 	if (propagation.missed && !cluster->members_error[0])
 		hf_warning("nodes that were not reached take it when they return; if they are only "
 			   "cut off, they go on without it until then");
-	hf_reach_free(&propagation);
+	hf_propagation_free(&propagation);
 	return propagation.is_on_disk;
 }
 

@@ -8,7 +8,7 @@
 #include "lbctl/asking/revisions.h"
 #include "lbctl/changes/canary.h"
 #include "lbctl/changes/change.h"
-#include "lbctl/changes/reach.h"
+#include "lbctl/changes/propagation.h"
 #include "lbctl/changes/rollback.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/status.h"
@@ -272,7 +272,7 @@ static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *al
  */
 static bool may_leave_out_unlisted(const struct hf_context *c, const struct hf_cluster *all)
 {
-	HF_SCOPED char *unlisted = c->node ? NULL : hf_reach_find_unlisted(all);
+	HF_SCOPED char *unlisted = c->node ? NULL : hf_name_unlisted_nodes(all);
 
 	if (unlisted && c->applied && !c->force && all->count == 1) {
 		hf_change_report(
@@ -290,7 +290,7 @@ static bool may_leave_out_unlisted(const struct hf_context *c, const struct hf_c
 
 static void warn_of_consequences(const struct hf_context *c, const struct hf_cluster *all)
 {
-	HF_SCOPED char *missed = c->applied ? hf_reach_find_missed(all) : NULL;
+	HF_SCOPED char *missed = c->applied ? hf_name_unreached_nodes(all) : NULL;
 	bool was_on_trial = false;
 
 	HF_EACH_NODE (n, all)
@@ -299,7 +299,7 @@ static void warn_of_consequences(const struct hf_context *c, const struct hf_clu
 		hf_warning("this has ended the wait for a confirmation: nothing is rolled back by "
 			   "itself any more");
 	if (missed)
-		hf_reach_warn_if_alone(all);
+		hf_warn_if_alone(all);
 }
 
 static bool make_change(const struct hf_context *context, const struct hf_cluster *all)
@@ -307,7 +307,7 @@ static bool make_change(const struct hf_context *context, const struct hf_cluste
 	struct hf_context c = *context;
 	bool done;
 
-	c.is_multi_node = hf_reach_has_several(all);
+	c.is_multi_node = hf_has_several_lbnodes(all);
 	c.change_id = hf_change_make_id(context, all);
 	done = may_leave_out_unlisted(&c, all) && reload_nodes(&c, all);
 	if (done && !c.node)

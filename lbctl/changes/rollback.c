@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "lbctl/asking/revisions.h"
-#include "lbctl/changes/reach.h"
+#include "lbctl/changes/propagation.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
@@ -29,12 +29,12 @@ bool hf_rollback_send(const struct hf_context *c, const struct hf_node *n,
 
 void hf_rollback_warn_of_missed(const struct hf_cluster *all)
 {
-	HF_SCOPED char *missed = hf_reach_find_missed(all);
+	HF_SCOPED char *missed = hf_name_unreached_nodes(all);
 
 	if (!missed)
 		return;
 	hf_warning("not reached: %s; nodes that have the change undo it when they return", missed);
-	hf_reach_warn_if_alone(all);
+	hf_warn_if_alone(all);
 }
 
 /* These return the first such node, or NULL. */
@@ -172,7 +172,7 @@ static bool roll_back_to(const struct hf_context *c, const struct hf_cluster *al
 		return false;
 	request.way = HOLDFAST__ROLLBACK_WAY__ROLLBACK_TO;
 	request.target = target;
-	request.reaches_others = hf_reach_has_several(all);
+	request.reaches_others = hf_has_several_lbnodes(all);
 	request.parent = is_repeated ? last->parent : MAX(h->head, hf_change_find_latest(all));
 	request.change = is_repeated ? last->id : hf_change_id_after(request.parent);
 	HF_EACH_NODE (n, all)

@@ -5,7 +5,7 @@
  * Later nodes translate this (lbnode/config/core/compat.h).
  */
 #include "lbctl/changes/rollback.h"
-#include "lbctl/changes/reach.h"
+#include "lbctl/changes/propagation.h"
 #include "lbctl/memory.h"
 #include "lib/base/log.h"
 #include "lib/config/digest.h"
@@ -109,7 +109,7 @@ static bool can_roll_back(const struct hf_context *c, const struct hf_cluster *a
 bool hf_rollback_mixed_cluster(const struct hf_context *c, const struct hf_cluster *all)
 {
 	const struct last_change last = find_last_change(all);
-	HF_SCOPED char *missed = hf_reach_find_missed(all);
+	HF_SCOPED char *missed = hf_name_unreached_nodes(all);
 	Holdfast__Rollback request = HOLDFAST__ROLLBACK__INIT;
 	bool done;
 

@@ -9,7 +9,7 @@
 #include "lbctl/asking/exported_vips.h"
 #include "lbctl/changes/canary_probes.h"
 #include "lbctl/changes/change.h"
-#include "lbctl/changes/reach.h"
+#include "lbctl/changes/propagation.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/status.h"
 #include "lbctl/views/subject.h"
@@ -333,7 +333,7 @@ static void look_once(struct waiting *w)
 	w->is_asking = false;
 	hf_status_open(&w->status, w->context);
 	free(w->missed);
-	w->missed = w->context->node ? NULL : hf_reach_find_missed(s->cluster);
+	w->missed = w->context->node ? NULL : hf_name_unreached_nodes(s->cluster);
 	if (w->context->node && !s->cluster->count) {
 		hf_append_text(&w->left, "there is no node %s; `lbctl nodes` lists them",
 			       w->context->node);
