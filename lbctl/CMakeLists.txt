@@ -1,8 +1,8 @@
 # A library a room. Its link line says which others it may use (scripts/rooms looks at what is included).
 
-# What the daemons of all nodes say, and what follows from it. Only ask.c, gather.c and logs.c do I/O.
+# What the daemons of all nodes say, and what follows from it. Only query.c, gather.c and logs.c do I/O.
 add_library(lbctl_asking STATIC
-    asking/ask.c
+    asking/query.c
     asking/client_sums.c
     asking/cluster.c
     asking/cluster_json.c

@@ -10,9 +10,9 @@
 #include "lbctl/message.h"
 
 /* A client in the answer of one node. */
-struct listing {
+struct client_entry {
 	struct hf_address address;
-	uint32_t answer; /* index */
+	uint32_t answer_index; /* index */
 	const Holdfast__ClientLoad *load;
 };
 
@@ -32,39 +32,41 @@ static void add_load(struct hf_client_sum *sum, const Holdfast__ClientLoad *load
 	}
 }
 
-static int compare_listings(const void *a, const void *b)
+static int compare_entries(const void *a, const void *b)
 {
-	const struct listing *x = a, *y = b;
+	const struct client_entry *x = a, *y = b;
 
 	return memcmp(&x->address, &y->address, sizeof(x->address))
-		       ?: (x->answer > y->answer) - (x->answer < y->answer);
+		       ?: (x->answer_index > y->answer_index) - (x->answer_index < y->answer_index);
 }
 
 /* Returns the clients of all answers, sorted by address and then by answer. */
-static struct listing *list_clients(const Holdfast__Clients *const *answers, uint32_t answer_count,
-				    uint32_t *count)
+static struct client_entry *list_clients(const Holdfast__Clients *const *answers,
+					 uint32_t answer_count, uint32_t *count)
 {
-	struct listing *list = NULL;
+	struct client_entry *list = NULL;
 
 	*count = 0;
 	for (uint32_t i = 0; i < answer_count; i++) {
 		list = hf_resize_array(list, *count + answers[i]->n_clients, sizeof(*list));
 		HF_EACH (load, answers[i], clients)
 			list[(*count)++] =
-				(struct listing){ hf_address_of_bytes(&load->address), i, load };
+				(struct client_entry){ hf_address_of_bytes(&load->address), i,
+						       load };
 	}
 	if (*count)
-		qsort(list, *count, sizeof(*list), compare_listings);
+		qsort(list, *count, sizeof(*list), compare_entries);
 	return list;
 }
 
 /* A node that does not list a client may still have had some of its packets. */
 static void add_unlisted(struct hf_client_sum *sum, const Holdfast__Clients *const *answers,
-			 uint32_t count, const struct listing *listing, const struct listing *end)
+			 uint32_t count, const struct client_entry *entry,
+			 const struct client_entry *end)
 {
 	for (uint32_t i = 0; i < count; i++) {
-		if (listing < end && listing->answer == i)
-			listing++;
+		if (entry < end && entry->answer_index == i)
+			entry++;
 		else
 			add_load(sum, answers[i]->unlisted);
 	}
@@ -84,7 +86,7 @@ struct hf_client_sums hf_sum_clients(const Holdfast__Clients *const *answers, ui
 				     enum hf_measure measure)
 {
 	uint32_t listed;
-	HF_SCOPED struct listing *listings = list_clients(answers, count, &listed);
+	HF_SCOPED struct client_entry *entries = list_clients(answers, count, &listed);
 	struct hf_client_sums sums = { .list = hf_allocate(listed, sizeof(*sums.list)) };
 
 	for (uint32_t i = 0; i < count; i++) {
@@ -92,13 +94,13 @@ struct hf_client_sums hf_sum_clients(const Holdfast__Clients *const *answers, ui
 		add_load(&sums.total, answers[i]->total);
 	}
 	for (uint32_t first = 0, end = 0; first < listed; first = end) {
-		struct hf_client_sum sum = { .address = listings[first].address };
+		struct hf_client_sum sum = { .address = entries[first].address };
 
-		while (end < listed && hf_address_equal(&listings[end].address, &sum.address))
-			add_load(&sum, listings[end++].load);
+		while (end < listed && hf_address_equal(&entries[end].address, &sum.address))
+			add_load(&sum, entries[end++].load);
 		if (sum.tally[measure].count <= hf_tally_margin(&sum.tally[measure]))
 			continue;
-		add_unlisted(&sum, answers, count, &listings[first], &listings[end]);
+		add_unlisted(&sum, answers, count, &entries[first], &entries[end]);
 		sums.list[sums.count++] = sum;
 	}
 	qsort_r(sums.list, sums.count, sizeof(*sums.list), compare_busiest_first, &measure);

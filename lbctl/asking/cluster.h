@@ -120,7 +120,7 @@ bool hf_node_has_part(const struct hf_node *node, unsigned int parts);
 void hf_node_free_parts(struct hf_node *node, unsigned int parts);
 /* Whether all nodes that can be asked have answered the part. */
 bool hf_cluster_all_answered(const struct hf_cluster *cluster, enum hf_part part);
-/* The same for both answers of nodes that were asked twice (hf_gather_later()). */
+/* The same for both answers of nodes that were asked twice (hf_gather_second_sample()). */
 bool hf_cluster_has_all_samples(const struct hf_cluster *cluster, enum hf_part part);
 /* Returns the first node that has answered the part, or NULL. */
 const struct hf_node *hf_cluster_first_with(const struct hf_cluster *cluster, enum hf_part part);

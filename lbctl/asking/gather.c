@@ -10,16 +10,16 @@
 #include "lbctl/message.h"
 #include "lib/base/time.h"
 
-#define SAMPLE_MS    200   /* between two readings of the counters */
-#define ALL_PAGES_MS 10000 /* ten times what the documented limits take */
+#define SAMPLE_INTERVAL_MS   200   /* between two readings of the counters */
+#define ALL_PAGES_TIMEOUT_MS 10000 /* ten times what the documented limits take */
 
 static const struct part {
 	enum hf_part part;
-	size_t at;				/* of the answer, in struct hf_node */
-	const ProtobufCMessageDescriptor *type; /* of the question */
-	const char *question, *answer;		/* their fields in the program's messages */
+	size_t offset;				  /* of the answer, in struct hf_node */
+	const ProtobufCMessageDescriptor *type;	  /* of the question */
+	const char *request_field, *answer_field; /* their fields in the program's messages */
 	/* The answer's field that further pages continue. NULL: it has one page. */
-	const char *list;
+	const char *paged_field;
 } part_table[HF_PART_COUNT] = {
 #define PART(part, field, type) \
 	part, offsetof(struct hf_node, field), &holdfast__##type##__descriptor
@@ -35,13 +35,13 @@ static const struct part {
 #undef PART
 };
 
-static void ask_page(struct hf_question_to *q, const struct part *part, uint32_t from)
+static void set_page_request(struct hf_daemon_query *q, const struct part *part, uint32_t from)
 {
 	HF_SCOPED ProtobufCMessage *body = hf_message_new(part->type);
 
-	if (part->list)
+	if (part->paged_field)
 		*(uint32_t *)hf_message_field(body, "from") = from;
-	hf_ask_program(q, hf_part_program(part->part), part->question, body);
+	hf_query_set_request(q, hf_part_program(part->part), part->request_field, body);
 }
 
 /*
@@ -49,81 +49,83 @@ static void ask_page(struct hf_question_to *q, const struct part *part, uint32_t
  * the first one. Returns the number of the next page's first entry, 0 after the last page, or -1 if
  * there is no answer, or it is of another type.
  */
-static int64_t take_page(struct hf_node *n, const struct part *part, const struct hf_question_to *q)
+static int64_t store_page(struct hf_node *n, const struct part *part,
+			  const struct hf_daemon_query *q)
 {
-	ProtobufCMessage *page = hf_answer_body(q, part->answer);
-	void **have = (void **)((char *)n + part->at);
+	ProtobufCMessage *page = hf_answer_body(q, part->answer_field);
+	void **stored = (void **)((char *)n + part->offset);
 
 	if (!page)
 		return -1;
-	if (*have && part->list) {
-		hf_message_append_field(*have, page, part->list);
+	if (*stored && part->paged_field) {
+		hf_message_append_field(*stored, page, part->paged_field);
 		if (part->part == HF_PART_BACKENDS)
-			hf_message_append_field(*have, page, "removed");
+			hf_message_append_field(*stored, page, "removed");
 	} else {
-		*have = page;
-		hf_message_set_body(q->answer, part->answer, NULL);
+		*stored = page;
+		hf_message_set_body(q->answer, part->answer_field, NULL);
 	}
-	return part->list ? *(uint32_t *)hf_message_field(page, "next") : 0;
+	return part->paged_field ? *(uint32_t *)hf_message_field(page, "next") : 0;
 }
 
 struct job {
 	struct hf_node *node;
 	const struct part *part;
 	uint32_t from;
-	bool over;
+	bool done;
 };
 
-void hf_address_question(const struct hf_node *n, struct hf_question_to *q)
+void hf_query_set_node(const struct hf_node *n, struct hf_daemon_query *q)
 {
 	q->local = n->local;
-	q->node = n->id;
-	q->about = n;
+	q->node_id = n->id;
+	q->node = n;
 }
 
-static void fail_job(struct job *job, enum hf_query_failure silence, const char *why)
+static void fail_job(struct job *job, enum hf_query_failure failure, const char *error)
 {
 	Holdfast__Program program = hf_part_program(job->part->part);
 
-	job->over = true;
+	job->done = true;
 	hf_node_free_parts(job->node, job->part->part);
-	job->node->failure[program] = silence;
-	snprintf(job->node->error[program], HF_QUERY_ERROR_SIZE, "%s", why);
+	job->node->failure[program] = failure;
+	snprintf(job->node->error[program], HF_QUERY_ERROR_SIZE, "%s", error);
 }
 
-static void take_answer(struct job *job, const struct hf_question_to *q, struct hf_ms until)
+static void process_answer(struct job *job, const struct hf_daemon_query *q, struct hf_ms deadline)
 {
-	int64_t next = take_page(job->node, job->part, q);
+	int64_t next = store_page(job->node, job->part, q);
 
 	if (next < 0)
-		fail_job(job, q->silence,
-			 q->why[0] ? q->why : "unexpected answer; does it have another version?");
-	else if (next && (next <= job->from || hf_now().ms > until.ms))
+		fail_job(job, q->failure,
+			 q->error[0] ? q->error
+				     : "unexpected answer; does it have another version?");
+	else if (next && (next <= job->from || hf_now().ms > deadline.ms))
 		fail_job(job, HF_QUERY_OTHER_ERROR, "its answer does not end; restart it");
-	job->over |= !next;
+	job->done |= !next;
 	job->from = (uint32_t)next;
 }
 
 /* Fetches all pages of all jobs: in each round, the next page of every job. */
-static void do_jobs(const char *instance, struct job *jobs, uint32_t count, uint32_t patience_ms)
+static void run_jobs(const char *instance, struct job *jobs, uint32_t count, uint32_t patience_ms)
 {
-	HF_SCOPED struct hf_question_to *questions = hf_allocate(count, sizeof(*questions));
-	HF_SCOPED struct job **asked = hf_allocate(count, sizeof(struct job *));
-	struct hf_ms until = HF_MS(hf_now().ms + ALL_PAGES_MS);
+	HF_SCOPED struct hf_daemon_query *queries = hf_allocate(count, sizeof(*queries));
+	HF_SCOPED struct job **active_jobs = hf_allocate(count, sizeof(struct job *));
+	struct hf_ms deadline = HF_MS(hf_now().ms + ALL_PAGES_TIMEOUT_MS);
 
-	for (uint32_t open = 1; open;) {
-		open = 0;
+	for (uint32_t active_count = 1; active_count;) {
+		active_count = 0;
 		for (uint32_t i = 0; i < count; i++) {
-			if (jobs[i].over)
+			if (jobs[i].done)
 				continue;
-			hf_address_question(jobs[i].node, &questions[open]);
-			ask_page(&questions[open], jobs[i].part, jobs[i].from);
-			asked[open++] = &jobs[i];
+			hf_query_set_node(jobs[i].node, &queries[active_count]);
+			set_page_request(&queries[active_count], jobs[i].part, jobs[i].from);
+			active_jobs[active_count++] = &jobs[i];
 		}
-		hf_ask(instance, questions, open, patience_ms);
-		for (uint32_t i = 0; i < open; i++)
-			take_answer(asked[i], &questions[i], until);
-		hf_ask_free(questions, open);
+		hf_query_run(instance, queries, active_count, patience_ms);
+		for (uint32_t i = 0; i < active_count; i++)
+			process_answer(active_jobs[i], &queries[i], deadline);
+		hf_query_free_answers(queries, active_count);
 	}
 }
 
@@ -135,26 +137,26 @@ static void fetch_parts(const char *instance, struct hf_cluster *c, unsigned int
 	uint32_t count = 0;
 
 	HF_EACH_NODE (n, c) {
-		struct hf_node *to = n->second_sample ? n->second_sample : n;
+		struct hf_node *target = n->second_sample ? n->second_sample : n;
 
 		HF_EACH_IN (p, part_table, HF_PART_COUNT)
 			if (parts & p->part && hf_node_can_query(n) &&
-			    !hf_node_has_part(to, p->part) &&
+			    !hf_node_has_part(target, p->part) &&
 			    !n->error[hf_part_program(p->part)][0])
-				jobs[count++] = (struct job){ .node = to, .part = p };
+				jobs[count++] = (struct job){ .node = target, .part = p };
 	}
-	do_jobs(instance, jobs, count, c->patience_ms);
+	run_jobs(instance, jobs, count, c->patience_ms);
 }
 
-static enum hf_node_liveness read_life(const char *state)
+static enum hf_node_liveness parse_liveness(const char *state)
 {
-	for (int life = HF_NODE_ALIVE; life <= HF_NODE_LEFT; life++)
-		if (strcmp(state, hf_node_liveness_name((enum hf_node_liveness)life)) == 0)
-			return (enum hf_node_liveness)life;
+	for (int liveness = HF_NODE_ALIVE; liveness <= HF_NODE_LEFT; liveness++)
+		if (strcmp(state, hf_node_liveness_name((enum hf_node_liveness)liveness)) == 0)
+			return (enum hf_node_liveness)liveness;
 	return HF_NODE_UNKNOWN;
 }
 
-static int by_name(const void *a, const void *b)
+static int compare_by_name(const void *a, const void *b)
 {
 	return strcmp(((const struct hf_node *)a)->name, ((const struct hf_node *)b)->name);
 }
@@ -170,11 +172,11 @@ static void add_members(struct hf_cluster *c, Holdfast__Status *status)
 		n->id = m->id;
 		n->address = hf_address_of_bytes(&m->address);
 		n->port = m->port;
-		n->liveness = read_life(m->state);
+		n->liveness = parse_liveness(m->state);
 		n->since_ms = m->since_ms;
 		n->local = m->id == status->self;
 	}
-	qsort(c->nodes, c->count, sizeof(*c->nodes), by_name);
+	qsort(c->nodes, c->count, sizeof(*c->nodes), compare_by_name);
 }
 
 /* Without syncd, only this node is known. Its name comes from lbnode. */
@@ -202,7 +204,7 @@ static struct hf_cluster *find_nodes(const char *instance, uint32_t patience_ms)
 	struct job job = { .node = &self, .part = &part_table[0] };
 
 	c->patience_ms = patience_ms;
-	do_jobs(instance, &job, 1, patience_ms);
+	run_jobs(instance, &job, 1, patience_ms);
 	if (!self.syncd) {
 		add_self(instance, c, &self);
 		return c;
@@ -221,7 +223,7 @@ static struct hf_cluster *find_nodes(const char *instance, uint32_t patience_ms)
 }
 
 /* Removes all other nodes, and for --here the error about syncd, which is not needed then. */
-static void keep_only(struct hf_cluster *c, const char *only)
+static void restrict_to_node(struct hf_cluster *c, const char *only)
 {
 	uint32_t count = 0;
 
@@ -238,7 +240,7 @@ static void keep_only(struct hf_cluster *c, const char *only)
 }
 
 /* If neither syncd nor lbnode answers, this node's name comes from lbbgp. */
-static void name_here(struct hf_cluster *c)
+static void set_local_name(struct hf_cluster *c)
 {
 	struct hf_node *n = &c->nodes[0];
 
@@ -248,32 +250,32 @@ static void name_here(struct hf_cluster *c)
 	memcpy(c->only_node, n->name, sizeof(c->only_node));
 }
 
-static struct hf_cluster *gather_within(uint32_t patience_ms, const char *instance,
-					unsigned int parts, const char *only)
+static struct hf_cluster *gather_with_timeout(uint32_t patience_ms, const char *instance,
+					      unsigned int parts, const char *only)
 {
 	struct hf_cluster *c = find_nodes(instance, patience_ms);
 
 	if (only)
-		keep_only(c, only);
+		restrict_to_node(c, only);
 	fetch_parts(instance, c, parts);
 	if (only && !only[0] && c->count)
-		name_here(c);
+		set_local_name(c);
 	return c;
 }
 
 struct hf_cluster *hf_gather(const char *instance, unsigned int parts, const char *only)
 {
-	return gather_within(HF_PATIENCE_MS, instance, parts, only);
+	return gather_with_timeout(HF_PATIENCE_MS, instance, parts, only);
 }
 
-struct hf_cluster *hf_gather_patiently(const char *instance, unsigned int parts, const char *only)
+struct hf_cluster *hf_gather_for_change(const char *instance, unsigned int parts, const char *only)
 {
-	return gather_within(HF_CHANGE_PATIENCE_MS, instance, parts, only);
+	return gather_with_timeout(HF_CHANGE_PATIENCE_MS, instance, parts, only);
 }
 
-void hf_gather_later(const char *instance, struct hf_cluster *c, unsigned int parts)
+void hf_gather_second_sample(const char *instance, struct hf_cluster *c, unsigned int parts)
 {
-	usleep(SAMPLE_MS * 1000);
+	usleep(SAMPLE_INTERVAL_MS * 1000);
 	HF_EACH_NODE (n, c) {
 		n->second_sample = hf_allocate(1, sizeof(*n->second_sample));
 		*n->second_sample =

@@ -3,8 +3,8 @@
 #ifndef HF_LBCTL_GATHER_H
 #define HF_LBCTL_GATHER_H
 
-#include "lbctl/asking/ask.h"
 #include "lbctl/asking/cluster.h"
+#include "lbctl/asking/query.h"
 
 #define HF_PATIENCE_MS	      700  /* time-out for an answer */
 #define HF_CHANGE_PATIENCE_MS 5000 /* the same, for a change */
@@ -14,13 +14,13 @@
 struct hf_cluster *hf_gather(const char *instance, unsigned int parts, const char *only);
 /* The same for a change that fails if an answer is missing. It also waits for a daemon that is
  * busy, for instance because it has just started. */
-struct hf_cluster *hf_gather_patiently(const char *instance, unsigned int parts, const char *only);
+struct hf_cluster *hf_gather_for_change(const char *instance, unsigned int parts, const char *only);
 
 /* Asks the same nodes again after 200 ms, and stores the answers in each node's `later`. Daemons
  * that did not answer the first time are not asked again. */
-void hf_gather_later(const char *instance, struct hf_cluster *cluster, unsigned int parts);
+void hf_gather_second_sample(const char *instance, struct hf_cluster *cluster, unsigned int parts);
 
 /* Addresses the question to this node. */
-void hf_address_question(const struct hf_node *node, struct hf_question_to *question);
+void hf_query_set_node(const struct hf_node *node, struct hf_daemon_query *query);
 
 #endif

@@ -10,10 +10,10 @@
 struct hf_log_source {
 	struct hf_node node; /* only its name, ID and `local` are set */
 	Holdfast__Program program;
-	uint64_t after;	  /* number of the last entry that was read */
-	uint64_t started; /* start of the daemon: after a restart, numbers begin again */
-	bool more;	  /* it has more entries */
-	bool silent;	  /* it did not answer, which was logged */
+	uint64_t last_read;   /* number of the last entry that was read */
+	uint64_t started_ms;  /* start of the daemon: after a restart, numbers begin again */
+	bool has_more;	      /* it has more entries */
+	bool is_error_logged; /* it did not answer, which was logged */
 };
 
 /* Must be zeroed before use. The caller frees `list`. */
@@ -41,9 +41,9 @@ struct hf_events hf_logs_read(const char *instance, struct hf_log_sources *sourc
 /* The same, once, for all daemons of the cluster that have not failed to answer. */
 struct hf_events hf_logs_of_cluster(const char *instance, const struct hf_cluster *cluster);
 /* Frees and removes the entries before this time, in ms since 1970. */
-void hf_events_drop_before(struct hf_events *lines, int64_t since_ms);
-void hf_events_free(struct hf_events *lines);
+void hf_events_drop_before(struct hf_events *events, int64_t since_ms);
+void hf_events_free(struct hf_events *events);
 
-json_t *hf_json_of_event(const struct hf_event *line);
+json_t *hf_json_of_event(const struct hf_event *event);
 
 #endif

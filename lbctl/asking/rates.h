@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Rates of a node, from two answers a moment apart (hf_gather_later()). */
+/* Rates of a node, from two answers a moment apart (hf_gather_second_sample()). */
 #ifndef HF_LBCTL_RATES_H
 #define HF_LBCTL_RATES_H
 

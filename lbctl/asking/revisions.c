@@ -24,12 +24,12 @@ static bool is_complete(const Holdfast__History *history)
 }
 
 /* Returns the answer with the greatest head, or NULL. */
-static struct hf_question_to *find_latest(struct hf_question_to *questions, uint32_t count)
+static struct hf_daemon_query *find_latest(struct hf_daemon_query *queries, uint32_t count)
 {
-	struct hf_question_to *latest = NULL;
+	struct hf_daemon_query *latest = NULL;
 	uint64_t head = 0;
 
-	HF_EACH_IN (q, questions, count) {
+	HF_EACH_IN (q, queries, count) {
 		const Holdfast__History *history = hf_answer_body(q, "history");
 
 		if (is_complete(history) && (!latest || history->head > head)) {
@@ -40,7 +40,7 @@ static struct hf_question_to *find_latest(struct hf_question_to *questions, uint
 	return latest;
 }
 
-static void add_stored(Holdfast__History *to, const Holdfast__History *other)
+static void merge_stored_flags(Holdfast__History *to, const Holdfast__History *other)
 {
 	for (size_t i = 0; is_complete(other) && i < to->n_entries; i++)
 		HF_EACH (e, other, entries)
@@ -48,30 +48,30 @@ static void add_stored(Holdfast__History *to, const Holdfast__History *other)
 				e->is_stored && e->revision->id == to->entries[i]->revision->id;
 }
 
-Holdfast__History *hf_revisions_ask(const char *instance, const struct hf_cluster *cluster)
+Holdfast__History *hf_revisions_fetch(const char *instance, const struct hf_cluster *cluster)
 {
-	HF_SCOPED struct hf_question_to *questions =
-		hf_allocate(cluster->count + 1, sizeof(*questions));
-	const Holdfast__HistoryAsk ask = HOLDFAST__HISTORY_ASK__INIT;
+	HF_SCOPED struct hf_daemon_query *queries =
+		hf_allocate(cluster->count + 1, sizeof(*queries));
+	const Holdfast__HistoryAsk request = HOLDFAST__HISTORY_ASK__INIT;
 	Holdfast__History *history = NULL;
-	struct hf_question_to *latest;
+	struct hf_daemon_query *latest;
 	uint32_t count = 0;
 
 	HF_EACH_NODE (n, cluster) {
 		if (!hf_node_has_history(n))
 			continue;
-		hf_address_question(n, &questions[count]);
-		hf_ask_lbnode(&questions[count++], "history", &ask.base);
+		hf_query_set_node(n, &queries[count]);
+		hf_query_set_lbnode_request(&queries[count++], "history", &request.base);
 	}
-	hf_ask(instance, questions, count, cluster->patience_ms);
-	latest = find_latest(questions, count);
+	hf_query_run(instance, queries, count, cluster->patience_ms);
+	latest = find_latest(queries, count);
 	if (latest) {
 		history = hf_answer_body(latest, "history");
 		hf_message_set_body(latest->answer, "history", NULL);
-		HF_EACH_IN (q, questions, count)
-			add_stored(history, hf_answer_body(q, "history"));
+		HF_EACH_IN (q, queries, count)
+			merge_stored_flags(history, hf_answer_body(q, "history"));
 	}
-	hf_ask_free(questions, count);
+	hf_query_free_answers(queries, count);
 	return history;
 }
 
@@ -94,16 +94,17 @@ const char *hf_revision_name(const Holdfast__History *history, const Holdfast__H
 const Holdfast__HistoryEntry *hf_revision_by_name(const Holdfast__History *history,
 						  const char *name)
 {
-	char written[HF_REVISION_NAME];
+	char buffer[HF_REVISION_NAME];
 
 	HF_EACH (e, history, entries)
-		if (strcmp(name, hf_revision_name(history, e, written)) == 0 ||
-		    strcmp(name, write_long_name(e->revision, written)) == 0)
+		if (strcmp(name, hf_revision_name(history, e, buffer)) == 0 ||
+		    strcmp(name, write_long_name(e->revision, buffer)) == 0)
 			return e;
 	return NULL;
 }
 
-const Holdfast__HistoryEntry *hf_revision_at(const Holdfast__History *history, uint64_t target)
+const Holdfast__HistoryEntry *hf_revision_for_rollback(const Holdfast__History *history,
+						       uint64_t target)
 {
 	HF_EACH (e, history, entries)
 		if (e->revision->id == target || (e->revision->id < target && !e->has_failed))
@@ -113,39 +114,39 @@ const Holdfast__HistoryEntry *hf_revision_at(const Holdfast__History *history, u
 
 /* Appends the next page. Returns where the one after it begins, or 0. */
 static uint32_t fetch_page(const char *instance, const struct hf_node *n,
-			   const Holdfast__WrittenAsk *ask, char **text)
+			   const Holdfast__WrittenAsk *request, char **text)
 {
-	static struct hf_question_to q;
+	static struct hf_daemon_query q;
 	const Holdfast__Written *page;
 	uint32_t next = 0;
 
-	hf_address_question(n, &q);
-	hf_ask_lbnode(&q, "written", &ask->base);
-	hf_ask(instance, &q, 1, HF_CHANGE_PATIENCE_MS);
+	hf_query_set_node(n, &q);
+	hf_query_set_lbnode_request(&q, "written", &request->base);
+	hf_query_run(instance, &q, 1, HF_CHANGE_PATIENCE_MS);
 	page = hf_answer_body(&q, "written");
 	if (page && page->text.len) {
-		*text = hf_resize_array(*text, ask->from + page->text.len + 1, 1);
-		memcpy(*text + ask->from, page->text.data, page->text.len);
-		(*text)[ask->from + page->text.len] = '\0';
-		next = page->next == ask->from + page->text.len ? page->next : 0;
+		*text = hf_resize_array(*text, request->from + page->text.len + 1, 1);
+		memcpy(*text + request->from, page->text.data, page->text.len);
+		(*text)[request->from + page->text.len] = '\0';
+		next = page->next == request->from + page->text.len ? page->next : 0;
 	}
-	hf_ask_free(&q, 1);
+	hf_query_free_answers(&q, 1);
 	return next;
 }
 
 char *hf_revision_fetch_text(const char *instance, const struct hf_node *n,
 			     struct hf_shared_digest digest)
 {
-	Holdfast__WrittenAsk ask = HOLDFAST__WRITTEN_ASK__INIT;
+	Holdfast__WrittenAsk request = HOLDFAST__WRITTEN_ASK__INIT;
 	Holdfast__SharedDigest wanted = HOLDFAST__SHARED_DIGEST__INIT;
 	char *text = NULL;
 
 	wanted.unordered = digest.unordered;
 	wanted.ordered = digest.ordered;
-	ask.digest = &wanted;
+	request.digest = &wanted;
 	do
-		ask.from = fetch_page(instance, n, &ask, &text);
-	while (ask.from && ask.from < TEXT_MAX);
+		request.from = fetch_page(instance, n, &request, &text);
+	while (request.from && request.from < TEXT_MAX);
 	if (text && hf_shared_digest_equal(hf_text_digest_make(text, strlen(text)).shared, digest))
 		return text;
 	free(text);

@@ -14,11 +14,11 @@ bool hf_node_has_history(const struct hf_node *node);
 
 /* Returns the most recent history that any of these nodes has, or NULL if none has sent one. It has
  * at least one entry. An entry is stored if any of the nodes has its text. */
-Holdfast__History *hf_revisions_ask(const char *instance, const struct hf_cluster *cluster);
+Holdfast__History *hf_revisions_fetch(const char *instance, const struct hf_cluster *cluster);
 
 /* The type of a history that is freed when its block ends. */
-#define HF_SCOPED_HISTORY __attribute__((cleanup(hf_revisions_free_at))) Holdfast__History
-static inline void hf_revisions_free_at(Holdfast__History **history)
+#define HF_SCOPED_HISTORY __attribute__((cleanup(hf_revisions_free_indirect))) Holdfast__History
+static inline void hf_revisions_free_indirect(Holdfast__History **history)
 {
 	holdfast__history__free_unpacked(*history, NULL);
 }
@@ -33,7 +33,8 @@ const char *hf_revision_name(const Holdfast__History *history, const Holdfast__H
 const Holdfast__HistoryEntry *hf_revision_by_name(const Holdfast__History *history,
 						  const char *name);
 /* Returns the entry that a rollback to `target` puts in force, or NULL if it is no longer kept. */
-const Holdfast__HistoryEntry *hf_revision_at(const Holdfast__History *history, uint64_t target);
+const Holdfast__HistoryEntry *hf_revision_for_rollback(const Holdfast__History *history,
+						       uint64_t target);
 
 /* Returns a text with these shared values that the node runs or has stored, or NULL. The
  * caller frees it. */

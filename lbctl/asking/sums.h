@@ -56,7 +56,8 @@ struct hf_backend_sum {
 struct hf_backend_sum *hf_sum_backends(const struct hf_cluster *cluster, uint32_t *count);
 /* The same with the backends of all nodes, and with removed ones. Each pool's stand together. */
 struct hf_backend_sum *hf_sum_all_backends(const struct hf_cluster *cluster, uint32_t *count);
-/* Adds the rates of the nodes that have answered twice (hf_gather_later()), with their facts. */
+/* Adds the rates of the nodes that have answered twice (hf_gather_second_sample()), with their
+ * facts. */
 void hf_sum_backend_rates(const struct hf_cluster *cluster, struct hf_backend_sum *sums,
 			  uint32_t count);
 void hf_free_backend_sums(struct hf_backend_sum *sums, uint32_t count);

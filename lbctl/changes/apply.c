@@ -17,7 +17,7 @@
 #include "lib/base/log.h"
 #include "lib/config/sections.h"
 
-#define CHUNK_SIZE (HF_QUESTION_MAX - 64)
+#define CHUNK_SIZE (HF_QUERY_MAX_SIZE - 64)
 
 /* The caller frees to->text. */
 static void extract_shared_sections(const char *text, size_t length, struct hf_applied *to)
@@ -41,19 +41,19 @@ bool hf_apply_differs(const struct hf_applied *applied, const struct hf_node *n)
 
 bool hf_apply_send(const struct hf_context *c, const struct hf_node *n)
 {
-	static struct hf_question_to q;
+	static struct hf_daemon_query q;
 	Holdfast__Stage body = HOLDFAST__STAGE__INIT;
 	const char *error = NULL;
 
 	for (; body.from < c->applied->length && !error; body.from += CHUNK_SIZE) {
 		body.text.data = (uint8_t *)c->applied->text + body.from;
 		body.text.len = MIN(c->applied->length - body.from, CHUNK_SIZE);
-		hf_address_question(n, &q);
-		hf_ask_lbnode(&q, "stage", &body.base);
+		hf_query_set_node(n, &q);
+		hf_query_set_lbnode_request(&q, "stage", &body.base);
 		error = hf_change_request(c, &q);
 		if (error)
 			hf_change_report(c, false, n->name, "%s", error);
-		hf_ask_free(&q, 1);
+		hf_query_free_answers(&q, 1);
 	}
 	return !error;
 }
@@ -91,8 +91,8 @@ static int apply_and_report(const struct hf_context *c, const struct hf_config *
 
 int hf_command_apply(const struct hf_context *context)
 {
-	HF_SCOPED_CLUSTER *all = hf_gather_patiently(context->instance,
-						     HF_PART_CONFIG_TEXT | HF_PART_SERVICES, NULL);
+	HF_SCOPED_CLUSTER *all = hf_gather_for_change(context->instance,
+						      HF_PART_CONFIG_TEXT | HF_PART_SERVICES, NULL);
 	const struct hf_node *local = hf_cluster_local(all);
 	const struct hf_config *config = NULL;
 	struct hf_applied applied = { .text = NULL };
@@ -144,7 +144,7 @@ static char *find_text(const char *instance, const struct hf_cluster *all, const
 int hf_command_catch_up(const struct hf_context *context)
 {
 	HF_SCOPED_CLUSTER *all =
-		hf_gather_patiently(context->instance, HF_PART_FACTS | HF_PART_CONFIG_TEXT, NULL);
+		hf_gather_for_change(context->instance, HF_PART_FACTS | HF_PART_CONFIG_TEXT, NULL);
 	char *text = find_text(context->instance, all, context->args[0]);
 	struct hf_applied applied = { .text = NULL };
 	struct hf_context c = *context;

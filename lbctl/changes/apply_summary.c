@@ -67,7 +67,7 @@ static void show_changes(const struct hf_changes *changes)
 
 static void show_success(const struct hf_context *c, const struct hf_cluster *now, uint32_t count)
 {
-	HF_SCOPED_HISTORY *history = hf_revisions_ask(c->instance, now);
+	HF_SCOPED_HISTORY *history = hf_revisions_fetch(c->instance, now);
 
 	printf("%sapplied%s on %u of %u node%s", hf_colour(HF_GOOD), hf_colour(HF_PLAIN), count,
 	       now->count, now->count == 1 ? "" : "s");
@@ -86,7 +86,7 @@ static void show_result(const struct hf_context *c, int status, struct hf_shared
 			const struct hf_changes *changes)
 {
 	HF_SCOPED_CLUSTER *now =
-		hf_gather_patiently(c->instance, HF_PART_FACTS | HF_PART_CONFIG_TEXT, c->node);
+		hf_gather_for_change(c->instance, HF_PART_FACTS | HF_PART_CONFIG_TEXT, c->node);
 	const uint32_t count = count_nodes_with(now, digest);
 
 	if (changes && count && (status == HF_EXIT_OK || c->force))

@@ -132,7 +132,7 @@ static bool poll_cluster(struct canary_watch *w)
 /* Another reload with the same change restarts the canary's timer. */
 static bool renew_timer(const struct canary_watch *w, int64_t *deadline_ms)
 {
-	static struct hf_question_to q;
+	static struct hf_daemon_query q;
 	const int64_t sent_ms = hf_now().ms;
 	Holdfast__Reload reload = HOLDFAST__RELOAD__INIT;
 	bool is_renewed;
@@ -142,10 +142,10 @@ static bool renew_timer(const struct canary_watch *w, int64_t *deadline_ms)
 	reload.change = w->context->change_id;
 	reload.confirm_s = HF_CANARY_CONFIRM_S;
 	reload.is_canary = true;
-	hf_address_question(w->canary, &q);
-	hf_ask_lbnode(&q, "reload", &reload.base);
+	hf_query_set_node(w->canary, &q);
+	hf_query_set_lbnode_request(&q, "reload", &reload.base);
 	is_renewed = !hf_change_request(w->context, &q);
-	hf_ask_free(&q, 1);
+	hf_query_free_answers(&q, 1);
 	if (is_renewed)
 		*deadline_ms = sent_ms + HF_CANARY_CONFIRM_S * 1000 - HF_CHANGE_PATIENCE_MS;
 	return is_renewed;

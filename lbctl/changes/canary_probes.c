@@ -21,18 +21,18 @@
 static enum hf_probe_outcome query_probe(const char *instance, const struct hf_node *n,
 					 const Holdfast__ProbeAsk *request, uint32_t *next)
 {
-	static struct hf_question_to q;
+	static struct hf_daemon_query q;
 	enum hf_probe_outcome outcome = HF_OUTCOME_NOT_SENT;
 	const Holdfast__Probed *probed;
 
-	hf_address_question(n, &q);
-	hf_ask_lbnode(&q, "probe", &request->base);
-	hf_ask(instance, &q, 1, HF_CHANGE_PATIENCE_MS);
+	hf_query_set_node(n, &q);
+	hf_query_set_lbnode_request(&q, "probe", &request->base);
+	hf_query_run(instance, &q, 1, HF_CHANGE_PATIENCE_MS);
 	probed = hf_answer_body(&q, "probed");
 	if (probed && !probed->error[0])
 		outcome = hf_evidence_probe_outcome(probed);
 	*next = probed && probed->next > request->from ? probed->next : 0;
-	hf_ask_free(&q, 1);
+	hf_query_free_answers(&q, 1);
 	return outcome;
 }
 

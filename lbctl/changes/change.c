@@ -15,34 +15,34 @@
 #include "lib/version.h"
 #include "proto/hold.h"
 
-const char *hf_change_request(const struct hf_context *c, struct hf_question_to *q)
+const char *hf_change_request(const struct hf_context *c, struct hf_daemon_query *q)
 {
-	hf_ask(c->instance, q, 1, HF_CHANGE_PATIENCE_MS);
+	hf_query_run(c->instance, q, 1, HF_CHANGE_PATIENCE_MS);
 	return hf_change_error(q);
 }
 
-void hf_query_set_drain_state_request(struct hf_question_to *q)
+void hf_query_set_drain_state_request(struct hf_daemon_query *q)
 {
 	Holdfast__StateAsk body = HOLDFAST__STATE_ASK__INIT;
 
-	hf_ask_lbnode(q, "state", &body.base);
+	hf_query_set_lbnode_request(q, "state", &body.base);
 }
 
 /* The node has just answered another question, so its programs run. If one of an older version does
  * not answer this question, it does not know it. */
-static const char *explain_missing_answer(struct hf_question_to *q)
+static const char *explain_missing_answer(struct hf_daemon_query *q)
 {
-	const struct hf_node *n = q->about;
+	const struct hf_node *n = q->node;
 
-	if (strcmp(q->why, HF_PROGRAM_SILENT) == 0 && n && n->lbnode &&
+	if (strcmp(q->error, HF_PROGRAM_SILENT) == 0 && n && n->lbnode &&
 	    strverscmp(hf_node_version(n), HF_VERSION) < 0)
-		snprintf(q->why, sizeof(q->why),
+		snprintf(q->error, sizeof(q->error),
 			 "version %.60s does not know this command; upgrade %s first",
 			 hf_node_version(n), n->name);
-	return q->why;
+	return q->error;
 }
 
-const char *hf_change_error(struct hf_question_to *q)
+const char *hf_change_error(struct hf_daemon_query *q)
 {
 	/* Result, BgpResult and Done all have an error, which is empty on success. */
 	ProtobufCMessage *result = hf_answer_body(q, "result"), *done = hf_answer_body(q, "done");
@@ -116,14 +116,14 @@ bool hf_change_on_node(const struct hf_context *c, const struct hf_node *node,
 		       Holdfast__Program program, const char *name, const ProtobufCMessage *body,
 		       const char *success_text)
 {
-	static struct hf_question_to q;
+	static struct hf_daemon_query q;
 	const Holdfast__Done *answer;
 	const char *error;
 
 	if (!hf_change_require_node(c, node))
 		return false;
-	hf_address_question(node, &q);
-	hf_ask_program(&q, program, name, body);
+	hf_query_set_node(node, &q);
+	hf_query_set_request(&q, program, name, body);
 	error = hf_change_request(c, &q);
 	answer = hf_answer_body(&q, "done");
 	if (answer && answer->remark[0])
@@ -134,7 +134,7 @@ bool hf_change_on_node(const struct hf_context *c, const struct hf_node *node,
 	else
 		hf_change_report(c, !error, node->name, "%s", error ? error : success_text);
 	hf_change_print_warnings(node, answer);
-	hf_ask_free(&q, 1);
+	hf_query_free_answers(&q, 1);
 	return !error;
 }
 
@@ -162,7 +162,7 @@ bool hf_change_require_members(const struct hf_context *c, const struct hf_clust
 int hf_change_run(const struct hf_context *c, unsigned int parts,
 		  bool (*change)(const struct hf_context *c, const struct hf_cluster *all))
 {
-	HF_SCOPED_CLUSTER *all = hf_gather_patiently(c->instance, HF_PART_FACTS | parts, c->node);
+	HF_SCOPED_CLUSTER *all = hf_gather_for_change(c->instance, HF_PART_FACTS | parts, c->node);
 
 	if (!hf_change_require_members(c, all))
 		return HF_EXIT_FAILED;

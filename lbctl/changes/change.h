@@ -8,14 +8,14 @@
 #include "lib/cluster/change_id.h"
 
 /* Sends a question to one daemon. Returns NULL if the daemon has done what it says, or else an
- * error. The text belongs to the question, which the caller frees with hf_ask_free(). */
-const char *hf_change_request(const struct hf_context *context, struct hf_question_to *query);
+ * error. The text belongs to the question, which the caller frees with hf_query_free_answers(). */
+const char *hf_change_request(const struct hf_context *context, struct hf_daemon_query *query);
 
 /* Returns the same for a question that has already been sent. */
-const char *hf_change_error(struct hf_question_to *query);
+const char *hf_change_error(struct hf_daemon_query *query);
 
 /* Makes it the question for the progress of a node's drain: a NodeState. */
-void hf_query_set_drain_state_request(struct hf_question_to *query);
+void hf_query_set_drain_state_request(struct hf_daemon_query *query);
 
 #define HF_NO_SUCH_NODE "there is no such node; `lbctl nodes` lists them"
 

@@ -90,7 +90,7 @@ static uint64_t record_cluster_decision(const struct hf_context *c,
 					const struct hf_cluster *cluster,
 					const struct hf_prefix *vips, bool drain)
 {
-	static struct hf_question_to q;
+	static struct hf_daemon_query q;
 	const struct hf_node *recorder = find_recorder(cluster);
 	Holdfast__DecideVip body = HOLDFAST__DECIDE_VIP__INIT;
 	const Holdfast__Result *result;
@@ -101,8 +101,8 @@ static uint64_t record_cluster_decision(const struct hf_context *c,
 	body.address = hf_bytes_of_address(&vips->address);
 	body.length = vips->length;
 	body.drained = drain;
-	hf_address_question(recorder, &q);
-	hf_ask_lbnode(&q, "decide_vip", &body.base);
+	hf_query_set_node(recorder, &q);
+	hf_query_set_lbnode_request(&q, "decide_vip", &body.base);
 	result = hf_change_request(c, &q) ? NULL : hf_answer_body(&q, "result");
 	if (result && result->n_decided) {
 		struct hf_propagation reach = hf_propagate_decision(c, cluster, result);
@@ -116,7 +116,7 @@ static uint64_t record_cluster_decision(const struct hf_context *c,
 		hf_warning("%s can't record it, so nodes that are away will not follow: %s",
 			   recorder->name, hf_change_error(&q) ?: "unexpected answer");
 	}
-	hf_ask_free(&q, 1);
+	hf_query_free_answers(&q, 1);
 	return version;
 }
 

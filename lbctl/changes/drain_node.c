@@ -32,7 +32,7 @@
 
 #define ENDS_AT_RESTART "; a restart of its lbnode ends this drain, unlike one with --hold"
 
-static void set_drain_request(const struct hf_context *c, struct hf_question_to *q, bool drain)
+static void set_drain_request(const struct hf_context *c, struct hf_daemon_query *q, bool drain)
 {
 	Holdfast__Drain drained = HOLDFAST__DRAIN__INIT;
 	Holdfast__Undrain undrained = HOLDFAST__UNDRAIN__INIT;
@@ -41,26 +41,26 @@ static void set_drain_request(const struct hf_context *c, struct hf_question_to 
 	drained.reason = undrained.reason = (char *)c->reason;
 	drained.is_forced = c->force;
 	if (drain)
-		hf_ask_lbnode(q, "drain", &drained.base);
+		hf_query_set_lbnode_request(q, "drain", &drained.base);
 	else
-		hf_ask_lbnode(q, "undrain", &undrained.base);
+		hf_query_set_lbnode_request(q, "undrain", &undrained.base);
 }
 
 /* Prints why the node's lbnode has not done it, and returns false then. */
-static bool send_to_lbnode(const struct hf_context *c, struct hf_question_to *q)
+static bool send_to_lbnode(const struct hf_context *c, struct hf_daemon_query *q)
 {
 	const char *error = hf_change_request(c, q);
 
 	if (error)
-		hf_change_report(c, false, q->about->name, "lbnode: %s", error);
+		hf_change_report(c, false, q->node->name, "lbnode: %s", error);
 	return !error;
 }
 
 /* Begins or ends the drain, and leaves the node's state in `q`. Prints why it has failed, and
  * returns false then. */
-static bool set_drain(const struct hf_context *c, struct hf_question_to *q, bool drain)
+static bool set_drain(const struct hf_context *c, struct hf_daemon_query *q, bool drain)
 {
-	const char *target = HOLD_TARGET(q->about->name);
+	const char *target = HOLD_TARGET(q->node->name);
 
 	if (!c->hold)
 		set_drain_request(c, q, drain);
@@ -101,7 +101,7 @@ static bool report_drain_result(const struct hf_context *c, const char *name,
 
 /* `q` has the answer to the drain, and is used again to ask for the state. */
 static bool wait_until_drained(const struct hf_context *c, const char *name,
-			       struct hf_question_to *q, const char *suffix)
+			       struct hf_daemon_query *q, const char *suffix)
 {
 	const time_t deadline = time(NULL) + c->timeout_s;
 
@@ -115,7 +115,7 @@ static bool wait_until_drained(const struct hf_context *c, const char *name,
 			printf("%s: %s\n", name, pending);
 		fflush(stdout);
 		last = pending;
-		hf_ask_free(q, 1);
+		hf_query_free_answers(q, 1);
 		hf_query_set_drain_state_request(q);
 		if (!send_to_lbnode(c, q))
 			return false;
@@ -218,9 +218,9 @@ static const char *watch_takeover(const struct hf_context *c, const struct hf_cl
 }
 
 /* Waits for the VIPs to return, since the next attempt would otherwise find none at stake. */
-static bool undo_drain(const struct hf_context *c, const char *name, struct hf_question_to *q)
+static bool undo_drain(const struct hf_context *c, const char *name, struct hf_daemon_query *q)
 {
-	hf_ask_free(q, 1);
+	hf_query_free_answers(q, 1);
 	if (!set_drain(c, q, false))
 		return false;
 	for (int waited = 0; waited < HF_CHANGE_PATIENCE_MS; waited += POLL_MS) {
@@ -235,7 +235,7 @@ static bool undo_drain(const struct hf_context *c, const char *name, struct hf_q
 
 /* Ends the drain if it turns out to lose a VIP. Prints that, and returns false then. */
 static bool run_test_withdrawal(const struct hf_context *c, const struct hf_cluster *before,
-				const struct hf_node *node, struct hf_question_to *q)
+				const struct hf_node *node, struct hf_daemon_query *q)
 {
 	const sigset_t old_mask = block_signals(); /* an untried drain must not stay behind */
 	const char *lost;
@@ -251,7 +251,7 @@ static bool run_test_withdrawal(const struct hf_context *c, const struct hf_clus
 }
 
 static bool drain_node(const struct hf_context *c, const struct hf_cluster *cluster,
-		       const struct hf_node *node, struct hf_question_to *q)
+		       const struct hf_node *node, struct hf_daemon_query *q)
 {
 	const bool is_guarded = !c->force && node->lbbgp && !node->lbbgp->draining;
 	const bool needs_test =
@@ -286,7 +286,7 @@ static uint32_t print_holds(const struct hf_context *c, const struct hf_node *no
 }
 
 static bool undrain_node(const struct hf_context *c, const struct hf_node *node,
-			 struct hf_question_to *q)
+			 struct hf_daemon_query *q)
 {
 	const Holdfast__NodeState *state;
 
@@ -324,7 +324,7 @@ static bool is_remembered(const struct hf_cluster *cluster, const char *name)
 
 int hf_drain_node(const struct hf_context *c, const char *name, bool drain)
 {
-	static struct hf_question_to q;
+	static struct hf_daemon_query q;
 	const unsigned int parts =
 		(drain ? HF_PROBLEMS_PARTS : 0) | (c->hold ? HF_PART_FACTS | HF_PART_OVERRIDES : 0);
 	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, parts, NULL);
@@ -341,9 +341,9 @@ int hf_drain_node(const struct hf_context *c, const char *name, bool drain)
 				 cluster->members_error);
 		return HF_EXIT_FAILED;
 	}
-	hf_address_question(node, &q);
+	hf_query_set_node(node, &q);
 	is_done = drain ? drain_node(c, cluster, node, &q) : undrain_node(c, node, &q);
-	hf_ask_free(&q, 1);
+	hf_query_free_answers(&q, 1);
 	return is_done ? HF_EXIT_OK : HF_EXIT_FAILED;
 }
 
@@ -355,17 +355,17 @@ static bool has_successor(const Holdfast__NodeState *state)
 
 int hf_command_leave(const struct hf_context *c)
 {
-	static struct hf_question_to q;
+	static struct hf_daemon_query q;
 	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, 0, HF_HERE);
 	const struct hf_node *node = hf_cluster_local(cluster);
 	Holdfast__Drain body = HOLDFAST__DRAIN__INIT;
 	bool has_answered, is_needed, is_done;
 
-	hf_address_question(node, &q);
+	hf_query_set_node(node, &q);
 	hf_query_set_drain_state_request(&q);
 	has_answered = send_to_lbnode(c, &q);
 	is_needed = has_answered && has_successor(hf_answer_body(&q, "state"));
-	hf_ask_free(&q, 1);
+	hf_query_free_answers(&q, 1);
 	if (!has_answered)
 		return HF_EXIT_FAILED;
 	if (!is_needed) {
@@ -376,8 +376,8 @@ int hf_command_leave(const struct hf_context *c)
 	body.author = (char *)c->by;
 	body.reason = (char *)c->reason;
 	body.is_leaving = true;
-	hf_ask_lbnode(&q, "drain", &body.base);
+	hf_query_set_lbnode_request(&q, "drain", &body.base);
 	is_done = send_to_lbnode(c, &q) && wait_until_drained(c, node->name, &q, "");
-	hf_ask_free(&q, 1);
+	hf_query_free_answers(&q, 1);
 	return is_done ? HF_EXIT_OK : HF_EXIT_FAILED;
 }

@@ -26,7 +26,7 @@ static uint64_t find_missing_member(const struct hf_cluster *cluster, const char
 static bool forget_persistently(const struct hf_context *c, const struct hf_cluster *cluster,
 				uint64_t id)
 {
-	static struct hf_question_to q = { .local = true };
+	static struct hf_daemon_query q = { .local = true };
 	const struct hf_node *local = hf_cluster_local(cluster);
 	Holdfast__ForgetPeer body = HOLDFAST__FORGET_PEER__INIT;
 	struct hf_propagation reach = { .is_on_disk = false };
@@ -35,7 +35,7 @@ static bool forget_persistently(const struct hf_context *c, const struct hf_clus
 	if (!local || !local->lbnode || !local->lbnode->changes)
 		return true;
 	body.id = id;
-	hf_ask_lbnode(&q, "forget", &body.base);
+	hf_query_set_lbnode_request(&q, "forget", &body.base);
 	error = hf_change_request(c, &q);
 	if (!error)
 		reach = hf_propagate_decision(c, cluster, hf_answer_body(&q, "result"));
@@ -43,7 +43,7 @@ static bool forget_persistently(const struct hf_context *c, const struct hf_clus
 		hf_change_report(c, false, local->name, "lbnode: %s",
 				 error ?: "it is on no disk; free some space in /var/lib/holdfast");
 	hf_propagation_free(&reach);
-	hf_ask_free(&q, 1);
+	hf_query_free_answers(&q, 1);
 	return reach.is_on_disk;
 }
 

@@ -45,7 +45,7 @@ static void fill_flow(const struct hf_ipvs_connection *c, Holdfast__OpenFlow *f)
 
 /* Returns NULL if the node has learnt the connections, and has passed them to its syncd, if it
  * runs. Returns an error otherwise. */
-static const char *send_with_retry(const struct state *s, struct hf_question_to *q,
+static const char *send_with_retry(const struct state *s, struct hf_daemon_query *q,
 				   const Holdfast__LearnFlows *body, Holdfast__Learnt *learnt)
 {
 	const struct hf_ms start = hf_now();
@@ -54,7 +54,7 @@ static const char *send_with_retry(const struct state *s, struct hf_question_to 
 	for (;; nanosleep(&poll_interval, NULL)) {
 		memset(q, 0, sizeof(*q));
 		q->local = true;
-		hf_ask_lbnode(q, "learn", &body->base);
+		hf_query_set_lbnode_request(q, "learn", &body->base);
 		error = hf_change_request(s->context, q);
 		if (error)
 			return error;
@@ -63,7 +63,7 @@ static const char *send_with_retry(const struct state *s, struct hf_question_to 
 			return NULL;
 		if (hf_now().ms - start.ms > CONFIRM_TIMEOUT_MS)
 			return "its syncd accepts no more records; is it stopped?";
-		hf_ask_free(q, 1);
+		hf_query_free_answers(q, 1);
 	}
 }
 
@@ -71,7 +71,7 @@ static const char *send_with_retry(const struct state *s, struct hf_question_to 
  * logs it. */
 static void send_batch(struct state *s, uint32_t total)
 {
-	static struct hf_question_to q;
+	static struct hf_daemon_query q;
 	Holdfast__OpenFlow flows[BATCH_SIZE], *list[BATCH_SIZE];
 	Holdfast__LearnFlows body = HOLDFAST__LEARN_FLOWS__INIT;
 	Holdfast__Learnt learnt = HOLDFAST__LEARNT__INIT;
@@ -95,7 +95,7 @@ static void send_batch(struct state *s, uint32_t total)
 	s->without_service += learnt.without_service;
 	s->without_backend += learnt.without_backend;
 	s->is_local_only |= learnt.is_alone;
-	hf_ask_free(&q, 1);
+	hf_query_free_answers(&q, 1);
 }
 
 /* Whether other nodes have confirmed all records that this node's syncd got before `since`. */

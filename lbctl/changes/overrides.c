@@ -46,7 +46,7 @@ static bool propagate_and_report(const struct hf_context *c, const Holdfast__Ove
 static int publish_override(const struct hf_context *c, const char *target, const char *action,
 			    uint32_t weight, const char *description)
 {
-	static struct hf_question_to q;
+	static struct hf_daemon_query q;
 	Holdfast__OverrideSet body = HOLDFAST__OVERRIDE_SET__INIT;
 	const Holdfast__Result *decided;
 	const char *error;
@@ -61,13 +61,13 @@ static int publish_override(const struct hf_context *c, const char *target, cons
 	body.hold = (char *)(c->hold ?: "");
 	body.is_forced = c->force;
 	q.local = true;
-	hf_ask_lbnode(&q, "override", &body.base);
+	hf_query_set_lbnode_request(&q, "override", &body.base);
 	error = hf_change_request(c, &q);
 	if (error && hf_answer_body(&q, "result") &&
 	    hf_target_is_only_elsewhere(c->instance, target)) {
 		body.is_known_elsewhere = true;
-		hf_ask_free(&q, 1);
-		hf_ask_lbnode(&q, "override", &body.base);
+		hf_query_free_answers(&q, 1);
+		hf_query_set_lbnode_request(&q, "override", &body.base);
 		error = hf_change_request(c, &q);
 	}
 	decided = hf_answer_body(&q, "result");
@@ -75,7 +75,7 @@ static int publish_override(const struct hf_context *c, const char *target, cons
 		hf_change_report(c, false, target, "%s", error ?: "unexpected answer from lbnode");
 	else
 		is_done = propagate_and_report(c, &body, description, decided);
-	hf_ask_free(&q, 1);
+	hf_query_free_answers(&q, 1);
 	return is_done ? HF_EXIT_OK : HF_EXIT_FAILED;
 }
 

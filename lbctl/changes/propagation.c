@@ -97,7 +97,7 @@ struct hf_propagation hf_propagate_decision(const struct hf_context *c,
 					    const Holdfast__Result *decided)
 {
 	static const Holdfast__Result no_answer = { .error = "no answer" };
-	HF_SCOPED struct hf_question_to *queries =
+	HF_SCOPED struct hf_daemon_query *queries =
 		hf_allocate(cluster->count + 1, sizeof(*queries));
 	HF_SCOPED char *unlisted = hf_name_unlisted_nodes(cluster);
 	const struct hf_node *local = hf_cluster_local(cluster);
@@ -110,10 +110,10 @@ struct hf_propagation hf_propagate_decision(const struct hf_context *c,
 	HF_EACH_NODE (n, cluster) {
 		if (!needs_spread(n, decided))
 			continue;
-		hf_address_question(n, &queries[count]);
-		hf_ask_lbnode(&queries[count++], "spread", &body.base);
+		hf_query_set_node(n, &queries[count]);
+		hf_query_set_lbnode_request(&queries[count++], "spread", &body.base);
 	}
-	hf_ask(c->instance, queries, count, HF_CHANGE_PATIENCE_MS);
+	hf_query_run(c->instance, queries, count, HF_CHANGE_PATIENCE_MS);
 	HF_EACH_NODE (n, cluster) {
 		const Holdfast__Result *result = n->local ? decided : NULL;
 
@@ -121,7 +121,7 @@ struct hf_propagation hf_propagate_decision(const struct hf_context *c,
 			result = hf_answer_body(&queries[next++], "result") ?: &no_answer;
 		record_node_result(&propagation, n, local ?: n, result);
 	}
-	hf_ask_free(queries, count);
+	hf_query_free_answers(queries, count);
 	if (unlisted)
 		add_name(&propagation.missed, unlisted);
 	return propagation;

@@ -24,7 +24,7 @@ enum reload_step { TRIAL, CANARY_RELOAD, RELOAD, ANNOUNCED_RELOAD };
 /* Prepares a question for each daemon that reads the configuration, and returns their number.
  * lbnode comes first: if it refuses the file, the node's other daemons do not reload. */
 static uint32_t ask_readers(const struct hf_context *c, const struct hf_node *n,
-			    enum reload_step step, struct hf_question_to *questions)
+			    enum reload_step step, struct hf_daemon_query *questions)
 {
 	const char *name = step == TRIAL ? "trial" : "reload";
 	const bool is_canary = c->canary && hf_node_matches(n, c->canary);
@@ -46,30 +46,30 @@ static uint32_t ask_readers(const struct hf_context *c, const struct hf_node *n,
 	if (c->applied)
 		body.staged = (ProtobufCBinaryData){ sizeof(c->applied->hash),
 						     (uint8_t *)c->applied->hash };
-	hf_ask_lbnode(&questions[count++], name, &body.base);
+	hf_query_set_lbnode_request(&questions[count++], name, &body.base);
 	if (!n->error[HOLDFAST__PROGRAM__PROGRAM_SYNCD][0])
-		hf_ask_program(&questions[count++], HOLDFAST__PROGRAM__PROGRAM_SYNCD, name,
-			       &body.base);
+		hf_query_set_request(&questions[count++], HOLDFAST__PROGRAM__PROGRAM_SYNCD, name,
+				     &body.base);
 	if (n->lbnode && n->lbnode->bgp)
-		hf_ask_program(&questions[count++], HOLDFAST__PROGRAM__PROGRAM_LBBGP, name,
-			       &body.base);
+		hf_query_set_request(&questions[count++], HOLDFAST__PROGRAM__PROGRAM_LBBGP, name,
+				     &body.base);
 	for (uint32_t i = 0; i < count; i++)
-		hf_address_question(n, &questions[i]);
+		hf_query_set_node(n, &questions[i]);
 	return count;
 }
 
 /* Prints the daemon's error, or else `done` unless that is NULL. Returns whether it has no error.
  */
-static bool tell_reader(const struct hf_context *c, struct hf_question_to *q, const char *done)
+static bool tell_reader(const struct hf_context *c, struct hf_daemon_query *q, const char *done)
 {
 	const char *error = hf_change_error(q);
 
 	if (error || done)
 		hf_change_report(
 			c, !error,
-			HF_FORMAT("%s: %s", q->about->name, hf_program_find(q->program)->name),
-			"%s", error ? error : done);
-	hf_change_print_warnings(q->about, hf_answer_body(q, "done"));
+			HF_FORMAT("%s: %s", q->node->name, hf_program_find(q->program)->name), "%s",
+			error ? error : done);
+	hf_change_print_warnings(q->node, hf_answer_body(q, "done"));
 	return !error;
 }
 
@@ -82,7 +82,7 @@ static bool catches_up_later(const struct hf_context *c, const struct hf_node *n
 /* Returns whether all daemons of these nodes can load their files. Prints only errors. */
 static bool try_nodes(const struct hf_context *c, const struct hf_cluster *cluster)
 {
-	HF_SCOPED struct hf_question_to *questions =
+	HF_SCOPED struct hf_daemon_query *questions =
 		hf_allocate((size_t)cluster->count * PROGRAMS, sizeof(*questions));
 	uint32_t count = 0;
 	bool all_can = true;
@@ -97,10 +97,10 @@ static bool try_nodes(const struct hf_context *c, const struct hf_cluster *clust
 			count += ask_readers(c, n, TRIAL, questions + count);
 		else
 			all_can = false;
-	hf_ask(c->instance, questions, count, TRIAL_MS);
+	hf_query_run(c->instance, questions, count, TRIAL_MS);
 	for (uint32_t i = 0; i < count; i++)
 		all_can &= tell_reader(c, &questions[i], NULL);
-	hf_ask_free(questions, count);
+	hf_query_free_answers(questions, count);
 	return all_can;
 }
 
@@ -111,14 +111,14 @@ static bool is_summarized(const struct hf_context *c)
 
 static bool reload_node(const struct hf_context *c, const struct hf_node *n, enum reload_step step)
 {
-	struct hf_question_to questions[PROGRAMS];
+	struct hf_daemon_query questions[PROGRAMS];
 	const uint32_t count = ask_readers(c, n, step, questions);
 	bool done = hf_change_require_node(c, n);
 
 	for (uint32_t i = 0; i < count && done; i++) {
 		hf_change_request(c, &questions[i]);
 		done = tell_reader(c, &questions[i], is_summarized(c) ? NULL : "reloaded");
-		hf_ask_free(&questions[i], 1);
+		hf_query_free_answers(&questions[i], 1);
 	}
 	return done;
 }
@@ -138,7 +138,7 @@ static bool roll_back_node(const struct hf_context *c, const struct hf_node *n, 
 /* Stops the canary's timer. With --confirm, another reload replaces it by the operator's. */
 static bool approve_canary(const struct hf_context *c, const struct hf_node *n)
 {
-	static struct hf_question_to q;
+	static struct hf_daemon_query q;
 	Holdfast__Confirm confirm = HOLDFAST__CONFIRM__INIT;
 	Holdfast__Reload reload = HOLDFAST__RELOAD__INIT;
 	bool done;
@@ -146,21 +146,21 @@ static bool approve_canary(const struct hf_context *c, const struct hf_node *n)
 	confirm.author = reload.author = (char *)c->by;
 	confirm.change = reload.change = c->change_id;
 	reload.confirm_s = c->confirm_s;
-	hf_address_question(n, &q);
+	hf_query_set_node(n, &q);
 	if (c->confirm_s)
-		hf_ask_lbnode(&q, "reload", &reload.base);
+		hf_query_set_lbnode_request(&q, "reload", &reload.base);
 	else
-		hf_ask_lbnode(&q, "confirm", &confirm.base);
+		hf_query_set_lbnode_request(&q, "confirm", &confirm.base);
 	hf_change_request(c, &q);
 	done = tell_reader(c, &q, NULL);
-	hf_ask_free(&q, 1);
+	hf_query_free_answers(&q, 1);
 	return done;
 }
 
 /* Whether the canary no longer waits for the verdict on this change, because of a later one. */
 static bool is_superseded(const struct hf_context *c, const struct hf_node *canary)
 {
-	HF_SCOPED_CLUSTER *now = hf_gather_patiently(c->instance, HF_PART_FACTS, canary->name);
+	HF_SCOPED_CLUSTER *now = hf_gather_for_change(c->instance, HF_PART_FACTS, canary->name);
 	const Holdfast__ChangeState *s =
 		now->count && hf_node_has_history(now->nodes) ? now->nodes->lbnode->changes : NULL;
 

@@ -105,12 +105,12 @@ static bool do_nodes_differ(const struct hf_cluster *all)
 static struct hf_cluster *wait_for_fetches(const struct hf_context *c)
 {
 	const int64_t deadline = hf_now().ms + FETCH_MS;
-	struct hf_cluster *all = hf_gather_patiently(c->instance, HF_PART_FACTS, NULL);
+	struct hf_cluster *all = hf_gather_for_change(c->instance, HF_PART_FACTS, NULL);
 
 	while (find_behind(all) && hf_now().ms < deadline) {
 		hf_cluster_free(all);
 		usleep(POLL_MS * 1000);
-		all = hf_gather_patiently(c->instance, HF_PART_FACTS, NULL);
+		all = hf_gather_for_change(c->instance, HF_PART_FACTS, NULL);
 	}
 	return all;
 }
@@ -145,10 +145,10 @@ static bool check_result(const struct hf_context *c, const struct hf_cluster *be
 /* If no node that can be asked has the text, it prints an error. */
 static bool has_source(const struct hf_context *c, const Holdfast__History *h, uint64_t target)
 {
-	const Holdfast__HistoryEntry *e = hf_revision_at(h, target);
+	const Holdfast__HistoryEntry *e = hf_revision_for_rollback(h, target);
 
 	while (e && e->revision->kind == HF_REVISION_ROLLBACK && e->target < target)
-		e = hf_revision_at(h, target = e->target);
+		e = hf_revision_for_rollback(h, target = e->target);
 	if (!e || e->is_stored)
 		return true;
 	hf_change_report(c, false, HF_FORMAT("revision %s", HF_REVISION(h, e)),
@@ -202,7 +202,7 @@ static bool roll_back_to_named(const struct hf_context *c, const struct hf_clust
 static bool undo_last_change(const struct hf_context *c, const struct hf_cluster *all,
 			     const Holdfast__History *h)
 {
-	const Holdfast__HistoryEntry *target = hf_revision_at(h, h->undo_target);
+	const Holdfast__HistoryEntry *target = hf_revision_for_rollback(h, h->undo_target);
 	const struct hf_node *edited = find_own_edit(all);
 
 	if (!h->undo_change)
@@ -239,7 +239,7 @@ static bool undo_last_change(const struct hf_context *c, const struct hf_cluster
 static bool roll_back_cluster(const struct hf_context *c, const struct hf_cluster *all)
 {
 	const struct hf_node *older = find_older(all);
-	HF_SCOPED_HISTORY *history = older ? NULL : hf_revisions_ask(c->instance, all);
+	HF_SCOPED_HISTORY *history = older ? NULL : hf_revisions_fetch(c->instance, all);
 
 	if (older && !c->revision)
 		return hf_rollback_mixed_cluster(c, all);

@@ -227,15 +227,15 @@ static void look_at_drained_service(struct waiting *w, const struct hf_subject *
 
 static void look_at_drained_node(struct waiting *w, const struct hf_node *n)
 {
-	static struct hf_question_to q;
+	static struct hf_daemon_query q;
 	const Holdfast__NodeState *state;
 
-	hf_address_question(n, &q);
+	hf_query_set_node(n, &q);
 	hf_query_set_drain_state_request(&q);
-	hf_ask(w->context->instance, &q, 1, HF_PATIENCE_MS);
+	hf_query_run(w->context->instance, &q, 1, HF_PATIENCE_MS);
 	state = hf_answer_body(&q, "state");
 	if (!state) {
-		hf_append_text(&w->left, "its lbnode does not answer: %s", q.why);
+		hf_append_text(&w->left, "its lbnode does not answer: %s", q.error);
 		w->code = HF_EXIT_UNKNOWN;
 	} else if (!state->draining) {
 		hf_append_text(&w->left, "it is in service; `lbctl drain node %s` drains it",
@@ -245,7 +245,7 @@ static void look_at_drained_node(struct waiting *w, const struct hf_node *n)
 	} else if (hf_drain_risk(state)) {
 		hf_append_text(&w->left, "%s", hf_drain_risk(state));
 	}
-	hf_ask_free(&q, 1);
+	hf_query_free_answers(&q, 1);
 }
 
 /* Whether routers are sent the service's VIP, but only by sessions that flap. */

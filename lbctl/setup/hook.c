@@ -90,7 +90,7 @@ void hf_hook_remove_choice(char *config)
 
 void hf_hook_show(const char *instance)
 {
-	struct hf_cluster *all = hf_gather_patiently(instance, HF_PART_FACTS, NULL);
+	struct hf_cluster *all = hf_gather_for_change(instance, HF_PART_FACTS, NULL);
 	const struct hf_node *here = hf_cluster_local(all);
 	const Holdfast__NodeFacts *facts = here ? here->lbnode : NULL;
 

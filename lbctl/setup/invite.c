@@ -85,7 +85,7 @@ static void append_offer(FILE *out, const char *instance)
 static char *pack_files(const char *instance, const char *host_name, const struct hf_address *guest,
 			struct hf_address *own, size_t *length)
 {
-	struct hf_cluster *all = hf_gather_patiently(instance, HF_PART_FACTS, NULL);
+	struct hf_cluster *all = hf_gather_for_change(instance, HF_PART_FACTS, NULL);
 	const struct hf_node *here = hf_cluster_local(all);
 	struct hf_config_error error = { "lbnode or syncd does not answer; see `lbctl status`" };
 	const struct hf_config *config = NULL;

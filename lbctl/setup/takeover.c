@@ -143,7 +143,7 @@ static bool does_answer(const struct hf_context *c, const struct hf_cluster *clu
 /* Each server probes for itself, since a node has only one run of probes at a time. */
 static bool do_vips_answer(const struct hf_context *c)
 {
-	HF_SCOPED_CLUSTER *cluster = hf_gather_patiently(c->instance, HF_TAKEOVER_PARTS, HF_HERE);
+	HF_SCOPED_CLUSTER *cluster = hf_gather_for_change(c->instance, HF_TAKEOVER_PARTS, HF_HERE);
 	const struct hf_node *here = hf_cluster_local(cluster);
 	const Holdfast__Services *services = here ? here->services : NULL;
 

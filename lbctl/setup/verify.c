@@ -35,7 +35,7 @@ enum contact { UNHEARD, HEARD, ANSWERED };
 
 static enum contact look_for_others(const char *instance)
 {
-	HF_SCOPED_CLUSTER *cluster = hf_gather_patiently(instance, HF_PART_SYNCD, NULL);
+	HF_SCOPED_CLUSTER *cluster = hf_gather_for_change(instance, HF_PART_SYNCD, NULL);
 	enum contact contact = UNHEARD;
 
 	HF_EACH_NODE (n, cluster)
@@ -135,7 +135,8 @@ static struct hf_cluster *await_service(const char *instance, const struct hf_co
 	const int64_t until = hf_now().ms + find_patience(config);
 
 	for (int64_t clear_since = hf_now().ms;; usleep(LOOK_MS * 1000)) {
-		struct hf_cluster *cluster = hf_gather_patiently(instance, HF_PROBLEMS_PARTS, NULL);
+		struct hf_cluster *cluster =
+			hf_gather_for_change(instance, HF_PROBLEMS_PARTS, NULL);
 		bool is_blocked;
 		HF_SCOPED char *obstacle = hf_progress_find_obstacle(cluster, &is_blocked);
 

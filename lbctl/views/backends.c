@@ -138,7 +138,7 @@ int hf_command_backends(const struct hf_context *context)
 	whole = hf_cluster_has_all_samples(c, HF_PART_BACKENDS);
 	sums = hf_sum_all_backends(c, &count);
 	if (shows_rates && count) {
-		hf_gather_later(context->instance, c, parts);
+		hf_gather_second_sample(context->instance, c, parts);
 		hf_sum_backend_rates(c, sums, count);
 	}
 	t = HF_TABLE(columns);

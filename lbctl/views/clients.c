@@ -24,7 +24,7 @@
 struct survey {
 	const struct hf_context *context;
 	uint64_t session;
-	struct hf_question_to *questions; /* one for each node that is still counting */
+	struct hf_daemon_query *questions; /* one for each node that is still counting */
 	uint32_t count;
 	struct hf_clients_result result;
 };
@@ -84,18 +84,18 @@ static void drop_failed_nodes(struct survey *s)
 			continue;
 		}
 		if (answer)
-			set_error(s, q->about, answer->error);
+			set_error(s, q->node, answer->error);
 		else
-			set_error(s, q->about,
+			set_error(s, q->node,
 				  q->answer
 					  ? "it can't count clients; does it have another version?"
-					  : q->why);
-		hf_ask_free(q, 1);
+					  : q->error);
+		hf_query_free_answers(q, 1);
 	}
 	s->count = kept;
 }
 
-static void begin_sessions(struct survey *s, const struct hf_question_to *first)
+static void begin_sessions(struct survey *s, const struct hf_daemon_query *first)
 {
 	HF_EACH_NODE (n, s->result.cluster) {
 		if (!hf_node_can_query(n)) {
@@ -104,9 +104,9 @@ static void begin_sessions(struct survey *s, const struct hf_question_to *first)
 			continue;
 		}
 		s->questions[s->count] = *first;
-		hf_address_question(n, &s->questions[s->count++]);
+		hf_query_set_node(n, &s->questions[s->count++]);
 	}
-	hf_ask(s->context->instance, s->questions, s->count, TIMEOUT_MS);
+	hf_query_run(s->context->instance, s->questions, s->count, TIMEOUT_MS);
 	drop_failed_nodes(s);
 }
 
@@ -116,14 +116,14 @@ static void continue_sessions(struct survey *s, bool is_last)
 
 	ask.session = s->session;
 	ask.end = is_last;
-	hf_ask_free(s->questions, s->count);
+	hf_query_free_answers(s->questions, s->count);
 	HF_EACH_IN (q, s->questions, s->count)
-		hf_ask_lbnode(q, "clients", &ask.base);
-	hf_ask(s->context->instance, s->questions, s->count, TIMEOUT_MS);
+		hf_query_set_lbnode_request(q, "clients", &ask.base);
+	hf_query_run(s->context->instance, s->questions, s->count, TIMEOUT_MS);
 	drop_failed_nodes(s);
 }
 
-static void count_clients(struct survey *s, const struct hf_question_to *first)
+static void count_clients(struct survey *s, const struct hf_daemon_query *first)
 {
 	bool is_last = false;
 	struct hf_ms end;
@@ -177,7 +177,7 @@ static void show_result(struct survey *s)
 static int run_survey(struct survey *s)
 {
 	const uint32_t nodes = s->result.cluster->count;
-	struct hf_question_to first = { .length = 0 };
+	struct hf_daemon_query first = { .length = 0 };
 	int status;
 
 	randombytes_buf(&s->session, sizeof(s->session));
@@ -190,7 +190,7 @@ static int run_survey(struct survey *s)
 	s->result.is_complete = status == HF_EXIT_OK;
 	if (s->count)
 		show_result(s);
-	hf_ask_free(s->questions, s->count);
+	hf_query_free_answers(s->questions, s->count);
 	free(s->questions);
 	free(s->result.errors);
 	return status;

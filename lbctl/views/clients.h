@@ -25,9 +25,9 @@ void hf_clients_scope_free(struct hf_clients_scope *scope);
 
 /* Packs the first question of a session. Returns false, with an error logged, if the scope is too
  * large for it. */
-struct hf_question_to;
+struct hf_daemon_query;
 bool hf_clients_scope_pack(const struct hf_clients_scope *scope, uint64_t session,
-			   struct hf_question_to *question);
+			   struct hf_daemon_query *question);
 
 struct hf_clients_result {
 	const struct hf_cluster *cluster;

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "lbctl/asking/ask.h"
+#include "lbctl/asking/query.h"
 #include "lbctl/memory.h"
 #include "lib/base/log.h"
 
@@ -90,7 +90,7 @@ static void add_backend_address(Holdfast__ClientsAsk *ask, char *address)
 }
 
 bool hf_clients_scope_pack(const struct hf_clients_scope *scope, uint64_t session,
-			   struct hf_question_to *question)
+			   struct hf_daemon_query *question)
 {
 	HF_SCOPED Holdfast__ServiceKey *keys = hf_allocate(scope->service_count, sizeof(*keys));
 	HF_SCOPED Holdfast__ServiceKey **services =
@@ -114,7 +114,7 @@ bool hf_clients_scope_pack(const struct hf_clients_scope *scope, uint64_t sessio
 	}
 	HF_EACH_IN (b, scope->backends, scope->backend_count)
 		add_backend_address(&ask, b->backend->address);
-	hf_ask_lbnode(question, "clients", &ask.base);
+	hf_query_set_lbnode_request(question, "clients", &ask.base);
 	if (question->length && ask.n_backends <= HF_CLIENTS_BACKENDS_MAX)
 		return true;
 	hf_error("the name stands for too many services or backends; add a port, or --pool");

@@ -123,7 +123,7 @@ void hf_event_feed_print(struct hf_event_feed *feed, const struct hf_context *c,
 static bool is_any_silent(const struct hf_event_feed *feed)
 {
 	for (uint32_t i = 0; i < feed->sources.count; i++)
-		if (feed->sources.list[i].silent &&
+		if (feed->sources.list[i].is_error_logged &&
 		    feed->sources.list[i].program != HOLDFAST__PROGRAM__PROGRAM_LBBGP)
 			return true;
 	return false;
@@ -134,7 +134,7 @@ static uint32_t count_nodes(const struct hf_event_feed *feed)
 	uint32_t count = 0;
 
 	HF_EACH_IN (s, feed->sources.list, feed->sources.count)
-		count += s->program == HOLDFAST__PROGRAM__PROGRAM_LBNODE && !s->silent;
+		count += s->program == HOLDFAST__PROGRAM__PROGRAM_LBNODE && !s->is_error_logged;
 	return count;
 }
 

@@ -84,8 +84,8 @@ static bool parse_packet(const struct hf_context *c, struct packet *p)
 }
 
 /* `frame` is the packet as another node would send it; NULL: it comes from the client. */
-static void set_explain_request(struct hf_question_to *q, const struct hf_node *n, struct packet *p,
-				const ProtobufCBinaryData *frame)
+static void set_explain_request(struct hf_daemon_query *q, const struct hf_node *n,
+				struct packet *p, const ProtobufCBinaryData *frame)
 {
 	Holdfast__ExplainAsk body = HOLDFAST__EXPLAIN_ASK__INIT;
 
@@ -100,8 +100,8 @@ static void set_explain_request(struct hf_question_to *q, const struct hf_node *
 	body.echo = p->echo;
 	if (frame)
 		body.frame = *frame;
-	hf_address_question(n, q);
-	hf_ask_lbnode(q, "explain", &body.base);
+	hf_query_set_node(n, q);
+	hf_query_set_lbnode_request(q, "explain", &body.base);
 }
 
 const struct hf_node *hf_node_by_address_bytes(const struct hf_cluster *c,
@@ -127,14 +127,15 @@ static bool goes_to_backend(const Holdfast__Explanation *e)
 
 /* Adds a step, which takes the answer from the question. */
 static void add_step(struct hf_packet_path *path, const struct hf_cluster *c,
-		     struct hf_question_to *q)
+		     struct hf_daemon_query *q)
 {
 	struct hf_step *step = &path->steps[path->count++];
 	const Holdfast__Explanation *e = hf_answer_body(q, "explanation");
 	const char *error =
-		q->why[0] ? q->why : "it does not know this request; does it have another version?";
+		q->error[0] ? q->error
+			    : "it does not know this request; does it have another version?";
 
-	*step = (struct hf_step){ .node = q->about, .answer = (Holdfast__FromNode *)q->answer };
+	*step = (struct hf_step){ .node = q->node, .answer = (Holdfast__FromNode *)q->answer };
 	q->answer = NULL;
 	if (e && !e->error[0]) {
 		step->explanation = e;
@@ -148,15 +149,15 @@ static void add_step(struct hf_packet_path *path, const struct hf_cluster *c,
 static void add_further_steps(const struct hf_context *context, const struct hf_cluster *c,
 			      struct packet *p, struct hf_packet_path *path)
 {
-	static struct hf_question_to q;
+	static struct hf_daemon_query q;
 
 	while (path->count < HF_STEPS_MAX) {
 		const struct hf_step *last = &path->steps[path->count - 1];
 
-		if (!last->next_node || last->explanation->frame.len > HF_QUESTION_MAX / 2)
+		if (!last->next_node || last->explanation->frame.len > HF_QUERY_MAX_SIZE / 2)
 			return;
 		set_explain_request(&q, last->next_node, p, &last->explanation->frame);
-		hf_ask(context->instance, &q, 1, PATIENCE_MS);
+		hf_query_run(context->instance, &q, 1, PATIENCE_MS);
 		add_step(path, c, &q);
 	}
 }
@@ -166,12 +167,12 @@ static void find_paths(struct hf_packet_paths *paths, const struct hf_context *c
 		       struct packet *p)
 {
 	const struct hf_cluster *c = paths->cluster;
-	HF_SCOPED struct hf_question_to *queries = hf_allocate(c->count, sizeof(*queries));
+	HF_SCOPED struct hf_daemon_query *queries = hf_allocate(c->count, sizeof(*queries));
 
 	HF_EACH_NODE (n, c)
 		if (hf_node_matches(n, context->node) && hf_view_can_ask(n))
 			set_explain_request(&queries[paths->count++], n, p, NULL);
-	hf_ask(context->instance, queries, paths->count, PATIENCE_MS);
+	hf_query_run(context->instance, queries, paths->count, PATIENCE_MS);
 	paths->list = hf_allocate(paths->count, sizeof(*paths->list));
 	for (uint32_t i = 0; i < paths->count; i++) {
 		add_step(&paths->list[i], c, &queries[i]);

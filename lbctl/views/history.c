@@ -40,7 +40,7 @@ static const char *name_state(const Holdfast__History *h, const Holdfast__Histor
 		return r->is_canary ? "failed" : "expired";
 	if (e->is_undone)
 		return "undone";
-	if (e != hf_revision_at(h, UINT64_MAX))
+	if (e != hf_revision_for_rollback(h, UINT64_MAX))
 		return "replaced";
 	return r->state == HF_REVISION_UNCONFIRMED ? "unconfirmed" : "current";
 }
@@ -48,7 +48,7 @@ static const char *name_state(const Holdfast__History *h, const Holdfast__Histor
 /* The caller frees the result. */
 static char *summarize(const Holdfast__History *h, const Holdfast__HistoryEntry *e)
 {
-	const Holdfast__HistoryEntry *target = hf_revision_at(h, e->target);
+	const Holdfast__HistoryEntry *target = hf_revision_for_rollback(h, e->target);
 	const char *summary = e->revision->summary;
 	char *text = NULL;
 
@@ -106,7 +106,7 @@ int hf_command_history(const struct hf_context *c)
 {
 	int status;
 	HF_SCOPED_CLUSTER *cluster = hf_view_gather(c, HF_PART_FACTS, &status);
-	HF_SCOPED_HISTORY *history = hf_revisions_ask(c->instance, cluster);
+	HF_SCOPED_HISTORY *history = hf_revisions_fetch(c->instance, cluster);
 
 	if (c->json)
 		hf_print_json(c, history ? json_of_history(history) : json_null());

@@ -24,16 +24,16 @@ struct probe_run {
 	const struct hf_cluster *cluster;
 	struct hf_address vip;
 	Holdfast__ProbeAsk ask;
-	struct hf_question_to *questions; /* for each node */
-	Holdfast__Probed **answers;	  /* they belong to the questions; NULL: there is none */
-	json_t *errors;			  /* by node: why it is not asked any more */
+	struct hf_daemon_query *questions; /* for each node */
+	Holdfast__Probed **answers;	   /* they belong to the questions; NULL: there is none */
+	json_t *errors;			   /* by node: why it is not asked any more */
 };
 
-static void take_probed(struct probe_run *r, uint32_t node, const struct hf_question_to *q)
+static void take_probed(struct probe_run *r, uint32_t node, const struct hf_daemon_query *q)
 {
 	Holdfast__Probed *probed = hf_answer_body(q, "probed");
 	const Holdfast__Services *services = r->cluster->nodes[node].services;
-	const char *error = probed ? probed->error : q->why;
+	const char *error = probed ? probed->error : q->error;
 
 	if (probed && !error[0])
 		r->answers[node] = probed;
@@ -53,7 +53,7 @@ static void ask_all_nodes(struct probe_run *r, bool begin)
 	const struct hf_cluster *c = r->cluster;
 	uint32_t count = 0;
 
-	hf_ask_free(r->questions, c->count);
+	hf_query_free_answers(r->questions, c->count);
 	memset(r->questions, 0, c->count * sizeof(*r->questions));
 	r->ask.begin = begin;
 	for (uint32_t i = 0; i < c->count; i++) {
@@ -61,10 +61,10 @@ static void ask_all_nodes(struct probe_run *r, bool begin)
 		r->ask.sender = i;
 		if (!is_in_run(r, i))
 			continue;
-		hf_address_question(&c->nodes[i], &r->questions[count]);
-		hf_ask_lbnode(&r->questions[count++], "probe", &r->ask.base);
+		hf_query_set_node(&c->nodes[i], &r->questions[count]);
+		hf_query_set_lbnode_request(&r->questions[count++], "probe", &r->ask.base);
 	}
-	hf_ask(r->context->instance, r->questions, count, BEGIN_MS);
+	hf_query_run(r->context->instance, r->questions, count, BEGIN_MS);
 	count = 0;
 	for (uint32_t i = 0; i < c->count; i++)
 		if (is_in_run(r, i))
@@ -180,7 +180,7 @@ static void begin_run(struct probe_run *r)
 
 static void end_run(struct probe_run *r)
 {
-	hf_ask_free(r->questions, r->cluster->count);
+	hf_query_free_answers(r->questions, r->cluster->count);
 	free(r->questions);
 	free(r->answers);
 }

@@ -70,7 +70,7 @@ int hf_command_services(const struct hf_context *context)
 
 	if (!c)
 		return status;
-	hf_gather_later(context->instance, c, HF_PART_FACTS | HF_PART_SERVICES);
+	hf_gather_second_sample(context->instance, c, HF_PART_FACTS | HF_PART_SERVICES);
 	for (uint32_t i = 0; i < c->count && !seconds; i++)
 		seconds = hf_node_seconds(&c->nodes[i]);
 	sums = hf_sum_services(c, &count);

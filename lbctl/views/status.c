@@ -64,7 +64,7 @@ static void open_status(struct hf_status *s, const struct hf_context *context, u
 			unsigned int rate_parts)
 {
 	s->cluster = hf_gather(context->instance, parts, context->node);
-	hf_gather_later(context->instance, s->cluster, rate_parts);
+	hf_gather_second_sample(context->instance, s->cluster, rate_parts);
 	hf_problems_find(&s->problems, s->cluster);
 	s->pools = hf_sum_pools(s->cluster, &s->pool_count);
 	s->state = find_state(s);

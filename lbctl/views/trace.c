@@ -38,8 +38,8 @@ struct watching {
 	struct hf_cluster *cluster;
 	struct watched_end client, vip;
 	uint64_t session;
-	struct hf_question_to *questions; /* one for each node */
-	bool *silent;			  /* nodes whose error has been printed */
+	struct hf_daemon_query *questions; /* one for each node */
+	bool *silent;			   /* nodes whose error has been printed */
 	uint64_t *missed;
 	uint32_t shown;
 	FILE *file;	       /* for --write, or NULL */
@@ -94,8 +94,8 @@ static void ask_traced(const struct watching *w, uint32_t node, enum question qu
 	body.drops = w->context->drops;
 	body.begin = question == BEGIN;
 	body.end = question == END;
-	hf_address_question(&w->cluster->nodes[node], &w->questions[node]);
-	hf_ask_lbnode(&w->questions[node], "trace", &body.base);
+	hf_query_set_node(&w->cluster->nodes[node], &w->questions[node]);
+	hf_query_set_lbnode_request(&w->questions[node], "trace", &body.base);
 }
 
 /* Reports once why a node can't trace. */
@@ -113,19 +113,19 @@ static void say_why(struct watching *w, uint32_t node, const char *why)
 /* Returns the node's trace. If there is none, reports the reason and returns NULL. */
 static const Holdfast__Trace *trace_in(struct watching *w, uint32_t node)
 {
-	const struct hf_question_to *q = &w->questions[node];
+	const struct hf_daemon_query *q = &w->questions[node];
 	const Holdfast__Trace *trace = hf_answer_body(q, "trace");
 
 	if (!trace) {
 		say_why(w, node,
-			q->answer ? "it can't trace; does it have another version?" : q->why);
+			q->answer ? "it can't trace; does it have another version?" : q->error);
 		return NULL;
 	}
 	say_why(w, node, trace->error);
 	if (trace->missed > w->missed[node])
 		hf_warning("%s: %lu packets are not shown, because there were too many; trace "
 			   "fewer flows",
-			   q->about->name, (unsigned long)(trace->missed - w->missed[node]));
+			   q->node->name, (unsigned long)(trace->missed - w->missed[node]));
 	w->missed[node] = trace->missed;
 	return trace;
 }
@@ -162,7 +162,7 @@ static bool look(struct watching *w, enum question question, uint32_t *answers)
 
 	for (uint32_t i = 0; i < nodes; i++)
 		ask_traced(w, i, question);
-	hf_ask(w->context->instance, w->questions, nodes, PATIENCE_MS);
+	hf_query_run(w->context->instance, w->questions, nodes, PATIENCE_MS);
 	*answers = 0;
 	for (uint32_t i = 0; i < nodes; i++) {
 		const Holdfast__Trace *trace = trace_in(w, i);
@@ -180,7 +180,7 @@ static bool look(struct watching *w, enum question question, uint32_t *answers)
 	for (uint32_t i = 0; i < count && (!w->context->count || w->shown < w->context->count); i++)
 		show_packet(w, &list[i]);
 	fflush(w->context->out);
-	hf_ask_free(w->questions, nodes);
+	hf_query_free_answers(w->questions, nodes);
 	return more;
 }
 

@@ -33,40 +33,41 @@ struct hf_cluster *hf_gather(const char *instance, unsigned int parts, const cha
 	return cluster;
 }
 
-void hf_ask(const char *instance, struct hf_question_to *questions, uint32_t count,
-	    uint32_t patience_ms)
+void hf_query_run(const char *instance, struct hf_daemon_query *queries, uint32_t count,
+		  uint32_t patience_ms)
 {
 	(void)instance;
-	(void)questions;
+	(void)queries;
 	(void)patience_ms;
 	must(!count);
 }
 
-void hf_ask_free(struct hf_question_to *questions, uint32_t count)
+void hf_query_free_answers(struct hf_daemon_query *queries, uint32_t count)
 {
-	(void)questions;
+	(void)queries;
 	must(!count);
 }
 
-void hf_ask_lbnode(struct hf_question_to *question, const char *name, const ProtobufCMessage *body)
+void hf_query_set_lbnode_request(struct hf_daemon_query *query, const char *name,
+				 const ProtobufCMessage *body)
 {
-	(void)question;
+	(void)query;
 	(void)name;
 	(void)body;
 	abort();
 }
 
-void *hf_answer_body(const struct hf_question_to *question, const char *name)
+void *hf_answer_body(const struct hf_daemon_query *query, const char *name)
 {
-	(void)question;
+	(void)query;
 	(void)name;
 	abort();
 }
 
-void hf_address_question(const struct hf_node *node, struct hf_question_to *question)
+void hf_query_set_node(const struct hf_node *node, struct hf_daemon_query *query)
 {
 	(void)node;
-	(void)question;
+	(void)query;
 	abort();
 }
 

@@ -13,7 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "lbctl/asking/ask.h"
+#include "lbctl/asking/query.h"
 #include "lib/socket/program.h"
 #include "proto/control.pb-c.h"
 #include "tests/unit/unit.h"
@@ -200,17 +200,17 @@ int clock_gettime(clockid_t clock, struct timespec *now)
 static void a_daemon_hangs_and_lbctl_is_late(void **state)
 {
 	Holdfast__StateAsk body = HOLDFAST__STATE_ASK__INIT;
-	struct hf_question_to question = { .local = true };
+	struct hf_daemon_query question = { .local = true };
 
 	(void)state;
 	answer = never;
-	hf_ask_lbnode(&question, "state", &body.base);
+	hf_query_set_lbnode_request(&question, "state", &body.base);
 	is_late = true;
 	alarm(60);
 	/* So that the time is up at each point of the loop once. */
 	for (uint32_t seconds = 0; seconds < 4; seconds++) {
-		hf_ask(instance, &question, 1, seconds * 1000 + 10);
-		assert_non_null(strstr(question.why, "has not answered"));
+		hf_query_run(instance, &question, 1, seconds * 1000 + 10);
+		assert_non_null(strstr(question.error, "has not answered"));
 	}
 	alarm(0);
 	is_late = false;

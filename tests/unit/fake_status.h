@@ -15,7 +15,7 @@ extern struct hf_node nodes[2], later[2];
 extern struct hf_cluster cluster;
 
 void reset(void);
-/* As hf_gather_later() leaves it. */
+/* As hf_gather_second_sample() leaves it. */
 void reset_later(void);
 
 /* One problem, of that node, with that in its words; a good cluster again. */
