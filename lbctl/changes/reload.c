@@ -16,23 +16,24 @@
 #include "lib/base/time.h"
 #include "lib/socket/program.h"
 
-#define TRIAL_MS 10000 /* the largest file takes a second to read */
-#define PROGRAMS 3
+#define DRY_RUN_TIMEOUT_MS 10000 /* the largest file takes a second to read */
+#define DAEMONS_PER_NODE   3
 
-enum reload_step { TRIAL, CANARY_RELOAD, RELOAD, ANNOUNCED_RELOAD };
+enum reload_step { DRY_RUN, CANARY_RELOAD, RELOAD, ANNOUNCED_RELOAD };
 
 /* Prepares a question for each daemon that reads the configuration, and returns their number.
  * lbnode comes first: if it refuses the file, the node's other daemons do not reload. */
-static uint32_t ask_readers(const struct hf_context *c, const struct hf_node *n,
-			    enum reload_step step, struct hf_daemon_query *questions)
+static uint32_t prepare_reload_queries(const struct hf_context *c, const struct hf_node *n,
+				       enum reload_step step, struct hf_daemon_query *queries)
 {
-	const char *name = step == TRIAL ? "trial" : "reload";
+	const char *name = step == DRY_RUN ? "trial" : "reload";
 	const bool is_canary = c->canary && hf_node_matches(n, c->canary);
 	Holdfast__Reload body = HOLDFAST__RELOAD__INIT;
 	uint32_t count = 0;
 
-	body.confirm_s = step == CANARY_RELOAD || (step == TRIAL && is_canary) ? HF_CANARY_CONFIRM_S
-									       : c->confirm_s;
+	body.confirm_s = step == CANARY_RELOAD || (step == DRY_RUN && is_canary)
+				 ? HF_CANARY_CONFIRM_S
+				 : c->confirm_s;
 	/* A trial is announced by whichever node is confirmed first. An older one would not wait.
 	 */
 	body.announces =
@@ -46,29 +47,30 @@ static uint32_t ask_readers(const struct hf_context *c, const struct hf_node *n,
 	if (c->applied)
 		body.staged = (ProtobufCBinaryData){ sizeof(c->applied->hash),
 						     (uint8_t *)c->applied->hash };
-	hf_query_set_lbnode_request(&questions[count++], name, &body.base);
+	hf_query_set_lbnode_request(&queries[count++], name, &body.base);
 	if (!n->error[HOLDFAST__PROGRAM__PROGRAM_SYNCD][0])
-		hf_query_set_request(&questions[count++], HOLDFAST__PROGRAM__PROGRAM_SYNCD, name,
+		hf_query_set_request(&queries[count++], HOLDFAST__PROGRAM__PROGRAM_SYNCD, name,
 				     &body.base);
 	if (n->lbnode && n->lbnode->bgp)
-		hf_query_set_request(&questions[count++], HOLDFAST__PROGRAM__PROGRAM_LBBGP, name,
+		hf_query_set_request(&queries[count++], HOLDFAST__PROGRAM__PROGRAM_LBBGP, name,
 				     &body.base);
 	for (uint32_t i = 0; i < count; i++)
-		hf_query_set_node(n, &questions[i]);
+		hf_query_set_node(n, &queries[i]);
 	return count;
 }
 
 /* Prints the daemon's error, or else `done` unless that is NULL. Returns whether it has no error.
  */
-static bool tell_reader(const struct hf_context *c, struct hf_daemon_query *q, const char *done)
+static bool report_daemon_result(const struct hf_context *c, struct hf_daemon_query *q,
+				 const char *success_text)
 {
 	const char *error = hf_change_error(q);
 
-	if (error || done)
+	if (error || success_text)
 		hf_change_report(
 			c, !error,
 			HF_FORMAT("%s: %s", q->node->name, hf_program_find(q->program)->name), "%s",
-			error ? error : done);
+			error ? error : success_text);
 	hf_change_print_warnings(q->node, hf_answer_body(q, "done"));
 	return !error;
 }
@@ -80,10 +82,10 @@ static bool catches_up_later(const struct hf_context *c, const struct hf_node *n
 }
 
 /* Returns whether all daemons of these nodes can load their files. Prints only errors. */
-static bool try_nodes(const struct hf_context *c, const struct hf_cluster *cluster)
+static bool dry_run_on_nodes(const struct hf_context *c, const struct hf_cluster *cluster)
 {
-	HF_SCOPED struct hf_daemon_query *questions =
-		hf_allocate((size_t)cluster->count * PROGRAMS, sizeof(*questions));
+	HF_SCOPED struct hf_daemon_query *queries =
+		hf_allocate((size_t)cluster->count * DAEMONS_PER_NODE, sizeof(*queries));
 	uint32_t count = 0;
 	bool all_can = true;
 
@@ -94,13 +96,13 @@ static bool try_nodes(const struct hf_context *c, const struct hf_cluster *clust
 				"it is away, and catches up when it returns, unless "
 				"its file was edited");
 		else if (hf_change_require_node(c, n) && (!c->applied || hf_apply_send(c, n)))
-			count += ask_readers(c, n, TRIAL, questions + count);
+			count += prepare_reload_queries(c, n, DRY_RUN, queries + count);
 		else
 			all_can = false;
-	hf_query_run(c->instance, questions, count, TRIAL_MS);
+	hf_query_run(c->instance, queries, count, DRY_RUN_TIMEOUT_MS);
 	for (uint32_t i = 0; i < count; i++)
-		all_can &= tell_reader(c, &questions[i], NULL);
-	hf_query_free_answers(questions, count);
+		all_can &= report_daemon_result(c, &queries[i], NULL);
+	hf_query_free_answers(queries, count);
 	return all_can;
 }
 
@@ -111,16 +113,16 @@ static bool is_summarized(const struct hf_context *c)
 
 static bool reload_node(const struct hf_context *c, const struct hf_node *n, enum reload_step step)
 {
-	struct hf_daemon_query questions[PROGRAMS];
-	const uint32_t count = ask_readers(c, n, step, questions);
-	bool done = hf_change_require_node(c, n);
+	struct hf_daemon_query queries[DAEMONS_PER_NODE];
+	const uint32_t count = prepare_reload_queries(c, n, step, queries);
+	bool ok = hf_change_require_node(c, n);
 
-	for (uint32_t i = 0; i < count && done; i++) {
-		hf_change_request(c, &questions[i]);
-		done = tell_reader(c, &questions[i], is_summarized(c) ? NULL : "reloaded");
-		hf_query_free_answers(&questions[i], 1);
+	for (uint32_t i = 0; i < count && ok; i++) {
+		hf_change_request(c, &queries[i]);
+		ok = report_daemon_result(c, &queries[i], is_summarized(c) ? NULL : "reloaded");
+		hf_query_free_answers(&queries[i], 1);
 	}
-	return done;
+	return ok;
 }
 
 /* With --node the change has no id here, and the node takes its own. */
@@ -141,7 +143,7 @@ static bool approve_canary(const struct hf_context *c, const struct hf_node *n)
 	static struct hf_daemon_query q;
 	Holdfast__Confirm confirm = HOLDFAST__CONFIRM__INIT;
 	Holdfast__Reload reload = HOLDFAST__RELOAD__INIT;
-	bool done;
+	bool ok;
 
 	confirm.author = reload.author = (char *)c->by;
 	confirm.change = reload.change = c->change_id;
@@ -152,9 +154,9 @@ static bool approve_canary(const struct hf_context *c, const struct hf_node *n)
 	else
 		hf_query_set_lbnode_request(&q, "confirm", &confirm.base);
 	hf_change_request(c, &q);
-	done = tell_reader(c, &q, NULL);
+	ok = report_daemon_result(c, &q, NULL);
 	hf_query_free_answers(&q, 1);
-	return done;
+	return ok;
 }
 
 /* Whether the canary no longer waits for the verdict on this change, because of a later one. */
@@ -168,22 +170,22 @@ static bool is_superseded(const struct hf_context *c, const struct hf_node *cana
 }
 
 /* Reloads one node, and rolls it back if the cluster has a new fault. */
-static bool try_canary(const struct hf_context *c, const struct hf_node *n)
+static bool run_canary(const struct hf_context *c, const struct hf_node *n)
 {
 	struct hf_context all = *c;
 	struct hf_status before;
 	HF_SCOPED char *fault = NULL;
 	int64_t deadline;
-	bool done;
+	bool ok;
 
 	all.node = NULL;
 	hf_status_open(&before, &all);
 	deadline = hf_now().ms + HF_CANARY_CONFIRM_S * 1000 - HF_CHANGE_PATIENCE_MS;
-	done = reload_node(c, n, CANARY_RELOAD);
-	if (done)
+	ok = reload_node(c, n, CANARY_RELOAD);
+	if (ok)
 		fault = hf_canary_watch(&all, n, &before, &deadline);
 	hf_status_close(&before);
-	if (done && hf_now().ms < deadline && is_superseded(c, n)) {
+	if (ok && hf_now().ms < deadline && is_superseded(c, n)) {
 		hf_change_report(
 			c, false, n->name,
 			"another command has replaced or undone the canary's change, so no "
@@ -193,7 +195,7 @@ static bool try_canary(const struct hf_context *c, const struct hf_node *n)
 	if (fault)
 		hf_change_report(c, false, n->name, "%s", fault);
 	/* Later, the canary may have rolled back, and a second rollback would undo that. */
-	if (done && hf_now().ms < deadline) {
+	if (ok && hf_now().ms < deadline) {
 		if (!fault && approve_canary(c, n))
 			return true;
 		if (fault && roll_back_node(c, n, "canary failed"))
@@ -240,32 +242,32 @@ static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *al
 {
 	const struct hf_node *canary = c->canary ? hf_cluster_node(all, c->canary) : NULL;
 	const struct hf_node *announcer = find_announcer(c, all, canary);
-	bool done;
+	bool ok;
 
 	if (c->canary && !canary) {
 		hf_change_report(c, false, c->canary, HF_NO_SUCH_NODE);
 		return false;
 	}
-	done = (c->force && !c->applied) || try_nodes(c, all);
-	if (!done && !c->force) {
+	ok = (c->force && !c->applied) || dry_run_on_nodes(c, all);
+	if (!ok && !c->force) {
 		hf_error("nothing was changed; with --force, nodes that can reload do so");
 		return false;
 	}
-	if (canary && !try_canary(c, canary))
+	if (canary && !run_canary(c, canary))
 		return false;
 	HF_EACH_NODE (n, all) {
 		/* The trial has reported those that are away. */
 		if (n != canary && (!c->applied || hf_node_can_query(n)))
-			done &= reload_node(c, n, n == announcer ? ANNOUNCED_RELOAD : RELOAD);
-		if (!done && c->applied && !c->force) {
+			ok &= reload_node(c, n, n == announcer ? ANNOUNCED_RELOAD : RELOAD);
+		if (!ok && c->applied && !c->force) {
 			undo_applied(c, all, canary, n);
 			return false;
 		}
 	}
-	if (done && c->confirm_s && !is_summarized(c))
+	if (ok && c->confirm_s && !is_summarized(c))
 		hf_notice("run `lbctl confirm` within %u s, or all nodes are rolled back",
 			  c->confirm_s);
-	return done;
+	return ok;
 }
 
 /* Nodes that this one's syncd does not list can't be tried. Returns whether the others may change.
@@ -291,11 +293,11 @@ static bool may_leave_out_unlisted(const struct hf_context *c, const struct hf_c
 static void warn_of_consequences(const struct hf_context *c, const struct hf_cluster *all)
 {
 	HF_SCOPED char *missed = c->applied ? hf_name_unreached_nodes(all) : NULL;
-	bool was_on_trial = false;
+	bool was_unconfirmed = false;
 
 	HF_EACH_NODE (n, all)
-		was_on_trial |= n->lbnode && n->lbnode->confirm_ms;
-	if (was_on_trial && !c->confirm_s)
+		was_unconfirmed |= n->lbnode && n->lbnode->confirm_ms;
+	if (was_unconfirmed && !c->confirm_s)
 		hf_warning("this has ended the wait for a confirmation: nothing is rolled back by "
 			   "itself any more");
 	if (missed)
@@ -305,14 +307,14 @@ static void warn_of_consequences(const struct hf_context *c, const struct hf_clu
 static bool make_change(const struct hf_context *context, const struct hf_cluster *all)
 {
 	struct hf_context c = *context;
-	bool done;
+	bool ok;
 
 	c.is_multi_node = hf_has_several_lbnodes(all);
 	c.change_id = hf_change_make_id(context, all);
-	done = may_leave_out_unlisted(&c, all) && reload_nodes(&c, all);
-	if (done && !c.node)
+	ok = may_leave_out_unlisted(&c, all) && reload_nodes(&c, all);
+	if (ok && !c.node)
 		warn_of_consequences(&c, all);
-	return done;
+	return ok;
 }
 
 int hf_command_reload(const struct hf_context *c)

@@ -14,8 +14,9 @@
 #include "lib/base/time.h"
 #include "lib/cluster/revision_kinds.h"
 
-#define FETCH_MS 8000 /* how long nodes may take to fetch a text that they have never had */
-#define POLL_MS	 200
+#define FETCH_TIMEOUT_MS 8000 /* how long nodes may take to fetch a text that they have never had \
+			       */
+#define POLL_MS 200
 
 bool hf_rollback_send(const struct hf_context *c, const struct hf_node *n,
 		      Holdfast__Rollback request, const char *reason)
@@ -38,7 +39,7 @@ void hf_rollback_warn_of_missed(const struct hf_cluster *all)
 }
 
 /* These return the first such node, or NULL. */
-static const struct hf_node *find_older(const struct hf_cluster *all)
+static const struct hf_node *find_without_history(const struct hf_cluster *all)
 {
 	HF_EACH_NODE (n, all)
 		if (n->lbnode && !hf_node_has_history(n))
@@ -46,7 +47,7 @@ static const struct hf_node *find_older(const struct hf_cluster *all)
 	return NULL;
 }
 
-static const struct hf_node *find_behind(const struct hf_cluster *all)
+static const struct hf_node *find_lagging(const struct hf_cluster *all)
 {
 	HF_EACH_NODE (n, all)
 		if (hf_node_has_history(n) && n->lbnode->changes->is_behind)
@@ -104,10 +105,10 @@ static bool do_nodes_differ(const struct hf_cluster *all)
 /* The caller frees the result. */
 static struct hf_cluster *wait_for_fetches(const struct hf_context *c)
 {
-	const int64_t deadline = hf_now().ms + FETCH_MS;
+	const int64_t deadline = hf_now().ms + FETCH_TIMEOUT_MS;
 	struct hf_cluster *all = hf_gather_for_change(c->instance, HF_PART_FACTS, NULL);
 
-	while (find_behind(all) && hf_now().ms < deadline) {
+	while (find_lagging(all) && hf_now().ms < deadline) {
 		hf_cluster_free(all);
 		usleep(POLL_MS * 1000);
 		all = hf_gather_for_change(c->instance, HF_PART_FACTS, NULL);
@@ -121,13 +122,13 @@ static bool check_result(const struct hf_context *c, const struct hf_cluster *be
 			 const Holdfast__History *h)
 {
 	HF_SCOPED_CLUSTER *now = wait_for_fetches(c);
-	const struct hf_node *behind = find_behind(now);
+	const struct hf_node *lagging = find_lagging(now);
 	const char *split = "the nodes now have different configurations; `lbctl history` lists "
 			    "the revisions for `lbctl rollback --to REVISION`";
 
-	if (behind) {
+	if (lagging) {
 		hf_change_report(
-			c, false, behind->name,
+			c, false, lagging->name,
 			"it has not found that configuration on any node, and keeps trying; "
 			"`lbctl apply FILE` puts it back");
 		return false;
@@ -143,7 +144,8 @@ static bool check_result(const struct hf_context *c, const struct hf_cluster *be
 }
 
 /* If no node that can be asked has the text, it prints an error. */
-static bool has_source(const struct hf_context *c, const Holdfast__History *h, uint64_t target)
+static bool require_stored_text(const struct hf_context *c, const Holdfast__History *h,
+				uint64_t target)
 {
 	const Holdfast__HistoryEntry *e = hf_revision_for_rollback(h, target);
 
@@ -168,7 +170,7 @@ static bool roll_back_to(const struct hf_context *c, const struct hf_cluster *al
 	Holdfast__Rollback request = HOLDFAST__ROLLBACK__INIT;
 	bool done = true;
 
-	if (!has_source(c, h, target))
+	if (!require_stored_text(c, h, target))
 		return false;
 	request.way = HOLDFAST__ROLLBACK_WAY__ROLLBACK_TO;
 	request.target = target;
@@ -185,15 +187,15 @@ static bool roll_back_to_named(const struct hf_context *c, const struct hf_clust
 			       const Holdfast__History *h)
 {
 	const Holdfast__HistoryEntry *wanted = hf_revision_by_name(h, c->revision);
-	const char *about = HF_FORMAT("revision %.40s", c->revision);
+	const char *subject = HF_FORMAT("revision %.40s", c->revision);
 
 	if (!wanted) {
-		hf_change_report(c, false, about,
+		hf_change_report(c, false, subject,
 				 "there is no such revision; `lbctl history` lists them");
 		return false;
 	}
 	if (wanted == h->entries[0] && !wanted->has_failed) {
-		hf_change_report(c, true, about, "it is in force already");
+		hf_change_report(c, true, subject, "it is in force already");
 		return true;
 	}
 	return roll_back_to(c, all, h, wanted->target);
@@ -232,13 +234,13 @@ static bool undo_last_change(const struct hf_context *c, const struct hf_cluster
 		return false;
 	}
 	if (h->is_redo)
-		hf_warning(HF_ROLLBACK_REDOES);
+		hf_warning(HF_ROLLBACK_REDO_WARNING);
 	return roll_back_to(c, all, h, h->undo_target);
 }
 
 static bool roll_back_cluster(const struct hf_context *c, const struct hf_cluster *all)
 {
-	const struct hf_node *older = find_older(all);
+	const struct hf_node *older = find_without_history(all);
 	HF_SCOPED_HISTORY *history = older ? NULL : hf_revisions_fetch(c->instance, all);
 
 	if (older && !c->revision)

@@ -5,7 +5,8 @@
 
 #include "lbctl/changes/change.h"
 
-#define HF_ROLLBACK_REDOES "the last change had been rolled back already, so this makes it again"
+#define HF_ROLLBACK_REDO_WARNING \
+	"the last change had been rolled back already, so this makes it again"
 
 /* Sends the request with its author and reason. Returns whether it is done. */
 bool hf_rollback_send(const struct hf_context *context, const struct hf_node *node,

@@ -43,8 +43,8 @@ static struct last_change find_last_change(const struct hf_cluster *all)
 
 /* A node of release 0.3.0 does not know what has changed it. It is left alone if it has the shared
  * sections that the others return to. */
-static bool is_there_already(const struct hf_cluster *all, const struct hf_node *old,
-			     uint64_t change)
+static bool has_target_config(const struct hf_cluster *all, const struct hf_node *old,
+			      uint64_t change)
 {
 	const uint64_t own =
 		old->written ? hf_config_shared_digest((const char *)old->written->text.data,
@@ -71,7 +71,7 @@ static bool send_to_nodes(const struct hf_context *c, const struct hf_cluster *a
 	bool done = true;
 
 	HF_EACH_NODE (n, all)
-		if (has_no_record(n) && is_there_already(all, n, request->change))
+		if (has_no_record(n) && has_target_config(all, n, request->change))
 			hf_change_report(c, true, n->name,
 					 "left as it is: it has the previous configuration");
 		else if (has_no_record(n))
@@ -121,7 +121,7 @@ bool hf_rollback_mixed_cluster(const struct hf_context *c, const struct hf_clust
 		request.way = last.undoes ? HOLDFAST__ROLLBACK_WAY__ROLLBACK_UNDO
 					  : HOLDFAST__ROLLBACK_WAY__ROLLBACK_REDO;
 	if (last.id && !last.undoes)
-		hf_warning(HF_ROLLBACK_REDOES);
+		hf_warning(HF_ROLLBACK_REDO_WARNING);
 	done = send_to_nodes(c, all, &request);
 	if (last.id)
 		hf_rollback_warn_of_missed(all);
