@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#define DROP "drop_"
+#define DROP_PREFIX "drop_"
 
 const Holdfast__Counter *hf_counter_find(const Holdfast__NodeFacts *lbnode, const char *name)
 {
@@ -16,10 +16,10 @@ const Holdfast__Counter *hf_counter_find(const Holdfast__NodeFacts *lbnode, cons
 
 bool hf_counter_is_drop(const Holdfast__Counter *c)
 {
-	return strncmp(c->name, DROP, strlen(DROP)) == 0;
+	return strncmp(c->name, DROP_PREFIX, strlen(DROP_PREFIX)) == 0;
 }
 
-double hf_node_seconds(const struct hf_node *n)
+double hf_node_sample_seconds(const struct hf_node *n)
 {
 	int64_t ms = 0;
 
@@ -29,42 +29,43 @@ double hf_node_seconds(const struct hf_node *n)
 }
 
 /* Returns the growth per second of a counter in the node's later answer. */
-static double grow_rate(const struct hf_node *n, const Holdfast__Counter *later)
+static double growth_rate(const struct hf_node *n, const Holdfast__Counter *later)
 {
 	const Holdfast__Counter *before = hf_counter_find(n->lbnode, later->name);
 
-	return (double)(int64_t)(later->count - (before ? before->count : 0)) / hf_node_seconds(n);
+	return (double)(int64_t)(later->count - (before ? before->count : 0)) /
+	       hf_node_sample_seconds(n);
 }
 
 double hf_counter_rate(const struct hf_node *n, const char *name)
 {
 	const Holdfast__Counter *later;
 
-	if (!hf_node_seconds(n))
+	if (!hf_node_sample_seconds(n))
 		return 0;
 	later = hf_counter_find(n->second_sample->lbnode, name);
-	return later ? grow_rate(n, later) : 0;
+	return later ? growth_rate(n, later) : 0;
 }
 
-bool hf_node_rates(const struct hf_node *n, struct hf_node_rates *rates)
+bool hf_node_compute_rates(const struct hf_node *n, struct hf_node_rates *rates)
 {
 	double most = 0;
 
 	*rates = (struct hf_node_rates){ .forwarded = 0 };
-	if (!hf_node_seconds(n))
+	if (!hf_node_sample_seconds(n))
 		return false;
 	HF_EACH (c, n->second_sample->lbnode, counters) {
-		double rate = grow_rate(n, c);
+		double rate = growth_rate(n, c);
 
 		if (strcmp(c->name, "forwarded") == 0)
 			rates->forwarded = rate;
 		if (!hf_counter_is_drop(c))
 			continue;
 		rates->dropped += rate;
-		if (strcmp(c->name, DROP "denied") == 0)
+		if (strcmp(c->name, DROP_PREFIX "denied") == 0)
 			continue;
 		rates->lost += rate;
-		rates->worst = rate > most ? c : rates->worst;
+		rates->top_loss_counter = rate > most ? c : rates->top_loss_counter;
 		most = MAX(most, rate);
 	}
 	return true;

@@ -7,16 +7,17 @@
 
 /* Returns the seconds between the two answers, by the uptime of the node's lbnode. 0: unknown,
  * because an answer is missing, or lbnode was restarted in between. */
-double hf_node_seconds(const struct hf_node *node);
+double hf_node_sample_seconds(const struct hf_node *node);
 
 struct hf_node_rates {
-	double forwarded, dropped;	/* packets a second */
-	double lost;			/* dropped, but not because a list denies their clients */
-	const Holdfast__Counter *worst; /* the reason for most of those; NULL: there were none */
+	double forwarded, dropped; /* packets a second */
+	double lost;		   /* dropped, but not because a list denies their clients */
+	/* The reason for most of those; NULL: there were none. */
+	const Holdfast__Counter *top_loss_counter;
 };
 
 /* Returns false if the rates are unknown. */
-bool hf_node_rates(const struct hf_node *node, struct hf_node_rates *rates);
+bool hf_node_compute_rates(const struct hf_node *node, struct hf_node_rates *rates);
 
 /* Returns NULL if there is no such counter. */
 const Holdfast__Counter *hf_counter_find(const Holdfast__NodeFacts *lbnode, const char *name);

@@ -9,17 +9,17 @@
 #include "lbctl/memory.h"
 #include "lbctl/asking/rates.h"
 
-#define LISTERS_NAMED 4
+#define MAX_NODE_NAMES 4
 
 /* Looks up an entry in a tree of tsearch(3). Returns NULL if there is none. */
-static void *find_sum(const void *like, void **tree, int (*compare)(const void *, const void *))
+static void *find_sum(const void *key, void **tree, int (*compare)(const void *, const void *))
 {
-	void **found = tfind(like, tree, compare);
+	void **found = tfind(key, tree, compare);
 
 	return found ? *found : NULL;
 }
 
-static int by_service(const void *a, const void *b)
+static int compare_services(const void *a, const void *b)
 {
 	const Holdfast__ServiceState *x = ((const struct hf_service_sum *)a)->first;
 	const Holdfast__ServiceState *y = ((const struct hf_service_sum *)b)->first;
@@ -50,18 +50,18 @@ static void add_answers(struct hf_service_sum *sum, const Holdfast__ServiceState
 		strcmp(s->backend_probe, "silent") == 0 || strcmp(s->backend_probe, "refuses") == 0;
 }
 
-static void add_traffic(void **tree, const Holdfast__Services *list, bool later)
+static void add_traffic(void **tree, const Holdfast__Services *list, bool is_second_sample)
 {
 	HF_EACH (s, list, services) {
-		struct hf_service_sum like = { .first = s },
-				      *sum = find_sum(&like, tree, by_service);
+		struct hf_service_sum key = { .first = s },
+				      *sum = find_sum(&key, tree, compare_services);
 		struct hf_traffic_sum *to;
 
 		if (!sum)
 			continue;
-		if (!later)
+		if (!is_second_sample)
 			add_answers(sum, s);
-		to = later ? &sum->later : &sum->before;
+		to = is_second_sample ? &sum->second_sample : &sum->first_sample;
 		to->flows += s->flows;
 		to->packets += s->packets;
 		to->bytes += s->bytes;
@@ -78,7 +78,7 @@ struct hf_service_sum *hf_sum_services(const struct hf_cluster *c, uint32_t *cou
 	sums = hf_allocate(*count, sizeof(*sums));
 	for (uint32_t i = 0; i < *count; i++) {
 		sums[i].first = first->services->services[i];
-		tsearch(&sums[i], &tree, by_service);
+		tsearch(&sums[i], &tree, compare_services);
 	}
 	HF_EACH_NODE (n, c) {
 		add_traffic(&tree, n->services, false);
@@ -89,7 +89,7 @@ struct hf_service_sum *hf_sum_services(const struct hf_cluster *c, uint32_t *cou
 	return sums;
 }
 
-static int by_state(const void *a, const void *b)
+static int compare_backend_states(const void *a, const void *b)
 {
 	const Holdfast__BackendState *x = a, *y = b;
 	int order = strcmp(x->pool, y->pool);
@@ -97,10 +97,10 @@ static int by_state(const void *a, const void *b)
 	return order ? order : strcmp(x->address, y->address);
 }
 
-static int by_backend(const void *a, const void *b)
+static int compare_backend_sums(const void *a, const void *b)
 {
-	return by_state(((const struct hf_backend_sum *)a)->first,
-			((const struct hf_backend_sum *)b)->first);
+	return compare_backend_states(((const struct hf_backend_sum *)a)->first,
+				      ((const struct hf_backend_sum *)b)->first);
 }
 
 static int rank_explanation(const Holdfast__BackendState *b)
@@ -119,21 +119,21 @@ static void add_backend(struct hf_backend_sum *sum, const struct hf_node *n,
 	sum->answered += b->answered;
 	sum->failed_checks += b->failed_checks;
 	if (strcmp(b->state, sum->first->state) == 0 &&
-	    rank_explanation(b) > rank_explanation(sum->explained))
-		sum->explained = b;
+	    rank_explanation(b) > rank_explanation(sum->best_explanation))
+		sum->best_explanation = b;
 	if (b->penalties && !sum->penalised)
 		sum->penalised = b;
-	if (b->lists && !sum->listed)
-		sum->listed = b;
-	if (b->why_pins[0] && !sum->why_pins)
-		sum->why_pins = b->why_pins;
+	if (b->lists && !sum->with_conn_list)
+		sum->with_conn_list = b;
+	if (b->why_pins[0] && !sum->pin_reason)
+		sum->pin_reason = b->why_pins;
 	if (b->unanswered) {
 		sum->unanswered_nodes++;
-		sum->unanswered_at = n;
+		sum->unanswered_example = n;
 	}
 	if (b->mute) {
 		sum->mute_nodes++;
-		sum->mute_at = n;
+		sum->mute_example = n;
 	}
 	if (b->dissents)
 		hf_append_text(&sum->dissents, "%s%s disagrees%s%s", sum->dissents ? "; " : "",
@@ -150,29 +150,30 @@ static void add_new_sum(struct backend_sums *s, const Holdfast__BackendState *b)
 {
 	struct hf_backend_sum *sum = &s->list[s->count];
 
-	*sum = (struct hf_backend_sum){ .first = b, .explained = b, .order = s->count };
-	if (!find_sum(sum, &s->tree, by_backend)) {
-		tsearch(sum, &s->tree, by_backend);
+	*sum = (struct hf_backend_sum){ .first = b, .best_explanation = b, .position = s->count };
+	if (!find_sum(sum, &s->tree, compare_backend_sums)) {
+		tsearch(sum, &s->tree, compare_backend_sums);
 		s->count++;
 	}
 }
 
 static void add_to_sum(struct backend_sums *s, const struct hf_node *n,
-		       const Holdfast__BackendState *b, bool is_listed)
+		       const Holdfast__BackendState *b, bool is_in_pool)
 {
-	struct hf_backend_sum like = { .first = b }, *sum = find_sum(&like, &s->tree, by_backend);
+	struct hf_backend_sum key = { .first = b },
+			      *sum = find_sum(&key, &s->tree, compare_backend_sums);
 
 	if (!sum)
 		return;
 	add_backend(sum, n, b);
-	if (!is_listed)
+	if (!is_in_pool)
 		return;
-	sum->has_other_weight |= b->weight != sum->first->weight;
-	if (sum->lister_count < LISTERS_NAMED)
-		hf_append_text(&sum->listers, "%s%s", sum->listers ? ", " : "", n->name);
-	else if (sum->lister_count == LISTERS_NAMED)
-		hf_append_text(&sum->listers, " and others");
-	sum->lister_count++;
+	sum->weights_differ |= b->weight != sum->first->weight;
+	if (sum->node_count < MAX_NODE_NAMES)
+		hf_append_text(&sum->node_names, "%s%s", sum->node_names ? ", " : "", n->name);
+	else if (sum->node_count == MAX_NODE_NAMES)
+		hf_append_text(&sum->node_names, " and others");
+	sum->node_count++;
 }
 
 struct hf_backend_sum *hf_sum_backends(const struct hf_cluster *c, uint32_t *count)
@@ -191,20 +192,21 @@ struct hf_backend_sum *hf_sum_backends(const struct hf_cluster *c, uint32_t *cou
 	return s.list;
 }
 
-static int by_pool(const void *a, const void *b)
+static int compare_pools(const void *a, const void *b)
 {
 	return strcmp(((const struct hf_backend_sum *)a)->first->pool,
 		      ((const struct hf_backend_sum *)b)->first->pool);
 }
 
 /* `pools` is a tree with the first sum of each pool. */
-static int by_first_of_pool(const void *a, const void *b, void *pools)
+static int compare_by_pool_position(const void *a, const void *b, void *pools)
 {
 	const struct hf_backend_sum *x = a, *y = b;
-	const struct hf_backend_sum *x_pool = find_sum(x, pools, by_pool);
-	const struct hf_backend_sum *y_pool = find_sum(y, pools, by_pool);
+	const struct hf_backend_sum *x_pool = find_sum(x, pools, compare_pools);
+	const struct hf_backend_sum *y_pool = find_sum(y, pools, compare_pools);
 
-	return ((int)x_pool->order - (int)y_pool->order) ?: (int)x->order - (int)y->order;
+	return ((int)x_pool->position - (int)y_pool->position)
+		       ?: (int)x->position - (int)y->position;
 }
 
 /* Returns a sorted copy. */
@@ -215,9 +217,9 @@ static struct hf_backend_sum *group_by_pool(const struct hf_backend_sum *sums, u
 
 	for (uint32_t i = 0; i < count; i++) {
 		sorted[i] = sums[i];
-		tsearch(&sums[i], &pools, by_pool);
+		tsearch(&sums[i], &pools, compare_pools);
 	}
-	qsort_r(sorted, count, sizeof(*sorted), by_first_of_pool, &pools);
+	qsort_r(sorted, count, sizeof(*sorted), compare_by_pool_position, &pools);
 	tdestroy(pools, hf_free_nothing);
 	return sorted;
 }
@@ -249,7 +251,7 @@ struct hf_backend_sum *hf_sum_all_backends(const struct hf_cluster *c, uint32_t 
 static void index_states(void **tree, Holdfast__BackendState *const *list, size_t count)
 {
 	for (size_t i = 0; i < count; i++)
-		tsearch(list[i], tree, by_state);
+		tsearch(list[i], tree, compare_backend_states);
 }
 
 /* Returns a tree of the listed and the removed backends. */
@@ -264,20 +266,22 @@ static void *index_backends(const Holdfast__Backends *answer)
 
 static void add_backend_rates(const struct hf_node *n, struct hf_backend_sum *sums, uint32_t count)
 {
-	const double seconds = hf_node_seconds(n);
+	const double seconds = hf_node_sample_seconds(n);
 	void *first = index_backends(n->backends),
 	     *second = index_backends(n->second_sample->backends);
 
 	for (struct hf_backend_sum *sum = sums; sum < sums + count; sum++) {
-		const Holdfast__BackendState *before = find_sum(sum->first, &first, by_state);
-		const Holdfast__BackendState *later = find_sum(sum->first, &second, by_state);
+		const Holdfast__BackendState *before =
+			find_sum(sum->first, &first, compare_backend_states);
+		const Holdfast__BackendState *later =
+			find_sum(sum->first, &second, compare_backend_states);
 
 		if (!before || !later || later->packets < before->packets ||
 		    later->flows < before->flows)
 			continue;
 		sum->packets_per_second += (double)(later->packets - before->packets) / seconds;
 		sum->flows_per_second += (double)(later->flows - before->flows) / seconds;
-		sum->rated_nodes++;
+		sum->nodes_with_rates++;
 	}
 	tdestroy(first, hf_free_nothing);
 	tdestroy(second, hf_free_nothing);
@@ -286,7 +290,7 @@ static void add_backend_rates(const struct hf_node *n, struct hf_backend_sum *su
 void hf_sum_backend_rates(const struct hf_cluster *c, struct hf_backend_sum *sums, uint32_t count)
 {
 	HF_EACH_NODE (n, c)
-		if (hf_node_seconds(n) && n->backends && n->second_sample->backends)
+		if (hf_node_sample_seconds(n) && n->backends && n->second_sample->backends)
 			add_backend_rates(n, sums, count);
 }
 
@@ -294,7 +298,7 @@ void hf_free_backend_sums(struct hf_backend_sum *sums, uint32_t count)
 {
 	for (uint32_t i = 0; i < count; i++) {
 		free(sums[i].dissents);
-		free(sums[i].listers);
+		free(sums[i].node_names);
 	}
 	free(sums);
 }
@@ -305,7 +309,7 @@ bool hf_backend_is_on_some_nodes(const struct hf_cluster *c, const struct hf_bac
 
 	HF_EACH_NODE (n, c)
 		answers += n->backends != NULL;
-	return sum->lister_count && sum->lister_count < answers;
+	return sum->node_count && sum->node_count < answers;
 }
 
 const struct hf_pool_sum *hf_find_pool_sum(const struct hf_pool_sum *pools, uint32_t count,
@@ -320,20 +324,20 @@ const struct hf_pool_sum *hf_find_pool_sum(const struct hf_pool_sum *pools, uint
 struct pool_sums {
 	struct hf_pool_sum *list;
 	int64_t *packets; /* of one node, between its two answers */
-	uint32_t count, last;
-	bool rates; /* known for at least one node */
+	uint32_t count, last_found;
+	bool has_rates; /* known for at least one node */
 };
 
 /* Returns the pool's index, or p->count if it is missing. Tries the last result first, because
  * lists are sorted by pool. */
 static uint32_t find_pool(struct pool_sums *p, const char *name)
 {
-	if (p->last < p->count && strcmp(p->list[p->last].name, name) == 0)
-		return p->last;
-	for (p->last = 0; p->last < p->count; p->last++)
-		if (strcmp(p->list[p->last].name, name) == 0)
+	if (p->last_found < p->count && strcmp(p->list[p->last_found].name, name) == 0)
+		return p->last_found;
+	for (p->last_found = 0; p->last_found < p->count; p->last_found++)
+		if (strcmp(p->list[p->last_found].name, name) == 0)
 			break;
-	return p->last;
+	return p->last_found;
 }
 
 static void add_packets(struct pool_sums *p, const Holdfast__Backends *list, int sign)
@@ -348,11 +352,11 @@ static void add_packets(struct pool_sums *p, const Holdfast__Backends *list, int
 
 static void add_rates(struct pool_sums *p, const struct hf_node *n)
 {
-	double seconds = hf_node_seconds(n);
+	double seconds = hf_node_sample_seconds(n);
 
 	if (!seconds || !n->second_sample->backends || !n->backends)
 		return;
-	p->rates = true;
+	p->has_rates = true;
 	add_packets(p, n->second_sample->backends, 1);
 	add_packets(p, n->backends, -1);
 	for (uint32_t i = 0; i < p->count; i++) {
@@ -361,7 +365,7 @@ static void add_rates(struct pool_sums *p, const struct hf_node *n)
 	}
 }
 
-static void add_backends(struct pool_sums *p, const Holdfast__Backends *list, bool first)
+static void add_backends(struct pool_sums *p, const Holdfast__Backends *list, bool is_first_node)
 {
 	HF_EACH (b, list, backends) {
 		struct hf_pool_sum *pool;
@@ -371,12 +375,12 @@ static void add_backends(struct pool_sums *p, const Holdfast__Backends *list, bo
 			p->list[p->count++] =
 				(struct hf_pool_sum){ .name = b->pool, .state = b->pool_state };
 		}
-		pool = &p->list[p->last];
+		pool = &p->list[p->last_found];
 		pool->pins += b->pins;
 		pool->unanswered += b->unanswered;
 		pool->begun += b->begun;
 		pool->answered += b->answered;
-		if (!first)
+		if (!is_first_node)
 			continue;
 		pool->total++;
 		pool->checked |= b->checked;
@@ -396,13 +400,13 @@ struct hf_pool_sum *hf_sum_pools(const struct hf_cluster *c, uint32_t *count)
 			add_backends(&p, n->backends, n == first);
 	for (size_t i = 0; first && i < first->backends->n_removed; i++)
 		if (find_pool(&p, first->backends->removed[i]->pool) < p.count)
-			p.list[p.last].removed++;
+			p.list[p.last_found].removed++;
 	p.packets = hf_allocate(p.count, sizeof(*p.packets));
 	HF_EACH_NODE (n, c)
 		add_rates(&p, n);
 	/* Negative: lbnode was restarted on a node, and its counters began at 0 again. */
 	for (uint32_t i = 0; i < p.count; i++)
-		if (!p.rates || p.list[i].packets_per_second < 0)
+		if (!p.has_rates || p.list[i].packets_per_second < 0)
 			p.list[i].packets_per_second = -1;
 	free(p.packets);
 	*count = p.count;

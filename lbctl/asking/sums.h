@@ -16,7 +16,7 @@ struct hf_traffic_sum {
 
 struct hf_service_sum {
 	const Holdfast__ServiceState *first; /* from the first node */
-	struct hf_traffic_sum before, later;
+	struct hf_traffic_sum first_sample, second_sample;
 	uint64_t answered, silent;	 /* recent connections (proto/control.proto) */
 	uint64_t silent_ms;		 /* the longest of all nodes */
 	bool has_answered;		 /* through any node */
@@ -31,26 +31,27 @@ const char *hf_service_ports(const Holdfast__ServiceState *service, char *text);
 
 struct hf_backend_sum {
 	const Holdfast__BackendState *first;
-	uint64_t pins, flows, packets;	      /* flows: new ones */
-	uint64_t unanswered, begun, answered; /* recent connections (proto/control.proto) */
-	uint64_t failed_checks;		      /* since the last success */
-	uint32_t unanswered_nodes;	      /* nodes with unanswered connections */
-	const struct hf_node *unanswered_at;  /* one of these nodes */
-	uint32_t mute_nodes;		      /* nodes whose clients get no answer from it */
-	const struct hf_node *mute_at;	      /* one of these nodes */
+	uint64_t pins, flows, packets;		  /* flows: new ones */
+	uint64_t unanswered, begun, answered;	  /* recent connections (proto/control.proto) */
+	uint64_t failed_checks;			  /* since the last success */
+	uint32_t unanswered_nodes;		  /* nodes with unanswered connections */
+	const struct hf_node *unanswered_example; /* one of these nodes */
+	uint32_t mute_nodes;			  /* nodes whose clients get no answer from it */
+	const struct hf_node *mute_example;	  /* one of these nodes */
 	/* From the node that knows best why it fails; the first one's, if none knows. */
-	const Holdfast__BackendState *explained;
+	const Holdfast__BackendState *best_explanation;
 	const Holdfast__BackendState *penalised; /* at a node where it has a penalty, or NULL */
-	const Holdfast__BackendState *listed;	 /* by a node that has its list; NULL: none has */
-	const char *why_pins; /* of the first node that pins its flows; NULL: none does */
-	char *dissents; /* nodes whose checks disagree with the verdict, as text; NULL: none */
-	uint32_t order; /* in which it was found */
-	uint32_t lister_count; /* nodes that have it in its pool, */
-	char *listers;	       /* and the names of the first few */
-	bool has_other_weight; /* on some of them */
+	/* By a node that has its list; NULL: none has. */
+	const Holdfast__BackendState *with_conn_list;
+	const char *pin_reason; /* of the first node that pins its flows; NULL: none does */
+	char *dissents;	     /* nodes whose checks disagree with the verdict, as text; NULL: none */
+	uint32_t position;   /* in which it was found */
+	uint32_t node_count; /* nodes that have it in its pool, */
+	char *node_names;    /* and the names of the first few */
+	bool weights_differ; /* on some of them */
 	/* Set by hf_sum_backend_rates(). */
 	double packets_per_second, flows_per_second;
-	uint32_t rated_nodes; /* whose rates are in these sums */
+	uint32_t nodes_with_rates; /* whose rates are in these sums */
 };
 
 struct hf_backend_sum *hf_sum_backends(const struct hf_cluster *cluster, uint32_t *count);

@@ -105,7 +105,7 @@ static uint32_t find_different_lists(struct hf_problems *problems, const struct 
 			       HF_FORMAT("lbctl backends --pool %s", pool),
 			       "nodes have different lists of backends for pool %s: %s, for "
 			       "example, is only on %s",
-			       pool, sum->first->name, sum->listers);
+			       pool, sum->first->name, sum->node_names);
 		found++;
 	}
 	return found;
@@ -117,7 +117,7 @@ static void compare_tables(struct hf_problems *problems, const struct hf_cluster
 	struct hf_backend_sum *sums = hf_sum_all_backends(c, &count);
 	const struct hf_backend_sum *other = sums;
 
-	while (other < sums + count && !other->has_other_weight)
+	while (other < sums + count && !other->weights_differ)
 		other++;
 	if (!find_different_lists(problems, c, sums, count))
 		compare_nodes(

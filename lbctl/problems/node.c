@@ -384,7 +384,7 @@ static void find_drops(struct hf_problems *problems, const struct hf_node *n)
 {
 	struct hf_node_rates rates;
 
-	if (!hf_node_rates(n, &rates))
+	if (!hf_node_compute_rates(n, &rates))
 		return;
 	for (size_t i = 0; i < sizeof(fault_counters) / sizeof(fault_counters[0]); i++)
 		if (hf_counter_rate(n, fault_counters[i]) >= 1 &&
@@ -393,12 +393,12 @@ static void find_drops(struct hf_problems *problems, const struct hf_node *n)
 				problems, HOLDFAST__PROBLEM__FAULT_COUNTED, HF_FAULT, n,
 				"lbctl counters", "the counter %s grows: %s", fault_counters[i],
 				hf_counter_find(n->second_sample->lbnode, fault_counters[i])->text);
-	if (!rates.worst || rates.lost < DROPPED_LEAST ||
+	if (!rates.top_loss_counter || rates.lost < DROPPED_LEAST ||
 	    rates.lost * 100 < (rates.lost + rates.forwarded) * DROPPED_PERCENT)
 		return;
 	hf_problem_add(problems, HOLDFAST__PROBLEM__PACKETS_DROPPED, HF_FAULT, n, "lbctl counters",
 		       "%.0f packets a second are dropped, most of them as %s: %s", rates.lost,
-		       rates.worst->name, rates.worst->text);
+		       rates.top_loss_counter->name, rates.top_loss_counter->text);
 }
 
 void hf_find_node_problems(struct hf_problems *problems, const struct hf_node *n)

@@ -49,7 +49,7 @@ static void report_no_serving_backend(struct hf_problems *problems,
 	struct hf_problem *problem;
 
 	for (uint32_t i = 0; i < count; i++) {
-		const Holdfast__BackendState *b = backends[i].explained;
+		const Holdfast__BackendState *b = backends[i].best_explanation;
 
 		if (strcmp(b->pool, pool) == 0 && hf_backend_is(b, HF_USABLE_DOWN) &&
 		    (!last || b->verdict_s < last->verdict_s))
@@ -72,7 +72,7 @@ static void report_fail_open(struct hf_problems *problems, const struct hf_backe
 	struct hf_problem *problem;
 
 	for (uint32_t i = 0; i < count; i++) {
-		const Holdfast__BackendState *b = backends[i].explained;
+		const Holdfast__BackendState *b = backends[i].best_explanation;
 
 		if (strcmp(b->pool, pool->name) != 0 || !hf_backend_is(b, HF_USABLE_DOWN))
 			continue;
@@ -152,16 +152,16 @@ void hf_find_pool_problems(struct hf_problems *problems, const struct hf_cluster
 			report_fail_open(problems, backends, count, &pools[i]);
 	}
 	for (uint32_t i = 0; i < count; i++)
-		if (hf_backend_is(backends[i].explained, HF_USABLE_DOWN) &&
-		    !backends[i].explained->other_role &&
-		    hf_pool_is(backends[i].explained->pool_state, HF_POOL_NORMAL))
-			report_backend_down(problems, backends[i].explained);
-		else if (is_never_checked(backends[i].explained))
-			report_backend_down(problems, backends[i].explained);
+		if (hf_backend_is(backends[i].best_explanation, HF_USABLE_DOWN) &&
+		    !backends[i].best_explanation->other_role &&
+		    hf_pool_is(backends[i].best_explanation->pool_state, HF_POOL_NORMAL))
+			report_backend_down(problems, backends[i].best_explanation);
+		else if (is_never_checked(backends[i].best_explanation))
+			report_backend_down(problems, backends[i].best_explanation);
 		else if (backends[i].penalised)
 			report_backend_down(problems, backends[i].penalised);
-		else if (is_second_primary(backends[i].explained))
-			report_second_primary(problems, backends[i].explained);
+		else if (is_second_primary(backends[i].best_explanation))
+			report_second_primary(problems, backends[i].best_explanation);
 	hf_find_unanswered_connections(problems, c, backends, count, pools, pool_count);
 	hf_free_backend_sums(backends, count);
 }

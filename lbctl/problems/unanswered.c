@@ -173,7 +173,7 @@ static void report_mute_backend(struct hf_problems *problems, const struct hf_no
  * others nearly all of theirs. */
 static const struct hf_node *find_cut_off_node(const struct hf_backend_sum *b)
 {
-	const struct hf_node *n = b->mute_nodes ? b->mute_at : b->unanswered_at;
+	const struct hf_node *n = b->mute_nodes ? b->mute_example : b->unanswered_example;
 	const Holdfast__BackendState *on_node = n ? hf_backend_on_node(n, b->first) : NULL;
 
 	if (b->mute_nodes > 1 || !on_node || on_node->answered || on_node->returns ||
@@ -248,7 +248,7 @@ static void evaluate_backend(struct hf_problems *problems, const struct hf_clust
 	/* If it is down, that is already reported. */
 	if (hf_backend_is(b->first, HF_USABLE_DOWN))
 		return;
-	if (!b->mute_nodes && !b->explained->finding[0] &&
+	if (!b->mute_nodes && !b->best_explanation->finding[0] &&
 	    (b->first->reports || b->penalised || !is_mute_backend(b, pool)))
 		return;
 	if (c->count > 1 && find_cut_off_node(b))
@@ -256,10 +256,10 @@ static void evaluate_backend(struct hf_problems *problems, const struct hf_clust
 	else
 		report_mute_backend(problems,
 				    b->unanswered_nodes == 1 && c->count > 1 &&
-						    !b->explained->finding[0]
-					    ? b->unanswered_at
+						    !b->best_explanation->finding[0]
+					    ? b->unanswered_example
 					    : NULL,
-				    b->explained);
+				    b->best_explanation);
 }
 
 static void add_backend_to_view(struct pool_view *pool, const struct hf_backend_sum *b)
@@ -269,11 +269,11 @@ static void add_backend_to_view(struct pool_view *pool, const struct hf_backend_
 		return;
 	pool->serving++;
 	pool->reporting += b->first->reports;
-	if (!b->explained->finding[0])
+	if (!b->best_explanation->finding[0])
 		return;
 	pool->explained++;
-	if (!pool->example || b->explained->mute > pool->example->mute)
-		pool->example = b->explained;
+	if (!pool->example || b->best_explanation->mute > pool->example->mute)
+		pool->example = b->best_explanation;
 }
 
 static void add_silent_service(struct pool_view *pool, const struct hf_service_sum *s)

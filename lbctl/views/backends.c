@@ -56,11 +56,11 @@ static struct hf_cell explain_state(const struct hf_backend_sum *sum)
 			       b->one_primary ? "the primary" : "a replica", b->cause);
 	else if (hf_backend_is(b, HF_USABLE_DOWN))
 		hf_append_text(&cell.text, "%s%s", b->on_trial ? "on trial; " : "",
-			       sum->explained->cause);
+			       sum->best_explanation->cause);
 	else if (sum->penalised)
 		hf_append_text(&cell.text, "down for some services: %s", sum->penalised->cause);
-	else if (sum->explained->finding[0])
-		hf_append_text(&cell.text, "%s", sum->explained->finding);
+	else if (sum->best_explanation->finding[0])
+		hf_append_text(&cell.text, "%s", sum->best_explanation->finding);
 	else if (hf_backend_is(b, HF_USABLE_DRAINED))
 		hf_append_text(&cell.text, "drained by the pool's member file");
 	else if (b->fallback)
@@ -92,9 +92,9 @@ static const struct hf_column columns[] = {
 
 static struct hf_cell make_rate_cell(const struct hf_backend_sum *sum, double rate, bool whole)
 {
-	if (!sum->rated_nodes)
+	if (!sum->nodes_with_rates)
 		return HF_NOT_KNOWN;
-	return hf_cell_sum(rate, whole && sum->rated_nodes >= sum->lister_count);
+	return hf_cell_sum(rate, whole && sum->nodes_with_rates >= sum->node_count);
 }
 
 static void add_backend_row(struct hf_table *t, const struct hf_backend_sum *sum, bool whole,
@@ -117,7 +117,7 @@ static void add_backend_row(struct hf_table *t, const struct hf_backend_sum *sum
 	hf_table_add(t, hf_cell_sum((double)sum->packets, whole));
 	hf_table_add(t, hf_cell_plain(b->encapsulation));
 	if (is_on_some_nodes)
-		hf_append_text(&why.text, "%sonly on %s", why.text[0] ? "; " : "", sum->listers);
+		hf_append_text(&why.text, "%sonly on %s", why.text[0] ? "; " : "", sum->node_names);
 	hf_table_add(t, why);
 }
 

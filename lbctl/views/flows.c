@@ -59,9 +59,9 @@ static void show_backend_flows(const struct hf_context *context, const struct hf
 		hf_table_add(t, hf_cell_plain(b->first->pool));
 		hf_table_add(t, hf_cell_text(HF_BOLD, "%s", b->first->name));
 		hf_table_add(t, hf_cell_exact_sum(b->pins, whole));
-		hf_table_add(t, b->listed ? hf_cell_count(b->listed->connections)
-					  : hf_cell_plain("-"));
-		hf_table_add(t, hf_cell_plain(b->why_pins ? b->why_pins : "-"));
+		hf_table_add(t, b->with_conn_list ? hf_cell_count(b->with_conn_list->connections)
+						  : hf_cell_plain("-"));
+		hf_table_add(t, hf_cell_plain(b->pin_reason ? b->pin_reason : "-"));
 	}
 	hf_table_print(t, stdout);
 	hf_free_backend_sums(sums, count);

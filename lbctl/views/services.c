@@ -50,11 +50,13 @@ static void add_service_row(struct hf_table *t, const struct hf_service_sum *sum
 	hf_table_add(t, hf_cell_plain(s->pool));
 	hf_table_add(t, hf_cell_part(s->usable, s->total));
 	hf_table_add(t, hf_cell_state(s->pool_state));
-	hf_table_add(t, make_rate(sum->before.flows, sum->later.flows, seconds, whole));
-	hf_table_add(t, make_rate(sum->before.packets, sum->later.packets, seconds, whole));
-	hf_table_add(t, hf_cell_sum((double)sum->later.flows, whole));
-	hf_table_add(t, hf_cell_sum((double)sum->later.packets, whole));
-	hf_table_add(t, hf_cell_sum((double)sum->later.bytes, whole));
+	hf_table_add(t,
+		     make_rate(sum->first_sample.flows, sum->second_sample.flows, seconds, whole));
+	hf_table_add(t, make_rate(sum->first_sample.packets, sum->second_sample.packets, seconds,
+				  whole));
+	hf_table_add(t, hf_cell_sum((double)sum->second_sample.flows, whole));
+	hf_table_add(t, hf_cell_sum((double)sum->second_sample.packets, whole));
+	hf_table_add(t, hf_cell_sum((double)sum->second_sample.bytes, whole));
 	hf_table_add(t, tell_probes(s->probes));
 }
 
@@ -72,7 +74,7 @@ int hf_command_services(const struct hf_context *context)
 		return status;
 	hf_gather_second_sample(context->instance, c, HF_PART_FACTS | HF_PART_SERVICES);
 	for (uint32_t i = 0; i < c->count && !seconds; i++)
-		seconds = hf_node_seconds(&c->nodes[i]);
+		seconds = hf_node_sample_seconds(&c->nodes[i]);
 	sums = hf_sum_services(c, &count);
 	t = HF_TABLE(columns);
 	for (uint32_t i = 0; i < count; i++)

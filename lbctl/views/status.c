@@ -181,7 +181,7 @@ static json_t *json_of_lbbgp(const Holdfast__BgpState *b)
 static json_t *json_of_summary(const struct hf_status *s, const struct hf_node *n)
 {
 	struct hf_node_rates rates;
-	bool known = hf_node_rates(n, &rates);
+	bool known = hf_node_compute_rates(n, &rates);
 	json_t *object = json_pack("{s:s, s:s, s:b, s:b, s:o}", "name", n->name, "state",
 				   hf_node_liveness_name(n->liveness), "local", n->local,
 				   "loses_packets", hf_problems_show_packet_loss(&s->problems, n),

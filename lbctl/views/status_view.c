@@ -58,7 +58,7 @@ static void add_summary_row(struct hf_table *t, const struct hf_status *status,
 	const Holdfast__BgpState *b = n->lbbgp && hf_bgp_is_in_sync(n->lbbgp) ? n->lbbgp : NULL;
 	const uint32_t sessions = b ? hf_bgp_count_established(b) : 0;
 	struct hf_node_rates rates;
-	const bool has_rates = hf_node_rates(n, &rates);
+	const bool has_rates = hf_node_compute_rates(n, &rates);
 
 	hf_table_add(t, hf_cell_node(n));
 	hf_table_add(t, tell_state(n, loses_packets));

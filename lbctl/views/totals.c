@@ -13,8 +13,8 @@ static json_t *json_of_service_total(const struct hf_service_sum *sum)
 	json_t *total = hf_json_pick(
 		&sum->first->base, "address port last_port protocol pool pool_state usable total");
 
-	json_object_set_new(total, "new_flows", json_integer((json_int_t)sum->before.flows));
-	json_object_set_new(total, "packets", json_integer((json_int_t)sum->before.packets));
+	json_object_set_new(total, "new_flows", json_integer((json_int_t)sum->first_sample.flows));
+	json_object_set_new(total, "packets", json_integer((json_int_t)sum->first_sample.packets));
 	return total;
 }
 
@@ -33,7 +33,7 @@ static json_t *json_of_backend_total(const struct hf_backend_sum *sum)
 			 (json_int_t)sum->failed_checks, "unanswered", (json_int_t)sum->unanswered,
 			 "other_role", b->other_role ? json_true() : NULL, "override",
 			 b->override ? hf_json_of_message(&b->override->base) : NULL, "finding",
-			 sum->explained->finding[0] ? sum->explained->finding : NULL);
+			 sum->best_explanation->finding[0] ? sum->best_explanation->finding : NULL);
 }
 
 static json_t *list_service_totals(const struct hf_cluster *c)

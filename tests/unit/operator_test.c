@@ -837,14 +837,14 @@ static void drops_are_told_by_their_rate(void **state)
 	reset_later();
 	a_later.counter[0].count = 1000;
 	a_later.counter[1].count = 50;
-	assert_true(hf_node_rates(&nodes[0], &rates));
+	assert_true(hf_node_compute_rates(&nodes[0], &rates));
 	assert_true(rates.forwarded == 2000 && rates.dropped == 100);
-	assert_string_equal(rates.worst->name, "drop_tunnel");
+	assert_string_equal(rates.top_loss_counter->name, "drop_tunnel");
 	must_tell("a", "100 packets a second are dropped, most of them as drop_tunnel");
 	/* Of a node that was restarted in between nothing is known. */
 	reset_later();
 	a_later.lbnode.up_ms = 10;
-	assert_false(hf_node_rates(&nodes[0], &rates));
+	assert_false(hf_node_compute_rates(&nodes[0], &rates));
 }
 
 /* By pool and address, in the first node's order, whatever the others have. */
