@@ -33,7 +33,7 @@ int main(int argc, char **argv)
 		return status;
 	if (sodium_init() < 0)
 		return HF_EXIT_FAILED;
-	hf_colours_open(stdout);
+	hf_colours_init(stdout);
 	hf_pod_detect(HF_POD_FILE);
 	context->by = choose_author(context->by);
 	status = arguments.command->run(context);

@@ -69,8 +69,8 @@ static void show_success(const struct hf_context *c, const struct hf_cluster *no
 {
 	HF_SCOPED_HISTORY *history = hf_revisions_fetch(c->instance, now);
 
-	printf("%sapplied%s on %u of %u node%s", hf_colour(HF_GOOD), hf_colour(HF_PLAIN), count,
-	       now->count, now->count == 1 ? "" : "s");
+	printf("%sapplied%s on %u of %u node%s", hf_colour(HF_COLOUR_GOOD),
+	       hf_colour(HF_COLOUR_PLAIN), count, now->count, now->count == 1 ? "" : "s");
 	if (history && history->n_entries > 1)
 		printf(" as revision %s", HF_REVISION(history, history->entries[0]));
 	if (c->confirm_s)
@@ -93,7 +93,7 @@ static void show_result(const struct hf_context *c, int status, struct hf_shared
 		show_changes(changes);
 	if (status != HF_EXIT_OK)
 		printf("%sfailed%s: %u of %u nodes run this file; see `lbctl status`\n",
-		       hf_colour(HF_BAD), hf_colour(HF_PLAIN), count, now->count);
+		       hf_colour(HF_COLOUR_BAD), hf_colour(HF_COLOUR_PLAIN), count, now->count);
 	else if (changes || c->confirm_s)
 		show_success(c, now, count);
 	else

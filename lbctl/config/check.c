@@ -271,7 +271,7 @@ int hf_command_check(const struct hf_context *context)
 
 static const struct hf_column columns[] = {
 	{ "what", 0 },
-	{ "flows touched", HF_RIGHT },
+	{ "flows touched", HF_COL_RIGHT },
 	{ "change", 0 },
 };
 
@@ -284,8 +284,8 @@ static void show_changes(const struct hf_changes *changes)
 
 		hf_table_add(t, hf_cell_plain(c->category));
 		if (c->are_flows_known)
-			hf_table_add(t, hf_cell_text(c->flows ? HF_BAD : HF_PLAIN, "%lu",
-						     (unsigned long)c->flows));
+			hf_table_add(t, hf_cell_text(c->flows ? HF_COLOUR_BAD : HF_COLOUR_PLAIN,
+						     "%lu", (unsigned long)c->flows));
 		else
 			hf_table_add(t, hf_cell_plain("?"));
 		hf_table_add(t, hf_cell_plain(c->text));

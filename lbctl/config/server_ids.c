@@ -23,10 +23,10 @@ static void add_cookies(struct hf_table *t, json_t *list, const struct hf_config
 		const struct hf_config_backend *b = &pool->backends[i];
 
 		hf_table_add(t, hf_cell_plain(pool->name));
-		hf_table_add(t, hf_cell_text(HF_BOLD, "%s", b->name));
+		hf_table_add(t, hf_cell_text(HF_COLOUR_BOLD, "%s", b->name));
 		hf_table_add(t,
-			     hf_cell_text(HF_PLAIN, "--cookie %u/%u --cookie-key %s", b->cookie_id,
-					  pool->cookie_bits, pool->cookie_key_file));
+			     hf_cell_text(HF_COLOUR_PLAIN, "--cookie %u/%u --cookie-key %s",
+					  b->cookie_id, pool->cookie_bits, pool->cookie_key_file));
 		json_array_append_new(
 			list, json_pack("{s:s, s:s, s:i, s:i, s:s}", "pool", pool->name, "backend",
 					b->name, "id", (int)b->cookie_id, "bits",
@@ -37,9 +37,9 @@ static void add_cookies(struct hf_table *t, json_t *list, const struct hf_config
 static const struct hf_column quic_columns[] = {
 	{ "pool", 0 },
 	{ "backend", 0 },
-	{ "rotation", HF_RIGHT },
+	{ "rotation", HF_COL_RIGHT },
 	{ "server ID", 0 },
-	{ "nonce bytes", HF_RIGHT },
+	{ "nonce bytes", HF_COL_RIGHT },
 	{ "key", 0 },
 };
 
@@ -51,11 +51,12 @@ static void add_server_id(struct hf_table *t, json_t *list, const char *pool,
 
 	sodium_bin2hex(id, sizeof(id), b->server_id, format->server_id_length);
 	hf_table_add(t, hf_cell_plain(pool));
-	hf_table_add(t, hf_cell_text(HF_BOLD, "%s", b->name));
+	hf_table_add(t, hf_cell_text(HF_COLOUR_BOLD, "%s", b->name));
 	hf_table_add(t, hf_cell_count(format->rotation));
 	hf_table_add(t, hf_cell_plain(id));
 	hf_table_add(t, hf_cell_count(format->nonce_length));
-	hf_table_add(t, key ? hf_cell_plain(key) : hf_cell_text(HF_FAINT, "none (not encrypted)"));
+	hf_table_add(t, key ? hf_cell_plain(key)
+			    : hf_cell_text(HF_COLOUR_FAINT, "none (not encrypted)"));
 	json_array_append_new(list, json_pack("{s:s, s:s, s:i, s:s, s:i, s:s?}", "pool", pool,
 					      "backend", b->name, "rotation", (int)format->rotation,
 					      "server_id", id, "nonce_length",

@@ -90,7 +90,7 @@ static void show_findings(const json_t *list, const char *label, enum hf_colour 
 
 		if (strcmp(label_finding(f), label) != 0)
 			continue;
-		printf("%s%-8s%s  %s: %s\n", hf_colour(colour), label, hf_colour(HF_PLAIN),
+		printf("%s%-8s%s  %s: %s\n", hf_colour(colour), label, hf_colour(HF_COLOUR_PLAIN),
 		       hf_json_text(f, "about"), hf_json_text(f, "text"));
 		if (remedy[0])
 			printf("          %s%s\n",
@@ -136,9 +136,9 @@ int hf_command_doctor(const struct hf_context *context)
 	if (context->json) {
 		hf_print_json(context, json_incref(findings.list));
 	} else {
-		show_findings(findings.list, "bad", HF_BAD);
-		show_findings(findings.list, "doubtful", HF_DOUBTFUL);
-		show_findings(findings.list, "advice", HF_PLAIN);
+		show_findings(findings.list, "bad", HF_COLOUR_BAD);
+		show_findings(findings.list, "doubtful", HF_COLOUR_WARN);
+		show_findings(findings.list, "advice", HF_COLOUR_PLAIN);
 		show_good(findings.list);
 	}
 	if (config)

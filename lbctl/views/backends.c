@@ -77,23 +77,23 @@ static struct hf_cell explain_state(const struct hf_backend_sum *sum)
 static const struct hf_column columns[] = {
 	{ "pool", 0 },
 	{ "backend", 0 },
-	{ "address", HF_OPTIONAL },
+	{ "address", HF_COL_OPTIONAL },
 	{ "state", 0 },
-	{ "weight", HF_RIGHT },
-	{ "for", HF_OPTIONAL | HF_RIGHT },
-	{ "flows", HF_RIGHT },
-	{ "packets/s", HF_SCREEN_ONLY | HF_OPTIONAL | HF_RIGHT },
-	{ "new flows/s", HF_SCREEN_ONLY | HF_OPTIONAL | HF_RIGHT },
-	{ "new flows", HF_OPTIONAL | HF_RIGHT },
-	{ "packets", HF_OPTIONAL | HF_RIGHT },
-	{ "kind", HF_OPTIONAL },
+	{ "weight", HF_COL_RIGHT },
+	{ "for", HF_COL_OPTIONAL | HF_COL_RIGHT },
+	{ "flows", HF_COL_RIGHT },
+	{ "packets/s", HF_COL_SCREEN_ONLY | HF_COL_OPTIONAL | HF_COL_RIGHT },
+	{ "new flows/s", HF_COL_SCREEN_ONLY | HF_COL_OPTIONAL | HF_COL_RIGHT },
+	{ "new flows", HF_COL_OPTIONAL | HF_COL_RIGHT },
+	{ "packets", HF_COL_OPTIONAL | HF_COL_RIGHT },
+	{ "kind", HF_COL_OPTIONAL },
 	{ "why", 0 },
 };
 
 static struct hf_cell make_rate_cell(const struct hf_backend_sum *sum, double rate, bool whole)
 {
 	if (!sum->nodes_with_rates)
-		return HF_NOT_KNOWN;
+		return HF_CELL_UNKNOWN;
 	return hf_cell_sum(rate, whole && sum->nodes_with_rates >= sum->node_count);
 }
 
@@ -105,10 +105,10 @@ static void add_backend_row(struct hf_table *t, const struct hf_backend_sum *sum
 	const bool has_verdict = b->checked && b->verdict_passed;
 
 	hf_table_add(t, hf_cell_plain(b->pool));
-	hf_table_add(t, hf_cell_text(HF_BOLD, "%s", b->name));
+	hf_table_add(t, hf_cell_text(HF_COLOUR_BOLD, "%s", b->name));
 	hf_table_add(t, hf_cell_plain(b->address));
 	hf_table_add(t, b->other_role ? hf_cell_plain(b->state) : hf_cell_state(b->state));
-	hf_table_add(t, hf_cell_text(HF_PLAIN, "%u/%u", b->weight, b->configured_weight));
+	hf_table_add(t, hf_cell_text(HF_COLOUR_PLAIN, "%u/%u", b->weight, b->configured_weight));
 	hf_table_add(t, has_verdict ? hf_cell_duration(b->verdict_s * 1000LL) : hf_cell_plain("-"));
 	hf_table_add(t, hf_cell_sum((double)sum->pins, whole));
 	hf_table_add(t, make_rate_cell(sum, sum->packets_per_second, whole));

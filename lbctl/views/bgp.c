@@ -10,11 +10,11 @@
 
 static const struct hf_column node_columns[] = {
 	{ "node", 0 },
-	{ "AS", HF_OPTIONAL | HF_RIGHT },
-	{ "weight", HF_OPTIONAL | HF_RIGHT },
-	{ "lease", HF_RIGHT },
+	{ "AS", HF_COL_OPTIONAL | HF_COL_RIGHT },
+	{ "weight", HF_COL_OPTIONAL | HF_COL_RIGHT },
+	{ "lease", HF_COL_RIGHT },
 	{ "BIRD", 0 },
-	{ "VIPs", HF_RIGHT },
+	{ "VIPs", HF_COL_RIGHT },
 	{ "", 0 },
 };
 
@@ -24,20 +24,20 @@ static void add_speaker_row(struct hf_table *t, const struct hf_node *n)
 
 	hf_table_add(t, hf_cell_node(n));
 	if (!b) {
-		hf_table_end_silent(t, hf_why_silent(n, HOLDFAST__PROGRAM__PROGRAM_LBBGP));
+		hf_table_end_row_with_error(t, hf_why_silent(n, HOLDFAST__PROGRAM__PROGRAM_LBBGP));
 		return;
 	}
 	hf_table_add(t, hf_cell_count(b->local_as));
 	/* 0: the node announces no weight. */
 	hf_table_add(t, b->weight ? hf_cell_count(b->weight) : hf_cell_plain("-"));
-	hf_table_add(t, b->lease_ms > 0
-				? hf_cell_text(HF_PLAIN, "%.1f s", (double)b->lease_ms / 1000)
-				: hf_cell_text(HF_BAD, "over"));
-	hf_table_add(t,
-		     b->bird[0] ? hf_cell_plain(b->bird) : hf_cell_text(HF_BAD, "not connected"));
+	hf_table_add(t, b->lease_ms > 0 ? hf_cell_text(HF_COLOUR_PLAIN, "%.1f s",
+						       (double)b->lease_ms / 1000)
+					: hf_cell_text(HF_COLOUR_BAD, "over"));
+	hf_table_add(t, b->bird[0] ? hf_cell_plain(b->bird)
+				   : hf_cell_text(HF_COLOUR_BAD, "not connected"));
 	hf_table_add(t, hf_bgp_is_in_sync(b) ? hf_cell_part(hf_vips_count_sent(b), b->vip_count)
-					     : HF_NOT_KNOWN);
-	hf_table_add(t, hf_cell_text(HF_DOUBTFUL, "%s",
+					     : HF_CELL_UNKNOWN);
+	hf_table_add(t, hf_cell_text(HF_COLOUR_WARN, "%s",
 				     b->draining  ? "the node is drained"
 				     : b->drained ? "all VIPs are drained"
 				     : !b->ready  ? b->why_not
@@ -48,7 +48,7 @@ static void add_speaker_row(struct hf_table *t, const struct hf_node *n)
  * lbbgp. */
 static struct hf_cell list_exports(const Holdfast__SessionState *s)
 {
-	struct hf_cell cell = hf_cell_text(HF_PLAIN, "%s", "");
+	struct hf_cell cell = hf_cell_text(HF_COLOUR_PLAIN, "%s", "");
 
 	for (size_t f = 0; f < s->n_families; f++) {
 		hf_append_text(&cell.text, "%s%s ", f ? ", " : "", s->families[f]);
@@ -66,7 +66,7 @@ static struct hf_cell list_exports(const Holdfast__SessionState *s)
 }
 
 static const struct hf_column session_columns[] = {
-	{ "node", 0 },	{ "session", 0 },	{ "neighbour", HF_OPTIONAL },
+	{ "node", 0 },	{ "session", 0 },	{ "neighbour", HF_COL_OPTIONAL },
 	{ "state", 0 }, { "exported VIPs", 0 },
 };
 
@@ -83,7 +83,7 @@ static void add_session_row(struct hf_table *t, const struct hf_node *n,
 /* Why the VIP is not announced, or only for a while, or not with all backends. */
 static struct hf_cell explain_vip(const Holdfast__VipState *v)
 {
-	struct hf_cell cell = hf_cell_text(HF_PLAIN, "%s", v->why);
+	struct hf_cell cell = hf_cell_text(HF_COLOUR_PLAIN, "%s", v->why);
 
 	if (v->left_ms)
 		hf_append_text(&cell.text, "%sfor another %s", cell.text[0] ? ", " : "",
@@ -102,8 +102,8 @@ static const struct hf_column vip_columns[] = {
 	{ "node", 0 },
 	{ "VIP", 0 },
 	{ "state", 0 },
-	{ "for", HF_OPTIONAL | HF_RIGHT },
-	{ "usable/needed", HF_OPTIONAL | HF_RIGHT },
+	{ "for", HF_COL_OPTIONAL | HF_COL_RIGHT },
+	{ "usable/needed", HF_COL_OPTIONAL | HF_COL_RIGHT },
 	{ "why", 0 },
 };
 
@@ -113,9 +113,9 @@ static void add_vip_row(struct hf_table *t, const struct hf_node *n, const Holdf
 	hf_table_add(t, hf_cell_plain(v->address));
 	hf_table_add(t, hf_bgp_is_in_sync(n->lbbgp) && !v->unsent
 				? hf_cell_state(v->state)
-				: hf_cell_text(HF_DOUBTFUL, "to be %s", v->state));
+				: hf_cell_text(HF_COLOUR_WARN, "to be %s", v->state));
 	hf_table_add(t, hf_cell_duration(v->since_ms));
-	hf_table_add(t, hf_cell_text(HF_PLAIN, "%u/%u", v->usable, v->needed));
+	hf_table_add(t, hf_cell_text(HF_COLOUR_PLAIN, "%u/%u", v->usable, v->needed));
 	hf_table_add(t, explain_vip(v));
 }
 
@@ -124,7 +124,7 @@ static void add_vip_row(struct hf_table *t, const struct hf_node *n, const Holdf
 static struct hf_cell name_nodes(const struct hf_cluster *c, const struct hf_vip_nodes *v,
 				 bool announce, bool are_to)
 {
-	struct hf_cell cell = hf_cell_text(HF_PLAIN, "%s", "");
+	struct hf_cell cell = hf_cell_text(HF_COLOUR_PLAIN, "%s", "");
 
 	for (uint32_t i = 0; i < c->count; i++) {
 		const struct hf_node *n = &c->nodes[i];
@@ -136,7 +136,7 @@ static struct hf_cell name_nodes(const struct hf_cluster *c, const struct hf_vip
 }
 
 static const struct hf_column set_columns[] = {
-	{ "VIP", 0 },	  { "nodes", HF_RIGHT }, { "announced by", 0 },
+	{ "VIP", 0 },	  { "nodes", HF_COL_RIGHT }, { "announced by", 0 },
 	{ "missing", 0 }, { "leaving", 0 },
 };
 
@@ -177,7 +177,7 @@ static void show_holders(const struct hf_cluster *c, const char *heading,
 {
 	const struct hf_column columns[] = { { heading, 0 },
 					     { "held by", 0 },
-					     { "for", HF_RIGHT } };
+					     { "for", HF_COL_RIGHT } };
 	struct hf_table *table = HF_TABLE(columns);
 
 	for (size_t i = 0; i < count; i++) {
@@ -191,7 +191,7 @@ static void show_holders(const struct hf_cluster *c, const char *heading,
 			is_held |= hop && hop->held;
 		}
 		if (!is_held && !c->only_node[0])
-			add_hop_row(table, hops[i], hf_cell_text(HF_BAD, "nobody"));
+			add_hop_row(table, hops[i], hf_cell_text(HF_COLOUR_BAD, "nobody"));
 	}
 	hf_table_print(table, stdout);
 }

@@ -50,7 +50,7 @@ static struct hf_cell make_rate_cell(const struct hf_clients_result *r,
 		snprintf(text, sizeof(text), rate < 0.1 ? "%.2f" : "%.1f", rate);
 	else
 		hf_number_text(rate, text);
-	return hf_cell_text(mark[0] ? HF_DOUBTFUL : HF_PLAIN, "%s%s", mark, text);
+	return hf_cell_text(mark[0] ? HF_COLOUR_WARN : HF_COLOUR_PLAIN, "%s%s", mark, text);
 }
 
 static void add_client_row(struct hf_table *t, const struct hf_clients_result *r, const char *name,
@@ -60,14 +60,14 @@ static void add_client_row(struct hf_table *t, const struct hf_clients_result *r
 	const double count = (double)tally->count, margin = (double)hf_tally_margin(tally);
 	const double total = (double)r->sums.total.tally[r->measure].count;
 
-	hf_table_add(t, hf_cell_text(HF_BOLD, "%s", name));
+	hf_table_add(t, hf_cell_text(HF_COLOUR_BOLD, "%s", name));
 	for (int m = 0; m < HF_MEASURES; m++)
 		hf_table_add(t, make_rate_cell(r, &client->tally[m]));
-	hf_table_add(t, total ? hf_cell_text(HF_PLAIN, "%.1f%%", 100 * count / total)
+	hf_table_add(t, total ? hf_cell_text(HF_COLOUR_PLAIN, "%.1f%%", 100 * count / total)
 			      : hf_cell_plain("-"));
-	hf_table_add(t, margin && count
-				? hf_cell_text(HF_PLAIN, "%.0f%%", ceil(100 * margin / count))
-				: hf_cell_plain("-"));
+	hf_table_add(t, margin && count ? hf_cell_text(HF_COLOUR_PLAIN, "%.0f%%",
+						       ceil(100 * margin / count))
+					: hf_cell_plain("-"));
 }
 
 static void append_names(char **text, const struct hf_subject *list, uint32_t count)
@@ -108,8 +108,12 @@ static void print_notes(const struct hf_clients_result *r)
 void hf_clients_print(const struct hf_clients_result *r)
 {
 	static const struct hf_column columns[] = {
-		{ "client", 0 },       { "packets/s", HF_RIGHT }, { "bytes/s", HF_RIGHT },
-		{ "new/s", HF_RIGHT }, { "share", HF_RIGHT },	  { "margin", HF_RIGHT },
+		{ "client", 0 },
+		{ "packets/s", HF_COL_RIGHT },
+		{ "bytes/s", HF_COL_RIGHT },
+		{ "new/s", HF_COL_RIGHT },
+		{ "share", HF_COL_RIGHT },
+		{ "margin", HF_COL_RIGHT },
 	};
 	struct hf_table *t = HF_TABLE(columns);
 

@@ -9,8 +9,8 @@
 
 static void add_counter_row(struct hf_table *t, const Holdfast__Counter *c, bool whole)
 {
-	hf_table_add(t,
-		     hf_cell_text(hf_counter_is_drop(c) ? HF_DOUBTFUL : HF_PLAIN, "%s", c->name));
+	hf_table_add(t, hf_cell_text(hf_counter_is_drop(c) ? HF_COLOUR_WARN : HF_COLOUR_PLAIN, "%s",
+				     c->name));
 	hf_table_add(t, hf_cell_exact_sum(c->count, whole));
 	hf_table_add(t, hf_cell_plain(c->text));
 }
@@ -41,7 +41,7 @@ int hf_command_counters(const struct hf_context *context)
 {
 	const struct hf_column columns[] = {
 		{ "counter", 0 },
-		{ context->node ? "count" : "all nodes", HF_RIGHT },
+		{ context->node ? "count" : "all nodes", HF_COL_RIGHT },
 		{ "meaning", 0 },
 	};
 	int status;

@@ -111,9 +111,9 @@ static void print_changes(const json_t *d)
 	json_array_foreach (json_object_get(d, "changes"), i, change) {
 		const json_t *nodes = json_object_get(change, "nodes");
 
-		printf("%s  %s%s%s ", i ? "" : "last changes:\n", hf_colour(HF_FAINT),
+		printf("%s  %s%s%s ", i ? "" : "last changes:\n", hf_colour(HF_COLOUR_FAINT),
 		       HF_CLOCK(json_integer_value(json_object_get(change, "at_ms"))),
-		       hf_colour(HF_PLAIN));
+		       hf_colour(HF_COLOUR_PLAIN));
 		if (json_array_size(nodes) > 3)
 			printf("%zu nodes", json_array_size(nodes));
 		else
@@ -124,8 +124,8 @@ static void print_changes(const json_t *d)
 
 static void print_description(const json_t *d)
 {
-	printf("%s %s%s%s: %s\n", hf_json_text(d, "kind"), hf_colour(HF_BOLD),
-	       hf_json_text(d, "name"), hf_colour(HF_PLAIN), hf_json_text(d, "state"));
+	printf("%s %s%s%s: %s\n", hf_json_text(d, "kind"), hf_colour(HF_COLOUR_BOLD),
+	       hf_json_text(d, "name"), hf_colour(HF_COLOUR_PLAIN), hf_json_text(d, "state"));
 	for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++) {
 		const json_t *value = json_object_get(d, lines[i].key);
 

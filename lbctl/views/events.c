@@ -23,12 +23,13 @@
 static void print_line(int64_t at_ms, const char *nodes, Holdfast__Program program, uint32_t level,
 		       const char *text)
 {
-	printf("%s%s.%03d%s %s %s: %s%s%s\n", hf_colour(HF_FAINT), HF_CLOCK(at_ms),
-	       (int)(at_ms % 1000), hf_colour(HF_PLAIN), nodes, hf_program_find(program)->name,
-	       hf_colour(level <= HF_LOG_ERROR	   ? HF_BAD
-			 : level <= HF_LOG_WARNING ? HF_DOUBTFUL
-						   : HF_PLAIN),
-	       text, hf_colour(HF_PLAIN));
+	printf("%s%s.%03d%s %s %s: %s%s%s\n", hf_colour(HF_COLOUR_FAINT), HF_CLOCK(at_ms),
+	       (int)(at_ms % 1000), hf_colour(HF_COLOUR_PLAIN), nodes,
+	       hf_program_find(program)->name,
+	       hf_colour(level <= HF_LOG_ERROR	   ? HF_COLOUR_BAD
+			 : level <= HF_LOG_WARNING ? HF_COLOUR_WARN
+						   : HF_COLOUR_PLAIN),
+	       text, hf_colour(HF_COLOUR_PLAIN));
 }
 
 static void print_event(const struct hf_event *e)

@@ -84,8 +84,8 @@ static void show_path(const struct hf_packet_path *path)
 {
 	printf("  client");
 	for (uint32_t i = 0; i < path->count; i++)
-		printf(" %s %s%s%s", i ? "==second chance==>" : "-->", hf_colour(HF_BOLD),
-		       path->steps[i].node->name, hf_colour(HF_PLAIN));
+		printf(" %s %s%s%s", i ? "==second chance==>" : "-->", hf_colour(HF_COLOUR_BOLD),
+		       path->steps[i].node->name, hf_colour(HF_COLOUR_PLAIN));
 	printf(" --> ");
 	print_destination(&path->steps[path->count - 1]);
 	printf("\n");
@@ -145,7 +145,8 @@ static void show_step(const struct hf_packet_paths *paths, const struct hf_step 
 	const Holdfast__Explanation *e = step->explanation;
 	char text[HF_ADDRESS_TEXT];
 
-	printf("\n%s%s%s%s\n", hf_colour(HF_BOLD), step->node->name, hf_colour(HF_PLAIN),
+	printf("\n%s%s%s%s\n", hf_colour(HF_COLOUR_BOLD), step->node->name,
+	       hf_colour(HF_COLOUR_PLAIN),
 	       from_node ? ", when another node sends it the packet" : "");
 	if (!e) {
 		printf("  not known: %s\n", step->error);
@@ -162,8 +163,8 @@ static void show_step(const struct hf_packet_paths *paths, const struct hf_step 
 		printf("\n");
 	HF_EACH (counter, e, counters)
 		if (strcmp(counter->name, "forwarded") != 0)
-			printf("  %s%s: %s%s\n", hf_colour(HF_FAINT), counter->name, counter->text,
-			       hf_colour(HF_PLAIN));
+			printf("  %s%s: %s%s\n", hf_colour(HF_COLOUR_FAINT), counter->name,
+			       counter->text, hf_colour(HF_COLOUR_PLAIN));
 	show_verdict(step);
 }
 

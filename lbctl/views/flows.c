@@ -10,7 +10,7 @@
 static const struct hf_column state_columns[] = {
 	{ "node", 0 },
 	{ "state", 0 },
-	{ "flows", HF_RIGHT },
+	{ "flows", HF_COL_RIGHT },
 };
 
 static void show_states(const struct hf_context *context, const struct hf_cluster *c)
@@ -43,8 +43,8 @@ static void show_backend_flows(const struct hf_context *context, const struct hf
 	const struct hf_column columns[] = {
 		{ "pool", 0 },
 		{ "backend", 0 },
-		{ context->node ? "flows" : "flows on all nodes", HF_RIGHT },
-		{ "listed", HF_RIGHT },
+		{ context->node ? "flows" : "flows on all nodes", HF_COL_RIGHT },
+		{ "listed", HF_COL_RIGHT },
 		{ "pinned because", 0 },
 	};
 	struct hf_table *t = HF_TABLE(columns);
@@ -57,7 +57,7 @@ static void show_backend_flows(const struct hf_context *context, const struct hf
 		const struct hf_backend_sum *b = &sums[i];
 
 		hf_table_add(t, hf_cell_plain(b->first->pool));
-		hf_table_add(t, hf_cell_text(HF_BOLD, "%s", b->first->name));
+		hf_table_add(t, hf_cell_text(HF_COLOUR_BOLD, "%s", b->first->name));
 		hf_table_add(t, hf_cell_exact_sum(b->pins, whole));
 		hf_table_add(t, b->with_conn_list ? hf_cell_count(b->with_conn_list->connections)
 						  : hf_cell_plain("-"));

@@ -9,8 +9,12 @@
 #include "lib/cluster/stamp.h"
 
 static const struct hf_column columns[] = {
-	{ "revision", HF_RIGHT }, { "time", 0 },  { "by", 0 },
-	{ "command", 0 },	  { "state", 0 }, { "summary", 0 },
+	{ "revision", HF_COL_RIGHT },
+	{ "time", 0 },
+	{ "by", 0 },
+	{ "command", 0 },
+	{ "state", 0 },
+	{ "summary", 0 },
 };
 
 /* The last entry stands for the configuration before all revisions that are kept. */
@@ -76,7 +80,7 @@ static void show_history(const Holdfast__History *h)
 		const Holdfast__Revision *r = e->revision;
 		HF_SCOPED char *summary = summarize(h, e);
 
-		hf_table_add(t, hf_cell_text(HF_BOLD, "%s", HF_REVISION(h, e)));
+		hf_table_add(t, hf_cell_text(HF_COLOUR_BOLD, "%s", HF_REVISION(h, e)));
 		hf_table_add(t, hf_cell_plain(r->time ? HF_CLOCK(time_ms_of(r)) : "-"));
 		hf_table_add(t, hf_cell_plain(r->author[0] ? r->author : "-"));
 		hf_table_add(t, hf_cell_plain(is_initial(h, e) ? "-" : name_command(h, e)));

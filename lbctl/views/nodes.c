@@ -5,21 +5,22 @@
 
 static struct hf_cell tell_readiness(const Holdfast__NodeFacts *f)
 {
-	return hf_cell_text(f->ready ? HF_GOOD : HF_BAD, "%s%s%s", f->ready ? "ready" : f->why_not,
-			    f->draining ? "; " : "", f->draining ? HF_DRAINED_BY(f) : "");
+	return hf_cell_text(f->ready ? HF_COLOUR_GOOD : HF_COLOUR_BAD, "%s%s%s",
+			    f->ready ? "ready" : f->why_not, f->draining ? "; " : "",
+			    f->draining ? HF_DRAINED_BY(f) : "");
 }
 
 static const struct hf_column columns[] = {
 	{ "node", 0 },
-	{ "address", HF_OPTIONAL },
+	{ "address", HF_COL_OPTIONAL },
 	{ "state", 0 },
-	{ "for", HF_OPTIONAL | HF_RIGHT },
+	{ "for", HF_COL_OPTIONAL | HF_COL_RIGHT },
 	/* The following columns are from lbnode. */
 	{ "version", 0 },
-	{ "kernel", HF_OPTIONAL },
-	{ "lbnode up", HF_OPTIONAL | HF_RIGHT },
+	{ "kernel", HF_COL_OPTIONAL },
+	{ "lbnode up", HF_COL_OPTIONAL | HF_COL_RIGHT },
 	{ "config", 0 },
-	{ "taken", HF_OPTIONAL | HF_RIGHT },
+	{ "taken", HF_COL_OPTIONAL | HF_COL_RIGHT },
 	{ "tables", 0 },
 	{ "readiness", 0 },
 };
@@ -33,7 +34,7 @@ static void add_node_row(struct hf_table *t, const struct hf_node *n)
 	hf_table_add(t, hf_cell_state(hf_node_liveness_name(n->liveness)));
 	hf_table_add(t, hf_cell_duration(n->since_ms));
 	if (!f) {
-		hf_table_end_silent(t, hf_why_silent(n, HOLDFAST__PROGRAM__PROGRAM_LBNODE));
+		hf_table_end_row_with_error(t, hf_why_silent(n, HOLDFAST__PROGRAM__PROGRAM_LBNODE));
 		return;
 	}
 	hf_table_add(t, hf_cell_plain(hf_node_version(n)));

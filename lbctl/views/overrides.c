@@ -14,9 +14,9 @@ static const struct hf_column columns[] = {
 
 static void add_override_row(struct hf_table *t, const Holdfast__OverrideState *o)
 {
-	hf_table_add(
-		t, hf_cell_text(HF_BOLD, "%s%s", o->target, o->unknown ? " (not known here)" : ""));
-	hf_table_add(t, hf_cell_text(HF_DOUBTFUL, "%s", HF_OVERRIDE_KIND(o)));
+	hf_table_add(t, hf_cell_text(HF_COLOUR_BOLD, "%s%s", o->target,
+				     o->unknown ? " (not known here)" : ""));
+	hf_table_add(t, hf_cell_text(HF_COLOUR_WARN, "%s", HF_OVERRIDE_KIND(o)));
 	hf_table_add(t, hf_cell_plain(o->author));
 	hf_table_add(t, hf_cell_plain(HF_CLOCK((int64_t)o->set_at)));
 	hf_table_add(t, o->seconds_left ? hf_cell_duration(o->seconds_left * 1000LL)

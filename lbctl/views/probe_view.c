@@ -14,14 +14,15 @@ static void show_router(const json_t *r)
 	size_t i;
 
 	printf("  %s -> router %s (%s): %s", hf_json_text(r, "node"), hf_json_text(r, "address"),
-	       hf_json_text(r, "interface"), hf_colour(sent && arrived >= sent ? HF_GOOD : HF_BAD));
+	       hf_json_text(r, "interface"),
+	       hf_colour(sent && arrived >= sent ? HF_COLOUR_GOOD : HF_COLOUR_BAD));
 	if (!sent)
 		printf("not sent: its MAC address is unknown");
 	else
 		printf("%d of %d probes reach %s", arrived, sent, arrived ? "" : "a node");
 	json_array_foreach (json_object_get(r, "reached"), i, name)
 		printf("%s%s", i ? ", " : "", json_string_value(name));
-	printf("%s\n", hf_colour(HF_PLAIN));
+	printf("%s\n", hf_colour(HF_COLOUR_PLAIN));
 }
 
 static const char *describe_result(const json_t *b, bool is_udp)
@@ -67,17 +68,18 @@ void hf_probe_show(const json_t *report)
 	json_t *entry;
 	size_t i;
 
-	printf("%s%s %s port %d%s%s%s\n", hf_colour(HF_BOLD), hf_json_text(report, "address"),
-	       hf_json_text(report, "protocol"), hf_probe_number(report, "port"),
-	       hf_colour(HF_PLAIN), pool[0] ? ", pool " : "", pool);
+	printf("%s%s %s port %d%s%s%s\n", hf_colour(HF_COLOUR_BOLD),
+	       hf_json_text(report, "address"), hf_json_text(report, "protocol"),
+	       hf_probe_number(report, "port"), hf_colour(HF_COLOUR_PLAIN),
+	       pool[0] ? ", pool " : "", pool);
 	json_object_foreach (json_object_get(report, "errors"), node, entry)
 		printf("  %s: %s\n", node, json_string_value(entry));
 	json_array_foreach (json_object_get(report, "routers"), i, entry)
 		show_router(entry);
 	show_probed_backends(json_object_get(report, "backends"),
 			     strcmp(hf_json_text(report, "protocol"), "udp") == 0);
-	printf("%s%s%s\n", hf_colour(remedy[0] ? HF_BAD : HF_GOOD), hf_json_text(report, "text"),
-	       hf_colour(HF_PLAIN));
+	printf("%s%s%s\n", hf_colour(remedy[0] ? HF_COLOUR_BAD : HF_COLOUR_GOOD),
+	       hf_json_text(report, "text"), hf_colour(HF_COLOUR_PLAIN));
 	if (remedy[0])
 		printf("    %s%s\n", hf_text_is_sentence(remedy) ? "" : "try: ", remedy);
 }

@@ -11,30 +11,31 @@
 static struct hf_cell make_rate(uint64_t before, uint64_t later, double seconds, bool whole)
 {
 	if (!seconds || later < before)
-		return HF_NOT_KNOWN;
+		return HF_CELL_UNKNOWN;
 	return hf_cell_sum((double)(later - before) / seconds, whole);
 }
 
 static struct hf_cell tell_probes(const char *probes)
 {
 	return probes[0]
-		       ? hf_cell_text(strcmp(probes, "lost") == 0 ? HF_BAD : HF_PLAIN, "%s", probes)
-		       : HF_NOT_KNOWN;
+		       ? hf_cell_text(strcmp(probes, "lost") == 0 ? HF_COLOUR_BAD : HF_COLOUR_PLAIN,
+				      "%s", probes)
+		       : HF_CELL_UNKNOWN;
 }
 
 static const struct hf_column columns[] = {
 	{ "service", 0 },
-	{ "port", HF_RIGHT },
+	{ "port", HF_COL_RIGHT },
 	{ "protocol", 0 },
 	{ "pool", 0 },
-	{ "usable", HF_RIGHT },
-	{ "state", HF_OPTIONAL },
-	{ "new flows/s", HF_RIGHT },
-	{ "packets/s", HF_RIGHT },
-	{ "new flows", HF_OPTIONAL | HF_RIGHT },
-	{ "packets", HF_OPTIONAL | HF_RIGHT },
-	{ "bytes", HF_OPTIONAL | HF_RIGHT },
-	{ "probes", HF_OPTIONAL },
+	{ "usable", HF_COL_RIGHT },
+	{ "state", HF_COL_OPTIONAL },
+	{ "new flows/s", HF_COL_RIGHT },
+	{ "packets/s", HF_COL_RIGHT },
+	{ "new flows", HF_COL_OPTIONAL | HF_COL_RIGHT },
+	{ "packets", HF_COL_OPTIONAL | HF_COL_RIGHT },
+	{ "bytes", HF_COL_OPTIONAL | HF_COL_RIGHT },
+	{ "probes", HF_COL_OPTIONAL },
 };
 
 /* `seconds` is the time between the two answers; 0: unknown. */
@@ -43,7 +44,7 @@ static void add_service_row(struct hf_table *t, const struct hf_service_sum *sum
 {
 	const Holdfast__ServiceState *s = sum->first;
 
-	hf_table_add(t, hf_cell_text(HF_BOLD, "%s", s->address));
+	hf_table_add(t, hf_cell_text(HF_COLOUR_BOLD, "%s", s->address));
 	hf_table_add(t, s->port && !s->last_port ? hf_cell_count(s->port)
 						 : hf_cell_plain(HF_PORTS(s)));
 	hf_table_add(t, hf_cell_plain(s->protocol));

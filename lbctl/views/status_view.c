@@ -17,24 +17,25 @@
 static struct hf_cell tell_service(const Holdfast__NodeFacts *f, bool loses_packets)
 {
 	if (!f)
-		return HF_NOT_KNOWN;
+		return HF_CELL_UNKNOWN;
 	if (f->draining)
-		return hf_cell_text(HF_DOUBTFUL, "drained");
+		return hf_cell_text(HF_COLOUR_WARN, "drained");
 	if (f->ready && loses_packets)
-		return hf_cell_text(HF_BAD, "loses packets");
-	return hf_cell_text(f->ready ? HF_GOOD : HF_BAD, "%s", f->ready ? "ready" : "not ready");
+		return hf_cell_text(HF_COLOUR_BAD, "loses packets");
+	return hf_cell_text(f->ready ? HF_COLOUR_GOOD : HF_COLOUR_BAD, "%s",
+			    f->ready ? "ready" : "not ready");
 }
 
 /* What a node without BGP holds on its segments. */
 static struct hf_cell tell_held(const Holdfast__NodeFacts *f)
 {
 	if (f->n_arp_vips)
-		return hf_cell_text(HF_PLAIN, "%u/%zu",
+		return hf_cell_text(HF_COLOUR_PLAIN, "%u/%zu",
 				    hf_count_held_hops(f->arp_vips, f->n_arp_vips), f->n_arp_vips);
-	return f->n_next_hops ? hf_cell_text(HF_PLAIN, "%u/%zu hops",
+	return f->n_next_hops ? hf_cell_text(HF_COLOUR_PLAIN, "%u/%zu hops",
 					     hf_count_held_hops(f->next_hops, f->n_next_hops),
 					     f->n_next_hops)
-			      : HF_NOT_KNOWN;
+			      : HF_CELL_UNKNOWN;
 }
 
 /* A pipe has two columns for the state: whether the node lives, and whether it serves. A screen has
@@ -45,8 +46,8 @@ static struct hf_cell tell_state(const struct hf_node *n, bool loses_packets)
 
 	if (hf_screen_width() && n->liveness <= HF_NODE_ALIVE)
 		return n->lbnode ? tell_service(n->lbnode, loses_packets)
-				 : hf_cell_text(HF_BAD, "no answer");
-	return loses_packets ? hf_cell_text(HF_BAD, "%s", life) : hf_cell_state(life);
+				 : hf_cell_text(HF_COLOUR_BAD, "no answer");
+	return loses_packets ? hf_cell_text(HF_COLOUR_BAD, "%s", life) : hf_cell_state(life);
 }
 
 static void add_summary_row(struct hf_table *t, const struct hf_status *status,
@@ -63,20 +64,20 @@ static void add_summary_row(struct hf_table *t, const struct hf_status *status,
 	hf_table_add(t, hf_cell_node(n));
 	hf_table_add(t, tell_state(n, loses_packets));
 	hf_table_add(t, tell_service(f, loses_packets));
-	hf_table_add(t, f ? hf_cell_plain(hf_node_version(n)) : HF_NOT_KNOWN);
+	hf_table_add(t, f ? hf_cell_plain(hf_node_version(n)) : HF_CELL_UNKNOWN);
 	if (b) {
 		hf_table_add(t, hf_cell_part(sessions, b->n_sessions));
 		hf_table_add(t, hf_cell_part(hf_vips_count_sent(b), b->vip_count));
 	} else {
-		hf_table_add(t, f && !f->bgp ? hf_cell_plain("-") : HF_NOT_KNOWN);
-		hf_table_add(t, f && !f->bgp ? tell_held(f) : HF_NOT_KNOWN);
+		hf_table_add(t, f && !f->bgp ? hf_cell_plain("-") : HF_CELL_UNKNOWN);
+		hf_table_add(t, f && !f->bgp ? tell_held(f) : HF_CELL_UNKNOWN);
 	}
-	hf_table_add(t, s ? hf_cell_count(s->epoch) : HF_NOT_KNOWN);
-	hf_table_add(t, s ? hf_cell_number((double)s->records) : HF_NOT_KNOWN);
-	hf_table_add(t, s ? hf_cell_number((double)hf_count_queued_records(s)) : HF_NOT_KNOWN);
-	hf_table_add(t, f ? hf_cell_number((double)f->pins) : HF_NOT_KNOWN);
-	hf_table_add(t, has_rates ? hf_cell_number(rates.forwarded) : HF_NOT_KNOWN);
-	hf_table_add(t, has_rates ? hf_cell_number(rates.dropped) : HF_NOT_KNOWN);
+	hf_table_add(t, s ? hf_cell_count(s->epoch) : HF_CELL_UNKNOWN);
+	hf_table_add(t, s ? hf_cell_number((double)s->records) : HF_CELL_UNKNOWN);
+	hf_table_add(t, s ? hf_cell_number((double)hf_count_queued_records(s)) : HF_CELL_UNKNOWN);
+	hf_table_add(t, f ? hf_cell_number((double)f->pins) : HF_CELL_UNKNOWN);
+	hf_table_add(t, has_rates ? hf_cell_number(rates.forwarded) : HF_CELL_UNKNOWN);
+	hf_table_add(t, has_rates ? hf_cell_number(rates.dropped) : HF_CELL_UNKNOWN);
 }
 
 static bool uses_bgp(const struct hf_cluster *c)
@@ -92,16 +93,17 @@ static void show_nodes(FILE *out, const struct hf_status *s)
 	const struct hf_column columns[] = {
 		{ "node", 0 },
 		{ "state", 0 },
-		{ "", HF_PIPE_ONLY },
-		{ "version", HF_PIPE_ONLY },
-		{ "bgp", HF_RIGHT | (uses_bgp(s->cluster) ? HF_OPTIONAL : HF_PIPE_ONLY) },
-		{ "vips", HF_RIGHT },
-		{ "epoch", HF_RIGHT | HF_PIPE_ONLY },
-		{ "records", HF_RIGHT | HF_PIPE_ONLY },
-		{ "waiting", HF_RIGHT | HF_PIPE_ONLY },
-		{ "flows", HF_RIGHT },
-		{ "packets/s", HF_RIGHT },
-		{ "drops/s", HF_RIGHT },
+		{ "", HF_COL_PIPE_ONLY },
+		{ "version", HF_COL_PIPE_ONLY },
+		{ "bgp",
+		  HF_COL_RIGHT | (uses_bgp(s->cluster) ? HF_COL_OPTIONAL : HF_COL_PIPE_ONLY) },
+		{ "vips", HF_COL_RIGHT },
+		{ "epoch", HF_COL_RIGHT | HF_COL_PIPE_ONLY },
+		{ "records", HF_COL_RIGHT | HF_COL_PIPE_ONLY },
+		{ "waiting", HF_COL_RIGHT | HF_COL_PIPE_ONLY },
+		{ "flows", HF_COL_RIGHT },
+		{ "packets/s", HF_COL_RIGHT },
+		{ "drops/s", HF_COL_RIGHT },
 	};
 	struct hf_table *t = HF_TABLE(columns);
 
@@ -113,9 +115,9 @@ static void show_nodes(FILE *out, const struct hf_status *s)
 static const struct hf_column pool_columns[] = {
 	{ "pool", 0 },
 	{ "state", 0 },
-	{ "usable", HF_RIGHT },
-	{ "flows", HF_RIGHT },
-	{ "packets/s", HF_RIGHT },
+	{ "usable", HF_COL_RIGHT },
+	{ "flows", HF_COL_RIGHT },
+	{ "packets/s", HF_COL_RIGHT },
 };
 
 static void add_pool_row(struct hf_table *t, const struct hf_pool_sum *p, bool whole)
@@ -124,11 +126,11 @@ static void add_pool_row(struct hf_table *t, const struct hf_pool_sum *p, bool w
 	const bool is_unknown = !p->checked && hf_pool_is(p->state, HF_POOL_NORMAL);
 	const double rate = p->packets_per_second;
 
-	hf_table_add(t, hf_cell_text(HF_BOLD, "%s", p->name));
+	hf_table_add(t, hf_cell_text(HF_COLOUR_BOLD, "%s", p->name));
 	hf_table_add(t, is_unknown ? hf_cell_plain("not checked") : hf_cell_state(p->state));
 	hf_table_add(t, hf_cell_part(p->usable, p->total));
 	hf_table_add(t, hf_cell_sum((double)p->pins, whole));
-	hf_table_add(t, rate < 0 ? HF_NOT_KNOWN : hf_cell_sum(rate, whole));
+	hf_table_add(t, rate < 0 ? HF_CELL_UNKNOWN : hf_cell_sum(rate, whole));
 }
 
 /* Breaks the text into lines that fit the screen. */
@@ -136,7 +138,7 @@ static void show_line(FILE *out, const char *first, const char *text, enum hf_co
 {
 	uint32_t screen = hf_screen_width(), room = screen > 20 ? screen - 4 : UINT32_MAX;
 
-	fprintf(out, "%s%s%s", hf_colour(colour), first, hf_colour(HF_PLAIN));
+	fprintf(out, "%s%s%s", hf_colour(colour), first, hf_colour(HF_COLOUR_PLAIN));
 	while (hf_text_width(text) > room) {
 		const size_t part = hf_line_length(text, room);
 
@@ -154,8 +156,10 @@ static void show_problem(FILE *out, const struct hf_problem *p)
 
 	hf_problem_format_nodes(p, nodes, sizeof(nodes));
 	snprintf(text, sizeof(text), "%s%s%s", nodes, nodes[0] ? ": " : "", p->text);
-	show_line(out, marks[p->severity], text, p->severity == HF_OUTAGE ? HF_BAD : HF_DOUBTFUL);
-	show_line(out, hf_text_is_sentence(p->remedy) ? "    " : "    try: ", p->remedy, HF_FAINT);
+	show_line(out, marks[p->severity], text,
+		  p->severity == HF_OUTAGE ? HF_COLOUR_BAD : HF_COLOUR_WARN);
+	show_line(out, hf_text_is_sentence(p->remedy) ? "    " : "    try: ", p->remedy,
+		  HF_COLOUR_FAINT);
 }
 
 /* Prints nothing if all nodes run the same version. */
@@ -175,7 +179,7 @@ static void show_versions(FILE *out, const struct hf_cluster *c)
 	}
 	if (i > 1)
 		show_line(out, "nodes run different versions; expected during an upgrade: ", text,
-			  HF_PLAIN);
+			  HF_COLOUR_PLAIN);
 	json_decref(versions);
 }
 
@@ -193,20 +197,21 @@ static void show_large_pools(FILE *out, const struct hf_status *s)
 			  HF_FORMAT("pool %s: %s%s", first->name,
 				    HF_LARGE_POOL_TEXT(hf_pool_size(first)),
 				    count > 1 ? "; `lbctl doctor` names further pools" : ""),
-			  HF_PLAIN);
+			  HF_COLOUR_PLAIN);
 }
 
 static void show_heading(FILE *out, const struct hf_status *s)
 {
-	static const enum hf_colour colours[] = { HF_GOOD, HF_DOUBTFUL, HF_DOUBTFUL, HF_BAD,
-						  HF_BAD };
+	static const enum hf_colour colours[] = { HF_COLOUR_GOOD, HF_COLOUR_WARN, HF_COLOUR_WARN,
+						  HF_COLOUR_BAD, HF_COLOUR_BAD };
 	const uint64_t lasted_ms = hf_status_outage_ms(s);
 	const time_t began = time(NULL) - (time_t)(lasted_ms / 1000);
 
-	fprintf(out, "%s%s%s: %s%s%s", hf_colour(HF_BOLD),
-		s->cluster->name[0] ? s->cluster->name : "this node", hf_colour(HF_PLAIN),
+	fprintf(out, "%s%s%s: %s%s%s", hf_colour(HF_COLOUR_BOLD),
+		s->cluster->name[0] ? s->cluster->name : "this node", hf_colour(HF_COLOUR_PLAIN),
 		hf_colour(colours[s->state]),
-		hf_status_is_outage(s) ? "outage" : hf_state_name(s->state), hf_colour(HF_PLAIN));
+		hf_status_is_outage(s) ? "outage" : hf_state_name(s->state),
+		hf_colour(HF_COLOUR_PLAIN));
 	if (lasted_ms)
 		fprintf(out, " since %s (%s)", HF_CLOCK(began * 1000LL),
 			HF_DURATION_STR(lasted_ms / 1000));

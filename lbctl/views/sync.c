@@ -9,10 +9,10 @@
 static struct hf_cell list_keys(const Holdfast__Status *s)
 {
 	const ProtobufCBinaryData *ids = &s->key_ids;
-	struct hf_cell cell = { .colour = HF_PLAIN };
+	struct hf_cell cell = { .colour = HF_COLOUR_PLAIN };
 
 	if (s->insecure)
-		return hf_cell_text(HF_BAD, "none");
+		return hf_cell_text(HF_COLOUR_BAD, "none");
 	for (size_t i = 0; i < ids->len; i++)
 		hf_append_text(&cell.text, "%s%02x", i ? " " : "", ids->data[i]);
 	return cell;
@@ -29,15 +29,21 @@ static struct hf_cell list_unheard(const Holdfast__Status *s)
 			hf_append_text(&text, "%s%s %s", text ? ", " : "", m->name,
 				       alive ? "not heard" : m->state);
 	}
-	return text ? (struct hf_cell){ text, HF_BAD } : hf_cell_text(HF_PLAIN, "all are heard");
+	return text ? (struct hf_cell){ text, HF_COLOUR_BAD }
+		    : hf_cell_text(HF_COLOUR_PLAIN, "all are heard");
 }
 
 static const struct hf_column node_columns[] = {
-	{ "node", 0 },		 { "readiness", HF_OPTIONAL },
-	{ "epoch", HF_RIGHT },	 { "owners", HF_OPTIONAL },
-	{ "handed over", 0 },	 { "records", HF_RIGHT },
-	{ "waiting", HF_RIGHT }, { "lbnode", 0 },
-	{ "keys", HF_OPTIONAL }, { "other nodes", 0 },
+	{ "node", 0 },
+	{ "readiness", HF_COL_OPTIONAL },
+	{ "epoch", HF_COL_RIGHT },
+	{ "owners", HF_COL_OPTIONAL },
+	{ "handed over", 0 },
+	{ "records", HF_COL_RIGHT },
+	{ "waiting", HF_COL_RIGHT },
+	{ "lbnode", 0 },
+	{ "keys", HF_COL_OPTIONAL },
+	{ "other nodes", 0 },
 };
 
 static void add_syncd_row(struct hf_table *t, const struct hf_node *n)
@@ -46,35 +52,42 @@ static void add_syncd_row(struct hf_table *t, const struct hf_node *n)
 
 	hf_table_add(t, hf_cell_node(n));
 	if (!s) {
-		hf_table_end_silent(t, hf_why_silent(n, HOLDFAST__PROGRAM__PROGRAM_SYNCD));
+		hf_table_end_row_with_error(t, hf_why_silent(n, HOLDFAST__PROGRAM__PROGRAM_SYNCD));
 		return;
 	}
-	hf_table_add(t, hf_cell_text(s->ready ? HF_GOOD : HF_DOUBTFUL, "%s", s->readiness));
+	hf_table_add(t,
+		     hf_cell_text(s->ready ? HF_COLOUR_GOOD : HF_COLOUR_WARN, "%s", s->readiness));
 	hf_table_add(t, hf_cell_count(s->epoch));
 	hf_table_add(t, hf_cell_digest(s->view));
-	hf_table_add(t, s->settled ? hf_cell_text(HF_GOOD, "yes")
-				   : hf_cell_text(HF_DOUBTFUL, "not yet"));
+	hf_table_add(t, s->settled ? hf_cell_text(HF_COLOUR_GOOD, "yes")
+				   : hf_cell_text(HF_COLOUR_WARN, "not yet"));
 	hf_table_add(t, hf_cell_number((double)s->records));
 	hf_table_add(t, hf_cell_number((double)hf_count_queued_records(s)));
-	hf_table_add(t, s->lbnode ? hf_cell_text(HF_GOOD, "connected")
-				  : hf_cell_text(HF_BAD, "missing"));
+	hf_table_add(t, s->lbnode ? hf_cell_text(HF_COLOUR_GOOD, "connected")
+				  : hf_cell_text(HF_COLOUR_BAD, "missing"));
 	hf_table_add(t, list_keys(s));
 	hf_table_add(t, list_unheard(s));
 }
 
 static const struct hf_column member_columns[] = {
-	{ "member", 0 },	 { "state", 0 },	{ "ready", 0 },
-	{ "for", HF_RIGHT },	 { "heard", HF_RIGHT }, { "epoch", HF_OPTIONAL | HF_RIGHT },
-	{ "waiting", HF_RIGHT }, { "address", 0 },
+	{ "member", 0 },
+	{ "state", 0 },
+	{ "ready", 0 },
+	{ "for", HF_COL_RIGHT },
+	{ "heard", HF_COL_RIGHT },
+	{ "epoch", HF_COL_OPTIONAL | HF_COL_RIGHT },
+	{ "waiting", HF_COL_RIGHT },
+	{ "address", 0 },
 };
 
 static void add_member_row(struct hf_table *t, const Holdfast__NodeMember *m)
 {
 	char address[HF_ADDRESS_TEXT];
 
-	hf_table_add(t, hf_cell_text(HF_BOLD, "%s", m->name));
+	hf_table_add(t, hf_cell_text(HF_COLOUR_BOLD, "%s", m->name));
 	hf_table_add(t, hf_cell_state(m->state));
-	hf_table_add(t, m->ready ? hf_cell_text(HF_GOOD, "yes") : hf_cell_text(HF_DOUBTFUL, "no"));
+	hf_table_add(t, m->ready ? hf_cell_text(HF_COLOUR_GOOD, "yes")
+				 : hf_cell_text(HF_COLOUR_WARN, "no"));
 	hf_table_add(t, hf_cell_duration(m->since_ms));
 	hf_table_add(t, hf_cell_duration(m->heard_ms));
 	hf_table_add(t, hf_cell_count(m->epoch));
@@ -84,7 +97,7 @@ static void add_member_row(struct hf_table *t, const Holdfast__NodeMember *m)
 
 static const struct hf_column count_columns[] = {
 	{ "counter", 0 },
-	{ "count", HF_RIGHT },
+	{ "count", HF_COL_RIGHT },
 };
 
 /* Prints the members and counters of one syncd. */

@@ -12,28 +12,29 @@
 #include "lbctl/memory.h"
 #include "lib/base/text.h"
 
-#define COLUMNS_MAX 16
-#define GAP	    2
-#define NARROW	    20 /* if the last column had less room, it goes on a line of its own */
+#define COLUMNS_MAX    16
+#define GAP	       2
+#define MIN_LAST_WIDTH 20 /* if the last column had less room, it goes on a line of its own */
 
-static bool colours;
+static bool use_colours;
 
-void hf_colours_open(FILE *out)
+void hf_colours_init(FILE *out)
 {
-	const char *terminal = getenv("TERM"), *no = getenv("NO_COLOR");
+	const char *terminal = getenv("TERM"), *no_color = getenv("NO_COLOR");
 
-	colours =
-		isatty(fileno(out)) && terminal && strcmp(terminal, "dumb") != 0 && !(no && no[0]);
+	use_colours = isatty(fileno(out)) && terminal && strcmp(terminal, "dumb") != 0 &&
+		      !(no_color && no_color[0]);
 }
 
 const char *hf_colour(enum hf_colour colour)
 {
 	static const char *const codes[] = {
-		[HF_PLAIN] = "\033[0m",	      [HF_GOOD] = "\033[32m", [HF_BAD] = "\033[1;31m",
-		[HF_DOUBTFUL] = "\033[1;33m", [HF_FAINT] = "\033[2m", [HF_BOLD] = "\033[1m",
+		[HF_COLOUR_PLAIN] = "\033[0m",	[HF_COLOUR_GOOD] = "\033[32m",
+		[HF_COLOUR_BAD] = "\033[1;31m", [HF_COLOUR_WARN] = "\033[1;33m",
+		[HF_COLOUR_FAINT] = "\033[2m",	[HF_COLOUR_BOLD] = "\033[1m",
 	};
 
-	return colours ? codes[colour] : "";
+	return use_colours ? codes[colour] : "";
 }
 
 uint32_t hf_screen_width(void)
@@ -49,7 +50,7 @@ struct hf_table {
 	const struct hf_column *columns;
 	uint32_t column_count;
 	struct hf_cell *cells; /* row by row */
-	uint32_t count, room;
+	uint32_t count, capacity;
 };
 
 struct hf_table *hf_table_new(const struct hf_column *columns, uint32_t count)
@@ -74,21 +75,21 @@ struct hf_cell hf_cell_text(enum hf_colour colour, const char *format, ...)
 
 void hf_table_add(struct hf_table *t, struct hf_cell cell)
 {
-	if (t->count == t->room) {
-		t->room = 2 * t->room + COLUMNS_MAX;
-		t->cells = hf_resize_array(t->cells, t->room, sizeof(*t->cells));
+	if (t->count == t->capacity) {
+		t->capacity = 2 * t->capacity + COLUMNS_MAX;
+		t->cells = hf_resize_array(t->cells, t->capacity, sizeof(*t->cells));
 	}
-	t->cells[t->count++] = cell.text ? cell : hf_cell_text(HF_DOUBTFUL, "?");
+	t->cells[t->count++] = cell.text ? cell : hf_cell_text(HF_COLOUR_WARN, "?");
 }
 
-void hf_table_end_silent(struct hf_table *t, const char *why)
+void hf_table_end_row_with_error(struct hf_table *t, const char *error)
 {
 	while ((t->count + 1) % t->column_count)
-		hf_table_add(t, HF_NOT_KNOWN);
-	hf_table_add(t, hf_cell_text(HF_BAD, "%s", why));
+		hf_table_add(t, HF_CELL_UNKNOWN);
+	hf_table_add(t, hf_cell_text(HF_COLOUR_BAD, "%s", error));
 }
 
-static void measure(const struct hf_table *t, uint32_t *widths)
+static void measure_columns(const struct hf_table *t, uint32_t *widths)
 {
 	for (uint32_t c = 0; c < t->column_count; c++) {
 		widths[c] = strlen(t->columns[c].heading);
@@ -99,20 +100,21 @@ static void measure(const struct hf_table *t, uint32_t *widths)
 
 /* Leaves out optional columns, the last ones first, until the rest fits, by setting their width to
  * 0. The last column can be broken into lines if it is text. */
-static void fit(const struct hf_table *t, uint32_t *widths, uint32_t screen)
+static void drop_columns_to_fit(const struct hf_table *t, uint32_t *widths, uint32_t screen)
 {
 	uint32_t total = 0;
 
 	for (uint32_t c = 0; c < t->column_count; c++) {
-		bool breaks = c + 1 == t->column_count && !(t->columns[c].shape & HF_RIGHT);
+		bool breaks = c + 1 == t->column_count && !(t->columns[c].flags & HF_COL_RIGHT);
 
-		if (t->columns[c].shape & (screen ? HF_PIPE_ONLY : HF_SCREEN_ONLY))
+		if (t->columns[c].flags & (screen ? HF_COL_PIPE_ONLY : HF_COL_SCREEN_ONLY))
 			widths[c] = 0;
 		else
-			total += GAP + (breaks && widths[c] > NARROW ? NARROW : widths[c]);
+			total += GAP + (breaks && widths[c] > MIN_LAST_WIDTH ? MIN_LAST_WIDTH
+									     : widths[c]);
 	}
 	for (uint32_t c = t->column_count; c-- > 0 && screen && total - GAP > screen;) {
-		if (!(t->columns[c].shape & HF_OPTIONAL))
+		if (!(t->columns[c].flags & HF_COL_OPTIONAL))
 			continue;
 		total -= widths[c] + GAP;
 		widths[c] = 0;
@@ -121,17 +123,17 @@ static void fit(const struct hf_table *t, uint32_t *widths, uint32_t screen)
 
 static void put_cell(FILE *out, const char *text, enum hf_colour colour, uint32_t width, bool right)
 {
-	int room = (int)width - (int)hf_text_width(text);
+	int padding = (int)width - (int)hf_text_width(text);
 
-	fprintf(out, "%*s%s%s%s", right && room > 0 ? room : 0, "", hf_colour(colour), text,
-		colour == HF_PLAIN ? "" : hf_colour(HF_PLAIN));
-	if (!right && room > 0)
-		fprintf(out, "%*s", room, "");
+	fprintf(out, "%*s%s%s%s", right && padding > 0 ? padding : 0, "", hf_colour(colour), text,
+		colour == HF_COLOUR_PLAIN ? "" : hf_colour(HF_COLOUR_PLAIN));
+	if (!right && padding > 0)
+		fprintf(out, "%*s", padding, "");
 }
 
-size_t hf_line_length(const char *text, size_t room)
+size_t hf_line_length(const char *text, size_t max_width)
 {
-	const size_t most = hf_text_fitting_length(text, room);
+	const size_t most = hf_text_fitting_length(text, max_width);
 	size_t end = most;
 
 	if (!text[most])
@@ -141,26 +143,26 @@ size_t hf_line_length(const char *text, size_t room)
 	return end ? end : most;
 }
 
-static void put_last(FILE *out, const struct hf_cell *cell, uint32_t indent, uint32_t screen)
+static void put_last_cell(FILE *out, const struct hf_cell *cell, uint32_t indent, uint32_t screen)
 {
 	const char *text = cell->text;
-	size_t room = screen - indent, part;
+	size_t max_width = screen - indent, part;
 
 	if (!screen || indent + hf_text_width(text) <= screen) {
 		put_cell(out, text, cell->colour, 0, false);
 		return;
 	}
-	if (indent + NARROW > screen) {
+	if (indent + MIN_LAST_WIDTH > screen) {
 		indent = 4;
-		room = screen > 2 * indent ? screen - indent : NARROW;
+		max_width = screen > 2 * indent ? screen - indent : MIN_LAST_WIDTH;
 		fprintf(out, "\n%*s", (int)indent, "");
 	}
 	for (;; text += part) {
 		while (*text == ' ')
 			text++;
-		part = hf_line_length(text, room);
+		part = hf_line_length(text, max_width);
 		fprintf(out, "%s%.*s%s", hf_colour(cell->colour), (int)part, text,
-			hf_colour(HF_PLAIN));
+			hf_colour(HF_COLOUR_PLAIN));
 		if (!text[part])
 			return;
 		fprintf(out, "\n%*s", (int)indent, "");
@@ -173,7 +175,8 @@ static void put_row(FILE *out, const struct hf_table *t, const struct hf_cell *c
 	uint32_t indent = 0;
 
 	for (uint32_t c = 0; c < t->column_count; c++) {
-		if ((t->columns[c].shape & (HF_OPTIONAL | HF_PIPE_ONLY | HF_SCREEN_ONLY)) &&
+		if ((t->columns[c].flags &
+		     (HF_COL_OPTIONAL | HF_COL_PIPE_ONLY | HF_COL_SCREEN_ONLY)) &&
 		    !widths[c])
 			continue;
 		if (c + 1 == t->column_count && !cells[c].text[0])
@@ -181,11 +184,11 @@ static void put_row(FILE *out, const struct hf_table *t, const struct hf_cell *c
 		if (c)
 			fprintf(out, "%*s", GAP, "");
 		indent += c ? GAP : 0;
-		if (c + 1 == t->column_count && !(t->columns[c].shape & HF_RIGHT))
-			put_last(out, &cells[c], indent, screen);
+		if (c + 1 == t->column_count && !(t->columns[c].flags & HF_COL_RIGHT))
+			put_last_cell(out, &cells[c], indent, screen);
 		else
 			put_cell(out, cells[c].text, cells[c].colour, widths[c],
-				 (t->columns[c].shape & HF_RIGHT));
+				 (t->columns[c].flags & HF_COL_RIGHT));
 		indent += widths[c];
 	}
 	fputc('\n', out);
@@ -196,10 +199,10 @@ void hf_table_print(struct hf_table *t, FILE *out)
 	struct hf_cell headings[COLUMNS_MAX];
 	uint32_t widths[COLUMNS_MAX], screen = hf_screen_width();
 
-	measure(t, widths);
-	fit(t, widths, screen);
+	measure_columns(t, widths);
+	drop_columns_to_fit(t, widths, screen);
 	for (uint32_t c = 0; c < t->column_count; c++)
-		headings[c] = (struct hf_cell){ (char *)t->columns[c].heading, HF_FAINT };
+		headings[c] = (struct hf_cell){ (char *)t->columns[c].heading, HF_COLOUR_FAINT };
 	put_row(out, t, headings, widths, 0);
 	for (uint32_t i = 0; i + t->column_count <= t->count; i += t->column_count)
 		put_row(out, t, &t->cells[i], widths, screen);

@@ -9,18 +9,26 @@
 #include <stdint.h>
 #include <stdio.h>
 
-enum hf_colour { HF_PLAIN, HF_GOOD, HF_BAD, HF_DOUBTFUL, HF_FAINT, HF_BOLD };
+enum hf_colour {
+	HF_COLOUR_PLAIN,
+	HF_COLOUR_GOOD,
+	HF_COLOUR_BAD,
+	HF_COLOUR_WARN,
+	HF_COLOUR_FAINT,
+	HF_COLOUR_BOLD
+};
 
 /* Enables colours if `out` is a terminal that supports them, and NO_COLOR (no-color.org) is not
  * set. */
-void hf_colours_open(FILE *out);
-/* Returns the escape sequence of a colour, or "" if colours are disabled. HF_PLAIN resets it. */
+void hf_colours_init(FILE *out);
+/* Returns the escape sequence of a colour, or "" if colours are disabled. HF_COLOUR_PLAIN resets
+ * it. */
 const char *hf_colour(enum hf_colour colour);
 
 /* Returns the width of the terminal. 0: standard output is no terminal, so lines have no limit. */
 uint32_t hf_screen_width(void);
 /* Returns how many bytes of the text fit `room` columns, up to a space if possible. */
-size_t hf_line_length(const char *text, size_t room);
+size_t hf_line_length(const char *text, size_t max_width);
 
 /* A cell of a table, which frees the text. NULL: unknown, which is printed as "?". */
 struct hf_cell {
@@ -28,21 +36,21 @@ struct hf_cell {
 	enum hf_colour colour;
 };
 
-#define HF_NOT_KNOWN ((struct hf_cell){ NULL, HF_DOUBTFUL })
+#define HF_CELL_UNKNOWN ((struct hf_cell){ NULL, HF_COLOUR_WARN })
 
 struct hf_cell hf_cell_text(enum hf_colour colour, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
 
 enum {
-	HF_RIGHT = 1 << 0,	/* aligned to the right, for numbers */
-	HF_OPTIONAL = 1 << 1,	/* left out if the screen is too narrow */
-	HF_PIPE_ONLY = 1 << 2,	/* left out on any screen */
-	HF_SCREEN_ONLY = 1 << 3 /* left out in a pipe */
+	HF_COL_RIGHT = 1 << 0,	    /* aligned to the right, for numbers */
+	HF_COL_OPTIONAL = 1 << 1,   /* left out if the screen is too narrow */
+	HF_COL_PIPE_ONLY = 1 << 2,  /* left out on any screen */
+	HF_COL_SCREEN_ONLY = 1 << 3 /* left out in a pipe */
 };
 
 struct hf_column {
 	const char *heading;
-	unsigned int shape; /* of the flags above */
+	unsigned int flags; /* of the flags above */
 };
 
 struct hf_table;
@@ -54,7 +62,7 @@ struct hf_table *hf_table_new(const struct hf_column *columns, uint32_t count);
 /* Adds the next cell. After the last column, a new row begins. */
 void hf_table_add(struct hf_table *table, struct hf_cell cell);
 /* Ends the row with unknown cells, and the reason in the last one. */
-void hf_table_end_silent(struct hf_table *table, const char *why);
+void hf_table_end_row_with_error(struct hf_table *table, const char *error);
 /* Prints and frees the table. The last column is broken into several lines if it does not fit. */
 void hf_table_print(struct hf_table *table, FILE *out);
 void hf_table_free(struct hf_table *table);

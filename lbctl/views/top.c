@@ -56,8 +56,8 @@ static void refresh(const struct hf_context *context)
 	hf_status_open(&s, context);
 	localtime_r(&now, &tm);
 	strftime(when, sizeof(when), "%H:%M:%S", &tm);
-	fprintf(out, "%s%s, asked at %s; q: quit%s\n", hf_colour(HF_FAINT), when,
-		s.cluster->local_name, hf_colour(HF_PLAIN));
+	fprintf(out, "%s%s, asked at %s; q: quit%s\n", hf_colour(HF_COLOUR_FAINT), when,
+		s.cluster->local_name, hf_colour(HF_COLOUR_PLAIN));
 	hf_status_show(out, &s);
 	hf_status_close(&s);
 	fclose(out);

@@ -147,7 +147,7 @@ static void show_packet(struct watching *w, const struct seen_packet *s)
 	if (w->context->json)
 		hf_print_json_line(w->context, hf_json_of_traced(w->cluster, s->node, s->packet));
 	else if (hf_packet_is(s->packet, HF_PACKET_DROPPED))
-		printf("%s%s%s\n", hf_colour(HF_BAD), line, hf_colour(HF_PLAIN));
+		printf("%s%s%s\n", hf_colour(HF_COLOUR_BAD), line, hf_colour(HF_COLOUR_PLAIN));
 	else
 		puts(line);
 	w->shown++;

@@ -24,26 +24,26 @@ static enum hf_colour colour_of(const char *state)
 
 	for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++)
 		if (strcmp(state, good[i]) == 0)
-			return HF_GOOD;
+			return HF_COLOUR_GOOD;
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++)
 		if (strcmp(state, bad[i]) == 0)
-			return HF_BAD;
-	return HF_DOUBTFUL;
+			return HF_COLOUR_BAD;
+	return HF_COLOUR_WARN;
 }
 
 struct hf_cell hf_cell_plain(const char *text)
 {
-	return hf_cell_text(HF_PLAIN, "%s", text);
+	return hf_cell_text(HF_COLOUR_PLAIN, "%s", text);
 }
 
 struct hf_cell hf_cell_state(const char *state)
 {
-	return state[0] ? hf_cell_text(colour_of(state), "%s", state) : HF_NOT_KNOWN;
+	return state[0] ? hf_cell_text(colour_of(state), "%s", state) : HF_CELL_UNKNOWN;
 }
 
 struct hf_cell hf_cell_digest(uint64_t digest)
 {
-	return hf_cell_text(HF_PLAIN, "0x%08x", (uint32_t)(digest >> 32));
+	return hf_cell_text(HF_COLOUR_PLAIN, "0x%08x", (uint32_t)(digest >> 32));
 }
 
 struct hf_cell hf_cell_number(double number)
@@ -53,33 +53,34 @@ struct hf_cell hf_cell_number(double number)
 
 struct hf_cell hf_cell_count(uint64_t count)
 {
-	return hf_cell_text(HF_PLAIN, "%lu", (unsigned long)count);
+	return hf_cell_text(HF_COLOUR_PLAIN, "%lu", (unsigned long)count);
 }
 
 struct hf_cell hf_cell_sum(double sum, bool whole)
 {
 	char text[HF_NUMBER_TEXT];
 
-	return hf_cell_text(whole ? HF_PLAIN : HF_DOUBTFUL, "%s%s",
+	return hf_cell_text(whole ? HF_COLOUR_PLAIN : HF_COLOUR_WARN, "%s%s",
 			    whole ? "" : ">=", hf_number_text(sum, text));
 }
 
 struct hf_cell hf_cell_exact_sum(uint64_t sum, bool whole)
 {
-	return whole ? hf_cell_count(sum) : hf_cell_text(HF_DOUBTFUL, ">=%lu", (unsigned long)sum);
+	return whole ? hf_cell_count(sum)
+		     : hf_cell_text(HF_COLOUR_WARN, ">=%lu", (unsigned long)sum);
 }
 
 struct hf_cell hf_cell_duration(int64_t ms)
 {
 	if (ms < 0)
-		return hf_cell_text(HF_DOUBTFUL, "never");
-	return hf_cell_text(HF_PLAIN, "%s", HF_DURATION_STR(ms / 1000));
+		return hf_cell_text(HF_COLOUR_WARN, "never");
+	return hf_cell_text(HF_COLOUR_PLAIN, "%s", HF_DURATION_STR(ms / 1000));
 }
 
 struct hf_cell hf_cell_part(uint64_t part, uint64_t all)
 {
-	return hf_cell_text(part < all ? HF_BAD : HF_PLAIN, "%lu/%lu", (unsigned long)part,
-			    (unsigned long)all);
+	return hf_cell_text(part < all ? HF_COLOUR_BAD : HF_COLOUR_PLAIN, "%lu/%lu",
+			    (unsigned long)part, (unsigned long)all);
 }
 
 const char *hf_why_silent(const struct hf_node *n, Holdfast__Program program)
@@ -89,7 +90,7 @@ const char *hf_why_silent(const struct hf_node *n, Holdfast__Program program)
 
 struct hf_cell hf_cell_node(const struct hf_node *n)
 {
-	return hf_cell_text(HF_BOLD, "%s%s", n->name, n->local ? " *" : "");
+	return hf_cell_text(HF_COLOUR_BOLD, "%s%s", n->name, n->local ? " *" : "");
 }
 
 const char *hf_clock_text(int64_t ms, char text[HF_CLOCK_TEXT])
@@ -105,8 +106,8 @@ const char *hf_clock_text(int64_t ms, char text[HF_CLOCK_TEXT])
 void hf_show_complaints(const struct hf_node *n, char *const *problems, size_t count)
 {
 	for (size_t i = 0; i < count; i++)
-		printf("%s!%s %s: %s\n", hf_colour(HF_BAD), hf_colour(HF_PLAIN), n->name,
-		       problems[i]);
+		printf("%s!%s %s: %s\n", hf_colour(HF_COLOUR_BAD), hf_colour(HF_COLOUR_PLAIN),
+		       n->name, problems[i]);
 }
 
 void hf_print_json(const struct hf_context *context, json_t *json)

@@ -966,16 +966,16 @@ static void numbers_are_short(void **state)
 
 static void add_row(struct hf_table *t, const char *name, int count, const char *why)
 {
-	hf_table_add(t, hf_cell_text(HF_BOLD, "%s", name));
-	hf_table_add(t, count ? hf_cell_text(HF_PLAIN, "%d", count) : HF_NOT_KNOWN);
-	hf_table_add(t, hf_cell_text(HF_PLAIN, "%s", why));
+	hf_table_add(t, hf_cell_text(HF_COLOUR_BOLD, "%s", name));
+	hf_table_add(t, count ? hf_cell_text(HF_COLOUR_PLAIN, "%d", count) : HF_CELL_UNKNOWN);
+	hf_table_add(t, hf_cell_text(HF_COLOUR_PLAIN, "%s", why));
 }
 
 static void tables_are_aligned(void **state)
 {
 	static const struct hf_column columns[] = {
 		{ "name", 0 },
-		{ "count", HF_RIGHT },
+		{ "count", HF_COL_RIGHT },
 		{ "why", 0 },
 	};
 	struct hf_table *t = HF_TABLE(columns);
@@ -987,8 +987,8 @@ static void tables_are_aligned(void **state)
 	add_row(t, "a", 7, "");
 	add_row(t, "longer", 1234567, "for that");
 	add_row(t, "b", 0, "none");
-	hf_table_add(t, hf_cell_text(HF_BOLD, "c"));
-	hf_table_end_silent(t, "it hangs");
+	hf_table_add(t, hf_cell_text(HF_COLOUR_BOLD, "c"));
+	hf_table_end_row_with_error(t, "it hangs");
 	hf_table_print(t, out);
 	fclose(out);
 	assert_string_equal(text, "name      count  why\n"
