@@ -119,13 +119,13 @@ static bool poll_cluster(struct canary_watch *w)
 	struct hf_status now;
 
 	hf_evidence_report_free(&w->report);
-	hf_status_open(&now, w->context);
+	hf_status_collect(&now, w->context);
 	fault = find_new_fault(&w->before->problems, &now.problems);
 	if (fault)
 		hf_evidence_record(&w->report.fault, "%s", fault->text);
 	else
 		collect_evidence(w, now.cluster);
-	hf_status_close(&now);
+	hf_status_free(&now);
 	return fault != NULL;
 }
 

@@ -179,12 +179,12 @@ static bool run_canary(const struct hf_context *c, const struct hf_node *n)
 	bool ok;
 
 	all.node = NULL;
-	hf_status_open(&before, &all);
+	hf_status_collect(&before, &all);
 	deadline = hf_now().ms + HF_CANARY_CONFIRM_S * 1000 - HF_CHANGE_PATIENCE_MS;
 	ok = reload_node(c, n, CANARY_RELOAD);
 	if (ok)
 		fault = hf_canary_watch(&all, n, &before, &deadline);
-	hf_status_close(&before);
+	hf_status_free(&before);
 	if (ok && hf_now().ms < deadline && is_superseded(c, n)) {
 		hf_change_report(
 			c, false, n->name,

@@ -30,7 +30,7 @@ static const char *const goal_names[] = { "fine", "drained", "up", "down" };
 struct waiting {
 	const struct hf_context *context;
 	enum goal goal;
-	enum hf_kind kind; /* HF_KINDS: the cluster */
+	enum hf_subject_kind kind; /* HF_SUBJECT_KINDS: the cluster */
 	const char *name;
 	/* The result of the last look: */
 	struct hf_status status;
@@ -254,7 +254,7 @@ static bool has_flapping_route(const struct hf_cluster *c, const Holdfast__Servi
 	bool is_sent = false;
 
 	HF_EACH_NODE (n, c) {
-		if (!hf_service_is_announced_at(n, service))
+		if (!hf_service_is_announced_by(n, service))
 			continue;
 		if (hf_vip_has_stable_session(n->lbbgp, hf_vip_on_node(n, service)))
 			return false;
@@ -277,7 +277,7 @@ static bool has_any_node_seen_answers(const struct hf_cluster *c,
 /* The status knows nothing about a service that has had no client. Only root may send probes. */
 static void probe_unused_service(struct waiting *w, const Holdfast__ServiceState *service)
 {
-	const struct hf_node *first = hf_subjects_known_by(w->status.cluster, HF_KIND_SERVICE);
+	const struct hf_node *first = hf_subjects_known_by(w->status.cluster, HF_SUBJECT_SERVICE);
 
 	if (!geteuid() && first->backends && !has_any_node_seen_answers(w->status.cluster, service))
 		w->left = hf_probe_find_failure(w->context->instance, first, service);
@@ -285,11 +285,11 @@ static void probe_unused_service(struct waiting *w, const Holdfast__ServiceState
 
 static void look_at_subject(struct waiting *w, const struct hf_subject *s)
 {
-	const struct hf_problem *trouble = hf_subject_trouble(s, &w->status.problems);
+	const struct hf_problem *trouble = hf_subject_worst_problem(s, &w->status.problems);
 
-	if (s->kind == HF_KIND_BACKEND)
+	if (s->kind == HF_SUBJECT_BACKEND)
 		look_at_backend(w, s);
-	else if (w->goal == GOAL_DRAINED && s->kind == HF_KIND_SERVICE)
+	else if (w->goal == GOAL_DRAINED && s->kind == HF_SUBJECT_SERVICE)
 		look_at_drained_service(w, s);
 	else if (w->goal == GOAL_DRAINED)
 		look_at_drained_node(w, s->node);
@@ -297,11 +297,11 @@ static void look_at_subject(struct waiting *w, const struct hf_subject *s)
 		return;
 	if (trouble)
 		note_problem(w, trouble);
-	else if (s->kind == HF_KIND_SERVICE && has_flapping_route(w->status.cluster, s->service))
+	else if (s->kind == HF_SUBJECT_SERVICE && has_flapping_route(w->status.cluster, s->service))
 		hf_append_text(&w->left, "all BGP sessions that announce it flap; `lbctl bgp`");
-	else if (s->kind == HF_KIND_SERVICE && is_told_by_all(w, HF_PART_SERVICES))
+	else if (s->kind == HF_SUBJECT_SERVICE && is_told_by_all(w, HF_PART_SERVICES))
 		check_new_backends(w, s->service->pool);
-	if (s->kind == HF_KIND_SERVICE && !w->left)
+	if (s->kind == HF_SUBJECT_SERVICE && !w->left)
 		probe_unused_service(w, s->service);
 }
 
@@ -310,7 +310,7 @@ static void look_at_subjects(struct waiting *w)
 	uint32_t count;
 	HF_SCOPED struct hf_subject *subjects =
 		hf_subjects_find(w->status.cluster, w->kind, w->name, &count);
-	const char *kind = hf_kind_name(w->kind);
+	const char *kind = hf_subject_kind_name(w->kind);
 
 	for (uint32_t i = 0; i < count && !w->left; i++)
 		look_at_subject(w, &subjects[i]);
@@ -331,7 +331,7 @@ static void look_once(struct waiting *w)
 
 	w->code = HF_EXIT_FAILED;
 	w->is_asking = false;
-	hf_status_open(&w->status, w->context);
+	hf_status_collect(&w->status, w->context);
 	free(w->missed);
 	w->missed = w->context->node ? NULL : hf_name_unreached_nodes(s->cluster);
 	if (w->context->node && !s->cluster->count) {
@@ -340,32 +340,32 @@ static void look_once(struct waiting *w)
 		w->code = HF_EXIT_USAGE;
 		w->is_final = true;
 	} else if (s->cluster->members_error[0] ||
-		   (w->kind == HF_KINDS && s->state > HF_STATE_DOUBTFUL)) {
+		   (w->kind == HF_SUBJECT_KINDS && s->state > HF_STATE_DOUBTFUL)) {
 		if (s->problems.count)
 			note_problem(w, &s->problems.list[0]);
 		else
 			hf_append_text(&w->left, "no daemon has answered");
 		w->code = s->state == HF_STATE_UNKNOWN ? HF_EXIT_UNKNOWN : HF_EXIT_FAILED;
 		w->is_final = s->cluster->members_failure == HF_QUERY_DENIED && geteuid();
-	} else if (w->kind != HF_KINDS) {
+	} else if (w->kind != HF_SUBJECT_KINDS) {
 		look_at_subjects(w);
 	} else {
 		check_new_backends(w, NULL);
 	}
-	hf_status_close(&w->status);
+	hf_status_free(&w->status);
 }
 
 static bool read_goal(struct waiting *w, char *const *words, int count)
 {
 	while (w->goal < GOALS && strcmp(words[0], goal_names[w->goal]) != 0)
 		w->goal++;
-	w->kind = count == 3 ? hf_kind_parse(words[1]) : HF_KINDS;
+	w->kind = count == 3 ? hf_subject_kind_parse(words[1]) : HF_SUBJECT_KINDS;
 	w->name = count == 3 ? words[2] : "cluster";
 	if (w->goal == GOALS)
 		hf_error("can't wait for \"%s\"; use fine, drained, up or down", words[0]);
-	else if (w->goal >= GOAL_UP && w->kind != HF_KIND_BACKEND)
+	else if (w->goal >= GOAL_UP && w->kind != HF_SUBJECT_BACKEND)
 		hf_error("usage: lbctl wait %s backend NAME", words[0]);
-	else if (w->kind == HF_KINDS && (count > 1 || w->goal != GOAL_FINE))
+	else if (w->kind == HF_SUBJECT_KINDS && (count > 1 || w->goal != GOAL_FINE))
 		hf_error("usage: lbctl wait %s backend|service|node NAME", words[0]);
 	else
 		return true;
@@ -388,11 +388,11 @@ int hf_command_wait(const struct hf_context *c)
 		usleep(LOOK_MS * 1000);
 		look_once(&w);
 	}
-	if (!w.left && w.missed && w.goal == GOAL_DRAINED && w.kind != HF_KIND_NODE)
+	if (!w.left && w.missed && w.goal == GOAL_DRAINED && w.kind != HF_SUBJECT_NODE)
 		hf_warning(
 			"not reached: %s; if they are only cut off, they may not know of the drain",
 			w.missed);
-	if (!w.is_final && w.goal == GOAL_DRAINED && w.kind == HF_KIND_NODE)
+	if (!w.is_final && w.goal == GOAL_DRAINED && w.kind == HF_SUBJECT_NODE)
 		hf_warn_of_other_route(c, w.name);
 	free(w.missed);
 	if (!w.left) {

@@ -90,17 +90,18 @@ static const struct hf_column columns[] = {
 	{ "why", 0 },
 };
 
-static struct hf_cell make_rate_cell(const struct hf_backend_sum *sum, double rate, bool whole)
+static struct hf_cell make_rate_cell(const struct hf_backend_sum *sum, double rate,
+				     bool is_complete)
 {
 	if (!sum->nodes_with_rates)
 		return HF_CELL_UNKNOWN;
-	return hf_cell_sum(rate, whole && sum->nodes_with_rates >= sum->node_count);
+	return hf_cell_sum(rate, is_complete && sum->nodes_with_rates >= sum->node_count);
 }
 
-static void add_backend_row(struct hf_table *t, const struct hf_backend_sum *sum, bool whole,
+static void add_backend_row(struct hf_table *t, const struct hf_backend_sum *sum, bool is_complete,
 			    bool is_on_some_nodes)
 {
-	struct hf_cell why = explain_state(sum);
+	struct hf_cell reason = explain_state(sum);
 	const Holdfast__BackendState *b = sum->first;
 	const bool has_verdict = b->checked && b->verdict_passed;
 
@@ -110,15 +111,16 @@ static void add_backend_row(struct hf_table *t, const struct hf_backend_sum *sum
 	hf_table_add(t, b->other_role ? hf_cell_plain(b->state) : hf_cell_state(b->state));
 	hf_table_add(t, hf_cell_text(HF_COLOUR_PLAIN, "%u/%u", b->weight, b->configured_weight));
 	hf_table_add(t, has_verdict ? hf_cell_duration(b->verdict_s * 1000LL) : hf_cell_plain("-"));
-	hf_table_add(t, hf_cell_sum((double)sum->pins, whole));
-	hf_table_add(t, make_rate_cell(sum, sum->packets_per_second, whole));
-	hf_table_add(t, make_rate_cell(sum, sum->flows_per_second, whole));
-	hf_table_add(t, hf_cell_sum((double)sum->flows, whole));
-	hf_table_add(t, hf_cell_sum((double)sum->packets, whole));
+	hf_table_add(t, hf_cell_sum((double)sum->pins, is_complete));
+	hf_table_add(t, make_rate_cell(sum, sum->packets_per_second, is_complete));
+	hf_table_add(t, make_rate_cell(sum, sum->flows_per_second, is_complete));
+	hf_table_add(t, hf_cell_sum((double)sum->flows, is_complete));
+	hf_table_add(t, hf_cell_sum((double)sum->packets, is_complete));
 	hf_table_add(t, hf_cell_plain(b->encapsulation));
 	if (is_on_some_nodes)
-		hf_append_text(&why.text, "%sonly on %s", why.text[0] ? "; " : "", sum->node_names);
-	hf_table_add(t, why);
+		hf_append_text(&reason.text, "%sonly on %s", reason.text[0] ? "; " : "",
+			       sum->node_names);
+	hf_table_add(t, reason);
 }
 
 int hf_command_backends(const struct hf_context *context)
@@ -131,11 +133,11 @@ int hf_command_backends(const struct hf_context *context)
 	struct hf_backend_sum *sums;
 	struct hf_table *t;
 	uint32_t count;
-	bool whole;
+	bool is_complete;
 
 	if (!c)
 		return status;
-	whole = hf_cluster_has_all_samples(c, HF_PART_BACKENDS);
+	is_complete = hf_cluster_has_all_samples(c, HF_PART_BACKENDS);
 	sums = hf_sum_all_backends(c, &count);
 	if (shows_rates && count) {
 		hf_gather_second_sample(context->instance, c, parts);
@@ -143,7 +145,7 @@ int hf_command_backends(const struct hf_context *context)
 	}
 	t = HF_TABLE(columns);
 	for (uint32_t i = 0; i < count; i++)
-		add_backend_row(t, &sums[i], whole,
+		add_backend_row(t, &sums[i], is_complete,
 				!context->state && hf_backend_is_on_some_nodes(c, &sums[i]));
 	hf_table_print(t, stdout);
 	hf_free_backend_sums(sums, count);

@@ -24,7 +24,8 @@ static void add_speaker_row(struct hf_table *t, const struct hf_node *n)
 
 	hf_table_add(t, hf_cell_node(n));
 	if (!b) {
-		hf_table_end_row_with_error(t, hf_why_silent(n, HOLDFAST__PROGRAM__PROGRAM_LBBGP));
+		hf_table_end_row_with_error(
+			t, hf_node_error_text(n, HOLDFAST__PROGRAM__PROGRAM_LBBGP));
 		return;
 	}
 	hf_table_add(t, hf_cell_count(b->local_as));
@@ -35,7 +36,7 @@ static void add_speaker_row(struct hf_table *t, const struct hf_node *n)
 					: hf_cell_text(HF_COLOUR_BAD, "over"));
 	hf_table_add(t, b->bird[0] ? hf_cell_plain(b->bird)
 				   : hf_cell_text(HF_COLOUR_BAD, "not connected"));
-	hf_table_add(t, hf_bgp_is_in_sync(b) ? hf_cell_part(hf_vips_count_sent(b), b->vip_count)
+	hf_table_add(t, hf_bgp_is_in_sync(b) ? hf_cell_fraction(hf_vips_count_sent(b), b->vip_count)
 					     : HF_CELL_UNKNOWN);
 	hf_table_add(t, hf_cell_text(HF_COLOUR_WARN, "%s",
 				     b->draining  ? "the node is drained"
@@ -122,14 +123,14 @@ static void add_vip_row(struct hf_table *t, const struct hf_node *n, const Holdf
 /* Names the nodes that announce the VIP or do not (`announce`), and should or should not
  * (`are_to`). */
 static struct hf_cell name_nodes(const struct hf_cluster *c, const struct hf_vip_nodes *v,
-				 bool announce, bool are_to)
+				 bool is_announcing, bool is_assigned)
 {
 	struct hf_cell cell = hf_cell_text(HF_COLOUR_PLAIN, "%s", "");
 
 	for (uint32_t i = 0; i < c->count; i++) {
 		const struct hf_node *n = &c->nodes[i];
 
-		if (v->announces[i] == announce && hf_vip_nodes_has(v, n) == are_to)
+		if (v->announces[i] == is_announcing && hf_vip_nodes_has(v, n) == is_assigned)
 			hf_append_text(&cell.text, "%s%s", cell.text[0] ? ", " : "", n->name);
 	}
 	return cell;
@@ -141,7 +142,7 @@ static const struct hf_column set_columns[] = {
 };
 
 /* Prints which nodes announce VIPs that only some should announce (bgp.vip_nodes). */
-static void print_sets(const struct hf_cluster *c)
+static void print_vip_assignments(const struct hf_cluster *c)
 {
 	struct hf_table *sets = NULL;
 	uint32_t count;
@@ -153,7 +154,7 @@ static void print_sets(const struct hf_cluster *c)
 		if (!sets)
 			sets = HF_TABLE(set_columns);
 		hf_table_add(sets, hf_cell_plain(vips[i].address));
-		hf_table_add(sets, hf_cell_part(vips[i].count, vips[i].chosen->wanted));
+		hf_table_add(sets, hf_cell_fraction(vips[i].count, vips[i].chosen->wanted));
 		hf_table_add(sets, name_nodes(c, &vips[i], true, true));
 		hf_table_add(sets, name_nodes(c, &vips[i], false, true));
 		hf_table_add(sets, name_nodes(c, &vips[i], true, false));
@@ -218,13 +219,13 @@ int hf_command_vips(const struct hf_context *context)
 
 /* If all nodes were asked, leaves out VIPs that only others should announce. */
 static void add_node(struct hf_table *nodes, struct hf_table *sessions, struct hf_table *vips,
-		     const struct hf_node *n, bool is_alone)
+		     const struct hf_node *n, bool is_single_node)
 {
 	add_speaker_row(nodes, n);
 	HF_EACH (s, n->lbbgp, sessions)
 		add_session_row(sessions, n, s);
 	HF_EACH (v, n->lbbgp, vips)
-		if (is_alone || !v->elsewhere)
+		if (is_single_node || !v->elsewhere)
 			add_vip_row(vips, n, v);
 }
 
@@ -253,7 +254,7 @@ int hf_command_bgp(const struct hf_context *context)
 	vips = HF_TABLE(vip_columns);
 	HF_EACH_NODE (n, c) {
 		if (n->lbbgp)
-			hf_show_complaints(n, n->lbbgp->problems, n->lbbgp->n_problems);
+			hf_show_daemon_problems(n, n->lbbgp->problems, n->lbbgp->n_problems);
 		add_node(nodes, sessions, vips, n, c->only_node[0]);
 	}
 	hf_table_print(nodes, stdout);
@@ -262,7 +263,7 @@ int hf_command_bgp(const struct hf_context *context)
 	printf("\n");
 	hf_table_print(vips, stdout);
 	if (!c->only_node[0])
-		print_sets(c);
+		print_vip_assignments(c);
 	first = hf_cluster_first_with(c, HF_PART_FACTS);
 	if (first && first->lbnode->n_next_hops) {
 		printf("\n");

@@ -21,21 +21,22 @@
 #define KEEPALIVE_MS	1000
 #define TIMEOUT_MS	2000 /* the other nodes' sessions must outlast the wait for a silent one */
 
-struct survey {
+struct measurement {
 	const struct hf_context *context;
 	uint64_t session;
-	struct hf_daemon_query *questions; /* one for each node that is still counting */
+	struct hf_daemon_query *queries; /* one for each node that is still counting */
 	uint32_t count;
 	struct hf_clients_result result;
 };
 
 /* Makes `service NAME` and `backend NAME` the same as the options. */
-static bool parse_words(struct hf_context *c)
+static bool parse_args(struct hf_context *c)
 {
-	const enum hf_kind kind = c->arg_count == 2 ? hf_kind_parse(c->args[0]) : HF_KINDS;
-	const char **name = kind == HF_KIND_SERVICE ? &c->service : &c->backend;
+	const enum hf_subject_kind kind =
+		c->arg_count == 2 ? hf_subject_kind_parse(c->args[0]) : HF_SUBJECT_KINDS;
+	const char **name = kind == HF_SUBJECT_SERVICE ? &c->service : &c->backend;
 
-	if (c->arg_count && kind != HF_KIND_SERVICE && kind != HF_KIND_BACKEND) {
+	if (c->arg_count && kind != HF_SUBJECT_SERVICE && kind != HF_SUBJECT_BACKEND) {
 		hf_error("usage: lbctl clients [backend|service NAME]; see `lbctl clients --help`");
 		return false;
 	}
@@ -66,21 +67,22 @@ static bool parse_options(struct hf_context *c, enum hf_measure *measure)
 	return false;
 }
 
-static void set_error(struct survey *s, const struct hf_node *node, const char *why)
+static void set_error(struct measurement *s, const struct hf_node *node, const char *error)
 {
-	snprintf(s->result.errors[node - s->result.cluster->nodes], HF_QUERY_ERROR_SIZE, "%s", why);
+	snprintf(s->result.errors[node - s->result.cluster->nodes], HF_QUERY_ERROR_SIZE, "%s",
+		 error);
 }
 
 /* Keeps the questions whose nodes are counting, with their answers. */
-static void drop_failed_nodes(struct survey *s)
+static void drop_failed_nodes(struct measurement *s)
 {
 	uint32_t kept = 0;
 
-	HF_EACH_IN (q, s->questions, s->count) {
+	HF_EACH_IN (q, s->queries, s->count) {
 		const Holdfast__Clients *answer = hf_answer_body(q, "clients");
 
 		if (answer && !answer->error[0]) {
-			s->questions[kept++] = *q;
+			s->queries[kept++] = *q;
 			continue;
 		}
 		if (answer)
@@ -95,7 +97,7 @@ static void drop_failed_nodes(struct survey *s)
 	s->count = kept;
 }
 
-static void begin_sessions(struct survey *s, const struct hf_daemon_query *first)
+static void start_sessions(struct measurement *s, const struct hf_daemon_query *first)
 {
 	HF_EACH_NODE (n, s->result.cluster) {
 		if (!hf_node_can_query(n)) {
@@ -103,68 +105,68 @@ static void begin_sessions(struct survey *s, const struct hf_daemon_query *first
 				  HF_FORMAT("the node is %s", hf_node_liveness_name(n->liveness)));
 			continue;
 		}
-		s->questions[s->count] = *first;
-		hf_query_set_node(n, &s->questions[s->count++]);
+		s->queries[s->count] = *first;
+		hf_query_set_node(n, &s->queries[s->count++]);
 	}
-	hf_query_run(s->context->instance, s->questions, s->count, TIMEOUT_MS);
+	hf_query_run(s->context->instance, s->queries, s->count, TIMEOUT_MS);
 	drop_failed_nodes(s);
 }
 
-static void continue_sessions(struct survey *s, bool is_last)
+static void continue_sessions(struct measurement *s, bool is_last)
 {
-	Holdfast__ClientsAsk ask = HOLDFAST__CLIENTS_ASK__INIT;
+	Holdfast__ClientsAsk request = HOLDFAST__CLIENTS_ASK__INIT;
 
-	ask.session = s->session;
-	ask.end = is_last;
-	hf_query_free_answers(s->questions, s->count);
-	HF_EACH_IN (q, s->questions, s->count)
-		hf_query_set_lbnode_request(q, "clients", &ask.base);
-	hf_query_run(s->context->instance, s->questions, s->count, TIMEOUT_MS);
+	request.session = s->session;
+	request.end = is_last;
+	hf_query_free_answers(s->queries, s->count);
+	HF_EACH_IN (q, s->queries, s->count)
+		hf_query_set_lbnode_request(q, "clients", &request.base);
+	hf_query_run(s->context->instance, s->queries, s->count, TIMEOUT_MS);
 	drop_failed_nodes(s);
 }
 
-static void count_clients(struct survey *s, const struct hf_daemon_query *first)
+static void count_clients(struct measurement *s, const struct hf_daemon_query *first)
 {
 	bool is_last = false;
 	struct hf_ms end;
 
-	begin_sessions(s, first);
+	start_sessions(s, first);
 	end = HF_MS(hf_now().ms + s->context->for_s * 1000LL);
 	while (s->count && !is_last) {
-		const int64_t left = MAX(end.ms - hf_now().ms, 0);
+		const int64_t remaining_ms = MAX(end.ms - hf_now().ms, 0);
 
-		is_last = left <= KEEPALIVE_MS;
-		usleep(MIN(left, KEEPALIVE_MS) * 1000);
+		is_last = remaining_ms <= KEEPALIVE_MS;
+		usleep(MIN(remaining_ms, KEEPALIVE_MS) * 1000);
 		continue_sessions(s, is_last);
 	}
 }
 
 /* Logs which nodes have not counted. Returns the exit status. */
-static int check_nodes(const struct survey *s)
+static int check_nodes(const struct measurement *s)
 {
 	const struct hf_cluster *cluster = s->result.cluster;
-	const struct hf_node *asked = hf_cluster_local(cluster) ?: cluster->nodes;
-	const bool sees_all = hf_view_sees_all(cluster);
+	const struct hf_node *example = hf_cluster_local(cluster) ?: cluster->nodes;
+	const bool knows_all_nodes = hf_view_check_members(cluster);
 
 	if (!s->count) {
-		hf_error("no node has counted its clients; %s: %s", asked->name,
-			 s->result.errors[asked - cluster->nodes]);
+		hf_error("no node has counted its clients; %s: %s", example->name,
+			 s->result.errors[example - cluster->nodes]);
 		return HF_EXIT_UNKNOWN;
 	}
 	for (uint32_t i = 0; i < cluster->count; i++)
 		if (s->result.errors[i][0])
 			hf_warning("%s: %s", cluster->nodes[i].name, s->result.errors[i]);
-	return sees_all && s->count == cluster->count ? HF_EXIT_OK : HF_EXIT_DEGRADED;
+	return knows_all_nodes && s->count == cluster->count ? HF_EXIT_OK : HF_EXIT_DEGRADED;
 }
 
-static void show_result(struct survey *s)
+static void show_result(struct measurement *s)
 {
 	HF_SCOPED const Holdfast__Clients **answers =
 		hf_allocate(s->count, sizeof(Holdfast__Clients *));
 	struct hf_clients_result *r = &s->result;
 
 	for (uint32_t i = 0; i < s->count; i++)
-		answers[i] = hf_answer_body(&s->questions[i], "clients");
+		answers[i] = hf_answer_body(&s->queries[i], "clients");
 	r->sums = hf_sum_clients(answers, s->count, r->measure);
 	r->sums.count = MIN(r->sums.count, s->context->count);
 	if (s->context->json)
@@ -174,7 +176,7 @@ static void show_result(struct survey *s)
 	free(r->sums.list);
 }
 
-static int run_survey(struct survey *s)
+static int run_measurement(struct measurement *s)
 {
 	const uint32_t nodes = s->result.cluster->count;
 	struct hf_daemon_query first = { .length = 0 };
@@ -183,15 +185,15 @@ static int run_survey(struct survey *s)
 	randombytes_buf(&s->session, sizeof(s->session));
 	if (!hf_clients_scope_pack(s->result.scope, s->session, &first))
 		return HF_EXIT_USAGE;
-	s->questions = hf_allocate(nodes, sizeof(*s->questions));
+	s->queries = hf_allocate(nodes, sizeof(*s->queries));
 	s->result.errors = hf_allocate(nodes, sizeof(*s->result.errors));
 	count_clients(s, &first);
 	status = check_nodes(s);
 	s->result.is_complete = status == HF_EXIT_OK;
 	if (s->count)
 		show_result(s);
-	hf_query_free_answers(s->questions, s->count);
-	free(s->questions);
+	hf_query_free_answers(s->queries, s->count);
+	free(s->queries);
 	free(s->result.errors);
 	return status;
 }
@@ -204,12 +206,12 @@ static unsigned int parts_for_names(const struct hf_context *c)
 }
 
 /* Logs an error if nobody can be asked, or the names can't be looked up. */
-static bool can_ask(const struct hf_context *c, const struct hf_cluster *cluster)
+static bool can_query(const struct hf_context *c, const struct hf_cluster *cluster)
 {
 	if (c->node && !cluster->count)
 		hf_error("there is no node %s; `lbctl nodes` lists them", c->node);
-	else if (((c->pool || c->service) && !hf_subjects_known_by(cluster, HF_KIND_SERVICE)) ||
-		 (c->backend && !hf_subjects_known_by(cluster, HF_KIND_BACKEND)))
+	else if (((c->pool || c->service) && !hf_subjects_known_by(cluster, HF_SUBJECT_SERVICE)) ||
+		 (c->backend && !hf_subjects_known_by(cluster, HF_SUBJECT_BACKEND)))
 		hf_error("no lbnode has answered; `lbctl status` says why");
 	else
 		return true;
@@ -220,18 +222,18 @@ int hf_command_clients(const struct hf_context *context)
 {
 	struct hf_context c = *context;
 	struct hf_clients_scope scope;
-	struct survey s = { .context = &c, .result.scope = &scope };
+	struct measurement s = { .context = &c, .result.scope = &scope };
 	HF_SCOPED_CLUSTER *cluster = NULL;
 	int status;
 
-	if (!parse_words(&c) || !parse_options(&c, &s.result.measure))
+	if (!parse_args(&c) || !parse_options(&c, &s.result.measure))
 		return HF_EXIT_USAGE;
 	s.result.cluster = cluster = hf_gather(c.instance, parts_for_names(&c), c.node);
-	if (!can_ask(&c, cluster))
+	if (!can_query(&c, cluster))
 		return HF_EXIT_UNKNOWN;
-	status = hf_clients_scope_find(&scope, &c, cluster);
+	status = hf_clients_scope_resolve(&scope, &c, cluster);
 	if (status == HF_EXIT_OK)
-		status = run_survey(&s);
+		status = run_measurement(&s);
 	hf_clients_scope_free(&scope);
 	return status;
 }

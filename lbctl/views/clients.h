@@ -19,15 +19,15 @@ struct hf_clients_scope {
 
 /* Resolves --pool, --service and --backend. Returns an exit status, and logs an error. Free the
  * scope even if that fails. */
-int hf_clients_scope_find(struct hf_clients_scope *scope, const struct hf_context *context,
-			  const struct hf_cluster *cluster);
+int hf_clients_scope_resolve(struct hf_clients_scope *scope, const struct hf_context *context,
+			     const struct hf_cluster *cluster);
 void hf_clients_scope_free(struct hf_clients_scope *scope);
 
 /* Packs the first question of a session. Returns false, with an error logged, if the scope is too
  * large for it. */
 struct hf_daemon_query;
 bool hf_clients_scope_pack(const struct hf_clients_scope *scope, uint64_t session,
-			   struct hf_daemon_query *question);
+			   struct hf_daemon_query *query);
 
 struct hf_clients_result {
 	const struct hf_cluster *cluster;

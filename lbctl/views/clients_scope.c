@@ -22,13 +22,13 @@ static bool is_pool_known(const struct hf_cluster *cluster, const char *pool)
 
 static const char *pool_of(const struct hf_subject *s)
 {
-	return s->kind == HF_KIND_SERVICE ? s->service->pool : s->backend->pool;
+	return s->kind == HF_SUBJECT_SERVICE ? s->service->pool : s->backend->pool;
 }
 
 /* Returns the subjects with this name that are in the scope's pool, and narrows the scope to their
  * pool if they have only one. Logs an error if there are none. */
 static struct hf_subject *find_subjects(struct hf_clients_scope *scope,
-					const struct hf_cluster *cluster, enum hf_kind kind,
+					const struct hf_cluster *cluster, enum hf_subject_kind kind,
 					const char *name, uint32_t *count)
 {
 	uint32_t found;
@@ -43,16 +43,16 @@ static struct hf_subject *find_subjects(struct hf_clients_scope *scope,
 		has_one_pool &= strcmp(pool_of(s), pool_of(list)) == 0;
 	}
 	if (!*count)
-		hf_error("there is no %s %.80s%s%s; `lbctl %ss` lists them", hf_kind_name(kind),
-			 name, found ? " in pool " : "", found ? scope->pool : "",
-			 hf_kind_name(kind));
+		hf_error("there is no %s %.80s%s%s; `lbctl %ss` lists them",
+			 hf_subject_kind_name(kind), name, found ? " in pool " : "",
+			 found ? scope->pool : "", hf_subject_kind_name(kind));
 	else if (has_one_pool)
 		scope->pool = pool_of(list);
 	return list;
 }
 
-int hf_clients_scope_find(struct hf_clients_scope *scope, const struct hf_context *c,
-			  const struct hf_cluster *cluster)
+int hf_clients_scope_resolve(struct hf_clients_scope *scope, const struct hf_context *c,
+			     const struct hf_cluster *cluster)
 {
 	*scope = (struct hf_clients_scope){ .pool = c->pool };
 	if (c->pool && !is_pool_known(cluster, c->pool)) {
@@ -60,7 +60,7 @@ int hf_clients_scope_find(struct hf_clients_scope *scope, const struct hf_contex
 		return HF_EXIT_USAGE;
 	}
 	if (c->service) {
-		scope->services = find_subjects(scope, cluster, HF_KIND_SERVICE, c->service,
+		scope->services = find_subjects(scope, cluster, HF_SUBJECT_SERVICE, c->service,
 						&scope->service_count);
 		if (!scope->service_count)
 			return HF_EXIT_USAGE;
@@ -69,7 +69,7 @@ int hf_clients_scope_find(struct hf_clients_scope *scope, const struct hf_contex
 			scope->service_count = 0;
 	}
 	if (c->backend)
-		scope->backends = find_subjects(scope, cluster, HF_KIND_BACKEND, c->backend,
+		scope->backends = find_subjects(scope, cluster, HF_SUBJECT_BACKEND, c->backend,
 						&scope->backend_count);
 	return c->backend && !scope->backend_count ? HF_EXIT_USAGE : HF_EXIT_OK;
 }
@@ -81,41 +81,41 @@ void hf_clients_scope_free(struct hf_clients_scope *scope)
 }
 
 /* A backend of several pools usually has one address in all of them. */
-static void add_backend_address(Holdfast__ClientsAsk *ask, char *address)
+static void add_backend_address(Holdfast__ClientsAsk *request, char *address)
 {
-	HF_EACH (listed, ask, backends)
+	HF_EACH (listed, request, backends)
 		if (strcmp(listed, address) == 0)
 			return;
-	ask->backends[ask->n_backends++] = address;
+	request->backends[request->n_backends++] = address;
 }
 
 bool hf_clients_scope_pack(const struct hf_clients_scope *scope, uint64_t session,
-			   struct hf_daemon_query *question)
+			   struct hf_daemon_query *query)
 {
 	HF_SCOPED Holdfast__ServiceKey *keys = hf_allocate(scope->service_count, sizeof(*keys));
 	HF_SCOPED Holdfast__ServiceKey **services =
 		hf_allocate(scope->service_count, sizeof(Holdfast__ServiceKey *));
 	HF_SCOPED char **backends = hf_allocate(scope->backend_count, sizeof(char *));
-	Holdfast__ClientsAsk ask = HOLDFAST__CLIENTS_ASK__INIT;
+	Holdfast__ClientsAsk request = HOLDFAST__CLIENTS_ASK__INIT;
 
-	ask.session = session;
-	ask.begin = true;
-	ask.pool = (char *)(scope->pool ?: "");
-	ask.services = services;
-	ask.backends = backends;
+	request.session = session;
+	request.begin = true;
+	request.pool = (char *)(scope->pool ?: "");
+	request.services = services;
+	request.backends = backends;
 	HF_EACH_IN (s, scope->services, scope->service_count) {
-		Holdfast__ServiceKey *key = &keys[ask.n_services];
+		Holdfast__ServiceKey *key = &keys[request.n_services];
 
 		holdfast__service_key__init(key);
 		key->address = s->service->address;
 		key->port = s->service->port;
 		key->protocol = s->service->protocol;
-		services[ask.n_services++] = key;
+		services[request.n_services++] = key;
 	}
 	HF_EACH_IN (b, scope->backends, scope->backend_count)
-		add_backend_address(&ask, b->backend->address);
-	hf_query_set_lbnode_request(question, "clients", &ask.base);
-	if (question->length && ask.n_backends <= HF_CLIENTS_BACKENDS_MAX)
+		add_backend_address(&request, b->backend->address);
+	hf_query_set_lbnode_request(query, "clients", &request.base);
+	if (query->length && request.n_backends <= HF_CLIENTS_BACKENDS_MAX)
 		return true;
 	hf_error("the name stands for too many services or backends; add a port, or --pool");
 	return false;

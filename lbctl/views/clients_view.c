@@ -31,7 +31,8 @@ static bool is_exact(const struct hf_clients_result *r, const struct hf_client_s
 	return r->is_complete;
 }
 
-static const char *mark_of(const struct hf_clients_result *r, const struct hf_tally_sum *tally)
+static const char *accuracy_mark(const struct hf_clients_result *r,
+				 const struct hf_tally_sum *tally)
 {
 	if (is_sampled(r))
 		return r->is_complete ? "~" : ">=~";
@@ -43,7 +44,7 @@ static struct hf_cell make_rate_cell(const struct hf_clients_result *r,
 				     const struct hf_tally_sum *tally)
 {
 	const double rate = (double)tally->count / r->sums.seconds;
-	const char *mark = mark_of(r, tally);
+	const char *mark = accuracy_mark(r, tally);
 	char text[HF_NUMBER_TEXT];
 
 	if (rate > 0 && rate < 10)
@@ -74,7 +75,7 @@ static void append_names(char **text, const struct hf_subject *list, uint32_t co
 {
 	for (uint32_t i = 0; i < count && i < NAMES_MAX; i++)
 		hf_append_text(text, "%s%s",
-			       i ? ", " : HF_FORMAT(" of %s ", hf_kind_name(list->kind)),
+			       i ? ", " : HF_FORMAT(" of %s ", hf_subject_kind_name(list->kind)),
 			       list[i].name);
 	if (count > NAMES_MAX)
 		hf_append_text(text, " and %u more", count - NAMES_MAX);
@@ -95,7 +96,7 @@ static void print_heading(const struct hf_clients_result *r)
 	hf_notice("%s in %.1f s, by %s", text, r->sums.seconds, hf_measure_name(r->measure));
 }
 
-static void print_notes(const struct hf_clients_result *r)
+static void print_caveats(const struct hf_clients_result *r)
 {
 	if (!r->sums.count && r->sums.total.tally[r->measure].count)
 		hf_notice("no client stands out: each has too few %s", hf_measure_name(r->measure));
@@ -123,7 +124,7 @@ void hf_clients_print(const struct hf_clients_result *r)
 	add_client_row(t, r, "all", &r->sums.total);
 	hf_table_print(t, stdout);
 	fflush(stdout);
-	print_notes(r);
+	print_caveats(r);
 }
 
 static json_t *json_of_client(const struct hf_clients_result *r, const struct hf_client_sum *client)

@@ -7,11 +7,11 @@
 #include "lbctl/memory.h"
 #include "lbctl/views/view.h"
 
-static void add_counter_row(struct hf_table *t, const Holdfast__Counter *c, bool whole)
+static void add_counter_row(struct hf_table *t, const Holdfast__Counter *c, bool is_complete)
 {
 	hf_table_add(t, hf_cell_text(hf_counter_is_drop(c) ? HF_COLOUR_WARN : HF_COLOUR_PLAIN, "%s",
 				     c->name));
-	hf_table_add(t, hf_cell_exact_sum(c->count, whole));
+	hf_table_add(t, hf_cell_exact_sum(c->count, is_complete));
 	hf_table_add(t, hf_cell_plain(c->text));
 }
 

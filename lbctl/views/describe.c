@@ -162,33 +162,33 @@ static void show_subjects(const struct hf_context *c, const struct hf_status *st
 
 int hf_command_describe(const struct hf_context *c)
 {
-	const enum hf_kind kind = hf_kind_parse(c->args[0]);
+	const enum hf_subject_kind kind = hf_subject_kind_parse(c->args[0]);
 	HF_SCOPED struct hf_subject *subjects = NULL;
 	struct hf_status status;
-	int code = HF_EXIT_OK;
+	int exit_status = HF_EXIT_OK;
 	uint32_t count;
 
-	if (kind == HF_KINDS) {
+	if (kind == HF_SUBJECT_KINDS) {
 		hf_error("can't describe a \"%s\"; use backend, service or node", c->args[0]);
 		return HF_EXIT_USAGE;
 	}
-	hf_status_open(&status, c);
+	hf_status_collect(&status, c);
 	subjects = hf_subjects_find(status.cluster, kind, c->args[1], &count);
 	if (count) {
-		hf_view_sees_all(status.cluster);
+		hf_view_check_members(status.cluster);
 		show_subjects(c, &status, subjects, count);
 	} else if (c->node && !status.cluster->count) {
 		hf_error("there is no node %s; `lbctl nodes` lists them", c->node);
-		code = HF_EXIT_FAILED;
+		exit_status = HF_EXIT_FAILED;
 	} else if (hf_subjects_known_by(status.cluster, kind)) {
 		hf_error("there is no %s %s; `lbctl %ss` lists them", c->args[0], c->args[1],
 			 c->args[0]);
-		code = HF_EXIT_FAILED;
+		exit_status = HF_EXIT_FAILED;
 	} else {
 		hf_error("no daemon that knows the %ss has answered; `lbctl status` says why",
 			 c->args[0]);
-		code = HF_EXIT_UNKNOWN;
+		exit_status = HF_EXIT_UNKNOWN;
 	}
-	hf_status_close(&status);
-	return code;
+	hf_status_free(&status);
+	return exit_status;
 }

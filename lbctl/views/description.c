@@ -17,7 +17,7 @@ struct description {
 	json_t *object;
 	const struct hf_subject *subject;
 	const struct hf_status *status;
-	const struct hf_problem *trouble; /* NULL: it has none */
+	const struct hf_problem *problem; /* NULL: it has none */
 	const struct hf_events *logs;
 	int64_t now;
 };
@@ -57,14 +57,14 @@ static void put_age(struct description *d, int64_t ms)
 	put_field(d, "state_s", json_integer(ms > 0 ? ms / 1000 : 0));
 }
 
-static int64_t younger_of(int64_t a, int64_t b)
+static int64_t min_age(int64_t a, int64_t b)
 {
 	return a < b ? a : b;
 }
 
-static int64_t age_of_trouble(const struct description *d)
+static int64_t age_of_problem(const struct description *d)
 {
-	return d->trouble && d->trouble->lasted_ms ? (int64_t)d->trouble->lasted_ms : NO_AGE;
+	return d->problem && d->problem->lasted_ms ? (int64_t)d->problem->lasted_ms : NO_AGE;
 }
 
 static int64_t age_of_backend(const Holdfast__BackendState *b, int64_t now)
@@ -151,8 +151,8 @@ static void describe_backend(struct description *d)
 
 	put_text(d, "state", b->state);
 	put_backend_reason(d, b);
-	put_age(d, younger_of(age_of_backend(b, d->now),
-			      hf_backend_is(b, HF_USABLE_UP) ? age_of_return(d) : NO_AGE));
+	put_age(d, min_age(age_of_backend(b, d->now),
+			   hf_backend_is(b, HF_USABLE_UP) ? age_of_return(d) : NO_AGE));
 	put_backend_views(d);
 	put_text(d, "pool", b->pool);
 	put_text(d, "address", b->address);
@@ -174,7 +174,7 @@ static int64_t put_service_backends(struct description *d)
 		if (strcmp(b->pool, d->subject->service->pool) != 0)
 			continue;
 		HF_JSON_APPEND(list, "{s:s, s:s}", "name", b->name, "state", b->state);
-		age = younger_of(age, age_of_backend(b, d->now));
+		age = min_age(age, age_of_backend(b, d->now));
 		if (b->next_try_s && (!next_try || b->next_try_s < next_try))
 			next_try = b->next_try_s;
 	}
@@ -194,11 +194,11 @@ static int64_t put_service_nodes(struct description *d)
 	HF_EACH_NODE (n, c) {
 		const Holdfast__VipState *v = hf_vip_on_node(n, d->subject->service);
 
-		if (hf_service_is_announced_at(n, d->subject->service))
+		if (hf_service_is_announced_by(n, d->subject->service))
 			json_array_append_new(list, json_string(n->name));
 		if (!v)
 			continue;
-		age = younger_of(age, v->since_ms);
+		age = min_age(age, v->since_ms);
 		is_drained &= v->drained;
 	}
 	if (is_drained && age != NO_AGE) {
@@ -215,14 +215,14 @@ static void describe_service(struct description *d)
 		[HF_OUTAGE] = "outage", [HF_FAULT] = "degraded", [HF_MAINTENANCE] = "maintenance"
 	};
 	const Holdfast__ServiceState *s = d->subject->service;
-	const int64_t age = younger_of(put_service_nodes(d), put_service_backends(d));
+	const int64_t age = min_age(put_service_nodes(d), put_service_backends(d));
 
-	put_text(d, "state", d->trouble ? states[d->trouble->severity] : "fine");
-	put_age(d, age_of_trouble(d));
+	put_text(d, "state", d->problem ? states[d->problem->severity] : "fine");
+	put_age(d, age_of_problem(d));
 	/* Other problems begin without a change of backends or announcements. */
-	if (!d->trouble || d->trouble->severity == HF_MAINTENANCE || s->usable < s->total ||
+	if (!d->problem || d->problem->severity == HF_MAINTENANCE || s->usable < s->total ||
 	    !hf_pool_is(s->pool_state, HF_POOL_NORMAL) ||
-	    d->trouble->code == HOLDFAST__PROBLEM__VIP_NOT_ANNOUNCED)
+	    d->problem->code == HOLDFAST__PROBLEM__VIP_NOT_ANNOUNCED)
 		put_age(d, age);
 	put_text(d, "pool", s->pool);
 	put_text(d, "pool_state", s->pool_state);
@@ -238,7 +238,7 @@ static int64_t age_of_readiness(const struct hf_node *n)
 	HF_EACH (v, n->lbbgp, vips)
 		if (hf_vip_is(v, HF_VIP_ANNOUNCED) && v->since_ms > announced)
 			announced = v->since_ms;
-	return younger_of((int64_t)n->lbnode->up_ms, announced < 0 ? NO_AGE : announced);
+	return min_age((int64_t)n->lbnode->up_ms, announced < 0 ? NO_AGE : announced);
 }
 
 static void put_node_state(struct description *d, const struct hf_node *n)
@@ -257,9 +257,9 @@ static void put_node_state(struct description *d, const struct hf_node *n)
 	} else if (!f->ready) {
 		put_text(d, "state", "not ready");
 		put_text(d, "reason", f->why_not);
-	} else if (d->trouble && d->trouble->severity <= HF_FAULT) {
-		put_text(d, "state", d->trouble->severity == HF_OUTAGE ? "outage" : "degraded");
-		put_age(d, age_of_trouble(d));
+	} else if (d->problem && d->problem->severity <= HF_FAULT) {
+		put_text(d, "state", d->problem->severity == HF_OUTAGE ? "outage" : "degraded");
+		put_age(d, age_of_problem(d));
 	} else {
 		put_text(d, "state", "ready");
 		put_age(d, age_of_readiness(n));
@@ -331,16 +331,18 @@ json_t *hf_describe(const struct hf_subject *subject, const struct hf_status *st
 {
 	static void (*const by_kind[])(struct description *) = { describe_backend, describe_service,
 								 describe_node };
-	struct description d = { json_object(), subject,
-				 status,	hf_subject_trouble(subject, &status->problems),
-				 logs,		now };
+	struct description d = {
+		json_object(), subject,
+		status,	       hf_subject_worst_problem(subject, &status->problems),
+		logs,	       now
+	};
 
-	put_text(&d, "kind", hf_kind_name(subject->kind));
+	put_text(&d, "kind", hf_subject_kind_name(subject->kind));
 	put_text(&d, "name", subject->name);
 	by_kind[subject->kind](&d);
-	if (d.trouble) {
-		put_text(&d, "reason", d.trouble->text);
-		put_text(&d, "remedy", d.trouble->remedy);
+	if (d.problem) {
+		put_text(&d, "reason", d.problem->text);
+		put_text(&d, "remedy", d.problem->remedy);
 	}
 	put_problems(&d);
 	put_changes(&d, changes);

@@ -14,11 +14,11 @@
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 
-#define LOOK_MS	      500
-#define COUNT_DEFAULT 30
-#define REFIND	      10 /* rounds after which the list of nodes is updated */
-#define WAIT_ROUNDS   3	 /* for which --follow waits for other nodes to report an event, too */
-#define NAMES_MAX     4	 /* of nodes on a line */
+#define POLL_MS	       500
+#define COUNT_DEFAULT  30
+#define REFRESH_ROUNDS 10 /* rounds after which the list of nodes is updated */
+#define WAIT_ROUNDS    3  /* for which --follow waits for other nodes to report an event, too */
+#define NAMES_MAX      4  /* of nodes on a line */
 
 static void print_line(int64_t at_ms, const char *nodes, Holdfast__Program program, uint32_t level,
 		       const char *text)
@@ -107,7 +107,7 @@ static struct hf_events read_feed(struct hf_event_feed *feed, const struct hf_co
 {
 	struct hf_events events;
 
-	if (feed->looks++ % REFIND == 0)
+	if (feed->polls++ % REFRESH_ROUNDS == 0)
 		find_sources(c, feed);
 	events = hf_logs_read(c->instance, &feed->sources);
 	hf_events_drop_before(&events, feed->since_ms);
@@ -145,7 +145,7 @@ static void show_each(const struct hf_context *c, struct hf_event_feed *feed,
 {
 	show_events(c, first, max);
 	while (c->streaming) {
-		usleep(LOOK_MS * 1000);
+		usleep(POLL_MS * 1000);
 		hf_event_feed_print(feed, c, UINT32_MAX);
 	}
 }
@@ -162,7 +162,7 @@ static void show_merged(const struct hf_context *c, struct hf_event_feed *feed,
 	while (c->streaming) {
 		struct hf_events events;
 
-		usleep(LOOK_MS * 1000);
+		usleep(POLL_MS * 1000);
 		events = read_feed(feed, c);
 		merge_events(&merged, &events);
 		flush_merged_events(&merged, count_nodes(feed));
@@ -173,9 +173,9 @@ static void show_merged(const struct hf_context *c, struct hf_event_feed *feed,
 int hf_command_events(const struct hf_context *c)
 {
 	const uint32_t max = c->count ?: c->since ? UINT32_MAX : COUNT_DEFAULT;
-	struct hf_event_feed feed = { .looks = 1 };
+	struct hf_event_feed feed = { .polls = 1 };
 	struct hf_events events;
-	int code = HF_EXIT_UNKNOWN;
+	int status = HF_EXIT_UNKNOWN;
 
 	if (c->since && !hf_since_parse(c->since, hf_wall_clock(), &feed.since_ms)) {
 		hf_error("--since needs a duration such as 10m, or a time such as 14:05 or "
@@ -191,14 +191,14 @@ int hf_command_events(const struct hf_context *c)
 		hf_error("no daemon has answered; do they run, and are you root or in the group "
 			 "holdfast?");
 	else
-		code = is_any_silent(&feed) ? HF_EXIT_DEGRADED : HF_EXIT_OK;
+		status = is_any_silent(&feed) ? HF_EXIT_DEGRADED : HF_EXIT_OK;
 	hf_events_drop_before(&events, feed.since_ms);
-	if (code == HF_EXIT_UNKNOWN)
+	if (status == HF_EXIT_UNKNOWN)
 		hf_events_free(&events);
 	else if (c->json || !hf_screen_width())
 		show_each(c, &feed, &events, max);
 	else
 		show_merged(c, &feed, &events, max);
 	free(feed.sources.list);
-	return code;
+	return status;
 }

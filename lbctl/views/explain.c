@@ -170,7 +170,7 @@ static void find_paths(struct hf_packet_paths *paths, const struct hf_context *c
 	HF_SCOPED struct hf_daemon_query *queries = hf_allocate(c->count, sizeof(*queries));
 
 	HF_EACH_NODE (n, c)
-		if (hf_node_matches(n, context->node) && hf_view_can_ask(n))
+		if (hf_node_matches(n, context->node) && hf_view_check_node(n))
 			set_explain_request(&queries[paths->count++], n, p, NULL);
 	hf_query_run(context->instance, queries, paths->count, PATIENCE_MS);
 	paths->list = hf_allocate(paths->count, sizeof(*paths->list));
@@ -212,7 +212,7 @@ int hf_command_explain(const struct hf_context *context)
 		return HF_EXIT_USAGE;
 	c = hf_gather(context->instance, 0, NULL);
 	paths = (struct hf_packet_paths){ .cluster = c, .has_id = p.id_length };
-	hf_view_sees_all(c);
+	hf_view_check_members(c);
 	find_paths(&paths, context, &p);
 	if (context->node && !paths.count)
 		hf_error("node %s is unknown or can't be asked", context->node);

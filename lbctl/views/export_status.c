@@ -78,11 +78,11 @@ static void print_problems(const struct hf_status *s)
 		stdout, name, HF_METRIC_GAUGE,
 		"problems that `lbctl status` lists, by severity, code and object; the worst "
 		"100 at most");
-	HF_EACH_IN (one, all, count)
-		hf_metric_write_value(stdout, name, one->count, "cluster", s->cluster->name,
-				      "severity", hf_severity_name(one->problem->severity), "code",
-				      hf_problem_code_name(one->problem->code), "object",
-				      one->object, (char *)NULL);
+	HF_EACH_IN (entry, all, count)
+		hf_metric_write_value(stdout, name, entry->count, "cluster", s->cluster->name,
+				      "severity", hf_severity_name(entry->problem->severity),
+				      "code", hf_problem_code_name(entry->problem->code), "object",
+				      entry->object, (char *)NULL);
 }
 
 static void print_state(const struct hf_status *s)
@@ -146,7 +146,7 @@ int hf_command_export_status(const struct hf_context *context)
 	alarm(TIMEOUT_S);
 	if (is_left_to_others(context->instance))
 		return HF_EXIT_OK;
-	hf_status_open_problems(&s, context);
+	hf_status_collect_problems(&s, context);
 	is_known = s.state != HF_STATE_UNKNOWN;
 	if (is_known) {
 		print_state(&s);
@@ -154,6 +154,6 @@ int hf_command_export_status(const struct hf_context *context)
 		print_isolation(s.cluster);
 		print_rank(s.cluster);
 	}
-	hf_status_close(&s);
+	hf_status_free(&s);
 	return is_known ? HF_EXIT_OK : HF_EXIT_UNKNOWN;
 }

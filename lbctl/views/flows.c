@@ -29,7 +29,7 @@ static void show_states(const struct hf_context *context, const struct hf_cluste
 	hf_table_print(t, stdout);
 }
 
-static int by_flows(const void *a, const void *b)
+static int compare_by_flows(const void *a, const void *b)
 {
 	uint64_t x = ((const struct hf_backend_sum *)a)->pins;
 	uint64_t y = ((const struct hf_backend_sum *)b)->pins;
@@ -50,15 +50,15 @@ static void show_backend_flows(const struct hf_context *context, const struct hf
 	struct hf_table *t = HF_TABLE(columns);
 	uint32_t count;
 	struct hf_backend_sum *sums = hf_sum_all_backends(c, &count);
-	const bool whole = hf_cluster_has_all_samples(c, HF_PART_BACKENDS);
+	const bool is_complete = hf_cluster_has_all_samples(c, HF_PART_BACKENDS);
 
-	qsort(sums, count, sizeof(*sums), by_flows);
+	qsort(sums, count, sizeof(*sums), compare_by_flows);
 	for (uint32_t i = 0; i < count && (!context->count || i < context->count); i++) {
 		const struct hf_backend_sum *b = &sums[i];
 
 		hf_table_add(t, hf_cell_plain(b->first->pool));
 		hf_table_add(t, hf_cell_text(HF_COLOUR_BOLD, "%s", b->first->name));
-		hf_table_add(t, hf_cell_exact_sum(b->pins, whole));
+		hf_table_add(t, hf_cell_exact_sum(b->pins, is_complete));
 		hf_table_add(t, b->with_conn_list ? hf_cell_count(b->with_conn_list->connections)
 						  : hf_cell_plain("-"));
 		hf_table_add(t, hf_cell_plain(b->pin_reason ? b->pin_reason : "-"));
@@ -71,7 +71,7 @@ static void show_backend_flows(const struct hf_context *context, const struct hf
 int hf_command_flows(const struct hf_context *context)
 {
 	bool by_backend = context->pool || context->backend;
-	struct hf_context asked = *context;
+	struct hf_context gather_context = *context;
 	HF_SCOPED_CLUSTER *c = NULL;
 	int status;
 
@@ -79,8 +79,8 @@ int hf_command_flows(const struct hf_context *context)
 		hf_error("use either --state or a backend: flows are not counted by both");
 		return HF_EXIT_USAGE;
 	}
-	asked.state = NULL; /* it is the state of flows here, not of backends */
-	c = hf_view_gather_or_print(&asked, HF_PART_FACTS | HF_PART_BACKENDS, &status);
+	gather_context.state = NULL; /* it is the state of flows here, not of backends */
+	c = hf_view_gather_or_print(&gather_context, HF_PART_FACTS | HF_PART_BACKENDS, &status);
 	if (!c)
 		return status;
 	if (!by_backend)

@@ -3,7 +3,7 @@
 #include "lbctl/views/view.h"
 #include "lib/base/format.h"
 
-static struct hf_cell tell_readiness(const Holdfast__NodeFacts *f)
+static struct hf_cell make_readiness_cell(const Holdfast__NodeFacts *f)
 {
 	return hf_cell_text(f->ready ? HF_COLOUR_GOOD : HF_COLOUR_BAD, "%s%s%s",
 			    f->ready ? "ready" : f->why_not, f->draining ? "; " : "",
@@ -34,7 +34,8 @@ static void add_node_row(struct hf_table *t, const struct hf_node *n)
 	hf_table_add(t, hf_cell_state(hf_node_liveness_name(n->liveness)));
 	hf_table_add(t, hf_cell_duration(n->since_ms));
 	if (!f) {
-		hf_table_end_row_with_error(t, hf_why_silent(n, HOLDFAST__PROGRAM__PROGRAM_LBNODE));
+		hf_table_end_row_with_error(
+			t, hf_node_error_text(n, HOLDFAST__PROGRAM__PROGRAM_LBNODE));
 		return;
 	}
 	hf_table_add(t, hf_cell_plain(hf_node_version(n)));
@@ -43,7 +44,7 @@ static void add_node_row(struct hf_table *t, const struct hf_node *n)
 	hf_table_add(t, hf_cell_digest(f->config));
 	hf_table_add(t, hf_cell_duration((int64_t)f->reloaded_ms));
 	hf_table_add(t, hf_cell_digest(f->tables));
-	hf_table_add(t, tell_readiness(f));
+	hf_table_add(t, make_readiness_cell(f));
 }
 
 int hf_command_nodes(const struct hf_context *context)

@@ -36,13 +36,13 @@ void hf_overrides_show(FILE *out, const Holdfast__Overrides *overrides)
 /* All nodes have the same overrides, so others are asked only if this one does not answer. */
 static struct hf_cluster *gather_overrides(const struct hf_context *c, int *status)
 {
-	struct hf_context here = *c;
+	struct hf_context local_context = *c;
 	struct hf_cluster *cluster;
 
 	if (c->node)
 		return hf_view_gather(c, HF_PART_OVERRIDES, status);
-	here.node = HF_HERE;
-	cluster = hf_view_gather(&here, HF_PART_OVERRIDES, status);
+	local_context.node = HF_HERE;
+	cluster = hf_view_gather(&local_context, HF_PART_OVERRIDES, status);
 	if (hf_cluster_first_with(cluster, HF_PART_OVERRIDES))
 		return cluster;
 	hf_cluster_free(cluster);
@@ -54,12 +54,12 @@ int hf_command_overrides(const struct hf_context *c)
 	int status;
 	HF_SCOPED_CLUSTER *cluster = gather_overrides(c, &status);
 	const struct hf_node *first = hf_cluster_first_with(cluster, HF_PART_OVERRIDES);
-	const struct hf_node *here = hf_cluster_local(cluster);
+	const struct hf_node *local = hf_cluster_local(cluster);
 	const Holdfast__Overrides *known = first ? first->overrides : NULL;
 
-	if (!c->node && known && here && !here->syncd) {
+	if (!c->node && known && local && !local->syncd) {
 		hf_warning("other nodes may have newer ones: this node's syncd: %s",
-			   here->error[HOLDFAST__PROGRAM__PROGRAM_SYNCD]);
+			   local->error[HOLDFAST__PROGRAM__PROGRAM_SYNCD]);
 		status = HF_EXIT_DEGRADED;
 	}
 	if (c->json)

@@ -4,16 +4,16 @@
 
 #include <string.h>
 
-#define SECTION	    0x0a0d0d0a
-#define ORDER_MARK  0x1a2b3c4d
-#define INTERFACE   1
-#define PACKET	    6
-#define LINK_ETHER  1
-#define OPTION_END  0
-#define OPTION_TEXT 1 /* a comment */
-#define OPTION_NAME 2 /* of an interface */
-#define TEXT_MAX    1000
-#define OPTION_HEAD 4
+#define BLOCK_SECTION	 0x0a0d0d0a
+#define BYTE_ORDER_MAGIC 0x1a2b3c4d
+#define BLOCK_INTERFACE	 1
+#define BLOCK_PACKET	 6
+#define LINK_ETHER	 1
+#define OPTION_END	 0
+#define OPTION_TEXT	 1 /* a comment */
+#define OPTION_NAME	 2 /* of an interface */
+#define TEXT_MAX	 1000
+#define OPTION_HEAD	 4
 
 /* Bytes and options are padded to a multiple of 4. */
 static uint32_t padded(size_t length)
@@ -48,11 +48,11 @@ static void write_block(FILE *out, uint32_t kind, const void *fields, uint32_t f
 	fwrite(tail, sizeof(tail), 1, out);
 }
 
-void hf_pcapng_begin(FILE *out)
+void hf_pcapng_write_header(FILE *out)
 {
 	/* Type, length, byte order, version 1.0, an unknown length of the section, and length. */
-	const uint32_t block[7] = { SECTION,	sizeof(block), ORDER_MARK,   1,
-				    UINT32_MAX, UINT32_MAX,    sizeof(block) };
+	const uint32_t block[7] = { BLOCK_SECTION, sizeof(block), BYTE_ORDER_MAGIC, 1,
+				    UINT32_MAX,	   UINT32_MAX,	  sizeof(block) };
 
 	fwrite(block, sizeof(block), 1, out);
 }
@@ -61,15 +61,16 @@ void hf_pcapng_add_interface(FILE *out, const char *name)
 {
 	const uint32_t fields[2] = { LINK_ETHER, 0 }; /* 0: no limit to the length of packets */
 
-	write_block(out, INTERFACE, fields, sizeof(fields), "", 0, OPTION_NAME, name);
+	write_block(out, BLOCK_INTERFACE, fields, sizeof(fields), "", 0, OPTION_NAME, name);
 }
 
 void hf_pcapng_add_packet(FILE *out, uint32_t interface, const Holdfast__TracedPacket *p,
 			  const char *comment)
 {
-	const uint32_t kept = (uint32_t)p->frame.len;
+	const uint32_t captured = (uint32_t)p->frame.len;
 	const uint32_t fields[5] = { interface, (uint32_t)(p->at_us >> 32), (uint32_t)p->at_us,
-				     kept, p->frame_length };
+				     captured, p->frame_length };
 
-	write_block(out, PACKET, fields, sizeof(fields), p->frame.data, kept, OPTION_TEXT, comment);
+	write_block(out, BLOCK_PACKET, fields, sizeof(fields), p->frame.data, captured, OPTION_TEXT,
+		    comment);
 }

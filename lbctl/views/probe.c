@@ -14,22 +14,22 @@
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 
-#define BEGIN_MS 5000 /* a node may have to load the programs for its tunnels */
-#define PAUSE_MS 100
-#define PAUSES	 15 /* so that a lost SYN is sent again once */
-#define ANY_PORT 443
+#define QUERY_TIMEOUT_MS 5000 /* a node may have to load the programs for its tunnels */
+#define POLL_MS		 100
+#define MAX_POLLS	 15 /* so that a lost SYN is sent again once */
+#define DEFAULT_PORT	 443
 
 struct probe_run {
 	const struct hf_context *context;
 	const struct hf_cluster *cluster;
 	struct hf_address vip;
-	Holdfast__ProbeAsk ask;
-	struct hf_daemon_query *questions; /* for each node */
-	Holdfast__Probed **answers;	   /* they belong to the questions; NULL: there is none */
-	json_t *errors;			   /* by node: why it is not asked any more */
+	Holdfast__ProbeAsk request;
+	struct hf_daemon_query *queries; /* for each node */
+	Holdfast__Probed **answers;	 /* they belong to the questions; NULL: there is none */
+	json_t *errors;			 /* by node: why it is not asked any more */
 };
 
-static void take_probed(struct probe_run *r, uint32_t node, const struct hf_daemon_query *q)
+static void store_answer(struct probe_run *r, uint32_t node, const struct hf_daemon_query *q)
 {
 	Holdfast__Probed *probed = hf_answer_body(q, "probed");
 	const Holdfast__Services *services = r->cluster->nodes[node].services;
@@ -48,30 +48,30 @@ static bool is_in_run(const struct probe_run *r, uint32_t node)
 	return !json_object_get(r->errors, r->cluster->nodes[node].name);
 }
 
-static void ask_all_nodes(struct probe_run *r, bool begin)
+static void query_all_nodes(struct probe_run *r, bool is_first)
 {
 	const struct hf_cluster *c = r->cluster;
 	uint32_t count = 0;
 
-	hf_query_free_answers(r->questions, c->count);
-	memset(r->questions, 0, c->count * sizeof(*r->questions));
-	r->ask.begin = begin;
+	hf_query_free_answers(r->queries, c->count);
+	memset(r->queries, 0, c->count * sizeof(*r->queries));
+	r->request.begin = is_first;
 	for (uint32_t i = 0; i < c->count; i++) {
 		r->answers[i] = NULL;
-		r->ask.sender = i;
+		r->request.sender = i;
 		if (!is_in_run(r, i))
 			continue;
-		hf_query_set_node(&c->nodes[i], &r->questions[count]);
-		hf_query_set_lbnode_request(&r->questions[count++], "probe", &r->ask.base);
+		hf_query_set_node(&c->nodes[i], &r->queries[count]);
+		hf_query_set_lbnode_request(&r->queries[count++], "probe", &r->request.base);
 	}
-	hf_query_run(r->context->instance, r->questions, count, BEGIN_MS);
+	hf_query_run(r->context->instance, r->queries, count, QUERY_TIMEOUT_MS);
 	count = 0;
 	for (uint32_t i = 0; i < c->count; i++)
 		if (is_in_run(r, i))
-			take_probed(r, i, &r->questions[count++]);
+			store_answer(r, i, &r->queries[count++]);
 }
 
-static bool is_all_back(const struct probe_run *r)
+static bool have_all_returned(const struct probe_run *r)
 {
 	size_t sent = 0, arrived = 0;
 
@@ -89,16 +89,16 @@ static bool is_all_back(const struct probe_run *r)
 }
 
 /* Probes the backends from ask.from on. Returns where to go on; 0: that was all. */
-static uint32_t probe_part(struct probe_run *r, json_t *report)
+static uint32_t probe_page(struct probe_run *r, json_t *report)
 {
 	bool is_filtered = false;
 	uint32_t next = 0;
 
-	r->ask.session = randombytes_random() | 1;
-	ask_all_nodes(r, true);
-	for (int i = 0; i < PAUSES && !is_all_back(r); i++) {
-		usleep(PAUSE_MS * 1000);
-		ask_all_nodes(r, false);
+	r->request.session = randombytes_random() | 1;
+	query_all_nodes(r, true);
+	for (int i = 0; i < MAX_POLLS && !have_all_returned(r); i++) {
+		usleep(POLL_MS * 1000);
+		query_all_nodes(r, false);
 	}
 	hf_probe_add_backends(json_object_get(report, "backends"), r->cluster, r->answers);
 	for (uint32_t i = 0; i < r->cluster->count; i++) {
@@ -108,10 +108,10 @@ static uint32_t probe_part(struct probe_run *r, json_t *report)
 		is_filtered |= r->answers[i]->filtered;
 		next = next ? next : r->answers[i]->next;
 	}
-	if (!r->ask.from)
+	if (!r->request.from)
 		HF_JSON_ADD(report, "{s:o, s:b}", "routers",
 			    hf_probe_list_routers(r->cluster, r->answers), "filtered", is_filtered);
-	return next > r->ask.from ? next : 0;
+	return next > r->request.from ? next : 0;
 }
 
 /* Fills in the report, which has the service's port and protocol. */
@@ -128,13 +128,13 @@ static void probe_service(struct probe_run *r, json_t *report)
 	if (r->cluster->members_error[0])
 		json_object_set_new(r->errors, "other nodes",
 				    json_string(r->cluster->members_error));
-	r->ask.port = hf_probe_number(report, "port");
-	r->ask.protocol =
+	r->request.port = hf_probe_json_int(report, "port");
+	r->request.protocol =
 		strcmp(hf_json_text(report, "protocol"), "udp") == 0 ? IPPROTO_UDP : IPPROTO_TCP;
-	r->ask.from = 0;
+	r->request.from = 0;
 	do
-		r->ask.from = probe_part(r, report);
-	while (r->ask.from);
+		r->request.from = probe_page(r, report);
+	while (r->request.from);
 }
 
 /* Returns the port of the service to probe; 0: it is not meant. `port` is 0 if none was named. */
@@ -146,7 +146,7 @@ static uint32_t choose_port(const Holdfast__ServiceState *s, const struct hf_add
 	if (hf_prefix_parse(s->address, &vips) < 0 || !hf_prefix_contains(&vips, vip))
 		return 0;
 	if (!port)
-		return s->port ? s->port : ANY_PORT;
+		return s->port ? s->port : DEFAULT_PORT;
 	return !s->port || port == s->port || (port > s->port && port <= s->last_port) ? port : 0;
 }
 
@@ -163,7 +163,7 @@ static void add_reports(json_t *reports, const Holdfast__Services *all,
 		size_t k;
 
 		json_array_foreach (reports, k, report)
-			is_new &= hf_probe_number(report, "port") != (int)chosen ||
+			is_new &= hf_probe_json_int(report, "port") != (int)chosen ||
 				  strcmp(hf_json_text(report, "protocol"), protocol) != 0;
 		if (is_new)
 			HF_JSON_APPEND(reports, "{s:s, s:s, s:i}", "address", HF_ADDRESS_STR(vip),
@@ -171,29 +171,29 @@ static void add_reports(json_t *reports, const Holdfast__Services *all,
 	}
 }
 
-static void begin_run(struct probe_run *r)
+static void init_run(struct probe_run *r)
 {
-	r->ask.vip = hf_bytes_of_address(&r->vip);
-	r->questions = hf_allocate(r->cluster->count, sizeof(*r->questions));
+	r->request.vip = hf_bytes_of_address(&r->vip);
+	r->queries = hf_allocate(r->cluster->count, sizeof(*r->queries));
 	r->answers = hf_allocate(r->cluster->count, sizeof(Holdfast__Probed *));
 }
 
-static void end_run(struct probe_run *r)
+static void free_run(struct probe_run *r)
 {
-	hf_query_free_answers(r->questions, r->cluster->count);
-	free(r->questions);
+	hf_query_free_answers(r->queries, r->cluster->count);
+	free(r->queries);
 	free(r->answers);
 }
 
 json_t *hf_probe_port(const struct hf_context *context, const struct hf_cluster *cluster,
 		      const struct hf_address *vip, uint16_t port)
 {
-	struct probe_run run = { context, cluster, *vip, .ask = HOLDFAST__PROBE_ASK__INIT };
+	struct probe_run run = { context, cluster, *vip, .request = HOLDFAST__PROBE_ASK__INIT };
 	json_t *report = json_pack("{s:s, s:i}", "protocol", "tcp", "port", (int)port);
 
-	begin_run(&run);
+	init_run(&run);
 	probe_service(&run, report);
-	end_run(&run);
+	free_run(&run);
 	return report;
 }
 
@@ -204,7 +204,7 @@ static int probe_services(struct probe_run *r, json_t *reports)
 	json_t *report;
 	size_t i;
 
-	begin_run(r);
+	init_run(r);
 	json_array_foreach (reports, i, report) {
 		int found;
 
@@ -216,7 +216,7 @@ static int probe_services(struct probe_run *r, json_t *reports)
 		fputs(i ? "\n" : "", stdout);
 		hf_probe_show(report);
 	}
-	end_run(r);
+	free_run(r);
 	if (r->context->json)
 		hf_print_json(r->context, json_pack("{s:O}", "services", reports));
 	return status;
@@ -224,7 +224,7 @@ static int probe_services(struct probe_run *r, json_t *reports)
 
 int hf_command_probe(const struct hf_context *context)
 {
-	struct probe_run run = { .context = context, .ask = HOLDFAST__PROBE_ASK__INIT };
+	struct probe_run run = { .context = context, .request = HOLDFAST__PROBE_ASK__INIT };
 	HF_SCOPED_CLUSTER *c = NULL;
 	json_auto_t *reports = NULL;
 	uint16_t port;

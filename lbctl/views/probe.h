@@ -25,7 +25,7 @@ json_t *hf_probe_port(const struct hf_context *context, const struct hf_cluster 
 void hf_probe_show(const json_t *report);
 
 /* Returns the number of an object's member, or 0. */
-static inline int hf_probe_number(const json_t *object, const char *key)
+static inline int hf_probe_json_int(const json_t *object, const char *key)
 {
 	return (int)json_integer_value(json_object_get(object, key));
 }

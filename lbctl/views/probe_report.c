@@ -56,7 +56,7 @@ static bool has_text(const json_t *object, const char *key, const char *text)
 }
 
 /* Returns the exit status. */
-static int end_at(json_t *report, const char *where, const char *text, const char *remedy)
+static int set_conclusion(json_t *report, const char *where, const char *text, const char *remedy)
 {
 	HF_JSON_ADD(report, "{s:s, s:s, s:s}", "ends", where, "text", text, "remedy", remedy);
 	if (strcmp(where, "unknown") == 0)
@@ -65,17 +65,17 @@ static int end_at(json_t *report, const char *where, const char *text, const cha
 }
 
 /* Returns the router that loses most probes, or NULL. Those that fail the control come last. */
-static const json_t *find_lossy(const json_t *report)
+static const json_t *find_lossiest_router(const json_t *report)
 {
 	const json_t *worst = NULL, *r;
 	int most = 0;
 	size_t i;
 
 	json_array_foreach (json_object_get(report, "routers"), i, r) {
-		const int lost = hf_probe_number(r, "sent") - hf_probe_number(r, "arrived");
+		const int lost = hf_probe_json_int(r, "sent") - hf_probe_json_int(r, "arrived");
 		const int weight = json_is_true(json_object_get(r, "control"))
 					   ? 2 * lost
-					   : lost || !hf_probe_number(r, "sent");
+					   : lost || !hf_probe_json_int(r, "sent");
 
 		if (weight > most) {
 			most = weight;
@@ -86,7 +86,7 @@ static const json_t *find_lossy(const json_t *report)
 }
 
 /* Why it is unknown whether routers deliver clients' packets; NULL: it is known. */
-static const char *doubt_routers(const json_t *report, const json_t *lossy)
+static const char *describe_router_doubt(const json_t *report, const json_t *lossy)
 {
 	if (!json_array_size(json_object_get(report, "routers")))
 		return "no node that has answered has a default route through node.interfaces";
@@ -101,18 +101,19 @@ static const char *doubt_routers(const json_t *report, const json_t *lossy)
 		       : NULL;
 }
 
-static int end_at_router(json_t *report, const json_t *r)
+static int conclude_at_router(json_t *report, const json_t *r)
 {
-	const int arrived = hf_probe_number(r, "arrived"), sent = hf_probe_number(r, "sent");
+	const int arrived = hf_probe_json_int(r, "arrived"), sent = hf_probe_json_int(r, "sent");
 
-	return end_at(report, "router",
-		      HF_FORMAT("packets end at router %s (%s of %s): it has lost %d of %d probes",
-				hf_json_text(r, "address"), hf_json_text(r, "interface"),
-				hf_json_text(r, "node"), sent - arrived, sent),
-		      arrived ? "Check the router's next hops for the VIP, and its links to "
-				"nodes that got no probe."
-			      : "Check that the router has the nodes' routes to the VIP, and "
-				"no filter for the port.");
+	return set_conclusion(
+		report, "router",
+		HF_FORMAT("packets end at router %s (%s of %s): it has lost %d of %d probes",
+			  hf_json_text(r, "address"), hf_json_text(r, "interface"),
+			  hf_json_text(r, "node"), sent - arrived, sent),
+		arrived ? "Check the router's next hops for the VIP, and its links to "
+			  "nodes that got no probe."
+			: "Check that the router has the nodes' routes to the VIP, and "
+			  "no filter for the port.");
 }
 
 static bool does_answer_others(const json_t *backends, const json_t *failed)
@@ -127,31 +128,32 @@ static bool does_answer_others(const json_t *backends, const json_t *failed)
 	return false;
 }
 
-static int end_at_backend(json_t *report, const json_t *b)
+static int conclude_at_backend(json_t *report, const json_t *b)
 {
 	const char *name = hf_json_text(b, "name"), *node = hf_json_text(b, "node");
 
 	if (has_text(b, "result", "not sent"))
-		return end_at(
+		return set_conclusion(
 			report, "node",
 			HF_FORMAT("packets end at node %s: it can't send to backend %s: %s", node,
 				  name, hf_json_text(b, "error")),
 			HF_FORMAT("on %s: ip route get %s", node, hf_json_text(b, "address")));
 	if (has_text(b, "result", "refuses"))
-		return end_at(report, "backend",
-			      HF_FORMAT("packets end at backend %s: it refuses connections to "
-					"the VIP's port",
-					name),
-			      HF_FORMAT("on %s: ss -ltn sport = :%d", name,
-					hf_probe_number(report, "port")));
+		return set_conclusion(
+			report, "backend",
+			HF_FORMAT("packets end at backend %s: it refuses connections to "
+				  "the VIP's port",
+				  name),
+			HF_FORMAT("on %s: ss -ltn sport = :%d", name,
+				  hf_probe_json_int(report, "port")));
 	if (does_answer_others(json_object_get(report, "backends"), b))
-		return end_at(
+		return set_conclusion(
 			report, "path",
 			HF_FORMAT("packets end between node %s and backend %s, which "
 				  "answers other nodes; a stateful firewall may drop its answers",
 				  node, name),
 			HF_FORMAT("on %s: lbhost --doctor", name));
-	return end_at(
+	return set_conclusion(
 		report, "backend",
 		HF_FORMAT("packets end at backend %s, or on the path to it or back: it answers no "
 			  "node",
@@ -161,38 +163,41 @@ static int end_at_backend(json_t *report, const json_t *b)
 
 int hf_probe_conclude(json_t *report)
 {
-	const json_t *lossy = find_lossy(report), *b;
-	const char *doubt = doubt_routers(report, lossy);
+	const json_t *lossy = find_lossiest_router(report), *b;
+	const char *doubt = describe_router_doubt(report, lossy);
 	const bool is_udp = has_text(report, "protocol", "udp");
 	size_t i, serving = 0, reached = 0;
 
 	if (!hf_json_text(report, "pool")[0])
-		return end_at(report, "unknown", "no node has sent probes", "lbctl status");
+		return set_conclusion(report, "unknown", "no node has sent probes", "lbctl status");
 	if (lossy && !doubt)
-		return end_at_router(report, lossy);
+		return conclude_at_router(report, lossy);
 	json_array_foreach (json_object_get(report, "backends"), i, b) {
 		if (has_text(b, "state", "drained") || has_text(b, "state", "disabled"))
 			continue;
 		/* A backend of a UDP service gets a SYN, too. Any answer shows that its tunnel
 		 * works, but silence shows nothing, since its firewall may drop TCP. */
 		if (is_udp ? has_text(b, "result", "not sent") : !has_text(b, "result", "answers"))
-			return end_at_backend(report, b);
+			return conclude_at_backend(report, b);
 		serving++;
 		reached += !has_text(b, "result", "silent");
 	}
 	if (!serving)
-		return end_at(report, "node",
-			      "packets end at the nodes: the pool has no backend in service",
-			      "lbctl backends");
+		return set_conclusion(
+			report, "node",
+			"packets end at the nodes: the pool has no backend in service",
+			"lbctl backends");
 	if (doubt)
-		return end_at(report, "unknown",
-			      HF_FORMAT("it is unknown whether routers deliver packets: %s", doubt),
-			      "Connect to the VIP from a client.");
+		return set_conclusion(
+			report, "unknown",
+			HF_FORMAT("it is unknown whether routers deliver packets: %s", doubt),
+			"Connect to the VIP from a client.");
 	if (reached < serving)
-		return end_at(report, "unknown",
-			      "packets reach the nodes, but not all backends answer "
-			      "TCP, so their tunnels can't be tested",
-			      "lbctl backends");
-	return end_at(report, "service",
-		      "packets pass routers and nodes, and reach all backends in service", "");
+		return set_conclusion(report, "unknown",
+				      "packets reach the nodes, but not all backends answer "
+				      "TCP, so their tunnels can't be tested",
+				      "lbctl backends");
+	return set_conclusion(report, "service",
+			      "packets pass routers and nodes, and reach all backends in service",
+			      "");
 }

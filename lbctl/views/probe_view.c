@@ -9,7 +9,7 @@
 
 static void show_router(const json_t *r)
 {
-	const int sent = hf_probe_number(r, "sent"), arrived = hf_probe_number(r, "arrived");
+	const int sent = hf_probe_json_int(r, "sent"), arrived = hf_probe_json_int(r, "arrived");
 	const json_t *name;
 	size_t i;
 
@@ -70,7 +70,7 @@ void hf_probe_show(const json_t *report)
 
 	printf("%s%s %s port %d%s%s%s\n", hf_colour(HF_COLOUR_BOLD),
 	       hf_json_text(report, "address"), hf_json_text(report, "protocol"),
-	       hf_probe_number(report, "port"), hf_colour(HF_COLOUR_PLAIN),
+	       hf_probe_json_int(report, "port"), hf_colour(HF_COLOUR_PLAIN),
 	       pool[0] ? ", pool " : "", pool);
 	json_object_foreach (json_object_get(report, "errors"), node, entry)
 		printf("  %s: %s\n", node, json_string_value(entry));

@@ -11,7 +11,7 @@
 
 #define AWAY_MS	    4000 /* from the end of a program until the next one listens */
 #define START_MS    8000 /* until the next one answers, on a busy machine */
-#define AGAIN_MS    300
+#define RETRY_MS    300
 #define AWAITED_MAX 12 /* restarts that follow each other without a pause */
 
 /* Whether the problem may disappear when a program has finished its restart. */
@@ -46,13 +46,13 @@ static bool may_all_come_from_restarts(const struct hf_status *s)
 
 /* A program logs it when its neighbour on the node ends, even by a crash. Release 0.1.0 has the
  * other words. */
-static bool tells_of_end(const char *text)
+static bool is_exit_message(const char *text)
 {
-	static const char *const beginnings[] = { "lost the connection to ",
-						  "lbnode has gone: ", "syncd has gone: " };
+	static const char *const prefixes[] = { "lost the connection to ",
+						"lbnode has gone: ", "syncd has gone: " };
 
-	for (size_t i = 0; i < sizeof(beginnings) / sizeof(beginnings[0]); i++)
-		if (strncmp(text, beginnings[i], strlen(beginnings[i])) == 0)
+	for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++)
+		if (strncmp(text, prefixes[i], strlen(prefixes[i])) == 0)
 			return true;
 	return false;
 }
@@ -87,7 +87,8 @@ static bool is_restarting(const struct hf_node *n, const struct hf_events *logs,
 			return true;
 	for (uint32_t i = logs->count; i-- && (int64_t)logs->list[i].entry->at_ms > since;)
 		if (strcmp(logs->list[i].node, n->name) == 0 &&
-		    (logs->list[i].entry->number == 1 || tells_of_end(logs->list[i].entry->text)))
+		    (logs->list[i].entry->number == 1 ||
+		     is_exit_message(logs->list[i].entry->text)))
 			return true;
 	return false;
 }
@@ -107,7 +108,7 @@ static bool has_problem(const struct hf_status *s, const struct hf_node *n)
 }
 
 /* Tells restarts apart: by the node, and by its first program that is away. */
-static uint64_t name_restart(const struct hf_node *n)
+static uint64_t restart_id(const struct hf_node *n)
 {
 	int program = HOLDFAST__PROGRAM__PROGRAM_SYNCD;
 
@@ -118,14 +119,14 @@ static uint64_t name_restart(const struct hf_node *n)
 
 /* Each restart has its own time, but only once, so that a program that keeps crashing is reported.
  */
-struct awaited {
+struct awaited_restarts {
 	uint64_t restart[AWAITED_MAX];
 	uint32_t count;
-	struct hf_ms until;
-	bool is_second_look;
+	struct hf_ms deadline;
+	bool is_recheck;
 };
 
-static void note_restart(struct awaited *a, uint64_t restart)
+static void record_restart(struct awaited_restarts *a, uint64_t restart)
 {
 	for (uint32_t i = 0; i < a->count; i++)
 		if (a->restart[i] == restart)
@@ -133,12 +134,13 @@ static void note_restart(struct awaited *a, uint64_t restart)
 	if (a->count == AWAITED_MAX)
 		return;
 	a->restart[a->count++] = restart;
-	a->until = HF_MS(hf_now().ms + START_MS);
+	a->deadline = HF_MS(hf_now().ms + START_MS);
 }
 
 /* While other nodes restart, a problem without such a cause gets a second look: its node may be
  * the next one, or only busy. So it does if a daemon has just gone, and its log with it. */
-static bool is_worth_waiting(const struct hf_status *s, const char *instance, struct awaited *a)
+static bool is_worth_waiting(const struct hf_status *s, const char *instance,
+			     struct awaited_restarts *a)
 {
 	struct hf_events logs = hf_logs_of_cluster(instance, s->cluster);
 	bool is_cause = false, is_any = a->count || logs.is_partial;
@@ -151,24 +153,24 @@ static bool is_worth_waiting(const struct hf_status *s, const char *instance, st
 		if (!has_problem(s, n))
 			continue;
 		is_cause = true;
-		note_restart(a, name_restart(n));
+		record_restart(a, restart_id(n));
 	}
 	hf_events_free(&logs);
-	a->is_second_look = !is_cause && is_any && !a->is_second_look;
-	return is_cause ? hf_now().ms < a->until.ms : a->is_second_look;
+	a->is_recheck = !is_cause && is_any && !a->is_recheck;
+	return is_cause ? hf_now().ms < a->deadline.ms : a->is_recheck;
 }
 
 void hf_status_await_restarts(struct hf_status *s, const struct hf_context *context)
 {
-	struct awaited awaited = { .count = 0 };
-	bool is_told = !isatty(STDERR_FILENO);
+	struct awaited_restarts awaited = { .count = 0 };
+	bool is_message_shown = !isatty(STDERR_FILENO);
 
 	while (may_all_come_from_restarts(s) && is_worth_waiting(s, context->instance, &awaited)) {
-		if (!is_told)
+		if (!is_message_shown)
 			hf_notice("a program may be restarting; waiting for it");
-		is_told = true;
-		hf_status_close(s);
-		usleep(AGAIN_MS * 1000);
-		hf_status_open(s, context);
+		is_message_shown = true;
+		hf_status_free(s);
+		usleep(RETRY_MS * 1000);
+		hf_status_collect(s, context);
 	}
 }

@@ -8,14 +8,15 @@
 #include "lbctl/memory.h"
 
 /* The number decreases if lbnode was restarted on a node, because its counters begin at 0 again. */
-static struct hf_cell make_rate(uint64_t before, uint64_t later, double seconds, bool whole)
+static struct hf_cell make_rate_cell(uint64_t before, uint64_t later, double seconds,
+				     bool is_complete)
 {
 	if (!seconds || later < before)
 		return HF_CELL_UNKNOWN;
-	return hf_cell_sum((double)(later - before) / seconds, whole);
+	return hf_cell_sum((double)(later - before) / seconds, is_complete);
 }
 
-static struct hf_cell tell_probes(const char *probes)
+static struct hf_cell make_probes_cell(const char *probes)
 {
 	return probes[0]
 		       ? hf_cell_text(strcmp(probes, "lost") == 0 ? HF_COLOUR_BAD : HF_COLOUR_PLAIN,
@@ -40,7 +41,7 @@ static const struct hf_column columns[] = {
 
 /* `seconds` is the time between the two answers; 0: unknown. */
 static void add_service_row(struct hf_table *t, const struct hf_service_sum *sum, double seconds,
-			    bool whole)
+			    bool is_complete)
 {
 	const Holdfast__ServiceState *s = sum->first;
 
@@ -49,16 +50,16 @@ static void add_service_row(struct hf_table *t, const struct hf_service_sum *sum
 						 : hf_cell_plain(HF_PORTS(s)));
 	hf_table_add(t, hf_cell_plain(s->protocol));
 	hf_table_add(t, hf_cell_plain(s->pool));
-	hf_table_add(t, hf_cell_part(s->usable, s->total));
+	hf_table_add(t, hf_cell_fraction(s->usable, s->total));
 	hf_table_add(t, hf_cell_state(s->pool_state));
-	hf_table_add(t,
-		     make_rate(sum->first_sample.flows, sum->second_sample.flows, seconds, whole));
-	hf_table_add(t, make_rate(sum->first_sample.packets, sum->second_sample.packets, seconds,
-				  whole));
-	hf_table_add(t, hf_cell_sum((double)sum->second_sample.flows, whole));
-	hf_table_add(t, hf_cell_sum((double)sum->second_sample.packets, whole));
-	hf_table_add(t, hf_cell_sum((double)sum->second_sample.bytes, whole));
-	hf_table_add(t, tell_probes(s->probes));
+	hf_table_add(t, make_rate_cell(sum->first_sample.flows, sum->second_sample.flows, seconds,
+				       is_complete));
+	hf_table_add(t, make_rate_cell(sum->first_sample.packets, sum->second_sample.packets,
+				       seconds, is_complete));
+	hf_table_add(t, hf_cell_sum((double)sum->second_sample.flows, is_complete));
+	hf_table_add(t, hf_cell_sum((double)sum->second_sample.packets, is_complete));
+	hf_table_add(t, hf_cell_sum((double)sum->second_sample.bytes, is_complete));
+	hf_table_add(t, make_probes_cell(s->probes));
 }
 
 int hf_command_services(const struct hf_context *context)

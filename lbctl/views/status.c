@@ -60,8 +60,8 @@ uint64_t hf_status_outage_ms(const struct hf_status *s)
 }
 
 /* `rate_parts`: those that are asked for twice. */
-static void open_status(struct hf_status *s, const struct hf_context *context, unsigned int parts,
-			unsigned int rate_parts)
+static void collect_status(struct hf_status *s, const struct hf_context *context,
+			   unsigned int parts, unsigned int rate_parts)
 {
 	s->cluster = hf_gather(context->instance, parts, context->node);
 	hf_gather_second_sample(context->instance, s->cluster, rate_parts);
@@ -70,20 +70,20 @@ static void open_status(struct hf_status *s, const struct hf_context *context, u
 	s->state = find_state(s);
 }
 
-void hf_status_open(struct hf_status *s, const struct hf_context *context)
+void hf_status_collect(struct hf_status *s, const struct hf_context *context)
 {
 	/* Scripts read the tables in a pipe, so only a terminal gets that of the overrides. */
 	const unsigned int overrides = hf_screen_width() && !context->json ? HF_PART_OVERRIDES : 0;
 
-	open_status(s, context, HF_PROBLEMS_PARTS | overrides, HF_PART_FACTS | HF_PART_BACKENDS);
+	collect_status(s, context, HF_PROBLEMS_PARTS | overrides, HF_PART_FACTS | HF_PART_BACKENDS);
 }
 
-void hf_status_open_problems(struct hf_status *s, const struct hf_context *context)
+void hf_status_collect_problems(struct hf_status *s, const struct hf_context *context)
 {
-	open_status(s, context, HF_PROBLEMS_PARTS, HF_PART_FACTS);
+	collect_status(s, context, HF_PROBLEMS_PARTS, HF_PART_FACTS);
 }
 
-void hf_status_close(struct hf_status *s)
+void hf_status_free(struct hf_status *s)
 {
 	hf_problems_free(&s->problems);
 	free(s->pools);
@@ -136,11 +136,11 @@ static json_t *json_of_problem(const struct hf_problem *p)
 	return object;
 }
 
-static json_t *json_of_pool(const struct hf_pool_sum *p, bool whole)
+static json_t *json_of_pool(const struct hf_pool_sum *p, bool is_complete)
 {
 	return json_pack("{s:s, s:s, s:b, s:I, s:I, s:I, s:b, s:o, s:b}", "name", p->name, "state",
 			 p->state, "checked", p->checked, "usable", (json_int_t)p->usable, "total",
-			 (json_int_t)p->total, "flows", (json_int_t)p->pins, "whole", whole,
+			 (json_int_t)p->total, "flows", (json_int_t)p->pins, "whole", is_complete,
 			 "packets_per_second",
 			 p->packets_per_second < 0 ? json_null() : json_real(p->packets_per_second),
 			 "too_large", hf_pool_is_too_large(hf_pool_size(p)));
@@ -256,14 +256,14 @@ static json_t *json_of_vips(const struct hf_cluster *c)
 static json_t *json_of_status(const struct hf_status *s)
 {
 	json_t *problems = json_array(), *nodes = json_array(), *pools = json_array();
-	bool whole = hf_cluster_has_all_samples(s->cluster, HF_PART_BACKENDS);
+	bool is_complete = hf_cluster_has_all_samples(s->cluster, HF_PART_BACKENDS);
 
 	HF_EACH_IN (p, s->problems.list, s->problems.count)
 		json_array_append_new(problems, json_of_problem(p));
 	HF_EACH_NODE (n, s->cluster)
 		json_array_append_new(nodes, json_of_summary(s, n));
 	for (uint32_t i = 0; i < s->pool_count; i++)
-		json_array_append_new(pools, json_of_pool(&s->pools[i], whole));
+		json_array_append_new(pools, json_of_pool(&s->pools[i], is_complete));
 	return json_pack("{s:s, s:s, s:o, s:s, s:b, s:o?, s:o, s:o, s:o, s:o, s:o}", "cluster",
 			 s->cluster->name, "asked", s->cluster->local_name, "blind",
 			 hf_json_or_null(s->cluster->members_error), "state",
@@ -279,7 +279,7 @@ int hf_command_status(const struct hf_context *context)
 				     HF_EXIT_UNKNOWN };
 	struct hf_status s;
 
-	hf_status_open(&s, context);
+	hf_status_collect(&s, context);
 	/* The status page asks again anyway, and --here is for nodes that lack programs. */
 	if (context->out == stdout && !context->node)
 		hf_status_await_restarts(&s, context);
@@ -289,6 +289,6 @@ int hf_command_status(const struct hf_context *context)
 		hf_print_json(context, json_of_status(&s));
 	else
 		hf_status_show(stdout, &s);
-	hf_status_close(&s);
+	hf_status_free(&s);
 	return codes[s.state];
 }

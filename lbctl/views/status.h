@@ -31,10 +31,10 @@ struct hf_status {
 };
 
 /* Asks all nodes. This takes at least 200 ms, because counters are read twice. */
-void hf_status_open(struct hf_status *status, const struct hf_context *context);
+void hf_status_collect(struct hf_status *status, const struct hf_context *context);
 /* The same without the pools' rates, which in a large cluster are half of the work. */
-void hf_status_open_problems(struct hf_status *status, const struct hf_context *context);
-void hf_status_close(struct hf_status *status);
+void hf_status_collect_problems(struct hf_status *status, const struct hf_context *context);
+void hf_status_free(struct hf_status *status);
 /* Whether the cluster is degraded so that clients fail, and for how long; 0: that is unknown. */
 bool hf_status_is_outage(const struct hf_status *status);
 uint64_t hf_status_outage_ms(const struct hf_status *status);

@@ -14,7 +14,7 @@
 #include "lib/base/format.h"
 #include "lib/base/text.h"
 
-static struct hf_cell tell_service(const Holdfast__NodeFacts *f, bool loses_packets)
+static struct hf_cell make_service_cell(const Holdfast__NodeFacts *f, bool loses_packets)
 {
 	if (!f)
 		return HF_CELL_UNKNOWN;
@@ -27,7 +27,7 @@ static struct hf_cell tell_service(const Holdfast__NodeFacts *f, bool loses_pack
 }
 
 /* What a node without BGP holds on its segments. */
-static struct hf_cell tell_held(const Holdfast__NodeFacts *f)
+static struct hf_cell make_held_cell(const Holdfast__NodeFacts *f)
 {
 	if (f->n_arp_vips)
 		return hf_cell_text(HF_COLOUR_PLAIN, "%u/%zu",
@@ -40,14 +40,15 @@ static struct hf_cell tell_held(const Holdfast__NodeFacts *f)
 
 /* A pipe has two columns for the state: whether the node lives, and whether it serves. A screen has
  * only the first, and there it says whichever matters. */
-static struct hf_cell tell_state(const struct hf_node *n, bool loses_packets)
+static struct hf_cell make_state_cell(const struct hf_node *n, bool loses_packets)
 {
-	const char *life = hf_node_liveness_name(n->liveness);
+	const char *liveness = hf_node_liveness_name(n->liveness);
 
 	if (hf_screen_width() && n->liveness <= HF_NODE_ALIVE)
-		return n->lbnode ? tell_service(n->lbnode, loses_packets)
+		return n->lbnode ? make_service_cell(n->lbnode, loses_packets)
 				 : hf_cell_text(HF_COLOUR_BAD, "no answer");
-	return loses_packets ? hf_cell_text(HF_COLOUR_BAD, "%s", life) : hf_cell_state(life);
+	return loses_packets ? hf_cell_text(HF_COLOUR_BAD, "%s", liveness)
+			     : hf_cell_state(liveness);
 }
 
 static void add_summary_row(struct hf_table *t, const struct hf_status *status,
@@ -62,15 +63,15 @@ static void add_summary_row(struct hf_table *t, const struct hf_status *status,
 	const bool has_rates = hf_node_compute_rates(n, &rates);
 
 	hf_table_add(t, hf_cell_node(n));
-	hf_table_add(t, tell_state(n, loses_packets));
-	hf_table_add(t, tell_service(f, loses_packets));
+	hf_table_add(t, make_state_cell(n, loses_packets));
+	hf_table_add(t, make_service_cell(f, loses_packets));
 	hf_table_add(t, f ? hf_cell_plain(hf_node_version(n)) : HF_CELL_UNKNOWN);
 	if (b) {
-		hf_table_add(t, hf_cell_part(sessions, b->n_sessions));
-		hf_table_add(t, hf_cell_part(hf_vips_count_sent(b), b->vip_count));
+		hf_table_add(t, hf_cell_fraction(sessions, b->n_sessions));
+		hf_table_add(t, hf_cell_fraction(hf_vips_count_sent(b), b->vip_count));
 	} else {
 		hf_table_add(t, f && !f->bgp ? hf_cell_plain("-") : HF_CELL_UNKNOWN);
-		hf_table_add(t, f && !f->bgp ? tell_held(f) : HF_CELL_UNKNOWN);
+		hf_table_add(t, f && !f->bgp ? make_held_cell(f) : HF_CELL_UNKNOWN);
 	}
 	hf_table_add(t, s ? hf_cell_count(s->epoch) : HF_CELL_UNKNOWN);
 	hf_table_add(t, s ? hf_cell_number((double)s->records) : HF_CELL_UNKNOWN);
@@ -120,7 +121,7 @@ static const struct hf_column pool_columns[] = {
 	{ "packets/s", HF_COL_RIGHT },
 };
 
-static void add_pool_row(struct hf_table *t, const struct hf_pool_sum *p, bool whole)
+static void add_pool_row(struct hf_table *t, const struct hf_pool_sum *p, bool is_complete)
 {
 	/* Without a check, it is unknown whether the backends work. */
 	const bool is_unknown = !p->checked && hf_pool_is(p->state, HF_POOL_NORMAL);
@@ -128,19 +129,19 @@ static void add_pool_row(struct hf_table *t, const struct hf_pool_sum *p, bool w
 
 	hf_table_add(t, hf_cell_text(HF_COLOUR_BOLD, "%s", p->name));
 	hf_table_add(t, is_unknown ? hf_cell_plain("not checked") : hf_cell_state(p->state));
-	hf_table_add(t, hf_cell_part(p->usable, p->total));
-	hf_table_add(t, hf_cell_sum((double)p->pins, whole));
-	hf_table_add(t, rate < 0 ? HF_CELL_UNKNOWN : hf_cell_sum(rate, whole));
+	hf_table_add(t, hf_cell_fraction(p->usable, p->total));
+	hf_table_add(t, hf_cell_sum((double)p->pins, is_complete));
+	hf_table_add(t, rate < 0 ? HF_CELL_UNKNOWN : hf_cell_sum(rate, is_complete));
 }
 
 /* Breaks the text into lines that fit the screen. */
 static void show_line(FILE *out, const char *first, const char *text, enum hf_colour colour)
 {
-	uint32_t screen = hf_screen_width(), room = screen > 20 ? screen - 4 : UINT32_MAX;
+	uint32_t screen = hf_screen_width(), max_width = screen > 20 ? screen - 4 : UINT32_MAX;
 
 	fprintf(out, "%s%s%s", hf_colour(colour), first, hf_colour(HF_COLOUR_PLAIN));
-	while (hf_text_width(text) > room) {
-		const size_t part = hf_line_length(text, room);
+	while (hf_text_width(text) > max_width) {
+		const size_t part = hf_line_length(text, max_width);
 
 		fprintf(out, "%.*s\n    ", (int)part, text);
 		text += part;
@@ -230,7 +231,7 @@ static void show_drains(FILE *out, const struct hf_cluster *c)
 
 void hf_status_show(FILE *out, const struct hf_status *s)
 {
-	const bool whole = hf_cluster_has_all_samples(s->cluster, HF_PART_BACKENDS);
+	const bool is_complete = hf_cluster_has_all_samples(s->cluster, HF_PART_BACKENDS);
 	struct hf_table *t;
 
 	show_heading(out, s);
@@ -245,7 +246,7 @@ void hf_status_show(FILE *out, const struct hf_status *s)
 	fputc('\n', out);
 	t = HF_TABLE(pool_columns);
 	for (uint32_t i = 0; i < s->pool_count; i++)
-		add_pool_row(t, &s->pools[i], whole);
+		add_pool_row(t, &s->pools[i], is_complete);
 	hf_table_print(t, out);
 	show_drains(out, s->cluster);
 }

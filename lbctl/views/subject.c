@@ -10,18 +10,18 @@
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 
-const char *hf_kind_name(enum hf_kind kind)
+const char *hf_subject_kind_name(enum hf_subject_kind kind)
 {
 	static const char *const names[] = { "backend", "service", "node" };
 
 	return names[kind];
 }
 
-enum hf_kind hf_kind_parse(const char *word)
+enum hf_subject_kind hf_subject_kind_parse(const char *text)
 {
-	enum hf_kind kind = HF_KIND_BACKEND;
+	enum hf_subject_kind kind = HF_SUBJECT_BACKEND;
 
-	while (kind < HF_KINDS && strcmp(word, hf_kind_name(kind)) != 0)
+	while (kind < HF_SUBJECT_KINDS && strcmp(text, hf_subject_kind_name(kind)) != 0)
 		kind++;
 	return kind;
 }
@@ -38,9 +38,10 @@ static bool matches_backend(const char *name, const Holdfast__BackendState *b)
 		hf_address_equal(&wanted, &own));
 }
 
-const char *hf_subject_name_service(const Holdfast__ServiceState *s, char name[HF_SUBJECT_NAME])
+const char *hf_subject_name_service(const Holdfast__ServiceState *s,
+				    char name[HF_SUBJECT_NAME_SIZE])
 {
-	snprintf(name, HF_SUBJECT_NAME, strchr(s->address, ':') ? "[%s]:%s/%s" : "%s:%s/%s",
+	snprintf(name, HF_SUBJECT_NAME_SIZE, strchr(s->address, ':') ? "[%s]:%s/%s" : "%s:%s/%s",
 		 s->address, HF_PORTS(s), s->protocol);
 	return name;
 }
@@ -48,7 +49,7 @@ const char *hf_subject_name_service(const Holdfast__ServiceState *s, char name[H
 static bool matches_service(const char *name, const Holdfast__ServiceState *s)
 {
 	const char *slash = strrchr(name, '/');
-	char text[HF_SUBJECT_NAME];
+	char text[HF_SUBJECT_NAME_SIZE];
 	struct hf_address address;
 	struct hf_prefix vips;
 	uint16_t port = 0;
@@ -58,7 +59,7 @@ static bool matches_service(const char *name, const Holdfast__ServiceState *s)
 		return true;
 	if (slash && strcasecmp(slash + 1, s->protocol) != 0)
 		return false;
-	snprintf(text, sizeof(text), "%.*s", (int)(slash ? slash - name : HF_SUBJECT_NAME - 1),
+	snprintf(text, sizeof(text), "%.*s", (int)(slash ? slash - name : HF_SUBJECT_NAME_SIZE - 1),
 		 name);
 	if (hf_address_parse(text, &address) < 0 && hf_endpoint_parse(text, &address, &port) < 0)
 		return false;
@@ -72,7 +73,7 @@ static void add_subject(struct hf_subject **list, uint32_t *count, const struct 
 	(*list)[(*count)++] = *subject;
 }
 
-const struct hf_node *hf_subjects_known_by(const struct hf_cluster *c, enum hf_kind kind)
+const struct hf_node *hf_subjects_known_by(const struct hf_cluster *c, enum hf_subject_kind kind)
 {
 	static const enum hf_part parts[] = { HF_PART_BACKENDS, HF_PART_SERVICES, HF_PART_SYNCD };
 
@@ -82,7 +83,7 @@ const struct hf_node *hf_subjects_known_by(const struct hf_cluster *c, enum hf_k
 static void add_backend(struct hf_subject **list, uint32_t *count, const char *name,
 			const Holdfast__BackendState *b)
 {
-	struct hf_subject s = { .kind = HF_KIND_BACKEND, .backend = b };
+	struct hf_subject s = { .kind = HF_SUBJECT_BACKEND, .backend = b };
 
 	if (!matches_backend(name, b))
 		return;
@@ -105,25 +106,25 @@ static struct hf_subject *find_backends(const struct hf_cluster *c, const char *
 	return list;
 }
 
-struct hf_subject *hf_subjects_find(const struct hf_cluster *c, enum hf_kind kind, const char *name,
-				    uint32_t *count)
+struct hf_subject *hf_subjects_find(const struct hf_cluster *c, enum hf_subject_kind kind,
+				    const char *name, uint32_t *count)
 {
 	const struct hf_node *n =
-		kind == HF_KIND_NODE ? hf_cluster_node(c, name) : hf_subjects_known_by(c, kind);
+		kind == HF_SUBJECT_NODE ? hf_cluster_node(c, name) : hf_subjects_known_by(c, kind);
 	struct hf_subject *list = NULL, s = { .kind = kind };
 
 	*count = 0;
 	if (!n)
 		return NULL;
-	if (kind == HF_KIND_BACKEND)
+	if (kind == HF_SUBJECT_BACKEND)
 		return find_backends(c, name, count);
-	for (size_t i = 0; kind == HF_KIND_SERVICE && i < n->services->n_services; i++) {
+	for (size_t i = 0; kind == HF_SUBJECT_SERVICE && i < n->services->n_services; i++) {
 		s.service = n->services->services[i];
 		hf_subject_name_service(s.service, s.name);
 		if (matches_service(name, s.service))
 			add_subject(&list, count, &s);
 	}
-	if (kind == HF_KIND_NODE) {
+	if (kind == HF_SUBJECT_NODE) {
 		s.node = n;
 		snprintf(s.name, sizeof(s.name), "%s", n->name);
 		add_subject(&list, count, &s);
@@ -131,7 +132,7 @@ struct hf_subject *hf_subjects_find(const struct hf_cluster *c, enum hf_kind kin
 	return list;
 }
 
-bool hf_service_is_announced_at(const struct hf_node *n, const Holdfast__ServiceState *s)
+bool hf_service_is_announced_by(const struct hf_node *n, const Holdfast__ServiceState *s)
 {
 	const Holdfast__VipState *v = hf_vip_on_node(n, s);
 
@@ -172,7 +173,7 @@ static bool is_in_pool(const struct hf_problem *p, const char *pool)
 
 static bool is_of_service(const struct hf_problem *p, const Holdfast__ServiceState *s)
 {
-	char own[HF_SUBJECT_NAME], other[HF_SUBJECT_NAME];
+	char own[HF_SUBJECT_NAME_SIZE], other[HF_SUBJECT_NAME_SIZE];
 
 	for (uint32_t i = 0; i < p->service_count; i++)
 		if (strcmp(hf_subject_name_service(p->services[i], other),
@@ -185,9 +186,9 @@ static bool is_of_service(const struct hf_problem *p, const Holdfast__ServiceSta
 
 bool hf_subject_has_problem(const struct hf_subject *s, const struct hf_problem *p)
 {
-	if (s->kind == HF_KIND_SERVICE)
+	if (s->kind == HF_SUBJECT_SERVICE)
 		return is_of_service(p, s->service);
-	if (s->kind == HF_KIND_BACKEND)
+	if (s->kind == HF_SUBJECT_BACKEND)
 		return is_in_pool(p, s->backend->pool) &&
 		       (!p->backend || strcmp(p->backend, s->backend->name) == 0);
 	for (uint32_t i = 0; i < p->node_count; i++)
@@ -196,8 +197,8 @@ bool hf_subject_has_problem(const struct hf_subject *s, const struct hf_problem 
 	return s->node->local && p->code == HOLDFAST__PROBLEM__CLUSTER_UNKNOWN;
 }
 
-const struct hf_problem *hf_subject_trouble(const struct hf_subject *s,
-					    const struct hf_problems *problems)
+const struct hf_problem *hf_subject_worst_problem(const struct hf_subject *s,
+						  const struct hf_problems *problems)
 {
 	HF_EACH_IN (p, problems->list, problems->count)
 		if (p->severity != HF_DOUBT && hf_subject_has_problem(s, p))
@@ -220,9 +221,9 @@ static bool mentions_backend(const char *text, const struct hf_subject *s)
 
 bool hf_subject_is_in_log(const struct hf_subject *s, const char *node, const char *text)
 {
-	if (s->kind == HF_KIND_SERVICE)
+	if (s->kind == HF_SUBJECT_SERVICE)
 		return mentions(text, s->service->address) || mentions_pool(text, s->service->pool);
-	if (s->kind == HF_KIND_BACKEND)
+	if (s->kind == HF_SUBJECT_BACKEND)
 		return mentions_backend(text, s);
 	/* All nodes log the same about pools. */
 	return mentions(text, s->name) || (strcmp(node, s->name) == 0 && !mentions(text, "pool"));

@@ -5,45 +5,46 @@
 
 #include "lbctl/problems/problems.h"
 
-enum hf_kind { HF_KIND_BACKEND, HF_KIND_SERVICE, HF_KIND_NODE, HF_KINDS };
+enum hf_subject_kind { HF_SUBJECT_BACKEND, HF_SUBJECT_SERVICE, HF_SUBJECT_NODE, HF_SUBJECT_KINDS };
 
-#define HF_SUBJECT_NAME 160
+#define HF_SUBJECT_NAME_SIZE 160
 
 struct hf_subject {
-	enum hf_kind kind;
-	char name[HF_SUBJECT_NAME]; /* in full: web/web1, 203.0.113.10:80/tcp, lb1 */
+	enum hf_subject_kind kind;
+	char name[HF_SUBJECT_NAME_SIZE]; /* in full: web/web1, 203.0.113.10:80/tcp, lb1 */
 	/* By its kind. Backends and services are those of the first node that has answered. */
 	const Holdfast__BackendState *backend;
 	const Holdfast__ServiceState *service;
 	const struct hf_node *node;
 };
 
-const char *hf_kind_name(enum hf_kind kind);
-/* Returns HF_KINDS if the word is none of them. */
-enum hf_kind hf_kind_parse(const char *word);
+const char *hf_subject_kind_name(enum hf_subject_kind kind);
+/* Returns HF_SUBJECT_KINDS if the word is none of them. */
+enum hf_subject_kind hf_subject_kind_parse(const char *text);
 
 /*
  * Returns all that the name stands for; the caller frees the list, which points into the cluster.
  * A backend is [POOL/]NAME or an address. A service is VIP[:PORT][/PROTOCOL], or the name of its
  * pool.
  */
-struct hf_subject *hf_subjects_find(const struct hf_cluster *cluster, enum hf_kind kind,
+struct hf_subject *hf_subjects_find(const struct hf_cluster *cluster, enum hf_subject_kind kind,
 				    const char *name, uint32_t *count);
 /* Returns a node that has answered and knows all subjects of the kind, or NULL. */
-const struct hf_node *hf_subjects_known_by(const struct hf_cluster *cluster, enum hf_kind kind);
+const struct hf_node *hf_subjects_known_by(const struct hf_cluster *cluster,
+					   enum hf_subject_kind kind);
 
 /* Whether routers get a route to the service from the node. */
-bool hf_service_is_announced_at(const struct hf_node *node, const Holdfast__ServiceState *service);
+bool hf_service_is_announced_by(const struct hf_node *node, const Holdfast__ServiceState *service);
 
 bool hf_subject_has_problem(const struct hf_subject *subject, const struct hf_problem *problem);
 /* Returns the worst of its problems that is not only a doubt, or NULL. */
-const struct hf_problem *hf_subject_trouble(const struct hf_subject *subject,
-					    const struct hf_problems *problems);
+const struct hf_problem *hf_subject_worst_problem(const struct hf_subject *subject,
+						  const struct hf_problems *problems);
 /* Whether a line of the log of the node with this name is about the subject. */
 bool hf_subject_is_in_log(const struct hf_subject *subject, const char *node, const char *text);
 
 /* Writes a service's name, as in struct hf_subject. Returns `name`. */
 const char *hf_subject_name_service(const Holdfast__ServiceState *service,
-				    char name[HF_SUBJECT_NAME]);
+				    char name[HF_SUBJECT_NAME_SIZE]);
 
 #endif

@@ -18,7 +18,7 @@ static struct hf_cell list_keys(const Holdfast__Status *s)
 	return cell;
 }
 
-static struct hf_cell list_unheard(const Holdfast__Status *s)
+static struct hf_cell list_unreachable_members(const Holdfast__Status *s)
 {
 	char *text = NULL;
 
@@ -52,7 +52,8 @@ static void add_syncd_row(struct hf_table *t, const struct hf_node *n)
 
 	hf_table_add(t, hf_cell_node(n));
 	if (!s) {
-		hf_table_end_row_with_error(t, hf_why_silent(n, HOLDFAST__PROGRAM__PROGRAM_SYNCD));
+		hf_table_end_row_with_error(
+			t, hf_node_error_text(n, HOLDFAST__PROGRAM__PROGRAM_SYNCD));
 		return;
 	}
 	hf_table_add(t,
@@ -66,7 +67,7 @@ static void add_syncd_row(struct hf_table *t, const struct hf_node *n)
 	hf_table_add(t, s->lbnode ? hf_cell_text(HF_COLOUR_GOOD, "connected")
 				  : hf_cell_text(HF_COLOUR_BAD, "missing"));
 	hf_table_add(t, list_keys(s));
-	hf_table_add(t, list_unheard(s));
+	hf_table_add(t, list_unreachable_members(s));
 }
 
 static const struct hf_column member_columns[] = {
@@ -133,10 +134,11 @@ int hf_command_sync(const struct hf_context *context)
 		if (!n->syncd)
 			continue;
 		/* All nodes report the same problems of other members, so these are left out. */
-		hf_show_complaints(n, n->syncd->problems,
-				   context->node || n->syncd->own_problems > n->syncd->n_problems
-					   ? n->syncd->n_problems
-					   : n->syncd->own_problems);
+		hf_show_daemon_problems(n, n->syncd->problems,
+					context->node || n->syncd->own_problems >
+								 n->syncd->n_problems
+						? n->syncd->n_problems
+						: n->syncd->own_problems);
 	}
 	hf_table_print(t, stdout);
 	if (context->node && c->count && c->nodes[0].syncd)

@@ -17,10 +17,10 @@
 /* Escape sequences of ECMA-48 and xterm. */
 #define SCREEN_BEGIN \
 	"\033[?1049h\033[?25l\033[?7l" /* alternate screen, no cursor, long lines are cut */
-#define SCREEN_END "\033[?7h\033[?25h\033[?1049l"
-#define HOME	   "\033[H"
-#define LINE_END   "\033[K\r\n"
-#define REST	   "\033[J"
+#define SCREEN_END  "\033[?7h\033[?25h\033[?1049l"
+#define CURSOR_HOME "\033[H"
+#define LINE_END    "\033[K\r\n"
+#define CLEAR_REST  "\033[J"
 
 static int count_lines(void)
 {
@@ -35,10 +35,10 @@ static void draw(char *text)
 	int lines = count_lines() - 1;
 	char *line, *rest = text;
 
-	fputs(HOME, stdout);
+	fputs(CURSOR_HOME, stdout);
 	while (lines-- > 0 && (line = strsep(&rest, "\n")))
 		printf("%s" LINE_END, line);
-	fputs(REST, stdout);
+	fputs(CLEAR_REST, stdout);
 	fflush(stdout);
 }
 
@@ -53,13 +53,13 @@ static void refresh(const struct hf_context *context)
 
 	if (!out)
 		return;
-	hf_status_open(&s, context);
+	hf_status_collect(&s, context);
 	localtime_r(&now, &tm);
 	strftime(when, sizeof(when), "%H:%M:%S", &tm);
 	fprintf(out, "%s%s, asked at %s; q: quit%s\n", hf_colour(HF_COLOUR_FAINT), when,
 		s.cluster->local_name, hf_colour(HF_COLOUR_PLAIN));
 	hf_status_show(out, &s);
-	hf_status_close(&s);
+	hf_status_free(&s);
 	fclose(out);
 	draw(text);
 	free(text);

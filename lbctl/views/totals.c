@@ -112,7 +112,7 @@ int hf_totals_print(const struct hf_context *context)
 	return status;
 }
 
-int hf_past_print(const struct hf_context *context)
+int hf_rate_history_print(const struct hf_context *context)
 {
 	int status;
 

@@ -16,13 +16,13 @@
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 
-#define LOOK_MS	    100
+#define POLL_MS	    100
 #define PATIENCE_MS 5000 /* for the first answer, a node loads a program */
 
-enum question { BEGIN, GO_ON, END };
+enum step { TRACE_BEGIN, TRACE_CONTINUE, TRACE_END };
 
 /* One end of the flows to watch. */
-struct watched_end {
+struct endpoint_filter {
 	struct hf_address address; /* family 0: any */
 	uint16_t port;		   /* 0: any */
 };
@@ -33,17 +33,17 @@ struct seen_packet {
 	const Holdfast__TracedPacket *packet;
 };
 
-struct watching {
+struct trace_session {
 	const struct hf_context *context;
 	struct hf_cluster *cluster;
-	struct watched_end client, vip;
+	struct endpoint_filter client, vip;
 	uint64_t session;
-	struct hf_daemon_query *questions; /* one for each node */
-	bool *silent;			   /* nodes whose error has been printed */
+	struct hf_daemon_query *queries; /* one for each node */
+	bool *is_error_shown;		 /* nodes whose error has been printed */
 	uint64_t *missed;
 	uint32_t shown;
-	FILE *file;	       /* for --write, or NULL */
-	bool is_begun, is_fed; /* is_fed: errors are printed among the packets */
+	FILE *file;		    /* for --write, or NULL */
+	bool is_started, is_stream; /* is_stream: errors are printed among the packets */
 };
 
 static volatile sig_atomic_t is_interrupted;
@@ -54,13 +54,13 @@ static void on_interrupt(int signal)
 	is_interrupted = true;
 }
 
-static bool read_watched(const char *text, struct watched_end *end)
+static bool parse_endpoint_filter(const char *text, struct endpoint_filter *end)
 {
-	*end = (struct watched_end){ .port = 0 };
+	*end = (struct endpoint_filter){ .port = 0 };
 	return strcmp(text, "any") == 0 || hf_endpoint_parse(text, &end->address, &end->port) == 0;
 }
 
-static bool read_ends(struct watching *w)
+static bool parse_filters(struct trace_session *w)
 {
 	const struct hf_context *c = w->context;
 
@@ -69,7 +69,7 @@ static bool read_ends(struct watching *w)
 		return false;
 	}
 	for (int i = 0; i < c->arg_count; i++)
-		if (!read_watched(c->args[i], i ? &w->vip : &w->client)) {
+		if (!parse_endpoint_filter(c->args[i], i ? &w->vip : &w->client)) {
 			hf_error("\"%s\" is not ADDRESS, ADDRESS:PORT, [ADDRESS]:PORT or any",
 				 c->args[i]);
 			return false;
@@ -82,7 +82,7 @@ static bool read_ends(struct watching *w)
 	return true;
 }
 
-static void ask_traced(const struct watching *w, uint32_t node, enum question question)
+static void set_trace_request(const struct trace_session *w, uint32_t node, enum step step)
 {
 	Holdfast__TraceAsk body = HOLDFAST__TRACE_ASK__INIT;
 
@@ -92,36 +92,38 @@ static void ask_traced(const struct watching *w, uint32_t node, enum question qu
 	body.client_port = w->client.port;
 	body.vip_port = w->vip.port;
 	body.drops = w->context->drops;
-	body.begin = question == BEGIN;
-	body.end = question == END;
-	hf_query_set_node(&w->cluster->nodes[node], &w->questions[node]);
-	hf_query_set_lbnode_request(&w->questions[node], "trace", &body.base);
+	body.begin = step == TRACE_BEGIN;
+	body.end = step == TRACE_END;
+	hf_query_set_node(&w->cluster->nodes[node], &w->queries[node]);
+	hf_query_set_lbnode_request(&w->queries[node], "trace", &body.base);
 }
 
 /* Reports once why a node can't trace. */
-static void say_why(struct watching *w, uint32_t node, const char *why)
+static void report_error_once(struct trace_session *w, uint32_t node, const char *error)
 {
 	const char *name = w->cluster->nodes[node].name;
 
-	if (why[0] && !w->silent[node] && w->is_fed)
-		hf_print_json_line(w->context, json_pack("{s:s, s:s}", "node", name, "error", why));
-	else if (why[0] && !w->silent[node])
-		hf_warning("%s: %s", name, why);
-	w->silent[node] = why[0];
+	if (error[0] && !w->is_error_shown[node] && w->is_stream)
+		hf_print_json_line(w->context,
+				   json_pack("{s:s, s:s}", "node", name, "error", error));
+	else if (error[0] && !w->is_error_shown[node])
+		hf_warning("%s: %s", name, error);
+	w->is_error_shown[node] = error[0];
 }
 
 /* Returns the node's trace. If there is none, reports the reason and returns NULL. */
-static const Holdfast__Trace *trace_in(struct watching *w, uint32_t node)
+static const Holdfast__Trace *get_trace(struct trace_session *w, uint32_t node)
 {
-	const struct hf_daemon_query *q = &w->questions[node];
+	const struct hf_daemon_query *q = &w->queries[node];
 	const Holdfast__Trace *trace = hf_answer_body(q, "trace");
 
 	if (!trace) {
-		say_why(w, node,
-			q->answer ? "it can't trace; does it have another version?" : q->error);
+		report_error_once(w, node,
+				  q->answer ? "it can't trace; does it have another version?"
+					    : q->error);
 		return NULL;
 	}
-	say_why(w, node, trace->error);
+	report_error_once(w, node, trace->error);
 	if (trace->missed > w->missed[node])
 		hf_warning("%s: %lu packets are not shown, because there were too many; trace "
 			   "fewer flows",
@@ -130,14 +132,14 @@ static const Holdfast__Trace *trace_in(struct watching *w, uint32_t node)
 	return trace;
 }
 
-static int by_age(const void *a, const void *b)
+static int compare_by_time(const void *a, const void *b)
 {
 	const struct seen_packet *x = a, *y = b;
 
 	return (x->packet->at_us > y->packet->at_us) - (x->packet->at_us < y->packet->at_us);
 }
 
-static void show_packet(struct watching *w, const struct seen_packet *s)
+static void show_packet(struct trace_session *w, const struct seen_packet *s)
 {
 	HF_SCOPED char *line = hf_trace_line(w->cluster, s->node, s->packet);
 
@@ -154,18 +156,18 @@ static void show_packet(struct watching *w, const struct seen_packet *s)
 }
 
 /* Asks all nodes once, and prints their packets, sorted by time. Returns whether any has more. */
-static bool look(struct watching *w, enum question question, uint32_t *answers)
+static bool poll_nodes(struct trace_session *w, enum step step, uint32_t *answers)
 {
 	HF_SCOPED struct seen_packet *list = NULL;
 	uint32_t count = 0, nodes = w->cluster->count;
 	bool more = false;
 
 	for (uint32_t i = 0; i < nodes; i++)
-		ask_traced(w, i, question);
-	hf_query_run(w->context->instance, w->questions, nodes, PATIENCE_MS);
+		set_trace_request(w, i, step);
+	hf_query_run(w->context->instance, w->queries, nodes, PATIENCE_MS);
 	*answers = 0;
 	for (uint32_t i = 0; i < nodes; i++) {
-		const Holdfast__Trace *trace = trace_in(w, i);
+		const Holdfast__Trace *trace = get_trace(w, i);
 
 		if (!trace)
 			continue;
@@ -176,54 +178,54 @@ static bool look(struct watching *w, enum question question, uint32_t *answers)
 			list[count++] = (struct seen_packet){ &w->cluster->nodes[i], packet };
 	}
 	if (count)
-		qsort(list, count, sizeof(*list), by_age);
+		qsort(list, count, sizeof(*list), compare_by_time);
 	for (uint32_t i = 0; i < count && (!w->context->count || w->shown < w->context->count); i++)
 		show_packet(w, &list[i]);
 	fflush(w->context->out);
-	hf_query_free_answers(w->questions, nodes);
+	hf_query_free_answers(w->queries, nodes);
 	return more;
 }
 
-static bool is_enough(const struct watching *w, struct hf_ms began)
+static bool should_stop(const struct trace_session *w, struct hf_ms start)
 {
 	const struct hf_context *c = w->context;
 
 	return is_interrupted || (c->count && w->shown >= c->count) ||
-	       (c->for_s && hf_now().ms - began.ms >= (int64_t)c->for_s * 1000);
+	       (c->for_s && hf_now().ms - start.ms >= (int64_t)c->for_s * 1000);
 }
 
-static int watch_packets(struct watching *w)
+static int watch_packets(struct trace_session *w)
 {
-	struct hf_ms began = hf_now();
-	uint32_t answers, lost;
-	bool more = look(w, BEGIN, &answers);
+	struct hf_ms start = hf_now();
+	uint32_t answers, ignored;
+	bool more = poll_nodes(w, TRACE_BEGIN, &answers);
 
 	if (!answers)
 		return HF_EXIT_UNKNOWN;
 	hf_notice("watching on %u of %u nodes; Ctrl-C ends it", answers, w->cluster->count);
-	while (!is_enough(w, began)) {
+	while (!should_stop(w, start)) {
 		if (!more)
-			usleep(LOOK_MS * 1000);
-		more = look(w, GO_ON, &lost);
+			usleep(POLL_MS * 1000);
+		more = poll_nodes(w, TRACE_CONTINUE, &ignored);
 	}
-	look(w, END, &lost);
+	poll_nodes(w, TRACE_END, &ignored);
 	return answers < w->cluster->count ? HF_EXIT_DEGRADED : HF_EXIT_OK;
 }
 
 /* Removes nodes that are dead, with a warning. */
-static void keep_asked(struct hf_cluster *c)
+static void drop_dead_nodes(struct hf_cluster *c)
 {
 	uint32_t count = 0;
 
 	for (uint32_t i = 0; i < c->count; i++)
-		if (hf_view_can_ask(&c->nodes[i]))
+		if (hf_view_check_node(&c->nodes[i]))
 			c->nodes[count++] = c->nodes[i];
 		else
 			hf_node_free_parts(&c->nodes[i], ~0U);
 	c->count = count;
 }
 
-static int open_file(struct watching *w)
+static int open_file(struct trace_session *w)
 {
 	const char *path = w->context->file;
 
@@ -234,13 +236,13 @@ static int open_file(struct watching *w)
 		hf_error("can't write %s: %s", path, strerror(errno));
 		return -1;
 	}
-	hf_pcapng_begin(w->file);
+	hf_pcapng_write_header(w->file);
 	HF_EACH_NODE (n, w->cluster)
 		hf_pcapng_add_interface(w->file, n->name);
 	return 0;
 }
 
-static int close_file(struct watching *w)
+static int close_file(struct trace_session *w)
 {
 	if (!w->file || fclose(w->file) == 0)
 		return 0;
@@ -250,14 +252,14 @@ static int close_file(struct watching *w)
 
 void *hf_trace_feed_open(const struct hf_context *context)
 {
-	struct watching *w = hf_allocate(1, sizeof(*w));
+	struct trace_session *w = hf_allocate(1, sizeof(*w));
 
-	*w = (struct watching){ .context = context, .is_fed = true };
+	*w = (struct trace_session){ .context = context, .is_stream = true };
 	randombytes_buf(&w->session, sizeof(w->session));
 	w->cluster = hf_gather(context->instance, 0, context->node);
-	keep_asked(w->cluster);
-	w->questions = hf_allocate(w->cluster->count, sizeof(*w->questions));
-	w->silent = hf_allocate(w->cluster->count, sizeof(*w->silent));
+	drop_dead_nodes(w->cluster);
+	w->queries = hf_allocate(w->cluster->count, sizeof(*w->queries));
+	w->is_error_shown = hf_allocate(w->cluster->count, sizeof(*w->is_error_shown));
 	w->missed = hf_allocate(w->cluster->count, sizeof(*w->missed));
 	return w;
 }
@@ -265,10 +267,10 @@ void *hf_trace_feed_open(const struct hf_context *context)
 /* The nodes stop by themselves when they are not asked any more. */
 void hf_trace_feed_close(void *feed)
 {
-	struct watching *w = feed;
+	struct trace_session *w = feed;
 
-	free(w->questions);
-	free(w->silent);
+	free(w->queries);
+	free(w->is_error_shown);
 	free(w->missed);
 	hf_cluster_free(w->cluster);
 	free(w);
@@ -276,33 +278,33 @@ void hf_trace_feed_close(void *feed)
 
 int hf_command_trace(const struct hf_context *context)
 {
-	struct watching ends = { .context = context }, *w;
-	int code = HF_EXIT_FAILED;
+	struct trace_session filters = { .context = context }, *w;
+	int status = HF_EXIT_FAILED;
 
-	if (!read_ends(&ends))
+	if (!parse_filters(&filters))
 		return HF_EXIT_USAGE;
 	signal(SIGINT, on_interrupt);
 	signal(SIGTERM, on_interrupt);
 	w = hf_trace_feed_open(context);
-	w->client = ends.client;
-	w->vip = ends.vip;
-	w->is_fed = false;
+	w->client = filters.client;
+	w->vip = filters.vip;
+	w->is_stream = false;
 	if (open_file(w) == 0) {
-		code = watch_packets(w);
+		status = watch_packets(w);
 		if (close_file(w) < 0)
-			code = HF_EXIT_FAILED;
+			status = HF_EXIT_FAILED;
 	}
 	hf_trace_feed_close(w);
-	return code;
+	return status;
 }
 
 void hf_trace_feed_print(void *feed)
 {
-	struct watching *w = feed;
+	struct trace_session *w = feed;
 	uint32_t answers;
 
-	look(w, w->is_begun ? GO_ON : BEGIN, &answers);
-	w->is_begun = true;
+	poll_nodes(w, w->is_started ? TRACE_CONTINUE : TRACE_BEGIN, &answers);
+	w->is_started = true;
 }
 
 int hf_drops_print(const struct hf_context *context)

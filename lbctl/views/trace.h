@@ -27,7 +27,7 @@ void hf_trace_feed_close(void *feed);
 int hf_drops_print(const struct hf_context *context);
 
 /* A file for Wireshark (pcapng.c). This writes its header. */
-void hf_pcapng_begin(FILE *out);
+void hf_pcapng_write_header(FILE *out);
 /* Adds an interface. The first one is number 0. */
 void hf_pcapng_add_interface(FILE *out, const char *name);
 /* Adds the packet's Ethernet frame, as far as the node has kept it. */

@@ -56,18 +56,18 @@ struct hf_cell hf_cell_count(uint64_t count)
 	return hf_cell_text(HF_COLOUR_PLAIN, "%lu", (unsigned long)count);
 }
 
-struct hf_cell hf_cell_sum(double sum, bool whole)
+struct hf_cell hf_cell_sum(double sum, bool is_complete)
 {
 	char text[HF_NUMBER_TEXT];
 
-	return hf_cell_text(whole ? HF_COLOUR_PLAIN : HF_COLOUR_WARN, "%s%s",
-			    whole ? "" : ">=", hf_number_text(sum, text));
+	return hf_cell_text(is_complete ? HF_COLOUR_PLAIN : HF_COLOUR_WARN, "%s%s",
+			    is_complete ? "" : ">=", hf_number_text(sum, text));
 }
 
-struct hf_cell hf_cell_exact_sum(uint64_t sum, bool whole)
+struct hf_cell hf_cell_exact_sum(uint64_t sum, bool is_complete)
 {
-	return whole ? hf_cell_count(sum)
-		     : hf_cell_text(HF_COLOUR_WARN, ">=%lu", (unsigned long)sum);
+	return is_complete ? hf_cell_count(sum)
+			   : hf_cell_text(HF_COLOUR_WARN, ">=%lu", (unsigned long)sum);
 }
 
 struct hf_cell hf_cell_duration(int64_t ms)
@@ -77,13 +77,13 @@ struct hf_cell hf_cell_duration(int64_t ms)
 	return hf_cell_text(HF_COLOUR_PLAIN, "%s", HF_DURATION_STR(ms / 1000));
 }
 
-struct hf_cell hf_cell_part(uint64_t part, uint64_t all)
+struct hf_cell hf_cell_fraction(uint64_t part, uint64_t all)
 {
 	return hf_cell_text(part < all ? HF_COLOUR_BAD : HF_COLOUR_PLAIN, "%lu/%lu",
 			    (unsigned long)part, (unsigned long)all);
 }
 
-const char *hf_why_silent(const struct hf_node *n, Holdfast__Program program)
+const char *hf_node_error_text(const struct hf_node *n, Holdfast__Program program)
 {
 	return n->error[program][0] ? n->error[program] : "not asked";
 }
@@ -103,7 +103,7 @@ const char *hf_clock_text(int64_t ms, char text[HF_CLOCK_TEXT])
 	return text;
 }
 
-void hf_show_complaints(const struct hf_node *n, char *const *problems, size_t count)
+void hf_show_daemon_problems(const struct hf_node *n, char *const *problems, size_t count)
 {
 	for (size_t i = 0; i < count; i++)
 		printf("%s!%s %s: %s\n", hf_colour(HF_COLOUR_BAD), hf_colour(HF_COLOUR_PLAIN),
@@ -124,7 +124,7 @@ void hf_print_json_line(const struct hf_context *context, json_t *json)
 	json_decref(json);
 }
 
-static bool is_asked(Holdfast__Program program, unsigned int parts)
+static bool is_queried(Holdfast__Program program, unsigned int parts)
 {
 	for (unsigned int part = 1; part < 1U << HF_PART_COUNT; part <<= 1)
 		if (parts & part && hf_part_program((enum hf_part)part) == program)
@@ -132,7 +132,7 @@ static bool is_asked(Holdfast__Program program, unsigned int parts)
 	return false;
 }
 
-bool hf_view_sees_all(const struct hf_cluster *c)
+bool hf_view_check_members(const struct hf_cluster *c)
 {
 	if (c->members_error[0])
 		hf_warning("nothing is known about other nodes: this node's syncd: %s",
@@ -140,7 +140,7 @@ bool hf_view_sees_all(const struct hf_cluster *c)
 	return !c->members_error[0];
 }
 
-bool hf_view_can_ask(const struct hf_node *n)
+bool hf_view_check_node(const struct hf_node *n)
 {
 	if (!hf_node_can_query(n))
 		hf_warning("%s: not asked, because it is %s", n->name,
@@ -149,14 +149,14 @@ bool hf_view_can_ask(const struct hf_node *n)
 }
 
 /* Returns whether the node has answered all questions. If not, logs the reason. */
-static bool say_of_node(const struct hf_node *n, unsigned int parts)
+static bool check_node_answers(const struct hf_node *n, unsigned int parts)
 {
-	bool good = hf_view_can_ask(n);
+	bool good = hf_view_check_node(n);
 
 	for (int i = HOLDFAST__PROGRAM__PROGRAM_SYNCD; i < HF_PROGRAM_COUNT; i++) {
 		Holdfast__Program program = (Holdfast__Program)i;
 
-		if (!n->error[i][0] || !is_asked(program, parts))
+		if (!n->error[i][0] || !is_queried(program, parts))
 			continue;
 		hf_warning("%s: %s: %s", n->name, hf_program_find(program)->name, n->error[i]);
 		good = false;
@@ -165,7 +165,7 @@ static bool say_of_node(const struct hf_node *n, unsigned int parts)
 }
 
 /* Logs the problems, and returns whether there are none. */
-static bool say_problems(const struct hf_node *n, char *const *problems, size_t count)
+static bool log_problems(const struct hf_node *n, char *const *problems, size_t count)
 {
 	for (size_t i = 0; i < count; i++)
 		hf_warning("%s: %s", n->name, problems[i]);
@@ -175,16 +175,16 @@ static bool say_problems(const struct hf_node *n, char *const *problems, size_t 
 struct hf_cluster *hf_view_gather(const struct hf_context *context, unsigned int parts, int *status)
 {
 	struct hf_cluster *c = hf_gather(context->instance, parts, context->node);
-	bool any = false, good = hf_view_sees_all(c);
+	bool any = false, good = hf_view_check_members(c);
 
 	if (context->node && !c->count)
 		hf_error("there is no node %s; `lbctl nodes` lists them", context->node);
 	HF_EACH_NODE (n, c) {
-		good &= say_of_node(n, parts);
+		good &= check_node_answers(n, parts);
 		if (parts & HF_PART_SYNCD && n->syncd)
-			good &= say_problems(n, n->syncd->problems, n->syncd->n_problems);
+			good &= log_problems(n, n->syncd->problems, n->syncd->n_problems);
 		if (parts & HF_PART_BGP && n->lbbgp)
-			good &= say_problems(n, n->lbbgp->problems, n->lbbgp->n_problems);
+			good &= log_problems(n, n->lbbgp->problems, n->lbbgp->n_problems);
 		any |= hf_node_has_part(n, parts);
 	}
 	*status = !any ? HF_EXIT_UNKNOWN : good ? HF_EXIT_OK : HF_EXIT_DEGRADED;

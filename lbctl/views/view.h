@@ -15,19 +15,19 @@ struct hf_cell hf_cell_plain(const char *text);
 struct hf_cell hf_cell_number(double number); /* "12.3k" */
 struct hf_cell hf_cell_count(uint64_t count); /* "12345" */
 /* Begins with ">=" if a living node is missing in the sum. */
-struct hf_cell hf_cell_sum(double sum, bool whole);
+struct hf_cell hf_cell_sum(double sum, bool is_complete);
 /* The same with all digits. */
-struct hf_cell hf_cell_exact_sum(uint64_t sum, bool whole);
+struct hf_cell hf_cell_exact_sum(uint64_t sum, bool is_complete);
 struct hf_cell hf_cell_duration(int64_t ms); /* negative: never */
 struct hf_cell hf_cell_state(const char *state);
 /* The first 8 hex digits, which are enough to compare digests. */
 struct hf_cell hf_cell_digest(uint64_t digest);
 /* "3/4", in red if it is less than all. */
-struct hf_cell hf_cell_part(uint64_t part, uint64_t all);
+struct hf_cell hf_cell_fraction(uint64_t part, uint64_t all);
 /* The node's name, with "*" if it is this one. */
 struct hf_cell hf_cell_node(const struct hf_node *node);
 /* Returns why the node's program did not answer. */
-const char *hf_why_silent(const struct hf_node *node, Holdfast__Program program);
+const char *hf_node_error_text(const struct hf_node *node, Holdfast__Program program);
 
 #define HF_CLOCK_TEXT 32
 /* Writes a time in ms since 1970 as the local date and time, and returns `text`. */
@@ -35,7 +35,7 @@ const char *hf_clock_text(int64_t ms, char text[HF_CLOCK_TEXT]);
 #define HF_CLOCK(ms) hf_clock_text(ms, (char[HF_CLOCK_TEXT]){ "" })
 
 /* Prints problems that one of the node's programs has reported. */
-void hf_show_complaints(const struct hf_node *node, char *const *problems, size_t count);
+void hf_show_daemon_problems(const struct hf_node *node, char *const *problems, size_t count);
 
 /* Prints the value to context->out, and frees it. */
 void hf_print_json(const struct hf_context *context, json_t *json);
@@ -43,8 +43,8 @@ void hf_print_json(const struct hf_context *context, json_t *json);
 void hf_print_json_line(const struct hf_context *context, json_t *json);
 
 /* Log a warning, and return false, if other nodes are unknown, or if this one cannot be asked. */
-bool hf_view_sees_all(const struct hf_cluster *cluster);
-bool hf_view_can_ask(const struct hf_node *node);
+bool hf_view_check_members(const struct hf_cluster *cluster);
+bool hf_view_check_node(const struct hf_node *node);
 
 /* Like hf_gather(), but also logs who did not answer. Sets *status to HF_EXIT_OK if all have
  * answered and report no problems, to HF_EXIT_UNKNOWN if none has answered, and otherwise to
@@ -59,13 +59,13 @@ struct hf_cluster *hf_view_gather_or_print(const struct hf_context *context, uns
 /* For the status page (totals.c): prints sums over all nodes as JSON. Returns an exit status. */
 int hf_totals_print(const struct hf_context *context);
 /* The same for the rates of each node in the last ten minutes. */
-int hf_past_print(const struct hf_context *context);
+int hf_rate_history_print(const struct hf_context *context);
 
 /* Remembers how far each daemon's log has been read. Starts as zeros; the owner frees
  * `sources.list`. */
 struct hf_event_feed {
 	struct hf_log_sources sources;
-	uint32_t looks;
+	uint32_t polls;
 	int64_t since_ms; /* since 1970: earlier messages are left out */
 };
 

@@ -105,7 +105,7 @@ SHOW(hf_command_counters)
 SHOW(hf_command_overrides)
 SHOW(hf_command_diff)
 SHOW(hf_totals_print)
-SHOW(hf_past_print)
+SHOW(hf_rate_history_print)
 SHOW(hf_drops_print)
 
 /* These are no views. */
