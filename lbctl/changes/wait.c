@@ -16,60 +16,60 @@
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 
-#define LOOK_MS 300
+#define POLL_MS 300
 /* Nodes count flows once a second, and a backend lists its connections every 5 s. So for a moment
  * after a drain, the last connections are in no count. */
-#define COUNTED_MS 6000
-#define QUIET_MS   10000 /* nodes read the counters of services every 5 s */
-#define ASKING_MS  5000	 /* how long a backend's report may take, also beyond --timeout */
+#define COUNT_DELAY_MS	  6000
+#define QUIET_MS	  10000 /* nodes read the counters of services every 5 s */
+#define REPORT_TIMEOUT_MS 5000	/* how long a backend's report may take, also beyond --timeout */
 
-enum goal { GOAL_FINE, GOAL_DRAINED, GOAL_UP, GOAL_DOWN, GOALS };
+enum goal { GOAL_FINE, GOAL_DRAINED, GOAL_UP, GOAL_DOWN, GOAL_COUNT };
 
 static const char *const goal_names[] = { "fine", "drained", "up", "down" };
 
-struct waiting {
+struct wait_state {
 	const struct hf_context *context;
 	enum goal goal;
 	enum hf_subject_kind kind; /* HF_SUBJECT_KINDS: the cluster */
 	const char *name;
 	/* The result of the last look: */
 	struct hf_status status;
-	char *left;	/* what is still missing; NULL: nothing */
-	int code;	/* the exit status if it stays so */
-	bool is_final;	/* waiting does not help */
-	bool is_asking; /* only a backend's report is missing */
-	char *missed;	/* nodes that can't be asked; NULL: none */
+	char *unmet;	    /* what is still missing; NULL: nothing */
+	int exit_status;    /* the exit status if it stays so */
+	bool is_final;	    /* waiting does not help */
+	bool awaits_report; /* only a backend's report is missing */
+	char *missed;	    /* nodes that can't be asked; NULL: none */
 };
 
-static void note_problem(struct waiting *w, const struct hf_problem *p)
+static void record_problem(struct wait_state *w, const struct hf_problem *p)
 {
 	char nodes[200];
 
 	hf_problem_format_nodes(p, nodes, sizeof(nodes));
-	hf_append_text(&w->left, "%s%s%s", nodes, nodes[0] ? ": " : "", p->text);
+	hf_append_text(&w->unmet, "%s%s%s", nodes, nodes[0] ? ": " : "", p->text);
 }
 
 /* A node that does not answer may see it otherwise. Dead ones are not asked. */
-static bool is_told_by_all(struct waiting *w, enum hf_part part)
+static bool require_all_answers(struct wait_state *w, enum hf_part part)
 {
 	if (hf_cluster_all_answered(w->status.cluster, part))
 		return true;
-	hf_append_text(&w->left, "not all nodes answer; `lbctl status` says why");
+	hf_append_text(&w->unmet, "not all nodes answer; `lbctl status` says why");
 	return false;
 }
 
 /* The only backend of a pool serves without a new check, but is not known to be up either. */
-static bool has_new_check(struct waiting *w, const Holdfast__BackendState *b)
+static bool has_new_check(struct wait_state *w, const Holdfast__BackendState *b)
 {
 	if (!b->awaits_check)
 		return true;
-	hf_append_text(&w->left, "%s/%s has not passed a new check yet%s%s", b->pool, b->name,
+	hf_append_text(&w->unmet, "%s/%s has not passed a new check yet%s%s", b->pool, b->name,
 		       b->failed_checks ? ": " : "", b->failed_checks ? b->check_cause : "");
 	return false;
 }
 
 /* `pool` NULL: in all pools. */
-static void check_new_backends(struct waiting *w, const char *pool)
+static void check_new_backends(struct wait_state *w, const char *pool)
 {
 	HF_EACH_NODE (n, w->status.cluster)
 		HF_EACH (b, n->backends, backends)
@@ -77,7 +77,8 @@ static void check_new_backends(struct waiting *w, const char *pool)
 				return;
 }
 
-static bool is_backend_in(struct waiting *w, const struct hf_subject *s, enum hf_usable_state state)
+static bool is_backend_in_state(struct wait_state *w, const struct hf_subject *s,
+				enum hf_usable_state state)
 {
 	const struct hf_cluster *c = w->status.cluster;
 
@@ -90,16 +91,16 @@ static bool is_backend_in(struct waiting *w, const struct hf_subject *s, enum hf
 		    (state == HF_USABLE_DRAINED &&
 		     (hf_backend_is(b, HF_USABLE_DISABLED) || hf_backend_is(b, HF_USABLE_REMOVED))))
 			continue;
-		hf_append_text(&w->left, "%s is %s", s->name, b->state);
+		hf_append_text(&w->unmet, "%s is %s", s->name, b->state);
 		if (hf_backend_is(b, HF_USABLE_REMOVED))
-			hf_append_text(&w->left, " on %s", n->name);
+			hf_append_text(&w->unmet, " on %s", n->name);
 		if (state == HF_USABLE_DRAINED)
-			hf_append_text(&w->left, "; `lbctl drain backend %s` drains it", s->name);
+			hf_append_text(&w->unmet, "; `lbctl drain backend %s` drains it", s->name);
 		else if (hf_backend_is(b, HF_USABLE_DOWN))
-			hf_append_text(&w->left, ": %s", b->cause);
+			hf_append_text(&w->unmet, ": %s", b->cause);
 		return false;
 	}
-	return is_told_by_all(w, HF_PART_BACKENDS);
+	return require_all_answers(w, HF_PART_BACKENDS);
 }
 
 /* Whether the pool has got packets of no other protocol. */
@@ -133,7 +134,7 @@ static uint64_t count_open_flows(const struct hf_cluster *c, const Holdfast__Bac
 
 /* Nodes that can't be asked may be dead, or only cut off. The backend itself knows the difference.
  */
-static void look_at_arrivals(struct waiting *w, const struct hf_subject *s)
+static void check_new_connections(struct wait_state *w, const struct hf_subject *s)
 {
 	bool is_answered = false;
 
@@ -141,47 +142,48 @@ static void look_at_arrivals(struct waiting *w, const struct hf_subject *s)
 		const Holdfast__BackendState *b = hf_backend_on_node(n, s->backend);
 
 		if (b && strcmp(b->gets_clients, "yes") == 0) {
-			hf_append_text(&w->left, "%s still gets new connections; not reached: %s",
+			hf_append_text(&w->unmet, "%s still gets new connections; not reached: %s",
 				       s->name, w->missed);
-			w->is_asking = false;
+			w->awaits_report = false;
 			return;
 		}
-		w->is_asking |= b && strcmp(b->gets_clients, "asking") == 0;
+		w->awaits_report |= b && strcmp(b->gets_clients, "asking") == 0;
 		is_answered |= b && strcmp(b->gets_clients, "no") == 0;
 	}
-	w->is_asking &= !is_answered;
-	if (w->is_asking)
-		hf_append_text(&w->left, "%s has not said whether it still gets new connections",
+	w->awaits_report &= !is_answered;
+	if (w->awaits_report)
+		hf_append_text(&w->unmet, "%s has not said whether it still gets new connections",
 			       s->name);
 }
 
 static bool has_just_left(const Holdfast__BackendState *b)
 {
 	if (hf_backend_is(b, HF_USABLE_REMOVED))
-		return b->removed_s < COUNTED_MS / 1000;
-	return b->override && llabs(hf_wall_clock() - (int64_t)b->override->set_at) < COUNTED_MS;
+		return b->removed_s < COUNT_DELAY_MS / 1000;
+	return b->override &&
+	       llabs(hf_wall_clock() - (int64_t)b->override->set_at) < COUNT_DELAY_MS;
 }
 
-static void look_at_backend(struct waiting *w, const struct hf_subject *s)
+static void check_backend(struct wait_state *w, const struct hf_subject *s)
 {
 	static const enum hf_usable_state states[] = { HF_USABLE_UP, HF_USABLE_DRAINED,
 						       HF_USABLE_UP, HF_USABLE_DOWN };
 	uint64_t flows;
 
-	if (!is_backend_in(w, s, states[w->goal]) || w->goal != GOAL_DRAINED)
+	if (!is_backend_in_state(w, s, states[w->goal]) || w->goal != GOAL_DRAINED)
 		return;
 	flows = count_open_flows(w->status.cluster, s->backend);
 	if (flows)
-		hf_append_text(&w->left, "%s still has %lu flow%s", s->name, (unsigned long)flows,
+		hf_append_text(&w->unmet, "%s still has %lu flow%s", s->name, (unsigned long)flows,
 			       flows == 1 ? "" : "s");
 	else if (has_just_left(s->backend))
-		hf_append_text(&w->left, "the last connections of %s are being counted", s->name);
+		hf_append_text(&w->unmet, "the last connections of %s are being counted", s->name);
 	else if (w->missed)
-		look_at_arrivals(w, s);
+		check_new_connections(w, s);
 }
 
 /* Another site's host route beats an aggregate, so only packets show whether that matters. */
-static bool is_reached_by_aggregate(const struct waiting *w, const struct hf_node *n,
+static bool is_reached_by_aggregate(const struct wait_state *w, const struct hf_node *n,
 				    const Holdfast__VipState *v)
 {
 	if (!v->other_route || w->context->node)
@@ -193,39 +195,39 @@ static bool is_reached_by_aggregate(const struct waiting *w, const struct hf_nod
 	return false;
 }
 
-static void look_at_drained_vip(struct waiting *w, const struct hf_node *n,
-				const Holdfast__VipState *v)
+static void check_drained_vip(struct wait_state *w, const struct hf_node *n,
+			      const Holdfast__VipState *v)
 {
 	if (!v->drained && !n->lbbgp->drained)
-		hf_append_text(&w->left,
+		hf_append_text(&w->unmet,
 			       "it is not drained on %s; `lbctl drain service %s` drains it",
 			       n->name, v->address);
 	else if (hf_vip_has_other_route(v))
-		hf_append_text(&w->left, "on %s, %s; see `lbctl status`", n->name,
+		hf_append_text(&w->unmet, "on %s, %s; see `lbctl status`", n->name,
 			       HF_OTHER_ROUTE(v));
 	else if (hf_vip_is_sent(n->lbbgp, v) || !n->lbbgp->settled || n->lbbgp->is_looking)
-		hf_append_text(&w->left, "%s still announces it", n->name);
+		hf_append_text(&w->unmet, "%s still announces it", n->name);
 	else if (is_reached_by_aggregate(w, n, v))
-		hf_append_text(&w->left, "%s still gets its packets: %s", n->name,
+		hf_append_text(&w->unmet, "%s still gets its packets: %s", n->name,
 			       HF_OTHER_ROUTE(v));
 }
 
-static void look_at_drained_service(struct waiting *w, const struct hf_subject *s)
+static void check_drained_service(struct wait_state *w, const struct hf_subject *s)
 {
 	const struct hf_cluster *c = w->status.cluster;
 
-	for (uint32_t i = 0; i < c->count && !w->left; i++) {
+	for (uint32_t i = 0; i < c->count && !w->unmet; i++) {
 		const struct hf_node *n = &c->nodes[i];
 		const Holdfast__VipState *v = hf_vip_on_node(n, s->service);
 
 		if (v)
-			look_at_drained_vip(w, n, v);
+			check_drained_vip(w, n, v);
 	}
-	if (!w->left)
-		is_told_by_all(w, HF_PART_BGP);
+	if (!w->unmet)
+		require_all_answers(w, HF_PART_BGP);
 }
 
-static void look_at_drained_node(struct waiting *w, const struct hf_node *n)
+static void check_drained_node(struct wait_state *w, const struct hf_node *n)
 {
 	static struct hf_daemon_query q;
 	const Holdfast__NodeState *state;
@@ -235,15 +237,15 @@ static void look_at_drained_node(struct waiting *w, const struct hf_node *n)
 	hf_query_run(w->context->instance, &q, 1, HF_PATIENCE_MS);
 	state = hf_answer_body(&q, "state");
 	if (!state) {
-		hf_append_text(&w->left, "its lbnode does not answer: %s", q.error);
-		w->code = HF_EXIT_UNKNOWN;
+		hf_append_text(&w->unmet, "its lbnode does not answer: %s", q.error);
+		w->exit_status = HF_EXIT_UNKNOWN;
 	} else if (!state->draining) {
-		hf_append_text(&w->left, "it is in service; `lbctl drain node %s` drains it",
+		hf_append_text(&w->unmet, "it is in service; `lbctl drain node %s` drains it",
 			       n->name);
 	} else if (hf_drain_left(state)) {
-		hf_append_text(&w->left, "%s", hf_drain_left(state));
+		hf_append_text(&w->unmet, "%s", hf_drain_left(state));
 	} else if (hf_drain_risk(state)) {
-		hf_append_text(&w->left, "%s", hf_drain_risk(state));
+		hf_append_text(&w->unmet, "%s", hf_drain_risk(state));
 	}
 	hf_query_free_answers(&q, 1);
 }
@@ -251,122 +253,123 @@ static void look_at_drained_node(struct waiting *w, const struct hf_node *n)
 /* Whether routers are sent the service's VIP, but only by sessions that flap. */
 static bool has_flapping_route(const struct hf_cluster *c, const Holdfast__ServiceState *service)
 {
-	bool is_sent = false;
+	bool is_exported = false;
 
 	HF_EACH_NODE (n, c) {
 		if (!hf_service_is_announced_by(n, service))
 			continue;
 		if (hf_vip_has_stable_session(n->lbbgp, hf_vip_on_node(n, service)))
 			return false;
-		is_sent = true;
+		is_exported = true;
 	}
-	return is_sent;
+	return is_exported;
 }
 
 static bool has_any_node_seen_answers(const struct hf_cluster *c,
-				      const Holdfast__ServiceState *like)
+				      const Holdfast__ServiceState *wanted)
 {
 	HF_EACH_NODE (n, c)
 		HF_EACH (s, n->services, services)
-			if (s->has_answered && s->port == like->port &&
-			    strcmp(s->address, like->address) == 0)
+			if (s->has_answered && s->port == wanted->port &&
+			    strcmp(s->address, wanted->address) == 0)
 				return true;
 	return false;
 }
 
 /* The status knows nothing about a service that has had no client. Only root may send probes. */
-static void probe_unused_service(struct waiting *w, const Holdfast__ServiceState *service)
+static void probe_unused_service(struct wait_state *w, const Holdfast__ServiceState *service)
 {
 	const struct hf_node *first = hf_subjects_known_by(w->status.cluster, HF_SUBJECT_SERVICE);
 
 	if (!geteuid() && first->backends && !has_any_node_seen_answers(w->status.cluster, service))
-		w->left = hf_probe_find_failure(w->context->instance, first, service);
+		w->unmet = hf_probe_find_failure(w->context->instance, first, service);
 }
 
-static void look_at_subject(struct waiting *w, const struct hf_subject *s)
+static void check_subject(struct wait_state *w, const struct hf_subject *s)
 {
-	const struct hf_problem *trouble = hf_subject_worst_problem(s, &w->status.problems);
+	const struct hf_problem *problem = hf_subject_worst_problem(s, &w->status.problems);
 
 	if (s->kind == HF_SUBJECT_BACKEND)
-		look_at_backend(w, s);
+		check_backend(w, s);
 	else if (w->goal == GOAL_DRAINED && s->kind == HF_SUBJECT_SERVICE)
-		look_at_drained_service(w, s);
+		check_drained_service(w, s);
 	else if (w->goal == GOAL_DRAINED)
-		look_at_drained_node(w, s->node);
-	if (w->goal != GOAL_FINE || w->left)
+		check_drained_node(w, s->node);
+	if (w->goal != GOAL_FINE || w->unmet)
 		return;
-	if (trouble)
-		note_problem(w, trouble);
+	if (problem)
+		record_problem(w, problem);
 	else if (s->kind == HF_SUBJECT_SERVICE && has_flapping_route(w->status.cluster, s->service))
-		hf_append_text(&w->left, "all BGP sessions that announce it flap; `lbctl bgp`");
-	else if (s->kind == HF_SUBJECT_SERVICE && is_told_by_all(w, HF_PART_SERVICES))
+		hf_append_text(&w->unmet, "all BGP sessions that announce it flap; `lbctl bgp`");
+	else if (s->kind == HF_SUBJECT_SERVICE && require_all_answers(w, HF_PART_SERVICES))
 		check_new_backends(w, s->service->pool);
-	if (s->kind == HF_SUBJECT_SERVICE && !w->left)
+	if (s->kind == HF_SUBJECT_SERVICE && !w->unmet)
 		probe_unused_service(w, s->service);
 }
 
-static void look_at_subjects(struct waiting *w)
+static void check_subjects(struct wait_state *w)
 {
 	uint32_t count;
 	HF_SCOPED struct hf_subject *subjects =
 		hf_subjects_find(w->status.cluster, w->kind, w->name, &count);
 	const char *kind = hf_subject_kind_name(w->kind);
 
-	for (uint32_t i = 0; i < count && !w->left; i++)
-		look_at_subject(w, &subjects[i]);
+	for (uint32_t i = 0; i < count && !w->unmet; i++)
+		check_subject(w, &subjects[i]);
 	if (count)
 		return;
 	w->is_final = hf_subjects_known_by(w->status.cluster, w->kind);
-	w->code = w->is_final ? HF_EXIT_USAGE : HF_EXIT_UNKNOWN;
+	w->exit_status = w->is_final ? HF_EXIT_USAGE : HF_EXIT_UNKNOWN;
 	if (w->is_final)
-		hf_append_text(&w->left, "there is no such %s; `lbctl %ss` lists them", kind, kind);
+		hf_append_text(&w->unmet, "there is no such %s; `lbctl %ss` lists them", kind,
+			       kind);
 	else
-		hf_append_text(&w->left,
+		hf_append_text(&w->unmet,
 			       "no daemon that knows has answered; `lbctl status` says why");
 }
 
-static void look_once(struct waiting *w)
+static void poll_once(struct wait_state *w)
 {
 	const struct hf_status *s = &w->status;
 
-	w->code = HF_EXIT_FAILED;
-	w->is_asking = false;
+	w->exit_status = HF_EXIT_FAILED;
+	w->awaits_report = false;
 	hf_status_collect(&w->status, w->context);
 	free(w->missed);
 	w->missed = w->context->node ? NULL : hf_name_unreached_nodes(s->cluster);
 	if (w->context->node && !s->cluster->count) {
-		hf_append_text(&w->left, "there is no node %s; `lbctl nodes` lists them",
+		hf_append_text(&w->unmet, "there is no node %s; `lbctl nodes` lists them",
 			       w->context->node);
-		w->code = HF_EXIT_USAGE;
+		w->exit_status = HF_EXIT_USAGE;
 		w->is_final = true;
 	} else if (s->cluster->members_error[0] ||
 		   (w->kind == HF_SUBJECT_KINDS && s->state > HF_STATE_DOUBTFUL)) {
 		if (s->problems.count)
-			note_problem(w, &s->problems.list[0]);
+			record_problem(w, &s->problems.list[0]);
 		else
-			hf_append_text(&w->left, "no daemon has answered");
-		w->code = s->state == HF_STATE_UNKNOWN ? HF_EXIT_UNKNOWN : HF_EXIT_FAILED;
+			hf_append_text(&w->unmet, "no daemon has answered");
+		w->exit_status = s->state == HF_STATE_UNKNOWN ? HF_EXIT_UNKNOWN : HF_EXIT_FAILED;
 		w->is_final = s->cluster->members_failure == HF_QUERY_DENIED && geteuid();
 	} else if (w->kind != HF_SUBJECT_KINDS) {
-		look_at_subjects(w);
+		check_subjects(w);
 	} else {
 		check_new_backends(w, NULL);
 	}
 	hf_status_free(&w->status);
 }
 
-static bool read_goal(struct waiting *w, char *const *words, int count)
+static bool parse_goal(struct wait_state *w, char *const *args, int count)
 {
-	while (w->goal < GOALS && strcmp(words[0], goal_names[w->goal]) != 0)
+	while (w->goal < GOAL_COUNT && strcmp(args[0], goal_names[w->goal]) != 0)
 		w->goal++;
-	w->kind = count == 3 ? hf_subject_kind_parse(words[1]) : HF_SUBJECT_KINDS;
-	w->name = count == 3 ? words[2] : "cluster";
-	if (w->goal == GOALS)
-		hf_error("can't wait for \"%s\"; use fine, drained, up or down", words[0]);
+	w->kind = count == 3 ? hf_subject_kind_parse(args[1]) : HF_SUBJECT_KINDS;
+	w->name = count == 3 ? args[2] : "cluster";
+	if (w->goal == GOAL_COUNT)
+		hf_error("can't wait for \"%s\"; use fine, drained, up or down", args[0]);
 	else if (w->goal >= GOAL_UP && w->kind != HF_SUBJECT_BACKEND)
-		hf_error("usage: lbctl wait %s backend NAME", words[0]);
+		hf_error("usage: lbctl wait %s backend NAME", args[0]);
 	else if (w->kind == HF_SUBJECT_KINDS && (count > 1 || w->goal != GOAL_FINE))
-		hf_error("usage: lbctl wait %s backend|service|node NAME", words[0]);
+		hf_error("usage: lbctl wait %s backend|service|node NAME", args[0]);
 	else
 		return true;
 	return false;
@@ -374,36 +377,37 @@ static bool read_goal(struct waiting *w, char *const *words, int count)
 
 int hf_command_wait(const struct hf_context *c)
 {
-	const struct hf_ms until = HF_MS(hf_now().ms + c->timeout_s * 1000LL);
-	struct waiting w = { .context = c };
+	const struct hf_ms deadline = HF_MS(hf_now().ms + c->timeout_s * 1000LL);
+	struct wait_state w = { .context = c };
 
-	if (!read_goal(&w, c->args, c->arg_count))
+	if (!parse_goal(&w, c->args, c->arg_count))
 		return HF_EXIT_USAGE;
-	look_once(&w);
-	if (w.left && !w.is_final && c->timeout_s && isatty(STDERR_FILENO))
-		hf_notice("waiting for up to %u s: %s", c->timeout_s, w.left);
-	while (w.left && !w.is_final && hf_now().ms < until.ms + (w.is_asking ? ASKING_MS : 0)) {
-		free(w.left);
-		w.left = NULL;
-		usleep(LOOK_MS * 1000);
-		look_once(&w);
+	poll_once(&w);
+	if (w.unmet && !w.is_final && c->timeout_s && isatty(STDERR_FILENO))
+		hf_notice("waiting for up to %u s: %s", c->timeout_s, w.unmet);
+	while (w.unmet && !w.is_final &&
+	       hf_now().ms < deadline.ms + (w.awaits_report ? REPORT_TIMEOUT_MS : 0)) {
+		free(w.unmet);
+		w.unmet = NULL;
+		usleep(POLL_MS * 1000);
+		poll_once(&w);
 	}
-	if (!w.left && w.missed && w.goal == GOAL_DRAINED && w.kind != HF_SUBJECT_NODE)
+	if (!w.unmet && w.missed && w.goal == GOAL_DRAINED && w.kind != HF_SUBJECT_NODE)
 		hf_warning(
 			"not reached: %s; if they are only cut off, they may not know of the drain",
 			w.missed);
 	if (!w.is_final && w.goal == GOAL_DRAINED && w.kind == HF_SUBJECT_NODE)
 		hf_warn_of_other_route(c, w.name);
 	free(w.missed);
-	if (!w.left) {
+	if (!w.unmet) {
 		hf_change_report(c, true, w.name, "%s", goal_names[w.goal]);
 		return HF_EXIT_OK;
 	}
 	if (w.is_final)
-		hf_change_report(c, false, w.name, "%s", w.left);
+		hf_change_report(c, false, w.name, "%s", w.unmet);
 	else
 		hf_change_report(c, false, w.name, "not %s after %u s: %s", goal_names[w.goal],
-				 c->timeout_s, w.left);
-	free(w.left);
-	return w.code;
+				 c->timeout_s, w.unmet);
+	free(w.unmet);
+	return w.exit_status;
 }
