@@ -16,7 +16,7 @@ struct hf_parameter {
 	const char *name, *value;
 };
 
-struct hf_api_answer {
+struct hf_api_response {
 	unsigned int status; /* HTTP status */
 	char *text;	     /* freed by the caller */
 	size_t size;
@@ -27,13 +27,14 @@ const struct hf_command *hf_api_find(const char *name);
 /* Returns a command of the API by its number, which begins at 0. NULL: there are no more. */
 const struct hf_command *hf_api_command(size_t number);
 /* Whether a command's option is a parameter in the API. */
-bool hf_api_takes(const struct hf_option *option);
+bool hf_api_accepts_option(const struct hf_option *option);
 
 /* Runs the command, or repeats its last answer if that is less than a second old. */
-void hf_api_ask(const char *instance, const struct hf_command *command,
-		const struct hf_parameter *parameters, size_t count, struct hf_api_answer *answer);
+void hf_api_run(const char *instance, const struct hf_command *command,
+		const struct hf_parameter *parameters, size_t count,
+		struct hf_api_response *response);
 /* Sets the answer to an object with this error. */
-void hf_api_fail(struct hf_api_answer *answer, unsigned int status, const char *error);
+void hf_api_fail(struct hf_api_response *response, unsigned int status, const char *error);
 
 /* Returns the API's OpenAPI description as JSON (openapi.c). The caller frees it. */
 char *hf_openapi_write(void);

@@ -11,10 +11,10 @@
 #include "lbctl/memory.h"
 #include "lbctl/views/trace.h"
 
-#define AT_FIRST    100 /* events */
-#define LOOK_S	    1
-#define BLOCK	    16384 /* bytes that libmicrohttpd reads at once */
-#define STREAMS_MAX 32	  /* the server's other connections are for short requests */
+#define INITIAL_EVENTS	100 /* events */
+#define POLL_S		1
+#define READ_BLOCK_SIZE 16384 /* bytes that libmicrohttpd reads at once */
+#define STREAMS_MAX	32    /* the server's other connections are for short requests */
 
 static atomic_int streams;
 
@@ -43,7 +43,7 @@ static void write_events(struct stream *s, char *lines)
 	fclose(out);
 }
 
-static void hear_news(struct stream *s)
+static void fetch_events(struct stream *s)
 {
 	char *lines = NULL;
 	size_t size;
@@ -52,29 +52,30 @@ static void hear_news(struct stream *s)
 	s->text = NULL;
 	s->size = s->sent = 0;
 	if (s->is_open)
-		sleep(LOOK_S);
+		sleep(POLL_S);
 	s->context.out = open_memstream(&lines, &size);
 	if (!s->context.out)
 		return;
 	if (s->drops)
 		hf_trace_feed_print(s->drops);
 	else
-		hf_event_feed_print(&s->events, &s->context, s->is_open ? UINT32_MAX : AT_FIRST);
+		hf_event_feed_print(&s->events, &s->context,
+				    s->is_open ? UINT32_MAX : INITIAL_EVENTS);
 	s->is_open = true;
 	fclose(s->context.out);
 	write_events(s, lines);
 	free(lines);
 }
 
-static ssize_t read_stream(void *context, uint64_t position, char *buffer, size_t room)
+static ssize_t read_stream(void *context, uint64_t position, char *buffer, size_t capacity)
 {
 	struct stream *s = context;
 	size_t part;
 
 	(void)position;
 	if (s->sent == s->size)
-		hear_news(s);
-	part = s->size - s->sent < room ? s->size - s->sent : room;
+		fetch_events(s);
+	part = s->size - s->sent < capacity ? s->size - s->sent : capacity;
 	if (!part)
 		return MHD_CONTENT_READER_END_WITH_ERROR;
 	memcpy(buffer, s->text + s->sent, part);
@@ -94,7 +95,7 @@ static void close_stream(void *context)
 	streams--;
 }
 
-bool hf_event_stream_is_of(const struct hf_command *command)
+bool hf_event_stream_supports(const struct hf_command *command)
 {
 	return command->run == hf_command_events || command->run == hf_drops_print;
 }
@@ -113,8 +114,8 @@ struct MHD_Response *hf_event_stream_open(const char *instance, const struct hf_
 	if (command->run == hf_drops_print)
 		s->drops = hf_trace_feed_open(&s->context);
 	if (s->drops || command->run == hf_command_events)
-		response = MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, BLOCK, read_stream,
-							     s, close_stream);
+		response = MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, READ_BLOCK_SIZE,
+							     read_stream, s, close_stream);
 	if (!response)
 		close_stream(s);
 	return response;

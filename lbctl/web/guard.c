@@ -32,7 +32,7 @@ const char *hf_guard_check_origin(const struct hf_guard *g, const char *host, co
 {
 	const char *scheme = g->has_tls ? "https://" : "http://";
 
-	if (!host || (!g->is_open && !is_own_name(host)))
+	if (!host || (!g->allows_remote && !is_own_name(host)))
 		return "the Host header must name localhost";
 	if (origin && (strncmp(origin, scheme, strlen(scheme)) != 0 ||
 		       strcasecmp(origin + strlen(scheme), host) != 0))
@@ -45,7 +45,7 @@ bool hf_guard_is_own_page(const char *site)
 	return !site || strcmp(site, "same-origin") == 0 || strcmp(site, "none") == 0;
 }
 
-bool hf_guard_knows_token(const struct hf_guard *g, const char *authorization)
+bool hf_guard_is_authorized(const struct hf_guard *g, const char *authorization)
 {
 	size_t length = strlen(g->token);
 

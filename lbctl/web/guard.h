@@ -13,7 +13,7 @@
 #define HF_TOKEN_LEAST 16
 
 struct hf_guard {
-	bool is_open; /* other machines have access, so Host may be any name */
+	bool allows_remote; /* other machines have access, so Host may be any name */
 	bool has_tls;
 	char token[HF_TOKEN_MAX + 1]; /* "": no token is needed */
 };
@@ -27,7 +27,7 @@ const char *hf_guard_check_origin(const struct hf_guard *guard, const char *host
  * without Origin, for example for images. */
 bool hf_guard_is_own_page(const char *site);
 /* Whether the header Authorization ("Bearer TOKEN", or NULL) has the token, if one is needed. */
-bool hf_guard_knows_token(const struct hf_guard *guard, const char *authorization);
+bool hf_guard_is_authorized(const struct hf_guard *guard, const char *authorization);
 
 /* Reads the token from the first line of the file. Returns NULL, or an error. */
 const char *hf_guard_read_token(struct hf_guard *guard, const char *path);

@@ -107,7 +107,7 @@ static json_t *describe_option(const struct hf_option *option)
 }
 
 /* Describes the command's words, which are parameters in the API. */
-static void describe_words(json_t *list, const struct hf_command *command)
+static void describe_arguments(json_t *list, const struct hf_command *command)
 {
 	const char *at = command->api_parameters;
 
@@ -121,53 +121,53 @@ static void describe_words(json_t *list, const struct hf_command *command)
 	}
 }
 
-static json_t *describe_answer(const char *text, const char *type, const char *schema)
+static json_t *describe_response(const char *text, const char *type, const char *schema)
 {
 	return json_pack("{s:s, s:{s:{s:{s:s+}}}}", "description", text, "content", type, "schema",
 			 "$ref", SCHEMAS, schema);
 }
 
-static json_t *describe_answers(const struct hf_command *command, const json_t *schemas)
+static json_t *describe_responses(const struct hf_command *command, const json_t *schemas)
 {
 	const char *schema = find_schema(schemas, command), *json = "application/json";
 	json_t *good =
-		hf_event_stream_is_of(command)
-			? describe_answer("One object a line or, with Accept: text/event-stream, "
-					  "one in each event",
-					  "application/x-ndjson", schema)
-			: describe_answer("What the command prints with --json", json, schema);
+		hf_event_stream_supports(command)
+			? describe_response("One object a line or, with Accept: text/event-stream, "
+					    "one in each event",
+					    "application/x-ndjson", schema)
+			: describe_response("What the command prints with --json", json, schema);
 
 	return json_pack(
 		"{s:o, s:o, s:o}", "200", good, "400",
-		describe_answer("A parameter is wrong; `error` says which", json, "error"), "503",
-		describe_answer("No daemon has answered; `error` says why", json, "error"));
+		describe_response("A parameter is wrong; `error` says which", json, "error"), "503",
+		describe_response("No daemon has answered; `error` says why", json, "error"));
 }
 
 static json_t *describe_command(const struct hf_command *command, const json_t *schemas)
 {
 	json_t *parameters = json_array();
 
-	describe_words(parameters, command);
+	describe_arguments(parameters, command);
 	for (const struct hf_option *o = command->options; o && o->name; o++)
-		if (hf_api_takes(o))
+		if (hf_api_accepts_option(o))
 			json_array_append_new(parameters, describe_option(o));
 	return json_pack("{s:{s:s, s:s, s:o, s:o}}", "get", "operationId", command->name, "summary",
 			 command->summary, "parameters", parameters, "responses",
-			 describe_answers(command, schemas));
+			 describe_responses(command, schemas));
 }
 
 char *hf_openapi_write(void)
 {
 	json_t *paths = json_object(), *schemas = make_schemas();
-	json_auto_t *whole = NULL;
+	json_auto_t *document = NULL;
 	const struct hf_command *command;
 
 	for (size_t i = 0; (command = hf_api_command(i)); i++)
 		json_object_set_new(paths, HF_FORMAT(HF_API_PATH "%s", command->name),
 				    describe_command(command, schemas));
-	whole = json_pack("{s:s, s:{s:s, s:s, s:s}, s:o, s:{s:o}}", "openapi", "3.1.0", "info",
-			  "title", "Holdfast", "version", HF_VERSION, "description",
-			  "The state of a Holdfast cluster, read-only", "paths", paths,
-			  "components", "schemas", schemas);
-	return json_dumps(whole, JSON_INDENT(1) | JSON_PRESERVE_ORDER);
+	document = json_pack("{s:s, s:{s:s, s:s, s:s}, s:o, s:{s:o}}", "openapi", "3.1.0", "info",
+			     "title", "Holdfast", "version", HF_VERSION, "description",
+			     "The state of a Holdfast cluster, read-only", "paths", paths,
+			     "components", "schemas", schemas);
+	return json_dumps(document, JSON_INDENT(1) | JSON_PRESERVE_ORDER);
 }

@@ -16,26 +16,26 @@
 #include "lib/base/log.h"
 #include "lib/net/sockaddr.h"
 
-#define ADDRESS_MAX	96U /* connections of one address: idle ones, streams and answers */
-#define CONNECTIONS_MAX (2 * ADDRESS_MAX) /* so that one address can't block others */
-#define PATIENCE_S	60U		  /* the first `explain` of a node takes seconds */
-#define BACKLOG		16
-#define FILE_MAX	65536
+#define CONNECTIONS_PER_IP 96U /* connections of one address: idle ones, streams and answers */
+#define CONNECTIONS_MAX	   (2 * CONNECTIONS_PER_IP) /* so that one address can't block others */
+#define PATIENCE_S	   60U /* the first `explain` of a node takes seconds */
+#define BACKLOG		   16
+#define FILE_MAX	   65536
 
 /* Where the server listens: a Unix socket or an address. */
-struct listen_place {
+struct listen_address {
 	const char *path; /* NULL: none */
 	struct hf_address address;
 	uint16_t port;
 };
 
-static bool read_place(const char *text, struct listen_place *place)
+static bool parse_listen_address(const char *text, struct listen_address *where)
 {
-	*place = (struct listen_place){ .path = text[0] == '/' ? text : NULL };
-	if (place->path && strlen(text) < sizeof(((struct sockaddr_un *)0)->sun_path))
+	*where = (struct listen_address){ .path = text[0] == '/' ? text : NULL };
+	if (where->path && strlen(text) < sizeof(((struct sockaddr_un *)0)->sun_path))
 		return true;
-	if (!place->path && hf_endpoint_parse(text, &place->address, &place->port) == 0 &&
-	    place->port)
+	if (!where->path && hf_endpoint_parse(text, &where->address, &where->port) == 0 &&
+	    where->port)
 		return true;
 	hf_error("--listen takes ADDRESS:PORT, [ADDRESS]:PORT or the path of a Unix socket, not "
 		 "\"%.100s\"",
@@ -44,18 +44,18 @@ static bool read_place(const char *text, struct listen_place *place)
 }
 
 /* Whether only users of this machine have access. */
-static bool is_private(const struct listen_place *place)
+static bool is_private(const struct listen_address *where)
 {
-	return place->path || hf_address_is_loopback(&place->address);
+	return where->path || hf_address_is_loopback(&where->address);
 }
 
-static bool is_guarded(const struct hf_context *c, const struct listen_place *place)
+static bool has_required_security(const struct hf_context *c, const struct listen_address *where)
 {
 	if (!c->tls_cert != !c->tls_key) {
 		hf_error("--tls-cert and --tls-key need each other");
 		return false;
 	}
-	if (is_private(place) || (c->token_file && c->tls_cert))
+	if (is_private(where) || (c->token_file && c->tls_cert))
 		return true;
 	hf_error("other machines can reach %s: give --token-file, --tls-cert and --tls-key, or "
 		 "listen at " HF_DEFAULT_LISTEN " and use ssh -L 9180:" HF_DEFAULT_LISTEN,
@@ -63,7 +63,7 @@ static bool is_guarded(const struct hf_context *c, const struct listen_place *pl
 	return false;
 }
 
-static struct sockaddr_un name_path(const char *path)
+static struct sockaddr_un make_unix_address(const char *path)
 {
 	struct sockaddr_un name = { .sun_family = AF_UNIX };
 
@@ -75,7 +75,7 @@ static struct sockaddr_un name_path(const char *path)
  * ID, and otherwise 0. Other files at the path stay, so that bind(2) fails. */
 static pid_t remove_old_socket(const char *path)
 {
-	const struct sockaddr_un name = name_path(path);
+	const struct sockaddr_un name = make_unix_address(path);
 	int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	struct ucred listener = { .pid = 0 };
 	socklen_t size = sizeof(listener);
@@ -91,7 +91,7 @@ static pid_t remove_old_socket(const char *path)
 
 static int bind_socket_file(int fd, const char *path)
 {
-	const struct sockaddr_un name = name_path(path);
+	const struct sockaddr_un name = make_unix_address(path);
 	mode_t mask = umask(0117); /* access for its user and group only */
 	int err = bind(fd, (const struct sockaddr *)&name, sizeof(name));
 
@@ -99,10 +99,10 @@ static int bind_socket_file(int fd, const char *path)
 	return err;
 }
 
-static int bind_address(int fd, const struct listen_place *place)
+static int bind_address(int fd, const struct listen_address *where)
 {
 	struct sockaddr_storage name;
-	socklen_t length = hf_sockaddr_set(&name, &place->address, place->port);
+	socklen_t length = hf_sockaddr_set(&name, &where->address, where->port);
 	const int yes = 1;
 
 	setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof(yes));
@@ -110,10 +110,10 @@ static int bind_address(int fd, const struct listen_place *place)
 }
 
 /* Returns a descriptor. On failure, logs the error and returns -1. */
-static int listen_there(const char *text, const struct listen_place *place)
+static int open_listener(const char *text, const struct listen_address *where)
 {
-	int family = place->path ? AF_UNIX : place->address.family == 4 ? AF_INET : AF_INET6;
-	pid_t other = place->path ? remove_old_socket(place->path) : 0;
+	int family = where->path ? AF_UNIX : where->address.family == 4 ? AF_INET : AF_INET6;
+	pid_t other = where->path ? remove_old_socket(where->path) : 0;
 	int fd;
 
 	if (other) {
@@ -124,7 +124,7 @@ static int listen_there(const char *text, const struct listen_place *place)
 	}
 	fd = socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	if (fd >= 0 &&
-	    (place->path ? bind_socket_file(fd, place->path) : bind_address(fd, place)) == 0 &&
+	    (where->path ? bind_socket_file(fd, where->path) : bind_address(fd, where)) == 0 &&
 	    listen(fd, BACKLOG) == 0)
 		return fd;
 	hf_error("can't listen at %s: %s", text, strerror(errno));
@@ -164,12 +164,12 @@ static bool start_server(const struct hf_context *c, struct hf_web *web, int fd)
 				   MHD_USE_POLL | (key ? MHD_USE_TLS : 0U);
 	const bool is_started =
 		(key || !c->tls_cert) &&
-		MHD_start_daemon(flags, 0, NULL, NULL, hf_web_answer, web, MHD_OPTION_LISTEN_SOCKET,
-				 fd, MHD_OPTION_CONNECTION_LIMIT, CONNECTIONS_MAX,
-				 MHD_OPTION_PER_IP_CONNECTION_LIMIT, ADDRESS_MAX,
-				 MHD_OPTION_CONNECTION_TIMEOUT, PATIENCE_S,
-				 MHD_OPTION_NOTIFY_CONNECTION, hf_web_follow_connection, NULL,
-				 MHD_OPTION_NOTIFY_COMPLETED, hf_web_end_request, NULL,
+		MHD_start_daemon(flags, 0, NULL, NULL, hf_web_handle_request, web,
+				 MHD_OPTION_LISTEN_SOCKET, fd, MHD_OPTION_CONNECTION_LIMIT,
+				 CONNECTIONS_MAX, MHD_OPTION_PER_IP_CONNECTION_LIMIT,
+				 CONNECTIONS_PER_IP, MHD_OPTION_CONNECTION_TIMEOUT, PATIENCE_S,
+				 MHD_OPTION_NOTIFY_CONNECTION, hf_web_on_connection_event, NULL,
+				 MHD_OPTION_NOTIFY_COMPLETED, hf_web_on_request_done, NULL,
 				 MHD_OPTION_ARRAY, tls, MHD_OPTION_END);
 
 	if (!is_started && key)
@@ -197,22 +197,22 @@ int hf_command_serve(const struct hf_context *context)
 {
 	struct hf_context c = *context;
 	struct hf_web web = { .instance = c.instance };
-	struct listen_place place;
-	const char *why;
+	struct listen_address where;
+	const char *error;
 	int fd;
 
 	if (!c.listen)
 		c.listen = HF_DEFAULT_LISTEN;
-	if (!read_place(c.listen, &place) || !is_guarded(&c, &place))
+	if (!parse_listen_address(c.listen, &where) || !has_required_security(&c, &where))
 		return HF_EXIT_USAGE;
-	web.guard.is_open = !is_private(&place);
+	web.guard.allows_remote = !is_private(&where);
 	web.guard.has_tls = c.tls_cert != NULL;
-	why = c.token_file ? hf_guard_read_token(&web.guard, c.token_file) : NULL;
-	if (why) {
-		hf_error("can't use the token in %s: %s", c.token_file, why);
+	error = c.token_file ? hf_guard_read_token(&web.guard, c.token_file) : NULL;
+	if (error) {
+		hf_error("can't use the token in %s: %s", c.token_file, error);
 		return HF_EXIT_USAGE;
 	}
 	signal(SIGPIPE, SIG_IGN);
-	fd = listen_there(c.listen, &place);
+	fd = open_listener(c.listen, &where);
 	return fd < 0 ? HF_EXIT_FAILED : serve_until_killed(&c, &web, fd);
 }

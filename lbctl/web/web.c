@@ -51,7 +51,8 @@ static enum MHD_Result send_response(struct MHD_Connection *connection, unsigned
 }
 
 /* Sends and frees an answer that is an error. */
-static enum MHD_Result send_error(struct MHD_Connection *connection, const struct hf_api_answer *a)
+static enum MHD_Result send_error(struct MHD_Connection *connection,
+				  const struct hf_api_response *a)
 {
 	return send_response(
 		connection, a->status,
@@ -59,11 +60,11 @@ static enum MHD_Result send_error(struct MHD_Connection *connection, const struc
 }
 
 static enum MHD_Result refuse(struct MHD_Connection *connection, unsigned int status,
-			      const char *why)
+			      const char *error)
 {
-	struct hf_api_answer answer;
+	struct hf_api_response answer;
 
-	hf_api_fail(&answer, status, why);
+	hf_api_fail(&answer, status, error);
 	return send_error(connection, &answer);
 }
 
@@ -127,26 +128,26 @@ static enum MHD_Result send_events(const struct hf_web *w, struct MHD_Connection
 	return send_response(connection, MHD_HTTP_OK, events, "text/event-stream");
 }
 
-static enum MHD_Result answer_command(const struct hf_web *w, struct MHD_Connection *connection,
+static enum MHD_Result handle_command(const struct hf_web *w, struct MHD_Connection *connection,
 				      const struct hf_command *command)
 {
 	const char *accepted = find_header(connection, MHD_HTTP_HEADER_ACCEPT);
-	bool is_stream = hf_event_stream_is_of(command);
+	bool is_stream = hf_event_stream_supports(command);
 	struct parameter_list parameters = { .count = 0 };
-	struct hf_api_answer answer;
+	struct hf_api_response answer;
 
 	if (is_stream && accepted && strstr(accepted, "text/event-stream"))
 		return send_events(w, connection, command);
 	MHD_get_connection_values(connection, MHD_GET_ARGUMENT_KIND, add_parameter, &parameters);
-	hf_api_ask(w->instance, command, parameters.list, parameters.count, &answer);
+	hf_api_run(w->instance, command, parameters.list, parameters.count, &answer);
 	if (answer.status == MHD_HTTP_OK)
 		return send_text(connection, answer.text, answer.size, MHD_RESPMEM_MUST_FREE,
 				 is_stream ? "application/x-ndjson" : JSON);
 	return send_error(connection, &answer);
 }
 
-static enum MHD_Result answer_api(const struct hf_web *w, struct MHD_Connection *connection,
-				  const char *name)
+static enum MHD_Result handle_api_request(const struct hf_web *w, struct MHD_Connection *connection,
+					  const char *name)
 {
 	const struct hf_command *command = hf_api_find(name);
 	char *text;
@@ -154,12 +155,12 @@ static enum MHD_Result answer_api(const struct hf_web *w, struct MHD_Connection 
 	if (!hf_guard_is_own_page(find_header(connection, "Sec-Fetch-Site")))
 		return refuse(connection, MHD_HTTP_FORBIDDEN,
 			      "pages of other sites have no access; open this address directly");
-	if (!hf_guard_knows_token(&w->guard,
-				  find_header(connection, MHD_HTTP_HEADER_AUTHORIZATION)))
+	if (!hf_guard_is_authorized(&w->guard,
+				    find_header(connection, MHD_HTTP_HEADER_AUTHORIZATION)))
 		return refuse(connection, MHD_HTTP_UNAUTHORIZED,
 			      "send the token as Authorization: Bearer TOKEN");
 	if (command)
-		return answer_command(w, connection, command);
+		return handle_command(w, connection, command);
 	if (strcmp(name, "openapi.json") != 0)
 		return refuse(connection, MHD_HTTP_NOT_FOUND,
 			      "unknown view; " HF_API_PATH "openapi.json lists all views");
@@ -199,30 +200,30 @@ static void set_idle(struct MHD_Connection *connection, bool is_idle)
 	pthread_mutex_unlock(&idle_lock);
 }
 
-void hf_web_follow_connection(void *context, struct MHD_Connection *connection, void **state,
-			      enum MHD_ConnectionNotificationCode what)
+void hf_web_on_connection_event(void *context, struct MHD_Connection *connection, void **state,
+				enum MHD_ConnectionNotificationCode event)
 {
 	(void)context;
 	(void)state;
-	set_idle(connection, what == MHD_CONNECTION_NOTIFY_STARTED);
+	set_idle(connection, event == MHD_CONNECTION_NOTIFY_STARTED);
 }
 
-void hf_web_end_request(void *context, struct MHD_Connection *connection, void **state,
-			enum MHD_RequestTerminationCode how)
+void hf_web_on_request_done(void *context, struct MHD_Connection *connection, void **state,
+			    enum MHD_RequestTerminationCode reason)
 {
 	(void)context;
 	(void)state;
-	(void)how;
+	(void)reason;
 	set_idle(connection, true);
 }
 
-enum MHD_Result hf_web_answer(void *context, struct MHD_Connection *connection, const char *url,
-			      const char *method, const char *version, const char *body,
-			      size_t *body_size, void **state)
+enum MHD_Result hf_web_handle_request(void *context, struct MHD_Connection *connection,
+				      const char *url, const char *method, const char *version,
+				      const char *body, size_t *body_size, void **state)
 {
 	const struct hf_web *w = context;
 	const struct hf_web_file *file = hf_web_file_find(url);
-	const char *why =
+	const char *error =
 		hf_guard_check_origin(&w->guard, find_header(connection, MHD_HTTP_HEADER_HOST),
 				      find_header(connection, MHD_HTTP_HEADER_ORIGIN));
 
@@ -238,12 +239,12 @@ enum MHD_Result hf_web_answer(void *context, struct MHD_Connection *connection, 
 		return MHD_YES;
 	}
 	set_idle(connection, false);
-	if (why)
-		return refuse(connection, MHD_HTTP_FORBIDDEN, why);
+	if (error)
+		return refuse(connection, MHD_HTTP_FORBIDDEN, error);
 	if (file)
 		return send_text(connection, file->begin, (size_t)(file->end - file->begin),
 				 MHD_RESPMEM_PERSISTENT, file->type);
 	if (strncmp(url, HF_API_PATH, strlen(HF_API_PATH)) == 0)
-		return answer_api(w, connection, url + strlen(HF_API_PATH));
+		return handle_api_request(w, connection, url + strlen(HF_API_PATH));
 	return refuse(connection, MHD_HTTP_NOT_FOUND, "page not found");
 }

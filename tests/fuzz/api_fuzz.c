@@ -163,7 +163,7 @@ static size_t read_parameters(char *text, struct hf_parameter list[PARAMETERS_MO
 	return count;
 }
 
-static void check_answer(const struct hf_api_answer *answer)
+static void check_answer(const struct hf_api_response *answer)
 {
 	json_t *json = json_loadb(answer->text, answer->size, 0, NULL);
 
@@ -179,14 +179,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	char *text = strndup((const char *)bytes, length), *parameters = text;
 	const struct hf_command *command = hf_api_find(strsep(&parameters, "?"));
 	struct hf_parameter list[PARAMETERS_MOST];
-	struct hf_api_answer answer;
+	struct hf_api_response answer;
 	size_t count = 0;
 
 	hf_log_open("fuzz", HF_LOG_ERROR);
 	if (parameters)
 		count = read_parameters(parameters, list);
 	if (command) {
-		hf_api_ask("fuzz", command, list, count, &answer);
+		hf_api_run("fuzz", command, list, count, &answer);
 		check_answer(&answer);
 		free(answer.text);
 	}
