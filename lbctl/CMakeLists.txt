@@ -130,7 +130,7 @@ target_link_libraries(lbctl_changes PUBLIC lbctl_config)
 # What a node's host lacks.
 add_library(lbctl_doctor STATIC
     doctor/bird.c
-    doctor/cards.c
+    doctor/nics.c
     doctor/cluster.c
     doctor/doctor.c
     doctor/host.c

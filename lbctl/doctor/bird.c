@@ -15,7 +15,7 @@
 
 #define ADVISE(findings, ...) hf_finding_add(findings, HF_HEALTH_DOUBTFUL, "bird.conf", __VA_ARGS__)
 
-static void look_at_bgp(struct hf_findings *findings, const Holdfast__BgpState *b)
+static void check_bgp(struct hf_findings *findings, const Holdfast__BgpState *b)
 {
 	if (b->bird[0])
 		hf_finding_add(findings, HF_HEALTH_GOOD, "BIRD", "", "version %s", b->bird);
@@ -53,11 +53,11 @@ static void explain_bfd_down(struct hf_findings *findings)
 
 /* Asks BIRD for its BFD sessions. Without BFD, routers notice a dead node only after BGP's hold
  * time. */
-static void look_at_bfd(struct hf_findings *findings, const struct hf_config *config)
+static void check_bfd(struct hf_findings *findings, const struct hf_config *config)
 {
 	char command[300], line[300], address[64], interface[32], state[16];
 	uint32_t up = 0, other = 0;
-	bool answers = false;
+	bool has_replied = false;
 	FILE *pipe;
 
 	if (!config || !config->bgp.local_as || strchr(config->bgp.bird_socket, '\''))
@@ -67,7 +67,7 @@ static void look_at_bfd(struct hf_findings *findings, const struct hf_config *co
 		 config->bgp.bird_socket);
 	pipe = popen(command, "r");
 	while (pipe && fgets(line, sizeof(line), pipe)) {
-		answers |= strncmp(line, "BIRD ", 5) == 0;
+		has_replied |= strncmp(line, "BIRD ", 5) == 0;
 		if (sscanf(line, "%63s %31s %15s", address, interface, state) != 3 ||
 		    !strpbrk(address, ".:"))
 			continue;
@@ -85,14 +85,14 @@ static void look_at_bfd(struct hf_findings *findings, const struct hf_config *co
 	if (up)
 		hf_finding_add(findings, HF_HEALTH_GOOD, "BFD", "", "%u session%s up", up,
 			       up == 1 ? " is" : "s are");
-	else if (!other && answers)
+	else if (!other && has_replied)
 		hf_finding_add(findings, HF_HEALTH_DOUBTFUL, "BFD",
 			       "Add `bfd on` to BIRD's sessions, and enable BFD on the routers.",
 			       "BIRD has no BFD sessions: routers notice a dead node only after "
 			       "BGP's hold time");
 }
 
-static void look_at_session(struct hf_findings *findings, const Holdfast__SessionState *s)
+static void check_session(struct hf_findings *findings, const Holdfast__SessionState *s)
 {
 	if (strcmp(s->graceful_restart, "off") == 0)
 		ADVISE(findings,
@@ -134,8 +134,8 @@ static bool drops_med(const char *path)
 	return file && (!sets_med || has_table);
 }
 
-static void look_at_drains(struct hf_findings *findings, const struct hf_config_bgp *config,
-			   const Holdfast__BgpState *b)
+static void check_drain_settings(struct hf_findings *findings, const struct hf_config_bgp *config,
+				 const Holdfast__BgpState *b)
 {
 	bool has_internal = false, has_external = false;
 
@@ -156,8 +156,8 @@ static void look_at_drains(struct hf_findings *findings, const struct hf_config_
 			       "and drops a drained route at once");
 }
 
-static void look_at_router_id(struct hf_findings *findings, const struct hf_cluster *cluster,
-			      const Holdfast__BgpState *b)
+static void check_router_id(struct hf_findings *findings, const struct hf_cluster *cluster,
+			    const Holdfast__BgpState *b)
 {
 	HF_EACH_NODE (n, cluster)
 		if (n->lbbgp && n->lbbgp != b && b->router_id[0] &&
@@ -168,45 +168,45 @@ static void look_at_router_id(struct hf_findings *findings, const struct hf_clus
 }
 
 struct default_routes {
-	struct hf_fib_match of_bird;
-	uint32_t hidden; /* the ifindex of one that leads elsewhere; 0: there is none */
+	struct hf_fib_match bird_route;
+	uint32_t hidden_ifindex; /* the ifindex of one that leads elsewhere; 0: there is none */
 };
 
-static void take_default_interface(void *context, uint32_t ifindex)
+static void visit_default_interface(void *context, uint32_t ifindex)
 {
 	struct default_routes *all = context;
 
-	for (uint32_t i = 0; i < all->of_bird.path_count; i++)
-		if (all->of_bird.path[i].ifindex == ifindex)
+	for (uint32_t i = 0; i < all->bird_route.path_count; i++)
+		if (all->bird_route.path[i].ifindex == ifindex)
 			return;
-	all->hidden = ifindex;
+	all->hidden_ifindex = ifindex;
 }
 
-static int take_default_route(const struct nlmsghdr *message, void *context)
+static int visit_default_route(const struct nlmsghdr *message, void *context)
 {
 	const struct rtmsg *rt = mnl_nlmsg_get_payload(message);
 
 	if (!rt->rtm_dst_len && rt->rtm_table == RT_TABLE_MAIN && rt->rtm_protocol != RTPROT_BIRD)
-		hf_route_for_each_interface(message, take_default_interface, context);
+		hf_route_for_each_interface(message, visit_default_interface, context);
 	return MNL_CB_OK;
 }
 
-static void look_at_default_route(struct hf_findings *findings, uint32_t family)
+static void check_default_route(struct hf_findings *findings, uint32_t family)
 {
 	const struct hf_address anywhere = hf_default_route_test_address(family, 1);
-	char room[256] __attribute__((aligned(8))), name[IF_NAMESIZE];
-	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
+	char buffer[256] __attribute__((aligned(8))), name[IF_NAMESIZE];
+	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
 	struct rtmsg *rt = mnl_nlmsg_put_extra_header(request, sizeof(*rt));
-	struct default_routes all = { .hidden = 0 };
+	struct default_routes all = { .hidden_ifindex = 0 };
 
-	if (hf_route_match(NULL, &anywhere, &all.of_bird) < 0 || all.of_bird.length ||
-	    all.of_bird.protocol != RTPROT_BIRD)
+	if (hf_route_match(NULL, &anywhere, &all.bird_route) < 0 || all.bird_route.length ||
+	    all.bird_route.protocol != RTPROT_BIRD)
 		return;
 	request->nlmsg_type = RTM_GETROUTE;
 	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
 	rt->rtm_family = family == 4 ? AF_INET : AF_INET6;
-	hf_netlink_request(NETLINK_ROUTE, request, take_default_route, &all);
-	if (all.hidden && if_indextoname(all.hidden, name))
+	hf_netlink_request(NETLINK_ROUTE, request, visit_default_route, &all);
+	if (all.hidden_ifindex && if_indextoname(all.hidden_ifindex, name))
 		ADVISE(findings,
 		       "Add `metric 65535;` to `protocol kernel`, unless backends are reached by "
 		       "that route.",
@@ -220,14 +220,14 @@ void hf_doctor_bird(struct hf_findings *findings, const struct hf_config *config
 
 	if (!local || !local->lbbgp)
 		return;
-	look_at_bgp(findings, local->lbbgp);
-	look_at_bfd(findings, config);
+	check_bgp(findings, local->lbbgp);
+	check_bfd(findings, config);
 	HF_EACH (s, local->lbbgp, sessions)
 		if (s->expected)
-			look_at_session(findings, s);
+			check_session(findings, s);
 	if (config)
-		look_at_drains(findings, &config->bgp, local->lbbgp);
-	look_at_router_id(findings, cluster, local->lbbgp);
-	look_at_default_route(findings, 4);
-	look_at_default_route(findings, 6);
+		check_drain_settings(findings, &config->bgp, local->lbbgp);
+	check_router_id(findings, cluster, local->lbbgp);
+	check_default_route(findings, 4);
+	check_default_route(findings, 6);
 }

@@ -20,18 +20,18 @@
 #define PATIENCE_MS    500
 #define CHECK_THE_PATH "Look at the MTU and the error counters of the links between the nodes."
 
-static void look_at_daemon(struct hf_findings *findings, const struct hf_node *n, enum hf_part part)
+static void check_daemon(struct hf_findings *findings, const struct hf_node *n, enum hf_part part)
 {
-	const Holdfast__Program asked = hf_part_program(part);
-	const char *program = hf_program_find(asked)->name, *why = n->error[asked];
+	const Holdfast__Program program_id = hf_part_program(part);
+	const char *program = hf_program_find(program_id)->name, *reason = n->error[program_id];
 	char remedy[64];
 
 	if (hf_node_has_part(n, part))
 		hf_finding_add(findings, HF_HEALTH_GOOD, program, "", "it answers");
 	else
 		hf_finding_add(findings, HF_HEALTH_BAD, program,
-			       hf_remedy_for_query_failure(program, n->failure[asked], remedy),
-			       "%s", why[0] ? why : "it can't be asked");
+			       hf_remedy_for_query_failure(program, n->failure[program_id], remedy),
+			       "%s", reason[0] ? reason : "it can't be asked");
 }
 
 /* Returns 0 if the member accepts TCP connections, or a negative errno. */
@@ -52,16 +52,16 @@ static int connect_to(const Holdfast__NodeMember *m)
 }
 
 /* Finds out whether the member's syncd has stopped, or runs but can't be reached by UDP. */
-static void look_at_lost_member(struct hf_findings *findings, const struct hf_node *here,
-				const Holdfast__NodeMember *m)
+static void check_lost_member(struct hf_findings *findings, const struct hf_node *local,
+			      const Holdfast__NodeMember *m)
 {
 	const int err = connect_to(m);
 
-	if (!err && here->address.family && !hf_next_hop_is_local(&here->address))
+	if (!err && local->address.family && !hf_next_hop_is_local(&local->address))
 		hf_finding_add(findings, HF_HEALTH_BAD, m->name, "systemctl restart syncd",
 			       "it is not heard, because this node's syncd still uses %s, which "
 			       "this host no longer has",
-			       HF_ADDRESS_STR(&here->address));
+			       HF_ADDRESS_STR(&local->address));
 	else if (!err)
 		hf_finding_add(findings, HF_HEALTH_BAD, m->name,
 			       HF_FORMAT("Open UDP port %u between the nodes. If a node's address "
@@ -80,58 +80,58 @@ static void look_at_lost_member(struct hf_findings *findings, const struct hf_no
 }
 
 /* The member is heard by UDP, and nothing is known against the path to it. */
-static void look_at_silent_member(struct hf_findings *findings, const Holdfast__NodeMember *m,
-				  const char *why, const char *open_ports)
+static void check_silent_member(struct hf_findings *findings, const Holdfast__NodeMember *m,
+				const char *reason, const char *open_ports)
 {
 	if (connect_to(m) == 0)
 		hf_finding_add(findings, HF_HEALTH_BAD, m->name,
 			       HF_FORMAT("on %.63s: lbctl doctor", m->name),
 			       "heard by UDP, and accepts TCP connections, but does not answer: %s",
-			       why);
+			       reason);
 	else
 		hf_finding_add(findings, HF_HEALTH_BAD, m->name, open_ports,
-			       "heard by UDP, but does not answer by TCP: %s", why);
+			       "heard by UDP, but does not answer by TCP: %s", reason);
 }
 
 /* Gossip uses UDP; calls and snapshots use TCP. If only one of them reaches the member, a firewall
  * drops the other. */
-static void look_at_member(struct hf_findings *findings, const struct hf_cluster *cluster,
-			   const Holdfast__Status *status, const Holdfast__NodeMember *m)
+static void check_member(struct hf_findings *findings, const struct hf_cluster *cluster,
+			 const Holdfast__Status *status, const Holdfast__NodeMember *m)
 {
 	const struct hf_node *n = hf_cluster_node(cluster, m->name);
-	bool lives = !m->gone;
-	bool heard = hf_member_has_direct_contact(status, m), answers = n && n->syncd;
+	bool is_alive = !m->gone;
+	bool is_received = hf_member_has_direct_contact(status, m), answers = n && n->syncd;
 	const char *path =
 		n ? hf_describe_path_problem(cluster, n, (char[HF_QUERY_ERROR_SIZE]){ "" }) : NULL;
 	const char *remedy = HF_FORMAT("Open UDP and TCP port %u between the nodes.", m->port);
 
 	if (strcmp(m->state, hf_member_state_name(HF_MEMBER_LEFT)) == 0)
 		return;
-	if (lives && heard && answers && path && !n->lbnode)
+	if (is_alive && is_received && answers && path && !n->lbnode)
 		hf_finding_add(findings, HF_HEALTH_DOUBTFUL, m->name, CHECK_THE_PATH,
 			       "only some of its answers arrive, because %s", path);
-	else if (lives && heard && answers)
+	else if (is_alive && is_received && answers)
 		hf_finding_add(findings, HF_HEALTH_GOOD, m->name, "",
 			       "heard by UDP, and answers by TCP");
-	else if (lives && answers)
+	else if (is_alive && answers)
 		hf_finding_add(findings, HF_HEALTH_BAD, m->name, remedy,
 			       "answers by TCP, but has not been heard by UDP for a while");
-	else if (lives && !heard)
+	else if (is_alive && !is_received)
 		hf_finding_add(findings, HF_HEALTH_BAD, m->name, remedy,
 			       "alive according to other nodes, but this one neither hears it by "
 			       "UDP nor gets an answer by TCP");
-	else if (lives && path)
+	else if (is_alive && path)
 		hf_finding_add(findings, HF_HEALTH_BAD, m->name, CHECK_THE_PATH,
 			       "does not answer by TCP, because %s", path);
-	else if (lives)
-		look_at_silent_member(findings, m,
-				      n ? n->error[HOLDFAST__PROGRAM__PROGRAM_SYNCD] : "", remedy);
+	else if (is_alive)
+		check_silent_member(findings, m,
+				    n ? n->error[HOLDFAST__PROGRAM__PROGRAM_SYNCD] : "", remedy);
 	else
-		look_at_lost_member(findings, hf_cluster_local(cluster), m);
+		check_lost_member(findings, hf_cluster_local(cluster), m);
 }
 
 /* Checks the path MTUs that lbnode has measured or learnt from routers. */
-static void look_at_measured_paths(struct hf_findings *findings, const Holdfast__Backends *list)
+static void check_path_mtus(struct hf_findings *findings, const Holdfast__Backends *list)
 {
 	uint32_t limited = 0;
 
@@ -151,13 +151,13 @@ static void look_at_measured_paths(struct hf_findings *findings, const Holdfast_
 }
 
 /* Faults of the paths and seeds that do no harm yet. */
-static void look_at_risks(struct hf_findings *findings, const struct hf_cluster *cluster,
-			  const struct hf_node *here)
+static void check_risks(struct hf_findings *findings, const struct hf_cluster *cluster,
+			const struct hf_node *local)
 {
 	struct hf_problems problems = { .count = 0 };
 	char names[200];
 
-	hf_find_member_mtu_problems(&problems, here);
+	hf_find_member_mtu_problems(&problems, local);
 	hf_find_seed_problems(&problems, cluster);
 	HF_EACH_IN (p, problems.list, problems.count)
 		hf_finding_add(findings, HF_HEALTH_DOUBTFUL,
@@ -166,8 +166,8 @@ static void look_at_risks(struct hf_findings *findings, const struct hf_cluster 
 	hf_problems_free(&problems);
 }
 
-static void look_at_keys(struct hf_findings *findings, const struct hf_cluster *cluster,
-			 const Holdfast__Status *ours)
+static void check_keys(struct hf_findings *findings, const struct hf_cluster *cluster,
+		       const Holdfast__Status *ours)
 {
 	if (ours->other_key[0])
 		hf_finding_add(findings, HF_HEALTH_BAD, "keys", hf_remedy_for_unknown_key(ours),
@@ -187,8 +187,8 @@ static void look_at_keys(struct hf_findings *findings, const struct hf_cluster *
 }
 
 /* Checks the addresses that nodes hold on their segments, and what lbnode has found itself. */
-static void look_at_held(struct hf_findings *findings, const struct hf_cluster *cluster,
-			 const Holdfast__NodeFacts *f)
+static void check_held_addresses(struct hf_findings *findings, const struct hf_cluster *cluster,
+				 const Holdfast__NodeFacts *f)
 {
 	struct hf_problems problems = { .count = 0 };
 
@@ -224,14 +224,14 @@ void hf_doctor_cluster(struct hf_findings *findings, const struct hf_config *con
 
 	if (!local)
 		return;
-	look_at_daemon(findings, local, HF_PART_FACTS);
-	look_at_daemon(findings, local, HF_PART_SYNCD);
+	check_daemon(findings, local, HF_PART_FACTS);
+	check_daemon(findings, local, HF_PART_SYNCD);
 	if (local->lbbgp || (local->lbnode && local->lbnode->bgp) ||
 	    (config && config->bgp.local_as))
-		look_at_daemon(findings, local, HF_PART_BGP);
+		check_daemon(findings, local, HF_PART_BGP);
 	HF_EACH (m, local->syncd, members)
 		if (m->id != local->id)
-			look_at_member(findings, cluster, local->syncd, m);
+			check_member(findings, cluster, local->syncd, m);
 	if (config && hf_node_reaches_no_seed(local) && hf_node_has_name_conflict(local))
 		hf_finding_add(findings, HF_HEALTH_BAD, "name",
 			       "Give one of the two another node.name.",
@@ -243,12 +243,12 @@ void hf_doctor_cluster(struct hf_findings *findings, const struct hf_config *con
 					 config->cluster.port),
 			       "none has answered");
 	if (local->syncd) {
-		look_at_risks(findings, cluster, local);
-		look_at_keys(findings, cluster, local->syncd);
+		check_risks(findings, cluster, local);
+		check_keys(findings, cluster, local->syncd);
 	}
 	if (local->lbnode)
-		look_at_held(findings, cluster, local->lbnode);
+		check_held_addresses(findings, cluster, local->lbnode);
 	if (local->backends)
-		look_at_measured_paths(findings, local->backends);
+		check_path_mtus(findings, local->backends);
 	check_pool_sizes(findings, cluster);
 }

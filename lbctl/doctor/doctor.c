@@ -29,30 +29,30 @@ static bool has_finding(const struct hf_findings *findings, const char *text)
 	return false;
 }
 
-void hf_finding_add(struct hf_findings *findings, enum hf_health health, const char *about,
+void hf_finding_add(struct hf_findings *findings, enum hf_health health, const char *subject,
 		    const char *remedy, const char *format, ...)
 {
 	/* If many backends (POOL/NAME) have the same problem, only the first one is reported. */
-	bool is_told_once = health != HF_HEALTH_GOOD && strchr(about, '/');
+	bool is_reported_once = health != HF_HEALTH_GOOD && strchr(subject, '/');
 	va_list arguments;
 	HF_SCOPED char *text = NULL;
 
 	va_start(arguments, format);
 	text = hf_vformat_text(format, arguments);
 	va_end(arguments);
-	if (!is_told_once || !has_finding(findings, text)) {
+	if (!is_reported_once || !has_finding(findings, text)) {
 		json_array_append_new(findings->list,
 				      json_pack("{s:o, s:s, s:s, s:o}", "about",
-						hf_json_sanitized(about), "state",
+						hf_json_sanitized(subject), "state",
 						health_names[health], "text", text, "remedy",
 						hf_json_sanitized(HF_POD_REMEDY(remedy))));
 		findings->is_bad |= health == HF_HEALTH_BAD;
 	}
 }
 
-static const struct hf_config *load_running(struct hf_findings *findings,
-					    const struct hf_context *context,
-					    const Holdfast__NodeFacts *facts)
+static const struct hf_config *load_running_config(struct hf_findings *findings,
+						   const struct hf_context *context,
+						   const Holdfast__NodeFacts *facts)
 {
 	const char *path = context->config		    ? context->config
 			   : facts && facts->config_path[0] ? facts->config_path
@@ -106,12 +106,12 @@ static void show_good(const json_t *list)
 	size_t i;
 
 	json_array_foreach (list, i, f) {
-		const char *about = hf_json_text(f, "about");
+		const char *subject = hf_json_text(f, "about");
 
-		if (strcmp(label_finding(f), "good") != 0 || strcmp(about, last) == 0)
+		if (strcmp(label_finding(f), "good") != 0 || strcmp(subject, last) == 0)
 			continue;
-		printf("%s%s", last[0] ? ", " : "good: ", about);
-		last = about;
+		printf("%s%s", last[0] ? ", " : "good: ", subject);
+		last = subject;
 	}
 	printf("%s", last[0] ? "\n" : "");
 }
@@ -124,7 +124,7 @@ int hf_command_doctor(const struct hf_context *context)
 	const struct hf_node *local = hf_cluster_local(c);
 	const Holdfast__NodeFacts *facts = local ? local->lbnode : NULL;
 	struct hf_findings findings = { .list = json_array() };
-	const struct hf_config *config = load_running(&findings, context, facts);
+	const struct hf_config *config = load_running_config(&findings, context, facts);
 
 	hf_doctor_host(&findings, config);
 	hf_doctor_keys(&findings, config);

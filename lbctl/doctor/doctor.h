@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* The doctor's checks: the host (host.c), key files (keys.c), the network (network.c) and its cards
- * (cards.c), pools' tables (tables.c), the cluster (cluster.c), BIRD (bird.c). */
+ * (nics.c), pools' tables (tables.c), the cluster (cluster.c), BIRD (bird.c). */
 #ifndef HF_LBCTL_DOCTOR_H
 #define HF_LBCTL_DOCTOR_H
 
@@ -17,7 +17,7 @@ struct hf_findings {
 };
 
 /* `remedy` is a command, a sentence (lib/base/text.h), or "". */
-void hf_finding_add(struct hf_findings *findings, enum hf_health health, const char *about,
+void hf_finding_add(struct hf_findings *findings, enum hf_health health, const char *subject,
 		    const char *remedy, const char *format, ...)
 	__attribute__((format(printf, 5, 6)));
 

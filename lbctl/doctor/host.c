@@ -14,7 +14,7 @@
 #define KERNEL_MAJOR 6
 #define KERNEL_MINOR 1
 
-static void look_at_kernel(struct hf_findings *findings)
+static void check_kernel(struct hf_findings *findings)
 {
 	unsigned int major = 0, minor = 0;
 	struct utsname kernel;
@@ -33,7 +33,7 @@ static void look_at_kernel(struct hf_findings *findings)
 			       "the kernel has no type information (BTF), which BPF programs need");
 }
 
-static void look_at_bpf(struct hf_findings *findings)
+static void check_bpf(struct hf_findings *findings)
 {
 	struct statfs fs;
 
@@ -48,7 +48,7 @@ static void look_at_bpf(struct hf_findings *findings)
 			       "programs are interpreted, several times slower than compiled");
 }
 
-static void look_at_rights(struct hf_findings *findings, const struct hf_config *config)
+static void check_rights(struct hf_findings *findings, const struct hf_config *config)
 {
 	if (geteuid() != 0)
 		hf_finding_add(findings, HF_HEALTH_DOUBTFUL, "rights", "sudo lbctl doctor",
@@ -58,7 +58,7 @@ static void look_at_rights(struct hf_findings *findings, const struct hf_config 
 			       "it does not exist, and lbbgp needs it");
 }
 
-static void look_at_clock(struct hf_findings *findings)
+static void check_clock(struct hf_findings *findings)
 {
 	struct timex clock = { .modes = 0 };
 	int state = adjtimex(&clock);
@@ -72,7 +72,7 @@ static void look_at_clock(struct hf_findings *findings)
 		hf_finding_add(findings, HF_HEALTH_GOOD, "clock", "", "synchronised");
 }
 
-static void look_at_networkd(struct hf_findings *findings, const struct hf_config *config)
+static void check_networkd(struct hf_findings *findings, const struct hf_config *config)
 {
 	const char *remedy = HF_NETWORKD_REMEDY;
 
@@ -88,9 +88,9 @@ static void look_at_networkd(struct hf_findings *findings, const struct hf_confi
 
 void hf_doctor_host(struct hf_findings *findings, const struct hf_config *config)
 {
-	look_at_kernel(findings);
-	look_at_rights(findings, config);
-	look_at_bpf(findings);
-	look_at_clock(findings);
-	look_at_networkd(findings, config);
+	check_kernel(findings);
+	check_rights(findings, config);
+	check_bpf(findings);
+	check_clock(findings);
+	check_networkd(findings, config);
 }

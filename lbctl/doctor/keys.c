@@ -11,7 +11,7 @@
 #include "lib/system/groups.h"
 
 /* Reports a key that the group `holdfast` can read. The file should have the group `group`. */
-static void look_at_readers(struct hf_findings *findings, const char *path, const char *group)
+static void check_key_readers(struct hf_findings *findings, const char *path, const char *group)
 {
 	char remedy[4200];
 
@@ -24,19 +24,19 @@ static void look_at_readers(struct hf_findings *findings, const char *path, cons
 }
 
 /* Whether syncd can read the file again after it has dropped its privileges, by owner and mode. */
-static bool is_for_syncd(const char *path)
+static bool is_readable_by_syncd(const char *path)
 {
-	struct stat about;
+	struct stat status;
 
-	return stat(path, &about) < 0 || about.st_uid != 0 ||
-	       (about.st_gid != 0 && (about.st_mode & S_IRGRP));
+	return stat(path, &status) < 0 || status.st_uid != 0 ||
+	       (status.st_gid != 0 && (status.st_mode & S_IRGRP));
 }
 
-static void look_at_cluster_key(struct hf_findings *findings, const char *path)
+static void check_cluster_key(struct hf_findings *findings, const char *path)
 {
 	struct hf_key_ring ring;
-	char why[512], remedy[4200];
-	int err = hf_key_ring_read(path, &ring, why, sizeof(why));
+	char reason[512], remedy[4200];
+	int err = hf_key_ring_read(path, &ring, reason, sizeof(reason));
 
 	snprintf(remedy, sizeof(remedy), "chown root:" HF_GROUP_KEY " %s && chmod 640 %s", path,
 		 path);
@@ -46,14 +46,14 @@ static void look_at_cluster_key(struct hf_findings *findings, const char *path)
 		hf_finding_add(findings, HF_HEALTH_BAD, "keys",
 			       "Copy the file from another node. `syncd keygen FILE` creates the "
 			       "first one of a cluster.",
-			       "%s", why);
-	else if (!is_for_syncd(path))
+			       "%s", reason);
+	else if (!is_readable_by_syncd(path))
 		hf_finding_add(findings, HF_HEALTH_DOUBTFUL, "keys", remedy,
 			       "syncd's user can't read %s, so a reload will fail", path);
 	else
 		hf_finding_add(findings, HF_HEALTH_GOOD, "keys", "", "%u in %s", ring.count, path);
 	explicit_bzero(&ring, sizeof(ring));
-	look_at_readers(findings, path, HF_GROUP_KEY);
+	check_key_readers(findings, path, HF_GROUP_KEY);
 }
 
 void hf_doctor_keys(struct hf_findings *findings, const struct hf_config *config)
@@ -61,7 +61,7 @@ void hf_doctor_keys(struct hf_findings *findings, const struct hf_config *config
 	if (!config)
 		return;
 	if (config->cluster.key_file)
-		look_at_cluster_key(findings, config->cluster.key_file);
+		check_cluster_key(findings, config->cluster.key_file);
 	else
 		hf_finding_add(findings, HF_HEALTH_BAD, "keys",
 			       "Create a key with `syncd keygen FILE`, and set cluster.key_file.",
@@ -69,11 +69,11 @@ void hf_doctor_keys(struct hf_findings *findings, const struct hf_config *config
 	HF_EACH_IN (pool, config->pools, config->pool_count) {
 		for (uint32_t k = 0; k < pool->quic_count; k++)
 			if (pool->quic[k].key_file)
-				look_at_readers(findings, pool->quic[k].key_file, "root");
+				check_key_readers(findings, pool->quic[k].key_file, "root");
 		if (pool->check.cert_file)
-			look_at_readers(findings, pool->check.key_file ?: pool->check.cert_file,
-					"root");
+			check_key_readers(findings, pool->check.key_file ?: pool->check.cert_file,
+					  "root");
 		if (pool->cookie_bits)
-			look_at_readers(findings, pool->cookie_key_file, "root");
+			check_key_readers(findings, pool->cookie_key_file, "root");
 	}
 }

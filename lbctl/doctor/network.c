@@ -14,15 +14,15 @@
 #include "lib/kernel/next_hop.h"
 #include "lib/kernel/own_addresses.h"
 
-#define CLIENT_MTU 1500 /* the largest packets that clients send */
-#define ROOM_IPV4  20
-#define ROOM_IPV6  40
-#define ROOM_GUE   12 /* UDP and GUE */
-#define PATHS_MAX  64 /* backends that are checked */
+#define CLIENT_MTU    1500 /* the largest packets that clients send */
+#define OVERHEAD_IPV4 20
+#define OVERHEAD_IPV6 40
+#define OVERHEAD_GUE  12 /* UDP and GUE */
+#define PATHS_MAX     64 /* backends that are checked */
 
 /* Checks a card. For a bond, these are its members, because it reports LRO even without their
  * support. */
-static void look_at_offloads(void *findings, const char *card)
+static void check_lro(void *findings, const char *card)
 {
 	struct ethtool_value flags = { .cmd = ETHTOOL_GFLAGS };
 
@@ -34,34 +34,35 @@ static void look_at_offloads(void *findings, const char *card)
 }
 
 /* The path to a backend must carry a client's largest packet with the tunnel's headers. */
-static void look_at_path(struct hf_findings *findings, const struct hf_config_pool *pool,
-			 const struct hf_config_backend *backend, bool has_lbhost)
+static void check_path(struct hf_findings *findings, const struct hf_config_pool *pool,
+		       const struct hf_config_backend *backend, bool has_lbhost)
 {
 	const bool is_direct = hf_config_backend_encapsulation(pool, backend) == HF_CONFIG_DIRECT;
 	struct hf_next_hop hop;
 	bool is_reached = hf_next_hop_find(&backend->address, NULL, &hop) == 0;
 	uint32_t needed =
-		CLIENT_MTU + (backend->address.family == 4 ? ROOM_IPV4 : ROOM_IPV6) +
-		(hf_config_backend_encapsulation(pool, backend) == HF_CONFIG_GUE ? ROOM_GUE : 0);
-	const char *about = HF_FORMAT("%.30s/%.40s", pool->name, backend->name);
+		CLIENT_MTU + (backend->address.family == 4 ? OVERHEAD_IPV4 : OVERHEAD_IPV6) +
+		(hf_config_backend_encapsulation(pool, backend) == HF_CONFIG_GUE ? OVERHEAD_GUE
+										 : 0);
+	const char *subject = HF_FORMAT("%.30s/%.40s", pool->name, backend->name);
 
 	if (!is_reached)
-		hf_finding_add(findings, HF_HEALTH_BAD, about,
+		hf_finding_add(findings, HF_HEALTH_BAD, subject,
 			       HF_FORMAT("ip route get %s", HF_ADDRESS_STR(&backend->address)),
 			       "there is no route to it");
 	else if (is_direct && !hf_next_hop_is_local(&backend->address) &&
 		 !hf_next_hop_is_neighbour(&backend->address))
-		hf_finding_add(findings, HF_HEALTH_BAD, about, HF_OFF_LINK_REMEDY,
+		hf_finding_add(findings, HF_HEALTH_BAD, subject, HF_OFF_LINK_REMEDY,
 			       "it " HF_OFF_LINK);
 	else if (is_direct)
 		return;
 	else if (hop.mtu < needed && (pool->last_chance || has_lbhost))
-		hf_finding_add(findings, HF_HEALTH_GOOD, about, "",
+		hf_finding_add(findings, HF_HEALTH_GOOD, subject, "",
 			       "lbhost fits TCP to the tunnel, whose MTU by %s is %u",
 			       hop.interface, hop.mtu);
 	else if (hop.mtu < needed)
 		hf_finding_add(
-			findings, HF_HEALTH_DOUBTFUL, about,
+			findings, HF_HEALTH_DOUBTFUL, subject,
 			HF_FORMAT("Raise the MTU of the whole path to %u; or run lbhost on the "
 				  "backends, and set the pool's last_chance to true.",
 				  needed),
@@ -71,7 +72,7 @@ static void look_at_path(struct hf_findings *findings, const struct hf_config_po
 }
 
 /* A strict rp_filter drops gossip and answers to checks, but not the packets that XDP forwards. */
-static void look_at_rp_filter(struct hf_findings *findings, const char *interface)
+static void check_rp_filter(struct hf_findings *findings, const char *interface)
 {
 	const bool is_for_all = hf_ipv4_sysctl_read("all", "rp_filter") == 1;
 
@@ -85,7 +86,7 @@ static void look_at_rp_filter(struct hf_findings *findings, const char *interfac
 		is_for_all ? "all interfaces" : interface);
 }
 
-static void look_at_interface(struct hf_findings *findings, const Holdfast__InterfaceState *state)
+static void check_interface(struct hf_findings *findings, const Holdfast__InterfaceState *state)
 {
 	struct ethtool_drvinfo driver = { .cmd = ETHTOOL_GDRVINFO };
 	struct ethtool_value link = { .cmd = ETHTOOL_GLINK };
@@ -119,24 +120,24 @@ static void look_at_interface(struct hf_findings *findings, const Holdfast__Inte
 			       generic ? "Remove node.xdp_mode, and restart lbnode." : "",
 			       "driver %s, XDP %s", driver.driver,
 			       generic ? "generic, which is several times slower" : "native");
-	hf_card_each(interface, look_at_offloads, findings);
-	look_at_rp_filter(findings, interface);
+	hf_card_each(interface, check_lro, findings);
+	check_rp_filter(findings, interface);
 }
 
-static void look_at_addresses(struct hf_findings *findings, const struct hf_config *config,
-			      const struct hf_cluster *cluster)
+static void check_addresses(struct hf_findings *findings, const struct hf_config *config,
+			    const struct hf_cluster *cluster)
 {
-	struct hf_missing_address lacks[HF_MISSING_ADDRESSES_MAX];
-	uint32_t count = hf_own_addresses_find_missing(config, lacks);
+	struct hf_missing_address missing[HF_MISSING_ADDRESSES_MAX];
+	uint32_t count = hf_own_addresses_find_missing(config, missing);
 
 	for (uint32_t i = 0; i < count; i++) {
 		char address[HF_ADDRESS_TEXT], command[80];
 		const char *consequence = hf_describe_missing_address(
-			hf_prefix_format(&lacks[i].address, address), lacks[i].is_vip, command);
+			hf_prefix_format(&missing[i].address, address), missing[i].is_vip, command);
 		const struct hf_node *rival =
-			lacks[i].is_vip ? NULL
-					: hf_find_node_sharing_address(
-						  cluster, hf_cluster_local(cluster), address);
+			missing[i].is_vip ? NULL
+					  : hf_find_node_sharing_address(
+						    cluster, hf_cluster_local(cluster), address);
 
 		if (rival)
 			hf_finding_add(findings, HF_HEALTH_BAD, address,
@@ -148,7 +149,7 @@ static void look_at_addresses(struct hf_findings *findings, const struct hf_conf
 	}
 }
 
-static bool returns(const struct hf_node *n, const struct hf_config_backend *backend)
+static bool can_return_packets(const struct hf_node *n, const struct hf_config_backend *backend)
 {
 	for (size_t i = 0; n && n->backends && i < n->backends->n_backends; i++)
 		if (strcmp(n->backends->backends[i]->name, backend->name) == 0)
@@ -163,13 +164,13 @@ void hf_doctor_network(struct hf_findings *findings, const struct hf_config *con
 
 	/* All interfaces that lbnode is attached to, even if none is configured. */
 	HF_EACH (interface, facts, interfaces)
-		look_at_interface(findings, interface);
+		check_interface(findings, interface);
 	if (config)
-		look_at_addresses(findings, config, cluster);
+		check_addresses(findings, config, cluster);
 	for (uint32_t p = 0; config && p < config->pool_count; p++)
 		for (uint32_t b = 0; b < config->pools[p].backend_count && paths < PATHS_MAX;
 		     b++, paths++)
-			look_at_path(
-				findings, &config->pools[p], &config->pools[p].backends[b],
-				returns(hf_cluster_local(cluster), &config->pools[p].backends[b]));
+			check_path(findings, &config->pools[p], &config->pools[p].backends[b],
+				   can_return_packets(hf_cluster_local(cluster),
+						      &config->pools[p].backends[b]));
 }

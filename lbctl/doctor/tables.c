@@ -10,9 +10,9 @@
 #include "lib/base/format.h"
 #include "lib/cluster/maglev.h"
 
-#define FAR_LARGER	    8 /* times */
-#define SLOTS_A_BACKEND_MIN 100
-#define NAMED_MAX	    5 /* pools; further ones are only counted */
+#define OVERSIZE_FACTOR	      8 /* times */
+#define SLOTS_PER_BACKEND_MIN 100
+#define REPORTED_MAX	      5 /* pools; further ones are only counted */
 
 /* Returns 0 if the file does not tell how many backends the pool has. */
 static uint32_t find_suitable_size(const struct hf_config_pool *pool)
@@ -27,7 +27,7 @@ static uint32_t find_suitable_size(const struct hf_config_pool *pool)
 		least = backend->weight ? MIN(least, backend->weight) : least;
 	}
 	/* A suggestion is never larger than the default, so it is too small for very many. */
-	if (!sum || sum / least > HF_MAGLEV_SIZE_DEFAULT / SLOTS_A_BACKEND_MIN)
+	if (!sum || sum / least > HF_MAGLEV_SIZE_DEFAULT / SLOTS_PER_BACKEND_MIN)
 		return 0;
 	return hf_maglev_size_for(sum, least);
 }
@@ -63,11 +63,11 @@ void hf_doctor_tables(struct hf_findings *findings, const struct hf_config *conf
 	for (uint32_t i = 0; config && i < config->pool_count; i++) {
 		const uint32_t suitable = find_suitable_size(&config->pools[i]);
 
-		if (suitable && config->pools[i].table_size / FAR_LARGER >= suitable &&
-		    count++ < NAMED_MAX)
+		if (suitable && config->pools[i].table_size / OVERSIZE_FACTOR >= suitable &&
+		    count++ < REPORTED_MAX)
 			report_pool(findings, config, i, suitable);
 	}
-	if (count > NAMED_MAX)
+	if (count > REPORTED_MAX)
 		hf_finding_add(
 			findings, HF_HEALTH_GOOD, "tables",
 			"Set each pool's table_size to a prime of about 200 times its backends.",

@@ -30,14 +30,14 @@ struct group *getgrnam(const char *name)
 /* Findings, one a line. */
 static char found[4096];
 
-void hf_finding_add(struct hf_findings *findings, enum hf_health health, const char *about,
+void hf_finding_add(struct hf_findings *findings, enum hf_health health, const char *subject,
 		    const char *remedy, const char *format, ...)
 {
 	size_t used = strlen(found);
 	va_list arguments;
 
 	(void)findings;
-	(void)about;
+	(void)subject;
 	va_start(arguments, format);
 	used += vsnprintf(found + used, sizeof(found) - used, format, arguments);
 	va_end(arguments);

@@ -10,9 +10,9 @@
 #include "lib/kernel/ipv4_setting.h"
 
 /* the value of chassis_asset_tag on Azure */
-#define AZURE "7783-7084-3265-9085-8269-3286-77"
+#define AZURE_ASSET_TAG "7783-7084-3265-9085-8269-3286-77"
 
-static bool contains(const char *path, const char *text)
+static bool file_contains(const char *path, const char *text)
 {
 	FILE *file = fopen(path, "r");
 	char line[256];
@@ -27,7 +27,7 @@ static bool contains(const char *path, const char *text)
 
 /* Some drivers have a transmit queue for each processor, by number. A processor without one can't
  * redirect packets to the card. */
-static void look_at_queues(struct hf_findings *findings, const struct hf_card *card)
+static void check_queues(struct hf_findings *findings, const struct hf_card *card)
 {
 	uint32_t dropping = hf_card_dropping_processors(card);
 
@@ -45,75 +45,76 @@ static void look_at_queues(struct hf_findings *findings, const struct hf_card *c
 		card->driver, dropping, card->processors);
 }
 
-struct look {
+struct check {
 	struct hf_findings *findings;
-	bool is_alone;
+	bool is_only_interface;
 	const char *mode; /* of the XDP program on the card, or "" */
 };
 
 /* Where `auto` would choose tc for a new node. */
-static void look_at_driver(const struct look *look, const struct hf_card *card)
+static void check_driver(const struct check *check, const struct hf_card *card)
 {
 	const char *remedy = "Set node.xdp_mode to tc, and restart lbnode.";
 
 	if (hf_card_restarts(card) && hf_card_may_restart_again(card))
 		hf_finding_add(
-			look->findings, HF_HEALTH_DOUBTFUL, card->interface, remedy,
+			check->findings, HF_HEALTH_DOUBTFUL, card->interface, remedy,
 			"the driver %s takes the link down whenever lbnode starts in native XDP",
 			card->driver);
-	if ((!look->is_alone || card->shares_bond) && hf_card_truncates(card))
-		hf_finding_add(look->findings, HF_HEALTH_DOUBTFUL, card->interface, remedy,
+	if ((!check->is_only_interface || card->shares_bond) && hf_card_truncates(card))
+		hf_finding_add(check->findings, HF_HEALTH_DOUBTFUL, card->interface, remedy,
 			       "the driver %s truncates jumbo frames from other interfaces",
 			       card->driver);
 }
 
 static void look_at_card(void *context, const char *name)
 {
-	const struct look *look = context;
-	bool is_native = strcmp(look->mode, "native") == 0;
-	bool is_generic = strcmp(look->mode, "generic") == 0;
+	const struct check *check = context;
+	bool is_native = strcmp(check->mode, "native") == 0;
+	bool is_generic = strcmp(check->mode, "generic") == 0;
 	char command[HF_CARD_TEXT];
-	const char *trouble;
+	const char *problem;
 	struct hf_card card;
 
-	if (strcmp(look->mode, "tc") == 0)
+	if (strcmp(check->mode, "tc") == 0)
 		return;
 	hf_card_read(&card, name);
 	if (!is_generic && hf_card_hides_packets(&card, command))
-		hf_finding_add(look->findings, HF_HEALTH_BAD, name, command,
+		hf_finding_add(check->findings, HF_HEALTH_BAD, name, command,
 			       "with an MTU of %u the driver %s puts packets where no XDP program "
 			       "can read them: all are left to the kernel",
 			       card.mtu, card.driver);
 	else if (!is_native && hf_card_remedy(&card, false, command))
-		hf_finding_add(look->findings, HF_HEALTH_DOUBTFUL, name, command,
+		hf_finding_add(check->findings, HF_HEALTH_DOUBTFUL, name, command,
 			       "the driver %s refuses XDP programs with an MTU of %u and %u queues",
 			       card.driver, card.mtu, card.queues);
-	trouble = hf_card_tag_trouble(&card, is_generic, command);
-	if (trouble)
-		hf_finding_add(look->findings, is_generic ? HF_HEALTH_BAD : HF_HEALTH_DOUBTFUL,
-			       name, command, "%s", trouble);
+	problem = hf_card_tag_trouble(&card, is_generic, command);
+	if (problem)
+		hf_finding_add(check->findings, is_generic ? HF_HEALTH_BAD : HF_HEALTH_DOUBTFUL,
+			       name, command, "%s", problem);
 	/* Packets from other interfaces, and in a bond those from other members, are redirected. */
-	if (!look->is_alone || card.shares_bond)
-		look_at_queues(look->findings, &card);
+	if (!check->is_only_interface || card.shares_bond)
+		check_queues(check->findings, &card);
 	if (is_native)
-		look_at_driver(look, &card);
+		check_driver(check, &card);
 }
 
 /* Checks an interface while lbnode does not run. */
-static void look_at_idle(struct hf_findings *findings, const char *interface, bool is_alone)
+static void check_unattached_interface(struct hf_findings *findings, const char *interface,
+				       bool is_only_interface)
 {
-	struct look look = { findings, is_alone, "" };
+	struct check check = { findings, is_only_interface, "" };
 	struct hf_card card;
 
 	hf_card_read(&card, interface);
 	if (card.driver[0])
 		hf_finding_add(findings, HF_HEALTH_GOOD, interface, "", "driver %s, MTU %u",
 			       card.driver, card.mtu);
-	hf_card_each(interface, look_at_card, &look);
+	hf_card_each(interface, look_at_card, &check);
 }
 
 /* Checks the interface of the IPv4 default route, which lbnode uses if none is configured. */
-static void look_at_default_interface(struct hf_findings *findings)
+static void check_default_interface(struct hf_findings *findings)
 {
 	FILE *routes = fopen("/proc/net/route", "r");
 	char line[256], interface[IF_NAMESIZE];
@@ -124,13 +125,13 @@ static void look_at_default_interface(struct hf_findings *findings)
 			   &mask) == 3 &&
 		    !destination && !mask) {
 			hf_card_go_below_vlans(interface);
-			look_at_idle(findings, interface, true);
+			check_unattached_interface(findings, interface, true);
 		}
 	if (routes)
 		fclose(routes);
 }
 
-static void look_at_neighbours(struct hf_findings *findings, const struct hf_config *config)
+static void check_neighbour_limit(struct hf_findings *findings, const struct hf_config *config)
 {
 	long most = hf_sysctl_read("/proc/sys/net/ipv4/neigh/default/gc_thresh3", -1);
 	uint32_t backends = 0;
@@ -148,9 +149,9 @@ static void look_at_neighbours(struct hf_findings *findings, const struct hf_con
 		most, backends);
 }
 
-static void look_at_cloud(struct hf_findings *findings, const struct hf_config *config)
+static void check_cloud(struct hf_findings *findings, const struct hf_config *config)
 {
-	if (!contains("/sys/class/dmi/id/chassis_asset_tag", AZURE))
+	if (!file_contains("/sys/class/dmi/id/chassis_asset_tag", AZURE_ASSET_TAG))
 		return;
 	for (uint32_t i = 0; i < config->pool_count; i++)
 		if (config->pools[i].encapsulation == HF_CONFIG_IPIP)
@@ -163,17 +164,17 @@ void hf_doctor_cards(struct hf_findings *findings, const struct hf_config *confi
 		     const Holdfast__NodeFacts *facts)
 {
 	HF_EACH (state, facts, interfaces) {
-		struct look look = { findings, facts->n_interfaces == 1, state->mode };
+		struct check check = { findings, facts->n_interfaces == 1, state->mode };
 
-		hf_card_each(state->name, look_at_card, &look);
+		hf_card_each(state->name, look_at_card, &check);
 	}
 	for (uint32_t i = 0; !facts && config && i < config->node.interface_count; i++)
-		look_at_idle(findings, config->node.interfaces[i],
-			     config->node.interface_count == 1);
+		check_unattached_interface(findings, config->node.interfaces[i],
+					   config->node.interface_count == 1);
 	if (!facts && (!config || !config->node.interface_count))
-		look_at_default_interface(findings);
+		check_default_interface(findings);
 	if (config) {
-		look_at_neighbours(findings, config);
-		look_at_cloud(findings, config);
+		check_neighbour_limit(findings, config);
+		check_cloud(findings, config);
 	}
 }
