@@ -146,7 +146,7 @@ add_library(lbctl_import STATIC
     import/audit_vrrp.c
     import/checks.c
     import/files.c
-    import/fit.c
+    import/convert.c
     import/group.c
     import/health.c
     import/import.c
@@ -156,7 +156,7 @@ add_library(lbctl_import STATIC
     import/lexer.c
     import/metallb.c
     import/model.c
-    import/notes.c
+    import/diagnostics.c
     import/programs.c
     import/resources.c
     import/script_host.c

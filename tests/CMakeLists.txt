@@ -528,8 +528,8 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     hf_fuzz(clients ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/denied.clients ${config})
     set(import ${PROJECT_SOURCE_DIR}/lbctl/import)
     set(golden ${CMAKE_CURRENT_SOURCE_DIR}/golden/import)
-    set(keepalived audit.c audit_servers.c audit_vrrp.c checks.c fit.c group.c health.c keepalived.c keywords.c lexer.c
-        model.c notes.c programs.c scripts.c services.c shell.c vips.c vrrp.c vrrp_checks.c)
+    set(keepalived audit.c audit_servers.c audit_vrrp.c checks.c convert.c group.c health.c keepalived.c keywords.c lexer.c
+        model.c diagnostics.c programs.c scripts.c services.c shell.c vips.c vrrp.c vrrp_checks.c)
     list(TRANSFORM keepalived PREPEND ${import}/)
     list(APPEND keepalived ${config} ${PROJECT_SOURCE_DIR}/lbctl/memory.c)
     hf_fuzz(import ${golden}/checks.conf,${golden}/groups.conf,${golden}/services.conf,${golden}/affinity.conf,${golden}/globals.conf,${golden}/vrrp.conf,${golden}/by_hand.rules,${golden}/saved.rules
@@ -539,7 +539,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     hf_fuzz(dependents ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/host.listings ${keepalived} ${import}/files.c
             ${PROJECT_SOURCE_DIR}/lbctl/setup/dependents.c ${PROJECT_SOURCE_DIR}/lbctl/setup/pair.c ${PROJECT_SOURCE_DIR}/lbctl/message.c)
     target_link_libraries(dependents_fuzz PRIVATE PkgConfig::JANSSON)
-    hf_fuzz(metallb ${PROJECT_SOURCE_DIR}/integration/kubernetes/metallb.yaml ${import}/metallb.c ${import}/notes.c
+    hf_fuzz(metallb ${PROJECT_SOURCE_DIR}/integration/kubernetes/metallb.yaml ${import}/metallb.c ${import}/diagnostics.c
             ${import}/resources.c ${PROJECT_SOURCE_DIR}/lbctl/memory.c ${PROJECT_SOURCE_DIR}/lbctl/message.c
             ${lib}/net/address.c ${lib}/net/address_range.c ${lib}/base/text.c)
     target_link_libraries(metallb_fuzz PRIVATE PkgConfig::JANSSON)

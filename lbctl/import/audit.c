@@ -13,7 +13,7 @@
 #define LOST	HF_IMPORT_LOST
 
 /* Keywords that make no difference to clients, or whose effect another note reports. */
-static const char of_daemon[] =
+static const char daemon_keywords[] =
 	"router_id lvs_id tmp_config_directory config_save_dir process_names process_name "
 	"vrrp_process_name checker_process_name bfd_process_name startup_script_timeout "
 	"shutdown_script_timeout checker_log_all_failures default_interface lvs_timeouts lvs_flush "
@@ -27,12 +27,12 @@ static const char of_daemon[] =
 	"umask log_unknown_vrids random_seed reload_check_config include_check data_use_instance "
 	"vrrp_mcast_group4 vrrp_mcast_group6 vrrp_version vrrp_check_unicast_src "
 	"vrrp_skip_check_adv_addr vrrp_lower_prio_no_advert vrrp_higher_prio_send_advert";
-static const char of_protocol[] =
+static const char protocol_keywords[] =
 	"state interface virtual_router_id advert_int down_timer_adverts version native_ipv6 group "
 	"mcast_src_ip mcast_dst_ip unicast_src_ip unicast_peer unicast_ttl check_unicast_src "
 	"old_unicast_checksum skip_check_adv_addr lower_prio_no_advert higher_prio_send_advert "
 	"nopreempt preempt preempt_delay accept promote_secondaries debug kernel_rx_buf_size";
-static const char of_arp[] =
+static const char arp_keywords[] =
 	"garp_master_delay garp_master_repeat garp_master_refresh garp_master_refresh_repeat "
 	"garp_lower_prio_delay garp_lower_prio_repeat vrrp_garp_master_delay "
 	"vrrp_garp_master_repeat vrrp_garp_master_refresh vrrp_garp_master_refresh_repeat "
@@ -66,9 +66,9 @@ static const struct reason {
 	  "nodes always share their flows" },
 	{ NULL, "script_user", CHANGED,
 	  "the commands of checks run as root, with few capabilities" },
-	{ "global_defs", of_daemon, CHANGED, "it is a setting of keepalived itself" },
+	{ "global_defs", daemon_keywords, CHANGED, "it is a setting of keepalived itself" },
 	{ "global_defs", "vrrp_down_timer_adverts", CHANGED, "pools have `failover_delay`" },
-	{ NULL, of_arp, CHANGED, "nodes send gratuitous ARP at their own pace" },
+	{ NULL, arp_keywords, CHANGED, "nodes send gratuitous ARP at their own pace" },
 
 	{ "vrrp_instance vrrp_sync_group", "track_script track_process track_file track_bfd", LOST,
 	  "a node has the VIPs while it can serve them; `lbctl drain node` moves them" },
@@ -83,7 +83,8 @@ static const struct reason {
 	  "a server that starts need not pass `rise` checks; remove it, and use nopreempt" },
 	{ NULL, "priority", CHANGED, "Holdfast has no priorities" },
 	{ NULL, "authentication", CHANGED, "nodes use the cluster's key" },
-	{ "vrrp_instance vrrp_sync_group", of_protocol, CHANGED, "Holdfast does not use VRRP" },
+	{ "vrrp_instance vrrp_sync_group", protocol_keywords, CHANGED,
+	  "Holdfast does not use VRRP" },
 	{ "unicast_peer", NULL, CHANGED, "the pool has other backends" },
 	{ "group", NULL, CHANGED, "there is no such instance" },
 	{ "vrrp_script vrrp_track_process", "weight", CHANGED, "Holdfast has no priorities" },
@@ -129,26 +130,27 @@ static const struct reason {
 	{ NULL, NULL, LOST, NO_SETTING },
 };
 
-void hf_audit_carry(struct hf_import *import, const struct hf_statement *s, uint32_t values)
+void hf_audit_mark_carried(struct hf_import *import, const struct hf_statement *s, uint32_t values)
 {
 	if (s->word_count - 1 > values)
-		HF_CHANGE(import, s->place, "%s: the words from \"%s\" on are not carried over",
-			  s->words[0], s->words[values + 1]);
+		HF_REPORT_CHANGED(import, s->place,
+				  "%s: the words from \"%s\" on are not carried over", s->words[0],
+				  s->words[values + 1]);
 	for (struct hf_statement *at = s->place.statement; at; at = at->parent)
 		at->is_carried = true;
 }
 
-void hf_audit_block(const struct hf_translated *result, const struct hf_comparison *table,
+void hf_audit_block(const struct hf_audit_context *result, const struct hf_comparison *table,
 		    const struct hf_statement *block)
 {
-	hf_audit_carry(result->import, block, HF_ANY_VALUES);
+	hf_audit_mark_carried(result->import, block, HF_ANY_VALUES);
 	for (const struct hf_statement *s = block->first; s; s = s->next)
 		for (const struct hf_comparison *c = table; c->keywords; c++)
-			if (hf_import_is_keyword(s, c->keywords) && c->holds(result, s))
-				hf_audit_carry(result->import, s, c->values);
+			if (hf_import_is_keyword(s, c->keywords) && c->matches(result, s))
+				hf_audit_mark_carried(result->import, s, c->values);
 }
 
-bool hf_audit_is_last(const struct hf_translated *result, const struct hf_statement *s)
+bool hf_audit_is_last(const struct hf_audit_context *result, const struct hf_statement *s)
 {
 	(void)result;
 	for (const struct hf_statement *later = s->next; later; later = later->next)
@@ -161,8 +163,9 @@ static void report_difference(struct hf_import *import, const struct hf_statemen
 			      const char *key, double value)
 {
 	if (!s->is_reported)
-		HF_CHANGE(import, s->place, "%s %s: the pool has one check, with `%s: %.7g`",
-			  s->words[0], hf_import_value(s), key, value);
+		HF_REPORT_CHANGED(import, s->place,
+				  "%s %s: the pool has one check, with `%s: %.7g`", s->words[0],
+				  hf_import_value(s), key, value);
 }
 
 bool hf_audit_time(struct hf_import *import, const struct hf_statement *s, const char *key,
@@ -187,7 +190,7 @@ bool hf_audit_count(struct hf_import *import, const struct hf_statement *s, cons
 	return false;
 }
 
-static bool reason_fits(const struct reason *r, const struct hf_statement *s)
+static bool reason_matches(const struct reason *r, const struct hf_statement *s)
 {
 	return (!r->keywords || hf_import_is_keyword(s, r->keywords)) &&
 	       (!r->blocks ||
@@ -201,21 +204,21 @@ static void report_dropped(struct hf_import *import, const struct hf_statement *
 	const struct reason *r = reasons;
 	HF_SCOPED char *name = NULL;
 
-	while (!reason_fits(r, s))
+	while (!reason_matches(r, s))
 		r++;
 	hf_append_text(&name, "%s", s->words[0]);
 	for (int i = 0; inner && i < NAMED_MAX; inner = inner->next, i++)
 		hf_append_text(&name, "%s%s", i ? ", " : " { ", inner->words[0]);
 	if (s->first)
 		hf_append_text(&name, "%s }", inner ? ", ..." : "");
-	hf_import_note(import, s->place, r->verdict, "%s: left out; %s", name, r->text);
+	hf_import_report(import, s->place, r->verdict, "%s: left out; %s", name, r->text);
 }
 
-static void report_rest(struct hf_import *import, const struct hf_statement *block)
+static void report_uncarried(struct hf_import *import, const struct hf_statement *block)
 {
 	for (const struct hf_statement *s = block->first; s; s = s->next)
 		if (s->is_carried)
-			report_rest(import, s);
+			report_uncarried(import, s);
 		else if (!s->is_reported)
 			report_dropped(import, s);
 }
@@ -224,5 +227,5 @@ void hf_audit(struct hf_import *import)
 {
 	hf_audit_servers(import);
 	hf_audit_vrrp(import);
-	report_rest(import, import->root);
+	report_uncarried(import, import->root);
 }

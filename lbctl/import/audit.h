@@ -14,7 +14,7 @@
 #include "lbctl/import/vrrp.h"
 
 /* What a block has become. Members that do not apply are NULL. */
-struct hf_translated {
+struct hf_audit_context {
 	struct hf_import *import;
 	const struct hf_virtual_server *server;
 	const struct hf_real_server *real;
@@ -28,7 +28,7 @@ struct hf_comparison {
 	const char *keywords; /* separated by blanks */
 	uint32_t values;      /* how many words after the keyword it covers */
 	/* Whether the result has the statement as it stands. It may add a note if not. */
-	bool (*holds)(const struct hf_translated *result, const struct hf_statement *s);
+	bool (*matches)(const struct hf_audit_context *result, const struct hf_statement *s);
 };
 
 void hf_audit(struct hf_import *import);
@@ -38,14 +38,14 @@ void hf_audit_servers(struct hf_import *import);
 void hf_audit_vrrp(struct hf_import *import);
 
 /* Marks the statement and the blocks around it as carried over, but not its contents. */
-void hf_audit_carry(struct hf_import *import, const struct hf_statement *s, uint32_t values);
+void hf_audit_mark_carried(struct hf_import *import, const struct hf_statement *s, uint32_t values);
 
 /* Compares the statements of a block that is carried over. */
-void hf_audit_block(const struct hf_translated *result, const struct hf_comparison *table,
+void hf_audit_block(const struct hf_audit_context *result, const struct hf_comparison *table,
 		    const struct hf_statement *block);
 
 /* A comparison for what Holdfast does anyway, or is copied unless a later line replaces it. */
-bool hf_audit_is_last(const struct hf_translated *result, const struct hf_statement *s);
+bool hf_audit_is_last(const struct hf_audit_context *result, const struct hf_statement *s);
 
 /* These compare the statement's value with a key of the pool's check, and add a note if they
  * differ. `offset` is what the key counts more than keepalived does. */

@@ -5,59 +5,59 @@
 #include "lbctl/import/audit.h"
 #include "lib/base/format.h"
 
-static bool says_text(const struct hf_statement *s, const char *text)
+static bool value_is_text(const struct hf_statement *s, const char *text)
 {
 	return text && strcmp(hf_import_value(s), text) == 0;
 }
 
-static bool says_number(const struct hf_statement *s, uint32_t number)
+static bool value_is_number(const struct hf_statement *s, uint32_t number)
 {
 	uint32_t written;
 
 	return hf_import_number(hf_import_value(s), 0, 0, &written) && written == number;
 }
 
-static bool has_interval(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_interval(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	const struct hf_checker *c = r->server->check;
 
 	return c && hf_audit_time(r->import, s, "interval", c->times.delay_loop);
 }
 
-static bool has_timeout(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_timeout(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	const struct hf_checker *c = r->server->check;
 
 	return c && hf_audit_time(r->import, s, "timeout", c->times.connect_timeout);
 }
 
-static bool has_retries(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_retries(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	const struct hf_checker *c = r->server->check;
 
 	return c && hf_audit_count(r->import, s, "fall", c->times.retry, 1);
 }
 
-static bool has_host(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_host(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	const struct hf_checker *c = r->server->check;
 
-	return c && says_text(s, c->host);
+	return c && value_is_text(s, c->host);
 }
 
-static bool has_on_down(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_on_down(const struct hf_audit_context *r, const struct hf_statement *s)
 {
-	return r->server->resets == hf_import_is_choice("false off no", hf_import_value(s));
+	return r->server->resets_on_down == hf_import_is_choice("false off no", hf_import_value(s));
 }
 
-static bool has_weight(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_weight(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	return !r->server->ignores_weights &&
-	       says_number(s, r->real ? r->real->written_weight : r->server->weight);
+	       value_is_number(s, r->real ? r->real->written_weight : r->server->weight);
 }
 
 /* Virtual servers, real servers and checkers can all have these. */
-static const struct hf_comparison inherited[] = {
+static const struct hf_comparison inherited_comparisons[] = {
 	{ "delay_loop", 1, has_interval },
 	{ "connect_timeout misc_timeout", 1, has_timeout },
 	{ "retry nb_get_retry", 1, has_retries },
@@ -67,12 +67,12 @@ static const struct hf_comparison inherited[] = {
 	{ 0 },
 };
 
-static bool has_check_port(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_check_port(const struct hf_audit_context *r, const struct hf_statement *s)
 {
-	return says_number(s, r->server->check->port ?: r->server->addresses[0].port);
+	return value_is_number(s, r->server->check->port ?: r->server->addresses[0].port);
 }
 
-static bool has_check_address(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_check_address(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	struct hf_address address;
 
@@ -82,42 +82,42 @@ static bool has_check_address(const struct hf_translated *r, const struct hf_sta
 						  : &r->server->addresses[0].vips.address);
 }
 
-static bool has_path(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_path(const struct hf_audit_context *r, const struct hf_statement *s)
 {
-	return says_text(s, r->server->check->path);
+	return value_is_text(s, r->server->check->path);
 }
 
-static bool has_status(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_status(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	const struct hf_checker *c = r->server->check;
 
-	return says_text(s, HF_FORMAT("%u-%u", c->status_least, c->status_most)) ||
-	       (c->status_least == c->status_most && says_number(s, c->status_least));
+	return value_is_text(s, HF_FORMAT("%u-%u", c->status_least, c->status_most)) ||
+	       (c->status_least == c->status_most && value_is_number(s, c->status_least));
 }
 
-static bool has_body(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_body(const struct hf_audit_context *r, const struct hf_statement *s)
 {
-	return says_text(s, r->server->check->regex);
+	return value_is_text(s, r->server->check->regex);
 }
 
-static bool has_query(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_query(const struct hf_audit_context *r, const struct hf_statement *s)
 {
-	return says_text(s, r->server->check->query);
+	return value_is_text(s, r->server->check->query);
 }
 
-static bool has_query_type(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_query_type(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	(void)r;
 	return strcasecmp(hf_import_value(s), "A") == 0;
 }
 
-static bool has_http_version(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_http_version(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	(void)r;
-	return says_text(s, "1.1");
+	return value_is_text(s, "1.1");
 }
 
-static const struct hf_comparison of_checkers[] = {
+static const struct hf_comparison checker_comparisons[] = {
 	{ "connect_port", 1, has_check_port },
 	{ "connect_ip", 1, has_check_address },
 	{ "path", 1, has_path },
@@ -133,36 +133,36 @@ static const struct hf_comparison of_checkers[] = {
 	{ 0 },
 };
 
-static bool has_service_protocol(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_service_protocol(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	return strcasecmp(hf_import_value(s), hf_import_name_protocol(r->server->protocol)) == 0;
 }
 
-static bool has_scheduler(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_scheduler(const struct hf_audit_context *r, const struct hf_statement *s)
 {
-	return says_text(s, r->server->scheduler) &&
+	return value_is_text(s, r->server->scheduler) &&
 	       hf_import_is_choice("sh mh", r->server->scheduler);
 }
 
-static bool hashes_ports(const struct hf_translated *r, const struct hf_statement *s)
+static bool hashes_ports(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	(void)s;
 	return !r->server->has_affinity;
 }
 
-static bool has_granularity(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_granularity(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	const struct hf_persistence *p = &r->server->persistence;
 
 	return p->place.line && p->mask_place.statement == s;
 }
 
-static bool has_quorum_of_one(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_quorum_of_one(const struct hf_audit_context *r, const struct hf_statement *s)
 {
-	return says_number(s, 1) && !r->server->min_backends;
+	return value_is_number(s, 1) && !r->server->min_backends;
 }
 
-static const struct hf_comparison of_servers[] = {
+static const struct hf_comparison server_comparisons[] = {
 	{ "protocol", 1, has_service_protocol },
 	{ "ip_family", 1, hf_audit_is_last },
 	{ "lb_algo lvs_sched", 1, has_scheduler },
@@ -173,12 +173,12 @@ static const struct hf_comparison of_servers[] = {
 	{ 0 },
 };
 
-static void audit_checker(const struct hf_translated *r, const struct hf_statement *block)
+static void audit_checker(const struct hf_audit_context *r, const struct hf_statement *block)
 {
 	const struct hf_statement *url = hf_import_find(block, "url", NULL);
 
-	hf_audit_block(r, inherited, block);
-	hf_audit_block(r, of_checkers, block);
+	hf_audit_block(r, inherited_comparisons, block);
+	hf_audit_block(r, checker_comparisons, block);
 	for (const struct hf_statement *s = block->first; s; s = s->next)
 		if (s == url || (hf_import_is_keyword(s, "host") && !s->is_reported))
 			audit_checker(r, s);
@@ -186,25 +186,25 @@ static void audit_checker(const struct hf_translated *r, const struct hf_stateme
 
 static void audit_server(struct hf_import *import, const struct hf_virtual_server *server)
 {
-	struct hf_translated r = { import, .server = server };
+	struct hf_audit_context r = { import, .server = server };
 
-	hf_audit_block(&r, inherited, server->place.statement);
-	hf_audit_block(&r, of_servers, server->place.statement);
+	hf_audit_block(&r, inherited_comparisons, server->place.statement);
+	hf_audit_block(&r, server_comparisons, server->place.statement);
 	HF_EACH_IN (address, server->addresses, server->address_count)
-		hf_audit_carry(import, address->place.statement, server->group ? 1 : 2);
+		hf_audit_mark_carried(import, address->place.statement, server->group ? 1 : 2);
 	HF_EACH_IN (real, server->reals, server->real_count) {
 		if (real->is_left_out)
 			continue;
 		r.real = real;
-		hf_audit_carry(import, real->place.statement, 2);
-		hf_audit_block(&r, inherited, real->place.statement);
+		hf_audit_mark_carried(import, real->place.statement, 2);
+		hf_audit_block(&r, inherited_comparisons, real->place.statement);
 		for (const struct hf_checker *c = real->checkers; c; c = c->next)
-			if (c->is_taken)
+			if (c->is_used)
 				audit_checker(&r, c->place.statement);
 	}
 }
 
-static bool has_flow_timeouts(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_flow_timeouts(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	uint32_t seconds = 0;
 
@@ -215,28 +215,28 @@ static bool has_flow_timeouts(const struct hf_translated *r, const struct hf_sta
 	return r->import->server_count;
 }
 
-static bool has_cert_file(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_cert_file(const struct hf_audit_context *r, const struct hf_statement *s)
 {
-	return says_text(s, r->import->cert_file);
+	return value_is_text(s, r->import->cert_file);
 }
 
-static bool has_key_file(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_key_file(const struct hf_audit_context *r, const struct hf_statement *s)
 {
-	return says_text(s, r->import->key_file);
+	return value_is_text(s, r->import->key_file);
 }
 
 void hf_audit_servers(struct hf_import *import)
 {
-	static const struct hf_comparison of_globals[] = {
+	static const struct hf_comparison global_comparisons[] = {
 		{ "lvs_timeouts", HF_ANY_VALUES, has_flow_timeouts },
 		{ 0 },
 	};
-	static const struct hf_comparison of_ssl[] = {
+	static const struct hf_comparison ssl_comparisons[] = {
 		{ "certificate", 1, has_cert_file },
 		{ "key", 1, has_key_file },
 		{ 0 },
 	};
-	const struct hf_translated r = { .import = import };
+	const struct hf_audit_context r = { .import = import };
 	bool has_https = false;
 
 	HF_EACH_IN (server, import->servers, import->server_count) {
@@ -246,7 +246,7 @@ void hf_audit_servers(struct hf_import *import)
 	}
 	for (const struct hf_statement *s = import->root->first; s; s = s->next)
 		if (hf_import_is_keyword(s, "global_defs"))
-			hf_audit_block(&r, of_globals, s);
+			hf_audit_block(&r, global_comparisons, s);
 		else if (has_https && hf_import_is_keyword(s, "SSL"))
-			hf_audit_block(&r, of_ssl, s);
+			hf_audit_block(&r, ssl_comparisons, s);
 }

@@ -5,40 +5,40 @@
 #include "lbctl/import/audit.h"
 #include "lbctl/import/vips.h"
 
-static bool has_script_interval(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_script_interval(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	return hf_audit_time(r->import, s, "interval", r->group->check.interval_ms);
 }
 
-static bool has_script_timeout(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_script_timeout(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	return hf_audit_time(r->import, s, "timeout", r->group->check.timeout_ms);
 }
 
-static bool has_fall(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_fall(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	return hf_audit_count(r->import, s, "fall", r->group->check.fall,
 			      r->group->check.added_fall);
 }
 
-static bool has_rise(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_rise(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	return hf_audit_count(r->import, s, "rise", r->group->check.rise, 0);
 }
 
-static bool has_no_weight(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_no_weight(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	return strcmp(hf_import_value(s), "0") == 0 && r->group->check.fails_closed;
 }
 
 /* With `rise 1`, the first run decides in any case. */
-static bool needs_one_pass(const struct hf_translated *r, const struct hf_statement *s)
+static bool needs_one_pass(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	(void)s;
 	return r->group->check.rise == 1;
 }
 
-static const struct hf_comparison of_scripts[] = {
+static const struct hf_comparison script_comparisons[] = {
 	{ "script", HF_ANY_VALUES, hf_audit_is_last },
 	{ "process", 1, hf_audit_is_last },
 	{ "interval", 1, has_script_interval },
@@ -60,33 +60,33 @@ static bool names_server(const struct hf_vrrp_group *g, const char *word)
 	return false;
 }
 
-static bool has_own_server(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_own_server(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	return names_server(r->group, hf_import_value(s));
 }
 
-static bool audit_peers(const struct hf_translated *r, const struct hf_statement *s)
+static bool audit_peers(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	for (const struct hf_statement *peer = s->first; peer; peer = peer->next)
 		if (names_server(r->group, peer->words[0]))
-			hf_audit_carry(r->import, peer, 0);
+			hf_audit_mark_carried(r->import, peer, 0);
 	return true;
 }
 
-static bool has_no_preemption(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_no_preemption(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	(void)s;
-	return r->group->stays;
+	return r->group->is_nopreempt;
 }
 
-static bool has_preemption(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_preemption(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	(void)s;
-	return !r->group->stays;
+	return !r->group->is_nopreempt;
 }
 
 /* A VIP without an interface is on a subnet of this host, where nodes find it by themselves. */
-static bool has_interface(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_interface(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	for (const struct hf_vrrp_vip *vip = r->group->vips; vip; vip = vip->next)
 		if (!vip->interface || strcmp(vip->interface, hf_import_value(s)) == 0)
@@ -95,49 +95,49 @@ static bool has_interface(const struct hf_translated *r, const struct hf_stateme
 }
 
 /* The group's own note says which server is active. */
-static bool has_state(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_state(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	return hf_import_is_choice("MASTER BACKUP", hf_import_value(s)) && hf_audit_is_last(r, s);
 }
 
 /* Its entries count one by one. */
-static bool is_list(const struct hf_translated *r, const struct hf_statement *s)
+static bool is_list(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	(void)r;
 	return s->has_block;
 }
 
-static bool has_failover_delay(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_failover_delay(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	if (!s->is_reported)
-		HF_CHANGE(
+		HF_REPORT_CHANGED(
 			r->import, s->place,
 			"%s %s: the standby takes over after %.7g s of silence (`failover_delay`)",
 			s->words[0], hf_import_value(s), r->group->failover_delay_ms / 1000.0);
 	return true;
 }
 
-static bool has_preempt_delay(const struct hf_translated *r, const struct hf_statement *s)
+static bool has_preempt_delay(const struct hf_audit_context *r, const struct hf_statement *s)
 {
-	if (r->group->stays || r->group->is_master || strcmp(hf_import_value(s), "0") == 0)
+	if (r->group->is_nopreempt || r->group->is_master || strcmp(hf_import_value(s), "0") == 0)
 		hf_import_skip(r->import, s, "it has no effect in this instance");
 	else
-		HF_LOSE(r->import, s->place,
-			"preempt_delay: traffic goes back as soon as the check passes; use "
-			"nopreempt, and go back by `lbctl activate`");
+		HF_REPORT_LOST(r->import, s->place,
+			       "preempt_delay: traffic goes back as soon as the check passes; use "
+			       "nopreempt, and go back by `lbctl activate`");
 	return true;
 }
 
 /* An instance's own interface is tracked in any case. */
-static bool audit_tracked_links(const struct hf_translated *r, const struct hf_statement *s)
+static bool audit_tracked_links(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	for (const struct hf_statement *link = s->first; link; link = link->next)
 		if (link->word_count == 1 && hf_import_find(s->parent, "interface", link->words[0]))
-			hf_audit_carry(r->import, link, 0);
+			hf_audit_mark_carried(r->import, link, 0);
 	return s->has_block;
 }
 
-static const struct hf_comparison of_instances[] = {
+static const struct hf_comparison instance_comparisons[] = {
 	{ "interface", 1, has_interface },
 	{ "state", 1, has_state },
 	{ "unicast_src_ip mcast_src_ip", 1, has_own_server },
@@ -154,9 +154,9 @@ static const struct hf_comparison of_instances[] = {
 static void audit_group(struct hf_import *import, const struct hf_vrrp_group *g)
 {
 	const struct hf_statement *members = hf_import_find(g->place.statement, "group", NULL);
-	const struct hf_translated r = { import, .group = g };
+	const struct hf_audit_context r = { import, .group = g };
 
-	hf_audit_block(&r, of_instances, g->place.statement);
+	hf_audit_block(&r, instance_comparisons, g->place.statement);
 	for (const struct hf_statement *s = import->root->first; s && members; s = s->next) {
 		const struct hf_statement *member =
 			hf_import_is_keyword(s, "vrrp_instance")
@@ -165,15 +165,15 @@ static void audit_group(struct hf_import *import, const struct hf_vrrp_group *g)
 
 		if (!member)
 			continue;
-		hf_audit_carry(import, member, 0);
-		hf_audit_block(&r, of_instances, s);
+		hf_audit_mark_carried(import, member, 0);
+		hf_audit_block(&r, instance_comparisons, s);
 	}
 	for (const struct hf_vrrp_vip *vip = g->vips; vip; vip = vip->next)
 		hf_vips_audit(import, g, vip->place.statement);
 	for (const struct hf_vrrp_script *script = g->check.scripts; script;
 	     script = script->next) {
-		hf_audit_carry(import, script->use, HF_ANY_VALUES);
-		hf_audit_block(&r, of_scripts, script->definition);
+		hf_audit_mark_carried(import, script->use, HF_ANY_VALUES);
+		hf_audit_block(&r, script_comparisons, script->definition);
 	}
 }
 
@@ -186,7 +186,7 @@ static bool has_service(const struct hf_import *import, const struct hf_address 
 	return false;
 }
 
-static bool audit_served_vips(const struct hf_translated *r, const struct hf_statement *s)
+static bool audit_served_vips(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	struct hf_address vip;
 
@@ -196,9 +196,9 @@ static bool audit_served_vips(const struct hf_translated *r, const struct hf_sta
 		else if (has_service(r->import, &vip))
 			hf_vips_audit(r->import, NULL, line);
 		else
-			HF_LOSE(r->import, line->place,
-				"%s has no virtual server, so no node will answer for it",
-				line->words[0]);
+			HF_REPORT_LOST(r->import, line->place,
+				       "%s has no virtual server, so no node will answer for it",
+				       line->words[0]);
 	return true;
 }
 
@@ -216,10 +216,10 @@ void hf_audit_vrrp(struct hf_import *import)
 	     s = s->next) {
 		if (!hf_import_is_keyword(s, "vrrp_instance vrrp_sync_group"))
 			continue;
-		HF_CHANGE(
+		HF_REPORT_CHANGED(
 			import, s->place,
 			"%s %s: nodes announce the VIPs by ARP or BGP instead (docs/setup/arp.md)",
 			s->words[0], hf_import_value(s));
-		hf_audit_block(&(struct hf_translated){ .import = import }, beside_servers, s);
+		hf_audit_block(&(struct hf_audit_context){ .import = import }, beside_servers, s);
 	}
 }

@@ -10,7 +10,7 @@
 static const struct hf_keyword common_keywords[] = {
 	{ HF_KEYWORD("retry", NUMBER), CHECKER(times.retry) },
 	{ HF_KEYWORD("alpha log_all_failures", BOOLEAN) },
-	{ .also = hf_import_time_keywords, HF_FIELD(hf_checker, times) },
+	{ .shared = hf_import_time_keywords, HF_FIELD(hf_checker, times) },
 };
 
 /* Keywords of all checkers that open a connection. */
@@ -21,10 +21,10 @@ static const struct hf_keyword connection_keywords[] = {
 	{ HF_KEYWORD("bind_if", TEXT), .lost = NO_SOURCE },
 	{ HF_KEYWORD("bind_port", NUMBER), .least = 1, .most = 65535, .lost = NO_SOURCE },
 	{ HF_KEYWORD("fwmark", NUMBER), .lost = NO_SOURCE },
-	{ .also = common_keywords },
+	{ .shared = common_keywords },
 };
 
-static void take_status_code(struct hf_import *import, void *target, const struct hf_statement *s)
+static void parse_status_code(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	struct hf_checker *c = target;
 
@@ -40,10 +40,10 @@ static void take_status_code(struct hf_import *import, void *target, const struc
 			return;
 		}
 		if (i > 1) {
-			HF_LOSE(import, s->place,
-				"status_code %s: a check has one range; %s counts as a "
-				"failure",
-				text, text);
+			HF_REPORT_LOST(import, s->place,
+				       "status_code %s: a check has one range; %s counts as a "
+				       "failure",
+				       text, text);
 			continue;
 		}
 		c->status_least = least;
@@ -53,7 +53,7 @@ static void take_status_code(struct hf_import *import, void *target, const struc
 		hf_import_skip_value(import, s, "codes such as 200 or 200-299");
 }
 
-static void take_digest(struct hf_import *import, void *target, const struct hf_statement *s)
+static void parse_digest(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	(void)target;
 	if (strlen(hf_import_value(s)) != 32)
@@ -62,9 +62,9 @@ static void take_digest(struct hf_import *import, void *target, const struct hf_
 
 static const struct hf_keyword url_keywords[] = {
 	{ HF_KEYWORD("path", TEXT), CHECKER(path) },
-	{ HF_KEYWORD("digest", TEXT), .take = take_digest,
+	{ HF_KEYWORD("digest", TEXT), .parse = parse_digest,
 	  .lost = "checks don't compare digests; set `body` to a text of the page" },
-	{ HF_KEYWORD("status_code", ANY), .take = take_status_code },
+	{ HF_KEYWORD("status_code", ANY), .parse = parse_status_code },
 	{ HF_KEYWORD("virtualhost", TEXT), CHECKER(host) },
 	{ HF_KEYWORD("regex", TEXT), CHECKER(regex) },
 	{ HF_KEYWORD("regex_no_match", NOTHING), CHECKER(is_regex_reversed),
@@ -76,13 +76,14 @@ static const struct hf_keyword url_keywords[] = {
 };
 
 /* Only the first URL is used. Others are parsed to find errors. */
-static void take_url(struct hf_import *import, void *target, const struct hf_statement *s)
+static void parse_url(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	struct hf_checker *c = target, other = { .place = s->place }, *url = c->urls ? &other : c;
 
 	if (c->urls++)
-		HF_LOSE(import, s->place, "a check requests one URL; this one is not checked");
-	hf_import_walk(import, url_keywords, url, s);
+		HF_REPORT_LOST(import, s->place,
+			       "a check requests one URL; this one is not checked");
+	hf_import_parse_block(import, url_keywords, url, s);
 	if (!url->path)
 		hf_import_refuse(import, s, "a path");
 }
@@ -93,35 +94,35 @@ static const struct hf_keyword http_keywords[] = {
 	{ HF_KEYWORD("fast_recovery", BOOLEAN) },
 	{ HF_KEYWORD("enable_sni", NOTHING) },
 	{ HF_KEYWORD("virtualhost", TEXT), CHECKER(host) },
-	{ HF_KEYWORD("url", BLOCK), .take = take_url },
-	{ .also = connection_keywords },
+	{ HF_KEYWORD("url", BLOCK), .parse = parse_url },
+	{ .shared = connection_keywords },
 };
 
-static void take_host(struct hf_import *import, void *target, const struct hf_statement *s)
+static void parse_host(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	struct hf_keyword rows[sizeof(connection_keywords) / sizeof(struct hf_keyword)];
 
 	/* The same keywords, but without those of all checkers. */
 	memcpy(rows, connection_keywords, sizeof(rows));
-	rows[sizeof(rows) / sizeof(rows[0]) - 1].also = NULL;
-	hf_import_walk(import, rows, target, s);
+	rows[sizeof(rows) / sizeof(rows[0]) - 1].shared = NULL;
+	hf_import_parse_block(import, rows, target, s);
 }
 
 static const struct hf_keyword smtp_keywords[] = {
 	{ HF_KEYWORD("helo_name", TEXT) },
-	{ HF_KEYWORD("host", BLOCK), .take = take_host },
-	{ .also = connection_keywords },
+	{ HF_KEYWORD("host", BLOCK), .parse = parse_host },
+	{ .shared = connection_keywords },
 };
 
 static const struct hf_keyword dns_keywords[] = {
 	{ HF_KEYWORD("type", CHOICE),
 	  .choices = "A NS CNAME SOA MX TXT AAAA a ns cname soa mx txt aaaa" },
 	{ HF_KEYWORD("name", TEXT), CHECKER(query) },
-	{ .also = connection_keywords },
+	{ .shared = connection_keywords },
 };
 
 /* If there is only one word, it is a whole command line, which may have arguments in 'quotes'. */
-static void take_command(struct hf_import *import, void *target, const struct hf_statement *s)
+static void parse_command(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	struct hf_checker *c = target;
 	const char *text = hf_import_value(s);
@@ -150,13 +151,13 @@ static void take_command(struct hf_import *import, void *target, const struct hf
 }
 
 static const struct hf_keyword misc_keywords[] = {
-	{ HF_KEYWORD("misc_path", TEXT), .take = take_command },
+	{ HF_KEYWORD("misc_path", TEXT), .parse = parse_command },
 	{ HF_KEYWORD("misc_timeout", NUMBER), CHECKER(command_timeout) },
 	{ HF_KEYWORD("misc_dynamic", NOTHING),
 	  .lost = "a check's exit status sets no weight; `lbctl weight` does" },
 	{ HF_KEYWORD("user", TEXT),
 	  .lost = "commands run as lbnode does; have the command change its user" },
-	{ .also = common_keywords },
+	{ .shared = common_keywords },
 };
 
 /* Returns all words of the value as one text, or NULL without any. Refuses other characters than
@@ -177,12 +178,12 @@ static const char *read_hex(struct hf_import *import, const struct hf_statement 
 	return length ? text : NULL;
 }
 
-static void take_payload(struct hf_import *import, void *target, const struct hf_statement *s)
+static void parse_payload(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	((struct hf_checker *)target)->payload = read_hex(import, s, "0123456789abcdefABCDEF ");
 }
 
-static void take_reply(struct hf_import *import, void *target, const struct hf_statement *s)
+static void parse_reply(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	struct hf_checker *c = target;
 
@@ -191,10 +192,10 @@ static void take_reply(struct hf_import *import, void *target, const struct hf_s
 }
 
 static const struct hf_keyword udp_keywords[] = {
-	{ HF_KEYWORD("payload", TEXT), .take = take_payload },
-	{ HF_KEYWORD("require_reply", ANY), .take = take_reply },
+	{ HF_KEYWORD("payload", TEXT), .parse = parse_payload },
+	{ HF_KEYWORD("require_reply", ANY), .parse = parse_reply },
 	{ HF_KEYWORD("min_reply_length max_reply_length", NUMBER) },
-	{ .also = connection_keywords },
+	{ .shared = connection_keywords },
 };
 
 static const struct hf_keyword bfd_keywords[] = {
@@ -236,7 +237,7 @@ void hf_import_checker(struct hf_import *import, void *target, const struct hf_s
 	c->type = checkers[i].type;
 	c->name = checkers[i].name;
 	c->times.retry = UINT32_MAX;
-	hf_import_walk(import, checkers[i].keywords, c, s);
+	hf_import_parse_block(import, checkers[i].keywords, c, s);
 	if ((c->type == HF_CHECKER_HTTP || c->type == HF_CHECKER_HTTPS) && !c->urls)
 		hf_import_refuse(import, s, "a url");
 	if (c->type == HF_CHECKER_MISC && !c->command_count)

@@ -20,18 +20,18 @@
 static const char *convert_to_utf8(struct hf_import *import, char *bytes, size_t length)
 {
 	char *text, *from = bytes, *to;
-	size_t room = 2 * length; /* UTF-8 needs at most 3 bytes for 2 of UTF-16 */
+	size_t capacity = 2 * length; /* UTF-8 needs at most 3 bytes for 2 of UTF-16 */
 	iconv_t converter;
 
 	if (length >= 3 && memcmp(bytes, "\xef\xbb\xbf", 3) == 0)
 		return hf_import_copy(import, bytes + 3, length - 3);
 	if (length < 2 || (memcmp(bytes, "\xff\xfe", 2) != 0 && memcmp(bytes, "\xfe\xff", 2) != 0))
 		return hf_import_copy(import, bytes, length);
-	text = to = hf_import_allocate(import, room + 1);
+	text = to = hf_import_allocate(import, capacity + 1);
 	converter = iconv_open("UTF-8", "UTF-16");
 	if (converter == (iconv_t)-1)
 		return NULL;
-	if (iconv(converter, &from, &length, &to, &room) == (size_t)-1)
+	if (iconv(converter, &from, &length, &to, &capacity) == (size_t)-1)
 		text = NULL;
 	iconv_close(converter);
 	return text;
@@ -70,7 +70,7 @@ static struct hf_import_file *read_import_file(struct hf_import *import, const c
 
 /* Whether the braces of a pattern, such as {a,b}, expand to at most PATTERNS_MAX patterns. glob(3)
  * has no such limit. */
-static bool is_reasonable(const char *pattern)
+static bool has_bounded_expansion(const char *pattern)
 {
 	uint32_t choices[BRACES_MAX], depth = 0, patterns = 1;
 
@@ -101,7 +101,7 @@ struct hf_import_file *hf_import_find_files(struct hf_import *import, const char
 	if (!from)
 		return read_import_file(import, pattern);
 	snprintf(path, sizeof(path), "%.*s%s", slash ? (int)(slash - from) + 1 : 0, from, pattern);
-	if (!is_reasonable(path))
+	if (!has_bounded_expansion(path))
 		return NULL;
 	if (glob(path, GLOB_BRACE, NULL, &found) == 0)
 		for (size_t i = 0; i < found.gl_pathc; i++) {

@@ -3,7 +3,7 @@
 #ifndef HF_LBCTL_IMPORT_FILES_H
 #define HF_LBCTL_IMPORT_FILES_H
 
-#include "lbctl/import/notes.h"
+#include "lbctl/import/diagnostics.h"
 
 struct hf_import_file {
 	const char *name, *text;

@@ -114,7 +114,7 @@ static bool is_mark(const struct hf_statement *s)
 	return strcmp(s->words[0], "fwmark") == 0;
 }
 
-static bool read_mark(const struct hf_statement *s)
+static bool is_valid_mark(const struct hf_statement *s)
 {
 	uint32_t mark;
 
@@ -133,7 +133,7 @@ void hf_import_group_check(struct hf_import *import, const struct hf_statement *
 	if (!group->first)
 		hf_import_refuse(import, group, "addresses");
 	for (const struct hf_statement *s = group->first; s; s = s->next)
-		if (is_mark(s) && !read_mark(s))
+		if (is_mark(s) && !is_valid_mark(s))
 			hf_import_refuse(import, s, "a number, and inet or inet6 after it");
 		else if (!is_mark(s) && !read_entry(s, &range))
 			hf_import_refuse(import, s, "an address, a range or a prefix, and a port");
@@ -147,8 +147,8 @@ void hf_import_group_check(struct hf_import *import, const struct hf_statement *
 }
 
 /* Whether a service may have the prefix: only so many lengths are allowed
- * (lib/config/check_services.c). IPv4 and IPv6 share the list. */
-static bool take_length(struct hf_import *import, const struct hf_prefix *vips)
+ * (lib/config/validate_services.c). IPv4 and IPv6 share the list. */
+static bool reserve_prefix_length(struct hf_import *import, const struct hf_prefix *vips)
 {
 	uint32_t *lengths = import->vip_lengths;
 
@@ -172,19 +172,19 @@ static void add_range(struct hf_import *import, struct hf_virtual_server *server
 	if (!read_entry(s, &range))
 		return;
 	address = range.vips.address;
-	if (!hf_prefix_is_host(&range.vips) && take_length(import, &range.vips)) {
-		hf_import_address(server, s->place, &address, range.port)->vips = range.vips;
+	if (!hf_prefix_is_host(&range.vips) && reserve_prefix_length(import, &range.vips)) {
+		hf_import_add_address(server, s->place, &address, range.port)->vips = range.vips;
 		return;
 	}
 	if (server->address_count + range.count > HF_CONFIG_SERVICES_MAX) {
-		HF_LOSE(import, s->place,
-			"%s: a service has one address, or a prefix of /16 (IPv6: /32) or "
-			"longer, with 8 lengths at most; write this as such prefixes",
-			s->words[0]);
+		HF_REPORT_LOST(import, s->place,
+			       "%s: a service has one address, or a prefix of /16 (IPv6: /32) or "
+			       "longer, with 8 lengths at most; write this as such prefixes",
+			       s->words[0]);
 		return;
 	}
 	for (uint64_t i = 0; i < range.count; i++) {
-		hf_import_address(server, s->place, &address, range.port);
+		hf_import_add_address(server, s->place, &address, range.port);
 		*last_word(&address) = htonl(ntohl(*last_word(&address)) + 1);
 	}
 }
@@ -198,16 +198,17 @@ void hf_import_group_use(struct hf_import *import, struct hf_virtual_server *ser
 			 strcmp(hf_import_value(group), server->group) != 0))
 		group = group->next;
 	if (!group) {
-		HF_LOSE(import, server->place,
-			"there is no virtual_server_group %s, so this is not used", server->group);
+		HF_REPORT_LOST(import, server->place,
+			       "there is no virtual_server_group %s, so this is not used",
+			       server->group);
 		return;
 	}
 	for (const struct hf_statement *s = group->first; s; s = s->next)
 		if (is_mark(s))
-			HF_LOSE(import, s->place,
-				"fwmark %s: Holdfast does not support firewall marks; write "
-				"a service for each address and port that gets the mark",
-				hf_import_value(s));
+			HF_REPORT_LOST(import, s->place,
+				       "fwmark %s: Holdfast does not support firewall marks; write "
+				       "a service for each address and port that gets the mark",
+				       hf_import_value(s));
 		else
 			add_range(import, server, s);
 }

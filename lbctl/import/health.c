@@ -10,18 +10,20 @@
 #include "lbctl/import/scripts.h"
 #include "lbctl/import/vrrp.h"
 
-/* Milliseconds. keepalived's defaults, and the limits of lib/config/check_health.c. */
+/* Milliseconds. keepalived's defaults, and the limits of lib/config/validate_health.c. */
 #define DELAY_LOOP	60000
 #define CONNECT_TIMEOUT 5000
 #define INTERVAL_LEAST	100
 #define INTERVAL_MAX	3600000
 #define FALL_MAX	100
-#define SLOW		10000 /* a note says if it takes longer to find a dead backend */
-#define COMMAND_MAX	64
-#define HOST_MAX	253
+/* A note says if it takes longer to find a dead backend. */
+#define SLOW_DETECTION_MS 10000
+#define COMMAND_MAX	  64
+#define HOST_MAX	  253
 
-#define VARIABLE "$HOLDFAST_ADDRESS"
-#define PLAIN	 "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-:=,@%+"
+#define ADDRESS_VARIABLE "$HOLDFAST_ADDRESS"
+#define UNQUOTED_CHARACTERS \
+	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-:=,@%+"
 
 static bool is_same(const char *a, const char *b)
 {
@@ -48,42 +50,44 @@ static bool is_same_checker(const struct hf_checker *a, const struct hf_checker 
 	       is_same_command(a, b);
 }
 
-static bool fit_udp(struct hf_import *import, const struct hf_checker *c)
+static bool convert_udp(struct hf_import *import, const struct hf_checker *c)
 {
 	if (c->payload && c->payload[strspn(c->payload, " ")] && c->needs_reply &&
 	    !(c->expected && strpbrk(c->expected, "xX")))
 		return true;
-	HF_LOSE(import, c->place,
+	HF_REPORT_LOST(
+		import, c->place,
 		"%s: UDP checks need something to send, and an answer; add a check with `send` and "
 		"`expect`, or of type command",
 		c->name);
 	return false;
 }
 
-static void fit_http(struct hf_import *import, struct hf_checker *c)
+static void convert_http(struct hf_import *import, struct hf_checker *c)
 {
-	const struct hf_place url = hf_import_place_in(c->place, "url", "");
+	const struct hf_location url = hf_import_locate(c->place, "url", "");
 
 	if (c->type == HF_CHECKER_HTTPS) {
 		c->cert_file = import->cert_file;
 		c->key_file = import->key_file;
 	}
 	if (c->path && (c->path[0] != '/' || strpbrk(c->path, " \t\"") || strlen(c->path) > 1024)) {
-		HF_LOSE(import, hf_import_place_in(url, "path", c->path),
-			"path %s: begin with /, and write blanks as %%20", c->path);
+		HF_REPORT_LOST(import, hf_import_locate(url, "path", c->path),
+			       "path %s: begin with /, and write blanks as %%20", c->path);
 		c->path = NULL;
 	}
 	if (c->host && (strspn(c->host, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 					"0123456789._-") != strlen(c->host) ||
 			!c->host[0] || strlen(c->host) > HOST_MAX)) {
-		HF_LOSE(import, c->place, "virtualhost %s is not a host's name", c->host);
+		HF_REPORT_LOST(import, c->place, "virtualhost %s is not a host's name", c->host);
 		c->host = NULL;
 	}
 	if (c->is_regex_reversed)
 		c->regex = NULL;
 	if (c->regex &&
 	    (c->regex_options || !c->regex[0] || strpbrk(c->regex, "\\^$.|?*+()[]{}"))) {
-		HF_LOSE(import, hf_import_place_in(url, "regex", c->regex),
+		HF_REPORT_LOST(
+			import, hf_import_locate(url, "regex", c->regex),
 			"regex %s: checks don't support regular expressions; set `body` to a plain "
 			"text",
 			c->regex);
@@ -106,11 +110,12 @@ static bool is_only_command(const struct hf_virtual_server *server, const struct
 	return true;
 }
 
-static bool fit_command(struct hf_import *import, const struct hf_virtual_server *server,
-			const struct hf_checker *c)
+static bool convert_command(struct hf_import *import, const struct hf_virtual_server *server,
+			    const struct hf_checker *c)
 {
 	if (!is_only_command(server, c)) {
-		HF_LOSE(import, c->place,
+		HF_REPORT_LOST(
+			import, c->place,
 			"misc_path %s: a pool has one command, and these differ; write one that "
 			"checks $HOLDFAST_ADDRESS",
 			c->command[0]);
@@ -118,22 +123,23 @@ static bool fit_command(struct hf_import *import, const struct hf_virtual_server
 	}
 	if (c->command[0][0] == '/' && c->command_count <= COMMAND_MAX)
 		return true;
-	HF_LOSE(import, c->place,
-		"misc_path %s: a command needs its full path, and 63 arguments at most",
-		c->command[0]);
+	HF_REPORT_LOST(import, c->place,
+		       "misc_path %s: a command needs its full path, and 63 arguments at most",
+		       c->command[0]);
 	return false;
 }
 
-static bool fit_kind(struct hf_import *import, const struct hf_virtual_server *server,
-		     struct hf_checker *c)
+static bool convert_by_type(struct hf_import *import, const struct hf_virtual_server *server,
+			    struct hf_checker *c)
 {
 	switch (c->type) {
 	case HF_CHECKER_HTTP:
 	case HF_CHECKER_HTTPS:
-		fit_http(import, c);
+		convert_http(import, c);
 		return true;
 	case HF_CHECKER_SMTP:
-		HF_LOSE(import, c->place,
+		HF_REPORT_LOST(
+			import, c->place,
 			"SMTP_CHECK: only the TCP connection is checked; a check of type command "
 			"can "
 			"test SMTP");
@@ -142,25 +148,26 @@ static bool fit_kind(struct hf_import *import, const struct hf_virtual_server *s
 	case HF_CHECKER_DNS:
 		if (c->query && c->query[0])
 			return true;
-		HF_LOSE(import, c->place,
+		HF_REPORT_LOST(
+			import, c->place,
 			"DNS_CHECK of the root: set `query` to a host that the servers know");
 		return false;
 	case HF_CHECKER_UDP:
-		return fit_udp(import, c);
+		return convert_udp(import, c);
 	case HF_CHECKER_MISC:
-		return fit_command(import, server, c);
+		return convert_command(import, server, c);
 	case HF_CHECKER_TCP:
 		return true;
 	case HF_CHECKER_OTHER:
 		break;
 	}
-	HF_LOSE(import, c->place, "%s: Holdfast has no such check; one of type command can do it",
-		c->name);
+	HF_REPORT_LOST(import, c->place,
+		       "%s: Holdfast has no such check; one of type command can do it", c->name);
 	return false;
 }
 
 /* Returns the first value that is set: by the checker, the real server or the virtual server. */
-static uint32_t first_time(uint32_t a, uint32_t b, uint32_t c, uint32_t otherwise)
+static uint32_t first_nonzero(uint32_t a, uint32_t b, uint32_t c, uint32_t otherwise)
 {
 	return a ? a : b ? b : c ? c : otherwise;
 }
@@ -178,17 +185,17 @@ static uint32_t retries_of(const struct hf_virtual_server *server,
 
 /* Converts the checker's times to Holdfast's. From here on, `retry` is the number of failures after
  * which a backend is down (`fall`). */
-static void fit_times(const struct hf_virtual_server *server, const struct hf_real_server *real,
-		      struct hf_checker *c)
+static void convert_times(const struct hf_virtual_server *server, const struct hf_real_server *real,
+			  struct hf_checker *c)
 {
 	struct hf_check_times *t = &c->times;
 	uint32_t retries = retries_of(server, real, c);
 
-	t->delay_loop = first_time(t->delay_loop, real->times.delay_loop, server->times.delay_loop,
-				   DELAY_LOOP);
+	t->delay_loop = first_nonzero(t->delay_loop, real->times.delay_loop,
+				      server->times.delay_loop, DELAY_LOOP);
 	t->delay_loop = MIN(MAX(t->delay_loop, INTERVAL_LEAST), INTERVAL_MAX);
-	t->connect_timeout = first_time(t->connect_timeout, real->times.connect_timeout,
-					server->times.connect_timeout, CONNECT_TIMEOUT);
+	t->connect_timeout = first_nonzero(t->connect_timeout, real->times.connect_timeout,
+					   server->times.connect_timeout, CONNECT_TIMEOUT);
 	if (c->type == HF_CHECKER_MISC)
 		t->connect_timeout = c->command_timeout
 					     ? MIN(c->command_timeout, INTERVAL_MAX / 1000) * 1000
@@ -197,15 +204,16 @@ static void fit_times(const struct hf_virtual_server *server, const struct hf_re
 	t->retry = retries < FALL_MAX ? retries + 1 : FALL_MAX;
 }
 
-static void note_slowness(struct hf_import *import, const struct hf_checker *c)
+static void report_slow_detection(struct hf_import *import, const struct hf_checker *c)
 {
 	const struct hf_check_times *t = &c->times;
 
-	if ((uint64_t)t->delay_loop * t->retry > SLOW)
-		HF_CHANGE(import, c->place,
-			  "%s: `fall` failures, each an interval apart, take %u s to find a "
-			  "dead backend; a shorter interval finds it sooner",
-			  c->name, (uint32_t)((uint64_t)t->delay_loop * t->retry / 1000));
+	if ((uint64_t)t->delay_loop * t->retry > SLOW_DETECTION_MS)
+		HF_REPORT_CHANGED(
+			import, c->place,
+			"%s: `fall` failures, each an interval apart, take %u s to find a "
+			"dead backend; a shorter interval finds it sooner",
+			c->name, (uint32_t)((uint64_t)t->delay_loop * t->retry / 1000));
 }
 
 /* 0: the service has all ports, or is one of SCTP. */
@@ -226,13 +234,14 @@ static void complete_checker(const struct hf_virtual_server *server,
 
 /* Sets the port to 0 if it is that of the service, so that checks go to the VIP. Returns false if
  * neither has a port. */
-static bool fit_check_port(struct hf_import *import, const struct hf_virtual_server *server,
-			   struct hf_checker *c)
+static bool convert_check_port(struct hf_import *import, const struct hf_virtual_server *server,
+			       struct hf_checker *c)
 {
 	const uint32_t service = port_of_service(server);
 
 	if (!c->port && !service && c->type != HF_CHECKER_MISC) {
-		HF_LOSE(import, c->place, "%s: no port to check; add a check with `port`", c->name);
+		HF_REPORT_LOST(import, c->place, "%s: no port to check; add a check with `port`",
+			       c->name);
 		return false;
 	}
 	if (c->port == service)
@@ -251,22 +260,23 @@ static void compare_address(struct hf_import *import, const struct hf_virtual_se
 	    hf_address_equal(&address, &real->address) ||
 	    (!c->port && hf_address_equal(&address, &server->addresses[0].vips.address)))
 		return;
-	HF_LOSE(import, hf_import_place_in(c->place, "connect_ip", c->address),
-		"connect_ip %s: checks connect to %s", c->address,
-		c->port					 ? "the backend's own address"
-		: real->method.kind == HF_FORWARD_DIRECT ? "the VIP, at the backend's MAC address"
-							 : "the VIP, through the backend's tunnel");
+	HF_REPORT_LOST(import, hf_import_locate(c->place, "connect_ip", c->address),
+		       "connect_ip %s: checks connect to %s", c->address,
+		       c->port ? "the backend's own address"
+		       : real->method.kind == HF_FORWARD_DIRECT
+			       ? "the VIP, at the backend's MAC address"
+			       : "the VIP, through the backend's tunnel");
 }
 
-static bool fit_checker(struct hf_import *import, const struct hf_virtual_server *server,
-			const struct hf_real_server *real, struct hf_checker *c)
+static bool convert_checker(struct hf_import *import, const struct hf_virtual_server *server,
+			    const struct hf_real_server *real, struct hf_checker *c)
 {
 	c->is_tried = true;
-	if (!fit_check_port(import, server, c) || !fit_kind(import, server, c))
+	if (!convert_check_port(import, server, c) || !convert_by_type(import, server, c))
 		return false;
 	compare_address(import, server, real, c);
-	fit_times(server, real, c);
-	c->is_taken = true;
+	convert_times(server, real, c);
+	c->is_used = true;
 	return true;
 }
 
@@ -277,10 +287,10 @@ static void merge_checker(struct hf_import *import, const struct hf_virtual_serv
 {
 	struct hf_check_times *t = &server->check->times;
 
-	c->is_taken = true;
+	c->is_used = true;
 	c->port = server->check->port;
 	compare_address(import, server, real, c);
-	fit_times(server, real, c);
+	convert_times(server, real, c);
 	t->connect_timeout = MAX(t->connect_timeout, c->times.connect_timeout);
 	t->retry = MAX(t->retry, c->times.retry);
 }
@@ -295,23 +305,24 @@ static void compare_checkers(struct hf_import *import, const struct hf_virtual_s
 			if (!c->is_tried && is_same_checker(c, first))
 				merge_checker(import, server, real, c);
 			else if (!c->is_tried)
-				HF_LOSE(import, c->place,
+				HF_REPORT_LOST(
+					import, c->place,
 					"%s: a pool has one check, and this one has that of line "
 					"%u; "
 					"one of type command can do more",
 					c->name, first->place.line);
 		if (!real->checkers && !real->is_left_out && !real->is_sorry)
-			HF_CHANGE(import, real->place,
-				  "a real server without a check gets that of its pool, in "
-				  "line %u",
-				  first->place.line);
+			HF_REPORT_CHANGED(import, real->place,
+					  "a real server without a check gets that of its pool, in "
+					  "line %u",
+					  first->place.line);
 	}
 }
 
 /* Quotes the text for the shell if it has special characters. */
 static void write_literal(FILE *out, const char *text, size_t length)
 {
-	if (strspn(text, PLAIN) >= length) {
+	if (strspn(text, UNQUOTED_CHARACTERS) >= length) {
 		fwrite(text, 1, length, out);
 		return;
 	}
@@ -328,7 +339,7 @@ static void write_word(FILE *out, const char *word, const char *address)
 	fputs(word[0] ? "" : "''", out);
 	while ((at = hf_import_find_address(word, address))) {
 		write_literal(out, word, (size_t)(at - word));
-		fputs(VARIABLE, out);
+		fputs(ADDRESS_VARIABLE, out);
 		word = at + strlen(address);
 	}
 	write_literal(out, word, strlen(word));
@@ -373,12 +384,13 @@ static void choose_on_down(struct hf_import *import, struct hf_virtual_server *s
 	HF_EACH_IN (real, server->reals, server->real_count)
 		if (real->checkers && !real->is_left_out)
 			*(real->inhibit == HF_INHIBIT_ENDS ? &ends : &keeps) = real;
-	server->resets = ends && !keeps;
+	server->resets_on_down = ends && !keeps;
 	if (ends && keeps)
-		HF_CHANGE(import, ends->place,
-			  "a real server without inhibit_on_failure keeps its connections when it "
-			  "fails, like that of line %u; `on_down: reset` ends those of all",
-			  keeps->place.line);
+		HF_REPORT_CHANGED(
+			import, ends->place,
+			"a real server without inhibit_on_failure keeps its connections when it "
+			"fails, like that of line %u; `on_down: reset` ends those of all",
+			keeps->place.line);
 }
 
 static void review_misc_path(struct hf_import *import, const struct hf_checker *c)
@@ -401,12 +413,12 @@ void hf_import_choose_check(struct hf_import *import, struct hf_virtual_server *
 		for (struct hf_checker *c = real->checkers; c && !real->is_left_out; c = c->next) {
 			struct hf_checker first = *c;
 
-			if (!fit_checker(import, server, real, c))
+			if (!convert_checker(import, server, real, c))
 				continue;
 			server->check = c;
 			choose_on_down(import, server);
 			compare_checkers(import, server, &first);
-			note_slowness(import, c);
+			report_slow_detection(import, c);
 			if (c->type == HF_CHECKER_MISC)
 				review_misc_path(import, c);
 			return;

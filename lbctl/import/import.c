@@ -10,11 +10,11 @@
 #include "lbctl/import/this_host.h"
 #include "lbctl/message.h"
 
-static void print_json_notes(const struct hf_import *import)
+static void print_json_diagnostics(const struct hf_import *import)
 {
 	json_auto_t *list = json_array();
 
-	HF_EACH_IN (n, import->notes, import->note_count)
+	HF_EACH_IN (n, import->diagnostics, import->diagnostic_count)
 		HF_JSON_APPEND(list, "{s:o, s:i, s:s, s:o}", "file",
 			       hf_json_sanitized(n->place.file), "line", (int)n->place.line,
 			       "verdict", hf_import_verdict_name(n->verdict), "text",
@@ -24,21 +24,21 @@ static void print_json_notes(const struct hf_import *import)
 }
 
 static void report(const struct hf_context *context, struct hf_import *import, const char *objects,
-		   uint32_t taken)
+		   uint32_t imported)
 {
-	hf_import_sort(import);
+	hf_import_sort_diagnostics(import);
 	if (context->json) {
-		print_json_notes(import);
+		print_json_diagnostics(import);
 		return;
 	}
-	hf_import_show(import, stderr);
+	hf_import_print_diagnostics(import, stderr);
 	if (import->count_of[HF_IMPORT_REFUSED])
 		fprintf(stderr, "nothing is written; correct what is refused\n");
 	else if (import->count_of[HF_IMPORT_LOST] && context->strict)
 		fprintf(stderr, "nothing is written, because settings are lost: %u\n",
 			import->count_of[HF_IMPORT_LOST]);
 	else
-		fprintf(stderr, "%s taken: %u; settings changed: %u, lost: %u\n", objects, taken,
+		fprintf(stderr, "%s taken: %u; settings changed: %u, lost: %u\n", objects, imported,
 			import->count_of[HF_IMPORT_CHANGED], import->count_of[HF_IMPORT_LOST]);
 }
 
@@ -54,7 +54,7 @@ static int run_import(const struct hf_context *context, struct hf_import *import
 		hf_import_keepalived(import, file->name, file->text,
 				     context->arg_count > 2 ? context->args[2] : NULL);
 	if (!import->count_of[HF_IMPORT_REFUSED])
-		services = hf_import_fit(import);
+		services = hf_import_convert(import);
 	is_lossy = import->count_of[HF_IMPORT_LOST] || !services;
 	if (services && !(is_lossy && context->strict))
 		hf_import_write(import, file->name, stdout);
@@ -83,7 +83,7 @@ static int run_metallb_import(const struct hf_context *context, struct hf_import
 int hf_command_import(const struct hf_context *context)
 {
 	const bool is_metallb = strcmp(context->args[0], "metallb") == 0;
-	struct hf_import import = { .notes = NULL };
+	struct hf_import import = { .diagnostics = NULL };
 	const struct hf_import_file *file;
 	int status = HF_EXIT_USAGE;
 
@@ -96,7 +96,7 @@ int hf_command_import(const struct hf_context *context)
 	file = hf_import_find_files(&import, context->args[1], NULL);
 	if (!file)
 		fprintf(stderr, "lbctl: can't read %s\n", context->args[1]);
-	else if (hf_import_begin_here(&import, &context->backends))
+	else if (hf_import_init_from_host(&import, &context->backends))
 		status = (is_metallb ? run_metallb_import : run_import)(context, &import, file);
 	hf_import_free(&import);
 	return status;

@@ -9,10 +9,11 @@
  *   scripts.c     whether a script works as a check; shell.c, programs.c: its commands
  *   ipvsadm.c     ipvsadm's lines -> virtual servers
  *   services.c    virtual servers -> services
- *   fit.c         their other settings, as far as Holdfast supports them; health.c: their checkers
+ *   convert.c         their other settings, as far as Holdfast supports them; health.c: their
+ *   checkers
  *   audit.c       reports each statement that the result does not have
  *   write.c       virtual servers -> holdfast.yaml
- *   model.h       virtual servers; notes.h: notes for the operator
+ *   model.h       virtual servers; diagnostics.h: notes for the operator
  *
  * Only files.c, this_host.c, script_host.c and import.c do I/O.
  */
@@ -27,15 +28,15 @@ void hf_import_keepalived(struct hf_import *import, const char *name, const char
 void hf_import_ipvsadm(struct hf_import *import, const char *name, const char *text);
 
 /* Removes what Holdfast does not support, and adds notes. Returns how many services remain. */
-uint32_t hf_import_fit(struct hf_import *import);
+uint32_t hf_import_convert(struct hf_import *import);
 
 /* Names the pools. Removes addresses that can't be a service, and virtual servers without any. */
-void hf_import_fit_services(struct hf_import *import);
+void hf_import_convert_services(struct hf_import *import);
 
 /* Chooses the check of a pool, and fills in its times. */
 void hf_import_choose_check(struct hf_import *import, struct hf_virtual_server *server);
 
-/* Writes the result of hf_import_fit() as a configuration that `lbctl check` accepts. */
+/* Writes the result of hf_import_convert() as a configuration that `lbctl check` accepts. */
 void hf_import_write(const struct hf_import *import, const char *source, FILE *out);
 
 #endif

@@ -13,39 +13,40 @@
 static const struct option_name {
 	const char *name;
 	char letter;
-	enum { ALONE, WITH_VALUE, WITH_OPTION } kind; /* WITH_OPTION: the value may be missing */
+	/* OPTIONAL_VALUE: the value may be missing. */
+	enum { NO_VALUE, WITH_VALUE, OPTIONAL_VALUE } kind;
 	const char *lost;
 } option_names[] = {
-	{ "add-service", 'A', ALONE, NULL },
-	{ "edit-service", 'E', ALONE, NULL },
-	{ "delete-service", 'D', ALONE, NULL },
-	{ "clear", 'C', ALONE, NULL },
-	{ "add-server", 'a', ALONE, NULL },
-	{ "edit-server", 'e', ALONE, NULL },
-	{ "delete-server", 'd', ALONE, NULL },
+	{ "add-service", 'A', NO_VALUE, NULL },
+	{ "edit-service", 'E', NO_VALUE, NULL },
+	{ "delete-service", 'D', NO_VALUE, NULL },
+	{ "clear", 'C', NO_VALUE, NULL },
+	{ "add-server", 'a', NO_VALUE, NULL },
+	{ "edit-server", 'e', NO_VALUE, NULL },
+	{ "delete-server", 'd', NO_VALUE, NULL },
 	{ "tcp-service", 't', WITH_VALUE, NULL },
 	{ "udp-service", 'u', WITH_VALUE, NULL },
 	{ "sctp-service", 'S', WITH_VALUE, NULL },
 	{ "fwmark-service", 'f', WITH_VALUE, NULL },
 	{ "scheduler", 's', WITH_VALUE, NULL },
-	{ "persistent", 'p', WITH_OPTION, NULL },
+	{ "persistent", 'p', OPTIONAL_VALUE, NULL },
 	{ "netmask", 'M', WITH_VALUE, NULL },
 	{ "pe", 'P', WITH_VALUE, HF_NO_ENGINE },
 	{ "real-server", 'r', WITH_VALUE, NULL },
-	{ "gatewaying", 'g', ALONE, NULL },
-	{ "ipip", 'i', ALONE, NULL },
-	{ "masquerading", 'm', ALONE, NULL },
+	{ "gatewaying", 'g', NO_VALUE, NULL },
+	{ "ipip", 'i', NO_VALUE, NULL },
+	{ "masquerading", 'm', NO_VALUE, NULL },
 	{ "weight", 'w', WITH_VALUE, NULL },
 	{ "u-threshold", 'x', WITH_VALUE, HF_NO_THRESHOLD },
 	{ "l-threshold", 'y', WITH_VALUE, HF_NO_THRESHOLD },
-	{ "ops", 'o', ALONE, NULL },
-	{ "ipv6", '6', ALONE, NULL },
+	{ "ops", 'o', NO_VALUE, NULL },
+	{ "ipv6", '6', NO_VALUE, NULL },
 	{ "sched-flags", 'b', WITH_VALUE, NULL },
 	{ "tun-type", 'T', WITH_VALUE, NULL },
 	{ "tun-port", 'O', WITH_VALUE, NULL },
-	{ "tun-nocsum", 'n', ALONE, NULL },
-	{ "tun-csum", 'c', ALONE, NULL },
-	{ "tun-remcsum", 'R', ALONE, NULL },
+	{ "tun-nocsum", 'n', NO_VALUE, NULL },
+	{ "tun-csum", 'c', NO_VALUE, NULL },
+	{ "tun-remcsum", 'R', NO_VALUE, NULL },
 };
 
 #define OPTIONS	      (sizeof(option_names) / sizeof(option_names[0]))
@@ -56,10 +57,10 @@ static const struct option_name {
 /* The options of one line. */
 struct line {
 	struct hf_import *import;
-	struct hf_place place;
+	struct hf_location place;
 	char command; /* 0: none yet */
 	enum hf_virtual_protocol protocol;
-	bool has_service, is_marked, has_real, is_one_packet, is_wrong;
+	bool has_service, is_marked, has_real, is_one_packet, is_invalid;
 	struct hf_address address, real;
 	uint32_t port, real_port; /* port: may be a firewall mark */
 	uint32_t weight;
@@ -70,15 +71,16 @@ struct line {
 	const char *given[OPTIONS]; /* the value of each option, or ""; NULL: the line lacks it */
 };
 
-static void refuse_option(struct line *l, const char *what, const char *expected)
+static void refuse_option(struct line *l, const char *subject, const char *expected)
 {
-	hf_import_note(l->import, l->place, HF_IMPORT_REFUSED, "%s: expected %s", what, expected);
-	l->is_wrong = true;
+	hf_import_report(l->import, l->place, HF_IMPORT_REFUSED, "%s: expected %s", subject,
+			 expected);
+	l->is_invalid = true;
 }
 
 /* Parses ADDRESS:PORT or [ADDRESS]:PORT. The port may be a name, or missing. */
-static void take_endpoint(struct line *l, const char *text, struct hf_address *address,
-			  uint32_t *port)
+static void parse_endpoint(struct line *l, const char *text, struct hf_address *address,
+			   uint32_t *port)
 {
 	const char *end = text[0] == '[' ? strchr(text, ']') : strchr(text, ':');
 	size_t length = end ? (size_t)(end - text) - (text[0] == '[') : strlen(text);
@@ -98,7 +100,7 @@ static void take_endpoint(struct line *l, const char *text, struct hf_address *a
 		refuse_option(l, text, "a port, as `ipvsadm -Sn` saves it");
 }
 
-static void take_service(struct line *l, char letter, const char *value)
+static void parse_service(struct line *l, char letter, const char *value)
 {
 	l->has_service = true;
 	l->is_marked = letter == 'f';
@@ -107,12 +109,12 @@ static void take_service(struct line *l, char letter, const char *value)
 		      : letter == 'S' ? HF_VIRTUAL_SCTP
 				      : HF_VIRTUAL_NONE;
 	if (!l->is_marked)
-		take_endpoint(l, value, &l->address, &l->port);
+		parse_endpoint(l, value, &l->address, &l->port);
 	else if (!hf_import_number(value, 1, 0, &l->port))
 		refuse_option(l, value, "a firewall mark");
 }
 
-static void take_tunnel(struct line *l, const char *type)
+static void parse_tunnel(struct line *l, const char *type)
 {
 	if (strcmp(type, "gue") == 0)
 		l->method.kind = HF_FORWARD_GUE;
@@ -123,7 +125,7 @@ static void take_tunnel(struct line *l, const char *type)
 }
 
 /* The value is optional. ipvsadm's default is 300 seconds. */
-static void take_persistent(struct line *l, const char *value)
+static void parse_persistent(struct line *l, const char *value)
 {
 	uint32_t seconds;
 
@@ -132,25 +134,25 @@ static void take_persistent(struct line *l, const char *value)
 		refuse_option(l, value, "1 to 2678400 seconds");
 }
 
-static void take_netmask(struct line *l, const char *value)
+static void parse_netmask(struct line *l, const char *value)
 {
 	l->persistence.mask_place = l->place;
 	if (!hf_import_mask(value, l->address.family != 6, &l->persistence))
 		refuse_option(l, value, "a mask, or 1 to 128 bits for IPv6");
 }
 
-static void take_ipvs_option(struct line *l, char letter, const char *value)
+static void apply_option(struct line *l, char letter, const char *value)
 {
 	switch (letter) {
 	case 't':
 	case 'u':
 	case 'S':
 	case 'f':
-		take_service(l, letter, value);
+		parse_service(l, letter, value);
 		return;
 	case 'r':
 		l->has_real = true;
-		take_endpoint(l, value, &l->real, &l->real_port);
+		parse_endpoint(l, value, &l->real, &l->real_port);
 		return;
 	case 's':
 		l->scheduler = value;
@@ -158,13 +160,14 @@ static void take_ipvs_option(struct line *l, char letter, const char *value)
 	case 'b':
 		l->hashes_ports = strstr(value, "-port") || strstr(value, "flag-2");
 		if (strstr(value, "flag-3"))
-			HF_CHANGE(l->import, l->place, "flag-3: left out; no scheduler uses it");
+			HF_REPORT_CHANGED(l->import, l->place,
+					  "flag-3: left out; no scheduler uses it");
 		return;
 	case 'p':
-		take_persistent(l, value);
+		parse_persistent(l, value);
 		return;
 	case 'M':
-		take_netmask(l, value);
+		parse_netmask(l, value);
 		return;
 	case 'w':
 		if (!hf_import_number(value, 0, 2147483647, &l->weight))
@@ -180,7 +183,7 @@ static void take_ipvs_option(struct line *l, char letter, const char *value)
 		l->method.kind = HF_FORWARD_NAT;
 		return;
 	case 'T':
-		take_tunnel(l, value);
+		parse_tunnel(l, value);
 		return;
 	case 'O':
 		if (!hf_import_number(value, 1, 65535, &l->method.port))
@@ -210,29 +213,29 @@ static const struct option_name *find_ipvs_option(char letter, const char *name,
 
 /* Handles an option. `inner` is the value in the same word, or NULL if it may be in the next one.
  * Returns 1 if the next word is used, or else 0. */
-static uint32_t take_found(struct line *l, const struct option_name *o, const char *inner,
-			   const char *next)
+static uint32_t parse_option(struct line *l, const struct option_name *o, const char *inline_value,
+			     const char *next)
 {
-	bool takes_next = o->kind != ALONE && !inner && next && next[0] != '-';
-	const char *value = inner ? inner : takes_next ? next : "";
+	bool uses_next = o->kind != NO_VALUE && !inline_value && next && next[0] != '-';
+	const char *value = inline_value ? inline_value : uses_next ? next : "";
 
 	if (o->kind == WITH_VALUE && !*value) {
 		refuse_option(l, o->name, "a value");
 		return 0;
 	}
 	if (o->lost)
-		HF_LOSE(l->import, l->place, "%s%s%s: %s", o->name, *value ? " " : "", value,
-			o->lost);
+		HF_REPORT_LOST(l->import, l->place, "%s%s%s: %s", o->name, *value ? " " : "", value,
+			       o->lost);
 	else if (l->given[o - option_names])
-		HF_CHANGE(l->import, l->place, "%s: only the last one counts", o->name);
+		HF_REPORT_CHANGED(l->import, l->place, "%s: only the last one counts", o->name);
 	l->given[o - option_names] = value;
-	take_ipvs_option(l, o->letter, value);
-	return takes_next;
+	apply_option(l, o->letter, value);
+	return uses_next;
 }
 
 /* Handles --NAME, --NAME=VALUE, or letters, the last of which may be followed by a value. Returns 1
  * if the next word is used, or else 0. */
-static uint32_t take_word_of_line(struct line *l, const char *word, const char *next)
+static uint32_t parse_word(struct line *l, const char *word, const char *next)
 {
 	const struct option_name *o;
 
@@ -241,15 +244,16 @@ static uint32_t take_word_of_line(struct line *l, const char *word, const char *
 
 		o = find_ipvs_option(0, word + 2, length);
 		if (o)
-			return take_found(l, o, word[2 + length] ? word + 3 + length : NULL, next);
+			return parse_option(l, o, word[2 + length] ? word + 3 + length : NULL,
+					    next);
 	}
 	for (const char *c = word + 1; word[0] == '-' && word[1] != '-' && *c; c++) {
 		o = find_ipvs_option(*c, "", 0);
 		if (!o)
 			break;
-		if (o->kind != ALONE || !c[1])
-			return take_found(l, o, o->kind != ALONE && c[1] ? c + 1 : NULL, next);
-		take_found(l, o, NULL, NULL);
+		if (o->kind != NO_VALUE || !c[1])
+			return parse_option(l, o, o->kind != NO_VALUE && c[1] ? c + 1 : NULL, next);
+		parse_option(l, o, NULL, NULL);
 	}
 	refuse_option(l, word, "an option of ipvsadm for services and servers");
 	return 0;
@@ -258,7 +262,7 @@ static uint32_t take_word_of_line(struct line *l, const char *word, const char *
 static struct hf_virtual_server *find_service(const struct line *l)
 {
 	HF_EACH_IN (s, l->import->servers, l->import->server_count)
-		if (s->protocol == l->protocol && s->is_marked == l->is_marked &&
+		if (s->protocol == l->protocol && s->uses_fwmark == l->is_marked &&
 		    s->addresses[0].port == l->port &&
 		    hf_address_equal(&s->addresses[0].vips.address, &l->address))
 			return s;
@@ -268,11 +272,11 @@ static struct hf_virtual_server *find_service(const struct line *l)
 static void set_service(const struct line *l, struct hf_virtual_server *s)
 {
 	if (!s) {
-		s = hf_import_server(l->import, l->place);
-		hf_import_address(s, l->place, &l->address, l->port);
+		s = hf_import_add_server(l->import, l->place);
+		hf_import_add_address(s, l->place, &l->address, l->port);
 	}
 	s->protocol = l->protocol;
-	s->is_marked = l->is_marked;
+	s->uses_fwmark = l->is_marked;
 	s->scheduler = l->scheduler;
 	s->hashes_ports = l->hashes_ports;
 	s->persistence = l->persistence;
@@ -300,26 +304,26 @@ static void set_server(struct line *l, struct hf_virtual_server *s)
 		return;
 	}
 	if (!real)
-		real = hf_import_real(s, l->place);
+		real = hf_import_add_real(s, l->place);
 	real->address = l->real;
 	real->port = l->real_port;
 	real->weight = l->weight;
 	real->method = l->method;
 }
 
-static void run_line(struct line *l)
+static void apply_line(struct line *l)
 {
 	struct hf_virtual_server *s = find_service(l);
 
 	if (l->command == 'C') {
 		while (l->import->server_count)
-			hf_import_remove(l->import, l->import->servers);
+			hf_import_remove_server(l->import, l->import->servers);
 	} else if (!l->command || !l->has_service) {
 		refuse_option(l, "the line", "a command and a service, such as -A -t");
 	} else if (!s != (l->command == 'A')) {
 		refuse_option(l, "service", s ? "one that is new" : "one that a line before adds");
 	} else if (l->command == 'D') {
-		hf_import_remove(l->import, s);
+		hf_import_remove_server(l->import, s);
 	} else if (l->command == 'A' || l->command == 'E') {
 		set_service(l, s);
 	} else if (!l->has_real) {
@@ -381,15 +385,16 @@ static void report_unused_options(const struct line *l)
 		if (!value || o->lost || strchr(COMMANDS SERVICE_NAMES, o->letter) ||
 		    (isupper(l->command) ? is_in_service : is_in_server)(l, o->letter, value))
 			continue;
-		HF_CHANGE(l->import, l->place, "%s%s%s: left out; %s", o->name, *value ? " " : "",
-			  value,
-			  strstr(o->name, "csum") ? HF_NO_CHECKSUM
-						  : "it has no effect on what this line becomes");
+		HF_REPORT_CHANGED(l->import, l->place, "%s%s%s: left out; %s", o->name,
+				  *value ? " " : "", value,
+				  strstr(o->name, "csum")
+					  ? HF_NO_CHECKSUM
+					  : "it has no effect on what this line becomes");
 	}
 }
 
-static void take_ipvs_line(struct hf_import *import, struct hf_place place, const char *text,
-			   size_t length)
+static void parse_line(struct hf_import *import, struct hf_location place, const char *text,
+		       size_t length)
 {
 	struct line l = {
 		.import = import,
@@ -404,28 +409,28 @@ static void take_ipvs_line(struct hf_import *import, struct hf_place place, cons
 	if (!count || words[0][0] == '#')
 		return;
 	i += strcmp(words[0], "ipvsadm") == 0 || strcmp(words[0], "/sbin/ipvsadm") == 0;
-	for (; i < count && !l.is_wrong; i++)
-		i += take_word_of_line(&l, words[i], i + 1 < count ? words[i + 1] : NULL);
-	if (!l.is_wrong)
-		run_line(&l);
-	if (!l.is_wrong)
+	for (; i < count && !l.is_invalid; i++)
+		i += parse_word(&l, words[i], i + 1 < count ? words[i + 1] : NULL);
+	if (!l.is_invalid)
+		apply_line(&l);
+	if (!l.is_invalid)
 		report_unused_options(&l);
 }
 
 void hf_import_ipvsadm(struct hf_import *import, const char *name, const char *text)
 {
-	struct hf_place place = { .file = name };
+	struct hf_location place = { .file = name };
 
 	while (*text) {
 		size_t length = strcspn(text, "\n");
 
 		place.line++;
-		take_ipvs_line(import, place, text, length - (length && text[length - 1] == '\r'));
+		parse_line(import, place, text, length - (length && text[length - 1] == '\r'));
 		text += length + (text[length] == '\n');
 	}
 	if (!import->server_count && !import->count_of[HF_IMPORT_REFUSED])
-		HF_LOSE(import, ((struct hf_place){ .file = name }),
-			"no virtual servers: no line adds one (-A) that stays; run `ipvsadm "
-			"-Sn` as root on the "
-			"active director");
+		HF_REPORT_LOST(import, ((struct hf_location){ .file = name }),
+			       "no virtual servers: no line adds one (-A) that stays; run `ipvsadm "
+			       "-Sn` as root on the "
+			       "active director");
 }

@@ -52,10 +52,10 @@ static const char *read_tunnel(const struct hf_statement *s, struct hf_forwardin
 	return NULL;
 }
 
-static void take_method(struct hf_import *import, void *target, const struct hf_statement *s)
+static void parse_method(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	struct hf_forwarding_method *method = target;
-	const char *value = hf_import_value(s), *wrong;
+	const char *value = hf_import_value(s), *expected;
 	struct hf_forwarding_method read = { .place = s->place };
 
 	if (strcmp(value, "NAT") == 0)
@@ -68,16 +68,17 @@ static void take_method(struct hf_import *import, void *target, const struct hf_
 		hf_import_skip_value(import, s, "NAT, DR or TUN");
 		return;
 	}
-	wrong = read_tunnel(s, &read);
-	if (wrong)
-		hf_import_refuse(import, s, wrong);
+	expected = read_tunnel(s, &read);
+	if (expected)
+		hf_import_refuse(import, s, expected);
 	for (uint32_t i = 2; i < s->word_count; i++)
 		if (hf_import_is_choice("nocsum csum remcsum", s->words[i]))
-			HF_CHANGE(import, s->place, "%s: left out; " HF_NO_CHECKSUM, s->words[i]);
+			HF_REPORT_CHANGED(import, s->place, "%s: left out; " HF_NO_CHECKSUM,
+					  s->words[i]);
 	*method = read;
 }
 
-static void take_protocol(struct hf_import *import, void *target, const struct hf_statement *s)
+static void parse_protocol(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	for (uint32_t i = HF_VIRTUAL_TCP; i <= HF_VIRTUAL_SCTP; i++)
 		if (strcasecmp(hf_import_name_protocol(i), hf_import_value(s)) == 0) {
@@ -88,7 +89,7 @@ static void take_protocol(struct hf_import *import, void *target, const struct h
 }
 
 /* persistence_timeout needs no value. */
-static void take_persistence(struct hf_import *import, void *target, const struct hf_statement *s)
+static void parse_persistence(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	struct hf_virtual_server *server = target;
 	uint32_t seconds;
@@ -100,7 +101,7 @@ static void take_persistence(struct hf_import *import, void *target, const struc
 }
 
 /* Groups may have both address families, so the family follows from the value. */
-static void take_granularity(struct hf_import *import, void *target, const struct hf_statement *s)
+static void parse_granularity(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	struct hf_virtual_server *server = target;
 	const char *value = hf_import_value(s);
@@ -113,7 +114,7 @@ static void take_granularity(struct hf_import *import, void *target, const struc
 }
 
 /* keepalived ignores sh-port and mh-port unless they follow their scheduler. */
-static void take_port_flag(struct hf_import *import, void *target, const struct hf_statement *s)
+static void parse_port_flag(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	struct hf_virtual_server *server = target;
 
@@ -123,7 +124,7 @@ static void take_port_flag(struct hf_import *import, void *target, const struct 
 		server->hashes_ports = true;
 }
 
-static void take_quorum(struct hf_import *import, void *target, const struct hf_statement *s)
+static void parse_quorum(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	(void)import;
 	((struct hf_virtual_server *)target)->quorum_place = s->place;
@@ -144,7 +145,7 @@ static bool read_endpoint(struct hf_import *import, const struct hf_statement *s
 	return false;
 }
 
-static void take_sorry_server(struct hf_import *import, void *target, const struct hf_statement *s)
+static void parse_sorry_server(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	struct hf_real_server *sorry = &((struct hf_virtual_server *)target)->sorry;
 
@@ -152,17 +153,17 @@ static void take_sorry_server(struct hf_import *import, void *target, const stru
 	sorry->is_sorry = read_endpoint(import, s, &sorry->address, &sorry->port);
 }
 
-static void take_sorry_method(struct hf_import *import, void *target, const struct hf_statement *s)
+static void parse_sorry_method(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	struct hf_real_server *sorry = &((struct hf_virtual_server *)target)->sorry;
 
 	if (sorry->is_sorry)
-		take_method(import, &sorry->method, s);
+		parse_method(import, &sorry->method, s);
 	else
 		hf_import_skip(import, s, "there is no sorry_server before it");
 }
 
-static void take_inhibit(struct hf_import *import, void *real, const struct hf_statement *s)
+static void parse_inhibit(struct hf_import *import, void *real, const struct hf_statement *s)
 {
 	(void)import;
 	((struct hf_real_server *)real)->inhibit =
@@ -176,21 +177,21 @@ static const struct hf_keyword real_keywords[] = {
 	{ HF_KEYWORD("snmp_name", TEXT) },
 	{ HF_KEYWORD("smtp_alert", BOOLEAN), .lost = HF_NO_MAIL },
 	{ HF_KEYWORD("weight", NUMBER), REAL(weight), .most = WEIGHT_MAX },
-	{ HF_KEYWORD("lvs_method", ANY), REAL(method), .take = take_method },
+	{ HF_KEYWORD("lvs_method", ANY), REAL(method), .parse = parse_method },
 	{ HF_KEYWORD("uthreshold lthreshold", NUMBER), .lost = HF_NO_THRESHOLD },
-	{ HF_KEYWORD("inhibit_on_failure", BOOLEAN), .take = take_inhibit },
+	{ HF_KEYWORD("inhibit_on_failure", BOOLEAN), .parse = parse_inhibit },
 	{ HF_KEYWORD("notify_up notify_down", TEXT), .lost = HF_NO_SCRIPTS },
 	{ HF_KEYWORD("alpha", BOOLEAN), .changed = HF_ALPHA },
-	{ HF_KEYWORD(CHECKERS, BLOCK), .take = hf_import_checker },
-	{ .also = hf_import_time_keywords, HF_FIELD(hf_real_server, times) },
+	{ HF_KEYWORD(CHECKERS, BLOCK), .parse = hf_import_checker },
+	{ .shared = hf_import_time_keywords, HF_FIELD(hf_real_server, times) },
 };
 
-static void take_real_server(struct hf_import *import, void *target, const struct hf_statement *s)
+static void parse_real_server(struct hf_import *import, void *target, const struct hf_statement *s)
 {
-	struct hf_real_server *real = hf_import_real(target, s->place);
+	struct hf_real_server *real = hf_import_add_real(target, s->place);
 
 	if (read_endpoint(import, s, &real->address, &real->port))
-		hf_import_walk(import, real_keywords, real, s);
+		hf_import_parse_block(import, real_keywords, real, s);
 }
 
 static const struct hf_keyword virtual_keywords[] = {
@@ -205,47 +206,47 @@ static const struct hf_keyword virtual_keywords[] = {
 	{ HF_KEYWORD("flag-1", NOTHING) },
 	{ HF_KEYWORD("flag-2", NOTHING), VIRTUAL(hashes_ports) },
 	{ HF_KEYWORD("flag-3", NOTHING) },
-	{ HF_KEYWORD("sh-port", NOTHING), .take = take_port_flag },
+	{ HF_KEYWORD("sh-port", NOTHING), .parse = parse_port_flag },
 	{ HF_KEYWORD("sh-fallback", NOTHING) },
-	{ HF_KEYWORD("mh-port", NOTHING), .take = take_port_flag },
+	{ HF_KEYWORD("mh-port", NOTHING), .parse = parse_port_flag },
 	{ HF_KEYWORD("mh-fallback", NOTHING) },
-	{ HF_KEYWORD("lb_kind lvs_method", ANY), VIRTUAL(method), .take = take_method },
+	{ HF_KEYWORD("lb_kind lvs_method", ANY), VIRTUAL(method), .parse = parse_method },
 	{ HF_KEYWORD("persistence_engine", TEXT), .lost = HF_NO_ENGINE },
-	{ HF_KEYWORD("persistence_timeout", ANY), .take = take_persistence },
-	{ HF_KEYWORD("persistence_granularity", ANY), .take = take_granularity },
-	{ HF_KEYWORD("protocol", ANY), .take = take_protocol },
+	{ HF_KEYWORD("persistence_timeout", ANY), .parse = parse_persistence },
+	{ HF_KEYWORD("persistence_granularity", ANY), .parse = parse_granularity },
+	{ HF_KEYWORD("protocol", ANY), .parse = parse_protocol },
 	{ HF_KEYWORD("ha_suspend", NOTHING), .changed = BY_LEASE },
 	{ HF_KEYWORD("inhibit_on_failure", NOTHING), VIRTUAL(inhibits) },
 	{ HF_KEYWORD("alpha", NOTHING), .changed = HF_ALPHA },
 	{ HF_KEYWORD("omega", NOTHING), .changed = BY_LEASE },
 	{ HF_KEYWORD("quorum_up quorum_down", TEXT), .lost = HF_NO_SCRIPTS },
-	{ HF_KEYWORD("quorum", NUMBER), VIRTUAL(quorum), .least = 1, .take = take_quorum },
+	{ HF_KEYWORD("quorum", NUMBER), VIRTUAL(quorum), .least = 1, .parse = parse_quorum },
 	{ HF_KEYWORD("hysteresis", NUMBER),
 	  .lost = "min_backends has none; `rise` of the check and bgp.hold_down damp changes" },
 	{ HF_KEYWORD("weight", NUMBER), VIRTUAL(weight), .least = 1, .most = WEIGHT_MAX },
-	{ HF_KEYWORD("sorry_server", ANY), .take = take_sorry_server },
+	{ HF_KEYWORD("sorry_server", ANY), .parse = parse_sorry_server },
 	{ HF_KEYWORD("sorry_server_inhibit", NOTHING) },
-	{ HF_KEYWORD("sorry_server_lvs_method", ANY), .take = take_sorry_method },
-	{ HF_KEYWORD("real_server", BLOCK), .take = take_real_server },
-	{ .also = hf_import_time_keywords, HF_FIELD(hf_virtual_server, times) },
+	{ HF_KEYWORD("sorry_server_lvs_method", ANY), .parse = parse_sorry_method },
+	{ HF_KEYWORD("real_server", BLOCK), .parse = parse_real_server },
+	{ .shared = hf_import_time_keywords, HF_FIELD(hf_virtual_server, times) },
 };
 
 /* Parses what follows virtual_server: ADDRESS [PORT], "fwmark" NUMBER or "group" NAME. */
-static void name_virtual_server(struct hf_import *import, struct hf_virtual_server *server,
-				const struct hf_statement *s)
+static void parse_virtual_address(struct hf_import *import, struct hf_virtual_server *server,
+				  const struct hf_statement *s)
 {
-	const char *what = hf_import_value(s), *name = s->word_count > 2 ? s->words[2] : "";
+	const char *kind = hf_import_value(s), *name = s->word_count > 2 ? s->words[2] : "";
 	struct hf_address address;
 	uint32_t port = 0;
 
-	if (strcmp(what, "group") == 0 && name[0]) {
+	if (strcmp(kind, "group") == 0 && name[0]) {
 		server->group = name;
-	} else if (strcmp(what, "fwmark") == 0) {
-		server->is_marked = true;
+	} else if (strcmp(kind, "fwmark") == 0) {
+		server->uses_fwmark = true;
 		if (!hf_import_number(name, 0, 0, &port))
 			hf_import_refuse(import, s, "a number");
 	} else if (read_endpoint(import, s, &address, &port)) {
-		hf_import_address(server, s->place, &address, port);
+		hf_import_add_address(server, s->place, &address, port);
 	}
 }
 
@@ -263,14 +264,14 @@ static void complete_reals(struct hf_virtual_server *server)
 	}
 }
 
-static void take_virtual_server(struct hf_import *import, const struct hf_statement *s)
+static void parse_virtual_server(struct hf_import *import, const struct hf_statement *s)
 {
-	struct hf_virtual_server *server = hf_import_server(import, s->place);
+	struct hf_virtual_server *server = hf_import_add_server(import, s->place);
 
-	name_virtual_server(import, server, s);
-	hf_import_walk(import, virtual_keywords, server, s);
+	parse_virtual_address(import, server, s);
+	hf_import_parse_block(import, virtual_keywords, server, s);
 	if (server->sorry.is_sorry)
-		*hf_import_real(server, s->place) = server->sorry;
+		*hf_import_add_real(server, s->place) = server->sorry;
 	complete_reals(server);
 }
 
@@ -278,20 +279,20 @@ static void take_virtual_server(struct hf_import *import, const struct hf_statem
 #define TIMEOUT_LEAST 4
 #define TIMEOUT_MAX   604800
 
-static uint32_t fit_timeout(struct hf_import *import, const struct hf_statement *s,
-			    const char *name, uint32_t seconds)
+static uint32_t clamp_timeout(struct hf_import *import, const struct hf_statement *s,
+			      const char *name, uint32_t seconds)
 {
-	uint32_t fit = MIN(MAX(seconds, TIMEOUT_LEAST), TIMEOUT_MAX);
+	uint32_t clamped = MIN(MAX(seconds, TIMEOUT_LEAST), TIMEOUT_MAX);
 
-	if (fit != seconds)
-		HF_CHANGE(import, s->place,
-			  "lvs_timeouts %s %u: %u seconds, since Holdfast takes %u to %u", name,
-			  seconds, fit, TIMEOUT_LEAST, TIMEOUT_MAX);
-	return fit;
+	if (clamped != seconds)
+		HF_REPORT_CHANGED(import, s->place,
+				  "lvs_timeouts %s %u: %u seconds, since Holdfast takes %u to %u",
+				  name, seconds, clamped, TIMEOUT_LEAST, TIMEOUT_MAX);
+	return clamped;
 }
 
 /* Parses pairs of a name and seconds. 0 leaves the default. */
-static void take_timeouts(struct hf_import *import, const struct hf_statement *s)
+static void parse_timeouts(struct hf_import *import, const struct hf_statement *s)
 {
 	static const char expected[] = "tcp, tcpfin or udp, each with 0 to 2678400 seconds";
 	uint32_t seconds;
@@ -305,18 +306,18 @@ static void take_timeouts(struct hf_import *import, const struct hf_statement *s
 		if (!timeout || !hf_import_number(s->words[i + 1], 0, HF_TIMEOUT_MAX, &seconds))
 			hf_import_refuse(import, s, expected);
 		else
-			*timeout = seconds ? fit_timeout(import, s, name, seconds) : 0;
+			*timeout = seconds ? clamp_timeout(import, s, name, seconds) : 0;
 	}
 }
 
-static void take_globals(struct hf_import *import, const struct hf_statement *globals)
+static void parse_globals(struct hf_import *import, const struct hf_statement *globals)
 {
 	for (const struct hf_statement *s = globals->first; s; s = s->next)
 		if (strcmp(s->words[0], "lvs_timeouts") == 0)
-			take_timeouts(import, s);
+			parse_timeouts(import, s);
 }
 
-static void take_ssl(struct hf_import *import, const struct hf_statement *ssl)
+static void parse_ssl(struct hf_import *import, const struct hf_statement *ssl)
 {
 	const struct hf_statement *certificate = hf_import_find(ssl, "certificate", NULL);
 	const struct hf_statement *key = hf_import_find(ssl, "key", NULL);
@@ -328,7 +329,7 @@ static void take_ssl(struct hf_import *import, const struct hf_statement *ssl)
 	import->key_file = hf_import_value(key);
 }
 
-static bool is_known_root(const char *word)
+static bool is_known_top_level(const char *word)
 {
 	static const char others[] =
 		"linkbeat_use_polling linkbeat_interfaces net_namespace net_namespace_ipvs "
@@ -340,21 +341,21 @@ static bool is_known_root(const char *word)
 	return !strchr(word, ' ') && hf_import_is_choice(others, word);
 }
 
-static void take_root(struct hf_import *import, const struct hf_statement *s)
+static void parse_top_level(struct hf_import *import, const struct hf_statement *s)
 {
 	const char *word = s->words[0];
 
 	if (strcmp(word, "virtual_server") == 0 && s->has_block)
-		take_virtual_server(import, s);
+		parse_virtual_server(import, s);
 	else if (strcmp(word, "virtual_server_group") == 0 && s->has_block)
 		hf_import_group_check(import, s);
 	else if (strncmp(word, "virtual_server", strlen("virtual_server")) == 0)
 		hf_import_refuse(import, s, "a block in { }");
 	else if (strcmp(word, "global_defs") == 0)
-		take_globals(import, s);
+		parse_globals(import, s);
 	else if (strcmp(word, "SSL") == 0)
-		take_ssl(import, s);
-	else if (!is_known_root(word))
+		parse_ssl(import, s);
+	else if (!is_known_top_level(word))
 		hf_import_unknown(import, s);
 }
 
@@ -371,24 +372,26 @@ static const struct hf_statement *find_statement(const struct hf_statement *s, c
 	return s;
 }
 
-static void take_without_servers(struct hf_import *import, const char *name,
-				 const struct hf_statement *root, bool is_incomplete)
+static void parse_without_servers(struct hf_import *import, const char *name,
+				  const struct hf_statement *root, bool is_incomplete)
 {
 	const struct hf_statement *inner = find_statement(root->first, "virtual_server");
-	const char *why = "name the file that has them, or that includes them";
+	const char *reason = "name the file that has them, or that includes them";
 
 	if (inner) {
-		HF_LOSE(import, inner->place,
+		HF_REPORT_LOST(
+			import, inner->place,
 			"no virtual servers: this one is inside %s of line %u; is a '}' missing?",
 			inner->parent->words[0], inner->parent->place.line);
 		return;
 	}
 	if (is_incomplete)
-		why = "they may be in the included files that are missing";
+		reason = "they may be in the included files that are missing";
 	else
 		hf_import_vrrp(import, root);
 	if (!import->groups)
-		HF_LOSE(import, ((struct hf_place){ .file = name }), "no virtual servers: %s", why);
+		HF_REPORT_LOST(import, ((struct hf_location){ .file = name }),
+			       "no virtual servers: %s", reason);
 }
 
 void hf_import_keepalived(struct hf_import *import, const char *name, const char *text,
@@ -400,10 +403,10 @@ void hf_import_keepalived(struct hf_import *import, const char *name, const char
 	import->root = root;
 	hf_vips_list(import);
 	for (const struct hf_statement *s = root->first; s; s = s->next)
-		take_root(import, s);
+		parse_top_level(import, s);
 	HF_EACH_IN (server, import->servers, import->server_count)
 		if (server->group)
 			hf_import_group_use(import, server, root);
 	if (!import->server_count && !import->count_of[HF_IMPORT_REFUSED])
-		take_without_servers(import, name, root, is_incomplete);
+		parse_without_servers(import, name, root, is_incomplete);
 }

@@ -12,14 +12,14 @@
 
 void hf_import_refuse(struct hf_import *import, const struct hf_statement *s, const char *expected)
 {
-	hf_import_note(import, s->place, HF_IMPORT_REFUSED, "%s%s%s: expected %s", s->words[0],
-		       s->word_count > 1 ? " " : "", hf_import_value(s), expected);
+	hf_import_report(import, s->place, HF_IMPORT_REFUSED, "%s%s%s: expected %s", s->words[0],
+			 s->word_count > 1 ? " " : "", hf_import_value(s), expected);
 }
 
 void hf_import_skip(struct hf_import *import, const struct hf_statement *s, const char *reason)
 {
-	hf_import_note(import, s->place, HF_IMPORT_SKIPPED, "%s%s%s: %s, so keepalived skips it",
-		       s->words[0], s->word_count > 1 ? " " : "", hf_import_value(s), reason);
+	hf_import_report(import, s->place, HF_IMPORT_SKIPPED, "%s%s%s: %s, so keepalived skips it",
+			 s->words[0], s->word_count > 1 ? " " : "", hf_import_value(s), reason);
 }
 
 void hf_import_skip_value(struct hf_import *import, const struct hf_statement *s,
@@ -114,7 +114,8 @@ const char *hf_import_find_address(const char *text, const char *address)
 	return NULL;
 }
 
-struct hf_place hf_import_place_in(struct hf_place block, const char *keywords, const char *value)
+struct hf_location hf_import_locate(struct hf_location block, const char *keywords,
+				    const char *value)
 {
 	for (const struct hf_statement *s = block.statement ? block.statement->first : NULL; s;
 	     s = s->next)
@@ -124,12 +125,13 @@ struct hf_place hf_import_place_in(struct hf_place block, const char *keywords, 
 }
 
 /* Returns NULL, or what was expected if the value is invalid. */
-static const char *take_value(const struct hf_keyword *k, void *field, const struct hf_statement *s)
+static const char *parse_value(const struct hf_keyword *k, void *field,
+			       const struct hf_statement *s)
 {
 	const char *value = hf_import_value(s);
 	struct hf_address address;
 	uint32_t number = 0;
-	const char *wrong = NULL;
+	const char *expected = NULL;
 
 	switch (k->kind) {
 	case HF_ARG_NOTHING:
@@ -137,13 +139,13 @@ static const char *take_value(const struct hf_keyword *k, void *field, const str
 			*(bool *)field = true;
 		return NULL;
 	case HF_ARG_TEXT:
-		wrong = s->word_count > 1 ? NULL : "a value";
+		expected = s->word_count > 1 ? NULL : "a value";
 		break;
 	case HF_ARG_CHOICE:
-		wrong = hf_import_is_choice(k->choices, value) ? NULL : k->choices;
+		expected = hf_import_is_choice(k->choices, value) ? NULL : k->choices;
 		break;
 	case HF_ARG_ADDRESS:
-		wrong = hf_address_parse(value, &address) == 0 ? NULL : "an address";
+		expected = hf_address_parse(value, &address) == 0 ? NULL : "an address";
 		break;
 	case HF_ARG_BOOLEAN:
 		return s->word_count < 2 || hf_import_is_choice("true on yes false off no", value)
@@ -161,8 +163,8 @@ static const char *take_value(const struct hf_keyword *k, void *field, const str
 	case HF_ARG_BLOCK:
 		return NULL;
 	}
-	if (wrong || !field)
-		return wrong;
+	if (expected || !field)
+		return expected;
 	if (k->kind == HF_ARG_NUMBER || k->kind == HF_ARG_TIME)
 		*(uint32_t *)field = number;
 	else
@@ -170,39 +172,39 @@ static const char *take_value(const struct hf_keyword *k, void *field, const str
 	return NULL;
 }
 
-static void take_keyword(struct hf_import *import, const struct hf_keyword *k, void *target,
-			 const struct hf_statement *s)
+static void parse_keyword(struct hf_import *import, const struct hf_keyword *k, void *target,
+			  const struct hf_statement *s)
 {
-	void *field = k->at ? (char *)target + k->at - 1 : NULL;
+	void *field = k->offset ? (char *)target + k->offset - 1 : NULL;
 	bool needs_block = k->kind == HF_ARG_BLOCK;
-	const char *wrong;
+	const char *expected;
 
 	if (s->has_block != needs_block) {
 		hf_import_refuse(import, s, needs_block ? "a block in { }" : "no block");
 		return;
 	}
-	wrong = take_value(k, field, s);
-	if (wrong) {
-		hf_import_skip_value(import, s, wrong);
+	expected = parse_value(k, field, s);
+	if (expected) {
+		hf_import_skip_value(import, s, expected);
 		return;
 	}
 	if (k->lost || k->changed)
-		hf_import_note(import, s->place, k->lost ? HF_IMPORT_LOST : HF_IMPORT_CHANGED,
-			       "%s%s%s: %s", s->words[0], s->word_count > 1 ? " " : "",
-			       hf_import_value(s), k->lost ? k->lost : k->changed);
-	if (k->take)
-		k->take(import, k->kind == HF_ARG_ANY && field ? field : target, s);
+		hf_import_report(import, s->place, k->lost ? HF_IMPORT_LOST : HF_IMPORT_CHANGED,
+				 "%s%s%s: %s", s->words[0], s->word_count > 1 ? " " : "",
+				 hf_import_value(s), k->lost ? k->lost : k->changed);
+	if (k->parse)
+		k->parse(import, k->kind == HF_ARG_ANY && field ? field : target, s);
 }
 
 void hf_import_unknown(struct hf_import *import, const struct hf_statement *s)
 {
 	if (s->has_block)
-		hf_import_note(import, s->place, HF_IMPORT_REFUSED,
-			       "keepalived has no keyword %s here", s->words[0]);
+		hf_import_report(import, s->place, HF_IMPORT_REFUSED,
+				 "keepalived has no keyword %s here", s->words[0]);
 	else if (hf_import_is_keyword(s, OFTEN_MISPLACED))
 		hf_import_skip(import, s, "there is no such keyword here");
 	else
-		HF_LOSE(import, s->place, "%s: " HF_UNKNOWN, s->words[0]);
+		HF_REPORT_LOST(import, s->place, "%s: " HF_UNKNOWN, s->words[0]);
 }
 
 /* Finds a keyword by its name. Moves *target to the part that has its field. */
@@ -213,19 +215,19 @@ static const struct hf_keyword *find_keyword(const struct hf_keyword *k, const c
 		k++;
 	if (k->name)
 		return k;
-	*target = (char *)*target + (k->at ? k->at - 1 : 0);
-	return k->also ? find_keyword(k->also, name, target) : NULL;
+	*target = (char *)*target + (k->offset ? k->offset - 1 : 0);
+	return k->shared ? find_keyword(k->shared, name, target) : NULL;
 }
 
-void hf_import_walk(struct hf_import *import, const struct hf_keyword *keywords, void *target,
-		    const struct hf_statement *block)
+void hf_import_parse_block(struct hf_import *import, const struct hf_keyword *keywords,
+			   void *target, const struct hf_statement *block)
 {
 	for (const struct hf_statement *s = block->first; s; s = s->next) {
 		void *part = target;
 		const struct hf_keyword *k = find_keyword(keywords, s->words[0], &part);
 
 		if (k)
-			take_keyword(import, k, part, s);
+			parse_keyword(import, k, part, s);
 		else
 			hf_import_unknown(import, s);
 	}

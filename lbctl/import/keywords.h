@@ -21,19 +21,19 @@ enum hf_keyword_kind {
 
 /* These begin a row. */
 #define HF_KEYWORD(word, argument) .name = (word), .kind = HF_ARG_##argument
-#define HF_FIELD(type, member)	   .at = offsetof(struct type, member) + 1
+#define HF_FIELD(type, member)	   .offset = offsetof(struct type, member) + 1
 
 /* The last row of a table has no name. Its `also` may have further keywords, which the block shares
  * with others. They set fields of the target, or of the part at that row's `at`. */
 struct hf_keyword {
 	const char *name; /* or several, separated by blanks */
 	enum hf_keyword_kind kind;
-	size_t at;	      /* HF_FIELD() in the target; 0: no field */
+	size_t offset;	      /* HF_FIELD() in the target; 0: no field */
 	uint32_t least, most; /* most 0: no limit */
 	const char *choices;
 	const char *lost, *changed; /* a note to add; NULL: none */
-	void (*take)(struct hf_import *import, void *target, const struct hf_statement *s);
-	const struct hf_keyword *also;
+	void (*parse)(struct hf_import *import, void *target, const struct hf_statement *s);
+	const struct hf_keyword *shared;
 };
 
 #define HF_TIMEOUT_MAX 2678400 /* seconds, of IPVS */
@@ -58,8 +58,8 @@ struct hf_keyword {
 extern const struct hf_keyword hf_import_time_keywords[];
 
 /* Reads a block into the target. Unknown keywords go to hf_import_unknown(). */
-void hf_import_walk(struct hf_import *import, const struct hf_keyword *keywords, void *target,
-		    const struct hf_statement *block);
+void hf_import_parse_block(struct hf_import *import, const struct hf_keyword *keywords,
+			   void *target, const struct hf_statement *block);
 
 /* Adds a note that refuses the statement, and says what was expected. */
 void hf_import_refuse(struct hf_import *import, const struct hf_statement *s, const char *expected);
@@ -97,7 +97,8 @@ const char *hf_import_find_address(const char *text, const char *address);
 
 /* The place of the block's first statement with such a keyword and this value, or else the block's.
  */
-struct hf_place hf_import_place_in(struct hf_place block, const char *keywords, const char *value);
+struct hf_location hf_import_locate(struct hf_location block, const char *keywords,
+				    const char *value);
 
 /* Parses seconds as milliseconds. `least` is as for HF_ARG_TIME. */
 bool hf_import_time(const char *text, uint32_t least, uint32_t *ms);

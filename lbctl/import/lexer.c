@@ -27,7 +27,7 @@
 struct definition {
 	const char *name;
 	char *value; /* lines, separated by '\n' */
-	size_t length, room;
+	size_t length, capacity;
 	struct definition *next;
 };
 
@@ -35,19 +35,19 @@ struct lexer {
 	struct hf_import *import;
 	const char *id; /* of `keepalived -i`; NULL: none */
 	struct definition *definitions;
-	struct definition *open; /* continues on the next line; NULL: none */
+	struct definition *open_definition; /* continues on the next line; NULL: none */
 	struct hf_statement *block;
-	struct hf_place place;
+	struct hf_location place;
 	uint32_t includes, files, uses, replaced;
 	size_t bytes;
-	struct hf_place condition; /* the first @ID; line 0: none */
-	bool has_odd_blanks;	   /* the file has such blanks, and a note about them */
-	bool is_over;
+	struct hf_location condition; /* the first @ID; line 0: none */
+	bool has_odd_blanks;	      /* the file has such blanks, and a note about them */
+	bool has_failed;
 };
 
-static void refuse_line(struct lexer *l, const char *text, const char *what)
+static void refuse_line(struct lexer *l, const char *text, const char *detail)
 {
-	hf_import_note(l->import, l->place, HF_IMPORT_REFUSED, "%s%.200s", text, what);
+	hf_import_report(l->import, l->place, HF_IMPORT_REFUSED, "%s%.200s", text, detail);
 }
 
 uint32_t hf_import_split(struct hf_import *import, const char *line, size_t length,
@@ -98,7 +98,7 @@ static void open_block(struct lexer *l)
 
 	if (!s || s->has_block) {
 		refuse_line(l, "a '{' without a keyword before it", "");
-		l->is_over = true;
+		l->has_failed = true;
 		return;
 	}
 	s->has_block = true;
@@ -111,8 +111,8 @@ static void close_block(struct lexer *l)
 		l->block = l->block->parent;
 		return;
 	}
-	hf_import_note(l->import, l->place, HF_IMPORT_SKIPPED,
-		       "a '}' that closes nothing, so keepalived skips it");
+	hf_import_report(l->import, l->place, HF_IMPORT_SKIPPED,
+			 "a '}' that closes nothing, so keepalived skips it");
 }
 
 /* Returns the next brace that is not in quotes, or the end of the text. */
@@ -127,7 +127,7 @@ static const char *find_brace(const char *text)
 
 static void add_statements(struct lexer *l, const char *text)
 {
-	while (*text && !l->is_over) {
+	while (*text && !l->has_failed) {
 		const char *brace = find_brace(text);
 
 		if (brace > text)
@@ -162,7 +162,7 @@ static struct definition *define(struct lexer *l, const char *name, size_t lengt
 	}
 	d->value = hf_import_copy(l->import, value, value_length);
 	d->length = value_length;
-	d->room = value_length + 1;
+	d->capacity = value_length + 1;
 	return d;
 }
 
@@ -190,7 +190,7 @@ static size_t length_of_value(const char *text, bool *is_open)
 }
 
 /* Handles $NAME=VALUE. Returns false if the line is something else. */
-static bool take_definition(struct lexer *l, const char *line)
+static bool parse_definition(struct lexer *l, const char *line)
 {
 	size_t name = line[0] == '$' ? length_of_name(line + 1) : 0;
 	const char *value;
@@ -204,27 +204,27 @@ static bool take_definition(struct lexer *l, const char *line)
 	value += strspn(value, BLANKS);
 	length = length_of_value(value, &is_open);
 	d = define(l, line + 1, name, value, length);
-	l->open = is_open ? d : NULL;
+	l->open_definition = is_open ? d : NULL;
 	return true;
 }
 
 /* Adds a line to a definition. */
 static void extend_definition(struct lexer *l, const char *line)
 {
-	struct definition *d = l->open;
+	struct definition *d = l->open_definition;
 	bool is_open;
 	size_t length = length_of_value(line, &is_open), wanted = d->length + length + 2;
 
-	if (wanted > d->room) {
-		d->room = 2 * wanted;
-		d->value = memcpy(hf_import_allocate(l->import, d->room), d->value, d->length);
+	if (wanted > d->capacity) {
+		d->capacity = 2 * wanted;
+		d->value = memcpy(hf_import_allocate(l->import, d->capacity), d->value, d->length);
 	}
 	d->value[d->length] = '\n';
 	memcpy(d->value + d->length + 1, line, length);
 	d->length += length + 1;
 	d->value[d->length] = '\0';
 	if (!is_open)
-		l->open = NULL;
+		l->open_definition = NULL;
 }
 
 /* Returns what follows "@ID " or "@^ID ", or NULL if the condition is false. */
@@ -241,24 +241,24 @@ static const char *check_condition(struct lexer *l, const char *line)
 						    : NULL;
 }
 
-static void take_line(struct lexer *l, const char *line);
+static void parse_line(struct lexer *l, const char *line);
 
 /* Handles the lines that replace a definition or ~SEQ. */
-static void take_lines(struct lexer *l, const char *text)
+static void parse_expanded_lines(struct lexer *l, const char *text)
 {
 	l->bytes += strlen(text);
 	if (l->uses >= USES_MAX || l->replaced > REPLACED_MAX || l->bytes > BYTES_MAX) {
-		if (!l->is_over)
+		if (!l->has_failed)
 			refuse_line(l, "definitions that contain themselves, or too many", "");
-		l->is_over = true;
+		l->has_failed = true;
 		return;
 	}
 	l->uses++;
-	while (*text && !l->is_over) {
+	while (*text && !l->has_failed) {
 		size_t length = strcspn(text, "\n");
 
 		l->replaced++;
-		take_line(l, hf_import_copy(l->import, text, length));
+		parse_line(l, hf_import_copy(l->import, text, length));
 		text += length + (text[length] == '\n');
 	}
 	l->uses--;
@@ -289,11 +289,11 @@ static void repeat_line(struct lexer *l, const char *line)
 		refuse_line(l, "a ~SEQ that does not end: ", line);
 		return;
 	}
-	for (long i = n[0]; (step > 0 ? i <= last : i >= last) && !l->is_over; i += step) {
+	for (long i = n[0]; (step > 0 ? i <= last : i >= last) && !l->has_failed; i += step) {
 		int digits = snprintf(number, sizeof(number), is_hex ? "%lx" : "%ld", i);
 
 		define(l, name, length, number, (size_t)digits);
-		take_lines(l, text + 1 + strspn(text + 1, BLANKS));
+		parse_expanded_lines(l, text + 1 + strspn(text + 1, BLANKS));
 	}
 }
 
@@ -331,15 +331,15 @@ static bool replace_use(struct lexer *l, const char *line)
 	size = (size_t)(start - line) + d->length + strlen(end) + 1;
 	text = hf_import_allocate(l->import, size);
 	snprintf(text, size, "%.*s%s%s", (int)(start - line), line, d->value, end);
-	take_lines(l, text);
+	parse_expanded_lines(l, text);
 	return true;
 }
 
-static void take_file(struct lexer *l, const char *name, const char *text);
+static void parse_file(struct lexer *l, const char *name, const char *text);
 
-static bool take_include(struct lexer *l, const char *line)
+static bool parse_include(struct lexer *l, const char *line)
 {
-	struct hf_place place = l->place;
+	struct hf_location place = l->place;
 	struct hf_import_file *file;
 	const char **words;
 
@@ -350,17 +350,17 @@ static bool take_include(struct lexer *l, const char *line)
 	file = l->includes < INCLUDES_MAX ? hf_import_find_files(l->import, words[1], place.file)
 					  : NULL;
 	if (!file)
-		HF_LOSE(l->import, place,
-			"include %s: there is no such file, it includes itself, or its "
-			"braces stand for over 1,000 names",
-			words[1]);
+		HF_REPORT_LOST(l->import, place,
+			       "include %s: there is no such file, it includes itself, or its "
+			       "braces stand for over 1,000 names",
+			       words[1]);
 	l->includes++;
-	for (; file && !l->is_over; file = file->next) {
+	for (; file && !l->has_failed; file = file->next) {
 		if (++l->files > FILES_MAX) {
 			refuse_line(l, "files that include each other, or more than 1,000", "");
-			l->is_over = true;
+			l->has_failed = true;
 		} else {
-			take_file(l, file->name, file->text);
+			parse_file(l, file->name, file->text);
 		}
 	}
 	l->includes--;
@@ -368,7 +368,7 @@ static bool take_include(struct lexer *l, const char *line)
 	return true;
 }
 
-static void take_line(struct lexer *l, const char *line)
+static void parse_line(struct lexer *l, const char *line)
 {
 	line += strspn(line, BLANKS);
 	if (line[0] == '@') {
@@ -376,11 +376,11 @@ static void take_line(struct lexer *l, const char *line)
 		if (!line)
 			return;
 	}
-	if (take_definition(l, line))
+	if (parse_definition(l, line))
 		return;
 	if (strncmp(line, "~SEQ", 4) == 0)
 		repeat_line(l, line);
-	else if (!replace_use(l, line) && !take_include(l, line))
+	else if (!replace_use(l, line) && !parse_include(l, line))
 		add_statements(l, line);
 }
 
@@ -396,9 +396,10 @@ static void replace_odd_blanks(struct lexer *l, char *line)
 		while ((at = strstr(at, odd[i]))) {
 			memset(at, ' ', strlen(odd[i]));
 			if (!l->has_odd_blanks)
-				HF_CHANGE(l->import, l->place,
-					  "no-break spaces, here and maybe below: taken for "
-					  "blanks, and by keepalived for letters");
+				HF_REPORT_CHANGED(
+					l->import, l->place,
+					"no-break spaces, here and maybe below: taken for "
+					"blanks, and by keepalived for letters");
 			l->has_odd_blanks = true;
 		}
 	}
@@ -425,10 +426,10 @@ static bool clean_line(char *line)
 	return !is_quoted;
 }
 
-static void take_file(struct lexer *l, const char *name, const char *text)
+static void parse_file(struct lexer *l, const char *name, const char *text)
 {
-	l->place = (struct hf_place){ .file = name };
-	while (*text && !l->is_over) {
+	l->place = (struct hf_location){ .file = name };
+	while (*text && !l->has_failed) {
 		size_t length = strcspn(text, "\n");
 		char *line = hf_import_copy(l->import, text, length);
 		bool is_whole;
@@ -438,10 +439,10 @@ static void take_file(struct lexer *l, const char *name, const char *text)
 		replace_odd_blanks(l, line);
 		if (!is_whole)
 			refuse_line(l, "a quote without an end: ", line);
-		else if (l->open)
+		else if (l->open_definition)
 			extend_definition(l, line);
 		else
-			take_line(l, line);
+			parse_line(l, line);
 		text += length + (text[length] == '\n');
 	}
 }
@@ -454,15 +455,16 @@ const struct hf_statement *hf_import_read(struct hf_import *import, const char *
 
 	if (id)
 		define(&l, "_INSTANCE", strlen("_INSTANCE"), id, strlen(id));
-	take_file(&l, name, text);
-	if (l.block != root && !l.is_over)
-		HF_CHANGE(import,
-			  ((struct hf_place){ l.block->place.file, l.block->place.line, NULL }),
-			  "the block of %s has no '}', and ends with the file", l.block->words[0]);
+	parse_file(&l, name, text);
+	if (l.block != root && !l.has_failed)
+		HF_REPORT_CHANGED(
+			import,
+			((struct hf_location){ l.block->place.file, l.block->place.line, NULL }),
+			"the block of %s has no '}', and ends with the file", l.block->words[0]);
 	if (l.condition.line && !id)
-		HF_CHANGE(import, l.condition,
-			  "lines for an ID (@ID) are left out; name it as `keepalived -i` "
-			  "does: lbctl import keepalived %s ID",
-			  name);
+		HF_REPORT_CHANGED(import, l.condition,
+				  "lines for an ID (@ID) are left out; name it as `keepalived -i` "
+				  "does: lbctl import keepalived %s ID",
+				  name);
 	return root;
 }

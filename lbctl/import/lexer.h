@@ -5,10 +5,10 @@
 
 #include <stdbool.h>
 
-#include "lbctl/import/notes.h"
+#include "lbctl/import/diagnostics.h"
 
 struct hf_statement {
-	struct hf_place place;
+	struct hf_location place;
 	const char **words; /* the keyword first */
 	uint32_t word_count;
 	bool has_block;

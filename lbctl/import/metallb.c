@@ -18,7 +18,7 @@
 #define EACH_OF(entry, list) \
 	for (size_t i_##entry = 0; ((entry) = json_array_get(list, i_##entry)); i_##entry++)
 /* A note about the resource that is being read. */
-#define NOTE(m, verdict, ...) note_resource(m, HF_IMPORT_##verdict, HF_FORMAT(__VA_ARGS__))
+#define REPORT(m, verdict, ...) report_resource(m, HF_IMPORT_##verdict, HF_FORMAT(__VA_ARGS__))
 
 struct metallb {
 	struct hf_import *import;
@@ -46,18 +46,19 @@ static bool has_boolean(const json_t *object, const char *key, bool value)
 			  HF_FORMAT(" %s ", hf_json_text(object, key)));
 }
 
-static void note_resource(const struct metallb *m, enum hf_import_verdict verdict, const char *text)
+static void report_resource(const struct metallb *m, enum hf_import_verdict verdict,
+			    const char *text)
 {
-	const struct hf_place place = { m->file,
-					json_integer_value(GET(m->resource, HF_RESOURCE_LINE)),
-					NULL };
+	const struct hf_location place = { m->file,
+					   json_integer_value(GET(m->resource, HF_RESOURCE_LINE)),
+					   NULL };
 
-	hf_import_note(m->import, place, verdict, "%s %s: %s", hf_json_text(m->resource, "kind"),
-		       name_resource(m->resource), text);
+	hf_import_report(m->import, place, verdict, "%s %s: %s", hf_json_text(m->resource, "kind"),
+			 name_resource(m->resource), text);
 }
 
 /* Reports each key that is set, unless `known` has it between blanks. */
-static void lose_other_keys(const struct metallb *m, json_t *spec, const char *known)
+static void report_other_keys(const struct metallb *m, json_t *spec, const char *known)
 {
 	const char *key;
 	json_t *value;
@@ -66,7 +67,7 @@ static void lose_other_keys(const struct metallb *m, json_t *spec, const char *k
 		if (strcmp(key, HF_RESOURCE_LINE) != 0 && !strstr(known, HF_FORMAT(" %s ", key)) &&
 		    !has_boolean(spec, key, false) &&
 		    (!json_is_array(value) || json_array_size(value)))
-			NOTE(m, LOST, "%s has no counterpart", key);
+			REPORT(m, LOST, "%s has no counterpart", key);
 }
 
 static bool list_has(const json_t *list, const json_t *text)
@@ -92,7 +93,7 @@ static void copy_texts(const struct metallb *m, json_t *to, const json_t *from, 
 	json_t *entry;
 
 	if (GET(from, key) && !json_is_array(GET(from, key)))
-		NOTE(m, REFUSED, "%s is not a list", key);
+		REPORT(m, REFUSED, "%s is not a list", key);
 	EACH_OF (entry, GET(from, key))
 		if (json_is_string(entry))
 			json_array_append(list_at(to, key), entry);
@@ -135,10 +136,10 @@ static bool meets_selector(const json_t *labels, const json_t *selector)
 	EACH_OF (entry, GET(selector, "matchExpressions")) {
 		const json_t *value = GET(labels, hf_json_text(entry, "key")),
 			     *values = GET(entry, "values");
-		const bool is_there =
+		const bool is_present =
 			json_array_size(values) ? list_has(values, value) : value != NULL;
 
-		if (is_there !=
+		if (is_present !=
 		    (has_text(entry, "operator", "In") || has_text(entry, "operator", "Exists")))
 			return false;
 	}
@@ -177,7 +178,7 @@ static void import_addresses(const struct metallb *m, json_t *pool, const char *
 	if (hf_address_range_parse(text, &range))
 		HF_JSON_APPEND(list_at(pool, "addresses"), "s", text);
 	else
-		NOTE(m, REFUSED, "\"%.100s\" is neither a prefix nor a range", written);
+		REPORT(m, REFUSED, "\"%.100s\" is neither a prefix nor a range", written);
 }
 
 static void import_pool(struct metallb *m, json_t *spec)
@@ -186,7 +187,7 @@ static void import_pool(struct metallb *m, json_t *spec)
 
 	if (!*name_resource(m->resource) || GET(m->pools, name_resource(m->resource)) ||
 	    !json_array_size(GET(spec, "addresses")))
-		NOTE(m, REFUSED, "it needs a name of its own, and a list of addresses");
+		REPORT(m, REFUSED, "it needs a name of its own, and a list of addresses");
 	json_object_set_new(m->pools, name_resource(m->resource), pool);
 	EACH_OF (entry, GET(spec, "addresses"))
 		import_addresses(m, pool, json_string_value(entry) ?: "");
@@ -198,12 +199,12 @@ static void import_pool(struct metallb *m, json_t *spec)
 	if (json_array_size(GET(allocation, "namespaceSelectors")) ||
 	    json_array_size(GET(allocation, "serviceSelectors"))) {
 		HF_JSON_ADD(pool, "{sb}", "autoAssign", false);
-		NOTE(m, LOST,
-		     "selectors have no counterpart, so Services must ask for this pool; or list "
-		     "its namespaces, and remove autoAssign");
+		REPORT(m, LOST,
+		       "selectors have no counterpart, so Services must ask for this pool; or list "
+		       "its namespaces, and remove autoAssign");
 	}
-	lose_other_keys(m, allocation, " namespaces namespaceSelectors serviceSelectors ");
-	lose_other_keys(m, spec, " addresses autoAssign avoidBuggyIPs serviceAllocation ");
+	report_other_keys(m, allocation, " namespaces namespaceSelectors serviceSelectors ");
+	report_other_keys(m, spec, " addresses autoAssign avoidBuggyIPs serviceAllocation ");
 }
 
 static void import_communities(struct metallb *m, json_t *spec)
@@ -236,11 +237,11 @@ static void import_l2_advertisement(struct metallb *m, json_t *spec)
 		json_object_set(m->by_arp, name_resource(resource), json_true());
 	}
 	if (GET(own, "interfaces"))
-		NOTE(m, CHANGED,
-		     "nodes answer on one of its interfaces; if that has neither a worker's "
-		     "address nor its default route, list all cards in the value `interfaces`");
-	lose_other_keys(m, spec,
-			" ipAddressPools ipAddressPoolSelectors interfaces nodeSelectors ");
+		REPORT(m, CHANGED,
+		       "nodes answer on one of its interfaces; if that has neither a worker's "
+		       "address nor its default route, list all cards in the value `interfaces`");
+	report_other_keys(m, spec,
+			  " ipAddressPools ipAddressPoolSelectors interfaces nodeSelectors ");
 }
 
 static void import_community(const struct metallb *m, json_t *pool, const char *written)
@@ -253,9 +254,9 @@ static void import_community(const struct metallb *m, json_t *pool, const char *
 	if (strchr(text, ':') && !text[strspn(text, "0123456789:")])
 		HF_JSON_APPEND(list_at(pool, "communities"), "s", text);
 	else
-		NOTE(m, REFUSED,
-		     "the community \"%.60s\" is not defined; add its Community to the file",
-		     written);
+		REPORT(m, REFUSED,
+		       "the community \"%.60s\" is not defined; add its Community to the file",
+		       written);
 }
 
 static void import_bgp_advertisement(struct metallb *m, json_t *spec)
@@ -270,7 +271,7 @@ static void import_bgp_advertisement(struct metallb *m, json_t *spec)
 					 json_string_value(entry) ?: "");
 		json_object_set(m->by_bgp, name_resource(resource), json_true());
 	}
-	lose_other_keys(
+	report_other_keys(
 		m, spec,
 		HF_FORMAT(" ipAddressPools ipAddressPoolSelectors communities %s %s ",
 			  has_text(spec, "aggregationLength", "32") ? "aggregationLength" : "",
@@ -285,7 +286,7 @@ static json_int_t read_peer_number(const struct metallb *m, const json_t *spec, 
 	const json_int_t number = strtoll(hf_json_text(spec, key), &end, 10);
 
 	if (*end || number < 1 || number > most)
-		NOTE(m, REFUSED, "%s must be a number from 1 to %u", key, most);
+		REPORT(m, REFUSED, "%s must be a number from 1 to %u", key, most);
 	return number;
 }
 
@@ -301,7 +302,7 @@ static void import_hold_time(const struct metallb *m, json_t *peer, const char *
 	if (!*text && seconds >= 3 && seconds <= UINT16_MAX)
 		HF_JSON_ADD(peer, "{si}", "holdTime", (int)seconds);
 	else
-		NOTE(m, CHANGED, "the hold time is 9 s; set holdTime if the router needs more");
+		REPORT(m, CHANGED, "the hold time is 9 s; set holdTime if the router needs more");
 }
 
 /* A password does not belong in values, so it is never copied. */
@@ -313,10 +314,10 @@ static void import_password(const struct metallb *m, json_t *peer, const json_t 
 	if (!*named && !*hf_json_text(spec, "password"))
 		return;
 	HF_JSON_ADD(peer, "{ss}", "passwordSecret", secret);
-	NOTE(m, CHANGED,
-	     "its password must be in Holdfast's namespace: kubectl -n holdfast create secret "
-	     "generic %s --from-file=password=FILE",
-	     secret);
+	REPORT(m, CHANGED,
+	       "its password must be in Holdfast's namespace: kubectl -n holdfast create secret "
+	       "generic %s --from-file=password=FILE",
+	       secret);
 }
 
 static void import_peer(struct metallb *m, json_t *spec)
@@ -326,12 +327,12 @@ static void import_peer(struct metallb *m, json_t *spec)
 
 	if (*hf_json_text(spec, "interface") || *hf_json_text(spec, "dynamicASN") ||
 	    *hf_json_text(spec, "vrf")) {
-		NOTE(m, LOST,
-		     "it is left out: a peer needs an address and an AS number, outside any VRF");
+		REPORT(m, LOST,
+		       "it is left out: a peer needs an address and an AS number, outside any VRF");
 		return;
 	}
 	if (hf_address_parse(hf_json_text(spec, "peerAddress"), &address) < 0)
-		NOTE(m, REFUSED, "peerAddress is not an address");
+		REPORT(m, REFUSED, "peerAddress is not an address");
 	peer = json_pack("{ss sI sI ss*}", "address", hf_json_text(spec, "peerAddress"), "as",
 			 read_peer_number(m, spec, "peerASN", UINT32_MAX), "localAS",
 			 read_peer_number(m, spec, "myASN", UINT32_MAX), "sourceAddress",
@@ -344,17 +345,18 @@ static void import_peer(struct metallb *m, json_t *spec)
 		HF_JSON_ADD(peer, "{si}", "multihop", MOST_HOPS);
 	if (*hf_json_text(spec, "bfdProfile")) {
 		HF_JSON_ADD(peer, "{sb}", "bfd", true);
-		NOTE(m, CHANGED,
-		     "BFD offers 100 ms, whatever the profile says; the router can ask for more");
+		REPORT(m, CHANGED,
+		       "BFD offers 100 ms, whatever the profile says; the router can ask for more");
 	}
 	if (GET(spec, "keepaliveTime"))
-		NOTE(m, CHANGED, "the keepalive time is a third of the hold time");
+		REPORT(m, CHANGED, "the keepalive time is a third of the hold time");
 	import_hold_time(m, peer, hf_json_text(spec, "holdTime"));
 	import_password(m, peer, spec);
 	copy_node_selectors(m, peer, spec);
-	lose_other_keys(m, spec,
-			" peerAddress peerASN myASN sourceAddress peerPort ebgpMultiHop bfdProfile "
-			"keepaliveTime holdTime password passwordSecret nodeSelectors disableMP ");
+	report_other_keys(
+		m, spec,
+		" peerAddress peerASN myASN sourceAddress peerPort ebgpMultiHop bfdProfile "
+		"keepaliveTime holdTime password passwordSecret nodeSelectors disableMP ");
 }
 
 static bool uses_bgp(const struct metallb *m)
@@ -378,17 +380,17 @@ static void compare_announcements(struct metallb *m, json_t *spec)
 	const json_t *entry;
 
 	if (uses_bgp(m) && !GET(m->by_bgp, name))
-		NOTE(m, LOST,
-		     "it has no BGPAdvertisement, but nodes announce all pools to their peers; "
-		     "filter it on the routers");
+		REPORT(m, LOST,
+		       "it has no BGPAdvertisement, but nodes announce all pools to their peers; "
+		       "filter it on the routers");
 	else if (!uses_bgp(m) && !GET(m->by_arp, name))
-		NOTE(m, CHANGED, "it has no L2Advertisement, but nodes will answer ARP for it");
+		REPORT(m, CHANGED, "it has no L2Advertisement, but nodes will answer ARP for it");
 	EACH_OF (entry, GET(spec, "addresses"))
 		if (GET(m->by_bgp, name) && !has_peer_for(m, json_string_value(entry) ?: ""))
-			NOTE(m, LOST,
-			     "a session carries one family, and some of its addresses have none; "
-			     "add a "
-			     "peer");
+			REPORT(m, LOST,
+			       "a session carries one family, and some of its addresses have none; "
+			       "add a "
+			       "peer");
 }
 
 static void report_if_unused(struct metallb *m, json_t *spec)
@@ -398,11 +400,11 @@ static void report_if_unused(struct metallb *m, json_t *spec)
 	EACH_OF (resource, m->resources)
 		if (advertises(spec, resource))
 			return;
-	NOTE(m, CHANGED, "left out; it selects no pool");
+	REPORT(m, CHANGED, "left out; it selects no pool");
 }
 
 static void import_each(struct metallb *m, const char *kind,
-			void (*take)(struct metallb *m, json_t *spec))
+			void (*visit)(struct metallb *m, json_t *spec))
 {
 	json_t *resource;
 
@@ -410,7 +412,7 @@ static void import_each(struct metallb *m, const char *kind,
 		m->resource = resource;
 		if (!has_text(resource, "kind", kind))
 			continue;
-		take(m, GET(resource, "spec"));
+		visit(m, GET(resource, "spec"));
 		json_object_set(resource, WAS_READ, json_true());
 	}
 }
@@ -424,21 +426,21 @@ static void report_unread(struct metallb *m)
 		if (GET(resource, WAS_READ) || !GET(resource, "kind"))
 			continue;
 		if (has_text(resource, "kind", "BFDProfile"))
-			NOTE(m, CHANGED, "left out; all BFD sessions have the same settings");
+			REPORT(m, CHANGED, "left out; all BFD sessions have the same settings");
 		else if (strstr(hf_json_text(resource, "apiVersion"), "metallb.io/"))
-			NOTE(m, LOST, "this kind has no counterpart");
+			REPORT(m, LOST, "this kind has no counterpart");
 		else
-			NOTE(m, CHANGED, "left out; only MetalLB's own kinds are read");
+			REPORT(m, CHANGED, "left out; only MetalLB's own kinds are read");
 	}
 }
 
 static void import_resources(struct metallb *m)
 {
-	const struct hf_place whole = { .file = m->file };
+	const struct hf_location whole = { .file = m->file };
 
 	if (json_array_size(m->resources) > RESOURCES_MAX) {
-		hf_import_note(m->import, whole, HF_IMPORT_REFUSED, "more than %d resources",
-			       RESOURCES_MAX);
+		hf_import_report(m->import, whole, HF_IMPORT_REFUSED, "more than %d resources",
+				 RESOURCES_MAX);
 		return;
 	}
 	import_each(m, "IPAddressPool", import_pool);
@@ -451,12 +453,13 @@ static void import_resources(struct metallb *m)
 	import_each(m, "BGPAdvertisement", report_if_unused);
 	report_unread(m);
 	if (json_array_size(m->peers) && !uses_bgp(m))
-		HF_LOSE(m->import, whole,
-			"the peers are left out, because no pool has a BGPAdvertisement");
+		HF_REPORT_LOST(m->import, whole,
+			       "the peers are left out, because no pool has a BGPAdvertisement");
 	if (!json_object_size(m->pools) && !m->import->count_of[HF_IMPORT_REFUSED])
-		hf_import_note(m->import, whole, HF_IMPORT_REFUSED,
-			       "it has no IPAddressPool; the ConfigMap of MetalLB before 0.13 must "
-			       "be converted to resources first");
+		hf_import_report(
+			m->import, whole, HF_IMPORT_REFUSED,
+			"it has no IPAddressPool; the ConfigMap of MetalLB before 0.13 must "
+			"be converted to resources first");
 }
 
 json_t *hf_import_metallb(struct hf_import *import, const char *file, const char *text)

@@ -5,7 +5,7 @@
 
 #include <jansson.h>
 
-#include "lbctl/import/notes.h"
+#include "lbctl/import/diagnostics.h"
 
 /* Returns new values, which always have `pools`. They are incomplete if anything was refused. */
 json_t *hf_import_metallb(struct hf_import *import, const char *file, const char *text);

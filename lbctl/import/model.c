@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-struct hf_virtual_server *hf_import_server(struct hf_import *import, struct hf_place place)
+struct hf_virtual_server *hf_import_add_server(struct hf_import *import, struct hf_location place)
 {
 	struct hf_virtual_server *server;
 
@@ -21,7 +21,8 @@ struct hf_virtual_server *hf_import_server(struct hf_import *import, struct hf_p
 	return server;
 }
 
-struct hf_real_server *hf_import_real(struct hf_virtual_server *server, struct hf_place place)
+struct hf_real_server *hf_import_add_real(struct hf_virtual_server *server,
+					  struct hf_location place)
 {
 	struct hf_real_server *real;
 
@@ -35,9 +36,9 @@ struct hf_real_server *hf_import_real(struct hf_virtual_server *server, struct h
 	return real;
 }
 
-struct hf_virtual_address *hf_import_address(struct hf_virtual_server *server,
-					     struct hf_place place,
-					     const struct hf_address *address, uint32_t port)
+struct hf_virtual_address *hf_import_add_address(struct hf_virtual_server *server,
+						 struct hf_location place,
+						 const struct hf_address *address, uint32_t port)
 {
 	struct hf_virtual_address *a;
 
@@ -52,13 +53,13 @@ struct hf_virtual_address *hf_import_address(struct hf_virtual_server *server,
 	return a;
 }
 
-void hf_import_remove(struct hf_import *import, struct hf_virtual_server *server)
+void hf_import_remove_server(struct hf_import *import, struct hf_virtual_server *server)
 {
-	size_t behind = (size_t)(&import->servers[--import->server_count] - server);
+	size_t following = (size_t)(&import->servers[--import->server_count] - server);
 
 	free(server->addresses);
 	free(server->reals);
-	memmove(server, server + 1, behind * sizeof(*server));
+	memmove(server, server + 1, following * sizeof(*server));
 }
 
 uint32_t *hf_import_timeout(struct hf_import *import, const char *name)

@@ -6,7 +6,7 @@
 #include <stdbool.h>
 
 #include "lbctl/each.h"
-#include "lbctl/import/notes.h"
+#include "lbctl/import/diagnostics.h"
 #include "lib/net/address.h"
 #include "lib/net/protocol.h"
 
@@ -20,7 +20,7 @@ enum hf_forwarding {
 
 /* How IPVS sends packets to a real server. */
 struct hf_forwarding_method {
-	struct hf_place place;
+	struct hf_location place;
 	enum hf_forwarding kind;
 	uint32_t port; /* of GUE */
 };
@@ -43,7 +43,7 @@ enum hf_checker_type {
 
 /* One checker of a real server. Texts that are not set are NULL. */
 struct hf_checker {
-	struct hf_place place;
+	struct hf_location place;
 	enum hf_checker_type type;
 	const char *name; /* keepalived's keyword */
 	struct hf_check_times times;
@@ -61,7 +61,7 @@ struct hf_checker {
 	uint32_t command_count;
 	uint32_t command_timeout; /* seconds */
 	bool is_tried;		  /* as the pool's check; if it was not taken, a note says why */
-	bool is_taken;		  /* it is the pool's check, or equal to it except for its times */
+	bool is_used;		  /* it is the pool's check, or equal to it except for its times */
 	const char *cert_file, *key_file;
 	struct hf_checker *next;
 };
@@ -70,7 +70,7 @@ struct hf_checker {
 enum hf_inhibit { HF_INHIBIT_NOT_SET, HF_INHIBIT_KEEPS, HF_INHIBIT_ENDS };
 
 struct hf_real_server {
-	struct hf_place place;
+	struct hf_location place;
 	struct hf_address address;
 	uint32_t port;			    /* 0: that of the virtual server */
 	bool has_own_port;		    /* it differs from the virtual server's */
@@ -88,15 +88,15 @@ struct hf_real_server {
 
 /* What clients connect to. */
 struct hf_virtual_address {
-	struct hf_place place;
+	struct hf_location place;
 	struct hf_prefix vips;
 	uint32_t port; /* 0: all */
 };
 
 /* Persistence: IPVS sends all connections of a client to one real server. */
 struct hf_persistence {
-	struct hf_place place; /* line 0: no persistence */
-	struct hf_place mask_place;
+	struct hf_location place; /* line 0: no persistence */
+	struct hf_location mask_place;
 	uint32_t ipv4_mask; /* host order; addresses that are equal under it are one client */
 	uint32_t ipv6_bits;
 };
@@ -106,7 +106,7 @@ struct hf_persistence {
 enum hf_virtual_protocol { HF_VIRTUAL_NONE, HF_VIRTUAL_TCP, HF_VIRTUAL_UDP, HF_VIRTUAL_SCTP };
 
 struct hf_virtual_server {
-	struct hf_place place;
+	struct hf_location place;
 	char name[64]; /* of its pool */
 	const char *group;
 	enum hf_virtual_protocol protocol;
@@ -118,9 +118,9 @@ struct hf_virtual_server {
 	uint32_t client_ipv4_bits, client_ipv6_bits;
 	bool is_one_packet;
 	bool ignores_weights; /* its scheduler does, although they differ */
-	bool is_marked;	      /* selected by a firewall mark, not by addresses */
+	bool uses_fwmark;     /* selected by a firewall mark, not by addresses */
 	uint32_t quorum;      /* sum of weights; 0: not set */
-	struct hf_place quorum_place;
+	struct hf_location quorum_place;
 	uint32_t min_backends; /* 0: not set */
 	uint32_t weight;       /* of real servers without one */
 	struct hf_check_times times;
@@ -132,20 +132,21 @@ struct hf_virtual_server {
 	struct hf_real_server sorry; /* while it is read; then it is the last of `reals` */
 	bool inhibits;		     /* inhibit_on_failure, for real servers that don't say */
 	bool has_this_host;	     /* among its real servers, by direct routing */
-	bool resets;		     /* the pool ends the connections of a backend that goes down */
+	bool resets_on_down;	     /* the pool ends the connections of a backend that goes down */
 	struct hf_checker *check;    /* the pool's check; NULL: none */
 	bool is_left_out;
 };
 
 /* Adds a virtual server. The pointer is valid until the next one is added. */
-struct hf_virtual_server *hf_import_server(struct hf_import *import, struct hf_place place);
-struct hf_real_server *hf_import_real(struct hf_virtual_server *server, struct hf_place place);
-struct hf_virtual_address *hf_import_address(struct hf_virtual_server *server,
-					     struct hf_place place,
-					     const struct hf_address *address, uint32_t port);
+struct hf_virtual_server *hf_import_add_server(struct hf_import *import, struct hf_location place);
+struct hf_real_server *hf_import_add_real(struct hf_virtual_server *server,
+					  struct hf_location place);
+struct hf_virtual_address *hf_import_add_address(struct hf_virtual_server *server,
+						 struct hf_location place,
+						 const struct hf_address *address, uint32_t port);
 
 /* Removes a virtual server from the array, and moves the following ones up. */
-void hf_import_remove(struct hf_import *import, struct hf_virtual_server *server);
+void hf_import_remove_server(struct hf_import *import, struct hf_virtual_server *server);
 
 /* Returns the time-out that lvs_timeouts calls so, or NULL. */
 uint32_t *hf_import_timeout(struct hf_import *import, const char *name);

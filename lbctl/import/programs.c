@@ -48,7 +48,7 @@ static bool is_never_harmless(const char *const *words)
 	return false;
 }
 
-static bool asks_for_state(const char *const *words)
+static bool only_queries_state(const char *const *words)
 {
 	return has_argument(words, "is-active is-failed is-enabled status show inspect ps info") &&
 	       !has_argument(words, "exec run");
@@ -116,29 +116,29 @@ static const struct hf_known_program known_programs[] = {
 	  "check_http check_tcp check_dns check_smtp check_procs",
 	  .kind = HF_KNOWN_READS },
 	{ "test [ [[", .is_harmless = tests_no_writing,
-	  .harm = "all files are read-only for a check; test the service instead" },
+	  .problem = "all files are read-only for a check; test the service instead" },
 	{ "pidof", .kind = HF_KNOWN_FINDS },
 	{ "curl", .is_harmless = reads_no_netrc,
-	  .harm = "a check can't read ~/.netrc; move it to /etc, and use `--netrc-file`",
+	  .problem = "a check can't read ~/.netrc; move it to /etc, and use `--netrc-file`",
 	  .output_letters = "oDc", .output_names = "--output --dump-header --cookie-jar" },
 	{ "wget", .is_harmless = saves_no_page,
-	  .harm = "a check can't save the page; add `-O /dev/null`", .output_letters = "Ooa",
+	  .problem = "a check can't save the page; add `-O /dev/null`", .output_letters = "Ooa",
 	  .output_names = "--output-document --output-file" },
 	{ "mysql mysqladmin mariadb mariadb-admin", .login_file = ".my.cnf" },
 	{ "psql", .login_file = ".pgpass" },
-	{ "systemctl service docker", .is_harmless = asks_for_state, .harm = NO_CONTROL },
-	{ "killall pkill", HF_KNOWN_SIGNALS, sends_no_signal, .harm = NO_CONTROL },
-	{ "kill", .is_harmless = is_never_harmless, .harm = NO_SIGNALS },
-	{ "ss netstat", .is_harmless = needs_no_owners, .harm = NO_OWNERS },
-	{ "lsof fuser", .is_harmless = is_never_harmless, .harm = NO_OWNERS },
+	{ "systemctl service docker", .is_harmless = only_queries_state, .problem = NO_CONTROL },
+	{ "killall pkill", HF_KNOWN_SIGNALS, sends_no_signal, .problem = NO_CONTROL },
+	{ "kill", .is_harmless = is_never_harmless, .problem = NO_SIGNALS },
+	{ "ss netstat", .is_harmless = needs_no_owners, .problem = NO_OWNERS },
+	{ "lsof fuser", .is_harmless = is_never_harmless, .problem = NO_OWNERS },
 	{ "sudo su runuser", .is_harmless = is_never_harmless,
-	  .harm = "it may fail in lbnode's unit; run the command directly" },
+	  .problem = "it may fail in lbnode's unit; run the command directly" },
 	{ "ip", .is_harmless = shows_links_or_routes,
-	  .harm = "Holdfast manages the addresses itself; test only the service" },
+	  .problem = "Holdfast manages the addresses itself; test only the service" },
 	{ "hostname", .is_harmless = shows_no_addresses,
-	  .harm = "the standby may have the VIP, too; test only the service" },
-	{ "sed", .is_harmless = edits_no_file, .harm = NO_WRITING },
-	{ "awk gawk mawk", .is_harmless = is_awk_filter, .harm = NO_WRITING },
+	  .problem = "the standby may have the VIP, too; test only the service" },
+	{ "sed", .is_harmless = edits_no_file, .problem = NO_WRITING },
+	{ "awk gawk mawk", .is_harmless = is_awk_filter, .problem = NO_WRITING },
 	{ "tee touch rm mkdir", .kind = HF_KNOWN_WRITES },
 	{ "timeout env exec command nice", .kind = HF_KNOWN_WRAPS },
 	{ "sh bash dash . source", .kind = HF_KNOWN_SHELL },

@@ -20,7 +20,7 @@ struct hf_known_program {
 	const char *names;
 	enum hf_known_kind kind;
 	bool (*is_harmless)(const char *const *words); /* NULL: with any arguments */
-	const char *harm;			       /* if it is not, with a remedy */
+	const char *problem;			       /* if it is not, with a remedy */
 	const char *output_letters, *output_names;     /* options that name a file to write */
 	const char *login_file;			       /* in the home directory */
 };

@@ -49,7 +49,7 @@ static json_t *read_yaml_scalar(const yaml_event_t *e)
 									  : json_string(text);
 }
 
-static json_t *keep_anchor(struct resource_reader *r, const yaml_char_t *anchor, json_t *value)
+static json_t *store_anchor(struct resource_reader *r, const yaml_char_t *anchor, json_t *value)
 {
 	if (anchor)
 		json_object_set(r->anchors, (const char *)anchor, value);
@@ -57,7 +57,7 @@ static json_t *keep_anchor(struct resource_reader *r, const yaml_char_t *anchor,
 }
 
 /* The stream is a list of documents, and each of those a list of one value. */
-static json_t *take_yaml_event(struct resource_reader *r, const yaml_event_t *e, int depth)
+static json_t *parse_yaml_event(struct resource_reader *r, const yaml_event_t *e, int depth)
 {
 	json_t *value;
 
@@ -66,12 +66,12 @@ static json_t *take_yaml_event(struct resource_reader *r, const yaml_event_t *e,
 	case YAML_DOCUMENT_START_EVENT:
 		return read_yaml_list(r, depth);
 	case YAML_SEQUENCE_START_EVENT:
-		return keep_anchor(r, e->data.sequence_start.anchor, read_yaml_list(r, depth));
+		return store_anchor(r, e->data.sequence_start.anchor, read_yaml_list(r, depth));
 	case YAML_MAPPING_START_EVENT:
-		return keep_anchor(r, e->data.mapping_start.anchor,
-				   read_yaml_object(r, e->start_mark.line + 1, depth));
+		return store_anchor(r, e->data.mapping_start.anchor,
+				    read_yaml_object(r, e->start_mark.line + 1, depth));
 	case YAML_SCALAR_EVENT:
-		return keep_anchor(r, e->data.scalar.anchor, read_yaml_scalar(e));
+		return store_anchor(r, e->data.scalar.anchor, read_yaml_scalar(e));
 	case YAML_ALIAS_EVENT:
 		value = json_object_get(r->anchors, (const char *)e->data.alias.anchor);
 		r->problem = value ? NULL : "an alias has no anchor";
@@ -95,7 +95,7 @@ static json_t *read_yaml_value(struct resource_reader *r, int depth)
 		r->problem = r->parser.problem ? r->parser.problem : "out of memory";
 		return NULL;
 	}
-	value = take_yaml_event(r, &event, depth + 1);
+	value = parse_yaml_event(r, &event, depth + 1);
 	yaml_event_delete(&event);
 	return value;
 }
@@ -116,8 +116,8 @@ json_t *hf_resources_read(struct hf_import *import, const char *file, const char
 			    0)
 			json_array_extend(all, document);
 	if (r.problem)
-		hf_import_note(import, (struct hf_place){ file, r.parser.mark.line + 1, NULL },
-			       HF_IMPORT_REFUSED, "invalid YAML: %s", r.problem);
+		hf_import_report(import, (struct hf_location){ file, r.parser.mark.line + 1, NULL },
+				 HF_IMPORT_REFUSED, "invalid YAML: %s", r.problem);
 	yaml_parser_delete(&r.parser);
 	json_decref(r.anchors);
 	return all;

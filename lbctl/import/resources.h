@@ -5,7 +5,7 @@
 
 #include <jansson.h>
 
-#include "lbctl/import/notes.h"
+#include "lbctl/import/diagnostics.h"
 
 #define HF_RESOURCE_LINE "\nline" /* each object gets this key, with the line where it begins */
 

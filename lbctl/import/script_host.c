@@ -10,18 +10,18 @@
 static const char *read_script(struct hf_import *import, const char *path)
 {
 	HF_AUTO_FCLOSE FILE *file = NULL;
-	struct stat about;
+	struct stat status;
 	size_t length;
 	char *text;
 
-	if (stat(path, &about) < 0 || !S_ISREG(about.st_mode) ||
-	    about.st_size > HF_SCRIPT_KB * 1024L)
+	if (stat(path, &status) < 0 || !S_ISREG(status.st_mode) ||
+	    status.st_size > HF_SCRIPT_KB * 1024L)
 		return NULL;
 	file = fopen(path, "re");
 	if (!file)
 		return NULL;
-	text = hf_import_allocate(import, (size_t)about.st_size + 1);
-	length = fread(text, 1, (size_t)about.st_size, file);
+	text = hf_import_allocate(import, (size_t)status.st_size + 1);
+	length = fread(text, 1, (size_t)status.st_size, file);
 	return strlen(text) == length ? text : NULL;
 }
 
@@ -30,12 +30,12 @@ static bool does_exist(const char *path)
 	return access(path, F_OK) == 0;
 }
 
-static bool denies_root(const struct stat *about)
+static bool denies_root(const struct stat *status)
 {
-	const mode_t mode = about->st_mode;
-	const mode_t granted = about->st_uid == 0   ? mode >> 6
-			       : about->st_gid == 0 ? mode >> 3
-						    : mode;
+	const mode_t mode = status->st_mode;
+	const mode_t granted = status->st_uid == 0   ? mode >> 6
+			       : status->st_gid == 0 ? mode >> 3
+						     : mode;
 
 	if (S_ISSOCK(mode))
 		return !(granted & S_IWOTH);
@@ -44,15 +44,15 @@ static bool denies_root(const struct stat *about)
 	return S_ISBLK(mode) || !(granted & S_IROTH);
 }
 
-static bool is_closed_to_checks(const char *path)
+static bool is_denied_to_checks(const char *path)
 {
-	struct stat about;
+	struct stat status;
 
 	for (const char *end = path; *end;) {
 		end = strchrnul(end + 1, '/');
-		if (stat(HF_FORMAT("%.*s", (int)(end - path), path), &about) < 0)
+		if (stat(HF_FORMAT("%.*s", (int)(end - path), path), &status) < 0)
 			return false;
-		if (denies_root(&about))
+		if (denies_root(&status))
 			return true;
 	}
 	return false;
@@ -88,6 +88,6 @@ static bool is_foreign_process(const char *name)
 const struct hf_script_host hf_local_script_host = {
 	.read = read_script,
 	.exists = does_exist,
-	.is_closed = is_closed_to_checks,
+	.is_denied = is_denied_to_checks,
 	.is_foreign = is_foreign_process,
 };

@@ -15,12 +15,12 @@
 #define TEXTS_MAX 16 /* scripts and `sh -c` for one command */
 #define NAMES_MAX 64 /* functions, and temporary files */
 
-#define TEMPORARY  "/tmp /var/tmp"
-#define HOMES	   "/root /home /run/user ~ $HOME ${HOME}"
-#define STREAMS	   "- /dev/null /dev/stdout /dev/stderr /dev/fd /dev/tcp /dev/udp"
-#define IN_OWN_DEV "/dev/zero /dev/random /dev/urandom /dev/stdin /dev/shm /dev/log"
-#define MOUNTS	   "/proc/mounts /proc/self/mounts /proc/self/mountinfo /etc/mtab"
-#define TRY_IT	   "make sure that it only tests the service (docs/recipes/from-keepalived.md)"
+#define TEMPORARY	 "/tmp /var/tmp"
+#define HOME_DIRECTORIES "/root /home /run/user ~ $HOME ${HOME}"
+#define STREAMS		 "- /dev/null /dev/stdout /dev/stderr /dev/fd /dev/tcp /dev/udp"
+#define IN_OWN_DEV	 "/dev/zero /dev/random /dev/urandom /dev/stdin /dev/shm /dev/log"
+#define MOUNTS		 "/proc/mounts /proc/self/mounts /proc/self/mountinfo /etc/mtab"
+#define VERIFY_ADVICE	 "make sure that it only tests the service (docs/recipes/from-keepalived.md)"
 
 struct name_set {
 	const char *names[NAMES_MAX];
@@ -30,7 +30,7 @@ struct name_set {
 struct review {
 	struct hf_import *import;
 	const struct hf_script_host *host;
-	struct hf_place place;
+	struct hf_location place;
 	const char *user, *script;
 	struct name_set functions, read, written; /* the last two: temporary files */
 	uint32_t texts;
@@ -40,7 +40,8 @@ struct review {
 static void review_command(struct review *r, const char *const *words);
 
 /* Notes do not quote whole commands, because those may have passwords. */
-__attribute__((format(printf, 2, 3))) static void object(struct review *r, const char *format, ...)
+__attribute__((format(printf, 2, 3))) static void report_loss(struct review *r, const char *format,
+							      ...)
 {
 	HF_SCOPED char *text = NULL;
 	va_list arguments;
@@ -50,7 +51,7 @@ __attribute__((format(printf, 2, 3))) static void object(struct review *r, const
 	va_start(arguments, format);
 	text = hf_vformat_text(format, arguments);
 	va_end(arguments);
-	HF_LOSE(r->import, r->place, "%s %s", r->script, text);
+	HF_REPORT_LOST(r->import, r->place, "%s %s", r->script, text);
 	r->is_lost = true;
 }
 
@@ -65,7 +66,7 @@ static bool is_in_set(const struct name_set *set, const char *name)
 static void add_to_set(struct review *r, struct name_set *set, const char *name)
 {
 	if (set->count == NAMES_MAX)
-		object(r, "has too many functions or files to follow; " TRY_IT);
+		report_loss(r, "has too many functions or files to follow; " VERIFY_ADVICE);
 	else if (!is_in_set(set, name))
 		set->names[set->count++] = name;
 }
@@ -85,18 +86,21 @@ static bool is_under(const char *path, const char *folders)
 
 static void review_path(struct review *r, const char *path)
 {
-	if (is_under(path, HOMES))
-		object(r, "uses %s, but a check can't see home directories; move it to /etc", path);
+	if (is_under(path, HOME_DIRECTORIES))
+		report_loss(r, "uses %s, but a check can't see home directories; move it to /etc",
+			    path);
 	else if (is_under(path, TEMPORARY))
 		add_to_set(r, &r->read, path);
 	else if (is_under(path, "/dev") && !is_under(path, STREAMS " " IN_OWN_DEV))
-		object(r, "uses %s, but a check can't see devices; test the service instead", path);
+		report_loss(r, "uses %s, but a check can't see devices; test the service instead",
+			    path);
 	else if (is_under(path, MOUNTS))
-		object(r, "reads %s, but all mounts are read-only for a check; use `mountpoint`",
-		       path);
-	else if (path[0] == '/' && !is_under(path, STREAMS) && r->host->is_closed(path))
-		object(r, "uses %s, whose permissions keep a check out; allow the group root",
-		       path);
+		report_loss(r,
+			    "reads %s, but all mounts are read-only for a check; use `mountpoint`",
+			    path);
+	else if (path[0] == '/' && !is_under(path, STREAMS) && r->host->is_denied(path))
+		report_loss(r, "uses %s, whose permissions keep a check out; allow the group root",
+			    path);
 }
 
 /* Files in its folders remain, and a URL may have any name. A pattern may be [k]eepalived. */
@@ -122,11 +126,13 @@ static void review_argument(struct review *r, const char *word)
 	const char *value = strpbrk(word, "=:");
 
 	if (refers_to_keepalived(value ? value + 1 : word))
-		object(r, "depends on keepalived, which will not run; let it exit with 1 when the "
-			  "service fails");
+		report_loss(
+			r, "depends on keepalived, which will not run; let it exit with 1 when the "
+			   "service fails");
 	if (vip && r->import->groups)
-		object(r, "uses the VIP %s, which is local on the standby, too; test 127.0.0.1",
-		       HF_ADDRESS_STR(&vip->address));
+		report_loss(r,
+			    "uses the VIP %s, which is local on the standby, too; test 127.0.0.1",
+			    HF_ADDRESS_STR(&vip->address));
 	review_path(r, skip_short_options(word));
 	if (value)
 		review_path(r, value + 1 + (value[1] == '-')); /* as in ${1:-/tmp/file} */
@@ -139,8 +145,9 @@ static void review_output(struct review *r, const char *path)
 	else if (is_under(path, STREAMS))
 		review_argument(r, path);
 	else
-		object(r, "writes to %s, but a check can write only to its own /tmp; use `logger`",
-		       path);
+		report_loss(
+			r, "writes to %s, but a check can write only to its own /tmp; use `logger`",
+			path);
 }
 
 static void review_step(struct review *r, const struct hf_shell_step *step)
@@ -162,7 +169,7 @@ static void review_step(struct review *r, const struct hf_shell_step *step)
 		review_output(r, step->words[0]);
 		break;
 	case HF_SHELL_UNCLEAR:
-		object(r, "has syntax that lbctl can't follow; " TRY_IT);
+		report_loss(r, "has syntax that lbctl can't follow; " VERIFY_ADVICE);
 		break;
 	case HF_SHELL_FUNCTION:
 		break;
@@ -174,7 +181,7 @@ static void review_text(struct review *r, const char *text, const char *const *a
 	const struct hf_shell_step *steps = hf_shell_read(r->import, text, arguments);
 
 	if (++r->texts > TEXTS_MAX)
-		object(r, "calls too many scripts to follow; " TRY_IT);
+		report_loss(r, "calls too many scripts to follow; " VERIFY_ADVICE);
 	for (const struct hf_shell_step *step = steps; step; step = step->next)
 		if (step->kind == HF_SHELL_FUNCTION)
 			add_to_set(r, &r->functions, step->words[0]);
@@ -197,12 +204,13 @@ static void review_file(struct review *r, const char *const *words)
 
 	review_path(r, path);
 	if (!text && path[0] == '/' && !r->host->exists(path)) {
-		object(r, "runs %s, which is not on this host; import on keepalived's server",
-		       path);
+		report_loss(r, "runs %s, which is not on this host; import on keepalived's server",
+			    path);
 	} else if (!text || !is_shell_script(text)) {
-		object(r,
-		       "runs %s, which is not a known program or a readable shell script; " TRY_IT,
-		       path);
+		report_loss(r,
+			    "runs %s, which is not a known program or a readable shell "
+			    "script; " VERIFY_ADVICE,
+			    path);
 	} else {
 		r->script = path;
 		review_text(r, text, words + 1);
@@ -215,7 +223,8 @@ static void review_shell(struct review *r, const char *const *words)
 	const char *const *operands = hf_skip_options(words);
 
 	if (!operands[0])
-		object(r, "passes commands to %s that lbctl can't follow; " TRY_IT, words[0]);
+		report_loss(r, "passes commands to %s that lbctl can't follow; " VERIFY_ADVICE,
+			    words[0]);
 	else if (operands[-1][0] == '-' && strchr(operands[-1], 'c'))
 		review_text(r, operands[0], NULL);
 	else
@@ -238,14 +247,16 @@ static void review_operand(struct review *r, const struct hf_known_program *p, c
 	if (p->kind == HF_KNOWN_WRITES)
 		review_output(r, word);
 	if ((p->kind == HF_KNOWN_FINDS || p->kind == HF_KNOWN_SIGNALS) && strchr(word, '/'))
-		object(r,
-		       "looks for %s, but a check can't see which file a process runs; use its "
-		       "name",
-		       word);
+		report_loss(
+			r,
+			"looks for %s, but a check can't see which file a process runs; use its "
+			"name",
+			word);
 	if (p->kind == HF_KNOWN_SIGNALS && (strchr(word, '$') || r->host->is_foreign(word)))
-		object(r,
-		       "signals %s, but a check can signal only root's processes; use `pgrep -x`",
-		       word);
+		report_loss(
+			r,
+			"signals %s, but a check can signal only root's processes; use `pgrep -x`",
+			word);
 }
 
 static void review_login(struct review *r, const struct hf_known_program *p,
@@ -254,11 +265,11 @@ static void review_login(struct review *r, const struct hf_known_program *p,
 	if (words[1] && strncmp(words[1], "--defaults-file=", strlen("--defaults-file=")) == 0)
 		return;
 	if (strcmp(r->user, "root") != 0)
-		object(r, "runs %s as %s, but a check runs as root; give root a login", words[0],
-		       r->user);
+		report_loss(r, "runs %s as %s, but a check runs as root; give root a login",
+			    words[0], r->user);
 	else if (r->host->exists(HF_FORMAT("/root/%s", p->login_file)))
-		object(r, "runs %s, but a check can't read /root/%s; move that file to /etc",
-		       words[0], p->login_file);
+		report_loss(r, "runs %s, but a check can't read /root/%s; move that file to /etc",
+			    words[0], p->login_file);
 }
 
 static bool is_outside_path(const struct review *r, const char *name)
@@ -272,10 +283,11 @@ static void review_known(struct review *r, const struct hf_known_program *p,
 {
 	review_path(r, words[0]);
 	if (p->is_harmless && !p->is_harmless(words))
-		object(r, "runs %s: %s", words[0], p->harm);
+		report_loss(r, "runs %s: %s", words[0], p->problem);
 	if (is_outside_path(r, words[0]))
-		object(r, "runs %s, but /usr/local is not in a check's PATH; write its full path",
-		       words[0]);
+		report_loss(r,
+			    "runs %s, but /usr/local is not in a check's PATH; write its full path",
+			    words[0]);
 	if (p->login_file)
 		review_login(r, p, words);
 	while (*++words) {
@@ -307,7 +319,7 @@ static void review_command(struct review *r, const char *const *words)
 	}
 }
 
-void hf_script_review(struct hf_import *import, struct hf_place place, const char *const *words)
+void hf_script_review(struct hf_import *import, struct hf_location place, const char *const *words)
 {
 	const struct hf_statement *user = hf_import_find(place.statement->parent, "user", NULL)
 						  ?: hf_import_find_global(import, "script_user");
@@ -324,6 +336,7 @@ void hf_script_review(struct hf_import *import, struct hf_place place, const cha
 	review_command(&r, words);
 	HF_EACH_IN (path, r.read.names, r.read.count)
 		if (!is_in_set(&r.written, *path))
-			object(&r, "uses %s, but a check has its own /tmp; move that file to /run",
-			       *path);
+			report_loss(&r,
+				    "uses %s, but a check has its own /tmp; move that file to /run",
+				    *path);
 }

@@ -7,7 +7,7 @@
 #ifndef HF_LBCTL_IMPORT_SCRIPTS_H
 #define HF_LBCTL_IMPORT_SCRIPTS_H
 
-#include "lbctl/import/notes.h"
+#include "lbctl/import/diagnostics.h"
 
 #define HF_SCRIPT_KB 64
 
@@ -16,12 +16,12 @@ struct hf_script_host {
 	/* NULL: it is not a readable text of up to HF_SCRIPT_KB. The import owns the result. */
 	const char *(*read)(struct hf_import *import, const char *path);
 	bool (*exists)(const char *path);
-	bool (*is_closed)(const char *path);	 /* to a check, by its permissions */
+	bool (*is_denied)(const char *path);	 /* to a check, by its permissions */
 	bool (*is_foreign)(const char *process); /* it runs, but only for other users than root */
 };
 
 /* Reports the command's first difference as lost. `words` end with NULL. `place` is a line of the
  * block that may name the command's user. */
-void hf_script_review(struct hf_import *import, struct hf_place place, const char *const *words);
+void hf_script_review(struct hf_import *import, struct hf_location place, const char *const *words);
 
 #endif

@@ -28,17 +28,19 @@ struct services {
 
 static bool has_protocol(struct hf_import *import, struct hf_virtual_server *server)
 {
-	if (server->is_marked) {
-		HF_LOSE(import, server->place,
+	if (server->uses_fwmark) {
+		HF_REPORT_LOST(
+			import, server->place,
 			"fwmark: Holdfast does not support firewall marks; write a service for "
 			"each "
 			"address and port that gets the mark");
 		return false;
 	}
 	if (server->protocol == HF_VIRTUAL_NONE) {
-		HF_CHANGE(import, server->place,
-			  "no protocol, which means UDP to keepalived; write `protocol TCP` "
-			  "if it is not");
+		HF_REPORT_CHANGED(
+			import, server->place,
+			"no protocol, which means UDP to keepalived; write `protocol TCP` "
+			"if it is not");
 		server->protocol = HF_VIRTUAL_UDP;
 	}
 	return true;
@@ -82,79 +84,84 @@ static void compare_ports(struct hf_import *import, const struct service *narrow
 	if (narrow->server != wide->server && narrow->server->protocol == wide->server->protocol &&
 	    narrow->server->protocol != HF_VIRTUAL_SCTP && !n->port && w->port &&
 	    n->vips.length > w->vips.length && hf_prefix_contains(&w->vips, &n->vips.address))
-		HF_LOSE(import, n->place,
+		HF_REPORT_LOST(
+			import, n->place,
 			"%s: port %u leads here, too, and not to the service in line %u; add a "
 			"service for this port",
 			NAME(n), w->port, w->place.line);
 }
 
-static void lose_twin(struct hf_import *import, const struct service *now,
-		      const struct service *twin)
+static void report_duplicate(struct hf_import *import, const struct service *service,
+			     const struct service *duplicate)
 {
-	const struct hf_virtual_address *a = now->address;
+	const struct hf_virtual_address *a = service->address;
 
-	if (now->server->protocol != HF_VIRTUAL_SCTP)
-		HF_LOSE(import, a->place, "%s: line %u has the same service; keep one of them",
-			NAME(a), twin->address->place.line);
-	else if (now->server != twin->server)
-		HF_LOSE(import, a->place,
+	if (service->server->protocol != HF_VIRTUAL_SCTP)
+		HF_REPORT_LOST(import, a->place,
+			       "%s: line %u has the same service; keep one of them", NAME(a),
+			       duplicate->address->place.line);
+	else if (service->server != duplicate->server)
+		HF_REPORT_LOST(
+			import, a->place,
 			"%s: the service in line %u has this address, and services of SCTP have no "
 			"ports; use another address",
-			NAME(a), twin->address->place.line);
+			NAME(a), duplicate->address->place.line);
 	else
-		HF_CHANGE(import, a->place, "%s: the SCTP service of line %u has all ports",
-			  NAME(a), twin->address->place.line);
+		HF_REPORT_CHANGED(import, a->place, "%s: the SCTP service of line %u has all ports",
+				  NAME(a), duplicate->address->place.line);
 }
 
 /* Whether the address can be a service. Services may overlap, because the most specific one counts,
  * but must not be equal. */
-static bool fit_address(struct services *s, const struct service *now)
+static bool can_add_service(struct services *s, const struct service *service)
 {
-	const struct hf_virtual_address *a = now->address;
-	struct service *const *twin = tfind(now, &s->tree, compare_services);
+	const struct hf_virtual_address *a = service->address;
+	struct service *const *duplicate = tfind(service, &s->tree, compare_services);
 	const char *text = NAME(a);
 
 	if (!hf_address_is_routable(&a->vips.address))
-		HF_LOSE(s->import, a->place, "%s can't be a VIP: it is not a single host's address",
-			text);
-	else if (now->server->protocol == HF_VIRTUAL_UDP && is_tunnel_port(s->import, a->port))
-		HF_LOSE(s->import, a->place, "%s: UDP port %u is that of GUE tunnels; use another",
-			text, a->port);
-	else if (twin)
-		lose_twin(s->import, now, *twin);
+		HF_REPORT_LOST(s->import, a->place,
+			       "%s can't be a VIP: it is not a single host's address", text);
+	else if (service->server->protocol == HF_VIRTUAL_UDP && is_tunnel_port(s->import, a->port))
+		HF_REPORT_LOST(s->import, a->place,
+			       "%s: UDP port %u is that of GUE tunnels; use another", text,
+			       a->port);
+	else if (duplicate)
+		report_duplicate(s->import, service, *duplicate);
 	else if (s->count == HF_CONFIG_SERVICES_MAX)
-		HF_LOSE(s->import, a->place, "%s: Holdfast has at most %d services", text,
-			HF_CONFIG_SERVICES_MAX);
+		HF_REPORT_LOST(s->import, a->place, "%s: Holdfast has at most %d services", text,
+			       HF_CONFIG_SERVICES_MAX);
 	else
 		return true;
 	return false;
 }
 
-static void add_service(struct services *s, const struct service *now)
+static void add_service(struct services *s, const struct service *service)
 {
-	if (now->server->protocol == HF_VIRTUAL_SCTP && now->address->port)
-		HF_CHANGE(s->import, now->address->place,
-			  "SCTP port %u: services of SCTP have no ports, so all those of the "
-			  "address lead here",
-			  now->address->port);
+	if (service->server->protocol == HF_VIRTUAL_SCTP && service->address->port)
+		HF_REPORT_CHANGED(
+			s->import, service->address->place,
+			"SCTP port %u: services of SCTP have no ports, so all those of the "
+			"address lead here",
+			service->address->port);
 	for (uint32_t i = 0; i < s->count; i++) {
-		compare_ports(s->import, now, &s->list[i]);
-		compare_ports(s->import, &s->list[i], now);
+		compare_ports(s->import, service, &s->list[i]);
+		compare_ports(s->import, &s->list[i], service);
 	}
-	s->list[s->count] = *now;
+	s->list[s->count] = *service;
 	tsearch(&s->list[s->count++], &s->tree, compare_services);
 }
 
-static void fit_addresses(struct services *s, struct hf_virtual_server *server)
+static void convert_addresses(struct services *s, struct hf_virtual_server *server)
 {
 	uint32_t kept = 0;
 
 	for (uint32_t i = 0; i < server->address_count; i++) {
-		const struct service now = { server, &server->addresses[kept] };
+		const struct service service = { server, &server->addresses[kept] };
 
 		server->addresses[kept] = server->addresses[i];
-		if (fit_address(s, &now)) {
-			add_service(s, &now);
+		if (can_add_service(s, &service)) {
+			add_service(s, &service);
 			kept++;
 		}
 	}
@@ -162,7 +169,7 @@ static void fit_addresses(struct services *s, struct hf_virtual_server *server)
 	server->is_left_out = !kept;
 }
 
-static bool is_name_taken(const struct hf_import *import, const struct hf_virtual_server *server)
+static bool is_name_in_use(const struct hf_import *import, const struct hf_virtual_server *server)
 {
 	for (const struct hf_virtual_server *s = import->servers; s < server; s++)
 		if (strcmp(s->name, server->name) == 0)
@@ -177,7 +184,7 @@ static void name_pool(const struct hf_import *import, struct hf_virtual_server *
 	char text[HF_ADDRESS_TEXT] = "none";
 	uint32_t port = server->address_count ? server->addresses[0].port : 0;
 
-	if (server->address_count && !server->is_marked)
+	if (server->address_count && !server->uses_fwmark)
 		hf_address_format(&server->addresses[0].vips.address, text);
 	if (server->group)
 		snprintf(server->name, sizeof(server->name), "%.40s-%s", server->group, protocol);
@@ -189,11 +196,11 @@ static void name_pool(const struct hf_import *import, struct hf_virtual_server *
 		if (!strchr("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-",
 			    *c))
 			*c = '-';
-	for (uint32_t i = 2; is_name_taken(import, server); i++)
+	for (uint32_t i = 2; is_name_in_use(import, server); i++)
 		snprintf(server->name, sizeof(server->name), "%s-%u", protocol, i);
 }
 
-void hf_import_fit_services(struct hf_import *import)
+void hf_import_convert_services(struct hf_import *import)
 {
 	HF_SCOPED struct services *s = hf_allocate(1, sizeof(*s));
 
@@ -202,7 +209,7 @@ void hf_import_fit_services(struct hf_import *import)
 		server->is_left_out = !has_protocol(import, server);
 		name_pool(import, server);
 		if (!server->is_left_out)
-			fit_addresses(s, server);
+			convert_addresses(s, server);
 	}
 	tdestroy(s->tree, hf_free_nothing);
 }

@@ -33,7 +33,7 @@ struct shell {
 };
 
 /* A simple command while it is read. */
-struct phrase {
+struct simple_command {
 	const char *words[WORDS_MAX];
 	char word[WORD_MAX];
 	uint32_t count, length;
@@ -83,7 +83,7 @@ static struct shell_variable *find_variable(struct shell *s, const char *name, s
 	return NULL;
 }
 
-static const char *look_up_value(struct shell *s, const char *name, size_t length)
+static const char *lookup_value(struct shell *s, const char *name, size_t length)
 {
 	const struct shell_variable *v = find_variable(s, name, length);
 
@@ -110,12 +110,12 @@ static void assign_variable(struct shell *s, const char *word)
 		};
 }
 
-static bool begins_with(const struct phrase *p, const char *choices)
+static bool begins_with(const struct simple_command *p, const char *choices)
 {
 	return p->count && hf_import_is_choice(choices, p->words[0]);
 }
 
-static bool is_assignment(const struct phrase *p)
+static bool is_assignment(const struct simple_command *p)
 {
 	const size_t length = strspn(p->word, IDENTIFIER);
 
@@ -124,14 +124,14 @@ static bool is_assignment(const struct phrase *p)
 }
 
 /* A function has its own $1. */
-static void define_function(struct shell *s, struct phrase *p, const char *name)
+static void define_function(struct shell *s, struct simple_command *p, const char *name)
 {
 	add_step(s, HF_SHELL_FUNCTION, &name, 1);
 	s->arguments = NULL;
 	p->count = 0;
 }
 
-static void place_word(struct shell *s, struct phrase *p, const char *word)
+static void dispatch_word(struct shell *s, struct simple_command *p, const char *word)
 {
 	if (p->is_delimiter) {
 		s->delimiter = word;
@@ -155,7 +155,7 @@ static void place_word(struct shell *s, struct phrase *p, const char *word)
 	}
 }
 
-static void clear_word(struct phrase *p)
+static void clear_word(struct simple_command *p)
 {
 	p->has_word = p->is_delimiter = false;
 	p->redirect = HF_SHELL_COMMAND;
@@ -163,15 +163,15 @@ static void clear_word(struct phrase *p)
 	p->word[0] = '\0';
 }
 
-static void end_word(struct shell *s, struct phrase *p)
+static void end_word(struct shell *s, struct simple_command *p)
 {
 	if (!p->has_word)
 		return;
-	place_word(s, p, hf_import_copy(s->import, p->word, p->length));
+	dispatch_word(s, p, hf_import_copy(s->import, p->word, p->length));
 	clear_word(p);
 }
 
-static void end_command(struct shell *s, struct phrase *p)
+static void end_command(struct shell *s, struct simple_command *p)
 {
 	end_word(s, p);
 	if (p->count)
@@ -179,7 +179,7 @@ static void end_command(struct shell *s, struct phrase *p)
 	p->count = 0;
 }
 
-static void extend_word(struct shell *s, struct phrase *p, const char *text, size_t length)
+static void extend_word(struct shell *s, struct simple_command *p, const char *text, size_t length)
 {
 	p->has_word = true;
 	if (p->length + length >= WORD_MAX) {
@@ -191,12 +191,12 @@ static void extend_word(struct shell *s, struct phrase *p, const char *text, siz
 	p->word[p->length] = '\0';
 }
 
-static void read_variable(struct shell *s, struct phrase *p, bool is_quoted)
+static void read_variable(struct shell *s, struct simple_command *p, bool is_quoted)
 {
 	const char *start = s->at++;
 	const bool has_braces = skip_text(s, "{");
 	const size_t length = strspn(s->at, IDENTIFIER);
-	const char *value = look_up_value(s, s->at, length);
+	const char *value = lookup_value(s, s->at, length);
 
 	s->at += length;
 	if (has_braces && !skip_text(s, "}")) {
@@ -213,7 +213,7 @@ static void read_variable(struct shell *s, struct phrase *p, bool is_quoted)
 }
 
 /* Reads a character or an expansion. */
-static void read_piece(struct shell *s, struct phrase *p, bool is_quoted)
+static void read_piece(struct shell *s, struct simple_command *p, bool is_quoted)
 {
 	if (skip_text(s, "$((")) {
 		skip_data(s, "))");
@@ -229,7 +229,7 @@ static void read_piece(struct shell *s, struct phrase *p, bool is_quoted)
 	}
 }
 
-static void read_quoted(struct shell *s, struct phrase *p)
+static void read_quoted(struct shell *s, struct simple_command *p)
 {
 	const char quote[] = { *s->at++, '\0' };
 
@@ -243,7 +243,7 @@ static void read_quoted(struct shell *s, struct phrase *p)
 			extend_word(s, p, s->at++, 1);
 }
 
-static void read_redirection(struct shell *s, struct phrase *p)
+static void read_redirection(struct shell *s, struct simple_command *p)
 {
 	if (p->length == 1 && isdigit((unsigned char)p->word[0]))
 		clear_word(p); /* the descriptor */
@@ -276,7 +276,7 @@ static void skip_here_document(struct shell *s)
 	}
 }
 
-static void read_operator(struct shell *s, struct phrase *p)
+static void read_operator(struct shell *s, struct simple_command *p)
 {
 	if (p->is_pattern) {
 		p->is_pattern = *s->at++ != ')';
@@ -300,13 +300,13 @@ static void read_operator(struct shell *s, struct phrase *p)
 }
 
 /* Between [[ and ]], operators belong to the condition. */
-static bool is_in_condition(const struct phrase *p)
+static bool is_in_condition(const struct simple_command *p)
 {
 	return begins_with(p, "[[") && strcmp(p->words[p->count - 1], "]]") != 0 &&
 	       strcmp(p->word, "]]") != 0;
 }
 
-static void read_next(struct shell *s, struct phrase *p)
+static void read_next(struct shell *s, struct simple_command *p)
 {
 	if (skip_text(s, " ") || skip_text(s, "\t")) {
 		end_word(s, p);
@@ -329,7 +329,7 @@ static void read_next(struct shell *s, struct phrase *p)
 
 static void read_commands(struct shell *s, char closer)
 {
-	struct phrase p = { .count = 0 };
+	struct simple_command p = { .count = 0 };
 
 	s->is_unclear |= ++s->depth > NESTING_MAX;
 	while (!s->is_unclear && *s->at && (*s->at != closer || p.is_pattern))

@@ -8,7 +8,7 @@
 #ifndef HF_LBCTL_IMPORT_SHELL_H
 #define HF_LBCTL_IMPORT_SHELL_H
 
-#include "lbctl/import/notes.h"
+#include "lbctl/import/diagnostics.h"
 
 enum hf_shell_kind {
 	HF_SHELL_COMMAND,

@@ -44,15 +44,15 @@ static void list_networks(struct hf_import *import)
 	}
 }
 
-bool hf_import_begin_here(struct hf_import *import, const struct hf_option_values *servers)
+bool hf_import_init_from_host(struct hf_import *import, const struct hf_option_values *servers)
 {
 	struct hf_address *given =
 		hf_import_allocate(import, (servers->count + 1) * sizeof(*given));
 
-	import->is_own = hf_next_hop_is_local;
+	import->is_own_address = hf_next_hop_is_local;
 	import->script_host = &hf_local_script_host;
 	list_networks(import);
-	import->given = given;
+	import->given_servers = given;
 	import->given_count = servers->count;
 	for (uint32_t i = 0; i < servers->count; i++)
 		if (hf_address_parse(servers->list[i], &given[i]) < 0) {

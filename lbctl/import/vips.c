@@ -55,7 +55,7 @@ const struct hf_listed_vip *hf_vips_find_in(const struct hf_import *import, cons
 	return NULL;
 }
 
-bool hf_vips_is_here(const struct hf_import *import, const struct hf_address *vip)
+bool hf_vips_is_on_this_host(const struct hf_import *import, const struct hf_address *vip)
 {
 	HF_EACH_IN (n, import->networks, import->network_count)
 		if (hf_address_equal(&n->address, vip))
@@ -67,7 +67,7 @@ bool hf_vips_is_here(const struct hf_import *import, const struct hf_address *vi
 static bool lacks_subnet(const struct hf_import *import, const struct hf_vrrp_group *g,
 			 const struct hf_prefix *subnet)
 {
-	const uint32_t known = g ? g->server_count - g->invented : 0;
+	const uint32_t known = g ? g->server_count - g->placeholder_count : 0;
 
 	HF_EACH_IN (n, import->networks, import->network_count)
 		if (n->subnet.length <= subnet->length &&
@@ -95,11 +95,12 @@ static void audit_options(struct hf_import *import, const struct hf_statement *l
 		if (strcmp(option, "dev") == 0 || strcmp(value, "global") == 0)
 			continue;
 		if (hf_import_is_choice("label brd broadcast preferred_lft noprefixroute", option))
-			HF_CHANGE(import, line->place,
-				  "%s: `%s` is left out; clients do not see it", line->words[0],
-				  option);
+			HF_REPORT_CHANGED(import, line->place,
+					  "%s: `%s` is left out; clients do not see it",
+					  line->words[0], option);
 		else
-			HF_LOSE(import, line->place,
+			HF_REPORT_LOST(
+				import, line->place,
 				"%s: a VIP has no option `%s`; remove it if you can do without it",
 				line->words[0], option);
 	}
@@ -111,11 +112,12 @@ void hf_vips_audit(struct hf_import *import, const struct hf_vrrp_group *group,
 	char text[HF_ADDRESS_TEXT];
 	struct hf_prefix subnet;
 
-	hf_audit_carry(import, line, HF_ANY_VALUES);
+	hf_audit_mark_carried(import, line, HF_ANY_VALUES);
 	audit_options(import, line);
 	if (hf_prefix_parse(line->words[0], &subnet) == 0 && !hf_prefix_is_host(&subnet) &&
 	    !hf_import_has_word(line, "noprefixroute") && lacks_subnet(import, group, &subnet))
-		HF_LOSE(import, line->place,
+		HF_REPORT_LOST(
+			import, line->place,
 			"%s brings the route to %s, and Holdfast adds none; give each server its "
 			"own address in that subnet",
 			line->words[0], hf_prefix_format(&subnet, text));

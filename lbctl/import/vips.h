@@ -6,7 +6,7 @@
 #include "lbctl/import/lexer.h"
 
 struct hf_listed_vip {
-	struct hf_place place;
+	struct hf_location place;
 	struct hf_address address;
 	const char *interface; /* "": it is not named */
 	struct hf_listed_vip *next;
@@ -21,7 +21,7 @@ const struct hf_listed_vip *hf_vips_find(const struct hf_import *import,
 const struct hf_listed_vip *hf_vips_find_in(const struct hf_import *import, const char *text);
 
 /* Whether this host has the address at this moment. */
-bool hf_vips_is_here(const struct hf_import *import, const struct hf_address *vip);
+bool hf_vips_is_on_this_host(const struct hf_import *import, const struct hf_address *vip);
 
 /* Returns the interface of a line of virtual_ipaddress, or "". */
 const char *hf_vips_interface(const struct hf_statement *line);

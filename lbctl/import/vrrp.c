@@ -12,16 +12,17 @@
 #include "lib/config/config.h"
 
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
-#define GROUPS_MAX	HF_CONFIG_ARP_VIPS_MAX /* of instances that are read, with or without VIPs */
-#define EXAMPLE_SERVER	0xc0000215U	       /* 192.0.2.21 */
-#define DELAY_MAX_MS	1000000		       /* of failover_delay, in lib/config/schema.c */
+/* Of instances that are read, with or without VIPs. */
+#define GROUPS_MAX     HF_CONFIG_ARP_VIPS_MAX
+#define EXAMPLE_SERVER 0xc0000215U /* 192.0.2.21 */
+#define DELAY_MAX_MS   1000000	   /* of failover_delay, in lib/config/schema.c */
 
 #define NO_NOTIFY                                                                             \
 	"Holdfast runs no scripts on changes, so the service must be ready on both servers; " \
 	"`lbctl events --follow` reports a switch-over"
 
 /* A group while its instances are read. */
-struct reading {
+struct group_parser {
 	struct hf_import *import;
 	const struct hf_statement *root;
 	struct hf_vrrp_group *group;
@@ -75,7 +76,7 @@ static bool is_interface_name(const char *name)
 	       !name[strspn(name, NAME_CHARACTERS)];
 }
 
-static const struct hf_import_network *find_own_network(const struct reading *r)
+static const struct hf_import_network *find_own_network(const struct group_parser *r)
 {
 	HF_EACH_IN (n, r->import->networks, r->import->network_count)
 		if (r->interface && strcmp(n->interface, r->interface) == 0 &&
@@ -85,18 +86,20 @@ static const struct hf_import_network *find_own_network(const struct reading *r)
 }
 
 /* keepalived moves a group if any of its links fails. Nodes watch each other on only one. */
-static void take_link(struct reading *r, const struct hf_statement *s, const char *interface)
+static void check_single_link(struct group_parser *r, const struct hf_statement *s,
+			      const char *interface)
 {
 	if (!r->link)
 		r->link = interface;
 	else if (strcmp(r->link, interface) != 0)
-		HF_LOSE(r->import, s->place,
+		HF_REPORT_LOST(
+			r->import, s->place,
 			"%s depends on both %s and %s, but Holdfast does not fail over for a "
 			"second link; keep keepalived for this pair",
 			r->group->name, r->link, interface);
 }
 
-static void take_vip(struct reading *r, const struct hf_statement *s)
+static void parse_vip(struct group_parser *r, const struct hf_statement *s)
 {
 	struct hf_vrrp_vip vip = { .place = s->place }, **last = &r->group->vips;
 	const struct hf_import_network *own = find_own_network(r);
@@ -108,56 +111,57 @@ static void take_vip(struct reading *r, const struct hf_statement *s)
 	}
 	if (!hf_address_is_routable(&vip.address) ||
 	    count_other_vips(r->import, &vip.address) >= HF_CONFIG_ARP_VIPS_MAX) {
-		HF_LOSE(r->import, s->place,
+		HF_REPORT_LOST(
+			r->import, s->place,
 			"%s can't be a VIP: it is link-local or listed twice, or there are more "
 			"than %d",
 			s->words[0], HF_CONFIG_ARP_VIPS_MAX);
 		return;
 	}
-	r->holds_vip |= hf_vips_is_here(r->import, &vip.address);
+	r->holds_vip |= hf_vips_is_on_this_host(r->import, &vip.address);
 	if (own && !r->own.family)
 		r->own = own->address;
 	if (is_interface_name(interface) &&
 	    !(own && hf_prefix_contains(&own->subnet, &vip.address)))
 		vip.interface = interface;
 	if (hf_import_has_word(s, "dev"))
-		take_link(r, s, interface);
+		check_single_link(r, s, interface);
 	while (*last)
 		last = &(*last)->next;
 	*last = memcpy(hf_import_allocate(r->import, sizeof(vip)), &vip, sizeof(vip));
 }
 
 /* audit.c reports the other keywords. */
-static void take_setting(struct reading *r, const struct hf_statement *s)
+static void parse_setting(struct group_parser *r, const struct hf_statement *s)
 {
 	if (hf_import_is_keyword(s, HF_VRRP_VIPS)) {
 		for (const struct hf_statement *line = s->first; line; line = line->next)
-			take_vip(r, line);
+			parse_vip(r, line);
 	} else if (hf_import_is_keyword(s, "unicast_peer")) {
 		for (const struct hf_statement *line = s->first;
 		     line && r->peer_count < HF_VRRP_SERVERS_MAX; line = line->next)
 			r->peer_count +=
 				hf_import_vrrp_address(line->words[0], &r->peers[r->peer_count]);
 	} else if (hf_import_is_keyword(s, "track_script track_process")) {
-		hf_import_track(r->import, r->root, s, &r->group->check);
+		hf_import_add_tracked(r->import, r->root, s, &r->group->check);
 	} else if (hf_import_is_keyword(s, "priority")) {
 		hf_import_number(hf_import_value(s), 1, 255, &r->group->priority);
 	} else if (hf_import_is_keyword(s, "nopreempt")) {
-		r->group->stays = !r->group->is_master; /* keepalived ignores it then */
+		r->group->is_nopreempt = !r->group->is_master; /* keepalived ignores it then */
 	} else if (hf_import_is_keyword(s, HF_VRRP_NOTIFY)) {
-		HF_LOSE(r->import, s->place, "%s: " NO_NOTIFY, s->words[0]);
+		HF_REPORT_LOST(r->import, s->place, "%s: " NO_NOTIFY, s->words[0]);
 	} else if (hf_import_is_keyword(s, "track_file track_bfd")) {
-		HF_LOSE(r->import, s->place,
-			"%s: Holdfast does not track this; test it in a vrrp_script instead",
-			s->words[0]);
+		HF_REPORT_LOST(r->import, s->place,
+			       "%s: Holdfast does not track this; test it in a vrrp_script instead",
+			       s->words[0]);
 	} else if (hf_import_is_keyword(s, "virtual_routes virtual_rules")) {
-		HF_LOSE(r->import, s->place, "%s: Holdfast moves none; add them on both servers",
-			s->words[0]);
+		HF_REPORT_LOST(r->import, s->place,
+			       "%s: Holdfast moves none; add them on both servers", s->words[0]);
 	}
 }
 
 /* VRRP waits for three adverts. The slowest instance of a group counts. */
-static void take_failover_delay(struct reading *r, const struct hf_statement *instance)
+static void parse_failover_delay(struct group_parser *r, const struct hf_statement *instance)
 {
 	const struct hf_statement *count =
 		hf_import_find(instance, "down_timer_adverts", NULL)
@@ -172,13 +176,14 @@ static void take_failover_delay(struct reading *r, const struct hf_statement *in
 		ms = 1000;
 	delay = (uint64_t)adverts * ms;
 	if (interval && delay > DELAY_MAX_MS)
-		HF_LOSE(r->import, interval->place,
+		HF_REPORT_LOST(
+			r->import, interval->place,
 			"advert_int: `failover_delay` is %d s at most; choose a shorter interval",
 			DELAY_MAX_MS / 1000);
 	r->group->failover_delay_ms = MAX(r->group->failover_delay_ms, MIN(delay, DELAY_MAX_MS));
 }
 
-static void take_instance(struct reading *r, const struct hf_statement *instance)
+static void parse_instance(struct group_parser *r, const struct hf_statement *instance)
 {
 	const struct hf_statement *interface = hf_import_find(instance, "interface", NULL);
 	const struct hf_statement *source =
@@ -188,16 +193,16 @@ static void take_instance(struct reading *r, const struct hf_statement *instance
 
 	r->interface = interface ? hf_import_value(interface) : NULL;
 	if (interface)
-		take_link(r, interface, r->interface);
+		check_single_link(r, interface, r->interface);
 	if (hf_import_is_keyword(instance, "vrrp_instance"))
-		take_failover_delay(r, instance);
+		parse_failover_delay(r, instance);
 	r->group->is_master |= hf_import_find(instance, "state", "MASTER") != NULL;
 	if (source && !r->group->vips && hf_import_vrrp_address(hf_import_value(source), &own))
 		r->own = own;
 	if (r->peer_count && hf_import_find(instance, "unicast_peer", NULL))
 		r->peer_count = 0; /* the same servers, on another network */
 	for (const struct hf_statement *s = instance->first; s; s = s->next)
-		take_setting(r, s);
+		parse_setting(r, s);
 }
 
 static void add_server(const struct hf_import *import, struct hf_vrrp_group *g,
@@ -213,7 +218,7 @@ static void add_server(const struct hf_import *import, struct hf_vrrp_group *g,
 }
 
 /* The file has no other server's priority. A running keepalived shows who is active now. */
-static void list_servers(const struct reading *r)
+static void list_servers(const struct group_parser *r)
 {
 	const struct hf_import *import = r->import;
 	const bool is_first = r->holds_vip || (r->group->is_master && !import->is_replacing);
@@ -222,8 +227,8 @@ static void list_servers(const struct reading *r)
 	if (is_first && !is_listed)
 		add_server(import, r->group, &r->own);
 	for (uint32_t i = 0; i < import->given_count; i++)
-		if (is_listed || !hf_address_equal(&import->given[i], &r->own))
-			add_server(import, r->group, &import->given[i]);
+		if (is_listed || !hf_address_equal(&import->given_servers[i], &r->own))
+			add_server(import, r->group, &import->given_servers[i]);
 	for (uint32_t i = 0; i < r->peer_count && !import->given_count; i++)
 		if (!hf_address_equal(&r->peers[i], &r->own))
 			add_server(import, r->group, &r->peers[i]);
@@ -231,14 +236,15 @@ static void list_servers(const struct reading *r)
 		add_server(import, r->group, &r->own);
 }
 
-static void report_further_peers(const struct reading *r)
+static void report_further_peers(const struct group_parser *r)
 {
 	uint32_t others = 0;
 
 	HF_EACH_IN (peer, r->peers, r->peer_count)
 		others += !hf_address_equal(peer, &r->own);
 	if (r->own.family && others > 1 && others >= r->group->server_count)
-		HF_LOSE(r->import, r->group->place,
+		HF_REPORT_LOST(
+			r->import, r->group->place,
 			"%s has more peers than backends; stop keepalived on the other peers",
 			r->group->name);
 }
@@ -255,12 +261,12 @@ static void complete_servers(struct hf_import *import, struct hf_vrrp_group *g)
 	known = g->server_count;
 	for (uint32_t i = 0; g->server_count < 2; i++)
 		add_server(import, g, &(struct hf_address){ { htonl(EXAMPLE_SERVER + i) }, 4 });
-	g->invented = g->server_count - known;
-	if (g->invented)
-		HF_LOSE(import, g->place,
-			"%s: the file does not name %s; add `--backend ADDRESS` for %s", g->name,
-			known ? "the other server" : "the servers",
-			known ? "it" : "each, the preferred one first");
+	g->placeholder_count = g->server_count - known;
+	if (g->placeholder_count)
+		HF_REPORT_LOST(import, g->place,
+			       "%s: the file does not name %s; add `--backend ADDRESS` for %s",
+			       g->name, known ? "the other server" : "the servers",
+			       known ? "it" : "each, the preferred one first");
 }
 
 static void explain_group(struct hf_import *import, const struct hf_vrrp_group *g)
@@ -269,22 +275,26 @@ static void explain_group(struct hf_import *import, const struct hf_vrrp_group *
 
 	hf_import_name_backend(&g->servers[0], first);
 	hf_import_name_backend(&g->servers[1], second);
-	HF_CHANGE(import, g->place,
-		  "%s: %s is active, for all ports, and %s stands by; `lbctl activate %s/%s` "
-		  "switches over%s",
-		  g->name, first, second, g->name, second,
-		  g->stays ? ", and traffic does not go back by itself" : "");
-	HF_CHANGE(import, g->place,
-		  "%s: to use both servers, as for a proxy or DNS, remove `active`%s and `on_down` "
-		  "from its pool",
-		  g->name, g->stays ? ", `preempt`" : "");
-	HF_CHANGE(import, g->place,
-		  "%s: in a partition each side uses its own server, as with VRRP, and nothing "
-		  "fences either; a program on the standby reaches the standby at the VIP",
-		  g->name);
-	HF_CHANGE(import, g->place,
-		  "%s: the VIP's MTU falls by a tunnel's header; clients are told by TCP and ICMP",
-		  g->name);
+	HF_REPORT_CHANGED(
+		import, g->place,
+		"%s: %s is active, for all ports, and %s stands by; `lbctl activate %s/%s` "
+		"switches over%s",
+		g->name, first, second, g->name, second,
+		g->is_nopreempt ? ", and traffic does not go back by itself" : "");
+	HF_REPORT_CHANGED(
+		import, g->place,
+		"%s: to use both servers, as for a proxy or DNS, remove `active`%s and `on_down` "
+		"from its pool",
+		g->name, g->is_nopreempt ? ", `preempt`" : "");
+	HF_REPORT_CHANGED(
+		import, g->place,
+		"%s: in a partition each side uses its own server, as with VRRP, and nothing "
+		"fences either; a program on the standby reaches the standby at the VIP",
+		g->name);
+	HF_REPORT_CHANGED(
+		import, g->place,
+		"%s: the VIP's MTU falls by a tunnel's header; clients are told by TCP and ICMP",
+		g->name);
 }
 
 static void name_group(const struct hf_import *import, struct hf_vrrp_group *g, const char *name)
@@ -320,10 +330,11 @@ static bool is_in_sync_group(const struct hf_statement *root, const struct hf_st
 }
 
 /* `block` is an instance or a sync group. */
-static void take_group(struct hf_import *import, const struct hf_statement *root,
-		       const struct hf_statement *block)
+static void parse_group(struct hf_import *import, const struct hf_statement *root,
+			const struct hf_statement *block)
 {
-	struct reading r = { import, root, .group = hf_import_allocate(import, sizeof(*r.group)) };
+	struct group_parser r = { import, root,
+				  .group = hf_import_allocate(import, sizeof(*r.group)) };
 	struct hf_vrrp_group **last = &import->groups;
 
 	while (*last)
@@ -332,17 +343,18 @@ static void take_group(struct hf_import *import, const struct hf_statement *root
 	r.group->place = block->place;
 	r.group->priority = 100; /* keepalived's default */
 	name_group(import, r.group, hf_import_value(block));
-	take_instance(&r, block);
+	parse_instance(&r, block);
 	for (const struct hf_statement *s = root->first;
 	     s && hf_import_is_keyword(block, "vrrp_sync_group"); s = s->next)
 		if (hf_import_is_keyword(s, "vrrp_instance") && is_member(block, s))
-			take_instance(&r, s);
+			parse_instance(&r, s);
 	list_servers(&r);
 	report_further_peers(&r);
 	hf_import_join_scripts(import, r.group);
 	if (r.group->vips)
 		return;
-	HF_LOSE(import, block->place, "%s has no address, so it is not written", r.group->name);
+	HF_REPORT_LOST(import, block->place, "%s has no address, so it is not written",
+		       r.group->name);
 	*last = NULL;
 }
 
@@ -353,14 +365,14 @@ void hf_import_vrrp(struct hf_import *import, const struct hf_statement *root)
 	for (const struct hf_statement *s = root->first; s; s = s->next)
 		if (hf_import_is_keyword(s, "vrrp_sync_group vrrp_instance") &&
 		    ++count > GROUPS_MAX) {
-			hf_import_note(import, s->place, HF_IMPORT_REFUSED,
-				       "more than %d instances and groups of VRRP", GROUPS_MAX);
+			hf_import_report(import, s->place, HF_IMPORT_REFUSED,
+					 "more than %d instances and groups of VRRP", GROUPS_MAX);
 			return;
 		}
 	for (const struct hf_statement *s = root->first; s; s = s->next)
 		if (hf_import_is_keyword(s, "vrrp_sync_group") ||
 		    (hf_import_is_keyword(s, "vrrp_instance") && !is_in_sync_group(root, s)))
-			take_group(import, root, s);
+			parse_group(import, root, s);
 	for (struct hf_vrrp_group *g = import->groups; g; g = g->next) {
 		complete_servers(import, g);
 		explain_group(import, g);

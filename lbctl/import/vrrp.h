@@ -17,7 +17,7 @@
 	"notify_master_rx_lower_pri"
 
 struct hf_vrrp_vip {
-	struct hf_place place;
+	struct hf_location place;
 	struct hf_address address;
 	const char *interface; /* NULL: it is not named, or the VIP is on its subnet */
 	struct hf_vrrp_vip *next;
@@ -43,16 +43,17 @@ struct hf_vrrp_check {
 
 /* Addresses that move together. */
 struct hf_vrrp_group {
-	struct hf_place place;
+	struct hf_location place;
 	char name[64]; /* of its pool */
 	struct hf_vrrp_vip *vips;
 	struct hf_address servers[HF_VRRP_SERVERS_MAX]; /* the preferred one first */
 	uint32_t server_count;
-	uint32_t invented; /* so many of the last servers are examples, for the operator to replace
-			    */
-	bool stays;	   /* nopreempt */
-	bool is_master;	   /* state MASTER */
-	uint32_t priority; /* of this server */
+	uint32_t placeholder_count; /* so many of the last servers are examples, for the operator to
+				     * replace
+				     */
+	bool is_nopreempt;	    /* nopreempt */
+	bool is_master;		    /* state MASTER */
+	uint32_t priority;	    /* of this server */
 	uint32_t failover_delay_ms;
 	struct hf_vrrp_check check;
 	struct hf_vrrp_group *next;
@@ -65,8 +66,8 @@ void hf_import_vrrp(struct hf_import *import, const struct hf_statement *root);
 bool hf_import_vrrp_address(const char *word, struct hf_address *address);
 
 /* Adds the scripts or processes of a block such as track_script to the check (vrrp_checks.c). */
-void hf_import_track(struct hf_import *import, const struct hf_statement *root,
-		     const struct hf_statement *block, struct hf_vrrp_check *check);
+void hf_import_add_tracked(struct hf_import *import, const struct hf_statement *root,
+			   const struct hf_statement *block, struct hf_vrrp_check *check);
 
 /* Joins those scripts to one command, when the whole group is read. */
 void hf_import_join_scripts(struct hf_import *import, struct hf_vrrp_group *group);

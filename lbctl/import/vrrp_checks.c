@@ -18,7 +18,8 @@
 #define SCRIPTS_MAX    64
 #define WEIGHT_MAX     254
 #define OWNER_PRIORITY 255
-#define LATER_MAX_MS   HF_VRRP_DELAY_MS /* by which joining may delay the effect of a script */
+/* By which joining may delay the effect of a script. */
+#define ADDED_DELAY_MAX_MS HF_VRRP_DELAY_MS
 
 #define PLAIN_NAME "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 
@@ -26,24 +27,24 @@
 struct tracked {
 	const struct hf_statement *script;
 	const char *process, *weight;
-	struct hf_vrrp_script as;
+	struct hf_vrrp_script settings;
 };
 
 #define TRACKED(member) HF_FIELD(tracked, member)
 
-static void take_script(struct hf_import *import, void *tracked, const struct hf_statement *s)
+static void store_script(struct hf_import *import, void *tracked, const struct hf_statement *s)
 {
 	(void)import;
 	((struct tracked *)tracked)->script = s;
 }
 
 static const struct hf_keyword tracked_keywords[] = {
-	{ HF_KEYWORD("script", TEXT), .take = take_script },
+	{ HF_KEYWORD("script", TEXT), .parse = store_script },
 	{ HF_KEYWORD("process", TEXT), TRACKED(process) },
-	{ HF_KEYWORD("interval", TIME), TRACKED(as.interval_ms), .least = 1 },
-	{ HF_KEYWORD("timeout", TIME), TRACKED(as.timeout_ms) },
-	{ HF_KEYWORD("fall", NUMBER), TRACKED(as.fall), .least = 1 },
-	{ HF_KEYWORD("rise", NUMBER), TRACKED(as.rise), .least = 1 },
+	{ HF_KEYWORD("interval", TIME), TRACKED(settings.interval_ms), .least = 1 },
+	{ HF_KEYWORD("timeout", TIME), TRACKED(settings.timeout_ms) },
+	{ HF_KEYWORD("fall", NUMBER), TRACKED(settings.fall), .least = 1 },
+	{ HF_KEYWORD("rise", NUMBER), TRACKED(settings.rise), .least = 1 },
 	{ HF_KEYWORD("weight", TEXT), TRACKED(weight) },
 	{ HF_KEYWORD("init_fail", ANY) },
 	{ HF_KEYWORD("delay fork_delay terminate_delay", ANY),
@@ -80,7 +81,7 @@ static char *write_tracked(struct hf_import *import, const struct tracked *t)
 	for (uint32_t i = 1; t->script && i < t->script->word_count; i++)
 		hf_append_text(&command, "%s%s", i > 1 ? " " : "", t->script->words[i]);
 	if (command && (process = find_signalled(command)))
-		HF_CHANGE(
+		HF_REPORT_CHANGED(
 			import, t->script->place,
 			"%s: pgrep looks for it, since a check can't signal other users' processes",
 			command);
@@ -124,11 +125,13 @@ static void review_script_line(struct hf_import *import, const struct hf_stateme
 	     step = step->next)
 		commands += step->kind == HF_SHELL_COMMAND;
 	if (s->word_count > 2)
-		HF_LOSE(import, s->place,
+		HF_REPORT_LOST(
+			import, s->place,
 			"script: keepalived ignores the arguments, but the check passes them; put "
 			"the whole command in one pair of quotes");
 	else if (commands > 1)
-		HF_LOSE(import, s->place,
+		HF_REPORT_LOST(
+			import, s->place,
 			"script: keepalived 2 runs this line without a shell, but the check uses "
 			"one; move the commands to a file");
 	hf_script_review(import, s->place, (const char *[]){ "bash", "-c", command, NULL });
@@ -163,22 +166,22 @@ static void track_one(struct hf_import *import, const struct hf_statement *use,
 {
 	struct tracked t = {
 		.weight = "0",
-		.as = { use, definition, .interval_ms = 1000, .fall = 1, .rise = 1 },
+		.settings = { use, definition, .interval_ms = 1000, .fall = 1, .rise = 1 },
 	};
 	HF_SCOPED char *command = NULL;
 
-	hf_import_walk(import, tracked_keywords, &t, definition);
+	hf_import_parse_block(import, tracked_keywords, &t, definition);
 	command = write_tracked(import, &t);
-	t.as.command = command ? hf_import_copy(import, command, strlen(command)) : "";
-	t.as.weight = strtol(use->word_count > 2 ? use->words[2] : t.weight, NULL, 10);
-	if (!t.as.command[0] || !is_plain_use(use) || t.as.weight < -WEIGHT_MAX ||
-	    t.as.weight > WEIGHT_MAX ||
+	t.settings.command = command ? hf_import_copy(import, command, strlen(command)) : "";
+	t.settings.weight = strtol(use->word_count > 2 ? use->words[2] : t.weight, NULL, 10);
+	if (!t.settings.command[0] || !is_plain_use(use) || t.settings.weight < -WEIGHT_MAX ||
+	    t.settings.weight > WEIGHT_MAX ||
 	    hf_import_has_word(hf_import_find(definition, "weight", NULL), "reverse") ||
-	    !append_script(import, check, &t.as))
-		HF_LOSE(import, use->place, "%s can't be translated; add it to the pool's check",
-			use->words[0]);
+	    !append_script(import, check, &t.settings))
+		HF_REPORT_LOST(import, use->place,
+			       "%s can't be translated; add it to the pool's check", use->words[0]);
 	else if (t.script)
-		review_script_line(import, t.script, t.as.command);
+		review_script_line(import, t.script, t.settings.command);
 }
 
 /* Returns why the script's failure does not simply move the VIPs under keepalived, or NULL. */
@@ -192,7 +195,7 @@ static const char *find_weight_difference(const struct hf_vrrp_group *g,
 		return "keepalived ignores it in a member of a sync group, but Holdfast fails over";
 	if (g->priority == OWNER_PRIORITY)
 		return "keepalived ignores it at priority 255, but Holdfast fails over";
-	if (g->stays)
+	if (g->is_nopreempt)
 		return "with nopreempt its failure moves no VIP, but Holdfast fails over";
 	if (g->check.scripts->next)
 		return "keepalived adds the weights up, but one check can't tell which server is "
@@ -206,14 +209,15 @@ static void report_weight(struct hf_import *import, const struct hf_vrrp_group *
 	const char *difference = find_weight_difference(g, script), *name = script->use->words[0];
 
 	if (difference)
-		HF_LOSE(import, script->use->place,
+		HF_REPORT_LOST(
+			import, script->use->place,
 			"%s has weight %ld: %s; remove the weight if a server needs it to pass",
 			name, script->weight, difference);
 	else
-		HF_CHANGE(import, script->use->place,
-			  "%s has weight %ld: if it fails, the standby takes over, as with "
-			  "priorities that differ by less than %ld",
-			  name, script->weight, labs(script->weight));
+		HF_REPORT_CHANGED(import, script->use->place,
+				  "%s has weight %ld: if it fails, the standby takes over, as with "
+				  "priorities that differ by less than %ld",
+				  name, script->weight, labs(script->weight));
 }
 
 static bool searches_command_lines(struct hf_import *import, const char *command)
@@ -231,21 +235,24 @@ static void report_joining(struct hf_import *import, const struct hf_vrrp_check 
 	const int64_t later = MAX(joined * check->fall - own * MIN(script->fall, STREAK_MAX),
 				  joined * check->rise - own * MIN(script->rise, STREAK_MAX));
 
-	if (later > LATER_MAX_MS)
-		HF_LOSE(import, script->use->place,
+	if (later > ADDED_DELAY_MAX_MS)
+		HF_REPORT_LOST(
+			import, script->use->place,
 			"%s takes effect %.7g s later in one check with the other scripts; give "
 			"all the same interval, fall and rise",
 			script->use->words[0], (double)later / 1000);
 	else if (searches_command_lines(import, script->command))
-		HF_LOSE(import, script->use->place,
+		HF_REPORT_LOST(
+			import, script->use->place,
 			"%s would find the shell that runs all scripts, and never fail; use `pgrep "
 			"-x`",
 			script->use->words[0]);
 	else
-		HF_CHANGE(import, script->use->place,
-			  "%s: one check runs all scripts in turn, with their longest interval, "
-			  "and their highest `fall` and `rise`",
-			  script->use->words[0]);
+		HF_REPORT_CHANGED(
+			import, script->use->place,
+			"%s: one check runs all scripts in turn, with their longest interval, "
+			"and their highest `fall` and `rise`",
+			script->use->words[0]);
 }
 
 static bool is_in_check(const struct hf_vrrp_check *check, const struct hf_vrrp_script *script)
@@ -288,8 +295,8 @@ void hf_import_join_scripts(struct hf_import *import, struct hf_vrrp_group *g)
 	add_vrrp_delay(g);
 }
 
-void hf_import_track(struct hf_import *import, const struct hf_statement *root,
-		     const struct hf_statement *block, struct hf_vrrp_check *check)
+void hf_import_add_tracked(struct hf_import *import, const struct hf_statement *root,
+			   const struct hf_statement *block, struct hf_vrrp_check *check)
 {
 	const char *keyword =
 		strcmp(block->words[0], "track_script") == 0 ? "vrrp_script" : "vrrp_track_process";

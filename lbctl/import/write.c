@@ -34,7 +34,7 @@ static void write_head(const char *source, FILE *out)
 		source);
 }
 
-static void write_ways_to_announce(FILE *out)
+static void write_announce_options(FILE *out)
 {
 	fputs("# FILL IN: without one of these, Holdfast announces no VIP. On one segment, as with "
 	      "VRRP:\n"
@@ -76,17 +76,19 @@ static bool is_text(const char *bytes, size_t length)
 static void write_bytes(FILE *out, const char *key, const char *hex)
 {
 	const int variant = sodium_base64_VARIANT_ORIGINAL;
-	size_t length = 0, room = hex ? strlen(hex) : 0;
-	HF_SCOPED char *bytes = hf_allocate(room + 1, 1), *base64 = hf_allocate(2 * room + 8, 1);
+	size_t length = 0, hex_length = hex ? strlen(hex) : 0;
+	HF_SCOPED char *bytes = hf_allocate(hex_length + 1, 1),
+		       *base64 = hf_allocate(2 * hex_length + 8, 1);
 
 	if (hex)
-		sodium_hex2bin((unsigned char *)bytes, room, hex, room, " ", &length, NULL);
+		sodium_hex2bin((unsigned char *)bytes, hex_length, hex, hex_length, " ", &length,
+			       NULL);
 	if (is_text(bytes, length))
 		write_key(out, key, length ? bytes : NULL);
 	else
 		fprintf(out, "          %s: !!binary %s\n", key,
-			sodium_bin2base64(base64, 2 * room + 8, (unsigned char *)bytes, length,
-					  variant));
+			sodium_bin2base64(base64, 2 * hex_length + 8, (unsigned char *)bytes,
+					  length, variant));
 }
 
 static void write_services(const struct hf_virtual_server *server, FILE *out)
@@ -199,7 +201,7 @@ static void write_pool(const struct hf_virtual_server *server, FILE *out)
 		fprintf(out, "      affinity_ipv4: %u\n", server->client_ipv4_bits);
 	if (server->has_affinity && server->client_ipv6_bits < 128)
 		fprintf(out, "      affinity_ipv6: %u\n", server->client_ipv6_bits);
-	if (server->resets)
+	if (server->resets_on_down)
 		fprintf(out, "      on_down: reset\n");
 	if (server->check) {
 		fprintf(out, "      fail_open: false\n");
@@ -247,13 +249,14 @@ static void write_vrrp_command(const char *command, FILE *out)
 
 static void write_vrrp_pool(const struct hf_vrrp_group *g, FILE *out)
 {
-	static const struct hf_vrrp_check of_host = { "/bin/true", .interval_ms = 1000,
-						      .timeout_ms = 1000, .fall = 3, .rise = 1 };
-	const struct hf_vrrp_check *c = g->check.command ? &g->check : &of_host;
+	static const struct hf_vrrp_check default_check = { "/bin/true", .interval_ms = 1000,
+							    .timeout_ms = 1000, .fall = 3,
+							    .rise = 1 };
+	const struct hf_vrrp_check *c = g->check.command ? &g->check : &default_check;
 	char text[HF_ADDRESS_TEXT], name[HF_ADDRESS_TEXT];
 
 	fprintf(out, "    - name: \"%s\"\n      active: one\n%s      on_down: reset\n%s", g->name,
-		g->stays ? "      preempt: false\n" : "",
+		g->is_nopreempt ? "      preempt: false\n" : "",
 		c->fails_closed ? "      fail_open: false\n" : "");
 	if (g->failover_delay_ms != HF_VRRP_DELAY_MS)
 		fprintf(out, "      failover_delay: %.7g\n", g->failover_delay_ms / 1000.0);
@@ -267,7 +270,9 @@ static void write_vrrp_pool(const struct hf_vrrp_group *g, FILE *out)
 		fprintf(out, "          - {name: \"%s\", address: \"%s\"}%s\n",
 			hf_import_name_backend(&g->servers[i], name),
 			hf_address_format(&g->servers[i], text),
-			i + g->invented >= g->server_count ? " # FILL IN: this is an example" : "");
+			i + g->placeholder_count >= g->server_count
+				? " # FILL IN: this is an example"
+				: "");
 }
 
 static void write_vrrp(const struct hf_vrrp_group *groups, FILE *out)
@@ -304,7 +309,7 @@ void hf_import_write(const struct hf_import *import, const char *source, FILE *o
 		write_vrrp(import->groups, out);
 		return;
 	}
-	write_ways_to_announce(out);
+	write_announce_options(out);
 	write_timeouts(&import->timeouts, out);
 	fprintf(out, "services:\n");
 	HF_EACH_IN (server, import->servers, import->server_count)

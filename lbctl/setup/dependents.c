@@ -15,7 +15,8 @@ void hf_dependents_route(struct hf_import *import, const char *line)
 	const struct hf_listed_vip *vip = hf_vips_find_in(import, line);
 
 	if (vip && !strstr(line, "proto kernel") && !strstr(line, " dev lo "))
-		HF_LOSE(import, vip->place,
+		HF_REPORT_LOST(
+			import, vip->place,
 			"the route or rule `%.200s` depends on the VIP, and Holdfast moves no "
 			"routes; use the server's own address in it",
 			line);
@@ -50,7 +51,8 @@ void hf_dependents_nat(struct hf_import *import, const char *line)
 	if (!vip && is_source_nat)
 		vip = find_vip_among_sources(import, line);
 	if (vip)
-		HF_LOSE(import, vip->place,
+		HF_REPORT_LOST(
+			import, vip->place,
 			"the rule `%.200s` translates the VIP or its subnet, and Holdfast does not "
 			"replace a NAT router; keep keepalived for this pair",
 			line + strspn(line, " \t"));
@@ -75,7 +77,8 @@ static void judge_listener(struct hf_import *import, const char *program, const 
 
 	if (vip && hf_endpoint_parse(endpoint, &address, &port) == 0 &&
 	    !has_tcp_service(import, &address, port))
-		HF_LOSE(import, vip->place,
+		HF_REPORT_LOST(
+			import, vip->place,
 			"%s listens at %s, but nodes serve only the ports of virtual servers; add "
 			"one for that port",
 			program, endpoint);
@@ -86,8 +89,9 @@ static void judge_client(struct hf_import *import, const char *program, const ch
 {
 	const struct hf_listed_vip *vip = hf_vips_find_in(import, peer);
 
-	if (vip && !hf_vips_is_here(import, &vip->address) && !hf_vips_find_in(import, own))
-		HF_LOSE(import, vip->place,
+	if (vip && !hf_vips_is_on_this_host(import, &vip->address) && !hf_vips_find_in(import, own))
+		HF_REPORT_LOST(
+			import, vip->place,
 			"%s on the standby connects to %s, and would reach the standby's own "
 			"service; run it on another host, or keep keepalived",
 			program, peer);
@@ -153,7 +157,8 @@ void hf_dependents_forwarding(struct hf_import *import, uint32_t family, bool ha
 {
 	for (const struct hf_listed_vip *vip = import->vips; vip; vip = vip->next)
 		if (vip->address.family == family && may_be_gateway(import, vip, has_forwarded))
-			HF_LOSE(import, vip->place,
+			HF_REPORT_LOST(
+				import, vip->place,
 				"%s may be a gateway, since this host forwards packets, and "
 				"Holdfast is not a router; keep keepalived if any host routes "
 				"through it",

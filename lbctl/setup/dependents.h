@@ -3,7 +3,7 @@
 #ifndef HF_LBCTL_DEPENDENTS_H
 #define HF_LBCTL_DEPENDENTS_H
 
-#include "lbctl/import/notes.h"
+#include "lbctl/import/diagnostics.h"
 
 /* Each takes one line of output, without its end. */
 void hf_dependents_route(struct hf_import *import, const char *line);  /* ip -o route, ip rule */

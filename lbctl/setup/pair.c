@@ -27,7 +27,7 @@ static json_t *summarise_group(const struct hf_vrrp_group *g)
 	HF_JSON_ADD(summary, "{s:o}", "settings", settings);
 	HF_JSON_ADD(summary, "{s:i}", "priority", (int)g->priority);
 	HF_JSON_ADD(summary, "{s:i}", "weight", (int)c->weight);
-	HF_JSON_ADD(summary, "{s:b}", "nopreempt", g->stays);
+	HF_JSON_ADD(summary, "{s:b}", "nopreempt", g->is_nopreempt);
 	HF_JSON_ADD(summary, "{s:b}", "master", g->is_master);
 	return summary;
 }
@@ -98,15 +98,15 @@ static void compare_election(struct hf_import *import, const struct hf_vrrp_grou
 {
 	json_auto_t *own = summarise_group(g);
 	const struct candidate first = read_candidate(summary), second = read_candidate(own);
-	const char *difference =
-		find_election_difference(first, second, hf_vips_is_here(import, &g->vips->address));
+	const char *difference = find_election_difference(
+		first, second, hf_vips_is_on_this_host(import, &g->vips->address));
 
 	if (summary && difference)
-		HF_LOSE(import, g->place, "%s has the priorities %d and %d: %s", g->name,
-			first.priority, second.priority, difference);
+		HF_REPORT_LOST(import, g->place, "%s has the priorities %d and %d: %s", g->name,
+			       first.priority, second.priority, difference);
 }
 
-static void compare_settings(struct hf_import *import, struct hf_place place, const char *name,
+static void compare_settings(struct hf_import *import, struct hf_location place, const char *name,
 			     json_t *first, const json_t *second)
 {
 	const char *keyword;
@@ -116,7 +116,8 @@ static void compare_settings(struct hf_import *import, struct hf_place place, co
 		const json_t *own = json_object_get(json_object_get(second, "settings"), keyword);
 
 		if (own && !json_equal(value, own))
-			HF_LOSE(import, place,
+			HF_REPORT_LOST(
+				import, place,
 				"%s: the servers' files differ in `%s`, and both would follow the "
 				"first; make them equal",
 				name, keyword);
@@ -126,7 +127,7 @@ static void compare_settings(struct hf_import *import, struct hf_place place, co
 void hf_pair_compare(struct hf_import *import, const char *file, json_t *first)
 {
 	json_auto_t *second = hf_pair_summarise(import), *both = json_copy(second);
-	const struct hf_place place = { .file = file };
+	const struct hf_location place = { .file = file };
 	const char *name;
 	json_t *value;
 
@@ -135,8 +136,9 @@ void hf_pair_compare(struct hf_import *import, const char *file, json_t *first)
 		if (json_object_get(first, name) && json_object_get(second, name))
 			compare_settings(import, place, name, value, json_object_get(second, name));
 		else
-			HF_LOSE(import, place,
-				"%s is in only one server's file; make the files equal", name);
+			HF_REPORT_LOST(import, place,
+				       "%s is in only one server's file; make the files equal",
+				       name);
 	}
 	for (const struct hf_vrrp_group *g = import->groups; g; g = g->next)
 		compare_election(import, g,

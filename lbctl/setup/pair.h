@@ -10,7 +10,7 @@
 
 #include <jansson.h>
 
-#include "lbctl/import/notes.h"
+#include "lbctl/import/diagnostics.h"
 
 /* Returns a new object. */
 json_t *hf_pair_summarise(const struct hf_import *import);

@@ -18,8 +18,8 @@
 
 static bool is_pair_with_this_host(const struct hf_import *import, const struct hf_vrrp_group *g)
 {
-	return !g->invented && g->server_count == 2 &&
-	       import->is_own(&g->servers[0]) != import->is_own(&g->servers[1]);
+	return !g->placeholder_count && g->server_count == 2 &&
+	       import->is_own_address(&g->servers[0]) != import->is_own_address(&g->servers[1]);
 }
 
 static bool may_replace(const struct hf_context *c, const struct hf_import *import,
@@ -51,8 +51,8 @@ static char *translate(const struct hf_context *c, struct hf_survey *survey)
 	size_t size;
 	FILE *out;
 
-	hf_import_sort(&survey->import);
-	hf_import_show(&survey->import, stderr);
+	hf_import_sort_diagnostics(&survey->import);
+	hf_import_print_diagnostics(&survey->import, stderr);
 	if (!may_replace(c, &survey->import, survey->services))
 		return NULL;
 	out = open_memstream(&text, &size);
@@ -75,10 +75,10 @@ static char *write_losses(struct hf_import *import)
 	size_t size;
 	FILE *out = open_memstream(&text, &size);
 
-	hf_import_sort(import);
-	HF_EACH_IN (note, import->notes, import->note_count)
+	hf_import_sort_diagnostics(import);
+	HF_EACH_IN (note, import->diagnostics, import->diagnostic_count)
 		if (note->verdict >= HF_IMPORT_LOST)
-			hf_import_show_note(note, out);
+			hf_diagnostic_print(note, out);
 	fclose(out);
 	return text;
 }

@@ -41,7 +41,8 @@ static void read_listing(struct hf_survey *survey, const struct listing *listing
 		listing->judge(&survey->import, line);
 	}
 	if ((!output || pclose(output) != 0) && !listing->is_optional)
-		HF_LOSE(&survey->import, ((struct hf_place){ .file = survey->path }),
+		HF_REPORT_LOST(
+			&survey->import, ((struct hf_location){ .file = survey->path }),
 			"can't see what depends on the VIPs, because `%s` fails; install iproute2",
 			listing->command);
 }
@@ -102,17 +103,18 @@ bool hf_survey_take(struct hf_survey *survey, const struct hf_option_values *oth
 		survey->id =
 			find_daemon_option(import, "-i", "--config-id") ?: find_default_id(import);
 	file = hf_import_find_files(import, survey->path, NULL);
-	if (!hf_import_begin_here(import, other_servers))
+	if (!hf_import_init_from_host(import, other_servers))
 		return false;
 	if (!file) {
-		hf_import_note(import, (struct hf_place){ .file = survey->path }, HF_IMPORT_REFUSED,
-			       "can't read keepalived's file; see `systemctl status keepalived`");
+		hf_import_report(import, (struct hf_location){ .file = survey->path },
+				 HF_IMPORT_REFUSED,
+				 "can't read keepalived's file; see `systemctl status keepalived`");
 		return true;
 	}
 	hf_import_keepalived(import, file->name, file->text, survey->id);
 	if (import->count_of[HF_IMPORT_REFUSED])
 		return true;
-	survey->services = hf_import_fit(import);
+	survey->services = hf_import_convert(import);
 	HF_EACH_IN (listing, listings, sizeof(listings) / sizeof(listings[0]))
 		read_listing(survey, listing);
 	hf_dependents_forwarding(import, 4, has_forwarded(4));

@@ -5,7 +5,7 @@
 #define HF_LBCTL_SURVEY_H
 
 #include "lbctl/command.h"
-#include "lbctl/import/notes.h"
+#include "lbctl/import/diagnostics.h"
 
 struct hf_survey {
 	const char *path, *id; /* as for `keepalived -f` and `-i`; NULL: find them out */

@@ -16,7 +16,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
 	char *text = strndup((const char *)bytes, length), *rest = text, *line;
 	json_auto_t *summary = json_loads(text, JSON_DISABLE_EOF_CHECK, NULL);
-	struct hf_import import = { .notes = NULL };
+	struct hf_import import = { .diagnostics = NULL };
 
 	hf_import_keepalived(&import, "fuzz", length % 2 ? PAIR : DIRECTORS, NULL);
 	hf_pair_compare(&import, "fuzz", summary);

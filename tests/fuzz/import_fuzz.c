@@ -38,7 +38,7 @@ static void check_result(struct hf_import *import)
 	int fd;
 	FILE *file;
 
-	if (import->count_of[HF_IMPORT_REFUSED] || !hf_import_fit(import))
+	if (import->count_of[HF_IMPORT_REFUSED] || !hf_import_convert(import))
 		return;
 	fd = memfd_create("import", 0);
 	file = fdopen(fd, "w");

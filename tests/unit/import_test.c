@@ -46,13 +46,13 @@ static char *convert(const char *name, bool is_keepalived, const char *id)
 		hf_import_keepalived(&import, file->name, file->text, id);
 	else
 		hf_import_ipvsadm(&import, file->name, file->text);
-	if (!import.count_of[HF_IMPORT_REFUSED] && hf_import_fit(&import))
+	if (!import.count_of[HF_IMPORT_REFUSED] && hf_import_convert(&import))
 		hf_import_write(&import, file->name, configuration);
 	fclose(configuration);
 	if (yaml[0])
 		must_be_taken(yaml);
-	hf_import_sort(&import);
-	hf_import_show(&import, out);
+	hf_import_sort_diagnostics(&import);
+	hf_import_print_diagnostics(&import, out);
 	fprintf(out, "\n%s", yaml);
 	fclose(out);
 	free(yaml);

@@ -31,7 +31,7 @@ static inline void import_text(struct hf_import *import, const char *text)
 {
 	hf_import_keepalived(import, "test", text, NULL);
 	assert_int_equal(import->count_of[HF_IMPORT_REFUSED], 0);
-	assert_true(hf_import_fit(import));
+	assert_true(hf_import_convert(import));
 }
 
 /* Frees the import. */
@@ -39,10 +39,10 @@ static inline void expect_loss(struct hf_import *import, const char *loss, const
 {
 	bool is_found = false;
 
-	HF_EACH_IN (note, import->notes, import->note_count)
+	HF_EACH_IN (note, import->diagnostics, import->diagnostic_count)
 		is_found |= note->verdict == HF_IMPORT_LOST && strstr(note->text, loss ?: "");
 	if (is_found != (loss != NULL)) {
-		hf_import_show(import, stderr);
+		hf_import_print_diagnostics(import, stderr);
 		fail_msg("%s\nshould lose: %s", name, loss ?: "nothing");
 	}
 	hf_import_free(import);

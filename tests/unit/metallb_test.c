@@ -53,7 +53,7 @@ static void resources_become_values_and_notes(void **state)
 		FILE *out = fmemopen(all, sizeof(all), "w");
 
 		json_dumpf(values, out, 0);
-		hf_import_show(&import, out);
+		hf_import_print_diagnostics(&import, out);
 		fclose(out);
 		if (!strstr(all, cases[i].part) || strstr(all, "hidden") ||
 		    import.count_of[HF_IMPORT_LOST] != cases[i].lost ||

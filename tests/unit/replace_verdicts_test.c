@@ -16,7 +16,7 @@ static struct hf_import_network make_network(const char *interface, const char *
 static void expect_of_line(const char *file, void (*judge)(struct hf_import *, const char *),
 			   const char *line, const char *loss)
 {
-	struct hf_import import = { .notes = NULL };
+	struct hf_import import = { .diagnostics = NULL };
 
 	import_text(&import, file);
 	judge(&import, line);
@@ -94,7 +94,7 @@ static void forwarding_alone_makes_no_gateway(void **state)
 /* The first server has the VIP. */
 static void expect_of_pair(const char *first_file, const char *second_file, const char *loss)
 {
-	struct hf_import first = { .notes = NULL }, second = { .notes = NULL };
+	struct hf_import first = { .diagnostics = NULL }, second = { .diagnostics = NULL };
 	json_auto_t *summary = NULL;
 
 	import_text(&first, first_file);

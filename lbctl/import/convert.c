@@ -22,26 +22,27 @@
 
 /* Holdfast distributes connections by a hash and weights. sh and mh do the same, so they need no
  * note. */
-static void fit_scheduler(struct hf_import *import, const struct hf_virtual_server *server)
+static void convert_scheduler(struct hf_import *import, const struct hf_virtual_server *server)
 {
 	const char *name = server->scheduler;
-	const struct hf_place place =
-		hf_import_place_in(server->place, "lb_algo lvs_sched", name ?: "");
+	const struct hf_location place =
+		hf_import_locate(server->place, "lb_algo lvs_sched", name ?: "");
 
 	if (!name)
-		HF_CHANGE(
+		HF_REPORT_CHANGED(
 			import, server->place,
 			"no scheduler, which means wlc to IPVS; Holdfast spreads connections by a "
 			"hash and weights");
 	else if (strstr(" lc wlc lblc lblcr sed nq fo ovf twos ", name))
-		HF_LOSE(import, place,
-			"scheduler %s: Holdfast spreads connections by a hash and weights, "
-			"whatever "
-			"the load; `lbctl weight` takes load off a backend",
-			name);
+		HF_REPORT_LOST(import, place,
+			       "scheduler %s: Holdfast spreads connections by a hash and weights, "
+			       "whatever "
+			       "the load; `lbctl weight` takes load off a backend",
+			       name);
 	else if (!hf_import_is_choice("sh mh", name))
-		HF_CHANGE(import, place,
-			  "scheduler %s: Holdfast spreads connections by a hash and weights", name);
+		HF_REPORT_CHANGED(
+			import, place,
+			"scheduler %s: Holdfast spreads connections by a hash and weights", name);
 }
 
 static bool is_vip(const struct hf_import *import, const struct hf_address *address)
@@ -54,35 +55,37 @@ static bool is_vip(const struct hf_import *import, const struct hf_address *addr
 }
 
 /* Says whether the real server must be changed for the encapsulation that it gets. */
-static void fit_method(struct hf_import *import, const struct hf_forwarding_method *m,
-		       const struct hf_forwarding_method *pool)
+static void convert_method(struct hf_import *import, const struct hf_forwarding_method *m,
+			   const struct hf_forwarding_method *pool)
 {
 	static const char *const names[] = { "NAT", "DR", "TUN", "TUN type gue", "TUN type gre" };
 	const char *tunnel = pool->kind == HF_FORWARD_GUE ? "gue" : "ipip";
 
 	if (m->kind == HF_FORWARD_NAT)
-		HF_LOSE(import, m->place,
+		HF_REPORT_LOST(
+			import, m->place,
 			"NAT: Holdfast has none, so backends answer clients directly; give them a "
 			"route "
 			"to clients, and run `lbhost enable` there, with --port if their port "
 			"differs");
 	else if (m->kind == HF_FORWARD_DIRECT)
-		hf_import_note(
+		hf_import_report(
 			import, m->place, HF_IMPORT_KEPT,
 			"DR: `encapsulation: none`; these backends need no change, but must be "
 			"on a link of each node");
 	else if (m->kind != pool->kind)
-		HF_LOSE(import, m->place,
-			"%s: the pool has %s; run lbhost on the backends, which takes both",
-			names[m->kind], tunnel);
+		HF_REPORT_LOST(import, m->place,
+			       "%s: the pool has %s; run lbhost on the backends, which takes both",
+			       names[m->kind], tunnel);
 	else if (m->port != pool->port)
-		HF_LOSE(import, m->place,
+		HF_REPORT_LOST(
+			import, m->place,
 			"TUN port %u: a pool has one port; let these backends take GUE at %u",
 			m->port, pool->port);
 	else
-		hf_import_note(import, m->place, HF_IMPORT_KEPT,
-			       "%s: `encapsulation: %s`; these backends need no change",
-			       names[m->kind], tunnel);
+		hf_import_report(import, m->place, HF_IMPORT_KEPT,
+				 "%s: `encapsulation: %s`; these backends need no change",
+				 names[m->kind], tunnel);
 }
 
 /* Returns an address of the service whose port differs from the real server's, so that lbhost must
@@ -98,16 +101,16 @@ static const struct hf_virtual_address *find_other_port(const struct hf_virtual_
 
 /* Whether the VIP has another port, too. Then lbhost can't map both to the real server's port. */
 static bool has_more_ports(const struct hf_virtual_server *server,
-			   const struct hf_virtual_address *than)
+			   const struct hf_virtual_address *address)
 {
 	HF_EACH_IN (a, server->addresses, server->address_count)
-		if (a->port != than->port && hf_prefix_equal(&a->vips, &than->vips))
+		if (a->port != address->port && hf_prefix_equal(&a->vips, &address->vips))
 			return true;
 	return false;
 }
 
-static void fit_port(struct hf_import *import, const struct hf_virtual_server *server,
-		     struct hf_real_server *real)
+static void convert_port(struct hf_import *import, const struct hf_virtual_server *server,
+			 struct hf_real_server *real)
 {
 	const struct hf_virtual_address *a =
 		real->port ? find_other_port(server, real->port) : NULL;
@@ -115,29 +118,32 @@ static void fit_port(struct hf_import *import, const struct hf_virtual_server *s
 	if (!a)
 		return;
 	if (real->method.kind != HF_FORWARD_NAT) {
-		HF_CHANGE(import, real->place,
-			  "real port %u: without NAT, keepalived uses the service's port, %u",
-			  real->port, a->port);
+		HF_REPORT_CHANGED(
+			import, real->place,
+			"real port %u: without NAT, keepalived uses the service's port, %u",
+			real->port, a->port);
 		return;
 	}
 	if (server->protocol == HF_VIRTUAL_SCTP || has_more_ports(server, a)) {
-		HF_LOSE(import, real->place,
+		HF_REPORT_LOST(
+			import, real->place,
 			"real port %u: packets keep the service's port %u; let the server listen "
 			"there, too",
 			real->port, a->port);
 		return;
 	}
 	real->has_own_port = true;
-	HF_CHANGE(import, real->place,
-		  "real port %u: on %s, `lbhost enable` needs --port %s=%u/%s, and the same for "
-		  "other "
-		  "VIPs",
-		  real->port, HF_ADDRESS_STR(&real->address),
-		  HF_ENDPOINT_STR(&a->vips.address, a->port), real->port,
-		  server->protocol == HF_VIRTUAL_UDP ? "udp" : "tcp");
+	HF_REPORT_CHANGED(
+		import, real->place,
+		"real port %u: on %s, `lbhost enable` needs --port %s=%u/%s, and the same for "
+		"other "
+		"VIPs",
+		real->port, HF_ADDRESS_STR(&real->address),
+		HF_ENDPOINT_STR(&a->vips.address, a->port), real->port,
+		server->protocol == HF_VIRTUAL_UDP ? "udp" : "tcp");
 }
 
-static int order_reals(const void *left, const void *right)
+static int compare_reals(const void *left, const void *right)
 {
 	const struct hf_real_server *l = left, *r = right;
 
@@ -151,13 +157,13 @@ static const char *find_fault(const struct hf_import *import, struct hf_real_ser
 		return "is not a single host's address";
 	if (is_vip(import, &real->address))
 		return "is a VIP, too: give the backend an address of its own";
-	if (*(struct hf_real_server **)tsearch(real, seen, order_reals) != real)
+	if (*(struct hf_real_server **)tsearch(real, seen, compare_reals) != real)
 		return "is in this pool already; run one server there, with their weights together";
 	return import->backend_count == HF_CONFIG_BACKENDS_MAX ? "is one backend too many" : NULL;
 }
 
-static void fit_real(struct hf_import *import, const struct hf_virtual_server *server,
-		     struct hf_real_server *real, void **seen)
+static void convert_real_server(struct hf_import *import, const struct hf_virtual_server *server,
+				struct hf_real_server *real, void **seen)
 {
 	const char *fault = find_fault(import, real, seen);
 	char text[HF_ADDRESS_TEXT], name[HF_ADDRESS_TEXT];
@@ -165,24 +171,25 @@ static void fit_real(struct hf_import *import, const struct hf_virtual_server *s
 	hf_address_format(&real->address, text);
 	real->is_left_out = fault;
 	if (fault) {
-		HF_LOSE(import, real->place, "%s %s: it %s",
-			real->is_sorry ? "sorry_server" : "real server", text, fault);
+		HF_REPORT_LOST(import, real->place, "%s %s: it %s",
+			       real->is_sorry ? "sorry_server" : "real server", text, fault);
 	} else if (!real->weight) {
 		real->is_left_out = real->is_drained = true;
-		HF_LOSE(import, real->place,
-			"weight 0: %s is written as a comment; once that is a backend, "
-			"`lbctl drain backend %s/%s` does the same",
-			text, server->name, hf_import_name_backend(&real->address, name));
+		HF_REPORT_LOST(import, real->place,
+			       "weight 0: %s is written as a comment; once that is a backend, "
+			       "`lbctl drain backend %s/%s` does the same",
+			       text, server->name, hf_import_name_backend(&real->address, name));
 	} else {
 		import->backend_count++;
-		fit_port(import, server, real);
+		convert_port(import, server, real);
 	}
 	if (real->is_sorry && !fault)
-		HF_CHANGE(import, real->place,
-			  "sorry_server %s: a backup, which keeps its connections when other "
-			  "backends "
-			  "are back",
-			  text);
+		HF_REPORT_CHANGED(
+			import, real->place,
+			"sorry_server %s: a backup, which keeps its connections when other "
+			"backends "
+			"are back",
+			text);
 }
 
 /* Whether its weight counts. */
@@ -208,7 +215,7 @@ static uint32_t scale_weight(uint64_t weight, uint32_t most)
 	return weight ? (uint32_t)weight : 1;
 }
 
-static void fit_weights(struct hf_import *import, struct hf_virtual_server *server)
+static void convert_weights(struct hf_import *import, struct hf_virtual_server *server)
 {
 	uint32_t least = UINT32_MAX, most = 0;
 
@@ -219,9 +226,9 @@ static void fit_weights(struct hf_import *import, struct hf_virtual_server *serv
 		}
 	server->ignores_weights = least < most && is_scheduled_by(server, "rr lc dh");
 	if (server->ignores_weights)
-		HF_CHANGE(import, server->place,
-			  "weights %u to %u: left out, since scheduler %s ignores them", least,
-			  most, server->scheduler);
+		HF_REPORT_CHANGED(import, server->place,
+				  "weights %u to %u: left out, since scheduler %s ignores them",
+				  least, most, server->scheduler);
 	if (!most || server->ignores_weights)
 		least = most;
 	for (uint32_t i = 0; i < server->real_count; i++)
@@ -229,13 +236,14 @@ static void fit_weights(struct hf_import *import, struct hf_virtual_server *serv
 						  ? HF_CONFIG_WEIGHT_DEFAULT
 						  : scale_weight(server->reals[i].weight, most);
 	if (least != most && scale_weight(most, most) != most)
-		HF_CHANGE(import, server->place,
-			  "weights %u to %u: scaled, since 100 is the usual one; shares stay the "
-			  "same",
-			  least, most);
+		HF_REPORT_CHANGED(
+			import, server->place,
+			"weights %u to %u: scaled, since 100 is the usual one; shares stay the "
+			"same",
+			least, most);
 }
 
-static int order_weights(const void *left, const void *right)
+static int compare_weights(const void *left, const void *right)
 {
 	uint32_t l = *(const uint32_t *)left, r = *(const uint32_t *)right;
 
@@ -244,7 +252,7 @@ static int order_weights(const void *left, const void *right)
 
 /* keepalived's quorum is a sum of weights, and Holdfast's min_backends a number of backends: the
  * fewest that can have this sum. So a VIP stays where keepalived would keep it. */
-static void fit_quorum(struct hf_import *import, struct hf_virtual_server *server)
+static void convert_quorum(struct hf_import *import, struct hf_virtual_server *server)
 {
 	uint32_t *weights = hf_import_allocate(import, (server->real_count + 1) * sizeof(*weights));
 	const struct hf_real_server *last = &server->reals[server->real_count - 1];
@@ -254,55 +262,58 @@ static void fit_quorum(struct hf_import *import, struct hf_virtual_server *serve
 	HF_EACH_IN (real, server->reals, server->real_count)
 		if (is_weighed(real))
 			weights[count++] = real->weight;
-	qsort(weights, count, sizeof(*weights), order_weights);
+	qsort(weights, count, sizeof(*weights), compare_weights);
 	if (server->quorum < 2 || !count || !weights[0])
 		return;
 	while (server->min_backends < count && sum < server->quorum)
 		sum += weights[server->min_backends++];
-	HF_CHANGE(import, server->quorum_place,
-		  "quorum %u: min_backends %u; with fewer usable backends%s %s", server->quorum,
-		  server->min_backends,
-		  weights[0] == weights[count - 1] ? "" : ", whatever their weights,",
-		  last->is_sorry && !last->is_left_out ? "the backup serves beside them"
-						       : "the VIP is withdrawn");
+	HF_REPORT_CHANGED(import, server->quorum_place,
+			  "quorum %u: min_backends %u; with fewer usable backends%s %s",
+			  server->quorum, server->min_backends,
+			  weights[0] == weights[count - 1] ? "" : ", whatever their weights,",
+			  last->is_sorry && !last->is_left_out ? "the backup serves beside them"
+							       : "the VIP is withdrawn");
 }
 
 /* Whether each real server is this host, or the one that `lbctl replace --backend` names. */
 static bool are_all_nodes(const struct hf_import *import, const struct hf_virtual_server *server)
 {
 	HF_EACH_IN (real, server->reals, server->real_count)
-		if (!import->is_own(&real->address) &&
-		    !(import->given_count && hf_address_equal(import->given, &real->address)))
+		if (!import->is_own_address(&real->address) &&
+		    !(import->given_count &&
+		      hf_address_equal(import->given_servers, &real->address)))
 			return false;
 	return true;
 }
 
 /* Nodes give each other tunnels by themselves. But `lbctl replace` needs them before the other
  * director has joined, so it gives them to the whole pool. Returns whether it has. */
-static bool fit_own_director(struct hf_import *import, struct hf_virtual_server *server)
+static bool convert_own_director(struct hf_import *import, struct hf_virtual_server *server)
 {
 	const struct hf_real_server *own = NULL;
 	char text[HF_ADDRESS_TEXT];
 
 	HF_EACH_IN (real, server->reals, server->real_count)
 		if (!real->is_left_out && real->method.kind == HF_FORWARD_DIRECT &&
-		    import->is_own && import->is_own(&real->address))
+		    import->is_own_address && import->is_own_address(&real->address))
 			own = real;
 	if (!own)
 		return false;
 	hf_address_format(&own->address, text);
 	if (!import->is_replacing) {
-		HF_CHANGE(import, own->method.place,
-			  "DR: %s is this host; servers that become nodes get tunnels, so install "
-			  "holdfast-host on them",
-			  text);
+		HF_REPORT_CHANGED(
+			import, own->method.place,
+			"DR: %s is this host; servers that become nodes get tunnels, so install "
+			"holdfast-host on them",
+			text);
 		return false;
 	}
 	if (are_all_nodes(import, server))
-		HF_CHANGE(import, own->method.place,
-			  "DR: %s is this host, so the pool gets tunnels", text);
+		HF_REPORT_CHANGED(import, own->method.place,
+				  "DR: %s is this host, so the pool gets tunnels", text);
 	else
-		HF_LOSE(import, own->method.place,
+		HF_REPORT_LOST(
+			import, own->method.place,
 			"DR: %s is this host, so the pool gets tunnels; name the other director "
 			"by `--backend ADDRESS`, and run `lbhost enable` on any other real server",
 			text);
@@ -315,11 +326,11 @@ static bool fit_own_director(struct hf_import *import, struct hf_virtual_server 
 
 /* A pool has one kind of tunnel: the first that a real server takes already, or else IPIP for those
  * that need lbhost. Real servers of DR keep their method in any pool. */
-static void fit_methods(struct hf_import *import, struct hf_virtual_server *server)
+static void convert_methods(struct hf_import *import, struct hf_virtual_server *server)
 {
 	struct hf_forwarding_method *pool = &server->method;
 
-	if (fit_own_director(import, server))
+	if (convert_own_director(import, server))
 		return;
 	*pool = (struct hf_forwarding_method){ .kind = HF_FORWARD_DIRECT };
 	for (uint32_t i = 0; i < server->real_count && !pool->place.line; i++) {
@@ -334,7 +345,7 @@ static void fit_methods(struct hf_import *import, struct hf_virtual_server *serv
 	}
 	for (uint32_t i = 0; i < server->real_count; i++)
 		if (!server->reals[i].is_left_out)
-			fit_method(import, &server->reals[i].method, pool);
+			convert_method(import, &server->reals[i].method, pool);
 }
 
 static bool has_port(const struct hf_virtual_server *server, uint32_t port)
@@ -345,24 +356,25 @@ static bool has_port(const struct hf_virtual_server *server, uint32_t port)
 	return false;
 }
 
-static uint32_t fit_bits(struct hf_import *import, struct hf_place place, uint32_t bits,
-			 uint32_t least)
+static uint32_t clamp_prefix_length(struct hf_import *import, struct hf_location place,
+				    uint32_t bits, uint32_t least)
 {
 	if (bits >= least)
 		return bits;
-	HF_CHANGE(import, place, "persistence for networks of /%u: /%u is the largest", bits,
-		  least);
+	HF_REPORT_CHANGED(import, place, "persistence for networks of /%u: /%u is the largest",
+			  bits, least);
 	return least;
 }
 
-static uint32_t fit_mask(struct hf_import *import, const struct hf_persistence *p)
+static uint32_t convert_mask(struct hf_import *import, const struct hf_persistence *p)
 {
 	uint32_t bits = p->ipv4_mask == UINT32_MAX ? 32 : (uint32_t)__builtin_clz(~p->ipv4_mask);
 	struct hf_address mask = { { htonl(p->ipv4_mask) }, 4 };
 
 	if (bits == 32 || !(p->ipv4_mask << bits))
-		return fit_bits(import, p->mask_place, bits, IPV4_BITS_LEAST);
-	HF_LOSE(import, p->mask_place,
+		return clamp_prefix_length(import, p->mask_place, bits, IPV4_BITS_LEAST);
+	HF_REPORT_LOST(
+		import, p->mask_place,
 		"mask %s is not that of a prefix, so each address is a client of its own; set "
 		"affinity_ipv4 instead",
 		HF_ADDRESS_STR(&mask));
@@ -374,7 +386,7 @@ static uint32_t fit_mask(struct hf_import *import, const struct hf_persistence *
  * (persistence), or hashes their addresses (schedulers sh and mh). With affinity, Holdfast hashes
  * them, too. The limits are those of check_affinity() in lib/config/validate_pools.c.
  */
-static void fit_affinity(struct hf_import *import, struct hf_virtual_server *server)
+static void convert_affinity(struct hf_import *import, struct hf_virtual_server *server)
 {
 	const struct hf_persistence *p = &server->persistence;
 	bool is_persistent = p->place.line || has_port(server, 0);
@@ -385,56 +397,59 @@ static void fit_affinity(struct hf_import *import, struct hf_virtual_server *ser
 	server->client_ipv6_bits = 128;
 	if (!is_persistent)
 		return;
-	HF_CHANGE(import, p->place.line ? p->place : server->place,
-		  "%s: a client's connections stay together without a timeout; when the pool "
-		  "changes, new ones may go to another backend, and open ones stay",
-		  p->place.line ? "persistence" : "no port, which means persistence to IPVS");
-	server->client_ipv4_bits = fit_mask(import, p);
-	server->client_ipv6_bits = fit_bits(import, p->mask_place, p->ipv6_bits, IPV6_BITS_LEAST);
+	HF_REPORT_CHANGED(
+		import, p->place.line ? p->place : server->place,
+		"%s: a client's connections stay together without a timeout; when the pool "
+		"changes, new ones may go to another backend, and open ones stay",
+		p->place.line ? "persistence" : "no port, which means persistence to IPVS");
+	server->client_ipv4_bits = convert_mask(import, p);
+	server->client_ipv6_bits =
+		clamp_prefix_length(import, p->mask_place, p->ipv6_bits, IPV6_BITS_LEAST);
 	if (server->protocol == HF_VIRTUAL_TCP && has_port(server, FTP_PORT))
-		HF_LOSE(import, server->place,
-			"FTP: IPVS takes data connections to the same server; add services "
-			"with this pool for port 20 and for 1024-65535");
+		HF_REPORT_LOST(import, server->place,
+			       "FTP: IPVS takes data connections to the same server; add services "
+			       "with this pool for port 20 and for 1024-65535");
 }
 
-static void fit_server(struct hf_import *import, struct hf_virtual_server *server)
+static void convert_server(struct hf_import *import, struct hf_virtual_server *server)
 {
 	void *seen = NULL;
 	uint32_t before = import->backend_count;
 
-	fit_scheduler(import, server);
+	convert_scheduler(import, server);
 	HF_EACH_IN (real, server->reals, server->real_count)
-		fit_real(import, server, real, &seen);
+		convert_real_server(import, server, real, &seen);
 	tdestroy(seen, hf_free_nothing);
 	if (before == import->backend_count) {
-		HF_LOSE(import, server->place, "no backend is left, so it is not written");
+		HF_REPORT_LOST(import, server->place, "no backend is left, so it is not written");
 		server->is_left_out = true;
 		return;
 	}
-	fit_methods(import, server);
-	fit_quorum(import, server);
-	fit_weights(import, server);
-	fit_affinity(import, server);
+	convert_methods(import, server);
+	convert_quorum(import, server);
+	convert_weights(import, server);
+	convert_affinity(import, server);
 	hf_import_choose_check(import, server);
-	if (import->is_replacing && server->has_this_host && server->resets) {
-		HF_CHANGE(import, server->place,
-			  "a server that fails its check keeps its connections, since IPVS "
-			  "disturbs checks during the takeover; then add `on_down: reset`");
-		server->resets = false;
+	if (import->is_replacing && server->has_this_host && server->resets_on_down) {
+		HF_REPORT_CHANGED(import, server->place,
+				  "a server that fails its check keeps its connections, since IPVS "
+				  "disturbs checks during the takeover; then add `on_down: reset`");
+		server->resets_on_down = false;
 	}
 	if (server->is_one_packet && server->protocol == HF_VIRTUAL_UDP)
-		HF_CHANGE(import, hf_import_place_in(server->place, "ops", ""),
-			  "one-packet scheduling: stateless, so each packet goes by its hash");
+		HF_REPORT_CHANGED(
+			import, hf_import_locate(server->place, "ops", ""),
+			"one-packet scheduling: stateless, so each packet goes by its hash");
 }
 
-uint32_t hf_import_fit(struct hf_import *import)
+uint32_t hf_import_convert(struct hf_import *import)
 {
 	uint32_t services = 0;
 
-	hf_import_fit_services(import);
+	hf_import_convert_services(import);
 	HF_EACH_IN (server, import->servers, import->server_count) {
 		if (!server->is_left_out)
-			fit_server(import, server);
+			convert_server(import, server);
 		services += server->is_left_out ? 0 : server->address_count;
 	}
 	for (const struct hf_vrrp_group *g = import->groups; g; g = g->next)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* The state of an import: its memory, and its notes for the operator. */
-#ifndef HF_LBCTL_IMPORT_NOTES_H
-#define HF_LBCTL_IMPORT_NOTES_H
+#ifndef HF_LBCTL_IMPORT_DIAGNOSTICS_H
+#define HF_LBCTL_IMPORT_DIAGNOSTICS_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -11,7 +11,7 @@
 #include "lib/net/address.h"
 
 /* A place in a configuration. Line 0: the whole file. */
-struct hf_place {
+struct hf_location {
 	const char *file;
 	uint32_t line;
 	struct hf_statement *statement; /* a line may have several (lexer.h); NULL: none is meant */
@@ -25,8 +25,8 @@ enum hf_import_verdict {
 	HF_IMPORT_REFUSED, /* the file is wrong: nothing is written */
 };
 
-struct hf_import_note {
-	struct hf_place place;
+struct hf_diagnostic {
+	struct hf_location place;
 	enum hf_import_verdict verdict;
 	char *text;
 };
@@ -46,23 +46,24 @@ struct hf_import_network {
 
 /* An import: notes, virtual servers, and all memory that they point to. */
 struct hf_import {
-	struct hf_import_note *notes;
-	uint32_t note_count;
+	struct hf_diagnostic *diagnostics;
+	uint32_t diagnostic_count;
 	uint32_t count_of[HF_IMPORT_REFUSED + 1]; /* notes, by verdict */
 	struct hf_virtual_server *servers;	  /* model.h */
 	uint32_t server_count;
-	uint32_t backend_count;		  /* that are written (fit.c) */
+	uint32_t backend_count;		  /* that are written (convert.c) */
 	const struct hf_statement *root;  /* keepalived's file; NULL: another kind */
 	const char *cert_file, *key_file; /* that SSL_GET presents; NULL: none */
 	struct hf_lvs_timeouts timeouts;
 	uint32_t vip_lengths[8]; /* lengths of the VIPs' prefixes (group.c); 0: unused */
-	bool (*is_own)(const struct hf_address *address); /* of this host; NULL: none is */
+	bool (*is_own_address)(const struct hf_address *address); /* of this host; NULL: none is */
 	const struct hf_import_network *networks; /* of this host, without the loopback device */
 	uint32_t network_count;
 	const struct hf_script_host *script_host; /* scripts.h; NULL: scripts are not reviewed */
 	struct hf_listed_vip *vips;		  /* vips.h */
 	struct hf_vrrp_group *groups;		  /* vrrp.h; only if there is no virtual server */
-	const struct hf_address *given; /* the servers of VRRP that the operator has named */
+	/* The servers of VRRP that the operator has named. */
+	const struct hf_address *given_servers;
 	uint32_t given_count;
 	bool is_replacing; /* the file is that of a keepalived that runs on this host */
 	void **memory;
@@ -79,17 +80,20 @@ void *hf_import_grow(void *list, size_t count, size_t size);
 void *hf_import_allocate(struct hf_import *import, size_t size);
 char *hf_import_copy(struct hf_import *import, const char *text, size_t length);
 
-void hf_import_note(struct hf_import *import, struct hf_place place, enum hf_import_verdict verdict,
-		    const char *format, ...) __attribute__((format(printf, 4, 5)));
+void hf_import_report(struct hf_import *import, struct hf_location place,
+		      enum hf_import_verdict verdict, const char *format, ...)
+	__attribute__((format(printf, 4, 5)));
 
-#define HF_LOSE(import, place, ...)   hf_import_note(import, place, HF_IMPORT_LOST, __VA_ARGS__)
-#define HF_CHANGE(import, place, ...) hf_import_note(import, place, HF_IMPORT_CHANGED, __VA_ARGS__)
+#define HF_REPORT_LOST(import, place, ...) \
+	hf_import_report(import, place, HF_IMPORT_LOST, __VA_ARGS__)
+#define HF_REPORT_CHANGED(import, place, ...) \
+	hf_import_report(import, place, HF_IMPORT_CHANGED, __VA_ARGS__)
 
 /* Sorts notes by line, and removes duplicates. */
-void hf_import_sort(struct hf_import *import);
+void hf_import_sort_diagnostics(struct hf_import *import);
 /* Prints each note on a line: "FILE:LINE: VERDICT: TEXT". */
-void hf_import_show(const struct hf_import *import, FILE *out);
-void hf_import_show_note(const struct hf_import_note *note, FILE *out);
+void hf_import_print_diagnostics(const struct hf_import *import, FILE *out);
+void hf_diagnostic_print(const struct hf_diagnostic *diagnostic, FILE *out);
 const char *hf_import_verdict_name(enum hf_import_verdict verdict);
 
 #endif

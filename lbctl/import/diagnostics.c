@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbctl/import/notes.h"
+#include "lbctl/import/diagnostics.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
@@ -29,19 +29,20 @@ char *hf_import_copy(struct hf_import *import, const char *text, size_t length)
 	return memcpy(hf_import_allocate(import, length + 1), text, length);
 }
 
-void hf_import_note(struct hf_import *import, struct hf_place place, enum hf_import_verdict verdict,
-		    const char *format, ...)
+void hf_import_report(struct hf_import *import, struct hf_location place,
+		      enum hf_import_verdict verdict, const char *format, ...)
 {
-	struct hf_import_note *note;
+	struct hf_diagnostic *diagnostic;
 	va_list arguments;
 
-	import->notes = hf_import_grow(import->notes, import->note_count, sizeof(*import->notes));
-	note = &import->notes[import->note_count++];
+	import->diagnostics = hf_import_grow(import->diagnostics, import->diagnostic_count,
+					     sizeof(*import->diagnostics));
+	diagnostic = &import->diagnostics[import->diagnostic_count++];
 	import->count_of[verdict]++;
 	if (place.statement)
 		place.statement->is_reported = true;
 	va_start(arguments, format);
-	*note = (struct hf_import_note){ place, verdict, hf_vformat_text(format, arguments) };
+	*diagnostic = (struct hf_diagnostic){ place, verdict, hf_vformat_text(format, arguments) };
 	va_end(arguments);
 }
 
@@ -56,9 +57,9 @@ const char *hf_import_verdict_name(enum hf_import_verdict verdict)
 	return names[verdict];
 }
 
-static int order_notes(const void *left, const void *right)
+static int compare_diagnostics(const void *left, const void *right)
 {
-	const struct hf_import_note *l = left, *r = right;
+	const struct hf_diagnostic *l = left, *r = right;
 	int order = strcmp(l->place.file, r->place.file);
 
 	if (!order)
@@ -66,48 +67,49 @@ static int order_notes(const void *left, const void *right)
 	return order ? order : strcmp(l->text, r->text);
 }
 
-void hf_import_sort(struct hf_import *import)
+void hf_import_sort_diagnostics(struct hf_import *import)
 {
 	uint32_t kept = 0;
 
-	if (import->note_count)
-		qsort(import->notes, import->note_count, sizeof(*import->notes), order_notes);
-	for (uint32_t i = 0; i < import->note_count; i++) {
-		struct hf_import_note *n = &import->notes[i];
+	if (import->diagnostic_count)
+		qsort(import->diagnostics, import->diagnostic_count, sizeof(*import->diagnostics),
+		      compare_diagnostics);
+	for (uint32_t i = 0; i < import->diagnostic_count; i++) {
+		struct hf_diagnostic *n = &import->diagnostics[i];
 
-		if (kept && order_notes(n, &import->notes[kept - 1]) == 0) {
+		if (kept && compare_diagnostics(n, &import->diagnostics[kept - 1]) == 0) {
 			import->count_of[n->verdict]--;
 			free(n->text);
 		} else {
-			import->notes[kept++] = *n;
+			import->diagnostics[kept++] = *n;
 		}
 	}
-	import->note_count = kept;
+	import->diagnostic_count = kept;
 }
 
-void hf_import_show_note(const struct hf_import_note *n, FILE *out)
+void hf_diagnostic_print(const struct hf_diagnostic *n, FILE *out)
 {
 	fprintf(out, "%s:%u: %s: %s\n", n->place.file, n->place.line,
 		hf_import_verdict_name(n->verdict), n->text);
 }
 
-void hf_import_show(const struct hf_import *import, FILE *out)
+void hf_import_print_diagnostics(const struct hf_import *import, FILE *out)
 {
-	HF_EACH_IN (n, import->notes, import->note_count)
-		hf_import_show_note(n, out);
+	HF_EACH_IN (n, import->diagnostics, import->diagnostic_count)
+		hf_diagnostic_print(n, out);
 }
 
 void hf_import_free(struct hf_import *import)
 {
-	for (uint32_t i = 0; i < import->note_count; i++)
-		free(import->notes[i].text);
+	for (uint32_t i = 0; i < import->diagnostic_count; i++)
+		free(import->diagnostics[i].text);
 	for (uint32_t i = 0; i < import->server_count; i++) {
 		free(import->servers[i].addresses);
 		free(import->servers[i].reals);
 	}
 	for (size_t i = 0; i < import->memory_count; i++)
 		free(import->memory[i]);
-	free(import->notes);
+	free(import->diagnostics);
 	free(import->servers);
 	free(import->memory);
 }
