@@ -69,7 +69,7 @@ static bool has_tcp_service(const struct hf_import *import, const struct hf_addr
 	return false;
 }
 
-static void judge_listener(struct hf_import *import, const char *program, const char *endpoint)
+static void check_listener(struct hf_import *import, const char *program, const char *endpoint)
 {
 	const struct hf_listed_vip *vip = hf_vips_find_in(import, endpoint);
 	struct hf_address address;
@@ -84,7 +84,7 @@ static void judge_listener(struct hf_import *import, const char *program, const 
 			program, endpoint);
 }
 
-static void judge_client(struct hf_import *import, const char *program, const char *own,
+static void check_client(struct hf_import *import, const char *program, const char *own,
 			 const char *peer)
 {
 	const struct hf_listed_vip *vip = hf_vips_find_in(import, peer);
@@ -106,9 +106,9 @@ void hf_dependents_socket(struct hf_import *import, const char *line)
 		   program) < 3)
 		return;
 	if (import->groups)
-		judge_client(import, program, own, peer);
+		check_client(import, program, own, peer);
 	else if (strcmp(state, "LISTEN") == 0)
-		judge_listener(import, program, own);
+		check_listener(import, program, own);
 }
 
 /* Container engines and libvirt turn forwarding on for their own networks. */

@@ -22,13 +22,13 @@ void hf_join_sign(const struct hf_join_token *token, struct hf_join_request *req
 
 bool hf_join_is_invited(const struct hf_join_token *token, const struct hf_join_request *request)
 {
-	struct hf_join_request right = *request;
+	struct hf_join_request expected = *request;
 
-	hf_join_sign(token, &right);
-	return crypto_verify_32(right.proof, request->proof) == 0;
+	hf_join_sign(token, &expected);
+	return crypto_verify_32(expected.proof, request->proof) == 0;
 }
 
-bool hf_join_seal(const struct hf_join_token *token, const struct hf_join_pair *own,
+bool hf_join_seal(const struct hf_join_token *token, const struct hf_join_key_pair *own,
 		  const struct hf_join_request *request, const char *text, size_t length,
 		  uint8_t *reply)
 {
@@ -43,7 +43,7 @@ bool hf_join_seal(const struct hf_join_token *token, const struct hf_join_pair *
 	return true;
 }
 
-bool hf_join_open(const struct hf_join_token *token, const struct hf_join_pair *own,
+bool hf_join_open(const struct hf_join_token *token, const struct hf_join_key_pair *own,
 		  const uint8_t *reply, size_t length, char *text)
 {
 	uint8_t unused[32], shared[32], key[32];

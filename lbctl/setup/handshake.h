@@ -31,7 +31,7 @@ struct hf_join_token {
 	uint8_t bytes[16];
 };
 
-struct hf_join_pair {
+struct hf_join_key_pair {
 	uint8_t public_key[crypto_kx_PUBLICKEYBYTES], secret_key[crypto_kx_SECRETKEYBYTES];
 };
 
@@ -47,12 +47,12 @@ void hf_join_sign(const struct hf_join_token *token, struct hf_join_request *req
 bool hf_join_is_invited(const struct hf_join_token *token, const struct hf_join_request *request);
 
 /* Writes length + HF_JOIN_OVERHEAD bytes to `reply`. Returns false if the request's key is weak. */
-bool hf_join_seal(const struct hf_join_token *token, const struct hf_join_pair *own,
+bool hf_join_seal(const struct hf_join_token *token, const struct hf_join_key_pair *own,
 		  const struct hf_join_request *request, const char *text, size_t length,
 		  uint8_t *reply);
 
 /* Writes length - HF_JOIN_OVERHEAD bytes to `text`. Returns false if the reply is not authentic. */
-bool hf_join_open(const struct hf_join_token *token, const struct hf_join_pair *own,
+bool hf_join_open(const struct hf_join_token *token, const struct hf_join_key_pair *own,
 		  const uint8_t *reply, size_t length, char *text);
 
 #endif

@@ -10,8 +10,8 @@
 #include "lib/cards/nic.h"
 #include "lib/kernel/next_hop.h"
 
-#define CHOICE	  "    xdp_mode: "
-#define CARDS_MAX 64
+#define XDP_MODE_KEY "    xdp_mode: "
+#define CARDS_MAX    64
 
 struct node_cards {
 	char name[CARDS_MAX][IF_NAMESIZE];
@@ -34,7 +34,7 @@ static void remember_card(void *context, const char *interface)
 }
 
 /* A node uses the interfaces that lead to its routers, its VIPs and its backends. */
-static void look_at_routes(const struct hf_config *c, struct node_cards *cards)
+static void collect_routed_nics(const struct hf_config *c, struct node_cards *cards)
 {
 	for (uint32_t family = 4; family <= 6; family += 2) {
 		const struct hf_address anywhere = hf_default_route_test_address(family, 1);
@@ -49,7 +49,7 @@ static void look_at_routes(const struct hf_config *c, struct node_cards *cards)
 						       remember_card, cards);
 }
 
-static void look_at_interfaces(const char *text, struct node_cards *cards)
+static void collect_nics(const char *text, struct node_cards *cards)
 {
 	const struct hf_config *c = hf_load_sections(HF_DEFAULT_CONFIG, text, strlen(text), "");
 
@@ -57,7 +57,7 @@ static void look_at_interfaces(const char *text, struct node_cards *cards)
 		for (uint32_t i = 0; i < c->node.interface_count; i++)
 			remember_card(cards, c->node.interfaces[i]);
 		if (!c->node.interface_count)
-			look_at_routes(c, cards);
+			collect_routed_nics(c, cards);
 	}
 	hf_config_free(c);
 }
@@ -67,7 +67,7 @@ void hf_hook_warn(const char *config)
 	struct node_cards cards = { .count = 0 };
 	char drawback[HF_CARD_TEXT];
 
-	look_at_interfaces(config, &cards);
+	collect_nics(config, &cards);
 	for (uint32_t i = 0; i < cards.count; i++)
 		if (hf_card_find_drawback(cards.name[i], cards.count > 1, drawback))
 			return;
@@ -75,9 +75,9 @@ void hf_hook_warn(const char *config)
 		hf_card_warn_of_reset(cards.name[i]);
 }
 
-void hf_hook_remove_choice(char *config)
+void hf_hook_remove_xdp_mode(char *config)
 {
-	char *line = strstr(config, HF_NODE_SECTION CHOICE);
+	char *line = strstr(config, HF_NODE_SECTION XDP_MODE_KEY);
 	const char *end;
 
 	if (!line)

@@ -7,7 +7,7 @@
 void hf_hook_warn(const char *config);
 
 /* Removes the `xdp_mode` that `lbctl init` of a former release has added. */
-void hf_hook_remove_choice(char *config);
+void hf_hook_remove_xdp_mode(char *config);
 
 /* Prints which hook the running node uses, and why. */
 void hf_hook_show(const char *instance);

@@ -23,21 +23,22 @@
 #include "lib/system/groups.h"
 #include "lib/system/shadow_mode.h"
 
-#define KEY_FILE "/etc/holdfast/cluster.key"
-#define LOCK	 "/run/holdfast/invitation.lock"
-#define UNITS	 "lbnode syncd"
-#define START	 "systemctl enable --quiet --now " UNITS
-#define MARK	 "# Written by `lbctl init` or `lbctl join`; `lbctl reset` undoes that.\n"
+#define KEY_FILE       "/etc/holdfast/cluster.key"
+#define LOCK	       "/run/holdfast/invitation.lock"
+#define UNITS	       "lbnode syncd"
+#define START	       "systemctl enable --quiet --now " UNITS
+#define GENERATED_MARK "# Written by `lbctl init` or `lbctl join`; `lbctl reset` undoes that.\n"
 
 void hf_host_write_head(FILE *out, const struct hf_config_cluster *c)
 {
 	char text[HF_ADDRESS_TEXT];
 
 	fprintf(out,
-		MARK "# `man holdfast.yaml` explains every key. After a change, `lbctl apply`\n"
-		     "# copies all sections to all nodes, except for cluster, node, bgp, metrics\n"
-		     "# and tables.\n"
-		     "cluster:\n    name: \"%s\"\n    key_file: " KEY_FILE "\n",
+		GENERATED_MARK
+		"# `man holdfast.yaml` explains every key. After a change, `lbctl apply`\n"
+		"# copies all sections to all nodes, except for cluster, node, bgp, metrics\n"
+		"# and tables.\n"
+		"cluster:\n    name: \"%s\"\n    key_file: " KEY_FILE "\n",
 		c->name);
 	if (c->port != HF_CONFIG_GOSSIP_PORT)
 		fprintf(out, "    port: %u\n", c->port);
@@ -59,15 +60,15 @@ static bool is_root(void)
 	return geteuid() == 0;
 }
 
-bool hf_host_is_free(const char *config)
+bool hf_host_can_become_node(const char *config)
 {
 	HF_SCOPED char *present = hf_read_file(HF_DEFAULT_CONFIG, NULL);
 	bool is_free;
 
 	if (present && config && strcmp(present, config) != 0)
-		hf_hook_remove_choice(present);
+		hf_hook_remove_xdp_mode(present);
 	is_free = !present || (config && strcmp(present, config) == 0);
-	if (!is_free && !strstr(present, MARK))
+	if (!is_free && !strstr(present, GENERATED_MARK))
 		hf_error("%s exists already; to run a node with it, use `systemctl enable --now "
 			 "%s`; "
 			 "to start again, move it elsewhere, and `lbctl init FILE` can take it "
@@ -174,9 +175,9 @@ static int create_keys(const char *keys)
 
 bool hf_file_is_private(const char *path)
 {
-	struct stat about;
+	struct stat status;
 
-	return stat(path, &about) == 0 && S_ISREG(about.st_mode) && !(about.st_mode & S_IROTH);
+	return stat(path, &status) == 0 && S_ISREG(status.st_mode) && !(status.st_mode & S_IROTH);
 }
 
 /* The daemons read a private one through their group. */
@@ -241,7 +242,7 @@ bool hf_host_undo(void)
 int hf_command_reset(const struct hf_context *context)
 {
 	HF_SCOPED char *present = hf_read_file(HF_DEFAULT_CONFIG, NULL);
-	const bool is_ours = present && strstr(present, MARK);
+	const bool is_ours = present && strstr(present, GENERATED_MARK);
 
 	(void)context;
 	if (!present) {

@@ -15,7 +15,7 @@
 void hf_host_write_head(FILE *out, const struct hf_config_cluster *cluster);
 
 /* Whether this is root, and the host has no configuration, or else just this one. */
-bool hf_host_is_free(const char *config);
+bool hf_host_can_become_node(const char *config);
 
 /* Follows the configuration in the reply to `lbctl join`, if its file is private. */
 #define HF_JOIN_PRIVATE "private"

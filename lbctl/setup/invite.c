@@ -42,7 +42,7 @@ static void write_seeded_head(FILE *out, const struct hf_cluster *all,
 	fputs(HF_NODE_SECTION, out);
 }
 
-static bool is_taken(const struct hf_cluster *all, const char *name)
+static bool is_name_in_use(const struct hf_cluster *all, const char *name)
 {
 	const struct hf_node *n = hf_cluster_node(all, name);
 
@@ -56,9 +56,9 @@ static void write_name(FILE *out, const struct hf_cluster *all, const char *host
 	unsigned int number = 2;
 
 	snprintf(name, sizeof(name), "%.*s", HF_CONFIG_NAME_MAX, host_name);
-	if (!name[0] || !is_taken(all, name))
+	if (!name[0] || !is_name_in_use(all, name))
 		return;
-	while (is_taken(all, name))
+	while (is_name_in_use(all, name))
 		snprintf(name, sizeof(name), "%.50s-%u", host_name, number++);
 	fprintf(out, "    name: \"%s\" # another node has this host's name\n", name);
 }
@@ -82,8 +82,8 @@ static void append_offer(FILE *out, const char *instance)
 
 /* Returns the parts of a reply (handshake.h); or NULL, after an error. `guest` is the new node's
  * address, or NULL for a trial. */
-static char *pack_files(const char *instance, const char *host_name, const struct hf_address *guest,
-			struct hf_address *own, size_t *length)
+static char *build_reply(const char *instance, const char *host_name,
+			 const struct hf_address *guest, struct hf_address *own, size_t *length)
 {
 	struct hf_cluster *all = hf_gather_for_change(instance, HF_PART_FACTS, NULL);
 	const struct hf_node *here = hf_cluster_local(all);
@@ -139,7 +139,7 @@ static int open_listener(const struct hf_address *own)
 }
 
 static void receive_objections(int fd, const struct hf_join_token *token,
-			       const struct hf_join_pair *pair)
+			       const struct hf_join_key_pair *pair)
 {
 	const struct timeval patience = { .tv_sec = SURVEY_S };
 	uint8_t sealed[HF_JOIN_OBJECTIONS_MAX + HF_JOIN_OVERHEAD];
@@ -155,13 +155,13 @@ static void receive_objections(int fd, const struct hf_join_token *token,
 						       .is_generated = true });
 }
 
-static void answer(int fd, const char *instance, const struct hf_join_token *token,
-		   const struct hf_join_request *request, const struct hf_address *guest)
+static void send_reply(int fd, const char *instance, const struct hf_join_token *token,
+		       const struct hf_join_request *request, const struct hf_address *guest)
 {
-	struct hf_join_pair pair;
+	struct hf_join_key_pair pair;
 	struct hf_address own;
 	size_t length = 0;
-	char *files = pack_files(instance, request->host_name, guest, &own, &length);
+	char *files = build_reply(instance, request->host_name, guest, &own, &length);
 	uint8_t *reply = hf_allocate(length + HF_JOIN_OVERHEAD, 1);
 
 	crypto_kx_keypair(pair.public_key, pair.secret_key);
@@ -190,14 +190,14 @@ static void serve_once(int listener, const char *instance, const struct hf_join_
 			syslog(LOG_AUTH | LOG_NOTICE,
 			       "giving the cluster key to %s, which was invited",
 			       HF_ADDRESS_STR(&peer));
-			answer(fd, instance, token, &request, &peer);
+			send_reply(fd, instance, token, &request, &peer);
 			return;
 		}
 		close(fd);
 	}
 }
 
-static void leave_terminal(void)
+static void detach_from_terminal(void)
 {
 	const int nothing = open("/dev/null", O_RDWR);
 
@@ -213,7 +213,7 @@ int hf_command_invite(const struct hf_context *c)
 	struct hf_join_token token;
 	struct hf_address own;
 	size_t length;
-	char *files = pack_files(c->instance, "", NULL, &own, &length);
+	char *files = build_reply(c->instance, "", NULL, &own, &length);
 	int lock, listener;
 	pid_t pid;
 
@@ -228,7 +228,7 @@ int hf_command_invite(const struct hf_context *c)
 	fflush(stdout);
 	pid = fork();
 	if (pid == 0) {
-		leave_terminal();
+		detach_from_terminal();
 		alarm(seconds);
 		serve_once(listener, c->instance, &token);
 		_exit(0);

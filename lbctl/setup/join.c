@@ -24,7 +24,7 @@
 #define NEW_TOKEN  "`lbctl invite` on that node makes a new one"
 
 /* Each ends with a 0 byte (handshake.h). */
-enum reply_part { KEYS, CONFIG, ACCESS, AIM, CLOSED_PORTS, OFFER, PARTS };
+enum reply_part { KEYS, CONFIG, ACCESS, PURPOSE, CLOSED_PORTS, OFFER, PARTS };
 
 static void explain_unreached(const char *host, const struct hf_address *address, int err)
 {
@@ -78,9 +78,9 @@ static char *fetch_files(int fd, const char *host, const struct hf_join_token *t
 {
 	uint8_t *reply = hf_allocate(HF_SECTIONS_MAX, 1);
 	char *files = hf_allocate(HF_SECTIONS_MAX + PARTS, 1); /* missing parts are empty */
-	const int64_t until = hf_now().ms + TOTAL_MS;
+	const int64_t deadline = hf_now().ms + TOTAL_MS;
 	struct hf_join_request request = { .host_name = "" };
-	struct hf_join_pair pair;
+	struct hf_join_key_pair pair;
 	size_t length = 0;
 	ssize_t got;
 
@@ -89,7 +89,7 @@ static char *fetch_files(int fd, const char *host, const struct hf_join_token *t
 	gethostname(request.host_name, sizeof(request.host_name));
 	hf_join_sign(token, &request);
 	send(fd, &request, sizeof(request), MSG_NOSIGNAL);
-	while (hf_now().ms < until &&
+	while (hf_now().ms < deadline &&
 	       (got = TEMP_FAILURE_RETRY(read(fd, reply + length, HF_SECTIONS_MAX - length))) > 0)
 		length += (size_t)got;
 	if (!hf_join_open(token, &pair, reply, length, files)) {
@@ -112,9 +112,9 @@ static const char *find_part(const char *reply, enum reply_part part)
 	return reply;
 }
 
-static bool asks_to_replace(const char *reply)
+static bool requests_replace(const char *reply)
 {
-	return strcmp(find_part(reply, AIM), HF_JOIN_REPLACE) == 0;
+	return strcmp(find_part(reply, PURPOSE), HF_JOIN_REPLACE) == 0;
 }
 
 static void send_objections(int fd, const struct hf_join_token *token,
@@ -122,7 +122,7 @@ static void send_objections(int fd, const struct hf_join_token *token,
 {
 	const size_t length = strnlen(text, HF_JOIN_OBJECTIONS_MAX);
 	uint8_t sealed[HF_JOIN_OBJECTIONS_MAX + HF_JOIN_OVERHEAD];
-	struct hf_join_pair pair;
+	struct hf_join_key_pair pair;
 
 	crypto_kx_keypair(pair.public_key, pair.secret_key);
 	if (hf_join_seal(token, &pair, inviter, text, length, sealed))
@@ -137,7 +137,7 @@ static char *accept_invitation(int fd, const char *host, const struct hf_address
 	char *reply = fetch_files(fd, host, token, &inviter);
 	HF_SCOPED char *objections = NULL;
 
-	if (reply && asks_to_replace(reply))
+	if (reply && requests_replace(reply))
 		objections = hf_replace_find_objections(address, find_part(reply, OFFER));
 	if (!objections)
 		return reply;
@@ -153,21 +153,21 @@ static bool join_with(const struct hf_context *c, const struct hf_address *invit
 {
 	const char *keys = find_part(reply, KEYS), *config = find_part(reply, CONFIG);
 	const bool is_private = strcmp(find_part(reply, ACCESS), HF_JOIN_PRIVATE) == 0;
-	const bool replaces = asks_to_replace(reply);
-	bool has_met;
+	const bool replaces = requests_replace(reply);
+	bool has_contact;
 
 	if (replaces ? !hf_takeover_prepare(c, config, is_private, keys, "")
 		     : !hf_host_set_up(c, config, is_private, keys)) {
 		hf_notice("the token is used up; " NEW_TOKEN);
 		return false;
 	}
-	has_met = hf_verify_contact(c->instance, inviter, find_part(reply, CLOSED_PORTS));
+	has_contact = hf_verify_contact(c->instance, inviter, find_part(reply, CLOSED_PORTS));
 	if (replaces)
-		return has_met ? hf_takeover_finish(c, 0) : hf_takeover_give_up(c);
-	if (!has_met)
+		return has_contact ? hf_takeover_finish(c, 0) : hf_takeover_abort(c);
+	if (!has_contact)
 		hf_notice("then see `lbctl status`; this node keeps running, and need not join "
 			  "again");
-	return has_met && hf_verify_service(c->instance);
+	return has_contact && hf_verify_service(c->instance);
 }
 
 int hf_command_join(const struct hf_context *c)
@@ -186,7 +186,7 @@ int hf_command_join(const struct hf_context *c)
 			 2 * sizeof(token));
 		return HF_EXIT_USAGE;
 	}
-	fd = hf_host_is_free(NULL) ? connect_to_inviter(c->args[0], &inviter) : -1;
+	fd = hf_host_can_become_node(NULL) ? connect_to_inviter(c->args[0], &inviter) : -1;
 	if (fd >= 0) {
 		files = accept_invitation(fd, c->args[0], &inviter, &token);
 		close(fd);

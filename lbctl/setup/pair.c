@@ -10,7 +10,7 @@
 
 /* What decides which server is the master. */
 struct candidate {
-	int priority, weight, stays, is_master;
+	int priority, weight, is_nopreempt, is_master;
 };
 
 static json_t *summarise_group(const struct hf_vrrp_group *g)
@@ -64,7 +64,7 @@ static struct candidate read_candidate(const json_t *summary)
 	return (struct candidate){
 		.priority = (uint8_t)json_integer_value(json_object_get(summary, "priority")),
 		.weight = (uint16_t)json_integer_value(json_object_get(summary, "weight")),
-		.stays = json_is_true(json_object_get(summary, "nopreempt")),
+		.is_nopreempt = json_is_true(json_object_get(summary, "nopreempt")),
 		.is_master = json_is_true(json_object_get(summary, "master")),
 	};
 }
@@ -79,10 +79,10 @@ static const char *find_election_difference(struct candidate first, struct candi
 	if (higher.weight && higher.weight <= gap)
 		return "the script's weight is too small to move the VIP, but Holdfast fails over; "
 		       "raise the weight if you want that";
-	if (higher.stays != first.stays)
+	if (higher.is_nopreempt != first.is_nopreempt)
 		return "nopreempt counts on the server with the higher priority; run `lbctl "
 		       "replace` there";
-	if (first.stays)
+	if (first.is_nopreempt)
 		return NULL;
 	if (!gap && !first.is_master && !second.is_master)
 		return "the VIP stays where it is after a failure, but Holdfast moves it back; add "

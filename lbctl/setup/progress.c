@@ -34,7 +34,7 @@ static bool is_living_node(const struct hf_cluster *cluster, const Holdfast__Bac
 	return n && hf_node_can_query(n);
 }
 
-static bool is_meant_to_serve(const struct hf_cluster *cluster, const Holdfast__BackendState *b)
+static bool should_serve(const struct hf_cluster *cluster, const Holdfast__BackendState *b)
 {
 	return is_living_node(cluster, b) && !hf_backend_is(b, HF_USABLE_DRAINED) &&
 	       !hf_backend_is(b, HF_USABLE_DISABLED);
@@ -85,7 +85,7 @@ static char *find_unreached(const struct hf_cluster *cluster, bool *is_blocked)
 
 	HF_EACH_NODE (n, cluster)
 		HF_EACH (b, n->backends, backends)
-			if (!text && is_meant_to_serve(cluster, b))
+			if (!text && should_serve(cluster, b))
 				text = explain_unreached(n, b, is_blocked);
 	return text;
 }
@@ -123,7 +123,7 @@ bool hf_progress_has_verdicts(const struct hf_cluster *cluster)
 {
 	HF_EACH_NODE (n, cluster)
 		HF_EACH (b, n->backends, backends)
-			if (is_meant_to_serve(cluster, b) && !has_verdict(n, b))
+			if (should_serve(cluster, b) && !has_verdict(n, b))
 				return false;
 	return true;
 }

@@ -76,9 +76,9 @@ static char *write_losses(struct hf_import *import)
 	FILE *out = open_memstream(&text, &size);
 
 	hf_import_sort_diagnostics(import);
-	HF_EACH_IN (note, import->diagnostics, import->diagnostic_count)
-		if (note->verdict >= HF_IMPORT_LOST)
-			hf_diagnostic_print(note, out);
+	HF_EACH_IN (diagnostic, import->diagnostics, import->diagnostic_count)
+		if (diagnostic->verdict >= HF_IMPORT_LOST)
+			hf_diagnostic_print(diagnostic, out);
 	fclose(out);
 	return text;
 }
@@ -91,7 +91,7 @@ char *hf_replace_find_objections(const struct hf_address *first, const char *off
 	struct hf_survey survey = { .path = NULL };
 	char *losses;
 
-	if (hf_survey_take(&survey, &others) && survey.services && parsed)
+	if (hf_survey_run(&survey, &others) && survey.services && parsed)
 		hf_pair_compare(&survey.import, survey.path, json_object_get(parsed, "file"));
 	losses = write_losses(&survey.import);
 	hf_import_free(&survey.import);
@@ -149,14 +149,14 @@ int hf_command_replace(const struct hf_context *c)
 		hf_error("replace takes keepalived, not \"%.80s\"", c->args[0]);
 		return HF_EXIT_USAGE;
 	}
-	if (!hf_host_is_free(NULL))
+	if (!hf_host_can_become_node(NULL))
 		return HF_EXIT_FAILED;
-	is_prepared = hf_survey_take(&survey, &c->backends) && prepare_first(c, &survey);
+	is_prepared = hf_survey_run(&survey, &c->backends) && prepare_first(c, &survey);
 	hf_import_free(&survey.import);
 	if (!is_prepared)
 		return HF_EXIT_FAILED;
 	if (hf_command_invite(c) != HF_EXIT_OK) {
-		hf_takeover_give_up(c);
+		hf_takeover_abort(c);
 		return HF_EXIT_FAILED;
 	}
 	printf("keepalived stays in charge until the other server has joined. "

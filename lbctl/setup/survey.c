@@ -18,7 +18,7 @@
 
 static const struct listing {
 	const char *command;
-	void (*judge)(struct hf_import *import, const char *line);
+	void (*check)(struct hf_import *import, const char *line);
 	bool is_optional; /* a host on which it fails has no such rules */
 } listings[] = {
 	{ "ip -o route show table all", hf_dependents_route, false },
@@ -38,7 +38,7 @@ static void read_listing(struct hf_survey *survey, const struct listing *listing
 
 	while (output && getline(&line, &size, output) > 0) {
 		line[strcspn(line, "\n")] = '\0';
-		listing->judge(&survey->import, line);
+		listing->check(&survey->import, line);
 	}
 	if ((!output || pclose(output) != 0) && !listing->is_optional)
 		HF_REPORT_LOST(
@@ -91,7 +91,7 @@ static const char *find_default_id(struct hf_import *import)
 	return hf_import_copy(import, name, strcspn(name, "."));
 }
 
-bool hf_survey_take(struct hf_survey *survey, const struct hf_option_values *other_servers)
+bool hf_survey_run(struct hf_survey *survey, const struct hf_option_values *other_servers)
 {
 	struct hf_import *import = &survey->import;
 	const struct hf_import_file *file;

@@ -14,6 +14,6 @@ struct hf_survey {
 };
 
 /* Returns false after an error. In any case the caller frees survey->import. */
-bool hf_survey_take(struct hf_survey *survey, const struct hf_option_values *other_servers);
+bool hf_survey_run(struct hf_survey *survey, const struct hf_option_values *other_servers);
 
 #endif

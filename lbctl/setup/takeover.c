@@ -21,19 +21,19 @@
 #include "lib/packet/returns.h"
 #include "lib/system/shadow_mode.h"
 
-#define STEP_S	     60
-#define STEADY_MS    3000 /* for which the result must hold, since keepalived's end may harm it */
-#define PROBES	     4
-#define LOOK_MS	     100
-#define EXPLAIN_MS   10000 /* after which a step says what it is waiting for */
-#define HANDSHAKE_MS 200   /* for those that are under way */
+#define STEP_TIMEOUT_S 60
+#define STABLE_MS      3000 /* for which the result must hold, since keepalived's end may harm it */
+#define PROBES	       4
+#define POLL_MS	       100
+#define EXPLAIN_MS     10000 /* after which a step says what it is waiting for */
+#define HANDSHAKE_MS   200   /* for those that are under way */
 
 #define IPVS_CONNECTIONS "/proc/net/ip_vs_conn"
 #define NFT_TABLE	 "inet holdfast-replace"
 
 static volatile sig_atomic_t is_interrupted;
 
-static void note_interrupt(int signal)
+static void on_signal(int signal)
 {
 	(void)signal;
 	is_interrupted = true;
@@ -59,10 +59,10 @@ bool hf_takeover_prepare(const struct hf_context *c, const char *config, bool is
 		hf_error("can't write %s: %s; see `df /run`", marker, strerror(-err));
 		return false;
 	}
-	signal(SIGINT, note_interrupt);
-	signal(SIGTERM, note_interrupt);
-	signal(SIGHUP, note_interrupt);
-	signal(SIGPIPE, note_interrupt);
+	signal(SIGINT, on_signal);
+	signal(SIGTERM, on_signal);
+	signal(SIGHUP, on_signal);
+	signal(SIGPIPE, on_signal);
 	if (hf_host_set_up(c, config, is_private, keys))
 		return true;
 	unlink(marker);
@@ -88,31 +88,32 @@ static bool show_objections(void)
 }
 
 /* Waits until nothing has been missing for `steady_ms`. */
-static bool await_step(const struct hf_context *c, char *(*lacks)(const struct hf_cluster *),
-		       uint32_t seconds, int64_t steady_ms)
+static bool await_step(const struct hf_context *c, char *(*find_missing)(const struct hf_cluster *),
+		       uint32_t seconds, int64_t stable_ms)
 {
-	const int64_t until = hf_now().ms + seconds * 1000LL;
-	int64_t last_lack = hf_now().ms;
+	const int64_t deadline = hf_now().ms + seconds * 1000LL;
+	int64_t last_missing_at = hf_now().ms;
 	/* The first step waits for the operator, and has said so. */
-	int64_t explain_at = lacks == hf_takeover_lacks_node ? HF_NEVER : last_lack + EXPLAIN_MS;
+	int64_t explain_at =
+		find_missing == hf_takeover_lacks_node ? HF_NEVER : last_missing_at + EXPLAIN_MS;
 
 	fflush(stdout);
-	for (; !is_interrupted; usleep(LOOK_MS * 1000)) {
+	for (; !is_interrupted; usleep(POLL_MS * 1000)) {
 		HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_TAKEOVER_PARTS, NULL);
-		HF_SCOPED char *why = lacks(cluster);
+		HF_SCOPED char *reason = find_missing(cluster);
 
 		if (show_objections())
 			return false;
-		if (!why && hf_now().ms - last_lack >= steady_ms)
+		if (!reason && hf_now().ms - last_missing_at >= stable_ms)
 			return true;
-		if (why)
-			last_lack = hf_now().ms;
-		if (why && (last_lack >= until || hf_takeover_is_abandoned(cluster))) {
-			hf_error("%s", why);
+		if (reason)
+			last_missing_at = hf_now().ms;
+		if (reason && (last_missing_at >= deadline || hf_takeover_is_abandoned(cluster))) {
+			hf_error("%s", reason);
 			return false;
 		}
-		if (last_lack >= explain_at) {
-			hf_notice("waiting for up to %u s: %s", seconds, why);
+		if (last_missing_at >= explain_at) {
+			hf_notice("waiting for up to %u s: %s", seconds, reason);
 			explain_at = HF_NEVER;
 		}
 	}
@@ -214,7 +215,7 @@ static bool switch_over(const struct hf_context *c)
 	if (has_ipvs)
 		learn_from_ipvs(c);
 	unlink(HF_SHADOW_MODE_FILE(c->instance));
-	is_done = await_step(c, hf_takeover_lacks_forwarding, STEP_S, 0) &&
+	is_done = await_step(c, hf_takeover_lacks_forwarding, STEP_TIMEOUT_S, 0) &&
 		  hf_host_run("systemctl stop keepalived");
 	if (has_ipvs)
 		hf_host_run("nft delete table " NFT_TABLE " 2>/dev/null || true");
@@ -222,7 +223,7 @@ static bool switch_over(const struct hf_context *c)
 }
 
 /* A node that has forwarded may have taken an address from keepalived, or removes one now. */
-bool hf_takeover_give_up(const struct hf_context *c)
+bool hf_takeover_abort(const struct hf_context *c)
 {
 	const bool has_forwarded = access(HF_SHADOW_MODE_FILE(c->instance), F_OK) != 0;
 	bool is_back = hf_host_run("systemctl start keepalived") && hf_host_undo();
@@ -240,11 +241,12 @@ bool hf_takeover_give_up(const struct hf_context *c)
 
 bool hf_takeover_finish(const struct hf_context *c, uint32_t seconds)
 {
-	if (!await_step(c, hf_takeover_lacks_node, seconds + STEP_S, 0) ||
-	    !await_step(c, hf_takeover_lacks_backend, STEP_S, 0) || !do_vips_answer(c) ||
-	    !switch_over(c) || !await_step(c, hf_takeover_lacks_holder, STEP_S, STEADY_MS) ||
+	if (!await_step(c, hf_takeover_lacks_node, seconds + STEP_TIMEOUT_S, 0) ||
+	    !await_step(c, hf_takeover_lacks_backend, STEP_TIMEOUT_S, 0) || !do_vips_answer(c) ||
+	    !switch_over(c) ||
+	    !await_step(c, hf_takeover_lacks_holder, STEP_TIMEOUT_S, STABLE_MS) ||
 	    !do_vips_answer(c))
-		return hf_takeover_give_up(c);
+		return hf_takeover_abort(c);
 	if (!hf_host_run("systemctl disable --quiet keepalived"))
 		return false;
 	printf("stopped and disabled: keepalived\nHoldfast has the VIPs. To go back, run `lbctl "

@@ -33,6 +33,6 @@ bool hf_takeover_prepare(const struct hf_context *context, const char *config, b
 bool hf_takeover_finish(const struct hf_context *context, uint32_t seconds);
 
 /* Undoes hf_takeover_prepare(). Returns false. */
-bool hf_takeover_give_up(const struct hf_context *context);
+bool hf_takeover_abort(const struct hf_context *context);
 
 #endif

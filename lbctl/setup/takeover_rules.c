@@ -10,16 +10,16 @@
 char *hf_takeover_lacks_node(const struct hf_cluster *cluster)
 {
 	uint32_t nodes = 0;
-	char *why = NULL;
+	char *reason = NULL;
 
 	HF_EACH_NODE (n, cluster)
 		nodes += n->lbnode && n->backends && n->services;
 	if (nodes < 2)
-		hf_append_text(&why, "%s",
+		hf_append_text(&reason, "%s",
 			       hf_takeover_is_abandoned(cluster)
 				       ? "the other server has given up; it says why"
 				       : "no other node answers");
-	return why;
+	return reason;
 }
 
 bool hf_takeover_is_abandoned(const struct hf_cluster *cluster)
@@ -69,8 +69,8 @@ static bool is_pool_ready(const struct hf_cluster *cluster, const Holdfast__Back
 	return false;
 }
 
-static const char *find_why_unready(const struct hf_cluster *cluster,
-				    const Holdfast__Backends *list, size_t i)
+static const char *find_unready_reason(const struct hf_cluster *cluster,
+				       const Holdfast__Backends *list, size_t i)
 {
 	const Holdfast__BackendState *b = list->backends[i];
 	const bool is_first = !i || strcmp(list->backends[i - 1]->pool, b->pool) != 0;
@@ -84,40 +84,40 @@ static const char *find_why_unready(const struct hf_cluster *cluster,
 
 char *hf_takeover_lacks_backend(const struct hf_cluster *cluster)
 {
-	char *why = hf_takeover_lacks_node(cluster);
+	char *reason = hf_takeover_lacks_node(cluster);
 
 	HF_EACH_NODE (n, cluster)
-		for (size_t i = 0; !why && n->backends && i < n->backends->n_backends; i++) {
+		for (size_t i = 0; !reason && n->backends && i < n->backends->n_backends; i++) {
 			const Holdfast__BackendState *b = n->backends->backends[i];
-			const char *cause = find_why_unready(cluster, n->backends, i);
+			const char *cause = find_unready_reason(cluster, n->backends, i);
 
 			if (cause)
-				hf_append_text(&why,
+				hf_append_text(&reason,
 					       "%s finds that backend %s/%s does not serve: %s",
 					       n->name, b->pool, b->name, cause);
 		}
-	return why;
+	return reason;
 }
 
 char *hf_takeover_lacks_forwarding(const struct hf_cluster *cluster)
 {
-	char *why = hf_takeover_lacks_backend(cluster);
+	char *reason = hf_takeover_lacks_backend(cluster);
 
 	HF_EACH_NODE (n, cluster)
-		if (!why && n->lbnode && !n->lbnode->ready)
-			hf_append_text(&why, "%s is not ready: %s", n->name, n->lbnode->why_not);
-	return why;
+		if (!reason && n->lbnode && !n->lbnode->ready)
+			hf_append_text(&reason, "%s is not ready: %s", n->name, n->lbnode->why_not);
+	return reason;
 }
 
 char *hf_takeover_lacks_holder(const struct hf_cluster *cluster)
 {
-	char *why = hf_takeover_lacks_forwarding(cluster);
+	char *reason = hf_takeover_lacks_forwarding(cluster);
 
 	HF_EACH_NODE (n, cluster)
 		HF_EACH (s, n->services, services)
-			if (!why && !hf_vip_is_held(cluster, s->address))
-				hf_append_text(&why, "no node holds the VIP %s", s->address);
-	return why;
+			if (!reason && !hf_vip_is_held(cluster, s->address))
+				hf_append_text(&reason, "no node holds the VIP %s", s->address);
+	return reason;
 }
 
 static bool serves(const struct hf_node *n, const char *pool, const char *name)

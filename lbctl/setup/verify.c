@@ -14,10 +14,10 @@
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 
-#define MEETING_MS  20000
-#define PATIENCE_MS 30000 /* for obstacles, beyond the longest interval of a check */
-#define SETTLE_MS   10000 /* for other faults, after the last obstacle */
-#define LOOK_MS	    200
+#define CONTACT_TIMEOUT_MS 20000
+#define PATIENCE_MS	   30000 /* for obstacles, beyond the longest interval of a check */
+#define SETTLE_MS	   10000 /* for other faults, after the last obstacle */
+#define POLL_MS		   200
 
 static const struct hf_config *load_config(void)
 {
@@ -31,26 +31,26 @@ static const struct hf_config *load_config(void)
 }
 
 /* Gossip goes by UDP, and questions by TCP. */
-enum contact { UNHEARD, HEARD, ANSWERED };
+enum contact { NO_CONTACT, UDP_ONLY, UDP_AND_TCP };
 
-static enum contact look_for_others(const char *instance)
+static enum contact poll_contact(const char *instance)
 {
 	HF_SCOPED_CLUSTER *cluster = hf_gather_for_change(instance, HF_PART_SYNCD, NULL);
-	enum contact contact = UNHEARD;
+	enum contact contact = NO_CONTACT;
 
 	HF_EACH_NODE (n, cluster)
 		if (!n->local && hf_node_can_query(n))
-			contact = MAX(contact, n->syncd ? ANSWERED : HEARD);
+			contact = MAX(contact, n->syncd ? UDP_AND_TCP : UDP_ONLY);
 	return contact;
 }
 
 static enum contact await_contact(const char *instance, enum contact wanted)
 {
-	const int64_t until = hf_now().ms + MEETING_MS;
+	const int64_t deadline = hf_now().ms + CONTACT_TIMEOUT_MS;
 	enum contact contact;
 
-	while ((contact = look_for_others(instance)) < wanted && hf_now().ms < until)
-		usleep(LOOK_MS * 1000);
+	while ((contact = poll_contact(instance)) < wanted && hf_now().ms < deadline)
+		usleep(POLL_MS * 1000);
 	return contact;
 }
 
@@ -85,18 +85,18 @@ bool hf_verify_contact(const char *instance, const struct hf_address *inviter,
 	fflush(stdout);
 	add_closed(&closed, closed_here);
 	add_closed(&closed, hf_firewall_find_closed(config, inviter, text));
-	contact = await_contact(instance, closed ? HEARD : ANSWERED);
+	contact = await_contact(instance, closed ? UDP_ONLY : UDP_AND_TCP);
 	try_other_nodes(&closed, instance, config, inviter);
-	if (contact == UNHEARD)
+	if (contact == NO_CONTACT)
 		hf_error("this node hears no other node on UDP port %u", config->cluster.port);
-	else if (contact == HEARD && !closed)
+	else if (contact == UDP_ONLY && !closed)
 		hf_error("no other node answers on TCP port %u", config->cluster.port);
 	if (closed)
 		hf_error("closed between the nodes: %s", closed);
-	if (closed || contact != ANSWERED)
+	if (closed || contact != UDP_AND_TCP)
 		hf_firewall_advise(config, inviter);
 	hf_config_free(config);
-	return !closed && contact == ANSWERED;
+	return !closed && contact == UDP_AND_TCP;
 }
 
 /* Returns whether the nodes have faults. */
@@ -132,9 +132,9 @@ static int64_t find_patience(const struct hf_config *config)
 /* Returns the cluster's last answers, which the caller frees. */
 static struct hf_cluster *await_service(const char *instance, const struct hf_config *config)
 {
-	const int64_t until = hf_now().ms + find_patience(config);
+	const int64_t deadline = hf_now().ms + find_patience(config);
 
-	for (int64_t clear_since = hf_now().ms;; usleep(LOOK_MS * 1000)) {
+	for (int64_t clear_since = hf_now().ms;; usleep(POLL_MS * 1000)) {
 		struct hf_cluster *cluster =
 			hf_gather_for_change(instance, HF_PROBLEMS_PARTS, NULL);
 		bool is_blocked;
@@ -142,7 +142,7 @@ static struct hf_cluster *await_service(const char *instance, const struct hf_co
 
 		if (obstacle)
 			clear_since = hf_now().ms;
-		if (hf_now().ms >= (obstacle ? until : clear_since + SETTLE_MS) ||
+		if (hf_now().ms >= (obstacle ? deadline : clear_since + SETTLE_MS) ||
 		    (!obstacle && hf_progress_has_verdicts(cluster) &&
 		     !find_faults(cluster, false)))
 			return cluster;

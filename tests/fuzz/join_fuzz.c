@@ -31,7 +31,7 @@ static size_t measure_sections(const uint8_t *bytes, size_t length, unsigned int
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
 	static const struct hf_join_token token = { { 7, 1, 200, 33 } };
-	static const struct hf_join_pair pair = { { 9 }, { 1, 2, 3 } };
+	static const struct hf_join_key_pair pair = { { 9 }, { 1, 2, 3 } };
 	struct hf_join_request request = { .host_name = "" };
 	char *text = malloc(length + 1);
 

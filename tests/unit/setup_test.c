@@ -14,7 +14,7 @@
 
 struct exchange {
 	struct hf_join_token token;
-	struct hf_join_pair joiner, node;
+	struct hf_join_key_pair joiner, node;
 	struct hf_join_request request;
 	uint8_t reply[sizeof(SECRET) + HF_JOIN_OVERHEAD];
 };
