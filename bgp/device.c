@@ -19,7 +19,7 @@
 #include "proto/bgp.pb-c.h"
 
 #define FD_STORE_NAME "holdfast-device"
-#define PATIENCE_S    2
+#define TIMEOUT_S     2
 
 int hf_device_open(const char *name)
 {
@@ -116,7 +116,7 @@ int hf_device_request_hand_over(const char *instance, int *device)
 	const struct hf_program *lbbgp = hf_program_find(HOLDFAST__PROGRAM__PROGRAM_LBBGP);
 	ProtobufCMessage *more;
 	char path[HF_SOCKET_PATH_SIZE];
-	int fd = hf_seqpacket_connect(hf_program_socket_path(lbbgp, instance, path), PATIENCE_S);
+	int fd = hf_seqpacket_connect(hf_program_socket_path(lbbgp, instance, path), TIMEOUT_S);
 	int err = fd < 0 ? fd : 0;
 
 	*device = -1;

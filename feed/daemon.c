@@ -265,7 +265,7 @@ static void on_request_timer(uv_timer_t *timer)
 
 	l->http.source->ops->next_request(l->http.source, &request, hf_now());
 	if (!request.path) {
-		uv_timer_start(timer, on_request_timer, request.patience.ms, 0);
+		uv_timer_start(timer, on_request_timer, request.timeout.ms, 0);
 		return;
 	}
 	l->feed->requests++;

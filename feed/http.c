@@ -178,7 +178,7 @@ static int set_user_timeout(void *context, curl_socket_t fd, curlsocktype purpos
 }
 
 /* Each GET makes a new connection, so that it uses the current CA file. */
-static void set_request_options(struct hf_feed_http *h, struct hf_ms patience)
+static void set_request_options(struct hf_feed_http *h, struct hf_ms timeout)
 {
 	CURL *easy = h->easy;
 
@@ -186,7 +186,7 @@ static void set_request_options(struct hf_feed_http *h, struct hf_ms patience)
 	h->index = h->filtered = (struct hf_curl_field){ .count = 0 };
 	curl_easy_setopt(easy, CURLOPT_PRIVATE, h);
 	curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT, CONNECT_SECONDS);
-	curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)patience.ms);
+	curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)timeout.ms);
 	curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
 	curl_easy_setopt(easy, CURLOPT_TCP_KEEPIDLE, KEEPALIVE_SECONDS);
 	curl_easy_setopt(easy, CURLOPT_TCP_KEEPINTVL, KEEPALIVE_SECONDS);
@@ -236,7 +236,7 @@ int hf_feed_http_send(struct hf_feed_http *h, const struct hf_feed_request *q, c
 	snprintf(error, size, "out of memory, or %s is no URL", h->server->url);
 	h->easy = curl_easy_init();
 	if (h->easy && set_url(h, q)) {
-		set_request_options(h, q->patience);
+		set_request_options(h, q->timeout);
 		if (hf_curl_loop_add(h->curl, h->easy) == 0 && (!q->method || set_body(h, q)))
 			return 0;
 	}

@@ -12,13 +12,13 @@
 #include "lib/socket/program.h"
 #include "lib/socket/seqpacket.h"
 
-#define PATIENCE_S 1
+#define TIMEOUT_S 1
 
 static bool is_listener(pid_t pid, const char *path)
 {
 	struct ucred listener = { .pid = 0 };
 	socklen_t size = sizeof(listener);
-	int fd = hf_seqpacket_connect(path, PATIENCE_S);
+	int fd = hf_seqpacket_connect(path, TIMEOUT_S);
 
 	if (fd < 0)
 		return false;

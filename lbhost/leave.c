@@ -14,9 +14,9 @@
 
 #define LEAVING_FILE(instance) HF_FORMAT(HF_RUN_DIRECTORY "/lbhost-%s.leaving", instance)
 
-#define NEWS_S	   3 /* until the report has it, a probe has come, and the nodes' tables follow */
-#define PATIENCE_S 10
-#define LIFE_S	   60
+#define NEWS_S	  3 /* until the report has it, a probe has come, and the nodes' tables follow */
+#define TIMEOUT_S 10
+#define LIFE_S	  60
 
 int hf_host_leave(const char *instance)
 {
@@ -35,11 +35,11 @@ int hf_host_leave(const char *instance)
 		return err;
 	}
 	hf_preflight_unblock_signals();
-	for (; seconds < PATIENCE_S && (seconds < NEWS_S || hf_vips_find_client(NULL, &client));
+	for (; seconds < TIMEOUT_S && (seconds < NEWS_S || hf_vips_find_client(NULL, &client));
 	     seconds++)
 		sleep(1);
 	hf_notice("asked the nodes to drain this backend for a minute%s",
-		  seconds < PATIENCE_S ? "" : "; it still has connections");
+		  seconds < TIMEOUT_S ? "" : "; it still has connections");
 	return 0;
 }
 

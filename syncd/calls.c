@@ -9,10 +9,10 @@
 #include "syncd/core/call.h"
 #include "syncd/tcp.h"
 
-#define CALLS_MAX   256
-#define PATIENCE_MS 20000 /* commands may give up sooner */
-#define RETRY_MS    10
-#define TRIES_MAX   200
+#define CALLS_MAX	256
+#define CALL_TIMEOUT_MS 20000 /* commands may give up sooner */
+#define RETRY_MS	10
+#define TRIES_MAX	200
 
 struct hf_pending_call {
 	struct hf_tcp tcp;
@@ -116,7 +116,7 @@ void hf_calls_start(struct hf_calls *calls, const Holdfast__CallAsk *request,
 	c->client = client;
 	c->tcp = (struct hf_tcp){ .on_data = on_call_bytes, .on_error = fail_call };
 	hf_tcp_init(&c->tcp, &calls->syncd->loop);
-	hf_tcp_set_timeout(&c->tcp, PATIENCE_MS);
+	hf_tcp_set_timeout(&c->tcp, CALL_TIMEOUT_MS);
 	LIST_INSERT_HEAD(&calls->all, c, link);
 	calls->count++;
 	err = hf_tcp_send_request(&c->tcp, &c->request.to, c->request.bytes, c->request.length);

@@ -28,7 +28,7 @@ static void set_cli_state(struct hf_bird_cli *t, enum hf_bird_cli_state state, i
 void hf_bird_cli_send(struct hf_bird_cli *t, const char *command, struct hf_ms max_wait,
 		      struct hf_ms now)
 {
-	t->patience = HF_MS(now.ms + max_wait.ms);
+	t->busy_until = HF_MS(now.ms + max_wait.ms);
 	set_cli_state(t, HF_CLI_BUSY, now.ms + REPLY_TIMEOUT.ms);
 	t->output->send(t->context, command);
 }
@@ -70,9 +70,9 @@ bool hf_bird_cli_on_deadline(struct hf_bird_cli *t, struct hf_ms now)
 		t->output->connect(t->context);
 		return true;
 	}
-	if (t->state == HF_CLI_BUSY && now.ms < t->patience.ms) {
+	if (t->state == HF_CLI_BUSY && now.ms < t->busy_until.ms) {
 		hf_bird_cli_set_error(t, HF_BIRD_ERROR_TIMEOUT, "");
-		t->deadline = t->patience;
+		t->deadline = t->busy_until;
 		return true;
 	}
 	t->counters.timeouts++;

@@ -62,8 +62,8 @@ struct hf_bird_cli {
 	const struct hf_driver_output *output;
 	void *context;
 	enum hf_bird_cli_state state;
-	struct hf_ms deadline; /* of each state but IDLE */
-	struct hf_ms patience; /* ASKED: how long BIRD may be busy with the command */
+	struct hf_ms deadline;	 /* of each state but IDLE */
+	struct hf_ms busy_until; /* ASKED: how long BIRD may be busy with the command */
 	struct hf_reply_reader reader;
 	char version[32];    /* BIRD's; empty: not known */
 	int code;	     /* of the last line of the last reply */

@@ -150,7 +150,7 @@ void hf_driver_receive(struct hf_driver *d, const char *bytes, size_t count, str
 void hf_driver_extend_deadlines(struct hf_driver *d, struct hf_ms due, struct hf_ms now)
 {
 	d->cli.deadline = hf_deadline_extend_if_late(d->cli.deadline, due, now);
-	d->cli.patience = hf_deadline_extend_if_late(d->cli.patience, due, now);
+	d->cli.busy_until = hf_deadline_extend_if_late(d->cli.busy_until, due, now);
 	d->apply.verify_until = hf_deadline_extend_if_late(d->apply.verify_until, due, now);
 }
 

@@ -38,7 +38,7 @@ static uint64_t digest_inputs(const struct selection *c, uint64_t self,
 
 static bool has_grace_ended(struct hf_ms since, struct hf_ms now)
 {
-	return now.ms >= since.ms + HF_SETS_PATIENCE.ms;
+	return now.ms >= since.ms + HF_VIP_SETS_GRACE.ms;
 }
 
 /* Returns whether nodes with another configuration than this one's are to be left out. */

@@ -26,7 +26,7 @@
 /* For this long, the sets are kept while syncd is not running, as during an upgrade. For as long,
  * nodes with other configurations are not left out, because it takes a moment to reload all nodes.
  * So a new VIP waits this long at most if a node of its set does not know it yet. */
-#define HF_SETS_PATIENCE HF_MS(5000)
+#define HF_VIP_SETS_GRACE HF_MS(5000)
 
 struct hf_vip_set {
 	struct hf_prefix vip;

@@ -36,7 +36,7 @@ static void build_consul_request(struct hf_feed_source *source, struct hf_feed_r
 	if (c->rate_limit_at.ms < now.ms - (BURST - 1) * PERIOD)
 		c->rate_limit_at.ms = now.ms - (BURST - 1) * PERIOD;
 	c->rate_limit_at.ms += PERIOD;
-	*q = (struct hf_feed_request){ .path = c->path, .patience = TIMEOUT };
+	*q = (struct hf_feed_request){ .path = c->path, .timeout = TIMEOUT };
 	for (uint32_t i = 0; i < c->tags.count; i++)
 		hf_feed_add_parameter(q, "tag", c->tags.tag[i]);
 	if (!c->index)

@@ -28,7 +28,7 @@ struct hf_feed_request {
 		const char *name, *value;
 	} parameter[HF_FEED_PARAMETERS_MAX];
 	uint32_t parameter_count;
-	struct hf_ms patience; /* how long the whole answer may take */
+	struct hf_ms timeout; /* how long the whole answer may take */
 };
 
 /* How an answer ended. */

@@ -10,10 +10,10 @@
 
 #define NO_PROXY_HINT "; name the API server itself, not a proxy, by --kubernetes"
 
-#define LIST_PATIENCE HF_MS(30000)
+#define LIST_TIMEOUT HF_MS(30000)
 /* The server ends a watch after so many seconds. If it takes longer, the connection is dead. */
-#define WATCH_SECONDS  "300"
-#define WATCH_PATIENCE HF_MS(330000)
+#define WATCH_SECONDS "300"
+#define WATCH_TIMEOUT HF_MS(330000)
 /* A watch that lasted this long was successful, even without events: proxies end idle ones. */
 #define WATCH_LEAST HF_MS(5000)
 #define GONE	    410
@@ -39,7 +39,7 @@ static void build_kubernetes_request(struct hf_feed_source *source, struct hf_fe
 	k->requested_at = now;
 	*q = (struct hf_feed_request){
 		.path = k->path,
-		.patience = k->version ? WATCH_PATIENCE : LIST_PATIENCE,
+		.timeout = k->version ? WATCH_TIMEOUT : LIST_TIMEOUT,
 	};
 	if (k->selector)
 		hf_feed_add_parameter(q, k->kind->selector_name, k->selector);

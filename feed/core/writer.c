@@ -8,17 +8,17 @@
 #include "feed/core/allocate.h"
 #include "feed/core/unserved.h"
 
-#define LEASE_SECONDS 5
-#define RENEW_MS      2000
-#define RETRY_MS      500
-#define IDLE	      HF_MS(250)
-#define PATIENCE      HF_MS(5000)
-#define WARN_AGAIN_MS 1800000 /* the server forgets Events after an hour */
-#define PROMISES_MAX  64      /* new ones at a time: all nodes read the Lease */
-#define EVENTS_MAX    4096
-#define CONFLICT      409
-#define NOT_FOUND     404
-#define SERVER_ERROR  500
+#define LEASE_SECONDS	5
+#define RENEW_MS	2000
+#define RETRY_MS	500
+#define IDLE		HF_MS(250)
+#define REQUEST_TIMEOUT HF_MS(5000)
+#define WARN_AGAIN_MS	1800000 /* the server forgets Events after an hour */
+#define PROMISES_MAX	64	/* new ones at a time: all nodes read the Lease */
+#define EVENTS_MAX	4096
+#define CONFLICT	409
+#define NOT_FOUND	404
+#define SERVER_ERROR	500
 
 #define AFFINITY_LIMIT                                                                            \
 	"when the set of workers that serve this Service changes, some clients' new connections " \
@@ -57,7 +57,7 @@ static void set_request(struct hf_writer *w, struct hf_feed_request *q, const ch
 	*q = (struct hf_feed_request){ .path = w->path,
 				       .method = method,
 				       .body = w->body ? w->body : "",
-				       .patience = PATIENCE };
+				       .timeout = REQUEST_TIMEOUT };
 }
 
 static json_t *new_event(const struct hf_writer *w, const struct hf_k8s_service *s)
@@ -148,7 +148,7 @@ static void build_status_request(struct hf_writer *w, struct hf_feed_request *q,
 							"ipMode", "VIP"));
 	}
 	/* The promise ends when the watch brings the next version. Until then it is repeated. */
-	s->write_at.ms = now.ms + (PATIENCE.ms << s->failures) / 2;
+	s->write_at.ms = now.ms + (REQUEST_TIMEOUT.ms << s->failures) / 2;
 	s->failures += s->failures < 6;
 	json_decref(w->event);
 	w->event = new_event(w, s);
@@ -269,7 +269,7 @@ static void build_writer_request(struct hf_feed_source *source, struct hf_feed_r
 	uint64_t changes = hf_view_changes(w->view);
 	struct hf_k8s_service *due;
 
-	*q = (struct hf_feed_request){ .patience = IDLE };
+	*q = (struct hf_feed_request){ .timeout = IDLE };
 	if (now.ms < w->retry_at.ms && !w->is_resigning)
 		return;
 	if (w->is_leader ? w->is_resigning || now.ms >= w->lease_at.ms : may_lead(w, now)) {

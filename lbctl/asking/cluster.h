@@ -84,7 +84,7 @@ struct hf_cluster {
 	char only_node[HF_NAME_SIZE]; /* the only node that was asked; "": all were */
 	struct hf_node *nodes;	      /* sorted by name */
 	uint32_t count;
-	uint32_t patience_ms; /* time-out for each answer */
+	uint32_t timeout_ms; /* time-out for each answer */
 };
 
 /* Accepts NULL. */

@@ -107,7 +107,7 @@ static void process_answer(struct job *job, const struct hf_daemon_query *q, str
 }
 
 /* Fetches all pages of all jobs: in each round, the next page of every job. */
-static void run_jobs(const char *instance, struct job *jobs, uint32_t count, uint32_t patience_ms)
+static void run_jobs(const char *instance, struct job *jobs, uint32_t count, uint32_t timeout_ms)
 {
 	HF_SCOPED struct hf_daemon_query *queries = hf_allocate(count, sizeof(*queries));
 	HF_SCOPED struct job **active_jobs = hf_allocate(count, sizeof(struct job *));
@@ -122,7 +122,7 @@ static void run_jobs(const char *instance, struct job *jobs, uint32_t count, uin
 			set_page_request(&queries[active_count], jobs[i].part, jobs[i].from);
 			active_jobs[active_count++] = &jobs[i];
 		}
-		hf_query_run(instance, queries, active_count, patience_ms);
+		hf_query_run(instance, queries, active_count, timeout_ms);
 		for (uint32_t i = 0; i < active_count; i++)
 			process_answer(active_jobs[i], &queries[i], deadline);
 		hf_query_free_answers(queries, active_count);
@@ -145,7 +145,7 @@ static void fetch_parts(const char *instance, struct hf_cluster *c, unsigned int
 			    !n->error[hf_part_program(p->part)][0])
 				jobs[count++] = (struct job){ .node = target, .part = p };
 	}
-	run_jobs(instance, jobs, count, c->patience_ms);
+	run_jobs(instance, jobs, count, c->timeout_ms);
 }
 
 static enum hf_node_liveness parse_liveness(const char *state)
@@ -197,14 +197,14 @@ static void add_self(const char *instance, struct hf_cluster *c, const struct hf
 }
 
 /* Asks this node's syncd for the members of the cluster. */
-static struct hf_cluster *find_nodes(const char *instance, uint32_t patience_ms)
+static struct hf_cluster *find_nodes(const char *instance, uint32_t timeout_ms)
 {
 	struct hf_cluster *c = hf_allocate(1, sizeof(*c));
 	struct hf_node self = { .name = "?", .local = true };
 	struct job job = { .node = &self, .part = &part_table[0] };
 
-	c->patience_ms = patience_ms;
-	run_jobs(instance, &job, 1, patience_ms);
+	c->timeout_ms = timeout_ms;
+	run_jobs(instance, &job, 1, timeout_ms);
 	if (!self.syncd) {
 		add_self(instance, c, &self);
 		return c;
@@ -250,10 +250,10 @@ static void set_local_name(struct hf_cluster *c)
 	memcpy(c->only_node, n->name, sizeof(c->only_node));
 }
 
-static struct hf_cluster *gather_with_timeout(uint32_t patience_ms, const char *instance,
+static struct hf_cluster *gather_with_timeout(uint32_t timeout_ms, const char *instance,
 					      unsigned int parts, const char *only)
 {
-	struct hf_cluster *c = find_nodes(instance, patience_ms);
+	struct hf_cluster *c = find_nodes(instance, timeout_ms);
 
 	if (only)
 		restrict_to_node(c, only);
@@ -265,12 +265,12 @@ static struct hf_cluster *gather_with_timeout(uint32_t patience_ms, const char *
 
 struct hf_cluster *hf_gather(const char *instance, unsigned int parts, const char *only)
 {
-	return gather_with_timeout(HF_PATIENCE_MS, instance, parts, only);
+	return gather_with_timeout(HF_QUERY_TIMEOUT_MS, instance, parts, only);
 }
 
 struct hf_cluster *hf_gather_for_change(const char *instance, unsigned int parts, const char *only)
 {
-	return gather_with_timeout(HF_CHANGE_PATIENCE_MS, instance, parts, only);
+	return gather_with_timeout(HF_CHANGE_TIMEOUT_MS, instance, parts, only);
 }
 
 void hf_gather_second_sample(const char *instance, struct hf_cluster *c, unsigned int parts)

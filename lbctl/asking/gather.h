@@ -6,8 +6,8 @@
 #include "lbctl/asking/cluster.h"
 #include "lbctl/asking/query.h"
 
-#define HF_PATIENCE_MS	      700  /* time-out for an answer */
-#define HF_CHANGE_PATIENCE_MS 5000 /* the same, for a change */
+#define HF_QUERY_TIMEOUT_MS  700  /* time-out for an answer */
+#define HF_CHANGE_TIMEOUT_MS 5000 /* the same, for a change */
 
 /* Asks for these parts (enum hf_part) of each node's state. `only` is the name of the only node to
  * ask, or HF_HERE; NULL: all nodes. The caller frees the result with hf_cluster_free(). */

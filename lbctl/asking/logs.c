@@ -104,7 +104,7 @@ struct hf_events hf_logs_read(const char *instance, struct hf_log_sources *sourc
 			set_log_request(&queries[active_count], &sources->list[i]);
 			queried[active_count++] = &sources->list[i];
 		}
-		hf_query_run(instance, queries, active_count, HF_PATIENCE_MS);
+		hf_query_run(instance, queries, active_count, HF_QUERY_TIMEOUT_MS);
 		for (uint32_t i = 0; i < active_count; i++) {
 			Holdfast__Log *log = hf_answer_body(&queries[i], "log");
 

@@ -232,7 +232,7 @@ static void start_query(struct hf_query_batch *batch, struct hf_daemon_query *q)
 }
 
 static void run_batch(const char *instance, struct hf_daemon_query *queries, uint32_t count,
-		      uint32_t patience_ms)
+		      uint32_t timeout_ms)
 {
 	struct hf_query_batch batch = {
 		.queries = queries, .count = count, .pending = count, .instance = instance
@@ -241,7 +241,7 @@ static void run_batch(const char *instance, struct hf_daemon_query *queries, uin
 	uv_loop_init(&batch.loop);
 	uv_timer_init(&batch.loop, &batch.timer);
 	batch.timer.data = &batch;
-	uv_timer_start(&batch.timer, on_timeout, patience_ms, 0);
+	uv_timer_start(&batch.timer, on_timeout, timeout_ms, 0);
 	for (uint32_t i = 0; i < count; i++)
 		start_query(&batch, &queries[i]);
 	uv_run(&batch.loop, UV_RUN_DEFAULT);
@@ -249,7 +249,7 @@ static void run_batch(const char *instance, struct hf_daemon_query *queries, uin
 		if (!queries[i].done) {
 			queries[i].failure = HF_QUERY_TIMED_OUT;
 			finish_query(&queries[i], HF_FORMAT("it has not answered within %.3g s",
-							    patience_ms / 1000.0));
+							    timeout_ms / 1000.0));
 		}
 		hf_client_free(queries[i].client);
 	}
@@ -261,11 +261,11 @@ static void run_batch(const char *instance, struct hf_daemon_query *queries, uin
 }
 
 void hf_query_run(const char *instance, struct hf_daemon_query *queries, uint32_t count,
-		  uint32_t patience_ms)
+		  uint32_t timeout_ms)
 {
 	for (uint32_t i = 0; i < count; i += MAX_BATCH_SIZE)
 		run_batch(instance, queries + i,
-			  count - i < MAX_BATCH_SIZE ? count - i : MAX_BATCH_SIZE, patience_ms);
+			  count - i < MAX_BATCH_SIZE ? count - i : MAX_BATCH_SIZE, timeout_ms);
 }
 
 void hf_query_free_answers(struct hf_daemon_query *queries, uint32_t count)

@@ -31,7 +31,7 @@ struct hf_daemon_query {
 /* Sends the questions and waits for the answers, for at most `patience_ms`. More than 200 questions
  * are sent in several rounds, each of which can take that long. */
 void hf_query_run(const char *instance, struct hf_daemon_query *queries, uint32_t count,
-		  uint32_t patience_ms);
+		  uint32_t timeout_ms);
 void hf_query_free_answers(struct hf_daemon_query *queries, uint32_t count);
 
 /* Set the program and the message of a question. `name` is the field of ToSync, ToNode or ToBgp

@@ -63,7 +63,7 @@ Holdfast__History *hf_revisions_fetch(const char *instance, const struct hf_clus
 		hf_query_set_node(n, &queries[count]);
 		hf_query_set_lbnode_request(&queries[count++], "history", &request.base);
 	}
-	hf_query_run(instance, queries, count, cluster->patience_ms);
+	hf_query_run(instance, queries, count, cluster->timeout_ms);
 	latest = find_latest(queries, count);
 	if (latest) {
 		history = hf_answer_body(latest, "history");
@@ -122,7 +122,7 @@ static uint32_t fetch_page(const char *instance, const struct hf_node *n,
 
 	hf_query_set_node(n, &q);
 	hf_query_set_lbnode_request(&q, "written", &request->base);
-	hf_query_run(instance, &q, 1, HF_CHANGE_PATIENCE_MS);
+	hf_query_run(instance, &q, 1, HF_CHANGE_TIMEOUT_MS);
 	page = hf_answer_body(&q, "written");
 	if (page && page->text.len) {
 		*text = hf_resize_array(*text, request->from + page->text.len + 1, 1);

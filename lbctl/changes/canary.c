@@ -147,7 +147,7 @@ static bool renew_timer(const struct canary_watch *w, int64_t *deadline_ms)
 	is_renewed = !hf_change_request(w->context, &q);
 	hf_query_free_answers(&q, 1);
 	if (is_renewed)
-		*deadline_ms = sent_ms + HF_CANARY_CONFIRM_S * 1000 - HF_CHANGE_PATIENCE_MS;
+		*deadline_ms = sent_ms + HF_CANARY_CONFIRM_S * 1000 - HF_CHANGE_TIMEOUT_MS;
 	return is_renewed;
 }
 

@@ -27,7 +27,7 @@ static enum hf_probe_outcome query_probe(const char *instance, const struct hf_n
 
 	hf_query_set_node(n, &q);
 	hf_query_set_lbnode_request(&q, "probe", &request->base);
-	hf_query_run(instance, &q, 1, HF_CHANGE_PATIENCE_MS);
+	hf_query_run(instance, &q, 1, HF_CHANGE_TIMEOUT_MS);
 	probed = hf_answer_body(&q, "probed");
 	if (probed && !probed->error[0])
 		outcome = hf_evidence_probe_outcome(probed);

@@ -17,7 +17,7 @@
 
 const char *hf_change_request(const struct hf_context *c, struct hf_daemon_query *q)
 {
-	hf_query_run(c->instance, q, 1, HF_CHANGE_PATIENCE_MS);
+	hf_query_run(c->instance, q, 1, HF_CHANGE_TIMEOUT_MS);
 	return hf_change_error(q);
 }
 

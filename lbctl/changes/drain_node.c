@@ -223,7 +223,7 @@ static bool undo_drain(const struct hf_context *c, const char *name, struct hf_d
 	hf_query_free_answers(q, 1);
 	if (!set_drain(c, q, false))
 		return false;
-	for (int waited = 0; waited < HF_CHANGE_PATIENCE_MS; waited += POLL_MS) {
+	for (int waited = 0; waited < HF_CHANGE_TIMEOUT_MS; waited += POLL_MS) {
 		HF_SCOPED_CLUSTER *now = hf_gather(c->instance, HF_PART_BGP, name);
 
 		if (is_announcing(now, name))

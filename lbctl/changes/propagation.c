@@ -113,7 +113,7 @@ struct hf_propagation hf_propagate_decision(const struct hf_context *c,
 		hf_query_set_node(n, &queries[count]);
 		hf_query_set_lbnode_request(&queries[count++], "spread", &body.base);
 	}
-	hf_query_run(c->instance, queries, count, HF_CHANGE_PATIENCE_MS);
+	hf_query_run(c->instance, queries, count, HF_CHANGE_TIMEOUT_MS);
 	HF_EACH_NODE (n, cluster) {
 		const Holdfast__Result *result = n->local ? decided : NULL;
 

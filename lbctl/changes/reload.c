@@ -180,7 +180,7 @@ static bool run_canary(const struct hf_context *c, const struct hf_node *n)
 
 	all.node = NULL;
 	hf_status_collect(&before, &all);
-	deadline = hf_now().ms + HF_CANARY_CONFIRM_S * 1000 - HF_CHANGE_PATIENCE_MS;
+	deadline = hf_now().ms + HF_CANARY_CONFIRM_S * 1000 - HF_CHANGE_TIMEOUT_MS;
 	ok = reload_node(c, n, CANARY_RELOAD);
 	if (ok)
 		fault = hf_canary_watch(&all, n, &before, &deadline);

@@ -234,7 +234,7 @@ static void check_drained_node(struct wait_state *w, const struct hf_node *n)
 
 	hf_query_set_node(n, &q);
 	hf_query_set_drain_state_request(&q);
-	hf_query_run(w->context->instance, &q, 1, HF_PATIENCE_MS);
+	hf_query_run(w->context->instance, &q, 1, HF_QUERY_TIMEOUT_MS);
 	state = hf_answer_body(&q, "state");
 	if (!state) {
 		hf_append_text(&w->unmet, "its lbnode does not answer: %s", q.error);

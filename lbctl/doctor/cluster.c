@@ -17,8 +17,8 @@
 #include "lib/socket/program.h"
 #include "lib/socket/tcp.h"
 
-#define PATIENCE_MS    500
-#define CHECK_THE_PATH "Look at the MTU and the error counters of the links between the nodes."
+#define CONNECT_TIMEOUT_MS 500
+#define CHECK_THE_PATH	   "Look at the MTU and the error counters of the links between the nodes."
 
 static void check_daemon(struct hf_findings *findings, const struct hf_node *n, enum hf_part part)
 {
@@ -44,7 +44,7 @@ static int connect_to(const Holdfast__NodeMember *m)
 
 	if (!length)
 		return -EINVAL;
-	fd = hf_tcp_connect((struct sockaddr *)&to, length, PATIENCE_MS);
+	fd = hf_tcp_connect((struct sockaddr *)&to, length, CONNECT_TIMEOUT_MS);
 	if (fd < 0)
 		return fd;
 	close(fd);

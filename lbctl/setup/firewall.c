@@ -18,8 +18,8 @@
 #include "lib/net/sockaddr.h"
 #include "lib/socket/tcp.h"
 
-#define PATIENCE_MS 2000 /* for two SYNs */
-#define RULES_MAX   16
+#define CONNECT_TIMEOUT_MS 2000 /* for two SYNs */
+#define RULES_MAX	   16
 
 struct rule {
 	uint16_t port, last_port;
@@ -42,7 +42,7 @@ static bool is_closed(const struct hf_address *host, uint16_t port)
 {
 	struct sockaddr_storage to;
 	const socklen_t length = hf_sockaddr_set(&to, host, port);
-	HF_AUTO_CLOSE int fd = hf_tcp_connect((struct sockaddr *)&to, length, PATIENCE_MS);
+	HF_AUTO_CLOSE int fd = hf_tcp_connect((struct sockaddr *)&to, length, CONNECT_TIMEOUT_MS);
 
 	return fd == -ETIMEDOUT || fd == -EHOSTUNREACH || fd == -ENETUNREACH || fd == -EACCES;
 }

@@ -25,8 +25,8 @@
 #include "lib/config/sections.h"
 #include "lib/net/sockaddr.h"
 
-#define PATIENCE_S 10
-#define SURVEY_S   300 /* for the other server to look at its host */
+#define REQUEST_TIMEOUT_S 10
+#define SURVEY_S	  300 /* for the other server to look at its host */
 
 /* This node comes first: the route to the first seed determines the new node's address. */
 static void write_seeded_head(FILE *out, const struct hf_cluster *all,
@@ -126,7 +126,8 @@ static int open_listener(const struct hf_address *own)
 {
 	struct sockaddr_storage address;
 	const socklen_t length = hf_sockaddr_set(&address, own, HF_JOIN_PORT);
-	const int fd = socket(address.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0), wait = PATIENCE_S;
+	const int fd = socket(address.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0),
+		  wait = REQUEST_TIMEOUT_S;
 
 	/* The former invitation's socket may not be closed yet. */
 	setsockopt(fd, SOL_SOCKET, SO_REUSEPORT, &wait, sizeof(wait));
@@ -141,13 +142,13 @@ static int open_listener(const struct hf_address *own)
 static void receive_objections(int fd, const struct hf_join_token *token,
 			       const struct hf_join_key_pair *pair)
 {
-	const struct timeval patience = { .tv_sec = SURVEY_S };
+	const struct timeval timeout = { .tv_sec = SURVEY_S };
 	uint8_t sealed[HF_JOIN_OBJECTIONS_MAX + HF_JOIN_OVERHEAD];
 	char text[HF_JOIN_OBJECTIONS_MAX + 1] = "";
 	ssize_t length;
 
 	shutdown(fd, SHUT_WR);
-	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
+	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout));
 	length = recv(fd, sealed, sizeof(sealed), MSG_WAITALL);
 	if (length > 0 && hf_join_open(token, pair, sealed, (size_t)length, text))
 		hf_replace_file(HF_OBJECTIONS_FILE,

@@ -19,9 +19,9 @@
 #include "lib/net/sockaddr.h"
 #include "lib/socket/tcp.h"
 
-#define PATIENCE_S 10
-#define TOTAL_MS   60000
-#define NEW_TOKEN  "`lbctl invite` on that node makes a new one"
+#define TIMEOUT_S 10
+#define TOTAL_MS  60000
+#define NEW_TOKEN "`lbctl invite` on that node makes a new one"
 
 /* Each ends with a 0 byte (handshake.h). */
 enum reply_part { KEYS, CONFIG, ACCESS, PURPOSE, CLOSED_PORTS, OFFER, PARTS };
@@ -46,7 +46,7 @@ static void explain_unreached(const char *host, const struct hf_address *address
 static int connect_to_inviter(const char *host, struct hf_address *address)
 {
 	const struct addrinfo hints = { .ai_socktype = SOCK_STREAM };
-	const struct timeval patience = { .tv_sec = PATIENCE_S };
+	const struct timeval timeout = { .tv_sec = TIMEOUT_S };
 	struct addrinfo *found = NULL;
 	char port[8];
 	int fd = -1, err;
@@ -60,14 +60,14 @@ static int connect_to_inviter(const char *host, struct hf_address *address)
 	}
 	for (const struct addrinfo *a = found; a && fd < 0; a = a->ai_next) {
 		hf_sockaddr_get(a->ai_addr, address, &(uint16_t){ 0 });
-		fd = hf_tcp_connect(a->ai_addr, a->ai_addrlen, PATIENCE_S * 1000);
+		fd = hf_tcp_connect(a->ai_addr, a->ai_addrlen, TIMEOUT_S * 1000);
 	}
 	freeaddrinfo(found);
 	if (fd < 0) {
 		explain_unreached(host, address, -fd);
 		return -1;
 	}
-	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
+	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout));
 	return fd;
 }
 

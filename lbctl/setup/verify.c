@@ -15,7 +15,7 @@
 #include "lib/base/time.h"
 
 #define CONTACT_TIMEOUT_MS 20000
-#define PATIENCE_MS	   30000 /* for obstacles, beyond the longest interval of a check */
+#define TIMEOUT_MS	   30000 /* for obstacles, beyond the longest interval of a check */
 #define SETTLE_MS	   10000 /* for other faults, after the last obstacle */
 #define POLL_MS		   200
 
@@ -120,19 +120,19 @@ static bool find_faults(const struct hf_cluster *cluster, bool warns)
 	return has_faults;
 }
 
-static int64_t find_patience(const struct hf_config *config)
+static int64_t find_timeout_ms(const struct hf_config *config)
 {
 	uint32_t longest = 0;
 
 	HF_EACH_IN (pool, config->pools, config->pool_count)
 		longest = MAX(longest, pool->check.interval_ms + pool->check.timeout_ms);
-	return PATIENCE_MS + (int64_t)longest;
+	return TIMEOUT_MS + (int64_t)longest;
 }
 
 /* Returns the cluster's last answers, which the caller frees. */
 static struct hf_cluster *await_service(const char *instance, const struct hf_config *config)
 {
-	const int64_t deadline = hf_now().ms + find_patience(config);
+	const int64_t deadline = hf_now().ms + find_timeout_ms(config);
 
 	for (int64_t clear_since = hf_now().ms;; usleep(POLL_MS * 1000)) {
 		struct hf_cluster *cluster =

@@ -15,7 +15,7 @@
 #include "lib/net/protocol.h"
 #include "lib/packet/quic_lb.h"
 
-#define PATIENCE_MS 18000 /* a node loads a copy of its XDP program */
+#define TIMEOUT_MS 18000 /* a node loads a copy of its XDP program */
 
 struct packet {
 	struct hf_address source, destination;
@@ -157,7 +157,7 @@ static void add_further_steps(const struct hf_context *context, const struct hf_
 		if (!last->next_node || last->explanation->frame.len > HF_QUERY_MAX_SIZE / 2)
 			return;
 		set_explain_request(&q, last->next_node, p, &last->explanation->frame);
-		hf_query_run(context->instance, &q, 1, PATIENCE_MS);
+		hf_query_run(context->instance, &q, 1, TIMEOUT_MS);
 		add_step(path, c, &q);
 	}
 }
@@ -172,7 +172,7 @@ static void find_paths(struct hf_packet_paths *paths, const struct hf_context *c
 	HF_EACH_NODE (n, c)
 		if (hf_node_matches(n, context->node) && hf_view_check_node(n))
 			set_explain_request(&queries[paths->count++], n, p, NULL);
-	hf_query_run(context->instance, queries, paths->count, PATIENCE_MS);
+	hf_query_run(context->instance, queries, paths->count, TIMEOUT_MS);
 	paths->list = hf_allocate(paths->count, sizeof(*paths->list));
 	for (uint32_t i = 0; i < paths->count; i++) {
 		add_step(&paths->list[i], c, &queries[i]);

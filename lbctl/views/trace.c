@@ -16,8 +16,8 @@
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 
-#define POLL_MS	    100
-#define PATIENCE_MS 5000 /* for the first answer, a node loads a program */
+#define POLL_MS	   100
+#define TIMEOUT_MS 5000 /* for the first answer, a node loads a program */
 
 enum step { TRACE_BEGIN, TRACE_CONTINUE, TRACE_END };
 
@@ -164,7 +164,7 @@ static bool poll_nodes(struct trace_session *w, enum step step, uint32_t *answer
 
 	for (uint32_t i = 0; i < nodes; i++)
 		set_trace_request(w, i, step);
-	hf_query_run(w->context->instance, w->queries, nodes, PATIENCE_MS);
+	hf_query_run(w->context->instance, w->queries, nodes, TIMEOUT_MS);
 	*answers = 0;
 	for (uint32_t i = 0; i < nodes; i++) {
 		const Holdfast__Trace *trace = get_trace(w, i);

@@ -18,7 +18,7 @@
 
 #define CONNECTIONS_PER_IP 96U /* connections of one address: idle ones, streams and answers */
 #define CONNECTIONS_MAX	   (2 * CONNECTIONS_PER_IP) /* so that one address can't block others */
-#define PATIENCE_S	   60U /* the first `explain` of a node takes seconds */
+#define TIMEOUT_S	   60U /* the first `explain` of a node takes seconds */
 #define BACKLOG		   16
 #define FILE_MAX	   65536
 
@@ -167,7 +167,7 @@ static bool start_server(const struct hf_context *c, struct hf_web *web, int fd)
 		MHD_start_daemon(flags, 0, NULL, NULL, hf_web_handle_request, web,
 				 MHD_OPTION_LISTEN_SOCKET, fd, MHD_OPTION_CONNECTION_LIMIT,
 				 CONNECTIONS_MAX, MHD_OPTION_PER_IP_CONNECTION_LIMIT,
-				 CONNECTIONS_PER_IP, MHD_OPTION_CONNECTION_TIMEOUT, PATIENCE_S,
+				 CONNECTIONS_PER_IP, MHD_OPTION_CONNECTION_TIMEOUT, TIMEOUT_S,
 				 MHD_OPTION_NOTIFY_CONNECTION, hf_web_on_connection_event, NULL,
 				 MHD_OPTION_NOTIFY_COMPLETED, hf_web_on_request_done, NULL,
 				 MHD_OPTION_ARRAY, tls, MHD_OPTION_END);

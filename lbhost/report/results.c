@@ -132,12 +132,12 @@ static bool awaits_tls_reply(const struct hf_conn_sample *w, struct hf_ms now)
 static bool is_sample_complete(const struct hf_conn_sample *w, enum hf_conn_result result,
 			       struct hf_ms now)
 {
-	const bool is_patient = w->is_confirmed || w->is_syn_repeated;
+	const bool is_real_client = w->is_confirmed || w->is_syn_repeated;
 
 	if (w->answered_at)
 		return !awaits_tls_reply(w, now);
 	return (w->is_closed && result != HF_RESULT_OPENING) || result == HF_RESULT_OPENED ||
-	       age_of(w->syn_at, now) >= (is_patient ? SAMPLE_MS : FLOOD_MS);
+	       age_of(w->syn_at, now) >= (is_real_client ? SAMPLE_MS : FLOOD_MS);
 }
 
 static void store_check_result(struct hf_service_history *s, enum hf_conn_result result,

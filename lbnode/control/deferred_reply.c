@@ -79,7 +79,7 @@ static Holdfast__FromNode *copy_message(const ProtobufCMessage *message)
 }
 
 static bool defer_reply(struct hf_reply_queue *replies, const ProtobufCMessage *message,
-			struct hf_deferred_reply to, int64_t patience_ms)
+			struct hf_deferred_reply to, int64_t timeout_ms)
 {
 	struct hf_queued_reply *reply = calloc(1, sizeof(*reply));
 
@@ -92,7 +92,7 @@ static bool defer_reply(struct hf_reply_queue *replies, const ProtobufCMessage *
 	hf_notices_save(replies->lbnode->instance, hf_health_board(replies->check_runner->health));
 	reply->to = to;
 	reply->mark = hf_state_mark();
-	reply->deadline.ms = hf_now().ms + patience_ms;
+	reply->deadline.ms = hf_now().ms + timeout_ms;
 	TAILQ_INSERT_TAIL(&replies->pending, reply, link);
 	if (!uv_is_active((uv_handle_t *)&replies->timer))
 		uv_timer_start(&replies->timer, on_poll_timer, POLL_MS, POLL_MS);

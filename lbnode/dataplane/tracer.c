@@ -16,7 +16,7 @@
 #include "trace.skel.h"
 #include "trace_tc.skel.h"
 
-#define PATIENCE_MS 5000 /* without this process the data plane stops tracing by then */
+#define TIMEOUT_MS 5000 /* without this process the data plane stops tracing by then */
 
 struct hf_tracer {
 	struct hf_tap *tap;
@@ -38,7 +38,7 @@ static int on_trace_event(void *context, void *data, size_t size)
 
 static void extend_timeout(struct hf_tracer *t)
 {
-	*(volatile __u64 *)&t->bpf->bss->deadline_ns = (hf_now().ms + PATIENCE_MS) * 1000000;
+	*(volatile __u64 *)&t->bpf->bss->deadline_ns = (hf_now().ms + TIMEOUT_MS) * 1000000;
 }
 
 /* A tail call leads only to a program of the same hook. */

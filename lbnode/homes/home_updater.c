@@ -83,7 +83,7 @@ static void check_table_changes(struct hf_home_updater *u)
 		hf_hosts_fetch_all_now(u->hosts);
 	u->did_all_settle = u->sync->all_settle;
 	u->plan_count = hf_planner_generation(u->deps.planner);
-	u->hosts->patience =
+	u->hosts->idle_timeout =
 		HF_MS(hf_planner_plan(u->deps.planner)->config->timeouts.tcp_established_ms);
 }
 

@@ -9,7 +9,7 @@
 #include "lib/kernel/subnet.h"
 
 #define BACKENDS_PER_TICK 200 /* more backends take turns */
-#define VIP_PATIENCE	  3
+#define VIP_ANSWER_TTL	  3
 
 void hf_direct_monitor_init(struct hf_direct_monitor *monitor,
 			    const struct hf_direct_monitor_deps *deps)
@@ -109,6 +109,6 @@ void hf_direct_monitor_on_frame(struct hf_direct_monitor *monitor, const struct 
 		const uint8_t *known = was_queried ? find_mac(f, id) : NULL;
 
 		if (known && memcmp(known, mac, 6) == 0)
-			monitor->backend[id].answers_vip = VIP_PATIENCE;
+			monitor->backend[id].answers_vip = VIP_ANSWER_TTL;
 	}
 }

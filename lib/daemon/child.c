@@ -14,8 +14,8 @@
 #include "lib/base/step.h"
 #include "lib/daemon/user.h"
 
-#define USER	   "holdfast-check"
-#define PATIENCE_S 10
+#define USER		   "holdfast-check"
+#define WATCHDOG_TIMEOUT_S 10
 
 struct hf_child {
 	const struct hf_child_callbacks *callbacks;
@@ -147,7 +147,7 @@ struct hf_child *hf_child_start(uv_loop_t *loop, const char *program,
 static void on_watchdog_timer(uv_timer_t *timer)
 {
 	(void)timer;
-	alarm(PATIENCE_S);
+	alarm(WATCHDOG_TIMEOUT_S);
 }
 
 int hf_child_init_sandbox(const char *name, uv_loop_t *loop, const char *const *folders)
@@ -162,7 +162,7 @@ int hf_child_init_sandbox(const char *name, uv_loop_t *loop, const char *const *
 		return -EPERM;
 	hf_user_restrict_files(folders);
 	uv_timer_init(loop, &watchdog);
-	return uv_timer_start(&watchdog, on_watchdog_timer, 0, PATIENCE_S * 1000 / 3);
+	return uv_timer_start(&watchdog, on_watchdog_timer, 0, WATCHDOG_TIMEOUT_S * 1000 / 3);
 }
 
 void hf_child_send_to_parent(const ProtobufCMessage *message)

@@ -18,7 +18,7 @@
 
 #define CONNECTIONS_MAX 128U
 #define OLD_ANSWERS_MAX 16U /* each may keep its own copy of the metrics in memory */
-#define PATIENCE_S	5U
+#define IDLE_TIMEOUT_S	5U
 #define CACHE_MS	1000
 #define TYPE		"text/plain; version=0.0.4; charset=utf-8"
 
@@ -250,7 +250,7 @@ static void expire_scrapes(uv_timer_t *timer)
 	for (struct hf_scrape *c = LIST_FIRST(&s->scrapes); c; c = LIST_NEXT(c, link)) {
 		c->idle_s = c->unsent == c->tcp.write_queue_size ? c->idle_s + 1 : 0;
 		c->unsent = c->tcp.write_queue_size;
-		if (c->idle_s > PATIENCE_S)
+		if (c->idle_s > IDLE_TIMEOUT_S)
 			close_scrape(c);
 	}
 	accept_scrape(s); /* if there was no memory for it */

@@ -20,19 +20,19 @@ union control {
 	char bytes[CMSG_SPACE(sizeof(int))];
 };
 
-int hf_seqpacket_connect(const char *path, int patience_s)
+int hf_seqpacket_connect(const char *path, int timeout_s)
 {
 	struct sockaddr_un address = { .sun_family = AF_UNIX };
-	const struct timeval patience = { .tv_sec = patience_s };
+	const struct timeval timeout = { .tv_sec = timeout_s };
 	const int size = SEND_BUFFER;
-	int type = SOCK_SEQPACKET | SOCK_CLOEXEC | (patience_s ? 0 : SOCK_NONBLOCK);
+	int type = SOCK_SEQPACKET | SOCK_CLOEXEC | (timeout_s ? 0 : SOCK_NONBLOCK);
 	int fd = socket(AF_UNIX, type, 0), err;
 
 	if (fd < 0)
 		return -errno;
 	snprintf(address.sun_path, sizeof(address.sun_path), "%s", path);
-	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
-	setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience));
+	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout));
+	setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout));
 	setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &size, sizeof(size));
 	if (connect(fd, (struct sockaddr *)&address, sizeof(address)) == 0)
 		return fd;

@@ -16,7 +16,7 @@
 
 /* Connects to `path`, without waiting. Returns a descriptor, the caller's to close. Sending and
  * receiving then wait for `patience_s` seconds at most, or, if that is 0, not at all. */
-int hf_seqpacket_connect(const char *path, int patience_s);
+int hf_seqpacket_connect(const char *path, int timeout_s);
 
 /* Creates a pair of connected sockets, both the caller's to close. Neither blocks. */
 int hf_seqpacket_pair(int pair[2]);

@@ -240,7 +240,7 @@ static bool send_new_batch(struct hf_sync *s, struct hf_member *member, uint32_t
 	return true;
 }
 
-struct hf_us hf_channel_patience(const struct hf_sync *s)
+struct hf_us hf_channel_max_delay(const struct hf_sync *s)
 {
 	uint32_t members = s->members.live_count;
 	int64_t wait = FLUSH_AFTER.us;
@@ -253,7 +253,7 @@ struct hf_us hf_channel_patience(const struct hf_sync *s)
 /* Random, so that batches to different members don't go out in bursts. */
 static struct hf_us choose_flush_time(struct hf_sync *s)
 {
-	int64_t most = hf_channel_patience(s).us;
+	int64_t most = hf_channel_max_delay(s).us;
 
 	return hf_time_after(s->now, HF_US(most / 2 + hf_random_below(&s->random, most / 2)));
 }

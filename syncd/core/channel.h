@@ -78,7 +78,7 @@ void hf_channel_delete(struct hf_channel *channel);
  * record is lost. */
 bool hf_channel_send(struct hf_sync *s, struct hf_member *member, const struct hf_record *record);
 /* How long a record that is not an exception may wait, in a cluster of this size. */
-struct hf_us hf_channel_patience(const struct hf_sync *s);
+struct hf_us hf_channel_max_delay(const struct hf_sync *s);
 /* Sends all records that wait for a fuller batch, to all members, within milliseconds. */
 void hf_channels_flush_soon(struct hf_sync *s);
 

@@ -105,7 +105,7 @@ static void update_backoffs(struct hf_exchange *x)
 /* Records older than this have reached all their owners, unless they were lost. */
 static struct hf_stamp arrived_before(const struct hf_sync *s)
 {
-	int64_t transit_time = TRANSIT_TIME.us + hf_channel_patience(s).us;
+	int64_t transit_time = TRANSIT_TIME.us + hf_channel_max_delay(s).us;
 
 	return hf_stamp_before(hf_stamp_now(s),
 			       HF_AGE(transit_time * HF_STAMPS_PER_SECOND / HF_SECONDS(1).us));

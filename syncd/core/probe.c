@@ -94,7 +94,7 @@ static void count_ping(struct hf_sync *s, struct hf_member *m, bool is_answered)
 
 static void round_failed(struct hf_sync *s, struct hf_member *m)
 {
-	int64_t patience = SILENCE_DEAD.us * (1 + s->health.awareness);
+	int64_t min_silence = SILENCE_DEAD.us * (1 + s->health.awareness);
 
 	m->probe.evidence += hf_local_health_evidence(&s->health) * (1 + m->probe.nacks);
 	if (m->probe.relays && !m->probe.nacks)
@@ -104,7 +104,7 @@ static void round_failed(struct hf_sync *s, struct hf_member *m)
 		s->counters.probes_failed++;
 	}
 
-	if (m->probe.evidence >= EVIDENCE_DEAD && s->now.us - m->probe.began.us >= patience) {
+	if (m->probe.evidence >= EVIDENCE_DEAD && s->now.us - m->probe.began.us >= min_silence) {
 		hf_accuse(s, m, HF_MEMBER_DEAD, "it answered neither direct nor relayed pings");
 		return;
 	}

@@ -34,11 +34,11 @@ struct hf_cluster *hf_gather(const char *instance, unsigned int parts, const cha
 }
 
 void hf_query_run(const char *instance, struct hf_daemon_query *queries, uint32_t count,
-		  uint32_t patience_ms)
+		  uint32_t timeout_ms)
 {
 	(void)instance;
 	(void)queries;
-	(void)patience_ms;
+	(void)timeout_ms;
 	must(!count);
 }
 

@@ -267,7 +267,7 @@ static void check_holders(struct sim *sim)
 static struct hf_us arrived_before(const struct sim *sim)
 {
 	const struct sim_node *one = any_up(sim);
-	int64_t waits = one ? hf_channel_patience(one->sync).us : 0;
+	int64_t waits = one ? hf_channel_max_delay(one->sync).us : 0;
 
 	return HF_US(sim->now.us - HF_SECONDS(3).us - waits);
 }

@@ -26,7 +26,7 @@
 /* A VIP may have too few announcers until all know which nodes live, and for a moment more. That a
  * node does not know the VIP shows only by its configuration. */
 #define MOMENT	   HF_MILLISECONDS(100)
-#define TOLD_APART hf_time_after(MOMENT, HF_MILLISECONDS(HF_SETS_PATIENCE.ms))
+#define TOLD_APART hf_time_after(MOMENT, HF_MILLISECONDS(HF_VIP_SETS_GRACE.ms))
 #define GROUPS	   2 /* parts of the network */
 /* Members agree again, and nodes that are not needed any more have withdrawn. */
 #define CALM_AFTER HF_MILLISECONDS(15000 + HF_MOVE_GRACE.ms + DRAIN)

@@ -135,12 +135,12 @@ static void a_query_ends_within_half_a_minute(void **state)
 
 	(void)state;
 	answer(200, "7", "[" ENTRY("n1", "10.0.0.1", "", "") "]");
-	assert_in_range(question.patience.ms, 1, 30000);
+	assert_in_range(question.timeout.ms, 1, 30000);
 	assert_string_equal(next_index(), "7");
 	wait_ms = 1000 * strtol(values_of("wait"), &unit, 10);
 	assert_string_equal(unit, "s|");
 	/* Consul adds up to a sixteenth, and the answer needs time, too. */
-	assert_in_range(question.patience.ms, wait_ms + wait_ms / 16 + 5000, 30000);
+	assert_in_range(question.timeout.ms, wait_ms + wait_ms / 16 + 5000, 30000);
 }
 
 static void a_blocking_query_bypasses_the_streaming_backend(void **state)

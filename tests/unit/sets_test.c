@@ -153,14 +153,14 @@ static void in_doubt_all_announce(void **state)
 	/* Nothing is known yet; nor soon. */
 	choose(&sets, &s, VIPS);
 	assert_int_equal(count_mine(VIPS), 0);
-	now.ms += HF_SETS_PATIENCE.ms;
+	now.ms += HF_VIP_SETS_GRACE.ms;
 	choose(&sets, &s, VIPS);
 	assert_int_equal(count_mine(VIPS), VIPS);
 	/* syncd goes, and is back in time; or is not. */
 	make_speakers(&s, NODES, 1);
 	choose(&sets, &s, VIPS);
 	assert_int_equal(count_mine(VIPS), VIPS * K / NODES);
-	now.ms += HF_SETS_PATIENCE.ms - 1;
+	now.ms += HF_VIP_SETS_GRACE.ms - 1;
 	make_speakers(&s, 0, 0);
 	choose(&sets, &s, VIPS);
 	assert_int_equal(count_mine(VIPS), VIPS * K / NODES);
@@ -196,7 +196,7 @@ static void other_configurations(void **state)
 		s.speaker[i].config = s.speaker[i].id == s.self ? 2 : 1;
 	choose(&sets, &s, VIPS);
 	assert_int_equal(count_mine(VIPS), VIPS * K / NODES);
-	now.ms += HF_SETS_PATIENCE.ms;
+	now.ms += HF_VIP_SETS_GRACE.ms;
 	choose(&sets, &s, VIPS);
 	assert_int_equal(count_mine(VIPS), VIPS);
 	hf_vip_sets_free(&sets);

@@ -21,9 +21,9 @@ static bool enqueue_retry(struct hf_query_retries *retries, const struct hf_flow
 bool hf_retries_on_unknown(struct hf_query_retries *retries, const struct hf_flow_query *query,
 			   bool may_be_elsewhere, bool are_owners_sure, struct hf_ms now)
 {
-	const uint32_t patience = are_owners_sure ? HF_GUESS_PATIENCE : HF_GUESS_PATIENCE_UNSURE;
+	const uint32_t limit = are_owners_sure ? HF_RETRY_LIMIT : HF_RETRY_LIMIT_UNSURE;
 
-	if (may_be_elsewhere && query->attempts < patience) {
+	if (may_be_elsewhere && query->attempts < limit) {
 		enqueue_retry(retries, query, now);
 		return false;
 	}

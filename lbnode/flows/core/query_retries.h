@@ -23,10 +23,10 @@
 #include "lib/base/time.h"
 
 #define HF_RETRIES_MAX_QUEUED 4096
-#define HF_GUESS_PATIENCE     4 /* how often they are asked about a flow that may be elsewhere */
+#define HF_RETRY_LIMIT	      4 /* how often they are asked about a flow that may be elsewhere */
 /* The same while the owners are not sure that they have all records, as after nodes have changed.
  */
-#define HF_GUESS_PATIENCE_UNSURE 12
+#define HF_RETRY_LIMIT_UNSURE 12
 
 /* How long to wait before the owners are asked again. A pin that is an exception is exported at
  * once, so its record has arrived by then. */

@@ -8,14 +8,14 @@
 
 #define FAST_FAIL_INTERVALS 3
 /* In ms: the longest time-out of hf_health_probes_host_only(). */
-#define HOST_PATIENCE 1000
+#define HOST_PROBE_TIMEOUT_MS 1000
 /* In ms: how much longer than the last probe a TCP handshake may take on the host of a dead node.
  */
-#define SUSPECT_PATIENCE 250
+#define HANDSHAKE_MARGIN_MS 250
 
-static uint32_t find_usual_patience(const struct hf_health_target *t)
+static uint32_t normal_timeout(const struct hf_health_target *t)
 {
-	return hf_health_probes_host_only(t) ? MIN(t->rules.timeout, HOST_PATIENCE)
+	return hf_health_probes_host_only(t) ? MIN(t->rules.timeout, HOST_PROBE_TIMEOUT_MS)
 					     : t->rules.timeout;
 }
 
@@ -28,23 +28,23 @@ static bool begins_with_handshake(const struct hf_health_target *t)
 	       type == HF_CONFIG_CHECK_HTTP || type == HF_CONFIG_CHECK_HTTPS;
 }
 
-uint32_t hf_suspicion_patience(const struct hf_health_target *t, struct hf_ms now)
+uint32_t hf_fast_fail_probe_timeout(const struct hf_health_target *t, struct hf_ms now)
 {
-	const uint32_t normal = find_usual_patience(t);
+	const uint32_t normal = normal_timeout(t);
 
 	if (now.ms >= t->fast_fail_until.ms || !t->has_node_died || !begins_with_handshake(t))
 		return normal;
-	return MIN(normal, (t->check.failures ? 0 : t->probe_duration.ms) + SUSPECT_PATIENCE);
+	return MIN(normal, (t->check.failures ? 0 : t->probe_duration.ms) + HANDSHAKE_MARGIN_MS);
 }
 
 static void shorten_probe(struct hf_health_target *t, struct hf_ms now)
 {
-	const uint32_t patience = hf_suspicion_patience(t, now);
+	const uint32_t timeout = hf_fast_fail_probe_timeout(t, now);
 
-	if (!t->probe_id || t->verification.is_extra_probe || patience >= t->patience)
+	if (!t->probe_id || t->verification.is_extra_probe || timeout >= t->probe_timeout_ms)
 		return;
-	t->probe_deadline.ms -= t->patience - patience;
-	t->patience = patience;
+	t->probe_deadline.ms -= t->probe_timeout_ms - timeout;
+	t->probe_timeout_ms = timeout;
 }
 
 void hf_fast_fail_on_node_presence(struct hf_health_target *t, enum hf_presence presence,
@@ -88,7 +88,7 @@ struct hf_rise_fall_rules hf_fast_fail_rules(const struct hf_health_target *t, s
 
 bool hf_fast_fail_discard_short_probe(struct hf_health_target *t, struct hf_ms now)
 {
-	if (t->patience >= find_usual_patience(t))
+	if (t->probe_timeout_ms >= normal_timeout(t))
 		return false;
 	t->has_node_died = false;
 	t->probe_id = 0;

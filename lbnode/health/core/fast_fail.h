@@ -21,7 +21,7 @@ void hf_fast_fail_on_node_presence(struct hf_health_target *target, enum hf_pres
 				   struct hf_ms now);
 
 /* The time-out of the target's next probe, in ms. */
-uint32_t hf_suspicion_patience(const struct hf_health_target *target, struct hf_ms now);
+uint32_t hf_fast_fail_probe_timeout(const struct hf_health_target *target, struct hf_ms now);
 
 /* The rules by which the result of the last probe counts. */
 struct hf_rise_fall_rules hf_fast_fail_rules(const struct hf_health_target *target,

@@ -108,12 +108,12 @@ bool hf_health_disagrees_with_verdict(const struct hf_health_target *t,
 				      const struct hf_verdict *verdict, struct hf_stamp stamp)
 {
 	const uint32_t checks = t->rules.fall > t->rules.rise ? t->rules.fall : t->rules.rise;
-	const uint32_t patience =
+	const uint32_t grace =
 		checks * hf_rise_fall_max_period(&t->rules) / STAMP_MS + HF_STAMPS_PER_SECOND;
 
 	return hf_health_is_locally_up(t) != hf_verdict_is_up(verdict) &&
-	       hf_stamp_age(t->result_since, stamp).tenths > patience &&
-	       hf_stamp_age(verdict->since, stamp).tenths > patience;
+	       hf_stamp_age(t->result_since, stamp).tenths > grace &&
+	       hf_stamp_age(verdict->since, stamp).tenths > grace;
 }
 
 /* Whether this node's check has failed only now. If that is the backend's fault, the others' checks

@@ -85,7 +85,7 @@ struct hf_health_target {
 	bool has_new_key;  /* an edit has just changed its address, or its pool's name or tunnel */
 	uint32_t probe_id; /* the number of the one that is under way; 0: none is */
 	struct hf_ms probe_deadline; /* when it fails for lack of an answer, */
-	uint32_t patience;	     /* so many ms after it began */
+	uint32_t probe_timeout_ms;   /* so many ms after it began */
 	struct hf_ms probe_duration; /* the last probe, until its answer or its end */
 	struct hf_rise_fall check;
 	uint32_t incarnation; /* of the last verdict that this node has followed */

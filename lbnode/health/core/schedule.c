@@ -130,7 +130,7 @@ static void finish_probe(struct hf_health *h, struct hf_health_target *t, bool p
 	hf_verification_handle_result(h, t, passed, cause, now);
 	if (t->verification.is_extra_probe)
 		return;
-	t->probe_duration.ms = now.ms - (t->probe_deadline.ms - t->patience);
+	t->probe_duration.ms = now.ms - (t->probe_deadline.ms - t->probe_timeout_ms);
 	t->is_result_stale = false;
 	t->fast_retry_until.ms = 0;
 	if (passed ? count_pass(h, t, now) : count_failure(h, t, cause, now)) {
@@ -222,7 +222,8 @@ static void time_out_probe(struct hf_health *h, struct hf_health_target *t, stru
 	finish_probe(h, t, false,
 		     HF_FORMAT("%s within %u ms%s%s",
 			       progress.is_accepted ? HF_CAUSE_STALLED : HF_CAUSE_SILENT,
-			       t->patience, progress.output[0] ? ": " : "", progress.output),
+			       t->probe_timeout_ms, progress.output[0] ? ": " : "",
+			       progress.output),
 		     now);
 }
 
@@ -232,8 +233,8 @@ static void start_probe(struct hf_health *h, struct hf_health_target *t, bool is
 	h->counters.probes++;
 	t->verification.is_extra_probe = is_extra;
 	t->verification.is_stale_probe = false;
-	t->patience = hf_suspicion_patience(t, now);
-	t->probe_deadline.ms = now.ms + t->patience;
+	t->probe_timeout_ms = hf_fast_fail_probe_timeout(t, now);
+	t->probe_deadline.ms = now.ms + t->probe_timeout_ms;
 	t->probe_id = h->callbacks.start_probe(h->context, t - h->targets);
 	if (!t->probe_id)
 		handle_start_failure(h, t, now);

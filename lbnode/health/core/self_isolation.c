@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/health/core/self_isolation.h"
 
-#define NEIGHBOUR_PATIENCE 1000 /* ms; it is asked several times meanwhile */
+#define NEIGHBOUR_TIMEOUT_MS 1000 /* ms; it is asked several times meanwhile */
 
 struct hf_self_isolation hf_self_isolation_init(struct hf_ms now)
 {
@@ -48,7 +48,7 @@ void hf_self_isolation_on_no_answer(struct hf_self_isolation *s, struct hf_ms si
 {
 	const bool misses_neighbour = probes_neighbours &&
 				      (s->has_neighbour || !s->may_lack_neighbour) &&
-				      now.ms - s->last_received.ms > NEIGHBOUR_PATIENCE;
+				      now.ms - s->last_received.ms > NEIGHBOUR_TIMEOUT_MS;
 
 	if (!hf_self_isolation_is_alone(s))
 		return;

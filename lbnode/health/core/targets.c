@@ -109,7 +109,7 @@ static void inherit_check_state(struct hf_health *h, struct hf_health_target *t,
 		return; /* its tunnel may be gone */
 	t->probe_id = old->probe_id;
 	t->probe_deadline = old->probe_deadline;
-	t->patience = old->patience;
+	t->probe_timeout_ms = old->probe_timeout_ms;
 	old->probe_id = 0;
 }
 

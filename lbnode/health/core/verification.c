@@ -40,7 +40,7 @@ void hf_verification_init(struct hf_health *h, struct hf_health_target *t,
 		if (old->probe_id && old->verification.is_extra_probe) {
 			t->probe_id = old->probe_id;
 			t->probe_deadline = old->probe_deadline;
-			t->patience = old->patience;
+			t->probe_timeout_ms = old->probe_timeout_ms;
 			old->probe_id = 0;
 		}
 	} else if (is_after_reload) {

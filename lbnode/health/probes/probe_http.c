@@ -27,11 +27,11 @@ struct http {
 	int socket; /* -1: libcurl has it */
 	struct curl_slist *connect_to;
 	char *body; /* its first HF_PROBE_ANSWER_MAX bytes; NULL: the check names no text */
-	size_t header_length; /* how many bytes of it were read */
-	size_t body_length;   /* how many bytes of the body were read */
-	bool is_reported;     /* the result is known, although the answer goes on */
-	size_t discarded;     /* bytes since then */
-	uv_timer_t patience;  /* for the rest of the answer */
+	size_t header_length;	  /* how many bytes of it were read */
+	size_t body_length;	  /* how many bytes of the body were read */
+	bool is_reported;	  /* the result is known, although the answer goes on */
+	size_t discarded;	  /* bytes since then */
+	uv_timer_t discard_timer; /* for the rest of the answer */
 	LIST_ENTRY(http) link;
 	struct hf_curl_field weight, encoding;
 	char error[CURL_ERROR_SIZE];
@@ -99,10 +99,10 @@ static void close_http(struct http *h)
 	curl_slist_free_all(h->connect_to);
 	free(h->body);
 	LIST_REMOVE(h, link);
-	uv_close((uv_handle_t *)&h->patience, hf_handle_free_data);
+	uv_close((uv_handle_t *)&h->discard_timer, hf_handle_free_data);
 }
 
-static void on_patience_over(uv_timer_t *timer)
+static void on_discard_timeout(uv_timer_t *timer)
 {
 	close_http(timer->data);
 }
@@ -111,7 +111,8 @@ static void on_patience_over(uv_timer_t *timer)
 static void report_early(struct http *h)
 {
 	h->is_reported = true;
-	uv_timer_start(&h->patience, on_patience_over, h->probe.target->check->timeout_ms, 0);
+	uv_timer_start(&h->discard_timer, on_discard_timeout, h->probe.target->check->timeout_ms,
+		       0);
 	report_response(h, CURLE_OK);
 }
 
@@ -254,8 +255,8 @@ static struct hf_probe *start_http(struct hf_prober *prober, const struct hf_pro
 		return NULL;
 	}
 	LIST_INSERT_HEAD(&prober->transfers, h, link);
-	uv_timer_init(prober->loop, &h->patience);
-	h->patience.data = h;
+	uv_timer_init(prober->loop, &h->discard_timer);
+	h->discard_timer.data = h;
 	h->socket = socket;
 	h->curl = prober->curl;
 	h->probe.target = target;

@@ -125,17 +125,17 @@ bool hf_hosts_may_probe(const struct hf_hosts *hosts, struct hf_ms now)
 }
 
 /* Connections without a pin are given up after the time for which a pin would have kept them. */
-static void end_patience(struct hf_hosts *hosts, struct hf_backend_host *h, struct hf_ms now)
+static void check_idle_timeout(struct hf_hosts *hosts, struct hf_backend_host *h, struct hf_ms now)
 {
 	if (h->return_level) {
 		h->last_seen = now;
-	} else if (!h->is_lost && now.ms - h->last_seen.ms > hosts->patience.ms) {
+	} else if (!h->is_lost && now.ms - h->last_seen.ms > hosts->idle_timeout.ms) {
 		h->is_lost = true;
 		h->has_ever_listed = h->has_stopped = false;
 		hf_hosts_free_lists(h);
 		hosts->losses++;
 	}
-	if (h->has_hidden_unpinned && now.ms - h->hidden_at.ms > hosts->patience.ms) {
+	if (h->has_hidden_unpinned && now.ms - h->hidden_at.ms > hosts->idle_timeout.ms) {
 		h->has_hidden_unpinned = false;
 		hosts->progress++;
 	}
@@ -178,7 +178,7 @@ bool hf_hosts_start_probe(struct hf_hosts *hosts, uint16_t id, struct hf_ms now)
 		h->missed_probes++;
 	else
 		mark_unresponsive(hosts, h);
-	end_patience(hosts, h, now);
+	check_idle_timeout(hosts, h, now);
 	update_unsearchable(hosts, id, now);
 	h->next_probe.ms = now.ms + (is_lbhost_expected(h) ? PROBE_INTERVAL_MS : SLOW_INTERVAL_MS);
 	return true;

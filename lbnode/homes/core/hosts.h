@@ -73,10 +73,10 @@ struct hf_backend_host {
 /* All zero at first. */
 struct hf_hosts {
 	struct hf_backend_host host[HF_MAX_BACKENDS];
-	struct hf_ms patience;	/* set by the caller: how long a silent flow's pin lives */
-	uint32_t progress;	/* rises when slots that wait must be looked at */
-	bool has_drain_changed; /* as that of any backend */
-	uint32_t losses;	/* rises when all slots must */
+	struct hf_ms idle_timeout; /* set by the caller: how long a silent flow's pin lives */
+	uint32_t progress;	   /* rises when slots that wait must be looked at */
+	bool has_drain_changed;	   /* as that of any backend */
+	uint32_t losses;	   /* rises when all slots must */
 
 	struct hf_ms list_budget_at, probe_budget_at;
 };

@@ -48,7 +48,7 @@ static void settle(void)
 	w.canary_change = 0;
 	run_calmly(20);
 	for (uint32_t i = 0; i < w.node_count; i++)
-		w.nodes[i].pools->homes.hosts.patience = HF_MS(10000);
+		w.nodes[i].pools->homes.hosts.idle_timeout = HF_MS(10000);
 	run_calmly(60);
 	for (uint32_t i = 0; i < w.node_count; i++)
 		check_settled(&w.nodes[i]);

@@ -264,7 +264,7 @@ void start_agent(struct node *n)
 	load_config(n);
 	hf_flows_init(flows, &needs, n->node_config);
 	hf_mark_all_pin_ranges(&n->maps.ranges);
-	settled->hosts.patience = HF_MS(n->node_config->timeouts.tcp_established_ms);
+	settled->hosts.idle_timeout = HF_MS(n->node_config->timeouts.tcp_established_ms);
 	apply_config(n);
 	follow_ids(n);
 	learn_from_board(n);

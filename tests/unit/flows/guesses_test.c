@@ -24,7 +24,7 @@ static void one_that_may_be_elsewhere_waits_for_its_record(void **state)
 	int64_t now = 0;
 
 	(void)state;
-	for (int i = 0; i < HF_GUESS_PATIENCE; i++) {
+	for (int i = 0; i < HF_RETRY_LIMIT; i++) {
 		assert_false(hf_retries_on_unknown(&g, &q, true, true, HF_MS(now)));
 		now += HF_RETRY_DELAY_MS;
 		assert_true(hf_retries_dequeue(&g, HF_MS(now), &q));

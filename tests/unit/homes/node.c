@@ -94,7 +94,7 @@ static void start_settled(void)
 	s->backend_end = BACKEND_END;
 	s->pool[0] =
 		(struct hf_homes){ n.slots, SLOTS, .has_any_home = true, .do_homes_agree = true };
-	s->hosts.patience = HF_MS(7200000);
+	s->hosts.idle_timeout = HF_MS(7200000);
 	hf_all_homes_configure(s, &n.services, (const bool[]){ true });
 	change_pool(0, HF_TABLES_AGREE);
 	move_homes();
