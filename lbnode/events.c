@@ -66,7 +66,7 @@ static void report_to_feed(struct hf_parts *p)
 		.speakers = &p->lease.speakers,
 	};
 
-	hf_feed_report_turn(&p->feed_report, &inputs);
+	hf_feed_report_tick(&p->feed_report, &inputs);
 }
 
 static void restore_kernel_state(struct hf_parts *p)

@@ -41,7 +41,7 @@ static void print_report(FILE *out, const void *context)
 	}
 }
 
-void hf_feed_report_turn(struct hf_feed_report *r, const struct hf_feed_facts *facts)
+void hf_feed_report_tick(struct hf_feed_report *r, const struct hf_feed_facts *facts)
 {
 	const struct hf_new_file file = { .mode = 0644, .is_generated = true, .is_volatile = true };
 	char path[HF_FORMAT_SIZE];

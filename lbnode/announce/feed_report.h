@@ -19,6 +19,6 @@ struct hf_feed_report {
 };
 
 /* To be called every second or so. */
-void hf_feed_report_turn(struct hf_feed_report *report, const struct hf_feed_facts *facts);
+void hf_feed_report_tick(struct hf_feed_report *report, const struct hf_feed_facts *facts);
 
 #endif
