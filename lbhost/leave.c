@@ -14,9 +14,10 @@
 
 #define LEAVING_FILE(instance) HF_FORMAT(HF_RUN_DIRECTORY "/lbhost-%s.leaving", instance)
 
-#define NEWS_S	  3 /* until the report has it, a probe has come, and the nodes' tables follow */
-#define TIMEOUT_S 10
-#define LIFE_S	  60
+/* Until the report has it, a probe has come, and the nodes' tables follow. */
+#define PROPAGATION_S 3
+#define TIMEOUT_S     10
+#define LIFE_S	      60
 
 int hf_host_leave(const char *instance)
 {
@@ -35,7 +36,8 @@ int hf_host_leave(const char *instance)
 		return err;
 	}
 	hf_preflight_unblock_signals();
-	for (; seconds < TIMEOUT_S && (seconds < NEWS_S || hf_vips_find_client(NULL, &client));
+	for (;
+	     seconds < TIMEOUT_S && (seconds < PROPAGATION_S || hf_vips_find_client(NULL, &client));
 	     seconds++)
 		sleep(1);
 	hf_notice("asked the nodes to drain this backend for a minute%s",
