@@ -151,7 +151,7 @@ static void update_index(struct consul *c, const char *text)
 
 static struct hf_ms on_consul_end(struct hf_feed_source *source,
 				  const struct hf_feed_response *response, struct hf_ms now,
-				  uint32_t chance)
+				  uint32_t random)
 {
 	struct consul *c = (struct consul *)source;
 	bool good = hf_feed_response_is_ok(response);
@@ -167,7 +167,7 @@ static struct hf_ms on_consul_end(struct hf_feed_source *source,
 	}
 	if (!good) {
 		c->index = 0; /* so that the server answers at once, and the trouble ends */
-		return hf_feed_back_off(source, now, chance);
+		return hf_feed_back_off(source, now, random);
 	}
 	source->failures = 0;
 	update_index(c, response->index);

@@ -52,7 +52,7 @@ struct hf_feed_ops {
 	/* `chance` is a random number. Returns when to ask again. */
 	struct hf_ms (*on_end)(struct hf_feed_source *source,
 			       const struct hf_feed_response *response, struct hf_ms now,
-			       uint32_t chance);
+			       uint32_t random);
 	void (*free)(struct hf_feed_source *source);
 };
 
@@ -97,7 +97,7 @@ bool hf_feed_response_is_ok(const struct hf_feed_response *response);
 
 /* Returns when to ask again after something that may fail again: after a random time, of which the
  * longest doubles each time, from 0.5 to 32 s. So feeds don't all come back at once. */
-struct hf_ms hf_feed_back_off(struct hf_feed_source *source, struct hf_ms now, uint32_t chance);
+struct hf_ms hf_feed_back_off(struct hf_feed_source *source, struct hf_ms now, uint32_t random);
 
 /* Returns when the server allows the next request, but in five minutes at the latest. */
 struct hf_ms hf_feed_retry_at(const struct hf_feed_response *response, struct hf_ms now);

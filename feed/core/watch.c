@@ -261,7 +261,7 @@ static bool end_watch(struct hf_watch *k, const struct hf_feed_response *respons
 
 static struct hf_ms on_kubernetes_end(struct hf_feed_source *source,
 				      const struct hf_feed_response *response, struct hf_ms now,
-				      uint32_t chance)
+				      uint32_t random)
 {
 	struct hf_watch *k = (struct hf_watch *)source;
 	bool was_listing = !k->version;
@@ -277,7 +277,7 @@ static struct hf_ms on_kubernetes_end(struct hf_feed_source *source,
 	/* A busy server gets the same request again. A new list would only add to its load. */
 	if (!good && response->status != HF_HTTP_TOO_MANY_REQUESTS)
 		hf_watch_relist(k);
-	return hf_feed_back_off(source, hf_feed_retry_at(response, now), chance);
+	return hf_feed_back_off(source, hf_feed_retry_at(response, now), random);
 }
 
 static void free_kubernetes(struct hf_feed_source *source)

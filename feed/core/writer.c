@@ -334,12 +334,12 @@ static void end_event(struct hf_writer *w, long status, struct hf_ms now)
 
 static struct hf_ms on_writer_end(struct hf_feed_source *source,
 				  const struct hf_feed_response *response, struct hf_ms now,
-				  uint32_t chance)
+				  uint32_t random)
 {
 	struct hf_writer *w = (struct hf_writer *)source;
 	bool is_written = response->status / 100 == 2 && !response->error;
 
-	(void)chance;
+	(void)random;
 	w->retry_at = hf_feed_retry_at(response, now);
 	source->error[0] = '\0';
 	if (!is_written && response->status != CONFLICT &&

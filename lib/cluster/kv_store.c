@@ -80,12 +80,12 @@ static bool has_capacity_for(struct hf_board *store, const struct hf_notice *not
 	return store->count < HF_BOARD_MAX && count && *count < HF_BOARD_MAX / 2;
 }
 
-struct hf_board *hf_board_new(uint64_t chance)
+struct hf_board *hf_board_new(uint64_t seed)
 {
 	struct hf_board *store = calloc(1, sizeof(*store));
 
 	if (store)
-		memcpy(store->chain_key, &chance, sizeof(chance));
+		memcpy(store->chain_key, &seed, sizeof(seed));
 	return store;
 }
 

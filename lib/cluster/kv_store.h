@@ -58,7 +58,7 @@ struct hf_board;
 
 /* `chance`: a random number that must stay secret, so that nobody can choose keys that all end up
  * in the same hash chain. Returns NULL if there is no memory. */
-struct hf_board *hf_board_new(uint64_t chance);
+struct hf_board *hf_board_new(uint64_t seed);
 void hf_board_delete(struct hf_board *board);
 
 /* Puts a copy of the notice on the board, if it is the newest of its key. */

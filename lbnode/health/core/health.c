@@ -23,7 +23,7 @@ struct hf_health *hf_health_new(const struct hf_health_callbacks *callbacks, voi
 	}
 	h->callbacks = *callbacks;
 	h->context = context;
-	h->chance = seed;
+	h->rand_state = seed;
 	h->stamp_base = h->overrides_reviewed_at = stamp;
 	h->stamp_at = h->started_at = h->clock_jumped_at = now;
 	h->next_weight_change.tenths = UINT32_MAX;
@@ -48,10 +48,10 @@ void hf_health_delete(struct hf_health *h)
 	free(h);
 }
 
-uint32_t hf_health_chance(struct hf_health *h)
+uint32_t hf_health_random(struct hf_health *h)
 {
-	h->chance = h->chance * 6364136223846793005ULL + 1442695040888963407ULL;
-	return h->chance >> 33;
+	h->rand_state = h->rand_state * 6364136223846793005ULL + 1442695040888963407ULL;
+	return h->rand_state >> 33;
 }
 
 struct hf_stamp hf_health_stamp(const struct hf_health *h, struct hf_ms now)

@@ -73,12 +73,12 @@ struct hf_health {
 	struct hf_ms reloaded_at;	    /* when the configuration last changed; 0: never */
 	struct hf_ms deadline, last_housekeeping, last_override_time;
 	struct hf_override_conflict conflict;
-	uint64_t chance;
+	uint64_t rand_state;
 	struct hf_health_counters counters;
 };
 
 /* health.c */
-uint32_t hf_health_chance(struct hf_health *h);
+uint32_t hf_health_random(struct hf_health *h);
 uint64_t hf_health_version_now(const struct hf_health *h, struct hf_ms now);
 enum hf_kv_put_result hf_health_put_and_send(struct hf_health *h, const struct hf_notice *notice);
 /* Posts a notice about a member, which expires after `life` stamps. */

@@ -9,11 +9,11 @@ bool hf_rise_fall_is_up(const struct hf_rise_fall *check)
 }
 
 void hf_rise_fall_init(struct hf_rise_fall *check, const struct hf_rise_fall_rules *rules, bool up,
-		       struct hf_ms now, uint32_t chance)
+		       struct hf_ms now, uint32_t rand_value)
 {
 	*check = (struct hf_rise_fall){
 		.state = up ? HF_RISE_FALL_UP : HF_RISE_FALL_DOWN,
-		.next_probe = HF_MS(now.ms + chance % rules->interval),
+		.next_probe = HF_MS(now.ms + rand_value % rules->interval),
 	};
 }
 
@@ -77,7 +77,7 @@ static void count_success(struct hf_rise_fall *check, const struct hf_rise_fall_
 }
 
 bool hf_rise_fall_record_result(struct hf_rise_fall *check, const struct hf_rise_fall_rules *rules,
-				bool passed, struct hf_ms now, uint32_t chance)
+				bool passed, struct hf_ms now, uint32_t rand_value)
 {
 	bool was_up = hf_rise_fall_is_up(check);
 
@@ -86,7 +86,7 @@ bool hf_rise_fall_record_result(struct hf_rise_fall *check, const struct hf_rise
 	else
 		count_failure(check, rules, now);
 	check->next_probe.ms = check->probe_started.ms + next_interval(check, rules) -
-			       chance % (rules->interval / JITTER_DIVISOR + 1);
+			       rand_value % (rules->interval / JITTER_DIVISOR + 1);
 	if (check->next_probe.ms < now.ms)
 		check->next_probe = now;
 	return hf_rise_fall_is_up(check) != was_up;

@@ -62,7 +62,7 @@ struct hf_probe_progress {
 /* Begins to check a backend, which is taken to be up or down until the first probes. The first one
  * comes at a random time within an interval, so that many checks are spread. */
 void hf_rise_fall_init(struct hf_rise_fall *check, const struct hf_rise_fall_rules *rules, bool up,
-		       struct hf_ms now, uint32_t chance);
+		       struct hf_ms now, uint32_t rand_value);
 
 /* The next success is enough for the backend to be up. */
 void hf_rise_fall_arm_rise(struct hf_rise_fall *check, const struct hf_rise_fall_rules *rules);
@@ -74,7 +74,7 @@ void hf_rise_fall_arm_fall(struct hf_rise_fall *check, const struct hf_rise_fall
 /* Takes a probe's result and sets check->next, up to a tenth of an interval early. Returns true if
  * the result has taken the backend up or down. */
 bool hf_rise_fall_record_result(struct hf_rise_fall *check, const struct hf_rise_fall_rules *rules,
-				bool passed, struct hf_ms now, uint32_t chance);
+				bool passed, struct hf_ms now, uint32_t rand_value);
 
 /* Whether the backend is down if its next probe fails. */
 bool hf_rise_fall_is_down_on_failure(const struct hf_rise_fall *check,

@@ -74,7 +74,7 @@ static bool count_pass(struct hf_health *h, struct hf_health_target *t, struct h
 	t->awaits_clients = false;
 	if (!hf_rise_fall_is_up(&t->check) && is_one_success_enough(h, t))
 		hf_rise_fall_arm_rise(&t->check, &t->rules);
-	return hf_rise_fall_record_result(&t->check, &t->rules, true, now, hf_health_chance(h)) ||
+	return hf_rise_fall_record_result(&t->check, &t->rules, true, now, hf_health_random(h)) ||
 	       was_pending;
 }
 
@@ -108,7 +108,7 @@ static bool count_failure(struct hf_health *h, struct hf_health_target *t, const
 	if (has_reached_fall && hf_failover_delay_must_stay_up(t, &h->isolation, now))
 		rules.fall = UINT32_MAX;
 	has_flipped =
-		hf_rise_fall_record_result(&t->check, &rules, false, now, hf_health_chance(h));
+		hf_rise_fall_record_result(&t->check, &rules, false, now, hf_health_random(h));
 	if (has_reached_fall)
 		hf_failover_delay_schedule_probe(t, &h->isolation, now);
 
@@ -186,7 +186,7 @@ static void retry_probe_later(struct hf_health *h, struct hf_health_target *t, s
 		t->check.next_probe.ms = now.ms + FAST_RETRY_INTERVAL_MS;
 	} else {
 		h->counters.not_run++;
-		t->check.next_probe.ms = now.ms + RETRY_MS + hf_health_chance(h) % RETRY_MS;
+		t->check.next_probe.ms = now.ms + RETRY_MS + hf_health_random(h) % RETRY_MS;
 	}
 	hf_schedule_wake_at(h, t->check.next_probe);
 }

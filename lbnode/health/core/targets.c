@@ -95,7 +95,7 @@ static void inherit_check_state(struct hf_health *h, struct hf_health_target *t,
 	t->reference_until = old->reference_until;
 	t->incarnation = old->incarnation;
 	hf_rise_fall_init(&t->check, &t->rules, hf_rise_fall_is_up(&old->check), now,
-			  hf_health_chance(h));
+			  hf_health_random(h));
 	t->check.failures = old->check.failures;
 	t->check.failing_since = old->check.failing_since;
 	/* Else frequent changes of other pools would keep a backend from ever reaching `fall`. */

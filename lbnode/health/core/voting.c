@@ -30,11 +30,11 @@ static void start_checking(struct hf_health *h, struct hf_health_target *t, stru
 
 	notify_if_locally_down(h, t);
 	hf_rise_fall_init(&t->check, &t->rules, hf_verdict_is_up(&verdict), now,
-			  hf_health_chance(h));
+			  hf_health_random(h));
 	if (hf_restore_was_down(h, t, &restored))
 		hf_rise_fall_arm_fall(&t->check, &t->rules, now);
 	if (hf_verdict_awaits_first_pass(&verdict))
-		t->check.next_probe.ms = now.ms + hf_health_chance(h) % FIRST_PROBE_SPREAD_MS;
+		t->check.next_probe.ms = now.ms + hf_health_random(h) % FIRST_PROBE_SPREAD_MS;
 	if (now.ms < t->fast_fail_until.ms || now.ms < t->fast_retry_until.ms ||
 	    is_self_checked(t) || hf_verdict_is_unchecked(&verdict))
 		t->check.next_probe = now;

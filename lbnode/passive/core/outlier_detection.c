@@ -9,7 +9,7 @@
 /* The same, if nothing passes, and nearly all does elsewhere. */
 #define MIN_FAILURES_IF_TOTAL 5
 #define MIN_CONNECTIONS	      3	   /* connections that show more than an accident */
-#define CHANCE		      1e-8 /* at most, that usual failures come together like this */
+#define MAX_P_VALUE	      1e-8 /* at most, that usual failures come together like this */
 
 #define MIN_DURATION_S	 2 /* between the first and the last failure, unless a fact explains them */
 #define RECENT_S	 15 /* a connection that began earlier says nothing about the present */
@@ -161,19 +161,19 @@ static double own_earlier_close_rate(const struct hf_evidence *e,
 
 /* Whether the backend may just have got more than its share of the clients that always fail. The
  * failures of the last `seconds` are then binomial, at the usual rate. */
-static bool may_be_chance(const struct hf_evidence *e, const struct hf_outlier_finding *f,
-			  const struct hf_step_counts *own, uint32_t seconds)
+static bool may_be_coincidence(const struct hf_evidence *e, const struct hf_outlier_finding *f,
+			       const struct hf_step_counts *own, uint32_t seconds)
 {
 	const double rate =
 		MAX(peer_failure_rate(e, f, seconds), own_earlier_close_rate(e, f, seconds + 1));
-	double chance = 1;
+	double p_value = 1;
 
 	if (own->failed > LEAST * LEAST)
 		return false;
 	for (uint32_t i = 1; i <= own->failed; i++)
-		chance *= rate *
-			  (own->passed + (f->result == HF_RESULT_CUT ? own->pending : 0) + i) / i;
-	return chance > CHANCE;
+		p_value *= rate *
+			   (own->passed + (f->result == HF_RESULT_CUT ? own->pending : 0) + i) / i;
+	return p_value > MAX_P_VALUE;
 }
 
 /* Only its sets of clients are filled in. A report of format 1 has none. */
@@ -235,7 +235,7 @@ static bool is_outlier(const struct hf_evidence *e, const struct hf_outlier_find
 	if (f->blocking_facts & ~HF_NO_ROUTE)
 		return has_unblocked_peer(e, f);
 	return is_worse_than_peers(own, &until_now, f->result) &&
-	       !may_be_chance(e, f, own, failures->oldest) &&
+	       !may_be_coincidence(e, f, own, failures->oldest) &&
 	       tally_peers(e, &f->key, f->step, failures->oldest).passed >
 		       tally_peers(e, &f->key, f->step, failures->newest + 1).passed;
 }
