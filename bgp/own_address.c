@@ -66,7 +66,7 @@ struct hf_address hf_own_address_find(const struct hf_config *config, uint32_t f
 {
 	struct hf_address best = { .family = 0 }, address;
 	HF_AUTO_FREEIFADDRS struct ifaddrs *all = NULL;
-	enum evidence most = NO_EVIDENCE, evidence;
+	enum evidence best_evidence = NO_EVIDENCE, evidence;
 	struct seeds seeds = { .count = 0 };
 	uint32_t near_count = 0;
 
@@ -83,11 +83,11 @@ struct hf_address hf_own_address_find(const struct hf_config *config, uint32_t f
 			resolve_seeds(&config->cluster, family, &seeds);
 		evidence = find_evidence(&config->node, &seeds, &address);
 		near_count += evidence == NEAR_SEED;
-		if (!best.family || evidence > most)
+		if (!best.family || evidence > best_evidence)
 			best = address;
-		most = MAX(most, evidence);
+		best_evidence = MAX(best_evidence, evidence);
 	}
-	if (!best.family || most > NEAR_SEED || near_count == 1)
+	if (!best.family || best_evidence > NEAR_SEED || near_count == 1)
 		return best;
 	if (should_warn)
 		hf_warning("%s on the loopback device is not announced, because other nodes may "

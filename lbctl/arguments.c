@@ -187,12 +187,12 @@ static bool set_command_args(const struct parser *p, const struct hf_command *co
 
 	c->args = p->args + 1;
 	c->arg_count = p->arg_count - 1;
-	if (command->optional_keyword && c->arg_count > command->most &&
+	if (command->optional_keyword && c->arg_count > command->max_args &&
 	    strcmp(c->args[0], command->optional_keyword) == 0) {
 		c->args++;
 		c->arg_count--;
 	}
-	if (c->arg_count >= command->least && c->arg_count <= command->most)
+	if (c->arg_count >= command->min_args && c->arg_count <= command->max_args)
 		return true;
 	if (command->synopsis)
 		hf_error("usage: lbctl %s %s; see `lbctl %s --help`", command->name,

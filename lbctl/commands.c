@@ -7,7 +7,7 @@
 #include "lib/base/log.h"
 #include "lib/base/spelling.h"
 
-#define BEGINNING_LEAST 3 /* letters; fewer could begin anything */
+#define MIN_PREFIX_LENGTH 3 /* letters; fewer could begin anything */
 
 const struct hf_command_group hf_command_groups[] = {
 	{ "Look at the cluster", hf_monitoring_commands },
@@ -54,7 +54,7 @@ static const char *suggest_command(const char *word)
 
 	for (size_t i = 0; (c = hf_command_at(i)); i++) {
 		if (has_synonym(c, word) ||
-		    (length >= BEGINNING_LEAST && strncmp(c->name, word, length) == 0))
+		    (length >= MIN_PREFIX_LENGTH && strncmp(c->name, word, length) == 0))
 			return c->name;
 		hf_spelling_consider(&spelling, c->name);
 	}

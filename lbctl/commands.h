@@ -35,8 +35,8 @@ struct hf_option {
 
 struct hf_command {
 	const char *name;
-	const char *synopsis; /* its arguments, as the help shows them; NULL: it takes none */
-	int least, most;      /* number of arguments */
+	const char *synopsis;	/* its arguments, as the help shows them; NULL: it takes none */
+	int min_args, max_args; /* number of arguments */
 	/* A word that may stand before them, as in `disable backend web1`. NULL: none. */
 	const char *optional_keyword;
 	int (*run)(const struct hf_context *context);

@@ -91,14 +91,13 @@ static void take_backend(void *context, const char *text, struct argp_state *sta
 	take_prefix(context, HF_HOST_BACKEND, text, state);
 }
 
-static uint16_t read_number(const char *what, const char *text, long least,
-			    struct argp_state *state)
+static uint16_t read_number(const char *what, const char *text, long min, struct argp_state *state)
 {
 	char *end;
 	long value = strtol(text, &end, 10);
 
-	if (!*text || *end || value < least || value > UINT16_MAX)
-		argp_error(state, "\"%s\" is not a %s; use %ld to 65535", text, what, least);
+	if (!*text || *end || value < min || value > UINT16_MAX)
+		argp_error(state, "\"%s\" is not a %s; use %ld to 65535", text, what, min);
 	return (uint16_t)value;
 }
 

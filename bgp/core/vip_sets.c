@@ -127,13 +127,13 @@ static bool mark_set_used(struct selection *c, const uint64_t *node, uint32_t co
 
 /* Moves on to the next best combination of places: 012, 013, 023, 123, 014, ... Returns false after
  * the last one. */
-static bool next_combination(uint32_t *place, uint32_t count, uint32_t most)
+static bool next_combination(uint32_t *place, uint32_t count, uint32_t candidate_count)
 {
 	uint32_t i = 0;
 
 	while (i + 1 < count && place[i] + 1 == place[i + 1])
 		i++;
-	if (i + 1 == count && place[i] + 1 == most)
+	if (i + 1 == count && place[i] + 1 == candidate_count)
 		return false;
 	place[i]++;
 	while (i--)

@@ -255,12 +255,12 @@ static const char *address_error(const struct draft *d, const struct hf_k8s_serv
  * a family that has ranges. Those for which there is no room are left to kube-proxy. */
 static json_t *list_allowed(struct draft *d, const struct hf_k8s_service *s, int f)
 {
-	const uint64_t most = (uint64_t)s->source_count * s->port_count;
+	const uint64_t total = (uint64_t)s->source_count * s->port_count;
 	char text[HF_ADDRESS_TEXT];
 	json_t *allowed;
 
-	if (!d->view->settings->filters_sources || !most || most > ALLOWED_EACH_MAX ||
-	    d->allowed_count + most > ALLOWED_ALL_MAX)
+	if (!d->view->settings->filters_sources || !total || total > ALLOWED_EACH_MAX ||
+	    d->allowed_count + total > ALLOWED_ALL_MAX)
 		return NULL;
 	allowed = json_array();
 	for (uint32_t i = 0; i < s->source_count; i++)

@@ -126,11 +126,11 @@ bool hf_feed_response_is_ok(const struct hf_feed_response *response)
 
 struct hf_ms hf_feed_back_off(struct hf_feed_source *s, struct hf_ms now, uint32_t random)
 {
-	uint32_t most = BACK_OFF_MS << s->failures;
+	uint32_t max_delay = BACK_OFF_MS << s->failures;
 
 	if (s->failures < (s->is_urgent ? URGENT_STEPS : BACK_OFF_STEPS))
 		s->failures++;
-	return HF_MS(now.ms + (int64_t)(((uint64_t)most * random) >> 32));
+	return HF_MS(now.ms + (int64_t)(((uint64_t)max_delay * random) >> 32));
 }
 
 struct hf_ms hf_feed_retry_at(const struct hf_feed_response *response, struct hf_ms now)

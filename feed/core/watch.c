@@ -15,8 +15,8 @@
 #define WATCH_SECONDS "300"
 #define WATCH_TIMEOUT HF_MS(330000)
 /* A watch that lasted this long was successful, even without events: proxies end idle ones. */
-#define WATCH_LEAST HF_MS(5000)
-#define GONE	    410
+#define WATCH_MIN_DURATION HF_MS(5000)
+#define GONE		   410
 /* Bytes of an event, or of a page of several objects. etcd takes objects of 1.5 MB, and JSON may
  * need six bytes for one. */
 #define EVENT_MAX   (10 << 20)
@@ -112,7 +112,7 @@ static void update_continue_token(struct hf_watch *k, const json_t *list)
 	if (k->continue_token && last && strcmp(k->continue_token, last) == 0)
 		hf_feed_abort(&k->source,
 			      "its list does not end, but repeats a page" NO_PROXY_HINT);
-	else if (k->continue_token && !k->short_pages && ++k->pages == k->kind->pages_most)
+	else if (k->continue_token && !k->short_pages && ++k->pages == k->kind->pages_max)
 		hf_feed_abort(&k->source, "its list has more than %u pages" NO_PROXY_HINT,
 			      k->pages);
 	free(last);
@@ -249,7 +249,7 @@ static bool end_watch(struct hf_watch *k, const struct hf_feed_response *respons
 
 	if (is_usual_end(k, response)) {
 		clear_watch_error(k);
-		if (k->has_event || now.ms - k->requested_at.ms >= WATCH_LEAST.ms)
+		if (k->has_event || now.ms - k->requested_at.ms >= WATCH_MIN_DURATION.ms)
 			s->failures = 0;
 	} else {
 		hf_feed_fail_response(s, response);

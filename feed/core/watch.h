@@ -23,7 +23,7 @@ struct hf_watch_kind {
 	const char *objects;	   /* their name in messages */
 	const char *selector_name; /* the parameter that has the selector */
 	const char *page_size;	   /* how many objects an answer may have */
-	uint32_t pages_most;
+	uint32_t pages_max;
 	/* Adds or replaces an object, of a list if the watch has no version. Returns 0, -EINVAL,
 	 * -E2BIG or -ENOMEM. */
 	int (*put)(struct hf_watch *watch, const json_t *object);

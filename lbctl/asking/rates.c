@@ -49,7 +49,7 @@ double hf_counter_rate(const struct hf_node *n, const char *name)
 
 bool hf_node_compute_rates(const struct hf_node *n, struct hf_node_rates *rates)
 {
-	double most = 0;
+	double max_rate = 0;
 
 	*rates = (struct hf_node_rates){ .forwarded = 0 };
 	if (!hf_node_sample_seconds(n))
@@ -65,8 +65,8 @@ bool hf_node_compute_rates(const struct hf_node *n, struct hf_node_rates *rates)
 		if (strcmp(c->name, DROP_PREFIX "denied") == 0)
 			continue;
 		rates->lost += rate;
-		rates->top_loss_counter = rate > most ? c : rates->top_loss_counter;
-		most = MAX(most, rate);
+		rates->top_loss_counter = rate > max_rate ? c : rates->top_loss_counter;
+		max_rate = MAX(max_rate, rate);
 	}
 	return true;
 }

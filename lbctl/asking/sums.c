@@ -228,11 +228,11 @@ struct hf_backend_sum *hf_sum_all_backends(const struct hf_cluster *c, uint32_t 
 {
 	HF_SCOPED struct hf_backend_sum *list = NULL;
 	struct backend_sums s = { .count = 0 };
-	size_t most = 0;
+	size_t capacity = 0;
 
 	HF_EACH_NODE (n, c)
-		most += n->backends ? n->backends->n_backends + n->backends->n_removed : 0;
-	s.list = list = hf_allocate(most, sizeof(*list));
+		capacity += n->backends ? n->backends->n_backends + n->backends->n_removed : 0;
+	s.list = list = hf_allocate(capacity, sizeof(*list));
 	HF_EACH_NODE (n, c)
 		HF_EACH (b, n->backends, backends) {
 			add_new_sum(&s, b);

@@ -40,11 +40,11 @@ struct hf_vip_nodes *hf_vip_nodes_list(const struct hf_cluster *c, uint32_t *cou
 {
 	struct hf_vip_nodes *vips;
 	void *tree = NULL;
-	uint32_t most = 0;
+	uint32_t capacity = 0;
 
 	HF_EACH_NODE (n, c)
-		most += n->lbbgp ? n->lbbgp->n_vips : 0;
-	vips = hf_allocate(most, sizeof(*vips));
+		capacity += n->lbbgp ? n->lbbgp->n_vips : 0;
+	vips = hf_allocate(capacity, sizeof(*vips));
 	*count = 0;
 	for (uint32_t i = 0; i < c->count; i++) {
 		const Holdfast__BgpState *b = c->nodes[i].lbbgp;

@@ -6,7 +6,7 @@ const struct hf_command hf_help_commands[] = {
 	{
 		.name = "help",
 		.synopsis = "[COMMAND|all]",
-		.most = 3, /* so that `lbctl help drain backend web1` works, too */
+		.max_args = 3, /* so that `lbctl help drain backend web1` works, too */
 		.run = hf_command_help,
 		.summary = "Explain a command, or list the commands",
 		.is_rare = true,

@@ -13,7 +13,7 @@ const struct hf_command hf_configuration_commands[] = {
 		.name = "check",
 		.synonyms = "config validate test",
 		.synopsis = "[FILE]",
-		.most = 1,
+		.max_args = 1,
 		.run = hf_command_check,
 		.options = HF_OPTIONS(
 			HF_OPTION_WITH_HELP("all", "List all values, defaults included"),
@@ -30,7 +30,7 @@ const struct hf_command hf_configuration_commands[] = {
 	{
 		.name = "diff",
 		.synopsis = "[FILE]",
-		.most = 1,
+		.max_args = 1,
 		.run = hf_command_diff,
 		.options = HF_OPTIONS(HF_VIEW_OPTIONS),
 		.summary = "Show what a file would change",
@@ -44,7 +44,7 @@ const struct hf_command hf_configuration_commands[] = {
 		.name = "apply",
 		.synonyms = "edit set add remove delete",
 		.synopsis = "[FILE]",
-		.most = 1,
+		.max_args = 1,
 		.run = hf_command_apply,
 		.options = HF_OPTIONS(
 			ROLLOUT_OPTIONS,
@@ -119,8 +119,8 @@ const struct hf_command hf_configuration_commands[] = {
 	{
 		.name = "catch-up",
 		.synopsis = "NODE|DIGEST",
-		.least = 1,
-		.most = 1,
+		.min_args = 1,
+		.max_args = 1,
 		.run = hf_command_catch_up,
 		.options =
 			HF_OPTIONS(HF_OPTION("by"), HF_OPTION("json"), HF_IGNORED_OPTION("reason")),

@@ -18,8 +18,8 @@ const struct hf_command hf_diagnosis_commands[] = {
 	{
 		.name = "probe",
 		.synopsis = "VIP[:PORT]",
-		.least = 1,
-		.most = 1,
+		.min_args = 1,
+		.max_args = 1,
 		.run = hf_command_probe,
 		.options = HF_OPTIONS(HF_OPTION("json")),
 		.summary = "Send packets to a service, and show where they end",
@@ -32,7 +32,7 @@ const struct hf_command hf_diagnosis_commands[] = {
 	{
 		.name = "trace",
 		.synopsis = "[CLIENT[:PORT]|any] [VIP[:PORT]]",
-		.most = 2,
+		.max_args = 2,
 		.run = hf_command_trace,
 		.options = HF_OPTIONS(
 			HF_OPTION_WITH_HELP("drops", "Show only packets that are dropped"),
@@ -49,7 +49,7 @@ const struct hf_command hf_diagnosis_commands[] = {
 	{
 		.name = "clients",
 		.synopsis = "[backend|service NAME]",
-		.most = 2,
+		.max_args = 2,
 		.synonyms = "talkers sources",
 		.run = hf_command_clients,
 		.options = HF_OPTIONS(
@@ -77,8 +77,8 @@ const struct hf_command hf_diagnosis_commands[] = {
 	{
 		.name = "explain",
 		.synopsis = "CLIENT:PORT VIP:PORT [PROTOCOL]",
-		.least = 2,
-		.most = 3,
+		.min_args = 2,
+		.max_args = 3,
 		.run = hf_command_explain,
 		.options = HF_OPTIONS(
 			HF_OPTION_WITH_HELP("syn", "The packet opens a connection"),
@@ -98,7 +98,7 @@ const struct hf_command hf_diagnosis_commands[] = {
 	{
 		.name = "support-bundle",
 		.synopsis = "[FILE]",
-		.most = 1,
+		.max_args = 1,
 		.run = hf_command_support_bundle,
 		.summary = "Write the cluster's logs and state to one file",
 		.details = "The file is a tar archive. It contains no keys, but its logs may "

@@ -6,7 +6,7 @@ const struct hf_command hf_installation_commands[] = {
 	{
 		.name = "init",
 		.synopsis = "[FILE]",
-		.most = 1,
+		.max_args = 1,
 		.run = hf_command_init,
 		.options = HF_OPTIONS(
 			HF_OPTION_WITH_HELP("vip", "A TCP service; may be repeated"),
@@ -30,8 +30,8 @@ const struct hf_command hf_installation_commands[] = {
 	{
 		.name = "join",
 		.synopsis = "NODE TOKEN",
-		.least = 2,
-		.most = 2,
+		.min_args = 2,
+		.max_args = 2,
 		.run = hf_command_join,
 		.summary = "Make this host a node of an existing cluster",
 		.details = "NODE is the address of the node that has made the TOKEN. `lbctl "
@@ -50,8 +50,8 @@ const struct hf_command hf_installation_commands[] = {
 	{
 		.name = "import",
 		.synopsis = "keepalived|ipvsadm|metallb FILE [ID]",
-		.least = 2,
-		.most = 3,
+		.min_args = 2,
+		.max_args = 3,
 		.run = hf_command_import,
 		.options = HF_OPTIONS(
 			HF_OPTION_WITH_HELP("backend",
@@ -71,8 +71,8 @@ const struct hf_command hf_installation_commands[] = {
 	{
 		.name = "replace",
 		.synopsis = "keepalived [FILE [ID]]",
-		.least = 1,
-		.most = 3,
+		.min_args = 1,
+		.max_args = 3,
 		.run = hf_command_replace,
 		.options = HF_OPTIONS(
 			HF_OPTION_WITH_HELP("backend",
@@ -90,8 +90,8 @@ const struct hf_command hf_installation_commands[] = {
 	{
 		.name = "learn",
 		.synopsis = "FILE",
-		.least = 1,
-		.most = 1,
+		.min_args = 1,
+		.max_args = 1,
 		.run = hf_command_learn,
 		.options =
 			HF_OPTIONS(HF_OPTION("by"), HF_OPTION("json"), HF_IGNORED_OPTION("reason")),
@@ -105,7 +105,7 @@ const struct hf_command hf_installation_commands[] = {
 	{
 		.name = "quic",
 		.synopsis = "[FILE]",
-		.most = 1,
+		.max_args = 1,
 		.run = hf_command_quic,
 		.options = HF_OPTIONS(HF_OPTION("json")),
 		.summary = "Show how QUIC servers must encode their connection IDs",
@@ -115,7 +115,7 @@ const struct hf_command hf_installation_commands[] = {
 	{
 		.name = "cookie",
 		.synopsis = "[FILE]",
-		.most = 1,
+		.max_args = 1,
 		.run = hf_command_cookie,
 		.options = HF_OPTIONS(HF_OPTION("json")),
 		.summary = "Show each backend's lbhost options for TCP cookies",

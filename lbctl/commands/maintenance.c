@@ -11,8 +11,8 @@ const struct hf_command hf_maintenance_commands[] = {
 		.name = "drain",
 		.synonyms = "cordon stop",
 		.synopsis = "backend|node|service NAME",
-		.least = 2,
-		.most = 2,
+		.min_args = 2,
+		.max_args = 2,
 		.run = hf_command_drain,
 		.options = HF_OPTIONS(
 			HF_OPTION_WITH_HELP("hold", "For a backend or node: drain it beside other "
@@ -53,8 +53,8 @@ const struct hf_command hf_maintenance_commands[] = {
 		.name = "undrain",
 		.synonyms = "enable uncordon resume start",
 		.synopsis = "backend|node|service NAME",
-		.least = 2,
-		.most = 2,
+		.min_args = 2,
+		.max_args = 2,
 		.run = hf_command_undrain,
 		.options = HF_OPTIONS(
 			HF_OPTION_WITH_HELP(
@@ -75,8 +75,8 @@ const struct hf_command hf_maintenance_commands[] = {
 	{
 		.name = "disable",
 		.synopsis = "[backend] NAME",
-		.least = 1,
-		.most = 1,
+		.min_args = 1,
+		.max_args = 1,
 		.optional_keyword = "backend",
 		.run = hf_command_disable,
 		.options = HF_OPTIONS(
@@ -90,8 +90,8 @@ const struct hf_command hf_maintenance_commands[] = {
 	{
 		.name = "weight",
 		.synopsis = "[backend] NAME NUMBER|default",
-		.least = 2,
-		.most = 2,
+		.min_args = 2,
+		.max_args = 2,
 		.optional_keyword = "backend",
 		.run = hf_command_weight,
 		.options = HF_OPTIONS(
@@ -120,8 +120,8 @@ const struct hf_command hf_maintenance_commands[] = {
 	{
 		.name = "wait",
 		.synopsis = "fine|drained|up|down [backend|service|node NAME]",
-		.least = 1,
-		.most = 3,
+		.min_args = 1,
+		.max_args = 3,
 		.run = hf_command_wait,
 		.options = HF_OPTIONS(
 			HF_OPTION_WITH_HELP(
@@ -139,8 +139,8 @@ const struct hf_command hf_maintenance_commands[] = {
 	{
 		.name = "activate",
 		.synopsis = "[backend] NAME",
-		.least = 1,
-		.most = 1,
+		.min_args = 1,
+		.max_args = 1,
 		.optional_keyword = "backend",
 		.run = hf_command_activate,
 		.options = HF_OPTIONS(HF_CHANGE_OPTIONS),
@@ -166,8 +166,8 @@ const struct hf_command hf_maintenance_commands[] = {
 	{
 		.name = "forget",
 		.synopsis = "node NAME",
-		.least = 2,
-		.most = 2,
+		.min_args = 2,
+		.max_args = 2,
 		.run = hf_command_forget,
 		.options =
 			HF_OPTIONS(HF_OPTION("by"), HF_OPTION("json"), HF_IGNORED_OPTION("reason")),

@@ -59,8 +59,8 @@ const struct hf_command hf_monitoring_commands[] = {
 	{
 		.name = "describe",
 		.synopsis = "backend|service|node NAME",
-		.least = 2,
-		.most = 2,
+		.min_args = 2,
+		.max_args = 2,
 		.run = hf_command_describe,
 		.options = HF_OPTIONS(
 			HF_OPTION_WITH_HELP("count", "Show the last NUMBER changes (default: 10)"),

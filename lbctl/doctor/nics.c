@@ -133,12 +133,12 @@ static void check_default_interface(struct hf_findings *findings)
 
 static void check_neighbour_limit(struct hf_findings *findings, const struct hf_config *config)
 {
-	long most = hf_sysctl_read("/proc/sys/net/ipv4/neigh/default/gc_thresh3", -1);
+	long limit = hf_sysctl_read("/proc/sys/net/ipv4/neigh/default/gc_thresh3", -1);
 	uint32_t backends = 0;
 
 	for (uint32_t i = 0; i < config->pool_count; i++)
 		backends += config->pools[i].backend_count;
-	if (most < 0 || backends < most)
+	if (limit < 0 || backends < limit)
 		return;
 	hf_finding_add(
 		findings, HF_HEALTH_DOUBTFUL, "neighbours",
@@ -146,7 +146,7 @@ static void check_neighbour_limit(struct hf_findings *findings, const struct hf_
 		"net.ipv6.neigh.default.gc_thresh3=16384",
 		"the kernel stores the MAC addresses of %ld neighbours at most, but there are %u "
 		"backends: if they share a segment with this node, some get no packets",
-		most, backends);
+		limit, backends);
 }
 
 static void check_cloud(struct hf_findings *findings, const struct hf_config *config)

@@ -17,19 +17,19 @@
 /* Returns 0 if the file does not tell how many backends the pool has. */
 static uint32_t find_suitable_size(const struct hf_config_pool *pool)
 {
-	uint32_t least = UINT32_MAX;
+	uint32_t min_weight = UINT32_MAX;
 	uint64_t sum = 0;
 
 	if (hf_config_has_discovery(&pool->discover))
 		return 0;
 	HF_EACH_IN (backend, pool->backends, pool->backend_count) {
 		sum += backend->weight;
-		least = backend->weight ? MIN(least, backend->weight) : least;
+		min_weight = backend->weight ? MIN(min_weight, backend->weight) : min_weight;
 	}
 	/* A suggestion is never larger than the default, so it is too small for very many. */
-	if (!sum || sum / least > HF_MAGLEV_SIZE_DEFAULT / SLOTS_PER_BACKEND_MIN)
+	if (!sum || sum / min_weight > HF_MAGLEV_SIZE_DEFAULT / SLOTS_PER_BACKEND_MIN)
 		return 0;
-	return hf_maglev_size_for(sum, least);
+	return hf_maglev_size_for(sum, min_weight);
 }
 
 /* Whether another table would give any client another backend than it relies on. */

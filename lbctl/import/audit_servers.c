@@ -91,8 +91,8 @@ static bool has_status(const struct hf_audit_context *r, const struct hf_stateme
 {
 	const struct hf_checker *c = r->server->check;
 
-	return value_is_text(s, HF_FORMAT("%u-%u", c->status_least, c->status_most)) ||
-	       (c->status_least == c->status_most && value_is_number(s, c->status_least));
+	return value_is_text(s, HF_FORMAT("%u-%u", c->status_min, c->status_max)) ||
+	       (c->status_min == c->status_max && value_is_number(s, c->status_min));
 }
 
 static bool has_body(const struct hf_audit_context *r, const struct hf_statement *s)

@@ -16,10 +16,10 @@ static const struct hf_keyword common_keywords[] = {
 /* Keywords of all checkers that open a connection. */
 static const struct hf_keyword connection_keywords[] = {
 	{ HF_KEYWORD("connect_ip", ADDRESS), CHECKER(address) },
-	{ HF_KEYWORD("connect_port", NUMBER), CHECKER(port), .least = 1, .most = 65535 },
+	{ HF_KEYWORD("connect_port", NUMBER), CHECKER(port), .min = 1, .max = 65535 },
 	{ HF_KEYWORD("bindto", ADDRESS), .lost = NO_SOURCE },
 	{ HF_KEYWORD("bind_if", TEXT), .lost = NO_SOURCE },
-	{ HF_KEYWORD("bind_port", NUMBER), .least = 1, .most = 65535, .lost = NO_SOURCE },
+	{ HF_KEYWORD("bind_port", NUMBER), .min = 1, .max = 65535, .lost = NO_SOURCE },
 	{ HF_KEYWORD("fwmark", NUMBER), .lost = NO_SOURCE },
 	{ .shared = common_keywords },
 };
@@ -31,11 +31,11 @@ static void parse_status_code(struct hf_import *import, void *target, const stru
 	for (uint32_t i = 1; i < s->word_count; i++) {
 		const char *text = s->words[i], *dash = strchr(text, '-');
 		char first[8];
-		uint32_t least, most;
+		uint32_t min, max;
 
 		snprintf(first, sizeof(first), "%.*s", dash ? (int)(dash - text) : 7, text);
-		if (!hf_import_number(first, 100, 599, &least) ||
-		    !hf_import_number(dash ? dash + 1 : text, least, 599, &most)) {
+		if (!hf_import_number(first, 100, 599, &min) ||
+		    !hf_import_number(dash ? dash + 1 : text, min, 599, &max)) {
 			hf_import_skip_value(import, s, "codes such as 200 or 200-299");
 			return;
 		}
@@ -46,8 +46,8 @@ static void parse_status_code(struct hf_import *import, void *target, const stru
 				       text, text);
 			continue;
 		}
-		c->status_least = least;
-		c->status_most = most;
+		c->status_min = min;
+		c->status_max = max;
 	}
 	if (s->word_count < 2)
 		hf_import_skip_value(import, s, "codes such as 200 or 200-299");

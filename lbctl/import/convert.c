@@ -16,9 +16,9 @@
 #include "lib/config/config.h"
 #include "lib/config/sorting.h"
 
-#define IPV4_BITS_LEAST 8
-#define IPV6_BITS_LEAST 16
-#define FTP_PORT	21
+#define IPV4_BITS_MIN 8
+#define IPV6_BITS_MIN 16
+#define FTP_PORT      21
 
 /* Holdfast distributes connections by a hash and weights. sh and mh do the same, so they need no
  * note. */
@@ -206,41 +206,41 @@ static bool is_scheduled_by(const struct hf_virtual_server *server, const char *
 
 /* Small weights are multiplied by 100, so that operators can choose values between them. Weights
  * above 65,535 are scaled down to this maximum. */
-static uint32_t scale_weight(uint64_t weight, uint32_t most)
+static uint32_t scale_weight(uint64_t weight, uint32_t max)
 {
-	if (most <= HF_MAGLEV_WEIGHT_MAX / HF_CONFIG_WEIGHT_DEFAULT)
+	if (max <= HF_MAGLEV_WEIGHT_MAX / HF_CONFIG_WEIGHT_DEFAULT)
 		weight *= HF_CONFIG_WEIGHT_DEFAULT;
-	else if (most > HF_MAGLEV_WEIGHT_MAX)
-		weight = weight * HF_MAGLEV_WEIGHT_MAX / most;
+	else if (max > HF_MAGLEV_WEIGHT_MAX)
+		weight = weight * HF_MAGLEV_WEIGHT_MAX / max;
 	return weight ? (uint32_t)weight : 1;
 }
 
 static void convert_weights(struct hf_import *import, struct hf_virtual_server *server)
 {
-	uint32_t least = UINT32_MAX, most = 0;
+	uint32_t min = UINT32_MAX, max = 0;
 
 	HF_EACH_IN (real, server->reals, server->real_count)
 		if (is_weighed(real)) {
-			least = real->weight < least ? real->weight : least;
-			most = real->weight > most ? real->weight : most;
+			min = real->weight < min ? real->weight : min;
+			max = real->weight > max ? real->weight : max;
 		}
-	server->ignores_weights = least < most && is_scheduled_by(server, "rr lc dh");
+	server->ignores_weights = min < max && is_scheduled_by(server, "rr lc dh");
 	if (server->ignores_weights)
 		HF_REPORT_CHANGED(import, server->place,
 				  "weights %u to %u: left out, since scheduler %s ignores them",
-				  least, most, server->scheduler);
-	if (!most || server->ignores_weights)
-		least = most;
+				  min, max, server->scheduler);
+	if (!max || server->ignores_weights)
+		min = max;
 	for (uint32_t i = 0; i < server->real_count; i++)
-		server->reals[i].weight = least == most || server->reals[i].is_sorry
+		server->reals[i].weight = min == max || server->reals[i].is_sorry
 						  ? HF_CONFIG_WEIGHT_DEFAULT
-						  : scale_weight(server->reals[i].weight, most);
-	if (least != most && scale_weight(most, most) != most)
+						  : scale_weight(server->reals[i].weight, max);
+	if (min != max && scale_weight(max, max) != max)
 		HF_REPORT_CHANGED(
 			import, server->place,
 			"weights %u to %u: scaled, since 100 is the usual one; shares stay the "
 			"same",
-			least, most);
+			min, max);
 }
 
 static int compare_weights(const void *left, const void *right)
@@ -357,13 +357,13 @@ static bool has_port(const struct hf_virtual_server *server, uint32_t port)
 }
 
 static uint32_t clamp_prefix_length(struct hf_import *import, struct hf_location place,
-				    uint32_t bits, uint32_t least)
+				    uint32_t bits, uint32_t min)
 {
-	if (bits >= least)
+	if (bits >= min)
 		return bits;
 	HF_REPORT_CHANGED(import, place, "persistence for networks of /%u: /%u is the largest",
-			  bits, least);
-	return least;
+			  bits, min);
+	return min;
 }
 
 static uint32_t convert_mask(struct hf_import *import, const struct hf_persistence *p)
@@ -372,7 +372,7 @@ static uint32_t convert_mask(struct hf_import *import, const struct hf_persisten
 	struct hf_address mask = { { htonl(p->ipv4_mask) }, 4 };
 
 	if (bits == 32 || !(p->ipv4_mask << bits))
-		return clamp_prefix_length(import, p->mask_place, bits, IPV4_BITS_LEAST);
+		return clamp_prefix_length(import, p->mask_place, bits, IPV4_BITS_MIN);
 	HF_REPORT_LOST(
 		import, p->mask_place,
 		"mask %s is not that of a prefix, so each address is a client of its own; set "
@@ -404,7 +404,7 @@ static void convert_affinity(struct hf_import *import, struct hf_virtual_server 
 		p->place.line ? "persistence" : "no port, which means persistence to IPVS");
 	server->client_ipv4_bits = convert_mask(import, p);
 	server->client_ipv6_bits =
-		clamp_prefix_length(import, p->mask_place, p->ipv6_bits, IPV6_BITS_LEAST);
+		clamp_prefix_length(import, p->mask_place, p->ipv6_bits, IPV6_BITS_MIN);
 	if (server->protocol == HF_VIRTUAL_TCP && has_port(server, FTP_PORT))
 		HF_REPORT_LOST(import, server->place,
 			       "FTP: IPVS takes data connections to the same server; add services "

@@ -68,14 +68,15 @@ static uint64_t count_addresses(const struct hf_address *first, struct hf_addres
 /* Returns the prefix with exactly these addresses, or if there is none, the first address. */
 static struct hf_prefix find_prefix(const struct hf_address *first, uint64_t count)
 {
-	uint32_t most = 8 * hf_address_length(first->family), length = most;
+	uint32_t host_length = 8 * hf_address_length(first->family), length = host_length;
 	struct hf_prefix vips;
 
 	for (; count % 2 == 0; count /= 2)
 		length--;
 	vips = hf_prefix_of(first, length);
-	return count == 1 && hf_address_equal(&vips.address, first) ? vips
-								    : hf_prefix_of(first, most);
+	return count == 1 && hf_address_equal(&vips.address, first)
+		       ? vips
+		       : hf_prefix_of(first, host_length);
 }
 
 /* Parses FIRST-LAST. */

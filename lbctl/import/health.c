@@ -13,7 +13,7 @@
 /* Milliseconds. keepalived's defaults, and the limits of lib/config/validate_health.c. */
 #define DELAY_LOOP	60000
 #define CONNECT_TIMEOUT 5000
-#define INTERVAL_LEAST	100
+#define INTERVAL_MIN	100
 #define INTERVAL_MAX	3600000
 #define FALL_MAX	100
 /* A note says if it takes longer to find a dead backend. */
@@ -45,7 +45,7 @@ static bool is_same_checker(const struct hf_checker *a, const struct hf_checker 
 	return a->type == b->type && a->port == b->port && is_same(a->path, b->path) &&
 	       is_same(a->host, b->host) && is_same(a->query, b->query) &&
 	       is_same(a->regex, b->regex) && a->is_regex_reversed == b->is_regex_reversed &&
-	       a->status_least == b->status_least && a->status_most == b->status_most &&
+	       a->status_min == b->status_min && a->status_max == b->status_max &&
 	       is_same(a->payload, b->payload) && is_same(a->expected, b->expected) &&
 	       is_same_command(a, b);
 }
@@ -93,9 +93,9 @@ static void convert_http(struct hf_import *import, struct hf_checker *c)
 			c->regex);
 		c->regex = NULL;
 	}
-	if (!c->status_least) {
-		c->status_least = 200;
-		c->status_most = 299;
+	if (!c->status_min) {
+		c->status_min = 200;
+		c->status_max = 299;
 	}
 }
 
@@ -193,14 +193,14 @@ static void convert_times(const struct hf_virtual_server *server, const struct h
 
 	t->delay_loop = first_nonzero(t->delay_loop, real->times.delay_loop,
 				      server->times.delay_loop, DELAY_LOOP);
-	t->delay_loop = MIN(MAX(t->delay_loop, INTERVAL_LEAST), INTERVAL_MAX);
+	t->delay_loop = MIN(MAX(t->delay_loop, INTERVAL_MIN), INTERVAL_MAX);
 	t->connect_timeout = first_nonzero(t->connect_timeout, real->times.connect_timeout,
 					   server->times.connect_timeout, CONNECT_TIMEOUT);
 	if (c->type == HF_CHECKER_MISC)
 		t->connect_timeout = c->command_timeout
 					     ? MIN(c->command_timeout, INTERVAL_MAX / 1000) * 1000
 					     : t->delay_loop;
-	t->connect_timeout = MIN(MAX(t->connect_timeout, INTERVAL_LEAST), INTERVAL_MAX);
+	t->connect_timeout = MIN(MAX(t->connect_timeout, INTERVAL_MIN), INTERVAL_MAX);
 	t->retry = retries < FALL_MAX ? retries + 1 : FALL_MAX;
 }
 

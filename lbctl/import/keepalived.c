@@ -172,11 +172,11 @@ static void parse_inhibit(struct hf_import *import, void *real, const struct hf_
 }
 
 static const struct hf_keyword real_keywords[] = {
-	{ HF_KEYWORD("retry", NUMBER), REAL(times.retry), .least = 1 },
+	{ HF_KEYWORD("retry", NUMBER), REAL(times.retry), .min = 1 },
 	{ HF_KEYWORD("virtualhost", TEXT), REAL(host) },
 	{ HF_KEYWORD("snmp_name", TEXT) },
 	{ HF_KEYWORD("smtp_alert", BOOLEAN), .lost = HF_NO_MAIL },
-	{ HF_KEYWORD("weight", NUMBER), REAL(weight), .most = WEIGHT_MAX },
+	{ HF_KEYWORD("weight", NUMBER), REAL(weight), .max = WEIGHT_MAX },
 	{ HF_KEYWORD("lvs_method", ANY), REAL(method), .parse = parse_method },
 	{ HF_KEYWORD("uthreshold lthreshold", NUMBER), .lost = HF_NO_THRESHOLD },
 	{ HF_KEYWORD("inhibit_on_failure", BOOLEAN), .parse = parse_inhibit },
@@ -195,7 +195,7 @@ static void parse_real_server(struct hf_import *import, void *target, const stru
 }
 
 static const struct hf_keyword virtual_keywords[] = {
-	{ HF_KEYWORD("retry", NUMBER), VIRTUAL(times.retry), .least = 1 },
+	{ HF_KEYWORD("retry", NUMBER), VIRTUAL(times.retry), .min = 1 },
 	{ HF_KEYWORD("virtualhost", TEXT), VIRTUAL(host) },
 	{ HF_KEYWORD("snmp_name", TEXT) },
 	{ HF_KEYWORD("smtp_alert", BOOLEAN), .lost = HF_NO_MAIL },
@@ -220,10 +220,10 @@ static const struct hf_keyword virtual_keywords[] = {
 	{ HF_KEYWORD("alpha", NOTHING), .changed = HF_ALPHA },
 	{ HF_KEYWORD("omega", NOTHING), .changed = BY_LEASE },
 	{ HF_KEYWORD("quorum_up quorum_down", TEXT), .lost = HF_NO_SCRIPTS },
-	{ HF_KEYWORD("quorum", NUMBER), VIRTUAL(quorum), .least = 1, .parse = parse_quorum },
+	{ HF_KEYWORD("quorum", NUMBER), VIRTUAL(quorum), .min = 1, .parse = parse_quorum },
 	{ HF_KEYWORD("hysteresis", NUMBER),
 	  .lost = "min_backends has none; `rise` of the check and bgp.hold_down damp changes" },
-	{ HF_KEYWORD("weight", NUMBER), VIRTUAL(weight), .least = 1, .most = WEIGHT_MAX },
+	{ HF_KEYWORD("weight", NUMBER), VIRTUAL(weight), .min = 1, .max = WEIGHT_MAX },
 	{ HF_KEYWORD("sorry_server", ANY), .parse = parse_sorry_server },
 	{ HF_KEYWORD("sorry_server_inhibit", NOTHING) },
 	{ HF_KEYWORD("sorry_server_lvs_method", ANY), .parse = parse_sorry_method },
@@ -276,18 +276,18 @@ static void parse_virtual_server(struct hf_import *import, const struct hf_state
 }
 
 /* Seconds. The limits are those of lib/config/validate.c. */
-#define TIMEOUT_LEAST 4
-#define TIMEOUT_MAX   604800
+#define TIMEOUT_MIN 4
+#define TIMEOUT_MAX 604800
 
 static uint32_t clamp_timeout(struct hf_import *import, const struct hf_statement *s,
 			      const char *name, uint32_t seconds)
 {
-	uint32_t clamped = MIN(MAX(seconds, TIMEOUT_LEAST), TIMEOUT_MAX);
+	uint32_t clamped = MIN(MAX(seconds, TIMEOUT_MIN), TIMEOUT_MAX);
 
 	if (clamped != seconds)
 		HF_REPORT_CHANGED(import, s->place,
 				  "lvs_timeouts %s %u: %u seconds, since Holdfast takes %u to %u",
-				  name, seconds, clamped, TIMEOUT_LEAST, TIMEOUT_MAX);
+				  name, seconds, clamped, TIMEOUT_MIN, TIMEOUT_MAX);
 	return clamped;
 }
 

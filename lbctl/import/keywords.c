@@ -36,7 +36,7 @@ const char *hf_import_value(const struct hf_statement *s)
 	return s->word_count > 1 ? s->words[1] : "";
 }
 
-bool hf_import_number(const char *text, uint32_t least, uint32_t most, uint32_t *number)
+bool hf_import_number(const char *text, uint32_t min, uint32_t max, uint32_t *number)
 {
 	unsigned long value;
 
@@ -44,7 +44,7 @@ bool hf_import_number(const char *text, uint32_t least, uint32_t most, uint32_t 
 	if (!text[0] || text[strspn(text, "0123456789")] || strlen(text) > 10)
 		return false;
 	value = strtoul(text, NULL, 10);
-	if (value < least || value > (most ? most : UINT32_MAX))
+	if (value < min || value > (max ? max : UINT32_MAX))
 		return false;
 	*number = (uint32_t)value;
 	return true;
@@ -64,7 +64,7 @@ bool hf_import_mask(const char *text, bool is_ipv4, struct hf_persistence *persi
 
 /* Times above keepalived's maximum are capped, because they do not
  * fit. */
-bool hf_import_time(const char *text, uint32_t least, uint32_t *ms)
+bool hf_import_time(const char *text, uint32_t min, uint32_t *ms)
 {
 	double seconds;
 
@@ -76,7 +76,7 @@ bool hf_import_time(const char *text, uint32_t least, uint32_t *ms)
 	*ms = seconds > 4e6 ? 4000000000U : (uint32_t)(seconds * 1000 + 0.5);
 	if (seconds > 0 && !*ms)
 		*ms = 1;
-	return !least || seconds > 0;
+	return !min || seconds > 0;
 }
 
 bool hf_import_is_choice(const char *choices, const char *text)
@@ -152,12 +152,12 @@ static const char *parse_value(const struct hf_keyword *k, void *field,
 			       ? NULL
 			       : "true or false";
 	case HF_ARG_NUMBER:
-		if (!hf_import_number(value, k->least, k->most, &number))
+		if (!hf_import_number(value, k->min, k->max, &number))
 			return "a number in range";
 		break;
 	case HF_ARG_TIME:
-		if (!hf_import_time(value, k->least, &number))
-			return k->least ? "a time above 0 seconds" : "a time in seconds";
+		if (!hf_import_time(value, k->min, &number))
+			return k->min ? "a time above 0 seconds" : "a time in seconds";
 		break;
 	case HF_ARG_ANY:
 	case HF_ARG_BLOCK:
@@ -234,9 +234,9 @@ void hf_import_parse_block(struct hf_import *import, const struct hf_keyword *ke
 }
 
 const struct hf_keyword hf_import_time_keywords[] = {
-	{ HF_KEYWORD("delay_loop", TIME), HF_FIELD(hf_check_times, delay_loop), .least = 1 },
+	{ HF_KEYWORD("delay_loop", TIME), HF_FIELD(hf_check_times, delay_loop), .min = 1 },
 	{ HF_KEYWORD("connect_timeout", TIME), HF_FIELD(hf_check_times, connect_timeout),
-	  .least = 1 },
+	  .min = 1 },
 	{ HF_KEYWORD("delay_before_retry warmup", TIME) },
 	{ 0 },
 };

@@ -28,8 +28,8 @@ enum hf_keyword_kind {
 struct hf_keyword {
 	const char *name; /* or several, separated by blanks */
 	enum hf_keyword_kind kind;
-	size_t offset;	      /* HF_FIELD() in the target; 0: no field */
-	uint32_t least, most; /* most 0: no limit */
+	size_t offset;	   /* HF_FIELD() in the target; 0: no field */
+	uint32_t min, max; /* most 0: no limit */
 	const char *choices;
 	const char *lost, *changed; /* a note to add; NULL: none */
 	void (*parse)(struct hf_import *import, void *target, const struct hf_statement *s);
@@ -78,7 +78,7 @@ void hf_import_skip(struct hf_import *import, const struct hf_statement *s, cons
 void hf_import_unknown(struct hf_import *import, const struct hf_statement *s);
 
 /* Parses a whole number within the limits. `most` 0: no limit. */
-bool hf_import_number(const char *text, uint32_t least, uint32_t most, uint32_t *number);
+bool hf_import_number(const char *text, uint32_t min, uint32_t max, uint32_t *number);
 
 /* Parses the granularity of persistence: a mask for IPv4, or a prefix length for IPv6. */
 bool hf_import_mask(const char *text, bool is_ipv4, struct hf_persistence *persistence);
@@ -101,7 +101,7 @@ struct hf_location hf_import_locate(struct hf_location block, const char *keywor
 				    const char *value);
 
 /* Parses seconds as milliseconds. `least` is as for HF_ARG_TIME. */
-bool hf_import_time(const char *text, uint32_t least, uint32_t *ms);
+bool hf_import_time(const char *text, uint32_t min, uint32_t *ms);
 
 /* Returns the statement's second word, or "". */
 const char *hf_import_value(const struct hf_statement *s);

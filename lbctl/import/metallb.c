@@ -10,7 +10,7 @@
 #include "lib/net/address_range.h"
 
 #define RESOURCES_MAX 2000
-#define MOST_HOPS     255 /* MetalLB sets no limit for a multihop session */
+#define MULTIHOP_MAX  255 /* MetalLB sets no limit for a multihop session */
 
 #define WAS_READ "\nread" /* a key that marks a resource */
 
@@ -280,13 +280,13 @@ static void import_bgp_advertisement(struct metallb *m, json_t *spec)
 }
 
 static json_int_t read_peer_number(const struct metallb *m, const json_t *spec, const char *key,
-				   uint32_t most)
+				   uint32_t max)
 {
 	char *end;
 	const json_int_t number = strtoll(hf_json_text(spec, key), &end, 10);
 
-	if (*end || number < 1 || number > most)
-		REPORT(m, REFUSED, "%s must be a number from 1 to %u", key, most);
+	if (*end || number < 1 || number > max)
+		REPORT(m, REFUSED, "%s must be a number from 1 to %u", key, max);
 	return number;
 }
 
@@ -342,7 +342,7 @@ static void import_peer(struct metallb *m, json_t *spec)
 		HF_JSON_ADD(peer, "{sI}", "port",
 			    read_peer_number(m, spec, "peerPort", UINT16_MAX));
 	if (has_boolean(spec, "ebgpMultiHop", true))
-		HF_JSON_ADD(peer, "{si}", "multihop", MOST_HOPS);
+		HF_JSON_ADD(peer, "{si}", "multihop", MULTIHOP_MAX);
 	if (*hf_json_text(spec, "bfdProfile")) {
 		HF_JSON_ADD(peer, "{sb}", "bfd", true);
 		REPORT(m, CHANGED,

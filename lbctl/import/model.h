@@ -51,8 +51,8 @@ struct hf_checker {
 	const char *address;
 	const char *path, *host;
 	const char *regex, *regex_options;
-	bool is_regex_reversed;		    /* a match is a failure */
-	uint32_t status_least, status_most; /* 0: not set */
+	bool is_regex_reversed;		 /* a match is a failure */
+	uint32_t status_min, status_max; /* 0: not set */
 	uint32_t urls;
 	const char *query;		/* DNS */
 	const char *payload, *expected; /* UDP, in hex */

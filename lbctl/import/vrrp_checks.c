@@ -11,7 +11,7 @@
 #include "lbctl/import/vrrp.h"
 #include "lbctl/memory.h"
 
-#define INTERVAL_LEAST 100
+#define INTERVAL_MIN   100
 #define INTERVAL_MAX   3600000
 #define STREAK_MAX     100
 #define COMMAND_MAX    4000
@@ -41,10 +41,10 @@ static void store_script(struct hf_import *import, void *tracked, const struct h
 static const struct hf_keyword tracked_keywords[] = {
 	{ HF_KEYWORD("script", TEXT), .parse = store_script },
 	{ HF_KEYWORD("process", TEXT), TRACKED(process) },
-	{ HF_KEYWORD("interval", TIME), TRACKED(settings.interval_ms), .least = 1 },
+	{ HF_KEYWORD("interval", TIME), TRACKED(settings.interval_ms), .min = 1 },
 	{ HF_KEYWORD("timeout", TIME), TRACKED(settings.timeout_ms) },
-	{ HF_KEYWORD("fall", NUMBER), TRACKED(settings.fall), .least = 1 },
-	{ HF_KEYWORD("rise", NUMBER), TRACKED(settings.rise), .least = 1 },
+	{ HF_KEYWORD("fall", NUMBER), TRACKED(settings.fall), .min = 1 },
+	{ HF_KEYWORD("rise", NUMBER), TRACKED(settings.rise), .min = 1 },
 	{ HF_KEYWORD("weight", TEXT), TRACKED(weight) },
 	{ HF_KEYWORD("init_fail", ANY) },
 	{ HF_KEYWORD("delay fork_delay terminate_delay", ANY),
@@ -106,8 +106,8 @@ static void add_command(struct hf_import *import, struct hf_vrrp_check *check, c
 /* The slowest of the scripts sets the pace. They run in turn, so their time-outs add up. */
 static void add_times(struct hf_vrrp_check *check, const struct hf_vrrp_script *t)
 {
-	const uint32_t interval = MIN(MAX(t->interval_ms, INTERVAL_LEAST), INTERVAL_MAX);
-	const uint32_t timeout = t->timeout_ms ? MAX(t->timeout_ms, INTERVAL_LEAST) : interval;
+	const uint32_t interval = MIN(MAX(t->interval_ms, INTERVAL_MIN), INTERVAL_MAX);
+	const uint32_t timeout = t->timeout_ms ? MAX(t->timeout_ms, INTERVAL_MIN) : interval;
 
 	check->interval_ms = MAX(check->interval_ms, interval);
 	check->timeout_ms = MIN(check->timeout_ms + MIN(timeout, INTERVAL_MAX), INTERVAL_MAX);

@@ -132,8 +132,8 @@ static void write_check(const struct hf_checker *c, FILE *out)
 	if (c->type == HF_CHECKER_HTTP || c->type == HF_CHECKER_HTTPS) {
 		write_key(out, "path", c->path);
 		write_key(out, "host", c->host);
-		fprintf(out, "          status: %u", c->status_least);
-		fprintf(out, c->status_most > c->status_least ? "-%u\n" : "\n", c->status_most);
+		fprintf(out, "          status: %u", c->status_min);
+		fprintf(out, c->status_max > c->status_min ? "-%u\n" : "\n", c->status_max);
 		write_key(out, "body", c->regex);
 		write_key(out, "cert_file", c->cert_file);
 		write_key(out, "key_file", c->key_file);
@@ -169,16 +169,16 @@ static void write_backend(const struct hf_real_server *real, enum hf_forwarding 
 
 static uint32_t choose_table_size(const struct hf_virtual_server *server)
 {
-	uint32_t least = UINT32_MAX;
+	uint32_t min_weight = UINT32_MAX;
 	uint64_t sum = 0;
 
 	HF_EACH_IN (real, server->reals, server->real_count) {
 		if (real->is_drained || real->is_sorry)
 			continue;
 		sum += real->weight;
-		least = real->weight < least ? real->weight : least;
+		min_weight = real->weight < min_weight ? real->weight : min_weight;
 	}
-	return hf_maglev_size_for(sum, least);
+	return hf_maglev_size_for(sum, min_weight);
 }
 
 static void write_pool(const struct hf_virtual_server *server, FILE *out)

@@ -175,7 +175,7 @@ static void find_vips_on_few_nodes(struct hf_problems *problems, const struct hf
 /* Returns the time since the last node withdrew the VIP; 0: unknown. */
 static uint64_t withdrawn_ms(const struct hf_cluster *c, const char *address)
 {
-	int64_t least = 0;
+	int64_t min_ms = 0;
 
 	HF_EACH_NODE (n, c)
 		HF_EACH (v, n->lbbgp, vips) {
@@ -183,10 +183,10 @@ static uint64_t withdrawn_ms(const struct hf_cluster *c, const char *address)
 				continue;
 			if (v->unsent) /* its time is that of the announcement */
 				return 0;
-			if (!least || v->since_ms < least)
-				least = v->since_ms;
+			if (!min_ms || v->since_ms < min_ms)
+				min_ms = v->since_ms;
 		}
-	return least;
+	return min_ms;
 }
 
 /* Nodes that do not answer may still announce the VIPs that are reported here. */

@@ -6,8 +6,8 @@
 
 #include "lbctl/problems/find.h"
 
-#define CLIENT_MTU 1500 /* the largest packets that clients send */
-#define LEAST	   2	/* with fewer backends, the cause may be their own path */
+#define CLIENT_MTU   1500 /* the largest packets that clients send */
+#define MIN_BACKENDS 2	  /* with fewer backends, the cause may be their own path */
 
 /* Returns the largest MTU of the node's paths to backends. 0: a path has no limit below CLIENT_MTU,
  * or there are too few backends. */
@@ -20,7 +20,7 @@ static uint32_t find_mtu_limit(const struct hf_node *n)
 			return 0;
 		limit = MAX(limit, b->learnt_mtu);
 	}
-	return n->backends->n_backends < LEAST ? 0 : limit;
+	return n->backends->n_backends < MIN_BACKENDS ? 0 : limit;
 }
 
 void hf_find_link_mtu_problems(struct hf_problems *problems, const struct hf_cluster *c)

@@ -10,11 +10,11 @@
 #include "lib/system/groups.h"
 #include "lib/base/text.h"
 
-#define FULL_PERCENT	80 /* of the flow table */
-#define DROPPED_PERCENT 1  /* of a node's packets */
-#define DROPPED_LEAST	10 /* a second */
-#define MISSED_LEAST	10 /* in 10 s */
-#define TUNNEL_OVERHEAD 60 /* bytes, enough for any outer header */
+#define FULL_PERCENT	   80 /* of the flow table */
+#define DROPPED_PERCENT	   1  /* of a node's packets */
+#define MIN_DROPS_PER_S	   10 /* a second */
+#define MIN_MISSED_PACKETS 10 /* in 10 s */
+#define TUNNEL_OVERHEAD	   60 /* bytes, enough for any outer header */
 
 /* A command, as a format for the configuration's path. */
 #define USE_TC_FOR(mode) \
@@ -49,7 +49,7 @@ static void find_losses(struct hf_problems *problems, const struct hf_node *n,
 			       "uploads are slow, because generic XDP on %s drops segments that "
 			       "the kernel has joined",
 			       interface->name);
-	if (interface->missed >= MISSED_LEAST)
+	if (interface->missed >= MIN_MISSED_PACKETS)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__INTERFACE_OVERRUN, HF_FAULT, n,
 			       HF_ON_NODE(n, "ethtool -S %s", interface->name),
 			       "%s lost %u packets within 10 s because its queues were full: are "
@@ -393,7 +393,7 @@ static void find_drops(struct hf_problems *problems, const struct hf_node *n)
 				problems, HOLDFAST__PROBLEM__FAULT_COUNTED, HF_FAULT, n,
 				"lbctl counters", "the counter %s grows: %s", fault_counters[i],
 				hf_counter_find(n->second_sample->lbnode, fault_counters[i])->text);
-	if (!rates.top_loss_counter || rates.lost < DROPPED_LEAST ||
+	if (!rates.top_loss_counter || rates.lost < MIN_DROPS_PER_S ||
 	    rates.lost * 100 < (rates.lost + rates.forwarded) * DROPPED_PERCENT)
 		return;
 	hf_problem_add(problems, HOLDFAST__PROBLEM__PACKETS_DROPPED, HF_FAULT, n, "lbctl counters",

@@ -228,16 +228,16 @@ static const Holdfast__ServiceState *find_router_report(const struct hf_node *n,
  * have, the router may just send the packets to other nodes. */
 static bool is_dropped_by_router(const struct hf_cluster *c, const Holdfast__ServiceState *service)
 {
-	uint32_t reporters = 0, least = UINT32_MAX;
+	uint32_t reporters = 0, min_missed = UINT32_MAX;
 
-	for (uint32_t i = 0; i < c->count && least >= MIN_MISSED_ROUNDS; i++) {
+	for (uint32_t i = 0; i < c->count && min_missed >= MIN_MISSED_ROUNDS; i++) {
 		const Holdfast__ServiceState *s = find_router_report(&c->nodes[i], service);
 
 		reporters += s != NULL;
-		if (s && s->router_missed < least)
-			least = s->router_missed;
+		if (s && s->router_missed < min_missed)
+			min_missed = s->router_missed;
 	}
-	return reporters && least >= MIN_MISSED_ROUNDS + EXTRA_MISSED_ROUNDS / reporters;
+	return reporters && min_missed >= MIN_MISSED_ROUNDS + EXTRA_MISSED_ROUNDS / reporters;
 }
 
 /* Reports the first service that one of several routers drops. */

@@ -14,7 +14,7 @@
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 
-#define LEAST		    10 /* fewer connections prove nothing */
+#define MIN_CONNS	    10 /* fewer connections prove nothing */
 #define MIN_CONNS_IF_PROVED 3  /* enough, if probes fail too */
 #define OUTLIER_FACTOR	    4  /* how much worse than the others a backend must be */
 
@@ -33,7 +33,7 @@
  * answers, if it has any clients. */
 static bool is_mute_pool(const struct hf_pool_sum *pool)
 {
-	return pool->unanswered >= LEAST && pool->begun >= LEAST && !pool->answered;
+	return pool->unanswered >= MIN_CONNS && pool->begun >= MIN_CONNS && !pool->answered;
 }
 
 /* Whether checks pass that go through the tunnel to the VIP, like clients' packets. Then only the
@@ -142,10 +142,10 @@ static bool is_mute_backend(const struct hf_backend_sum *b, const struct hf_pool
 	double others_unanswered = (double)pool->unanswered - unanswered;
 	double others_answered = (double)(pool->answered - b->answered);
 
-	if (unanswered < LEAST || is_stale(b) || !weight || (double)pool->weight <= weight)
+	if (unanswered < MIN_CONNS || is_stale(b) || !weight || (double)pool->weight <= weight)
 		return false;
-	return unanswered >= LEAST + OUTLIER_FACTOR * others_unanswered * share ||
-	       (others_answered * share >= LEAST &&
+	return unanswered >= MIN_CONNS + OUTLIER_FACTOR * others_unanswered * share ||
+	       (others_answered * share >= MIN_CONNS &&
 		(double)b->answered * OUTLIER_FACTOR < others_answered * share);
 }
 
@@ -177,7 +177,7 @@ static const struct hf_node *find_cut_off_node(const struct hf_backend_sum *b)
 	const Holdfast__BackendState *on_node = n ? hf_backend_on_node(n, b->first) : NULL;
 
 	if (b->mute_nodes > 1 || !on_node || on_node->answered || on_node->returns ||
-	    b->answered < LEAST)
+	    b->answered < MIN_CONNS)
 		return NULL;
 	return b->answered * 10 >= (b->begun - on_node->begun) * 9 ? n : NULL;
 }
@@ -230,8 +230,9 @@ static void find_mute_nodes(struct hf_problems *problems, const struct hf_cluste
 	HF_EACH_NODE (node, c) {
 		const struct node_totals sum = sum_node(node);
 
-		if (sum.answered || sum.begun < LEAST || sum.unanswered < LEAST ||
-		    answered < LEAST || answered * 10 < begun * 9 || sum.returns || sum.dissents)
+		if (sum.answered || sum.begun < MIN_CONNS || sum.unanswered < MIN_CONNS ||
+		    answered < MIN_CONNS || answered * 10 < begun * 9 || sum.returns ||
+		    sum.dissents)
 			continue;
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_NOT_ANSWERED, HF_OUTAGE, node,
 			       "Check that `--allow` of lbhost on the backends has this node's "
@@ -281,7 +282,7 @@ static void add_silent_service(struct pool_view *pool, const struct hf_service_s
 	const bool is_proved = s->probe_failed && !s->probe_passed;
 	const bool is_failing = is_proved || s->has_answered;
 
-	if (s->answered || s->silent < (is_proved ? MIN_CONNS_IF_PROVED : LEAST) ||
+	if (s->answered || s->silent < (is_proved ? MIN_CONNS_IF_PROVED : MIN_CONNS) ||
 	    (pool->are_failing && !is_failing))
 		return;
 	if (is_failing && !pool->are_failing)

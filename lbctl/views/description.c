@@ -305,7 +305,7 @@ static void put_problems(struct description *d)
 	put_field(d, "problems", list);
 }
 
-static void put_changes(struct description *d, uint32_t most)
+static void put_changes(struct description *d, uint32_t max_count)
 {
 	struct hf_merged_events merged = { .count = 0 };
 	json_t *changes = json_array();
@@ -313,7 +313,7 @@ static void put_changes(struct description *d, uint32_t most)
 	HF_EACH_IN (line, d->logs->list, d->logs->count)
 		if (hf_subject_is_in_log(d->subject, line->node, line->entry->text))
 			hf_merged_events_add(&merged, line);
-	hf_merged_events_keep_last(&merged, most);
+	hf_merged_events_keep_last(&merged, max_count);
 	HF_EACH_IN (event, merged.list, merged.count) {
 		json_t *nodes = json_array();
 

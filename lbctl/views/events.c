@@ -81,9 +81,10 @@ static void flush_merged_events(struct hf_merged_events *merged, uint32_t nodes)
 }
 
 /* Prints the last `most` events, and frees all of them. */
-static void show_events(const struct hf_context *c, struct hf_events *events, uint32_t most)
+static void show_events(const struct hf_context *c, struct hf_events *events, uint32_t max_count)
 {
-	for (uint32_t i = events->count > most ? events->count - most : 0; i < events->count; i++) {
+	for (uint32_t i = events->count > max_count ? events->count - max_count : 0;
+	     i < events->count; i++) {
 		if (c->json)
 			hf_print_json_line(c, hf_json_of_event(&events->list[i]));
 		else
@@ -114,11 +115,11 @@ static struct hf_events read_feed(struct hf_event_feed *feed, const struct hf_co
 	return events;
 }
 
-void hf_event_feed_print(struct hf_event_feed *feed, const struct hf_context *c, uint32_t most)
+void hf_event_feed_print(struct hf_event_feed *feed, const struct hf_context *c, uint32_t max_count)
 {
 	struct hf_events events = read_feed(feed, c);
 
-	show_events(c, &events, most);
+	show_events(c, &events, max_count);
 }
 
 static bool is_any_silent(const struct hf_event_feed *feed)

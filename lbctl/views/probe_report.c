@@ -68,7 +68,7 @@ static int set_conclusion(json_t *report, const char *where, const char *text, c
 static const json_t *find_lossiest_router(const json_t *report)
 {
 	const json_t *worst = NULL, *r;
-	int most = 0;
+	int max_weight = 0;
 	size_t i;
 
 	json_array_foreach (json_object_get(report, "routers"), i, r) {
@@ -77,8 +77,8 @@ static const json_t *find_lossiest_router(const json_t *report)
 					   ? 2 * lost
 					   : lost || !hf_probe_json_int(r, "sent");
 
-		if (weight > most) {
-			most = weight;
+		if (weight > max_weight) {
+			max_weight = weight;
 			worst = r;
 		}
 	}

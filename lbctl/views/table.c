@@ -133,14 +133,14 @@ static void put_cell(FILE *out, const char *text, enum hf_colour colour, uint32_
 
 size_t hf_line_length(const char *text, size_t max_width)
 {
-	const size_t most = hf_text_fitting_length(text, max_width);
-	size_t end = most;
+	const size_t max_length = hf_text_fitting_length(text, max_width);
+	size_t end = max_length;
 
-	if (!text[most])
-		return most;
+	if (!text[max_length])
+		return max_length;
 	while (end && text[end] != ' ')
 		end--;
-	return end ? end : most;
+	return end ? end : max_length;
 }
 
 static void put_last_cell(FILE *out, const struct hf_cell *cell, uint32_t indent, uint32_t screen)

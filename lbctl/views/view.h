@@ -71,6 +71,6 @@ struct hf_event_feed {
 
 /* Prints the messages since the last call, sorted by time, but only the last `most`. */
 void hf_event_feed_print(struct hf_event_feed *feed, const struct hf_context *context,
-			 uint32_t most);
+			 uint32_t max_count);
 
 #endif

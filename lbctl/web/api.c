@@ -125,7 +125,7 @@ static bool apply_parameters(struct hf_context *c, const struct hf_command *comm
 			return false;
 	while (c->arg_count < ARGS_MAX && c->args[c->arg_count])
 		c->arg_count++;
-	if (c->arg_count >= command->least)
+	if (c->arg_count >= command->min_args)
 		return true;
 	snprintf(error, HF_SETTING_ERROR_SIZE, "%s needs more parameters: %s", command->name,
 		 command->api_parameters);

@@ -68,7 +68,7 @@ const char *hf_guard_read_token(struct hf_guard *g, const char *path)
 		g->token[0] = '\0';
 	fclose(file);
 	g->token[strcspn(g->token, "\r\n")] = '\0';
-	return strlen(g->token) < HF_TOKEN_LEAST
+	return strlen(g->token) < HF_TOKEN_MIN
 		       ? "its first line has fewer than 16 characters; try `openssl rand -hex 32`"
 		       : NULL;
 }

@@ -9,8 +9,8 @@
 
 #include <stdbool.h>
 
-#define HF_TOKEN_MAX   256
-#define HF_TOKEN_LEAST 16
+#define HF_TOKEN_MAX 256
+#define HF_TOKEN_MIN 16
 
 struct hf_guard {
 	bool allows_remote; /* other machines have access, so Host may be any name */

@@ -115,7 +115,7 @@ static void describe_arguments(json_t *list, const struct hf_command *command)
 		int length = (int)strcspn(at, " ");
 
 		HF_JSON_APPEND(list, "{s:s%, s:s, s:b, s:s, s:{s:s}}", "name", at, (size_t)length,
-			       "in", "query", "required", i < command->least, "description",
+			       "in", "query", "required", i < command->min_args, "description",
 			       command->synopsis, "schema", "type", "string");
 		at += length + (at[length] == ' ');
 	}

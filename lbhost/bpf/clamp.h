@@ -12,7 +12,7 @@
 #include "lib/packet/tcp_options.h"
 
 #define HF_MSS_BYTES 4	 /* the option */
-#define HF_MSS_LEAST 536 /* RFC 9293's default for IPv4: lower helps nobody */
+#define HF_MSS_MIN   536 /* RFC 9293's default for IPv4: lower helps nobody */
 
 HF_INLINE __u32 hf_path_mtu(struct __sk_buff *skb)
 {
@@ -52,7 +52,7 @@ HF_INLINE void hf_clamp_mss(struct __sk_buff *skb, const struct hf_packet *p, __
 	__be16 mss;
 	__u32 offset;
 
-	if (length < 4 || length > HF_TCP_OPTIONS_MAX || mtu < all_headers + HF_MSS_LEAST)
+	if (length < 4 || length > HF_TCP_OPTIONS_MAX || mtu < all_headers + HF_MSS_MIN)
 		return;
 	if (bpf_skb_load_bytes(skb, l4 + sizeof(struct tcphdr), &options, length))
 		return;

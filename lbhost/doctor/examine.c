@@ -35,7 +35,7 @@
 #include "lib/backend/options_file.h"
 #include "lib/base/text.h"
 
-#define WAITING_LEAST	 3 /* connections */
+#define BACKLOG_MIN	 3 /* connections */
 #define COOKIE_LAG_MAX_S 5 /* nodes understand more, if cookies have few bits */
 
 void add_finding(struct examination *e, enum severity severity, const char *subject,
@@ -82,17 +82,17 @@ static void check_backlog(struct examination *e, const struct hf_prefix *vips, c
 {
 	struct hf_backlog backlog = hf_backlog_find(vips);
 
-	if (backlog.unaccepted >= WAITING_LEAST) {
+	if (backlog.unaccepted >= BACKLOG_MIN) {
 		usleep(200000);
 		backlog = hf_backlog_find(vips);
 	}
-	if (backlog.unaccepted >= WAITING_LEAST)
+	if (backlog.unaccepted >= BACKLOG_MIN)
 		add_finding(e, BAD, text, "Restart the service; `ss -ltnp` names it.",
 			    "%u connections to port %u wait for its service to accept them: it "
 			    "hangs, or "
 			    "is overloaded",
 			    backlog.unaccepted, backlog.port);
-	if (backlog.unconfirmed >= WAITING_LEAST)
+	if (backlog.unconfirmed >= BACKLOG_MIN)
 		add_finding(e, DOUBTFUL, text,
 			    "Check this host's firewall. " HF_REMEDY_LOST_ANSWERS,
 			    "%u clients do not get its answers, or are a SYN flood",

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbhost/setup/by_hand.h"
+#include "lbhost/setup/manual_setup.h"
 #include "lbhost/doctor/examination.h"
 #include "lbhost/dataplane/hooks.h"
 #include "lib/kernel/uppers.h"
@@ -14,7 +14,7 @@
 #include "lib/cards/ethtool.h"
 #include "lib/kernel/ipv4_setting.h"
 
-#define TUNNEL_MTU_LEAST (1280 + 40 + 12) /* IPv6's minimum MTU, plus IPv6, UDP and GUE */
+#define TUNNEL_MTU_MIN (1280 + 40 + 12) /* IPv6's minimum MTU, plus IPv6, UDP and GUE */
 
 static void report_fault(struct examination *e, enum severity severity,
 			 enum hf_host_fault_code code, const char *interface)
@@ -43,7 +43,7 @@ static void check_mtu(struct examination *e, const char *interface)
 {
 	const uint32_t mtu = hf_interface_mtu(interface);
 
-	if (mtu && mtu < TUNNEL_MTU_LEAST)
+	if (mtu && mtu < TUNNEL_MTU_MIN)
 		report_fault(e, BAD, HF_HOST_MTU_TOO_SMALL, interface);
 	else if (mtu)
 		add_finding(e, GOOD, interface, "", "TCP's segments fit its MTU of %u", mtu);

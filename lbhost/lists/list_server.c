@@ -282,7 +282,7 @@ static bool is_from_node(struct list_request *r)
 /* If `peer`, or all peers if that is NULL, have more than `most` connections, ends the oldest one
  * whose request is incomplete. That may be the newest. A node sends its request at once, so idle
  * connections never keep it out, not even those from its own address. */
-static void limit_requests(struct hf_list_server *s, const struct hf_address *peer, uint32_t most)
+static void limit_requests(struct hf_list_server *s, const struct hf_address *peer, uint32_t max)
 {
 	struct list_request *oldest = NULL;
 	uint32_t count = 0;
@@ -293,7 +293,7 @@ static void limit_requests(struct hf_list_server *s, const struct hf_address *pe
 		count++;
 		oldest = r->used < r->size ? r : oldest;
 	}
-	if (count > most && oldest)
+	if (count > max && oldest)
 		close_request(oldest);
 }
 

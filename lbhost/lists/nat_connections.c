@@ -160,11 +160,11 @@ bool hf_nat_table_finish_dump(struct hf_nat_table *t,
 			      bool (*visit)(void *context, const struct hf_conn_list_entry *entry),
 			      void *context)
 {
-	uint32_t most;
+	uint32_t max_count;
 
-	t->most_tracked = MAX(t->most_tracked, t->next.count);
-	most = t->next.count + t->most_tracked + UNTRACKED_SPARE;
-	for (uint32_t i = 0; i < t->known.count && t->next.count < most; i++) {
+	t->max_tracked = MAX(t->max_tracked, t->next.count);
+	max_count = t->next.count + t->max_tracked + UNTRACKED_SPARE;
+	for (uint32_t i = 0; i < t->known.count && t->next.count < max_count; i++) {
 		const struct hf_nat_connection *connection = &t->known.all[i];
 		struct hf_conn_list_entry entry;
 

@@ -43,7 +43,7 @@ struct hf_nat_table {
 	struct hf_nat_array known, next;
 	uint32_t *index; /* into `known`, plus 1, by both forms of a flow; open addressing */
 	uint32_t index_size;
-	uint32_t most_tracked; /* at once; it bounds the untracked ones */
+	uint32_t max_tracked; /* at once; it bounds the untracked ones */
 	struct hf_ms now;
 };
 

@@ -6,14 +6,14 @@
 #define LEARNING_RUNS	4  /* before them, nothing is usual */
 #define AVERAGE_SAMPLES 16 /* samples in a moving average */
 #define UNUSUAL_FACTOR	10 /* one run in 20,000 is so much longer than usual by chance */
-#define RUN_LEAST	5
+#define UNUSUAL_RUN_MIN 5
 #define USUAL_S		300  /* after which slower answers have become usual */
 #define RELEARN_S	3600 /* the same for shorter replies */
 #define RECENT_S	15
 #define CLIENTS_MS	600000 /* a small site may have no visitor for minutes */
 #define SLOWER_MS	500
 #define PROMPT_MS	1000
-#define REPLY_LEAST	40 /* bytes: a TLS record with the shortest HTTP response */
+#define REPLY_MIN	40 /* bytes: a TLS record with the shortest HTTP response */
 
 static void update_average(float *average, float sample, float samples)
 {
@@ -27,14 +27,15 @@ static bool is_learnt(const struct hf_failure_run *run)
 
 static bool is_unusual(const struct hf_failure_run *run)
 {
-	return is_learnt(run) && run->length >= RUN_LEAST + UNUSUAL_FACTOR * run->usual_length;
+	return is_learnt(run) &&
+	       run->length >= UNUSUAL_RUN_MIN + UNUSUAL_FACTOR * run->usual_length;
 }
 
 /* An outage must not make the next one look usual, so its length counts only in part. */
 static void end_run(struct hf_failure_run *run, struct hf_ms now)
 {
-	const float length =
-		is_unusual(run) ? RUN_LEAST + UNUSUAL_FACTOR * run->usual_length : run->length;
+	const float length = is_unusual(run) ? UNUSUAL_RUN_MIN + UNUSUAL_FACTOR * run->usual_length
+					     : run->length;
 
 	run->length = 0;
 	if (run->last_success_s == now.ms / 1000)
@@ -76,7 +77,7 @@ void hf_baseline_add_tls_reply(struct hf_baseline *b, uint32_t bytes, bool is_wa
 {
 	if (now.ms / 1000 - b->stalled.last_success_s > RELEARN_S)
 		b->usual_reply_bytes = bytes;
-	if (bytes + REPLY_LEAST > b->usual_reply_bytes || !is_waiting) {
+	if (bytes + REPLY_MIN > b->usual_reply_bytes || !is_waiting) {
 		end_run(&b->stalled, now);
 		update_average(&b->usual_reply_bytes, bytes, b->stalled.ended_count);
 	} else {

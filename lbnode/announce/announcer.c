@@ -57,8 +57,8 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 	const struct hf_announcer_deps *deps = context;
 	const struct hf_plan *plan = hf_planner_plan(deps->planner);
 	const struct hf_service_drains *draining = &deps->forwarding->pools->service_drains;
-	uint32_t most = plan->config->service_count + draining->count;
-	struct hf_lease_vip *vips = calloc(most + 1, sizeof(*vips));
+	uint32_t capacity = plan->config->service_count + draining->count;
+	struct hf_lease_vip *vips = calloc(capacity + 1, sizeof(*vips));
 	int count = vips ? hf_lease_fill(plan, get_backend_path, context, vips) : -ENOMEM;
 	const char *not_ready_reason = hf_readiness_not_ready_reason(deps->readiness);
 

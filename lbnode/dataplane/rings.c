@@ -15,7 +15,7 @@ static int dispatch_held(void *context, void *data, size_t size)
 		r->on_held(r->context, data);
 	else
 		r->on_oversized(r->context, data);
-	return ++r->consumed < r->most ? 0 : -EAGAIN; /* only ends the call */
+	return ++r->consumed < r->max_count ? 0 : -EAGAIN; /* only ends the call */
 }
 
 static int dispatch_query(void *context, void *data, size_t size)
@@ -63,10 +63,10 @@ void hf_rings_consume_queries(struct hf_rings *r)
 	ring_buffer__consume(r->queries);
 }
 
-uint32_t hf_rings_consume_held(struct hf_rings *r, uint32_t most)
+uint32_t hf_rings_consume_held(struct hf_rings *r, uint32_t max_count)
 {
 	r->consumed = 0;
-	r->most = most;
+	r->max_count = max_count;
 	ring_buffer__consume(r->held);
 	return r->consumed;
 }

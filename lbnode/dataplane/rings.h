@@ -30,7 +30,7 @@ struct hf_rings {
 	void *probe_context;
 	void (*on_vip_probe)(void *context, const struct hf_vip_probe *probe);
 	void *vip_probe_context;
-	uint32_t consumed, most; /* during hf_rings_consume_held() */
+	uint32_t consumed, max_count; /* during hf_rings_consume_held() */
 };
 
 /* Maps the rings. The maps' descriptors stay the caller's. 0 or -ENOMEM, logged. */
@@ -42,6 +42,6 @@ void hf_rings_close(struct hf_rings *rings);
 void hf_rings_consume_queries(struct hf_rings *rings);
 
 /* Calls hold() or fragment() for at most `most` packets, and returns their number. */
-uint32_t hf_rings_consume_held(struct hf_rings *rings, uint32_t most);
+uint32_t hf_rings_consume_held(struct hf_rings *rings, uint32_t max_count);
 
 #endif

@@ -75,8 +75,8 @@ static int copy_source_state(struct hf_source *source, const struct hf_source *o
 static int inherit_backends(struct hf_source *source, const struct hf_source *old)
 {
 	const struct hf_config_pool *pool = old->pool;
-	const uint32_t most = source->list->count + old->list->count + pool->backend_count;
-	struct hf_endpoint *merged = calloc(most + 1, sizeof(*merged));
+	const uint32_t max_count = source->list->count + old->list->count + pool->backend_count;
+	struct hf_endpoint *merged = calloc(max_count + 1, sizeof(*merged));
 	uint32_t count = 0;
 	int err;
 

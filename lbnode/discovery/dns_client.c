@@ -74,15 +74,15 @@ static void on_timeout(uv_timer_t *timer)
 
 static void set_timeout(struct hf_dns_client *dns)
 {
-	struct timeval most = { 1, 0 }, buffer;
+	struct timeval wait = { 1, 0 }, buffer;
 
 	uv_timer_stop(&dns->timeout);
 	if (!dns->outstanding || dns->closing)
 		return;
 	/* `most`, or less in `room`. */
 	for (int i = 0; i < TRANSPORT_COUNT; i++)
-		most = *ares_timeout(dns->channel[i], &most, &buffer);
-	uv_timer_start(&dns->timeout, on_timeout, most.tv_sec * 1000 + most.tv_usec / 1000 + 1, 0);
+		wait = *ares_timeout(dns->channel[i], &wait, &buffer);
+	uv_timer_start(&dns->timeout, on_timeout, wait.tv_sec * 1000 + wait.tv_usec / 1000 + 1, 0);
 }
 
 static void watch_dns_socket(void *context, ares_socket_t fd, int readable, int writable)

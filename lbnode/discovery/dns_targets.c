@@ -13,7 +13,7 @@
 /* Offsets in a SRV record (RFC 2782). */
 enum { SRV_PRIORITY = 0, SRV_WEIGHT = 2, SRV_TARGET = 6 };
 
-#define ROUNDED_LEAST 25 /* rounding changes such a weight by 2 % at most */
+#define ROUNDED_WEIGHT_MIN 25 /* rounding changes such a weight by 2 % at most */
 
 static void free_targets(struct hf_dns_target *list, uint32_t count)
 {
@@ -190,7 +190,7 @@ static uint32_t find_weight_factor(const struct hf_dns_targets *t)
 			if (weight * (factor + 1) / count > HF_MAGLEV_WEIGHT_MAX)
 				return factor;
 			divides &= weight * factor % count == 0 ||
-				   weight * factor / count >= ROUNDED_LEAST;
+				   weight * factor / count >= ROUNDED_WEIGHT_MIN;
 		}
 		if (divides)
 			return factor;

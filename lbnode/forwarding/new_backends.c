@@ -54,13 +54,13 @@ void hf_pools_collect_services(struct hf_pools *p)
 }
 
 static void publish_backend(const struct hf_pools *p, const struct hf_membership *member,
-			    uint32_t most, const struct hf_board_access *kv,
+			    uint32_t store_limit, const struct hf_board_access *kv,
 			    uint32_t *published_count)
 {
 	struct hf_drain drain;
 
 	if (!hf_membership_is_in_use(member) || !p->pool[member->pool].services.count ||
-	    *published_count >= HF_PUBLISH_BATCH_MAX || hf_board_count(kv->board) >= most)
+	    *published_count >= HF_PUBLISH_BATCH_MAX || hf_board_count(kv->board) >= store_limit)
 		return;
 	drain = hf_pools_describe_member(p, member);
 	drain.still_serves = true;

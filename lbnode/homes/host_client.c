@@ -26,9 +26,9 @@ void hf_host_client_close(struct hf_host_client *c, int err)
 	uv_close((uv_handle_t *)&c->poll, on_host_closed);
 }
 
-void hf_host_client_check_timeout(struct hf_host_client *c, struct hf_ms most)
+void hf_host_client_check_timeout(struct hf_host_client *c, struct hf_ms timeout)
 {
-	if (hf_now().ms - c->started.ms > most.ms)
+	if (hf_now().ms - c->started.ms > timeout.ms)
 		hf_host_client_close(c, -ETIMEDOUT);
 }
 

@@ -30,6 +30,6 @@ void hf_host_client_start(struct hf_host_client *client, uv_loop_t *loop,
 
 /* Ends a client that has started: now, or if it takes longer than `most`. */
 void hf_host_client_close(struct hf_host_client *client, int err);
-void hf_host_client_check_timeout(struct hf_host_client *client, struct hf_ms most);
+void hf_host_client_check_timeout(struct hf_host_client *client, struct hf_ms timeout);
 
 #endif

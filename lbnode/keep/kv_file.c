@@ -25,14 +25,14 @@ static void save_message(const char *instance, const Holdfast__Board *body)
 
 void hf_notices_save(const char *instance, const struct hf_board *board)
 {
-	uint32_t most = hf_board_count(board), count = 0;
+	uint32_t capacity = hf_board_count(board), count = 0;
 	Holdfast__Board body = HOLDFAST__BOARD__INIT;
-	Holdfast__Notice *notices = calloc(most + 1, sizeof(*notices));
-	Holdfast__Notice **list = calloc(most + 1, sizeof(Holdfast__Notice *));
+	Holdfast__Notice *notices = calloc(capacity + 1, sizeof(*notices));
+	Holdfast__Notice **list = calloc(capacity + 1, sizeof(Holdfast__Notice *));
 	const struct hf_notice *notice;
 	uint64_t cursor = 0;
 
-	while (notices && list && count < most && (notice = hf_board_next(board, &cursor))) {
+	while (notices && list && count < capacity && (notice = hf_board_next(board, &cursor))) {
 		hf_notice_write(&notices[count], notice);
 		list[count] = &notices[count];
 		count++;

@@ -10,9 +10,9 @@
 #include "lib/base/mix.h"
 #include "lib/base/text.h"
 
-#define STUCK_LEAST	 3 /* connections */
-#define STUCK_AFTER_S	 5
-#define FAILURE_WINDOW_S 16
+#define STUCK_MIN_CONNECTIONS 3 /* connections */
+#define STUCK_AFTER_S	      5
+#define FAILURE_WINDOW_S      16
 
 static const struct {
 	enum hf_conn_result first, last; /* that fail; later ones have passed */
@@ -67,7 +67,7 @@ bool hf_service_wait_is_failure(const struct hf_service_report *s)
 
 bool hf_service_is_stuck(const struct hf_service_report *s)
 {
-	return s->unaccepted + s->unread >= STUCK_LEAST && s->silent_s >= STUCK_AFTER_S;
+	return s->unaccepted + s->unread >= STUCK_MIN_CONNECTIONS && s->silent_s >= STUCK_AFTER_S;
 }
 
 bool hf_service_seems_failing(const struct hf_service_report *s)

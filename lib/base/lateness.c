@@ -8,10 +8,10 @@ bool hf_timer_is_late(struct hf_ms due, struct hf_ms now)
 
 struct hf_ms hf_deadline_extend_if_late(struct hf_ms deadline, struct hf_ms due, struct hf_ms now)
 {
-	int64_t late = now.ms - due.ms, least = now.ms + HF_TIMER_LATE_MS;
+	int64_t late = now.ms - due.ms, earliest = now.ms + HF_TIMER_LATE_MS;
 
 	if (!hf_timer_is_late(due, now) || deadline.ms == HF_NEVER)
 		return deadline;
 	deadline.ms += late < HF_DEADLINE_EXTENSION_MAX_MS ? late : HF_DEADLINE_EXTENSION_MAX_MS;
-	return deadline.ms < least ? HF_MS(least) : deadline;
+	return deadline.ms < earliest ? HF_MS(earliest) : deadline;
 }

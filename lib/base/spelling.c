@@ -21,12 +21,12 @@ static uint32_t count_edits(const char *a, const char *b)
 	for (uint32_t i = 1; i <= a_length; i++) {
 		edits[i][0] = i;
 		for (uint32_t k = 1; k <= b_length; k++) {
-			uint32_t least = edits[i - 1][k - 1] + (a[i - 1] != b[k - 1]);
+			uint32_t min_edits = edits[i - 1][k - 1] + (a[i - 1] != b[k - 1]);
 
-			least = MIN(least, MIN(edits[i - 1][k], edits[i][k - 1]) + 1);
+			min_edits = MIN(min_edits, MIN(edits[i - 1][k], edits[i][k - 1]) + 1);
 			if (i > 1 && k > 1 && a[i - 1] == b[k - 2] && a[i - 2] == b[k - 1])
-				least = MIN(least, edits[i - 2][k - 2] + 1);
-			edits[i][k] = least;
+				min_edits = MIN(min_edits, edits[i - 2][k - 2] + 1);
+			edits[i][k] = min_edits;
 		}
 	}
 	return edits[a_length][b_length];

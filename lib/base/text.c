@@ -21,7 +21,7 @@ const char *hf_duration_text(uint32_t seconds, char text[HF_DURATION_TEXT])
  * invalid. */
 static size_t read_character(const unsigned char *text, uint32_t *code_point)
 {
-	static const uint32_t least[] = { 0, 0, 0x80, 0x800, 0x10000 };
+	static const uint32_t min_code_point[] = { 0, 0, 0x80, 0x800, 0x10000 };
 	size_t length = *text < 0x80		 ? 1
 			: (*text & 0xe0) == 0xc0 ? 2
 			: (*text & 0xf0) == 0xe0 ? 3
@@ -38,7 +38,7 @@ static size_t read_character(const unsigned char *text, uint32_t *code_point)
 			return 0;
 		*code_point = *code_point << 6 | (text[i] & 0x3f);
 	}
-	if (*code_point < least[length] || *code_point > 0x10ffff)
+	if (*code_point < min_code_point[length] || *code_point > 0x10ffff)
 		return 0;
 	return *code_point >= 0xd800 && *code_point < 0xe000 ? 0 : length; /* UTF-16 surrogates */
 }

@@ -8,7 +8,7 @@
 
 #include "lib/base/cleanup.h"
 
-int hf_text_file_read(const char *path, size_t most, char **text)
+int hf_text_file_read(const char *path, size_t max_size, char **text)
 {
 	HF_AUTO_CLOSE int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	struct stat status;
@@ -20,7 +20,7 @@ int hf_text_file_read(const char *path, size_t most, char **text)
 		return -errno;
 	if (!S_ISREG(status.st_mode))
 		return S_ISDIR(status.st_mode) ? -EISDIR : -EINVAL;
-	if ((size_t)status.st_size > most)
+	if ((size_t)status.st_size > max_size)
 		return -EFBIG;
 	*text = calloc(status.st_size + 1, 1);
 	if (!*text)

@@ -7,6 +7,6 @@
 
 /* Returns 0 and a text that the caller frees, or a negative errno: -EFBIG beyond `most` bytes,
  * -EINVAL if it is not a regular file. It never waits for a pipe. */
-int hf_text_file_read(const char *path, size_t most, char **text);
+int hf_text_file_read(const char *path, size_t max_size, char **text);
 
 #endif

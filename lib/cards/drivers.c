@@ -196,9 +196,9 @@ bool hf_card_has_lost_frames(const struct hf_card *card)
 
 bool hf_card_truncates(const struct hf_card *card)
 {
-	const uint32_t most = find_driver(card)->redirect_mtu;
+	const uint32_t max_mtu = find_driver(card)->redirect_mtu;
 
-	return most && card->mtu > most;
+	return max_mtu && card->mtu > max_mtu;
 }
 
 bool hf_card_may_take_xdp(const struct hf_card *card)

@@ -152,7 +152,7 @@ static enum neighbours classify_subnet(const struct ifaddrs *all, const char *ca
 
 static bool serves_other_addresses(const struct ifaddrs *all, const char *card)
 {
-	enum neighbours most = NEED_NOTHING;
+	enum neighbours strongest = NEED_NOTHING;
 	struct hf_address address;
 	struct hf_prefix subnet;
 
@@ -163,9 +163,9 @@ static bool serves_other_addresses(const struct ifaddrs *all, const char *card)
 		    address.family != 4)
 			continue;
 		found = classify_subnet(all, card, &subnet);
-		most = MAX(most, found);
+		strongest = MAX(strongest, found);
 	}
-	return most == NEED_OTHER_ADDRESSES;
+	return strongest == NEED_OTHER_ADDRESSES;
 }
 
 static void suppress_arp(const char *instance, const struct card_search *s, const char *interface,

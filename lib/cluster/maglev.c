@@ -19,9 +19,9 @@ bool hf_maglev_size_is_valid(uint32_t size)
 	return true;
 }
 
-uint32_t hf_maglev_size_for(uint64_t weight, uint32_t least)
+uint32_t hf_maglev_size_for(uint64_t weight, uint32_t min_weight)
 {
-	uint64_t size = least ? weight * SLOTS_PER_MEMBER / least : 0;
+	uint64_t size = min_weight ? weight * SLOTS_PER_MEMBER / min_weight : 0;
 
 	if (size >= HF_MAGLEV_SIZE_DEFAULT)
 		return HF_MAGLEV_SIZE_DEFAULT;
@@ -58,15 +58,15 @@ struct permutation {
 
 static uint32_t find_max_weight(const struct hf_maglev_member *members, uint32_t count)
 {
-	uint32_t most = 0;
+	uint32_t max_weight = 0;
 
 	for (uint32_t i = 0; i < count; i++) {
 		if (members[i].weight == 0)
 			return 0;
-		if (members[i].weight > most)
-			most = members[i].weight;
+		if (members[i].weight > max_weight)
+			max_weight = members[i].weight;
 	}
-	return most;
+	return max_weight;
 }
 
 /* Both are less than size, so no division is needed, which would cost more than all else here. */

@@ -30,7 +30,7 @@ bool hf_maglev_size_is_valid(uint32_t size);
 /* A size for a new pool: enough to spread flows evenly if it grows to twice its members. A small
  * table is faster, because it stays in the processor's caches. `weight` is the sum of the members'
  * weights, and `least` the smallest one. */
-uint32_t hf_maglev_size_for(uint64_t weight, uint32_t least);
+uint32_t hf_maglev_size_for(uint64_t weight, uint32_t min_weight);
 
 /* Fills table[0..size-1] with the members' values; sorts `members` by name.
  * 0, -EINVAL (no member, a weight of 0, more members than slots, size not prime) or -ENOMEM. */

@@ -80,12 +80,12 @@ size_t hf_aged_records_pack(const struct hf_aged_record *records, uint32_t count
 }
 
 int hf_records_unpack_at(const uint8_t *bytes, size_t length, struct hf_stamp now,
-			 struct hf_record *records, uint32_t most)
+			 struct hf_record *records, uint32_t capacity)
 {
 	size_t count =
 		length < HF_PACKED_HEADER ? 0 : (length - HF_PACKED_HEADER) / HF_PACKED_RECORD;
 
-	if (length != HF_PACKED_SIZE(count) || count > most || bytes[0] != VERSION)
+	if (length != HF_PACKED_SIZE(count) || count > capacity || bytes[0] != VERSION)
 		return -EBADMSG;
 	for (size_t i = 0; i < count; i++) {
 		const uint8_t *p = bytes + HF_PACKED_SIZE(i);
@@ -102,12 +102,13 @@ int hf_records_unpack_at(const uint8_t *bytes, size_t length, struct hf_stamp no
 	return count;
 }
 
-int hf_records_unpack(const uint8_t *bytes, size_t length, struct hf_record *records, uint32_t most)
+int hf_records_unpack(const uint8_t *bytes, size_t length, struct hf_record *records,
+		      uint32_t capacity)
 {
 	if (length < HF_PACKED_HEADER)
 		return -EBADMSG;
 	return hf_records_unpack_at(bytes, length, HF_STAMP(get_number(bytes + 1, 4)), records,
-				    most);
+				    capacity);
 }
 
 size_t hf_flow_hashes_pack(const uint64_t *hashes, uint32_t count, uint8_t *out)
@@ -117,11 +118,11 @@ size_t hf_flow_hashes_pack(const uint64_t *hashes, uint32_t count, uint8_t *out)
 	return (size_t)count * HF_PACKED_FLOW_HASH;
 }
 
-int hf_flow_hashes_unpack(const uint8_t *bytes, size_t length, uint64_t *hashes, uint32_t most)
+int hf_flow_hashes_unpack(const uint8_t *bytes, size_t length, uint64_t *hashes, uint32_t capacity)
 {
 	size_t count = length / HF_PACKED_FLOW_HASH;
 
-	if (length != count * HF_PACKED_FLOW_HASH || count > most)
+	if (length != count * HF_PACKED_FLOW_HASH || count > capacity)
 		return -EBADMSG;
 	for (size_t i = 0; i < count; i++) {
 		hashes[i] = get_number(bytes + i * HF_PACKED_FLOW_HASH, HF_PACKED_FLOW_HASH) << 8;

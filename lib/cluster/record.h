@@ -101,16 +101,16 @@ size_t hf_aged_records_pack(const struct hf_aged_record *records, uint32_t count
  * batch: they have another version, a length that does not fit, or a record without digest or
  * backend. */
 int hf_records_unpack(const uint8_t *bytes, size_t length, struct hf_record *records,
-		      uint32_t most);
+		      uint32_t capacity);
 
 /* The same for a batch of this machine's, whose sender does not know the cluster's clock: ages
  * count from `now`, not from the batch's stamp. */
 int hf_records_unpack_at(const uint8_t *bytes, size_t length, struct hf_stamp now,
-			 struct hf_record *records, uint32_t most);
+			 struct hf_record *records, uint32_t capacity);
 
 /* The same for digests alone, 7 bytes each, without a header. `out` has room for them. */
 size_t hf_flow_hashes_pack(const uint64_t *hashes, uint32_t count, uint8_t *out);
-int hf_flow_hashes_unpack(const uint8_t *bytes, size_t length, uint64_t *hashes, uint32_t most);
+int hf_flow_hashes_unpack(const uint8_t *bytes, size_t length, uint64_t *hashes, uint32_t capacity);
 
 /* A set of shards: a bit for each. */
 struct hf_shard_set {

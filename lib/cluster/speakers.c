@@ -94,9 +94,9 @@ static uint64_t log2_fixed(uint64_t x)
 bool hf_speaker_outweighs(const struct hf_speaker *a, uint64_t score_a, const struct hf_speaker *b,
 			  uint64_t score_b)
 {
-	const uint64_t most = 64ULL << 32;
-	unsigned __int128 wait_a = most - log2_fixed(score_a);
-	unsigned __int128 wait_b = most - log2_fixed(score_b);
+	const uint64_t log_max = 64ULL << 32;
+	unsigned __int128 wait_a = log_max - log2_fixed(score_a);
+	unsigned __int128 wait_b = log_max - log2_fixed(score_b);
 
 	wait_a *= b->weight;
 	wait_b *= a->weight;

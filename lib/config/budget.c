@@ -39,8 +39,8 @@ struct hf_table_budget hf_table_budget_for_file(struct hf_config *config, uint32
 	const uint64_t configured = limit ? limit->slots : 0;
 	struct hf_table_budget b = { .learned = &config->learned };
 
-	b.slots_most = configured ?: MIN(SPARE_SLOTS + pools * HF_MAGLEV_SIZE_DEFAULT, SLOTS_MAX);
-	b.held_slots_most = b.slots_most + (configured ?: SLOTS_MAX);
+	b.slots_max = configured ?: MIN(SPARE_SLOTS + pools * HF_MAGLEV_SIZE_DEFAULT, SLOTS_MAX);
+	b.held_slots_max = b.slots_max + (configured ?: SLOTS_MAX);
 	for (uint32_t i = 0; held && i < held->count; i++)
 		if (held->table[i].file == file)
 			b.held_slots += held->table[i].slots;
@@ -58,10 +58,10 @@ static bool is_held(const struct hf_held_tables *held, const struct hf_config_po
 enum hf_table_budget_verdict hf_table_budget_spend(struct hf_table_budget *b,
 						   const struct hf_config_pool *pool)
 {
-	if (b->slots + pool->table_size > b->slots_most)
+	if (b->slots + pool->table_size > b->slots_max)
 		return HF_TABLE_BUDGET_TOO_LARGE;
 	if (!is_held(b->learned->held, pool)) {
-		if (b->held_slots + pool->table_size > b->held_slots_most ||
+		if (b->held_slots + pool->table_size > b->held_slots_max ||
 		    b->learned->table_count >= HF_HELD_TABLES_MAX - SPARE_TABLES) {
 			b->learned->waits_for_drains = true;
 			return HF_TABLE_BUDGET_MUST_WAIT;

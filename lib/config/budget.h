@@ -30,8 +30,8 @@ void hf_table_budget_set_held(const struct hf_config *config, struct hf_held_tab
 
 struct hf_table_budget {
 	struct hf_config_learned *learned;
-	uint64_t slots, slots_most; /* of the pools in the file */
-	uint64_t held_slots, held_slots_most;
+	uint64_t slots, slots_max; /* of the pools in the file */
+	uint64_t held_slots, held_slots_max;
 };
 
 enum hf_table_budget_verdict {

@@ -119,7 +119,7 @@ struct hf_config_check {
 	uint32_t fall, rise;
 	uint16_t port;	   /* 0: a command's check of a pool whose services have none */
 	bool has_own_port; /* `port` is the check's own, not the services' */
-	uint16_t status_least, status_most;
+	uint16_t status_min, status_max;
 	bool reads_weight;     /* HTTP: the answer may report the backend's weight */
 	bool needs_lbhost;     /* it fails unless the backend's lbhost returns this node's probes */
 	struct hf_address vip; /* THROUGH_TUNNEL: the destination of probes */

@@ -211,9 +211,9 @@ uint64_t hf_config_digest(const struct hf_config *config)
 uint64_t hf_config_check_digest(const struct hf_config_check *c)
 {
 	const char *const texts[] = { c->path, c->host, c->body, c->query };
-	const uint32_t numbers[] = { c->type,	      c->through,      c->port,
-				     c->record,	      c->status_least, c->status_most,
-				     c->needs_lbhost, c->send_length,  c->expect_length };
+	const uint32_t numbers[] = { c->type,	      c->through,     c->port,
+				     c->record,	      c->status_min,  c->status_max,
+				     c->needs_lbhost, c->send_length, c->expect_length };
 	struct hf_config_hash hash;
 
 	hf_config_hash_init(&hash);

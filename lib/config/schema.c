@@ -21,11 +21,11 @@
 #define NUMBER(...)    .kind = HF_KEY_NUMBER, RANGE(__VA_ARGS__)
 #define TIME(...)      .kind = HF_KEY_TIME, RANGE(__VA_ARGS__)
 #define SECONDS(...)   .kind = HF_KEY_SECONDS, RANGE(__VA_ARGS__)
-#define TEXTS(most)    .kind = HF_KEY_TEXTS, .highest = (most)
+#define TEXTS(max)     .kind = HF_KEY_TEXTS, .highest = (max)
 #define SECTION(list)  .kind = HF_KEY_SECTION, .keys = (list)
-#define LIST(entry, most)                                      \
+#define LIST(entry, max)                                       \
 	.kind = HF_KEY_LIST, .keys = hf_config_##entry##_keys, \
-	.entry_size = sizeof(struct hf_config_##entry), .highest = (most)
+	.entry_size = sizeof(struct hf_config_##entry), .highest = (max)
 
 /* Members: of a section's struct, or of `struct hf_config` itself. */
 #define MEMBER(type, member) \
@@ -102,7 +102,7 @@ static const struct hf_config_key check_keys[] = {
 	{ "port", NUMBER(0, 1, 65535), IN(check, port), UNHASHED },
 	{ "path", TEXT, IN(check, path), UNHASHED },
 	{ "host", TEXT, IN(check, host), UNHASHED },
-	{ "status", PARSED, IN(check, status_least), UNHASHED },
+	{ "status", PARSED, IN(check, status_min), UNHASHED },
 	{ "body", TEXT, IN(check, body), UNHASHED },
 	{ "reported_weight", WORD(booleans), IN(check, reads_weight) },
 	{ "send", BYTES, IN(check, send), COUNT(check, send_length), UNHASHED },

@@ -82,7 +82,7 @@ static int spend_slots(struct file_merge *l, const struct hf_yaml_node *w,
 		return hf_config_fault(w, "table_size",
 				       "the tables of this file would have more than %llu slots; "
 				       "make them smaller, or raise slots in service_file_limits",
-				       (unsigned long long)l->budget.slots_most);
+				       (unsigned long long)l->budget.slots_max);
 	case HF_TABLE_BUDGET_MUST_WAIT:
 		return hf_config_fault(w, "",
 				       "no room for its table until removed services have drained; "

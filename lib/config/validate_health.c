@@ -34,20 +34,20 @@ static int validate_status(const struct hf_yaml_node *w, struct hf_config_check 
 {
 	const char *text = hf_yaml_get_text(w, "status");
 	char first[8];
-	uint32_t least = 200, most = 399;
+	uint32_t min_status = 200, max_status = 399;
 	size_t dash;
 
 	if (text) {
 		dash = strcspn(text, "-");
 		snprintf(first, sizeof(first), "%.*s", (int)dash, text);
-		if (!hf_config_parse_number(first, &least) ||
-		    !hf_config_parse_number(text[dash] ? text + dash + 1 : first, &most) ||
-		    least < 100 || most > 599 || least > most)
+		if (!hf_config_parse_number(first, &min_status) ||
+		    !hf_config_parse_number(text[dash] ? text + dash + 1 : first, &max_status) ||
+		    min_status < 100 || max_status > 599 || min_status > max_status)
 			return hf_config_fault(
 				w, "status", "\"%.40s\" is not a status; use 200 or 200-399", text);
 	}
-	check->status_least = least;
-	check->status_most = most;
+	check->status_min = min_status;
+	check->status_max = max_status;
 	return 0;
 }
 

@@ -162,8 +162,8 @@ static void print_check_status(FILE *out, const struct hf_config_key_value *v)
 {
 	const struct hf_config_check *check = v->section;
 
-	fprintf(out, check->status_least == check->status_most ? "%u" : "%u-%u",
-		check->status_least, check->status_most);
+	fprintf(out, check->status_min == check->status_max ? "%u" : "%u-%u", check->status_min,
+		check->status_max);
 }
 
 static void print_backend_encapsulation(FILE *out, const struct hf_config_key_value *v)

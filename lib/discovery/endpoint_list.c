@@ -185,15 +185,15 @@ int hf_endpoint_list_parse(const char *text, struct hf_endpoint_list *list, char
 
 char *hf_endpoint_list_format(const struct hf_endpoint_list *list)
 {
-	const size_t most = HF_CONFIG_NAME_MAX + HF_ADDRESS_TEXT + 24;
-	char *text = malloc(list->count * most + 1), address[HF_ADDRESS_TEXT];
+	const size_t line_size = HF_CONFIG_NAME_MAX + HF_ADDRESS_TEXT + 24;
+	char *text = malloc(list->count * line_size + 1), address[HF_ADDRESS_TEXT];
 	size_t used = 0;
 
 	if (!text)
 		return NULL;
 	text[0] = '\0';
 	for (uint32_t i = 0; i < list->count; i++)
-		used += snprintf(text + used, most, "%s %s %u%s\n", list->member[i].name,
+		used += snprintf(text + used, line_size, "%s %s %u%s\n", list->member[i].name,
 				 hf_address_format(&list->member[i].address, address),
 				 list->member[i].weight,
 				 list->member[i].is_drained ? " " DRAINED : "");

@@ -10,9 +10,9 @@
 
 #define REPAIRS_MAX 64
 
-#define LOG_INTERVAL HF_MS(60 * 1000)
-#define GAP_MAX	     HF_MS(2 * 3600 * 1000) /* some agents run once an hour */
-#define TOLD_LEAST   HF_MS(60 * 1000)
+#define LOG_INTERVAL	HF_MS(60 * 1000)
+#define GAP_MAX		HF_MS(2 * 3600 * 1000) /* some agents run once an hour */
+#define REPORT_TIME_MIN HF_MS(60 * 1000)
 
 static struct hf_repair repairs[REPAIRS_MAX];
 static uint32_t repair_count;
@@ -97,7 +97,7 @@ bool hf_repair_recurs(const struct hf_repair *r, struct hf_ms now)
 	const int64_t since = now.ms - r->last.ms;
 
 	return r->count > 1 && r->gap.ms <= GAP_MAX.ms &&
-	       (since <= 2 * r->gap.ms || since <= TOLD_LEAST.ms);
+	       (since <= 2 * r->gap.ms || since <= REPORT_TIME_MIN.ms);
 }
 
 void hf_repairs_persist_to(const char *path)

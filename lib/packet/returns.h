@@ -17,10 +17,10 @@
 
 #include "lib/packet/parse.h"
 
-#define HF_RETURN_TTL	      255
-#define HF_RETURN_TTL_LEAST   224 /* when it arrives */
-#define HF_RETURNED_TTL	      192
-#define HF_RETURNED_TTL_LEAST 160
+#define HF_RETURN_TTL	    255
+#define HF_RETURN_TTL_MIN   224 /* when it arrives */
+#define HF_RETURNED_TTL	    192
+#define HF_RETURNED_TTL_MIN 160
 
 /* What a backend sends back. The numbers are also the versions of probes. */
 enum hf_returns {
@@ -95,7 +95,7 @@ HF_INLINE __u8 hf_outer_ttl(const void *ip, __u8 family, void *end)
 /* Whether it asks for a return. */
 HF_INLINE bool hf_has_return_ttl(const void *ip, __u8 family, void *end)
 {
-	return hf_outer_ttl(ip, family, end) >= HF_RETURN_TTL_LEAST;
+	return hf_outer_ttl(ip, family, end) >= HF_RETURN_TTL_MIN;
 }
 
 #endif

@@ -12,7 +12,7 @@
 #define QUEUE_INITIAL  16 /* records; doubles up to HF_CHANNEL_QUEUE */
 #define QUEUE_KEPT     64 /* a larger one is freed when it is empty */
 #define WINDOW_INITIAL 32.0
-#define WINDOW_LEAST   4.0
+#define WINDOW_MIN     4.0
 /* How long a batch waits to fill up. In a large cluster few records go to each owner, and a
  * datagram costs more than its records. So a batch waits 7 ms longer for each member beyond ten,
  * and a node sends as many datagrams to 1,000 members as to ten. The delay is harmless: until
@@ -25,9 +25,9 @@
 /* Spreads what hf_channels_flush_soon() sends. */
 #define FLUSH_SPREAD	 HF_MILLISECONDS(20)
 #define ACK_AFTER	 HF_MILLISECONDS(2)
-#define RESEND_LEAST	 HF_MILLISECONDS(20)
+#define RESEND_MIN	 HF_MILLISECONDS(20)
 #define RESEND_MAX	 HF_SECONDS(1)
-#define ROUND_LEAST	 HF_MILLISECONDS(5) /* shortest period in which losses are counted */
+#define ROUND_MIN	 HF_MILLISECONDS(5) /* shortest period in which losses are counted */
 #define ROUND_TRIP_MAX	 HF_MILLISECONDS(250)
 #define LOSS_TOLERATED	 8 /* one lost batch in this many */
 #define MESSAGE_OVERHEAD 16
@@ -46,7 +46,7 @@ struct hf_channel *hf_channel_get(struct hf_sync *s, struct hf_member *member)
 	TAILQ_INIT(&c->unacked);
 	c->threshold = HF_CHANNEL_WINDOW;
 	c->window = WINDOW_INITIAL;
-	c->variation.us = RESEND_LEAST.us / 4;
+	c->variation.us = RESEND_MIN.us / 4;
 	c->flush_at.us = c->next_resend.us = c->ack_at.us = HF_NEVER;
 	c->acked_until = c->marked_at = s->now;
 	member->channel = c;
@@ -178,9 +178,9 @@ static uint32_t batch_size(const struct hf_sync *s)
 	return size < HF_CHANNEL_BATCH_MAX ? size : HF_CHANNEL_BATCH_MAX;
 }
 
-static void fill_batch(struct hf_queue *q, struct hf_batch *batch, uint32_t most)
+static void fill_batch(struct hf_queue *q, struct hf_batch *batch, uint32_t max_count)
 {
-	while (batch->count < most && count_queued(q))
+	while (batch->count < max_count && count_queued(q))
 		batch->records[batch->count++] = q->records[q->out++ % q->size];
 	if (q->size <= QUEUE_KEPT || count_queued(q))
 		return;
@@ -191,7 +191,7 @@ static void fill_batch(struct hf_queue *q, struct hf_batch *batch, uint32_t most
 
 static struct hf_us resend_timeout(const struct hf_channel *c, const struct hf_batch *batch)
 {
-	int64_t wait = MAX(c->round_trip.us + 4 * c->variation.us, RESEND_LEAST.us);
+	int64_t wait = MAX(c->round_trip.us + 4 * c->variation.us, RESEND_MIN.us);
 
 	for (uint32_t i = 1; i < batch->tries && wait < RESEND_MAX.us; i++)
 		wait *= 2;
@@ -253,9 +253,10 @@ struct hf_us hf_channel_max_delay(const struct hf_sync *s)
 /* Random, so that batches to different members don't go out in bursts. */
 static struct hf_us choose_flush_time(struct hf_sync *s)
 {
-	int64_t most = hf_channel_max_delay(s).us;
+	int64_t max_delay = hf_channel_max_delay(s).us;
 
-	return hf_time_after(s->now, HF_US(most / 2 + hf_random_below(&s->random, most / 2)));
+	return hf_time_after(s->now,
+			     HF_US(max_delay / 2 + hf_random_below(&s->random, max_delay / 2)));
 }
 
 /* Sends what the window allows. A batch without exceptions waits until it is full or its time is
@@ -345,9 +346,9 @@ static void count_losses(struct hf_sync *s, struct hf_channel *c)
 	if (s->now.us < c->round_ends.us)
 		return;
 	if (c->round_lost * LOSS_TOLERATED > c->round_sent && c->round_lost > 1)
-		c->threshold = c->window = MAX(c->window / 2, WINDOW_LEAST);
+		c->threshold = c->window = MAX(c->window / 2, WINDOW_MIN);
 	c->round_sent = c->round_lost = 0;
-	c->round_ends = hf_time_after(s->now, HF_US(MAX(c->round_trip.us, ROUND_LEAST.us)));
+	c->round_ends = hf_time_after(s->now, HF_US(MAX(c->round_trip.us, ROUND_MIN.us)));
 }
 
 static void remove_acked_batch(struct hf_sync *s, struct hf_channel *c, uint32_t sequence)

@@ -91,16 +91,16 @@ static int64_t find_majority_offset(const struct hf_sync *s)
  * far the foremost of them is ahead of the cluster's clock. */
 static bool wall_clocks_agree(const struct hf_sync *s, int64_t *ahead)
 {
-	uint32_t least = hf_wall_time_at(&s->self->wall, s->now).tenths, most = least;
+	uint32_t earliest = hf_wall_time_at(&s->self->wall, s->now).tenths, latest = earliest;
 
-	for (uint32_t i = 0; i < s->members.live_count && least; i++) {
+	for (uint32_t i = 0; i < s->members.live_count && earliest; i++) {
 		const uint32_t wall = hf_wall_time_at(&s->members.live[i]->wall, s->now).tenths;
 
-		least = MIN(least, wall);
-		most = MAX(most, wall);
+		earliest = MIN(earliest, wall);
+		latest = MAX(latest, wall);
 	}
-	*ahead = (int64_t)most - hf_stamp_now(s).tenths;
-	return least && most - least <= WALL_SKEW_MAX;
+	*ahead = (int64_t)latest - hf_stamp_now(s).tenths;
+	return earliest && latest - earliest <= WALL_SKEW_MAX;
 }
 
 /* Returns by how much this node's clock must jump, because a member's is far from it; or 0. */

@@ -429,7 +429,7 @@ void hf_exchange_handle_compare(struct hf_sync *s, struct hf_member *from,
 	}
 	differ.round = compare->round;
 	differ.page = compare->page;
-	differ.full = s->store->count >= s->store->most;
+	differ.full = s->store->count >= s->store->capacity;
 	differ.shards.data = shards;
 	differ.shards.len = 2 * differing;
 	hf_send_to_member(s, from, &differ.base);

@@ -188,8 +188,8 @@ static bool parse_hello(struct hf_sync *s, struct received_hello *v)
 		s->counters.drop_undecodable++;
 		return false;
 	}
-	if (v->claim.facts.protocol_least > HF_SYNC_PROTOCOL ||
-	    v->claim.facts.protocol_most < HF_SYNC_PROTOCOL) {
+	if (v->claim.facts.protocol_min > HF_SYNC_PROTOCOL ||
+	    v->claim.facts.protocol_max < HF_SYNC_PROTOCOL) {
 		refuse_protocol(s);
 		return false;
 	}

@@ -194,12 +194,12 @@ static void leaving_tick(struct hf_sync *s)
 }
 
 /* Extends a wait that began at `since` and lasts for `most`. Returns its new beginning. */
-static struct hf_us extend_wait(const struct hf_sync *s, struct hf_us since, struct hf_us most,
+static struct hf_us extend_wait(const struct hf_sync *s, struct hf_us since, struct hf_us length,
 				struct hf_us due)
 {
 	if (since.us == HF_NEVER)
 		return since;
-	return HF_US(hf_extend_if_late(s, hf_time_after(since, most), due).us - most.us);
+	return HF_US(hf_extend_if_late(s, hf_time_after(since, length), due).us - length.us);
 }
 
 void hf_join_extend_deadlines(struct hf_sync *s, struct hf_us due)

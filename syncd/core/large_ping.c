@@ -7,7 +7,7 @@
 #include "syncd/core/state.h"
 
 #define TEST_INTERVAL	HF_SECONDS(5)
-#define ROUND_LEAST	HF_MILLISECONDS(250)
+#define ROUND_MIN	HF_MILLISECONDS(250)
 #define ROUNDS_MAX	40
 #define EVIDENCE_NEEDED 9.0 /* six pairs on a path without other loss */
 
@@ -54,7 +54,7 @@ static void send_round(struct hf_sync *s, struct hf_member *m)
 		hf_send_to_member(s, m, &ping.base);
 	}
 	t->next = hf_time_after(s->now,
-				HF_US(MAX(ROUND_LEAST.us, hf_local_health_timeout(&s->health).us)));
+				HF_US(MAX(ROUND_MIN.us, hf_local_health_timeout(&s->health).us)));
 }
 
 static void start_test(struct hf_sync *s)
@@ -87,7 +87,7 @@ static void end_test(struct hf_sync *s)
 	struct hf_large_ping *t = &s->large_ping;
 
 	t->member = 0;
-	t->next = hf_time_after(s->now, t->immediate_tests ? ROUND_LEAST : TEST_INTERVAL);
+	t->next = hf_time_after(s->now, t->immediate_tests ? ROUND_MIN : TEST_INTERVAL);
 	t->immediate_tests -= t->immediate_tests > 0;
 	hf_wake_at(s, t->next);
 }

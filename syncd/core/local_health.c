@@ -4,19 +4,18 @@
 #include <math.h>
 #include <sys/param.h>
 
-/* Below TIMEOUT_LEAST, scheduling on the machines delays answers more than the network does. Nodes
+/* Below TIMEOUT_MIN, scheduling on the machines delays answers more than the network does. Nodes
  * with round trips longer than TIMEOUT_MAX are too far apart for a cluster. */
-#define TIMEOUT_LEAST HF_MILLISECONDS(50)
-#define TIMEOUT_MAX   HF_MILLISECONDS(500)
+#define TIMEOUT_MIN HF_MILLISECONDS(50)
+#define TIMEOUT_MAX HF_MILLISECONDS(500)
 /* One ping never proves more than this, since losses come in bursts. */
-#define LOSS_LEAST  0.03
+#define LOSS_MIN    0.03
 #define LOSS_MAX    0.9
 #define LOSS_SMOOTH (1.0 / 64)
 
 void hf_local_health_init(struct hf_local_health *health)
 {
-	*health = (struct hf_local_health){ .loss = LOSS_LEAST,
-					    .variation.us = TIMEOUT_LEAST.us / 4 };
+	*health = (struct hf_local_health){ .loss = LOSS_MIN, .variation.us = TIMEOUT_MIN.us / 4 };
 }
 
 void hf_local_health_improve(struct hf_local_health *health)
@@ -48,11 +47,11 @@ struct hf_us hf_local_health_timeout(const struct hf_local_health *health)
 {
 	int64_t wait = health->round_trip.us + 4 * health->variation.us;
 
-	wait = MIN(MAX(wait, TIMEOUT_LEAST.us), TIMEOUT_MAX.us);
+	wait = MIN(MAX(wait, TIMEOUT_MIN.us), TIMEOUT_MAX.us);
 	return HF_US(wait * (1 + health->awareness));
 }
 
 double hf_local_health_evidence(const struct hf_local_health *health)
 {
-	return -log10(MIN(MAX(health->loss, LOSS_LEAST), LOSS_MAX));
+	return -log10(MIN(MAX(health->loss, LOSS_MIN), LOSS_MAX));
 }

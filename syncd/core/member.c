@@ -145,8 +145,8 @@ struct hf_common_facts hf_members_common(const struct hf_members *members)
 		common.homes =
 			!common.tables || common.homes == m->facts.homes ? m->facts.homes : 0;
 		common.tables = m->facts.tables;
-		if (m->facts.protocol_most < common.protocol)
-			common.protocol = m->facts.protocol_most;
+		if (m->facts.protocol_max < common.protocol)
+			common.protocol = m->facts.protocol_max;
 	}
 	return differ ? (struct hf_common_facts){ .protocol = common.protocol } : common;
 }

@@ -59,7 +59,7 @@ struct hf_member_facts {
 	char name[HF_MEMBER_NAME_MAX + 1];
 	char version[24]; /* truncated: a longer one would be refused */
 	struct hf_gossip_address endpoint;
-	uint32_t protocol_least, protocol_most;
+	uint32_t protocol_min, protocol_max;
 	uint32_t weight;
 	bool ready;			/* to own records */
 	bool can_announce;		/* it can announce VIPs to a router */

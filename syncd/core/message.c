@@ -69,8 +69,8 @@ static bool read_facts(const Holdfast__Member *m, struct hf_member_facts *facts)
 	    !read_endpoint(m, &facts->endpoint) || hf_member_id(facts->name) != m->id ||
 	    m->weight > WEIGHT_MAX)
 		return false;
-	facts->protocol_least = m->protocol_least;
-	facts->protocol_most = m->protocol_most;
+	facts->protocol_min = m->protocol_least;
+	facts->protocol_max = m->protocol_most;
 	facts->weight = m->weight;
 	facts->ready = m->ready;
 	facts->config = m->config;
@@ -114,8 +114,8 @@ void hf_claim_write(const struct hf_member *member, Holdfast__Member *m, bool wi
 	m->address.len = hf_address_length(f->endpoint.address.family);
 	m->port = f->endpoint.port;
 	m->version = (char *)f->version;
-	m->protocol_least = f->protocol_least;
-	m->protocol_most = f->protocol_most;
+	m->protocol_least = f->protocol_min;
+	m->protocol_most = f->protocol_max;
 	m->ready = f->ready;
 	m->weight = f->weight;
 	m->config = f->config;

@@ -27,19 +27,19 @@ static void rank_members(struct hf_owners *owners, uint32_t shard, const uint64_
 	const uint64_t salt = hf_hash_mix64(shard + 1);
 	const uint32_t last = owners->replicas - 1;
 	uint64_t *owner = owners->owner[shard];
-	uint64_t least = owner[last] ? hf_hash_mix64(owner[last] ^ salt) : 0;
+	uint64_t lowest_score = owner[last] ? hf_hash_mix64(owner[last] ^ salt) : 0;
 
 	for (uint32_t i = 0; i < count; i++) {
 		uint64_t score = hf_hash_mix64(ids[i] ^ salt);
 		uint32_t rank = last;
 
-		if (score < least)
+		if (score < lowest_score)
 			continue;
 		for (; rank && (!owner[rank - 1] || score > hf_hash_mix64(owner[rank - 1] ^ salt));
 		     rank--)
 			owner[rank] = owner[rank - 1];
 		owner[rank] = ids[i];
-		least = owner[last] ? hf_hash_mix64(owner[last] ^ salt) : 0;
+		lowest_score = owner[last] ? hf_hash_mix64(owner[last] ^ salt) : 0;
 	}
 }
 

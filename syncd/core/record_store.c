@@ -7,8 +7,8 @@
 
 #include "syncd/core/random.h"
 
-#define SLOTS_LEAST 8
-#define SHARD_MAX   32768
+#define SLOTS_MIN 8
+#define SHARD_MAX 32768
 
 /* A bit of HF_RECORD_LOCAL_BITS: the flow is not new, because the record was refreshed after a
  * while. */
@@ -20,12 +20,12 @@
  * has missed a refresh, and expires within half a minute. */
 #define MISSED_REFRESH_AGE HF_AGE(HF_RECORD_LIFETIME.tenths - 30 * HF_STAMPS_PER_SECOND)
 
-struct hf_record_store *hf_record_store_new(uint64_t most)
+struct hf_record_store *hf_record_store_new(uint64_t capacity)
 {
 	struct hf_record_store *store = calloc(1, sizeof(*store));
 
 	if (store)
-		store->most = most;
+		store->capacity = capacity;
 	return store;
 }
 
@@ -57,7 +57,7 @@ static uint32_t find_slot(const struct hf_record_shard *shard, uint64_t flow_has
 
 static bool grow_shard(struct hf_record_shard *shard)
 {
-	struct hf_record_shard larger = { .size = shard->size ? 2 * shard->size : SLOTS_LEAST };
+	struct hf_record_shard larger = { .size = shard->size ? 2 * shard->size : SLOTS_MIN };
 
 	larger.slots = calloc(larger.size, sizeof(*larger.slots));
 	if (!larger.slots)
@@ -101,7 +101,7 @@ enum hf_merge hf_record_store_merge(struct hf_record_store *store, const struct 
 	slot = &shard->slots[find_slot(shard, hf_record_flow_hash(record))];
 	if (slot->backend)
 		return replace_record(slot, record);
-	if (store->count >= store->most || shard->count >= SHARD_MAX)
+	if (store->count >= store->capacity || shard->count >= SHARD_MAX)
 		return HF_MERGE_FULL;
 	*slot = *record;
 	shard->count++;
@@ -150,12 +150,12 @@ uint32_t hf_record_store_digest(const struct hf_record_store *store, uint32_t sh
 }
 
 uint32_t hf_record_store_read(const struct hf_record_store *store, uint32_t shard, uint32_t *cursor,
-			      struct hf_record *records, uint32_t most)
+			      struct hf_record *records, uint32_t max_count)
 {
 	const struct hf_record_shard *s = &store->shards[shard];
 	uint32_t found = 0;
 
-	for (; *cursor < s->size && found < most; ++*cursor)
+	for (; *cursor < s->size && found < max_count; ++*cursor)
 		if (s->slots[*cursor].backend)
 			records[found++] = s->slots[*cursor];
 	return found;

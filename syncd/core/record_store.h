@@ -24,7 +24,7 @@ struct hf_record_shard {
 struct hf_record_store {
 	struct hf_record_shard shards[HF_SHARDS];
 	struct hf_shard_set held; /* the shards of which there are records */
-	uint64_t count, most;
+	uint64_t count, capacity;
 };
 
 enum hf_merge {
@@ -36,7 +36,7 @@ enum hf_merge {
 };
 
 /* `most`: how many records it may hold. NULL: no memory. */
-struct hf_record_store *hf_record_store_new(uint64_t most);
+struct hf_record_store *hf_record_store_new(uint64_t capacity);
 void hf_record_store_delete(struct hf_record_store *store);
 
 enum hf_merge hf_record_store_merge(struct hf_record_store *store, const struct hf_record *record);
@@ -61,7 +61,7 @@ uint32_t hf_record_store_digest(const struct hf_record_store *store, uint32_t sh
  * Returns their number; 0: there are no more. If the shard changes between two calls, a record may
  * be returned twice, or not at all. */
 uint32_t hf_record_store_read(const struct hf_record_store *store, uint32_t shard, uint32_t *cursor,
-			      struct hf_record *records, uint32_t most);
+			      struct hf_record *records, uint32_t max_count);
 
 /* Forgets the shard's records with stamps before `oldest`; returns how many. */
 uint32_t hf_record_store_expire(struct hf_record_store *store, uint32_t shard,

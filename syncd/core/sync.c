@@ -38,7 +38,7 @@ static int make_self(struct hf_sync *s, const struct hf_sync_settings *settings)
 	strncpy(f->name, settings->name, sizeof(f->name) - 1);
 	strncpy(f->version, settings->version, sizeof(f->version) - 1);
 	f->endpoint = settings->endpoint;
-	f->protocol_least = f->protocol_most = HF_SYNC_PROTOCOL;
+	f->protocol_min = f->protocol_max = HF_SYNC_PROTOCOL;
 	f->weight = settings->weight;
 	self->identity.boot_id = settings->boot_id;
 	self->since = self->last_received = s->now;
@@ -180,10 +180,10 @@ void hf_sync_set_can_announce(struct hf_sync *s, bool can_announce, uint64_t lac
 void hf_sync_set_homes(struct hf_sync *s, uint64_t homes, uint32_t protocol, struct hf_us now)
 {
 	s->now = now;
-	if (s->self->facts.homes == homes && s->self->facts.protocol_most == protocol)
+	if (s->self->facts.homes == homes && s->self->facts.protocol_max == protocol)
 		return;
 	s->self->facts.homes = homes;
-	s->self->facts.protocol_most = protocol;
+	s->self->facts.protocol_max = protocol;
 	hf_self_changed(s);
 	s->output.owners_changed(s->output.node);
 }

@@ -30,11 +30,12 @@
 
 static struct hf_us next_coalesce_delay(struct hf_sync *s)
 {
-	const int64_t most = MIN(s->members.live_count * COALESCE_PER_MEMBER.us, COALESCE_MAX.us);
+	const int64_t max_delay =
+		MIN(s->members.live_count * COALESCE_PER_MEMBER.us, COALESCE_MAX.us);
 	const int64_t wait =
 		s->now.us - s->view.since.us > QUIET_TIME.us ? 0 : 2 * s->view.last_delay.us;
 
-	s->view.last_delay.us = MAX(MIN(wait, most), COALESCE_MIN.us);
+	s->view.last_delay.us = MAX(MIN(wait, max_delay), COALESCE_MIN.us);
 	return s->view.last_delay;
 }
 
@@ -209,13 +210,13 @@ static bool all_are_settled(struct hf_sync *s)
 /* Whether the member has answered a ping just now. Pings it if its last answer is getting old. */
 static bool confirm_alive(struct hf_sync *s, struct hf_member *m)
 {
-	const int64_t most = ACK_VALIDITY.us + s->health.round_trip.us;
+	const int64_t max_age = ACK_VALIDITY.us + s->health.round_trip.us;
 	const int64_t age = s->now.us - m->last_ack.us;
 
-	if (age > most / 2)
+	if (age > max_age / 2)
 		hf_probe_start(s, m);
-	hf_wake_at(s, hf_time_after(s->now, HF_US(most / 2)));
-	return age <= most;
+	hf_wake_at(s, hf_time_after(s->now, HF_US(max_age / 2)));
+	return age <= max_age;
 }
 
 /* Whether all owners of the shard have what this node holds. They may have confirmed that seconds

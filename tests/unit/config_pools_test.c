@@ -31,8 +31,8 @@ static void checks(void **state)
 	assert_int_equal(check->fall, 2);
 	assert_int_equal(check->rise, 2);
 	assert_int_equal(check->port, 80);
-	assert_int_equal(check->status_least, 200);
-	assert_int_equal(check->status_most, 399);
+	assert_int_equal(check->status_min, 200);
+	assert_int_equal(check->status_max, 399);
 	assert_int_equal(config->pools[0].panic_threshold, 100);
 	hf_config_free(config);
 	assert_int_equal(config_read(tunnel, sizeof(tunnel) - 1), 0);

@@ -76,7 +76,7 @@ static void format_service_name(const struct hf_config_service *service, char *t
 }
 
 /* The greater number of nodes; 0 stands for all. */
-static uint32_t most_nodes(uint32_t a, uint32_t b)
+static uint32_t max_node_count(uint32_t a, uint32_t b)
 {
 	return a && b ? MAX(a, b) : 0;
 }
@@ -105,7 +105,7 @@ int hf_lease_fill(const struct hf_plan *plan, hf_lease_path_fn get_path, void *c
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		if (!count || !hf_prefix_equal(&vips[i].vips, &vips[count - 1].vips))
 			vips[count++] = vips[i];
-		vips[count - 1].nodes = most_nodes(vips[count - 1].nodes, vips[i].nodes);
+		vips[count - 1].nodes = max_node_count(vips[count - 1].nodes, vips[i].nodes);
 		vips[count - 1].is_cut_off |= vips[i].is_cut_off;
 		/* Its services may have several. All nodes must choose the same one. */
 		vips[count - 1].active_node = MAX(vips[count - 1].active_node, vips[i].active_node);

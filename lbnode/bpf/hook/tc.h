@@ -36,12 +36,12 @@ HF_INLINE bool hf_kernel_accepts(const struct __sk_buff *skb)
 /* Not static, so that the verifier checks it once. */
 __attribute__((noinline)) int hf_prepare_tail_call(struct __sk_buff *skb, __u32 needs_wire_form)
 {
-	const __u32 most = skb->gso_size ? HF_HEADERS_MAX : HF_PULLED_MAX, length = skb->len;
+	const __u32 max_pull = skb->gso_size ? HF_HEADERS_MAX : HF_PULLED_MAX, length = skb->len;
 
 	if (needs_wire_form && hf_redirect_to_segment(skb))
 		return TC_ACT_REDIRECT;
 	if (hf_bytes_beyond_data_end(skb))
-		bpf_skb_pull_data(skb, length < most ? length : most);
+		bpf_skb_pull_data(skb, length < max_pull ? length : max_pull);
 	return 0;
 }
 

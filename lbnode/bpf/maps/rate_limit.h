@@ -60,7 +60,7 @@
  * beyond 200 per second, samples are taken only in one range of 64, or after 10 s without any. */
 #define HF_SAMPLE_ANY_RANGE_US	  5000
 #define HF_SAMPLE_ANY_RANGE_BURST 400
-#define HF_WATCHED_LEAST_US	  10000000
+#define HF_SAMPLE_MAX_GAP_US	  10000000
 #define HF_SAMPLE_RANGE_STRIDE	  64
 
 enum hf_limit_kind {
@@ -233,7 +233,7 @@ HF_INLINE bool hf_is_sample_due(__u32 key, bool is_costly)
 {
 	const __u64 *cell = hf_sample_cell(key);
 
-	return is_costly ? cell && *cell + HF_WATCHED_LEAST_US < hf_coarse_us()
+	return is_costly ? cell && *cell + HF_SAMPLE_MAX_GAP_US < hf_coarse_us()
 			 : hf_rate_next_time(cell, HF_SAMPLE_US, HF_SAMPLE_BURST) != 0;
 }
 

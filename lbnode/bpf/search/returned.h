@@ -58,7 +58,7 @@ HF_INLINE bool hf_is_for_own_backend(hf_context *ctx, const struct hf_packet *p)
 	const __u8 ttl = hf_outer_ttl(hf_l3_header(p, (void *)(long)ctx->data), p->family,
 				      (void *)(long)ctx->data_end);
 
-	return backend_interface && (ttl < HF_RETURNED_TTL_LEAST || ttl > HF_RETURNED_TTL);
+	return backend_interface && (ttl < HF_RETURNED_TTL_MIN || ttl > HF_RETURNED_TTL);
 }
 
 /* Without node.addresses, tunnels come from the node's own address, which may have others, too. */

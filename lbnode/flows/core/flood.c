@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/flows/core/flood.h"
 
-#define LEAST_SAMPLE 16
-#define PREFIX4	     24
-#define PREFIX6	     64 /* in which one host can choose its addresses */
+#define MIN_SAMPLE 16
+#define PREFIX4	   24
+#define PREFIX6	   64 /* in which one host can choose its addresses */
 
 static uint64_t count_recent_flows(struct hf_flood *f, uint64_t begun, struct hf_ms now)
 {
@@ -60,7 +60,7 @@ void hf_flood_find_sources(struct hf_flood *f, const struct hf_cached_flow *flow
 	uint32_t network_total = 0, covered = 0;
 
 	f->source_count = 0;
-	if (count < LEAST_SAMPLE)
+	if (count < MIN_SAMPLE)
 		return;
 	for (uint32_t i = 0; i < count; i++) {
 		const struct hf_prefix prefix = network_of(&flows[i]);

@@ -15,7 +15,7 @@
 /* A fragment may have to go to another node, whose envelope is longer than a tunnel's header. */
 #define ENVELOPE_BYTES 72
 /* Half of this holds any TCP header, which the first fragment must have. */
-#define PAYLOAD_LEAST 128
+#define PAYLOAD_MIN 128
 
 union header {
 	struct iphdr ip;
@@ -91,7 +91,7 @@ bool hf_make_fragments(const struct hf_oversized *p,
 	const uint32_t payload = read_header(p, &h);
 	uint32_t max_payload, fragment_payload;
 
-	if (!payload || p->max_length < ENVELOPE_BYTES + HEADER_MAX + PAYLOAD_LEAST)
+	if (!payload || p->max_length < ENVELOPE_BYTES + HEADER_MAX + PAYLOAD_MIN)
 		return false;
 	max_payload = MIN(p->max_length - ENVELOPE_BYTES, HF_HELD_BYTES_MAX - p->l2_length) -
 		      h.ip.ihl * 4;

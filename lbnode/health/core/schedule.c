@@ -334,7 +334,7 @@ static void extend_deadlines_if_late(struct hf_health *h, struct hf_ms now)
 
 void hf_health_tick(struct hf_health *h, struct hf_ms now)
 {
-	const uint64_t most = h->counters.probes + PROBES_PER_TICK;
+	const uint64_t probe_limit = h->counters.probes + PROBES_PER_TICK;
 	const uint32_t first = h->next_target;
 
 	extend_deadlines_if_late(h, now);
@@ -345,7 +345,7 @@ void hf_health_tick(struct hf_health *h, struct hf_ms now)
 	hf_schedule_wake_at(h, h->alone_at);
 	for (uint32_t i = 0; i < h->target_count; i++) {
 		const uint32_t index = (first + i) % h->target_count;
-		const bool may_start = h->counters.probes < most;
+		const bool may_start = h->counters.probes < probe_limit;
 
 		if (h->targets[index].is_checked_here)
 			tick_target(h, &h->targets[index], may_start, now);

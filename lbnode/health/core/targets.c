@@ -306,11 +306,11 @@ static int replace_targets(struct hf_health *h, const struct hf_all_members *mem
 {
 	struct hf_pool_health *pools = calloc(members->config->pool_count + 1, sizeof(*pools));
 	struct hf_health_target *targets;
-	uint32_t most = 1, count = 0;
+	uint32_t capacity = 1, count = 0;
 
 	for (uint32_t p = 0; p < members->config->pool_count; p++)
-		most += hf_members_total(&members->pools[p]);
-	targets = pools ? calloc(most, sizeof(*targets)) : NULL;
+		capacity += hf_members_total(&members->pools[p]);
+	targets = pools ? calloc(capacity, sizeof(*targets)) : NULL;
 	for (uint32_t p = 0; targets && p < members->config->pool_count; p++) {
 		pools[p].members = &members->pools[p];
 		count += fill_targets(h, &pools[p], edit ? edit->old_pool[p] : NULL,

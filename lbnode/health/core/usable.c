@@ -215,18 +215,18 @@ static int compare_stamps(const void *a, const void *b)
 }
 
 /* Returns how many went down within the window that has the most of them. */
-static uint32_t most_at_once(uint32_t *since, uint32_t count)
+static uint32_t max_down_in_window(uint32_t *since, uint32_t count)
 {
-	uint32_t most = 0, first = 0;
+	uint32_t max_count = 0, first = 0;
 
 	qsort(since, count, sizeof(*since), compare_stamps);
 	for (uint32_t last = 0; last < count; last++) {
 		while (since[last] - since[first] > HF_PANIC_WINDOW)
 			first++;
-		if (last - first + 1 > most)
-			most = last - first + 1;
+		if (last - first + 1 > max_count)
+			max_count = last - first + 1;
 	}
-	return most;
+	return max_count;
 }
 
 static bool is_in_panic(const struct hf_usable *usable, const struct hf_pool_members *pool)
@@ -245,7 +245,7 @@ static bool is_in_panic(const struct hf_usable *usable, const struct hf_pool_mem
 			continue;
 		since[down++] = usable[i].verdict.since.tenths;
 	}
-	panics = since && (uint64_t)most_at_once(since, down) * 100 >
+	panics = since && (uint64_t)max_down_in_window(since, down) * 100 >
 				  (uint64_t)candidates * pool->config->panic_threshold;
 	free(since);
 	return panics;
@@ -301,16 +301,16 @@ static enum down_evidence evidence_against(const struct hf_usable *u)
 /* Uses backends that are down, because the pool's state is not normal. */
 static void use_down_backends(struct hf_usable *usable, uint32_t count, enum hf_pool_state state)
 {
-	enum down_evidence most = EVIDENCE_NOT_DOWN;
+	enum down_evidence threshold = EVIDENCE_NOT_DOWN;
 
 	for (uint32_t i = 0; i < count; i++)
-		if (usable[i].state == HF_USABLE_DOWN && evidence_against(&usable[i]) < most)
-			most = evidence_against(&usable[i]);
+		if (usable[i].state == HF_USABLE_DOWN && evidence_against(&usable[i]) < threshold)
+			threshold = evidence_against(&usable[i]);
 	if (state == HF_POOL_PANIC)
-		most = EVIDENCE_FAILED;
+		threshold = EVIDENCE_FAILED;
 	for (uint32_t i = 0; i < count; i++) {
 		usable[i].is_half_open = false;
-		if (usable[i].state == HF_USABLE_DOWN && evidence_against(&usable[i]) <= most)
+		if (usable[i].state == HF_USABLE_DOWN && evidence_against(&usable[i]) <= threshold)
 			usable[i].weight = usable[i].full_weight;
 	}
 }

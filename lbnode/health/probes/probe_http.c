@@ -68,7 +68,7 @@ static bool check_response(const struct http *h, CURLcode result, char *cause, s
 		return false;
 	}
 	curl_easy_getinfo(h->easy, CURLINFO_RESPONSE_CODE, &status);
-	if (status < check->status_least || status > check->status_most) {
+	if (status < check->status_min || status > check->status_max) {
 		snprintf(cause, size, HF_CAUSE_STATUS " %ld", status);
 		return false;
 	}

@@ -79,8 +79,8 @@ static void fill_job(struct job *job)
 		.expect_length = probe->expect.len,
 		.query = probe->query,
 		.record = probe->record,
-		.status_least = probe->status_least,
-		.status_most = probe->status_most,
+		.status_min = probe->status_least,
+		.status_max = probe->status_most,
 		.timeout_ms = probe->timeout_ms,
 		.reads_weight = probe->reads_weight,
 	};

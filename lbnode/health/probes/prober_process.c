@@ -119,8 +119,8 @@ static int send_probe_request(struct hf_prober *p, const struct hf_probe_target 
 	probe.record = check->record;
 	probe.chain = text_or_empty(t->certificate.chain);
 	probe.key = text_or_empty(t->certificate.key);
-	probe.status_least = check->status_least;
-	probe.status_most = check->status_most;
+	probe.status_least = check->status_min;
+	probe.status_most = check->status_max;
 	probe.timeout_ms = MIN(check->timeout_ms, check->interval_ms);
 	probe.reads_weight = check->reads_weight;
 	message.what_case = HOLDFAST__TO_PROBER__WHAT_PROBE;

@@ -187,14 +187,14 @@ void hf_exceptions_visit(struct hf_all_homes *homes, struct hf_sharing *sharing,
 	hf_sharing_visit(sharing, bucket, index, now);
 }
 
-static uint32_t find_least_marked(const uint32_t marks[HF_POOL_BITS])
+static uint32_t find_emptiest_bit(const uint32_t marks[HF_POOL_BITS])
 {
-	uint32_t least = 0;
+	uint32_t best = 0;
 
 	for (uint32_t i = 1; i < HF_POOL_BITS; i++)
-		if (marks[i] < marks[least])
-			least = i;
-	return least;
+		if (marks[i] < marks[best])
+			best = i;
+	return best;
 }
 
 /* `marks` has those of all pools, by the number of their bit. */
@@ -204,13 +204,13 @@ static void rebalance_pool_bit(struct hf_all_homes *homes, uint16_t pool,
 	struct hf_range_use *use = &homes->range_use[pool];
 	const uint32_t own_bit = hf_pool_bit_number(homes->pin_ranges, pool);
 	const uint32_t foreign_marks = marks[own_bit] - use->marks;
-	const uint32_t least = find_least_marked(marks);
+	const uint32_t best = find_emptiest_bit(marks);
 
-	if (foreign_marks < MAX_FOREIGN_MARKS || marks[least] >= foreign_marks / 2)
+	if (foreign_marks < MAX_FOREIGN_MARKS || marks[best] >= foreign_marks / 2)
 		return;
-	use->next_bit = 1U << least;
+	use->next_bit = 1U << best;
 	marks[own_bit] -= use->marks;
-	marks[least] += use->marks;
+	marks[best] += use->marks;
 }
 
 void hf_exceptions_end_pass(struct hf_all_homes *homes)

@@ -7,7 +7,7 @@
 #include "lbnode/network/core/checksum.h"
 #include "lib/packet/icmp.h"
 
-#define IPV6_LEAST 1280
+#define IPV6_MIN 1280
 
 /* The kernel checks the checksum of ICMPv6 messages, but not of ICMP ones. */
 static bool parse_icmp_packet(uint32_t family, void *start, void *end, struct hf_packet *p)
@@ -26,16 +26,16 @@ static bool parse_icmp_packet(uint32_t family, void *start, void *end, struct hf
 /* Returns 0 if the MTU is not credible: none is below IPv6's minimum (RFC 8201 section 4). */
 static uint32_t reported_mtu(uint32_t family, const struct hf_icmp *icmp)
 {
-	uint32_t mtu = ntohs(icmp->mtu), least = HF_PATH_MTU_LEAST4;
+	uint32_t mtu = ntohs(icmp->mtu), min = HF_PATH_MTU_LEAST4;
 
 	if (family == 6) {
-		if (icmp->type != HF_ICMP6_TOO_BIG || icmp->rest || mtu < IPV6_LEAST)
+		if (icmp->type != HF_ICMP6_TOO_BIG || icmp->rest || mtu < IPV6_MIN)
 			return 0;
-		least = HF_PATH_MTU_LEAST6;
+		min = HF_PATH_MTU_LEAST6;
 	} else if (icmp->type != HF_ICMP4_UNREACHABLE || icmp->code != HF_ICMP4_TOO_BIG_CODE) {
 		return 0;
 	}
-	return !mtu ? 0 : mtu < least ? least : mtu & ~3U;
+	return !mtu ? 0 : mtu < min ? min : mtu & ~3U;
 }
 
 /* The size that the message reports, which begins with `p`; 0: it reports none. */

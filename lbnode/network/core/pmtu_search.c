@@ -6,12 +6,12 @@
 #define REPLY_TIMEOUT_MS 500
 #define TRIES		 3
 #define SMALL_SIZE	 100  /* bytes, which every path takes */
-#define LEAST		 1332 /* bytes, which every path must take (path_mtu.h) */
+#define MIN_PATH_MTU	 1332 /* bytes, which every path must take (path_mtu.h) */
 
 /* The MTUs that are known from real networks, which may use tunnels and encryption of their own
  * (RFC 1191 section 7.1 has such a table). The last is the least of path_mtu.h. */
-static const uint16_t common_mtus[] = { 8000, 4352, 2000, 1500, 1492, 1480, 1472, 1460, 1448,
-					1440, 1428, 1420, 1400, 1380, 1360, 1340, LEAST };
+static const uint16_t common_mtus[] = { 8000, 4352, 2000, 1500, 1492, 1480, 1472, 1460,	       1448,
+					1440, 1428, 1420, 1400, 1380, 1360, 1340, MIN_PATH_MTU };
 
 static uint16_t next_smaller_mtu(uint16_t size)
 {
@@ -74,8 +74,8 @@ bool hf_pmtu_search_on_reply(struct hf_pmtu_search *s, uint16_t size, struct hf_
 	if (s->phase == HF_PMTU_SMALL) {
 		try_size(s, HF_PMTU_STEP_DOWN, next_smaller_mtu(s->upper_bound));
 		s->due_at = now;
-		*limit = LEAST;
-		return s->upper_bound > LEAST;
+		*limit = MIN_PATH_MTU;
+		return s->upper_bound > MIN_PATH_MTU;
 	}
 	*limit = s->phase == HF_PMTU_FULL ? 0 : size;
 	finish_search(s, now);

@@ -4,8 +4,9 @@
 #include <sys/param.h>
 
 #define TLS_STALL_MAX_S 60 /* TLS replies that stay short for longer may be meant to */
-#define DEVIATIONS	4  /* standard ones, which a count of failures does not reach by chance */
-#define EXCESS_LEAST	5
+/* Standard ones, which a count of failures does not reach by chance. */
+#define DEVIATIONS	    4
+#define EXCESS_FAILURES_MIN 5
 
 static bool is_overloaded(const struct hf_service_report *s)
 {
@@ -95,7 +96,7 @@ static bool fails_more_within(const struct hf_evidence *e, double baseline, uint
 		expected += peer.total * baseline;
 		excess += peer.failed - peer.total * baseline;
 	}
-	return 2 * worse > active && excess >= EXCESS_LEAST &&
+	return 2 * worse > active && excess >= EXCESS_FAILURES_MIN &&
 	       excess * excess > DEVIATIONS * DEVIATIONS * expected * (1 - baseline);
 }
 

@@ -5,7 +5,7 @@
 
 #include "lbnode/passive/core/capacity.h"
 
-#define LEAST 10 /* failures: so many are not there by chance */
+#define MIN_FAILURES 10 /* failures: so many are not there by chance */
 /* The same, if nothing passes, and nearly all does elsewhere. */
 #define MIN_FAILURES_IF_TOTAL 5
 #define MIN_CONNECTIONS	      3	   /* connections that show more than an accident */
@@ -87,17 +87,17 @@ static bool is_worse_than_peers(const struct hf_step_counts *own, const struct p
 	/* It closes on bots at once, while its answers take time. And a small site's bots may
 	 * outnumber its visitors for a while. */
 	if (failure == HF_RESULT_CUT &&
-	    (own->pending >= own->failed || (own->passed && own->failed < 2 * LEAST)))
+	    (own->pending >= own->failed || (own->passed && own->failed < 2 * MIN_FAILURES)))
 		return false;
 	if (!own->passed && peers->passed * 10 >= peers->total * 9)
 		return expected >= MIN_FAILURES_IF_TOTAL;
-	return expected >= own->passed + LEAST && expected > own->passed * factor;
+	return expected >= own->passed + MIN_FAILURES && expected > own->passed * factor;
 }
 
 /* The failures of a step in the last seconds. */
 struct failure_sum {
 	uint32_t count[HF_RESULTS], repeated;
-	enum hf_conn_result most;
+	enum hf_conn_result dominant;
 	uint32_t newest, oldest; /* seconds ago */
 };
 
@@ -108,10 +108,10 @@ static void add_failures(struct failure_sum *sum, const struct hf_second_stats *
 	for (enum hf_conn_result r = 0; r < HF_RESULTS; r++) {
 		if (!hf_result_fails_step(r, step) || !second->count[r])
 			continue;
-		sum->newest = sum->most ? sum->newest : ago;
+		sum->newest = sum->dominant ? sum->newest : ago;
 		sum->oldest = ago;
 		sum->count[r] += second->count[r];
-		sum->most = sum->count[r] > sum->count[sum->most] ? r : sum->most;
+		sum->dominant = sum->count[r] > sum->count[sum->dominant] ? r : sum->dominant;
 	}
 }
 
@@ -168,7 +168,7 @@ static bool may_be_coincidence(const struct hf_evidence *e, const struct hf_outl
 		MAX(peer_failure_rate(e, f, seconds), own_earlier_close_rate(e, f, seconds + 1));
 	double p_value = 1;
 
-	if (own->failed > LEAST * LEAST)
+	if (own->failed > MIN_FAILURES * MIN_FAILURES)
 		return false;
 	for (uint32_t i = 1; i <= own->failed; i++)
 		p_value *= rate *
@@ -200,8 +200,9 @@ static uint64_t find_known_clients(const struct hf_service_report *s)
 
 /* Counts clients instead of connections. Old connections show that requests are answered, but not
  * that new connections are accepted. */
-static bool do_most_clients_fail(const struct hf_evidence *e, const struct hf_service_report *s,
-				 enum hf_conn_step step, uint32_t seconds)
+static bool is_majority_of_clients_failing(const struct hf_evidence *e,
+					   const struct hf_service_report *s,
+					   enum hf_conn_step step, uint32_t seconds)
 {
 	const struct hf_second_stats own = merge_client_sets(s, seconds);
 	const uint64_t failing = step == HF_CONN_STEP_ANSWER ? own.unanswered : own.unconnected;
@@ -222,7 +223,8 @@ static bool are_failures_meaningful(const struct hf_evidence *e, const struct hf
 	if (f->result >= HF_RESULT_ABANDONED && s->facts & HF_HAS_ANSWERED &&
 	    !hf_service_wait_is_failure(s))
 		return false;
-	return f->blocking_facts & ~HF_NO_ROUTE || do_most_clients_fail(e, s, f->step, seconds);
+	return f->blocking_facts & ~HF_NO_ROUTE ||
+	       is_majority_of_clients_failing(e, s, f->step, seconds);
 }
 
 /* Peers that served only before the failures, or after them, may have had the same. */
@@ -261,16 +263,16 @@ static enum hf_harm classify_total_failure(const struct hf_evidence *e,
 	const enum hf_harm harm =
 		hf_evidence_is_service_used(e, s) ? HF_HARM_CERTAIN : HF_HARM_POSSIBLE;
 
-	if (find_blocking_facts(s, failures->most))
+	if (find_blocking_facts(s, failures->dominant))
 		return harm;
-	switch (failures->most) {
+	switch (failures->dominant) {
 	case HF_RESULT_REFUSED:
 		return harm;
 	case HF_RESULT_DROPPED:
 	case HF_RESULT_UNCONFIRMED:
 		if (failures->repeated >= MIN_CONNECTIONS)
 			return harm;
-		return failures->most == HF_RESULT_DROPPED ? HF_HARM_POSSIBLE : HF_HARM_NONE;
+		return failures->dominant == HF_RESULT_DROPPED ? HF_HARM_POSSIBLE : HF_HARM_NONE;
 	case HF_RESULT_CUT:
 	case HF_RESULT_ABANDONED:
 		return has_stopped_serving(e, s) ? HF_HARM_CERTAIN : HF_HARM_NONE;
@@ -313,7 +315,7 @@ static struct hf_outlier_finding evaluate_step(const struct hf_evidence *e,
 
 		hf_step_counts_add(&own, &s->second[ago], step);
 		add_failures(&failures, &s->second[ago], step, ago);
-		f.result = failures.most;
+		f.result = failures.dominant;
 		f.blocking_facts = find_blocking_facts(s, f.result);
 		if (own.failed == failed || failures.newest > RECENT_S ||
 		    (!f.blocking_facts && failures.oldest - failures.newest < MIN_DURATION_S))
@@ -478,7 +480,7 @@ static bool peers_fail_too(const struct hf_evidence *e, const struct hf_outlier_
 {
 	const struct peer_tally peers = tally_peers(e, &f->key, f->step, SERVING_WINDOW_S);
 
-	return f->result == HF_RESULT_REFUSED && peers.failed >= LEAST &&
+	return f->result == HF_RESULT_REFUSED && peers.failed >= MIN_FAILURES &&
 	       peers.failed > peers.passed;
 }
 

@@ -10,7 +10,7 @@
 
 /* In seconds. */
 #define RESTART_S	4
-#define PAUSE_LEAST_S	10
+#define BACKOFF_MIN_S	10
 #define BACKOFF_MAX_S	60
 #define HALF_OPEN_MAX_S 120 /* without a failure, even if no client has come */
 #define UNDONE_MAX_S	600
@@ -71,7 +71,7 @@ void hf_penalties_limit_evidence(const struct hf_penalties *penalties, uint64_t 
 
 struct hf_stamp hf_penalty_next_half_open(const struct hf_penalty *p)
 {
-	const uint32_t backoff = MAX(seconds_since(p->started_at, p->changed_at), PAUSE_LEAST_S);
+	const uint32_t backoff = MAX(seconds_since(p->started_at, p->changed_at), BACKOFF_MIN_S);
 
 	return HF_STAMP(p->changed_at.tenths + MIN(backoff, BACKOFF_MAX_S) * HF_STAMPS_PER_SECOND);
 }
@@ -106,7 +106,7 @@ static bool is_half_open_due(const struct hf_penalty *p, const struct hf_evidenc
 			     struct hf_stamp stamp)
 {
 	return stamp.tenths >= hf_penalty_next_half_open(p).tenths ||
-	       (e->seconds >= PAUSE_LEAST_S &&
+	       (e->seconds >= BACKOFF_MIN_S &&
 		hf_pool_fails_more(e, p->baseline_failure_rate / 4, e->seconds));
 }
 

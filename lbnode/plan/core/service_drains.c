@@ -116,10 +116,10 @@ bool hf_service_drains_any_expired(const struct hf_service_drains *drains, struc
 
 struct hf_ms hf_service_drains_time_left(const struct hf_service_drains *drains, struct hf_ms now)
 {
-	struct hf_ms most = { 0 };
+	struct hf_ms longest = { 0 };
 
 	for (uint32_t i = 0; i < drains->count; i++)
-		if (drains->all[i].until.ms - now.ms > most.ms)
-			most.ms = drains->all[i].until.ms - now.ms;
-	return most;
+		if (drains->all[i].until.ms - now.ms > longest.ms)
+			longest.ms = drains->all[i].until.ms - now.ms;
+	return longest;
 }

@@ -17,7 +17,7 @@
 #define PROBES_NORMAL	  2 /* for other services, so that a node gets one in most rounds */
 /* A node's share of a service's probes is taken from so many hits, at most and at least. */
 #define SHARE_HITS_MAX 64
-#define SHARE_LEAST    5
+#define SHARE_HITS_MIN 5
 
 #define NOT_ALL_NODES_REPORT                                                                      \
 	"a node does not report probes: it is older, has other services, or its lbnode does not " \
@@ -263,7 +263,7 @@ static void update_share(struct hf_probe_share *share)
 
 bool hf_probe_share_is_known(const struct hf_probe_share *share)
 {
-	return share->hits >= SHARE_LEAST;
+	return share->hits >= SHARE_HITS_MIN;
 }
 
 uint32_t hf_probe_share_missed(const struct hf_probe_share *share)

@@ -130,7 +130,7 @@ uint16_t carry_packet(struct node *n, const struct packet *packet)
 		}
 		if (!host || !reaches_backend(n, host))
 			return 0;
-		if (outer->ttl < HF_RETURN_TTL_LEAST)
+		if (outer->ttl < HF_RETURN_TTL_MIN)
 			return host;
 		if (keeps_packet(host, packet))
 			return ignores_packet(host, packet) ? 0 : host;

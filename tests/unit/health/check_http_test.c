@@ -43,8 +43,8 @@ static void accept_check(const char *body, uint32_t timeout_ms)
 	socklen_t size = sizeof(address);
 
 	check = (struct hf_config_check){ HF_CONFIG_CHECK_HTTP, .body = body,
-					  .timeout_ms = timeout_ms, .status_least = 200,
-					  .status_most = 200 };
+					  .timeout_ms = timeout_ms, .status_min = 200,
+					  .status_max = 200 };
 	assert_false(bind(listener, (struct sockaddr *)&address, size) || listen(listener, 1) ||
 		     getsockname(listener, (struct sockaddr *)&address, &size));
 	hf_address_parse("127.0.0.1", &target.address);

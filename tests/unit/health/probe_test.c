@@ -274,8 +274,8 @@ static void endless_http(void **state)
 	static char text[100000] =
 		"HTTP/1.0 200 OK\r\nContent-Length: 1000000000\r\n\r\nall is fine";
 	struct hf_config_check check = { .type = HF_CONFIG_CHECK_HTTP,
-					 .status_least = 200,
-					 .status_most = 399 };
+					 .status_min = 200,
+					 .status_max = 399 };
 
 	(void)state;
 	memset(text + strlen(text), '.', sizeof(text) - strlen(text) - 1);
@@ -294,8 +294,8 @@ static void a_long_header(void **state)
 	static const char head[] = "HTTP/1.1 200 fine\r\n", line[] = "x-y: 012345678901234\r\n";
 	const size_t size = 400 * 1024;
 	const struct hf_config_check check = { .type = HF_CONFIG_CHECK_HTTP,
-					       .status_least = 200,
-					       .status_most = 399 };
+					       .status_min = 200,
+					       .status_max = 399 };
 	char *text = malloc(size + sizeof(head) + sizeof(line));
 	size_t length = sizeof(head) - 1;
 
@@ -312,8 +312,8 @@ static void a_long_header(void **state)
 static void http(void **state)
 {
 	struct hf_config_check check = { .type = HF_CONFIG_CHECK_HTTP,
-					 .status_least = 200,
-					 .status_most = 399 };
+					 .status_min = 200,
+					 .status_max = 399 };
 
 	(void)state;
 	is_good(&check, OK);
@@ -355,8 +355,8 @@ static int weight_in(const struct hf_config_check *check, const char *says)
 static void weights_in_headers(void **state)
 {
 	struct hf_config_check check = { .type = HF_CONFIG_CHECK_HTTP,
-					 .status_least = 200,
-					 .status_most = 399 };
+					 .status_min = 200,
+					 .status_max = 399 };
 
 	(void)state;
 	assert_int_equal(weight_in(&check, "HTTP/1.0 200 OK\r\n" WEIGHT("7") "\r\n"), -1);
@@ -384,8 +384,8 @@ static void weights_in_headers(void **state)
 static bool passes_with_tls(const char *server_options)
 {
 	const struct hf_config_check check = { .type = HF_CONFIG_CHECK_HTTPS,
-					       .status_least = 200,
-					       .status_most = 399 };
+					       .status_min = 200,
+					       .status_max = 399 };
 	FILE *out = popen(
 		HF_FORMAT("timeout 10 openssl s_server -www -naccept 1 -accept 127.0.0.1:0 %s",
 			  server_options),
