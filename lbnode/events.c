@@ -102,7 +102,7 @@ static bool has_draining_flows(void *context, const struct hf_config_pool *pool,
 
 static void run_once_a_second(struct hf_parts *p)
 {
-	hf_notices_share(&p->drain_sync);
+	hf_drain_sync_publish(&p->drain_sync);
 	hf_interfaces_repair(&p->interfaces);
 	restore_kernel_state(p);
 	hf_planner_tick(p->planner, has_draining_flows, p);
@@ -122,9 +122,9 @@ static void on_tick(uv_timer_t *timer)
 		hf_own_backend_tick(&p->own_backend);
 	hf_forwarding_flush(p->forwarding);
 	hf_changes_tick(p->changes);
-	hf_notices_learn(&p->drain_sync);
+	hf_drain_sync_learn(&p->drain_sync);
 	hf_home_updater_tick(p->settling);
-	hf_notices_spread_backends(&p->drain_sync);
+	hf_drain_sync_share_backends(&p->drain_sync);
 	hf_auto_drain_tick(&drainer, hf_planner_plan(p->planner), p->forwarding);
 	hf_passive_tick(p->passive);
 	if (hf_readiness_has_forwarded(&p->readiness))
@@ -202,15 +202,15 @@ static void on_node_list(void *context, struct hf_stamp clock, uint64_t self, co
 	hf_check_runner_reschedule(&p->checks.runner);
 }
 
-static void on_board(void *context, struct hf_stamp clock, const struct hf_notice *notices,
-		     uint32_t count)
+static void on_kv_entries(void *context, struct hf_stamp clock, const struct hf_kv_entry *entries,
+			  uint32_t count)
 {
 	struct hf_parts *p = context;
 
 	hf_health_set_clock(p->health, clock, hf_now());
-	hf_health_merge_entries(p->health, notices, count, hf_now());
+	hf_health_merge_entries(p->health, entries, count, hf_now());
 	for (uint32_t i = 0; i < count; i++)
-		hf_blackhole_handle_entry(&p->vip_probes.detector, &notices[i], hf_now());
+		hf_blackhole_handle_entry(&p->vip_probes.detector, &entries[i], hf_now());
 	hf_check_runner_reschedule(&p->checks.runner);
 }
 
@@ -249,10 +249,13 @@ static void on_flow_unknown(void *context, const struct hf_flow_query *query, bo
 
 int hf_events_start_syncd(struct hf_parts *p)
 {
-	const struct hf_sync_client_calls calls = {
-		on_syncd_connected, on_node_list,    on_board, hf_health_board(p->health),
-		on_cluster_update,  on_flow_unknown, p
-	};
+	const struct hf_sync_client_calls calls = { on_syncd_connected,
+						    on_node_list,
+						    on_kv_entries,
+						    hf_health_kv_store(p->health),
+						    on_cluster_update,
+						    on_flow_unknown,
+						    p };
 
 	hf_sync_client_start(&p->sync, &p->loop, p->lbnode.instance, &p->flows.sharing, &calls);
 	return 0;

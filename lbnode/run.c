@@ -21,7 +21,7 @@
 #include "lib/bpf/bpf_log.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/cls_bpf.h"
-#include "lib/cards/other_cards.h"
+#include "lib/cards/other_nics.h"
 #include "lib/daemon/preflight.h"
 
 /* Drivers are asked last. If one refuses, all is loaded again, for tc. */

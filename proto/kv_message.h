@@ -7,9 +7,9 @@
 #include "proto/notice.pb-c.h"
 
 /* Bytes that a notice takes in a message, at most, besides those of its key and body. */
-#define HF_NOTICE_OVERHEAD 40
+#define HF_KV_ENTRY_OVERHEAD 40
 
-static inline void hf_notice_write(Holdfast__Notice *to, const struct hf_notice *from)
+static inline void hf_kv_entry_to_message(Holdfast__Notice *to, const struct hf_kv_entry *from)
 {
 	holdfast__notice__init(to);
 	to->key.data = (uint8_t *)from->key;
@@ -22,12 +22,11 @@ static inline void hf_notice_write(Holdfast__Notice *to, const struct hf_notice 
 }
 
 /* False: this is not a valid notice. */
-static inline bool hf_notice_read(const Holdfast__Notice *from, struct hf_notice *to)
+static inline bool hf_kv_entry_from_message(const Holdfast__Notice *from, struct hf_kv_entry *to)
 {
-	if (!from->key.len || from->key.len > HF_NOTICE_KEY_MAX ||
-	    from->body.len > HF_NOTICE_BODY_MAX)
+	if (!from->key.len || from->key.len > HF_KV_KEY_MAX || from->body.len > HF_KV_BODY_MAX)
 		return false;
-	*to = (struct hf_notice){
+	*to = (struct hf_kv_entry){
 		.key = from->key.data,
 		.key_length = from->key.len,
 		.body = from->body.data,

@@ -13,7 +13,7 @@
 /* The most credit that a client has, and how much must be missing before it gets more. */
 #define CREDIT_MAX  16384
 #define CREDIT_STEP 2048
-#define BOARD_MAX   64 /* notices in a packet */
+#define KV_PAGE_MAX 64 /* notices in a packet */
 
 static bool send_hello(struct hf_node_client *c)
 {
@@ -123,15 +123,15 @@ static void send_records(struct hf_node_client *c)
 	c->outbox_due = count > 0;
 }
 
-static bool send_kv_page(struct hf_node_client *c, const struct hf_notice *const *notices,
+static bool send_kv_page(struct hf_node_client *c, const struct hf_kv_entry *const *entries,
 			 uint32_t count)
 {
 	Holdfast__Board body = HOLDFAST__BOARD__INIT;
-	Holdfast__Notice notice[BOARD_MAX], *list[BOARD_MAX];
+	Holdfast__Notice entry[KV_PAGE_MAX], *list[KV_PAGE_MAX];
 
 	for (uint32_t i = 0; i < count; i++) {
-		hf_notice_write(&notice[i], notices[i]);
-		list[i] = &notice[i];
+		hf_kv_entry_to_message(&entry[i], entries[i]);
+		list[i] = &entry[i];
 	}
 	body.clock = hf_sync_clock(c->syncd->sync, hf_now_us()).tenths;
 	body.n_notices = count;
@@ -142,36 +142,36 @@ static bool send_kv_page(struct hf_node_client *c, const struct hf_notice *const
 /* Sends a group of notices. False: the client's socket is full. */
 static bool send_kv_group(struct hf_node_client *c, uint32_t group)
 {
-	const struct hf_board *board = c->syncd->sync->notices.board;
-	const struct hf_notice *notices[BOARD_MAX];
+	const struct hf_kv_store *store = c->syncd->sync->kv.store;
+	const struct hf_kv_entry *entries[KV_PAGE_MAX];
 	uint64_t cursor = 0;
 	uint32_t count;
 
 	do {
-		for (count = 0; count < BOARD_MAX; count++)
-			if (!(notices[count] = hf_board_next_of(board, group, &cursor)))
+		for (count = 0; count < KV_PAGE_MAX; count++)
+			if (!(entries[count] = hf_kv_next_in_group(store, group, &cursor)))
 				break;
-		if (count && !send_kv_page(c, notices, count))
+		if (count && !send_kv_page(c, entries, count))
 			return false;
-	} while (count == BOARD_MAX);
+	} while (count == KV_PAGE_MAX);
 	return true;
 }
 
-static void send_board(struct hf_node_client *c)
+static void send_kv_groups(struct hf_node_client *c)
 {
-	for (uint32_t group = 0; group < HF_BOARD_GROUPS && c->board_due; group++) {
-		if (!(c->board_due >> group & 1))
+	for (uint32_t group = 0; group < HF_KV_GROUPS && c->kv_groups_due; group++) {
+		if (!(c->kv_groups_due >> group & 1))
 			continue;
 		if (!send_kv_group(c, group))
 			return;
-		c->board_due &= ~(1ULL << group);
+		c->kv_groups_due &= ~(1ULL << group);
 	}
 }
 
-void hf_node_client_notice(struct hf_node_client *c, const struct hf_notice *notice)
+void hf_node_client_send_kv(struct hf_node_client *c, const struct hf_kv_entry *entry)
 {
-	if (c->hello_due || !send_kv_page(c, &notice, 1))
-		c->board_due |= 1ULL << hf_board_group(notice->key, notice->key_length);
+	if (c->hello_due || !send_kv_page(c, &entry, 1))
+		c->kv_groups_due |= 1ULL << hf_kv_group_of_key(entry->key, entry->key_length);
 }
 
 void hf_node_client_set_lbnode(struct hf_node_client *c)
@@ -179,7 +179,7 @@ void hf_node_client_set_lbnode(struct hf_node_client *c)
 	c->is_lbnode = c->owners_due = c->export_again_due = true;
 	c->export_again = hf_all_shards;
 	c->credit = 0;
-	c->board_due = UINT64_MAX;
+	c->kv_groups_due = UINT64_MAX;
 	c->outbox.count = c->outbox.shard = c->outbox.cursor = 0;
 	c->outbox.due = hf_all_shards;
 }
@@ -188,8 +188,8 @@ bool hf_node_client_is_due(const struct hf_node_client *c)
 {
 	bool waits = c->owners_due || c->export_again_due || c->outbox_due;
 
-	return c->hello_due ||
-	       (c->is_lbnode && ((waits && hf_sync_knows_owners(c->syncd->sync)) || c->board_due));
+	return c->hello_due || (c->is_lbnode && ((waits && hf_sync_knows_owners(c->syncd->sync)) ||
+						 c->kv_groups_due));
 }
 
 /* Until syncd knows the owners, the data plane keeps the owners and peers that it had before syncd
@@ -209,7 +209,7 @@ void hf_node_client_flush(struct hf_node_client *c)
 	if (!c->export_again_due)
 		send_credit(c);
 	if (!c->owners_due || !hf_sync_knows_owners(c->syncd->sync))
-		send_board(c);
+		send_kv_groups(c);
 	if (!c->owners_due)
 		send_records(c);
 }

@@ -28,8 +28,8 @@ struct hf_node_client {
 	struct hf_shard_set export_again;
 	uint32_t credit; /* records that it may still export */
 	struct hf_record_outbox outbox;
-	bool outbox_due;    /* the socket was full before all of it was sent */
-	uint64_t board_due; /* a bit for each group of the notice board */
+	bool outbox_due;	/* the socket was full before all of it was sent */
+	uint64_t kv_groups_due; /* a bit for each group of the notice board */
 };
 
 /* To be called when the client has said that it is lbnode: everything is due. */
@@ -38,7 +38,7 @@ void hf_node_client_set_lbnode(struct hf_node_client *client);
 /* Lists a new record, to be sent later. */
 void hf_record_outbox_add(struct hf_record_outbox *outbox, const struct hf_record *record);
 /* Sends a new notice, now or later. */
-void hf_node_client_notice(struct hf_node_client *client, const struct hf_notice *notice);
+void hf_node_client_send_kv(struct hf_node_client *client, const struct hf_kv_entry *entry);
 
 /* Sends what is due, as far as the client takes it. */
 void hf_node_client_flush(struct hf_node_client *client);

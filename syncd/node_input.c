@@ -32,14 +32,14 @@ int hf_node_apply_export(struct hf_sync *sync, const Holdfast__Export *message, 
 
 int hf_node_apply_publish(struct hf_sync *sync, const Holdfast__Post *message, struct hf_us now)
 {
-	struct hf_notice notices[HF_SYNC_PUBLISH_MAX];
+	struct hf_kv_entry entries[HF_SYNC_PUBLISH_MAX];
 
 	if (message->n_notices > HF_SYNC_PUBLISH_MAX)
 		return -EBADMSG;
 	for (size_t i = 0; i < message->n_notices; i++)
-		if (!hf_notice_read(message->notices[i], &notices[i]))
+		if (!hf_kv_entry_from_message(message->notices[i], &entries[i]))
 			return -EBADMSG;
-	hf_sync_publish(sync, notices, message->n_notices, now);
+	hf_sync_publish(sync, entries, message->n_notices, now);
 	return 0;
 }
 

@@ -294,12 +294,12 @@ static void on_core_record(void *nodes, const struct hf_record *record)
 		hf_record_outbox_add(&n->lbnode->outbox, record);
 }
 
-static void on_core_notice(void *nodes, const struct hf_notice *notice)
+static void on_core_kv_entry(void *nodes, const struct hf_kv_entry *entry)
 {
 	struct hf_node_socket *n = nodes;
 
 	if (n->lbnode)
-		hf_node_client_notice(n->lbnode, notice);
+		hf_node_client_send_kv(n->lbnode, entry);
 }
 
 static void on_core_export_again(void *nodes, const struct hf_shard_set *shards)
@@ -335,7 +335,7 @@ struct hf_sync_output hf_node_socket_output(struct hf_node_socket *n)
 		.event = on_core_event,
 		.lookup_done = on_core_lookup_done,
 		.record = on_core_record,
-		.notice = on_core_notice,
+		.kv_entry = on_core_kv_entry,
 		.owners_changed = on_core_owners,
 		.export_again = on_core_export_again,
 	};

@@ -47,7 +47,7 @@ static struct hf_lease_path get_backend_path(void *context, const struct hf_conf
 			!is_checked || !hf_health_fails_only_here(deps->health, target, hf_now()),
 		.is_silent = is_path_silent(deps, id, is_checked ? target : NULL),
 		.node = pool->has_one_active
-				? hf_self_checker_read(hf_health_board(deps->health), key)
+				? hf_self_checker_read(hf_health_kv_store(deps->health), key)
 				: 0,
 	};
 }
@@ -79,7 +79,7 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 		.count = hf_lease_add_draining(vips, count, draining, plan->config->bgp.vip_nodes),
 	};
 	for (uint32_t i = 0; i < lease->count; i++)
-		vips[i].drain = hf_vip_drain_read(hf_health_board(deps->health), &vips[i].vips);
+		vips[i].drain = hf_vip_drain_read(hf_health_kv_store(deps->health), &vips[i].vips);
 	hf_l2_announcer_set_vips(deps->l2_announcer, vips,
 				 hf_readiness_is_shadow_mode(deps->readiness) ? 0 : lease->count);
 	return true;

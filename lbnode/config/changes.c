@@ -63,11 +63,11 @@ struct hf_changes {
 	bool is_node_missing;
 };
 
-static void post_notice(void *changes, struct hf_notice notice)
+static void publish_entry(void *changes, struct hf_kv_entry entry)
 {
 	const struct hf_changes *c = changes;
 
-	hf_health_publish(c->deps.health, notice, hf_now());
+	hf_health_publish(c->deps.health, entry, hf_now());
 }
 
 /* The board goes first: a journal must not be ahead of the revisions that it names. */
@@ -76,7 +76,7 @@ static void save_journal(void *changes, const struct hf_journal *journal)
 	struct hf_changes *c = changes;
 	const struct hf_changes_deps *n = &c->deps;
 
-	hf_notices_save(n->lbnode->instance, hf_health_board(n->health));
+	hf_kv_file_save(n->lbnode->instance, hf_health_kv_store(n->health));
 	hf_journal_file_save(n->lbnode->instance, &c->rollout, &c->saved_journal);
 	c->saved_journal = *journal;
 }
@@ -487,7 +487,7 @@ void hf_changes_start(struct hf_changes *c)
 	const struct hf_changes_deps *n = &c->deps;
 	const struct hf_rollout_calls calls = { save_journal, drop_rollback_file, log_event,
 						export_revision, c };
-	const struct hf_publisher publisher = { hf_health_board(n->health), post_notice, c };
+	const struct hf_publisher publisher = { hf_health_kv_store(n->health), publish_entry, c };
 	const char *instance = n->lbnode->instance;
 	char summary[HF_SUMMARY_SIZE];
 
@@ -516,7 +516,7 @@ void hf_changes_delete(struct hf_changes *c)
 	free(c);
 }
 
-const struct hf_notice *hf_changes_forget_node(struct hf_changes *c, uint64_t node)
+const struct hf_kv_entry *hf_changes_forget_node(struct hf_changes *c, uint64_t node)
 {
 	return hf_node_membership_forget(&c->rollout.peers, node);
 }

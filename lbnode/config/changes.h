@@ -60,7 +60,7 @@ void hf_changes_roll_back(struct hf_changes *changes, const Holdfast__Rollback *
 			  const struct hf_requester *requester);
 
 /* Returns the notice that says so, or NULL without room. */
-const struct hf_notice *hf_changes_forget_node(struct hf_changes *changes, uint64_t node);
+const struct hf_kv_entry *hf_changes_forget_node(struct hf_changes *changes, uint64_t node);
 /* Whether a member is not heard, as of the last second, or that is not known yet. */
 bool hf_changes_is_node_missing(const struct hf_changes *changes);
 

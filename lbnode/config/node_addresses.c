@@ -18,7 +18,7 @@
 
 #define PUBLISH_INTERVAL_MS 10000
 
-static void collect_gateways(struct hf_address_notice *own, uint32_t family)
+static void collect_gateways(struct hf_address_kv *own, uint32_t family)
 {
 	const struct hf_address anywhere = hf_default_route_test_address(family, 0);
 	struct hf_fib_match match;
@@ -26,7 +26,7 @@ static void collect_gateways(struct hf_address_notice *own, uint32_t family)
 	if (hf_route_match(NULL, &anywhere, &match) < 0)
 		return;
 	for (uint32_t i = 0; i < match.path_count; i++)
-		hf_address_notice_add(own, &match.path[i].via);
+		hf_address_kv_add(own, &match.path[i].via);
 }
 
 /* A second IPv4 address in a subnet may be a VIP that keepalived or an operator has added. That
@@ -40,7 +40,7 @@ static bool is_primary(const struct ifaddrs *ifaddrs, const struct hf_address *a
 	return address->family == 6 || hf_subnet_find_in(ifaddrs, &host, interface, &first) != 0;
 }
 
-static void collect_host_addresses(struct hf_address_notice *own, const struct ifaddrs *ifaddrs)
+static void collect_host_addresses(struct hf_address_kv *own, const struct ifaddrs *ifaddrs)
 {
 	struct hf_address address;
 
@@ -50,21 +50,21 @@ static void collect_host_addresses(struct hf_address_notice *own, const struct i
 		if (hf_address_from_sockaddr(a->ifa_addr, &address) &&
 		    !hf_ifaddr_has_no_subnet(a) && !(a->ifa_flags & IFF_LOOPBACK) &&
 		    is_primary(ifaddrs, &address))
-			hf_address_notice_add(own, &address);
+			hf_address_kv_add(own, &address);
 }
 
 static void publish_own_addresses(struct hf_health *health, struct hf_ms now)
 {
-	struct hf_address_notice own = { .length = 0 };
+	struct hf_address_kv own = { .length = 0 };
 	HF_AUTO_FREEIFADDRS struct ifaddrs *ifaddrs = NULL;
-	struct hf_notice notice;
+	struct hf_kv_entry entry;
 
 	if (getifaddrs(&ifaddrs) < 0)
 		return;
 	collect_host_addresses(&own, ifaddrs);
-	if (hf_address_notice_finish(&own, hf_health_self_id(health), hf_health_board(health),
-				     hf_health_stamp(health, now), &notice))
-		hf_health_publish(health, notice, now);
+	if (hf_address_kv_finish(&own, hf_health_self_id(health), hf_health_kv_store(health),
+				 hf_health_stamp(health, now), &entry))
+		hf_health_publish(health, entry, now);
 }
 
 static bool is_node_address(const struct hf_node_addresses *all, const struct hf_address *address)
@@ -81,11 +81,11 @@ static void add_node_address(struct hf_node_addresses *all, struct hf_address ad
 		all->list[all->count++] = address;
 }
 
-static void add_published_addresses(void *all, const struct hf_notice *notice)
+static void add_published_addresses(void *all, const struct hf_kv_entry *entry)
 {
 	struct hf_address address;
 
-	for (size_t cursor = 0; hf_address_notice_next(notice, &cursor, &address);)
+	for (size_t cursor = 0; hf_address_kv_next(entry, &cursor, &address);)
 		add_node_address(all, address);
 }
 
@@ -105,24 +105,24 @@ static void add_gossip_addresses(struct hf_node_addresses *all, const struct hf_
 
 void hf_node_addresses_load(struct hf_node_addresses *all, const char *instance)
 {
-	hf_notices_load(instance, add_published_addresses, all);
+	hf_kv_file_load(instance, add_published_addresses, all);
 }
 
 bool hf_node_addresses_update(struct hf_node_addresses *all, struct hf_health *health,
 			      const struct hf_cluster *cluster, bool is_in_cluster)
 {
 	const struct hf_node_addresses before = *all;
-	const struct hf_board *board = hf_health_board(health);
+	const struct hf_kv_store *store = hf_health_kv_store(health);
 	const struct hf_ms now = hf_now();
-	const struct hf_notice *notice;
+	const struct hf_kv_entry *entry;
 
 	if (is_in_cluster && now.ms >= all->publish_at.ms) {
 		all->publish_at = HF_MS(now.ms + PUBLISH_INTERVAL_MS);
 		publish_own_addresses(health, now);
 	}
 	all->count = 0;
-	for (uint64_t cursor = 0; (notice = hf_board_next(board, &cursor));)
-		add_published_addresses(all, notice);
+	for (uint64_t cursor = 0; (entry = hf_kv_next(store, &cursor));)
+		add_published_addresses(all, entry);
 	add_gossip_addresses(all, cluster);
 	return all->count != before.count ||
 	       memcmp(all->list, before.list, all->count * sizeof(all->list[0])) != 0;

@@ -294,7 +294,7 @@ static bool update_node_addresses(struct hf_reload *r)
 	if (!hf_node_addresses_update(&r->node_addresses, r->deps.health,
 				      &r->deps.forwarding->cluster, r->deps.sync->ready))
 		return false;
-	hf_notices_save(lbnode->instance, hf_health_board(r->deps.health));
+	hf_kv_file_save(lbnode->instance, hf_health_kv_store(r->deps.health));
 	return true;
 }
 

@@ -211,7 +211,7 @@ static void fill_backend(const struct hf_backend_answers_deps *n, const struct h
 	to->configured_weight = backend->member.weight;
 	to->one_active = pool->config->has_one_active;
 	to->preferred = backend->is_preferred &&
-			hf_active_is_explicit(hf_health_board(n->health), pool->config);
+			hf_active_is_explicit(hf_health_kv_store(n->health), pool->config);
 	to->one_primary = pool->config->role == HF_CONFIG_ROLE_PRIMARY;
 	to->other_role = backend->has_other_role;
 	to->fallback = backend->is_fallback;

@@ -37,9 +37,9 @@ struct hf_control {
 static bool forget_peer(struct hf_control *c, const Holdfast__ForgetPeer *peer,
 			struct hf_connection *to)
 {
-	const struct hf_notice *notice = hf_changes_forget_node(c->deps.changes, peer->id);
+	const struct hf_kv_entry *entry = hf_changes_forget_node(c->deps.changes, peer->id);
 
-	return hf_defer_entries(&c->deferred, &notice, notice ? 1 : 0, to);
+	return hf_defer_entries(&c->deferred, &entry, entry ? 1 : 0, to);
 }
 
 static bool dispatch_command(void *context, struct hf_connection *from, const ProtobufCMessage *any)

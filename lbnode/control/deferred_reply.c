@@ -89,7 +89,8 @@ static bool defer_reply(struct hf_reply_queue *replies, const ProtobufCMessage *
 		free(reply);
 		return false;
 	}
-	hf_notices_save(replies->lbnode->instance, hf_health_board(replies->check_runner->health));
+	hf_kv_file_save(replies->lbnode->instance,
+			hf_health_kv_store(replies->check_runner->health));
 	reply->to = to;
 	reply->mark = hf_state_mark();
 	reply->deadline.ms = hf_now().ms + timeout_ms;
@@ -100,13 +101,13 @@ static bool defer_reply(struct hf_reply_queue *replies, const ProtobufCMessage *
 }
 
 bool hf_defer_result(struct hf_reply_queue *replies, Holdfast__Result body,
-		     const struct hf_notice *const *notices, uint32_t count,
+		     const struct hf_kv_entry *const *entries, uint32_t count,
 		     struct hf_connection *to)
 {
 	Holdfast__Notice packed[HF_REPLY_ENTRIES_MAX], *list[HF_REPLY_ENTRIES_MAX];
 
 	for (uint32_t i = 0; i < count; i++) {
-		hf_notice_write(&packed[i], notices[i]);
+		hf_kv_entry_to_message(&packed[i], entries[i]);
 		list[i] = &packed[i];
 	}
 	body.decided = list;
@@ -115,12 +116,12 @@ bool hf_defer_result(struct hf_reply_queue *replies, Holdfast__Result body,
 			   RESULT_TIMEOUT_MS);
 }
 
-bool hf_defer_entries(struct hf_reply_queue *replies, const struct hf_notice *const *notices,
+bool hf_defer_entries(struct hf_reply_queue *replies, const struct hf_kv_entry *const *entries,
 		      uint32_t count, struct hf_connection *to)
 {
 	const Holdfast__Result body = HOLDFAST__RESULT__INIT;
 
-	return hf_defer_result(replies, body, notices, count, to);
+	return hf_defer_result(replies, body, entries, count, to);
 }
 
 bool hf_answer_spread(struct hf_reply_queue *replies, const Holdfast__Spread *spread,
@@ -128,16 +129,16 @@ bool hf_answer_spread(struct hf_reply_queue *replies, const Holdfast__Spread *sp
 {
 	struct hf_health *health = replies->check_runner->health;
 	Holdfast__Result refusal = HOLDFAST__RESULT__INIT;
-	struct hf_notice notice;
+	struct hf_kv_entry entry;
 
 	for (size_t i = 0; i < spread->n_notices; i++) {
-		const struct hf_notice *stored;
+		const struct hf_kv_entry *stored;
 
-		if (!hf_notice_read(spread->notices[i], &notice))
+		if (!hf_kv_entry_from_message(spread->notices[i], &entry))
 			return false;
-		hf_health_merge_entries(health, &notice, 1, hf_now());
-		stored = hf_board_find(hf_health_board(health), notice.key, notice.key_length);
-		if (!stored || stored->version < notice.version)
+		hf_health_merge_entries(health, &entry, 1, hf_now());
+		stored = hf_kv_find(hf_health_kv_store(health), entry.key, entry.key_length);
+		if (!stored || stored->version < entry.version)
 			refusal.error = "it has no room for more notices";
 	}
 	hf_check_runner_reschedule(replies->check_runner);

@@ -28,9 +28,9 @@ void hf_reply_queue_stop(struct hf_reply_queue *replies);
 /* Saves the board, and then answers with a Result that has these notices. The first function takes
  * its other fields from `body`. */
 bool hf_defer_result(struct hf_reply_queue *replies, Holdfast__Result body,
-		     const struct hf_notice *const *notices, uint32_t count,
+		     const struct hf_kv_entry *const *entries, uint32_t count,
 		     struct hf_connection *to);
-bool hf_defer_entries(struct hf_reply_queue *replies, const struct hf_notice *const *notices,
+bool hf_defer_entries(struct hf_reply_queue *replies, const struct hf_kv_entry *const *entries,
 		      uint32_t count, struct hf_connection *to);
 /* Takes another node's notices, saves the board, and then answers with a Result. */
 bool hf_answer_spread(struct hf_reply_queue *replies, const Holdfast__Spread *spread,

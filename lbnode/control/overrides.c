@@ -20,16 +20,16 @@
 
 /* What a request has done. */
 struct effect {
-	const struct hf_notice *notice[HF_REPLY_ENTRIES_MAX]; /* valid until the board changes */
+	const struct hf_kv_entry *entries[HF_REPLY_ENTRIES_MAX]; /* valid until the board changes */
 	uint32_t count;
 	struct hf_override displaced[DISPLACED_MAX];
 	uint32_t displaced_count;
 };
 
-static void add_entry(struct effect *effect, const struct hf_notice *notice)
+static void add_entry(struct effect *effect, const struct hf_kv_entry *entry)
 {
-	if (notice && effect->count < HF_REPLY_ENTRIES_MAX)
-		effect->notice[effect->count++] = notice;
+	if (entry && effect->count < HF_REPLY_ENTRIES_MAX)
+		effect->entries[effect->count++] = entry;
 }
 
 /* Returns the pool's backend that the target names, or NULL. "+/web1" stands for web1 in any pool.
@@ -95,7 +95,8 @@ static const char *activate_backend(const struct hf_plan *plan, struct hf_health
 		if (!hf_usable_is_up(backend) || hf_override_is_drain_or_disable(&latest))
 			return "it is not up; `lbctl backends` says why";
 		hf_health_set_preferred(health, pool->config->name, &backend->member, hf_now());
-		add_entry(effect, hf_active_notice_of(hf_health_board(health), pool->config->name));
+		add_entry(effect,
+			  hf_active_find_entry(hf_health_kv_store(health), pool->config->name));
 		hf_notice("backend %s of pool %s is preferred, by %.120s%s%.120s",
 			  backend->member.name, pool->config->name, request->author,
 			  request->reason[0] ? ": " : "", request->reason);
@@ -107,11 +108,12 @@ static const char *activate_backend(const struct hf_plan *plan, struct hf_health
 static void add_displaced(struct effect *effect, const struct hf_health *health, const char *target,
 			  const char *hold)
 {
-	const struct hf_notice *notice = hf_hold_notice_of(hf_health_board(health), target, hold);
+	const struct hf_kv_entry *entry =
+		hf_hold_find_entry(hf_health_kv_store(health), target, hold);
 	struct hf_override_parts parts;
 
-	if (notice && effect->displaced_count < DISPLACED_MAX &&
-	    hf_override_decode_parts(notice, &parts) &&
+	if (entry && effect->displaced_count < DISPLACED_MAX &&
+	    hf_override_decode_parts(entry, &parts) &&
 	    hf_override_is_in_force(&parts.decision, hf_health_stamp(health, hf_now())))
 		effect->displaced[effect->displaced_count++] = parts.decision;
 }
@@ -170,13 +172,13 @@ static void log_override(const struct hf_override *o)
  * twice is no error, but a misspelt or former name must not look like success. */
 static const char *check_unknown_target(const struct hf_health *health, const struct hf_override *o)
 {
-	const struct hf_notice *notice =
-		hf_hold_notice_of(hf_health_board(health), o->target, o->hold);
+	const struct hf_kv_entry *entry =
+		hf_hold_find_entry(hf_health_kv_store(health), o->target, o->hold);
 	struct hf_override existing;
 
-	if (o->action != HF_OVERRIDE_NONE || (o->hold[0] && !notice))
+	if (o->action != HF_OVERRIDE_NONE || (o->hold[0] && !entry))
 		return "there is no such backend; `lbctl backends` lists them";
-	if (o->hold[0] && hf_override_decode(notice, &existing) && existing.is_moved)
+	if (o->hold[0] && hf_override_decode(entry, &existing) && existing.is_moved)
 		return "an edit has renamed it, and its holds with it; `lbctl overrides` lists "
 		       "them";
 	return NULL;
@@ -203,7 +205,7 @@ static const char *set_override(const struct hf_plan *plan, struct hf_health *he
 		return "the cluster has no room for more notices; `lbctl overrides` lists "
 		       "overrides that you can end";
 	log_override(&o);
-	add_entry(effect, hf_hold_notice_of(hf_health_board(health), o.target, o.hold));
+	add_entry(effect, hf_hold_find_entry(hf_health_kv_store(health), o.target, o.hold));
 	return NULL;
 }
 
@@ -251,7 +253,7 @@ bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner 
 		hf_overrides_fill(plan, check_runner->health, &effect.displaced[i],
 				  HF_APPEND(&body, displaced, HF_NEW(override_state)));
 	if (!error)
-		return hf_defer_result(replies, body, effect.notice, effect.count, to);
+		return hf_defer_result(replies, body, effect.entries, effect.count, to);
 	body.error = (char *)error;
 	return hf_connection_send(to, HF_ANSWER(RESULT, result, &body)) == 0;
 }
@@ -267,13 +269,13 @@ bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_health
 {
 	Holdfast__Overrides body = HOLDFAST__OVERRIDES__INIT;
 	struct hf_override overrides[PAGE_ENTRIES], *o = overrides;
-	const struct hf_notice *notice;
+	const struct hf_kv_entry *entry;
 	uint32_t index = 0;
 	uint64_t cursor = 0;
 
 	while (body.n_overrides < PAGE_ENTRIES &&
-	       (notice = hf_board_next(hf_health_board(health), &cursor)))
-		if (hf_override_decode(notice, o) && is_listed(plan, o) && index++ >= start)
+	       (entry = hf_kv_next(hf_health_kv_store(health), &cursor)))
+		if (hf_override_decode(entry, o) && is_listed(plan, o) && index++ >= start)
 			hf_overrides_fill(plan, health, o++,
 					  HF_APPEND(&body, overrides, HF_NEW(override_state)));
 	body.next = body.n_overrides == PAGE_ENTRIES ? start + PAGE_ENTRIES : 0;

@@ -32,18 +32,18 @@ bool hf_vip_drains_answer(struct hf_reply_queue *replies, const Holdfast__Decide
 			  struct hf_connection *to)
 {
 	struct hf_health *health = replies->check_runner->health;
-	const struct hf_board *board = hf_health_board(health);
-	struct hf_vip_drain_notice drain;
-	const struct hf_notice *entry;
+	const struct hf_kv_store *store = hf_health_kv_store(health);
+	struct hf_vip_drain_entry drain;
+	const struct hf_kv_entry *entry;
 	struct hf_prefix vips;
 
 	if (!parse_vips(request, &vips))
 		return false;
 	if (!is_announced_by_bgp(replies->lbnode->config, &vips) &&
-	    (request->drained || !hf_vip_drain_notice_of(board, &vips)))
+	    (request->drained || !hf_vip_drain_find_entry(store, &vips)))
 		return hf_defer_entries(replies, NULL, 0, to);
 	hf_vip_drain_write(&drain, &vips, request->drained);
-	hf_health_publish(health, drain.notice, hf_now());
-	entry = hf_vip_drain_notice_of(board, &vips);
+	hf_health_publish(health, drain.entry, hf_now());
+	entry = hf_vip_drain_find_entry(store, &vips);
 	return hf_defer_entries(replies, &entry, entry ? 1 : 0, to);
 }

@@ -14,12 +14,12 @@
 /* How often the board is compared with the pools while tables differ. */
 #define SHARE_BACKENDS_MS 200
 
-static void post_notice(void *health, struct hf_notice notice)
+static void publish_entry(void *health, struct hf_kv_entry entry)
 {
-	hf_health_publish(health, notice, hf_now());
+	hf_health_publish(health, entry, hf_now());
 }
 
-static void learn_drains(struct hf_drain_sync *drains, const struct hf_board_access *access)
+static void learn_drains(struct hf_drain_sync *drains, const struct hf_kv_access *access)
 {
 	struct hf_forwarding *f = drains->forwarding;
 	const uint32_t services = f->plan->config->is_for_kubernetes
@@ -41,37 +41,37 @@ static void learn_drains(struct hf_drain_sync *drains, const struct hf_board_acc
 		  backends);
 }
 
-struct hf_board_access hf_access_board(struct hf_health *health)
+struct hf_kv_access hf_kv_access_of(struct hf_health *health)
 {
-	return (struct hf_board_access){ .board = hf_health_board(health),
-					 .self_id = hf_health_self_id(health),
-					 .stamp = hf_health_stamp(health, hf_now()),
-					 .now = hf_now(),
-					 .publish = post_notice,
-					 .context = health };
+	return (struct hf_kv_access){ .store = hf_health_kv_store(health),
+				      .self_id = hf_health_self_id(health),
+				      .stamp = hf_health_stamp(health, hf_now()),
+				      .now = hf_now(),
+				      .publish = publish_entry,
+				      .context = health };
 }
 
-void hf_notices_learn(struct hf_drain_sync *drains)
+void hf_drain_sync_learn(struct hf_drain_sync *drains)
 {
 	HF_TIMED_STEP("learning drains from other nodes");
-	const struct hf_board_access access = hf_access_board(drains->health);
+	const struct hf_kv_access access = hf_kv_access_of(drains->health);
 
 	if (!drains->sync->status.ready)
 		return;
 	if (!drains->ready_at.ms)
 		drains->ready_at = access.now;
 	if (access.now.ms - drains->ready_at.ms > LEARNING_MS ||
-	    drains->learned_digest == hf_board_digest(access.board))
+	    drains->learned_digest == hf_kv_digest(access.store))
 		return;
-	drains->learned_digest = hf_board_digest(access.board);
+	drains->learned_digest = hf_kv_digest(access.store);
 	learn_drains(drains, &access);
 	hf_pools_read_udp_slots(drains->forwarding->pools, &access);
 }
 
-void hf_notices_spread_backends(struct hf_drain_sync *drains)
+void hf_drain_sync_share_backends(struct hf_drain_sync *drains)
 {
 	HF_TIMED_STEP("sharing backends that only some nodes have");
-	const struct hf_board_access access = hf_access_board(drains->health);
+	const struct hf_kv_access access = hf_kv_access_of(drains->health);
 	struct hf_forwarding *f = drains->forwarding;
 	uint32_t learned;
 
@@ -115,10 +115,10 @@ static void end_drains_without_connections(struct hf_drain_sync *drains, struct 
 	drains->vips_changed(drains->context);
 }
 
-void hf_notices_share(struct hf_drain_sync *drains)
+void hf_drain_sync_publish(struct hf_drain_sync *drains)
 {
 	HF_TIMED_STEP("sharing drains and exceptions");
-	const struct hf_board_access access = hf_access_board(drains->health);
+	const struct hf_kv_access access = hf_kv_access_of(drains->health);
 	struct hf_pools *pools = drains->forwarding->pools;
 
 	if (!drains->ready_at.ms)

@@ -24,13 +24,13 @@ struct hf_drain_sync {
 };
 
 /* Call it in each turn, before the node can become ready. */
-void hf_notices_learn(struct hf_drain_sync *drains);
+void hf_drain_sync_learn(struct hf_drain_sync *drains);
 /* Call it in each turn, after the tables were compared with those of other nodes. */
-void hf_notices_spread_backends(struct hf_drain_sync *drains);
+void hf_drain_sync_share_backends(struct hf_drain_sync *drains);
 /* Call it after each pass of the sweeper. */
-void hf_notices_share(struct hf_drain_sync *drains);
+void hf_drain_sync_publish(struct hf_drain_sync *drains);
 
 /* The board, for the functions of forwarding/pool_kv.h. */
-struct hf_board_access hf_access_board(struct hf_health *health);
+struct hf_kv_access hf_kv_access_of(struct hf_health *health);
 
 #endif

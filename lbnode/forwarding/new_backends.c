@@ -14,11 +14,11 @@
 #include "lbnode/forwarding/pool_kv.h"
 
 /* A notice is renewed when half of this time is left. */
-#define NOTICE_MS 120000
+#define ENTRY_LIFETIME_MS 120000
 
 /* They leave room on the board for drains, and for backends that are new. */
-#define NOTICES_OF_NEW_MAX (HF_POOL_NOTICES_MAX / 2)
-#define NOTICES_OF_OLD_MAX (HF_POOL_NOTICES_MAX / 4)
+#define STORE_LIMIT_FOR_NEW (HF_POOL_KV_ENTRIES_MAX / 2)
+#define STORE_LIMIT_FOR_OLD (HF_POOL_KV_ENTRIES_MAX / 4)
 
 void hf_pools_mark_new_backends(const struct hf_pools *p, uint16_t pool, struct hf_slot *slots)
 {
@@ -54,23 +54,23 @@ void hf_pools_collect_services(struct hf_pools *p)
 }
 
 static void publish_backend(const struct hf_pools *p, const struct hf_membership *member,
-			    uint32_t store_limit, const struct hf_board_access *kv,
+			    uint32_t store_limit, const struct hf_kv_access *kv,
 			    uint32_t *published_count)
 {
 	struct hf_drain drain;
 
 	if (!hf_membership_is_in_use(member) || !p->pool[member->pool].services.count ||
-	    *published_count >= HF_PUBLISH_BATCH_MAX || hf_board_count(kv->board) >= store_limit)
+	    *published_count >= HF_PUBLISH_BATCH_MAX || hf_kv_count(kv->store) >= store_limit)
 		return;
 	drain = hf_pools_describe_member(p, member);
 	drain.still_serves = true;
 	drain.is_down = member->member_state == HF_IN_POOL_DOWN;
 	drain.services = p->pool[member->pool].services;
-	*published_count += hf_publish_drain(&drain, HF_MS(kv->now.ms + NOTICE_MS), kv);
+	*published_count += hf_publish_drain(&drain, HF_MS(kv->now.ms + ENTRY_LIFETIME_MS), kv);
 }
 
 void hf_pools_publish_new_backends(struct hf_pools *p, bool is_cut_off,
-				   const struct hf_board_access *kv)
+				   const struct hf_kv_access *kv)
 {
 	bool has_changed[HF_MAX_POOLS] = { false };
 	uint32_t published_count = 0;
@@ -87,7 +87,7 @@ void hf_pools_publish_new_backends(struct hf_pools *p, bool is_cut_off,
 		if (is_cut_off)
 			member->new_since = kv->now;
 		if (!do_all_know)
-			publish_backend(p, member, NOTICES_OF_NEW_MAX, kv, &published_count);
+			publish_backend(p, member, STORE_LIMIT_FOR_NEW, kv, &published_count);
 		if (do_all_know || kv->now.ms - member->new_since.ms >= HF_CHANGE_PROPAGATION_MS) {
 			member->new_since.ms = 0;
 			has_changed[member->pool] = true;
@@ -109,7 +109,7 @@ static bool does_any_pool_differ(const struct hf_pools *p)
 	return id < p->homes.pool_end;
 }
 
-void hf_pools_publish_all_backends(const struct hf_pools *p, const struct hf_board_access *kv)
+void hf_pools_publish_all_backends(const struct hf_pools *p, const struct hf_kv_access *kv)
 {
 	uint32_t published_count = 0;
 
@@ -119,7 +119,7 @@ void hf_pools_publish_all_backends(const struct hf_pools *p, const struct hf_boa
 		const struct hf_membership *member = &p->memberships.all[i];
 
 		if (hf_disagreement_is_lasting(&p->pool[member->pool].disagreement, kv->now))
-			publish_backend(p, member, NOTICES_OF_OLD_MAX, kv, &published_count);
+			publish_backend(p, member, STORE_LIMIT_FOR_OLD, kv, &published_count);
 	}
 }
 
@@ -174,17 +174,17 @@ static bool learn_backend(struct hf_pools *p, struct hf_backends *backends,
 }
 
 uint32_t hf_pools_learn_remote_backends(struct hf_pools *p, struct hf_backends *backends,
-					uint32_t drain_ms, const struct hf_board_access *kv)
+					uint32_t drain_ms, const struct hf_kv_access *kv)
 {
 	const bool do_tables_differ = p->services && does_any_pool_differ(p);
 	const struct hf_ms until = HF_MS(kv->now.ms + drain_ms);
-	const struct hf_notice *notice;
+	const struct hf_kv_entry *entry;
 	struct hf_drain drain;
 	uint64_t cursor = 0;
 	uint32_t count = 0;
 
-	while (do_tables_differ && (notice = hf_next_drain_entry(kv, &cursor, &drain)))
-		if (drain.still_serves && notice->author != kv->self_id)
+	while (do_tables_differ && (entry = hf_next_drain_entry(kv, &cursor, &drain)))
+		if (drain.still_serves && entry->author != kv->self_id)
 			count += learn_backend(p, backends, &drain, kv->now, until);
 	count += hf_memberships_expire_remote_down(&p->memberships, until);
 	p->homes.hosts.progress += count > 0;

@@ -88,10 +88,10 @@ struct hf_pools {
 	struct hf_server_id_maps server_id_maps;
 	struct hf_service_table *adopted_services; /* a former lbnode's, until the first plan */
 	struct hf_all_homes homes;
-	uint64_t filters_key;	  /* of the lists of clients in force */
-	uint64_t udp_board;	  /* the digest of the board by which slots are marked, | 1 */
-	uint64_t services_digest; /* as in the plan */
-	bool has_any_pool_agreed; /* with the other nodes' */
+	uint64_t filters_key;	   /* of the lists of clients in force */
+	uint64_t udp_store_digest; /* the digest of the board by which slots are marked, | 1 */
+	uint64_t services_digest;  /* as in the plan */
+	bool has_any_pool_agreed;  /* with the other nodes' */
 	struct hf_ms digests_published;
 	struct hf_comparison table_comparison, home_comparison;
 };

@@ -16,8 +16,8 @@
 
 /* Only its author turns a notice from up to down. Nodes with different checks would otherwise
  * correct each other for ever. */
-static bool is_up_to_date(const struct hf_notice *published, const struct hf_drain *drain,
-			  struct hf_stamp expires, const struct hf_board_access *kv)
+static bool is_up_to_date(const struct hf_kv_entry *published, const struct hf_drain *drain,
+			  struct hf_stamp expires, const struct hf_kv_access *kv)
 {
 	struct hf_drain old_drain;
 
@@ -30,20 +30,20 @@ static bool is_up_to_date(const struct hf_notice *published, const struct hf_dra
 }
 
 bool hf_publish_drain(const struct hf_drain *drain, struct hf_ms until,
-		      const struct hf_board_access *kv)
+		      const struct hf_kv_access *kv)
 {
-	uint8_t key[HF_DRAIN_KEY_SIZE], body[HF_NOTICE_BODY_MAX];
+	uint8_t key[HF_DRAIN_KEY_SIZE], body[HF_KV_BODY_MAX];
 	const int64_t stamps_left = (until.ms - kv->now.ms) / MS_PER_STAMP;
-	struct hf_notice notice = { key, body, sizeof(key),
-				    .expires = HF_STAMP(kv->stamp.tenths + stamps_left) };
+	struct hf_kv_entry entry = { key, body, sizeof(key),
+				     .expires = HF_STAMP(kv->stamp.tenths + stamps_left) };
 
 	hf_drain_key(drain, key);
 	if (!drain->pool_hash || stamps_left <= 0 ||
-	    hf_board_count(kv->board) >= HF_POOL_NOTICES_MAX ||
-	    is_up_to_date(hf_board_find(kv->board, key, sizeof(key)), drain, notice.expires, kv))
+	    hf_kv_count(kv->store) >= HF_POOL_KV_ENTRIES_MAX ||
+	    is_up_to_date(hf_kv_find(kv->store, key, sizeof(key)), drain, entry.expires, kv))
 		return false;
-	notice.body_length = hf_drain_encode(drain, body);
-	kv->publish(kv->context, notice);
+	entry.body_length = hf_drain_encode(drain, body);
+	kv->publish(kv->context, entry);
 	return true;
 }
 
@@ -57,7 +57,7 @@ struct hf_drain hf_pools_describe_member(const struct hf_pools *p,
 				  .backend = hf_backend_entry(info, &any_source, 0) };
 }
 
-void hf_pools_publish_drains(const struct hf_pools *p, const struct hf_board_access *kv)
+void hf_pools_publish_drains(const struct hf_pools *p, const struct hf_kv_access *kv)
 {
 	uint32_t published_count = 0;
 
@@ -82,15 +82,15 @@ void hf_pools_publish_drains(const struct hf_pools *p, const struct hf_board_acc
 	}
 }
 
-const struct hf_notice *hf_next_drain_entry(const struct hf_board_access *kv, uint64_t *cursor,
-					    struct hf_drain *drain)
+const struct hf_kv_entry *hf_next_drain_entry(const struct hf_kv_access *kv, uint64_t *cursor,
+					      struct hf_drain *drain)
 {
-	const struct hf_notice *notice;
+	const struct hf_kv_entry *entry;
 
-	while ((notice = hf_board_next(kv->board, cursor)))
-		if (notice->expires.tenths > kv->stamp.tenths && hf_drain_decode(notice, drain))
+	while ((entry = hf_kv_next(kv->store, cursor)))
+		if (entry->expires.tenths > kv->stamp.tenths && hf_drain_decode(entry, drain))
 			break;
-	return notice;
+	return entry;
 }
 
 static const struct hf_membership *find_member(const struct hf_pools *p,
@@ -124,28 +124,28 @@ static bool is_up_again(const struct hf_pools *p, const struct hf_drain *drain)
 }
 
 /* A post may make the walk skip a notice, which the next call then finds. */
-void hf_pools_withdraw_drains(const struct hf_pools *p, const struct hf_board_access *kv)
+void hf_pools_withdraw_drains(const struct hf_pools *p, const struct hf_kv_access *kv)
 {
-	const struct hf_notice *notice;
+	const struct hf_kv_entry *entry;
 	uint8_t key[HF_DRAIN_KEY_SIZE];
 	struct hf_drain drain;
 	uint64_t cursor = 0;
 
-	while ((notice = hf_board_next(kv->board, &cursor))) {
-		if (!hf_drain_decode(notice, &drain) ||
+	while ((entry = hf_kv_next(kv->store, &cursor))) {
+		if (!hf_drain_decode(entry, &drain) ||
 		    !(is_up_again(p, &drain) ||
-		      (notice->author == kv->self_id && has_drain_ended(p, &drain))))
+		      (entry->author == kv->self_id && has_drain_ended(p, &drain))))
 			continue;
-		memcpy(key, notice->key, sizeof(key));
-		kv->publish(kv->context, (struct hf_notice){ key, key, sizeof(key),
-							     .expires = notice->expires });
+		memcpy(key, entry->key, sizeof(key));
+		kv->publish(kv->context, (struct hf_kv_entry){ key, key, sizeof(key),
+							       .expires = entry->expires });
 	}
 }
 
-static struct hf_ms drain_deadline(const struct hf_notice *notice, const struct hf_board_access *kv)
+static struct hf_ms drain_deadline(const struct hf_kv_entry *entry, const struct hf_kv_access *kv)
 {
 	return HF_MS(kv->now.ms +
-		     (int64_t)(notice->expires.tenths - kv->stamp.tenths) * MS_PER_STAMP);
+		     (int64_t)(entry->expires.tenths - kv->stamp.tenths) * MS_PER_STAMP);
 }
 
 /* Adds a pool that has left the configuration. Its flows all have records, so one empty slot will
@@ -172,15 +172,15 @@ static int add_removed_pool(struct hf_pools *p, uint64_t name_hash, struct hf_ou
 	return id;
 }
 
-uint32_t hf_pools_learn_service_drains(struct hf_pools *p, const struct hf_board_access *kv)
+uint32_t hf_pools_learn_service_drains(struct hf_pools *p, const struct hf_kv_access *kv)
 {
-	const struct hf_notice *notice;
+	const struct hf_kv_entry *entry;
 	struct hf_drain drain;
 	uint64_t cursor = 0;
 	struct hf_outer_entry tables[HF_CONFIG_POOLS_MAX];
 	uint32_t count = 0, added = 0;
 
-	while ((notice = hf_next_drain_entry(kv, &cursor, &drain)) &&
+	while ((entry = hf_next_drain_entry(kv, &cursor, &drain)) &&
 	       p->service_drains.count < HF_MAX_SERVICES) {
 		int pool;
 
@@ -194,7 +194,7 @@ uint32_t hf_pools_learn_service_drains(struct hf_pools *p, const struct hf_board
 		drain.service.pool = pool;
 		drain.service.table_size = p->pool[pool].size;
 		count += !hf_service_drains_add(&p->service_drains, &drain.service,
-						drain_deadline(notice, kv));
+						drain_deadline(entry, kv));
 	}
 	hf_dataplane_set_pools(p->dataplane, tables, added);
 	while (added)
@@ -203,17 +203,17 @@ uint32_t hf_pools_learn_service_drains(struct hf_pools *p, const struct hf_board
 }
 
 uint32_t hf_pools_learn_backend_drains(struct hf_pools *p, struct hf_backends *backends,
-				       const struct hf_board_access *kv)
+				       const struct hf_kv_access *kv)
 {
-	const struct hf_notice *notice;
+	const struct hf_kv_entry *entry;
 	struct hf_drain drain;
 	uint64_t cursor = 0;
 	uint32_t count = 0;
 
-	while ((notice = hf_next_drain_entry(kv, &cursor, &drain))) {
+	while ((entry = hf_next_drain_entry(kv, &cursor, &drain))) {
 		const int pool = drain.is_service ? -1 : hf_pools_find_by_hash(p, drain.pool_hash);
 		struct hf_membership member = { pool, .member_state = HF_IN_POOL_DRAINING,
-						.until = drain_deadline(notice, kv) };
+						.until = drain_deadline(entry, kv) };
 
 		if (pool < 0 || drain.still_serves)
 			continue;

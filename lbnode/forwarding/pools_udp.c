@@ -3,7 +3,7 @@
  * A datagram does not tell whether it begins a flow. So it takes the second chance for as long as
  * its slot may have a UDP flow on another backend than its choice.
  *
- * Each node with such flows posts a notice. Its key is HF_NOTICE_UDP_SLOTS, the pool's label and
+ * Each node with such flows posts a notice. Its key is HF_KV_UDP_SLOTS, the pool's label and
  * the node's id. Its body is a struct hf_slot_set.
  */
 #include <string.h>
@@ -12,14 +12,14 @@
 #include "lbnode/forwarding/pool_kv.h"
 #include "lib/packet/flow_hash.h"
 
-#define NOTICE_LIFE (120 * HF_STAMPS_PER_SECOND) /* it is renewed after half of that */
+#define ENTRY_LIFETIME (120 * HF_STAMPS_PER_SECOND) /* it is renewed after half of that */
 
 struct udp_slots_key {
 	uint8_t kind;
 	uint64_t pool, node;
 } __attribute__((packed));
 
-_Static_assert(sizeof(struct hf_slot_set) <= HF_NOTICE_BODY_MAX, "it fits a notice");
+_Static_assert(sizeof(struct hf_slot_set) <= HF_KV_BODY_MAX, "it fits a notice");
 
 static void add_slot(struct hf_slot_set *set, uint32_t slot)
 {
@@ -73,11 +73,11 @@ void hf_pools_count_udp_pin(struct hf_pools *p, uint64_t flow_hash, uint16_t bac
 	}
 }
 
-static bool needs_notice(const struct hf_slot_set *found, const struct hf_notice *published,
-			 struct hf_stamp now)
+static bool needs_publishing(const struct hf_slot_set *found, const struct hf_kv_entry *published,
+			     struct hf_stamp now)
 {
 	const bool is_current = published && published->body_length == sizeof(*found) &&
-				published->expires.tenths > now.tenths + NOTICE_LIFE / 2;
+				published->expires.tenths > now.tenths + ENTRY_LIFETIME / 2;
 	uint8_t missing = 0;
 
 	for (size_t i = 0; i < sizeof(*found); i++)
@@ -85,35 +85,35 @@ static bool needs_notice(const struct hf_slot_set *found, const struct hf_notice
 	return missing;
 }
 
-static void publish_udp_slots(struct installed_pool *pool, const struct hf_board_access *kv)
+static void publish_udp_slots(struct installed_pool *pool, const struct hf_kv_access *kv)
 {
-	const struct udp_slots_key key = { HF_NOTICE_UDP_SLOTS, pool->name_hash, kv->self_id };
-	const struct hf_notice notice = { (const uint8_t *)&key, pool->udp.local.byte, sizeof(key),
-					  sizeof(pool->udp.local),
-					  .expires = HF_STAMP(kv->stamp.tenths + NOTICE_LIFE) };
-	const struct hf_notice *published = hf_board_find(kv->board, notice.key, notice.key_length);
+	const struct udp_slots_key key = { HF_KV_UDP_SLOTS, pool->name_hash, kv->self_id };
+	const struct hf_kv_entry entry = { (const uint8_t *)&key, pool->udp.local.byte, sizeof(key),
+					   sizeof(pool->udp.local),
+					   .expires = HF_STAMP(kv->stamp.tenths + ENTRY_LIFETIME) };
+	const struct hf_kv_entry *published = hf_kv_find(kv->store, entry.key, entry.key_length);
 
 	/* If clients' addresses select the slots, a pin may belong to any of them. */
 	for (uint32_t i = 0; pool->udp.has_pins_by_client && i < pool->size; i++)
 		if (has_ever_changed(&pool->slots[i]))
 			add_slot(&pool->udp.local, i);
-	if (needs_notice(&pool->udp.local, published, kv->stamp) &&
-	    (published || hf_board_count(kv->board) < 2 * HF_POOL_NOTICES_MAX))
-		kv->publish(kv->context, notice);
+	if (needs_publishing(&pool->udp.local, published, kv->stamp) &&
+	    (published || hf_kv_count(kv->store) < 2 * HF_POOL_KV_ENTRIES_MAX))
+		kv->publish(kv->context, entry);
 }
 
-static void merge_published_slots(struct hf_pools *p, const struct hf_notice *notice)
+static void merge_published_slots(struct hf_pools *p, const struct hf_kv_entry *entry)
 {
 	struct udp_slots_key key;
 	int id;
 
-	if (notice->key_length != sizeof(key) || notice->key[0] != HF_NOTICE_UDP_SLOTS ||
-	    notice->body_length != sizeof(struct hf_slot_set))
+	if (entry->key_length != sizeof(key) || entry->key[0] != HF_KV_UDP_SLOTS ||
+	    entry->body_length != sizeof(struct hf_slot_set))
 		return;
-	memcpy(&key, notice->key, sizeof(key));
+	memcpy(&key, entry->key, sizeof(key));
 	id = hf_pools_find_by_hash(p, key.pool);
-	for (size_t i = 0; id >= 0 && i < notice->body_length; i++)
-		p->pool[id].udp.published.byte[i] |= notice->body[i];
+	for (size_t i = 0; id >= 0 && i < entry->body_length; i++)
+		p->pool[id].udp.published.byte[i] |= entry->body[i];
 }
 
 static void mark_udp_slots(struct installed_pool *pool)
@@ -134,25 +134,25 @@ static bool serves_udp(const struct installed_pool *pool)
 	return pool->udp.has_udp_service && pool->slots;
 }
 
-void hf_pools_read_udp_slots(struct hf_pools *p, const struct hf_board_access *kv)
+void hf_pools_read_udp_slots(struct hf_pools *p, const struct hf_kv_access *kv)
 {
 	struct installed_pool *const end = p->pool + p->homes.pool_end;
-	const struct hf_notice *notice;
+	const struct hf_kv_entry *entry;
 	uint64_t cursor = 0;
 
-	if (p->udp_board == (hf_board_digest(kv->board) | 1))
+	if (p->udp_store_digest == (hf_kv_digest(kv->store) | 1))
 		return;
-	p->udp_board = hf_board_digest(kv->board) | 1;
+	p->udp_store_digest = hf_kv_digest(kv->store) | 1;
 	for (struct installed_pool *pool = p->pool; pool < end; pool++)
 		memset(&pool->udp.published, 0, sizeof(pool->udp.published));
-	while ((notice = hf_board_next(kv->board, &cursor)))
-		merge_published_slots(p, notice);
+	while ((entry = hf_kv_next(kv->store, &cursor)))
+		merge_published_slots(p, entry);
 	for (struct installed_pool *pool = p->pool; pool < end; pool++)
 		if (serves_udp(pool))
 			mark_udp_slots(pool);
 }
 
-void hf_pools_publish_udp_slots(struct hf_pools *p, const struct hf_board_access *kv)
+void hf_pools_publish_udp_slots(struct hf_pools *p, const struct hf_kv_access *kv)
 {
 	for (struct installed_pool *pool = p->pool; pool < p->pool + p->homes.pool_end; pool++)
 		if (serves_udp(pool)) {
@@ -179,7 +179,7 @@ void hf_pools_configure_udp(struct hf_pools *p, const struct hf_service_table *n
 {
 	bool has_remapped_service[HF_MAX_POOLS] = { false };
 
-	p->udp_board = 0;
+	p->udp_store_digest = 0;
 	for (uint32_t id = 0; id < p->homes.pool_end; id++)
 		p->pool[id].udp.has_udp_service = false;
 	for (const struct hf_service *s = next->cell; s < next->cell + HF_SERVICE_CELLS; s++)

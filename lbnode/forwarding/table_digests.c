@@ -3,7 +3,7 @@
  * Finds out in which pools all nodes have the same tables and homes, so that a pool that changes
  * does not unsettle the others. syncd only tells whether nodes agree in everything.
  *
- * Each node posts a notice, if all nodes can read it. Its key is HF_NOTICE_DIGESTS and the node's
+ * Each node posts a notice, if all nodes can read it. Its key is HF_KV_POOL_DIGESTS and the node's
  * id. Its body is a byte of flags, and two reports (homes/core/comparison.h): of tables, and of
  * homes. A notice that is late only names tables that its node has had, as a late rumour does.
  */
@@ -12,7 +12,7 @@
 
 #include "lbnode/forwarding/pool_kv.h"
 
-#define NOTICE_LIFE (120 * HF_STAMPS_PER_SECOND) /* it is renewed after half of that */
+#define ENTRY_LIFETIME (120 * HF_STAMPS_PER_SECOND) /* it is renewed after half of that */
 
 /* The least time between two notices. Each is sent to all other nodes. */
 #define MIN_INTERVAL_MS	     200
@@ -30,43 +30,42 @@ struct digests {
 	struct hf_digest_report tables, homes;
 };
 
-_Static_assert(sizeof(struct digests) <= HF_NOTICE_BODY_MAX, "it fits a notice");
+_Static_assert(sizeof(struct digests) <= HF_KV_BODY_MAX, "it fits a notice");
 
-static const struct hf_notice *find_notice(const struct hf_board *board, uint64_t node)
+static const struct hf_kv_entry *find_digests_entry(const struct hf_kv_store *store, uint64_t node)
 {
-	const struct digests_key key = { HF_NOTICE_DIGESTS, node };
+	const struct digests_key key = { HF_KV_POOL_DIGESTS, node };
 
-	return hf_board_find(board, (const uint8_t *)&key, sizeof(key));
+	return hf_kv_find(store, (const uint8_t *)&key, sizeof(key));
 }
 
 /* False: there is no valid notice. A later release may add to its end. */
-static bool read_digests(const struct hf_notice *notice, struct digests *d)
+static bool read_digests(const struct hf_kv_entry *entry, struct digests *d)
 {
 	size_t tables_size;
 
-	if (!notice || !notice->body_length)
+	if (!entry || !entry->body_length)
 		return false;
-	d->flags = notice->body[0];
-	tables_size = hf_digest_report_read(&d->tables, notice->body + 1, notice->body_length - 1);
-	return tables_size && hf_digest_report_read(&d->homes, notice->body + 1 + tables_size,
-						    notice->body_length - 1 - tables_size);
+	d->flags = entry->body[0];
+	tables_size = hf_digest_report_read(&d->tables, entry->body + 1, entry->body_length - 1);
+	return tables_size && hf_digest_report_read(&d->homes, entry->body + 1 + tables_size,
+						    entry->body_length - 1 - tables_size);
 }
 
-static bool is_published(const struct digests *own, const struct hf_board_access *kv)
+static bool is_published(const struct digests *own, const struct hf_kv_access *kv)
 {
-	const struct hf_notice *notice = find_notice(kv->board, kv->self_id);
+	const struct hf_kv_entry *entry = find_digests_entry(kv->store, kv->self_id);
 	struct digests published;
 
-	return read_digests(notice, &published) &&
-	       notice->expires.tenths > kv->stamp.tenths + NOTICE_LIFE / 2 &&
+	return read_digests(entry, &published) &&
+	       entry->expires.tenths > kv->stamp.tenths + ENTRY_LIFETIME / 2 &&
 	       published.flags == own->flags && published.tables.sum == own->tables.sum &&
 	       published.homes.sum == own->homes.sum;
 }
 
-static void publish_digests(struct hf_pools *p, uint32_t other_count,
-			    const struct hf_board_access *kv)
+static void publish_digests(struct hf_pools *p, uint32_t other_count, const struct hf_kv_access *kv)
 {
-	const struct digests_key key = { HF_NOTICE_DIGESTS, kv->self_id };
+	const struct digests_key key = { HF_KV_POOL_DIGESTS, kv->self_id };
 	struct digests own = { .flags = p->homes.old_services ? HAS_OLD_SERVICES : 0 };
 	uint8_t body[sizeof(own)] = { own.flags };
 	size_t tables_size, homes_size;
@@ -83,9 +82,9 @@ static void publish_digests(struct hf_pools *p, uint32_t other_count,
 	memcpy(body + 1, &own.tables, tables_size);
 	memcpy(body + 1 + tables_size, &own.homes, homes_size);
 	kv->publish(kv->context,
-		    (struct hf_notice){ (const uint8_t *)&key, body, sizeof(key),
-					1 + tables_size + homes_size,
-					.expires = HF_STAMP(kv->stamp.tenths + NOTICE_LIFE) });
+		    (struct hf_kv_entry){ (const uint8_t *)&key, body, sizeof(key),
+					  1 + tables_size + homes_size,
+					  .expires = HF_STAMP(kv->stamp.tenths + ENTRY_LIFETIME) });
 }
 
 /* Only no digest becomes 0. */
@@ -122,15 +121,15 @@ static bool does_pool_agree(const struct hf_comparison *c, const struct hf_other
 }
 
 static void compare_tables(struct hf_pools *p, const struct hf_other_nodes *others,
-			   const struct hf_board_access *kv)
+			   const struct hf_kv_access *kv)
 {
 	struct digests d;
 
 	hf_comparison_begin(&p->table_comparison);
 	for (const uint64_t *node = others->ids; node < others->ids + others->count; node++)
-		hf_comparison_add_node(&p->table_comparison, *node,
-				       read_digests(find_notice(kv->board, *node), &d) ? &d.tables
-										       : NULL);
+		hf_comparison_add_node(
+			&p->table_comparison, *node,
+			read_digests(find_digests_entry(kv->store, *node), &d) ? &d.tables : NULL);
 	for (uint32_t id = 0; id < p->homes.pool_end; id++) {
 		enum hf_table_agreement agreement = others->agreement;
 
@@ -143,7 +142,7 @@ static void compare_tables(struct hf_pools *p, const struct hf_other_nodes *othe
 }
 
 static void compare_homes(struct hf_pools *p, const struct hf_other_nodes *others,
-			  bool do_all_agree, const struct hf_board_access *kv)
+			  bool do_all_agree, const struct hf_kv_access *kv)
 {
 	struct digests d;
 
@@ -154,7 +153,7 @@ static void compare_homes(struct hf_pools *p, const struct hf_other_nodes *other
 				       kv->now);
 	hf_comparison_begin(&p->home_comparison);
 	for (const uint64_t *node = others->ids; node < others->ids + others->count; node++) {
-		const bool is_usable = read_digests(find_notice(kv->board, *node), &d) &&
+		const bool is_usable = read_digests(find_digests_entry(kv->store, *node), &d) &&
 				       !(d.flags & HAS_OLD_SERVICES);
 
 		hf_comparison_add_node(&p->home_comparison, *node, is_usable ? &d.homes : NULL);
@@ -179,7 +178,7 @@ static void update_disagreements(struct hf_pools *p, struct hf_ms now)
 }
 
 uint64_t hf_pools_update_homes(struct hf_pools *p, const struct hf_other_nodes *others,
-			       const struct hf_board_access *kv)
+			       const struct hf_kv_access *kv)
 {
 	uint64_t pending_digest;
 

@@ -11,7 +11,7 @@
 static struct hf_override find_override(const struct hf_drainer *drainer,
 					const struct hf_plan_pool *pool, const struct hf_usable *u)
 {
-	return hf_override_find(hf_health_board(drainer->runner->health), pool->config->name,
+	return hf_override_find(hf_health_kv_store(drainer->runner->health), pool->config->name,
 				u->member.name);
 }
 

@@ -135,11 +135,11 @@ static struct hf_probe_progress cancel_probe(void *context, uint32_t target)
 	return progress;
 }
 
-static void forward_publish(void *context, const struct hf_notice *notice)
+static void forward_publish(void *context, const struct hf_kv_entry *entry)
 {
 	struct hf_check_runner *runner = context;
 
-	runner->callbacks.publish(runner->callbacks.context, notice);
+	runner->callbacks.publish(runner->callbacks.context, entry);
 }
 
 static void forward_change(void *context)

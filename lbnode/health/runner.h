@@ -31,7 +31,7 @@ enum hf_lbhost_state {
 };
 
 struct hf_check_runner_callbacks {
-	void (*publish)(void *context, const struct hf_notice *notice);
+	void (*publish)(void *context, const struct hf_kv_entry *entry);
 	void (*on_change)(void *context);
 	/* Returns the mark that sends packets into the backend's tunnel; 0: this is not possible
 	 * now. `number` is the probe's. */

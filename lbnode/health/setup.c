@@ -10,11 +10,11 @@
 #include "lbnode/sync/sync_client.h"
 #include "lib/base/time.h"
 
-static void post_notice(void *context, const struct hf_notice *notice)
+static void publish_entry(void *context, const struct hf_kv_entry *entry)
 {
 	const struct hf_health_setup *setup = context;
 
-	hf_sync_client_publish(setup->deps.sync, notice);
+	hf_sync_client_publish(setup->deps.sync, entry);
 }
 
 static void on_health_changed(void *context)
@@ -66,17 +66,17 @@ static struct hf_certificate find_certificate(void *context, const struct hf_con
 	return setup->deps.find_certificate(setup->deps.context, pool);
 }
 
-static void restore_stored_entry(void *context, const struct hf_notice *notice)
+static void restore_stored_entry(void *context, const struct hf_kv_entry *entry)
 {
 	const struct hf_health_setup *setup = context;
 
-	hf_health_restore_entry(setup->runner.health, notice, setup->deps.lbnode->config, hf_now());
+	hf_health_restore_entry(setup->runner.health, entry, setup->deps.lbnode->config, hf_now());
 }
 
 int hf_health_setup_init(struct hf_health_setup *setup, const struct hf_health_setup_deps *deps)
 {
 	const struct hf_check_runner_callbacks callbacks = {
-		post_notice,	on_health_changed, get_tunnel_mark,
+		publish_entry,	on_health_changed, get_tunnel_mark,
 		locate_backend, get_lbhost_state,  find_certificate,
 		setup
 	};
@@ -85,7 +85,7 @@ int hf_health_setup_init(struct hf_health_setup *setup, const struct hf_health_s
 	setup->deps = *deps;
 	err = hf_check_runner_init(&setup->runner, deps->lbnode->loop, &callbacks);
 	if (!err)
-		hf_notices_load(deps->lbnode->instance, restore_stored_entry, setup);
+		hf_kv_file_load(deps->lbnode->instance, restore_stored_entry, setup);
 	return err;
 }
 

@@ -106,7 +106,7 @@ static void move_homes(struct hf_home_updater *u, struct hf_ms now)
 {
 	const uint64_t tables_digest = hf_planner_plan(u->deps.planner)->digest;
 	const struct hf_other_nodes others = describe_other_nodes(u->sync, tables_digest);
-	const struct hf_board_access kv = hf_access_board(u->deps.health);
+	const struct hf_kv_access kv = hf_kv_access_of(u->deps.health);
 	const uint64_t homes_digest = tables_digest ^ hf_pools_update_homes(u->pools, &others, &kv);
 
 	if (homes_digest == u->gossiped_digest || now.ms - u->gossiped_at.ms < GOSSIP_INTERVAL_MS)

@@ -9,7 +9,7 @@
 #include "proto/kv_message.h"
 #include "proto/node.pb-c.h"
 
-#define NOTICES "notices"
+#define KV_FILE "notices"
 
 static void save_message(const char *instance, const Holdfast__Board *body)
 {
@@ -19,48 +19,49 @@ static void save_message(const char *instance, const Holdfast__Board *body)
 	if (!bytes)
 		return;
 	holdfast__board__pack(body, bytes);
-	hf_state_save(instance, NOTICES, bytes, length);
+	hf_state_save(instance, KV_FILE, bytes, length);
 	free(bytes);
 }
 
-void hf_notices_save(const char *instance, const struct hf_board *board)
+void hf_kv_file_save(const char *instance, const struct hf_kv_store *store)
 {
-	uint32_t capacity = hf_board_count(board), count = 0;
+	uint32_t capacity = hf_kv_count(store), count = 0;
 	Holdfast__Board body = HOLDFAST__BOARD__INIT;
-	Holdfast__Notice *notices = calloc(capacity + 1, sizeof(*notices));
+	Holdfast__Notice *entries = calloc(capacity + 1, sizeof(*entries));
 	Holdfast__Notice **list = calloc(capacity + 1, sizeof(Holdfast__Notice *));
-	const struct hf_notice *notice;
+	const struct hf_kv_entry *entry;
 	uint64_t cursor = 0;
 
-	while (notices && list && count < capacity && (notice = hf_board_next(board, &cursor))) {
-		hf_notice_write(&notices[count], notice);
-		list[count] = &notices[count];
+	while (entries && list && count < capacity && (entry = hf_kv_next(store, &cursor))) {
+		hf_kv_entry_to_message(&entries[count], entry);
+		list[count] = &entries[count];
 		count++;
 	}
 	body.notices = list;
 	body.n_notices = count;
-	if (notices && list)
+	if (entries && list)
 		save_message(instance, &body);
-	free(notices);
+	free(entries);
 	free(list);
 }
 
-void hf_notices_load(const char *instance,
-		     void (*on_entry)(void *context, const struct hf_notice *notice), void *context)
+void hf_kv_file_load(const char *instance,
+		     void (*on_entry)(void *context, const struct hf_kv_entry *entry),
+		     void *context)
 {
 	Holdfast__Board *body = NULL;
-	struct hf_notice notice;
+	struct hf_kv_entry entry;
 	uint8_t *bytes;
 	size_t length;
 
-	bytes = hf_state_load(instance, NOTICES, &length);
+	bytes = hf_state_load(instance, KV_FILE, &length);
 	if (bytes)
 		body = holdfast__board__unpack(NULL, length, bytes);
 	for (size_t i = 0; body && i < body->n_notices; i++)
-		if (hf_notice_read(body->notices[i], &notice))
-			on_entry(context, &notice);
+		if (hf_kv_entry_from_message(body->notices[i], &entry))
+			on_entry(context, &entry);
 	if (bytes && !body)
-		hf_warning(HF_STATE_DIRECTORY "/%s." NOTICES
+		hf_warning(HF_STATE_DIRECTORY "/%s." KV_FILE
 					      " can't be understood, and is left out",
 			   instance);
 	holdfast__board__free_unpacked(body, NULL);

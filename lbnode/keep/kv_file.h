@@ -6,11 +6,11 @@
 
 #include "lib/cluster/kv_store.h"
 
-void hf_notices_save(const char *instance, const struct hf_board *board);
+void hf_kv_file_save(const char *instance, const struct hf_kv_store *store);
 
 /* Calls `take` for each notice that was kept. There are none if the file is missing or invalid. */
-void hf_notices_load(const char *instance,
-		     void (*on_entry)(void *context, const struct hf_notice *notice),
+void hf_kv_file_load(const char *instance,
+		     void (*on_entry)(void *context, const struct hf_kv_entry *entry),
 		     void *context);
 
 #endif

@@ -168,7 +168,7 @@ static struct hf_suspect describe_suspect(const struct hf_passive *passive,
 		.member = u,
 		.member_count = pool->backend_count,
 		.evidence = hf_passive_evidence(passive, u),
-		.undrained_at = hf_override_last_ended(hf_health_board(passive->deps.health),
+		.undrained_at = hf_override_last_ended(hf_health_kv_store(passive->deps.health),
 						       pool->config->name, u->member.name),
 	};
 }

@@ -37,7 +37,7 @@ static bool is_this_host(struct known_nodes *nodes, const struct hf_pool_member 
 static bool is_node(struct known_nodes *nodes, const struct hf_config_pool *pool,
 		    const struct hf_pool_member *m)
 {
-	const uint64_t node_id = hf_self_checker_read(hf_health_board(nodes->health),
+	const uint64_t node_id = hf_self_checker_read(hf_health_kv_store(nodes->health),
 						      hf_health_key(pool->name, m->identity));
 
 	if (is_this_host(nodes, m))
@@ -76,12 +76,12 @@ static void publish_own_member(struct hf_health *health, const struct hf_config_
 			       const struct hf_pool_member *m)
 {
 	const uint64_t key = hf_health_key(pool->name, m->identity);
-	struct hf_health_notice entry;
+	struct hf_health_kv_buf entry;
 
-	if (hf_self_checker_read(hf_health_board(health), key) == hf_health_self_id(health))
+	if (hf_self_checker_read(hf_health_kv_store(health), key) == hf_health_self_id(health))
 		return;
 	hf_self_checker_build(&entry, key);
-	hf_health_publish(health, entry.notice, hf_now());
+	hf_health_publish(health, entry.entry, hf_now());
 }
 
 bool hf_node_tunnels_check(const struct hf_all_members *members, struct hf_health *health,

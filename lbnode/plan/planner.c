@@ -194,7 +194,7 @@ static void on_plan_timer(uv_timer_t *timer)
 	else
 		replan(planner);
 	planner->members_changed = false;
-	hf_notices_save(planner->deps.lbnode->instance, hf_health_board(planner->health));
+	hf_kv_file_save(planner->deps.lbnode->instance, hf_health_kv_store(planner->health));
 	hf_check_runner_reschedule(planner->deps.checking);
 }
 
@@ -306,7 +306,7 @@ void hf_planner_start(struct hf_planner *planner)
 void hf_planner_stop(struct hf_planner *planner)
 {
 	/* The latest notices may not have led to a plan yet. */
-	hf_notices_save(planner->deps.lbnode->instance, hf_health_board(planner->health));
+	hf_kv_file_save(planner->deps.lbnode->instance, hf_health_kv_store(planner->health));
 	planner->is_running = false;
 	uv_close((uv_handle_t *)&planner->timer, NULL);
 	/* Discovery has handles of its own, which the loop must still close. */

@@ -219,11 +219,11 @@ static uint64_t count_packets(void *context, const struct hf_config_service *ser
 	return forwarded ? hf_dataplane_service_traffic(f->dataplane, forwarded->id).packets : 0;
 }
 
-static void publish_entry(void *context, const struct hf_notice *notice)
+static void publish_entry(void *context, const struct hf_kv_entry *entry)
 {
 	const struct hf_vip_probes *v = context;
 
-	hf_sync_client_publish(v->deps.sync, notice);
+	hf_sync_client_publish(v->deps.sync, entry);
 }
 
 static void log_outage(void *context, const struct hf_watched_service *w, uint32_t count,

@@ -95,7 +95,7 @@ void hf_sync_client_query(struct hf_sync_client *c, const struct hf_flow_query *
 	hf_flow_queries_add(&c->queries, query);
 }
 
-static bool send_notices(struct hf_sync_client *c, Holdfast__Notice **list, uint32_t count)
+static bool send_kv_entries(struct hf_sync_client *c, Holdfast__Notice **list, uint32_t count)
 {
 	Holdfast__Post body = HOLDFAST__POST__INIT;
 
@@ -104,33 +104,33 @@ static bool send_notices(struct hf_sync_client *c, Holdfast__Notice **list, uint
 	return !count || SEND(c, POST, post, &body);
 }
 
-void hf_sync_client_publish(struct hf_sync_client *c, const struct hf_notice *notice)
+void hf_sync_client_publish(struct hf_sync_client *c, const struct hf_kv_entry *entry)
 {
 	Holdfast__Notice message, *list = &message;
 
-	if (!c->status.connected || c->board_due)
+	if (!c->status.connected || c->kv_due)
 		return;
-	hf_notice_write(&message, notice);
-	c->board_due = !send_notices(c, &list, 1);
+	hf_kv_entry_to_message(&message, entry);
+	c->kv_due = !send_kv_entries(c, &list, 1);
 }
 
 static void publish_all(struct hf_sync_client *c)
 {
-	Holdfast__Notice messages[HF_CLIENT_NOTICES], *list[HF_CLIENT_NOTICES];
-	const struct hf_notice *notice;
+	Holdfast__Notice messages[HF_CLIENT_KV_BATCH], *list[HF_CLIENT_KV_BATCH];
+	const struct hf_kv_entry *entry;
 	uint64_t cursor = 0;
 	uint32_t count = 0;
 	bool sent = true;
 
-	while (sent && (notice = hf_board_next(c->calls.kv_store, &cursor))) {
-		hf_notice_write(&messages[count], notice);
+	while (sent && (entry = hf_kv_next(c->calls.kv_store, &cursor))) {
+		hf_kv_entry_to_message(&messages[count], entry);
 		list[count] = &messages[count];
-		if (++count < HF_CLIENT_NOTICES)
+		if (++count < HF_CLIENT_KV_BATCH)
 			continue;
-		sent = send_notices(c, list, count);
+		sent = send_kv_entries(c, list, count);
 		count = 0;
 	}
-	c->board_due = !sent || !send_notices(c, list, count);
+	c->kv_due = !sent || !send_kv_entries(c, list, count);
 }
 
 bool hf_sync_client_flush(struct hf_sync_client *c)
@@ -142,7 +142,7 @@ bool hf_sync_client_flush(struct hf_sync_client *c)
 	}
 	if (c->state_due && c->status.connected && send_hello(c, false))
 		c->state_due = false;
-	if (c->board_due && c->status.connected)
+	if (c->kv_due && c->status.connected)
 		publish_all(c);
 	flush_records(c);
 	flush_queries(c);
@@ -192,20 +192,21 @@ void hf_sync_client_set_can_announce(struct hf_sync_client *c, bool can_announce
 	hf_sync_client_flush(c);
 }
 
-static void take_board(struct hf_sync_client *c, const Holdfast__Board *board)
+static void handle_kv_entries(struct hf_sync_client *c, const Holdfast__Board *message)
 {
-	struct hf_notice notices[HF_CLIENT_NOTICES];
+	struct hf_kv_entry entries[HF_CLIENT_KV_BATCH];
 	uint32_t count = 0;
 
-	for (size_t i = 0; i < board->n_notices; i++) {
-		if (!hf_notice_read(board->notices[i], &notices[count]))
+	for (size_t i = 0; i < message->n_notices; i++) {
+		if (!hf_kv_entry_from_message(message->notices[i], &entries[count]))
 			continue;
-		if (++count == HF_CLIENT_NOTICES) {
-			c->calls.board(c->calls.context, HF_STAMP(board->clock), notices, count);
+		if (++count == HF_CLIENT_KV_BATCH) {
+			c->calls.kv_entries(c->calls.context, HF_STAMP(message->clock), entries,
+					    count);
 			count = 0;
 		}
 	}
-	c->calls.board(c->calls.context, HF_STAMP(board->clock), notices, count);
+	c->calls.kv_entries(c->calls.context, HF_STAMP(message->clock), entries, count);
 }
 
 static void handle_records(struct hf_sync_client *c, const Holdfast__Keep *message)
@@ -376,7 +377,7 @@ static void on_syncd_hello(void *context, const Holdfast__NodeHello *hello)
 		return;
 	}
 	hf_notice("connected to syncd: flows are shared with other nodes");
-	c->status.connected = c->board_due = true;
+	c->status.connected = c->kv_due = true;
 	c->sharing->can_export = true;
 	c->calls.connected(c->calls.context, true);
 }
@@ -400,7 +401,7 @@ static void handle_message(void *context, const ProtobufCMessage *any)
 		handle_owners(c, message->owners);
 		break;
 	case HOLDFAST__FROM_SYNC__BODY_BOARD:
-		take_board(c, message->board);
+		handle_kv_entries(c, message->board);
 		break;
 	case HOLDFAST__FROM_SYNC__BODY_KEEP:
 		handle_records(c, message->keep);

@@ -18,18 +18,18 @@
 #include "lib/cluster/kv_store.h"
 #include "lib/socket/client.h"
 
-#define HF_CLIENT_BATCH	  1024 /* records in a packet */
-#define HF_CLIENT_NOTICES 64   /* in a packet */
+#define HF_CLIENT_BATCH	   1024 /* records in a packet */
+#define HF_CLIENT_KV_BATCH 64	/* in a packet */
 
 /* What syncd reports, besides records; see health/core/health.h for the first three. */
 struct hf_sync_client_calls {
 	void (*connected)(void *context, bool connected);
 	void (*nodes)(void *context, struct hf_stamp clock, uint64_t self, const uint64_t *nodes,
 		      uint32_t count);
-	void (*board)(void *context, struct hf_stamp clock, const struct hf_notice *notices,
-		      uint32_t count);
+	void (*kv_entries)(void *context, struct hf_stamp clock, const struct hf_kv_entry *entries,
+			   uint32_t count);
 	/* All notices, to be posted when syncd is back, or was too slow for some. */
-	const struct hf_board *kv_store;
+	const struct hf_kv_store *kv_store;
 	/* The other nodes, and which flows each node owns. */
 	void (*cluster)(void *context, const struct hf_cluster_report *update);
 	/* No owner knows the flow; or, if not `all` of them have answered, none yet. */
@@ -64,7 +64,7 @@ struct hf_sync_client {
 	uint64_t missing_vips, homes_digest;
 	bool has_logged_mismatch; /* it has logged that syncd uses another protocol */
 	bool state_due;		  /* must be sent again, since the socket was full */
-	bool board_due;		  /* the same */
+	bool kv_due;		  /* the same */
 	bool hello_due;
 	uint32_t credit; /* records that syncd has room for */
 	struct hf_aged_record batch[HF_CLIENT_BATCH];
@@ -94,7 +94,7 @@ void hf_sync_client_fetch_again(struct hf_sync_client *client);
 
 /* Posts a notice for all nodes. While syncd is away it is dropped, and comes with all others later.
  */
-void hf_sync_client_publish(struct hf_sync_client *client, const struct hf_notice *notice);
+void hf_sync_client_publish(struct hf_sync_client *client, const struct hf_kv_entry *entry);
 
 /* Takes a record for the next packet; its stamp does not matter. False: there is no room now. */
 bool hf_sync_client_export(struct hf_sync_client *client, const struct hf_record *record,

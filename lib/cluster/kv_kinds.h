@@ -48,57 +48,57 @@
 #include "lib/cluster/stamp.h"
 
 /* The first byte of a notice's key. The header that is named has the rest of its format. */
-enum hf_notice_kind {
-	HF_NOTICE_OVERRIDE = 'w',     /* lbnode/health/core/override.h */
-	HF_NOTICE_HOLD = 'h',	      /* the same */
-	HF_NOTICE_PREFERRED = 'a',    /* lbnode/health/core/active.h */
-	HF_NOTICE_VIP_DRAIN = 'V',    /* lbnode/announce/core/vip_drain.h */
-	HF_NOTICE_REVISION = 'R',     /* lbnode/config/core/revisions.h */
-	HF_NOTICE_APPLIED = 'c',      /* lbnode/config/core/compat.c */
-	HF_NOTICE_RULING = 'e',	      /* the same */
-	HF_NOTICE_MEMBER = 'm',	      /* lbnode/config/core/node_membership.h */
-	HF_NOTICE_VERDICT = 'v',      /* lbnode/health/core/verdict.h */
-	HF_NOTICE_OPINION = 'o',      /* the same */
-	HF_NOTICE_TRIAL = 't',	      /* the same */
-	HF_NOTICE_SELF_CHECKER = 's', /* the same */
-	HF_NOTICE_WEIGHT = 'r',	      /* lbnode/health/core/reported_weight.h */
-	HF_NOTICE_SLOW_START = 'j',   /* lbnode/health/core/slow_start.c */
-	HF_NOTICE_REMOVED = 'x',      /* lbnode/health/core/removed_kv.h */
-	HF_NOTICE_REQUEST = 'q',      /* lbnode/health/core/checkers.c */
-	HF_NOTICE_LACK = 'l',	      /* the same */
-	HF_NOTICE_DRAIN = 'd',	      /* lbnode/plan/core/drain_kv.h */
-	HF_NOTICE_UDP_SLOTS = 'u',    /* lbnode/forwarding/pools_udp.c */
-	HF_NOTICE_DIGESTS = 'T',      /* lbnode/forwarding/table_digests.c */
-	HF_NOTICE_ADDRESSES = 'n',    /* lbnode/plan/core/address_kv.h */
-	HF_NOTICE_ARRIVED = 'P',      /* lbnode/reach/core/blackhole_detection.h */
-	HF_NOTICE_FILTERED = 'F',     /* the same */
+enum hf_kv_kind {
+	HF_KV_OVERRIDE = 'w',	       /* lbnode/health/core/override.h */
+	HF_KV_HOLD = 'h',	       /* the same */
+	HF_KV_PREFERRED_BACKEND = 'a', /* lbnode/health/core/active.h */
+	HF_KV_VIP_DRAIN = 'V',	       /* lbnode/announce/core/vip_drain.h */
+	HF_KV_REVISION = 'R',	       /* lbnode/config/core/revisions.h */
+	HF_KV_APPLIED = 'c',	       /* lbnode/config/core/compat.c */
+	HF_KV_RULING = 'e',	       /* the same */
+	HF_KV_MEMBER = 'm',	       /* lbnode/config/core/node_membership.h */
+	HF_KV_VERDICT = 'v',	       /* lbnode/health/core/verdict.h */
+	HF_KV_VOTE = 'o',	       /* the same */
+	HF_KV_HALF_OPEN = 't',	       /* the same */
+	HF_KV_SELF_CHECKER = 's',      /* the same */
+	HF_KV_WEIGHT = 'r',	       /* lbnode/health/core/reported_weight.h */
+	HF_KV_SLOW_START = 'j',	       /* lbnode/health/core/slow_start.c */
+	HF_KV_REMOVED_BACKEND = 'x',   /* lbnode/health/core/removed_kv.h */
+	HF_KV_CHECKER_REQUEST = 'q',   /* lbnode/health/core/checkers.c */
+	HF_KV_LACKS_BACKEND = 'l',     /* the same */
+	HF_KV_DRAIN = 'd',	       /* lbnode/plan/core/drain_kv.h */
+	HF_KV_UDP_SLOTS = 'u',	       /* lbnode/forwarding/pools_udp.c */
+	HF_KV_POOL_DIGESTS = 'T',      /* lbnode/forwarding/table_digests.c */
+	HF_KV_ADDRESSES = 'n',	       /* lbnode/plan/core/address_kv.h */
+	HF_KV_PROBES_ARRIVED = 'P',    /* lbnode/reach/core/blackhole_detection.h */
+	HF_KV_PROBES_FILTERED = 'F',   /* the same */
 };
 
-enum hf_notice_class {
+enum hf_kv_class {
 	HF_KV_DECISION,
 	HF_KV_OBSERVATION,	     /* a stored one returns to the board, but outranked */
 	HF_KV_TRANSIENT_OBSERVATION, /* a stored one does not return to the board */
 };
 
-static inline enum hf_notice_class hf_notice_class_of(uint8_t kind)
+static inline enum hf_kv_class hf_kv_class_of(uint8_t kind)
 {
 	switch (kind) {
-	case HF_NOTICE_VERDICT:
-	case HF_NOTICE_OPINION:
-	case HF_NOTICE_TRIAL:
-	case HF_NOTICE_REQUEST:
-	case HF_NOTICE_LACK:
-	case HF_NOTICE_DIGESTS:
-	case HF_NOTICE_ARRIVED:
-	case HF_NOTICE_FILTERED:
+	case HF_KV_VERDICT:
+	case HF_KV_VOTE:
+	case HF_KV_HALF_OPEN:
+	case HF_KV_CHECKER_REQUEST:
+	case HF_KV_LACKS_BACKEND:
+	case HF_KV_POOL_DIGESTS:
+	case HF_KV_PROBES_ARRIVED:
+	case HF_KV_PROBES_FILTERED:
 		return HF_KV_TRANSIENT_OBSERVATION;
-	case HF_NOTICE_SELF_CHECKER:
-	case HF_NOTICE_WEIGHT:
-	case HF_NOTICE_SLOW_START:
-	case HF_NOTICE_REMOVED:
-	case HF_NOTICE_DRAIN:
-	case HF_NOTICE_UDP_SLOTS:
-	case HF_NOTICE_ADDRESSES:
+	case HF_KV_SELF_CHECKER:
+	case HF_KV_WEIGHT:
+	case HF_KV_SLOW_START:
+	case HF_KV_REMOVED_BACKEND:
+	case HF_KV_DRAIN:
+	case HF_KV_UDP_SLOTS:
+	case HF_KV_ADDRESSES:
 		return HF_KV_OBSERVATION;
 	default:
 		return HF_KV_DECISION;

@@ -13,35 +13,35 @@
 /* Tenths of a second between steps of a counter. */
 #define COUNTER_INTERVAL (HF_STAMPS_PER_SECOND / 2)
 
-bool hf_notice_is_credible(const struct hf_notice *entry, struct hf_stamp now)
+bool hf_kv_entry_has_valid_version(const struct hf_kv_entry *entry, struct hf_stamp now)
 {
 	uint64_t latest = (uint64_t)now.tenths + DAY;
 
-	if (hf_notice_class_of(entry->key[0]) == HF_KV_DECISION)
+	if (hf_kv_class_of(entry->key[0]) == HF_KV_DECISION)
 		latest += UINT32_MAX;
-	if (entry->key[0] == HF_NOTICE_VERDICT)
+	if (entry->key[0] == HF_KV_VERDICT)
 		return entry->version >> 32 <= latest / COUNTER_INTERVAL &&
 		       (entry->version & UINT32_MAX) <= latest;
 	return entry->version <= HF_STAMP_EPOCH_MS + latest * STAMP_MS;
 }
 
-bool hf_notice_is_current(const struct hf_notice *entry, struct hf_stamp now)
+bool hf_kv_entry_is_current(const struct hf_kv_entry *entry, struct hf_stamp now)
 {
 	return (!entry->expires.tenths || entry->expires.tenths > now.tenths) &&
-	       hf_notice_is_credible(entry, now);
+	       hf_kv_entry_has_valid_version(entry, now);
 }
 
 struct chain_item {
 	struct chain_item *next;
-	struct hf_notice notice;
+	struct hf_kv_entry entry;
 	uint64_t digest;
 	uint8_t bytes[]; /* key, then body */
 };
 
-struct hf_board {
-	struct chain_item *chain[HF_BOARD_GROUPS][CHAINS];
+struct hf_kv_store {
+	struct chain_item *chain[HF_KV_GROUPS][CHAINS];
 	unsigned char chain_key[crypto_shorthash_KEYBYTES];
-	uint64_t digest[HF_BOARD_GROUPS];
+	uint64_t digest[HF_KV_GROUPS];
 	uint64_t kind_digest[UINT8_MAX + 1];
 	uint32_t count;
 	/* The number of notices of each author, by open addressing. A cell whose count is 0 is
@@ -55,7 +55,7 @@ struct hf_board {
 #define AUTHOR_PROBES 64
 
 /* Returns the count of the author's notices, or NULL if there are too many authors. */
-static uint32_t *author_count(struct hf_board *store, uint64_t author)
+static uint32_t *author_count(struct hf_kv_store *store, uint64_t author)
 {
 	uint32_t *vacant = NULL;
 
@@ -73,35 +73,35 @@ static uint32_t *author_count(struct hf_board *store, uint64_t author)
 }
 
 /* An author may fill half of the board, so that none fills all of it. */
-static bool has_capacity_for(struct hf_board *store, const struct hf_notice *notice)
+static bool has_capacity_for(struct hf_kv_store *store, const struct hf_kv_entry *entry)
 {
-	const uint32_t *count = author_count(store, notice->author);
+	const uint32_t *count = author_count(store, entry->author);
 
-	return store->count < HF_BOARD_MAX && count && *count < HF_BOARD_MAX / 2;
+	return store->count < HF_KV_ENTRIES_MAX && count && *count < HF_KV_ENTRIES_MAX / 2;
 }
 
-struct hf_board *hf_board_new(uint64_t seed)
+struct hf_kv_store *hf_kv_store_new(uint64_t seed)
 {
-	struct hf_board *store = calloc(1, sizeof(*store));
+	struct hf_kv_store *store = calloc(1, sizeof(*store));
 
 	if (store)
 		memcpy(store->chain_key, &seed, sizeof(seed));
 	return store;
 }
 
-void hf_board_delete(struct hf_board *board)
+void hf_kv_store_free(struct hf_kv_store *store)
 {
 	struct chain_item *next;
 
-	if (!board)
+	if (!store)
 		return;
-	for (uint32_t i = 0; i < HF_BOARD_GROUPS * CHAINS; i++) {
-		for (struct chain_item *e = board->chain[i / CHAINS][i % CHAINS]; e; e = next) {
+	for (uint32_t i = 0; i < HF_KV_GROUPS * CHAINS; i++) {
+		for (struct chain_item *e = store->chain[i / CHAINS][i % CHAINS]; e; e = next) {
 			next = e->next;
 			free(e);
 		}
 	}
-	free(board);
+	free(store);
 }
 
 /* Nodes must agree on both hashes: never change them. */
@@ -114,10 +114,10 @@ static uint64_t hash_key(const uint8_t *key, size_t length)
 	return hash;
 }
 
-static uint64_t digest_of(const struct hf_notice *entry)
+static uint64_t digest_of(const struct hf_kv_entry *entry)
 {
 	static const unsigned char key[crypto_shorthash_KEYBYTES] = "holdfast notice";
-	unsigned char text[24 + HF_NOTICE_KEY_MAX + HF_NOTICE_BODY_MAX] = { 0 };
+	unsigned char text[24 + HF_KV_KEY_MAX + HF_KV_BODY_MAX] = { 0 };
 	uint64_t digest;
 
 	memcpy(text, &entry->version, 8);
@@ -132,16 +132,16 @@ static uint64_t digest_of(const struct hf_notice *entry)
 	return digest ? digest : 1;
 }
 
-static struct chain_item **find_item(struct hf_board *store, const uint8_t *key, size_t length)
+static struct chain_item **find_item(struct hf_kv_store *store, const uint8_t *key, size_t length)
 {
 	uint64_t hash = hash_key(key, length), chain_hash;
 	struct chain_item **at;
 
 	crypto_shorthash((unsigned char *)&chain_hash, (unsigned char *)&hash, sizeof(hash),
 			 store->chain_key);
-	at = &store->chain[hash % HF_BOARD_GROUPS][chain_hash % CHAINS];
+	at = &store->chain[hash % HF_KV_GROUPS][chain_hash % CHAINS];
 	while (*at &&
-	       ((*at)->notice.key_length != length || memcmp((*at)->notice.key, key, length) != 0))
+	       ((*at)->entry.key_length != length || memcmp((*at)->entry.key, key, length) != 0))
 		at = &(*at)->next;
 	return at;
 }
@@ -151,7 +151,7 @@ static int compare_numbers(uint64_t a, uint64_t b)
 	return a < b ? -1 : a > b;
 }
 
-static bool is_newer(const struct hf_notice *a, const struct hf_notice *b)
+static bool is_newer(const struct hf_kv_entry *a, const struct hf_kv_entry *b)
 {
 	uint16_t common_length = a->body_length < b->body_length ? a->body_length : b->body_length;
 	int order = compare_numbers(a->version, b->version);
@@ -167,29 +167,29 @@ static bool is_newer(const struct hf_notice *a, const struct hf_notice *b)
 	return order > 0;
 }
 
-static struct chain_item *make_item(const struct hf_notice *notice)
+static struct chain_item *make_item(const struct hf_kv_entry *entry)
 {
-	struct chain_item *e = malloc(sizeof(*e) + notice->key_length + notice->body_length);
+	struct chain_item *e = malloc(sizeof(*e) + entry->key_length + entry->body_length);
 
 	if (!e)
 		return NULL;
-	memcpy(e->bytes, notice->key, notice->key_length);
-	if (notice->body_length)
-		memcpy(e->bytes + notice->key_length, notice->body, notice->body_length);
-	e->notice = *notice;
-	e->notice.key = e->bytes;
-	e->notice.body = e->bytes + notice->key_length;
-	e->digest = digest_of(&e->notice);
+	memcpy(e->bytes, entry->key, entry->key_length);
+	if (entry->body_length)
+		memcpy(e->bytes + entry->key_length, entry->body, entry->body_length);
+	e->entry = *entry;
+	e->entry.key = e->bytes;
+	e->entry.body = e->bytes + entry->key_length;
+	e->digest = digest_of(&e->entry);
 	return e;
 }
 
-static void remove_item(struct hf_board *store, struct chain_item **at)
+static void remove_item(struct hf_kv_store *store, struct chain_item **at)
 {
 	struct chain_item *e = *at;
 
-	uint32_t *by_author = author_count(store, e->notice.author);
+	uint32_t *by_author = author_count(store, e->entry.author);
 
-	store->digest[hf_board_group(e->bytes, e->notice.key_length)] -= e->digest;
+	store->digest[hf_kv_group_of_key(e->bytes, e->entry.key_length)] -= e->digest;
 	store->kind_digest[e->bytes[0]] -= e->digest;
 	store->count--;
 	if (by_author && *by_author)
@@ -198,18 +198,18 @@ static void remove_item(struct hf_board *store, struct chain_item **at)
 	free(e);
 }
 
-enum hf_kv_put_result hf_board_post(struct hf_board *store, const struct hf_notice *notice)
+enum hf_kv_put_result hf_kv_put(struct hf_kv_store *store, const struct hf_kv_entry *entry)
 {
 	struct chain_item **at, *e;
 	uint32_t *by_author;
 
-	if (!notice->key_length || notice->key_length > HF_NOTICE_KEY_MAX ||
-	    notice->body_length > HF_NOTICE_BODY_MAX)
+	if (!entry->key_length || entry->key_length > HF_KV_KEY_MAX ||
+	    entry->body_length > HF_KV_BODY_MAX)
 		return HF_KV_PUT_FULL;
-	at = find_item(store, notice->key, notice->key_length);
-	if (*at && !is_newer(notice, &(*at)->notice))
+	at = find_item(store, entry->key, entry->key_length);
+	if (*at && !is_newer(entry, &(*at)->entry))
 		return HF_KV_PUT_NOT_NEWER;
-	e = *at || has_capacity_for(store, notice) ? make_item(notice) : NULL;
+	e = *at || has_capacity_for(store, entry) ? make_item(entry) : NULL;
 	if (!e)
 		return HF_KV_PUT_FULL;
 	if (*at)
@@ -217,24 +217,25 @@ enum hf_kv_put_result hf_board_post(struct hf_board *store, const struct hf_noti
 	e->next = *at;
 	*at = e;
 	store->count++;
-	by_author = author_count(store, notice->author);
+	by_author = author_count(store, entry->author);
 	if (by_author)
 		++*by_author;
-	store->digest[hf_board_group(e->bytes, e->notice.key_length)] += e->digest;
+	store->digest[hf_kv_group_of_key(e->bytes, e->entry.key_length)] += e->digest;
 	store->kind_digest[e->bytes[0]] += e->digest;
 	return HF_KV_PUT_STORED;
 }
 
-const struct hf_notice *hf_board_find(const struct hf_board *store, const uint8_t *key,
-				      size_t length)
+const struct hf_kv_entry *hf_kv_find(const struct hf_kv_store *store, const uint8_t *key,
+				     size_t length)
 {
-	struct chain_item *const *at = find_item((struct hf_board *)store, key, length);
+	struct chain_item *const *at = find_item((struct hf_kv_store *)store, key, length);
 
-	return *at ? &(*at)->notice : NULL;
+	return *at ? &(*at)->entry : NULL;
 }
 
 /* A cursor is the chain's number, and how many of its notices have been given out. */
-static const struct hf_notice *next_in(const struct hf_board *store, uint32_t end, uint64_t *cursor)
+static const struct hf_kv_entry *next_in(const struct hf_kv_store *store, uint32_t end,
+					 uint64_t *cursor)
 {
 	for (uint32_t i = *cursor >> 32; i < end; i++) {
 		const struct chain_item *e = store->chain[i / CHAINS][i % CHAINS];
@@ -243,33 +244,33 @@ static const struct hf_notice *next_in(const struct hf_board *store, uint32_t en
 			e = e->next;
 		if (e) {
 			++*cursor;
-			return &e->notice;
+			return &e->entry;
 		}
 		*cursor = (uint64_t)(i + 1) << 32;
 	}
 	return NULL;
 }
 
-const struct hf_notice *hf_board_next(const struct hf_board *store, uint64_t *cursor)
+const struct hf_kv_entry *hf_kv_next(const struct hf_kv_store *store, uint64_t *cursor)
 {
-	return next_in(store, HF_BOARD_GROUPS * CHAINS, cursor);
+	return next_in(store, HF_KV_GROUPS * CHAINS, cursor);
 }
 
-const struct hf_notice *hf_board_next_of(const struct hf_board *store, uint32_t group,
-					 uint64_t *cursor)
+const struct hf_kv_entry *hf_kv_next_in_group(const struct hf_kv_store *store, uint32_t group,
+					      uint64_t *cursor)
 {
 	if (!*cursor)
 		*cursor = (uint64_t)group * CHAINS << 32;
 	return next_in(store, (group + 1) * CHAINS, cursor);
 }
 
-uint32_t hf_board_expire(struct hf_board *store, struct hf_stamp now)
+uint32_t hf_kv_expire(struct hf_kv_store *store, struct hf_stamp now)
 {
 	uint32_t before = store->count;
 
-	for (uint32_t i = 0; i < HF_BOARD_GROUPS * CHAINS; i++) {
+	for (uint32_t i = 0; i < HF_KV_GROUPS * CHAINS; i++) {
 		for (struct chain_item **at = &store->chain[i / CHAINS][i % CHAINS]; *at;) {
-			if (!hf_notice_is_current(&(*at)->notice, now))
+			if (!hf_kv_entry_is_current(&(*at)->entry, now))
 				remove_item(store, at);
 			else
 				at = &(*at)->next;
@@ -278,31 +279,31 @@ uint32_t hf_board_expire(struct hf_board *store, struct hf_stamp now)
 	return before - store->count;
 }
 
-uint32_t hf_board_group(const uint8_t *key, size_t length)
+uint32_t hf_kv_group_of_key(const uint8_t *key, size_t length)
 {
-	return hash_key(key, length) % HF_BOARD_GROUPS;
+	return hash_key(key, length) % HF_KV_GROUPS;
 }
 
-uint32_t hf_board_count(const struct hf_board *store)
+uint32_t hf_kv_count(const struct hf_kv_store *store)
 {
 	return store->count;
 }
 
-uint64_t hf_board_kind_digest(const struct hf_board *store, enum hf_notice_kind kind)
+uint64_t hf_kv_kind_digest(const struct hf_kv_store *store, enum hf_kv_kind kind)
 {
 	return store->kind_digest[kind];
 }
 
-uint64_t hf_board_digest(const struct hf_board *store)
+uint64_t hf_kv_digest(const struct hf_kv_store *store)
 {
 	uint64_t digest = 0;
 
-	for (uint32_t i = 0; i < HF_BOARD_GROUPS; i++)
+	for (uint32_t i = 0; i < HF_KV_GROUPS; i++)
 		digest += store->digest[i];
 	return digest;
 }
 
-uint64_t hf_board_group_digest(const struct hf_board *store, uint32_t group)
+uint64_t hf_kv_group_digest(const struct hf_kv_store *store, uint32_t group)
 {
 	return store->digest[group];
 }

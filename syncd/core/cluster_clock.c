@@ -35,7 +35,7 @@ static void step_clock(struct hf_sync *s, int64_t step)
 		hf_channel_shift_stamps(s->members.all[i]->channel, step);
 	}
 	hf_record_store_shift(s->store, step);
-	hf_board_expire(s->notices.board, hf_stamp_now(s));
+	hf_kv_expire(s->kv.store, hf_stamp_now(s));
 	s->expired_until = hf_stamp_now(s).tenths / HF_STAMPS_PER_SECOND;
 	hf_self_renew_boot_id(s);
 	/* No clock runs this slow: the machine must have been stopped in the meantime. */
@@ -187,7 +187,7 @@ void hf_clock_update(struct hf_sync *s, struct hf_member *from, struct hf_stamp 
 		set_clock(s, clock);
 		s->clock.known = true;
 		/* Verdicts that its own clock has dated would outrank their corrections. */
-		hf_board_expire(s->notices.board, clock);
+		hf_kv_expire(s->kv.store, clock);
 		return;
 	}
 	/* After a stall, datagrams may be read before the late turn runs. */

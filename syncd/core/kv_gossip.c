@@ -18,14 +18,14 @@
  * very reason why nodes keep posting. */
 #define CHANGING_MAX HF_MILLISECONDS(100)
 
-struct notice_page {
-	Holdfast__Notice notice[64];
+struct entry_page {
+	Holdfast__Notice entry[64];
 	Holdfast__Notice *list[64];
 	uint32_t count;
 	size_t bytes;
 };
 
-static void send_notices(struct hf_sync *s, struct hf_member *to, struct notice_page *page)
+static void send_entries(struct hf_sync *s, struct hf_member *to, struct entry_page *page)
 {
 	Holdfast__Notices body = HOLDFAST__NOTICES__INIT;
 
@@ -40,135 +40,135 @@ static void send_notices(struct hf_sync *s, struct hf_member *to, struct notice_
 }
 
 /* Sends the page first if the notice does not fit. */
-static void add_notice(struct hf_sync *s, struct hf_member *to, struct notice_page *page,
-		       const struct hf_notice *notice)
+static void add_entry(struct hf_sync *s, struct hf_member *to, struct entry_page *page,
+		      const struct hf_kv_entry *entry)
 {
-	size_t bytes = HF_NOTICE_OVERHEAD + notice->key_length + notice->body_length;
+	size_t bytes = HF_KV_ENTRY_OVERHEAD + entry->key_length + entry->body_length;
 
 	if (page->count == 64 || page->bytes + bytes > hf_body_capacity(s))
-		send_notices(s, to, page);
-	hf_notice_write(&page->notice[page->count], notice);
-	page->list[page->count] = &page->notice[page->count];
+		send_entries(s, to, page);
+	hf_kv_entry_to_message(&page->entry[page->count], entry);
+	page->list[page->count] = &page->entry[page->count];
 	page->count++;
 	page->bytes += bytes;
 }
 
-static bool is_board_steady(const struct hf_sync *s)
+static bool is_store_quiet(const struct hf_sync *s)
 {
-	return s->now.us - s->notices.changed_at.us >= QUIET_TIME.us;
+	return s->now.us - s->kv.changed_at.us >= QUIET_TIME.us;
 }
 
-static void note_board_change(struct hf_sync *s)
+static void record_store_change(struct hf_sync *s)
 {
-	if (is_board_steady(s))
-		s->notices.changing_since = s->now;
-	s->notices.changed_at = s->now;
+	if (is_store_quiet(s))
+		s->kv.changing_since = s->now;
+	s->kv.changed_at = s->now;
 }
 
 /* A ping and its answer carry both digests, and so show whether a notice was lost. */
-static void compare_boards_soon(struct hf_sync *s)
+static void compare_stores_soon(struct hf_sync *s)
 {
 	hf_prober_ping_soon(s, hf_time_after(s->now, QUIET_TIME));
 }
 
 /* Puts a notice on the board. True: it is new. */
-static bool merge_notice(struct hf_sync *s, const struct hf_notice *notice)
+static bool merge_entry(struct hf_sync *s, const struct hf_kv_entry *entry)
 {
 	enum hf_kv_put_result result = HF_KV_PUT_FULL;
 
-	if (hf_notice_is_current(notice, hf_stamp_now(s)))
-		result = hf_board_post(s->notices.board, notice);
+	if (hf_kv_entry_is_current(entry, hf_stamp_now(s)))
+		result = hf_kv_put(s->kv.store, entry);
 
 	if (result == HF_KV_PUT_FULL)
 		s->counters.notices_refused++;
 	if (result == HF_KV_PUT_STORED)
-		note_board_change(s);
+		record_store_change(s);
 	return result == HF_KV_PUT_STORED;
 }
 
-void hf_sync_publish(struct hf_sync *s, const struct hf_notice *notices, uint32_t count,
+void hf_sync_publish(struct hf_sync *s, const struct hf_kv_entry *entries, uint32_t count,
 		     struct hf_us now)
 {
 	bool is_new[HF_SYNC_PUBLISH_MAX];
 
 	s->now = now;
 	for (uint32_t i = 0; i < count; i++)
-		is_new[i] = merge_notice(s, &notices[i]);
+		is_new[i] = merge_entry(s, &entries[i]);
 	for (uint32_t i = 0; i < s->members.live_count; i++) {
-		struct notice_page page = { .count = 0 };
+		struct entry_page page = { .count = 0 };
 
 		for (uint32_t j = 0; j < count; j++)
 			if (is_new[j])
-				add_notice(s, s->members.live[i], &page, &notices[j]);
-		send_notices(s, s->members.live[i], &page);
+				add_entry(s, s->members.live[i], &page, &entries[j]);
+		send_entries(s, s->members.live[i], &page);
 	}
-	compare_boards_soon(s);
+	compare_stores_soon(s);
 }
 
-void hf_notices_take(struct hf_sync *s, const Holdfast__Notices *message)
+void hf_kv_gossip_handle_entries(struct hf_sync *s, const Holdfast__Notices *message)
 {
-	struct hf_notice notice;
+	struct hf_kv_entry entry;
 
 	for (size_t i = 0; i < message->n_notices; i++) {
-		if (!hf_notice_read(message->notices[i], &notice)) {
+		if (!hf_kv_entry_from_message(message->notices[i], &entry)) {
 			s->counters.drop_undecodable++;
 			continue;
 		}
 		s->counters.notices_received++;
-		if (merge_notice(s, &notice) && s->output.notice)
-			s->output.notice(s->output.node, &notice);
+		if (merge_entry(s, &entry) && s->output.kv_entry)
+			s->output.kv_entry(s->output.node, &entry);
 	}
 }
 
 /* Sends the notices of groups that differ, beginning with a random group: those that do not fit are
  * sent another time. */
-void hf_notices_take_pull(struct hf_sync *s, struct hf_member *from,
-			  const Holdfast__NoticesPull *pull)
+void hf_kv_gossip_handle_pull(struct hf_sync *s, struct hf_member *from,
+			      const Holdfast__NoticesPull *pull)
 {
-	uint32_t first = hf_random_below(&s->random, HF_BOARD_GROUPS);
-	struct notice_page page = { .count = 0 };
+	uint32_t first = hf_random_below(&s->random, HF_KV_GROUPS);
+	struct entry_page page = { .count = 0 };
 	size_t bytes = 0;
 
-	if (pull->groups.len != HF_BOARD_GROUPS * sizeof(uint64_t)) {
+	if (pull->groups.len != HF_KV_GROUPS * sizeof(uint64_t)) {
 		s->counters.drop_undecodable++;
 		return;
 	}
-	if (hf_pull_is_too_soon(s, &from->pulled_notices, PULL_INTERVAL))
+	if (hf_pull_is_too_soon(s, &from->last_kv_pull, PULL_INTERVAL))
 		return;
-	for (uint32_t i = 0; i < HF_BOARD_GROUPS; i++) {
-		uint32_t group = (first + i) % HF_BOARD_GROUPS;
-		const struct hf_notice *notice;
+	for (uint32_t i = 0; i < HF_KV_GROUPS; i++) {
+		uint32_t group = (first + i) % HF_KV_GROUPS;
+		const struct hf_kv_entry *entry;
 		uint64_t theirs, cursor = 0;
 
 		memcpy(&theirs, pull->groups.data + group * sizeof(theirs), sizeof(theirs));
-		if (theirs == hf_board_group_digest(s->notices.board, group))
+		if (theirs == hf_kv_group_digest(s->kv.store, group))
 			continue;
 		while (bytes < ANSWER_BYTES &&
-		       (notice = hf_board_next_of(s->notices.board, group, &cursor))) {
-			bytes += HF_NOTICE_OVERHEAD + notice->key_length + notice->body_length;
-			add_notice(s, from, &page, notice);
+		       (entry = hf_kv_next_in_group(s->kv.store, group, &cursor))) {
+			bytes += HF_KV_ENTRY_OVERHEAD + entry->key_length + entry->body_length;
+			add_entry(s, from, &page, entry);
 		}
 	}
-	send_notices(s, from, &page);
+	send_entries(s, from, &page);
 }
 
-void hf_notices_follow(struct hf_sync *s, struct hf_member *from, uint64_t digest)
+void hf_kv_gossip_check_digest(struct hf_sync *s, struct hf_member *from, uint64_t digest)
 {
 	Holdfast__NoticesPull body = HOLDFAST__NOTICES_PULL__INIT;
-	uint64_t groups[HF_BOARD_GROUPS];
+	uint64_t groups[HF_KV_GROUPS];
 
-	if (digest == hf_board_digest(s->notices.board))
+	if (digest == hf_kv_digest(s->kv.store))
 		return;
-	compare_boards_soon(s);
+	compare_stores_soon(s);
 	/* 0: the member has no notices, or its version does not support them. */
-	if (!digest || s->now.us < s->notices.next_pull.us)
+	if (!digest || s->now.us < s->kv.next_pull.us)
 		return;
-	if (!is_board_steady(s) && s->now.us - s->notices.changing_since.us < CHANGING_MAX.us)
+	if (!is_store_quiet(s) && s->now.us - s->kv.changing_since.us < CHANGING_MAX.us)
 		return;
-	s->notices.next_pull = hf_time_after(s->now, PULL_INTERVAL);
+	s->kv.next_pull = hf_time_after(s->now, PULL_INTERVAL);
 	s->counters.notices_pulls++;
-	for (uint32_t i = 0; i < HF_BOARD_GROUPS; i++)
-		groups[i] = hf_board_group_digest(s->notices.board, i);
+	for (uint32_t i = 0; i < HF_KV_GROUPS; i++)
+		groups[i] = hf_kv_group_digest(s->kv.store, i);
 	body.groups.data = (uint8_t *)groups;
 	body.groups.len = sizeof(groups);
 	hf_send_to_member(s, from, &body.base);
@@ -176,10 +176,10 @@ void hf_notices_follow(struct hf_sync *s, struct hf_member *from, uint64_t diges
 
 void hf_kv_gossip_tick(struct hf_sync *s)
 {
-	if (s->now.us >= s->notices.next_expiry.us) {
-		s->notices.next_expiry = hf_time_after(s->now, HF_SECONDS(1));
-		hf_board_expire(s->notices.board, hf_stamp_now(s));
+	if (s->now.us >= s->kv.next_expiry.us) {
+		s->kv.next_expiry = hf_time_after(s->now, HF_SECONDS(1));
+		hf_kv_expire(s->kv.store, hf_stamp_now(s));
 	}
-	if (hf_board_count(s->notices.board))
-		hf_wake_at(s, s->notices.next_expiry);
+	if (hf_kv_count(s->kv.store))
+		hf_wake_at(s, s->kv.next_expiry);
 }

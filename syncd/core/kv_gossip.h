@@ -15,12 +15,12 @@
 struct hf_member;
 struct hf_sync;
 
-void hf_notices_take(struct hf_sync *s, const Holdfast__Notices *notices);
-void hf_notices_take_pull(struct hf_sync *s, struct hf_member *from,
-			  const Holdfast__NoticesPull *pull);
+void hf_kv_gossip_handle_entries(struct hf_sync *s, const Holdfast__Notices *entries);
+void hf_kv_gossip_handle_pull(struct hf_sync *s, struct hf_member *from,
+			      const Holdfast__NoticesPull *pull);
 /* Compares the digest of the member's board with this node's, and asks for notices if they differ.
  * 0: the member has no notices. */
-void hf_notices_follow(struct hf_sync *s, struct hf_member *from, uint64_t digest);
+void hf_kv_gossip_check_digest(struct hf_sync *s, struct hf_member *from, uint64_t digest);
 void hf_kv_gossip_tick(struct hf_sync *s);
 
 #endif

@@ -126,7 +126,7 @@ struct hf_member {
 	struct hf_gossip_address rival; /* another node that uses its name; family 0: none */
 	struct hf_us rival_seen, rival_reported;
 	struct hf_us last_state_pull; /* when it last sent a StatePull; 0: never */
-	struct hf_us pulled_notices;  /* the same for a NoticesPull */
+	struct hf_us last_kv_pull;    /* the same for a NoticesPull */
 	struct hf_us compare_limit;   /* limits its comparisons (exchange.c) */
 	struct hf_us clock_warned;    /* when its clock was last found wrong; 0: never */
 	struct hf_stamp clock;	      /* the latest time that it has reported */

@@ -134,7 +134,7 @@ static void add_state_summary(const struct hf_sync *s, Holdfast__Datagram *datag
 	about->view = s->view.current.view;
 	about->settled = s->view.settled;
 	about->members = s->members.digest;
-	about->board = hf_board_digest(s->notices.board);
+	about->board = hf_kv_digest(s->kv.store);
 	if (hf_carries_wall(datagram))
 		about->wall = hf_wall_time_at(&s->self->wall, s->now).tenths;
 	datagram->about = about;

@@ -80,7 +80,7 @@ struct hf_sync_output {
 	 * NULL. */
 	void (*record)(void *node, const struct hf_record *record);
 	/* A new notice has arrived from another node. May be NULL. */
-	void (*notice)(void *node, const struct hf_notice *notice);
+	void (*kv_entry)(void *node, const struct hf_kv_entry *entry);
 	/* The owners or the previous owners have changed, or which VIPs a member can announce. */
 	void (*owners_changed)(void *node);
 	/* Members that held records of these shards are gone: export their flows again. */

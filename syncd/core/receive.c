@@ -104,10 +104,10 @@ static void dispatch_datagram(struct hf_sync *s, struct hf_member *m, const Hold
 		hf_exchange_handle_differ(s, m, d->differ);
 		return;
 	case HOLDFAST__DATAGRAM__BODY_NOTICES:
-		hf_notices_take(s, d->notices);
+		hf_kv_gossip_handle_entries(s, d->notices);
 		return;
 	case HOLDFAST__DATAGRAM__BODY_NOTICES_PULL:
-		hf_notices_take_pull(s, m, d->notices_pull);
+		hf_kv_gossip_handle_pull(s, m, d->notices_pull);
 		return;
 	case HOLDFAST__DATAGRAM__BODY_HELLO: /* handled by handle_hello() */
 	case HOLDFAST__DATAGRAM__BODY_FETCH: /* only valid in streams */
@@ -150,7 +150,7 @@ static void handle_datagram(struct hf_sync *s, struct hf_member *m,
 	dispatch_datagram(s, m, d);
 	/* Afterwards, because the digest includes the notices of this datagram. */
 	if (d->about)
-		hf_notices_follow(s, m, d->about->board);
+		hf_kv_gossip_check_digest(s, m, d->about->board);
 }
 
 static void count_fault(struct hf_sync *s, const struct hf_gossip_address *from, uint64_t sender,
@@ -184,7 +184,7 @@ static void handle_hello(struct hf_sync *s, const struct hf_gossip_address *from
 	m = hf_members_find(&s->members, sealed->sender.id);
 	if ((known || hf_member_accept_counter(m, sealed->counter)) && d->about) {
 		apply_state_summary(s, m, d->about);
-		hf_notices_follow(s, m, d->about->board);
+		hf_kv_gossip_check_digest(s, m, d->about->board);
 	}
 }
 

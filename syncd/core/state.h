@@ -105,7 +105,7 @@ struct hf_cluster_clock {
 };
 
 struct hf_kv_gossip {
-	struct hf_board *board;
+	struct hf_kv_store *store;
 	struct hf_us changed_at;
 	struct hf_us changing_since; /* the first of the last changes in quick succession */
 	struct hf_us next_pull;	     /* at the earliest */
@@ -176,7 +176,7 @@ struct hf_sync {
 	struct hf_lookup *lookups[HF_LOOKUPS]; /* NULL: free */
 	struct hf_fetch *fetch;		       /* NULL: none is under way */
 	uint32_t snapshots;		       /* being served */
-	struct hf_kv_gossip notices;
+	struct hf_kv_gossip kv;
 	struct hf_sync_counters counters;
 	struct hf_refusal refused[HF_SEAL_FORGED + 1]; /* by enum hf_seal_fault */
 

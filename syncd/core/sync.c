@@ -56,7 +56,7 @@ static void start_timers(struct hf_sync *s)
 	s->handshake.protocol_reported.us = HF_NEVER;
 	s->expired_until = hf_stamp_now(s).tenths / HF_STAMPS_PER_SECOND;
 	s->prober.next = s->now;
-	s->next_forget = s->notices.next_expiry = s->now;
+	s->next_forget = s->kv.next_expiry = s->now;
 	s->view.since = s->view.changed_at = s->now;
 	s->deadline = s->now;
 	hf_large_ping_init(s);
@@ -84,9 +84,9 @@ struct hf_sync *hf_sync_new(const struct hf_sync_settings *settings,
 	s->view.current.replicas = settings->replicas;
 	s->view.settled = true;
 	s->store = hf_record_store_new(settings->max_records);
-	s->notices.board = hf_board_new(hf_random_next(&s->random));
-	if (!s->store || !s->notices.board || make_self(s, settings) < 0) {
-		hf_board_delete(s->notices.board);
+	s->kv.store = hf_kv_store_new(hf_random_next(&s->random));
+	if (!s->store || !s->kv.store || make_self(s, settings) < 0) {
+		hf_kv_store_free(s->kv.store);
 		free(s->store);
 		free(s);
 		return NULL;
@@ -108,7 +108,7 @@ void hf_sync_delete(struct hf_sync *s)
 	hf_members_clear(&s->members);
 	hf_fetch_delete(s);
 	hf_record_store_delete(s->store);
-	hf_board_delete(s->notices.board);
+	hf_kv_store_free(s->kv.store);
 	free(s->view.previous);
 	free(s);
 }

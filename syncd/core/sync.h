@@ -98,7 +98,7 @@ int hf_sync_lookup(struct hf_sync *sync, const uint64_t *hashes, uint32_t count,
 
 /* Puts notices on the board, and sends new ones to all members. `count` is HF_SYNC_PUBLISH_MAX at
  * most. A notice that has expired or does not fit is counted, and left out. */
-void hf_sync_publish(struct hf_sync *sync, const struct hf_notice *notices, uint32_t count,
+void hf_sync_publish(struct hf_sync *sync, const struct hf_kv_entry *entries, uint32_t count,
 		     struct hf_us now);
 
 /* Takes bytes from the stream that output->fetch() opened. `bytes` NULL: the stream has ended.

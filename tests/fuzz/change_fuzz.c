@@ -17,20 +17,20 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 
-static struct hf_board *board;
+static struct hf_kv_store *board;
 static struct hf_rollout rollout;
 static struct hf_compat compat;
 
-static void post(void *context, struct hf_notice notice)
+static void post(void *context, struct hf_kv_entry notice)
 {
-	const struct hf_notice *old = hf_board_find(board, notice.key, notice.key_length);
+	const struct hf_kv_entry *old = hf_kv_find(board, notice.key, notice.key_length);
 
 	(void)context;
 	if (!notice.version) {
 		notice.version = (old ? old->version : 0) + HF_KV_VERSION_STEP;
 		notice.author = SELF;
 	}
-	hf_board_post(board, &notice);
+	hf_kv_put(board, &notice);
 }
 
 static void save_nothing(void *context, const struct hf_journal *journal)
@@ -68,15 +68,15 @@ static size_t hear(const uint8_t *key, uint8_t key_length, const uint8_t *bytes,
 
 	if (!length)
 		return 0;
-	post(NULL, (struct hf_notice){ key, bytes + 1, key_length, taken,
-				       .version = 100 * HF_KV_VERSION_STEP, .author = PEER });
+	post(NULL, (struct hf_kv_entry){ key, bytes + 1, key_length, taken,
+					 .version = 100 * HF_KV_VERSION_STEP, .author = PEER });
 	return 1 + taken;
 }
 
 /* A revision is valid only under the key of its id, which its first field has. */
 static size_t hear_revision(const uint8_t *bytes, size_t length)
 {
-	uint8_t key[9] = { HF_NOTICE_REVISION };
+	uint8_t key[9] = { HF_KV_REVISION };
 
 	if (length >= 10)
 		memcpy(key + 1, bytes + 2, 8);
@@ -108,7 +108,7 @@ static void start_node(void)
 	const struct hf_rollout_calls calls = { save_nothing, drop_nothing, notify_nobody,
 						export_revision, NULL };
 
-	board = hf_board_new(1);
+	board = hf_kv_store_new(1);
 	compat = (struct hf_compat){ .digest = 0 };
 	hf_rollout_init(&rollout, &calls, (struct hf_publisher){ board, post, NULL },
 			&(struct hf_journal){ .count = 0 }, HF_STAMP(1000), HF_MS(1000));
@@ -124,18 +124,18 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 
 	start_node();
 	hf_node_membership_update(&rollout.peers, SELF, &peer, 1, HF_MS(30000));
-	at += hear((const uint8_t[]){ HF_NOTICE_APPLIED }, 1, bytes + at, length - at);
-	at += hear((const uint8_t[]){ HF_NOTICE_RULING, 0 }, 2, bytes + at, length - at);
+	at += hear((const uint8_t[]){ HF_KV_APPLIED }, 1, bytes + at, length - at);
+	at += hear((const uint8_t[]){ HF_KV_RULING, 0 }, 2, bytes + at, length - at);
 	at += hear_revision(bytes + at, length - at);
-	hear((const uint8_t[9]){ HF_NOTICE_MEMBER, 3 }, 9, bytes + at, length - at);
+	hear((const uint8_t[9]){ HF_KV_MEMBER, 3 }, 9, bytes + at, length - at);
 	/* The longest timer ends between the first ticks. */
 	tick(HF_MS(30000));
 	for (int i = 1; i <= TICKS; i++) {
-		at_rest = hf_board_digest(board);
+		at_rest = hf_kv_digest(board);
 		tick(HF_MS((INT64_C(1) << 43) * i));
 	}
-	if (at_rest != hf_board_digest(board))
+	if (at_rest != hf_kv_digest(board))
 		abort();
-	hf_board_delete(board);
+	hf_kv_store_free(board);
 	return 0;
 }

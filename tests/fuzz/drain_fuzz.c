@@ -8,9 +8,9 @@
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
-	uint8_t key[HF_DRAIN_KEY_SIZE] = { HF_NOTICE_DRAIN }, again[HF_DRAIN_KEY_SIZE];
-	uint8_t body[HF_NOTICE_BODY_MAX];
-	struct hf_notice notice = { key, bytes, sizeof(key), .body_length = length };
+	uint8_t key[HF_DRAIN_KEY_SIZE] = { HF_KV_DRAIN }, again[HF_DRAIN_KEY_SIZE];
+	uint8_t body[HF_KV_BODY_MAX];
+	struct hf_kv_entry notice = { key, bytes, sizeof(key), .body_length = length };
 	struct hf_drain drain;
 
 	if (!hf_drain_decode(&notice, &drain))

@@ -80,7 +80,7 @@ static struct hf_probe_progress end_no_probe(void *context, uint32_t target)
 	return (struct hf_probe_progress){ .is_accepted = false };
 }
 
-static void post_nothing(void *context, const struct hf_notice *notice)
+static void post_nothing(void *context, const struct hf_kv_entry *notice)
 {
 	(void)context;
 	(void)notice;
@@ -91,7 +91,7 @@ static void note_change(void *context)
 	(void)context;
 }
 
-static void take_notice(void *health, const struct hf_notice *notice)
+static void take_notice(void *health, const struct hf_kv_entry *notice)
 {
 	static const struct hf_config config;
 
@@ -105,7 +105,7 @@ static void read_notices(void)
 							   post_nothing, note_change };
 	struct hf_health *health = hf_health_new(&output, NULL, 1, HF_STAMP(1000), HF_MS(1000));
 
-	hf_notices_load("fuzz", take_notice, health);
+	hf_kv_file_load("fuzz", take_notice, health);
 	hf_health_tick(health, HF_MS(5000));
 	hf_health_delete(health);
 }

@@ -24,9 +24,9 @@ const struct hf_members *hf_sync_members(const struct hf_sync *s)
 	return &s->members;
 }
 
-const struct hf_board *hf_sync_board(const struct hf_sync *s)
+const struct hf_kv_store *hf_sync_board(const struct hf_sync *s)
 {
-	return s->notices.board;
+	return s->kv.store;
 }
 
 const struct hf_sync_counters *hf_sync_counts(const struct hf_sync *s)

@@ -107,7 +107,7 @@ static struct hf_probe_progress give_up(void *context, uint32_t target)
 	return (struct hf_probe_progress){ .is_accepted = false };
 }
 
-static void post(void *context, const struct hf_notice *notice)
+static void post(void *context, const struct hf_kv_entry *notice)
 {
 	struct checker *c = context;
 
@@ -120,7 +120,7 @@ static void changed(void *context)
 	(void)context;
 }
 
-static void note(struct sim_node *node, const struct hf_notice *notice)
+static void note(struct sim_node *node, const struct hf_kv_entry *notice)
 {
 	(void)notice;
 	world.checkers[node->index].news = true;
@@ -166,11 +166,11 @@ static void follow_members(struct checker *c)
 
 /* A copy: what health makes of a notice is posted while they are read. */
 struct copy {
-	struct hf_notice notice;
-	uint8_t key[HF_NOTICE_KEY_MAX], body[HF_NOTICE_BODY_MAX];
+	struct hf_kv_entry notice;
+	uint8_t key[HF_KV_KEY_MAX], body[HF_KV_BODY_MAX];
 };
 
-static void copy_notice(struct copy *to, const struct hf_notice *from)
+static void copy_notice(struct copy *to, const struct hf_kv_entry *from)
 {
 	to->notice = *from;
 	memcpy(to->key, from->key, from->key_length);
@@ -181,16 +181,16 @@ static void copy_notice(struct copy *to, const struct hf_notice *from)
 
 static void follow_board(struct checker *c)
 {
-	const struct hf_board *board = hf_sync_board(c->node->sync);
+	const struct hf_kv_store *board = hf_sync_board(c->node->sync);
 	static struct copy copies[256];
-	const struct hf_notice *notice;
+	const struct hf_kv_entry *notice;
 	uint64_t cursor = 0;
 	uint32_t count = 0;
 
 	if (!c->news)
 		return;
 	c->news = false;
-	while (count < 256 && (notice = hf_board_next(board, &cursor)))
+	while (count < 256 && (notice = hf_kv_next(board, &cursor)))
 		copy_notice(&copies[count++], notice);
 	for (uint32_t i = 0; i < count; i++)
 		hf_health_merge_entries(c->health, &copies[i].notice, 1, HF_MS(ms()));
@@ -226,7 +226,7 @@ static void tick(struct checker *c)
 static bool is_up_at(const struct checker *c, uint32_t backend)
 {
 	uint64_t key = hf_health_key(pool.name, backends[backend].identity);
-	struct hf_verdict v = hf_verdict_read(hf_health_board(c->health), key);
+	struct hf_verdict v = hf_verdict_read(hf_health_kv_store(c->health), key);
 
 	return hf_verdict_is_up(&v);
 }
@@ -239,7 +239,7 @@ static bool weights_agree(uint32_t backend)
 	for (const struct checker *c = world.checkers; c < world.checkers + world.sim->count; c++) {
 		if (c->node->condition != SIM_UP || !c->health)
 			continue;
-		weight = hf_reported_weight_read(hf_health_board(c->health), key).value;
+		weight = hf_reported_weight_read(hf_health_kv_store(c->health), key).value;
 		least = weight < least ? weight : least;
 		most = weight > most ? weight : most;
 	}

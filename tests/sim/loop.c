@@ -92,7 +92,7 @@ static void take_record(void *context, const struct hf_record *record)
 		node->sim->on_record(node, record);
 }
 
-static void take_notice(void *context, const struct hf_notice *notice)
+static void take_notice(void *context, const struct hf_kv_entry *notice)
 {
 	struct sim_node *node = context;
 
@@ -126,7 +126,7 @@ struct hf_sync_output sim_output_of(struct sim_node *node)
 		.event = take_event,
 		.lookup_done = take_told,
 		.record = take_record,
-		.notice = take_notice,
+		.kv_entry = take_notice,
 		.owners_changed = take_owners,
 		.export_again = take_again,
 	};

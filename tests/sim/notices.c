@@ -7,7 +7,7 @@ void sim_post(struct sim *sim, uint32_t node)
 	struct sim_node *n = &sim->nodes[node];
 	uint8_t key = hf_random_below(&sim->random, SIM_NOTICES);
 	struct sim_notice *last = &sim->notices[key];
-	struct hf_notice notice = {
+	struct hf_kv_entry notice = {
 		.key = &key,
 		.key_length = 1,
 		.body = (const uint8_t *)n->name,
@@ -27,7 +27,7 @@ void sim_post(struct sim *sim, uint32_t node)
 
 static uint64_t version_at(const struct sim_node *node, uint8_t key)
 {
-	const struct hf_notice *n = hf_board_find(hf_sync_board(node->sync), &key, 1);
+	const struct hf_kv_entry *n = hf_kv_find(hf_sync_board(node->sync), &key, 1);
 
 	return n ? n->version : 0;
 }
@@ -43,8 +43,8 @@ void sim_check_notices(struct sim *sim, bool (*is_in)(const struct sim_node *nod
 			continue;
 		if (!first)
 			first = n;
-		if (hf_board_digest(hf_sync_board(n->sync)) !=
-		    hf_board_digest(hf_sync_board(first->sync)))
+		if (hf_kv_digest(hf_sync_board(n->sync)) !=
+		    hf_kv_digest(hf_sync_board(first->sync)))
 			sim_break(sim, "%s and %s have different notices", first->name, n->name);
 	}
 	for (uint32_t key = 0; first && key < SIM_NOTICES; key++) {

@@ -115,7 +115,7 @@ struct sim {
 			uint32_t count, bool all);
 	/* From within the core: it must not be called back. */
 	void (*on_record)(struct sim_node *node, const struct hf_record *record);
-	void (*on_notice)(struct sim_node *node, const struct hf_notice *notice);
+	void (*on_notice)(struct sim_node *node, const struct hf_kv_entry *notice);
 	/* The node's data plane is to export its flows of these shards; sim_export() by default. */
 	void (*export_again)(struct sim_node *node, const struct hf_shard_set *shards);
 	void *context;
@@ -164,7 +164,7 @@ struct hf_us sim_between(struct sim *sim, struct hf_us least, struct hf_us most)
  */
 const struct hf_member *hf_sync_self(const struct hf_sync *s);
 const struct hf_members *hf_sync_members(const struct hf_sync *s);
-const struct hf_board *hf_sync_board(const struct hf_sync *s);
+const struct hf_kv_store *hf_sync_board(const struct hf_sync *s);
 const struct hf_sync_counters *hf_sync_counts(const struct hf_sync *s);
 uint32_t hf_sync_epoch(const struct hf_sync *s);
 /* The record that this core itself holds; NULL: none. Valid until the core is called again. */

@@ -59,7 +59,7 @@ static struct hf_probe_progress give_up(void *context, uint32_t target)
 	return (struct hf_probe_progress){ .is_accepted = probing = false };
 }
 
-static void post(void *context, const struct hf_notice *notice)
+static void post(void *context, const struct hf_kv_entry *notice)
 {
 	(void)context;
 	(void)notice;

@@ -133,7 +133,7 @@ static void who_is_said_to_be_dead_refutes(void **state)
 
 static void post(uint32_t node, const char *key, uint64_t version, const char *body)
 {
-	const struct hf_notice n = {
+	const struct hf_kv_entry n = {
 		.key = (const uint8_t *)key,
 		.key_length = strlen(key),
 		.body = (const uint8_t *)body,
@@ -149,8 +149,8 @@ static void post(uint32_t node, const char *key, uint64_t version, const char *b
 
 static bool says(uint32_t node, const char *key, const char *body)
 {
-	const struct hf_notice *n =
-		hf_board_find(hf_sync_board(core(node)), (const uint8_t *)key, strlen(key));
+	const struct hf_kv_entry *n =
+		hf_kv_find(hf_sync_board(core(node)), (const uint8_t *)key, strlen(key));
 
 	return n && n->body_length == strlen(body) && memcmp(n->body, body, strlen(body)) == 0;
 }
@@ -243,7 +243,7 @@ static void comparisons_have_a_limit(void **state)
 static void pulls_have_a_pause(void **state)
 {
 	const uint64_t *sent = &hf_sync_counts(core(0))->notices_sent;
-	const uint64_t wrong[HF_BOARD_GROUPS] = { 0 };
+	const uint64_t wrong[HF_KV_GROUPS] = { 0 };
 	Holdfast__NoticesPull pull = HOLDFAST__NOTICES_PULL__INIT;
 	uint64_t before;
 
@@ -253,11 +253,11 @@ static void pulls_have_a_pause(void **state)
 	pull.groups.len = sizeof(wrong);
 	before = *sent;
 	for (int i = 0; i < 1000; i++)
-		hf_notices_take_pull(core(0), member(0, ROGUE), &pull);
+		hf_kv_gossip_handle_pull(core(0), member(0, ROGUE), &pull);
 	assert_int_equal(*sent, before + 1);
 	seconds(1);
 	before = *sent;
-	hf_notices_take_pull(core(0), member(0, ROGUE), &pull);
+	hf_kv_gossip_handle_pull(core(0), member(0, ROGUE), &pull);
 	assert_int_equal(*sent, before + 1);
 }
 

@@ -20,22 +20,22 @@ static struct node {
 	struct hf_pools *pools;
 } nodes[NODES];
 
-static struct hf_board *board;
+static struct hf_kv_store *board;
 static struct hf_ms now;
 static uint64_t posts;
 
-static void post(void *context, struct hf_notice notice)
+static void post(void *context, struct hf_kv_entry notice)
 {
 	notice.author = 1 + ((struct node *)context - nodes);
 	notice.version = ++posts;
-	hf_board_post(board, &notice);
+	hf_kv_put(board, &notice);
 }
 
-static struct hf_board_access access_of(int node)
+static struct hf_kv_access access_of(int node)
 {
 	now.ms += 100;
-	return (struct hf_board_access){ board, 1 + node, HF_STAMP(now.ms / 100),
-					 now,	post,	  &nodes[node] };
+	return (struct hf_kv_access){ board, 1 + node, HF_STAMP(now.ms / 100),
+				      now,   post,     &nodes[node] };
 }
 
 /* As hf_pools_apply(), without the kernel's tables. */
@@ -69,7 +69,7 @@ static void start_node(int node, const char *text)
 static int set_up(void **state)
 {
 	(void)state;
-	board = hf_board_new(1);
+	board = hf_kv_store_new(1);
 	return !board;
 }
 
@@ -82,20 +82,20 @@ static int tear_down(void **state)
 		hf_pools_delete(n->pools);
 		hf_backends_delete(n->backends);
 	}
-	hf_board_delete(board);
+	hf_kv_store_free(board);
 	return 0;
 }
 
 static void post_all(int node)
 {
-	const struct hf_board_access access = access_of(node);
+	const struct hf_kv_access access = access_of(node);
 
 	hf_pools_publish_all_backends(nodes[node].pools, &access);
 }
 
 static uint32_t learn(int node)
 {
-	const struct hf_board_access access = access_of(node);
+	const struct hf_kv_access access = access_of(node);
 
 	return hf_pools_learn_remote_backends(nodes[node].pools, nodes[node].backends, 60000,
 					      &access);
@@ -169,7 +169,7 @@ static void the_canary_reports_its_checks(void **state)
 
 static void any_node_ends_a_report_of_a_backend_that_is_up(void **state)
 {
-	struct hf_board_access access;
+	struct hf_kv_access access;
 	struct hf_drain drain;
 	uint64_t cursor = 0, before;
 

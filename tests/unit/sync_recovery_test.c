@@ -117,7 +117,7 @@ static void an_open_hello_to_a_former_life_changes_nothing(void **state)
 
 static void post(uint32_t node, uint8_t key, uint64_t version)
 {
-	const struct hf_notice notice = {
+	const struct hf_kv_entry notice = {
 		.key = &key, .key_length = 1, .body = &key, .version = version
 	};
 
@@ -135,7 +135,7 @@ static void a_board_that_keeps_changing_is_repaired(void **state)
 		post(2, 'b', version);
 		sim_run_for(sim, HF_MILLISECONDS(5));
 	}
-	assert_non_null(hf_board_find(hf_sync_board(core(2)), (const uint8_t *)"a", 1));
+	assert_non_null(hf_kv_find(hf_sync_board(core(2)), (const uint8_t *)"a", 1));
 }
 
 static void records_keep_their_ages_between_clocks_that_differ(void **state)

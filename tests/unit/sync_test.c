@@ -108,7 +108,7 @@ static void a_calm_pair_repairs_a_lost_notice_at_once(void **state)
 		sim_post(sim, 0);
 		sim->network.loss = 0;
 		sim_run_for(sim, HF_MILLISECONDS(70));
-		assert_int_equal(hf_board_count(hf_sync_board(core(1))), 1);
+		assert_int_equal(hf_kv_count(hf_sync_board(core(1))), 1);
 		end(state);
 	}
 }

@@ -3,32 +3,32 @@
 
 #include <string.h>
 
-void hf_vip_drain_write(struct hf_vip_drain_notice *out, const struct hf_prefix *vips,
+void hf_vip_drain_write(struct hf_vip_drain_entry *out, const struct hf_prefix *vips,
 			bool is_drained)
 {
 	const uint32_t length = hf_address_length(vips->address.family);
 
-	*out = (struct hf_vip_drain_notice){ .key = { HF_NOTICE_VIP_DRAIN, vips->length },
-					     .body = { is_drained } };
+	*out = (struct hf_vip_drain_entry){ .key = { HF_KV_VIP_DRAIN, vips->length },
+					    .body = { is_drained } };
 	memcpy(out->key + 2, vips->address.word, length);
-	out->notice = (struct hf_notice){ .key = out->key,
-					  .key_length = 2 + length,
-					  .body = out->body,
-					  .body_length = sizeof(out->body) };
+	out->entry = (struct hf_kv_entry){ .key = out->key,
+					   .key_length = 2 + length,
+					   .body = out->body,
+					   .body_length = sizeof(out->body) };
 }
 
-const struct hf_notice *hf_vip_drain_notice_of(const struct hf_board *board,
-					       const struct hf_prefix *vips)
+const struct hf_kv_entry *hf_vip_drain_find_entry(const struct hf_kv_store *store,
+						  const struct hf_prefix *vips)
 {
-	struct hf_vip_drain_notice wanted;
+	struct hf_vip_drain_entry wanted;
 
 	hf_vip_drain_write(&wanted, vips, false);
-	return hf_board_find(board, wanted.key, wanted.notice.key_length);
+	return hf_kv_find(store, wanted.key, wanted.entry.key_length);
 }
 
-struct hf_vip_drain hf_vip_drain_read(const struct hf_board *board, const struct hf_prefix *vips)
+struct hf_vip_drain hf_vip_drain_read(const struct hf_kv_store *store, const struct hf_prefix *vips)
 {
-	const struct hf_notice *found = hf_vip_drain_notice_of(board, vips);
+	const struct hf_kv_entry *found = hf_vip_drain_find_entry(store, vips);
 
 	if (!found || !found->body_length)
 		return (struct hf_vip_drain){ .version = 0 };

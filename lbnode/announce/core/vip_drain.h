@@ -19,20 +19,21 @@ struct hf_vip_drain {
 };
 
 /* A notice, and room for the key and body that it points to. */
-struct hf_vip_drain_notice {
-	struct hf_notice notice;
+struct hf_vip_drain_entry {
+	struct hf_kv_entry entry;
 	uint8_t key[2 + 16];
 	uint8_t body[1];
 };
 
 /* Writes the notice, which still lacks its author and version. */
-void hf_vip_drain_write(struct hf_vip_drain_notice *out, const struct hf_prefix *vips,
+void hf_vip_drain_write(struct hf_vip_drain_entry *out, const struct hf_prefix *vips,
 			bool is_drained);
 
 /* Returns the VIP's notice, or NULL. */
-const struct hf_notice *hf_vip_drain_notice_of(const struct hf_board *board,
-					       const struct hf_prefix *vips);
+const struct hf_kv_entry *hf_vip_drain_find_entry(const struct hf_kv_store *store,
+						  const struct hf_prefix *vips);
 
-struct hf_vip_drain hf_vip_drain_read(const struct hf_board *board, const struct hf_prefix *vips);
+struct hf_vip_drain hf_vip_drain_read(const struct hf_kv_store *store,
+				      const struct hf_prefix *vips);
 
 #endif

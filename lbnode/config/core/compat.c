@@ -11,7 +11,7 @@
 
 #define DIGEST_SIZE	sizeof(uint64_t)
 #define TRAILER_SIZE	(HF_CHANGE_ID_BYTES + 1)
-#define LOG_DIGESTS_MAX (HF_NOTICE_BODY_MAX / DIGEST_SIZE - 1)
+#define LOG_DIGESTS_MAX (HF_KV_BODY_MAX / DIGEST_SIZE - 1)
 #define SERIALS		32
 #define RULING_KEYS	256
 /* A request of lbctl, or its revision, may follow the notice that an older node has made of it. */
@@ -40,11 +40,11 @@ struct ruling {
 	uint64_t author;
 };
 
-static const uint8_t apply_log_key[] = { HF_NOTICE_APPLIED };
+static const uint8_t apply_log_key[] = { HF_KV_APPLIED };
 
 static struct log read_apply_log(const struct hf_rollout *r)
 {
-	const struct hf_notice *entry = hf_board_find(r->peers.publisher.board, apply_log_key, 1);
+	const struct hf_kv_entry *entry = hf_kv_find(r->peers.publisher.store, apply_log_key, 1);
 	struct log log = { .version = 0 };
 	const uint8_t *trailer;
 
@@ -65,16 +65,16 @@ static struct log read_apply_log(const struct hf_rollout *r)
 static void publish_apply_log(const struct hf_rollout *r, const struct log *log)
 {
 	size_t length = MIN(log->count, LOG_DIGESTS_MAX) * DIGEST_SIZE;
-	uint8_t body[HF_NOTICE_BODY_MAX];
+	uint8_t body[HF_KV_BODY_MAX];
 
 	memcpy(body, log->digest, length);
 	for (int i = HF_CHANGE_ID_BYTES; i-- > 0;)
 		body[length++] = log->change >> 8 * i;
 	body[length++] = log->flags | IS_EXPORTED;
 	r->peers.publisher.publish(r->peers.publisher.context,
-				   (struct hf_notice){ apply_log_key, body, 1, length,
-						       .version = log->version,
-						       .author = log->author });
+				   (struct hf_kv_entry){ apply_log_key, body, 1, length,
+							 .version = log->version,
+							 .author = log->author });
 }
 
 static bool apply_log_has(const struct log *log, uint64_t digest)
@@ -98,8 +98,8 @@ static uint8_t ruling_key_of(uint64_t change)
 
 static struct ruling read_ruling_at(const struct hf_rollout *r, uint8_t index)
 {
-	const uint8_t key[] = { HF_NOTICE_RULING, index };
-	const struct hf_notice *entry = hf_board_find(r->peers.publisher.board, key, sizeof(key));
+	const uint8_t key[] = { HF_KV_RULING, index };
+	const struct hf_kv_entry *entry = hf_kv_find(r->peers.publisher.store, key, sizeof(key));
 	Holdfast__Ruling *body =
 		entry ? holdfast__ruling__unpack(NULL, entry->body_length, entry->body) : NULL;
 	struct ruling ruling = { .body = HOLDFAST__RULING__INIT };
@@ -132,10 +132,10 @@ static enum ruling_state state_for_ruling(const struct hf_rollout *r, const stru
 
 static void export_ruling(const struct hf_rollout *r, const struct hf_revision *v)
 {
-	const uint8_t key[] = { HF_NOTICE_RULING, ruling_key_of(v->id) };
+	const uint8_t key[] = { HF_KV_RULING, ruling_key_of(v->id) };
 	const Holdfast__Ruling known = read_ruling(r, v->id);
 	Holdfast__Ruling body = HOLDFAST__RULING__INIT;
-	uint8_t bytes[HF_NOTICE_BODY_MAX];
+	uint8_t bytes[HF_KV_BODY_MAX];
 
 	body.change = v->id;
 	body.state = state_for_ruling(r, v);
@@ -151,9 +151,9 @@ static void export_ruling(const struct hf_rollout *r, const struct hf_revision *
 	    known.digest == body.digest)
 		return;
 	r->peers.publisher.publish(r->peers.publisher.context,
-				   (struct hf_notice){ key, bytes, sizeof(key),
-						       holdfast__ruling__pack(&body, bytes),
-						       .version = 0 });
+				   (struct hf_kv_entry){ key, bytes, sizeof(key),
+							 holdfast__ruling__pack(&body, bytes),
+							 .version = 0 });
 }
 
 static void export_apply_log(const struct hf_rollout *r, const struct hf_revision *v)
@@ -390,18 +390,17 @@ static void import_ruling(struct hf_rollout *r)
 		set_undone(r, change, state == UNDONE, LEGACY_AUTHOR, "");
 }
 
-static uint64_t digest_notices(const struct hf_rollout *r)
+static uint64_t digest_legacy_entries(const struct hf_rollout *r)
 {
-	const struct hf_board *board = r->peers.publisher.board;
+	const struct hf_kv_store *store = r->peers.publisher.store;
 
-	return hf_board_kind_digest(board, HF_NOTICE_APPLIED) +
-	       hf_board_kind_digest(board, HF_NOTICE_RULING);
+	return hf_kv_kind_digest(store, HF_KV_APPLIED) + hf_kv_kind_digest(store, HF_KV_RULING);
 }
 
 void hf_compat_tick(struct hf_compat *c, struct hf_rollout *r, struct hf_ms now)
 {
-	if (c->digest != digest_notices(r)) {
-		c->digest = digest_notices(r);
+	if (c->digest != digest_legacy_entries(r)) {
+		c->digest = digest_legacy_entries(r);
 		c->import_at.ms = now.ms + IMPORT_DELAY_MS;
 		hf_rollout_refresh(r);
 		import_apply_log(r); /* at once, since a node that is behind must not serve */

@@ -20,25 +20,25 @@ enum member_state { UNKNOWN, MEMBER, FORGOTTEN, LAPSED };
 
 static void write_member_key(uint8_t key[KEY_LENGTH], uint64_t id)
 {
-	key[0] = HF_NOTICE_MEMBER;
+	key[0] = HF_KV_MEMBER;
 	memcpy(key + 1, &id, sizeof(id));
 }
 
-static enum member_state read_member(const struct hf_notice *entry, uint64_t *id)
+static enum member_state read_member(const struct hf_kv_entry *entry, uint64_t *id)
 {
-	if (!entry || entry->key[0] != HF_NOTICE_MEMBER || entry->key_length != KEY_LENGTH ||
+	if (!entry || entry->key[0] != HF_KV_MEMBER || entry->key_length != KEY_LENGTH ||
 	    !entry->body_length)
 		return UNKNOWN;
 	memcpy(id, entry->key + 1, sizeof(*id));
 	return entry->body[0];
 }
 
-static const struct hf_notice *find_member(const struct hf_node_membership *m, uint64_t id)
+static const struct hf_kv_entry *find_member(const struct hf_node_membership *m, uint64_t id)
 {
 	uint8_t key[KEY_LENGTH];
 
 	write_member_key(key, id);
-	return hf_board_find(m->publisher.board, key, sizeof(key));
+	return hf_kv_find(m->publisher.store, key, sizeof(key));
 }
 
 static enum member_state state_of_member(const struct hf_node_membership *m, uint64_t id)
@@ -56,7 +56,7 @@ static void publish_member(const struct hf_node_membership *m, uint64_t id, enum
 	memcpy(body + 1, name, length);
 	m->publisher.publish(
 		m->publisher.context,
-		(struct hf_notice){ key, body, sizeof(key), 1 + length, .expires = expires });
+		(struct hf_kv_entry){ key, body, sizeof(key), 1 + length, .expires = expires });
 }
 
 static struct hf_known_peer *find_peer(const struct hf_node_membership *m, uint64_t id)
@@ -177,7 +177,7 @@ bool hf_node_membership_accepts(const struct hf_node_membership *m, uint64_t aut
 	return m->joined_fresh || isolation == HF_ISOLATION_IN_SERVICE;
 }
 
-const struct hf_notice *hf_node_membership_forget(struct hf_node_membership *m, uint64_t id)
+const struct hf_kv_entry *hf_node_membership_forget(struct hf_node_membership *m, uint64_t id)
 {
 	publish_member(m, id, FORGOTTEN, "", HF_STAMP(0));
 	return find_member(m, id);
@@ -185,10 +185,10 @@ const struct hf_notice *hf_node_membership_forget(struct hf_node_membership *m, 
 
 bool hf_node_membership_has_forgotten_any(const struct hf_node_membership *m)
 {
-	const struct hf_notice *entry;
+	const struct hf_kv_entry *entry;
 	uint64_t id;
 
-	for (uint64_t cursor = 0; (entry = hf_board_next(m->publisher.board, &cursor));)
+	for (uint64_t cursor = 0; (entry = hf_kv_next(m->publisher.store, &cursor));)
 		if (read_member(entry, &id) == FORGOTTEN && id != m->self)
 			return true;
 	return false;
@@ -197,10 +197,10 @@ bool hf_node_membership_has_forgotten_any(const struct hf_node_membership *m)
 bool hf_node_membership_next_missing(const struct hf_node_membership *m, uint64_t *cursor,
 				     struct hf_missing_peer *missing)
 {
-	const struct hf_notice *entry;
+	const struct hf_kv_entry *entry;
 
 	while (m->self != HF_KV_UNKNOWN_AUTHOR &&
-	       (entry = hf_board_next(m->publisher.board, cursor))) {
+	       (entry = hf_kv_next(m->publisher.store, cursor))) {
 		const struct hf_known_peer *peer;
 
 		if (read_member(entry, &missing->id) != MEMBER || missing->id == m->self)

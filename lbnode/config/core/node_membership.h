@@ -35,10 +35,10 @@ enum hf_isolation {
 
 /* How the cores of this folder use the board. */
 struct hf_publisher {
-	const struct hf_board *board;
+	const struct hf_kv_store *store;
 	/* Puts the notice on that board at once. One without a version gets the next one of its
 	 * key, and this node as its author. */
-	void (*publish)(void *context, struct hf_notice notice);
+	void (*publish)(void *context, struct hf_kv_entry entry);
 	void *context;
 };
 
@@ -80,7 +80,7 @@ bool hf_node_membership_accepts(const struct hf_node_membership *peers, uint64_t
 
 /* Posts that an operator has removed the node for good. Returns the notice, or NULL without room.
  */
-const struct hf_notice *hf_node_membership_forget(struct hf_node_membership *peers, uint64_t id);
+const struct hf_kv_entry *hf_node_membership_forget(struct hf_node_membership *peers, uint64_t id);
 bool hf_node_membership_has_forgotten_any(const struct hf_node_membership *peers);
 
 struct hf_missing_peer {

@@ -75,17 +75,17 @@ static void unpack_revision(const Holdfast__Revision *from, uint64_t node, struc
 
 static void write_key(uint8_t key[KEY_LENGTH], uint64_t id)
 {
-	key[0] = HF_NOTICE_REVISION;
+	key[0] = HF_KV_REVISION;
 	memcpy(key + 1, &id, sizeof(id));
 }
 
 /* Returns false if the notice is of another kind, invalid, or pruned. */
-static bool read_revision(const struct hf_notice *entry, struct hf_revision *r)
+static bool read_revision(const struct hf_kv_entry *entry, struct hf_revision *r)
 {
 	Holdfast__Revision *body;
 	bool is_valid;
 
-	if (entry->key[0] != HF_NOTICE_REVISION || entry->key_length != KEY_LENGTH ||
+	if (entry->key[0] != HF_KV_REVISION || entry->key_length != KEY_LENGTH ||
 	    entry->expires.tenths)
 		return false;
 	body = holdfast__revision__unpack(NULL, entry->body_length, entry->body);
@@ -102,16 +102,16 @@ void hf_revision_publish(const struct hf_publisher *publisher, const struct hf_r
 {
 	const uint64_t progress = r->state << 5 | r->kind << 3 | !r->is_canary << 2 |
 				  (r->edit != 0) << 1 | r->is_accepted;
-	uint8_t key[KEY_LENGTH], bytes[HF_NOTICE_BODY_MAX];
+	uint8_t key[KEY_LENGTH], bytes[HF_KV_BODY_MAX];
 	Holdfast__SharedDigest digests[2];
 	Holdfast__Revision body;
 
 	write_key(key, r->id);
 	hf_revision_pack(r, &body, digests);
 	publisher->publish(publisher->context,
-			   (struct hf_notice){ key, bytes, sizeof(key),
-					       holdfast__revision__pack(&body, bytes),
-					       .version = 1 + progress, .author = r->node });
+			   (struct hf_kv_entry){ key, bytes, sizeof(key),
+						 holdfast__revision__pack(&body, bytes),
+						 .version = 1 + progress, .author = r->node });
 }
 
 static void insert_revision(struct hf_revisions *h, const struct hf_revision *r)
@@ -139,13 +139,13 @@ static bool is_redundant_copy(const struct hf_revisions *h, const struct hf_revi
 	return false;
 }
 
-void hf_revisions_read(struct hf_revisions *h, const struct hf_board *board)
+void hf_revisions_read(struct hf_revisions *h, const struct hf_kv_store *store)
 {
-	const struct hf_notice *entry;
+	const struct hf_kv_entry *entry;
 	struct hf_revision r;
 
 	h->count = 0;
-	for (uint64_t cursor = 0; (entry = hf_board_next(board, &cursor));)
+	for (uint64_t cursor = 0; (entry = hf_kv_next(store, &cursor));)
 		if (read_revision(entry, &r))
 			insert_revision(h, &r);
 	/* Only later revisions can undo one, and these are marked by then. */
@@ -157,15 +157,15 @@ void hf_revisions_read(struct hf_revisions *h, const struct hf_board *board)
 static void expire_revision(const struct hf_publisher *publisher, uint64_t id, struct hf_stamp now)
 {
 	uint8_t key[KEY_LENGTH];
-	const struct hf_notice *entry;
+	const struct hf_kv_entry *entry;
 
 	write_key(key, id);
-	entry = hf_board_find(publisher->board, key, sizeof(key));
+	entry = hf_kv_find(publisher->store, key, sizeof(key));
 	if (entry && !entry->expires.tenths)
 		publisher->publish(publisher->context,
-				   (struct hf_notice){ key, NULL, sizeof(key), 0,
-						       HF_STAMP(now.tenths + PRUNED_TTL),
-						       entry->version, entry->author });
+				   (struct hf_kv_entry){ key, NULL, sizeof(key), 0,
+							 HF_STAMP(now.tenths + PRUNED_TTL),
+							 entry->version, entry->author });
 }
 
 void hf_revisions_prune(const struct hf_revisions *h, const struct hf_publisher *publisher,

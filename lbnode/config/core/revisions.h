@@ -61,7 +61,7 @@ static inline bool hf_revision_is_active_rollback(const struct hf_revision *r)
 	return r->kind == HF_REVISION_ROLLBACK && r->state == HF_REVISION_FINAL && !r->is_undone;
 }
 
-void hf_revisions_read(struct hf_revisions *history, const struct hf_board *board);
+void hf_revisions_read(struct hf_revisions *history, const struct hf_kv_store *store);
 void hf_revision_publish(const struct hf_publisher *publisher, const struct hf_revision *revision);
 /* Lets the revisions expire that are no longer kept. */
 void hf_revisions_prune(const struct hf_revisions *history, const struct hf_publisher *publisher,

@@ -15,12 +15,12 @@ void hf_rollout_save(struct hf_rollout *r)
 
 void hf_rollout_refresh(struct hf_rollout *r)
 {
-	const struct hf_board *board = r->peers.publisher.board;
+	const struct hf_kv_store *store = r->peers.publisher.store;
 
-	if (r->history_digest == hf_board_kind_digest(board, HF_NOTICE_REVISION))
+	if (r->history_digest == hf_kv_kind_digest(store, HF_KV_REVISION))
 		return;
-	r->history_digest = hf_board_kind_digest(board, HF_NOTICE_REVISION);
-	hf_revisions_read(&r->history, board);
+	r->history_digest = hf_kv_kind_digest(store, HF_KV_REVISION);
+	hf_revisions_read(&r->history, store);
 	r->changed_at.ms = 0; /* the next tick has the time */
 }
 

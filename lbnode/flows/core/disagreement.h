@@ -15,7 +15,7 @@
 
 #define HF_CHANGE_PROPAGATION_MS 1500
 /* After the last node has got a change, it needs a sweep to post its slots with UDP exceptions. */
-#define HF_NOTICES_SPREAD_MS 3000
+#define HF_KV_PROPAGATION_MS 3000
 
 /* Of one pool. All zero when the node starts. */
 struct hf_disagreement {
@@ -39,7 +39,7 @@ static inline bool hf_disagreement_update(struct hf_disagreement *d, bool do_tab
 	} else if (!d->since.ms) {
 		d->since = now;
 	} else if (hf_disagreement_is_lasting(d, now)) {
-		d->in_effect_until.ms = now.ms + HF_NOTICES_SPREAD_MS;
+		d->in_effect_until.ms = now.ms + HF_KV_PROPAGATION_MS;
 	}
 	return !d->have_tables_ever_agreed || now.ms < d->in_effect_until.ms;
 }

@@ -28,22 +28,22 @@ static struct preference make_preference(const struct hf_pool_member *member, bo
 				    hash_name(member->name), is_default };
 }
 
-static void build_preference_entry(struct hf_health_notice *out, const char *pool,
+static void build_preference_entry(struct hf_health_kv_buf *out, const char *pool,
 				   const struct preference *preference, uint64_t version)
 {
 	const uint64_t key = hash_name(pool);
 
-	*out = (struct hf_health_notice){ .key = { HF_NOTICE_PREFERRED } };
+	*out = (struct hf_health_kv_buf){ .key = { HF_KV_PREFERRED_BACKEND } };
 	memcpy(out->key + 1, &key, sizeof(key));
 	memcpy(out->body, preference, sizeof(*preference));
-	out->notice = (struct hf_notice){ .key = out->key,
-					  .key_length = KEY_LENGTH,
-					  .body = out->body,
-					  .body_length = sizeof(*preference),
-					  .version = version };
+	out->entry = (struct hf_kv_entry){ .key = out->key,
+					   .key_length = KEY_LENGTH,
+					   .body = out->body,
+					   .body_length = sizeof(*preference),
+					   .version = version };
 }
 
-void hf_active_build_entry(struct hf_health_notice *out, const char *pool,
+void hf_active_build_entry(struct hf_health_kv_buf *out, const char *pool,
 			   const struct hf_pool_member *member)
 {
 	const struct preference preference = make_preference(member, false);
@@ -51,35 +51,35 @@ void hf_active_build_entry(struct hf_health_notice *out, const char *pool,
 	build_preference_entry(out, pool, &preference, 0);
 }
 
-bool hf_is_active_notice(const struct hf_notice *entry)
+bool hf_is_active_entry(const struct hf_kv_entry *entry)
 {
-	return entry->key_length == KEY_LENGTH && entry->key[0] == HF_NOTICE_PREFERRED &&
+	return entry->key_length == KEY_LENGTH && entry->key[0] == HF_KV_PREFERRED_BACKEND &&
 	       entry->body_length >= sizeof(uint64_t);
 }
 
-const struct hf_notice *hf_active_notice_of(const struct hf_board *board, const char *pool)
+const struct hf_kv_entry *hf_active_find_entry(const struct hf_kv_store *store, const char *pool)
 {
-	struct hf_health_notice buf;
+	struct hf_health_kv_buf buf;
 
 	build_preference_entry(&buf, pool, &(struct preference){ 0 }, 0);
-	return hf_board_find(board, buf.key, KEY_LENGTH);
+	return hf_kv_find(store, buf.key, KEY_LENGTH);
 }
 
-static uint64_t read_version(const struct hf_board *board, const char *pool)
+static uint64_t read_version(const struct hf_kv_store *store, const char *pool)
 {
-	const struct hf_notice *found = hf_active_notice_of(board, pool);
+	const struct hf_kv_entry *found = hf_active_find_entry(store, pool);
 
 	return found ? found->version : 0;
 }
 
 /* Its identity is 0 if the board names no backend. */
-static struct preference read_preference(const struct hf_board *board,
+static struct preference read_preference(const struct hf_kv_store *store,
 					 const struct hf_config_pool *pool)
 {
-	const struct hf_notice *found = hf_active_notice_of(board, pool->name);
+	const struct hf_kv_entry *found = hf_active_find_entry(store, pool->name);
 	struct preference preference = { 0 };
 
-	if (found && hf_is_active_notice(found))
+	if (found && hf_is_active_entry(found))
 		memcpy(&preference, found->body, MIN(found->body_length, sizeof(preference)));
 	return preference.is_default && pool->preempts ? (struct preference){ 0 } : preference;
 }
@@ -124,17 +124,17 @@ static const struct hf_usable *find_matching_usable(const struct preference *p,
 	return found;
 }
 
-const struct hf_pool_member *hf_active_find_preferred(const struct hf_board *board,
+const struct hf_pool_member *hf_active_find_preferred(const struct hf_kv_store *store,
 						      const struct hf_pool_members *pool)
 {
-	const struct preference preference = read_preference(board, pool->config);
+	const struct preference preference = read_preference(store, pool->config);
 
 	return find_matching_member(&preference, pool);
 }
 
-bool hf_active_is_explicit(const struct hf_board *board, const struct hf_config_pool *pool)
+bool hf_active_is_explicit(const struct hf_kv_store *store, const struct hf_config_pool *pool)
 {
-	return !read_preference(board, pool).is_default;
+	return !read_preference(store, pool).is_default;
 }
 
 static bool has_sticky_active(const struct hf_config_pool *pool)
@@ -142,24 +142,24 @@ static bool has_sticky_active(const struct hf_config_pool *pool)
 	return pool->has_one_active && !pool->preempts;
 }
 
-bool hf_active_yields_to_live_entry(const struct hf_notice *notice, const struct hf_config *config)
+bool hf_active_yields_to_live_entry(const struct hf_kv_entry *entry, const struct hf_config *config)
 {
-	if (!hf_is_active_notice(notice))
+	if (!hf_is_active_entry(entry))
 		return false;
 	for (uint32_t i = 0; i < config->pool_count; i++) {
 		const uint64_t key = hash_name(config->pools[i].name);
 
-		if (memcmp(&key, notice->key + 1, sizeof(key)) == 0)
+		if (memcmp(&key, entry->key + 1, sizeof(key)) == 0)
 			return has_sticky_active(&config->pools[i]);
 	}
 	return true;
 }
 
-bool hf_active_build_renewal(struct hf_health_notice *out, const struct hf_board *board,
+bool hf_active_build_renewal(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			     const struct hf_config_pool *pool)
 {
-	const uint64_t version = read_version(board, pool->name);
-	const struct preference preference = read_preference(board, pool);
+	const uint64_t version = read_version(store, pool->name);
+	const struct preference preference = read_preference(store, pool);
 
 	if (!has_sticky_active(pool) || version >= HF_STAMP_EPOCH_MS)
 		return false;
@@ -176,11 +176,11 @@ static const struct hf_usable *find_active(const struct hf_usable *usable, uint3
 }
 
 /* If the first backend is not the active one, hf_active_find_successor() decides. */
-bool hf_active_build_for_current(struct hf_health_notice *out, const struct hf_board *board,
+bool hf_active_build_for_current(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 				 const struct hf_config_pool *pool, const struct hf_usable *usable,
 				 uint32_t count)
 {
-	struct preference preference = read_preference(board, pool);
+	struct preference preference = read_preference(store, pool);
 	const struct hf_usable *preferred = find_matching_usable(&preference, usable, count);
 	const struct hf_usable *active = find_active(usable, count);
 
@@ -188,7 +188,7 @@ bool hf_active_build_for_current(struct hf_health_notice *out, const struct hf_b
 	    match_member(&preference, &active->member) == EXACT_MATCH)
 		return false;
 	preference = make_preference(&active->member, !preferred || preference.is_default);
-	build_preference_entry(out, pool->name, &preference, read_version(board, pool->name) + 1);
+	build_preference_entry(out, pool->name, &preference, read_version(store, pool->name) + 1);
 	return true;
 }
 
@@ -203,30 +203,30 @@ static uint64_t version_above(uint64_t a, uint64_t b)
 }
 
 /* Whether another node has followed the edit already, or has decided since. */
-static bool is_up_to_date(const struct hf_board *board, const struct hf_config_pool *old,
+static bool is_up_to_date(const struct hf_kv_store *store, const struct hf_config_pool *old,
 			  const struct hf_pool_members *next)
 {
-	const struct preference current = read_preference(board, next->config);
+	const struct preference current = read_preference(store, next->config);
 	const struct hf_pool_member *member = find_matching_member(&current, next);
-	const uint64_t version = hf_kv_version_outranked(read_version(board, next->config->name));
+	const uint64_t version = hf_kv_version_outranked(read_version(store, next->config->name));
 
 	if (member != next->member && version <= 1)
 		return false;
 	if (strcmp(old->name, next->config->name) == 0)
 		return member && match_member(&current, member) == EXACT_MATCH;
 	return (member || !next->count) &&
-	       version > hf_kv_version_outranked(read_version(board, old->name));
+	       version > hf_kv_version_outranked(read_version(store, old->name));
 }
 
-bool hf_active_build_after_edit(struct hf_health_notice *out, const struct hf_board *board,
+bool hf_active_build_after_edit(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 				const struct hf_pool_members *old,
 				const struct hf_pool_members *next)
 {
-	struct preference preference = read_preference(board, old->config);
+	struct preference preference = read_preference(store, old->config);
 	const struct hf_pool_member *member = find_matching_member(&preference, old);
 
 	if (!old->config->has_one_active || !next->config->has_one_active ||
-	    is_up_to_date(board, old->config, next))
+	    is_up_to_date(store, old->config, next))
 		return false;
 	if (member)
 		preference = make_preference(member, preference.is_default);
@@ -238,17 +238,17 @@ bool hf_active_build_after_edit(struct hf_health_notice *out, const struct hf_bo
 	else if (!preference.identity || strcmp(old->config->name, next->config->name) == 0)
 		return false; /* but a renamed pool may not have discovered it yet */
 	build_preference_entry(out, next->config->name, &preference,
-			       version_above(read_version(board, old->config->name),
-					     read_version(board, next->config->name)));
+			       version_above(read_version(store, old->config->name),
+					     read_version(store, next->config->name)));
 	return true;
 }
 
 /* The board is read again, because it may be newer than the backends' states. */
-const struct hf_usable *hf_active_find_successor(const struct hf_board *board,
+const struct hf_usable *hf_active_find_successor(const struct hf_kv_store *store,
 						 const struct hf_config_pool *pool,
 						 const struct hf_usable *usable, uint32_t count)
 {
-	const struct preference preference = read_preference(board, pool);
+	const struct preference preference = read_preference(store, pool);
 	const struct hf_usable *preferred =
 		find_matching_usable(&preference, usable, count) ?: usable;
 	const struct hf_usable *active = find_active(usable, count);

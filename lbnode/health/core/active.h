@@ -26,44 +26,45 @@
 #include "lbnode/health/core/usable.h"
 
 /* Returns the member that the board prefers; NULL: it names none of them. */
-const struct hf_pool_member *hf_active_find_preferred(const struct hf_board *board,
+const struct hf_pool_member *hf_active_find_preferred(const struct hf_kv_store *store,
 						      const struct hf_pool_members *pool);
 
 /* Whether an operator or a failover has chosen that member, and not just its place in the list. */
-bool hf_active_is_explicit(const struct hf_board *board, const struct hf_config_pool *pool);
+bool hf_active_is_explicit(const struct hf_kv_store *store, const struct hf_config_pool *pool);
 
 /* Returns the pool's notice, or NULL. */
-const struct hf_notice *hf_active_notice_of(const struct hf_board *board, const char *pool);
+const struct hf_kv_entry *hf_active_find_entry(const struct hf_kv_store *store, const char *pool);
 
 /* Writes a notice that still lacks its version. */
-void hf_active_build_entry(struct hf_health_notice *out, const char *pool,
+void hf_active_build_entry(struct hf_health_kv_buf *out, const char *pool,
 			   const struct hf_pool_member *member);
 
-bool hf_is_active_notice(const struct hf_notice *notice);
+bool hf_is_active_entry(const struct hf_kv_entry *entry);
 
 /* Whether the notice is that of a pool without `preempt`, or of one that may have been renamed. */
-bool hf_active_yields_to_live_entry(const struct hf_notice *notice, const struct hf_config *config);
+bool hf_active_yields_to_live_entry(const struct hf_kv_entry *entry,
+				    const struct hf_config *config);
 
 /* Writes the pool's notice again, if it needs a living one and has none. Returns whether it did.
  * The notice gets its original version, so that it outranks no later decision. */
-bool hf_active_build_renewal(struct hf_health_notice *out, const struct hf_board *board,
+bool hf_active_build_renewal(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			     const struct hf_config_pool *pool);
 
 /* Without `preempt`, writes a notice for the active backend if the board's names none of the pool,
  * or not by its present name and address. Returns whether it did. */
-bool hf_active_build_for_current(struct hf_health_notice *out, const struct hf_board *board,
+bool hf_active_build_for_current(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 				 const struct hf_config_pool *pool, const struct hf_usable *usable,
 				 uint32_t count);
 
 /* Writes the notice that `next` needs to prefer the same server as `former`, which is the same pool
  * before an edit. Returns false if it needs none. */
-bool hf_active_build_after_edit(struct hf_health_notice *out, const struct hf_board *board,
+bool hf_active_build_after_edit(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 				const struct hf_pool_members *old,
 				const struct hf_pool_members *next);
 
 /* Returns the backend that has taken over from the preferred one, and is to be preferred from now
  * on; or NULL. A node that may be cut off changes nothing. */
-const struct hf_usable *hf_active_find_successor(const struct hf_board *board,
+const struct hf_usable *hf_active_find_successor(const struct hf_kv_store *store,
 						 const struct hf_config_pool *pool,
 						 const struct hf_usable *usable, uint32_t count);
 

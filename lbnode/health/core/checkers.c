@@ -14,17 +14,18 @@
 
 bool hf_checkers_are_requested(const struct hf_health *h, uint64_t key)
 {
-	return hf_member_notice_find(h->board,
-				     (struct hf_member_key){ HF_NOTICE_REQUEST, key, 0 }) ||
-	       hf_member_notice_find(h->board, (struct hf_member_key){ HF_NOTICE_REMOVED, key, 0 });
+	return hf_member_kv_find(h->store,
+				 (struct hf_member_key){ HF_KV_CHECKER_REQUEST, key, 0 }) ||
+	       hf_member_kv_find(h->store, (struct hf_member_key){ HF_KV_REMOVED_BACKEND, key, 0 });
 }
 
-static const struct hf_notice *find_refusal(const struct hf_health *h, uint64_t key, uint64_t node)
+static const struct hf_kv_entry *find_refusal(const struct hf_health *h, uint64_t key,
+					      uint64_t node)
 {
-	const struct hf_notice *notice = hf_member_notice_find(
-		h->board, (struct hf_member_key){ HF_NOTICE_LACK, key, node });
+	const struct hf_kv_entry *entry = hf_member_kv_find(
+		h->store, (struct hf_member_key){ HF_KV_LACKS_BACKEND, key, node });
 
-	return notice && notice->body_length ? notice : NULL;
+	return entry && entry->body_length ? entry : NULL;
 }
 
 /* This node always counts, whatever it has posted. */
@@ -54,39 +55,40 @@ static bool is_checker(const struct hf_health *h, uint64_t key)
 
 static void answer_request(struct hf_health *h, uint64_t member, struct hf_ms now)
 {
-	const struct hf_member_key key = { HF_NOTICE_LACK, member, h->self };
-	const struct hf_notice *refusal = find_refusal(h, member, h->self);
+	const struct hf_member_key key = { HF_KV_LACKS_BACKEND, member, h->self };
+	const struct hf_kv_entry *refusal = find_refusal(h, member, h->self);
 
 	if (hf_targets_find(h, member)) {
 		if (refusal)
-			hf_health_publish_member_entry(h, key, "", 0, MEMBER_NOTICE_LIFE, now);
-	} else if (h->is_configured && !hf_health_notice_lasts(refusal, hf_health_stamp(h, now)) &&
+			hf_health_publish_member_entry(h, key, "", 0, MEMBER_ENTRY_TTL, now);
+	} else if (h->is_configured &&
+		   !hf_health_is_entry_fresh(refusal, hf_health_stamp(h, now)) &&
 		   is_checker(h, member)) {
-		hf_health_publish_member_entry(h, key, "\1", 1, MEMBER_NOTICE_LIFE, now);
+		hf_health_publish_member_entry(h, key, "\1", 1, MEMBER_ENTRY_TTL, now);
 	}
 }
 
-void hf_checkers_handle_notice(struct hf_health *h, const struct hf_notice *notice,
-			       struct hf_ms now)
+void hf_checkers_handle_entry(struct hf_health *h, const struct hf_kv_entry *entry,
+			      struct hf_ms now)
 {
 	struct hf_member_key key;
 
-	if (hf_member_key_parse(notice, HF_NOTICE_LACK, &key) &&
+	if (hf_member_key_parse(entry, HF_KV_LACKS_BACKEND, &key) &&
 	    hf_checkers_are_requested(h, key.member))
 		answer_request(h, key.member, now);
 }
 
 /* Lists the members that checkers are requested for, and returns their number. */
-static uint32_t list_requests(const struct hf_health *h, uint64_t keys[2 * MEMBER_NOTICES_MAX])
+static uint32_t list_requests(const struct hf_health *h, uint64_t keys[2 * MEMBER_ENTRIES_MAX])
 {
-	const struct hf_notice *notice;
+	const struct hf_kv_entry *entry;
 	struct hf_member_key key;
 	uint32_t count = 0;
 
 	for (uint64_t cursor = 0;
-	     count < 2 * MEMBER_NOTICES_MAX && (notice = hf_board_next(h->board, &cursor));)
-		if (hf_member_key_parse(notice, HF_NOTICE_REQUEST, &key) ||
-		    hf_member_key_parse(notice, HF_NOTICE_REMOVED, &key))
+	     count < 2 * MEMBER_ENTRIES_MAX && (entry = hf_kv_next(h->store, &cursor));)
+		if (hf_member_key_parse(entry, HF_KV_CHECKER_REQUEST, &key) ||
+		    hf_member_key_parse(entry, HF_KV_REMOVED_BACKEND, &key))
 			keys[count++] = key.member;
 	return count;
 }
@@ -96,22 +98,22 @@ static void publish_requests(struct hf_health *h, uint32_t count, struct hf_ms n
 {
 	for (uint32_t i = 0; i < h->target_count; i++) {
 		const struct hf_health_target *t = &h->targets[i];
-		const struct hf_member_key key = { HF_NOTICE_REQUEST, t->key, 0 };
-		const struct hf_notice *existing;
+		const struct hf_member_key key = { HF_KV_CHECKER_REQUEST, t->key, 0 };
+		const struct hf_kv_entry *existing;
 
 		if (!t->pool_health->members->may_differ || t->member->is_removed)
 			continue;
-		existing = hf_member_notice_find(h->board, key);
-		if (hf_health_notice_lasts(existing, hf_health_stamp(h, now)) ||
-		    (!existing && count++ >= MEMBER_NOTICES_MAX))
+		existing = hf_member_kv_find(h->store, key);
+		if (hf_health_is_entry_fresh(existing, hf_health_stamp(h, now)) ||
+		    (!existing && count++ >= MEMBER_ENTRIES_MAX))
 			continue;
-		hf_health_publish_member_entry(h, key, "", 0, MEMBER_NOTICE_LIFE, now);
+		hf_health_publish_member_entry(h, key, "", 0, MEMBER_ENTRY_TTL, now);
 	}
 }
 
 void hf_checkers_tick(struct hf_health *h, struct hf_ms now)
 {
-	uint64_t keys[2 * MEMBER_NOTICES_MAX];
+	uint64_t keys[2 * MEMBER_ENTRIES_MAX];
 	const uint32_t count = list_requests(h, keys);
 
 	h->has_requests = count;

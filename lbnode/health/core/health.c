@@ -15,9 +15,9 @@ struct hf_health *hf_health_new(const struct hf_health_callbacks *callbacks, voi
 
 	if (!h)
 		return NULL;
-	h->board = hf_board_new(seed);
-	h->restored_verdicts = hf_board_new(seed);
-	if (!h->board || !h->restored_verdicts) {
+	h->store = hf_kv_store_new(seed);
+	h->restored_verdicts = hf_kv_store_new(seed);
+	if (!h->store || !h->restored_verdicts) {
 		hf_health_delete(h);
 		return NULL;
 	}
@@ -40,8 +40,8 @@ void hf_health_delete(struct hf_health *h)
 {
 	if (!h)
 		return;
-	hf_board_delete(h->board);
-	hf_board_delete(h->restored_verdicts);
+	hf_kv_store_free(h->store);
+	hf_kv_store_free(h->restored_verdicts);
 	free(h->targets);
 	free(h->pools);
 	free(h->holds.items);
@@ -66,19 +66,19 @@ uint64_t hf_health_version_now(const struct hf_health *h, struct hf_ms now)
 	return hf_stamp_to_ms(hf_health_stamp(h, now)) + (now.ms - h->stamp_at.ms) % STAMP_MS;
 }
 
-enum hf_kv_put_result hf_health_put_and_send(struct hf_health *h, const struct hf_notice *notice)
+enum hf_kv_put_result hf_health_put_and_send(struct hf_health *h, const struct hf_kv_entry *entry)
 {
-	enum hf_kv_put_result result = hf_board_post(h->board, notice);
+	enum hf_kv_put_result result = hf_kv_put(h->store, entry);
 
 	if (result == HF_KV_PUT_STORED)
-		h->callbacks.publish(h->context, notice);
+		h->callbacks.publish(h->context, entry);
 	return result;
 }
 
 void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_key key, const void *body,
 				    uint16_t length, uint32_t ttl, struct hf_ms now)
 {
-	const struct hf_notice notice = {
+	const struct hf_kv_entry entry = {
 		.key = (const uint8_t *)&key,
 		.key_length = hf_member_key_length(&key),
 		.body = body,
@@ -86,12 +86,12 @@ void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_key ke
 		.expires = HF_STAMP(hf_health_stamp(h, now).tenths + ttl),
 	};
 
-	hf_health_publish(h, notice, now);
+	hf_health_publish(h, entry, now);
 }
 
-bool hf_health_notice_lasts(const struct hf_notice *notice, struct hf_stamp stamp)
+bool hf_health_is_entry_fresh(const struct hf_kv_entry *entry, struct hf_stamp stamp)
 {
-	return notice && notice->expires.tenths > stamp.tenths + MEMBER_NOTICE_LIFE / 2;
+	return entry && entry->expires.tenths > stamp.tenths + MEMBER_ENTRY_TTL / 2;
 }
 
 bool hf_health_is_locally_up(const struct hf_health_target *t)
@@ -128,7 +128,7 @@ static bool has_just_failed(const struct hf_health_target *t, struct hf_stamp st
 bool hf_health_fails_only_here(const struct hf_health *h, const struct hf_health_target *t,
 			       struct hf_ms now)
 {
-	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
+	const struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
 
 	return hf_verdict_is_up(&verdict) && !hf_health_is_locally_up(t) &&
 	       !has_just_failed(t, hf_health_stamp(h, now));
@@ -155,37 +155,38 @@ void hf_health_set_clock(struct hf_health *h, struct hf_stamp clock, struct hf_m
 }
 
 /* Returns whether it is new. An override that has expired still replaces those before it. */
-static bool merge_notice(struct hf_health *h, const struct hf_notice *notice, struct hf_ms now)
+static bool merge_entry(struct hf_health *h, const struct hf_kv_entry *entry, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
 
-	if (hf_is_override_notice(notice))
-		return hf_notice_is_credible(notice, stamp) && hf_overrides_merge(h, notice, now);
-	return hf_notice_is_current(notice, stamp) &&
-	       hf_board_post(h->board, notice) == HF_KV_PUT_STORED;
+	if (hf_is_override_entry(entry))
+		return hf_kv_entry_has_valid_version(entry, stamp) &&
+		       hf_overrides_merge(h, entry, now);
+	return hf_kv_entry_is_current(entry, stamp) &&
+	       hf_kv_put(h->store, entry) == HF_KV_PUT_STORED;
 }
 
-void hf_health_merge_entries(struct hf_health *h, const struct hf_notice *notices, uint32_t count,
+void hf_health_merge_entries(struct hf_health *h, const struct hf_kv_entry *entries, uint32_t count,
 			     struct hf_ms now)
 {
 	struct hf_health_target *t;
 	bool changed = false;
 	uint64_t key;
 
-	for (const struct hf_notice *entry = notices; entry < notices + count; entry++) {
+	for (const struct hf_kv_entry *entry = entries; entry < entries + count; entry++) {
 		const bool is_new_removal = entry->key_length &&
-					    entry->key[0] == HF_NOTICE_REMOVED &&
-					    !hf_board_find(h->board, entry->key, entry->key_length);
+					    entry->key[0] == HF_KV_REMOVED_BACKEND &&
+					    !hf_kv_find(h->store, entry->key, entry->key_length);
 
-		if (!merge_notice(h, entry, now))
+		if (!merge_entry(h, entry, now))
 			continue;
-		changed |= hf_notice_class_of(entry->key[0]) == HF_KV_DECISION ||
-			   hf_is_weight_notice(entry) || hf_notice_is_trial(entry) ||
-			   entry->key[0] == HF_NOTICE_SLOW_START || is_new_removal;
-		hf_checkers_handle_notice(h, entry, now);
-		if (hf_is_override_notice(entry) || hf_is_active_notice(entry))
+		changed |= hf_kv_class_of(entry->key[0]) == HF_KV_DECISION ||
+			   hf_is_reported_weight_entry(entry) || hf_is_half_open_entry(entry) ||
+			   entry->key[0] == HF_KV_SLOW_START || is_new_removal;
+		hf_checkers_handle_entry(h, entry, now);
+		if (hf_is_override_entry(entry) || hf_is_active_entry(entry))
 			h->last_override_time = now;
-		if (!hf_health_notice_key(entry, &key))
+		if (!hf_health_kv_member_key(entry, &key))
 			continue;
 		changed = true;
 		t = hf_targets_find(h, key);
@@ -201,27 +202,27 @@ uint64_t hf_health_self_id(const struct hf_health *h)
 	return h->self;
 }
 
-void hf_health_publish(struct hf_health *h, struct hf_notice notice, struct hf_ms now)
+void hf_health_publish(struct hf_health *h, struct hf_kv_entry entry, struct hf_ms now)
 {
-	const struct hf_notice *old = hf_board_find(h->board, notice.key, notice.key_length);
+	const struct hf_kv_entry *old = hf_kv_find(h->store, entry.key, entry.key_length);
 
-	if (!notice.version) {
-		notice.author = h->self;
-		notice.version =
+	if (!entry.version) {
+		entry.author = h->self;
+		entry.version =
 			hf_kv_version_after(old ? old->version : 0, hf_health_version_now(h, now));
 	}
-	if (hf_health_put_and_send(h, &notice) == HF_KV_PUT_STORED &&
-	    hf_notice_class_of(notice.key[0]) == HF_KV_DECISION)
+	if (hf_health_put_and_send(h, &entry) == HF_KV_PUT_STORED &&
+	    hf_kv_class_of(entry.key[0]) == HF_KV_DECISION)
 		h->callbacks.on_change(h->context);
 }
 
 void hf_health_set_preferred(struct hf_health *h, const char *pool,
 			     const struct hf_pool_member *member, struct hf_ms now)
 {
-	struct hf_health_notice notice;
+	struct hf_health_kv_buf buf;
 
-	hf_active_build_entry(&notice, pool, member);
-	hf_health_publish(h, notice.notice, now);
+	hf_active_build_entry(&buf, pool, member);
+	hf_health_publish(h, buf.entry, now);
 	h->last_override_time = now;
 }
 
@@ -229,22 +230,22 @@ void hf_health_update_preferred(struct hf_health *h, const struct hf_config_pool
 				const struct hf_usable *usable, uint32_t count, bool has_clients,
 				struct hf_ms now)
 {
-	const struct hf_usable *successor = hf_active_find_successor(h->board, pool, usable, count);
-	struct hf_health_notice notice;
+	const struct hf_usable *successor = hf_active_find_successor(h->store, pool, usable, count);
+	struct hf_health_kv_buf buf;
 
 	if (successor)
 		hf_health_set_preferred(h, pool->name, &successor->member, now);
-	else if (has_clients && hf_active_build_renewal(&notice, h->board, pool))
-		hf_health_publish(h, notice.notice, now);
+	else if (has_clients && hf_active_build_renewal(&buf, h->store, pool))
+		hf_health_publish(h, buf.entry, now);
 }
 
 void hf_health_record_active(struct hf_health *h, const struct hf_config_pool *pool,
 			     const struct hf_usable *usable, uint32_t count, struct hf_ms now)
 {
-	struct hf_health_notice notice;
+	struct hf_health_kv_buf buf;
 
-	if (hf_active_build_for_current(&notice, h->board, pool, usable, count))
-		hf_health_publish(h, notice.notice, now);
+	if (hf_active_build_for_current(&buf, h->store, pool, usable, count))
+		hf_health_publish(h, buf.entry, now);
 }
 
 struct hf_ms hf_health_last_override_time(const struct hf_health *h)
@@ -259,7 +260,7 @@ static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key
 					 bool *is_local_verdict, struct hf_ms now)
 {
 	const struct hf_health_target *t = hf_targets_find(h, key);
-	struct hf_verdict verdict = hf_verdict_read(h->board, key);
+	struct hf_verdict verdict = hf_verdict_read(h->store, key);
 	struct hf_verdict restored;
 
 	if (t && t->pending.reason == HF_REASON_ADDED)
@@ -300,9 +301,9 @@ static void fill_usable(const struct hf_health *h, const struct hf_pool_members 
 	};
 	if (hf_targets_is_checked(pool, i))
 		u->verdict = current_verdict(h, key, &u->is_local_verdict, now);
-	u->is_half_open = hf_verdict_is_half_open(h->board, key, &u->verdict);
+	u->is_half_open = hf_verdict_is_half_open(h->store, key, &u->verdict);
 	if (hf_targets_is_checked(pool, i) && pool->config->check.reads_weight)
-		u->reported = hf_reported_weight_read(h->board, key);
+		u->reported = hf_reported_weight_read(h->store, key);
 }
 
 /* Whether all nodes agree that it is up, but this node's own check fails. */
@@ -319,7 +320,7 @@ enum hf_pool_state hf_health_compute_weights(struct hf_health *h,
 {
 	const struct hf_pool_members *pool = &members->pools[p];
 	const struct hf_pool_member *preferred =
-		pool->config->has_one_active ? hf_active_find_preferred(h->board, pool) : NULL;
+		pool->config->has_one_active ? hf_active_find_preferred(h->store, pool) : NULL;
 	enum hf_pool_state state;
 
 	for (uint32_t i = 0; i < hf_members_total(pool); i++) {
@@ -337,9 +338,9 @@ enum hf_pool_state hf_health_compute_weights(struct hf_health *h,
 	return state;
 }
 
-const struct hf_board *hf_health_board(const struct hf_health *h)
+const struct hf_kv_store *hf_health_kv_store(const struct hf_health *h)
 {
-	return h->board;
+	return h->store;
 }
 
 uint32_t hf_health_target_count(const struct hf_health *h)

@@ -135,7 +135,7 @@ struct hf_health_callbacks {
 	/* Ends a probe that is under way. */
 	struct hf_probe_progress (*cancel_probe)(void *context, uint32_t target);
 	/* Sends a notice to all nodes. */
-	void (*publish)(void *context, const struct hf_notice *notice);
+	void (*publish)(void *context, const struct hf_kv_entry *entry);
 	/* A verdict, a weight or a decision has changed. */
 	void (*on_change)(void *context);
 };
@@ -209,11 +209,11 @@ void hf_health_set_connected(struct hf_health *health, bool connected, struct hf
 void hf_health_set_clock(struct hf_health *health, struct hf_stamp clock, struct hf_ms now);
 
 /* Takes notices from other nodes. */
-void hf_health_merge_entries(struct hf_health *health, const struct hf_notice *notices,
+void hf_health_merge_entries(struct hf_health *health, const struct hf_kv_entry *entries,
 			     uint32_t count, struct hf_ms now);
 
 /* Takes a notice that this node had stored before its start. */
-void hf_health_restore_entry(struct hf_health *health, const struct hf_notice *stored,
+void hf_health_restore_entry(struct hf_health *health, const struct hf_kv_entry *stored,
 			     const struct hf_config *config, struct hf_ms now);
 
 /* Takes the result of a probe. `cause` tells why it failed, and may be NULL if it is good. */
@@ -283,11 +283,11 @@ struct hf_ms hf_health_deadline(const struct hf_health *health);
 
 /* Puts another part's notice on the board. If it has no version, it becomes the newest of its key,
  * with this node as its author. */
-void hf_health_publish(struct hf_health *health, struct hf_notice notice, struct hf_ms now);
+void hf_health_publish(struct hf_health *health, struct hf_kv_entry entry, struct hf_ms now);
 uint64_t hf_health_self_id(const struct hf_health *health);
 
 /* For the plan, displays and tests. Targets are numbered from 0. */
-const struct hf_board *hf_health_board(const struct hf_health *health);
+const struct hf_kv_store *hf_health_kv_store(const struct hf_health *health);
 struct hf_stamp hf_health_stamp(const struct hf_health *health, struct hf_ms now);
 uint32_t hf_health_target_count(const struct hf_health *health);
 const struct hf_health_target *hf_health_target(const struct hf_health *health, uint32_t target);

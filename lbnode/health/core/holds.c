@@ -30,10 +30,10 @@ static bool has_target(const struct hf_holds *holds, uint32_t i, const char *tar
 	return i < holds->count && strcmp(holds->items[i].current.target, target) == 0;
 }
 
-int hf_holds_update(struct hf_holds *holds, const struct hf_board *board, const char *target,
+int hf_holds_update(struct hf_holds *holds, const struct hf_kv_store *store, const char *target,
 		    const char *name)
 {
-	const struct hf_notice *notice = hf_hold_notice_of(board, target, name);
+	const struct hf_kv_entry *entry = hf_hold_find_entry(store, target, name);
 	const uint32_t index = lower_bound(holds, target, name);
 	struct hf_hold *items = holds->items;
 	struct hf_override_parts parts;
@@ -41,7 +41,7 @@ int hf_holds_update(struct hf_holds *holds, const struct hf_board *board, const 
 	if (has_target(holds, index, target) && strcmp(items[index].current.hold, name) == 0)
 		memmove(items + index, items + index + 1,
 			(--holds->count - index) * sizeof(*items));
-	if (!notice || !hf_override_decode_parts(notice, &parts) ||
+	if (!entry || !hf_override_decode_parts(entry, &parts) ||
 	    (!parts.decision.action && !parts.displaced.action))
 		return 0;
 	items = realloc(items, (holds->count + 1) * sizeof(*items));
@@ -80,12 +80,12 @@ const struct hf_override *hf_holds_find(const struct hf_holds *holds, const char
 }
 
 struct hf_override hf_holds_find_override(const struct hf_holds *holds,
-					  const struct hf_board *board, const char *pool,
+					  const struct hf_kv_store *store, const char *pool,
 					  const struct hf_pool_member *member)
 {
 	const uint64_t server = hf_backend_address_hash(&member->address);
 	const struct hf_override override =
-		hf_override_find_for_server(board, pool, member->name, server);
+		hf_override_find_for_server(store, pool, member->name, server);
 	const struct hf_override *hold;
 
 	if (!holds->count || (hf_override_is_drain_or_disable(&override) && !override.is_automatic))

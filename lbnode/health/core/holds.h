@@ -19,7 +19,7 @@ struct hf_holds {
 };
 
 /* Follows the board's notice of this hold. Returns 0 or -ENOMEM. */
-int hf_holds_update(struct hf_holds *holds, const struct hf_board *board, const char *target,
+int hf_holds_update(struct hf_holds *holds, const struct hf_kv_store *store, const char *target,
 		    const char *name);
 
 /* Returns the target's oldest hold, or one that is forced; NULL: it has none. `server` is the hash
@@ -29,7 +29,7 @@ const struct hf_override *hf_holds_find(const struct hf_holds *holds, const char
 
 /* As hf_health_find_override(). */
 struct hf_override hf_holds_find_override(const struct hf_holds *holds,
-					  const struct hf_board *board, const char *pool,
+					  const struct hf_kv_store *store, const char *pool,
 					  const struct hf_pool_member *member);
 
 #endif

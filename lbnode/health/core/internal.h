@@ -28,8 +28,8 @@
 #define REFERENCE_CANDIDATES_MAX 16
 
 /* Of the notices about removed members, and of requests for checkers. */
-#define MEMBER_NOTICE_LIFE (30 * HF_STAMPS_PER_SECOND)
-#define MEMBER_NOTICES_MAX 1024
+#define MEMBER_ENTRY_TTL   (30 * HF_STAMPS_PER_SECOND)
+#define MEMBER_ENTRIES_MAX 1024
 
 /* When a member left its pool. */
 struct departure {
@@ -40,8 +40,8 @@ struct departure {
 struct hf_health {
 	struct hf_health_callbacks callbacks;
 	void *context;
-	struct hf_board *board;
-	struct hf_board *restored_verdicts; /* the verdicts that were stored */
+	struct hf_kv_store *store;
+	struct hf_kv_store *restored_verdicts; /* the verdicts that were stored */
 	struct hf_holds holds;
 	uint32_t ended_holds;	 /* on the board, at the last review */
 	uint64_t latest_version; /* of all overrides and holds */
@@ -80,30 +80,30 @@ struct hf_health {
 /* health.c */
 uint32_t hf_health_random(struct hf_health *h);
 uint64_t hf_health_version_now(const struct hf_health *h, struct hf_ms now);
-enum hf_kv_put_result hf_health_put_and_send(struct hf_health *h, const struct hf_notice *notice);
+enum hf_kv_put_result hf_health_put_and_send(struct hf_health *h, const struct hf_kv_entry *entry);
 /* Posts a notice about a member, which expires after `life` stamps. */
 void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_key key, const void *body,
 				    uint16_t length, uint32_t ttl, struct hf_ms now);
-/* Whether half of MEMBER_NOTICE_LIFE is left. `notice` may be NULL. */
-bool hf_health_notice_lasts(const struct hf_notice *notice, struct hf_stamp stamp);
+/* Whether half of MEMBER_ENTRY_TTL is left. `notice` may be NULL. */
+bool hf_health_is_entry_fresh(const struct hf_kv_entry *entry, struct hf_stamp stamp);
 
 /* checkers.c */
 uint32_t hf_checkers_select(const struct hf_health *h, uint64_t key,
 			    uint64_t checkers[HF_CHECKERS_MAX]);
 bool hf_checkers_are_requested(const struct hf_health *h, uint64_t key);
-void hf_checkers_handle_notice(struct hf_health *h, const struct hf_notice *notice,
-			       struct hf_ms now);
+void hf_checkers_handle_entry(struct hf_health *h, const struct hf_kv_entry *entry,
+			      struct hf_ms now);
 /* To be called every second. */
 void hf_checkers_tick(struct hf_health *h, struct hf_ms now);
 
 /* override_lifecycle.c */
 /* Posts these parts in place of `former`, which may be NULL. Returns 0 or a negative errno. */
 int hf_overrides_publish(struct hf_health *h, const struct hf_override_parts *parts,
-			 const struct hf_notice *old, uint64_t author, struct hf_ms now);
+			 const struct hf_kv_entry *old, uint64_t author, struct hf_ms now);
 /* Tells the first targets of the overrides that have ended lately. */
 void hf_overrides_replay_ended(struct hf_health *h, struct hf_ms now);
 /* Takes the notice of an override. Returns whether it is new. */
-bool hf_overrides_merge(struct hf_health *h, const struct hf_notice *notice, struct hf_ms now);
+bool hf_overrides_merge(struct hf_health *h, const struct hf_kv_entry *entry, struct hf_ms now);
 void hf_overrides_tick(struct hf_health *h, struct hf_ms now);
 void hf_overrides_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct hf_ms now);
 

@@ -20,20 +20,20 @@ static inline uint16_t hf_member_key_length(const struct hf_member_key *key)
 }
 
 /* Returns false if the notice is not of this kind. */
-static inline bool hf_member_key_parse(const struct hf_notice *notice, uint8_t kind,
+static inline bool hf_member_key_parse(const struct hf_kv_entry *entry, uint8_t kind,
 				       struct hf_member_key *key)
 {
 	*key = (struct hf_member_key){ 0 };
-	if (notice->key[0] != kind || notice->key_length > sizeof(*key))
+	if (entry->key[0] != kind || entry->key_length > sizeof(*key))
 		return false;
-	memcpy(key, notice->key, notice->key_length);
-	return notice->key_length == hf_member_key_length(key);
+	memcpy(key, entry->key, entry->key_length);
+	return entry->key_length == hf_member_key_length(key);
 }
 
-static inline const struct hf_notice *hf_member_notice_find(const struct hf_board *board,
-							    struct hf_member_key key)
+static inline const struct hf_kv_entry *hf_member_kv_find(const struct hf_kv_store *store,
+							  struct hf_member_key key)
 {
-	return hf_board_find(board, (const uint8_t *)&key, hf_member_key_length(&key));
+	return hf_kv_find(store, (const uint8_t *)&key, hf_member_key_length(&key));
 }
 
 #endif

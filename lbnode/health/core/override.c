@@ -93,15 +93,15 @@ bool hf_override_has_priority(const struct hf_override *a, const struct hf_overr
 	return a->version > b->version;
 }
 
-bool hf_is_override_notice(const struct hf_notice *entry)
+bool hf_is_override_entry(const struct hf_kv_entry *entry)
 {
-	return entry->key[0] == HF_NOTICE_OVERRIDE || entry->key[0] == HF_NOTICE_HOLD;
+	return entry->key[0] == HF_KV_OVERRIDE || entry->key[0] == HF_KV_HOLD;
 }
 
 /* Where the target begins in a key of this kind. */
 static uint16_t target_offset(uint8_t kind)
 {
-	return kind == HF_NOTICE_HOLD ? 1 + crypto_shorthash_BYTES : 1;
+	return kind == HF_KV_HOLD ? 1 + crypto_shorthash_BYTES : 1;
 }
 
 static uint16_t write_override_key(uint8_t *out, const char *target, const char *hold)
@@ -109,24 +109,25 @@ static uint16_t write_override_key(uint8_t *out, const char *target, const char 
 	static const unsigned char hash_key[crypto_shorthash_KEYBYTES] = "holdfast hold..";
 	size_t length = strnlen(target, HF_OVERRIDE_TARGET_MAX);
 
-	out[0] = hold[0] ? HF_NOTICE_HOLD : HF_NOTICE_OVERRIDE;
+	out[0] = hold[0] ? HF_KV_HOLD : HF_KV_OVERRIDE;
 	if (hold[0])
 		crypto_shorthash(out + 1, (const unsigned char *)hold, strlen(hold), hash_key);
 	memcpy(out + target_offset(out[0]), target, length);
 	return target_offset(out[0]) + length;
 }
 
-const struct hf_notice *hf_hold_notice_of(const struct hf_board *board, const char *target,
-					  const char *hold)
+const struct hf_kv_entry *hf_hold_find_entry(const struct hf_kv_store *store, const char *target,
+					     const char *hold)
 {
-	uint8_t key[HF_NOTICE_KEY_MAX];
+	uint8_t key[HF_KV_KEY_MAX];
 
-	return hf_board_find(board, key, write_override_key(key, target, hold));
+	return hf_kv_find(store, key, write_override_key(key, target, hold));
 }
 
-const struct hf_notice *hf_override_notice_of(const struct hf_board *board, const char *target)
+const struct hf_kv_entry *hf_override_find_entry(const struct hf_kv_store *store,
+						 const char *target)
 {
-	return hf_hold_notice_of(board, target, "");
+	return hf_hold_find_entry(store, target, "");
 }
 
 /* Returns the part that is in force, or else the tombstone that says that none is; or NULL. */
@@ -205,7 +206,7 @@ static void encode_part(struct part_message *part, const struct hf_override *o)
 
 static bool fits_in_entry(const Holdfast__Override *body)
 {
-	return holdfast__override__get_packed_size(body) <= HF_NOTICE_BODY_MAX;
+	return holdfast__override__get_packed_size(body) <= HF_KV_BODY_MAX;
 }
 
 /* Adds as much of the former decision as there is room for. */
@@ -222,7 +223,7 @@ static void add_displaced(Holdfast__Override *body, struct part_message *part,
 		body->former = NULL;
 }
 
-bool hf_override_encode(struct hf_override_notice *out, const struct hf_override_parts *parts,
+bool hf_override_encode(struct hf_override_kv_buf *out, const struct hf_override_parts *parts,
 			struct hf_stamp now)
 {
 	const struct hf_override *candidates[] = { &parts->decision, &parts->drain };
@@ -247,7 +248,7 @@ bool hf_override_encode(struct hf_override_notice *out, const struct hf_override
 		add_displaced(body, &displaced, &parts->displaced);
 	if (!fits_in_entry(body))
 		return false;
-	out->notice = (struct hf_notice){
+	out->entry = (struct hf_kv_entry){
 		.key = out->key,
 		.key_length = write_override_key(out->key, any->target, any->hold),
 		.body = out->body,
@@ -257,9 +258,9 @@ bool hf_override_encode(struct hf_override_notice *out, const struct hf_override
 	return true;
 }
 
-static bool entry_key_matches(const struct hf_notice *entry, const struct hf_override *o)
+static bool entry_key_matches(const struct hf_kv_entry *entry, const struct hf_override *o)
 {
-	uint8_t key[HF_NOTICE_KEY_MAX];
+	uint8_t key[HF_KV_KEY_MAX];
 
 	return write_override_key(key, o->target, o->hold) == entry->key_length &&
 	       memcmp(key, entry->key, entry->key_length) == 0;
@@ -271,7 +272,7 @@ static const char *select_text(const char *utf8, const char *ascii)
 	return utf8[0] && hf_override_text_is_valid(utf8) ? utf8 : ascii;
 }
 
-static bool decode_part(const struct hf_notice *entry, const Holdfast__Override *from,
+static bool decode_part(const struct hf_kv_entry *entry, const Holdfast__Override *from,
 			struct hf_override *o)
 {
 	const uint16_t offset = target_offset(entry->key[0]);
@@ -299,11 +300,11 @@ static bool decode_part(const struct hf_notice *entry, const Holdfast__Override 
 
 /* Returns the notice's body, which the caller frees; or NULL. One of an older release gets the
  * fields that it lacks. */
-static Holdfast__Override *unpack_override(const struct hf_notice *entry)
+static Holdfast__Override *unpack_override(const struct hf_kv_entry *entry)
 {
 	Holdfast__Override *body;
 
-	if (!hf_is_override_notice(entry) || entry->key_length <= target_offset(entry->key[0]) ||
+	if (!hf_is_override_entry(entry) || entry->key_length <= target_offset(entry->key[0]) ||
 	    entry->key_length > target_offset(entry->key[0]) + HF_OVERRIDE_TARGET_MAX)
 		return NULL;
 	body = holdfast__override__unpack(NULL, entry->body_length, entry->body);
@@ -316,7 +317,7 @@ static Holdfast__Override *unpack_override(const struct hf_notice *entry)
 	return body;
 }
 
-bool hf_override_decode(const struct hf_notice *entry, struct hf_override *o)
+bool hf_override_decode(const struct hf_kv_entry *entry, struct hf_override *o)
 {
 	Holdfast__Override *body = unpack_override(entry);
 	const bool is_valid = body && decode_part(entry, body, o);
@@ -325,7 +326,7 @@ bool hf_override_decode(const struct hf_notice *entry, struct hf_override *o)
 	return is_valid;
 }
 
-bool hf_override_decode_parts(const struct hf_notice *entry, struct hf_override_parts *parts)
+bool hf_override_decode_parts(const struct hf_kv_entry *entry, struct hf_override_parts *parts)
 {
 	Holdfast__Override *body = unpack_override(entry);
 	bool is_valid = true;
@@ -355,15 +356,15 @@ const struct hf_override *hf_override_select(const struct hf_override *effective
 }
 
 /* False: the board has no valid override of that target. `server` may be 0. */
-static bool find_override_of_target(const struct hf_board *board, const char *pool,
+static bool find_override_of_target(const struct hf_kv_store *store, const char *pool,
 				    const char *backend, uint64_t server, struct hf_override *o)
 {
 	char target[HF_OVERRIDE_TARGET_MAX + 1];
 	struct hf_override_parts parts;
-	const struct hf_notice *entry;
+	const struct hf_kv_entry *entry;
 
 	snprintf(target, sizeof(target), "%s/%s", pool, backend);
-	entry = hf_override_notice_of(board, target);
+	entry = hf_override_find_entry(store, target);
 	if (!entry || !hf_override_decode(entry, o))
 		return false;
 	if (server && server != o->server && hf_override_decode_parts(entry, &parts))
@@ -371,7 +372,7 @@ static bool find_override_of_target(const struct hf_board *board, const char *po
 	return true;
 }
 
-struct hf_stamp hf_override_last_ended(const struct hf_board *board, const char *pool,
+struct hf_stamp hf_override_last_ended(const struct hf_kv_store *store, const char *pool,
 				       const char *backend)
 {
 	const char *const pools[] = { pool, ALL_POOLS };
@@ -379,13 +380,13 @@ struct hf_stamp hf_override_last_ended(const struct hf_board *board, const char 
 	struct hf_override candidate;
 
 	for (int i = 0; i < 2; i++)
-		if (find_override_of_target(board, pools[i], backend, 0, &candidate) &&
+		if (find_override_of_target(store, pools[i], backend, 0, &candidate) &&
 		    candidate.action == HF_OVERRIDE_NONE && candidate.set_at > last)
 			last = candidate.set_at;
 	return HF_STAMP((last - HF_STAMP_EPOCH_MS) / (1000 / HF_STAMPS_PER_SECOND));
 }
 
-struct hf_override hf_override_find_for_server(const struct hf_board *board, const char *pool,
+struct hf_override hf_override_find_for_server(const struct hf_kv_store *store, const char *pool,
 					       const char *backend, uint64_t server)
 {
 	const char *const pools[] = { pool, ALL_POOLS };
@@ -393,15 +394,15 @@ struct hf_override hf_override_find_for_server(const struct hf_board *board, con
 
 	for (int i = 0; i < 2; i++)
 		/* One that was taken back does not affect the other one. */
-		if (find_override_of_target(board, pools[i], backend, server, &candidate) &&
+		if (find_override_of_target(store, pools[i], backend, server, &candidate) &&
 		    candidate.action != HF_OVERRIDE_NONE &&
 		    hf_override_has_priority(&candidate, &best))
 			best = candidate;
 	return best;
 }
 
-struct hf_override hf_override_find(const struct hf_board *board, const char *pool,
+struct hf_override hf_override_find(const struct hf_kv_store *store, const char *pool,
 				    const char *backend)
 {
-	return hf_override_find_for_server(board, pool, backend, 0);
+	return hf_override_find_for_server(store, pool, backend, 0);
 }

@@ -71,10 +71,10 @@ static inline const struct hf_override *hf_override_any_part(const struct hf_ove
 }
 
 /* A notice, and room for the key and body that it points to. */
-struct hf_override_notice {
-	struct hf_notice notice;
+struct hf_override_kv_buf {
+	struct hf_kv_entry entry;
 	uint8_t key[1 + sizeof(uint64_t) + HF_OVERRIDE_TARGET_MAX];
-	uint8_t body[HF_NOTICE_BODY_MAX];
+	uint8_t body[HF_KV_BODY_MAX];
 };
 
 /* Whether a target is well formed: "POOL/BACKEND" or "+/BACKEND". There may be no such backend. */
@@ -91,20 +91,21 @@ bool hf_override_is_drain_or_disable(const struct hf_override *override);
 
 /* Writes the notice as it must be at `now`. It still lacks its author and version. Returns false if
  * the texts are too long. */
-bool hf_override_encode(struct hf_override_notice *out, const struct hf_override_parts *parts,
+bool hf_override_encode(struct hf_override_kv_buf *out, const struct hf_override_parts *parts,
 			struct hf_stamp now);
 
 /* Read a notice: its parts, or the one that is in force. They return false if it is not an
  * override, or not well formed. */
-bool hf_override_decode_parts(const struct hf_notice *notice, struct hf_override_parts *parts);
-bool hf_override_decode(const struct hf_notice *notice, struct hf_override *override);
+bool hf_override_decode_parts(const struct hf_kv_entry *entry, struct hf_override_parts *parts);
+bool hf_override_decode(const struct hf_kv_entry *entry, struct hf_override *override);
 
-bool hf_is_override_notice(const struct hf_notice *notice);
+bool hf_is_override_entry(const struct hf_kv_entry *entry);
 
 /* Return the notice of this target, or of one of its holds; or NULL. `hold` may be "". */
-const struct hf_notice *hf_override_notice_of(const struct hf_board *board, const char *target);
-const struct hf_notice *hf_hold_notice_of(const struct hf_board *board, const char *target,
-					  const char *hold);
+const struct hf_kv_entry *hf_override_find_entry(const struct hf_kv_store *store,
+						 const char *target);
+const struct hf_kv_entry *hf_hold_find_entry(const struct hf_kv_store *store, const char *target,
+					     const char *hold);
 
 /* Whether `a` counts rather than `b`. Both are of one backend, and neither is a hold. */
 bool hf_override_has_priority(const struct hf_override *a, const struct hf_override *b);
@@ -115,13 +116,13 @@ const struct hf_override *hf_override_select(const struct hf_override *effective
 
 /* Return the override in force for a pool's backend, apart from holds. Its action is
  * HF_OVERRIDE_NONE if there is none. The first goes by the name alone. */
-struct hf_override hf_override_find(const struct hf_board *board, const char *pool,
+struct hf_override hf_override_find(const struct hf_kv_store *store, const char *pool,
 				    const char *backend);
-struct hf_override hf_override_find_for_server(const struct hf_board *board, const char *pool,
+struct hf_override hf_override_find_for_server(const struct hf_kv_store *store, const char *pool,
 					       const char *backend, uint64_t server);
 
 /* When an operator has last taken an override of the backend back, or undrained it; 0: never. */
-struct hf_stamp hf_override_last_ended(const struct hf_board *board, const char *pool,
+struct hf_stamp hf_override_last_ended(const struct hf_kv_store *store, const char *pool,
 				       const char *backend);
 
 const char *hf_override_action_name(enum hf_override_action action);

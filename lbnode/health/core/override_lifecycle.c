@@ -46,7 +46,7 @@ static int on_override_changed(struct hf_health *h, const struct hf_override_par
 			     find_last_change(&parts->drain, stamp).tenths));
 	const struct hf_override *any = hf_override_any_part(parts);
 	const int err =
-		any->hold[0] ? hf_holds_update(&h->holds, h->board, any->target, any->hold) : 0;
+		any->hold[0] ? hf_holds_update(&h->holds, h->store, any->target, any->hold) : 0;
 
 	h->latest_version =
 		MAX(h->latest_version, MAX(parts->decision.version, parts->drain.version));
@@ -59,9 +59,9 @@ void hf_overrides_replay_ended(struct hf_health *h, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
 	struct hf_override_parts parts;
-	const struct hf_notice *entry;
+	const struct hf_kv_entry *entry;
 
-	for (uint64_t cursor = 0; (entry = hf_board_next(h->board, &cursor));)
+	for (uint64_t cursor = 0; (entry = hf_kv_next(h->store, &cursor));)
 		if (hf_override_decode_parts(entry, &parts) &&
 		    !hf_override_any_part(&parts)->action &&
 		    hf_stamp_age(find_last_change(hf_override_any_part(&parts), stamp), stamp)
@@ -71,16 +71,16 @@ void hf_overrides_replay_ended(struct hf_health *h, struct hf_ms now)
 
 /* Nodes that correct a notice in the same way post the same bytes. */
 int hf_overrides_publish(struct hf_health *h, const struct hf_override_parts *parts,
-			 const struct hf_notice *old, uint64_t author, struct hf_ms now)
+			 const struct hf_kv_entry *old, uint64_t author, struct hf_ms now)
 {
-	struct hf_override_notice buf;
+	struct hf_override_kv_buf buf;
 
 	if (!hf_override_encode(&buf, parts, hf_health_stamp(h, now)))
 		return -EINVAL;
-	buf.notice.author = author;
-	buf.notice.version =
+	buf.entry.author = author;
+	buf.entry.version =
 		MAX(MAX(parts->decision.version, parts->drain.version), old ? old->version + 1 : 0);
-	if (hf_health_put_and_send(h, &buf.notice) == HF_KV_PUT_FULL)
+	if (hf_health_put_and_send(h, &buf.entry) == HF_KV_PUT_FULL)
 		return -ENOSPC;
 	h->last_override_time = now;
 	h->callbacks.on_change(h->context);
@@ -96,9 +96,10 @@ static bool may_affect_same_server(const struct hf_override *a, const struct hf_
 						 (a->server && a->server == b->server));
 }
 
-static uint64_t stored_version(const struct hf_board *board, const char *target, const char *hold)
+static uint64_t stored_version(const struct hf_kv_store *store, const char *target,
+			       const char *hold)
 {
-	const struct hf_notice *entry = hf_hold_notice_of(board, target, hold);
+	const struct hf_kv_entry *entry = hf_hold_find_entry(store, target, hold);
 
 	return entry ? entry->version : 0;
 }
@@ -108,15 +109,15 @@ static uint64_t stored_version(const struct hf_board *board, const char *target,
 static uint64_t find_last_version(const struct hf_health *h, const struct hf_override *o)
 {
 	const char *backend = strchr(o->target, '/');
-	uint64_t last = stored_version(h->board, o->target, o->hold);
+	uint64_t last = stored_version(h->store, o->target, o->hold);
 	struct hf_override_parts parts;
-	const struct hf_notice *entry;
+	const struct hf_kv_entry *entry;
 
 	if (backend)
-		last = MAX(last, stored_version(h->board, HF_FORMAT("+%s", backend), o->hold));
+		last = MAX(last, stored_version(h->store, HF_FORMAT("+%s", backend), o->hold));
 	if (o->target[0] != '+' && h->latest_version <= o->set_at)
 		return last;
-	for (uint64_t cursor = 0; (entry = hf_board_next(h->board, &cursor));)
+	for (uint64_t cursor = 0; (entry = hf_kv_next(h->store, &cursor));)
 		if (entry->version > last && entry->version + HF_KV_VERSION_STEP > o->set_at &&
 		    hf_override_decode_parts(entry, &parts) &&
 		    may_affect_same_server(o, hf_override_any_part(&parts)))
@@ -129,11 +130,11 @@ int hf_health_set_override(struct hf_health *h, const struct hf_override *overri
 {
 	struct hf_override_parts parts;
 	struct hf_override dated = *override;
-	const struct hf_notice *old;
+	const struct hf_kv_entry *old;
 
 	if (!hf_override_is_valid(override))
 		return -EINVAL;
-	old = hf_hold_notice_of(h->board, dated.target, dated.hold);
+	old = hf_hold_find_entry(h->store, dated.target, dated.hold);
 	if (!old || !hf_override_decode_parts(old, &parts))
 		memset(&parts, 0, sizeof(parts));
 	dated.server =
@@ -159,18 +160,18 @@ int hf_health_set_override(struct hf_health *h, const struct hf_override *overri
 }
 
 /* Whether the notice shows another part than it should by now. */
-static bool is_outdated(const struct hf_notice *entry, const struct hf_override_parts *parts,
+static bool is_outdated(const struct hf_kv_entry *entry, const struct hf_override_parts *parts,
 			struct hf_stamp stamp)
 {
-	struct hf_override_notice expected;
+	struct hf_override_kv_buf expected;
 	struct hf_override effective, expected_part;
 
 	return hf_override_encode(&expected, parts, stamp) &&
 	       hf_override_decode(entry, &effective) &&
-	       hf_override_decode(&expected.notice, &expected_part) &&
+	       hf_override_decode(&expected.entry, &expected_part) &&
 	       (effective.action != expected_part.action ||
 		effective.is_automatic != expected_part.is_automatic ||
-		entry->expires.tenths != expected.notice.expires.tenths);
+		entry->expires.tenths != expected.entry.expires.tenths);
 }
 
 /* Whether `later` has another effect than `own`, and its author did not know `own`. */
@@ -183,30 +184,30 @@ static bool is_overwritten_unseen(const struct hf_override *own, const struct hf
 
 /* A notice that shows too little is corrected only by the next review. Otherwise nodes whose clocks
  * differ would answer each other without a pause. */
-bool hf_overrides_merge(struct hf_health *h, const struct hf_notice *notice, struct hf_ms now)
+bool hf_overrides_merge(struct hf_health *h, const struct hf_kv_entry *entry, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
-	const struct hf_notice *stored = hf_board_find(h->board, notice->key, notice->key_length);
+	const struct hf_kv_entry *stored = hf_kv_find(h->store, entry->key, entry->key_length);
 	struct hf_override_parts local, received, *newer, *older;
 	bool is_new;
 
-	if (!hf_override_decode_parts(notice, &received))
-		return hf_board_post(h->board, notice) == HF_KV_PUT_STORED;
+	if (!hf_override_decode_parts(entry, &received))
+		return hf_kv_put(h->store, entry) == HF_KV_PUT_STORED;
 	if (!stored || !hf_override_decode_parts(stored, &local))
 		local = received;
 	if (hf_override_is_in_force(&local.decision, stamp) &&
 	    is_overwritten_unseen(&local.decision, &received.decision))
 		h->conflict = (struct hf_override_conflict){ h->conflict.count + 1, local.decision,
 							     received.decision };
-	is_new = hf_board_post(h->board, notice) == HF_KV_PUT_STORED;
-	stored = hf_board_find(h->board, notice->key, notice->key_length);
+	is_new = hf_kv_put(h->store, entry) == HF_KV_PUT_STORED;
+	stored = hf_kv_find(h->store, entry->key, entry->key_length);
 	newer = is_new ? &received : &local;
 	older = is_new ? &local : &received;
 	if (stored && older->decision.version > newer->decision.version) {
 		newer->decision = older->decision;
 		newer->displaced = older->displaced;
 		hf_overrides_publish(h, newer, stored, stored->author, now);
-	} else if (stored && !hf_notice_is_current(stored, stamp) &&
+	} else if (stored && !hf_kv_entry_is_current(stored, stamp) &&
 		   is_outdated(stored, newer, stamp)) {
 		hf_overrides_publish(h, newer, stored, stored->author, now);
 	} else if (is_new) {
@@ -228,7 +229,7 @@ const struct hf_override *hf_health_find_node_hold(const struct hf_health *h, co
 struct hf_override hf_health_find_override(const struct hf_health *h, const char *pool,
 					   const struct hf_pool_member *member)
 {
-	return hf_holds_find_override(&h->holds, h->board, pool, member);
+	return hf_holds_find_override(&h->holds, h->store, pool, member);
 }
 
 static bool is_dated_in_future(const struct hf_override *o, struct hf_stamp stamp)
@@ -300,11 +301,11 @@ static void review_overrides(struct hf_health *h, const struct step *step, struc
 	bool (*adjust)(struct hf_override *, const struct step *) =
 		step->is_jump ? adjust_for_jump : adjust_for_elapsed_time;
 	struct hf_override_parts parts;
-	const struct hf_notice *entry;
+	const struct hf_kv_entry *entry;
 	uint32_t ended_holds = 0;
 
 	/* A notice that is replaced keeps its place in this walk. */
-	for (uint64_t cursor = 0; (entry = hf_board_next(h->board, &cursor));) {
+	for (uint64_t cursor = 0; (entry = hf_kv_next(h->store, &cursor));) {
 		bool has_changed;
 
 		if (!hf_override_decode_parts(entry, &parts))

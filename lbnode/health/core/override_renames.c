@@ -42,13 +42,13 @@ struct rename_context {
 };
 
 /* Returns the part of the board's notice that `like` would replace. */
-static struct hf_override *read_matching_part(const struct hf_board *board,
+static struct hf_override *read_matching_part(const struct hf_kv_store *store,
 					      const struct hf_override *pattern,
 					      struct hf_override_parts *parts)
 {
-	const struct hf_notice *notice = hf_hold_notice_of(board, pattern->target, pattern->hold);
+	const struct hf_kv_entry *entry = hf_hold_find_entry(store, pattern->target, pattern->hold);
 
-	if (!notice || !hf_override_decode_parts(notice, parts))
+	if (!entry || !hf_override_decode_parts(entry, parts))
 		memset(parts, 0, sizeof(*parts));
 	return pattern->is_automatic ? &parts->drain : &parts->decision;
 }
@@ -99,7 +99,7 @@ static void copy_to_target(void *context, const char *target)
 	copy->server = hf_config_target_address_hash(r->edit->next, target);
 	copy->is_moved = false;
 	copy->replaces = 0;
-	current = read_matching_part(r->health->board, copy, &parts);
+	current = read_matching_part(r->health->store, copy, &parts);
 	update.replaced_version = current->version;
 	if (!is_superseded(r, copy, current))
 		add_update(r, &update);
@@ -157,9 +157,9 @@ static void plan_updates(struct rename_context *r, const struct hf_override *o,
 static void collect_updates(struct rename_context *r)
 {
 	struct hf_override_parts parts;
-	const struct hf_notice *entry;
+	const struct hf_kv_entry *entry;
 
-	for (uint64_t cursor = 0; (entry = hf_board_next(r->health->board, &cursor));) {
+	for (uint64_t cursor = 0; (entry = hf_kv_next(r->health->store, &cursor));) {
 		if (!hf_override_decode_parts(entry, &parts) ||
 		    !hf_config_edit_touches(r->edit, hf_override_any_part(&parts)->target))
 			continue;
@@ -194,9 +194,9 @@ static int publish_update(const struct rename_context *r, const struct override_
 {
 	struct hf_health *h = r->health;
 	const struct hf_override *o = &update->override;
-	const struct hf_notice *old_entry = hf_hold_notice_of(h->board, o->target, o->hold);
+	const struct hf_kv_entry *old_entry = hf_hold_find_entry(h->store, o->target, o->hold);
 	struct hf_override_parts parts;
-	struct hf_override *current = read_matching_part(h->board, o, &parts);
+	struct hf_override *current = read_matching_part(h->store, o, &parts);
 	const uint64_t version = MAX(current->version, o->version) + 1;
 
 	/* Another update of this edit has come first. */

@@ -46,11 +46,11 @@ void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is
 	const struct hf_stamp departed = hf_targets_departure_time(h, t->key);
 	const struct hf_stamp since = HF_STAMP(MAX(
 		departed.tenths + 1, hf_stamp_before(stamp, HF_AGE(HF_JOINED_VERDICT_TTL)).tenths));
-	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
+	const struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
 	/* A server that was checked while it restarted needs one pass, like any other new one. */
 	const bool has_failed_while_removed = t->is_relisted && !hf_verdict_is_up(&verdict) &&
 					      !hf_verdict_awaits_first_pass(&verdict);
-	struct hf_health_notice notice;
+	struct hf_health_kv_buf buf;
 
 	t->fast_retry_until.ms = now.ms + FAST_RETRY_MS;
 	if (is_verdict_recent(&verdict, since, stamp) && !has_failed_while_removed)
@@ -58,8 +58,8 @@ void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is
 	/* A verdict that it is down is outdated if nobody has checked it under this key since. */
 	if (hf_verdict_is_up(&verdict) ? is_checker
 				       : departed.tenths || t->has_new_key || t->is_relisted) {
-		hf_verdict_build_joined(&notice, h->board, t->key, stamp);
-		hf_health_put_and_send(h, &notice.notice);
+		hf_verdict_build_joined(&buf, h->store, t->key, stamp);
+		hf_health_put_and_send(h, &buf.entry);
 	} else {
 		t->pending = (struct hf_pending){ HF_REASON_ADDED, stamp };
 	}
@@ -133,7 +133,7 @@ void hf_pending_update(struct hf_health *h, struct hf_health_target *t, struct h
 
 	if (!t->pending.reason)
 		return;
-	verdict = hf_verdict_read(h->board, t->key);
+	verdict = hf_verdict_read(h->store, t->key);
 	if (hf_verdict_is_up(&verdict) && !is_verdict_recent(&verdict, t->pending.since, stamp) &&
 	    ((t->is_checked_here && t->check.failures) || !is_verdict_due(t, stamp)))
 		return;
@@ -144,13 +144,13 @@ void hf_pending_update(struct hf_health *h, struct hf_health_target *t, struct h
 bool hf_pending_handle_pass(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
-	struct hf_health_notice notice;
+	struct hf_health_kv_buf buf;
 
 	if (!t->pending.reason || hf_health_probes_host_only(t))
 		return false;
-	hf_verdict_build_refresh(&notice, h->board, t->key,
+	hf_verdict_build_refresh(&buf, h->store, t->key,
 				 HF_STAMP(MAX(stamp.tenths, t->pending.since.tenths)));
-	hf_health_put_and_send(h, &notice.notice);
+	hf_health_put_and_send(h, &buf.entry);
 	t->pending.reason = HF_REASON_NONE;
 	return true;
 }

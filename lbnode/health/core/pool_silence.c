@@ -40,7 +40,7 @@ static struct hf_health_target *find_member_target(const struct hf_health *h,
 /* A replica is down, but answers. */
 static bool may_answer(const struct hf_health *h, const struct hf_health_target *t)
 {
-	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
+	const struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
 
 	return hf_verdict_is_up(&verdict) || verdict.is_tentative ||
 	       hf_failure_classify(verdict.cause) != HF_FAILURE_SILENCE;

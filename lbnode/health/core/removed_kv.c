@@ -37,15 +37,15 @@ static bool is_name(const char name[HF_CONFIG_NAME_MAX + 1])
 	return !name[HF_CONFIG_NAME_MAX] && hf_text_is_name(name, strlen(name));
 }
 
-bool hf_removed_kv_decode(const struct hf_notice *notice, struct hf_removed_kv_body *body)
+bool hf_removed_kv_decode(const struct hf_kv_entry *entry, struct hf_removed_kv_body *body)
 {
 	struct hf_member_key key;
 	struct hf_address address;
 
-	if (!hf_member_key_parse(notice, HF_NOTICE_REMOVED, &key) ||
-	    notice->body_length < sizeof(*body))
+	if (!hf_member_key_parse(entry, HF_KV_REMOVED_BACKEND, &key) ||
+	    entry->body_length < sizeof(*body))
 		return false;
-	memcpy(body, notice->body, sizeof(*body));
+	memcpy(body, entry->body, sizeof(*body));
 	if (body->family != 4 && body->family != 6)
 		return false;
 	address = read_address(body);

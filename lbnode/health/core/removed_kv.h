@@ -3,8 +3,8 @@
  * The notice that a removed member still has flows or is a fallback. It makes checkers go on with
  * their checks. It also describes the member, for nodes that have started since. No I/O.
  *
- * The key is HF_NOTICE_REMOVED and the member's key. The body, of which a later release may add to
- * the end, is struct hf_removed_kv_body.
+ * The key is HF_KV_REMOVED_BACKEND and the member's key. The body, of which a later release may add
+ * to the end, is struct hf_removed_kv_body.
  */
 #ifndef HF_LBNODE_HEALTH_REMOVED_KV_H
 #define HF_LBNODE_HEALTH_REMOVED_KV_H
@@ -25,7 +25,7 @@ struct hf_removed_kv_body {
 void hf_removed_kv_encode(struct hf_removed_kv_body *body, const char *pool,
 			  const struct hf_pool_member *member, struct hf_stamp fallback_until);
 /* Returns false if the notice is of another kind, or invalid. */
-bool hf_removed_kv_decode(const struct hf_notice *notice, struct hf_removed_kv_body *body);
+bool hf_removed_kv_decode(const struct hf_kv_entry *entry, struct hf_removed_kv_body *body);
 /* Returns the member that the body describes, without the times of its removal. */
 struct hf_pool_member hf_removed_kv_to_member(const struct hf_removed_kv_body *body,
 					      const struct hf_config_pool *pool);

@@ -109,32 +109,33 @@ static void update_fallback(struct hf_health *h, struct hf_health_target *t,
 static void update_removed_member(struct hf_health *h, const char *pool, struct hf_pool_member *m,
 				  uint32_t *quota, struct hf_ms now)
 {
-	const struct hf_member_key key = { HF_NOTICE_REMOVED, hf_health_key(pool, m->identity), 0 };
-	const struct hf_notice *notice = hf_member_notice_find(h->board, key);
+	const struct hf_member_key key = { HF_KV_REMOVED_BACKEND, hf_health_key(pool, m->identity),
+					   0 };
+	const struct hf_kv_entry *entry = hf_member_kv_find(h->store, key);
 	struct hf_health_target *t = hf_targets_find(h, key.member);
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
 	struct hf_removed_kv_body published, body;
 	struct hf_stamp end = HF_STAMP(0);
 
-	if (!notice || !hf_removed_kv_decode(notice, &published))
+	if (!entry || !hf_removed_kv_decode(entry, &published))
 		published.fallback_until = HF_STAMP(0);
 	if (t) {
 		update_replaced_primary(h, t, now);
 		update_fallback(h, t, &published, now);
 	}
-	if (notice || is_needed_here(t, m, now))
+	if (entry || is_needed_here(t, m, now))
 		m->removal.retain_until.ms = MAX(m->removal.retain_until.ms, now.ms + LINGER_MS);
-	if (!is_needed_here(t, m, now) || (!notice && !*quota))
+	if (!is_needed_here(t, m, now) || (!entry && !*quota))
 		return;
 	if (t && hf_removed_can_be_fallback(t, now))
 		end.tenths = stamp.tenths + (t->fallback_until.ms - now.ms) / STAMP_MS;
-	if (hf_health_notice_lasts(notice, stamp) &&
+	if (hf_health_is_entry_fresh(entry, stamp) &&
 	    end.tenths <= published.fallback_until.tenths + FALLBACK_END_TOLERANCE)
 		return;
-	*quota -= !notice;
+	*quota -= !entry;
 	hf_removed_kv_encode(&body, pool, m, end);
 	body.is_in_use = t && t->is_fallback;
-	hf_health_publish_member_entry(h, key, &body, sizeof(body), MEMBER_NOTICE_LIFE, now);
+	hf_health_publish_member_entry(h, key, &body, sizeof(body), MEMBER_ENTRY_TTL, now);
 }
 
 static struct hf_pool_members *find_pool(const struct hf_all_members *members, const char *name)
@@ -148,13 +149,13 @@ static struct hf_pool_members *find_pool(const struct hf_all_members *members, c
 /* Returns the pool that lacks the member which the notice describes, and sets *m; or NULL. */
 static struct hf_pool_members *find_pool_missing_member(const struct hf_health *h,
 							const struct hf_all_members *members,
-							const struct hf_notice *notice,
+							const struct hf_kv_entry *entry,
 							struct hf_pool_member *m, struct hf_ms now)
 {
 	struct hf_pool_members *pool;
 	struct hf_removed_kv_body body;
 
-	if (members->config->is_for_kubernetes || !hf_removed_kv_decode(notice, &body))
+	if (members->config->is_for_kubernetes || !hf_removed_kv_decode(entry, &body))
 		return NULL;
 	pool = find_pool(members, body.pool);
 	if (!pool)
@@ -173,13 +174,12 @@ int hf_health_add_removed(const struct hf_health *h, struct hf_all_members *memb
 			  struct hf_ms now)
 {
 	bool has_grown[HF_CONFIG_POOLS_MAX] = { false };
-	const struct hf_notice *notice;
+	const struct hf_kv_entry *entry;
 	struct hf_pool_member m;
 	int err = 0;
 
-	for (uint64_t cursor = 0; !err && (notice = hf_board_next(h->board, &cursor));) {
-		struct hf_pool_members *pool =
-			find_pool_missing_member(h, members, notice, &m, now);
+	for (uint64_t cursor = 0; !err && (entry = hf_kv_next(h->store, &cursor));) {
+		struct hf_pool_members *pool = find_pool_missing_member(h, members, entry, &m, now);
 
 		if (!pool)
 			continue;
@@ -195,14 +195,14 @@ int hf_health_add_removed(const struct hf_health *h, struct hf_all_members *memb
 bool hf_health_has_unknown_removed(const struct hf_health *h, const struct hf_all_members *members,
 				   struct hf_ms now)
 {
-	const struct hf_notice *notice;
+	const struct hf_kv_entry *entry;
 	struct hf_pool_member m;
 	struct hf_member_key key;
 
-	for (uint64_t cursor = 0; (notice = hf_board_next(h->board, &cursor));)
-		if (hf_member_key_parse(notice, HF_NOTICE_REMOVED, &key) &&
+	for (uint64_t cursor = 0; (entry = hf_kv_next(h->store, &cursor));)
+		if (hf_member_key_parse(entry, HF_KV_REMOVED_BACKEND, &key) &&
 		    !hf_targets_find(h, key.member) &&
-		    find_pool_missing_member(h, members, notice, &m, now))
+		    find_pool_missing_member(h, members, entry, &m, now))
 			return true;
 	return false;
 }
@@ -210,11 +210,11 @@ bool hf_health_has_unknown_removed(const struct hf_health *h, const struct hf_al
 /* Returns how many more notices of removed members the board may get. */
 static uint32_t remaining_entry_quota(const struct hf_health *h)
 {
-	const struct hf_notice *notice;
-	uint32_t quota = MEMBER_NOTICES_MAX;
+	const struct hf_kv_entry *entry;
+	uint32_t quota = MEMBER_ENTRIES_MAX;
 
-	for (uint64_t cursor = 0; quota && (notice = hf_board_next(h->board, &cursor));)
-		quota -= notice->key[0] == HF_NOTICE_REMOVED;
+	for (uint64_t cursor = 0; quota && (entry = hf_kv_next(h->store, &cursor));)
+		quota -= entry->key[0] == HF_KV_REMOVED_BACKEND;
 	return quota;
 }
 

@@ -11,7 +11,7 @@
 #define WEIGHT_TTL     (86400U * 10)
 #define WEIGHT_REFRESH (3600U * 10)
 /* On a fuller board no more backends get a weight, so that verdicts always have room. */
-#define NOTICES_MAX (HF_BOARD_MAX / 4)
+#define KV_COUNT_MAX (HF_KV_ENTRIES_MAX / 4)
 
 struct hf_reported_weight hf_reported_weight_parse(const char *text)
 {
@@ -30,18 +30,18 @@ struct hf_reported_weight hf_reported_weight_parse(const char *text)
 	return (struct hf_reported_weight){ true, value || number == 0 ? value : 1 };
 }
 
-static const struct hf_notice *find_weight_entry(const struct hf_board *board, uint64_t key,
-						 uint8_t bytes[WEIGHT_KEY_LENGTH])
+static const struct hf_kv_entry *find_weight_entry(const struct hf_kv_store *store, uint64_t key,
+						   uint8_t bytes[WEIGHT_KEY_LENGTH])
 {
-	bytes[0] = HF_NOTICE_WEIGHT;
+	bytes[0] = HF_KV_WEIGHT;
 	memcpy(bytes + 1, &key, sizeof(key));
-	return hf_board_find(board, bytes, WEIGHT_KEY_LENGTH);
+	return hf_kv_find(store, bytes, WEIGHT_KEY_LENGTH);
 }
 
-struct hf_reported_weight hf_reported_weight_read(const struct hf_board *board, uint64_t key)
+struct hf_reported_weight hf_reported_weight_read(const struct hf_kv_store *store, uint64_t key)
 {
 	uint8_t bytes[WEIGHT_KEY_LENGTH];
-	const struct hf_notice *entry = find_weight_entry(board, key, bytes);
+	const struct hf_kv_entry *entry = find_weight_entry(store, key, bytes);
 	uint32_t value = UINT32_MAX;
 
 	if (entry && entry->body_length >= 8)
@@ -50,11 +50,11 @@ struct hf_reported_weight hf_reported_weight_read(const struct hf_board *board, 
 					       : (struct hf_reported_weight){ false, 0 };
 }
 
-uint64_t hf_reported_weight_publisher(const struct hf_board *board, uint64_t key,
+uint64_t hf_reported_weight_publisher(const struct hf_kv_store *store, uint64_t key,
 				      const uint64_t *checkers, uint32_t count)
 {
 	for (uint32_t i = 0; i < count; i++) {
-		const struct hf_opinion opinion = hf_opinion_read(board, key, checkers[i]);
+		const struct hf_opinion opinion = hf_opinion_read(store, key, checkers[i]);
 
 		if (!opinion.exists || opinion.up)
 			return checkers[i];
@@ -71,15 +71,15 @@ static bool is_significant_change(struct hf_reported_weight from, struct hf_repo
 	return from.is_known != to.is_known || (difference && 10 * difference >= from.value);
 }
 
-bool hf_reported_weight_build(struct hf_health_notice *out, const struct hf_board *board,
+bool hf_reported_weight_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			      uint64_t key, uint64_t self, struct hf_reported_weight reported,
 			      struct hf_stamp stamp, uint64_t version)
 {
-	const struct hf_notice *old = find_weight_entry(board, key, out->key);
-	struct hf_reported_weight weight = hf_reported_weight_read(board, key);
+	const struct hf_kv_entry *old = find_weight_entry(store, key, out->key);
+	struct hf_reported_weight weight = hf_reported_weight_read(store, key);
 	struct hf_stamp since = HF_STAMP(0);
 
-	if (!old && hf_board_count(board) >= NOTICES_MAX)
+	if (!old && hf_kv_count(store) >= KV_COUNT_MAX)
 		return false;
 	if (old && old->body_length >= 4)
 		memcpy(&since, old->body, 4);
@@ -93,7 +93,7 @@ bool hf_reported_weight_build(struct hf_health_notice *out, const struct hf_boar
 	}
 	memcpy(out->body, &since, 4);
 	memcpy(out->body + 4, &weight.value, 4);
-	out->notice = (struct hf_notice){
+	out->entry = (struct hf_kv_entry){
 		.key = out->key,
 		.key_length = WEIGHT_KEY_LENGTH,
 		.body = out->body,
@@ -105,7 +105,7 @@ bool hf_reported_weight_build(struct hf_health_notice *out, const struct hf_boar
 	return true;
 }
 
-bool hf_is_weight_notice(const struct hf_notice *notice)
+bool hf_is_reported_weight_entry(const struct hf_kv_entry *entry)
 {
-	return notice->key[0] == HF_NOTICE_WEIGHT && notice->key_length == WEIGHT_KEY_LENGTH;
+	return entry->key[0] == HF_KV_WEIGHT && entry->key_length == WEIGHT_KEY_LENGTH;
 }

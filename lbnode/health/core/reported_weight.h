@@ -28,19 +28,19 @@ struct hf_reported_weight {
 struct hf_reported_weight hf_reported_weight_parse(const char *text);
 
 /* Returns the weight that is in force for the member of that key (hf_health_key()). */
-struct hf_reported_weight hf_reported_weight_read(const struct hf_board *board, uint64_t key);
+struct hf_reported_weight hf_reported_weight_read(const struct hf_kv_store *store, uint64_t key);
 
 /* Returns which of the checkers posts the weight: the first that does not find the backend down. 0:
  * none. */
-uint64_t hf_reported_weight_publisher(const struct hf_board *board, uint64_t key,
+uint64_t hf_reported_weight_publisher(const struct hf_kv_store *store, uint64_t key,
 				      const uint64_t *checkers, uint32_t count);
 
 /* Writes the notice for a weight that the node `self` has just seen. `version` is the cluster's
  * clock in ms. Returns false if nothing is to be posted now. */
-bool hf_reported_weight_build(struct hf_health_notice *out, const struct hf_board *board,
+bool hf_reported_weight_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			      uint64_t key, uint64_t self, struct hf_reported_weight reported,
 			      struct hf_stamp stamp, uint64_t version);
 
-bool hf_is_weight_notice(const struct hf_notice *notice);
+bool hf_is_reported_weight_entry(const struct hf_kv_entry *entry);
 
 #endif

@@ -11,27 +11,27 @@
 
 #define RESTORED_VERDICT_MS 60000 /* after the start; checks have found out by then */
 
-void hf_health_restore_entry(struct hf_health *h, const struct hf_notice *stored,
+void hf_health_restore_entry(struct hf_health *h, const struct hf_kv_entry *stored,
 			     const struct hf_config *config, struct hf_ms now)
 {
-	const enum hf_notice_class class = hf_notice_class_of(stored->key[0]);
-	struct hf_notice notice = *stored;
+	const enum hf_kv_class class = hf_kv_class_of(stored->key[0]);
+	struct hf_kv_entry entry = *stored;
 
-	if (class != HF_KV_DECISION && !hf_notice_is_current(stored, hf_health_stamp(h, now)))
+	if (class != HF_KV_DECISION && !hf_kv_entry_is_current(stored, hf_health_stamp(h, now)))
 		return;
-	if (stored->key[0] == HF_NOTICE_VERDICT)
-		hf_board_post(h->restored_verdicts, stored);
+	if (stored->key[0] == HF_KV_VERDICT)
+		hf_kv_put(h->restored_verdicts, stored);
 	if (class == HF_KV_TRANSIENT_OBSERVATION)
 		return;
 	if (class == HF_KV_OBSERVATION || hf_active_yields_to_live_entry(stored, config))
-		notice.version = hf_kv_version_outranked(notice.version);
-	hf_health_merge_entries(h, &notice, 1, now);
+		entry.version = hf_kv_version_outranked(entry.version);
+	hf_health_merge_entries(h, &entry, 1, now);
 }
 
 bool hf_restore_was_down(const struct hf_health *h, const struct hf_health_target *t,
 			 struct hf_verdict *restored)
 {
-	if (!hf_board_count(h->restored_verdicts) || hf_verdict_read(h->board, t->key).incarnation)
+	if (!hf_kv_count(h->restored_verdicts) || hf_verdict_read(h->store, t->key).incarnation)
 		return false;
 	*restored = hf_verdict_read(h->restored_verdicts, t->key);
 	return !hf_verdict_is_up(restored);
@@ -39,8 +39,7 @@ bool hf_restore_was_down(const struct hf_health *h, const struct hf_health_targe
 
 void hf_restore_expire_verdicts(struct hf_health *h, struct hf_ms now)
 {
-	if (now.ms - h->started_at.ms >= RESTORED_VERDICT_MS &&
-	    hf_board_count(h->restored_verdicts) &&
-	    hf_board_expire(h->restored_verdicts, HF_STAMP(UINT32_MAX)))
+	if (now.ms - h->started_at.ms >= RESTORED_VERDICT_MS && hf_kv_count(h->restored_verdicts) &&
+	    hf_kv_expire(h->restored_verdicts, HF_STAMP(UINT32_MAX)))
 		h->callbacks.on_change(h->context);
 }

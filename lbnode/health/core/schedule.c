@@ -40,7 +40,7 @@ void hf_schedule_wake_for_weights(struct hf_health *h, struct hf_stamp stamp, st
 
 static bool is_one_success_enough(const struct hf_health *h, const struct hf_health_target *t)
 {
-	struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
+	struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
 
 	return hf_verdict_awaits_first_pass(&verdict) || hf_verdict_is_up(&verdict);
 }
@@ -150,10 +150,10 @@ static void finish_probe(struct hf_health *h, struct hf_health_target *t, bool p
  * is. Before any node has, that is all that can be known. */
 static void finish_host_probe(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
+	const struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
 
 	if (hf_rise_fall_is_up(&t->check) || hf_verdict_is_up(&verdict) ||
-	    !hf_self_checker_read(h->board, t->key)) {
+	    !hf_self_checker_read(h->store, t->key)) {
 		finish_probe(h, t, true, NULL, now);
 		return;
 	}
@@ -300,7 +300,7 @@ static void do_housekeeping(struct hf_health *h, struct hf_ms now)
 		h->withheld_deadline.ms = HF_NEVER;
 		hf_restore_expire_verdicts(h, now);
 		hf_overrides_tick(h, now);
-		if (hf_board_expire(h->board, stamp))
+		if (hf_kv_expire(h->store, stamp))
 			h->callbacks.on_change(h->context);
 		hf_checkers_tick(h, now);
 		hf_voting_update_all(h, now);

@@ -12,7 +12,7 @@
 #define LAG_MAX	    (600 * HF_STAMPS_PER_SECOND)
 #define RECOVERY_MS 60000
 /* On a fuller board, the room is left to verdicts and overrides. */
-#define BOARD_COUNT_MAX (HF_BOARD_MAX / 8)
+#define KV_COUNT_MAX (HF_KV_ENTRIES_MAX / 8)
 
 static bool has_slow_starts(const struct hf_config_pool *pool)
 {
@@ -22,13 +22,13 @@ static bool has_slow_starts(const struct hf_config_pool *pool)
 struct hf_stamp hf_slow_start_read(const struct hf_health *h, const struct hf_config_pool *pool,
 				   uint64_t member)
 {
-	const struct hf_member_key key = { HF_NOTICE_SLOW_START, member, 0 };
-	const struct hf_notice *notice =
-		has_slow_starts(pool) ? hf_member_notice_find(h->board, key) : NULL;
+	const struct hf_member_key key = { HF_KV_SLOW_START, member, 0 };
+	const struct hf_kv_entry *entry =
+		has_slow_starts(pool) ? hf_member_kv_find(h->store, key) : NULL;
 	struct hf_stamp start = HF_STAMP(0);
 
-	if (notice && notice->body_length >= sizeof(start))
-		memcpy(&start, notice->body, sizeof(start));
+	if (entry && entry->body_length >= sizeof(start))
+		memcpy(&start, entry->body, sizeof(start));
 	return start;
 }
 
@@ -37,7 +37,7 @@ static void publish_start(struct hf_health *h, const struct hf_config_pool *pool
 {
 	const struct hf_stamp start = hf_health_stamp(h, now);
 
-	hf_health_publish_member_entry(h, (struct hf_member_key){ HF_NOTICE_SLOW_START, member, 0 },
+	hf_health_publish_member_entry(h, (struct hf_member_key){ HF_KV_SLOW_START, member, 0 },
 				       &start, is_removed ? 0 : sizeof(start),
 				       pool->slow_start_ms / STAMP_MS + LAG_MAX, now);
 }
@@ -46,7 +46,7 @@ static void publish_start(struct hf_health *h, const struct hf_config_pool *pool
 static bool has_served_recently(const struct hf_health *h, const struct hf_health_target *t,
 				struct hf_ms now)
 {
-	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
+	const struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
 
 	return t->last_unlisted_use.ms && now.ms - t->last_unlisted_use.ms < RECOVERY_MS &&
 	       hf_verdict_is_up(&verdict);
@@ -61,7 +61,7 @@ static void on_member_added_or_removed(struct hf_health *h, const struct hf_conf
 
 	if (m->is_removed ? !is_published : is_published || (t && has_served_recently(h, t, now)))
 		return;
-	if (!is_published && hf_board_count(h->board) >= BOARD_COUNT_MAX)
+	if (!is_published && hf_kv_count(h->store) >= KV_COUNT_MAX)
 		return;
 	publish_start(h, pool, key, m->is_removed, now);
 	if (t)
@@ -83,7 +83,7 @@ void hf_slow_start_update(struct hf_health *h, struct hf_health_target *t, struc
 
 	if (!t->awaits_slow_start || t->pending.reason)
 		return;
-	verdict = hf_verdict_read(h->board, t->key);
+	verdict = hf_verdict_read(h->store, t->key);
 	if (!hf_verdict_is_up(&verdict))
 		return;
 	t->awaits_slow_start = false;

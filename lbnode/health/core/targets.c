@@ -120,7 +120,7 @@ bool hf_targets_is_checked(const struct hf_pool_members *pool, uint32_t i)
 
 static bool is_verdict_up(const struct hf_health *h, uint64_t key)
 {
-	const struct hf_verdict verdict = hf_verdict_read(h->board, key);
+	const struct hf_verdict verdict = hf_verdict_read(h->store, key);
 
 	return hf_verdict_is_up(&verdict);
 }
@@ -262,18 +262,18 @@ static void clear_unchecked_verdicts(struct hf_health *h, const struct hf_pool_m
 				     struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
-	struct hf_health_notice notice;
+	struct hf_health_kv_buf buf;
 
 	for (uint32_t i = 0; i < pool->count; i++) {
 		uint64_t key = hf_health_key(pool->config->name, pool->member[i].identity);
 
 		if (hf_targets_is_checked(pool, i))
 			continue;
-		if (hf_verdict_build_forced_up(&notice, h->board, key, stamp))
-			hf_health_put_and_send(h, &notice.notice);
-		if (hf_opinion_write(&notice, h->board, key, h->self, true, "", stamp,
+		if (hf_verdict_build_forced_up(&buf, h->store, key, stamp))
+			hf_health_put_and_send(h, &buf.entry);
+		if (hf_opinion_write(&buf, h->store, key, h->self, true, "", stamp,
 				     hf_health_version_now(h, now)))
-			hf_health_put_and_send(h, &notice.notice);
+			hf_health_put_and_send(h, &buf.entry);
 	}
 }
 
@@ -334,15 +334,15 @@ static int replace_targets(struct hf_health *h, const struct hf_all_members *mem
 static int apply_edit_to_decisions(struct hf_health *h, const struct hf_all_members *members,
 				   const struct hf_config_edit *edit, struct hf_ms now)
 {
-	struct hf_health_notice notice;
+	struct hf_health_kv_buf buf;
 
 	for (uint32_t p = 0; p < members->config->pool_count; p++) {
 		const struct hf_config_pool *old = edit->old_pool[p];
 
-		if (old && hf_active_build_after_edit(&notice, h->board,
+		if (old && hf_active_build_after_edit(&buf, h->store,
 						      &h->members->pools[old - edit->old->pools],
 						      &members->pools[p]))
-			hf_health_publish(h, notice.notice, now);
+			hf_health_publish(h, buf.entry, now);
 	}
 	return hf_override_renames_apply(h, edit, now);
 }

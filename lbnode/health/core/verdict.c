@@ -70,60 +70,60 @@ static uint16_t write_opinion_key(uint8_t out[OPINION_KEY], char kind, uint64_t 
 {
 	out[0] = kind;
 	memcpy(out + 1, &key, 8);
-	if (kind != HF_NOTICE_OPINION)
+	if (kind != HF_KV_VOTE)
 		return VERDICT_KEY_LENGTH;
 	memcpy(out + 9, &checker, 8);
 	return OPINION_KEY;
 }
 
-static const struct hf_notice *find_opinion(const struct hf_board *board, char kind, uint64_t key,
-					    uint64_t checker)
+static const struct hf_kv_entry *find_opinion(const struct hf_kv_store *store, char kind,
+					      uint64_t key, uint64_t checker)
 {
 	uint8_t bytes[OPINION_KEY];
 
-	return hf_board_find(board, bytes, write_opinion_key(bytes, kind, key, checker));
+	return hf_kv_find(store, bytes, write_opinion_key(bytes, kind, key, checker));
 }
 
-uint64_t hf_self_checker_read(const struct hf_board *board, uint64_t key)
+uint64_t hf_self_checker_read(const struct hf_kv_store *store, uint64_t key)
 {
-	const struct hf_notice *entry = find_opinion(board, HF_NOTICE_SELF_CHECKER, key, 0);
+	const struct hf_kv_entry *entry = find_opinion(store, HF_KV_SELF_CHECKER, key, 0);
 
 	return entry ? entry->author : 0;
 }
 
-void hf_self_checker_build(struct hf_health_notice *out, uint64_t key)
+void hf_self_checker_build(struct hf_health_kv_buf *out, uint64_t key)
 {
 	memset(out, 0, sizeof(*out));
-	out->notice.key = out->key;
-	out->notice.key_length = write_opinion_key(out->key, HF_NOTICE_SELF_CHECKER, key, 0);
-	out->notice.body = out->body;
+	out->entry.key = out->key;
+	out->entry.key_length = write_opinion_key(out->key, HF_KV_SELF_CHECKER, key, 0);
+	out->entry.body = out->body;
 }
 
 /* The text comes from another node and is shown in terminals, so it must be printable. */
-static void read_cause(char *cause, const struct hf_notice *entry, uint16_t offset)
+static void read_cause(char *cause, const struct hf_kv_entry *entry, uint16_t offset)
 {
 	snprintf(cause, HF_CAUSE_MAX + 1, "%.*s", entry->body_length - offset,
 		 entry->body + offset);
 	hf_text_sanitize(cause);
 }
 
-static bool has_tentative_mark(const struct hf_notice *entry, uint16_t offset)
+static bool has_tentative_mark(const struct hf_kv_entry *entry, uint16_t offset)
 {
 	return memmem(entry->body + offset, entry->body_length - offset, tentative_mark,
 		      sizeof(tentative_mark));
 }
 
-void hf_health_kv_mark_tentative(struct hf_health_notice *out)
+void hf_health_kv_mark_tentative(struct hf_health_kv_buf *out)
 {
-	memcpy(out->body + out->notice.body_length, tentative_mark, sizeof(tentative_mark));
-	out->notice.body_length += sizeof(tentative_mark);
+	memcpy(out->body + out->entry.body_length, tentative_mark, sizeof(tentative_mark));
+	out->entry.body_length += sizeof(tentative_mark);
 }
 
 /* Body: since when (4 bytes), cause, perhaps tentative_mark. Version: incarnation, and the stamp
  * when it was posted. */
-struct hf_verdict hf_verdict_read(const struct hf_board *board, uint64_t key)
+struct hf_verdict hf_verdict_read(const struct hf_kv_store *store, uint64_t key)
 {
-	const struct hf_notice *entry = find_opinion(board, HF_NOTICE_VERDICT, key, 0);
+	const struct hf_kv_entry *entry = find_opinion(store, HF_KV_VERDICT, key, 0);
 	struct hf_verdict verdict = { 0 };
 
 	if (!entry || entry->body_length < 4)
@@ -137,20 +137,20 @@ struct hf_verdict hf_verdict_read(const struct hf_board *board, uint64_t key)
 }
 
 /* Body: 1 while it lasts (1 byte), the stamp of its beginning or end (4 bytes). */
-bool hf_notice_is_trial(const struct hf_notice *entry)
+bool hf_is_half_open_entry(const struct hf_kv_entry *entry)
 {
-	return entry->key_length == VERDICT_KEY_LENGTH && entry->key[0] == HF_NOTICE_TRIAL &&
+	return entry->key_length == VERDICT_KEY_LENGTH && entry->key[0] == HF_KV_HALF_OPEN &&
 	       entry->body_length >= 5;
 }
 
-bool hf_verdict_is_half_open(const struct hf_board *board, uint64_t key,
+bool hf_verdict_is_half_open(const struct hf_kv_store *store, uint64_t key,
 			     const struct hf_verdict *verdict)
 {
-	const struct hf_notice *entry =
-		hf_verdict_is_up(verdict) ? NULL : find_opinion(board, HF_NOTICE_TRIAL, key, 0);
+	const struct hf_kv_entry *entry =
+		hf_verdict_is_up(verdict) ? NULL : find_opinion(store, HF_KV_HALF_OPEN, key, 0);
 	struct hf_stamp since;
 
-	if (!entry || !hf_notice_is_trial(entry))
+	if (!entry || !hf_is_half_open_entry(entry))
 		return false;
 	memcpy(&since, entry->body + 1, sizeof(since));
 	return entry->body[0] && since.tenths > verdict->since.tenths;
@@ -168,9 +168,9 @@ bool hf_verdict_is_refusal(const struct hf_verdict *verdict)
 
 /* Body: 1 for up or 0 for down (1 byte), cause, perhaps tentative_mark; or nothing, once the
  * checker has taken it back. */
-struct hf_opinion hf_opinion_read(const struct hf_board *board, uint64_t key, uint64_t checker)
+struct hf_opinion hf_opinion_read(const struct hf_kv_store *store, uint64_t key, uint64_t checker)
 {
-	const struct hf_notice *entry = find_opinion(board, HF_NOTICE_OPINION, key, checker);
+	const struct hf_kv_entry *entry = find_opinion(store, HF_KV_VOTE, key, checker);
 	struct hf_opinion opinion = { 0 };
 
 	if (!entry)
@@ -198,11 +198,11 @@ static struct hf_stamp find_verdict_start(const struct hf_verdict *verdict, stru
 
 /* Like hf_opinion_read(), but ignores dissent that is older than the verdict. A verdict can arrive
  * before the opinions that led to it, and their predecessors must not overturn it. */
-static struct hf_opinion current_opinion(const struct hf_board *board, uint64_t key,
+static struct hf_opinion current_opinion(const struct hf_kv_store *store, uint64_t key,
 					 uint64_t checker, const struct hf_verdict *verdict,
 					 struct hf_stamp stamp)
 {
-	struct hf_opinion opinion = hf_opinion_read(board, key, checker);
+	struct hf_opinion opinion = hf_opinion_read(store, key, checker);
 
 	if (opinion.up != hf_verdict_is_up(verdict) &&
 	    opinion.expires.tenths < find_verdict_start(verdict, stamp).tenths + HF_OPINION_LIFE)
@@ -210,16 +210,16 @@ static struct hf_opinion current_opinion(const struct hf_board *board, uint64_t 
 	return opinion;
 }
 
-static void finish_entry(struct hf_health_notice *out, uint16_t key_length, uint16_t cause_offset,
+static void finish_entry(struct hf_health_kv_buf *out, uint16_t key_length, uint16_t cause_offset,
 			 const char *cause)
 {
 	size_t length = strnlen(cause, HF_CAUSE_MAX);
 
 	memcpy(out->body + cause_offset, cause, length);
-	out->notice.key = out->key;
-	out->notice.key_length = key_length;
-	out->notice.body = out->body;
-	out->notice.body_length = cause_offset + length;
+	out->entry.key = out->key;
+	out->entry.key_length = key_length;
+	out->entry.body = out->body;
+	out->entry.body_length = cause_offset + length;
 }
 
 static bool is_fresh(const struct hf_opinion *opinion, struct hf_stamp stamp)
@@ -228,24 +228,24 @@ static bool is_fresh(const struct hf_opinion *opinion, struct hf_stamp stamp)
 }
 
 /* Writes all but the body. */
-static void begin_opinion(struct hf_health_notice *out, const struct hf_opinion *old, uint64_t self,
+static void begin_opinion(struct hf_health_kv_buf *out, const struct hf_opinion *old, uint64_t self,
 			  struct hf_stamp stamp, uint64_t version)
 {
 	memset(out, 0, sizeof(*out));
-	out->notice.version = version > old->version ? version : old->version + 1;
-	out->notice.author = self;
-	out->notice.expires = HF_STAMP(stamp.tenths + HF_OPINION_LIFE);
+	out->entry.version = version > old->version ? version : old->version + 1;
+	out->entry.author = self;
+	out->entry.expires = HF_STAMP(stamp.tenths + HF_OPINION_LIFE);
 }
 
-bool hf_opinion_write(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
+bool hf_opinion_write(struct hf_health_kv_buf *out, const struct hf_kv_store *store, uint64_t key,
 		      uint64_t self, bool up, const char *cause, struct hf_stamp stamp,
 		      uint64_t version)
 {
-	struct hf_verdict verdict = hf_verdict_read(board, key);
+	struct hf_verdict verdict = hf_verdict_read(store, key);
 	bool disagrees = up != hf_verdict_is_up(&verdict);
 	/* Older releases count outdated dissent, so that is taken back, too. */
-	struct hf_opinion own_vote = disagrees ? current_opinion(board, key, self, &verdict, stamp)
-					       : hf_opinion_read(board, key, self);
+	struct hf_opinion own_vote = disagrees ? current_opinion(store, key, self, &verdict, stamp)
+					       : hf_opinion_read(store, key, self);
 
 	/* A checker that agrees with the verdict posts nothing, except to take back an earlier
 	 * opinion that differed. It does not post the opposite opinion: a node that receives the
@@ -256,7 +256,7 @@ bool hf_opinion_write(struct hf_health_notice *out, const struct hf_board *board
 		return false;
 	begin_opinion(out, &own_vote, self, stamp, version);
 	out->body[0] = up;
-	finish_entry(out, write_opinion_key(out->key, HF_NOTICE_OPINION, key, self), disagrees,
+	finish_entry(out, write_opinion_key(out->key, HF_KV_VOTE, key, self), disagrees,
 		     up || !disagrees ? "" : cause);
 	return true;
 }
@@ -266,11 +266,11 @@ static bool is_same_failure(const char *a, const char *b)
 	return hf_failure_classify(a) == hf_failure_classify(b);
 }
 
-bool hf_opinion_revise(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
+bool hf_opinion_revise(struct hf_health_kv_buf *out, const struct hf_kv_store *store, uint64_t key,
 		       uint64_t self, const char *cause, struct hf_stamp stamp, uint64_t version)
 {
-	const struct hf_verdict verdict = hf_verdict_read(board, key);
-	const struct hf_opinion own_vote = hf_opinion_read(board, key, self);
+	const struct hf_verdict verdict = hf_verdict_read(store, key);
+	const struct hf_opinion own_vote = hf_opinion_read(store, key, self);
 	const bool has_voted_down = own_vote.exists && !own_vote.up;
 	const bool is_outdated = has_voted_down && !is_same_failure(own_vote.cause, cause);
 	const bool is_due = !is_same_failure(verdict.cause, cause) &&
@@ -279,20 +279,20 @@ bool hf_opinion_revise(struct hf_health_notice *out, const struct hf_board *boar
 	if (hf_verdict_is_up(&verdict) || (!is_outdated && !is_due))
 		return false;
 	begin_opinion(out, &own_vote, self, stamp, version);
-	finish_entry(out, write_opinion_key(out->key, HF_NOTICE_OPINION, key, self), 1, cause);
+	finish_entry(out, write_opinion_key(out->key, HF_KV_VOTE, key, self), 1, cause);
 	return true;
 }
 
-bool hf_verdict_needs_revision(const struct hf_board *board, uint64_t key, const uint64_t *checkers,
-			       uint32_t count, const char *cause)
+bool hf_verdict_needs_revision(const struct hf_kv_store *store, uint64_t key,
+			       const uint64_t *checkers, uint32_t count, const char *cause)
 {
-	const struct hf_verdict verdict = hf_verdict_read(board, key);
+	const struct hf_verdict verdict = hf_verdict_read(store, key);
 	uint32_t same_cause_votes = 0;
 
 	if (hf_verdict_is_up(&verdict) || is_same_failure(verdict.cause, cause))
 		return false;
 	for (uint32_t i = 0; i < count; i++) {
-		const struct hf_opinion opinion = hf_opinion_read(board, key, checkers[i]);
+		const struct hf_opinion opinion = hf_opinion_read(store, key, checkers[i]);
 
 		same_cause_votes +=
 			opinion.exists && !opinion.up && is_same_failure(opinion.cause, cause);
@@ -317,24 +317,24 @@ struct hf_stamp hf_verdict_start_time(const struct hf_verdict *verdict)
 	return verdict->since.tenths ? verdict->since : published_at(verdict);
 }
 
-static void build_verdict_entry(struct hf_health_notice *out, uint64_t key,
+static void build_verdict_entry(struct hf_health_kv_buf *out, uint64_t key,
 				const struct hf_verdict *verdict, const char *cause,
 				struct hf_stamp stamp)
 {
 	memset(out, 0, sizeof(*out));
-	out->notice.version = (uint64_t)verdict->incarnation << 32 | stamp.tenths;
-	out->notice.expires = HF_STAMP(stamp.tenths + verdict_ttl(verdict));
+	out->entry.version = (uint64_t)verdict->incarnation << 32 | stamp.tenths;
+	out->entry.expires = HF_STAMP(stamp.tenths + verdict_ttl(verdict));
 	memcpy(out->body, &verdict->since, 4);
-	finish_entry(out, write_opinion_key(out->key, HF_NOTICE_VERDICT, key, 0), 4, cause);
+	finish_entry(out, write_opinion_key(out->key, HF_KV_VERDICT, key, 0), 4, cause);
 	if (verdict->is_tentative && !hf_verdict_is_up(verdict))
 		hf_health_kv_mark_tentative(out);
 }
 
-bool hf_verdict_build_from_votes(struct hf_health_notice *out, const struct hf_board *board,
+bool hf_verdict_build_from_votes(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 				 uint64_t key, const uint64_t *checkers, uint32_t count,
 				 bool is_tentative, struct hf_stamp stamp)
 {
-	struct hf_verdict verdict = hf_verdict_read(board, key);
+	struct hf_verdict verdict = hf_verdict_read(store, key);
 	/* The clock of the verdict's author may be a little ahead. */
 	const struct hf_stamp latest = HF_STAMP(stamp.tenths + HF_STAMPS_PER_SECOND);
 	const char *cause = verdict.cause;
@@ -343,7 +343,7 @@ bool hf_verdict_build_from_votes(struct hf_health_notice *out, const struct hf_b
 	uint32_t opposing_votes = 0;
 
 	for (uint32_t i = 0; i < count; i++) {
-		opinion[i] = current_opinion(board, key, checkers[i], &verdict, latest);
+		opinion[i] = current_opinion(store, key, checkers[i], &verdict, latest);
 		if (!opinion[i].exists || opinion[i].up == hf_verdict_is_up(&verdict))
 			continue;
 		opposing_votes++;
@@ -363,18 +363,18 @@ bool hf_verdict_build_from_votes(struct hf_health_notice *out, const struct hf_b
 	return true;
 }
 
-bool hf_verdict_build_confirmed(struct hf_health_notice *out, const struct hf_board *board,
+bool hf_verdict_build_confirmed(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 				uint64_t key, const char *cause, struct hf_stamp stamp)
 {
-	const struct hf_notice *old = find_opinion(board, HF_NOTICE_VERDICT, key, 0);
-	struct hf_verdict verdict = hf_verdict_read(board, key);
+	const struct hf_kv_entry *old = find_opinion(store, HF_KV_VERDICT, key, 0);
+	struct hf_verdict verdict = hf_verdict_read(store, key);
 
 	if (!old || hf_verdict_is_up(&verdict))
 		return false;
 	verdict.is_tentative = false;
 	build_verdict_entry(out, key, &verdict, cause, stamp);
-	if (out->notice.version <= old->version)
-		out->notice.version = old->version + 1;
+	if (out->entry.version <= old->version)
+		out->entry.version = old->version + 1;
 	return true;
 }
 
@@ -394,27 +394,27 @@ struct hf_verdict hf_verdict_make_unchecked(const struct hf_verdict *old, struct
 	return verdict;
 }
 
-void hf_verdict_build_joined(struct hf_health_notice *out, const struct hf_board *board,
+void hf_verdict_build_joined(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			     uint64_t key, struct hf_stamp stamp)
 {
-	const struct hf_verdict old = hf_verdict_read(board, key);
+	const struct hf_verdict old = hf_verdict_read(store, key);
 	const struct hf_verdict verdict = hf_verdict_make_unchecked(&old, stamp);
 
 	build_verdict_entry(out, key, &verdict, verdict.cause, stamp);
 }
 
-void hf_verdict_build_refresh(struct hf_health_notice *out, const struct hf_board *board,
+void hf_verdict_build_refresh(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			      uint64_t key, struct hf_stamp stamp)
 {
-	const struct hf_verdict verdict = hf_verdict_read(board, key);
+	const struct hf_verdict verdict = hf_verdict_read(store, key);
 
 	build_verdict_entry(out, key, &verdict, verdict.cause, stamp);
 }
 
-bool hf_verdict_build_first_failure(struct hf_health_notice *out, const struct hf_board *board,
+bool hf_verdict_build_first_failure(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 				    uint64_t key, const char *cause, struct hf_stamp stamp)
 {
-	struct hf_verdict verdict = hf_verdict_read(board, key);
+	struct hf_verdict verdict = hf_verdict_read(store, key);
 
 	if (!hf_verdict_is_unchecked(&verdict) || !cause[0])
 		return false;
@@ -424,10 +424,10 @@ bool hf_verdict_build_first_failure(struct hf_health_notice *out, const struct h
 	return true;
 }
 
-bool hf_verdict_build_forced_up(struct hf_health_notice *out, const struct hf_board *board,
+bool hf_verdict_build_forced_up(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 				uint64_t key, struct hf_stamp stamp)
 {
-	struct hf_verdict verdict = hf_verdict_read(board, key);
+	struct hf_verdict verdict = hf_verdict_read(store, key);
 
 	if (hf_verdict_is_up(&verdict))
 		return false;
@@ -437,24 +437,24 @@ bool hf_verdict_build_forced_up(struct hf_health_notice *out, const struct hf_bo
 	return true;
 }
 
-bool hf_verdict_build_expiring(struct hf_health_notice *out, const struct hf_board *board,
+bool hf_verdict_build_expiring(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			       uint64_t key, struct hf_stamp stamp)
 {
-	const struct hf_notice *old = find_opinion(board, HF_NOTICE_VERDICT, key, 0);
-	const struct hf_verdict verdict = hf_verdict_read(board, key);
+	const struct hf_kv_entry *old = find_opinion(store, HF_KV_VERDICT, key, 0);
+	const struct hf_verdict verdict = hf_verdict_read(store, key);
 
 	if (!old || verdict.expires.tenths <= stamp.tenths + HF_JOINED_VERDICT_TTL)
 		return false;
 	build_verdict_entry(out, key, &verdict, verdict.cause, stamp);
-	out->notice.version = MAX(out->notice.version, old->version + 1);
-	out->notice.expires.tenths = stamp.tenths + HF_OPINION_AGAIN;
+	out->entry.version = MAX(out->entry.version, old->version + 1);
+	out->entry.expires.tenths = stamp.tenths + HF_OPINION_AGAIN;
 	return true;
 }
 
-bool hf_verdict_build_redated(struct hf_health_notice *out, const struct hf_board *board,
+bool hf_verdict_build_redated(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			      uint64_t key, struct hf_stamp from, struct hf_stamp to)
 {
-	struct hf_verdict verdict = hf_verdict_read(board, key);
+	struct hf_verdict verdict = hf_verdict_read(store, key);
 
 	if (!verdict.incarnation)
 		return false;
@@ -465,13 +465,12 @@ bool hf_verdict_build_redated(struct hf_health_notice *out, const struct hf_boar
 	return true;
 }
 
-bool hf_health_notice_key(const struct hf_notice *notice, uint64_t *key)
+bool hf_health_kv_member_key(const struct hf_kv_entry *entry, uint64_t *key)
 {
-	bool is_verdict =
-		notice->key[0] == HF_NOTICE_VERDICT && notice->key_length == VERDICT_KEY_LENGTH;
-	bool opinion = notice->key[0] == HF_NOTICE_OPINION && notice->key_length == OPINION_KEY;
+	bool is_verdict = entry->key[0] == HF_KV_VERDICT && entry->key_length == VERDICT_KEY_LENGTH;
+	bool opinion = entry->key[0] == HF_KV_VOTE && entry->key_length == OPINION_KEY;
 
 	if (is_verdict || opinion)
-		memcpy(key, notice->key + 1, 8);
+		memcpy(key, entry->key + 1, 8);
 	return is_verdict || opinion;
 }

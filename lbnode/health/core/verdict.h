@@ -99,18 +99,18 @@ uint32_t hf_checkers_by_score(const uint64_t *nodes, uint32_t count, uint64_t ke
 			      uint64_t out[HF_CHECKERS_MAX]);
 
 /* Read from the board. What is not there is all 0. */
-struct hf_verdict hf_verdict_read(const struct hf_board *board, uint64_t key);
-struct hf_opinion hf_opinion_read(const struct hf_board *board, uint64_t key, uint64_t checker);
+struct hf_verdict hf_verdict_read(const struct hf_kv_store *store, uint64_t key);
+struct hf_opinion hf_opinion_read(const struct hf_kv_store *store, uint64_t key, uint64_t checker);
 
 /* Nodes of release c0cc5437 pass a verdict for a penalty, and later post that the backend is on
  * trial. This node follows them, so that all have the same tables. */
-bool hf_notice_is_trial(const struct hf_notice *notice);
-bool hf_verdict_is_half_open(const struct hf_board *board, uint64_t key,
+bool hf_is_half_open_entry(const struct hf_kv_entry *entry);
+bool hf_verdict_is_half_open(const struct hf_kv_store *store, uint64_t key,
 			     const struct hf_verdict *verdict);
 
 /* A notice, and room for the key and body that it points to. */
-struct hf_health_notice {
-	struct hf_notice notice;
+struct hf_health_kv_buf {
+	struct hf_kv_entry entry;
 	uint8_t key[17];
 	uint8_t body[6 + HF_CAUSE_MAX];
 };
@@ -118,67 +118,67 @@ struct hf_health_notice {
 /* A node says that it is the backend. With `through: local` it is then its only checker, with
  * direct routing it gets a tunnel, and as the one active server it holds the VIP. Reading returns
  * that node's id, or 0. The written notice still lacks its author and version. */
-uint64_t hf_self_checker_read(const struct hf_board *board, uint64_t key);
-void hf_self_checker_build(struct hf_health_notice *out, uint64_t key);
+uint64_t hf_self_checker_read(const struct hf_kv_store *store, uint64_t key);
+void hf_self_checker_build(struct hf_health_kv_buf *out, uint64_t key);
 
 /* Writes the opinion of the node `self`; `cause` tells why the backend is down. `version` is the
  * cluster's clock in ms, and is raised above the former opinion's. Returns false if nothing needs
  * to be posted now. */
-bool hf_opinion_write(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
+bool hf_opinion_write(struct hf_health_kv_buf *out, const struct hf_kv_store *store, uint64_t key,
 		      uint64_t self, bool up, const char *cause, struct hf_stamp stamp,
 		      uint64_t version);
 
 /* Like hf_opinion_write(), for a checker that agrees that the backend is down. It posts if it sees
  * another kind of failure than the verdict, or than its former opinion. */
-bool hf_opinion_revise(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
+bool hf_opinion_revise(struct hf_health_kv_buf *out, const struct hf_kv_store *store, uint64_t key,
 		       uint64_t self, const char *cause, struct hf_stamp stamp, uint64_t version);
 /* Whether the verdict has another kind of failure than `cause`, and most checkers have that. */
-bool hf_verdict_needs_revision(const struct hf_board *board, uint64_t key, const uint64_t *checkers,
-			       uint32_t count, const char *cause);
+bool hf_verdict_needs_revision(const struct hf_kv_store *store, uint64_t key,
+			       const uint64_t *checkers, uint32_t count, const char *cause);
 
 /* Marks an opinion or a verdict that has just been written, and says that the backend is down. */
-void hf_health_kv_mark_tentative(struct hf_health_notice *out);
+void hf_health_kv_mark_tentative(struct hf_health_kv_buf *out);
 
 /* Writes the verdict that follows from the opinions of these checkers. Returns false if nothing
  * needs to be posted: the verdict stays, and does not expire soon. `is_tentative` is for a new
  * verdict that the backend is down. */
-bool hf_verdict_build_from_votes(struct hf_health_notice *out, const struct hf_board *board,
+bool hf_verdict_build_from_votes(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 				 uint64_t key, const uint64_t *checkers, uint32_t count,
 				 bool is_tentative, struct hf_stamp stamp);
 
 /* Writes the verdict again with this cause, and not as a tentative one. Returns false if the
  * backend is up. */
-bool hf_verdict_build_confirmed(struct hf_health_notice *out, const struct hf_board *board,
+bool hf_verdict_build_confirmed(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 				uint64_t key, const char *cause, struct hf_stamp stamp);
 
 /* Writes that a backend has joined its pool, so that it serves after its first passed check. */
-void hf_verdict_build_joined(struct hf_health_notice *out, const struct hf_board *board,
+void hf_verdict_build_joined(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			     uint64_t key, struct hf_stamp stamp);
 
 /* Writes the verdict again with this stamp. That tells other nodes that a check has just passed. */
-void hf_verdict_build_refresh(struct hf_health_notice *out, const struct hf_board *board,
+void hf_verdict_build_refresh(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			      uint64_t key, struct hf_stamp stamp);
 
 /* Writes why a backend that has joined does not serve yet. Returns false if that is known. */
-bool hf_verdict_build_first_failure(struct hf_health_notice *out, const struct hf_board *board,
+bool hf_verdict_build_first_failure(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 				    uint64_t key, const char *cause, struct hf_stamp stamp);
 
 /* Writes that a backend is up because nobody checks it any more. Returns false if it was not
  * down. */
-bool hf_verdict_build_forced_up(struct hf_health_notice *out, const struct hf_board *board,
+bool hf_verdict_build_forced_up(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 				uint64_t key, struct hf_stamp stamp);
 
 /* Writes the verdict again so that it expires within seconds, unless a checker renews it. Returns
  * false if it expires within minutes anyway. */
-bool hf_verdict_build_expiring(struct hf_health_notice *out, const struct hf_board *board,
+bool hf_verdict_build_expiring(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			       uint64_t key, struct hf_stamp stamp);
 
 /* Writes the verdict again, with the same age, because the clock has jumped. Returns false if there
  * is none. */
-bool hf_verdict_build_redated(struct hf_health_notice *out, const struct hf_board *board,
+bool hf_verdict_build_redated(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			      uint64_t key, struct hf_stamp from, struct hf_stamp to);
 
 /* Whether a notice is an opinion or a verdict. If so, *key is the key of the member it is about. */
-bool hf_health_notice_key(const struct hf_notice *notice, uint64_t *key);
+bool hf_health_kv_member_key(const struct hf_kv_entry *entry, uint64_t *key);
 
 #endif

@@ -26,7 +26,7 @@ static void notify_if_locally_down(struct hf_health *h, const struct hf_health_t
 /* Begins to check a target, in the state that the cluster has agreed on. */
 static void start_checking(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	struct hf_verdict verdict = hf_verdict_read(h->board, t->key), restored;
+	struct hf_verdict verdict = hf_verdict_read(h->store, t->key), restored;
 
 	notify_if_locally_down(h, t);
 	hf_rise_fall_init(&t->check, &t->rules, hf_verdict_is_up(&verdict), now,
@@ -70,7 +70,7 @@ static void recheck_after_up_verdict(struct hf_health *h, struct hf_health_targe
  * since its last success. Then it may only be slower, and gets the time to look again. */
 static void align_with_verdict(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
+	struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
 
 	if (!hf_rise_fall_is_up(&t->check) && hf_verdict_is_up(&verdict)) {
 		if (!t->check.failures)
@@ -115,7 +115,7 @@ static uint32_t find_checkers(const struct hf_health *h, const struct hf_health_
 		checkers[0] = h->self;
 		return 1;
 	}
-	checkers[0] = hf_health_probes_host_only(t) ? hf_self_checker_read(h->board, t->key) : 0;
+	checkers[0] = hf_health_probes_host_only(t) ? hf_self_checker_read(h->store, t->key) : 0;
 	for (uint32_t i = 0; checkers[0] && i < h->node_count; i++)
 		if (h->nodes[i] == checkers[0])
 			return 1;
@@ -125,13 +125,13 @@ static uint32_t find_checkers(const struct hf_health *h, const struct hf_health_
 static void publish_self_checker(struct hf_health *h, const struct hf_health_target *t,
 				 struct hf_ms now)
 {
-	struct hf_health_notice notice;
+	struct hf_health_kv_buf buf;
 
 	if (!is_self_checked(t) || !h->is_syncd_connected ||
-	    hf_self_checker_read(h->board, t->key) == h->self)
+	    hf_self_checker_read(h->store, t->key) == h->self)
 		return;
-	hf_self_checker_build(&notice, t->key);
-	hf_health_publish(h, notice.notice, now);
+	hf_self_checker_build(&buf, t->key);
+	hf_health_publish(h, buf.entry, now);
 }
 
 /* Whether this node has proof, and another checker, which had a witness, agrees. A standby that is
@@ -144,7 +144,7 @@ static bool is_confirmed_by_other_checker(const struct hf_health *h,
 	if (!hf_config_pool_fails_over(t->pool) || !t->failover.is_confirmed)
 		return false;
 	for (uint32_t i = find_checkers(h, t, checkers); i-- > 0;) {
-		const struct hf_opinion opinion = hf_opinion_read(h->board, t->key, checkers[i]);
+		const struct hf_opinion opinion = hf_opinion_read(h->store, t->key, checkers[i]);
 
 		if (checkers[i] != h->self && opinion.exists && !opinion.up)
 			return true;
@@ -177,19 +177,19 @@ enum hf_withhold_reason hf_voting_withhold_reason(const struct hf_health *h,
 static void post_opinion(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
-	struct hf_health_notice notice;
+	struct hf_health_kv_buf buf;
 
 	if (!t->is_result_stale &&
-	    hf_opinion_write(&notice, h->board, t->key, h->self, hf_health_is_locally_up(t),
-			     t->cause, stamp, hf_health_version_now(h, now))) {
+	    hf_opinion_write(&buf, h->store, t->key, h->self, hf_health_is_locally_up(t), t->cause,
+			     stamp, hf_health_version_now(h, now))) {
 		if (!hf_health_is_locally_up(t) && hf_pool_silence_is_suspected(t))
-			hf_health_kv_mark_tentative(&notice);
+			hf_health_kv_mark_tentative(&buf);
 		h->counters.opinions++;
-		hf_health_put_and_send(h, &notice.notice);
+		hf_health_put_and_send(h, &buf.entry);
 	}
 	if (!hf_health_is_locally_up(t) &&
-	    hf_verdict_build_first_failure(&notice, h->board, t->key, t->cause, stamp)) {
-		hf_health_put_and_send(h, &notice.notice);
+	    hf_verdict_build_first_failure(&buf, h->store, t->key, t->cause, stamp)) {
+		hf_health_put_and_send(h, &buf.entry);
 		h->callbacks.on_change(h->context);
 	}
 }
@@ -217,14 +217,14 @@ static bool should_update_down_verdict(const struct hf_health *h, const struct h
 
 	if (!is_confirmed_down(t))
 		return false;
-	verdict = hf_verdict_read(h->board, t->key);
+	verdict = hf_verdict_read(h->store, t->key);
 	return verdict.is_tentative ||
 	       (is_first_checker && is_alive_despite_failure(t->cause, t->pool) !=
 					    is_alive_despite_failure(verdict.cause, t->pool));
 }
 
 static void publish_verdict(struct hf_health *h, struct hf_health_target *t,
-			    const struct hf_notice *verdict, struct hf_ms now)
+			    const struct hf_kv_entry *verdict, struct hf_ms now)
 {
 	h->counters.verdicts++;
 	hf_health_put_and_send(h, verdict);
@@ -238,14 +238,14 @@ static void update_verdict(struct hf_health *h, struct hf_health_target *t,
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
 	/* With one active server, the opinions have waited for proof. */
 	const bool is_tentative = !t->pool->has_one_active && hf_failover_delay_is_unconfirmed(t);
-	struct hf_health_notice notice;
+	struct hf_health_kv_buf buf;
 
-	if (hf_verdict_build_from_votes(&notice, h->board, t->key, checkers, count, is_tentative,
+	if (hf_verdict_build_from_votes(&buf, h->store, t->key, checkers, count, is_tentative,
 					stamp))
-		publish_verdict(h, t, &notice.notice, now);
+		publish_verdict(h, t, &buf.entry, now);
 	if (should_update_down_verdict(h, t, checkers[0] == h->self) &&
-	    hf_verdict_build_confirmed(&notice, h->board, t->key, t->cause, stamp))
-		publish_verdict(h, t, &notice.notice, now);
+	    hf_verdict_build_confirmed(&buf, h->store, t->key, t->cause, stamp))
+		publish_verdict(h, t, &buf.entry, now);
 }
 
 /* A server that shuts down first fails its check, and then stops answering. Where a failure may be
@@ -254,19 +254,19 @@ static void revise_cause(struct hf_health *h, struct hf_health_target *t, const 
 			 uint32_t count, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
-	struct hf_health_notice notice;
+	struct hf_health_kv_buf buf;
 
 	if (!is_confirmed_down(t) || t->pool->role != HF_CONFIG_ROLE_ANY ||
 	    t->pool->check.needs_lbhost ||
 	    !(t->is_out_of_service || t->member->is_removed ||
 	      hf_checkers_are_requested(h, t->key)))
 		return;
-	if (hf_opinion_revise(&notice, h->board, t->key, h->self, t->cause, stamp,
+	if (hf_opinion_revise(&buf, h->store, t->key, h->self, t->cause, stamp,
 			      hf_health_version_now(h, now)))
-		hf_health_put_and_send(h, &notice.notice);
-	if (hf_verdict_needs_revision(h->board, t->key, checkers, count, t->cause) &&
-	    hf_verdict_build_confirmed(&notice, h->board, t->key, t->cause, stamp))
-		publish_verdict(h, t, &notice.notice, now);
+		hf_health_put_and_send(h, &buf.entry);
+	if (hf_verdict_needs_revision(h->store, t->key, checkers, count, t->cause) &&
+	    hf_verdict_build_confirmed(&buf, h->store, t->key, t->cause, stamp))
+		publish_verdict(h, t, &buf.entry, now);
 }
 
 /* Returns whether no node needs the target any more. Its verdict then ends, or servers that come
@@ -274,15 +274,15 @@ static void revise_cause(struct hf_health *h, struct hf_health_target *t, const 
 static bool update_unneeded(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	const bool was_unneeded = t->is_unneeded;
-	struct hf_health_notice notice;
+	struct hf_health_kv_buf buf;
 
 	t->is_unneeded =
 		t->member->is_removed && !hf_health_needs_removed(h, t->pool->name, t->member, now);
 	if (!t->is_unneeded || was_unneeded)
 		return t->is_unneeded;
 	stop_checking(h, t);
-	if (hf_verdict_build_expiring(&notice, h->board, t->key, hf_health_stamp(h, now)))
-		hf_health_put_and_send(h, &notice.notice);
+	if (hf_verdict_build_expiring(&buf, h->store, t->key, hf_health_stamp(h, now)))
+		hf_health_put_and_send(h, &buf.entry);
 	return true;
 }
 
@@ -341,19 +341,19 @@ void hf_voting_update_all(struct hf_health *h, struct hf_ms now)
 void hf_voting_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct hf_ms now)
 {
 	const struct hf_stamp to = hf_health_stamp(h, now);
-	struct hf_health_notice *redated = calloc(h->target_count + 1, sizeof(*redated));
+	struct hf_health_kv_buf *redated = calloc(h->target_count + 1, sizeof(*redated));
 	uint32_t count = 0;
 
 	for (struct hf_health_target *t = h->targets; t < h->targets + h->target_count; t++) {
 		t->result_since = hf_stamp_before(to, hf_stamp_age(t->result_since, from));
 		t->pending.since = hf_stamp_before(to, hf_stamp_age(t->pending.since, from));
 		if (redated &&
-		    hf_verdict_build_redated(&redated[count], h->board, t->key, from, to))
+		    hf_verdict_build_redated(&redated[count], h->store, t->key, from, to))
 			count++;
 	}
-	hf_board_expire(h->board, to);
+	hf_kv_expire(h->store, to);
 	for (uint32_t i = 0; i < count; i++)
-		hf_health_put_and_send(h, &redated[i].notice);
+		hf_health_put_and_send(h, &redated[i].entry);
 	free(redated);
 }
 
@@ -450,7 +450,7 @@ static bool fails_without_verdict(const struct hf_health *h, const struct hf_hea
 
 	if (!t->is_checked_here || !t->check.failures)
 		return false;
-	verdict = hf_verdict_read(h->board, t->key);
+	verdict = hf_verdict_read(h->store, t->key);
 	return hf_verdict_is_up(&verdict) || verdict.is_tentative;
 }
 
@@ -547,15 +547,15 @@ void hf_health_on_reported_weight(struct hf_health *h, uint32_t target,
 {
 	const struct hf_health_target *t = target < h->target_count ? &h->targets[target] : NULL;
 	uint64_t checkers[HF_CHECKERS_MAX];
-	struct hf_health_notice notice;
+	struct hf_health_kv_buf buf;
 	uint32_t count;
 
 	if (!t || !t->probe_id || !t->pool->check.reads_weight)
 		return;
 	count = find_checkers(h, t, checkers);
-	if (hf_reported_weight_publisher(h->board, t->key, checkers, count) == h->self &&
-	    hf_reported_weight_build(&notice, h->board, t->key, h->self, weight,
+	if (hf_reported_weight_publisher(h->store, t->key, checkers, count) == h->self &&
+	    hf_reported_weight_build(&buf, h->store, t->key, h->self, weight,
 				     hf_health_stamp(h, now), hf_health_version_now(h, now)) &&
-	    hf_health_put_and_send(h, &notice.notice) == HF_KV_PUT_STORED)
+	    hf_health_put_and_send(h, &buf.entry) == HF_KV_PUT_STORED)
 		h->callbacks.on_change(h->context);
 }

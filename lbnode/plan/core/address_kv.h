@@ -13,22 +13,21 @@
 #include "lib/net/address.h"
 
 /* All zero at first. */
-struct hf_address_notice {
-	uint8_t key[1 + sizeof(uint64_t)], body[HF_NOTICE_BODY_MAX];
+struct hf_address_kv {
+	uint8_t key[1 + sizeof(uint64_t)], body[HF_KV_BODY_MAX];
 	uint16_t length; /* of the body */
 };
 
 /* Addresses that don't fit are left out. */
-void hf_address_notice_add(struct hf_address_notice *own, const struct hf_address *address);
+void hf_address_kv_add(struct hf_address_kv *own, const struct hf_address *address);
 
 /* Makes a notice that points into `own`, and still lacks its author and version. Returns whether it
  * must be posted, because the board has another one or an old one. */
-bool hf_address_notice_finish(struct hf_address_notice *own, uint64_t node,
-			      const struct hf_board *board, struct hf_stamp now,
-			      struct hf_notice *notice);
+bool hf_address_kv_finish(struct hf_address_kv *own, uint64_t node, const struct hf_kv_store *store,
+			  struct hf_stamp now, struct hf_kv_entry *entry);
 
 /* Reads the next address of any notice. *cursor is 0 at first. False: there are no more. */
-bool hf_address_notice_next(const struct hf_notice *notice, size_t *cursor,
-			    struct hf_address *address);
+bool hf_address_kv_next(const struct hf_kv_entry *entry, size_t *cursor,
+			struct hf_address *address);
 
 #endif

@@ -24,7 +24,7 @@ void hf_drain_key(const struct hf_drain *d, uint8_t key[HF_DRAIN_KEY_SIZE])
 			s);
 	for (s = d->services.all; s < d->services.all + d->services.count; s++)
 		hash += mix_address(hf_hash_mix64(s->port << 8 | s->protocol), s);
-	key[0] = HF_NOTICE_DRAIN;
+	key[0] = HF_KV_DRAIN;
 	memcpy(key + 1, &hash, sizeof(hash));
 }
 
@@ -37,7 +37,7 @@ static void encode_pool_service(const struct hf_service *from, Holdfast__Service
 	to->port = ntohs(from->port);
 }
 
-size_t hf_drain_encode(const struct hf_drain *d, uint8_t body[HF_NOTICE_BODY_MAX])
+size_t hf_drain_encode(const struct hf_drain *d, uint8_t body[HF_KV_BODY_MAX])
 {
 	Holdfast__DrainNotice message = HOLDFAST__DRAIN_NOTICE__INIT;
 	Holdfast__DrainingBackend backend = HOLDFAST__DRAINING_BACKEND__INIT;
@@ -127,13 +127,13 @@ static bool decode_pool_services(const Holdfast__DrainNotice *m, struct hf_pool_
 	return true;
 }
 
-bool hf_drain_decode(const struct hf_notice *notice, struct hf_drain *d)
+bool hf_drain_decode(const struct hf_kv_entry *entry, struct hf_drain *d)
 {
 	Holdfast__DrainNotice *m = NULL;
 	bool is_valid = false;
 
-	if (notice->key_length == HF_DRAIN_KEY_SIZE && notice->key[0] == HF_NOTICE_DRAIN)
-		m = holdfast__drain_notice__unpack(NULL, notice->body_length, notice->body);
+	if (entry->key_length == HF_DRAIN_KEY_SIZE && entry->key[0] == HF_KV_DRAIN)
+		m = holdfast__drain_notice__unpack(NULL, entry->body_length, entry->body);
 	if (m && m->pool && (m->address.len == 4 || m->address.len == 16)) {
 		*d = (struct hf_drain){
 			m->pool,

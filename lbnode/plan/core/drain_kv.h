@@ -3,7 +3,7 @@
  * Notices about backends and services that drain. They may have left the configuration, so a node
  * that joins can learn of them only from its peers. No I/O.
  *
- * The key is HF_NOTICE_DRAIN and a hash of what drains. The body is a DrainNotice of
+ * The key is HF_KV_DRAIN and a hash of what drains. The body is a DrainNotice of
  * proto/drain.proto, or empty if the drain has ended early. The notice expires with the drain.
  */
 #ifndef HF_LBNODE_PLAN_DRAIN_KV_H
@@ -33,8 +33,8 @@ struct hf_drain {
 
 void hf_drain_key(const struct hf_drain *drain, uint8_t key[HF_DRAIN_KEY_SIZE]);
 /* Returns the body's length. */
-size_t hf_drain_encode(const struct hf_drain *drain, uint8_t body[HF_NOTICE_BODY_MAX]);
+size_t hf_drain_encode(const struct hf_drain *drain, uint8_t body[HF_KV_BODY_MAX]);
 /* False: the notice is of another kind, empty or invalid. */
-bool hf_drain_decode(const struct hf_notice *notice, struct hf_drain *drain);
+bool hf_drain_decode(const struct hf_kv_entry *entry, struct hf_drain *drain);
 
 #endif

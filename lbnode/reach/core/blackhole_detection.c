@@ -9,7 +9,7 @@
 #include "lib/base/mix.h"
 
 #define KEY_BYTES	  13
-#define NOTICE_LIFE	  (30 * HF_STAMPS_PER_SECOND)
+#define ENTRY_TTL	  (30 * HF_STAMPS_PER_SECOND)
 #define REPORT_TIMEOUT_MS 3500 /* a node that has not posted for longer may be hiding probes */
 #define SUSPECT_ROUNDS	  2    /* rounds; in one, a probe's notice may just be late */
 /* Probes to each router for a suspect, since routers may send some to a node that has just died. */
@@ -23,7 +23,7 @@
 	"a node does not report probes: it is older, has other services, or its lbnode does not " \
 	"run"
 
-_Static_assert(HF_CONFIG_SERVICES_MAX <= 8 * HF_NOTICE_BODY_MAX, "a bit for each in one notice");
+_Static_assert(HF_CONFIG_SERVICES_MAX <= 8 * HF_KV_BODY_MAX, "a bit for each in one notice");
 
 const char *hf_reach_name(enum hf_reach reach)
 {
@@ -151,30 +151,30 @@ void hf_blackhole_reset_routers(struct hf_blackhole_detector *s)
 		memset(s->watched[i].own_share, 0, sizeof(s->watched[i].own_share));
 }
 
-static void write_notice_key(uint8_t key[KEY_BYTES], uint8_t kind, uint64_t node, uint32_t digest)
+static void write_entry_key(uint8_t key[KEY_BYTES], uint8_t kind, uint64_t node, uint32_t digest)
 {
 	key[0] = kind;
 	memcpy(key + 1, &node, sizeof(node));
 	memcpy(key + 1 + sizeof(node), &digest, sizeof(digest));
 }
 
-void hf_blackhole_handle_entry(struct hf_blackhole_detector *s, const struct hf_notice *entry,
+void hf_blackhole_handle_entry(struct hf_blackhole_detector *s, const struct hf_kv_entry *entry,
 			       struct hf_ms now)
 {
 	const uint8_t kind = entry->key[0];
 	struct hf_blackhole_peer *peer;
 	uint8_t key[KEY_BYTES];
 
-	if ((kind != HF_NOTICE_ARRIVED && kind != HF_NOTICE_FILTERED) ||
+	if ((kind != HF_KV_PROBES_ARRIVED && kind != HF_KV_PROBES_FILTERED) ||
 	    entry->key_length != KEY_BYTES)
 		return;
-	write_notice_key(key, kind, entry->author, s->digest);
+	write_entry_key(key, kind, entry->author, s->digest);
 	peer = find_peer(s, entry->author);
 	if (!peer || memcmp(key, entry->key, KEY_BYTES) != 0)
 		return;
 	peer->last_report = now;
 	for (uint32_t i = 0; i < entry->body_length; i++)
-		(kind == HF_NOTICE_ARRIVED ? s->arrived_anywhere : s->filtered_elsewhere)[i] |=
+		(kind == HF_KV_PROBES_ARRIVED ? s->arrived_anywhere : s->filtered_elsewhere)[i] |=
 			entry->body[i];
 }
 
@@ -183,35 +183,35 @@ static void publish_bitmap(const struct hf_blackhole_detector *s,
 			   const uint8_t *bits, struct hf_stamp stamp)
 {
 	uint8_t key[KEY_BYTES];
-	const struct hf_notice notice = {
+	const struct hf_kv_entry entry = {
 		.key = key,
 		.key_length = KEY_BYTES,
 		.body = bits,
 		.body_length = (s->count + 7) / 8,
-		.expires = { stamp.tenths + NOTICE_LIFE },
+		.expires = { stamp.tenths + ENTRY_TTL },
 		.version =
 			HF_STAMP_EPOCH * 1000ULL + stamp.tenths * (1000ULL / HF_STAMPS_PER_SECOND),
 		.author = s->self,
 	};
 
-	write_notice_key(key, kind, s->self, s->digest);
-	callbacks->publish(callbacks->context, &notice);
+	write_entry_key(key, kind, s->self, s->digest);
+	callbacks->publish(callbacks->context, &entry);
 }
 
 static void publish_round(const struct hf_blackhole_detector *s,
 			  const struct hf_blackhole_callbacks *callbacks, struct hf_stamp stamp)
 {
-	uint8_t filtered[HF_NOTICE_BODY_MAX] = { 0 };
+	uint8_t filtered[HF_KV_BODY_MAX] = { 0 };
 	bool has_filtered = false;
 
-	publish_bitmap(s, callbacks, HF_NOTICE_ARRIVED, s->arrived_here, stamp);
+	publish_bitmap(s, callbacks, HF_KV_PROBES_ARRIVED, s->arrived_here, stamp);
 	for (uint32_t i = 0; i < s->count; i++) {
 		if (s->watched[i].is_filtered)
 			setbit(filtered, i);
 		has_filtered |= s->watched[i].is_filtered;
 	}
 	if (has_filtered)
-		publish_bitmap(s, callbacks, HF_NOTICE_FILTERED, filtered, stamp);
+		publish_bitmap(s, callbacks, HF_KV_PROBES_FILTERED, filtered, stamp);
 }
 
 static bool have_all_nodes_reported(const struct hf_blackhole_detector *s, struct hf_ms now)

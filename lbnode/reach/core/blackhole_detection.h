@@ -78,7 +78,7 @@ struct hf_blackhole_callbacks {
 	/* Sends `count` probes to each router. `place` is the service's in `watched`. */
 	void (*send_probes)(void *context, const struct hf_config_service *service, uint16_t index,
 			    uint32_t count);
-	void (*publish)(void *context, const struct hf_notice *notice);
+	void (*publish)(void *context, const struct hf_kv_entry *entry);
 	/* Outages of `count` services have begun or ended in this round. */
 	void (*report_outage)(void *context, const struct hf_watched_service *first, uint32_t count,
 			      bool is_lost);
@@ -100,8 +100,8 @@ struct hf_blackhole_detector {
 	uint32_t peer_count;
 	bool do_all_nodes_report; /* in this round */
 	/* Since the last round: probes at this node, probes at any node, others' filtered ones. */
-	uint8_t arrived_here[HF_NOTICE_BODY_MAX], arrived_anywhere[HF_NOTICE_BODY_MAX],
-		filtered_elsewhere[HF_NOTICE_BODY_MAX];
+	uint8_t arrived_here[HF_KV_BODY_MAX], arrived_anywhere[HF_KV_BODY_MAX],
+		filtered_elsewhere[HF_KV_BODY_MAX];
 	uint32_t next[2]; /* to be probed: among all services, and among those that are missed */
 };
 
@@ -117,7 +117,7 @@ void hf_blackhole_set_nodes(struct hf_blackhole_detector *detector, uint64_t sel
 
 /* Takes any notice of the board. */
 void hf_blackhole_handle_entry(struct hf_blackhole_detector *detector,
-			       const struct hf_notice *notice, struct hf_ms now);
+			       const struct hf_kv_entry *entry, struct hf_ms now);
 /* Takes a probe that has reached this node, by its service's place in `watched`. */
 void hf_blackhole_on_probe(struct hf_blackhole_detector *detector, uint16_t index);
 /* Also, if it is one that this node has sent to this router. */

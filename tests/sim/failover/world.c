@@ -165,7 +165,7 @@ static void draw_servers(void)
 	write_file(&world.files[0], 0);
 }
 
-static void note_notice(struct sim_node *gossip, const struct hf_notice *notice)
+static void note_notice(struct sim_node *gossip, const struct hf_kv_entry *notice)
 {
 	(void)notice;
 	world.node[gossip->index].has_news = true;

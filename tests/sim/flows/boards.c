@@ -2,31 +2,28 @@
 /* Each node has a board. Those that reach each other merge theirs once in GOSSIP turns. */
 #include "tests/sim/flows/world.h"
 
-static void post_notice(void *context, struct hf_notice notice)
+static void post_notice(void *context, struct hf_kv_entry notice)
 {
 	static uint64_t version;
 	struct node *n = context;
 
 	notice.author = host_of_node(n);
 	notice.version = ++version;
-	hf_board_post(n->board, &notice);
+	hf_kv_put(n->board, &notice);
 }
 
-struct hf_board_access access_board(struct node *n)
+struct hf_kv_access access_board(struct node *n)
 {
-	return (struct hf_board_access){
-		n->board, host_of_node(n), STAMP_NOW, NOW, post_notice, n
-	};
+	return (struct hf_kv_access){ n->board, host_of_node(n), STAMP_NOW, NOW, post_notice, n };
 }
 
-static void merge(struct hf_board *to, const struct hf_board *from)
+static void merge(struct hf_kv_store *to, const struct hf_kv_store *from)
 {
-	const struct hf_notice *notice;
+	const struct hf_kv_entry *notice;
 	uint64_t cursor = 0;
 
-	while (hf_board_digest(to) != hf_board_digest(from) &&
-	       (notice = hf_board_next(from, &cursor)))
-		hf_board_post(to, notice);
+	while (hf_kv_digest(to) != hf_kv_digest(from) && (notice = hf_kv_next(from, &cursor)))
+		hf_kv_put(to, notice);
 }
 
 static bool is_connected(const struct node *n)
@@ -38,7 +35,7 @@ void carry_notices(void)
 {
 	for (struct node *n = w.nodes; n < w.nodes + w.node_count; n++)
 		if (n->state != NODE_OFF && w.turn % SECONDS(10) == 0)
-			hf_board_expire(n->board, STAMP_NOW);
+			hf_kv_expire(n->board, STAMP_NOW);
 	if (w.turn % GOSSIP)
 		return;
 	for (struct node *to = w.nodes; to < w.nodes + w.node_count; to++)

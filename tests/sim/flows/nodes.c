@@ -186,7 +186,7 @@ static void write_backend(struct node *n, uint16_t id)
 
 static void learn_from_board(struct node *n)
 {
-	const struct hf_board_access access = access_board(n);
+	const struct hf_kv_access access = access_board(n);
 
 	if (hf_pools_learn_backend_drains(n->pools, n->backends, &access))
 		connect_to_syncd(n);
@@ -195,7 +195,7 @@ static void learn_from_board(struct node *n)
 
 static void share_on_board(struct node *n)
 {
-	const struct hf_board_access access = access_board(n);
+	const struct hf_kv_access access = access_board(n);
 
 	hf_pools_publish_udp_slots(n->pools, &access);
 	hf_pools_read_udp_slots(n->pools, &access);
@@ -207,7 +207,7 @@ static void share_on_board(struct node *n)
 
 static void spread_backends(struct node *n)
 {
-	const struct hf_board_access access = access_board(n);
+	const struct hf_kv_access access = access_board(n);
 	struct hf_flows *flows = n->flows;
 
 	hf_pools_publish_new_backends(n->pools, is_cut_off(n), &access);
@@ -305,7 +305,7 @@ void boot_node(struct node *n)
 	n->backends = hf_backends_new();
 	n->forwarding = calloc(1, sizeof(*n->forwarding));
 	n->pools = hf_pools_new(&n->dataplane, n->backends);
-	n->board = hf_board_new(1);
+	n->board = hf_kv_store_new(1);
 	if (!n->board || !n->backends || !n->forwarding || !n->pools)
 		abort();
 	n->forwarding->pools = n->pools;
@@ -322,7 +322,7 @@ void power_off(struct node *n)
 {
 	if (n->state == NODE_OFF)
 		return;
-	hf_board_delete(n->board);
+	hf_kv_store_free(n->board);
 	hf_pools_delete(n->pools);
 	hf_backends_delete(n->backends);
 	hf_config_free(n->node_config);
@@ -337,7 +337,7 @@ void power_off(struct node *n)
 static void move_homes(struct node *n)
 {
 	static uint64_t ids[HF_MAX_PEERS];
-	const struct hf_board_access access = access_board(n);
+	const struct hf_kv_access access = access_board(n);
 	const uint64_t tables = n->tables[AGO(0)];
 	struct hf_other_nodes others = { ids, 0, !w.has_older_node, HF_TABLES_AGREE, 0 };
 	uint64_t homes = n->told[AGO(GOSSIP)];

@@ -109,7 +109,7 @@ struct node {
 	struct hf_dataplane dataplane;
 	struct hf_sync_client sync;
 	struct hf_pools *pools;
-	struct hf_board *board;
+	struct hf_kv_store *board;
 	struct fetch fetch[BACKENDS]; /* by this node's id of the backend */
 	enum node_state state;
 	bool is_owner;
@@ -266,7 +266,7 @@ void report_end(struct backend *h, const struct socket *s);
 void give_translations(struct hf_list_import *listing, struct backend *h);
 
 /* boards.c */
-struct hf_board_access access_board(struct node *n);
+struct hf_kv_access access_board(struct node *n);
 void carry_notices(void);
 
 /* trace.c */

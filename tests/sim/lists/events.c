@@ -142,7 +142,7 @@ void calm_down(void)
 	settle();
 }
 
-static void note_notice(struct sim_node *gossip, const struct hf_notice *notice)
+static void note_notice(struct sim_node *gossip, const struct hf_kv_entry *notice)
 {
 	(void)notice;
 	world.node[gossip->index].has_news = true;

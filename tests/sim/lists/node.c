@@ -38,7 +38,7 @@ static void answer_probes(struct node *n)
 	}
 }
 
-static void post_to_syncd(void *node, const struct hf_notice *notice)
+static void post_to_syncd(void *node, const struct hf_kv_entry *notice)
 {
 	struct sim_node *gossip = ((struct node *)node)->gossip;
 
@@ -127,15 +127,15 @@ static void take_answer(struct node *n)
 /* Health posts while it reads, so it gets a copy. */
 static void follow_board(struct node *n)
 {
-	struct hf_board *copy = hf_board_new(1);
-	const struct hf_notice *notice;
+	struct hf_kv_store *copy = hf_kv_store_new(1);
+	const struct hf_kv_entry *notice;
 
 	n->has_news = false;
-	for (uint64_t at = 0; (notice = hf_board_next(hf_sync_board(n->gossip->sync), &at));)
-		hf_board_post(copy, notice);
-	for (uint64_t at = 0; (notice = hf_board_next(copy, &at));)
+	for (uint64_t at = 0; (notice = hf_kv_next(hf_sync_board(n->gossip->sync), &at));)
+		hf_kv_put(copy, notice);
+	for (uint64_t at = 0; (notice = hf_kv_next(copy, &at));)
 		hf_health_merge_entries(n->health, notice, 1, now_ms());
-	hf_board_delete(copy);
+	hf_kv_store_free(copy);
 }
 
 static struct hf_stamp read_clock(const struct node *n)

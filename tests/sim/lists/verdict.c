@@ -60,7 +60,7 @@ static void check_removed(const struct node *n, uint32_t at, const struct hf_usa
 
 	EACH_NODE (other) {
 		if (is_listed(other, at))
-			return; /* its flows are a matter of forwarding/pools_spreading.c */
+			return; /* its flows are a matter of forwarding/new_backends.c */
 		was_used |= now_ms().ms - other->served[at] < 60000;
 	}
 	if (!was_used || now_ms().ms >= s->flows_until)
@@ -116,7 +116,7 @@ void check_settled(void)
 void check_forgotten(void)
 {
 	EACH_NODE (n) {
-		const struct hf_board *board = hf_health_board(n->health);
+		const struct hf_kv_store *board = hf_health_kv_store(n->health);
 
 		for (uint32_t i = 1; i < SERVERS; i++) {
 			const struct hf_usable *u = node_backend(n, i);

@@ -143,7 +143,7 @@ static uint32_t begin_probe(void *context, uint32_t target)
 	return true;
 }
 
-static void ignore_notice(void *context, const struct hf_notice *notice)
+static void ignore_notice(void *context, const struct hf_kv_entry *notice)
 {
 	(void)context;
 	(void)notice;

@@ -29,7 +29,7 @@ static void learn_decision(struct node *n, const struct decision *d)
 
 /* Hands a notice that a node has just made to all that lbctl reaches. `d` may be NULL. Only a node
  * that knows a backend by the same name can carry a decision about it through an edit. */
-static void spread(struct node *at, const struct hf_notice *made, struct decision *d)
+static void spread(struct node *at, const struct hf_kv_entry *made, struct decision *d)
 {
 	EACH_ASKED (n, at) {
 		if (n != at)
@@ -49,7 +49,7 @@ static void post_override(struct node *at, struct decision *d)
 	snprintf(o->reason, sizeof(o->reason), "%td", d - world.decision);
 	d->replaces = at->saved.known;
 	hf_health_set_override(at->health, o, now_at(at));
-	spread(at, hf_hold_notice_of(hf_health_board(at->health), o->target, o->hold), d);
+	spread(at, hf_hold_find_entry(hf_health_kv_store(at->health), o->target, o->hold), d);
 	sim_note(world.sim, "%s: decision %s: %s %s %s for %u s", at->host->name, o->reason,
 		 hf_override_action_name(o->action), o->target, o->hold, d->seconds);
 }
@@ -82,15 +82,15 @@ void command_hold(struct node *at, enum subject subject, bool drains)
 
 void command_drain_vip(struct node *at, bool drains)
 {
-	const struct hf_board *board = hf_health_board(at->health);
+	const struct hf_kv_store *board = hf_health_kv_store(at->health);
 	struct decision *d = record_decision(VIP_DRAIN);
-	struct hf_vip_drain_notice written;
+	struct hf_vip_drain_entry written;
 
 	d->replaces = at->saved.known;
 	hf_vip_drain_write(&written, &vip, drains);
-	hf_health_publish(at->health, written.notice, now_at(at));
+	hf_health_publish(at->health, written.entry, now_at(at));
 	d->vip_drain = hf_vip_drain_read(board, &vip);
-	spread(at, hf_vip_drain_notice_of(board, &vip), d);
+	spread(at, hf_vip_drain_find_entry(board, &vip), d);
 	sim_note(world.sim, "%s: decision %td: %s the VIP", at->host->name, d - world.decision,
 		 drains ? "drain" : "undrain");
 }
@@ -102,7 +102,7 @@ bool command_activate(struct node *at, uint32_t server)
 	if (!hf_usable_is_up(&at->usable[server]))
 		return false;
 	hf_health_set_preferred(at->health, pool, &at->usable[server].member, now_at(at));
-	spread(at, hf_active_notice_of(hf_health_board(at->health), pool), NULL);
+	spread(at, hf_active_find_entry(hf_health_kv_store(at->health), pool), NULL);
 	sim_note(world.sim, "%s: activate backend %u", at->host->name, server);
 	return true;
 }

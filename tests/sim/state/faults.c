@@ -115,7 +115,7 @@ void reinstall(struct node *n)
 		if (n->disk.known.has[i] && !is_on_other_disk(n, i))
 			return;
 	sim_note(world.sim, "%s: its disk is emptied", n->host->name);
-	hf_board_delete(n->disk.board);
+	hf_kv_store_free(n->disk.board);
 	n->disk = (struct kept){ .board = NULL };
 	for (uint32_t subject = 0; subject <= CONFIG; subject++)
 		n->disk.known.has[subject] = true;

@@ -50,20 +50,20 @@ static uint64_t find_edit(struct file from, struct file to)
 	return hf_text_edit_digest(&before, &after);
 }
 
-static struct hf_board *copy_board(const struct hf_board *from)
+static struct hf_kv_store *copy_board(const struct hf_kv_store *from)
 {
-	struct hf_board *to = hf_board_new(1);
-	const struct hf_notice *notice;
+	struct hf_kv_store *to = hf_kv_store_new(1);
+	const struct hf_kv_entry *notice;
 
-	for (uint64_t cursor = 0; (notice = hf_board_next(from, &cursor));)
-		hf_board_post(to, notice);
+	for (uint64_t cursor = 0; (notice = hf_kv_next(from, &cursor));)
+		hf_kv_put(to, notice);
 	return to;
 }
 
 static void write_board(struct node *n)
 {
-	hf_board_delete(n->disk.board);
-	n->disk.board = copy_board(hf_health_board(n->health));
+	hf_kv_store_free(n->disk.board);
+	n->disk.board = copy_board(hf_health_kv_store(n->health));
 	n->disk.known = n->saved.known;
 }
 
@@ -110,7 +110,7 @@ static struct hf_probe_progress give_up_probe(void *node, uint32_t target)
 	return (struct hf_probe_progress){ .is_accepted = false };
 }
 
-static void post_to_syncd(void *node, const struct hf_notice *notice)
+static void post_to_syncd(void *node, const struct hf_kv_entry *notice)
 {
 	struct node *n = node;
 
@@ -125,7 +125,7 @@ static void note_change(void *node)
 	n->has_changed = n->is_dirty = true;
 }
 
-static void post_to_board(void *node, struct hf_notice notice)
+static void post_to_board(void *node, struct hf_kv_entry notice)
 {
 	struct node *n = node;
 
@@ -191,11 +191,10 @@ static void start_health(struct node *n, struct file file)
 	static const struct hf_health_callbacks output = { start_probe, give_up_probe,
 							   post_to_syncd, note_change };
 	struct layout *next = layout_new(file.text);
-	const struct hf_notice *notice;
+	const struct hf_kv_entry *notice;
 
 	n->health = hf_health_new(&output, n, draw(UINT32_MAX), wall_of(n), now_at(n));
-	for (uint64_t cursor = 0;
-	     n->disk.board && (notice = hf_board_next(n->disk.board, &cursor));)
+	for (uint64_t cursor = 0; n->disk.board && (notice = hf_kv_next(n->disk.board, &cursor));)
 		hf_health_restore_entry(n->health, notice, &next->config, now_at(n));
 	layout_delete(next);
 	layout_delete(n->layout);
@@ -203,7 +202,7 @@ static void start_health(struct node *n, struct file file)
 	hf_health_restore_members(n->health, n->layout ? n->layout->members : NULL);
 	put_in_force(n, file);
 	hf_health_set_connected(n->health, true, now_at(n));
-	for (uint64_t cursor = 0; (notice = hf_board_next(hf_health_board(n->health), &cursor));)
+	for (uint64_t cursor = 0; (notice = hf_kv_next(hf_health_kv_store(n->health), &cursor));)
 		post_to_syncd(n, notice);
 }
 
@@ -211,7 +210,7 @@ static void start_rollout(struct node *n)
 {
 	const struct hf_rollout_calls calls = { save_journal, drop_rollback_file, note_event,
 						export_revision, n };
-	const struct hf_publisher poster = { hf_health_board(n->health), post_to_board, n };
+	const struct hf_publisher poster = { hf_health_kv_store(n->health), post_to_board, n };
 	const struct hf_text_digest text = digest_file(n->saved.in_force);
 
 	n->compat = (struct hf_compat){ .digest = 0 };
@@ -265,7 +264,7 @@ static void follow_drain(struct node *n)
 
 	if (backend >= WEB_BACKENDS)
 		return;
-	own = hf_override_find(hf_health_board(n->health), n->layout->pools[0].name,
+	own = hf_override_find(hf_health_kv_store(n->health), n->layout->pools[0].name,
 			       n->layout->names[backend]);
 	if (n->is_draining ? hf_override_is_drain_or_disable(&own) : !own.is_automatic)
 		return;
@@ -395,13 +394,13 @@ static void follow_members(struct node *n)
 /* From a copy, since health posts while it reads. */
 static void follow_board(struct node *n)
 {
-	struct hf_board *copy = copy_board(hf_sync_board(n->host->sync));
-	const struct hf_notice *notice;
+	struct hf_kv_store *copy = copy_board(hf_sync_board(n->host->sync));
+	const struct hf_kv_entry *notice;
 
 	n->has_news = false;
-	for (uint64_t cursor = 0; (notice = hf_board_next(copy, &cursor));)
+	for (uint64_t cursor = 0; (notice = hf_kv_next(copy, &cursor));)
 		hf_health_merge_entries(n->health, notice, 1, now_at(n));
-	hf_board_delete(copy);
+	hf_kv_store_free(copy);
 }
 
 static void run_checks(struct node *n)

@@ -18,7 +18,7 @@ void expect_text(const struct node *n, uint64_t text)
 void expect_action(const struct node *n, uint32_t backend, enum hf_override_action action)
 {
 	const enum hf_override_action found =
-		hf_override_find(hf_health_board(n->health), n->layout->pools[0].name,
+		hf_override_find(hf_health_kv_store(n->health), n->layout->pools[0].name,
 				 n->layout->names[backend])
 			.action;
 
@@ -56,7 +56,7 @@ static const struct decision *find_replacement(const struct decision *d)
 
 static const struct decision *find_vip_drain(const struct node *n)
 {
-	const struct hf_vip_drain found = hf_vip_drain_read(hf_health_board(n->health), &vip);
+	const struct hf_vip_drain found = hf_vip_drain_read(hf_health_kv_store(n->health), &vip);
 
 	for (uint32_t i = world.decision_count; found.version && i-- > 0;)
 		if (world.decision[i].vip_drain.version == found.version &&
@@ -69,15 +69,15 @@ static const struct decision *find_vip_drain(const struct node *n)
 static const struct decision *find_decision(const struct node *n, uint32_t subject)
 {
 	char target[HF_OVERRIDE_TARGET_MAX + 1] = HF_HOLD_NODE HELD_NODE;
-	const struct hf_notice *notice;
+	const struct hf_kv_entry *notice;
 	struct hf_override_parts parts;
 
 	if (subject == VIP_DRAIN)
 		return find_vip_drain(n);
 	if (subject != NODE_HOLD)
 		write_target(n->layout, subject == BACKEND_HOLD ? HELD_BACKEND : subject, target);
-	notice = hf_hold_notice_of(hf_health_board(n->health), target,
-				   subject < WEB_BACKENDS ? "" : "deploy");
+	notice = hf_hold_find_entry(hf_health_kv_store(n->health), target,
+				    subject < WEB_BACKENDS ? "" : "deploy");
 	if (!notice || !hf_override_decode_parts(notice, &parts) || !parts.decision.version)
 		return &world.decision[subject];
 	return &world.decision[atoi(parts.decision.reason)];

@@ -13,7 +13,7 @@
 struct world world;
 const struct hf_prefix vip = { { { 100 }, 4 }, 32 };
 
-static void note_notice(struct sim_node *host, const struct hf_notice *notice)
+static void note_notice(struct sim_node *host, const struct hf_kv_entry *notice)
 {
 	(void)notice;
 	world.node[host->index].has_news = true;
@@ -49,7 +49,7 @@ void world_end(void)
 	EACH_NODE (n) {
 		hf_health_delete(n->health);
 		layout_delete(n->layout);
-		hf_board_delete(n->disk.board);
+		hf_kv_store_free(n->disk.board);
 	}
 	sim_delete(world.sim);
 }

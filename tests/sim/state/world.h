@@ -88,7 +88,7 @@ struct kept {
 	struct hf_journal journal;
 	enum hf_unrecorded unrecorded;
 	uint64_t rejected; /* an edit that a start does not load */
-	struct hf_board *board;
+	struct hf_kv_store *board;
 	struct decisions known;
 };
 

@@ -8,7 +8,7 @@
 
 #define FIRST 100 /* the values that all nodes begin with */
 
-static struct hf_board *board;
+static struct hf_kv_store *board;
 static struct hf_revisions history;
 static struct hf_journal journal;
 
@@ -17,9 +17,9 @@ static struct hf_text_digest text_of(uint64_t values)
 	return (struct hf_text_digest){ values, .shared = { values, hf_hash_mix64(values) } };
 }
 
-static void post_to_board(void *context, struct hf_notice notice)
+static void post_to_board(void *context, struct hf_kv_entry notice)
 {
-	hf_board_post(context, &notice);
+	hf_kv_put(context, &notice);
 }
 
 static void post(struct hf_revision revision)
@@ -61,7 +61,7 @@ static uint64_t goal_values(void)
 static int set_up(void **state)
 {
 	(void)state;
-	board = hf_board_new(1);
+	board = hf_kv_store_new(1);
 	history.count = 0;
 	journal = (struct hf_journal){ .count = 0 };
 	load(0, FIRST);
@@ -71,7 +71,7 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
 	(void)state;
-	hf_board_delete(board);
+	hf_kv_store_free(board);
 	return 0;
 }
 

@@ -10,7 +10,7 @@
 #define NEXT   102
 #define CHANGE (UINT64_C(5) << 16)
 
-static struct hf_board *board;
+static struct hf_kv_store *board;
 static struct hf_rollout rollout;
 
 static struct hf_text_digest text_of(uint64_t values)
@@ -18,13 +18,13 @@ static struct hf_text_digest text_of(uint64_t values)
 	return (struct hf_text_digest){ values, .shared = { values, values } };
 }
 
-static void post(void *context, struct hf_notice notice)
+static void post(void *context, struct hf_kv_entry notice)
 {
-	const struct hf_notice *old = hf_board_find(board, notice.key, notice.key_length);
+	const struct hf_kv_entry *old = hf_kv_find(board, notice.key, notice.key_length);
 
 	(void)context;
 	notice.version = notice.version ?: (old ? old->version : 0) + HF_KV_VERSION_STEP;
-	hf_board_post(board, &notice);
+	hf_kv_put(board, &notice);
 }
 
 static void save_nothing(void *context, const struct hf_journal *journal)
@@ -55,8 +55,8 @@ static void upgrade_node(bool is_undone)
 						.text = in_force.bytes,
 						.is_undone = is_undone };
 
-	hf_board_delete(board);
-	board = hf_board_new(1);
+	hf_kv_store_free(board);
+	board = hf_kv_store_new(1);
 	hf_rollout_init(&rollout, &calls, (struct hf_publisher){ board, post, NULL },
 			&(struct hf_journal){ .count = 0 }, HF_STAMP(1000), HF_MS(1000));
 	hf_compat_read_record(&rollout, &record, &before, &in_force, "");
@@ -103,13 +103,13 @@ static void the_record_for_a_downgrade_has_the_last_change(void **state)
 static void an_order_becomes_an_apply(void **state)
 {
 	const uint64_t digests[] = { NEXT, LAST };
-	const uint8_t key[] = { HF_NOTICE_APPLIED };
+	const uint8_t key[] = { HF_KV_APPLIED };
 	uint8_t body[sizeof(digests) + 7] = { [sizeof(digests) + 3] = 6 }; /* the change 6 << 16 */
 
 	(void)state;
 	upgrade_node(false);
 	memcpy(body, digests, sizeof(digests));
-	post(NULL, (struct hf_notice){ key, body, sizeof(key), sizeof(body), .version = 0 });
+	post(NULL, (struct hf_kv_entry){ key, body, sizeof(key), sizeof(body), .version = 0 });
 	hf_compat_tick(&(struct hf_compat){ .digest = 0 }, &rollout, HF_MS(2000));
 	assert_int_equal(hf_revisions_head(&rollout.history), 6 << 16);
 	assert_int_equal(goal_values(), NEXT);
@@ -120,13 +120,13 @@ static void an_apply_becomes_an_order(void **state)
 	struct hf_reload_request request = { 2 * CHANGE, .announces = true };
 	const struct hf_text_digest next = text_of(NEXT);
 	const uint64_t digests[] = { NEXT, LAST };
-	const struct hf_notice *order;
+	const struct hf_kv_entry *order;
 
 	(void)state;
 	upgrade_node(false);
 	hf_rollout_admit(&rollout, &request, &next.shared);
 	hf_rollout_on_reloaded(&rollout, &request, &next, "", HF_MS(2000));
-	order = hf_board_find(board, (const uint8_t[]){ HF_NOTICE_APPLIED }, 1);
+	order = hf_kv_find(board, (const uint8_t[]){ HF_KV_APPLIED }, 1);
 	assert_non_null(order);
 	assert_memory_equal(order->body, digests, sizeof(digests));
 }

@@ -25,7 +25,7 @@ static struct node {
 	const struct hf_config *config;
 	struct hf_all_members *members;
 	struct hf_usable usable[BACKENDS_MAX];
-	struct hf_board *outbox;
+	struct hf_kv_store *outbox;
 	struct hf_endpoint_list list; /* of the first pool's source */
 	bool is_source_empty;
 } nodes[NODES];
@@ -49,9 +49,9 @@ static struct hf_probe_progress cancel_probe(void *node, uint32_t target)
 	return (struct hf_probe_progress){ .is_accepted = false };
 }
 
-static void post_notice(void *node, const struct hf_notice *notice)
+static void post_notice(void *node, const struct hf_kv_entry *notice)
 {
-	hf_board_post(((struct node *)node)->outbox, notice);
+	hf_kv_put(((struct node *)node)->outbox, notice);
 }
 
 static void ignore_change(void *node)
@@ -59,23 +59,23 @@ static void ignore_change(void *node)
 	(void)node;
 }
 
-static void deliver(const struct hf_board *from, int to)
+static void deliver(const struct hf_kv_store *from, int to)
 {
-	const struct hf_notice *notice;
+	const struct hf_kv_entry *notice;
 
-	for (uint64_t cursor = 0; (notice = hf_board_next(from, &cursor));)
+	for (uint64_t cursor = 0; (notice = hf_kv_next(from, &cursor));)
 		hf_health_merge_entries(nodes[to].health, notice, 1, now);
 }
 
 static void send_notices(int from)
 {
-	struct hf_board *sent = nodes[from].outbox;
+	struct hf_kv_store *sent = nodes[from].outbox;
 
-	nodes[from].outbox = hf_board_new(1);
+	nodes[from].outbox = hf_kv_store_new(1);
 	for (int to = 0; to < NODES; to++)
 		if (to != from && !is_away[from] && !is_away[to])
 			deliver(sent, to);
-	hf_board_delete(sent);
+	hf_kv_store_free(sent);
 }
 
 static void answer_probes(struct hf_health *h, uint32_t lost)
@@ -149,7 +149,7 @@ static void run_node(int i)
 	if (!has_different_files())
 		hf_health_record_active(n->health, n->config->pools, n->usable, count_in_pool(n),
 					now);
-	if (hf_board_count(n->outbox))
+	if (hf_kv_count(n->outbox))
 		send_notices(i);
 }
 
@@ -210,8 +210,8 @@ void node_return(int node)
 	is_away[node] = false;
 	for (int other = 0; other < NODES; other++)
 		if (other != node) {
-			deliver(hf_health_board(nodes[other].health), node);
-			deliver(hf_health_board(nodes[node].health), other);
+			deliver(hf_health_kv_store(nodes[other].health), node);
+			deliver(hf_health_kv_store(nodes[node].health), other);
 		}
 }
 
@@ -234,10 +234,10 @@ void node_restart(int node)
 {
 	struct node *n = &nodes[node];
 	struct hf_health *former = n->health;
-	const struct hf_notice *notice;
+	const struct hf_kv_entry *notice;
 
 	create_health(node);
-	for (uint64_t cursor = 0; (notice = hf_board_next(hf_health_board(former), &cursor));)
+	for (uint64_t cursor = 0; (notice = hf_kv_next(hf_health_kv_store(former), &cursor));)
 		hf_health_restore_entry(n->health, notice, n->config, now);
 	hf_health_delete(former);
 	make_members(n, false);
@@ -249,7 +249,7 @@ void cluster_start(const char *pools)
 {
 	now = HF_MS(1000);
 	for (int i = 0; i < NODES; i++) {
-		nodes[i].outbox = hf_board_new(1);
+		nodes[i].outbox = hf_kv_store_new(1);
 		create_health(i);
 		node_reload(i, pools);
 		join_cluster(i);
@@ -262,7 +262,7 @@ int cluster_stop(void **state)
 	(void)state;
 	for (struct node *n = nodes; n < nodes + NODES; n++) {
 		hf_health_delete(n->health);
-		hf_board_delete(n->outbox);
+		hf_kv_store_free(n->outbox);
 		hf_all_members_delete(n->members);
 		hf_config_free(n->config);
 		hf_endpoint_list_clear(&n->list);

@@ -128,27 +128,27 @@ static void checkers_are_spread(void **state)
 }
 
 /* What nodes 1 to 3 say, one board for all. */
-static struct hf_board *board;
+static struct hf_kv_store *board;
 static const uint64_t three[] = { 1, 2, 3 };
 
 static bool say(uint64_t node, bool up, uint32_t stamp)
 {
-	struct hf_health_notice n;
+	struct hf_health_kv_buf n;
 
 	if (!hf_opinion_write(&n, board, 77, node, up, "connection refused", HF_STAMP(stamp),
 			      stamp * 100ULL))
 		return false;
-	assert_int_equal(hf_board_post(board, &n.notice), HF_KV_PUT_STORED);
+	assert_int_equal(hf_kv_put(board, &n.entry), HF_KV_PUT_STORED);
 	return true;
 }
 
 static bool settle(uint32_t nodes, uint32_t stamp)
 {
-	struct hf_health_notice n;
+	struct hf_health_kv_buf n;
 
 	if (!hf_verdict_build_from_votes(&n, board, 77, three, nodes, false, HF_STAMP(stamp)))
 		return false;
-	assert_int_equal(hf_board_post(board, &n.notice), HF_KV_PUT_STORED);
+	assert_int_equal(hf_kv_put(board, &n.entry), HF_KV_PUT_STORED);
 	return true;
 }
 
@@ -157,11 +157,11 @@ static void a_majority_decides(void **state)
 	struct hf_verdict v;
 
 	(void)state;
-	board = hf_board_new(1);
+	board = hf_kv_store_new(1);
 	/* All is well: not a word. */
 	assert_false(say(1, true, 100));
 	assert_false(settle(3, 100));
-	assert_int_equal(hf_board_count(board), 0);
+	assert_int_equal(hf_kv_count(board), 0);
 	/* One alone changes nothing, however often it says so. */
 	assert_true(say(1, false, 100));
 	assert_false(say(1, false, 101));
@@ -184,13 +184,13 @@ static void a_majority_decides(void **state)
 	v = hf_verdict_read(board, 77);
 	assert_int_equal(v.incarnation, 2);
 	assert_true(hf_verdict_is_up(&v));
-	hf_board_delete(board);
+	hf_kv_store_free(board);
 }
 
 static void of_two_both_must_agree_and_one_is_enough_alone(void **state)
 {
 	(void)state;
-	board = hf_board_new(1);
+	board = hf_kv_store_new(1);
 	say(1, false, 100);
 	assert_false(settle(2, 100));
 	assert_true(settle(1, 100));
@@ -199,7 +199,7 @@ static void of_two_both_must_agree_and_one_is_enough_alone(void **state)
 	assert_false(settle(2, 110));
 	say(1, true, 120);
 	assert_true(settle(2, 120));
-	hf_board_delete(board);
+	hf_kv_store_free(board);
 }
 
 /* Who stops checking takes what it said back, or it expires. */
@@ -208,36 +208,36 @@ static void old_opinions_do_not_count(void **state)
 	struct hf_verdict v;
 
 	(void)state;
-	board = hf_board_new(1);
+	board = hf_kv_store_new(1);
 	say(1, false, 100);
 	assert_true(say(1, true, 150));
 	say(2, false, 150);
 	assert_false(settle(3, 150));
-	hf_board_expire(board, HF_STAMP(150 + HF_OPINION_LIFE));
+	hf_kv_expire(board, HF_STAMP(150 + HF_OPINION_LIFE));
 	say(3, false, 500);
 	assert_false(settle(3, 500));
 	v = hf_verdict_read(board, 77);
 	assert_int_equal(v.incarnation, 0);
-	hf_board_delete(board);
+	hf_kv_store_free(board);
 }
 
 /* Two that decide at the same time decide the same; partitions' numbers merge into the greater. */
 static void verdicts_merge(void **state)
 {
-	struct hf_board *other = hf_board_new(1);
-	struct hf_health_notice a, b;
+	struct hf_kv_store *other = hf_kv_store_new(1);
+	struct hf_health_kv_buf a, b;
 	struct hf_verdict v;
 
 	(void)state;
-	board = hf_board_new(1);
+	board = hf_kv_store_new(1);
 	say(1, false, 100);
 	say(2, false, 100);
 	assert_true(hf_verdict_build_from_votes(&a, board, 77, three, 3, false, HF_STAMP(100)));
 	assert_true(hf_verdict_build_from_votes(&b, board, 77, three, 3, false, HF_STAMP(103)));
-	hf_board_post(board, &a.notice);
-	hf_board_post(board, &b.notice);
-	hf_board_post(other, &b.notice);
-	hf_board_post(other, &a.notice);
+	hf_kv_put(board, &a.entry);
+	hf_kv_put(board, &b.entry);
+	hf_kv_put(other, &b.entry);
+	hf_kv_put(other, &a.entry);
 	v = hf_verdict_read(board, 77);
 	assert_int_equal(v.incarnation, 1);
 	assert_int_equal(hf_verdict_read(other, 77).since.tenths, v.since.tenths);
@@ -247,11 +247,11 @@ static void verdicts_merge(void **state)
 	v = hf_verdict_read(board, 77);
 	assert_int_equal(v.incarnation, 1);
 	assert_int_equal(v.since.tenths, 103);
-	hf_board_delete(board);
-	hf_board_delete(other);
+	hf_kv_store_free(board);
+	hf_kv_store_free(other);
 }
 
-static void post(void *context, const struct hf_notice *notice)
+static void post(void *context, const struct hf_kv_entry *notice)
 {
 	(void)notice;
 	++*(int *)context;
@@ -276,26 +276,26 @@ static void verdicts_end_with_the_check(void **state)
 	const uint64_t key = hf_health_key("web", 5);
 	int posted = 0;
 	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), HF_MS(0));
-	struct hf_health_notice n;
+	struct hf_health_kv_buf n;
 	struct hf_verdict v;
 
 	(void)state;
-	board = hf_board_new(1);
+	board = hf_kv_store_new(1);
 	assert_true(hf_opinion_write(&n, board, key, 1, false, "refused", HF_STAMP(100), 10000));
-	hf_board_post(board, &n.notice);
+	hf_kv_put(board, &n.entry);
 	assert_true(hf_verdict_build_from_votes(&n, board, key, three, 1, false, HF_STAMP(100)));
-	hf_health_merge_entries(h, &n.notice, 1, HF_MS(0));
+	hf_health_merge_entries(h, &n.entry, 1, HF_MS(0));
 	assert_int_equal(hf_health_configure(h, &all, HF_MS(0)), 0);
-	v = hf_verdict_read(hf_health_board(h), key);
+	v = hf_verdict_read(hf_health_kv_store(h), key);
 	assert_false(hf_verdict_is_up(&v));
 	checked.check.type = HF_CONFIG_CHECK_NONE;
 	for (int i = 0; i < 2; i++) {
 		assert_int_equal(hf_health_configure(h, &all, HF_MS(1000)), 0);
-		v = hf_verdict_read(hf_health_board(h), key);
+		v = hf_verdict_read(hf_health_kv_store(h), key);
 		assert_int_equal(v.incarnation, 2);
 		assert_int_equal(posted, 1);
 	}
-	hf_board_delete(board);
+	hf_kv_store_free(board);
 	hf_health_delete(h);
 }
 
@@ -316,7 +316,7 @@ static bool is_up_after(struct hf_health *h, struct hf_ms *now, int seconds)
 		hf_health_tick(h, *now);
 		hf_health_on_probe_result(h, 0, true, NULL, *now);
 	}
-	v = hf_verdict_read(hf_health_board(h), hf_health_key("web", 5));
+	v = hf_verdict_read(hf_health_kv_store(h), hf_health_key("web", 5));
 	return hf_verdict_is_up(&v);
 }
 
@@ -376,17 +376,17 @@ static void pass_or_fail(struct hf_health *h, struct hf_ms *now, int times, cons
 static bool is_verdict_up(const struct hf_health *h)
 {
 	const struct hf_verdict verdict =
-		hf_verdict_read(hf_health_board(h), hf_health_target(h, 0)->key);
+		hf_verdict_read(hf_health_kv_store(h), hf_health_target(h, 0)->key);
 
 	return hf_verdict_is_up(&verdict);
 }
 
 static void copy_board(const struct hf_health *from, struct hf_health *to, struct hf_ms now)
 {
-	const struct hf_notice *notice;
+	const struct hf_kv_entry *notice;
 	uint64_t cursor = 0;
 
-	while ((notice = hf_board_next(hf_health_board(from), &cursor)))
+	while ((notice = hf_kv_next(hf_health_kv_store(from), &cursor)))
 		hf_health_merge_entries(to, notice, 1, now);
 }
 
@@ -496,15 +496,15 @@ static void an_older_nodes_trial_is_followed(void **state)
 	const struct hf_verdict down = { 1, .since.tenths = 100 },
 				later = { 3, .since.tenths = 300 };
 	const uint8_t key[9] = { 't', 5 }, body[5] = { 1, 200 };
-	struct hf_board *notices = hf_board_new(1);
+	struct hf_kv_store *notices = hf_kv_store_new(1);
 
 	(void)state;
 	assert_false(hf_verdict_is_half_open(notices, 5, &down));
-	hf_board_post(notices,
-		      &(struct hf_notice){ key, body, sizeof(key), sizeof(body), .version = 1 });
+	hf_kv_put(notices,
+		  &(struct hf_kv_entry){ key, body, sizeof(key), sizeof(body), .version = 1 });
 	assert_true(hf_verdict_is_half_open(notices, 5, &down));
 	assert_false(hf_verdict_is_half_open(notices, 5, &later));
-	hf_board_delete(notices);
+	hf_kv_store_free(notices);
 }
 
 /* Connections that began, were answered, ended, and were brief. */
@@ -626,7 +626,7 @@ static uint32_t count_probe(void *context, uint32_t target)
 	return ++*(int *)context;
 }
 
-static void ignore_notice(void *context, const struct hf_notice *notice)
+static void ignore_notice(void *context, const struct hf_kv_entry *notice)
 {
 	(void)context;
 	(void)notice;
@@ -683,9 +683,9 @@ static void a_node_that_has_lost_others_looks_for_a_witness(void **state)
 	hf_health_delete(h);
 }
 
-static void post_health(const struct hf_health_notice *n)
+static void post_health(const struct hf_health_kv_buf *n)
 {
-	assert_int_equal(hf_board_post(board, &n->notice), HF_KV_PUT_STORED);
+	assert_int_equal(hf_kv_put(board, &n->entry), HF_KV_PUT_STORED);
 }
 
 static void opinions_from_before_a_return_do_not_count(void **state)
@@ -693,10 +693,10 @@ static void opinions_from_before_a_return_do_not_count(void **state)
 	static const uint64_t checkers[] = { 1, 2, 3 };
 	const uint64_t key = 7;
 	struct hf_verdict joined;
-	struct hf_health_notice n;
+	struct hf_health_kv_buf n;
 
 	(void)state;
-	board = hf_board_new(1);
+	board = hf_kv_store_new(1);
 	hf_verdict_build_joined(&n, board, key, HF_STAMP(1000));
 	post_health(&n);
 	assert_true(hf_opinion_write(&n, board, key, 2, true, "", HF_STAMP(1010), 1));
@@ -715,7 +715,7 @@ static void opinions_from_before_a_return_do_not_count(void **state)
 	post_health(&n);
 	assert_true(
 		hf_verdict_build_from_votes(&n, board, key, checkers, 3, false, HF_STAMP(1102)));
-	hf_board_delete(board);
+	hf_kv_store_free(board);
 	board = NULL;
 }
 
@@ -754,13 +754,13 @@ static void a_verdict_of_others_is_no_failure_of_this_node(void **state)
 	int posted = 0;
 	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(1000), HF_MS(0));
 	const struct hf_health_target *t;
-	struct hf_health_notice down;
+	struct hf_health_kv_buf down;
 
 	(void)state;
 	assert_int_equal(hf_health_configure(h, &all, HF_MS(0)), 0);
 	t = hf_health_target(h, 0);
-	hf_verdict_build_joined(&down, hf_health_board(h), t->key, HF_STAMP(1000));
-	hf_health_merge_entries(h, &down.notice, 1, HF_MS(0));
+	hf_verdict_build_joined(&down, hf_health_kv_store(h), t->key, HF_STAMP(1000));
+	hf_health_merge_entries(h, &down.entry, 1, HF_MS(0));
 	assert_false(hf_health_is_locally_up(t));
 	assert_false(hf_health_fails_only_here(h, t, HF_MS(0)));
 	hf_health_delete(h);
@@ -829,15 +829,15 @@ static void reported_weights_change_seldom(void **state)
 
 static void a_checker_that_fails_leaves_the_weight_to_the_next(void **state)
 {
-	struct hf_health_notice n;
+	struct hf_health_kv_buf n;
 
 	(void)state;
-	board = hf_board_new(1);
+	board = hf_kv_store_new(1);
 	assert_int_equal(hf_reported_weight_publisher(board, 5, three, 3), three[0]);
 	assert_true(hf_opinion_write(&n, board, 5, three[0], false, "no answer", HF_STAMP(100), 1));
-	hf_board_post(board, &n.notice);
+	hf_kv_put(board, &n.entry);
 	assert_int_equal(hf_reported_weight_publisher(board, 5, three, 3), three[1]);
-	hf_board_delete(board);
+	hf_kv_store_free(board);
 }
 
 static void fail_for(struct hf_health *h, struct hf_ms *now, const char *cause, int ms)
@@ -871,7 +871,7 @@ static void a_checker_has_time_to_follow_the_others(void **state)
 	static const uint64_t both[] = { 1, 2 };
 	const uint64_t key = hf_health_key("web", 5);
 	const struct hf_health_target *t;
-	struct hf_health_notice n;
+	struct hf_health_kv_buf n;
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
 	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
@@ -884,15 +884,15 @@ static void a_checker_has_time_to_follow_the_others(void **state)
 		fail_for(h, &now, HF_CAUSE_REFUSED, 100);
 	assert_in_range(hf_stamp_age(t->result_since, hf_health_stamp(h, now)).tenths, 0, 1);
 	assert_true(
-		hf_opinion_write(&n, hf_health_board(h), key, 2, false, "", t->result_since, 1));
-	hf_health_merge_entries(h, &n.notice, 1, now);
+		hf_opinion_write(&n, hf_health_kv_store(h), key, 2, false, "", t->result_since, 1));
+	hf_health_merge_entries(h, &n.entry, 1, now);
 	fail_for(h, &now, HF_CAUSE_REFUSED, 10000);
-	assert_true(hf_opinion_write(&n, hf_health_board(h), key, 2, true, "",
+	assert_true(hf_opinion_write(&n, hf_health_kv_store(h), key, 2, true, "",
 				     hf_health_stamp(h, now), 2));
-	hf_health_merge_entries(h, &n.notice, 1, now);
-	assert_true(
-		hf_verdict_build_forced_up(&n, hf_health_board(h), key, hf_health_stamp(h, now)));
-	hf_health_merge_entries(h, &n.notice, 1, now);
+	hf_health_merge_entries(h, &n.entry, 1, now);
+	assert_true(hf_verdict_build_forced_up(&n, hf_health_kv_store(h), key,
+					       hf_health_stamp(h, now)));
+	hf_health_merge_entries(h, &n.entry, 1, now);
 	assert_int_equal(t->result_since.tenths, hf_health_stamp(h, now).tenths);
 	run_for(h, &now, 1000);
 	hf_health_on_probe_result(h, 0, true, NULL, now);

@@ -90,7 +90,7 @@ static uint32_t count_tombstones(uint32_t holds)
 	now = cluster_now();
 	for (int day = 0; day < 30; day++, now.ms += DAY * 100LL)
 		hf_health_tick(node_health(0), now);
-	count = hf_board_count(hf_health_board(node_health(0)));
+	count = hf_kv_count(hf_health_kv_store(node_health(0)));
 	cluster_stop(NULL);
 	return count;
 }

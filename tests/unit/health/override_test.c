@@ -17,7 +17,7 @@ static struct hf_health *a, *b;
 static struct hf_ms now;
 static uint32_t posts;
 
-static void count_post(void *context, const struct hf_notice *notice)
+static void count_post(void *context, const struct hf_kv_entry *notice)
 {
 	(void)context;
 	(void)notice;
@@ -72,9 +72,9 @@ static void leap(struct hf_health *h, int32_t by)
 
 static void tell(const struct hf_health *from, struct hf_health *to)
 {
-	const struct hf_notice *n;
+	const struct hf_kv_entry *n;
 
-	for (uint64_t cursor = 0; (n = hf_board_next(hf_health_board(from), &cursor));)
+	for (uint64_t cursor = 0; (n = hf_kv_next(hf_health_kv_store(from), &cursor));)
 		hf_health_merge_entries(to, n, 1, now);
 }
 
@@ -83,7 +83,7 @@ static void gossip(void)
 	tell(a, b);
 	tell(b, a);
 	tell(a, b);
-	assert_int_equal(hf_board_digest(hf_health_board(a)), hf_board_digest(hf_health_board(b)));
+	assert_int_equal(hf_kv_digest(hf_health_kv_store(a)), hf_kv_digest(hf_health_kv_store(b)));
 }
 
 static void set(struct hf_health *h, const char *target, struct hf_override o, uint32_t seconds)
@@ -100,7 +100,7 @@ static const struct hf_override none, drain = { .action = HF_OVERRIDE_DRAIN },
 
 static enum hf_override_action action_in(const struct hf_health *h, const char *pool)
 {
-	return hf_override_find(hf_health_board(h), pool, "be1").action;
+	return hf_override_find(hf_health_kv_store(h), pool, "be1").action;
 }
 
 static void assert_both_have(enum hf_override_action action)
@@ -115,7 +115,7 @@ static void the_later_one_counts_whatever_the_clock_says(void **state)
 	leap(a, 3 * DAY);
 	set(a, "web/be1", weight, 0);
 	assert_both_have(HF_OVERRIDE_WEIGHT);
-	assert_string_equal(hf_override_find(hf_health_board(b), "web", "be1").author, "ann");
+	assert_string_equal(hf_override_find(hf_health_kv_store(b), "web", "be1").author, "ann");
 	set(b, "+/be1", drain, 0);
 	assert_both_have(HF_OVERRIDE_DRAIN);
 	assert_int_equal(action_in(a, "dns"), HF_OVERRIDE_DRAIN);
@@ -128,15 +128,15 @@ static void the_later_one_counts_whatever_the_clock_says(void **state)
 static void a_reason_in_any_language_has_a_form_for_older_releases(void **state)
 {
 	const struct hf_override o = { HF_OVERRIDE_DRAIN, .author = "保守", .reason = "für März" };
-	const struct hf_notice *n;
+	const struct hf_kv_entry *n;
 	Holdfast__Override *body;
 
 	(void)state;
 	set(a, "web/be1", o, 0);
 	assert_both_have(HF_OVERRIDE_DRAIN);
-	assert_string_equal(hf_override_find(hf_health_board(b), "web", "be1").author, o.author);
-	assert_string_equal(hf_override_find(hf_health_board(b), "web", "be1").reason, o.reason);
-	n = hf_override_notice_of(hf_health_board(b), "web/be1");
+	assert_string_equal(hf_override_find(hf_health_kv_store(b), "web", "be1").author, o.author);
+	assert_string_equal(hf_override_find(hf_health_kv_store(b), "web", "be1").reason, o.reason);
+	n = hf_override_find_entry(hf_health_kv_store(b), "web/be1");
 	body = holdfast__override__unpack(NULL, n->body_length, n->body);
 	assert_string_equal(body->author, "??");
 	assert_string_equal(body->reason, "f?r M?rz");
@@ -158,7 +158,7 @@ static void the_longest_texts_fit_behind_an_automatic_drain(void **state)
 	assert_both_have(HF_OVERRIDE_DRAIN);
 	set(b, "web/be1", (struct hf_override){ .is_automatic = true }, 0);
 	assert_both_have(HF_OVERRIDE_WEIGHT);
-	assert_string_equal(hf_override_find(hf_health_board(a), "web", "be1").reason, o.reason);
+	assert_string_equal(hf_override_find(hf_health_kv_store(a), "web", "be1").reason, o.reason);
 }
 
 static void one_that_expires_leaves_a_tombstone(void **state)
@@ -194,9 +194,9 @@ static void take_from_0_3(struct hf_health *h, Holdfast__OverrideAction action, 
 			  uint32_t expires)
 {
 	Holdfast__Override body = HOLDFAST__OVERRIDE__INIT;
-	uint8_t bytes[HF_NOTICE_BODY_MAX];
-	struct hf_notice n = { (const uint8_t *)"wweb/be1", bytes, 8, .expires = { expires },
-			       .version = hf_stamp_to_ms(hf_health_stamp(h, now)) };
+	uint8_t bytes[HF_KV_BODY_MAX];
+	struct hf_kv_entry n = { (const uint8_t *)"wweb/be1", bytes, 8, .expires = { expires },
+				 .version = hf_stamp_to_ms(hf_health_stamp(h, now)) };
 
 	body.action = action;
 	body.reason = (char *)reason;
@@ -218,7 +218,8 @@ static void an_older_node_that_reboots_erases_no_weight(void **state)
 	take_from_0_3(a, HOLDFAST__OVERRIDE_ACTION__OVERRIDE_NONE, "an operator's", START + DAY);
 	pass(1);
 	assert_both_have(HF_OVERRIDE_NONE);
-	assert_int_equal(hf_override_notice_of(hf_health_board(a), "web/be1")->expires.tenths, 0);
+	assert_int_equal(hf_override_find_entry(hf_health_kv_store(a), "web/be1")->expires.tenths,
+			 0);
 }
 
 static void one_keeps_its_age_when_the_clock_jumps(void **state)
@@ -246,7 +247,8 @@ static void a_start_with_a_wrong_clock_ends_none(void **state)
 	set(a, "web/be1", drain, 3600);
 	hf_health_delete(b);
 	b = start_node(START + 3 * DAY);
-	hf_health_restore_entry(b, hf_override_notice_of(hf_health_board(a), "web/be1"), NULL, now);
+	hf_health_restore_entry(b, hf_override_find_entry(hf_health_kv_store(a), "web/be1"), NULL,
+				now);
 	pass(60);
 	assert_int_equal(action_in(b, "web"), HF_OVERRIDE_NONE);
 	leap(b, -3 * DAY);
@@ -272,7 +274,7 @@ static void none_is_lost_on_a_full_board(void **state)
 	int err = 0;
 
 	(void)state;
-	while (taken <= HF_BOARD_MAX && !err) {
+	while (taken <= HF_KV_ENTRIES_MAX && !err) {
 		snprintf(o.target, sizeof(o.target), "web/be%u", taken);
 		err = hf_health_set_override(a, &o, now);
 		taken += !err;
@@ -285,8 +287,8 @@ static void bad_ones_are_refused(void **state)
 {
 	static const char *const targets[] = { "",	   "web",	"web/",	 "/be1",
 					       "we b/be1", "web/be1/x", "*/be1", "web/b\"e" };
-	struct hf_notice garbage = { (const uint8_t *)"wweb/be1", (const uint8_t *)"\x08\xff", 8,
-				     .body_length = 2 };
+	struct hf_kv_entry garbage = { (const uint8_t *)"wweb/be1", (const uint8_t *)"\x08\xff", 8,
+				       .body_length = 2 };
 	struct hf_override o = drain;
 
 	(void)state;

@@ -37,7 +37,7 @@ static const struct hf_all_members unchecked = { &configs[0], &members[0] },
 static struct {
 	struct hf_health *node[NODES];
 	struct letter {
-		struct hf_health_notice copy;
+		struct hf_health_kv_buf copy;
 		int to;
 		int64_t due; /* 0: this place is free */
 	} letters[64];
@@ -46,20 +46,20 @@ static struct {
 	bool replica_passes;
 } w;
 
-static void send_notice(int to, const struct hf_notice *notice)
+static void send_notice(int to, const struct hf_kv_entry *notice)
 {
 	struct letter *l = w.letters;
 
 	while (l->due)
 		assert_true(++l < w.letters + sizeof(w.letters) / sizeof(*l));
-	*l = (struct letter){ .copy.notice = *notice,
+	*l = (struct letter){ .copy.entry = *notice,
 			      .to = to,
 			      .due = w.now.ms + hf_random_below(&w.random, DELAY_MS) };
-	l->copy.notice.key = memcpy(l->copy.key, notice->key, notice->key_length);
-	l->copy.notice.body = memcpy(l->copy.body, notice->body, notice->body_length);
+	l->copy.entry.key = memcpy(l->copy.key, notice->key, notice->key_length);
+	l->copy.entry.body = memcpy(l->copy.body, notice->body, notice->body_length);
 }
 
-static void post(void *node, const struct hf_notice *notice)
+static void post(void *node, const struct hf_kv_entry *notice)
 {
 	for (int to = 0; to < NODES; to++)
 		if (&w.node[to] != node)
@@ -82,7 +82,7 @@ static void step(void)
 	w.now.ms += STEP_MS;
 	for (struct letter *l = w.letters; l < w.letters + sizeof(w.letters) / sizeof(*l); l++)
 		if (l->due && l->due <= w.now.ms) {
-			hf_health_merge_entries(w.node[l->to], &l->copy.notice, 1, w.now);
+			hf_health_merge_entries(w.node[l->to], &l->copy.entry, 1, w.now);
 			l->due = 0;
 		}
 	for (struct hf_health **h = w.node; h < w.node + NODES; h++) {
@@ -176,11 +176,11 @@ static bool add_check_again(void)
 
 static bool replace_node(void)
 {
-	const struct hf_board *board = hf_health_board(w.node[0]);
-	const struct hf_notice *notice;
+	const struct hf_kv_store *board = hf_health_kv_store(w.node[0]);
+	const struct hf_kv_entry *notice;
 
 	start_node(2, &checked);
-	for (uint64_t at = 0; (notice = hf_board_next(board, &at));)
+	for (uint64_t at = 0; (notice = hf_kv_next(board, &at));)
 		send_notice(2, notice);
 	return follows_checks(false);
 }
@@ -219,7 +219,7 @@ static bool remove_check(void)
 	run_for(1000);
 	for (int n = 0; n < NODES; n++) {
 		const struct hf_opinion opinion =
-			hf_opinion_read(hf_health_board(w.node[0]), key, ids[n]);
+			hf_opinion_read(hf_health_kv_store(w.node[0]), key, ids[n]);
 
 		if (opinion.exists && !opinion.up)
 			return false;

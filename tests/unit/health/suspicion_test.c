@@ -33,7 +33,7 @@ static struct hf_probe_progress give_up(void *context, uint32_t target)
 	return (struct hf_probe_progress){ .is_accepted = is_accepted };
 }
 
-static void post(void *context, const struct hf_notice *notice)
+static void post(void *context, const struct hf_kv_entry *notice)
 {
 	(void)context;
 	(void)notice;

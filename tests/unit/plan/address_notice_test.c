@@ -9,22 +9,22 @@
 
 #define HOURS(n) HF_STAMP((n)*3600 * HF_STAMPS_PER_SECOND)
 
-static struct hf_address_notice own;
-static struct hf_notice notice;
-static struct hf_board *board;
+static struct hf_address_kv own;
+static struct hf_kv_entry notice;
+static struct hf_kv_store *board;
 
 static int begin(void **state)
 {
 	(void)state;
 	own.length = 0;
-	board = hf_board_new(1);
+	board = hf_kv_store_new(1);
 	return 0;
 }
 
 static int end(void **state)
 {
 	(void)state;
-	hf_board_delete(board);
+	hf_kv_store_free(board);
 	return 0;
 }
 
@@ -33,12 +33,12 @@ static void add(const char *text)
 	struct hf_address address;
 
 	assert_int_equal(hf_address_parse(text, &address), 0);
-	hf_address_notice_add(&own, &address);
+	hf_address_kv_add(&own, &address);
 }
 
 static bool is_due(struct hf_stamp now)
 {
-	return hf_address_notice_finish(&own, 7, board, now, &notice);
+	return hf_address_kv_finish(&own, 7, board, now, &notice);
 }
 
 static int count_addresses(void)
@@ -46,7 +46,7 @@ static int count_addresses(void)
 	struct hf_address address;
 	int count = 0;
 
-	for (size_t cursor = 0; hf_address_notice_next(&notice, &cursor, &address); count++)
+	for (size_t cursor = 0; hf_address_kv_next(&notice, &cursor, &address); count++)
 		assert_true(cursor <= notice.body_length);
 	return count;
 }
@@ -74,7 +74,7 @@ static void it_is_posted_after_a_change_or_an_hour(void **state)
 	(void)state;
 	add("192.0.2.1");
 	assert_true(is_due(HOURS(1)));
-	assert_int_equal(hf_board_post(board, &notice), HF_KV_PUT_STORED);
+	assert_int_equal(hf_kv_put(board, &notice), HF_KV_PUT_STORED);
 	assert_false(is_due(HOURS(2)));
 	assert_true(is_due(HOURS(3)));
 	add("192.0.2.2");

@@ -150,7 +150,7 @@ static void decide(struct hf_health *health)
 	}
 }
 
-static void ignore_notice(void *context, const struct hf_notice *notice)
+static void ignore_notice(void *context, const struct hf_kv_entry *notice)
 {
 	(void)context;
 	(void)notice;

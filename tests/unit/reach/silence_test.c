@@ -49,7 +49,7 @@ static void send_probes(void *context, const struct hf_config_service *service, 
 					      place);
 }
 
-static void post(void *context, const struct hf_notice *notice)
+static void post(void *context, const struct hf_kv_entry *notice)
 {
 	hf_blackhole_handle_entry(&nodes[context == &nodes[0]].silence, notice, HF_MS(world.now));
 }
