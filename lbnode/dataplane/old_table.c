@@ -74,7 +74,7 @@ void hf_old_table_restart_timeouts(struct hf_flow_table table)
 	for (uint64_t i = 0; i < (uint64_t)table.count * HF_BUCKET_PINS; i++) {
 		const uint64_t pin = hf_pin_read(&cell[i]);
 
-		if (HF_FIRM_STATES >> hf_pin_state(pin) & 1 && pin & HF_PIN_IDLE_MASK)
+		if (HF_ASSURED_STATES >> hf_pin_state(pin) & 1 && pin & HF_PIN_IDLE_MASK)
 			hf_pin_swap(&cell[i], pin, (pin & ~HF_PIN_IDLE_MASK) | HF_PIN_IDLE_SILENT);
 	}
 }

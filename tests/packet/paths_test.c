@@ -130,7 +130,8 @@ static struct state generate_state(void)
 					 HF_TCP_RST, HF_TCP_SYN | HF_TCP_ACK };
 	static const uint8_t tcp[] = { HF_PIN_EMBRYONIC, HF_PIN_TENTATIVE, HF_PIN_ESTABLISHED,
 				       HF_PIN_CLOSING, HF_PIN_RESET };
-	static const uint8_t idle[] = { 0, HF_PIN_IDLE_NEW, HF_PIN_IDLE_SILENT, HF_PIN_IDLE_WEAK };
+	static const uint8_t idle[] = { 0, HF_PIN_IDLE_NEW, HF_PIN_IDLE_SILENT,
+					HF_PIN_IDLE_UNASSURED };
 	struct state s = { .family = below(2) ? 4 : 6,
 			   .port = below(2) ? 1 : 1 + below(4),
 			   .source_port = 1024 + below(60000),

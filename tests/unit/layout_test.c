@@ -145,7 +145,7 @@ static void describe_pins(void)
 		for (int idle = 0; idle < IDLES; idle++) {
 			const uint64_t pin = (hf_pin(0, 1, state) & ~HF_PIN_IDLE_MASK) | idle;
 
-			fprintf(out, " %d%s/%x", lives[idle], hf_pin_is_firm(pin) ? "f" : "",
+			fprintf(out, " %d%s/%x", lives[idle], hf_pin_is_assured(pin) ? "f" : "",
 				(uint8_t)hf_pin_after_packet(pin, HF_TCP_ACK));
 		}
 		fputc('\n', out);

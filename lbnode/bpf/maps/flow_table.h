@@ -118,7 +118,7 @@ HF_INLINE __u64 *hf_flow_find(struct hf_flow_table table, __u64 flow_hash, __u64
  * The values are where the kinds begin. */
 enum hf_eviction_cost {
 	HF_COST_ESTABLISHED = 17,
-	HF_PRICE_FIRM = 41,
+	HF_COST_ASSURED = 41,
 	HF_COST_ACTIVE = 45, /* firm, and seen in the last step: never replaced */
 };
 
@@ -126,10 +126,10 @@ enum hf_eviction_cost {
 HF_INLINE __u64 hf_pin_eviction_cost(__u64 pin)
 {
 	__u64 is_used = (pin | -pin) >> 63,
-	      can_be_assured = HF_FIRM_STATES >> hf_pin_state(pin) & 1;
+	      can_be_assured = HF_ASSURED_STATES >> hf_pin_state(pin) & 1;
 
 	return is_used *
-	       (16 * (1 + can_be_assured + hf_pin_is_firm(pin)) - (pin & HF_PIN_IDLE_MASK));
+	       (16 * (1 + can_be_assured + hf_pin_is_assured(pin)) - (pin & HF_PIN_IDLE_MASK));
 }
 
 /* Returns the index of the bucket's cheapest cell, and stores its price in *price. The tag chooses
@@ -257,7 +257,7 @@ HF_INLINE enum hf_insert_result hf_flow_put(struct hf_flow_table table, __u64 fl
 	enum hf_insert_result inserted = hf_flow_insert(table, flow_hash, pin);
 
 	return inserted == HF_INSERT_FAILED
-		       ? hf_flow_force_insert(table, flow_hash, pin, HF_PRICE_FIRM)
+		       ? hf_flow_force_insert(table, flow_hash, pin, HF_COST_ASSURED)
 		       : inserted;
 }
 

@@ -86,17 +86,17 @@ enum hf_pin_state {
 	HF_PIN_STATES,
 };
 
-#define HF_FIRM_STATES (1U << HF_PIN_ESTABLISHED | 1U << HF_PIN_CLOSING | 1U << HF_PIN_UDP)
+#define HF_ASSURED_STATES (1U << HF_PIN_ESTABLISHED | 1U << HF_PIN_CLOSING | 1U << HF_PIN_UDP)
 
 #define HF_PIN_IN_ALTERNATE 0x10ULL
 #define HF_PIN_IDLE_MASK    0x0fULL
 /* A new pin starts at 1, and a packet writes only higher counts, which it sets to 0. So a pin at 0
  * has been seen again after a sweep, which tells a live flow from a single packet of a flood. */
-#define HF_PIN_IDLE_NEW	    1
-#define HF_PIN_IDLE_SILENT  2
-#define HF_PIN_IDLE_WEAK    8 /* from here on, pins in HF_FIRM_STATES are weak */
-#define HF_PIN_IDLE_EXPIRED 15
-#define HF_FIRM_IDLES	    0xfdU /* a bit for each idle count: 0, and 2 to 7 */
+#define HF_PIN_IDLE_NEW	      1
+#define HF_PIN_IDLE_SILENT    2
+#define HF_PIN_IDLE_UNASSURED 8 /* from here on, pins in HF_ASSURED_STATES are weak */
+#define HF_PIN_IDLE_EXPIRED   15
+#define HF_ASSURED_IDLES      0xfdU /* a bit for each idle count: 0, and 2 to 7 */
 
 HF_INLINE __u64 hf_pin(__u64 flow_hash, __u16 backend, enum hf_pin_state state)
 {
@@ -125,9 +125,10 @@ HF_INLINE __u64 hf_pin_with_state(__u64 pin, enum hf_pin_state state)
 }
 
 /* Without branches, for hf_pin_eviction_cost(). */
-HF_INLINE bool hf_pin_is_firm(__u64 pin)
+HF_INLINE bool hf_pin_is_assured(__u64 pin)
 {
-	return HF_FIRM_STATES >> hf_pin_state(pin) & HF_FIRM_IDLES >> (pin & HF_PIN_IDLE_MASK) & 1;
+	return HF_ASSURED_STATES >> hf_pin_state(pin) &
+	       HF_ASSURED_IDLES >> (pin & HF_PIN_IDLE_MASK) & 1;
 }
 
 /* The pin with an idle count above 1, which the next packet changes, so that it can be noticed. */
@@ -138,18 +139,18 @@ HF_INLINE __u64 hf_pin_armed(__u64 pin)
 	if (idle > HF_PIN_IDLE_NEW)
 		return pin;
 	pin &= ~HF_PIN_IDLE_MASK;
-	return pin | (idle == HF_PIN_IDLE_NEW && HF_FIRM_STATES >> hf_pin_state(pin) & 1
-			      ? HF_PIN_IDLE_WEAK
+	return pin | (idle == HF_PIN_IDLE_NEW && HF_ASSURED_STATES >> hf_pin_state(pin) & 1
+			      ? HF_PIN_IDLE_UNASSURED
 			      : HF_PIN_IDLE_SILENT);
 }
 
-/* Whether no packet has arrived for a while. A weak pin gets HF_PIN_IDLE_WEAK in its first sweep,
- * although its packets have just arrived. */
+/* Whether no packet has arrived for a while. A weak pin gets HF_PIN_IDLE_UNASSURED in its first
+ * sweep, although its packets have just arrived. */
 HF_INLINE bool hf_pin_is_silent(__u64 pin)
 {
 	return (pin & HF_PIN_IDLE_MASK) >= HF_PIN_IDLE_SILENT &&
-	       ((pin & HF_PIN_IDLE_MASK) != HF_PIN_IDLE_WEAK ||
-		!(HF_FIRM_STATES >> hf_pin_state(pin) & 1));
+	       ((pin & HF_PIN_IDLE_MASK) != HF_PIN_IDLE_UNASSURED ||
+		!(HF_ASSURED_STATES >> hf_pin_state(pin) & 1));
 }
 
 HF_INLINE __u64 hf_pin_as_silent(__u64 pin)

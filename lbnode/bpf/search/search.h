@@ -339,7 +339,8 @@ HF_INLINE bool hf_distrusts_pin(const struct hf_search_facts *f)
 	/* Without lbnode, no list corrects the pin, and tables may be outdated. If the socket is
 	 * only hidden, owners find it by a record, or at its home. */
 	return f->is_lbnode_stalled && (hf_is_returned_by_pinned(f) || f->pin_was_returned) &&
-	       (hf_pin_is_firm(f->pin) || hf_pin_is_closed(f->pin) || f->pinned.id == f->slot.home);
+	       (hf_pin_is_assured(f->pin) || hf_pin_is_closed(f->pin) ||
+		f->pinned.id == f->slot.home);
 }
 
 /* Where nodes are backends, a node that is cut off takes its backend and its knowledge with it.

@@ -42,7 +42,7 @@ static bool holds_exception(const struct hf_sharing *s, struct hf_cell cell)
 static bool is_exportable(const struct hf_sharing *s, uint64_t pin)
 {
 	return (hf_pin_state(pin) == HF_PIN_ESTABLISHED || hf_pin_state(pin) == HF_PIN_UDP) &&
-	       (hf_pin_is_firm(pin) || !s->is_under_pressure);
+	       (hf_pin_is_assured(pin) || !s->is_under_pressure);
 }
 
 bool hf_sharing_is_replica(const struct hf_sharing *s, uint32_t bucket, uint32_t position,
@@ -155,7 +155,7 @@ static void visit_ended(struct hf_sharing *s, struct hf_cell cell, struct hf_exp
 		    !export_pin(s, cell, false, age_of_end(s, before)))
 			return;
 		hf_cell_mark_silent(cell); /* from now on it is spent (bpf/maps/pin.h) */
-	} else if (hf_pin_is_silent(cell.pin) || !hf_pin_is_firm(cell.pin) ||
+	} else if (hf_pin_is_silent(cell.pin) || !hf_pin_is_assured(cell.pin) ||
 		   (info.origin == HF_ORIGIN_LOCAL &&
 		    (info.seconds_since_export < REFRESH_S ||
 		     !hf_cell_export(s, as_open, HF_ACTIVE_AGE)))) {
@@ -205,7 +205,8 @@ void hf_sharing_take_over(struct hf_sharing *s, uint32_t bucket, uint32_t positi
 	    hf_pin_is_closed(cell.pin) || !hf_sharing_is_replica(s, bucket, position, cell.pin) ||
 	    !hf_shard_set_has(&s->owned, hf_shard_of(flow_hash_of_cell(s, cell))))
 		return;
-	if (hf_pin_swap(cell.address, cell.pin, hf_pin_with_idle(cell.pin, HF_PIN_IDLE_WEAK + 1)))
+	if (hf_pin_swap(cell.address, cell.pin,
+			hf_pin_with_idle(cell.pin, HF_PIN_IDLE_UNASSURED + 1)))
 		hf_cell_set_info(s, cell, HF_ORIGIN_LOCAL, HF_DUE_AGAIN);
 }
 

@@ -60,7 +60,7 @@ uint32_t hf_sweeper_list_quota(const struct hf_sweeper *s, uint16_t backend)
 /* Whether pins that age in this way divide their idle counts between firm and weak ones. */
 static bool has_split_idle_counts(int kind)
 {
-	return kind == HF_SWEEP_PRESSURE || (kind < HF_PIN_STATES && HF_FIRM_STATES >> kind & 1);
+	return kind == HF_SWEEP_PRESSURE || (kind < HF_PIN_STATES && HF_ASSURED_STATES >> kind & 1);
 }
 
 static int64_t steps_in_timeout(int kind)
@@ -122,7 +122,7 @@ static bool must_stay_tentative(const struct hf_sweeper *s,
 bool hf_sweeper_is_unproven(uint64_t pin)
 {
 	return hf_pin_state(pin) == HF_PIN_EMBRYONIC ||
-	       (hf_pin_state(pin) == HF_PIN_ESTABLISHED && !hf_pin_is_firm(pin));
+	       (hf_pin_state(pin) == HF_PIN_ESTABLISHED && !hf_pin_is_assured(pin));
 }
 
 /* Which timeout applies to the pin: that of its state, HF_SWEEP_REPLICA or HF_SWEEP_PRESSURE. */
@@ -132,7 +132,8 @@ static int timeout_kind_of(const struct hf_sweeper *s, const struct hf_sweep_cal
 	if (callbacks->is_replica &&
 	    callbacks->is_replica(callbacks->context, at.bucket, at.cell, pin))
 		return HF_SWEEP_REPLICA;
-	if (s->is_under_pressure && hf_pin_state(pin) == HF_PIN_ESTABLISHED && !hf_pin_is_firm(pin))
+	if (s->is_under_pressure && hf_pin_state(pin) == HF_PIN_ESTABLISHED &&
+	    !hf_pin_is_assured(pin))
 		return HF_SWEEP_PRESSURE;
 	return hf_pin_state(pin);
 }
@@ -145,11 +146,12 @@ static uint64_t raise_idle(const struct hf_sweeper *s, uint64_t pin, int kind)
 	uint32_t steps = s->steps[kind];
 
 	/* The visit must see that a packet has come for a kept pin. */
-	if (!steps || (kind == HF_SWEEP_REPLICA && idle == 0 && hf_pin_is_firm(pin)))
+	if (!steps || (kind == HF_SWEEP_REPLICA && idle == 0 && hf_pin_is_assured(pin)))
 		return pin;
-	if (hf_pin_is_firm(pin) && kind != HF_SWEEP_REPLICA)
-		end = HF_PIN_IDLE_WEAK;
-	if (kind == HF_SWEEP_REPLICA && idle < HF_PIN_IDLE_WEAK && idle + steps >= HF_PIN_IDLE_WEAK)
+	if (hf_pin_is_assured(pin) && kind != HF_SWEEP_REPLICA)
+		end = HF_PIN_IDLE_UNASSURED;
+	if (kind == HF_SWEEP_REPLICA && idle < HF_PIN_IDLE_UNASSURED &&
+	    idle + steps >= HF_PIN_IDLE_UNASSURED)
 		steps++;
 	idle += steps + (idle == 0);
 	return idle >= end ? 0 : (pin & ~HF_PIN_IDLE_MASK) | idle;

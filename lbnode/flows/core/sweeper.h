@@ -24,7 +24,8 @@
 #include "lbnode/bpf/maps/types.h"
 #include "lib/base/time.h"
 
-/* A kept pin ages in so many steps. It skips HF_PIN_IDLE_WEAK, which means that packets arrive. */
+/* A kept pin ages in so many steps. It skips HF_PIN_IDLE_UNASSURED, which means that packets
+ * arrive. */
 #define HF_SWEEP_REPLICA_STEPS 11
 
 #define HF_SWEEP_PASS_MS 1000 /* a pin's age is right within this */

@@ -293,7 +293,7 @@ static void full_tables_take_newcomers(void **state)
 	assert_int_equal(begin_flow(1 << 20), HF_INSERT_FAILED);
 	home->pin[2] |= 6;
 	home->pin[4] |= 7;
-	home->pin[6] |= HF_PIN_IDLE_WEAK;
+	home->pin[6] |= HF_PIN_IDLE_UNASSURED;
 	assert_int_equal(begin_flow(1 << 20), HF_INSERTED_EVICTING);
 	assert_int_equal(hf_pin_backend(home->pin[6]), 3);
 	/* A flood takes the place from itself. */

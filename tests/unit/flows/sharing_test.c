@@ -286,7 +286,7 @@ static void weak_pins_are_not_shared_in_a_crowd(void **state)
 	sweep_for(2050);
 	assert_int_equal(exported_count, 2);
 	assert_int_equal(ages[1], 0);
-	assert_false(hf_pin_is_firm(*find(digest_of(2))));
+	assert_false(hf_pin_is_assured(*find(digest_of(2))));
 	sweep_for(HF_REFRESH_MS + 1000);
 	assert_int_equal(ages[3], HF_SILENT_AGE.tenths);
 }
@@ -297,9 +297,9 @@ static void a_backend_vouches_for_a_weak_pin(void **state)
 
 	(void)state;
 	hf_sharing_on_claim(&sharing, digest_of(1), OTHER, HF_MS(now));
-	assert_false(hf_pin_is_firm(*cell));
+	assert_false(hf_pin_is_assured(*cell));
 	hf_sharing_on_claim(&sharing, digest_of(1), BACKEND, HF_MS(now));
-	assert_true(hf_pin_is_firm(*cell));
+	assert_true(hf_pin_is_assured(*cell));
 }
 
 static void what_is_not_established_is_not_shared(void **state)

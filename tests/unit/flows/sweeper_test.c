@@ -190,12 +190,12 @@ static void a_handshake_makes_no_firm_pin(void **state)
 	packet(slow);
 	for (int i = 0; i < 50; i++) {
 		sweep_for(1000);
-		assert_false(hf_pin_is_firm(*quick) || hf_pin_is_firm(*slow));
+		assert_false(hf_pin_is_assured(*quick) || hf_pin_is_assured(*slow));
 	}
 	assert_int_equal(sweeper.last.unproven, 2);
 	packet(quick);
 	for (int i = 0; i < 10; i++) {
-		assert_true(hf_pin_is_firm(*quick));
+		assert_true(hf_pin_is_assured(*quick));
 		sweep_for(1000);
 	}
 	assert_int_equal(sweeper.last.unproven, 1);
