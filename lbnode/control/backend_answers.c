@@ -292,7 +292,7 @@ bool hf_answer_backends(const struct hf_backend_answers_deps *n, uint32_t start,
 	body.probes = counters->probes;
 	body.failures = counters->failures;
 	body.unable = counters->not_run;
-	body.opinions = counters->opinions;
+	body.opinions = counters->votes;
 	body.verdicts = counters->verdicts;
 	body.plans = hf_planner_generation(n->planner);
 	return hf_connection_send(to, HF_ANSWER(BACKENDS, backends, &body)) == 0;

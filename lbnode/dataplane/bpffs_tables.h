@@ -14,7 +14,7 @@ struct hf_table_ids {
 	uint32_t pools[HF_MAX_POOLS];
 	uint32_t services[HF_SERVICE_TABLES];
 	uint32_t cluster;
-	uint32_t standings, more_counts; /* their extensions */
+	uint32_t member_states, more_counts; /* their extensions */
 };
 
 /* Call it before the table is put into its map. Sets *id. Returns 0 or a negative errno, logged. */

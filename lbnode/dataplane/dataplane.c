@@ -55,7 +55,7 @@ struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets
 static void prepare_growing_maps(struct hf_dataplane *dp)
 {
 	hf_growing_map_prepare_lru(dp->bpf->maps.fragments);
-	dp->standings = HF_GROWING_MAP_OF(dp->bpf, standings, HF_MAX_STANDINGS);
+	dp->member_states = HF_GROWING_MAP_OF(dp->bpf, standings, HF_MAX_MEMBER_STATES);
 	dp->server_ids = HF_GROWING_MAP_OF(dp->bpf, server_ids, HF_MAX_SERVER_IDS);
 	dp->fragments = HF_GROWING_MAP_OF(dp->bpf, fragments, HF_MAX_DATAGRAMS);
 	dp->more_counts = HF_GROWING_MAP_OF(dp->bpf, more_counts, HF_MAX_BACKENDS);
@@ -216,7 +216,7 @@ void hf_dataplane_close(struct hf_dataplane *dp)
 	for (size_t i = 0; i < sizeof(dp->loss_links) / sizeof(dp->loss_links[0]); i++)
 		bpf_link__destroy(dp->loss_links[i]);
 	hf_rings_close(&dp->rings);
-	hf_growing_map_close(&dp->standings);
+	hf_growing_map_close(&dp->member_states);
 	hf_growing_map_close(&dp->server_ids);
 	hf_growing_map_close(&dp->fragments);
 	hf_growing_map_close(&dp->more_counts);
@@ -378,16 +378,16 @@ int hf_dataplane_set_member_state(struct hf_dataplane *dp, uint16_t pool, uint16
 				  enum hf_pool_member_state member_state)
 {
 	const __u32 key = hf_member_state_key(pool, backend), value = member_state;
-	const int err = hf_growing_map_put(&dp->standings, &key, &value);
+	const int err = hf_growing_map_put(&dp->member_states, &key, &value);
 
 	if (err)
 		hf_error("can't write the map standings: %s", strerror(-err));
-	return err ? err : bpffs_pin_extension(dp, &dp->standings, &dp->tables.standings);
+	return err ? err : bpffs_pin_extension(dp, &dp->member_states, &dp->tables.member_states);
 }
 
-static void clean_standings_in(int fd,
-			       bool (*is_stale)(void *context, uint16_t pool, uint16_t backend),
-			       void *context)
+static void prune_member_states_in(int fd,
+				   bool (*is_stale)(void *context, uint16_t pool, uint16_t backend),
+				   void *context)
 {
 	__u32 key, next;
 	int err = bpf_map_get_next_key(fd, NULL, &next);
@@ -400,13 +400,14 @@ static void clean_standings_in(int fd,
 	}
 }
 
-void hf_dataplane_clean_standings(struct hf_dataplane *dp,
-				  bool (*is_stale)(void *context, uint16_t pool, uint16_t backend),
-				  void *context)
+void hf_dataplane_prune_member_states(struct hf_dataplane *dp,
+				      bool (*is_stale)(void *context, uint16_t pool,
+						       uint16_t backend),
+				      void *context)
 {
-	clean_standings_in(bpf_map__fd(dp->standings.base), is_stale, context);
-	if (dp->standings.extension)
-		clean_standings_in(dp->standings.extension, is_stale, context);
+	prune_member_states_in(bpf_map__fd(dp->member_states.base), is_stale, context);
+	if (dp->member_states.extension)
+		prune_member_states_in(dp->member_states.extension, is_stale, context);
 }
 
 int hf_dataplane_set_quic_formats(struct hf_dataplane *dp, uint16_t pool,

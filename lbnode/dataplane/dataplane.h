@@ -41,7 +41,7 @@ struct hf_dataplane {
 	bool took_over;	     /* a former lbnode's pins, and so the ids of its backends */
 	bool has_new_tables; /* so former ones are still pinned (bpffs_tables.h) */
 	struct hf_table_ids tables, previous_tables; /* this lbnode's, and the former lbnode's */
-	struct hf_growing_map standings, server_ids, fragments, more_counts;
+	struct hf_growing_map member_states, server_ids, fragments, more_counts;
 	/* Mapped: */
 	struct hf_bucket *flows;		      /* the flow table */
 	struct hf_bucket_export_state *export_states; /* lbnode's marks, one for each bucket, */
@@ -112,13 +112,14 @@ void hf_dataplane_advance_epoch(struct hf_dataplane *dataplane);
 
 int hf_dataplane_set_backend(struct hf_dataplane *dataplane, uint16_t id,
 			     const struct hf_backend *backend);
-/* Sets the state of a backend that `is_divided` in a pool. hf_dataplane_clean_standings() removes
- * the states for which no_more() returns true. */
+/* Sets the state of a backend that `is_divided` in a pool. hf_dataplane_prune_member_states()
+ * removes the states for which no_more() returns true. */
 int hf_dataplane_set_member_state(struct hf_dataplane *dataplane, uint16_t pool, uint16_t backend,
 				  enum hf_pool_member_state member_state);
-void hf_dataplane_clean_standings(struct hf_dataplane *dataplane,
-				  bool (*is_stale)(void *context, uint16_t pool, uint16_t backend),
-				  void *context);
+void hf_dataplane_prune_member_states(struct hf_dataplane *dataplane,
+				      bool (*is_stale)(void *context, uint16_t pool,
+						       uint16_t backend),
+				      void *context);
 /* Sets how the connection IDs of a pool are read; NULL: not at all. hf_dataplane_set_server_id()
  * sets which backend a name in them means; NULL: none. */
 int hf_dataplane_set_quic_formats(struct hf_dataplane *dataplane, uint16_t pool,

@@ -193,7 +193,7 @@ int hf_takeover_find_tables(const char *instance, struct hf_table_ids *ids)
 	memset(ids, 0, sizeof(*ids));
 	err = find_only_id(instance, "cluster", &ids->cluster);
 	if (!err)
-		err = find_only_id(instance, "standings_extension", &ids->standings);
+		err = find_only_id(instance, "standings_extension", &ids->member_states);
 	if (!err)
 		err = find_only_id(instance, "more_counts_extension", &ids->more_counts);
 	if (!err)
@@ -234,7 +234,7 @@ int hf_takeover_slots(const char *instance, uint32_t id, struct hf_slot **slots,
 	return -ENOMEM;
 }
 
-static void take_standings(int map, hf_member_state_callback callback, void *context)
+static void read_member_states(int map, hf_member_state_callback callback, void *context)
 {
 	__u32 key, member_state;
 	int err = map < 0 ? map : bpf_map_get_next_key(map, NULL, &key);
@@ -246,24 +246,24 @@ static void take_standings(int map, hf_member_state_callback callback, void *con
 }
 
 /* That of an earlier release does not. An extension beside it is left from before a downgrade. */
-static bool does_standings_map_grow(int map)
+static bool is_growable_map(int map)
 {
 	struct bpf_map_info info = { 0 };
 
 	return bpf_obj_get_info_by_fd(map, &info, &(__u32){ sizeof(info) }) == 0 &&
-	       info.max_entries < HF_MAX_STANDINGS;
+	       info.max_entries < HF_MAX_MEMBER_STATES;
 }
 
-void hf_takeover_standings(const char *instance, hf_member_state_callback callback, void *context)
+void hf_takeover_member_states(const char *instance, hf_member_state_callback callback,
+			       void *context)
 {
 	HF_AUTO_CLOSE int base = hf_bpffs_open_map(instance, "standings", sizeof(__u32));
 	HF_AUTO_CLOSE int extension =
-		does_standings_map_grow(base)
-			? hf_takeover_extension(instance, "standings_extension")
-			: -ENOENT;
+		is_growable_map(base) ? hf_takeover_extension(instance, "standings_extension")
+				      : -ENOENT;
 
-	take_standings(base, callback, context);
-	take_standings(extension, callback, context);
+	read_member_states(base, callback, context);
+	read_member_states(extension, callback, context);
 }
 
 /* An lbnode that died during its takeover has left it incomplete. If its program already runs on an

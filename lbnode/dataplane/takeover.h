@@ -47,7 +47,8 @@ int hf_takeover_slots(const char *instance, uint32_t id, struct hf_slot **slots,
 /* Calls take() for each pool of the backends whose state was not the same in all of their pools. */
 typedef void (*hf_member_state_callback)(void *context, uint16_t pool, uint16_t backend,
 					 enum hf_pool_member_state member_state);
-void hf_takeover_standings(const char *instance, hf_member_state_callback callback, void *context);
+void hf_takeover_member_states(const char *instance, hf_member_state_callback callback,
+			       void *context);
 
 /* Opens the extension of a map (lib/packet/growing.h). -ENOENT: that map has not grown. */
 int hf_takeover_extension(const char *instance, const char *outer_name);

@@ -292,11 +292,11 @@ static bool is_member_state_stale(void *context, uint16_t pool, uint16_t backend
 	       !hf_backends_get(f->backends, backend)->has_per_pool_state;
 }
 
-static int write_standings(struct hf_forwarding *f)
+static int write_member_states(struct hf_forwarding *f)
 {
 	int err = for_each_backend(f, write_member_state);
 
-	hf_dataplane_clean_standings(f->dataplane, is_member_state_stale, f);
+	hf_dataplane_prune_member_states(f->dataplane, is_member_state_stale, f);
 	return err;
 }
 
@@ -317,7 +317,7 @@ static int apply_plan(struct hf_forwarding *f, const struct hf_plan *plan, struc
 		err = hf_forwarding_write(f);
 	if (!err)
 		err = hf_pools_apply(f->pools, plan, now);
-	return err ? err : write_standings(f);
+	return err ? err : write_member_states(f);
 }
 
 int hf_forwarding_apply(struct hf_forwarding *f, const struct hf_plan *plan,
@@ -489,5 +489,5 @@ void hf_forwarding_on_sweep_done(struct hf_forwarding *f, const uint32_t *pin_co
 	if (hf_service_drains_any_expired(&f->pools->service_drains, now))
 		hf_pools_apply(f->pools, f->plan, now);
 	if (hf_memberships_end_drains(&f->pools->memberships, now))
-		write_standings(f);
+		write_member_states(f);
 }

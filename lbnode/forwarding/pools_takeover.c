@@ -12,8 +12,8 @@ struct adoption {
 	struct hf_pools *pools;
 	const char *instance;
 	struct hf_ms drain_until;
-	uint16_t id;			 /* of the pool that is being adopted */
-	struct hf_membership *standings; /* the former lbnode's, with its numbers of pools */
+	uint16_t id;			     /* of the pool that is being adopted */
+	struct hf_membership *member_states; /* the former lbnode's, with its numbers of pools */
 	uint32_t member_state_count;
 	uint16_t new_ids[HF_MAX_POOLS]; /* by a former pool: its number here, plus 1; 0: none */
 };
@@ -58,18 +58,18 @@ static void collect_member_state(void *context, uint16_t pool, uint16_t backend,
 {
 	struct adoption *a = context;
 
-	if (a->member_state_count < HF_MAX_STANDINGS)
-		a->standings[a->member_state_count++] =
+	if (a->member_state_count < HF_MAX_MEMBER_STATES)
+		a->member_states[a->member_state_count++] =
 			(struct hf_membership){ .pool = pool,
 						.backend = backend,
 						.member_state = member_state,
 						.until = a->drain_until };
 }
 
-static void adopt_standings(const struct adoption *a, uint16_t old_id)
+static void adopt_member_states(const struct adoption *a, uint16_t old_id)
 {
 	for (uint32_t i = 0; i < a->member_state_count; i++) {
-		struct hf_membership membership = a->standings[i];
+		struct hf_membership membership = a->member_states[i];
 
 		if (membership.pool != old_id)
 			continue;
@@ -93,7 +93,7 @@ static bool adopt_pool(struct adoption *a, const struct hf_config_pool *pool, ui
 		return false;
 	}
 	a->id = hf_pools_find_id(a->pools, pool);
-	adopt_standings(a, old_id);
+	adopt_member_states(a, old_id);
 	adopt_slots(a, pool, old_id, slots);
 	return true;
 }
@@ -179,13 +179,14 @@ void hf_pools_take_over(struct hf_pools *p, const char *instance, const struct h
 	struct hf_service_table *table = malloc(sizeof(*table));
 	bool done[HF_CONFIG_POOLS_MAX] = { false };
 
-	a.standings = calloc(HF_MAX_STANDINGS, sizeof(*a.standings));
-	if (!table || !a.standings || hf_takeover_services(instance, HF_SERVICES_ACTIVE, table)) {
-		free(a.standings);
+	a.member_states = calloc(HF_MAX_MEMBER_STATES, sizeof(*a.member_states));
+	if (!table || !a.member_states ||
+	    hf_takeover_services(instance, HF_SERVICES_ACTIVE, table)) {
+		free(a.member_states);
 		free(table);
 		return;
 	}
-	hf_takeover_standings(instance, collect_member_state, &a);
+	hf_takeover_member_states(instance, collect_member_state, &a);
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		const struct hf_config_service *s = &config->services[i];
 		const struct hf_service key = hf_service_key(s),
@@ -195,5 +196,5 @@ void hf_pools_take_over(struct hf_pools *p, const char *instance, const struct h
 			done[s->pool] = adopt_pool(&a, &config->pools[s->pool], old_service->pool);
 	}
 	adopt_services(&a, config, table);
-	free(a.standings);
+	free(a.member_states);
 }

@@ -68,7 +68,7 @@ static uint32_t count_taken_over(enum hf_pool_member_state member_state)
 {
 	uint32_t counts[HF_IN_POOL_REMOVED + 1] = { 0 };
 
-	hf_takeover_standings(INSTANCE, count_standing, counts);
+	hf_takeover_member_states(INSTANCE, count_standing, counts);
 	return counts[member_state];
 }
 
@@ -87,20 +87,20 @@ static void the_next_agent_gets_each_standing_once(void **state)
 	for (uint16_t id = 1; id <= MANY; id++)
 		assert_int_equal(hf_dataplane_set_member_state(dp, 0, id, HF_IN_POOL_DRAINING), 0);
 	assert_int_equal(count_taken_over(HF_IN_POOL_DRAINING), MANY);
-	hf_dataplane_clean_standings(dp, is_odd, NULL);
+	hf_dataplane_prune_member_states(dp, is_odd, NULL);
 	for (uint16_t id = 2; id <= MANY; id += 2)
 		assert_int_equal(hf_dataplane_set_member_state(dp, 0, id, HF_IN_POOL_DOWN), 0);
 	assert_int_equal(count_taken_over(HF_IN_POOL_DRAINING), 0);
 	assert_int_equal(count_taken_over(HF_IN_POOL_DOWN), MANY / 2);
 	assert_int_equal(hf_takeover_find_tables(INSTANCE, &ids), 0);
-	assert_true(ids.standings && ids.standings == dp->tables.standings);
+	assert_true(ids.member_states && ids.member_states == dp->tables.member_states);
 }
 
 /* An earlier release replaces only the maps that it knows. */
 static void an_extension_from_before_a_downgrade_is_ignored(void **state)
 {
 	const int earlier = bpf_map_create(BPF_MAP_TYPE_HASH, NULL, sizeof(__u32), sizeof(__u32),
-					   HF_MAX_STANDINGS, NULL);
+					   HF_MAX_MEMBER_STATES, NULL);
 
 	(void)state;
 	assert_true(count_taken_over(HF_IN_POOL_DOWN) > 0);

@@ -18,14 +18,14 @@
 #define HF_MAX_SERVICES 4096
 #define HF_MAX_POOLS \
 	8192 /* twice the configuration's limit: old and new ones overlap in a reload */
-#define HF_MAX_BACKENDS	   65536 /* ids; id 0 is never a backend, which leaves 65,535 */
-#define HF_NO_BACKEND	   0
-#define HF_MAX_STANDINGS   262144
-#define HF_MAX_SERVER_IDS  131072
-#define HF_MAX_DATAGRAMS   65536 /* in fragments */
-#define HF_LIMIT_CELLS	   65536
-#define HF_TRIED_CELLS	   16384
-#define HF_SAMPLE_CELL_ALL (HF_MAX_BACKENDS + HF_MAX_SERVICES) /* see the map `watched` */
+#define HF_MAX_BACKENDS	     65536 /* ids; id 0 is never a backend, which leaves 65,535 */
+#define HF_NO_BACKEND	     0
+#define HF_MAX_MEMBER_STATES 262144
+#define HF_MAX_SERVER_IDS    131072
+#define HF_MAX_DATAGRAMS     65536 /* in fragments */
+#define HF_LIMIT_CELLS	     65536
+#define HF_TRIED_CELLS	     16384
+#define HF_SAMPLE_CELL_ALL   (HF_MAX_BACKENDS + HF_MAX_SERVICES) /* see the map `watched` */
 
 /* Rate limits of a CPU for all sources together: second chances, the flows that take them, young
  * connections that lbnode is told about, and each service's strays (unknown.h). */

@@ -141,7 +141,7 @@ struct hf_health_callbacks {
 };
 
 struct hf_health_counters {
-	uint64_t probes, failures, not_run, verdicts, opinions;
+	uint64_t probes, failures, not_run, verdicts, votes;
 };
 
 /* `seed` is any random number, `stamp` is taken from the wall clock. The caller frees the result

@@ -54,9 +54,9 @@ uint64_t hf_reported_weight_publisher(const struct hf_kv_store *store, uint64_t 
 				      const uint64_t *checkers, uint32_t count)
 {
 	for (uint32_t i = 0; i < count; i++) {
-		const struct hf_opinion opinion = hf_opinion_read(store, key, checkers[i]);
+		const struct hf_vote vote = hf_vote_read(store, key, checkers[i]);
 
-		if (!opinion.exists || opinion.up)
+		if (!vote.exists || vote.up)
 			return checkers[i];
 	}
 	return 0;

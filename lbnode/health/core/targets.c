@@ -271,8 +271,8 @@ static void clear_unchecked_verdicts(struct hf_health *h, const struct hf_pool_m
 			continue;
 		if (hf_verdict_build_forced_up(&buf, h->store, key, stamp))
 			hf_health_put_and_send(h, &buf.entry);
-		if (hf_opinion_write(&buf, h->store, key, h->self, true, "", stamp,
-				     hf_health_version_now(h, now)))
+		if (hf_vote_build(&buf, h->store, key, h->self, true, "", stamp,
+				  hf_health_version_now(h, now)))
 			hf_health_put_and_send(h, &buf.entry);
 	}
 }

@@ -11,7 +11,7 @@
 /* A notice's key begins with its kind and the member's key. An opinion's ends with the checker's
  * id. */
 #define VERDICT_KEY_LENGTH 9
-#define OPINION_KEY	   17
+#define VOTE_KEY_LENGTH	   17
 
 static const char not_checked[] = "not checked yet";
 /* It follows the cause of a verdict or an opinion. Older releases read no further than its NUL. */
@@ -65,28 +65,28 @@ uint32_t hf_checkers_by_score(const uint64_t *nodes, uint32_t count, uint64_t ke
 	return found;
 }
 
-static uint16_t write_opinion_key(uint8_t out[OPINION_KEY], char kind, uint64_t key,
-				  uint64_t checker)
+static uint16_t write_entry_key(uint8_t out[VOTE_KEY_LENGTH], char kind, uint64_t key,
+				uint64_t checker)
 {
 	out[0] = kind;
 	memcpy(out + 1, &key, 8);
 	if (kind != HF_KV_VOTE)
 		return VERDICT_KEY_LENGTH;
 	memcpy(out + 9, &checker, 8);
-	return OPINION_KEY;
+	return VOTE_KEY_LENGTH;
 }
 
-static const struct hf_kv_entry *find_opinion(const struct hf_kv_store *store, char kind,
-					      uint64_t key, uint64_t checker)
+static const struct hf_kv_entry *find_entry(const struct hf_kv_store *store, char kind,
+					    uint64_t key, uint64_t checker)
 {
-	uint8_t bytes[OPINION_KEY];
+	uint8_t bytes[VOTE_KEY_LENGTH];
 
-	return hf_kv_find(store, bytes, write_opinion_key(bytes, kind, key, checker));
+	return hf_kv_find(store, bytes, write_entry_key(bytes, kind, key, checker));
 }
 
 uint64_t hf_self_checker_read(const struct hf_kv_store *store, uint64_t key)
 {
-	const struct hf_kv_entry *entry = find_opinion(store, HF_KV_SELF_CHECKER, key, 0);
+	const struct hf_kv_entry *entry = find_entry(store, HF_KV_SELF_CHECKER, key, 0);
 
 	return entry ? entry->author : 0;
 }
@@ -95,7 +95,7 @@ void hf_self_checker_build(struct hf_health_kv_buf *out, uint64_t key)
 {
 	memset(out, 0, sizeof(*out));
 	out->entry.key = out->key;
-	out->entry.key_length = write_opinion_key(out->key, HF_KV_SELF_CHECKER, key, 0);
+	out->entry.key_length = write_entry_key(out->key, HF_KV_SELF_CHECKER, key, 0);
 	out->entry.body = out->body;
 }
 
@@ -123,7 +123,7 @@ void hf_health_kv_mark_tentative(struct hf_health_kv_buf *out)
  * when it was posted. */
 struct hf_verdict hf_verdict_read(const struct hf_kv_store *store, uint64_t key)
 {
-	const struct hf_kv_entry *entry = find_opinion(store, HF_KV_VERDICT, key, 0);
+	const struct hf_kv_entry *entry = find_entry(store, HF_KV_VERDICT, key, 0);
 	struct hf_verdict verdict = { 0 };
 
 	if (!entry || entry->body_length < 4)
@@ -147,7 +147,7 @@ bool hf_verdict_is_half_open(const struct hf_kv_store *store, uint64_t key,
 			     const struct hf_verdict *verdict)
 {
 	const struct hf_kv_entry *entry =
-		hf_verdict_is_up(verdict) ? NULL : find_opinion(store, HF_KV_HALF_OPEN, key, 0);
+		hf_verdict_is_up(verdict) ? NULL : find_entry(store, HF_KV_HALF_OPEN, key, 0);
 	struct hf_stamp since;
 
 	if (!entry || !hf_is_half_open_entry(entry))
@@ -168,22 +168,22 @@ bool hf_verdict_is_refusal(const struct hf_verdict *verdict)
 
 /* Body: 1 for up or 0 for down (1 byte), cause, perhaps tentative_mark; or nothing, once the
  * checker has taken it back. */
-struct hf_opinion hf_opinion_read(const struct hf_kv_store *store, uint64_t key, uint64_t checker)
+struct hf_vote hf_vote_read(const struct hf_kv_store *store, uint64_t key, uint64_t checker)
 {
-	const struct hf_kv_entry *entry = find_opinion(store, HF_KV_VOTE, key, checker);
-	struct hf_opinion opinion = { 0 };
+	const struct hf_kv_entry *entry = find_entry(store, HF_KV_VOTE, key, checker);
+	struct hf_vote vote = { 0 };
 
 	if (!entry)
-		return opinion;
-	opinion.version = entry->version;
+		return vote;
+	vote.version = entry->version;
 	if (entry->body_length < 1)
-		return opinion;
-	opinion.exists = true;
-	opinion.up = entry->body[0];
-	opinion.expires.tenths = entry->expires.tenths;
-	read_cause(opinion.cause, entry, 1);
-	opinion.is_tentative = has_tentative_mark(entry, 1);
-	return opinion;
+		return vote;
+	vote.exists = true;
+	vote.up = entry->body[0];
+	vote.expires.tenths = entry->expires.tenths;
+	read_cause(vote.cause, entry, 1);
+	vote.is_tentative = has_tentative_mark(entry, 1);
+	return vote;
 }
 
 /* When the verdict came about. A time in the future is from a wrong clock, and is ignored. */
@@ -196,18 +196,18 @@ static struct hf_stamp find_verdict_start(const struct hf_verdict *verdict, stru
 	return start.tenths <= stamp.tenths ? start : HF_STAMP(0);
 }
 
-/* Like hf_opinion_read(), but ignores dissent that is older than the verdict. A verdict can arrive
+/* Like hf_vote_read(), but ignores dissent that is older than the verdict. A verdict can arrive
  * before the opinions that led to it, and their predecessors must not overturn it. */
-static struct hf_opinion current_opinion(const struct hf_kv_store *store, uint64_t key,
-					 uint64_t checker, const struct hf_verdict *verdict,
-					 struct hf_stamp stamp)
+static struct hf_vote read_current_vote(const struct hf_kv_store *store, uint64_t key,
+					uint64_t checker, const struct hf_verdict *verdict,
+					struct hf_stamp stamp)
 {
-	struct hf_opinion opinion = hf_opinion_read(store, key, checker);
+	struct hf_vote vote = hf_vote_read(store, key, checker);
 
-	if (opinion.up != hf_verdict_is_up(verdict) &&
-	    opinion.expires.tenths < find_verdict_start(verdict, stamp).tenths + HF_OPINION_LIFE)
-		opinion.exists = false;
-	return opinion;
+	if (vote.up != hf_verdict_is_up(verdict) &&
+	    vote.expires.tenths < find_verdict_start(verdict, stamp).tenths + HF_VOTE_TTL)
+		vote.exists = false;
+	return vote;
 }
 
 static void finish_entry(struct hf_health_kv_buf *out, uint16_t key_length, uint16_t cause_offset,
@@ -222,30 +222,30 @@ static void finish_entry(struct hf_health_kv_buf *out, uint16_t key_length, uint
 	out->entry.body_length = cause_offset + length;
 }
 
-static bool is_fresh(const struct hf_opinion *opinion, struct hf_stamp stamp)
+static bool is_fresh(const struct hf_vote *vote, struct hf_stamp stamp)
 {
-	return opinion->expires.tenths > stamp.tenths + HF_OPINION_LIFE - HF_OPINION_AGAIN;
+	return vote->expires.tenths > stamp.tenths + HF_VOTE_TTL - HF_VOTE_REFRESH;
 }
 
 /* Writes all but the body. */
-static void begin_opinion(struct hf_health_kv_buf *out, const struct hf_opinion *old, uint64_t self,
-			  struct hf_stamp stamp, uint64_t version)
+static void init_vote_entry(struct hf_health_kv_buf *out, const struct hf_vote *old, uint64_t self,
+			    struct hf_stamp stamp, uint64_t version)
 {
 	memset(out, 0, sizeof(*out));
 	out->entry.version = version > old->version ? version : old->version + 1;
 	out->entry.author = self;
-	out->entry.expires = HF_STAMP(stamp.tenths + HF_OPINION_LIFE);
+	out->entry.expires = HF_STAMP(stamp.tenths + HF_VOTE_TTL);
 }
 
-bool hf_opinion_write(struct hf_health_kv_buf *out, const struct hf_kv_store *store, uint64_t key,
-		      uint64_t self, bool up, const char *cause, struct hf_stamp stamp,
-		      uint64_t version)
+bool hf_vote_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store, uint64_t key,
+		   uint64_t self, bool up, const char *cause, struct hf_stamp stamp,
+		   uint64_t version)
 {
 	struct hf_verdict verdict = hf_verdict_read(store, key);
 	bool disagrees = up != hf_verdict_is_up(&verdict);
 	/* Older releases count outdated dissent, so that is taken back, too. */
-	struct hf_opinion own_vote = disagrees ? current_opinion(store, key, self, &verdict, stamp)
-					       : hf_opinion_read(store, key, self);
+	struct hf_vote own_vote = disagrees ? read_current_vote(store, key, self, &verdict, stamp)
+					    : hf_vote_read(store, key, self);
 
 	/* A checker that agrees with the verdict posts nothing, except to take back an earlier
 	 * opinion that differed. It does not post the opposite opinion: a node that receives the
@@ -254,9 +254,9 @@ bool hf_opinion_write(struct hf_health_kv_buf *out, const struct hf_kv_store *st
 		return false;
 	if (own_vote.exists && own_vote.up == up && is_fresh(&own_vote, stamp))
 		return false;
-	begin_opinion(out, &own_vote, self, stamp, version);
+	init_vote_entry(out, &own_vote, self, stamp, version);
 	out->body[0] = up;
-	finish_entry(out, write_opinion_key(out->key, HF_KV_VOTE, key, self), disagrees,
+	finish_entry(out, write_entry_key(out->key, HF_KV_VOTE, key, self), disagrees,
 		     up || !disagrees ? "" : cause);
 	return true;
 }
@@ -266,11 +266,12 @@ static bool is_same_failure(const char *a, const char *b)
 	return hf_failure_classify(a) == hf_failure_classify(b);
 }
 
-bool hf_opinion_revise(struct hf_health_kv_buf *out, const struct hf_kv_store *store, uint64_t key,
-		       uint64_t self, const char *cause, struct hf_stamp stamp, uint64_t version)
+bool hf_vote_build_revision(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
+			    uint64_t key, uint64_t self, const char *cause, struct hf_stamp stamp,
+			    uint64_t version)
 {
 	const struct hf_verdict verdict = hf_verdict_read(store, key);
-	const struct hf_opinion own_vote = hf_opinion_read(store, key, self);
+	const struct hf_vote own_vote = hf_vote_read(store, key, self);
 	const bool has_voted_down = own_vote.exists && !own_vote.up;
 	const bool is_outdated = has_voted_down && !is_same_failure(own_vote.cause, cause);
 	const bool is_due = !is_same_failure(verdict.cause, cause) &&
@@ -278,8 +279,8 @@ bool hf_opinion_revise(struct hf_health_kv_buf *out, const struct hf_kv_store *s
 
 	if (hf_verdict_is_up(&verdict) || (!is_outdated && !is_due))
 		return false;
-	begin_opinion(out, &own_vote, self, stamp, version);
-	finish_entry(out, write_opinion_key(out->key, HF_KV_VOTE, key, self), 1, cause);
+	init_vote_entry(out, &own_vote, self, stamp, version);
+	finish_entry(out, write_entry_key(out->key, HF_KV_VOTE, key, self), 1, cause);
 	return true;
 }
 
@@ -292,10 +293,9 @@ bool hf_verdict_needs_revision(const struct hf_kv_store *store, uint64_t key,
 	if (hf_verdict_is_up(&verdict) || is_same_failure(verdict.cause, cause))
 		return false;
 	for (uint32_t i = 0; i < count; i++) {
-		const struct hf_opinion opinion = hf_opinion_read(store, key, checkers[i]);
+		const struct hf_vote vote = hf_vote_read(store, key, checkers[i]);
 
-		same_cause_votes +=
-			opinion.exists && !opinion.up && is_same_failure(opinion.cause, cause);
+		same_cause_votes += vote.exists && !vote.up && is_same_failure(vote.cause, cause);
 	}
 	return 2 * same_cause_votes > count;
 }
@@ -325,7 +325,7 @@ static void build_verdict_entry(struct hf_health_kv_buf *out, uint64_t key,
 	out->entry.version = (uint64_t)verdict->incarnation << 32 | stamp.tenths;
 	out->entry.expires = HF_STAMP(stamp.tenths + verdict_ttl(verdict));
 	memcpy(out->body, &verdict->since, 4);
-	finish_entry(out, write_opinion_key(out->key, HF_KV_VERDICT, key, 0), 4, cause);
+	finish_entry(out, write_entry_key(out->key, HF_KV_VERDICT, key, 0), 4, cause);
 	if (verdict->is_tentative && !hf_verdict_is_up(verdict))
 		hf_health_kv_mark_tentative(out);
 }
@@ -338,17 +338,17 @@ bool hf_verdict_build_from_votes(struct hf_health_kv_buf *out, const struct hf_k
 	/* The clock of the verdict's author may be a little ahead. */
 	const struct hf_stamp latest = HF_STAMP(stamp.tenths + HF_STAMPS_PER_SECOND);
 	const char *cause = verdict.cause;
-	struct hf_opinion opinion[HF_CHECKERS_MAX];
+	struct hf_vote vote[HF_CHECKERS_MAX];
 	bool awaits_first_pass = hf_verdict_awaits_first_pass(&verdict), flips;
 	uint32_t opposing_votes = 0;
 
 	for (uint32_t i = 0; i < count; i++) {
-		opinion[i] = current_opinion(store, key, checkers[i], &verdict, latest);
-		if (!opinion[i].exists || opinion[i].up == hf_verdict_is_up(&verdict))
+		vote[i] = read_current_vote(store, key, checkers[i], &verdict, latest);
+		if (!vote[i].exists || vote[i].up == hf_verdict_is_up(&verdict))
 			continue;
 		opposing_votes++;
-		cause = opinion[i].cause;
-		is_tentative |= opinion[i].is_tentative;
+		cause = vote[i].cause;
+		is_tentative |= vote[i].is_tentative;
 	}
 	flips = 2 * opposing_votes > count || (awaits_first_pass && opposing_votes);
 	if (!flips && (!verdict.incarnation || verdict_ttl(&verdict) == HF_JOINED_VERDICT_TTL ||
@@ -366,7 +366,7 @@ bool hf_verdict_build_from_votes(struct hf_health_kv_buf *out, const struct hf_k
 bool hf_verdict_build_confirmed(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 				uint64_t key, const char *cause, struct hf_stamp stamp)
 {
-	const struct hf_kv_entry *old = find_opinion(store, HF_KV_VERDICT, key, 0);
+	const struct hf_kv_entry *old = find_entry(store, HF_KV_VERDICT, key, 0);
 	struct hf_verdict verdict = hf_verdict_read(store, key);
 
 	if (!old || hf_verdict_is_up(&verdict))
@@ -440,14 +440,14 @@ bool hf_verdict_build_forced_up(struct hf_health_kv_buf *out, const struct hf_kv
 bool hf_verdict_build_expiring(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			       uint64_t key, struct hf_stamp stamp)
 {
-	const struct hf_kv_entry *old = find_opinion(store, HF_KV_VERDICT, key, 0);
+	const struct hf_kv_entry *old = find_entry(store, HF_KV_VERDICT, key, 0);
 	const struct hf_verdict verdict = hf_verdict_read(store, key);
 
 	if (!old || verdict.expires.tenths <= stamp.tenths + HF_JOINED_VERDICT_TTL)
 		return false;
 	build_verdict_entry(out, key, &verdict, verdict.cause, stamp);
 	out->entry.version = MAX(out->entry.version, old->version + 1);
-	out->entry.expires.tenths = stamp.tenths + HF_OPINION_AGAIN;
+	out->entry.expires.tenths = stamp.tenths + HF_VOTE_REFRESH;
 	return true;
 }
 
@@ -468,9 +468,9 @@ bool hf_verdict_build_redated(struct hf_health_kv_buf *out, const struct hf_kv_s
 bool hf_health_kv_member_key(const struct hf_kv_entry *entry, uint64_t *key)
 {
 	bool is_verdict = entry->key[0] == HF_KV_VERDICT && entry->key_length == VERDICT_KEY_LENGTH;
-	bool opinion = entry->key[0] == HF_KV_VOTE && entry->key_length == OPINION_KEY;
+	bool is_vote = entry->key[0] == HF_KV_VOTE && entry->key_length == VOTE_KEY_LENGTH;
 
-	if (is_verdict || opinion)
+	if (is_verdict || is_vote)
 		memcpy(key, entry->key + 1, 8);
-	return is_verdict || opinion;
+	return is_verdict || is_vote;
 }

@@ -40,8 +40,8 @@
 #define HF_CAUSE_MAX	184 /* older releases read the first 80 bytes */
 
 /* In stamps: how long each is valid, and after which time it is posted again. */
-#define HF_OPINION_LIFE	   300
-#define HF_OPINION_AGAIN   100
+#define HF_VOTE_TTL	   300
+#define HF_VOTE_REFRESH	   100
 #define HF_VERDICT_TTL	   (7U * 86400 * 10)
 #define HF_VERDICT_REFRESH (86400U * 10)
 /* Of a backend that has joined and is up. */
@@ -80,7 +80,7 @@ struct hf_stamp hf_verdict_start_time(const struct hf_verdict *verdict);
 /* Whether the backend refuses connections, so that it can't serve, whatever a check asks for. */
 bool hf_verdict_is_refusal(const struct hf_verdict *verdict);
 
-struct hf_opinion {
+struct hf_vote {
 	bool exists; /* false: the checker has none */
 	bool up;
 	bool is_tentative; /* so is the verdict that follows from it */
@@ -100,7 +100,7 @@ uint32_t hf_checkers_by_score(const uint64_t *nodes, uint32_t count, uint64_t ke
 
 /* Read from the board. What is not there is all 0. */
 struct hf_verdict hf_verdict_read(const struct hf_kv_store *store, uint64_t key);
-struct hf_opinion hf_opinion_read(const struct hf_kv_store *store, uint64_t key, uint64_t checker);
+struct hf_vote hf_vote_read(const struct hf_kv_store *store, uint64_t key, uint64_t checker);
 
 /* Nodes of release c0cc5437 pass a verdict for a penalty, and later post that the backend is on
  * trial. This node follows them, so that all have the same tables. */
@@ -124,14 +124,15 @@ void hf_self_checker_build(struct hf_health_kv_buf *out, uint64_t key);
 /* Writes the opinion of the node `self`; `cause` tells why the backend is down. `version` is the
  * cluster's clock in ms, and is raised above the former opinion's. Returns false if nothing needs
  * to be posted now. */
-bool hf_opinion_write(struct hf_health_kv_buf *out, const struct hf_kv_store *store, uint64_t key,
-		      uint64_t self, bool up, const char *cause, struct hf_stamp stamp,
-		      uint64_t version);
+bool hf_vote_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store, uint64_t key,
+		   uint64_t self, bool up, const char *cause, struct hf_stamp stamp,
+		   uint64_t version);
 
-/* Like hf_opinion_write(), for a checker that agrees that the backend is down. It posts if it sees
+/* Like hf_vote_build(), for a checker that agrees that the backend is down. It posts if it sees
  * another kind of failure than the verdict, or than its former opinion. */
-bool hf_opinion_revise(struct hf_health_kv_buf *out, const struct hf_kv_store *store, uint64_t key,
-		       uint64_t self, const char *cause, struct hf_stamp stamp, uint64_t version);
+bool hf_vote_build_revision(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
+			    uint64_t key, uint64_t self, const char *cause, struct hf_stamp stamp,
+			    uint64_t version);
 /* Whether the verdict has another kind of failure than `cause`, and most checkers have that. */
 bool hf_verdict_needs_revision(const struct hf_kv_store *store, uint64_t key,
 			       const uint64_t *checkers, uint32_t count, const char *cause);

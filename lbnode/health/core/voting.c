@@ -144,9 +144,9 @@ static bool is_confirmed_by_other_checker(const struct hf_health *h,
 	if (!hf_config_pool_fails_over(t->pool) || !t->failover.is_confirmed)
 		return false;
 	for (uint32_t i = find_checkers(h, t, checkers); i-- > 0;) {
-		const struct hf_opinion opinion = hf_opinion_read(h->store, t->key, checkers[i]);
+		const struct hf_vote vote = hf_vote_read(h->store, t->key, checkers[i]);
 
-		if (checkers[i] != h->self && opinion.exists && !opinion.up)
+		if (checkers[i] != h->self && vote.exists && !vote.up)
 			return true;
 	}
 	return false;
@@ -174,17 +174,17 @@ enum hf_withhold_reason hf_voting_withhold_reason(const struct hf_health *h,
 		       : HF_WITHHELD_FOR_GOSSIP;
 }
 
-static void post_opinion(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now)
+static void publish_vote(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
 	struct hf_health_kv_buf buf;
 
 	if (!t->is_result_stale &&
-	    hf_opinion_write(&buf, h->store, t->key, h->self, hf_health_is_locally_up(t), t->cause,
-			     stamp, hf_health_version_now(h, now))) {
+	    hf_vote_build(&buf, h->store, t->key, h->self, hf_health_is_locally_up(t), t->cause,
+			  stamp, hf_health_version_now(h, now))) {
 		if (!hf_health_is_locally_up(t) && hf_pool_silence_is_suspected(t))
 			hf_health_kv_mark_tentative(&buf);
-		h->counters.opinions++;
+		h->counters.votes++;
 		hf_health_put_and_send(h, &buf.entry);
 	}
 	if (!hf_health_is_locally_up(t) &&
@@ -261,8 +261,8 @@ static void revise_cause(struct hf_health *h, struct hf_health_target *t, const 
 	    !(t->is_out_of_service || t->member->is_removed ||
 	      hf_checkers_are_requested(h, t->key)))
 		return;
-	if (hf_opinion_revise(&buf, h->store, t->key, h->self, t->cause, stamp,
-			      hf_health_version_now(h, now)))
+	if (hf_vote_build_revision(&buf, h->store, t->key, h->self, t->cause, stamp,
+				   hf_health_version_now(h, now)))
 		hf_health_put_and_send(h, &buf.entry);
 	if (hf_verdict_needs_revision(h->store, t->key, checkers, count, t->cause) &&
 	    hf_verdict_build_confirmed(&buf, h->store, t->key, t->cause, stamp))
@@ -325,7 +325,7 @@ void hf_voting_update(struct hf_health *h, struct hf_health_target *t, struct hf
 		schedule_withheld_review(h, t->check.failing_since, now);
 	if (withheld)
 		return;
-	post_opinion(h, t, now);
+	publish_vote(h, t, now);
 	update_verdict(h, t, checkers, count, now);
 	revise_cause(h, t, checkers, count, now);
 }

@@ -135,8 +135,8 @@ static bool say(uint64_t node, bool up, uint32_t stamp)
 {
 	struct hf_health_kv_buf n;
 
-	if (!hf_opinion_write(&n, board, 77, node, up, "connection refused", HF_STAMP(stamp),
-			      stamp * 100ULL))
+	if (!hf_vote_build(&n, board, 77, node, up, "connection refused", HF_STAMP(stamp),
+			   stamp * 100ULL))
 		return false;
 	assert_int_equal(hf_kv_put(board, &n.entry), HF_KV_PUT_STORED);
 	return true;
@@ -165,7 +165,7 @@ static void a_majority_decides(void **state)
 	/* One alone changes nothing, however often it says so. */
 	assert_true(say(1, false, 100));
 	assert_false(say(1, false, 101));
-	assert_true(say(1, false, 100 + HF_OPINION_AGAIN));
+	assert_true(say(1, false, 100 + HF_VOTE_REFRESH));
 	assert_false(settle(3, 201));
 	assert_true(say(2, false, 210));
 	assert_true(settle(3, 210));
@@ -213,7 +213,7 @@ static void old_opinions_do_not_count(void **state)
 	assert_true(say(1, true, 150));
 	say(2, false, 150);
 	assert_false(settle(3, 150));
-	hf_kv_expire(board, HF_STAMP(150 + HF_OPINION_LIFE));
+	hf_kv_expire(board, HF_STAMP(150 + HF_VOTE_TTL));
 	say(3, false, 500);
 	assert_false(settle(3, 500));
 	v = hf_verdict_read(board, 77);
@@ -281,7 +281,7 @@ static void verdicts_end_with_the_check(void **state)
 
 	(void)state;
 	board = hf_kv_store_new(1);
-	assert_true(hf_opinion_write(&n, board, key, 1, false, "refused", HF_STAMP(100), 10000));
+	assert_true(hf_vote_build(&n, board, key, 1, false, "refused", HF_STAMP(100), 10000));
 	hf_kv_put(board, &n.entry);
 	assert_true(hf_verdict_build_from_votes(&n, board, key, three, 1, false, HF_STAMP(100)));
 	hf_health_merge_entries(h, &n.entry, 1, HF_MS(0));
@@ -699,7 +699,7 @@ static void opinions_from_before_a_return_do_not_count(void **state)
 	board = hf_kv_store_new(1);
 	hf_verdict_build_joined(&n, board, key, HF_STAMP(1000));
 	post_health(&n);
-	assert_true(hf_opinion_write(&n, board, key, 2, true, "", HF_STAMP(1010), 1));
+	assert_true(hf_vote_build(&n, board, key, 2, true, "", HF_STAMP(1010), 1));
 	post_health(&n);
 	assert_true(
 		hf_verdict_build_from_votes(&n, board, key, checkers, 3, false, HF_STAMP(1010)));
@@ -711,7 +711,7 @@ static void opinions_from_before_a_return_do_not_count(void **state)
 	post_health(&n);
 	assert_false(
 		hf_verdict_build_from_votes(&n, board, key, checkers, 3, false, HF_STAMP(1101)));
-	assert_true(hf_opinion_write(&n, board, key, 2, true, "", HF_STAMP(1102), 2));
+	assert_true(hf_vote_build(&n, board, key, 2, true, "", HF_STAMP(1102), 2));
 	post_health(&n);
 	assert_true(
 		hf_verdict_build_from_votes(&n, board, key, checkers, 3, false, HF_STAMP(1102)));
@@ -834,7 +834,7 @@ static void a_checker_that_fails_leaves_the_weight_to_the_next(void **state)
 	(void)state;
 	board = hf_kv_store_new(1);
 	assert_int_equal(hf_reported_weight_publisher(board, 5, three, 3), three[0]);
-	assert_true(hf_opinion_write(&n, board, 5, three[0], false, "no answer", HF_STAMP(100), 1));
+	assert_true(hf_vote_build(&n, board, 5, three[0], false, "no answer", HF_STAMP(100), 1));
 	hf_kv_put(board, &n.entry);
 	assert_int_equal(hf_reported_weight_publisher(board, 5, three, 3), three[1]);
 	hf_kv_store_free(board);
@@ -884,11 +884,11 @@ static void a_checker_has_time_to_follow_the_others(void **state)
 		fail_for(h, &now, HF_CAUSE_REFUSED, 100);
 	assert_in_range(hf_stamp_age(t->result_since, hf_health_stamp(h, now)).tenths, 0, 1);
 	assert_true(
-		hf_opinion_write(&n, hf_health_kv_store(h), key, 2, false, "", t->result_since, 1));
+		hf_vote_build(&n, hf_health_kv_store(h), key, 2, false, "", t->result_since, 1));
 	hf_health_merge_entries(h, &n.entry, 1, now);
 	fail_for(h, &now, HF_CAUSE_REFUSED, 10000);
-	assert_true(hf_opinion_write(&n, hf_health_kv_store(h), key, 2, true, "",
-				     hf_health_stamp(h, now), 2));
+	assert_true(hf_vote_build(&n, hf_health_kv_store(h), key, 2, true, "",
+				  hf_health_stamp(h, now), 2));
 	hf_health_merge_entries(h, &n.entry, 1, now);
 	assert_true(hf_verdict_build_forced_up(&n, hf_health_kv_store(h), key,
 					       hf_health_stamp(h, now)));

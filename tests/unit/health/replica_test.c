@@ -218,8 +218,8 @@ static bool remove_check(void)
 	reload_in_turn(&unchecked);
 	run_for(1000);
 	for (int n = 0; n < NODES; n++) {
-		const struct hf_opinion opinion =
-			hf_opinion_read(hf_health_kv_store(w.node[0]), key, ids[n]);
+		const struct hf_vote opinion =
+			hf_vote_read(hf_health_kv_store(w.node[0]), key, ids[n]);
 
 		if (opinion.exists && !opinion.up)
 			return false;
