@@ -21,13 +21,13 @@
 #include "lib/bpf/bpf_log.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/cls_bpf.h"
-#include "lib/cards/other_nics.h"
 #include "lib/daemon/preflight.h"
+#include "lib/nic/other_nics.h"
 
 /* Drivers are asked last. If one refuses, all is loaded again, for tc. */
 int hf_lbnode_run(const char *config_path, const char *instance)
 {
-	char xdp_obstacle[HF_CARD_TEXT] = "", load_path[PATH_MAX];
+	char xdp_obstacle[HF_NIC_TEXT_SIZE] = "", load_path[PATH_MAX];
 	int err;
 
 	hf_rollback_file_restore_at_start(instance, config_path, load_path);
@@ -50,7 +50,7 @@ int hf_lbnode_detach(const char *instance)
 	hf_l2_announcer_release_all(config);
 	hf_start_grace_clear_mark(instance);
 	hf_hook_choice_forget(instance);
-	hf_other_cards_restore(instance);
+	hf_other_nics_restore_arp(instance);
 	hf_detours_remove();
 	hf_config_free(config);
 	err = hf_attachment_remove(instance);

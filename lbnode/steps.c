@@ -72,7 +72,7 @@ static struct hf_parts *alloc_parts(const char *config_path, const char *instanc
 }
 
 int hf_steps_run(const char *config_path, const char *load_path, const char *instance,
-		 char xdp_obstacle[HF_CARD_TEXT])
+		 char xdp_obstacle[HF_NIC_TEXT_SIZE])
 {
 	struct hf_parts *p = alloc_parts(config_path, instance);
 	size_t opened = 0, started = 0;
@@ -80,7 +80,7 @@ int hf_steps_run(const char *config_path, const char *load_path, const char *ins
 
 	if (!p)
 		return -ENOMEM;
-	memcpy(p->interfaces.xdp_attempt.obstacle, xdp_obstacle, HF_CARD_TEXT);
+	memcpy(p->interfaces.xdp_attempt.obstacle, xdp_obstacle, HF_NIC_TEXT_SIZE);
 	err = hf_config_load_or_log(load_path, &p->lbnode.config);
 	if (!err)
 		err = hf_reload_load_files_at_start(&p->reload, &p->lbnode);
@@ -96,7 +96,7 @@ int hf_steps_run(const char *config_path, const char *load_path, const char *ins
 	stop_steps(hf_open_steps, p, opened);
 	if (!err)
 		hf_notice("stopped; the data plane keeps forwarding, `lbnode --detach` ends it");
-	memcpy(xdp_obstacle, p->interfaces.xdp_attempt.obstacle, HF_CARD_TEXT);
+	memcpy(xdp_obstacle, p->interfaces.xdp_attempt.obstacle, HF_NIC_TEXT_SIZE);
 	hf_config_free(p->lbnode.config);
 	free(p);
 	return err;

@@ -6,7 +6,7 @@
 #ifndef HF_LBNODE_STEPS_H
 #define HF_LBNODE_STEPS_H
 
-#include "lib/cards/nic.h"
+#include "lib/nic/nic.h"
 
 struct hf_parts;
 
@@ -27,6 +27,6 @@ void hf_steps_end_grace(struct hf_parts *parts);
  * be used, or "". It is written for -ERESTART. `load_path` is the file to start with. It differs
  * from `config_path` if that must not be loaded (lbnode/config/rollback_file.h). */
 int hf_steps_run(const char *config_path, const char *load_path, const char *instance,
-		 char xdp_obstacle[HF_CARD_TEXT]);
+		 char xdp_obstacle[HF_NIC_TEXT_SIZE]);
 
 #endif

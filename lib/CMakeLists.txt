@@ -14,8 +14,8 @@ add_library(holdfast STATIC
     base/text.c
     base/text_file.c
     base/time.c
-    cards/drivers.c
-    cards/ethtool.c
+    nic/drivers.c
+    nic/ethtool.c
     cluster/kv_store.c
     cluster/keys.c
     cluster/maglev.c
@@ -76,10 +76,10 @@ add_dependencies(holdfast version)
 
 # What programs ask the kernel now and then.
 add_library(holdfast_next_hop STATIC
-    cards/nic.c
-    cards/other_nics.c
-    cards/veth.c
-    cards/xdp_features.c
+    nic/nic.c
+    nic/other_nics.c
+    nic/veth.c
+    nic/xdp_features.c
     kernel/netlink.c
     kernel/next_hop.c
     kernel/own_addresses.c
@@ -134,7 +134,7 @@ add_library(holdfast_bpf STATIC
     bpf/xdp_backoff.c
     bpf/xdp_link.c
     bpf/xdp_reason.c
-    bpf/xdp_trial.c)
+    bpf/xdp_attempt.c)
 target_link_libraries(holdfast_bpf PUBLIC holdfast_daemon holdfast_next_hop PkgConfig::BPF)
 bpf_object(features_bpf bpf/features.bpf.c)
 target_link_libraries(holdfast_bpf PRIVATE features_bpf)

@@ -129,7 +129,7 @@ int hf_command_doctor(const struct hf_context *context)
 	hf_doctor_host(&findings, config);
 	hf_doctor_keys(&findings, config);
 	hf_doctor_network(&findings, config, facts, c);
-	hf_doctor_cards(&findings, config, facts);
+	hf_doctor_nics(&findings, config, facts);
 	hf_doctor_tables(&findings, config);
 	hf_doctor_cluster(&findings, config, c);
 	hf_doctor_bird(&findings, config, c);

@@ -26,8 +26,8 @@ void hf_finding_add(struct hf_findings *findings, enum hf_health health, const c
 void hf_doctor_host(struct hf_findings *findings, const struct hf_config *config);
 void hf_doctor_network(struct hf_findings *findings, const struct hf_config *config,
 		       const Holdfast__NodeFacts *facts, const struct hf_cluster *cluster);
-void hf_doctor_cards(struct hf_findings *findings, const struct hf_config *config,
-		     const Holdfast__NodeFacts *facts);
+void hf_doctor_nics(struct hf_findings *findings, const struct hf_config *config,
+		    const Holdfast__NodeFacts *facts);
 void hf_doctor_keys(struct hf_findings *findings, const struct hf_config *config);
 void hf_doctor_tables(struct hf_findings *findings, const struct hf_config *config);
 void hf_doctor_cluster(struct hf_findings *findings, const struct hf_config *config,

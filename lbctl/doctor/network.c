@@ -8,11 +8,11 @@
 #include "lbctl/doctor/doctor.h"
 #include "lbctl/problems/find.h"
 #include "lib/base/format.h"
-#include "lib/cards/ethtool.h"
-#include "lib/cards/nic.h"
 #include "lib/kernel/ipv4_setting.h"
 #include "lib/kernel/next_hop.h"
 #include "lib/kernel/own_addresses.h"
+#include "lib/nic/ethtool.h"
+#include "lib/nic/nic.h"
 
 #define CLIENT_MTU    1500 /* the largest packets that clients send */
 #define OVERHEAD_IPV4 20
@@ -22,14 +22,14 @@
 
 /* Checks a card. For a bond, these are its members, because it reports LRO even without their
  * support. */
-static void check_lro(void *findings, const char *card)
+static void check_lro(void *findings, const char *nic)
 {
 	struct ethtool_value flags = { .cmd = ETHTOOL_GFLAGS };
 
-	if (!hf_ethtool_ioctl(card, &flags) || !(flags.data & ETH_FLAG_LRO))
+	if (!hf_ethtool_ioctl(nic, &flags) || !(flags.data & ETH_FLAG_LRO))
 		return;
 	hf_finding_add(
-		findings, HF_HEALTH_BAD, card, HF_FORMAT("ethtool -K %s lro off", card),
+		findings, HF_HEALTH_BAD, nic, HF_FORMAT("ethtool -K %s lro off", nic),
 		"large receive offload (LRO) is on, and makes packets that XDP can't forward");
 }
 
@@ -120,7 +120,7 @@ static void check_interface(struct hf_findings *findings, const Holdfast__Interf
 			       generic ? "Remove node.xdp_mode, and restart lbnode." : "",
 			       "driver %s, XDP %s", driver.driver,
 			       generic ? "generic, which is several times slower" : "native");
-	hf_card_each(interface, check_lro, findings);
+	hf_nic_for_each(interface, check_lro, findings);
 	check_rp_filter(findings, interface);
 }
 

@@ -6,8 +6,8 @@
 
 #include "lbctl/doctor/doctor.h"
 #include "lib/base/format.h"
-#include "lib/cards/nic.h"
 #include "lib/kernel/ipv4_setting.h"
+#include "lib/nic/nic.h"
 
 /* the value of chassis_asset_tag on Azure */
 #define AZURE_ASSET_TAG "7783-7084-3265-9085-8269-3286-77"
@@ -27,22 +27,22 @@ static bool file_contains(const char *path, const char *text)
 
 /* Some drivers have a transmit queue for each processor, by number. A processor without one can't
  * redirect packets to the card. */
-static void check_queues(struct hf_findings *findings, const struct hf_card *card)
+static void check_queues(struct hf_findings *findings, const struct hf_nic *nic)
 {
-	uint32_t dropping = hf_card_dropping_processors(card);
+	uint32_t dropping = hf_nic_cpus_dropping_redirects(nic);
 
 	if (!dropping)
 		return;
 	hf_finding_add(
-		findings, HF_HEALTH_BAD, card->interface,
-		card->processors <= card->queues_max
-			? HF_FORMAT("ethtool -L %s combined %u", card->interface, card->processors)
+		findings, HF_HEALTH_BAD, nic->interface,
+		nic->processors <= nic->queues_max
+			? HF_FORMAT("ethtool -L %s combined %u", nic->interface, nic->processors)
 			: HF_FORMAT("Use all %u queues, and let network cards interrupt only the "
 				    "first %u processors (/proc/irq/*/smp_affinity_list).",
-				    card->queues_max, card->queues_max),
+				    nic->queues_max, nic->queues_max),
 		"the driver %s drops packets from other interfaces on %u of %u processors, "
 		"which have no queue",
-		card->driver, dropping, card->processors);
+		nic->driver, dropping, nic->processors);
 }
 
 struct check {
@@ -52,51 +52,51 @@ struct check {
 };
 
 /* Where `auto` would choose tc for a new node. */
-static void check_driver(const struct check *check, const struct hf_card *card)
+static void check_driver(const struct check *check, const struct hf_nic *nic)
 {
 	const char *remedy = "Set node.xdp_mode to tc, and restart lbnode.";
 
-	if (hf_card_restarts(card) && hf_card_may_restart_again(card))
+	if (hf_nic_restarts_on_attach(nic) && hf_nic_may_restart_on_replace(nic))
 		hf_finding_add(
-			check->findings, HF_HEALTH_DOUBTFUL, card->interface, remedy,
+			check->findings, HF_HEALTH_DOUBTFUL, nic->interface, remedy,
 			"the driver %s takes the link down whenever lbnode starts in native XDP",
-			card->driver);
-	if ((!check->is_only_interface || card->shares_bond) && hf_card_truncates(card))
-		hf_finding_add(check->findings, HF_HEALTH_DOUBTFUL, card->interface, remedy,
+			nic->driver);
+	if ((!check->is_only_interface || nic->shares_bond) && hf_nic_truncates_redirects(nic))
+		hf_finding_add(check->findings, HF_HEALTH_DOUBTFUL, nic->interface, remedy,
 			       "the driver %s truncates jumbo frames from other interfaces",
-			       card->driver);
+			       nic->driver);
 }
 
-static void look_at_card(void *context, const char *name)
+static void check_nic(void *context, const char *name)
 {
 	const struct check *check = context;
 	bool is_native = strcmp(check->mode, "native") == 0;
 	bool is_generic = strcmp(check->mode, "generic") == 0;
-	char command[HF_CARD_TEXT];
+	char command[HF_NIC_TEXT_SIZE];
 	const char *problem;
-	struct hf_card card;
+	struct hf_nic nic;
 
 	if (strcmp(check->mode, "tc") == 0)
 		return;
-	hf_card_read(&card, name);
-	if (!is_generic && hf_card_hides_packets(&card, command))
+	hf_nic_read(&nic, name);
+	if (!is_generic && hf_nic_hides_packets(&nic, command))
 		hf_finding_add(check->findings, HF_HEALTH_BAD, name, command,
 			       "with an MTU of %u the driver %s puts packets where no XDP program "
 			       "can read them: all are left to the kernel",
-			       card.mtu, card.driver);
-	else if (!is_native && hf_card_remedy(&card, false, command))
+			       nic.mtu, nic.driver);
+	else if (!is_native && hf_nic_xdp_remedy(&nic, false, command))
 		hf_finding_add(check->findings, HF_HEALTH_DOUBTFUL, name, command,
 			       "the driver %s refuses XDP programs with an MTU of %u and %u queues",
-			       card.driver, card.mtu, card.queues);
-	problem = hf_card_tag_trouble(&card, is_generic, command);
+			       nic.driver, nic.mtu, nic.queues);
+	problem = hf_nic_vlan_strip_problem(&nic, is_generic, command);
 	if (problem)
 		hf_finding_add(check->findings, is_generic ? HF_HEALTH_BAD : HF_HEALTH_DOUBTFUL,
 			       name, command, "%s", problem);
 	/* Packets from other interfaces, and in a bond those from other members, are redirected. */
-	if (!check->is_only_interface || card.shares_bond)
-		check_queues(check->findings, &card);
+	if (!check->is_only_interface || nic.shares_bond)
+		check_queues(check->findings, &nic);
 	if (is_native)
-		check_driver(check, &card);
+		check_driver(check, &nic);
 }
 
 /* Checks an interface while lbnode does not run. */
@@ -104,13 +104,13 @@ static void check_unattached_interface(struct hf_findings *findings, const char 
 				       bool is_only_interface)
 {
 	struct check check = { findings, is_only_interface, "" };
-	struct hf_card card;
+	struct hf_nic nic;
 
-	hf_card_read(&card, interface);
-	if (card.driver[0])
+	hf_nic_read(&nic, interface);
+	if (nic.driver[0])
 		hf_finding_add(findings, HF_HEALTH_GOOD, interface, "", "driver %s, MTU %u",
-			       card.driver, card.mtu);
-	hf_card_each(interface, look_at_card, &check);
+			       nic.driver, nic.mtu);
+	hf_nic_for_each(interface, check_nic, &check);
 }
 
 /* Checks the interface of the IPv4 default route, which lbnode uses if none is configured. */
@@ -124,7 +124,7 @@ static void check_default_interface(struct hf_findings *findings)
 		if (sscanf(line, "%15s %x %*x %*x %*d %*d %*d %x", interface, &destination,
 			   &mask) == 3 &&
 		    !destination && !mask) {
-			hf_card_go_below_vlans(interface);
+			hf_nic_resolve_vlan_parent(interface);
 			check_unattached_interface(findings, interface, true);
 		}
 	if (routes)
@@ -160,13 +160,13 @@ static void check_cloud(struct hf_findings *findings, const struct hf_config *co
 				       "this pool uses IPIP, which Azure drops");
 }
 
-void hf_doctor_cards(struct hf_findings *findings, const struct hf_config *config,
-		     const Holdfast__NodeFacts *facts)
+void hf_doctor_nics(struct hf_findings *findings, const struct hf_config *config,
+		    const Holdfast__NodeFacts *facts)
 {
 	HF_EACH (state, facts, interfaces) {
 		struct check check = { findings, facts->n_interfaces == 1, state->mode };
 
-		hf_card_each(state->name, look_at_card, &check);
+		hf_nic_for_each(state->name, check_nic, &check);
 	}
 	for (uint32_t i = 0; !facts && config && i < config->node.interface_count; i++)
 		check_unattached_interface(findings, config->node.interfaces[i],

@@ -7,72 +7,72 @@
 #include "lbctl/config/file.h"
 #include "lbctl/setup/host.h"
 #include "lib/base/log.h"
-#include "lib/cards/nic.h"
 #include "lib/kernel/next_hop.h"
+#include "lib/nic/nic.h"
 
 #define XDP_MODE_KEY "    xdp_mode: "
-#define CARDS_MAX    64
+#define NICS_MAX     64
 
-struct node_cards {
-	char name[CARDS_MAX][IF_NAMESIZE];
+struct node_nics {
+	char name[NICS_MAX][IF_NAMESIZE];
 	uint32_t count;
 };
 
 /* Many routes lead to the same card, which gets one warning. */
-static void remember_card(void *context, const char *interface)
+static void remember_nic(void *context, const char *interface)
 {
-	struct node_cards *cards = context;
+	struct node_nics *nics = context;
 	char below[IF_NAMESIZE];
 
 	snprintf(below, sizeof(below), "%s", interface);
-	hf_card_go_below_vlans(below);
-	for (uint32_t i = 0; i < cards->count; i++)
-		if (strcmp(cards->name[i], below) == 0)
+	hf_nic_resolve_vlan_parent(below);
+	for (uint32_t i = 0; i < nics->count; i++)
+		if (strcmp(nics->name[i], below) == 0)
 			return;
-	if (cards->count < CARDS_MAX)
-		memcpy(cards->name[cards->count++], below, IF_NAMESIZE);
+	if (nics->count < NICS_MAX)
+		memcpy(nics->name[nics->count++], below, IF_NAMESIZE);
 }
 
 /* A node uses the interfaces that lead to its routers, its VIPs and its backends. */
-static void collect_routed_nics(const struct hf_config *c, struct node_cards *cards)
+static void collect_routed_nics(const struct hf_config *c, struct node_nics *nics)
 {
 	for (uint32_t family = 4; family <= 6; family += 2) {
 		const struct hf_address anywhere = hf_default_route_test_address(family, 1);
 
-		hf_next_hop_for_each_interface(&anywhere, remember_card, cards);
+		hf_next_hop_for_each_interface(&anywhere, remember_nic, nics);
 	}
 	for (uint32_t i = 0; i < c->service_count; i++)
-		hf_next_hop_for_each_interface(&c->services[i].vips.address, remember_card, cards);
+		hf_next_hop_for_each_interface(&c->services[i].vips.address, remember_nic, nics);
 	for (uint32_t i = 0; i < c->pool_count; i++)
 		for (uint32_t k = 0; k < c->pools[i].backend_count; k++)
 			hf_next_hop_for_each_interface(&c->pools[i].backends[k].address,
-						       remember_card, cards);
+						       remember_nic, nics);
 }
 
-static void collect_nics(const char *text, struct node_cards *cards)
+static void collect_nics(const char *text, struct node_nics *nics)
 {
 	const struct hf_config *c = hf_load_sections(HF_DEFAULT_CONFIG, text, strlen(text), "");
 
 	if (c && c->node.xdp_mode == HF_CONFIG_XDP_AUTO) {
 		for (uint32_t i = 0; i < c->node.interface_count; i++)
-			remember_card(cards, c->node.interfaces[i]);
+			remember_nic(nics, c->node.interfaces[i]);
 		if (!c->node.interface_count)
-			collect_routed_nics(c, cards);
+			collect_routed_nics(c, nics);
 	}
 	hf_config_free(c);
 }
 
 void hf_hook_warn(const char *config)
 {
-	struct node_cards cards = { .count = 0 };
-	char drawback[HF_CARD_TEXT];
+	struct node_nics nics = { .count = 0 };
+	char drawback[HF_NIC_TEXT_SIZE];
 
-	collect_nics(config, &cards);
-	for (uint32_t i = 0; i < cards.count; i++)
-		if (hf_card_find_drawback(cards.name[i], cards.count > 1, drawback))
+	collect_nics(config, &nics);
+	for (uint32_t i = 0; i < nics.count; i++)
+		if (hf_nic_find_drawback(nics.name[i], nics.count > 1, drawback))
 			return;
-	for (uint32_t i = 0; i < cards.count; i++)
-		hf_card_warn_of_reset(cards.name[i]);
+	for (uint32_t i = 0; i < nics.count; i++)
+		hf_nic_warn_of_reset(nics.name[i]);
 }
 
 void hf_hook_remove_xdp_mode(char *config)

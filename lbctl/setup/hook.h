@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Reports the hook of a new node. lbnode chooses it, by the same table (lib/cards/drivers.h). */
+/* Reports the hook of a new node. lbnode chooses it, by the same table (lib/nic/drivers.h). */
 #ifndef HF_LBCTL_HOOK_H
 #define HF_LBCTL_HOOK_H
 

@@ -10,8 +10,8 @@
 #include "lib/kernel/uppers.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/xdp_link.h"
-#include "lib/cards/nic.h"
-#include "lib/cards/ethtool.h"
+#include "lib/nic/nic.h"
+#include "lib/nic/ethtool.h"
 #include "lib/kernel/ipv4_setting.h"
 
 #define TUNNEL_MTU_MIN (1280 + 40 + 12) /* IPv6's minimum MTU, plus IPv6, UDP and GUE */
@@ -30,12 +30,12 @@ static void report_fault(struct examination *e, enum severity severity,
 }
 
 /* Checks a card. A bond reports LRO even if none of its members has it. */
-static void check_lro(void *context, const char *card)
+static void check_lro(void *context, const char *nic)
 {
 	struct ethtool_value flags = { .cmd = ETHTOOL_GFLAGS };
 
-	if (hf_ethtool_ioctl(card, &flags) && flags.data & ETH_FLAG_LRO)
-		report_fault(context, BAD, HF_HOST_HAS_LRO, card);
+	if (hf_ethtool_ioctl(nic, &flags) && flags.data & ETH_FLAG_LRO)
+		report_fault(context, BAD, HF_HOST_HAS_LRO, nic);
 }
 
 /* Checks the interface's MTU only: nodes measure that of the path themselves. */
@@ -63,17 +63,17 @@ static void check_tc(struct examination *e, const char *interface)
 }
 
 /* What matters only to a native XDP program. */
-static void look_at_card(void *context, const char *name)
+static void check_nic(void *context, const char *name)
 {
-	char command[HF_CARD_TEXT];
-	struct hf_card card;
+	char command[HF_NIC_TEXT_SIZE];
+	struct hf_nic nic;
 
-	hf_card_read(&card, name);
-	if (hf_card_hides_packets(&card, command))
-		report_fault(context, BAD, HF_HOST_CARD_HIDES_PACKETS, name);
-	if (hf_card_tag_trouble(&card, false, command))
-		report_fault(context, BAD, HF_HOST_CARD_STRIPS_TAGS, name);
-	if (hf_card_has_lost_frames(&card))
+	hf_nic_read(&nic, name);
+	if (hf_nic_hides_packets(&nic, command))
+		report_fault(context, BAD, HF_HOST_NIC_HIDES_PACKETS, name);
+	if (hf_nic_vlan_strip_problem(&nic, false, command))
+		report_fault(context, BAD, HF_HOST_NIC_STRIPS_TAGS, name);
+	if (hf_nic_has_dropped_xdp_tx(&nic))
 		report_fault(context, BAD, HF_HOST_VETH_CANNOT_SEND, name);
 }
 
@@ -81,10 +81,10 @@ static void look_at_card(void *context, const char *name)
  */
 static void check_bridge(struct examination *e, const char *interface)
 {
-	struct hf_card card;
+	struct hf_nic nic;
 
-	hf_card_read(&card, interface);
-	if (strcmp(card.driver, "bridge") != 0 || access("/proc/sys/net/bridge", F_OK) < 0)
+	hf_nic_read(&nic, interface);
+	if (strcmp(nic.driver, "bridge") != 0 || access("/proc/sys/net/bridge", F_OK) < 0)
 		return;
 	report_fault(e, e->rules.published.count ? BAD : DOUBTFUL, HF_HOST_BRIDGE_MISSES_NAT,
 		     interface);
@@ -125,11 +125,11 @@ static void check_interface(void *context, const char *bpffs_pin)
 		add_finding(e, GOOD, name, "", "packets in tunnels are taken out%s",
 			    is_in_tc ? " by tc" : "");
 	if (!is_in_tc && !hf_xdp_is_generic(if_nametoindex(name)))
-		hf_card_each(name, look_at_card, e);
+		hf_nic_for_each(name, check_nic, e);
 	check_bridge(e, name);
 	check_tc(e, name);
 	if (!is_in_tc) /* tc takes joined segments */
-		hf_card_each(name, check_lro, e);
+		hf_nic_for_each(name, check_lro, e);
 	check_sysctls(e, name);
 	check_mtu(e, name);
 }

@@ -18,7 +18,7 @@
 #include "lib/backend/options_file.h"
 #include "lbhost/setup/setup.h"
 #include "lbhost/vips.h"
-#include "lib/cards/nic.h"
+#include "lib/nic/nic.h"
 #include "lib/daemon/preflight.h"
 #include "lib/base/log.h"
 #include "lib/kernel/next_hop.h"
@@ -66,12 +66,12 @@ static void add_interface(void *context, const char *interface)
 /* Whether the interface leads out of this host, unlike a bridge for containers. */
 static bool is_uplink(const char *interface)
 {
-	struct hf_card card;
+	struct hf_nic nic;
 
-	hf_card_read(&card, interface);
+	hf_nic_read(&nic, interface);
 	return access(HF_FORMAT("/sys/class/net/%s/device", interface), F_OK) == 0 ||
-	       strcmp(card.driver, "bonding") == 0 ||
-	       strcmp(card.driver, "veth") == 0; /* this host is a container itself */
+	       strcmp(nic.driver, "bonding") == 0 ||
+	       strcmp(nic.driver, "veth") == 0; /* this host is a container itself */
 }
 
 /* Adds the uplinks with a subnet: tunnels may arrive on each, and neighbours there may send ARP
@@ -221,14 +221,14 @@ static void warn_of_prefixes(const struct hf_host_settings *s)
 /* The service's own warning would come too late for an operator who is logged in by that card. */
 static void warn_of_resets(const struct hf_host_settings *s)
 {
-	char drawback[HF_CARD_TEXT];
+	char drawback[HF_NIC_TEXT_SIZE];
 
 	for (uint32_t i = 0; i < s->interface_count; i++)
-		if (hf_card_find_drawback(s->interface[i], false, drawback))
+		if (hf_nic_find_drawback(s->interface[i], false, drawback))
 			return;
 	for (uint32_t i = 0; i < s->interface_count && !s->avoids_xdp && !s->uses_generic_xdp; i++)
 		if (!hf_xdp_has_program(if_nametoindex(s->interface[i])))
-			hf_card_warn_of_reset(s->interface[i]);
+			hf_nic_warn_of_reset(s->interface[i]);
 }
 
 static void show_hook(const struct hf_host_settings *s)

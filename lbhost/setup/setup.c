@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "lbhost/setup/local_route.h"
-#include "lib/cards/other_nics.h"
+#include "lib/nic/other_nics.h"
 #include "lib/kernel/uppers.h"
 #include "lbhost/vips.h"
 #include "lib/bpf/cls_bpf.h"
@@ -312,7 +312,7 @@ int hf_setup_apply(const struct hf_host_settings *s, bool has_hiding_routes)
 			err = apply_to_upper_devices(r, s->interface[i]);
 	}
 	if (!err)
-		hf_other_cards_silence(s->instance, s->interface, s->interface_count);
+		hf_other_nics_suppress_arp(s->instance, s->interface, s->interface_count);
 	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP] && !s->vips_are_translated && !err;
 	     i++) {
 		err = allow_nonlocal_bind(r, &s->allowed[HF_HOST_VIP][i]);
@@ -347,7 +347,7 @@ int hf_setup_undo(const char *instance)
 	struct undo *r = load_undo_log(instance);
 	int err = undo_unwanted(r);
 
-	hf_other_cards_restore(instance);
+	hf_other_nics_restore_arp(instance);
 	unlink(r->path);
 	return err;
 }

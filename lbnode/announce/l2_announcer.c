@@ -17,9 +17,9 @@
 #include "lib/base/cleanup.h"
 #include "lib/base/log.h"
 #include "lib/base/step.h"
-#include "lib/cards/other_nics.h"
 #include "lib/kernel/repairs.h"
 #include "lib/kernel/subnet.h"
+#include "lib/nic/other_nics.h"
 
 static const struct hf_config *get_config(const struct hf_l2_announcer *l2)
 {
@@ -330,7 +330,7 @@ void hf_l2_announcer_on_network_change(struct hf_l2_announcer *l2,
 {
 	if (!changes->routes && !changes->held_addresses)
 		return;
-	l2->knows_cards &= !changes->routes;
+	l2->are_nics_current &= !changes->routes;
 	l2->are_routers_current &= !changes->routes;
 	assign_interfaces(l2, changes->held_addresses);
 	run_election(l2);
@@ -355,26 +355,26 @@ static void announce_own_addresses(struct hf_l2_announcer *l2)
 	}
 }
 
-static void silence_other_cards(struct hf_l2_announcer *l2)
+static void suppress_arp_on_other_nics(struct hf_l2_announcer *l2)
 {
 	const struct hf_interfaces *interfaces = l2->deps.interfaces;
-	const uint32_t old_count = l2->other_cards;
+	const uint32_t old_count = l2->other_nics;
 
 	/* The kernel does not report changes of the cards' settings. */
-	if ((l2->knows_cards && !l2->other_cards) || !l2->election.count ||
+	if ((l2->are_nics_current && !l2->other_nics) || !l2->election.count ||
 	    !get_config(l2)->node.sets_up)
 		return;
-	l2->knows_cards = true;
-	l2->other_cards = hf_other_cards_silence(l2->deps.lbnode->instance,
-						 (const char *const *)interfaces->names,
-						 interfaces->nic_count);
-	if (l2->other_cards > old_count)
+	l2->are_nics_current = true;
+	l2->other_nics = hf_other_nics_suppress_arp(l2->deps.lbnode->instance,
+						    (const char *const *)interfaces->names,
+						    interfaces->nic_count);
+	if (l2->other_nics > old_count)
 		announce_own_addresses(l2);
 }
 
 void hf_l2_announcer_repair(struct hf_l2_announcer *l2)
 {
-	silence_other_cards(l2);
+	suppress_arp_on_other_nics(l2);
 	if (!l2->was_address_removed)
 		return;
 	l2->was_address_removed = false;
@@ -430,7 +430,7 @@ void hf_l2_announcer_configure(struct hf_l2_announcer *l2)
 		hf_l2_socket_listen(&l2->segment, l2->deps.lbnode->loop);
 	}
 	assign_interfaces(l2, false);
-	silence_other_cards(l2);
+	suppress_arp_on_other_nics(l2);
 	hf_l2_announcer_reassign(l2);
 }
 

@@ -31,9 +31,9 @@ struct hf_l2_announcer {
 	bool is_cut_off;	/* from backends that other nodes reach */
 	bool is_subnet_missing; /* no interface is on the next hops' subnet, which is logged once */
 	bool was_address_removed; /* somebody has removed an address that this node holds */
-	bool knows_cards;	  /* no link has changed since they were counted */
+	bool are_nics_current;	  /* no link has changed since they were counted */
 	bool are_routers_current; /* no route has changed since they were looked up */
-	uint32_t other_cards;	  /* lib/cards/other_nics.h */
+	uint32_t other_nics;	  /* lib/nic/other_nics.h */
 	struct hf_l2_election election;
 };
 

@@ -4,52 +4,52 @@
 #include <linux/ethtool.h>
 
 #include "lib/base/log.h"
-#include "lib/cards/ethtool.h"
-#include "lib/cards/nic.h"
 #include "lib/kernel/interface_changes.h"
+#include "lib/nic/ethtool.h"
+#include "lib/nic/nic.h"
 
 /* Returns whether it has changed. */
-static bool set_lro(const char *card, bool on)
+static bool set_lro(const char *nic, bool on)
 {
 	struct ethtool_value flags = { .cmd = ETHTOOL_GFLAGS };
 
-	if (!hf_ethtool_ioctl(card, &flags) || !!(flags.data & ETH_FLAG_LRO) == on)
+	if (!hf_ethtool_ioctl(nic, &flags) || !!(flags.data & ETH_FLAG_LRO) == on)
 		return false;
 	flags = (struct ethtool_value){ ETHTOOL_SFLAGS, flags.data ^ ETH_FLAG_LRO };
-	if (hf_ethtool_ioctl(card, &flags))
+	if (hf_ethtool_ioctl(nic, &flags))
 		return true;
-	hf_warning("can't change LRO on interface %s; try `ethtool -K %s lro %s`", card, card,
+	hf_warning("can't change LRO on interface %s; try `ethtool -K %s lro %s`", nic, nic,
 		   on ? "on" : "off");
 	return false;
 }
 
-static void disable_on_nic(void *instance, const char *card)
+static void disable_on_nic(void *instance, const char *nic)
 {
-	if (!set_lro(card, false))
+	if (!set_lro(nic, false))
 		return;
-	hf_interface_change_record(instance, "lro", if_nametoindex(card));
-	hf_notice("LRO is now off on interface %s, because its packets can't be forwarded", card);
+	hf_interface_change_record(instance, "lro", if_nametoindex(nic));
+	hf_notice("LRO is now off on interface %s, because its packets can't be forwarded", nic);
 }
 
 void hf_lro_disable(const char *instance, const char *interface)
 {
-	hf_card_each(interface, disable_on_nic, (void *)instance);
+	hf_nic_for_each(interface, disable_on_nic, (void *)instance);
 }
 
-static bool was_disabled_by_us(const char *instance, const char *card)
+static bool was_disabled_by_us(const char *instance, const char *nic)
 {
-	return hf_interface_change_is_recorded(instance, "lro", if_nametoindex(card));
+	return hf_interface_change_is_recorded(instance, "lro", if_nametoindex(nic));
 }
 
-static void disable_again_on_nic(void *instance, const char *card)
+static void disable_again_on_nic(void *instance, const char *nic)
 {
-	if (was_disabled_by_us(instance, card))
-		disable_on_nic(instance, card);
+	if (was_disabled_by_us(instance, nic))
+		disable_on_nic(instance, nic);
 }
 
 void hf_lro_disable_again(const char *instance, const char *interface)
 {
-	hf_card_each(interface, disable_again_on_nic, (void *)instance);
+	hf_nic_for_each(interface, disable_again_on_nic, (void *)instance);
 }
 
 struct disabled_search {
@@ -57,24 +57,24 @@ struct disabled_search {
 	bool is_found;
 };
 
-static void check_nic(void *context, const char *card)
+static void check_nic(void *context, const char *nic)
 {
 	struct disabled_search *search = context;
 
-	search->is_found |= was_disabled_by_us(search->instance, card);
+	search->is_found |= was_disabled_by_us(search->instance, nic);
 }
 
 bool hf_lro_was_disabled(const char *instance, const char *interface)
 {
 	struct disabled_search search = { instance, false };
 
-	hf_card_each(interface, check_nic, &search);
+	hf_nic_for_each(interface, check_nic, &search);
 	return search.is_found;
 }
 
-static void enable_on_nic(const char *card)
+static void enable_on_nic(const char *nic)
 {
-	set_lro(card, true);
+	set_lro(nic, true);
 }
 
 void hf_lro_restore(const char *instance)

@@ -18,10 +18,10 @@
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/tc_node.h"
 #include "lib/bpf/xdp_link.h"
-#include "lib/cards/ethtool.h"
-#include "lib/cards/nic.h"
 #include "lib/kernel/netlink.h"
 #include "lib/kernel/repairs.h"
+#include "lib/nic/ethtool.h"
+#include "lib/nic/nic.h"
 #include "lib/packet/own_backend.h"
 
 #define RETRY_MS       60000 /* after a repair that failed, which is logged each time */
@@ -110,30 +110,30 @@ void hf_interfaces_close(struct hf_interfaces *ifaces)
 /* If the driver leaves no room in front of packets, a native program can't add headers. */
 static enum hf_config_xdp_mode choose_mode(const struct hf_interfaces *ifaces, uint32_t i)
 {
-	struct hf_card card;
+	struct hf_nic nic;
 
 	if (ifaces->wanted_mode == HF_CONFIG_XDP_TC)
 		return ifaces->wanted_mode;
 	if (i == ifaces->nic_count)
 		return HF_CONFIG_XDP_NATIVE;
-	hf_card_read(&card, ifaces->names[i]);
-	if (ifaces->wanted_mode == HF_CONFIG_XDP_GENERIC || !card.lacks_headroom)
+	hf_nic_read(&nic, ifaces->names[i]);
+	if (ifaces->wanted_mode == HF_CONFIG_XDP_GENERIC || !nic.lacks_headroom)
 		return ifaces->wanted_mode;
 	hf_warning("the driver of interface %s, %s, leaves no room for a tunnel's header in native "
 		   "mode; the program runs in generic mode, which is several times slower",
-		   ifaces->names[i], card.driver);
+		   ifaces->names[i], nic.driver);
 	return HF_CONFIG_XDP_GENERIC;
 }
 
 static void warn_of_vlan_tags(void *mode, const char *name)
 {
 	bool is_generic = *(const enum hf_config_xdp_mode *)mode == HF_CONFIG_XDP_GENERIC;
-	char command[HF_CARD_TEXT];
+	char command[HF_NIC_TEXT_SIZE];
 	const char *problem;
-	struct hf_card card;
+	struct hf_nic nic;
 
-	hf_card_read(&card, name);
-	problem = hf_card_tag_trouble(&card, is_generic, command);
+	hf_nic_read(&nic, name);
+	problem = hf_nic_vlan_strip_problem(&nic, is_generic, command);
 	if (problem)
 		hf_warning("interface %s: %s; `%s`", name, problem, command);
 }
@@ -160,7 +160,7 @@ static int attach_one(struct hf_interfaces *ifaces, uint32_t i)
 	if (ifaces->mode[i] == HF_CONFIG_XDP_TC)
 		return err;
 	hf_xdp_attempt_record_refusal(ifaces->instance, ifaces->names[i], err);
-	hf_card_each(ifaces->names[i], warn_of_vlan_tags, &ifaces->mode[i]);
+	hf_nic_for_each(ifaces->names[i], warn_of_vlan_tags, &ifaces->mode[i]);
 	if (!err)
 		ifaces->link_fds[i] = hf_bpffs_open(
 			ifaces->instance, hf_xdp_link_bpffs_pin(ifaces->names[i], bpffs_pin));
@@ -351,11 +351,11 @@ static void check_veths(struct hf_interfaces *ifaces)
 {
 	const bool fails =
 		ifaces->wanted_mode == HF_CONFIG_XDP_NATIVE &&
-		hf_card_sending_fails((const char *const *)ifaces->names, ifaces->nic_count);
+		hf_nic_xdp_tx_fails((const char *const *)ifaces->names, ifaces->nic_count);
 
 	for (uint32_t i = 0; i < ifaces->nic_count; i++)
 		ifaces->losses[i].cannot_send =
-			fails && hf_card_any(ifaces->names[i], hf_card_cannot_send);
+			fails && hf_nic_any_of(ifaces->names[i], hf_nic_drops_xdp_tx);
 }
 
 static void poll_loss_counters(struct hf_interfaces *ifaces)

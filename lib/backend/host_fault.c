@@ -22,11 +22,11 @@ static const struct {
 		"--port has no effect",
 		{ "systemctl restart lbhost" },
 	},
-	[HF_HOST_CARD_HIDES_PACKETS] = {
+	[HF_HOST_NIC_HIDES_PACKETS] = {
 		"with this MTU, the driver puts packets where lbhost can't read them",
 		{ "ethtool --set-priv-flags ", " rx_striding_rq off" },
 	},
-	[HF_HOST_CARD_STRIPS_TAGS] = {
+	[HF_HOST_NIC_STRIPS_TAGS] = {
 		"the driver takes VLAN tags off packets, so those that lbhost returns to nodes "
 		"leave without one",
 		{ "ethtool -K ", " rxvlan off" },

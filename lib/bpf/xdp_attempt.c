@@ -35,11 +35,11 @@ static void set_obstacle(struct hf_xdp_attempt *attempt, const char *interface,
 
 static void check_nic_defect(void *attempt, const char *name)
 {
-	struct hf_card card;
+	struct hf_nic nic;
 
-	hf_card_read(&card, name);
-	if (hf_card_xdp_defect(&card))
-		set_obstacle(attempt, name, hf_card_xdp_defect(&card));
+	hf_nic_read(&nic, name);
+	if (hf_nic_xdp_defect(&nic))
+		set_obstacle(attempt, name, hf_nic_xdp_defect(&nic));
 }
 
 static void try_attach(struct hf_xdp_attempt *attempt, const char *interface)
@@ -75,7 +75,7 @@ static bool is_tolerated(const struct hf_xdp_request *request, const char *inter
 		return true;
 	return (hf_xdp_is_owned_by(request->instance, interface) ||
 		(request->tolerates && request->tolerates(request->instance, interface))) &&
-	       !hf_card_sending_fails(request->interfaces, request->count);
+	       !hf_nic_xdp_tx_fails(request->interfaces, request->count);
 }
 
 static void check_interface(struct hf_xdp_attempt *attempt, const struct hf_xdp_request *request,
@@ -83,10 +83,10 @@ static void check_interface(struct hf_xdp_attempt *attempt, const struct hf_xdp_
 {
 	const bool is_owned = hf_xdp_is_owned_by(request->instance, interface);
 
-	hf_card_find_drawback(interface, request->redirects,
-			      is_tolerated(request, interface) ? attempt->drawback
-							       : attempt->obstacle);
-	hf_card_each(interface, check_nic_defect, attempt);
+	hf_nic_find_drawback(interface, request->redirects,
+			     is_tolerated(request, interface) ? attempt->drawback
+							      : attempt->obstacle);
+	hf_nic_for_each(interface, check_nic_defect, attempt);
 	if (!is_owned && !has_no_program(interface))
 		set_obstacle(attempt, interface, "has another XDP program");
 	else if (hf_xdp_is_generic(if_nametoindex(interface)))
@@ -109,7 +109,7 @@ void hf_xdp_attempt_precheck(struct hf_xdp_attempt *attempt, const struct hf_xdp
 			check_interface(attempt, request, names[i]);
 	/* A refusal in the second step makes the daemon load its programs twice. */
 	for (uint32_t i = 0; i < request->count && !attempt->obstacle[0]; i++)
-		if (has_no_program(names[i]) && !hf_card_any(names[i], hf_card_is_asked_late))
+		if (has_no_program(names[i]) && !hf_nic_any_of(names[i], hf_nic_should_attach_late))
 			try_attach(attempt, names[i]);
 	if (attempt->obstacle[0])
 		give_up(attempt);
@@ -126,11 +126,12 @@ enum attach_rank { RANK_REFUSES, RANK_NO_RESTART, RANK_RESTARTS };
 
 static enum attach_rank attach_rank_of(const char *instance, const char *interface)
 {
-	if (!hf_card_any(interface, hf_card_may_take_xdp) ||
+	if (!hf_nic_any_of(interface, hf_nic_may_accept_xdp) ||
 	    (!has_no_program(interface) && !hf_xdp_is_owned_by(instance, interface)) ||
 	    hf_interface_change_is_recorded(instance, REFUSED_RECORD, if_nametoindex(interface)))
 		return RANK_REFUSES;
-	return hf_card_any(interface, hf_card_restarts) ? RANK_RESTARTS : RANK_NO_RESTART;
+	return hf_nic_any_of(interface, hf_nic_restarts_on_attach) ? RANK_RESTARTS
+								   : RANK_NO_RESTART;
 }
 
 void hf_xdp_attempt_order(const struct hf_xdp_request *request,

@@ -14,7 +14,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "lib/cards/nic.h"
+#include "lib/nic/nic.h"
 
 #define HF_XDP_INTERFACES_MAX 64
 
@@ -36,8 +36,8 @@ struct hf_xdp_attempt {
 		int link;
 	} attached[HF_XDP_INTERFACES_MAX];
 	uint32_t count;
-	char obstacle[HF_CARD_TEXT]; /* why native XDP is not used; "": it is */
-	char drawback[HF_CARD_TEXT]; /* despite which it is used; "": none */
+	char obstacle[HF_NIC_TEXT_SIZE]; /* why native XDP is not used; "": it is */
+	char drawback[HF_NIC_TEXT_SIZE]; /* despite which it is used; "": none */
 };
 
 /* The first step. A drawback is no obstacle where the instance runs in native XDP already,

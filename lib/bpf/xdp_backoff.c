@@ -58,9 +58,9 @@ static const char *find_disrupted_interface(const struct hf_xdp_request *request
 		const char *name = request->interfaces[i];
 		const uint32_t ifindex = if_nametoindex(name);
 
-		if (ifindex && hf_card_any(name, hf_card_may_take_xdp) &&
+		if (ifindex && hf_nic_any_of(name, hf_nic_may_accept_xdp) &&
 		    (!hf_xdp_has_program(ifindex) || hf_xdp_is_generic(ifindex) ||
-		     hf_card_any(name, hf_card_may_restart_again)))
+		     hf_nic_any_of(name, hf_nic_may_restart_on_replace)))
 			return name;
 	}
 	return NULL;

@@ -15,7 +15,7 @@
 #include "lib/base/step.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/xdp_backoff.h"
-#include "lib/cards/nic.h"
+#include "lib/nic/nic.h"
 
 static void exchange(char *text, char from, char to)
 {
@@ -105,36 +105,36 @@ struct refusal {
 static void log_remedy(void *context, const char *name)
 {
 	struct refusal *refusal = context;
-	char command[HF_CARD_TEXT];
-	struct hf_card card;
+	char command[HF_NIC_TEXT_SIZE];
+	struct hf_nic nic;
 
-	hf_card_read(&card, name);
-	if (!hf_card_remedy(&card, true, command))
+	hf_nic_read(&nic, name);
+	if (!hf_nic_xdp_remedy(&nic, true, command))
 		return;
 	refusal->has_remedy = true;
 	hf_error("the driver of interface %s, %s, refuses a native XDP program: %s; try `%s`", name,
-		 card.driver, refusal->reason, command);
+		 nic.driver, refusal->reason, command);
 }
 
 static void log_native_refusal(const char *interface, uint32_t ifindex, int program, int err)
 {
 	char reason[HF_XDP_REASON_SIZE];
 	struct refusal refusal = { hf_xdp_refusal_reason(ifindex, program, err, reason), false };
-	struct hf_card card;
+	struct hf_nic nic;
 
-	hf_card_each(interface, log_remedy, &refusal);
+	hf_nic_for_each(interface, log_remedy, &refusal);
 	if (refusal.has_remedy)
 		return;
-	hf_card_read(&card, interface);
-	if (strcmp(card.driver, HF_VLAN_DRIVER) == 0)
+	hf_nic_read(&nic, interface);
+	if (strcmp(nic.driver, HF_VLAN_DRIVER) == 0)
 		hf_error("interface %s is a VLAN, and takes no native XDP program; name the "
 			 "interface that it is on: `ip link show dev %s`",
 			 interface, interface);
-	else if (card.mtu > 1500)
+	else if (nic.mtu > 1500)
 		hf_error("the driver of interface %s refuses a native XDP program at an MTU of %u: "
 			 "%s; try `ip link set dev %s mtu 1500` (many take some 3,000), or use tc "
 			 "instead",
-			 interface, card.mtu, reason, interface);
+			 interface, nic.mtu, reason, interface);
 	else
 		hf_error("the driver of interface %s refuses a native XDP program: %s; use tc "
 			 "instead",
@@ -144,15 +144,15 @@ static void log_native_refusal(const char *interface, uint32_t ifindex, int prog
 /* Without this message, a node that forwards nothing would look healthy. */
 static void warn_of_hidden_packets(void *context, const char *name)
 {
-	char command[HF_CARD_TEXT];
-	struct hf_card card;
+	char command[HF_NIC_TEXT_SIZE];
+	struct hf_nic nic;
 
 	(void)context;
-	hf_card_read(&card, name);
-	if (hf_card_hides_packets(&card, command))
+	hf_nic_read(&nic, name);
+	if (hf_nic_hides_packets(&nic, command))
 		hf_error("with its MTU of %u the driver of interface %s, %s, puts packets where no "
 			 "XDP program can read them, so all are left to the kernel; `%s`",
-			 card.mtu, name, card.driver, command);
+			 nic.mtu, name, nic.driver, command);
 }
 
 /* Whether the driver has refused. Other errors are the kernel's own, or come from pinning. */
@@ -267,10 +267,10 @@ int hf_xdp_link_create(uint32_t ifindex, int program, bool generic)
 	int link;
 
 	if (!generic && if_indextoname(ifindex, interface))
-		hf_card_warn_of_reset(interface);
+		hf_nic_warn_of_reset(interface);
 	link = bpf_link_create(program, (int)ifindex, BPF_XDP, &options);
 	/* Before a bond refuses, some of its cards may have taken the program. */
-	if (!generic && (link >= 0 || hf_card_any(interface, hf_card_is_in_bond)))
+	if (!generic && (link >= 0 || hf_nic_any_of(interface, hf_nic_is_in_bond)))
 		hf_xdp_backoff_record_attach();
 	return link;
 }
@@ -297,7 +297,7 @@ int hf_xdp_attach(const char *instance, const char *interface, int program, bool
 	}
 	hf_xdp_link_bpffs_pin(interface, bpffs_pin);
 	err = take_over_link(instance, bpffs_pin, ifindex, program, generic, &old_program);
-	if (!err && hf_card_any(interface, hf_card_may_restart_again))
+	if (!err && hf_nic_any_of(interface, hf_nic_may_restart_on_replace))
 		hf_xdp_backoff_record_attach();
 	if (err == -ENOENT)
 		err = make_link(instance, bpffs_pin, ifindex, program, generic);
@@ -307,6 +307,6 @@ int hf_xdp_attach(const char *instance, const char *interface, int program, bool
 	if (err)
 		log_attach_failure(interface, ifindex, program, generic, err);
 	else if (!generic)
-		hf_card_each(interface, warn_of_hidden_packets, NULL);
+		hf_nic_for_each(interface, warn_of_hidden_packets, NULL);
 	return err;
 }

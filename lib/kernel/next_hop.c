@@ -8,8 +8,8 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "lib/cards/ethtool.h"
 #include "lib/kernel/netlink.h"
+#include "lib/nic/ethtool.h"
 
 #define UNASSIGNED_IPV4 0xc0000080 /* 192.0.0.128 and on, which are not assigned (RFC 6890) */
 #define UNASSIGNED_IPV6 0x20000000 /* 2000:: and on, likewise */

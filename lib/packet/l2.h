@@ -21,7 +21,7 @@ extern int bpf_xdp_pull_data(struct xdp_md *ctx, __u32 length) __ksym __weak;
  * mlx5 does if the MTU is large. Programs can read only the first buffer through pointers, so this
  * moves the headers there. Returns true if it did; then all pointers into the packet are invalid.
  * Kernels before Linux 6.18 can't do this: the daemons then name the setting that helps
- * (lib/cards/nic.h).
+ * (lib/nic/nic.h).
  */
 HF_INLINE bool hf_pull_headers(struct xdp_md *ctx)
 {

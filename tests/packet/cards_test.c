@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/cards/nic.h"
 #include "lib/kernel/interface_up.h"
+#include "lib/nic/nic.h"
 #include "tests/unit/unit.h"
 
 static const char *upper_driver, *lower_driver;
@@ -40,7 +40,7 @@ static void the_virtual_function_is_a_card_too(void **state)
 	(void)state;
 	upper_driver = "hv_netvsc";
 	lower_driver = "mlx5_core";
-	assert_true(hf_card_any("upper", hf_card_restarts));
+	assert_true(hf_nic_any_of("upper", hf_nic_restarts_on_attach));
 }
 
 static void the_port_of_a_bridge_is_not(void **state)
@@ -48,7 +48,7 @@ static void the_port_of_a_bridge_is_not(void **state)
 	(void)state;
 	upper_driver = "bridge";
 	lower_driver = "mlx5_core";
-	assert_false(hf_card_any("upper", hf_card_restarts));
+	assert_false(hf_nic_any_of("upper", hf_nic_restarts_on_attach));
 }
 
 int main(void)

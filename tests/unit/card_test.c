@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <string.h>
 
-#include "lib/cards/drivers.h"
+#include "lib/nic/drivers.h"
 #include "tests/unit/unit.h"
 
 /* eth0, on a machine of eight processors. */
-static struct hf_card make_card(const char *driver, uint32_t mtu, uint32_t queues, uint32_t kernel)
+static struct hf_nic make_card(const char *driver, uint32_t mtu, uint32_t queues, uint32_t kernel)
 {
-	struct hf_card card = {
+	struct hf_nic card = {
 		.interface = "eth0",
 		.mtu = mtu,
 		.mtu_interface = "eth0",
@@ -22,17 +22,17 @@ static struct hf_card make_card(const char *driver, uint32_t mtu, uint32_t queue
 	return card;
 }
 
-static void expect_remedy(const struct hf_card *card, const char *expected)
+static void expect_remedy(const struct hf_nic *card, const char *expected)
 {
-	char command[HF_CARD_TEXT];
+	char command[HF_NIC_TEXT_SIZE];
 
-	assert_int_equal(hf_card_remedy(card, true, command), expected[0] != '\0');
+	assert_int_equal(hf_nic_xdp_remedy(card, true, command), expected[0] != '\0');
 	assert_string_equal(command, expected);
 }
 
 static void refusals_have_a_command(void **state)
 {
-	struct hf_card card = make_card("ena", 9001, 8, 6012);
+	struct hf_nic card = make_card("ena", 9001, 8, 6012);
 
 	(void)state;
 	expect_remedy(&card, "ip link set dev eth0 mtu 3498 && ethtool -L eth0 combined 4");
@@ -51,20 +51,20 @@ static void refusals_have_a_command(void **state)
 
 static void nothing_is_wrong_that_can_not_be_seen(void **state)
 {
-	struct hf_card card = make_card("mlx5_core", 1500, 8, 6012);
-	char command[HF_CARD_TEXT];
+	struct hf_nic card = make_card("mlx5_core", 1500, 8, 6012);
+	char command[HF_NIC_TEXT_SIZE];
 
 	(void)state;
-	assert_false(hf_card_remedy(&card, false, command));
+	assert_false(hf_nic_xdp_remedy(&card, false, command));
 	card = make_card("ena", 9001, 4, 6012);
 	card.queues_max = 8;
-	assert_true(hf_card_remedy(&card, false, command));
+	assert_true(hf_nic_xdp_remedy(&card, false, command));
 	assert_string_equal(command, "ip link set dev eth0 mtu 3498");
 }
 
 static void what_a_later_kernel_takes_is_no_fault(void **state)
 {
-	struct hf_card card = make_card("i40e", 9000, 8, 6001);
+	struct hf_nic card = make_card("i40e", 9000, 8, 6001);
 
 	(void)state;
 	expect_remedy(&card, "ip link set dev eth0 mtu 3046");
@@ -77,47 +77,47 @@ static void what_a_later_kernel_takes_is_no_fault(void **state)
 
 static void packets_out_of_reach_are_told(void **state)
 {
-	struct hf_card card = make_card("mlx5_core", 9000, 8, 6012);
-	char command[HF_CARD_TEXT];
+	struct hf_nic card = make_card("mlx5_core", 9000, 8, 6012);
+	char command[HF_NIC_TEXT_SIZE];
 
 	(void)state;
-	assert_true(hf_card_hides_packets(&card, command));
+	assert_true(hf_nic_hides_packets(&card, command));
 	assert_string_equal(command, "ethtool --set-priv-flags eth0 rx_striding_rq off");
 	card.kernel_version = 6018;
-	assert_false(hf_card_hides_packets(&card, command));
+	assert_false(hf_nic_hides_packets(&card, command));
 	card.kernel_version = 6012;
 	card.mtu = 1600;
-	assert_false(hf_card_hides_packets(&card, command));
+	assert_false(hf_nic_hides_packets(&card, command));
 	card.mtu = 9000;
 	card.is_striding = false;
-	assert_false(hf_card_hides_packets(&card, command));
+	assert_false(hf_nic_hides_packets(&card, command));
 }
 
 static void lost_tags_are_told(void **state)
 {
-	struct hf_card card = make_card("igb", 1500, 8, 6012);
-	char command[HF_CARD_TEXT];
+	struct hf_nic card = make_card("igb", 1500, 8, 6012);
+	char command[HF_NIC_TEXT_SIZE];
 
 	(void)state;
-	assert_null(hf_card_tag_trouble(&card, false, command));
+	assert_null(hf_nic_vlan_strip_problem(&card, false, command));
 	card.strips_vlan_tags = true;
-	assert_non_null(strstr(hf_card_tag_trouble(&card, false, command), "without one"));
+	assert_non_null(strstr(hf_nic_vlan_strip_problem(&card, false, command), "without one"));
 	assert_string_equal(command, "ethtool -K eth0 rxvlan off");
-	assert_non_null(strstr(hf_card_tag_trouble(&card, true, command), "does not arrive"));
+	assert_non_null(strstr(hf_nic_vlan_strip_problem(&card, true, command), "does not arrive"));
 }
 
 static void processors_without_a_queue(void **state)
 {
-	struct hf_card card = make_card("mlx5_core", 1500, 63, 6012);
+	struct hf_nic card = make_card("mlx5_core", 1500, 63, 6012);
 
 	(void)state;
 	card.processors = 96;
-	assert_int_equal(hf_card_dropping_processors(&card), 33);
+	assert_int_equal(hf_nic_cpus_dropping_redirects(&card), 33);
 	card.queues = 96;
-	assert_int_equal(hf_card_dropping_processors(&card), 0);
+	assert_int_equal(hf_nic_cpus_dropping_redirects(&card), 0);
 	card = make_card("ice", 1500, 63, 6012);
 	card.processors = 96;
-	assert_int_equal(hf_card_dropping_processors(&card), 0);
+	assert_int_equal(hf_nic_cpus_dropping_redirects(&card), 0);
 }
 
 #define CARD(name, version, ...)                                              \
@@ -130,7 +130,7 @@ static void processors_without_a_queue(void **state)
 
 /* Cards as their drivers describe them by default, and words of the reason for tc; NULL: none. */
 static const struct {
-	struct hf_card card;
+	struct hf_nic card;
 	const char *why_tc;
 } choices[] = {
 	{ CARD("bnxt_en", 6008, WITH_XDP, .mtu = 1500), "at each restart" },
@@ -168,8 +168,8 @@ static void native_xdp_only_where_it_is_harmless(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < sizeof(choices) / sizeof(choices[0]); i++) {
-		char text[HF_CARD_TEXT] = "";
-		const bool is_tc = hf_card_xdp_drawback(&choices[i].card, false, text);
+		char text[HF_NIC_TEXT_SIZE] = "";
+		const bool is_tc = hf_nic_xdp_drawback(&choices[i].card, false, text);
 
 		if (choices[i].why_tc ? !is_tc || !strstr(text, choices[i].why_tc) : is_tc)
 			fail_msg("row %zu, %s: \"%s\"", i, choices[i].card.driver, text);
@@ -178,17 +178,17 @@ static void native_xdp_only_where_it_is_harmless(void **state)
 
 static void a_second_interface_needs_queues_too(void **state)
 {
-	const struct hf_card card = CARD("mlx5_core", 6008, WITH_XDP, FEW_QUEUES);
-	char text[HF_CARD_TEXT];
+	const struct hf_nic card = CARD("mlx5_core", 6008, WITH_XDP, FEW_QUEUES);
+	char text[HF_NIC_TEXT_SIZE];
 
 	(void)state;
-	assert_true(hf_card_xdp_drawback(&card, true, text));
+	assert_true(hf_nic_xdp_drawback(&card, true, text));
 }
 
 static void a_veth_is_judged_by_the_kernel_and_its_counters(void **state)
 {
 	static const struct {
-		struct hf_card card;
+		struct hf_nic card;
 		bool cannot_send, has_lost;
 	} rows[] = {
 		{ CARD("igb", 6012, WITH_XDP), false, false },
@@ -205,8 +205,8 @@ static void a_veth_is_judged_by_the_kernel_and_its_counters(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
-		if (hf_card_cannot_send(&rows[i].card) != rows[i].cannot_send ||
-		    hf_card_has_lost_frames(&rows[i].card) != rows[i].has_lost)
+		if (hf_nic_drops_xdp_tx(&rows[i].card) != rows[i].cannot_send ||
+		    hf_nic_has_dropped_xdp_tx(&rows[i].card) != rows[i].has_lost)
 			fail_msg("row %zu", i);
 }
 

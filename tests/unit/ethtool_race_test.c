@@ -4,8 +4,8 @@
 #include <net/if.h>
 #include <string.h>
 
-#include "lib/cards/ethtool.h"
 #include "lib/kernel/interface_up.h"
+#include "lib/nic/ethtool.h"
 #include "tests/unit/unit.h"
 
 /* How many counters the card has at each request. */

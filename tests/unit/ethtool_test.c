@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lib/cards/ethtool.h"
+#include "lib/nic/ethtool.h"
 #include "tests/unit/unit.h"
 
 /* As drivers of Linux 6.1 to 6.18 call them. */

@@ -8,9 +8,9 @@
 
 #include "lbhost/doctor/listeners.h"
 #include "lbhost/doctor/ruleset.h"
-#include "lib/cards/ethtool.h"
 #include "lib/kernel/next_hop.h"
 #include "lib/kernel/own_addresses.h"
+#include "lib/nic/ethtool.h"
 #include "tests/unit/unit.h"
 
 static struct hf_ruleset ruleset;

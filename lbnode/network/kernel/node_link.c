@@ -5,9 +5,9 @@
 #include <linux/rtnetlink.h>
 #include <linux/veth.h>
 
-#include "lib/cards/ethtool.h"
 #include "lib/kernel/interface_up.h"
 #include "lib/kernel/netlink.h"
+#include "lib/nic/ethtool.h"
 #include "lib/packet/own_backend.h"
 
 #define MTU 9400 /* a jumbo frame in a tunnel */

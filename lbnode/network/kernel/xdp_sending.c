@@ -4,8 +4,8 @@
 #include <bpf/libbpf.h>
 #include <linux/if_link.h>
 
-#include "lib/cards/nic.h"
-#include "lib/cards/xdp_features.h"
+#include "lib/nic/nic.h"
+#include "lib/nic/xdp_features.h"
 
 /* Most drivers create queues for redirected frames only if the device has a program of its own. */
 static bool has_native_program(uint32_t ifindex)
@@ -19,7 +19,7 @@ static bool cannot_send(uint32_t ifindex)
 {
 	char name[IF_NAMESIZE];
 
-	return if_indextoname(ifindex, name) && hf_card_any(name, hf_card_cannot_send);
+	return if_indextoname(ifindex, name) && hf_nic_any_of(name, hf_nic_drops_xdp_tx);
 }
 
 bool hf_xdp_can_transmit(uint32_t ifindex, bool jumbo)

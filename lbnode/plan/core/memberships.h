@@ -31,7 +31,7 @@ struct hf_membership {
 	bool has_no_server;
 	bool is_down_elsewhere; /* HF_IN_POOL_DRAINING: by the checks of a node that still has it */
 	bool is_in_plan;
-	struct hf_ms new_since; /* 0: other nodes know of it (forwarding/pools_spreading.c) */
+	struct hf_ms new_since; /* 0: other nodes know of it (forwarding/new_backends.c) */
 };
 
 /* Whether it gets new flows, or will when it is up. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lib/cards/other_nics.h"
+#include "lib/nic/other_nics.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -19,7 +19,7 @@
 #include "lib/kernel/subnet.h"
 #include "lib/kernel/uppers.h"
 
-#define CARDS_MAX 64
+#define NICS_MAX 64
 
 /* Values of arp_ignore. The second leaves out local routes, which are a backend's VIPs. */
 #define ONLY_OWN_ADDRESSES 1
@@ -27,17 +27,17 @@
 
 #define SETTING(interface, name) HF_FORMAT("/proc/sys/net/ipv4/conf/%s/%s", interface, name)
 
-struct card_search {
+struct nic_search {
 	const char *const *own;
 	uint32_t own_count;
 	/* If this host is a container: the namespace to which its own veths lead. */
 	int outer_netns;
-	char name[CARDS_MAX][IF_NAMESIZE];
+	char name[NICS_MAX][IF_NAMESIZE];
 	uint32_t count;
 	const struct ifaddrs *addresses; /* of the host */
 };
 
-static bool is_own(const struct card_search *s, const char *name)
+static bool is_own(const struct nic_search *s, const char *name)
 {
 	for (uint32_t i = 0; i < s->own_count; i++)
 		if (strcmp(s->own[i], name) == 0)
@@ -46,11 +46,11 @@ static bool is_own(const struct card_search *s, const char *name)
 }
 
 /* Only virtual devices have a kind. */
-static int take_card(const struct nlmsghdr *message, void *context)
+static int parse_link(const struct nlmsghdr *message, void *context)
 {
 	const struct nlattr *a[IFLA_MAX + 1] = { 0 }, *info[IFLA_INFO_MAX + 1] = { 0 };
 	const struct ifinfomsg *link = mnl_nlmsg_get_payload(message);
-	struct card_search *s = context;
+	struct nic_search *s = context;
 	const char *name;
 	int peer;
 
@@ -63,13 +63,13 @@ static int take_card(const struct nlmsghdr *message, void *context)
 	peer = a[IFLA_LINK_NETNSID] ? (int)mnl_attr_get_u32(a[IFLA_LINK_NETNSID]) : -1;
 	if (is_own(s, name))
 		s->outer_netns = peer;
-	else if (s->count < CARDS_MAX &&
+	else if (s->count < NICS_MAX &&
 		 (!info[IFLA_INFO_KIND] || (peer >= 0 && peer == s->outer_netns)))
 		snprintf(s->name[s->count++], IF_NAMESIZE, "%s", name);
 	return MNL_CB_OK;
 }
 
-static void find_cards(struct card_search *s)
+static void find_nics(struct nic_search *s)
 {
 	char buffer[256] __attribute__((aligned(8)));
 	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
@@ -80,7 +80,7 @@ static void find_cards(struct card_search *s)
 	mnl_attr_put_u32(request, IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
 	for (int i = 0, err = -EINTR; i < HF_NETLINK_DUMP_TRIES && err == -EINTR; i++) {
 		s->count = 0;
-		err = hf_netlink_request(NETLINK_ROUTE, request, take_card, s);
+		err = hf_netlink_request(NETLINK_ROUTE, request, parse_link, s);
 	}
 }
 
@@ -126,10 +126,10 @@ static bool is_address_of(const struct ifaddrs *entry, const char *interface)
 enum neighbours {
 	NEED_NOTHING,
 	NEED_OTHER_ADDRESSES, /* one is on the loopback device, or is a single one of that subnet */
-	REACH_OTHER_CARD,     /* which has that subnet, too */
+	REACH_OTHER_NIC,      /* which has that subnet, too */
 };
 
-static enum neighbours classify_subnet(const struct ifaddrs *all, const char *card,
+static enum neighbours classify_subnet(const struct ifaddrs *all, const char *nic,
 				       const struct hf_prefix *subnet)
 {
 	enum neighbours found = NEED_NOTHING;
@@ -138,19 +138,19 @@ static enum neighbours classify_subnet(const struct ifaddrs *all, const char *ca
 
 	for (const struct ifaddrs *i = all; i; i = i->ifa_next) {
 		if (!hf_subnet_read(i, &address, &other) || address.family != 4 ||
-		    is_address_of(i, card) ||
+		    is_address_of(i, nic) ||
 		    ntohl(address.word[0]) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET)
 			continue;
 		if (!(i->ifa_flags & IFF_LOOPBACK) && !hf_prefix_contains(subnet, &address))
 			continue;
 		if (!(i->ifa_flags & (IFF_LOOPBACK | IFF_NOARP)) && !hf_prefix_is_host(&other))
-			return REACH_OTHER_CARD;
+			return REACH_OTHER_NIC;
 		found = NEED_OTHER_ADDRESSES;
 	}
 	return found;
 }
 
-static bool serves_other_addresses(const struct ifaddrs *all, const char *card)
+static bool serves_other_addresses(const struct ifaddrs *all, const char *nic)
 {
 	enum neighbours strongest = NEED_NOTHING;
 	struct hf_address address;
@@ -159,16 +159,16 @@ static bool serves_other_addresses(const struct ifaddrs *all, const char *card)
 	for (const struct ifaddrs *i = all; i; i = i->ifa_next) {
 		enum neighbours found;
 
-		if (!is_address_of(i, card) || !hf_subnet_read(i, &address, &subnet) ||
+		if (!is_address_of(i, nic) || !hf_subnet_read(i, &address, &subnet) ||
 		    address.family != 4)
 			continue;
-		found = classify_subnet(all, card, &subnet);
+		found = classify_subnet(all, nic, &subnet);
 		strongest = MAX(strongest, found);
 	}
 	return strongest == NEED_OTHER_ADDRESSES;
 }
 
-static void suppress_arp(const char *instance, const struct card_search *s, const char *interface,
+static void suppress_arp(const char *instance, const struct nic_search *s, const char *interface,
 			 uint32_t ifindex)
 {
 	ensure_setting(instance, interface, ifindex, "arp_ignore",
@@ -180,11 +180,12 @@ static void suppress_arp(const char *instance, const struct card_search *s, cons
 }
 
 /* A card below an own bond or bridge is not another one. */
-static uint32_t silence_card(const char *instance, const struct card_search *s, const char *card)
+static uint32_t suppress_arp_on_nic(const char *instance, const struct nic_search *s,
+				    const char *nic)
 {
 	struct hf_upper_devices uppers;
 
-	hf_upper_devices_find(&uppers, card);
+	hf_upper_devices_find(&uppers, nic);
 	for (uint32_t i = 0; i < uppers.count; i++)
 		if (is_own(s, uppers.name[i]))
 			return 0;
@@ -193,20 +194,21 @@ static uint32_t silence_card(const char *instance, const struct card_search *s, 
 	return uppers.count;
 }
 
-uint32_t hf_other_cards_silence(const char *instance, const char *const *interfaces, uint32_t count)
+uint32_t hf_other_nics_suppress_arp(const char *instance, const char *const *interfaces,
+				    uint32_t count)
 {
-	struct card_search search = { interfaces, count, .outer_netns = -1 };
+	struct nic_search search = { interfaces, count, .outer_netns = -1 };
 	HF_AUTO_FREEIFADDRS struct ifaddrs *addresses = NULL;
 	uint32_t found = 0;
 
-	find_cards(&search);
+	find_nics(&search);
 	if (search.outer_netns >= 0) /* some veths may have come before the own one */
-		find_cards(&search);
+		find_nics(&search);
 	if (!search.count || getifaddrs(&addresses) < 0)
 		return 0;
 	search.addresses = addresses;
 	for (uint32_t i = 0; i < search.count; i++)
-		found += silence_card(instance, &search, search.name[i]);
+		found += suppress_arp_on_nic(instance, &search, search.name[i]);
 	return found;
 }
 
@@ -220,7 +222,7 @@ static void undo_arp_filter(const char *interface)
 	write_setting(interface, "arp_filter", 0);
 }
 
-void hf_other_cards_restore(const char *instance)
+void hf_other_nics_restore_arp(const char *instance)
 {
 	hf_interface_changes_undo(instance, "arp_ignore", undo_arp_ignore);
 	hf_interface_changes_undo(instance, "arp_filter", undo_arp_filter);

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lib/cards/veth.h"
+#include "lib/nic/veth.h"
 
 #include <fnmatch.h>
 #include <linux/if_ether.h>
 #include <linux/rtnetlink.h>
 
-#include "lib/cards/ethtool.h"
-#include "lib/cards/xdp_features.h"
 #include "lib/kernel/netlink.h"
+#include "lib/nic/ethtool.h"
+#include "lib/nic/xdp_features.h"
 
 static int parse_max_mtu(const struct nlmsghdr *message, void *max_mtu)
 {
@@ -34,12 +34,12 @@ static bool counts_sent_frames(const char *name)
 	       fnmatch("tx_queue_*_xdp_xmit", name, 0) == 0;
 }
 
-void hf_veth_read(struct hf_card *card, uint64_t features)
+void hf_veth_read(struct hf_nic *nic, uint64_t features)
 {
-	card->veth.is_confirmed = card->reports_xdp ? features & HF_XDP_SENDS_REDIRECTS
-						    : has_program_at_peer(card->interface);
-	if (card->veth.is_confirmed)
+	nic->veth.is_confirmed = nic->reports_xdp ? features & HF_XDP_SENDS_REDIRECTS
+						  : has_program_at_peer(nic->interface);
+	if (nic->veth.is_confirmed)
 		return;
-	card->veth.has_sent = hf_ethtool_sum_counters(card->interface, counts_sent_frames) > 0;
-	card->veth.has_failed = hf_ethtool_xdp_errors(card->interface) > 0;
+	nic->veth.has_sent = hf_ethtool_sum_counters(nic->interface, counts_sent_frames) > 0;
+	nic->veth.has_failed = hf_ethtool_xdp_errors(nic->interface) > 0;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lib/cards/nic.h"
+#include "lib/nic/nic.h"
 
 #include <glob.h>
 #include <linux/ethtool.h>
@@ -11,14 +11,14 @@
 #include "lib/base/cleanup.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
-#include "lib/cards/ethtool.h"
-#include "lib/cards/veth.h"
-#include "lib/cards/xdp_features.h"
 #include "lib/kernel/netlink.h"
+#include "lib/nic/ethtool.h"
+#include "lib/nic/veth.h"
+#include "lib/nic/xdp_features.h"
 
-static bool is_driver(const struct hf_card *card, const char *name)
+static bool is_driver(const struct hf_nic *nic, const char *name)
 {
-	return strcmp(card->driver, name) == 0;
+	return strcmp(nic->driver, name) == 0;
 }
 
 static uint32_t read_kernel_version(void)
@@ -31,28 +31,28 @@ static uint32_t read_kernel_version(void)
 	return major * 1000 + minor;
 }
 
-static void read_queues(struct hf_card *card)
+static void read_queues(struct hf_nic *nic)
 {
 	struct ethtool_channels channels = { .cmd = ETHTOOL_GCHANNELS };
 
-	if (!hf_ethtool_ioctl(card->interface, &channels))
+	if (!hf_ethtool_ioctl(nic->interface, &channels))
 		return;
-	card->queues = channels.combined_count + channels.rx_count;
-	card->queues_max = channels.max_combined ? channels.max_combined : channels.max_rx;
+	nic->queues = channels.combined_count + channels.rx_count;
+	nic->queues_max = channels.max_combined ? channels.max_combined : channels.max_rx;
 }
 
-static void read_driver(const char *interface, char driver[HF_CARD_DRIVER])
+static void read_driver(const char *interface, char driver[HF_NIC_DRIVER_SIZE])
 {
 	struct ethtool_drvinfo info = { .cmd = ETHTOOL_GDRVINFO };
 
-	snprintf(driver, HF_CARD_DRIVER, "%s",
+	snprintf(driver, HF_NIC_DRIVER_SIZE, "%s",
 		 hf_ethtool_ioctl(interface, &info) ? info.driver : "");
 }
 
 /* Whether there are VLANs on the interface, or on the bond or bridge that it is in. */
 static bool has_vlans(const char *interface)
 {
-	char driver[HF_CARD_DRIVER];
+	char driver[HF_NIC_DRIVER_SIZE];
 	glob_t above;
 	bool found = false;
 
@@ -85,36 +85,36 @@ static bool strips_vlan_tags(const char *interface)
 	       has_vlans(interface);
 }
 
-bool hf_card_is_in_bond(const struct hf_card *card)
+bool hf_nic_is_in_bond(const struct hf_nic *nic)
 {
-	return strcmp(card->mtu_interface, card->interface) != 0;
+	return strcmp(nic->mtu_interface, nic->interface) != 0;
 }
 
 /* In the mode active-backup, packets leave by the card on which they have arrived. */
-static bool shares_bond(const struct hf_card *card)
+static bool shares_bond(const struct hf_nic *nic)
 {
 	HF_AUTO_FCLOSE FILE *file = NULL;
 	char mode[32];
 
-	if (!hf_card_is_in_bond(card))
+	if (!hf_nic_is_in_bond(nic))
 		return false;
-	file = fopen(HF_FORMAT("/sys/class/net/%s/bonding/mode", card->mtu_interface), "re");
+	file = fopen(HF_FORMAT("/sys/class/net/%s/bonding/mode", nic->mtu_interface), "re");
 	return !file || fscanf(file, "%31s", mode) != 1 || strcmp(mode, "active-backup") != 0;
 }
 
-static void read_xdp_features(struct hf_card *card)
+static void read_xdp_features(struct hf_nic *nic)
 {
 	uint64_t features = 0;
 
-	card->reports_xdp = hf_xdp_read_features(if_nametoindex(card->interface), &features);
-	card->has_xdp = features & HF_XDP_BASIC;
-	card->has_jumbo_xdp = features & HF_XDP_RECEIVES_JUMBO;
-	if (is_driver(card, "veth"))
-		hf_veth_read(card, features);
+	nic->reports_xdp = hf_xdp_read_features(if_nametoindex(nic->interface), &features);
+	nic->has_xdp = features & HF_XDP_BASIC;
+	nic->has_jumbo_xdp = features & HF_XDP_RECEIVES_JUMBO;
+	if (is_driver(nic, "veth"))
+		hf_veth_read(nic, features);
 }
 
 /* Calls `take` for the interfaces whose links in sysfs match. Returns false if none does. */
-static bool visit_lower_devices(const char *pattern, void (*visit)(void *context, const char *card),
+static bool visit_lower_devices(const char *pattern, void (*visit)(void *context, const char *nic),
 				void *context)
 {
 	glob_t lowers;
@@ -126,10 +126,10 @@ static bool visit_lower_devices(const char *pattern, void (*visit)(void *context
 	return found;
 }
 
-void hf_card_each(const char *interface, void (*visit)(void *context, const char *card),
-		  void *context)
+void hf_nic_for_each(const char *interface, void (*visit)(void *context, const char *nic),
+		     void *context)
 {
-	char driver[HF_CARD_DRIVER];
+	char driver[HF_NIC_DRIVER_SIZE];
 
 	if (visit_lower_devices(HF_FORMAT("/sys/class/net/%s/bonding/../lower_*", interface), visit,
 				context))
@@ -141,49 +141,49 @@ void hf_card_each(const char *interface, void (*visit)(void *context, const char
 				    context);
 }
 
-void hf_card_read(struct hf_card *card, const char *interface)
+void hf_nic_read(struct hf_nic *nic, const char *interface)
 {
 	struct ethtool_coalesce coalesce = { .cmd = ETHTOOL_GCOALESCE };
 
-	*card = (struct hf_card){ .kernel_version = read_kernel_version() };
-	snprintf(card->interface, sizeof(card->interface), "%s", interface);
-	read_driver(interface, card->driver);
-	card->mtu = hf_interface_mtu(interface);
-	read_mtu_interface(interface, card->mtu_interface);
-	card->processors = (uint32_t)sysconf(_SC_NPROCESSORS_ONLN);
-	read_queues(card);
-	card->is_striding = is_driver(card, "mlx5_core") &&
-			    hf_ethtool_has_private_flag(interface, "rx_striding_rq");
+	*nic = (struct hf_nic){ .kernel_version = read_kernel_version() };
+	snprintf(nic->interface, sizeof(nic->interface), "%s", interface);
+	read_driver(interface, nic->driver);
+	nic->mtu = hf_interface_mtu(interface);
+	read_mtu_interface(interface, nic->mtu_interface);
+	nic->processors = (uint32_t)sysconf(_SC_NPROCESSORS_ONLN);
+	read_queues(nic);
+	nic->is_striding = is_driver(nic, "mlx5_core") &&
+			   hf_ethtool_has_private_flag(interface, "rx_striding_rq");
 	/* The driver refuses this command only in GQI mode. */
-	card->lacks_headroom = is_driver(card, "gve") && !hf_ethtool_ioctl(interface, &coalesce);
-	card->strips_vlan_tags = strips_vlan_tags(interface);
-	card->shares_bond = shares_bond(card);
-	read_xdp_features(card);
+	nic->lacks_headroom = is_driver(nic, "gve") && !hf_ethtool_ioctl(interface, &coalesce);
+	nic->strips_vlan_tags = strips_vlan_tags(interface);
+	nic->shares_bond = shares_bond(nic);
+	read_xdp_features(nic);
 }
 
-struct card_search {
-	bool (*test)(const struct hf_card *card);
+struct nic_search {
+	bool (*test)(const struct hf_nic *nic);
 	bool is_found;
 };
 
-static void test_card(void *context, const char *name)
+static void test_nic(void *context, const char *name)
 {
-	struct card_search *search = context;
-	struct hf_card card;
+	struct nic_search *search = context;
+	struct hf_nic nic;
 
-	hf_card_read(&card, name);
-	search->is_found |= search->test(&card);
+	hf_nic_read(&nic, name);
+	search->is_found |= search->test(&nic);
 }
 
-bool hf_card_any(const char *interface, bool (*test)(const struct hf_card *card))
+bool hf_nic_any_of(const char *interface, bool (*test)(const struct hf_nic *nic))
 {
-	struct card_search search = { test, false };
+	struct nic_search search = { test, false };
 
-	hf_card_each(interface, test_card, &search);
+	hf_nic_for_each(interface, test_nic, &search);
 	return search.is_found;
 }
 
-bool hf_card_sending_fails(const char *const *interfaces, uint32_t count)
+bool hf_nic_xdp_tx_fails(const char *const *interfaces, uint32_t count)
 {
 	uint32_t present = 0, unable = 0;
 
@@ -191,9 +191,9 @@ bool hf_card_sending_fails(const char *const *interfaces, uint32_t count)
 		if (!hf_netlink_get_ifindex(interfaces[i]))
 			continue;
 		present++;
-		if (!hf_card_any(interfaces[i], hf_card_cannot_send))
+		if (!hf_nic_any_of(interfaces[i], hf_nic_drops_xdp_tx))
 			continue;
-		if (hf_card_any(interfaces[i], hf_card_has_lost_frames))
+		if (hf_nic_any_of(interfaces[i], hf_nic_has_dropped_xdp_tx))
 			return true;
 		unable++;
 	}
@@ -208,48 +208,48 @@ struct drawback_search {
 static void describe_drawback(void *context, const char *name)
 {
 	struct drawback_search *search = context;
-	struct hf_card card;
+	struct hf_nic nic;
 
-	hf_card_read(&card, name);
-	search->is_found |= hf_card_xdp_drawback(&card, search->redirects, search->text);
+	hf_nic_read(&nic, name);
+	search->is_found |= hf_nic_xdp_drawback(&nic, search->redirects, search->text);
 }
 
-bool hf_card_find_drawback(const char *interface, bool redirects, char text[HF_CARD_TEXT])
+bool hf_nic_find_drawback(const char *interface, bool redirects, char text[HF_NIC_TEXT_SIZE])
 {
 	struct drawback_search search = { redirects, false, text };
 
-	hf_card_each(interface, describe_drawback, &search);
+	hf_nic_for_each(interface, describe_drawback, &search);
 	return search.is_found;
 }
 
 static void warn_of_reset(void *context, const char *name)
 {
-	struct hf_card card;
+	struct hf_nic nic;
 
 	(void)context;
-	hf_card_read(&card, name);
-	if (hf_card_restarts(&card))
+	hf_nic_read(&nic, name);
+	if (hf_nic_restarts_on_attach(&nic))
 		hf_warning("the driver of interface %s, %s, restarts the card for native XDP: its "
 			   "link may go down for a few seconds",
-			   name, card.driver);
+			   name, nic.driver);
 }
 
-void hf_card_warn_of_reset(const char *interface)
+void hf_nic_warn_of_reset(const char *interface)
 {
-	hf_card_each(interface, warn_of_reset, NULL);
+	hf_nic_for_each(interface, warn_of_reset, NULL);
 }
 
-void hf_card_go_below_vlans(char interface[IF_NAMESIZE])
+void hf_nic_resolve_vlan_parent(char interface[IF_NAMESIZE])
 {
-	struct hf_card card;
+	struct hf_nic nic;
 	glob_t below;
 
-	hf_card_read(&card, interface);
-	if (strcmp(card.driver, HF_VLAN_DRIVER) != 0 ||
+	hf_nic_read(&nic, interface);
+	if (strcmp(nic.driver, HF_VLAN_DRIVER) != 0 ||
 	    glob(HF_FORMAT("/sys/class/net/%s/lower_*", interface), 0, NULL, &below) != 0)
 		return;
 	snprintf(interface, IF_NAMESIZE, "%s",
 		 strstr(below.gl_pathv[0], "lower_") + strlen("lower_"));
 	globfree(&below);
-	hf_card_go_below_vlans(interface);
+	hf_nic_resolve_vlan_parent(interface);
 }

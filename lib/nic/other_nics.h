@@ -8,18 +8,18 @@
  * device. If the host has any, the card gets arp_ignore=3 and arp_filter=1 instead. It then answers
  * for these too, but only to hosts that it leads to.
  */
-#ifndef HF_CARDS_OTHER_NICS_H
-#define HF_CARDS_OTHER_NICS_H
+#ifndef HF_NIC_OTHER_NICS_H
+#define HF_NIC_OTHER_NICS_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
 /* Sets them where they are 0, except on the instance's own interfaces and those above them. Returns
  * how many other devices there are. */
-uint32_t hf_other_cards_silence(const char *instance, const char *const *interfaces,
-				uint32_t count);
+uint32_t hf_other_nics_suppress_arp(const char *instance, const char *const *interfaces,
+				    uint32_t count);
 
 /* Undoes what the instance has changed. */
-void hf_other_cards_restore(const char *instance);
+void hf_other_nics_restore_arp(const char *instance);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* What a device's driver says that it can do in native XDP. */
-#ifndef HF_XDP_FEATURES_H
-#define HF_XDP_FEATURES_H
+#ifndef HF_NIC_XDP_FEATURES_H
+#define HF_NIC_XDP_FEATURES_H
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lib/cards/ethtool.h"
+#include "lib/nic/ethtool.h"
 
 #include <ifaddrs.h>
 #include <linux/ethtool.h>

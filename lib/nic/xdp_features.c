@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lib/cards/xdp_features.h"
+#include "lib/nic/xdp_features.h"
 
 #include <linux/genetlink.h>
 

@@ -4,12 +4,12 @@
  * GRO or a native program, too. The peer of a container's veth is out of reach, so this reads what
  * the container's own end shows.
  */
-#ifndef HF_VETH_H
-#define HF_VETH_H
+#ifndef HF_NIC_VETH_H
+#define HF_NIC_VETH_H
 
-#include "lib/cards/drivers.h"
+#include "lib/nic/drivers.h"
 
 /* Fills `card->veth`, after the card's other fields. `features` are those of xdp_features.h. */
-void hf_veth_read(struct hf_card *card, uint64_t features);
+void hf_veth_read(struct hf_nic *nic, uint64_t features);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Settings and counters of network drivers, as ethtool(8) and ip(8) show them. */
-#ifndef HF_ETHTOOL_H
-#define HF_ETHTOOL_H
+#ifndef HF_NIC_ETHTOOL_H
+#define HF_NIC_ETHTOOL_H
 
 #include <stdbool.h>
 #include <stdint.h>
