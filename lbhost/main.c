@@ -28,7 +28,7 @@ struct settings {
 	char *const *arguments; /* as they were typed, without the program's name */
 };
 
-static void take_interface(void *context, const char *name, struct argp_state *state)
+static void parse_interface(void *context, const char *name, struct argp_state *state)
 {
 	struct hf_host_settings *s = &((struct settings *)context)->host;
 
@@ -38,8 +38,8 @@ static void take_interface(void *context, const char *name, struct argp_state *s
 	s->interface[s->interface_count++] = name;
 }
 
-static void take_prefix(void *context, enum hf_host_role role, const char *text,
-			struct argp_state *state)
+static void add_prefix(void *context, enum hf_host_role role, const char *text,
+		       struct argp_state *state)
 {
 	static const char *const options[] = { "nodes or --allow", "vip", "backend" };
 	struct hf_host_settings *s = &((struct settings *)context)->host;
@@ -53,12 +53,12 @@ static void take_prefix(void *context, enum hf_host_role role, const char *text,
 	++*count;
 }
 
-static void take_node(void *context, const char *text, struct argp_state *state)
+static void parse_node(void *context, const char *text, struct argp_state *state)
 {
-	take_prefix(context, HF_HOST_NODE, text, state);
+	add_prefix(context, HF_HOST_NODE, text, state);
 }
 
-static void take_vip_range(void *context, const char *text, struct argp_state *state)
+static void parse_vip_range(void *context, const char *text, struct argp_state *state)
 {
 	struct hf_address_range range = { .first.family = 0 };
 	char written[HF_ADDRESS_TEXT];
@@ -67,28 +67,28 @@ static void take_vip_range(void *context, const char *text, struct argp_state *s
 	if (!hf_address_range_parse(text, &range))
 		argp_error(state, "--vip: \"%s\" is not a range; write FIRST-LAST, of one family",
 			   text);
-	while (hf_address_range_take_prefix(&range, &prefix))
-		take_prefix(context, HF_HOST_VIP, hf_prefix_format(&prefix, written), state);
+	while (hf_address_range_pop_prefix(&range, &prefix))
+		add_prefix(context, HF_HOST_VIP, hf_prefix_format(&prefix, written), state);
 }
 
-static void take_vip(void *context, const char *text, struct argp_state *state)
+static void parse_vip(void *context, const char *text, struct argp_state *state)
 {
 	struct settings *s = context;
 	const struct hf_prefix *vips =
 		&s->host.allowed[HF_HOST_VIP][s->host.allowed_count[HF_HOST_VIP]];
 
 	if (strchr(text, '-')) {
-		take_vip_range(context, text, state);
+		parse_vip_range(context, text, state);
 		return;
 	}
-	take_prefix(context, HF_HOST_VIP, text, state);
+	add_prefix(context, HF_HOST_VIP, text, state);
 	if (!hf_prefix_is_exact(text, vips))
 		s->with_host_bits = text;
 }
 
-static void take_backend(void *context, const char *text, struct argp_state *state)
+static void parse_backend(void *context, const char *text, struct argp_state *state)
 {
-	take_prefix(context, HF_HOST_BACKEND, text, state);
+	add_prefix(context, HF_HOST_BACKEND, text, state);
 }
 
 static uint16_t read_number(const char *what, const char *text, long min, struct argp_state *state)
@@ -132,7 +132,7 @@ static bool read_service(const char *text, struct hf_host_mapping *m, struct arg
 	return true;
 }
 
-static void take_mapping(void *context, const char *text, struct argp_state *state)
+static void parse_mapping(void *context, const char *text, struct argp_state *state)
 {
 	struct hf_host_settings *s = &((struct settings *)context)->host;
 	struct hf_host_mapping *m = &s->mapping[s->mapping_count];
@@ -159,7 +159,7 @@ static void take_mapping(void *context, const char *text, struct argp_state *sta
 	s->mapping_count++;
 }
 
-static void take_namespace(void *context, const char *name, struct argp_state *state)
+static void parse_namespace(void *context, const char *name, struct argp_state *state)
 {
 	struct hf_host_settings *s = &((struct settings *)context)->host;
 
@@ -169,17 +169,17 @@ static void take_namespace(void *context, const char *name, struct argp_state *s
 	s->namespace[s->namespace_count++] = name;
 }
 
-static void take_port(void *context, const char *text, struct argp_state *state)
+static void parse_gue_port(void *context, const char *text, struct argp_state *state)
 {
 	((struct settings *)context)->host.gue_port = read_number("port", text, 1, state);
 }
 
-static void take_mtu(void *context, const char *text, struct argp_state *state)
+static void parse_mtu(void *context, const char *text, struct argp_state *state)
 {
 	((struct settings *)context)->host.mtu = read_number("MTU", text, 1280, state);
 }
 
-static void take_metrics(void *context, const char *text, struct argp_state *state)
+static void parse_metrics(void *context, const char *text, struct argp_state *state)
 {
 	struct hf_config_metrics *metrics = &((struct settings *)context)->host.metrics;
 	uint16_t port = 0;
@@ -192,7 +192,7 @@ static void take_metrics(void *context, const char *text, struct argp_state *sta
 	metrics->port = port;
 }
 
-static void take_cookie(void *context, const char *text, struct argp_state *state)
+static void parse_cookie(void *context, const char *text, struct argp_state *state)
 {
 	if (!hf_cookie_parse(text, &((struct settings *)context)->host.cookie))
 		argp_error(state,
@@ -201,13 +201,13 @@ static void take_cookie(void *context, const char *text, struct argp_state *stat
 			   text);
 }
 
-static void take_client(void *context, const char *text, struct argp_state *state)
+static void parse_client(void *context, const char *text, struct argp_state *state)
 {
 	if (hf_address_parse(text, &((struct settings *)context)->client) < 0)
 		argp_error(state, "--from: \"%s\" is not an address", text);
 }
 
-static void take_command(void *context, const char *word, struct argp_state *state)
+static void parse_command(void *context, const char *word, struct argp_state *state)
 {
 	struct settings *s = context;
 
@@ -304,52 +304,52 @@ static const struct hf_program_option own_options[] = {
 	  .letter = 'I',
 	  .argument = "NAME",
 	  .help = "Interface on which tunnels arrive, or answers leave; may be repeated",
-	  .parse = take_interface },
+	  .parse = parse_interface },
 	{ .name = "allow",
 	  .letter = 'a',
 	  .argument = "PREFIX",
 	  .help = "Accept tunnels from this prefix: the nodes' node.addresses; may be repeated",
-	  .parse = take_node },
-	{ .name = "nodes", .argument = "PREFIX", .help = "Alias of --allow", .parse = take_node },
+	  .parse = parse_node },
+	{ .name = "nodes", .argument = "PREFIX", .help = "Alias of --allow", .parse = parse_node },
 	{ .name = "vip",
 	  .argument = "PREFIX",
 	  .help = "Accept packets in tunnels for this prefix, or FIRST-LAST (default: all "
 		  "addresses of this host "
 		  "except the tunnels' own destination); may be repeated",
-	  .parse = take_vip },
+	  .parse = parse_vip },
 	{ .name = "backend",
 	  .argument = "PREFIX",
 	  .help = "Forward packets of unknown connections only to backends in this prefix "
 		  "(default: any); may be repeated",
-	  .parse = take_backend },
+	  .parse = parse_backend },
 	{ .name = "port",
 	  .argument = "VIP:PORT=[ADDRESS:]PORT[/PROTOCOL]",
 	  .help = "The service of this VIP and port listens on another port of this host, as in "
 		  "203.0.113.10:80=8080, by TCP and UDP unless /tcp or /udp follows. With an "
 		  "address, such as 127.0.0.1:8080, "
 		  "it may listen on that one only; may be repeated",
-	  .parse = take_mapping },
+	  .parse = parse_mapping },
 	{ .name = "gue-port",
 	  .letter = 'p',
 	  .argument = "PORT",
 	  .help = "UDP port of GUE (default: 6080)",
-	  .parse = take_port },
+	  .parse = parse_gue_port },
 	{ .name = "mtu",
 	  .argument = "BYTES",
 	  .help = "MTU of the path from the nodes (default: the interface's), for the MSS of "
 		  "SYN-ACKs",
-	  .parse = take_mtu },
+	  .parse = parse_mtu },
 	{ .name = "netns",
 	  .letter = 'n',
 	  .argument = "NAME",
 	  .help = "Look for connections in this network namespace, too: a name of ip-netns(8), or "
 		  "a path; may be repeated",
-	  .parse = take_namespace },
+	  .parse = parse_namespace },
 	{ .name = "cookie",
 	  .argument = "ID/BITS",
 	  .help = "ID of this backend in the timestamps of its connections, as `lbctl cookie` "
 		  "prints it (default: none)",
-	  .parse = take_cookie },
+	  .parse = parse_cookie },
 	{ .name = "cookie-key",
 	  .argument = "FILE",
 	  .help = "The pool's cookie_key_file, for --cookie",
@@ -372,7 +372,7 @@ static const struct hf_program_option own_options[] = {
 	{ .name = "metrics",
 	  .argument = "ADDRESS:PORT",
 	  .help = "Serve metrics for Prometheus at this address, or none (default: 127.0.0.1:9163)",
-	  .parse = take_metrics },
+	  .parse = parse_metrics },
 	{ .name = "doctor",
 	  .help = "Connect to each VIP and port through this host's own programs, and check "
 		  "everything else that it needs to answer clients",
@@ -381,7 +381,7 @@ static const struct hf_program_option own_options[] = {
 	  .argument = "ADDRESS",
 	  .help = "With --doctor: connect as this client (default: one that is connected, or an "
 		  "address that only a default route leads to)",
-	  .parse = take_client },
+	  .parse = parse_client },
 	{ .name = "json", .help = "With --stats: print one JSON object", .flag = &given.json },
 	{ .name = "stats",
 	  .letter = 's',
@@ -416,7 +416,7 @@ int main(int argc, char **argv)
 			"loopback interface.",
 		.arguments = "\nenable --nodes=PREFIX --vip=PREFIX\ndisable",
 		.abbreviations = { { "n", "netns" }, { "s", "stats" }, { "t", "tc" } },
-		.parse_argument = take_command,
+		.parse_argument = parse_command,
 		.instance = HF_HOST_INSTANCE,
 		.instance_doc = "Name under /sys/fs/bpf/holdfast",
 		.debug = "why the kernel refuses a BPF program",

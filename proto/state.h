@@ -32,7 +32,7 @@ enum hf_packet_fate {
 	HF_PACKET_PASSED,   /* to the kernel */
 	HF_PACKET_ANSWERED, /* by the node itself */
 	HF_PACKET_HELD,	    /* a fragment, until the first one comes */
-	HF_PACKET_TAKEN,    /* it was for the node */
+	HF_PACKET_CONSUMED, /* it was for the node */
 	HF_PACKET_DROPPED,
 };
 

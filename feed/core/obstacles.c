@@ -30,7 +30,7 @@ static const char *explain_state(const char *state, int f)
 	if (strcmp(state, HF_REPORTED_DOWN) == 0)
 		return "all its workers are down: they have no ready pod, no lbhost, or no "
 		       "tunnel" SEE_STATUS;
-	if (strcmp(state, HF_REPORTED_TAKEN) == 0)
+	if (strcmp(state, HF_REPORTED_CONFLICT) == 0)
 		return "another host on the network has its address; request another address, and "
 		       "remove this one from the address pool";
 	if (strcmp(state, HF_REPORTED_UNANNOUNCED) == 0)

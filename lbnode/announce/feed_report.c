@@ -20,7 +20,7 @@ static const char *judge_service(const struct hf_feed_facts *facts,
 	const struct hf_l2_addr *hop = hf_l2_election_find(facts->steady, &s->vips.address);
 
 	if (hop && hf_l2_addr_has_conflict(hop))
-		return HF_REPORTED_TAKEN;
+		return HF_REPORTED_CONFLICT;
 	if (hf_obstacle_is_down(&facts->plan->pools[s->pool]))
 		return HF_REPORTED_DOWN;
 	return is_unannounced ? HF_REPORTED_UNANNOUNCED : HF_REPORTED_SERVED;

@@ -129,7 +129,7 @@ static enum hf_packet_fate find_fate(enum hf_counter counted)
 	case HF_COUNT_FRAGMENTED:
 		return HF_PACKET_HELD;
 	case HF_COUNT_CLAIMS:
-		return HF_PACKET_TAKEN;
+		return HF_PACKET_CONSUMED;
 	default:
 		return HF_PACKET_DROPPED;
 	}

@@ -8,8 +8,8 @@
 
 #include "lib/base/log.h"
 
-__attribute__((format(printf, 2, 0))) static int take_message(enum libbpf_print_level level,
-							      const char *format, va_list arguments)
+__attribute__((format(printf, 2, 0))) static int
+log_libbpf_message(enum libbpf_print_level level, const char *format, va_list arguments)
 {
 	char *text, *rest;
 
@@ -25,5 +25,5 @@ __attribute__((format(printf, 2, 0))) static int take_message(enum libbpf_print_
 
 void hf_bpf_log_open(void)
 {
-	libbpf_set_print(take_message);
+	libbpf_set_print(log_libbpf_message);
 }

@@ -33,7 +33,7 @@ void hf_address_range_print(FILE *out, const struct hf_address_range *range)
 	struct hf_prefix prefix;
 	char text[HF_ADDRESS_TEXT];
 
-	if (hf_address_range_take_prefix(&rest, &prefix) &&
+	if (hf_address_range_pop_prefix(&rest, &prefix) &&
 	    hf_prefix_contains(&prefix, &range->last))
 		fputs(hf_vips_format(&prefix, text), out);
 	else

@@ -16,7 +16,7 @@
 
 #define HF_REPORTED_SERVED	"served"
 #define HF_REPORTED_DOWN	"down"	      /* so are all backends that get its new flows */
-#define HF_REPORTED_TAKEN	"taken"	      /* another host answers ARP for its address */
+#define HF_REPORTED_CONFLICT	"taken"	      /* another host answers ARP for its address */
 #define HF_REPORTED_UNANNOUNCED "unannounced" /* by BGP */
 
 #endif

@@ -48,7 +48,7 @@ void hf_address_range_step(const struct hf_address_range *r, struct hf_address *
 			continue;
 }
 
-bool hf_address_range_take_prefix(struct hf_address_range *r, struct hf_prefix *prefix)
+bool hf_address_range_pop_prefix(struct hf_address_range *r, struct hf_prefix *prefix)
 {
 	struct hf_address last;
 	uint32_t length = 0;

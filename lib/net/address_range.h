@@ -15,6 +15,6 @@ bool hf_address_range_has(const struct hf_address_range *range, const struct hf_
 /* Steps to the range's next address. After the last one, the family is 0. */
 void hf_address_range_step(const struct hf_address_range *range, struct hf_address *address);
 /* Removes the largest possible prefix from the start of the range. Returns false if it is empty. */
-bool hf_address_range_take_prefix(struct hf_address_range *range, struct hf_prefix *prefix);
+bool hf_address_range_pop_prefix(struct hf_address_range *range, struct hf_prefix *prefix);
 
 #endif

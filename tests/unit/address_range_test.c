@@ -13,7 +13,7 @@ static void assert_prefixes(const char *text, const char *expected)
 	struct hf_prefix prefix;
 
 	assert_true(hf_address_range_parse(text, &range));
-	while (hf_address_range_take_prefix(&range, &prefix))
+	while (hf_address_range_pop_prefix(&range, &prefix))
 		end = stpcpy(stpcpy(end, " "), hf_prefix_format(&prefix, one));
 	assert_string_equal(all + 1, expected);
 }
