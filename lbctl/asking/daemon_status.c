@@ -73,13 +73,14 @@ static json_t *of_session(const Holdfast__SessionState *s)
 	json_t *exported = json_object();
 
 	for (size_t f = 0; f < s->n_families; f++) {
-		bool told = f < s->n_told && s->told[f] && f < s->n_exported && f < s->n_announced;
+		bool is_known =
+			f < s->n_told && s->told[f] && f < s->n_exported && f < s->n_announced;
 
 		json_object_set_new(exported, s->families[f],
-				    told ? json_pack("{s:I, s:I}", "vips",
-						     (json_int_t)s->exported[f], "of",
-						     (json_int_t)s->announced[f])
-					 : json_null());
+				    is_known ? json_pack("{s:I, s:I}", "vips",
+							 (json_int_t)s->exported[f], "of",
+							 (json_int_t)s->announced[f])
+					     : json_null());
 	}
 	return json_pack("{s:s, s:s, s:s, s:b, s:o}", "name", s->name, "neighbour", s->neighbour,
 			 "state", s->state, "expected", s->expected, "exported", exported);
