@@ -48,7 +48,7 @@ struct hf_vip_nodes *hf_vip_nodes_list(const struct hf_cluster *c, uint32_t *cou
 	*count = 0;
 	for (uint32_t i = 0; i < c->count; i++) {
 		const Holdfast__BgpState *b = c->nodes[i].lbbgp;
-		bool heard = b && announces(b);
+		bool is_exporting = b && announces(b);
 
 		HF_EACH (v, b, vips) {
 			struct hf_vip_nodes *new = &vips[*count], **known;
@@ -61,7 +61,7 @@ struct hf_vip_nodes *hf_vip_nodes_list(const struct hf_cluster *c, uint32_t *cou
 				new->announces = hf_allocate(c->count, sizeof(*new->announces));
 				++*count;
 			}
-			add_state(*known, i, heard && may_be_sent(b, v), v);
+			add_state(*known, i, is_exporting && may_be_sent(b, v), v);
 			(*known)->is_drained_in_vain |=
 				(v->drained || b->drained) && hf_vip_has_other_route(v);
 		}
