@@ -3,12 +3,12 @@
 #include "lib/base/spelling.h"
 #include "lib/config/internal.h"
 
-static void look_in(const struct hf_config_key *keys, struct hf_spelling *spelling)
+static void consider_keys(const struct hf_config_key *keys, struct hf_spelling *spelling)
 {
 	for (const struct hf_config_key *k = keys; k->name; k++) {
 		hf_spelling_consider(spelling, k->name);
 		if (k->keys)
-			look_in(k->keys, spelling);
+			consider_keys(k->keys, spelling);
 	}
 }
 
@@ -16,6 +16,6 @@ const char *hf_config_similar_key(const char *key)
 {
 	struct hf_spelling spelling = { .word = key };
 
-	look_in(hf_config_keys, &spelling);
+	consider_keys(hf_config_keys, &spelling);
 	return spelling.nearest;
 }
