@@ -14,8 +14,8 @@
 /* A directory of its own, so that the feed's container needs no access to the sockets. */
 #define DIRECTORY HF_RUN_DIRECTORY "/feed"
 
-static const char *judge_service(const struct hf_feed_facts *facts,
-				 const struct hf_config_service *s, bool is_unannounced)
+static const char *get_service_state(const struct hf_feed_facts *facts,
+				     const struct hf_config_service *s, bool is_unannounced)
 {
 	const struct hf_l2_addr *hop = hf_l2_election_find(facts->steady, &s->vips.address);
 
@@ -37,7 +37,7 @@ static void print_report(FILE *out, const void *context)
 		const struct hf_config_service *s = &c->services[i];
 
 		fprintf(out, "%s %s\n", HF_NODE_REPORT_KEY(&s->vips.address, s->protocol, s->port),
-			judge_service(facts, s, is_unannounced[s->vips.address.family == 6]));
+			get_service_state(facts, s, is_unannounced[s->vips.address.family == 6]));
 	}
 }
 
