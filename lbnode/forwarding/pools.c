@@ -190,11 +190,11 @@ bool hf_pools_purge_step(struct hf_pools *p)
 	return p->pools_to_purge;
 }
 
-const struct hf_slot *hf_pools_slot(const struct hf_pools *p, uint16_t pool, uint32_t chooser)
+const struct hf_slot *hf_pools_slot(const struct hf_pools *p, uint16_t pool, uint32_t slot_hash)
 {
 	if (pool >= HF_MAX_POOLS || !p->pool[pool].slots)
 		return NULL;
-	return &p->pool[pool].slots[hf_slot_index(chooser, p->pool[pool].size)];
+	return &p->pool[pool].slots[hf_slot_index(slot_hash, p->pool[pool].size)];
 }
 
 /* The slot of a pin's flow in the first pool where the backend is its choice, or NULL. Pools in
@@ -226,16 +226,16 @@ bool hf_pools_is_pin_doubtful(const struct hf_pools *p, uint64_t flow_hash, uint
 	return !slot || slot->previous != HF_NO_BACKEND;
 }
 
-uint16_t hf_pools_choice(const struct hf_pools *p, uint16_t pool, uint32_t chooser)
+uint16_t hf_pools_choice(const struct hf_pools *p, uint16_t pool, uint32_t slot_hash)
 {
-	const struct hf_slot *slot = hf_pools_slot(p, pool, chooser);
+	const struct hf_slot *slot = hf_pools_slot(p, pool, slot_hash);
 
 	return slot ? slot->backend : HF_NO_BACKEND;
 }
 
 uint16_t hf_pools_guess_backend(const struct hf_pools *p, const struct hf_flow_query *q)
 {
-	const struct hf_slot *slot = hf_pools_slot(p, q->pool, q->chooser);
+	const struct hf_slot *slot = hf_pools_slot(p, q->pool, q->slot_hash);
 
 	if (slot && q->state == HF_PIN_TENTATIVE) {
 		const struct hf_backend_host *host =
@@ -257,7 +257,7 @@ uint16_t hf_pools_guess_backend(const struct hf_pools *p, const struct hf_flow_q
 bool hf_pools_is_slot_stable(const struct hf_pools *p, const struct hf_flow_query *q,
 			     struct hf_ms now)
 {
-	const struct hf_slot *slot = hf_pools_slot(p, q->pool, q->chooser);
+	const struct hf_slot *slot = hf_pools_slot(p, q->pool, q->slot_hash);
 
 	if (!slot || (slot->home && q->state == HF_PIN_TENTATIVE))
 		return slot;

@@ -141,7 +141,7 @@ bool hf_pools_is_exception(const struct hf_pools *pools, uint64_t flow_hash, uin
 bool hf_pools_is_pin_doubtful(const struct hf_pools *pools, uint64_t flow_hash, uint16_t backend);
 
 /* The choice of the chooser's slot; HF_NO_BACKEND: there is no such pool any more. */
-uint16_t hf_pools_choice(const struct hf_pools *pools, uint16_t pool, uint32_t chooser);
+uint16_t hf_pools_choice(const struct hf_pools *pools, uint16_t pool, uint32_t slot_hash);
 
 /* Where to pin a flow that no node knows. HF_NO_BACKEND: nowhere, because the backends have denied
  * having it. */
@@ -158,7 +158,8 @@ const char *hf_pools_name_of(const struct hf_pools *pools, uint16_t pool);
 const struct hf_service *hf_pools_service_of(const struct hf_pools *pools,
 					     const struct hf_config_service *service);
 /* The chooser's slot in the pool with this id; NULL: there is none. */
-const struct hf_slot *hf_pools_slot(const struct hf_pools *pools, uint16_t pool, uint32_t chooser);
+const struct hf_slot *hf_pools_slot(const struct hf_pools *pools, uint16_t pool,
+				    uint32_t slot_hash);
 
 /* Whether other nodes may have another table or other services for the pool with this id. */
 bool hf_pools_differ(const struct hf_pools *pools, uint16_t pool);

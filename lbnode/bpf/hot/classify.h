@@ -60,7 +60,7 @@ HF_INLINE void hf_meta_set_flow(struct hf_packet_meta *meta, const struct hf_flo
 	meta->flow_protocol = flow->protocol;
 	meta->may_have_pin = true;
 	meta->flow_hash = f->flow_hash;
-	meta->chooser = hf_chooser_of(f->service, flow, f->flow_hash);
+	meta->slot_hash = hf_slot_hash_of(f->service, flow, f->flow_hash);
 	meta->service = f->service - f->table->cell;
 	meta->hops = 0;
 	meta->was_held = false;

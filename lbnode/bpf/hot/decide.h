@@ -71,7 +71,7 @@ HF_INLINE const struct hf_slot *hf_slot_of_cached(const struct hf_cached_flow *c
 {
 	const struct hf_packet p = hf_cached_tuple(cached, family);
 
-	return hf_find_slot(service, hf_chooser_of(service, &p, cached->flow_hash));
+	return hf_find_slot(service, hf_slot_hash_of(service, &p, cached->flow_hash));
 }
 
 /* Whether other nodes, or the slot's home, may have a newer connection than that of the pin. */
@@ -212,21 +212,21 @@ HF_INLINE __u16 hf_choice_without_pin(struct hf_cached_flow *cached,
 	const enum hf_pool_mode mode = hf_pool_mode_of(service);
 	const struct hf_slot *slot;
 	struct hf_packet p;
-	__u32 chooser;
+	__u32 slot_hash;
 	__u16 home;
 
 	cached->slot_state = HF_SLOT_HAS_NO_HOME;
 	if (mode == HF_POOL_PINS_ALL && !service->is_stateless)
 		return HF_NO_BACKEND;
 	p = hf_cached_tuple(cached, family);
-	chooser = hf_chooser_of(service, &p, cached->flow_hash);
+	slot_hash = hf_slot_hash_of(service, &p, cached->flow_hash);
 	if (HF_LIKELY(hf_can_use_summary(service, tcp_flags) &&
-		      (home = hf_settled_home(service, chooser)))) {
+		      (home = hf_settled_home(service, slot_hash)))) {
 		cached->slot_state = hf_state_if_settled(
 			hf_may_have_pin(&pin_ranges, cached->flow_hash, service->pool));
 		return home;
 	}
-	slot = hf_find_slot(service, chooser);
+	slot = hf_find_slot(service, slot_hash);
 	if (!slot)
 		return HF_NO_BACKEND;
 	if (mode == HF_POOL_PINS_ALL)
@@ -252,7 +252,7 @@ HF_INLINE enum hf_decision hf_decide_unpinned(const struct hf_cached_flow *cache
 	if (service->is_draining)
 		return HF_START_SEARCH;
 	p = hf_cached_tuple(cached, family);
-	return hf_effective_slot_flags(service, hf_chooser_of(service, &p, cached->flow_hash),
+	return hf_effective_slot_flags(service, hf_slot_hash_of(service, &p, cached->flow_hash),
 				       p.destination_port)
 		       ? HF_START_SEARCH
 		       : HF_SELECT_NEW;

@@ -126,8 +126,8 @@ __attribute__((noinline)) __u32 hf_slot_hash_of_client(__u64 low, __u64 high, __
 }
 
 /* The hash that selects the slot of the flow of `p`. */
-HF_INLINE __u32 hf_chooser_of(const struct hf_service *service, const struct hf_packet *p,
-			      __u64 flow_hash)
+HF_INLINE __u32 hf_slot_hash_of(const struct hf_service *service, const struct hf_packet *p,
+				__u64 flow_hash)
 {
 	return service->client_bits ? hf_slot_hash_of_client(hf_get_word_pair(p->source),
 							     hf_get_word_pair(p->source + 2),
@@ -135,7 +135,7 @@ HF_INLINE __u32 hf_chooser_of(const struct hf_service *service, const struct hf_
 				    : hf_slot_hash(flow_hash);
 }
 
-HF_INLINE const struct hf_slot *hf_find_slot(const struct hf_service *service, __u32 chooser)
+HF_INLINE const struct hf_slot *hf_find_slot(const struct hf_service *service, __u32 slot_hash)
 {
 	__u32 pool = service->pool;
 	void *table = bpf_map_lookup_elem(&pools, &pool);
@@ -143,7 +143,7 @@ HF_INLINE const struct hf_slot *hf_find_slot(const struct hf_service *service, _
 
 	if (!table)
 		return NULL;
-	index = hf_slot_index(chooser, service->table_size);
+	index = hf_slot_index(slot_hash, service->table_size);
 	return bpf_map_lookup_elem(table, &index);
 }
 
@@ -156,9 +156,9 @@ HF_INLINE const struct hf_summary *hf_lookup_summary(void *outer, __u32 pool)
 }
 
 /* The slot's home if that is its choice, and the pool's summary says so. */
-HF_INLINE __u16 hf_settled_home(const struct hf_service *service, __u32 chooser)
+HF_INLINE __u16 hf_settled_home(const struct hf_service *service, __u32 slot_hash)
 {
-	const __u32 index = hf_slot_index(chooser, service->table_size);
+	const __u32 index = hf_slot_index(slot_hash, service->table_size);
 	const struct hf_summary *summary;
 
 	if (hf_has_small_summary(service->table_size)) {
@@ -170,9 +170,9 @@ HF_INLINE __u16 hf_settled_home(const struct hf_service *service, __u32 chooser)
 	return summary ? hf_summary_home(summary, index, HF_SUMMARY_SLOTS) : HF_NO_BACKEND;
 }
 
-HF_INLINE __u16 hf_slot_choice(const struct hf_service *service, __u32 chooser)
+HF_INLINE __u16 hf_slot_choice(const struct hf_service *service, __u32 slot_hash)
 {
-	const struct hf_slot *slot = hf_find_slot(service, chooser);
+	const struct hf_slot *slot = hf_find_slot(service, slot_hash);
 
 	return slot ? slot->backend : HF_NO_BACKEND;
 }
@@ -196,10 +196,10 @@ HF_INLINE bool hf_is_choice_too_new(const struct hf_service *service, const stru
 }
 
 /* Not static: the verifier looks at it once. */
-__attribute__((noinline)) __u32 hf_usable_choice(const struct hf_service *service, __u32 chooser,
+__attribute__((noinline)) __u32 hf_usable_choice(const struct hf_service *service, __u32 slot_hash,
 						 __be16 port)
 {
-	const struct hf_slot *slot = service ? hf_find_slot(service, chooser) : NULL;
+	const struct hf_slot *slot = service ? hf_find_slot(service, slot_hash) : NULL;
 	const __u16 id =
 		slot && !hf_is_choice_too_new(service, slot) ? slot->backend : HF_NO_BACKEND;
 
@@ -210,10 +210,10 @@ __attribute__((noinline)) __u32 hf_usable_choice(const struct hf_service *servic
 
 /* The backend for a new flow that must avoid its slot's choice. Nodes that avoid the same backends
  * find the same one. If there is none, the choice is as good as any. Not static, as above. */
-__attribute__((noinline)) __u32 hf_rehash_choice(const struct hf_service *service, __u32 chooser,
+__attribute__((noinline)) __u32 hf_rehash_choice(const struct hf_service *service, __u32 slot_hash,
 						 __be16 port, __u16 choice)
 {
-	__u64 next = chooser;
+	__u64 next = slot_hash;
 
 	for (int i = 0; i < HF_REHASH_ATTEMPTS; i++) {
 		__u16 id;
@@ -229,8 +229,8 @@ __attribute__((noinline)) __u32 hf_rehash_choice(const struct hf_service *servic
 /* The backend that stands in for a choice that is too new. With affinity, a client must not move
  * twice, so only the slot's home can. Not static, as above. */
 __attribute__((noinline)) __u32 hf_substitute_new_backend(const struct hf_service *service,
-							  const struct hf_slot *slot, __u32 chooser,
-							  __be16 port)
+							  const struct hf_slot *slot,
+							  __u32 slot_hash, __be16 port)
 {
 	const struct hf_backend *home = slot ? hf_find_backend(slot->home) : NULL;
 
@@ -241,34 +241,34 @@ __attribute__((noinline)) __u32 hf_substitute_new_backend(const struct hf_servic
 	    !hf_is_penalised(service, port, slot->home))
 		return slot->home;
 	return service->client_bits ? slot->backend
-				    : hf_rehash_choice(service, chooser, port, slot->backend);
+				    : hf_rehash_choice(service, slot_hash, port, slot->backend);
 }
 
 /* The backend of a new flow: its slot's choice, unless this node can't reach that, or it has a
  * penalty, or is too new. Then the flow is an exception, which all nodes are told about, as after a
  * change of the pool. */
-HF_INLINE __u16 hf_backend_for_new_flow(const struct hf_service *service, __u32 chooser,
+HF_INLINE __u16 hf_backend_for_new_flow(const struct hf_service *service, __u32 slot_hash,
 					__be16 port)
 {
-	const struct hf_slot *slot = hf_find_slot(service, chooser);
+	const struct hf_slot *slot = hf_find_slot(service, slot_hash);
 	const __u16 choice = slot ? slot->backend : HF_NO_BACKEND;
 
 	if (choice == HF_NO_BACKEND || service->is_stateless)
 		return choice;
 	if (!hf_is_backend_reachable(service, choice) ||
-	    chooser % HF_PENALTY_PARTS >= hf_penalty_share(service, port, choice))
-		return hf_rehash_choice(service, chooser, port, choice);
+	    slot_hash % HF_PENALTY_PARTS >= hf_penalty_share(service, port, choice))
+		return hf_rehash_choice(service, slot_hash, port, choice);
 	return hf_is_choice_too_new(service, slot)
-		       ? hf_substitute_new_backend(service, slot, chooser, port)
+		       ? hf_substitute_new_backend(service, slot, slot_hash, port)
 		       : choice;
 }
 
 /* Returns bits of enum hf_slot_flag. If nodes may choose different backends for the slot, a
  * datagram begins a flow only after other nodes were asked. Not static, as above. */
 __attribute__((noinline)) __u32 hf_effective_slot_flags(const struct hf_service *service,
-							__u32 chooser, __be16 port)
+							__u32 slot_hash, __be16 port)
 {
-	const struct hf_slot *slot = service ? hf_find_slot(service, chooser) : NULL;
+	const struct hf_slot *slot = service ? hf_find_slot(service, slot_hash) : NULL;
 
 	if (!slot)
 		return 0;
@@ -399,15 +399,16 @@ HF_INLINE void hf_select_and_pin(struct hf_flow *f, __u64 *cell, __u64 old)
 {
 	const struct hf_packet *p = f->packet;
 	bool is_start = p->protocol != IPPROTO_TCP || hf_starts_flow(p);
-	__u32 chooser;
+	__u32 slot_hash;
 
 	f->backend_id = HF_NO_BACKEND;
 	f->fallback = hf_validate_new_flow(f->table, p);
 	if (!hf_should_continue(f->fallback) || (f->service->is_draining && is_start))
 		return;
-	chooser = hf_chooser_of(f->service, p, f->flow_hash);
-	f->backend_id = is_start ? hf_backend_for_new_flow(f->service, chooser, p->destination_port)
-				 : hf_slot_choice(f->service, chooser);
+	slot_hash = hf_slot_hash_of(f->service, p, f->flow_hash);
+	f->backend_id =
+		is_start ? hf_backend_for_new_flow(f->service, slot_hash, p->destination_port)
+			 : hf_slot_choice(f->service, slot_hash);
 	/* There is nothing to pin, or no packets follow because this one is a reset. */
 	if (f->backend_id != HF_NO_BACKEND && !f->service->is_stateless &&
 	    !(p->tcp_flags & HF_TCP_RST))

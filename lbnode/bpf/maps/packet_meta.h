@@ -32,7 +32,7 @@ struct hf_packet_meta {
 	__u8 hops;	    /* how many nodes it has been sent to */
 	bool was_held;	    /* lbnode has held it until the owners answered */
 	__u32 outcome;	    /* struct hf_outcome: what happened to it, for tracing */
-	__u32 chooser;	    /* selects its flow's slot */
+	__u32 slot_hash;    /* selects its flow's slot */
 	__u32 returned_by;  /* hf_address_hash() of the backend that it has just come from, or 0 */
 	__u32 cookie_backend;	/* the backend that its cookie names; HF_NO_BACKEND: none */
 	bool origin_wants_back; /* by its origin (HF_ENVELOPE_SEND_BACK) */

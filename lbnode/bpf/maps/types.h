@@ -441,7 +441,7 @@ struct hf_cluster {
  * pins the flow to the backend in the answer. */
 struct hf_flow_query {
 	__u64 flow_hash;
-	__u32 chooser; /* selects its slot */
+	__u32 slot_hash; /* selects its slot */
 	__u16 pool;
 	__u8 state;	  /* enum hf_pin_state: of the new pin, if nobody knows the flow; or NONE */
 	__u8 is_fragment; /* about a first fragment: another node may well have the flow */

@@ -118,7 +118,7 @@ HF_INLINE bool hf_is_first_of_flow(hf_context *ctx, const struct hf_packet_meta 
 
 	if (meta->flow_protocol == IPPROTO_TCP || meta->kind == HF_KIND_ICMP_ERROR)
 		return meta->kind == HF_KIND_FIRST_FRAGMENT && hf_starts_flow(&meta->packet);
-	flags = hf_effective_slot_flags(service, meta->chooser, meta->packet.destination_port);
+	flags = hf_effective_slot_flags(service, meta->slot_hash, meta->packet.destination_port);
 	/* If connection IDs may name backends, all slots have that doubt. */
 	if (meta->kind == HF_KIND_WHOLE)
 		return flags == HF_SLOT_USES_SERVER_IDS ||
@@ -140,7 +140,7 @@ __attribute__((noinline)) __u32 hf_previous_home(void)
 	service = hf_service_lookup_slow(table, meta->packet.destination, meta->packet.family,
 					 meta->packet.destination_port, IPPROTO_TCP);
 	slot = service ? hf_find_slot(service,
-				      hf_chooser_of(service, &meta->packet, meta->flow_hash))
+				      hf_slot_hash_of(service, &meta->packet, meta->flow_hash))
 		       : NULL;
 	return slot ? slot->home : HF_NO_BACKEND;
 }
@@ -277,7 +277,7 @@ HF_INLINE __u16 hf_penalty_substitute(const struct hf_packet_meta *meta,
 
 	if (hf_penalty_share(service, port, choice) == HF_NO_PENALTY)
 		return HF_NO_BACKEND;
-	return hf_rehash_choice(service, meta->chooser, port, choice);
+	return hf_rehash_choice(service, meta->slot_hash, port, choice);
 }
 
 /* A return from outside the tries counts only if that backend was tried as one of the rest. If the
@@ -340,7 +340,7 @@ __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 	const struct hf_cluster *c = hf_active_cluster();
 	const struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_service *service = meta ? hf_service_of(meta) : NULL;
-	const struct hf_slot *slot = service ? hf_find_slot(service, meta->chooser) : NULL;
+	const struct hf_slot *slot = service ? hf_find_slot(service, meta->slot_hash) : NULL;
 
 	if (!f || !service)
 		return false;
@@ -374,7 +374,7 @@ __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 	if (f->continues_tcp)
 		hf_read_tcp_facts(f, meta, service);
 	else
-		f->new_flow_backend = hf_backend_for_new_flow(service, meta->chooser,
+		f->new_flow_backend = hf_backend_for_new_flow(service, meta->slot_hash,
 							      meta->packet.destination_port);
 	return true;
 }

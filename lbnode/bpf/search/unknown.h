@@ -24,7 +24,7 @@ HF_INLINE void hf_send_query(const struct hf_packet_meta *meta, const struct hf_
 		return;
 	__builtin_memset(q, 0, sizeof(*q));
 	q->flow_hash = meta->flow_hash;
-	q->chooser = meta->chooser;
+	q->slot_hash = meta->slot_hash;
 	q->pool = service->pool;
 	q->service = service->id;
 	q->state = meta->flow_protocol != IPPROTO_TCP ? HF_PIN_UDP_NEW : HF_PIN_TENTATIVE;

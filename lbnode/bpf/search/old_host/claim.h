@@ -92,7 +92,7 @@ HF_INLINE struct hf_outcome hf_check_claim(const struct hf_service_table *table,
 	*flow_hash = hf_packet_flow_hash(&flow);
 	if (!hf_is_token_valid(c, &token, *flow_hash))
 		return hf_drop(HF_COUNT_DROP_CLAIM_TOKEN);
-	*choice = hf_slot_choice(service, hf_chooser_of(service, &flow, *flow_hash));
+	*choice = hf_slot_choice(service, hf_slot_hash_of(service, &flow, *flow_hash));
 	return hf_continue();
 }
 

@@ -25,7 +25,7 @@ HF_INLINE __u32 hf_put_second_backend(struct hf_gue_option *option,
 	if (!service || !service->has_last_chance || meta->flow_protocol != IPPROTO_TCP ||
 	    (meta->kind != HF_KIND_WHOLE && meta->kind != HF_KIND_ICMP_ERROR))
 		return 0;
-	slot = hf_find_slot(service, meta->chooser);
+	slot = hf_find_slot(service, meta->slot_hash);
 	if (!slot)
 		return 0;
 	other = hf_find_pool_backend(service,
