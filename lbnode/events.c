@@ -59,10 +59,10 @@ static void on_netlink_readable(uv_poll_t *handle, int status, int events)
 
 static void report_to_feed(struct hf_parts *p)
 {
-	const struct hf_feed_facts inputs = {
+	const struct hf_feed_inputs inputs = {
 		.instance = p->lbnode.instance,
 		.plan = hf_planner_plan(p->planner),
-		.steady = &p->l2_announcer.election,
+		.election = &p->l2_announcer.election,
 		.speakers = &p->lease.speakers,
 	};
 

@@ -42,7 +42,7 @@ bool hf_vip_drains_answer(struct hf_reply_queue *replies, const Holdfast__Decide
 	if (!is_announced_by_bgp(replies->lbnode->config, &vips) &&
 	    (request->drained || !hf_vip_drain_find_entry(store, &vips)))
 		return hf_defer_entries(replies, NULL, 0, to);
-	hf_vip_drain_write(&drain, &vips, request->drained);
+	hf_vip_drain_encode(&drain, &vips, request->drained);
 	hf_health_publish(health, drain.entry, hf_now());
 	entry = hf_vip_drain_find_entry(store, &vips);
 	return hf_defer_entries(replies, &entry, entry ? 1 : 0, to);

@@ -1,27 +1,28 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/announce/core/obstacles.h"
 
-bool hf_obstacle_is_unannounced(const struct hf_config *c, const struct hf_speakers *speakers,
+bool hf_obstacle_is_unannounced(const struct hf_config *config, const struct hf_speakers *speakers,
 				uint32_t family)
 {
-	uint64_t own = 0, other = 0, announced = 0;
+	uint64_t family_bits = 0, other_family_bits = 0, announced_bits = 0;
 
-	if (!c->bgp.local_as || c->by_arp || !speakers->self)
+	if (!config->bgp.local_as || config->by_arp || !speakers->self)
 		return false;
 	if (!speakers->count)
 		return true;
 	for (uint32_t i = 0; i < speakers->count; i++)
-		announced |= ~speakers->speaker[i].missing_vips;
-	for (uint32_t i = 0; i < c->service_count; i++) {
-		const struct hf_prefix *vips = &c->services[i].vips;
+		announced_bits |= ~speakers->speaker[i].missing_vips;
+	for (uint32_t i = 0; i < config->service_count; i++) {
+		const struct hf_prefix *vips = &config->services[i].vips;
 
 		if (vips->address.family == family)
-			own |= hf_vip_hash_bit(hf_vip_hash(vips));
+			family_bits |= hf_vip_hash_bit(hf_vip_hash(vips));
 		else
-			other |= hf_vip_hash_bit(hf_vip_hash(vips));
+			other_family_bits |= hf_vip_hash_bit(hf_vip_hash(vips));
 	}
 	/* VIPs share their bits, so the other family might be the one that the nodes lack. */
-	return !(own & announced) && ((own & ~other) || (other & announced));
+	return !(family_bits & announced_bits) &&
+	       ((family_bits & ~other_family_bits) || (other_family_bits & announced_bits));
 }
 
 bool hf_obstacle_is_down(const struct hf_plan_pool *pool)

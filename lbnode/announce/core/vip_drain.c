@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-void hf_vip_drain_write(struct hf_vip_drain_entry *out, const struct hf_prefix *vips,
-			bool is_drained)
+void hf_vip_drain_encode(struct hf_vip_drain_entry *out, const struct hf_prefix *vips,
+			 bool is_drained)
 {
 	const uint32_t length = hf_address_length(vips->address.family);
 
@@ -20,10 +20,10 @@ void hf_vip_drain_write(struct hf_vip_drain_entry *out, const struct hf_prefix *
 const struct hf_kv_entry *hf_vip_drain_find_entry(const struct hf_kv_store *store,
 						  const struct hf_prefix *vips)
 {
-	struct hf_vip_drain_entry wanted;
+	struct hf_vip_drain_entry probe;
 
-	hf_vip_drain_write(&wanted, vips, false);
-	return hf_kv_find(store, wanted.key, wanted.entry.key_length);
+	hf_vip_drain_encode(&probe, vips, false);
+	return hf_kv_find(store, probe.key, probe.entry.key_length);
 }
 
 struct hf_vip_drain hf_vip_drain_read(const struct hf_kv_store *store, const struct hf_prefix *vips)

@@ -26,8 +26,8 @@ struct hf_vip_drain_entry {
 };
 
 /* Writes the notice, which still lacks its author and version. */
-void hf_vip_drain_write(struct hf_vip_drain_entry *out, const struct hf_prefix *vips,
-			bool is_drained);
+void hf_vip_drain_encode(struct hf_vip_drain_entry *out, const struct hf_prefix *vips,
+			 bool is_drained);
 
 /* Returns the VIP's notice, or NULL. */
 const struct hf_kv_entry *hf_vip_drain_find_entry(const struct hf_kv_store *store,

@@ -87,7 +87,7 @@ void command_drain_vip(struct node *at, bool drains)
 	struct hf_vip_drain_entry written;
 
 	d->replaces = at->saved.known;
-	hf_vip_drain_write(&written, &vip, drains);
+	hf_vip_drain_encode(&written, &vip, drains);
 	hf_health_publish(at->health, written.entry, now_at(at));
 	d->vip_drain = hf_vip_drain_read(board, &vip);
 	spread(at, hf_vip_drain_find_entry(board, &vip), d);
