@@ -96,7 +96,7 @@ static bool has_draining_flows(void *context, const struct hf_config_pool *pool,
 	const struct hf_parts *p = context;
 	const uint16_t id = hf_backends_id(p->backends, member->identity);
 
-	return id != HF_NO_BACKEND && hf_home_updater_has_flows(p->settling, id) &&
+	return id != HF_NO_BACKEND && hf_home_updater_has_flows(p->home_updater, id) &&
 	       hf_pools_is_draining(p->forwarding->pools, pool, id);
 }
 
@@ -123,7 +123,7 @@ static void on_tick(uv_timer_t *timer)
 	hf_forwarding_flush(p->forwarding);
 	hf_changes_tick(p->changes);
 	hf_drain_sync_learn(&p->drain_sync);
-	hf_home_updater_tick(p->settling);
+	hf_home_updater_tick(p->home_updater);
 	hf_drain_sync_share_backends(&p->drain_sync);
 	hf_auto_drain_tick(&drainer, hf_planner_plan(p->planner), p->forwarding);
 	hf_passive_tick(p->passive);
@@ -198,7 +198,7 @@ static void on_node_list(void *context, struct hf_stamp clock, uint64_t self, co
 	hf_health_set_clock(p->health, clock, hf_now());
 	hf_dataplane_set_node_count(p->dataplane, count);
 	hf_health_set_nodes(p->health, self, nodes, count, hf_now());
-	hf_home_updater_set_nodes(p->settling, self, nodes, count);
+	hf_home_updater_set_nodes(p->home_updater, self, nodes, count);
 	hf_check_runner_reschedule(&p->checks.runner);
 }
 

@@ -35,7 +35,7 @@ static void close_loop(struct hf_parts *p)
 
 static void stop_settling(struct hf_parts *p)
 {
-	hf_home_updater_stop(p->settling);
+	hf_home_updater_stop(p->home_updater);
 }
 
 static int start_passive_health(struct hf_parts *p)
@@ -144,7 +144,7 @@ static int start_metrics(struct hf_parts *p)
 		.dataplane = p->dataplane,
 		.health = p->health,
 		.flows = &p->flows,
-		.settling = p->settling,
+		.settling = p->home_updater,
 		.interfaces = &p->interfaces,
 		.l2_election = &p->l2_announcer.election,
 		.reload = &p->reload,
@@ -197,7 +197,7 @@ static struct hf_drain_answers_deps drain_answers_needs(struct hf_parts *p)
 	return (struct hf_drain_answers_deps){
 		.planner = p->planner,
 		.backends = p->backends,
-		.settling = p->settling,
+		.settling = p->home_updater,
 		.path_probes = p->path_probes,
 		.l2_election = &p->l2_announcer.election,
 		.sync = &p->sync.status,
@@ -216,7 +216,7 @@ static struct hf_backend_answers_deps backend_answers_needs(struct hf_parts *p)
 		.dataplane = p->dataplane,
 		.health = p->health,
 		.flows = &p->flows,
-		.settling = p->settling,
+		.settling = p->home_updater,
 		.path_probes = p->path_probes,
 		.direct_monitor = &p->direct_monitor,
 		.changes = p->changes,
@@ -375,7 +375,7 @@ static int start_own_backend(struct hf_parts *p)
 		.backends = p->backends,
 		.netlink = p->netlink,
 		.readiness = &p->readiness,
-		.home_updater = p->settling,
+		.home_updater = p->home_updater,
 		.interfaces = &p->interfaces,
 		.l2_announcer = &p->l2_announcer,
 		.checking = &p->checks.runner,

@@ -344,13 +344,13 @@ static int open_settling(struct hf_parts *p)
 		.uplink_probes = p->uplink_probes,
 	};
 
-	p->settling = hf_home_updater_new(&deps);
-	return p->settling ? 0 : -ENOMEM;
+	p->home_updater = hf_home_updater_new(&deps);
+	return p->home_updater ? 0 : -ENOMEM;
 }
 
 static void close_settling(struct hf_parts *p)
 {
-	hf_home_updater_delete(p->settling);
+	hf_home_updater_delete(p->home_updater);
 }
 
 static int open_passive_health(struct hf_parts *p)
@@ -359,7 +359,7 @@ static int open_passive_health(struct hf_parts *p)
 		.planner = p->planner,
 		.forwarding = p->forwarding,
 		.health = p->health,
-		.settling = p->settling,
+		.settling = p->home_updater,
 		.answers = &p->flows.answer_rates,
 		.arrivals = p->flows.arrivals,
 		.presences = &p->presences,

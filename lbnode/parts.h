@@ -51,7 +51,7 @@ struct hf_parts {
 
 	/* Flows, and other nodes: */
 	struct hf_flows flows;
-	struct hf_home_updater *settling;
+	struct hf_home_updater *home_updater;
 	struct hf_drain_sync drain_sync;
 	struct hf_sync_client sync;
 	struct hf_presences presences;
