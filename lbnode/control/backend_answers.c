@@ -163,20 +163,20 @@ static void fill_traffic(const struct hf_backend_answers_deps *n, uint16_t id,
 			 Holdfast__BackendState *to)
 {
 	const struct hf_traffic sum = hf_dataplane_backend_traffic(n->dataplane, id);
-	const struct hf_backend_host *host = hf_home_updater_host(n->settling, id);
+	const struct hf_backend_host *host = hf_home_updater_host(n->home_updater, id);
 
-	to->pins = hf_home_updater_count_flows(n->settling, id);
+	to->pins = hf_home_updater_count_flows(n->home_updater, id);
 	to->lists = host->can_list;
 	to->connections = host->connections;
-	to->at_risk = hf_home_updater_is_at_risk(n->settling, id,
+	to->at_risk = hf_home_updater_is_at_risk(n->home_updater, id,
 						 hf_path_probes_has_replied(n->path_probes, id));
-	to->returns = hf_home_updater_host(n->settling, id)->return_level != HF_RETURNS_NOTHING;
+	to->returns = hf_home_updater_host(n->home_updater, id)->return_level != HF_RETURNS_NOTHING;
 	to->packets = sum.packets;
 	to->bytes = sum.bytes;
 	to->flows = sum.flows;
 	to->learnt_mtu = n->forwarding->path[id].mtu;
 	/* Without slots and flows nothing is sent to it, so no next hop is kept. */
-	to->unreached = (to->weight || hf_home_updater_has_flows(n->settling, id)) &&
+	to->unreached = (to->weight || hf_home_updater_has_flows(n->home_updater, id)) &&
 			!hf_forwarding_reaches(n->forwarding, id);
 	to->answers_pings = hf_path_probes_has_replied(n->path_probes, id);
 }
@@ -221,7 +221,7 @@ static void fill_backend(const struct hf_backend_answers_deps *n, const struct h
 	to->backup = backend->member.is_backup;
 	to->reported_weight = backend->reported.value;
 	to->on_trial = backend->is_half_open;
-	to->reports = evidence.had_lbhost && hf_home_updater_host(n->settling, id)->list_port &&
+	to->reports = evidence.had_lbhost && hf_home_updater_host(n->home_updater, id)->list_port &&
 		      !evidence.error;
 	to->pool_state = (char *)hf_pool_state_name(pool->state);
 	to->encapsulation = (char *)hf_config_encapsulation_name(backend->member.encapsulation);
@@ -235,7 +235,7 @@ static void fill_backend(const struct hf_backend_answers_deps *n, const struct h
 	else if (id != HF_NO_BACKEND)
 		to->why_pins = (char *)hf_pools_pin_reason(n->forwarding->pools, pool->config, id);
 	if (id != HF_NO_BACKEND && pool->config->settles)
-		to->list_error = (char *)hf_home_updater_list_error(n->settling, id);
+		to->list_error = (char *)hf_home_updater_list_error(n->home_updater, id);
 	if (pool->config->passive != HF_CONFIG_PASSIVE_OFF)
 		fill_passive_health(n->flows, pool->config, id, &evidence, row);
 	fill_check(n->health, pool->config, backend, &evidence, row);

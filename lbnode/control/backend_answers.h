@@ -12,7 +12,7 @@ struct hf_backend_answers_deps {
 	const struct hf_dataplane *dataplane;
 	const struct hf_health *health;
 	const struct hf_flows *flows;
-	const struct hf_home_updater *settling;
+	const struct hf_home_updater *home_updater;
 	const struct hf_path_probes *path_probes;
 	const struct hf_direct_monitor *direct_monitor;
 	const struct hf_changes *changes;

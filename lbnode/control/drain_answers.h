@@ -8,7 +8,7 @@
 struct hf_drain_answers_deps {
 	const struct hf_planner *planner;
 	const struct hf_backends *backends;
-	const struct hf_home_updater *settling;
+	const struct hf_home_updater *home_updater;
 	const struct hf_path_probes *path_probes;
 	const struct hf_l2_election *l2_election;
 	const struct hf_sync_status *sync;

@@ -133,7 +133,7 @@ static struct hf_penalty_summary penalties_of(const struct backend_ref *s)
 static int64_t measure_backend(const struct backend_ref *s, enum quantity quantity)
 {
 	const struct hf_node_metrics_deps *n = s->deps;
-	const struct hf_backend_host *host = hf_home_updater_host(n->settling, s->id);
+	const struct hf_backend_host *host = hf_home_updater_host(n->home_updater, s->id);
 	const struct hf_answer_rate *stats = &n->flows->answer_rates.backend[s->id];
 	const struct hf_health_target *t;
 
@@ -152,7 +152,7 @@ static int64_t measure_backend(const struct backend_ref *s, enum quantity quanti
 		return t ? hf_health_is_locally_up(t) != hf_verdict_is_up(&s->backend->verdict)
 			 : -1;
 	case FLOWS:
-		return hf_home_updater_count_flows(n->settling, s->id);
+		return hf_home_updater_count_flows(n->home_updater, s->id);
 	case LISTED:
 		return host->can_list ? (int64_t)host->connections : -1;
 	case UNANSWERED:

@@ -15,7 +15,7 @@ struct hf_node_metrics_deps {
 	struct hf_dataplane *dataplane;
 	const struct hf_health *health;
 	const struct hf_flows *flows;
-	const struct hf_home_updater *settling;
+	const struct hf_home_updater *home_updater;
 	const struct hf_interfaces *interfaces;
 	const struct hf_l2_election *l2_election;
 	const struct hf_reload *reload;
