@@ -6,33 +6,34 @@
 #include "lib/base/cleanup.h"
 
 /* Returns a descriptor, or a negative errno. */
-static int make_filter_table(const struct hf_config *config, const uint16_t *ids)
+static int build_filter_table(const struct hf_config *config, const uint16_t *service_ids)
 {
 	const uint32_t count = hf_filters_count_cells(config);
 	union hf_filter_cell *cells;
-	const int table = hf_kernel_table_create_filters(count, &cells);
+	const int table_fd = hf_kernel_table_create_filters(count, &cells);
 
-	if (table < 0)
-		return table;
-	hf_filters_build(cells, config, ids);
+	if (table_fd < 0)
+		return table_fd;
+	hf_filters_build(cells, config, service_ids);
 	hf_kernel_table_unmap(cells, count * sizeof(*cells));
-	return table;
+	return table_fd;
 }
 
-int hf_pools_apply_filters(struct hf_pools *p, const struct hf_config *config, const uint16_t *ids)
+int hf_pools_apply_filters(struct hf_pools *p, const struct hf_config *config,
+			   const uint16_t *service_ids)
 {
-	const uint64_t key = hf_filters_key(config, ids);
-	HF_AUTO_CLOSE int table = -1;
+	const uint64_t key = hf_filters_key(config, service_ids);
+	HF_AUTO_CLOSE int table_fd = -1;
 	int err;
 
 	if (key == p->filters_key)
 		return 0;
-	if (key && (table = make_filter_table(config, ids)) < 0)
-		return table;
-	err = hf_dataplane_set_filters(p->dataplane, table);
+	if (key && (table_fd = build_filter_table(config, service_ids)) < 0)
+		return table_fd;
+	err = hf_dataplane_set_filters(p->dataplane, table_fd);
 	if (err)
 		return err;
-	hf_filters_mark(p->dataplane->has_filter, config, ids);
+	hf_filters_mark(p->dataplane->has_filter, config, service_ids);
 	p->filters_key = key;
 	return 0;
 }
