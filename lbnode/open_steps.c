@@ -359,7 +359,7 @@ static int open_passive_health(struct hf_parts *p)
 		.planner = p->planner,
 		.forwarding = p->forwarding,
 		.health = p->health,
-		.settling = p->home_updater,
+		.home_updater = p->home_updater,
 		.answers = &p->flows.answer_rates,
 		.arrivals = p->flows.arrivals,
 		.presences = &p->presences,

@@ -79,7 +79,7 @@ static void add_peers(struct hf_passive *passive, enum peer_rank rank)
 		const struct hf_usable *u = &passive->pool->backends[i];
 		const uint16_t id = id_of_member(passive, u);
 		const struct hf_backend_host *host =
-			hf_home_updater_host(passive->deps.settling, id);
+			hf_home_updater_host(passive->deps.home_updater, id);
 
 		if (u->weight && !u->is_half_open && host->list_port && host->report_port &&
 		    rank == (has_penalty(passive, u)	? PEER_PENALISED
@@ -125,7 +125,7 @@ void hf_passive_select_pool(struct hf_passive *passive, const struct hf_plan_poo
 struct hf_evidence hf_passive_evidence(const struct hf_passive *passive, const struct hf_usable *u)
 {
 	const uint16_t id = id_of_member(passive, u);
-	const struct hf_backend_host *host = hf_home_updater_host(passive->deps.settling, id);
+	const struct hf_backend_host *host = hf_home_updater_host(passive->deps.home_updater, id);
 	const struct hf_answer_rate *counts = &passive->deps.answers->backend[id];
 	const struct hf_stamp stamp = hf_health_stamp(passive->deps.health, hf_now());
 	struct hf_evidence e = {
@@ -192,7 +192,7 @@ static bool is_suspect(const struct hf_passive *passive, const struct hf_plan_po
 		       const struct hf_usable *u)
 {
 	const uint16_t id = id_of_member(passive, u);
-	const struct hf_backend_host *host = hf_home_updater_host(passive->deps.settling, id);
+	const struct hf_backend_host *host = hf_home_updater_host(passive->deps.home_updater, id);
 	const struct hf_conn_counters *last = &passive->deps.answers->backend[id].last;
 	const struct hf_health_target *t =
 		hf_health_find_target(passive->deps.health, key_of_member(pool, u));
@@ -435,7 +435,7 @@ struct hf_passive *hf_passive_new(const struct hf_passive_deps *deps)
 
 int hf_passive_start(struct hf_passive *passive)
 {
-	passive->reports = hf_reports_new(passive->deps.settling);
+	passive->reports = hf_reports_new(passive->deps.home_updater);
 	return passive->reports ? 0 : -ENOMEM;
 }
 

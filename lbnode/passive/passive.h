@@ -21,7 +21,7 @@ struct hf_passive_deps {
 	struct hf_forwarding *forwarding;
 	/* The sources of evidence: */
 	struct hf_health *health;
-	struct hf_home_updater *settling;
+	struct hf_home_updater *home_updater;
 	const struct hf_answer_rates *answers;
 	const struct hf_arrival *arrivals; /* by service id */
 	const struct hf_presences *presences;

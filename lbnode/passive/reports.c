@@ -35,7 +35,7 @@ struct report_fetch {
 };
 
 struct hf_reports {
-	const struct hf_home_updater *settling;
+	const struct hf_home_updater *home_updater;
 	TAILQ_HEAD(, reporting_host) hosts;
 	uint32_t count;
 	struct reporting_host *host[HF_MAX_BACKENDS];
@@ -67,13 +67,13 @@ static void on_report_ended(void *context, int err)
 	f->report = NULL;
 }
 
-struct hf_reports *hf_reports_new(const struct hf_home_updater *settling)
+struct hf_reports *hf_reports_new(const struct hf_home_updater *home_updater)
 {
 	struct hf_reports *r = calloc(1, sizeof(*r));
 
 	if (!r)
 		return NULL;
-	r->settling = settling;
+	r->home_updater = home_updater;
 	TAILQ_INIT(&r->hosts);
 	for (struct report_fetch *f = r->fetch; f < r->fetch + FETCHES_MAX; f++)
 		f->client = (struct hf_host_client){ .on_data = on_report_data,
@@ -126,7 +126,8 @@ void hf_reports_request(struct hf_reports *r, uint16_t backend, const struct hf_
 
 static void start_fetch(struct hf_reports *r, struct report_fetch *f, struct reporting_host *h)
 {
-	const struct hf_backend_host *backend_host = hf_home_updater_host(r->settling, h->backend);
+	const struct hf_backend_host *backend_host =
+		hf_home_updater_host(r->home_updater, h->backend);
 	const struct hf_conn_list_request request = { .version = HF_RETURNS_ERRORS_TOO,
 						      .wants_report = true,
 						      .wants_clients = true,
@@ -143,7 +144,7 @@ static void start_fetch(struct hf_reports *r, struct report_fetch *f, struct rep
 	h->is_fetching = true;
 	h->is_requested = false;
 	h->key_count = 0;
-	hf_home_updater_connect(r->settling, &f->client, h->backend, backend_host->report_port);
+	hf_home_updater_connect(r->home_updater, &f->client, h->backend, backend_host->report_port);
 }
 
 /* Returns NULL if there is no room for this host. */

@@ -10,7 +10,7 @@ struct hf_reports;
 struct hf_home_updater;
 
 /* Returns NULL without memory. */
-struct hf_reports *hf_reports_new(const struct hf_home_updater *settling);
+struct hf_reports *hf_reports_new(const struct hf_home_updater *home_updater);
 /* The loop must run between these two. */
 void hf_reports_stop(struct hf_reports *reports);
 void hf_reports_delete(struct hf_reports *reports);
