@@ -141,7 +141,7 @@ static void set_filters(struct harness *h, const uint16_t *ids)
 	union hf_filter_cell *cells;
 	int fd;
 
-	hf_filters_mark(h->bpf->bss->has_filter, h->config, ids);
+	hf_filters_set_flags(h->bpf->bss->has_filter, h->config, ids);
 	if (!hf_filters_key(h->config, ids))
 		return;
 	fd = make_array(sizeof(*cells), count, BPF_F_INNER_MAP | BPF_F_MMAPABLE);

@@ -33,7 +33,7 @@ int hf_pools_apply_filters(struct hf_pools *p, const struct hf_config *config,
 	err = hf_dataplane_set_filters(p->dataplane, table_fd);
 	if (err)
 		return err;
-	hf_filters_mark(p->dataplane->has_filter, config, service_ids);
+	hf_filters_set_flags(p->dataplane->has_filter, config, service_ids);
 	p->filters_key = key;
 	return 0;
 }

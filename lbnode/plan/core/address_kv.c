@@ -5,37 +5,39 @@
 #include <string.h>
 
 /* Long enough for a repair, and short enough to reuse the address of a node that has left. */
-#define LIFETIME    (24 * 3600 * HF_STAMPS_PER_SECOND)
-#define RENEW_AFTER (3600 * HF_STAMPS_PER_SECOND)
+#define ENTRY_LIFETIME (24 * 3600 * HF_STAMPS_PER_SECOND)
+#define RENEW_AFTER    (3600 * HF_STAMPS_PER_SECOND)
 
-void hf_address_kv_add(struct hf_address_kv *own, const struct hf_address *address)
+void hf_address_kv_add(struct hf_address_kv *builder, const struct hf_address *address)
 {
 	const size_t length = hf_address_length(address->family);
 
-	if (!hf_address_is_routable(address) || own->length + 1 + length > sizeof(own->body))
+	if (!hf_address_is_routable(address) ||
+	    builder->length + 1 + length > sizeof(builder->body))
 		return;
-	own->body[own->length] = address->family;
-	memcpy(own->body + own->length + 1, address->word, length);
-	own->length += 1 + length;
+	builder->body[builder->length] = address->family;
+	memcpy(builder->body + builder->length + 1, address->word, length);
+	builder->length += 1 + length;
 }
 
-bool hf_address_kv_finish(struct hf_address_kv *own, uint64_t node, const struct hf_kv_store *store,
-			  struct hf_stamp now, struct hf_kv_entry *entry)
+bool hf_address_kv_finish(struct hf_address_kv *builder, uint64_t node,
+			  const struct hf_kv_store *store, struct hf_stamp now,
+			  struct hf_kv_entry *entry)
 {
 	const uint64_t id = htobe64(node);
-	const struct hf_kv_entry *posted;
+	const struct hf_kv_entry *published;
 
-	own->key[0] = HF_KV_ADDRESSES;
-	memcpy(own->key + 1, &id, sizeof(id));
-	*entry = (struct hf_kv_entry){ .key = own->key,
-				       .key_length = sizeof(own->key),
-				       .body = own->body,
-				       .body_length = own->length,
-				       .expires = HF_STAMP(now.tenths + LIFETIME) };
-	posted = hf_kv_find(store, own->key, sizeof(own->key));
-	return !posted || posted->expires.tenths < entry->expires.tenths - RENEW_AFTER ||
-	       posted->body_length != own->length ||
-	       memcmp(posted->body, own->body, own->length) != 0;
+	builder->key[0] = HF_KV_ADDRESSES;
+	memcpy(builder->key + 1, &id, sizeof(id));
+	*entry = (struct hf_kv_entry){ .key = builder->key,
+				       .key_length = sizeof(builder->key),
+				       .body = builder->body,
+				       .body_length = builder->length,
+				       .expires = HF_STAMP(now.tenths + ENTRY_LIFETIME) };
+	published = hf_kv_find(store, builder->key, sizeof(builder->key));
+	return !published || published->expires.tenths < entry->expires.tenths - RENEW_AFTER ||
+	       published->body_length != builder->length ||
+	       memcmp(published->body, builder->body, builder->length) != 0;
 }
 
 bool hf_address_kv_next(const struct hf_kv_entry *entry, size_t *cursor, struct hf_address *address)

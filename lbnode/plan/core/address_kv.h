@@ -19,12 +19,13 @@ struct hf_address_kv {
 };
 
 /* Addresses that don't fit are left out. */
-void hf_address_kv_add(struct hf_address_kv *own, const struct hf_address *address);
+void hf_address_kv_add(struct hf_address_kv *builder, const struct hf_address *address);
 
 /* Makes a notice that points into `own`, and still lacks its author and version. Returns whether it
  * must be posted, because the board has another one or an old one. */
-bool hf_address_kv_finish(struct hf_address_kv *own, uint64_t node, const struct hf_kv_store *store,
-			  struct hf_stamp now, struct hf_kv_entry *entry);
+bool hf_address_kv_finish(struct hf_address_kv *builder, uint64_t node,
+			  const struct hf_kv_store *store, struct hf_stamp now,
+			  struct hf_kv_entry *entry);
 
 /* Reads the next address of any notice. *cursor is 0 at first. False: there are no more. */
 bool hf_address_kv_next(const struct hf_kv_entry *entry, size_t *cursor,

@@ -11,10 +11,10 @@ struct filter_builder {
 	union hf_filter_cell *cells;
 	uint32_t used;
 	const struct hf_config *config;
-	uint32_t file_at[HF_CLIENT_FILES_MAX];
+	uint32_t file_offset[HF_CLIENT_FILES_MAX];
 };
 
-static bool has_lists(const struct hf_config_service *s)
+static bool has_client_lists(const struct hf_config_service *s)
 {
 	return hf_client_rule_is_set(&s->allow) || hf_client_rule_is_set(&s->deny);
 }
@@ -33,7 +33,7 @@ uint64_t hf_filters_key(const struct hf_config *config, const uint16_t *ids)
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		const struct hf_config_service *s = &config->services[i];
 
-		if (!has_lists(s))
+		if (!has_client_lists(s))
 			continue;
 		key = hf_hash_mix64(key + (ids[i] << 8 | s->vips.address.family));
 		key = mix_rule(mix_rule(key, &s->allow), &s->deny) | 1;
@@ -66,14 +66,15 @@ static uint32_t add_client_list(struct filter_builder *b, const struct hf_client
 	return b->used - list->count;
 }
 
-static struct hf_filter_list make_run(struct filter_builder *b, const struct hf_client_list *list,
-				      uint32_t family)
+static struct hf_filter_list build_run(struct filter_builder *b, const struct hf_client_list *list,
+				       uint32_t family)
 {
 	uint32_t first;
 
 	if (!list)
 		return (struct hf_filter_list){ 0, 0 };
-	first = list->file ? b->file_at[list - b->config->client_files] : add_client_list(b, list);
+	first = list->file ? b->file_offset[list - b->config->client_files]
+			   : add_client_list(b, list);
 	if (family == 4)
 		return (struct hf_filter_list){ first, list->ipv4_count };
 	return (struct hf_filter_list){ first + list->ipv4_count, list->count - list->ipv4_count };
@@ -85,26 +86,26 @@ void hf_filters_build(union hf_filter_cell *cells, const struct hf_config *confi
 	struct filter_builder b = { cells, HF_MAX_SERVICES, config, { 0 } };
 
 	for (uint32_t i = 0; i < config->client_file_count; i++)
-		b.file_at[i] = add_client_list(&b, &config->client_files[i]);
+		b.file_offset[i] = add_client_list(&b, &config->client_files[i]);
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		const struct hf_config_service *s = &config->services[i];
 
 		for (int k = 0; k < 2; k++) {
 			cells[ids[i]].allow[k] =
-				make_run(&b, s->allow.list[k], s->vips.address.family);
+				build_run(&b, s->allow.list[k], s->vips.address.family);
 			cells[ids[i]].deny[k] =
-				make_run(&b, s->deny.list[k], s->vips.address.family);
+				build_run(&b, s->deny.list[k], s->vips.address.family);
 		}
 	}
 }
 
 /* Packets read the marks meanwhile, so none that stays is cleared in between. */
-void hf_filters_mark(bool has_filter[HF_MAX_SERVICES], const struct hf_config *config,
-		     const uint16_t *ids)
+void hf_filters_set_flags(bool has_filter[HF_MAX_SERVICES], const struct hf_config *config,
+			  const uint16_t *ids)
 {
 	bool next[HF_MAX_SERVICES] = { false };
 
 	for (uint32_t i = 0; i < config->service_count; i++)
-		next[ids[i]] = has_lists(&config->services[i]);
+		next[ids[i]] = has_client_lists(&config->services[i]);
 	memcpy(has_filter, next, sizeof(next));
 }

@@ -17,7 +17,7 @@ void hf_filters_build(union hf_filter_cell *cells, const struct hf_config *confi
 		      const uint16_t *ids);
 
 /* Sets for each id whether its service has lists. */
-void hf_filters_mark(bool has_filter[HF_MAX_SERVICES], const struct hf_config *config,
-		     const uint16_t *ids);
+void hf_filters_set_flags(bool has_filter[HF_MAX_SERVICES], const struct hf_config *config,
+			  const uint16_t *ids);
 
 #endif
