@@ -35,7 +35,7 @@ static uint64_t returned(const struct mirror_bpf *mirror)
 {
 	uint64_t sum = 0;
 
-	hf_percpu_read(bpf_map__fd(mirror->maps.returned), 0, &sum, 1);
+	hf_percpu_sum(bpf_map__fd(mirror->maps.returned), 0, &sum, 1);
 	return sum;
 }
 

@@ -291,7 +291,7 @@ static int undo_host(const char *instance)
 int hf_host_run(const struct hf_host_settings *settings)
 {
 	struct agent a = { .netlink = -1 };
-	int err = hf_kernel_check(false);
+	int err = hf_kernel_check_requirements(false);
 	HF_AUTO_CLOSE int lock =
 		err ? err : hf_preflight_lock(HF_RUN_DIRECTORY, "lbhost", settings->instance);
 	bool was_attached;

@@ -74,7 +74,7 @@ int hf_host_show_statistics(FILE *out, const char *instance, bool json)
 	}
 	fprintf(out, json ? "{\"instance\": \"%s\", \"counters\": {" : "Instance %s\n", instance);
 	for (uint32_t i = 0; i < HF_HOST_COUNTER_END; i++) {
-		hf_percpu_read(map, i, &value, 1);
+		hf_percpu_sum(map, i, &value, 1);
 		lower(counters[i].name, name);
 		if (json)
 			fprintf(out, "%s\"%s\": %" PRIu64, i ? ", " : "", name, value);

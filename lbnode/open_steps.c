@@ -31,7 +31,7 @@ static int check_kernel(struct hf_parts *p)
 {
 	(void)p;
 	hf_preflight_raise_file_limit();
-	return hf_kernel_check(true);
+	return hf_kernel_check_requirements(true);
 }
 
 static int read_keys(struct hf_parts *p)

@@ -649,7 +649,7 @@ uint64_t harness_counter(const struct harness *h, enum hf_counter counter)
 {
 	uint64_t sum;
 
-	MUST(hf_percpu_read(bpf_map__fd(h->bpf->maps.counters), counter, &sum, 1) == 0, "counter");
+	MUST(hf_percpu_sum(bpf_map__fd(h->bpf->maps.counters), counter, &sum, 1) == 0, "counter");
 	return sum;
 }
 
@@ -657,7 +657,7 @@ static struct hf_traffic traffic(const struct bpf_map *map, uint32_t id)
 {
 	struct hf_traffic sum;
 
-	MUST(hf_percpu_read(bpf_map__fd(map), id, (uint64_t *)&sum, sizeof(sum) / 8) == 0,
+	MUST(hf_percpu_sum(bpf_map__fd(map), id, (uint64_t *)&sum, sizeof(sum) / 8) == 0,
 	     "read traffic");
 	return sum;
 }

@@ -134,9 +134,9 @@ static int load_programs(struct hf_host *host, const struct hf_host_cookie *cook
 	bpf->rodata->tunnel_mtu = s->mtu;
 	bpf->rodata->has_vip_list = s->allowed_count[HF_HOST_VIP];
 	bpf->rodata->has_backend_list = s->allowed_count[HF_HOST_BACKEND];
-	bpf->rodata->has_syn_cookies = hf_kernel_has("syn_cookies");
+	bpf->rodata->has_syn_cookies = hf_kernel_has_feature("syn_cookies");
 	bpf->rodata->has_conntrack = has_conntrack;
-	bpf->rodata->kernel_clears_tunnel_mark = is_in_tc && hf_kernel_unmarks_tunnels();
+	bpf->rodata->kernel_clears_tunnel_mark = is_in_tc && hf_kernel_can_clear_tunnel_flags();
 	bpf->rodata->vips_are_translated = s->vips_are_translated;
 	bpf->rodata->ports_are_mapped = s->mapping_count;
 	/* Listing those of other namespaces would take CAP_SYS_ADMIN. */
@@ -210,7 +210,7 @@ uint64_t hf_host_read_counter(const struct hf_host *host, enum hf_host_counter c
 {
 	uint64_t sum = 0;
 
-	hf_percpu_read(bpf_map__fd(host->bpf->maps.counters), counter, &sum, 1);
+	hf_percpu_sum(bpf_map__fd(host->bpf->maps.counters), counter, &sum, 1);
 	return sum;
 }
 

@@ -80,7 +80,7 @@ const char *hf_hooks_tc_reason(const struct hf_host_settings *s, struct hf_xdp_a
 		return "--tc is given";
 	if (access(LBNODE_ENABLED, F_OK) == 0)
 		return "this host is a node, too";
-	if (!hf_kernel_has("multi_buffer"))
+	if (!hf_kernel_has_feature("multi_buffer"))
 		return "the kernel lacks multi-buffer XDP";
 	for (uint32_t i = 0; i < s->interface_count; i++) {
 		const uint32_t ifindex = if_nametoindex(s->interface[i]);

@@ -362,7 +362,7 @@ static void check_drops(struct examination *e)
 	for (uint32_t i = HF_HOST_DROP_SOURCE; map >= 0 && i < HF_HOST_COUNTER_END; i++) {
 		uint64_t count = 0;
 
-		hf_percpu_read(map, i, &count, 1);
+		hf_percpu_sum(map, i, &count, 1);
 		if (count && i == HF_HOST_OTHER_TUNNELS)
 			add_finding(
 				e, DOUBTFUL, "tunnels",

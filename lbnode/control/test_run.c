@@ -102,14 +102,14 @@ static void run_once(struct lb_bpf *bpf, struct hf_test_run *run)
 
 	memcpy(in, run->frame, run->length);
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
-		hf_percpu_read(counters, i, &before[i], 1);
+		hf_percpu_sum(counters, i, &before[i], 1);
 	run->err = bpf_prog_test_run_opts(bpf_program__fd(bpf->progs.holdfast), &options);
 	if (run->err)
 		return;
 	run->verdict = options.retval;
 	run->length = options.data_size_out;
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++) {
-		hf_percpu_read(counters, i, &run->counters[i], 1);
+		hf_percpu_sum(counters, i, &run->counters[i], 1);
 		run->counters[i] -= before[i];
 	}
 }

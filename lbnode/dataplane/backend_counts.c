@@ -46,9 +46,9 @@ static struct hf_backend_counts sum_overflow(struct hf_overflow_fds overflow, ui
 {
 	struct hf_backend_counts sum;
 
-	if (hf_percpu_read(overflow.base, id, (uint64_t *)&sum, WORDS(sum)) &&
+	if (hf_percpu_sum(overflow.base, id, (uint64_t *)&sum, WORDS(sum)) &&
 	    overflow.extension > 0)
-		hf_percpu_read(overflow.extension, id, (uint64_t *)&sum, WORDS(sum));
+		hf_percpu_sum(overflow.extension, id, (uint64_t *)&sum, WORDS(sum));
 	return sum;
 }
 
@@ -56,7 +56,7 @@ struct hf_traffic hf_backend_counts_traffic(int array, struct hf_overflow_fds ov
 {
 	struct hf_traffic sum;
 
-	if (hf_percpu_read(array, id, (uint64_t *)&sum, WORDS(sum)))
+	if (hf_percpu_sum(array, id, (uint64_t *)&sum, WORDS(sum)))
 		return sum_overflow(overflow, id).traffic;
 	return sum;
 }
@@ -66,7 +66,7 @@ struct hf_conn_counters hf_backend_counts_connections(int array, struct hf_overf
 {
 	struct hf_conn_counters sum;
 
-	if (hf_percpu_read(array, id, (uint64_t *)&sum, WORDS(sum)))
+	if (hf_percpu_sum(array, id, (uint64_t *)&sum, WORDS(sum)))
 		return sum_overflow(overflow, id).connections;
 	return sum;
 }

@@ -36,7 +36,7 @@ static int log_load_error(int err)
 
 struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets, bool is_in_tc)
 {
-	const bool may_trace = !is_in_tc && hf_kernel_has("tracing");
+	const bool may_trace = !is_in_tc && hf_kernel_has_feature("tracing");
 	struct lb_bpf *bpf = hf_program_open(is_in_tc);
 
 	if (!bpf)
@@ -278,7 +278,7 @@ uint64_t hf_dataplane_read_counter(const struct hf_dataplane *dp, uint32_t count
 {
 	uint64_t sum = 0;
 
-	hf_percpu_read(bpf_map__fd(dp->bpf->maps.counters), counter, &sum, 1);
+	hf_percpu_sum(bpf_map__fd(dp->bpf->maps.counters), counter, &sum, 1);
 	return sum;
 }
 
@@ -298,8 +298,8 @@ struct hf_traffic hf_dataplane_service_traffic(const struct hf_dataplane *dp, ui
 {
 	struct hf_traffic sum;
 
-	hf_percpu_read(bpf_map__fd(dp->bpf->maps.service_traffic), id, (uint64_t *)&sum,
-		       sizeof(sum) / sizeof(uint64_t));
+	hf_percpu_sum(bpf_map__fd(dp->bpf->maps.service_traffic), id, (uint64_t *)&sum,
+		      sizeof(sum) / sizeof(uint64_t));
 	return sum;
 }
 
@@ -307,8 +307,8 @@ struct hf_conn_counters hf_dataplane_service_connections(const struct hf_datapla
 {
 	struct hf_conn_counters sum;
 
-	hf_percpu_read(bpf_map__fd(dp->bpf->maps.service_answers), id, (uint64_t *)&sum,
-		       sizeof(sum) / sizeof(uint64_t));
+	hf_percpu_sum(bpf_map__fd(dp->bpf->maps.service_answers), id, (uint64_t *)&sum,
+		      sizeof(sum) / sizeof(uint64_t));
 	return sum;
 }
 

@@ -31,7 +31,7 @@ static uint64_t read_counter(struct report *s, uint32_t counter)
 {
 	uint64_t sum;
 
-	hf_percpu_read(s->counters, counter, &sum, 1);
+	hf_percpu_sum(s->counters, counter, &sum, 1);
 	return sum;
 }
 
@@ -121,8 +121,8 @@ static void show_service(struct report *s, const struct hf_service *service, boo
 			first ? "" : ",", protocol, text, first_port, last_port);
 	else
 		fprintf(s->out, "  %-7s %-43s %-11s", protocol, text, ports);
-	hf_percpu_read(s->service_traffic, service->id, (uint64_t *)&t,
-		       sizeof(t) / sizeof(uint64_t));
+	hf_percpu_sum(s->service_traffic, service->id, (uint64_t *)&t,
+		      sizeof(t) / sizeof(uint64_t));
 	show_traffic(s, t);
 }
 

@@ -11,7 +11,7 @@
 
 static const struct required_feature {
 	const char *probe;
-	bool by_node, by_host;
+	bool needed_by_node, needed_by_host;
 	const char *message;
 } required[] = {
 	{ "programs", true, true, "BPF programs; allow bpf(2) in the seccomp profile" },
@@ -24,7 +24,7 @@ static const struct required_feature {
 	{ .probe = NULL },
 };
 
-bool hf_kernel_has(const char *feature)
+bool hf_kernel_has_feature(const char *feature)
 {
 	struct features_bpf *probes = features_bpf__open();
 	struct bpf_program *p;
@@ -40,7 +40,7 @@ bool hf_kernel_has(const char *feature)
 }
 
 /* The verifier does not check a helper's flags, so this looks for the flag's name. */
-bool hf_kernel_unmarks_tunnels(void)
+bool hf_kernel_can_clear_tunnel_flags(void)
 {
 	struct btf *types = btf__parse_raw(HF_KERNEL_BTF);
 	const int id =
@@ -55,7 +55,7 @@ bool hf_kernel_unmarks_tunnels(void)
 	return found;
 }
 
-int hf_kernel_check(bool is_node)
+int hf_kernel_check_requirements(bool is_node)
 {
 	hf_bpf_log_open();
 	if (hf_preflight_check_capabilities())
@@ -66,7 +66,8 @@ int hf_kernel_check(bool is_node)
 		return -ENOTSUP;
 	}
 	for (const struct required_feature *r = required; r->probe; r++)
-		if ((is_node ? r->by_node : r->by_host) && !hf_kernel_has(r->probe)) {
+		if ((is_node ? r->needed_by_node : r->needed_by_host) &&
+		    !hf_kernel_has_feature(r->probe)) {
 			hf_error("the kernel does not offer %s", r->message);
 			return -ENOTSUP;
 		}

@@ -9,11 +9,11 @@
 #define HF_KERNEL_BTF "/sys/kernel/btf/vmlinux"
 
 /* `feature`: the name of a program in features.bpf.c. */
-bool hf_kernel_has(const char *feature);
+bool hf_kernel_has_feature(const char *feature);
 /* Whether bpf_skb_adjust_room() can remove the marks that a tunnel leaves on a packet. */
-bool hf_kernel_unmarks_tunnels(void);
+bool hf_kernel_can_clear_tunnel_flags(void);
 /* Checks the rights, BTF, and the features that lbnode or lbhost can't do without. Returns 0, or
  * logs the first that is missing and returns a negative errno. */
-int hf_kernel_check(bool is_node);
+int hf_kernel_check_requirements(bool is_node);
 
 #endif

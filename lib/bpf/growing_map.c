@@ -9,8 +9,8 @@
 #include "lib/base/log.h"
 #include "lib/base/step.h"
 
-#define FREE_ENTRIES_A_CPU 128 /* LOCAL_FREE_TARGET in Linux's kernel/bpf/bpf_lru_list.c */
-#define KEY_BYTES_MAX	   512 /* a program's stack */
+#define FREE_ENTRIES_PER_CPU 128 /* LOCAL_FREE_TARGET in Linux's kernel/bpf/bpf_lru_list.c */
+#define KEY_BYTES_MAX	     512 /* a program's stack */
 
 void hf_growing_map_prepare_lru(struct bpf_map *base)
 {
@@ -18,7 +18,7 @@ void hf_growing_map_prepare_lru(struct bpf_map *base)
 
 	if (cpus > 0)
 		bpf_map__set_max_entries(base,
-					 bpf_map__max_entries(base) + cpus * FREE_ENTRIES_A_CPU);
+					 bpf_map__max_entries(base) + cpus * FREE_ENTRIES_PER_CPU);
 }
 
 static int add_extension(struct hf_growing_map *map)

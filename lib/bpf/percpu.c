@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-int hf_percpu_read(int map, uint32_t key, uint64_t *sums, size_t words)
+int hf_percpu_sum(int map, uint32_t key, uint64_t *sums, size_t words)
 {
 	int cpus = libbpf_num_possible_cpus(), err;
 	uint64_t *values = cpus > 0 ? calloc(cpus * words, sizeof(*values)) : NULL;

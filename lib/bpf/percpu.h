@@ -10,6 +10,6 @@
  * Adds up entry `key` of a per-CPU map whose values are `words` 64-bit numbers, into
  * sums[0..words-1]. Returns 0, or a negative errno, and then the sums are 0.
  */
-int hf_percpu_read(int map, uint32_t key, uint64_t *sums, size_t words);
+int hf_percpu_sum(int map, uint32_t key, uint64_t *sums, size_t words);
 
 #endif

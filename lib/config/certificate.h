@@ -13,7 +13,7 @@ struct hf_certificate {
 /* Reads the files that the check names, if any. Returns 0, or a negative errno and in `why` what is
  * wrong. The caller clears the certificate in both cases. */
 int hf_certificate_read(const struct hf_config_check *check, struct hf_certificate *certificate,
-			char *why, size_t size);
+			char *error, size_t size);
 void hf_certificate_clear(struct hf_certificate *certificate);
 
 #endif

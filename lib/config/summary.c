@@ -19,15 +19,15 @@ struct summary {
 
 static void add_item(struct summary *s, const char *item)
 {
-	const size_t length = strlen(s->text), room = HF_SUMMARY_SIZE - MORE_SIZE;
+	const size_t length = strlen(s->text), capacity = HF_SUMMARY_SIZE - MORE_SIZE;
 
 	if (strcmp(item, s->last) == 0)
 		return;
 	snprintf(s->last, sizeof(s->last), "%s", item);
-	if (s->omitted || (length && length + 2 + strlen(item) >= room))
+	if (s->omitted || (length && length + 2 + strlen(item) >= capacity))
 		s->omitted++;
 	else
-		snprintf(s->text + length, room - length, "%s%s", length ? "; " : "", item);
+		snprintf(s->text + length, capacity - length, "%s%s", length ? "; " : "", item);
 }
 
 static size_t count_common(const char *a, const char *b)

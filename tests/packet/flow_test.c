@@ -215,8 +215,8 @@ static struct hf_conn_counters count_connections(void)
 	struct hf_conn_counters sum = { 0 }, one;
 
 	for (uint32_t id = 0; id < 4; id++) {
-		hf_percpu_read(bpf_map__fd(h.bpf->maps.service_answers), id, (uint64_t *)&one,
-			       sizeof(one) / sizeof(uint64_t));
+		hf_percpu_sum(bpf_map__fd(h.bpf->maps.service_answers), id, (uint64_t *)&one,
+			      sizeof(one) / sizeof(uint64_t));
 		sum = hf_connections_add(&sum, &one);
 	}
 	return sum;

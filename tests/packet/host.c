@@ -103,7 +103,7 @@ int host_begin(void **state)
 	host_programs->rodata->has_conntrack = hf_conntrack_is_available();
 	/* HF_TEST_TC takes the path of older kernels, so that both are tested. */
 	host_programs->rodata->kernel_clears_tunnel_mark =
-		host_is_in_tc && !getenv("HF_TEST_TC") && hf_kernel_unmarks_tunnels();
+		host_is_in_tc && !getenv("HF_TEST_TC") && hf_kernel_can_clear_tunnel_flags();
 	hf_socket_programs_prepare(host_programs, host_maps_ports);
 	if (host_bpf__load(host_programs))
 		return -1;
@@ -129,8 +129,8 @@ uint64_t host_counter(enum hf_host_counter which)
 {
 	uint64_t value;
 
-	assert_int_equal(
-		hf_percpu_read(bpf_map__fd(host_programs->maps.counters), which, &value, 1), 0);
+	assert_int_equal(hf_percpu_sum(bpf_map__fd(host_programs->maps.counters), which, &value, 1),
+			 0);
 	return value;
 }
 
