@@ -284,7 +284,7 @@ static int undo_host(const char *instance)
 
 	hf_clsact_remove_added();
 	unlink(hf_host_repairs_path(instance));
-	hf_host_stay(instance);
+	hf_host_cancel_leave(instance);
 	return err ? err : restored;
 }
 
@@ -298,7 +298,7 @@ int hf_host_run(const struct hf_host_settings *settings)
 
 	if (lock < 0)
 		return lock;
-	hf_host_stay(settings->instance);
+	hf_host_cancel_leave(settings->instance);
 	was_attached = hf_host_is_pinned(settings->instance);
 	err = serve(&a, settings);
 	if (!err)

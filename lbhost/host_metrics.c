@@ -24,7 +24,7 @@ static const struct {
 	HF_HOST_COUNTERS(HF_HOST_COUNTER_ROW)
 };
 
-static const char *lower(const char *name, char text[64])
+static const char *to_lower(const char *name, char text[64])
 {
 	size_t i;
 
@@ -49,14 +49,15 @@ void hf_host_metrics(void *context, FILE *out)
 		if (strncmp(counters[i].name, DROP, strlen(DROP)) == 0)
 			hf_metric_write_value(out, "holdfast_host_dropped_packets_total",
 					      hf_host_read_counter(host, i), "reason",
-					      lower(counters[i].name + strlen(DROP), text),
+					      to_lower(counters[i].name + strlen(DROP), text),
 					      (char *)NULL);
 	for (int i = 0; i < HF_HOST_COUNTER_END; i++)
 		if (strncmp(counters[i].name, DROP, strlen(DROP)) != 0)
-			hf_metric_write(
-				out,
-				HF_FORMAT("holdfast_host_%s_total", lower(counters[i].name, text)),
-				HF_METRIC_COUNTER, counters[i].text, hf_host_read_counter(host, i));
+			hf_metric_write(out,
+					HF_FORMAT("holdfast_host_%s_total",
+						  to_lower(counters[i].name, text)),
+					HF_METRIC_COUNTER, counters[i].text,
+					hf_host_read_counter(host, i));
 }
 
 int hf_host_show_statistics(FILE *out, const char *instance, bool json)
@@ -75,7 +76,7 @@ int hf_host_show_statistics(FILE *out, const char *instance, bool json)
 	fprintf(out, json ? "{\"instance\": \"%s\", \"counters\": {" : "Instance %s\n", instance);
 	for (uint32_t i = 0; i < HF_HOST_COUNTER_END; i++) {
 		hf_percpu_sum(map, i, &value, 1);
-		lower(counters[i].name, name);
+		to_lower(counters[i].name, name);
 		if (json)
 			fprintf(out, "%s\"%s\": %" PRIu64, i ? ", " : "", name, value);
 		else

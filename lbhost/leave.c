@@ -17,7 +17,7 @@
 /* Until the report has it, a probe has come, and the nodes' tables follow. */
 #define PROPAGATION_S 3
 #define TIMEOUT_S     10
-#define LIFE_S	      60
+#define DRAIN_S	      60
 
 int hf_host_leave(const char *instance)
 {
@@ -47,12 +47,12 @@ int hf_host_leave(const char *instance)
 
 bool hf_host_is_leaving(const char *instance)
 {
-	struct stat about;
+	struct stat status;
 
-	return stat(LEAVING_FILE(instance), &about) == 0 && time(NULL) - about.st_mtime < LIFE_S;
+	return stat(LEAVING_FILE(instance), &status) == 0 && time(NULL) - status.st_mtime < DRAIN_S;
 }
 
-void hf_host_stay(const char *instance)
+void hf_host_cancel_leave(const char *instance)
 {
 	unlink(LEAVING_FILE(instance));
 }

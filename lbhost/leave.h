@@ -14,6 +14,6 @@ int hf_host_leave(const char *instance);
 bool hf_host_is_leaving(const char *instance);
 
 /* To be called when lbhost starts, or is detached. */
-void hf_host_stay(const char *instance);
+void hf_host_cancel_leave(const char *instance);
 
 #endif

@@ -22,8 +22,8 @@
 struct settings {
 	struct hf_host_settings host;
 	bool json;
-	const char *with_host_bits; /* a --vip such as 203.0.113.10/24 */
-	struct hf_address client;   /* for the doctor; family 0: none */
+	const char *vip_with_host_bits; /* a --vip such as 203.0.113.10/24 */
+	struct hf_address client;	/* for the doctor; family 0: none */
 	enum { RUN, ENABLE, DISABLE } command;
 	char *const *arguments; /* as they were typed, without the program's name */
 };
@@ -83,7 +83,7 @@ static void parse_vip(void *context, const char *text, struct argp_state *state)
 	}
 	add_prefix(context, HF_HOST_VIP, text, state);
 	if (!hf_prefix_is_exact(text, vips))
-		s->with_host_bits = text;
+		s->vip_with_host_bits = text;
 }
 
 static void parse_backend(void *context, const char *text, struct argp_state *state)
@@ -91,13 +91,13 @@ static void parse_backend(void *context, const char *text, struct argp_state *st
 	add_prefix(context, HF_HOST_BACKEND, text, state);
 }
 
-static uint16_t read_number(const char *what, const char *text, long min, struct argp_state *state)
+static uint16_t read_number(const char *name, const char *text, long min, struct argp_state *state)
 {
 	char *end;
 	long value = strtol(text, &end, 10);
 
 	if (!*text || *end || value < min || value > UINT16_MAX)
-		argp_error(state, "\"%s\" is not a %s; use %ld to 65535", text, what, min);
+		argp_error(state, "\"%s\" is not a %s; use %ld to 65535", text, name, min);
 	return (uint16_t)value;
 }
 
@@ -207,13 +207,14 @@ static void parse_client(void *context, const char *text, struct argp_state *sta
 		argp_error(state, "--from: \"%s\" is not an address", text);
 }
 
-static void parse_command(void *context, const char *word, struct argp_state *state)
+static void parse_command(void *context, const char *argument, struct argp_state *state)
 {
 	struct settings *s = context;
 
-	if (s->command != RUN || (strcmp(word, "enable") != 0 && strcmp(word, "disable") != 0))
-		argp_error(state, "unknown command \"%s\"; use `enable` or `disable`", word);
-	s->command = word[0] == 'e' ? ENABLE : DISABLE;
+	if (s->command != RUN ||
+	    (strcmp(argument, "enable") != 0 && strcmp(argument, "disable") != 0))
+		argp_error(state, "unknown command \"%s\"; use `enable` or `disable`", argument);
+	s->command = argument[0] == 'e' ? ENABLE : DISABLE;
 }
 
 static void check_mappings(const struct hf_host_settings *s, struct argp_state *state)
@@ -288,16 +289,16 @@ static int run_host(void *context, const struct hf_daemon_options *options)
 	s->host.instance = options->instance;
 	if (s->command == DISABLE)
 		return hf_host_disable();
-	if (s->with_host_bits)
+	if (s->vip_with_host_bits)
 		hf_warning("--vip %s has host bits, and stands for the whole prefix",
-			   s->with_host_bits);
+			   s->vip_with_host_bits);
 	if (s->command == ENABLE)
 		return hf_host_enable(&s->host, s->arguments);
 	return (s->host.sets_up ? hf_setup_omit_bad_vips(&s->host) : 0) ?: hf_host_run(&s->host);
 }
 
-static struct settings given = { .host = { .gue_port = HF_GUE_PORT,
-					   .metrics.port = METRICS_PORT } };
+static struct settings parsed_settings = { .host = { .gue_port = HF_GUE_PORT,
+						     .metrics.port = METRICS_PORT } };
 
 static const struct hf_program_option own_options[] = {
 	{ .name = "interface",
@@ -353,22 +354,22 @@ static const struct hf_program_option own_options[] = {
 	{ .name = "cookie-key",
 	  .argument = "FILE",
 	  .help = "The pool's cookie_key_file, for --cookie",
-	  .text = &given.host.cookie.key_file },
+	  .text = &parsed_settings.host.cookie.key_file },
 	{ .name = "set-up",
 	  .help = "Set up this host, too: make the addresses of --vip local, don't answer ARP "
 		  "requests for them, and loosen a strict rp_filter; --detach undoes this",
-	  .flag = &given.host.sets_up },
+	  .flag = &parsed_settings.host.sets_up },
 	{ .name = "translated",
 	  .help = "This host's NAT leads clients on, as with kube-proxy, so VIPs need not be "
 		  "local, and --set-up does not make them so",
-	  .flag = &given.host.vips_are_translated },
+	  .flag = &parsed_settings.host.vips_are_translated },
 	{ .name = "generic",
 	  .help = "Use generic XDP, which is slower than --tc",
-	  .flag = &given.host.uses_generic_xdp },
+	  .flag = &parsed_settings.host.uses_generic_xdp },
 	{ .name = "tc",
 	  .help = "Leave the XDP hook to other programs, and work from tc alone (default: if "
 		  "native XDP is not available)",
-	  .flag = &given.host.avoids_xdp },
+	  .flag = &parsed_settings.host.avoids_xdp },
 	{ .name = "metrics",
 	  .argument = "ADDRESS:PORT",
 	  .help = "Serve metrics for Prometheus at this address, or none (default: 127.0.0.1:9163)",
@@ -382,7 +383,9 @@ static const struct hf_program_option own_options[] = {
 	  .help = "With --doctor: connect as this client (default: one that is connected, or an "
 		  "address that only a default route leads to)",
 	  .parse = parse_client },
-	{ .name = "json", .help = "With --stats: print one JSON object", .flag = &given.json },
+	{ .name = "json",
+	  .help = "With --stats: print one JSON object",
+	  .flag = &parsed_settings.json },
 	{ .name = "stats",
 	  .letter = 's',
 	  .help = "Print the instance's counters",
@@ -425,7 +428,7 @@ int main(int argc, char **argv)
 		.run = run_host,
 	};
 
-	given.arguments = argv + 1;
-	hf_address_parse("127.0.0.1", &given.host.metrics.address);
-	return hf_daemon_main(&lbhost, &given, argc, argv);
+	parsed_settings.arguments = argv + 1;
+	hf_address_parse("127.0.0.1", &parsed_settings.host.metrics.address);
+	return hf_daemon_main(&lbhost, &parsed_settings, argc, argv);
 }

@@ -15,7 +15,7 @@ bool hf_vip_read(const struct ifaddrs *a, struct hf_address *vip)
 	       hf_address_is_routable(vip);
 }
 
-const struct hf_address *hf_vips_client(uint32_t family)
+const struct hf_address *hf_vips_default_client(uint32_t family)
 {
 	static struct hf_address address[2];
 
@@ -34,7 +34,7 @@ static bool is_vip_in(const struct ifaddrs *list, const struct hf_address *addre
 	return hf_address_is_routable(address) && !hf_ifaddr_find(list, address);
 }
 
-bool hf_address_is_here(const struct hf_address *address)
+bool hf_address_is_on_interface(const struct hf_address *address)
 {
 	HF_AUTO_FREEIFADDRS struct ifaddrs *list = NULL;
 
@@ -63,13 +63,13 @@ bool hf_proc_socket_next(FILE *file, struct hf_proc_socket *s)
 
 	while (file && fgets(line, sizeof(line), file))
 		if (sscanf(line, " %*d: %32[0-9A-F]:%hx %32[0-9A-F]:%*x %x %*x:%x %*x:%*x %x", own,
-			   &s->port, peer, &s->state, &s->queued, &s->repeated) == 6 &&
-		    read_hex_address(own, &s->own) && read_hex_address(peer, &s->peer))
+			   &s->port, peer, &s->state, &s->queued, &s->retransmits) == 6 &&
+		    read_hex_address(own, &s->local) && read_hex_address(peer, &s->peer))
 			return true;
 	return false;
 }
 
-bool hf_vips_is_any(const struct hf_address *a)
+bool hf_address_is_wildcard(const struct hf_address *a)
 {
 	return !(a->word[0] | a->word[1] | a->word[2] | a->word[3]);
 }
@@ -88,9 +88,9 @@ bool hf_vips_find_client(const struct hf_prefix *vips, struct hf_address *client
 			*client = s.peer;
 			if (s.state != TCP_LISTEN && s.state != TCP_TIME_WAIT &&
 			    !hf_ifaddr_find(list, client) &&
-			    (vips ? hf_prefix_contains(vips, &s.own) &&
+			    (vips ? hf_prefix_contains(vips, &s.local) &&
 					     !hf_prefix_contains(vips, client)
-				  : is_vip_in(list, &s.own)))
+				  : is_vip_in(list, &s.local)))
 				return true;
 		}
 	}

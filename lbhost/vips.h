@@ -11,7 +11,7 @@
 #include "lib/net/address.h"
 
 /* What to say of a prefix of VIPs that is local as a whole. */
-#define HF_VIPS_ARE_LOCAL                                                                       \
+#define HF_VIPS_LOCAL_WARNING                                                                   \
 	"is local as a whole: this host answers itself for all of these VIPs, and can't reach " \
 	"those of other pools"
 #define HF_VIPS_REMEDY "If it must, name only the VIPs that it serves, by a --vip each."
@@ -47,26 +47,26 @@ bool hf_vip_read(const struct ifaddrs *entry, struct hf_address *vip);
 
 /* Returns an address that stands for any client, to look up the route to clients. It is a reserved
  * address, so only a default route matches it. */
-const struct hf_address *hf_vips_client(uint32_t family);
+const struct hf_address *hf_vips_default_client(uint32_t family);
 
 /* Whether an interface of this host has the address. True if that can't be found out. */
-bool hf_address_is_here(const struct hf_address *address);
+bool hf_address_is_on_interface(const struct hf_address *address);
 
 /* The first usable address of a prefix. */
 struct hf_address hf_vips_sample(const struct hf_prefix *vips);
 
 /* A line of /proc/net/tcp, tcp6, udp or udp6. */
 struct hf_proc_socket {
-	struct hf_address own, peer;
+	struct hf_address local, peer;
 	uint16_t port;
 	unsigned int state; /* TCP_LISTEN and so on; a UDP socket without a peer has TCP_CLOSE */
-	unsigned int queued, repeated; /* its receive queue, and its retransmissions */
+	unsigned int queued, retransmits; /* its receive queue, and its retransmissions */
 };
 
 /* Reads the next socket of such a file, which may be NULL. Returns false at its end. */
 bool hf_proc_socket_next(FILE *file, struct hf_proc_socket *socket);
 /* Whether this is the wildcard address, 0.0.0.0 or ::. */
-bool hf_vips_is_any(const struct hf_address *address);
+bool hf_address_is_wildcard(const struct hf_address *address);
 
 /* Finds the client of an open TCP connection between these VIPs and another host, in this network
  * namespace. `vips` NULL: any VIP; then it also returns true if that can't be found out. */

@@ -18,7 +18,7 @@ void hf_claim_sender_open(struct hf_claim_sender *s)
 {
 	s->ipv4 = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	s->ipv6 = socket(AF_INET6, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-	s->complained = false;
+	s->has_warned = false;
 }
 
 void hf_claim_sender_close(struct hf_claim_sender *s)
@@ -30,7 +30,8 @@ void hf_claim_sender_close(struct hf_claim_sender *s)
 }
 
 /* The message's control buffer must have room for it. */
-static void put_source(struct msghdr *message, int level, int type, const void *info, size_t length)
+static void set_source_cmsg(struct msghdr *message, int level, int type, const void *info,
+			    size_t length)
 {
 	struct cmsghdr *header = message->msg_control;
 
@@ -42,15 +43,15 @@ static void put_source(struct msghdr *message, int level, int type, const void *
 }
 
 /* Logs the first failure only: there may be thousands a second. */
-static void complain(struct hf_claim_sender *s, const struct hf_address *node)
+static void warn_once(struct hf_claim_sender *s, const struct hf_address *node)
 {
 	int err = errno;
 
-	if (s->complained || err == EAGAIN || err == EWOULDBLOCK || err == ENOBUFS)
+	if (s->has_warned || err == EAGAIN || err == EWOULDBLOCK || err == ENOBUFS)
 		return;
 	hf_warning("can't report a connection to its node: %s; is there a route to %s?",
 		   strerror(err), HF_ADDRESS_STR(node));
-	s->complained = true;
+	s->has_warned = true;
 }
 
 void hf_claim_sender_send(struct hf_claim_sender *s, const struct hf_host_claim *claim)
@@ -70,9 +71,9 @@ void hf_claim_sender_send(struct hf_claim_sender *s, const struct hf_host_claim 
 	message.msg_namelen = hf_sockaddr_set(&to, &node, HF_GUE_PORT);
 	memcpy(&ipv6.ipi6_addr, claim->own.word, sizeof(ipv6.ipi6_addr));
 	if (node.family == 4)
-		put_source(&message, IPPROTO_IP, IP_PKTINFO, &ipv4, sizeof(ipv4));
+		set_source_cmsg(&message, IPPROTO_IP, IP_PKTINFO, &ipv4, sizeof(ipv4));
 	else
-		put_source(&message, IPPROTO_IPV6, IPV6_PKTINFO, &ipv6, sizeof(ipv6));
+		set_source_cmsg(&message, IPPROTO_IPV6, IPV6_PKTINFO, &ipv6, sizeof(ipv6));
 	if (sendmsg(node.family == 4 ? s->ipv4 : s->ipv6, &message, MSG_NOSIGNAL) < 0)
-		complain(s, &node);
+		warn_once(s, &node);
 }

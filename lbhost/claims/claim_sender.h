@@ -12,7 +12,7 @@
 
 struct hf_claim_sender {
 	int ipv4, ipv6; /* UDP sockets; -1: the host does not have the family */
-	bool complained;
+	bool has_warned;
 };
 
 void hf_claim_sender_open(struct hf_claim_sender *sender);

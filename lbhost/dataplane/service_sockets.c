@@ -32,7 +32,7 @@ static bool rank_listener(void *context, const struct hf_socket *socket)
 	const struct hf_address wanted = hf_address_of_key(&s->listener->address);
 	int rank = hf_address_equal(&socket->local, &wanted) ? 3 : 0;
 
-	if (hf_vips_is_any(&socket->local))
+	if (hf_address_is_wildcard(&socket->local))
 		rank = socket->local.family == wanted.family ? 2 : socket->local.family == 6;
 	if (socket->port == ntohs(s->listener->port) && rank > s->rank) {
 		s->rank = rank;

@@ -180,14 +180,14 @@ static void check_listed_vip(struct examination *e, const struct hf_prefix *vip)
 			    "is left to this host's NAT, which was not tried");
 		return;
 	}
-	if (hf_address_is_here(&sample))
+	if (hf_address_is_on_interface(&sample))
 		return;
 	if (hf_next_hop_find(&sample, NULL, &hop) == 0 && hop.is_local) {
 		check_vip(e, vip, hop.interface);
 		check_routes(e, vip);
 		if (!hf_prefix_is_host(vip))
 			add_finding(e, DOUBTFUL, hf_vips_format(vip, text), HF_VIPS_REMEDY,
-				    HF_VIPS_ARE_LOCAL);
+				    HF_VIPS_LOCAL_WARNING);
 		return;
 	}
 	/* The host may have single addresses of a prefix, or a route may hide just the first. */

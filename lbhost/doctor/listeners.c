@@ -58,8 +58,9 @@ static void read_listeners(const struct protocol *p, const struct hf_prefix *vip
 			if (s.state == p->state &&
 			    !has_port(p->host_ports,
 				      sizeof(p->host_ports) / sizeof(p->host_ports[0]), s.port) &&
-			    (hf_vips_is_any(&s.own) || hf_prefix_contains(vips, &s.own)))
-				visit(context, &s.own, s.port, p->state == TCP_CLOSE);
+			    (hf_address_is_wildcard(&s.local) ||
+			     hf_prefix_contains(vips, &s.local)))
+				visit(context, &s.local, s.port, p->state == TCP_CLOSE);
 	}
 }
 
@@ -106,9 +107,9 @@ bool hf_listeners_find(uint32_t family, uint16_t port, struct hf_address *addres
 		struct hf_proc_socket s;
 
 		while (hf_proc_socket_next(file, &s)) {
-			*address = s.own;
+			*address = s.local;
 			if (s.state == protocols[i].state && s.port == port &&
-			    !hf_vips_is_any(address))
+			    !hf_address_is_wildcard(address))
 				return true;
 		}
 	}
@@ -122,11 +123,11 @@ void hf_backlog_read(struct hf_backlog *b, const struct hf_prefix *vips, FILE *f
 
 	while (hf_proc_socket_next(file, &s)) {
 		if (s.state == TCP_LISTEN && s.queued > b->unaccepted &&
-		    (hf_vips_is_any(&s.own) || hf_prefix_contains(vips, &s.own))) {
+		    (hf_address_is_wildcard(&s.local) || hf_prefix_contains(vips, &s.local))) {
 			b->unaccepted = s.queued;
 			b->port = s.port;
 		}
-		if (s.state == TCP_SYN_RECV && s.repeated && hf_prefix_contains(vips, &s.own))
+		if (s.state == TCP_SYN_RECV && s.retransmits && hf_prefix_contains(vips, &s.local))
 			b->unconfirmed++;
 	}
 }

@@ -81,7 +81,7 @@ static void add_listener(void *context, const struct hf_address *address, uint16
 
 	c->has_udp |= is_udp;
 	if (!is_udp && !is_mapping_target(c, port))
-		add_candidate(c, hf_vips_is_any(address) ? &sample : address, port, false);
+		add_candidate(c, hf_address_is_wildcard(address) ? &sample : address, port, false);
 }
 
 static void find_candidates(const struct examination *e, struct candidates *c)
@@ -147,7 +147,7 @@ static int find_path(const struct examination *e, const struct hf_prefix *vips,
 	path->interface = path->interface ? path->interface : e->interface[0];
 	if (path->client.family != vips->address.family &&
 	    !hf_vips_find_client(vips, &path->client))
-		path->client = *hf_vips_client(vips->address.family);
+		path->client = *hf_vips_default_client(vips->address.family);
 	find_own_address(e, vips, path);
 	return path->own.family ? 0 : -EADDRNOTAVAIL;
 }

@@ -50,7 +50,7 @@ static void add_expected_listener(struct listener_dump *dump, struct hf_service_
 
 static bool accepts_address(const struct hf_socket *socket, const struct hf_address *address)
 {
-	if (!hf_vips_is_any(&socket->local))
+	if (!hf_address_is_wildcard(&socket->local))
 		return hf_address_equal(&socket->local, address);
 	return socket->local.family == address->family ||
 	       (socket->local.family == 6 && !socket->is_ipv6_only);

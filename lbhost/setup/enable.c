@@ -97,8 +97,8 @@ static int find_interfaces(struct hf_host_settings *s)
 	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_NODE]; i++)
 		hf_next_hop_for_each_interface(&s->allowed[HF_HOST_NODE][i].address, add_interface,
 					       s);
-	hf_next_hop_for_each_interface(hf_vips_client(4), add_interface, s);
-	hf_next_hop_for_each_interface(hf_vips_client(6), add_interface, s);
+	hf_next_hop_for_each_interface(hf_vips_default_client(4), add_interface, s);
+	hf_next_hop_for_each_interface(hf_vips_default_client(6), add_interface, s);
 	if (s->interface_count)
 		return 0;
 	hf_error("there is no route to the nodes; give the interface on which tunnels arrive by "
@@ -214,7 +214,7 @@ static void warn_of_prefixes(const struct hf_host_settings *s)
 
 	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP]; i++)
 		if (!hf_prefix_is_host(&s->allowed[HF_HOST_VIP][i]))
-			hf_warning("%s " HF_VIPS_ARE_LOCAL ". " HF_VIPS_REMEDY,
+			hf_warning("%s " HF_VIPS_LOCAL_WARNING ". " HF_VIPS_REMEDY,
 				   hf_prefix_format(&s->allowed[HF_HOST_VIP][i], text));
 }
 

@@ -391,7 +391,7 @@ static int check_peers(const struct hf_host_settings *s, const struct hf_prefix 
 	static const char *const descriptions[HF_HOST_ROLES] = {
 		[HF_HOST_NODE] = "an address of nodes", [HF_HOST_BACKEND] = "a backend"
 	};
-	int err = check_gateway(vips, hf_vips_client(vips->address.family));
+	int err = check_gateway(vips, hf_vips_default_client(vips->address.family));
 
 	for (int role = 0; role < HF_HOST_ROLES; role++)
 		for (uint32_t i = 0; descriptions[role] && i < s->allowed_count[role] && !err;
