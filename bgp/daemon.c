@@ -67,14 +67,14 @@ static void log_vip(const struct hf_vip *vip, uint32_t others)
 			   text, more, hf_vip_reason_text(vip->reason));
 	else if (vip->state == HF_VIP_ANNOUNCED)
 		hf_notice("announcing %s%s", text, more);
-	else if (vip->state == HF_VIP_DRAINING && vip->reason == HF_WHY_NO_LEASE)
+	else if (vip->state == HF_VIP_DRAINING && vip->reason == HF_VIP_REASON_NO_LEASE)
 		hf_warning("announcing %s%s as a last resort: %s", text, more,
 			   hf_vip_reason_text(vip->reason));
 	else if (vip->state == HF_VIP_DRAINING)
 		hf_notice("draining %s%s: %s", text, more, hf_vip_reason_text(vip->reason));
 	else if (vip->state == HF_VIP_HELD)
 		hf_warning("holding %s%s back: %s", text, more, hf_vip_reason_text(vip->reason));
-	else if (vip->reason >= HF_WHY_NODE_DRAINED)
+	else if (vip->reason >= HF_VIP_REASON_NODE_DRAINED)
 		hf_notice("withdrawing %s%s: %s", text, more, hf_vip_reason_text(vip->reason));
 	else
 		hf_warning("withdrawing %s%s: %s", text, more, hf_vip_reason_text(vip->reason));
@@ -100,7 +100,7 @@ static void log_state_changes(struct hf_announcer *a)
 			others++;
 		}
 		a->vips[i].has_changed = false;
-		if (vip->state != HF_VIP_HELD || vip->reason == HF_WHY_DAMPED)
+		if (vip->state != HF_VIP_HELD || vip->reason == HF_VIP_REASON_DAMPED)
 			log_vip(vip, others);
 	}
 }

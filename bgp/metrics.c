@@ -19,8 +19,8 @@ static void fill_vips(const struct hf_announcer *a, FILE *out)
 			       "1: an operator has drained the VIP or the node");
 	for (uint32_t i = 0; i < a->count; i++)
 		hf_metric_write_value(out, "holdfast_vip_drained",
-				      a->vips[i].reason == HF_WHY_NODE_DRAINED ||
-					      a->vips[i].reason == HF_WHY_VIP_DRAINED,
+				      a->vips[i].reason == HF_VIP_REASON_NODE_DRAINED ||
+					      a->vips[i].reason == HF_VIP_REASON_VIP_DRAINED,
 				      "vip", hf_vips_format(&a->vips[i].facts.prefix, text),
 				      (char *)NULL);
 	hf_metric_write_header(

@@ -250,19 +250,20 @@ void hf_problems_of_bird(struct hf_problems *p, const struct hf_config_bgp *conf
 
 static bool is_withdrawn_by_fault(const struct hf_vip *vip)
 {
-	return !hf_vip_is_advertised(vip) && vip->is_in_lease && vip->reason < HF_WHY_NODE_DRAINED;
+	return !hf_vip_is_advertised(vip) && vip->is_in_lease &&
+	       vip->reason < HF_VIP_REASON_NODE_DRAINED;
 }
 
 /* One problem for each reason. */
 static void add_withdrawn_vips(struct hf_problems *p, const struct hf_announcer *a)
 {
-	const struct hf_vip *first[HF_WHY_NODE_DRAINED] = { NULL };
-	uint32_t count[HF_WHY_NODE_DRAINED] = { 0 };
+	const struct hf_vip *first[HF_VIP_REASON_NODE_DRAINED] = { NULL };
+	uint32_t count[HF_VIP_REASON_NODE_DRAINED] = { 0 };
 
 	for (uint32_t i = 0; i < a->count; i++)
 		if (is_withdrawn_by_fault(&a->vips[i]) && !count[a->vips[i].reason]++)
 			first[a->vips[i].reason] = &a->vips[i];
-	for (int reason = 0; reason < HF_WHY_NODE_DRAINED; reason++) {
+	for (int reason = 0; reason < HF_VIP_REASON_NODE_DRAINED; reason++) {
 		const struct hf_vip *vip = first[reason];
 		char text[HF_ADDRESS_TEXT], others[40] = " is";
 

@@ -209,7 +209,7 @@ static struct {
 
 static bool is_elsewhere(const struct hf_vip *vip)
 {
-	return vip->state == HF_VIP_WITHDRAWN && vip->reason == HF_WHY_ELSEWHERE;
+	return vip->state == HF_VIP_WITHDRAWN && vip->reason == HF_VIP_REASON_ELSEWHERE;
 }
 
 static Holdfast__OtherRoute *fill_other_route(const struct hf_bgp *b, const struct hf_vip *vip,

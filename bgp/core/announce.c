@@ -198,52 +198,52 @@ static enum hf_vip_reason find_fault(const struct hf_announcer *a, const struct 
 	const struct hf_lease_vip *f = &vip->facts;
 
 	if (now.ms >= a->lease_until.ms + HF_NO_LEASE_GRACE.ms)
-		return HF_WHY_NO_LEASE;
+		return HF_VIP_REASON_NO_LEASE;
 	if (!a->has_lease)
-		return hf_vip_is_advertised(vip) ? HF_WHY_NOT_AT_ALL : HF_WHY_NO_LEASE;
+		return hf_vip_is_advertised(vip) ? HF_VIP_REASON_NONE : HF_VIP_REASON_NO_LEASE;
 	if (!a->ready)
-		return HF_WHY_NOT_READY;
+		return HF_VIP_REASON_NOT_READY;
 	if (!vip->is_in_lease)
-		return HF_WHY_NO_SERVICE;
+		return HF_VIP_REASON_NO_SERVICE;
 	if (!f->enabled)
 		return hf_vip_is_advertised(vip) && now.ms < vip->empty_since.ms + HF_EMPTY_GRACE.ms
-			       ? HF_WHY_NOT_AT_ALL
-			       : HF_WHY_NO_BACKENDS;
+			       ? HF_VIP_REASON_NONE
+			       : HF_VIP_REASON_NO_BACKENDS;
 	/* Checks that fail everywhere are more likely to be wrong than all backends are to be dead,
 	 * and the data plane spreads flows over all of them then. */
 	if (!f->usable && a->rules.on_all_down != HF_CONFIG_ON_ALL_DOWN_WITHDRAW)
-		return f->routable ? HF_WHY_NOT_AT_ALL : HF_WHY_UNREACHABLE;
+		return f->routable ? HF_VIP_REASON_NONE : HF_VIP_REASON_UNREACHABLE;
 	if (f->usable < f->needed)
-		return HF_WHY_FEW_BACKENDS;
-	return f->reachable < f->needed ? HF_WHY_UNREACHABLE : HF_WHY_NOT_AT_ALL;
+		return HF_VIP_REASON_FEW_BACKENDS;
+	return f->reachable < f->needed ? HF_VIP_REASON_UNREACHABLE : HF_VIP_REASON_NONE;
 }
 
 static enum hf_vip_reason find_drain_reason(const struct hf_announcer *a, const struct hf_vip *vip,
 					    struct hf_ms now)
 {
 	if (a->drained || a->draining)
-		return HF_WHY_NODE_DRAINED;
+		return HF_VIP_REASON_NODE_DRAINED;
 	if (vip->drained)
-		return HF_WHY_VIP_DRAINED;
+		return HF_VIP_REASON_VIP_DRAINED;
 	if (now.ms >= a->lease_until.ms)
-		return HF_WHY_NO_LEASE;
+		return HF_VIP_REASON_NO_LEASE;
 	if (vip->facts.elsewhere &&
 	    (!hf_vip_is_advertised(vip) || now.ms >= vip->moved_since.ms + HF_MOVE_GRACE.ms))
-		return HF_WHY_ELSEWHERE;
+		return HF_VIP_REASON_ELSEWHERE;
 	if (vip->facts.is_cut_off)
-		return HF_WHY_CUT_OFF;
-	return a->has_unattached_link && !vip->may_be_uncovered ? HF_WHY_OPEN_LINK
-								: HF_WHY_NOT_AT_ALL;
+		return HF_VIP_REASON_CUT_OFF;
+	return a->has_unattached_link && !vip->may_be_uncovered ? HF_VIP_REASON_UNATTACHED_LINK
+								: HF_VIP_REASON_NONE;
 }
 
 /* An operator who drains VIPs, or forces the node's drain, wants them gone in any case. */
 static bool is_last_resort(const struct hf_announcer *a, const struct hf_vip *vip,
 			   enum hf_vip_reason drain)
 {
-	if (drain == HF_WHY_CUT_OFF)
+	if (drain == HF_VIP_REASON_CUT_OFF)
 		return vip->may_be_uncovered;
-	return drain == HF_WHY_NODE_DRAINED && vip->is_uncovered && !a->is_forced && !a->drained &&
-	       !vip->drained;
+	return drain == HF_VIP_REASON_NODE_DRAINED && vip->is_uncovered && !a->is_forced &&
+	       !a->drained && !vip->drained;
 }
 
 static uint32_t decayed_penalty(const struct hf_vip *vip, struct hf_ms now)
@@ -264,13 +264,13 @@ static struct hf_ms hold_until(const struct hf_announcer *a, struct hf_vip *vip,
 	uint32_t penalty = decayed_penalty(vip, now);
 	int64_t until = vip->fault ? now.ms + a->rules.hold_down_ms : now.ms;
 
-	vip->reason = HF_WHY_HOLD_DOWN;
+	vip->reason = HF_VIP_REASON_HOLD_DOWN;
 	vip->damped = penalty > HF_DAMP_SUPPRESS || (vip->damped && penalty > HF_DAMP_REUSE);
 	if (vip->damped) {
 		int64_t reuse = now.ms + (int64_t)(HF_DAMP_HALF_LIFE.ms *
 						   log2((double)penalty / HF_DAMP_REUSE));
 
-		vip->reason = HF_WHY_DAMPED;
+		vip->reason = HF_VIP_REASON_DAMPED;
 		until = reuse > until ? reuse : until;
 	}
 	return HF_MS(until);
@@ -287,14 +287,14 @@ static void set_state(struct hf_vip *vip, enum hf_vip_state state, struct hf_ms 
 /* All nodes have such a fault together, so no other one can take over. */
 static bool is_fault_of_pool(enum hf_vip_reason reason)
 {
-	return reason == HF_WHY_FEW_BACKENDS || reason == HF_WHY_NO_BACKENDS;
+	return reason == HF_VIP_REASON_FEW_BACKENDS || reason == HF_VIP_REASON_NO_BACKENDS;
 }
 
 static void withdraw(struct hf_vip *vip, enum hf_vip_reason fault, struct hf_ms now)
 {
-	if (fault == HF_WHY_UNREACHABLE && !vip->damped)
+	if (fault == HF_VIP_REASON_UNREACHABLE && !vip->damped)
 		add_penalty(vip, now);
-	vip->fault = is_fault_of_pool(fault) ? HF_WHY_NOT_AT_ALL : fault;
+	vip->fault = is_fault_of_pool(fault) ? HF_VIP_REASON_NONE : fault;
 	set_state(vip, HF_VIP_WITHDRAWN, now);
 }
 
@@ -324,7 +324,7 @@ static void step_early(struct hf_vip *vip, struct hf_ms now)
 		vip->is_early = age < 2 * HF_EARLY_GRACE.ms && now.ms < vip->until.ms;
 	} else if (vip->damped && !vip->may_be_uncovered) {
 		set_state(vip, HF_VIP_HELD, now);
-		vip->reason = HF_WHY_DAMPED;
+		vip->reason = HF_VIP_REASON_DAMPED;
 	}
 }
 
@@ -339,9 +339,9 @@ static void step_draining(const struct hf_announcer *a, struct hf_vip *vip,
 	/* An adopted VIP stays marked until the first lease has come. */
 	if (!drain && a->has_lease)
 		set_state(vip, HF_VIP_ANNOUNCED, now);
-	else if (drain && drain != HF_WHY_NO_LEASE && !vip->is_last_resort &&
+	else if (drain && drain != HF_VIP_REASON_NO_LEASE && !vip->is_last_resort &&
 		 now.ms >= vip->until.ms)
-		withdraw(vip, HF_WHY_NOT_AT_ALL, now);
+		withdraw(vip, HF_VIP_REASON_NONE, now);
 }
 
 /* Takes one step of the state machine that announce.h draws. Returns whether another may follow. */
@@ -379,7 +379,7 @@ static bool step_state(const struct hf_announcer *a, struct hf_vip *vip, struct 
 static bool has_deadline(const struct hf_vip *vip)
 {
 	return vip->state == HF_VIP_HELD ||
-	       (vip->state == HF_VIP_DRAINING && vip->reason != HF_WHY_NO_LEASE &&
+	       (vip->state == HF_VIP_DRAINING && vip->reason != HF_VIP_REASON_NO_LEASE &&
 		!vip->is_last_resort);
 }
 
@@ -445,7 +445,8 @@ enum hf_vip_state hf_announcer_aggregate_state(const struct hf_announcer *a,
 			continue;
 		has_any |= hf_vip_is_advertised(vip);
 		has_all &= vip->state == HF_VIP_ANNOUNCED || is_fault_of_pool(vip->reason) ||
-			   vip->reason == HF_WHY_NO_SERVICE || vip->reason == HF_WHY_ELSEWHERE;
+			   vip->reason == HF_VIP_REASON_NO_SERVICE ||
+			   vip->reason == HF_VIP_REASON_ELSEWHERE;
 	}
 	if (!has_any)
 		return HF_VIP_WITHDRAWN;
@@ -455,20 +456,21 @@ enum hf_vip_state hf_announcer_aggregate_state(const struct hf_announcer *a,
 const char *hf_vip_reason_text(enum hf_vip_reason reason)
 {
 	static const char *const texts[] = {
-		[HF_WHY_NOT_AT_ALL] = "",
-		[HF_WHY_NO_LEASE] = "lbnode does not renew its lease",
-		[HF_WHY_NOT_READY] = "the node is not ready",
-		[HF_WHY_NO_SERVICE] = "no service uses this VIP any more",
-		[HF_WHY_NO_BACKENDS] = "a pool has no backend that may serve",
-		[HF_WHY_FEW_BACKENDS] = "a pool has too few usable backends",
-		[HF_WHY_UNREACHABLE] = "this node can't reach enough backends",
-		[HF_WHY_NODE_DRAINED] = "the node is drained",
-		[HF_WHY_VIP_DRAINED] = "it is drained on this node",
-		[HF_WHY_ELSEWHERE] = "other nodes announce it",
-		[HF_WHY_CUT_OFF] = "no uplink of this node reaches the backends",
-		[HF_WHY_OPEN_LINK] = "a session is on an interface without the data plane",
-		[HF_WHY_HOLD_DOWN] = "it is held for a moment after a fault",
-		[HF_WHY_DAMPED] = "damped: it has come and gone too often",
+		[HF_VIP_REASON_NONE] = "",
+		[HF_VIP_REASON_NO_LEASE] = "lbnode does not renew its lease",
+		[HF_VIP_REASON_NOT_READY] = "the node is not ready",
+		[HF_VIP_REASON_NO_SERVICE] = "no service uses this VIP any more",
+		[HF_VIP_REASON_NO_BACKENDS] = "a pool has no backend that may serve",
+		[HF_VIP_REASON_FEW_BACKENDS] = "a pool has too few usable backends",
+		[HF_VIP_REASON_UNREACHABLE] = "this node can't reach enough backends",
+		[HF_VIP_REASON_NODE_DRAINED] = "the node is drained",
+		[HF_VIP_REASON_VIP_DRAINED] = "it is drained on this node",
+		[HF_VIP_REASON_ELSEWHERE] = "other nodes announce it",
+		[HF_VIP_REASON_CUT_OFF] = "no uplink of this node reaches the backends",
+		[HF_VIP_REASON_UNATTACHED_LINK] =
+			"a session is on an interface without the data plane",
+		[HF_VIP_REASON_HOLD_DOWN] = "it is held for a moment after a fault",
+		[HF_VIP_REASON_DAMPED] = "damped: it has come and gone too often",
 	};
 
 	return texts[reason];

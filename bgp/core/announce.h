@@ -76,20 +76,21 @@
 
 /* Why a VIP is not announced, or is announced as draining. */
 enum hf_vip_reason {
-	HF_WHY_NOT_AT_ALL,   /* it is announced */
-	HF_WHY_NO_LEASE,     /* lbnode has been silent for too long */
-	HF_WHY_NOT_READY,    /* lbnode says that the node is not ready */
-	HF_WHY_NO_SERVICE,   /* no service of the configuration has it */
-	HF_WHY_NO_BACKENDS,  /* a pool has none, or operators disabled them all */
-	HF_WHY_FEW_BACKENDS, /* a pool has too few usable ones, as all nodes agree */
-	HF_WHY_UNREACHABLE,  /* this node reaches too few */
-	HF_WHY_CUT_OFF,	     /* no uplink passes its probes */
-	HF_WHY_NODE_DRAINED,
-	HF_WHY_VIP_DRAINED,
-	HF_WHY_ELSEWHERE, /* enough other nodes are to announce it */
-	HF_WHY_OPEN_LINK, /* a session announces VIPs on a link without the data plane */
-	HF_WHY_HOLD_DOWN,
-	HF_WHY_DAMPED,
+	HF_VIP_REASON_NONE,	    /* it is announced */
+	HF_VIP_REASON_NO_LEASE,	    /* lbnode has been silent for too long */
+	HF_VIP_REASON_NOT_READY,    /* lbnode says that the node is not ready */
+	HF_VIP_REASON_NO_SERVICE,   /* no service of the configuration has it */
+	HF_VIP_REASON_NO_BACKENDS,  /* a pool has none, or operators disabled them all */
+	HF_VIP_REASON_FEW_BACKENDS, /* a pool has too few usable ones, as all nodes agree */
+	HF_VIP_REASON_UNREACHABLE,  /* this node reaches too few */
+	HF_VIP_REASON_CUT_OFF,	    /* no uplink passes its probes */
+	HF_VIP_REASON_NODE_DRAINED,
+	HF_VIP_REASON_VIP_DRAINED,
+	HF_VIP_REASON_ELSEWHERE, /* enough other nodes are to announce it */
+	/* A session announces VIPs on a link without the data plane. */
+	HF_VIP_REASON_UNATTACHED_LINK,
+	HF_VIP_REASON_HOLD_DOWN,
+	HF_VIP_REASON_DAMPED,
 };
 
 /* A drain or an undrain for all nodes. */
@@ -215,10 +216,10 @@ static inline bool hf_vip_is_advertised(const struct hf_vip *vip)
 /* Its last service has ended, and the next lease removes it. Nobody misses its route. */
 static inline bool hf_vip_is_gone(const struct hf_vip *vip)
 {
-	return vip->reason == HF_WHY_NO_SERVICE && !vip->drained;
+	return vip->reason == HF_VIP_REASON_NO_SERVICE && !vip->drained;
 }
 
-/* Returns the reason in words, or "" for HF_WHY_NOT_AT_ALL. */
+/* Returns the reason in words, or "" for HF_VIP_REASON_NONE. */
 const char *hf_vip_reason_text(enum hf_vip_reason reason);
 
 #endif

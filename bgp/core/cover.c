@@ -10,7 +10,7 @@ static uint64_t bit_of(const struct hf_vip *vip)
  * filter was mended. */
 static bool cannot_serve(const struct hf_announcer *a, const struct hf_vip *vip)
 {
-	return vip->drained || vip->reason == HF_WHY_UNREACHABLE || vip->has_no_router ||
+	return vip->drained || vip->reason == HF_VIP_REASON_UNREACHABLE || vip->has_no_router ||
 	       (vip->is_filtered && !vip->facts.nodes) || a->has_unattached_link;
 }
 

@@ -98,30 +98,30 @@ static void a_lease_and_its_end(void **state)
 	begin(false);
 	assert_null(vip());
 	lease(4);
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	assert_int_equal(hf_announcer_tick(&a, HF_MS(now.ms + LEASE - 1)).ms, now.ms + LEASE);
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	/* Its data plane keeps forwarding: others first, but not nobody. */
 	now.ms += LEASE;
 	assert_int_equal(hf_announcer_tick(&a, now).ms, now.ms + HF_NO_LEASE_GRACE.ms);
-	assert_vip(HF_VIP_DRAINING, HF_WHY_NO_LEASE);
+	assert_vip(HF_VIP_DRAINING, HF_VIP_REASON_NO_LEASE);
 	lease(4);
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	now.ms += LEASE;
 	hf_announcer_tick(&a, now);
 	now.ms += HF_NO_LEASE_GRACE.ms - 1;
 	assert_int_equal(hf_announcer_tick(&a, now).ms, now.ms + 1);
-	assert_vip(HF_VIP_DRAINING, HF_WHY_NO_LEASE);
+	assert_vip(HF_VIP_DRAINING, HF_VIP_REASON_NO_LEASE);
 	now.ms += 1;
 	assert_int_equal(hf_announcer_tick(&a, now).ms, HF_NEVER);
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_NO_LEASE);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_NO_LEASE);
 	/* A fault: it is held for a moment. */
 	lease(4);
-	assert_vip(HF_VIP_HELD, HF_WHY_HOLD_DOWN);
+	assert_vip(HF_VIP_HELD, HF_VIP_REASON_HOLD_DOWN);
 	assert_int_equal(hf_announcer_tick(&a, now).ms, now.ms + HOLD);
 	now.ms += HOLD;
 	hf_announcer_tick(&a, now);
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 }
 
 static void a_shorter_lease(void **state)
@@ -142,11 +142,11 @@ static void a_node_that_is_not_ready(void **state)
 	(void)state;
 	begin(false);
 	lease_all(false, false, 4, 4);
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_NOT_READY);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_NOT_READY);
 	lease(4);
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	lease_all(false, false, 4, 4);
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_NOT_READY);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_NOT_READY);
 }
 
 static void too_few_backends(void **state)
@@ -154,23 +154,23 @@ static void too_few_backends(void **state)
 	(void)state;
 	begin(false);
 	lease(2);
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	lease(1);
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_FEW_BACKENDS);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_FEW_BACKENDS);
 	/* All nodes had that fault, so nothing is held. */
 	lease(2);
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	reach_too_few();
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_UNREACHABLE);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_UNREACHABLE);
 	lease(2);
-	assert_vip(HF_VIP_HELD, HF_WHY_HOLD_DOWN);
+	assert_vip(HF_VIP_HELD, HF_VIP_REASON_HOLD_DOWN);
 	/* Not for long enough. */
 	now.ms += HOLD - 1;
 	reach_too_few();
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_UNREACHABLE);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_UNREACHABLE);
 	lease(2);
 	pass_time(HOLD, 2);
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 }
 
 static void all_look_dead(void **state)
@@ -181,12 +181,12 @@ static void all_look_dead(void **state)
 	begin(false);
 	lease(4);
 	lease(0);
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	/* Not by a node that could not send them anything. */
 	none.routable = 0;
 	assert_int_equal(hf_announcer_renew_lease(&a, true, false, &none, 1, now), 0);
 	hf_announcer_tick(&a, now);
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_UNREACHABLE);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_UNREACHABLE);
 	/* And with none there is nothing to be wrong about; but there may be some soon. */
 	begin(false);
 	lease(4);
@@ -194,25 +194,25 @@ static void all_look_dead(void **state)
 	now.ms += 500;
 	assert_int_equal(hf_announcer_renew_lease(&a, true, false, &none, 1, now), 0);
 	assert_int_equal(hf_announcer_tick(&a, now).ms, now.ms + HF_EMPTY_GRACE.ms);
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	now.ms += HF_EMPTY_GRACE.ms - 1;
 	assert_int_equal(hf_announcer_renew_lease(&a, true, false, &none, 1, now), 0);
 	hf_announcer_tick(&a, now);
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	now.ms += 1;
 	hf_announcer_tick(&a, now);
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_NO_BACKENDS);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_NO_BACKENDS);
 	lease(4);
 	pass_time(HOLD, 4);
 	now.ms += 60000;
 	assert_int_equal(hf_announcer_renew_lease(&a, true, false, &none, 1, now), 0);
 	hf_announcer_tick(&a, now);
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 
 	begin(true);
 	lease(4);
 	lease(0);
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_FEW_BACKENDS);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_FEW_BACKENDS);
 }
 
 static void a_service_that_goes(void **state)
@@ -223,7 +223,7 @@ static void a_service_that_goes(void **state)
 	assert_false(hf_vip_is_gone(vip()));
 	assert_int_equal(hf_announcer_renew_lease(&a, true, false, NULL, 0, now), 0);
 	hf_announcer_tick(&a, now);
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_NO_SERVICE);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_NO_SERVICE);
 	assert_true(hf_vip_is_gone(vip()));
 	/* And is forgotten. */
 	assert_int_equal(hf_announcer_renew_lease(&a, true, false, NULL, 0, now), 0);
@@ -239,28 +239,28 @@ static void drains(void **state)
 	lease(4);
 	assert_int_equal(hf_announcer_drain(&a, &address, true, now), 0);
 	assert_int_equal(hf_announcer_tick(&a, now).ms, now.ms + DRAIN);
-	assert_vip(HF_VIP_DRAINING, HF_WHY_VIP_DRAINED);
+	assert_vip(HF_VIP_DRAINING, HF_VIP_REASON_VIP_DRAINED);
 	pass_time(DRAIN - 1, 4);
-	assert_vip(HF_VIP_DRAINING, HF_WHY_VIP_DRAINED);
+	assert_vip(HF_VIP_DRAINING, HF_VIP_REASON_VIP_DRAINED);
 	pass_time(1, 4);
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_VIP_DRAINED);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_VIP_DRAINED);
 	/* No fault: not held. */
 	assert_int_equal(hf_announcer_drain(&a, &address, false, now), 0);
 	hf_announcer_tick(&a, now);
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	/* Taken back in time. */
 	hf_announcer_drain(&a, NULL, true, now);
 	pass_time(1000, 4);
-	assert_vip(HF_VIP_DRAINING, HF_WHY_NODE_DRAINED);
+	assert_vip(HF_VIP_DRAINING, HF_VIP_REASON_NODE_DRAINED);
 	hf_announcer_drain(&a, NULL, false, now);
 	pass_time(DRAIN, 4);
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	/* By lbnode's word. */
 	lease_all(true, true, 4, 4);
-	assert_vip(HF_VIP_DRAINING, HF_WHY_NODE_DRAINED);
+	assert_vip(HF_VIP_DRAINING, HF_VIP_REASON_NODE_DRAINED);
 	/* What can't be served is not drained slowly. */
 	lease_all(true, true, 1, 1);
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_FEW_BACKENDS);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_FEW_BACKENDS);
 }
 
 static void lease_elsewhere(bool elsewhere, uint32_t reachable)
@@ -278,28 +278,28 @@ static void a_vip_that_moves(void **state)
 	(void)state;
 	begin(false);
 	lease_elsewhere(true, 4);
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_ELSEWHERE);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_ELSEWHERE);
 	/* It comes at once, and goes slowly. */
 	lease_elsewhere(false, 4);
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	lease_elsewhere(true, 4);
 	now.ms += HF_MOVE_GRACE.ms - 1;
 	lease_elsewhere(true, 4);
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	/* A member that comes and goes moves nothing. */
 	lease_elsewhere(false, 4);
 	lease_elsewhere(true, 4);
 	assert_int_equal(hf_announcer_tick(&a, HF_MS(now.ms + 1)).ms, now.ms + HF_MOVE_GRACE.ms);
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	now.ms += HF_MOVE_GRACE.ms;
 	lease_elsewhere(true, 4);
-	assert_vip(HF_VIP_DRAINING, HF_WHY_ELSEWHERE);
+	assert_vip(HF_VIP_DRAINING, HF_VIP_REASON_ELSEWHERE);
 	now.ms += DRAIN;
 	lease_elsewhere(true, 4);
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_ELSEWHERE);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_ELSEWHERE);
 	/* That was no fault. */
 	lease_elsewhere(false, 4);
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 }
 
 static void vips_that_others_must_take(void **state)
@@ -312,17 +312,17 @@ static void vips_that_others_must_take(void **state)
 	lease_elsewhere(false, 4);
 	assert_int_equal(hf_cover_lacking_vips(&a), 0);
 	lease_elsewhere(false, 1);
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_UNREACHABLE);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_UNREACHABLE);
 	assert_int_equal(hf_cover_lacking_vips(&a), bit);
 	lease_elsewhere(false, 4);
-	assert_vip(HF_VIP_HELD, HF_WHY_HOLD_DOWN);
+	assert_vip(HF_VIP_HELD, HF_VIP_REASON_HOLD_DOWN);
 	assert_int_equal(hf_cover_lacking_vips(&a), bit);
 	now.ms += HOLD;
 	lease_elsewhere(false, 4);
 	assert_int_equal(hf_cover_lacking_vips(&a), 0);
 	hf_announcer_drain(&a, &address, true, now);
 	lease_elsewhere(true, 4);
-	assert_vip(HF_VIP_DRAINING, HF_WHY_VIP_DRAINED);
+	assert_vip(HF_VIP_DRAINING, HF_VIP_REASON_VIP_DRAINED);
 	now.ms += DRAIN;
 	lease_elsewhere(true, 4);
 	assert_int_equal(hf_cover_lacking_vips(&a), bit);
@@ -330,7 +330,7 @@ static void vips_that_others_must_take(void **state)
 	begin(false);
 	lease(4);
 	lease(1);
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_FEW_BACKENDS);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_FEW_BACKENDS);
 	assert_int_equal(hf_cover_lacking_vips(&a), 0);
 }
 
@@ -343,7 +343,7 @@ static void a_drain_from_before(void **state)
 	begin(false);
 	assert_int_equal(hf_announcer_drain(&a, &address, true, now), 0);
 	lease(4);
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_VIP_DRAINED);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_VIP_DRAINED);
 }
 
 static void damping(void **state)
@@ -356,20 +356,20 @@ static void damping(void **state)
 	for (int flap = 0; flap < 2; flap++) {
 		reach_too_few();
 		lease(4);
-		assert_vip(HF_VIP_HELD, HF_WHY_HOLD_DOWN);
+		assert_vip(HF_VIP_HELD, HF_VIP_REASON_HOLD_DOWN);
 		pass_time(HOLD, 4);
-		assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+		assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	}
 	reach_too_few();
 	lease(4);
-	assert_vip(HF_VIP_HELD, HF_WHY_DAMPED);
+	assert_vip(HF_VIP_HELD, HF_VIP_REASON_DAMPED);
 	/* From just below 3000 to 750 are two half-lives. */
 	held = vip()->until.ms - now.ms;
 	assert_in_range(held, 2 * HF_DAMP_HALF_LIFE.ms - 3000, 2 * HF_DAMP_HALF_LIFE.ms);
 	pass_time(held - 1, 4);
-	assert_vip(HF_VIP_HELD, HF_WHY_DAMPED);
+	assert_vip(HF_VIP_HELD, HF_VIP_REASON_DAMPED);
 	pass_time(1, 4);
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	/* Blinking while it is held does not end that sooner. */
 	pass_time(HF_DAMP_HALF_LIFE.ms * 4, 4);
 	for (int flap = 0; flap < 3; flap++) {
@@ -377,23 +377,23 @@ static void damping(void **state)
 		lease(4);
 		pass_time(HOLD, 4);
 	}
-	assert_vip(HF_VIP_HELD, HF_WHY_DAMPED);
+	assert_vip(HF_VIP_HELD, HF_VIP_REASON_DAMPED);
 	pass_time(10000, 4);
 	reach_too_few();
 	pass_time(2 * HOLD, 4);
-	assert_vip(HF_VIP_HELD, HF_WHY_DAMPED);
+	assert_vip(HF_VIP_HELD, HF_VIP_REASON_DAMPED);
 	pass_time(HF_DAMP_HALF_LIFE.ms * 4, 4);
 	/* Never for longer than that, however often. */
 	for (int flap = 0; flap < 100; flap++) {
 		reach_too_few();
 		pass_time(HF_DAMP_HALF_LIFE.ms * 4, 4);
-		assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+		assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	}
 	/* An end of the lease is no flap of its backends. */
 	for (int flap = 0; flap < 10; flap++) {
 		lease_all(false, false, 4, 4);
 		lease(4);
-		assert_vip(HF_VIP_HELD, HF_WHY_HOLD_DOWN);
+		assert_vip(HF_VIP_HELD, HF_VIP_REASON_HOLD_DOWN);
 		pass_time(HOLD, 4);
 	}
 }
@@ -408,29 +408,29 @@ static void a_former_lbbgp(void **state)
 	assert_int_equal(hf_announcer_adopt(&a, &address, false, now), 0);
 	assert_int_equal(hf_announcer_adopt(&a, &other, true, now), 0);
 	hf_announcer_tick(&a, HF_MS(now.ms + LEASE - 1));
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	assert_int_equal(hf_announcer_find(&a, &other)->state, HF_VIP_DRAINING);
 	now.ms += LEASE - 1;
 	lease(4);
-	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	assert_int_equal(hf_announcer_find(&a, &other)->state, HF_VIP_WITHDRAWN);
 
 	begin(false);
 	assert_int_equal(hf_announcer_adopt(&a, &address, false, now), 0);
 	now.ms += LEASE;
 	hf_announcer_tick(&a, now);
-	assert_vip(HF_VIP_DRAINING, HF_WHY_NO_LEASE);
+	assert_vip(HF_VIP_DRAINING, HF_VIP_REASON_NO_LEASE);
 	/* An operator's drain is none that waits for lbnode. */
 	hf_announcer_drain(&a, NULL, true, now);
 	now.ms += DRAIN;
 	hf_announcer_tick(&a, now);
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_NODE_DRAINED);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_NODE_DRAINED);
 
 	begin(false);
 	assert_int_equal(hf_announcer_adopt(&a, &address, false, now), 0);
 	now.ms += LEASE + HF_NO_LEASE_GRACE.ms;
 	hf_announcer_tick(&a, now);
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_NO_LEASE);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_NO_LEASE);
 }
 
 static void many_vips(void **state)
