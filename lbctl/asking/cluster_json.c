@@ -25,7 +25,7 @@ json_t *hf_json_of_errors(const struct hf_node *n)
 }
 
 /* Returns the nodes of the version's entry in the list, which is added if it is missing. */
-static json_t *find_version(json_t *versions, const char *version)
+static json_t *find_or_add_version(json_t *versions, const char *version)
 {
 	json_t *entry;
 	size_t i;
@@ -44,34 +44,34 @@ json_t *hf_json_of_versions(const struct hf_cluster *c)
 
 	HF_EACH_NODE (n, c)
 		if (n->lbnode)
-			json_array_append_new(find_version(versions, hf_node_version(n)),
+			json_array_append_new(find_or_add_version(versions, hf_node_version(n)),
 					      json_string(n->name));
 	return versions;
 }
 
 /* Converts the message, or only its list with this name. Returns NULL for no message. */
-static json_t *convert_answer(const void *message, const char *list)
+static json_t *answer_to_json(const void *message, const char *list)
 {
-	json_auto_t *whole = message ? hf_json_of_message(message) : NULL;
+	json_auto_t *object = message ? hf_json_of_message(message) : NULL;
 
-	return json_incref(list ? json_object_get(whole, list) : whole);
+	return json_incref(list ? json_object_get(object, list) : object);
 }
 
 json_t *hf_json_of_overrides(const Holdfast__Overrides *overrides)
 {
-	return convert_answer(overrides, "overrides");
+	return answer_to_json(overrides, "overrides");
 }
 
 /* Leaves out what is missing. */
 static json_t *json_of_answers(const struct hf_node *n)
 {
 	return json_pack("{s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*}", "syncd",
-			 convert_answer(n->syncd, NULL), "lbnode", convert_answer(n->lbnode, NULL),
-			 "services", convert_answer(n->services, "services"), "backends",
-			 convert_answer(n->backends, "backends"), "removed",
-			 convert_answer(n->backends, "removed"), "overrides",
-			 convert_answer(n->overrides, "overrides"), "past",
-			 convert_answer(n->past, "rates"), "lbbgp", convert_answer(n->lbbgp, NULL));
+			 answer_to_json(n->syncd, NULL), "lbnode", answer_to_json(n->lbnode, NULL),
+			 "services", answer_to_json(n->services, "services"), "backends",
+			 answer_to_json(n->backends, "backends"), "removed",
+			 answer_to_json(n->backends, "removed"), "overrides",
+			 answer_to_json(n->overrides, "overrides"), "past",
+			 answer_to_json(n->past, "rates"), "lbbgp", answer_to_json(n->lbbgp, NULL));
 }
 
 static json_t *json_of_node(const struct hf_node *n)

@@ -14,7 +14,7 @@ static void put_digest(json_t *object, const char *key, uint64_t digest)
 	json_object_set_new(object, key, json_sprintf("%016" PRIx64, digest));
 }
 
-static json_t *of_codes(const Holdfast__Problem *codes, size_t count)
+static json_t *codes_to_json(const Holdfast__Problem *codes, size_t count)
 {
 	json_t *list = json_array();
 
@@ -23,7 +23,7 @@ static json_t *of_codes(const Holdfast__Problem *codes, size_t count)
 	return list;
 }
 
-static json_t *of_keys(const ProtobufCBinaryData *ids)
+static json_t *keys_to_json(const ProtobufCBinaryData *ids)
 {
 	json_t *list = json_array();
 
@@ -32,7 +32,7 @@ static json_t *of_keys(const ProtobufCBinaryData *ids)
 	return list;
 }
 
-static json_t *of_member(const Holdfast__NodeMember *m)
+static json_t *member_to_json(const Holdfast__NodeMember *m)
 {
 	json_t *member =
 		hf_json_pick(&m->base, "name state ready address version incarnation boot epoch "
@@ -48,7 +48,7 @@ static json_t *of_member(const Holdfast__NodeMember *m)
 	return member;
 }
 
-static json_t *of_syncd(const Holdfast__Status *s)
+static json_t *syncd_to_json(const Holdfast__Status *s)
 {
 	json_t *status =
 		hf_json_pick(&s->base, "name cluster version insecure ready readiness epoch view "
@@ -56,19 +56,19 @@ static json_t *of_syncd(const Holdfast__Status *s)
 	json_t *members = json_array(), *counters = json_object();
 
 	HF_EACH (m, s, members)
-		json_array_append_new(members, of_member(m));
+		json_array_append_new(members, member_to_json(m));
 	HF_EACH (counter, s, counters)
 		json_object_set_new(counters, counter->name,
 				    json_integer((json_int_t)counter->count));
 	put_digest(status, "view", s->view);
-	HF_JSON_ADD(status, "{s:o, s:o, s:o, s:o}", "keys", of_keys(&s->key_ids), "members",
+	HF_JSON_ADD(status, "{s:o, s:o, s:o, s:o}", "keys", keys_to_json(&s->key_ids), "members",
 		    members, "counters", counters, "problem_codes",
-		    of_codes(s->problem_codes, s->n_problem_codes));
+		    codes_to_json(s->problem_codes, s->n_problem_codes));
 	return status;
 }
 
 /* The session's lists should have the same length, but that depends on lbbgp. */
-static json_t *of_session(const Holdfast__SessionState *s)
+static json_t *session_to_json(const Holdfast__SessionState *s)
 {
 	json_t *exported = json_object();
 
@@ -86,7 +86,7 @@ static json_t *of_session(const Holdfast__SessionState *s)
 			 "state", s->state, "expected", s->expected, "exported", exported);
 }
 
-static json_t *of_lbbgp(const Holdfast__BgpState *b)
+static json_t *lbbgp_to_json(const Holdfast__BgpState *b)
 {
 	json_t *status = hf_json_pick(
 		&b->base,
@@ -95,7 +95,7 @@ static json_t *of_lbbgp(const Holdfast__BgpState *b)
 	json_t *sessions = json_array(), *vips = json_array(), *counters = json_object();
 
 	HF_EACH (s, b, sessions)
-		json_array_append_new(sessions, of_session(s));
+		json_array_append_new(sessions, session_to_json(s));
 	for (size_t i = 0; i < b->n_vips; i++)
 		json_array_append_new(vips,
 				      hf_json_pick(&b->vips[i]->base,
@@ -110,7 +110,8 @@ static json_t *of_lbbgp(const Holdfast__BgpState *b)
 		status, "lease",
 		hf_json_pick(&b->base, "ms_left=lease_ms by=lbnode ready why_not draining"));
 	HF_JSON_ADD(status, "{s:o, s:o, s:o, s:o}", "counters", counters, "sessions", sessions,
-		    "vips", vips, "problem_codes", of_codes(b->problem_codes, b->n_problem_codes));
+		    "vips", vips, "problem_codes",
+		    codes_to_json(b->problem_codes, b->n_problem_codes));
 	return status;
 }
 
@@ -119,6 +120,6 @@ json_t *hf_json_of_daemon(const struct hf_cluster *c, unsigned int parts)
 	const struct hf_node *n = c->count ? &c->nodes[0] : NULL;
 
 	if (n && parts & HF_PART_BGP)
-		return n->lbbgp ? of_lbbgp(n->lbbgp) : NULL;
-	return n && n->syncd ? of_syncd(n->syncd) : NULL;
+		return n->lbbgp ? lbbgp_to_json(n->lbbgp) : NULL;
+	return n && n->syncd ? syncd_to_json(n->syncd) : NULL;
 }

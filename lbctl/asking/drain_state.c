@@ -22,7 +22,7 @@ const char *hf_drain_text(const Holdfast__NodeFacts *f, char text[HF_DRAIN_TEXT]
 	return text;
 }
 
-const char *hf_drain_left(const Holdfast__NodeState *state)
+const char *hf_drain_pending_step(const Holdfast__NodeState *state)
 {
 	if (state->owner)
 		return state->sharing ? "its records are being handed over"

@@ -13,7 +13,7 @@ const char *hf_drain_text(const Holdfast__NodeFacts *facts, char text[HF_DRAIN_T
 
 /* Returns what the drain still waits for, or NULL if it is done. The texts are constants, so their
  * pointers can be compared. */
-const char *hf_drain_left(const Holdfast__NodeState *state);
+const char *hf_drain_pending_step(const Holdfast__NodeState *state);
 
 /* Returns why flows may break if the drained node is stopped, or NULL if they do not. */
 const char *hf_drain_risk(const Holdfast__NodeState *state);

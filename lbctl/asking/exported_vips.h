@@ -20,12 +20,12 @@ bool hf_vip_has_other_route(const Holdfast__VipState *vip);
 /* Returns the first such VIP, or NULL. `lbbgp` may be NULL. */
 const Holdfast__VipState *hf_vips_find_other_route(const Holdfast__BgpState *lbbgp);
 /* Says so. The VIP must have an `other_route`. */
-#define HF_OTHER_ROUTE(vip)                                                                        \
+#define HF_OTHER_ROUTE_TEXT(vip)                                                                   \
 	HF_FORMAT("BIRD still announces %.50s, by its protocol %.64s", (vip)->other_route->prefix, \
 		  (vip)->other_route->protocol)
 
 /* Whether the node announces the VIP, drained or not, and a router is sent that. */
-bool hf_vip_is_sent(const Holdfast__BgpState *lbbgp, const Holdfast__VipState *vip);
-uint32_t hf_vips_count_sent(const Holdfast__BgpState *lbbgp);
+bool hf_vip_is_exported(const Holdfast__BgpState *lbbgp, const Holdfast__VipState *vip);
+uint32_t hf_vips_count_exported(const Holdfast__BgpState *lbbgp);
 
 #endif

@@ -59,7 +59,7 @@ void hf_merged_events_add(struct hf_merged_events *merged, const struct hf_event
 	memcpy(event->nodes[event->node_count++], message->node, sizeof(*event->nodes));
 }
 
-void hf_merged_events_keep_last(struct hf_merged_events *merged, uint32_t count)
+void hf_merged_events_trim(struct hf_merged_events *merged, uint32_t count)
 {
 	if (count >= merged->count)
 		return;
@@ -73,7 +73,7 @@ void hf_merged_events_keep_last(struct hf_merged_events *merged, uint32_t count)
 
 void hf_merged_events_free(struct hf_merged_events *merged)
 {
-	hf_merged_events_keep_last(merged, 0);
+	hf_merged_events_trim(merged, 0);
 	free(merged->list);
 	merged->list = NULL;
 }

@@ -28,7 +28,7 @@ struct hf_merged_events {
 /* Messages must be added roughly in the order of their times. */
 void hf_merged_events_add(struct hf_merged_events *merged, const struct hf_event *message);
 /* Removes all events but the last `count`. */
-void hf_merged_events_keep_last(struct hf_merged_events *merged, uint32_t count);
+void hf_merged_events_trim(struct hf_merged_events *merged, uint32_t count);
 void hf_merged_events_free(struct hf_merged_events *merged);
 
 #endif

@@ -19,80 +19,80 @@ static const struct unit {
 	{ { "w", "week", "weeks" }, 604800 },
 };
 
-static bool skip_text(const char **at, const char *text)
+static bool skip_text(const char **cursor, const char *text)
 {
-	if (strncmp(*at, text, strlen(text)) != 0)
+	if (strncmp(*cursor, text, strlen(text)) != 0)
 		return false;
-	*at += strlen(text);
+	*cursor += strlen(text);
 	return true;
 }
 
 /* Parses a number such as "12" or "1.5" into thousandths. */
-static bool parse_decimal(const char **at, int64_t *thousandths)
+static bool parse_decimal(const char **cursor, int64_t *thousandths)
 {
-	const size_t digits = strspn(*at, "0123456789");
+	const size_t digits = strspn(*cursor, "0123456789");
 
 	if (!digits || digits > DIGITS_MAX)
 		return false;
-	for (*thousandths = 0; isdigit((unsigned char)**at); ++*at)
-		*thousandths = *thousandths * 10 + (**at - '0') * INT64_C(1000);
-	if (skip_text(at, "."))
-		for (int64_t value = 100; isdigit((unsigned char)**at); ++*at, value /= 10)
-			*thousandths += (**at - '0') * value;
+	for (*thousandths = 0; isdigit((unsigned char)**cursor); ++*cursor)
+		*thousandths = *thousandths * 10 + (**cursor - '0') * INT64_C(1000);
+	if (skip_text(cursor, "."))
+		for (int64_t value = 100; isdigit((unsigned char)**cursor); ++*cursor, value /= 10)
+			*thousandths += (**cursor - '0') * value;
 	return true;
 }
 
 /* Returns the unit's length in seconds, or 0. */
-static int64_t parse_unit(const char **at)
+static int64_t parse_unit(const char **cursor)
 {
-	const size_t length = strspn(*at, "abcdefghijklmnopqrstuvwxyz");
+	const size_t length = strspn(*cursor, "abcdefghijklmnopqrstuvwxyz");
 
 	HF_EACH_IN (unit, units, sizeof(units) / sizeof(units[0]))
 		for (size_t i = 0; i < sizeof(unit->names) / sizeof(unit->names[0]); i++)
 			if (unit->names[i] && strlen(unit->names[i]) == length &&
-			    skip_text(at, unit->names[i]))
+			    skip_text(cursor, unit->names[i]))
 				return unit->seconds;
 	return 0;
 }
 
-static bool parse_span(const char *at, int64_t *ms)
+static bool parse_span(const char *cursor, int64_t *ms)
 {
-	skip_text(&at, "-");
+	skip_text(&cursor, "-");
 	*ms = 0;
 	do {
 		int64_t thousandths, seconds;
 
-		if (!parse_decimal(&at, &thousandths))
+		if (!parse_decimal(&cursor, &thousandths))
 			return false;
-		skip_text(&at, " ");
-		seconds = parse_unit(&at);
+		skip_text(&cursor, " ");
+		seconds = parse_unit(&cursor);
 		if (!seconds || thousandths > (SPAN_MAX - *ms) / seconds)
 			return false;
 		*ms += thousandths * seconds;
-		skip_text(&at, " ");
-	} while (*at && strcmp(at, "ago") != 0);
+		skip_text(&cursor, " ");
+	} while (*cursor && strcmp(cursor, "ago") != 0);
 	return true;
 }
 
 /* strptime() accepts 30 February, which timegm() moves to March. */
-static bool parse_date(const char **at, struct tm *tm)
+static bool parse_date(const char **cursor, struct tm *tm)
 {
 	struct tm date = { .tm_mday = 0 };
-	const char *end = strptime(*at, "%Y-%m-%d", &date);
+	const char *end = strptime(*cursor, "%Y-%m-%d", &date);
 	const int day = date.tm_mday;
 
 	if (!end || date.tm_year < 70 || timegm(&date) < 0 || date.tm_mday != day)
 		return false;
 	*tm = date;
-	*at = end;
+	*cursor = end;
 	return true;
 }
 
 /* Parses HH:MM into `tm`, and any seconds into *ms. */
-static bool parse_clock(const char **at, struct tm *tm, int64_t *ms)
+static bool parse_clock(const char **cursor, struct tm *tm, int64_t *ms)
 {
-	*at = strptime(*at, "%H:%M", tm);
-	return *at && (!skip_text(at, ":") || (parse_decimal(at, ms) && *ms < 60000));
+	*cursor = strptime(*cursor, "%H:%M", tm);
+	return *cursor && (!skip_text(cursor, ":") || (parse_decimal(cursor, ms) && *ms < 60000));
 }
 
 static int64_t ms_of_local(struct tm *tm)
@@ -111,7 +111,7 @@ static bool apply_zone(const char *text, struct tm *tm, int64_t *ms)
 	return !text[0] || (end && !*end);
 }
 
-static bool parse_calendar(const char *at, int64_t now_ms, int64_t *ms)
+static bool parse_calendar(const char *cursor, int64_t now_ms, int64_t *ms)
 {
 	const time_t now = (time_t)(now_ms / 1000);
 	struct tm tm;
@@ -119,13 +119,14 @@ static bool parse_calendar(const char *at, int64_t now_ms, int64_t *ms)
 	if (!localtime_r(&now, &tm))
 		return false;
 	*ms = tm.tm_hour = tm.tm_min = tm.tm_sec = 0;
-	if (skip_text(&at, "yesterday"))
+	if (skip_text(&cursor, "yesterday"))
 		tm.tm_mday--;
-	else if (!skip_text(&at, "today") && !parse_date(&at, &tm))
-		return parse_clock(&at, &tm, ms) && !*at && apply_zone("", &tm, ms);
-	if (*at && !((skip_text(&at, " ") || skip_text(&at, "T")) && parse_clock(&at, &tm, ms)))
+	else if (!skip_text(&cursor, "today") && !parse_date(&cursor, &tm))
+		return parse_clock(&cursor, &tm, ms) && !*cursor && apply_zone("", &tm, ms);
+	if (*cursor && !((skip_text(&cursor, " ") || skip_text(&cursor, "T")) &&
+			 parse_clock(&cursor, &tm, ms)))
 		return false;
-	return apply_zone(at, &tm, ms);
+	return apply_zone(cursor, &tm, ms);
 }
 
 bool hf_since_parse(const char *text, int64_t now_ms, int64_t *since_ms)

@@ -8,6 +8,6 @@
 #include "lib/config/config.h"
 
 /* Returns an array with a value for each of pool->backends. The caller frees it. */
-bool *hf_find_light_backends(const struct hf_config_pool *pool);
+bool *hf_find_slotless_backends(const struct hf_config_pool *pool);
 
 #endif

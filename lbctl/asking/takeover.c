@@ -7,25 +7,25 @@
 #include "lbctl/memory.h"
 
 /* With a new flow or a probe this often, a pause is not by chance. */
-#define STEADY_MS 1000
+#define BUSY_INTERVAL_MS 1000
 
 /* What has arrived for a VIP between the two looks. */
 struct vip_traffic {
 	const char *address; /* the key of the tree */
-	int64_t here;	     /* new flows and probes at the drained node */
-	int64_t elsewhere;   /* packets and probes at the others */
+	int64_t on_drained;  /* new flows and probes at the drained node */
+	int64_t on_others;   /* packets and probes at the others */
 };
 
 static void add_counts(void **tree, const struct hf_node *n, bool is_drained, int sign)
 {
 	HF_EACH (s, n->services, services) {
-		const struct vip_traffic like = { .address = s->address };
-		struct vip_traffic **vip = tfind(&like, tree, hf_compare_keys);
+		const struct vip_traffic key = { .address = s->address };
+		struct vip_traffic **vip = tfind(&key, tree, hf_compare_keys);
 
 		if (vip && is_drained)
-			(*vip)->here += sign * (int64_t)(s->flows + s->probes_arrived);
+			(*vip)->on_drained += sign * (int64_t)(s->flows + s->probes_arrived);
 		else if (vip)
-			(*vip)->elsewhere += sign * (int64_t)(s->packets + s->probes_arrived);
+			(*vip)->on_others += sign * (int64_t)(s->packets + s->probes_arrived);
 	}
 }
 
@@ -42,16 +42,17 @@ static void count_traffic(void **tree, const struct hf_cluster *before,
 	}
 }
 
-struct hf_takeover hf_takeover_find(const struct hf_cluster *before, const struct hf_cluster *now,
-				    const struct hf_node *node, struct hf_ms announced)
+struct hf_takeover hf_takeover_evaluate(const struct hf_cluster *before,
+					const struct hf_cluster *now, const struct hf_node *node,
+					struct hf_ms announced)
 {
 	HF_SCOPED struct vip_traffic *vips = hf_allocate(node->lbbgp->n_vips, sizeof(*vips));
-	struct hf_takeover found = { .moved = 0 };
+	struct hf_takeover result = { .moved = 0 };
 	uint32_t count = 0;
 	void *tree = NULL;
 
 	HF_EACH (v, node->lbbgp, vips) {
-		if (v->drained || !hf_vip_is_sent(node->lbbgp, v))
+		if (v->drained || !hf_vip_is_exported(node->lbbgp, v))
 			continue;
 		vips[count].address = v->address;
 		tsearch(&vips[count++], &tree, hf_compare_keys);
@@ -60,13 +61,13 @@ struct hf_takeover hf_takeover_find(const struct hf_cluster *before, const struc
 	tdestroy(tree, hf_free_nothing);
 
 	HF_EACH_IN (vip, vips, count) {
-		if (vip->elsewhere > 0) {
-			found.moved++;
+		if (vip->on_others > 0) {
+			result.moved++;
 			continue;
 		}
-		found.left = found.left ?: vip->address;
-		if (vip->here * STEADY_MS > announced.ms)
-			found.missed = found.missed ?: vip->address;
+		result.unmoved = result.unmoved ?: vip->address;
+		if (vip->on_drained * BUSY_INTERVAL_MS > announced.ms)
+			result.unmoved_busy = result.unmoved_busy ?: vip->address;
 	}
-	return found;
+	return result;
 }

@@ -13,15 +13,16 @@
 
 /* Of the VIPs that the node announced: */
 struct hf_takeover {
-	uint32_t moved;	    /* how many reach another node now */
-	const char *left;   /* one that does not, or NULL */
-	const char *missed; /* one that does not, although it had steady traffic, or NULL */
+	uint32_t moved;		  /* how many reach another node now */
+	const char *unmoved;	  /* one that does not, or NULL */
+	const char *unmoved_busy; /* one that does not, although it had steady traffic, or NULL */
 };
 
 /* Compares two looks at HF_PART_SERVICES. `before` is from before the drain of its `node`, and also
  * has HF_PART_BGP. The node went on announcing for the time `announced`. The result points into
  * `before`. */
-struct hf_takeover hf_takeover_find(const struct hf_cluster *before, const struct hf_cluster *now,
-				    const struct hf_node *node, struct hf_ms announced);
+struct hf_takeover hf_takeover_evaluate(const struct hf_cluster *before,
+					const struct hf_cluster *now, const struct hf_node *node,
+					struct hf_ms announced);
 
 #endif

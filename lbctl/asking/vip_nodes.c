@@ -9,7 +9,7 @@
 #include "lbctl/memory.h"
 
 /* Whether BIRD has applied what lbbgp wants, or at least exports a VIP to some router. */
-static bool announces(const Holdfast__BgpState *b)
+static bool is_bird_exporting(const Holdfast__BgpState *b)
 {
 	bool exports = false;
 
@@ -20,20 +20,20 @@ static bool announces(const Holdfast__BgpState *b)
 }
 
 /* An lbbgp that has just started does not know its sessions yet, which is no sign of an outage. */
-static bool may_be_sent(const Holdfast__BgpState *b, const Holdfast__VipState *v)
+static bool may_be_exported(const Holdfast__BgpState *b, const Holdfast__VipState *v)
 {
 	if (b->n_sessions)
-		return hf_vip_is_sent(b, v);
+		return hf_vip_is_exported(b, v);
 	return !v->unsent && (hf_vip_is(v, HF_VIP_ANNOUNCED) || hf_vip_is(v, HF_VIP_DRAINING));
 }
 
-static void add_state(struct hf_vip_nodes *vip, uint32_t node, bool out,
+static void add_state(struct hf_vip_nodes *vip, uint32_t node, bool is_announced,
 		      const Holdfast__VipState *state)
 {
-	vip->count += out && !vip->announces[node];
-	vip->announces[node] |= out;
-	if (!vip->chosen || state->chosen_ms < vip->chosen->chosen_ms)
-		vip->chosen = state;
+	vip->count += is_announced && !vip->announces[node];
+	vip->announces[node] |= is_announced;
+	if (!vip->assignment || state->chosen_ms < vip->assignment->chosen_ms)
+		vip->assignment = state;
 }
 
 struct hf_vip_nodes *hf_vip_nodes_list(const struct hf_cluster *c, uint32_t *count)
@@ -48,7 +48,7 @@ struct hf_vip_nodes *hf_vip_nodes_list(const struct hf_cluster *c, uint32_t *cou
 	*count = 0;
 	for (uint32_t i = 0; i < c->count; i++) {
 		const Holdfast__BgpState *b = c->nodes[i].lbbgp;
-		bool is_exporting = b && announces(b);
+		bool is_exporting = b && is_bird_exporting(b);
 
 		HF_EACH (v, b, vips) {
 			struct hf_vip_nodes *new = &vips[*count], **known;
@@ -61,8 +61,8 @@ struct hf_vip_nodes *hf_vip_nodes_list(const struct hf_cluster *c, uint32_t *cou
 				new->announces = hf_allocate(c->count, sizeof(*new->announces));
 				++*count;
 			}
-			add_state(*known, i, is_exporting && may_be_sent(b, v), v);
-			(*known)->is_drained_in_vain |=
+			add_state(*known, i, is_exporting && may_be_exported(b, v), v);
+			(*known)->is_drain_ineffective |=
 				(v->drained || b->drained) && hf_vip_has_other_route(v);
 		}
 	}
@@ -77,42 +77,42 @@ void hf_vip_nodes_free(struct hf_vip_nodes *vips, uint32_t count)
 	free(vips);
 }
 
-bool hf_vip_nodes_has(const struct hf_vip_nodes *vip, const struct hf_node *node)
+bool hf_vip_nodes_is_assigned(const struct hf_vip_nodes *vip, const struct hf_node *node)
 {
-	for (size_t i = 0; i < vip->chosen->n_nodes; i++)
-		if (vip->chosen->nodes[i] == node->id)
+	for (size_t i = 0; i < vip->assignment->n_nodes; i++)
+		if (vip->assignment->nodes[i] == node->id)
 			return true;
-	return vip->chosen->n_nodes == 0;
+	return vip->assignment->n_nodes == 0;
 }
 
 /* A VIP that is held back, or left to other nodes, is announced when these are gone. */
-static bool takes_over(const Holdfast__BgpState *b, const char *address)
+static bool can_take_over(const Holdfast__BgpState *b, const char *address)
 {
-	if (!b || b->draining || b->drained || !announces(b))
+	if (!b || b->draining || b->drained || !is_bird_exporting(b))
 		return false;
 	HF_EACH (v, b, vips) {
 		if (strcmp(v->address, address) != 0)
 			continue;
 		if (v->elsewhere || hf_vip_is(v, HF_VIP_HELD))
 			return hf_vip_has_session(b, v);
-		return hf_vip_is(v, HF_VIP_ANNOUNCED) && hf_vip_is_sent(b, v);
+		return hf_vip_is(v, HF_VIP_ANNOUNCED) && hf_vip_is_exported(b, v);
 	}
 	return false;
 }
 
-const Holdfast__VipState *hf_vip_nodes_find_last(const struct hf_cluster *c,
-						 const struct hf_node *node, const char *address,
-						 const bool *is_ignored)
+const Holdfast__VipState *hf_find_vip_without_backup(const struct hf_cluster *c,
+						     const struct hf_node *node,
+						     const char *address, const bool *is_ignored)
 {
 	HF_EACH (v, node->lbbgp, vips) {
 		bool is_covered = false;
 
-		if (node->lbbgp->drained || v->drained || !hf_vip_is_sent(node->lbbgp, v) ||
+		if (node->lbbgp->drained || v->drained || !hf_vip_is_exported(node->lbbgp, v) ||
 		    (address && strcmp(v->address, address) != 0))
 			continue;
 		for (uint32_t i = 0; i < c->count && !is_covered; i++)
 			is_covered = &c->nodes[i] != node && !(is_ignored && is_ignored[i]) &&
-				     takes_over(c->nodes[i].lbbgp, v->address);
+				     can_take_over(c->nodes[i].lbbgp, v->address);
 		if (!is_covered)
 			return v;
 	}

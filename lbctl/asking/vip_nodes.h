@@ -6,12 +6,12 @@
 #include "lbctl/asking/cluster.h"
 
 struct hf_vip_nodes {
-	const char *address;	 /* the key of a tree */
-	bool *announces;	 /* for each node of the cluster */
-	uint32_t count;		 /* of nodes that announce it */
-	bool is_drained_in_vain; /* on a node where another protocol still announces it */
+	const char *address;	   /* the key of a tree */
+	bool *announces;	   /* for each node of the cluster */
+	uint32_t count;		   /* of nodes that announce it */
+	bool is_drain_ineffective; /* on a node where another protocol still announces it */
 	/* The state with the most recent choice of the nodes that should announce it. */
-	const Holdfast__VipState *chosen;
+	const Holdfast__VipState *assignment;
 };
 
 /* Returns all VIPs that any node reports. They point into the cluster. The caller frees them with
@@ -20,12 +20,12 @@ struct hf_vip_nodes *hf_vip_nodes_list(const struct hf_cluster *cluster, uint32_
 void hf_vip_nodes_free(struct hf_vip_nodes *vips, uint32_t count);
 
 /* Whether the node should announce the VIP. */
-bool hf_vip_nodes_has(const struct hf_vip_nodes *vip, const struct hf_node *node);
+bool hf_vip_nodes_is_assigned(const struct hf_vip_nodes *vip, const struct hf_node *node);
 
 /* Returns a VIP that routers would lose if the node withdrew it, or NULL. With an `address`, only
  * that VIP is looked at. `is_ignored` may say for each node that routers do not use its routes. */
-const Holdfast__VipState *hf_vip_nodes_find_last(const struct hf_cluster *cluster,
-						 const struct hf_node *node, const char *address,
-						 const bool *is_ignored);
+const Holdfast__VipState *hf_find_vip_without_backup(const struct hf_cluster *cluster,
+						     const struct hf_node *node,
+						     const char *address, const bool *is_ignored);
 
 #endif

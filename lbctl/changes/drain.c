@@ -65,7 +65,7 @@ static void warn_of_last_node(const struct hf_context *c, const char *name,
 
 	if (!node || all->members_error[0])
 		return;
-	last = hf_vip_nodes_find_last(
+	last = hf_find_vip_without_backup(
 		all, node, vips->address.family ? hf_vips_format(vips, text) : NULL, NULL);
 	if (last)
 		hf_warning("no other node announces %s to a router, so its clients lose it; `lbctl "

@@ -81,11 +81,12 @@ static bool report_drain_result(const struct hf_context *c, const char *name,
 				 "unexpected answer from lbnode; does it have another version?");
 	} else if (!state->draining) {
 		hf_change_report(c, false, name, "someone has put it back into service");
-	} else if (hf_drain_left(state)) {
+	} else if (hf_drain_pending_step(state)) {
 		hf_change_report(c, false, name,
 				 "not done after %u s: %s; it stays drained until `lbctl undrain "
 				 "node %s%s`%s",
-				 c->timeout_s, hf_drain_left(state), name, HOLD_OPTION(c), suffix);
+				 c->timeout_s, hf_drain_pending_step(state), name, HOLD_OPTION(c),
+				 suffix);
 	} else if (hf_drain_risk(state)) {
 		hf_change_report(c, false, name, "drained, but %s", hf_drain_risk(state));
 	} else {
@@ -107,7 +108,8 @@ static bool wait_until_drained(const struct hf_context *c, const char *name,
 
 	for (const char *last = NULL;; usleep(POLL_MS * 1000)) {
 		const Holdfast__NodeState *state = hf_answer_body(q, "state");
-		const char *pending = state && state->draining ? hf_drain_left(state) : NULL;
+		const char *pending =
+			state && state->draining ? hf_drain_pending_step(state) : NULL;
 
 		if (!pending || time(NULL) >= deadline)
 			return report_drain_result(c, name, state, suffix);
@@ -134,7 +136,7 @@ static bool needs_test_withdrawal(const struct hf_cluster *cluster, const struct
 			is_ignored[p->nodes[i] - cluster->nodes] |=
 				p->code == HOLDFAST__PROBLEM__VIP_SKIPS_NODE;
 	hf_problems_free(&problems);
-	return hf_vip_nodes_find_last(cluster, node, NULL, is_ignored);
+	return hf_find_vip_without_backup(cluster, node, NULL, is_ignored);
 }
 
 static void report_last_node(const struct hf_context *c, const struct hf_node *node,
@@ -151,7 +153,7 @@ static void report_last_node(const struct hf_context *c, const struct hf_node *n
 static bool may_drain(const struct hf_context *c, const struct hf_cluster *cluster,
 		      const struct hf_node *node)
 {
-	const Holdfast__VipState *last = hf_vip_nodes_find_last(cluster, node, NULL, NULL);
+	const Holdfast__VipState *last = hf_find_vip_without_backup(cluster, node, NULL, NULL);
 
 	if (!last)
 		return true;
@@ -189,7 +191,7 @@ static bool is_announcing(const struct hf_cluster *cluster, const char *name)
 {
 	const struct hf_node *node = hf_cluster_node(cluster, name);
 
-	return node && node->lbbgp && hf_vips_count_sent(node->lbbgp);
+	return node && node->lbbgp && hf_vips_count_exported(node->lbbgp);
 }
 
 /* Follows a drain that has just begun. Returns a VIP that no other node has taken over after its
@@ -205,14 +207,15 @@ static const char *watch_takeover(const struct hf_context *c, const struct hf_cl
 		const struct hf_ms elapsed = HF_MS(hf_now().ms - start.ms);
 		HF_SCOPED_CLUSTER *now =
 			hf_gather(c->instance, HF_PART_SERVICES | HF_PART_BGP, NULL);
-		const struct hf_takeover takeover = hf_takeover_find(before, now, node, announced);
+		const struct hf_takeover takeover =
+			hf_takeover_evaluate(before, now, node, announced);
 
-		if (!takeover.left || is_interrupted())
-			return takeover.left;
+		if (!takeover.unmoved || is_interrupted())
+			return takeover.unmoved;
 		if (is_announcing(now, node->name))
 			announced = elapsed;
 		else if (elapsed.ms - announced.ms >= TAKEOVER_MS)
-			return takeover.moved ? takeover.missed : takeover.left;
+			return takeover.moved ? takeover.unmoved_busy : takeover.unmoved;
 	}
 	return NULL;
 }

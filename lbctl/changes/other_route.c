@@ -19,7 +19,7 @@ void hf_warn_of_other_route(const struct hf_context *c, const char *node)
 		if (v)
 			hf_warning("on %s, %s; unless routers prefer the other nodes, stopping it "
 				   "breaks connections",
-				   node, HF_OTHER_ROUTE(v));
+				   node, HF_OTHER_ROUTE_TEXT(v));
 		if (v || !lbbgp || !lbbgp->is_looking || waited_ms >= EXPORTS_TIMEOUT_MS)
 			return;
 		usleep(POLL_MS * 1000);

@@ -204,12 +204,12 @@ static void check_drained_vip(struct wait_state *w, const struct hf_node *n,
 			       n->name, v->address);
 	else if (hf_vip_has_other_route(v))
 		hf_append_text(&w->unmet, "on %s, %s; see `lbctl status`", n->name,
-			       HF_OTHER_ROUTE(v));
-	else if (hf_vip_is_sent(n->lbbgp, v) || !n->lbbgp->settled || n->lbbgp->is_looking)
+			       HF_OTHER_ROUTE_TEXT(v));
+	else if (hf_vip_is_exported(n->lbbgp, v) || !n->lbbgp->settled || n->lbbgp->is_looking)
 		hf_append_text(&w->unmet, "%s still announces it", n->name);
 	else if (is_reached_by_aggregate(w, n, v))
 		hf_append_text(&w->unmet, "%s still gets its packets: %s", n->name,
-			       HF_OTHER_ROUTE(v));
+			       HF_OTHER_ROUTE_TEXT(v));
 }
 
 static void check_drained_service(struct wait_state *w, const struct hf_subject *s)
@@ -242,8 +242,8 @@ static void check_drained_node(struct wait_state *w, const struct hf_node *n)
 	} else if (!state->draining) {
 		hf_append_text(&w->unmet, "it is in service; `lbctl drain node %s` drains it",
 			       n->name);
-	} else if (hf_drain_left(state)) {
-		hf_append_text(&w->unmet, "%s", hf_drain_left(state));
+	} else if (hf_drain_pending_step(state)) {
+		hf_append_text(&w->unmet, "%s", hf_drain_pending_step(state));
 	} else if (hf_drain_risk(state)) {
 		hf_append_text(&w->unmet, "%s", hf_drain_risk(state));
 	}

@@ -172,7 +172,7 @@ static void warn_of_missing_addresses(const struct hf_config *config)
 
 static void warn_of_slotless_backends(const struct hf_config_pool *pool)
 {
-	bool *is_slotless = hf_find_light_backends(pool);
+	bool *is_slotless = hf_find_slotless_backends(pool);
 
 	for (uint32_t i = 0; i < pool->backend_count; i++)
 		if (is_slotless[i])

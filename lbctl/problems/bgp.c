@@ -89,7 +89,7 @@ static void find_other_route(struct hf_problems *problems, const struct hf_node 
 			       "protocols `holdfast*`.",
 			       "%s, although lbbgp has withdrawn it: routers may keep sending its "
 			       "packets here",
-			       HF_OTHER_ROUTE(v));
+			       HF_OTHER_ROUTE_TEXT(v));
 }
 
 static void find_drained_or_held_vip(struct hf_problems *problems, const struct hf_node *n,
@@ -161,12 +161,13 @@ static void find_vips_on_few_nodes(struct hf_problems *problems, const struct hf
 	uint32_t few = 0;
 
 	HF_EACH_IN (v, vips, count)
-		if (v->count && v->count < v->chosen->wanted && v->chosen->chosen_ms > SETTLE_MS)
+		if (v->count && v->count < v->assignment->wanted &&
+		    v->assignment->chosen_ms > SETTLE_MS)
 			first = few++ ? first : v;
 	if (first)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_ON_FEW_NODES, HF_FAULT, NULL,
 			       "lbctl bgp", "%s is announced by only %u of %u nodes (vip_nodes)%s",
-			       first->address, first->count, first->chosen->wanted,
+			       first->address, first->count, first->assignment->wanted,
 			       few > 1 ? HF_FORMAT(", and %u other VIPs by too few", few - 1) : "");
 }
 
@@ -202,7 +203,7 @@ void hf_find_unannounced_vips(struct hf_problems *problems, const struct hf_clus
 	for (uint32_t i = 0, timed = 0; i < count; i++) {
 		struct hf_problem *problem;
 
-		if (vips[i].count || vips[i].is_drained_in_vain)
+		if (vips[i].count || vips[i].is_drain_ineffective)
 			continue;
 		problem = hf_problem_add(
 			problems, HOLDFAST__PROBLEM__VIP_NOT_ANNOUNCED, HF_OUTAGE, NULL,

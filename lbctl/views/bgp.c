@@ -36,8 +36,9 @@ static void add_speaker_row(struct hf_table *t, const struct hf_node *n)
 					: hf_cell_text(HF_COLOUR_BAD, "over"));
 	hf_table_add(t, b->bird[0] ? hf_cell_plain(b->bird)
 				   : hf_cell_text(HF_COLOUR_BAD, "not connected"));
-	hf_table_add(t, hf_bgp_is_in_sync(b) ? hf_cell_fraction(hf_vips_count_sent(b), b->vip_count)
-					     : HF_CELL_UNKNOWN);
+	hf_table_add(t, hf_bgp_is_in_sync(b)
+				? hf_cell_fraction(hf_vips_count_exported(b), b->vip_count)
+				: HF_CELL_UNKNOWN);
 	hf_table_add(t, hf_cell_text(HF_COLOUR_WARN, "%s",
 				     b->draining  ? "the node is drained"
 				     : b->drained ? "all VIPs are drained"
@@ -130,7 +131,8 @@ static struct hf_cell name_nodes(const struct hf_cluster *c, const struct hf_vip
 	for (uint32_t i = 0; i < c->count; i++) {
 		const struct hf_node *n = &c->nodes[i];
 
-		if (v->announces[i] == is_announcing && hf_vip_nodes_has(v, n) == is_assigned)
+		if (v->announces[i] == is_announcing &&
+		    hf_vip_nodes_is_assigned(v, n) == is_assigned)
 			hf_append_text(&cell.text, "%s%s", cell.text[0] ? ", " : "", n->name);
 	}
 	return cell;
@@ -149,12 +151,12 @@ static void print_vip_assignments(const struct hf_cluster *c)
 	struct hf_vip_nodes *vips = hf_vip_nodes_list(c, &count);
 
 	for (uint32_t i = 0; i < count; i++) {
-		if (!vips[i].chosen->wanted)
+		if (!vips[i].assignment->wanted)
 			continue;
 		if (!sets)
 			sets = HF_TABLE(set_columns);
 		hf_table_add(sets, hf_cell_plain(vips[i].address));
-		hf_table_add(sets, hf_cell_fraction(vips[i].count, vips[i].chosen->wanted));
+		hf_table_add(sets, hf_cell_fraction(vips[i].count, vips[i].assignment->wanted));
 		hf_table_add(sets, name_nodes(c, &vips[i], true, true));
 		hf_table_add(sets, name_nodes(c, &vips[i], false, true));
 		hf_table_add(sets, name_nodes(c, &vips[i], true, false));

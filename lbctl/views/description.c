@@ -283,7 +283,7 @@ static void describe_node(struct description *d)
 
 		put_field(d, "sessions_established", json_integer(established));
 		put_field(d, "sessions", json_integer((json_int_t)n->lbbgp->n_sessions));
-		put_field(d, "vips_announced", json_integer(hf_vips_count_sent(n->lbbgp)));
+		put_field(d, "vips_announced", json_integer(hf_vips_count_exported(n->lbbgp)));
 		put_field(d, "vips", json_integer(n->lbbgp->vip_count));
 	}
 }
@@ -313,7 +313,7 @@ static void put_changes(struct description *d, uint32_t max_count)
 	HF_EACH_IN (line, d->logs->list, d->logs->count)
 		if (hf_subject_is_in_log(d->subject, line->node, line->entry->text))
 			hf_merged_events_add(&merged, line);
-	hf_merged_events_keep_last(&merged, max_count);
+	hf_merged_events_trim(&merged, max_count);
 	HF_EACH_IN (event, merged.list, merged.count) {
 		json_t *nodes = json_array();
 

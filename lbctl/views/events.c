@@ -75,7 +75,7 @@ static void flush_merged_events(struct hf_merged_events *merged, uint32_t nodes)
 		printed++;
 	}
 	fflush(stdout);
-	hf_merged_events_keep_last(merged, merged->count - printed);
+	hf_merged_events_trim(merged, merged->count - printed);
 	HF_EACH_IN (e, merged->list, merged->count)
 		e->waited++;
 }
@@ -158,7 +158,7 @@ static void show_merged(const struct hf_context *c, struct hf_event_feed *feed,
 	struct hf_merged_events merged = { .count = 0 };
 
 	merge_events(&merged, first);
-	hf_merged_events_keep_last(&merged, max);
+	hf_merged_events_trim(&merged, max);
 	flush_merged_events(&merged, 0);
 	while (c->streaming) {
 		struct hf_events events;

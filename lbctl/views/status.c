@@ -175,7 +175,7 @@ static json_t *json_of_lbbgp(const Holdfast__BgpState *b)
 	return json_pack("{s:I, s:I, s:I, s:I}", "vips", (json_int_t)b->vip_count, "sessions",
 			 (json_int_t)b->n_sessions, "sessions_established",
 			 (json_int_t)hf_bgp_count_established(b), "vips_announced",
-			 (json_int_t)hf_vips_count_sent(b));
+			 (json_int_t)hf_vips_count_exported(b));
 }
 
 static json_t *json_of_summary(const struct hf_status *s, const struct hf_node *n)
@@ -227,11 +227,11 @@ static json_t *json_of_bgp_vip(const struct hf_cluster *c, const struct hf_vip_n
 	for (uint32_t i = 0; i < c->count; i++) {
 		if (vip->announces[i])
 			json_array_append_new(announcing, json_string(c->nodes[i].name));
-		if (hf_vip_nodes_has(vip, &c->nodes[i]))
+		if (hf_vip_nodes_is_assigned(vip, &c->nodes[i]))
 			json_array_append_new(chosen, json_string(c->nodes[i].name));
 	}
 	return json_pack("{s:s, s:I, s:o, s:o}", "address", vip->address, "wanted",
-			 (json_int_t)vip->chosen->wanted, "announced_by", announcing, "chosen",
+			 (json_int_t)vip->assignment->wanted, "announced_by", announcing, "chosen",
 			 chosen);
 }
 
@@ -247,7 +247,7 @@ static json_t *json_of_vips(const struct hf_cluster *c)
 		json_array_append_new(list,
 				      json_of_arp_vip(c, first->lbnode->arp_vips[i]->address));
 	for (uint32_t i = 0; i < count; i++)
-		if (vips[i].chosen->wanted)
+		if (vips[i].assignment->wanted)
 			json_array_append_new(list, json_of_bgp_vip(c, &vips[i]));
 	hf_vip_nodes_free(vips, count);
 	return list;

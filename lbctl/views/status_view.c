@@ -68,7 +68,7 @@ static void add_summary_row(struct hf_table *t, const struct hf_status *status,
 	hf_table_add(t, f ? hf_cell_plain(hf_node_version(n)) : HF_CELL_UNKNOWN);
 	if (b) {
 		hf_table_add(t, hf_cell_fraction(sessions, b->n_sessions));
-		hf_table_add(t, hf_cell_fraction(hf_vips_count_sent(b), b->vip_count));
+		hf_table_add(t, hf_cell_fraction(hf_vips_count_exported(b), b->vip_count));
 	} else {
 		hf_table_add(t, f && !f->bgp ? hf_cell_plain("-") : HF_CELL_UNKNOWN);
 		hf_table_add(t, f && !f->bgp ? make_held_cell(f) : HF_CELL_UNKNOWN);

@@ -136,7 +136,7 @@ bool hf_service_is_announced_by(const struct hf_node *n, const Holdfast__Service
 {
 	const Holdfast__VipState *v = hf_vip_on_node(n, s);
 
-	return v && (hf_vip_is_sent(n->lbbgp, v) || hf_vip_has_other_route(v));
+	return v && (hf_vip_is_exported(n->lbbgp, v) || hf_vip_has_other_route(v));
 }
 
 /* A dot or colon belongs to a name only if the name goes on, as in an address. */

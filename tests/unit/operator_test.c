@@ -904,13 +904,13 @@ static void backends_without_a_slot_are_found(void **state)
 	struct hf_config_pool pool = { .backends = backends,
 				       .backend_count = 2,
 				       .table_size = 251 };
-	bool *is_light = hf_find_light_backends(&pool);
+	bool *is_light = hf_find_slotless_backends(&pool);
 
 	(void)state;
 	assert_true(is_light[0] && !is_light[1]);
 	free(is_light);
 	backends[0].weight = 65535 / 100;
-	is_light = hf_find_light_backends(&pool);
+	is_light = hf_find_slotless_backends(&pool);
 	assert_false(is_light[0] || is_light[1]);
 	free(is_light);
 }
@@ -1017,19 +1017,20 @@ static void the_last_node_that_routers_hear_is_found(void **state)
 {
 	(void)state;
 	reset();
-	assert_null(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL, NULL));
-	assert_non_null(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL, (bool[]){ false, true }));
+	assert_null(hf_find_vip_without_backup(&cluster, &nodes[0], NULL, NULL));
+	assert_non_null(
+		hf_find_vip_without_backup(&cluster, &nodes[0], NULL, (bool[]){ false, true }));
 	b.vip.state = "held";
-	assert_null(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL, NULL));
+	assert_null(hf_find_vip_without_backup(&cluster, &nodes[0], NULL, NULL));
 	b.session.state = "Active";
-	assert_ptr_equal(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL, NULL), &a.vip);
-	assert_null(hf_vip_nodes_find_last(&cluster, &nodes[1], NULL, NULL));
+	assert_ptr_equal(hf_find_vip_without_backup(&cluster, &nodes[0], NULL, NULL), &a.vip);
+	assert_null(hf_find_vip_without_backup(&cluster, &nodes[1], NULL, NULL));
 	reset();
 	b.vip.unsent = true;
-	assert_ptr_equal(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL, NULL), &a.vip);
+	assert_ptr_equal(hf_find_vip_without_backup(&cluster, &nodes[0], NULL, NULL), &a.vip);
 	reset();
 	b.lbbgp.draining = true;
-	assert_ptr_equal(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL, NULL), &a.vip);
+	assert_ptr_equal(hf_find_vip_without_backup(&cluster, &nodes[0], NULL, NULL), &a.vip);
 }
 
 int main(void)

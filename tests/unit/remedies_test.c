@@ -140,7 +140,7 @@ static void a_drained_vip_with_another_route_is_no_outage(void **state)
 	b.vip.other_route = &route;
 	/* Nodes that have withdrawn it by themselves can't serve it, by any route. */
 	assert_true(has_problem(HOLDFAST__PROBLEM__VIP_NOT_ANNOUNCED));
-	assert_null(hf_vip_nodes_find_last(&cluster, &nodes[1], NULL, NULL));
+	assert_null(hf_find_vip_without_backup(&cluster, &nodes[1], NULL, NULL));
 	a.vip.drained = b.vip.drained = true;
 	assert_false(has_problem(HOLDFAST__PROBLEM__VIP_NOT_ANNOUNCED));
 	must_advise(HOLDFAST__PROBLEM__VIP_BY_OTHER_ROUTE,

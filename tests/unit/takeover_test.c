@@ -33,15 +33,15 @@ static int begin(void **state)
 
 static struct hf_takeover after_ten_seconds(void)
 {
-	return hf_takeover_find(&before.cluster, &now.cluster, before.node, HF_MS(10000));
+	return hf_takeover_evaluate(&before.cluster, &now.cluster, before.node, HF_MS(10000));
 }
 
 static void a_packet_or_a_probe_is_enough(void **state)
 {
 	(void)state;
-	assert_string_equal(after_ten_seconds().left, "203.0.113.10");
+	assert_string_equal(after_ten_seconds().unmoved, "203.0.113.10");
 	now.fake[1].service.packets++;
-	assert_null(after_ten_seconds().left);
+	assert_null(after_ten_seconds().unmoved);
 	now.fake[1].service.packets--;
 	now.fake[1].service.probes_arrived++;
 	assert_int_equal(after_ten_seconds().moved, 1);
@@ -62,9 +62,9 @@ static void only_steady_traffic_is_missed(void **state)
 	(void)state;
 	now.fake[0].service.packets += 5000;
 	now.fake[0].service.flows += 3;
-	assert_null(after_ten_seconds().missed);
+	assert_null(after_ten_seconds().unmoved_busy);
 	now.fake[0].service.probes_arrived += 40;
-	assert_string_equal(after_ten_seconds().missed, "203.0.113.10");
+	assert_string_equal(after_ten_seconds().unmoved_busy, "203.0.113.10");
 }
 
 int main(void)
