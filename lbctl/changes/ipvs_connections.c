@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define WORD 64 /* longer than any address with its port */
+#define FIELD_SIZE 64 /* longer than any address with its port */
 
 static bool is_heading(const char *line)
 {
@@ -23,14 +23,14 @@ static bool is_template(const char *client)
 }
 
 /* Converts an address and port as the kernel writes them: IPv4 and ports are hexadecimal. */
-static bool convert_endpoint(const char *address, unsigned int port, char out[WORD])
+static bool convert_endpoint(const char *address, unsigned int port, char out[FIELD_SIZE])
 {
 	char *end;
 	const unsigned long number = strtoul(address, &end, 16);
 
 	if (strchr(address, ':'))
-		return snprintf(out, WORD, "[%.45s]:%u", address, port) < WORD;
-	snprintf(out, WORD, "%lu.%lu.%lu.%lu:%u", number >> 24 & 255, number >> 16 & 255,
+		return snprintf(out, FIELD_SIZE, "[%.45s]:%u", address, port) < FIELD_SIZE;
+	snprintf(out, FIELD_SIZE, "%lu.%lu.%lu.%lu:%u", number >> 24 & 255, number >> 16 & 255,
 		 number >> 8 & 255, number & 255, port);
 	return end == address + 8 && !*end;
 }
@@ -40,7 +40,7 @@ static bool convert_endpoint(const char *address, unsigned int port, char out[WO
 static bool split_kernel_line(const char *line, char *protocol, char *state, char *client,
 			      char *vip, char *backend)
 {
-	char address[3][WORD];
+	char address[3][FIELD_SIZE];
 	unsigned int port[3];
 
 	return sscanf(line, "%63s %63s %4x %63s %4x %63s %4x %63s", protocol, address[0], &port[0],
@@ -52,9 +52,10 @@ static bool split_kernel_line(const char *line, char *protocol, char *state, cha
 
 /* pro expire state       source             virtual            destination
  * TCP 14:57  ESTABLISHED 198.51.100.7:52344 203.0.113.10:80    192.0.2.101:80 */
-enum hf_ipvs_line hf_ipvs_read(const char *line, struct hf_ipvs_connection *c)
+enum hf_ipvs_line hf_ipvs_parse_line(const char *line, struct hf_ipvs_connection *c)
 {
-	char protocol[WORD], state[WORD], client[WORD], vip[WORD], backend[WORD];
+	char protocol[FIELD_SIZE], state[FIELD_SIZE], client[FIELD_SIZE], vip[FIELD_SIZE],
+		backend[FIELD_SIZE];
 	uint16_t port;
 	bool is_tcp;
 
@@ -63,7 +64,7 @@ enum hf_ipvs_line hf_ipvs_read(const char *line, struct hf_ipvs_connection *c)
 	if (!split_kernel_line(line, protocol, state, client, vip, backend) &&
 	    sscanf(line, "%63s %*63s %63s %63s %63s %63s", protocol, state, client, vip, backend) !=
 		    5)
-		return HF_IPVS_STRANGE;
+		return HF_IPVS_INVALID;
 	is_tcp = strcmp(protocol, "TCP") == 0;
 	if (is_template(client) || (is_tcp && strcmp(state, "ESTABLISHED") != 0) ||
 	    (!is_tcp && strcmp(protocol, "UDP") != 0))
@@ -72,7 +73,7 @@ enum hf_ipvs_line hf_ipvs_read(const char *line, struct hf_ipvs_connection *c)
 	    hf_endpoint_parse(vip, &c->vip, &c->vip_port) < 0 ||
 	    hf_endpoint_parse(backend, &c->backend, &port) < 0 || !c->client_port || !c->vip_port ||
 	    c->client.family != c->vip.family)
-		return HF_IPVS_STRANGE;
+		return HF_IPVS_INVALID;
 	c->protocol = is_tcp ? IPPROTO_TCP : IPPROTO_UDP;
 	return HF_IPVS_OPEN;
 }

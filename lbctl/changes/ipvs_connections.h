@@ -16,10 +16,10 @@ struct hf_ipvs_connection {
 enum hf_ipvs_line {
 	HF_IPVS_OPEN,	/* an open connection */
 	HF_IPVS_OTHER,	/* a connection that is opening or closed, a template, a heading */
-	HF_IPVS_STRANGE /* not a line of ipvsadm's output */
+	HF_IPVS_INVALID /* not a line of ipvsadm's output */
 };
 
 /* Parses a line, without its newline. Sets *connection only for HF_IPVS_OPEN. */
-enum hf_ipvs_line hf_ipvs_read(const char *line, struct hf_ipvs_connection *connection);
+enum hf_ipvs_line hf_ipvs_parse_line(const char *line, struct hf_ipvs_connection *connection);
 
 #endif

@@ -134,8 +134,8 @@ static void import_connections(struct state *s, FILE *file)
 
 	while (!s->error[0] && getline(&line, &capacity, file) >= 0) {
 		line[strcspn(line, "\n")] = '\0';
-		kind = hf_ipvs_read(line, &s->batch[s->count]);
-		s->invalid_lines += kind == HF_IPVS_STRANGE;
+		kind = hf_ipvs_parse_line(line, &s->batch[s->count]);
+		s->invalid_lines += kind == HF_IPVS_INVALID;
 		if (kind == HF_IPVS_OPEN && ++s->count == BATCH_SIZE)
 			send_batch(s, 0);
 		if (s->imported - s->confirmed >= MAX_UNCONFIRMED)

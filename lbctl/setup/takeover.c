@@ -161,7 +161,7 @@ static bool has_ipvs_connections(void)
 	char line[512];
 
 	while (file && fgets(line, sizeof(line), file))
-		if (hf_ipvs_read(line, &connection) == HF_IPVS_OPEN)
+		if (hf_ipvs_parse_line(line, &connection) == HF_IPVS_OPEN)
 			return true;
 	return false;
 }

@@ -20,7 +20,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	struct hf_ipvs_connection c = { .protocol = 0 };
 
 	must(line != NULL);
-	if (hf_ipvs_read(line, &c) == HF_IPVS_OPEN) {
+	if (hf_ipvs_parse_line(line, &c) == HF_IPVS_OPEN) {
 		must(c.protocol == IPPROTO_TCP || c.protocol == IPPROTO_UDP);
 		must(c.client_port && c.vip_port);
 		must(c.client.family == c.vip.family && c.backend.family);
