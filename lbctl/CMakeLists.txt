@@ -1,28 +1,28 @@
 # A library a room. Its link line says which others it may use (scripts/rooms looks at what is included).
 
 # What the daemons of all nodes say, and what follows from it. Only query.c, gather.c and logs.c do I/O.
-add_library(lbctl_asking STATIC
-    asking/query.c
-    asking/client_sums.c
-    asking/cluster.c
-    asking/cluster_json.c
-    asking/daemon_status.c
-    asking/drain_state.c
-    asking/gather.c
-    asking/slotless_backends.c
-    asking/logs.c
-    asking/merged_events.c
-    asking/override_text.c
-    asking/rates.c
-    asking/revisions.c
-    asking/exported_vips.c
-    asking/since.c
-    asking/sums.c
-    asking/takeover.c
-    asking/vip_nodes.c
+add_library(lbctl_client STATIC
+    client/query.c
+    client/client_sums.c
+    client/cluster.c
+    client/cluster_json.c
+    client/daemon_status.c
+    client/drain_state.c
+    client/gather.c
+    client/slotless_backends.c
+    client/logs.c
+    client/merged_events.c
+    client/override_text.c
+    client/rates.c
+    client/revisions.c
+    client/exported_vips.c
+    client/since.c
+    client/sums.c
+    client/takeover.c
+    client/vip_nodes.c
     memory.c
     message.c)
-target_link_libraries(lbctl_asking PUBLIC holdfast_socket PkgConfig::JANSSON m)
+target_link_libraries(lbctl_client PUBLIC holdfast_socket PkgConfig::JANSSON m)
 
 # What is wrong with a cluster, in words. Without I/O.
 add_library(lbctl_problems STATIC
@@ -44,7 +44,7 @@ add_library(lbctl_problems STATIC
     problems/services.c
     problems/silent_vips.c
     problems/problems.c)
-target_link_libraries(lbctl_problems PUBLIC lbctl_asking)
+target_link_libraries(lbctl_problems PUBLIC lbctl_client)
 
 # The commands that show something, and their tables.
 add_library(lbctl_views STATIC
@@ -168,7 +168,7 @@ add_library(lbctl_import STATIC
     import/vrrp.c
     import/vrrp_checks.c
     import/write.c)
-target_link_libraries(lbctl_import PUBLIC lbctl_asking PRIVATE holdfast_next_hop PkgConfig::YAML)
+target_link_libraries(lbctl_import PUBLIC lbctl_client PRIVATE holdfast_next_hop PkgConfig::YAML)
 
 # How a host becomes a node. dependents.c, handshake.c, pair.c and takeover_rules.c do no I/O.
 add_library(lbctl_setup STATIC

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbctl/asking/cluster.h"
+#include "lbctl/client/cluster.h"
 #include "lib/base/text.h"
 
 #define SETS(kind, field) offsetof(struct hf_context, field), HF_SETTING_##kind

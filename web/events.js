@@ -27,7 +27,7 @@ function show(event) {
 		make("span", null, words[level] && make("b", null, words[level]), prose(event.text)));
 }
 
-// The rule of lbctl/asking/merged_events.h.
+// The rule of lbctl/client/merged_events.h.
 function isSameEvent({ first, nodes }, event) {
 	return Math.abs(event.at_ms - first.at_ms) <= sameEventMs && !nodes.includes(event.node) &&
 		["program", "level", "text"].every(field => event[field] === first[field]);

@@ -7,9 +7,9 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-#include "lbctl/asking/revisions.h"
 #include "lbctl/changes/apply_summary.h"
 #include "lbctl/changes/change.h"
+#include "lbctl/client/revisions.h"
 #include "lbctl/config/check.h"
 #include "lbctl/config/decisions.h"
 #include "lbctl/config/file.h"

@@ -4,8 +4,8 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "lbctl/asking/revisions.h"
 #include "lbctl/changes/change.h"
+#include "lbctl/client/revisions.h"
 #include "lbctl/config/diff.h"
 #include "lbctl/config/file.h"
 #include "lbctl/memory.h"

@@ -7,7 +7,7 @@
 #ifndef HF_LBCTL_CANARY_EVIDENCE_H
 #define HF_LBCTL_CANARY_EVIDENCE_H
 
-#include "lbctl/asking/cluster.h"
+#include "lbctl/client/cluster.h"
 
 /* Each text is about the first finding of its kind. NULL: there is none. */
 struct hf_evidence_report {

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "lbctl/asking/gather.h"
+#include "lbctl/client/gather.h"
 #include "lbctl/memory.h"
 #include "lbctl/message.h"
 #include "lib/base/log.h"

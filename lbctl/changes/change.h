@@ -4,7 +4,7 @@
 #define HF_LBCTL_CHANGE_H
 
 #include "lbctl/command.h"
-#include "lbctl/asking/gather.h"
+#include "lbctl/client/gather.h"
 #include "lib/cluster/change_id.h"
 
 /* Sends a question to one daemon. Returns NULL if the daemon has done what it says, or else an

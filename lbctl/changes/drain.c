@@ -5,7 +5,7 @@
 
 #include "lbctl/changes/change.h"
 #include "lbctl/changes/propagation.h"
-#include "lbctl/asking/vip_nodes.h"
+#include "lbctl/client/vip_nodes.h"
 #include "lbctl/message.h"
 #include "lib/net/address.h"
 #include "lib/base/log.h"

@@ -6,12 +6,12 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "lbctl/asking/drain_state.h"
-#include "lbctl/asking/exported_vips.h"
-#include "lbctl/asking/takeover.h"
-#include "lbctl/asking/vip_nodes.h"
 #include "lbctl/changes/change.h"
 #include "lbctl/changes/override_effects.h"
+#include "lbctl/client/drain_state.h"
+#include "lbctl/client/exported_vips.h"
+#include "lbctl/client/takeover.h"
+#include "lbctl/client/vip_nodes.h"
 #include "lbctl/memory.h"
 #include "lbctl/message.h"
 #include "lbctl/problems/find.h"

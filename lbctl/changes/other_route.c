@@ -2,8 +2,8 @@
 /* Warns if routers have a route to a drained node that lbbgp can't withdraw. */
 #include <unistd.h>
 
-#include "lbctl/asking/exported_vips.h"
 #include "lbctl/changes/change.h"
+#include "lbctl/client/exported_vips.h"
 #include "lib/base/log.h"
 
 #define POLL_MS		   100

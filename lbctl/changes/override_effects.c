@@ -4,7 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbctl/asking/override_text.h"
+#include "lbctl/client/override_text.h"
 #include "lbctl/each.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"

@@ -5,11 +5,11 @@
  * and the others only if this causes no new problem. `lbctl apply` takes the same steps, with
  * sections that it sends to the nodes.
  */
-#include "lbctl/asking/revisions.h"
 #include "lbctl/changes/canary.h"
 #include "lbctl/changes/change.h"
 #include "lbctl/changes/propagation.h"
 #include "lbctl/changes/rollback.h"
+#include "lbctl/client/revisions.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/status.h"
 #include "lib/base/log.h"

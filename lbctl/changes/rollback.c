@@ -6,8 +6,8 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-#include "lbctl/asking/revisions.h"
 #include "lbctl/changes/propagation.h"
+#include "lbctl/client/revisions.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"

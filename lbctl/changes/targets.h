@@ -3,7 +3,7 @@
 #ifndef HF_LBCTL_TARGETS_H
 #define HF_LBCTL_TARGETS_H
 
-#include "lbctl/asking/cluster.h"
+#include "lbctl/client/cluster.h"
 
 /* Each is "POOL/NAME", or "+/NAME" for the backend in all pools. */
 struct hf_targets {

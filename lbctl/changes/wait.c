@@ -5,11 +5,11 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-#include "lbctl/asking/drain_state.h"
-#include "lbctl/asking/exported_vips.h"
 #include "lbctl/changes/canary_probes.h"
 #include "lbctl/changes/change.h"
 #include "lbctl/changes/propagation.h"
+#include "lbctl/client/drain_state.h"
+#include "lbctl/client/exported_vips.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/status.h"
 #include "lbctl/views/subject.h"

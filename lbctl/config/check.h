@@ -3,7 +3,7 @@
 #ifndef HF_LBCTL_CHECK_H
 #define HF_LBCTL_CHECK_H
 
-#include "lbctl/asking/cluster.h"
+#include "lbctl/client/cluster.h"
 #include "lbctl/command.h"
 #include "lib/config/config.h"
 

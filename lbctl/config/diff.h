@@ -3,7 +3,7 @@
 #ifndef HF_LBCTL_DIFF_H
 #define HF_LBCTL_DIFF_H
 
-#include "lbctl/asking/cluster.h"
+#include "lbctl/client/cluster.h"
 #include "lib/config/config.h"
 
 #define HF_DIFF_PARTS                                                                \

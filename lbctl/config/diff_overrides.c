@@ -2,7 +2,7 @@
 /* Reports operators' overrides that move, that no longer apply, or that a new pool would lack. */
 #include <string.h>
 
-#include "lbctl/asking/override_text.h"
+#include "lbctl/client/override_text.h"
 #include "lbctl/config/comparison.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbctl/asking/sums.h"
+#include "lbctl/client/sums.h"
 #include "lbctl/config/comparison.h"
 #include "lbctl/memory.h"
 

@@ -6,7 +6,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "lbctl/asking/large_pools.h"
+#include "lbctl/client/large_pools.h"
 #include "lbctl/doctor/doctor.h"
 #include "lbctl/memory.h"
 #include "lbctl/message.h"

@@ -6,7 +6,7 @@
 
 #include <jansson.h>
 
-#include "lbctl/asking/cluster.h"
+#include "lbctl/client/cluster.h"
 #include "lib/config/config.h"
 
 enum hf_health { HF_HEALTH_GOOD, HF_HEALTH_DOUBTFUL, HF_HEALTH_BAD };

@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbctl/asking/exported_vips.h"
+#include "lbctl/client/exported_vips.h"
 #include "lbctl/problems/find.h"
-#include "lbctl/asking/vip_nodes.h"
+#include "lbctl/client/vip_nodes.h"
 #include "lib/base/format.h"
 
 static bool lacks_backends(const struct hf_node *n)

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbctl/asking/sums.h"
+#include "lbctl/client/sums.h"
 #include "lbctl/memory.h"
 #include "lbctl/problems/find.h"
 #include "lib/base/format.h"

@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbctl/asking/drain_state.h"
+#include "lbctl/client/drain_state.h"
 #include "lbctl/problems/find.h"
-#include "lbctl/asking/rates.h"
+#include "lbctl/client/rates.h"
 #include "lib/base/format.h"
 #include "lib/system/groups.h"
 #include "lib/base/text.h"

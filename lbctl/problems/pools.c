@@ -6,7 +6,7 @@
 #include <sys/param.h>
 
 #include "lbctl/problems/find.h"
-#include "lbctl/asking/sums.h"
+#include "lbctl/client/sums.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 #include "lib/base/text.h"

@@ -3,7 +3,7 @@
 #ifndef HF_LBCTL_PROBLEMS_H
 #define HF_LBCTL_PROBLEMS_H
 
-#include "lbctl/asking/cluster.h"
+#include "lbctl/client/cluster.h"
 #include "lib/base/format.h"
 
 /* The last two are not faults: what operators have asked for, and what may or may not be wrong. */

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "lbctl/asking/sums.h"
+#include "lbctl/client/sums.h"
 #include "lbctl/memory.h"
 #include "lbctl/problems/find.h"
 #include "lib/base/format.h"

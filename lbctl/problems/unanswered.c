@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "lbctl/problems/find.h"
-#include "lbctl/asking/sums.h"
+#include "lbctl/client/sums.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 

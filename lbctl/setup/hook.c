@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "lbctl/asking/gather.h"
+#include "lbctl/client/gather.h"
 #include "lbctl/config/file.h"
 #include "lbctl/setup/host.h"
 #include "lib/base/log.h"

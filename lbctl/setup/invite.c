@@ -12,7 +12,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "lbctl/asking/gather.h"
+#include "lbctl/client/gather.h"
 #include "lbctl/config/file.h"
 #include "lbctl/memory.h"
 #include "lbctl/setup/firewall.h"

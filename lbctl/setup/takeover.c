@@ -7,8 +7,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "lbctl/asking/gather.h"
 #include "lbctl/changes/ipvs_connections.h"
+#include "lbctl/client/gather.h"
 #include "lbctl/config/file.h"
 #include "lbctl/memory.h"
 #include "lbctl/setup/host.h"

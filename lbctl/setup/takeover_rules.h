@@ -5,7 +5,7 @@
 
 #include <jansson.h>
 
-#include "lbctl/asking/cluster.h"
+#include "lbctl/client/cluster.h"
 
 #define HF_TAKEOVER_PARTS (HF_PART_FACTS | HF_PART_BACKENDS | HF_PART_SERVICES)
 

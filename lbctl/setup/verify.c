@@ -5,7 +5,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-#include "lbctl/asking/gather.h"
+#include "lbctl/client/gather.h"
 #include "lbctl/config/file.h"
 #include "lbctl/memory.h"
 #include "lbctl/problems/find.h"

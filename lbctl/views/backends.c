@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbctl/memory.h"
-#include "lbctl/asking/gather.h"
-#include "lbctl/asking/override_text.h"
-#include "lbctl/asking/sums.h"
+#include "lbctl/client/gather.h"
+#include "lbctl/client/override_text.h"
+#include "lbctl/client/sums.h"
 #include "lbctl/views/view.h"
 #include "lib/base/format.h"
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* lbctl bgp: which VIPs are announced to which peers, and why others are withdrawn.
  * lbctl vips: which node holds which address on its segment. */
-#include "lbctl/asking/gather.h"
-#include "lbctl/asking/exported_vips.h"
+#include "lbctl/client/gather.h"
+#include "lbctl/client/exported_vips.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/view.h"
-#include "lbctl/asking/vip_nodes.h"
+#include "lbctl/client/vip_nodes.h"
 #include "lib/base/format.h"
 
 static const struct hf_column node_columns[] = {

@@ -6,7 +6,7 @@
 
 #include <jansson.h>
 
-#include "lbctl/asking/client_sums.h"
+#include "lbctl/client/client_sums.h"
 #include "lbctl/command.h"
 #include "lbctl/views/subject.h"
 

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "lbctl/asking/query.h"
+#include "lbctl/client/query.h"
 #include "lbctl/memory.h"
 #include "lib/base/log.h"
 

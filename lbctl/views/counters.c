@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbctl/asking/rates.h"
+#include "lbctl/client/rates.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/view.h"
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* What `lbctl describe` says about a subject, as JSON. The text is printed from this. No I/O. */
-#include "lbctl/asking/exported_vips.h"
-#include "lbctl/asking/override_text.h"
+#include "lbctl/client/exported_vips.h"
+#include "lbctl/client/override_text.h"
 #include "lbctl/views/status.h"
 
 #include <string.h>
 
-#include "lbctl/asking/drain_state.h"
-#include "lbctl/asking/merged_events.h"
+#include "lbctl/client/drain_state.h"
+#include "lbctl/client/merged_events.h"
 #include "lbctl/message.h"
 #include "lib/base/format.h"
 

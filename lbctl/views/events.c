@@ -5,9 +5,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbctl/asking/gather.h"
-#include "lbctl/asking/merged_events.h"
-#include "lbctl/asking/since.h"
+#include "lbctl/client/gather.h"
+#include "lbctl/client/merged_events.h"
+#include "lbctl/client/since.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/view.h"
 #include "lib/socket/program.h"

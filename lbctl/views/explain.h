@@ -6,7 +6,7 @@
 
 #include <jansson.h>
 
-#include "lbctl/asking/cluster.h"
+#include "lbctl/client/cluster.h"
 
 #define HF_STEPS_MAX 3 /* more than any packet needs */
 

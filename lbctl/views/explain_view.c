@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbctl/asking/rates.h"
+#include "lbctl/client/rates.h"
 #include "lbctl/views/explain.h"
 #include "lbctl/message.h"
 #include "lbctl/views/table.h"

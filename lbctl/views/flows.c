@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbctl/asking/sums.h"
+#include "lbctl/client/sums.h"
 #include "lbctl/views/view.h"
 #include "lib/base/log.h"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* lbctl history: the revisions of the configuration, the latest first. */
-#include "lbctl/asking/revisions.h"
+#include "lbctl/client/revisions.h"
 #include "lbctl/memory.h"
 #include "lbctl/message.h"
 #include "lbctl/views/view.h"

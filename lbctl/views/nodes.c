@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbctl/asking/drain_state.h"
+#include "lbctl/client/drain_state.h"
 #include "lbctl/views/view.h"
 #include "lib/base/format.h"
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbctl/views/overrides.h"
 
-#include "lbctl/asking/cluster_json.h"
-#include "lbctl/asking/override_text.h"
+#include "lbctl/client/cluster_json.h"
+#include "lbctl/client/override_text.h"
 #include "lbctl/views/view.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"

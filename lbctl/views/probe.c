@@ -8,7 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbctl/asking/gather.h"
+#include "lbctl/client/gather.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/view.h"
 #include "lib/base/format.h"

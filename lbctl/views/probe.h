@@ -6,7 +6,7 @@
 #include <jansson.h>
 
 #include "lbctl/command.h"
-#include "lbctl/asking/cluster.h"
+#include "lbctl/client/cluster.h"
 #include "lbctl/message.h"
 
 /* The report on a service is the JSON that docs/operation/outages.md describes. `answers` has one

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbctl/asking/logs.h"
+#include "lbctl/client/logs.h"
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 #include "lib/socket/last_error.h"

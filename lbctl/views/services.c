@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <string.h>
 
-#include "lbctl/asking/gather.h"
-#include "lbctl/asking/rates.h"
-#include "lbctl/asking/sums.h"
+#include "lbctl/client/gather.h"
+#include "lbctl/client/rates.h"
+#include "lbctl/client/sums.h"
 #include "lbctl/views/view.h"
 #include "lbctl/memory.h"
 

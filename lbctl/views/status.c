@@ -7,15 +7,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbctl/asking/cluster_json.h"
-#include "lbctl/asking/gather.h"
-#include "lbctl/asking/large_pools.h"
-#include "lbctl/asking/exported_vips.h"
+#include "lbctl/client/cluster_json.h"
+#include "lbctl/client/gather.h"
+#include "lbctl/client/large_pools.h"
+#include "lbctl/client/exported_vips.h"
 #include "lbctl/message.h"
 #include "lbctl/problems/find.h"
-#include "lbctl/asking/rates.h"
+#include "lbctl/client/rates.h"
 #include "lbctl/views/view.h"
-#include "lbctl/asking/vip_nodes.h"
+#include "lbctl/client/vip_nodes.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 #include "lib/base/time.h"

@@ -5,10 +5,10 @@
 
 #include <stdio.h>
 
-#include "lbctl/asking/logs.h"
+#include "lbctl/client/logs.h"
 #include "lbctl/command.h"
 #include "lbctl/problems/problems.h"
-#include "lbctl/asking/sums.h"
+#include "lbctl/client/sums.h"
 #include "lbctl/views/subject.h"
 
 /* The exit status depends on it. In JSON it appears by name. */

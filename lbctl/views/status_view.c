@@ -3,11 +3,11 @@
 #include <string.h>
 #include <time.h>
 
-#include "lbctl/asking/cluster_json.h"
-#include "lbctl/asking/large_pools.h"
-#include "lbctl/asking/exported_vips.h"
+#include "lbctl/client/cluster_json.h"
+#include "lbctl/client/large_pools.h"
+#include "lbctl/client/exported_vips.h"
 #include "lbctl/memory.h"
-#include "lbctl/asking/rates.h"
+#include "lbctl/client/rates.h"
 #include "lbctl/views/overrides.h"
 #include "lbctl/views/status.h"
 #include "lbctl/views/view.h"

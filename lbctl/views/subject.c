@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbctl/asking/exported_vips.h"
-#include "lbctl/asking/sums.h"
+#include "lbctl/client/exported_vips.h"
+#include "lbctl/client/sums.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 

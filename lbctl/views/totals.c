@@ -2,8 +2,8 @@
 /* Data for the status page: sums of services and backends over all nodes, and BGP sessions. */
 
 #include "lbctl/message.h"
-#include "lbctl/asking/rates.h"
-#include "lbctl/asking/sums.h"
+#include "lbctl/client/rates.h"
+#include "lbctl/client/sums.h"
 #include "lbctl/views/view.h"
 #include "lbctl/memory.h"
 #include "lib/base/time.h"

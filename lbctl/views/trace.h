@@ -5,7 +5,7 @@
 
 #include <jansson.h>
 
-#include "lbctl/asking/cluster.h"
+#include "lbctl/client/cluster.h"
 #include "lbctl/command.h"
 
 /* Returns a line about the packet: where it came from, and what the node did with it. The caller

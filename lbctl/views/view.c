@@ -4,8 +4,8 @@
 #include <string.h>
 #include <time.h>
 
-#include "lbctl/asking/cluster_json.h"
-#include "lbctl/asking/gather.h"
+#include "lbctl/client/cluster_json.h"
+#include "lbctl/client/gather.h"
 #include "lib/base/format.h"
 #include "lib/socket/program.h"
 #include "lib/base/log.h"

@@ -5,8 +5,8 @@
 
 #include <jansson.h>
 
-#include "lbctl/asking/cluster.h"
-#include "lbctl/asking/logs.h"
+#include "lbctl/client/cluster.h"
+#include "lbctl/client/logs.h"
 #include "lbctl/command.h"
 #include "lbctl/views/table.h"
 

@@ -7,7 +7,7 @@
 
 #include "lbctl/web/api.h"
 #include "lbctl/views/explain.h"
-#include "lbctl/asking/gather.h"
+#include "lbctl/client/gather.h"
 #include "lbctl/views/view.h"
 #include "lbctl/views/trace.h"
 #include "lib/base/log.h"

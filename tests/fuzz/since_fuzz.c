@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbctl/asking/since.h"
+#include "lbctl/client/since.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 

@@ -2,7 +2,7 @@
 /* Sums of clients over nodes: what is exact, what is a bound, and what is only noise. */
 #include <stdlib.h>
 
-#include "lbctl/asking/client_sums.h"
+#include "lbctl/client/client_sums.h"
 #include "tests/unit/unit.h"
 
 struct load {

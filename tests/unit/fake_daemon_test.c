@@ -13,7 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "lbctl/asking/query.h"
+#include "lbctl/client/query.h"
 #include "lib/socket/program.h"
 #include "proto/control.pb-c.h"
 #include "tests/unit/unit.h"

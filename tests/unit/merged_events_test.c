@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbctl/asking/merged_events.h"
+#include "lbctl/client/merged_events.h"
 #include "tests/unit/fake_cluster.h"
 #include "tests/unit/unit.h"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* What lbctl makes of what programs say, without any that runs. */
-#include "lbctl/asking/vip_nodes.h"
+#include "lbctl/client/vip_nodes.h"
 #include "tests/unit/unit.h"
 
 #include <stdbool.h>
@@ -8,12 +8,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbctl/asking/large_pools.h"
-#include "lbctl/asking/slotless_backends.h"
+#include "lbctl/client/large_pools.h"
+#include "lbctl/client/slotless_backends.h"
 #include "lbctl/message.h"
 #include "lbctl/problems/find.h"
-#include "lbctl/asking/rates.h"
-#include "lbctl/asking/sums.h"
+#include "lbctl/client/rates.h"
+#include "lbctl/client/sums.h"
 #include "lbctl/views/status.h"
 #include "lbctl/views/table.h"
 #include "lib/base/text.h"

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "lbctl/asking/vip_nodes.h"
+#include "lbctl/client/vip_nodes.h"
 #include "lib/socket/program.h"
 
 #define LATE "it has not answered within 0.7 s"

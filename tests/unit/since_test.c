@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "lbctl/asking/since.h"
+#include "lbctl/client/since.h"
 #include "lbctl/each.h"
 #include "tests/unit/unit.h"
 

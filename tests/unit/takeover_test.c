@@ -2,7 +2,7 @@
 /* What counts as evidence that node b has taken over from node a. */
 #include "tests/unit/unit.h"
 
-#include "lbctl/asking/takeover.h"
+#include "lbctl/client/takeover.h"
 #include "tests/unit/fake_node.h"
 
 static struct look {

@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Adds up what the nodes have counted for each client, and how certain that is. No I/O. */
+#ifndef HF_LBCTL_CLIENT_CLIENT_SUMS_H
+#define HF_LBCTL_CLIENT_CLIENT_SUMS_H
+
+#include "lib/net/address.h"
+#include "proto/control.pb-c.h"
+#include "proto/measure.h"
+
+/* The sum of several messages Tally. */
+struct hf_tally_sum {
+	uint64_t count, missed;
+	double variance;
+};
+
+struct hf_client_sum {
+	struct hf_address address;
+	struct hf_tally_sum tally[HF_MEASURES];
+};
+
+struct hf_client_sums {
+	double seconds; /* for how long the nodes have counted, on average */
+	struct hf_client_sum total;
+	struct hf_client_sum *list; /* the busiest first; the caller frees it */
+	uint32_t count;
+};
+
+/* Sorts by `measure`, and leaves out clients whose count may be mere noise, such as the forged
+ * sources of a flood. There must be at least one answer. */
+struct hf_client_sums hf_sum_clients(const Holdfast__Clients *const *answers, uint32_t count,
+				     enum hf_measure measure);
+
+/* Returns how far the true number may be from the count: what was missed, and two standard
+ * deviations. 0: the count is exact. */
+uint64_t hf_tally_margin(const struct hf_tally_sum *tally);
+
+#endif

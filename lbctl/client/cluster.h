@@ -1,0 +1,195 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The state of a cluster: for each node, the answers of its daemons, which are messages of proto/.
+ * Everything that lbctl prints comes from here. gather.h asks the daemons; this file does no I/O.
+ */
+#ifndef HF_LBCTL_CLIENT_CLUSTER_H
+#define HF_LBCTL_CLIENT_CLUSTER_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "lbctl/each.h"
+#include "lib/net/address.h"
+#include "proto/bgp.pb-c.h"
+#include "proto/control.pb-c.h"
+#include "proto/node.pb-c.h"
+#include "proto/state.h"
+
+#define HF_NAME_SIZE	    64	/* of a node, or a cluster */
+#define HF_QUERY_ERROR_SIZE 240 /* why a daemon gave no answer */
+#define HF_PROGRAM_COUNT    4	/* values of Holdfast__Program */
+
+/* The parts of a node's state. Each is the answer of one daemon (hf_part_program()). */
+enum hf_part {
+	HF_PART_SYNCD = 1 << 0,
+	HF_PART_FACTS = 1 << 1,
+	HF_PART_SERVICES = 1 << 2,
+	HF_PART_BACKENDS = 1 << 3,
+	HF_PART_OVERRIDES = 1 << 4,
+	HF_PART_BGP = 1 << 5,
+	HF_PART_CONFIG_TEXT = 1 << 6,
+	HF_PART_RATE_HISTORY = 1 << 7,
+};
+#define HF_PART_COUNT 8
+
+/* Why a daemon did not answer. */
+enum hf_query_failure {
+	HF_QUERY_OTHER_ERROR,
+	HF_QUERY_NOT_RUNNING,
+	HF_QUERY_DENIED,
+	HF_QUERY_TIMED_OUT
+};
+
+/* A node's state, as reported by this node's syncd. */
+enum hf_node_liveness {
+	HF_NODE_UNKNOWN, /* syncd does not answer */
+	HF_NODE_ALIVE,	 /* from here on in the order of enum hf_member_state */
+	HF_NODE_SUSPECT,
+	HF_NODE_DEAD,
+	HF_NODE_LEFT
+};
+
+struct hf_node {
+	char name[HF_NAME_SIZE];
+	uint64_t id;
+	struct hf_address address; /* family 0: unknown */
+	uint32_t port;
+	bool local; /* lbctl runs on it */
+	enum hf_node_liveness liveness;
+	int64_t since_ms; /* how long it has been alive, or gone */
+
+	/* The daemons' answers, owned by the node. NULL: not asked, or no answer. */
+	Holdfast__Status *syncd;
+	Holdfast__NodeFacts *lbnode;
+	Holdfast__BgpState *lbbgp;
+	Holdfast__Services *services;
+	Holdfast__Backends *backends;
+	Holdfast__Overrides *overrides;
+	Holdfast__Written *written;
+	Holdfast__Past *past;
+	char error[HF_PROGRAM_COUNT][HF_QUERY_ERROR_SIZE]; /* error of each program, or "" */
+	enum hf_query_failure failure[HF_PROGRAM_COUNT];
+
+	/* The answers a moment later, from which rates are computed. NULL: asked only once. */
+	struct hf_node *second_sample;
+};
+
+struct hf_cluster {
+	char name[HF_NAME_SIZE];       /* "": unknown */
+	char local_name[HF_NAME_SIZE]; /* this node's name */
+	/* Why other nodes are unknown; "": they are known. */
+	char members_error[HF_QUERY_ERROR_SIZE];
+	enum hf_query_failure members_failure;
+	char only_node[HF_NAME_SIZE]; /* the only node that was asked; "": all were */
+	struct hf_node *nodes;	      /* sorted by name */
+	uint32_t count;
+	uint32_t timeout_ms; /* time-out for each answer */
+};
+
+/* Accepts NULL. */
+void hf_cluster_free(struct hf_cluster *cluster);
+
+/* The type of a cluster that is freed when its block ends, like jansson's json_auto_t. */
+#define HF_SCOPED_CLUSTER __attribute__((cleanup(hf_cluster_free_indirect))) struct hf_cluster
+static inline void hf_cluster_free_indirect(struct hf_cluster **cluster)
+{
+	hf_cluster_free(*cluster);
+}
+
+/* Means this node, in place of a node's name. It works even if some of its daemons do not run. */
+#define HF_HERE ""
+
+/* Whether `name` is that of the node, or HF_HERE and it is this node. NULL matches all nodes. */
+bool hf_node_matches(const struct hf_node *node, const char *name);
+/* Returns NULL if there is no such node. */
+const struct hf_node *hf_cluster_node(const struct hf_cluster *cluster, const char *name);
+/* Returns the node that gossips by this address, or NULL. */
+const struct hf_node *hf_cluster_node_by_address(const struct hf_cluster *cluster,
+						 const char *address);
+/* Returns this node, or NULL if only another one was asked. */
+const struct hf_node *hf_cluster_local(const struct hf_cluster *cluster);
+
+/* "alive", "dead" and so on, as in messages. */
+const char *hf_node_liveness_name(enum hf_node_liveness liveness);
+/* Whether the node may answer: it is this one, or it is alive, or only suspected to be dead. */
+bool hf_node_can_query(const struct hf_node *node);
+/* Whether the node has answered any of these parts. */
+bool hf_node_has_part(const struct hf_node *node, unsigned int parts);
+/* Frees the answers to these parts, and sets them to NULL. */
+void hf_node_free_parts(struct hf_node *node, unsigned int parts);
+/* Whether all nodes that can be asked have answered the part. */
+bool hf_cluster_all_answered(const struct hf_cluster *cluster, enum hf_part part);
+/* The same for both answers of nodes that were asked twice (hf_gather_second_sample()). */
+bool hf_cluster_has_all_samples(const struct hf_cluster *cluster, enum hf_part part);
+/* Returns the first node that has answered the part, or NULL. */
+const struct hf_node *hf_cluster_first_with(const struct hf_cluster *cluster, enum hf_part part);
+
+/* Returns the daemon that answers the part. */
+Holdfast__Program hf_part_program(enum hf_part part);
+
+/* Return the node's own view of the backend or VIP, or NULL if it has none. */
+const Holdfast__BackendState *hf_backend_on_node(const struct hf_node *node,
+						 const Holdfast__BackendState *backend);
+const Holdfast__VipState *hf_vip_on_node(const struct hf_node *node,
+					 const Holdfast__ServiceState *service);
+/* Returns what the node's syncd knows about a member; NULL: nothing, or it has not answered. */
+const Holdfast__NodeMember *hf_member_on_node(const struct hf_node *node, uint64_t id);
+/* Returns the version of the node's lbnode, which must have answered. */
+const char *hf_node_version(const struct hf_node *node);
+/* Whether syncd has recently received packets from the member itself, not only news about it. */
+bool hf_member_has_direct_contact(const Holdfast__Status *syncd,
+				  const Holdfast__NodeMember *member);
+/* Returns the member's address and port, written to `text` (HF_ADDRESS_TEXT bytes), or "-" if syncd
+ * does not know them. */
+const char *hf_member_endpoint(const Holdfast__NodeMember *member, char *text);
+/* Returns how many records syncd has not sent to other nodes yet, or they have not confirmed. */
+uint64_t hf_count_queued_records(const Holdfast__Status *syncd);
+/* Whether BIRD announces what lbbgp wants: it answers, has sessions, and has applied everything. */
+bool hf_bgp_is_in_sync(const Holdfast__BgpState *lbbgp);
+/* Compare a state with its name in a message. */
+bool hf_backend_is(const Holdfast__BackendState *backend, enum hf_usable_state state);
+bool hf_pool_is(const char *pool_state, enum hf_pool_state state);
+bool hf_vip_is(const Holdfast__VipState *vip, enum hf_vip_state state);
+bool hf_packet_is(const Holdfast__TracedPacket *packet, enum hf_packet_fate fate);
+bool hf_session_is_established(const Holdfast__SessionState *session);
+
+/* Return the code of a daemon's i-th problem. */
+Holdfast__Problem hf_problem_of_syncd(const Holdfast__Status *syncd, size_t i);
+Holdfast__Problem hf_problem_of_lbbgp(const Holdfast__BgpState *lbbgp, size_t i);
+
+/* The code's name in --json. */
+const char *hf_problem_code_name(Holdfast__Problem code);
+
+/* Returns the number of established sessions. */
+uint32_t hf_bgp_count_established(const Holdfast__BgpState *lbbgp);
+
+/* A node's VIPs by ARP, and after them its virtual next hops. */
+static inline const Holdfast__NextHop *hf_hop_by_index(const Holdfast__NodeFacts *f, size_t i)
+{
+	return i < f->n_arp_vips ? f->arp_vips[i] : f->next_hops[i - f->n_arp_vips];
+}
+
+/* Returns one of these as the node has it, or NULL. */
+const Holdfast__NextHop *hf_hop_on_node(const struct hf_node *node, const char *address);
+uint32_t hf_count_held_hops(Holdfast__NextHop *const *hops, size_t count);
+
+/* Whether none of its seeds has answered. A host that it does not know may then be a node. */
+bool hf_node_reaches_no_seed(const struct hf_node *node);
+/* Whether it knows of two nodes with one name. One of them is not a member then. */
+bool hf_node_has_name_conflict(const struct hf_node *node);
+/* Whether a node is apart, is dead, has left, or has lost its name to another. One that is out of
+ * touch may still hold VIPs. */
+bool hf_cluster_lacks_node(const struct hf_cluster *cluster);
+
+/* For tsearch(3): compares two structs whose first member is a `const char *`. */
+int hf_compare_keys(const void *a, const void *b);
+
+/* lbnode listens before it loads its data plane, and connects to syncd after that. */
+static inline bool hf_lbnode_is_starting(const struct hf_node *n)
+{
+	return n->syncd && !n->syncd->lbnode &&
+	       n->failure[HOLDFAST__PROGRAM__PROGRAM_LBNODE] == HF_QUERY_TIMED_OUT;
+}
+
+#endif

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Converts the state of a cluster to JSON, as documented in docs/reference/commands.md. */
+#ifndef HF_LBCTL_CLIENT_CLUSTER_JSON_H
+#define HF_LBCTL_CLIENT_CLUSTER_JSON_H
+
+#include <jansson.h>
+
+#include "lbctl/client/cluster.h"
+
+/* Each returns a new value. */
+json_t *hf_json_of_cluster(const struct hf_cluster *cluster);
+json_t *hf_json_of_overrides(const Holdfast__Overrides *overrides);
+/* An object with the error of each program that did not answer. */
+json_t *hf_json_of_errors(const struct hf_node *node);
+/* A list of lbnode's versions, each with the nodes that run it. */
+json_t *hf_json_of_versions(const struct hf_cluster *cluster);
+
+/* Returns a string, or null for "". */
+json_t *hf_json_or_null(const char *text);
+
+#define HF_DAEMON_UNKNOWN 2 /* exit status: the daemon did not answer */
+
+/* Returns a new object: lbbgp's if `parts` has HF_PART_BGP, or else syncd's. NULL: no answer. */
+json_t *hf_json_of_daemon(const struct hf_cluster *cluster, unsigned int parts);
+
+#endif

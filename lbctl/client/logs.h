@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Reads the logs of daemons, and remembers how far each has been read. */
+#ifndef HF_LBCTL_CLIENT_LOGS_H
+#define HF_LBCTL_CLIENT_LOGS_H
+
+#include <jansson.h>
+
+#include "lbctl/client/cluster.h"
+
+struct hf_log_source {
+	struct hf_node node; /* only its name, ID and `local` are set */
+	Holdfast__Program program;
+	uint64_t last_read;   /* number of the last entry that was read */
+	uint64_t started_ms;  /* start of the daemon: after a restart, numbers begin again */
+	bool has_more;	      /* it has more entries */
+	bool is_error_logged; /* it did not answer, which was logged */
+};
+
+/* Must be zeroed before use. The caller frees `list`. */
+struct hf_log_sources {
+	struct hf_log_source *list;
+	uint32_t count;
+};
+
+struct hf_event {
+	Holdfast__LogEntry *entry; /* owned */
+	char node[HF_NAME_SIZE];
+	Holdfast__Program program;
+};
+
+struct hf_events {
+	struct hf_event *list; /* sorted by time */
+	uint32_t count;
+	bool is_partial; /* a daemon that was asked has not answered */
+};
+
+/* Adds the node's daemons, unless it can't be asked, or has been added. */
+void hf_logs_add_node(struct hf_log_sources *sources, const struct hf_node *node);
+/* Returns the entries since the last call. The caller frees them with hf_events_free(). */
+struct hf_events hf_logs_read(const char *instance, struct hf_log_sources *sources);
+/* The same, once, for all daemons of the cluster that have not failed to answer. */
+struct hf_events hf_logs_of_cluster(const char *instance, const struct hf_cluster *cluster);
+/* Frees and removes the entries before this time, in ms since 1970. */
+void hf_events_drop_before(struct hf_events *events, int64_t since_ms);
+void hf_events_free(struct hf_events *events);
+
+json_t *hf_json_of_event(const struct hf_event *event);
+
+#endif

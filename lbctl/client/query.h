@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Sends questions to daemons: to those of this node through their sockets, to those of other nodes
+ * through this node's syncd. Questions are sent at once, with one time-out for all.
+ */
+#ifndef HF_LBCTL_CLIENT_QUERY_H
+#define HF_LBCTL_CLIENT_QUERY_H
+
+#include "lbctl/client/cluster.h"
+
+#define HF_QUERY_MAX_SIZE 4096
+
+struct hf_daemon_query {
+	bool local;
+	uint64_t node_id;	    /* ID of the node, if not local */
+	const struct hf_node *node; /* the node, if known, for error messages */
+	Holdfast__Program program;
+	uint8_t message[HF_QUERY_MAX_SIZE]; /* packed */
+	size_t length;			    /* 0: the message is too long */
+	/* A FromSync, FromNode or FromBgp, freed by hf_query_free_answers(). NULL: `why` has the
+	 * reason. */
+	ProtobufCMessage *answer;
+	char error[HF_QUERY_ERROR_SIZE];
+	enum hf_query_failure failure;
+	/* Used by hf_query_run(): */
+	struct hf_query_batch *batch;
+	struct hf_client *client; /* connection to a local daemon */
+	bool done;
+};
+
+/* Sends the questions and waits for the answers, for at most `patience_ms`. More than 200 questions
+ * are sent in several rounds, each of which can take that long. */
+void hf_query_run(const char *instance, struct hf_daemon_query *queries, uint32_t count,
+		  uint32_t timeout_ms);
+void hf_query_free_answers(struct hf_daemon_query *queries, uint32_t count);
+
+/* Set the program and the message of a question. `name` is the field of ToSync, ToNode or ToBgp
+ * that holds the body. */
+void hf_query_set_request(struct hf_daemon_query *query, Holdfast__Program program,
+			  const char *name, const ProtobufCMessage *body);
+void hf_query_set_lbnode_request(struct hf_daemon_query *query, const char *name,
+				 const ProtobufCMessage *body);
+/* Returns the answer's body, if there is one in the field with this name, or else NULL. */
+void *hf_answer_body(const struct hf_daemon_query *query, const char *name);
+
+#endif

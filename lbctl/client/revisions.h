@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Asks nodes for the history of the configuration (lbnode/config/core/revisions.h), and for the
+ * texts that they have stored. */
+#ifndef HF_LBCTL_CLIENT_REVISIONS_H
+#define HF_LBCTL_CLIENT_REVISIONS_H
+
+#include "lbctl/client/cluster.h"
+#include "lib/config/text_digest.h"
+
+#define HF_REVISION_NAME 24
+
+/* False: its lbnode has not sent HF_PART_FACTS, or is of release 0.4.0 or older. */
+bool hf_node_has_history(const struct hf_node *node);
+
+/* Returns the most recent history that any of these nodes has, or NULL if none has sent one. It has
+ * at least one entry. An entry is stored if any of the nodes has its text. */
+Holdfast__History *hf_revisions_fetch(const char *instance, const struct hf_cluster *cluster);
+
+/* The type of a history that is freed when its block ends. */
+#define HF_SCOPED_HISTORY __attribute__((cleanup(hf_revisions_free_indirect))) Holdfast__History
+static inline void hf_revisions_free_indirect(Holdfast__History **history)
+{
+	holdfast__history__free_unpacked(*history, NULL);
+}
+
+/* Writes the name by which users know the entry, and returns it. That is its number. If nodes that
+ * could not hear each other have given that number twice, a part of the id follows: "7-3fa2". */
+const char *hf_revision_name(const Holdfast__History *history, const Holdfast__HistoryEntry *entry,
+			     char name[HF_REVISION_NAME]);
+#define HF_REVISION(history, entry) hf_revision_name(history, entry, (char[HF_REVISION_NAME]){ "" })
+
+/* Returns the entry of this name, or NULL. */
+const Holdfast__HistoryEntry *hf_revision_by_name(const Holdfast__History *history,
+						  const char *name);
+/* Returns the entry that a rollback to `target` puts in force, or NULL if it is no longer kept. */
+const Holdfast__HistoryEntry *hf_revision_for_rollback(const Holdfast__History *history,
+						       uint64_t target);
+
+/* Returns a text with these shared values that the node runs or has stored, or NULL. The
+ * caller frees it. */
+char *hf_revision_fetch_text(const char *instance, const struct hf_node *node,
+			     struct hf_shared_digest digest);
+
+#endif
