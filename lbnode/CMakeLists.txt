@@ -27,16 +27,16 @@ add_library(lbnode_discovery STATIC
     discovery/resolver_main.c
     discovery/source.c
     discovery/stored_list.c)
-target_link_libraries(lbnode_discovery PUBLIC lbnode_discovery_core lbnode_keep holdfast_daemon PkgConfig::UV
+target_link_libraries(lbnode_discovery PUBLIC lbnode_discovery_core lbnode_persist holdfast_daemon PkgConfig::UV
                       PkgConfig::CARES resolv)
 
 # Files that outlive lbnode.
-add_library(lbnode_keep STATIC
-    keep/feed_file.c
-    keep/saved_config.c
-    keep/kv_file.c
-    keep/state_file.c)
-target_link_libraries(lbnode_keep PUBLIC holdfast messages)
+add_library(lbnode_persist STATIC
+    persist/feed_file.c
+    persist/saved_config.c
+    persist/kv_file.c
+    persist/state_file.c)
+target_link_libraries(lbnode_persist PUBLIC holdfast messages)
 
 # The BPF programs and their maps, as lbnode has them.
 add_library(lbnode_dataplane STATIC
@@ -114,7 +114,7 @@ add_library(lbnode_health STATIC
     health/auto_drain.c
     health/runner.c
     health/setup.c)
-target_link_libraries(lbnode_health PUBLIC lbnode_keep lbnode_health_probes lbnode_forwarding lbnode_sync)
+target_link_libraries(lbnode_health PUBLIC lbnode_persist lbnode_health_probes lbnode_forwarding lbnode_sync)
 
 # What is to be in force: ids, weights, tables. Without I/O.
 add_library(lbnode_plan_core STATIC
@@ -217,7 +217,7 @@ add_library(lbnode_network STATIC
     network/l2_socket.c
     network/kernel_reconcile.c
     network/uplink_probes.c)
-target_link_libraries(lbnode_network PUBLIC lbnode_keep lbnode_forwarding)
+target_link_libraries(lbnode_network PUBLIC lbnode_persist lbnode_forwarding)
 
 # Keeps the maps true to plan and network.
 add_library(lbnode_forwarding STATIC

@@ -7,9 +7,9 @@
 
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/keep/saved_config.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/interfaces.h"
+#include "lbnode/persist/saved_config.h"
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/plan/core/tables.h"
 #include "lbnode/plan/planner.h"

@@ -572,9 +572,9 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${health}/core/failure.c ${health}/core/backend_state.c ${health}/core/holds.c ${health}/core/override_renames.c ${health}/core/split_brain.c ${health}/core/pending.c ${health}/core/pool_silence.c ${health}/core/failover_delay.c
             ${health}/core/checkers.c ${health}/core/fallback.c ${health}/core/removed_members.c ${health}/core/removed_kv.c ${health}/core/slow_start.c ${health}/core/verification.c
             ${discovery}/core/members.c ${discovery}/core/predecessors.c ${discovery}/core/removed.c ${lib}/config/digest.c ${lib}/config/sections.c
-            ${PROJECT_SOURCE_DIR}/lbnode/keep/kv_file.c ${PROJECT_SOURCE_DIR}/lbnode/keep/state_file.c
+            ${PROJECT_SOURCE_DIR}/lbnode/persist/kv_file.c ${PROJECT_SOURCE_DIR}/lbnode/persist/state_file.c
             ${PROJECT_SOURCE_DIR}/lbnode/config/journal_file.c ${PROJECT_SOURCE_DIR}/lbnode/discovery/core/identity.c
-            ${PROJECT_SOURCE_DIR}/lbnode/keep/saved_config.c ${rollout} ${lib}/config/summary.c ${lib}/config/text_digest.c
+            ${PROJECT_SOURCE_DIR}/lbnode/persist/saved_config.c ${rollout} ${lib}/config/summary.c ${lib}/config/text_digest.c
             ${config}
             ${PROJECT_SOURCE_DIR}/bgp/files.c ${PROJECT_SOURCE_DIR}/bgp/core/announce.c
             ${lib}/socket/last_error.c ${lib}/socket/program.c

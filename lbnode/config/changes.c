@@ -16,10 +16,10 @@
 #include "lbnode/config/restore.h"
 #include "lbnode/config/rollback_file.h"
 #include "lbnode/dataplane/dataplane.h"
-#include "lbnode/keep/kv_file.h"
-#include "lbnode/keep/saved_config.h"
-#include "lbnode/keep/state_file.h"
 #include "lbnode/lbnode.h"
+#include "lbnode/persist/kv_file.h"
+#include "lbnode/persist/saved_config.h"
+#include "lbnode/persist/state_file.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/base/log.h"
 

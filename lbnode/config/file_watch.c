@@ -6,8 +6,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "lbnode/keep/state_file.h"
 #include "lbnode/lbnode.h"
+#include "lbnode/persist/state_file.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 #include "lib/base/mix.h"

@@ -7,8 +7,8 @@
 #include <sys/param.h>
 
 #include "lbnode/config/core/compat.h"
-#include "lbnode/keep/saved_config.h"
-#include "lbnode/keep/state_file.h"
+#include "lbnode/persist/saved_config.h"
+#include "lbnode/persist/state_file.h"
 #include "lib/base/format.h"
 #include "lib/cluster/change_id.h"
 

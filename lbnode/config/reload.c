@@ -9,9 +9,9 @@
 #include <sys/stat.h>
 
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/keep/kv_file.h"
-#include "lbnode/keep/saved_config.h"
 #include "lbnode/lbnode.h"
+#include "lbnode/persist/kv_file.h"
+#include "lbnode/persist/saved_config.h"
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/plan/core/tables.h"
 #include "lbnode/plan/key_files.h"

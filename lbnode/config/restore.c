@@ -6,8 +6,8 @@
 
 #include "lbnode/config/journal_file.h"
 #include "lbnode/config/rollback_file.h"
-#include "lbnode/keep/saved_config.h"
 #include "lbnode/lbnode.h"
+#include "lbnode/persist/saved_config.h"
 #include "lib/base/log.h"
 #include "lib/config/sections.h"
 

@@ -8,8 +8,8 @@
 #include <unistd.h>
 
 #include "lbnode/config/file_watch.h"
-#include "lbnode/keep/saved_config.h"
-#include "lbnode/keep/state_file.h"
+#include "lbnode/persist/saved_config.h"
+#include "lbnode/persist/state_file.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 #include "lib/base/replace_file.h"

@@ -7,9 +7,9 @@
 
 #include "lbnode/control/answer.h"
 #include "lbnode/health/runner.h"
-#include "lbnode/keep/kv_file.h"
-#include "lbnode/keep/state_file.h"
 #include "lbnode/lbnode.h"
+#include "lbnode/persist/kv_file.h"
+#include "lbnode/persist/state_file.h"
 #include "proto/kv_message.h"
 
 #define POLL_MS 2

@@ -2,7 +2,7 @@
 #include "lbnode/control/discovery_problems.h"
 
 #include "lbnode/discovery/discovery.h"
-#include "lbnode/keep/feed_file.h"
+#include "lbnode/persist/feed_file.h"
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/plan/planner.h"
 

@@ -6,7 +6,7 @@
 
 #include "lbnode/config/journal_file.h"
 #include "lbnode/control/answer.h"
-#include "lbnode/keep/saved_config.h"
+#include "lbnode/persist/saved_config.h"
 #include "lib/socket/seqpacket.h"
 
 #define TEXT_MAX (HF_PACKET_MAX - 4096) /* bytes; the rest is for the message's other fields */

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 
 #include "lbnode/discovery/source.h"
-#include "lbnode/keep/feed_file.h"
+#include "lbnode/persist/feed_file.h"
 #include "lib/base/format.h"
 #include "lib/discovery/member_file.h"
 

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "lbnode/discovery/source.h"
-#include "lbnode/keep/state_file.h"
+#include "lbnode/persist/state_file.h"
 #include "lib/base/format.h"
 
 #define SOURCE_PREFIX  "# source: "

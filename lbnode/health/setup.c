@@ -3,8 +3,8 @@
 
 #include "lbnode/dataplane/probe_tunnel.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/keep/kv_file.h"
 #include "lbnode/lbnode.h"
+#include "lbnode/persist/kv_file.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/sync/sync_client.h"

@@ -9,8 +9,8 @@
 
 #include "lbnode/dataplane/hooks.h"
 #include "lbnode/dataplane/lro.h"
-#include "lbnode/keep/saved_config.h"
-#include "lbnode/keep/state_file.h"
+#include "lbnode/persist/saved_config.h"
+#include "lbnode/persist/state_file.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 #include "lib/bpf/xdp_backoff.h"

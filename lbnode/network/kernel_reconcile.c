@@ -4,8 +4,8 @@
 #include <stdio.h>
 
 #include "lbnode/dataplane/lro.h"
-#include "lbnode/keep/saved_config.h"
 #include "lbnode/lbnode.h"
+#include "lbnode/persist/saved_config.h"
 #include "lib/base/log.h"
 #include "lib/config/config.h"
 #include "lib/kernel/interface_up.h"

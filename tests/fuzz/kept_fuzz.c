@@ -18,7 +18,7 @@
 #include "bgp/files.h"
 #include "lbnode/config/journal_file.h"
 #include "lbnode/health/core/health.h"
-#include "lbnode/keep/kv_file.h"
+#include "lbnode/persist/kv_file.h"
 #include "lib/cluster/change_id.h"
 #include "lib/socket/last_error.h"
 #include "lib/socket/program.h"

@@ -6,7 +6,7 @@
 
 #include "lbnode/discovery/discovery.h"
 #include "lbnode/discovery/resolver.h"
-#include "lbnode/keep/state_file.h"
+#include "lbnode/persist/state_file.h"
 #include "lib/base/format.h"
 #include "lib/discovery/feed_status.h"
 #include "tests/unit/config_file.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Reads the status that holdfast-feed keeps beside a file of services or members. */
-#ifndef HF_LBNODE_KEEP_FEED_FILE_H
-#define HF_LBNODE_KEEP_FEED_FILE_H
+#ifndef HF_LBNODE_PERSIST_FEED_FILE_H
+#define HF_LBNODE_PERSIST_FEED_FILE_H
 
 #include "lib/discovery/feed_status.h"
 

@@ -8,8 +8,8 @@
  * wait for the disk. If several contents of a file wait, only the last is written. Errors are
  * logged, and writing is tried again.
  */
-#ifndef HF_LBNODE_STATE_FILE_H
-#define HF_LBNODE_STATE_FILE_H
+#ifndef HF_LBNODE_PERSIST_STATE_FILE_H
+#define HF_LBNODE_PERSIST_STATE_FILE_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -4,8 +4,8 @@
  * starts again with an empty flow table builds its former tables from them, so that each slot knows
  * its previous backend. `lbctl rollback --node` restores the second copy.
  */
-#ifndef HF_LBNODE_KEEP_SAVED_CONFIG_H
-#define HF_LBNODE_KEEP_SAVED_CONFIG_H
+#ifndef HF_LBNODE_PERSIST_SAVED_CONFIG_H
+#define HF_LBNODE_PERSIST_SAVED_CONFIG_H
 
 #include <limits.h>
 #include <stdint.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/keep/feed_file.h"
+#include "lbnode/persist/feed_file.h"
 
 #include <fcntl.h>
 #include <string.h>

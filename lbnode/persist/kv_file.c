@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* The file is a Board of proto/node.proto. */
-#include "lbnode/keep/kv_file.h"
+#include "lbnode/persist/kv_file.h"
 
 #include <stdlib.h>
 
-#include "lbnode/keep/state_file.h"
+#include "lbnode/persist/state_file.h"
 #include "lib/base/log.h"
 #include "proto/kv_message.h"
 #include "proto/node.pb-c.h"

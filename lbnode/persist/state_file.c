@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/keep/state_file.h"
+#include "lbnode/persist/state_file.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/keep/saved_config.h"
+#include "lbnode/persist/saved_config.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <time.h>
 
-#include "lbnode/keep/state_file.h"
+#include "lbnode/persist/state_file.h"
 
 #define ACTIVE_FILE   "yaml"
 #define PREVIOUS_FILE "before.yaml"

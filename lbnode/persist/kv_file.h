@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Saves overrides and verdicts under /var/lib/holdfast, so that they survive a restart of all
  * nodes. */
-#ifndef HF_LBNODE_KEEP_KV_FILE_H
-#define HF_LBNODE_KEEP_KV_FILE_H
+#ifndef HF_LBNODE_PERSIST_KV_FILE_H
+#define HF_LBNODE_PERSIST_KV_FILE_H
 
 #include "lib/cluster/kv_store.h"
 
