@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* lbnode's event handlers. Each one passes an event on to the components (parts.h) that must react
+ * to it. syncd is the local gossip daemon, which replicates a key-value (KV) store between nodes.
+ * The plan is the current set of pools, backends and weights, from which the data plane's tables
+ * are built. */
 #include "lbnode/events.h"
 
 #include "lbnode/announce/rx_probes.h"
@@ -16,7 +20,7 @@
 #include "lib/base/time.h"
 #include "lib/bpf/tc_filter.h"
 
-/* Signals, the network, and turns. */
+/* Signals, netlink notifications and the periodic tick. */
 
 static void on_reload_signal(void *context)
 {
@@ -51,12 +55,13 @@ static void on_netlink_readable(uv_poll_t *handle, int status, int events)
 	if (p->checks.tunnel)
 		hf_probe_tunnel_update(p->checks.tunnel);
 	hf_l2_announcer_on_network_change(&p->l2_announcer, &changes);
-	/* When the kernel had to drop reports, the socket is in error, and libuv stops polling it.
-	 */
+	/* When the kernel has dropped notifications, the socket is in error and libuv stops polling
+	 * it, so restart the poll. */
 	if (status < 0)
 		uv_poll_start(handle, UV_READABLE, on_netlink_readable);
 }
 
+/* Updates the node's report for holdfast-feed, which writes service files from Kubernetes. */
 static void report_to_feed(struct hf_parts *p)
 {
 	const struct hf_feed_inputs inputs = {
@@ -69,6 +74,7 @@ static void report_to_feed(struct hf_parts *p)
 	hf_feed_report_tick(&p->feed_report, &inputs);
 }
 
+/* Restores the tc filters, routes and addresses that other programs may have removed. */
 static void restore_kernel_state(struct hf_parts *p)
 {
 	HF_TIMED_STEP("restoring filters and addresses");
@@ -89,7 +95,7 @@ static void restore_kernel_state(struct hf_parts *p)
 		hf_own_backend_restore_vips(&p->own_backend);
 }
 
-/* After each pass over the flow table, which takes a second. */
+/* Whether a backend is draining from the pool and still has flows. */
 static bool has_draining_flows(void *context, const struct hf_config_pool *pool,
 			       const struct hf_pool_member *member)
 {
@@ -100,6 +106,7 @@ static bool has_draining_flows(void *context, const struct hf_config_pool *pool,
 	       hf_pools_is_draining(p->forwarding->pools, pool, id);
 }
 
+/* Runs after each complete sweep of the flow table, which takes a second. */
 static void run_once_a_second(struct hf_parts *p)
 {
 	hf_drain_sync_publish(&p->drain_sync);
@@ -111,6 +118,7 @@ static void run_once_a_second(struct hf_parts *p)
 	report_to_feed(p);
 }
 
+/* The periodic tick. Each tick also sweeps one slice of the flow table. */
 static void on_tick(uv_timer_t *timer)
 {
 	HF_TIMED_STEP("doing periodic work");
@@ -130,7 +138,8 @@ static void on_tick(uv_timer_t *timer)
 	if (hf_readiness_has_forwarded(&p->readiness))
 		hf_health_setup_on_client_traffic(&p->checks);
 	hf_rx_probes_tick(&p->l2_announcer, hf_changes_is_node_missing(p->changes));
-	/* A node that has just started may not know the cluster's verdicts yet. */
+	/* Wait until the node is in sync: right after its start it may not know the cluster's
+	 * health verdicts yet. */
 	if (p->readiness.is_synced)
 		hf_health_setup_update_active(&p->checks, hf_planner_plan(p->planner),
 					      hf_readiness_has_had_clients(&p->readiness));
@@ -175,7 +184,7 @@ void hf_events_stop(struct hf_parts *p)
 	hf_signals_stop(&p->signals);
 }
 
-/* syncd's reports. */
+/* Messages from syncd. */
 
 static void on_syncd_connected(void *context, bool connected)
 {
@@ -214,6 +223,7 @@ static void on_kv_entries(void *context, struct hf_stamp clock, const struct hf_
 	hf_check_runner_reschedule(&p->checks.runner);
 }
 
+/* Reports to the health checker which nodes have appeared or gone missing. */
 static void report_presence_to_health(struct hf_parts *p)
 {
 	hf_health_set_all_nodes_suspect(p->health, hf_presences_are_all_missing(&p->presences),
@@ -240,6 +250,8 @@ static void on_cluster_update(void *context, const struct hf_cluster_report *upd
 	hf_check_runner_reschedule(&p->checks.runner);
 }
 
+/* Called when no other node knows a flow that this one has queried; or, unless `all` have replied,
+ * none so far. */
 static void on_flow_unknown(void *context, const struct hf_flow_query *query, bool all)
 {
 	struct hf_parts *p = context;
@@ -266,14 +278,14 @@ void hf_events_stop_syncd(struct hf_parts *p)
 	hf_sync_client_stop(&p->sync);
 }
 
-/* What parts report. */
+/* Callbacks of lbnode's components. */
 
 void hf_on_health_changed(void *context)
 {
 	struct hf_parts *p = context;
 
-	/* Notices that were kept are loaded before there is a planner, whose first plan uses
-	 * them. */
+	/* Saved KV entries are loaded before the planner exists. Its first plan uses them
+	 * anyway. */
 	if (p->planner)
 		hf_planner_schedule(p->planner);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Passes each event on to the parts that must know of it: signals, timers, the kernel's and syncd's
- * reports, and what one part reports of itself. */
+/* lbnode's event dispatcher. It passes each event on to the components (parts.h) that must react to
+ * it. Events are signals, timers, netlink notifications, messages from syncd (the gossip daemon),
+ * and callbacks of the components themselves. */
 #ifndef HF_LBNODE_EVENTS_H
 #define HF_LBNODE_EVENTS_H
 
@@ -9,15 +10,15 @@
 struct hf_parts;
 struct hf_plan;
 
-/* Signals, changes of the network, and periodic work. */
+/* Starts and stops the handling of signals, netlink notifications and the periodic tick. */
 int hf_events_start(struct hf_parts *parts);
 void hf_events_stop(struct hf_parts *parts);
 
-/* syncd's reports. */
+/* Starts and stops the connection to syncd, and the handling of its messages. */
 int hf_events_start_syncd(struct hf_parts *parts);
 void hf_events_stop_syncd(struct hf_parts *parts);
 
-/* Callbacks for the parts. Their context is the struct hf_parts. */
+/* Callbacks that are handed to components. Their context argument is the struct hf_parts. */
 void hf_on_health_changed(void *parts);
 void hf_on_plan_applied(void *parts, const struct hf_plan *plan);
 void hf_on_configured(void *parts);

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * This folder starts the parts of lbnode, and connects them. Each part lies in the folder of its
- * subject, and gets a struct of what it needs. Start with steps.h, and then read events.c.
+ * The few facts about the running lbnode process that every component may use.
  *
- * This header has the little that any part may know of the running program.
+ * The files of this folder start lbnode's components and connect them. Each component lives in the
+ * folder of its subject, and gets its dependencies in a `*_needs` struct. Start with steps.h, and
+ * then read events.c.
  */
 #ifndef HF_LBNODE_LBNODE_H
 #define HF_LBNODE_LBNODE_H
@@ -16,10 +17,10 @@ struct hf_key_ring;
 
 struct hf_lbnode {
 	const char *instance, *config_path;
-	const struct hf_config *config; /* in force; only a reload replaces it, */
-	struct hf_key_ring *keys;	/* and fills these again */
+	const struct hf_config *config; /* the active configuration; only a reload replaces it */
+	struct hf_key_ring *keys;	/* the active keys; a reload overwrites them */
 	uv_loop_t *loop;
-	bool is_running; /* the loop is open */
+	bool is_running; /* the event loop is open */
 };
 
 #endif

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The steps that put parts on the event loop, in the order of the table at the end. */
+/* The second phase of lbnode's start (steps.h): opens the event loop, and starts each component on
+ * it. Most functions only collect a component's dependencies in its `*_needs` struct. They run in
+ * the order of the table at the end of this file, and are undone in reverse. */
 #include "lbnode/announce/start_grace.h"
 #include "lbnode/config/changes.h"
 #include "lbnode/control/control.h"
@@ -23,7 +25,8 @@ static int open_loop(struct hf_parts *p)
 	return err;
 }
 
-/* The parts that were stopped before have closed their handles, so the loop must run once more. */
+/* The components that were stopped earlier have closed their handles, so the loop must run once
+ * more to finish that. */
 static void close_loop(struct hf_parts *p)
 {
 	if (!p->lbnode.is_running)
@@ -33,6 +36,7 @@ static void close_loop(struct hf_parts *p)
 	uv_loop_close(&p->loop);
 }
 
+/* Stops the component that tracks when slots (Maglev buckets) have settled after a change. */
 static void stop_settling(struct hf_parts *p)
 {
 	hf_home_updater_stop(p->home_updater);
@@ -84,6 +88,7 @@ static void stop_changes(struct hf_parts *p)
 	hf_changes_stop(p->changes);
 }
 
+/* Starts announcing addresses by ARP and ND, and monitoring backends that have no tunnel. */
 static int start_l2_announcer(struct hf_parts *p)
 {
 	const struct hf_direct_monitor_deps direct = { &p->loop, p->forwarding,
@@ -109,6 +114,7 @@ static void stop_l2_announcer(struct hf_parts *p)
 	hf_l2_announcer_stop(&p->l2_announcer);
 }
 
+/* Starts reporting to lbbgp, the BGP agent, which VIPs this node can serve. */
 static int start_announcer(struct hf_parts *p)
 {
 	const struct hf_announcer_deps deps = {
@@ -304,6 +310,8 @@ static struct hf_import_deps import_needs(struct hf_parts *p)
 	};
 }
 
+/* Starts answering lbctl's commands. The functions above collect the dependencies of each kind of
+ * command. */
 static int start_control(struct hf_parts *p)
 {
 	const struct hf_control_deps deps = {
@@ -359,6 +367,8 @@ static void stop_uplink_probes(struct hf_parts *p)
 	hf_uplink_probes_stop(p->uplink_probes);
 }
 
+/* The start has succeeded: ends its grace period, and allows the next start to have one
+ * (start_grace.h). */
 static int finish_start_grace(struct hf_parts *p)
 {
 	hf_start_grace_mark_started(p->lbnode.instance);
@@ -366,6 +376,7 @@ static int finish_start_grace(struct hf_parts *p)
 	return 0;
 }
 
+/* Sets up the case in which this node is also a backend. */
 static int start_own_backend(struct hf_parts *p)
 {
 	const struct hf_own_backend_deps deps = {

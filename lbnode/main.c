@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Command line and entry point of lbnode, the daemon that controls the data plane. Depending on
+ * argv[0], the same binary runs as the health prober or the DNS resolver. */
 #include <stdio.h>
 #include <string.h>
 

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The steps before the event loop, in the order of the table at the end. */
+/* The first phase of lbnode's start (steps.h), before the event loop exists: creates each
+ * component, populates the data plane, attaches it and drops privileges. Most functions only
+ * collect a component's dependencies in its `*_needs` struct. They run in the order of the table at
+ * the end of this file, and are undone in reverse. */
 #include <errno.h>
 #include <sodium.h>
 #include <string.h>
@@ -72,6 +75,8 @@ static void close_netlink(struct hf_parts *p)
 	hf_netlink_close(p->netlink);
 }
 
+/* Keeps the previous lbnode's next hops and VIPs on this host while this one starts
+ * (start_grace.h). */
 static int begin_start_grace(struct hf_parts *p)
 {
 	p->in_start_grace = hf_start_grace_begin(p->lbnode.instance, p->lbnode.config, p->netlink);
@@ -190,7 +195,7 @@ static int load_dataplane(struct hf_parts *p)
 	return hf_warm_start_load_dataplane(&deps, &p->dataplane);
 }
 
-/* If the program was never put in force, the former one keeps forwarding. */
+/* If the new program was never attached, the previous one keeps forwarding. */
 static void close_dataplane(struct hf_parts *p)
 {
 	hf_dataplane_close(p->dataplane);
@@ -259,6 +264,8 @@ static void close_plan_worker(struct hf_parts *p)
 	hf_plan_worker_delete(p->plan_worker);
 }
 
+/* Creates the planner, which derives the plan (usable backends and their weights) from the
+ * configuration and from health. */
 static int open_planner(struct hf_parts *p)
 {
 	const struct hf_planner_deps deps = {
@@ -329,6 +336,7 @@ static int apply_first_plan(struct hf_parts *p)
 	return hf_warm_start_apply_plan(&p->lbnode, p->forwarding, p->planner);
 }
 
+/* Creates the component that tracks when slots (Maglev buckets) have settled after a change. */
 static int open_settling(struct hf_parts *p)
 {
 	const struct hf_home_updater_deps deps = {
@@ -411,6 +419,8 @@ static void close_vip_probes(struct hf_parts *p)
 	hf_vip_probes_free(&p->vip_probes);
 }
 
+/* Attaches the data plane. After -ERESTART the start is repeated, and that attempt gets a grace
+ * period, too. */
 static int attach_interfaces(struct hf_parts *p)
 {
 	const int err = hf_interfaces_attach(&p->interfaces, p->forwarding);
@@ -420,7 +430,8 @@ static int attach_interfaces(struct hf_parts *p)
 	return err;
 }
 
-/* Without its capabilities, root too needs the group to reach the sockets of syncd and lbbgp. */
+/* Joins the readers' group first: without its capabilities, even root needs that group to reach the
+ * sockets of syncd and lbbgp. */
 static int drop_privileges(struct hf_parts *p)
 {
 	(void)p;
@@ -467,7 +478,7 @@ const struct hf_start_step hf_open_steps[] = {
 	{ "passive health", open_passive_health, close_passive_health },
 	{ "shared drains", open_drain_sync, NULL },
 	{ "probes for VIPs", open_vip_probes, close_vip_probes },
-	/* Everything is filled, so packets may arrive. */
+	/* All tables are populated now, so packets may arrive. */
 	{ "attachment", attach_interfaces, NULL },
 	{ "fewer rights", drop_privileges, NULL },
 	{ "files kept", start_state_writer, flush_state_writer },

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* All parts of a running lbnode. Only the files that start and stop them (steps.h), and events.c,
- * may include this. */
+/* All components ("parts") of a running lbnode, in one struct. Only events.c, and the files that
+ * start and stop the components (steps.h), may include this header. */
 #ifndef HF_LBNODE_PARTS_H
 #define HF_LBNODE_PARTS_H
 
@@ -31,7 +31,8 @@ struct hf_parts {
 	struct hf_lbnode lbnode;
 	struct hf_key_ring keys;
 	int lock_fd;
-	bool in_start_grace; /* addresses outlast the lease, for the start (start_grace.h) */
+	/* Held addresses outlast their lease while lbnode starts (start_grace.h). */
+	bool in_start_grace;
 
 	/* The event loop: */
 	uv_loop_t loop;
@@ -40,7 +41,7 @@ struct hf_parts {
 	uv_timer_t tick_timer;
 	uv_prepare_t loop_prepare;
 
-	/* What packets are forwarded by: */
+	/* The data plane, and what builds its tables: */
 	struct hf_backends *backends;
 	struct hf_dataplane *dataplane;
 	struct hf_forwarding *forwarding;
@@ -49,20 +50,20 @@ struct hf_parts {
 	struct hf_reload reload;
 	struct hf_changes *changes;
 
-	/* Flows, and other nodes: */
+	/* The flow table, and the state shared with other nodes: */
 	struct hf_flows flows;
 	struct hf_home_updater *home_updater;
 	struct hf_drain_sync drain_sync;
 	struct hf_sync_client sync;
 	struct hf_presences presences;
 
-	/* Backends: */
+	/* Health of backends: */
 	struct hf_health_setup checks;
-	struct hf_health *health; /* of the checks */
+	struct hf_health *health; /* shortcut to the health state inside `checks` */
 	struct hf_passive *passive;
 	struct hf_own_backend own_backend;
 
-	/* The network: */
+	/* Interfaces, routes and paths: */
 	struct hf_netlink *netlink;
 	struct hf_interfaces interfaces;
 	struct hf_reconcile reconcile;
@@ -70,7 +71,7 @@ struct hf_parts {
 	struct hf_uplink_probes *uplink_probes;
 	struct hf_direct_monitor direct_monitor;
 
-	/* VIPs: */
+	/* Announcing and probing VIPs: */
 	struct hf_readiness readiness;
 	struct hf_announcer announcer;
 	struct hf_lease_client lease;
@@ -78,7 +79,7 @@ struct hf_parts {
 	struct hf_feed_report feed_report;
 	struct hf_vip_probes vip_probes;
 
-	/* Operators: */
+	/* lbctl's commands, and metrics: */
 	struct hf_control *control;
 	struct hf_traffic_history traffic_history;
 	struct hf_service_probes service_probes;

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Runs the lbnode daemon, or removes its data plane and all that it has set up in the kernel
+ * (`lbnode --detach`). */
 #include "lbnode/run.h"
 
 #include <errno.h>
@@ -24,7 +26,8 @@
 #include "lib/daemon/preflight.h"
 #include "lib/nic/other_nics.h"
 
-/* Drivers are asked last. If one refuses, all is loaded again, for tc. */
+/* Whether the NIC drivers accept native XDP shows only at the end of the start. If one refuses
+ * (-ERESTART), the whole start is repeated with the tc hook. */
 int hf_lbnode_run(const char *config_path, const char *instance)
 {
 	char xdp_obstacle[HF_NIC_TEXT_SIZE] = "", load_path[PATH_MAX];

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* lbnode's life cycle: loads the configuration, runs the start steps of open_steps.c and
+ * loop_steps.c, runs the event loop, and undoes the steps in reverse order. */
 #include "lbnode/steps.h"
 
 #include <errno.h>
@@ -15,7 +17,8 @@
 #include "lib/daemon/fixed_keys.h"
 #include "lib/daemon/preflight.h"
 
-/* *count: how many steps stop_steps() must undo. */
+/* Runs the steps until one fails. Sets *count to the number of steps that stop_steps() must
+ * undo. */
 static int start_steps(const struct hf_start_step *steps, struct hf_parts *p, size_t *count)
 {
 	int err = 0;
@@ -26,7 +29,7 @@ static int start_steps(const struct hf_start_step *steps, struct hf_parts *p, si
 		if (err == -ENOMEM)
 			hf_error("out of memory at the start of: %s", steps[*count].name);
 	}
-	/* Only an invalid configuration returns -EINVAL. */
+	/* -EINVAL is reserved for an invalid configuration. */
 	return err == -EINVAL ? -EIO : err;
 }
 
@@ -46,13 +49,15 @@ static void run_loop(struct hf_parts *p)
 	hf_preflight_unblock_signals();
 	hf_planner_log(p->planner, "forwarding");
 	hf_notify_ready();
-	malloc_trim(0); /* libbpf has freed megabytes since it loaded the programs */
+	/* Return the megabytes that libbpf has freed since it loaded the programs. */
+	malloc_trim(0);
 	uv_run(&p->loop, UV_RUN_DEFAULT);
 }
 
-/* lbnode's arrays have room for all ids, and only pages that are written should take memory. But
- * glibc raises its threshold by itself, and calloc() then clears large blocks. And one write fills
- * a whole huge page. */
+/* lbnode's arrays are sized for the maximum number of ids, and only the pages that are written
+ * should use memory. Two defaults would defeat that: glibc raises its mmap threshold by itself,
+ * after which calloc() clears large blocks; and one write populates a whole transparent huge
+ * page. */
 static void tune_memory_for_sparse_arrays(void)
 {
 	mallopt(M_MMAP_THRESHOLD, 256 << 10);

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Populates a new data plane before it replaces that of the previous lbnode, so that a restart
+ * keeps existing connections. The three public functions are called in the order in which they
+ * appear. */
 #include "lbnode/warm_start.h"
 
 #include <errno.h>
@@ -18,7 +21,7 @@
 #include "lib/cluster/keys.h"
 #include "lib/config/config.h"
 
-#define NEIGHBOURS_WAIT_MS 1000 /* ARP's and ND's own retransmission timer */
+#define NEIGHBOURS_WAIT_MS 1000 /* the retransmission timer of ARP and ND */
 
 static void adopt_backend(void *context, uint16_t id, const struct hf_backend *entry)
 {
@@ -47,7 +50,8 @@ int hf_warm_start_load_dataplane(const struct hf_warm_start_deps *n,
 	randombytes_buf(settings.limit_key, sizeof(settings.limit_key));
 	hf_key_derive(&lbnode->keys->flow, HF_KEY_MARK, settings.secret, sizeof(settings.secret));
 	err = hf_dataplane_open(dataplane, &settings, adopt_backend, (void *)n);
-	/* Cookies need the time of day from the first packet on. */
+	/* Set the time of day now, since the data plane's cookies depend on it from the first
+	 * packet on. */
 	if (!err)
 		hf_dataplane_update_time(*dataplane);
 	return err;
@@ -67,7 +71,8 @@ int hf_warm_start_init_forwarding(const struct hf_warm_start_deps *n,
 	hf_forwarding_set_interfaces(f, n->interfaces->names, n->interfaces->count,
 				     hf_interfaces_send_by_kernel(n->interfaces));
 	hf_forwarding_set_keys(f, lbnode->keys);
-	/* Only then do backends' ids, digests' slots and the maps' values mean the same. */
+	/* Backend ids, the mapping of flow hashes to slots (Maglev buckets) and the maps' values
+	 * keep their meaning only if the old data plane was taken over. */
 	if (dataplane->took_over) {
 		hf_peers_take_over(f, lbnode->instance);
 		hf_pools_take_over(f->pools, lbnode->instance, lbnode->config, hf_now());
@@ -92,7 +97,8 @@ static int wait_for_neighbours(const struct hf_netlink *netlink, struct hf_forwa
 int hf_warm_start_apply_plan(const struct hf_lbnode *lbnode, struct hf_forwarding *f,
 			     struct hf_planner *planner)
 {
-	const struct hf_config *old_config[2] = { NULL, NULL }; /* the older one first */
+	/* Saved configurations, the older one first. */
+	const struct hf_config *old_config[2] = { NULL, NULL };
 	struct hf_plan *plan[2] = { NULL, NULL };
 	int err;
 
@@ -100,8 +106,9 @@ int hf_warm_start_apply_plan(const struct hf_lbnode *lbnode, struct hf_forwardin
 		old_config[0] = hf_saved_config_load_previous(
 			lbnode->instance, HF_MS(lbnode->config->timeouts.drain_ms));
 	old_config[1] = hf_saved_config_load(lbnode->instance);
-	/* Nothing is attached yet: this only gives the slots of the next tables their previous
-	 * backends. */
+	/* If no data plane was taken over, replay the saved configurations. Nothing is attached
+	 * yet, so their only effect is that each slot (Maglev bucket) of the new tables knows its
+	 * previous backend. */
 	for (int i = 0; i < 2 && !f->dataplane->took_over; i++) {
 		if (old_config[i])
 			plan[i] = hf_plan_of_config(old_config[i], NULL, hf_now());
