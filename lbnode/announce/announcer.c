@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Builds the lease (the VIPs that this node can serve and lbbgp may announce) from the plan, the
+ * health checks and the routes to the backends. Passes the same VIPs to the L2 announcer, and
+ * lbbgp's reply on to syncd. */
 #include "lbnode/announce/announcer.h"
 
 #include <errno.h>
@@ -17,8 +20,10 @@
 #include "lib/config/config.h"
 #include "lib/kernel/netlink.h"
 
-/* If a check fails, the other nodes tell whose fault that is. Without them, the check may still be
- * wrong, so the backend must be silent altogether. */
+/* Returns whether nothing comes back from the backend and this node seems to be at fault. `check`
+ * is NULL if this node does not check the backend. When a check fails, the other nodes normally
+ * show whose fault that is. On an isolated node the check alone may be wrong, so probes must be
+ * unanswered, too. */
 static bool is_path_silent(const struct hf_announcer_deps *deps, uint16_t id,
 			   const struct hf_health_target *check)
 {
@@ -32,6 +37,7 @@ static bool is_path_silent(const struct hf_announcer_deps *deps, uint16_t id,
 	return uplink ? !uplink->was_answered : !hf_path_probes_has_replied(deps->path_probes, id);
 }
 
+/* Callback of hf_lease_fill(): returns what this node knows of its path to one backend. */
 static struct hf_lease_path get_backend_path(void *context, const struct hf_config_pool *pool,
 					     const struct hf_pool_member *member)
 {
@@ -52,6 +58,8 @@ static struct hf_lease_path get_backend_path(void *context, const struct hf_conf
 	};
 }
 
+/* Callback of the lease client: builds the current lease, and updates the L2 announcer from it.
+ * Returns false if out of memory. */
 static bool fill_lease(void *context, struct hf_lease *lease)
 {
 	const struct hf_announcer_deps *deps = context;
@@ -66,7 +74,8 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 		free(vips);
 		return false;
 	}
-	hf_readiness_update_drain(deps->readiness); /* a hold may have come with the last notices */
+	/* A hold (named drain) may have arrived with the latest KV entries. */
+	hf_readiness_update_drain(deps->readiness);
 	hf_l2_announcer_set_cut_off(deps->l2_announcer, hf_lease_is_cut_off(vips, (uint32_t)count));
 	*lease = (struct hf_lease){
 		.ready = !not_ready_reason,

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Periodically writes a file with one line for each service: served, down, unannounced, or its VIP
+ * in use by another host. holdfast-feed turns the lines into Kubernetes Events. */
 #include "lbnode/announce/feed_report.h"
 
 #include <string.h>
@@ -11,7 +13,8 @@
 #include "lib/daemon/preflight.h"
 #include "lib/discovery/node_report.h"
 
-/* A directory of its own, so that the feed's container needs no access to the sockets. */
+/* The report has a directory of its own, so that the feed's container needs no access to the
+ * daemons' sockets. */
 #define REPORT_DIRECTORY HF_RUN_DIRECTORY "/feed"
 
 static const char *get_service_state(const struct hf_feed_inputs *inputs,
@@ -51,7 +54,7 @@ void hf_feed_report_tick(struct hf_feed_report *r, const struct hf_feed_inputs *
 		return;
 	r->next_write.ms = hf_now().ms + HF_NODE_REPORT_EVERY_MS;
 	if (mkdir(REPORT_DIRECTORY, 0755) == 0)
-		chmod(REPORT_DIRECTORY, 0755); /* whatever the umask is */
+		chmod(REPORT_DIRECTORY, 0755); /* regardless of the umask */
 	hf_format(path, REPORT_DIRECTORY "/%s.report", inputs->instance);
 	err = hf_replace_file_printed(path, file, print_report, inputs);
 	if (err && err != r->logged_error)

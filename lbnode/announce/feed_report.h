@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Writes the report for holdfast-feed (lib/discovery/node_report.h). */
+/* Writes the report file from which holdfast-feed, the Kubernetes controller, learns whether each
+ * service is being served. lib/discovery/node_report.h has the format. */
 #ifndef HF_LBNODE_FEED_REPORT_H
 #define HF_LBNODE_FEED_REPORT_H
 
@@ -12,13 +13,14 @@ struct hf_feed_inputs {
 	const struct hf_speakers *speakers;
 };
 
-/* It starts zeroed. */
+/* The state of the report writer. Zero-initialize it. */
 struct hf_feed_report {
 	struct hf_ms next_write;
-	int logged_error; /* as logged; 0: none */
+	/* Result of the last write, so that an error is logged once; 0: success. */
+	int logged_error;
 };
 
-/* To be called every second or so. */
+/* Rewrites the report if it is due. Call it about once a second. */
 void hf_feed_report_tick(struct hf_feed_report *report, const struct hf_feed_inputs *inputs);
 
 #endif

@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Does the I/O for the election of the nodes that hold virtual next hops and VIPs on an L2 segment
+ * (core/l2_election.h): finds each address's interface, adds and removes it in the kernel, and
+ * sends and receives ARP and neighbour discovery frames. A "claim" is a frame by which a host says
+ * that it has an address. */
 #include "lbnode/announce/l2_announcer.h"
 
 #include <errno.h>
@@ -26,12 +30,15 @@ static const struct hf_config *get_config(const struct hf_l2_announcer *l2)
 	return l2->deps.lbnode->config;
 }
 
-/* Whether this lbnode answers requests for the hop, which then is not an address of the host. */
+/* Returns whether lbnode itself answers requests for the address, instead of adding it to the
+ * host's interface. */
 static bool is_answered_by_lbnode(const struct hf_l2_announcer *l2, const struct hf_l2_addr *addr)
 {
 	return addr->is_vip && get_config(l2)->is_for_kubernetes;
 }
 
+/* Returns the MAC address with which lbnode answers a request for `address`, or NULL if it does not
+ * answer. */
 static const uint8_t *get_reply_mac(void *context, uint32_t ifindex,
 				    const struct hf_address *address)
 {
@@ -56,7 +63,7 @@ static int hold_address(void *context, const struct hf_l2_addr *addr, struct hf_
 				       (uint32_t)((lifetime.ms + 999) / 1000));
 }
 
-/* An error does not matter: the kernel may have removed the address already. */
+/* Errors are ignored: the kernel may have removed the address already. */
 static void release_address(void *context, const struct hf_l2_addr *addr)
 {
 	hold_address(context, addr, HF_MS(0));
@@ -74,8 +81,8 @@ static void send_frame(void *context, enum hf_neighbour_kind kind, const struct 
 		return;
 	if (!addr->is_held)
 		hf_l2_socket_join_dad_group(&l2->segment, addr->ifindex, &addr->address);
-	/* RFC 5227 allows probes only before an address is taken, so routine questions are ordinary
-	 * requests. */
+	/* RFC 5227 allows ARP probes only before an address is in use, so routine queries are sent
+	 * as ordinary requests. */
 	if (kind == HF_NEIGHBOUR_PROBE && addr->host_address.family == 4 &&
 	    (addr->is_held || is_unicast))
 		length = hf_neighbour_write_request(frame, &addr->address, &addr->host_address,
@@ -95,7 +102,8 @@ static const struct hf_l2_election_ops election_ops = {
 
 static void on_election_timer(uv_timer_t *timer);
 
-/* Reads the socket first: if lbnode was late, an answer may be waiting there. */
+/* Runs the election's tick, and sets the timer for the next one. Reads the socket first: if lbnode
+ * was late, a reply may be waiting there. */
 static void run_election(void *context)
 {
 	struct hf_l2_announcer *l2 = context;
@@ -124,8 +132,8 @@ bool hf_l2_announcer_is_vip_abandoned(struct hf_l2_announcer *l2, const struct h
 	return addr && hf_l2_addr_is_abandoned(addr);
 }
 
-/* A node stays one even if gossip loses it, so a host is judged only until it is found to be one.
- */
+/* Records whether the host that claims the address is a node of this cluster. A host that was once
+ * found to be a node stays one, even if gossip loses it. */
 static void classify_claimant(const struct hf_l2_announcer *l2, struct hf_l2_addr *addr,
 			      const uint8_t mac[6])
 {
@@ -137,7 +145,8 @@ static void classify_claimant(const struct hf_l2_announcer *l2, struct hf_l2_add
 		addr->claimant_kind = kind;
 }
 
-/* What gossip says about the node that uses this MAC address for it. */
+/* Returns the gossip state (such as alive or dead) of the node that gossips from this MAC
+ * address. */
 static enum hf_presence find_presence_by_mac(const struct hf_l2_announcer *l2, uint32_t ifindex,
 					     const uint8_t mac[6])
 {
@@ -188,8 +197,8 @@ static void on_neighbour_frame(void *context, enum hf_neighbour_kind kind, bool 
 		hf_rx_check_on_host_seen(&l2->election.rx_check, ifindex, address, mac, hf_now());
 }
 
-/* Returns the interface's index, or 0 if it can't have the hop. A VIP is held only where the data
- * plane gets its packets. */
+/* Returns the index of the named interface, or 0 if the address can't be held on it. A VIP is held
+ * only where the data plane gets its packets. */
 static uint32_t usable_ifindex(const struct hf_l2_announcer *l2, const struct hf_l2_addr *addr,
 			       const char *name)
 {
@@ -202,7 +211,8 @@ static uint32_t usable_ifindex(const struct hf_l2_announcer *l2, const struct hf
 		       : 0;
 }
 
-/* All nodes have the same ranges, but their cards may have other names. */
+/* Returns whether none of the range's interfaces exists here. All nodes have the same VIP ranges,
+ * but their NICs may have different names. */
 static bool lacks_all_interfaces(const struct hf_config_vip_range *range)
 {
 	for (uint32_t i = 0; i < range->interface_count; i++)
@@ -239,8 +249,8 @@ static uint32_t find_vip_interface(const struct hf_l2_announcer *l2, const struc
 	return found;
 }
 
-/* Returns the interface on the hop's segment, or 0. Both families' next hops are on the same one.
- */
+/* Returns the index of the interface on the address's segment, or 0. The next hops of both families
+ * use the same interface. */
 static uint32_t find_interface(struct hf_l2_announcer *l2, const struct ifaddrs *ifaddrs,
 			       const struct hf_l2_addr *addr)
 {
@@ -262,8 +272,9 @@ static uint32_t find_interface(struct hf_l2_announcer *l2, const struct ifaddrs 
 	return err ? 0 : usable_ifindex(l2, addr, interface);
 }
 
-/* Programs take an interface's first address for the host's own. A held IPv4 address comes before
- * that if a former release has added it, or if the host has got its own address again. */
+/* Returns whether the IPv4 address `held` is listed before the host's own on its interface. That
+ * misleads programs that take the first address for the host's own. It happens if an older release
+ * added the held address, or if the host's own was added again. */
 static bool precedes_own_address(const struct ifaddrs *ifaddrs, const struct ifaddrs *held)
 {
 	bool has_passed = false;
@@ -279,6 +290,8 @@ static bool precedes_own_address(const struct ifaddrs *ifaddrs, const struct ifa
 	return false;
 }
 
+/* Returns this host's own address in the subnet of `addr`, on the same interface; family 0 if it
+ * has none. */
 static struct hf_address find_own_address(const struct ifaddrs *ifaddrs,
 					  const struct hf_l2_addr *addr)
 {
@@ -292,8 +305,9 @@ static struct hf_address find_own_address(const struct ifaddrs *ifaddrs,
 	return (struct hf_address){ .family = 0 };
 }
 
-/* Finds the hops' interfaces, and compares their addresses with what is held. `is_gone`: an address
- * has been removed. This comes before they are renewed, which would hide that. */
+/* Finds the interface of each election address, and compares the kernel's addresses with those that
+ * should be held. `was_removed`: the kernel has reported that an address was removed. Call this
+ * before held addresses are renewed, which would hide the removal. */
 static void assign_interfaces(struct hf_l2_announcer *l2, bool was_removed)
 {
 	struct ifaddrs *ifaddrs;
@@ -336,7 +350,8 @@ void hf_l2_announcer_on_network_change(struct hf_l2_announcer *l2,
 	run_election(l2);
 }
 
-/* Neighbours may have learnt another card's MAC address for this host. */
+/* Announces the host's own IPv4 addresses, because neighbours may have learnt another NIC's MAC
+ * address for them. */
 static void announce_own_addresses(struct hf_l2_announcer *l2)
 {
 	HF_AUTO_FREEIFADDRS struct ifaddrs *ifaddrs = NULL;
@@ -355,12 +370,15 @@ static void announce_own_addresses(struct hf_l2_announcer *l2)
 	}
 }
 
+/* Keeps the host's NICs without the data plane from answering ARP requests for other NICs'
+ * addresses. */
 static void suppress_arp_on_other_nics(struct hf_l2_announcer *l2)
 {
 	const struct hf_interfaces *interfaces = l2->deps.interfaces;
 	const uint32_t old_count = l2->other_nics;
 
-	/* The kernel does not report changes of the cards' settings. */
+	/* The kernel does not report changes of the NICs' settings, so poll while there are other
+	 * NICs. */
 	if ((l2->are_nics_current && !l2->other_nics) || !l2->election.count ||
 	    !get_config(l2)->node.sets_up)
 		return;
@@ -399,8 +417,9 @@ bool hf_l2_announcer_should_yield(const struct hf_l2_announcer *l2)
 	       (has_next_hops && l2->deps.lease->has_reply && l2->deps.lease->withdrawn);
 }
 
-/* A node that can't announce, but could serve, keeps the next hops that it holds, since other nodes
- * announce the same ones. So a restart of lbnode, syncd, lbbgp or BIRD moves nothing. */
+/* A node that can't announce by BGP, but could serve, keeps the next hops that it holds, since
+ * other nodes announce the same ones. So a restart of lbnode, syncd, lbbgp or BIRD moves no
+ * address. */
 void hf_l2_announcer_reassign(struct hf_l2_announcer *l2)
 {
 	const struct hf_speakers *speakers = &l2->deps.lease->speakers, unknown = { 0 };
@@ -434,7 +453,8 @@ void hf_l2_announcer_configure(struct hf_l2_announcer *l2)
 	hf_l2_announcer_reassign(l2);
 }
 
-/* Returns whether one of them has another active server. */
+/* Copies each VIP's drain state and active node into the election. Returns whether any VIP's active
+ * node has changed. */
 static bool update_vip_details(struct hf_l2_announcer *l2, const struct hf_lease_vip *vips,
 			       uint32_t count)
 {
@@ -523,8 +543,9 @@ void hf_l2_announcer_release_all(const struct hf_config *config)
 		hf_notice("released %d next hops and VIPs; other nodes take them over", held);
 		sleep(HF_L2_HANDOVER_S);
 	} else if (config && config->by_arp) {
-		/* A VIP may just have expired. Its packets then still arrive, and the kernel of a
-		 * node that is a backend would reset the connections of all other backends. */
+		/* A VIP may just have expired. Its packets then still arrive, and without the data
+		 * plane the kernel of a node that is also a backend would reset the connections of
+		 * all other backends. */
 		sleep(HF_L2_VIP_HANDOVER_S);
 	}
 }

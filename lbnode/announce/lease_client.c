@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Sends lbbgp the lease (the VIPs that this node can serve, valid for a limited time), renews it on
+ * a timer, and passes lbbgp's replies to a callback. The messages are in proto/bgp.proto. */
 #include "lbnode/announce/lease_client.h"
 
 #include <errno.h>
@@ -13,7 +15,7 @@
 
 #define VIPS_PER_MESSAGE      512
 #define MAX_RENEW_INTERVAL_MS 1000
-#define RENEWALS_PER_LEASE    4	   /* in a lease's life: three may get lost */
+#define RENEWALS_PER_LEASE    4	   /* three renewals in a row may get lost */
 #define COALESCE_MS	      5	   /* changes within this time are sent together */
 #define WITHDRAW_TIMEOUT_MS   2000 /* how long lbbgp has to withdraw all VIPs */
 
@@ -24,6 +26,7 @@ static void set_lease_timer(struct hf_lease_client *c, uint64_t ms)
 	uv_timer_start(&c->timer, on_lease_timer, ms, 0);
 }
 
+/* Adds the speakers (the nodes that can announce VIPs) to the message. */
 static void fill_speakers(Holdfast__Lease *body, const struct hf_speakers *speakers)
 {
 	static Holdfast__LeaseNode node[HF_MAX_PEERS], *list[HF_MAX_PEERS];
@@ -62,6 +65,7 @@ static void fill_vip(Holdfast__LeaseVip *to, const struct hf_lease_vip *vip)
 	to->service = (char *)vip->service;
 }
 
+/* Sends one message of the lease, with the VIPs from index `first` on. Returns false on failure. */
 static bool send_vips(struct hf_lease_client *c, const struct hf_lease *lease, uint32_t first)
 {
 	static Holdfast__LeaseVip vips[VIPS_PER_MESSAGE], *list[VIPS_PER_MESSAGE];
@@ -142,12 +146,13 @@ static void on_lbbgp_disconnected(void *context, int err)
 		hf_notice("lost the connection to lbbgp: %s", hf_seqpacket_strerror(err));
 	c->connected = c->has_reply = false;
 	c->on_reply(c->context, (struct hf_lease_reply){ .can_announce = false });
-	/* No lbbgp has ever run: even after it has ended, its socket stays there. */
+	/* No socket means that lbbgp has never run, since its socket stays after it exits. So no
+	 * lease is in effect. */
 	if (err == -ENOENT)
 		c->lease_expires.ms = 0;
 }
 
-/* Of several answers the last one counts. */
+/* Handles lbbgp's reply to a lease. Each reply replaces the previous one. */
 static void on_lbbgp_message(void *context, const ProtobufCMessage *message)
 {
 	const Holdfast__FromBgp *m = (const Holdfast__FromBgp *)message;
@@ -199,7 +204,8 @@ void hf_lease_client_set_lease_time(struct hf_lease_client *c, struct hf_ms leas
 		uv_timer_stop(&c->timer);
 		return;
 	}
-	/* The former lbnode may have renewed it a moment ago. */
+	/* Assume that a lease is in effect: the previous lbnode process may have renewed it a
+	 * moment ago. */
 	if (has_lbbgp && !c->client) {
 		c->lease_expires.ms = hf_now().ms + lease_time.ms;
 		c->client = hf_client_new(c->timer.loop, HOLDFAST__PROGRAM__PROGRAM_LBBGP,

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * lbnode's connection to lbbgp. Renews the lease on this node's announcements at once when
- * something has changed, and otherwise four times during its life.
+ * lbnode's connection to lbbgp, the daemon that controls BIRD. lbnode sends it the lease: the VIPs
+ * that this node can serve, valid for the lease time. The client renews the lease at once when
+ * something has changed, and otherwise at least four times per lease time.
  */
 #ifndef HF_LBNODE_LEASE_CLIENT_H
 #define HF_LBNODE_LEASE_CLIENT_H
@@ -14,68 +15,73 @@
 
 struct hf_lease {
 	bool ready, draining, is_forced;
-	const char *not_ready_reason; /* if it is not ready */
-	struct hf_lease_vip *vips;    /* to be freed with free(); NULL: none */
+	const char *not_ready_reason; /* why the node is not ready, if it is not */
+	struct hf_lease_vip *vips;    /* array to be freed with free(); NULL: none */
 	uint32_t count;
-	char **interfaces; /* of the data plane */
+	char **interfaces; /* names of the interfaces that have the data plane */
 	uint32_t interface_count;
 };
 
-/* What lbbgp answers to a lease. */
+/* lbbgp's reply to a lease. */
 struct hf_lease_reply {
-	bool can_announce;	 /* a router hears of VIPs from this node */
-	uint64_t lacks;		 /* lib/cluster/speakers.h */
+	bool can_announce; /* a router receives VIP routes from this node */
+	uint64_t lacks;	   /* bitmap of the VIPs that it can't announce (lib/cluster/speakers.h) */
 	char *const *open_links; /* interfaces with a BGP session, but without the data plane */
 	size_t open_link_count;
 };
 
-/* If lbbgp has gone, can_announce is false. */
+/* Callback for lbbgp's reply. It is also called, with can_announce false, when the connection to
+ * lbbgp is lost. */
 typedef void (*hf_lease_reply_fn)(void *context, struct hf_lease_reply reply);
 
-/* Fills in the present state. `vips` then belong to the client, and `not_ready_reason` must live
- * until the next call. False: no memory. */
+/* Callback that fills `lease` with the current state. The client then owns `vips`;
+ * `not_ready_reason` must stay valid until the next call. Returns false if out of memory. */
 typedef bool (*hf_lease_build_fn)(void *context, struct hf_lease *lease);
 
 struct hf_lease_client {
-	uv_timer_t timer;	  /* of the next renewal */
-	struct hf_client *client; /* NULL: there is no lbbgp */
+	uv_timer_t timer;	  /* fires at the next renewal */
+	struct hf_client *client; /* connection to lbbgp; NULL: the node runs without lbbgp */
 	const char *instance;
 	bool connected;
-	/* What lbbgp has said on this connection, if it has. */
+	/* Whether lbbgp has replied on this connection, and two flags of its last reply: BIRD
+	 * announces no VIP; a VIP stays announced because no other node takes over. */
 	bool has_reply, withdrawn, is_needed;
-	struct hf_ms lease_time;    /* how long a lease lasts */
-	struct hf_ms lease_expires; /* when the last lease ends, lbbgp or not; monotonic ms */
+	struct hf_ms lease_time; /* how long a lease lasts */
+	/* When the last lease expires, even if lbbgp is down; monotonic clock. */
+	struct hf_ms lease_expires;
+	/* The nodes that can announce VIPs, as syncd reports them. */
 	struct hf_speakers speakers;
 	hf_lease_build_fn build_lease;
 	hf_lease_reply_fn on_reply;
 	void *context;
 };
 
-/* To be called once. `instance` must outlive the client. Nothing is sent until
- * hf_lease_client_set_lease_time(). */
+/* Initializes the client; call it once. `instance` must outlive the client. Nothing is sent before
+ * hf_lease_client_set_lease_time() is called. */
 void hf_lease_client_start(struct hf_lease_client *client, uv_loop_t *loop, const char *instance,
 			   hf_lease_build_fn build_lease, hf_lease_reply_fn on_reply,
 			   void *context);
 void hf_lease_client_stop(struct hf_lease_client *client);
 
-/* Sets how long a lease lasts; 0: there are none. Without lbbgp they are not sent, and hear() gets
- * whether the node serves. */
+/* Sets how long a lease lasts; 0 stops the renewals. Without lbbgp, leases are built but not sent,
+ * and on_reply() is told whether the node is ready and not draining. */
 void hf_lease_client_set_lease_time(struct hf_lease_client *client, struct hf_ms lease_time,
 				    bool has_lbbgp);
 
-/* Whether BIRD announces nothing of this node, as lbbgp reports. While no lbbgp runs, the next one
- * may still take over what the last lease allowed. */
+/* Returns whether BIRD announces no VIP of this node, according to lbbgp. While lbbgp is down,
+ * returns false until the last lease expires, because a restarted lbbgp may still take over what
+ * that lease allowed. */
 bool hf_lease_client_is_withdrawn(const struct hf_lease_client *client);
 
-/* To be called when syncd has reported the nodes; NULL: syncd has gone. */
+/* Updates the speakers from syncd's report of the nodes. `report` is NULL if syncd is down. */
 void hf_lease_client_set_speakers(struct hf_lease_client *client,
 				  const struct hf_cluster_report *report);
 
-/* To be called when something in the lease may have changed. */
+/* Schedules a renewal within milliseconds. Call it when something in the lease may have changed. */
 void hf_lease_client_renew_soon(struct hf_lease_client *client);
 
-/* For removing a data plane: makes lbbgp, if one runs, withdraw all VIPs, and waits until routers
- * have followed, for three seconds at most. */
+/* Makes lbbgp, if it runs, withdraw all VIPs, and waits until routers have converged, for three
+ * seconds at most. Used before the data plane is removed. */
 void hf_lease_withdraw_all(const char *instance);
 
 #endif

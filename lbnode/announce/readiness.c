@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Decides whether this node is ready to serve, and tracks whether an operator has drained it. After
+ * a start, a node waits for its interfaces, its configuration, the open connections of the cluster,
+ * and the discovery sources of its pools. */
 #include "lbnode/announce/readiness.h"
 
 #include <stdio.h>
@@ -18,7 +21,8 @@
 #include "lib/config/config.h"
 #include "lib/system/shadow_mode.h"
 
-/* After the start. */
+/* How long after lbnode's start it waits for a missed configuration, and for its pools' discovery
+ * sources. */
 #define CATCH_UP_TIMEOUT_MS	30000
 #define POOL_SOURCES_TIMEOUT_MS 120000
 
@@ -50,7 +54,8 @@ void hf_readiness_poll_shadow_mode(struct hf_readiness *r)
 	hf_lease_client_renew_soon(r->deps.lease);
 }
 
-/* A node that serves already stays ready if it gets one more file, which is not there yet. */
+/* Returns whether all service files have been read. A node that was already serving stays ready if
+ * its configuration names one more file that does not exist yet. */
 static bool has_read_service_files(const struct hf_readiness_deps *deps)
 {
 	for (uint32_t i = 0; i < deps->lbnode->config->service_file_count; i++)
@@ -59,14 +64,17 @@ static bool has_read_service_files(const struct hf_readiness_deps *deps)
 	return true;
 }
 
-/* A node that has been serving goes on meanwhile. */
+/* Returns whether the node must wait for a configuration that it has missed. A node that took over
+ * a running data plane keeps serving meanwhile. */
 static bool is_catching_up(const struct hf_readiness *r)
 {
 	return r->is_config_outdated && !r->deps.dataplane->took_over &&
 	       hf_now().ms - r->started.ms < CATCH_UP_TIMEOUT_MS;
 }
 
-/* A stored list is as good as an answer if the other nodes have the same. */
+/* Returns a pool whose discovery source has not confirmed its stored backends, and that differs
+ * from the other nodes' pool; or NULL. Stored backends are good enough if the other nodes have the
+ * same. */
 static const struct hf_config_pool *find_unconfirmed_pool(const struct hf_forwarding *f)
 {
 	for (uint32_t i = 0; i < f->plan->config->pool_count; i++) {
@@ -79,8 +87,8 @@ static const struct hf_config_pool *find_unconfirmed_pool(const struct hf_forwar
 	return NULL;
 }
 
-/* Returns which source the node waits for, or NULL. It waits only while other nodes serve, and only
- * until it is ready for the first time. */
+/* Returns a text that names the discovery source that the node waits for, or NULL. The node waits
+ * only while other nodes serve, and only until it is ready for the first time. */
 static const char *find_awaited_source(struct hf_readiness *r)
 {
 	const struct hf_config_pool *pool = NULL;
@@ -146,7 +154,8 @@ static void log_drain(bool draining, const char *author, const char *reason)
 		  author[0] ? "; by " : "", author, reason[0] ? ": " : "", reason);
 }
 
-/* `author` and `reason` are those of an undrain. */
+/* Recomputes whether the node drains, and returns whether that has changed. `author` and `reason`
+ * are logged if the drain ends. */
 static bool update_drain(struct hf_readiness *r, const char *author, const char *reason)
 {
 	const struct hf_override *hold =
@@ -171,7 +180,7 @@ bool hf_readiness_update_drain(struct hf_readiness *r)
 	return update_drain(r, "", "");
 }
 
-/* The command is also repeated to wait for the drain, which stays forced then. */
+/* The drain command is also repeated just to wait for the drain, so a forced drain stays forced. */
 void hf_readiness_drain(struct hf_readiness *r, const struct hf_node_drain *drain)
 {
 	if (!r->has_unnamed_drain)

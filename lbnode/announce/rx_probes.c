@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Probes neighbours on the L2 segments, so that the node knows whether it still receives frames.
+ * core/rx_check.h decides when and whom to probe; this file finds the routers and sends the
+ * frames. */
 #include "lbnode/announce/rx_probes.h"
 
 #include <arpa/inet.h>
@@ -11,7 +14,8 @@
 #include "lib/base/cleanup.h"
 #include "lib/kernel/subnet.h"
 
-/* Finds this host's address in the neighbour's subnet on that interface. */
+/* Finds this host's address that is on the interface and in the neighbour's subnet. Returns false
+ * if there is none. */
 static bool find_source_address(uint32_t ifindex, const struct hf_address *neighbour,
 				struct hf_address *source)
 {
@@ -59,7 +63,8 @@ static void ping_all_hosts(void *context, uint32_t ifindex)
 				  hf_neighbour_write_ping(frame, &source, link->mac));
 }
 
-/* A management network says nothing about the switch that carries the service. */
+/* Returns whether the interface has a virtual next hop or VIP, or there are none at all. Frames on
+ * a management network prove nothing about the switch that carries client traffic. */
 static bool may_carry_client_traffic(const struct hf_l2_election *election, uint32_t ifindex)
 {
 	for (uint32_t i = 0; i < election->count; i++)
@@ -87,7 +92,8 @@ void hf_rx_probes_init(struct hf_l2_announcer *announcer)
 	announcer->election.rx_check.send_request = send_neighbour_request;
 	announcer->election.rx_check.ping_all_hosts = ping_all_hosts;
 	announcer->election.rx_check.context = announcer;
-	announcer->election.rx_check.is_node_missing = true; /* until the first turn knows better */
+	/* Until the first tick sets the real value. */
+	announcer->election.rx_check.is_node_missing = true;
 }
 
 static bool is_first_router_on_segment(const struct hf_route *routers, uint32_t index)

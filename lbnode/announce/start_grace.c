@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* While lbnode starts, extends the lifetime of the addresses (virtual next hops and VIPs) that the
+ * previous process left on the interfaces, so that they don't expire and move to other nodes. */
 #include "lbnode/announce/start_grace.h"
 
 #include <fcntl.h>
@@ -11,10 +13,11 @@
 #include "lib/config/config.h"
 #include "lib/daemon/preflight.h"
 
-/* It exists if the last lbnode has completed its start. */
+/* This file exists if the last lbnode completed its start. */
 #define STARTED_FILE(instance) HF_FORMAT(HF_RUN_DIRECTORY "/lbnode-%s.started", instance)
 
-/* After an error the addresses expire as before, so it is ignored. */
+/* Sets the lifetime of all held addresses to `lease_times` times bgp.lease_time. Callers ignore
+ * errors: the addresses then just expire as they would have. */
 static int extend_held_addresses(const struct hf_config *config, struct hf_netlink *netlink,
 				 uint32_t lease_times)
 {

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* A sliding-window rate limit for the ARP frames that a node sends for VIPs. Routine frames also
+ * reserve send times that are spaced out, which leaves capacity for urgent ones. */
 #include "lbnode/announce/core/arp_rate_limit.h"
 
 #include <sys/param.h>

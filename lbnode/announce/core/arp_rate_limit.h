@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Spaces out a node's ARP frames for VIPs (see HF_PACED_VIPS_MAX). No I/O.
+ * Limits the rate of a node's ARP frames for VIPs, because switches with ARP inspection shut down
+ * ports that send too many (see HF_PACED_VIPS_MAX). No I/O.
  *
- * A second has room for HF_ARP_FRAMES_PER_SECOND. Only three of them may be frames for which no
- * client waits, so that a takeover finds room, and so do the answers of the host that is asked.
+ * At most HF_ARP_FRAMES_PER_SECOND are sent in any second. Only three of them may be routine
+ * frames, for which no client waits. That leaves capacity for a takeover, and for the replies of
+ * the queried host.
  */
 #ifndef HF_LBNODE_ANNOUNCE_ARP_RATE_LIMIT_H
 #define HF_LBNODE_ANNOUNCE_ARP_RATE_LIMIT_H
@@ -14,22 +16,22 @@
 
 #define HF_ARP_FRAMES_PER_SECOND 10
 
-/* All zero at first. */
+/* A sliding window over the last frames. Zero-initialize it. */
 struct hf_arp_limiter {
-	/* A second after each of the last frames, in a ring. */
+	/* ring: when each of the last frames is a second old. */
 	struct hf_ms expires[HF_ARP_FRAMES_PER_SECOND];
 	uint32_t oldest;
 	struct hf_ms next_reservation;
 };
 
-/* Counts a frame that is sent. */
+/* Records that a frame is sent. */
 void hf_arp_limiter_count(struct hf_arp_limiter *limiter, struct hf_ms now);
 
-/* Returns when there is room for the next frame; `now` at the earliest. */
+/* Returns the earliest time at which the next frame may be sent; never before `now`. */
 struct hf_ms hf_arp_limiter_next_allowed(const struct hf_arp_limiter *limiter, struct hf_ms now);
 
-/* Reserves a time for a frame that can wait, and returns it. One that `is_costly` gets a second
- * to itself. */
+/* Reserves a send time for a routine frame, and returns it. With `needs_full_window`, no other
+ * routine frame is sent for a second after it. */
 struct hf_ms hf_arp_limiter_reserve(struct hf_arp_limiter *limiter, bool needs_full_window,
 				    struct hf_ms now);
 

@@ -1,4 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* The state machine that decides which virtual next hops and VIPs this node holds on its L2
+ * segments; l2_election.h has the overview. Each address has a primary node and a backup, chosen by
+ * hashing. A node queries an address by ARP or neighbour discovery, and acquires it only if nobody
+ * replies. A "claim" is a frame that says "I have this address". The primary's queries preempt:
+ * they make another node that holds the address release it. No I/O. */
 #include "lbnode/announce/core/l2_election.h"
 
 #include <string.h>
@@ -7,35 +12,35 @@
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 
-#define MAX_UNANSWERED 3 /* questions without an answer, since one may get lost */
-/* The time between two questions. An answer takes less than a millisecond. The node that is next in
- * line asks more rarely, so that the right node can take the next hop first, and the segment
- * carries fewer frames. */
+#define MAX_UNANSWERED 3 /* unanswered queries before a takeover, since a frame may get lost */
+/* The time between two queries; a reply takes less than a millisecond. The backup queries less
+ * often, so that the primary can acquire the address first, and the segment carries fewer
+ * frames. */
 #define PRIMARY_QUERY_GAP     HF_MS(100)
 #define BACKUP_QUERY_GAP      HF_MS(2000)
-#define LOST_HOLDER_QUERY_GAP HF_MS(60) /* if gossip misses the holder, too */
-/* The time from an answer to the next question. The holder may not know yet that the next hop is
- * another node's, or it may not be one of the nodes. */
+#define LOST_HOLDER_QUERY_GAP HF_MS(60) /* if gossip has lost the holder, too */
+/* The time from a reply to the next query. The holder may not know yet that it is no longer the
+ * primary, or it may not be a node at all. */
 #define GAP_AFTER_REPLY HF_MS(300)
-/* The node that should have a VIP asks just as often, at first. But all VIPs together cause no more
- * than one question in this time. */
+/* A VIP's primary also queries after GAP_AFTER_REPLY, for the first MAX_FAST_RETRIES replies. But
+ * all VIPs together cause at most one query per GAP_PER_VIP. */
 #define GAP_PER_VIP	 HF_MS(10)
 #define MAX_FAST_RETRIES 10
-/* The node that is next in line for VIPs watches one VIP of each holder, and asks for the others
- * only if that one is silent. It asks often only if gossip does not watch the holder on this
- * segment, or misses it. These are the least times between its questions then, and between those of
- * the nodes further back. */
+/* A backup polls one VIP of each holder, the **sentinel**, and queries the holder's other VIPs only
+ * if the sentinel gets no reply. It polls often only if gossip does not monitor the holder on this
+ * segment, or has lost it. These are the minimum times between a backup's queries then, and between
+ * the queries of a node that is neither primary nor backup. */
 #define SENTINEL_GAP   HF_MS(150)
 #define OTHER_NODE_GAP HF_MS(250)
-/* The time that the node at a dead one's MAC address has to announce a VIP. */
+/* How long a node that gossip considers dead has to prove that it lives, by announcing its VIP. */
 #define LIVENESS_TIMEOUT HF_MS(600)
 /* The time between two announcements. A router may miss one, or ignore it within a second of the
  * last (Linux: locktime). */
 #define ANNOUNCE_GAP   HF_MS(1100)
 #define ANNOUNCE_COUNT 4
-/* How often a holder looks for other hosts with the same address. */
+/* How often a holder checks for other hosts with the same address. */
 #define CONFLICT_CHECK_GAP    HF_MS(10000)
-#define RENEWALS_PER_LIFETIME 3 /* during an address's life */
+#define RENEWALS_PER_LIFETIME 3
 
 void hf_l2_election_init(struct hf_l2_election *e, const struct hf_l2_election_ops *ops,
 			 void *context)
@@ -154,14 +159,15 @@ void hf_l2_election_configure(struct hf_l2_election *e, const struct hf_config_s
 	e->last_renewal.ms = now.ms - lifetime.ms / RENEWALS_PER_LIFETIME;
 }
 
-/* A speaker that could have a hop. */
+/* A speaker (a node that can announce) as a candidate for holding an address. */
 struct candidate {
 	const struct hf_speaker *speaker;
 	uint64_t score;
-	uint32_t *vip_count; /* that it has got so far */
+	uint32_t *vip_count; /* VIPs assigned to the speaker so far */
 };
 
-/* There may be too few VIPs for scores to spread them, so each goes to a node with the fewest. */
+/* Returns whether `a` beats `b`. There may be too few VIPs for hash scores to spread them evenly,
+ * so each VIP goes to a node with the fewest VIPs for its weight. */
 static bool is_better_candidate(const struct candidate *a, const struct candidate *b, bool is_vip)
 {
 	uint64_t load_a, load_b;
@@ -175,7 +181,8 @@ static bool is_better_candidate(const struct candidate *a, const struct candidat
 	return hf_speaker_outweighs(a->speaker, a->score, b->speaker, b->score);
 }
 
-/* The result is the same on all nodes. A node has the same next hops in both families. */
+/* Elects the primary and the backup for the address at `index`, and returns this node's role. All
+ * nodes elect the same ones. A node gets the same next hops in both families. */
 static enum hf_l2_role elect_role(const struct hf_l2_election *e,
 				  const struct hf_speakers *speakers, uint32_t index,
 				  uint32_t *vip_counts)
@@ -204,7 +211,8 @@ static enum hf_l2_role elect_role(const struct hf_l2_election *e,
 	}
 	if (!speakers->self || !best.speaker)
 		return HF_L2_ROLE_UNKNOWN;
-	*best.vip_count += addr->is_vip; /* in any case, so that a switch-over moves no other VIP */
+	*best.vip_count += addr->is_vip; /* counted even if the active node wins, so that a
+					    switch-over moves no other VIP */
 	if (active.speaker && active.speaker != best.speaker) {
 		runner_up = best;
 		best = active;
@@ -232,8 +240,8 @@ void hf_l2_election_assign_roles(struct hf_l2_election *e, const struct hf_speak
 		e->addrs[i].is_sentinel = false;
 		if (!e->addrs[i].is_held)
 			e->addrs[i].due = now;
-		else if (e->addrs[i].active_node) /* it may be back from a pause, and hold the VIP,
-						   too */
+		/* The active node may be back from a pause, and hold the VIP, too. */
+		else if (e->addrs[i].active_node)
 			e->addrs[i].due.ms = MIN(e->addrs[i].due.ms, now.ms + GAP_AFTER_REPLY.ms);
 	}
 }
@@ -243,7 +251,7 @@ static bool should_keep(const struct hf_l2_addr *addr)
 	return addr->role == HF_L2_ROLE_PRIMARY || addr->role == HF_L2_ROLE_UNKNOWN;
 }
 
-/* Whether this node takes the hop within a moment if nobody answers for it. */
+/* Returns whether this node acquires the address within a moment if nobody replies for it. */
 static bool is_ready_to_acquire(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
 	return addr->role == HF_L2_ROLE_PRIMARY ||
@@ -256,12 +264,14 @@ static bool has_same_holder(const struct hf_l2_addr *a, const struct hf_l2_addr 
 	       memcmp(a->claimant_mac, b->claimant_mac, sizeof(a->claimant_mac)) == 0;
 }
 
-/* Whether the VIP is at the node that should have it, and gossip would notice that node's death. */
+/* Returns whether the VIP is held by another node, as it should be, and gossip would detect that
+ * node's death. */
 static bool is_holder_monitored(const struct hf_l2_addr *addr)
 {
 	return addr->claimant_presence == HF_PRESENCE_ALIVE && !should_keep(addr);
 }
 
+/* Returns whether gossip has lost contact with the node that holds the VIP. */
 static bool is_holder_lost(const struct hf_l2_addr *addr)
 {
 	return addr->is_vip && !addr->is_held && hf_presence_is_absent(addr->claimant_presence);
@@ -275,8 +285,8 @@ static bool has_other_sentinel(const struct hf_l2_election *e, const struct hf_l
 	return false;
 }
 
-/* Decides whether the VIP is the watched one of its holder. Returns the time until the next
- * question for it. */
+/* Makes the VIP its holder's sentinel, unless there is one already. Returns the time in ms until
+ * the next query for the VIP. */
 static int64_t update_sentinel(const struct hf_l2_election *e, struct hf_l2_addr *addr)
 {
 	int64_t holders = 0;
@@ -290,14 +300,15 @@ static int64_t update_sentinel(const struct hf_l2_election *e, struct hf_l2_addr
 		   holders * SENTINEL_GAP.ms);
 }
 
-/* The same time for a node that is further back. */
+/* Returns the time in ms until the next query for a VIP, on a node that is not about to acquire
+ * it. */
 static int64_t other_node_query_gap(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
 	return MAX(is_holder_monitored(addr) ? CONFLICT_CHECK_GAP.ms : BACKUP_QUERY_GAP.ms,
 		   e->vip_count * OTHER_NODE_GAP.ms);
 }
 
-/* Another host has the address, or is about to take it. */
+/* Handles a claim: another host has the address, or is about to acquire it. */
 static void handle_claim(const struct hf_l2_election *e, struct hf_l2_addr *addr,
 			 const uint8_t mac[6], struct hf_ms now)
 {
@@ -313,7 +324,8 @@ static void handle_claim(const struct hf_l2_election *e, struct hf_l2_addr *addr
 			now.ms + (is_ready_to_acquire(e, addr) ? update_sentinel(e, addr)
 							       : other_node_query_gap(e, addr));
 	} else if (addr->is_held && addr->announcements >= ANNOUNCE_COUNT) {
-		/* Announce it once more, after a moment in which the other host may give it up. */
+		/* Announce the address once more, after a moment in which the other host may
+		 * release it. */
 		addr->announcements = ANNOUNCE_COUNT - 1;
 		addr->due = HF_MS(now.ms + ANNOUNCE_GAP.ms);
 	}
@@ -329,7 +341,8 @@ void hf_l2_election_on_frame(struct hf_l2_election *e, enum hf_neighbour_kind ki
 		return;
 	if (kind == HF_NEIGHBOUR_RELEASE) {
 		if (!addr->is_held && addr->role == HF_L2_ROLE_PRIMARY) {
-			addr->claimant_presence = HF_PRESENCE_UNKNOWN; /* it keeps its other VIPs */
+			/* The releasing node keeps its other VIPs. */
+			addr->claimant_presence = HF_PRESENCE_UNKNOWN;
 			addr->unanswered = MAX_UNANSWERED;
 			addr->due = now;
 		}
@@ -341,17 +354,20 @@ void hf_l2_election_on_frame(struct hf_l2_election *e, enum hf_neighbour_kind ki
 		if (kind == HF_NEIGHBOUR_PREEMPT)
 			send_frame(e, HF_NEIGHBOUR_RELEASE, addr, now);
 	}
-	/* The other node may take this one for dead, and distrust its kernel's answer. */
+	/* Reply with a claim: the other node may consider this one dead, and distrust the reply of
+	 * its kernel. */
 	if (kind == HF_NEIGHBOUR_PREEMPT && addr->is_held && addr->is_vip)
 		send_frame(e, HF_NEIGHBOUR_CLAIM, addr, now);
-	/* A switch that answers from its cache also tells a holder its own MAC address. */
+	/* A switch that replies from its cache also sends a holder its own MAC address; ignore
+	 * that. */
 	if (kind != HF_NEIGHBOUR_CLAIM || memcmp(mac, addr->mac, sizeof(addr->mac)) == 0)
 		return;
 	addr->suspect_since.ms = 0;
 	handle_claim(e, addr, mac, now);
 }
 
-/* A node that has left may be restarting all its daemons, and only its kernel answers meanwhile. */
+/* Returns for how many ms replies with a lost node's MAC address still count. A node that has left
+ * may be restarting all its daemons, and only its kernel replies meanwhile. */
 static int64_t liveness_timeout(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
 	return addr->claimant_presence == HF_PRESENCE_LEFT
@@ -402,7 +418,7 @@ static void acquire_address(struct hf_l2_election *e, struct hf_l2_addr *addr, s
 	send_frame(e, HF_NEIGHBOUR_CLAIM, addr, now);
 }
 
-/* The VIP has not answered, which counts for its holder's others, too. */
+/* Copies the count of unanswered queries from `silent` to the other VIPs of the same holder. */
 static void propagate_unanswered(struct hf_l2_election *e, const struct hf_l2_addr *silent,
 				 struct hf_ms now)
 {
@@ -415,8 +431,9 @@ static void propagate_unanswered(struct hf_l2_election *e, const struct hf_l2_ad
 		}
 }
 
-/* If gossip misses the holder, the questions for one VIP decide for all. Any other host may have
- * given up just this one, so the rest are asked for as well. */
+/* Returns whether this VIP's unanswered queries also count for its holder's other VIPs. If gossip
+ * has lost the holder, the queries for one VIP decide for all. Any other holder may have released
+ * just this VIP, so only the first query counts, and the other VIPs are then queried, too. */
 static bool should_propagate(const struct hf_l2_addr *addr)
 {
 	return is_holder_lost(addr) ? addr->unanswered >= MAX_UNANSWERED
@@ -429,6 +446,8 @@ static bool is_being_probed(const struct hf_l2_election *e, const struct hf_l2_a
 	       (addr->unanswered || (addr->suspect_since.ms && addr->role == HF_L2_ROLE_PRIMARY));
 }
 
+/* Returns whether another VIP of the same lost holder is being probed, which will decide for this
+ * one. */
 static bool waits_for_other_vip(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
 	if (!is_holder_lost(addr) || !is_ready_to_acquire(e, addr) || is_being_probed(e, addr))
@@ -439,7 +458,7 @@ static bool waits_for_other_vip(const struct hf_l2_election *e, const struct hf_
 	return false;
 }
 
-/* Whether clients may be waiting for the hop's next frame. */
+/* Returns whether clients may be waiting for the address's next frame. */
 static bool is_urgent(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
 	if (addr->is_held)
@@ -452,7 +471,7 @@ static bool is_urgent(const struct hf_l2_election *e, const struct hf_l2_addr *a
 	       (is_holder_lost(addr) && !has_other_sentinel(e, addr));
 }
 
-/* Returns when the frame that is due for the hop may be sent. */
+/* Returns when the frame that is due for the address may be sent. */
 static struct hf_ms schedule_frame(struct hf_l2_election *e, struct hf_l2_addr *addr,
 				   struct hf_ms now)
 {
@@ -462,7 +481,8 @@ static struct hf_ms schedule_frame(struct hf_l2_election *e, struct hf_l2_addr *
 		return now;
 	if (is_urgent(e, addr))
 		return hf_arp_limiter_next_allowed(&e->arp_limiter, now);
-	/* A holder that gossip misses is being watched already, and answers each wish twice. */
+	/* A holder that gossip has lost is being polled already, and replies twice to each
+	 * preempting query, so such a frame reserves a full second. */
 	if (!addr->reserved_time.ms)
 		addr->reserved_time =
 			hf_arp_limiter_reserve(&e->arp_limiter, is_holder_lost(addr), now);
@@ -470,7 +490,8 @@ static struct hf_ms schedule_frame(struct hf_l2_election *e, struct hf_l2_addr *
 					   HF_MS(MAX(addr->reserved_time.ms, now.ms)));
 }
 
-/* The last question is sent only when this node knows that it would hear the answer. */
+/* Returns whether the next query may be sent. The last query before a takeover is sent only when
+ * this node knows that it would receive the reply. */
 static bool may_send_query(struct hf_l2_election *e, const struct hf_l2_addr *addr,
 			   struct hf_ms now)
 {
@@ -500,9 +521,10 @@ static void query_or_acquire(struct hf_l2_election *e, struct hf_l2_addr *addr, 
 	send_frame(e, is_primary ? HF_NEIGHBOUR_PREEMPT : HF_NEIGHBOUR_PROBE, addr, now);
 }
 
-/* Looks for other hosts with the address. A holder that should not keep it announces it instead of
- * asking. So after a partition has healed, the node that should have it hears this, and announces
- * itself to routers again. The answer to a question would reach this node alone. */
+/* Announces a held address, or checks for other hosts that have it. A holder that should not keep
+ * the address announces it instead of querying. So after a partition has healed, the primary
+ * receives the announcement, and announces itself to the routers again. The reply to a query would
+ * reach this node alone. */
 static void defend_address(struct hf_l2_election *e, struct hf_l2_addr *addr, struct hf_ms now)
 {
 	if (addr->announcements < ANNOUNCE_COUNT) {
@@ -515,8 +537,8 @@ static void defend_address(struct hf_l2_election *e, struct hf_l2_addr *addr, st
 	}
 }
 
-/* An lbnode that was stopped for longer than an address lives has lost it, and others may have it.
- */
+/* Renews all held addresses. If lbnode was stalled for longer than their lifetime, they have
+ * expired and other nodes may hold them, so they are released. */
 static void renew_held(struct hf_l2_election *e, struct hf_ms now)
 {
 	bool is_late = now.ms - e->last_renewal.ms >= e->lifetime.ms;
@@ -547,7 +569,7 @@ uint32_t hf_l2_election_count_held(const struct hf_l2_election *e, bool are_vips
 	return held;
 }
 
-/* Logs one line for all changes together. */
+/* Logs the number of held next hops if it has changed: one line for all changes together. */
 static void log_held(struct hf_l2_election *e)
 {
 	uint32_t held = hf_l2_election_count_held(e, false);
@@ -575,7 +597,8 @@ struct hf_ms hf_l2_election_tick(struct hf_l2_election *e, struct hf_ms now)
 
 		if (!addr->is_held && addr->claimed_at.ms)
 			hf_rx_check_probe_routinely(&e->rx_check, addr->ifindex, now);
-		/* Those that should have a VIP may not be on its segment. */
+		/* Other nodes' next hops are not queried, but their VIPs are: a VIP's primary and
+		 * backup may not be on its segment. */
 		if (!addr->ifindex ||
 		    (!addr->is_held && addr->role == HF_L2_ROLE_OTHER && !addr->is_vip))
 			continue;

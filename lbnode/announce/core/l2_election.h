@@ -1,23 +1,25 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Decides which addresses of its segments this node holds: virtual next hops, and VIPs by ARP
- * (docs/setup/static-routes.md). Both are called hops here. The caller passes in the time and the
- *frames that were received. Addresses to hold and frames to send go out through callbacks. No I/O.
+ * Elects the node that holds each **L2 address** of a segment: the virtual next hops, which
+ * routers' static routes point to, and the VIPs that are announced by ARP
+ * (docs/setup/static-routes.md). The caller passes in the time and the received frames. Addresses
+ * to hold and frames to send go out through callbacks. No I/O.
  *
- * The speakers (lib/cluster/speakers.h) determine which node should have a next hop. The current
- *holder is the host that answers for its address on the segment. So a node takes nothing from a
- *live one, however old or wrong its information about others is. Nor does a node that may only be
- * unable to hear the answers (rx_check.h).
+ * The speakers (nodes that can announce, lib/cluster/speakers.h) determine by hashing which node
+ * should hold an address: its **primary**. The actual **holder** is whichever host replies to
+ * queries (ARP or neighbour discovery) for it. So a node never takes an address from a live holder,
+ * however stale or wrong its view of the other nodes is. Nor does it take one while it may merely
+ * be unable to receive the replies (rx_check.h).
  *
- *	            nobody answers for it, and it is this node's;
- *	            or nobody does for long, and this node is the next in line
- *	    AWAY ----------------------------------------------------------> HELD
- *	      ^                                                               |
- *	      `---- it is another node's, and that node asks for it
+ *                 nobody replies, and this node is the primary;
+ *                 or nobody replies for long, and this node is the backup
+ *     NOT HELD -------------------------------------------------------> HELD
+ *         ^                                                               |
+ *         `---- another node is the primary, and requests the address ----'
  *
- * The former holder announces its release, and the new one takes over at once. If that frame is
- * lost, nobody answers for some 600 ms. Routers still know the former holder's MAC address then,
- * and its data plane forwards what arrives.
+ * The old holder announces its release, and the new one takes over at once. If that frame is lost,
+ * nobody replies for some 600 ms. Routers then still have the old holder's MAC address, and its
+ * data plane forwards what arrives.
  */
 #ifndef HF_LBNODE_ANNOUNCE_L2_ELECTION_H
 #define HF_LBNODE_ANNOUNCE_L2_ELECTION_H
@@ -33,63 +35,70 @@
 #include "lib/config/config.h"
 #include "lib/net/neighbour_frame.h"
 
-#define HF_L2_ADDRS_MAX	 (128 + HF_CONFIG_ARP_VIPS_MAX) /* next hops of both families, VIPs */
-#define HF_L2_HANDOVER_S 8 /* time for others to take what a node without lbnode gives up */
+#define HF_L2_ADDRS_MAX (128 + HF_CONFIG_ARP_VIPS_MAX) /* next hops of both families, and VIPs */
+/* Time for other nodes to take over what a node without lbnode releases. */
+#define HF_L2_HANDOVER_S 8
 
-#define HF_L2_VIP_HANDOVER_S 3 /* the same for a VIP, which another node asks for often */
+#define HF_L2_VIP_HANDOVER_S 3 /* handover time for a VIP, which is queried more often */
 
-#define HF_L2_GRACE_LIFETIMES 3 /* for so many lives, an lbnode that starts keeps the addresses */
+/* Address lifetimes for which a starting lbnode keeps the addresses. */
+#define HF_L2_GRACE_LIFETIMES 3
 
 enum hf_l2_role {
-	HF_L2_ROLE_OTHER,   /* another node should have it */
-	HF_L2_ROLE_BACKUP,  /* the same, but this node is the next in line */
-	HF_L2_ROLE_UNKNOWN, /* nothing is known of other nodes, so it stays where it is */
-	HF_L2_ROLE_PRIMARY, /* this node should have it */
+	HF_L2_ROLE_OTHER,   /* another node should hold the address */
+	HF_L2_ROLE_BACKUP,  /* another node should hold it, and this node is next in line */
+	HF_L2_ROLE_UNKNOWN, /* nothing is known of other nodes, so the address stays where it is */
+	HF_L2_ROLE_PRIMARY, /* this node should hold the address */
 };
 
+/* A virtual next hop or VIP. Its claimant is the last other host that said that it has the
+ * address. */
 struct hf_l2_addr {
 	struct hf_address address;
-	uint32_t ifindex; /* of its segment; 0: this node can't reach that */
-	uint8_t mac[6];	  /* of that interface; all 0: not known yet */
+	uint32_t ifindex; /* interface on the address's segment; 0: this node has none */
+	uint8_t mac[6];	  /* MAC address of that interface; all 0: not known yet */
 	enum hf_l2_role role;
 	bool is_vip, is_held;
-	struct hf_ms held_changed;  /* when is_held last changed */
-	uint32_t unanswered;	    /* questions in a row that nobody has answered */
-	struct hf_ms first_query;   /* when the first of them was sent */
-	uint32_t announcements;	    /* how often, since this node took it */
-	struct hf_ms due;	    /* of the next question or announcement */
-	struct hf_ms reserved_time; /* that is reserved for it (arp_rate_limit.h); 0: none is */
-	uint32_t claims_seen;	    /* of other hosts, since its role has changed */
-	bool is_sentinel;	    /* for all VIPs that have the same holder */
-	/* Since when only a dead node's MAC address has answered; 0: not so. */
+	struct hf_ms held_changed; /* when is_held last changed */
+	uint32_t unanswered;	   /* consecutive queries without a reply */
+	struct hf_ms first_query;  /* when the first unanswered query was sent */
+	uint32_t announcements;	   /* announcements sent since this node acquired the address */
+	struct hf_ms due;	   /* when the next query or announcement is due */
+	/* Send time that the rate limiter has reserved (arp_rate_limit.h); 0: none. */
+	struct hf_ms reserved_time;
+	uint32_t claims_seen; /* claims by other hosts since `role` last changed */
+	bool is_sentinel;     /* this VIP is polled on behalf of all VIPs with the same holder */
+	/* Since when only a dead node's MAC address has replied; 0: not the case. */
 	struct hf_ms suspect_since;
-	uint8_t claimant_mac[6]; /* the last other host that claimed it, */
-	struct hf_ms claimed_at; /* and when; 0: none did */
-	/* If that host is a node that gossips on this segment. */
+	uint8_t claimant_mac[6]; /* MAC address of the last other host that claimed the address */
+	struct hf_ms claimed_at; /* time of the last claim; 0: never */
+	/* The claimant's gossip state, if it is a node that gossips on this segment. */
 	enum hf_presence claimant_presence;
-	/* The caller sets these: */
-	struct hf_address host_address; /* this host's in the hop's subnet; family 0: it has none */
-	bool is_draining;		/* a VIP whose services only drain */
-	uint64_t active_node; /* a VIP's one active server, which should have it; 0: none */
+	/* Set by the caller: */
+	/* This host's own address in the same subnet; family 0: none. */
+	struct hf_address host_address;
+	bool is_draining; /* a VIP whose services were removed and only drain */
+	/* Node that is the VIP's only active backend, and should hold it; 0: none. */
+	uint64_t active_node;
 	enum hf_claimant claimant_kind;
 };
 
-/* Whether a host that is not a node has the VIP. */
+/* Returns whether a host that is not a node has the VIP. */
 static inline bool hf_l2_addr_has_conflict(const struct hf_l2_addr *addr)
 {
 	return addr->claimant_kind == HF_CLAIMANT_IS_OTHER && !addr->is_held;
 }
 
-/* A removed VIP that belongs to another host has no connections to drain. It was a mistake, or has
- * moved to another load balancer. */
+/* Returns whether the VIP was removed from the configuration and belongs to another host. Such a
+ * VIP has no connections to drain: it was a mistake, or has moved to another load balancer. */
 static inline bool hf_l2_addr_is_abandoned(const struct hf_l2_addr *addr)
 {
 	return addr->is_draining && hf_l2_addr_has_conflict(addr);
 }
 
-/* The first question goes only to the host that has answered last, or to whose claim this node has
- * given way. Nobody else needs to hear it, and a switch that suppresses ARP would keep a broadcast
- * from that host. */
+/* Returns whether the query is unicast. The first query goes only to the host that replied last, or
+ * to which this node has yielded the address. Nobody else needs it, and a switch with ARP
+ * suppression would keep a broadcast from that host. */
 static inline bool hf_l2_addr_is_query_unicast(const struct hf_l2_addr *addr)
 {
 	return addr->is_vip && addr->address.family == 4 && !addr->is_held &&
@@ -97,11 +106,11 @@ static inline bool hf_l2_addr_is_query_unicast(const struct hf_l2_addr *addr)
 }
 
 struct hf_l2_election_ops {
-	/* Holds the address for `life` from now, or extends its time. Returns 0 or a negative
-	 * errno. */
+	/* Holds the address for `lifetime` from now, or extends its lifetime. Returns 0 or a
+	 * negative errno. */
 	int (*hold)(void *context, const struct hf_l2_addr *addr, struct hf_ms lifetime);
 	void (*release)(void *context, const struct hf_l2_addr *addr);
-	/* Sends an announcement or a question to all hosts of the segment. */
+	/* Sends an announcement or a query on the address's segment. */
 	void (*send)(void *context, enum hf_neighbour_kind kind, const struct hf_l2_addr *addr);
 };
 
@@ -109,71 +118,76 @@ struct hf_l2_election {
 	const struct hf_l2_election_ops *ops;
 	void *context;
 	struct hf_l2_addr addrs[HF_L2_ADDRS_MAX];
-	uint32_t count, hops_per_family; /* of all, and of the next hops of each family */
-	uint32_t vip_count;		 /* they come last */
+	/* Number of all addresses; number of next hops in each family. */
+	uint32_t count, hops_per_family;
+	uint32_t vip_count; /* number of VIPs, which come last in `addrs` */
 	uint32_t ipv4_vip_count;
 	struct hf_arp_limiter arp_limiter;
-	struct hf_rx_check rx_check; /* the caller feeds it */
+	struct hf_rx_check rx_check; /* the caller reports received frames to it */
 	bool can_serve;
-	struct hf_ms lifetime;	   /* of an address that is not renewed */
+	struct hf_ms lifetime;	   /* how long a held address lasts without renewal */
 	struct hf_ms last_renewal; /* when all held addresses were last renewed */
-	uint32_t logged_hop_count; /* how many next hops were held when that was last logged */
+	uint32_t logged_hop_count; /* number of held next hops in the last log line */
 };
 
-/* `output` and `context` must outlive it. */
+/* `ops` and `context` must outlive the election. */
 void hf_l2_election_init(struct hf_l2_election *election, const struct hf_l2_election_ops *ops,
 			 void *context);
 
-/* Replaces the hops with the configuration's next hops and these VIPs, and gives up those that are
- * gone. `life`: how long an address outlives an lbnode that does not renew it. */
+/* Replaces the addresses with the configuration's next hops and these VIPs, and releases those that
+ * are gone. `lifetime`: how long an address outlives an lbnode that does not renew it. */
 void hf_l2_election_configure(struct hf_l2_election *election,
 			      const struct hf_config_steady *config, const struct hf_address *vips,
 			      uint32_t vip_count, struct hf_ms lifetime, struct hf_ms now);
 
-/* NULL: there is no such hop. The caller sets `is_held` if a former lbnode has left the address on
- * its interface. */
+/* Returns the entry for `address`, or NULL. The caller sets its `is_held` if a previous lbnode has
+ * left the address on the interface. */
 struct hf_l2_addr *hf_l2_election_find(struct hf_l2_election *election,
 				       const struct hf_address *address);
 
-/* Sets a hop's interface, or 0. If it had another one, the hop is given up. */
+/* Sets the address's interface, or 0 for none. An address that is held on another interface is
+ * released. */
 void hf_l2_election_set_interface(struct hf_l2_election *election, struct hf_l2_addr *addr,
 				  uint32_t ifindex, struct hf_ms now);
 
-/* Sets the MAC address of the hop's interface. If it has changed, a held hop is announced again. */
+/* Sets the MAC address of the address's interface. If it has changed, a held address is announced
+ * again. */
 void hf_l2_election_set_mac(struct hf_l2_addr *addr, const uint8_t mac[6], struct hf_ms now);
 
-/* Sets what gossip says about the hop's rival. To be called when that changes, and before each of
- * its claims is taken. */
+/* Sets the gossip state of the address's claimant. Call it when that state changes, and before
+ * passing in each of the claimant's claims. */
 void hf_l2_election_set_presence(struct hf_l2_addr *addr, enum hf_presence presence,
 				 struct hf_ms now);
 
-/* Shares the hops among the speakers. If this node's id is 0, nothing is known of others. It then
- * takes VIPs that nobody holds at once if it `can_serve`, and otherwise after some seconds. */
+/* Distributes the addresses among the speakers, and sets this node's role for each. If
+ * speakers->self is 0, nothing is known of other nodes. This node then acquires VIPs that nobody
+ * holds: at once if `can_serve`, and otherwise after some seconds. */
 void hf_l2_election_assign_roles(struct hf_l2_election *election,
 				 const struct hf_speakers *speakers, bool can_serve,
 				 struct hf_ms now);
 
-/* Takes a frame that another host, with this MAC address, has sent to the interface. */
+/* Handles a frame about `address` that another host, with this MAC address, has sent to the
+ * interface. */
 void hf_l2_election_on_frame(struct hf_l2_election *election, enum hf_neighbour_kind kind,
 			     uint32_t ifindex, const struct hf_address *address,
 			     const uint8_t mac[6], struct hf_ms now);
 
-/* Takes an answer with the MAC address of a node that is dead or has left. A switch may have sent
- * it from its cache. So for a VIP it counts only until a living holder could have announced that.
- */
+/* Handles a reply with the MAC address of a node that is dead or has left. A switch may have sent
+ * it from its cache. So for a VIP, such replies count only until a live holder would have had time
+ * to announce the VIP. */
 void hf_l2_election_on_stale_reply(struct hf_l2_election *election, uint32_t ifindex,
 				   const struct hf_address *address, const uint8_t mac[6],
 				   struct hf_ms now);
 
-/* To be called when another program has removed an address. The next turn renews all that are
- * held. */
+/* Makes the next tick renew all held addresses. Call it when another program has removed an
+ * address. */
 void hf_l2_election_renew_soon(struct hf_l2_election *election, struct hf_ms now);
 
-/* Does what is due. Returns when to call it again. All frames that have arrived must be taken
- * before. */
+/* Sends the frames and renews the addresses that are due. Returns when to call it again. Pass in
+ * all received frames first. */
 struct hf_ms hf_l2_election_tick(struct hf_l2_election *election, struct hf_ms now);
 
-/* How many VIPs this node holds, or how many next hops. */
+/* Returns how many VIPs this node holds if `are_vips`, and otherwise how many next hops. */
 uint32_t hf_l2_election_count_held(const struct hf_l2_election *election, bool are_vips);
 
 #endif

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Counts the usable and reachable backends of each VIP for the lease, the message from which lbbgp
+ * decides which VIPs this node announces by BGP. No I/O. */
 #include "lbnode/announce/core/lease.h"
 
 #include <errno.h>
@@ -17,7 +19,8 @@ static void count_pool_backends(const struct hf_plan *plan, uint32_t pool_index,
 	bool has_silent_path = false, has_live_path = false;
 
 	*counts = (struct hf_lease_vip){ .needed = pool->config->min_backends };
-	/* Backups are there to keep the service going with too few backends. */
+	/* While backup backends serve, one is enough: they exist to keep the service going below
+	 * min_backends. */
 	if (hf_usable_count_serving(pool->backends, pool->backend_count, true))
 		counts->needed = 1;
 	for (uint32_t b = 0; b < pool->backend_count; b++) {
@@ -34,7 +37,8 @@ static void count_pool_backends(const struct hf_plan *plan, uint32_t pool_index,
 		has_silent_path |= path.is_silent;
 		if (state != HF_USABLE_UP && state != HF_USABLE_STARTING)
 			continue;
-		/* A node that reaches only a spare backup can't serve: it has no slots. */
+		/* A backup on standby has no slots in the Maglev table, so reaching it does not let
+		 * the node serve. */
 		if (pool->backends[b].member.is_backup && !pool->backends[b].weight)
 			continue;
 		counts->usable++;
@@ -45,8 +49,9 @@ static void count_pool_backends(const struct hf_plan *plan, uint32_t pool_index,
 }
 
 /* Returns how many backends a service has beyond those that it needs. The service with the fewest
- * represents its VIP. If all backends of a service look dead, it is announced nevertheless, unless
- * the configuration says otherwise. So it must not hide another service that lacks backends. */
+ * represents its VIP. A service whose backends all seem dead is announced anyway if
+ * `announce_all_down`. It then gets the highest value, so that it does not hide another service
+ * that lacks backends. */
 static int64_t count_spare_backends(const struct hf_lease_vip *vip, bool announce_all_down)
 {
 	if (!vip->enabled)
@@ -56,6 +61,7 @@ static int64_t count_spare_backends(const struct hf_lease_vip *vip, bool announc
 	return (int64_t)MIN(vip->usable, vip->reachable) - vip->needed;
 }
 
+/* Sorts by address, and then by spare backends, fewest first. */
 static int compare_lease_vips(const void *a, const void *b)
 {
 	const struct hf_lease_vip *left = a, *right = b;
@@ -75,7 +81,7 @@ static void format_service_name(const struct hf_config_service *service, char *t
 		 hf_ports_format(service->port, service->last_port, ports));
 }
 
-/* The greater number of nodes; 0 stands for all. */
+/* Returns the greater of two node counts, where 0 means all nodes. */
 static uint32_t max_node_count(uint32_t a, uint32_t b)
 {
 	return a && b ? MAX(a, b) : 0;
@@ -107,7 +113,8 @@ int hf_lease_fill(const struct hf_plan *plan, hf_lease_path_fn get_path, void *c
 			vips[count++] = vips[i];
 		vips[count - 1].nodes = max_node_count(vips[count - 1].nodes, vips[i].nodes);
 		vips[count - 1].is_cut_off |= vips[i].is_cut_off;
-		/* Its services may have several. All nodes must choose the same one. */
+		/* The VIP's services may have different active nodes. All nodes must choose the
+		 * same one. */
 		vips[count - 1].active_node = MAX(vips[count - 1].active_node, vips[i].active_node);
 	}
 	return count;
@@ -134,7 +141,8 @@ int hf_lease_add_draining(struct hf_lease_vip *vips, int count,
 {
 	for (uint32_t i = 0; i < draining->count; i++) {
 		const struct hf_service *s = &draining->all[i].service;
-		/* Its backends don't matter: they only keep the connections that they have. */
+		/* The counts are dummies: the backends of a draining VIP only keep the connections
+		 * that they have. */
 		struct hf_lease_vip vip = {
 			.vips = hf_service_vips(s),
 			.usable = 1,

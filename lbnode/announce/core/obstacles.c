@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Tests for two reasons why the whole cluster can't serve a service: no node announces its address
+ * family by BGP, or its backends are down. No I/O. */
 #include "lbnode/announce/core/obstacles.h"
 
 bool hf_obstacle_is_unannounced(const struct hf_config *config, const struct hf_speakers *speakers,
@@ -20,7 +22,9 @@ bool hf_obstacle_is_unannounced(const struct hf_config *config, const struct hf_
 		else
 			other_family_bits |= hf_vip_hash_bit(hf_vip_hash(vips));
 	}
-	/* VIPs share their bits, so the other family might be the one that the nodes lack. */
+	/* Each speaker reports the VIPs that it can't announce as a 64-bit bitmap, in which many
+	 * VIPs share a bit. If both families have the same bits, the missing VIPs may be those of
+	 * the other family. */
 	return !(family_bits & announced_bits) &&
 	       ((family_bits & ~other_family_bits) || (other_family_bits & announced_bits));
 }

@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Finds out whether this node still receives frames on its L2 segments, by tracking received frames
+ * and sending requests to the router and other neighbours. A node that does not receive must not
+ * take over the addresses of nodes that seem silent. No I/O. */
 #include "lbnode/announce/core/rx_check.h"
 
 #include <string.h>
 
-/* In ms: the least time between two requests, which leaves room beside those of arp_rate_limit.h;
- * the time between two of them at rest; and after how long a silent neighbour counts as gone. */
+/* The minimum time between two requests, which leaves capacity beside the frames that
+ * arp_rate_limit.h allows; the time between two routine requests; and the time after which a silent
+ * neighbour counts as gone. */
 #define PROBE_INTERVAL_MS   300
 #define ROUTINE_INTERVAL_MS 10000
 #define HOST_TIMEOUT_MS	    35000
-/* In ms: the least time between two calls to all hosts, since each of them answers. */
+/* The minimum time between two pings to all hosts. It is long because every host replies. */
 #define PING_ALL_INTERVAL_MS 10000
 
 static struct hf_rx_segment *find_segment(struct hf_rx_check *check, uint32_t ifindex)
@@ -19,13 +23,15 @@ static struct hf_rx_segment *find_segment(struct hf_rx_check *check, uint32_t if
 	return NULL;
 }
 
-/* Silence counts against a host only while others are heard. */
+/* Returns whether the host was seen recently enough to expect a reply. Its silence counts against
+ * it only while other frames arrive. */
 static bool is_reply_expected(const struct hf_rx_segment *s, const struct hf_rx_host *host)
 {
 	return host->last_seen.ms && s->last_rx.ms - host->last_seen.ms < HOST_TIMEOUT_MS;
 }
 
-/* A router that is no longer named is kept: its route may have gone because this node is deaf. */
+/* A known router is kept when `router` is NULL: its route may have vanished just because this node
+ * no longer receives. */
 void hf_rx_check_add_segment(struct hf_rx_check *check, uint32_t ifindex,
 			     const struct hf_address *router)
 {
@@ -86,7 +92,8 @@ static bool has_elapsed(struct hf_ms since, int64_t interval_ms, struct hf_ms no
 	return !since.ms || now.ms - since.ms >= interval_ms;
 }
 
-/* The router, as long as it answers. Otherwise it gets every second request. */
+/* Sends a request to the router as long as it replies. Otherwise requests alternate between the
+ * router and the other hosts. */
 static void probe_next_neighbour(struct hf_rx_check *check, struct hf_rx_segment *s,
 				 struct hf_ms now)
 {
@@ -129,7 +136,7 @@ bool hf_rx_check_is_failing(struct hf_rx_check *check, uint32_t ifindex,
 
 	if (!s || s->last_rx.ms >= since.ms)
 		return false;
-	if (!s->last_rx.ms) /* it may have been deaf since its start */
+	if (!s->last_rx.ms) /* reception may have been broken since the start */
 		return s->router.address.family && check->is_node_missing;
 	return is_reply_expected(s, &s->router) &&
 	       memcmp(s->router.mac, ignored_mac, sizeof(s->router.mac)) != 0;

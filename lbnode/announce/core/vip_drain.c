@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Encodes and reads the entry of the gossiped KV store that says whether an operator has drained a
+ * VIP on all nodes. */
 #include "lbnode/announce/core/vip_drain.h"
 
 #include <string.h>
